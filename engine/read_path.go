@@ -24,13 +24,20 @@ func (b catalogBlocks) Open(ctx context.Context, tenantID, id string) (columnar.
 }
 
 // Overlapping lists the blocks with spans in a time range, newest first.
-func (b catalogBlocks) Overlapping(tenantID string, start, end int64) []frontend.Block {
+func (b catalogBlocks) Overlapping(tenantID string, start, end int64) ([]frontend.Block, []string) {
+	var missing []string
+	if err := b.Current(tenantID); err != nil {
+		missing = []string{err.Error()}
+	}
 	metas := b.Catalog.Overlapping(tenantID, start, end)
 	out := make([]frontend.Block, len(metas))
 	for i, m := range metas {
 		out[i] = frontend.Block{ID: m.ID, Replaces: m.Replaces, Start: m.Start.UnixNano(), End: m.End.UnixNano(), Bytes: m.DataBytes}
+		if !m.Received.IsZero() {
+			out[i].Received = m.Received.UnixNano()
+		}
 	}
-	return out
+	return out, missing
 }
 
 // openQuerier makes this process run jobs, if it is a querier.
@@ -87,7 +94,7 @@ func (e *Engine) openFrontend() error {
 	c := e.cfg.Frontend
 	f := frontend.New(frontend.Config{MultiTenant: e.cfg.MultiTenant, SingleTenantQueries: !c.SeveralTenants, Timeout: c.Timeout, DefaultLimit: c.DefaultLimit, MaxLimit: c.MaxLimit,
 		MaxSearch: c.MaxSearchTime, MaxMetrics: c.MaxMetricsTime, Limits: e.limits.limits,
-		Replicated: e.cfg.Clustered(), RecentAge: e.cfg.recentFor(), MaxOutstanding: c.MaxOutstanding, Memory: e.memory,
+		Replicated: e.cfg.Clustered() || e.cfg.usesKafka(), RecentAge: e.cfg.recentFor(), MaxOutstanding: c.MaxOutstanding, Memory: e.memory,
 		WithoutTrace: e.catalog.WithoutTrace},
 		catalogBlocks{e.catalog}, queriers{w}, e.peers, time.Now, e.log, e.reg)
 	f.Routes(e.mux)

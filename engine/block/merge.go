@@ -44,6 +44,9 @@ func (w *Writer) Merge(ctx context.Context, dir string, inputs []*Block, o Merge
 	for _, in := range inputs {
 		meta.Level = max(meta.Level, in.meta.Level+1)
 		meta.Replaces = append(meta.Replaces, in.meta.ID)
+		if in.meta.Received.After(meta.Received) {
+			meta.Received = in.meta.Received
+		}
 	}
 	out, err := w.create(dir, meta)
 	if err != nil {

@@ -55,9 +55,11 @@ type Meta struct {
 	End   time.Time `json:"end"`
 	// Created is the time at which the block was written.
 	Created time.Time `json:"created"`
-	Spans   int64     `json:"spans"`
-	Traces  int64     `json:"traces"`
-	Errors  int64     `json:"error_spans"`
+	// Received is the time at which the last span reached a replica or block-builder, zero if unknown.
+	Received time.Time `json:"received,omitzero"`
+	Spans    int64     `json:"spans"`
+	Traces   int64     `json:"traces"`
+	Errors   int64     `json:"error_spans"`
 	// Level is the number of merges behind the block, 0 for a block written from recent
 	// data.
 	Level int `json:"level"`

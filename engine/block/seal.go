@@ -9,15 +9,15 @@ import (
 
 // SealOptions identifies the block that Seal writes.
 type SealOptions struct {
-	Tenant, ID string
-	Created    time.Time
+	Tenant, ID        string
+	Created, Received time.Time // see [Meta]
 }
 
 // Seal sorts the columns and writes them as a block to dir, a folder that must not
 // exist. On error it removes dir. It does not change the columns. The files are
 // durable on return, the name dir is not: the caller syncs its parent.
 func (w *Writer) Seal(dir string, c *Columns, o SealOptions) (*Meta, error) {
-	out, err := w.create(dir, Meta{Tenant: o.Tenant, ID: o.ID, Created: o.Created.UTC()})
+	out, err := w.create(dir, Meta{Tenant: o.Tenant, ID: o.ID, Created: o.Created.UTC(), Received: o.Received.UTC()})
 	if err != nil {
 		return nil, err
 	}

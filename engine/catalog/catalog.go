@@ -92,6 +92,7 @@ type Catalog struct {
 	tenants map[string]*tenantState
 	listed  time.Time     // last listing of all objects
 	took    time.Duration // that it took
+	polled  time.Time     // last listing of the indexes
 	damaged map[block.ID]bool
 }
 
@@ -100,12 +101,15 @@ type snapshot struct {
 	blocks map[string][]*block.Meta
 	tempo  map[blockKey]*block.Meta // blocks that Tempo wrote
 	traces map[string][]tracesOf
+	// complete holds the last time at which all blocks of a tenant were known, and for "" all tenants.
+	complete map[string]time.Time
 }
 
 // tenantState holds the blocks of one tenant and their origin.
 type tenantState struct {
 	blocks   []*block.Meta
 	asOf     time.Time     // when the bucket had these blocks
+	complete time.Time     // the last asOf at which every block could be read
 	index    bucket.Object // the index object read last
 	built    time.Time     // its Built time
 	unusable bool          // the index could not be used
@@ -160,11 +164,28 @@ func (c *Catalog) Ready() error {
 	return nil
 }
 
+// Current returns an error if the list of a tenant may lack blocks that replicas no longer keep. Replicas keep an uploaded
+// block for at least Config.Stale and two polls.
+func (c *Catalog) Current(tenantID string) error {
+	v := c.snapshot.Load()
+	at, ok := v.complete[tenantID]
+	if !ok {
+		at = v.complete[""]
+	}
+	switch {
+	case at.IsZero():
+		return errors.New("blocks: the bucket could not be listed yet")
+	case c.cfg.Now().Sub(at) > max(c.cfg.Stale+2*c.cfg.Poll, time.Minute):
+		return fmt.Errorf("blocks written after %s: the bucket could not be listed since", at.UTC().Format(time.RFC3339))
+	}
+	return nil
+}
+
 // Tenants returns the tenants that have blocks, sorted.
 func (c *Catalog) Tenants() []string { return slices.Sorted(maps.Keys(c.snapshot.Load().blocks)) }
 
-// Blocks returns the visible blocks of a tenant, which contain each span exactly
-// once, newest first. Their Groups and Fields are empty; open a block to get them.
+// Blocks returns the visible blocks of a tenant, newest
+// first. Their Groups and Fields are empty; open a block to get them.
 func (c *Catalog) Blocks(tenantID string) []*block.Meta { return c.snapshot.Load().blocks[tenantID] }
 
 // Overlapping returns the visible blocks with spans in [start, end], in Unix

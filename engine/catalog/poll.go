@@ -45,6 +45,7 @@ func (c *Catalog) poll(ctx context.Context) error {
 		c.readIndex(ctx, t, o)
 	}
 	now := c.cfg.Now()
+	c.polled = now
 	stale := c.stale(indexes, now)
 	if now.Sub(c.listed) >= max(c.cfg.ListEvery, listShare*c.took) || len(stale) > len(c.tenants)/2 || len(indexes) == 0 {
 		return c.list(ctx, "", stale)
@@ -76,7 +77,7 @@ func (c *Catalog) readIndex(ctx context.Context, tenantID string, o bucket.Objec
 	}
 	s.index, s.built, s.traces = o, x.Built, traceIndexes(c.cfg.Reads, x, s.traces)
 	if !x.Built.Before(s.asOf) {
-		s.blocks, s.asOf = Visible(c.scanner.addMetas(tenantID, x.Blocks)), x.Built
+		s.blocks, s.asOf, s.complete = Visible(c.scanner.addMetas(tenantID, x.Blocks)), x.Built, x.Built
 	}
 }
 
@@ -119,6 +120,9 @@ func (c *Catalog) list(ctx context.Context, tenantID string, stale []string) err
 		}
 		s := c.tenants[t]
 		s.blocks, s.asOf = h.Visible(), now
+		if h.ReadError == nil {
+			s.complete = now
+		}
 	}
 	if tenantID == "" {
 		c.listed, c.took = now, time.Since(began)
@@ -156,8 +160,13 @@ func (c *Catalog) logDamaged(tenantID string, h *TenantBlocks) {
 // publish replaces the snapshot after a poll and closes deleted blocks.
 func (c *Catalog) publish() {
 	v := &snapshot{blocks: make(map[string][]*block.Meta, len(c.tenants)), tempo: map[blockKey]*block.Meta{}, traces: map[string][]tracesOf{}}
+	v.complete = map[string]time.Time{}
+	if !c.listed.IsZero() {
+		v.complete[""] = c.polled
+	}
 	alive := map[blockKey]bool{}
 	for t, s := range c.tenants {
+		v.complete[t] = s.complete
 		if len(s.blocks) > 0 {
 			v.blocks[t], v.traces[t] = s.blocks, s.traces
 		}

@@ -118,6 +118,8 @@ func (e *environment) do(t *testing.T, cmd string, args []string) string {
 		return e.poll(ctx)
 	case "ready":
 		return errorText(e.c.Ready())
+	case "current":
+		return errorText(e.c.Current(tenantOf(0)))
 	case "blocks":
 		var names []string
 		for _, m := range e.c.Blocks(tenantOf(0)) {

@@ -54,6 +54,7 @@ func TestKafkaCountsAreExact(t *testing.T) {
 	n.launch()
 	n.ready()
 	tr := newTraffic(t, func() string { return n.addr("otlp-http") }, "", "kafka")
+	tr.repeat = true
 	stop := make(chan struct{})
 	senders := tr.flood(1, stop)
 	a := api{base: n.http}
@@ -152,6 +153,7 @@ func TestKafkaClusterSurvivesKills(t *testing.T) {
 	}
 	until(t, "partition 0 has two owners", func() error { return partitionComplete(c.node("distributor"), 2) })
 	tr := newTraffic(t, func() string { return c.node("distributor").addr("otlp-http") }, "log", "kills")
+	tr.repeat = true
 	stop := make(chan struct{})
 	senders := tr.flood(2, stop)
 	frontend := c.node("query-frontend").http

@@ -39,6 +39,7 @@ type traffic struct {
 	run    string // value of the resource attribute "run"
 	client *http.Client
 	batch  *atomic.Int64 // number of the last export
+	repeat bool          // send every fifth export again, as a client that missed the response
 
 	mu      sync.Mutex
 	acked   []sent
@@ -78,6 +79,9 @@ func (tr *traffic) send(ctx context.Context, rng *rand.Rand, traces, spans int) 
 	batch := tr.batch.Add(1)
 	req, all := tr.export(rng, batch, traces, spans)
 	err := tr.deliver(ctx, req)
+	if tr.repeat && err == nil && batch%5 == 0 {
+		err = tr.deliver(ctx, req)
+	}
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	if err != nil {

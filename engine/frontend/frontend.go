@@ -26,13 +26,14 @@ type Block struct {
 	ID         string
 	Replaces   []string // blocks that were compacted into this one; replicas may still hold their spans
 	Start, End int64    // Unix ns
+	Received   int64    // when its last span arrived, Unix ns; 0 if unknown
 	Bytes      int64
 }
 
 // Blocks lists the blocks of a tenant with spans in [start, end] (Unix ns; an end
-// of 0 is open), newest first.
+// of 0 is open), newest first. missing explains which blocks the list may lack.
 type Blocks interface {
-	Overlapping(tenantID string, start, end int64) []Block
+	Overlapping(tenantID string, start, end int64) (blocks []Block, missing []string)
 }
 
 // Queriers lists the addresses of healthy queriers.
@@ -60,8 +61,8 @@ type Config struct {
 	// MaxOutstanding bounds the requests of a tenant that are in progress; 0 is unlimited.
 	MaxOutstanding int
 	Memory         budget.Bounds
-	// Replicated reports that several replicas store each span. Blocks with spans newer than RecentAge may then hold
-	// spans that replicas still have.
+	// Replicated reports that replicas evaluate recent spans apart from the querier. Blocks with spans newer than RecentAge
+	// may have copies of these.
 	Replicated bool
 	RecentAge  time.Duration
 }

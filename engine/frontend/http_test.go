@@ -41,11 +41,18 @@ type stub struct {
 	run    func(ctx context.Context, addr string, p *query.Job) (*query.Response, error)
 
 	mu      sync.Mutex
+	listed  [2]int64 // time range of the last list of blocks
 	started []string // address and tenant of each job
 }
 
-func (s *stub) Overlapping(string, int64, int64) []Block { return s.blocks }
-func (s *stub) Healthy() []string                        { return s.addrs }
+func (s *stub) Overlapping(_ string, start, end int64) ([]Block, []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.listed = [2]int64{start, end}
+	return s.blocks, nil
+}
+
+func (s *stub) Healthy() []string { return s.addrs }
 
 func (s *stub) RunJob(ctx context.Context, addr string, p *query.Job) (*query.Response, error) {
 	s.mu.Lock()

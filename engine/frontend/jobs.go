@@ -1,7 +1,9 @@
 package frontend
 
 import (
+	"fmt"
 	"slices"
+	"time"
 
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/dedup"
@@ -19,47 +21,67 @@ const (
 
 // jobPlan holds the jobs of a request, those with the newest data first.
 type jobPlan struct {
-	jobs          []*query.Job
-	blocks        int
-	blockBytes    int64
-	skippedBlocks int // by the limit of blocks per tag query
+	jobs       []*query.Job
+	blocks     int
+	blockBytes int64
+	missing    []string // blocks that no job reads, and why
 	// byID reports that jobs share the blocks by trace id instead of by time.
 	byID bool
 }
 
-// plan divides the request of one tenant into jobs. The first one queries the replicas too.
+// plan divides the request of one tenant into jobs. The first one queries the replicas.
 func (s *session) plan(req query.Request, w timeRange, queriers int) jobPlan {
 	f := s.f
-	blocks := f.blocks.Overlapping(req.Tenant, w.start, w.end)
+	var p jobPlan
+	var blocks, recent []Block
+	blocks, p.missing = f.blocks.Overlapping(req.Tenant, w.start, w.end)
 	for _, b := range blocks {
 		req.ExcludedBlocks = append(append(req.ExcludedBlocks, b.ID), b.Replaces...)
-	}
-	req.WholeTraces = req.Metrics != nil && query.NeedsWholeTraces(req.Metrics.Query) || req.Search != nil && query.NeedsWholeTraces(req.Search.Query)
-	if f.cfg.Replicated && req.Search != nil {
-		search := *req.Search
-		search.SpanKeys, req.Search = true, &search
-	}
-	if f.cfg.Replicated && req.CountOnce() {
-		req.RecentBlocks, blocks = splitByAge(blocks, f.now().Add(-f.cfg.RecentAge).UnixNano())
-		if req.WholeTraces {
-			req.BoundaryBlocks, _ = splitByAge(blocks, f.now().Add(-2*f.cfg.RecentAge).UnixNano())
-		}
 	}
 	if req.TraceID != nil && f.cfg.WithoutTrace != nil {
 		blocks = s.blocksWithTrace(&req, blocks)
 	}
-	p := jobPlan{}
-	blocks, p.skippedBlocks = f.limitTagBlocks(&req, blocks)
-	p.blocks = len(blocks)
-	for _, b := range blocks {
-		p.blockBytes += b.Bytes
+	blocks, skipped := f.limitTagBlocks(&req, blocks)
+	if skipped > 0 {
+		p.missing = append(p.missing, fmt.Sprintf("%d older blocks (read.max_blocks_per_tag_values_query)", skipped))
 	}
-	n := s.jobCount(&req, len(blocks), queriers)
-	if p.byID = req.WholeTraces && n > 1; p.byID {
-		p.jobs = divideByID(req, blocks, n)
-	} else {
-		p.jobs = divideByTime(req, blocks, p.blockBytes, n, s.onPartial != nil && !req.WholeTraces)
+	p.blocks, p.blockBytes = len(blocks), sizeOf(blocks)
+
+	streaming := s.onPartial != nil
+	severalPlaces := f.cfg.Replicated || streaming || queriers > 1 // may evaluate copies of a span
+	req.WholeTraces = req.Metrics != nil && query.NeedsWholeTraces(req.Metrics.Query) || req.Search != nil && query.NeedsWholeTraces(req.Search.Query)
+	if severalPlaces && req.Search != nil {
+		search := *req.Search
+		search.SpanKeys, req.Search = true, &search
 	}
+	if severalPlaces && req.CountOnce() {
+		recent, blocks = splitByAge(blocks, f.now().Add(-f.cfg.RecentAge))
+		req.RecentBlocks = blockIDs(recent)
+		if req.WholeTraces {
+			boundary, _ := splitByAge(blocks, f.now().Add(-2*f.cfg.RecentAge))
+			req.BoundaryBlocks = blockIDs(boundary)
+		}
+	}
+
+	first := &query.Job{Request: req, Recent: true}
+	req.ExcludedBlocks = nil // only for replicas
+	switch n := s.jobCount(&req, len(blocks), queriers); {
+	case req.WholeTraces && n > 1:
+		p.jobs, p.byID = divideByID(req, blocks, n), true
+	case req.WholeTraces || !severalPlaces:
+		first.Blocks = blockIDs(blocks)
+	case req.Metrics != nil:
+		p.jobs = divideCounting(req, recent, blocks, n)
+	default:
+		for i, group := range groupByTime(blocks, n) {
+			if i == 0 && !streaming {
+				first.Blocks = blockIDs(group)
+				continue
+			}
+			p.jobs = append(p.jobs, &query.Job{Request: req, Blocks: blockIDs(group)})
+		}
+	}
+	p.jobs = slices.Insert(p.jobs, 0, first)
 	return p
 }
 
@@ -73,16 +95,30 @@ func (s *session) blocksWithTrace(req *query.Request, blocks []Block) []Block {
 	return slices.DeleteFunc(blocks, func(b Block) bool { return without[b.ID] })
 }
 
-// splitByAge separates the blocks with spans after a time from older ones.
-func splitByAge(blocks []Block, after int64) (recent []string, old []Block) {
+// splitByAge separates the blocks with spans that ended or arrived after a time from older ones.
+func splitByAge(blocks []Block, after time.Time) (recent, old []Block) {
 	for _, b := range blocks {
-		if b.End >= after {
-			recent = append(recent, b.ID)
+		if max(b.End, b.Received) >= after.UnixNano() {
+			recent = append(recent, b)
 		} else {
 			old = append(old, b)
 		}
 	}
 	return recent, old
+}
+
+func blockIDs(blocks []Block) (ids []string) {
+	for _, b := range blocks {
+		ids = append(ids, b.ID)
+	}
+	return ids
+}
+
+func sizeOf(blocks []Block) (bytes int64) {
+	for _, b := range blocks {
+		bytes += b.Bytes
+	}
+	return bytes
 }
 
 // jobCount returns the number of jobs for the blocks. A single querier evaluates everything at once, unless the client
@@ -98,41 +134,55 @@ func (s *session) jobCount(req *query.Request, blocks, queriers int) int {
 	return min(queriers*perQuerier, (blocks+perJob-1)/perJob)
 }
 
-// divideByTime divides the blocks, newest first, into n jobs of similar size. With recentAlone another job queries the
-// replicas, else the first one does.
-func divideByTime(req query.Request, blocks []Block, totalBytes int64, n int, recentAlone bool) []*query.Job {
-	jobs := []*query.Job{{Request: req, Recent: true}}
-	next := func() {
-		r := req
-		r.ExcludedBlocks, r.RecentBlocks = nil, nil // only for replicas
-		jobs = append(jobs, &query.Job{Request: r})
-	}
-	var size int64
-	started := 1 // jobs for blocks
-	if recentAlone && len(blocks) > 0 {
-		next()
-	}
+// groupByTime divides the blocks, newest first, into up to n groups of similar size.
+func groupByTime(blocks []Block, n int) (groups [][]Block) {
+	total, size := sizeOf(blocks), int64(0)
 	for _, b := range blocks {
-		if started < n && size >= totalBytes*int64(started)/int64(n) {
-			next()
-			started++
+		if len(groups) < n && size >= total*int64(len(groups))/int64(n) {
+			groups = append(groups, nil)
 		}
-		last := jobs[len(jobs)-1]
-		last.Blocks = append(last.Blocks, b.ID)
+		groups[len(groups)-1] = append(groups[len(groups)-1], b)
 		size += b.Bytes
 	}
-	return jobs
+	return groups
 }
 
-// divideByID returns a job for the replicas and n jobs with all blocks and a part of the trace ids each, so that one
-// querier sees all spans of a trace; see docs/decisions/0004.
-func divideByID(req query.Request, blocks []Block, n int) []*query.Job {
-	jobs := []*query.Job{{Request: req, Recent: true}}
-	req.ExcludedBlocks = nil
-	var all []string
-	for _, b := range blocks {
-		all = append(all, b.ID)
+// divideCounting returns jobs that count each span of the blocks once, unless a recent block has it. Blocks that overlap in
+// time may have copies of a span, so each job names the overlapping blocks of earlier jobs and leaves their spans out. If
+// that more than doubles the blocks to open, the jobs share the blocks by trace id instead.
+func divideCounting(req query.Request, recent, blocks []Block, n int) (jobs []*query.Job) {
+	req = *req.WithTokens(nil, []dedup.TokenRange{})
+	earlier, compared := slices.Clone(recent), 0
+	for _, group := range groupByTime(blocks, n) {
+		req.RecentBlocks = blockIDs(overlapping(earlier, group))
+		jobs = append(jobs, &query.Job{Request: req, Blocks: blockIDs(group)})
+		earlier, compared = append(earlier, group...), compared+len(req.RecentBlocks)
 	}
+	if compared <= len(earlier) {
+		return jobs
+	}
+	req.RecentBlocks = blockIDs(overlapping(recent, blocks))
+	return divideByID(req, blocks, n)
+}
+
+// overlapping returns the blocks that overlap the time range of a group.
+func overlapping(blocks, group []Block) (out []Block) {
+	start, end := group[0].Start, group[0].End
+	for _, b := range group {
+		start, end = min(start, b.Start), max(end, b.End)
+	}
+	for _, b := range blocks {
+		if b.Start <= end && b.End >= start {
+			out = append(out, b)
+		}
+	}
+	return out
+}
+
+// divideByID returns n jobs with all blocks and a share of the trace ids each, so that one querier sees all spans of a trace;
+// see docs/decisions/0004.
+func divideByID(req query.Request, blocks []Block, n int) (jobs []*query.Job) {
+	all := blockIDs(blocks)
 	for _, ids := range dedup.DivideIDs(n) {
 		jobs = append(jobs, &query.Job{Request: *req.WithIDs(ids), Blocks: all})
 	}

@@ -53,8 +53,8 @@ type scattered struct {
 	queriers int
 }
 
-func (s *scattered) Overlapping(string, int64, int64) []Block { return s.list }
-func (s *scattered) Healthy() []string                        { return []string{"q1", "q2", "q3"}[:s.queriers] }
+func (s *scattered) Overlapping(string, int64, int64) ([]Block, []string) { return s.list, nil }
+func (s *scattered) Healthy() []string                                    { return []string{"q1", "q2", "q3"}[:s.queriers] }
 
 func (s *scattered) Open(_ context.Context, _, id string) (columnar.Source, error) {
 	if b := s.blocks[id]; b != nil {
@@ -143,7 +143,11 @@ func scatter(t *testing.T, r *rand.Rand, otlp [][]byte) *scattered {
 		}
 		id := fmt.Sprint("b", i)
 		s.blocks[id] = built(t, &blocks[i])
-		s.list = append(s.list, Block{ID: id, Start: 1, End: end, Bytes: 1})
+		b := Block{ID: id, Start: 1, End: end, Bytes: 1}
+		if r.Intn(2) == 0 { // its spans arrived late
+			b.End, b.Received = 2, end
+		}
+		s.list = append(s.list, b)
 	}
 	return s
 }
@@ -195,6 +199,11 @@ func (d *scatterer) Span(raw []byte) error {
 	}
 	d.spans++
 	if at < len(d.blocks) {
+		if other := d.places[d.r.Intn(len(d.places))]; other != at && other < len(d.blocks) { // a copy that no merge has removed
+			if err := d.blocks[other].Span(raw); err != nil {
+				return err
+			}
+		}
 		return d.blocks[at].Span(raw)
 	}
 	var s trace.Span
@@ -380,5 +389,29 @@ func TestSpansCountOnce(t *testing.T) {
 	}
 	if points < 500 {
 		t.Errorf("only %d series compared", points)
+	}
+}
+
+// A job compares its blocks only with those of earlier jobs that overlap them in time.
+func TestJobsNameOverlappingBlocks(t *testing.T) {
+	var blocks []Block
+	for i := range int64(7) {
+		blocks = append(blocks, Block{ID: fmt.Sprint(i), Start: 90 - 10*i, End: 101 - 10*i, Bytes: 1})
+	}
+	var got []string
+	for _, job := range divideCounting(query.Request{Metrics: &metrics.Request{}}, blocks[:1], blocks[1:], 3) {
+		got = append(got, fmt.Sprint(job.Blocks, " without ", job.RecentBlocks))
+	}
+	if want := []string{"[1 2] without [0]", "[3 4] without [2]", "[5 6] without [4]"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// The first and last step of a range query reach beyond its range, and need the blocks there.
+func TestBlocksOfWholeSteps(t *testing.T) {
+	s := respond(nil, status.Error(codes.Internal, "no result is needed"))
+	call(mux(s, Config{}), "GET", "/api/metrics/query_range?q={}|rate()&start=1699999050&end=1699999950&step=100s")
+	if want := [2]int64{1699998900e9, 1700000000e9}; s.listed != want {
+		t.Errorf("listed the blocks of %v, want %v", s.listed, want)
 	}
 }

@@ -100,6 +100,7 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 			return onPartial(m)
 		}
 	}
+	w.start, w.end = plan.Range()
 	found, err := s.run(query.Request{Metrics: &req}, w)
 	if err != nil {
 		return nil, err

@@ -87,10 +87,7 @@ func (s *session) runTenant(req query.Request, w timeRange) (*result, error) {
 	if m.sum == nil {
 		return nil, m.failure
 	}
-	m.sum.Missing = append(m.sum.Missing, m.missing...)
-	if plan.skippedBlocks > 0 {
-		m.sum.Missing = append(m.sum.Missing, fmt.Sprintf("%d older blocks (read.max_blocks_per_tag_values_query)", plan.skippedBlocks))
-	}
+	m.sum.Missing = slices.Concat(m.sum.Missing, m.missing, plan.missing)
 	return plan.result(m), nil
 }
 

@@ -26,8 +26,8 @@ type inMemory struct {
 	missing []string
 }
 
-func (inMemory) Overlapping(string, int64, int64) []Block { return nil }
-func (inMemory) Healthy() []string                        { return []string{"querier-1"} }
+func (inMemory) Overlapping(string, int64, int64) ([]Block, []string) { return nil, nil }
+func (inMemory) Healthy() []string                                    { return []string{"querier-1"} }
 
 func (m inMemory) RunJob(ctx context.Context, _ string, p *query.Job) (*query.Response, error) {
 	a, err := executor.Run(ctx, &p.Request, m.sources, 1)

@@ -91,6 +91,9 @@ func (q *Querier) open(ctx context.Context, job *query.Job, plan *Plan, g *merge
 	}
 	if readsRecent || !job.WholeTraces {
 		sources = append(sources, o.Open(ctx, job.Blocks, dedup.UseAll)...)
+		if !job.Recent {
+			sources = append(sources, o.Open(ctx, job.RecentBlocks, dedup.UseRecentBlock)...)
+		}
 	} else if len(job.Blocks) > 0 {
 		older := without(job.Blocks, job.BoundaryBlocks)
 		sources = append(sources, o.Open(ctx, older, dedup.UseAll)...)

@@ -23,7 +23,8 @@ type Request struct {
 	// ExcludedBlocks lists the blocks whose spans replicas leave out of their recent data, because the blocks are read too.
 	ExcludedBlocks []string
 	// RecentBlocks lists the blocks whose spans replicas may still hold as well. One replica reads both together, so that
-	// each span counts once.
+	// each span counts once. A job that queries no replicas lists the blocks of other jobs here, and leaves out their spans
+	// or, with WholeTraces, their traces.
 	RecentBlocks []string
 	// WholeTraces requires that every trace is evaluated in one place, with all of its spans.
 	WholeTraces bool

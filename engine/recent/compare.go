@@ -1,7 +1,9 @@
 package recent
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -56,10 +58,26 @@ func (h *head) arrivals(dst []Arrival, first int) []Arrival {
 // from the bucket. Config.KeepLocal may be shorter.
 const visibleAfter = 5 * time.Minute
 
+// ErrOutdated reports spans that stayed here for much longer than usual, because the process or the bucket was down. Other
+// replicas may have put their copies into blocks that are no longer recent, so queries would count them twice. The error ends
+// when every querier reads these spans from the bucket.
+var ErrOutdated = errors.New("it holds spans from before a long outage that queriers do not read from the bucket yet")
+
+// isOutdated reports whether spans that arrived at a time, in Unix ns, are outdated if they are uploaded at another.
+func (s *Store) isOutdated(arrival int64, upload time.Time) bool {
+	return s.cfg.Upload != nil && upload.Sub(time.Unix(0, arrival)) > s.cfg.MaxAge+max(s.cfg.KeepLocal/2, time.Minute)
+}
+
+// HasOutdated reports whether [ErrOutdated] applies to spans of a tenant.
+func (s *Store) HasOutdated(tenantID string) bool {
+	return slices.ContainsFunc(s.segmentsSince(tenantID, time.Unix(0, 0)), func(a arrived) bool { return a.outdated })
+}
+
 // arrived is a segment with the first row that may have arrived since a time.
 type arrived struct {
 	columnar.Segment
-	first int
+	first    int
+	outdated bool // see [ErrOutdated]
 }
 
 // rows returns how many rows may have arrived since then.
@@ -77,8 +95,9 @@ func (s *Store) segmentsSince(tenantID string, since time.Time) []arrived {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	var out []arrived
+	now := s.cfg.Now()
 	if t.head.rows > 0 {
-		out = append(out, arrived{t.headSnapshot(), t.head.rowsSince(since.UnixNano())})
+		out = append(out, arrived{t.headSnapshot(), t.head.rowsSince(since.UnixNano()), s.isOutdated(t.head.oldest, now)})
 	}
 	for i := len(t.cuts) - 1; i >= 0; i-- {
 		c := t.cuts[i]
@@ -86,16 +105,17 @@ func (s *Store) segmentsSince(tenantID string, since time.Time) []arrived {
 			continue
 		}
 		c.shared = true
-		out = append(out, arrived{c.seg, c.head.rowsSince(since.UnixNano())})
+		out = append(out, arrived{c.seg, c.head.rowsSince(since.UnixNano()), s.isOutdated(c.head.oldest, now)})
 	}
-	visible := s.cfg.Now().Add(-min(visibleAfter, s.cfg.KeepLocal))
+	visible := now.Add(-min(visibleAfter, s.cfg.KeepLocal))
 	for i := len(t.blocks) - 1; i >= 0; i-- {
 		b := t.blocks[i]
 		if b.newest < since.UnixNano() || !b.uploaded.IsZero() && b.uploaded.Before(visible) {
 			continue
 		}
+		outdated := s.isOutdated(cmp.Or(b.meta.Received, b.meta.Created).UnixNano(), cmp.Or(b.uploaded, now))
 		for _, seg := range b.open.Segments() {
-			out = append(out, arrived{seg, 0})
+			out = append(out, arrived{seg, 0, outdated})
 		}
 	}
 	return out
@@ -156,6 +176,9 @@ func (s *segment) eachSpan(first int, wanted func(trace.ID) bool, visit func(row
 func (s *Store) SpanKeys(ctx context.Context, tenantID string, since time.Time, wanted func(trace.ID) bool, part, parts uint64) ([]uint64, error) {
 	var out []uint64
 	for _, seg := range s.segmentsSince(tenantID, since) {
+		if seg.outdated && seg.first == 0 {
+			return nil, ErrOutdated
+		}
 		err := eachSpan(ctx, seg, wanted, func(_ uint32, key uint64) bool {
 			if key%parts == part {
 				out = append(out, key)

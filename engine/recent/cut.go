@@ -336,7 +336,11 @@ func (s *Store) seal(tenantID string, c *cutHead) (*localBlock, error) {
 	if err != nil {
 		return nil, fmt.Errorf("seal block: %w", err)
 	}
-	m, err := w.Seal(tmp, c.cols, block.SealOptions{Tenant: tenantID, ID: c.id, Created: s.cfg.Now()})
+	received := c.head.newest
+	if s.isOutdated(c.head.oldest, s.cfg.Now()) { // newest may be the time of a replay
+		received = c.head.oldest
+	}
+	m, err := w.Seal(tmp, c.cols, block.SealOptions{Tenant: tenantID, ID: c.id, Created: s.cfg.Now(), Received: time.Unix(0, received)})
 	if err != nil {
 		return nil, err
 	}

@@ -22,6 +22,7 @@ func (s *Store) restore() error {
 	if err != nil {
 		return err
 	}
+	lastWrite := s.wal.LastWrite()
 	info, err := s.wal.Replay(func(rec []byte) error { return s.replay(rec, done) })
 	var damage *wal.DamageError
 	if errors.As(err, &damage) {
@@ -40,6 +41,10 @@ func (s *Store) restore() error {
 	}
 	s.segment.Store(segment)
 	for _, t := range s.tenants {
+		if t.head.rows > 0 && !lastWrite.IsZero() && s.isOutdated(lastWrite.UnixNano(), s.cfg.Now().Add(s.cfg.MaxAge)) {
+			t.head.oldest = lastWrite.UnixNano()
+			signal(s.work) // cut them before new spans arrive
+		}
 		for _, b := range t.blocks {
 			if b.after != 0 {
 				b.after = segment // its cut is somewhere before

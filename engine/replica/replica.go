@@ -97,6 +97,9 @@ func (r *Replica) missing(ctx context.Context, q *query.Request) error {
 	if err := r.check(ctx, q); err != nil && r.mayHold(q.Tenant) {
 		return err
 	}
+	if q.Confirm && r.store.HasOutdated(q.Tenant) {
+		return recent.ErrOutdated
+	}
 	if r.cfg.Follower != nil {
 		return r.cfg.Follower.Confirm(ctx, q.Tenant)
 	}

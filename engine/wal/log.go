@@ -9,9 +9,11 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/klauspost/compress/s2"
 
@@ -457,6 +459,16 @@ func (l *Log) Stats() Stats {
 		s.Oldest = l.segments[0].id.num
 	}
 	return s
+}
+
+// LastWrite returns when the segments that Open found were last written, or the zero time if that is unknown.
+func (l *Log) LastWrite() (last time.Time) {
+	for _, id := range l.found {
+		if info, err := os.Stat(l.path(id.name())); err == nil && info.ModTime().After(last) {
+			last = info.ModTime()
+		}
+	}
+	return last
 }
 
 // Close waits for the running write and closes the log. Appends that are

@@ -173,6 +173,9 @@ func functionsOf(dst []*function, m traceql.MetricExpr) ([]*function, error) {
 	return dst, nil
 }
 
+// Range returns the time range of the spans that count: that of the request, extended to whole steps.
+func (p *Plan) Range() (start, end int64) { return p.v.start, p.v.stamp(p.v.n - 1) }
+
 // Units divides the sources into independent units.
 func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.Runner) ([]*dedup.Unit, error) {
 	o := dedup.Options{
