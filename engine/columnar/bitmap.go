@@ -73,6 +73,17 @@ func (b Bitmap) Next(i uint32) (row uint32, ok bool) {
 	return uint32(w)<<6 + uint32(bits.TrailingZeros64(word)), true
 }
 
+// All yields the rows in ascending order.
+func (b Bitmap) All(yield func(row uint32) bool) {
+	for w, word := range b {
+		for ; word != 0; word &= word - 1 {
+			if !yield(uint32(w<<6 + bits.TrailingZeros64(word))) {
+				return
+			}
+		}
+	}
+}
+
 // Count returns the number of rows in the set.
 func (b Bitmap) Count() int {
 	n := 0

@@ -175,6 +175,12 @@ type ColumnStats struct {
 	Bytes    int64 // stored size
 }
 
+// Recaller is a [Segment] that never changes and has memory for results of queries. A value may disappear at any time.
+type Recaller interface {
+	Recall(key string) any
+	Remember(key string, value any, size int64)
+}
+
 // Excluder is a [Column] that can rule out a value from memory, for example by a bloom filter.
 type Excluder interface {
 	// Excludes reports whether no row has the string; false if that is unknown.

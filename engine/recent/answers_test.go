@@ -2,8 +2,10 @@ package recent
 
 import (
 	"fmt"
+	"maps"
 	"math/rand"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -74,7 +76,7 @@ func places(t *testing.T, seed int64) map[string][]columnar.Source {
 	}
 }
 
-// Every question has one answer, wherever the spans lie.
+// A search has the same result wherever the spans are, and when it is repeated: blocks then use cached pages, values and matches.
 func TestSameAnswers(t *testing.T) {
 	for seed := range int64(6) {
 		at := places(t, seed)
@@ -85,8 +87,8 @@ func TestSameAnswers(t *testing.T) {
 			if err != nil {
 				continue
 			}
-			for place, sources := range at {
-				got, err := search.Run(t.Context(), sources, req)
+			for _, place := range append(slices.Collect(maps.Keys(at)), "block", "block", "several") {
+				got, err := search.Run(t.Context(), at[place], req)
 				if err != nil || len(got.Partial) > 0 {
 					t.Fatalf("seed %d, %s in %s: %v %v", seed, req.Query, place, err, got)
 				}

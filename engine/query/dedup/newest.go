@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sort"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/budget"
@@ -100,15 +101,16 @@ func (c *divider) addNewest(s *eval.Scan, traces columnar.Bitmap, ids map[trace.
 	if err != nil {
 		return err
 	}
-	var list []candidateTrace
-	for t, ok := traces.Next(0); ok; t, ok = traces.Next(t + 1) {
-		if start := times.Start(t); (c.Start == 0 || times.End(t) >= c.Start) && (c.End == 0 || start <= c.End) {
-			list = append(list, candidateTrace{t, start})
+	list := make([]candidateTrace, 0, want+1) // the newest so far, newest first
+	for t := range traces.All {
+		start := times.Start(t)
+		if len(list) == want && start <= list[want-1].start || c.Start != 0 && times.End(t) < c.Start || c.End != 0 && start > c.End {
+			continue
 		}
+		at := sort.Search(len(list), func(i int) bool { return list[i].start < start })
+		list = slices.Insert(list, at, candidateTrace{t, start})
+		list = list[:min(len(list), want)]
 	}
-	slices.SortFunc(list, func(a, b candidateTrace) int {
-		return cmp.Or(cmp.Compare(b.start, a.start), cmp.Compare(a.number, b.number))
-	})
 	for _, t := range list {
 		if len(ids) >= want {
 			break

@@ -37,7 +37,7 @@ func newComparison(a *traceql.Attr, op traceql.Op, lit traceql.Static) (Conditio
 	if err != nil {
 		return nil, err
 	}
-	return &comparison{attr: a, matcher: m, text: a.String() + op.String() + lit.String()}, nil
+	return withRecall(&comparison{attr: a, matcher: m, text: a.String() + op.String() + lit.String()}), nil
 }
 
 func newExists(a *traceql.Attr, op traceql.Op) Condition {

@@ -193,6 +193,14 @@ func (f *rareSearch) index(b []byte) int {
 // selectCodes adds the rows of within whose code is in the set to out. The codes of other rows may be invalid, because
 // they were not read.
 func selectCodes(codes []uint32, set *codeSet, within, out columnar.Bitmap) {
+	if isSparse(within) {
+		for row := range within.All {
+			if c := codes[row]; int(c) < set.size && set.bits.Has(c) {
+				out.Set(row)
+			}
+		}
+		return
+	}
 	if set.n == 1 {
 		selectCode(codes, set.one, within, out)
 		return
@@ -216,6 +224,9 @@ func selectCodes(codes []uint32, set *codeSet, within, out columnar.Bitmap) {
 		out[w] |= hit & word
 	}
 }
+
+// isSparse reports whether visiting the rows one by one is faster than testing 64 at a time.
+func isSparse(rows columnar.Bitmap) bool { return rows.Count() < 16*len(rows) }
 
 // table returns one byte per code.
 func (s *codeSet) table() []byte {
@@ -262,6 +273,14 @@ func selectCode(codes []uint32, code uint32, within, out columnar.Bitmap) {
 
 // selectInts adds the rows of within whose number matches to out.
 func selectInts(ints []int64, m *matcher, within, out columnar.Bitmap) {
+	if isSparse(within) {
+		for row := range within.All {
+			if m.int(ints[row]) {
+				out.Set(row)
+			}
+		}
+		return
+	}
 	lo, width := uint64(m.lo), uint64(m.hi)-uint64(m.lo)
 	none := m.lo > m.hi
 	for w, word := range within {

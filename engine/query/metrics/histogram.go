@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"math"
+	"slices"
 	"sort"
 
 	"github.com/ringctl/ringctl/engine/query/eval"
@@ -69,7 +70,7 @@ func (b Bucket) Compare(o Bucket) int { return cmp.Compare(b.key(), o.key()) }
 // mergeBuckets adds the counts of two sorted lists and changes a. Most buckets of b are in a.
 func mergeBuckets(ctx context.Context, a, b []Bucket) ([]Bucket, error) {
 	if len(a) == 0 {
-		return b, nil
+		return slices.Clip(b), nil
 	}
 	var more []Bucket // only in b
 	at := 0
@@ -86,14 +87,12 @@ func mergeBuckets(ctx context.Context, a, b []Bucket) ([]Bucket, error) {
 		}
 		more = append(more, x)
 	}
-	if len(more) == 0 {
-		return a, nil
+	end := len(a) // of the buckets that have not moved yet
+	a = append(a, more...)
+	for i, x := range slices.Backward(more) {
+		n := sort.Search(end, func(k int) bool { return a[k].key() > x.key() })
+		copy(a[n+i+1:], a[n:end])
+		a[n+i], end = x, n
 	}
-	out := make([]Bucket, 0, len(a)+len(more))
-	for _, x := range more {
-		n := sort.Search(len(a), func(i int) bool { return a[i].key() > x.key() })
-		out = append(append(out, a[:n]...), x)
-		a = a[n:]
-	}
-	return append(out, a...), ctx.Err()
+	return a, ctx.Err()
 }

@@ -14,12 +14,6 @@ import (
 // Dashboards repeat their queries while the time range moves. The result of an immutable segment within the range stays the same,
 // apart from the position of its steps, so segments recall it.
 
-// recaller is a [columnar.Segment] that never changes and has memory for results. A value may disappear at any time.
-type recaller interface {
-	Recall(key string) any
-	Remember(key string, value any, size int64)
-}
-
 // recalled is the result of a segment for a query. It is immutable.
 type recalled struct {
 	first     int64 // number of its first step since 1970
@@ -28,7 +22,7 @@ type recalled struct {
 }
 
 // recallerOf returns the segment of a unit if all of its spans count and are within the range, else nil.
-func (p *Plan) recallerOf(u *dedup.Unit) recaller {
+func (p *Plan) recallerOf(u *dedup.Unit) columnar.Recaller {
 	info := u.Info()
 	if p.req.Instant || info.Start <= p.v.start || info.End > p.v.stamp(p.v.n-1) {
 		return nil
@@ -38,14 +32,14 @@ func (p *Plan) recallerOf(u *dedup.Unit) recaller {
 			return nil
 		}
 	}
-	seg, _ := u.Whole().(recaller)
+	seg, _ := u.Whole().(columnar.Recaller)
 	return seg
 }
 
 func (p *Plan) recallKey() string { return fmt.Sprintf("%d %d %s", p.v.step, p.exemplars, p.req.Query) }
 
 // recall returns the result that remember kept, or nil.
-func (p *Plan) recall(ctx context.Context, seg recaller) (*Result, error) {
+func (p *Plan) recall(ctx context.Context, seg columnar.Recaller) (*Result, error) {
 	known, ok := seg.Recall(p.recallKey()).(*recalled)
 	if !ok {
 		return nil, nil
@@ -56,7 +50,7 @@ func (p *Plan) recall(ctx context.Context, seg recaller) (*Result, error) {
 }
 
 // remember keeps a result unless values are missing because of damage.
-func (p *Plan) remember(ctx context.Context, seg recaller, info *columnar.Info, r *Result) {
+func (p *Plan) remember(ctx context.Context, seg columnar.Recaller, info *columnar.Info, r *Result) {
 	if len(columnar.DamageFrom(ctx).Notes()) > 0 {
 		return
 	}

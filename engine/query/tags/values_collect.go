@@ -285,7 +285,11 @@ func (c *valueCollector) vector(s *eval.Scan, typ columnar.Type, rows columnar.B
 		}
 		c.add(x)
 	}
-	if err := eachValue(s, v, rows, one); err != nil {
+	if used != nil && v.Rows == nil && v.Lists == nil && v.Present == nil { // one code per row, the usual case
+		for row := range rows.All {
+			used.Set(v.Codes[row])
+		}
+	} else if err := eachValue(s, v, rows, one); err != nil {
 		return err
 	}
 	for code, ok := used.Next(1); ok && !c.done(); code, ok = used.Next(code + 1) {
