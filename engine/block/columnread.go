@@ -3,8 +3,6 @@ package block
 import (
 	"bytes"
 	"context"
-	"fmt"
-	"math"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
@@ -106,8 +104,8 @@ func (c *columnReader) Dict(ctx context.Context) (*columnar.Dict, error) {
 	return d, nil
 }
 
-// Read implements columnar.Column. If all pages of a column are cached already when
-// it is read whole, the result replaces them in the cache.
+// Read implements columnar.Column. The first read of a column decodes what is requested
+// and caches its pages. A later read of the whole column replaces them with the values.
 func (c *columnReader) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
 	dst.Reset()
 	switch {
@@ -123,11 +121,10 @@ func (c *columnReader) Read(ctx context.Context, within columnar.Bitmap, dst *co
 		share(v, dst)
 		return nil
 	}
-	if c.form == traceForm || c.s.shouldReadAll(c.n, within) {
+	again := c.s.cachedPages(c.n) != nil
+	if c.form == traceForm || again && c.s.shouldReadAll(c.n, within) {
 		within = nil
 	}
-	cached := c.s.cachedPages(c.n)
-	again := cached != nil && !slices.ContainsFunc(cached, func(b parquet.Body) bool { return b.Size() == 0 })
 	whole, err := c.read(ctx, within, dst)
 	if err != nil || !again || !whole {
 		return err
@@ -248,18 +245,6 @@ func (s *segment) decodeDict(n int, buf []byte) (*columnar.Dict, error) {
 	}
 	s.b.cache.put(s.key(n), d, int64(size))
 	return d, nil
-}
-
-// rawColumn is a column as decoded from its pages.
-type rawColumn struct {
-	rows    int // rows of the segment
-	leaf    *parquet.Leaf
-	v       *parquet.Values
-	dict    *columnar.Dict
-	sparse  bool // v.Rows lists the rows with a value; otherwise all rows have one
-	partial bool // pages or rows are missing from v
-	narrow  bool // only a few rows of each page were decoded
-	lost    bool // values are missing because of damage
 }
 
 // read decodes the pages of a column that have a row in within (nil for all) and
@@ -399,6 +384,9 @@ func (s *segment) decode(ctx context.Context, sc *scratch, r *rawColumn, n int, 
 	if r.dict != nil {
 		entries = r.dict.Len()
 	}
+	if !r.partial {
+		r.v.Grow(r.leaf, ch)
+	}
 	var failed error
 	for i := range pages {
 		p := &pages[i]
@@ -424,9 +412,13 @@ func (s *segment) decode(ctx context.Context, sc *scratch, r *rawColumn, n int, 
 			continue
 		}
 		if r.sparse && r.leaf.List == "" && (!r.leaf.Optional || ch.Nulls == 0) {
+			r.v.Rows = slices.Grow(r.v.Rows, to-from)
 			for k := from; k < to; k++ {
 				r.v.Rows = append(r.v.Rows, uint32(k))
 			}
+		}
+		if r.narrow {
+			r.v.Keep(before, within)
 		}
 	}
 	if failed != nil {
@@ -474,7 +466,7 @@ func requestedPages(pages []parquet.PageInfo, within columnar.Bitmap) (first, la
 	return first, last, all
 }
 
-// narrow reports whether the requested rows of the pages are close together.
+// narrow reports whether the requested rows of the pages are few or close together.
 func narrow(within columnar.Bitmap, pages []parquet.PageInfo) bool {
 	rows, decoded := 0, 0
 	for i := range pages {
@@ -483,7 +475,7 @@ func narrow(within columnar.Bitmap, pages []parquet.PageInfo) bool {
 			rows, decoded = rows+p.Rows, decoded+to-from
 		}
 	}
-	return 4*decoded < rows
+	return 4*decoded < rows || 8*within.Count() < rows
 }
 
 // window returns the rows of a page from the first to the last one in within.
@@ -506,108 +498,4 @@ func window(within columnar.Bitmap, p *parquet.PageInfo) (from, to int) {
 
 func overlaps(within columnar.Bitmap, p *parquet.PageInfo) bool {
 	return within.AnyIn(uint32(p.First), uint32(p.First+p.Rows))
-}
-
-// complete reports whether every row has a value.
-func (r *rawColumn) complete() bool { return !r.sparse || len(r.v.Rows) == r.rows }
-
-// vector converts the raw column to dst.
-func (r *rawColumn) vector(t columnar.Type, dst *columnar.Vector) {
-	if t&columnar.Array != 0 {
-		copy(dst.UseLists(len(r.v.Lens)+1), listOffsets(r.v.Lens))
-		t = t.Elem()
-	}
-	switch {
-	case r.dict != nil:
-		r.codes(dst)
-	case t == columnar.Float:
-		out := dst.UseFloats(len(r.v.Ints))
-		for i, v := range r.v.Ints {
-			out[i] = parquet.Float(v)
-		}
-		r.setRows(dst)
-	case r.leaf.Kind.IsInt():
-		copy(dst.UseInts(len(r.v.Ints)), r.v.Ints)
-		r.setRows(dst)
-	default:
-		p := &r.v.Plain
-		if len(p.Offsets) == 0 {
-			p.Offsets = append(p.Offsets, 0)
-		}
-		arena, offsets := dst.UseStrings(len(p.Arena), len(p.Offsets))
-		copy(arena, p.Arena)
-		copy(offsets, p.Offsets)
-		r.setRows(dst)
-	}
-}
-
-// setRows makes the vector sparse unless every row has a value.
-func (r *rawColumn) setRows(dst *columnar.Vector) {
-	if !r.complete() {
-		copy(dst.UseRows(len(r.v.Rows)), r.v.Rows)
-	}
-}
-
-// codes sets the codes of dst, one for each row if the column is dense.
-func (r *rawColumn) codes(dst *columnar.Vector) {
-	dst.Dict = r.dict
-	switch {
-	case r.complete():
-		copy(dst.UseCodes(len(r.v.Codes)), r.v.Codes)
-	case dst.Lists != nil || len(r.v.Codes)*8 < r.rows:
-		copy(dst.UseCodes(len(r.v.Codes)), r.v.Codes)
-		copy(dst.UseRows(len(r.v.Rows)), r.v.Rows)
-	default:
-		out := dst.UseCodes(r.rows)
-		clear(out)
-		for i, row := range r.v.Rows {
-			out[row] = r.v.Codes[i]
-		}
-	}
-}
-
-// ints converts the raw column to plain integers.
-func (r *rawColumn) ints(dst *columnar.Vector) {
-	out := dst.UseInts(max(len(r.v.Ints), len(r.v.Codes)))
-	copy(out, r.v.Ints)
-	for i, k := range r.v.Codes {
-		out[i] = r.dict.Ints[k-1]
-	}
-	r.setRows(dst)
-}
-
-// direct converts a column of small integers without nulls to direct codes.
-func (r *rawColumn) direct(dst *columnar.Vector) error {
-	if r.dict != nil && r.dict.Ints == nil || r.leaf.Kind != parquet.Int32 {
-		return fmt.Errorf("%w: column %s", parquet.ErrDamaged, r.leaf.Name)
-	}
-	out := dst.UseCodes(r.rows)
-	if r.lost {
-		clear(out)
-	}
-	value := func(i int) uint32 {
-		if r.dict != nil {
-			return uint32(int32(r.dict.Ints[r.v.Codes[i]-1]))
-		}
-		return uint32(int32(r.v.Ints[i]))
-	}
-	if !r.sparse {
-		for i := range out {
-			out[i] = value(i)
-		}
-		return nil
-	}
-	for i, row := range r.v.Rows {
-		out[row] = value(i)
-	}
-	return nil
-}
-
-// floatBits is the inverse of parquet.Float for a dictionary.
-func floatBits(f []float64) []int64 {
-	out := make([]int64, len(f))
-	for i, v := range f {
-		out[i] = int64(math.Float64bits(v))
-	}
-	return out
 }

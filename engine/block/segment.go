@@ -189,16 +189,11 @@ func (s *segment) Traces(ctx context.Context) (*columnar.Traces, error) {
 
 // readTraces reads the column of trace ids. Some of its bytes may be prefetched.
 func (s *segment) readTraces(ctx context.Context, fetched *byteRanges) (*columnar.Traces, error) {
-	var v columnar.Vector
-	err := s.readPages(columnar.WithDamage(ctx, nil), ColTraceID, nil, fetched, func(r *rawColumn) error {
-		r.vector(columnar.Bytes, &v)
-		return nil
-	})
 	var t *columnar.Traces
-	if err == nil {
-		t, err = s.parseTraces(&v)
-		err = s.b.wrapError(s.location(ColTraceID), err)
-	}
+	err := s.readPages(columnar.WithDamage(ctx, nil), ColTraceID, nil, fetched, func(r *rawColumn) (err error) {
+		t, err = s.parseTraces(&columnar.Vector{Dict: r.dict, Codes: r.v.Codes})
+		return s.b.wrapError(s.location(ColTraceID), err)
+	})
 	if err != nil { // without trace ids, no row can be used
 		return nil, cmp.Or(s.loseRows(ctx, 0, s.info.Rows, err), err)
 	}

@@ -12,15 +12,10 @@ import (
 	"github.com/ringctl/ringctl/engine/durable"
 )
 
-// Sizes of row groups. A trace lookup reads one row group whole, so 65,536 rows
-// of about 40 bytes stay well under 4 MB; the size matters little to anything
-// else.
-const (
-	// GroupRows is the default number of rows after which a row group ends. A trace
-	// lookup reads one row group whole: 65,536 rows of about 40 bytes stay well under 4
-	// MB. The size matters little for anything else.
-	GroupRows = 65536
-)
+// GroupRows is the default number of rows after which a row group ends. A trace
+// lookup reads one row group whole: 65,536 rows of about 40 bytes stay well under 4
+// MB. The size matters little for anything else.
+const GroupRows = 65536
 
 // WriterOptions configures a Writer.
 type WriterOptions struct {

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
+	"slices"
 
 	"github.com/klauspost/compress/zstd"
 	"github.com/parquet-go/parquet-go/format"
@@ -48,6 +49,43 @@ func (v *Values) Truncate(m Mark) {
 		v.Plain.Offsets = v.Plain.Offsets[:m.strings+1]
 		v.Plain.Arena = v.Plain.Arena[:v.Plain.Offsets[m.strings]]
 	}
+}
+
+// Grow makes room for the numbers or codes of a whole chunk.
+func (v *Values) Grow(l *Leaf, c *ChunkInfo) {
+	const most = 1 << 17 // the metadata may be damaged
+	switch n := int(min(c.Values-c.Nulls, most)); {
+	case c.HasDict():
+		v.Codes = slices.Grow(v.Codes, n)
+	case l.Kind.IsInt():
+		v.Ints = slices.Grow(v.Ints, n)
+	}
+}
+
+// Keep removes the numbers or codes after a position whose row is not in a bitmap. v must list its rows and hold no lists.
+func (v *Values) Keep(m Mark, bitmap []uint64) {
+	rows := v.Rows[m.rows:]
+	kept := len(rows)
+	switch kept {
+	case len(v.Ints) - m.ints:
+		kept = keep(rows, v.Ints[m.ints:], bitmap)
+		v.Ints = v.Ints[:m.ints+kept]
+	case len(v.Codes) - m.codes:
+		kept = keep(rows, v.Codes[m.codes:], bitmap)
+		v.Codes = v.Codes[:m.codes+kept]
+	}
+	v.Rows, v.Count = v.Rows[:m.rows+kept], m.count+kept
+}
+
+// keep moves the rows of a bitmap and their values to the front, and returns their number.
+func keep[T any](rows []uint32, values []T, bitmap []uint64) (n int) {
+	for i, row := range rows {
+		if bitmap[row>>6]>>(row&63)&1 != 0 {
+			rows[n], values[n] = row, values[i]
+			n++
+		}
+	}
+	return n
 }
 
 // Decoder decodes pages. It is not safe for concurrent use and reuses its buffers.

@@ -143,13 +143,13 @@ func decodeDeltaBlock(out []int64, src []byte, prev int64) ([]byte, error) {
 			}
 			continue
 		}
-		prev = unpackDelta(mini, src[:nb], w, low, prev)
+		prev = unpackDelta(mini, src, w, low, prev)
 		src = src[nb:]
 	}
 	return src, nil
 }
 
-// unpackDelta decodes a miniblock of w-bit deltas and returns the last value.
+// unpackDelta decodes the miniblock of w-bit deltas at the start of src and returns the last value.
 func unpackDelta(out []int64, src []byte, w int, low, prev int64) int64 {
 	mask := uint64(1)<<w - 1
 	if w == 64 {

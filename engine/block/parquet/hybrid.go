@@ -29,7 +29,11 @@ func indexWidth(n int) int {
 // result of indexWidth.
 func appendHybrid(dst []byte, vals []uint32, width int) []byte {
 	start, i := 0, 0
-	for i < len(vals) {
+	for i+minRun <= len(vals) {
+		if v := vals[i]; (v^vals[i+1])|(v^vals[i+minRun/2])|(v^vals[i+minRun-1]) != 0 { // no run starts here
+			i++
+			continue
+		}
 		r := runLength(vals[i:])
 		pad := -(i - start) & 7
 		if r-pad < minRun {
@@ -95,9 +99,9 @@ func appendPacked(dst []byte, vals []uint32, width int) []byte {
 			binary.LittleEndian.PutUint32(out[4*i:], v)
 		}
 	default: // 1, 2 and 4 bits divide a byte
-		per := 8 / width
 		for i, v := range vals {
-			out[i/per] |= byte(v) << (i % per * width)
+			bit := i * width
+			out[bit>>3] |= byte(v) << (bit & 7)
 		}
 	}
 	return dst
@@ -168,9 +172,10 @@ func unpack(out []uint32, src []byte, width int) {
 			out[i] = binary.LittleEndian.Uint32(src[4*i:])
 		}
 	case 1, 2, 4:
-		per, mask := 8/width, uint32(1)<<width-1
+		mask := uint32(1)<<width - 1
 		for i := range out {
-			out[i] = uint32(src[i/per]) >> (i % per * width) & mask
+			bit := i * width
+			out[i] = uint32(src[bit>>3]) >> (bit & 7) & mask
 		}
 	default:
 		var acc uint64
