@@ -6,6 +6,7 @@ import (
 
 type counters struct {
 	missing     prometheus.Gauge
+	bytes       prometheus.Counter
 	repaired    prometheus.Counter
 	unconfirmed prometheus.Counter
 }
@@ -16,11 +17,13 @@ func newMetrics(reg prometheus.Registerer, behind func() float64) *counters {
 			Help: "Spans that this replica lacks and is copying from others."}),
 		repaired: prometheus.NewCounter(prometheus.CounterOpts{Name: "tempod_replica_repaired_spans_total",
 			Help: "Spans that this replica had missed and copied from others."}),
+		bytes: prometheus.NewCounter(prometheus.CounterOpts{Name: "tempod_replica_reconciliation_bytes_total",
+			Help: "Bytes of the requests and responses with which this replica compares and copies spans."}),
 		unconfirmed: prometheus.NewCounter(prometheus.CounterOpts{Name: "tempod_replica_unconfirmed_queries_total",
 			Help: "Queries for which this replica could not confirm that it has all spans."}),
 	}
 	if reg != nil {
-		reg.MustRegister(m.missing, m.repaired, m.unconfirmed, prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "tempod_replica_peers_behind",
+		reg.MustRegister(m.bytes, m.missing, m.repaired, m.unconfirmed, prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "tempod_replica_peers_behind",
 			Help: "Other replicas that may have spans which this one has not copied yet."}, behind))
 	}
 	return m

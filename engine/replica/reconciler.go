@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
@@ -93,9 +94,10 @@ type Reconciler struct {
 
 // link describes another replica.
 type link struct {
-	id   string
-	addr atomic.Pointer[string]
-	busy chan struct{} // holds one value while an exchange runs
+	id    string
+	addr  atomic.Pointer[string]
+	bytes prometheus.Counter
+	busy  chan struct{} // holds one value while an exchange runs
 
 	// Reconciler.mu guards these.
 	seen   time.Time         // in the ring
@@ -160,7 +162,7 @@ func (r *Reconciler) reachable() []*link {
 		}
 		l := r.links[i.ID]
 		if l == nil {
-			l = &link{id: i.ID, busy: make(chan struct{}, 1), missing: map[string]int64{}, gained: r.owned}
+			l = &link{id: i.ID, bytes: r.m.bytes, busy: make(chan struct{}, 1), missing: map[string]int64{}, gained: r.owned}
 			r.links[i.ID] = l
 		}
 		l.addr.Store(&i.Addr)
@@ -240,10 +242,11 @@ func (r *Reconciler) refresh(ctx context.Context, l *link, since time.Time, sett
 }
 
 // call calls another replica and notes whether it can be reached.
-func call[Request, Reply any](ctx context.Context, l *link, timeout time.Duration, f func(context.Context, string, Request) (Reply, error), req Request) (Reply, error) {
+func call[Request, Reply proto.Message](ctx context.Context, l *link, timeout time.Duration, f func(context.Context, string, Request) (Reply, error), req Request) (Reply, error) {
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	reply, err := f(limited, *l.addr.Load(), req)
+	l.bytes.Add(float64(proto.Size(req) + proto.Size(reply)))
 	if err == nil || ctx.Err() == nil {
 		l.failed.Store(err != nil)
 	}
