@@ -4,7 +4,8 @@
 //
 // go run ./bench/e2e -tempod bin/tempod -spans 2000000
 //
-// With -kafka, spans take the Kafka write path through a broker, whose CPU time does not count.
+// With -kafka, spans take the Kafka write path through a broker, whose CPU time does not count. With -split, each
+// component runs in a process of its own.
 //
 // To compare machines, CPU time is given in yardsticks: one is the CPU time that the official protobuf library needs to
 // decode the same spans once. Reads /proc.

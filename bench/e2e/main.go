@@ -31,6 +31,8 @@ type config struct {
 	block     int           // spans at which a replica cuts a block
 	env       []string      // of tempod
 	kafka     string        // address of a broker
+	split     bool          // one process per component
+	generator bool
 }
 
 func main() {
@@ -47,6 +49,8 @@ func main() {
 	flag.DurationVar(&c.age, "age", 20*time.Second, "max_block_duration of the ingester")
 	flag.IntVar(&c.block, "block", 1<<17, "max_block_spans of the ingester")
 	flag.StringVar(&c.kafka, "kafka", "", "use the Kafka write path with the broker at `ADDRESS`")
+	flag.BoolVar(&c.split, "split", false, "run one process per component, without replication, and show the CPU time of each")
+	flag.BoolVar(&c.generator, "generator", true, "generate span metrics and service graphs, as tempod does by default")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	err := run(ctx, c, os.Stdout, os.Stderr)
@@ -84,7 +88,7 @@ func run(ctx context.Context, c config, out, progress io.Writer) (err error) {
 		return err
 	}
 	fmt.Fprintf(progress, "one yardstick is %.2f s of CPU\n", yard.Seconds())
-	s, err := start(ctx, c)
+	s, err := newServer(c)
 	if err != nil {
 		return err
 	}
@@ -93,7 +97,7 @@ func run(ctx context.Context, c config, out, progress io.Writer) (err error) {
 	if err := t.measure(ctx, c, s, load, progress); err != nil {
 		return fmt.Errorf("%w\ntempod said:\n%s", err, s.logEnd())
 	}
-	return t.print(out, c, s)
+	return t.print(out, c)
 }
 
 // table contains the measured values.
@@ -101,9 +105,10 @@ type table struct {
 	yard           time.Duration
 	truth          *gen.Truth
 	sent           sent
-	ingest, settle time.Duration // CPU time until the last acknowledgement, and until all blocks are merged
-	peak           int64         // bytes, including merging
-	complete       [2]int        // complete traces right after the acknowledgement, and after merging
+	ingest, settle time.Duration   // CPU time until the last acknowledgement, and until all blocks are merged
+	components     []time.Duration // CPU time of each process since its start
+	peak           int64           // bytes, including merging
+	complete       [2]int          // complete traces right after the acknowledgement, and after merging
 	checked        int
 	blocks         blocks
 	recent         []result // before the blocks were merged
@@ -112,7 +117,9 @@ type table struct {
 
 func (t *table) measure(ctx context.Context, c config, s *server, load string, progress io.Writer) error {
 	base := withinHour(time.Now())
-	var err error
+	if err := s.start(ctx, c); err != nil {
+		return err
+	}
 	before, err := s.cpu()
 	if err != nil {
 		return err
@@ -148,15 +155,24 @@ func (t *table) measure(ctx context.Context, c config, s *server, load string, p
 	if t.settle, err = s.cpuSince(before + looked); err != nil {
 		return err
 	}
-	if t.peak, err = s.peak(); err != nil {
+	if t.peak, err = sum(s, (*process).peak); err != nil {
 		return err
+	}
+	for _, p := range s.processes {
+		cpu, err := p.cpu()
+		if err != nil {
+			return err
+		}
+		t.components = append(t.components, cpu)
 	}
 	fmt.Fprintf(progress, "settled in %d blocks\n", t.blocks.visible)
 	if t.complete[1], err = s.verify(ctx, t.truth.IDs, t.checked); err != nil {
 		return err
 	}
-	t.results, err = s.measure(ctx, c, t.truth, base)
-	return err
+	if t.results, err = s.measure(ctx, c, t.truth, base); err != nil || c.split {
+		return err
+	}
+	return s.measureCold(ctx, c, t.results)
 }
 
 // withinHour returns a start for the load such that it ends by now and lies within one hour, because blocks of
@@ -170,7 +186,7 @@ func withinHour(now time.Time) time.Time {
 	return base
 }
 
-func (t *table) print(out io.Writer, c config, s *server) error {
+func (t *table) print(out io.Writer, c config) error {
 	var b strings.Builder
 	yards := func(d time.Duration) string { return fmt.Sprintf("%.2f yardsticks", d.Seconds()/t.yard.Seconds()) }
 	fmt.Fprintf(&b, "%d spans in %d traces, %d bytes each, over %s; one yardstick = %.2f s = %.2f s a million spans\n\n",
@@ -178,14 +194,19 @@ func (t *table) print(out io.Writer, c config, s *server) error {
 	row := func(name, value, goal string) { fmt.Fprintf(&b, "| %s | %s | %s |\n", name, value, goal) }
 	b.WriteString("| | measured | at most |\n|---|---|---|\n")
 	row("CPU from socket to last ack", yards(t.ingest), "")
-	row("CPU from socket to settled, merged blocks", yards(t.settle), "1.6 yardsticks")
+	row("CPU from socket to settled, merged blocks", yards(t.settle), "1.0 yardsticks")
+	if c.split {
+		for i, target := range c.targets() {
+			row("CPU of the "+target, yards(t.components[i]), "")
+		}
+	}
 	row("peak memory, merging included", fmt.Sprintf("%d MB", t.peak>>20), "400 MB")
 	row("on disk", fmt.Sprintf("%.1f B/span", float64(t.blocks.bytes)/float64(t.truth.Spans)), "40 B/span")
 	row("traces complete right after the ack", fmt.Sprintf("%d of %d", t.complete[0], t.checked), "all")
 	row("traces complete when settled", fmt.Sprintf("%d of %d", t.complete[1], t.checked), "all")
-	b.WriteString("\n| query | median | CPU | at most | results | | before merging | ratio | |\n|---|---|---|---|---|---|---|---|---|\n")
+	b.WriteString("\n| query | new process | first run | median | CPU | at most | results | | before merging | ratio | |\n|---|---|---|---|---|---|---|---|---|---|---|\n")
 	for i, a := range t.results {
-		fmt.Fprintf(&b, "| %s | %.1f ms | %.1f ms | %s | %d | %s | %s |\n", a.name, ms(a.median), ms(a.cpu), a.goal(), a.count, a.verdict(), t.beside(i))
+		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s | %d | %s | %s |\n", a.name, ms(a.cold), ms(a.first), ms(a.median), ms(a.cpu), ms(a.limit), a.count, a.verdict(), t.beside(i))
 	}
 	b.WriteString("\n| column | B/span |\n|---|---|\n")
 	for _, l := range t.blocks.columns {
@@ -201,7 +222,13 @@ func (t *table) beside(i int) string {
 		return "| |"
 	}
 	r := t.recent[i]
-	return fmt.Sprintf("%.1f ms | %.1f | %s", ms(r.median), r.median.Seconds()/t.results[i].median.Seconds(), r.verdict())
+	return fmt.Sprintf("%s | %.1f | %s", ms(r.median), r.median.Seconds()/t.results[i].median.Seconds(), r.verdict())
 }
 
-func ms(d time.Duration) float64 { return d.Seconds() * 1e3 }
+// ms formats a time for a table cell, which is empty for 0.
+func ms(d time.Duration) string {
+	if d == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%.1f ms", d.Seconds()*1e3)
+}

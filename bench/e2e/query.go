@@ -3,12 +3,15 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	tracev1 "go.opentelemetry.io/proto/otlp/trace/v1"
@@ -74,15 +77,9 @@ type query struct {
 // result is the measured result of a query.
 type result struct {
 	query
-	median, cpu time.Duration
+	cold, first time.Duration // as the first query of a process, and after the queries before it
+	median, cpu time.Duration // when it is repeated
 	count       int
-}
-
-func (a *result) goal() string {
-	if a.limit == 0 {
-		return ""
-	}
-	return fmt.Sprintf("%g ms", ms(a.limit))
 }
 
 // verdict reports whether the number of results is correct.
@@ -124,8 +121,9 @@ func queries(truth *gen.Truth, base time.Time) []query {
 	search("structural_rare", `{resource.service.name="frontend" && duration>1s} >> {span.db.system="postgresql" && status=error}`, 20, 25, -1)
 	search("count_gt5_all", `{resource.service.name="cart"} | count()>5`, everything, 25, truth.CartOver5)
 	add("tags", "/api/v2/search/tags?"+at[1:], 3, -1, countTags)
+	add("tag_values_filtered", "/api/v2/search/tag/name/values?q="+url.QueryEscape(`{resource.service.name="checkout"}`)+at, 1, -1, countValues)
 	metrics("m_rate_by_service", `{} | rate() by (resource.service.name)`, 5)
-	metrics("m_quantile99", `{} | quantile_over_time(duration,.99)`, 8)
+	metrics("m_quantile99", `{} | quantile_over_time(duration,.99)`, 10)
 	return out
 }
 
@@ -146,6 +144,11 @@ func countTraces(b []byte) (int, error) {
 func countSeries(b []byte) (int, error) {
 	v, err := decode[struct{ Series []json.RawMessage }](b)
 	return len(v.Series), err
+}
+
+func countValues(b []byte) (int, error) {
+	v, err := decode[struct{ TagValues []json.RawMessage }](b)
+	return len(v.TagValues), err
 }
 
 func countTags(b []byte) (n int, err error) {
@@ -169,24 +172,20 @@ func (s *server) measure(ctx context.Context, c config, truth *gen.Truth, base t
 		for i := range warmUp + c.runs {
 			var err error
 			if i == warmUp {
-				if before, err = s.fine(); err != nil {
+				if before, err = s.cpu(); err != nil {
 					return nil, err
 				}
 			}
-			began := time.Now()
-			status, body, err := s.get(ctx, q.path, "")
-			took := time.Since(began)
-			if err != nil || status != http.StatusOK && status != http.StatusNotFound {
-				return nil, fmt.Errorf("%s: status %d: %s: %w", q.name, status, body, err)
+			took, err := s.run(ctx, &a)
+			if err != nil {
+				return nil, err
 			}
-			if a.count, err = q.count(body); err != nil {
-				return nil, fmt.Errorf("%s: %w", q.name, err)
-			}
+			a.first = cmp.Or(a.first, took)
 			if i >= warmUp {
 				times = append(times, took)
 			}
 		}
-		after, err := s.fine()
+		after, err := s.cpu()
 		if err != nil {
 			return nil, err
 		}
@@ -195,4 +194,39 @@ func (s *server) measure(ctx context.Context, c config, truth *gen.Truth, base t
 		out = append(out, a)
 	}
 	return out, nil
+}
+
+// run runs a query once and counts its results.
+func (s *server) run(ctx context.Context, r *result) (time.Duration, error) {
+	began := time.Now()
+	status, body, err := s.get(ctx, r.path, "")
+	took := time.Since(began)
+	if err != nil || status != http.StatusOK && status != http.StatusNotFound {
+		return 0, fmt.Errorf("%s: status %d: %s: %w", r.name, status, body, err)
+	}
+	if r.count, err = r.query.count(body); err != nil {
+		return 0, fmt.Errorf("%s: %w", r.name, err)
+	}
+	return took, nil
+}
+
+// measureCold restarts the server before each run of the searches with limit 20, and keeps the median of three.
+func (s *server) measureCold(ctx context.Context, c config, results []result) (err error) {
+	for i := range results {
+		if !strings.HasSuffix(results[i].name, "_20") {
+			continue
+		}
+		var times [3]time.Duration
+		for k := range times {
+			if err = errors.Join(s.stop(), s.start(ctx, c)); err != nil {
+				return err
+			}
+			if times[k], err = s.run(ctx, &results[i]); err != nil {
+				return err
+			}
+		}
+		slices.Sort(times[:])
+		results[i].cold = times[1]
+	}
+	return nil
 }

@@ -3,30 +3,26 @@
 package main
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 )
 
-// server is a tempod process started by this program.
+// server is one tempod process, or one per component.
 type server struct {
-	cmd    *exec.Cmd
-	stdin  io.Closer
-	log    logBuffer
-	addr   map[string]string // by the names in the log line of the start
-	data   string            // directory of the blocks
-	client *http.Client
+	processes []*process
+	log       logBuffer
+	addr      map[string]string // of the receivers and the API
+	data      string            // directory of the blocks
+	client    *http.Client
 }
 
 type logBuffer struct {
@@ -51,7 +47,7 @@ func (s *server) logEnd() string {
 // settings make tempod merge blocks soon; everything else has its default.
 const settings = `
 storage: {trace: {blocklist_poll: 2s}}
-ingester: {max_block_duration: %s, max_block_spans: %d}
+ingester: {max_block_duration: %s, max_block_spans: %d, lifecycler: {ring: {replication_factor: 1}}}
 backend_worker: {compaction: {compaction_cycle: 2s, compaction_settle: %[1]s}}
 `
 
@@ -60,54 +56,76 @@ distributor: {write_path: kafka}
 ingest: {kafka: {address: %q, topic: e2e-%d, auto_create_topic_default_partitions: 1}}
 `
 
-// start runs tempod on free ports.
-func start(ctx context.Context, c config) (*server, error) {
-	s := &server{data: filepath.Join(c.dir, "data", "blocks"), client: &http.Client{Timeout: 2 * time.Minute}, addr: map[string]string{}}
-	file := filepath.Join(c.dir, "tempod.yaml")
-	config := fmt.Appendf(nil, settings, c.age, c.block)
+const (
+	withoutGenerator = "overrides: {defaults: {metrics_generator: {processors: []}}}\n"
+	clusterSettings  = "memberlist: {bind_addr: [127.0.0.1]}\n"
+)
+
+// targets lists the processes to start. The distributor is the first, the query-frontend the last.
+func (c config) targets() []string {
+	if !c.split {
+		return []string{"all"}
+	}
+	targets := []string{"distributor", "ingester"}
 	if c.kafka != "" {
-		config = fmt.Appendf(config, kafkaSettings, c.kafka, time.Now().UnixNano())
+		targets = []string{"distributor", "live-store", "block-builder"}
 	}
-	if err := os.WriteFile(file, config, 0o600); err != nil {
-		return nil, err
+	if c.generator {
+		targets = append(targets, "metrics-generator")
 	}
-	s.cmd = exec.CommandContext(ctx, c.tempod, "--config.file", file, "--data.dir", filepath.Join(c.dir, "data"), "--stop-on-stdin-eof",
-		"--server.http-listen-port", "0", "--server.grpc-listen-port", "0", "--otlp.grpc-endpoint", "127.0.0.1:0", "--otlp.http-endpoint", "127.0.0.1:0",
-		"--memberlist.bind-port", "0")
-	s.cmd.Env = append(os.Environ(), c.env...)
-	s.cmd.Stderr = &s.log
-	var err error
-	if s.stdin, err = s.cmd.StdinPipe(); err != nil {
-		return nil, err
-	}
-	stdout, err := s.cmd.StdoutPipe()
-	if err != nil {
-		return nil, err
-	}
-	if err := s.cmd.Start(); err != nil {
-		return nil, fmt.Errorf("start %s (make build makes it): %w", c.tempod, err)
-	}
-	line, err := bufio.NewReader(stdout).ReadString('\n')
-	if err != nil || !strings.HasPrefix(line, "tempod ready") {
-		return nil, errors.Join(fmt.Errorf("%s did not start: %q, %s", c.tempod, line, s.logEnd()), err, s.stop())
-	}
-	for _, field := range strings.Fields(line) {
-		if name, value, ok := strings.Cut(field, "="); ok {
-			s.addr[name] = value
-		}
-	}
-	if err := s.await(ctx, "ready", func() (bool, error) {
-		status, _, err := s.get(ctx, "/ready", "")
-		return status == http.StatusOK, err
-	}); err != nil {
-		return nil, errors.Join(err, s.stop())
-	}
-	return s, nil
+	return append(targets, "backend-worker", "querier", "query-frontend")
 }
 
-// stop terminates tempod and waits for it.
-func (s *server) stop() error {
-	return errors.Join(s.stdin.Close(), s.cmd.Wait())
+// newServer writes the configuration.
+func newServer(c config) (*server, error) {
+	text := fmt.Appendf(nil, settings, c.age, c.block)
+	if c.kafka != "" {
+		text = fmt.Appendf(text, kafkaSettings, c.kafka, time.Now().UnixNano())
+	}
+	if !c.generator {
+		text = append(text, withoutGenerator...)
+	}
+	if c.split {
+		text = append(text, clusterSettings...)
+	}
+	s := &server{data: filepath.Join(c.dir, "data", "blocks"), client: &http.Client{Timeout: 2 * time.Minute}}
+	return s, os.WriteFile(filepath.Join(c.dir, "tempod.yaml"), text, 0o600)
+}
+
+// start starts the processes and waits until they are ready. Call stop also after an error.
+func (s *server) start(ctx context.Context, c config) error {
+	for i, target := range c.targets() {
+		args := []string{"--config.file", filepath.Join(c.dir, "tempod.yaml"), "--instance.id", target + "-0",
+			"--data.dir", filepath.Join(c.dir, "data", target), "--storage.local-path", s.data}
+		if i > 0 {
+			args = append(args, "--memberlist.join", s.processes[0].addr["gossip"])
+		}
+		p, err := startProcess(ctx, c, target, &s.log, args...)
+		if err != nil {
+			return err
+		}
+		s.processes = append(s.processes, p)
+	}
+	s.addr = maps.Clone(s.processes[0].addr)
+	for _, p := range s.processes {
+		s.addr["http"] = p.addr["http"]
+		if err := s.await(ctx, p.target, func() (bool, error) {
+			status, _, err := s.get(ctx, "/ready", "")
+			return status == http.StatusOK, err
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// stop terminates the processes.
+func (s *server) stop() (err error) {
+	for _, p := range s.processes {
+		err = errors.Join(err, p.stop())
+	}
+	s.processes = nil
+	return err
 }
 
 // timeout bounds every wait.
@@ -148,68 +166,22 @@ func (s *server) get(ctx context.Context, path, accept string) (status int, body
 	return res.StatusCode, body, errors.Join(err, res.Body.Close())
 }
 
-// cpu returns the CPU time of the server, in steps of 10 ms.
-func (s *server) cpu() (time.Duration, error) { return cpuOf(strconv.Itoa(s.cmd.Process.Pid)) }
+// sum adds up a measure of all processes.
+func sum[T ~int64](s *server, of func(*process) (T, error)) (total T, err error) {
+	for _, p := range s.processes {
+		v, err := of(p)
+		if err != nil {
+			return 0, err
+		}
+		total += v
+	}
+	return total, nil
+}
+
+// cpu returns the CPU time of all processes.
+func (s *server) cpu() (time.Duration, error) { return sum(s, (*process).cpu) }
 
 func (s *server) cpuSince(before time.Duration) (time.Duration, error) {
 	now, err := s.cpu()
 	return now - before, err
-}
-
-// cpuOf reads user and system time from /proc.
-func cpuOf(process string) (time.Duration, error) {
-	raw, err := os.ReadFile("/proc/" + process + "/stat")
-	if err != nil {
-		return 0, fmt.Errorf("CPU time is read from /proc: %w", err)
-	}
-	fields := strings.Fields(string(raw[bytes.LastIndexByte(raw, ')')+1:]))
-	var ticks int64
-	for _, f := range fields[11:13] {
-		n, err := strconv.ParseInt(f, 10, 64)
-		if err != nil {
-			return 0, err
-		}
-		ticks += n
-	}
-	return time.Duration(ticks) * 10 * time.Millisecond, nil
-}
-
-// fine returns the CPU time of all running threads in ns.
-func (s *server) fine() (time.Duration, error) {
-	files, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", s.cmd.Process.Pid))
-	if err != nil || len(files) == 0 {
-		return s.cpu()
-	}
-	var sum time.Duration
-	for _, f := range files {
-		raw, err := os.ReadFile(f)
-		if errors.Is(err, os.ErrNotExist) {
-			continue
-		}
-		if err != nil {
-			return 0, err
-		}
-		first, _, _ := strings.Cut(string(raw), " ")
-		n, err := strconv.ParseInt(first, 10, 64)
-		if err != nil {
-			return 0, err
-		}
-		sum += time.Duration(n)
-	}
-	return sum, nil
-}
-
-// peak returns the largest resident size so far.
-func (s *server) peak() (int64, error) {
-	raw, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.cmd.Process.Pid))
-	if err != nil {
-		return 0, err
-	}
-	for line := range strings.Lines(string(raw)) {
-		if rest, ok := strings.CutPrefix(line, "VmHWM:"); ok {
-			kb, err := strconv.ParseInt(strings.Fields(rest)[0], 10, 64)
-			return kb << 10, err
-		}
-	}
-	return 0, errors.New("/proc has no peak memory")
 }
