@@ -3,6 +3,7 @@ package distributor
 import (
 	"context"
 	"fmt"
+	"sync"
 
 	"github.com/ringctl/ringctl/engine/spanlog"
 	"github.com/ringctl/ringctl/engine/tenant"
@@ -16,6 +17,8 @@ type SpanLog interface {
 
 // maxRecord bounds the value of a record. Tempo uses the same limit.
 const maxRecord = 15_983_616
+
+var encoders = sync.Pool{New: func() any { return new(spanlog.Encoder) }}
 
 // storeInLog writes each trace of a batch to the partition that the partition ring assigns to it.
 func (d *Distributor) storeInLog(ctx context.Context, tenantID string, l tenant.Limits, b *trace.Batch) error {
@@ -37,7 +40,7 @@ func (d *Distributor) storeInLog(ctx context.Context, tenantID string, l tenant.
 		}
 		e := open[partition]
 		if e == nil {
-			e = &spanlog.Encoder{}
+			e = encoders.Get().(*spanlog.Encoder)
 			open[partition] = e
 		}
 		otlp = b.AppendTrace(otlp[:0], t)
@@ -48,6 +51,7 @@ func (d *Distributor) storeInLog(ctx context.Context, tenantID string, l tenant.
 	}
 	for partition, e := range open {
 		records = append(records, spanlog.Record{Partition: partition, Value: e.Take()})
+		encoders.Put(e)
 	}
 	return d.deps.SpanLog.Write(ctx, tenantID, records)
 }

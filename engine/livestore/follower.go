@@ -59,6 +59,8 @@ type Follower struct {
 	store *recent.Store
 	log   *slog.Logger
 
+	decoded []byte // memory for the spans of the current record
+
 	position atomic.Int64 // offset of the next record
 	newest   atomic.Int64 // timestamp of the last record, Unix ns
 	caughtUp atomic.Bool  // with what the log contained at the start
@@ -155,7 +157,8 @@ func (f *Follower) add(ctx context.Context, e spanlog.Entry) error {
 		f.section = e.Section
 		f.mu.Unlock()
 	}
-	otlp, err := spanlog.Decode(nil, e.Value)
+	otlp, err := spanlog.Decode(f.decoded[:0], e.Value)
+	f.decoded = otlp
 	for err == nil && len(otlp) > 0 {
 		if err = f.store.Push(ctx, e.Tenant, otlp); err == nil || spanlog.Damaged(err) {
 			break

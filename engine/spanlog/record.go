@@ -1,8 +1,10 @@
 package spanlog
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
 
@@ -30,10 +32,10 @@ func (e *Encoder) Add(id trace.ID, otlp []byte) {
 // Len returns the size of the value so far.
 func (e *Encoder) Len() int { return len(e.value) }
 
-// Take returns the value and starts a new one.
+// Take returns a copy of the value and starts a new one in the same memory.
 func (e *Encoder) Take() []byte {
-	v := e.value
-	e.value = nil
+	v := bytes.Clone(e.value)
+	e.value = e.value[:0]
 	return v
 }
 
@@ -42,6 +44,7 @@ var errRecord = errors.New("not a Tempo push request")
 // Decode appends the spans of a record's value to dst as one OTLP message. Messages of repeated fields can be
 // concatenated, so the spans are copied as they are.
 func Decode(dst, value []byte) ([]byte, error) {
+	dst = slices.Grow(dst, len(value))
 	for len(value) > 0 {
 		num, typ, n := protowire.ConsumeTag(value)
 		if n < 0 {

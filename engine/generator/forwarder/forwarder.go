@@ -25,7 +25,8 @@ import (
 // Ring publishes the current snapshot of the generator ring.
 type Ring interface{ Ring() *ring.Ring }
 
-// Pusher gives spans to the generator at an address. It returns when they are counted. Errors carry gRPC codes.
+// Pusher gives spans to the generator at an address. It returns when they are counted, and does not keep them.
+// Errors carry gRPC codes.
 type Pusher interface {
 	PushSpans(ctx context.Context, addr, tenantID string, otlp []byte) error
 }
@@ -72,6 +73,9 @@ type batch struct {
 	otlp   []byte
 	spans  int
 }
+
+// batches reuses the memory of batches that were sent.
+var batches = sync.Pool{New: func() any { return new(batch) }}
 
 // fullBatch is the size from which on a batch takes no more exports.
 const fullBatch = 1 << 20
@@ -161,7 +165,8 @@ func (f *Forwarder) enqueue(addr, tenantID string, b *trace.Batch, keep func(t i
 		last = q.batches[n-1]
 	}
 	if last == nil || last.tenant != tenantID || len(last.otlp) >= fullBatch {
-		last = &batch{tenant: tenantID}
+		last = batches.Get().(*batch)
+		*last = batch{tenant: tenantID, otlp: last.otlp[:0]}
 		q.batches = append(q.batches, last)
 	}
 	before := len(last.otlp)
@@ -207,6 +212,7 @@ func (f *Forwarder) send(addr string, q *queue) {
 		f.release(b)
 		f.metrics.pushes.Inc()
 		if err == nil {
+			batches.Put(b)
 			backoff = firstBackoff
 			continue
 		}
