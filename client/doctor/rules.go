@@ -1,13 +1,20 @@
 package doctor
 
 import (
+	"slices"
+
 	"github.com/ringctl/ringctl/client/model"
 )
 
 // table returns all rules in the order in which they are applied. Their texts are the pages in docs/doctor.
 func table() []Rule {
+	return slices.Concat(availabilityRules(), lifecycleRules(), layoutRules(), gossipRules(), partitionRules(), kafkaRules())
+}
+
+// availabilityRules returns the rules that check quorums and the health of instances.
+func availabilityRules() []Rule {
 	return []Rule{
-		// This rule comes first, because it suppresses findings of the rules below.
+		// This rule comes first, because it suppresses findings of later rules.
 		{ID: "zone-restart", Severity: model.Warning, Title: "One zone is restarting or has just failed", view: zoneRestart,
 			Why:  "All unhealthy, leaving or joining instances are in one zone, and every quorum is intact. This is normal during a rolling restart, and for the first minutes after losing a zone. An instance that stays down for longer than five minutes after its heartbeat timeout, or joins for longer than 15 minutes, is reported by itself.",
 			Cure: "Wait until the zone is healthy before stopping anything else: ringctl wait --for=healthy."},
@@ -32,6 +39,12 @@ func table() []Rule {
 		{ID: "empty-ring", Severity: model.Critical, Title: "A ring has no instances", ring: emptyRing,
 			Why:  "The key exists, but no instance does the work of the ring.",
 			Cure: "Start an instance. An unused ring keeps its empty key until all processes have restarted."},
+	}
+}
+
+// lifecycleRules returns the rules that check heartbeats and the states of instances.
+func lifecycleRules() []Rule {
+	return []Rule{
 		{ID: "future-heartbeat", Severity: model.Critical, Title: "A heartbeat is dated in the future", ring: futureHeartbeat,
 			Why:  "The clock of an instance was wrong. Every node considers the entry healthy until that date and ignores all updates, including its removal on a server's ring page.",
 			Cure: "Give the instance a new id, then force the removal of the old entry: ringctl forget --force. The old id cannot register again before that date. Alternatively, stop all nodes at the same time."},
@@ -47,6 +60,12 @@ func table() []Rule {
 		{ID: "stuck-joining", Severity: model.Warning, Title: "An instance has been JOINING or PENDING for a long time", ring: stuckJoining,
 			Why:  "It registered more than 15 minutes ago and sends heartbeats, but accepts no writes. Often its readiness check waits for an unhealthy instance.",
 			Cure: "Check for unhealthy instances in the same ring, then read the log of the instance."},
+	}
+}
+
+// layoutRules returns the rules that check tokens, addresses and zones.
+func layoutRules() []Rule {
+	return []Rule{
 		{ID: "no-tokens", Severity: model.Warning, Title: "An ACTIVE instance has no tokens", ring: noTokens,
 			Why:  "Other instances of the ring have tokens. Without tokens it receives no keys.",
 			Cure: "Delete its tokens file and restart it."},
@@ -74,6 +93,12 @@ func table() []Rule {
 		{ID: "uneven-ownership", Severity: model.Warning, Title: "One instance owns many more keys than the others", ring: unevenOwnership,
 			Why:  "The busiest instance owns more than one and a half times the mean of its zone, usually because instances have few tokens.",
 			Cure: "Add tokens or instances: ringctl simulate --tokens 512 and --add N show the effect."},
+	}
+}
+
+// gossipRules returns the rules that check the gossip cluster and its state.
+func gossipRules() []Rule {
+	return []Rule{
 		{ID: "old-tombstone", Severity: model.Warning, Title: "An old tombstone still spreads", ring: oldTombstone,
 			Why:  "Nodes delete tombstones after five minutes. An older one comes from a node that was cut off, which may also restore removed entries.",
 			Cure: "Find the node with ringctl views and restart it."},
@@ -107,6 +132,12 @@ func table() []Rule {
 		{ID: "unreached-member", Severity: model.Warning, Title: "A running gossip node cannot be read", views: unreachable,
 			Why:  "Other nodes consider it alive, but it does not respond here: because of a firewall, a wrong advertised address, or a hanging process.",
 			Cure: "Check the process and the address it advertises."},
+	}
+}
+
+// partitionRules returns the rules that check partitions and their owners.
+func partitionRules() []Rule {
+	return []Rule{
 		{ID: "no-active-partition", Severity: model.Critical, Title: "No partition is ACTIVE", partitions: noActivePartition,
 			Why:  "All writes fail. It is a warning while a new partition has been PENDING for less than ten minutes, because that becomes ACTIVE once it has owners.",
 			Cure: "Activate a partition with a healthy owner."},
@@ -134,6 +165,12 @@ func table() []Rule {
 		{ID: "owners-in-one-zone", Severity: model.Warning, Title: "Two owners of a partition are in the same zone", partitions: ownersInOneZone,
 			Why:  "The failure of one zone stops both.",
 			Cure: "Check the zone setting of the two instances."},
+	}
+}
+
+// kafkaRules returns the rules that check the Kafka topic and its consumers.
+func kafkaRules() []Rule {
+	return []Rule{
 		{ID: "kafka-no-leader", Severity: model.Critical, Title: "A partition of the Kafka topic has no leader", views: kafkaUnavailable,
 			Why:  "No broker accepts spans for this partition or returns them. Exports with traces of the partition fail.",
 			Cure: "Start the brokers that hold its replicas."},
