@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // ApplyOptions control how a plan is applied.
@@ -165,12 +166,7 @@ func (c *Client) readBack(ctx context.Context, p *Plan, o ApplyOptions, res *Res
 		if len(res.Laggards) == 0 {
 			return nil
 		}
-		timer := time.NewTimer(pause)
-		select {
-		case <-timer.C:
-			pause = min(2*pause, maxPause)
-		case <-limit.Done():
-			timer.Stop()
+		if clock.Sleep(limit, pause) != nil {
 			if err := ctx.Err(); err != nil && errors.Is(err, context.Canceled) {
 				return err
 			}
@@ -178,6 +174,7 @@ func (c *Client) readBack(ctx context.Context, p *Plan, o ApplyOptions, res *Res
 			return model.Fail(model.CodeNotConverged, string(p.Action)+" "+p.Ring, "ringctl views shows the differences; it is safe to repeat the command",
 				"%d of %d nodes agree after %s; missing: %s", res.Converged, res.Total, o.Wait, model.JoinSome(names))
 		}
+		pause = min(2*pause, maxPause)
 	}
 }
 

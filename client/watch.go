@@ -11,6 +11,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 const (
@@ -66,11 +67,7 @@ func (c *Client) poll(ctx context.Context, note string, yield func(*model.Snapsh
 		if !yield(s, err) {
 			return
 		}
-		timer := time.NewTimer(p.next(s, c.cfg.Now()))
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
+		if clock.Sleep(ctx, p.next(s, c.cfg.Now())) != nil {
 			return
 		}
 	}

@@ -43,16 +43,16 @@ var layers = map[string]string{
 	"engine/ring/ringtest":   "engine/ring internal/script",                           // scripts and generated rings
 	"engine/ringapi":         "engine/ring engine/partition",
 	// transport
-	"engine/gossip":      "engine/security engine/naming engine/metric engine/gossip/wire",
-	"engine/gossip/wire": "engine/naming",                // messages as bytes, so that observers need no memberlist
-	"engine/kv":          "engine/ring engine/partition", // typed views of the two codecs
+	"engine/gossip":      "internal/clock engine/security engine/naming engine/metric engine/gossip/wire",
+	"engine/gossip/wire": "engine/naming",                               // messages as bytes, so that observers need no memberlist
+	"engine/kv":          "internal/clock engine/ring engine/partition", // typed views of the two codecs
 	"engine/kv/memkv":    "engine/kv",
 	"engine/kv/gossipkv": "engine/kv engine/gossip engine/ring engine/partition",
-	"engine/kv/consulkv": "engine/kv",
-	"engine/kv/etcdkv":   "engine/kv",
+	"engine/kv/consulkv": "internal/clock engine/kv",
+	"engine/kv/etcdkv":   "internal/clock engine/kv",
 	"engine/kv/kvtest":   "engine/kv engine/ring engine/partition",
 	"engine/membership":  "engine/naming engine/metric engine/ring engine/partition engine/kv engine/ringapi engine/durable", // errors and audit records of the control API
-	"engine/peer":        "engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb" + queries,
+	"engine/peer":        "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb" + queries,
 	"engine/spanlog":     "engine/tenant engine/trace engine/metric engine/ringapi engine/bucket/s3", // a secret of the configuration
 	"engine/peer/peerpb": "",
 	// storage
@@ -60,10 +60,10 @@ var layers = map[string]string{
 	"engine/folderlock":          "", // one process per folder
 	"engine/wal":                 "engine/durable engine/folderlock",
 	"engine/wal/waltest":         "engine/wal", // a disk that breaks on purpose
-	"engine/bucket":              "",
+	"engine/bucket":              "internal/clock",
 	"engine/bucket/local":        "engine/bucket engine/durable",
 	"engine/bucket/s3":           "engine/bucket",
-	"engine/bucket/rest":         "engine/bucket",
+	"engine/bucket/rest":         "internal/clock engine/bucket",
 	"engine/bucket/gcs":          "engine/bucket engine/bucket/rest",
 	"engine/bucket/azure":        "engine/bucket engine/bucket/rest engine/bucket/s3", // a secret of the configuration
 	"engine/bucket/buckettest":   "engine/bucket",
@@ -71,7 +71,7 @@ var layers = map[string]string{
 	"engine/block/parquet":       "", // Parquet pages and footers, no spans
 	"engine/recent":              "engine/metric engine/trace engine/tenant engine/columnar engine/wal engine/block engine/block/parquet engine/bucket engine/bucket/local engine/durable",
 	"engine/traceindex":          "engine/bucket engine/trace", // which blocks may contain a trace
-	"engine/catalog":             "engine/traceindex engine/panics engine/metric engine/tenant engine/bucket engine/block engine/bucket/local engine/columnar engine/trace engine/tempoblock",
+	"engine/catalog":             "internal/clock engine/traceindex engine/panics engine/metric engine/tenant engine/bucket engine/block engine/bucket/local engine/columnar engine/trace engine/tempoblock",
 	"engine/catalog/catalogtest": "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/recent engine/trace" + queries, // buckets that fail on purpose
 	"engine/compactor":           "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock",
 
@@ -112,12 +112,13 @@ var layers = map[string]string{
 	"deploy/packages":         "",
 	"deploy/helm":             "", // tests only
 	"internal/await":          "", // waits for processes in tests
+	"internal/clock":          "", // sleeps that end with a context
 	"internal/shell":          "", // command lines to paste
 	"internal/yamltree":       "", // configuration files as trees
 	"internal/script":         "", // runs text scripts as tests
 	// client and dashboard
 	"client/model":             "engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell", // judges what a node knows
-	"client":                   "client/model engine/naming engine/ring engine/partition engine/ringapi engine/gossip",
+	"client":                   "internal/clock client/model engine/naming engine/ring engine/partition engine/ringapi engine/gossip",
 	"client/kube":              "client/model engine/naming", // the pods of a cluster
 	"client/clienttest":        "client engine/ring engine/partition engine/ringapi engine/gossip engine/kv engine/kv/gossipkv engine/membership engine/ringadmin",
 	"client/clienttest/trials": "client client/model engine/gossip engine/kv/gossipkv engine/ring", // can-stop on real processes
@@ -127,7 +128,7 @@ var layers = map[string]string{
 	"tui/viewmodel":            "client/model client client/doctor tui/widget" + domain,                              // what is shown
 	"tui/screen":               "client/model client internal/shell client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
 	"tui/widget":               domain,
-	"tui/terminal":             "", // a real terminal, for tests
+	"tui/terminal":             "internal/clock", // a real terminal, for tests
 	"tui/pictures":             "tui/terminal",
 	"cmd/ringctl":              "*",
 	"cmd/ringctl/settings":     "client engine/security",                                // the cluster secret

@@ -8,6 +8,8 @@ import (
 	"log/slog"
 	"sync"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // ErrNotResponding is wrapped by errors of reads that a store did not answer in time.
@@ -175,10 +177,8 @@ func (b *Responsive) probe(name string) {
 				return
 			}
 		}
-		select {
-		case <-b.ctx.Done():
+		if clock.Sleep(b.ctx, probeInterval) != nil {
 			return
-		case <-time.After(probeInterval):
 		}
 	}
 }

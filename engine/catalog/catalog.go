@@ -16,6 +16,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // Config configures a Catalog. Zero values mean the defaults.
@@ -143,12 +144,9 @@ func (c *Catalog) Run(ctx context.Context) error {
 		if err := c.Refresh(ctx); err != nil && ctx.Err() == nil {
 			c.log.Warn("cannot list blocks, retrying", "err", err, "retry_in", c.cfg.Poll)
 		}
-		t := time.NewTimer(c.cfg.Poll - c.cfg.Poll/10 + rand.N(c.cfg.Poll/5+1))
-		select {
-		case <-ctx.Done():
-		case <-t.C:
+		if clock.Sleep(ctx, c.cfg.Poll-c.cfg.Poll/10+rand.N(c.cfg.Poll/5+1)) != nil {
+			break
 		}
-		t.Stop()
 	}
 	return nil
 }

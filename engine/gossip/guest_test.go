@@ -11,6 +11,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 func TestGuest(t *testing.T) {
@@ -87,7 +89,7 @@ func TestUnreachableGuestStaysOut(t *testing.T) {
 		if !errors.Is(err, ErrUnreachable) {
 			t.Errorf("got %v", err)
 		}
-		if err := pause(t.Context(), time.Minute); err != nil {
+		if err := clock.Sleep(t.Context(), time.Minute); err != nil {
 			t.Fatal(err)
 		}
 		for _, n := range nodes {
@@ -114,7 +116,7 @@ func TestGuestAccusesNobody(t *testing.T) {
 		nw.setDown("10.9.9.9", true)
 		await(t, "the guest is given up", 5*time.Minute, func() bool { return len(nodes[0].Members()) == 4 && len(nodes[3].Members()) == 4 })
 		nw.setDown("10.9.9.9", false)
-		if err := pause(t.Context(), 10*time.Minute); err != nil {
+		if err := clock.Sleep(t.Context(), 10*time.Minute); err != nil {
 			t.Fatal(err)
 		}
 		for _, n := range nodes {

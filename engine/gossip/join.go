@@ -9,6 +9,8 @@ import (
 	"net"
 	"slices"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // The errors with which Run fails at start.
@@ -153,7 +155,7 @@ func (c *Cluster) checkAdvertised(ctx context.Context) error {
 	var certificate *tls.CertificateVerificationError
 	view, err := d.Pull(ctx, addr)
 	for again := 0; err != nil && ctx.Err() == nil && !errors.Is(err, ErrTimeout) && again < checksAgain; again++ {
-		if pause(ctx, checkPause) == nil { // a single exchange may fail under load
+		if clock.Sleep(ctx, checkPause) == nil { // a single exchange may fail under load
 			view, err = d.Pull(ctx, addr)
 		}
 	}
@@ -238,7 +240,7 @@ func (c *Cluster) fastJoin(ctx context.Context) error {
 		if joined >= want || !c.cfg.AbortIfClusterFastJoinFails || try >= c.cfg.MaxJoinRetries {
 			break
 		}
-		if err := pause(ctx, jitter(backoff)); err != nil {
+		if err := clock.Sleep(ctx, jitter(backoff)); err != nil {
 			return err
 		}
 		backoff = min(2*backoff, c.cfg.MaxJoinBackoff)
@@ -295,7 +297,7 @@ func (c *Cluster) fullJoin(ctx context.Context) error {
 			c.log.Error("gossip: joining failed", "err", err, "abort", c.cfg.AbortIfClusterJoinFails)
 			return err
 		}
-		if pause(ctx, jitter(backoff)) != nil {
+		if clock.Sleep(ctx, jitter(backoff)) != nil {
 			return nil
 		}
 		backoff = min(2*backoff, c.cfg.MaxJoinBackoff)
@@ -311,7 +313,7 @@ func (c *Cluster) rejoin(ctx context.Context) {
 	if c.cfg.RejoinInterval <= 0 || len(names) == 0 {
 		return
 	}
-	for pause(ctx, jitter(c.cfg.RejoinInterval)) == nil {
+	for clock.Sleep(ctx, jitter(c.cfg.RejoinInterval)) == nil {
 		seeds, _ := c.seeds(ctx, names) // no other seed is not an error here
 		unknown := c.unknownMembers(seeds)
 		if len(unknown) == 0 {

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // pace contains gossip settings and the expected time to convergence.
@@ -55,7 +57,7 @@ func forgetConverges(t *testing.T, n int, p pace) {
 	await(t, "all members know each other", 10*time.Minute, func() bool {
 		return !slices.ContainsFunc(nodes, func(r *running) bool { return r.roster.count() != n })
 	})
-	if err := pause(t.Context(), 2*time.Minute); err != nil { // until the changes of the start have spread
+	if err := clock.Sleep(t.Context(), 2*time.Minute); err != nil { // until the changes of the start have spread
 		t.Fatal(err)
 	}
 	var took []time.Duration
@@ -63,7 +65,7 @@ func forgetConverges(t *testing.T, n int, p pace) {
 		id := fmt.Sprint("i", i)
 		nodes[i].set(t, id, "up")
 		await(t, "all have it", 5*time.Minute, func() bool { return allHave(nodes, id) })
-		if err := pause(t.Context(), 2*time.Second); err != nil {
+		if err := clock.Sleep(t.Context(), 2*time.Second); err != nil {
 			t.Fatal(err)
 		}
 		begin := time.Now()

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // simulate starts n nodes that join the first one, on an in-memory network with a simulated clock.
@@ -34,7 +36,7 @@ func simulate(t testing.TB, n int, change func(i int, cfg *Config)) (*lan, []*ru
 // all goroutines, so the cleanup lets time pass.
 func simLAN(t testing.TB) *lan {
 	t.Cleanup(func() {
-		if err := pause(context.Background(), time.Minute); err != nil {
+		if err := clock.Sleep(context.Background(), time.Minute); err != nil {
 			t.Error(err)
 		}
 	})
@@ -165,7 +167,7 @@ func TestSleeperBringsForgottenEntryBack(t *testing.T) {
 		nw.split(1, ip(3))
 		nodes[0].forget(t, "i1")
 		await(t, "three forgot", 3*time.Minute, func() bool { return nodes[0].view() == "" && nodes[2].view() == "" })
-		if err := pause(context.Background(), 6*time.Minute); err != nil {
+		if err := clock.Sleep(context.Background(), 6*time.Minute); err != nil {
 			t.Fatal(err)
 		}
 		nodes[0].set(t, "i2", "up") // a merge drops the old tombstone
@@ -278,7 +280,7 @@ func TestLabelMigration(t *testing.T) {
 		cfg := testConfig("10.0.0.9")
 		cfg.ClusterLabel, cfg.JoinMembers = "stranger", []string{ip(0) + ":7946"}
 		stranger := start(t, cfg, host{nw, "10.0.0.9"})
-		if err := pause(t.Context(), 2*time.Minute); err != nil {
+		if err := clock.Sleep(t.Context(), 2*time.Minute); err != nil {
 			t.Fatal(err)
 		}
 		if n := len(stranger.Members()); n != 1 {
@@ -355,7 +357,7 @@ func randomFaults(t *testing.T, rng *rand.Rand) {
 			nodes[i].set(t, id, text)
 			truth[id] = text
 		}
-		if err := pause(t.Context(), time.Duration(1+rng.IntN(2000))*time.Millisecond+time.Second); err != nil {
+		if err := clock.Sleep(t.Context(), time.Duration(1+rng.IntN(2000))*time.Millisecond+time.Second); err != nil {
 			t.Fatal(err)
 		}
 	}

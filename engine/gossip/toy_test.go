@@ -14,6 +14,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // toy is a value with the basic merge rule of rings: for each entry, the later timestamp wins.
@@ -342,7 +344,7 @@ func await(t testing.TB, what string, within time.Duration, f func() bool) {
 		if time.Now().After(end) {
 			t.Fatalf("not within %s: %s", within, what)
 		}
-		if err := pause(context.Background(), 20*time.Millisecond); err != nil {
+		if err := clock.Sleep(context.Background(), 20*time.Millisecond); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 const (
@@ -39,7 +41,7 @@ func (c *Cluster) CAS(ctx context.Context, key, codec string, f func(in Value) (
 	var last error
 	for try := range casTries {
 		if try > 0 && !errors.Is(last, ErrVersion) {
-			if err := pause(ctx, casPause); err != nil {
+			if err := clock.Sleep(ctx, casPause); err != nil {
 				return errors.Join(last, err)
 			}
 		}
@@ -75,18 +77,6 @@ func (c *Cluster) put(key, codec string, version uint64, v Value) error {
 	}
 	c.broadcast(change, true, false)
 	return nil
-}
-
-// pause waits for d or until ctx is done.
-func pause(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }
 
 // Merge merges one pair as if this node had received it, and forwards the changes. It serves explicit repairs;

@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // Retry calls attempt until it reports that its result is final, at most tries times, with a pause before each
@@ -13,7 +16,7 @@ func Retry(ctx context.Context, op string, tries int, pause func(try int) time.D
 	var last error
 	for try := range tries {
 		if try > 0 {
-			if err := Wait(ctx, pause(try)); err != nil {
+			if err := clock.Sleep(ctx, pause(try)); err != nil {
 				return errors.Join(last, err)
 			}
 		}
@@ -26,17 +29,8 @@ func Retry(ctx context.Context, op string, tries int, pause func(try int) time.D
 	return fmt.Errorf("%s: %w", op, last)
 }
 
-// Wait returns after d, or with the error of ctx if that is done first.
-func Wait(ctx context.Context, d time.Duration) error {
-	if d <= 0 {
-		return ctx.Err()
-	}
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+// Backoff returns a random delay that doubles with each try, up to limit.
+func Backoff(try int, limit time.Duration) time.Duration {
+	d := max(min(10*time.Millisecond<<min(try, 12), limit), 2)
+	return d/2 + rand.N(d/2)
 }

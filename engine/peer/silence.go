@@ -10,6 +10,8 @@ import (
 	"google.golang.org/grpc/codes"
 	healthpb "google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/status"
+
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 const (
@@ -85,10 +87,8 @@ func (c *conn) watch(ctx context.Context, cancel context.CancelCauseFunc, silent
 		wait, limit = 0, recheck
 	}
 	for {
-		select {
-		case <-ctx.Done():
+		if clock.Sleep(ctx, wait) != nil {
 			return
-		case <-time.After(wait):
 		}
 		asked, stop := context.WithTimeout(ctx, limit)
 		_, err := healthpb.NewHealthClient(c.ClientConn).Check(asked, &healthpb.HealthCheckRequest{})

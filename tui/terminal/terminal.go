@@ -16,6 +16,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // Config configures a terminal.
@@ -91,7 +93,9 @@ func (t *Terminal) Keys(ctx context.Context, keys ...string) error {
 			return err
 		}
 		if k == "Escape" {
-			pause(ctx, escapeAlone)
+			if err := clock.Sleep(ctx, escapeAlone); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -133,7 +137,7 @@ func (t *Terminal) Wait(ctx context.Context, accept func(screen string) bool) (s
 		case ctx.Err() == nil:
 			return "", err
 		}
-		if !pause(ctx, pollInterval) {
+		if clock.Sleep(ctx, pollInterval) != nil {
 			return "", fmt.Errorf("unexpected screen: %w\n%s", ctx.Err(), last)
 		}
 	}
@@ -159,18 +163,6 @@ func (t *Terminal) WaitEnd(ctx context.Context) (int, error) {
 func (t *Terminal) Close() error {
 	_, err := t.tmux(context.Background(), "kill-server")
 	return errors.Join(err, os.RemoveAll(t.dir))
-}
-
-// pause waits for d. It returns false if ctx ends first.
-func pause(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // Process is a running process.

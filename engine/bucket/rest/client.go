@@ -18,6 +18,8 @@ import (
 	"time"
 
 	"golang.org/x/oauth2"
+
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 const (
@@ -96,10 +98,8 @@ func (c *Client) Do(ctx context.Context, r Request) (*http.Response, error) {
 		if errors.As(err, &failed) && !failed.temporary() || try == attempts || ctx.Err() != nil {
 			return nil, err
 		}
-		select {
-		case <-ctx.Done():
+		if clock.Sleep(ctx, pause/2+rand.N(pause/2)) != nil {
 			return nil, err
-		case <-time.After(pause/2 + rand.N(pause/2)):
 		}
 		pause = min(2*pause, maxPause)
 	}

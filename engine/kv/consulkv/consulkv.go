@@ -12,7 +12,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"net/http"
 	"slices"
 	"time"
@@ -20,6 +19,7 @@ import (
 	"github.com/hashicorp/consul/api"
 
 	"github.com/ringctl/ringctl/engine/kv"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // Config holds the connection settings. The YAML keys are those of the `consul` block of a kvstore.
@@ -81,7 +81,7 @@ func (s *Store) Get(ctx context.Context, key string) ([]byte, error) {
 
 // CAS implements kv.Store.
 func (s *Store) CAS(ctx context.Context, key string, f func(in []byte) (out []byte, retry bool, err error)) error {
-	pause := func(try int) time.Duration { return backoff(try, s.cfg.CASRetryDelay) }
+	pause := func(try int) time.Duration { return kv.Backoff(try, s.cfg.CASRetryDelay) }
 	return kv.Retry(ctx, "consul: compare-and-swap "+key, kv.MaxTries, pause, func() (bool, error) { return s.try(ctx, key, f) })
 }
 
@@ -131,7 +131,7 @@ func (s *Store) Watch(ctx context.Context, key string, f func(value []byte) bool
 			}
 			failures, index = failures+1, 0
 			s.log.Warn("consul: watch interrupted, retrying", "key", key, "err", err)
-			if kv.Wait(ctx, backoff(failures, 5*time.Second)) != nil {
+			if clock.Sleep(ctx, kv.Backoff(failures, 5*time.Second)) != nil {
 				return
 			}
 			continue
@@ -164,7 +164,7 @@ func (s *Store) pace() func(context.Context) error {
 		due = later(due, now.Add(-burst))
 		d := due.Sub(now)
 		due = due.Add(gap)
-		return kv.Wait(ctx, d)
+		return clock.Sleep(ctx, d)
 	}
 }
 
@@ -183,10 +183,4 @@ func (s *Store) List(ctx context.Context, prefix string) ([]string, error) {
 	}
 	slices.Sort(keys)
 	return keys, nil
-}
-
-// backoff returns a random delay that doubles up to most.
-func backoff(try int, most time.Duration) time.Duration {
-	d := max(min(10*time.Millisecond<<min(try, 12), most), 2)
-	return d/2 + rand.N(d/2)
 }

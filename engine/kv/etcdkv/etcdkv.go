@@ -11,7 +11,6 @@ import (
 	"io"
 	"log/slog"
 	"math"
-	"math/rand/v2"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -22,6 +21,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/ringctl/ringctl/engine/kv"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // Config holds the connection settings. The YAML keys are those of the `etcd` block of a ring's kvstore.
@@ -169,7 +169,7 @@ func (s *Store) Watch(ctx context.Context, key string, f func(value []byte) bool
 			return
 		}
 		s.log.Warn("etcd: watch interrupted, retrying", "key", key, "err", err)
-		if kv.Wait(ctx, backoff(try+1)) != nil {
+		if clock.Sleep(ctx, backoff(try+1)) != nil {
 			return
 		}
 	}
@@ -219,8 +219,4 @@ func (s *Store) List(ctx context.Context, prefix string) ([]string, error) {
 	return keys, nil
 }
 
-// backoff returns a random delay that doubles up to two seconds.
-func backoff(try int) time.Duration {
-	d := 10 * time.Millisecond << min(try, 8)
-	return min(d, 2*time.Second)/2 + rand.N(min(d, 2*time.Second)/2)
-}
+func backoff(try int) time.Duration { return kv.Backoff(try, 2*time.Second) }
