@@ -27,9 +27,9 @@ var layers = map[string]string{
 	"engine/connlimit":       "",              // connections per remote address
 	"engine/kubernetes":      "",              // why a pod is asked to stop
 	"engine/panics":          "",              // one request that panics fails alone
-	"engine/ring":            "engine/naming",
+	"engine/ring":            "internal/humanize engine/naming",
 	"engine/partition":       "engine/ring engine/naming",
-	"engine/traceql":         "engine/trace",
+	"engine/traceql":         "internal/humanize engine/trace",
 	"engine/columnar":        "engine/trace",
 	"engine/query/budget":    "", // memory of queries
 	"engine/query/eval":      "engine/trace engine/traceql engine/columnar engine/query/budget",
@@ -41,7 +41,7 @@ var layers = map[string]string{
 	"engine/query/executor":  "engine/trace engine/panics engine/columnar" + queries,  // runs a request on several goroutines
 	"engine/query/querytest": "engine/columnar engine/trace engine/traceql" + queries, // the slow twin
 	"engine/ring/ringtest":   "engine/ring internal/script",                           // scripts and generated rings
-	"engine/ringapi":         "engine/ring engine/partition",
+	"engine/ringapi":         "internal/humanize engine/ring engine/partition",
 	// transport
 	"engine/gossip":      "internal/clock engine/security engine/naming engine/metric engine/gossip/wire",
 	"engine/gossip/wire": "engine/naming",                               // messages as bytes, so that observers need no memberlist
@@ -113,11 +113,12 @@ var layers = map[string]string{
 	"deploy/helm":             "", // tests only
 	"internal/await":          "", // waits for processes in tests
 	"internal/clock":          "", // sleeps that end with a context
+	"internal/humanize":       "", // text of messages
 	"internal/shell":          "", // command lines to paste
 	"internal/yamltree":       "", // configuration files as trees
 	"internal/script":         "", // runs text scripts as tests
 	// client and dashboard
-	"client/model":             "engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell", // judges what a node knows
+	"client/model":             "internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell", // judges what a node knows
 	"client":                   "internal/clock client/model engine/naming engine/ring engine/partition engine/ringapi engine/gossip",
 	"client/kube":              "client/model engine/naming", // the pods of a cluster
 	"client/clienttest":        "client engine/ring engine/partition engine/ringapi engine/gossip engine/kv engine/kv/gossipkv engine/membership engine/ringadmin",
@@ -125,16 +126,16 @@ var layers = map[string]string{
 	"client/doctor":            "client/model client engine/ring engine/partition engine/ringapi engine/gossip",
 	"client/history":           "client/model client engine/ring engine/partition engine/gossip",
 	"tui":                      "client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
-	"tui/viewmodel":            "client/model client client/doctor tui/widget" + domain,                              // what is shown
-	"tui/screen":               "client/model client internal/shell client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
+	"tui/viewmodel":            "client/model client client/doctor tui/widget" + domain,                                                // what is shown
+	"tui/screen":               "internal/humanize client/model client internal/shell client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
 	"tui/widget":               domain,
 	"tui/terminal":             "internal/clock", // a real terminal, for tests
 	"tui/pictures":             "tui/terminal",
 	"cmd/ringctl":              "*",
-	"cmd/ringctl/settings":     "client engine/security",                                // the cluster secret
-	"cmd/ringctl/document":     "client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
+	"cmd/ringctl/settings":     "client engine/security",                                                  // the cluster secret
+	"cmd/ringctl/document":     "internal/humanize client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
 	"cmd/ringctl/monitor":      "client/model client cmd/ringctl/document cmd/ringctl/render",
-	"cmd/ringctl/command":      "client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace",
+	"cmd/ringctl/command":      "internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace",
 	"cmd/ringctl/render":       "client engine/ring engine/partition engine/ringapi",
 	"cmd/ringctl/demo":         "client/model engine/folderlock client tui engine/trace engine/ring engine/partition engine/ringapi engine/gossip",
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // NotFound creates an error that suggests the nearest known names.
@@ -30,7 +31,7 @@ func Nearest(name string, names []string) []string {
 	var found []near
 	limit := max(2, len(name)/3)
 	for _, n := range slices.Compact(slices.Sorted(slices.Values(names))) {
-		if d := editDistance(name, n, limit); d <= limit || strings.Contains(n, name) && name != "" {
+		if d := humanize.EditDistance(name, n, limit); d <= limit || strings.Contains(n, name) && name != "" {
 			found = append(found, near{n, d})
 		}
 	}
@@ -40,29 +41,6 @@ func Nearest(name string, names []string) []string {
 		out = append(out, found[i].name)
 	}
 	return out
-}
-
-// editDistance counts insertions, deletions and replacements, up to limit.
-func editDistance(a, b string, limit int) int {
-	if d := len(a) - len(b); d > limit || -d > limit {
-		return limit + 1
-	}
-	prev := make([]int, len(b)+1)
-	for j := range prev {
-		prev[j] = j
-	}
-	for i := 1; i <= len(a); i++ {
-		diag := prev[0]
-		prev[0] = i
-		for j := 1; j <= len(b); j++ {
-			cost := diag
-			if a[i-1] != b[j-1] {
-				cost = 1 + min(diag, prev[j], prev[j-1])
-			}
-			diag, prev[j] = prev[j], cost
-		}
-	}
-	return prev[len(b)]
 }
 
 // Summary describes a quorum in a few characters.

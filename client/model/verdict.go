@@ -3,7 +3,8 @@ package model
 import (
 	"fmt"
 	"slices"
-	"strings"
+
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // problem is one problem of a ring.
@@ -119,13 +120,7 @@ func (k Kind) outage() Verdict {
 }
 
 // JoinSome joins at most four names.
-func JoinSome(names []string) string {
-	const most = 4
-	if len(names) <= most {
-		return strings.Join(names, ", ")
-	}
-	return strings.Join(names[:most], ", ") + fmt.Sprintf(" and %d more", len(names)-most)
-}
+func JoinSome(names []string) string { return humanize.List(names, 4) }
 
 // percent formats a share so that only 0 looks like nothing and only 100 looks like everything.
 func percent(p float64) string {

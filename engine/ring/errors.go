@@ -3,7 +3,8 @@ package ring
 import (
 	"errors"
 	"fmt"
-	"strings"
+
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // The errors of lookups.
@@ -60,12 +61,8 @@ func (e *UnhealthyError) Unwrap() error { return ErrTooManyUnhealthy }
 
 // list joins the first few names.
 func list(names []string) string {
-	const most = 5
-	switch {
-	case len(names) == 0:
+	if len(names) == 0 {
 		return "none"
-	case len(names) > most:
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
 	}
-	return strings.Join(names, ", ")
+	return humanize.List(names, 5)
 }

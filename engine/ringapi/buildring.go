@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // The values of [Instance.Health] and [Owner.Health].
@@ -139,24 +140,12 @@ func ringProblems(v Ring, d *ring.Desc) []string {
 	}
 	unhealthy, future := namesBy(v.Instances, Unhealthy), namesBy(v.Instances, Future)
 	add(len(future) > 0, "heartbeat in the future: %s; counts as healthy until then, even if dead", summarize(future))
-	add(len(unhealthy) > 0, "no heartbeat for more than %s: %s", formatSeconds(v.HeartbeatTimeout), summarize(unhealthy))
+	add(len(unhealthy) > 0, "no heartbeat for more than %s: %s", humanize.Duration(time.Duration(v.HeartbeatTimeout*float64(time.Second))), summarize(unhealthy))
 	if dup := d.DuplicateTokens(); len(dup) > 0 {
 		add(true, "%d tokens belong to more than one instance", len(dup))
 	}
 	add(len(v.Instances) == 0, "the ring is empty")
 	return out
-}
-
-// formatSeconds returns a duration without empty units: "1m", not "1m0s".
-func formatSeconds(seconds float64) string {
-	s := time.Duration(seconds * float64(time.Second)).String()
-	if strings.HasSuffix(s, "m0s") {
-		s = strings.TrimSuffix(s, "0s")
-	}
-	if strings.HasSuffix(s, "h0m") {
-		s = strings.TrimSuffix(s, "0m")
-	}
-	return s
 }
 
 func namesBy(instances []Instance, health string) []string {
@@ -170,13 +159,7 @@ func namesBy(instances []Instance, health string) []string {
 }
 
 // summarize joins the first few names.
-func summarize(names []string) string {
-	const most = 5
-	if len(names) <= most {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
-}
+func summarize(names []string) string { return humanize.List(names, 5) }
 
 // Page returns the JSON of the ring page. Build the view with tokens.
 func (v Ring) Page() RingPage {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // Error is a mistake in a query (HTTP 400).
@@ -73,32 +75,9 @@ func nearest(word string, candidates []string) string {
 		if strings.EqualFold(c, word) {
 			return c
 		}
-		if d := distance(word, c, dist); d <= dist && (best == "" || d < dist) {
+		if d := humanize.EditDistance(word, c, dist); d <= dist && (best == "" || d < dist) {
 			best, dist = c, d
 		}
 	}
 	return best
-}
-
-// distance returns the edit distance of two short words, or limit+1 if it is larger.
-func distance(a, b string, limit int) int {
-	if len(a) > 40 || len(b) > 40 || len(a)-len(b) > limit || len(b)-len(a) > limit {
-		return limit + 1
-	}
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := 1; i <= len(a); i++ {
-		diag := row[0]
-		row[0] = i
-		for j := 1; j <= len(b); j++ {
-			cost := diag
-			if a[i-1] != b[j-1] {
-				cost = 1 + min(diag, row[j], row[j-1])
-			}
-			diag, row[j] = row[j], cost
-		}
-	}
-	return row[len(b)]
 }

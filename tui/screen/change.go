@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/internal/shell"
 )
 
@@ -37,7 +38,7 @@ func (c Change) Same(o Change) bool {
 
 // Title names the change.
 func (c Change) Title() string {
-	ids := joinShort(c.IDs, 3)
+	ids := humanize.List(c.IDs, 3)
 	if c.Action == client.Forget || c.Action == client.RemoveOwner || c.Action == client.RemovePartition {
 		return strings.ReplaceAll(string(c.Action), "-", " ") + " " + ids
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )
@@ -238,7 +239,7 @@ func (d *Detail) views(c widget.Canvas, in *model.Instance) {
 		x := box.Text(0, y, ternary(g.sees == in.State+", "+string(in.Health), c.Theme.Text, c.Theme.Warn), g.sees)
 		box.In(x+2, y, box.W-x-2, c.Theme.Dim, count(len(g.members), "member"))
 		room := max(box.H-y-2*(len(groups)-i)+1, 1) // each group needs a line, and one for names
-		for _, l := range widget.Wrap(joinShort(g.members, 2*room), box.W-2) {
+		for _, l := range widget.Wrap(humanize.List(g.members, 2*room), box.W-2) {
 			if room--; room < 0 {
 				break
 			}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/internal/shell"
 	"github.com/ringctl/ringctl/tui/widget"
 )
@@ -191,7 +192,7 @@ func (d *Dialog) lines(t *widget.Theme, w int, env Env, spinner int) (upper, low
 			lower = d.drainProgress(t, w, spinner)
 		}
 		if missing := d.laggards(); len(missing) > 0 {
-			lower = append(lower, wrapped(t.Dim, "missing on  ", t.Text, joinShort(missing, 4), w)...)
+			lower = append(lower, wrapped(t.Dim, "missing on  ", t.Text, humanize.List(missing, 4), w)...)
 		}
 	case Done:
 		lower = append(d.outcome(t, w), nil)

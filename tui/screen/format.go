@@ -4,13 +4,12 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/tui/widget"
 )
 
@@ -163,14 +162,6 @@ func jsonText(v any) string {
 // clock formats a time in the local time zone.
 func clock(t time.Time) string { return t.Local().Format("15:04:05") }
 
-// joinShort lists the first names and counts the others.
-func joinShort(names []string, most int) string {
-	if len(names) <= most {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
-}
-
 // natural compares names, and numbers in them by value.
 func natural(a, b string) int {
 	for len(a) > 0 && len(b) > 0 {
@@ -222,16 +213,7 @@ func sign(f float64) int {
 }
 
 // states lists counts by state, the most frequent first.
-func states(m map[string]int) string {
-	names := slices.SortedFunc(maps.Keys(m), func(a, b string) int { return cmp.Or(m[b]-m[a], strings.Compare(a, b)) })
-	for i, s := range names {
-		names[i] = fmt.Sprintf("%d %s", m[s], s)
-	}
-	if len(names) == 0 {
-		return "none"
-	}
-	return strings.Join(names, ", ")
-}
+func states(m map[string]int) string { return cmp.Or(humanize.Counts(m), "none") }
 
 func tombstones(n int) string {
 	if n == 0 {

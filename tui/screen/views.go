@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )
@@ -113,7 +114,7 @@ func islandLines(p *viewmodel.Poll) []string {
 	}
 	out := make([]string, len(p.Islands))
 	for i, members := range p.Islands {
-		out[i] = fmt.Sprintf("group %d: %s: %s", i+1, count(len(members), "member"), joinShort(members, 4))
+		out[i] = fmt.Sprintf("group %d: %s: %s", i+1, count(len(members), "member"), humanize.List(members, 4))
 	}
 	return out
 }
@@ -148,10 +149,10 @@ func drawGroups(c widget.Canvas, a *model.Agreement) {
 	for i, g := range a.Groups {
 		st := ternary(i == 0, t.Text, t.Warn)
 		x = c.Spans(x, 0, widget.Span{Style: st.With(widget.Bold), Text: string(rune('A'+i%26)) + " "},
-			widget.Span{Style: st, Text: fmt.Sprintf("%d: %s", len(g.Members), joinShort(g.Members, 2))}) + 3
+			widget.Span{Style: st, Text: fmt.Sprintf("%d: %s", len(g.Members), humanize.List(g.Members, 2))}) + 3
 	}
 	if len(a.Missing) > 0 {
-		c.Spans(x, 0, widget.Span{Style: t.Bad, Text: fmt.Sprintf("%s missing on %d: %s", t.Glyph.Bad, len(a.Missing), joinShort(a.Missing, 2))})
+		c.Spans(x, 0, widget.Span{Style: t.Bad, Text: fmt.Sprintf("%s missing on %d: %s", t.Glyph.Bad, len(a.Missing), humanize.List(a.Missing, 2))})
 	}
 }
 
@@ -197,7 +198,7 @@ func disputeCell(c widget.Canvas, pl placed, d *viewmodel.Dispute) {
 		subject = strings.TrimSpace(d.Kind + " " + d.ID)
 	}
 	behind := map[string]string{"a": "most", "b": "member"}[d.Behind]
-	text := [...]string{d.Ring, subject, d.Field, d.A, joinShort(d.Members, 2), d.B, behind}[pl.index]
+	text := [...]string{d.Ring, subject, d.Field, d.A, humanize.List(d.Members, 2), d.B, behind}[pl.index]
 	st := [...]widget.Style{t.Dim, t.Strong, t.Text, t.Text, t.Warn, t.Warn, t.Dim}[pl.index]
 	c.In(pl.x, 0, pl.w, st, text)
 }
@@ -215,7 +216,7 @@ func (v *Views) explain(c widget.Canvas, p *viewmodel.Poll) {
 	}
 	f := flow{c: c, y: 1}
 	f.put(widget.Span{Style: t.Dim, Text: fmt.Sprintf("%s of %s:", d.Field, count(majority, "member"))}, widget.Span{Style: t.Strong, Text: " " + d.A})
-	f.put(widget.Span{Style: t.Dim, Text: fmt.Sprintf("of %s:", joinShort(d.Members, 4))}, widget.Span{Style: t.Warn, Text: " " + d.B})
+	f.put(widget.Span{Style: t.Dim, Text: fmt.Sprintf("of %s:", humanize.List(d.Members, 4))}, widget.Span{Style: t.Warn, Text: " " + d.B})
 	switch d.Behind {
 	case "a":
 		f.put(widget.Span{Style: t.Text, Text: "The majority has the older entry; gossip will update it."})

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/internal/shell"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
@@ -216,7 +217,7 @@ func (w *WhatIf) headline(c widget.Canvas, ring *model.Ring) {
 	c.In(x+2, 0, c.W-x-2, c.Theme.Strong, text)
 	subject := "  Press Space to stop an instance in the simulation, a for a whole zone."
 	if ids := w.stoppedIDs(ring); len(ids) > 0 {
-		subject = "  Simulation: " + joinShort(ids, 4) + " stopped. Nothing is changed."
+		subject = "  Simulation: " + humanize.List(ids, 4) + " stopped. Nothing is changed."
 	}
 	c.In(0, 1, c.W, c.Theme.Dim, subject)
 }
@@ -289,5 +290,5 @@ func partitionList(ids []int32) string {
 	for i, id := range ids {
 		text[i] = strconv.Itoa(int(id))
 	}
-	return joinShort(text, 12)
+	return humanize.List(text, 12)
 }

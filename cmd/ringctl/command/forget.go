@@ -12,7 +12,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // forgetOptions are the flags of ringctl forget.
@@ -77,7 +77,7 @@ func (o *forgetOptions) run(ctx context.Context, ring string, ids []string) erro
 
 // watchForReturn removes entries that members bring back, and reports which member did.
 func (o *forgetOptions) watchForReturn(ctx context.Context, cl *client.Client, p *client.Plan) error {
-	o.out.message("watching for %s whether the entry returns", document.Short(o.guard))
+	o.out.message("watching for %s whether the entry returns", humanize.Duration(o.guard))
 	returned := map[string]client.Resurrection{}
 	err := cl.Guard(ctx, p, o.guard, func(r client.Resurrection) {
 		if _, known := returned[r.ID+r.Member]; !known {
@@ -94,7 +94,7 @@ func (o *forgetOptions) watchForReturn(ctx context.Context, cl *client.Client, p
 	case err != nil:
 		return err
 	case len(returned) == 0:
-		o.out.message("no entry returned within %s", document.Short(o.guard.Round(time.Second)))
+		o.out.message("no entry returned within %s", humanize.Duration(o.guard.Round(time.Second)))
 	default:
 		o.out.message("the entry is gone from all views again")
 	}

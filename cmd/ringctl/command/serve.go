@@ -10,8 +10,8 @@ import (
 
 	"github.com/ringctl/ringctl/client/doctor"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // serveOptions are the flags of ringctl serve.
@@ -50,7 +50,7 @@ func (o *serveOptions) run(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("serve: %w", err)
 	}
-	o.out.message("serving http://%s/metrics, polling every %s", l.Addr(), document.Short(every))
+	o.out.message("serving http://%s/metrics, polling every %s", l.Addr(), humanize.Duration(every))
 	return monitor.NewExporter(cl, every, func(err error) { o.out.message("no view: %v", err) }, diagnose).Serve(ctx, l)
 }
 

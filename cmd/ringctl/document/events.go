@@ -15,7 +15,7 @@ func Events(found []model.Event) *render.Document {
 			tone = render.Warn
 		}
 		d.Names = append(d.Names, string(e.Kind))
-		t.Add(Instant(e.At), render.Cell{Text: string(e.Kind), Tone: tone}, e.Key, e.ID, e.From, e.To)
+		t.Add(model.FormatTime(e.At), render.Cell{Text: string(e.Kind), Tone: tone}, e.Key, e.ID, e.From, e.To)
 	}
 	return d
 }
@@ -27,6 +27,6 @@ func Event(s *model.Snapshot, e model.Event) *render.Document {
 		tone = render.Warn
 	}
 	t := &render.Table{Columns: []render.Column{{Title: "AT"}, {Title: "EVENT"}}}
-	t.Add(Instant(e.At), render.Cell{Text: e.String(), Tone: tone})
+	t.Add(model.FormatTime(e.At), render.Cell{Text: e.String(), Tone: tone})
 	return &render.Document{Kind: "Event", Data: e, View: ViewOf(s), Table: t, Names: []string{e.ID}}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // Explanation is a document of kind Explanation.
@@ -22,7 +23,7 @@ func (e *Explanation) add(format string, args ...any) {
 // ExplainQuorum explains how many replicas a key has, needs, and can lose.
 func ExplainQuorum(r *model.Ring) *Explanation {
 	e := &Explanation{Subject: r.Name}
-	e.add("Ring %s (%s) has %s, %d of them healthy (heartbeat at most %s old).", r.Name, r.Key, model.Plural(len(r.Instances), "instance"), r.HealthyCount, Short(time.Duration(r.HeartbeatTimeout)))
+	e.add("Ring %s (%s) has %s, %d of them healthy (heartbeat at most %s old).", r.Name, r.Key, model.Plural(len(r.Instances), "instance"), r.HealthyCount, humanize.Duration(time.Duration(r.HeartbeatTimeout)))
 	if r.Write == nil {
 		e.add("It only lists instances and stores no keys, so it has no quorum. It works as long as one instance is healthy.")
 		return e
@@ -74,7 +75,7 @@ func quorumText(q *model.Quorum) string {
 func ExplainMember(s *model.Snapshot, r *model.Ring, i *model.Instance) *Explanation {
 	e := &Explanation{Subject: i.ID}
 	e.add("%s in ring %s: %s, %s (%s).", i.ID, r.Name, i.State, i.Health, i.Evidence)
-	timeout := Short(time.Duration(r.HeartbeatTimeout))
+	timeout := humanize.Duration(time.Duration(r.HeartbeatTimeout))
 	switch i.Health {
 	case model.Future:
 		e.add("Its heartbeat is dated %s in the future. All members consider it healthy until then and ignore its updates.", model.FormatAge(i.Heartbeat.Sub(s.At)))
@@ -134,7 +135,7 @@ func ExplainPartition(s *model.Snapshot, r *model.PartitionRing, p *model.Partit
 		e.add("It receives no keys yet. It becomes ACTIVE automatically when it has had enough owners for a short time.")
 	}
 	if p.Locked {
-		e.add("Its state has been locked since %s and cannot change.", Instant(p.LockedSince))
+		e.add("Its state has been locked since %s and cannot change.", model.FormatTime(p.LockedSince))
 	}
 	if len(p.Owners) == 0 {
 		e.add("It has no owner.")

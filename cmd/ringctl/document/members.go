@@ -34,7 +34,7 @@ func Members(s *model.Snapshot, items []Member, withRing bool, sortBy string) (*
 	for _, m := range items {
 		d.Names = append(d.Names, m.ID)
 		row := []any{m.Ring, m.ID, stateCell(m.State), healthCell(m.Health), ago(s.At, m.Heartbeat), m.Zone, m.Addr, m.Tokens, ownText(m.Ownership, m.Tokens),
-			m.Evidence, YesNo(m.ReadOnly), YesNo(m.CountsForWrite), YesNo(m.CountsForRead), Instant(m.Heartbeat), Instant(m.Registered), versionsText(m.Versions)}
+			m.Evidence, YesNo(m.ReadOnly), YesNo(m.CountsForWrite), YesNo(m.CountsForRead), model.FormatTime(m.Heartbeat), model.FormatTime(m.Registered), versionsText(m.Versions)}
 		if pods {
 			row = append(row, podCells(m.Pod, s.At)...)
 		}

@@ -51,7 +51,7 @@ func Partitions(s *model.Snapshot, rings []*model.PartitionRing) *render.Documen
 			for _, z := range zones {
 				row = append(row, zoneOwners(&p, z))
 			}
-			t.Add(append(row, Instant(p.Since), p.Tokens, render.Cell{Text: p.Problem, Tone: VerdictTone(p.Verdict)})...)
+			t.Add(append(row, model.FormatTime(p.Since), p.Tokens, render.Cell{Text: p.Problem, Tone: VerdictTone(p.Verdict)})...)
 		}
 	}
 	d.Data = items

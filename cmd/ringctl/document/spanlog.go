@@ -26,7 +26,7 @@ func SpanLog(l *ringapi.SpanLog) *render.Document {
 			if c.Behind > 0 {
 				behind = "> " + model.FormatAge(time.Duration(c.Behind*float64(time.Second)))
 			}
-			t.Add(p.ID, fmt.Sprintf("%.1f", p.Rate), p.End, instance, c.Group, c.Offset, c.Lag, behind, Instant(c.Committed))
+			t.Add(p.ID, fmt.Sprintf("%.1f", p.Rate), p.End, instance, c.Group, c.Offset, c.Lag, behind, model.FormatTime(c.Committed))
 		}
 	}
 	for _, id := range l.Unavailable {

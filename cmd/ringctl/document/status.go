@@ -2,13 +2,13 @@ package document
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // RingStatus summarizes a ring: a document of kind RingStatusList.
@@ -52,9 +52,9 @@ func Status(s *model.Snapshot) *render.Document {
 	d := &render.Document{Kind: "RingStatusList", Data: items, View: ViewOf(s), Table: t}
 	for _, r := range items {
 		d.Names = append(d.Names, r.Name)
-		t.Add(r.Name, VerdictCell(r.Verdict), fmt.Sprintf("%d/%d", r.Healthy, r.Members), statesText(r.States), zonesText(r.Zones),
+		t.Add(r.Name, VerdictCell(r.Verdict), fmt.Sprintf("%d/%d", r.Healthy, r.Members), humanize.Counts(r.States), zonesText(r.Zones),
 			quorumCell(r.Write), quorumCell(r.Read), spreadText(r.Spread), r.Key, factorText(r.ReplicationFactor, r.Assumed),
-			Short(time.Duration(r.HeartbeatTimeout)), r.Tokens, r.Bytes, r.Hash, r.Problem)
+			humanize.Duration(time.Duration(r.HeartbeatTimeout)), r.Tokens, r.Bytes, r.Hash, r.Problem)
 	}
 	return d
 }
@@ -91,24 +91,6 @@ func StatusOfPartitions(r *model.PartitionRing) RingStatus {
 		}
 	}
 	return out
-}
-
-// statesText returns counts by state, the most frequent first: "3 ACTIVE, 1 LEAVING".
-func statesText(states map[string]int) string {
-	names := make([]string, 0, len(states))
-	for s := range states {
-		names = append(names, s)
-	}
-	slices.SortFunc(names, func(a, b string) int {
-		if d := states[b] - states[a]; d != 0 {
-			return d
-		}
-		return strings.Compare(a, b)
-	})
-	for i, n := range names {
-		names[i] = strconv.Itoa(states[n]) + " " + n
-	}
-	return strings.Join(names, ", ")
 }
 
 func zonesText(zones []string) string {

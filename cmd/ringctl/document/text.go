@@ -9,6 +9,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // VerdictTone returns the color of a verdict.
@@ -56,25 +57,6 @@ func ago(now, t time.Time) string {
 	return model.FormatAge(now.Sub(t))
 }
 
-// Instant returns a time in RFC 3339, or "-" for the zero time.
-func Instant(t time.Time) string {
-	if t.IsZero() {
-		return "-"
-	}
-	return t.UTC().Format(time.RFC3339)
-}
-
-// Short formats a duration without zero units: 1m instead of 1m0s.
-func Short(d time.Duration) string {
-	s := d.String()
-	for _, zero := range []string{"m0s", "h0m"} {
-		if len(s) > len(zero) && s[len(s)-len(zero):] == zero {
-			s = s[:len(s)-len(zero)+1]
-		}
-	}
-	return s
-}
-
 // Timeouts lists the heartbeat timeouts in use, the most common first. It returns "" without rings.
 func Timeouts(s *model.Snapshot) string {
 	rings := map[time.Duration][]string{}
@@ -88,13 +70,13 @@ func Timeouts(s *model.Snapshot) string {
 	if len(order) == 0 {
 		return ""
 	}
-	text := "heartbeat timeout " + Short(order[0])
+	text := "heartbeat timeout " + humanize.Duration(order[0])
 	for i, d := range order[1:] {
 		sep := ", "
 		if i == 0 {
 			sep = " ("
 		}
-		text += sep + Short(d) + " for " + strings.Join(rings[d], " and ")
+		text += sep + humanize.Duration(d) + " for " + strings.Join(rings[d], " and ")
 	}
 	if len(order) > 1 {
 		text += ")"
