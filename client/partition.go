@@ -169,10 +169,10 @@ func refusedMove(req PartitionRequest, entry *partition.Partition, err error) er
 	switch {
 	case errors.Is(err, partition.ErrLocked):
 		return model.Fail(model.CodeRefused, op, fmt.Sprintf("ringctl partition unlock %d", req.Partition),
-			"it has been locked since %s, in state %s", model.FormatTime(model.UnixTime(entry.StateChangeLockedTimestamp)), model.PartitionStateName(entry.State))
+			"it has been locked since %s, in state %s", model.FormatTime(model.UnixTime(entry.StateChangeLockedTimestamp)), entry.State.ShortName())
 	case errors.Is(err, partition.ErrNotAllowed):
 		return model.Fail(model.CodeRefused, op, "possible changes: PENDING -> ACTIVE or INACTIVE, ACTIVE -> INACTIVE, INACTIVE -> ACTIVE",
-			"not possible from state %s: %w", model.PartitionStateName(entry.State), err)
+			"not possible from state %s: %w", entry.State.ShortName(), err)
 	default:
 		return model.Fail(model.CodeRefused, op, "", "%w", err)
 	}
@@ -200,7 +200,7 @@ func (r *planViews) partitionChecks(p *Plan, target *model.PartitionRing, req Pa
 		}
 	case RemovePartition:
 		if entry.State != partition.Inactive {
-			add("state", Block, "it is %s; only INACTIVE partitions can be removed (ringctl partition deactivate %d)", model.PartitionStateName(entry.State), req.Partition)
+			add("state", Block, "it is %s; only INACTIVE partitions can be removed (ringctl partition deactivate %d)", entry.State.ShortName(), req.Partition)
 		} else {
 			add("state", Pass, "INACTIVE since %s", model.FormatTime(model.UnixTime(entry.StateTimestamp)))
 		}
@@ -311,7 +311,7 @@ func lacksOwner(s *model.Snapshot, key, id string) (string, bool) {
 }
 
 func describePartition(p *partition.Partition) string {
-	return fmt.Sprintf("%s since %s, %s, %s", model.PartitionStateName(p.State), model.FormatTime(model.UnixTime(p.StateTimestamp)), model.LockText(p.StateChangeLocked), model.Plural(len(p.Tokens), "token"))
+	return fmt.Sprintf("%s since %s, %s, %s", p.State.ShortName(), model.FormatTime(model.UnixTime(p.StateTimestamp)), model.LockText(p.StateChangeLocked), model.Plural(len(p.Tokens), "token"))
 }
 
 func describeOwner(o partition.Owner) string {

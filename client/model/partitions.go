@@ -9,11 +9,6 @@ import (
 	"github.com/ringctl/ringctl/engine/partition"
 )
 
-// PartitionStateName returns the short name of a state: ACTIVE, not PartitionActive.
-func PartitionStateName(s partition.State) string {
-	return strings.ToUpper(strings.TrimPrefix(s.String(), "Partition"))
-}
-
 // fillPartitions fills a partition ring. The instance rings must be filled already.
 func (s *Snapshot) fillPartitions(r *PartitionRing, d *partition.Desc, p ringSettings) {
 	r.Hash = d.TopologyHash().String()
@@ -51,7 +46,7 @@ func (s *Snapshot) fillPartitions(r *PartitionRing, d *partition.Desc, p ringSet
 			r.Tombstones++
 			continue
 		}
-		out := Partition{ID: id, State: PartitionStateName(entry.State), Since: UnixTime(entry.StateTimestamp), Locked: entry.StateChangeLocked,
+		out := Partition{ID: id, State: entry.State.ShortName(), Since: UnixTime(entry.StateTimestamp), Locked: entry.StateChangeLocked,
 			LockedSince: UnixTime(entry.StateChangeLockedTimestamp), Ownership: owned[id], Traffic: traffic[id], Owners: byPartition[id]}
 		if !out.Since.IsZero() {
 			out.Age = Duration(s.At.Sub(out.Since))
@@ -113,26 +108,18 @@ func (o *Owner) Readable() bool {
 
 // ownerOf combines an owner entry with its instance.
 func ownerOf(id string, o partition.Owner, instances map[string]*Instance) Owner {
-	out := Owner{ID: id, Instance: ownerInstance(id, o.OwnedPartition), Partition: o.OwnedPartition, Since: UnixTime(o.UpdatedTimestamp), Health: NoInstance}
+	out := Owner{ID: id, Instance: partition.InstanceOf(id, o.OwnedPartition), Partition: o.OwnedPartition, Since: UnixTime(o.UpdatedTimestamp), Health: NoInstance}
 	if i := instances[out.Instance]; i != nil {
 		out.Zone, out.Addr, out.State, out.Health = i.Zone, i.Addr, i.State, i.Health
 	}
 	return out
 }
 
-// ownerInstance returns the instance of an owner id: the id itself, or the part before "/partition".
-func ownerInstance(id string, owned int32) string {
-	if name, n, ok := partition.OwnerInstance(id); ok && n == owned {
-		return name
-	}
-	return id
-}
-
 func ownerInstances(d *partition.Desc) []string {
 	out := make([]string, 0, len(d.Owners))
 	for id, o := range d.Owners {
 		if o.State != partition.OwnerDeleted {
-			out = append(out, ownerInstance(id, o.OwnedPartition))
+			out = append(out, partition.InstanceOf(id, o.OwnedPartition))
 		}
 	}
 	return out

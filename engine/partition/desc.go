@@ -31,6 +31,11 @@ func (s State) String() string {
 	return strconv.Itoa(int(s))
 }
 
+// ShortName returns the name that users see, such as "ACTIVE".
+func (s State) ShortName() string {
+	return strings.ToUpper(strings.TrimPrefix(s.String(), "Partition"))
+}
+
 // ParseState parses the result of [State.String], and also the short form
 // without "Partition", in any case.
 func ParseState(name string) (State, bool) {

@@ -24,7 +24,7 @@ func (r *Ring) oneOf(id int32, instances *ring.Ring, op ring.Operation, now time
 func (r *Ring) healthyOwners(id int32, instances *ring.Ring, op ring.Operation, now time.Time) (healthy []*ring.Instance, unhealthy []string) {
 	timeout := instances.Config().HeartbeatTimeout
 	for _, owner := range r.owners[id] {
-		name := instanceOf(owner, id)
+		name := InstanceOf(owner, id)
 		i, ok := instances.InstanceByID(name)
 		if ok && i.IsHealthy(op, timeout, now) {
 			healthy = append(healthy, i)
@@ -35,8 +35,8 @@ func (r *Ring) healthyOwners(id int32, instances *ring.Ring, op ring.Operation, 
 	return healthy, unhealthy
 }
 
-// instanceOf returns the instance id of an owner of a partition.
-func instanceOf(owner string, partition int32) string {
+// InstanceOf returns the instance id of an owner of a partition.
+func InstanceOf(owner string, partition int32) string {
 	if name, id, ok := OwnerInstance(owner); ok && id == partition {
 		return name
 	}

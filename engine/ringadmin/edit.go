@@ -84,8 +84,8 @@ func changePartition(d *partition.Desc, id int32, r ringapi.PartitionRequest, no
 		return edit{}, &ringapi.Error{Code: ringapi.CodeNotFound, Subject: subject, Message: "unknown partition"}
 	}
 	e := edit{before: describePartition(p)}
-	if want, _ := ringapi.ParsePartitionState(r.IfState); r.IfState != "" && want != ringapi.ShortState(p.State) {
-		return e, &ringapi.Error{Code: ringapi.CodeChanged, Subject: subject, Message: "its state is now " + ringapi.ShortState(p.State)}
+	if want, _ := ringapi.ParsePartitionState(r.IfState); r.IfState != "" && want != p.State.ShortName() {
+		return e, &ringapi.Error{Code: ringapi.CodeChanged, Subject: subject, Message: "its state is now " + p.State.ShortName()}
 	}
 	if r.Lock != nil && !*r.Lock {
 		changed, err := partition.SetLock(d, id, false, now)
@@ -139,7 +139,7 @@ func removePartition(d *partition.Desc, id int32, now time.Time) (edit, error) {
 	case p.StateChangeLocked:
 		return refuse(ringapi.CodeLocked, "it is locked", fmt.Sprintf("ringctl partition unlock %d", id))
 	case p.State != partition.Inactive:
-		return refuse(ringapi.CodeNotAllowed, "it is "+ringapi.ShortState(p.State)+", only INACTIVE partitions can be removed",
+		return refuse(ringapi.CodeNotAllowed, "it is "+p.State.ShortName()+", only INACTIVE partitions can be removed",
 			fmt.Sprintf("to scale it down: ringctl partition drain %d", id))
 	case len(owners) > 0:
 		return refuse(ringapi.CodeNotAllowed, "it is owned by "+strings.Join(owners, ", "),
@@ -195,7 +195,7 @@ func partitionError(subject string, p partition.Partition, to string, err error)
 	case errors.Is(err, partition.ErrNotAllowed):
 		to, _ = ringapi.ParsePartitionState(to)
 		e.Code = ringapi.CodeNotAllowed
-		e.Message = fmt.Sprintf("a change from %s to %s is not allowed", ringapi.ShortState(p.State), to)
+		e.Message = fmt.Sprintf("a change from %s to %s is not allowed", p.State.ShortName(), to)
 		e.Hint = "allowed: PENDING to ACTIVE or INACTIVE, ACTIVE to INACTIVE, INACTIVE to ACTIVE"
 	case errors.Is(err, partition.ErrDoesNotExist):
 		e.Code, e.Message = ringapi.CodeNotFound, "unknown partition"
@@ -229,7 +229,7 @@ func describeInstance(i ring.Instance) string {
 }
 
 func describePartition(p partition.Partition) string {
-	s := fmt.Sprintf("%s since %s", ringapi.ShortState(p.State), stamp(p.StateTimestamp))
+	s := fmt.Sprintf("%s since %s", p.State.ShortName(), stamp(p.StateTimestamp))
 	if p.StateChangeLocked {
 		s += ", locked since " + stamp(p.StateChangeLockedTimestamp)
 	}

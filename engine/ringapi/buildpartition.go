@@ -21,11 +21,6 @@ type PartitionOptions struct {
 	Tokens bool
 }
 
-// ShortState returns the short name of a partition state, such as "ACTIVE".
-func ShortState(s partition.State) string {
-	return strings.ToUpper(strings.TrimPrefix(s.String(), "Partition"))
-}
-
 // BuildPartitionRing returns the view of a partition ring, calculated from its value and that of the instance
 // ring. It leaves out tombstones and shares the token slices.
 func BuildPartitionRing(d *partition.Desc, instances *ring.Desc, o PartitionOptions, now time.Time) PartitionRing {
@@ -39,7 +34,7 @@ func BuildPartitionRing(d *partition.Desc, instances *ring.Desc, o PartitionOpti
 	shares := r.Ownership()
 	for n, part := range r.Partitions() {
 		p := Partition{
-			ID: part.ID, State: ShortState(part.State), Since: unixTime(part.StateTimestamp),
+			ID: part.ID, State: part.State.ShortName(), Since: unixTime(part.StateTimestamp),
 			Locked: part.StateChangeLocked, LockedSince: unixTime(part.StateChangeLockedTimestamp),
 			NumTokens: len(part.Tokens), Ownership: shares[n].Percent, Owners: owners[part.ID],
 		}
