@@ -132,7 +132,7 @@ var layers = map[string]string{
 	"tui/terminal":             "internal/clock", // a real terminal, for tests
 	"tui/pictures":             "tui/terminal",
 	"cmd/ringctl":              "*",
-	"cmd/ringctl/settings":     "client engine/security",                                                  // the cluster secret
+	"cmd/ringctl/settings":     "engine/durable client engine/security",                                   // the cluster secret
 	"cmd/ringctl/document":     "internal/humanize client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
 	"cmd/ringctl/monitor":      "client/model client cmd/ringctl/document cmd/ringctl/render",
 	"cmd/ringctl/command":      "internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace",

@@ -77,6 +77,22 @@ func ReportProgress(ctx context.Context) {
 	}
 }
 
+// ProgressReader returns a reader that calls [ReportProgress] for each part of a body.
+func ProgressReader(ctx context.Context, body io.Reader) io.Reader { return progressReader{ctx, body} }
+
+type progressReader struct {
+	ctx  context.Context
+	body io.Reader
+}
+
+func (r progressReader) Read(p []byte) (int, error) {
+	n, err := r.body.Read(p)
+	if n > 0 {
+		ReportProgress(r.ctx)
+	}
+	return n, err
+}
+
 // begin registers a read. It fails while the store does not respond.
 func (b *Responsive) begin(ctx context.Context, name string) (context.Context, *pendingRead, error) {
 	b.mu.Lock()

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/ringctl/ringctl/engine/durable"
 )
 
 // Duration is a time.Duration written as text like "1m30s" in YAML and JSON.
@@ -137,19 +139,7 @@ func (d Dirs) Save(f *File) error {
 	if err := os.MkdirAll(d.Config, 0o700); err != nil {
 		return fmt.Errorf("write contexts: %w", err)
 	}
-	tmp, err := os.CreateTemp(d.Config, ".config-*")
-	if err != nil {
-		return fmt.Errorf("write contexts: %w", err)
-	}
-	defer os.Remove(tmp.Name()) //nolint:errcheck // renamed on success
-	_, err = tmp.Write(raw)
-	if err == nil {
-		err = tmp.Sync()
-	}
-	if err = errors.Join(err, tmp.Close()); err == nil {
-		err = os.Rename(tmp.Name(), d.Path())
-	}
-	if err != nil {
+	if err := durable.WriteFile(d.Path(), raw); err != nil {
 		return fmt.Errorf("write contexts: %w", err)
 	}
 	return nil

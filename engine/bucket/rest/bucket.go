@@ -176,22 +176,8 @@ func (b *Bucket) readRange(ctx context.Context, name string, p []byte, off int64
 	case resp.StatusCode != http.StatusPartialContent && resp.ContentLength != 0: // an empty object has no ranges
 		return 0, false, fmt.Errorf("the server ignores ranges: status %d", resp.StatusCode)
 	}
-	n, err = io.ReadFull(progressReader{ctx, resp.Body}, p)
+	n, err = io.ReadFull(bucket.ProgressReader(ctx, resp.Body), p)
 	return n, resp.ContentLength >= 0 && int64(n) >= resp.ContentLength, err
-}
-
-// progressReader reports each part of a body.
-type progressReader struct {
-	ctx  context.Context
-	body io.Reader
-}
-
-func (r progressReader) Read(p []byte) (int, error) {
-	n, err := r.body.Read(p)
-	if n > 0 {
-		bucket.ReportProgress(r.ctx)
-	}
-	return n, err
 }
 
 // List implements bucket.Bucket.

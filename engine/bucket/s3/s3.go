@@ -243,7 +243,7 @@ func (b *Bucket) readRange(ctx context.Context, name string, p []byte, off int64
 	}
 	defer body.Close()
 	bucket.ReportProgress(ctx)
-	n, err := io.ReadFull(progressReader{ctx, body}, p)
+	n, err := io.ReadFull(bucket.ProgressReader(ctx, body), p)
 	switch {
 	case err == nil:
 		return n, nil
@@ -251,20 +251,6 @@ func (b *Bucket) readRange(ctx context.Context, name string, p []byte, off int64
 		return n, io.EOF // the server sent everything it announced
 	}
 	return n, b.wrapError(ctx, "read", name, err)
-}
-
-// progressReader reports each part of a body.
-type progressReader struct {
-	ctx  context.Context
-	body io.Reader
-}
-
-func (r progressReader) Read(p []byte) (int, error) {
-	n, err := r.body.Read(p)
-	if n > 0 {
-		bucket.ReportProgress(r.ctx)
-	}
-	return n, err
 }
 
 // List implements bucket.Bucket.
