@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"hash/fnv"
+	"maps"
 	"slices"
 	"time"
 
@@ -148,11 +149,7 @@ func Plan(now time.Time, all []*block.Meta, cfg Config) []Job {
 			groups[g] = append(groups[g], m)
 		}
 	}
-	order := make([]group, 0, len(groups))
-	for g := range groups {
-		order = append(order, g)
-	}
-	slices.SortFunc(order, func(a, b group) int {
+	order := slices.SortedFunc(maps.Keys(groups), func(a, b group) int {
 		return cmp.Or(cmp.Compare(uint(a.level), uint(b.level)), cmp.Compare(b.window, a.window), cmp.Compare(a.minInputs(&cfg), b.minInputs(&cfg)))
 	})
 	references := countReferences(all)

@@ -2,6 +2,7 @@ package generator
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -75,11 +76,11 @@ func (i *instance) configure(now time.Time) {
 	mode := l.GenerateNativeHistograms
 	i.registry.Configure(registry.Config{
 		MaxSeries: l.MaxActiveSeries, MaxEntities: l.MaxActiveEntities, MaxLabelValues: l.MaxCardinalityPerLabel, MaxValueLength: c.MaxLabelValue,
-		StaleAfter: c.StaleDuration, ExemplarLabel: orDefault(l.TraceIDLabelName, "traceID"),
+		StaleAfter: c.StaleDuration, ExemplarLabel: cmp.Or(l.TraceIDLabelName, "traceID"),
 		Histograms: registry.HistogramConfig{Native: mode == "native" || mode == "both", NoClassic: mode == "native",
-			Factor: orDefault(l.NativeHistogramBucketFactor, 1.1), MaxBuckets: orDefault(l.NativeHistogramMaxBucketNumber, 100)},
+			Factor: cmp.Or(l.NativeHistogramBucketFactor, 1.1), MaxBuckets: cmp.Or(l.NativeHistogramMaxBucketNumber, 100)},
 	})
-	i.slack = orDefault(l.IngestionTimeRangeSlack.Std(), c.Slack)
+	i.slack = cmp.Or(l.IngestionTimeRangeSlack.Std(), c.Slack)
 	p := l.Processor.Over(c.Processor)
 	on := func(names ...string) bool {
 		return slices.ContainsFunc(names, func(n string) bool { return slices.Contains(l.Processors, n) })
@@ -107,15 +108,6 @@ func (i *instance) configure(now time.Time) {
 		keep = append(keep, processor.HostInfoGroup)
 	}
 	i.registry.Remove(keep...)
-}
-
-// orDefault returns v, or other when v is not set.
-func orDefault[T comparable](v, other T) T {
-	var zero T
-	if v == zero {
-		return other
-	}
-	return v
 }
 
 // push counts spans.
@@ -223,7 +215,7 @@ func (w *walker) Span(raw []byte) error {
 
 func (i *instance) due(now time.Time) bool {
 	i.mu.Lock()
-	every := orDefault(i.limits.CollectionInterval.Std(), i.g.cfg.CollectionInterval)
+	every := cmp.Or(i.limits.CollectionInterval.Std(), i.g.cfg.CollectionInterval)
 	i.mu.Unlock()
 	i.collecting.Lock()
 	defer i.collecting.Unlock()

@@ -205,9 +205,7 @@ func (m Beacons) RemoveInvalid(latest time.Time) (refused []error) {
 // Clone implements Value.
 func (m Beacons) Clone() Value {
 	out := make(Beacons, len(m))
-	for id, v := range m {
-		out[id] = v
-	}
+	maps.Copy(out, m)
 	return out
 }
 

@@ -76,9 +76,7 @@ func MergeHeartbeats(cur, in *Desc) bool {
 			return false
 		}
 	}
-	for id, i := range in.Instances {
-		cur.Instances[id] = i
-	}
+	maps.Copy(cur.Instances, in.Instances)
 	return true
 }
 

@@ -2,6 +2,7 @@ package ring
 
 import (
 	"math"
+	"slices"
 	"time"
 )
 
@@ -139,12 +140,7 @@ func (s *seenSet) has(o uint32, out []uint32) bool {
 	if s.bits != nil {
 		return s.bits[o>>6]&(1<<(o&63)) != 0
 	}
-	for _, p := range out {
-		if p == o {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(out, o)
 }
 
 // add adds the last element of out.

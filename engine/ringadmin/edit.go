@@ -3,6 +3,7 @@ package ringadmin
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -160,7 +161,7 @@ func removeOwner(d *partition.Desc, r ringapi.OwnerRemoveRequest, instances *rin
 	o, ok := d.Owners[r.Owner]
 	if !ok || o.State == partition.OwnerDeleted {
 		return edit{}, &ringapi.Error{Code: ringapi.CodeNotFound, Subject: r.Owner, Message: "unknown owner",
-			Hint: nearest(r.Owner, ownerNames(d))}
+			Hint: nearest(r.Owner, slices.Collect(maps.Keys(d.Owners)))}
 	}
 	e := edit{before: fmt.Sprintf("owner of partition %d since %s", o.OwnedPartition, stamp(o.UpdatedTimestamp))}
 	instance, _, _ := partition.OwnerInstance(r.Owner)
@@ -211,14 +212,6 @@ func activeOwners(d *partition.Desc, id int32) []string {
 		}
 	}
 	slices.Sort(out)
-	return out
-}
-
-func ownerNames(d *partition.Desc) []string {
-	var out []string
-	for name := range d.Owners {
-		out = append(out, name)
-	}
 	return out
 }
 

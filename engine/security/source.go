@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"slices"
 	"sync"
 	"time"
 )
@@ -100,7 +101,7 @@ func (s *Source) load() error {
 			return err
 		}
 	}
-	if s.files != nil && equal(files, s.files) {
+	if slices.EqualFunc(files, s.files, bytes.Equal) {
 		return nil
 	}
 	nodes, clients, err := s.build(files[0], files[1], files[2], files[3])
@@ -113,15 +114,6 @@ func (s *Source) load() error {
 	}
 	s.files, s.nodes, s.clients = files, nodes, clients
 	return nil
-}
-
-func equal(a, b [][]byte) bool {
-	for i := range a {
-		if !bytes.Equal(a[i], b[i]) {
-			return false
-		}
-	}
-	return true
 }
 
 func (s *Source) build(cert, key, ca, secret []byte) (nodes, clients *tls.Config, err error) {

@@ -12,6 +12,7 @@
 package registry
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"time"
@@ -161,17 +162,7 @@ func (r *Registry) Stats() Stats {
 		if a.Values != b.Values {
 			return b.Values - a.Values
 		}
-		return compareStrings(a.Name, b.Name)
+		return cmp.Compare(a.Name, b.Name)
 	})
 	return s
-}
-
-func compareStrings(a, b string) int {
-	switch {
-	case a < b:
-		return -1
-	case a > b:
-		return 1
-	}
-	return 0
 }
