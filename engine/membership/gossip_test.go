@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/kv/gossipkv"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // gossipMember is a node with an instance and a partition, on loopback.
@@ -74,7 +75,7 @@ func TestOverGossip(t *testing.T) {
 	all := func(what string, ok func(*ring.Ring) bool) {
 		t.Helper()
 		for n, m := range members {
-			if err := m.inst.WaitFor(ctx, ok); err != nil {
+			if err := waitFor(ctx, m.inst.Ring, ok); err != nil {
 				t.Fatalf("%s: member %d: %v, its ring: %+v", what, n, err, m.inst.Ring().Instances())
 			}
 		}
@@ -89,7 +90,7 @@ func TestOverGossip(t *testing.T) {
 		i, ok := r.InstanceByID("live-store-1")
 		return ok && i.ReadOnly
 	})
-	if err := c.part.WaitFor(ctx, func(r *partition.Ring) bool { return len(r.Owned()) == 3 }); err != nil {
+	if err := waitFor(ctx, c.part.Ring, func(r *partition.Ring) bool { return len(r.Owned()) == 3 }); err != nil {
 		t.Fatalf("partitions: %v, %v", err, c.part.Ring().Partitions())
 	}
 	if err := b.inst.Ready(); err != nil {
@@ -106,7 +107,17 @@ func TestOverGossip(t *testing.T) {
 		_, ok := r.InstanceByID("live-store-1")
 		return !ok
 	})
-	if err := c.part.WaitFor(ctx, func(r *partition.Ring) bool { return len(r.OwnersOf(1)) == 0 }); err != nil {
+	if err := waitFor(ctx, c.part.Ring, func(r *partition.Ring) bool { return len(r.OwnersOf(1)) == 0 }); err != nil {
 		t.Errorf("owner removed: %v", err)
 	}
+}
+
+// waitFor polls the snapshots of a watcher until ok accepts one.
+func waitFor[R any](ctx context.Context, snapshot func() R, ok func(R) bool) error {
+	for !ok(snapshot()) {
+		if err := clock.Sleep(ctx, time.Millisecond); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -54,10 +54,10 @@ func TestLeaveAmongMany(t *testing.T) {
 		}
 	}
 	run(inst.Run, func(ctx context.Context) error {
-		return inst.WaitFor(ctx, func(r *ring.Ring) bool { return len(r.Instances()) == 1 })
+		return waitFor(ctx, inst.Ring, func(r *ring.Ring) bool { return len(r.Instances()) == 1 })
 	})
 	run(part.Run, func(ctx context.Context) error {
-		return part.WaitFor(ctx, func(r *partition.Ring) bool { return len(r.OwnersOf(0)) == 1 })
+		return waitFor(ctx, part.Ring, func(r *partition.Ring) bool { return len(r.OwnersOf(0)) == 1 })
 	})
 	d, err := Rings(store).Get(t.Context(), inst.cfg.Key)
 	if err != nil || len(d.Instances) != 0 {

@@ -3,8 +3,10 @@ package membership
 import (
 	"context"
 	"log/slog"
+	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/ringctl/ringctl/engine/kv"
 	"github.com/ringctl/ringctl/engine/partition"
 )
@@ -14,14 +16,14 @@ type PartitionWatcher struct {
 	key   string
 	store *kv.Typed[*partition.Desc]
 	log   *slog.Logger
-	snap  snapshots[partition.Ring]
+	snap  atomic.Pointer[partition.Ring]
 }
 
 // NewPartitionWatcher returns a watcher of the partition ring under key; name is its name in metrics. The
 // snapshot is an empty ring until the first value arrives. reg may be nil.
 func NewPartitionWatcher(key, name string, store kv.Store, log *slog.Logger, reg prometheus.Registerer) (*PartitionWatcher, error) {
 	w := &PartitionWatcher{key: key, store: PartitionRings(store), log: log.With("ring", key)}
-	w.snap.publish(partition.New(&partition.Desc{}))
+	w.snap.Store(partition.New(&partition.Desc{}))
 	if err := registerPartitionRingMetrics(reg, name, w); err != nil {
 		return nil, err
 	}
@@ -29,22 +31,16 @@ func NewPartitionWatcher(key, name string, store kv.Store, log *slog.Logger, reg
 }
 
 // Ring returns the latest snapshot, never nil. It costs one atomic load.
-func (w *PartitionWatcher) Ring() *partition.Ring { return w.snap.current() }
+func (w *PartitionWatcher) Ring() *partition.Ring { return w.snap.Load() }
 
 // Key returns the ring's key in the store.
 func (w *PartitionWatcher) Key() string { return w.key }
-
-// WaitFor blocks until ok returns true for a snapshot, beginning with the current one, or until ctx is
-// done.
-func (w *PartitionWatcher) WaitFor(ctx context.Context, ok func(*partition.Ring) bool) error {
-	return w.snap.waitFor(ctx, ok)
-}
 
 // Run watches the ring until ctx is done, and returns nil.
 func (w *PartitionWatcher) Run(ctx context.Context) error {
 	w.store.Watch(ctx, w.key, func(d *partition.Desc) bool {
 		if d != nil {
-			w.snap.publish(w.snap.current().Next(d))
+			w.snap.Store(w.snap.Load().Next(d))
 		}
 		return ctx.Err() == nil
 	}, func(err error) {
