@@ -90,7 +90,9 @@ func TestOverGossip(t *testing.T) {
 		i, ok := r.InstanceByID("live-store-1")
 		return ok && i.ReadOnly
 	})
-	if err := waitFor(ctx, c.part.Ring, func(r *partition.Ring) bool { return len(r.Owned()) == 3 }); err != nil {
+	if err := waitFor(ctx, c.part.Ring, func(r *partition.Ring) bool {
+		return len(r.OwnersOf(0)) > 0 && len(r.OwnersOf(1)) > 0 && len(r.OwnersOf(2)) > 0
+	}); err != nil {
 		t.Fatalf("partitions: %v, %v", err, c.part.Ring().Partitions())
 	}
 	if err := b.inst.Ready(); err != nil {

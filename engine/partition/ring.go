@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"hash/fnv"
-	"maps"
 	"math"
 	"slices"
 	"time"
@@ -166,10 +165,6 @@ func (r *Ring) OwnersHash() uint64 {
 // OwnersOf returns the sorted owner ids of a partition, independent of their
 // health; see [OwnerInstance].
 func (r *Ring) OwnersOf(id int32) []string { return slices.Clone(r.owners[id]) }
-
-// Owned returns the sorted partition numbers that owners refer to, including
-// missing partitions.
-func (r *Ring) Owned() []int32 { return slices.Sorted(maps.Keys(r.owners)) }
 
 // Ownership is the share of the keys of one partition, among partitions in all
 // states.

@@ -192,7 +192,7 @@ func (w *world) shard(c ringtest.Command) string {
 
 func (w *world) down(c ringtest.Command) string {
 	if z, ok := c.Options["zone"]; ok {
-		return w.rebuilt(w.r.DownZone(z))
+		return w.rebuilt(w.r.Down(inZones(w.r, z)...))
 	}
 	return w.rebuilt(w.r.Down(c.Args...))
 }
@@ -201,7 +201,7 @@ func (w *world) without(c ringtest.Command) string {
 	before := w.r
 	out := ""
 	if z, ok := c.Options["zone"]; ok {
-		out = w.rebuilt(w.r.WithoutZone(z))
+		out = w.rebuilt(w.r.Without(inZones(w.r, z)...))
 	} else {
 		out = w.rebuilt(w.r.Without(c.Args...))
 	}

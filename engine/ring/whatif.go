@@ -20,11 +20,6 @@ func (r *Ring) Without(ids ...string) *Ring {
 	return r.filtered(func(i *Instance) bool { return !slices.Contains(ids, i.ID) })
 }
 
-// WithoutZone returns the ring after removing a whole zone.
-func (r *Ring) WithoutZone(zone string) *Ring {
-	return r.filtered(func(i *Instance) bool { return i.Zone != zone })
-}
-
 // Down returns the ring while these instances do not respond: they keep their
 // tokens, but their heartbeats exceed every timeout.
 func (r *Ring) Down(ids ...string) *Ring {
@@ -46,15 +41,6 @@ func (r *Ring) CheckDown(now time.Time, ids ...string) error {
 		return fmt.Errorf("queries would fail without %s: %w", list(ids), q.WholeErr)
 	}
 	return nil
-}
-
-// DownZone is [Ring.Down] for all instances of a zone.
-func (r *Ring) DownZone(zone string) *Ring {
-	return r.changed(func(i *Instance) {
-		if i.Zone == zone {
-			i.Timestamp = neverHealthy
-		}
-	})
 }
 
 // changed returns a ring whose instances f has modified in their heartbeats or

@@ -84,9 +84,9 @@ func TestWhatIfLeavesTheRingAlone(t *testing.T) {
 	tokens := r.TokenCount()
 	all := members(r)
 	r.Without("i0", "i1")
-	r.WithoutZone("z0")
+	r.Without(inZones(r, "z0")...)
 	r.Down(all...)
-	r.DownZone("z1")
+	r.Down(inZones(r, "z1")...)
 	r.WithNew(3, 10, scriptNow)
 	r.WithReplicationFactor(5)
 	r.WithTokens(4)
@@ -192,7 +192,7 @@ func TestQuorumReportStaysShort(t *testing.T) {
 		r = r.With(ring.Instance{ID: zone, Zone: zone})
 	}
 	r = r.WithNew(87, 32, scriptNow).Without("a", "b", "c")
-	q := r.DownZone("a").DownZone("b").Quorum(ring.Write, scriptNow)
+	q := r.Down(inZones(r, "a", "b")...).Quorum(ring.Write, scriptNow)
 	if q.LostKeys() != 1<<32 || q.Worst != -1 || len(q.Lost) != 65 {
 		t.Fatalf("%d keys lost, worst %d, %d groups", q.LostKeys(), q.Worst, len(q.Lost))
 	}
@@ -225,4 +225,14 @@ func TestQuorumWithALeavingZone(t *testing.T) {
 	if q.LostKeys() != 1<<32 || err == nil {
 		t.Errorf("%d keys lost, a lookup says %v", q.LostKeys(), err)
 	}
+}
+
+// inZones returns the ids of the instances in some zones.
+func inZones(r *ring.Ring, zones ...string) (ids []string) {
+	for _, i := range r.Instances() {
+		if slices.Contains(zones, i.Zone) {
+			ids = append(ids, i.ID)
+		}
+	}
+	return ids
 }

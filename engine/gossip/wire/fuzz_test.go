@@ -2,6 +2,7 @@ package wire
 
 import (
 	"bytes"
+	"io"
 	"reflect"
 	"testing"
 )
@@ -111,9 +112,7 @@ func FuzzStream(f *testing.F) {
 				t.Fatalf("%d bytes of state", len(state))
 			}
 		case MsgUser:
-			if msg, err := ReadUser(r, 1<<16); err == nil && len(msg) > 1<<16 {
-				t.Fatalf("%d bytes of message", len(msg))
-			}
+			_ = skipMessage(io.MultiReader(bytes.NewReader(kind), r), 1<<16) // must not panic
 		case MsgError:
 			if ReadError(r) == nil {
 				t.Fatal("an error message is no error")

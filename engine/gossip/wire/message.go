@@ -226,27 +226,6 @@ func HostPort(ip net.IP, port int) string {
 	return netip.AddrPortFrom(a.Unmap(), uint16(port)).String()
 }
 
-// ReadUser reads a user message of a stream after its type byte.
-func ReadUser(r io.Reader, limit int) ([]byte, error) {
-	size := -1
-	err := (&mpReader{r: r, left: maxHeader}).fields(func(name string, v any) {
-		if name == "UserMsgLen" {
-			size = mpInt(v)
-		}
-	})
-	if err != nil {
-		return nil, fmt.Errorf("user message header: %w", err)
-	}
-	if size < 0 || size > limit {
-		return nil, fmt.Errorf("user message of %d bytes, at most %d allowed", size, limit)
-	}
-	b, err := (&mpReader{r: r, left: size}).take(size)
-	if err != nil {
-		return nil, fmt.Errorf("user message: %w", err)
-	}
-	return b, nil
-}
-
 // ReadError reads the text of an error response after its type byte.
 func ReadError(r io.Reader) error {
 	text := "no reason given"
