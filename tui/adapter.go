@@ -12,11 +12,13 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/tui/screen"
+	"github.com/ringctl/ringctl/tui/viewmodel"
 )
 
 // NewSource returns a source that reads a running cluster. Changes use the same plans
 // and checks as the commands. examine applies the doctor's rules and can be nil.
-func NewSource(c *client.Client, about About, examine func(views []*model.Snapshot) []Finding) Source {
+func NewSource(c *client.Client, about About, examine func(views []*model.Snapshot) []viewmodel.Finding) Source {
 	return &liveSource{client: c, about: about, examine: examine}
 }
 
@@ -29,7 +31,7 @@ var errNoDistributors = errors.New("no distributors to read metrics from")
 type liveSource struct {
 	client  *client.Client
 	about   About
-	examine func(views []*model.Snapshot) []Finding
+	examine func(views []*model.Snapshot) []viewmodel.Finding
 	// last is the latest snapshot, round the number of polls of some members.
 	last atomic.Pointer[model.Snapshot]
 	// failed are the nodes that the latest poll could not read: evidence about their instances for all screens.
@@ -137,7 +139,7 @@ func (c *liveSource) Log(ctx context.Context, pod string, previous bool) ([]stri
 	return c.client.Config().Platform.Log(ctx, pod, logLines, previous)
 }
 
-func (c *liveSource) Examine(views []*model.Snapshot) []Finding {
+func (c *liveSource) Examine(views []*model.Snapshot) []viewmodel.Finding {
 	if c.examine == nil {
 		return nil
 	}
@@ -146,7 +148,7 @@ func (c *liveSource) Examine(views []*model.Snapshot) []Finding {
 
 var errReadOnly = errors.New("changes are disabled")
 
-func (c *liveSource) Plan(ctx context.Context, ch Change) (*client.Plan, error) {
+func (c *liveSource) Plan(ctx context.Context, ch screen.Change) (*client.Plan, error) {
 	if c.about.ReadOnly != "" {
 		return nil, fmt.Errorf("%s: %w: %s", ch.Action, errReadOnly, c.about.ReadOnly)
 	}
@@ -181,7 +183,7 @@ func (c *liveSource) Apply(ctx context.Context, p *client.Plan, report func(clie
 
 // NewReplay returns a source of recorded snapshots, oldest first. The sequence is read
 // once.
-func NewReplay(name string, snapshots iter.Seq2[*model.Snapshot, error], examine func([]*model.Snapshot) []Finding) Source {
+func NewReplay(name string, snapshots iter.Seq2[*model.Snapshot, error], examine func([]*model.Snapshot) []viewmodel.Finding) Source {
 	about := About{Name: name, ReadOnly: "this is a recording", Recorded: true}
 	return &recordedSource{liveSource: liveSource{about: about, examine: examine}, snapshots: snapshots}
 }

@@ -14,6 +14,8 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/tui/screen"
+	"github.com/ringctl/ringctl/tui/viewmodel"
 )
 
 // realCluster starts three gossip nodes with a dead ingester and a partition ring, and
@@ -57,8 +59,8 @@ func TestSourceOnACluster(t *testing.T) {
 	if err != nil || len(views) != 3 {
 		t.Fatalf("%d views, %v", len(views), err)
 	}
-	apply(t, src, Change{Action: client.Forget, Ring: "collectors/ring", IDs: []string{"ingester-4"}})
-	apply(t, src, Change{Action: client.Deactivate, Ring: "collectors/livestore-partitions", IDs: []string{"1"}})
+	apply(t, src, screen.Change{Action: client.Forget, Ring: "collectors/ring", IDs: []string{"ingester-4"}})
+	apply(t, src, screen.Change{Action: client.Deactivate, Ring: "collectors/livestore-partitions", IDs: []string{"1"}})
 	for _, node := range cluster.Names() {
 		if got := cluster.Ring(node, "collectors/ring").Instances["ingester-4"].State; got != ring.Left {
 			t.Errorf("%s has ingester-4 as %s", node, got)
@@ -110,7 +112,7 @@ func TestRefusedConnectionsAreEvidence(t *testing.T) {
 	}
 }
 
-func apply(t *testing.T, src Source, c Change) {
+func apply(t *testing.T, src Source, c screen.Change) {
 	t.Helper()
 	p, err := src.Plan(t.Context(), c)
 	if err != nil {
@@ -160,7 +162,7 @@ func TestLargeStatesAreSampled(t *testing.T) {
 // TestSourceRefuses plans invalid changes.
 func TestSourceRefuses(t *testing.T) {
 	_, src := realCluster(t, About{Name: "loopback"})
-	for _, c := range []Change{
+	for _, c := range []screen.Change{
 		{Action: client.Activate, Ring: "collectors/livestore-partitions", IDs: []string{"0", "1"}},
 		{Action: client.Activate, Ring: "collectors/livestore-partitions", IDs: []string{"one"}},
 		{Action: client.Activate, Ring: "collectors/livestore-partitions"},
@@ -171,7 +173,7 @@ func TestSourceRefuses(t *testing.T) {
 		}
 	}
 	_, closed := realCluster(t, About{Name: "loopback", ReadOnly: "it says so"})
-	if _, err := closed.Plan(t.Context(), Change{Action: client.Forget, Ring: "collectors/ring", IDs: []string{"ingester-4"}}); !errors.Is(err, errReadOnly) {
+	if _, err := closed.Plan(t.Context(), screen.Change{Action: client.Forget, Ring: "collectors/ring", IDs: []string{"ingester-4"}}); !errors.Is(err, errReadOnly) {
 		t.Errorf("a read-only source plans: %v", err)
 	}
 	if _, err := closed.Apply(t.Context(), &client.Plan{}, nil); !errors.Is(err, errReadOnly) {
@@ -183,8 +185,8 @@ func TestReplay(t *testing.T) {
 	snapshots := func(yield func(*model.Snapshot, error) bool) {
 		_ = yield(calm().snapshot(), nil) && yield(troubled().snapshot(), nil)
 	}
-	src := NewReplay("friday", iter.Seq2[*model.Snapshot, error](snapshots), func(v []*model.Snapshot) []Finding {
-		return []Finding{{Rule: fmt.Sprint(len(v))}}
+	src := NewReplay("friday", iter.Seq2[*model.Snapshot, error](snapshots), func(v []*model.Snapshot) []viewmodel.Finding {
+		return []viewmodel.Finding{{Rule: fmt.Sprint(len(v))}}
 	})
 	if a := src.About(); !a.Recorded || a.ReadOnly == "" {
 		t.Errorf("a recording says %+v", a)
@@ -199,7 +201,7 @@ func TestReplay(t *testing.T) {
 	if n != 2 || src.Examine(make([]*model.Snapshot, 3))[0].Rule != "3" {
 		t.Errorf("%d snapshots", n)
 	}
-	if _, err := src.Plan(context.Background(), Change{}); err == nil || !strings.Contains(err.Error(), "recording") {
+	if _, err := src.Plan(context.Background(), screen.Change{}); err == nil || !strings.Contains(err.Error(), "recording") {
 		t.Errorf("a recording plans: %v", err)
 	}
 }

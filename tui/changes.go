@@ -166,7 +166,7 @@ func (c *changes) onProgress(msg progressMsg, now time.Time) tea.Cmd {
 	if d := c.drainByID(msg.id); d != nil {
 		d.dialog.SetProgress(msg.progress)
 		if made := msg.progress.Made; made != nil && made.Plan.Action != client.RemovePartition { // the removal is the result
-			c.feed.Note(now, made.Converged < made.Total, fmt.Sprintf("%s: %s, %d of %d members agree", d.dialog.Change.Title(), made.Plan.Action, made.Converged, made.Total))
+			c.feed.AddNote(now, made.Converged < made.Total, fmt.Sprintf("%s: %s, %d of %d members agree", d.dialog.Change.Title(), made.Plan.Action, made.Converged, made.Total))
 		}
 	} else if msg.id == c.id && c.dialog != nil {
 		c.dialog.SetProgress(msg.progress)
@@ -188,7 +188,7 @@ func (c *changes) onResult(msg resultMsg, now time.Time) string {
 	dialog.SetResult(msg.result, msg.err)
 	c.undo = dialog.Undo()
 	text, bad := dialog.Outcome()
-	c.feed.Note(now, bad, text)
+	c.feed.AddNote(now, bad, text)
 	if c.dialog == dialog {
 		return ""
 	}

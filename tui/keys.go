@@ -92,9 +92,9 @@ func (m *Model) onGlobalKey(key string) tea.Cmd {
 	case "esc":
 		s.escape()
 	case "tab":
-		s.screens.turn(1)
+		s.screens.cycle(1)
 	case "shift+tab":
-		s.screens.turn(-1)
+		s.screens.cycle(-1)
 	case "w":
 		m.wide = !m.wide
 	case "p":

@@ -17,6 +17,7 @@ import (
 	"github.com/ringctl/ringctl/engine/gossip"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/tui/screen"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
 
@@ -217,17 +218,17 @@ type fake struct {
 	fail        error
 	all         []*model.Snapshot
 	viewsFail   error
-	findings    []Finding
+	findings    []viewmodel.Finding
 	traffic     client.Traffic
 	trafficFail error
 	hold        bool // after the last shot, wait for the context
-	plan        func(Change) (*client.Plan, error)
+	plan        func(screen.Change) (*client.Plan, error)
 
 	mu       sync.Mutex
 	logs     map[string][]string // "" or "previous"
 	logsFail error
 
-	planned []Change
+	planned []screen.Change
 	applied []*client.Plan
 }
 
@@ -256,7 +257,7 @@ func (f *fake) Watch(ctx context.Context) iter.Seq2[*model.Snapshot, error] {
 
 func (f *fake) Views(context.Context) ([]*model.Snapshot, error) { return f.all, f.viewsFail }
 
-func (f *fake) Examine([]*model.Snapshot) []Finding { return f.findings }
+func (f *fake) Examine([]*model.Snapshot) []viewmodel.Finding { return f.findings }
 
 func (f *fake) Traffic(context.Context) (client.Traffic, error) {
 	f.mu.Lock()
@@ -273,7 +274,7 @@ func (f *fake) Log(_ context.Context, _ string, previous bool) ([]string, error)
 	return f.logs[""], f.logsFail
 }
 
-func (f *fake) Plan(_ context.Context, c Change) (*client.Plan, error) {
+func (f *fake) Plan(_ context.Context, c screen.Change) (*client.Plan, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.planned = append(f.planned, c)
@@ -339,7 +340,7 @@ func (f *fake) changes() int {
 	return len(f.applied)
 }
 
-func samplePlan(c Change) *client.Plan {
+func samplePlan(c screen.Change) *client.Plan {
 	p := &client.Plan{Action: c.Action, Key: c.Ring, Ring: "ingester", Danger: client.Moderate,
 		Views:  []string{"ingester-zone-a-0", "ingester-zone-b-0", "ingester-zone-c-0"},
 		Effect: "write quorum ok +0 -> ok +1, read quorum ok +0 -> ok +1", // the check below says so, once is enough
@@ -367,8 +368,8 @@ func samplePlan(c Change) *client.Plan {
 	return p
 }
 
-func sampleFindings() []Finding {
-	return []Finding{
+func sampleFindings() []viewmodel.Finding {
+	return []viewmodel.Finding{
 		{Rule: "instance-unhealthy", Severity: model.Warning, Ring: "ingester", Subject: "ingester-zone-b-1",
 			Cause:    "the instance has not sent a heartbeat for 10m00s and still owns 8.1% of zone-b",
 			Evidence: []string{"last heartbeat 11:50:00, timeout 5m0s, in 4 of 4 views", "its gossip member is dead in 4 of 4 views"},

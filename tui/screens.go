@@ -91,8 +91,8 @@ func (s *screens) leave() {
 	s.current = "overview"
 }
 
-// turn shows the next or previous tab.
-func (s *screens) turn(by int) {
+// cycle shows the next or previous tab.
+func (s *screens) cycle(by int) {
 	for i, t := range tabs {
 		if t.name == s.current {
 			s.enter(tabs[(i+by+len(tabs))%len(tabs)].name)

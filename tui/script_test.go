@@ -16,6 +16,7 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/tui/screen"
 )
 
 // TestScripts runs the scripts in testdata. These are their commands:
@@ -71,13 +72,13 @@ func scriptSource(name string) *fake {
 	case "unreachable":
 		f.fail = errOutOfReach
 	case "refused":
-		f.plan = func(c Change) (*client.Plan, error) {
+		f.plan = func(c screen.Change) (*client.Plan, error) {
 			p := samplePlan(c)
 			p.Checks = append(p.Checks, client.Check{Name: "alive", Level: client.Refuse, Text: "it sent a heartbeat 3s ago"})
 			return p, nil
 		}
 	case "many":
-		f.plan = func(c Change) (*client.Plan, error) {
+		f.plan = func(c screen.Change) (*client.Plan, error) {
 			p := samplePlan(c)
 			for i := range 30 {
 				p.Checks = append(p.Checks, client.Check{Name: "owner", Level: client.Pass, Text: fmt.Sprintf("partition %d keeps an owner", i)})

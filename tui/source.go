@@ -10,12 +10,6 @@ import (
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
 
-// Change is a change requested by the user.
-type Change = screen.Change
-
-// Finding is a problem found by the doctor.
-type Finding = viewmodel.Finding
-
 // About describes a source.
 type About struct {
 	// Name is the name of the cluster: a context, or an address.
@@ -46,9 +40,9 @@ type Source interface {
 	// restart.
 	Log(ctx context.Context, pod string, previous bool) ([]string, error)
 	// Examine applies the doctor's rules to views. It does no I/O.
-	Examine(views []*model.Snapshot) []Finding
+	Examine(views []*model.Snapshot) []viewmodel.Finding
 	// Plan checks a change and changes nothing.
-	Plan(ctx context.Context, c Change) (*client.Plan, error)
+	Plan(ctx context.Context, c screen.Change) (*client.Plan, error)
 	// Apply makes a planned change and waits until all members agree. It calls report
 	// with the progress, from any goroutine.
 	Apply(ctx context.Context, p *client.Plan, report func(client.Progress)) (*client.Result, error)

@@ -46,11 +46,11 @@ func newTimeline(src Source, s *stream, ids *requests) timeline {
 // receive adds a snapshot.
 func (t *timeline) receive(msg snapshotMsg, poll *viewmodel.Poll, now time.Time) {
 	if t.lost != nil && t.live != nil {
-		t.feed.Note(now, false, "reconnected, view of "+msg.scene.Snap.From)
+		t.feed.AddNote(now, false, "reconnected, view of "+msg.scene.Snap.From)
 	}
 	t.lost = nil
 	if note := msg.scene.Snap.Note; note != "" && (t.live == nil || t.live.Snap.Note != note) {
-		t.feed.Note(msg.scene.Snap.At, false, note)
+		t.feed.AddNote(msg.scene.Snap.At, false, note)
 	}
 	t.history.Add(msg.scene.Snap, msg.changed)
 	t.feed.Add(msg.events)
@@ -70,7 +70,7 @@ func (t *timeline) disconnect(err error, now time.Time) {
 	if t.lost == nil {
 		t.lostAt = now
 		if t.live != nil {
-			t.feed.Note(now, true, "connection lost: "+err.Error())
+			t.feed.AddNote(now, true, "connection lost: "+err.Error())
 		}
 	}
 	t.lost = err

@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/command"
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/tui"
+	"github.com/ringctl/ringctl/tui/viewmodel"
 )
 
 // topGCPercent keeps the memory of a dashboard small, because it can run for days.
@@ -45,7 +46,7 @@ func liveSource(c command.Cluster) tui.Source {
 	if c.ReadOnly {
 		about.ReadOnly = "the context is read-only"
 	}
-	return audited{Source: tui.NewSource(c.Client, about, func(views []*model.Snapshot) []tui.Finding {
+	return audited{Source: tui.NewSource(c.Client, about, func(views []*model.Snapshot) []viewmodel.Finding {
 		return findings(views, doctor.Options{SpanLog: spanLog(c.Client, views)})
 	}), log: c.Audit}
 }
@@ -65,12 +66,12 @@ func spanLog(c *client.Client, views []*model.Snapshot) *ringapi.SpanLog {
 }
 
 // examine applies the doctor's rules to recorded views.
-func examine(views []*model.Snapshot) []tui.Finding { return findings(views, doctor.Options{}) }
+func examine(views []*model.Snapshot) []viewmodel.Finding { return findings(views, doctor.Options{}) }
 
-func findings(views []*model.Snapshot, o doctor.Options) []tui.Finding {
-	var out []tui.Finding
+func findings(views []*model.Snapshot, o doctor.Options) []viewmodel.Finding {
+	var out []viewmodel.Finding
 	for _, f := range doctor.Diagnose(views, o) {
-		out = append(out, tui.Finding{Rule: f.Rule, Severity: f.Severity, Ring: f.Ring, Subject: f.Subject, Cause: f.Cause, Evidence: f.Evidence, Fix: f.Fix})
+		out = append(out, viewmodel.Finding{Rule: f.Rule, Severity: f.Severity, Ring: f.Ring, Subject: f.Subject, Cause: f.Cause, Evidence: f.Evidence, Fix: f.Fix})
 	}
 	return out
 }

@@ -102,7 +102,7 @@ type step struct {
 	do    func(ctx context.Context) error
 }
 
-func (s *studio) take(ctx context.Context, steps []step) error {
+func (s *studio) record(ctx context.Context, steps []step) error {
 	for _, st := range steps {
 		if err := s.one(ctx, st); err != nil {
 			return fmt.Errorf("picture %q, keys %v: %w", st.name, st.keys, err)

@@ -24,7 +24,7 @@ func (s *studio) all(ctx context.Context) error {
 // trouble shows an unhealthy instance on every screen.
 func (s *studio) trouble(ctx context.Context) error {
 	kill := func(ctx context.Context) error { return s.signal(ctx, "ingester-b-1", syscall.SIGKILL) }
-	return s.take(ctx, []step{
+	return s.record(ctx, []step{
 		{await: []string{"6 rings", "ingester ━━━━━━━━━ 9/9", "all 19 views agree"}, story: true},
 		{do: kill, await: []string{"▸ ▲ WARNING ingester", "19 alive, 1 dead"}, name: "overview", title: "Overview: one ingester does not answer", story: true},
 		{keys: []string{"2", "j", "j", "j", "j"}, await: []string{"▸ ingester-b-1", "✗ unhealthy"}, name: "ring", title: "Ring: instances and their keys", story: true},
@@ -44,7 +44,7 @@ func (s *studio) trouble(ctx context.Context) error {
 func (s *studio) forget(ctx context.Context) error {
 	freeze := func(ctx context.Context) error { return s.signal(ctx, "querier", syscall.SIGSTOP) }
 	thaw := func(ctx context.Context) error { return s.signal(ctx, "querier", syscall.SIGCONT) }
-	return s.take(ctx, []step{
+	return s.record(ctx, []step{
 		{keys: []string{"2", "D"}, await: []string{"Type yes to continue"}, name: "forget", title: "Forget an instance: checks and confirmation", story: true},
 		{do: freeze, typed: "yes", keys: []string{"Enter"}, await: []string{"of 18"}, name: "progress", title: "Forget: one member has not confirmed yet"},
 		{do: thaw, await: []string{"done", "agree"}, name: "forgotten", title: "Forget: all members agree", story: true},
@@ -69,7 +69,7 @@ func (s *studio) sizes(ctx context.Context) error {
 
 // partitions deactivates a partition and starts to drain it.
 func (s *studio) partitions(ctx context.Context) error {
-	return s.take(ctx, []step{
+	return s.record(ctx, []step{
 		{keys: []string{"3", "j", "I"}, await: []string{"Enter to confirm"}},
 		{keys: []string{"Enter"}, await: []string{"done", "agree"}},
 		{keys: []string{"Escape"}, await: []string{"1 INACTIVE", "100%"}, name: "partitions", title: "Partitions: states and owners per zone"},
@@ -83,11 +83,11 @@ func (s *studio) partitions(ctx context.Context) error {
 
 // themes shows two screens in other themes.
 func (s *studio) themes(ctx context.Context) error {
-	if err := s.take(ctx, []step{{keys: []string{"1", "t"}, await: []string{"theme light"}}}); err != nil {
+	if err := s.record(ctx, []step{{keys: []string{"1", "t"}, await: []string{"theme light"}}}); err != nil {
 		return err
 	}
 	s.paper = &light
-	if err := s.take(ctx, []step{
+	if err := s.record(ctx, []step{
 		{await: []string{"Rings"}, name: "overview-light", title: "Overview on a light terminal"},
 		{keys: []string{"2"}, await: []string{"Instances of ingester"}, name: "ring-light", title: "Ring on a light terminal"},
 		{keys: []string{"t"}, await: []string{"theme 16"}},
@@ -95,7 +95,7 @@ func (s *studio) themes(ctx context.Context) error {
 		return err
 	}
 	s.paper = &dark
-	if err := s.take(ctx, []step{{keys: []string{"t"}, await: []string{"theme mono"}, name: "ring-mono", title: "Ring without colors"}}); err != nil {
+	if err := s.record(ctx, []step{{keys: []string{"t"}, await: []string{"theme mono"}, name: "ring-mono", title: "Ring without colors"}}); err != nil {
 		return err
 	}
 	return s.ascii(ctx)
@@ -117,7 +117,7 @@ func (s *studio) second(ctx context.Context, c terminal.Config, name, title stri
 	if other.term, err = terminal.Open(ctx, c); err != nil {
 		return err
 	}
-	err = other.take(ctx, []step{
+	err = other.record(ctx, []step{
 		{await: []string{"6 rings"}},
 		{keys: []string{"2"}, await: []string{"Instances of ingester"}, name: name, title: title},
 	})

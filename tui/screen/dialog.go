@@ -185,7 +185,7 @@ func (d *Dialog) lines(t *widget.Theme, w int, env Env, spinner int) (upper, low
 	}
 	switch d.phase {
 	case Asking:
-		lower = append(d.question(t, w), nil)
+		lower = append(d.prompt(t, w), nil)
 	case Applying:
 		lower = []line{nil, d.progressLine(t, spinner), nil}
 		if d.drains() {
@@ -276,8 +276,8 @@ func wrapped(headStyle widget.Style, head string, st widget.Style, text string, 
 	return out
 }
 
-// question asks for the confirmation.
-func (d *Dialog) question(t *widget.Theme, w int) []line {
+// prompt returns the lines that ask for confirmation.
+func (d *Dialog) prompt(t *widget.Theme, w int) []line {
 	if d.confirm.phrase == "" {
 		return []line{nil, {{Style: t.Marked, Text: "Enter"}, {Style: t.Text, Text: " to confirm, Esc to cancel. Press z afterwards to undo."}}}
 	}

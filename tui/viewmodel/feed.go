@@ -72,8 +72,8 @@ func (f *Feed) Add(events []model.Event) {
 	}
 }
 
-// Note adds a line that is not an event of the cluster.
-func (f *Feed) Note(at time.Time, bad bool, note string) {
+// AddNote adds a line that is not an event of the cluster.
+func (f *Feed) AddNote(at time.Time, bad bool, note string) {
 	f.Revision++
 	f.append(Entry{First: at, Last: at, Count: 1, Bad: bad, Note: note})
 }

@@ -172,7 +172,7 @@ func TestFeedCalmsStorms(t *testing.T) {
 func TestFeedIsBounded(t *testing.T) {
 	var f Feed
 	for i := range 3 * feedMax {
-		f.Note(time.Unix(int64(i), 0), false, fmt.Sprint(i))
+		f.AddNote(time.Unix(int64(i), 0), false, fmt.Sprint(i))
 	}
 	if len(f.Entries) > feedMax || f.Entries[len(f.Entries)-1].Note != fmt.Sprint(3*feedMax-1) || f.Dropped+len(f.Entries) != 3*feedMax {
 		t.Errorf("%d entries, %d dropped, last %q", len(f.Entries), f.Dropped, f.Entries[len(f.Entries)-1].Note)
