@@ -21,7 +21,7 @@ type TraceCopy struct {
 // FindTrace asks tempod processes at their base URLs which spans of a trace they store. Processes that did not answer are in an
 // [UnreachableError] beside the others. token is the tenant's token for reading, if the cluster has tokens.
 func (c *Client) FindTrace(ctx context.Context, tenant, trace, token string, urls []string) ([]TraceCopy, error) {
-	found, err := askServers(urls, func(base string) (found []TraceCopy, err error) {
+	found, err := queryServers(urls, func(base string) (found []TraceCopy, err error) {
 		var answer ringapi.TraceCopy
 		err = c.fetchRingAPI(ctx, base+ringapi.PathTrace(tenant, trace), token, &answer)
 		for component, spans := range answer.Spans {

@@ -32,7 +32,7 @@ type GeneratorTenant struct {
 // Generators reads the metrics of tempod or Tempo processes at their base URLs. Processes that did not answer are in an
 // [UnreachableError] beside the others.
 func (c *Client) Generators(ctx context.Context, urls []string) ([]GeneratorTenant, error) {
-	all, err := askServers(urls, func(base string) ([]GeneratorTenant, error) { return c.generator(ctx, base) })
+	all, err := queryServers(urls, func(base string) ([]GeneratorTenant, error) { return c.generator(ctx, base) })
 	slices.SortFunc(all, func(a, b GeneratorTenant) int {
 		return cmp.Or(cmp.Compare(a.Tenant, b.Tenant), cmp.Compare(a.Server, b.Server))
 	})

@@ -70,7 +70,7 @@ type Plan struct {
 	Steps []Step `json:"steps"`
 	// Checks are the results of the checks on all Views.
 	Checks []Check `json:"checks"`
-	// Danger tells which confirmation is needed, and Confirm the required text when it is Severe.
+	// Danger is the required kind of confirmation, and Confirm the required text when it is Severe.
 	Danger  Danger `json:"danger"`
 	Confirm string `json:"confirm,omitempty"`
 	// Views are the nodes that were read.

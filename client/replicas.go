@@ -22,7 +22,7 @@ type ReplicaStatus struct {
 // Replicas reads from the metrics of tempod processes, at their base URLs, how complete the recent spans of each replica are.
 // Processes that did not answer are in an [UnreachableError] beside the others.
 func (c *Client) Replicas(ctx context.Context, urls []string) ([]ReplicaStatus, error) {
-	all, err := askServers(urls, func(base string) ([]ReplicaStatus, error) { return c.replicas(ctx, base) })
+	all, err := queryServers(urls, func(base string) ([]ReplicaStatus, error) { return c.replicas(ctx, base) })
 	slices.SortFunc(all, func(a, b ReplicaStatus) int {
 		return cmp.Or(cmp.Compare(a.Component, b.Component), cmp.Compare(a.Server, b.Server))
 	})

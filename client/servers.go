@@ -59,9 +59,9 @@ func (c *Client) serverURL(i *model.Instance) string {
 	return scheme + net.JoinHostPort(host, i.HTTPPort(strconv.Itoa(cmp.Or(c.cfg.HTTPPort, DefaultHTTPPort))))
 }
 
-// askServers calls ask with each base URL, several at once, and returns all results. Processes that did not answer are in an
+// queryServers calls query with each base URL, several at once, and returns all results. Processes that did not answer are in an
 // [UnreachableError] beside them.
-func askServers[T any](urls []string, ask func(base string) ([]T, error)) ([]T, error) {
+func queryServers[T any](urls []string, query func(base string) ([]T, error)) ([]T, error) {
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	var all []T
@@ -71,7 +71,7 @@ func askServers[T any](urls []string, ask func(base string) ([]T, error)) ([]T, 
 		wg.Go(func() {
 			limit <- struct{}{}
 			defer func() { <-limit }()
-			found, err := ask(strings.TrimSuffix(base, "/"))
+			found, err := query(strings.TrimSuffix(base, "/"))
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {

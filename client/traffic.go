@@ -23,7 +23,7 @@ var errNoTraffic = errors.New("no distributor metrics found")
 // Traffic adds up the metrics of distributors at their base URLs.
 func (c *Client) Traffic(ctx context.Context, urls []string) (Traffic, error) {
 	t := Traffic{At: c.cfg.Now()}
-	all, err := askServers(urls, func(base string) ([]map[string]*dto.MetricFamily, error) {
+	all, err := queryServers(urls, func(base string) ([]map[string]*dto.MetricFamily, error) {
 		families, err := c.metrics(ctx, base)
 		return []map[string]*dto.MetricFamily{families}, err
 	})

@@ -69,7 +69,7 @@ func pairOf(d *ring.Desc) gossip.Pair {
 	return gossip.Pair{Key: beatKey, Codec: ring.Codec, Value: ring.EncodeValue(d)}
 }
 
-// dial answers one question, as far as it is answered.
+// dial simulates one exchange with the node.
 func (b *beater) dial(context.Context, string) (net.Conn, error) {
 	b.asked++
 	if b.refuses() {
@@ -129,7 +129,7 @@ func TestExpiryIsPolledOnTime(t *testing.T) {
 						break
 					}
 				}
-				// A question is repeated after as much time as has passed already, and a second, but not later than usual.
+				// The retry delay is the time since the failure began plus a second, at most the poll interval.
 				allowed := min(back.Sub(due)+time.Second, 5*time.Second)
 				if outage == 0 {
 					back, allowed = due, 2*time.Millisecond

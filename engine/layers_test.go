@@ -39,7 +39,7 @@ var layers = map[string]string{
 	"engine/query/tags":      "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup",
 	"engine/query":           "engine/trace engine/traceql engine/query/dedup engine/query/search engine/query/metrics engine/query/tags",
 	"engine/query/executor":  "engine/trace engine/panics engine/columnar" + queries,  // runs a request on several goroutines
-	"engine/query/querytest": "engine/columnar engine/trace engine/traceql" + queries, // the slow twin
+	"engine/query/querytest": "engine/columnar engine/trace engine/traceql" + queries, // reference implementation
 	"engine/ring/ringtest":   "engine/ring internal/script",                           // scripts and generated rings
 	"engine/ringapi":         "internal/humanize engine/ring engine/partition",
 	// transport
@@ -51,7 +51,7 @@ var layers = map[string]string{
 	"engine/kv/consulkv": "internal/clock engine/kv",
 	"engine/kv/etcdkv":   "internal/clock engine/kv",
 	"engine/kv/kvtest":   "engine/kv engine/ring engine/partition",
-	"engine/membership":  "engine/naming engine/metric engine/ring engine/partition engine/kv engine/ringapi engine/durable", // errors and audit records of the control API
+	"engine/membership":  "engine/naming engine/metric engine/ring engine/partition engine/kv engine/ringapi engine/durable", // errors and audit records of the admin API
 	"engine/peer":        "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb" + queries,
 	"engine/spanlog":     "engine/tenant engine/trace engine/metric engine/ringapi engine/bucket/s3", // a secret of the configuration
 	"engine/peer/peerpb": "",
@@ -106,7 +106,7 @@ var layers = map[string]string{
 	"cmd/tempod":              "engine",
 	"bench/gen":               "",
 	"bench/scale":             "engine/trace engine/bucket engine/bucket/local engine/block engine/catalog engine/compactor engine/recent engine/backendworker", // a large bucket
-	"bench/e2e":               "bench/gen engine/block/parquet",                                                                                                 // what the columns of a block weigh
+	"bench/e2e":               "bench/gen engine/block/parquet",                                                                                                 // sizes of the columns of a block
 	"bench/shift":             "engine/block engine/block/parquet",                                                                                              // copies of a block
 	"docs":                    "",                                                                                                                               // documents that tempod serves
 	"deploy/packages":         "",

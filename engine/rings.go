@@ -277,7 +277,7 @@ type replicaRings struct {
 	partitions            *membership.PartitionWatcher
 }
 
-// watchReplicas follows the rings of both write paths.
+// watchReplicas follows the rings of ingesters and live-stores.
 func (r *rings) watchReplicas() (*replicaRings, error) {
 	ingesters, err := r.watch(ringIngester)
 	if err != nil {

@@ -1,5 +1,5 @@
 # Alerting rules for the metrics of `ringctl serve` (or of `ringctl status --format prometheus` in a textfile collector).
-# Severity "critical" is meant to wake somebody up: data is not written or not found now, or will not be with the next failure
+# Severity "critical" is meant to page the operator: data is not written or not found now, or will not be with the next failure
 # of the same kind. Each annotation names the command that looks closer. Tested by ringctl-rules-test.yaml.
 groups:
   - name: ringctl

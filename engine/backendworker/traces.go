@@ -114,8 +114,8 @@ func (w *Worker) IndexTraces(ctx context.Context, tenantID string) error {
 	return w.removeTraceIndexes(ctx, tenantID, kept, w.readerDelay())
 }
 
-// chooseIndexed returns the blocks of the next trace index, and the indexes that stay beside it. An index takes in those
-// that are no larger, so that their number grows with the logarithm of that of the blocks until they are full.
+// chooseIndexed returns the blocks of the next trace index, and the indexes that stay beside it. An index absorbs those
+// that are no larger, so that their number grows logarithmically with the blocks until they are full.
 func chooseIndexed(now time.Time, visible []*block.Meta, groups []traceGroup, rules compactor.Config, plan func() []compactor.Job) (members []*block.Meta, kept []traceGroup) {
 	left := map[block.ID]*block.Meta{}
 	for _, m := range visible {

@@ -82,7 +82,7 @@ type Worker struct {
 	scanMu  sync.Mutex
 	scanner *catalog.Scanner
 	listed  time.Time     // start of the last listing of all blocks
-	took    time.Duration // that it took
+	took    time.Duration // duration of that listing
 
 	// The fields below belong to the maintenance loop.
 	indexes  map[string]*writtenIndex
@@ -186,7 +186,7 @@ func (w *Worker) scan(ctx context.Context, tenantID string) error {
 	return nil
 }
 
-// listShare is the part of its time that a worker spends with listing all blocks, as a divisor.
+// listShare limits the listing of all blocks to 1/listShare of a worker's time.
 const listShare = 20
 
 // list lists the blocks of one tenant, or of all. While a complete listing would take too much time, it lists the recent ones.

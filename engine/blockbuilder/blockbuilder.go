@@ -46,7 +46,7 @@ type Config struct {
 	Open func(spanlog.Section) (Store, error)
 	// Concurrency is the number of partitions that are built at once; it bounds the memory.
 	Concurrency int
-	// Interval is the time between two looks at the log. Default 1s.
+	// Interval is the time between two polls of the log. Default 1s.
 	Interval time.Duration
 }
 

@@ -2,7 +2,8 @@
 // in ranges, listed by prefix and deleted.
 //
 // [Bucket] is the contract. Package bucket/local implements it on a folder, package
-// bucket/s3 on an S3-compatible store. The acceptance suite bucket/buckettest tests
+// bucket/s3 on an S3-compatible store, bucket/gcs and bucket/azure on those of Google
+// and Microsoft. The acceptance suite bucket/buckettest tests
 // every sentence of the contract. There is no rename, append or lock: to make a
 // group of objects appear at once, write the one that readers look for last.
 package bucket

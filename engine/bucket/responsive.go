@@ -184,8 +184,8 @@ func (b *Responsive) stop(name string) {
 func (b *Responsive) probe(name string) {
 	began := time.Now()
 	for {
-		if _, ok := b.ask(name); ok {
-			if response, ok := b.ask(name); ok {
+		if _, ok := b.ping(name); ok {
+			if response, ok := b.ping(name); ok {
 				b.mu.Lock()
 				b.response, b.down = response, false
 				b.mu.Unlock()
@@ -199,8 +199,8 @@ func (b *Responsive) probe(name string) {
 	}
 }
 
-// ask measures the time of a small request.
-func (b *Responsive) ask(name string) (time.Duration, bool) {
+// ping measures the time of a small request.
+func (b *Responsive) ping(name string) (time.Duration, bool) {
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(b.ctx, probeTimeout)
 	defer cancel()

@@ -92,7 +92,7 @@ type Catalog struct {
 	scanner *Scanner
 	tenants map[string]*tenantState
 	listed  time.Time     // last listing of all objects
-	took    time.Duration // that it took
+	took    time.Duration // duration of that listing
 	polled  time.Time     // last listing of the indexes
 	damaged map[block.ID]bool
 }

@@ -81,7 +81,7 @@ func (c *Catalog) readIndex(ctx context.Context, tenantID string, o bucket.Objec
 	}
 }
 
-// listShare bounds the time that is spent with listing all objects, as a divisor.
+// listShare limits the listing of all objects to 1/listShare of the time.
 const listShare = 50
 
 // stale returns the tenants whose index is missing, unusable or too old.

@@ -74,8 +74,8 @@ func traceIndexes(b bucket.Bucket, x *Index, before []tracesOf) []tracesOf {
 // traceReaders is the number of trace indexes that are read at once.
 const traceReaders = 32
 
-// WithoutTrace returns blocks that do not contain a trace. It looks only at trace indexes with blocks that are wanted; what
-// these cannot tell may contain the trace.
+// WithoutTrace returns blocks that do not contain a trace. It reads only the trace indexes of wanted blocks. Any block
+// that they do not cover may contain the trace.
 func (c *Catalog) WithoutTrace(ctx context.Context, tenantID string, id trace.ID, wanted map[block.ID]bool) map[block.ID]bool {
 	out := map[block.ID]bool{}
 	var mu sync.Mutex

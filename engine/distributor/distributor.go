@@ -58,7 +58,7 @@ type Pusher interface {
 	Local(to *ring.Instance) bool
 }
 
-// Stored is told of every export that was acknowledged, except the traces that omit names. It copies what it keeps and
+// Stored is notified of every export that was acknowledged, except the traces that omit names. It copies what it keeps and
 // does not block.
 type Stored func(tenantID string, b *trace.Batch, omit func(t int) bool)
 

@@ -169,7 +169,7 @@ func TestFullDisk(t *testing.T) {
 		}
 		return nil
 	})
-	tr.check(n.http) // questions are answered all the same
+	tr.check(n.http) // queries still work
 	if err := os.Remove(ballast); err != nil {
 		t.Fatal(err)
 	}

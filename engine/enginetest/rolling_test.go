@@ -56,7 +56,7 @@ func TestRollingRestart(t *testing.T) {
 	}
 	close(stop)
 	all.Wait()
-	t.Logf("%d questions asked", asked)
+	t.Logf("%d queries", asked)
 	for i, err := range noticed {
 		if i == 5 {
 			break

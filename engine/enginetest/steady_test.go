@@ -30,15 +30,15 @@ func TestCountsAreExactWhileBlocksMove(t *testing.T) {
 		}
 		for batch, want := range batches {
 			if got[batch] != want {
-				t.Fatalf("question %d: batch %d counts %d spans, %d were acknowledged", asked, batch, got[batch], want)
+				t.Fatalf("query %d: batch %d counts %d spans, %d were acknowledged", asked, batch, got[batch], want)
 			}
 		}
 		all := tr.acknowledged()
 		if err := a.allFound(tr.run, all, 1); err != nil {
-			t.Fatalf("question %d: %v", asked, err)
+			t.Fatalf("query %d: %v", asked, err)
 		}
 		if err := a.isWhole(all[asked*7%len(all)]); err != nil {
-			t.Fatalf("question %d: %v", asked, err)
+			t.Fatalf("query %d: %v", asked, err)
 		}
 		return moved(n)
 	})

@@ -6,7 +6,7 @@ import (
 	"github.com/ringctl/ringctl/engine/tenant"
 )
 
-// Config tells a generator what to make of spans. Limits of a tenant come before it.
+// Config configures a generator. The limits of a tenant override it.
 type Config struct {
 	Dir                string // holds the counters of each tenant, so that they continue after a restart
 	CollectionInterval time.Duration
@@ -15,7 +15,7 @@ type Config struct {
 	Slack              time.Duration // spans that ended longer ago are left out; 0: none are
 	Processor          tenant.GeneratorProcessors
 	ExternalLabels     map[string]string // added to the samples of remote write
-	Instance           string            // tells the series of generators apart in remote write
+	Instance           string            // distinguishes the series of generators in remote write
 	MultiTenant        bool
 	Limits             func(tenantID string) tenant.Limits
 }
@@ -26,16 +26,16 @@ func DefaultProcessors() tenant.GeneratorProcessors {
 	var p tenant.GeneratorProcessors
 	g, s := &p.ServiceGraphs, &p.SpanMetrics
 	g.Wait, g.MaxWait, g.MaxItems = tenant.Duration(10*time.Second), tenant.Duration(10*time.Minute), 200_000
-	g.HistogramBuckets = doubled(0.1, 8)
+	g.HistogramBuckets = exponentialBuckets(0.1, 8)
 	g.PeerAttributes = []string{"peer.service", "db.name", "db.system"}
 	g.DatabaseNameAttributes = []string{"db.namespace", "db.name", "db.system"}
-	s.HistogramBuckets = doubled(0.002, 14)
+	s.HistogramBuckets = exponentialBuckets(0.002, 14)
 	p.HostInfo = tenant.HostInfo{HostIdentifiers: []string{"k8s.node.name", "host.id"}, MetricName: "traces_host_info"}
 	return p
 }
 
-// doubled returns n bounds, each twice the one before.
-func doubled(first float64, n int) []float64 {
+// exponentialBuckets returns n bounds, each twice the one before.
+func exponentialBuckets(first float64, n int) []float64 {
 	out := make([]float64, n)
 	for i := range out {
 		out[i] = first * float64(int(1)<<i)

@@ -32,7 +32,7 @@ func (p positions) lower(partition int32, offset int64) {
 	}
 }
 
-// Assigned prepares for reading partitions whose last record lies before ends. Saved positions behind that belong to an
+// Assigned prepares for reading partitions whose last record lies before ends. Saved positions beyond that belong to an
 // earlier topic of the same name.
 func (g *Generator) Assigned(ends map[int32]int64) {
 	for _, i := range g.instances() {
@@ -127,7 +127,7 @@ func (g *Generator) savedPositions() positions {
 	return out
 }
 
-// commit tells Kafka how far the saved counters are, so that after a crash another generator continues there.
+// commit commits the offsets of the saved counters, so that after a crash another generator continues there.
 func (g *Generator) commit(ctx context.Context, spans SpanLog) {
 	g.committing.Lock()
 	defer g.committing.Unlock()

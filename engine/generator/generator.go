@@ -1,8 +1,8 @@
-// Package generator makes metrics of spans: rate, errors and duration of every operation, and the graph of services.
+// Package generator derives metrics from spans: rate, errors and duration of every operation, and the graph of services.
 //
 // Distributors push the spans that a quorum has stored; see package forwarder. Spans in Kafka are read from there
 // (consume.go). [Generator.Push] hands them to the processors of their tenant (package processor), which update series (package registry). [Generator.Run] collects the
-// series of each tenant again and again, saves them to disk, and passes them to a [Writer], which sends them to
+// series of each tenant periodically, saves them to disk, and passes them to a [Writer], which sends them to
 // Prometheus (package remotewrite). [Generator.ServeHTTP] shows the same series to a Prometheus that scrapes.
 //
 // Every span counts once, also when it is pushed twice. Counters continue after a restart; after a crash they continue
@@ -29,12 +29,12 @@ import (
 	"github.com/ringctl/ringctl/engine/tenant"
 )
 
-// Writer sends samples. They are safe when Append returns.
+// Writer sends samples. They are durable when Append returns.
 type Writer interface {
 	Append(tenantID string, s *remotewrite.Samples) error
 }
 
-// Generator makes metrics of spans. Safe for concurrent use.
+// Generator derives metrics from spans. Safe for concurrent use.
 type Generator struct {
 	cfg     Config
 	writer  Writer

@@ -25,7 +25,7 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// instance makes the metrics of one tenant.
+// instance generates the metrics of one tenant.
 type instance struct {
 	g      *Generator
 	tenant string
@@ -40,7 +40,7 @@ type instance struct {
 	ticked     time.Time
 	walk       walker
 	stopped    bool
-	counted    positions // offsets behind the records of the span log that were counted
+	counted    positions // offsets after the records of the span log that were counted
 	unsaved    positions // offsets of the first records that were counted after the last collection
 	saving     positions // those of the collection that is being saved
 
@@ -64,7 +64,7 @@ func newInstance(g *Generator, tenantID string) *instance {
 	i.configure(time.Now())
 	i.registry.Restore(nil)
 	if len(saved) > 0 {
-		i.sent = time.Now() // of what is restored, no series is new
+		i.sent = time.Now() // restored series are not new
 	}
 	return i
 }
@@ -154,7 +154,7 @@ func (i *instance) pushLocked(otlp []byte) error {
 	return err
 }
 
-// tick tells the time to everything that depends on it, about once a second.
+// tick advances the clock of the registry and the processors, about once a second.
 func (i *instance) tick(now time.Time) {
 	i.registry.SetTime(now)
 	if now.Sub(i.ticked) < time.Second {
@@ -222,7 +222,7 @@ func (i *instance) due(now time.Time) bool {
 	return now.Sub(i.sent) >= every
 }
 
-// collect copies the series, saves them, and gives them to the writer when send is set. What others see has been saved:
+// collect copies the series, saves them, and passes them to the writer if send is set. It saves before it publishes, so
 // after a crash no counter goes back.
 func (i *instance) collect(now time.Time, send bool) error {
 	i.collecting.Lock()

@@ -234,14 +234,14 @@ func (s *Store) merge(u Update, localCAS bool, now time.Time) (*Change, error) {
 	if !news {
 		change = e.value.Clone()
 	}
-	beater, ok := change.(Beater)
+	value, ok := change.(HeartbeatValue)
 	e.version++
 	s.entries[u.Key] = e
 	s.resize(e, e.bytes+len(u.Pair.Value))
 	return &Change{
 		Key: u.Key, Codec: e.codec.ID(), Value: change, Deleted: e.deleted, UpdateTimeMillis: e.updated,
 		Version: e.version, Entries: change.EntryNames(), Created: created, Removed: removed,
-		Heartbeats: ok && beater.OnlyHeartbeats(),
+		Heartbeats: ok && value.OnlyHeartbeats(),
 	}, nil
 }
 

@@ -17,8 +17,8 @@ type TLS struct {
 	InsecureSkipVerify bool   `yaml:"tls_insecure_skip_verify"`
 	CipherSuites       string `yaml:"tls_cipher_suites"` // comma separated names
 	MinVersion         string `yaml:"tls_min_version"`   // VersionTLS12, VersionTLS13, …
-	// ClientAuth asks dialing members for a certificate of the same CA (ours). The dskit family never presents one
-	// it was not asked for, but does present the one it has, so mutual TLS works in mixed clusters, too.
+	// ClientAuth (tempod only) requires a certificate of the same CA from dialing nodes. dskit nodes present theirs
+	// on request, so mutual TLS works in mixed clusters, too.
 	ClientAuth bool `yaml:"tls_require_client_certificate"`
 }
 

@@ -30,8 +30,8 @@ type Value interface {
 	Encode() []byte
 }
 
-// Beater is implemented by values that contain heartbeats. They can wait a little, so that many share a packet.
-type Beater interface {
+// HeartbeatValue is implemented by values that contain heartbeats. They can wait a little, so that many share a packet.
+type HeartbeatValue interface {
 	// OnlyHeartbeats reports whether this result of Merge contains nothing but new times of known entries.
 	OnlyHeartbeats() bool
 }

@@ -35,7 +35,7 @@ const (
 // noVersion is the version of settings that do not exist.
 const noVersion = "0"
 
-// errVersion says that the settings have changed since the client read them.
+// errVersion reports that the settings have changed since the client read them.
 var errVersion = errors.New("the version does not match; read the overrides again")
 
 // Store holds the settings of all tenants. Safe for concurrent use.

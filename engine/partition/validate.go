@@ -30,7 +30,7 @@ func (o *Owner) validate(name string, latest time.Time) error {
 
 // RemoveInvalid deletes the entries that must not enter the ring and returns an
 // error for each: names that cannot be shown, absurd times, and changes dated
-// after latest, which would beat every honest update until their time comes.
+// after latest, which would override every correct update until then.
 func (d *Desc) RemoveInvalid(latest time.Time) (refused []error) {
 	for id, p := range d.Partitions {
 		if err := p.validate(id, latest); err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
 )
 
-// Generator makes metrics of spans.
+// Generator derives metrics from spans.
 type Generator interface {
 	// Push returns when the spans are counted. otlp is not used afterwards.
 	Push(ctx context.Context, tenantID string, otlp []byte) error
@@ -19,7 +19,7 @@ type Generator interface {
 // ServeGenerator offers the metrics-generator of this process. Call it before the first call and before [Register].
 func (c *Client) ServeGenerator(g Generator) { c.generator = g }
 
-// PushSpans gives spans to the metrics-generator at addr.
+// PushSpans sends spans to the metrics-generator at addr.
 func (c *Client) PushSpans(ctx context.Context, addr, tenantID string, otlp []byte) (err error) {
 	defer panics.Recover(&err)
 	if c.generator != nil && c.Local(addr) {

@@ -34,7 +34,7 @@ type Replica interface {
 	Query(ctx context.Context, q *query.Request) (*query.Response, error)
 }
 
-// Querier runs parts of requests.
+// Querier runs jobs.
 type Querier interface {
 	RunJob(ctx context.Context, job *query.Job) (*query.Response, error)
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// Reason says why a replica refused a trace. It is the label of tempo_discarded_spans_total.
+// Reason names the limit for which a replica refused a trace. It is the label of tempo_discarded_spans_total.
 type Reason string
 
 // The limits of a tenant that replicas enforce.

@@ -15,13 +15,13 @@ import (
 )
 
 const (
-	// A call that takes longer than askAfter is accompanied by small requests, which show whether the node still responds.
-	askAfter = 500 * time.Millisecond
+	// A call that takes longer than probeAfter starts health probes, which show whether the node still responds.
+	probeAfter = 500 * time.Millisecond
 	// A node that does not answer one of them for patience is silent: it is frozen, or the network drops its packets.
 	patience = 2 * time.Second
-	// A silent node is asked again after askAgain, and has recheck to answer.
-	askAgain = time.Second
-	recheck  = patience / 4
+	// A silent node is probed again after reprobeAfter, and has recheck to answer.
+	reprobeAfter = time.Second
+	recheck      = patience / 4
 )
 
 // errSilent ends calls to nodes that do not respond.
@@ -34,11 +34,11 @@ type responsiveness struct {
 	asked  time.Time // last, while the node is silent
 }
 
-// admit returns an error at once if the node is silent, except for one call per askAgain, which finds out whether it still is.
+// admit returns an error at once if the node is silent, except for one call per reprobeAfter, which finds out whether it still is.
 func (r *responsiveness) admit(now time.Time) (silent bool, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.silent && now.Sub(r.asked) < askAgain {
+	if r.silent && now.Sub(r.asked) < reprobeAfter {
 		return true, errSilent
 	}
 	r.asked = now
@@ -82,7 +82,7 @@ func (c *Client) callResponsive(ctx context.Context, addr string, call func(cont
 
 // watch cancels a call when the node becomes silent, or still is, and returns when the call ends.
 func (c *conn) watch(ctx context.Context, cancel context.CancelCauseFunc, silent bool) {
-	wait, limit := askAfter, patience
+	wait, limit := probeAfter, patience
 	if silent {
 		wait, limit = 0, recheck
 	}
@@ -98,6 +98,6 @@ func (c *conn) watch(ctx context.Context, cancel context.CancelCauseFunc, silent
 			cancel(errSilent)
 			return
 		}
-		wait, limit = askAfter, patience
+		wait, limit = probeAfter, patience
 	}
 }

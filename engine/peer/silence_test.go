@@ -70,7 +70,7 @@ func TestSilentNode(t *testing.T) {
 		return err
 	}
 
-	time.AfterFunc(askAfter+patience+time.Second, func() { close(slow) })
+	time.AfterFunc(probeAfter+patience+time.Second, func() { close(slow) })
 	if err := ask(); err != nil {
 		t.Fatalf("a slow query: %v", err)
 	}
@@ -81,7 +81,7 @@ func TestSilentNode(t *testing.T) {
 		}
 	}
 	n.mu.Unlock()
-	for deadline := time.Now().Add(time.Minute); ; <-time.After(askAgain / 4) {
+	for deadline := time.Now().Add(time.Minute); ; <-time.After(reprobeAfter / 4) {
 		if err := ask(); err == nil {
 			break
 		} else if time.Now().After(deadline) {

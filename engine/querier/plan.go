@@ -72,7 +72,7 @@ func (x Excluded) add(more Excluded) (news bool) {
 	return news
 }
 
-// Exclusion tells why a replica is excluded.
+// Exclusion is the reason for excluding a replica.
 type Exclusion struct {
 	Err    error
 	Failed bool // it does not answer; otherwise it answers, but may lack spans

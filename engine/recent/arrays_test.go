@@ -290,7 +290,7 @@ func TestArrays(t *testing.T) {
 	})
 }
 
-// Questions about arrays have one answer, wherever the spans lie.
+// Queries on arrays have the same result, wherever the spans are stored.
 func TestSameArrays(t *testing.T) {
 	found := 0
 	for seed := int64(1); seed < 12; seed += 2 {

@@ -2,10 +2,10 @@
 // once, and on its way into blocks.
 //
 // [Store.Push] appends the OTLP bytes to a write-ahead log and their values to
-// the tenant's head, a set of growing columns. Questions read heads through
+// the tenant's head, a set of growing columns. Queries read heads through
 // immutable snapshots ([Store.Sources]) with the same evaluator as blocks.
 // [Store.Run] cuts a head when it is large or old, seals it into a local block
-// straight from its columns, ships the block, and drops what is no longer needed:
+// straight from its columns, uploads the block, and drops what is no longer needed:
 // log segments once their spans are in blocks, blocks once readers find them in
 // the bucket.
 //

@@ -13,7 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/search"
 )
 
-// BenchmarkQuery runs questions over the merged block that BenchmarkMerge left in
+// BenchmarkQuery runs queries over the merged block that BenchmarkMerge left in
 // RINGCTL_BENCH_DIR and prints best time, bytes read and traces found.
 func BenchmarkQuery(b *testing.B) {
 	dir := os.Getenv("RINGCTL_BENCH_DIR")

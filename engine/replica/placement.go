@@ -6,7 +6,7 @@ import (
 	"github.com/ringctl/ringctl/engine/ring"
 )
 
-// Placement tells which replicas hold the spans of a tenant. Safe for concurrent use.
+// Placement finds the replicas that hold the spans of a tenant. Safe for concurrent use.
 type Placement struct {
 	ring      func() *ring.Ring
 	shardSize func(tenantID string) int

@@ -38,7 +38,7 @@ func CheckHeartbeat(seconds int64, latest time.Time) error {
 
 // Validate returns an error when the entry must not enter the ring under id: a
 // name cannot be shown, a time is absurd, or the heartbeat is after latest.
-// Such a heartbeat would beat every honest update until its time comes.
+// Such a heartbeat would override every correct update until that time.
 func (i *Instance) Validate(id string, latest time.Time) error {
 	if id == "" {
 		return errNoID

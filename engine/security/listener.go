@@ -20,7 +20,7 @@ type ListenerConfig struct {
 	ServerName string `yaml:"server_name,omitempty"`
 }
 
-// clientAuthTypes tells which types require a certificate. Those that accept any certificate verify it here.
+// clientAuthTypes maps each type to whether it requires a certificate. Those that accept any certificate verify it here.
 var clientAuthTypes = map[string]bool{"NoClientCert": false, "RequestClientCert": false, "VerifyClientCertIfGiven": false,
 	"RequireAnyClientCert": true, "RequireClientCert": true, "RequireAndVerifyClientCert": true}
 

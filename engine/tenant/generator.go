@@ -39,7 +39,7 @@ type MetricsGenerator struct {
 		QueueSize int `yaml:"queue_size"`
 		Workers   int `yaml:"workers"`
 	} `yaml:"forwarder"`
-	// Processor holds the settings of each processor; what is left out is the generator's.
+	// Processor holds the settings of each processor; omitted ones default to those of the generator.
 	Processor GeneratorProcessors `yaml:"processor"`
 }
 

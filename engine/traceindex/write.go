@@ -1,4 +1,4 @@
-// Package traceindex tells which of many blocks may contain a trace, with one request to the bucket instead of one or more
+// Package traceindex finds which of many blocks may contain a trace, with one request to the bucket instead of one or more
 // per block.
 //
 // An index covers a group of blocks with one object. A [Builder] writes it: it stores three bytes for each trace of

@@ -53,7 +53,7 @@ func newTraffic(endpoint, secondTenant string, seed uint64) *traffic {
 	return &traffic{url: "http://" + endpoint + "/v1/traces", second: secondTenant, random: rand.New(rand.NewPCG(seed, 1))}
 }
 
-// run sends traces on both write paths until the context ends or stop is called.
+// run sends traces for both tenants until the context ends or stop is called.
 func (t *traffic) run(ctx context.Context, interval time.Duration) {
 	tick := time.NewTicker(interval)
 	defer tick.Stop()

@@ -46,7 +46,7 @@ func UploadBlock(t testing.TB, b bucket.Bucket, tenantID string, start time.Time
 		t.Fatal(err)
 	}
 	if meta == nil || meta.Spans != int64(len(spans)) {
-		t.Fatalf("no block of %d spans was shipped", len(spans))
+		t.Fatalf("no block of %d spans was uploaded", len(spans))
 	}
 	return meta
 }

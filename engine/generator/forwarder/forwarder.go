@@ -1,4 +1,4 @@
-// Package forwarder brings stored spans from distributors to metrics-generators.
+// Package forwarder sends stored spans from distributors to metrics-generators.
 //
 // The generator ring assigns each trace to one generator, so that it sees both ends of every request.
 // [Forwarder.Forward] copies spans into a queue and returns at once. One goroutine per generator sends what is queued,
@@ -31,7 +31,7 @@ type Pusher interface {
 	PushSpans(ctx context.Context, addr, tenantID string, otlp []byte) error
 }
 
-// Config bounds a forwarder.
+// Config holds the limits of a forwarder.
 type Config struct {
 	QueueBytes  int64         // spans that wait, for all generators together
 	PushTimeout time.Duration // of one call
@@ -48,7 +48,7 @@ type Deps struct {
 	Registerer prometheus.Registerer
 }
 
-// Forwarder brings spans to generators. Safe for concurrent use.
+// Forwarder sends spans to generators. Safe for concurrent use.
 type Forwarder struct {
 	cfg     Config
 	deps    Deps
@@ -217,7 +217,7 @@ func (f *Forwarder) send(addr string, q *queue) {
 			continue
 		}
 		f.metrics.failures.Inc()
-		if !passes(err) {
+		if !isRetryable(err) {
 			f.drop(b, "refused", err)
 			continue
 		}
@@ -226,14 +226,14 @@ func (f *Forwarder) send(addr string, q *queue) {
 		case <-f.stopped:
 			f.drop(b, "shutdown", err)
 		case <-time.After(backoff):
-			f.again(b)
+			f.requeue(b)
 		}
 		backoff = min(2*backoff, maxBackoff)
 	}
 }
 
-// passes reports whether the same call may succeed later. Spans that a generator cannot read would fail forever.
-func passes(err error) bool {
+// isRetryable reports whether the same call may succeed later. Spans that a generator cannot read would fail forever.
+func isRetryable(err error) bool {
 	switch status.Code(err) {
 	case codes.Unavailable, codes.DeadlineExceeded, codes.Canceled, codes.ResourceExhausted:
 		return true
@@ -241,8 +241,8 @@ func passes(err error) bool {
 	return false
 }
 
-// again queues a batch once more, by the ring as it is now.
-func (f *Forwarder) again(b *batch) {
+// requeue queues a batch again, using the current ring.
+func (f *Forwarder) requeue(b *batch) {
 	var index trace.Batch
 	if err := index.Reset(b.otlp); err != nil {
 		f.drop(b, "refused", err)

@@ -8,7 +8,7 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// HostInfo makes a series of each host that spans come from.
+// HostInfo generates a series for each host that spans come from.
 type HostInfo struct {
 	group *registry.Group
 	keys  []string

@@ -4,7 +4,7 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// side tells which end of a request a span describes.
+// side is the client or the server end of a request.
 type side uint8
 
 const (
@@ -24,7 +24,7 @@ type endpoint struct {
 	end       int64
 	weight    float64
 	trace     trace.ID
-	waits     int64 // since when, Unix nanoseconds
+	waits     int64 // start of the wait, Unix nanoseconds
 }
 
 func (e *endpoint) seconds() float64 { return float64(max(0, e.end-e.start)) / 1e9 }
@@ -81,7 +81,7 @@ func (p *pairs) match(key requestKey, e endpoint) (other endpoint, ok bool) {
 	return endpoint{}, false
 }
 
-// next removes the next endpoint from a queue that has waited since before a time. Those that were matched are passed.
+// next removes the next endpoint from a queue that has waited since before a time. It skips matched endpoints.
 func (p *pairs) next(q *fifo, before int64) (requestKey, endpoint, bool) {
 	for {
 		w, ok := q.pop(before)

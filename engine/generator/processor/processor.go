@@ -12,13 +12,13 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// Processor makes metrics of the spans of one tenant.
+// Processor derives metrics from the spans of one tenant.
 type Processor interface {
 	// Resource announces the resource of the spans that follow.
 	Resource(r *Resource)
 	// Span adds a span.
 	Span(s *Span)
-	// Tick lets the processor finish what waits for spans that did not come.
+	// Tick expires state that waits for further spans.
 	Tick(now time.Time)
 }
 

@@ -35,7 +35,7 @@ type ServiceGraphs struct {
 	stats      ServiceGraphStats
 }
 
-// ServiceGraphStats counts what became of the spans that [ServiceGraphs] looked at.
+// ServiceGraphStats counts the outcomes of the spans that [ServiceGraphs] processed.
 type ServiceGraphStats struct {
 	Edges   int // requests recorded
 	Expired int // spans whose counterpart did not come
@@ -276,7 +276,7 @@ func (p *ServiceGraphs) countAlone(g *registry.Group, e *endpoint) {
 	g.Series(ends).Add(0, e.weight)
 }
 
-// recordAlone records a request of which only one end sent a span. The other end is said to have taken as long.
+// recordAlone records a request of which only one end sent a span. The other end gets the same duration.
 func (p *ServiceGraphs) recordAlone(e *endpoint, connection []byte) {
 	other := *e
 	other.service, other.dims = e.peer, nil

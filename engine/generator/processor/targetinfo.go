@@ -9,7 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// targetInfo makes a series of each resource, with its attributes as labels.
+// targetInfo generates a series for each resource, with its attributes as labels.
 type targetInfo struct {
 	group    *registry.Group
 	excluded []string

@@ -74,7 +74,7 @@ func (g *Group) Series(values [][]byte) *Series {
 	return g.get(key)
 }
 
-// Label is a label that a series brings along.
+// Label is a label of a single series.
 type Label struct{ Name, Value string }
 
 // Labelled returns the series with these labels, in a group without label names of its own. The labels are sorted by
@@ -222,7 +222,7 @@ func (g *Group) clear() {
 	g.series, g.all, g.overflow = map[string]*Series{}, nil, nil
 }
 
-// forget counts n label sets out.
+// forget subtracts n label sets from the active ones.
 func (g *Group) forget(n int) {
 	g.r.entities -= n
 	g.r.removed += n

@@ -50,7 +50,7 @@ func (r *Registry) limitLabels(labels []Label) (limited bool) {
 	return limited
 }
 
-// renewDemand forgets the demand of long ago, and with changed the label values that no series has any more.
+// renewDemand expires old demand estimates. If changed is set, it also drops unused label values.
 func (r *Registry) renewDemand(changed bool) {
 	old := r.now.Sub(r.demand.since) > r.cfg.StaleAfter
 	if !changed && !old {

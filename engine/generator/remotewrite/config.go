@@ -17,7 +17,7 @@ type EndpointConfig struct {
 	Timeout          time.Duration            `yaml:"remote_timeout"`
 	Headers          map[string]config.Secret `yaml:"headers,omitempty"`
 	ProtobufMessage  string                   `yaml:"protobuf_message"`       // prometheus.WriteRequest (1.0) or io.prometheus.write.v2.Request (2.0)
-	Exemplars        bool                     `yaml:"send_exemplars"`         // also send the traces behind the numbers
+	Exemplars        bool                     `yaml:"send_exemplars"`         // also send exemplars
 	NativeHistograms bool                     `yaml:"send_native_histograms"` // also send native histograms
 	Queue            QueueConfig              `yaml:"queue_config"`
 	HTTP             config.HTTPClientConfig  `yaml:",inline"`
@@ -30,13 +30,13 @@ type QueueConfig struct {
 	MaxBackoff        time.Duration `yaml:"max_backoff"`
 }
 
-// DefaultEndpoint returns the settings that an endpoint has unless it says otherwise.
+// DefaultEndpoint returns the default settings of an endpoint.
 func DefaultEndpoint() EndpointConfig {
 	return EndpointConfig{Timeout: 30 * time.Second, ProtobufMessage: string(remote.WriteV1MessageType), Exemplars: true, NativeHistograms: true,
 		Queue: QueueConfig{MaxSamplesPerSend: 2000, MinBackoff: 30 * time.Millisecond, MaxBackoff: 5 * time.Second}, HTTP: config.DefaultHTTPClientConfig}
 }
 
-// UnmarshalYAML implements the interface of package yaml. What is left out has the value of [DefaultEndpoint].
+// UnmarshalYAML implements yaml.Unmarshaler. An omitted key has the value of [DefaultEndpoint].
 func (c *EndpointConfig) UnmarshalYAML(decode func(any) error) error {
 	type plain EndpointConfig
 	*c = DefaultEndpoint()

@@ -14,7 +14,7 @@ import (
 // Samples holds the series of one collection.
 type Samples struct {
 	Time     time.Time
-	Since    time.Time           // of the collection before; series and exemplars that are younger are new
+	Since    time.Time           // time of the previous collection; later series and exemplars are new
 	Families []*dto.MetricFamily // every series with its present value
 	Gone     []*dto.MetricFamily // series that end
 	Labels   map[string]string   // added to every series
@@ -100,7 +100,7 @@ func (e *encoder) histogram(f *dto.MetricFamily, m *dto.Metric) {
 	e.number(f, f.GetName()+"_count", m, "", float64(h.GetSampleCount()), created, kind)
 }
 
-// staleNaN ends a series, by its bits.
+// staleNaN is the bit pattern of Prometheus' staleness marker.
 var staleNaN = math.Float64frombits(0x7ff0000000000002)
 
 // number adds a series. One that is new starts with 0, so that its first value counts as an increase.

@@ -24,7 +24,7 @@ func newMetrics(w *Writer, reg prometheus.Registerer) metrics {
 	return m
 }
 
-// queueSize shows what waits to be sent.
+// queueSize exports the size of the queues.
 type queueSize struct{ w *Writer }
 
 var (

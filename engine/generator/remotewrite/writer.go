@@ -27,7 +27,7 @@ import (
 	"github.com/ringctl/ringctl/engine/tenant"
 )
 
-// Config tells where samples go.
+// Config configures a [Writer].
 type Config struct {
 	Dir           string // holds the queues
 	Endpoints     []EndpointConfig
@@ -199,7 +199,7 @@ func (s *sender) append(samples *Samples) error {
 	return err
 }
 
-// Run sends what is queued until ctx ends, and then what is left, for as long as the flush deadline allows.
+// Run sends queued samples until ctx ends, then flushes the queues until the flush deadline.
 func (w *Writer) Run(ctx context.Context) error {
 	sending, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
@@ -251,7 +251,7 @@ func (s *sender) run(ctx, sending context.Context) {
 	}
 }
 
-// send repeats a request until it is accepted or refused for good.
+// send retries a request until it is accepted or permanently rejected.
 func (s *sender) send(ctx context.Context, version string, request []byte) {
 	kind := remote.WriteV2MessageType
 	if version == "v1" {

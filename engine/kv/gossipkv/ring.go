@@ -32,8 +32,8 @@ type Ring struct {
 }
 
 var (
-	_ gossip.Picker = Ring{}
-	_ gossip.Beater = Ring{}
+	_ gossip.Picker         = Ring{}
+	_ gossip.HeartbeatValue = Ring{}
 )
 
 // Unwrap returns the *ring.Desc.
@@ -52,7 +52,7 @@ func (r Ring) Merge(in gossip.Value, localCAS bool, now time.Time) gossip.Value 
 	return nil
 }
 
-// OnlyHeartbeats implements gossip.Beater.
+// OnlyHeartbeats implements gossip.HeartbeatValue.
 func (r Ring) OnlyHeartbeats() bool { return r.heartbeats }
 
 // Clone implements gossip.Value.
