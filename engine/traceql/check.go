@@ -340,7 +340,7 @@ func (c *checker) regex(b *Binary, l, r Type) *Error {
 		return c.errorf(lit.Pos, "repeat less: {n,m} counts n to m times", "regular expression is too complex: %d instructions, at most %d are allowed", len(prog.Inst), maxRegexInstructions)
 	}
 	if c.instructions += len(prog.Inst); c.instructions > maxAllInstructions {
-		return c.errorf(lit.Pos, "join them with |, or ask several questions", "the regular expressions of the query are too complex together: more than %d instructions", maxAllInstructions)
+		return c.errorf(lit.Pos, "join them with |, or run several queries", "the regular expressions of the query are too complex together: more than %d instructions", maxAllInstructions)
 	}
 	return nil
 }

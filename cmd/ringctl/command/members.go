@@ -79,8 +79,8 @@ func newMembersCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "members [RING]",
 		Short: "List the instances of a ring: state, health, heartbeat age, zone, ownership",
-		Long: `List the instances of a ring, or of all rings. STATE is what the instance reports; HEALTH is judged by its heartbeat and the
-ring's timeout. With --gossip, list the nodes of the gossip cluster instead.
+		Long: `List the instances of a ring, or of all rings. STATE is what the instance reports; HEALTH is judged by its heartbeat, gossip
+and failed connections. With --gossip, list the nodes of the gossip cluster instead.
 
 --tokens shows how the keys of one ring are distributed. Each zone holds one replica, so the shares of a zone add up to 100 %.
 RELATIVE compares a share with the mean of its zone: 1.20x is a fifth more than average.`,
