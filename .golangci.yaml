@@ -22,22 +22,22 @@ linters:
           files: ["$all", "!**/dskitpeer/*.go"]
           deny:
             - pkg: github.com/grafana/dskit
-              desc: rings and gossip are ours to write; dskit is a peer in interop/ only
+              desc: rings and gossip are implemented here; only interop/ may import dskit
             - pkg: log$
               desc: use log/slog, passed in
-        words:
+        domain:
           files: ["**/engine/trace/*.go", "**/engine/ring/*.go", "**/engine/partition/*.go", "**/engine/traceql/*.go", "!$test"]
           deny:
             - pkg: log/slog
-              desc: words are pure; they return values and errors
+              desc: domain packages are pure; they return values and errors
             - pkg: net/http
-              desc: words do no I/O
+              desc: domain packages do no I/O
             - pkg: os
-              desc: words do no I/O
+              desc: domain packages do no I/O
     exhaustive:
       default-signifies-exhaustive: true
-      # Kinds of values, operators, error codes and field numbers: a switch names those it treats apart, the line after
-      # it is for all others. What has a life (states of instances, partitions, rings, dialogs) is checked.
+      # Switches on value kinds, operators, error codes and field numbers list only the special cases.
+      # Switches on states (of instances, partitions, rings, dialogs) must be exhaustive.
       ignore-types: '^(google\.golang\.org/.*|regexp/syntax\.Op|github\.com/ringctl/ringctl/engine/(trace|traceql|block/parquet)\..*|github\.com/ringctl/ringctl/engine/(query/tags\.Type|columnar\.(Type|Scope)).*|github\.com/ringctl/ringctl/client.*\.EventKind|github\.com/ringctl/ringctl/tui\.arguments|github\.com/prometheus/client_model/.*)$'
     staticcheck:
       checks: [all, -QF*, -ST1000, -ST1003, -ST1005, -ST1016, -ST1020, -ST1021, -ST1022]
@@ -49,7 +49,7 @@ linters:
         - fmt.Fprint
         - fmt.Fprintf
         - fmt.Fprintln
-        # Nothing is lost with these: what mattered was read or written, with its error, before.
+        # Errors of these calls lose no data: the reads and writes before them are checked.
         - (io.ReadCloser).Close
         - (net.Conn).Close
         - (*net.TCPConn).Close
@@ -64,10 +64,10 @@ linters:
         text: Close` is not checked
       - path: peerpb/
         linters: [godot]
-      # A test wants the very error, io.ReaderAt asks for the bare io.EOF, and "got %v, want" may print nil.
+      # Tests compare exact errors, io.ReaderAt requires the bare io.EOF, and "got %v, want" may print nil.
       - path: _test\.go|buckettest/
         linters: [errorlint]
-      # memberlist asks for a *log.Logger; examples and TLS test servers stop or fall silent with one.
+      # memberlist and http.Server require a *log.Logger; examples use log.Fatal.
       - path: engine/gossip/cluster\.go|client/example_test\.go|engine/gossip/dialer_test\.go
         linters: [depguard]
         text: import 'log'
