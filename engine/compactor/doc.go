@@ -9,8 +9,8 @@
 // whose spans are all in merged blocks that every reader has noticed by now. These
 // functions are pure: every worker computes the same result from the same blocks.
 //
-// [Execute] runs one job. It copies the inputs to a local folder, merges them there
-// with [block.Writer.Merge] and uploads the result, meta.json last. It does not
+// [Merge] copies the inputs of a job to a local folder and merges them there
+// with [block.Writer.Merge]; [Publish] uploads the result, meta.json last. It does not
 // delete the inputs, which happens after a delay. A crash at any point leaves the
 // inputs in place, and perhaps objects without a meta.json, which [Abandoned] finds.
 //

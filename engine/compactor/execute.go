@@ -20,26 +20,7 @@ const outputLevel = 3
 // inputCache is the cache size of a merge, which reads nothing twice on purpose.
 const inputCache = 8 << 20
 
-// Execute runs a job and returns the meta of the block that is now in the bucket.
-// It leaves the inputs in place, and nothing in tmpdir. It may be repeated at any
-// time, on any worker: outputs of the same inputs hide each other (see
-// [catalog.Visible]).
-func Execute(ctx context.Context, b bucket.Bucket, tenantID string, job Job, tmpdir string) (*block.Meta, error) {
-	dir, err := os.MkdirTemp(tmpdir, "merge-")
-	if err != nil {
-		return nil, fmt.Errorf("merge blocks of tenant %s: %w", tenantID, err)
-	}
-	m, err := Merge(ctx, b, tenantID, job, dir)
-	if err == nil {
-		err = Publish(ctx, b, filepath.Join(dir, tenantID, m.ID), m, time.Now())
-	}
-	if err = errors.Join(err, os.RemoveAll(dir)); err != nil {
-		return nil, err
-	}
-	return m, nil
-}
-
-// Merge is the first half of [Execute]: it writes the output to the folder
+// Merge writes the output of a job to the folder
 // dir/<tenant>/<id> and uploads nothing. It removes its copies of the inputs.
 func Merge(ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir string) (m *block.Meta, err error) {
 	defer func() {
@@ -85,7 +66,8 @@ func Merge(ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir s
 	return m, nil
 }
 
-// Publish is the second half of [Execute]: it uploads the output from its folder.
+// Publish uploads the output of [Merge] from its folder. A job may be repeated on
+// any worker: outputs of the same inputs hide each other (see [catalog.Visible]).
 // If that fails, it tries to remove what was uploaded.
 func Publish(ctx context.Context, b bucket.Bucket, dir string, m *block.Meta, now time.Time) error {
 	m.Created = now.UTC()

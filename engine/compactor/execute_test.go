@@ -3,13 +3,17 @@ package compactor
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
 )
@@ -48,7 +52,7 @@ func TestExecute(t *testing.T) {
 	b, job := twoBlocks(t)
 	tmp := t.TempDir()
 	for range 2 { // the second time by accident
-		m, err := Execute(t.Context(), b, "t", job, tmp)
+		m, err := execute(t.Context(), b, "t", job, tmp)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -77,14 +81,14 @@ func TestExecuteAfterFailedUpload(t *testing.T) {
 			return nil
 		}
 		b.Before = on
-		if _, err := Execute(t.Context(), b, "t", job, t.TempDir()); !errors.Is(err, strike) {
+		if _, err := execute(t.Context(), b, "t", job, t.TempDir()); !errors.Is(err, strike) {
 			t.Fatal(err)
 		}
 		if len(b.Names()) != 6 {
 			t.Fatalf("left behind: %v", b.Names())
 		}
 		b.Before, b.After = nil, on
-		_, err := Execute(t.Context(), b, "t", job, t.TempDir())
+		_, err := execute(t.Context(), b, "t", job, t.TempDir())
 		if (err == nil) != (object == block.MetaName) {
 			t.Fatalf("answer lost for %s: %v", object, err)
 		}
@@ -109,10 +113,26 @@ func TestExecuteCancelled(t *testing.T) {
 		return nil
 	}
 	tmp := t.TempDir()
-	if _, err := Execute(ctx, b, "t", job, tmp); !errors.Is(err, context.Canceled) {
+	if _, err := execute(ctx, b, "t", job, tmp); !errors.Is(err, context.Canceled) {
 		t.Fatal(err)
 	}
 	if left, err := os.ReadDir(tmp); err != nil || len(left) > 0 || len(b.Names()) != 6 {
 		t.Fatalf("left behind: %v %v %v", left, err, b.Names())
 	}
+}
+
+// execute merges and publishes a job, as a backend worker does.
+func execute(ctx context.Context, b bucket.Bucket, tenantID string, job Job, tmpdir string) (*block.Meta, error) {
+	dir, err := os.MkdirTemp(tmpdir, "merge-")
+	if err != nil {
+		return nil, fmt.Errorf("merge blocks of tenant %s: %w", tenantID, err)
+	}
+	m, err := Merge(ctx, b, tenantID, job, dir)
+	if err == nil {
+		err = Publish(ctx, b, filepath.Join(dir, tenantID, m.ID), m, time.Now())
+	}
+	if err = errors.Join(err, os.RemoveAll(dir)); err != nil {
+		return nil, err
+	}
+	return m, nil
 }

@@ -123,14 +123,6 @@ func (j *Job) Duplicates(out *block.Meta) int64 {
 	return j.Spans() - out.Spans
 }
 
-// Bytes returns the total stored size of the inputs.
-func (j *Job) Bytes() (n int64) {
-	for _, m := range j.Inputs {
-		n += m.Bytes()
-	}
-	return n
-}
-
 // group identifies blocks that may be merged with each other.
 type group struct {
 	window int64

@@ -33,7 +33,7 @@ func TestTempoBlocks(t *testing.T) {
 			if len(jobs) != 1 {
 				t.Fatalf("%d jobs", len(jobs))
 			}
-			if _, err := Execute(t.Context(), b, "t", jobs[0], t.TempDir()); err != nil {
+			if _, err := execute(t.Context(), b, "t", jobs[0], t.TempDir()); err != nil {
 				t.Fatal(err)
 			}
 			checkTempoTraces(t, b)

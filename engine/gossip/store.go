@@ -272,14 +272,6 @@ func (s *Store) Get(key string) (Value, uint64) {
 	return v, e.version
 }
 
-// Version returns the version of a key without copying the value, 0 for a missing key.
-func (s *Store) Version(key string) uint64 {
-	if e := s.entries[key]; e != nil {
-		return e.version
-	}
-	return 0
-}
-
 // Pair returns one key with its tombstones, as sent to other nodes.
 func (s *Store) Pair(key string) (Pair, bool) {
 	e := s.entries[key]

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/ringctl/ringctl/engine/kv"
 	"github.com/ringctl/ringctl/engine/ring"
 )
@@ -67,9 +68,6 @@ func (i *Instance) ID() string { return i.cfg.ID }
 // State returns the state of the instance, which its snapshot of the ring may show later.
 func (i *Instance) State() ring.State { return i.state.Load().phase.state() }
 
-// ReadOnly reports whether the instance is read-only.
-func (i *Instance) ReadOnly() bool { return i.state.Load().readOnly }
-
 // SetReadOnly sets or clears read-only and returns after the ring has stored it. A read-only instance keeps its data
 // but receives no new keys with shuffle sharding.
 func (i *Instance) SetReadOnly(ctx context.Context, on bool) error {
@@ -82,9 +80,6 @@ func (i *Instance) Leave(ctx context.Context) error { return i.send(ctx, leave{}
 
 // SetUnregister overrides the configured UnregisterOnShutdown.
 func (i *Instance) SetUnregister(on bool) { i.unregister.Store(on) }
-
-// UnregisterOnShutdown reports whether the entry is removed at shutdown.
-func (i *Instance) UnregisterOnShutdown() bool { return i.unregister.Load() }
 
 func (i *Instance) send(ctx context.Context, action any) error {
 	r := request{action: action, done: make(chan error, 1)}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/ringctl/ringctl/engine/kv"
 	"github.com/ringctl/ringctl/engine/partition"
 )
@@ -53,9 +54,6 @@ func NewPartition(cfg PartitionConfig, store kv.Store, log *slog.Logger, reg pro
 
 // ID returns the number of the partition.
 func (p *Partition) ID() int32 { return p.cfg.Partition }
-
-// OwnerID returns the owner's name in the ring.
-func (p *Partition) OwnerID() string { return p.cfg.OwnerID }
 
 // Current returns the partition in the latest snapshot; ok is false if it is missing.
 func (p *Partition) Current() (part partition.Partition, ok bool) {

@@ -171,8 +171,3 @@ func OwnerInstance(ownerID string) (instance string, partition int32, ok bool) {
 	}
 	return ownerID[:slash], int32(n), true
 }
-
-// OwnerID returns the owner id of an instance with several partitions.
-func OwnerID(instance string, partition int32) string {
-	return instance + "/" + strconv.Itoa(int(partition))
-}

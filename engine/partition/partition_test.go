@@ -153,9 +153,6 @@ func TestOwnerInstance(t *testing.T) {
 			t.Errorf("%q: %s, want %s", id, got, want)
 		}
 	}
-	if id := partition.OwnerID("ls-0", 7); id != "ls-0/7" {
-		t.Errorf("owner id %q", id)
-	}
 }
 
 // Partitions without tokens, or with a scheme, receive the tokens of their number;

@@ -20,6 +20,7 @@ import (
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/ringctl/ringctl/engine/gossip"
 	"github.com/ringctl/ringctl/engine/kv/memkv"
 	"github.com/ringctl/ringctl/engine/membership"
@@ -196,7 +197,7 @@ func TestManyAtOnce(t *testing.T) {
 	for i := range n {
 		wg.Go(func() {
 			body := `{"reason":"r","instance":"` + string(rune('a'+i)) + `"}`
-			req := httptest.NewRequest(http.MethodPost, ringapi.PathForget("ingester"), strings.NewReader(body))
+			req := httptest.NewRequest(http.MethodPost, ringapi.PatternRings+"/ingester/forget", strings.NewReader(body))
 			req.Header.Set("Authorization", "Bearer "+adminToken)
 			rec := httptest.NewRecorder()
 			s.http.ServeHTTP(rec, req)

@@ -8,9 +8,10 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/grpc/codes"
+
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
-	"google.golang.org/grpc/codes"
 )
 
 var now = time.Unix(1_800_000_000, 0)
@@ -97,11 +98,9 @@ func TestValidate(t *testing.T) {
 
 func TestPaths(t *testing.T) {
 	for got, want := range map[string]string{
-		PathForget("collectors/ring"):                  "/api/ring/v1/rings/collectors%2Fring/forget",
-		PathPartitionRemove("livestore-partitions", 3): "/api/ring/v1/partition-rings/livestore-partitions/partitions/3/remove",
-		PathPartitionDrain("livestore-partitions", 3):  "/api/ring/v1/partition-rings/livestore-partitions/partitions/3/drain",
-		PathOwnerRemove("a b"):                         "/api/ring/v1/partition-rings/a%20b/remove-owner",
-		PathRings():                                    "/api/ring/v1/rings",
+		PathPartitionRing("collectors/ring"):          "/api/ring/v1/partition-rings/collectors%2Fring",
+		PathPartitionDrain("livestore-partitions", 3): "/api/ring/v1/partition-rings/livestore-partitions/partitions/3/drain",
+		PathPartitionRing("a b"):                      "/api/ring/v1/partition-rings/a%20b",
 	} {
 		if got != want {
 			t.Errorf("%s, want %s", got, want)

@@ -12,7 +12,7 @@ const (
 	KindPartitionRing Kind = "partition-ring"
 )
 
-// RingList is the response of [PathRings].
+// RingList is the response of [PatternRings].
 type RingList struct {
 	// Server is the instance id of the server whose view this is.
 	Server string    `json:"server"`
