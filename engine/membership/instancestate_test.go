@@ -24,7 +24,7 @@ type machineTeller struct {
 	rng *rand.Rand
 }
 
-func TestMachineStories(t *testing.T) {
+func TestMachineScripts(t *testing.T) {
 	tellStories(t, "machine", func(_ *testing.T, tell func(teller)) {
 		s := &machineTeller{now: epoch, d: ring.NewDesc(), rng: rand.New(rand.NewPCG(1, 2))}
 		tell(s.exec)

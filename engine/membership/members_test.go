@@ -54,7 +54,7 @@ type cluster struct {
 	members map[string]*member
 }
 
-func TestMemberStories(t *testing.T) {
+func TestMemberScripts(t *testing.T) {
 	tellStories(t, "members", func(t *testing.T, tell func(teller)) {
 		dir := t.TempDir()
 		synctest.Test(t, func(t *testing.T) {
