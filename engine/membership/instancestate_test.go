@@ -25,9 +25,9 @@ type machineTeller struct {
 }
 
 func TestMachineScripts(t *testing.T) {
-	tellStories(t, "machine", func(_ *testing.T, tell func(teller)) {
+	runScripts(t, "machine", func(_ *testing.T, play func(interpreter)) {
 		s := &machineTeller{now: epoch, d: ring.NewDesc(), rng: rand.New(rand.NewPCG(1, 2))}
-		tell(s.exec)
+		play(s.exec)
 	})
 }
 

@@ -55,11 +55,11 @@ type cluster struct {
 }
 
 func TestMemberScripts(t *testing.T) {
-	tellStories(t, "members", func(t *testing.T, tell func(teller)) {
+	runScripts(t, "members", func(t *testing.T, play func(interpreter)) {
 		dir := t.TempDir()
 		synctest.Test(t, func(t *testing.T) {
 			c := &cluster{t: t, store: memkv.New(), dir: dir, members: map[string]*member{}}
-			tell(c.exec)
+			play(c.exec)
 			for id := range c.members {
 				c.crash(id)
 			}

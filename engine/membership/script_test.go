@@ -11,14 +11,14 @@ import (
 	"github.com/ringctl/ringctl/internal/script"
 )
 
-// teller executes the commands of a script and returns their output.
-type teller func(cmd string, args args) string
+// interpreter executes the commands of a script and returns their output.
+type interpreter func(cmd string, args args) string
 
-// tellStories runs each script of a folder: around receives a function that runs it with a teller.
-func tellStories(t *testing.T, dir string, around func(t *testing.T, tell func(teller))) {
+// runScripts runs each script of a folder: around receives a function that runs it with an interpreter.
+func runScripts(t *testing.T, dir string, around func(t *testing.T, play func(interpreter))) {
 	t.Helper()
 	script.RunInside(t, "testdata/"+dir+"/*.txt", func(t *testing.T, play func(func([]string) string)) {
-		around(t, func(exec teller) { play(func(args []string) string { return exec(args[0], args[1:]) }) })
+		around(t, func(exec interpreter) { play(func(args []string) string { return exec(args[0], args[1:]) }) })
 	})
 }
 
