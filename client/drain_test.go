@@ -63,7 +63,7 @@ func TestDrain(t *testing.T) {
 	var holds atomic.Int64
 	holds.Store(42)
 	owner := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		must(t, json.NewEncoder(w).Encode(ringapi.DrainStatus{Unshipped: holds.Load()}))
+		must(t, json.NewEncoder(w).Encode(ringapi.DrainStatus{NotUploaded: holds.Load()}))
 	}))
 	defer owner.Close()
 	var stages []client.DrainStage

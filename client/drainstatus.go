@@ -143,10 +143,10 @@ func (c *Client) unflushedData(ctx context.Context, base string, s *DrainStatus)
 		return fmt.Sprintf("%s did not respond (%v). Its owners are stopped: omit --ask if it has already confirmed that blocks contain its data", base, err)
 	case err != nil:
 		return fmt.Sprintf("%s did not respond: %v", base, err)
-	case status.Unshipped < 0:
+	case status.NotUploaded < 0:
 		return fmt.Sprintf("%s does not own partition %d", base, s.Partition)
-	case status.Unshipped > 0:
-		return fmt.Sprintf("%s has %d bytes that are not in a block yet", base, status.Unshipped)
+	case status.NotUploaded > 0:
+		return fmt.Sprintf("%s has %d bytes that are not in a block yet", base, status.NotUploaded)
 	default:
 		return ""
 	}

@@ -19,6 +19,7 @@ var banned = []struct {
 	use   string
 }{
 	{regexp.MustCompile(`(?i)\bkeepers?\b`), "replica"},
+	{regexp.MustCompile(`(?i)\bquestions?\b`), "query, request or prompt"},
 	{regexp.MustCompile(`(?i)\b(whoever|somebody|nobody|anybody|everybody|askers?)\b`), "the name of the component or role"},
 	{regexp.MustCompile(`(?i)\b(shelf|shelves|bury|buries|buried|hurry)\b`), "the field's term, such as storage or tombstone"},
 	{regexp.MustCompile(`(?i)\byoung(er|est)? (blocks?|spans?|data)\b`), "recent"},

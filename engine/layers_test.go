@@ -84,7 +84,7 @@ var layers = map[string]string{
 	"engine/replica":             domain + transport + storage, // what ingesters and live-stores have in common
 	"engine/ingester":            domain + " engine/replica",
 	"engine/blockbuilder":        "engine/metric" + domain + transport + storage,
-	"engine/livestore":           domain + " engine/replica engine/recent engine/block engine/spanlog",
+	"engine/livestore":           domain + " internal/clock engine/replica engine/recent engine/block engine/spanlog",
 	"engine/querier":             domain + transport + storage,
 	"engine/frontend":            domain + transport + " engine/catalog engine/block engine/frontend/tempopb",
 	"engine/frontend/tempopb":    "", // Tempo's messages

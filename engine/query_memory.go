@@ -40,10 +40,10 @@ func newQueryMemoryMetrics(m budget.Bounds) *queryMemoryMetrics {
 		return prometheus.NewDesc("tempod_query_memory_"+name, help, labels, nil)
 	}
 	return &queryMemoryMetrics{m: m,
-		held:      desc("bytes", "Memory that all questions under way hold, by estimate."),
-		most:      desc("limit_bytes", "Memory that all questions together may hold."),
-		tenant:    desc("tenant_bytes", "Memory that the questions of a tenant hold, by estimate.", "tenant"),
-		queries:   desc("tenant_queries", "Questions of a tenant under way, pieces for other nodes included.", "tenant"),
+		held:      desc("bytes", "Memory that all running queries hold, by estimate."),
+		most:      desc("limit_bytes", "Memory that all queries together may hold."),
+		tenant:    desc("tenant_bytes", "Memory that the queries of a tenant hold, by estimate.", "tenant"),
+		queries:   desc("tenant_queries", "Running queries of a tenant, jobs for other nodes included.", "tenant"),
 		refusedBy: desc("refused_total", "Refusals of memory, by the bound that was reached: query, tenant or process.", "bound"),
 	}
 }

@@ -79,27 +79,27 @@ func singleSpaced(screen string) string { return strings.Join(strings.Fields(scr
 // refuse the change.
 func (u *user) confirm(key, phrase string) {
 	u.t.Helper()
-	question := "Enter to confirm"
+	prompt := "Enter to confirm"
 	if phrase != "" {
-		question = "Type " + phrase + " to continue"
+		prompt = "Type " + phrase + " to continue"
 	}
 	for {
 		if err := u.Keys(u.t.Context(), key); err != nil {
 			u.t.Fatal(err)
 		}
 		screen, err := u.Wait(u.t.Context(), func(s string) bool {
-			return strings.Contains(s, question) || strings.Contains(s, "esc close")
+			return strings.Contains(s, prompt) || strings.Contains(s, "esc close")
 		})
 		if err != nil {
 			u.t.Fatal(err)
 		}
-		if strings.Contains(screen, question) {
+		if strings.Contains(screen, prompt) {
 			break
 		}
 		u.press([]string{"Escape"})
 	}
 	if phrase != "" {
-		u.press([]string{"n", "o", "Enter"}, "> no", question) // a wrong phrase does nothing
+		u.press([]string{"n", "o", "Enter"}, "> no", prompt) // a wrong phrase does nothing
 		u.press([]string{"C-u"})
 		if err := u.Type(u.t.Context(), phrase); err != nil {
 			u.t.Fatal(err)

@@ -128,8 +128,8 @@ func (e *environment) worker(name string) *Worker {
 func (e *environment) do(cmd string, args []string) string {
 	ctx := e.t.Context()
 	switch cmd {
-	case "ship":
-		e.ship(args)
+	case "upload":
+		e.upload(args)
 	case "later":
 		d, err := time.ParseDuration(args[0])
 		if err != nil {
@@ -183,8 +183,8 @@ func (e *environment) do(cmd string, args []string) string {
 	return ""
 }
 
-// ship NAME [spans=FIRST-LAST] [tenant=T] uploads a block whose spans have just ended.
-func (e *environment) ship(args []string) {
+// upload NAME [spans=FIRST-LAST] [tenant=T] uploads a block whose spans have just ended.
+func (e *environment) upload(args []string) {
 	tenantID, first, last := "t", e.spans+1, e.spans+4
 	for _, a := range args[1:] {
 		if v, ok := strings.CutPrefix(a, "tenant="); ok {

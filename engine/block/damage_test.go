@@ -228,7 +228,7 @@ func TestDamageCostsOnlyItsRows(t *testing.T) {
 				ctx := columnar.WithDamage(t.Context(), d)
 				got, err := cells(ctx, s, col)
 				if err != nil {
-					if !d.Grown() || len(d.Notes()) == 0 {
+					if !d.Grown() || len(d.Missing()) == 0 {
 						t.Fatalf("no damage recorded: %v", err)
 					}
 					if got, err = cells(ctx, s, col); err != nil && d.Lost(s).Count() < s.Info().Rows {
@@ -277,8 +277,8 @@ func checkSpans(t *testing.T, damaged, sound columnar.Segment) {
 	if err != nil && d.Lost(damaged).Count() == damaged.Info().Rows {
 		return // without trace ids nothing can be read
 	}
-	if err != nil || seen < len(rows)*2/5 || same < len(rows)*2/5 && len(d.Notes()) == 0 {
-		t.Fatalf("%d of %d spans, %d of them complete, missing: %q, error: %v", seen, len(rows), same, d.Notes(), err)
+	if err != nil || seen < len(rows)*2/5 || same < len(rows)*2/5 && len(d.Missing()) == 0 {
+		t.Fatalf("%d of %d spans, %d of them complete, missing: %q, error: %v", seen, len(rows), same, d.Missing(), err)
 	}
 }
 

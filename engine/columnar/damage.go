@@ -10,12 +10,12 @@ import (
 // fails; the request is then evaluated again without them. So damage costs a result only the rows that it concerns.
 // Damage is safe for concurrent use. A nil Damage records nothing, and every error is final.
 type Damage struct {
-	mu    sync.Mutex
-	lost  map[Segment]Bitmap
-	notes []string
-	grown bool
+	mu      sync.Mutex
+	lost    map[Segment]Bitmap
+	missing []string
+	grown   bool
 
-	outer *Damage // gets the notes of a tolerant Damage
+	outer *Damage // gets the missing of a tolerant Damage
 }
 
 type damageKey struct{}
@@ -31,7 +31,7 @@ func DamageFrom(ctx context.Context) *Damage {
 	return d
 }
 
-// Tolerant returns a Damage for reads whose caller handles missing values itself: it treats all damage as known. Notes
+// Tolerant returns a Damage for reads whose caller handles missing values itself: it treats all damage as known. Missing
 // are added to d as well.
 func (d *Damage) Tolerant() *Damage {
 	if d == nil {
@@ -46,7 +46,7 @@ func (d *Damage) Add(s Segment, from, to int, why string) bool {
 	if d == nil {
 		return false
 	}
-	d.Note(why)
+	d.addMissing(why)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	b := d.lost[s]
@@ -65,16 +65,16 @@ func (d *Damage) Add(s Segment, from, to int, why string) bool {
 	return d.outer != nil
 }
 
-// Note records what is missing in the result.
-func (d *Damage) Note(what string) {
+// addMissing records what is missing in the result.
+func (d *Damage) addMissing(what string) {
 	if d == nil {
 		return
 	}
-	d.outer.Note(what)
+	d.outer.addMissing(what)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if !slices.Contains(d.notes, what) {
-		d.notes = append(d.notes, what)
+	if !slices.Contains(d.missing, what) {
+		d.missing = append(d.missing, what)
 	}
 }
 
@@ -97,12 +97,12 @@ func (d *Damage) Grown() bool {
 	return grown
 }
 
-// Notes returns what is missing in the result, each text once.
-func (d *Damage) Notes() []string {
+// Missing returns what is missing in the result, each text once.
+func (d *Damage) Missing() []string {
 	if d == nil {
 		return nil
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return slices.Clone(d.notes)
+	return slices.Clone(d.missing)
 }

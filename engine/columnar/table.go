@@ -8,12 +8,9 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// Entry is a distinct resource or instrumentation scope of a block, as received.
-type Entry = trace.Group
-
 // Table contains the decoded resources or scopes of a block. Immutable.
 type Table struct {
-	entries []Entry
+	entries []trace.Group
 	attrs   [][]trace.Attr // by entry, in the order received
 	names   []scopeName    // of instrumentation scopes
 
@@ -25,7 +22,7 @@ type scopeName struct{ name, version []byte }
 
 // NewTable decodes the entries; scope is ScopeResource or ScopeInstrumentation. It keeps the bytes, which must not
 // change.
-func NewTable(scope Scope, entries []Entry) (*Table, error) {
+func NewTable(scope Scope, entries []trace.Group) (*Table, error) {
 	t := &Table{entries: entries, attrs: make([][]trace.Attr, len(entries)), names: make([]scopeName, len(entries))}
 	for i, e := range entries {
 		if scope == ScopeInstrumentation {
@@ -60,7 +57,7 @@ func JoinTables(tables ...*Table) *Table {
 func (t *Table) Len() int { return len(t.entries) }
 
 // Entry returns entry i as received.
-func (t *Table) Entry(i int) Entry { return t.entries[i] }
+func (t *Table) Entry(i int) trace.Group { return t.entries[i] }
 
 // Attrs returns the attributes of entry i. They are read-only.
 func (t *Table) Attrs(i int) []trace.Attr { return t.attrs[i] }

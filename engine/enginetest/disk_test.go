@@ -174,7 +174,7 @@ func TestFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	until(t, "exports are taken again", func() error { return tr.send(t.Context(), rng, 3, 5) })
-	until(t, "a block is shipped", func() error {
+	until(t, "a block is uploaded", func() error {
 		if blocks(t, filepath.Join(dir, "data", "blocks")) == 0 {
 			return errors.New("not yet")
 		}

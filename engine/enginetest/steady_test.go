@@ -21,7 +21,7 @@ func TestCountsAreExactWhileBlocksMove(t *testing.T) {
 	a := api{base: n.http}
 	tr.awaitAcks(10)
 	asked := 0
-	until(t, "blocks are shipped, merged and removed", func() error {
+	until(t, "blocks are uploaded, merged and removed", func() error {
 		asked++
 		batches := tr.batchesNow()
 		got, err := a.counts(tr.run)

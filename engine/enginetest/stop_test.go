@@ -203,7 +203,7 @@ func TestShutdownWithoutBucket(t *testing.T) {
 	n.launch()
 	n.ready()
 	tr.check(n.http)
-	until(t, "the block is shipped after all", func() error {
+	until(t, "the block is uploaded after all", func() error {
 		if blocks(t, bucket) == 0 {
 			return fmt.Errorf("not yet")
 		}

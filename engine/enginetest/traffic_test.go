@@ -38,8 +38,9 @@ type traffic struct {
 	tenant string
 	run    string // value of the resource attribute "run"
 	client *http.Client
-	batch  *atomic.Int64 // number of the last export
-	repeat bool          // send every fifth export again, as a client that missed the response
+	batch  *atomic.Int64                                      // number of the last export
+	repeat bool                                               // send every fifth export again, as a client that missed the response
+	first  atomic.Pointer[coltrace.ExportTraceServiceRequest] // repeated with each of them
 
 	mu      sync.Mutex
 	acked   []sent
@@ -80,7 +81,8 @@ func (tr *traffic) send(ctx context.Context, rng *rand.Rand, traces, spans int) 
 	req, all := tr.export(rng, batch, traces, spans)
 	err := tr.deliver(ctx, req)
 	if tr.repeat && err == nil && batch%5 == 0 {
-		err = tr.deliver(ctx, req)
+		tr.first.CompareAndSwap(nil, req) // soon in a block, while its next copy is not
+		err = cmp.Or(tr.deliver(ctx, req), tr.deliver(ctx, tr.first.Load()))
 	}
 	tr.mu.Lock()
 	defer tr.mu.Unlock()

@@ -1,6 +1,7 @@
 package generator
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"log/slog"
@@ -86,6 +87,8 @@ func scrape(t *testing.T, g *Generator) string {
 
 func push(t *testing.T, g *Generator, otlp []byte) {
 	t.Helper()
+	otlp = bytes.Clone(otlp)
+	defer clear(otlp) // the forwarder reuses its memory
 	if err := g.Push(t.Context(), "single-tenant", otlp); err != nil {
 		t.Fatal(err)
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/spanlog"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // Log is the part of a spanlog.Client that a follower uses.
@@ -91,22 +92,13 @@ func (f *Follower) Run(ctx context.Context) error {
 		for ctx.Err() == nil {
 			if err := f.follow(ctx); err != nil && ctx.Err() == nil {
 				f.log.Warn("cannot read the span log, will be repeated", "partition", f.cfg.Partition, "err", err)
-				pause(ctx, time.Second)
+				_ = clock.Sleep(ctx, time.Second)
 			}
 		}
 	})
 	_ = f.store.Run(ctx) // returns nil
 	running.Wait()
 	return f.store.Close()
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-	case <-timer.C:
-	}
 }
 
 // follow reads the log from the first section whose blocks a querier may not know yet.
@@ -136,7 +128,7 @@ func (f *Follower) follow(ctx context.Context) error {
 		}
 		if err != nil { // the reader reconnects
 			f.log.Warn("cannot read the span log", "partition", f.cfg.Partition, "err", err)
-			pause(ctx, time.Second)
+			_ = clock.Sleep(ctx, time.Second)
 			continue
 		}
 		if err := f.add(ctx, e); err != nil {
@@ -249,7 +241,7 @@ func (f *Follower) watchBuilders(ctx context.Context) {
 		if err != nil && ctx.Err() == nil {
 			f.log.Debug("cannot compare the position with the span log", "partition", f.cfg.Partition, "err", err)
 		}
-		pause(ctx, 5*time.Second)
+		_ = clock.Sleep(ctx, 5*time.Second)
 	}
 }
 

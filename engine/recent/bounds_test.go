@@ -146,7 +146,7 @@ func TestMalformedPush(t *testing.T) {
 	if err := s.Push(t.Context(), "no/tenant", nil); err == nil {
 		t.Error("a bad tenant is accepted")
 	}
-	if n := s.UnshippedBytes(); n != 0 {
+	if n := s.NotUploadedBytes(); n != 0 {
 		t.Errorf("%d bytes are held after refused pushes", n)
 	}
 }
@@ -271,4 +271,23 @@ func FuzzHead(f *testing.F) {
 			sealed(t, t.TempDir(), cols, block.WriterOptions{})
 		}
 	})
+}
+
+// Blocks lists the local blocks of a tenant and when each was uploaded, the zero
+// time for not yet.
+func (s *Store) Blocks(tenantID string) (metas []*block.Meta, uploaded []time.Time) {
+	s.mu.Lock()
+	t := s.tenants[tenantID]
+	s.mu.Unlock()
+	if t == nil {
+		return nil, nil
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, b := range t.blocks {
+		if b.hidden.IsZero() {
+			metas, uploaded = append(metas, b.meta), append(uploaded, b.uploaded)
+		}
+	}
+	return metas, uploaded
 }

@@ -41,8 +41,8 @@ type Arrival struct {
 	Keys  uint64 // the sum of the spans' keys
 }
 
-// arrivals appends the arrivals of the rows from first on.
-func (h *head) arrivals(dst []Arrival, first int) []Arrival {
+// appendArrivals appends the arrivals of the rows from first on.
+func (h *head) appendArrivals(dst []Arrival, first int) []Arrival {
 	last, key := uint32(0), uint64(0)
 	for row := first; row < h.rows; row++ {
 		if no := h.trace[row]; row == first || no != last {

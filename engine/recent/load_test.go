@@ -186,7 +186,7 @@ func BenchmarkMerge(b *testing.B) {
 }
 
 // BenchmarkPath pushes everything flat out through the log into heads, and lets
-// blocks be sealed, shipped and merged by sixteen meanwhile.
+// blocks be sealed, uploaded and merged by sixteen meanwhile.
 func BenchmarkPath(b *testing.B) {
 	for b.Loop() {
 		p := &path{b: b, dir: b.TempDir()}
@@ -194,7 +194,7 @@ func BenchmarkPath(b *testing.B) {
 		if p.remote, err = local.Open(filepath.Join(p.dir, "bucket")); err != nil {
 			b.Fatal(err)
 		}
-		s, err := Open(Config{Dir: filepath.Join(p.dir, "recent"), PushWait: time.Minute, KeepLocal: time.Millisecond, Upload: p.ship}, slog.New(slog.DiscardHandler), nil)
+		s, err := Open(Config{Dir: filepath.Join(p.dir, "recent"), PushWait: time.Minute, KeepLocal: time.Millisecond, Upload: p.upload}, slog.New(slog.DiscardHandler), nil)
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -257,7 +257,7 @@ func (p *path) push(ctx context.Context, s *Store) (spans int) {
 	return spans
 }
 
-func (p *path) ship(ctx context.Context, _, from string, m *block.Meta) error {
+func (p *path) upload(ctx context.Context, _, from string, m *block.Meta) error {
 	if err := block.Upload(ctx, p.remote, from, m); err != nil {
 		return err
 	}

@@ -33,7 +33,7 @@ func BenchmarkQuery(b *testing.B) {
 		}
 		sources = append(sources, in)
 	}
-	questions := []struct{ name, q string }{
+	queries := []struct{ name, q string }{
 		{"service_eq", `{ resource.service.name = "cart" }`},
 		{"status_500", `{ span.http.status_code = 500 }`},
 		{"duration_2s", `{ duration > 2s }`},
@@ -45,7 +45,7 @@ func BenchmarkQuery(b *testing.B) {
 		{"count_gt5", `{ resource.service.name = "cart" } | count() > 5`},
 	}
 	for b.Loop() {
-		for _, q := range questions {
+		for _, q := range queries {
 			best := time.Duration(1 << 62)
 			var traces int
 			var meter columnar.Meter

@@ -1,13 +1,8 @@
 package recent
 
 import (
-	"context"
-	"fmt"
-	"time"
-
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // headSource is one head as a columnar.Source.
@@ -64,25 +59,6 @@ func (t *tenantState) headSnapshot() *segment {
 	return t.snapshotted
 }
 
-// FindTrace returns the recent spans of a trace as TracesData bytes, or nil. When a
-// block fails it returns an error and the spans of the others. excluded is as in
-// [Store.Sources].
-func (s *Store) FindTrace(ctx context.Context, tenantID string, id trace.ID, excluded func(block.ID) bool) ([]byte, error) {
-	var out trace.Builder
-	var failed error
-	for _, src := range s.Sources(tenantID, excluded) {
-		for _, seg := range src.Segments() {
-			if err := block.AppendTrace(ctx, seg, id, &out); err != nil && failed == nil {
-				failed = fmt.Errorf("find trace %s in %s: %w", id, src.Name(), err)
-			}
-		}
-	}
-	if out.Spans() == 0 {
-		return nil, failed
-	}
-	return out.Append(nil), failed
-}
-
 // Tenants lists the tenants with spans or blocks here.
 func (s *Store) Tenants() []string {
 	var out []string
@@ -96,10 +72,10 @@ func (s *Store) Tenants() []string {
 	return out
 }
 
-// UnshippedBytes returns the bytes that exist only in this folder: OTLP bytes of
+// NotUploadedBytes returns the bytes that exist only in this folder: OTLP bytes of
 // spans that are in no block, and stored bytes of blocks that are not in the
 // bucket.
-func (s *Store) UnshippedBytes() int64 {
+func (s *Store) NotUploadedBytes() int64 {
 	n := s.bytes.Load()
 	for _, t := range s.allTenants() {
 		t.mu.Lock()
@@ -119,23 +95,4 @@ func (s *Store) Ready() error {
 		return ErrClosed
 	}
 	return nil
-}
-
-// Blocks lists the local blocks of a tenant and when each was uploaded, the zero
-// time for not yet.
-func (s *Store) Blocks(tenantID string) (metas []*block.Meta, uploaded []time.Time) {
-	s.mu.Lock()
-	t := s.tenants[tenantID]
-	s.mu.Unlock()
-	if t == nil {
-		return nil, nil
-	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for _, b := range t.blocks {
-		if b.hidden.IsZero() {
-			metas, uploaded = append(metas, b.meta), append(uploaded, b.uploaded)
-		}
-	}
-	return metas, uploaded
 }

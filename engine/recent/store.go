@@ -377,7 +377,7 @@ func (s *Store) addToHead(t *tenantState, otlp []byte, floor uint64, dst []Arriv
 	t.pushed = s.cfg.Now().UnixNano()
 	first := t.head.rows
 	spans, rejected, err := t.head.add(otlp, t.pushed)
-	dst = t.head.arrivals(dst, first)
+	dst = t.head.appendArrivals(dst, first)
 	full := t.head.rows >= s.cfg.MaxRows
 	t.mu.Unlock()
 	s.m.spans.Add(float64(spans))

@@ -31,13 +31,13 @@ type world struct {
 	gens   map[string]*gen
 	want   map[string]facts
 	spans  map[string]int
-	ship   func() error
+	upload func() error
 }
 
 func newWorld(t *testing.T, seed uint64) *world {
 	t.Helper()
 	w := &world{t: t, rng: rand.New(rand.NewPCG(seed, 11)), dir: t.TempDir(), now: time.Unix(1_700_000_000, 0),
-		disk: waltest.New(), gens: map[string]*gen{}, want: map[string]facts{}, spans: map[string]int{}, ship: func() error { return nil }}
+		disk: waltest.New(), gens: map[string]*gen{}, want: map[string]facts{}, spans: map[string]int{}, upload: func() error { return nil }}
 	var err error
 	w.bucket = t.TempDir()
 	if w.remote, err = local.Open(w.bucket); err != nil {
@@ -56,7 +56,7 @@ func (w *world) open() {
 	var err error
 	w.s, err = Open(Config{Dir: w.dir, MaxRows: 400, MaxAge: time.Minute, KeepLocal: time.Minute, Now: func() time.Time { return w.now }, WAL: wal.Options{FS: w.disk},
 		Upload: func(ctx context.Context, tenantID, dir string, m *block.Meta) error {
-			if err := w.ship(); err != nil {
+			if err := w.upload(); err != nil {
 				return err
 			}
 			return block.Upload(ctx, w.remote, dir, m)
@@ -89,12 +89,12 @@ func (f facts) count() (n int) {
 func (w *world) check() {
 	w.t.Helper()
 	for id, want := range w.want {
-		shipped := map[string]bool{}
+		uploaded := map[string]bool{}
 		var blocks []*block.Block
-		if err := w.eachBlock(id, func(b *block.Block) { blocks = append(blocks, b); shipped[b.Name()] = true }); err != nil {
+		if err := w.eachBlock(id, func(b *block.Block) { blocks = append(blocks, b); uploaded[b.Name()] = true }); err != nil {
 			w.t.Fatal(err)
 		}
-		without := func(b block.ID) bool { return shipped[b] }
+		without := func(b block.ID) bool { return uploaded[b] }
 		got := facts{}
 		for t := range want {
 			var out trace.Builder
@@ -184,13 +184,13 @@ func (w *world) step() string {
 		return "seal and crash"
 	case k == 12:
 		must(w.s.uploadAll(w.t.Context(), t))
-		return "ship"
+		return "upload"
 	case k == 13: // the block is in the bucket, the note of it is not written
-		w.ship = func() error { return errors.New("no") }
+		w.upload = func() error { return errors.New("no") }
 		_ = w.s.uploadAll(w.t.Context(), t)
-		w.ship = func() error { return nil }
+		w.upload = func() error { return nil }
 		w.crash()
-		return "ship fails, crash"
+		return "upload fails, crash"
 	case k == 14:
 		w.now = w.now.Add(5 * time.Minute)
 		w.s.removeUploaded(t)
@@ -252,9 +252,28 @@ func TestRandomCrashes(t *testing.T) {
 				t.Fatal(err)
 			}
 			w.check()
-			if n := w.s.UnshippedBytes(); n != 0 {
+			if n := w.s.NotUploadedBytes(); n != 0 {
 				t.Errorf("%d bytes unshipped after a flush", n)
 			}
 		})
 	}
+}
+
+// FindTrace returns the recent spans of a trace as TracesData bytes, or nil. When a
+// block fails it returns an error and the spans of the others. excluded is as in
+// [Store.Sources].
+func (s *Store) FindTrace(ctx context.Context, tenantID string, id trace.ID, excluded func(block.ID) bool) ([]byte, error) {
+	var out trace.Builder
+	var failed error
+	for _, src := range s.Sources(tenantID, excluded) {
+		for _, seg := range src.Segments() {
+			if err := block.AppendTrace(ctx, seg, id, &out); err != nil && failed == nil {
+				failed = fmt.Errorf("find trace %s in %s: %w", id, src.Name(), err)
+			}
+		}
+	}
+	if out.Spans() == 0 {
+		return nil, failed
+	}
+	return out.Append(nil), failed
 }

@@ -11,7 +11,7 @@ type counters struct {
 	unconfirmed prometheus.Counter
 }
 
-func newMetrics(reg prometheus.Registerer, behind func() float64) *counters {
+func newMetrics(reg prometheus.Registerer, peersAhead func() float64) *counters {
 	m := &counters{
 		missing: prometheus.NewGauge(prometheus.GaugeOpts{Name: "tempod_replica_missing_spans",
 			Help: "Spans that this replica lacks and is copying from others."}),
@@ -24,7 +24,7 @@ func newMetrics(reg prometheus.Registerer, behind func() float64) *counters {
 	}
 	if reg != nil {
 		reg.MustRegister(m.bytes, m.missing, m.repaired, m.unconfirmed, prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "tempod_replica_peers_behind",
-			Help: "Other replicas that may have spans which this one has not copied yet."}, behind))
+			Help: "Other replicas that may have spans which this one has not copied yet."}, peersAhead))
 	}
 	return m
 }

@@ -117,7 +117,7 @@ type link struct {
 
 func newReconciler(cfg Config, store Store, peers Peers, log *slog.Logger, reg prometheus.Registerer) *Reconciler {
 	r := &Reconciler{cfg: cfg, store: store, peers: peers, digests: newDigests(cfg.ID, cfg.Placement, cfg.Now), log: log, links: map[string]*link{}, left: store.CompleteSince()}
-	r.m = newMetrics(reg, r.behind)
+	r.m = newMetrics(reg, r.peersAhead)
 	return r
 }
 

@@ -4,11 +4,12 @@ import (
 	"context"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/trace"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 )
 
 // Digest implements peer.Reconciler.
@@ -87,8 +88,8 @@ func (r *Reconciler) Status() []PeerStatus {
 	return out
 }
 
-// behind counts the replicas that may have spans which are missing here.
-func (r *Reconciler) behind() float64 {
+// peersAhead counts the replicas that may have spans which are missing here.
+func (r *Reconciler) peersAhead() float64 {
 	n := 0
 	for _, p := range r.Status() {
 		if p.State != "equal" {

@@ -160,11 +160,11 @@ func (c *Console) apiDrain(req *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	in := ringapi.DrainInput{Partition: p, Unshipped: -1, Horizon: c.cfg.QueryHorizon}
+	in := ringapi.DrainInput{Partition: p, NotUploaded: -1, Horizon: c.cfg.QueryHorizon}
 	if c.owns(p.ID) {
 		in.Prepared = c.cfg.Downscaler.DownscalePrepared()
 		if c.cfg.Uploader != nil {
-			in.Unshipped = c.cfg.Uploader.UnshippedBytes()
+			in.NotUploaded = c.cfg.Uploader.NotUploadedBytes()
 		}
 	}
 	if c.cfg.SpanLog != nil {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/ringctl/ringctl/engine/kv"
 	"github.com/ringctl/ringctl/engine/membership"
 	"github.com/ringctl/ringctl/engine/metric"
@@ -53,8 +54,8 @@ type Downscaler interface {
 
 // Uploader reports the progress of uploads for the drain status.
 type Uploader interface {
-	// UnshippedBytes returns the size of the spans that are not uploaded yet.
-	UnshippedBytes() int64
+	// NotUploadedBytes returns the size of the spans that are not uploaded yet.
+	NotUploadedBytes() int64
 }
 
 // Config configures a [Console].

@@ -155,8 +155,8 @@ type DrainInput struct {
 	Partition Partition
 	// Prepared reports that a downscale of this server is prepared.
 	Prepared bool
-	// Unshipped is the size of the spans on this server that are not uploaded yet, in bytes; -1: unknown.
-	Unshipped int64
+	// NotUploaded is the size of the spans on this server that are not uploaded yet, in bytes; -1: unknown.
+	NotUploaded int64
 	// Unbuilt is the number of records in Kafka that are in no block yet.
 	Unbuilt int64
 	// Horizon is the time for which queries read recent data from the owners of an INACTIVE partition.
@@ -168,7 +168,7 @@ func BuildDrainStatus(in DrainInput, now time.Time) DrainStatus {
 	p := in.Partition
 	s := DrainStatus{
 		Partition: p.ID, State: p.State, Since: p.Since, Locked: p.Locked, Owners: ownerIDs(p.Owners),
-		Prepared: in.Prepared, Unshipped: in.Unshipped, Unbuilt: in.Unbuilt,
+		Prepared: in.Prepared, NotUploaded: in.NotUploaded, Unbuilt: in.Unbuilt,
 	}
 	block := func(next, format string, args ...any) {
 		s.Blocking = append(s.Blocking, fmt.Sprintf(format, args...))
@@ -191,8 +191,8 @@ func BuildDrainStatus(in DrainInput, now time.Time) DrainStatus {
 		block("wait until "+s.ReadableUntil.Format(time.RFC3339), "queries read recent data from its owners until %s",
 			s.ReadableUntil.Format(time.RFC3339))
 	}
-	if in.Unshipped > 0 {
-		block("wait until the data is uploaded", "%d bytes are not uploaded yet", in.Unshipped)
+	if in.NotUploaded > 0 {
+		block("wait until the data is uploaded", "%d bytes are not uploaded yet", in.NotUploaded)
 	}
 	if in.Unbuilt > 0 {
 		block("wait for the block-builders", "%d records in Kafka are in no block yet", in.Unbuilt)

@@ -197,14 +197,14 @@ func TestDrainStatus(t *testing.T) {
 		"pending":   {DrainInput{Partition: part("PENDING", nil)}, 1, "wait until it is ACTIVE"},
 		"locked":    {DrainInput{Partition: part("INACTIVE", func(p *Partition) { p.Locked = true })}, 1, "ringctl partition unlock 2"},
 		"readable":  {DrainInput{Partition: part("INACTIVE", nil), Horizon: 2 * time.Hour}, 1, "wait until 2027-01-15T09:00:00Z"},
-		"unshipped": {DrainInput{Partition: part("INACTIVE", nil), Unshipped: 5}, 1, "wait until the data is uploaded"},
+		"unshipped": {DrainInput{Partition: part("INACTIVE", nil), NotUploaded: 5}, 1, "wait until the data is uploaded"},
 		"owned": {DrainInput{Partition: part("INACTIVE", func(p *Partition) { p.Owners = []Owner{{ID: "a"}} })}, 1,
 			"stop the owners: POST /live-store/prepare-downscale on each, then stop the process"},
 		"prepared": {DrainInput{Partition: part("INACTIVE", func(p *Partition) { p.Owners = []Owner{{ID: "a"}} }), Prepared: true}, 1,
 			"stop the process, which removes it from the owners"},
-		"everything": {DrainInput{Partition: part("ACTIVE", func(p *Partition) { p.Locked = true; p.Owners = []Owner{{ID: "a"}} }), Unshipped: 1}, 4,
+		"everything": {DrainInput{Partition: part("ACTIVE", func(p *Partition) { p.Locked = true; p.Owners = []Owner{{ID: "a"}} }), NotUploaded: 1}, 4,
 			"ringctl partition deactivate 2"},
-		"done": {DrainInput{Partition: part("INACTIVE", nil), Unshipped: -1, Horizon: time.Minute}, 0, "ringctl partition remove 2"},
+		"done": {DrainInput{Partition: part("INACTIVE", nil), NotUploaded: -1, Horizon: time.Minute}, 0, "ringctl partition remove 2"},
 	} {
 		s := BuildDrainStatus(c.in, now)
 		if len(s.Blocking) != c.blocking || s.Safe != (c.blocking == 0) || s.Next != c.next {

@@ -177,8 +177,8 @@ type DrainStatus struct {
 	Owners    []string  `json:"owners"`
 	// Prepared reports that this server's instance leaves the rings permanently at shutdown.
 	Prepared bool `json:"prepared"`
-	// Unshipped is the size of the spans on this server that are not uploaded yet; -1: unknown.
-	Unshipped int64 `json:"unshippedBytes"`
+	// NotUploaded is the size of the spans on this server that are not uploaded yet; -1: unknown.
+	NotUploaded int64 `json:"unshippedBytes"`
 	// Unbuilt is the number of records of the partition in Kafka that are in no block yet.
 	Unbuilt int64 `json:"unbuiltRecords,omitempty"`
 	// ReadableUntil is the time until which queries read recent data from the owners. It is the zero time

@@ -30,7 +30,7 @@
 // in a [*DamageError], and the records after it are found again by their
 // markers.
 //
-// A folder has one log at a time: [Open] fails with [ErrHeld] while another
+// A folder has one log at a time: [Open] fails with [folderlock.ErrInUse] while another
 // process has it. A crash leaves no lock behind.
 //
 // # What it does not do

@@ -28,8 +28,6 @@ var (
 	ErrClosed = errors.New("wal: log is closed")
 	// ErrTooLarge is wrapped when a record is larger than Options.MaxRecord.
 	ErrTooLarge = errors.New("record is too large for the log")
-	// ErrHeld is wrapped by Open when another process has the folder.
-	ErrHeld = folderlock.ErrInUse
 
 	errVersion = errors.New("segment has format version")
 )
@@ -115,7 +113,7 @@ type segmentInfo struct {
 
 // Open takes dir, which is made if it is missing, and finds the segments in it.
 // No segment is written before the first Append. Call Replay before appending.
-// The error wraps ErrHeld, and names the folder and the process, when another
+// The error wraps folderlock.ErrInUse, and names the folder and the process, when another
 // process has dir; one that crashed has not.
 func Open(dir string, o Options) (*Log, error) {
 	o.setDefaults()

@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/ringctl/ringctl/engine/folderlock"
 	"github.com/ringctl/ringctl/engine/wal"
 	"github.com/ringctl/ringctl/engine/wal/waltest"
 )
@@ -467,7 +468,7 @@ func TestOneLogPerFolder(t *testing.T) {
 	must(t, err)
 	must(t, l.Append(context.Background(), []byte("kept")))
 	_, err = wal.Open(dir, wal.Options{})
-	if !errors.Is(err, wal.ErrHeld) || !strings.Contains(err.Error(), dir) || !strings.Contains(err.Error(), fmt.Sprint(os.Getpid())) {
+	if !errors.Is(err, folderlock.ErrInUse) || !strings.Contains(err.Error(), dir) || !strings.Contains(err.Error(), fmt.Sprint(os.Getpid())) {
 		t.Fatalf("a second log: %v", err)
 	}
 	must(t, l.Append(context.Background(), []byte("too")))

@@ -2,11 +2,7 @@ package parquet
 
 import (
 	"hash/maphash"
-	"math"
 )
-
-// MaxArena limits the bytes of a dictionary, whose offsets are 32-bit numbers.
-const MaxArena = math.MaxUint32
 
 // Interner assigns codes to distinct byte strings, from 1 in order of arrival.
 // Codes and entries do not change until Reset, so readers may use a copy of Dict

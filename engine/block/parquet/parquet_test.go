@@ -381,3 +381,23 @@ func FuzzPage(f *testing.F) {
 		_, _ = ParseBloom(b)
 	})
 }
+
+// IndexStart returns the offset of the metadata: bloom filters, page indexes and
+// footer.
+func (f *File) IndexStart() int64 {
+	at := f.Size
+	for i := range f.Groups {
+		for j := range f.Groups[i].Chunks {
+			if c := &f.Groups[i].Chunks[j]; c.offsets.n > 0 {
+				at = min(at, c.offsets.at)
+				if c.BloomLen > 0 {
+					at = min(at, c.Bloom)
+				}
+				if c.columns.n > 0 {
+					at = min(at, c.columns.at)
+				}
+			}
+		}
+	}
+	return at
+}

@@ -403,26 +403,6 @@ type PageInfo struct {
 	Min, Max  []byte // bounds of Fixed16
 }
 
-// IndexStart returns the offset of the metadata: bloom filters, page indexes and
-// footer.
-func (f *File) IndexStart() int64 {
-	at := f.Size
-	for i := range f.Groups {
-		for j := range f.Groups[i].Chunks {
-			if c := &f.Groups[i].Chunks[j]; c.offsets.n > 0 {
-				at = min(at, c.offsets.at)
-				if c.BloomLen > 0 {
-					at = min(at, c.Bloom)
-				}
-				if c.columns.n > 0 {
-					at = min(at, c.columns.at)
-				}
-			}
-		}
-	}
-	return at
-}
-
 // Pages returns the pages of a chunk. index holds the bytes of the file from offset
 // at on.
 func (f *File) Pages(group, leaf int, index []byte, at int64) ([]PageInfo, error) {

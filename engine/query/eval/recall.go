@@ -55,7 +55,7 @@ func (c *recalledComparison) Eval(s *Scan, within, out columnar.Bitmap) error {
 		}
 		known = &matchingRows{rows, rows.Count()}
 		// Damage hides values, and the regular expressions of a canceled query stop matching.
-		if s.Context.Err() == nil && len(columnar.DamageFrom(s.Context).Notes()) == 0 {
+		if s.Context.Err() == nil && len(columnar.DamageFrom(s.Context).Missing()) == 0 {
 			seg.Remember(c.key, known, 8*int64(len(rows))+sizeCached)
 		}
 	}

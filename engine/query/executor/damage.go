@@ -27,7 +27,7 @@ func withoutDamage(ctx context.Context, evaluate func(context.Context) (*query.R
 		if err != nil {
 			return nil, err
 		}
-		for _, what := range damage.Notes() {
+		for _, what := range damage.Missing() {
 			if !slices.Contains(r.Missing, what) {
 				r.Missing = append(r.Missing, what)
 			}

@@ -51,7 +51,7 @@ func (p *Plan) recall(ctx context.Context, seg columnar.Recaller) (*Result, erro
 
 // remember keeps a result unless values are missing because of damage.
 func (p *Plan) remember(ctx context.Context, seg columnar.Recaller, info *columnar.Info, r *Result) {
-	if len(columnar.DamageFrom(ctx).Notes()) > 0 {
+	if len(columnar.DamageFrom(ctx).Missing()) > 0 {
 		return
 	}
 	at := indexer{v: p.v}

@@ -42,7 +42,7 @@ type memorySpan struct {
 type MemoryBuilder struct {
 	spans   []memorySpan
 	seen    map[spanKey]struct{}
-	entries [2][]columnar.Entry
+	entries [2][]trace.Group
 	index   [2]map[string]uint32
 	at      [2]uint32
 	bytes   int
@@ -77,7 +77,7 @@ func (b *MemoryBuilder) entry(kind int, g *trace.Group) uint32 {
 	}
 	i := uint32(len(b.entries[kind]))
 	b.index[kind][key] = i
-	b.entries[kind] = append(b.entries[kind], columnar.Entry{Raw: bytes.Clone(g.Raw), SchemaURL: bytes.Clone(g.SchemaURL), Unknown: bytes.Clone(g.Unknown)})
+	b.entries[kind] = append(b.entries[kind], trace.Group{Raw: bytes.Clone(g.Raw), SchemaURL: bytes.Clone(g.SchemaURL), Unknown: bytes.Clone(g.Unknown)})
 	b.bytes += len(key) + 100
 	return i
 }

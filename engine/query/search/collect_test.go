@@ -83,11 +83,11 @@ func TestArenasDoNotGrowIntoEachOther(t *testing.T) {
 }
 
 func TestServicesOfATable(t *testing.T) {
-	name := func(v trace.Value) columnar.Entry {
+	name := func(v trace.Value) trace.Group {
 		r := trace.Resource{Attrs: []trace.Attr{{Key: []byte("service.name"), Value: v}}}
-		return columnar.Entry{Raw: trace.AppendResource(nil, &r)}
+		return trace.Group{Raw: trace.AppendResource(nil, &r)}
 	}
-	table, err := columnar.NewTable(columnar.ScopeResource, []columnar.Entry{name(trace.StringValue([]byte("cart"))), {}, name(trace.IntValue(7)), name(trace.StringValue([]byte("ads"))), name(trace.StringValue([]byte("cart")))})
+	table, err := columnar.NewTable(columnar.ScopeResource, []trace.Group{name(trace.StringValue([]byte("cart"))), {}, name(trace.IntValue(7)), name(trace.StringValue([]byte("ads"))), name(trace.StringValue([]byte("cart")))})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,4 +99,13 @@ func TestServicesOfATable(t *testing.T) {
 	if want := []string{"cart", "", "", "ads", "cart"}; !slices.Equal(got, want) || !slices.IsSorted(n.Names) || len(n.Names) != 3 {
 		t.Errorf("%q of %q", got, n.Names)
 	}
+}
+
+func (r *Result) clone() *Result {
+	out := *r
+	out.Traces = slices.Clone(r.Traces)
+	for i := range out.Traces {
+		out.Traces[i].Sets = slices.Clone(out.Traces[i].Sets)
+	}
+	return &out
 }

@@ -3,7 +3,6 @@ package search
 import (
 	"bytes"
 	"cmp"
-	"slices"
 	"sort"
 
 	"github.com/ringctl/ringctl/engine/query/dedup"
@@ -49,15 +48,6 @@ func sizeOf(traces []Trace) int64 {
 		n += traces[i].size()
 	}
 	return n
-}
-
-func (r *Result) clone() *Result {
-	out := *r
-	out.Traces = slices.Clone(r.Traces)
-	for i := range out.Traces {
-		out.Traces[i].Sets = slices.Clone(out.Traces[i].Sets)
-	}
-	return &out
 }
 
 // Request asks for traces.
