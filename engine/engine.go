@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -149,6 +150,7 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 	cfg := e.cfg.Storage.Trace
 	cache := cacheBytes(cfg.CacheBytes, debug.SetMemoryLimit(-1), memlimit.FromSystem)
 	catalogConfig := catalog.Config{Poll: cfg.Poll, CacheBytes: cache, TempoDir: filepath.Join(cfg.WAL.Path, "tempo-blocks")}
+	catalogConfig.Unlisted = !slices.ContainsFunc([]string{TargetFrontend, TargetQuerier, TargetWorker}, e.cfg.Has)
 	if cfg.Backend != "local" {
 		reads := bucket.NewResponsive(e.bucket, e.log)
 		e.closers = append(e.closers, reads.Close)

@@ -103,8 +103,8 @@ func tables() string {
 	})
 	write("block list", []row{
 		{"requests of a complete listing", func(s size) string { return number(s.blocks() * objectsPerBlock / objectsPerList) }},
-		{"index that each process reads when it changes, MB", func(s size) string { return number((s.blocks()*indexBytesPerBlock + s.old()*indexBytesPerOld) / 1e6) }},
-		{"memory in each process, MB", func(s size) string { return number((s.blocks()*memoryPerBlock + s.old()*memoryPerOld) / 1e6) }},
+		{"index that each reader loads when it changes, MB", func(s size) string { return number((s.blocks()*indexBytesPerBlock + s.old()*indexBytesPerOld) / 1e6) }},
+		{"memory in each reader, MB", func(s size) string { return number((s.blocks()*memoryPerBlock + s.old()*memoryPerOld) / 1e6) }},
 	})
 	write("find a trace by ID, without a time range", []row{
 		{"requests without trace indexes", func(s size) string { return number(2 * s.blocks()) }},

@@ -34,6 +34,9 @@ type Config struct {
 	CacheBytes int64
 	// OpenBytes limits the metadata of open blocks. Default 128 MiB.
 	OpenBytes int64
+	// Unlisted is for processes that only open blocks by id. The catalog then keeps no list: it checks
+	// once that the bucket responds, and closes blocks that are no longer used.
+	Unlisted bool
 	// FewReads is passed to block.OpenOptions. Set it for object storage.
 	FewReads bool
 	// Reads is the bucket through which Open reads blocks. Default the polled bucket.

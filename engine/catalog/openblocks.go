@@ -30,7 +30,7 @@ type openBlock struct {
 	key   blockKey
 	b     *block.Block
 	size  int64
-	polls int // polls since the block was last listed
+	polls int // polls since the block was last listed or used
 }
 
 func newOpenBlocks(limit int64, forget func(block.ID)) *openBlocks {
@@ -45,6 +45,7 @@ func (s *openBlocks) get(ctx context.Context, k blockKey, open func() (*block.Bl
 		s.mu.Lock()
 		if e := s.byKey[k]; e != nil && !e.Value.(*openBlock).b.Damaged() {
 			s.order.MoveToFront(e)
+			e.Value.(*openBlock).polls = 0
 			s.mu.Unlock()
 			return e.Value.(*openBlock).b, nil
 		} else if e != nil {
@@ -98,8 +99,8 @@ func (s *openBlocks) remove(e *list.Element) {
 	s.size -= o.size
 }
 
-// maxMissedPolls is the number of polls after which an open block that none of them
-// listed counts as deleted. Until then it may be newer than the index.
+// maxMissedPolls is the number of polls after which an open block that was neither
+// listed nor used is closed. Until then it may be newer than the index.
 const maxMissedPolls = 3
 
 // removeDeleted removes blocks that are no longer listed.

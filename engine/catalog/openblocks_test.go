@@ -23,6 +23,7 @@ func openReal(t *testing.T, cfg Config, blocks int) (*Catalog, *catalogtest.Buck
 	}
 	e := &environment{b: b, ops: map[string]int{}}
 	e.restart(t)
+	e.c.cfg.Unlisted = cfg.Unlisted
 	if cfg.OpenBytes > 0 {
 		e.c.open.limit = cfg.OpenBytes
 	}
@@ -155,5 +156,20 @@ func TestRepairedBlockIsReadAgain(t *testing.T) {
 	}
 	if err := read(); err != nil {
 		t.Fatal(err)
+	}
+}
+
+// A process without the block list keeps a block open as long as it uses it.
+func TestUnlisted(t *testing.T) {
+	c, _, metas := openReal(t, Config{Unlisted: true}, 2)
+	for i := range 1 + maxMissedPolls {
+		m := metas[min(i, 1)]
+		_, err := c.Open(t.Context(), m.Tenant, m.ID)
+		if err = errors.Join(err, c.Refresh(t.Context()), c.Ready()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if open, _ := c.open.stats(); open != 1 || len(c.Tenants()) > 0 {
+		t.Errorf("%d blocks are open, tenants %v are listed; want 1 and none", open, c.Tenants())
 	}
 }

@@ -30,6 +30,9 @@ func (c *Catalog) Refresh(ctx context.Context) error {
 // poll reads the indexes that changed, and lists the blocks of tenants without a
 // usable index.
 func (c *Catalog) poll(ctx context.Context) error {
+	if c.cfg.Unlisted && !c.polled.IsZero() {
+		return nil
+	}
 	indexes := map[string]bucket.Object{}
 	err := c.b.List(ctx, IndexPrefix, func(o bucket.Object) error {
 		if t, ok := indexTenant(o.Name); ok {
@@ -41,11 +44,13 @@ func (c *Catalog) poll(ctx context.Context) error {
 		c.m.errors.WithLabelValues("").Inc()
 		return fmt.Errorf("list indexes: %w", err)
 	}
+	if c.polled = c.cfg.Now(); c.cfg.Unlisted {
+		return nil
+	}
 	for t, o := range indexes {
 		c.readIndex(ctx, t, o)
 	}
 	now := c.cfg.Now()
-	c.polled = now
 	stale := c.stale(indexes, now)
 	if now.Sub(c.listed) >= max(c.cfg.ListEvery, listShare*c.took) || len(stale) > len(c.tenants)/2 || len(indexes) == 0 {
 		return c.list(ctx, "", stale)
