@@ -30,8 +30,11 @@ import (
 	"golang.org/x/crypto/x509roots/fallback/bundle"
 )
 
-// user runs the containers; the Helm chart uses the same number.
+// user runs the containers; the Helm chart and Tempo's image use the same number.
 const user = 10001
+
+// server is the image that replaces Tempo's. It keeps its data in /var/tempo, where deployments of Tempo mount their volumes.
+const server = "tempod"
 
 func main() {
 	dir := flag.String("layout", "dist/images", "directory of the layouts")
@@ -125,11 +128,15 @@ func build(name, version, arch, binary string) (v1.Image, error) {
 	if err != nil {
 		return nil, err
 	}
+	var env []string
+	if name == server {
+		env = []string{"TEMPOD_DATA_DIR=/var/tempo"}
+	}
 	return mutate.ConfigFile(image, &v1.ConfigFile{
 		OS: "linux", Architecture: arch,
 		RootFS: v1.RootFS{Type: "layers", DiffIDs: []v1.Hash{must(layer.DiffID())}},
 		Config: v1.Config{
-			Entrypoint: []string{"/" + name}, User: fmt.Sprint(user), WorkingDir: "/data",
+			Entrypoint: []string{"/" + name}, User: fmt.Sprint(user), WorkingDir: "/data", Env: env,
 			Labels: map[string]string{"org.opencontainers.image.version": version, "org.opencontainers.image.licenses": "Apache-2.0",
 				"org.opencontainers.image.source": "https://github.com/ringctl/ringctl"},
 		},
@@ -165,6 +172,8 @@ func rootfs(name, binary string) ([]byte, error) {
 		body []byte
 	}{
 		{"data/", 0o700, user, nil},
+		{"var/", 0o755, 0, nil},
+		{"var/tempo/", 0o700, user, nil},
 		{"tmp/", 0o1777, 0, nil},
 		{"etc/passwd", 0o644, 0, fmt.Appendf(nil, "%s:x:%d:%d::/data:/sbin/nologin\n", name, user, user)},
 		{"etc/ssl/certs/ca-certificates.crt", 0o644, 0, roots.Bytes()},
@@ -181,7 +190,15 @@ func rootfs(name, binary string) ([]byte, error) {
 			return nil, err
 		}
 	}
-	return out.Bytes(), w.Close()
+	if name == server { // health checks and manifests written for Tempo call /tempo
+		if err := w.WriteHeader(&tar.Header{Name: "tempo", Linkname: name, Mode: 0o777, ModTime: time.Unix(0, 0), Typeflag: tar.TypeSymlink}); err != nil {
+			return nil, err
+		}
+	}
+	if err := w.Close(); err != nil {
+		return nil, err
+	}
+	return out.Bytes(), nil
 }
 
 // lock lets one process at a time change a layout: goreleaser builds architectures at the same time.
