@@ -3,11 +3,14 @@ package s3
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
 	"os"
 	"strings"
+
+	"github.com/minio/minio-go/v7/pkg/encrypt"
 )
 
 // Config configures the bucket and its credentials. Keys are named as in Tempo's
@@ -36,6 +39,38 @@ type Config struct {
 
 	// MaxRetries limits the attempts of one request; 0 means 10.
 	MaxRetries int `yaml:"max_retries"`
+
+	SSE SSEConfig `yaml:"sse,omitempty"`
+}
+
+// SSEConfig configures server-side encryption.
+type SSEConfig struct {
+	Type       string `yaml:"type"` // SSE-S3, SSE-KMS or SSE-C; empty: the default of the bucket
+	KMSKeyID   string `yaml:"kms_key_id"`
+	KMSContext string `yaml:"kms_encryption_context"` // a JSON object
+	Key        Secret `yaml:"encryption_key"`         // 32 bytes, for SSE-C
+}
+
+// encryption returns the encryption of requests, nil without a type.
+func (c *SSEConfig) encryption() (encrypt.ServerSide, error) {
+	switch c.Type {
+	case "":
+		return nil, nil //nolint:nilnil // documented
+	case "SSE-S3":
+		return encrypt.NewSSE(), nil
+	case "SSE-C":
+		return encrypt.NewSSEC([]byte(c.Key))
+	case "SSE-KMS":
+		if c.KMSContext == "" {
+			return encrypt.NewSSEKMS(c.KMSKeyID, nil)
+		}
+		var pairs map[string]string
+		if err := json.Unmarshal([]byte(c.KMSContext), &pairs); err != nil {
+			return nil, fmt.Errorf("kms_encryption_context: %w", err)
+		}
+		return encrypt.NewSSEKMS(c.KMSKeyID, pairs)
+	}
+	return nil, fmt.Errorf("unknown type %q, want SSE-S3, SSE-KMS or SSE-C", c.Type)
 }
 
 // Secret is a string that is printed as asterisks.

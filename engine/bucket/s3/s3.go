@@ -19,6 +19,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
+	"github.com/minio/minio-go/v7/pkg/encrypt"
 
 	"github.com/ringctl/ringctl/engine/bucket"
 )
@@ -36,6 +37,7 @@ type Bucket struct {
 	name   string
 	host   string
 	prefix string
+	sse    encrypt.ServerSide // nil: the default of the bucket
 }
 
 var _ bucket.Bucket = (*Bucket)(nil)
@@ -68,6 +70,9 @@ func Open(ctx context.Context, c Config) (*Bucket, error) {
 	b := &Bucket{core: minio.Core{Client: client}, name: c.Bucket, host: c.Endpoint, prefix: strings.Trim(c.Prefix, "/")}
 	if b.prefix != "" {
 		b.prefix += "/"
+	}
+	if b.sse, err = c.SSE.encryption(); err != nil {
+		return nil, fmt.Errorf("s3.sse: %w", err)
 	}
 	ok, err := client.BucketExists(ctx, c.Bucket)
 	if err != nil {
@@ -173,8 +178,9 @@ func (b *Bucket) Put(ctx context.Context, name string, r io.Reader, size int64) 
 		r = bytes.NewReader(buf.Bytes())
 	}
 	_, err = b.core.Client.PutObject(ctx, b.name, key, r, size, minio.PutObjectOptions{
-		ContentType: "application/octet-stream",
-		PartSize:    partSize,
+		ContentType:          "application/octet-stream",
+		PartSize:             partSize,
+		ServerSideEncryption: b.sse,
 		// Every store supports this checksum. Some cannot read a chunked body
 		// with a signature.
 		SendContentMd5:       true,
@@ -192,7 +198,7 @@ func (b *Bucket) Get(ctx context.Context, name string) (io.ReadCloser, error) {
 	if err != nil {
 		return nil, err
 	}
-	body, _, _, err := b.core.GetObject(ctx, b.name, key, minio.GetObjectOptions{})
+	body, _, _, err := b.core.GetObject(ctx, b.name, key, minio.GetObjectOptions{ServerSideEncryption: b.sse})
 	if err != nil {
 		return nil, b.wrapError(ctx, "get", name, err)
 	}
@@ -229,7 +235,7 @@ func (b *Bucket) readRange(ctx context.Context, name string, p []byte, off int64
 	if err != nil {
 		return 0, err
 	}
-	var o minio.GetObjectOptions
+	o := minio.GetObjectOptions{ServerSideEncryption: b.sse}
 	if err := o.SetRange(off, off+int64(len(p))-1); err != nil {
 		return 0, b.wrapError(ctx, "read", name, err)
 	}
@@ -298,7 +304,7 @@ func (b *Bucket) Stat(ctx context.Context, name string) (bucket.Object, error) {
 	if err != nil {
 		return bucket.Object{}, err
 	}
-	info, err := b.core.Client.StatObject(ctx, b.name, key, minio.StatObjectOptions{})
+	info, err := b.core.Client.StatObject(ctx, b.name, key, minio.StatObjectOptions{ServerSideEncryption: b.sse})
 	if err != nil {
 		return bucket.Object{}, b.wrapError(ctx, "stat", name, err)
 	}

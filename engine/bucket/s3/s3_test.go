@@ -191,3 +191,32 @@ func TestSecretsDoNotPrint(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// Uploads name the encryption. Reads name it only with a key of the client: S3 refuses them otherwise.
+func TestServerSideEncryption(t *testing.T) {
+	for header, sse := range map[string]s3.SSEConfig{
+		"X-Amz-Server-Side-Encryption":              {Type: "SSE-S3"},
+		"X-Amz-Server-Side-Encryption-Context":      {Type: "SSE-KMS", KMSKeyID: "traces", KMSContext: `{"team": "a"}`},
+		"X-Amz-Server-Side-Encryption-Customer-Key": {Type: "SSE-C", Key: s3.Secret(strings.Repeat("k", 32))},
+	} {
+		c := newServer(t, func(next http.Handler) http.Handler {
+			return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				want := r.Method == http.MethodPut || sse.Type == "SSE-C"
+				if got := r.Header.Get(header) != ""; strings.HasSuffix(r.URL.Path, "/object") && got != want {
+					t.Errorf("%s: %s has %s: %t, want %t", sse.Type, r.Method, header, got, want)
+				}
+				next.ServeHTTP(w, r)
+			})
+		})
+		c.SSE = sse
+		b := open(t, c)
+		putErr := b.Put(t.Context(), "object", strings.NewReader("xy"), 2)
+		_, readErr := b.ReadAt(t.Context(), "object", make([]byte, 1), 0)
+		_, statErr := b.Stat(t.Context(), "object")
+		body, getErr := b.Get(t.Context(), "object")
+		if err := errors.Join(putErr, readErr, statErr, getErr); err != nil {
+			t.Fatalf("%s: %v", sse.Type, err)
+		}
+		body.Close()
+	}
+}
