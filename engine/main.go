@@ -169,6 +169,7 @@ func parseArgs(args []string, env func(string) (string, bool), stderr io.Writer)
 		fs.StringVar(&dataDir, "data.dir", dataDir, "keep write-ahead log, blocks and tokens under `DIR`")
 		fs.StringVar(&target, "target", target, "run these components: a comma-separated `LIST` of "+strings.Join(Targets(), ", "))
 		bindFlags(fs, c)
+		bindTempoFlags(fs, c)
 		return fs
 	}
 	probe := flags(&Config{}) // finds the file and the target before anything is configured
@@ -216,6 +217,8 @@ func bindFlags(fs *flag.FlagSet, c *Config) {
 	fs.IntVar(&c.Server.GRPCPort, "server.grpc-listen-port", c.Server.GRPCPort, "`PORT` for other nodes")
 	fs.StringVar(&c.Server.AdminAddress, "server.admin-listen-address", c.Server.AdminAddress, "`HOST:PORT` for profiles, configuration and log level; empty for none")
 	fs.StringVar(&c.Server.LogLevel, "log.level", c.Server.LogLevel, "debug, info, warn or error")
+	fs.StringVar(&c.Server.LogFormat, "log.format", c.Server.LogFormat, "logfmt or json")
+	fs.DurationVar(&c.ShutdownWait, "shutdown-delay", c.ShutdownWait, "fail /ready for this `TIME` before the shutdown")
 	fs.DurationVar(&c.HandoverTimeout, "shutdown.handover-timeout", c.HandoverTimeout, "serve after the request to stop for up to this `TIME`, until the other replicas can do without this one")
 	fs.BoolVar(&c.MultiTenant, "multitenancy.enabled", c.MultiTenant, "take tenants from the X-Scope-OrgID header")
 	fs.StringVar(&c.Distributor.Receivers.OTLP.Protocols.GRPC.Endpoint, "otlp.grpc-endpoint", c.Distributor.Receivers.OTLP.Protocols.GRPC.Endpoint, "`HOST:PORT` of OTLP/gRPC")
@@ -225,12 +228,50 @@ func bindFlags(fs *flag.FlagSet, c *Config) {
 	fs.BoolVar(&c.Ingester.Lifecycler.Ring.ZoneAwareness, "ingester.zone-awareness", c.Ingester.Lifecycler.Ring.ZoneAwareness, "put the copies into different zones")
 	fs.StringVar(&c.Storage.Trace.Local.Path, "storage.local-path", c.Storage.Trace.Local.Path, "`DIR` of the blocks when they are kept locally")
 	fs.StringVar(&c.HTTPPrefix, "http-api-prefix", c.HTTPPrefix, "`PREFIX` of the paths of the query API")
-	fs.Int("mem-ballast-size-mbs", 0, "ignored; for command lines written for Tempo")
 	fs.Var(&listFlag{values: &c.Memberlist.JoinMembers}, "memberlist.join", "join the cluster through `HOST:PORT` (dns+ and dnssrv+ too); may be given several times")
 	fs.Var(&listFlag{values: &c.Memberlist.BindAddr}, "memberlist.bind-addr", "`IP` of the gossip port")
 	fs.IntVar(&c.Memberlist.BindPort, "memberlist.bind-port", c.Memberlist.BindPort, "gossip `PORT`")
 	fs.StringVar(&c.Memberlist.AdvertiseAddr, "memberlist.advertise-addr", c.Memberlist.AdvertiseAddr, "`HOST` that other members gossip to")
 	fs.StringVar(&c.Memberlist.ClusterLabel, "memberlist.cluster-label", c.Memberlist.ClusterLabel, "`NAME` of the cluster; members with another are refused")
+}
+
+// tempoFlag is the usage of flags that exist for command lines written for Tempo. The help omits them.
+const tempoFlag = "as in Tempo"
+
+// bindTempoFlags defines the flags of Tempo that tempod has under another name, as a key only, or not at all.
+func bindTempoFlags(fs *flag.FlagSet, c *Config) {
+	s := &c.Storage.Trace
+	for name, value := range map[string]*string{
+		"live-store.instance-availability-zone":    &c.Instance.Zone,
+		"storage.trace.backend":                    &s.Backend,
+		"storage.trace.wal.path":                   &s.WAL.Path,
+		"storage.trace.local.path":                 &s.Local.Path,
+		"storage.trace.gcs.bucket":                 &s.GCS.Bucket,
+		"storage.trace.s3.bucket":                  &s.S3.Bucket,
+		"storage.trace.s3.endpoint":                &s.S3.Endpoint,
+		"storage.trace.s3.access_key":              &s.S3.AccessKey,
+		"storage.trace.s3.secret_key":              (*string)(&s.S3.SecretKey),
+		"storage.trace.azure.storage_account_name": &s.Azure.Account,
+		"storage.trace.azure.storage_account_key":  (*string)(&s.Azure.Key),
+	} {
+		fs.StringVar(value, name, *value, tempoFlag)
+	}
+	fs.BoolVar(&c.MultiTenant, "auth.enabled", c.MultiTenant, tempoFlag)
+	fs.BoolVar(&c.Frontend.MCP.Enabled, "query-frontend.mcp-server.enabled", c.Frontend.MCP.Enabled, tempoFlag)
+	fs.IntVar(&c.Memberlist.MessageHistoryBufferBytes, "memberlist.message-history-buffer-bytes", c.Memberlist.MessageHistoryBufferBytes, tempoFlag)
+	fs.Var(fs.Lookup("memberlist.join").Value, "memberlist.host-port", tempoFlag)
+	ignore := func(name string) func(string) error {
+		return func(string) error {
+			c.warnings = append(c.warnings, "-"+name+" has no effect: tempod has no such feature")
+			return nil
+		}
+	}
+	for _, name := range []string{"mem-ballast-size-mbs", "mutex-profile-fraction", "block-profile-threshold"} {
+		fs.Func(name, tempoFlag, ignore(name))
+	}
+	for _, name := range []string{"enable-go-runtime-metrics", "span-profiling"} {
+		fs.BoolFunc(name, tempoFlag, ignore(name))
+	}
 }
 
 // listFlag is a flag with comma-separated values. Its first occurrence replaces the configured list, more of them add to it.
@@ -283,11 +324,18 @@ func printHelp(w io.Writer, fs *flag.FlagSet) {
 
 Each flag can be given as a variable too: --server.http-listen-port is
 TEMPOD_SERVER_HTTP_LISTEN_PORT. A flag wins over the variable, the variable
-over the file.
+over the file. The documented flags of Tempo are accepted too.
 
 `)
-	fs.SetOutput(w)
-	fs.PrintDefaults()
+	own := flag.NewFlagSet(fs.Name(), flag.ContinueOnError)
+	fs.VisitAll(func(f *flag.Flag) {
+		if f.Usage != tempoFlag {
+			own.Var(f.Value, f.Name, f.Usage)
+			own.Lookup(f.Name).DefValue = f.DefValue
+		}
+	})
+	own.SetOutput(w)
+	own.PrintDefaults()
 }
 
 // newLogger returns a logger whose level follows c.level.

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -96,5 +97,19 @@ overrides:
 	}
 	if before.String() != after.String() || len(after.warnings) > 0 {
 		t.Errorf("the migrated file differs: %q\n%s", after.warnings, out.String())
+	}
+}
+
+func TestTempoFlags(t *testing.T) {
+	args := strings.Fields(`-target=live-store -live-store.instance-availability-zone=west -auth.enabled -log.format=json
+		-memberlist.host-port=a:1 -memberlist.host-port=b:1 -storage.trace.s3.secret_key=hidden -mem-ballast-size-mbs 64 -span-profiling`)
+	o, err := parseArgs(args, func(string) (string, bool) { return "", false }, io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := o.config
+	if c.Instance.Zone != "west" || !c.MultiTenant || c.Server.LogFormat != "json" || len(c.Memberlist.JoinMembers) != 2 ||
+		c.Storage.Trace.S3.SecretKey != "hidden" || len(c.warnings) != 2 {
+		t.Errorf("warnings %q, configuration:\n%s", c.warnings, c.String())
 	}
 }
