@@ -104,7 +104,7 @@ func TestEnvAndFlagsWinOverTheFile(t *testing.T) {
 
 func TestExpandEnv(t *testing.T) {
 	look := func(k string) (string, bool) { return "yes", k == "SET" }
-	if got := string(expandEnv([]byte("a: ${SET} ${UNSET:other} ${UNSET}|"), look)); got != "a: yes other |" {
+	if got := string(expandEnv([]byte("a: ${SET} ${UNSET:other} ${UNSET}|${UNSET:-3200} ${SET:-no}"), look)); got != "a: yes other |3200 yes" {
 		t.Errorf("got %q", got)
 	}
 }

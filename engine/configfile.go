@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -56,15 +55,16 @@ func readConfig(path string) ([]byte, error) {
 	return text, nil
 }
 
-var envReference = regexp.MustCompile(`\$\{([A-Za-z_][A-Za-z0-9_]*)(:[^}]*)?\}`)
+var envReference = regexp.MustCompile(`\$\{([A-Za-z_][A-Za-z0-9_]*)(?::([-=]?)([^}]*))?\}`)
 
+// expandEnv replaces references to variables. As in a shell, the default after ":-" or ":=" also replaces an empty value.
 func expandEnv(text []byte, lookup func(string) (string, bool)) []byte {
 	return envReference.ReplaceAllFunc(text, func(m []byte) []byte {
 		parts := envReference.FindSubmatch(m)
-		if v, ok := lookup(string(parts[1])); ok {
+		if v, ok := lookup(string(parts[1])); ok && (v != "" || len(parts[2]) == 0) {
 			return []byte(v)
 		}
-		return bytes.TrimPrefix(parts[2], []byte(":"))
+		return parts[3]
 	})
 }
 
