@@ -268,7 +268,7 @@ func migrate(path string, w io.Writer) ([]string, error) {
 	}
 	root := doc.Content[0]
 	changes := adaptTempoConfig(root)
-	yamltree.Prune(root)
+	yamltree.Prune(root, yamltree.Get(root, "distributor", "receivers")) // a receiver without settings is enabled
 	if target := yamltree.Get(root, "target"); target != nil {
 		target.Value = currentTarget(target.Value)
 	}

@@ -75,6 +75,10 @@ stream_over_http_enabled: true
 compactor:
   compaction:
     block_retention: 48h # two days
+distributor:
+  receivers:
+    zipkin:
+    jaeger: {protocols: {grpc: {}}}
 ingester:
   lifecycler:
     availability_zone: a

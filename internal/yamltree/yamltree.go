@@ -75,13 +75,13 @@ func Add(mapping *yaml.Node, keys []string, value *yaml.Node) {
 	}
 }
 
-// Prune removes the keys of a mapping, and of those below it, that have no value.
-func Prune(mapping *yaml.Node) {
+// Prune removes the keys of a mapping, and of those below it, that have no value. It leaves the mapping except unchanged.
+func Prune(mapping, except *yaml.Node) {
 	kept := mapping.Content[:0:0]
 	for i := 0; i+1 < len(mapping.Content); i += 2 {
 		value := mapping.Content[i+1]
-		if value.Kind == yaml.MappingNode {
-			Prune(value)
+		if value.Kind == yaml.MappingNode && value != except {
+			Prune(value, except)
 		}
 		if value.Tag != "!!null" && (value.Kind != yaml.MappingNode || len(value.Content) > 0) {
 			kept = append(kept, mapping.Content[i], value)
