@@ -77,7 +77,7 @@ func ParseConfig(cfg *Config, text []byte) error {
 	if len(doc.Content) == 0 {
 		return nil
 	}
-	root := doc.Content[0]
+	root, flagTarget := doc.Content[0], cfg.Target
 	cfg.warnings = append(cfg.warnings, adaptTempoConfig(root)...)
 	enableEmptyReceivers(root)
 	var problems []error
@@ -94,7 +94,9 @@ func ParseConfig(cfg *Config, text []byte) error {
 	if kafka := cfg.Distributor.Receivers.Kafka; kafka != nil {
 		kafka.SetDefaults()
 	}
-	if cfg.Target = currentTarget(cfg.Target); cfg.Ingest.Kafka.Address != "" && cfg.Target != TargetAll && yamltree.Get(root, "distributor", "write_path") == nil {
+	cfg.Target = currentTarget(cfg.Target)
+	microservices := cfg.Target != TargetAll || flagTarget != TargetAll
+	if cfg.Ingest.Kafka.Address != "" && microservices && yamltree.Get(root, "distributor", "write_path") == nil {
 		cfg.Distributor.WritePath = PathKafka
 		cfg.warnings = append(cfg.warnings, "spans are written to Kafka, because ingest.kafka.address is set; distributor.write_path selects another write path")
 	}
@@ -125,6 +127,10 @@ func unknownKeys(n *yaml.Node, t reflect.Type, path string, problems *[]error) {
 			key := n.Content[i]
 			if ft, ok := known[key.Value]; ok {
 				unknownKeys(n.Content[i+1], ft, path+key.Value+".", problems)
+				continue
+			}
+			if advice := unsupportedKeys.reason(path + key.Value); advice != "" {
+				*problems = append(*problems, fmt.Errorf("line %d: %s%s is not supported; %s", key.Line, path, key.Value, advice))
 				continue
 			}
 			*problems = append(*problems, fmt.Errorf("line %d: unknown key %s%s%s", key.Line, path, key.Value, suggest(key.Value, known)))

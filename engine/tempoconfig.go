@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -22,6 +23,7 @@ var renamedKeys = [][2]string{
 	{"backend_scheduler.provider.compaction.compaction", "backend_worker.compaction"},
 	{"compactor.compaction", "backend_worker.compaction"},
 	{"compactor.ring", "backend_worker.ring"},
+	{"distributor.artificial_delay", "overrides.defaults.ingestion.artificial_delay"},
 	{"distributor.max_attribute_bytes", "overrides.defaults.ingestion.max_attribute_bytes"},
 	{"ingester.lifecycler.availability_zone", "instance.zone"},
 	{"ingester.lifecycler.heartbeat_period", "ingester.lifecycler.ring.heartbeat_period"},
@@ -35,6 +37,7 @@ var renamedKeys = [][2]string{
 	{"query_frontend.search.default_result_limit", "query_frontend.default_result_limit"},
 	{"query_frontend.search.max_duration", "query_frontend.max_duration"},
 	{"query_frontend.search.max_result_limit", "query_frontend.max_result_limit"},
+	{"server.http_path_prefix", "http_api_prefix"},
 	{"server.tls_cipher_suites", "tls.cipher_suites"},
 	{"server.tls_min_version", "tls.min_version"},
 }
@@ -48,9 +51,23 @@ var hashRingKeys = [][2]string{
 	{"heartbeat_timeout", "ingester.lifecycler.ring.heartbeat_timeout"},
 }
 
-// ignoredKeys are keys of Tempo without a meaning here, by reason. A key covers
-// everything below it. One that begins with a dot is found in every block.
-var ignoredKeys = []struct{ reason, keys string }{
+// keyGroups lists keys by reason. A key covers everything below it. One that begins with a dot is found in every block.
+type keyGroups []struct{ reason, keys string }
+
+// unsupportedKeys are keys of Tempo that are unsafe to ignore. They are accepted only while they are unset.
+var unsupportedKeys = keyGroups{
+	{"use cert_file, key_file and client_ca_file", `.http_tls_config.cert .http_tls_config.key .http_tls_config.client_ca
+		.grpc_tls_config.cert .grpc_tls_config.key .grpc_tls_config.client_ca`},
+	{"use https:// endpoints and the tls block", `.etcd.tls_enabled .etcd.tls_cert_path .etcd.tls_key_path .etcd.tls_ca_path
+		.etcd.tls_server_name .etcd.tls_insecure_skip_verify .etcd.tls_cipher_suites .etcd.tls_min_version`},
+	{"remove it to use TLS 1.2 or later with Go's cipher suites", ".s3.tls_cipher_suites .s3.tls_min_version"},
+	{"disable the PROXY protocol in the load balancer", "server.proxy_protocol_enabled"},
+	{"block these URLs in a gateway", "query_frontend.url_deny_list"},
+	{"send the samples through a Prometheus agent or a Collector", ".remote_write.write_relabel_configs .remote_write.sigv4"},
+}
+
+// ignoredKeys are keys of Tempo without a meaning here.
+var ignoredKeys = keyGroups{
 	{"nodes find each other through their rings", `backend_scheduler_client backend_worker.backend_scheduler_addr ingester_client
 		live_store_client metrics_generator_client querier.frontend_worker querier.secondary_ingester_ring
 		.instance_id .instance_interface_names .instance_port .instance_addr .instance_zone .enable_inet6 .interface_names`},
@@ -71,16 +88,18 @@ var ignoredKeys = []struct{ reason, keys string }{
 	{"blocks have a format without these settings", `storage.trace.block storage.trace.search .block_config
 		storage.trace.wal.ingestion_time_range_slack storage.trace.wal.version storage.trace.wal.v2_encoding
 		storage.trace.wal.search_encoding storage.trace.wal.encoding metrics_generator.processor.local_blocks metrics_generator.traces_storage
-		metrics_generator.traces_query_storage overrides.defaults.storage`},
+		metrics_generator.traces_query_storage overrides.defaults.storage overrides.parquet_dedicated_columns
+		.v2_in_buffer_bytes .v2_out_buffer_bytes .v2_prefetch_traces_count`},
 	{"the bucket is listed as a whole", `storage.trace.blocklist_poll_concurrency storage.trace.blocklist_poll_tenant_concurrency
 		storage.trace.blocklist_poll_fallback storage.trace.blocklist_poll_tenant_index_builders
 		storage.trace.blocklist_poll_stale_tenant_index storage.trace.blocklist_poll_jitter_ms
 		storage.trace.blocklist_poll_tolerate_consecutive_errors storage.trace.blocklist_poll_tolerate_tenant_failures
 		storage.trace.empty_tenant_deletion_enabled storage.trace.empty_tenant_deletion_age .list_blocks_concurrency`},
-	{"requests to object storage need no tuning", `storage.trace.pool .hedge_requests_at .hedge_requests_up_to storage.trace.s3.part_size
-		storage.trace.s3.signature_v2 storage.trace.s3.enable_dual_stack storage.trace.s3.bucket_lookup_type storage.trace.s3.tags
-		storage.trace.s3.storage_class storage.trace.s3.metadata storage.trace.s3.native_aws_auth_enabled
-		.chunk_buffer_size .object_cache_control .object_metadata .list_blocks_concurrency .max_buffers .buffer_size .use_v2_sdk`},
+	{"requests to object storage need no tuning", `storage.trace.pool .hedge_requests_at .hedge_requests_up_to .s3.part_size
+		.s3.signature_v2 .s3.enable_dual_stack .s3.bucket_lookup_type .s3.tags
+		.s3.storage_class .s3.metadata .s3.native_aws_auth_enabled
+		.chunk_buffer_size .object_cache_control .object_metadata .list_blocks_concurrency .max_buffers .buffer_size .use_v2_sdk
+		.gcs.max_retries .s3.retry_max_attempts .s3.retry_backoff_initial .s3.retry_backoff_max`},
 	{"distributor.write_path selects the write path", `ingest.enabled partition_ring_live_store
 		distributor.kafka_write_path_enabled distributor.ingester_write_path_enabled distributor.kafka_config querier.query_live_store
 		ingester.partition_ring live_store.readiness_target_lag live_store.readiness_max_wait live_store.fail_on_high_lag
@@ -100,8 +119,14 @@ var ignoredKeys = []struct{ reason, keys string }{
 		query_frontend.rf1_after query_frontend.max_query_expression_size_bytes
 		querier.search querier.trace_by_id querier.metrics querier.partition_ring querier.shuffle_sharding_ingesters_enabled
 		querier.shuffle_sharding_ingesters_lookback_period querier.query_relevant_ingesters`},
+	{"spans are searchable as soon as they are acknowledged", "query_frontend.query_end_cutoff querier.extra_query_delay"},
+	{"queries need no such setting", `query_frontend.max_grpc_streaming_packet_size query_frontend.allowed_headers
+		query_frontend.skip_ast_transformations .max_condition_groups_per_tag_query .metrics_spanonly_fetch`},
+	{"the flat names of limits are always read", "overrides.enable_legacy_overrides"},
+	{"samples wait on disk and are sent in order", `.queue_config.capacity .queue_config.min_shards .queue_config.max_shards
+		.queue_config.batch_send_deadline .queue_config.retry_on_http_429 .queue_config.sample_age_limit`},
 	{"tempod has no such feature", `distributor.forwarders distributor.usage
-		overrides.defaults.cost_attribution overrides.defaults.forwarders
+		overrides.defaults.cost_attribution overrides.defaults.forwarders overrides.cost_attribution overrides.forwarders .remote_write.metadata_config
 		enable_go_runtime_metrics span_profiling`},
 	{"set server.log_level", `distributor.log_received_spans distributor.log_discarded_spans distributor.log_received_traces
 		query_frontend.log_query_request_headers server.log_source_ips_enabled server.log_source_ips_full server.log_source_ips_header
@@ -136,9 +161,9 @@ var ignoredKeys = []struct{ reason, keys string }{
 		.consul.watch_burst_size .consul.cas_retry_delay .etcd.dial_timeout .etcd.max_retries`},
 }
 
-// ignoredReason returns why tempod ignores a key of Tempo, "" when Tempo does not have it either.
-func ignoredReason(path string) string {
-	for _, group := range ignoredKeys {
+// reason returns the reason of a key, "" if it is not listed.
+func (g keyGroups) reason(path string) string {
+	for _, group := range g {
 		for key := range strings.FieldsSeq(group.keys) {
 			if strings.HasPrefix(path+".", key+".") || key[0] == '.' && strings.HasSuffix(path, key) {
 				return group.reason
@@ -179,6 +204,7 @@ func readHashRing(root *yaml.Node) (warnings []string) {
 			if host, port, err := net.SplitHostPort(value.Value); err == nil {
 				value.Value = host
 				if n[0] == "listen_addr" {
+					value.Value = cmp.Or(host, "0.0.0.0")
 					yamltree.Add(root, []string{"memberlist", "bind_port"}, &yaml.Node{Kind: yaml.ScalarNode, Value: port, Line: value.Line})
 				}
 			}
@@ -220,13 +246,68 @@ func shareKVStore(root *yaml.Node) []string {
 	return []string{fmt.Sprintf("line %d: %s.kvstore is also used for the rings without one: %s", shared.Line, from.config, strings.Join(others, ", "))}
 }
 
+// isZero reports whether a value is empty, false or 0.
+func isZero(n *yaml.Node) bool {
+	return len(n.Content) == 0 && (n.Tag == "!!null" || slices.Contains([]string{"", "false", "0", "0s", "0m", "0h", "0m0s", "0ms"}, n.Value))
+}
+
+// removeIf removes a key if its value meets a condition, and returns the value then.
+func removeIf(root *yaml.Node, key string, condition func(*yaml.Node) bool) *yaml.Node {
+	path := strings.Split(key, ".")
+	value := yamltree.Get(root, path...)
+	if value == nil || !condition(value) {
+		return nil
+	}
+	yamltree.Remove(yamltree.Get(root, path[:len(path)-1]...), path[len(path)-1])
+	return value
+}
+
+// removeEmptyNames removes the empty strings that mean "not set" in Tempo, so that they replace neither a default nor a renamed key.
+func removeEmptyNames(root *yaml.Node) {
+	keys := []string{"http_api_prefix", "storage.trace.backend", "storage.trace.local.path", "metrics_generator.storage.path"}
+	if allow := yamltree.Get(root, "memberlist", "allow_unlabelled"); allow == nil {
+		keys = append(keys, "memberlist.cluster_label")
+	}
+	for _, names := range renamedKeys {
+		keys = append(keys, names[0])
+	}
+	for i := range ringTable {
+		keys = append(keys, ringTable[i].config+".kvstore.store")
+	}
+	for _, key := range append(keys, "compactor.ring.kvstore.store") {
+		removeIf(root, key, func(n *yaml.Node) bool { return n.Tag == "!!str" && n.Value == "" })
+	}
+}
+
+// removeZeros removes the zeros with which Tempo disables something that tempod always has.
+func removeZeros(root *yaml.Node) (warnings []string) {
+	for _, key := range []string{"storage.trace.blocklist_poll", "query_frontend.max_result_limit", "query_frontend.api_timeout",
+		"distributor.retry_after_on_resource_exhausted"} {
+		if value := removeIf(root, key, isZero); value != nil {
+			warnings = append(warnings, fmt.Sprintf("line %d: %s cannot be 0: using the default", value.Line, key))
+		}
+	}
+	return warnings
+}
+
+// removeDisabledKafka removes an ingest block that Tempo does not use: its address would select the Kafka write path here.
+func removeDisabledKafka(root *yaml.Node) []string {
+	block := removeIf(root, "ingest", func(n *yaml.Node) bool {
+		enabled := yamltree.Get(n, "enabled")
+		return enabled != nil && isZero(enabled)
+	})
+	if block == nil {
+		return nil
+	}
+	return []string{fmt.Sprintf("line %d: ingest has no effect: ingest.enabled is false", block.Line)}
+}
+
 // adaptTempoConfig renames Tempo's keys and removes those without a meaning here, with a warning for each.
 func adaptTempoConfig(root *yaml.Node) []string {
+	removeEmptyNames(root)
 	warnings := append(readHashRing(root), renameKeys(root)...)
-	if poll := yamltree.Get(root, "storage", "trace", "blocklist_poll"); poll != nil && strings.Trim(poll.Value, "0sm") == "" {
-		yamltree.Remove(yamltree.Get(root, "storage", "trace"), "blocklist_poll")
-		warnings = append(warnings, fmt.Sprintf("line %d: storage.trace.blocklist_poll cannot be 0: using the default", poll.Line))
-	}
+	warnings = append(warnings, removeZeros(root)...)
+	warnings = append(warnings, removeDisabledKafka(root)...)
 	warnings = append(warnings, removeIgnored(root, reflect.TypeFor[Config](), "")...)
 	return append(warnings, shareKVStore(root)...)
 }
@@ -287,8 +368,13 @@ func removeIgnored(n *yaml.Node, t reflect.Type, path string) (warnings []string
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
+	if n.Kind == yaml.SequenceNode && t.Kind() == reflect.Slice {
+		for _, item := range n.Content {
+			warnings = append(warnings, removeIgnored(item, t.Elem(), path)...)
+		}
+	}
 	if n.Kind != yaml.MappingNode || t.Kind() != reflect.Struct {
-		return nil
+		return warnings
 	}
 	known := map[string]reflect.Type{}
 	yamlKeys(t, known)
@@ -297,7 +383,9 @@ func removeIgnored(n *yaml.Node, t reflect.Type, path string) (warnings []string
 		key, value := n.Content[i], n.Content[i+1]
 		if field, ok := known[key.Value]; ok {
 			warnings = append(warnings, removeIgnored(value, field, path+key.Value+".")...)
-		} else if reason := ignoredReason(path + key.Value); reason != "" {
+		} else if unsupportedKeys.reason(path+key.Value) != "" && (isZero(value) || value.Value == "VersionTLS12") {
+			continue
+		} else if reason := ignoredKeys.reason(path + key.Value); reason != "" {
 			if value.Kind != yaml.MappingNode || len(value.Content) > 0 {
 				warnings = append(warnings, fmt.Sprintf("line %d: %s%s has no effect: %s", key.Line, path, key.Value, reason))
 			}

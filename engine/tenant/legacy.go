@@ -42,7 +42,8 @@ func CurrentKey(flat string) []string {
 }
 
 // withoutMeaning are the limits of Tempo that tempod does not have.
-var withoutMeaning = []string{"forwarders", "cost_attribution", "storage", "parquet_dedicated_columns", "metrics_generator.processor.local_blocks"}
+var withoutMeaning = []string{"forwarders", "cost_attribution", "storage", "parquet_dedicated_columns", "metrics_generator.processor.local_blocks",
+	"read.max_condition_groups_per_tag_query", "read.metrics_spanonly_fetch"}
 
 // adapt gives the keys of an entry of Tempo their current names, and removes and returns those without a meaning here.
 func adapt(entry *yaml.Node) (ignored []string) {
