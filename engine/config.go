@@ -85,6 +85,9 @@ type DistributorConfig struct {
 	Ring      RingConfig      `yaml:"ring"`
 	Timeout   time.Duration   `yaml:"remote_timeout"` // of a push to one replica
 	RetryHint time.Duration   `yaml:"retry_after_on_resource_exhausted"`
+	// ReadyWithoutReplicas lets a process with a distributor and an ingester be ready before enough ingesters have joined for the
+	// configured replication factor. It is the default on Kubernetes, where the next pod may start only after this one is ready.
+	ReadyWithoutReplicas bool `yaml:"ready_without_replicas"`
 }
 
 // RingConfig configures an instance ring.

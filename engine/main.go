@@ -190,6 +190,8 @@ func parseArgs(args []string, env func(string) (string, bool), stderr io.Writer)
 	}
 	target = currentTarget(target)
 	o.config = Default(target, dataDir)
+	apiServer, _ := env("KUBERNETES_SERVICE_HOST")
+	o.config.Distributor.ReadyWithoutReplicas = apiServer != ""
 	if o.file != "" {
 		if err := ReadConfigFile(&o.config, o.file, expand); err != nil {
 			return nil, err

@@ -40,6 +40,7 @@ func listen(what, key, host string, port int) (net.Listener, error) {
 type readiness struct {
 	mu       sync.Mutex
 	checks   []readyCheck
+	warnings []readyCheck
 	draining bool
 }
 
@@ -52,6 +53,13 @@ func (r *readiness) add(name string, check func() error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.checks = append(r.checks, readyCheck{name, check})
+}
+
+// addWarning adds a check whose failure appears in the response, while the process stays ready.
+func (r *readiness) addWarning(name string, check func() error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.warnings = append(r.warnings, readyCheck{name, check})
 }
 
 func (r *readiness) drain() {
@@ -74,6 +82,10 @@ func (r *readiness) err() error {
 	if draining {
 		return errors.New("application is stopping")
 	}
+	return runChecks(checks)
+}
+
+func runChecks(checks []readyCheck) error {
 	var all error
 	for _, c := range checks {
 		if err := c.check(); err != nil {
@@ -89,6 +101,12 @@ func (r *readiness) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 		return
 	}
 	fmt.Fprintln(w, "ready")
+	r.mu.Lock()
+	warnings := r.warnings
+	r.mu.Unlock()
+	if err := runChecks(warnings); err != nil {
+		fmt.Fprintln(w, "warning:", err)
+	}
 }
 
 // baseMux returns a router with the endpoints of every process.

@@ -81,9 +81,7 @@ func (e *Engine) openDistributor() error {
 		generators.Close()
 		return nil
 	}})
-	if e.cfg.Target == TargetDistributor { // others serve queries too, or must be ready before the next replica starts
-		e.ready.add("replicas", firstWrite(e.cfg.Distributor.WritePath, watched))
-	}
+	e.awaitReplicas(watched)
 	rc := e.cfg.Distributor.Receivers
 	endpoints, err := e.receiverEndpoints()
 	if err != nil {
@@ -101,6 +99,24 @@ func (e *Engine) openDistributor() error {
 		return e.receiver.Run(ctx)
 	}
 	return err
+}
+
+// awaitReplicas makes readiness depend on the replicas that spans need. A process that serves queries and has no ingester does
+// not wait for them.
+func (e *Engine) awaitReplicas(r *replicaRings) {
+	c := &e.cfg
+	check, factor := firstWrite(c.Distributor.WritePath, r), c.Ingester.Lifecycler.Ring.ReplicationFactor
+	switch {
+	case c.Target == TargetDistributor:
+		e.ready.add("replicas", check)
+	case !c.Has(TargetIngester) || c.Distributor.WritePath != PathReplicated || factor < 2:
+	case !c.Clustered():
+		e.log.Warn("replication_factor has no effect: a process outside a cluster stores one copy; set memberlist.join_members", "replication_factor", factor)
+	case c.Distributor.ReadyWithoutReplicas:
+		e.ready.addWarning("spans are refused until more ingesters have joined", check)
+	default:
+		e.ready.add("spans are refused until more ingesters have joined (see distributor.ready_without_replicas)", check)
+	}
 }
 
 // firstWrite returns a readiness check that succeeds once spans can be stored, and from then on.
