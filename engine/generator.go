@@ -85,7 +85,7 @@ func (e *Engine) generatorGroup() (join func() (generator.SpanLog, error), err e
 	c := spanlog.GroupConfig{Group: e.cfg.generatorGroup(), Member: e.cfg.Instance.ID,
 		Assigned: e.generator.Assigned, Release: e.generator.Release}
 	if e.cfg.Generator.RingMode == ringModeGenerator {
-		owned, err := e.rings.ownPartition(ringGenerators)
+		owned, err := e.rings.ownPartition(ringGenerators, nil)
 		if err != nil {
 			return nil, err
 		}

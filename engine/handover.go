@@ -101,6 +101,9 @@ type liveStoreHandover struct {
 const gossipTime = 6 * time.Second
 
 func (h *liveStoreHandover) run(ctx context.Context, reason kubernetes.Reason) error {
+	if h.engine.partitionsUnused(h.replica.Store()) {
+		return nil
+	}
 	if reason == kubernetes.ScaleDown {
 		return h.retire(ctx)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -20,6 +21,7 @@ import (
 	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/replica"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -83,7 +85,7 @@ func (e *Engine) openLiveStore() error {
 	if err != nil {
 		return err
 	}
-	if owned, err = e.rings.ownPartition(ringPartitions); err != nil {
+	if owned, err = e.rings.ownPartition(ringPartitions, func() bool { return e.partitionsUnused(store) }); err != nil {
 		return err
 	}
 	follower, err := e.openFollower(owned.ID())
@@ -96,6 +98,16 @@ func (e *Engine) openLiveStore() error {
 	h := &liveStoreHandover{engine: e, instance: instance, owned: owned, replica: r}
 	e.handovers = append(e.handovers, handover{TargetLiveStore, h.run})
 	return nil
+}
+
+// partitionsUnused reports whether the live-store runs only as a part of target all: no tenant writes to partitions, and its store
+// is empty.
+func (e *Engine) partitionsUnused(store *recent.Store) bool {
+	if !e.cfg.Has(TargetAll) || e.cfg.usesKafka() || len(store.Tenants()) > 0 {
+		return false
+	}
+	tenants := append(e.limits.ofOperator().Tenants(), tenant.Wildcard)
+	return !slices.ContainsFunc(tenants, func(id string) bool { return e.writePath(id) != PathReplicated })
 }
 
 func (e *Engine) openStore(name string, c RecentConfig, among func() (replicas, copies int)) (*recent.Store, error) {

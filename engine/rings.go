@@ -193,8 +193,9 @@ func (r *rings) watchPartitions(name string) (*membership.PartitionWatcher, erro
 	return w, nil
 }
 
-// ownPartition makes this process an owner of its partition. It must come after join of the owners' ring.
-func (r *rings) ownPartition(name string) (*membership.Partition, error) {
+// ownPartition makes this process an owner of its partition. It must come after join of the owners' ring. unused may be nil,
+// see [membership.PartitionConfig].
+func (r *rings) ownPartition(name string, unused func() bool) (*membership.Partition, error) {
 	s := ringNamed(name)
 	store, err := r.store(s)
 	if err != nil {
@@ -209,7 +210,7 @@ func (r *rings) ownPartition(name string) (*membership.Partition, error) {
 	}
 	pc.Key, pc.Name, pc.OwnerID = s.storeKey(r.cfg), name, r.cfg.Instance.ID
 	pc.MinOwners, pc.MinOwnersDuration, pc.DeleteInactiveAfter = c.MinOwners, c.MinOwnersFor, c.DeleteInactiveAfter
-	pc.ActivateOnStartup = c.ActivateOnStartup
+	pc.ActivateOnStartup, pc.Unused = c.ActivateOnStartup, unused
 	pc.PollInterval = min(pc.PollInterval, max(ringNamed(s.owners).instances(r.cfg).HeartbeatPeriod, time.Second))
 	pc.Instances = r.instances[s.owners].Ring
 	p, err := membership.NewPartition(pc, store, r.log, r.reg)

@@ -161,6 +161,8 @@ func (c *cluster) startOwner(a args) string {
 	cfg.DeleteInactiveAfter = a.duration("delete", time.Hour)
 	cfg.CreateOnStartup = a.flag("create", true)
 	cfg.RemoveOwnerOnShutdown = a.flag("remove", true)
+	unused := a.flag("unused", false)
+	cfg.Unused = func() bool { return unused }
 	cfg.ActivateOnStartup = a.flag("activate", false)
 	if w := c.members[a.get("instances", "")]; w != nil {
 		cfg.Instances = w.inst.Ring

@@ -163,6 +163,7 @@ type partitionStep func(s partitionState, d *partition.Desc, now time.Time) (par
 func (p *Partition) apply(ctx context.Context, step partitionStep) error {
 	before := p.state
 	before.create, before.removeOwner, before.retire = p.createsPartition(), p.removesOwner(), p.retired.Load()
+	before.unused = p.cfg.Unused != nil && p.cfg.Unused()
 	if p.cfg.Instances != nil {
 		before.instances = p.cfg.Instances()
 	}

@@ -42,6 +42,9 @@ type PartitionConfig struct {
 	ActivateOnStartup bool
 	// RemoveOwnerOnShutdown removes the owner at shutdown.
 	RemoveOwnerOnShutdown bool
+	// Unused reports whether no tenant uses the partitions of the ring. A partition then disappears with its last
+	// owner, unless it is INACTIVE or locked. Nil: they are in use.
+	Unused func() bool
 	// MarkerFile stores across restarts that a downscale is prepared, see [Partition.PrepareDownscale].
 	// Empty: not stored.
 	MarkerFile string

@@ -15,6 +15,7 @@ type partitionState struct {
 	create      bool // create the partition if it is missing
 	removeOwner bool // remove the owner at shutdown
 	retire      bool // remove the partition with its last owner
+	unused      bool // see PartitionConfig.Unused
 
 	seen          bool                // the partition was in the ring before
 	last          partition.Partition // as last seen
@@ -130,11 +131,18 @@ func (s *partitionState) enoughOwners(d *partition.Desc, now time.Time) bool {
 	return n >= s.cfg.MinOwners
 }
 
-// cleanUp removes other owners without instance, and other partitions that have been inactive and without owners
+// cleanUp removes other owners without instance, and other partitions without owners that are unused or have been inactive
 // for the configured time. It keeps locked partitions.
 func (s partitionState) cleanUp(d *partition.Desc, now time.Time) (partitionState, effect, error) {
 	var e effect
 	s.forgetOwners(d, now, &e)
+	for _, id := range slices.Sorted(maps.Keys(d.Partitions)) {
+		if id != s.cfg.Partition && s.disposable(d.Partitions[id]) && len(ownersOf(d, id)) == 0 {
+			partition.RemovePartition(d, id)
+			e.changed = true
+			e.record(EventRetired, partitionLabel(id))
+		}
+	}
 	if s.cfg.DeleteInactiveAfter <= 0 {
 		return s, e, nil
 	}
@@ -155,6 +163,14 @@ func (s partitionState) cleanUp(d *partition.Desc, now time.Time) (partitionStat
 		}
 	}
 	return s, e, nil
+}
+
+// forgetUnusedAfter replaces ForgetOwnersAfter for unused partitions. It covers the gossip delay between the two rings.
+const forgetUnusedAfter = 15 * time.Second
+
+// disposable reports whether a partition is unused and has no state that an operator has set.
+func (s *partitionState) disposable(p partition.Partition) bool {
+	return s.unused && !p.StateChangeLocked && (p.State == partition.Active || p.State == partition.Pending)
 }
 
 // forgetOwners removes the owners that have been missing in the instance ring for the configured time. If most owners
@@ -178,13 +194,13 @@ func (s *partitionState) forgetOwners(d *partition.Desc, now time.Time, e *effec
 			missing[name] = since
 		}
 	}
-	if len(missing) > max(1, owners/2) {
+	if len(missing) > max(1, owners/2) && !s.unused { // an owner restores an unused partition without loss
 		missing = nil
 	}
 	s.missingOwners = missing
 	for _, name := range slices.Sorted(maps.Keys(missing)) {
-		if gone := now.Sub(missing[name]); gone >= s.cfg.ForgetOwnersAfter {
-			id := d.Owners[name].OwnedPartition
+		id, gone := d.Owners[name].OwnedPartition, now.Sub(missing[name])
+		if gone >= s.cfg.ForgetOwnersAfter || gone >= forgetUnusedAfter && s.disposable(d.Partitions[id]) {
 			partition.RemoveOwner(d, name)
 			e.changed = true
 			e.record(EventOwnerForgot, name, "partition", id, "missing", gone.Truncate(time.Second))
@@ -192,12 +208,13 @@ func (s *partitionState) forgetOwners(d *partition.Desc, now time.Time, e *effec
 	}
 }
 
-// removeSelf removes the owner, if so configured, and its partition if it is retired and has no other owner. An owner dated in the future becomes a tombstone with the same
-// timestamp, because other nodes would ignore one dated now.
+// removeSelf removes the owner, if so configured, and its partition if it is retired or unused and has no other owner. An owner
+// dated in the future becomes a tombstone with the same timestamp, because other nodes would ignore one dated now.
 func (s partitionState) removeSelf(d *partition.Desc, now time.Time) (partitionState, effect, error) {
 	var e effect
 	o, ok := d.Owners[s.cfg.OwnerID]
-	if !s.removeOwner || !ok || o.State == partition.OwnerDeleted {
+	p := d.Partitions[s.cfg.Partition]
+	if !s.removeOwner && !s.disposable(p) || !ok || o.State == partition.OwnerDeleted {
 		return s, e, nil
 	}
 	if o.UpdatedTimestamp > now.Unix() {
@@ -208,7 +225,8 @@ func (s partitionState) removeSelf(d *partition.Desc, now time.Time) (partitionS
 	}
 	s.owned, e.changed = false, true
 	e.record(EventOwnerRemoved, partitionLabel(s.cfg.Partition))
-	if p := d.Partitions[s.cfg.Partition]; s.retire && p.State == partition.Inactive && !p.StateChangeLocked && len(ownersOf(d, p.ID)) == 0 {
+	retired := s.retire && p.State == partition.Inactive && !p.StateChangeLocked
+	if (retired || s.disposable(p)) && len(ownersOf(d, p.ID)) == 0 {
 		partition.RemovePartition(d, p.ID)
 		e.record(EventRetired, partitionLabel(p.ID))
 	}
