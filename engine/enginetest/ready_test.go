@@ -1,11 +1,17 @@
 package enginetest
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/engine/ringapi"
 )
 
 // The first process of a cluster with replication factor 3 refuses spans, and /ready reports that until a second one joins.
@@ -35,6 +41,30 @@ func TestReadinessWithoutReplicas(t *testing.T) {
 			if err := tr.send(t.Context(), rng, 20, 1); err != nil {
 				t.Fatal(err)
 			}
+		})
+	}
+}
+
+// A process with target all removes its partition at shutdown, unless a tenant writes to partitions.
+func TestScaleDownOfTargetAll(t *testing.T) {
+	for path, want := range map[string]int{"replicated": 1, "partitions": 2} {
+		t.Run(path, func(t *testing.T) {
+			c := newCluster(t)
+			overrides := "overrides: {team: {ingestion: {write_path: " + path + "}}}"
+			if err := os.WriteFile(filepath.Join(c.dir, "overrides.yaml"), []byte(overrides), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			first, second := c.add("all", "tempod-0", "a"), c.add("all", "tempod-1", "b")
+			until(t, "two partitions", func() error { return partitionStates(first, 1, partition.Active, partition.Active) })
+			second.stop()
+			until(t, "the rings after the shutdown", func() error {
+				var r ringapi.PartitionPage
+				err := errors.Join(ringComplete(first, "/live-store/ring", 1), page(first, "/partition-ring", &r))
+				if err == nil && len(r.Partitions) != want {
+					err = fmt.Errorf("%d partitions, want %d", len(r.Partitions), want)
+				}
+				return err
+			})
 		})
 	}
 }
