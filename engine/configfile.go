@@ -13,6 +13,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/internal/yamltree"
 )
 
@@ -153,7 +154,7 @@ func yamlKeys(t reflect.Type, into map[string]reflect.Type) {
 func suggest(key string, known map[string]reflect.Type) string {
 	best, bestDist := "", 1+len(key)/2
 	for name := range known {
-		if d := editDistance(key, name); d < bestDist || d == bestDist && best != "" && name < best {
+		if d := humanize.EditDistance(key, name, bestDist); d < bestDist || d == bestDist && best != "" && name < best {
 			best, bestDist = name, d
 		}
 	}
@@ -162,27 +163,6 @@ func suggest(key string, known map[string]reflect.Type) string {
 		return "; known here: " + strings.Join(names, ", ")
 	}
 	return "; did you mean " + best + "?"
-}
-
-// editDistance returns the Levenshtein distance of two short words.
-func editDistance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			cost := diagonal
-			if a[i] != b[j] {
-				cost++
-			}
-			diagonal = row[j+1]
-			row[j+1] = min(cost, row[j]+1, row[j+1]+1)
-		}
-	}
-	return row[len(b)]
 }
 
 // String returns the configuration as YAML, without secrets.

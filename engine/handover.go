@@ -14,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/replica"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // handover lets a replica serve after the request to stop until the others can do without it. The error tells what will be
@@ -117,7 +118,7 @@ func (h *liveStoreHandover) run(ctx context.Context, reason kubernetes.Reason) e
 	if err := h.owned.ChangeState(ctx, partition.Inactive); err != nil { // spans go to other partitions until it is back
 		return err
 	}
-	return sleep(ctx, gossipTime)
+	return clock.Sleep(ctx, gossipTime)
 }
 
 // keepsOwners returns an error if less than half of the owners of the partition would remain, rounded up.
@@ -146,7 +147,7 @@ func (h *liveStoreHandover) retire(ctx context.Context) error {
 	if err := h.owned.ChangeState(ctx, partition.Inactive); err != nil && !errors.Is(err, partition.ErrDoesNotExist) {
 		return err
 	}
-	if err := sleep(ctx, gossipTime); err != nil {
+	if err := clock.Sleep(ctx, gossipTime); err != nil {
 		return fmt.Errorf("partition %d: %w", id, err)
 	}
 	for {
@@ -155,11 +156,11 @@ func (h *liveStoreHandover) retire(ctx context.Context) error {
 			break
 		}
 		h.engine.log.Warn("cannot upload the spans of a removed partition, will be repeated", "partition", id, "err", err)
-		if sleep(ctx, time.Second) != nil {
+		if clock.Sleep(ctx, time.Second) != nil {
 			return fmt.Errorf("partition %d: its spans stay on the volume of this instance: %w", id, err)
 		}
 	}
-	if err := sleep(ctx, h.engine.visibleAfter()); err != nil {
+	if err := clock.Sleep(ctx, h.engine.visibleAfter()); err != nil {
 		return fmt.Errorf("partition %d: queriers may not know its last blocks yet: %w", id, err)
 	}
 	h.owned.Retire()
@@ -183,21 +184,10 @@ func (h *liveStoreHandover) upload(ctx context.Context) error {
 		if status[h.owned.ID()].Next() >= end {
 			return nil
 		}
-		err = sleep(ctx, time.Second)
+		err = clock.Sleep(ctx, time.Second)
 	}
 	return err
 }
 
 // visibleAfter returns the time after which every querier reads a block that was uploaded.
 func (e *Engine) visibleAfter() time.Duration { return 2*e.cfg.Storage.Trace.Poll + 5*time.Second }
-
-func sleep(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
