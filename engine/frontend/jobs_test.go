@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"math"
 	"math/rand"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -413,5 +414,19 @@ func TestBlocksOfWholeSteps(t *testing.T) {
 	call(mux(s, Config{}), "GET", "/api/metrics/query_range?q={}|rate()&start=1699999050&end=1699999950&step=100s")
 	if want := [2]int64{1699998900e9, 1700000000e9}; s.listed != want {
 		t.Errorf("listed the blocks of %v, want %v", s.listed, want)
+	}
+}
+
+// While the bucket is down, a trace is found in the copies of blocks that replicas keep.
+func TestTraceWithoutBucket(t *testing.T) {
+	s := &stub{addrs: []string{"q1"}, blocks: []Block{{ID: "b"}}, run: func(_ context.Context, _ string, job *query.Job) (*query.Response, error) {
+		if job.IsExcluded()("b") {
+			return &query.Response{Missing: []string{"block b: connection refused"}}, nil
+		}
+		return &query.Response{Trace: querytest.Random(1, 1)[0]}, nil
+	}}
+	w := call(mux(s, Config{}), "GET", "/api/traces/01")
+	if w.Code != http.StatusOK || !strings.Contains(w.Header().Get("Warning"), "block b") {
+		t.Errorf("status %d, header %v: %s", w.Code, w.Header(), w.Body)
 	}
 }

@@ -84,11 +84,30 @@ func (s *session) runTenant(req query.Request, w timeRange) (*result, error) {
 	if err := s.collect(&plan, m, done); err != nil {
 		return nil, err
 	}
+	if req.TraceID != nil && plan.blocks > 0 && (m.failure != nil || len(m.sum.Missing) > 0) {
+		if err := s.addLocalBlocks(queriers, m); err != nil {
+			return nil, err
+		}
+	}
 	if m.sum == nil {
 		return nil, m.failure
 	}
 	m.sum.Missing = slices.Concat(m.sum.Missing, m.missing, plan.missing)
 	return plan.result(m), nil
+}
+
+// localBlocksTimeout bounds the second attempt to find a trace.
+const localBlocksTimeout = 250 * time.Millisecond
+
+// addLocalBlocks adds the spans of a trace from the blocks that replicas keep after their upload. The first attempt leaves these
+// to the bucket, which may be down.
+func (s *session) addLocalBlocks(queriers []string, m *merger) error {
+	ctx, cancel := context.WithTimeout(s.ctx, localBlocksTimeout)
+	defer cancel()
+	if found, err := s.f.runJob(ctx, queriers, &query.Job{Request: *m.req, Recent: true}); err == nil && len(found.Trace) > 0 {
+		return m.merge(&jobResult{response: &query.Response{Trace: found.Trace}})
+	}
+	return nil // the result is partial already
 }
 
 // collect merges the responses of jobs until all are complete, and sends partial results in the meantime if the client wants them.
