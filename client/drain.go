@@ -152,6 +152,9 @@ func (c *Client) Drain(ctx context.Context, req DrainRequest, o DrainOptions) (*
 			if s.Finished(req) {
 				return s, nil
 			}
+			if s.passed(DrainQuiet) && s.passed(DrainBlocks) {
+				req.OwnerURLs = nil // the owners have confirmed, and are stopped next
+			}
 		case expired(ctx):
 			<-ctx.Done() // connections time out slightly earlier
 			return last, ctx.Err()

@@ -99,6 +99,7 @@ func TestDrain(t *testing.T) {
 			case stage == client.DrainBlocks:
 				holds.Store(0)
 			case stage == client.DrainOwners:
+				owner.Close()
 				leave(t, cluster)
 			}
 		},

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -66,6 +67,11 @@ func (s *DrainStatus) listStages(req DrainRequest) {
 	}
 	ahead(DrainOwners, "its owners must be stopped permanently")
 	ahead(DrainRemove, "not safe yet")
+}
+
+// passed reports whether a stage is done.
+func (s *DrainStatus) passed(stage DrainStage) bool {
+	return slices.ContainsFunc(s.Steps, func(step DrainStep) bool { return step.Stage == stage && step.Done })
 }
 
 func (s *DrainStatus) done(stage DrainStage, text string) {

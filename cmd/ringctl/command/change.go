@@ -138,7 +138,7 @@ func (o *changeOptions) askToConfirm(ctx context.Context, p *client.Plan) error 
 	op := string(p.Action) + " " + planSubject(p)
 	severe := p.Danger == client.Severe
 	switch {
-	case p.Danger == client.Harmless, !severe && o.yes, p.Confirm != "" && o.confirm == p.Confirm:
+	case p.Danger == client.Harmless, !severe && (o.yes || o.confirm != "" && o.confirm == planSubject(p)), p.Confirm != "" && o.confirm == p.Confirm:
 		return nil
 	case severe && o.confirm != "":
 		return &model.Error{Code: model.CodeConfirm, Op: op, Err: fmt.Errorf("--confirm=%s does not match the planned change", o.confirm),
