@@ -85,7 +85,7 @@ func (s *session) runTenant(req query.Request, w timeRange) (*result, error) {
 		return nil, err
 	}
 	if req.TraceID != nil && plan.blocks > 0 && (m.failure != nil || len(m.sum.Missing) > 0) {
-		if err := s.addLocalBlocks(queriers, m); err != nil {
+		if err := s.f.addLocalBlocks(s.ctx, queriers, m); err != nil {
 			return nil, err
 		}
 	}
@@ -101,10 +101,10 @@ const localBlocksTimeout = 250 * time.Millisecond
 
 // addLocalBlocks adds the spans of a trace from the blocks that replicas keep after their upload. The first attempt leaves these
 // to the bucket, which may be down.
-func (s *session) addLocalBlocks(queriers []string, m *merger) error {
-	ctx, cancel := context.WithTimeout(s.ctx, localBlocksTimeout)
+func (f *Frontend) addLocalBlocks(ctx context.Context, queriers []string, m *merger) error {
+	ctx, cancel := context.WithTimeout(ctx, localBlocksTimeout)
 	defer cancel()
-	if found, err := s.f.runJob(ctx, queriers, &query.Job{Request: *m.req, Recent: true}); err == nil && len(found.Trace) > 0 {
+	if found, err := f.runJob(ctx, queriers, &query.Job{Request: *m.req, Recent: true}); err == nil && len(found.Trace) > 0 {
 		return m.merge(&jobResult{response: &query.Response{Trace: found.Trace}})
 	}
 	return nil // the result is partial already

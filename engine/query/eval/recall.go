@@ -20,6 +20,7 @@ func withRecall(c *comparison) Condition {
 	switch c.strategy() {
 	case bySpan, byTable, bySpanOrResource, byIntrinsic:
 		return &recalledComparison{c, "rows " + c.matcher.lit.Type.String() + " " + c.text}
+	case byRow, byID, byTrace, byTraceID:
 	}
 	return c
 }
