@@ -55,10 +55,11 @@ func (s *session) plan(req query.Request, w timeRange, queriers int) jobPlan {
 		search.SpanKeys, req.Search = true, &search
 	}
 	if severalPlaces && req.CountOnce() {
-		recent, blocks = splitByAge(blocks, f.now().Add(-f.cfg.RecentAge))
+		recentSince := f.now().Add(-f.cfg.RecentAge)
+		recent, blocks = splitByAge(blocks, recentSince)
 		req.RecentBlocks = blockIDs(recent)
 		if req.WholeTraces {
-			boundary, _ := splitByAge(blocks, f.now().Add(-2*f.cfg.RecentAge))
+			boundary, _ := splitByAge(blocks, earliestSpan(recent, recentSince).Add(-f.cfg.RecentAge))
 			req.BoundaryBlocks = blockIDs(boundary)
 		}
 	}
@@ -105,6 +106,19 @@ func splitByAge(blocks []Block, after time.Time) (recent, old []Block) {
 		}
 	}
 	return recent, old
+}
+
+// maxReach bounds how far a recent block is taken to reach back. A merged one covers a compaction window; an earlier start comes
+// from a wrong clock, and must not make replicas open every block.
+const maxReach = 2 * time.Hour
+
+// earliestSpan returns the start of the spans that replicas evaluate: those since a time, and those of the recent blocks.
+func earliestSpan(recent []Block, since time.Time) time.Time {
+	start := since.UnixNano()
+	for _, b := range recent {
+		start = min(start, b.Start)
+	}
+	return time.Unix(0, max(start, since.Add(-maxReach).UnixNano()))
 }
 
 func blockIDs(blocks []Block) (ids []string) {

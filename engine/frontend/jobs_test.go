@@ -135,12 +135,12 @@ func scatter(t *testing.T, r *rand.Rand, otlp [][]byte) *scattered {
 	}
 	now := querytest.Epoch
 	for i := len(blocks) - 1; i >= 0; i-- {
-		end := now - int64(recentAge)*3
+		end := now - int64(recentAge)*5
 		switch {
 		case i >= oldBlocks+boundaryBlocks:
 			end = now - int64(recentAge)/2
 		case i >= oldBlocks:
-			end = now - int64(recentAge)*3/2
+			end = now - int64(recentAge)*int64(3+r.Intn(4))/2 // next to a recent block that was merged, if older than twice the age
 		}
 		id := fmt.Sprint("b", i)
 		s.blocks[id] = built(t, &blocks[i])
