@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"os"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -290,4 +291,32 @@ func (s *Store) Blocks(tenantID string) (metas []*block.Meta, uploaded []time.Ti
 		}
 	}
 	return metas, uploaded
+}
+
+// With steady traffic every cut holds back some traces. The log must shrink all the same, and restore them at any moment.
+func TestLogIsTrimmedWhileTracesAreHeldBack(t *testing.T) {
+	now := time.Unix(1e9, 0)
+	cfg := Config{Dir: t.TempDir(), Now: func() time.Time { return now }}
+	s := small(t, cfg)
+	for n := range 31 {
+		var b trace.Builder
+		b.SetResource(&trace.Group{})
+		b.SetScope(&trace.Group{})
+		b.AddSpan(&trace.Span{TraceID: trace.ID{1, byte(n / 2)}, SpanID: trace.SpanID{1, byte(n)}, Start: 1, End: 2})
+		now = now.Add(time.Minute)
+		if err := s.Push(t.Context(), "t", b.Append(nil)); err != nil {
+			t.Fatal(err)
+		}
+		s.cutAndSeal(t.Context())
+		crashed := Config{Dir: t.TempDir(), Now: cfg.Now}
+		if err := os.CopyFS(crashed.Dir, os.DirFS(cfg.Dir)); err != nil {
+			t.Fatal(err)
+		}
+		if got := small(t, crashed).SpansSince("t", time.Unix(0, 0)); got != n+1 {
+			t.Fatalf("%d spans after a crash, want %d", got, n+1)
+		}
+	}
+	if segments, held := s.wal.Stats().Segments, len(s.tenants["t"].heldBack); segments > 2 || held != 1 {
+		t.Errorf("the log has %d segments, %d traces are held back; want 2 and 1", segments, held)
+	}
 }

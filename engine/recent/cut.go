@@ -260,7 +260,7 @@ func (s *Store) moveHead(t *tenantState, id block.ID, held []trace.ID, after uin
 		if err != nil {
 			return err
 		}
-		t.floor = c.floor
+		t.floor, t.pushFloor = t.pushFloor, after // a trace is held back only once
 		if _, _, err := t.head.add(otlp, old.newest); err != nil {
 			return fmt.Errorf("hold back traces: %w", err)
 		}
@@ -327,6 +327,9 @@ func (s *Store) sealAll(t *tenantState) error {
 // seal writes one block and gives it its name. It returns nil if every trace was
 // held back.
 func (s *Store) seal(tenantID string, c *cutHead) (*localBlock, error) {
+	if c.cols.Rows == 0 { // a replayed cut whose spans have left the log; the disk may be full
+		return nil, nil
+	}
 	final := filepath.Join(s.blocksDir(), tenantID, c.id)
 	tmp := final + tmpSuffix
 	if err := os.RemoveAll(tmp); err != nil {

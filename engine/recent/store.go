@@ -155,6 +155,7 @@ type tenantState struct {
 	mu           sync.Mutex
 	head         *head
 	floor        uint64 // first log segment with spans of the head
+	pushFloor    uint64 // the same without the spans that the last cut held back
 	pushed       int64  // time of the last push, Unix ns
 	headShared   bool   // a snapshot of the head may be in use
 	spareHead    *head
@@ -372,7 +373,7 @@ func (framing) Span([]byte) error { return nil }
 func (s *Store) addToHead(t *tenantState, otlp []byte, floor uint64, dst []Arrival) ([]Arrival, error) {
 	t.mu.Lock()
 	if t.head.rows == 0 {
-		t.floor = floor
+		t.floor, t.pushFloor = floor, floor
 	}
 	t.pushed = s.cfg.Now().UnixNano()
 	first := t.head.rows

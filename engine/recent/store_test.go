@@ -253,7 +253,7 @@ func TestRandomCrashes(t *testing.T) {
 			}
 			w.check()
 			if n := w.s.NotUploadedBytes(); n != 0 {
-				t.Errorf("%d bytes unshipped after a flush", n)
+				t.Errorf("%d bytes not uploaded after a flush", n)
 			}
 		})
 	}
