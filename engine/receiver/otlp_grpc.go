@@ -53,6 +53,10 @@ const (
 // maxStreams bounds the exports in progress on one connection.
 const maxStreams = 256
 
+// streamWorkers is the number of goroutines that are reused for exports; a new one would have to grow its stack each time.
+// Further exports get their own.
+const streamWorkers = 8
+
 // accessOf returns the access that a gRPC method needs. Everyone may check the health.
 func accessOf(method string) auth.Access {
 	if strings.HasPrefix(strings.TrimPrefix(method, "/"), healthpb.Health_ServiceDesc.ServiceName+"/") {
@@ -68,6 +72,7 @@ func (r *Receiver) grpcServer(e Endpoint, desc *grpc.ServiceDesc, exports grpcEx
 		grpc.ReadBufferSize(readBuffer),
 		grpc.ConnectionTimeout(shutdownTimeout),
 		grpc.MaxConcurrentStreams(maxStreams),
+		grpc.NumStreamWorkers(streamWorkers),
 		grpc.InTapHandle(abortable(r.cfg.Tokens.Tap(accessOf))),
 	}
 	if e.TLS != nil {

@@ -346,7 +346,7 @@ func (h *head) growTraces() {
 // attributes appends the attributes of a span. The first of several with one key
 // counts; the others are stored beside the columns, where no query finds them.
 func (h *head) attributes(row uint32, attrs []trace.Attr) {
-	prev := &h.first
+	prev, overflowing := &h.first, len(h.over.rows)
 	for i := range attrs {
 		a := &attrs[i]
 		t := h.columnType(&a.Value)
@@ -357,6 +357,7 @@ func (h *head) attributes(row uint32, attrs []trace.Attr) {
 			}
 		}
 		switch {
+		case c != nil && !c.has(row) && len(c.others) == 0 && len(h.over.rows) == overflowing: // saves the call below
 		case h.hasKey(row, c, a.Key):
 			h.repeated = trace.AppendAttr(h.repeated, fieldAttributes, a)
 			continue

@@ -107,6 +107,11 @@ func DecodeSpan(raw []byte, s *Span) error {
 // setBytes and setNumber.
 func (s *Span) decode(raw []byte) (bad *MalformedError, idErr error) {
 	for i := 0; i < len(raw); {
+		if raw[i] == 9<<3|wireBytes {
+			if i = s.addPlainAttrs(raw, i); i == len(raw) {
+				break
+			}
+		}
 		start := i
 		tag := uint64(raw[i])
 		i++
@@ -153,6 +158,33 @@ func malformedSpan(raw []byte, at int) *MalformedError {
 		bad = bad.within(info.name, 0)
 	}
 	return bad
+}
+
+// addPlainAttrs adds the attributes at raw[i:] as long as they are short ASCII strings or integers, and returns their end.
+func (s *Span) addPlainAttrs(raw []byte, i int) int {
+	n, attrs := len(s.Attrs), s.Attrs[:min(cap(s.Attrs), MaxAttributes)]
+	for ; n < len(attrs); n++ {
+		end := shortField(raw, i, 9<<3|wireBytes)
+		b := raw[:end]
+		key := shortField(b, i+2, 1<<3|wireBytes)
+		if key == 0 || key+3 >= end || shortField(b, key, 2<<3|wireBytes) != end {
+			break
+		}
+		a, text := &attrs[n], b[i:]
+		if shortField(b, key+2, 1<<3|wireBytes) == end {
+			a.Value.Kind, a.Value.Bytes, a.Value.Int = KindString, b[key+4:], 0
+		} else if v, size := binary.Uvarint(b[key+3:]); b[key+2] == 3<<3 && key+3+size == end {
+			a.Value.Kind, a.Value.Bytes, a.Value.Int, text = KindInt, nil, int64(v), b[i:key+3]
+		} else {
+			break
+		}
+		if !ascii(text) { // tags and lengths are ASCII too
+			break
+		}
+		a.Key, i = b[i+4:key], end
+	}
+	s.Attrs = attrs[:n]
+	return i
 }
 
 func (s *Span) addAttr(b []byte) *MalformedError {
@@ -456,6 +488,9 @@ func (l *Link) decode(b []byte) *MalformedError {
 	})
 }
 
+// typicalAttr is about the size of an encoded attribute.
+const typicalAttr = 32
+
 // decodeFields passes each field of b to set and decodes those for which it returns
 // true as attributes.
 func decodeFields(b []byte, attrs *[]Attr, set func(f *field) (isAttr bool)) *MalformedError {
@@ -471,6 +506,9 @@ func decodeFields(b []byte, attrs *[]Attr, set func(f *field) (isAttr bool)) *Ma
 		}
 		if len(*attrs) == MaxAttributes {
 			return &MalformedError{Offset: f.start, Path: "attributes", Problem: problemCount}
+		}
+		if cap(*attrs) == 0 {
+			*attrs = make([]Attr, 0, min(len(b)/typicalAttr, 64)+1)
 		}
 		*attrs = append(*attrs, Attr{})
 		if _, bad := decodeAttr(f.b, &(*attrs)[len(*attrs)-1], 1); bad != nil {

@@ -33,6 +33,10 @@ func (s *Summary) Seconds() float64 {
 func ReadSummary(raw []byte, s *Summary) error {
 	*s = Summary{}
 	for i := 0; i < len(raw); {
+		if end := shortField(raw, i, 9<<3|wireBytes); end > 0 {
+			i = end
+			continue
+		}
 		start := i
 		tag, next := varint(raw, i)
 		if next < 0 {
@@ -44,9 +48,6 @@ func ReadSummary(raw []byte, s *Summary) error {
 				return malformedSpan(raw, start)
 			}
 			i = to
-			if tag == 9<<3|wireBytes {
-				continue
-			}
 			if err := s.setBytes(tag>>3, raw[from:to]); err != nil {
 				return err
 			}
@@ -123,7 +124,15 @@ func FindResourceAttrs(resource []byte, keys []string, found []Value) int {
 }
 
 func findAttrs(b []byte, field uint64, keys []string, found []Value) (n int) {
+	var lengths uint64 // of the keys, modulo 64
+	for _, key := range keys {
+		lengths |= 1 << (len(key) % 64)
+	}
 	for i := 0; i < len(b) && n < len(keys); {
+		if end := shortField(b, i, byte(field)); end > i+3 && b[i+2] == 1<<3|wireBytes && lengths>>(b[i+3]%64)&1 == 0 {
+			i = end
+			continue
+		}
 		tag, next := varint(b, i)
 		if next < 0 {
 			return n

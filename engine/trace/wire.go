@@ -91,6 +91,15 @@ func payload(b []byte, i int) (from, to int) {
 	return payloadSlow(b, i)
 }
 
+// shortField returns the end of the field at b[i:] if it has the tag and fewer than 128 bytes, otherwise 0. Its payload starts
+// at i+2. Unlike the general functions, it is inlined.
+func shortField(b []byte, i int, tag byte) (end int) {
+	if i+1 < len(b) && b[i] == tag && b[i+1] < 0x80 && i+2+int(b[i+1]) <= len(b) {
+		return i + 2 + int(b[i+1])
+	}
+	return 0
+}
+
 func payloadSlow(b []byte, i int) (from, to int) {
 	if i+1 < len(b) && b[i] >= 0x80 && b[i+1] < 0x80 {
 		from = i + 2
@@ -167,6 +176,12 @@ func (f *field) num() int { return int(f.tag >> 3) }
 
 // next reads the field at b[i:] into f.
 func (f *field) next(b []byte, i int) (int, *MalformedError) {
+	if i < len(b) && b[i]&0x87 == wireBytes && b[i] >= 1<<3 { // most fields
+		if from, to := payload(b, i+1); to >= 0 {
+			f.tag, f.start, f.from, f.end, f.b, f.v = uint64(b[i]), i, from, to, b[from:to], 0
+			return to, nil
+		}
+	}
 	tag, at := varint(b, i)
 	if at < 0 {
 		return 0, &MalformedError{Offset: i, Problem: problemVarint}

@@ -68,6 +68,15 @@ const separator = 0xff
 func (g *Group) Series(values [][]byte) *Series {
 	key := g.r.key[:0]
 	for _, v := range values {
+		key = append(append(key, v...), separator)
+	}
+	g.r.key = key
+	if s := g.series[string(key)]; s != nil { // its values were checked when it was created
+		s.updated = g.r.now.UnixNano()
+		return s
+	}
+	key = key[:0]
+	for _, v := range values {
 		key = append(appendValue(key, v, g.r.cfg.MaxValueLength), separator)
 	}
 	g.r.key = key
