@@ -8,7 +8,7 @@ import (
 
 // Measured constants. Those of a span are in bench/RESULTS.md (load A), those of a block come from -check.
 const (
-	bytesPerSpan   = 38.7
+	bytesPerSpan   = 37.5
 	wireBytes      = 482 // of a span in an export
 	spansPerTrace  = 15
 	microsPerYard  = 3.02 // processor time of a yardstick, per span
@@ -20,7 +20,7 @@ const (
 	indexBytesPerOld    = 13  // for a block that was replaced in the last day
 	memoryPerBlock      = 855 // of the block list, in each process that reads blocks
 	memoryPerOld        = 52  // a block ID: 36 bytes and their address
-	tailBytesPerSpan    = 1.04
+	tailBytesPerSpan    = 0.2
 	fingerprint         = 3   // bytes of a trace in a trace index
 	shardBytesPerBlock  = 386 // that a lookup reads of a trace index
 	blocksPerTraceIndex = 256 // between half full and full

@@ -38,10 +38,11 @@ const (
 	cacheOverflow
 )
 
-// Offsets added to a column number for its decompressed pages and for its values.
+// Offsets added to a column number for its decompressed pages, its values and its bloom filter.
 const (
 	cachePages   = 1 << 20
 	cacheVectors = 2 << 20
+	cacheBloom   = 3 << 20
 )
 
 // keepsPages reports whether decompressed pages of a chunk of n stored bytes are

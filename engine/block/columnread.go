@@ -61,12 +61,8 @@ func (c *columnReader) Stats() columnar.ColumnStats {
 }
 
 // Excludes implements columnar.Excluder.
-func (c *columnReader) Excludes(value []byte) bool {
-	if c.t.Elem() != columnar.String {
-		return false
-	}
-	l, err := c.s.index(c.n)
-	return err == nil && l.bloom != nil && l.bloom.Excludes(value)
+func (c *columnReader) Excludes(ctx context.Context, value []byte) bool {
+	return c.t.Elem() == columnar.String && c.s.excludes(ctx, c.n, value)
 }
 
 // Restrict implements columnar.PageBounds.
@@ -104,13 +100,13 @@ func (c *columnReader) Dict(ctx context.Context) (*columnar.Dict, error) {
 	return d, nil
 }
 
-// Read implements columnar.Column. The first read of a column decodes what is requested
-// and caches its pages. A later read of the whole column replaces them with the values.
+// Read implements columnar.Column. The first read of a column decodes what is requested.
+// Later reads cache its pages, or the values if they need most pages.
 func (c *columnReader) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
 	dst.Reset()
 	switch {
 	case c.form == parentForm:
-		return c.s.readParents(ctx, dst)
+		return c.s.readParents(ctx, within, dst)
 	case c.form == traceForm && c.t == columnar.Int:
 		return c.s.readPerTrace(ctx, c.n, c.t, dst)
 	}
@@ -121,7 +117,7 @@ func (c *columnReader) Read(ctx context.Context, within columnar.Bitmap, dst *co
 		share(v, dst)
 		return nil
 	}
-	again := c.s.cachedPages(c.n) != nil
+	again := c.s.cachedPages(c.n) != nil || c.n == ColResource && cache.keepsPages(0) // nearly every query reads it
 	if c.form == traceForm || again && c.s.shouldReadAll(c.n, within) {
 		within = nil
 	}
@@ -321,6 +317,8 @@ func (s *segment) readPages(ctx context.Context, n int, within columnar.Bitmap, 
 			return err
 		}
 	}
+	// A disk delivers pages again quickly, so only those are worth memory that are read twice and not cached as values.
+	borrow := !s.b.fewReads && (known == nil || !r.partial)
 	var keep []parquet.Body
 	if missing >= 0 && fetched == nil && s.b.cache.keepsPages(to-from) {
 		keep = make([]parquet.Body, len(l.pages))
@@ -331,7 +329,7 @@ func (s *segment) readPages(ctx context.Context, n int, within columnar.Bitmap, 
 		if known != nil && known[i].Size() > 0 {
 			return &known[i], nil
 		}
-		if keep == nil {
+		if keep == nil || borrow {
 			return sc.dec.BorrowBody(ch, *p, buf[p.At-from:])
 		}
 		var err error
@@ -387,6 +385,10 @@ func (s *segment) decode(ctx context.Context, sc *scratch, r *rawColumn, n int, 
 	if !r.partial {
 		r.v.Grow(r.leaf, ch)
 	}
+	var few columnar.Bitmap // the rows to keep, nil for all that are decoded
+	if r.narrow && 8*within.Count() < s.info.Rows {
+		few = within
+	}
 	var failed error
 	for i := range pages {
 		p := &pages[i]
@@ -411,14 +413,11 @@ func (s *segment) decode(ctx context.Context, sc *scratch, r *rawColumn, n int, 
 			r.losePage(before, p.First)
 			continue
 		}
-		if r.sparse && r.leaf.List == "" && (!r.leaf.Optional || ch.Nulls == 0) {
-			r.v.Rows = slices.Grow(r.v.Rows, to-from)
-			for k := from; k < to; k++ {
-				r.v.Rows = append(r.v.Rows, uint32(k))
-			}
-		}
-		if r.narrow {
-			r.v.Keep(before, within)
+		switch {
+		case r.sparse && r.leaf.List == "" && (!r.leaf.Optional || ch.Nulls == 0):
+			r.v.Pick(before, few, from, to)
+		case few != nil:
+			r.v.Keep(before, few)
 		}
 	}
 	if failed != nil {
@@ -475,7 +474,7 @@ func narrow(within columnar.Bitmap, pages []parquet.PageInfo) bool {
 			rows, decoded = rows+p.Rows, decoded+to-from
 		}
 	}
-	return 4*decoded < rows || 8*within.Count() < rows
+	return 4*decoded < 3*rows || 8*within.Count() < rows
 }
 
 // window returns the rows of a page from the first to the last one in within.

@@ -24,7 +24,8 @@ type gatherer struct {
 	n          int
 	codes      []uint32
 	ints       []int64
-	mask       []uint64
+	mask       []byte // 1 for the rows of ints that have a value
+	decoded    []int64
 	pairs      []pair
 	out        Column
 }
@@ -48,7 +49,7 @@ func (g *gatherer) begin(rows, n int, ints bool) {
 		return
 	}
 	g.ints = sized(g.ints, rows)
-	g.mask = sized(g.mask, (rows+63)/64)
+	g.mask = sized(g.mask, rows)
 	clear(g.mask)
 }
 
@@ -60,8 +61,8 @@ func sized[T any](s []T, n int) []T {
 }
 
 // codesOf adds a column of dictionary codes. rowMap holds the output row of each
-// row, starting at row base; remap holds the new code of each code.
-func (g *gatherer) codesOf(c *Column, rowMap []uint32, base uint32, remap []uint32) {
+// row; remap holds the new code of each code.
+func (g *gatherer) codesOf(c *Column, rowMap []uint32, remap []uint32) {
 	for i, k := range c.Codes {
 		if k == 0 {
 			continue
@@ -70,7 +71,7 @@ func (g *gatherer) codesOf(c *Column, rowMap []uint32, base uint32, remap []uint
 		if c.Rows != nil {
 			row = c.Rows[i]
 		}
-		to := g.place(rowMap, row-base)
+		to := g.place(rowMap, row)
 		if to == dropped {
 			continue
 		}
@@ -88,27 +89,38 @@ func (g *gatherer) codesOf(c *Column, rowMap []uint32, base uint32, remap []uint
 
 // intsOf adds a column of integers, or of codes that index dict or, without dict,
 // are the numbers themselves.
-func (g *gatherer) intsOf(c *Column, rowMap []uint32, base uint32, dict []int64) {
-	for i := range c.Len() {
+func (g *gatherer) intsOf(c *Column, rowMap []uint32, dict []int64) {
+	ints, mask, placed := g.ints, g.mask, 0
+	for i, v := range g.numbers(c, dict) {
 		row := uint32(i)
 		if c.Rows != nil {
 			row = c.Rows[i]
 		}
-		to := g.place(rowMap, row-base)
-		if to == dropped {
-			continue
+		if to := outputRow(rowMap, row); to < joined && !g.sparse { // nearly all rows
+			ints[to], mask[to] = v, 1
+			placed++
+		} else if to = g.place(rowMap, row); to != dropped {
+			g.addInt(to, v)
 		}
-		var v int64
-		switch {
-		case c.Codes == nil:
-			v = c.Ints[i]
-		case dict != nil:
-			v = dict[c.Codes[i]-1]
-		default:
-			v = int64(int32(c.Codes[i]))
-		}
-		g.addInt(to, v)
 	}
+	g.n += placed
+}
+
+// numbers returns the entries of a column of integers. They are valid until the next call.
+func (g *gatherer) numbers(c *Column, dict []int64) []int64 {
+	if c.Codes == nil {
+		return c.Ints
+	}
+	g.decoded = sized(g.decoded, len(c.Codes))
+	out := g.decoded
+	for i, k := range c.Codes {
+		if dict != nil {
+			out[i] = dict[k-1]
+		} else {
+			out[i] = int64(int32(k))
+		}
+	}
+	return out
 }
 
 func (g *gatherer) addInt(row uint32, v int64) {
@@ -118,7 +130,7 @@ func (g *gatherer) addInt(row uint32, v int64) {
 		return
 	}
 	g.ints[row] = v
-	g.mask[row>>6] |= 1 << (row & 63)
+	g.mask[row] = 1
 }
 
 // outputRow returns rowMap[i], or dropped beyond its end.
@@ -176,11 +188,12 @@ func (g *gatherer) finishInts() *Column {
 	case g.n == g.rows:
 		return &Column{Ints: g.ints}
 	default:
-		for r, v := range g.ints {
-			if g.mask[r>>6]>>(r&63)&1 != 0 {
-				g.out.Rows, g.out.Ints = append(g.out.Rows, uint32(r)), append(g.out.Ints, v)
-			}
+		rows, ints, n := sized(g.out.Rows, g.n+1), sized(g.out.Ints, g.n+1), 0
+		for r, v := range g.ints { // without a branch, which could not be predicted
+			rows[n], ints[n] = uint32(r), v
+			n += int(g.mask[r])
 		}
+		g.out.Rows, g.out.Ints = rows[:n], ints[:n]
 	}
 	return &Column{Rows: notNil(g.out.Rows), Ints: g.out.Ints}
 }

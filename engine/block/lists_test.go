@@ -476,10 +476,10 @@ func TestListsOfIDs(t *testing.T) {
 	}
 	absent := 0
 	for i := range 1000 {
-		if filter.Excludes(fmt.Appendf(nil, "order-%d-0", i)) {
+		if filter.Excludes(t.Context(), fmt.Appendf(nil, "order-%d-0", i)) {
 			t.Fatalf("order-%d-0 is there", i)
 		}
-		if filter.Excludes(fmt.Appendf(nil, "order-%d-9", i)) {
+		if filter.Excludes(t.Context(), fmt.Appendf(nil, "order-%d-9", i)) {
 			absent++
 		}
 	}

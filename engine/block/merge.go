@@ -314,7 +314,7 @@ func (m *merger) gatherInts(p *source, leaf int, numbers []uint32) error {
 				return p.seg.b.wrapError(p.seg.location(leaf), err)
 			}
 		}
-		m.w.gather.intsOf(c, p.rowMap, 0, dict)
+		m.w.gather.intsOf(c, p.rowMap, dict)
 		return nil
 	})
 }
@@ -396,7 +396,7 @@ func (w *Writer) gatherCodes(c *Column, rowMap []uint32, unique bool) {
 		}
 		w.remapCode(c.Dict, k, unique)
 	}
-	w.gather.codesOf(c, rowMap, 0, w.remap)
+	w.gather.codesOf(c, rowMap, w.remap)
 }
 
 // remapCode assigns a new code to a dictionary entry.
@@ -461,7 +461,7 @@ func (m *merger) overflow() error {
 			if err != nil {
 				return err
 			}
-			w.overflow.addList(&l.Key, &l.Value, p.rowMap, 0, m.promoter.promote)
+			w.overflow.addList(&l.Key, &l.Value, p.rowMap, m.promoter.promote)
 		}
 		for a, n := range p.seg.b.attrs {
 			if _, ok := m.out.attrs[a]; ok || p.seg.chunk(n).Nulls == p.seg.chunk(n).Values {
@@ -469,7 +469,7 @@ func (m *merger) overflow() error {
 			}
 			err := p.seg.read(m.ctx, n, p.within, func(r *rawColumn) error {
 				c, dict := r.column()
-				w.overflow.addColumn(a, c, p.rowMap, 0, dict)
+				w.overflow.addColumn(a, c, p.rowMap, dict)
 				return nil
 			})
 			if err != nil {

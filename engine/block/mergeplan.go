@@ -259,8 +259,18 @@ func (m *merger) readJoined(p *source) (*joinedSpans, error) {
 		if err := c.Read(m.ctx, within, v); err != nil {
 			return err
 		}
+		if v.Rows == nil {
+			for i, row := range out.rows {
+				set(&out.spans[i], v.Int(row))
+			}
+			return nil
+		}
 		at := 0
-		eachNumber(v, func(row int, n int64) { out.set(&at, uint32(row), func(s *spanInfo) { set(s, n) }) })
+		entries := *v
+		entries.Rows = nil
+		for i, row := range v.Rows {
+			out.set(&at, row, func(s *spanInfo) { set(s, entries.Int(uint32(i))) })
+		}
 		return nil
 	}
 	err := number(columnar.KeySpanID, func(s *spanInfo, v int64) { s.id = uint64(v) })
@@ -299,25 +309,6 @@ func (m *merger) readJoined(p *source) (*joinedSpans, error) {
 		}
 		return nil
 	})
-}
-
-// eachNumber calls f for each number of a vector.
-func eachNumber(v *columnar.Vector, f func(row int, n int64)) {
-	n := max(len(v.Codes), len(v.Ints))
-	for i := range n {
-		row := i
-		if v.Rows != nil {
-			row = int(v.Rows[i])
-		}
-		switch {
-		case v.Codes == nil:
-			f(row, v.Ints[i])
-		case v.Dict == nil:
-			f(row, int64(int32(v.Codes[i])))
-		case v.Codes[i] != 0:
-			f(row, v.Dict.Ints[v.Codes[i]-1])
-		}
-	}
 }
 
 // addJoined adds the derived values of joined traces to the gathered column.

@@ -105,10 +105,10 @@ func (o *overflow) begin() {
 
 // addList adds the overflow list of a source. promote, if set, returns true for a
 // value that it moves to a column.
-func (o *overflow) addList(key, value *Column, rowMap []uint32, base uint32, promote func(row uint32, k, v []byte) bool) {
+func (o *overflow) addList(key, value *Column, rowMap []uint32, promote func(row uint32, k, v []byte) bool) {
 	e := 0
 	for i, r := range key.Rows {
-		to := outputRow(rowMap, r-base)
+		to := outputRow(rowMap, r)
 		for range key.Lens[i] {
 			k, v := key.Codes[e], value.Codes[e]
 			e++
@@ -127,10 +127,10 @@ func (o *overflow) addList(key, value *Column, rowMap []uint32, base uint32, pro
 
 // addColumn adds the values of an attribute column. dict holds the numbers that
 // integer codes stand for.
-func (o *overflow) addColumn(a Attr, c *Column, rowMap []uint32, base uint32, dict []int64) {
+func (o *overflow) addColumn(a Attr, c *Column, rowMap []uint32, dict []int64) {
 	k := o.keyDict.Code([]byte(a.Key))
 	if a.Type&columnar.Array != 0 {
-		o.addLists(k, a.Type, c, rowMap, base, dict)
+		o.addLists(k, a.Type, c, rowMap, dict)
 		return
 	}
 	for i := range c.Len() {
@@ -138,7 +138,7 @@ func (o *overflow) addColumn(a Attr, c *Column, rowMap []uint32, base uint32, di
 		if c.Rows != nil {
 			row = c.Rows[i]
 		}
-		to := outputRow(rowMap, row-base)
+		to := outputRow(rowMap, row)
 		if to == dropped || c.Codes != nil && c.Codes[i] == 0 {
 			continue
 		}
@@ -150,10 +150,10 @@ func (o *overflow) addColumn(a Attr, c *Column, rowMap []uint32, base uint32, di
 }
 
 // addLists is addColumn for a column of arrays.
-func (o *overflow) addLists(key uint32, t columnar.Type, c *Column, rowMap []uint32, base uint32, dict []int64) {
+func (o *overflow) addLists(key uint32, t columnar.Type, c *Column, rowMap []uint32, dict []int64) {
 	var body []byte
 	c.eachList(func(row uint32, from, to int) {
-		out := outputRow(rowMap, row-base)
+		out := outputRow(rowMap, row)
 		if out == dropped {
 			return
 		}

@@ -32,9 +32,6 @@ func (c *overflowReader) Stats() columnar.ColumnStats {
 // Dict implements columnar.Column.
 func (c *overflowReader) Dict(context.Context) (*columnar.Dict, error) { return nil, nil }
 
-// Excludes implements columnar.Excluder.
-func (c *overflowReader) Excludes([]byte) bool { return false }
-
 // Read implements columnar.Column.
 func (c *overflowReader) Read(ctx context.Context, _ columnar.Bitmap, dst *columnar.Vector) error {
 	dst.Reset()

@@ -71,34 +71,38 @@ func (s *segment) readStart(ctx context.Context, within columnar.Bitmap, dst *co
 	return whole, err
 }
 
-// readParents reads the parent id of each row.
-func (s *segment) readParents(ctx context.Context, dst *columnar.Vector) error {
+// readParents reads the parent ids of the traces with a row in within, nil for all.
+func (s *segment) readParents(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
 	traces, err := s.Traces(ctx)
 	if err != nil {
 		return err
 	}
-	var ids, left, parent columnar.Vector
-	for _, c := range []struct {
-		n    int
-		form form
-		v    *columnar.Vector
-	}{{ColSpanID, asIs, &ids}, {ColNestedLeft, directForm, &left}, {ColNestedParent, directForm, &parent}} {
-		r := columnReader{s: s, n: c.n, t: columnar.Int, form: c.form}
-		if err := r.Read(ctx, nil, c.v); err != nil {
-			return err
+	family := columnar.NewBitmap(s.info.Rows)
+	for t := range traces.IDs {
+		if from, to := traces.Offsets[t], traces.Offsets[t+1]; within == nil || within.AnyIn(from, to) {
+			family.SetRange(from, to)
 		}
 	}
-	if ids.Rows != nil { // some are damaged
-		dense := make([]int64, s.info.Rows)
-		for i, row := range ids.Rows {
-			dense[row] = ids.Ints[i]
+	var ids, left, parent columnar.Vector
+	for _, c := range []struct {
+		n int
+		v *columnar.Vector
+	}{{ColSpanID, &ids}, {ColNestedLeft, &left}, {ColNestedParent, &parent}} {
+		r := columnReader{s: s, n: c.n, t: columnar.Int, form: directForm}
+		if c.n == ColSpanID {
+			r.form = asIs
 		}
-		ids.Ints = dense
+		if err := r.Read(ctx, family, c.v); err != nil {
+			return err
+		}
 	}
 	out := dst.UseInts(s.info.Rows)
 	var at []uint32
 	for t := range traces.IDs {
 		from, to := traces.Offsets[t], traces.Offsets[t+1]
+		if !family.Has(from) {
+			continue
+		}
 		at = sized(at, int(2*(to-from)+1))
 		clear(at)
 		for r := from; r < to; r++ {
@@ -109,7 +113,7 @@ func (s *segment) readParents(ctx context.Context, dst *columnar.Vector) error {
 		for r := from; r < to; r++ {
 			out[r] = 0
 			if p := int32(parent.Codes[r]); p > 0 && int(p) < len(at) && at[p] > 0 {
-				out[r] = ids.Ints[at[p]-1]
+				out[r] = ids.Int(at[p] - 1)
 			}
 		}
 	}

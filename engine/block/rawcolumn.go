@@ -103,14 +103,20 @@ func (r *rawColumn) direct(dst *columnar.Vector) error {
 		}
 		return uint32(int32(r.v.Ints[i]))
 	}
-	if !r.sparse {
-		for i := range out {
-			out[i] = value(i)
+	switch {
+	case r.sparse:
+		for i, row := range r.v.Rows {
+			out[row] = value(i)
 		}
-		return nil
-	}
-	for i, row := range r.v.Rows {
-		out[row] = value(i)
+	case r.dict != nil:
+		dict := r.dict.Ints
+		for i, code := range r.v.Codes {
+			out[i] = uint32(dict[code-1])
+		}
+	default:
+		for i, v := range r.v.Ints {
+			out[i] = uint32(v)
+		}
 	}
 	return nil
 }

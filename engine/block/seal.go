@@ -86,14 +86,14 @@ func (w *Writer) gatherColumn(leaf *parquet.Leaf, c *Column, rowMap []uint32, ro
 	}
 	w.gather.begin(rows, c.Len(), leaf.Kind.IsInt())
 	if leaf.Kind.IsInt() {
-		w.gather.intsOf(c, rowMap, 0, nil)
+		w.gather.intsOf(c, rowMap, nil)
 		return w.gather.finishInts()
 	}
 	d := c.Dict
 	if d == nil {
 		d = new(parquet.Dict)
 	}
-	w.gather.codesOf(c, rowMap, 0, nil)
+	w.gather.codesOf(c, rowMap, nil)
 	return w.codeColumn(d, c.Plain)
 }
 
@@ -174,10 +174,10 @@ func (w *Writer) sealAttrs(out *output, c *Columns, rows int) error {
 	}
 	p := promoter{columns: out.attrs, fields: &w.fields}
 	w.overflow.begin()
-	w.overflow.addList(&c.Fixed[ColOverflowKey], &c.Fixed[ColOverflowValue], w.sorter.rowMap, 0, p.promote)
+	w.overflow.addList(&c.Fixed[ColOverflowKey], &c.Fixed[ColOverflowValue], w.sorter.rowMap, p.promote)
 	for i := range c.Attrs {
 		if _, ok := out.attrs[c.Attrs[i].Attr]; !ok {
-			w.overflow.addColumn(c.Attrs[i].Attr, &c.Attrs[i].Column, w.sorter.rowMap, 0, nil)
+			w.overflow.addColumn(c.Attrs[i].Attr, &c.Attrs[i].Column, w.sorter.rowMap, nil)
 		}
 	}
 	if err := w.overflow.write(&w.stripe, out.pq); err != nil {
@@ -222,7 +222,7 @@ func (w *Writer) gatherWithPromoted(a Attr, c *Column, promoted []promotedValue,
 	if text {
 		w.gatherCodes(c, rowMap, false)
 	} else {
-		w.gather.intsOf(c, rowMap, 0, nil)
+		w.gather.intsOf(c, rowMap, nil)
 	}
 	return w.finishPromoted(promoted, text, false)
 }

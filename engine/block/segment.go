@@ -21,11 +21,10 @@ type segment struct {
 	columns []columnIndex
 }
 
-// columnIndex holds the pages and bloom filter of a column, parsed on first use.
+// columnIndex holds the pages of a column, parsed on first use.
 type columnIndex struct {
 	once  sync.Once
 	pages []parquet.PageInfo
-	bloom *parquet.Bloom
 	err   error
 }
 
@@ -40,17 +39,11 @@ func (s *segment) location(leaf int) string {
 	return fmt.Sprintf("%s, row group %d, column %s", DataName, s.group, s.leaf(leaf).Name)
 }
 
-// index returns the pages of a column and its bloom filter, which is nil if it has
-// none.
+// index returns the pages of a column.
 func (s *segment) index(leaf int) (*columnIndex, error) {
 	l := &s.columns[leaf]
 	l.once.Do(func() {
 		l.pages, l.err = s.b.file.Pages(s.group, leaf, s.b.tail, s.b.tailAt)
-		if c := s.chunk(leaf); l.err == nil && c.BloomLen > 0 {
-			if at := c.Bloom - s.b.tailAt; at >= 0 && at+int64(c.BloomLen) <= int64(len(s.b.tail)) {
-				l.bloom, l.err = parquet.ParseBloom(s.b.tail[at : at+int64(c.BloomLen)])
-			}
-		}
 		l.err = s.b.wrapError(s.location(leaf), l.err)
 	})
 	return l, l.err
@@ -229,11 +222,7 @@ func (s *segment) Find(ctx context.Context, id trace.ID, dst []uint32) ([]uint32
 	if bytes.Compare(id[:], s.info.MinID[:]) < 0 || bytes.Compare(id[:], s.info.MaxID[:]) > 0 {
 		return dst, nil
 	}
-	l, err := s.index(ColTraceID)
-	if err != nil {
-		return dst, err
-	}
-	if l.bloom != nil && l.bloom.Excludes(id[:]) {
+	if s.excludes(ctx, ColTraceID, id[:]) {
 		return dst, nil
 	}
 	t, err := s.tracesForFind(ctx)

@@ -181,10 +181,10 @@ type Recaller interface {
 	Remember(key string, value any, size int64)
 }
 
-// Excluder is a [Column] that can rule out a value from memory, for example by a bloom filter.
+// Excluder is a [Column] that can rule out a value without reading its pages, for example by a bloom filter.
 type Excluder interface {
 	// Excludes reports whether no row has the string; false if that is unknown.
-	Excludes(value []byte) bool
+	Excludes(ctx context.Context, value []byte) bool
 }
 
 // PageBounds is an Int [Column] that knows the minimum and maximum of its pages.

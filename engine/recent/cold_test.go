@@ -171,7 +171,7 @@ func TestColdSearch(t *testing.T) {
 		}
 		for _, g := range file.Groups {
 			for i := range g.Chunks {
-				if c := &g.Chunks[i]; r.from >= c.Start && r.to <= c.End {
+				if c := &g.Chunks[i]; r.from >= c.Start && r.to <= c.End || r.from == c.Bloom {
 					return file.Leaves[i].Name
 				}
 			}
@@ -292,4 +292,27 @@ func values(t *testing.T, s columnar.Segment, k columnar.Field, within columnar.
 		}
 	}
 	return out
+}
+
+// Opening a block reads no bloom filters of attributes. The first search for a value reads those of its column at once.
+func TestColdBloomFilters(t *testing.T) {
+	dir, m, _ := shop(t, 200_000)
+	b := &counted{folder: folder{dir: dir}}
+	open, err := block.Open(t.Context(), b, "t", m.ID, block.OpenOptions{Meta: m, FewReads: true})
+	if err != nil || len(open.Segments()) < 3 || int64(b.bytes()) > m.DataBytes/100 {
+		t.Fatalf("read %d of %d bytes in %d row groups: %v", b.bytes(), m.DataBytes, len(m.Groups), err)
+	}
+	for _, s := range open.Segments() {
+		column := s.Columns(nil, columnar.ScopeSpan, "user.id")[0]
+		users, err := column.Dict(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if filter := column.(columnar.Excluder); filter.Excludes(t.Context(), users.Bytes(0)) || !filter.Excludes(t.Context(), []byte("user-none")) {
+			t.Error("the filter belongs to other values")
+		}
+	}
+	if want := 2 + len(m.Groups); len(b.reads) != want { // metadata, filters, dictionaries
+		t.Errorf("%d reads, want %d", len(b.reads), want)
+	}
 }

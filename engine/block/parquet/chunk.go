@@ -2,11 +2,12 @@ package parquet
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
+	"slices"
 
-	"github.com/klauspost/compress/zstd"
 	"github.com/parquet-go/parquet-go/bloom"
 	"github.com/parquet-go/parquet-go/bloom/xxhash"
 	"github.com/parquet-go/parquet-go/deprecated"
@@ -19,11 +20,14 @@ const (
 	convertedList = deprecated.List
 )
 
-// PageValues is the number of values after which a page ends. Smaller pages make
+// PageValues is the number of values after which a page ends, unless few remain. Smaller pages make
 // the spans of a trace cheaper to fetch, larger ones compress better: pages of 2 k
 // values cost 2.4 bytes a span more than 8 k, pages of 32 k save 0.7 bytes but slow
 // a lookup down by half.
 const PageValues = 8192
+
+// pageCodes replaces PageValues for indices of at most a byte in files that stay. Such pages are small and decompress fast.
+const pageCodes = 4 * PageValues
 
 // maxStat is the maximum length of a string statistic. Chunks with longer bounds
 // have none.
@@ -107,37 +111,32 @@ type encoded struct {
 // Encoder encodes chunks as pages. It is not safe for concurrent use and reuses its
 // buffers.
 type Encoder struct {
-	z      *zstd.Encoder
-	page   []byte
-	zbuf   []byte
-	head   bytes.Buffer
-	codes  []uint32
-	rows   []uint32
-	remap  []uint32
-	order  []uint32
-	table  intTable
-	hashes []uint64
-	levels []uint32
-	rep    levelWriter
-	def    levelWriter
-	proto  thrift.CompactProtocol
-	cut    func(from, to int) int // shortens pages of long strings
+	compact bool // spend time to save bytes
+	z       *compressor
+	page    []byte
+	head    bytes.Buffer
+	codes   []uint32
+	rows    []uint32
+	remap   []uint32
+	order   []uint32
+	table   intTable
+	hashes  []uint64
+	levels  []uint32
+	rep     levelWriter
+	def     levelWriter
+	proto   thrift.CompactProtocol
+	cut     func(from, to int) int // shortens pages of long strings
 }
 
 // NewEncoder returns an encoder. Use zstd level 1 for blocks that will soon be
 // merged, 3 for blocks that stay.
 func NewEncoder(level int) (*Encoder, error) {
-	// Only dictionary pages are larger than a window of one megabyte.
-	z, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.EncoderLevel(level)), zstd.WithEncoderConcurrency(1),
-		zstd.WithEncoderCRC(false), zstd.WithWindowSize(1<<20), zstd.WithLowerEncoderMem(true))
-	if err != nil {
-		return nil, fmt.Errorf("make zstd encoder: %w", err)
-	}
-	return &Encoder{z: z}, nil
+	z, err := newCompressor(level)
+	return &Encoder{z: z, compact: level > 1}, err
 }
 
 // Close releases the encoder's memory.
-func (e *Encoder) Close() error { return e.z.Close() }
+func (e *Encoder) Close() error { return e.z.close() }
 
 // Encode appends a chunk of the leaf with the given number to the group. Leaves
 // must come in ascending order.
@@ -190,6 +189,9 @@ func (e *Encoder) strings(g *Group, ch *encoded, leaf *Leaf, c Chunk) error {
 			return format.Plain
 		})
 	}
+	if e.compact && len(e.order) > manyStrings {
+		e.groupSimilar(c.Dict)
+	}
 	e.page = e.page[:0]
 	for _, k := range e.order {
 		e.page = appendPlain(e.page, leaf.Kind, c.Dict.Entry(int(k)))
@@ -204,9 +206,10 @@ func (e *Encoder) strings(g *Group, ch *encoded, leaf *Leaf, c Chunk) error {
 			low, high := idBounds(c.Dict, codes[from:to])
 			ch.pageMin, ch.pageMax = append(ch.pageMin, low), append(ch.pageMax, high)
 		}
-		e.codes = e.codes[:0]
-		for _, k := range codes[from:to] {
-			e.codes = append(e.codes, e.remap[k-1]-1)
+		e.codes = extend(e.codes[:0], to-from)
+		indices, remap := e.codes, e.remap
+		for i, k := range codes[from:to] {
+			indices[i] = remap[k-1] - 1
 		}
 		e.page = appendHybrid(append(e.page, byte(width)), e.codes, width)
 		return format.RLEDictionary
@@ -242,14 +245,14 @@ func cutBytes(d *Dict, codes []uint32, from, to int) int {
 
 // present returns the rows whose code is not 0, and their codes.
 func (e *Encoder) present(codes []uint32) (rows, out []uint32) {
-	e.rows, e.levels = e.rows[:0], e.levels[:0]
-	for i, k := range codes {
-		if k != 0 {
-			e.rows = append(e.rows, uint32(i))
-			e.levels = append(e.levels, k)
-		}
+	e.rows, e.levels = extend(e.rows[:0], len(codes)), extend(e.levels[:0], len(codes))
+	rows, out = e.rows, e.levels
+	n := 0
+	for i, k := range codes { // without a branch, which could not be predicted
+		rows[n], out[n] = uint32(i), k
+		n += int((k | -k) >> 31)
 	}
-	return e.rows, e.levels
+	return rows[:n], out[:n]
 }
 
 // used sets order to the entries in order of first use, and remap to 1 + the
@@ -272,6 +275,29 @@ func (e *Encoder) used(d *Dict, codes []uint32) error {
 		}
 	}
 	return nil
+}
+
+// groupSimilar sorts the used entries by length and text, which puts URLs and statements of one pattern next to each other.
+// Entries of equal length, such as ids, stay in the order of first use, in which their indices compress better.
+func (e *Encoder) groupSimilar(d *Dict) {
+	size := len(d.Entry(int(e.order[0])))
+	if !slices.ContainsFunc(e.order, func(k uint32) bool { return len(d.Entry(int(k))) != size }) {
+		return
+	}
+	keys := e.hashes[:0] // length and entry
+	for _, k := range e.order {
+		keys = append(keys, uint64(len(d.Entry(int(k))))<<32|uint64(k))
+	}
+	slices.SortFunc(keys, func(a, b uint64) int {
+		if a>>32 != b>>32 {
+			return cmp.Compare(a, b)
+		}
+		return bytes.Compare(d.Entry(int(uint32(a))), d.Entry(int(uint32(b))))
+	})
+	for i, key := range keys {
+		e.order[i], e.remap[uint32(key)] = uint32(key), uint32(i+1)
+	}
+	e.hashes = keys
 }
 
 func appendPlain(dst []byte, k Kind, v []byte) []byte {
@@ -376,17 +402,18 @@ func (e *Encoder) dictPage(g *Group, ch *encoded, n int) error {
 	ch.encodings = []format.Encoding{format.Plain, format.RLEDictionary, format.RLE}
 	h := format.PageHeader{Type: format.DictionaryPage}
 	h.DictionaryPageHeader.Set(format.DictionaryPageHeader{NumValues: int32(n), Encoding: format.Plain})
-	err := e.writePage(g, ch, &h)
+	err := e.writePage(g, ch, &h, 0)
 	ch.data = len(g.buf)
 	return err
 }
 
-// writePage compresses e.page and appends it with its header.
-func (e *Encoder) writePage(g *Group, ch *encoded, h *format.PageHeader) error {
+// writePage compresses e.page, which starts with some bytes of levels, and appends it with its header.
+func (e *Encoder) writePage(g *Group, ch *encoded, h *format.PageHeader, levelBytes int) (err error) {
 	body := e.page
 	if ch.codec == format.Zstd {
-		e.zbuf = e.z.EncodeAll(e.page, e.zbuf[:0])
-		body = e.zbuf
+		if body, err = e.z.compress(section{ch.leaf, h.Type, h.DataPageHeader.V.Encoding}, e.page, levelBytes); err != nil {
+			return fmt.Errorf("compress page: %w", err)
+		}
 	}
 	h.UncompressedPageSize, h.CompressedPageSize = int32(len(e.page)), int32(len(body))
 	h.CRC = int32(crc32.ChecksumIEEE(body))

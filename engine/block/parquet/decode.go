@@ -77,6 +77,37 @@ func (v *Values) Keep(m Mark, bitmap []uint64) {
 	v.Rows, v.Count = v.Rows[:m.rows+kept], m.count+kept
 }
 
+// Pick is Keep for values after a position that belong to the rows [from, to), which v does not list yet. It lists those that
+// stay; with a nil bitmap all do.
+func (v *Values) Pick(m Mark, bitmap []uint64, from, to int) {
+	if bitmap == nil || v.Plain.Len() > m.strings {
+		v.Rows = extend(v.Rows, to-from)
+		rows := v.Rows[m.rows:]
+		for i := range rows {
+			rows[i] = uint32(from + i)
+		}
+		return
+	}
+	for at := from &^ 63; at < to; at += 64 {
+		v.Rows = appendWord(v.Rows, bitmap[at>>6], at, from-at, to-at)
+	}
+	rows := v.Rows[m.rows:]
+	if len(v.Ints) > m.ints {
+		v.Ints = v.Ints[:m.ints+pick(v.Ints[m.ints:], rows, uint32(from))]
+	} else {
+		v.Codes = v.Codes[:m.codes+pick(v.Codes[m.codes:], rows, uint32(from))]
+	}
+	v.Count = m.count + len(rows)
+}
+
+// pick moves the values of some rows to the front, and returns their number.
+func pick[T any](values []T, rows []uint32, first uint32) int {
+	for i, row := range rows {
+		values[i] = values[row-first]
+	}
+	return len(rows)
+}
+
 // keep moves the rows of a bitmap and their values to the front, and returns their number.
 func keep[T any](rows []uint32, values []T, bitmap []uint64) (n int) {
 	for i, row := range rows {
@@ -334,11 +365,11 @@ func (d *Decoder) presence(v *Values, c *ChunkInfo, body []byte, p PageInfo) ([]
 	if c.Nulls == 0 {
 		return body, p.Rows, nil
 	}
-	before := len(v.Rows)
-	if v.Rows, err = decodePresence(v.Rows, levels, p.First, p.Rows); err != nil {
+	var n int
+	if v.Rows, _, n, err = presenceIn(v.Rows, levels, p, 0, p.Rows); err != nil {
 		return nil, 0, damaged("levels: %v", err)
 	}
-	return body, len(v.Rows) - before, nil
+	return body, n, nil
 }
 
 // prefixed splits a page's body into levels, which have a 4-byte length prefix, and
@@ -366,7 +397,7 @@ func extend[T any](s []T, n int) []T {
 func (d *Decoder) values(v *Values, k Kind, enc format.Encoding, body []byte, n, entries int) error {
 	switch {
 	case enc == format.RLEDictionary:
-		return d.indices(v, body, n, entries)
+		return someIndices(v, body, 0, n, entries)
 	case enc == format.DeltaBinaryPacked && k.IsInt() && k != Bool:
 		at := len(v.Ints)
 		if n > (len(body)+1)*deltaBlock {
@@ -394,34 +425,13 @@ func (d *Decoder) values(v *Values, k Kind, enc format.Encoding, body []byte, n,
 		}
 		at := len(v.Ints)
 		v.Ints = extend(v.Ints, n)
-		for i := range v.Ints[at:] {
-			v.Ints[at+i] = intAt(k, body[size*i:])
+		out := v.Ints[at:]
+		for i := range out {
+			out[i] = intAt(k, body[size*i:])
 		}
 		return nil
 	}
 	return plainStrings(v, k, body, n)
-}
-
-func (d *Decoder) indices(v *Values, body []byte, n, entries int) error {
-	if n == 0 {
-		return nil
-	}
-	if len(body) == 0 {
-		return damaged("indices are cut off")
-	}
-	at := len(v.Codes)
-	v.Codes = extend(v.Codes, n)
-	out := v.Codes[at:]
-	if _, err := decodeHybrid(out, body[1:], int(body[0])); err != nil {
-		return damaged("indices: %v", err)
-	}
-	for i, c := range out {
-		if c >= uint32(entries) {
-			return damaged("index %d of %d entries", c, entries)
-		}
-		out[i] = c + 1
-	}
-	return nil
 }
 
 // plainStrings appends n strings to v.Plain.

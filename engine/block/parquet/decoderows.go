@@ -68,11 +68,7 @@ func presenceIn(rows []uint32, src []byte, p PageInfo, from, to int) (out []uint
 		run = min(run*8, p.Rows-at)
 		n += countOnes(packed, run)
 		before += countOnes(packed, min(max(from-at, 0), run))
-		for r := max(at, from); r < min(at+run, to); r++ {
-			if packed[(r-at)>>3]>>((r-at)&7)&1 != 0 {
-				rows = append(rows, uint32(p.First+r))
-			}
-		}
+		rows = appendBits(rows, packed, p.First+at, max(from-at, 0), min(to-at, run))
 		src, at = src[len(packed):], at+run
 	}
 	return rows, before, n, nil

@@ -46,7 +46,7 @@ func TestDecodeRows(t *testing.T) {
 		for i := 1; i < 30; i++ {
 			cols = append(cols, randomColumn(rng, i, n))
 		}
-		file, tail := writeFile(t, [][]column{cols}, -1)
+		file, tail := writeFile(t, [][]column{cols}, -1, 1)
 		f, _, err := ParseTail(file[tail.Index:], int64(len(file)))
 		if err != nil {
 			t.Fatal(err)

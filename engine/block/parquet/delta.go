@@ -3,6 +3,7 @@ package parquet
 import (
 	"encoding/binary"
 	"errors"
+	"math"
 	"math/bits"
 )
 
@@ -12,8 +13,9 @@ const (
 	deltaMini  = 32
 )
 
-// appendDelta appends vals in DELTA_BINARY_PACKED.
-func appendDelta(dst []byte, vals []int64) []byte {
+// appendDelta appends vals in DELTA_BINARY_PACKED. aligned rounds widths up to 32 bits, which pays if most deltas are far smaller
+// than the largest.
+func appendDelta(dst []byte, vals []int64, aligned bool) []byte {
 	dst = binary.AppendUvarint(dst, deltaBlock)
 	dst = binary.AppendUvarint(dst, deltaBlock/deltaMini)
 	dst = binary.AppendUvarint(dst, uint64(len(vals)))
@@ -26,19 +28,35 @@ func appendDelta(dst []byte, vals []int64) []byte {
 	var d [deltaBlock]uint64
 	for len(vals) > 0 {
 		n := min(len(vals), deltaBlock)
-		low := int64(0)
+		low, high := int64(math.MaxInt64), int64(math.MinInt64)
 		for i, v := range vals[:n] {
 			x := v - prev
 			prev = v
 			d[i] = uint64(x)
-			if i == 0 || x < low {
-				low = x
-			}
+			low, high = min(low, x), max(high, x)
 		}
-		dst = appendDeltaBlock(dst, d[:n], low)
+		switch {
+		case low >= math.MinInt8 && high <= math.MaxInt8:
+			dst = appendAlignedDeltas(dst, d[:n], 8)
+		case aligned && low >= math.MinInt32 && high <= math.MaxInt32 && high-low >= 1<<26:
+			dst = appendAlignedDeltas(dst, d[:n], 32)
+		default:
+			dst = appendDeltaBlock(dst, d[:n], low)
+		}
 		vals = vals[n:]
 	}
 	return dst
+}
+
+// appendAlignedDeltas appends a block of deltas that fit into signed integers of whole bytes. Equal deltas are the same bytes in
+// all such blocks, so that they compress better than with the fewest bits.
+func appendAlignedDeltas(dst []byte, d []uint64, width byte) []byte {
+	low := int64(-1) << (width - 1)
+	dst = append(binary.AppendVarint(dst, low), width, width, width, width)
+	for _, x := range d {
+		dst = appendLittleEndian(dst, x-uint64(low), int(width/8))
+	}
+	return append(dst, make([]byte, -len(d)&(deltaMini-1)*int(width/8))...)
 }
 
 func appendDeltaBlock(dst []byte, d []uint64, low int64) []byte {
@@ -154,6 +172,14 @@ func unpackDelta(out []int64, src []byte, w int, low, prev int64) int64 {
 	mask := uint64(1)<<w - 1
 	if w == 64 {
 		mask = ^uint64(0)
+	}
+	if w <= 56 && len(src) >= deltaMini*w/8+8 { // one load contains each value
+		for i := range out {
+			bit := uint(i * w)
+			prev += low + int64(binary.LittleEndian.Uint64(src[bit>>3:])>>(bit&7)&mask)
+			out[i] = prev
+		}
+		return prev
 	}
 	bit := 0
 	for i := range out {

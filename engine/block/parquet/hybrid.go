@@ -233,47 +233,20 @@ func appendSparsePresence(dst []byte, present []uint32, from, to int) []byte {
 	return appendRun(dst, 0, to-next, 1)
 }
 
-// decodePresence appends the absolute rows in [from, from+n) that have a value.
-func decodePresence(rows []uint32, src []byte, from, n int) ([]uint32, error) {
-	for n > 0 {
-		h, k := binary.Uvarint(src)
-		if k <= 0 || h>>1 == 0 || h>>1 > 1<<31 {
-			return rows, errHybrid
-		}
-		src = src[k:]
-		if h&1 == 0 {
-			if len(src) < 1 || src[0] > 1 {
-				return rows, errHybrid
-			}
-			c := min(int(h>>1), n)
-			if src[0] == 1 {
-				for i := range c {
-					rows = append(rows, uint32(from+i))
-				}
-			}
-			src, from, n = src[1:], from+c, n-c
-			continue
-		}
-		nb := int(h >> 1)
-		if len(src) < nb {
-			return rows, errHybrid
-		}
-		c := min(nb*8, n)
-		rows = appendBits(rows, src[:(c+7)/8], from, c)
-		src, from, n = src[nb:], from+c, n-c
+// appendBits appends base plus the position of each set bit in [from, to).
+func appendBits(rows []uint32, src []byte, base, from, to int) []uint32 {
+	for at := from &^ 63; at < to; at += 64 {
+		var word [8]byte
+		copy(word[:], src[at/8:])
+		rows = appendWord(rows, binary.LittleEndian.Uint64(word[:]), base+at, from-at, to-at)
 	}
-	return rows, nil
+	return rows
 }
 
-func appendBits(rows []uint32, src []byte, from, n int) []uint32 {
-	for i, b := range src {
-		if left := n - 8*i; left < 8 {
-			b &= 1<<left - 1
-		}
-		for b != 0 {
-			rows = append(rows, uint32(from+8*i+bits.TrailingZeros8(b)))
-			b &= b - 1
-		}
+// appendWord is appendBits for one word. The range may extend beyond it.
+func appendWord(rows []uint32, word uint64, base, from, to int) []uint32 {
+	for word &= ^uint64(0) << max(from, 0) & (^uint64(0) >> max(64-to, 0)); word != 0; word &= word - 1 {
+		rows = append(rows, uint32(base+bits.TrailingZeros64(word)))
 	}
 	return rows
 }

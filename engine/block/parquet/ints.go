@@ -7,10 +7,8 @@ import (
 	"github.com/parquet-go/parquet-go/format"
 )
 
-// tableRange limits the range of integers that always get a dictionary, such as
-// kinds, codes, ports and nested sets. Integers of a larger range get one if at
-// most a quarter of them are distinct, otherwise they are packed as deltas. Values
-// with two clusters, such as ports, would take half a byte more as deltas.
+// tableRange limits the range of integers that get their codes without hashing, such as
+// kinds, status codes and ports.
 const tableRange = 65536
 
 // intTable assigns codes to distinct integers in order of first use.
@@ -82,6 +80,7 @@ func (e *Encoder) ints64(g *Group, ch *encoded, leaf *Leaf, c Chunk) error {
 	low, high := bounds(c.Ints)
 	e.intStats(ch, leaf, low, high, len(c.Ints))
 	all := e.intDict(leaf, c.Ints, low, high)
+	delta := all == nil && e.prefersDelta(leaf, c.Ints)
 	if all != nil {
 		e.page = e.page[:0]
 		for _, v := range e.table.order {
@@ -93,7 +92,7 @@ func (e *Encoder) ints64(g *Group, ch *encoded, leaf *Leaf, c Chunk) error {
 		ch.distinct = int64(len(e.table.order))
 	} else {
 		ch.encodings = []format.Encoding{format.Plain, format.RLE}
-		if e.delta(leaf) {
+		if delta {
 			ch.encodings[0] = format.DeltaBinaryPacked
 		}
 		ch.data = len(g.buf)
@@ -105,8 +104,8 @@ func (e *Encoder) ints64(g *Group, ch *encoded, leaf *Leaf, c Chunk) error {
 		case all != nil:
 			e.page = appendHybrid(append(e.page, byte(width)), all[from:to], width)
 			return format.RLEDictionary
-		case e.delta(leaf):
-			e.page = appendDelta(e.page, c.Ints[from:to])
+		case delta:
+			e.page = appendDelta(e.page, c.Ints[from:to], e.compact && leaf.Hint == Ascending)
 			return format.DeltaBinaryPacked
 		}
 		e.page = appendInts(e.page, leaf.Kind, c.Ints[from:to])
@@ -114,9 +113,17 @@ func (e *Encoder) ints64(g *Group, ch *encoded, leaf *Leaf, c Chunk) error {
 	})
 }
 
-// delta reports whether integers without a dictionary are packed as deltas.
-func (e *Encoder) delta(l *Leaf) bool {
-	return l.Hint == Delta || l.Hint == Auto && (l.Kind == Int64 || l.Kind == Timestamp)
+// prefersDelta reports whether integers without a dictionary are packed as deltas. Those with a few frequent values among
+// many rare ones, such as ports, compress better as they are.
+func (e *Encoder) prefersDelta(l *Leaf, vals []int64) bool {
+	if l.Hint != Auto || l.Kind != Int64 && l.Kind != Timestamp {
+		return l.Hint == Delta || l.Hint == Ascending
+	}
+	sample := vals[:min(len(vals), 512)]
+	e.page = appendDelta(e.page[:0], sample, false)
+	deltas := e.z.size(fastest, e.page)
+	e.page = appendInts(e.page[:0], l.Kind, sample)
+	return deltas <= e.z.size(fastest, e.page)
 }
 
 // intDict returns the codes of the values, or nil if a dictionary is not
@@ -128,6 +135,9 @@ func (e *Encoder) intDict(leaf *Leaf, vals []int64, low, high int64) []uint32 {
 	}
 	if leaf.Kind != Double && uint64(high-low) < tableRange {
 		e.codes = e.table.small(e.codes[:0], vals, low, high)
+		if leaf.Kind == Int64 && len(e.table.order) > max(len(vals)/8, 1024) {
+			return nil
+		}
 		return e.codes
 	}
 	// Check a sample first: hashing a unique column costs more than packing it.

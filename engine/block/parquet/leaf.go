@@ -30,10 +30,11 @@ type Hint uint8
 
 // Hints. Auto decides by the values of each chunk.
 const (
-	Auto  Hint = iota
-	Plain      // PLAIN
-	Delta      // DELTA_BINARY_PACKED, integers only
-	Raw        // PLAIN without compression, for values that look random
+	Auto      Hint = iota
+	Plain          // PLAIN
+	Delta          // DELTA_BINARY_PACKED, integers only
+	Ascending      // Delta for values that ascend in short runs
+	Raw            // PLAIN without compression, for values that look random
 )
 
 // Element is the List of a column whose values are lists themselves.
@@ -54,7 +55,7 @@ type Leaf struct {
 	// added consecutively and share their lengths.
 	List string
 	Hint Hint
-	// Bloom requests a bloom filter for chunks whose values are worth one.
+	// Bloom requests a bloom filter for chunks of String or Fixed16 whose values are worth one.
 	Bloom bool
 }
 

@@ -28,8 +28,8 @@ func (e *Encoder) listPages(g *Group, ch *encoded, leaf *Leaf, c Chunk, rows []u
 			end = int(rows[i])
 		}
 		levels := e.listLevels(rows[at:i], c.Lens[at:i], row, end)
-		enc := body(from, to)
-		if err := e.dataPage(g, ch, enc, row, levels); err != nil {
+		levelBytes := len(e.page)
+		if err := e.dataPage(g, ch, body(from, to), row, levels, levelBytes); err != nil {
 			return err
 		}
 		nulls := int64(levels - (to - from))

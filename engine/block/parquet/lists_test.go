@@ -143,7 +143,7 @@ func TestListSchema(t *testing.T) {
 		base.rows, base.ints = append(base.rows, uint32(r)), append(base.ints, int64(r))
 	}
 	cols = append(append([]column{base}, cols...), a, b)
-	file, tail := writeFile(t, [][]column{cols}, -1)
+	file, tail := writeFile(t, [][]column{cols}, -1, 1)
 	f, _, err := ParseTail(file[tail.Index:], int64(len(file)))
 	if err != nil {
 		t.Fatal(err)

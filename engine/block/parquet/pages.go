@@ -13,9 +13,15 @@ func (e *Encoder) pages(g *Group, ch *encoded, leaf *Leaf, c Chunk, rows []uint3
 		return e.listPages(g, ch, leaf, c, rows, n, body)
 	}
 	ch.values, ch.nulls = int64(g.Rows), int64(g.Rows-n)
-	row := 0
+	row, size := 0, PageValues
+	if e.compact && ch.dict && indexWidth(int(ch.distinct)) <= 8 {
+		size = pageCodes
+	}
 	for from := 0; ; {
-		to := min(from+PageValues, n)
+		to := from + size
+		if to+size/8 > n { // a small remainder is not worth a page
+			to = n
+		}
 		if e.cut != nil {
 			to = e.cut(from, to)
 		}
@@ -41,8 +47,8 @@ func (e *Encoder) pages(g *Group, ch *encoded, leaf *Leaf, c Chunk, rows []uint3
 			}
 			binary.LittleEndian.PutUint32(e.page, uint32(len(e.page)-4))
 		}
-		enc := body(from, to)
-		if err := e.dataPage(g, ch, enc, row, end-row); err != nil {
+		levelBytes := len(e.page)
+		if err := e.dataPage(g, ch, body(from, to), row, end-row, levelBytes); err != nil {
 			return err
 		}
 		ch.pageNulls = append(ch.pageNulls, int64(end-row-(to-from)))
@@ -55,12 +61,12 @@ func (e *Encoder) pages(g *Group, ch *encoded, leaf *Leaf, c Chunk, rows []uint3
 
 // dataPage writes e.page as a data page of n values, including nulls, that starts
 // at row.
-func (e *Encoder) dataPage(g *Group, ch *encoded, enc format.Encoding, row, n int) error {
+func (e *Encoder) dataPage(g *Group, ch *encoded, enc format.Encoding, row, n, levelBytes int) error {
 	h := format.PageHeader{Type: format.DataPage}
 	h.DataPageHeader.Set(format.DataPageHeader{NumValues: int32(n), Encoding: enc,
 		DefinitionLevelEncoding: format.RLE, RepetitionLevelEncoding: format.RLE})
 	at := len(g.buf)
-	if err := e.writePage(g, ch, &h); err != nil {
+	if err := e.writePage(g, ch, &h, levelBytes); err != nil {
 		return err
 	}
 	ch.pages = append(ch.pages, format.PageLocation{Offset: int64(at), CompressedPageSize: int32(len(g.buf) - at), FirstRowIndex: int64(row)})

@@ -52,6 +52,9 @@ func randomColumn(rng *rand.Rand, i, n int) column {
 	if c.leaf.Hint == Raw && !c.leaf.Kind.IsInt() {
 		c.leaf.Hint = Auto
 	}
+	if (c.leaf.Kind == Int32 || c.leaf.Kind == Int64) && rng.IntN(3) == 0 {
+		c.leaf.Hint = Ascending
+	}
 	density := []float64{0, 0.001, 0.5, 1}[rng.IntN(4)]
 	spread := []int{1, 2, 300, 70000}[rng.IntN(4)]
 	if rng.IntN(4) == 0 {
@@ -95,9 +98,9 @@ func (c *column) add(rng *rand.Rand, spread int) {
 }
 
 // writeFile writes columns divided into groups of the given sizes.
-func writeFile(t testing.TB, groups [][]column, late int) ([]byte, Tail) {
+func writeFile(t testing.TB, groups [][]column, late, level int) ([]byte, Tail) {
 	t.Helper()
-	enc, err := NewEncoder(1)
+	enc, err := NewEncoder(level)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -189,7 +192,7 @@ func TestRoundTrip(t *testing.T) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		n := 1 + rng.IntN(20000)
 		if seed == 0 {
-			n = 3*PageValues + 5
+			n = pageCodes + PageValues + 5
 		}
 		groups := make([][]column, 2)
 		first := column{leaf: Leaf{Name: "first", Kind: Int64}}
@@ -205,7 +208,7 @@ func TestRoundTrip(t *testing.T) {
 		}
 		last := column{leaf: Leaf{Name: "late", Kind: String, Optional: true}, rows: []uint32{uint32(n - 1)}, strs: []string{"x"}}
 		groups[0], groups[1] = append(groups[0], last), append(groups[1], last)
-		file, tail := writeFile(t, groups, 24)
+		file, tail := writeFile(t, groups, 24, 3-2*int(seed%2))
 		f, need, err := ParseTail(file[tail.Index:], int64(len(file)))
 		if err != nil || need != 0 || f.Meta["a"] != "b" || f.IndexStart() != tail.Index {
 			t.Fatal(err, need, f.Meta)
@@ -294,16 +297,13 @@ func TestBloom(t *testing.T) {
 	for i := range 3000 {
 		c.rows, c.strs = append(c.rows, uint32(i)), append(c.strs, fmt.Sprintf("user-%d", i))
 	}
-	file, tail := writeFile(t, [][]column{{c}}, -1)
+	file, tail := writeFile(t, [][]column{{c}}, -1, 1)
 	f, _, err := ParseTail(file[tail.Index:], int64(len(file)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	ch := &f.Groups[0].Chunks[0]
-	b, err := ParseBloom(file[ch.Bloom : ch.Bloom+int64(ch.BloomLen)])
-	if err != nil {
-		t.Fatal(err)
-	}
+	b := Bloom(file[ch.Bloom : ch.Bloom+int64(ch.BloomLen)])
 	wrong := 0
 	for i := range 3000 {
 		if b.Excludes(fmt.Appendf(nil, "user-%d", i)) {
@@ -320,9 +320,9 @@ func TestBloom(t *testing.T) {
 
 func FuzzTail(f *testing.F) {
 	c := column{leaf: Leaf{Name: "id", Kind: String}, rows: []uint32{0, 1}, strs: []string{"a", "b"}}
-	file, tail := writeFile(f, [][]column{{c}}, -1)
+	file, tail := writeFile(f, [][]column{{c}}, -1, 1)
 	f.Add(file[tail.Index:])
-	lists, end := writeFile(f, [][]column{{c, newListColumn("tags", String, 2)}}, -1)
+	lists, end := writeFile(f, [][]column{{c, newListColumn("tags", String, 2)}}, -1, 1)
 	f.Add(lists[end.Index:])
 	f.Fuzz(func(t *testing.T, b []byte) {
 		m, _, err := ParseTail(b, int64(len(file)))
@@ -352,7 +352,7 @@ func FuzzPage(f *testing.F) {
 		base.rows, base.ints = append(base.rows, uint32(r)), append(base.ints, int64(r*r))
 	}
 	cols = append([]column{base}, cols...)
-	file, tail := writeFile(f, [][]column{cols}, -1)
+	file, tail := writeFile(f, [][]column{cols}, -1, 1)
 	m, _, err := ParseTail(file[tail.Index:], int64(len(file)))
 	if err != nil {
 		f.Fatal(err)
@@ -378,7 +378,7 @@ func FuzzPage(f *testing.F) {
 				checkLists(t, &v, p)
 			}
 		}
-		_, _ = ParseBloom(b)
+		Bloom(b).Excludes(b)
 	})
 }
 

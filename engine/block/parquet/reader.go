@@ -77,7 +77,7 @@ func (c *ChunkInfo) Ints(k Kind) (low, high int64, ok bool) {
 }
 
 // ParseTail reads the metadata of a file of the given size from its last bytes. If
-// tail is too short for the footer, it returns the number of bytes needed.
+// tail is too short for the footer, it returns the number of bytes needed. The file refers to tail.
 func ParseTail(tail []byte, size int64) (f *File, need int, err error) {
 	if len(tail) < 12 || size < 12 || string(tail[len(tail)-4:]) != magic {
 		return nil, 0, damaged("no %s at the end", magic)
@@ -92,7 +92,7 @@ func ParseTail(tail []byte, size int64) (f *File, need int, err error) {
 	f = &File{Size: size, Meta: map[string]string{}}
 	r := compact{b: tail[len(tail)-int(n) : len(tail)-8]}
 	var nodes []format.SchemaElement
-	var groups [][]rawChunk
+	var groups [][]ChunkInfo
 	var rows []int64
 	r.each(func(id int, typ byte) bool {
 		switch {
@@ -251,21 +251,15 @@ func kindOf(n *format.SchemaElement) (Kind, error) {
 	return 0, damaged("column %s has an unexpected type", n.Name)
 }
 
-// rawChunk is a chunk as described by the footer.
-type rawChunk struct {
-	ChunkInfo
-	dict, data, size int64
-}
-
-func (r *compact) groups() (out [][]rawChunk, rows []int64) {
+func (r *compact) groups() (out [][]ChunkInfo, rows []int64) {
 	for n, _ := r.list(); n > 0 && !r.bad; n-- {
-		var chunks []rawChunk
+		var chunks []ChunkInfo
 		var count int64
 		r.each(func(id int, typ byte) bool {
 			switch {
 			case id == 1 && typ == tList:
 				k, _ := r.list()
-				chunks = make([]rawChunk, 0, min(k, 4096))
+				chunks = make([]ChunkInfo, 0, min(k, 4096))
 				for ; k > 0 && !r.bad; k-- {
 					chunks = append(chunks, r.chunk())
 				}
@@ -281,7 +275,7 @@ func (r *compact) groups() (out [][]rawChunk, rows []int64) {
 	return out, rows
 }
 
-func (r *compact) chunk() (c rawChunk) {
+func (r *compact) chunk() (c ChunkInfo) {
 	r.each(func(id int, typ byte) bool {
 		switch {
 		case id == 3 && typ == tStruct:
@@ -302,7 +296,8 @@ func (r *compact) chunk() (c rawChunk) {
 	return c
 }
 
-func (r *compact) chunkMeta(c *rawChunk) {
+func (r *compact) chunkMeta(c *ChunkInfo) {
+	var size int64
 	r.each(func(id int, typ byte) bool {
 		switch {
 		case id == 4 && typ == tI32:
@@ -314,11 +309,11 @@ func (r *compact) chunkMeta(c *rawChunk) {
 		case id == 5 && typ == tI64:
 			c.Values = r.int()
 		case id == 7 && typ == tI64:
-			c.size = r.int()
+			size = r.int()
 		case id == 9 && typ == tI64:
-			c.data = r.int()
+			c.Data = r.int()
 		case id == 11 && typ == tI64:
-			c.dict = r.int()
+			c.Start = r.int()
 		case id == 12 && typ == tStruct:
 			r.statistics(c)
 		case id == 14 && typ == tI64:
@@ -330,9 +325,13 @@ func (r *compact) chunkMeta(c *rawChunk) {
 		}
 		return true
 	})
+	if c.Start <= 0 { // no dictionary
+		c.Start = c.Data
+	}
+	c.End = c.Start + size
 }
 
-func (r *compact) statistics(c *rawChunk) {
+func (r *compact) statistics(c *ChunkInfo) {
 	r.each(func(id int, typ byte) bool {
 		switch {
 		case id == 3 && typ == tI64:
@@ -340,9 +339,9 @@ func (r *compact) statistics(c *rawChunk) {
 		case id == 4 && typ == tI64:
 			c.Distinct = r.int()
 		case id == 5 && typ == tBinary:
-			c.Max = append([]byte{}, r.bytes()...)
+			c.Max = r.bytes()
 		case id == 6 && typ == tBinary:
-			c.Min = append([]byte{}, r.bytes()...)
+			c.Min = r.bytes()
 		default:
 			return false
 		}
@@ -351,21 +350,18 @@ func (r *compact) statistics(c *rawChunk) {
 }
 
 // addGroups checks the row groups of the footer and adds them.
-func (f *File) addGroups(groups [][]rawChunk, rows []int64) error {
+func (f *File) addGroups(groups [][]ChunkInfo, rows []int64) error {
 	var first int64
 	for i, chunks := range groups {
 		if rows[i] < 0 || rows[i] > maxGroupRows || len(chunks) != len(f.Leaves) {
 			return damaged("row group %d has %d rows in %d of %d columns", i, rows[i], len(chunks), len(f.Leaves))
 		}
-		g := GroupInfo{Rows: int(rows[i]), FirstRow: first, Chunks: make([]ChunkInfo, len(chunks))}
-		for j, c := range chunks {
-			info, err := f.chunkInfo(c, rows[i])
-			if err != nil {
+		for j := range chunks {
+			if err := f.checkChunk(&chunks[j], rows[i]); err != nil {
 				return fmt.Errorf("row group %d, column %s: %w", i, f.Leaves[j].Name, err)
 			}
-			g.Chunks[j] = info
 		}
-		f.Groups = append(f.Groups, g)
+		f.Groups = append(f.Groups, GroupInfo{Rows: int(rows[i]), FirstRow: first, Chunks: chunks})
 		first += rows[i]
 	}
 	if first != f.Rows {
@@ -374,22 +370,17 @@ func (f *File) addGroups(groups [][]rawChunk, rows []int64) error {
 	return nil
 }
 
-func (f *File) chunkInfo(c rawChunk, rows int64) (ChunkInfo, error) {
-	c.Start, c.Data = c.data, c.data
-	if c.dict > 0 {
-		c.Start = c.dict
-	}
-	c.End = c.Start + c.size
+func (f *File) checkChunk(c *ChunkInfo, rows int64) error {
 	inside := func(at int64, n int) bool { return at >= 0 && n >= 0 && at <= f.Size-int64(n) }
 	switch {
-	case c.Start < 4 || c.size < 0 || c.End > f.Size || c.Data > c.End || c.Start > c.Data:
-		return c.ChunkInfo, damaged("pages at [%d, %d)", c.Start, c.End)
+	case c.Start < 4 || c.End > f.Size || c.Data > c.End || c.Start > c.Data:
+		return damaged("pages at [%d, %d)", c.Start, c.End)
 	case !inside(c.offsets.at, c.offsets.n) || !inside(c.columns.at, c.columns.n) || !inside(c.Bloom, c.BloomLen):
-		return c.ChunkInfo, damaged("an index lies outside of the file")
+		return damaged("an index lies outside of the file")
 	case c.Values < rows || c.Values > maxGroupRows*16 || c.Nulls < 0 || c.Nulls > c.Values:
-		return c.ChunkInfo, damaged("%d values, %d nulls", c.Values, c.Nulls)
+		return damaged("%d values, %d nulls", c.Values, c.Nulls)
 	}
-	return c.ChunkInfo, nil
+	return nil
 }
 
 // PageInfo describes a data page of a chunk.
@@ -511,28 +502,19 @@ func pageBounds(pages []PageInfo, b []byte, k Kind) {
 	}
 }
 
-// Bloom is the bloom filter of a chunk.
-type Bloom struct{ f bloom.SplitBlockFilter }
+// Bloom is the bloom filter of a chunk: the bytes that ChunkInfo.Bloom refers to.
+type Bloom []byte
 
-// ParseBloom decodes the bytes that ChunkInfo.Bloom refers to.
-func ParseBloom(b []byte) (*Bloom, error) {
+// Excludes reports that no value of the chunk equals v. A malformed filter excludes nothing.
+func (b Bloom) Excludes(v []byte) bool {
 	r := compact{b: b}
-	n := -1
-	r.each(func(id int, typ byte) bool {
-		if id == 1 && typ == tI32 {
-			n = int(r.int())
-			return true
-		}
+	field, size := r.byte(), r.int() // the header starts with the size, and is shorter than a block
+	blocks := len(b) / bloom.BlockSize
+	if field != 1<<4|tI32 || size == 0 || size != int64(blocks*bloom.BlockSize) {
 		return false
-	})
-	if r.bad || n != len(r.b) || n == 0 || n%bloom.BlockSize != 0 {
-		return nil, damaged("bloom filter")
 	}
-	// Copy the bits, because the filter is a slice of words and b may not be aligned.
-	f := make(bloom.SplitBlockFilter, n/bloom.BlockSize)
-	copy(f.Bytes(), r.b)
-	return &Bloom{f}, nil
+	hash := xxhash.Sum64(v)
+	var block bloom.Block // b may not be aligned
+	copy(block.Bytes(), b[len(b)%bloom.BlockSize+int(hash>>32*uint64(blocks)>>32)*bloom.BlockSize:])
+	return !block.Check(uint32(hash))
 }
-
-// Excludes reports that no value of the chunk equals v.
-func (b *Bloom) Excludes(v []byte) bool { return !b.f.Check(xxhash.Sum64(v)) }

@@ -32,6 +32,7 @@ type writtenGroup struct {
 
 // NewWriter starts a file on w. It uses the caller's encoder at Close.
 func NewWriter(w io.Writer, enc *Encoder) *Writer {
+	clear(enc.z.choices) // the same values always give the same file
 	f := &Writer{w: w, enc: enc}
 	f.write([]byte(magic))
 	return f
@@ -84,8 +85,8 @@ func (c *encoded) shift(base int64) {
 	c.pages = pages
 }
 
-// Tail locates a file's metadata: bloom filters, page indexes and footer are the
-// bytes [Index, Size), so that one read opens the file.
+// Tail locates a file's metadata: bloom filters of ids, page indexes and footer are the
+// bytes [Index, Size), so that one read opens the file. The far larger bloom filters of strings precede it.
 type Tail struct {
 	Index, Size int64
 	Footer      int // length of the footer including its last 8 bytes
@@ -102,10 +103,9 @@ func (f *Writer) Close(kv ...KeyValue) (Tail, error) {
 			return Tail{}, err
 		}
 	}
+	f.blooms(String)
 	t := Tail{Index: f.off}
-	if err := f.blooms(); err != nil {
-		return Tail{}, err
-	}
+	f.blooms(Fixed16)
 	b, err := f.footer(kv)
 	if err != nil {
 		return Tail{}, err
@@ -226,18 +226,16 @@ func (f *Writer) offsetIndex(c *encoded, out *format.ColumnChunk) error {
 	return f.err
 }
 
-// blooms writes the bloom filters of all chunks.
-func (f *Writer) blooms() error {
-	for i := range f.groups {
-		for j := range f.groups[i].chunks {
-			c := &f.groups[i].chunks[j]
-			if len(c.bloom) > 0 {
+// blooms writes the bloom filters of the columns of a kind. Those of one column are adjacent, because a search needs all of them.
+func (f *Writer) blooms(k Kind) {
+	for n := range f.leaves {
+		for i := range f.groups {
+			if c := &f.groups[i].chunks[n]; len(c.bloom) > 0 && f.leaves[n].Kind == k {
 				c.bloomAt = f.off
 				f.write(c.bloom)
 			}
 		}
 	}
-	return f.err
 }
 
 // bloomBytes returns a filter with its header.

@@ -205,7 +205,7 @@ func (l *comparison) columnSet(s *Scan, st *comparisonState, i int) (*codeSet, e
 	if stats.Bounded && t.Elem() == columnar.Int && !l.matcher.invert && (l.matcher.hi < stats.Min || l.matcher.lo > stats.Max) {
 		return newCodeSet(1), nil
 	}
-	if ex, ok := c.(columnar.Excluder); ok && l.matcher.op == traceql.OpEq && t.Elem() == columnar.String && ex.Excludes(l.matcher.lit.Text) {
+	if ex, ok := c.(columnar.Excluder); ok && l.matcher.op == traceql.OpEq && t.Elem() == columnar.String && ex.Excludes(s.Context, l.matcher.lit.Text) {
 		return newCodeSet(1), nil
 	}
 	d, err := c.Dict(s.Context)

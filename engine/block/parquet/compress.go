@@ -1,0 +1,169 @@
+package parquet
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/klauspost/compress/huff0"
+	"github.com/klauspost/compress/zstd"
+	"github.com/parquet-go/parquet-go/format"
+)
+
+// method is a way to fill the blocks of a zstd frame (RFC 8878). Methods are in the order of their cost.
+type method uint8
+
+const (
+	stored  method = iota
+	huffman        // without a search for repetitions, which finds only chance matches in most codes and levels
+	fastest        // zstd level 1
+	strong         // the level of the encoder
+)
+
+// section identifies parts of pages that have similar bytes.
+type section struct {
+	leaf     int
+	page     format.PageType
+	encoding format.Encoding // RLE for levels
+}
+
+// choice is the best method for a section at the last trial.
+type choice struct {
+	method method
+	left   int // bytes until the next trial
+}
+
+const (
+	// trialPeriod is the number of pages of similar size from one trial to the next.
+	trialPeriod = 32
+	// window is larger than all pages except some dictionaries.
+	window = 1 << 20
+	// maxBlock is the most that a zstd block may expand to.
+	maxBlock = 128 << 10
+	// minHuffman is the size below which a table of codes costs more than it saves.
+	minHuffman = 64
+)
+
+// compressor turns pages into zstd frames. It chooses a method for each section by trying all of them on some pages.
+type compressor struct {
+	encoders []*zstd.Encoder // for the methods from fastest on
+	huffman  huff0.Scratch
+	choices  map[section]choice
+	sample   int // bytes of a trial
+	gain     int // a more expensive method has to save one in so many bytes
+	frame    []byte
+	trial    []byte
+	err      error
+}
+
+func newCompressor(level int) (*compressor, error) {
+	c := &compressor{choices: map[section]choice{}, sample: 2 << 10, gain: 3}
+	if level > 1 {
+		c.sample, c.gain = window, 100
+	}
+	c.huffman.Reuse = huff0.ReusePolicyNone
+	for _, level := range slices.Compact([]int{1, level}) {
+		z, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.EncoderLevel(level)), zstd.WithEncoderConcurrency(1),
+			zstd.WithEncoderCRC(false), zstd.WithWindowSize(window), zstd.WithLowerEncoderMem(true), zstd.WithAllLitEntropyCompression(true))
+		if err != nil {
+			return nil, fmt.Errorf("make zstd encoder: %w", err)
+		}
+		c.encoders = append(c.encoders, z)
+	}
+	return c, nil
+}
+
+func (c *compressor) close() (err error) {
+	for _, z := range c.encoders {
+		err = errors.Join(err, z.Close())
+	}
+	return err
+}
+
+// compress returns a frame that is valid until the next call. The first bytes of the page are its levels. They get blocks of
+// their own if possible, because one Huffman code for levels and values fits neither.
+func (c *compressor) compress(s section, page []byte, levels int) ([]byte, error) {
+	header := zstd.Header{FrameContentSize: uint64(len(page)), WindowSize: window, SingleSegment: len(page) <= window}
+	c.frame, c.err = header.AppendTo(c.frame[:0])
+	if levels >= minHuffman && levels < len(page) {
+		// Blocks with matches depend on earlier ones, so only one section of a frame may have them.
+		frame, m := c.appendSection(c.frame, section{s.leaf, s.page, format.RLE}, page[:levels], false)
+		if m < fastest {
+			c.frame, page = frame, page[levels:]
+		}
+	}
+	c.frame, _ = c.appendSection(c.frame, s, page, true)
+	return c.frame, c.err
+}
+
+// appendSection appends the blocks of a section, after a trial if one is due.
+func (c *compressor) appendSection(dst []byte, s section, src []byte, last bool) ([]byte, method) {
+	best := c.choices[s]
+	if best.left -= len(src); best.left <= 0 {
+		best = choice{c.bestMethod(src[:min(len(src), c.sample)]), trialPeriod * len(src)}
+	}
+	c.choices[s] = best
+	return c.appendBlocks(dst, best.method, src, last), best.method
+}
+
+func (c *compressor) bestMethod(sample []byte) method {
+	best, least := stored, c.size(stored, sample)
+	for m := huffman; int(m) < int(fastest)+len(c.encoders); m++ {
+		if size := c.size(m, sample); size < least-least/c.gain {
+			best, least = m, size
+		}
+	}
+	return best
+}
+
+// appendBlocks appends src as blocks. Those of the methods from fastest on always end the frame.
+func (c *compressor) appendBlocks(dst []byte, m method, src []byte, last bool) []byte {
+	if m >= fastest && len(src) > 0 {
+		frame := c.encoders[m-fastest].EncodeAll(src, dst)
+		var header zstd.Header
+		blocks, err := header.DecodeAndStrip(frame[len(dst):])
+		c.err = errors.Join(c.err, err)
+		return append(frame[:len(dst)], blocks...)
+	}
+	for ; len(src) > maxBlock; src = src[maxBlock:] {
+		dst = c.appendBlock(dst, m, src[:maxBlock], false)
+	}
+	return c.appendBlock(dst, m, src, last)
+}
+
+// Fields of the headers of blocks and literals, see sections 3.1.1.2 and 3.1.1.3.1.1 of the RFC.
+const (
+	lastBlock       = 1
+	compressedBlock = 2 << 1
+	huffmanLiterals = 2 | 3<<2 // four streams, sizes of 18 bits
+	literalsHeader  = 5        // bytes
+)
+
+// appendBlock appends a block without matches.
+func (c *compressor) appendBlock(dst []byte, m method, src []byte, last bool) []byte {
+	var flags uint64
+	if last {
+		flags = lastBlock
+	}
+	if m == huffman && len(src) >= minHuffman {
+		coded, _, err := huff0.Compress4X(src, &c.huffman) // fails if there is no gain
+		if size := literalsHeader + len(coded) + 1; err == nil && size < len(src) {
+			dst = appendLittleEndian(dst, flags|compressedBlock|uint64(size)<<3, 3)
+			dst = appendLittleEndian(dst, huffmanLiterals|uint64(len(src))<<4|uint64(len(coded))<<22, literalsHeader)
+			return append(append(dst, coded...), 0) // number of sequences
+		}
+	}
+	return append(appendLittleEndian(dst, flags|uint64(len(src))<<3, 3), src...)
+}
+
+// appendLittleEndian appends the n lowest bytes of v.
+func appendLittleEndian(dst []byte, v uint64, n int) []byte {
+	return binary.LittleEndian.AppendUint64(dst, v)[:len(dst)+n]
+}
+
+// size returns the compressed size of src.
+func (c *compressor) size(m method, src []byte) int {
+	c.trial = c.appendBlocks(c.trial[:0], m, src, true)
+	return len(c.trial)
+}
