@@ -23,11 +23,6 @@ const (
 	exitUsage  = 2
 )
 
-// gcPercent saves memory at little CPU cost: heads and merges reuse their buffers,
-// so there is little garbage, and the peak falls by a fifth. GOGC overrides it.
-// Near the memory limit the runtime collects more often.
-const gcPercent = 50
-
 // Version, Revision and BuildDate are set by the release build.
 var (
 	Version   = "dev"
@@ -68,7 +63,7 @@ func Main(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return exitOK
 	}
 	if _, ok := os.LookupEnv("GOGC"); !ok {
-		debug.SetGCPercent(gcPercent)
+		tuneGC(0)
 	}
 	log := newLogger(&o.config.Server, stderr)
 	slog.SetDefault(log)
