@@ -32,7 +32,7 @@ type Config struct {
 	// CacheBytes limits the cache that open blocks share for decoded dictionaries and
 	// trace tables. Default 256 MiB.
 	CacheBytes int64
-	// OpenBytes limits the metadata of open blocks. Default 128 MiB.
+	// OpenBytes limits the metadata of open blocks. Default half of CacheBytes, at least 128 MiB.
 	OpenBytes int64
 	// Unlisted is for processes that only open blocks by id. The catalog then keeps no list: it checks
 	// once that the bucket responds, and closes blocks that are no longer used.
@@ -67,7 +67,7 @@ func (c *Config) setDefaults() {
 		c.CacheBytes = 256 << 20
 	}
 	if c.OpenBytes <= 0 {
-		c.OpenBytes = 128 << 20
+		c.OpenBytes = max(128<<20, c.CacheBytes/2)
 	}
 	if c.TempoBytes <= 0 {
 		c.TempoBytes = 10 << 30

@@ -81,7 +81,7 @@ func (s *openBlocks) get(ctx context.Context, k blockKey, open func() (*block.Bl
 // memoryOf estimates the memory of an open block: parsed metadata, resources and
 // meta.
 func memoryOf(m *block.Meta) int64 {
-	return 4*(m.DataBytes-m.DataIndex) + 8*m.ResourcesBytes + int64(128*(len(m.Groups)+len(m.Fields))+48*len(m.Replaces)) + 4096
+	return 3*(m.DataBytes-m.DataIndex) + 8*m.ResourcesBytes + int64(128*(len(m.Groups)+len(m.Fields))+48*len(m.Replaces)) + 4096
 }
 
 // put adds a block and evicts the least recently used ones.

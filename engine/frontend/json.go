@@ -112,6 +112,9 @@ func appendString[T string | []byte](b []byte, s T) []byte {
 	for len(s)-i >= 8 && plain(s[i:i+8]) {
 		i += 8
 	}
+	if i > 0 && len(s)-i < 8 && plain(s[len(s)-8:]) {
+		i = len(s)
+	}
 	from := 0
 	for i < len(s) {
 		c := s[i]

@@ -32,7 +32,7 @@ func (s *session) run(req query.Request, w timeRange) (*result, error) {
 	var sum *result
 	for _, t := range s.tenants {
 		one := forTenant(req, t)
-		part, err := s.runTenant(one, w)
+		part, err := s.runNewestFirst(one, w)
 		if err != nil {
 			return nil, err
 		}

@@ -3,6 +3,8 @@ package dedup
 import (
 	"cmp"
 	"context"
+	"iter"
+	"maps"
 	"slices"
 	"sort"
 
@@ -60,13 +62,11 @@ func (c *divider) newestCandidates(ctx context.Context, segments []*segment) (ma
 	if !c.Candidates.exact {
 		want = min(want*oversample, maxNewest)
 	}
-	order := slices.Clone(segments)
-	slices.SortStableFunc(order, func(a, b *segment) int { return cmp.Compare(b.info.End, a.info.End) })
 	ids := map[trace.ID]struct{}{}
 	var s eval.Scan
 	defer s.End()
 	scanned := 0
-	for i, p := range order {
+	for i, p := range newestFirst(segments) {
 		s.Begin(ctx, p.seg, p.live)
 		traces, err := c.Candidates.traces(&s)
 		if err != nil {
@@ -82,11 +82,26 @@ func (c *divider) newestCandidates(ctx context.Context, segments []*segment) (ma
 		if len(ids) >= want {
 			return ids, nil
 		}
-		if expected := len(ids) * (len(order) - i - 1) / scanned; scanned >= maxScanned && len(ids)+expected < 2*want {
+		if expected := len(ids) * (len(segments) - i - 1) / scanned; scanned >= maxScanned && len(ids)+expected < 2*want {
 			break
 		}
 	}
 	return nil, nil
+}
+
+// newestFirst yields the segments by their end. It sorts them only if the first one is not enough.
+func newestFirst(segments []*segment) iter.Seq2[int, *segment] {
+	newer := func(a, b *segment) int { return cmp.Compare(b.info.End, a.info.End) }
+	return func(yield func(int, *segment) bool) {
+		if len(segments) == 0 || !yield(0, slices.MinFunc(segments, newer)) {
+			return
+		}
+		for i, p := range slices.SortedStableFunc(slices.Values(segments), newer) {
+			if i > 0 && !yield(i, p) {
+				return
+			}
+		}
+	}
 }
 
 // candidateTrace is a trace of a segment that can be in the result.
@@ -125,8 +140,13 @@ func (c *divider) lookUp(ctx context.Context, segments []*segment, ids map[trace
 	var occurrences []occurrence
 	var rows []uint32
 	live := make([]columnar.Bitmap, len(segments))
+	sorted := slices.SortedFunc(maps.Keys(ids), compareIDs)
 	for order, p := range segments {
-		for id := range ids {
+		first, _ := slices.BinarySearchFunc(sorted, p.info.MinID, compareIDs)
+		for _, id := range sorted[first:] {
+			if compareIDs(id, p.info.MaxID) > 0 {
+				break
+			}
 			if rows, err = p.seg.Find(ctx, id, rows[:0]); err != nil {
 				return 0, err
 			}

@@ -212,13 +212,13 @@ func (c *divider) divide(ctx context.Context, sources []columnar.Source) ([]*Uni
 	if err != nil {
 		return nil, err
 	}
+	if c.limited {
+		segments = slices.DeleteFunc(segments, func(p *segment) bool { return !p.found })
+	}
 	if err := c.applyUses(ctx, segments, sharedTraces); err != nil {
 		return nil, err
 	}
 	for _, p := range segments {
-		if c.limited && !p.found {
-			continue
-		}
 		if err := p.dropRepeated(ctx, c.candidateIDs); err != nil {
 			return nil, err
 		}

@@ -89,19 +89,21 @@ func runMetrics(ctx context.Context, req metrics.Request, sources []columnar.Sou
 func parallel(threads int) dedup.Runner {
 	return func(n int, f func(i int) error) error {
 		var next atomic.Int64
-		errs := make([]error, min(threads, n))
+		errs := make([]error, max(min(threads, n), 1))
 		call := func(i int) (err error) {
 			defer panics.Recover(&err)
 			return f(i)
 		}
-		var wg sync.WaitGroup
-		for g := range errs {
-			wg.Go(func() {
-				for i := int(next.Add(1)) - 1; i < n && errs[g] == nil; i = int(next.Add(1)) - 1 {
-					errs[g] = call(i)
-				}
-			})
+		work := func(g int) {
+			for i := int(next.Add(1)) - 1; i < n && errs[g] == nil; i = int(next.Add(1)) - 1 {
+				errs[g] = call(i)
+			}
 		}
+		var wg sync.WaitGroup
+		for g := 1; g < len(errs); g++ {
+			wg.Go(func() { work(g) })
+		}
+		work(0)
 		wg.Wait()
 		return cmp.Or(errs...)
 	}

@@ -6,12 +6,13 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// BlockOpener opens blocks of the bucket.
+// BlockOpener opens blocks of the bucket. It must be safe for concurrent use.
 type BlockOpener interface {
 	Open(ctx context.Context, tenantID, id string) (columnar.Source, error)
 }
@@ -52,22 +53,29 @@ type Opener struct {
 	Errs    []error
 }
 
+// concurrentOpens is the number of blocks that a request opens at once. Each takes two round trips to the bucket.
+const concurrentOpens = 16
+
 // Open opens blocks as sources that a request uses in the given way.
-func (o *Opener) Open(ctx context.Context, ids []string, use dedup.Use) []columnar.Source {
-	var out []columnar.Source
-	for _, id := range ids {
-		b, err := o.open(ctx, id)
+func (o *Opener) Open(ctx context.Context, ids []string, use dedup.Use) (out []columnar.Source) {
+	blocks, errs := make([]columnar.Source, len(ids)), make([]error, len(ids))
+	_ = parallel(concurrentOpens)(len(ids), func(i int) error { // an error does not stop the others
+		blocks[i], errs[i] = o.open(ctx, ids[i])
+		return nil
+	})
+	for i, err := range errs {
 		if err != nil {
-			o.Missing = append(o.Missing, fmt.Sprintf("block %s: %v", id, err))
+			o.Missing = append(o.Missing, fmt.Sprintf("block %s: %v", ids[i], err))
 			o.Errs = append(o.Errs, err)
 			continue
 		}
-		out = append(out, dedup.WithUse(b, use))
+		out = append(out, dedup.WithUse(blocks[i], use))
 	}
 	return out
 }
 
-func (o *Opener) open(ctx context.Context, id string) (columnar.Source, error) {
+func (o *Opener) open(ctx context.Context, id string) (_ columnar.Source, err error) {
+	defer panics.Recover(&err)
 	if t, ok := o.Blocks.(TraceOpener); ok && o.TraceID != nil {
 		return t.OpenTrace(ctx, o.Tenant, id, *o.TraceID)
 	}

@@ -1,0 +1,65 @@
+package frontend
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/search"
+)
+
+// blockPerMinute lists 100 blocks that end at a time.
+type blockPerMinute struct{ end time.Time }
+
+func (b blockPerMinute) Overlapping(_ string, start, _ int64) (out []Block, _ []string) {
+	for i := range 100 {
+		if end := b.end.Add(-time.Duration(i) * time.Minute).UnixNano(); end >= start {
+			out = append(out, Block{ID: fmt.Sprint(i), Start: end - int64(time.Minute), End: end})
+		}
+	}
+	return out, nil
+}
+
+func TestSearchReadsNewestBlocks(t *testing.T) {
+	for _, c := range []struct {
+		name, query string
+		limit       int
+		age         time.Duration // of the only matching trace
+		noRoot      bool
+		err         error // of jobs without the oldest block
+		blocks      []int // in each attempt
+	}{
+		{name: "a new trace", query: "{}", limit: 1, age: time.Second, blocks: []int{1}},
+		{name: "a trace near the next block", query: "{}", limit: 1, age: 55 * time.Second, blocks: []int{1, 2}},
+		{name: "a long trace", query: "{}", limit: 1, age: 10 * time.Minute, blocks: []int{1, 11}},
+		{name: "a very long trace", query: "{}", limit: 1, age: time.Hour, blocks: []int{1, 100}},
+		{name: "a trace without its root", query: "{}", limit: 1, noRoot: true, blocks: []int{1, 26}},
+		{name: "too few traces", query: "{}", limit: 2, blocks: []int{1, 100}},
+		{name: "an unreadable block", query: "{}", limit: 1, err: errors.New("damaged"), blocks: []int{1, 100}},
+		{name: "a query on whole traces", query: "{} | count() < 3", limit: 1, blocks: []int{100}},
+		{name: "a large limit", query: "{}", limit: 5000, blocks: []int{100}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			queriers := &stub{addrs: []string{"q1"}}
+			f := frontendOf(queriers, Config{RecentAge: 25 * time.Minute})
+			f.blocks = blockPerMinute{f.now()}
+			var blocks []int
+			queriers.run = func(_ context.Context, _ string, job *query.Job) (*query.Response, error) {
+				if blocks = append(blocks, len(job.Blocks)); c.err != nil && len(job.Blocks) < 100 {
+					return nil, c.err
+				}
+				found := search.Trace{Start: f.now().Add(-c.age).UnixNano(), HasRoot: !c.noRoot}
+				return &query.Response{Search: &search.Result{Traces: []search.Trace{found}}}, nil
+			}
+			s := &session{f: f, ctx: t.Context(), tenants: []string{"t"}}
+			found, err := s.run(query.Request{Search: &search.Request{Query: c.query, Limit: c.limit}}, timeRange{})
+			if err != nil || len(found.Search.Traces) != 1 || !slices.Equal(blocks, c.blocks) {
+				t.Errorf("attempts with %v blocks, want %v; error %v", blocks, c.blocks, err)
+			}
+		})
+	}
+}
