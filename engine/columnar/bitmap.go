@@ -1,6 +1,9 @@
 package columnar
 
-import "math/bits"
+import (
+	"iter"
+	"math/bits"
+)
 
 // Bitmap is a set of row numbers. Where documented, a nil Bitmap contains all rows.
 type Bitmap []uint64
@@ -80,6 +83,25 @@ func (b Bitmap) All(yield func(row uint32) bool) {
 			if !yield(uint32(w<<6 + bits.TrailingZeros64(word))) {
 				return
 			}
+		}
+	}
+}
+
+// Every yields the first row and each nth after it.
+func (b Bitmap) Every(n int) iter.Seq[uint32] {
+	return func(yield func(uint32) bool) {
+		skip := 0
+		for w, word := range b {
+			for bits.OnesCount64(word) > skip {
+				for range skip {
+					word &= word - 1
+				}
+				if !yield(uint32(w<<6 + bits.TrailingZeros64(word))) {
+					return
+				}
+				skip = n
+			}
+			skip -= bits.OnesCount64(word)
 		}
 	}
 }

@@ -3,12 +3,15 @@ package query_test
 import (
 	"fmt"
 	"math/rand"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
+	"github.com/ringctl/ringctl/engine/query/search"
+	"github.com/ringctl/ringctl/engine/query/tags"
 )
 
 // recallingSource has segments that recall results, as those of blocks do.
@@ -34,20 +37,61 @@ func (s *recallingSegment) Recall(key string) any {
 	return s.known[key]
 }
 
+func withRecall(plain []columnar.Source, hits *int) (out []columnar.Source) {
+	for _, src := range plain {
+		x := &recallingSource{Source: src}
+		for _, seg := range src.Segments() {
+			x.segments = append(x.segments, &recallingSegment{seg, map[string]any{}, hits})
+		}
+		out = append(out, x)
+	}
+	return out
+}
+
+// Repeated searches and lists of tag values equal those of segments that recall nothing.
+func TestRecalledSearchesAndValues(t *testing.T) {
+	hits := 0
+	for seed := range int64(6) {
+		r := rand.New(rand.NewSource(seed))
+		plain := spread(t, r, querytest.Random(seed, 30))
+		recalling := withRecall(plain, &hits)
+		queries := []string{`{ kind = server && status = error }`, `{ kind = server || status = error }`}
+		for range 30 {
+			queries = append(queries, querytest.RandomQuery(r))
+		}
+		for _, text := range slices.Repeat(queries, 2) {
+			if got, want := searchAndList(t, recalling, text), searchAndList(t, plain, text); got != want {
+				t.Fatalf("seed %d: %s:\ngot  %s\nwant %s", seed, text, got, want)
+			}
+		}
+	}
+	if hits < 200 {
+		t.Errorf("only %d results were recalled", hits)
+	}
+}
+
+func searchAndList(t *testing.T, sources []columnar.Source, text string) (out string) {
+	found, err := search.Run(t.Context(), sources, search.Request{Query: text, Limit: 10_000})
+	if err != nil {
+		return err.Error()
+	}
+	for _, tag := range []string{"name", "span.a", ".b"} {
+		values, err := tags.Values(t.Context(), sources, tags.ValuesRequest{Tag: tag, Query: text})
+		if err != nil {
+			t.Fatal(err)
+		}
+		out += fmt.Sprintln(values.Values)
+	}
+	return out + fmt.Sprint(found.Traces)
+}
+
 // TestRecalledMetrics compares recalled results with those of segments that recall nothing, while the range moves.
 func TestRecalledMetrics(t *testing.T) {
 	hits := 0
 	for seed := range int64(8) {
 		r := rand.New(rand.NewSource(seed))
 		plain := spread(t, r, querytest.Random(seed, 30))
-		var recalling []columnar.Source
-		for _, src := range plain {
-			x := &recallingSource{Source: src}
-			for _, seg := range src.Segments() {
-				x.segments = append(x.segments, &recallingSegment{seg, map[string]any{}, &hits})
-			}
-			recalling = append(recalling, x)
-		}
+		recalling := withRecall(plain, &hits)
 		for range 30 {
 			text, step := querytest.RandomMetrics(r), int64(1+r.Intn(20))*int64(time.Minute)
 			for range 3 {
@@ -61,6 +105,7 @@ func TestRecalledMetrics(t *testing.T) {
 				if err != nil {
 					t.Fatalf("seed %d: %s: %v", seed, text, err)
 				}
+				got.Stats.Skipped = want.Stats.Skipped // segments that recall no match are skipped
 				if a, b := fmt.Sprintf("%+v", got), fmt.Sprintf("%+v", want); a != b {
 					t.Fatalf("seed %d: %s from %d:\ngot  %s\nwant %s", seed, text, req.Start, a, b)
 				}

@@ -109,9 +109,9 @@ func newBoolean(f *traceql.Binary) (Condition, error) {
 		list = append(list, p)
 	}
 	if f.Op == traceql.OpAnd {
-		return &allOf{list}, nil
+		return withJointRecall(&allOf{list}, f.Op, list), nil
 	}
-	return &anyOf{list}, nil
+	return withJointRecall(&anyOf{list}, f.Op, list), nil
 }
 
 func (p constant) Share(*Scan) (float64, error) {

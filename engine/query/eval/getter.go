@@ -195,11 +195,9 @@ func (s *Scan) tableGetter(a *traceql.Attr, within columnar.Bitmap) (Getter, err
 	if err != nil {
 		return nil, err
 	}
-	values := make([]Value, t.Len())
 	any := false
-	for i := range values {
-		values[i] = TableValue(t, i, a)
-		any = any || values[i].Set
+	for i := 0; i < t.Len() && !any; i++ {
+		any = TableValue(t, i, a).Set
 	}
 	if !any {
 		return func(uint32) Value { return Value{} }, nil
@@ -211,6 +209,13 @@ func (s *Scan) tableGetter(a *traceql.Attr, within columnar.Bitmap) (Getter, err
 	v, err := s.Intrinsic(key, within)
 	if err != nil {
 		return nil, err
+	}
+	if within != nil && within.Count() < t.Len() {
+		return func(row uint32) Value { return TableValue(t, int(v.Codes[row]), a) }, nil
+	}
+	values := make([]Value, t.Len())
+	for i := range values {
+		values[i] = TableValue(t, i, a)
 	}
 	return func(row uint32) Value { return values[v.Codes[row]] }, nil
 }

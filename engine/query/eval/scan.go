@@ -38,7 +38,7 @@ type Scan struct {
 	tableSets map[tableKey]*codeSet
 	steps     int
 
-	free        []*columnar.Vector
+	free        []columnRead
 	bitmaps     []columnar.Bitmap
 	bitmapsUsed int // number of bitmaps in use
 }
@@ -82,7 +82,7 @@ func (s *Scan) Begin(ctx context.Context, seg columnar.Segment, live columnar.Bi
 		for _, r := range c.reads {
 			if r.vec != nil {
 				r.vec.Reset()
-				s.free = append(s.free, r.vec)
+				s.free = append(s.free, columnRead{vec: r.vec, have: r.have[:0]})
 			}
 		}
 	}
@@ -176,7 +176,7 @@ func (s *Scan) read(c *ColumnSet, i int, within columnar.Bitmap) (*columnar.Vect
 	}
 	known := int64(0)
 	if r.vec == nil {
-		r.vec = s.vector()
+		*r = s.newRead()
 	} else {
 		known = r.vec.Size()
 		if within != nil {
@@ -195,13 +195,13 @@ func (s *Scan) read(c *ColumnSet, i int, within columnar.Bitmap) (*columnar.Vect
 	return r.vec, nil
 }
 
-func (s *Scan) vector() *columnar.Vector {
+func (s *Scan) newRead() columnRead {
 	if n := len(s.free); n > 0 {
 		v := s.free[n-1]
 		s.free = s.free[:n-1]
 		return v
 	}
-	return &columnar.Vector{}
+	return columnRead{vec: new(columnar.Vector)}
 }
 
 func subset(a, b columnar.Bitmap) bool {

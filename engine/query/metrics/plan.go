@@ -498,10 +498,9 @@ func (c *collector) pickExemplars() error {
 		return err
 	}
 	at := indexer{v: c.p.v, lo: math.MaxInt64}
-	i := 0
-	for row, ok := c.rows.Next(0); ok && len(c.out.Exemplars) < want; row, ok = c.rows.Next(row + 1) {
-		if i++; (i-1)%stride != 0 {
-			continue
+	for row := range c.rows.Every(stride) {
+		if len(c.out.Exemplars) == want {
+			break
 		}
 		t := c.start.Int(row)
 		if at.of(t) < 0 {

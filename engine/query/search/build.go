@@ -183,6 +183,9 @@ func (t *texts) text(row uint32, names interner) (s string, ok bool) {
 	return t.byCode[code], true
 }
 
+// takeStep is the memory that results take from the budget at a time, because all goroutines contend for it.
+const takeStep = 32 << 10
+
 // buildResult returns the traces found as results.
 func (p *Plan) buildResult(s *eval.Scan, found []foundTrace, sum *eval.TraceSummaries, res *Result) error {
 	show := s.Bitmap()
@@ -202,15 +205,18 @@ func (p *Plan) buildResult(s *eval.Scan, found []foundTrace, sum *eval.TraceSumm
 	d.shown.expect(spans * len(d.attrs))
 	d.text.next = min(16*spans, 16<<10)
 	res.Traces = make([]Trace, len(found))
-	place := newestOrder(found)
+	place, size := newestOrder(found), int64(0)
 	for i := range found {
 		if err := s.Step(); err != nil {
 			return err
 		}
 		t := &res.Traces[place[i]]
 		d.trace(t, &found[i], sum)
-		if err := s.Memory.Take(t.size()); err != nil {
-			return err
+		if size += t.size(); size >= takeStep || i == len(found)-1 {
+			if err := s.Memory.Take(size); err != nil {
+				return err
+			}
+			size = 0
 		}
 	}
 	if !p.req.SkipServices {
@@ -254,7 +260,7 @@ func newestOrder(found []foundTrace) []int {
 	for i := range order {
 		order[i] = i
 	}
-	slices.SortFunc(order, func(a, b int) int { return newestFirst(found[a], found[b]) })
+	slices.SortFunc(order, func(a, b int) int { return newestFirst(&found[a], &found[b]) })
 	for k, i := range order {
 		place[i] = k
 	}

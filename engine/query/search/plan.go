@@ -153,7 +153,7 @@ type foundTrace struct {
 	keys       [][]uint64 // of these spans, with [Request.SpanKeys]
 }
 
-func newestFirst(a, b foundTrace) int {
+func newestFirst(a, b *foundTrace) int {
 	if a.start != b.start {
 		return cmp.Compare(b.start, a.start)
 	}
@@ -179,7 +179,7 @@ func (p *Plan) choose(s *eval.Scan, in eval.Spansets) ([]foundTrace, *eval.Trace
 		found = append(found, f)
 	}
 	if len(found) > p.req.Limit {
-		slices.SortFunc(found, newestFirst)
+		slices.SortFunc(found, func(a, b foundTrace) int { return newestFirst(&a, &b) })
 		found = found[:p.req.Limit]
 		slices.SortFunc(found, func(a, b foundTrace) int { return cmp.Compare(a.number, b.number) })
 	}

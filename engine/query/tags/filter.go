@@ -63,7 +63,7 @@ func matchesAll(p *traceql.Pipeline) bool {
 type collector interface {
 	// visit adds those of the rows (nil: all in the segment).
 	visit(s *eval.Scan, rows columnar.Bitmap) (done bool, err error)
-	// complete reports whether the segment has nothing new, whatever its rows. It reads no data pages.
+	// complete reports whether the segment has nothing new. It neither evaluates the filter nor reads data pages.
 	complete(s *eval.Scan) (bool, error)
 }
 

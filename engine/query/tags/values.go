@@ -51,6 +51,9 @@ func Values(ctx context.Context, sources []columnar.Source, req ValuesRequest) (
 		attr: attr, maxStale: req.MaxStale, seen: valueSet{limit: req.Limit, maxBytes: req.MaxBytes},
 		tables: make(map[*columnar.Table]struct{}), dicts: make(map[*columnar.Dict]struct{}), ctx: ctx, mem: budget.FromContext(ctx).Part(),
 	}
+	if !f.traces {
+		c.recallKey = fmt.Sprintf("values %q %q ", req.Tag, req.Query)
+	}
 	for _, name := range keywords(attr) {
 		if _, err := c.seen.add(ctx, Value{Type: Keyword, Str: name}); err != nil {
 			return nil, err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strconv"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/budget"
@@ -13,17 +14,19 @@ import (
 
 // valueCollector collects the values of an attribute.
 type valueCollector struct {
-	attr     *traceql.Attr
-	seen     valueSet
-	tables   map[*columnar.Table]struct{} // whose entries were all read
-	dicts    map[*columnar.Dict]struct{}
-	vec      columnar.Vector
-	maxStale int
-	stale    int // number of known values since the last new one
-	mem      *budget.Budget
-	fresh    int // number of new values since the last update of mem
-	ctx      context.Context
-	err      error // from mem or ctx
+	attr *traceql.Attr
+	// recallKey identifies the values of a segment for later requests; it is empty if they depend on other segments.
+	recallKey string
+	seen      valueSet
+	tables    map[*columnar.Table]struct{} // whose entries were all read
+	dicts     map[*columnar.Dict]struct{}
+	vec       columnar.Vector
+	maxStale  int
+	stale     int // number of known values since the last new one
+	mem       *budget.Budget
+	fresh     int // number of new values since the last update of mem
+	ctx       context.Context
+	err       error // from mem or ctx
 }
 
 // add adds a value, or the elements of a list. It ignores values that queries cannot compare, and empty intrinsics.
@@ -104,11 +107,15 @@ func (c *valueCollector) knowsColumn(s *eval.Scan, col columnar.Column) (bool, e
 		return true, nil // without values to list
 	}
 	d, err := col.Dict(s.Context)
-	if err != nil || d == nil || d.Len() > len(c.seen.have) {
+	if err != nil || d == nil {
 		return false, err
 	}
+	used, recalled := c.recall(s, col)
+	if !recalled && d.Len() > len(c.seen.have) {
+		return false, nil
+	}
 	for i := range d.Len() {
-		if !c.knows(c.entryValue(d, i, typ)) {
+		if (!recalled || used.Has(uint32(i+1))) && !c.knows(c.entryValue(d, i, typ)) {
 			return false, nil
 		}
 	}
@@ -203,14 +210,33 @@ func (c *valueCollector) column(s *eval.Scan, col columnar.Column, rows columnar
 	if listed, err := c.listed(s, col, rows); err != nil || listed {
 		return err
 	}
-	c.vec.Reset()
-	if err := col.Read(s.Context, rows, &c.vec); err != nil {
+	dict, err := col.Dict(s.Context)
+	if err != nil {
 		return err
 	}
-	if rows == nil {
-		rows = s.Rows()
+	used, recalled := c.recall(s, col)
+	if !recalled || dict == nil {
+		if used, err = c.read(s, col, rows); err != nil {
+			return err
+		}
+		if dict = c.vec.Dict; dict != nil && c.recallKey != "" {
+			s.Remember(c.keyOf(col), used, 8*len(used))
+		}
 	}
-	return c.vector(s, col.Type().Elem(), rows)
+	for code, ok := used.Next(1); ok && !c.done(); code, ok = used.Next(code + 1) {
+		c.add(c.entryValue(dict, int(code)-1, col.Type().Elem()))
+	}
+	return nil
+}
+
+// recall returns the codes that the matching rows use, if an earlier request read the column.
+func (c *valueCollector) recall(s *eval.Scan, col columnar.Column) (used columnar.Bitmap, ok bool) {
+	used, ok = s.Recall(c.keyOf(col)).(columnar.Bitmap)
+	return used, ok
+}
+
+func (c *valueCollector) keyOf(col columnar.Column) string {
+	return c.recallKey + strconv.Itoa(int(col.Type()))
 }
 
 // listed adds the values of a column without reading data pages; it returns false if they must be read.
@@ -267,10 +293,16 @@ func (c *valueCollector) entryValue(d *columnar.Dict, i int, typ columnar.Type) 
 	return c.number(d.Ints[i])
 }
 
-// vector adds the values of the rows. It reads every dictionary entry once.
-func (c *valueCollector) vector(s *eval.Scan, typ columnar.Type, rows columnar.Bitmap) error {
-	v := &c.vec
-	var used columnar.Bitmap
+// read adds the values of the rows, or returns their codes if the column has a dictionary.
+func (c *valueCollector) read(s *eval.Scan, col columnar.Column, rows columnar.Bitmap) (used columnar.Bitmap, err error) {
+	v, typ := &c.vec, col.Type().Elem()
+	v.Reset()
+	if err := col.Read(s.Context, rows, v); err != nil {
+		return nil, err
+	}
+	if rows == nil {
+		rows = s.Rows()
+	}
 	if v.Dict != nil {
 		used = columnar.NewBitmap(v.Dict.Len() + 1)
 	}
@@ -289,13 +321,9 @@ func (c *valueCollector) vector(s *eval.Scan, typ columnar.Type, rows columnar.B
 		for row := range rows.All {
 			used.Set(v.Codes[row])
 		}
-	} else if err := eachValue(s, v, rows, one); err != nil {
-		return err
+		return used, nil
 	}
-	for code, ok := used.Next(1); ok && !c.done(); code, ok = used.Next(code + 1) {
-		c.add(c.entryValue(v.Dict, int(code)-1, typ))
-	}
-	return nil
+	return used, eachValue(s, v, rows, one)
 }
 
 // eachValue calls one with the position of every value of the rows.
