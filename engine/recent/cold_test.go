@@ -299,7 +299,7 @@ func TestColdBloomFilters(t *testing.T) {
 	dir, m, _ := shop(t, 200_000)
 	b := &counted{folder: folder{dir: dir}}
 	open, err := block.Open(t.Context(), b, "t", m.ID, block.OpenOptions{Meta: m, FewReads: true})
-	if err != nil || len(open.Segments()) < 3 || int64(b.bytes()) > m.DataBytes/100 {
+	if err != nil || len(open.Segments()) < 3 || b.bytes() > m.DataBytes/100 {
 		t.Fatalf("read %d of %d bytes in %d row groups: %v", b.bytes(), m.DataBytes, len(m.Groups), err)
 	}
 	for _, s := range open.Segments() {
