@@ -86,7 +86,7 @@ func (c *blockCopy) shifted(t int64) int64 {
 	return (start + int64(scale*float64(t-start)) - int64(c.number)*int64(c.step)) &^ 0xffff
 }
 
-// change changes the start and the ID of every trace.
+// change rewrites the start and the ID of every trace.
 func (c *blockCopy) change() error {
 	f, _, err := parquet.ParseTail(c.data, int64(len(c.data)))
 	if err != nil {

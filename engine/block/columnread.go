@@ -317,7 +317,7 @@ func (s *segment) readPages(ctx context.Context, n int, within columnar.Bitmap, 
 			return err
 		}
 	}
-	// A disk delivers pages again quickly, so only those are worth memory that are read twice and not cached as values.
+	// Local reads are cheap, so their pages are cached only on a repeated partial read. Whole columns are cached as values.
 	borrow := !s.b.fewReads && (known == nil || !r.partial)
 	var keep []parquet.Body
 	if missing >= 0 && fetched == nil && s.b.cache.keepsPages(to-from) {

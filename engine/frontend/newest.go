@@ -16,7 +16,7 @@ const (
 	manyBlocks = 8
 	// maxNewestLimit is the largest limit that the newest blocks are expected to reach.
 	maxNewestLimit = 2000
-	// maxSkew is how long before the start of its root a span may end, because of wrong clocks.
+	// maxSkew bounds the clock skew that is assumed between a root span and the other spans of its trace.
 	maxSkew = 10 * time.Second
 	// firstRange is the time range of the blocks of the first attempt.
 	firstRange = 3 * maxSkew
@@ -36,7 +36,7 @@ func (s *session) runNewestFirst(req query.Request, w timeRange) (*result, error
 	return s.runTenant(req, w)
 }
 
-// searchNewest returns nil if more than half of the blocks are needed, and after an error, which older blocks may not have.
+// searchNewest searches at most half of the blocks. It returns nil if that fails or is not enough.
 func (s *session) searchNewest(req query.Request, w timeRange, blocks []Block) *result {
 	onPartial := s.onPartial
 	s.onPartial = nil // an attempt may be discarded

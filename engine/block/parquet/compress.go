@@ -51,7 +51,7 @@ type compressor struct {
 	huffman  huff0.Scratch
 	choices  map[section]choice
 	sample   int // bytes of a trial
-	gain     int // a more expensive method has to save one in so many bytes
+	gain     int // a more expensive method must save 1/gain of the size
 	frame    []byte
 	trial    []byte
 	err      error

@@ -77,8 +77,8 @@ func (v *Values) Keep(m Mark, bitmap []uint64) {
 	v.Rows, v.Count = v.Rows[:m.rows+kept], m.count+kept
 }
 
-// Pick is Keep for values after a position that belong to the rows [from, to), which v does not list yet. It lists those that
-// stay; with a nil bitmap all do.
+// Pick assigns the rows [from, to) to the values after a position. It drops the numbers or codes whose row is not in the
+// bitmap; a nil bitmap keeps all.
 func (v *Values) Pick(m Mark, bitmap []uint64, from, to int) {
 	if bitmap == nil || v.Plain.Len() > m.strings {
 		v.Rows = extend(v.Rows, to-from)

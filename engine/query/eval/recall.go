@@ -7,7 +7,7 @@ import (
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
-// recalled is a condition whose matching rows immutable segments keep for later queries. Users repeat conditions: they
+// recalled caches the matching rows of a condition in immutable segments. Users repeat conditions: they
 // refine a search, list the tags of its spans and draw their rate.
 type recalled struct {
 	Condition
@@ -30,7 +30,7 @@ func withRecall(c *comparison) Condition {
 	return c
 }
 
-// withJointRecall lets segments keep the result of a combination of conditions if they can keep that of each.
+// withJointRecall caches the result of && or || if every operand can be cached.
 func withJointRecall(all Condition, op traceql.Op, parts []Condition) Condition {
 	key := op.String()
 	for _, part := range parts {
