@@ -4,9 +4,9 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/bucket/s3"
 	"github.com/ringctl/ringctl/engine/generator/remotewrite"
 	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/engine/secret"
 	"github.com/ringctl/ringctl/engine/security"
 	"github.com/ringctl/ringctl/engine/spanlog"
 	"github.com/ringctl/ringctl/engine/tenant"
@@ -292,4 +292,4 @@ type RingAdminConfig struct {
 }
 
 // Secret is a string that prints as stars.
-type Secret = s3.Secret
+type Secret = secret.Secret

@@ -20,6 +20,7 @@ var layers = map[string]string{
 	// domain
 	"engine/trace":           "",
 	"engine/tenant":          "internal/yamltree",
+	"engine/secret":          "",
 	"engine/naming":          "",
 	"engine/metric":          "engine/naming",
 	"engine/security":        "",              // TLS for all listeners and clients
@@ -53,7 +54,7 @@ var layers = map[string]string{
 	"engine/kv/kvtest":   "engine/kv engine/ring engine/partition",
 	"engine/membership":  "engine/naming engine/metric engine/ring engine/partition engine/kv engine/ringapi engine/durable", // errors and audit records of the admin API
 	"engine/peer":        "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb" + queries,
-	"engine/spanlog":     "engine/tenant engine/trace engine/metric engine/ringapi engine/bucket/s3", // a secret of the configuration
+	"engine/spanlog":     "engine/tenant engine/trace engine/metric engine/ringapi engine/secret",
 	"engine/peer/peerpb": "",
 	// storage
 	"engine/durable":             "", // files that survive a power cut
@@ -62,10 +63,10 @@ var layers = map[string]string{
 	"engine/wal/waltest":         "engine/wal", // a disk that breaks on purpose
 	"engine/bucket":              "internal/clock",
 	"engine/bucket/local":        "engine/bucket engine/durable",
-	"engine/bucket/s3":           "engine/bucket",
+	"engine/bucket/s3":           "engine/secret engine/bucket",
 	"engine/bucket/rest":         "internal/clock engine/bucket",
 	"engine/bucket/gcs":          "engine/bucket engine/bucket/rest",
-	"engine/bucket/azure":        "engine/bucket engine/bucket/rest engine/bucket/s3", // a secret of the configuration
+	"engine/bucket/azure":        "engine/bucket engine/bucket/rest engine/secret",
 	"engine/bucket/buckettest":   "engine/bucket",
 	"engine/block":               "engine/panics engine/trace engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable",
 	"engine/block/parquet":       "", // Parquet pages and footers, no spans

@@ -17,11 +17,11 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"github.com/ringctl/ringctl/engine/bucket/s3"
+	"github.com/ringctl/ringctl/engine/secret"
 )
 
 // Secret is a string that prints as stars.
-type Secret = s3.Secret
+type Secret = secret.Secret
 
 // Config holds the keys of Tempo's ingest.kafka.
 type Config struct {
@@ -33,10 +33,10 @@ type Config struct {
 	WriteTimeout time.Duration `yaml:"write_timeout"`
 	Compression  string        `yaml:"compression"` // none, gzip, snappy, lz4, zstd
 
-	SASLMechanism string    `yaml:"sasl_mechanism"` // PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER
-	SASLUsername  string    `yaml:"sasl_username"`
-	SASLPassword  s3.Secret `yaml:"sasl_password"`
-	SASLTokenFile string    `yaml:"sasl_oauthbearer_token_file"` // read again for each connection
+	SASLMechanism string        `yaml:"sasl_mechanism"` // PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER
+	SASLUsername  string        `yaml:"sasl_username"`
+	SASLPassword  secret.Secret `yaml:"sasl_password"`
+	SASLTokenFile string        `yaml:"sasl_oauthbearer_token_file"` // read again for each connection
 
 	TLSEnabled    bool   `yaml:"tls_enabled"`
 	TLSCAPath     string `yaml:"tls_ca_path"`

@@ -20,7 +20,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/bucket/rest"
-	"github.com/ringctl/ringctl/engine/bucket/s3"
+	"github.com/ringctl/ringctl/engine/secret"
 )
 
 // Config configures the container and its credentials. Keys are named as in Tempo's
@@ -31,10 +31,10 @@ type Config struct {
 	Account   string `yaml:"storage_account_name"` // default: AZURE_STORAGE_ACCOUNT
 	// Key is the key of the account; default: AZURE_STORAGE_KEY. Without it, the process uses its federated token (workload
 	// identity) or the managed identity of its machine.
-	Key             s3.Secret `yaml:"storage_account_key"`
-	FederatedToken  bool      `yaml:"use_federated_token"`
-	ManagedIdentity bool      `yaml:"use_managed_identity"`
-	UserAssignedID  string    `yaml:"user_assigned_id"` // client ID of a managed identity
+	Key             secret.Secret `yaml:"storage_account_key"`
+	FederatedToken  bool          `yaml:"use_federated_token"`
+	ManagedIdentity bool          `yaml:"use_managed_identity"`
+	UserAssignedID  string        `yaml:"user_assigned_id"` // client ID of a managed identity
 	// Endpoint is the domain of the account, blob.core.windows.net by default. If it does not begin with "blob.", it is the
 	// host:port of an emulator.
 	Endpoint string `yaml:"endpoint_suffix"`

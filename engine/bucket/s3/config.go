@@ -6,11 +6,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"strings"
 
 	"github.com/minio/minio-go/v7/pkg/encrypt"
+
+	"github.com/ringctl/ringctl/engine/secret"
 )
 
 // Config configures the bucket and its credentials. Keys are named as in Tempo's
@@ -74,24 +75,7 @@ func (c *SSEConfig) encryption() (encrypt.ServerSide, error) {
 }
 
 // Secret is a string that is printed as asterisks.
-type Secret string
-
-// String returns asterisks.
-func (s Secret) String() string {
-	if s == "" {
-		return ""
-	}
-	return "********"
-}
-
-// GoString returns asterisks.
-func (s Secret) GoString() string { return s.String() }
-
-// LogValue returns asterisks.
-func (s Secret) LogValue() slog.Value { return slog.StringValue(s.String()) }
-
-// MarshalText returns asterisks, so that printed configurations hide the secret.
-func (s Secret) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
+type Secret = secret.Secret
 
 // Validate returns all mistakes in the configuration.
 func (c *Config) Validate() error {

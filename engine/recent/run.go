@@ -1,0 +1,120 @@
+package recent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+)
+
+// Run cuts, seals and uploads until ctx ends. It logs and counts errors and tries
+// again at the next tick. Call [Store.Flush] afterwards to leave no spans in the
+// log.
+func (s *Store) Run(ctx context.Context) error {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		s.uploadLoop(ctx)
+	}()
+	tick := time.NewTicker(s.cfg.Tick)
+	defer tick.Stop()
+	for ctx.Err() == nil {
+		select {
+		case <-ctx.Done():
+		case <-s.work:
+		case <-tick.C:
+		}
+		s.cutAndSeal(ctx)
+	}
+	<-done
+	return nil
+}
+
+// cutAndSeal cuts the heads that are due and seals what is cut.
+func (s *Store) cutAndSeal(ctx context.Context) {
+	for _, t := range s.allTenants() {
+		if ctx.Err() != nil {
+			return
+		}
+		if due, aged := s.isDue(t); due {
+			if err := s.cut(ctx, t, aged); err != nil {
+				s.logFailure("cut", t.id, err)
+				continue
+			}
+		}
+		if err := s.sealAll(t); err != nil {
+			s.logFailure("seal", t.id, err)
+		}
+		now := s.cfg.Now().UnixNano()
+		t.releaseIdleMemory(now, s.liveSince())
+		if t.isUnused(now) {
+			s.forgetTenant(t, now)
+		}
+	}
+	if err := s.releaseIdleWriter(s.cfg.Now().UnixNano()); err != nil {
+		s.logFailure("release", "", err)
+	}
+}
+
+// isUnused reports whether a tenant has no spans here and has sent none lately.
+func (t *tenantState) isUnused(now int64) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.head.rows == 0 && len(t.cuts) == 0 && len(t.blocks) == 0 && now-t.pushed > idleAfter
+}
+
+// forgetTenant drops the state of a tenant that is still unused.
+func (s *Store) forgetTenant(t *tenantState, now int64) {
+	s.cutting.Lock() // no push is about to use it
+	defer s.cutting.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if t.isUnused(now) {
+		delete(s.tenants, t.id)
+	}
+}
+
+// idleAfter releases memory that has not been used for so long, in ns.
+const idleAfter = int64(10 * time.Second)
+
+// releaseIdleMemory frees what a tenant without pushes keeps for its next spans,
+// and what is known of its traces once none is live.
+func (t *tenantState) releaseIdleMemory(now, since int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if now-t.pushed <= idleAfter || len(t.cuts) > 0 {
+		return
+	}
+	t.spareHead = nil
+	if t.head.rows == 0 && cap(t.head.trace) > 0 {
+		t.head, t.snapshotted = newHead(), nil
+	}
+	if t.pushed <= since {
+		t.earlier = liveTraces{}
+	}
+}
+
+func (s *Store) logFailure(step, tenantID string, err error) {
+	s.m.failed.WithLabelValues(step).Inc()
+	s.log.Warn("recent spans: "+step+" failed, will be tried again", "tenant", tenantID, "err", err)
+}
+
+// Flush turns all spans into blocks and uploads them.
+func (s *Store) Flush(ctx context.Context) error {
+	var errs []error
+	for _, t := range s.allTenants() {
+		t.mu.Lock()
+		rows := t.head.rows
+		t.mu.Unlock()
+		if rows > 0 {
+			if err := s.cut(ctx, t, false); err != nil {
+				errs = append(errs, fmt.Errorf("flush tenant %s: %w", t.id, err))
+				continue
+			}
+		}
+		if err := errors.Join(s.sealAll(t), s.uploadAll(ctx, t)); err != nil {
+			errs = append(errs, fmt.Errorf("flush tenant %s: %w", t.id, err))
+		}
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,32 @@
+package recent
+
+import "fmt"
+
+// trimLog removes the log segments whose spans are all in blocks.
+func (s *Store) trimLog() error {
+	s.cutting.RLock()
+	defer s.cutting.RUnlock()
+	if s.isClosed() {
+		return nil
+	}
+	if err := s.wal.RemoveBefore(s.oldestSegment()); err != nil {
+		return fmt.Errorf("trim log: %w", err)
+	}
+	return nil
+}
+
+// oldestSegment returns the first log segment with spans that are in no block.
+func (s *Store) oldestSegment() uint64 {
+	floor := s.segment.Load()
+	for _, t := range s.allTenants() {
+		t.mu.Lock()
+		if t.head.rows > 0 {
+			floor = min(floor, t.floor)
+		}
+		for _, c := range t.cuts {
+			floor = min(floor, c.floor)
+		}
+		t.mu.Unlock()
+	}
+	return floor
+}

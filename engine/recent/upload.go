@@ -1,0 +1,113 @@
+package recent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/durable"
+)
+
+func (s *Store) uploadLoop(ctx context.Context) {
+	tick := time.NewTicker(s.cfg.Tick)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-s.uploadNow:
+		case <-tick.C:
+		}
+		for _, t := range s.allTenants() {
+			if err := s.uploadAll(ctx, t); err != nil && ctx.Err() == nil {
+				s.logFailure("upload", t.id, err)
+			}
+			s.removeUploaded(t)
+		}
+	}
+}
+
+// uploadedName is the file that marks an uploaded block. Earlier releases look for
+// it too.
+const uploadedName = "shipped"
+
+// uploadAll uploads the tenant's blocks that are not in the bucket yet.
+func (s *Store) uploadAll(ctx context.Context, t *tenantState) error {
+	if s.cfg.Upload == nil {
+		return nil
+	}
+	s.uploadMu.Lock()
+	defer s.uploadMu.Unlock()
+	t.mu.Lock()
+	list := t.blocks
+	t.mu.Unlock()
+	for _, b := range list {
+		if !b.uploadedAt(t).IsZero() {
+			continue
+		}
+		dir, began := filepath.Join(s.blocksDir(), t.id, b.meta.ID), s.cfg.Now()
+		if err := s.cfg.Upload(ctx, t.id, dir, b.meta); err != nil {
+			return fmt.Errorf("upload block %s: %w", b.meta.ID, err)
+		}
+		if err := markUploaded(dir); err != nil {
+			return err
+		}
+		t.mu.Lock()
+		b.uploaded = s.cfg.Now()
+		t.mu.Unlock()
+		s.m.uploaded.Inc()
+		s.log.Info("uploaded block", "tenant", t.id, "block", b.meta.ID, "spans", b.meta.Spans, "bytes", b.meta.Bytes(),
+			"took", b.uploadedAt(t).Sub(began).Round(time.Millisecond))
+	}
+	return nil
+}
+
+func (b *localBlock) uploadedAt(t *tenantState) time.Time {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return b.uploaded
+}
+
+func markUploaded(dir string) error {
+	f, err := durable.Create(filepath.Join(dir, uploadedName))
+	if err != nil {
+		return fmt.Errorf("record uploaded block: %w", err)
+	}
+	if err := errors.Join(f.Sync(), f.Close()); err != nil {
+		return fmt.Errorf("record uploaded block: %w", err)
+	}
+	return durable.SyncDir(dir)
+}
+
+// grace delays the removal of a block's files after queries no longer use it.
+const grace = time.Minute
+
+// removeUploaded removes blocks that every querier finds in the bucket: first from
+// queries, later from the disk, and never before the log has dropped their spans.
+func (s *Store) removeUploaded(t *tenantState) {
+	now, floor := s.cfg.Now(), s.oldestSegment()
+	t.mu.Lock()
+	var keep, drop []*localBlock
+	for _, b := range t.blocks {
+		switch {
+		case b.uploaded.IsZero() || now.Sub(b.uploaded) < s.cfg.KeepLocal:
+		case b.hidden.IsZero():
+			b.hidden = now
+		case now.Sub(b.hidden) >= grace && floor >= b.after:
+			drop = append(drop, b)
+			continue
+		}
+		keep = append(keep, b)
+	}
+	t.blocks = keep
+	t.mu.Unlock()
+	for _, b := range drop {
+		s.cache.Forget(b.meta.ID)
+		if err := os.RemoveAll(filepath.Join(s.blocksDir(), t.id, b.meta.ID)); err != nil {
+			s.logFailure("tidy", t.id, err)
+		}
+	}
+}
