@@ -1,5 +1,4 @@
-// Package engine assembles tempod: it reads the configuration, creates the components of the chosen target, connects them,
-// and starts and stops them.
+// Package engine runs tempod, as a command or inside another program.
 //
 // Start with [Default], apply a file and flags, then call [Open] and [Engine.Run].
 //
@@ -17,5 +16,5 @@
 //	transport   kv, gossip, membership, peer
 //	storage     wal, bucket, block, recent, catalog, compactor
 //	components  receiver, distributor, replica, ingester, livestore, querier, frontend, backendworker, generator, ringadmin
-//	assembly    engine
+//	assembly    internal/cli → internal/assembly → internal/config → internal/tempoconfig
 package engine

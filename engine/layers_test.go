@@ -14,7 +14,7 @@ import (
 const module = "github.com/ringctl/ringctl/"
 
 // layers lists the packages of this module that each package may import. Domain packages import domain only;
-// transport and storage import domain; components import all three but not each other; only engine imports
+// transport and storage import domain; components import all three but not each other; only the assembly imports
 // components. Add a new import here with its reason.
 var layers = map[string]string{
 	// domain
@@ -101,7 +101,13 @@ var layers = map[string]string{
 	"engine/generator/forwarder":   "engine/metric" + domain,                               // spans from distributors to generators
 
 	// assembly
-	"engine":                  "*",
+	"engine":                      "engine/internal/cli engine/internal/assembly engine/internal/config",
+	"engine/internal/cli":         "engine/internal/assembly engine/internal/config engine/internal/tempoconfig engine/internal/memory engine/security engine/folderlock",
+	"engine/internal/assembly":    "*",
+	"engine/internal/config":      "*", // the settings of every package
+	"engine/internal/tempoconfig": "engine/tenant internal/yamltree",
+	"engine/internal/memory":      "",
+
 	"engine/enginetest":       "*",
 	"engine/ring/vectorcheck": "*",
 	"cmd/tempod":              "engine",

@@ -1,0 +1,84 @@
+package config
+
+import (
+	"net"
+	"strings"
+)
+
+// Clustered reports whether other processes can join this one: it runs only some components, shares a KV store, or has an
+// address to join or to bind.
+func (c *Config) Clustered() bool {
+	shared := func(s KVStoreConfig) bool { return s.Store == "consul" || s.Store == "etcd" }
+	return c.Target != TargetAll || len(c.Memberlist.JoinMembers) > 0 || len(c.Memberlist.BindAddr) > 0 ||
+		shared(c.Ingester.Lifecycler.Ring.KVStore) || shared(c.LiveStore.Ring.KVStore)
+}
+
+// ReplicationFactor returns the number of copies of each span on the replicated write path, if there are as many ingesters.
+func (c *Config) ReplicationFactor() int {
+	switch n := c.Ingester.Lifecycler.Ring.ReplicationFactor; {
+	case !c.Clustered():
+		return 1
+	case n > 0:
+		return n
+	default:
+		return 3
+	}
+}
+
+// autoHost is the host of listeners that follow [Config.ListenHost].
+const autoHost = "auto"
+
+// APIHost returns the host of the HTTP API without a configured one. As in Tempo, a process with a configuration file listens on
+// all interfaces.
+func (c *Config) APIHost() string {
+	if c.file != "" && !c.Clustered() {
+		return ""
+	}
+	return c.ListenHost()
+}
+
+// ListenHost returns the host of other listeners without a configured one: loopback for a process that is alone or that only processes
+// on the same machine can join, otherwise all interfaces.
+func (c *Config) ListenHost() string {
+	if !c.Clustered() {
+		return "127.0.0.1"
+	}
+	for _, a := range c.Memberlist.BindAddr {
+		if ip := net.ParseIP(a); ip != nil && ip.IsLoopback() {
+			return a
+		}
+	}
+	return ""
+}
+
+// listenAddress returns the address of a receiver's endpoint.
+func (c *Config) listenAddress(endpoint string) string {
+	if port, ok := strings.CutPrefix(endpoint, autoHost+":"); ok {
+		return net.JoinHostPort(c.ListenHost(), port)
+	}
+	return endpoint
+}
+
+// Has reports whether the process runs a target.
+func (c *Config) Has(target string) bool {
+	for t := range strings.SplitSeq(c.Target, ",") {
+		if t = strings.TrimSpace(t); t == target || t == TargetAll {
+			return true
+		}
+	}
+	return false
+}
+
+// UsesKafka reports whether the Kafka write path is configured, at least for some tenants.
+func (c *Config) UsesKafka() bool {
+	return c.Ingest.Kafka.Address != "" || c.Distributor.WritePath == PathKafka || c.Overrides.Defaults.Ingestion.WritePath == PathKafka
+}
+
+// File returns the path from which the configuration was read, or "".
+func (c *Config) File() string { return c.file }
+
+// Warnings returns a line for each setting that was read under another name or has no effect.
+func (c *Config) Warnings() []string { return c.warnings }
+
+// Warn adds a line to the warnings of c.
+func Warn(c *Config, line string) { c.warnings = append(c.warnings, line) }

@@ -1,0 +1,29 @@
+package config
+
+import (
+	"fmt"
+	"time"
+)
+
+// Values of metrics_generator.ring_mode.
+const (
+	RingModePartition = "partition"
+	RingModeGenerator = "generator"
+)
+
+func (p *problems) generator(c GeneratorConfig) {
+	const key = "metrics_generator."
+	p.check(c.Registry.CollectionInterval >= time.Second, key+"registry.collection_interval is %s; at least 1s", c.Registry.CollectionInterval)
+	p.check(c.Registry.StaleDuration > c.Registry.CollectionInterval, key+"registry.stale_duration (%s) must be longer than collection_interval (%s)", c.Registry.StaleDuration, c.Registry.CollectionInterval)
+	p.check(c.Registry.MaxLabelValueLength >= 0, key+"registry.max_label_value_length is %d; 0 for no limit, or more", c.Registry.MaxLabelValueLength)
+	p.oneOf(key+"ring_mode", c.RingMode, "", RingModePartition, RingModeGenerator)
+	p.check(c.Storage.Path != "", key+"storage.path is empty")
+	p.check(c.Storage.MaxQueueBytes >= 1<<20, key+"storage.remote_write_max_queue_bytes is %d; at least 1 MiB", c.Storage.MaxQueueBytes)
+	p.check(c.MaxQueueBytes >= 1<<20, key+"max_queue_bytes is %d; at least 1 MiB", c.MaxQueueBytes)
+	for i := range c.Storage.RemoteWrite {
+		if err := c.Storage.RemoteWrite[i].Validate(); err != nil {
+			*p = append(*p, fmt.Errorf(key+"storage.remote_write[%d]: %w", i, err))
+		}
+	}
+	c.Processor.Validate(func(name, format string, args ...any) { p.check(false, key+"processor."+name+": "+format, args...) })
+}

@@ -1,0 +1,65 @@
+package tempoconfig_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/ringctl/ringctl/engine/internal/config"
+	"github.com/ringctl/ringctl/engine/internal/tempoconfig"
+	"github.com/ringctl/ringctl/internal/script"
+)
+
+// The output of a configuration is its warnings, its mistakes, and the values of the keys that the command names.
+func TestTempoConfig(t *testing.T) {
+	script.Run(t, "testdata/*.txt", func(*testing.T) func([]string) string {
+		return func(args []string) string {
+			c := config.Default(config.TargetAll, "data")
+			c.Instance.ID = "node-1"
+			err := config.Parse(&c, []byte(args[len(args)-1]))
+			if err == nil {
+				err = c.Validate()
+			}
+			out := append([]string(nil), c.Warnings()...)
+			if err != nil {
+				out = append(out, "error: "+err.Error())
+			}
+			text := c.String()
+			for _, key := range args[1 : len(args)-1] {
+				for line := range strings.Lines(text) {
+					if strings.HasPrefix(strings.TrimSpace(line), key+":") {
+						out = append(out, strings.TrimSpace(line))
+					}
+				}
+			}
+			return strings.Join(out, "\n")
+		}
+	})
+}
+
+// Every name that a key of Tempo is read as exists, and no key is both ignored and known.
+func TestTempoKeysAreCurrent(t *testing.T) {
+	for _, names := range tempoconfig.RenamedKeys {
+		text := ""
+		for i, key := range strings.Split(names[1], ".") {
+			text += strings.Repeat(" ", i) + key + ":\n"
+		}
+		if err := config.Parse(&config.Config{}, []byte(text)); err != nil {
+			t.Errorf("%s: %v", names[0], err)
+		}
+	}
+	for _, group := range tempoconfig.IgnoredKeys.Keys() {
+		for key := range strings.FieldsSeq(group) {
+			if key[0] == '.' {
+				continue
+			}
+			text := ""
+			for i, k := range strings.Split(key, ".") {
+				text += strings.Repeat(" ", i) + k + ":\n"
+			}
+			c := config.Config{}
+			if err := config.Parse(&c, []byte(text)); err != nil || len(c.Warnings()) != 1 {
+				t.Errorf("%s: %v, warnings %q", key, err, c.Warnings())
+			}
+		}
+	}
+}

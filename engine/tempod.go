@@ -1,0 +1,28 @@
+package engine
+
+import (
+	"context"
+	"io"
+	"log/slog"
+
+	"github.com/ringctl/ringctl/engine/internal/assembly"
+	"github.com/ringctl/ringctl/engine/internal/cli"
+)
+
+// Engine is one tempod process. Create it with [Open], then call its method Run.
+type Engine = assembly.Engine
+
+// BuildInfo is the response of /api/status/buildinfo.
+type BuildInfo = assembly.BuildInfo
+
+// Open binds every port, opens the storage, and connects the components of the configured target.
+// Nothing is served before Run. When it fails, or ctx ends first, it closes what it has opened.
+func Open(ctx context.Context, cfg Config, log *slog.Logger) (*Engine, error) {
+	return assembly.Open(ctx, cfg, log, assembly.Process{Build: buildInfo()})
+}
+
+// Main runs the tempod command until ctx ends and returns the exit code. The ready
+// line goes to stdout, logs and errors to stderr.
+func Main(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	return cli.Main(ctx, buildInfo(), args, stdout, stderr)
+}
