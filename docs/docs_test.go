@@ -176,7 +176,7 @@ func TestConfigurationsAreAccepted(t *testing.T) {
 	seen := 0
 	for path, text := range documents(t) {
 		for _, m := range block.FindAllStringSubmatch(text, -1) {
-			if m[1] != "yaml" || !slices.Contains([]string{"configuration.md", "../deploy/systemd/README.md"}, filepath.ToSlash(path)) {
+			if m[1] != "yaml" || !strings.HasPrefix(path, "configuration") && !strings.Contains(path, "systemd") {
 				continue
 			}
 			seen++

@@ -12,13 +12,13 @@ import (
 	"testing"
 )
 
-// TestDocumentedCluster runs the commands that docs/configuration.md shows for a cluster of three nodes, on other loopback
+// TestDocumentedCluster runs the commands that docs/configuration/cluster.md shows for a cluster of three nodes, on other loopback
 // addresses. Every node accepts spans as soon as it is ready, and finds those of the others.
 func TestDocumentedCluster(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs several loopback addresses")
 	}
-	text, err := os.ReadFile("../../docs/configuration.md")
+	text, err := os.ReadFile("../../docs/configuration/cluster.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,7 +26,7 @@ func TestDocumentedCluster(t *testing.T) {
 	_, section, _ = strings.Cut(section, "```sh\n")
 	script, _, ok := strings.Cut(section, "```")
 	if !ok {
-		t.Fatal("docs/configuration.md has no commands for a cluster")
+		t.Fatal("docs/configuration/cluster.md has no commands for a cluster")
 	}
 	network := fmt.Sprintf("127.%d.%d.", 1+rand.IntN(250), rand.IntN(250))
 	script = strings.NewReplacer("127.0.0.", network, " &\n", ` & pids="$pids $!"`+"\n").Replace(script)
