@@ -1,0 +1,121 @@
+package rangecache
+
+import (
+	"cmp"
+	"context"
+	"runtime"
+	"slices"
+)
+
+const (
+	// joinGap is the most unwanted bytes that are read to save a request.
+	joinGap = 256 << 10
+	// maxJoined bounds a joined range: its transfer takes about as long as a round trip.
+	maxJoined = 3 << 20
+)
+
+// Planned is a range with the step of a query that needs it.
+type Planned struct {
+	Range
+	Step int
+}
+
+// Plan requests ranges ahead of the steps that need them. One plan holds at most half of
+// [Config.AheadBytes]. Ranges of the current step are requested regardless, because the query
+// would read them anyway. A Plan is not safe for concurrent use.
+type Plan struct {
+	r       *Reader
+	waiting []request // by first step
+	held    []request
+	bytes   int64 // of held
+}
+
+// request is a joined range.
+type request struct {
+	Range
+	first, last int     // steps that need it
+	extent      *extent // set while it is held
+}
+
+// NewPlan returns an empty plan. The caller closes it.
+func (r *Reader) NewPlan() *Plan { return &Plan{r: r} }
+
+// Add joins the ranges that are not cached and adds them to the plan. It reorders the slice.
+func (p *Plan) Add(ranges []Planned) {
+	ranges = slices.DeleteFunc(ranges, func(x Planned) bool { return x.size() <= 0 || p.r.Has(x.Range) })
+	p.waiting = append(p.waiting, join(ranges)...)
+	slices.SortStableFunc(p.waiting, func(a, b request) int { return cmp.Compare(a.first, b.first) })
+}
+
+func join(ranges []Planned) (out []request) {
+	slices.SortFunc(ranges, func(a, b Planned) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Start, b.Start))
+	})
+	for _, x := range ranges {
+		if len(out) == 0 || !out[len(out)-1].absorb(x) {
+			out = append(out, request{Range: x.Range, first: x.Step, last: x.Step})
+		}
+	}
+	return out
+}
+
+// absorb extends the request by a later range if that is worthwhile. Only pages are joined with
+// their neighbours: other ranges keep the bounds by which remote caches know them.
+func (q *request) absorb(x Planned) bool {
+	near := x.Role == Page && x.Start-q.End <= joinGap && x.End-q.Start <= maxJoined
+	if x.Name != q.Name || x.Role != q.Role || !near && x.End > q.End {
+		return false
+	}
+	q.End, q.first, q.last = max(q.End, x.End), min(q.first, x.Step), max(q.last, x.Step)
+	return true
+}
+
+// Reach releases the ranges of earlier steps, and requests as many of the next ones as fit.
+func (p *Plan) Reach(ctx context.Context, step int) {
+	oldest := step - 2*runtime.GOMAXPROCS(0) // other threads may be at the steps since then
+	p.releaseIf(func(q *request) bool { return q.last < oldest || q.last < step && q.extent.finished() })
+	for ; len(p.waiting) > 0; p.waiting = p.waiting[1:] {
+		q := p.waiting[0]
+		switch {
+		case q.last < oldest:
+			continue
+		case p.fits(q.size()):
+		case q.first > step:
+			return
+		default:
+			q.last = step
+		}
+		q.extent = p.r.acquire(ctx, q.Range)
+		p.held = append(p.held, q)
+		p.account(q.size())
+	}
+}
+
+// Close releases all ranges, and cancels the requests that no other query waits for.
+func (p *Plan) Close() {
+	p.waiting = nil
+	p.releaseIf(func(*request) bool { return true })
+}
+
+func (p *Plan) fits(n int64) bool {
+	return p.bytes+n <= p.r.cfg.AheadBytes/2 && p.r.ahead.Load()+n <= p.r.cfg.AheadBytes
+}
+
+func (p *Plan) account(n int64) {
+	p.bytes += n
+	p.r.ahead.Add(n)
+}
+
+func (p *Plan) releaseIf(passed func(*request) bool) {
+	kept := p.held[:0]
+	for i := range p.held {
+		if q := &p.held[i]; passed(q) {
+			p.r.release(q.extent)
+			p.account(-q.size())
+		} else {
+			kept = append(kept, *q)
+		}
+	}
+	clear(p.held[len(kept):])
+	p.held = kept
+}

@@ -1,0 +1,160 @@
+package readplan
+
+import (
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/traceql"
+)
+
+// Needs lists what a loop reads of each segment.
+type Needs struct {
+	Columns    []Column
+	Traces     bool // Segment.Traces or Segment.Find
+	Tables     bool // Segment.Table
+	Attributes bool // all attributes of spans
+	Spans      bool // Segment.Spans
+	// IDs restricts the plan to the segments that may have one of these traces, in ascending order.
+	IDs []trace.ID
+}
+
+// Column names the columns that Segment.Columns returns.
+type Column struct {
+	Scope columnar.Scope
+	Key   string
+	// Equals is set if the column is only read where its bloom filter has this string.
+	Equals []byte
+}
+
+// Clone returns a copy to which needs can be added.
+func (n Needs) Clone() Needs {
+	n.Columns = slices.Clip(n.Columns)
+	return n
+}
+
+// Add adds columns.
+func (n *Needs) Add(scope columnar.Scope, keys ...string) {
+	for _, key := range keys {
+		n.Columns = append(n.Columns, Column{Scope: scope, Key: key})
+	}
+}
+
+// AddSummaries adds the times and the root of traces.
+func (n *Needs) AddSummaries() {
+	n.Add(columnar.ScopeTrace,
+		columnar.KeyTraceStart, columnar.KeyTraceEnd, columnar.KeyTraceRootName, columnar.KeyTraceRootService)
+}
+
+// AddStage adds what the evaluation of a pipeline or one of its stages reads.
+func (n *Needs) AddStage(stage traceql.Stage) {
+	switch x := stage.(type) {
+	case *traceql.Pipeline:
+		for _, inner := range x.Stages {
+			n.AddStage(inner)
+		}
+	case *traceql.Filter:
+		n.AddExpr(x.Expr)
+	case *traceql.SpansetOp:
+		if n.Traces = true; x.Op.Structural() {
+			n.addTree()
+		}
+		n.AddStage(x.Left)
+		n.AddStage(x.Right)
+	case *traceql.Select: // only results show these attributes
+	default:
+		n.Traces = true
+		traceql.WalkFields(&traceql.Pipeline{Stages: []traceql.Stage{x}}, func(f traceql.Field) {
+			if a, ok := f.(*traceql.Attr); ok {
+				n.AddAttr(a)
+			}
+		})
+	}
+}
+
+// AddExpr adds what the evaluation of an expression reads.
+func (n *Needs) AddExpr(f traceql.Field) {
+	switch x := f.(type) {
+	case *traceql.Attr:
+		n.AddAttr(x)
+	case *traceql.Unary:
+		n.AddExpr(x.Expr)
+	case *traceql.Binary:
+		a, isAttr := x.Left.(*traceql.Attr)
+		lit, isLit := x.Right.(*traceql.Lit)
+		if isAttr && isLit && !a.Parent && x.Op == traceql.OpEq && lit.Value.Type == traceql.TypeString {
+			n.addAttr(a, []byte(lit.Value.Str))
+			return
+		}
+		n.AddExpr(x.Left)
+		n.AddExpr(x.Right)
+	}
+}
+
+// AddAttr adds the columns of an attribute or intrinsic.
+func (n *Needs) AddAttr(a *traceql.Attr) { n.addAttr(a, nil) }
+
+func (n *Needs) addAttr(a *traceql.Attr, equals []byte) {
+	if a.Parent {
+		n.addTree()
+	}
+	if a.Intrinsic != traceql.NotIntrinsic {
+		n.addIntrinsic(a.Intrinsic)
+		return
+	}
+	if a.Scope == traceql.ScopeSpan || a.Scope == traceql.ScopeNone {
+		n.Columns = append(n.Columns, Column{columnar.ScopeSpan, a.Name, equals})
+	}
+	switch a.Scope {
+	case traceql.ScopeResource, traceql.ScopeNone:
+		n.addTable(columnar.KeyResource)
+	case traceql.ScopeInstrumentation:
+		n.addTable(columnar.KeyScope)
+	case traceql.ScopeEvent:
+		n.Add(columnar.ScopeIntrinsic, columnar.KeyEvents)
+	case traceql.ScopeLink:
+		n.Add(columnar.ScopeIntrinsic, columnar.KeyLinks)
+	}
+}
+
+var intrinsicKeys = map[traceql.Intrinsic][]string{
+	traceql.Duration:            {columnar.KeyDuration},
+	traceql.Name:                {columnar.KeyName},
+	traceql.Status:              {columnar.KeyStatus},
+	traceql.StatusMessage:       {columnar.KeyStatusMessage},
+	traceql.Kind:                {columnar.KeyKind},
+	traceql.SpanID:              {columnar.KeySpanID},
+	traceql.ParentID:            {columnar.KeyParentID},
+	traceql.NestedSetLeft:       {columnar.KeyNestedLeft},
+	traceql.NestedSetRight:      {columnar.KeyNestedRight},
+	traceql.NestedSetParent:     {columnar.KeyNestedParent},
+	traceql.EventName:           {columnar.KeyEvents},
+	traceql.EventTimeSinceStart: {columnar.KeyEvents, columnar.KeyStart},
+	traceql.LinkTraceID:         {columnar.KeyLinks},
+	traceql.LinkSpanID:          {columnar.KeyLinks},
+}
+
+func (n *Needs) addIntrinsic(i traceql.Intrinsic) {
+	switch i {
+	case traceql.TraceID:
+		n.Traces = true
+	case traceql.TraceDuration, traceql.TraceRootName, traceql.TraceRootService:
+		n.AddSummaries()
+	case traceql.InstrumentationName, traceql.InstrumentationVersion:
+		n.addTable(columnar.KeyScope)
+	case traceql.ChildCount, traceql.ParentSpan:
+		n.addTree()
+	default:
+		n.Add(columnar.ScopeIntrinsic, intrinsicKeys[i]...)
+	}
+}
+
+func (n *Needs) addTable(key string) {
+	n.Tables = true
+	n.Add(columnar.ScopeIntrinsic, key)
+}
+
+func (n *Needs) addTree() {
+	n.Traces = true
+	n.Add(columnar.ScopeIntrinsic, columnar.KeyNestedLeft, columnar.KeyNestedRight, columnar.KeyNestedParent)
+}

@@ -1,0 +1,98 @@
+// Package readplan lets a query announce which columns of which segments it is going to read.
+//
+// A loop over segments calls [Begin] and reads with the returned context. The plan costs nothing
+// until one of its columns is missing in the caches. Storage with slow requests then fetches the
+// columns of the following segments in parallel. A plan never changes a result: a read that it
+// lacks only waits for a request of its own.
+package readplan
+
+import (
+	"context"
+	"sync"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+)
+
+// Pace tells how certain the reads of a plan are.
+type Pace uint8
+
+// The paces.
+const (
+	// All reads every segment.
+	All Pace = iota
+	// UntilDone reads the segments in order, and may stop after any of them.
+	UntilDone
+	// OnMatch reads only the segments in which a filter finds something.
+	OnMatch
+)
+
+// Step is a segment that a loop reads.
+type Step struct {
+	Segment columnar.Segment
+	Rows    columnar.Bitmap // nil: all
+}
+
+// Plan describes the reads of one loop. It is safe for concurrent use.
+type Plan struct {
+	Needs
+	Pace  Pace
+	Outer *Plan // of the enclosing loop; may be nil
+
+	steps   func() []Step
+	mu      sync.Mutex
+	fetcher Fetcher // nil until Start
+}
+
+// Fetcher is the state of the storage that carries out a plan.
+type Fetcher interface{ Close() }
+
+type planKey struct{}
+
+// Begin returns a context with a plan. steps lists the segments in the order of the loop; it is
+// called at most once, during a read on any goroutine. Call end after the last read.
+func Begin(ctx context.Context, pace Pace, needs Needs, steps func() []Step) (_ context.Context, end func()) {
+	p := &Plan{Needs: needs, Pace: pace, Outer: From(ctx), steps: steps}
+	return context.WithValue(ctx, planKey{}, p), func() {
+		if f := p.Started(); f != nil {
+			f.Close()
+		}
+	}
+}
+
+// From returns the innermost plan of ctx, or nil.
+func From(ctx context.Context) *Plan {
+	p, _ := ctx.Value(planKey{}).(*Plan)
+	return p
+}
+
+// Without returns a context without plans.
+func Without(ctx context.Context) context.Context { return context.WithValue(ctx, planKey{}, nil) }
+
+// Start returns the fetcher of the plan, creating it on first use.
+func (p *Plan) Start(create func([]Step) Fetcher) Fetcher {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.fetcher == nil {
+		p.fetcher = create(p.steps())
+	}
+	return p.fetcher
+}
+
+// Started returns the fetcher of the plan, or nil.
+func (p *Plan) Started() Fetcher {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.fetcher
+}
+
+// EverySegment returns the steps of a loop over whole sources.
+func EverySegment(sources ...columnar.Source) func() []Step {
+	return func() (steps []Step) {
+		for _, source := range sources {
+			for _, s := range source.Segments() {
+				steps = append(steps, Step{Segment: s})
+			}
+		}
+		return steps
+	}
+}
