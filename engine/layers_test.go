@@ -34,14 +34,14 @@ var layers = map[string]string{
 	"engine/columnar":        "engine/trace",
 	"engine/query/budget":    "", // memory of queries
 	"engine/query/eval":      "engine/trace engine/traceql engine/columnar engine/query/budget",
-	"engine/query/dedup":     "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval",
-	"engine/query/search":    "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup",
-	"engine/query/metrics":   "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup",
-	"engine/query/tags":      "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup",
+	"engine/query/dedup":     "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/internal/readplan",
+	"engine/query/search":    "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/readplan",
+	"engine/query/metrics":   "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/readplan",
+	"engine/query/tags":      "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/readplan",
 	"engine/query":           "engine/trace engine/traceql engine/query/dedup engine/query/search engine/query/metrics engine/query/tags",
-	"engine/query/executor":  "engine/trace engine/panics engine/columnar" + queries,  // runs a request on several goroutines
-	"engine/query/querytest": "engine/columnar engine/trace engine/traceql" + queries, // reference implementation
-	"engine/ring/ringtest":   "engine/ring internal/script",                           // scripts and generated rings
+	"engine/query/executor":  "engine/trace engine/panics engine/columnar engine/internal/readplan" + queries, // runs a request on several goroutines
+	"engine/query/querytest": "engine/columnar engine/trace engine/traceql" + queries,                         // reference implementation
+	"engine/ring/ringtest":   "engine/ring internal/script",                                                   // scripts and generated rings
 	"engine/ringapi":         "internal/humanize engine/ring engine/partition",
 	// transport
 	"engine/gossip":      "internal/clock engine/security engine/naming engine/metric engine/gossip/wire",
@@ -53,7 +53,7 @@ var layers = map[string]string{
 	"engine/kv/etcdkv":   "internal/clock engine/kv",
 	"engine/kv/kvtest":   "engine/kv engine/ring engine/partition",
 	"engine/membership":  "engine/naming engine/metric engine/ring engine/partition engine/kv engine/ringapi engine/durable", // errors and audit records of the admin API
-	"engine/peer":        "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb" + queries,
+	"engine/peer":        "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb engine/internal/querycost" + queries,
 	"engine/spanlog":     "engine/tenant engine/trace engine/metric engine/ringapi engine/secret",
 	"engine/peer/peerpb": "",
 	// storage
@@ -63,21 +63,28 @@ var layers = map[string]string{
 	"engine/wal/waltest":         "engine/wal", // a disk that breaks on purpose
 	"engine/bucket":              "internal/clock",
 	"engine/bucket/local":        "engine/bucket engine/durable",
-	"engine/bucket/s3":           "engine/secret engine/bucket",
-	"engine/bucket/rest":         "internal/clock engine/bucket",
+	"engine/bucket/s3":           "engine/secret engine/bucket engine/internal/bucketio",
+	"engine/bucket/rest":         "internal/clock engine/bucket engine/internal/bucketio",
 	"engine/bucket/gcs":          "engine/bucket engine/bucket/rest",
-	"engine/bucket/azure":        "engine/bucket engine/bucket/rest engine/secret",
+	"engine/bucket/azure":        "engine/bucket engine/bucket/rest engine/secret engine/internal/bucketio",
 	"engine/bucket/buckettest":   "engine/bucket",
-	"engine/block":               "engine/panics engine/trace engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable",
+	"engine/block":               "engine/panics engine/trace engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable engine/internal/readplan engine/internal/rangecache",
 	"engine/block/parquet":       "", // Parquet pages and footers, no spans
 	"engine/recent":              "engine/metric engine/trace engine/tenant engine/columnar engine/wal engine/block engine/block/parquet engine/bucket engine/bucket/local engine/durable",
 	"engine/traceindex":          "engine/bucket engine/trace", // which blocks may contain a trace
-	"engine/catalog":             "internal/clock engine/traceindex engine/panics engine/metric engine/tenant engine/bucket engine/block engine/bucket/local engine/columnar engine/trace engine/tempoblock",
+	"engine/catalog":             "internal/clock engine/traceindex engine/panics engine/metric engine/tenant engine/bucket engine/block engine/bucket/local engine/columnar engine/trace engine/tempoblock engine/internal/rangecache",
 	"engine/catalog/catalogtest": "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/recent engine/trace" + queries, // buckets that fail on purpose
 	"engine/compactor":           "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock",
 
 	"engine/tempoblock":           "engine/durable engine/trace engine/bucket engine/bucket/local engine/block engine/columnar engine/recent", // blocks of Grafana Tempo
 	"engine/tempoblock/tempotest": "engine/trace engine/bucket engine/block",
+
+	"engine/internal/querycost":   "",                                            // requests of one query
+	"engine/internal/rendezvous":  "",                                            // owners without a ring
+	"engine/internal/readplan":    "engine/columnar engine/trace engine/traceql", // what a query is going to read
+	"engine/internal/bucketio":    "internal/clock engine/bucket engine/metric engine/panics engine/internal/querycost",
+	"engine/internal/rangecache":  "engine/bucket engine/folderlock engine/metric engine/panics",
+	"engine/internal/remotecache": "internal/clock engine/metric engine/secret engine/security engine/gossip engine/internal/rendezvous",
 	// components
 	"engine/receiver":            "engine/auth engine/connlimit engine/metric engine/panics engine/receiver/translator engine/spanlog" + domain,
 	"engine/receiver/translator": "", // spans of Jaeger and Zipkin to OTLP
@@ -87,9 +94,9 @@ var layers = map[string]string{
 	"engine/blockbuilder":        "engine/metric" + domain + transport + storage,
 	"engine/livestore":           domain + " internal/clock engine/replica engine/recent engine/block engine/spanlog",
 	"engine/querier":             domain + transport + storage,
-	"engine/frontend":            domain + transport + " engine/catalog engine/block engine/frontend/tempopb",
+	"engine/frontend":            domain + transport + " engine/catalog engine/block engine/frontend/tempopb engine/internal/querycost engine/internal/rendezvous",
 	"engine/frontend/tempopb":    "", // Tempo's messages
-	"engine/backendworker":       domain + transport + storage,
+	"engine/backendworker":       domain + transport + storage + " engine/internal/readplan",
 	"engine/ringadmin":           domain + transport + " engine/durable", // the audit file
 	"engine/overridesapi":        "engine/tenant engine/bucket",
 	"engine/mcpserver":           "engine/traceql engine/metric docs",
