@@ -133,7 +133,7 @@ func chooseIndexed(now time.Time, visible []*block.Meta, groups []traceGroup, ru
 		}
 	}
 	for _, m := range visible {
-		if left[m.ID] != nil && (m.Spans >= rules.MaxSpans/2 || now.Sub(m.End) > 2*rules.Window) {
+		if left[m.ID] != nil && (m.Spans >= rules.MaxSpans/2 || now.Sub(m.Latest()) > 2*rules.Window) {
 			members = append(members, m)
 		}
 	}

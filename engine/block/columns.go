@@ -126,6 +126,8 @@ type Columns struct {
 	Excluded []bool
 	// Start is the start time of each span in Unix nanoseconds.
 	Start []int64
+	// Content is the hash of each span. If it is nil, Seal computes it.
+	Content []trace.Content
 	// Fixed holds the fixed columns that each span has by itself: span and parent id,
 	// duration, name, kind, status, status message, trace state, flags, resource,
 	// scope, dropped counts, events, links, extra and overflow. Parent ids are set for

@@ -8,8 +8,10 @@ import (
 // derivedColumns computes what follows from whole traces: nested sets and per-trace
 // summaries, in the order of the output rows.
 type derivedColumns struct {
-	nester columnar.Nester
-	kinds  []uint8
+	nester  columnar.Nester
+	kinds   []uint8
+	spans   []spanInfo         // of the trace being added
+	service func(i int) uint32 // of spans[i]
 
 	// One entry per span, in the order of add. A trace starts at its base.
 	left, right, parent []int32
@@ -50,6 +52,7 @@ type spanInfo struct {
 	start, duration int64
 	kind, status    uint32
 	name, service   uint32
+	content         trace.Content // in a merge, of spans whose id and kind occur twice
 }
 
 // add computes the next trace. Its spans are sorted by start and become the output
@@ -72,7 +75,10 @@ func (f *derivedColumns) add(id trace.ID, row int, spans []spanInfo) {
 		}
 	}
 	f.n += n
-	f.nester.Nest(f.ids[base:f.n], f.parents[base:f.n], f.kinds, f.left[base:f.n], f.right[base:f.n], f.parent[base:f.n])
+	if f.spans = spans; f.service == nil {
+		f.service = func(i int) uint32 { return f.spans[i].service }
+	}
+	f.nester.NestServices(f.ids[base:f.n], f.parents[base:f.n], f.kinds, f.service, f.left[base:f.n], f.right[base:f.n], f.parent[base:f.n])
 	f.traces = append(f.traces, t)
 }
 

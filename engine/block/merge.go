@@ -30,7 +30,7 @@ type MergeOptions struct {
 
 // Merge merges blocks of one tenant into a block in the new local folder dir. On
 // error it removes dir. It merges columns without decoding spans. Of spans with the
-// same trace, span id and kind only one is kept, and the nested sets of traces that
+// same trace, span id, kind and content only one is kept, and the nested sets of traces that
 // were in several inputs are computed again. The inputs should have a small cache,
 // because nothing in them is read twice on purpose.
 func (w *Writer) Merge(ctx context.Context, dir string, inputs []*Block, o MergeOptions) (*Meta, error) {
@@ -44,10 +44,11 @@ func (w *Writer) Merge(ctx context.Context, dir string, inputs []*Block, o Merge
 	for _, in := range inputs {
 		meta.Level = max(meta.Level, in.meta.Level+1)
 		meta.Replaces = append(meta.Replaces, in.meta.ID)
-		if in.meta.Received.After(meta.Received) {
-			meta.Received = in.meta.Received
+		if received := cmp.Or(in.meta.Received, in.meta.Latest()); received.After(meta.Received) {
+			meta.Received = received
 		}
 	}
+	meta.Ranges = mergedRanges(inputs)
 	out, err := w.create(dir, meta)
 	if err != nil {
 		return nil, err
@@ -77,6 +78,8 @@ type merger struct {
 	promoter    promoter
 	fields      FieldSet
 	vector      columnar.Vector
+	copies      int // spans dropped so far
+	contentLeaf int // column number; 0: the output has none
 }
 
 // mergeInput is a cursor over the traces of one input block.
@@ -245,6 +248,9 @@ func (m *merger) writeStripe(rows int) error {
 		if err := w.stripe.put(FixedColumns+i, m.out.pq.Leaf(FixedColumns+i), c); err != nil {
 			return err
 		}
+	}
+	if err := m.mergeContent(rows); err != nil {
+		return err
 	}
 	w.derived.countErrors(&m.out.meta)
 	return m.out.addGroups(&w.stripe, w.derived.groups(cuts))

@@ -142,6 +142,9 @@ func (m *merger) joinTraces(joins []joinedTrace) (int, error) {
 			members[p] = list
 		}
 	}
+	if err := m.readContents(joins, members); err != nil {
+		return 0, err
+	}
 	return m.assignRows(joins, members), nil
 }
 
@@ -171,7 +174,8 @@ func (m *merger) assignRows(joins []joinedTrace, members map[*source]*joinedSpan
 			list := members[c.source].from(c.from)
 			for r := c.from; r < c.to; r++ {
 				s := &list[r-c.from]
-				if !tw.add(s.id, s.kind) {
+				if !tw.add(s.id, s.kind, s.content) {
+					m.copies++
 					c.source.rowMap[r] = dropped
 					continue
 				}

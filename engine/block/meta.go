@@ -53,6 +53,8 @@ type Meta struct {
 	// Start is the earliest start of a span, End the latest end.
 	Start time.Time `json:"start"`
 	End   time.Time `json:"end"`
+	// Ranges are the parts of [Start, End] that have spans, ascending. It is empty if there are no long gaps.
+	Ranges []TimeRange `json:"time_ranges,omitempty"`
 	// Created is the time at which the block was written.
 	Created time.Time `json:"created"`
 	// Received is the time at which the last span reached a replica or block-builder, zero if unknown.

@@ -30,6 +30,10 @@ func (w *Writer) Seal(dir string, c *Columns, o SealOptions) (*Meta, error) {
 }
 
 func (w *Writer) seal(out *output, c *Columns) (*Meta, error) {
+	c, err := c.withContent()
+	if err != nil {
+		return nil, err
+	}
 	tables := newTables(c.Resources, c.Scopes)
 	services, serviceDict := tables.services()
 	w.sorter.sort(c)
@@ -48,6 +52,10 @@ func (w *Writer) seal(out *output, c *Columns) (*Meta, error) {
 	if err := w.sealAttrs(out, c, rows); err != nil {
 		return nil, err
 	}
+	if err := w.sealContent(out, c, rows); err != nil {
+		return nil, err
+	}
+	out.meta.Ranges = spanRanges(c, w.sorter.rowMap)
 	if err := out.addGroups(&w.stripe, w.derived.groups(cuts)); err != nil {
 		return nil, err
 	}

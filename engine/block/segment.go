@@ -151,6 +151,11 @@ func (s *segment) Columns(dst []columnar.Column, scope columnar.Scope, key strin
 		}
 		return append(dst, &columnReader{s: s, n: i.leaf, t: i.t, form: i.form})
 	}
+	if scope == columnar.ScopeIntrinsic && key == columnar.KeyContent {
+		if n, ok := s.contentLeaf(); ok {
+			return append(dst, &columnReader{s: s, n: n, t: columnar.Int})
+		}
+	}
 	if scope != columnar.ScopeSpan {
 		return dst
 	}

@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
+
+	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // sorter determines the order of rows in a block: by trace id, then start, then
-// arrival. Of spans with the same trace, span id and kind only the first is kept.
+// arrival. Of spans with the same trace, span id, kind and content only the first is kept.
 type sorter struct {
 	rank   []uint32 // rank of each trace by id
 	byRank []uint32 // trace of each rank
@@ -91,7 +93,7 @@ func (s *sorter) layout(c *Columns, f *derivedColumns, service []uint32) int {
 		s.seen.begin(len(rows))
 		first := out
 		for _, r := range rows {
-			if !s.seen.add(uint64(span[r]), kind[r]) {
+			if !s.seen.add(uint64(span[r]), kind[r], c.Content[r]) {
 				s.rowMap[r] = dropped
 				continue
 			}
@@ -105,7 +107,7 @@ func (s *sorter) layout(c *Columns, f *derivedColumns, service []uint32) int {
 	return out
 }
 
-// spanSet detects spans of one trace with the same id and kind. Starting a new
+// spanSet detects spans of one trace with the same id, kind and content. Starting a new
 // trace takes constant time: entries of earlier rounds are ignored.
 type spanSet struct {
 	slots []spanKey
@@ -113,9 +115,10 @@ type spanSet struct {
 }
 
 type spanKey struct {
-	id    uint64
-	kind  uint32
-	round uint32
+	id      uint64
+	kind    uint32
+	content trace.Content
+	round   uint32
 }
 
 // begin empties the set and makes room for n spans.
@@ -135,15 +138,15 @@ func (t *spanSet) begin(n int) {
 }
 
 // add inserts a span and reports whether it was absent.
-func (t *spanSet) add(id uint64, kind uint32) bool {
+func (t *spanSet) add(id uint64, kind uint32, content trace.Content) bool {
 	mask := uint64(len(t.slots) - 1)
-	for at := (id + uint64(kind)) * 0x9E3779B97F4A7C15 >> 20 & mask; ; at = (at + 1) & mask {
+	for at := (id + uint64(kind+content)) * 0x9E3779B97F4A7C15 >> 20 & mask; ; at = (at + 1) & mask {
 		s := &t.slots[at]
 		if s.round != t.round {
-			*s = spanKey{id, kind, t.round}
+			*s = spanKey{id, kind, content, t.round}
 			return true
 		}
-		if s.id == id && s.kind == kind {
+		if s.id == id && s.kind == kind && s.content == content {
 			return false
 		}
 	}

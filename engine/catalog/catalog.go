@@ -190,13 +190,17 @@ func (c *Catalog) Tenants() []string { return slices.Sorted(maps.Keys(c.snapshot
 func (c *Catalog) Blocks(tenantID string) []*block.Meta { return c.snapshot.Load().blocks[tenantID] }
 
 // Overlapping returns the visible blocks with spans in [start, end], in Unix
-// nanoseconds. An end of 0 means no upper bound.
+// nanoseconds. An end of 0 means no upper bound. See [block.Meta.Within].
 func (c *Catalog) Overlapping(tenantID string, start, end int64) []*block.Meta {
 	var out []*block.Meta
+	narrowed := false
 	for _, m := range c.Blocks(tenantID) {
-		if m.End.UnixNano() >= start && (end == 0 || m.Start.UnixNano() <= end) {
-			out = append(out, m)
+		if part := m.Within(start, end); part != nil {
+			out, narrowed = append(out, part), narrowed || part != m
 		}
+	}
+	if narrowed {
+		sortNewest(out)
 	}
 	return out
 }

@@ -1,5 +1,7 @@
 package columnar
 
+import "slices"
+
 // OTLP span kinds that [Nester] distinguishes.
 const (
 	kindServer = 2
@@ -13,6 +15,8 @@ const (
 //   - A span whose parent is not in the trace is an orphan: parent 0 (unknown). It starts a tree of its own.
 //   - If a client and a server span share an id (Zipkin), the server's parent is the client, and the children of the
 //     id are children of the server.
+//   - If several servers share an id, a child belongs to the last one of its own service that precedes it, else to
+//     the first one of its service, else to the first one. This needs [Nester.NestServices].
 //   - Of other spans with the same id, the first is the parent of the children.
 //   - Spans on or below a cycle of parents have left = right = parent = 0 and are related to nothing.
 //   - Numbers start at 1: first the roots, then the orphans, children in the order of the input (start time).
@@ -22,14 +26,28 @@ type Nester struct {
 	slots             []uint32 // hash table with open addressing: index+1 of the span that owns an id
 	up, child, next   []int32  // tree links as indexes; -1: none
 	stack             []int32
-	shared            map[uint64]int32 // the client, by id shared with a server
+	shared            map[uint64]int32      // the client, by id shared with a server
+	servers           map[serverKey][]int32 // ascending; only of ids that several servers share
+	service           func(i int) uint32    // may be nil
 	ids               []uint64
 	left, right, outp []int32
 	n                 int32
 }
 
+type serverKey struct {
+	id      uint64
+	service uint32
+}
+
 // Nest numbers one trace. The slices are parallel; it writes left, right and parent.
 func (n *Nester) Nest(ids, parents []uint64, kinds []uint8, left, right, parent []int32) {
+	n.NestServices(ids, parents, kinds, nil, left, right, parent)
+}
+
+// NestServices is Nest with a function that numbers the service of span i. It calls the function only in traces in
+// which several servers share an id.
+func (n *Nester) NestServices(ids, parents []uint64, kinds []uint8, service func(i int) uint32, left, right, parent []int32) {
+	n.service = service
 	m := len(ids)
 	n.ids, n.left, n.right, n.outp, n.n = ids, left, right, parent, 0
 	n.index(ids, kinds)
@@ -58,6 +76,7 @@ func (n *Nester) index(ids []uint64, kinds []uint8) {
 	n.slots = sized(n.slots, size)
 	clear(n.slots)
 	clear(n.shared)
+	clear(n.servers)
 	for i, id := range ids {
 		at := n.slot(id)
 		owner := n.slots[at]
@@ -69,7 +88,21 @@ func (n *Nester) index(ids []uint64, kinds []uint8) {
 			n.share(id, int32(owner-1))
 		case kinds[i] == kindClient && kinds[owner-1] == kindServer:
 			n.share(id, int32(i))
+		case kinds[i] == kindServer && kinds[owner-1] == kindServer && n.service != nil:
+			n.addServer(int32(owner - 1))
+			n.addServer(int32(i))
 		}
+	}
+}
+
+// addServer notes a server that shares its id with another one, once.
+func (n *Nester) addServer(i int32) {
+	if n.servers == nil {
+		n.servers = map[serverKey][]int32{}
+	}
+	key := serverKey{n.ids[i], n.service(int(i))}
+	if list := n.servers[key]; len(list) == 0 || list[len(list)-1] < i {
+		n.servers[key] = append(list, i)
 	}
 }
 
@@ -116,6 +149,12 @@ func (n *Nester) parentOf(i int, parent uint64, kinds []uint8) int32 {
 	}
 	if parent == 0 {
 		return -1
+	}
+	if len(n.servers) > 0 {
+		if list := n.servers[serverKey{parent, n.service(i)}]; len(list) > 0 {
+			before, _ := slices.BinarySearch(list, int32(i))
+			return list[max(before-1, 0)]
+		}
 	}
 	if owner := n.slots[n.slot(parent)]; owner != 0 {
 		return int32(owner - 1)

@@ -117,6 +117,7 @@ const (
 	KeyScope         = "scope"         // Int as direct codes: entry of Table(ScopeInstrumentation)
 	KeyEvents        = "events"        // Bytes: the span's events fields, each with tag and length; null = none
 	KeyLinks         = "links"         // Bytes: the span's links fields, each with tag and length; null = none
+	KeyContent       = "content"       // Int: trace.Content in the low 32 bits; optional, null = not stored; see Contents
 	KeyNestedLeft    = "nestedLeft"    // Int as direct codes; optional; see Nest
 	KeyNestedRight   = "nestedRight"   // Int as direct codes; optional
 	KeyNestedParent  = "nestedParent"  // Int as direct codes; optional; -1 = root, 0 = parent not here

@@ -163,7 +163,7 @@ func Plan(now time.Time, all []*block.Meta, cfg Config) []Job {
 // just leaving the active time, so that no two workers put its blocks into
 // different groups.
 func groupOf(now time.Time, m *block.Meta, cfg *Config) (group, bool) {
-	w, edge := windowOf(m.End, cfg), windowOf(now.Add(-cfg.Active), cfg)
+	w, edge := windowOf(m.Latest(), cfg), windowOf(now.Add(-cfg.Active), cfg)
 	switch tempo := m.Format != ""; {
 	case w == edge || tempo && !cfg.ConvertTempo:
 		return group{}, false
@@ -183,7 +183,7 @@ func windowOf(t time.Time, cfg *Config) int64 {
 }
 
 func isExpired(now time.Time, m *block.Meta, cfg *Config) bool {
-	return cfg.Retention > 0 && m.End.Before(now.Add(-cfg.Retention))
+	return cfg.Retention > 0 && m.Latest().Before(now.Add(-cfg.Retention))
 }
 
 // minInputs returns the smallest number of blocks that are merged. A Tempo block is

@@ -30,7 +30,7 @@ func traceMessage(t *search.Trace, padID bool) *tempopb.TraceSearchMetadata {
 	if !padID {
 		id = string(appendShortHex(nil, t.ID[:]))
 	}
-	m := &tempopb.TraceSearchMetadata{TraceID: id, RootServiceName: noRoot, StartTimeUnixNano: uint64(t.Start), DurationMs: uint32(max(0, t.End-t.Start) / 1e6)}
+	m := &tempopb.TraceSearchMetadata{TraceID: id, RootServiceName: noRoot, StartTimeUnixNano: uint64(max(t.Start, 0)), DurationMs: durationMs(t)}
 	if t.HasRoot {
 		m.RootServiceName, m.RootTraceName = validText(t.RootService), validText(t.RootName)
 	}
@@ -40,7 +40,7 @@ func traceMessage(t *search.Trace, padID bool) *tempopb.TraceSearchMetadata {
 		for k := range set.Spans {
 			span := &set.Spans[k]
 			out.Spans = append(out.Spans, &tempopb.Span{SpanID: hex.EncodeToString(span.ID[:]), Name: validText(span.Name),
-				StartTimeUnixNano: uint64(span.Start), DurationNanos: uint64(span.Duration), Attributes: keyValues(span.Attrs)})
+				StartTimeUnixNano: uint64(max(span.Start, 0)), DurationNanos: uint64(span.Duration), Attributes: keyValues(span.Attrs)})
 		}
 		m.SpanSets = append(m.SpanSets, out)
 	}

@@ -2,6 +2,7 @@ package frontend
 
 import (
 	"encoding/hex"
+	"math"
 	"net/http"
 	"strconv"
 
@@ -105,9 +106,9 @@ func appendTraceResult(b []byte, t *search.Trace, padID bool) []byte {
 	if name != "" {
 		b = appendString(append(b, `,"rootTraceName":`...), name)
 	}
-	b = appendNumber(b, `,"startTimeUnixNano":"`, t.Start)
-	if ms := (t.End - t.Start) / 1e6; ms > 0 {
-		b = strconv.AppendInt(append(b, `,"durationMs":`...), ms, 10)
+	b = appendNumber(b, `,"startTimeUnixNano":"`, max(t.Start, 0))
+	if ms := durationMs(t); ms > 0 {
+		b = strconv.AppendInt(append(b, `,"durationMs":`...), int64(ms), 10)
 	}
 	if len(t.Sets) > 0 {
 		b = append(b, `,"spanSet":`...)
@@ -122,6 +123,14 @@ func appendTraceResult(b []byte, t *search.Trace, padID bool) []byte {
 		b = append(b, ']')
 	}
 	return append(appendServices(b, t.Services), '}')
+}
+
+// durationMs returns the duration of a trace in the 32 bits of Tempo's API, 0 if the trace has no start.
+func durationMs(t *search.Trace) uint32 {
+	if t.Start <= 0 || t.End < t.Start {
+		return 0
+	}
+	return uint32(min((t.End-t.Start)/1e6, math.MaxUint32))
 }
 
 func appendServices(b []byte, services []search.ServiceStats) []byte {
@@ -156,7 +165,7 @@ func appendSpanSet(b []byte, set *search.SpanSet) []byte {
 		if span.Name != "" {
 			b = appendString(append(b, `,"name":`...), span.Name)
 		}
-		b = appendNumber(b, `,"startTimeUnixNano":"`, span.Start)
+		b = appendNumber(b, `,"startTimeUnixNano":"`, max(span.Start, 0))
 		b = appendNumber(b, `,"durationNanos":"`, span.Duration)
 		b = append(appendAttributes(b, span.Attrs), '}')
 	}

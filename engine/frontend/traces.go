@@ -25,9 +25,13 @@ func (s *session) findTrace(r *http.Request) (*result, error) {
 	return s.run(query.Request{TraceID: &id}, w)
 }
 
-// completeTrace adds the empty messages that strict clients expect.
+// completeTrace adds the empty messages that strict clients expect, and separates spans that share an ID.
 func (s *session) completeTrace(otlp []byte) ([]byte, error) {
 	if err := s.responseMemory().reserve(2 * len(otlp)); err != nil {
+		return nil, err
+	}
+	otlp, err := separateSharedIDs(otlp)
+	if err != nil {
 		return nil, err
 	}
 	return trace.AppendComplete(make([]byte, 0, len(otlp)+len(otlp)/16), otlp)

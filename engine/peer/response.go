@@ -165,7 +165,7 @@ func encodeSearchResult(r *search.Result) *peerpb.SearchResult {
 			m.Sets[k] = encodeSpanSet(&t.Sets[k])
 		}
 		for k, s := range t.Services {
-			m.Services[k] = &peerpb.ServiceStats{Name: []byte(s.Name), Spans: int64(s.Spans), Errors: int64(s.Errors), Keys: s.Keys}
+			m.Services[k] = &peerpb.ServiceStats{Name: []byte(s.Name), Spans: int64(s.Spans), Errors: int64(s.Errors), Keys: s.Keys, Contents: s.Contents}
 		}
 		out.Traces[i] = m
 	}
@@ -173,7 +173,7 @@ func encodeSearchResult(r *search.Result) *peerpb.SearchResult {
 }
 
 func encodeSpanSet(s *search.SpanSet) *peerpb.SpanSet {
-	out := &peerpb.SpanSet{Matched: int64(s.Matched), Keys: s.Keys, Attributes: encodeAttributes(s.Attrs), Spans: make([]*peerpb.SpanResult, len(s.Spans))}
+	out := &peerpb.SpanSet{Matched: int64(s.Matched), Keys: s.Keys, Contents: s.Contents, Attributes: encodeAttributes(s.Attrs), Spans: make([]*peerpb.SpanResult, len(s.Spans))}
 	for i := range s.Spans {
 		sp := &s.Spans[i]
 		out.Spans[i] = &peerpb.SpanResult{Id: binary.BigEndian.Uint64(sp.ID[:]), Name: []byte(sp.Name), Start: sp.Start, Duration: sp.Duration, Attributes: encodeAttributes(sp.Attrs)}
@@ -197,14 +197,14 @@ func decodeSearchResult(m *peerpb.SearchResult) (*search.Result, error) {
 			r.Sets[k] = decodeSpanSet(s, all)
 		}
 		for k, s := range t.GetServices() {
-			r.Services[k] = search.ServiceStats{Name: all.of(s.GetName()), Spans: int(s.GetSpans()), Errors: int(s.GetErrors()), Keys: s.GetKeys()}
+			r.Services[k] = search.ServiceStats{Name: all.of(s.GetName()), Spans: int(s.GetSpans()), Errors: int(s.GetErrors()), Keys: s.GetKeys(), Contents: s.GetContents()}
 		}
 	}
 	return out, nil
 }
 
 func decodeSpanSet(s *peerpb.SpanSet, all names) search.SpanSet {
-	out := search.SpanSet{Matched: int(s.GetMatched()), Keys: s.GetKeys(), Attrs: decodeAttributes(s.GetAttributes(), all), Spans: list[search.Span](len(s.GetSpans()))}
+	out := search.SpanSet{Matched: int(s.GetMatched()), Keys: s.GetKeys(), Contents: s.GetContents(), Attrs: decodeAttributes(s.GetAttributes(), all), Spans: list[search.Span](len(s.GetSpans()))}
 	for i, sp := range s.GetSpans() {
 		binary.BigEndian.PutUint64(out.Spans[i].ID[:], sp.GetId())
 		out.Spans[i] = search.Span{ID: out.Spans[i].ID, Name: all.of(sp.GetName()), Start: sp.GetStart(), Duration: sp.GetDuration(), Attrs: decodeAttributes(sp.GetAttributes(), all)}

@@ -15,9 +15,37 @@ import (
 
 // Replicas of the same spans compare what they hold by the keys of spans.
 
-// SpanKey returns a number that identifies a span among those of its tenant, the same on every replica.
+// SpanKey returns a number for the IDs and the kind of a span, the same on every replica. Different spans may share
+// it; see [Store.Keys].
 func SpanKey(id trace.ID, span, kind int64) uint64 {
 	return mix(traceKey(id) ^ mix(uint64(span)+uint64(kind)*0x9E3779B97F4A7C15))
+}
+
+// contentKey returns a number that identifies a span, from its [SpanKey].
+func contentKey(key uint64, c trace.Content) uint64 { return mix(key + uint64(c)) }
+
+// Keys lists and finds the spans of a store by one kind of key.
+type Keys struct {
+	store     *Store
+	byContent bool
+}
+
+// Keys returns the spans by keys that cover their content, or by [SpanKey] for replicas that know no others.
+func (s *Store) Keys(byContent bool) Keys { return Keys{s, byContent} }
+
+// SpanKeys is [Keys.SpanKeys] by [SpanKey].
+func (s *Store) SpanKeys(ctx context.Context, tenantID string, since time.Time, wanted func(trace.ID) bool, part, parts uint64) ([]uint64, error) {
+	return s.Keys(false).SpanKeys(ctx, tenantID, since, wanted, part, parts)
+}
+
+// RemoveHeld is [Keys.RemoveHeld] by [SpanKey].
+func (s *Store) RemoveHeld(ctx context.Context, tenantID string, since time.Time, keys map[uint64]struct{}) error {
+	return s.Keys(false).RemoveHeld(ctx, tenantID, since, keys)
+}
+
+// SpansWithKeys is [Keys.SpansWithKeys] by [SpanKey].
+func (s *Store) SpansWithKeys(ctx context.Context, tenantID string, since time.Time, keys map[uint64]struct{}, limit int) ([]byte, error) {
+	return s.Keys(false).SpansWithKeys(ctx, tenantID, since, keys, limit)
 }
 
 func traceKey(id trace.ID) uint64 {
@@ -37,8 +65,9 @@ func mix(h uint64) uint64 {
 
 // Arrival sums up the spans of one trace that a push stored.
 type Arrival struct {
-	Trace trace.ID
-	Keys  uint64 // the sum of the spans' keys
+	Trace       trace.ID
+	Keys        uint64 // the sum of the spans' keys
+	ContentKeys uint64 // the sum of the keys that cover their content
 }
 
 // appendArrivals appends the arrivals of the rows from first on.
@@ -49,7 +78,9 @@ func (h *head) appendArrivals(dst []Arrival, first int) []Arrival {
 			last, key = no, traceKey(h.ids[no])
 			dst = append(dst, Arrival{Trace: h.ids[no]})
 		}
-		dst[len(dst)-1].Keys += mix(key ^ mix(uint64(h.span[row])+uint64(h.kind[row])*0x9E3779B97F4A7C15))
+		a, span := &dst[len(dst)-1], mix(key^mix(uint64(h.span[row])+uint64(h.kind[row])*0x9E3779B97F4A7C15))
+		a.Keys += span
+		a.ContentKeys += contentKey(span, h.content[row])
 	}
 	return dst
 }
@@ -121,6 +152,30 @@ func (s *Store) segmentsSince(tenantID string, since time.Time) []arrived {
 	return out
 }
 
+// contents returns the content of each row.
+func (a arrived) contents(ctx context.Context) ([]trace.Content, error) {
+	if head, ok := a.Segment.(*segment); ok {
+		return head.cols.Content, nil
+	}
+	rows := make([]uint32, a.Info().Rows)
+	for i := range rows {
+		rows[i] = uint32(i)
+	}
+	return columnar.Contents(ctx, a.Segment, rows)
+}
+
+// each is eachSpan with the keys of k.
+func (k Keys) each(ctx context.Context, a arrived, wanted func(trace.ID) bool, visit func(row uint32, key uint64) bool) error {
+	if !k.byContent {
+		return eachSpan(ctx, a, wanted, visit)
+	}
+	contents, err := a.contents(ctx)
+	if err != nil {
+		return fmt.Errorf("compare replicas: %w", err)
+	}
+	return eachSpan(ctx, a, wanted, func(row uint32, key uint64) bool { return visit(row, contentKey(key, contents[row])) })
+}
+
 // eachSpan visits the spans of the traces that wanted accepts, until visit returns false.
 func eachSpan(ctx context.Context, a arrived, wanted func(trace.ID) bool, visit func(row uint32, key uint64) bool) error {
 	if head, ok := a.Segment.(*segment); ok {
@@ -173,13 +228,13 @@ func (s *segment) eachSpan(first int, wanted func(trace.ID) bool, visit func(row
 
 // SpanKeys returns the keys of the spans that arrived since a time, and perhaps of some before, of the traces that wanted
 // accepts. Spans that every querier reads from the bucket are left out. Of several parts it returns one, numbered from 0.
-func (s *Store) SpanKeys(ctx context.Context, tenantID string, since time.Time, wanted func(trace.ID) bool, part, parts uint64) ([]uint64, error) {
+func (k Keys) SpanKeys(ctx context.Context, tenantID string, since time.Time, wanted func(trace.ID) bool, part, parts uint64) ([]uint64, error) {
 	var out []uint64
-	for _, seg := range s.segmentsSince(tenantID, since) {
+	for _, seg := range k.store.segmentsSince(tenantID, since) {
 		if seg.outdated && seg.first == 0 {
 			return nil, ErrOutdated
 		}
-		err := eachSpan(ctx, seg, wanted, func(_ uint32, key uint64) bool {
+		err := k.each(ctx, seg, wanted, func(_ uint32, key uint64) bool {
 			if key%parts == part {
 				out = append(out, key)
 			}
@@ -202,12 +257,12 @@ func (s *Store) SpansSince(tenantID string, since time.Time) int {
 }
 
 // RemoveHeld removes the keys of the spans that the store holds, of those that arrived since a time.
-func (s *Store) RemoveHeld(ctx context.Context, tenantID string, since time.Time, keys map[uint64]struct{}) error {
-	for _, seg := range s.segmentsSince(tenantID, since) {
+func (k Keys) RemoveHeld(ctx context.Context, tenantID string, since time.Time, keys map[uint64]struct{}) error {
+	for _, seg := range k.store.segmentsSince(tenantID, since) {
 		if len(keys) == 0 {
 			return nil
 		}
-		err := eachSpan(ctx, seg, nil, func(_ uint32, key uint64) bool {
+		err := k.each(ctx, seg, nil, func(_ uint32, key uint64) bool {
 			delete(keys, key)
 			return len(keys) > 0
 		})
@@ -219,12 +274,12 @@ func (s *Store) RemoveHeld(ctx context.Context, tenantID string, since time.Time
 }
 
 // SpansWithKeys returns the spans with these keys that arrived since a time, as OTLP bytes. It stops after about limit bytes.
-func (s *Store) SpansWithKeys(ctx context.Context, tenantID string, since time.Time, keys map[uint64]struct{}, limit int) ([]byte, error) {
+func (k Keys) SpansWithKeys(ctx context.Context, tenantID string, since time.Time, keys map[uint64]struct{}, limit int) ([]byte, error) {
 	var out trace.Builder
-	for _, seg := range s.segmentsSince(tenantID, since) {
+	for _, seg := range k.store.segmentsSince(tenantID, since) {
 		var rows []uint32
 		size, spanBytes := 0, int(seg.Info().Bytes)/max(1, seg.Info().Rows)
-		err := eachSpan(ctx, seg, nil, func(row uint32, key uint64) bool {
+		err := k.each(ctx, seg, nil, func(row uint32, key uint64) bool {
 			if _, ok := keys[key]; ok {
 				delete(keys, key)
 				rows = append(rows, row)

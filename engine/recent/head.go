@@ -43,6 +43,7 @@ type head struct {
 
 	start, duration, span, parent []int64
 	kind, status, resource, scope []uint32
+	content                       []trace.Content
 	name                          column
 	message, state                column
 	flags, droppedA, droppedE     column
@@ -62,6 +63,7 @@ type head struct {
 	}
 
 	resources, scopes groups
+	origins           []trace.Origin // by resource, without a scope
 
 	walker  walker
 	bytes   int // of values, about
@@ -129,7 +131,7 @@ func (h *head) reset() {
 	for _, s := range []*[]int64{&h.start, &h.duration, &h.span, &h.parent} {
 		*s = (*s)[:0]
 	}
-	for _, s := range []*[]uint32{&h.kind, &h.status, &h.resource, &h.scope, &h.over.rows, &h.over.lens, &h.over.keys, &h.over.values, &h.over.counts} {
+	for _, s := range []*[]uint32{&h.content, &h.kind, &h.status, &h.resource, &h.scope, &h.over.rows, &h.over.lens, &h.over.keys, &h.over.values, &h.over.counts} {
 		*s = (*s)[:0]
 	}
 	for _, c := range []*column{&h.name, &h.message, &h.state, &h.flags, &h.droppedA, &h.droppedE, &h.droppedL, &h.events, &h.links, &h.extra} {
@@ -154,6 +156,7 @@ func (h *head) reset() {
 	}
 	h.first.follower = nil
 	h.resources.reset()
+	h.origins = h.origins[:0]
 	h.scopes.reset()
 }
 
@@ -184,6 +187,7 @@ func (g *groups) code(in *trace.Group) uint32 {
 type walker struct {
 	h        *head
 	span     trace.Span
+	origin   trace.Origin
 	now      int64
 	rejected int
 	resource uint32
@@ -195,12 +199,19 @@ type walker struct {
 // Resource implements trace.Visitor.
 func (w *walker) Resource(g *trace.Group) error {
 	w.resource = w.h.resources.code(g)
+	if int(w.resource) == len(w.h.origins) {
+		var o trace.Origin
+		o.SetResource(g.Raw)
+		w.h.origins = append(w.h.origins, o)
+	}
+	w.origin = w.h.origins[w.resource]
 	return nil
 }
 
 // Scope implements trace.Visitor.
 func (w *walker) Scope(g *trace.Group) error {
 	w.scope = w.h.scopes.code(g)
+	w.origin.SetScope(g.Raw)
 	return nil
 }
 
@@ -250,6 +261,7 @@ func (h *head) append(w *walker, s *trace.Span) {
 	h.duration = append(h.duration, int64(s.End-s.Start))
 	h.kind, h.status = append(h.kind, uint32(s.Kind)), append(h.status, uint32(s.StatusCode))
 	h.resource, h.scope = append(h.resource, w.resource), append(h.scope, w.scope)
+	h.content = append(h.content, w.origin.Content(s))
 	if s.NotUTF8 {
 		h.repair(s)
 	}
@@ -543,7 +555,7 @@ func appendField(dst []byte, field int, v []byte) []byte {
 // snapshot returns the columns as they are now. They stay so while the head grows,
 // until reset.
 func (h *head) snapshot() *block.Columns {
-	c := &block.Columns{Rows: h.rows, Trace: capped(h.trace), IDs: capped(h.ids), Start: capped(h.start),
+	c := &block.Columns{Rows: h.rows, Trace: capped(h.trace), IDs: capped(h.ids), Start: capped(h.start), Content: capped(h.content),
 		Resources: capped(h.resources.list), Scopes: capped(h.scopes.list)}
 	f := &c.Fixed
 	f[block.ColSpanID].Ints, f[block.ColParentID].Ints = capped(h.span), capped(h.parent)

@@ -118,6 +118,8 @@ func (s *segment) intrinsic(key string) (*block.Column, columnar.Type) {
 		return &f[block.ColParentID], columnar.Int
 	case columnar.KeyStart:
 		return &block.Column{Ints: s.cols.Start}, columnar.Int
+	case columnar.KeyContent:
+		return &block.Column{Codes: s.cols.Content}, columnar.Int
 	case columnar.KeyDuration:
 		return &f[block.ColDuration], columnar.Int
 	case columnar.KeyName:

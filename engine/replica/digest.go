@@ -41,7 +41,7 @@ type tenantDigest struct {
 type cell struct {
 	period         int64
 	first, changed int64
-	sums           []uint64 // of the keys of spans, by replica
+	sums           []keySums // by replica
 }
 
 // owners maps tokens to the numbers of the other replicas that hold them.
@@ -66,9 +66,10 @@ func (d *digests) add(tenantID string, received time.Time, arrivals []recent.Arr
 	for _, a := range arrivals {
 		for _, n := range t.owners.of(trace.Token(tenantID, a.Trace)) {
 			for int(n) >= len(c.sums) {
-				c.sums = append(c.sums, 0)
+				c.sums = append(c.sums, keySums{})
 			}
-			c.sums[n] += a.Keys
+			c.sums[n].ids += a.Keys
+			c.sums[n].contents += a.ContentKeys
 		}
 	}
 }
@@ -131,14 +132,14 @@ func (t *tenantDigest) cell(number, now int64) *cell {
 }
 
 // reply sums up for another replica what changed since a time.
-func (d *digests) reply(replica string, since int64, recentTenants func() []string) *peerpb.DigestResponse {
+func (d *digests) reply(replica string, since int64, byContent bool, recentTenants func() []string) *peerpb.DigestResponse {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	now := d.now().UnixNano()
 	for id := range d.tenants {
 		d.tenant(id, d.placement.Of(id), now)
 	}
-	out := &peerpb.DigestResponse{Now: now, From: max(d.from, now-int64(retention))}
+	out := &peerpb.DigestResponse{ByContent: byContent, Now: now, From: max(d.from, now-int64(retention))}
 	if since < out.From {
 		for _, id := range recentTenants() {
 			out.Tenants = append(out.Tenants, &peerpb.TenantDigest{Tenant: id})
@@ -152,8 +153,8 @@ func (d *digests) reply(replica string, since int64, recentTenants func() []stri
 	for id, t := range d.tenants {
 		reply := &peerpb.TenantDigest{Tenant: id}
 		for _, c := range t.cells {
-			if c.changed >= since && n < len(c.sums) && c.sums[n] != 0 {
-				reply.Period, reply.First, reply.Sum = append(reply.Period, c.period), append(reply.First, c.first), append(reply.Sum, c.sums[n])
+			if c.changed >= since && n < len(c.sums) && c.sums[n] != (keySums{}) {
+				reply.Period, reply.First, reply.Sum = append(reply.Period, c.period), append(reply.First, c.first), append(reply.Sum, c.sums[n].of(byContent))
 			}
 		}
 		if len(reply.Period) > 0 {
@@ -165,7 +166,7 @@ func (d *digests) reply(replica string, since int64, recentTenants func() []stri
 
 // compare finds the cells in which another replica has other spans than this one. It leaves out those that the other one
 // began after settled. lacks is the earliest time from which spans may be missing here, 0 for none.
-func (d *digests) compare(replica string, theirs *peerpb.TenantDigest, settled int64) (lacks int64) {
+func (d *digests) compare(replica string, theirs *peerpb.TenantDigest, byContent bool, settled int64) (lacks int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	n, t := int(d.number(replica)), d.tenants[theirs.GetTenant()]
@@ -173,17 +174,17 @@ func (d *digests) compare(replica string, theirs *peerpb.TenantDigest, settled i
 		if i >= len(theirs.GetPeriod()) || i >= len(theirs.GetSum()) || first > settled || lacks != 0 && lacks <= first {
 			continue
 		}
-		if t == nil || t.sum(theirs.GetPeriod()[i], n) != theirs.GetSum()[i] {
+		if t == nil || t.sum(theirs.GetPeriod()[i], n).of(byContent) != theirs.GetSum()[i] {
 			lacks = first
 		}
 	}
 	return lacks
 }
 
-func (t *tenantDigest) sum(number int64, replica int) uint64 {
+func (t *tenantDigest) sum(number int64, replica int) keySums {
 	at, found := slices.BinarySearchFunc(t.cells, number, func(c *cell, n int64) int { return int(c.period - n) })
 	if !found || replica >= len(t.cells[at].sums) {
-		return 0
+		return keySums{}
 	}
 	return t.cells[at].sums[replica]
 }

@@ -255,7 +255,7 @@ func call[Request, Reply proto.Message](ctx context.Context, l *link, timeout ti
 
 // compare notes the tenants of which another replica has had spans for longer than settle that are not here.
 func (r *Reconciler) compare(ctx context.Context, l *link, settle time.Duration) error {
-	req := &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID, Since: l.verified, Owners: r.owners()}
+	req := &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID, Since: l.verified, Owners: r.owners(), ByContent: r.hasContentKeys()}
 	d, err := call(ctx, l, digestTimeout, r.peers.Digest, req)
 	if err != nil {
 		return err
@@ -271,7 +271,7 @@ func (r *Reconciler) compare(ctx context.Context, l *link, settle time.Duration)
 	for _, t := range d.GetTenants() {
 		lacks := l.verified
 		if l.verified >= d.GetFrom() {
-			lacks = r.digests.compare(l.id, t, settled)
+			lacks = r.digests.compare(l.id, t, d.GetByContent(), settled)
 			for _, first := range t.GetFirst() {
 				if first > settled {
 					next = min(next, first-1)
@@ -329,7 +329,7 @@ func (r *Reconciler) copyGained(ctx context.Context, l *link) error {
 // copyMissing copies the spans of a tenant that another replica has had since a time and this one has not.
 func (r *Reconciler) copyMissing(ctx context.Context, l *link, tenantID string, since int64, tokens []ring.TokenRange) error {
 	defer l.copying.Store(false)
-	req := &peerpb.KeysRequest{Role: r.cfg.Role, Tenant: tenantID, Since: since, Parts: 1}
+	req := &peerpb.KeysRequest{Role: r.cfg.Role, Tenant: tenantID, Since: since, Parts: 1, ByContent: r.hasContentKeys()}
 	for _, t := range tokens {
 		req.Tokens = append(req.Tokens, t.First, t.Last)
 	}
@@ -345,6 +345,7 @@ func (r *Reconciler) copyMissing(ctx context.Context, l *link, tenantID string, 
 			l.copying.Store(true)
 			continue
 		}
+		req.ByContent = reply.GetByContent()
 		missing := make(map[uint64]struct{}, len(reply.GetKeys()))
 		for _, key := range reply.GetKeys() {
 			missing[key] = struct{}{}
@@ -370,7 +371,7 @@ func (r *Reconciler) removeHeld(ctx context.Context, l *link, req *peerpb.KeysRe
 	since := time.Unix(0, req.GetSince()-l.ahead)
 	if r.cfg.Now().Sub(since) < 2*settle {
 		for wait := time.Millisecond; wait < arrivalWait; wait *= 2 {
-			if err := r.store.RemoveHeld(ctx, req.GetTenant(), since.Add(-settle), keys); err != nil || len(keys) == 0 {
+			if err := r.keyed(req.GetByContent()).RemoveHeld(ctx, req.GetTenant(), since.Add(-settle), keys); err != nil || len(keys) == 0 {
 				return err
 			}
 			select {
@@ -381,7 +382,7 @@ func (r *Reconciler) removeHeld(ctx context.Context, l *link, req *peerpb.KeysRe
 		}
 	}
 	// A span that came here even earlier is copied again, and counts once all the same.
-	return r.store.RemoveHeld(ctx, req.GetTenant(), since.Add(-time.Minute), keys)
+	return r.keyed(req.GetByContent()).RemoveHeld(ctx, req.GetTenant(), since.Add(-time.Minute), keys)
 }
 
 // fetch copies spans by their keys and returns how many.
@@ -391,7 +392,8 @@ func (r *Reconciler) fetch(ctx context.Context, l *link, req *peerpb.KeysRequest
 	defer func() { r.m.missing.Sub(float64(missing)) }()
 	for len(keys) > 0 {
 		batch := keys[:min(len(keys), keysPerFetch)]
-		reply, err := call(ctx, l, copyTimeout, r.peers.Spans, &peerpb.SpansRequest{Role: req.GetRole(), Tenant: req.GetTenant(), Since: req.GetSince(), Keys: batch})
+		reply, err := call(ctx, l, copyTimeout, r.peers.Spans, &peerpb.SpansRequest{Role: req.GetRole(), Tenant: req.GetTenant(), Since: req.GetSince(), Keys: batch,
+			ByContent: req.GetByContent()})
 		if err != nil {
 			return copied, err
 		}
@@ -409,7 +411,7 @@ func (r *Reconciler) fetch(ctx context.Context, l *link, req *peerpb.KeysRequest
 		for _, key := range batch {
 			left[key] = struct{}{}
 		}
-		if err := r.store.RemoveHeld(ctx, req.GetTenant(), began, left); err != nil {
+		if err := r.keyed(req.GetByContent()).RemoveHeld(ctx, req.GetTenant(), began, left); err != nil {
 			return copied, err
 		}
 		if len(left) == len(batch) {

@@ -18,7 +18,7 @@ func (r *Reconciler) Digest(_ context.Context, req *peerpb.DigestRequest) (*peer
 	if req.GetOwners() != owners {
 		since = 0
 	}
-	reply := r.digests.reply(req.GetReplica(), since, r.store.Tenants)
+	reply := r.digests.reply(req.GetReplica(), since, req.GetByContent() && r.hasContentKeys(), r.store.Tenants)
 	reply.Complete = r.store.CompleteSince().UnixNano()
 	if reply.Owners = owners; since == 0 {
 		reply.From = reply.GetNow()
@@ -48,8 +48,8 @@ func (r *Reconciler) Keys(ctx context.Context, req *peerpb.KeysRequest) (*peerpb
 		tokens[i] = ring.TokenRange{First: req.GetTokens()[2*i], Last: req.GetTokens()[2*i+1]}
 	}
 	wanted := func(id trace.ID) bool { return has(tokens, trace.Token(req.GetTenant(), id)) }
-	keys, err := r.store.SpanKeys(ctx, req.GetTenant(), since, wanted, req.GetPart(), req.GetParts())
-	return &peerpb.KeysResponse{Keys: keys}, err
+	keys, err := r.keyed(req.GetByContent()).SpanKeys(ctx, req.GetTenant(), since, wanted, req.GetPart(), req.GetParts())
+	return &peerpb.KeysResponse{Keys: keys, ByContent: req.GetByContent() && r.hasContentKeys()}, err
 }
 
 // Spans implements peer.Reconciler.
@@ -61,7 +61,7 @@ func (r *Reconciler) Spans(ctx context.Context, req *peerpb.SpansRequest) (*peer
 	for _, key := range req.GetKeys() {
 		keys[key] = struct{}{}
 	}
-	otlp, err := r.store.SpansWithKeys(ctx, req.GetTenant(), time.Unix(0, req.GetSince()), keys, bytesPerFetch)
+	otlp, err := r.keyed(req.GetByContent()).SpansWithKeys(ctx, req.GetTenant(), time.Unix(0, req.GetSince()), keys, bytesPerFetch)
 	return &peerpb.SpansResponse{Otlp: otlp}, err
 }
 

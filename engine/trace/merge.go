@@ -7,7 +7,7 @@ import (
 
 // Builder merges the spans of several sources into one TracesData message. It groups
 // spans with equal resources and scopes and drops duplicates: spans with the same
-// trace id, span id and kind. The zero Builder is empty. Not for concurrent use.
+// trace id, span id, kind and [Content]. The zero Builder is empty. Not for concurrent use.
 type Builder struct {
 	resources []buildResource
 	byKey     map[string]int // key of resource → index, and of scope within it
@@ -16,9 +16,12 @@ type Builder struct {
 	bytes     int
 	current   *buildScope
 	resource  int
+	origin    Origin
+	span      Span // reused
 }
 
 type buildResource struct {
+	origin Origin // without a scope
 	head   []byte // its fields other than scope_spans
 	scopes []*buildScope
 }
@@ -29,9 +32,10 @@ type buildScope struct {
 }
 
 type spanKey struct {
-	trace ID
-	span  SpanID
-	kind  SpanKind
+	trace   ID
+	span    SpanID
+	kind    SpanKind
+	content Content
 }
 
 // SetResource selects the resource of the spans that follow. It copies the bytes.
@@ -46,6 +50,7 @@ func (b *Builder) SetResource(g *Group) {
 	if !ok {
 		i = len(b.resources)
 		b.resources = append(b.resources, buildResource{head: head})
+		b.resources[i].origin.SetResource(g.Raw)
 		b.byKey[string(head)] = i
 		b.bytes += len(head) + 8
 	}
@@ -69,7 +74,8 @@ func (b *Builder) SetScope(g *Group) {
 		b.byKey[string(b.key)] = i
 		b.bytes += len(r.scopes[i].head) + 8
 	}
-	b.current = r.scopes[i]
+	b.current, b.origin = r.scopes[i], r.origin
+	b.origin.SetScope(g.Raw)
 }
 
 // Add appends an encoded Span message to the selected scope, unless it is a duplicate.
@@ -81,6 +87,9 @@ func (b *Builder) Add(raw []byte) (added bool, err error) {
 	k, bad := identity(raw)
 	if bad != nil {
 		return false, bad
+	}
+	if DecodeSpan(raw, &b.span) == nil {
+		k.content = b.origin.Content(&b.span)
 	}
 	if _, dup := b.seen[k]; dup {
 		return false, nil
@@ -97,7 +106,7 @@ func (b *Builder) AddSpan(s *Span) (added bool) {
 	if b.current == nil {
 		b.SetScope(&Group{})
 	}
-	k := spanKey{s.TraceID, s.SpanID, s.Kind}
+	k := spanKey{s.TraceID, s.SpanID, s.Kind, b.origin.Content(s)}
 	if _, dup := b.seen[k]; dup {
 		return false
 	}
@@ -171,8 +180,7 @@ func (g *Group) append(dst []byte) []byte {
 	return append(dst, g.Unknown...)
 }
 
-// identity returns the key that duplicates share. It includes the kind, because
-// Zipkin's client and server spans share an id.
+// identity returns the key of a span without its content. It accepts invalid ids.
 func identity(raw []byte) (spanKey, *MalformedError) {
 	var k spanKey
 	var f field

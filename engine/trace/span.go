@@ -20,6 +20,10 @@ const (
 	SpanKindConsumer
 )
 
+// FlagSharedID marks a server span of Zipkin that has the ID and the parent of its client span. It is a bit of
+// Span.Flags that OTLP does not use; responses do not show it.
+const FlagSharedID = 1 << 30
+
 // StatusCode is OTLP's Status.StatusCode. Other numbers may occur and are kept.
 type StatusCode int32
 

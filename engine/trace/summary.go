@@ -14,6 +14,7 @@ type Summary struct {
 	Start, End uint64 // as in Span
 	Kind       SpanKind
 	StatusCode StatusCode
+	Flags      uint32
 
 	Name          []byte
 	TraceState    []byte
@@ -61,6 +62,8 @@ func ReadSummary(raw []byte, s *Summary) error {
 			s.Start = binary.LittleEndian.Uint64(raw[next:])
 		case 8<<3 | wireFixed64:
 			s.End = binary.LittleEndian.Uint64(raw[next:])
+		case 16<<3 | wireFixed32:
+			s.Flags = binary.LittleEndian.Uint32(raw[next:])
 		case 6 << 3:
 			v, _ := varint(raw, next)
 			s.Kind = SpanKind(v)

@@ -18,8 +18,8 @@ type fingerprint struct {
 	hash  uint64
 }
 
-func (f *fingerprint) add(id uint64, kind int64) {
-	h := id ^ uint64(kind)*0x9E3779B97F4A7C15
+func (f *fingerprint) add(x spanIdentity) {
+	h := x.id ^ (uint64(x.kind)<<32|uint64(x.content))*0x9E3779B97F4A7C15
 	h = (h ^ h>>30) * 0xBF58476D1CE4E5B9
 	h = (h ^ h>>27) * 0x94D049BB133111EB
 	f.spans++
@@ -30,7 +30,8 @@ func (f *fingerprint) add(id uint64, kind int64) {
 type spanReader struct {
 	scan     eval.Scan
 	id, kind *columnar.Vector
-	within   columnar.Bitmap // the rows of the traces
+	content  *columnar.Vector // nil if the segment does not store it
+	within   columnar.Bitmap  // the rows of the traces
 	list     []uint32
 	found    []spanIdentity
 }
@@ -58,6 +59,9 @@ func (p *segment) spanReader(ctx context.Context, traces iter.Seq[uint32]) (_ *s
 	if m.id, err = m.scan.Intrinsic(columnar.KeySpanID, m.within); err != nil {
 		return nil, err
 	}
+	if m.content, err = m.scan.Optional(columnar.KeyContent, m.within); err != nil {
+		return nil, err
+	}
 	m.kind, err = m.scan.Intrinsic(columnar.KeyKind, m.within)
 	return m, err
 }
@@ -81,7 +85,11 @@ func (m *spanReader) of(number uint32) ([]spanIdentity, error) {
 	m.list = m.scan.TraceRows(number, m.within, m.list[:0])
 	m.found = m.found[:0]
 	for _, row := range m.list {
-		m.found = append(m.found, spanIdentity{uint64(m.id.Int(row)), m.kind.Int(row), row})
+		x := spanIdentity{id: uint64(m.id.Int(row)), kind: m.kind.Int(row), row: row}
+		if m.content != nil {
+			x.content = trace.Content(m.content.Int(row))
+		}
+		m.found = append(m.found, x)
 	}
 	return m.found, nil
 }
@@ -114,9 +122,14 @@ func (p *segment) dropRepeated(ctx context.Context, only map[trace.ID]struct{}) 
 		if err != nil {
 			return err
 		}
+		if m.content == nil {
+			if err := completeContents(ctx, []segmentTraces{{p, []sharedTrace{{}}}}, spanIdentities{{spans}}, sequential); err != nil {
+				return err
+			}
+		}
 		slices.SortFunc(spans, spanIdentity.compare)
 		for k := 1; k < len(spans); k++ {
-			if spans[k].id == spans[k-1].id && spans[k].kind == spans[k-1].kind {
+			if spans[k].key(0) == spans[k-1].key(0) {
 				p.live.Unset(spans[k].row) // keep the first received
 			}
 		}
@@ -126,13 +139,17 @@ func (p *segment) dropRepeated(ctx context.Context, only map[trace.ID]struct{}) 
 
 // spanIdentity is equal for copies of a span, apart from the row.
 type spanIdentity struct {
-	id   uint64
-	kind int64
-	row  uint32
+	id      uint64
+	kind    int64
+	content trace.Content // may be 0 if no other span of the trace has this id and kind
+	row     uint32
 }
 
+// key returns what the copies of a span of a shared trace have in common.
+func (a spanIdentity) key(index int) spanKey { return spanKey{index, a.id, int32(a.kind), a.content} }
+
 func (a spanIdentity) compare(b spanIdentity) int {
-	return cmp.Or(cmp.Compare(a.id, b.id), cmp.Compare(a.kind, b.kind), cmp.Compare(a.row, b.row))
+	return cmp.Or(cmp.Compare(a.id, b.id), cmp.Compare(a.kind, b.kind), cmp.Compare(a.content, b.content), cmp.Compare(a.row, b.row))
 }
 
 // spanIdentities holds the spans of shared traces: per segment, in the order of its shared traces.
@@ -165,7 +182,14 @@ func identify(ctx context.Context, segments []*segment, run Runner) (spanIdentit
 		}
 		return nil
 	})
-	return all, err
+	if err != nil {
+		return nil, err
+	}
+	parts := make([]segmentTraces, len(segments))
+	for i, p := range segments {
+		parts[i] = segmentTraces{p, p.shared}
+	}
+	return all, completeContents(ctx, parts, all, run)
 }
 
 // retain keeps the shared traces of segment i for which keep returns true.
@@ -191,7 +215,7 @@ func dropEqual(ctx context.Context, segments []*segment, all spanIdentities, sha
 		all.retain(p, i, func(t sharedTrace, spans []spanIdentity) bool {
 			var f fingerprint
 			for _, x := range spans {
-				f.add(x.id, x.kind)
+				f.add(x)
 			}
 			if f.spans == 0 {
 				return false
@@ -213,9 +237,10 @@ func dropEqual(ctx context.Context, segments []*segment, all spanIdentities, sha
 }
 
 type spanKey struct {
-	trace int
-	span  uint64
-	kind  int64
+	trace   int
+	span    uint64
+	kind    int32
+	content trace.Content
 }
 
 // dropCopies masks the spans of shared traces that an earlier segment has too.
@@ -227,7 +252,7 @@ func dropCopies(ctx context.Context, segments []*segment, all spanIdentities) er
 				return ctx.Err()
 			}
 			for _, x := range all[i][k] {
-				key := spanKey{t.index, x.id, x.kind}
+				key := x.key(t.index)
 				if _, dup := seen[key]; dup {
 					p.live.Unset(x.row)
 				}

@@ -51,13 +51,13 @@ func newJoined(ctx context.Context, parts []segmentTraces) (*joinedSegment, erro
 	for _, x := range parts {
 		sharedTraces = max(sharedTraces, x.traces[len(x.traces)-1].index+1)
 	}
-	seen := make(map[spanKey]struct{})
+	unique, err := uniqueRows(ctx, parts)
+	if err != nil {
+		return nil, err
+	}
 	var all []joinedRow // of the joined segment
-	for _, x := range parts {
-		rows, err := x.unseen(ctx, seen)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", x.seg.source, err)
-		}
+	for n, x := range parts {
+		rows := unique[n]
 		if len(rows) == 0 {
 			continue
 		}
@@ -79,33 +79,57 @@ func newJoined(ctx context.Context, parts []segmentTraces) (*joinedSegment, erro
 	return j, nil
 }
 
-// unseen lists the live rows of the part in ascending order, without the spans in seen, and adds them to seen.
-func (x *segmentTraces) unseen(ctx context.Context, seen map[spanKey]struct{}) ([]joinedRow, error) {
+// uniqueRows lists the live rows of each part in ascending order, without the spans that an earlier part has.
+func uniqueRows(ctx context.Context, parts []segmentTraces) (_ [][]joinedRow, err error) {
+	spans, starts := make(spanIdentities, len(parts)), make([][]int64, len(parts))
+	for i := range parts {
+		if spans[i], starts[i], err = parts[i].read(ctx); err != nil {
+			return nil, fmt.Errorf("%s: %w", parts[i].seg.source, err)
+		}
+	}
+	if err := completeContents(ctx, parts, spans, sequential); err != nil {
+		return nil, err
+	}
+	seen, rows := make(map[spanKey]struct{}), make([][]joinedRow, len(parts))
+	for i := range parts {
+		n := 0
+		for index, x := range parts[i].spans(spans[i]) {
+			if _, dup := seen[x.key(index)]; !dup {
+				seen[x.key(index)] = struct{}{}
+				rows[i] = append(rows[i], joinedRow{x.row, index, starts[i][n]})
+			}
+			n++
+		}
+		slices.SortFunc(rows[i], func(a, b joinedRow) int { return cmp.Compare(a.row, b.row) })
+	}
+	return rows, nil
+}
+
+// read returns the live spans of each trace, and the starts of all of them in the same order.
+func (x *segmentTraces) read(ctx context.Context) (byTrace [][]spanIdentity, starts []int64, err error) {
 	m, err := x.seg.spanReader(ctx, numbers(x.traces))
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer m.scan.End()
 	start, err := m.scan.Intrinsic(columnar.KeyStart, m.within)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	var rows []joinedRow
-	for _, t := range x.traces {
+	all := make([]spanIdentity, 0, m.within.Count())
+	byTrace, starts = make([][]spanIdentity, len(x.traces)), make([]int64, 0, cap(all))
+	for k, t := range x.traces {
 		spans, err := m.of(t.number)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
+		all = append(all, spans...)
+		byTrace[k] = all[len(all)-len(spans):]
 		for _, y := range spans {
-			k := spanKey{t.index, y.id, y.kind}
-			if _, dup := seen[k]; !dup {
-				seen[k] = struct{}{}
-				rows = append(rows, joinedRow{y.row, t.index, start.Int(y.row)})
-			}
+			starts = append(starts, start.Int(y.row))
 		}
 	}
-	slices.SortFunc(rows, func(a, b joinedRow) int { return cmp.Compare(a.row, b.row) })
-	return rows, nil
+	return byTrace, starts, nil
 }
 
 // addInfo adds the metadata of a part.

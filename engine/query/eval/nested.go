@@ -86,6 +86,8 @@ func (s *Scan) computeNested(within columnar.Bitmap) (*nestedSet, error) {
 	var kinds []uint8
 	var left, right, up []int32
 	var rows []uint32
+	services := rowServices{s: s, within: all}
+	service := func(k int) uint32 { return services.of(rows[k]) }
 	for i, ok := traces.Next(0); ok; i, ok = traces.Next(i + 1) {
 		if err := s.Step(); err != nil {
 			return nil, err
@@ -99,12 +101,33 @@ func (s *Scan) computeNested(within columnar.Bitmap) (*nestedSet, error) {
 		}
 		m := len(rows)
 		left, right, up = slices.Grow(left[:0], m)[:m], slices.Grow(right[:0], m)[:m], slices.Grow(up[:0], m)[:m]
-		nest.Nest(ids, parents, kinds, left, right, up)
+		nest.NestServices(ids, parents, kinds, service, left, right, up)
 		for k, row := range rows {
 			n.left[row], n.right[row], n.parent[row] = uint32(left[k]), uint32(right[k]), uint32(up[k])
 		}
 	}
-	return n, nil
+	return n, services.err
+}
+
+// rowServices numbers the services of rows. It reads them on first use, because few traces need them.
+type rowServices struct {
+	s        *Scan
+	within   columnar.Bitmap
+	resource *columnar.Vector
+	table    *columnar.Table
+	err      error
+}
+
+func (r *rowServices) of(row uint32) uint32 {
+	if r.table == nil && r.err == nil {
+		if r.resource, r.err = r.s.Intrinsic(columnar.KeyResource, r.within); r.err == nil {
+			r.table, r.err = r.s.Table(columnar.ScopeResource)
+		}
+	}
+	if r.err != nil {
+		return 0
+	}
+	return r.table.Services().Of[r.resource.Codes[row]]
 }
 
 // withTree adds the parent and the number of children of every row.

@@ -15,7 +15,7 @@ type TraceSummaries struct {
 
 // TraceTimes is TraceSummaries without the roots, if these are stored.
 func (s *Scan) TraceTimes(traces columnar.Bitmap) (*TraceSummaries, error) {
-	if s.sum != nil || len(s.Columns(columnar.ScopeTrace, columnar.KeyTraceEnd).Columns) == 0 {
+	if s.sum != nil || s.lacksStarts() || len(s.Columns(columnar.ScopeTrace, columnar.KeyTraceEnd).Columns) == 0 {
 		return s.TraceSummaries(traces)
 	}
 	sum := &TraceSummaries{}
@@ -38,7 +38,7 @@ func (s *Scan) TraceSummaries(traces columnar.Bitmap) (*TraceSummaries, error) {
 		dst **columnar.Vector
 	}{{columnar.KeyTraceStart, &sum.startCol}, {columnar.KeyTraceEnd, &sum.endCol}, {columnar.KeyTraceRootName, &sum.Names}, {columnar.KeyTraceRootService, &sum.Services}} {
 		c := s.Columns(columnar.ScopeTrace, part.key)
-		if len(c.Columns) == 0 {
+		if len(c.Columns) == 0 || s.lacksStarts() {
 			sum = &TraceSummaries{}
 			break
 		}
@@ -58,6 +58,17 @@ func (s *Scan) TraceSummaries(traces columnar.Bitmap) (*TraceSummaries, error) {
 		s.sum = sum
 	}
 	return sum, nil
+}
+
+// lacksStarts reports whether a span of the segment has no start time. The stored start of its trace is 0 then.
+func (s *Scan) lacksStarts() bool { return s.seg.Info().Start <= 0 }
+
+// EarlierStart returns the earlier of two start times in Unix ns. A time that is not positive is missing.
+func EarlierStart(a, b int64) int64 {
+	if a <= 0 || b <= 0 {
+		return max(a, b, 0)
+	}
+	return min(a, b)
 }
 
 func (s *Scan) computeSummaries(sum *TraceSummaries, traces columnar.Bitmap) error {
@@ -104,9 +115,7 @@ func (s *Scan) computeSummaries(sum *TraceSummaries, traces columnar.Bitmap) err
 			}
 			from := start.Int(row)
 			to := from + duration.Int(row)
-			if first || from < sum.starts[i] {
-				sum.starts[i] = from
-			}
+			sum.starts[i] = EarlierStart(sum.starts[i], from)
 			if first || to > sum.ends[i] {
 				sum.ends[i] = to
 			}

@@ -37,7 +37,7 @@ type memorySpan struct {
 	raw             []byte
 }
 
-// MemoryBuilder collects spans for a [Memory]. Spans with the same trace id, span id and kind count once. Pass it to
+// MemoryBuilder collects spans for a [Memory]. Spans with the same trace id, span id, kind and content count once. Pass it to
 // [trace.Walk]. It copies the bytes. The zero value is ready to use. Not safe for concurrent use.
 type MemoryBuilder struct {
 	spans   []memorySpan
@@ -46,16 +46,20 @@ type MemoryBuilder struct {
 	index   [2]map[string]uint32
 	at      [2]uint32
 	bytes   int
+	origin  trace.Origin
 }
 
 type spanKey struct {
-	id   trace.ID
-	span uint64
-	kind trace.SpanKind
+	id      trace.ID
+	span    uint64
+	kind    trace.SpanKind
+	content trace.Content
 }
 
 // Resource sets the resource of the following spans.
 func (b *MemoryBuilder) Resource(g *trace.Group) error {
+	b.origin = trace.Origin{}
+	b.origin.SetResource(g.Raw)
 	b.at[0] = b.entry(0, g)
 	b.at[1] = b.entry(1, &trace.Group{})
 	return nil
@@ -63,6 +67,7 @@ func (b *MemoryBuilder) Resource(g *trace.Group) error {
 
 // Scope sets the instrumentation scope of the following spans.
 func (b *MemoryBuilder) Scope(g *trace.Group) error {
+	b.origin.SetScope(g.Raw)
 	b.at[1] = b.entry(1, g)
 	return nil
 }
@@ -88,7 +93,7 @@ func (b *MemoryBuilder) Span(raw []byte) error {
 	if err := trace.DecodeSpan(raw, &s); err != nil {
 		return err
 	}
-	key := spanKey{s.TraceID, binary.BigEndian.Uint64(s.SpanID[:]), s.Kind}
+	key := spanKey{s.TraceID, binary.BigEndian.Uint64(s.SpanID[:]), s.Kind, b.origin.Content(&s)}
 	if _, dup := b.seen[key]; dup {
 		return nil
 	}

@@ -336,7 +336,7 @@ func (d *resultBuilder) trace(t *Trace, f *foundTrace, sum *eval.TraceSummaries)
 		set, out := &f.sets[i], &t.Sets[i]
 		out.Matched, out.Attrs, out.Spans = f.matched[i], set.Attrs, d.spans.take(len(set.Rows))
 		if f.keys != nil {
-			out.Keys = f.keys[i]
+			out.Keys, out.Contents = f.keys[i].keys, f.keys[i].contents
 		}
 		for k, row := range set.Rows {
 			d.span(&out.Spans[k], row)
@@ -378,7 +378,7 @@ func (d *resultBuilder) owned(v trace.Value) trace.Value {
 type serviceCounts struct {
 	spans, errors []int32         // by service number
 	seen          columnar.Bitmap // service numbers with spans
-	keys          [][]uint64      // of the spans, by service number; nil without them
+	keys          []spanKeys      // of the spans, by service number; nil without them
 }
 
 func newServiceCounts(services int) *serviceCounts {
@@ -394,7 +394,7 @@ func (t *serviceCounts) add(service uint32, failed bool) {
 }
 
 // addServiceStats counts the live spans and errors of the traces by service.
-func (d *resultBuilder) addServiceStats(found []foundTrace, place []int, out []Trace, spanKeys bool) error {
+func (d *resultBuilder) addServiceStats(found []foundTrace, place []int, out []Trace, withKeys bool) error {
 	s := d.s
 	all, err := s.Traces()
 	if err != nil {
@@ -424,11 +424,11 @@ func (d *resultBuilder) addServiceStats(found []foundTrace, place []int, out []T
 	failed := failedSpans(s, status)
 	count := newServiceCounts(len(services.Names))
 	var keys *keyReader
-	if spanKeys {
+	if withKeys {
 		if keys, err = newKeyReader(s, rows); err != nil {
 			return err
 		}
-		count.keys = make([][]uint64, len(services.Names))
+		count.keys = make([]spanKeys, len(services.Names))
 	}
 	d.serviceStats.expect(4 * len(found))
 	for i := range found {
@@ -445,7 +445,7 @@ func (d *resultBuilder) addServiceStats(found []foundTrace, place []int, out []T
 				service, failed := services.Of[resource.Codes[row]], failed(row)
 				count.add(service, failed)
 				if keys != nil {
-					count.keys[service] = append(count.keys[service], keys.of(row)|keyBit(failed))
+					keys.add(&count.keys[service], row, keyBit(failed))
 				}
 			}
 		}
@@ -462,7 +462,7 @@ func (d *resultBuilder) services(t *serviceCounts, names []string) []ServiceStat
 		out[i] = ServiceStats{Name: names[n], Spans: int(t.spans[n]), Errors: int(t.errors[n])}
 		t.spans[n], t.errors[n] = 0, 0
 		if t.keys != nil {
-			out[i].Keys, t.keys[n] = t.keys[n], nil
+			out[i].Keys, out[i].Contents, t.keys[n] = t.keys[n].keys, t.keys[n].contents, spanKeys{}
 		}
 		i++
 	}

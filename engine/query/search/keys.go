@@ -1,17 +1,22 @@
 package search
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // failedKey is set in the keys of failed spans in [ServiceStats].
 const failedKey = 1
 
 // keyReader identifies spans within their trace, as dedup does.
-type keyReader struct{ id, kind cursor }
+type keyReader struct {
+	id, kind cursor
+	content  *columnar.Vector // nil if the segment does not store it
+}
 
 func newKeyReader(s *eval.Scan, rows columnar.Bitmap) (*keyReader, error) {
 	id, err := s.Intrinsic(columnar.KeySpanID, rows)
@@ -19,7 +24,11 @@ func newKeyReader(s *eval.Scan, rows columnar.Bitmap) (*keyReader, error) {
 		return nil, err
 	}
 	kind, err := s.Intrinsic(columnar.KeyKind, rows)
-	return &keyReader{newCursor(id), newCursor(kind)}, err
+	if err != nil {
+		return nil, err
+	}
+	content, err := s.Optional(columnar.KeyContent, rows)
+	return &keyReader{newCursor(id), newCursor(kind), content}, err
 }
 
 func (k *keyReader) of(row uint32) uint64 {
@@ -27,10 +36,24 @@ func (k *keyReader) of(row uint32) uint64 {
 	return (uint64(k.id.number(row)) ^ uint64(k.kind.number(row))*odd) * odd &^ failedKey
 }
 
-func (k *keyReader) all(rows []uint32) []uint64 {
-	out := make([]uint64, len(rows))
-	for i, row := range rows {
-		out[i] = k.of(row)
+// spanKeys identifies different spans. Several may have the same key.
+type spanKeys struct {
+	keys     []uint64
+	contents []trace.Content // one for each key, 0 if unknown; nil if all are unknown
+}
+
+// add appends a row to dst, with a bit set in its key.
+func (k *keyReader) add(dst *spanKeys, row uint32, bit uint64) {
+	dst.keys = append(dst.keys, k.of(row)|bit)
+	if k.content != nil {
+		dst.contents = append(dst.contents, trace.Content(k.content.Int(row)))
+	}
+}
+
+func (k *keyReader) all(rows []uint32) spanKeys {
+	out := spanKeys{keys: make([]uint64, 0, len(rows))}
+	for _, row := range rows {
+		k.add(&out, row, 0)
 	}
 	return out
 }
@@ -43,18 +66,49 @@ func keyBit(failed bool) uint64 {
 	return 0
 }
 
-// union returns the keys that are in either set.
-func union(a, b []uint64) []uint64 {
-	all := slices.Concat(a, b)
-	slices.Sort(all)
-	return slices.Compact(all)
+// keyedSpan is an entry of one of two lists of keys.
+type keyedSpan struct {
+	key     uint64
+	content trace.Content
+	list    uint8
+}
+
+// union returns the spans that are in either list. A span with unknown content counts as the copy of one span with
+// the same key in the other list.
+func union(a, b spanKeys) (keys []uint64, contents []trace.Content) {
+	all := make([]keyedSpan, 0, len(a.keys)+len(b.keys))
+	for list, from := range [...]spanKeys{a, b} {
+		for i, key := range from.keys {
+			s := keyedSpan{key: key, list: uint8(list)}
+			if i < len(from.contents) {
+				s.content = from.contents[i]
+			}
+			all = append(all, s)
+		}
+	}
+	slices.SortFunc(all, func(x, y keyedSpan) int { // unknown contents last
+		return cmp.Or(cmp.Compare(x.key, y.key), cmp.Compare(y.content, x.content))
+	})
+	keys, contents = make([]uint64, 0, len(all)), make([]trace.Content, 0, len(all))
+	var seen [2]int // spans with the current key, by list
+	kept := 0
+	for i, s := range all {
+		if i > 0 && all[i-1].key != s.key {
+			seen, kept = [2]int{}, 0
+		}
+		if seen[s.list]++; seen[s.list] > kept || s.content != 0 && s.content != all[i-1].content {
+			keys, contents = append(keys, s.key), append(contents, s.content)
+			kept++
+		}
+	}
+	return keys, contents
 }
 
 // merge adds the spans of another set, which counts the same ones again only if both have keys.
 func (x *SpanSet) merge(o *SpanSet, spansPerSet int) {
 	x.Matched += o.Matched
 	if x.Keys != nil && o.Keys != nil {
-		x.Keys = union(x.Keys, o.Keys)
+		x.Keys, x.Contents = union(spanKeys{x.Keys, x.Contents}, spanKeys{o.Keys, o.Contents})
 		x.Matched = len(x.Keys)
 	}
 	x.addSpans(o.Spans, spansPerSet)
@@ -66,7 +120,7 @@ func (s *ServiceStats) merge(o *ServiceStats) {
 	if s.Keys == nil || o.Keys == nil {
 		return
 	}
-	s.Keys = union(s.Keys, o.Keys)
+	s.Keys, s.Contents = union(spanKeys{s.Keys, s.Contents}, spanKeys{o.Keys, o.Contents})
 	s.Spans, s.Errors = len(s.Keys), 0
 	for _, key := range s.Keys {
 		s.Errors += int(key & failedKey)

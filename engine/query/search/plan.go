@@ -150,7 +150,7 @@ type foundTrace struct {
 	start, end int64
 	sets       []eval.Spanset
 	matched    []int      // spans of each set, including those not shown
-	keys       [][]uint64 // of these spans, with [Request.SpanKeys]
+	keys       []spanKeys // of these spans, with [Request.SpanKeys]
 }
 
 func newestFirst(a, b *foundTrace) int {

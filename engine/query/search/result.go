@@ -3,6 +3,7 @@ package search
 import (
 	"bytes"
 	"cmp"
+	"slices"
 	"sort"
 
 	"github.com/ringctl/ringctl/engine/query/dedup"
@@ -22,11 +23,11 @@ const (
 func (t *Trace) size() int64 {
 	n := int64(sizeTrace + len(t.Services)*sizeService)
 	for i := range t.Services {
-		n += 8 * int64(len(t.Services[i].Keys))
+		n += 12 * int64(len(t.Services[i].Keys))
 	}
 	for i := range t.Sets {
 		set := &t.Sets[i]
-		n += sizeSet + eval.AttributesSize(set.Attrs) + 8*int64(len(set.Keys))
+		n += sizeSet + eval.AttributesSize(set.Attrs) + 12*int64(len(set.Keys))
 		for k := range set.Spans {
 			n += sizeSpan + eval.AttributesSize(set.Spans[k].Attrs)
 		}
@@ -92,10 +93,11 @@ type Trace struct {
 
 // SpanSet is a set of matching spans of one trace.
 type SpanSet struct {
-	Spans   []Span           // the first by start, up to SpansPerSet
-	Matched int              // number of matching spans
-	Attrs   []eval.Attribute // values of by() and of aggregates
-	Keys    []uint64         // of the matching spans, with [Request.SpanKeys]
+	Spans    []Span           // the first by start, up to SpansPerSet
+	Matched  int              // number of matching spans
+	Attrs    []eval.Attribute // values of by() and of aggregates
+	Keys     []uint64         // of the matching spans, with [Request.SpanKeys]
+	Contents []trace.Content  // one for each key, 0 if unknown; may be nil
 }
 
 // Span is a span in a result.
@@ -111,7 +113,8 @@ type Span struct {
 type ServiceStats struct {
 	Name          string
 	Spans, Errors int
-	Keys          []uint64 // of the spans, with [Request.SpanKeys]
+	Keys          []uint64        // of the spans, with [Request.SpanKeys]
+	Contents      []trace.Content // as in [SpanSet]
 }
 
 // Merge adds another partial result and combines traces that are in both. It keeps the newest traces up to the limit.
@@ -203,7 +206,7 @@ func (t *Trace) merge(o *Trace, spansPerSet int) {
 	if o.HasRoot && (!t.HasRoot || o.Start < t.Start) {
 		t.HasRoot, t.RootService, t.RootName = true, o.RootService, o.RootName
 	}
-	t.Start, t.End = min(t.Start, o.Start), max(t.End, o.End)
+	t.Start, t.End = eval.EarlierStart(t.Start, o.Start), max(t.End, o.End)
 	for _, set := range o.Sets {
 		k := t.setLike(set.Attrs)
 		if k < 0 {
@@ -249,13 +252,15 @@ func sameAttributes(a, b []eval.Attribute) bool {
 
 // addSpans adds the spans that are not shown yet.
 func (x *SpanSet) addSpans(spans []Span, spansPerSet int) {
+	unmatched := slices.Clone(x.Spans) // each is the copy of one span at most
 	for _, sp := range spans {
-		dup := false
-		for i := range x.Spans {
-			dup = dup || x.Spans[i].ID == sp.ID && x.Spans[i].Start == sp.Start && x.Spans[i].Name == sp.Name
-		}
-		if !dup {
+		at := slices.IndexFunc(unmatched, func(o Span) bool {
+			return o.ID == sp.ID && o.Start == sp.Start && o.Duration == sp.Duration && o.Name == sp.Name
+		})
+		if at < 0 {
 			x.Spans = append(x.Spans, sp)
+		} else {
+			unmatched = slices.Delete(unmatched, at, at+1)
 		}
 	}
 	sort.SliceStable(x.Spans, func(i, j int) bool { return x.Spans[i].Start < x.Spans[j].Start })

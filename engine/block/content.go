@@ -1,0 +1,110 @@
+package block
+
+import (
+	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// contentColumn stores [trace.Content] as the last column of blocks that are likely to share spans with others. It
+// only saves reading whole spans to compare them, so a block without it is as good.
+var contentColumn = parquet.Leaf{Name: "content_hash", Kind: parquet.Int32, Optional: true, Hint: parquet.Raw}
+
+// contentLeaf returns the number of the content column, if it has values in this row group.
+func (s *segment) contentLeaf() (int, bool) {
+	n := len(s.b.file.Leaves) - 1
+	l, c := s.leaf(n), s.chunk(n)
+	return n, l.Name == contentColumn.Name && l.Kind == contentColumn.Kind && l.List == "" && c.Nulls < c.Values
+}
+
+// withContent returns the columns with Content set.
+func (c *Columns) withContent() (*Columns, error) {
+	if c.Content != nil {
+		return c, nil
+	}
+	out, rows := *c, make([]uint32, c.Rows)
+	out.Content = make([]trace.Content, c.Rows)
+	for i := range rows {
+		rows[i] = uint32(i)
+	}
+	var span trace.Span
+	var origin trace.Origin
+	return &out, c.EachSpan(rows, func(r columnar.RawSpan) error {
+		origin.SetResource(c.Resources[r.Resource].Raw)
+		origin.SetScope(c.Scopes[r.Scope].Raw)
+		if trace.DecodeSpan(r.Span, &span) == nil {
+			out.Content[r.Row] = origin.Content(&span)
+		}
+		return nil
+	})
+}
+
+func (w *Writer) sealContent(out *output, c *Columns, rows int) error {
+	n := out.pq.AddLeaf(contentColumn)
+	leaf := out.pq.Leaf(n)
+	return w.stripe.put(n, leaf, w.gatherColumn(leaf, &Column{Codes: c.Content}, w.sorter.rowMap, rows))
+}
+
+// replicatedShare is the share of copies, 1 in so many rows, from which the inputs of a merge count as replicated.
+const replicatedShare = 16
+
+// mergeContent keeps the content column in the first merge of replicated spans, whose other copies may still be in
+// other blocks. Other merges drop it and save its 4 bytes per span.
+func (m *merger) mergeContent(rows int) error {
+	if len(m.out.meta.Groups) == 0 && m.out.meta.Level == 1 && m.copies*replicatedShare > rows {
+		m.contentLeaf = m.out.pq.AddLeaf(contentColumn)
+	}
+	if m.contentLeaf == 0 {
+		return nil
+	}
+	m.w.gather.begin(rows, rows, true)
+	for _, p := range m.sources {
+		if n, ok := p.seg.contentLeaf(); ok {
+			if err := m.gatherInts(p, n, nil); err != nil {
+				return err
+			}
+		}
+	}
+	return m.w.stripe.put(m.contentLeaf, m.out.pq.Leaf(m.contentLeaf), m.w.gather.finishInts())
+}
+
+// readContents sets the content of the spans of the joined traces in which an id and kind occur twice.
+func (m *merger) readContents(joins []joinedTrace, members map[*source]*joinedSpans) error {
+	wanted := map[*source][]uint32{}
+	for _, j := range joins {
+		if !m.repeatsID(j, members) {
+			continue
+		}
+		for _, part := range j.parts {
+			rows := wanted[part.source]
+			for r := part.from; r < part.to; r++ {
+				rows = append(rows, r)
+			}
+			wanted[part.source] = rows
+		}
+	}
+	for p, rows := range wanted {
+		contents, err := columnar.Contents(m.ctx, p.seg, rows)
+		if err != nil {
+			return err
+		}
+		spans, at := members[p], 0
+		for i, row := range rows {
+			spans.set(&at, row, func(s *spanInfo) { s.content = contents[i] })
+		}
+	}
+	return nil
+}
+
+func (m *merger) repeatsID(j joinedTrace, members map[*source]*joinedSpans) bool {
+	seen := &m.w.sorter.seen
+	seen.begin(j.n)
+	for _, part := range j.parts {
+		for _, s := range members[part.source].from(part.from)[:part.to-part.from] {
+			if !seen.add(s.id, s.kind, 0) {
+				return true
+			}
+		}
+	}
+	return false
+}

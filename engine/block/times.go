@@ -1,0 +1,125 @@
+package block
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// TimeRange is a closed range of Unix nanoseconds.
+type TimeRange struct {
+	Start int64 `json:"start_unix_nano"`
+	End   int64 `json:"end_unix_nano"`
+}
+
+const (
+	// minGap is the shortest time without spans that separates two of [Meta.Ranges].
+	minGap = uint64(time.Hour)
+	// maxRanges bounds [Meta.Ranges]; the shortest gaps are closed.
+	maxRanges = 16
+	// maxDuration is the longest plausible span. A longer one has a missing or wrong time, and occupies only its
+	// start and its end.
+	maxDuration = int64(30 * 24 * time.Hour)
+)
+
+// Latest returns the time by which a block is merged and expires: the end of its last span. If that is missing or
+// lies after the arrival of the spans, the arrival counts.
+func (m *Meta) Latest() time.Time {
+	arrived := cmp.Or(m.Received, m.Created)
+	if arrived.Unix() > 0 && (m.End.After(arrived) || m.End.Unix() <= 0) {
+		return arrived
+	}
+	return m.End
+}
+
+// Within returns the block as a query of [start, end] sees it: Start and End cover only the ranges that the query
+// touches. It returns nil if there are none, and m itself if the block has no gaps. A bound of 0 is open.
+func (m *Meta) Within(start, end int64) *Meta {
+	outside := func(r TimeRange) bool { return start != 0 && r.End < start || end != 0 && r.Start > end }
+	if outside(m.bounds()) {
+		return nil
+	}
+	if len(m.Ranges) == 0 {
+		return m
+	}
+	touched := slices.DeleteFunc(slices.Clone(m.Ranges), outside)
+	if len(touched) == 0 {
+		return nil
+	}
+	part := *m
+	part.Start, part.End = time.Unix(0, touched[0].Start).UTC(), time.Unix(0, touched[len(touched)-1].End).UTC()
+	return &part
+}
+
+func (m *Meta) bounds() TimeRange { return TimeRange{m.Start.UnixNano(), m.End.UnixNano()} }
+
+// gapTo returns the time from the end of r to the start of next, 0 if that is not later.
+func (r TimeRange) gapTo(next TimeRange) uint64 {
+	if next.Start <= r.End {
+		return 0
+	}
+	return uint64(next.Start) - uint64(r.End)
+}
+
+// appendRange appends r, or joins it with the last range if they are close.
+func appendRange(list []TimeRange, r TimeRange) []TimeRange {
+	if n := len(list); n > 0 && list[n-1].gapTo(r) < minGap && r.gapTo(list[n-1]) < minGap {
+		list[n-1] = TimeRange{min(list[n-1].Start, r.Start), max(list[n-1].End, r.End)}
+		return list
+	}
+	return append(list, r)
+}
+
+// spanRanges returns [Meta.Ranges] for the rows that are not dropped.
+func spanRanges(c *Columns, rowMap []uint32) []TimeRange {
+	var list []TimeRange
+	for row, duration := range c.Fixed[ColDuration].Ints {
+		if rowMap[row] == dropped {
+			continue
+		}
+		start := c.Start[row]
+		end := max(start, start+max(duration, 0)) // the sum may overflow
+		if duration > maxDuration {
+			list, start = appendRange(list, TimeRange{start, start}), end
+		}
+		list = appendRange(list, TimeRange{start, end})
+	}
+	return joinRanges(list)
+}
+
+// mergedRanges returns [Meta.Ranges] for the spans of several blocks.
+func mergedRanges(inputs []*Block) []TimeRange {
+	var list []TimeRange
+	for _, in := range inputs {
+		if list = append(list, in.meta.Ranges...); len(in.meta.Ranges) == 0 && in.meta.Spans > 0 {
+			list = append(list, in.meta.bounds())
+		}
+	}
+	return joinRanges(list)
+}
+
+// joinRanges returns 2 to maxRanges ascending ranges that cover the list, or nil if one range does.
+func joinRanges(list []TimeRange) []TimeRange {
+	slices.SortFunc(list, func(a, b TimeRange) int { return cmp.Compare(a.Start, b.Start) })
+	var out []TimeRange
+	for _, r := range list {
+		if out = appendRange(out, r); len(out) > maxRanges {
+			out = closeShortestGap(out)
+		}
+	}
+	if len(out) < 2 {
+		return nil
+	}
+	return out
+}
+
+func closeShortestGap(list []TimeRange) []TimeRange {
+	at := 0
+	for i := range len(list) - 1 {
+		if list[i].gapTo(list[i+1]) < list[at].gapTo(list[at+1]) {
+			at = i
+		}
+	}
+	list[at].End = list[at+1].End
+	return slices.Delete(list, at+1, at+2)
+}
