@@ -44,7 +44,7 @@ func (w *Writer) Merge(ctx context.Context, dir string, inputs []*Block, o Merge
 	for _, in := range inputs {
 		meta.Level = max(meta.Level, in.meta.Level+1)
 		meta.Replaces = append(meta.Replaces, in.meta.ID)
-		if received := cmp.Or(in.meta.Received, in.meta.Latest()); received.After(meta.Received) {
+		if received := cmp.Or(in.meta.Received, in.meta.End); received.After(meta.Received) {
 			meta.Received = received
 		}
 	}

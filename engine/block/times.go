@@ -25,8 +25,8 @@ const (
 // Latest returns the time by which a block is merged and expires: the end of its last span. If that is missing or
 // lies after the arrival of the spans, the arrival counts.
 func (m *Meta) Latest() time.Time {
-	arrived := cmp.Or(m.Received, m.Created)
-	if arrived.Unix() > 0 && (m.End.After(arrived) || m.End.Unix() <= 0) {
+	arrived := m.Received
+	if arrived.Unix() > 0 && (m.End.After(arrived) || m.End.UnixNano() <= maxDuration) {
 		return arrived
 	}
 	return m.End

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"io"
 	"io/fs"
 	"maps"
@@ -172,6 +173,7 @@ type walker struct {
 	i        *instance
 	now      time.Time
 	resource processor.Resource
+	origin   uint64 // hash of the resource
 	span     processor.Span
 	counts   counts
 }
@@ -182,6 +184,7 @@ type counts struct{ bytes, spans, repeated, late int }
 // Resource implements [trace.Visitor].
 func (w *walker) Resource(g *trace.Group) error {
 	w.resource.Read(g.Raw)
+	w.origin = maphash.Bytes(seed, g.Raw)
 	for _, p := range w.i.processors {
 		p.Resource(&w.resource)
 	}
@@ -199,7 +202,7 @@ func (w *walker) Span(raw []byte) error {
 	}
 	s.Raw = raw
 	w.counts.spans++
-	if !w.i.seen.add(s.TraceID, s.SpanID, s.Kind) {
+	if !w.i.seen.add(w.origin, raw) {
 		w.counts.repeated++
 		return nil
 	}

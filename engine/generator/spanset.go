@@ -3,8 +3,6 @@ package generator
 import (
 	"hash/maphash"
 	"time"
-
-	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // spanSet remembers the spans of the last minutes, so that a span that is sent twice counts once: a sender repeats an
@@ -22,13 +20,10 @@ const (
 
 var seed = maphash.MakeSeed()
 
-// add reports whether the span is new.
-func (s *spanSet) add(id trace.ID, span trace.SpanID, kind trace.SpanKind) bool {
-	var key [25]byte // the two ends of a request may share their id, so the kind belongs to it
-	copy(key[:], id[:])
-	copy(key[16:], span[:])
-	key[24] = byte(kind)
-	h := maphash.Bytes(seed, key[:])
+// add reports whether an encoded span is new. resource is a hash of its resource. A repeated export has the same
+// bytes, so that comparing them saves decoding the span.
+func (s *spanSet) add(resource uint64, span []byte) bool {
+	h := maphash.Bytes(seed, span) ^ resource
 	if h == 0 {
 		h = 1
 	}

@@ -226,7 +226,7 @@ func (w *arrays) columns(name string) string {
 		w.t.Fatal(err)
 	}
 	out := []string{fmt.Sprintf("version %d", m.Version)}
-	for i := block.FixedColumns; i < len(f.Leaves); i++ {
+	for i := block.FixedColumns; i < len(f.Leaves) && strings.HasPrefix(f.Leaves[i].Name, "span."); i++ {
 		rows := int64(0)
 		for g := range f.Groups {
 			rows += int64(f.Groups[g].Rows) - f.Groups[g].Chunks[i].Nulls

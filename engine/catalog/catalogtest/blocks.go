@@ -26,7 +26,7 @@ import (
 type Span struct{ Trace, Number int }
 
 // UploadBlock uploads a block with spans that start at start, one millisecond
-// apart. created is the store's clock.
+// apart by their number. created is the store's clock.
 func UploadBlock(t testing.TB, b bucket.Bucket, tenantID string, start time.Time, created time.Time, spans []Span) *block.Meta {
 	t.Helper()
 	var meta *block.Meta
@@ -53,9 +53,9 @@ func UploadBlock(t testing.TB, b bucket.Bucket, tenantID string, start time.Time
 
 func request(start time.Time, spans []Span) *tracepb.TracesData {
 	ss := &tracepb.ScopeSpans{}
-	for i, s := range spans {
+	for _, s := range spans {
 		id := TraceID(s.Trace)
-		at := uint64(start.UnixNano()) + uint64(i)*1_000_000
+		at := uint64(start.UnixNano()) + uint64(s.Number-1)*1_000_000
 		ss.Spans = append(ss.Spans, &tracepb.Span{TraceId: id[:], SpanId: binary.BigEndian.AppendUint64(nil, uint64(s.Number)),
 			Name: fmt.Sprintf("op %d", s.Number%5), StartTimeUnixNano: at, EndTimeUnixNano: at + 500_000})
 	}

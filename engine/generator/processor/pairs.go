@@ -17,6 +17,8 @@ type endpoint struct {
 	side      side
 	failed    bool
 	messaging bool
+	answered  bool         // a client that was recorded, and waits for more servers that share its ID
+	parent    trace.SpanID // of a server that waits under its own ID; zero if that is known to be shared
 	service   []byte
 	peer      []byte // the other end, by the attributes of the span
 	dims      [][]byte
@@ -31,8 +33,9 @@ func (e *endpoint) seconds() float64 { return float64(max(0, e.end-e.start)) / 1
 
 // requestKey identifies a request: its trace and the span that made it.
 type requestKey struct {
-	trace trace.ID
-	span  trace.SpanID
+	trace  trace.ID
+	span   trace.SpanID
+	serial uint32 // not 0 for a server that waits under its own ID, see shared.go
 }
 
 // pairs holds endpoints until their counterpart comes.
@@ -40,6 +43,9 @@ type pairs struct {
 	waiting map[requestKey]endpoint
 	first   fifo // those that wait for the first period
 	second  fifo // those that go on waiting
+
+	servers map[requestKey][]requestKey // those with a serial, by the keys that their client may have
+	serial  uint32
 }
 
 // fifo lists keys in the order in which they began to wait.
@@ -70,7 +76,7 @@ func (q *fifo) pop(before int64) (waiter, bool) {
 
 // match returns the counterpart of an endpoint, or lets the endpoint wait for it.
 func (p *pairs) match(key requestKey, e endpoint) (other endpoint, ok bool) {
-	if other, ok = p.waiting[key]; ok && other.side != e.side {
+	if other, ok = p.waiting[key]; ok && other.side != e.side && !other.answered {
 		delete(p.waiting, key)
 		return other, true
 	}
@@ -89,7 +95,7 @@ func (p *pairs) next(q *fifo, before int64) (requestKey, endpoint, bool) {
 			return requestKey{}, endpoint{}, false
 		}
 		if e, ok := p.waiting[w.key]; ok && e.waits == w.since {
-			delete(p.waiting, w.key)
+			p.remove(w.key, &e)
 			return w.key, e, true
 		}
 	}
@@ -97,6 +103,6 @@ func (p *pairs) next(q *fifo, before int64) (requestKey, endpoint, bool) {
 
 // keep lets an endpoint that next returned wait for the second period.
 func (p *pairs) keep(key requestKey, e endpoint) {
-	p.waiting[key] = e
+	p.put(key, &e)
 	p.second.push(waiter{key, e.waits})
 }

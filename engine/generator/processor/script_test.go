@@ -145,6 +145,8 @@ func parseSpan(t *testing.T, line string, now time.Time) (*processor.Resource, *
 			s.ParentID[7] = number(v)
 		case key == "kind":
 			s.Kind = trace.SpanKind(slices.Index(kinds, v))
+		case key == "shared":
+			s.Flags = trace.FlagSharedID
 		case key == "name":
 			s.Name = []byte(v)
 		case key == "state":

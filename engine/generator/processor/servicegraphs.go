@@ -73,7 +73,7 @@ var databaseNames = []string{"peer.service", "server.address", "network.peer.add
 // NewServiceGraphs declares the selected metrics in r. Spans that wait in old, which may be nil, are taken over.
 func NewServiceGraphs(r *registry.Registry, c tenant.ServiceGraphs, sub Subprocessors, old *ServiceGraphs) *ServiceGraphs {
 	p := &ServiceGraphs{cfg: c, filter: newFilter(c.FilterPolicies), multiplier: newMultiplier(c.TraceStateMultiplier == tenant.On, c.SpanMultiplierKey),
-		pairs: pairs{waiting: map[requestKey]endpoint{}}, sources: map[string]int64{}}
+		pairs: pairs{waiting: map[requestKey]endpoint{}, servers: map[requestKey][]requestKey{}}, sources: map[string]int64{}}
 	if old != nil && slices.Equal(old.cfg.Dimensions, c.Dimensions) {
 		p.pairs, p.sources, p.stats = old.pairs, old.sources, old.stats
 	}
@@ -143,7 +143,7 @@ func (p *ServiceGraphs) Resource(r *Resource) {
 // Span implements [Processor].
 func (p *ServiceGraphs) Span(s *Span) {
 	e := endpoint{service: p.service}
-	key := requestKey{s.TraceID, s.SpanID}
+	key := requestKey{trace: s.TraceID, span: s.SpanID}
 	switch s.Kind {
 	case trace.SpanKindClient:
 	case trace.SpanKindProducer:
@@ -167,6 +167,9 @@ func (p *ServiceGraphs) Span(s *Span) {
 		for i := range e.dims {
 			e.dims[i] = bytes.Clone(p.dimensions.get(i))
 		}
+	}
+	if mayShareID(s) && p.matchShared(s, e) {
+		return
 	}
 	if e.side == serverSide && !s.ParentID.IsZero() {
 		p.match(key, e)
@@ -236,17 +239,22 @@ func (p *ServiceGraphs) databaseName() []byte {
 }
 
 func (p *ServiceGraphs) match(key requestKey, e endpoint) {
+	if e.side == clientSide && len(p.pairs.servers) > 0 && p.matchServers(key, e) {
+		return
+	}
 	other, ok := p.pairs.match(key, e)
 	if !ok {
-		if p.cfg.MaxItems > 0 && len(p.pairs.waiting) > p.cfg.MaxItems {
-			p.dropOldest()
-		}
+		p.limitWaiting()
 		return
 	}
 	client, server := &e, &other
 	if e.side == serverSide {
 		client, server = server, client
 	}
+	p.recordPair(client, server)
+}
+
+func (p *ServiceGraphs) recordPair(client, server *endpoint) {
 	connection := direct
 	if client.messaging || server.messaging {
 		connection = messaging
@@ -254,11 +262,17 @@ func (p *ServiceGraphs) match(key requestKey, e endpoint) {
 	p.record(client, server, connection, nil)
 }
 
-func (p *ServiceGraphs) dropOldest() {
+// limitWaiting gives up the oldest span if too many wait.
+func (p *ServiceGraphs) limitWaiting() {
+	if p.cfg.MaxItems <= 0 || len(p.pairs.waiting) <= p.cfg.MaxItems {
+		return
+	}
 	for _, q := range []*fifo{&p.pairs.second, &p.pairs.first} {
 		if _, e, ok := p.pairs.next(q, math.MaxInt64); ok {
-			p.stats.Dropped++
-			p.countAlone(p.dropped, &e)
+			if !e.answered {
+				p.stats.Dropped++
+				p.countAlone(p.dropped, &e)
+			}
 			return
 		}
 	}
@@ -343,7 +357,7 @@ func (p *ServiceGraphs) Tick(now time.Time) {
 		if !ok {
 			break
 		}
-		if _, sends := p.sources[string(e.peer)]; len(e.peer) > 0 && !sends {
+		if _, sends := p.sources[string(e.peer)]; len(e.peer) > 0 && !sends && !e.answered {
 			p.recordAlone(&e, virtualNode)
 			continue
 		}
@@ -353,6 +367,9 @@ func (p *ServiceGraphs) Tick(now time.Time) {
 		_, e, ok := p.pairs.next(&p.pairs.second, long)
 		if !ok {
 			break
+		}
+		if e.answered {
+			continue
 		}
 		if len(e.peer) > 0 {
 			p.recordAlone(&e, virtualNode)

@@ -55,7 +55,7 @@ func TestRecalledBlock(t *testing.T) {
 			t.Errorf("run %d: %g spans, %+v", i, n, r.Metrics.Stats)
 		}
 	}
-	for at := len(data) / 3; at < len(data)*9/10; at += len(data) / 20 {
+	for at := len(data) / 4; at < len(data)*9/10; at += len(data) / 100 {
 		data[at] ^= 0x10
 	}
 	if err := os.WriteFile(path, data, 0o600); err != nil {

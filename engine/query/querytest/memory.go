@@ -34,6 +34,7 @@ type memorySpan struct {
 	start           int64
 	kind            trace.SpanKind
 	resource, scope uint32
+	content         trace.Content
 	raw             []byte
 }
 
@@ -109,7 +110,7 @@ func (b *MemoryBuilder) Span(raw []byte) error {
 	b.bytes += len(raw) + 150
 	b.spans = append(b.spans, memorySpan{
 		id: s.TraceID, span: key.span, parent: binary.BigEndian.Uint64(s.ParentID[:]), start: clampTime(s.Start), kind: s.Kind,
-		resource: b.at[0], scope: b.at[1], raw: bytes.Clone(raw),
+		resource: b.at[0], scope: b.at[1], content: key.content, raw: bytes.Clone(raw),
 	})
 	return nil
 }
@@ -285,6 +286,11 @@ func (w *memoryWriter) write() error {
 	ints(columnar.KeyStart, starts)
 	ints(columnar.KeyDuration, durations)
 	ints(columnar.KeyKind, kinds)
+	contents := make([]int64, n)
+	for i := range contents {
+		contents[i] = int64(int32(m.spans[i].content))
+	}
+	ints(columnar.KeyContent, contents)
 	ints(columnar.KeyStatus, statuses)
 	fixed(columnar.KeyResource, &memoryColumn{typ: columnar.Int, vec: columnar.Vector{Codes: resources}, count: n})
 	fixed(columnar.KeyScope, &memoryColumn{typ: columnar.Int, vec: columnar.Vector{Codes: scopes}, count: n})

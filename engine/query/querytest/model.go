@@ -1,7 +1,9 @@
 package querytest
 
 import (
+	"cmp"
 	"encoding/binary"
+	"fmt"
 	"reflect"
 	"sort"
 
@@ -104,7 +106,7 @@ func (l *loader) Span(raw []byte) error {
 		x.links = append(x.links, nestedModel{traceID: k.TraceID.String(), spanID: k.SpanID.String(), attrs: attrMap(k.Attrs)})
 	}
 	for _, old := range t.spans {
-		if old.id == x.id && old.kind == x.kind {
+		if old.id == x.id && fmt.Sprint(*old) == fmt.Sprint(*x) {
 			return nil // a copy
 		}
 	}
@@ -223,7 +225,23 @@ func (t *traceModel) parentOf(s *span) *span {
 			first = c
 		}
 	}
-	return first
+	if first == nil || first.kind != 2 {
+		return first
+	}
+	return cmp.Or(t.serverOfService(s), first)
+}
+
+// serverOfService returns, of the servers with the parent id and the service of s, the last one before s or else the first one.
+func (t *traceModel) serverOfService(s *span) (found *span) {
+	service := func(s *span) string { name, _ := s.res["service.name"].(string); return name }
+	before := true
+	for _, c := range t.spans {
+		before = before && c != s
+		if c.id == s.parentID && c.kind == 2 && service(c) == service(s) && (found == nil || before) {
+			found = c
+		}
+	}
+	return found
 }
 
 func (s *span) number(n *int64) {
