@@ -15,6 +15,8 @@ import (
 type options struct {
 	config          config.Config
 	file            string
+	expand          bool
+	dataDir, target string
 	version, verify bool
 	migrate         bool
 	health          bool
@@ -25,26 +27,8 @@ type options struct {
 // parseArgs builds the configuration from the defaults of the target, the file, TEMPOD_ variables and flags. Each source
 // replaces the values of those before it, lists included.
 func parseArgs(args []string, env func(string) (string, bool), stderr io.Writer) (*options, error) {
-	o := &options{healthURL: "http://localhost:3200/ready"}
-	expand, dataDir, target := false, "tempod-data", config.TargetAll
-	flags := func(c *config.Config) *flag.FlagSet {
-		fs := flag.NewFlagSet("tempod", flag.ContinueOnError)
-		fs.SetOutput(io.Discard)
-		fs.StringVar(&o.file, "config.file", o.file, "read the configuration from `FILE` (YAML, Tempo's key names)")
-		fs.BoolVar(&expand, "config.expand-env", expand, "replace ${VAR} and ${VAR:default} in the file")
-		fs.BoolVar(&o.verify, "config.verify", o.verify, "check the configuration, print it, and exit")
-		fs.BoolVar(&o.migrate, "config.migrate", o.migrate, "print the file with tempod's keys only, and exit; for files written for Tempo")
-		fs.BoolVar(&o.health, "health", o.health, "ask the tempod at --health.url whether it is ready, and exit with 0 if it is")
-		fs.StringVar(&o.healthURL, "health.url", o.healthURL, "`URL` for --health")
-		fs.BoolVar(&o.version, "version", o.version, "print the version and exit")
-		fs.BoolVar(&o.stdinEOF, "stop-on-stdin-eof", o.stdinEOF, "shut down when standard input is closed, for programs that start tempod")
-		fs.StringVar(&dataDir, "data.dir", dataDir, "keep write-ahead log, blocks and tokens under `DIR`")
-		fs.StringVar(&target, "target", target, "run these components: a comma-separated `LIST` of "+strings.Join(config.Targets(), ", "))
-		bindFlags(fs, c)
-		bindTempoFlags(fs, c)
-		return fs
-	}
-	probe := flags(&config.Config{}) // finds the file and the target before anything is configured
+	o := &options{healthURL: "http://localhost:3200/ready", dataDir: "tempod-data", target: config.TargetAll}
+	probe := o.flags(&config.Config{}) // finds the file and the target before anything is configured
 	if err := applyEnv(probe, env); err != nil {
 		return nil, err
 	}
@@ -60,24 +44,43 @@ func parseArgs(args []string, env func(string) (string, bool), stderr io.Writer)
 	if o.version || o.health || o.migrate {
 		return o, nil
 	}
-	target = tempoconfig.CurrentTarget(target)
-	o.config = config.Default(target, dataDir)
+	o.target = tempoconfig.CurrentTarget(o.target)
+	o.config = config.Default(o.target, o.dataDir)
 	apiServer, _ := env("KUBERNETES_SERVICE_HOST")
 	o.config.Distributor.ReadyWithoutReplicas = apiServer != ""
 	if o.file != "" {
-		if err := config.ReadFile(&o.config, o.file, expand); err != nil {
+		if err := config.ReadFile(&o.config, o.file, o.expand); err != nil {
 			return nil, err
 		}
 	}
 	probe.Visit(func(f *flag.Flag) {
 		if f.Name == "target" {
-			o.config.Target = target
+			o.config.Target = o.target
 		}
 	})
-	if err := applyEnv(flags(&o.config), env); err != nil {
+	if err := applyEnv(o.flags(&o.config), env); err != nil {
 		return nil, err
 	}
-	return o, flags(&o.config).Parse(args)
+	return o, o.flags(&o.config).Parse(args)
+}
+
+// flags returns all flags, which set o and c.
+func (o *options) flags(c *config.Config) *flag.FlagSet {
+	fs := flag.NewFlagSet("tempod", flag.ContinueOnError)
+	fs.SetOutput(io.Discard)
+	fs.StringVar(&o.file, "config.file", o.file, "read the configuration from `FILE` (YAML, Tempo's key names)")
+	fs.BoolVar(&o.expand, "config.expand-env", o.expand, "replace ${VAR} and ${VAR:default} in the file")
+	fs.BoolVar(&o.verify, "config.verify", o.verify, "check the configuration, print it, and exit")
+	fs.BoolVar(&o.migrate, "config.migrate", o.migrate, "print the file with tempod's keys only, and exit; for files written for Tempo")
+	fs.BoolVar(&o.health, "health", o.health, "ask the tempod at --health.url whether it is ready, and exit with 0 if it is")
+	fs.StringVar(&o.healthURL, "health.url", o.healthURL, "`URL` for --health")
+	fs.BoolVar(&o.version, "version", o.version, "print the version and exit")
+	fs.BoolVar(&o.stdinEOF, "stop-on-stdin-eof", o.stdinEOF, "shut down when standard input is closed, for programs that start tempod")
+	fs.StringVar(&o.dataDir, "data.dir", o.dataDir, "keep write-ahead log, blocks and tokens under `DIR`")
+	fs.StringVar(&o.target, "target", o.target, "run these components: a comma-separated `LIST` of "+strings.Join(config.Targets(), ", "))
+	bindFlags(fs, c)
+	bindTempoFlags(fs, c)
+	return fs
 }
 
 // bindFlags defines the flags that set a key of the configuration.

@@ -1,0 +1,183 @@
+package assembly
+
+import (
+	"slices"
+
+	"github.com/google/jsonschema-go/jsonschema"
+
+	"github.com/ringctl/ringctl/engine/frontend/tempopb"
+	"github.com/ringctl/ringctl/engine/internal/config"
+	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/reference"
+)
+
+// operation describes a route of the HTTP port for docs/reference/openapi.yaml, with a request that tries it.
+type operation struct {
+	route   string // method and path
+	summary string
+	params  string // keys of parameters, without those in the path
+	body    any    // an example of the request; its type gives the schema
+	returns any    // a protobuf message, Go value or schema for JSON; a media type; nil for no body
+	status  int    // of success; 0 is 200
+
+	shows   string // text that the response to the example contains, so that an empty one does not pass
+	refused int    // status of the example, where a single process cannot carry it out
+}
+
+// parameter is in the query, unless it is in the path or its name is capitalized like a header.
+type parameter struct{ typ, example, about string }
+
+const exampleTrace = "5b8efff798038103d269b633813fc60c"
+
+// parameters are listed by name. A suffix after # separates several meanings of a name.
+var parameters = map[string]parameter{
+	"X-Scope-OrgID":  {"string", "", "The tenant, with multitenancy_enabled. Queries accept several, separated by |."},
+	"If-Match":       {"string", "", "The ETag of the overrides to replace, or 0 if there are none."},
+	"traceID":        {"string", exampleTrace, "A trace ID of up to 32 hexadecimal digits."},
+	"trace":          {"string", exampleTrace, "A trace ID of up to 32 hexadecimal digits."},
+	"tag":            {"string", "name", "An attribute or intrinsic. Version 2 takes it as in TraceQL, such as span.http.method."},
+	"tenant":         {"string", "single-tenant", "The name of a tenant."},
+	"ring":           {"string", "ingester", "The name or the escaped key of a ring."},
+	"partition":      {"integer", "0", "The number of a partition."},
+	"q":              {"string", `{ span.items > 0 }`, "A TraceQL query that selects spans."},
+	"q#metrics":      {"string", `{} | rate() by (name)`, "A TraceQL metrics query."},
+	"start":          {"integer", "", "Start of the time range in Unix seconds. Set both start and end, or neither."},
+	"end":            {"integer", "", "End of the time range in Unix seconds."},
+	"start#metrics":  {"string", "", "Start in Unix seconds, nanoseconds or RFC 3339. Default: end minus since."},
+	"end#metrics":    {"string", "", "End in Unix seconds, nanoseconds or RFC 3339. Default: now."},
+	"since":          {"string", "30m", "Length of the time range. Default: 1h."},
+	"step":           {"string", "1m", "Time between samples, in seconds or as a duration. Default: by the time range."},
+	"exemplars":      {"integer", "5", "The largest number of exemplars."},
+	"maxSeries":      {"integer", "", "The largest number of series."},
+	"limit":          {"integer", "20", "The largest number of traces, names or values."},
+	"spss":           {"integer", "3", "The largest number of spans per span set."},
+	"tags":           {"string", "", "Instead of q: attributes in logfmt, such as service.name=cart."},
+	"minDuration":    {"string", "", "Instead of q: the shortest duration of a trace."},
+	"maxDuration":    {"string", "", "Instead of q: the longest duration of a trace."},
+	"scope":          {"string", "", "One of resource, span, event, link, instrumentation and intrinsic. Default: all."},
+	"scope#limits":   {"string", "", "api for what the tenant has set (default), merged for the resulting limits."},
+	"maxStaleValues": {"integer", "", "Stop after this many known values in a row."},
+	"tokens":         {"boolean", "true", "Include the tokens."},
+	"format":         {"string", "json", "json; without it or Accept: application/json, the response is an HTML page."},
+	"reason":         {"string", "", "The reason of a change, for the audit log."},
+
+	"skip-conflicting-overrides-check": {"boolean", "", "Also replace limits that the operator has set."},
+}
+
+const plainText = "text/plain"
+
+var anyObject = &jsonschema.Schema{Type: "object"}
+
+// operations returns all operations, in an order in which their examples succeed.
+func operations() []operation {
+	return slices.Concat(queryOperations(), tenantOperations(), statusOperations(), ringOperations(), pageOperations())
+}
+
+func queryOperations() []operation {
+	const (
+		lookup  = "X-Scope-OrgID start end"
+		tags    = lookup + " q limit maxStaleValues"
+		metrics = "X-Scope-OrgID q#metrics start#metrics end#metrics since maxSeries"
+	)
+	batches := &jsonschema.Schema{Type: "object", Required: []string{"batches"}, Properties: reference.Schemas{
+		"batches": {Type: "array", Items: &jsonschema.Schema{Ref: reference.SchemaPrefix + "trace.v1.ResourceSpans"}},
+	}}
+	return []operation{
+		{route: "GET /api/traces/{traceID}", summary: "Get a trace; 404 if it is unknown",
+			params: lookup, returns: batches, shows: "buy"},
+		{route: "GET /api/v2/traces/{traceID}", summary: "Get a trace with a status; an unknown one is empty",
+			params: lookup, returns: &tempopb.TraceByIDResponse{}, shows: "buy"},
+		{route: "GET /api/search", summary: "Search traces",
+			params: lookup + " q limit spss tags minDuration maxDuration", returns: &tempopb.SearchResponse{}, shows: "buy"},
+		{route: "GET /api/search/tags", summary: "List the names of attributes",
+			params: tags + " scope", returns: &tempopb.SearchTagsResponse{}, shows: "items"},
+		{route: "GET /api/v2/search/tags", summary: "List the names of attributes by scope",
+			params: tags + " scope", returns: &tempopb.SearchTagsV2Response{}, shows: "items"},
+		{route: "GET /api/search/tag/{tag}/values", summary: "List the values of an attribute",
+			params: tags, returns: &tempopb.SearchTagValuesResponse{}, shows: "buy"},
+		{route: "GET /api/v2/search/tag/{tag}/values", summary: "List the values of an attribute with their types",
+			params: tags, returns: &tempopb.SearchTagValuesV2Response{}, shows: "buy"},
+		{route: "GET /api/metrics/query_range", summary: "Compute time series from spans",
+			params: metrics + " step exemplars", returns: &tempopb.QueryRangeResponse{}, shows: "buy"},
+		{route: "GET /api/metrics/query", summary: "Compute one value per series from spans",
+			params: metrics, returns: &tempopb.QueryInstantResponse{}, shows: "buy"},
+	}
+}
+
+func tenantOperations() []operation {
+	const change = "X-Scope-OrgID If-Match skip-conflicting-overrides-check"
+	limits := object{"metrics_generator": object{"collection_interval": "30s"}}
+	return []operation{
+		{route: "POST /api/overrides", summary: "Replace the tenant's own limits", params: change, body: limits},
+		{route: "PATCH /api/overrides", summary: "Change the tenant's own limits by a JSON merge patch",
+			params: change, body: limits, returns: anyObject},
+		{route: "GET /api/overrides", summary: "Get the tenant's own limits, with their version as ETag",
+			params: "X-Scope-OrgID scope#limits", returns: anyObject, shows: "30s"},
+		{route: "DELETE /api/overrides", summary: "Remove the tenant's own limits", params: "X-Scope-OrgID If-Match"},
+		{route: "POST /api/mcp", summary: "Call the Model Context Protocol", params: "X-Scope-OrgID",
+			body: object{"jsonrpc": "2.0", "id": 1, "method": "tools/list"}, returns: anyObject, shows: "traceql"},
+		{route: "GET " + generatedPath, summary: "Get the metrics made of spans", params: "tenant", returns: plainText},
+	}
+}
+
+func statusOperations() []operation {
+	return []operation{
+		{route: "GET /", summary: "Show the start page", returns: "text/html"},
+		{route: "GET /ready", summary: "Check readiness; 503 names what is missing", returns: plainText},
+		{route: "GET /metrics", summary: "Get the metrics of the process", returns: plainText},
+		{route: "GET /api/echo", summary: "Check the connection, as Grafana does", returns: plainText},
+		{route: "GET /api/status/buildinfo", summary: "Get the version", returns: BuildInfo{}},
+		{route: "GET /status", summary: "Show all status pages in one", returns: plainText},
+		{route: "GET /status/version", summary: "Show the version", returns: plainText},
+		{route: "GET /status/services", summary: "List the services of the process", returns: plainText},
+		{route: "GET /status/replicas", summary: "List the replicas with the same recent spans", returns: plainText},
+		{route: "GET /status/endpoints", summary: "List the paths that the process serves", returns: plainText},
+		{route: "GET /status/config", summary: "Show the settings of the rings", returns: plainText},
+		{route: "GET /status/metrics-generator", summary: "List the labels with the most values", returns: plainText},
+	}
+}
+
+func ringOperations() []operation {
+	const reason = "the machine was retired"
+	return []operation{
+		{route: "GET " + ringapi.PatternRings, summary: "List the rings", returns: ringapi.RingList{}},
+		{route: "GET " + ringapi.PatternRing, summary: "Get a ring", params: "tokens", returns: ringapi.Ring{}, shows: "node-0"},
+		{route: "GET " + ringapi.PatternPartitionRing, summary: "Get a partition ring",
+			params: "tokens", returns: ringapi.PartitionRing{}, shows: "node-0"},
+		{route: "GET " + ringapi.PatternPartition, summary: "Get a partition", params: "tokens", returns: ringapi.Partition{}},
+		{route: "GET " + ringapi.PatternPartitionDrain, summary: "Get the progress of a drain", returns: ringapi.DrainStatus{}},
+		{route: "GET " + ringapi.PatternSpanLog, summary: "Get the Kafka topic and its consumers", returns: ringapi.SpanLog{}},
+		{route: "GET " + ringapi.PatternTrace, summary: "Count a trace's recent spans here", returns: ringapi.TraceCopy{}},
+		{route: "POST " + ringapi.PatternPartition, summary: "Change the state or lock of a partition",
+			body: ringapi.PartitionRequest{State: "ACTIVE", Reason: "scale up"}, returns: ringapi.Change{}},
+		{route: "POST " + ringapi.PatternForget, summary: "Remove a dead instance",
+			body: ringapi.ForgetRequest{Instance: "node-0", Reason: reason}, returns: ringapi.Change{}, refused: 409},
+		{route: "POST " + ringapi.PatternPartitionRemove, summary: "Remove an inactive partition without owners",
+			body: ringapi.PartitionRemoveRequest{Reason: reason}, returns: ringapi.Change{}, refused: 409},
+		{route: "POST " + ringapi.PatternOwnerRemove, summary: "Remove a stopped owner of a partition",
+			body: ringapi.OwnerRemoveRequest{Owner: "node-0", Reason: reason}, returns: ringapi.Change{}, refused: 409},
+	}
+}
+
+// pageOperations returns the routes that tools for Tempo's rings use.
+func pageOperations() []operation {
+	const partition, owner = " /live-store/prepare-partition-downscale", " /live-store/prepare-downscale"
+	all := []operation{
+		{route: "GET /memberlist", summary: "Show the gossip cluster", params: "format", returns: anyObject},
+		{route: "GET /compactor/ring", summary: "Backend-worker ring, as in Tempo 2", params: "format", returns: ringapi.RingPage{}},
+		{route: "GET" + partition, summary: "Get the state of this live-store's partition", returns: anyObject},
+		{route: "POST" + partition, summary: "Deactivate this live-store's partition", params: "reason", returns: anyObject},
+		{route: "POST" + owner, summary: "Give up the partition at the next shutdown", params: "reason", status: 204},
+		{route: "GET" + owner, summary: "Check whether the partition will be given up", returns: plainText},
+		{route: "DELETE" + owner, summary: "Keep the partition at the next shutdown", params: "reason", status: 204},
+		{route: "DELETE" + partition, summary: "Activate this live-store's partition again", params: "reason", returns: anyObject},
+	}
+	for _, r := range config.RingTable {
+		op := operation{route: "GET " + r.Path, summary: r.Title, params: "format", returns: ringapi.RingPage{}}
+		if r.Partitions != nil {
+			op.returns = ringapi.PartitionPage{}
+		}
+		all = append(all, op)
+	}
+	return all
+}
