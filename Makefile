@@ -8,7 +8,7 @@ SPANS ?= 2000000
 TIMEOUT ?= 20m
 
 .DEFAULT_GOAL := help
-.PHONY: help generated pictures terminal-test build demo test check race bench bench-go lint layers fuzz release-check clean
+.PHONY: help reference freeze image generated pictures terminal-test build demo test check race bench bench-go lint layers fuzz release-check clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-14s %s\n", $$1, $$2}'
@@ -24,6 +24,12 @@ test: ## run all tests that need only Go
 
 race: ## run all tests with the race detector
 	$(GO) test -race -timeout $(TIMEOUT) ./...
+
+reference: ## regenerate docs/reference from the code
+	$(GO) test -vet=off ./engine/internal/config ./engine/internal/assembly -run '^TestReference' -rewrite
+
+freeze: ## before a release: add all current flags, keys, routes and metrics to those that must stay
+	RINGCTL_FREEZE=1 $(GO) test -count=1 -run '^TestRe(leased|ference)' ./cmd/... ./engine/internal/... ./deploy/helm
 
 layers: ## check imports between packages
 	$(GO) test -run TestLayers ./engine

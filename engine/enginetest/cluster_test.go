@@ -19,6 +19,8 @@ type cluster struct {
 	dir    string
 	config string
 	nodes  []*node
+
+	program string // of new nodes; empty: the tempod under test
 }
 
 // tenants of a cluster, one for each write path.
@@ -73,6 +75,7 @@ func (c *cluster) add(target, name, zone string, more ...string) *node {
 	c.t.Helper()
 	n := newNode(c.t, name, append([]string{"--config.file", c.config, "--target", target, "--instance.id", name, "--instance.zone", zone,
 		"--data.dir", filepath.Join(c.dir, name), "--storage.local-path", filepath.Join(c.dir, "blocks")}, more...)...)
+	n.program = c.program
 	c.launch(n)
 	c.nodes = append(c.nodes, n)
 	return n

@@ -2,6 +2,7 @@ package enginetest
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -78,6 +79,8 @@ type node struct {
 	args []string
 	log  string // path
 
+	program string // empty: the tempod under test
+
 	mu    sync.Mutex
 	addrs map[string]string // from the ready line
 	cmd   *exec.Cmd
@@ -101,7 +104,7 @@ func (n *node) exec() (ready <-chan map[string]string) {
 		n.t.Fatal(err)
 	}
 	defer logFile.Close()
-	cmd := exec.Command(tempod(n.t), append([]string{"--stop-on-stdin-eof"}, n.args...)...)
+	cmd := exec.Command(cmp.Or(n.program, tempod(n.t)), append([]string{"--stop-on-stdin-eof"}, n.args...)...)
 	cmd.Stderr = logFile
 	stdout, err := cmd.StdoutPipe()
 	if err != nil {

@@ -54,6 +54,7 @@ func Run(ctx context.Context, env Env) int {
 		f.out.env.Stdout, f.out.env.Stderr = pluginWriter{env.Stdout}, pluginWriter{env.Stderr}
 	}
 	root := newRootCommand(f)
+	addFormerCommands(root, f)
 	root.SetArgs(env.Args)
 	root.SetIn(env.Stdin)
 	root.SetOut(f.out.env.Stdout)
