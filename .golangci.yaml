@@ -1,6 +1,6 @@
 version: "2"
 run:
-  timeout: 10m
+  allow-serial-runners: true
 linters:
   default: standard
   enable:

@@ -6,6 +6,9 @@ T     ?= 30s
 SPANS ?= 2000000
 # Timeout for the tests of one package.
 TIMEOUT ?= 20m
+# Tag and architecture of `make image`.
+VERSION ?= $(shell sed -n 's/^appVersion: //p' deploy/helm/tempod/Chart.yaml)
+ARCH    ?= $(shell $(GO) env GOARCH)
 
 .DEFAULT_GOAL := help
 .PHONY: help reference freeze image generated pictures terminal-test build demo test check race bench bench-go lint layers fuzz release-check clean
@@ -16,11 +19,15 @@ help: ## list the targets
 build: ## build bin/ringctl and bin/tempod
 	$(GO) build -trimpath -o $(BIN)/ ./cmd/ringctl ./cmd/tempod
 
+image: ## build the image of chart, Compose and Nomad as build/tempod-image.tar, for docker load
+	CGO_ENABLED=0 GOOS=linux GOARCH=$(ARCH) $(GO) build -trimpath -ldflags '-s -w' -o build/linux/ ./cmd/tempod
+	$(GO) run -C deploy/image . -archive ../../build/tempod-image.tar -name tempod -version $(VERSION) -arch $(ARCH) ../../build/linux/tempod
+
 demo: build ## start a local cluster with traffic and open the dashboard
 	$(BIN)/ringctl demo
 
 test: ## run all tests that need only Go
-	$(GO) test -timeout $(TIMEOUT) ./...
+	$(GO) test $(TESTFLAGS) -timeout $(TIMEOUT) ./...
 
 race: ## run all tests with the race detector
 	$(GO) test -race -timeout $(TIMEOUT) ./...

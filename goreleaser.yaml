@@ -49,8 +49,9 @@ signs: # with the key of the release workflow
     args: ["--batch", "--local-user", "{{ .Env.RELEASE_KEY }}", "--output", "${signature}", "--detach-sign", "${artifact}"]
 sboms:
   - artifacts: binary
-    cmd: cyclonedx-gomod
-    args: ["bin", "-json", "-output", "$document", "$artifact"]
+    cmd: syft
+    args: ["$artifact", "--output", "cyclonedx-json=$document"]
+    env: [SYFT_CHECK_FOR_APP_UPDATE=false]
     documents: ["{{ .ArtifactName }}_{{ .Version }}_{{ .Os }}_{{ .Arch }}.cdx.json"]
 nfpms:
   - id: packages
@@ -84,6 +85,10 @@ nfpms:
         dst: /usr/share/fish/vendor_completions.d/ringctl.fish
       - src: build/generated/THIRD_PARTY_NOTICES
         dst: /usr/share/doc/ringctl/THIRD_PARTY_NOTICES
+release: # the workflow publishes the draft when everything else is in place
+  draft: true
+  replace_existing_draft: true
+  prerelease: auto
 snapshot:
   version_template: "{{ incpatch .Version }}-snapshot"
 changelog:

@@ -91,7 +91,7 @@ func TestSingle(t *testing.T) {
 	needsCluster(t)
 	defer dump(t)
 	began := time.Now()
-	install(t, "tempod")
+	install(t, "tempod", "--set", "image.tag=") // the default, which make image builds
 	ready := time.Since(began)
 	receiver, api := "http://"+address(t, "tempod", "4318"), "http://"+address(t, "tempod", "3200")
 	awaitTrace(t, &load{receiver: receiver, api: api, http: http.DefaultClient})

@@ -36,17 +36,24 @@ const user = 10001
 // server is the image that replaces Tempo's. It keeps its data in /var/tempo, where deployments of Tempo mount their volumes.
 const server = "tempod"
 
+const registry = "ghcr.io/ringctl/"
+
 func main() {
 	dir := flag.String("layout", "dist/images", "directory of the layouts")
 	name := flag.String("name", "", "image name")
 	version := flag.String("version", "", "image tag")
 	system := flag.String("os", "linux", "operating system; others than linux are skipped")
 	arch := flag.String("arch", "amd64", "architecture")
+	archive := flag.String("archive", "", "write this file for docker load instead of a layout")
 	flag.Parse()
 	if *system != "linux" {
 		return
 	}
-	if err := run(*dir, *name, *version, *arch, flag.Arg(0)); err != nil {
+	write, to := run, *dir
+	if *archive != "" {
+		write, to = writeArchive, *archive
+	}
+	if err := write(to, *name, *version, *arch, flag.Arg(0)); err != nil {
 		fmt.Fprintln(os.Stderr, "image:", err)
 		os.Exit(1)
 	}
@@ -73,7 +80,7 @@ func run(dir, name, version, arch, binary string) error {
 	if err != nil {
 		return err
 	}
-	ref := "ghcr.io/ringctl/" + name + ":" + version
+	ref := registry + name + ":" + version
 	if err := l.ReplaceIndex(index, func(v1.Descriptor) bool { return true },
 		layout.WithAnnotations(map[string]string{"io.containerd.image.name": ref, "org.opencontainers.image.ref.name": version})); err != nil {
 		return err
@@ -124,7 +131,8 @@ func build(name, version, arch, binary string) (v1.Image, error) {
 	if err != nil {
 		return nil, err
 	}
-	image, err := mutate.AppendLayers(mutate.MediaType(empty.Image, types.OCIManifestSchema1), layer)
+	base := mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1), types.OCIConfigJSON)
+	image, err := mutate.AppendLayers(base, layer)
 	if err != nil {
 		return nil, err
 	}

@@ -50,7 +50,7 @@ func TestWatchSurvivesRestart(t *testing.T) {
 	addr, http, serf, rpc := addrs[0].HostPort, addrs[0].Port, addrs[1].Port, addrs[2].Port
 	kvtest.RunRestarted(t, false, func(t *testing.T) (string, func()) {
 		cmd := exec.Command(bin, "agent", "-dev", "-bind", "127.0.0.1", "-client", "127.0.0.1", "-http-port", http,
-			"-grpc-port", "-1", "-grpc-tls-port", "-1", "-dns-port", "-1", "-serf-wan-port", "-1", "-serf-lan-port", serf, "-server-port", rpc)
+			"-grpc-port", "-1", "-dns-port", "-1", "-serf-wan-port", "-1", "-serf-lan-port", serf, "-server-port", rpc)
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}

@@ -1,0 +1,33 @@
+// Command check runs the checks of CI that need more than a shell:
+//
+//	check api OLD NEW              the module in NEW keeps the exported Go API of the one in OLD
+//	check platforms DIR OS/ARCH…   the programs in DIR/cmd type-check for these platforms
+//	check skips ALLOWED LOG…       each test that a log of go test -v skips has run in another
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+)
+
+func main() {
+	if err := run(os.Args[1:]); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func run(args []string) error {
+	if len(args) >= 3 {
+		switch args[0] {
+		case "api":
+			return checkAPI(args[1], args[2])
+		case "platforms":
+			return checkPlatforms(args[1], args[2:])
+		case "skips":
+			return checkSkips(args[1], args[2:])
+		}
+	}
+	return errors.New("usage: check api OLD NEW | platforms DIR OS/ARCH… | skips ALLOWED LOG…")
+}
