@@ -52,6 +52,9 @@ func restore(t *testing.T, program, dir, folder string) *node {
 	if err := os.CopyFS(filepath.Join(restored, folder), os.DirFS(filepath.Join(dir, folder))); err != nil {
 		t.Fatal(err)
 	}
+	if err := os.RemoveAll(filepath.Join(restored, "blocks", "~index")); err != nil { // it lacks the last blocks
+		t.Fatal(err)
+	}
 	n := single(t, restored, calm)
 	n.program = program
 	n.launch()
