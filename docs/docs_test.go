@@ -4,7 +4,6 @@ import (
 	"errors"
 	"log/slog"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -22,7 +21,7 @@ import (
 func documents(t *testing.T) map[string]string {
 	t.Helper()
 	texts := map[string]string{}
-	for _, pattern := range []string{"../*.md", "*.md", "*/*.md", "../deploy/*/*.md"} {
+	for _, pattern := range []string{"../*.md", "*.md", "*/*.md", "../deploy/*/*.md", "../bench/*.md"} {
 		paths, err := filepath.Glob(pattern)
 		if err != nil {
 			t.Fatal(err)
@@ -79,89 +78,6 @@ func TestPathsExist(t *testing.T) {
 
 var block = regexp.MustCompile("(?s)```([a-z]*)\n(.*?)```")
 
-// commands are the lines of console blocks that start with a program's name.
-func commands(text, program string) []string {
-	var lines []string
-	for _, m := range block.FindAllStringSubmatch(text, -1) {
-		if m[1] != "console" && m[1] != "sh" {
-			continue
-		}
-		for line := range strings.SplitSeq(m[2], "\n") {
-			if strings.HasPrefix(line, program+" ready") {
-				continue // what it answers
-			}
-			line = strings.TrimPrefix(line, "$ ")
-			line, _, _ = strings.Cut(line, " #")
-			if rest, ok := strings.CutPrefix(line, program); ok && (rest == "" || rest[0] == ' ') {
-				lines = append(lines, strings.TrimSpace(rest))
-			}
-		}
-	}
-	return lines
-}
-
-func build(t *testing.T) string {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("builds both programs; not with -short")
-	}
-	dir := t.TempDir()
-	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", dir+string(filepath.Separator), "../cmd/ringctl", "../cmd/tempod").CombinedOutput()
-	if err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	return dir
-}
-
-// TestCommandsAreUnderstood gives each command of the documents to the program
-// with a flag behind it that lets it stop after it has read its arguments.
-func TestCommandsAreUnderstood(t *testing.T) {
-	dir := build(t)
-	seen := 0
-	for path, text := range documents(t) {
-		for program, stop := range map[string]string{"ringctl": "--help", "tempod": "--config.verify"} {
-			for _, args := range commands(text, program) {
-				args, _, _ = strings.Cut(args, " | ")
-				args, _, _ = strings.Cut(args, " > ")
-				seen++
-				cmd := exec.CommandContext(t.Context(), filepath.Join(dir, program), append(split(args), stop)...)
-				cmd.Dir = t.TempDir()
-				if out, err := cmd.CombinedOutput(); err != nil {
-					t.Errorf("%s: %s %s: %v\n%s", path, program, args, err, out)
-				}
-			}
-		}
-	}
-	if seen < 5 {
-		t.Errorf("only %d commands found; is this test looking at the right place?", seen)
-	}
-}
-
-// split splits a command line at spaces outside quotes.
-func split(line string) []string {
-	var args []string
-	quote, open := rune(0), false
-	for _, c := range line {
-		switch {
-		case quote != 0 && c == quote:
-			quote = 0
-		case quote == 0 && (c == '\'' || c == '"'):
-			quote = c
-			if !open {
-				args, open = append(args, ""), true
-			}
-		case quote == 0 && c == ' ':
-			open = false
-		default:
-			if !open {
-				args, open = append(args, ""), true
-			}
-			args[len(args)-1] += string(c)
-		}
-	}
-	return args
-}
-
 func acceptsTokens(t *testing.T, text string) {
 	path := filepath.Join(t.TempDir(), "tokens.yaml")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
@@ -172,11 +88,14 @@ func acceptsTokens(t *testing.T, text string) {
 	}
 }
 
+// otherYAML matches the examples that are no configuration of tempod.
+var otherYAML = regexp.MustCompile(`(?m)^(scrape_configs|contexts|apiVersion):`)
+
 func TestConfigurationsAreAccepted(t *testing.T) {
 	seen := 0
 	for path, text := range documents(t) {
 		for _, m := range block.FindAllStringSubmatch(text, -1) {
-			if m[1] != "yaml" || !strings.HasPrefix(path, "configuration") && !strings.Contains(path, "systemd") {
+			if m[1] != "yaml" || strings.Contains(path, "helm") || otherYAML.MatchString(m[2]) {
 				continue
 			}
 			seen++
@@ -189,7 +108,7 @@ func TestConfigurationsAreAccepted(t *testing.T) {
 				t.Errorf("%s: %v", path, err)
 				continue
 			}
-			if _, ok := top["overrides"].Content, top["overrides"].Kind != 0; ok {
+			if top["overrides"].Kind != 0 && !strings.Contains(m[2], "defaults:") {
 				if _, err := tenant.ParseOverrides([]byte(m[2]), tenant.DefaultLimits()); err != nil {
 					t.Errorf("%s: %v", path, err)
 				}

@@ -124,13 +124,15 @@ var layers = map[string]string{
 	"bench/shift":             "engine/block engine/block/parquet",                                                                                              // copies of a block
 	"docs":                    "",                                                                                                                               // documents that tempod serves
 	"deploy/packages":         "",
-	"deploy/helm":             "", // tests only
-	"internal/await":          "", // waits for processes in tests
-	"internal/clock":          "", // sleeps that end with a context
-	"internal/humanize":       "", // text of messages
-	"internal/shell":          "", // command lines to paste
-	"internal/yamltree":       "", // configuration files as trees
-	"internal/script":         "", // runs text scripts as tests
+	"deploy/helm":             "",                // tests only
+	"internal/await":          "",                // waits for processes in tests
+	"internal/clock":          "",                // sleeps that end with a context
+	"internal/humanize":       "",                // text of messages
+	"internal/shell":          "",                // command lines to paste
+	"internal/yamltree":       "",                // configuration files as trees
+	"internal/script":         "",                // runs text scripts as tests
+	"internal/reference":      "internal/script", // generates docs/reference in tests
+	"internal/released":       "internal/reference",
 	// client and dashboard
 	"client/model":             "internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell", // judges what a node knows
 	"client":                   "internal/clock client/model engine/naming engine/ring engine/partition engine/ringapi engine/gossip",

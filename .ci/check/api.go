@@ -41,7 +41,7 @@ func checkAPI(oldDir, newDir string) error {
 			continue
 		}
 		for _, change := range apidiff.Changes(old[path], current[path]).Changes {
-			if !change.Compatible && !current.onlyMoved(path, change.Message) {
+			if !change.Compatible && !current.harmless(path, change.Message) {
 				breaks = append(breaks, fmt.Errorf("%s: %s", path, change.Message))
 			}
 		}
@@ -54,11 +54,37 @@ var (
 	typeName    = regexp.MustCompile(`(?:([\w./-]+)\.)?(\w+)`)
 )
 
-// onlyMoved reports whether both types of a change are the same today. apidiff reports the users of a
-// type that has moved to another package, although it has left an alias.
-func (a api) onlyMoved(path, message string) bool {
+// harmless reports whether a changed type has only moved to another package, leaving an alias, or is
+// an unnamed struct with further fields. Sections of the configuration are such structs.
+func (a api) harmless(path, message string) bool {
 	m := changedType.FindStringSubmatch(message)
-	return m != nil && a.resolve(path, m[1]) == a.resolve(path, m[2])
+	if m == nil {
+		return false
+	}
+	old, current := a.resolve(path, m[1]), a.resolve(path, m[2])
+	if !strings.HasPrefix(old, "struct{") {
+		return old == current
+	}
+	kept := fieldsOf(current)
+	return !slices.ContainsFunc(fieldsOf(old), func(f string) bool { return !slices.Contains(kept, f) })
+}
+
+var structPart = regexp.MustCompile(`[^{};]*\{|\}|[^{};]+`)
+
+// fieldsOf returns the fields in the text of a struct, each after the structs that enclose it.
+func fieldsOf(text string) (fields []string) {
+	var outer []string
+	for _, part := range structPart.FindAllString(text, -1) {
+		switch part = strings.TrimSpace(part); {
+		case part == "}":
+			outer = outer[:len(outer)-1]
+		case strings.HasSuffix(part, "{"):
+			outer = append(outer, part)
+		default:
+			fields = append(fields, strings.Join(outer, "")+part)
+		}
+	}
+	return fields
 }
 
 // resolve replaces the aliases in the text of a type, as it is written in a package.

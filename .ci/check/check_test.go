@@ -46,6 +46,13 @@ func TestAPI(t *testing.T) {
 	}
 }
 
+func TestUnnamedStructsMayGrow(t *testing.T) {
+	with := func(fields string) string { return module(t, "a.go", "package m; var V struct{"+fields+"}") }
+	old := with("A int; B struct{ C int }")
+	wantError(t, checkAPI(old, with("D bool; A int; B struct{ C, E int }")), "")
+	wantError(t, checkAPI(old, with("A, C int; B struct{}")), "V: changed")
+}
+
 func TestPlatforms(t *testing.T) {
 	dir := module(t, "cmd/main.go", `package main; import _ "example.com/m/a"; func main() {}`,
 		"a/a.go", "package a; func init() { lock() }", "a/a_linux.go", "package a; func lock() {}")

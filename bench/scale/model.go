@@ -6,15 +6,21 @@ import (
 	"strings"
 )
 
-// Measured constants. Those of a span are in bench/RESULTS.md (load A), those of a block come from -check.
+// Measured constants. Those of a span are in bench/RESULTS.md, those of a block come from -check.
 const (
 	bytesPerSpan   = 37.5
-	wireBytes      = 482 // of a span in an export
+	wireBytes      = 489 // of a span in an export
 	spansPerTrace  = 15
-	microsPerYard  = 3.02 // processor time of a yardstick, per span
-	storeYards     = 0.98 // receive, check, write-ahead log, blocks
-	mergeYards     = 0.49 // merge, retention
-	generatorYards = 0.24
+	microsPerYard  = 26 // processor time of a yardstick per span, on a busy machine
+	receiveYards   = 0.51
+	storeYards     = 0.62
+	generatorYards = 0.38
+	mergeYards     = 0.25
+
+	queryMillis  = 28 // first run of a percentile of durations
+	queryCores   = 2  // all of the machine, taken as busy for that time
+	querySpans   = 2e6
+	querySeconds = 900 // assumed time range of a query
 
 	indexBytesPerBlock  = 82  // of the tenant's index, compressed
 	indexBytesPerOld    = 13  // for a block that was replaced in the last day
@@ -50,6 +56,11 @@ func (s size) blocks() float64 { return s.storedBytes / bytesPerSpan / mergedBlo
 // cores returns the processor cores that are busy with work of some yardsticks for each span.
 func (s size) cores(yards float64) float64 { return s.spansPerSecond * yards * microsPerYard / 1e6 }
 
+// queryTime returns the seconds of processor time of a query that reads every span of its time range.
+func (s size) queryTime() float64 {
+	return s.spansPerSecond * querySeconds / querySpans * queryCores * queryMillis / 1000
+}
+
 func nodes(cores float64, least int) string {
 	return fmt.Sprint(max(least, int(math.Ceil(cores/coresPerNode/load))))
 }
@@ -84,10 +95,11 @@ func tables() string {
 		b.WriteString("\n")
 	}
 	write("nodes of 8 cores", []row{
-		{"distributors", func(s size) string { return nodes(s.cores(storeYards), 2) }},
+		{"distributors", func(s size) string { return nodes(s.cores(receiveYards), 2) }},
 		{"ingesters, replication factor 3", func(s size) string { return nodes(replicas*s.cores(storeYards), 3) }},
 		{"backend workers", func(s size) string { return nodes(replicas*s.cores(mergeYards), 1) }},
 		{"metrics-generators", func(s size) string { return nodes(s.cores(generatorYards), 1) }},
+		{"queriers, for each metrics query per second", func(s size) string { return nodes(s.queryTime(), 1) }},
 	})
 	write("network, Gbit/s", []row{
 		{"senders to distributors", func(s size) string { return number(s.spansPerSecond * wireBytes * 8 / 1e9) }},

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"strings"
@@ -15,6 +16,24 @@ func TestDocumentHasTheTables(t *testing.T) {
 	for table := range strings.SplitSeq(tables(), "\n\n") {
 		if !strings.Contains(string(text), strings.TrimSpace(table)) {
 			t.Errorf("docs/scaling.md lacks this table of go run ./bench/scale:\n%s", table)
+		}
+	}
+}
+
+func TestConstantsAreTheMeasuredOnes(t *testing.T) {
+	text, err := os.ReadFile("../RESULTS.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{
+		fmt.Sprintf("| replicated | %v | %v | | %v | %v |", receiveYards, storeYards, generatorYards, mergeYards),
+		fmt.Sprintf("to %v µs a span", microsPerYard),
+		fmt.Sprintf("%v bytes on disk", bytesPerSpan),
+		fmt.Sprintf("spans of %v bytes", wireBytes),
+		fmt.Sprintf("of durations | 7.8 (%v) |", queryMillis),
+	} {
+		if !strings.Contains(string(text), want) {
+			t.Errorf("bench/RESULTS.md lacks %q: update model.go and docs/scaling.md", want)
 		}
 	}
 }

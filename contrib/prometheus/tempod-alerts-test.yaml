@@ -14,5 +14,6 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, component: ingester}
             exp_annotations:
+              runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodreplicasdiffer
               summary: "2 replicas of an ingester may have spans that it lacks"
               description: "Metrics queries use other replicas, or return partial results. `ringctl replicas` names them; the log tells why spans cannot be copied."

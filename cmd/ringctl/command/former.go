@@ -23,11 +23,11 @@ func addFormerCommands(root *cobra.Command, f *factory) {
 		{"undo FILE", "plan undo", newPlanCommand, nil},
 		{"record FILE", "history record", newHistoryCommand, nil},
 		{"replay FILE", "history replay", newHistoryCommand, nil},
-		{"events FILE", "history show", newHistoryCommand, nil},
+		{"events FILE", "history show", newHistoryCommand, acceptFlag("bad", "problems")},
 		{"repair", "doctor --repair", newDoctorCommand, nil},
 		{"rings", "status --keys", newStatusCommand, nil},
 		{"tokens RING", "members --tokens", newMembersCommand, acceptRaw},
-		{"diff MEMBER MEMBER", "views", newViewsCommand, acceptSlack},
+		{"diff MEMBER MEMBER", "views", newViewsCommand, acceptFlag("slack", "tolerance")},
 		{"check", "status --all-views --fail-on=warning", newStatusCommand, func(c *cobra.Command) { acceptFormats(c, f) }},
 	} {
 		root.AddCommand(former.build(f))
@@ -69,8 +69,13 @@ func acceptRaw(c *cobra.Command) {
 	c.Flags().Bool("raw", true, "JSON, YAML and CSV always include every token")
 }
 
-func acceptSlack(c *cobra.Command) {
-	c.Flags().Var(c.Flags().Lookup("tolerance").Value, "slack", "the same as --tolerance")
+// acceptFlag gives a flag its earlier name too.
+func acceptFlag(former, current string) func(*cobra.Command) {
+	return func(c *cobra.Command) {
+		alias := *c.Flags().Lookup(current)
+		alias.Name, alias.Shorthand = former, ""
+		c.Flags().AddFlag(&alias)
+	}
 }
 
 // acceptFormats lets --format take table and json, which are values of --output.

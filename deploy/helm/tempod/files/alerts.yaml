@@ -6,6 +6,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodspansrejected
           summary: "tempod rejects {{ $value | humanize }} spans per second: {{ $labels.reason }}"
           description: "Senders are told why. Check the tenant's limits, or the health of ingesters with `ringctl status`."
       - alert: TempodWritesFail
@@ -13,6 +14,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodwritesfail
           summary: "Too few replicas accept {{ $value | humanize }} pushes per second"
           description: "Run `ringctl status` and `ringctl doctor`."
       - alert: TempodInstanceUnhealthy
@@ -20,6 +22,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodinstanceunhealthy
           summary: "{{ $value }} instances of ring {{ $labels.name }} send no heartbeats"
           description: "Run `ringctl members {{ $labels.name }} --state unhealthy`."
       - alert: TempodPartialResults
@@ -27,6 +30,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodpartialresults
           summary: "Queries return partial results"
           description: "Some blocks or replicas cannot be read. The results and the log of the query frontend name them."
       - alert: TempodReplicasDiffer
@@ -34,6 +38,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodreplicasdiffer
           summary: "{{ $value }} replicas of an {{ $labels.component }} may have spans that it lacks"
           description: "Metrics queries use other replicas, or return partial results. `ringctl replicas` names them; the log tells why spans cannot be copied."
       - alert: TempodCompactionFails
@@ -41,6 +46,7 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodcompactionfails
           summary: "Compaction keeps failing"
           description: "Queries get slower while blocks accumulate. The log of the backend worker has the error."
       - alert: TempodOverridesInvalid
@@ -48,4 +54,5 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodoverridesinvalid
           summary: "The tenant overrides are invalid; the last valid ones remain active"

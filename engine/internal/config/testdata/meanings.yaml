@@ -347,7 +347,7 @@ tenant.Read:
 tenant.Compaction:
   block_retention: The tenant's traces are deleted after this time; 0 is that of the backend worker.
   compaction_window: The tenant's compaction window; 0 is that of the backend worker.
-  compaction_disabled: Neither merge nor delete the tenant's blocks.
+  compaction_disabled: Do not merge the tenant's blocks; retention still applies.
 tenant.MetricsGenerator:
   processors: The metrics to make, such as span-metrics, service-graphs and host-info.
   max_active_series: The most series on one generator; 0 is unlimited.
