@@ -32,6 +32,8 @@ type queue struct {
 	urgent int           // messages for packets that are more than heartbeats
 	delay  time.Duration // between packets that contain heartbeats only
 	beat   time.Time     // of the last of them
+
+	resting map[entryID]*queued // changes that wait for their repetition; never also in items
 }
 
 // The tiers of a queue. Messages of the large ones are sent over streams.
@@ -43,16 +45,23 @@ const (
 )
 
 type queued struct {
-	id   entryID
-	msg  []byte
-	tier int
-	beat bool // a heartbeat and nothing else
-	sent int
+	id      entryID
+	msg     []byte
+	tier    int
+	beat    bool // a heartbeat and nothing else
+	sent    int
+	repeats int       // rounds of transmissions after the first
+	due     time.Time // of the next round, while it rests
 }
+
+// repeatPauses are the pauses before a change is gossiped again, in units of the queue's delay. All transmissions of a
+// round take less than a second, so a node that is unreachable for that long misses them. Heartbeats repeat the entry of
+// an instance, but partitions and tombstones would wait for the next exchange of the whole state.
+var repeatPauses = [...]time.Duration{2, 6}
 
 // newQueue returns an empty queue that holds heartbeats back for up to delay.
 func newQueue(delay time.Duration) *queue {
-	return &queue{items: map[entryID]*list.Element{}, delay: delay}
+	return &queue{items: map[entryID]*list.Element{}, resting: map[entryID]*queued{}, delay: delay}
 }
 
 // put queues a message about an entry in place of an older one. A forwarded change that replaces a local one keeps
@@ -60,6 +69,7 @@ func newQueue(delay time.Duration) *queue {
 func (q *queue) put(id entryID, msg []byte, own, beat bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	delete(q.resting, id)
 	if e := q.items[id]; e != nil {
 		old := e.Value.(*queued)
 		own, beat = own || old.isOwn(), beat && old.beat
@@ -132,6 +142,7 @@ func (q *queue) skipDelay() {
 func (q *queue) take(overhead, limit, times int) [][]byte {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	q.wake(time.Now())
 	if q.wait(time.Now()) {
 		return nil
 	}
@@ -175,9 +186,21 @@ func (q *queue) pick(from [][]*list.List, times, most int, accept func(n int) bo
 		q.remove(e)
 		if it.sent++; it.sent < times {
 			q.push(it)
+		} else if it.isUrgent() && q.delay > 0 && it.repeats < len(repeatPauses) {
+			it.due, q.resting[it.id] = time.Now().Add(repeatPauses[it.repeats]*q.delay), it
 		}
 	}
 	return msgs
+}
+
+// wake queues the changes whose repetition is due. They count as forwarded, so that a shutdown does not wait for them.
+func (q *queue) wake(now time.Time) {
+	for id, it := range q.resting {
+		if !now.Before(it.due) {
+			delete(q.resting, id)
+			q.push(&queued{id: id, msg: it.msg, tier: tierForwarded, repeats: it.repeats + 1})
+		}
+	}
 }
 
 // size returns the number of queued messages, the number of those about local changes, and their total bytes.
