@@ -128,16 +128,17 @@ var layers = map[string]string{
 	"internal/await":          "",                // waits for processes in tests
 	"internal/clock":          "",                // sleeps that end with a context
 	"internal/humanize":       "",                // text of messages
+	"internal/lease":          "engine/ringapi",  // leases on instances, for tempod and the client
 	"internal/shell":          "",                // command lines to paste
 	"internal/yamltree":       "",                // configuration files as trees
 	"internal/script":         "",                // runs text scripts as tests
 	"internal/reference":      "internal/script", // generates docs/reference in tests
 	"internal/released":       "internal/reference",
 	// client and dashboard
-	"client/model":             "internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell", // judges what a node knows
-	"client":                   "internal/clock client/model engine/naming engine/ring engine/partition engine/ringapi engine/gossip",
+	"client/model":             "internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell engine/ringapi", // judges what a node knows
+	"client":                   "internal/clock client/model engine/naming engine/ring engine/partition engine/ringapi engine/gossip internal/lease engine/kv engine/kv/consulkv engine/kv/etcdkv engine/spanlog",
 	"client/kube":              "client/model engine/naming", // the pods of a cluster
-	"client/clienttest":        "client engine/ring engine/partition engine/ringapi engine/gossip engine/kv engine/kv/gossipkv engine/membership engine/ringadmin",
+	"client/clienttest":        "client engine/ring engine/partition engine/ringapi engine/gossip engine/kv engine/kv/gossipkv engine/membership engine/ringadmin internal/lease",
 	"client/clienttest/trials": "client client/model engine/gossip engine/kv/gossipkv engine/ring", // can-stop on real processes
 	"client/doctor":            "client/model client engine/ring engine/partition engine/ringapi engine/gossip",
 	"client/history":           "client/model client engine/ring engine/partition engine/gossip",

@@ -348,8 +348,14 @@ func (c *Cluster) transmissions() int { return transmissions(c.cfg.RetransmitFac
 // clusterDelegate implements memberlist.Delegate.
 type clusterDelegate struct{ c *Cluster }
 
-// NodeMeta implements memberlist.Delegate. Nodes of every zone select a node without metadata.
-func (d clusterDelegate) NodeMeta(int) []byte { return nil }
+// NodeMeta implements memberlist.Delegate. Nodes of every zone select a node without a zone.
+func (d clusterDelegate) NodeMeta(int) []byte {
+	if d.c.cfg.Instance == "" {
+		return nil
+	}
+	b, _ := AppendMeta(nil, Meta{Instance: d.c.cfg.Instance, HTTPPort: d.c.cfg.HTTPPort}) // rings refuse longer IDs
+	return b
+}
 
 // NotifyMsg implements memberlist.Delegate. It must not block, so a full queue drops the message; the next full exchange
 // repairs that.

@@ -71,6 +71,10 @@ type Config struct {
 
 	// Keys are the only keys that the node accepts from others. Nil: all.
 	Keys []string `yaml:"-"`
+
+	// Instance and HTTPPort are published in the [Meta] of the node. A node with an instance must handle calls.
+	Instance string `yaml:"-"`
+	HTTPPort uint16 `yaml:"-"`
 }
 
 // DefaultConfig returns Tempo's defaults, except that RejoinInterval is one minute and entries dated more than ten

@@ -142,6 +142,11 @@ func (d Dialer) limit() int {
 
 // open connects and writes the stream byte, the label and msg.
 func (d Dialer) open(ctx context.Context, addr string, msg []byte) (net.Conn, error) {
+	return d.openAs(ctx, wire.ConnStream, addr, msg)
+}
+
+// openAs connects and writes the kind of the connection, the label and msg.
+func (d Dialer) openAs(ctx context.Context, kind byte, addr string, msg []byte) (net.Conn, error) {
 	if len(d.Label) > wire.MaxLabel {
 		return nil, wire.ErrLabelTooLong
 	}
@@ -149,7 +154,7 @@ func (d Dialer) open(ctx context.Context, addr string, msg []byte) (net.Conn, er
 	if err != nil {
 		return nil, d.explain(ctx, err)
 	}
-	out := wire.AppendLabel([]byte{wire.ConnStream}, d.Label)
+	out := wire.AppendLabel([]byte{kind}, d.Label)
 	if _, err := conn.Write(append(out, msg...)); err != nil {
 		conn.Close()
 		return nil, d.explain(ctx, err)

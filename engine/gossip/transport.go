@@ -11,6 +11,7 @@ import (
 	"net"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/memberlist"
@@ -62,6 +63,7 @@ type transport struct {
 	scratch   sync.Pool // of *bytes.Buffer
 	packets   chan *memberlist.Packet
 	streams   chan net.Conn
+	calls     atomic.Pointer[CallHandler]
 
 	ctx     context.Context // done at shutdown
 	stop    context.CancelFunc
@@ -178,6 +180,14 @@ func (t *transport) serve(conn net.Conn) {
 		if err := t.receive(in, envelope); err != nil {
 			t.metrics.packetsReceivedErrors.Inc()
 			t.log.Debug("gossip: packet dropped", "from", conn.RemoteAddr(), "err", err)
+			refuse(conn)
+			return
+		}
+		conn.Close()
+	case wire.ConnCall:
+		defer mem.release()
+		if err := t.serveCall(conn, in, envelope); err != nil {
+			t.log.Debug("gossip: call refused", "from", conn.RemoteAddr(), "err", err)
 			refuse(conn)
 			return
 		}

@@ -115,6 +115,13 @@ func (r *Ring) WithReplicationFactor(n int) *Ring {
 	return &out
 }
 
+// WithStrategy returns the ring with another replication strategy.
+func (r *Ring) WithStrategy(s Strategy) *Ring {
+	out := *r
+	out.cfg.Strategy, out.given.Strategy = s, s
+	return &out
+}
+
 // WithTokens returns the ring with n tokens per instance, derived from its
 // name.
 func (r *Ring) WithTokens(n int) *Ring {

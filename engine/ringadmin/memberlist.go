@@ -142,7 +142,7 @@ func newNodeJSON(n gossip.Node) nodeJSON {
 		p, _ := strconv.ParseUint(port, 10, 16) // 0 for an invalid number
 		out.Addr, out.Port = host, uint16(p)
 	}
-	if n.Meta.Zone != "" {
+	if n.Meta.Zone != "" || n.Meta.Instance != "" {
 		out.Meta, _ = gossip.AppendMeta(nil, n.Meta) // a zone that is too long is left out
 	}
 	return out

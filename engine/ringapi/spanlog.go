@@ -12,6 +12,10 @@ type SpanLog struct {
 	Partitions []LogPartition `json:"partitions"`
 	// Unavailable lists the partitions that no broker could describe, usually because they have no leader.
 	Unavailable []int32 `json:"unavailable,omitempty"`
+	// FromMetrics is true if the lags are those that Tempo's consumers last measured. Offsets and rates are then unknown.
+	FromMetrics bool `json:"fromMetrics,omitempty"`
+	// BuilderCycle is the time for which Tempo's block-builders collect records, in seconds; 0 for tempod.
+	BuilderCycle float64 `json:"builderCycleSeconds,omitempty"`
 }
 
 // LogPartition is one partition of the topic.
@@ -33,6 +37,8 @@ type LogConsumer struct {
 	// Offset is the committed offset, Lag the number of records behind it.
 	Offset int64 `json:"offset"`
 	Lag    int64 `json:"lag"`
+	// LagUnknown is true if no consumer reports the lag.
+	LagUnknown bool `json:"lagUnknown,omitempty"`
 	// Behind is the minimum age of the oldest record that was not read, in seconds; 0 below ten seconds.
 	Behind float64 `json:"behindSeconds"`
 	// Committed is the time of the last commit. It is missing if the group belongs to Tempo.

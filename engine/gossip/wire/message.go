@@ -31,6 +31,8 @@ const (
 const (
 	ConnPacket = 1
 	ConnStream = 2
+	// ConnCall is an addition of tempod: the label and one JSON request follow, and the node sends one JSON response.
+	ConnCall = 0xd1
 )
 
 // MaxLabel is the longest cluster label, in bytes.

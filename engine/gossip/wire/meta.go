@@ -1,6 +1,9 @@
 package wire
 
-import "fmt"
+import (
+	"encoding/binary"
+	"fmt"
+)
 
 // Role is a node's role in zone-aware routing.
 type Role uint8
@@ -26,11 +29,19 @@ func (r Role) String() string {
 type Meta struct {
 	Role Role
 	Zone string // "" for none
+	// Instance is the ID of the node in the rings, HTTPPort the port of its API. Only tempod publishes them, in place
+	// of role and zone. A node with an instance accepts calls, see [ConnCall].
+	Instance string `json:",omitempty"`
+	HTTPPort uint16 `json:",omitempty"`
 }
 
 const (
 	metaVersion = 1
 	maxMetaZone = 16 // bytes
+	// metaTempod starts the metadata of tempod: HTTP port, length of the instance ID, instance ID. dskit takes it for an
+	// unknown version.
+	metaTempod      = 0xd1
+	maxMetaInstance = 255 // bytes
 )
 
 // ParseMeta reads the metadata of a node: version byte 1, role byte, length of the zone, zone. Empty metadata and
@@ -38,6 +49,9 @@ const (
 // still counts.
 func ParseMeta(b []byte) Meta {
 	none := Meta{Role: RoleMember}
+	if len(b) > 4 && b[0] == metaTempod && b[3] > 0 && len(b) >= 4+int(b[3]) {
+		return Meta{Role: RoleMember, HTTPPort: binary.BigEndian.Uint16(b[1:]), Instance: string(b[4 : 4+int(b[3])])}
+	}
 	if len(b) < 3 || b[0] != metaVersion {
 		return none
 	}
@@ -50,6 +64,13 @@ func ParseMeta(b []byte) Meta {
 
 // AppendMeta appends the metadata bytes of m to b. Zones longer than 16 bytes cannot be written.
 func AppendMeta(b []byte, m Meta) ([]byte, error) {
+	if len(m.Instance) > maxMetaInstance {
+		return nil, fmt.Errorf("node metadata: instance ID %q is longer than %d bytes", m.Instance, maxMetaInstance)
+	}
+	if m.Instance != "" {
+		b = binary.BigEndian.AppendUint16(append(b, metaTempod), m.HTTPPort)
+		return append(append(b, byte(len(m.Instance))), m.Instance...), nil
+	}
 	if len(m.Zone) > maxMetaZone {
 		return nil, fmt.Errorf("node metadata: zone %q is longer than %d bytes", m.Zone, maxMetaZone)
 	}

@@ -107,11 +107,14 @@ func localHost(next http.Handler) http.Handler {
 	})
 }
 
-// ringSettings returns the cluster label and the settings of the rings as YAML, under the same keys as in the whole
+// ringSettings returns the cluster label and the effective settings of the rings as YAML, under the same keys as in the whole
 // configuration. ringctl needs them to judge health and quorums.
 func ringSettings(c *config.Config) string {
+	effective, lookup := *c, config.RingNamed(config.RingIngester).LookupConfig(c)
+	effective.Ingester.Lifecycler.Ring.ReplicationFactor = lookup.ReplicationFactor
+	scalar := func(value string) *yaml.Node { return &yaml.Node{Kind: yaml.ScalarNode, Value: value} }
 	var all, rings yaml.Node
-	if err := yaml.Unmarshal([]byte(c.String()), &all); err != nil || len(all.Content) == 0 {
+	if err := yaml.Unmarshal([]byte(effective.String()), &all); err != nil || len(all.Content) == 0 {
 		return ""
 	}
 	rings.Kind = yaml.MappingNode
@@ -119,6 +122,12 @@ func ringSettings(c *config.Config) string {
 		path := strings.Split(config.RingTable[i].Config, ".")
 		if settings := yamltree.Get(all.Content[0], path...); settings != nil {
 			yamltree.Remove(settings, "kvstore") // addresses and users
+			if store := config.RingTable[i].KVStore(c).Store; store != "memberlist" {
+				yamltree.Add(settings, []string{"kvstore", "store"}, scalar(store))
+			}
+			if config.RingTable[i].Name == config.RingIngester && lookup.SingleCopyAlone {
+				yamltree.Add(settings, []string{"single_copy_alone"}, scalar("true"))
+			}
 			yamltree.Add(&rings, path, settings)
 		}
 	}

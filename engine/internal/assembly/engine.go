@@ -48,6 +48,7 @@ type Engine struct {
 	nodeTLS    *security.Source // of the gRPC port and of calls to other nodes
 	tokens     *auth.Tokens     // nil if clients need none
 	http       net.Listener
+	https      bool // the HTTP port uses TLS
 	grpc       net.Listener
 	admin      net.Listener // nil without admin_listen_address
 	rings      *rings
@@ -124,7 +125,7 @@ func (e *Engine) openServers() (err error) {
 		return err
 	}
 	if conf := certs.Clients(); conf != nil {
-		e.http = tls.NewListener(e.http, conf)
+		e.http, e.https = tls.NewListener(e.http, conf), true
 	}
 	e.closers = append(e.closers, e.http.Close)
 	if e.grpc, err = listen("gRPC for other nodes", "server.grpc_listen_port", cmp.Or(s.GRPCAddress, e.cfg.ListenHost()), s.GRPCPort); err != nil {
@@ -172,6 +173,7 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 }
 
 func (e *Engine) openRings() (err error) {
+	e.cfg.Memberlist.Instance, e.cfg.Memberlist.HTTPPort = e.cfg.Instance.ID, uint16(e.http.Addr().(*net.TCPAddr).Port)
 	grpcPort := e.grpc.Addr().(*net.TCPAddr).Port
 	if e.rings, err = openRings(&e.cfg, grpcPort, e.tls, &e.ready, e.log, e.reg); err != nil {
 		return err
@@ -242,6 +244,7 @@ func (e *Engine) openPages() error {
 		}
 	}
 	e.statusRoutes()
+	e.serveNode()
 	var jobs peer.Querier
 	if e.querier != nil {
 		jobs = e.querier

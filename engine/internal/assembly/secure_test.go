@@ -118,6 +118,7 @@ func TestLogLevelCanChange(t *testing.T) {
 func TestRingSettings(t *testing.T) {
 	c := config.Default(config.TargetAll, t.TempDir())
 	c.Ingester.Lifecycler.Ring.ReplicationFactor = 5
+	c.Memberlist.JoinMembers = []string{"127.0.0.1:7946"} // a process on its own stores one copy
 	var got struct {
 		Ingester struct {
 			Lifecycler struct {

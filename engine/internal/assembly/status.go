@@ -47,9 +47,7 @@ func (e *Engine) statusRoutes() {
 		{"services", e.writeServices},
 		{"replicas", e.writeReplicas},
 		{"endpoints", e.mux.writeEndpoints},
-		{"config", func(w io.Writer) { // the admin listener has the whole one
-			fmt.Fprintf(w, "%stls:\n    nodes_authenticated: %t\n", ringSettings(&e.cfg), len(e.openPorts()) == 0)
-		}},
+		{"config", func(w io.Writer) { fmt.Fprint(w, e.publicSettings()) }},
 	}
 	if e.generator != nil {
 		sections = append(sections, section{"metrics-generator", e.generator.WriteStatus})

@@ -1,0 +1,52 @@
+package ringapi
+
+import "time"
+
+// PathNode is the path of the responding process: GET returns a [Node].
+const PathNode = Prefix + "/node"
+
+// Node describes a tempod process: the inputs of safety decisions that no ring contains.
+type Node struct {
+	Product string `json:"product"`
+	// Instances are its IDs in the rings, Roles its targets.
+	Instances []string `json:"instances"`
+	Roles     []string `json:"roles"`
+	// NotReady is the reason why it serves no requests; "" if it is ready.
+	NotReady string `json:"notReady,omitempty"`
+	// HTTPS is true if its HTTP port uses TLS.
+	HTTPS bool `json:"https,omitempty"`
+	// Settings are the effective settings of its rings, as YAML under the keys of the configuration.
+	Settings string `json:"settings"`
+	// WritePaths are those of all tenants.
+	WritePaths []string `json:"writePaths,omitempty"`
+	// Unused names the rings to which it writes nothing, and of which it stores nothing.
+	Unused []string `json:"unused,omitempty"`
+	// NotUploaded is the number of bytes of its live-store that are in no block yet.
+	NotUploaded int64 `json:"notUploadedBytes"`
+	// Lookback is how long its queries need the owners of an INACTIVE partition, BlockDelay how long they may miss a
+	// new block.
+	Lookback   float64 `json:"lookbackSeconds"`
+	BlockDelay float64 `json:"blockDelaySeconds"`
+	// Leases are those that it has granted and that have not expired.
+	Leases []Lease `json:"leases,omitempty"`
+}
+
+// NodeRequest is a call on the gossip port. The response is the [Node] after the change, if any.
+type NodeRequest struct {
+	// Grant adds or renews a lease for Seconds. The clock of the node sets its expiry.
+	Grant   *Lease  `json:"grant,omitempty"`
+	Seconds float64 `json:"seconds,omitempty"`
+	// Release removes the lease with this ID.
+	Release string `json:"release,omitempty"`
+}
+
+// Lease announces that instances are about to stop. Other callers count them as stopped until it expires.
+type Lease struct {
+	ID        string   `json:"id"`
+	Holder    string   `json:"holder"`
+	Reason    string   `json:"reason,omitempty"`
+	Instances []string `json:"instances,omitempty"`
+	// Partition is "RING/NUMBER" for the lease of a drain.
+	Partition string    `json:"partition,omitempty"`
+	Expires   time.Time `json:"expires"`
+}
