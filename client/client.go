@@ -52,8 +52,16 @@ type Config struct {
 	Seeds []string
 	// HTTP are base URLs of servers, used instead of gossip when Seeds is empty.
 	HTTP []string
-	// HTTPPort is the HTTP port of the instances in the rings; zero is [DefaultHTTPPort].
-	HTTPPort int
+	// HTTPPort is the HTTP port of the processes, and HTTPPorts are further ones. Without any, the usual ports of the
+	// product are tried. tempod publishes its port.
+	HTTPPort  int
+	HTTPPorts []int
+	// AssumeReady counts instances whose readiness cannot be read as ready if their gossip node responds.
+	AssumeReady bool
+	// LeaseStore is the URL of the store of leases, see [CheckLeaseStore]; "" selects that of the cluster.
+	LeaseStore string
+	// KafkaConfig is a YAML file with the keys of ingest.kafka. It replaces those that Tempo's processes report.
+	KafkaConfig string
 	// KafkaStatus are base URLs of tempod processes that use Kafka. Without them, they are found in the rings.
 	KafkaStatus []string
 	// HTTPClient sends HTTP requests; nil is a client with Timeout and TLS.
@@ -95,8 +103,8 @@ type Client struct {
 	cfg     Config
 	buffers bufferPool
 
-	learn  sync.Once
-	config atomic.Pointer[model.ServerConfig] // nil until known
+	findings atomic.Pointer[findings] // of the last round of probes; never nil
+	builtAt  sync.Map                 // when blocks first contained all data of a partition: time.Time by drainID
 }
 
 // New validates the configuration and returns a client. It does not connect.
@@ -113,6 +121,9 @@ func New(cfg Config) (*Client, error) {
 	}
 	if cfg.Timeout < 0 || cfg.HeartbeatTimeout < 0 {
 		errs = append(errs, errors.New("a timeout is negative"))
+	}
+	if err := CheckLeaseStore(cfg.LeaseStore); err != nil {
+		errs = append(errs, err)
 	}
 	if len(errs) > 0 {
 		return nil, model.Fail(model.CodeUsage, "configure client", "", "%w", errors.Join(errs...))
@@ -131,7 +142,9 @@ func New(cfg Config) (*Client, error) {
 	if cfg.Poll == 0 {
 		cfg.Poll = defaultPoll
 	}
-	return &Client{cfg: cfg}, nil
+	c := &Client{cfg: cfg}
+	c.findings.Store(&findings{})
+	return c, nil
 }
 
 // Config returns the configuration, defaults included.
@@ -141,14 +154,20 @@ func (c *Client) dialer(timeout time.Duration) gossip.Dialer {
 	return gossip.Dialer{Label: c.cfg.Label, TLS: c.cfg.TLS, Timeout: timeout, Dial: c.cfg.Dial}
 }
 
+// dial connects to an address of the cluster.
+func (c *Client) dial(ctx context.Context, addr string) (net.Conn, error) {
+	if c.cfg.Dial != nil {
+		return c.cfg.Dial(ctx, addr)
+	}
+	return new(net.Dialer).DialContext(ctx, "tcp", addr)
+}
+
 func (c *Client) options(mode model.Mode) model.Options {
 	o := model.Options{
 		Now: c.cfg.Now(), Mode: mode, Label: c.cfg.Label, Product: c.cfg.Product,
 		HeartbeatTimeout: c.cfg.HeartbeatTimeout, Profiles: c.cfg.Profiles,
 		ReplicationFactor: c.cfg.ReplicationFactor, ZoneAware: c.cfg.ZoneAware,
-	}
-	if cfg := c.config.Load(); cfg != nil {
-		o.Config = *cfg
+		Probes: &c.findings.Load().Probes, AssumeReady: c.cfg.AssumeReady,
 	}
 	if c.cfg.Platform != nil {
 		o.Pods = c.cfg.Platform.Pods()
@@ -157,14 +176,14 @@ func (c *Client) options(mode model.Mode) model.Options {
 }
 
 // Snapshot reads the state of the first seed that responds. The next seed is tried when one fails or takes longer than a
-// second.
+// second. It judges the state with what all processes respond within about a second.
 func (c *Client) Snapshot(ctx context.Context) (*model.Snapshot, error) {
 	return c.firstSnapshot(ctx, nil)
 }
 
 func (c *Client) firstSnapshot(ctx context.Context, before *model.Snapshot) (*model.Snapshot, error) {
 	if len(c.cfg.HTTP) > 0 {
-		return c.httpSnapshot(ctx)
+		return c.httpSnapshot(ctx, before != nil)
 	}
 	seeds, err := c.seeds(ctx)
 	if err != nil {
@@ -175,8 +194,7 @@ func (c *Client) firstSnapshot(ctx context.Context, before *model.Snapshot) (*mo
 		return nil, err
 	}
 	defer c.buffers.put(first.buffer)
-	c.learnConfig(ctx, first.view)
-	return c.build(first.view, model.Observe, before), nil
+	return c.probed(ctx, c.build(first.view, model.Observe, before), before != nil), nil
 }
 
 // build judges a view at the time it arrived, because other nodes may take much longer to respond.
@@ -237,7 +255,7 @@ func (c *Client) SnapshotFromReusing(ctx context.Context, name string, before *m
 		return nil, noViewError(p.err)
 	}
 	defer c.buffers.put(p.buffer)
-	return c.build(p.view, model.Observe, before), nil
+	return c.probed(ctx, c.build(p.view, model.Observe, before), before != nil), nil
 }
 
 // findNode finds a gossip node by its name or address. The name without its random suffix is enough if only one running node

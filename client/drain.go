@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
@@ -23,15 +22,20 @@ type DrainRequest struct {
 	Ring      string
 	Partition int32
 	// Window is the time after the deactivation during which queries may still read from its owners, see
-	// [DefaultDrainWindow].
+	// [DefaultDrainWindow]. The drain waits longer if the configuration of the cluster requires it.
 	Window time.Duration
 	// OwnerURLs are the base URLs of tempod processes that own the partition. Each must confirm that blocks hold all its
-	// data.
+	// data, as must the owners that are found.
 	OwnerURLs []string
 	// Lock locks the partition when it is deactivated.
 	Lock bool
 	// Remove removes the partition when that is safe. Without it, the drain ends as soon as it would be safe.
 	Remove bool
+	// Force waits for Window only, not for the delays in the configuration of the cluster, and trusts lag metrics. It never
+	// overrides data that is known to be in no block.
+	Force bool
+	// BuiltAt is [DrainStatus.BuiltAt] of an earlier client. Without it, the wait for queriers starts again.
+	BuiltAt time.Time
 }
 
 // DrainStage names a stage of a drain.
@@ -45,7 +49,8 @@ const (
 	DrainQuiet DrainStage = "window"
 	// DrainBlocks waits until the owners confirm that blocks hold all data.
 	DrainBlocks DrainStage = "blocks"
-	// DrainOwners waits until the owners have left the ring. An operator stops them.
+	// DrainOwners waits until the owners have left the ring. An operator stops them. On Tempo it follows the
+	// removal, because every query fails while a partition has no owner.
 	DrainOwners DrainStage = "owners"
 	// DrainViews waits until every node can be read, so that none can restore the partition.
 	DrainViews DrainStage = "views"
@@ -64,7 +69,7 @@ type DrainStep struct {
 // StateGone is the state of a partition that is in no view.
 const StateGone = "gone"
 
-// DrainStatus describes the progress of a drain. It is derived from the ring alone, so a drain can be resumed at any time
+// DrainStatus describes the progress of a drain. It is derived from the cluster alone, so a drain can be resumed at any time
 // from any machine.
 type DrainStatus struct {
 	Ring      string    `json:"ring"`
@@ -74,7 +79,11 @@ type DrainStatus struct {
 	Locked    bool      `json:"locked"`
 	Owners    []string  `json:"owners"`
 	// QuietAt is the time after which no query reads from the owners: Since plus the window.
-	QuietAt time.Time `json:"quietAt,omitzero"`
+	QuietAt    time.Time      `json:"quietAt,omitzero"`
+	Window     model.Duration `json:"windowSeconds,omitempty"`
+	WindowFrom model.Source   `json:"windowFrom,omitempty"`
+	// BuiltAt is the time at which blocks were first seen to contain all its data.
+	BuiltAt time.Time `json:"builtAt,omitzero"`
 	// Blocking lists the reasons against removing the partition; empty when it is safe.
 	Blocking []string `json:"blocking"`
 	Safe     bool     `json:"safeToRemove"`
@@ -83,15 +92,16 @@ type DrainStatus struct {
 	// Steps are the stages that apply, in order.
 	Steps []DrainStep `json:"steps"`
 
-	unbuilt  string   // why Kafka may have data that is in no block; "" if it has none
-	stale    []string // owners without an instance
-	views    int      // views with the ring
-	inactive int      // views in which the partition takes no new data
+	removeFirst bool     // the partition is removed before its owners stop
+	ownLock     bool     // it was locked together with its deactivation
+	stale       []string // owners without an instance
+	views       int      // views with the ring
+	inactive    int      // views in which the partition takes no new data
 }
 
 // Finished reports whether the request is fulfilled.
 func (s *DrainStatus) Finished(req DrainRequest) bool {
-	return s.State == StateGone || s.Safe && !req.Remove
+	return s.State == StateGone || s.Safe && !req.Remove && len(s.Owners) == 0
 }
 
 // due returns the change that can be made now; "" for none.
@@ -149,7 +159,7 @@ func (c *Client) Drain(ctx context.Context, req DrainRequest, o DrainOptions) (*
 		case err == nil:
 			last = s
 			o.Report(s, nil)
-			if s.Finished(req) {
+			if s.Finished(req) || s.Safe && !req.Remove { // the removal is next, and was not requested
 				return s, nil
 			}
 			if s.passed(DrainQuiet) && s.passed(DrainBlocks) {
@@ -171,115 +181,6 @@ func (c *Client) Drain(ctx context.Context, req DrainRequest, o DrainOptions) (*
 	}
 }
 
-// PlanDrain checks a whole drain, so that it needs one confirmation only. [Client.Apply] carries the plan out as
-// [Client.Drain] does, checks again before each change, and returns when the drain is complete. Ending its context pauses
-// the drain; a new plan resumes it.
-func (c *Client) PlanDrain(ctx context.Context, req DrainRequest) (*Plan, error) {
-	s, err := c.DrainStatus(ctx, req)
-	if err != nil {
-		return nil, err
-	}
-	r, err := c.readForPlan(ctx)
-	if err != nil {
-		return nil, err
-	}
-	target, err := r.onlyPartitionRing(req.Ring)
-	if err != nil {
-		return nil, err
-	}
-	p := &Plan{Action: Drain, Key: target.Key, Ring: target.Name, Views: r.names(), Unread: r.unreachable(), targets: r.targets, ClusterNow: r.now,
-		Checks: r.commonChecks(c), drain: &req, Danger: Harmless}
-	if s.State == StateGone {
-		p.Steps = []Step{{ID: fmt.Sprint(req.Partition), Before: StateGone, After: StateGone, Skip: true}}
-		return p, nil
-	}
-	change := PartitionRequest{Ring: target.Key, Partition: req.Partition, Action: RemovePartition}
-	into := &Plan{} // the drain waits until the partition can be removed
-	if s.due(req) == Deactivate {
-		change.Action, change.AndLock, into = Deactivate, req.Lock, p
-	}
-	step, err := r.partitionStep(into, target, change)
-	if err != nil {
-		return nil, err
-	}
-	step.After = "INACTIVE"
-	if req.Remove {
-		step.After = "removed"
-		p.Danger, p.Confirm = Severe, step.ID
-	} else {
-		p.Danger = Moderate
-	}
-	p.Steps = []Step{step}
-	p.drainChecks(s, req)
-	return p, nil
-}
-
-// drainChecks adds what the drain will wait for.
-func (p *Plan) drainChecks(s *DrainStatus, req DrainRequest) {
-	add := func(name string, level CheckLevel, format string, args ...any) {
-		p.Checks = append(p.Checks, Check{Name: name, Level: level, ID: fmt.Sprint(req.Partition), Text: fmt.Sprintf(format, args...)})
-	}
-	p.Effect = fmt.Sprintf("deactivate -> wait %s -> its owners leave", model.FormatAge(req.Window))
-	if req.Remove {
-		p.Effect += " -> remove"
-		if s.Locked || req.Lock {
-			add("lock", Refuse, "a locked partition cannot be removed; unlock it first")
-		}
-	}
-	if len(req.OwnerURLs) > 0 {
-		add("data", Pass, "blocks must contain all data of its owners, according to %s", strings.Join(req.OwnerURLs, ", "))
-	} else {
-		add("data", Warn, "no owner confirms that blocks contain its data (--ask): the drain only waits for the query window")
-	}
-	if len(s.Owners) > 0 {
-		add("owners", Warn, "the drain completes when these owners are stopped permanently: %s. Stop them when the drain asks for it", model.JoinSome(s.Owners))
-	} else {
-		add("owners", Pass, "no owners in any view")
-	}
-}
-
-// applyDrain carries out a plan of [Client.PlanDrain].
-func (c *Client) applyDrain(ctx context.Context, p *Plan, o ApplyOptions) (*Result, error) {
-	if err := c.recheck(ctx, p); err != nil {
-		return nil, err
-	}
-	res := &Result{Plan: p}
-	start := time.Now()
-	var now *DrainStatus
-	report := func(pr Progress) {
-		pr.Drain = now
-		if o.Progress != nil {
-			o.Progress(pr)
-		}
-	}
-	last, err := c.Drain(ctx, *p.drain, DrainOptions{
-		Every: o.Every,
-		Report: func(s *DrainStatus, err error) {
-			if s != nil {
-				now = s
-			}
-			report(Progress{Phase: "waiting", Err: err})
-		},
-		Apply: func(ctx context.Context, step *Plan) error {
-			made, err := c.Apply(ctx, step, ApplyOptions{Force: o.Force, Wait: o.Wait, Progress: report})
-			if made != nil {
-				res.Sent = made.Sent
-				report(Progress{Phase: "made", Done: made.Converged, Total: made.Total, Laggards: made.Laggards, Made: made, Err: err})
-			}
-			if model.CodeOf(err) == model.CodeNotConverged {
-				return nil // the next polls wait for the nodes that do not agree yet
-			}
-			return err
-		},
-	})
-	if err != nil {
-		return nil, err
-	}
-	res.Converged, res.Total, res.Laggards = last.views, last.views, nil
-	res.Took = model.Duration(time.Since(start))
-	return res, nil
-}
-
 func (c *Client) drainStep(ctx context.Context, req DrainRequest, seen bool, carryOut func(context.Context, *Plan) error) (*DrainStatus, error) {
 	s, err := c.readDrain(ctx, req, seen)
 	if err != nil {
@@ -289,7 +190,11 @@ func (c *Client) drainStep(ctx context.Context, req DrainRequest, seen bool, car
 	if action == "" {
 		return s, nil
 	}
-	p, err := c.PlanPartition(ctx, PartitionRequest{Ring: s.Ring, Partition: req.Partition, Action: action, AndLock: action == Deactivate && req.Lock})
+	change := PartitionRequest{Ring: s.Ring, Partition: req.Partition, Action: action, AndLock: action == Deactivate && req.Lock}
+	if action == RemovePartition {
+		change.drained = s
+	}
+	p, err := c.PlanPartition(ctx, change)
 	if err != nil {
 		return nil, err
 	}
@@ -326,6 +231,7 @@ func (c *Client) readDrain(ctx context.Context, req DrainRequest, seen bool) (*D
 		if ok {
 			s.merge(p)
 		}
+		s.addOwners(r.Orphans)
 		if !ok || p.State == "INACTIVE" {
 			s.inactive++
 		}
@@ -336,8 +242,11 @@ func (c *Client) readDrain(ctx context.Context, req DrainRequest, seen bool) (*D
 	if s.State == StateGone && !seen {
 		return nil, model.NotFound("partition", fmt.Sprint(req.Partition), known)
 	}
-	s.unbuilt = c.unbuiltRecords(ctx, views[0], req.Partition)
-	c.judgeDrain(ctx, req, s, err)
+	probes := views[0].Probes()
+	s.removeFirst = target.Product == "tempo" && (probes.Product() == "tempo" || len(probes.Processes) == 0)
+	slices.Sort(s.Owners)
+	s.setWindow(req, probes)
+	c.judgeDrain(ctx, req, s, views, err)
 	return s, nil
 }
 
@@ -361,8 +270,17 @@ func partitionKnown(d *partition.Desc, id int32) bool {
 func (s *DrainStatus) merge(p *model.Partition) {
 	if s.State == StateGone || p.State == "ACTIVE" || p.Since.After(s.Since) && s.State != "ACTIVE" {
 		s.State, s.Since, s.Locked = p.State, p.Since, p.Locked
+		s.ownLock = p.Locked && p.State == "INACTIVE" && p.LockedSince.Sub(p.Since).Abs() <= time.Second
 	}
-	for _, o := range p.Owners {
+	s.addOwners(p.Owners)
+}
+
+// addOwners adds those of the owners that belong to the partition.
+func (s *DrainStatus) addOwners(owners []model.Owner) {
+	for _, o := range owners {
+		if o.Partition != s.Partition {
+			continue
+		}
 		if !slices.Contains(s.Owners, o.ID) {
 			s.Owners = append(s.Owners, o.ID)
 			s.stale = append(s.stale, o.ID)

@@ -163,11 +163,13 @@ func TestPlanDrain(t *testing.T) {
 	}
 }
 
-// TestPlanDrainRefuses checks that the last ACTIVE partition and locked partitions cannot be drained.
+// TestPlanDrainRefuses checks that the last ACTIVE partition and partitions with the lock of an operator cannot be drained.
 func TestPlanDrainRefuses(t *testing.T) {
 	cluster, c := drained(t)
 	d := cluster.Partitions("node-0", parts)
-	_, err := partition.ChangeAndLock(d, 0, partition.Inactive, time.Now())
+	_, err := partition.ChangeState(d, 0, partition.Inactive, time.Now().Add(-time.Minute))
+	must(t, err)
+	_, err = partition.SetLock(d, 0, true, time.Now())
 	must(t, err)
 	must(t, cluster.PutPartitions(parts, d))
 	for id, want := range map[int32]string{1: "active", 0: "lock"} {

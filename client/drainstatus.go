@@ -20,58 +20,112 @@ import (
 const ownerTimeout = 10 * time.Second
 
 // judgeDrain decides what blocks the drain and what comes next. unread is the error of reading the views, if any.
-func (c *Client) judgeDrain(ctx context.Context, req DrainRequest, s *DrainStatus, unread error) {
+func (c *Client) judgeDrain(ctx context.Context, req DrainRequest, s *DrainStatus, views []*model.Snapshot, unread error) {
 	if s.State == StateGone {
-		s.Next = "none: the partition has been removed"
-		s.Steps = append(s.Steps, DrainStep{Stage: DrainRemove, Done: true, Text: "removed"})
+		s.done(DrainRemove, "removed")
+		if len(s.Owners) > 0 {
+			s.judgeOwners()
+			s.Blocking = []string{}
+		}
+		s.Next = cmp.Or(s.Next, "none: the partition has been removed")
 		return
 	}
 	if unread != nil {
 		s.Blocking = append(s.Blocking, unread.Error())
 	}
 	if s.State != "INACTIVE" {
-		s.listStages(req)
+		s.listStages()
 		return
 	}
 	s.done(DrainDeactivate, fmt.Sprintf("INACTIVE in %d of %s since %s", s.inactive, model.Plural(s.views, "view"), model.FormatTime(s.Since)))
-	s.QuietAt = s.Since.Add(req.Window)
-	if left := s.QuietAt.Sub(c.cfg.Now()); left > 0 {
-		s.block(DrainQuiet, fmt.Sprintf("queries may read from its owners for another %s", model.FormatAge(left)), "wait until "+model.FormatTime(s.QuietAt))
-	} else {
-		s.done(DrainQuiet, "no query reads from its owners")
+	s.judgeWindow(c.cfg.Now())
+	c.judgeBlocks(ctx, req, s, views[0])
+	if !s.removeFirst {
+		s.checkStop(req, views)
+		s.judgeOwners()
 	}
-	c.judgeBlocks(ctx, req, s)
-	s.judgeOwners()
 	if unread != nil {
 		s.Steps = append(s.Steps, DrainStep{Stage: DrainViews, Text: unread.Error()})
 	}
-	s.Safe = len(s.Blocking) == 0
-	if s.Safe {
-		s.Next = "remove the partition"
-		s.Steps = append(s.Steps, DrainStep{Stage: DrainRemove, Text: "safe to remove"})
+	if s.Safe = len(s.Blocking) == 0; !s.Safe {
+		s.Next = cmp.Or(s.Next, "check again: "+s.Blocking[0])
+		s.listRemoval("not safe yet")
 		return
 	}
-	s.Next = cmp.Or(s.Next, "check again: "+s.Blocking[0])
-	s.Steps = append(s.Steps, DrainStep{Stage: DrainRemove, Text: "not safe yet"})
+	if s.Next = "remove the partition"; len(s.Owners) > 0 {
+		s.Next += " before its owners stop"
+	}
+	s.listRemoval("safe to remove")
+}
+
+// setWindow sets the window to that of the request, or to the longer one that the queries of the cluster need.
+func (s *DrainStatus) setWindow(req DrainRequest, probes *model.Probes) {
+	s.Window, s.WindowFrom = model.Duration(req.Window), model.SourceGiven
+	if lookback, _ := probes.QueryDelays(); lookback > 0 && lookback >= req.Window && !req.Force && !strings.Contains(s.Ring, generatorGroup) {
+		s.Window, s.WindowFrom = model.Duration(lookback+time.Second), model.SourceCluster // rings have whole seconds
+	}
+}
+
+func (s *DrainStatus) judgeWindow(now time.Time) {
+	s.QuietAt = s.Since.Add(time.Duration(s.Window))
+	left, next := s.QuietAt.Sub(now), "wait until "+model.FormatTime(s.QuietAt)
+	if s.WindowFrom == model.SourceCluster {
+		next += fmt.Sprintf(" (the cluster's queries need a window of %s)", s.Window)
+	}
+	switch {
+	case left <= 0:
+		s.done(DrainQuiet, "no query reads from its owners")
+	case s.removeFirst && !s.hasRunningOwners():
+		s.done(DrainQuiet, "skipped: queries fail until a partition without owners is removed")
+	default:
+		s.block(DrainQuiet, fmt.Sprintf("queries may read from its owners for another %s", model.FormatAge(left)), next)
+	}
+}
+
+func (s *DrainStatus) hasRunningOwners() bool { return len(s.Owners) > len(s.stale) }
+
+// checkStop withholds the request to stop tempod's owners while can-stop refuses them: they may be in other rings too.
+func (s *DrainStatus) checkStop(req DrainRequest, views []*model.Snapshot) {
+	if s.Next != "" || req.Force || !s.hasRunningOwners() || views[0].Probes().Product() != "tempod" {
+		return
+	}
+	running := slices.DeleteFunc(slices.Clone(s.Owners), func(id string) bool { return slices.Contains(s.stale, id) })
+	if result, err := model.CanStop(views, model.StopRequest{IDs: running}); err == nil && !result.OK {
+		s.Next = "wait until its owners can stop: " + result.Reasons[0].String()
+	}
+}
+
+// listRemoval lists the removal, and the owners if they stop after it.
+func (s *DrainStatus) listRemoval(text string) {
+	s.Steps = append(s.Steps, DrainStep{Stage: DrainRemove, Text: text})
+	if s.removeFirst && len(s.Owners) > 0 {
+		s.Steps = append(s.Steps, DrainStep{Stage: DrainOwners, Text: "its owners must run until it is removed"})
+	}
 }
 
 // listStages lists the stages that follow the deactivation.
-func (s *DrainStatus) listStages(req DrainRequest) {
+func (s *DrainStatus) listStages() {
 	s.block(DrainDeactivate, "the partition is "+s.State, "deactivate it")
 	ahead := func(stage DrainStage, text string) {
 		s.Steps = append(s.Steps, DrainStep{Stage: stage, Text: text})
 	}
-	ahead(DrainQuiet, fmt.Sprintf("queries read from its owners for %s after that", model.FormatAge(req.Window)))
-	if len(req.OwnerURLs) > 0 {
-		ahead(DrainBlocks, "blocks must contain its data")
+	ahead(DrainQuiet, fmt.Sprintf("queries read from its owners for %s after that", model.FormatAge(time.Duration(s.Window))))
+	ahead(DrainBlocks, "blocks must contain its data")
+	if !s.removeFirst {
+		ahead(DrainOwners, "its owners must be stopped permanently")
 	}
-	ahead(DrainOwners, "its owners must be stopped permanently")
-	ahead(DrainRemove, "not safe yet")
+	s.listRemoval("not safe yet")
 }
 
 // passed reports whether a stage is done.
-func (s *DrainStatus) passed(stage DrainStage) bool {
-	return slices.ContainsFunc(s.Steps, func(step DrainStep) bool { return step.Stage == stage && step.Done })
+func (s *DrainStatus) passed(stage DrainStage) bool { return s.step(stage).Done }
+
+// step returns the progress of a stage; the zero value if it does not apply.
+func (s *DrainStatus) step(stage DrainStage) DrainStep {
+	if i := slices.IndexFunc(s.Steps, func(step DrainStep) bool { return step.Stage == stage }); i >= 0 {
+		return s.Steps[i]
+	}
+	return DrainStep{}
 }
 
 func (s *DrainStatus) done(stage DrainStage, text string) {
@@ -82,36 +136,6 @@ func (s *DrainStatus) block(stage DrainStage, why, next string) {
 	s.Steps = append(s.Steps, DrainStep{Stage: stage, Text: why})
 	s.Blocking = append(s.Blocking, why)
 	s.Next = cmp.Or(s.Next, next)
-}
-
-// judgeBlocks checks whether blocks hold the data of the owners, and that in Kafka.
-func (c *Client) judgeBlocks(ctx context.Context, req DrainRequest, s *DrainStatus) {
-	var waiting []string
-	for _, base := range req.OwnerURLs {
-		if why := c.unflushedData(ctx, base, s); why != "" {
-			waiting = append(waiting, why)
-		}
-	}
-	if s.unbuilt != "" {
-		waiting = append(waiting, s.unbuilt)
-	}
-	if len(waiting) > 0 {
-		s.block(DrainBlocks, strings.Join(waiting, "; "), "wait until blocks contain its data: "+waiting[0])
-	} else if len(req.OwnerURLs) > 0 {
-		s.done(DrainBlocks, "blocks contain its data")
-	}
-}
-
-// unbuiltRecords returns why Kafka may have records of a partition that are in no block; "" if it has none.
-func (c *Client) unbuiltRecords(ctx context.Context, v *model.Snapshot, partition int32) string {
-	l, err := c.SpanLog(ctx, v)
-	switch {
-	case err != nil:
-		return fmt.Sprintf("it is unknown whether Kafka has data of the partition that is in no block: %v", err)
-	case l != nil && l.Unbuilt(partition) > 0:
-		return fmt.Sprintf("Kafka has %s of partition %d that are in no block yet", model.Plural(int(l.Unbuilt(partition)), "record"), partition)
-	}
-	return ""
 }
 
 func (s *DrainStatus) judgeOwners() {
@@ -136,26 +160,6 @@ func removeOwners(ids []string) string {
 		commands[i] = model.Command("partition owner remove", []string{id})
 	}
 	return strings.Join(commands, "; ")
-}
-
-// unflushedData returns why blocks may not hold all data of an owner; "" when they do.
-func (c *Client) unflushedData(ctx context.Context, base string, s *DrainStatus) string {
-	ctx, cancel := context.WithTimeout(ctx, ownerTimeout)
-	defer cancel()
-	var status ringapi.DrainStatus
-	err := c.fetchRingAPI(ctx, strings.TrimSuffix(base, "/")+ringapi.PathPartitionDrain(s.Ring, s.Partition), "", &status)
-	switch {
-	case err != nil && len(s.Owners) == 0:
-		return fmt.Sprintf("%s did not respond (%v). Its owners are stopped: omit --ask if it has already confirmed that blocks contain its data", base, err)
-	case err != nil:
-		return fmt.Sprintf("%s did not respond: %v", base, err)
-	case status.NotUploaded < 0:
-		return fmt.Sprintf("%s does not own partition %d", base, s.Partition)
-	case status.NotUploaded > 0:
-		return fmt.Sprintf("%s has %d bytes that are not in a block yet", base, status.NotUploaded)
-	default:
-		return ""
-	}
 }
 
 // fetchRingAPI reads a document of tempod's ring API.

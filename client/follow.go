@@ -15,12 +15,12 @@ import (
 )
 
 const (
-	// refreshInterval sets how often a joined watch reads a node's whole state to compare it with its copy. Large states are
-	// read less often, at most refreshRate bytes per second. After an error or missed events, it reads after refreshRetry.
-	refreshInterval = 30 * time.Second
-	refreshRate     = 64 << 10
-	refreshRetry    = 5 * time.Second
-	replayWindow    = 15 * time.Second
+	// Gossip reaches a node only with some probability, so a joined watch reads a node's whole state at every poll
+	// interval. Large states are read less often, at most refreshRate bytes per second. After an error or missed events,
+	// it reads after refreshRetry.
+	refreshRate  = 64 << 10
+	refreshRetry = 5 * time.Second
+	replayWindow = 15 * time.Second
 	// silenceLimit is the time without events after which a node is read to check that the cluster is still there, and
 	// extraAddresses the number of nodes tried when no seed responds.
 	silenceLimit   = 15 * time.Second
@@ -55,9 +55,10 @@ type follower struct {
 	previous *ring.Desc // the entries before the last merge
 	decoder  ring.ChangeDecoder
 	// merged are the latest merged values: full exchanges repeat the same large partition ring many times.
-	merged map[string]model.Fingerprint
-	bytes  int // size of the last whole state
-	missed int // missed events when the last whole state was read
+	merged   map[string]model.Fingerprint
+	bytes    int       // size of the last whole state
+	verified time.Time // of the last whole state
+	missed   int       // missed events when the last whole state was read
 
 	// heardAt is the time of the last event or successful read. lost is true from a failed read until the next event:
 	// snapshots then stop, because they would look fresh.
@@ -84,7 +85,7 @@ func (f *follower) run(ctx context.Context) {
 	views := make(chan pullResult)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	again, emit := time.NewTimer(0), time.NewTimer(refreshInterval)
+	again, emit := time.NewTimer(0), time.NewTimer(refreshRetry)
 	defer again.Stop()
 	defer emit.Stop()
 	var at time.Time // when emit fires, if armed
@@ -194,10 +195,12 @@ func (f *follower) pull(ctx context.Context, views chan<- pullResult) {
 		return
 	}
 	f.pulling, f.missed = true, f.guest.Missed()
-	addrs := f.addresses()
+	addrs, last := f.addresses(), f.last
 	go func() { // ends with ctx at the latest
 		p, err := f.client.firstView(ctx, addrs)
-		p.err = err
+		if p.err = err; err == nil { // later snapshots use the findings
+			f.client.probed(ctx, f.client.build(p.view, model.Join, last), last != nil)
+		}
 		select {
 		case views <- p:
 		case <-ctx.Done():
@@ -223,7 +226,7 @@ func (f *follower) refreshDelay(err error) time.Duration {
 	if err != nil || f.guest.Missed() > f.missed {
 		return refreshRetry
 	}
-	return max(refreshInterval, pauseFor(f.bytes, refreshRate))
+	return max(f.client.cfg.Poll, time.Second, pauseFor(f.bytes, refreshRate))
 }
 
 // reload replaces the copy by a node's whole state, which also drops forgotten entries. It returns false to stop.
@@ -241,7 +244,7 @@ func (f *follower) reload(p pullResult) bool {
 	defer f.client.buffers.put(p.buffer)
 	f.heardAt, f.lost = time.Now(), false
 	before := f.values
-	f.from, f.bytes = p.view.From, p.view.Bytes
+	f.from, f.bytes, f.verified = p.view.From, p.view.Bytes, p.view.At
 	f.markChanged()
 	f.nodes, f.pairs = map[string]gossip.Node{}, map[string]gossip.Pair{}
 	f.values, f.unshared, f.resized = map[string]model.Value{}, map[string]bool{}, map[string]bool{}
@@ -460,5 +463,10 @@ func (f *follower) snapshot() *model.Snapshot {
 	o.Note = "joined as " + f.guest.Name()
 	o.Previous, o.Values = f.last, f.values
 	clear(f.unshared)
-	return model.Build(v, o)
+	s := model.Build(v, o)
+	s.Verified = f.verified
+	if found := f.client.findings.Load(); len(found.external) > 0 {
+		return found.apply(nil, s)[0]
+	}
+	return s
 }

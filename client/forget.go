@@ -45,7 +45,7 @@ func (c *Client) PlanForget(ctx context.Context, req ForgetRequest) (*Plan, erro
 		return nil, err
 	}
 	p := &Plan{Action: Forget, Key: target.Key, Ring: target.Name, Views: r.names(), Unread: r.unreachable(), targets: r.targets, ClusterNow: r.now,
-		Danger: Harmless, Checks: r.commonChecks(c)}
+		Danger: Harmless, Checks: append(r.commonChecks(c), r.storeChecks(target.Key)...)}
 	alive := 0
 	for _, id := range ids {
 		step, checks := r.forgetStep(target, id)
@@ -118,11 +118,14 @@ func (r *planViews) forgetStep(target *model.Ring, id string) (Step, []Check) {
 		checks = append(checks, Check{Name: "future", Level: Refuse, ID: id, Text: fmt.Sprintf(
 			"its heartbeat is dated %s in the future (%s), and so must be its removal: an instance with this id cannot register again "+
 				"before that date. Force it only if the id will never be used again. Otherwise give the instance a new id, or restart all nodes at once", model.FormatAge(-age), s.Written.Format(time.RFC3339))})
+	case health == model.Unhealthy && r.running(target.Key, id):
+		checks = append(checks, Check{Name: "heartbeat", Level: Refuse, ID: id, Text: fmt.Sprintf(
+			"it is alive: its process responds, although its last heartbeat was %s ago. It may be starting or cut off; stop it first", model.FormatAge(age))})
 	case health == model.Unhealthy:
 		checks = append(checks, Check{Name: "heartbeat", Level: Pass, ID: id, Text: fmt.Sprintf("last heartbeat %s ago, older than the timeout of %s", model.FormatAge(age), timeout)})
 	default:
 		text := fmt.Sprintf("it is alive: last heartbeat %s ago, the timeout is %s. A running instance registers again with its next heartbeat; stop it first", model.FormatAge(age), timeout)
-		if r.down(target.Key, id) {
+		if r.down(target.Key, id) && !r.running(target.Key, id) {
 			text = fmt.Sprintf("it is down, but its last heartbeat was only %s ago (timeout %s), so it may be restarting. Wait, or force it if it will not return", model.FormatAge(age), timeout)
 		}
 		checks = append(checks, Check{Name: "heartbeat", Level: Refuse, ID: id, Text: text})
@@ -173,13 +176,22 @@ func (r *planViews) forgetChecks(p *Plan, target *model.Ring, ids []string, maxC
 
 // down reports whether no view considers an instance healthy.
 func (r *planViews) down(key, id string) bool {
-	return !slices.ContainsFunc(r.views, func(v *model.Snapshot) bool {
+	return !r.inAnyView(key, id, func(i *model.Instance) bool { return i.Health == model.Healthy })
+}
+
+// running reports whether the process of an instance has responded.
+func (r *planViews) running(key, id string) bool {
+	return r.inAnyView(key, id, func(i *model.Instance) bool { return i.Process() != nil })
+}
+
+func (r *planViews) inAnyView(key, id string, matches func(*model.Instance) bool) bool {
+	return slices.ContainsFunc(r.views, func(v *model.Snapshot) bool {
 		of, ok := v.Ring(key)
 		if !ok {
 			return false
 		}
 		i, ok := of.Instance(id)
-		return ok && i.Health == model.Healthy
+		return ok && matches(i)
 	})
 }
 
@@ -204,7 +216,7 @@ func (r *planViews) unhealthy() (bad, all int) {
 
 // forgetQuorum compares the quorums with and without the instances.
 func forgetQuorum(s *model.Snapshot, r *model.Ring, ids []string) (*Check, string) {
-	if r.Read == nil {
+	if r.Read == nil || r.Unused {
 		return nil, fmt.Sprintf("%s -> %s", model.Plural(len(r.Instances), "instance"), model.Plural(len(r.Instances)-len(ids), "instance"))
 	}
 	left := s.ServingRing(r).Without(ids...)
@@ -213,6 +225,8 @@ func forgetQuorum(s *model.Snapshot, r *model.Ring, ids []string) (*Check, strin
 	switch {
 	case r.Write.LostIn(write) || r.Read.LostIn(read):
 		return &Check{Name: "quorum", Level: Refuse, Text: "the ring would lose its quorum: " + effect}, effect
+	case slices.ContainsFunc(s.PossibleRings(r), func(before *ring.Ring) bool { return losesQuorum(r.Kind, before, ids, s.At) }):
+		return &Check{Name: "quorum", Level: Refuse, Text: "the ring would lose its quorum with settings that the cluster may have; pass --rf and --zone-aware"}, effect
 	case len(left.Instances()) < r.ReplicationFactor:
 		return &Check{Name: "quorum", Level: Warn, Text: fmt.Sprintf("%s would remain for replication factor %d, with fewer copies of the data: %s",
 			model.Plural(len(left.Instances()), "instance"), r.ReplicationFactor, effect)}, effect
@@ -221,12 +235,20 @@ func forgetQuorum(s *model.Snapshot, r *model.Ring, ids []string) (*Check, strin
 	}
 }
 
+// losesQuorum reports whether the removal of instances costs a ring one of its quorums.
+func losesQuorum(kind model.Kind, before *ring.Ring, ids []string, now time.Time) bool {
+	after := before.Without(ids...)
+	return slices.ContainsFunc([]ring.Operation{ring.Write, ring.Read}, func(op ring.Operation) bool {
+		return model.QuorumOf(kind, before, op, now).LostIn(model.QuorumOf(kind, after, op, now))
+	})
+}
+
 // ownedPartitions checks the partitions that the instances own.
 func ownedPartitions(s *model.Snapshot, key string, ids []string) []Check {
 	var out []Check
 	for i := range s.PartitionRings {
 		pr := &s.PartitionRings[i]
-		if pr.InstanceRing != key {
+		if pr.InstanceRing != key || pr.Unused {
 			continue
 		}
 		for j := range pr.Partitions {

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -28,45 +29,56 @@ import (
 const maxPage = 64 << 20
 
 // httpSnapshot reads the first HTTP address that responds.
-func (c *Client) httpSnapshot(ctx context.Context) (*model.Snapshot, error) {
+func (c *Client) httpSnapshot(ctx context.Context, repeated bool) (*model.Snapshot, error) {
 	var errs []error
 	for _, base := range c.cfg.HTTP {
 		s, err := c.httpFrom(ctx, base)
 		if err == nil {
-			return s, nil
+			return c.probed(ctx, s, repeated), nil
 		}
 		errs = append(errs, err)
 	}
 	return nil, httpNoView(errors.Join(errs...))
 }
 
-// httpViews reads all HTTP addresses.
+// httpViews reads all HTTP addresses, and those of the other nodes that are found from there.
 func (c *Client) httpViews(ctx context.Context) ([]*model.Snapshot, error) {
-	var out []*model.Snapshot
-	failed := map[string]error{}
-	for _, base := range c.cfg.HTTP {
-		s, err := c.httpFrom(ctx, base)
-		if err != nil {
-			failed[base] = err
-			continue
+	failed, contacts := map[string]error{}, map[string]model.Contact{}
+	read := func(urls []string) []*model.Snapshot {
+		views, err := queryServers(urls, func(base string) ([]*model.Snapshot, error) {
+			s, err := c.httpFrom(ctx, base)
+			if err != nil {
+				return nil, err
+			}
+			return []*model.Snapshot{s}, nil
+		})
+		if some, ok := errors.AsType[*UnreachableError](err); ok {
+			maps.Copy(failed, some.Nodes)
 		}
-		out = append(out, s)
+		return views
 	}
-	slices.SortFunc(out, func(a, b *model.Snapshot) int { return strings.Compare(a.From, b.From) })
-	switch {
-	case len(out) == 0:
+	byNode := func(a, b *model.Snapshot) int { return strings.Compare(a.From, b.From) }
+	views := read(c.cfg.HTTP)
+	if len(views) == 0 {
 		return nil, httpNoView(&UnreachableError{Nodes: failed})
-	case len(failed) > 0:
-		contacts := map[string]model.Contact{}
-		for base := range failed { // a URL does not tell which gossip node failed
-			contacts[base] = model.Unanswered
-		}
-		for i, s := range out {
-			out[i] = s.WithFailed(contacts)
-		}
-		return out, &UnreachableError{Nodes: failed}
 	}
-	return out, nil
+	slices.SortFunc(views, byNode)
+	found := c.probe(ctx, views, nil, patientProbe)
+	var others []string
+	for _, p := range found.Processes {
+		if p.Node != "" && !slices.ContainsFunc(views, func(v *model.Snapshot) bool { return v.Addr == p.URL }) {
+			others = append(others, p.URL)
+		}
+	}
+	views = append(views, read(others)...)
+	slices.SortFunc(views, byNode)
+	for base := range failed { // a URL does not tell which gossip node failed
+		contacts[base] = model.Unanswered
+	}
+	if views = found.apply(contacts, views...); len(failed) > 0 {
+		return views, &UnreachableError{Nodes: failed}
+	}
+	return views, nil
 }
 
 func httpNoView(err error) error {
@@ -83,7 +95,6 @@ func (c *Client) httpFrom(ctx context.Context, base string) (*model.Snapshot, er
 		return nil, fmt.Errorf("%q is not an http or https URL", base)
 	}
 	view, err := c.memberlistPage(ctx, base)
-	c.learnConfigFrom(ctx, base)
 	o := c.options(model.HTTP)
 	o.Note = "read from the memberlist page"
 	if err != nil {
@@ -122,9 +133,9 @@ func (c *Client) httpClient() *http.Client {
 		return c.cfg.HTTPClient
 	}
 	t := &http.Transport{TLSClientConfig: c.cfg.TLS, Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true}
-	if c.cfg.Platform != nil {
+	if c.cfg.Dial != nil && len(c.cfg.HTTP) == 0 {
 		t.Proxy = nil
-		t.DialContext = func(ctx context.Context, _, addr string) (net.Conn, error) { return c.cfg.Platform.Dial(ctx, addr) }
+		t.DialContext = func(ctx context.Context, _, addr string) (net.Conn, error) { return c.cfg.Dial(ctx, addr) }
 	}
 	return &http.Client{Timeout: c.cfg.Timeout, Transport: t}
 }
@@ -248,14 +259,16 @@ func (c *Client) ringPages(ctx context.Context, base string) (*gossip.View, erro
 			var pair gossip.Pair
 			if pair, err = p.pair(body); err == nil {
 				seen[p.key] = true
-				view.Pairs = append(view.Pairs, pair)
+				if inUse(pair) {
+					view.Pairs = append(view.Pairs, pair)
+				}
 			}
 		}
 		if err != nil && first == nil {
 			first = err
 		}
 	}
-	if len(view.Pairs) == 0 {
+	if len(seen) == 0 {
 		return nil, first
 	}
 	return view, nil

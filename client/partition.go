@@ -26,6 +26,8 @@ type PartitionRequest struct {
 	Action Action
 	// AndLock also locks the partition, in the same message.
 	AndLock bool
+
+	drained *DrainStatus // of the drain that has found the removal safe
 }
 
 // inverse returns the action that undoes another one; "" for none.
@@ -65,6 +67,12 @@ func (c *Client) PlanPartition(ctx context.Context, req PartitionRequest) (*Plan
 	}
 	if err != nil {
 		return nil, err
+	}
+	p.Checks = append(p.Checks, r.storeChecks(target.Key)...)
+	if req.Action == RemovePartition && req.drained == nil && !step.Skip {
+		if text, built := c.checkKafka(ctx, r.views[0], target.Name, req.Partition, false); !built {
+			p.Checks = append(p.Checks, Check{Name: "kafka", Level: Refuse, ID: step.ID, Text: text})
+		}
 	}
 	step.Undo = inverse(req.Action)
 	p.Steps = []Step{step}
@@ -151,6 +159,9 @@ func changedPartition(entry partition.Partition, req PartitionRequest, now time.
 	case ok && state == partition.Deleted:
 		if entry.State != partition.Deleted {
 			entry.State, entry.StateTimestamp = state, max(now.Unix(), entry.StateTimestamp+1)
+			if entry.StateChangeLocked { // a new partition with this number would inherit the lock
+				entry.StateChangeLocked, entry.StateChangeLockedTimestamp = false, max(now.Unix(), entry.StateChangeLockedTimestamp+1)
+			}
 		}
 		return entry, nil
 	case ok && req.AndLock:
@@ -204,13 +215,20 @@ func (r *planViews) partitionChecks(p *Plan, target *model.PartitionRing, req Pa
 		} else {
 			add("state", Pass, "INACTIVE since %s", model.FormatTime(model.UnixTime(entry.StateTimestamp)))
 		}
-		if len(owners) > 0 {
+		switch {
+		case len(owners) > 0 && req.drained != nil && req.drained.removeFirst:
+			add("owners", Pass, "they run until it is removed, so that no query fails: %s", model.JoinSome(owners))
+		case len(owners) > 0:
 			add("owners", Block, "it still has %s: %s. A running owner does not recover by itself from losing its partition", model.Plural(len(owners), "owner"), model.JoinSome(owners))
-		} else {
+		default:
 			add("owners", Pass, "no owners in any view")
 		}
-		if entry.StateChangeLocked {
+		if entry.StateChangeLocked && (req.drained == nil || !req.drained.ownLock) {
 			add("lock", Refuse, "it is locked since %s", model.FormatTime(model.UnixTime(entry.StateChangeLockedTimestamp)))
+		}
+		if req.drained != nil && req.drained.passed(DrainBlocks) {
+			add("data", Pass, "%s", req.drained.step(DrainBlocks).Text)
+			return
 		}
 		add("data", Warn, "data that only its former owners have becomes unreadable; make sure that blocks contain it")
 	default: // other actions have checks of their own, or touch no data

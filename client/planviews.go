@@ -36,10 +36,6 @@ func (c *Client) readForPlan(ctx context.Context) (*planViews, error) {
 	if err != nil {
 		return nil, err
 	}
-	contacts := found.contacts()
-	for i, v := range found.views {
-		found.views[i] = v.WithFailed(contacts)
-	}
 	r := &planViews{views: found.views, failed: found.failed}
 	newest := int64(0)
 	for _, s := range r.views {
@@ -212,6 +208,15 @@ func (r *planViews) commonChecks(c *Client) []Check {
 		out = append(out, Check{Name: "views", Level: Pass, Text: "all nodes read: " + model.Plural(len(r.views), "view")})
 	}
 	return out
+}
+
+// storeChecks blocks changes of a ring that is not gossiped: the nodes would store them without effect.
+func (r *planViews) storeChecks(key string) []Check {
+	store := r.views[0].Probes().Stores[key]
+	if store == "" {
+		return nil
+	}
+	return []Check{{Name: "store", Level: Block, Text: "the ring is kept in " + store + ", not in gossip; change it on the ring page of a server"}}
 }
 
 // describeSkew describes the age of the latest heartbeat, which bounds the difference of the clocks.

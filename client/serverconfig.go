@@ -1,6 +1,7 @@
 package client
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -8,40 +9,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
+	"sync"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/gossip"
 )
-
-// configTimeout bounds the search for the configuration of a server, which is useful but not needed.
-const configTimeout = 500 * time.Millisecond
-
-// httpPorts are the usual HTTP ports of the products; unknown products are tried as Tempo.
-func httpPort(products []string) string {
-	ports := map[string]string{"mimir": "8080", "cortex": "8080", "loki": "3100", "pyroscope": "4040"}
-	if len(products) == 1 && ports[products[0]] != "" {
-		return ports[products[0]]
-	}
-	return "3200"
-}
-
-// learnConfig reads the configuration of the node that sent a view, once. It needs a node that is reachable at its own address:
-// through a tunnel, or on this machine, the usual HTTP port may belong to another cluster.
-func (c *Client) learnConfig(ctx context.Context, v *gossip.View) {
-	host, _, err := net.SplitHostPort(v.From)
-	direct := slices.ContainsFunc(v.Nodes, func(n gossip.Node) bool { return n.Addr == v.From })
-	if err != nil || !direct || c.cfg.Dial != nil && c.cfg.Platform == nil || net.ParseIP(host).IsLoopback() {
-		return
-	}
-	var keys []string
-	for _, p := range v.Pairs {
-		keys = append(keys, p.Key)
-	}
-	c.learnConfigFrom(ctx, c.baseURLs(net.JoinHostPort(host, cmp.Or(c.podPort(host), httpPort(model.DetectProducts(keys)))))...)
-}
 
 // podPort returns the HTTP port of the pod with an address; "" if it is unknown.
 func (c *Client) podPort(ip string) string {
@@ -57,21 +30,11 @@ func (c *Client) podPort(ip string) string {
 
 // baseURLs returns the URLs at which a server that was found by gossip may serve HTTP. Its certificates need not cover HTTP.
 func (c *Client) baseURLs(hostPort string) []string {
-	if c.cfg.TLS == nil {
+	secure := func(base string) bool { return strings.HasPrefix(base, "https:") }
+	if c.cfg.TLS == nil && !slices.ContainsFunc(c.cfg.HTTP, secure) {
 		return []string{"http://" + hostPort}
 	}
 	return []string{"https://" + hostPort, "http://" + hostPort}
-}
-
-// learnConfigFrom reads the configuration of a server, once.
-func (c *Client) learnConfigFrom(ctx context.Context, bases ...string) {
-	c.learn.Do(func() {
-		ctx, cancel := context.WithTimeout(ctx, configTimeout)
-		defer cancel()
-		if cfg, err := c.serverConfig(ctx, bases...); err == nil {
-			c.config.Store(&cfg)
-		}
-	})
 }
 
 // ConfiguredLabel returns the cluster label from the configuration that a seed serves over HTTP. It is "" for a cluster without
@@ -86,7 +49,7 @@ func (c *Client) ConfiguredLabel(ctx context.Context) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		cfg, err := c.serverConfig(ctx, c.baseURLs(net.JoinHostPort(host, cmp.Or(c.podPort(host), httpPort(nil))))...)
+		cfg, err := c.serverConfig(ctx, c.baseURLs(net.JoinHostPort(host, cmp.Or(c.podPort(host), strconv.Itoa(cmp.Or(c.cfg.HTTPPort, DefaultHTTPPort)))))...)
 		if err == nil {
 			return cfg.ClusterLabel(), nil
 		}
@@ -101,15 +64,126 @@ func (c *Client) serverConfig(ctx context.Context, bases ...string) (model.Serve
 	for _, base := range bases {
 		for _, path := range []string{"/status/config", "/config"} {
 			body, err := c.get(ctx, strings.TrimSuffix(base, "/")+path)
-			var cfg map[string]any
+			var cfg model.ServerConfig
 			if err == nil {
-				err = yaml.Unmarshal(body, &cfg)
+				cfg, err = parseServerConfig(body)
 			}
-			if err == nil && len(cfg) > 0 {
+			if err == nil {
 				return cfg, nil
 			}
-			errs = append(errs, err)
+			if errs = append(errs, err); refused(err) {
+				break
+			}
 		}
 	}
 	return nil, errors.Join(errs...)
+}
+
+// productKeys identify a product by a section of its configuration. The first match counts.
+var productKeys = []struct{ key, product string }{
+	{"pyroscopedb", "pyroscope"}, {"schema_config", "loki"}, {"activity_tracker", "mimir"},
+	{"blocks_storage", "cortex"}, {"metrics_generator", "tempo"},
+}
+
+// productOf returns the product of a configuration; "" if it is unknown.
+func productOf(cfg model.ServerConfig) string {
+	if cfg.Value("tls.nodes_authenticated") != nil {
+		return "tempod"
+	}
+	for _, k := range productKeys {
+		if _, ok := cfg[k.key]; ok {
+			return k.product
+		}
+	}
+	return ""
+}
+
+// The settings that ringctl reads: of the process, and of each ring.
+const (
+	processSettings = `target server.grpc_listen_port tls.nodes_authenticated
+memberlist.cluster_label memberlist.advertise_addr memberlist.advertise_port memberlist.bind_port
+ingest.enabled ingest.kafka.address ingest.kafka.topic ingest.kafka.consumer_group ingest.kafka.sasl_username
+block_builder.instance_id block_builder.assigned_partitions block_builder.partitions_per_instance
+block_builder.consume_cycle_duration storage.trace.blocklist_poll
+query_frontend.search.query_backend_after query_frontend.metrics.query_backend_after`
+	ringSettings = `heartbeat_timeout replication_factor single_copy_alone zone_awareness_enabled excluded_zones
+instance_id instance_addr instance_port kvstore.store kvstore.multi.primary kvstore.consul.host kvstore.etcd.endpoints`
+)
+
+// settingTree holds the wanted keys of a section. Nil wants all of them.
+type settingTree map[string]settingTree
+
+func (t settingTree) add(path string) {
+	key, rest, nested := strings.Cut(path, ".")
+	if !nested {
+		t[key] = nil
+		return
+	}
+	if t[key] == nil {
+		t[key] = settingTree{}
+	}
+	t[key].add(rest)
+}
+
+var wantedSettings = sync.OnceValue(func() settingTree {
+	t := settingTree{}
+	for _, k := range productKeys {
+		t[k.key] = settingTree{}
+	}
+	for path := range strings.FieldsSeq(processSettings) {
+		t.add(path)
+	}
+	for _, ring := range model.ConfigPaths() {
+		for path := range strings.FieldsSeq(ringSettings) {
+			t.add(ring + "." + path)
+		}
+		if parent, ok := strings.CutSuffix(ring, "lifecycler.ring"); ok {
+			for _, key := range []string{"id", "address", "port"} {
+				t.add(parent + "lifecycler." + key)
+			}
+		}
+	}
+	return t
+})
+
+// parseServerConfig decodes the wanted settings of a configuration page. It drops other lines by their indentation first:
+// decoding the thousands of settings of each process would take most of the time of a command. That also drops the title
+// of Tempo's page.
+func parseServerConfig(page []byte) (model.ServerConfig, error) {
+	type section struct {
+		indent  int
+		keys    settingTree
+		dropped bool
+	}
+	open := []section{{indent: -1, keys: wantedSettings()}}
+	var kept []byte
+	for line := range bytes.Lines(page) {
+		text := bytes.TrimSpace(line)
+		if len(text) == 0 {
+			continue
+		}
+		indent := len(line) - len(bytes.TrimLeft(line, " "))
+		if bytes.HasPrefix(text, []byte("- ")) {
+			indent++ // the items of a list may start below its key
+		}
+		for indent <= open[len(open)-1].indent {
+			open = open[:len(open)-1]
+		}
+		if parent := open[len(open)-1]; !parent.dropped && parent.keys != nil {
+			key, _, _ := bytes.Cut(text, []byte(":"))
+			keys, wanted := parent.keys[string(key)]
+			open = append(open, section{indent, keys, !wanted})
+		}
+		if !open[len(open)-1].dropped {
+			kept = append(kept, line...)
+		}
+	}
+	var cfg map[string]any
+	if err := yaml.Unmarshal(kept, &cfg); err != nil {
+		return nil, err
+	}
+	if len(cfg) == 0 {
+		return nil, errors.New("the page is not the configuration of a server")
+	}
+	return cfg, nil
 }

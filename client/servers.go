@@ -15,7 +15,7 @@ import (
 // errSharedHost is returned if several processes run on one host, where only one can have the usual HTTP port.
 var errSharedHost = errors.New("several processes run on one host, so their HTTP ports are unknown")
 
-// ServerURLs returns the base URLs of the processes with instances in some rings, healthy ones first. It leaves out processes
+// ServerURLs returns the base URLs of the processes with instances in some rings or with such roles, healthy ones first. It leaves out processes
 // with an unknown HTTP port and returns an error beside the others.
 func (c *Client) ServerURLs(s *model.Snapshot, rings ...string) (urls []string, err error) {
 	var healthy, others []*model.Instance
@@ -42,12 +42,20 @@ func (c *Client) ServerURLs(s *model.Snapshot, rings ...string) (urls []string, 
 			shared[base], err = true, errSharedHost
 		}
 	}
+	for _, p := range s.Probes().Processes { // Tempo's distributors are in no ring
+		if _, known := addrs[p.URL]; !known && p.Report == nil && p.Runs(rings...) {
+			addrs[p.URL], urls = "", append(urls, p.URL)
+		}
+	}
 	return slices.DeleteFunc(urls, func(base string) bool { return shared[base] }), err
 }
 
-// serverURL returns the base URL of an instance's process at the HTTP port of its pod, the configured or the usual one; "" if
+// serverURL returns the base URL of an instance's process: where it was found, or at the HTTP port of its pod, the configured or the usual one; "" if
 // the address is invalid. tempod uses the same certificates for gossip and HTTP.
 func (c *Client) serverURL(i *model.Instance) string {
+	if p := i.Process(); p != nil && p.URL != "" {
+		return p.URL
+	}
 	host, _, err := net.SplitHostPort(i.Addr)
 	if err != nil {
 		return ""

@@ -13,11 +13,12 @@ import (
 	"github.com/ringctl/ringctl/engine/ringapi"
 )
 
-// SpanLog reads the state of the Kafka topic and its consumers from a tempod process. It returns nil if the cluster in the
-// snapshot has no ring of block-builders, and so does not use Kafka.
+// SpanLog reads the state of the Kafka topic and its consumers from a tempod process. For Tempo it reads the
+// brokers, or else the metrics of the consumers. It returns nil if the cluster does not use Kafka.
 func (c *Client) SpanLog(ctx context.Context, s *model.Snapshot) (*ringapi.SpanLog, error) {
-	if _, ok := s.Ring(ringapi.BuilderGroup); !ok {
-		return nil, nil
+	usesKafka := func(p *model.Process) bool { return p.Report != nil && slices.Contains(p.Report.WritePaths, "kafka") }
+	if _, ok := s.Ring(ringapi.BuilderGroup); !ok && !slices.ContainsFunc(s.Probes().Processes, usesKafka) {
+		return c.tempoSpanLog(ctx, s)
 	}
 	errs := []error{errors.New("no block-builder or live-store is healthy")}
 	for i, base := range c.spanLogURLs(s) {
@@ -43,11 +44,7 @@ func (c *Client) spanLog(ctx context.Context, base string) (*ringapi.SpanLog, er
 		return nil, fmt.Errorf("read %s%s: %w", base, ringapi.PathSpanLog(), err)
 	}
 	l.Topic = naming.Printable(l.Topic)
-	for _, p := range l.Partitions {
-		for i := range p.Consumers {
-			p.Consumers[i].Group, p.Consumers[i].Instance = naming.Printable(p.Consumers[i].Group), naming.Printable(p.Consumers[i].Instance)
-		}
-	}
+	printableConsumers(&l)
 	return &l, nil
 }
 
@@ -61,4 +58,12 @@ func (c *Client) spanLogURLs(s *model.Snapshot) []string {
 	}
 	urls, _ := c.ServerURLs(s, ringapi.BuilderGroup, "live-store") // any of them knows the state of Kafka
 	return urls[:min(len(urls), maxSpanLogURLs)]
+}
+
+func printableConsumers(l *ringapi.SpanLog) {
+	for _, p := range l.Partitions {
+		for i := range p.Consumers {
+			p.Consumers[i].Group, p.Consumers[i].Instance = naming.Printable(p.Consumers[i].Group), naming.Printable(p.Consumers[i].Instance)
+		}
+	}
 }

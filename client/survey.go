@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"slices"
 	"strings"
 	"sync"
@@ -58,10 +59,6 @@ func (c *Client) ViewsReusing(ctx context.Context, before *model.Snapshot) ([]*m
 	if len(found.failed) == 0 {
 		return found.views, nil
 	}
-	contacts := found.contacts()
-	for i, v := range found.views {
-		found.views[i] = v.WithFailed(contacts)
-	}
 	return found.views, &UnreachableError{Nodes: found.failed}
 }
 
@@ -109,7 +106,6 @@ func (c *Client) survey(ctx context.Context, choose func([]string) []string, bui
 	if err != nil {
 		return nil, err
 	}
-	c.learnConfig(ctx, p.view)
 	r := &surveyRun{client: c, build: build, failed: map[string]error{}}
 	first := r.finish(p)
 	r.first = first.snapshot
@@ -136,8 +132,11 @@ func (c *Client) survey(ctx context.Context, choose func([]string) []string, bui
 	}
 	out := &surveyResult{failed: map[string]error{}, failedAt: map[string]error{}}
 	for addr, err := range r.failed {
-		if !asked.restarted(addr, r.views) {
+		switch {
+		case !asked.restarted(addr, refused(err), r.views):
 			out.failed[cmp.Or(asked.names[addr], addr)], out.failedAt[addr] = err, err
+		case refused(err):
+			out.failedAt[addr] = err
 		}
 	}
 	if len(r.views) == 0 {
@@ -147,6 +146,8 @@ func (c *Client) survey(ctx context.Context, choose func([]string) []string, bui
 		out.views = append(out.views, a.snapshot)
 	}
 	slices.SortFunc(out.views, func(a, b *model.Snapshot) int { return strings.Compare(a.From, b.From) })
+	contacts := out.contacts()
+	out.views = c.probe(ctx, out.views, contacts, patientProbe).apply(contacts, out.views...)
 	return out, nil
 }
 
@@ -156,16 +157,37 @@ type nodeSet struct{ names map[string]string }
 func (c *nodeSet) contains(addr string) bool { return c.names[addr] != "" }
 
 // restarted reports whether an unreachable node has responded under the new name it has since a restart. Other nodes list
-// the old name until they detect the failure.
-func (c *nodeSet) restarted(addr string, got []nodeView) bool {
+// the old name until they detect the failure. The name may also be that of a machine with several processes.
+func (c *nodeSet) restarted(addr string, ended bool, got []nodeView) bool {
 	name := c.names[addr]
 	if model.TrimNodeSuffix(name) == name {
 		return false
 	}
 	return slices.ContainsFunc(got, func(a nodeView) bool {
 		other := c.names[a.view.From]
-		return other != name && model.TrimNodeSuffix(other) == model.TrimNodeSuffix(name)
+		id := model.TrimNodeSuffix(name)
+		return other != name && model.TrimNodeSuffix(other) == id && movedAway(a.snapshot, id, addr, ended)
 	})
+}
+
+// movedAway reports whether no other instance may belong to the node at an old address, and that node has ended or
+// is named after an instance.
+func movedAway(s *model.Snapshot, id, old string, ended bool) bool {
+	named := map[string]bool{}
+	for _, n := range s.Nodes {
+		named[model.TrimNodeSuffix(n.Name)] = true
+	}
+	host, _, _ := net.SplitHostPort(old)
+	registered := false
+	for i := range s.Rings {
+		for _, in := range s.Rings[i].Instances {
+			if at, _, _ := net.SplitHostPort(in.Addr); at == host && !named[in.ID] {
+				return false
+			}
+			registered = registered || in.ID == id
+		}
+	}
+	return registered || ended
 }
 
 // addAlive adds the running nodes of a view and returns the addresses of the new ones.

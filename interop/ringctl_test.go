@@ -249,11 +249,11 @@ func TestNightShift(t *testing.T) {
 	f.names[1] += "-5c1f0e2a"
 	heartbeat(0, 0, 1, 2, 3, 5)
 	o.where[1] = f.addrs[0]
-	o.expect(0, []string{"wait", "--for=joined=ingester-1", "--max", "1m"}, "true in 5 views")
+	o.expect(0, []string{"wait", "--assume-ready", "--for=joined=ingester-1", "--max", "1m"}, "true in 5 views")
 	o.expect(5, []string{"forget", "ingester", "ingester-1", "--yes"}, "it is alive")
 	heartbeat(0, 0, 1, 2, 3, 5) // ringctl refuses changes without a recent heartbeat
 	o.expect(0, []string{"forget", "ingester", "ingester-4", "--yes"}, "5 of 5 members agree")
-	o.expect(0, []string{"wait", "--for=gone=ingester-4", "--for=healthy", "--for=converged", "--max", "1m"}, "true in 5 views")
+	o.expect(0, []string{"wait", "--assume-ready", "--for=gone=ingester-4", "--for=healthy", "--for=converged", "--max", "1m"}, "true in 5 views")
 	o.expect(0, []string{"status"}, "5/5", "ok +1")
 	f.shows(t, slices.DeleteFunc(names, func(n string) bool { return n == "ingester-4" })...)
 }

@@ -113,11 +113,11 @@ func (c *liveSource) sample(ctx context.Context, last *model.Snapshot) ([]*model
 	return views, errors.Join(errs...)
 }
 
-// Traffic reads the metrics of the distributors in the ring, at their default port unless their URLs are known.
+// Traffic reads the metrics of the distributors.
 func (c *liveSource) Traffic(ctx context.Context) (client.Traffic, error) {
 	urls := c.about.Distributors
 	if last := c.last.Load(); urls == nil && last != nil {
-		if r, ok := last.Ring("distributor"); ok && strings.HasPrefix(r.Product, "tempo") {
+		if len(last.Products) == 1 && strings.HasPrefix(last.Products[0], "tempo") {
 			urls, _ = c.client.ServerURLs(last, "distributor") // without any, below
 		}
 	}

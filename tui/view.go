@@ -161,7 +161,7 @@ func (m *Model) freshness() (string, widget.Style) {
 		return t.Glyph.Unknown + " no view", t.Warn
 	}
 	at := tl.shown.Snap.At
-	old := max(m.now.Sub(at), 0).Truncate(time.Second)
+	old := max(tl.shown.Snap.Age(m.now), 0).Truncate(time.Second)
 	switch {
 	case tl.playing:
 		return fmt.Sprintf("%s %s  playing %d of %d", t.Glyph.Pointer, at.Local().Format("15:04:05"), tl.past+1, tl.history.Len()), t.Marked

@@ -22,6 +22,8 @@ import (
 	"github.com/ringctl/ringctl/engine/kv/gossipkv"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/lease"
 )
 
 // Config describes a cluster.
@@ -38,12 +40,18 @@ type Config struct {
 	PullPush time.Duration
 	// Alone keeps the nodes from joining each other.
 	Alone bool
+	// Foreign nodes do not describe themselves and grant no leases, like those of other products than tempod.
+	Foreign bool
 }
 
 // Cluster is a running cluster. Its methods may be called from any goroutine.
 type Cluster struct {
 	cfg   Config
 	nodes []*node
+
+	mu    sync.Mutex
+	names []string // of all nodes that were started
+	edits []func(name string, n *ringapi.Node)
 }
 
 type node struct {
@@ -54,6 +62,7 @@ type node struct {
 	stop    context.CancelFunc
 	cut     bool // disconnected from Sync
 	dead    bool
+	leases  lease.Table
 }
 
 // Start starts the nodes and waits until they all know each other. The caller must close the cluster.
@@ -108,6 +117,9 @@ func (c *Cluster) open(name string) (*node, error) {
 	}
 	cfg := gossip.DefaultConfig()
 	cfg.NodeName, cfg.RandomizeNodeName = name, false
+	if !c.cfg.Foreign {
+		cfg.Instance = name
+	}
 	cfg.ClusterLabel, cfg.AllowUnlabelled = c.cfg.Label, true
 	cfg.BindAddr, cfg.BindPort = []string{"127.0.0.1"}, 0
 	cfg.AdvertiseAddr, cfg.AdvertisePort = "127.0.0.1", p.port()
@@ -139,6 +151,7 @@ func (c *Cluster) open(name string) (*node, error) {
 	p.forward(net.JoinHostPort("127.0.0.1", strconv.Itoa(cl.Port())))
 	ctx, stop := context.WithCancel(context.Background())
 	n := &node{name: name, cluster: cl, proxy: p, done: make(chan error, 1), stop: stop}
+	c.serveCalls(n)
 	go func() { n.done <- cl.Run(ctx) }()
 	return n, nil
 }

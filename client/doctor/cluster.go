@@ -73,7 +73,7 @@ func gossipNotAlive(p *diagnosis, r Rule, v *model.Snapshot) {
 		// A process that restarted after a crash has a new suffix, and its old name disappears after a while.
 		again := model.TrimNodeSuffix(m.Name) != m.Name && running[model.TrimNodeSuffix(m.Name)]
 		if (m.State == "suspect" || m.State == "dead") && !again {
-			p.add(r, v, Finding{Subject: m.Name, Cause: fmt.Sprintf("gossip reports it as %s at %s", m.State, m.Addr), Fix: model.Command("status --seeds", []string{m.Addr})})
+			p.add(r, v, Finding{Subject: m.Name, Cause: fmt.Sprintf("gossip reports it as %s at %s", m.State, m.Addr), Fix: "ringctl members --gossip"})
 		}
 	}
 }

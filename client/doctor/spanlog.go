@@ -21,7 +21,7 @@ const (
 func overdue(l *ringapi.SpanLog, c *ringapi.LogConsumer) (late, stuck bool) {
 	limit := liveStoreBehind
 	if c.Group == ringapi.BuilderGroup {
-		limit = builderBehind
+		limit = builderBehind + time.Duration(2*l.BuilderCycle*float64(time.Second))
 	}
 	late = c.Behind >= limit.Seconds()
 	return late, late && l.Now.Sub(c.Committed) > limit
@@ -42,6 +42,9 @@ func eachConsumer(p *diagnosis, r Rule, bad func(l *ringapi.SpanLog, c *ringapi.
 				continue
 			}
 			evidence := fmt.Sprintf("group %s: offset %d of %d", c.Group, c.Offset, part.End)
+			if l.FromMetrics {
+				evidence = fmt.Sprintf("group %s, according to the metrics of the running consumers", c.Group)
+			}
 			if !c.Committed.IsZero() {
 				evidence += ", committed at " + c.Committed.Format(time.RFC3339)
 			}
@@ -60,8 +63,10 @@ func kafkaUnavailable(p *diagnosis, r Rule) {
 }
 
 func kafkaUnread(p *diagnosis, r Rule) {
-	eachConsumer(p, r, func(_ *ringapi.SpanLog, c *ringapi.LogConsumer) string {
-		if c.Instance != "" || c.Lag == 0 {
+	eachConsumer(p, r, func(l *ringapi.SpanLog, c *ringapi.LogConsumer) string {
+		// No other block-builder of Tempo takes over, so a missing one is a fault before records arrive.
+		assigned := l.BuilderCycle > 0 && c.Group == ringapi.BuilderGroup
+		if c.Instance != "" || c.Lag == 0 && !assigned {
 			return ""
 		}
 		return "no instance of " + c.Group + " reads the partition"

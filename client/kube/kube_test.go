@@ -75,11 +75,12 @@ func actAsKubectl(target string) error {
 		w.Header().Set("Connection", "Upgrade")
 		w.Header().Set("Upgrade", "SPDY/3.1")
 		w.WriteHeader(http.StatusSwitchingProtocols)
-		conn, _, err := http.NewResponseController(w).Hijack()
+		conn, buffered, err := http.NewResponseController(w).Hijack()
 		if err == nil {
-			serveForward(conn, target)
+			serveForward(bufferedConn{conn, buffered.Reader}, target) // the server may have read ahead
 		}
 	})
+	serveLeases(mux)
 	return http.Serve(l, mux) //nolint:gosec // ends with the test
 }
 

@@ -136,7 +136,7 @@ func (k *Kubectl) startProxy(kubeContext string) (*proxy, error) {
 		return nil, err
 	}
 	p := &proxy{dir: dir, socket: filepath.Join(dir, "kubectl"), ended: make(chan struct{})}
-	p.cmd = k.command(kubeContext, "proxy", "--unix-socket="+p.socket, `--accept-paths=^/api/v1/namespaces/[^/]+/(pods(/[^/]+/(log|portforward))?|secrets/[^/]+)$`)
+	p.cmd = k.command(kubeContext, "proxy", "--unix-socket="+p.socket, "--accept-paths="+acceptedPaths)
 	var stderr bytes.Buffer
 	p.cmd.Stderr = &stderr
 	stdout, err := p.cmd.StdoutPipe()
@@ -174,24 +174,34 @@ func (p *proxy) stop() {
 
 // get requests a path of the Kubernetes API.
 func (p *proxy) get(ctx context.Context, path string) ([]byte, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://localhost"+path, nil)
+	_, body, err := p.do(ctx, http.MethodGet, path, nil)
+	return body, err
+}
+
+// do sends JSON to a path of the Kubernetes API. A status other than success is also an error.
+func (p *proxy) do(ctx context.Context, method, path string, content []byte) (code int, body []byte, err error) {
+	req, err := http.NewRequestWithContext(ctx, method, "http://localhost"+path, bytes.NewReader(content))
 	if err != nil {
-		return nil, err
+		return 0, nil, err
 	}
+	req.Header.Set("Content-Type", "application/json")
 	resp, err := p.http.Do(req)
 	if err != nil {
-		return nil, err
+		return 0, nil, err
 	}
 	defer resp.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(resp.Body, maxResponse))
-	if err != nil {
-		return nil, err
+	if body, err = io.ReadAll(io.LimitReader(resp.Body, maxResponse)); err != nil {
+		return 0, nil, err
 	}
-	if resp.StatusCode != http.StatusOK {
-		return nil, statusError(resp.StatusCode, body)
+	if resp.StatusCode != http.StatusOK && resp.StatusCode != http.StatusCreated {
+		return resp.StatusCode, nil, statusError(resp.StatusCode, body)
 	}
-	return body, nil
+	return resp.StatusCode, body, nil
 }
+
+// acceptedPaths are the only parts of the Kubernetes API that the proxy forwards.
+const acceptedPaths = `^/api/v1/namespaces/[^/]+/(pods(/[^/]+/(log|portforward))?|secrets/[^/]+)$,` +
+	`^/apis/coordination\.k8s\.io/v1/namespaces/[^/]+/leases(/` + leaseName + `)?$`
 
 // maxResponse bounds a response of the Kubernetes API.
 const maxResponse = 256 << 20

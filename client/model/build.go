@@ -3,6 +3,7 @@ package model
 import (
 	"bytes"
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -42,6 +43,11 @@ type Options struct {
 	Failed map[string]Contact
 	// Pods are the Kubernetes pods of the cluster, if known.
 	Pods []Pod
+	// Probes are the responses of the processes. Without them, the caller vouches for settings and readiness, and
+	// decisions list what they assume.
+	Probes *Probes
+	// AssumeReady counts an instance of unknown readiness as ready if its gossip node is alive.
+	AssumeReady bool
 }
 
 // Value is a decoded pair: either Ring or Partitions is set. Bytes is its encoded size.
@@ -82,10 +88,11 @@ func Build(v *gossip.View, o Options) *Snapshot {
 			s.From = Printable(n.Name)
 		}
 		s.Nodes = append(s.Nodes, Node{Name: Printable(n.Name), Addr: Printable(n.Addr), Zone: Printable(n.Meta.Zone), Role: roleName(n.Meta),
-			State: n.State.String(), Guest: IsGuest(n.Name)})
+			State: n.State.String(), Guest: IsGuest(n.Name), Instance: n.Meta.Instance, HTTPPort: int(n.Meta.HTTPPort)})
 	}
 	slices.SortFunc(s.Nodes, func(a, b Node) int { return strings.Compare(a.Name, b.Name) })
-	for addr, contact := range o.Failed {
+	probes, failed := s.Probes(), o.failedNodes(v.Nodes)
+	for addr, contact := range failed {
 		if contact != Refused {
 			s.Unreachable = append(s.Unreachable, s.nameAt(addr))
 		}
@@ -97,31 +104,55 @@ func Build(v *gossip.View, o Options) *Snapshot {
 	if o.Product == "cortex" && slices.Equal(s.Products, []string{"mimir"}) {
 		s.Products[0] = o.Product
 	}
-	product := o.Product
+	for _, p := range probes.Processes {
+		s.Unauthenticated = s.Unauthenticated || p.Config.acceptsAnyNode()
+	}
+	known := cmp.Or(probes.Product(), o.Product)
+	if probes.Product() != "" && len(s.Products) < 2 {
+		s.Products = []string{known}
+	}
+	product := cmp.Or(o.Product, known)
 	if product == "" && len(s.Products) == 1 {
 		product = s.Products[0]
 	}
 	s.ClockSkew = c.clockSkew(o.Now)
 	short := shortNames(keys, product)
-	nodes := newNodeIndex(v.Nodes, o.Failed, c.rings)
+	nodes := newNodeIndex(v.Nodes, failed, c.rings)
 	nodes.pods = newPodIndex(o.Pods)
 	for i := range s.Rings {
 		r := &s.Rings[i]
 		r.Name, r.Product = short[r.Key], productFor(r.Key, product)
+		r.knownProduct, r.Store, r.Unused = known, probes.Stores[r.Key], probes.unused(r.Name)
 		s.fillRing(r, c.rings[r.Key], c.settings(r.Key, r.Name, product), nodes, reuse)
 	}
 	steady := reuse.sameRings(s)
 	for i := range s.PartitionRings {
 		r := &s.PartitionRings[i]
 		r.Name, r.Product = short[r.Key], productFor(r.Key, product)
+		r.Unused = probes.unused(r.Name)
 		if steady && reuse.partitions(s, r) {
 			continue
 		}
 		s.fillPartitions(r, c.partitions[r.Key], c.settings(r.Key, r.Name, product))
 	}
-	s.linkNodes()
+	s.linkNodes(nodes)
 	s.judge()
 	return s
+}
+
+// failedNodes returns the nodes that could not be read or probed, by address.
+func (o *Options) failedNodes(nodes []gossip.Node) map[string]Contact {
+	if o.Probes == nil || len(o.Probes.Failed) == 0 {
+		return o.Failed
+	}
+	failed := map[string]Contact{}
+	for i := range nodes {
+		if contact, ok := o.Probes.Failed[nodes[i].Addr]; ok {
+			failed[nodes[i].Addr] = contact
+		}
+	}
+	maps.Copy(failed, o.Failed)
+	return failed
 }
 
 // nameAt returns the name of the node at an address, or the address if no node has it.
@@ -138,9 +169,23 @@ func (s *Snapshot) nameAt(addr string) string {
 // WithFailed returns the snapshot judged again, with the knowledge that the nodes at these addresses could not be
 // read.
 func (s *Snapshot) WithFailed(failed map[string]Contact) *Snapshot {
+	return s.rebuild(s, s.contents.options.Probes, failed, nil)
+}
+
+// WithProbes returns the views judged again with the responses of the processes, the nodes that could not be read,
+// and the rings of other stores. These replace gossiped rings with the same key.
+func WithProbes(views []*Snapshot, probes *Probes, failed map[string]Contact, external []gossip.Pair) []*Snapshot {
+	out := make([]*Snapshot, len(views))
+	for i, v := range views {
+		out[i] = v.rebuild(cmp.Or(out[0], v), probes, failed, external)
+	}
+	return out
+}
+
+func (s *Snapshot) rebuild(previous *Snapshot, probes *Probes, failed map[string]Contact, external []gossip.Pair) *Snapshot {
 	c := s.contents
 	o := c.options
-	o.Previous, o.Failed, o.Values = s, failed, map[string]Value{}
+	o.Previous, o.Probes, o.Failed, o.Values = previous, probes, failed, map[string]Value{}
 	for i := range s.Rings {
 		r := &s.Rings[i]
 		o.Values[r.Key] = Value{Ring: c.rings[r.Key], Bytes: r.Bytes}
@@ -149,8 +194,14 @@ func (s *Snapshot) WithFailed(failed map[string]Contact) *Snapshot {
 		r := &s.PartitionRings[i]
 		o.Values[r.Key] = Value{Partitions: c.partitions[r.Key], Bytes: r.Bytes}
 	}
-	out := Build(&gossip.View{From: s.Addr, At: s.At, Nodes: c.nodes, Pairs: c.pairs}, o)
-	out.From, out.Note, out.contents.prints = s.From, s.Note, c.prints
+	pairs, prints := slices.Clone(c.pairs), maps.Clone(c.prints)
+	for _, e := range external {
+		pairs = append(slices.DeleteFunc(pairs, func(p gossip.Pair) bool { return p.Key == e.Key }), e)
+		delete(o.Values, e.Key)
+		delete(prints, e.Key)
+	}
+	out := Build(&gossip.View{From: s.Addr, At: s.At, Nodes: c.nodes, Pairs: pairs}, o)
+	out.From, out.Note, out.Verified, out.contents.prints = s.From, s.Note, s.Verified, prints
 	return out
 }
 
@@ -275,13 +326,14 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 	if old != nil && len(old.Instances) > 0 {
 		r.Instances = make([]Instance, 0, len(old.Instances))
 	}
+	judge := instanceJudge{&s.contents.options, nodes, s.Probes().Index(r.Key), r.Store == "", p.HeartbeatTimeout}
 	for _, id := range ids {
 		i := d.Instances[id]
 		if i.State == ring.Left {
 			r.Tombstones = append(r.Tombstones, Tombstone{ID: id, At: UnixTime(i.Timestamp), Addr: i.Addr, Zone: i.Zone})
 			continue
 		}
-		inst := instanceOf(id, &i, nodes.status(id, i.Addr), p.HeartbeatTimeout, now)
+		inst := judge.judge(id, &i)
 		inst.Pod = nodes.pods.find(id, i.Addr)
 		inst.explainByPod(now)
 		r.States[inst.State]++
@@ -292,7 +344,8 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 		r.Instances = append(r.Instances, inst)
 	}
 	r.fillSettings(p)
-	cfg := ring.Config{ReplicationFactor: r.ReplicationFactor, ZoneAwareness: r.ZoneAware, HeartbeatTimeout: p.HeartbeatTimeout}
+	cfg := ring.Config{ReplicationFactor: r.ReplicationFactor, ZoneAwareness: r.ZoneAware, HeartbeatTimeout: p.HeartbeatTimeout,
+		Strategy: r.strategy(r.ReplicationFactor)}
 	s.contents.configs[r.Key], s.contents.down[r.Key] = cfg, r.down()
 	if old != nil && r.sameHealth(old) {
 		r.copyPlacement(old)
@@ -317,8 +370,7 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 	r.judge()
 }
 
-func instanceOf(id string, i *ring.Instance, node nodeStatus, timeout time.Duration, now time.Time) Instance {
-	j := judgeInstance(i, node, now, timeout)
+func instanceOf(id string, i *ring.Instance, j judgement, now time.Time) Instance {
 	out := Instance{
 		ID: id, Addr: i.Addr, Zone: i.Zone, State: i.State.String(), Health: j.health, Evidence: j.evidence, serves: j.serves, uncertain: j.unknown,
 		Heartbeat: UnixTime(i.Timestamp), Tokens: len(i.Tokens), TokenValues: i.Tokens,
@@ -353,7 +405,10 @@ func (r *Ring) fillSettings(p ringSettings) {
 	}
 	r.Kind, r.Stateless = p.Kind, !p.Kind.hasReplicas()
 	r.ReplicationFactor, r.ReplicationFactorFrom = p.ReplicationFactor, p.replicasFrom
-	r.Assumed = p.replicasFrom != SourceGiven && p.replicasFrom != SourceCluster
+	r.Assumed, r.ZoneAwareFrom, r.reported = !p.replicasFrom.Known(), p.zonesFrom, p.reported
+	if p.reported.singleCopyAlone && p.replicasFrom == SourceCluster && len(r.Instances) == 1 {
+		r.ReplicationFactor, r.reported.factors = 1, nil
+	}
 	if r.ReplicationFactor == 0 {
 		r.ReplicationFactor = defaultReplicationFactor
 		if len(r.Instances) < 2 { // two instances may be the rest of three, so do not assume a single copy
@@ -432,28 +487,16 @@ func spreadOf(shares []float64) Spread {
 	return s
 }
 
-// linkNodes finds the ring entries of gossip nodes. A node is usually named after its host, with a random suffix, and an
-// instance has the id of its host.
-func (s *Snapshot) linkNodes() {
-	byName := make(map[string][]string, 2*len(s.Nodes))
-	for i := range s.Nodes {
-		byName[s.Nodes[i].Name], byName[TrimNodeSuffix(s.Nodes[i].Name)] = nil, nil
+// MissingRings describes why the snapshot cannot stand for the cluster: it has no ring, or lacks one that is in use.
+// Otherwise it returns "".
+func (s *Snapshot) MissingRings() string {
+	if unread := s.Probes().Unread; len(unread) > 0 {
+		return "no process shows the ring " + JoinSome(unread)
 	}
-	for i := range s.Rings {
-		for n := range s.Rings[i].Instances {
-			id := s.Rings[i].Instances[n].ID
-			if have, asked := byName[id]; asked {
-				byName[id] = append(have, s.Rings[i].Key+"/"+id)
-			}
-		}
+	if len(s.Rings) == 0 && len(s.PartitionRings) == 0 {
+		return "the state contains no ring"
 	}
-	for i := range s.Nodes {
-		m := &s.Nodes[i]
-		m.Instances = byName[m.Name]
-		if m.Instances == nil {
-			m.Instances = byName[TrimNodeSuffix(m.Name)]
-		}
-	}
+	return ""
 }
 
 // judge sets the snapshot's verdict to the worst of all rings.
@@ -463,8 +506,8 @@ func (s *Snapshot) judge() {
 			s.Verdict, s.Problem = v, name+": "+problem
 		}
 	}
-	if len(s.Rings) == 0 && len(s.PartitionRings) == 0 {
-		s.Verdict, s.Problem = Unknown, "the state contains no ring"
+	if missing := s.MissingRings(); missing != "" {
+		s.Verdict, s.Problem = Unknown, missing
 	}
 	for i := range s.Rings {
 		take(s.Rings[i].Verdict, s.Rings[i].Name, s.Rings[i].Problem)

@@ -5,8 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/ringctl/ringctl/engine/ring"
 )
 
 // StopRequest names the instances that should stop together.
@@ -18,6 +16,11 @@ type StopRequest struct {
 	Zones []string
 	// Max bounds how many instances may stop together; zero is no bound.
 	Max int
+	// Leases count in addition to those in the views. The lease with the ID OwnLease does not count.
+	Leases   []Lease
+	OwnLease string
+	// Exclusive refuses instances that another caller is about to stop.
+	Exclusive bool
 }
 
 // StopResult is the result of [CanStop].
@@ -29,6 +32,12 @@ type StopResult struct {
 	Reasons []StopReason `json:"reasons,omitempty"`
 	// Assumptions are the settings that the result depends on and that the cluster did not confirm.
 	Assumptions []string `json:"assumptions,omitempty"`
+	// Facts are the inputs of the decision with their sources.
+	Facts []Fact `json:"facts,omitempty"`
+	// Leases are those of other callers. Their instances count as stopped.
+	Leases []Lease `json:"leases,omitempty"`
+	// Held is the lease that the caller has taken with this result.
+	Held *Lease `json:"held,omitempty"`
 	// Batch is a largest set of the asked instances that can stop together; with more than a dozen candidates it
 	// cannot be extended, but a larger one may exist.
 	Batch []string `json:"batch"`
@@ -45,8 +54,9 @@ type StopReason struct {
 }
 
 // CanStop decides on all views whether the instances can stop at the same time without any key losing its write or read
-// quorum and any partition its last healthy owner. Instances whose health is unknown count as failed, and nodes whose view
-// is unknown are a reason against it. The result is valid at this moment only: check again right before acting.
+// quorum and any partition the owners it needs. A yes holds for every value of the settings that are unknown. Instances
+// count as failed unless they are confirmed to be ready and have no lease, and nodes whose view is unknown are a reason
+// against it. The result is valid at this moment only: check again right before acting.
 func CanStop(views []*Snapshot, req StopRequest) (*StopResult, error) {
 	if len(views) == 0 {
 		return nil, Fail(CodeNoView, "can-stop", "", "no view to decide on")
@@ -55,7 +65,7 @@ func CanStop(views []*Snapshot, req StopRequest) (*StopResult, error) {
 	if err != nil {
 		return nil, err
 	}
-	res := &StopResult{Asked: asked, Batch: []string{}, Reasons: checks.reasons(asked)}
+	res := &StopResult{Asked: asked, Batch: []string{}, Reasons: checks.reasons(asked), Leases: checks.leases}
 	for _, v := range views {
 		res.Views = append(res.Views, v.From)
 	}
@@ -64,10 +74,12 @@ func CanStop(views []*Snapshot, req StopRequest) (*StopResult, error) {
 			continue
 		}
 		res.Rings = append(res.Rings, c.ring.Name)
-		if c.ring.Assumed && c.ring.Read != nil {
+		res.Facts = append(res.Facts, c.view.Facts(c.ring)...)
+		if c.ring.Assumed && c.ring.Read != nil && !c.view.Probed() {
 			res.Assumptions = append(res.Assumptions, fmt.Sprintf("ring %s has replication factor %d", c.ring.Name, c.ring.ReplicationFactor))
 		}
 	}
+	res.Facts = append(res.Facts, views[0].Probes().leaseFact(len(checks.leases)))
 	limit := len(asked)
 	if req.Max > 0 && limit > req.Max {
 		res.Reasons = append(res.Reasons, StopReason{Text: fmt.Sprintf("%d instances requested, at most %d can stop together", limit, req.Max)})
@@ -81,29 +93,93 @@ func CanStop(views []*Snapshot, req StopRequest) (*StopResult, error) {
 	return res, nil
 }
 
+// Objection returns the first reason of [CanStop] against stopping instances of a ring in this view; "" if there is none.
+// Simulations use the settings that are shown, so they need it before they call a step safe.
+func (s *Snapshot) Objection(ring string, ids ...string) string {
+	if !s.Probed() || len(ids) == 0 {
+		return ""
+	}
+	checks, asked, err := newStopChecks([]*Snapshot{s}, StopRequest{Ring: ring, IDs: ids})
+	if err != nil {
+		return err.Error()
+	}
+	if reasons := checks.reasons(asked); len(reasons) > 0 {
+		return reasons[0].String()
+	}
+	return ""
+}
+
+// String returns the text, with the node that it concerns if it concerns no ring.
+func (r StopReason) String() string {
+	if r.Ring == "" && r.View != "" {
+		return r.View + ": " + r.Text
+	}
+	return r.Text
+}
+
 // stopChecks holds the checks of one request.
 type stopChecks struct {
 	rings []*stopCheck
 	// unreachable are the nodes whose views are unknown.
 	unreachable []string
+	// instances are the IDs of each node's instances, by the name of the node.
+	instances map[string][]string
+	leases    []Lease
+	exclusive bool
+	// obstacles prevent every yes.
+	obstacles []string
 }
 
-// stopCheck checks one ring for all views that agree about it.
-type stopCheck struct {
-	ring   *Ring
-	view   *Snapshot
-	from   []string // the nodes with such a view
-	lookup *ring.Ring
+// addView adds what a view knows beyond its rings.
+func (s *stopChecks) addView(v *Snapshot, ownLease string) {
+	s.unreachable = append(s.unreachable, v.Unreachable...)
+	for _, n := range v.Nodes {
+		for _, entry := range n.Instances {
+			s.instances[n.Name] = including(s.instances[n.Name], lastPart(entry))
+		}
+	}
+	p := v.Probes()
+	s.addLeases(p.Leases, ownLease)
+	if len(p.Unread) > 0 {
+		s.obstacles = including(s.obstacles, v.MissingRings())
+	}
+	if p.LeasesRequired && p.LeaseError != "" {
+		s.obstacles = including(s.obstacles, "the leases cannot be read: "+p.LeaseError)
+	}
+}
+
+func (s *stopChecks) addLeases(leases []Lease, own string) {
+	for _, l := range leases {
+		if l.ID != own && !slices.ContainsFunc(s.leases, func(other Lease) bool { return other.ID == l.ID }) {
+			s.leases = append(s.leases, l)
+		}
+	}
+}
+
+// conflicts returns the reasons that concern no single ring.
+func (s *stopChecks) conflicts(ids []string) []StopReason {
+	var out []StopReason
+	for _, text := range s.obstacles {
+		out = append(out, StopReason{Text: text})
+	}
+	for _, l := range s.leases {
+		i := slices.IndexFunc(ids, func(id string) bool { return slices.Contains(l.Instances, id) })
+		if s.exclusive && i >= 0 && l.Partition == "" { // a drain waits for its owners to be stopped
+			out = append(out, StopReason{Text: ids[i] + " is already leased by " + l.Holder})
+		}
+	}
+	return out
 }
 
 // newStopChecks finds the rings and the instances of a request.
 func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, error) {
-	out := &stopChecks{}
+	out := &stopChecks{instances: map[string][]string{}, exclusive: req.Exclusive}
+	out.addLeases(req.Leases, req.OwnLease)
 	found := map[string]bool{}
 	bySituation := map[string]*stopCheck{}
 	var known []string
 	for _, v := range views {
-		out.unreachable = append(out.unreachable, v.Unreachable...)
+		out.addView(v, req.OwnLease)
 		for i := range v.Rings {
 			r := &v.Rings[i]
 			if req.Ring != "" && r.Name != req.Ring && r.Key != req.Ring {
@@ -123,7 +199,7 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 			situation := r.situation(v)
 			c := bySituation[situation]
 			if c == nil {
-				c = &stopCheck{ring: r, view: v, lookup: v.ServingRing(r)}
+				c = &stopCheck{ring: r, view: v, possible: v.PossibleRings(r), doubtful: v.doubtful(r)}
 				bySituation[situation] = c
 				out.rings = append(out.rings, c)
 			}
@@ -146,7 +222,7 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 // situation identifies everything in a view that the check of a ring depends on.
 func (r *Ring) situation(v *Snapshot) string {
 	var b strings.Builder
-	b.WriteString(r.Key + " " + r.Hash + " " + strings.Join(r.down(), " "))
+	b.WriteString(r.Key + " " + r.Hash + " " + strings.Join(r.down(), " ") + "/" + strings.Join(v.doubtful(r), " "))
 	for i := range v.PartitionRings {
 		if v.PartitionRings[i].InstanceRing == r.Key {
 			b.WriteString(" " + v.PartitionRings[i].Hash)
@@ -158,8 +234,10 @@ func (r *Ring) situation(v *Snapshot) string {
 // reasons returns the reasons against stopping the instances together. The views of the stopping nodes are ignored if there
 // are others: a node that is cut off from the cluster is often the one to restart.
 func (s *stopChecks) reasons(ids []string) []StopReason {
-	stops := func(node string) bool { return slices.Contains(ids, TrimNodeSuffix(node)) }
-	var out []StopReason
+	stops := func(node string) bool {
+		return slices.ContainsFunc(s.instances[node], func(id string) bool { return slices.Contains(ids, id) })
+	}
+	out := s.conflicts(ids)
 	seenByOthers := map[string]bool{} // by key of the ring
 	for _, c := range s.rings {
 		if slices.ContainsFunc(c.from, func(node string) bool { return !stops(node) }) {
@@ -171,7 +249,7 @@ func (s *stopChecks) reasons(ids []string) []StopReason {
 		if stops(c.from[i]) && seenByOthers[c.ring.Key] {
 			continue
 		}
-		if text := c.reason(ids); text != "" {
+		if text := c.reason(ids, s.leases); text != "" {
 			out = append(out, StopReason{View: c.from[i], Ring: c.ring.Name, Text: text})
 		}
 	}
@@ -181,46 +259,6 @@ func (s *stopChecks) reasons(ids []string) []StopReason {
 		}
 	}
 	return out
-}
-
-// reason returns why the instances cannot stop together; "" when they can.
-func (c *stopCheck) reason(ids []string) string {
-	r := c.ring
-	if !slices.ContainsFunc(r.Instances, func(i Instance) bool { return i.serves && !slices.Contains(ids, i.ID) }) {
-		return "no healthy instance would remain"
-	}
-	down := c.lookup.Down(ids...)
-	for _, op := range []ring.Operation{ring.Write, ring.Read} {
-		if q := QuorumOf(r.Kind, down, op, c.view.At); q != nil && !q.OK {
-			return r.lostQuorum(q)
-		}
-	}
-	if lost := c.view.partitionsWithout(r.Key, ids); len(lost) > 0 {
-		names := make([]string, len(lost))
-		for i, p := range lost {
-			names[i] = fmt.Sprintf("%d (%s)", p.ID, p.State)
-		}
-		return fmt.Sprintf("%s would have no healthy owner: %s", Plural(len(lost), "partition"), JoinSome(names))
-	}
-	return ""
-}
-
-func (r *Ring) lostQuorum(q *Quorum) string {
-	before := r.Write
-	if q.Operation == "read" {
-		before = r.Read
-	}
-	blocking := JoinSome(r.withEvidence(q.Blocking))
-	switch {
-	case before != nil && before.Unknown:
-		return fmt.Sprintf("the %s quorum already depends on %s", q.Operation, JoinSome(r.withEvidence(r.uncertain())))
-	case before != nil && !before.OK:
-		return fmt.Sprintf("the ring already has no %s quorum: %s", q.Operation, blocking)
-	case q.Operation == "read":
-		return fmt.Sprintf("queries (replication factor %d) would fail without %s", r.ReplicationFactor, blocking)
-	default:
-		return fmt.Sprintf("writes of %s of keys (replication factor %d) would fail without %s", percent(q.Without), r.ReplicationFactor, blocking)
-	}
 }
 
 // exactBatch is the number of candidates up to which all subsets are tried, and maxTries bounds the work beyond.

@@ -2,11 +2,9 @@ package model
 
 import (
 	"fmt"
-	"net"
 	"slices"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/gossip"
 	"github.com/ringctl/ringctl/engine/ring"
 )
 
@@ -39,127 +37,6 @@ const (
 	// NoRoute means that no node can be reached at its own address, as through a tunnel. It says nothing about the node.
 	NoRoute
 )
-
-// nodeStatus is the state of an instance's gossip node, from best to worst.
-type nodeStatus int8
-
-const (
-	nodeUnknown nodeStatus = iota // the instance cannot be matched with a node
-	nodeAlive
-	nodeSuspect
-	nodeUnanswered
-	nodeAbsent
-	nodeLeft
-	nodeDead
-	nodeRefused
-)
-
-// nodeIndex finds the gossip node of a ring instance. The names of nodes are usually host names with a random suffix, and the
-// ids of instances are host names. Where they differ, the address decides, if it has only one node that no other instance
-// matches by name.
-type nodeIndex struct {
-	byName  map[string]nodeStatus
-	byHost  map[string]hostNodes
-	claimed map[string]bool // names that are the id of an instance
-	// matched is true when any instance of any ring has a node: an instance without one is then suspicious.
-	matched bool
-	pods    podIndex
-}
-
-// hostNodes are the nodes at one address.
-type hostNodes struct {
-	name    string
-	several bool
-}
-
-func newNodeIndex(nodes []gossip.Node, failed map[string]Contact, rings map[string]*ring.Desc) *nodeIndex {
-	x := &nodeIndex{byName: make(map[string]nodeStatus, len(nodes)), byHost: make(map[string]hostNodes, len(nodes)), claimed: map[string]bool{}}
-	for i := range nodes {
-		n := &nodes[i]
-		if IsGuest(n.Name) {
-			continue
-		}
-		name, status := TrimNodeSuffix(Printable(n.Name)), statusOf(n, failed)
-		// A restarted process has a new suffix; the best of the nodes with the same name is the running one.
-		if old, ok := x.byName[name]; !ok || status < old {
-			x.byName[name] = status
-		}
-		host, _, err := net.SplitHostPort(n.Addr)
-		if err != nil {
-			continue
-		}
-		at, known := x.byHost[host]
-		x.byHost[host] = hostNodes{name: name, several: at.several || known && at.name != name}
-	}
-	x.match(rings)
-	return x
-}
-
-func statusOf(n *gossip.Node, failed map[string]Contact) nodeStatus {
-	switch n.State {
-	case gossip.NodeDead:
-		return nodeDead
-	case gossip.NodeLeft:
-		return nodeLeft
-	case gossip.NodeAlive, gossip.NodeSuspect: // failed connections say more
-	}
-	switch failed[n.Addr] {
-	case Refused:
-		return nodeRefused
-	case Unanswered:
-		return nodeUnanswered
-	case NoRoute: // the fault may be on this side
-	}
-	if n.State == gossip.NodeSuspect {
-		return nodeSuspect
-	}
-	return nodeAlive
-}
-
-// match finds out whether instances can be matched with nodes.
-func (x *nodeIndex) match(rings map[string]*ring.Desc) {
-	for _, d := range rings {
-		for id, i := range d.Instances {
-			if _, ok := x.byName[id]; ok && i.State != ring.Left {
-				x.claimed[id] = true
-			}
-		}
-	}
-	x.matched = len(x.claimed) > 0
-	for _, d := range rings {
-		for id, i := range d.Instances {
-			if x.matched {
-				return
-			}
-			_, x.matched = x.find(id, i.Addr)
-		}
-	}
-}
-
-func (x *nodeIndex) find(id, addr string) (nodeStatus, bool) {
-	if s, ok := x.byName[id]; ok {
-		return s, true
-	}
-	host, _, err := net.SplitHostPort(addr)
-	if err != nil {
-		return nodeUnknown, false
-	}
-	if at, ok := x.byHost[host]; ok && !at.several && !x.claimed[at.name] {
-		return x.byName[at.name], true
-	}
-	return nodeUnknown, false
-}
-
-// status returns what is known about the node of an instance.
-func (x *nodeIndex) status(id, addr string) nodeStatus {
-	if s, ok := x.find(id, addr); ok {
-		return s
-	}
-	if x.matched {
-		return nodeAbsent
-	}
-	return nodeUnknown
-}
 
 // judgement is the health of an instance with the deciding evidence.
 type judgement struct {

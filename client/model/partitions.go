@@ -17,7 +17,7 @@ func (s *Snapshot) fillPartitions(r *PartitionRing, d *partition.Desc, p ringSet
 	r.InstanceRing = instanceKeyFor(r.Key, ownerInstances(d), s.instanceIDs())
 	instances, found := s.Ring(r.InstanceRing)
 	if found {
-		r.HeartbeatTimeout = instances.HeartbeatTimeout
+		r.HeartbeatTimeout, r.lostZones = instances.HeartbeatTimeout, instances.lostZones()
 	}
 	built := partition.New(d)
 	owned := map[int32]float64{}
@@ -215,7 +215,10 @@ func (r *PartitionRing) judge() {
 		}
 		add(Warning, "%s of partitions that do not exist: %s", Plural(n, "owner"), JoinSome(names))
 	}
-	r.Verdict, r.Problem, r.Problems = worstFirst(ps)
+	if len(r.lostZones) > 0 && !r.sharded && !r.Unused {
+		add(Warning, "all owners in zone %s have left", JoinSome(r.lostZones))
+	}
+	r.Verdict, r.Problem, r.Problems = worstFirst(discount(ps, r.Unused))
 }
 
 // Uncertain reports whether no owner is known to be healthy, but one may be.
@@ -267,7 +270,7 @@ func (r *PartitionRing) judgePartition(p *Partition) (Verdict, string) {
 	if p.State == "PENDING" && !p.Waiting() {
 		return Warning, pendingTooLong + " although it has owners"
 	}
-	if p.State == "ACTIVE" && !r.sharded {
+	if p.State == "ACTIVE" && !r.sharded && !r.Unused {
 		for _, z := range r.Zones {
 			if !have[z] {
 				return Warning, "no owner in zone " + zoneName(z)

@@ -100,7 +100,8 @@ var knownKeys = []knownKey{
 	{suffix: "ingest-limits", products: []string{"loki"}, profile: Profile{Name: "ingest-limits", Kind: KindStateless}},
 	{suffix: "ingest-limits-frontend", products: []string{"loki"}, profile: Profile{Name: "ingest-limits-frontend", Kind: KindStateless}},
 	{suffix: "live-store", products: []string{"tempo"}, profile: Profile{Name: "live-store", Kind: KindStateless}, config: []string{"live_store.ring"}},
-	{suffix: "livestore-partitions", products: []string{"tempo"}, profile: Profile{Name: "livestore-partitions"}, instances: "live-store"},
+	{suffix: "livestore-partitions", products: []string{"tempo"}, profile: Profile{Name: "livestore-partitions"}, instances: "live-store",
+		config: []string{"live_store.partition_ring"}},
 	{suffix: "querier", products: []string{"tempo"}, profile: Profile{Name: "querier", Kind: KindStateless}, config: []string{"querier.ring"}},
 	{suffix: "backend-worker", products: []string{"tempo"}, profile: Profile{Name: "backend-worker", Kind: KindSharded}, config: []string{"backend_worker.ring"}},
 	{suffix: "block-builder", products: []string{"tempo"}, profile: Profile{Name: "block-builder", Kind: KindSharded}, config: []string{"block_builder.ring"}},
@@ -125,7 +126,7 @@ func keyFamily(product string) string {
 
 func lookupKey(key string) (knownKey, bool) {
 	for _, k := range knownKeys {
-		if key == k.suffix || strings.HasSuffix(key, "/"+k.suffix) {
+		if rest, ok := strings.CutSuffix(key, k.suffix); ok && (rest == "" || strings.HasSuffix(rest, "/")) {
 			return k, true
 		}
 	}

@@ -89,6 +89,7 @@ func idsOf(d *ring.Desc, old *Ring) []string {
 // sameHealth reports whether two states of a ring that differ in heartbeats only have the same health and settings.
 func (r *Ring) sameHealth(old *Ring) bool {
 	return r.ReplicationFactor == old.ReplicationFactor && r.ZoneAware == old.ZoneAware &&
+		r.Assumed == old.Assumed && r.Unused == old.Unused && r.WritesNeeded(0) == old.WritesNeeded(0) &&
 		slices.EqualFunc(r.Instances, old.Instances, func(a, b Instance) bool {
 			return a.ID == b.ID && a.Health == b.Health && a.Evidence == b.Evidence && a.CountsForWrite == b.CountsForWrite && a.CountsForRead == b.CountsForRead
 		})
@@ -125,7 +126,7 @@ func (u reuse) partitions(s *Snapshot, r *PartitionRing) bool {
 		return false
 	}
 	old, ok := u.previous.PartitionRing(r.Key)
-	if !ok || old.Deleted != r.Deleted || old.Product != r.Product {
+	if !ok || old.Deleted != r.Deleted || old.Product != r.Product || old.Unused != r.Unused {
 		return false
 	}
 	for _, p := range old.Partitions { // the problem of a PENDING partition depends on its age

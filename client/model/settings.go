@@ -1,6 +1,7 @@
 package model
 
 import (
+	"slices"
 	"strings"
 	"time"
 )
@@ -95,14 +96,15 @@ func (p *Profile) override(over Profile) {
 // ringSettings are the effective settings of a ring, with their origin.
 type ringSettings struct {
 	Profile
-	timeoutFrom, replicasFrom Source
+	timeoutFrom, replicasFrom, zonesFrom Source
+	reported                             reported
 }
 
 // settings combines the settings of a ring, the most reliable source last: the defaults of the product, the configuration of
 // the cluster, the context, and flags.
 func (c *contents) settings(key, name, product string) ringSettings {
 	o := &c.options
-	s := ringSettings{Profile: ProfileOf(product, key), timeoutFrom: SourceDefault, replicasFrom: SourceDefault}
+	s := ringSettings{Profile: ProfileOf(product, key), timeoutFrom: SourceDefault, replicasFrom: SourceDefault, zonesFrom: SourceAssumed}
 	if product == "" {
 		s.timeoutFrom, s.replicasFrom = SourceAssumed, SourceAssumed
 	}
@@ -114,10 +116,15 @@ func (c *contents) settings(key, name, product string) ringSettings {
 		if over.ReplicationFactor > 0 {
 			s.replicasFrom = from
 		}
+		if over.ZoneAware != nil {
+			s.zonesFrom = from
+		}
 	}
 	if p, ok := o.Config.profile(key); ok {
 		take(p, SourceCluster)
 	}
+	s.reported = c.reportedSettings(key)
+	take(s.reported.profile(), SourceCluster)
 	if s.Kind.hasReplicas() {
 		take(Profile{ReplicationFactor: o.ReplicationFactor}, SourceGiven)
 	}
@@ -144,6 +151,9 @@ func (c *contents) settings(key, name, product string) ringSettings {
 func (r *Ring) ForgetTimeout() time.Duration {
 	if r.HeartbeatTimeoutFrom == SourceAssumed {
 		return max(time.Duration(r.HeartbeatTimeout), longestHeartbeatTimeout)
+	}
+	if r.HeartbeatTimeoutFrom == SourceCluster {
+		return slices.Max(including(r.reported.timeouts, time.Duration(r.HeartbeatTimeout)))
 	}
 	return time.Duration(r.HeartbeatTimeout)
 }

@@ -89,6 +89,9 @@ type Snapshot struct {
 	Addr string `json:"addr"`
 	// At is the local time at which the view arrived.
 	At time.Time `json:"at"`
+	// Verified is the time at which a joined view was last compared with the whole state of a node. Gossip may have
+	// skipped a change since. It is zero in other modes.
+	Verified time.Time `json:"verified,omitzero"`
 	// Mode names the way the view was obtained.
 	Mode Mode `json:"mode"`
 	// Label is the cluster label that was used; empty for clusters without one.
@@ -137,7 +140,13 @@ type Node struct {
 	Instances []string `json:"instances,omitempty"`
 	// Guest is true for temporary observers such as ringctl.
 	Guest bool `json:"guest,omitempty"`
+	// Instance is its ID in the rings, HTTPPort the port of its API. Only tempod publishes them.
+	Instance string `json:"-"`
+	HTTPPort int    `json:"-"`
 }
+
+// Running reports whether the node is a process of the cluster that may still run.
+func (n *Node) Running() bool { return (n.State == "alive" || n.State == "suspect") && !n.Guest }
 
 // Ring is an instance ring.
 type Ring struct {
@@ -154,6 +163,11 @@ type Ring struct {
 	ReplicationFactor     int    `json:"replicationFactor"`
 	ReplicationFactorFrom Source `json:"replicationFactorFrom"`
 	ZoneAware             bool   `json:"zoneAware"`
+	ZoneAwareFrom         Source `json:"zoneAwareFrom,omitempty"`
+	// Store is "etcd" or "consul" for a ring that is not gossiped.
+	Store string `json:"store,omitempty"`
+	// Unused is true if all processes confirm that the ring has no data and receives none.
+	Unused bool `json:"unused,omitempty"`
 	// Assumed is true when the cluster does not confirm the replication factor.
 	Assumed bool `json:"replicationFactorAssumed,omitempty"`
 	// Kind is the use of the ring. Stateless rings have no replicas, and so no quorum.
@@ -191,6 +205,9 @@ type Ring struct {
 	Verdict  Verdict  `json:"verdict"`
 	Problem  string   `json:"problem,omitempty"`
 	Problems []string `json:"problems,omitempty"`
+
+	reported     reported
+	knownProduct string // reported by the processes or given; Product may be derived from keys
 }
 
 // Instance is an entry of an instance ring.
@@ -202,6 +219,8 @@ type Instance struct {
 	// Health is judged on all evidence, and Evidence names what decided.
 	Health   Health `json:"health"`
 	Evidence string `json:"evidence,omitempty"`
+	// Readiness is the response of its process.
+	Readiness Readiness `json:"readiness,omitempty"`
 	// Heartbeat is the time of the last heartbeat; the zero time for none.
 	Heartbeat time.Time `json:"heartbeat"`
 	// HeartbeatAge is the snapshot's time minus Heartbeat; negative for the future.
@@ -224,6 +243,7 @@ type Instance struct {
 	Pod *Pod `json:"pod,omitempty"`
 
 	serves, uncertain bool // from the judgement of its health
+	process           *Process
 }
 
 // Tombstone is a removed instance.
@@ -292,6 +312,9 @@ type PartitionRing struct {
 	Product string `json:"product,omitempty"`
 	// InstanceRing is the key of the ring with the owners; "" if there is none.
 	InstanceRing string `json:"instanceRing,omitempty"`
+	// Unused is true if all processes confirm that the partitions have no data and receive none.
+	Unused    bool     `json:"unused,omitempty"`
+	lostZones []string // whose owners have all left
 	// sharded partitions hold no data: other owners take over the work of one that fails.
 	sharded          bool
 	HeartbeatTimeout Duration `json:"heartbeatTimeoutSeconds"`
@@ -408,8 +431,13 @@ func (r *PartitionRing) Partition(id int32) (*Partition, bool) {
 	return nil, false
 }
 
-// Age returns the age of the snapshot.
-func (s *Snapshot) Age(now time.Time) time.Duration { return now.Sub(s.At) }
+// Age returns the time since the snapshot was last known to be complete.
+func (s *Snapshot) Age(now time.Time) time.Duration {
+	if !s.Verified.IsZero() {
+		return now.Sub(s.Verified)
+	}
+	return now.Sub(s.At)
+}
 
 // View returns the nodes and pairs that the snapshot was built from. It is empty for snapshots that were not created by
 // [Build]. The caller must not change it.

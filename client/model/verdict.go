@@ -26,6 +26,16 @@ func worstFirst(problems []problem) (Verdict, string, []string) {
 	return problems[0].verdict, texts[0], texts
 }
 
+// discount turns the problems of an unused ring into warnings, because no request fails.
+func discount(problems []problem, unused bool) []problem {
+	for i, p := range problems {
+		if unused && p.verdict != Warning {
+			problems[i] = problem{Warning, "unused ring: " + p.text}
+		}
+	}
+	return problems
+}
+
 // judge finds the problems of an instance ring.
 func (r *Ring) judge() {
 	var ps []problem
@@ -55,7 +65,7 @@ func (r *Ring) judge() {
 	if n := len(r.DuplicateTokens); n > 0 {
 		add(Warning, "%s held by more than one instance: %s", Plural(n, "token"), JoinSome(r.DuplicateTokens[0].Instances))
 	}
-	r.Verdict, r.Problem, r.Problems = worstFirst(ps)
+	r.Verdict, r.Problem, r.Problems = worstFirst(discount(ps, r.Unused))
 }
 
 // judgeHealth adds the problems with the health of instances.

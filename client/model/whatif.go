@@ -88,7 +88,7 @@ func (s *Snapshot) Simulate(w WhatIf) (*Simulation, error) {
 		after = after.WithNew(w.Add, tokensPerInstance(r), s.At)
 	}
 	if w.ReplicationFactor > 0 {
-		after = after.WithReplicationFactor(w.ReplicationFactor)
+		after = after.WithReplicationFactor(w.ReplicationFactor).WithStrategy(r.strategy(w.ReplicationFactor))
 	}
 	if w.Tokens > 0 {
 		after = after.WithTokens(w.Tokens)
@@ -229,7 +229,7 @@ func (s *Snapshot) partitionsWithout(key string, ids []string) []LostPartition {
 	var out []LostPartition
 	for i := range s.PartitionRings {
 		r := &s.PartitionRings[i]
-		if r.InstanceRing != key || r.sharded {
+		if r.InstanceRing != key || r.sharded || r.Unused {
 			continue
 		}
 		for j := range r.Partitions {

@@ -79,8 +79,9 @@ live_store:
   ring: %[1]s
   partition_ring: {min_partition_owners_duration: 1s}
   max_block_duration: 2s
+  complete_block_timeout: 1s
   trace_idle_period: 500ms
-storage: {trace: {backend: local, local: {path: %[2]q}, blocklist_poll: 1s}}
+storage: {trace: {backend: local, local: {path: %[2]q}, blocklist_poll: 500ms}}
 `
 
 // ringConfig has a heartbeat timeout that tolerates a busy machine.

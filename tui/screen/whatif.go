@@ -201,6 +201,8 @@ func (w *WhatIf) verdict() (model.Verdict, string) {
 	switch {
 	case len(lost) > 0:
 		return model.Critical, strings.Join(lost, ", ")
+	case r.Objection != "":
+		return model.Critical, r.Objection
 	case r.Edge > 0:
 		return model.Warning, "all keys keep a write quorum, but " + percent(r.Edge) + " of them tolerate no further failure"
 	case last > 0:

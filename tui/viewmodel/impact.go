@@ -20,6 +20,8 @@ type Impact struct {
 	// Worst lists the replicas of the range with the fewest healthy replicas.
 	Worst      []string
 	Partitions []PartitionImpact
+	// Objection is the reason of can-stop against it: also queries, leases and unknown facts count there.
+	Objection string
 }
 
 // PartitionImpact lists the partitions of one ring that would have no healthy owner,
@@ -41,10 +43,17 @@ func Simulate(s *Scene, ringKey string, ids map[string]bool) *Impact {
 			if m := s.Maps[i]; m != nil {
 				im.withMap(m, without(r, ids))
 			}
+			var stop []string
+			for k := range r.Instances {
+				if id := r.Instances[k].ID; ids[id] {
+					stop = append(stop, id)
+				}
+			}
+			im.Objection = s.Snap.Objection(r.Key, stop...)
 		}
 	}
 	for i := range s.Snap.PartitionRings {
-		if pr := &s.Snap.PartitionRings[i]; pr.InstanceRing == ringKey {
+		if pr := &s.Snap.PartitionRings[i]; pr.InstanceRing == ringKey && !pr.Unused {
 			im.Partitions = append(im.Partitions, partitionImpact(pr, ids))
 		}
 	}

@@ -242,7 +242,7 @@ func (p *placement) quorum(set []int) (healthy, need int) {
 			healthy++
 		}
 	}
-	return healthy, max(p.of.ReplicationFactor, len(set))/2 + 1
+	return healthy, p.of.WritesNeeded(len(set))
 }
 
 // NextWeak returns the next slot without a write quorum, or else the next one that

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 )
@@ -14,6 +15,8 @@ import (
 type canStopOptions struct {
 	*factory
 	model.StopRequest
+	lease         client.LeaseRequest
+	hold, release bool
 }
 
 func newCanStopCommand(f *factory) *cobra.Command {
@@ -22,17 +25,28 @@ func newCanStopCommand(f *factory) *cobra.Command {
 		Use:   "can-stop [MEMBER...]",
 		Short: "Check whether instances can stop together now",
 		Long: `Check whether these instances can stop at the same time without any key losing its write or read quorum, and without any partition
-losing its last healthy owner. All members are read, and every ring with one of the instances is checked. If they cannot, ringctl
+losing the owners it needs. All members are read, and every ring with one of the instances is checked. If they cannot, ringctl
 prints the reasons and the largest group of them that can stop, and exits with 1.
 
-The result is valid at this moment only: check again before each step.`,
-		Example:           "  ringctl can-stop ingester-0\n  ringctl can-stop --ring ingester --zone zone-a\n  ringctl can-stop --ring ingester --zone zone-a --max 5 -o json",
+Settings and readiness are read from the processes. A yes holds for every value of what could not be read.
+
+The result is valid at this moment only. With --hold, a yes comes with a lease: other callers count the instances as stopped until
+it expires or is released, so two pipelines cannot both get a yes. If no lease can be taken, the exit code is 5.`,
+		Example: "  ringctl can-stop ingester-0\n  ringctl can-stop --ring ingester --zone zone-a\n  ringctl can-stop --ring ingester --zone zone-a --max 5 -o json\n" +
+			"  ringctl can-stop ingester-0 --hold 10m --reason upgrade\n  ringctl can-stop ingester-0 --release",
 		ValidArgsFunction: f.completeMembers,
-		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },
+		RunE: func(c *cobra.Command, args []string) error {
+			o.hold = c.Flags().Changed("hold")
+			return o.run(c.Context(), args)
+		},
 	}
 	c.Flags().StringVar(&o.Ring, "ring", "", "check only this `ring` (default: every ring with one of the instances)")
 	c.Flags().StringSliceVar(&o.Zones, "zone", nil, "all instances in these `zones`")
 	c.Flags().IntVar(&o.Max, "max", 0, "stop at most this many together")
+	c.Flags().DurationVar(&o.lease.Duration, "hold", 0, "after a yes, hold a lease on the instances for this long")
+	c.Flags().StringVar(&o.lease.Reason, "reason", "", "reason for the lease, which other callers see")
+	c.Flags().BoolVar(&o.release, "release", false, "release the holder's leases on the instances instead")
+	addHolderFlag(c, &o.lease.Holder)
 	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
 	return c
 }
@@ -47,13 +61,19 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 		return usageError("invalid --max %d: it is a number of instances", o.Max)
 	}
 	o.IDs = args
-	views, _, err := o.cluster.views(ctx)
+	if o.release {
+		return o.releaseLeases(ctx)
+	}
+	result, err := o.decide(ctx)
 	if err != nil {
 		return err
 	}
-	result, err := model.CanStop(views, o.StopRequest)
-	if err != nil {
-		return err
+	o.out.notes(document.FactLines(result.Facts)...)
+	for _, l := range result.Leases {
+		o.out.notes(document.LeaseLine(l))
+	}
+	if result.Held != nil {
+		o.out.notes("took a " + document.LeaseLine(*result.Held))
 	}
 	if err := o.out.print(document.StopAnswer(result)); err != nil {
 		return err
@@ -62,4 +82,41 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 		return &model.Error{Code: model.CodeNo, Err: errors.New(document.StopSummary(result))}
 	}
 	return nil
+}
+
+// decide checks the request, and takes a lease with --hold.
+func (o *canStopOptions) decide(ctx context.Context) (*model.StopResult, error) {
+	if !o.hold {
+		views, _, err := o.cluster.views(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return model.CanStop(views, o.StopRequest)
+	}
+	cl, err := o.leaseClient(ctx)
+	if err != nil {
+		return nil, err
+	}
+	result, _, err := cl.HoldStop(ctx, o.StopRequest, o.lease)
+	return result, err
+}
+
+func (o *canStopOptions) releaseLeases(ctx context.Context) error {
+	cl, err := o.leaseClient(ctx)
+	if err != nil {
+		return err
+	}
+	released, err := cl.ReleaseStop(ctx, o.StopRequest, o.lease.Holder)
+	if err != nil {
+		return err
+	}
+	o.out.notes("released " + model.Plural(len(released), "lease"))
+	return o.out.print(document.Leases(released))
+}
+
+func (o *canStopOptions) leaseClient(ctx context.Context) (*client.Client, error) {
+	if err := o.checkWritable("lease"); err != nil {
+		return nil, err
+	}
+	return o.cluster.client(ctx)
 }

@@ -82,11 +82,11 @@ func (o *changeOptions) applyConfirmed(ctx context.Context, cl *client.Client, p
 }
 
 // checkWritable refuses changes through a read-only context.
-func (o *changeOptions) checkWritable(action client.Action) error {
-	if !o.cluster.context.ReadOnly {
+func (f *factory) checkWritable(action client.Action) error {
+	if !f.cluster.context.ReadOnly {
 		return nil
 	}
-	name := o.cluster.contextName
+	name := f.cluster.contextName
 	return &model.Error{Code: model.CodeRefused, Op: string(action), Err: fmt.Errorf("context %s is read-only", name),
 		Hint: "ringctl context set " + name + " --read-only=false allows changes"}
 }

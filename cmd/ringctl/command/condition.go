@@ -51,6 +51,9 @@ func parseCondition(s, ring, allow string) (condition, error) {
 func inEveryView(f func(*model.Snapshot) (bool, string)) condition {
 	return func(views []*model.Snapshot) (bool, string) {
 		for _, v := range views {
+			if missing := v.MissingRings(); missing != "" {
+				return false, v.From + ": " + missing
+			}
 			if ok, missing := f(v); !ok {
 				return false, v.From + ": " + missing
 			}
@@ -60,6 +63,9 @@ func inEveryView(f func(*model.Snapshot) (bool, string)) condition {
 }
 
 func converged(views []*model.Snapshot) (bool, string) {
+	if missing := views[0].MissingRings(); missing != "" {
+		return false, missing
+	}
 	r := document.ReportViews(views, nil)
 	return r.Agreed, r.Disagreement()
 }
@@ -72,9 +78,25 @@ func healthy(s *model.Snapshot, limit model.Verdict, ring string) (bool, string)
 			verdict, problem = r.Verdict, r.Problem
 		} else if r, ok := s.PartitionRing(ring); ok {
 			verdict, problem = r.Verdict, r.Problem
+			ring = r.InstanceRing
 		}
 	}
-	return verdict.Rank() <= limit.Rank(), problem
+	if verdict.Rank() > limit.Rank() {
+		return false, problem
+	}
+	for _, r := range matchingRings(s, ring) {
+		if ids := r.Unconfirmed(); len(ids) > 0 && !r.Unused {
+			return false, unknownReadiness(ids...)
+		}
+		if r.HealthyCount < len(r.Instances) && !r.Unused && !s.KeepsQuorums(r) {
+			return false, r.Name + " has no quorum with settings that the cluster may have; pass --rf and --zone-aware"
+		}
+	}
+	return true, ""
+}
+
+func unknownReadiness(ids ...string) string {
+	return fmt.Sprintf("the readiness of %s is unknown: %s", model.JoinSome(ids), model.ReadinessHint)
 }
 
 // matchingRings returns the instance rings with this name, or all without a name.
@@ -93,15 +115,18 @@ func joined(s *model.Snapshot, ring, id string) (bool, string) {
 	for _, r := range matchingRings(s, ring) {
 		if i, ok := r.Instance(id); ok {
 			if i.State == "ACTIVE" && i.Health == model.Healthy {
-				return true, ""
+				return i.Confirmed(), unknownReadiness(id)
 			}
-			missing = fmt.Sprintf("%s is %s and %s in %s", id, i.State, i.Health, r.Name)
+			missing = fmt.Sprintf("%s is %s and %s in %s (%s)", id, i.State, i.Health, r.Name, i.Evidence)
 		}
 	}
 	return false, missing
 }
 
 func gone(s *model.Snapshot, ring, id string) (bool, string) {
+	if ring != "" && len(matchingRings(s, ring)) == 0 {
+		return false, "ring " + ring + " does not exist"
+	}
 	for _, r := range matchingRings(s, ring) {
 		if i, ok := r.Instance(id); ok {
 			return false, fmt.Sprintf("%s is still %s in %s", id, i.State, r.Name)
@@ -115,13 +140,16 @@ func hasMembers(s *model.Snapshot, ring string, n int) (bool, string) {
 	if len(found) == 0 {
 		return n == 0, "ring " + ring + " does not exist yet"
 	}
+	if ids := found[0].Unconfirmed(); found[0].HealthyCount >= n && found[0].HealthyCount-len(ids) < n {
+		return false, unknownReadiness(ids...)
+	}
 	return found[0].HealthyCount >= n, fmt.Sprintf("%s has %d healthy instances of %d", found[0].Name, found[0].HealthyCount, n)
 }
 
 func partitionIs(s *model.Snapshot, ring string, id int32, state string) (bool, string) {
 	missing := fmt.Sprintf("partition %d does not exist yet", id)
 	if _, ok := s.PartitionRing(ring); ring != "" && !ok {
-		missing = "partition ring " + ring + " does not exist yet"
+		return false, "partition ring " + ring + " does not exist yet"
 	}
 	for i := range s.PartitionRings {
 		r := &s.PartitionRings[i]

@@ -34,11 +34,13 @@ type connection struct {
 	replicationFactor           int
 	zoneAware                   string
 	from                        string
-	httpPort                    int
+	httpPorts                   []int
+	assumeReady                 bool
+	leaseStore, kafkaConfig     string
 
 	context settings.Context // in use; empty when there is none
-	// labelGiven is true if a flag or variable sets the label, also to an empty one.
-	labelGiven bool
+	// isSet holds the flags that the command line or a variable sets, also to their defaults.
+	isSet map[string]bool
 	// given are the selecting flags of the command line, for suggested commands.
 	given []string
 }
@@ -67,16 +69,31 @@ func (c *connection) addFlags(f *pflag.FlagSet) {
 	f.IntVar(&c.replicationFactor, "rf", 0, "replication `factor` of the rings (default: per ring)")
 	f.StringVar(&c.zoneAware, "zone-aware", "auto", "whether replicas are spread over zones: true, false, auto")
 	f.StringVar(&c.from, "from", "", "read the view of this `member` (gossip name or address) instead of the first that answers")
+	f.IntSliceVar(&c.httpPorts, "http-port", nil, "HTTP `ports` of the processes (default: those they publish, or the product's usual ones)")
+	f.BoolVar(&c.assumeReady, "assume-ready", false, "count an instance whose readiness cannot be read as ready if its gossip node responds")
+	f.StringVar(&c.leaseStore, "lease-store", "", "`URL` of the store of leases: etcd://HOST:PORT or consul://HOST:PORT (default: the cluster's own)")
+	f.StringVar(&c.kafkaConfig, "kafka-config", "", "`file` with the keys of ingest.kafka, to read Tempo's offsets from here")
 }
 
-// addHTTPPort adds the flag of commands that also read tempod's HTTP API.
-func (c *connection) addHTTPPort(f *pflag.FlagSet) {
-	f.IntVar(&c.httpPort, "http-port", client.DefaultHTTPPort, "HTTP `port` of the processes in the rings")
+// checkValues checks the values of the flags, also before they are saved in a context.
+func (c *connection) checkValues() error {
+	switch {
+	case c.replicationFactor < 0:
+		return usageError("invalid --rf %d: it is the number of replicas", c.replicationFactor)
+	case slices.ContainsFunc(c.httpPorts, func(port int) bool { return port < 1 || port > 65535 }):
+		return usageError("invalid --http-port: a port is a number from 1 to 65535")
+	}
+	if _, err := parseZoneAware(c.zoneAware); err != nil {
+		return err
+	}
+	_, err := client.New(client.Config{Product: c.product, Label: c.label, LeaseStore: c.leaseStore,
+		Timeout: c.timeout, HeartbeatTimeout: c.heartbeatTimeout})
+	return err
 }
 
 // parseFlags checks the flags and finds the context. all are the persistent flags of the root command.
 func (c *connection) parseFlags(all *pflag.FlagSet) error {
-	if _, err := parseZoneAware(c.zoneAware); err != nil {
+	if err := c.checkValues(); err != nil {
 		return err
 	}
 	if selected := c.selected(); len(selected) > 1 {
@@ -85,7 +102,8 @@ func (c *connection) parseFlags(all *pflag.FlagSet) error {
 	if err := c.useContext(); err != nil {
 		return err
 	}
-	c.labelGiven = all.Changed("label")
+	c.isSet = map[string]bool{}
+	all.VisitAll(func(f *pflag.Flag) { c.isSet[f.Name] = f.Changed })
 	return nil
 }
 
@@ -194,10 +212,14 @@ func (c *connection) useContext() error {
 func (c *connection) config(ctx context.Context) (client.Config, error) {
 	cfg := client.Config{
 		Seeds: c.seeds, HTTP: c.http, Label: cmp.Or(c.label, c.context.Label), Product: cmp.Or(c.product, c.context.Product),
-		Timeout:           cmp.Or(c.timeout, time.Duration(c.context.Timeout)),
-		HeartbeatTimeout:  cmp.Or(c.heartbeatTimeout, time.Duration(c.context.HeartbeatTimeout)),
-		ReplicationFactor: c.replicationFactor, HTTPPort: c.httpPort, KafkaStatus: c.context.KafkaStatus,
+		Timeout:          cmp.Or(c.timeout, time.Duration(c.context.Timeout)),
+		HeartbeatTimeout: cmp.Or(c.heartbeatTimeout, time.Duration(c.context.HeartbeatTimeout)),
+		LeaseStore:       cmp.Or(c.leaseStore, c.context.LeaseStore),
+		KafkaConfig:      cmp.Or(c.kafkaConfig, c.context.KafkaConfig), KafkaStatus: c.context.KafkaStatus,
 		Now: c.env.Now, Dial: c.env.Dial, Profiles: map[string]model.Profile{},
+	}
+	if c.isSet["label"] {
+		cfg.Label = c.label
 	}
 	var err error
 	if len(c.selected()) == 0 {
@@ -209,17 +231,39 @@ func (c *connection) config(ctx context.Context) (client.Config, error) {
 	if cfg.TLS, err = c.loadTLS(ctx, cfg.Platform); err != nil {
 		return cfg, usageError("%w", err)
 	}
+	return cfg, c.addFacts(&cfg)
+}
+
+// addFacts adds what the user states about the cluster. A flag also overrides the context's settings of single rings.
+func (c *connection) addFacts(cfg *client.Config) error {
+	zoneAware, err := parseZoneAware(c.zoneAware)
+	cfg.ZoneAware, cfg.AssumeReady = c.context.ZoneAware, c.context.AssumeReady
+	if c.isSet["zone-aware"] {
+		cfg.ZoneAware = zoneAware
+	}
+	if c.isSet["assume-ready"] {
+		cfg.AssumeReady = c.assumeReady
+	}
+	cfg.ReplicationFactor = cmp.Or(c.replicationFactor, c.context.ReplicationFactor)
 	for name, r := range c.context.Rings {
-		cfg.Profiles[name] = model.Profile{ReplicationFactor: r.ReplicationFactor, ZoneAware: r.ZoneAware,
+		p := model.Profile{ReplicationFactor: r.ReplicationFactor, ZoneAware: r.ZoneAware,
 			HeartbeatTimeout: time.Duration(r.HeartbeatTimeout), Stateless: r.Stateless}
+		if p.ReplicationFactor > 0 {
+			p.ReplicationFactor = cmp.Or(c.replicationFactor, p.ReplicationFactor)
+		}
+		if c.isSet["zone-aware"] {
+			p.ZoneAware = zoneAware
+		}
+		cfg.Profiles[name] = p
 	}
-	if cfg.ZoneAware, err = parseZoneAware(c.zoneAware); err != nil {
-		return cfg, err
+	ports := c.httpPorts
+	if len(ports) == 0 {
+		ports = c.context.HTTPPorts
 	}
-	if c.replicationFactor < 0 {
-		return cfg, usageError("invalid --rf %d: it is the number of replicas", c.replicationFactor)
+	if len(ports) > 0 {
+		cfg.HTTPPort, cfg.HTTPPorts = ports[0], ports[1:]
 	}
-	return cfg, nil
+	return err
 }
 
 // platform returns the Kubernetes cluster that is selected, or nil. The plugin of kubectl uses the current namespace if
@@ -239,6 +283,8 @@ func (c *connection) platform() (client.Platform, error) {
 		return c.env.kubectl.Open(t), nil
 	case c.env.Plugin && c.contextName == "" && len(c.selected()) == 0:
 		return c.env.kubectl.Open(kube.Target{Selector: selector}), nil
+	case slices.Contains(c.given, "--kube-selector"):
+		return nil, usageError("--kube-selector requires --kube")
 	}
 	return nil, nil
 }
@@ -271,7 +317,7 @@ const (
 // tempod.
 func (c *connection) configWithLabel(ctx context.Context) (client.Config, error) {
 	cfg, err := c.config(ctx)
-	if err != nil || c.labelGiven || cfg.Label != "" || len(cfg.HTTP) > 0 {
+	if err != nil || c.isSet["label"] || cfg.Label != "" || len(cfg.HTTP) > 0 {
 		return cfg, err
 	}
 	if cfg.Platform != nil { // each installation has a label of its own
@@ -330,6 +376,10 @@ func (c *connection) snapshot(ctx context.Context) (*model.Snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
+	return c.snapshotOf(ctx, cl)
+}
+
+func (c *connection) snapshotOf(ctx context.Context, cl *client.Client) (*model.Snapshot, error) {
 	if c.from != "" {
 		return cl.SnapshotFrom(ctx, c.from)
 	}
@@ -339,10 +389,13 @@ func (c *connection) snapshot(ctx context.Context) (*model.Snapshot, error) {
 // servers returns the base URLs of the processes that --http names, or else of those with instances in some rings.
 func (c *connection) servers(ctx context.Context, rings ...string) (*client.Client, []string, error) {
 	cl, err := c.client(ctx)
-	if err != nil || len(cl.Config().HTTP) > 0 {
-		return cl, c.http, err
+	if err != nil {
+		return nil, nil, err
 	}
-	s, err := cl.Snapshot(ctx)
+	if len(cl.Config().HTTP) > 0 {
+		return cl, cl.Config().HTTP, nil
+	}
+	s, err := c.snapshotOf(ctx, cl)
 	if err != nil {
 		return nil, nil, err
 	}

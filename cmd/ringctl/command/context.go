@@ -23,7 +23,7 @@ every change.`,
 		Args:    unknownCommand,
 		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() },
 		// Only the output flags are parsed, so that these commands can repair a broken context file.
-		PersistentPreRunE: func(*cobra.Command, []string) error { return f.out.parseFlags() },
+		PersistentPreRunE: func(c *cobra.Command, _ []string) error { return cmp.Or(checkFlagUse(c), f.out.parseFlags()) },
 	}
 	c.AddCommand(newContextListCommand(f), newContextUseCommand(f), newContextSetCommand(f), newContextRemoveCommand(f))
 	return c
@@ -119,12 +119,15 @@ func newContextSetCommand(f *factory) *cobra.Command {
 	readOnly := false
 	c := &cobra.Command{
 		Use: "set NAME", Short: "Create or change a context", ValidArgsFunction: f.completeContexts,
-		Long: `Create or change a context. Only the given flags are changed: --seeds, --http, --kube, --label, --product, --tls-*, --timeout,
---heartbeat-timeout and --read-only. The first context becomes the current one.`,
+		Long: `Create or change a context. It saves --read-only and the flags that describe a cluster, such as --seeds, --label, --tls-*,
+--rf and --lease-store. Only the given ones are changed. The first context becomes the current one.`,
 		Example: "  ringctl context set prod --seeds 10.0.0.5:7946,10.0.0.6:7946 --label prod --product tempod\n  ringctl context set prod --read-only",
 		RunE: func(c *cobra.Command, args []string) error {
 			if selected := f.cluster.selected(); len(selected) > 1 {
 				return usageError("a context has only one of %s", strings.Join(selected, " and "))
+			}
+			if err := f.cluster.checkValues(); err != nil {
+				return err
 			}
 			return f.editContexts(func(file *settings.File) error {
 				x := file.Contexts[args[0]]
@@ -153,6 +156,13 @@ func (c *connection) updateContext(cmd *cobra.Command, x *settings.Context) bool
 		"seeds":                    func() { x.Seeds, x.HTTP, x.Kube = c.seeds, nil, "" },
 		"http":                     func() { x.HTTP, x.Seeds, x.Kube = c.http, nil, "" },
 		"kube":                     func() { x.Kube, x.Seeds, x.HTTP = c.kube, nil, nil },
+		"namespace":                func() { x.Kube, x.Seeds, x.HTTP = c.kube, nil, nil },
+		"rf":                       func() { x.ReplicationFactor = c.replicationFactor },
+		"zone-aware":               func() { x.ZoneAware, _ = parseZoneAware(c.zoneAware) }, // checked by the caller
+		"http-port":                func() { x.HTTPPorts = c.httpPorts },
+		"assume-ready":             func() { x.AssumeReady = c.assumeReady },
+		"lease-store":              func() { x.LeaseStore = c.leaseStore },
+		"kafka-config":             func() { x.KafkaConfig = c.kafkaConfig },
 		"kube-selector":            func() { x.KubeSelector = c.kubeSelector },
 		"label":                    func() { x.Label = c.label },
 		"product":                  func() { x.Product = c.product },

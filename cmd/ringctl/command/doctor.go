@@ -33,8 +33,7 @@ func newDoctorCommand(f *factory) *cobra.Command {
 		Long: `Apply named rules to the views of all members. Each finding has a stable rule id, a severity, the cause, the evidence, the command
 that fixes it, and a page that explains it. The exit code is 1 if a finding is CRITICAL (see --fail-on).
 
-On the Kafka write path, the doctor also checks the consumers of the topic. A block-builder or live-store reports them at its
-address and --http-port.
+On the Kafka write path, the doctor also checks the consumers of the topic.
 
 --repair lists the known repairs of damaged entries (heartbeats in the future, duplicate tokens, orphaned owners, partitions
 without owners) and what each repair costs. It changes nothing.`,
@@ -45,7 +44,6 @@ without owners) and what each repair costs. It changes nothing.`,
 	c.Flags().StringSliceVar(&o.rules, "rule", nil, "apply only these `rules`")
 	c.Flags().BoolVar(&o.list, "list", false, "list the rules")
 	c.Flags().BoolVar(&o.repair, "repair", false, "list repairs of damaged entries and their cost")
-	o.cluster.addHTTPPort(c.Flags())
 	c.MarkFlagsMutuallyExclusive("list", "repair")
 	_ = c.RegisterFlagCompletionFunc("rule", completeList(fixed(ruleIDs()...)))
 	return c
@@ -80,6 +78,9 @@ func (o *doctorOptions) run(ctx context.Context) error {
 	}
 	if err := o.out.print(o.findingsDocument(found)); err != nil {
 		return err
+	}
+	if missing := views[0].MissingRings(); missing != "" && limit <= model.Critical.Rank() {
+		return &model.Error{Code: model.CodeNo, Err: fmt.Errorf("%s: %s", model.Unknown, missing)}
 	}
 	if len(found) == 0 {
 		o.out.message("no findings in %s with %d rules", model.Plural(len(views), "view"), len(doctor.Rules()))

@@ -22,6 +22,7 @@ type drainOptions struct {
 	changeOptions
 	client.DrainRequest
 	follow time.Duration
+	holder string
 }
 
 func newDrainCommand(f *factory, ring *string) *cobra.Command {
@@ -33,11 +34,12 @@ func newDrainCommand(f *factory, ring *string) *cobra.Command {
 command can be interrupted and repeated at any time.
 
   1. Deactivate the partition, so that it receives no new data (--lock also locks its state).
-  2. Wait until no query needs its owners: --window after the deactivation and, with --ask, until each of these tempod
-     processes reports that blocks contain all its data. On the Kafka write path, also wait until block-builders have processed
-     all records of the partition; a block-builder or live-store reports that at its address and --http-port.
-  3. Wait until its owners have left the ring. Stopping them is up to you.
-  4. With --remove, remove the partition.
+  2. Wait until no query needs its owners: for --window, or longer if the configuration of the cluster requires it.
+  3. Wait until blocks contain its data, according to the offsets in Kafka and tempod's owners, and queriers have seen them.
+  4. With --remove, remove the partition. On Tempo, stop its owners after that: every query fails while a partition has none.
+     On other products, the removal waits until you have stopped them.
+
+While it runs, the drain holds a lease on the owners. --force waits for --window only and accepts a lag metric in place of offsets.
 
 The exit code is 0 when the drain is finished, and 1 while it is not safe to continue.`,
 		Example:           "  ringctl partition drain 3 --lock --yes\n  ringctl partition drain 3 --window 1h --ask http://live-store-zone-a-3:3200\n  ringctl partition drain 3 --follow 3h --remove --confirm=3",
@@ -50,12 +52,12 @@ The exit code is 0 when the drain is finished, and 1 while it is not safe to con
 			return o.run(c.Context())
 		},
 	}
-	c.Flags().DurationVar(&o.Window, "window", client.DefaultDrainWindow, "how long after the deactivation queries may need its owners")
-	c.Flags().StringSliceVar(&o.OwnerURLs, "ask", nil, "base `URLs` of its tempod owners, to check whether blocks contain their data")
+	c.Flags().DurationVar(&o.Window, "window", client.DefaultDrainWindow, "the minimum time after the deactivation for which its owners keep running")
+	c.Flags().StringSliceVar(&o.OwnerURLs, "ask", nil, "base `URLs` of its tempod owners, if ringctl cannot find them")
 	c.Flags().BoolVar(&o.Lock, "lock", false, "lock its state when it is deactivated")
 	c.Flags().BoolVar(&o.Remove, "remove", false, "remove it when that is safe")
-	o.cluster.addHTTPPort(c.Flags())
 	c.Flags().DurationVar(&o.follow, "follow", 0, "keep running for at most this long, and make each step when it is due")
+	addHolderFlag(c, &o.holder)
 	o.addFlags(c)
 	return c
 }
@@ -65,22 +67,68 @@ func (o *drainOptions) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	apply := func(ctx context.Context, p *client.Plan) error {
-		_, err := o.confirmAndApply(ctx, cl, p)
-		return err
+	o.Force, o.BuiltAt = o.force, o.dirs.Mark(o.markName())
+	if o.follow > 0 && !o.dryRun {
+		return o.followDrain(ctx, cl)
 	}
-	if o.follow <= 0 || o.dryRun {
-		s, err := cl.DrainStep(ctx, o.DrainRequest, apply)
+	s, err := cl.DrainStep(ctx, o.DrainRequest, func(ctx context.Context, p *client.Plan) error {
+		release, err := o.takeLease(ctx, cl)
 		if err != nil {
 			return err
 		}
-		return o.printStatus(s)
+		defer release()
+		_, err = o.confirmAndApply(ctx, cl, p)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	o.remember(s)
+	return o.printStatus(s)
+}
+
+// takeLease takes the lease of the drain, unless the command changes nothing.
+func (o *drainOptions) takeLease(ctx context.Context, cl *client.Client) (release func(), err error) {
+	if o.dryRun || o.cluster.context.ReadOnly {
+		return func() {}, nil
+	}
+	h, err := cl.HoldDrain(ctx, o.DrainRequest, client.LeaseRequest{Holder: o.holder, Reason: o.reason})
+	return o.keepLease(ctx, h, err)
+}
+
+// markName identifies the drain among the marks of this user.
+func (o *drainOptions) markName() string {
+	return fmt.Sprintf("drain %q %q %d", o.cluster.selectingFlags(), o.Ring, o.Partition)
+}
+
+// remember saves since when blocks contain the data, which the cluster does not record.
+func (o *drainOptions) remember(s *client.DrainStatus) {
+	if s == nil || o.dryRun || s.BuiltAt.Equal(o.BuiltAt) {
+		return
+	}
+	o.BuiltAt = s.BuiltAt
+	if err := o.dirs.SetMark(o.markName(), s.BuiltAt); err != nil {
+		o.out.message("warning: the next call waits for the queriers again, so use --follow: %v", err)
+	}
+}
+
+// followDrain makes each step when it is due.
+func (o *drainOptions) followDrain(ctx context.Context, cl *client.Client) error {
+	release, err := o.takeLease(ctx, cl)
+	if err != nil {
+		return err
+	}
+	defer release()
+	apply := func(ctx context.Context, p *client.Plan) error {
+		_, err := o.confirmAndApply(ctx, cl, p)
+		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, o.follow)
 	defer cancel()
 	var unreachable error // why the latest poll returned no view
 	last := ""
 	s, err := cl.Drain(ctx, o.DrainRequest, client.DrainOptions{Apply: apply, Report: func(s *client.DrainStatus, err error) {
+		o.remember(s)
 		next := ""
 		if unreachable = err; err != nil {
 			next = fmt.Sprintf("no view, retrying: %v", err)

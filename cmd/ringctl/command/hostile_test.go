@@ -84,7 +84,10 @@ func TestHostileRing(t *testing.T) {
 			for i := range args {
 				args[i] = strings.NewReplacer("HOSTILE", model.Printable(hostile), "PLAN", filepath.Join(t.TempDir(), "plan")).Replace(args[i])
 			}
-			env, out, errs := testEnv(append(args, "--seeds", seed, "-o", format)...)
+			if !strings.Contains(line, "--format") {
+				args = append(args, "-o", format)
+			}
+			env, out, errs := testEnv(append(args, "--seeds", seed)...)
 			code := Run(t.Context(), env)
 			if code == 2 && line != "status --format nagios" { // where it means CRITICAL
 				t.Errorf("%s: usage error: %s", line, errs)

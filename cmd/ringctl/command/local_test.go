@@ -52,7 +52,7 @@ func TestDefaultLabel(t *testing.T) {
 				return c.env[k]
 			}
 			env.Dial = func(ctx context.Context, addr string) (net.Conn, error) {
-				if addr != client.DefaultSeed {
+				if addr != client.DefaultSeed && addr != cluster.Addr("one") {
 					t.Errorf("dialed %s", addr)
 				}
 				return new(net.Dialer).DialContext(ctx, "tcp", cluster.Addr("one"))

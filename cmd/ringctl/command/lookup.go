@@ -49,7 +49,6 @@ only in blocks are not listed.`,
 	c.Flags().IntVar(&o.shardSize, "shard-size", 0, "the tenant's shuffle shard size; 0 is the whole ring")
 	c.Flags().BoolVar(&o.find, "find", false, "list the tempod instances that store recent spans of the trace")
 	c.Flags().StringVar(&o.tokenFile, "token-file", "", "with --find: `file` with the tenant's token, if the cluster has tokens")
-	o.cluster.addHTTPPort(c.Flags())
 	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
 	return c
 }

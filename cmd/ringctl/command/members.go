@@ -103,6 +103,9 @@ func (o *membersOptions) run(ctx context.Context, args []string) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
+	if o.gossip && len(args) > 0 {
+		return usageError("--gossip lists nodes and takes no ring")
+	}
 	if (o.tokens || o.ringMap) && len(args) == 0 {
 		return usageError("--tokens and --ring-map need a ring")
 	}

@@ -28,15 +28,14 @@ func newPartitionsCommand(f *factory) *cobra.Command {
 with the owners. The health of an owner is shown if it is not healthy.
 
 With --lag, list the partitions of the Kafka topic instead: records per second, end offset, and for each consumer its offset and lag.
-BEHIND is the age of the oldest unread record. ringctl asks a block-builder or live-store at its address and --http-port, or the
-processes that --http names.`,
+BEHIND is the age of the oldest unread record. tempod reports these itself. For Tempo, ringctl reads the brokers in its configuration
+or in --kafka-config, and otherwise the metrics of the consumers.`,
 		Example:           "  ringctl partitions\n  ringctl partitions livestore-partitions -o wide\n  ringctl partitions --owners\n  ringctl partitions --lag",
 		ValidArgsFunction: f.completePartitionRings,
 		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },
 	}
 	c.Flags().BoolVar(&o.owners, "owners", false, "list the owners instead, including orphans")
 	c.Flags().BoolVar(&o.lag, "lag", false, "list the consumers of the Kafka topic instead")
-	o.cluster.addHTTPPort(c.Flags())
 	o.addFlags(c)
 	c.MarkFlagsMutuallyExclusive("owners", "lag")
 	c.MarkFlagsMutuallyExclusive("watch", "lag")
@@ -44,6 +43,9 @@ processes that --http names.`,
 }
 
 func (o *partitionsOptions) run(ctx context.Context, args []string) error {
+	if o.lag && len(args) > 0 {
+		return usageError("--lag lists the Kafka topic and takes no ring")
+	}
 	if o.lag {
 		return o.printLag(ctx)
 	}
@@ -73,7 +75,10 @@ func (o *partitionsOptions) printLag(ctx context.Context) error {
 		return err
 	}
 	if l == nil {
-		return &model.Error{Code: model.CodeNotFound, Op: "partitions --lag", Err: errors.New("this cluster has no block-builders, so it does not use Kafka")}
+		return &model.Error{Code: model.CodeNotFound, Op: "partitions --lag", Err: errors.New("found no Kafka topic of tempod or Tempo in this cluster")}
+	}
+	if l.FromMetrics {
+		o.out.notes("the brokers cannot be read from here (see --kafka-config); these are the lags that the consumers last measured")
 	}
 	return o.out.print(document.SpanLog(l))
 }

@@ -147,6 +147,9 @@ remove-partition, remove-owner.`,
 }
 
 func (o *planCreateOptions) run(ctx context.Context, action, ring string, ids []string) error {
+	if a := client.Action(action); o.lock && a != client.Activate && a != client.Deactivate {
+		return usageError("--lock applies only to activate and deactivate")
+	}
 	cl, err := o.cluster.client(ctx)
 	if err != nil {
 		return err

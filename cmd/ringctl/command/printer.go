@@ -70,6 +70,13 @@ func (p *printer) message(format string, args ...any) {
 	fmt.Fprintf(p.env.Stderr, format+"\n", args...)
 }
 
+// notes prints lines that explain a table. Other formats have them as fields.
+func (p *printer) notes(lines ...string) {
+	for i := 0; p.format.ForPeople() && i < len(lines); i++ {
+		p.message("%s", lines[i])
+	}
+}
+
 // print writes a document in the chosen format.
 func (p *printer) print(d *render.Document) error { return p.write(d, p.noHeaders, false) }
 
@@ -102,4 +109,5 @@ func (p *printer) source(s *model.Snapshot) {
 		line += "; " + s.Note
 	}
 	p.message("%s", render.Paint(p.colorStderr(), render.Dim, line))
+	p.notes(document.Caveats(s)...)
 }

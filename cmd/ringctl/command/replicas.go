@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 )
 
@@ -30,7 +31,6 @@ metrics of these processes instead.`,
 		Example: "  ringctl replicas\n  ringctl replicas --http http://ingester-0:3200,http://ingester-1:3200",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}
-	o.cluster.addHTTPPort(c.Flags())
 	return c
 }
 
@@ -40,6 +40,10 @@ func (o *replicasOptions) run(ctx context.Context) error {
 		return err
 	}
 	replicas, unreached := cl.Replicas(ctx, urls)
+	if len(replicas) == 0 && unreached == nil {
+		return model.Fail(model.CodeNotFound, "replicas", "on Tempo, ringctl partitions --lag shows how far each live-store has read",
+			"no process reports the state of its replicas; only tempod's ingesters and live-stores do")
+	}
 	if err := o.out.print(document.Replicas(replicas)); err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
@@ -28,6 +30,7 @@ type rolloutOptions struct {
 	*factory
 	by, command    string
 	stableFor, max time.Duration
+	lease          client.LeaseRequest
 }
 
 func newRolloutCommand(f *factory) *cobra.Command {
@@ -35,13 +38,13 @@ func newRolloutCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "rollout RING",
 		Short: "Restart a ring zone by zone, each step only when it is safe",
-		Long: `Restart the instances of a ring in batches: one zone at a time, or one instance at a time in rings without zones. For each batch,
+		Long: `Restart the instances of a ring in batches: one zone at a time, or one instance at a time in rings without zone awareness. For each batch,
 ringctl
 
   1. waits until all members agree and the batch can stop (as in ringctl can-stop), for --stable-for;
-  2. checks again and runs the --run command in a shell, with the zone or instance in RINGCTL_BATCH and the instances in
+  2. takes a lease, checks again and runs the --run command in a shell, with the zone or instance in RINGCTL_BATCH and the instances in
      RINGCTL_MEMBERS; the command should return when the restart is complete (as kubectl rollout status does);
-  3. waits until every instance of the batch is ACTIVE and healthy in every view, for --stable-for.
+  3. waits until every instance of the batch is ACTIVE, healthy and ready in every view, for --stable-for, and releases the lease.
 
 It stops at the first batch that does not become healthy within --max. Without --run, it prints the batches and whether the
 first one can stop; the exit code is 1 if it cannot.`,
@@ -54,6 +57,8 @@ first one can stop; the exit code is 1 if it cannot.`,
 	flags.StringVar(&o.command, "run", "", "the shell `command` that restarts a batch")
 	flags.DurationVar(&o.stableFor, "stable-for", 30*time.Second, "how long the ring must be stable before and after each step")
 	flags.DurationVar(&o.max, "max", 15*time.Minute, "how long a batch can take to become healthy")
+	flags.StringVar(&o.lease.Reason, "reason", "", "reason for the leases, which other callers see")
+	addHolderFlag(c, &o.lease.Holder)
 	return c
 }
 
@@ -76,6 +81,12 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 	if o.command == "" {
 		return errors.Join(o.out.print(rolloutDocument(steps)), o.checkFirst(ctx, name, steps[0]))
 	}
+	if o.stableFor >= o.max {
+		return usageError("--stable-for %s must be shorter than --max %s", o.stableFor, o.max)
+	}
+	if err := o.checkWritable("rollout"); err != nil {
+		return err
+	}
 	for i := range steps {
 		if err := o.restart(ctx, name, &steps[i]); err != nil {
 			return errors.Join(err, o.out.print(rolloutDocument(steps)))
@@ -90,7 +101,7 @@ func rolloutSteps(r *model.Ring, by string) ([]rolloutStep, error) {
 		return nil, usageError("invalid --by %q: use zone, member or auto", by)
 	}
 	var out []rolloutStep
-	if by == "member" || by == "auto" && !r.ZoneAware {
+	if by == "member" || by == "auto" && (!r.ZoneAware || r.Read != nil && !r.ZoneAwareFrom.Known()) {
 		for _, i := range r.Instances {
 			out = append(out, rolloutStep{Name: i.ID, Members: []string{i.ID}})
 		}
@@ -116,7 +127,7 @@ func (o *rolloutOptions) checkFirst(ctx context.Context, ring string, first roll
 	if err != nil {
 		return err
 	}
-	if ok, why := canStop(ring, first.Members)(views); !ok {
+	if ok, why := canStop(first.Members)(views); !ok {
 		return &model.Error{Code: model.CodeNo, Op: "rollout " + ring, Err: errors.New(why)}
 	}
 	return nil
@@ -124,19 +135,12 @@ func (o *rolloutOptions) checkFirst(ctx context.Context, ring string, first roll
 
 // restart restarts one batch.
 func (o *rolloutOptions) restart(ctx context.Context, ring string, s *rolloutStep) error {
-	safe := canStop(ring, s.Members)
 	o.out.message("%s: waiting until %s can stop", s.Name, model.Plural(len(s.Members), "instance"))
-	if err := o.waitFor(ctx, converged, safe); err != nil {
+	release, err := o.awaitTurn(ctx, ring, s)
+	if err != nil {
 		return fmt.Errorf("%s cannot stop: %w", s.Name, err)
 	}
-	// The views that allowed it are some seconds old: check again right before the restart.
-	views, _, err := o.cluster.views(ctx)
-	if err != nil {
-		return err
-	}
-	if ok, why := safe(views); !ok {
-		return &model.Error{Code: model.CodeRefused, Op: "rollout " + s.Name, Err: fmt.Errorf("the ring has just changed: %s", why)}
-	}
+	defer release()
 	o.out.message("%s: restarting %s", s.Name, strings.Join(s.Members, " "))
 	cmd := exec.CommandContext(ctx, "sh", "-c", o.command)
 	cmd.Env = append(cmd.Environ(), "RINGCTL_BATCH="+s.Name, "RINGCTL_MEMBERS="+strings.Join(s.Members, " "))
@@ -156,21 +160,48 @@ func (o *rolloutOptions) restart(ctx context.Context, ring string, s *rolloutSte
 	return nil
 }
 
+// awaitTurn waits until a batch can stop and takes its lease. If another caller is faster, it waits again.
+func (o *rolloutOptions) awaitTurn(ctx context.Context, ring string, s *rolloutStep) (release func(), err error) {
+	cl, err := o.cluster.client(ctx)
+	if err != nil {
+		return nil, err
+	}
+	lease, stop := o.lease, model.StopRequest{IDs: s.Members}
+	// If ringctl is killed, the lease must outlast the restart that it has started.
+	lease.Reason, lease.Duration = cmp.Or(lease.Reason, "rollout of "+ring), min(o.max+time.Minute, client.MaxLease)
+	for end := time.Now().Add(o.max); ; {
+		if err := o.waitFor(ctx, converged, canStop(s.Members)); err != nil {
+			return nil, err
+		}
+		result, h, err := cl.HoldStop(ctx, stop, lease) // it checks again before it finds that there is no store
+		if err != nil {
+			return o.keepLease(ctx, nil, err)
+		}
+		if result.OK {
+			o.out.notes(document.FactLines(result.Facts)...)
+			return o.keepLease(ctx, h, nil)
+		}
+		if time.Now().After(end) {
+			return nil, model.Fail(model.CodeRefused, "rollout", "", "the ring has just changed: %s", result.Reasons[0])
+		}
+	}
+}
+
 func (o *rolloutOptions) waitFor(ctx context.Context, conditions ...condition) error {
 	w := waiter{out: o.out, conditions: conditions, stableFor: o.stableFor, max: o.max, interval: 5 * time.Second}
 	_, _, err := w.wait(ctx, o.cluster)
 	return err
 }
 
-// canStop returns the condition that instances can stop together now.
-func canStop(ring string, ids []string) condition {
+// canStop returns the condition that instances can stop together now. A restart takes them out of all their rings.
+func canStop(ids []string) condition {
 	return func(views []*model.Snapshot) (bool, string) {
-		result, err := model.CanStop(views, model.StopRequest{Ring: ring, IDs: ids})
+		result, err := model.CanStop(views, model.StopRequest{IDs: ids, Exclusive: true})
 		switch {
 		case err != nil:
 			return false, err.Error()
 		case !result.OK:
-			return false, result.Reasons[0].Text
+			return false, result.Reasons[0].String()
 		}
 		return true, ""
 	}

@@ -90,6 +90,9 @@ func (f *factory) parseFlags(c *cobra.Command) error {
 	if c.Name() == cobra.ShellCompRequestCmd || c.Name() == cobra.ShellCompNoDescRequestCmd {
 		return nil // the flags of the completed line are parsed by namesFromCluster
 	}
+	if err := checkFlagUse(c); err != nil {
+		return err
+	}
 	all := c.Root().PersistentFlags()
 	f.cluster.given = f.cluster.selectingFlags()
 	if err := flagsFromEnvironment(all, f.env.Getenv); err != nil {

@@ -41,6 +41,7 @@ var kinds = map[string]any{
 	"ViewReport":         document.ViewReport{},
 	"DifferenceList":     []model.Difference{},
 	"StopAnswer":         &model.StopResult{},
+	"LeaseList":          []model.Lease{},
 	"Simulation":         &model.Simulation{},
 	"WaitResult":         waitResult{},
 	"FindingList":        []doctor.Finding{},

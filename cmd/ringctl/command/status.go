@@ -29,7 +29,8 @@ func newStatusCommand(f *factory) *cobra.Command {
 		Long: `Show one line per ring: the verdict, instances by state, zones, how many more instances can fail before a key loses its
 write or read quorum, how evenly keys are distributed, and the most severe problem.
 
-The exit code is 1 if a verdict is CRITICAL (see --fail-on). With --all-views, ringctl reads every member, reports each ring
+The exit code is 1 if a verdict is CRITICAL (see --fail-on) or no ring is found. Leases, and facts that could not be read, are listed
+above the table. With --all-views, ringctl reads every member, reports each ring
 by its worst view, and checks whether all members agree. --format does the same for monitoring systems:
 
   nagios       one line with performance data; exit codes 0 ok, 1 warning, 2 critical, 3 unknown
@@ -65,6 +66,7 @@ func (o *statusOptions) run(ctx context.Context) error {
 	var problem string
 	err = o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
 		worst, problem = s.Verdict, s.Problem
+		limit = limitFor(s, limit)
 		return document.Status(s), nil
 	})
 	if err != nil {
@@ -82,6 +84,14 @@ func parseFailOn(s string) (int, error) {
 	return rank, nil
 }
 
+// limitFor lowers the limit for a view that lacks rings, because any of them may be CRITICAL.
+func limitFor(s *model.Snapshot, limit int) int {
+	if s.MissingRings() != "" && limit == model.Critical.Rank() {
+		return model.Unknown.Rank()
+	}
+	return limit
+}
+
 func failOn(v model.Verdict, limit int, problem string) error {
 	if v.Rank() < limit {
 		return nil
@@ -95,6 +105,8 @@ func (o *statusOptions) worstOfAllViews(ctx context.Context, limit int) error {
 	if err != nil {
 		return err
 	}
+	limit = limitFor(views[0], limit)
+	o.out.notes(document.Caveats(views[0])...)
 	checks, worst := monitor.Checks(views, failed)
 	if err := o.out.print(monitor.Document(checks)); err != nil {
 		return err

@@ -43,6 +43,9 @@ The exit code is 1 if members disagree, cannot be reached, or do not know each o
 			if len(args) == 2 {
 				return o.compare(c.Context(), args[0], args[1])
 			}
+			if o.heartbeats {
+				return usageError("--heartbeats requires two members")
+			}
 			return o.all(c.Context())
 		},
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 )
@@ -33,11 +34,11 @@ func newWaitCommand(f *factory) *cobra.Command {
 exits with 7.
 
 Conditions (all of several --for must hold):
-  healthy                no ring has a problem worse than --allow
+  healthy                no ring has a problem worse than --allow, and its healthy instances are ready
   converged              all members see the same rings, and all can be reached
-  joined=MEMBER          the instance is ACTIVE and healthy in --ring, or in any ring
+  joined=MEMBER          the instance is ACTIVE, healthy and ready in --ring, or in any ring
   gone=MEMBER            the instance is not in --ring, or in no ring
-  members=N              --ring has at least N healthy instances
+  members=N              --ring has at least N healthy and ready instances
   partition/ID=STATE     the partition is PENDING, ACTIVE, INACTIVE or gone`,
 		Example: "  ringctl wait --for=healthy --stable-for 30s\n  ringctl wait --for=joined=ingester-3 --ring ingester\n  ringctl wait --for=partition/3=INACTIVE --for=converged --max 2m",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
@@ -48,7 +49,7 @@ Conditions (all of several --for must hold):
 	flags.StringVar(&o.allow, "allow", "ok", "the worst verdict that counts as healthy: ok or warning")
 	flags.DurationVar(&o.stableFor, "stable-for", 0, "how long the conditions must hold")
 	flags.DurationVar(&o.max, "max", 5*time.Minute, "give up after this time")
-	flags.BoolVar(&o.reachedOnly, "reached-only", false, "ignore members that cannot be reached, for example through a tunnel")
+	flags.BoolVar(&o.reachedOnly, "reached-only", false, "ignore members that cannot be reached, for example through a tunnel; implies --assume-ready")
 	flags.DurationVar(&o.interval, "interval", 5*time.Second, "poll interval")
 	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
 	return c
@@ -57,6 +58,9 @@ Conditions (all of several --for must hold):
 func (o *waitOptions) run(ctx context.Context) error {
 	if len(o.conditions) == 0 {
 		return usageError("--for is required; ringctl wait --help lists the conditions")
+	}
+	if !strings.EqualFold(o.allow, "ok") && !slices.Contains(o.conditions, "healthy") {
+		return usageError("--allow requires --for=healthy")
 	}
 	if o.stableFor >= o.max {
 		return usageError("--stable-for %s must be shorter than --max %s", o.stableFor, o.max)
@@ -106,7 +110,12 @@ type waiter struct {
 func (w *waiter) wait(ctx context.Context, cluster *connection) ([]*model.Snapshot, time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, w.max)
 	defer cancel()
-	cl, err := cluster.client(ctx)
+	cfg, err := cluster.configWithLabel(ctx)
+	if err != nil {
+		return nil, 0, err
+	}
+	cfg.AssumeReady = cfg.AssumeReady || w.reachedOnly
+	cl, err := client.New(cfg)
 	if err != nil {
 		return nil, 0, err
 	}

@@ -44,6 +44,7 @@ live_store:
   ring: %[3]s
   partition_ring: {min_partition_owners_duration: 1s}
   max_block_duration: 30s
+  complete_block_timeout: 1m
 querier: {ring: %[3]s}
 backend_worker: {ring: %[3]s}
 storage: {trace: {backend: local, local: {path: %[6]q}, blocklist_poll: 5s}}

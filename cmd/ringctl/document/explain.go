@@ -39,7 +39,11 @@ func ExplainQuorum(r *model.Ring) *Explanation {
 	} else {
 		e.add("Zones are ignored: replicas can share a zone.")
 	}
-	e.add("Write: ACTIVE and healthy instances count, and a majority of %d of %d must succeed. An instance that is not ACTIVE adds one more to the set.", n/2+1, n)
+	needed := fmt.Sprintf("a majority of %d", n/2+1)
+	if r.WritesNeeded(n) <= n/2 {
+		needed = "in Tempo only 1"
+	}
+	e.add("Write: ACTIVE and healthy instances count, and %s of %d must succeed. An instance that is not ACTIVE adds one more to the set.", needed, n)
 	e.add("  now: %s", quorumText(r.Write))
 	if r.ZoneAware {
 		e.add("Read: a query reads the whole ring. A zone with an unhealthy instance counts as lost; %d of %d zones can be lost.", min(len(r.Zones), n)/2, len(r.Zones))
@@ -94,6 +98,8 @@ func ExplainMember(s *model.Snapshot, r *model.Ring, i *model.Instance) *Explana
 		e.add("The effect of losing it cannot be computed: %v.", err)
 	case i.Health != model.Healthy && sim.OK:
 		e.add("It already counts as stopped, and every quorum is intact.")
+	case sim.OK && s.Objection(r.Key, i.ID) != "":
+		e.add("It cannot stop now: %s.", s.Objection(r.Key, i.ID))
 	case sim.OK:
 		e.add("If it stopped now, every quorum would remain.")
 	default:

@@ -26,6 +26,14 @@ func SpanLog(l *ringapi.SpanLog) *render.Document {
 			if c.Behind > 0 {
 				behind = "> " + model.FormatAge(time.Duration(c.Behind*float64(time.Second)))
 			}
+			if l.FromMetrics {
+				lag := strconv.FormatInt(c.Lag, 10)
+				if c.LagUnknown {
+					lag = "unknown"
+				}
+				t.Add(p.ID, "", "", instance, c.Group, "", lag, behind, "")
+				continue
+			}
 			t.Add(p.ID, fmt.Sprintf("%.1f", p.Rate), p.End, instance, c.Group, c.Offset, c.Lag, behind, model.FormatTime(c.Committed))
 		}
 	}

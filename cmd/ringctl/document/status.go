@@ -35,13 +35,18 @@ type RingStatus struct {
 	Tombstones        int            `json:"tombstones,omitempty"`
 	Hash              string         `json:"hash"`
 	Bytes             int            `json:"bytes"`
+	// Facts are the inputs of its verdict with their sources, Leases those on its instances.
+	Facts  []model.Fact  `json:"facts,omitempty"`
+	Leases []model.Lease `json:"leases,omitempty"`
 }
 
 // Status lists every ring in one line: kind RingStatusList.
 func Status(s *model.Snapshot) *render.Document {
 	var items []RingStatus
 	for i := range s.Rings {
-		items = append(items, statusOfRing(&s.Rings[i]))
+		item := statusOfRing(&s.Rings[i])
+		item.Facts, item.Leases = s.Facts(&s.Rings[i]), leasesIn(s, &s.Rings[i])
+		items = append(items, item)
 	}
 	for i := range s.PartitionRings {
 		items = append(items, StatusOfPartitions(&s.PartitionRings[i]))

@@ -58,6 +58,9 @@ func Checks(views []*model.Snapshot, failed map[string]error) ([]Check, model.Ve
 			add(Check{Name: s.Name, Verdict: s.Verdict, Text: s.Problem, Members: s.Members, Healthy: s.Healthy})
 		}
 	}
+	if len(views) > 0 && (len(names) == 0 || len(views[0].Probes().Unread) > 0) {
+		add(Check{Name: "rings", Verdict: model.Unknown, Text: views[0].MissingRings()})
+	}
 	slices.Sort(names)
 	report := document.ReportViews(views, failed)
 	agree := Check{Name: "views", Verdict: model.OK, Text: report.Disagreement(), Members: len(views) + len(failed), Healthy: len(views)}

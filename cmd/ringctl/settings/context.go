@@ -65,6 +65,13 @@ type Context struct {
 	Timeout          Duration        `yaml:"timeout,omitempty" json:"timeout,omitempty"`
 	HeartbeatTimeout Duration        `yaml:"heartbeatTimeout,omitempty" json:"heartbeatTimeout,omitempty"`
 	Rings            map[string]Ring `yaml:"rings,omitempty" json:"rings,omitempty"`
+	// ReplicationFactor and ZoneAware apply to the rings that have no value in Rings.
+	ReplicationFactor int    `yaml:"replicationFactor,omitempty" json:"replicationFactor,omitempty"`
+	ZoneAware         *bool  `yaml:"zoneAware,omitempty" json:"zoneAware,omitempty"`
+	HTTPPorts         []int  `yaml:"httpPorts,omitempty" json:"httpPorts,omitempty"`
+	AssumeReady       bool   `yaml:"assumeReady,omitempty" json:"assumeReady,omitempty"`
+	LeaseStore        string `yaml:"leaseStore,omitempty" json:"leaseStore,omitempty"`
+	KafkaConfig       string `yaml:"kafkaConfig,omitempty" json:"kafkaConfig,omitempty"`
 	// ReadOnly refuses every change through this context.
 	ReadOnly bool `yaml:"readOnly,omitempty" json:"readOnly,omitempty"`
 }

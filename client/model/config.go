@@ -1,0 +1,77 @@
+package model
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Value returns the setting under a path such as "server.grpc_listen_port"; nil if there is none.
+func (c ServerConfig) Value(path string) any {
+	dot := strings.LastIndexByte(path, '.')
+	if dot < 0 {
+		return c[path]
+	}
+	block, _ := c.block(path[:dot])
+	return block[path[dot+1:]]
+}
+
+// Text returns a string or an integer as text; "" if it is missing or zero.
+func (c ServerConfig) Text(path string) string {
+	v := c.Value(path)
+	if n, ok := v.(int); ok && n != 0 {
+		return strconv.Itoa(n)
+	}
+	text, _ := v.(string)
+	return text
+}
+
+// Duration returns a duration; zero if it is missing or invalid.
+func (c ServerConfig) Duration(path string) time.Duration {
+	d, _ := time.ParseDuration(c.Text(path))
+	return d
+}
+
+// Ring returns the settings of the ring under a key; nil if there are none.
+func (c ServerConfig) Ring(key string) ServerConfig {
+	block, _ := c.block(c.ringPath(key))
+	return block
+}
+
+func (c ServerConfig) ringPath(key string) string {
+	k, _ := lookupKey(key)
+	for _, path := range k.config {
+		if _, ok := c.block(path); ok {
+			return path
+		}
+	}
+	return ""
+}
+
+// ConfigPaths lists the paths under which servers have the settings of rings.
+func ConfigPaths() []string {
+	var out []string
+	for i := range knownKeys {
+		out = append(out, knownKeys[i].config...)
+	}
+	return out
+}
+
+// identity is the entry that a process registers in a ring. Unknown parts are "".
+type identity struct{ id, host, port string }
+
+func (c ServerConfig) identity(key string) identity {
+	path, grpcPort := c.ringPath(key), c.Text("server.grpc_listen_port")
+	if parent, ok := strings.CutSuffix(path, "lifecycler.ring"); ok {
+		at := parent + "lifecycler."
+		return identity{c.Text(at + "id"), c.Text(at + "address"), cmp.Or(c.Text(at+"port"), grpcPort)}
+	}
+	at := path + ".instance_"
+	own := identity{c.Text(at + "id"), c.Text(at + "addr"), c.Text(at + "port")}
+	// Instances that receive no gRPC calls may register any port.
+	if k, _ := lookupKey(key); own.id == "" || k.profile.Kind == "" || k.suffix == "live-store" {
+		own.port = cmp.Or(own.port, grpcPort)
+	}
+	return own
+}

@@ -1,0 +1,224 @@
+package model
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/humanize"
+)
+
+// SourceUnknown marks an input of a decision that was neither read nor given. A yes holds for all its values.
+const SourceUnknown Source = "unknown"
+
+// Known reports whether a setting was read from the cluster or given by the user.
+func (s Source) Known() bool { return s == SourceGiven || s == SourceCluster }
+
+// Fact is an input of a safety decision.
+type Fact struct {
+	Ring   string `json:"ring,omitempty"`
+	Name   string `json:"name"`
+	Value  string `json:"value"`
+	Source Source `json:"source"`
+}
+
+// reported are the distinct values of a ring's settings in the processes that use them, sorted. They differ while a
+// change of the configuration rolls out.
+type reported struct {
+	factors         []int
+	zoneAware       []bool
+	timeouts        []time.Duration
+	excluded        []string // zones that any process excludes
+	singleCopyAlone bool
+}
+
+// reportedSettings collects the settings of a ring from its instances and readers. Other processes may not have been
+// given these settings, and report defaults.
+func (c *contents) reportedSettings(key string) reported {
+	var out reported
+	probes := c.options.Probes
+	if probes == nil {
+		return out
+	}
+	users := map[*Process]bool{}
+	if d := c.rings[key]; d != nil {
+		index := probes.Index(key)
+		for id, i := range d.Instances {
+			users[index.Find(Raw(id), i.Addr)] = true
+		}
+	}
+	hasReplicas := ProfileOf("", key).Kind.hasReplicas()
+	for _, p := range probes.Processes {
+		if users[p] || hasReplicas && p.ReadsRings() {
+			out.add(p, key)
+		}
+	}
+	slices.Sort(out.factors)
+	slices.Sort(out.timeouts)
+	return out
+}
+
+func (r *reported) add(process *Process, key string) {
+	p, ok := process.Config.profile(key)
+	if !ok {
+		return
+	}
+	block := process.Config.Ring(key)
+	if process.Product == "tempod" && (block["replication_factor"] == 0 || block["single_copy_alone"] == true) {
+		r.singleCopyAlone = true
+		if p.ReplicationFactor == 0 { // older versions report their default as 0
+			p.ReplicationFactor = defaultReplicationFactor
+		}
+	}
+	if p.ReplicationFactor > 0 {
+		r.factors = including(r.factors, p.ReplicationFactor)
+	}
+	if p.ZoneAware != nil {
+		r.zoneAware = including(r.zoneAware, *p.ZoneAware)
+	}
+	if p.HeartbeatTimeout > 0 {
+		r.timeouts = including(r.timeouts, p.HeartbeatTimeout)
+	}
+	for zone := range strings.FieldsFuncSeq(block.Text("excluded_zones"), func(c rune) bool { return c == ',' }) {
+		r.excluded = including(r.excluded, zone)
+	}
+}
+
+// including returns a list that contains v. It does not modify its argument.
+func including[T comparable](list []T, v T) []T {
+	if slices.Contains(list, v) {
+		return list
+	}
+	return append(slices.Clip(list), v)
+}
+
+// profile returns the most cautious of the values, for display.
+func (r *reported) profile() Profile {
+	var p Profile
+	if len(r.factors) > 0 {
+		p.ReplicationFactor = r.factors[0]
+	}
+	if len(r.zoneAware) > 0 {
+		p.ZoneAware = new(!slices.Contains(r.zoneAware, false))
+	}
+	if len(r.timeouts) > 0 {
+		p.HeartbeatTimeout = r.timeouts[0]
+	}
+	return p
+}
+
+// shortestTimeout replaces an unknown heartbeat timeout in decisions. The longest default heartbeat period of any
+// product is 15 s, and gossip needs a few more.
+const shortestTimeout = 20 * time.Second
+
+// possible holds every value that the settings of a ring may have.
+type possible struct {
+	factors   []int
+	zoneAware []bool
+	timeout   time.Duration // the shortest
+}
+
+// possibleSettings returns the given and the reported values of each setting, or all values if it has neither.
+func (s *Snapshot) possibleSettings(r *Ring) possible {
+	p := possible{including(r.reported.factors, r.ReplicationFactor), including(r.reported.zoneAware, r.ZoneAware),
+		slices.Min(including(r.reported.timeouts, time.Duration(r.HeartbeatTimeout)))}
+	if !s.Probed() {
+		return p
+	}
+	if !r.ReplicationFactorFrom.Known() {
+		p.factors = []int{3, 1, 2} // what factor 1 tolerates, larger ones do as well
+	}
+	if !r.ZoneAwareFrom.Known() {
+		p.zoneAware = []bool{r.ZoneAware, !r.ZoneAware}
+	}
+	if !r.HeartbeatTimeoutFrom.Known() {
+		p.timeout = min(p.timeout, shortestTimeout)
+	}
+	return p
+}
+
+// PossibleRings returns the ring under every combination of settings that the cluster may use. Instances that cannot
+// serve count as failed.
+func (s *Snapshot) PossibleRings(r *Ring) []*ring.Ring {
+	if !r.Kind.hasReplicas() {
+		return nil
+	}
+	p := s.possibleSettings(r)
+	var out []*ring.Ring
+	for _, factor := range p.factors {
+		for _, aware := range p.zoneAware {
+			cfg := ring.Config{ReplicationFactor: factor, ZoneAwareness: aware, Strategy: r.strategy(factor),
+				HeartbeatTimeout: time.Duration(r.HeartbeatTimeout), ExcludedZones: r.reported.excluded}
+			out = append(out, ring.New(s.contents.rings[r.Key], cfg).Down(r.down()...))
+		}
+	}
+	return out
+}
+
+// KeepsQuorums reports whether a ring has its quorums under all settings that the cluster may use.
+func (s *Snapshot) KeepsQuorums(r *Ring) bool {
+	c := stopCheck{ring: r, view: s, possible: s.PossibleRings(r)}
+	return c.possible == nil || c.failure(nil, nil) == ""
+}
+
+// strategy returns the quorum rule of the product: with two replicas, Tempo needs only one.
+func (r *Ring) strategy(factor int) ring.Strategy {
+	if r.knownProduct == "tempo" && factor == 2 {
+		return ring.IgnoreUnhealthy
+	}
+	return ring.Quorum
+}
+
+// WritesNeeded returns how many instances of a replica set of this size must acknowledge a write.
+func (r *Ring) WritesNeeded(replicas int) int {
+	if r.strategy(r.ReplicationFactor) == ring.IgnoreUnhealthy {
+		return 1
+	}
+	return max(r.ReplicationFactor, replicas)/2 + 1
+}
+
+// Facts lists the inputs of decisions about a ring, with their sources.
+func (s *Snapshot) Facts(r *Ring) []Fact {
+	if r.Unused {
+		return []Fact{{r.Name, "use", "none", SourceCluster}}
+	}
+	var out []Fact
+	add := func(name, value string, from Source, otherwise string) {
+		if !from.Known() && s.Probed() {
+			value, from = otherwise, SourceUnknown
+		}
+		out = append(out, Fact{r.Name, name, value, from})
+	}
+	p := s.possibleSettings(r)
+	if r.Kind.hasReplicas() {
+		add("replication factor", alternatives(p.factors), r.ReplicationFactorFrom, "any")
+		add("zone awareness", alternatives(p.zoneAware), r.ZoneAwareFrom, "any")
+	}
+	add("heartbeat timeout", humanize.Duration(p.timeout), r.HeartbeatTimeoutFrom, "at least "+humanize.Duration(p.timeout))
+	for _, of := range []struct {
+		readiness Readiness
+		from      Source
+	}{{Ready, SourceCluster}, {ReadinessGiven, SourceGiven}, {ReadinessUnknown, SourceUnknown}, {"", SourceAssumed}} {
+		if ids := r.idsWhere(func(i *Instance) bool { return i.serves && i.Readiness == of.readiness }); len(ids) > 0 {
+			out = append(out, Fact{r.Name, "ready", fmt.Sprintf("%d of %d", len(ids), len(r.Instances)), of.from})
+		}
+	}
+	return out
+}
+
+func alternatives[T any](values []T) string {
+	return strings.ReplaceAll(strings.Trim(fmt.Sprint(values), "[]"), " ", " or ")
+}
+
+// leaseFact describes the leases that a decision has counted.
+func (p *Probes) leaseFact(counted int) Fact {
+	switch {
+	case p.LeaseError != "":
+		return Fact{Name: "leases", Value: "unreadable: " + p.LeaseError, Source: SourceUnknown}
+	case p.LeaseStore == "":
+		return Fact{Name: "leases", Value: "have no store, so another caller can get a yes as well", Source: SourceUnknown}
+	}
+	return Fact{Name: "leases", Value: fmt.Sprintf("%d in %s", counted, p.LeaseStore), Source: SourceCluster}
+}

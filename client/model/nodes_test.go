@@ -1,0 +1,34 @@
+package model_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/ringctl/ringctl/client/clienttest"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/gossip"
+)
+
+// TestNodesWithOneName kills one of three processes whose nodes are all named after their machine.
+func TestNodesWithOneName(t *testing.T) {
+	for name, node := range map[string]func(i int) gossip.Node{
+		"own hosts": func(i int) gossip.Node {
+			return gossip.Node{Name: fmt.Sprintf("machine-%08x", i), Addr: fmt.Sprintf("10.0.0.%d:7946", i+1)}
+		},
+		"the name is the ID of the dead one": func(i int) gossip.Node {
+			return gossip.Node{Name: fmt.Sprintf("ingester-2-%08x", i), Addr: fmt.Sprintf("10.0.0.%d:7946", i+1)}
+		},
+		"one host, published IDs": func(i int) gossip.Node {
+			return gossip.Node{Name: fmt.Sprintf("machine-%08x", i), Addr: fmt.Sprintf("10.0.0.1:%d", 7946+i),
+				Meta: gossip.Meta{Instance: fmt.Sprintf("ingester-%d", i)}}
+		},
+	} {
+		v := viewOf(clienttest.Ring("ingester", 3, 8, noon), []gossip.Node{node(0), node(1), node(2)})
+		s := model.Build(v, model.Options{Failed: map[string]model.Contact{node(2).Addr: model.Refused}})
+		for i, want := range []model.Health{model.Healthy, model.Healthy, model.Unhealthy} {
+			if got := s.Rings[0].Instances[i]; got.Health != want {
+				t.Errorf("%s: %s is %s (%s), want %s", name, got.ID, got.Health, got.Evidence, want)
+			}
+		}
+	}
+}

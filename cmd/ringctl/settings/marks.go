@@ -1,0 +1,39 @@
+package settings
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/durable"
+)
+
+func (d Dirs) markPath(name string) string {
+	return filepath.Join(d.State, "marks", fmt.Sprintf("%.16x", sha256.Sum256([]byte(name))))
+}
+
+// Mark returns the time that an earlier command has saved under a name; zero if there is none.
+func (d Dirs) Mark(name string) time.Time {
+	text, _ := os.ReadFile(d.markPath(name)) // a lost mark only repeats a wait
+	t, _ := time.Parse(time.RFC3339Nano, string(text))
+	return t
+}
+
+// SetMark saves a time under a name. The zero time removes it.
+func (d Dirs) SetMark(name string, t time.Time) error {
+	path := d.markPath(name)
+	if t.IsZero() {
+		if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		return nil
+	}
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return err
+	}
+	return durable.WriteFile(path, []byte(t.Format(time.RFC3339Nano)))
+}
