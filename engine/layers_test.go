@@ -44,18 +44,19 @@ var layers = map[string]string{
 	"engine/ring/ringtest":   "engine/ring internal/script",                                                   // scripts and generated rings
 	"engine/ringapi":         "internal/humanize engine/ring engine/partition",
 	// transport
-	"engine/gossip":      "internal/clock engine/security engine/naming engine/metric engine/gossip/wire",
-	"engine/gossip/wire": "engine/naming",                               // messages as bytes, so that observers need no memberlist
-	"engine/kv":          "internal/clock engine/ring engine/partition", // typed views of the two codecs
-	"engine/kv/memkv":    "engine/kv",
-	"engine/kv/gossipkv": "engine/kv engine/gossip engine/ring engine/partition",
-	"engine/kv/consulkv": "internal/clock engine/kv",
-	"engine/kv/etcdkv":   "internal/clock engine/kv",
-	"engine/kv/kvtest":   "engine/kv engine/ring engine/partition",
-	"engine/membership":  "engine/naming engine/metric engine/ring engine/partition engine/kv engine/ringapi engine/durable", // errors and audit records of the admin API
-	"engine/peer":        "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb engine/internal/querycost" + queries,
-	"engine/spanlog":     "engine/tenant engine/trace engine/metric engine/ringapi engine/secret",
-	"engine/peer/peerpb": "",
+	"engine/gossip":             "internal/clock engine/security engine/naming engine/metric engine/gossip/wire",
+	"engine/gossip/wire":        "engine/naming",                               // messages as bytes, so that observers need no memberlist
+	"engine/kv":                 "internal/clock engine/ring engine/partition", // typed views of the two codecs
+	"engine/kv/memkv":           "engine/kv",
+	"engine/kv/gossipkv":        "engine/kv engine/gossip engine/ring engine/partition",
+	"engine/kv/consulkv":        "internal/clock engine/kv",
+	"engine/kv/etcdkv":          "internal/clock engine/kv",
+	"engine/kv/kvtest":          "engine/kv engine/ring engine/partition",
+	"engine/membership":         "engine/naming engine/metric engine/ring engine/partition engine/kv engine/ringapi engine/durable", // errors and audit records of the admin API
+	"engine/peer":               "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb engine/internal/querycost" + queries,
+	"engine/internal/cloudauth": "", // credentials from the libraries of AWS and Azure
+	"engine/spanlog":            "engine/security engine/internal/cloudauth engine/tenant engine/trace engine/metric engine/ringapi engine/secret",
+	"engine/peer/peerpb":        "",
 	// storage
 	"engine/durable":             "", // files that survive a power cut
 	"engine/folderlock":          "", // one process per folder
@@ -63,10 +64,10 @@ var layers = map[string]string{
 	"engine/wal/waltest":         "engine/wal", // a disk that breaks on purpose
 	"engine/bucket":              "internal/clock",
 	"engine/bucket/local":        "engine/bucket engine/durable",
-	"engine/bucket/s3":           "engine/secret engine/bucket engine/internal/bucketio",
+	"engine/bucket/s3":           "engine/security engine/internal/cloudauth engine/secret engine/bucket engine/internal/bucketio",
 	"engine/bucket/rest":         "internal/clock engine/bucket engine/internal/bucketio",
 	"engine/bucket/gcs":          "engine/bucket engine/bucket/rest",
-	"engine/bucket/azure":        "engine/bucket engine/bucket/rest engine/secret engine/internal/bucketio",
+	"engine/bucket/azure":        "engine/internal/cloudauth engine/bucket engine/bucket/rest engine/secret engine/internal/bucketio",
 	"engine/bucket/buckettest":   "engine/bucket",
 	"engine/block":               "engine/panics engine/trace engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable engine/internal/readplan engine/internal/rangecache",
 	"engine/block/parquet":       "", // Parquet pages and footers, no spans
@@ -87,7 +88,7 @@ var layers = map[string]string{
 	"engine/internal/remotecache": "internal/clock engine/metric engine/secret engine/security engine/gossip engine/internal/rendezvous",
 	// components
 	"engine/receiver":            "engine/auth engine/connlimit engine/metric engine/panics engine/receiver/translator engine/spanlog" + domain,
-	"engine/receiver/translator": "", // spans of Jaeger and Zipkin to OTLP
+	"engine/receiver/translator": "engine/trace", // spans of Jaeger and Zipkin to OTLP
 	"engine/distributor":         "engine/metric" + domain + " engine/membership engine/peer engine/spanlog",
 	"engine/replica":             domain + transport + storage, // what ingesters and live-stores have in common
 	"engine/ingester":            domain + " engine/replica",
@@ -102,10 +103,10 @@ var layers = map[string]string{
 	"engine/mcpserver":           "engine/traceql engine/metric docs",
 
 	"engine/generator":             domain + " engine/metric engine/spanlog engine/durable engine/generator/processor engine/generator/registry engine/generator/remotewrite",
-	"engine/generator/processor":   "engine/trace engine/tenant engine/generator/registry", // spans to metrics
-	"engine/generator/registry":    "engine/trace",                                         // series and their limits
-	"engine/generator/remotewrite": "engine/metric engine/tenant engine/durable",           // series to Prometheus
-	"engine/generator/forwarder":   "engine/metric" + domain,                               // spans from distributors to generators
+	"engine/generator/processor":   "engine/trace engine/tenant engine/generator/registry",                 // spans to metrics
+	"engine/generator/registry":    "engine/trace",                                                         // series and their limits
+	"engine/generator/remotewrite": "engine/internal/cloudauth engine/metric engine/tenant engine/durable", // series to Prometheus
+	"engine/generator/forwarder":   "engine/metric" + domain,                                               // spans from distributors to generators
 
 	// assembly
 	"engine":                      "engine/internal/cli engine/internal/assembly engine/internal/config",

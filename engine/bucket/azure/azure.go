@@ -29,8 +29,8 @@ type Config struct {
 	Container string `yaml:"container_name"`
 	Prefix    string `yaml:"prefix"`               // prepended to all object names
 	Account   string `yaml:"storage_account_name"` // default: AZURE_STORAGE_ACCOUNT
-	// Key is the key of the account; default: AZURE_STORAGE_KEY. Without it, the process uses its federated token (workload
-	// identity) or the managed identity of its machine.
+	// Key is the key of the account; default: AZURE_STORAGE_KEY. Without it, Azure's library finds a service principal in
+	// the environment, a workload identity or a managed identity.
 	Key             secret.Secret `yaml:"storage_account_key"`
 	FederatedToken  bool          `yaml:"use_federated_token"`
 	ManagedIdentity bool          `yaml:"use_managed_identity"`
@@ -38,6 +38,8 @@ type Config struct {
 	// Endpoint is the domain of the account, blob.core.windows.net by default. If it does not begin with "blob.", it is the
 	// host:port of an emulator.
 	Endpoint string `yaml:"endpoint_suffix"`
+
+	bucket.Hedging `yaml:",inline"`
 }
 
 func (c *Config) account() string { return cmp.Or(c.Account, os.Getenv("AZURE_STORAGE_ACCOUNT")) }
@@ -57,7 +59,7 @@ func (c *Config) Validate() error {
 	if _, err := base64.StdEncoding.DecodeString(string(c.Key)); err != nil {
 		errs = append(errs, errors.New("azure.storage_account_key: not in base64"))
 	}
-	return errors.Join(errs...)
+	return errors.Join(append(errs, c.Hedging.Validate())...)
 }
 
 // url returns the address of the container.
@@ -71,18 +73,18 @@ func (c *Config) url() string {
 
 // Open connects to the container and checks that it exists.
 func Open(ctx context.Context, c Config) (*rest.Bucket, error) {
-	a, err := newAPI(ctx, &c)
+	a, err := newAPI(&c)
 	if err != nil {
 		return nil, err
 	}
 	return rest.Open(ctx, a, a.client, "container "+a.url, c.Prefix)
 }
 
-func newAPI(ctx context.Context, c *Config) (*api, error) {
+func newAPI(c *Config) (*api, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
-	sign, err := c.credentials(context.WithoutCancel(ctx))
+	sign, err := c.credentials()
 	if err != nil {
 		return nil, fmt.Errorf("azure: %w", err)
 	}
@@ -161,7 +163,8 @@ func (a *api) List(ctx context.Context, prefix, page string) ([]bucket.Object, s
 
 // Delete implements rest.API.
 func (a *api) Delete(ctx context.Context, key string) error {
-	_, _, err := a.client.Call(ctx, rest.Request{Method: http.MethodDelete, URL: a.ContentURL(key)})
+	_, _, err := a.client.Call(ctx, rest.Request{Method: http.MethodDelete, URL: a.ContentURL(key),
+		Header: map[string]string{"X-Ms-Delete-Snapshots": "include"}})
 	return err
 }
 

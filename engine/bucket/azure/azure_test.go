@@ -35,7 +35,7 @@ func TestAcceptanceOnServer(t *testing.T) {
 	if _, err := Open(t.Context(), wrong); !errors.Is(err, bucket.ErrDenied) {
 		t.Fatalf("wrong key: %v", err)
 	}
-	a, err := newAPI(t.Context(), &c)
+	a, err := newAPI(&c)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,29 +2,26 @@ package azure
 
 import (
 	"cmp"
-	"context"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/base64"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"maps"
 	"net/http"
-	"net/url"
 	"os"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
-	"golang.org/x/oauth2"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 
 	"github.com/ringctl/ringctl/engine/bucket/rest"
+	"github.com/ringctl/ringctl/engine/internal/cloudauth"
 )
 
 // credentials returns a function that signs requests.
-func (c *Config) credentials(ctx context.Context) (func(*http.Request) error, error) {
+func (c *Config) credentials() (func(*http.Request) error, error) {
 	if key := cmp.Or(string(c.Key), os.Getenv("AZURE_STORAGE_KEY")); key != "" && !c.FederatedToken && !c.ManagedIdentity {
 		secret, err := base64.StdEncoding.DecodeString(key)
 		if err != nil {
@@ -32,11 +29,23 @@ func (c *Config) credentials(ctx context.Context) (func(*http.Request) error, er
 		}
 		return sharedKey{c.account(), secret}.sign, nil
 	}
-	source := tokenSource{ctx, rest.NewClient(nil, nil), c.managedIdentity}
-	if c.FederatedToken || !c.ManagedIdentity && os.Getenv("AZURE_FEDERATED_TOKEN_FILE") != "" {
-		source.request = federatedToken
+	identity, err := c.identity()
+	if err != nil {
+		return nil, err
 	}
-	return rest.Bearer(oauth2.ReuseTokenSourceWithExpiry(nil, source, 5*time.Minute)), nil
+	return rest.Bearer(cloudauth.AzureTokens(identity, "https://storage.azure.com/.default")), nil
+}
+
+// identity returns the identity of this process in Microsoft Entra ID.
+func (c *Config) identity() (azcore.TokenCredential, error) {
+	switch {
+	case c.FederatedToken || !c.ManagedIdentity && os.Getenv("AZURE_FEDERATED_TOKEN_FILE") != "":
+		// Discovery would contact the public cloud, whatever AZURE_AUTHORITY_HOST names.
+		return azidentity.NewWorkloadIdentityCredential(&azidentity.WorkloadIdentityCredentialOptions{DisableInstanceDiscovery: true})
+	case c.ManagedIdentity || c.UserAssignedID != "":
+		return cloudauth.AzureManagedIdentity(c.UserAssignedID)
+	}
+	return azidentity.NewDefaultAzureCredential(&azidentity.DefaultAzureCredentialOptions{DisableInstanceDiscovery: true})
 }
 
 // sharedKey signs requests with the key of an account,
@@ -67,60 +76,4 @@ func (k sharedKey) sign(r *http.Request) error {
 	mac.Write([]byte(strings.Join(lines, "\n")))
 	h.Set("Authorization", "SharedKey "+k.account+":"+base64.StdEncoding.EncodeToString(mac.Sum(nil)))
 	return nil
-}
-
-const storageResource = "https://storage.azure.com/"
-
-// tokenSource gets tokens of Microsoft Entra ID.
-type tokenSource struct {
-	ctx     context.Context
-	client  *rest.Client
-	request func() (rest.Request, error)
-}
-
-// Token implements oauth2.TokenSource.
-func (s tokenSource) Token() (*oauth2.Token, error) {
-	request, err := s.request()
-	if err != nil {
-		return nil, err
-	}
-	ctx, cancel := context.WithTimeout(s.ctx, time.Minute)
-	defer cancel()
-	_, body, err := s.client.Call(ctx, request)
-	if err != nil {
-		return nil, fmt.Errorf("get token from %s: %w", strings.SplitN(request.URL, "?", 2)[0], err)
-	}
-	var t struct {
-		Token   string      `json:"access_token"`
-		Seconds json.Number `json:"expires_in"` // a string from managed identities
-	}
-	if err := json.Unmarshal(body, &t); err != nil {
-		return nil, fmt.Errorf("token: %w", err)
-	}
-	seconds, err := t.Seconds.Int64()
-	return &oauth2.Token{AccessToken: t.Token, TokenType: "Bearer", Expiry: time.Now().Add(time.Duration(seconds) * time.Second)}, err
-}
-
-// managedIdentity asks the metadata service of the machine.
-func (c *Config) managedIdentity() (rest.Request, error) {
-	query := url.Values{"api-version": {"2018-02-01"}, "resource": {storageResource}}
-	if c.UserAssignedID != "" {
-		query.Set("client_id", c.UserAssignedID)
-	}
-	return rest.Request{Method: http.MethodGet, URL: "http://169.254.169.254/metadata/identity/oauth2/token?" + query.Encode(), Header: map[string]string{"Metadata": "true"}}, nil
-}
-
-// federatedToken exchanges the token that Kubernetes gives to a pod with workload identity.
-func federatedToken() (rest.Request, error) {
-	token, err := os.ReadFile(os.Getenv("AZURE_FEDERATED_TOKEN_FILE"))
-	if err != nil {
-		return rest.Request{}, fmt.Errorf("AZURE_FEDERATED_TOKEN_FILE: %w", err)
-	}
-	host := cmp.Or(strings.TrimSuffix(os.Getenv("AZURE_AUTHORITY_HOST"), "/"), "https://login.microsoftonline.com")
-	form := url.Values{
-		"grant_type": {"client_credentials"}, "client_id": {os.Getenv("AZURE_CLIENT_ID")}, "scope": {storageResource + ".default"},
-		"client_assertion_type": {"urn:ietf:params:oauth:client-assertion-type:jwt-bearer"}, "client_assertion": {strings.TrimSpace(string(token))},
-	}
-	return rest.Request{Method: http.MethodPost, URL: host + "/" + url.PathEscape(os.Getenv("AZURE_TENANT_ID")) + "/oauth2/v2.0/token",
-		Header: map[string]string{"Content-Type": "application/x-www-form-urlencoded"}, Body: []byte(form.Encode())}, nil
 }

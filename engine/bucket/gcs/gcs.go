@@ -7,6 +7,7 @@ package gcs
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"crypto/tls"
 	"encoding/json"
 	"errors"
@@ -28,6 +29,11 @@ type Config struct {
 	Prefix   string `yaml:"prefix"`   // prepended to all object names
 	Endpoint string `yaml:"endpoint"` // URL of an emulator or gateway; empty: Google
 	Insecure bool   `yaml:"insecure"` // no credentials, and any certificate: for emulators
+
+	CacheControl string             `yaml:"object_cache_control"`      // of new objects
+	Metadata     *map[string]string `yaml:"object_metadata,omitempty"` // of new objects
+
+	bucket.Hedging `yaml:",inline"`
 }
 
 // Validate returns all mistakes in the configuration.
@@ -39,7 +45,7 @@ func (c *Config) Validate() error {
 	if u, err := url.Parse(c.Endpoint); c.Endpoint != "" && (err != nil || u.Host == "" || !strings.HasPrefix(u.Scheme, "http")) {
 		errs = append(errs, fmt.Errorf("gcs.endpoint: expected a URL such as http://gcs:4443, got %q", c.Endpoint))
 	}
-	return errors.Join(errs...)
+	return errors.Join(append(errs, c.Hedging.Validate())...)
 }
 
 const scope = "https://www.googleapis.com/auth/devstorage.read_write"
@@ -62,7 +68,7 @@ func newAPI(ctx context.Context, c *Config) (*api, error) {
 		u, _ := url.Parse(c.Endpoint) // Validate has checked it
 		host = u.Scheme + "://" + u.Host
 	}
-	a := &api{objects: "/storage/v1/b/" + url.PathEscape(c.Bucket) + "/o", host: host}
+	a := &api{objects: "/storage/v1/b/" + url.PathEscape(c.Bucket) + "/o", host: host, properties: properties{c.CacheControl, c.Metadata}}
 	if c.Insecure {
 		a.client = rest.NewClient(nil, &tls.Config{InsecureSkipVerify: true}) //nolint:gosec // the setting asks for it
 		return a, nil
@@ -77,10 +83,29 @@ func newAPI(ctx context.Context, c *Config) (*api, error) {
 
 // api is the JSON API, https://cloud.google.com/storage/docs/json_api/v1.
 type api struct {
-	client   *rest.Client
-	host     string
-	objects  string // path of the bucket's objects
-	pageSize string // of lists; empty: 1,000
+	client     *rest.Client
+	host       string
+	objects    string // path of the bucket's objects
+	pageSize   string // of lists; empty: 1,000
+	properties properties
+}
+
+// properties are the configured fields of new objects.
+type properties struct {
+	CacheControl string             `json:"cacheControl,omitempty"`
+	Metadata     *map[string]string `json:"metadata,omitempty"`
+}
+
+// resource returns the description of a new object, nil if its name suffices.
+func (a *api) resource(key string) []byte {
+	if a.properties == (properties{}) {
+		return nil
+	}
+	text, _ := json.Marshal(struct { // strings cannot fail
+		Name string `json:"name"`
+		properties
+	}{key, a.properties})
+	return text
 }
 
 // object is a resource of the API.
@@ -141,13 +166,23 @@ func (a *api) uploadURL(kind, key string) string {
 
 // Put implements rest.API.
 func (a *api) Put(ctx context.Context, key string, data []byte) error {
-	_, _, err := a.client.Call(ctx, rest.Request{Method: http.MethodPost, URL: a.uploadURL("media", key), Header: map[string]string{"Content-Type": contentType}, Body: data})
+	kind, bodyType := "media", contentType
+	if resource := a.resource(key); resource != nil {
+		const form = "--%[1]s\r\nContent-Type: application/json\r\n\r\n%[2]s\r\n--%[1]s\r\nContent-Type: %[3]s\r\n\r\n%[4]s\r\n--%[1]s--\r\n"
+		boundary := rand.Text()
+		kind, bodyType, data = "multipart", "multipart/related; boundary="+boundary, fmt.Appendf(nil, form, boundary, resource, contentType, data)
+	}
+	_, _, err := a.client.Call(ctx, rest.Request{Method: http.MethodPost, URL: a.uploadURL(kind, key), Header: map[string]string{"Content-Type": bodyType}, Body: data})
 	return err
 }
 
 // PutParts implements rest.API with a resumable upload.
 func (a *api) PutParts(ctx context.Context, key string, parts *rest.Parts) error {
-	resp, _, err := a.client.Call(ctx, rest.Request{Method: http.MethodPost, URL: a.uploadURL("resumable", key), Header: map[string]string{"X-Upload-Content-Type": contentType}})
+	header, resource := map[string]string{"X-Upload-Content-Type": contentType}, a.resource(key)
+	if resource != nil {
+		header["Content-Type"] = "application/json"
+	}
+	resp, _, err := a.client.Call(ctx, rest.Request{Method: http.MethodPost, URL: a.uploadURL("resumable", key), Header: header, Body: resource})
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"github.com/ringctl/ringctl/engine/internal/bucketio"
 	"io"
 	"math/rand/v2"
 	"net"
@@ -38,7 +39,7 @@ type Client struct {
 // NewClient returns a client that gives up on unresponsive servers. Reading a body may take as long as the context allows.
 func NewClient(sign func(*http.Request) error, secure *tls.Config) *Client {
 	dialer := &net.Dialer{Timeout: 5 * time.Second, KeepAlive: 15 * time.Second}
-	return &Client{sign: sign, http: &http.Client{Transport: &http.Transport{
+	return &Client{sign: sign, http: &http.Client{Transport: bucketio.Transport(&http.Transport{
 		Proxy:                 http.ProxyFromEnvironment,
 		DialContext:           dialer.DialContext,
 		TLSClientConfig:       secure,
@@ -48,7 +49,7 @@ func NewClient(sign func(*http.Request) error, secure *tls.Config) *Client {
 		MaxIdleConns:          256,
 		MaxIdleConnsPerHost:   256,
 		DisableCompression:    true, // return objects as they were stored
-	}}}
+	})}}
 }
 
 // Bearer returns a function that signs requests with tokens of OAuth 2.

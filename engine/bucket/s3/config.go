@@ -6,6 +6,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"github.com/minio/minio-go/v7/pkg/tags"
+	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/security"
 	"os"
 	"strings"
 
@@ -29,14 +32,29 @@ type Config struct {
 	SecretKey    Secret `yaml:"secret_key"`
 	SessionToken Secret `yaml:"session_token"`
 
-	Insecure       bool `yaml:"insecure"`       // plain HTTP
-	ForcePathStyle bool `yaml:"forcepathstyle"` // host/bucket instead of bucket.host
+	Insecure       bool `yaml:"insecure"`           // plain HTTP
+	ForcePathStyle bool `yaml:"forcepathstyle"`     // host/bucket instead of bucket.host
+	LookupType     int  `yaml:"bucket_lookup_type"` // 0: by the endpoint, 1: bucket.host, 2: host/bucket
+	// DualStack selects Amazon's hosts for IPv4 and IPv6, which bypass private endpoints. An endpoint with "dualstack" in
+	// its name does so too.
+	DualStack   bool `yaml:"enable_dual_stack"`
+	SignatureV2 bool `yaml:"signature_v2"`            // for stores without version 4
+	NativeAuth  bool `yaml:"native_aws_auth_enabled"` // without access_key, the AWS SDK finds the credentials
+
+	StorageClass string             `yaml:"storage_class"`      // of new objects; empty: that of the bucket
+	Tags         *map[string]string `yaml:"tags,omitempty"`     // of new objects
+	Metadata     *map[string]string `yaml:"metadata,omitempty"` // of new objects
+	PartSize     int64              `yaml:"part_size"`          // bytes of the parts of an upload, 5 MiB to 5 GiB; 0: 16 MiB
+
+	bucket.Hedging `yaml:",inline"`
 
 	TLSCAPath             string `yaml:"tls_ca_path"`
 	TLSCertPath           string `yaml:"tls_cert_path"`
 	TLSKeyPath            string `yaml:"tls_key_path"`
 	TLSServerName         string `yaml:"tls_server_name"`
 	TLSInsecureSkipVerify bool   `yaml:"tls_insecure_skip_verify"`
+	TLSMinVersion         string `yaml:"tls_min_version"`   // VersionTLS12 (default) or VersionTLS13
+	TLSCipherSuites       string `yaml:"tls_cipher_suites"` // comma-separated names; empty: those of Go
 
 	// MaxRetries limits the attempts of one request; 0 means 10.
 	MaxRetries int `yaml:"max_retries"`
@@ -101,12 +119,23 @@ func (c *Config) Validate() error {
 	if c.MaxRetries < 0 {
 		errs = append(errs, fmt.Errorf("s3.max_retries: must not be negative, got %d", c.MaxRetries))
 	}
-	return errors.Join(errs...)
+	if c.LookupType < 0 || c.LookupType > 2 {
+		errs = append(errs, fmt.Errorf("s3.bucket_lookup_type: expected 0, 1 or 2, got %d", c.LookupType))
+	}
+	if c.Tags != nil {
+		if _, err := tags.MapToObjectTags(*c.Tags); err != nil {
+			errs = append(errs, fmt.Errorf("s3.tags: %w", err))
+		}
+	}
+	return errors.Join(append(errs, c.Hedging.Validate())...)
 }
 
 // tlsConfig reads the certificates.
 func (c *Config) tlsConfig() (*tls.Config, error) {
-	t := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: c.TLSServerName, InsecureSkipVerify: c.TLSInsecureSkipVerify}
+	t, err := security.Config{ServerName: c.TLSServerName, MinVersion: c.TLSMinVersion, CipherSuites: c.TLSCipherSuites, SkipVerify: c.TLSInsecureSkipVerify}.Rules()
+	if err != nil {
+		return nil, fmt.Errorf("s3: %w", err)
+	}
 	if c.TLSCAPath != "" {
 		pem, err := os.ReadFile(c.TLSCAPath)
 		if err != nil {

@@ -7,7 +7,6 @@
 package s3
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -18,15 +17,12 @@ import (
 	"time"
 
 	"github.com/minio/minio-go/v7"
-	"github.com/minio/minio-go/v7/pkg/credentials"
 	"github.com/minio/minio-go/v7/pkg/encrypt"
+	"github.com/minio/minio-go/v7/pkg/s3utils"
 
 	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/bucketio"
 )
-
-// partSize is the size of the parts of an upload and the memory that one Put uses.
-// 10,000 parts allow objects of up to 156 GiB.
-const partSize = 16 << 20
 
 // readAttempts limits how often ReadAt requests the rest of an interrupted response.
 const readAttempts = 3
@@ -38,6 +34,9 @@ type Bucket struct {
 	host   string
 	prefix string
 	sse    encrypt.ServerSide // nil: the default of the bucket
+
+	put      minio.PutObjectOptions
+	ownParts bool // see putParts
 }
 
 var _ bucket.Bucket = (*Bucket)(nil)
@@ -52,14 +51,22 @@ func Open(ctx context.Context, c Config) (*Bucket, error) {
 	if err != nil {
 		return nil, err
 	}
-	lookup := minio.BucketLookupAuto
+	return open(ctx, c, transport)
+}
+
+func open(ctx context.Context, c Config, transport http.RoundTripper) (*Bucket, error) {
+	creds, err := c.credentials(ctx)
+	if err != nil {
+		return nil, err
+	}
+	lookup := minio.BucketLookupType(c.LookupType)
 	if c.ForcePathStyle {
 		lookup = minio.BucketLookupPath
 	}
 	client, err := minio.New(c.Endpoint, &minio.Options{
-		Creds:        creds(&c),
+		Creds:        creds,
 		Secure:       !c.Insecure,
-		Transport:    transport,
+		Transport:    bucketio.Transport(transport),
 		Region:       c.Region,
 		BucketLookup: lookup,
 		MaxRetries:   c.MaxRetries,
@@ -74,26 +81,20 @@ func Open(ctx context.Context, c Config) (*Bucket, error) {
 	if b.sse, err = c.SSE.encryption(); err != nil {
 		return nil, fmt.Errorf("s3.sse: %w", err)
 	}
-	ok, err := client.BucketExists(ctx, c.Bucket)
-	if err != nil {
+	client.SetS3EnableDualstack(c.DualStack || strings.Contains(c.Endpoint, ".dualstack."))
+	b.put, b.ownParts = c.putOptions(b.sse), s3utils.IsGoogleEndpoint(*client.EndpointURL())
+	if err := b.check(ctx); err != nil {
 		return nil, b.wrapError(ctx, "open", "", err)
-	}
-	if !ok {
-		return nil, fmt.Errorf("open bucket %q at %s: %w", b.name, b.host, bucket.ErrNoBucket)
 	}
 	return b, nil
 }
 
-func creds(c *Config) *credentials.Credentials {
-	if c.AccessKey != "" {
-		return credentials.NewStaticV4(c.AccessKey, string(c.SecretKey), string(c.SessionToken))
+// check lists one object. A policy that is limited to the prefix allows that, unlike HeadBucket.
+func (b *Bucket) check(ctx context.Context) error {
+	for o := range b.core.Client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix, Recursive: true, MaxKeys: 1}) {
+		return o.Err
 	}
-	return credentials.NewChainCredentials([]credentials.Provider{
-		&credentials.EnvAWS{},
-		&credentials.EnvMinio{},
-		&credentials.FileAWSCredentials{},
-		&credentials.IAM{},
-	})
+	return ctx.Err()
 }
 
 // transport returns an HTTP transport that gives up on unresponsive servers.
@@ -158,36 +159,6 @@ func causeOf(e *minio.ErrorResponse) error {
 		return bucket.ErrNotFound
 	case http.StatusUnauthorized, http.StatusForbidden:
 		return bucket.ErrDenied
-	}
-	return nil
-}
-
-// Put implements bucket.Bucket.
-func (b *Bucket) Put(ctx context.Context, name string, r io.Reader, size int64) error {
-	key, err := b.key(name)
-	if err != nil {
-		return err
-	}
-	r = bucket.ExactReader(ctx, r, size)
-	if size >= 0 && size <= partSize {
-		// Buffer the object, so that the request can be retried.
-		buf := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
-		if _, err := buf.ReadFrom(r); err != nil {
-			return b.wrapError(ctx, "put", name, err)
-		}
-		r = bytes.NewReader(buf.Bytes())
-	}
-	_, err = b.core.Client.PutObject(ctx, b.name, key, r, size, minio.PutObjectOptions{
-		ContentType:          "application/octet-stream",
-		PartSize:             partSize,
-		ServerSideEncryption: b.sse,
-		// Every store supports this checksum. Some cannot read a chunked body
-		// with a signature.
-		SendContentMd5:       true,
-		DisableContentSha256: true,
-	})
-	if err != nil {
-		return b.wrapError(ctx, "put", name, err)
 	}
 	return nil
 }

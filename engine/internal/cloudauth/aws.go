@@ -1,0 +1,54 @@
+// Package cloudauth gets credentials from the libraries of AWS and Azure, for buckets, Kafka and remote write.
+// Nothing is contacted before the first credential is needed.
+package cloudauth
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/config"
+	"github.com/aws/aws-sdk-go-v2/credentials"
+	"github.com/aws/aws-sdk-go-v2/credentials/stscreds"
+	"github.com/aws/aws-sdk-go-v2/service/sts"
+)
+
+// AWS selects credentials. The zero value is the SDK's default chain: the environment, the shared files, a web
+// identity, and the role of the container or machine.
+type AWS struct {
+	Region, Profile      string
+	AccessKey, SecretKey string
+	RoleARN, ExternalID  string // a role that is assumed with the other credentials
+	FIPS                 bool   // use the FIPS endpoint of STS
+}
+
+// Load returns the region, and credentials that renew themselves.
+func (a AWS) Load(ctx context.Context) (aws.Config, error) {
+	renewEarly := func(o *aws.CredentialsCacheOptions) { o.ExpiryWindow = renewBefore }
+	options := []func(*config.LoadOptions) error{
+		config.WithRegion(a.Region), config.WithSharedConfigProfile(a.Profile), config.WithCredentialsCacheOptions(renewEarly),
+	}
+	if a.AccessKey != "" {
+		options = append(options, config.WithCredentialsProvider(credentials.NewStaticCredentialsProvider(a.AccessKey, a.SecretKey, "")))
+	}
+	if a.FIPS {
+		options = append(options, config.WithUseFIPSEndpoint(aws.FIPSEndpointStateEnabled))
+	}
+	cfg, err := config.LoadDefaultConfig(ctx, options...)
+	if err != nil {
+		return cfg, fmt.Errorf("AWS credentials: %w", err)
+	}
+	if a.RoleARN != "" {
+		role := stscreds.NewAssumeRoleProvider(sts.NewFromConfig(cfg), a.RoleARN, func(o *stscreds.AssumeRoleOptions) {
+			if a.ExternalID != "" {
+				o.ExternalID = &a.ExternalID
+			}
+		})
+		cfg.Credentials = aws.NewCredentialsCache(role, renewEarly)
+	}
+	return cfg, nil
+}
+
+// renewBefore is the time before their end at which credentials are renewed, so that none expires in flight.
+const renewBefore = 2 * time.Minute
