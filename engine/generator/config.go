@@ -16,6 +16,7 @@ type Config struct {
 	Processor          tenant.GeneratorProcessors
 	ExternalLabels     map[string]string // added to the samples of remote write
 	Instance           string            // distinguishes the series of generators in remote write
+	TenantLabel        string            // the label that names the tenant in remote write; empty: none
 	MultiTenant        bool
 	Limits             func(tenantID string) tenant.Limits
 }

@@ -279,6 +279,9 @@ func (i *instance) collectLocked(now time.Time, send bool) error {
 	if labels == nil {
 		labels = map[string]string{}
 	}
+	if name := i.g.cfg.TenantLabel; name != "" {
+		labels[name] = i.tenant
+	}
 	labels["__metrics_gen_instance"] = i.g.cfg.Instance
 	err = i.g.writer.Append(i.tenant, &remotewrite.Samples{Time: now, Since: i.sent, Families: families, Gone: gone, Labels: labels})
 	i.sent = now

@@ -1,6 +1,7 @@
 package remotewrite
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -8,6 +9,8 @@ import (
 
 	"github.com/prometheus/client_golang/exp/api/remote"
 	"github.com/prometheus/common/config"
+
+	"github.com/ringctl/ringctl/engine/tenant"
 )
 
 // EndpointConfig names a receiver of samples. Keys are those of remote_write in a Prometheus configuration.
@@ -21,14 +24,26 @@ type EndpointConfig struct {
 	NativeHistograms bool                     `yaml:"send_native_histograms"` // also send native histograms
 	Queue            QueueConfig              `yaml:"queue_config"`
 	HTTP             config.HTTPClientConfig  `yaml:",inline"`
+
+	SigV4         *SigV4Config     `yaml:"sigv4,omitempty"`           // sign requests for Amazon Managed Service for Prometheus
+	AzureAD       *AzureADConfig   `yaml:"azuread,omitempty"`         // send tokens of Microsoft Entra ID
+	GoogleIAM     *GoogleIAMConfig `yaml:"google_iam,omitempty"`      // send tokens of Google Cloud
+	RoundRobinDNS bool             `yaml:"round_robin_dns,omitempty"` // spread connections over all addresses of the host
 }
 
 // QueueConfig bounds requests and retries.
 type QueueConfig struct {
-	MaxSamplesPerSend int           `yaml:"max_samples_per_send"`
-	MinBackoff        time.Duration `yaml:"min_backoff"`
-	MaxBackoff        time.Duration `yaml:"max_backoff"`
+	MaxSamplesPerSend int             `yaml:"max_samples_per_send"`
+	MinBackoff        time.Duration   `yaml:"min_backoff"`
+	MaxBackoff        time.Duration   `yaml:"max_backoff"`
+	MaxShards         int             `yaml:"max_shards"`                  // requests of one tenant in flight; 0: 50
+	MinShards         int             `yaml:"min_shards,omitempty"`        // raises max_shards; all are available from the start
+	RetryOn429        *bool           `yaml:"retry_on_http_429,omitempty"` // false: drop samples that get status 429
+	SampleAgeLimit    tenant.Duration `yaml:"sample_age_limit,omitempty"`  // older samples are dropped; 0: none are
 }
+
+// shards returns how many requests may be in flight. The default is that of Prometheus.
+func (q *QueueConfig) shards() int { return max(cmp.Or(q.MaxShards, 50), q.MinShards, 1) }
 
 // DefaultEndpoint returns the default settings of an endpoint.
 func DefaultEndpoint() EndpointConfig {
@@ -58,5 +73,5 @@ func (c *EndpointConfig) Validate() error {
 	if c.Timeout <= 0 || c.Queue.MinBackoff <= 0 || c.Queue.MaxBackoff < c.Queue.MinBackoff {
 		errs = append(errs, errors.New("remote_timeout and queue_config.min_backoff must be positive, and max_backoff at least min_backoff"))
 	}
-	return errors.Join(append(errs, c.HTTP.Validate())...)
+	return errors.Join(append(errs, c.HTTP.Validate(), c.validateAuth())...)
 }

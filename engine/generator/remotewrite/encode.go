@@ -27,7 +27,7 @@ type encoder struct {
 	symbols  writev2.SymbolsTable
 	request  *writev2.Request
 	samples  int
-	done     []*writev2.Request
+	emit     func(*writev2.Request)
 	labels   []label
 	external []label
 	gone     bool
@@ -35,9 +35,9 @@ type encoder struct {
 
 type label struct{ name, value string }
 
-// encode returns the requests for an endpoint. They have disjoint series.
-func encode(s *Samples, cfg *EndpointConfig) []*writev2.Request {
-	e := &encoder{s: s, cfg: cfg, symbols: writev2.NewSymbolTable(), request: &writev2.Request{}}
+// encode passes the requests for an endpoint to emit. They have disjoint series.
+func encode(s *Samples, cfg *EndpointConfig, emit func(*writev2.Request)) {
+	e := &encoder{s: s, emit: emit, cfg: cfg, symbols: writev2.NewSymbolTable(), request: &writev2.Request{}}
 	for name, value := range s.Labels {
 		e.external = append(e.external, label{name, value})
 	}
@@ -49,7 +49,6 @@ func encode(s *Samples, cfg *EndpointConfig) []*writev2.Request {
 		e.family(f)
 	}
 	e.flush()
-	return e.done
 }
 
 func (e *encoder) flush() {
@@ -57,7 +56,7 @@ func (e *encoder) flush() {
 		return
 	}
 	e.request.Symbols = slices.Clone(e.symbols.Symbols())
-	e.done = append(e.done, e.request)
+	e.emit(e.request)
 	e.request, e.samples = &writev2.Request{}, 0
 	e.symbols.Reset()
 }

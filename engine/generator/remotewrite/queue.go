@@ -10,8 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-
-	"github.com/klauspost/compress/s2"
+	"time"
 
 	"github.com/ringctl/ringctl/engine/durable"
 )
@@ -29,8 +28,9 @@ type queue struct {
 }
 
 type queued struct {
-	name string
-	size int64
+	name    string
+	size    int64
+	written time.Time
 }
 
 func openQueue(dir string, most int64) (*queue, error) {
@@ -55,7 +55,7 @@ func openQueue(dir string, most int64) (*queue, error) {
 			}
 			continue
 		}
-		q.files = append(q.files, queued{e.Name(), info.Size()})
+		q.files = append(q.files, queued{e.Name(), info.Size(), info.ModTime()})
 		q.bytes += info.Size()
 		q.next = n + 1
 	}
@@ -70,12 +70,11 @@ func (q *queue) signal() {
 	}
 }
 
-// push adds the requests of one collection. They are durable when it returns. It reports how many files had to be
+// push adds the compressed requests of one collection. They are durable when it returns. It reports how many files had to be
 // removed to make room.
 func (q *queue) push(version string, requests [][]byte) (removed int, err error) {
 	var data []byte
-	for _, r := range requests {
-		packed := s2.EncodeSnappy(nil, r)
+	for _, packed := range requests {
 		data = append(binary.AppendUvarint(data, uint64(len(packed))), packed...)
 	}
 	q.mu.Lock()
@@ -85,7 +84,7 @@ func (q *queue) push(version string, requests [][]byte) (removed int, err error)
 		return 0, err
 	}
 	q.next++
-	q.files = append(q.files, queued{name, int64(len(data))})
+	q.files = append(q.files, queued{name, int64(len(data)), time.Now()})
 	q.bytes += int64(len(data))
 	for q.most > 0 && q.bytes > q.most && len(q.files) > 1 {
 		if err := q.removeLocked(q.files[0].name); err != nil {
@@ -98,31 +97,27 @@ func (q *queue) push(version string, requests [][]byte) (removed int, err error)
 }
 
 // first returns the oldest requests, and the version of their encoding. There are none when the name is empty.
-func (q *queue) first() (name, version string, requests [][]byte, err error) {
+func (q *queue) first() (file queued, version string, requests [][]byte, err error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if len(q.files) == 0 {
-		return "", "", nil, nil
+		return file, "", nil, nil
 	}
-	name = q.files[0].name
-	_, version, _ = strings.Cut(name, ".")
-	data, err := os.ReadFile(filepath.Join(q.dir, name))
+	file = q.files[0]
+	_, version, _ = strings.Cut(file.name, ".")
+	data, err := os.ReadFile(filepath.Join(q.dir, file.name))
 	if err != nil {
-		return name, "", nil, err
+		return file, "", nil, err
 	}
 	for len(data) > 0 {
 		n, used := binary.Uvarint(data)
 		if used <= 0 || n > uint64(len(data)-used) {
-			return name, "", nil, errors.New("the file is damaged")
+			return file, "", nil, errors.New("the file is damaged")
 		}
-		r, err := s2.Decode(nil, data[used:used+int(n)])
-		if err != nil {
-			return name, "", nil, err
-		}
-		requests = append(requests, r)
+		requests = append(requests, data[used:used+int(n)])
 		data = data[used+int(n):]
 	}
-	return name, version, requests, nil
+	return file, version, requests, nil
 }
 
 // remove removes a file that was sent. It may be gone already.

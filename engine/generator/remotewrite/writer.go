@@ -7,22 +7,25 @@
 package remotewrite
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"hash/fnv"
 	"log/slog"
-	"maps"
 	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/klauspost/compress/s2"
 	"github.com/prometheus/client_golang/exp/api/remote"
+	writev2 "github.com/prometheus/client_golang/exp/api/remote/genproto/v2"
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/common/config"
 
 	"github.com/ringctl/ringctl/engine/tenant"
 )
@@ -56,6 +59,7 @@ type sender struct {
 	tenant   string
 	endpoint *EndpointConfig
 	api      *remote.API
+	failing  atomic.Bool // the log says so
 }
 
 // Open finds the queues that an earlier process left.
@@ -63,11 +67,10 @@ func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Writer, err
 	w := &Writer{cfg: cfg, log: log, queues: map[string][]*sender{}}
 	w.metrics = newMetrics(w, reg)
 	for _, e := range cfg.Endpoints {
-		client, err := config.NewClientFromConfig(e.HTTP, "remote_write", config.WithUserAgent("tempod"))
+		client, err := newClient(context.Background(), &e)
 		if err != nil {
 			return nil, fmt.Errorf("remote write to %s: %w", e.URL, err)
 		}
-		client.Timeout = e.Timeout
 		w.clients = append(w.clients, client)
 	}
 	if len(cfg.Endpoints) == 0 {
@@ -106,8 +109,12 @@ func (w *Writer) open(tenantID string) error {
 		s := &sender{queue: q, w: w, tenant: tenantID, endpoint: e}
 		client := *w.clients[i]
 		client.Transport = &headers{next: client.Transport, s: s}
-		s.api, err = remote.NewAPI(e.URL, remote.WithAPIPath(""), remote.WithAPIHTTPClient(&client),
-			remote.WithAPIBackoff(remote.BackoffConfig{Min: e.Queue.MinBackoff, Max: e.Queue.MaxBackoff}))
+		options := []remote.APIOption{remote.WithAPIPath(""), remote.WithAPIHTTPClient(&client),
+			remote.WithAPIBackoff(remote.BackoffConfig{Min: e.Queue.MinBackoff, Max: e.Queue.MaxBackoff})}
+		if retry := e.Queue.RetryOn429; retry != nil && !*retry {
+			options = append(options, remote.WithAPINoRetryOnRateLimit())
+		}
+		s.api, err = remote.NewAPI(e.URL, options...)
 		if err != nil {
 			return fmt.Errorf("remote write to %s: %w", e.URL, err)
 		}
@@ -122,7 +129,8 @@ func (w *Writer) open(tenantID string) error {
 	return nil
 }
 
-// headers adds the headers of a tenant to requests.
+// headers adds the headers of a tenant to requests. Those of its overrides replace those of the endpoint, and both
+// replace its name.
 type headers struct {
 	next http.RoundTripper
 	s    *sender
@@ -131,15 +139,13 @@ type headers struct {
 // RoundTrip implements [http.RoundTripper].
 func (h *headers) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(r.Context())
-	all := map[string]string{}
-	for name, value := range h.s.endpoint.Headers {
-		all[name] = string(value)
-	}
 	if h.s.w.cfg.TenantHeader {
-		all["X-Scope-OrgID"] = h.s.tenant
+		r.Header.Set("X-Scope-OrgID", h.s.tenant)
 	}
-	maps.Copy(all, h.s.w.cfg.Headers(h.s.tenant))
-	for name, value := range all {
+	for name, value := range h.s.endpoint.Headers {
+		r.Header.Set(name, string(value))
+	}
+	for name, value := range h.s.w.cfg.Headers(h.s.tenant) {
 		r.Header.Set(name, value)
 	}
 	return h.next.RoundTrip(r)
@@ -173,25 +179,20 @@ func (w *Writer) senders(tenantID string) ([]*sender, error) {
 }
 
 func (s *sender) append(samples *Samples) error {
-	version, v1 := "v2", s.endpoint.ProtobufMessage == string(remote.WriteV1MessageType)
-	if v1 {
-		version = "v1"
+	version, marshal := "v2", (*writev2.Request).MarshalVT
+	if s.endpoint.ProtobufMessage == string(remote.WriteV1MessageType) {
+		version, marshal = "v1", marshalV1
 	}
-	var requests [][]byte
-	for _, r := range encode(samples, s.endpoint) {
-		b, err := r.MarshalVT()
-		if v1 {
-			b, err = marshalV1(r)
-		}
-		if err != nil {
-			return err
-		}
-		requests = append(requests, b)
+	var packed [][]byte
+	var failed error
+	encode(samples, s.endpoint, func(r *writev2.Request) {
+		b, err := marshal(r)
+		packed, failed = append(packed, bytes.Clone(s2.EncodeSnappy(nil, b))), cmp.Or(failed, err)
+	})
+	if len(packed) == 0 || failed != nil {
+		return failed
 	}
-	if len(requests) == 0 {
-		return nil
-	}
-	removed, err := s.push(version, requests)
+	removed, err := s.push(version, packed)
 	if removed > 0 {
 		s.w.metrics.dropped.WithLabelValues(s.tenant, "queue_full").Add(float64(removed))
 		s.w.log.Error("remote-write queue is full, the oldest samples were dropped", "tenant", s.tenant, "url", s.endpoint.URL, "collections", removed)
@@ -219,61 +220,4 @@ func (w *Writer) Run(ctx context.Context) error {
 	defer time.AfterFunc(w.cfg.FlushDeadline, cancel).Stop()
 	running.Wait()
 	return nil
-}
-
-// run sends files until ctx has ended and none is left, or sending ends.
-func (s *sender) run(ctx, sending context.Context) {
-	for sending.Err() == nil {
-		name, version, requests, err := s.first()
-		if name == "" {
-			select {
-			case <-ctx.Done():
-				if files, _ := s.size(); files == 0 {
-					return
-				}
-			case <-s.wake:
-			}
-			continue
-		}
-		if err != nil {
-			s.w.metrics.dropped.WithLabelValues(s.tenant, "damaged").Inc()
-			s.w.log.Error("remote-write queue has an unreadable file, it is skipped", "file", filepath.Join(s.dir, name), "err", err)
-		}
-		for _, r := range requests {
-			s.send(sending, version, r)
-		}
-		if sending.Err() != nil {
-			return
-		}
-		if err := s.remove(name); err != nil {
-			s.w.log.Error("remote-write queue: cannot remove a file that was sent", "err", err)
-		}
-	}
-}
-
-// send retries a request until it is accepted or permanently rejected.
-func (s *sender) send(ctx context.Context, version string, request []byte) {
-	kind := remote.WriteV2MessageType
-	if version == "v1" {
-		kind = remote.WriteV1MessageType
-	}
-	failing := false
-	_, err := s.api.Write(ctx, kind, remote.WriteModeNone, encoded(request), remote.WithWriteRetryCallback(func(err error) {
-		s.w.metrics.retries.WithLabelValues(s.tenant).Inc()
-		if !failing {
-			failing = true
-			s.w.log.Warn("remote write fails, samples are kept and sent later", "tenant", s.tenant, "url", s.endpoint.URL, "err", err)
-		}
-	}))
-	switch {
-	case ctx.Err() != nil:
-	case err != nil:
-		s.w.metrics.dropped.WithLabelValues(s.tenant, "refused").Inc()
-		s.w.log.Error("remote write refused samples", "tenant", s.tenant, "url", s.endpoint.URL, "err", err)
-	default:
-		s.w.metrics.sent.WithLabelValues(s.tenant).Inc()
-		if failing {
-			s.w.log.Info("remote write works again", "tenant", s.tenant, "url", s.endpoint.URL)
-		}
-	}
 }

@@ -199,7 +199,8 @@ func TestFullQueueDropsTheOldest(t *testing.T) {
 	if removed != 7 || files != 3 || bytes > 250 {
 		t.Fatalf("%d removed, %d files with %d bytes left", removed, files, bytes)
 	}
-	name, _, _, err := q.first()
+	oldest, _, _, err := q.first()
+	name := oldest.name
 	if err != nil || !strings.HasPrefix(name, "0000000000000007") {
 		t.Fatal(name, err)
 	}
