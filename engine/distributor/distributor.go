@@ -140,7 +140,7 @@ func (d *Distributor) Push(ctx context.Context, tenantID string, otlp []byte) (O
 	limits := d.deps.Limits(tenantID)
 	if !d.tenants.Admit(tenantID, received) {
 		d.metrics.tenantsRefused.Inc()
-		return Outcome{}, d.retryLater(limits, codes.ResourceExhausted, fmt.Sprintf("too many tenants: this distributor accepts spans of %d (tenants.max_tenants)", d.cfg.MaxTenants))
+		return Outcome{}, d.busy(limits, fmt.Sprintf("too many tenants: this distributor accepts spans of %d (tenants.max_tenants)", d.cfg.MaxTenants))
 	}
 	d.metrics.bytes.WithLabelValues(tenantID).Add(float64(len(otlp)))
 	if err := d.admit(tenantID, limits, otlp); err != nil {
@@ -149,32 +149,52 @@ func (d *Distributor) Push(ctx context.Context, tenantID string, otlp []byte) (O
 	defer d.inflight.release(int64(len(otlp)))
 	b := d.batches.Get().(*trace.Batch)
 	defer d.batches.Put(b)
-	err := b.ResetChecked(otlp)
-	if err == nil {
-		otlp, err = d.truncateAttributes(tenantID, limits.Ingestion.MaxAttributeBytes, b, otlp)
-	}
+	out, err := d.index(tenantID, limits, b, otlp)
 	if err != nil {
 		return Outcome{}, status.Errorf(codes.InvalidArgument, "not an OTLP trace export: %v", err)
 	}
-	out := d.rejectInvalid(tenantID, b)
 	if out.Accepted == 0 {
 		return out, nil
 	}
 	d.metrics.spans.WithLabelValues(tenantID).Add(float64(out.Accepted))
 	began := d.deps.Now()
-	overLimit, err := d.store(ctx, tenantID, limits, b, otlp)
+	overLimit, err := d.store(ctx, tenantID, limits, b, &out)
 	d.metrics.push.Observe(d.deps.Now().Sub(began).Seconds())
-	if err == nil {
-		err = d.rejectOverLimit(tenantID, limits, b, overLimit, &out)
-	}
 	if err != nil {
+		d.metrics.refused.WithLabelValues(tenantID, "store_failed").Inc()
+		d.metrics.discarded.WithLabelValues(tenantID, "internal_error").Add(float64(out.Accepted))
 		return Outcome{Rejected: out.Accepted + out.Rejected, Message: out.Message}, d.statusOf(limits, err)
 	}
-	if d.deps.Stored != nil {
+	err = d.rejectOverLimit(tenantID, limits, b, overLimit, &out)
+	if d.deps.Stored != nil && out.Accepted > 0 {
 		d.deps.Stored(tenantID, b, func(t int) bool { return overLimit[int32(t)] != "" })
+	}
+	if err != nil {
+		d.metrics.refused.WithLabelValues(tenantID, string(peer.LiveTracesExceeded)).Inc()
+		return out, d.statusOf(limits, err)
 	}
 	d.delay(ctx, limits.Ingestion.ArtificialDelay.Std(), received)
 	return out, nil
+}
+
+// index makes b the batch of the valid spans of an export, with attributes within the tenant's limit.
+func (d *Distributor) index(tenantID string, l tenant.Limits, b *trace.Batch, otlp []byte) (Outcome, error) {
+	err := b.ResetChecked(otlp)
+	if current := b.Upgraded(); current != nil {
+		err = b.ResetChecked(current)
+	}
+	if err != nil {
+		return Outcome{}, err
+	}
+	out := d.rejectInvalid(tenantID, b)
+	if out.Rejected > 0 {
+		if err := b.Reset(b.AppendSubset(nil, func(int) bool { return true })); err != nil {
+			return out, err
+		}
+	} else if out.Accepted == 0 {
+		out.Message = "the export contains no spans"
+	}
+	return out, d.truncateAttributes(tenantID, l.Ingestion.MaxAttributeBytes, b)
 }
 
 // admit applies the limits that depend only on the size of an export.
@@ -182,7 +202,7 @@ func (d *Distributor) admit(tenantID string, l tenant.Limits, otlp []byte) error
 	size := len(otlp)
 	if !d.inflight.acquire(int64(size)) {
 		d.metrics.refused.WithLabelValues(tenantID, "inflight").Inc()
-		return d.retryLater(l, codes.ResourceExhausted, fmt.Sprintf("distributor is busy: it processes at most %d bytes of exports at once", d.cfg.MaxInflight))
+		return d.busy(l, fmt.Sprintf("distributor is busy: it processes at most %d bytes of exports at once", d.cfg.MaxInflight))
 	}
 	if err := d.rate.allow(d.deps.Now(), tenantID, l, size, max(1, d.deps.Peers())); err != nil {
 		d.inflight.release(int64(size))
@@ -198,32 +218,33 @@ func (d *Distributor) admit(tenantID string, l tenant.Limits, otlp []byte) error
 
 // truncateAttributes shortens keys and values that exceed the tenant's limit, and
 // indexes the export again if there were any.
-func (d *Distributor) truncateAttributes(tenantID string, limit int, b *trace.Batch, otlp []byte) ([]byte, error) {
+func (d *Distributor) truncateAttributes(tenantID string, limit int, b *trace.Batch) error {
 	if limit <= 0 || b.LargestField() <= limit {
-		return otlp, nil
+		return nil
 	}
-	short, cuts, err := trace.Truncate(make([]byte, 0, len(otlp)), otlp, limit)
+	short, cuts, err := trace.Truncate(make([]byte, 0, len(b.Raw())), b.Raw(), limit)
 	if err != nil || cuts.Total() == 0 {
-		return otlp, err
+		return err
 	}
 	for scope, n := range map[string]int{"resource": cuts.Resource, "scope": cuts.Scope, "span": cuts.Span} {
 		d.metrics.truncated.WithLabelValues(tenantID, scope).Add(float64(n))
 	}
-	return short, b.Reset(short)
+	return b.Reset(short)
 }
 
 // store pushes the traces of a batch to their replicas. It returns the traces that
 // are over a limit of the tenant.
-func (d *Distributor) store(ctx context.Context, tenantID string, l tenant.Limits, b *trace.Batch, otlp []byte) (refusals, error) {
+func (d *Distributor) store(ctx context.Context, tenantID string, l tenant.Limits, b *trace.Batch, out *Outcome) (refusals, error) {
 	if d.path(l) == Kafka {
-		return nil, d.storeInLog(ctx, tenantID, l, b)
+		return nil, d.storeInLog(ctx, tenantID, l, b, out)
 	}
+	otlp := b.Raw()
 	p, err := d.place(tenantID, l, b)
 	if err != nil {
 		return nil, err
 	}
 	to := p.singleReplica()
-	if to == nil || b.Rejected() > 0 || !d.deps.Pusher.Local(to) {
+	if to == nil || !d.deps.Pusher.Local(to) {
 		return d.pushAll(ctx, tenantID, p, b, otlp)
 	}
 	err = d.deps.Pusher.Push(ctx, p.path, to, tenantID, otlp, p.received)

@@ -2,9 +2,11 @@ package distributor
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 
+	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/spanlog"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -15,13 +17,24 @@ type SpanLog interface {
 	Write(ctx context.Context, tenantID string, records []spanlog.Record) error
 }
 
-// maxRecord bounds the value of a record. Tempo uses the same limit.
+// maxRecord bounds the value of a record for a log that names no limit. Tempo uses the same one.
 const maxRecord = 15_983_616
+
+// traceFraming bounds what a record adds to the spans of a trace.
+const traceFraming = 32
+
+// recordLimit returns the size of the largest value that the log accepts now.
+func (d *Distributor) recordLimit() int {
+	if log, ok := d.deps.SpanLog.(interface{ RecordLimit() int }); ok {
+		return log.RecordLimit()
+	}
+	return maxRecord
+}
 
 var encoders = sync.Pool{New: func() any { return new(spanlog.Encoder) }}
 
 // storeInLog writes each trace of a batch to the partition that the partition ring assigns to it.
-func (d *Distributor) storeInLog(ctx context.Context, tenantID string, l tenant.Limits, b *trace.Batch) error {
+func (d *Distributor) storeInLog(ctx context.Context, tenantID string, l tenant.Limits, b *trace.Batch, out *Outcome) error {
 	parts := d.deps.Partitions.Ring()
 	if parts == nil {
 		return fmt.Errorf("partition ring livestore-partitions: %w", errNoRing)
@@ -29,29 +42,60 @@ func (d *Distributor) storeInLog(ctx context.Context, tenantID string, l tenant.
 	if l.Ingestion.TenantShardSize > 0 {
 		parts = parts.ShuffleShard(tenantID, l.Ingestion.TenantShardSize)
 	}
-	var records []spanlog.Record
-	open := map[int32]*spanlog.Encoder{} // records that still have room
-	var otlp []byte
-	for t := range b.Traces() {
-		id := b.TraceID(t)
-		partition, err := parts.ActivePartitionForKey(trace.Token(tenantID, id))
-		if err != nil {
-			return fmt.Errorf("partition ring livestore-partitions: trace %s: %w; see: ringctl partitions", id, err)
+	for {
+		limit := d.recordLimit()
+		records, tooLarge, err := encodeRecords(tenantID, parts, b, limit)
+		if err == nil {
+			err = d.deps.SpanLog.Write(ctx, tenantID, records)
 		}
-		e := open[partition]
+		if errors.Is(err, spanlog.ErrTooLarge) && d.recordLimit() < limit {
+			continue // the log has learned the limit of its topic
+		}
+		if err == nil && tooLarge > 0 {
+			d.discard(out, tenantID, "span_too_large", tooLarge, fmt.Sprintf("SPAN_TOO_LARGE: %d spans: a record in Kafka is limited to %d bytes "+
+				"(ingest.kafka.producer_max_record_size_bytes, max.message.bytes of the topic)", tooLarge, limit))
+		}
+		return err
+	}
+}
+
+// encodeRecords returns the traces of a batch as records of at most limit bytes, and the number of spans that fit none.
+func encodeRecords(tenantID string, parts *partition.Ring, b *trace.Batch, limit int) (records []spanlog.Record, tooLarge int, err error) {
+	open := map[int32]*spanlog.Encoder{} // records that still have room
+	add := func(to int32, id trace.ID, otlp []byte) {
+		e := open[to]
 		if e == nil {
 			e = encoders.Get().(*spanlog.Encoder)
-			open[partition] = e
+			open[to] = e
 		}
-		otlp = b.AppendTrace(otlp[:0], t)
-		if e.Len() > 0 && e.Len()+len(otlp)+64 > maxRecord {
-			records = append(records, spanlog.Record{Partition: partition, Value: e.Take()})
+		if e.Len()+len(otlp)+traceFraming > limit {
+			records = append(records, spanlog.Record{Partition: to, Value: e.Take()})
 		}
 		e.Add(id, otlp)
 	}
-	for partition, e := range open {
-		records = append(records, spanlog.Record{Partition: partition, Value: e.Take()})
+	var otlp []byte
+	for t := range b.Traces() {
+		id := b.TraceID(t)
+		to, err := parts.ActivePartitionForKey(trace.Token(tenantID, id))
+		if err != nil {
+			return nil, 0, fmt.Errorf("partition ring livestore-partitions: trace %s: %w; see: ringctl partitions", id, err)
+		}
+		if otlp = b.AppendTrace(otlp[:0], t); len(otlp)+traceFraming <= limit {
+			add(to, id, otlp)
+			continue
+		}
+		split, left, err := trace.Split(otlp, limit-traceFraming)
+		if err != nil {
+			return nil, 0, err
+		}
+		tooLarge += left
+		for _, part := range split {
+			add(to, id, part)
+		}
+	}
+	for to, e := range open {
+		records = append(records, spanlog.Record{Partition: to, Value: e.Take()})
 		encoders.Put(e)
 	}
-	return d.deps.SpanLog.Write(ctx, tenantID, records)
+	return records, tooLarge, nil
 }

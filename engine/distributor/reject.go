@@ -24,7 +24,7 @@ func (d *Distributor) rejectInvalid(tenantID string, b *trace.Batch) Outcome {
 		}
 		out.Message += " " + s.String()
 	}
-	for _, r := range []trace.Reason{trace.BadTraceID, trace.BadSpanID, trace.BadParentID, trace.TooManyAttributes} {
+	for _, r := range []trace.Reason{trace.BadTraceID, trace.BadSpanID, trace.BadParentID, trace.TooManyAttributes, trace.TooDeep} {
 		if n := b.RejectedFor(r); n > 0 {
 			d.metrics.discarded.WithLabelValues(tenantID, r.String()).Add(float64(n))
 		}
@@ -51,8 +51,8 @@ func (r refusals) with(t int32, why peer.Reason) refusals {
 }
 
 // rejectOverLimit moves the spans of traces over a limit from accepted to rejected.
-// OTLP senders do not repeat rejected spans; when nothing was accepted because of
-// the limit of live traces, an error makes them repeat the export.
+// OTLP senders do not repeat rejected spans; at the limit of live traces, an error
+// makes them repeat the export, unless it alone has more traces than the limit.
 func (d *Distributor) rejectOverLimit(tenantID string, l tenant.Limits, b *trace.Batch, over refusals, out *Outcome) error {
 	byReason := map[peer.Reason]rejected{}
 	for t, why := range over {
@@ -66,18 +66,28 @@ func (d *Distributor) rejectOverLimit(tenantID string, l tenant.Limits, b *trace
 	}
 	for _, why := range slices.Sorted(maps.Keys(byReason)) {
 		r := byReason[why]
-		d.metrics.discarded.WithLabelValues(tenantID, string(why)).Add(float64(r.spans))
-		out.Accepted -= r.spans
-		out.Rejected += r.spans
-		if out.Message != "" {
-			out.Message += "; "
-		}
-		out.Message += r.message(why, tenantID, l)
+		d.discard(out, tenantID, string(why), r.spans, r.message(why, tenantID, l))
 	}
-	if _, live := byReason[peer.LiveTracesExceeded]; live && out.Accepted == 0 {
+	if _, live := byReason[peer.LiveTracesExceeded]; live && (out.Accepted == 0 || fitsLiveTraces(l, b.Traces())) {
 		return &liveTracesError{out.Message}
 	}
 	return nil
+}
+
+func fitsLiveTraces(l tenant.Limits, traces int) bool {
+	fits := func(limit int) bool { return limit <= 0 || traces <= limit }
+	return fits(l.Ingestion.MaxTracesPerUser) && fits(l.Ingestion.MaxGlobalTracesPerUser)
+}
+
+// discard moves spans from accepted to rejected.
+func (d *Distributor) discard(out *Outcome, tenantID, reason string, spans int, message string) {
+	d.metrics.discarded.WithLabelValues(tenantID, reason).Add(float64(spans))
+	out.Accepted -= spans
+	out.Rejected += spans
+	if out.Message != "" {
+		out.Message += "; "
+	}
+	out.Message += message
 }
 
 // rejected counts the traces of an export that exceed one limit.

@@ -106,7 +106,7 @@ func TestRefusedTracesAreRejected(t *testing.T) {
 				partly++
 			}
 		case status.Code(err) == codes.ResourceExhausted:
-			if withQuorum > 0 || retryDelay(err) == 0 || !strings.Contains(err.Error(), "LIVE_TRACES_EXCEEDED") {
+			if refusedSomewhere == 0 || retryDelay(err) == 0 || !strings.Contains(err.Error(), "LIVE_TRACES_EXCEEDED") {
 				t.Errorf("seed %d: %d traces have a quorum, and the answer is %v", seed, withQuorum, err)
 			}
 			wholly++
@@ -129,7 +129,7 @@ func TestDiscardedSpansAreCountedAndExplained(t *testing.T) {
 		"ingester-0": {ids[1]: peer.LiveTracesExceeded, ids[2]: peer.LiveTracesExceeded, ids[4]: peer.TraceTooLarge}}}
 	d := newDistributor(t, r, &s.replicaStub, func(_ *Config, deps *Deps) { deps.Pusher = s })
 	out, err := d.Push(t.Context(), "team-a", otlp)
-	if err != nil || out.Accepted != 9 || out.Rejected != 9 {
+	if retryDelay(err) == 0 || out.Accepted != 9 || out.Rejected != 9 {
 		t.Fatalf("%+v, %v", out, err)
 	}
 	first := slices.MinFunc(ids[1:3], func(a, b trace.ID) int { return slices.Compare(a[:], b[:]) })
@@ -158,7 +158,11 @@ func TestRetryInfoCanBeOff(t *testing.T) {
 		_, err := d.Push(t.Context(), "t", otlp)
 		_, err2 := d.Push(t.Context(), "t", make([]byte, 1950))
 		for what, err := range map[string]error{"full replica": err, "rate": err2} {
-			if status.Code(err) != codes.ResourceExhausted || (retryDelay(err) > 0) != enabled {
+			want := codes.ResourceExhausted
+			if !enabled && what == "full replica" {
+				want = codes.Unavailable // which senders retry without a hint
+			}
+			if status.Code(err) != want || (retryDelay(err) > 0) != enabled {
 				t.Errorf("%s, enabled %v: %v, retry in %s", what, enabled, err, retryDelay(err))
 			}
 		}

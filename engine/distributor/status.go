@@ -17,11 +17,11 @@ import (
 func (d *Distributor) statusOf(l tenant.Limits, err error) error {
 	var quorum *QuorumError
 	var live *liveTracesError
-	if errors.As(err, &live) || errors.As(err, &quorum) && quorum.allFull() || errors.Is(err, spanlog.ErrBusy) {
+	if errors.As(err, &live) {
 		return d.retryLater(l, codes.ResourceExhausted, err.Error())
 	}
-	if errors.Is(err, spanlog.ErrTooLarge) {
-		return status.Error(codes.InvalidArgument, err.Error())
+	if errors.As(err, &quorum) && quorum.allFull() || errors.Is(err, spanlog.ErrBusy) {
+		return d.busy(l, err.Error())
 	}
 	if errors.Is(err, context.Canceled) {
 		return status.FromContextError(err).Err()
@@ -39,4 +39,12 @@ func (d *Distributor) retryLater(l tenant.Limits, c codes.Code, msg string) erro
 		}
 	}
 	return st.Err()
+}
+
+// busy returns a status that senders retry, for a lack of room that is not a limit of the tenant.
+func (d *Distributor) busy(l tenant.Limits, msg string) error {
+	if !l.Ingestion.RetryInfoEnabled { // ResourceExhausted without the hint means "drop"
+		return status.Error(codes.Unavailable, msg)
+	}
+	return d.retryLater(l, codes.ResourceExhausted, msg)
 }

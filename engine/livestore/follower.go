@@ -126,6 +126,9 @@ func (f *Follower) follow(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return nil
 		}
+		if errors.Is(err, spanlog.ErrNewTopic) {
+			return errors.Join(err, f.forgetOffsets(ctx))
+		}
 		if err != nil { // the reader reconnects
 			f.log.Warn("cannot read the span log", "partition", f.cfg.Partition, "err", err)
 			_ = clock.Sleep(ctx, time.Second)
@@ -135,6 +138,17 @@ func (f *Follower) follow(ctx context.Context) error {
 			return nil // only when ctx ends
 		}
 	}
+}
+
+// forgetOffsets prepares for a topic whose offsets start again. No builder will finish the sections of the old one.
+func (f *Follower) forgetOffsets(ctx context.Context) error {
+	f.advance(0)
+	err := f.store.CutAll(ctx)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.section, f.built = spanlog.Section{}, 0
+	clear(f.starts)
+	return err
 }
 
 var errNewPartition = errors.New("the partition is not available yet")

@@ -1,12 +1,13 @@
 package spanlog
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"strconv"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -22,31 +23,40 @@ type Client struct {
 	kafka   *kgo.Client
 	admin   *kadm.Client
 	log     *slog.Logger
+
+	producer  atomic.Pointer[producer]
+	retiring  sync.WaitGroup // producers that finish their records
+	recreated atomic.Int64   // how often the topic was replaced by a new one
+
+	mu        sync.Mutex   // held while the producer is replaced
+	topicID   kadm.TopicID // zero until the topic was seen
+	described int          // max.message.bytes of the topic as last read; 0: unknown
+	warned    sync.Once    // about a topic without replication
 }
 
 // Open connects to Kafka when it is needed first. Call Close at the end.
 func Open(cfg Config, log *slog.Logger) (*Client, error) {
-	codec, err := cfg.codec()
-	if err != nil {
-		return nil, err
-	}
 	options, err := cfg.ClientOptions()
 	if err != nil {
 		return nil, err
 	}
-	kafka, err := kgo.NewClient(append(options[:len(options):len(options)],
-		kgo.DefaultProduceTopic(cfg.Topic), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(codec),
-		kgo.ProducerBatchMaxBytes(int32(cfg.MaxRecordBytes)), kgo.MaxBufferedBytes(cfg.MaxBufferedBytes), kgo.ProducerLinger(2*time.Millisecond),
-		kgo.RecordDeliveryTimeout(cfg.WriteTimeout))...)
+	kafka, err := kgo.NewClient(options...)
 	if err != nil {
 		return nil, fmt.Errorf("kafka: %w", err)
 	}
-	return &Client{cfg: cfg, options: options, kafka: kafka, admin: kadm.NewClient(kafka), log: log}, nil
+	c := &Client{cfg: cfg, options: options, kafka: kafka, admin: kadm.NewClient(kafka), log: log}
+	if err := c.replaceProducer(cfg.MaxRecordBytes); err != nil {
+		kafka.Close()
+		return nil, err
+	}
+	return c, nil
 }
 
 // Close ends all connections.
 func (c *Client) Close() error {
 	c.kafka.Close()
+	c.producer.Load().kafka.Close()
+	c.retiring.Wait()
 	return nil
 }
 
@@ -54,7 +64,11 @@ func (c *Client) Close() error {
 // acknowledged.
 const replicas = 3
 
-// Prepare creates the topic if it does not exist. It changes nothing else on the brokers.
+// ErrNoTopic reports that the topic does not exist and was not created.
+var ErrNoTopic = errors.New("the topic is missing")
+
+// Prepare creates the topic if it does not exist, and adopts its limit of size. It changes nothing else on the
+// brokers. Calling it again notices a topic that was changed or lost.
 func (c *Client) Prepare(ctx context.Context) error {
 	cluster, err := c.admin.Metadata(ctx, c.cfg.Topic)
 	if err != nil {
@@ -63,20 +77,22 @@ func (c *Client) Prepare(ctx context.Context) error {
 	topic := cluster.Topics[c.cfg.Topic]
 	if topic.Err == nil && len(topic.Partitions) > 0 {
 		if copies := topic.Partitions.NumReplicas(); copies < 2 && len(cluster.Brokers) > 1 {
-			c.log.Warn("each partition of the Kafka topic is on one broker only: losing that broker loses acknowledged spans", "topic", c.cfg.Topic)
+			c.warned.Do(func() {
+				c.log.Warn("each partition of the Kafka topic is on one broker only: losing that broker loses acknowledged spans", "topic", c.cfg.Topic)
+			})
 		}
-		return c.awaitCoordinator(ctx)
+		return errors.Join(c.adopt(ctx, topic.ID), c.awaitCoordinator(ctx))
 	}
 	if !c.cfg.CreateTopic {
-		return fmt.Errorf("kafka: topic %s: %w; create it or set ingest.kafka.auto_create_topic_enabled", c.cfg.Topic, topic.Err)
+		return fmt.Errorf("kafka: topic %s: %w: %w; create it or set ingest.kafka.auto_create_topic_enabled", c.cfg.Topic, ErrNoTopic, topic.Err)
 	}
 	copies := min(replicas, len(cluster.Brokers))
 	settings := map[string]*string{"max.message.bytes": kadm.StringPtr(strconv.Itoa(c.cfg.MaxRecordBytes + 1<<16)), "min.insync.replicas": kadm.StringPtr(strconv.Itoa(max(1, copies-1)))}
-	_, err = c.admin.CreateTopic(ctx, c.cfg.Partitions, int16(copies), settings, c.cfg.Topic)
+	created, err := c.admin.CreateTopic(ctx, c.cfg.Partitions, int16(copies), settings, c.cfg.Topic)
 	if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
-		return fmt.Errorf("kafka: create topic %s: %w", c.cfg.Topic, err)
+		return fmt.Errorf("kafka: %w: create topic %s: %w", ErrNoTopic, c.cfg.Topic, err)
 	}
-	return c.awaitCoordinator(ctx)
+	return errors.Join(c.adopt(ctx, created.ID), c.awaitCoordinator(ctx))
 }
 
 // awaitCoordinator waits until offsets can be read. A new Kafka cluster creates its topic for them at the first attempt.
@@ -105,48 +121,6 @@ func (c *Client) Grow(ctx context.Context, partition int32) error {
 	}
 	if err != nil && !errors.Is(err, kerr.InvalidPartitions) { // another process was faster
 		return fmt.Errorf("kafka: add partition %d to topic %s: %w", partition, c.cfg.Topic, err)
-	}
-	return nil
-}
-
-// Record is one write to a partition.
-type Record struct {
-	Partition int32
-	Value     []byte
-}
-
-// ErrBusy reports that too many spans wait for Kafka.
-var ErrBusy = errors.New("kafka: too many spans wait to be written")
-
-// ErrTooLarge reports a trace that is larger than the largest record that Kafka accepts.
-var ErrTooLarge = errors.New("kafka: a trace of the export is too large")
-
-// Write returns when Kafka has replicated all records. After an error some of them may be written, or still be written later.
-func (c *Client) Write(ctx context.Context, tenantID string, records []Record) error {
-	ctx, cancel := context.WithTimeout(ctx, c.cfg.WriteTimeout)
-	defer cancel()
-	done := make(chan error, len(records)) // the client cannot always take a record back when ctx ends
-	for _, r := range records {
-		c.kafka.TryProduce(context.WithoutCancel(ctx), &kgo.Record{Key: []byte(tenantID), Value: r.Value, Partition: r.Partition},
-			func(_ *kgo.Record, err error) { done <- err })
-	}
-	var failed error
-	for range records {
-		select {
-		case err := <-done:
-			switch {
-			case errors.Is(err, kgo.ErrMaxBuffered):
-				err = ErrBusy
-			case errors.Is(err, kerr.MessageTooLarge):
-				err = ErrTooLarge
-			}
-			failed = cmp.Or(failed, err)
-		case <-ctx.Done():
-			return fmt.Errorf("kafka: write to topic %s: no acknowledgement: %w", c.cfg.Topic, context.Cause(ctx))
-		}
-	}
-	if failed != nil {
-		return fmt.Errorf("kafka: write to topic %s: %w", c.cfg.Topic, failed)
 	}
 	return nil
 }

@@ -1,7 +1,6 @@
 package spanlog
 
 import (
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -12,12 +11,9 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/sasl"
-	"github.com/twmb/franz-go/pkg/sasl/oauth"
-	"github.com/twmb/franz-go/pkg/sasl/plain"
-	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"github.com/ringctl/ringctl/engine/secret"
+	"github.com/ringctl/ringctl/engine/security"
 )
 
 // Secret is a string that prints as stars.
@@ -33,16 +29,35 @@ type Config struct {
 	WriteTimeout time.Duration `yaml:"write_timeout"`
 	Compression  string        `yaml:"compression"` // none, gzip, snappy, lz4, zstd
 
-	SASLMechanism string        `yaml:"sasl_mechanism"` // PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER
+	SASLMechanism string        `yaml:"sasl_mechanism"` // PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, AWS_MSK_IAM, AWS_MSK_IAM_OAUTHBEARER
 	SASLUsername  string        `yaml:"sasl_username"`
 	SASLPassword  secret.Secret `yaml:"sasl_password"`
 	SASLTokenFile string        `yaml:"sasl_oauthbearer_token_file"` // read again for each connection
 
-	TLSEnabled    bool   `yaml:"tls_enabled"`
-	TLSCAPath     string `yaml:"tls_ca_path"`
-	TLSCertPath   string `yaml:"tls_cert_path"`
-	TLSKeyPath    string `yaml:"tls_key_path"`
-	TLSServerName string `yaml:"tls_server_name"`
+	OAuthToken         Secret             `yaml:"sasl_oauthbearer_token"`                // a token that never changes
+	OAuthZid           string             `yaml:"sasl_oauthbearer_zid"`                  // authorization ID
+	OAuthExtensions    *map[string]string `yaml:"sasl_oauthbearer_extensions,omitempty"` // sent with the token
+	OAuthFile          string             `yaml:"sasl_oauthbearer_file_path"`            // JSON with token, zid and extensions; read for each login
+	OAuthSocket        string             `yaml:"sasl_oauthbearer_http_socket_path"`     // Unix socket that responds to GET / with such JSON
+	OAuthSocketTimeout time.Duration      `yaml:"sasl_oauthbearer_http_socket_timeout"`  // of that request; 0: 10s
+
+	MSKAccessKey     Secret        `yaml:"sasl_msk_iam_access_key"`          // without it, a file or a socket, the AWS SDK finds credentials
+	MSKSecretKey     Secret        `yaml:"sasl_msk_iam_secret_key"`          // belongs to the access key
+	MSKSessionToken  Secret        `yaml:"sasl_msk_iam_session_token"`       // of temporary credentials
+	MSKUserAgent     string        `yaml:"sasl_msk_iam_user_agent"`          // for aws:UserAgent in policies
+	MSKRegion        string        `yaml:"sasl_msk_iam_region"`              // for the AWS SDK and AWS_MSK_IAM_OAUTHBEARER; empty: from the environment
+	MSKFile          string        `yaml:"sasl_msk_iam_file_path"`           // JSON with AccessKey, SecretKey and SessionToken; read for each login
+	MSKSocket        string        `yaml:"sasl_msk_iam_http_socket_path"`    // Unix socket that responds to GET / with such JSON
+	MSKSocketTimeout time.Duration `yaml:"sasl_msk_iam_http_socket_timeout"` // of that request; 0: 10s
+
+	TLSEnabled      bool   `yaml:"tls_enabled"`
+	TLSCAPath       string `yaml:"tls_ca_path"`
+	TLSCertPath     string `yaml:"tls_cert_path"`
+	TLSKeyPath      string `yaml:"tls_key_path"`
+	TLSServerName   string `yaml:"tls_server_name"`
+	TLSSkipVerify   bool   `yaml:"tls_insecure_skip_verify"` // accept any certificate of a broker
+	TLSMinVersion   string `yaml:"tls_min_version"`          // VersionTLS12 (default) or VersionTLS13
+	TLSCipherSuites string `yaml:"tls_cipher_suites"`        // comma-separated names; empty: those of Go
 
 	// ConsumerGroup is the group of the metrics-generators. Empty: metrics-generator. Other readers need none.
 	ConsumerGroup string `yaml:"consumer_group"`
@@ -127,35 +142,15 @@ func (c *Config) codec() (kgo.CompressionCodec, error) {
 	return codec, nil
 }
 
-func (c *Config) auth() (sasl.Mechanism, error) {
-	user, password := c.SASLUsername, string(c.SASLPassword)
-	switch strings.ToUpper(c.SASLMechanism) {
-	case "":
-		if user == "" {
-			return nil, nil
-		}
-		return plain.Auth{User: user, Pass: password}.AsMechanism(), nil
-	case "PLAIN":
-		return plain.Auth{User: user, Pass: password}.AsMechanism(), nil
-	case "SCRAM-SHA-256":
-		return scram.Auth{User: user, Pass: password}.AsSha256Mechanism(), nil
-	case "SCRAM-SHA-512":
-		return scram.Auth{User: user, Pass: password}.AsSha512Mechanism(), nil
-	case "OAUTHBEARER":
-		return oauth.Oauth(func(context.Context) (oauth.Auth, error) {
-			token, err := os.ReadFile(c.SASLTokenFile)
-			return oauth.Auth{Token: strings.TrimSpace(string(token))}, err
-		}), nil
-	}
-	return nil, fmt.Errorf("ingest.kafka.sasl_mechanism: %q is not one of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER", c.SASLMechanism)
-}
-
 // tls returns nil when TLS is off.
 func (c *Config) tls() (*tls.Config, error) {
 	if !c.TLSEnabled {
 		return nil, nil
 	}
-	out := &tls.Config{ServerName: c.TLSServerName, MinVersion: tls.VersionTLS12}
+	out, err := security.Config{ServerName: c.TLSServerName, MinVersion: c.TLSMinVersion, CipherSuites: c.TLSCipherSuites, SkipVerify: c.TLSSkipVerify}.Rules()
+	if err != nil {
+		return nil, fmt.Errorf("ingest.kafka: %w", err)
+	}
 	if c.TLSCAPath != "" {
 		pem, err := os.ReadFile(c.TLSCAPath)
 		if err != nil {

@@ -38,15 +38,16 @@ type GroupConfig struct {
 // Group reads the partitions that Kafka assigns to a member of a consumer group. Poll is not safe for concurrent use, the
 // other methods are.
 type Group struct {
-	client *Client
-	cfg    GroupConfig
-	kafka  *kgo.Client
-	active atomic.Bool // as last told to the group
+	client    *Client
+	cfg       GroupConfig
+	kafka     *kgo.Client
+	active    atomic.Bool // as last told to the group
+	recreated int64       // of the client at the last Poll
 }
 
 // Join returns a member of a consumer group. Close it at the end.
 func (c *Client) Join(cfg GroupConfig) (*Group, error) {
-	g := &Group{client: c, cfg: cfg}
+	g := &Group{client: c, cfg: cfg, recreated: c.recreated.Load()}
 	g.active.Store(true)
 	kafka, err := kgo.NewClient(append(c.options[:len(c.options):len(c.options)],
 		kgo.ConsumerGroup(cfg.Group), kgo.ConsumeTopics(c.cfg.Topic), kgo.InstanceID(cfg.Member), kgo.SessionTimeout(memberTimeout), kgo.Balancers(balancer{kgo.CooperativeStickyBalancer(), g}),
@@ -147,6 +148,11 @@ func (g *Group) lost(_ context.Context, _ *kgo.Client, topics map[string][]int32
 // second. Partitions are not assigned anew before the next call.
 func (g *Group) Poll(ctx context.Context) ([]Entry, error) {
 	g.kafka.AllowRebalance()
+	if n := g.client.recreated.Load(); n != g.recreated {
+		g.recreated = n
+		g.kafka.PurgeTopicsFromClient(g.client.cfg.Topic)
+		g.kafka.AddConsumeTopics(g.client.cfg.Topic)
+	}
 	if active := g.cfg.Active == nil || g.cfg.Active(); active != g.active.Load() {
 		g.kafka.ForceRebalance()
 	}

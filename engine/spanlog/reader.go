@@ -3,6 +3,7 @@ package spanlog
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -30,6 +31,7 @@ type Reader struct {
 	section   Section
 	closed    bool // the section has ended
 	pending   []*kgo.Record
+	recreated int64 // of the client when the reader began
 }
 
 // Read returns a reader that starts at the first record of a section. Close it at the end.
@@ -40,7 +42,7 @@ func (c *Client) Read(partition int32, from int64) (*Reader, error) {
 	if err != nil {
 		return nil, fmt.Errorf("kafka: read partition %d: %w", partition, err)
 	}
-	return &Reader{client: c, kafka: kafka, partition: partition, next: from}, nil
+	return &Reader{client: c, kafka: kafka, partition: partition, next: from, recreated: c.recreated.Load()}, nil
 }
 
 // Close ends the connections of the reader.
@@ -52,15 +54,24 @@ func (r *Reader) Position() int64 { return r.next }
 // Buffered reports whether Next returns without waiting.
 func (r *Reader) Buffered() bool { return len(r.pending) > 0 }
 
+// ErrNewTopic reports that the topic was created again, so that the offsets of a reader have no meaning.
+var ErrNewTopic = errors.New("kafka: the topic was created again")
+
 // Next returns the next record. It waits until there is one or ctx ends.
 func (r *Reader) Next(ctx context.Context) (Entry, error) {
 	for len(r.pending) == 0 {
-		fetches := r.kafka.PollFetches(ctx)
+		poll, cancel := context.WithTimeout(ctx, time.Second)
+		fetches := r.kafka.PollFetches(poll)
+		idle := poll.Err() != nil
+		cancel()
+		if r.recreated != r.client.recreated.Load() {
+			return Entry{}, ErrNewTopic
+		}
 		if err := ctx.Err(); err != nil {
 			return Entry{}, err
 		}
 		r.pending = fetches.Records()
-		if err := fetches.Err(); err != nil && len(r.pending) == 0 {
+		if err := fetches.Err(); err != nil && len(r.pending) == 0 && !idle {
 			return Entry{}, fmt.Errorf("kafka: read partition %d at offset %d: %w", r.partition, r.next, err)
 		}
 	}

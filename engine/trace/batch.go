@@ -15,6 +15,7 @@ const (
 	BadSpanID
 	BadParentID
 	TooManyAttributes
+	TooDeep
 	reasons
 )
 
@@ -29,6 +30,8 @@ func (r Reason) String() string {
 		return "invalid_parent_span_id"
 	case TooManyAttributes:
 		return "too_many_attributes"
+	case TooDeep:
+		return "attribute_too_deep"
 	}
 	return "unknown_error"
 }
@@ -44,6 +47,8 @@ func (r Reason) Explain() string {
 		return ErrParentID.Error()
 	case TooManyAttributes:
 		return fmt.Sprintf("a span may have at most %d attributes", MaxAttributes)
+	case TooDeep:
+		return fmt.Sprintf("attribute values may be nested %d levels deep", MaxDepth)
 	}
 	return "unknown reason"
 }
@@ -78,10 +83,11 @@ type Batch struct {
 	rejected [reasons]int
 	bad      []BadSpan
 
-	seed  maphash.Seed
-	table []uint32 // open addressing over traces, index+1; length a power of two
-	path  [3]int   // resource, scope and span being read, for errors
-	deep  bool     // check contents too
+	seed   maphash.Seed
+	table  []uint32 // open addressing over traces, index+1; length a power of two
+	path   [3]int   // resource, scope and span being read, for errors
+	deep   bool     // check contents too
+	former bool     // see Upgraded
 
 	largest int // the largest field of a span, resource or scope message
 }
@@ -116,7 +122,7 @@ type traceRef struct {
 func (b *Batch) Reset(raw []byte) error { return b.reset(raw, false) }
 
 // ResetChecked is Reset with a check of all nested messages, which takes about
-// twice as long. After it returns nil, decoding any part succeeds.
+// twice as long. After it returns nil, decoding any part but rejected spans succeeds.
 func (b *Batch) ResetChecked(raw []byte) error { return b.reset(raw, true) }
 
 func (b *Batch) reset(raw []byte, deep bool) error {
@@ -142,7 +148,7 @@ func (b *Batch) clear() {
 	b.resources, b.scopes, b.spans = b.resources[:0], b.scopes[:0], b.spans[:0]
 	b.traces, b.bad = b.traces[:0], b.bad[:0]
 	b.rejected = [reasons]int{}
-	b.largest = 0
+	b.largest, b.former = 0, false
 	if b.table == nil {
 		b.seed = maphash.MakeSeed()
 		b.table = make([]uint32, firstTable)
@@ -186,6 +192,7 @@ func (b *Batch) readResource(from, to int) *MalformedError {
 			if bad := b.inspect(&f, 1, msgResource, "resource"); bad != nil {
 				return b.within(bad, 1)
 			}
+			b.former = b.former || f.tag == tagLibrarySpans
 			g.fixed += uint32(f.end - f.start)
 			continue
 		}
@@ -210,7 +217,7 @@ func (b *Batch) readScope(from, to int) *MalformedError {
 			begin, end := payload(raw, i+1)
 			if end >= 0 {
 				b.path[2]++
-				if bad := b.readSpan(i, begin, end); bad != nil {
+				if bad := b.readSpan(i, begin, end); bad != nil && !b.rejectOverLimit(begin, bad) {
 					return bad
 				}
 				i = end
@@ -352,6 +359,19 @@ func (b *Batch) reject(offset int, r Reason) {
 	if len(b.bad) < maxBadDetails {
 		b.bad = append(b.bad, BadSpan{b.path[0], b.path[1], b.path[2], offset, r})
 	}
+}
+
+// rejectOverLimit rejects a span whose error is a limit of this package, and reports whether it did.
+func (b *Batch) rejectOverLimit(offset int, bad *MalformedError) bool {
+	switch bad.Problem {
+	case problemCount:
+		b.reject(offset, TooManyAttributes)
+	case problemDepth:
+		b.reject(offset, TooDeep)
+	default:
+		return false
+	}
+	return true
 }
 
 // traceIndex returns the index of the trace, adding it when it is new.

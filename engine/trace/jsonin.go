@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"bytes"
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/hex"
@@ -40,18 +41,23 @@ func (e *JSONError) within(name string) *JSONError {
 const maxJSONDepth = 4*MaxDepth + 32
 
 // FromJSON converts an ExportTraceServiceRequest in OTLP/JSON to protobuf and appends
-// it to dst. It accepts all spellings that protobuf's JSON mapping allows and skips
-// unknown keys. The error is a [*JSONError]. It does not check the length of ids, see
-// [Batch].
+// it to dst. It accepts all spellings that protobuf's JSON mapping allows, and traces
+// as Grafana and Tempo return them. It skips unknown keys. The error is a [*JSONError].
+// It does not check the length of ids, see [Batch].
 func FromJSON(dst, src []byte) ([]byte, error) {
-	if len(src) > MaxBatchBytes {
-		return dst, &JSONError{Problem: fmt.Sprintf("%d bytes, the limit is %d", len(src), MaxBatchBytes)}
-	}
 	r := jsonReader{src: src, out: dst}
+	return r.export()
+}
+
+func (r *jsonReader) export() ([]byte, error) {
+	dst := r.out
+	if len(r.src) > MaxBatchBytes {
+		return dst, &JSONError{Problem: fmt.Sprintf("%d bytes, the limit is %d", len(r.src), MaxBatchBytes)}
+	}
 	if bad := r.message(msgTracesData, 0, 0); bad != nil {
 		return dst, bad
 	}
-	if r.space(); r.pos < len(src) {
+	if r.space(); r.pos < len(r.src) {
 		return dst, r.problem("data after the end of the object")
 	}
 	return r.out, nil
@@ -62,6 +68,8 @@ type jsonReader struct {
 	pos  int
 	out  []byte
 	text []byte // the last string, unescaped
+
+	skipped *Skipped // nil: an invalid span is an error
 }
 
 func (r *jsonReader) problem(format string, args ...any) *JSONError {
@@ -117,7 +125,7 @@ func (r *jsonReader) message(m msgID, depth, values int) *JSONError {
 	return r.object(depth, func(key []byte) *JSONError {
 		k := jsonIndex(m, key)
 		if k < 0 {
-			return r.skip(depth + 1)
+			return r.otherKey(m, key, depth+1)
 		}
 		info := &schema[m][k]
 		bit := uint32(1) << k
@@ -223,6 +231,9 @@ func (r *jsonReader) field(info *fieldInfo, depth, values int) *JSONError {
 			r.out = appendBytes(r.out, info.num, nil)
 			return nil
 		}
+		if info.sub == msgSpan && r.skipped != nil {
+			return r.spanOrSkip(info, depth+1)
+		}
 		return r.one(info, depth+1, values)
 	})
 }
@@ -277,6 +288,11 @@ func (r *jsonReader) scalar(t fieldType) (v uint64, b []byte, bad *JSONError) {
 		b, bad = r.stringValue()
 		if bad != nil {
 			return 0, nil, bad
+		}
+		if bytes.HasSuffix(b, []byte("=")) { // as Tempo returns ids; both sizes need padding
+			if id, err := base64.StdEncoding.AppendDecode(nil, b); err == nil {
+				return 0, id, nil
+			}
 		}
 		n, err := hex.Decode(b, b)
 		if err != nil {

@@ -580,6 +580,9 @@ func TestDepthLimitIsTheSameEverywhere(t *testing.T) {
 
 		var batch Batch
 		checked := batch.ResetChecked(raw)
+		if batch.RejectedFor(TooDeep) > 0 {
+			checked = errors.New(TooDeep.Explain())
+		}
 		decoded := DecodeSpan(AppendSpan(nil, &s), &Span{})
 		text, written := AppendJSON(nil, raw, JSONOptions{})
 		_, _, truncated := Truncate(nil, raw, 1)

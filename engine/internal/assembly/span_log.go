@@ -36,31 +36,9 @@ func (e *Engine) openSpanLog() (err error) {
 		return err
 	}
 	e.closers = append(e.closers, e.spans.Close)
-	prepared := make(chan struct{})
-	e.readyForKafka("span log", func() error {
-		select {
-		case <-prepared:
-			return nil
-		default:
-			return fmt.Errorf("waiting for Kafka at %s", e.cfg.Ingest.Kafka.Address)
-		}
-	})
-	e.services = append(e.services, service{"span log", func(ctx context.Context) error {
-		for pause := time.Second; ; pause = min(2*pause, time.Minute) {
-			err := e.spans.Prepare(ctx)
-			if err == nil {
-				close(prepared)
-				<-ctx.Done()
-				return nil
-			}
-			e.log.Warn("cannot prepare the span log, will be repeated", "err", err, "in", pause)
-			select {
-			case <-ctx.Done():
-				return nil
-			case <-time.After(pause):
-			}
-		}
-	}})
+	w := &topicWatcher{spans: e.spans, log: e.log, problem: fmt.Errorf("waiting for Kafka at %s", e.cfg.Ingest.Kafka.Address)}
+	e.readyForKafka("span log", w.ready)
+	e.services = append(e.services, service{"span log", w.run})
 	return nil
 }
 
