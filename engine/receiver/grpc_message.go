@@ -1,8 +1,6 @@
 package receiver
 
 import (
-	"bufio"
-	"compress/gzip"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -38,6 +36,9 @@ func (m *messageReader) Read(p []byte) (int, error) {
 		return 0, io.EOF
 	}
 	data, err := m.stream.Read(min(len(p), m.rest, maxRead))
+	if errors.Is(err, io.EOF) {
+		err = io.ErrUnexpectedEOF
+	}
 	if err != nil {
 		return 0, err
 	}
@@ -48,30 +49,23 @@ func (m *messageReader) Read(p []byte) (int, error) {
 }
 
 // readMessage reads the next message of the call into the memory of g. The error is a gRPC status.
-func readMessage(ctx context.Context, g *grant, limit int) ([]byte, error) {
+func (r *Receiver) readMessage(ctx context.Context, g *grant, limit int) ([]byte, error) {
 	stream, ok := grpc.ServerTransportStreamFromContext(ctx).(messageStream)
 	if !ok {
 		return nil, status.Error(codes.Internal, "gRPC does not provide the stream of this call")
 	}
 	var header [5]byte // compressed, length
 	if err := stream.ReadMessageHeader(header[:]); err != nil {
-		return nil, status.Errorf(codes.Internal, "read message: %v", err)
+		return nil, status.Errorf(codes.Unavailable, "read message: %v", err)
 	}
 	size := int(binary.BigEndian.Uint32(header[1:]))
-	var r io.Reader = &messageReader{stream, size}
+	body, encoding := &arrival{Reader: &messageReader{stream, size}}, ""
 	if header[0] != 0 {
-		if encoding := stream.RecvCompress(); encoding != "gzip" {
-			return nil, status.Errorf(codes.Unimplemented, "encoding %q is not supported; send gzip or none", encoding)
-		}
-		z, err := gzip.NewReader(bufio.NewReaderSize(r, streamWindow/4))
-		if err != nil {
-			return nil, status.Errorf(codes.InvalidArgument, "message is not gzip: %v", err)
-		}
-		r, size = z, 0
+		encoding = stream.RecvCompress()
 	}
-	data, err := g.read(ctx, r, size, limit)
+	data, err := r.decompressor.read(ctx, g, encoding, body, size, limit)
 	switch {
-	case errors.Is(err, errBusy):
+	case errors.Is(err, errBusy), err != nil && body.interrupted && ctx.Err() == nil:
 		return nil, status.Error(codes.Unavailable, err.Error())
 	case errors.Is(err, errTooLarge):
 		return nil, status.Error(codes.ResourceExhausted, err.Error())

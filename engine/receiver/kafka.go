@@ -2,7 +2,6 @@ package receiver
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -13,90 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
-
-	"github.com/ringctl/ringctl/engine/receiver/translator"
-	"github.com/ringctl/ringctl/engine/spanlog"
-	"github.com/ringctl/ringctl/engine/trace"
 )
-
-// KafkaConfig configures the topics that are read, with the keys of the OpenTelemetry Collector's Kafka receiver.
-type KafkaConfig struct {
-	Brokers  []string `yaml:"brokers"`
-	Topic    string   `yaml:"topic,omitempty"` // older name of traces.topics
-	Encoding string   `yaml:"encoding,omitempty"`
-	Traces   struct {
-		Topics   []string `yaml:"topics"` // one that begins with ^ is a regular expression
-		Encoding string   `yaml:"encoding"`
-	} `yaml:"traces"`
-	GroupID       string `yaml:"group_id"`
-	ClientID      string `yaml:"client_id"`
-	InitialOffset string `yaml:"initial_offset"` // latest, earliest
-	Auth          struct {
-		SASL struct {
-			Mechanism string         `yaml:"mechanism"`
-			Username  string         `yaml:"username"`
-			Password  spanlog.Secret `yaml:"password"`
-		} `yaml:"sasl"`
-	} `yaml:"auth"`
-	TLS *struct {
-		Insecure   bool   `yaml:"insecure"` // no TLS
-		CAFile     string `yaml:"ca_file"`
-		CertFile   string `yaml:"cert_file"`
-		KeyFile    string `yaml:"key_file"`
-		ServerName string `yaml:"server_name_override"`
-	} `yaml:"tls,omitempty"`
-}
-
-// kafkaFormats are the encodings of records. OTLP needs no translation.
-var kafkaFormats = map[string]translator.Format{"otlp_proto": nil, "otlp_json": nil, "jaeger_proto": translator.JaegerSpan,
-	"zipkin_proto": translator.ZipkinProto, "zipkin_json": translator.ZipkinJSON, "zipkin_thrift": translator.ZipkinThrift}
-
-// SetDefaults replaces empty values by the defaults of the OpenTelemetry Collector.
-func (c *KafkaConfig) SetDefaults() {
-	if c.Topic != "" {
-		c.Traces.Topics = []string{c.Topic}
-	}
-	if c.Encoding != "" {
-		c.Traces.Encoding = c.Encoding
-	}
-	if len(c.Brokers) == 0 {
-		c.Brokers = []string{"localhost:9092"}
-	}
-	if len(c.Traces.Topics) == 0 {
-		c.Traces.Topics = []string{"otlp_spans"}
-	}
-	for _, v := range []struct {
-		value *string
-		def   string
-	}{{&c.Traces.Encoding, "otlp_proto"}, {&c.GroupID, "otel-collector"}, {&c.ClientID, "otel-collector"}, {&c.InitialOffset, "latest"}} {
-		if *v.value == "" {
-			*v.value = v.def
-		}
-	}
-}
-
-// Validate reports every mistake.
-func (c *KafkaConfig) Validate() error {
-	var errs []error
-	if _, ok := kafkaFormats[c.Traces.Encoding]; !ok {
-		errs = append(errs, fmt.Errorf("kafka.traces.encoding: %q is not one of otlp_proto, otlp_json, jaeger_proto, zipkin_proto, zipkin_json, zipkin_thrift", c.Traces.Encoding))
-	}
-	if c.InitialOffset != "latest" && c.InitialOffset != "earliest" {
-		errs = append(errs, fmt.Errorf("kafka.initial_offset: %q is not latest or earliest", c.InitialOffset))
-	}
-	_, err := c.client()
-	return errors.Join(append(errs, err)...)
-}
-
-func (c *KafkaConfig) client() ([]kgo.Opt, error) {
-	sasl := c.Auth.SASL
-	conn := spanlog.Config{Address: strings.Join(c.Brokers, ","), ClientID: c.ClientID, DialTimeout: 10 * time.Second,
-		SASLMechanism: sasl.Mechanism, SASLUsername: sasl.Username, SASLPassword: sasl.Password}
-	if t := c.TLS; t != nil && !t.Insecure {
-		conn.TLSEnabled, conn.TLSCAPath, conn.TLSCertPath, conn.TLSKeyPath, conn.TLSServerName = true, t.CAFile, t.CertFile, t.KeyFile, t.ServerName
-	}
-	return conn.ClientOptions()
-}
 
 // kafkaReader reads topics as a member of a consumer group. An offset is committed once the spans before it are stored.
 type kafkaReader struct {
@@ -122,7 +38,7 @@ func (r *Receiver) openKafka(cfg KafkaConfig) (server, error) {
 	if slices.ContainsFunc(cfg.Traces.Topics, func(t string) bool { return strings.HasPrefix(t, "^") }) {
 		options = append(options, kgo.ConsumeRegex())
 	}
-	client, err := kgo.NewClient(options...)
+	client, err := kgo.NewClient(append(options, cfg.membership()...)...)
 	if err != nil {
 		return server{}, fmt.Errorf("kafka: %w", err)
 	}
@@ -174,6 +90,7 @@ func (k *kafkaReader) store(ctx context.Context, record *kgo.Record) error {
 		case ctx.Err() != nil:
 			return ctx.Err()
 		}
+		k.r.refusals.total.WithLabelValues("kafka", "kafka", status.Code(err).String()).Inc()
 		at := []any{slog.String("topic", record.Topic), slog.Int("partition", int(record.Partition)), slog.Int64("offset", record.Offset), slog.Any("error", err)}
 		if status.Code(err) == codes.InvalidArgument {
 			k.r.log.Warn("skipped a record from Kafka", at...)
@@ -204,9 +121,8 @@ func (k *kafkaReader) push(ctx context.Context, record *kgo.Record) error {
 		return err
 	}
 	if k.cfg.Traces.Encoding == "otlp_json" {
-		if value, err = trace.FromJSON(nil, value); err != nil {
-			return status.Error(codes.InvalidArgument, err.Error())
-		}
+		_, err = k.r.pushJSON(ctx, tenantID, value, from)
+		return err
 	}
 	_, err = k.r.push(ctx, tenantID, value, from)
 	return err

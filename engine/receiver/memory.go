@@ -127,11 +127,16 @@ func (s *slots) wait(ctx context.Context) bool {
 
 // reserve takes a slot for an export whose size is known.
 func (g *grant) reserve(ctx context.Context, size int) error {
+	return g.acquire(ctx, g.m.fitting(size))
+}
+
+// fitting returns the smallest slots for an export of a size.
+func (m *memory) fitting(size int) *slots {
 	fits := 0
-	for fits < len(g.m.slots)-1 && g.m.slots[fits].size < size {
+	for fits < len(m.slots)-1 && m.slots[fits].size < size {
 		fits++
 	}
-	return g.acquire(ctx, g.m.slots[fits])
+	return m.slots[fits]
 }
 
 // grow replaces the slot and its buffer by larger ones.
@@ -184,7 +189,7 @@ func (g *grant) read(ctx context.Context, r io.Reader, declared, limit int) ([]b
 			return nil, err
 		}
 		if g.buf.Len() > limit {
-			return nil, fmt.Errorf("%w: more than %d bytes; lower the batch size of the sender", errTooLarge, limit)
+			return nil, tooLarge(limit)
 		}
 		if g.buf.Len() < size || g.buf.Len() == declared {
 			break
@@ -192,4 +197,22 @@ func (g *grant) read(ctx context.Context, r io.Reader, declared, limit int) ([]b
 	}
 	g.held.arrived(g)
 	return g.buf.Bytes(), nil
+}
+
+func tooLarge(limit int) error {
+	return fmt.Errorf("%w: more than %d bytes; lower the batch size of the sender", errTooLarge, limit)
+}
+
+// arrival notes whether the connection of an export failed. The sender must repeat such an export, unlike one that
+// arrived and cannot be decoded.
+type arrival struct {
+	io.Reader
+	interrupted bool
+}
+
+// Read implements io.Reader.
+func (a *arrival) Read(p []byte) (int, error) {
+	n, err := a.Reader.Read(p)
+	a.interrupted = a.interrupted || err != nil && !errors.Is(err, io.EOF)
+	return n, err
 }

@@ -1,15 +1,16 @@
 package receiver
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
-	_ "google.golang.org/grpc/encoding/gzip" // senders compress with gzip
 	"google.golang.org/grpc/health"
 	healthpb "google.golang.org/grpc/health/grpc_health_v1"
+	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/emptypb"
@@ -71,14 +72,17 @@ func (r *Receiver) grpcServer(e Endpoint, desc *grpc.ServiceDesc, exports grpcEx
 		grpc.InitialConnWindowSize(connWindow),
 		grpc.ReadBufferSize(readBuffer),
 		grpc.ConnectionTimeout(shutdownTimeout),
-		grpc.MaxConcurrentStreams(maxStreams),
+		grpc.MaxConcurrentStreams(cmp.Or(e.Options.MaxStreams, maxStreams)),
+		grpc.KeepaliveParams(keepalive.ServerParameters(e.Options.Keepalive.Server)),
+		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy(e.Options.Keepalive.Policy)),
 		grpc.NumStreamWorkers(streamWorkers),
-		grpc.InTapHandle(abortable(r.cfg.Tokens.Tap(accessOf))),
+		grpc.InTapHandle(abortable(r.refusals.tap(e.source(), r.cfg.Tokens.Tap(accessOf)))),
 	}
 	if e.TLS != nil {
 		opts = append(opts, grpc.Creds(credentials.NewTLS(e.TLS)))
 	}
 	srv := grpc.NewServer(opts...)
+	exports.from, exports.limit = e.source(), r.cfg.limit(e)
 	srv.RegisterService(desc, exports)
 	healthpb.RegisterHealthServer(srv, health.NewServer())
 	return srv
@@ -86,25 +90,36 @@ func (r *Receiver) grpcServer(e Endpoint, desc *grpc.ServiceDesc, exports grpcEx
 
 // grpcExports serves one method that receives exports.
 type grpcExports struct {
-	r    *Receiver
-	push func(ctx context.Context, tenantID string, data []byte) (response []byte, err error)
+	r     *Receiver
+	from  source
+	limit int // bytes of an export
+	push  func(ctx context.Context, tenantID string, data []byte) (response []byte, err error)
 }
 
 func (r *Receiver) otlpExports() grpcExports {
-	return grpcExports{r, func(ctx context.Context, tenantID string, data []byte) ([]byte, error) {
+	return grpcExports{r: r, push: func(ctx context.Context, tenantID string, data []byte) ([]byte, error) {
 		out, err := r.push(ctx, tenantID, data, source{"otlp", "grpc"})
 		return appendResponse(nil, out), err
 	}}
 }
 
 func (r *Receiver) jaegerExports() grpcExports {
-	return grpcExports{r, func(ctx context.Context, tenantID string, data []byte) ([]byte, error) {
-		_, err := r.translate(ctx, tenantID, translator.JaegerProto, data, source{"jaeger", "grpc"})
+	return grpcExports{r: r, push: func(ctx context.Context, tenantID string, data []byte) ([]byte, error) {
+		out, err := r.translate(ctx, tenantID, translator.JaegerProto, data, source{"jaeger", "grpc"})
+		if err == nil && out.Rejected > 0 { // the response has no field for it
+			err = status.Errorf(codes.InvalidArgument, "%d spans stored; %s", out.Accepted, out.Message)
+		}
 		return nil, err
 	}}
 }
 
 func (s grpcExports) export(stream grpc.ServerStream) error {
+	err := s.serve(stream)
+	s.r.refusals.addError(s.from, orgID(stream.Context()), err)
+	return err
+}
+
+func (s grpcExports) serve(stream grpc.ServerStream) error {
 	ctx := stream.Context()
 	tenantID, err := s.r.tenantOf(orgID(ctx))
 	if err != nil {
@@ -113,7 +128,7 @@ func (s grpcExports) export(stream grpc.ServerStream) error {
 	abort, _ := ctx.Value(abortKey{}).(context.CancelFunc)
 	g := &grant{m: s.r.memory, abort: abort}
 	defer g.release()
-	data, err := readMessage(ctx, g, s.r.cfg.MaxMessage)
+	data, err := s.r.readMessage(ctx, g, s.limit)
 	if err != nil {
 		return err
 	}

@@ -1,19 +1,17 @@
 package receiver
 
 import (
-	"compress/gzip"
-	"compress/zlib"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"mime"
 	"net/http"
-	"os"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
-	"github.com/klauspost/compress/zstd"
 	"github.com/rs/cors"
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	spb "google.golang.org/genproto/googleapis/rpc/status"
@@ -22,7 +20,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/ringctl/ringctl/engine/auth"
-	"github.com/ringctl/ringctl/engine/trace"
 )
 
 const (
@@ -50,22 +47,48 @@ func (c CORS) wrap(h http.Handler) http.Handler {
 func (r *Receiver) httpServer(e Endpoint, path string, h http.Handler) *http.Server {
 	mux := http.NewServeMux()
 	mux.Handle(path, h)
-	return &http.Server{
-		Handler:           e.CORS.wrap(r.cfg.Tokens.Handler(func(*http.Request) auth.Access { return auth.Write }, mux)), // browsers ask without a token
-		ReadHeaderTimeout: 10 * time.Second,
-		ReadTimeout:       30 * time.Second,
-		WriteTimeout:      responseTimeout,
-		IdleTimeout:       2 * time.Minute,
+	routes := http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+		if own := e.HTTP.TracesPath; e.Protocol == OTLPHTTP && own != "" && req.URL.Path == "/"+strings.TrimPrefix(own, "/") {
+			h.ServeHTTP(w, req)
+		} else {
+			mux.ServeHTTP(w, req)
+		}
+	})
+	guarded := e.CORS.wrap(r.cfg.Tokens.Handler(func(*http.Request) auth.Access { return auth.Write }, routes)) // browsers ask without a token
+	srv := &http.Server{
+		Handler:           r.refusals.handler(e.source(), withHeaders(e.HTTP.ResponseHeaders, guarded)),
+		ReadHeaderTimeout: cmp.Or(e.HTTP.ReadHeaderTimeout, 10*time.Second),
+		ReadTimeout:       cmp.Or(e.HTTP.ReadTimeout, 30*time.Second),
+		WriteTimeout:      e.HTTP.writeTimeout(),
+		IdleTimeout:       cmp.Or(e.HTTP.IdleTimeout, 2*time.Minute),
 	}
+	srv.SetKeepAlivesEnabled(e.HTTP.KeepAlives == nil || *e.HTTP.KeepAlives)
+	return srv
+}
+
+func withHeaders(headers map[string]string, next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+		for name, value := range headers {
+			w.Header().Set(name, value)
+		}
+		next.ServeHTTP(w, req)
+	})
+}
+
+func (o *HTTPOptions) writeTimeout() time.Duration {
+	return cmp.Or(max(o.WriteTimeout, 0), responseTimeout)
 }
 
 // responseTimeout bounds the time a sender takes to read its response.
 const responseTimeout = 30 * time.Second
 
 // httpExport serves POST /v1/traces.
-type httpExport struct{ r *Receiver }
+type httpExport struct {
+	r *Receiver
+	e *Endpoint
+}
 
-func (r *Receiver) tracesHandler() http.Handler { return httpExport{r} }
+func (r *Receiver) tracesHandler(e Endpoint) http.Handler { return httpExport{r, &e} }
 
 func (h httpExport) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	if req.Method != http.MethodPost {
@@ -83,12 +106,12 @@ func (h httpExport) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	}
 	c := http.NewResponseController(w)
 	out, err := h.push(c, req, contentType)
-	c.SetWriteDeadline(time.Now().Add(responseTimeout)) //nolint:errcheck // as in push
+	c.SetWriteDeadline(time.Now().Add(h.e.HTTP.writeTimeout())) //nolint:errcheck // as in push
 	if err != nil {
 		writeError(w, contentType, err)
 		return
 	}
-	writeResponse(w, contentType, out)
+	writeResponse(w, http.StatusOK, contentType, out)
 }
 
 func (h httpExport) push(c *http.ResponseController, req *http.Request, contentType string) (Outcome, error) {
@@ -98,16 +121,14 @@ func (h httpExport) push(c *http.ResponseController, req *http.Request, contentT
 	}
 	g := h.r.httpGrant(c)
 	defer g.release()
-	otlp, err := h.r.readBody(req, g)
+	otlp, err := h.r.readBody(h.e, req, g)
 	if err != nil {
 		return Outcome{}, err
 	}
 	// A slow push must not use up the time to respond: the sender would repeat spans that are stored.
 	c.SetWriteDeadline(time.Time{}) //nolint:errcheck // connections without deadlines need none
 	if contentType == typeJSON {
-		if otlp, err = trace.FromJSON(nil, otlp); err != nil {
-			return Outcome{}, status.Error(codes.InvalidArgument, err.Error())
-		}
+		return h.r.pushJSON(req.Context(), tenantID, otlp, source{"otlp", "http"})
 	}
 	return h.r.push(req.Context(), tenantID, otlp, source{"otlp", "http"})
 }
@@ -120,53 +141,23 @@ func (r *Receiver) httpGrant(c *http.ResponseController) *grant {
 	return &grant{m: r.memory, abort: func() { c.SetReadDeadline(time.Now()) }} //nolint:errcheck // connections without deadlines end by themselves
 }
 
-func (r *Receiver) readBody(req *http.Request, g *grant) ([]byte, error) {
-	body, err := decompressed(req.Header.Get("Content-Encoding"), req.Body)
-	if err != nil {
-		return nil, err
+func (r *Receiver) readBody(e *Endpoint, req *http.Request, g *grant) ([]byte, error) {
+	encoding := strings.ToLower(req.Header.Get("Content-Encoding"))
+	if allowed := e.HTTP.Encodings; len(allowed) > 0 && encoding != "" && encoding != "identity" && !slices.Contains(allowed, encoding) {
+		return nil, status.Errorf(codes.InvalidArgument, "content encoding %q is not one of compression_algorithms: %q", encoding, allowed)
 	}
-	defer body.Close()
-	data, err := g.read(req.Context(), body, 0, r.cfg.MaxMessage)
+	body := &arrival{Reader: req.Body}
+	data, err := r.decompressor.read(req.Context(), g, encoding, body, 0, r.cfg.limit(*e))
 	switch {
-	case errors.Is(err, errBusy), errors.Is(err, os.ErrDeadlineExceeded):
+	case err == nil, errors.Is(err, errTooLarge):
+		return data, err
+	case errors.Is(err, errBusy), body.interrupted:
 		return nil, status.Error(codes.Unavailable, err.Error())
-	case err != nil && !errors.Is(err, errTooLarge):
-		return nil, status.Errorf(codes.InvalidArgument, "read body: %v", err)
 	}
-	return data, err
+	return nil, status.Errorf(codes.InvalidArgument, "read body: %v", err)
 }
 
-// zstdWindow bounds the memory that a compressed body can request. Every decoder
-// must allow this size (RFC 8878, 3.1.1.1.2).
-const zstdWindow = 8 << 20
-
-// decompressed decodes a body in the encodings that SDKs and collectors support.
-// "deflate" is the zlib format (RFC 9110, 8.4.1.2); collectors also call it zlib.
-func decompressed(encoding string, body io.ReadCloser) (io.ReadCloser, error) {
-	var z io.ReadCloser
-	var err error
-	switch encoding {
-	case "", "identity":
-		return body, nil
-	case "gzip":
-		z, err = gzip.NewReader(body)
-	case "deflate", "zlib":
-		z, err = zlib.NewReader(body)
-	case "zstd":
-		var d *zstd.Decoder
-		if d, err = zstd.NewReader(body, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(zstdWindow)); err == nil {
-			z = d.IOReadCloser()
-		}
-	default:
-		return nil, status.Errorf(codes.InvalidArgument, "content encoding %q is not supported; send gzip, zstd, deflate or none", encoding)
-	}
-	if err != nil {
-		return nil, status.Errorf(codes.InvalidArgument, "body is not %s: %v", encoding, err)
-	}
-	return z, nil
-}
-
-func writeResponse(w http.ResponseWriter, contentType string, out Outcome) {
+func writeResponse(w http.ResponseWriter, code int, contentType string, out Outcome) {
 	body := appendResponse(nil, out)
 	if contentType == typeJSON {
 		var err error
@@ -177,6 +168,7 @@ func writeResponse(w http.ResponseWriter, contentType string, out Outcome) {
 	}
 	w.Header().Set("Content-Type", contentType)
 	w.Header().Set("Content-Length", strconv.Itoa(len(body)))
+	w.WriteHeader(code)
 	w.Write(body) //nolint:errcheck // the sender has left and will repeat the export
 }
 
@@ -207,6 +199,9 @@ func writeError(w http.ResponseWriter, contentType string, err error) {
 	code := httpCode(err)
 	st := status.Convert(err)
 	setRetryAfter(w, st)
+	if rec, ok := w.(*recorder); ok {
+		rec.reason = st.Message()
+	}
 	var body []byte
 	var encErr error
 	if contentType == typeJSON {

@@ -21,13 +21,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/auth"
 	"github.com/ringctl/ringctl/engine/connlimit"
 	"github.com/ringctl/ringctl/engine/metric"
-	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/receiver/translator"
 	"github.com/ringctl/ringctl/engine/tenant"
 )
@@ -61,6 +58,8 @@ type Endpoint struct {
 	Address  string // host:port; empty disables the protocol
 	CORS     CORS   // of a protocol over HTTP
 	TLS      *tls.Config
+	Options  Options
+	HTTP     HTTPOptions
 }
 
 func (e Endpoint) isUDP() bool { return e.Protocol == JaegerCompact || e.Protocol == JaegerBinary }
@@ -80,14 +79,16 @@ const DefaultMaxMessage = 16 << 20
 
 // Receiver accepts spans. Create one with Open.
 type Receiver struct {
-	cfg        Config
-	sink       Sink
-	log        *slog.Logger
-	metrics    metrics
-	memory     *memory // of exports as they arrived
-	translated *memory // of exports translated to OTLP
-	translator *translator.Translator
-	servers    []server
+	cfg          Config
+	sink         Sink
+	log          *slog.Logger
+	metrics      metrics
+	memory       *memory // of exports as they arrived
+	translated   *memory // of exports translated to OTLP
+	translator   *translator.Translator
+	decompressor *decompressor
+	refusals     *refusals
+	servers      []server
 }
 
 // server accepts spans with one protocol.
@@ -117,8 +118,7 @@ func Open(cfg Config, sink Sink, log *slog.Logger, reg prometheus.Registerer) (*
 	if cfg.MaxMessage <= 0 {
 		cfg.MaxMessage = DefaultMaxMessage
 	}
-	r := &Receiver{cfg: cfg, sink: sink, log: log, metrics: newMetrics(reg), memory: newMemory(cfg.MaxMessage),
-		translated: newMemory(cfg.MaxMessage), translator: translator.New()}
+	r := newReceiver(cfg, sink, log, reg)
 	err := r.open()
 	if err != nil {
 		for _, s := range r.servers {
@@ -127,6 +127,12 @@ func Open(cfg Config, sink Sink, log *slog.Logger, reg prometheus.Registerer) (*
 		return nil, err
 	}
 	return r, nil
+}
+
+func newReceiver(cfg Config, sink Sink, log *slog.Logger, reg prometheus.Registerer) *Receiver {
+	size := cfg.largest()
+	return &Receiver{cfg: cfg, sink: sink, log: log, metrics: newMetrics(reg), refusals: newRefusals(log, reg),
+		memory: newMemory(size), translated: newMemory(size), decompressor: newDecompressor(size), translator: translator.New()}
 }
 
 func (r *Receiver) open() error {
@@ -169,7 +175,7 @@ func (r *Receiver) listen(e Endpoint) (server, error) {
 // serverOn returns the server for a protocol over TCP.
 func (r *Receiver) serverOn(l net.Listener, e Endpoint) server {
 	s := server{protocol: e.Protocol, addr: l.Addr(), close: l.Close}
-	if e.TLS != nil && e.Protocol != OTLPGRPC && e.Protocol != JaegerGRPC {
+	if e.TLS != nil && !e.isGRPC() {
 		l = tls.NewListener(l, e.TLS)
 	}
 	switch e.Protocol {
@@ -183,15 +189,15 @@ func (r *Receiver) serverOn(l net.Listener, e Endpoint) server {
 		}
 	case OTLPHTTP:
 		s.run = func(ctx context.Context) error {
-			return r.serveHTTP(ctx, r.httpServer(e, "/v1/traces", r.tracesHandler()), l)
+			return r.serveHTTP(ctx, r.httpServer(e, "/v1/traces", r.tracesHandler(e)), l)
 		}
 	case JaegerHTTP:
 		s.run = func(ctx context.Context) error {
-			return r.serveHTTP(ctx, r.httpServer(e, "/api/traces", r.jaegerHandler()), l)
+			return r.serveHTTP(ctx, r.httpServer(e, "/api/traces", r.jaegerHandler(e)), l)
 		}
 	case Zipkin:
 		s.run = func(ctx context.Context) error {
-			return r.serveHTTP(ctx, r.httpServer(e, "/api/", r.zipkinHandler()), l)
+			return r.serveHTTP(ctx, r.httpServer(e, "/api/", r.zipkinHandler(e)), l)
 		}
 	}
 	return s
@@ -306,46 +312,4 @@ func (r *Receiver) tenantOf(orgID string) (string, error) {
 		return "", errors.New("no org id: set the X-Scope-OrgID header (gRPC: x-scope-orgid metadata) to the tenant of these spans")
 	}
 	return orgID, tenant.Valid(orgID)
-}
-
-// source names where spans come from, as labels of metrics.
-type source struct{ receiver, transport string }
-
-// push passes an export to the sink and counts its spans. The error is a gRPC status.
-func (r *Receiver) push(ctx context.Context, tenantID string, otlp []byte, from source) (out Outcome, err error) {
-	defer panics.Recover(&err)
-	out, err = r.sink(ctx, tenantID, otlp)
-	r.metrics.accepted.WithLabelValues(from.receiver, from.transport).Add(float64(out.Accepted))
-	r.metrics.refused.WithLabelValues(from.receiver, from.transport).Add(float64(out.Rejected))
-	if err == nil {
-		return out, nil
-	}
-	if _, ok := status.FromError(err); ok {
-		return out, err
-	}
-	return out, status.Error(codes.Unavailable, fmt.Sprintf("spans not stored: %v", err))
-}
-
-// translate passes an export in another format than OTLP to the sink. The error is a gRPC status.
-func (r *Receiver) translate(ctx context.Context, tenantID string, f translator.Format, message []byte, from source) (out Outcome, err error) {
-	defer panics.Recover(&err)
-	g := &grant{m: r.translated}
-	defer g.release()
-	if err := g.reserve(ctx, len(message)); err != nil {
-		return Outcome{}, status.Error(codes.Unavailable, err.Error())
-	}
-	otlp, err := r.translator.Translate(ctx, f, message, r.cfg.MaxMessage)
-	switch {
-	case err != nil && ctx.Err() != nil:
-		return Outcome{}, status.FromContextError(ctx.Err()).Err()
-	case err != nil:
-		return Outcome{}, status.Error(codes.InvalidArgument, err.Error())
-	case len(otlp) == 0:
-		return Outcome{}, nil
-	}
-	out, err = r.push(ctx, tenantID, otlp, from)
-	if err == nil && out.Accepted == 0 && out.Rejected > 0 { // these protocols have no partial success
-		err = status.Error(codes.InvalidArgument, out.Message)
-	}
-	return out, err
 }

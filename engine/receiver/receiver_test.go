@@ -320,8 +320,8 @@ func TestHTTPResponseAfterSlowPush(t *testing.T) {
 					return Outcome{}, status.Error(codes.Internal, "ended early")
 				}
 			}
-			r := &Receiver{cfg: Config{MaxMessage: 1 << 20}, sink: slow, memory: newMemory(1 << 20), metrics: newMetrics(prometheus.NewRegistry())}
-			srv := r.httpServer(Endpoint{}, "/v1/traces", r.tracesHandler())
+			r := newReceiver(Config{MaxMessage: 1 << 20}, slow, slog.New(slog.DiscardHandler), prometheus.NewRegistry())
+			srv := r.httpServer(Endpoint{}, "/v1/traces", r.tracesHandler(Endpoint{}))
 			ours, theirs := net.Pipe()
 			l := make(pipe, 1)
 			l <- theirs
@@ -384,7 +384,7 @@ func TestShutdownTimeout(t *testing.T) {
 			return Outcome{}, ctx.Err()
 		}
 		http, grpc := newChanListener(), newChanListener()
-		r := &Receiver{cfg: Config{MaxMessage: 1 << 20}, sink: hangs, memory: newMemory(1 << 20), metrics: newMetrics(prometheus.NewRegistry()), log: slog.New(slog.DiscardHandler)}
+		r := newReceiver(Config{MaxMessage: 1 << 20}, hangs, slog.New(slog.DiscardHandler), prometheus.NewRegistry())
 		r.servers = []server{r.serverOn(http, Endpoint{Protocol: OTLPHTTP}), r.serverOn(grpc, Endpoint{Protocol: OTLPGRPC})}
 		ctx, stop := context.WithCancel(t.Context())
 		done := make(chan error, 1)

@@ -3,6 +3,7 @@ package receiver
 import (
 	"encoding/json"
 	"strconv"
+	"strings"
 
 	"google.golang.org/protobuf/encoding/protowire"
 )
@@ -23,7 +24,7 @@ func appendResponse(dst []byte, out Outcome) []byte {
 	}
 	if out.Message != "" {
 		partial = protowire.AppendTag(partial, 2, protowire.BytesType)
-		partial = protowire.AppendString(partial, out.Message)
+		partial = protowire.AppendString(partial, strings.ToValidUTF8(out.Message, "\ufffd"))
 	}
 	dst = protowire.AppendTag(dst, 1, protowire.BytesType)
 	return protowire.AppendBytes(dst, partial)

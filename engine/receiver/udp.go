@@ -1,22 +1,23 @@
 package receiver
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"log/slog"
+	"fmt"
 	"net"
-	"sync"
 	"time"
+
+	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/receiver/translator"
 	"github.com/ringctl/ringctl/engine/tenant"
 )
 
 const (
-	udpWorkers  = 32      // packets in progress
-	udpBuffer   = 4 << 20 // asked of the kernel, which may limit it
-	udpTimeout  = 10 * time.Second
-	udpLogEvery = 10 * time.Second
+	udpWorkers = 32      // packets in progress
+	udpBuffer  = 4 << 20 // asked of the kernel, which may limit it
+	udpTimeout = 10 * time.Second
 )
 
 // listenUDP opens a port of Jaeger's agent. Its clients get no response, so the log names what was wrong with their packets.
@@ -25,10 +26,11 @@ func (r *Receiver) listenUDP(e Endpoint) (server, error) {
 	if err != nil {
 		return server{}, err
 	}
-	if err := c.(*net.UDPConn).SetReadBuffer(udpBuffer); err != nil {
+	if err := c.(*net.UDPConn).SetReadBuffer(cmp.Or(max(e.Options.SocketBuffer, 0), udpBuffer)); err != nil {
 		return server{}, errors.Join(err, c.Close())
 	}
-	p := &packets{r: r, conn: c, from: source{"jaeger", "udp_thrift_compact"}, format: translator.JaegerCompact}
+	p := &packets{r: r, conn: c, from: source{"jaeger", "udp_thrift_compact"}, format: translator.JaegerCompact,
+		workers: cmp.Or(max(e.Options.Workers, 0), udpWorkers)}
 	if e.Protocol == JaegerBinary {
 		p.from.transport, p.format = "udp_thrift_binary", translator.JaegerBinary
 	}
@@ -37,24 +39,21 @@ func (r *Receiver) listenUDP(e Endpoint) (server, error) {
 
 // packets receives one export per UDP packet.
 type packets struct {
-	r      *Receiver
-	conn   net.PacketConn
-	from   source
-	format translator.Format
-
-	mu      sync.Mutex
-	logged  time.Time // the last message about dropped packets
-	dropped int       // since then
+	r       *Receiver
+	conn    net.PacketConn
+	from    source
+	format  translator.Format
+	workers int
 }
 
 func (p *packets) serve(ctx context.Context) error {
 	defer context.AfterFunc(ctx, func() { p.conn.Close() })() //nolint:errcheck // ends the workers
-	errs := make(chan error, udpWorkers)
-	for range udpWorkers {
+	errs := make(chan error, p.workers)
+	for range p.workers {
 		go func() { errs <- p.work() }()
 	}
 	var failed error
-	for range udpWorkers {
+	for range p.workers {
 		if err := <-errs; !errors.Is(err, net.ErrClosed) {
 			failed = err
 			p.conn.Close() //nolint:errcheck // ends the other workers
@@ -72,7 +71,7 @@ func (p *packets) work() error {
 			return err
 		}
 		if err := p.push(buf[:n]); err != nil {
-			p.logDropped(from, err)
+			p.r.refusals.add(p.from, status.Code(err).String(), tenant.Default, fmt.Sprintf("packet of %s: %s", from, status.Convert(err).Message()))
 		}
 	}
 }
@@ -82,17 +81,4 @@ func (p *packets) push(packet []byte) error {
 	defer cancel()
 	_, err := p.r.translate(ctx, tenant.Default, p.format, packet, p.from)
 	return err
-}
-
-// logDropped logs dropped packets, at most once in udpLogEvery.
-func (p *packets) logDropped(from net.Addr, err error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.dropped++
-	if time.Since(p.logged) < udpLogEvery {
-		return
-	}
-	p.r.log.Warn("dropped spans that came over UDP", slog.String("protocol", p.from.transport), slog.Any("sender", from),
-		slog.Int("packets", p.dropped), slog.Any("error", err))
-	p.logged, p.dropped = time.Now(), 0
 }

@@ -37,6 +37,7 @@ type ReceiversConfig struct {
 type EndpointConfig struct {
 	Endpoint string                   `yaml:"endpoint"`
 	TLS      *security.ListenerConfig `yaml:"tls,omitempty"` // replaces the certificates of the tls block
+	Options  receiver.Options         `yaml:",inline"`
 }
 
 // Listener is a listener for senders.
@@ -48,20 +49,21 @@ type Listener struct {
 // HTTPEndpointConfig configures a listener that web pages may use too.
 type HTTPEndpointConfig struct {
 	EndpointConfig `yaml:",inline"`
-	CORS           receiver.CORS `yaml:"cors,omitempty"`
+	CORS           receiver.CORS        `yaml:"cors,omitempty"`
+	HTTP           receiver.HTTPOptions `yaml:",inline"`
 }
 
 // Listeners returns where each protocol of the receivers is served.
 func Listeners(c *Config) (out []Listener) {
 	add := func(protocol string, e *EndpointConfig, fallback string) {
 		if e != nil {
-			out = append(out, Listener{receiver.Endpoint{Protocol: protocol, Address: c.listenAddress(cmp.Or(e.Endpoint, fallback))}, e.TLS})
+			out = append(out, Listener{receiver.Endpoint{Protocol: protocol, Address: c.listenAddress(cmp.Or(e.Endpoint, fallback)), Options: e.Options}, e.TLS})
 		}
 	}
 	addHTTP := func(protocol string, e *HTTPEndpointConfig, fallback string) {
 		if e != nil {
 			add(protocol, &e.EndpointConfig, fallback)
-			out[len(out)-1].CORS = e.CORS
+			out[len(out)-1].CORS, out[len(out)-1].HTTP = e.CORS, e.HTTP
 		}
 	}
 	r := &c.Distributor.Receivers

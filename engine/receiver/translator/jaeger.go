@@ -14,9 +14,12 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
+// jaegerSpanFields names the logs and the process of a span.
+var jaegerSpanFields = nesting{9: nil, 10: nil}
+
 // JaegerProto is jaeger.api_v2.PostSpansRequest, the message of port 14250.
 func JaegerProto(message []byte) (spans, error) {
-	s := spans{next: nextField("Jaeger protobuf")}
+	s := spans{next: nextField("Jaeger protobuf"), elements: nesting{1: jaegerSpanFields}.elements}
 	process := new(jaegerproto.Process)
 	err := eachBytesField(message, func(field protowire.Number, batch []byte) error {
 		if field != 1 {
@@ -27,8 +30,8 @@ func JaegerProto(message []byte) (spans, error) {
 			if field != 2 {
 				return nil
 			}
-			if len(data) > maxProcess {
-				return errProcess(len(data))
+			if len(data) > maxProcess && nesting(nil).elements(data) > maxProcessTags {
+				return errProcess
 			}
 			return process.Unmarshal(data)
 		})
@@ -47,7 +50,7 @@ func JaegerProto(message []byte) (spans, error) {
 // JaegerSpan is jaeger.api_v2.Span, the message in Kafka.
 func JaegerSpan(message []byte) (spans, error) {
 	next := func(data []byte) (int, error) { return len(data), nil }
-	return spans{data: message, next: next, decode: func(part []byte, _ int) (ptrace.Traces, error) {
+	return spans{data: message, next: next, elements: jaegerSpanFields.elements, decode: func(part []byte, _ int) (ptrace.Traces, error) {
 		var span jaegerproto.Span
 		if err := span.Unmarshal(part); err != nil {
 			return ptrace.Traces{}, wrap("Jaeger protobuf", err)
@@ -56,19 +59,17 @@ func JaegerSpan(message []byte) (spans, error) {
 	}}, nil
 }
 
-func errProcess(size int) error {
-	return fmt.Errorf("process %w: %d bytes, more than %d", ErrTooLarge, size, maxProcess)
-}
+var errProcess = fmt.Errorf("process %w: more than %d tags", ErrTooLarge, maxProcessTags)
 
 // JaegerThrift is jaeger.thrift's Batch in the binary protocol, the message of port 14268.
 func JaegerThrift(message []byte) (spans, error) {
-	s := spans{next: func(data []byte) (int, error) { return thriftSize(data, thrift.STRUCT) }}
+	s := spans{elements: thriftElements, next: func(data []byte) (int, error) { return thriftSize(data, thrift.STRUCT) }}
 	process := new(jaegerthrift.Process)
 	err := eachThriftField(message, func(field int16, kind thrift.TType, data []byte) error {
 		switch {
 		case field == 1 && kind == thrift.STRUCT:
-			if len(data) > maxProcess {
-				return errProcess(len(data))
+			if len(data) > maxProcess && thriftElements(data) > maxProcessTags {
+				return errProcess
 			}
 			return process.Read(context.Background(), binaryProtocol(data))
 		case field == 2 && kind == thrift.LIST:

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -149,15 +150,15 @@ func TestEveryFormat(t *testing.T) {
 }
 
 func TestLimits(t *testing.T) {
-	long := strings.Repeat("x", maxSpan)
+	tags := strings.Repeat(`"key":"value",`, maxElements)
 	batch := jaegerThriftBatch(1)
-	batch.Process.ServiceName = long
+	batch.Process.Tags = slices.Repeat([]*jaegerthrift.Tag{{Key: "key"}}, 2*maxProcessTags)
 	for name, m := range map[string]struct {
 		format  Format
 		message []byte
 		limit   int
 	}{
-		"span":    {ZipkinJSON, []byte(`[{"traceId":"7","name":"` + long + `"}]`), 16 << 20},
+		"span":    {ZipkinJSON, []byte(`[{"traceId":"7","tags":{` + tags + `"a":"b"}}]`), 16 << 20},
 		"process": {JaegerThrift, encodeThrift(t, binaryTo, batch.Write), 16 << 20},
 		"export":  {ZipkinJSON, encodings(t, 100)["zipkin v2 JSON"].message, 1000},
 	} {

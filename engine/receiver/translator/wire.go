@@ -40,6 +40,28 @@ func eachBytesField(message []byte, f func(protowire.Number, []byte) error) erro
 	return nil
 }
 
+// nesting names the fields of a protobuf message whose own fields can repeat.
+type nesting map[protowire.Number]nesting
+
+// elements counts the length-delimited fields of a message, including those of the nested messages.
+func (n nesting) elements(message []byte) (count int) {
+	_ = eachBytesField(message, func(field protowire.Number, data []byte) error { // decoding stops at the same byte
+		if inner, ok := n[field]; ok {
+			count += inner.elements(data)
+		}
+		count++
+		return nil
+	})
+	return count
+}
+
+// thriftElements counts the elements of all lists of a struct in the binary protocol.
+func thriftElements(data []byte) int {
+	w := thriftWalk{data: data}
+	_ = w.skip(thrift.STRUCT, maxThriftDepth) // decoding stops at the same byte
+	return w.elements
+}
+
 const (
 	thriftListHeader = 5  // type of the elements, number
 	maxThriftDepth   = 32 // of nested structs and lists
@@ -70,8 +92,9 @@ func eachThriftField(data []byte, f func(id int16, kind thrift.TType, value []by
 
 // thriftWalk is a position in a message of the binary protocol.
 type thriftWalk struct {
-	data []byte
-	at   int
+	data     []byte
+	at       int
+	elements int // of the containers so far
 }
 
 // take returns the next n bytes.
@@ -153,6 +176,7 @@ func (w *thriftWalk) skipElements(values, depth int) error {
 		return err
 	}
 	for range binary.BigEndian.Uint32(n) {
+		w.elements++
 		for _, kind := range kinds {
 			if err := w.skip(thrift.TType(kind), depth-1); err != nil {
 				return err

@@ -1,0 +1,126 @@
+package receiver
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc/status"
+	"google.golang.org/grpc/tap"
+
+	"github.com/ringctl/ringctl/engine/metric"
+)
+
+const (
+	// logRefusalsEvery is the least time between two log lines about refusals of one kind.
+	logRefusalsEvery = 10 * time.Second
+	// partial is the status of an export of which some spans were rejected.
+	partial = "partial"
+)
+
+// refusals counts and logs every export that is not stored completely. Safe for concurrent use.
+type refusals struct {
+	log   *slog.Logger
+	total *prometheus.CounterVec
+
+	mu     sync.Mutex
+	recent map[refusalKind]unlogged
+}
+
+type refusalKind struct {
+	source
+	status string // of HTTP or gRPC, or partial
+}
+
+// unlogged counts the refusals since the last log line.
+type unlogged struct {
+	since time.Time
+	count int
+}
+
+func newRefusals(log *slog.Logger, reg prometheus.Registerer) *refusals {
+	total := metric.NewCounterVec(prometheus.CounterOpts{Name: "tempod_receiver_refused_exports_total",
+		Help: "Exports that were refused, by HTTP or gRPC status, or of which some spans were rejected (partial)."},
+		[]string{"receiver", "transport", "status"})
+	reg.MustRegister(total)
+	return &refusals{log: log, total: total, recent: map[refusalKind]unlogged{}}
+}
+
+func (r *refusals) add(from source, code, tenantID, reason string) {
+	r.total.WithLabelValues(from.receiver, from.transport, code).Inc()
+	if n := r.due(refusalKind{from, code}); n > 0 {
+		r.log.Warn("refused spans", "receiver", from.receiver, "transport", from.transport, "status", code,
+			"exports", n, "tenant", fmt.Sprintf("%.150s", tenantID), "reason", fmt.Sprintf("%.1000s", reason))
+	}
+}
+
+// due counts a refusal. When a log line is due, it returns the number of refusals that the line stands for.
+func (r *refusals) due(kind refusalKind) int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	u := r.recent[kind]
+	if u.count++; time.Since(u.since) < logRefusalsEvery {
+		r.recent[kind] = u
+		return 0
+	}
+	r.recent[kind] = unlogged{since: time.Now()}
+	return u.count
+}
+
+// addError adds the refusal with a gRPC status, unless err is nil.
+func (r *refusals) addError(from source, tenantID string, err error) {
+	if err != nil {
+		st := status.Convert(err)
+		r.add(from, st.Code().String(), tenantID, st.Message())
+	}
+}
+
+// tap adds the calls that next refuses.
+func (r *refusals) tap(from source, next tap.ServerInHandle) tap.ServerInHandle {
+	return func(ctx context.Context, call *tap.Info) (context.Context, error) {
+		ctx, err := next(ctx, call)
+		r.addError(from, "", err)
+		return ctx, err
+	}
+}
+
+// handler adds the requests with a body that next refuses. Those without one are probes.
+func (r *refusals) handler(from source, next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+		rec := &recorder{ResponseWriter: w}
+		next.ServeHTTP(rec, req)
+		if rec.code >= http.StatusBadRequest && req.ContentLength != 0 {
+			r.add(from, strconv.Itoa(rec.code), req.Header.Get("X-Scope-OrgID"), req.URL.Path+": "+rec.reason)
+		}
+	})
+}
+
+// recorder keeps the status of a response, and the text of an error.
+type recorder struct {
+	http.ResponseWriter
+	code   int
+	reason string
+}
+
+// WriteHeader implements http.ResponseWriter.
+func (r *recorder) WriteHeader(code int) {
+	r.code = code
+	r.ResponseWriter.WriteHeader(code)
+}
+
+// Write implements http.ResponseWriter.
+func (r *recorder) Write(p []byte) (int, error) {
+	if r.code >= http.StatusBadRequest && r.reason == "" {
+		r.reason = string(bytes.TrimSpace(p))
+	}
+	return r.ResponseWriter.Write(p)
+}
+
+// Unwrap lets an http.ResponseController reach the connection.
+func (r *recorder) Unwrap() http.ResponseWriter { return r.ResponseWriter }
