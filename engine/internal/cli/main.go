@@ -8,6 +8,7 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"sync"
 	"syscall"
 
 	"github.com/ringctl/ringctl/engine/folderlock"
@@ -82,13 +83,26 @@ func Main(ctx context.Context, build assembly.BuildInfo, args []string, stdout, 
 		fmt.Fprintf(stderr, "tempod: %v\n%s", err, hint(err))
 		return exitFailed
 	}
-	fmt.Fprintln(stdout, e.ReadyLine())
-	notifySystemd(log)
-	if err := e.Run(ctx); err != nil {
+	if err := runAndAnnounce(ctx, e, stdout, log); err != nil {
 		fmt.Fprintf(stderr, "tempod: %v\n%s", err, hint(err))
 		return exitFailed
 	}
 	return exitOK
+}
+
+// runAndAnnounce runs the engine and prints its ready line once writes succeed.
+func runAndAnnounce(ctx context.Context, e *assembly.Engine, stdout io.Writer, log *slog.Logger) error {
+	running, ended := context.WithCancel(ctx)
+	var announcing sync.WaitGroup
+	defer announcing.Wait()
+	defer ended()
+	announcing.Go(func() {
+		if assembly.AwaitWrites(running, e); running.Err() == nil {
+			fmt.Fprintln(stdout, e.ReadyLine())
+			notifySystemd(log)
+		}
+	})
+	return e.Run(ctx)
 }
 
 // printMigrated prints a configuration file of Tempo as one of tempod.
