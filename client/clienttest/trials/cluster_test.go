@@ -26,15 +26,16 @@ const (
 	killed  fault = "killed"
 	paused  fault = "paused"  // it holds its connections and does nothing
 	dropped fault = "dropped" // packets to it are lost, packets from it arrive
+	unready fault = "unready" // it is ACTIVE and sends heartbeats, but refuses requests
 )
 
 // process is a node in a process of its own, behind a proxy for each of its ports.
 type process struct {
 	nodeConfig
-	cmd          *exec.Cmd
-	stdin        io.Closer
-	gossip, data *proxy
-	fault        fault
+	cmd                 *exec.Cmd
+	stdin               io.Closer
+	gossip, data, pages *proxy
+	fault               fault
 }
 
 // cluster is a running cluster of processes.
@@ -43,22 +44,35 @@ type cluster struct {
 	rng   *rand.Rand
 	nodes []*process
 	settings
+	leaseStore string
+}
+
+func oneOf[T any](rng *rand.Rand, values ...T) T { return values[rng.IntN(len(values))] }
+
+func randomSettings(rng *rand.Rand) settings {
+	s := settings{
+		ReplicationFactor: oneOf(rng, 1, 2, 2, 3, 3, 3, 3), Product: oneOf(rng, "tempod", "tempo", "tempo"),
+		HeartbeatTimeout: oneOf(rng, 5*time.Second, time.Minute, 5*time.Minute),
+		Labelled:         oneOf(rng, true, true, false), OneName: oneOf(rng, true, false),
+	}
+	s.ZoneAware = s.Labelled && rng.IntN(2) == 0 || rng.IntN(10) == 0
+	s.Hidden = s.Product == "tempo" && rng.IntN(6) == 0
+	return s
 }
 
 // newCluster starts a random cluster.
 func newCluster(t *testing.T, rng *rand.Rand) *cluster {
-	c := &cluster{t: t, rng: rng, settings: settings{ReplicationFactor: 1 + 2*min(rng.IntN(4), 1),
-		HeartbeatTimeout: []time.Duration{5 * time.Second, time.Minute, 5 * time.Minute}[rng.IntN(3)]}}
+	c := &cluster{t: t, rng: rng, settings: randomSettings(rng), leaseStore: startLeaseStore(t)}
 	zones := []string{""}
-	if c.ReplicationFactor > 1 && rng.IntN(2) == 0 {
-		zones, c.ZoneAware = []string{"a", "b", "c"}, true
+	if c.Labelled {
+		zones = []string{"a", "b", "c"}
 	}
 	dir := t.TempDir()
 	var seeds []string
 	for i := range 3 + rng.IntN(5) {
-		p := &process{gossip: newProxy(t), data: newProxy(t), fault: killed}
+		p := &process{gossip: newProxy(t), data: newProxy(t), pages: newProxy(t), fault: killed}
 		p.nodeConfig = nodeConfig{settings: c.settings, Name: "ingester-" + strconv.Itoa(i), Zone: zones[i%len(zones)], Dir: dir,
-			GossipPort: p.gossip.port, Port: p.data.port, Tokens: randomTokens(rng)}
+			GossipPort: p.gossip.port, Port: p.data.port, HTTPPort: p.pages.port, Tokens: randomTokens(rng)}
 		c.nodes = append(c.nodes, p)
 		seeds = append(seeds, p.gossipAddr())
 	}
@@ -87,12 +101,13 @@ func (c *cluster) start(p *process) {
 		c.t.Fatal(err)
 	}
 	p.stdin = stdin
-	var gossipPort, dataPort int
-	if _, err := fmt.Fscan(stdout, &gossipPort, &dataPort); err != nil {
+	var gossipPort, dataPort, httpPort int
+	if _, err := fmt.Fscan(stdout, &gossipPort, &dataPort, &httpPort); err != nil {
 		c.t.Fatalf("start %s: %v", p.Name, err)
 	}
 	p.gossip.forward(gossipPort)
 	p.data.forward(dataPort)
+	p.pages.forward(httpPort)
 	p.fault = running
 }
 
@@ -109,6 +124,9 @@ func (c *cluster) inject(p *process, f fault) {
 	case dropped:
 		p.gossip.drop(false)
 		p.data.drop(false)
+		p.pages.drop(false)
+	case unready:
+		c.send(p, "ready")
 	}
 	p.fault = f
 	switch f {
@@ -119,6 +137,15 @@ func (c *cluster) inject(p *process, f fault) {
 	case dropped:
 		p.gossip.drop(true)
 		p.data.drop(true)
+		p.pages.drop(true)
+	case unready:
+		c.send(p, "unready")
+	}
+}
+
+func (c *cluster) send(p *process, verb string) {
+	if err := request(p.dataAddr(), verb, patience); err != nil {
+		c.t.Fatalf("%s %s: %v", verb, p.Name, err)
 	}
 }
 
@@ -136,6 +163,7 @@ func (c *cluster) end(p *process, s os.Signal) {
 	}
 	p.gossip.close()
 	p.data.close()
+	p.pages.close()
 	if s != syscall.SIGTERM {
 		_ = p.cmd.Wait()
 	}
@@ -150,6 +178,7 @@ func (c *cluster) stop() {
 		}
 		p.gossip.close()
 		p.data.close()
+		p.pages.close()
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -41,15 +42,27 @@ type settings struct {
 	ReplicationFactor int
 	ZoneAware         bool
 	HeartbeatTimeout  time.Duration
+	Product           string // "tempod" or "tempo"
+	Labelled          bool   // the instances have zones
+	OneName           bool   // all nodes are named after the machine
+	Hidden            bool   // the processes show neither settings nor readiness
+}
+
+// strategy returns the quorum rule of the product.
+func (s settings) strategy() ring.Strategy {
+	if s.Product == "tempo" && s.ReplicationFactor == 2 {
+		return ring.IgnoreUnhealthy
+	}
+	return ring.Quorum
 }
 
 // nodeConfig is the configuration of one process.
 type nodeConfig struct {
 	settings
-	Name, Zone, Dir  string
-	GossipPort, Port int // advertised; proxies listen there
-	Join             []string
-	Tokens           []uint32
+	Name, Zone, Dir            string
+	GossipPort, Port, HTTPPort int // advertised; proxies listen there
+	Join                       []string
+	Tokens                     []uint32
 }
 
 func TestMain(m *testing.M) {
@@ -68,6 +81,7 @@ func TestMain(m *testing.M) {
 type node struct {
 	nodeConfig
 	cluster *gossip.Cluster
+	unready atomic.Bool
 
 	mu   sync.Mutex
 	keys map[uint32]bool
@@ -84,6 +98,12 @@ func runNode(config string) error {
 	}
 	cfg := gossip.DefaultConfig()
 	cfg.NodeName, cfg.ClusterLabel = n.Name, "trial"
+	if n.OneName {
+		cfg.NodeName = "machine"
+	}
+	if n.Product == "tempod" {
+		cfg.Instance, cfg.HTTPPort = n.Name, uint16(n.HTTPPort)
+	}
 	cfg.BindAddr, cfg.BindPort = []string{"127.0.0.1"}, 0
 	cfg.AdvertiseAddr, cfg.AdvertisePort, cfg.DisableAdvertiseAddressCheck = "127.0.0.1", n.GossipPort, true
 	cfg.JoinMembers, cfg.RejoinInterval, cfg.PullPushInterval = n.Join, 5*time.Second, 2*time.Second
@@ -96,6 +116,10 @@ func runNode(config string) error {
 	if err != nil {
 		return err
 	}
+	pages, err := n.servePages()
+	if err != nil {
+		return err
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	go func() { // the test is gone
@@ -105,7 +129,7 @@ func runNode(config string) error {
 	done := make(chan error, 1)
 	go func() { done <- n.cluster.Run(context.WithoutCancel(ctx)) }()
 	go n.serve(server)
-	fmt.Println(n.cluster.Port(), server.Addr().(*net.TCPAddr).Port)
+	fmt.Println(n.cluster.Port(), server.Addr().(*net.TCPAddr).Port, pages)
 	return errors.Join(n.register(ctx), n.cluster.Leave(), n.cluster.Close())
 }
 
@@ -189,7 +213,13 @@ func parseKeys(s string) []uint32 {
 }
 
 func (n *node) handle(verb string, keys []uint32) error {
+	if n.unready.Load() && verb != "ready" {
+		return errors.New("starting")
+	}
 	switch verb {
+	case "ready", "unready":
+		n.unready.Store(verb == "unready")
+		return nil
 	case "put":
 		n.mu.Lock()
 		defer n.mu.Unlock()
@@ -240,7 +270,8 @@ func (n *node) ring() (*ring.Ring, error) {
 	if err != nil {
 		return nil, err
 	}
-	return ring.New(d, ring.Config{ReplicationFactor: n.ReplicationFactor, ZoneAwareness: n.ZoneAware, HeartbeatTimeout: n.HeartbeatTimeout}), nil
+	return ring.New(d, ring.Config{ReplicationFactor: n.ReplicationFactor, ZoneAwareness: n.ZoneAware, HeartbeatTimeout: n.HeartbeatTimeout,
+		Strategy: n.strategy()}), nil
 }
 
 // write stores a key on its replicas and succeeds with a quorum. As a distributor, it does not wait for the others.

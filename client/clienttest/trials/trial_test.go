@@ -17,6 +17,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/internal/await"
 )
 
@@ -55,9 +56,12 @@ func TestCanStop(t *testing.T) {
 	if testing.Short() {
 		*clusters, *trials = 1, 3
 	}
-	var total counts
+	totals := map[bool]*counts{false: {}, true: {}}
 	t.Cleanup(func() {
-		t.Logf("%d trials: %d yes (%d wrong), %d no (%d needless)", total.yes+total.no, total.yes, total.wrongYes, total.no, total.needlessNo)
+		for hidden, total := range totals {
+			t.Logf("hidden facts %t: %d trials: %d yes (%d wrong), %d no (%d needless)",
+				hidden, total.yes+total.no, total.yes, total.wrongYes, total.no, total.needlessNo)
+		}
 	})
 	for i := range *clusters {
 		s := *seed + uint64(i)
@@ -67,7 +71,7 @@ func TestCanStop(t *testing.T) {
 			t.Logf("%d nodes, %+v", len(c.nodes), c.settings)
 			await.Until(t, "writes and queries through every node", func() error { return c.use([]uint32{1}, patience) })
 			for n := range *trials {
-				c.trial(n, &total)
+				c.trial(n, totals[c.Hidden])
 			}
 		})
 	}
@@ -94,7 +98,7 @@ func (c *cluster) use(keys []uint32, timeout time.Duration) error {
 }
 
 func (c *cluster) trial(n int, total *counts) {
-	faults := []fault{killed, killed, paused, dropped}
+	faults := []fault{killed, killed, paused, dropped, unready, unready}
 	broken := c.pick([]int{0, 0, 0, 1, 1, 2}[c.rng.IntN(6)], nil)
 	for _, p := range c.nodes {
 		f := running
@@ -104,16 +108,21 @@ func (c *cluster) trial(n int, total *counts) {
 		c.inject(p, f)
 	}
 	// Clients continue for a random time, in which nodes detect some of the faults.
-	for end := time.Now().Add(time.Duration(c.rng.IntN(3000)) * time.Millisecond); time.Now().Before(end); {
+	pace := time.Tick(300 * time.Millisecond)
+	for end := time.Now().Add(time.Duration(c.rng.IntN(3000)) * time.Millisecond); time.Now().Before(end); <-pace {
 		_ = c.use([]uint32{1}, 100*time.Millisecond)
 	}
 	stop := c.pick([]int{1, 1, 2}[c.rng.IntN(3)], broken)
 	keys := []uint32{c.rng.Uint32(), c.rng.Uint32(), c.rng.Uint32()}
 	var stored []uint32
-	if c.use(keys, impatience) == nil {
+	if c.use(keys, impatience) == nil && c.strategy() == ring.Quorum { // otherwise a key may have a single copy
 		stored = keys
 	}
-	res, err := c.ask(stop)
+	allowed, why := c.decide(stop)
+	yes := len(allowed) > 0
+	if yes {
+		stop = allowed
+	}
 	state := c.String()
 	for _, p := range stop {
 		if p.fault != killed {
@@ -121,7 +130,7 @@ func (c *cluster) trial(n int, total *counts) {
 				c.signal(p, syscall.SIGCONT)
 			}
 			how := os.Signal(syscall.SIGKILL)
-			if err == nil && res.OK && p.fault == running && c.rng.IntN(3) == 0 {
+			if yes && p.fault == running && c.rng.IntN(3) == 0 {
 				how = syscall.SIGTERM
 			}
 			c.end(p, how)
@@ -131,7 +140,6 @@ func (c *cluster) trial(n int, total *counts) {
 	for i := range fresh {
 		fresh[i] = c.rng.Uint32()
 	}
-	yes := err == nil && res.OK
 	failure := errors.New("no node is left")
 	switch {
 	case len(c.entries()) == 0:
@@ -149,7 +157,7 @@ func (c *cluster) trial(n int, total *counts) {
 	case yes && failure != nil:
 		c.t.Errorf("trial %d: wrong yes for %s in %s: %v", n, names(stop), state, failure)
 	case !yes && failure == nil:
-		c.t.Logf("trial %d: needless no for %s in %s: %+v, %v", n, names(stop), state, res, err)
+		c.t.Logf("trial %d: needless no for %s in %s: %s", n, names(stop), state, why)
 	}
 }
 
@@ -186,25 +194,67 @@ func (c *cluster) String() string {
 	return fmt.Sprintf("%d nodes, %+v, %v", len(c.nodes), c.settings, out)
 }
 
-// ask reads the cluster as ringctl does.
-func (c *cluster) ask(stop []*process) (*model.StopResult, error) {
-	var seeds []string
-	for _, i := range c.rng.Perm(len(c.nodes))[:2] {
-		seeds = append(seeds, c.nodes[i].gossipAddr())
+// connect returns a client that knows one running process and the HTTP ports in use, and nothing else. If the cluster
+// hides its settings, the client is told some of them.
+func (c *cluster) connect(overHTTP bool) *client.Client {
+	entry := oneOf(c.rng, c.entries()...)
+	cfg := client.Config{Seeds: []string{entry.gossipAddr()}, Label: "trial", Timeout: 2 * time.Second}
+	if overHTTP {
+		cfg.Seeds, cfg.HTTP = nil, []string{fmt.Sprintf("http://127.0.0.1:%d", entry.HTTPPort)}
 	}
-	cl, err := client.New(client.Config{Seeds: seeds, Label: "trial", Timeout: 2 * time.Second, HeartbeatTimeout: c.HeartbeatTimeout,
-		ReplicationFactor: c.ReplicationFactor, ZoneAware: &c.ZoneAware})
+	if overHTTP || c.Product == "tempo" {
+		cfg.LeaseStore = c.leaseStore
+	}
+	for _, p := range c.nodes {
+		cfg.HTTPPorts = append(cfg.HTTPPorts, p.HTTPPort)
+	}
+	if c.Hidden {
+		cfg.ReplicationFactor, cfg.ZoneAware = oneOf(c.rng, 0, c.ReplicationFactor), oneOf(c.rng, nil, &c.ZoneAware)
+		cfg.AssumeReady = !slices.ContainsFunc(c.nodes, func(p *process) bool { return p.fault == unready })
+	}
+	cl, err := client.New(cfg)
 	if err != nil {
-		return nil, err
+		c.t.Fatal(err)
 	}
-	views, err := cl.Views(c.t.Context())
+	return cl
+}
+
+// decide returns the processes that may stop, or else the reasons. Two processes are sometimes requested by two callers at
+// once, each with a lease.
+func (c *cluster) decide(stop []*process) (allowed []*process, why string) {
+	overHTTP := c.rng.IntN(3) == 0
+	if len(stop) == 2 && c.rng.IntN(2) == 0 {
+		return c.race(stop, overHTTP)
+	}
+	views, err := c.connect(overHTTP).Views(c.t.Context())
 	if len(views) == 0 {
-		return nil, err
+		return nil, err.Error()
 	}
-	var ids []string
-	for _, p := range stop {
-		ids = append(ids, p.Name)
+	res, err := model.CanStop(views, model.StopRequest{IDs: strings.Split(names(stop), ",")})
+	switch {
+	case err != nil:
+		return nil, err.Error()
+	case !res.OK:
+		return nil, fmt.Sprintf("HTTP %t: %v", overHTTP, res.Reasons)
 	}
-	slices.Sort(ids)
-	return model.CanStop(views, model.StopRequest{IDs: ids})
+	return stop, ""
+}
+
+// race requests a lease for each process at the same time.
+func (c *cluster) race(stop []*process, overHTTP bool) (allowed []*process, why string) {
+	holds, errs := make([]*client.Hold, len(stop)), make([]error, len(stop))
+	var wg sync.WaitGroup
+	for i, p := range stop {
+		cl := c.connect(overHTTP)
+		wg.Go(func() {
+			_, holds[i], errs[i] = cl.HoldStop(c.t.Context(), model.StopRequest{IDs: []string{p.Name}}, client.LeaseRequest{Duration: time.Minute})
+		})
+	}
+	wg.Wait()
+	for i, h := range holds {
+		if h != nil {
+			allowed, errs[i] = append(allowed, stop[i]), h.Release(c.t.Context())
+		}
+	}
+	return allowed, fmt.Sprintf("two callers: %v", errs)
 }

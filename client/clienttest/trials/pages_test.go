@@ -1,0 +1,113 @@
+package trials
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"strconv"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/ringctl/ringctl/engine/ringadmin"
+	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/lease"
+)
+
+// servePages lets a node describe itself in the way of its product, and returns its HTTP port.
+func (n *node) servePages() (int, error) {
+	console, err := ringadmin.New(ringadmin.Config{Gossip: n.cluster}, slog.New(slog.DiscardHandler), prometheus.NewRegistry())
+	if err != nil {
+		return 0, err
+	}
+	mux := http.NewServeMux()
+	mux.Handle("/memberlist", console.Handler())
+	switch {
+	case n.Product == "tempod":
+		n.describeAsTempod(mux)
+	case !n.Hidden:
+		n.describeAsTempo(mux)
+	}
+	return httptest.NewServer(mux).Listener.Addr().(*net.TCPAddr).Port, nil
+}
+
+func (n *node) ringSettings() string {
+	return fmt.Sprintf(`ingester:
+  lifecycler:
+    id: %s
+    ring:
+      replication_factor: %d
+      zone_awareness_enabled: %t
+      heartbeat_timeout: %s
+`, n.Name, n.ReplicationFactor, n.ZoneAware, n.HeartbeatTimeout)
+}
+
+func (n *node) describeAsTempod(mux *http.ServeMux) {
+	var leases lease.Table
+	describe := func(granted []ringapi.Lease) ringapi.Node {
+		report := ringapi.Node{Product: "tempod", Instances: []string{n.Name}, Settings: n.ringSettings(), Leases: granted}
+		if n.unready.Load() {
+			report.NotReady = "starting"
+		}
+		return report
+	}
+	n.cluster.HandleCalls(func(request []byte) (any, error) {
+		granted, err := leases.Handle(request, time.Now())
+		return describe(granted), err
+	})
+	mux.HandleFunc(ringapi.PathNode, func(w http.ResponseWriter, _ *http.Request) {
+		_ = json.NewEncoder(w).Encode(describe(leases.List(time.Now())))
+	})
+}
+
+func (n *node) describeAsTempo(mux *http.ServeMux) {
+	mux.HandleFunc("/status/config", func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, `GET /status/config
+---
+target: scalable-single-binary
+metrics_generator: {}
+server: {grpc_listen_port: %d}
+memberlist: {advertise_addr: 127.0.0.1, advertise_port: %d}
+%s`, n.Port, n.GossipPort, n.ringSettings())
+	})
+	mux.HandleFunc("/ready", func(w http.ResponseWriter, _ *http.Request) {
+		if n.unready.Load() {
+			http.Error(w, "starting", http.StatusServiceUnavailable)
+		}
+	})
+}
+
+// startLeaseStore serves one key with Consul's compare-and-swap, and returns the URL of the store.
+func startLeaseStore(t *testing.T) string {
+	var (
+		mu      sync.Mutex
+		value   []byte
+		version int
+	)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		mu.Lock()
+		defer mu.Unlock()
+		w.Header().Set("X-Consul-Index", strconv.Itoa(version))
+		w.Header().Set("X-Consul-LastContact", "0")
+		switch {
+		case r.Method == http.MethodGet && version == 0:
+			w.WriteHeader(http.StatusNotFound)
+		case r.Method == http.MethodGet:
+			_ = json.NewEncoder(w).Encode([]map[string]any{{"Value": value, "ModifyIndex": version}})
+		case r.URL.Query().Get("cas") == strconv.Itoa(version):
+			value, _ = io.ReadAll(r.Body)
+			version++
+			fmt.Fprint(w, true)
+		default:
+			fmt.Fprint(w, false)
+		}
+	}))
+	t.Cleanup(server.Close)
+	return "consul://" + server.Listener.Addr().String()
+}

@@ -1,0 +1,35 @@
+package command
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/spf13/pflag"
+
+	"github.com/ringctl/ringctl/cmd/ringctl/settings"
+)
+
+// TestContextSavesOrRefuses passes each flag that describes a cluster to context set.
+func TestContextSavesOrRefuses(t *testing.T) {
+	all := pflag.NewFlagSet("", pflag.ContinueOnError)
+	(&connection{env: Env{Plugin: true}}).addFlags(all)
+	values := map[string]string{"bool": "true", "duration": "7s", "product": "loki", "zone-aware": "true", "lease-store": "etcd://localhost:7"}
+	all.VisitAll(func(f *pflag.Flag) {
+		if !strings.Contains(" "+clusterFlags+" ", " "+f.Name+" ") {
+			t.Errorf("--%s is missing in clusterFlags", f.Name)
+		}
+		value := values[f.Name] + values[f.Value.Type()]
+		if value == "" {
+			value = "7"
+		}
+		env, _, stderr := testEnv("context", "set", "prod", "--read-only=false", "--"+f.Name+"="+value)
+		home := t.TempDir()
+		env.Plugin, env.Getenv = true, func(name string) string { return map[string]string{"HOME": home}[name] }
+		code := Run(t.Context(), env)
+		saved, _ := os.ReadFile(settings.FindDirs(env.Getenv).Path())
+		if !strings.Contains(string(saved), value) && !strings.Contains(stderr.String(), "has no effect") {
+			t.Errorf("--%s: exit code %d, %s, saved %q; want %s saved or refused", f.Name, code, stderr, saved, value)
+		}
+	})
+}
