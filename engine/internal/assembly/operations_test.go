@@ -146,6 +146,7 @@ func ringOperations() []operation {
 			params: "tokens", returns: ringapi.PartitionRing{}, shows: "node-0"},
 		{route: "GET " + ringapi.PatternPartition, summary: "Get a partition", params: "tokens", returns: ringapi.Partition{}},
 		{route: "GET " + ringapi.PatternPartitionDrain, summary: "Get the progress of a drain", returns: ringapi.DrainStatus{}},
+		{route: "GET " + ringapi.PathNode, summary: "Get the readiness, ring settings and leases of this process", returns: ringapi.Node{}},
 		{route: "GET " + ringapi.PatternSpanLog, summary: "Get the Kafka topic and its consumers", returns: ringapi.SpanLog{}},
 		{route: "GET " + ringapi.PatternTrace, summary: "Count a trace's recent spans here", returns: ringapi.TraceCopy{}},
 		{route: "POST " + ringapi.PatternPartition, summary: "Change the state or lock of a partition",
