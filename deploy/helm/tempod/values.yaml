@@ -2,8 +2,11 @@
 # top-level key `tempo-distributed`.
 
 # single: one process runs everything. distributed: one workload per component.
-# Empty: distributed if a component sets `replicas`, else single.
+# Empty: distributed if a component sets `replicas` and the pods can share their storage, else single.
 mode: ""
+
+# Paths of values that may be left without effect, such as minio. files/supported.yaml lists all that take effect.
+ignoreValues: []
 
 nameOverride: ""
 fullnameOverride: ""
@@ -26,7 +29,7 @@ global:
 
 multitenancyEnabled: false
 
-# Object storage. With more than one process, `backend: local` needs a volume that all pods share; use s3.
+# Object storage. With more than one process, `backend: local` needs a volume that all pods share; use s3, gcs or azure.
 storage:
   trace:
     backend: local
@@ -36,8 +39,11 @@ ingest:
   kafka:
     address: ""
 
+# Receivers beside OTLP, such as {zipkin: {enabled: true}, jaeger: {grpc: {enabled: true, receiverConfig: {}}}}.
+traces: {}
+
 # Limits of all tenants, and of single tenants.
-overrides: {}
+overrides: # such as {defaults: {ingestion: {rate_limit_bytes: 20000000}}}
 per_tenant_overrides: {}
 
 # Merged over the generated configuration file.
@@ -112,7 +118,8 @@ queryFrontend:
     requests: {cpu: 50m, memory: 128Mi}
     limits: {memory: 1Gi}
 
-# Compaction and retention. `compactor` is accepted as well.
+# Compaction and retention: traces are deleted after config.compaction.block_retention, by default 336h.
+# `compactor` is accepted as well.
 backendWorker:
   resources:
     requests: {cpu: 50m, memory: 256Mi}

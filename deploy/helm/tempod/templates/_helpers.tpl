@@ -1,35 +1,3 @@
-{{/* The values of the release as YAML. Values below `tempo-distributed` and the old names of components are moved to their place. */}}
-{{- define "tempod.values" -}}
-{{- $v := .Values | toYaml | fromYaml -}}
-{{- $v = mustMergeOverwrite $v (deepCopy (index $v "tempo-distributed" | default dict)) -}}
-{{- $worker := $v.backendWorker | default dict -}}
-{{- $_ := set $v "backendWorker" (mustMergeOverwrite (deepCopy $worker) (deepCopy ($v.compactor | default dict)) (omit $worker "resources")) -}}
-{{- $_ := set $v.tempod "structuredConfig" (mustMergeOverwrite ($v.tempod.structuredConfig | default dict) (deepCopy (dig "structuredConfig" dict ($v.tempo | default dict)))) -}}
-{{- $_ := set $v "overrides" (mustMergeOverwrite (deepCopy (pick ($v.global_overrides | default dict) "defaults")) ($v.overrides | default dict)) -}}
-{{- if not $v.mode -}}
-{{- $mode := "single" -}}
-{{- range list "distributor" "ingester" "liveStore" "querier" "queryFrontend" "backendWorker" "blockBuilder" "metricsGenerator" -}}
-{{- if hasKey (index $v .) "replicas" -}}{{- $mode = "distributed" -}}{{- end -}}
-{{- end -}}
-{{- $_ := set $v "mode" $mode -}}
-{{- end -}}
-{{- $kafka := dig "kafka" "address" "" $v.ingest -}}
-{{- $_ := set $v "writePath" (dig "config" "write_path" (ternary "kafka" "replicated" (ne $kafka "")) $v.distributor) -}}
-{{- if and (eq $v.writePath "kafka") (not $kafka) -}}
-{{- fail "distributor.config.write_path: kafka needs the brokers in ingest.kafka.address" -}}
-{{- end -}}
-{{- /* A replica runs if a value asks for it, or else if the write path uses it. */ -}}
-{{- $uses := dict "ingester" (eq $v.writePath "replicated") "liveStore" (ne $v.writePath "replicated") "blockBuilder" (ne $kafka "") "metricsGenerator" false -}}
-{{- range $component, $used := $uses -}}
-{{- $s := index $v $component -}}
-{{- if not (kindIs "bool" $s.enabled) -}}{{- $_ := set $s "enabled" (or $used (hasKey $s "replicas")) -}}{{- end -}}
-{{- end -}}
-{{- if and (eq $v.mode "distributed") (eq $v.storage.trace.backend "local") (not (dig "local" "path" "" $v.storage.trace)) -}}
-{{- fail "mode distributed needs storage that all pods share: set storage.trace.backend to s3, or storage.trace.local.path to a shared volume" -}}
-{{- end -}}
-{{- $v | toYaml -}}
-{{- end -}}
-
 {{- define "tempod.fullname" -}}
 {{- if .Values.fullnameOverride -}}
 {{- .Values.fullnameOverride | trunc 40 | trimSuffix "-" -}}
@@ -44,10 +12,14 @@ app.kubernetes.io/name: {{ default .Chart.Name .Values.nameOverride }}
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end -}}
 
-{{/* The affinities of tempo-distributed are templates that use this name. */}}
+{{/* Values of tempo-distributed are templates that use these names. */}}
+{{- define "tempo.fullname" }}{{ include "tempod.fullname" . }}{{ end -}}
+{{- define "tempo.resourceName" }}{{ include "tempod.fullname" .ctx }}-{{ .component }}{{ end -}}
+{{- define "tempo.serverHttpListenPort" }}3200{{ end -}}
+{{- define "tempo.cacheConfig" }}{{ end -}}
 {{- define "tempo.selectorLabels" -}}
 {{ include "tempod.selectorLabels" .ctx }}
-app.kubernetes.io/component: {{ .component }}
+app.kubernetes.io/component: {{ .component | default "" | replace "compactor" "backend-worker" }}
 {{- end -}}
 
 {{/* A value that may be a template, as in tempo-distributed. */}}
@@ -117,40 +89,27 @@ The workloads of the release as a YAML list: name, target, component (a key of t
 {{- end }}
 {{- end -}}
 
-{{/* The configuration file, the same for all components. */}}
-{{- define "tempod.config" -}}
-{{- $v := include "tempod.values" . | fromYaml -}}
-{{- $name := include "tempod.fullname" . -}}
-{{- $trace := dict "wal" (dict "path" "/data/wal") "local" (dict "path" "/data/blocks") -}}
-{{- $trace = mustMergeOverwrite $trace (omit $v.storage.trace "block" "search" "pool") -}}
-{{- $config := dict "multitenancy_enabled" $v.multitenancyEnabled
-    "server" (dict "http_listen_address" "0.0.0.0" "http_listen_port" 3200 "grpc_listen_address" "0.0.0.0" "grpc_listen_port" 9095)
-    "shutdown_delay" "5s" "storage" (dict "trace" $trace) -}}
-{{- $distributor := dict "write_path" $v.writePath
-    "receivers" (dict "otlp" (dict "protocols" (dict "grpc" (dict "endpoint" "0.0.0.0:4317") "http" (dict "endpoint" "0.0.0.0:4318")))) -}}
-{{- $_ := set $config "distributor" (mustMergeOverwrite $distributor (deepCopy ($v.distributor.config | default dict))) -}}
-{{- if .Values.tls.enabled -}}
-{{- $_ := set $config "tls" (dict "cert_path" "/etc/tempod-tls/tls.crt" "key_path" "/etc/tempod-tls/tls.key" "ca_path" "/etc/tempod-tls/ca.crt"
-    "server_name" .Values.tls.serverName) -}}
+{{/* The metadata and the start of the spec of a Service, from the settings in .service. */}}
+{{- define "tempod.service" -}}
+{{- $service := .service | default dict -}}
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .name }}
+  labels: {{- merge (include "tempod.labels" .root | fromYaml) (dig "labels" dict $service) | toYaml | nindent 4 }}
+  {{- with $service.annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  {{- range $key, $value := pick $service "type" "loadBalancerIP" "loadBalancerSourceRanges" "externalTrafficPolicy" "internalTrafficPolicy" "trafficDistribution" }}
+  {{- if $value }}
+  {{ $key }}: {{ toJson $value }}
+  {{- end }}
+  {{- end }}
 {{- end -}}
-{{- if eq $v.mode "distributed" -}}
-{{- $_ := set $config "memberlist" (dict "cluster_label" (printf "%s.%s" .Release.Name .Release.Namespace)
-    "join_members" (list (printf "dns+%s-gossip-ring.%s.svc.%s:7946" $name .Release.Namespace $v.global.clusterDomain))) -}}
-{{- $ingester := deepCopy ($v.ingester.config | default dict) -}}
-{{- $ring := dict "replication_factor" (get $ingester "replication_factor" | default 3 | int)
-    "zone_awareness_enabled" (dig "zoneAwareReplication" "enabled" false $v.ingester) -}}
-{{- $ingester = mustMergeOverwrite (dict "flush_all_on_shutdown" true "lifecycler" (dict "unregister_on_shutdown" true "ring" $ring)) (omit $ingester "replication_factor") -}}
-{{- $_ := set $config "ingester" $ingester -}}
-{{- $_ := set $config "live_store" (mustMergeOverwrite (dict "flush_all_on_shutdown" true "remove_owner_on_shutdown" true
-    "partition_ring" (dict "activate_on_startup" true)) (deepCopy ($v.liveStore.config | default dict))) -}}
-{{- end -}}
-{{- range $key, $component := dict "querier" "querier" "query_frontend" "queryFrontend" "backend_worker" "backendWorker" "block_builder" "blockBuilder" "metrics_generator" "metricsGenerator" -}}
-{{- with (index $v $component).config -}}{{- $_ := set $config $key (deepCopy .) -}}{{- end -}}
-{{- end -}}
-{{- if dig "kafka" "address" "" $v.ingest -}}{{- $_ := set $config "ingest" (deepCopy $v.ingest) -}}{{- end -}}
-{{- $overrides := dict -}}
-{{- with $v.overrides -}}{{- $_ := set $overrides "defaults" (.defaults | default .) -}}{{- end -}}
-{{- with $v.per_tenant_overrides -}}{{- $_ := set $overrides "per_tenant_override_config" "/etc/tempod/overrides.yaml" -}}{{- end -}}
-{{- with $overrides -}}{{- $_ := set $config "overrides" . -}}{{- end -}}
-{{- mustMergeOverwrite $config (deepCopy $v.tempod.structuredConfig) | toYaml -}}
+
+{{- define "tempod.receiverPorts" -}}
+{{- range .receivers }}
+- {name: {{ .name }}, port: {{ .servicePort }}, targetPort: {{ .name }}, protocol: {{ .protocol }}{{ if hasSuffix "grpc" .name }}, appProtocol: grpc{{ end }}}
+{{- end }}
 {{- end -}}

@@ -4,9 +4,13 @@ kind: Secret
 metadata:
   name: {{ include "tempod.fullname" . }}
   labels: {{- include "tempod.labels" . | nindent 4 }}
+  {{- with $v.notices }}
+  annotations:
+    tempod/notices: | {{- join "\n" . | nindent 6 }}
+  {{- end }}
 stringData:
   tempod.yaml: |
-    {{- include "tempod.config" . | nindent 4 }}
+    {{- toYaml $v.file | nindent 4 }}
   {{- with $v.per_tenant_overrides }}
   overrides.yaml: |
     overrides:

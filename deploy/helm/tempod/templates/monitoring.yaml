@@ -1,3 +1,4 @@
+{{- $v := include "tempod.values" . | fromYaml -}}
 {{- if .Values.metaMonitoring.serviceMonitor.enabled }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -15,7 +16,9 @@ spec:
   endpoints:
     - port: http-metrics
       path: /metrics
-      interval: {{ .Values.metaMonitoring.serviceMonitor.interval }}
+      {{- with pick $v.metaMonitoring.serviceMonitor "interval" "scrapeTimeout" "relabelings" "metricRelabelings" }}
+      {{- toYaml . | nindent 6 }}
+      {{- end }}
       {{- if .Values.tls.enabled }}
       scheme: https
       tlsConfig:

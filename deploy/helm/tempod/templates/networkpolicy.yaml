@@ -1,3 +1,4 @@
+{{- $v := include "tempod.values" . | fromYaml -}}
 {{- if .Values.networkPolicy.enabled }}
 {{- $name := include "tempod.fullname" . -}}
 apiVersion: networking.k8s.io/v1
@@ -37,8 +38,9 @@ spec:
         - {port: http-metrics}
         {{- end }}
         {{- if .receives }}
-        - {port: otlp-grpc}
-        - {port: otlp-http}
+        {{- range $v.receivers }}
+        - {port: {{ .name }}, protocol: {{ .protocol }}}
+        {{- end }}
         {{- end }}
       {{- with $.Values.networkPolicy.clients }}
       from: {{- toYaml . | nindent 8 }}

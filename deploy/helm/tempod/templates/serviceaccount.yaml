@@ -1,3 +1,4 @@
+{{- $v := include "tempod.values" . | fromYaml -}}
 {{- $name := include "tempod.fullname" . -}}
 {{- if .Values.serviceAccount.create }}
 apiVersion: v1
@@ -5,12 +6,13 @@ kind: ServiceAccount
 metadata:
   name: {{ include "tempod.serviceAccountName" . }}
   labels: {{- include "tempod.labels" . | nindent 4 }}
+    {{- with .Values.serviceAccount.labels }}{{ toYaml . | nindent 4 }}{{- end }}
   {{- with .Values.serviceAccount.annotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 automountServiceAccountToken: false
 {{- end }}
-{{- if and .Values.rbac.create (eq (include "tempod.values" . | fromYaml).mode "distributed") }}
+{{- if and .Values.rbac.create (eq $v.mode "distributed") }}
 {{- /* Replicas read their StatefulSet to tell a scale-down from a restart. */}}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

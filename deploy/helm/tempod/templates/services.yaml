@@ -1,21 +1,17 @@
 {{- $v := include "tempod.values" . | fromYaml -}}
 {{- $name := include "tempod.fullname" . -}}
 {{- $single := eq $v.mode "single" -}}
-apiVersion: v1
-kind: Service
-metadata:
-  name: {{ $name }}
-  labels:
-    {{- include "tempod.labels" . | nindent 4 }}
-spec:
+{{ include "tempod.service" (dict "root" . "name" $name "service" (ternary $v.single $v.queryFrontend $single).service) }}
   selector:
     {{- include "tempod.selectorLabels" . | nindent 4 }}
     app.kubernetes.io/component: {{ ternary "single" "query-frontend" $single }}
   ports:
     - {name: http-metrics, port: 3200, targetPort: http-metrics}
+    {{- range without (list (dig "server" "httpListenPort" 3200 $v | int)) 3200 }}
+    - {name: http-tempo, port: {{ . }}, targetPort: http-metrics}
+    {{- end }}
     {{- if $single }}
-    - {name: otlp-grpc, port: 4317, targetPort: otlp-grpc, appProtocol: grpc}
-    - {name: otlp-http, port: 4318, targetPort: otlp-http}
+    {{- include "tempod.receiverPorts" $v | trim | nindent 4 }}
     {{- end }}
 ---
 apiVersion: v1
@@ -31,19 +27,13 @@ spec:
   selector: {{- include "tempod.selectorLabels" . | nindent 4 }}
   ports:
     - {name: gossip-ring, port: 7946}
-    - {name: http-metrics, port: 3200}
+    - {name: http-metrics, port: 3200, targetPort: http-metrics}
 {{- if not $single }}
 ---
-apiVersion: v1
-kind: Service
-metadata:
-  name: {{ $name }}-distributor
-  labels: {{- include "tempod.labels" . | nindent 4 }}
-spec:
+{{ include "tempod.service" (dict "root" . "name" (print $name "-distributor") "service" $v.distributor.service) }}
   selector:
     {{- include "tempod.selectorLabels" . | nindent 4 }}
     app.kubernetes.io/component: distributor
   ports:
-    - {name: otlp-grpc, port: 4317, targetPort: otlp-grpc, appProtocol: grpc}
-    - {name: otlp-http, port: 4318, targetPort: otlp-http}
+    {{- include "tempod.receiverPorts" $v | trim | nindent 4 }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- $v := include "tempod.values" . | fromYaml -}}
 {{- if and .Values.tls.enabled (not .Values.tls.existingSecret) }}
 {{- $name := include "tempod.fullname" . -}}
 {{- $secret := include "tempod.tlsSecretName" . -}}

@@ -22,7 +22,14 @@ metadata:
   labels:
     {{- include "tempod.labels" $root | nindent 4 }}
     app.kubernetes.io/component: {{ $component }}
+    {{- with $s.labels }}{{ toYaml . | nindent 4 }}{{- end }}
+  {{- with $s.annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
+  {{- with $s.minReadySeconds }}
+  minReadySeconds: {{ . }}
+  {{- end }}
   {{- if not (dig "autoscaling" "enabled" false $s) }}
   replicas: {{ $replicas }}
   {{- end }}
@@ -53,7 +60,7 @@ spec:
         {{- end }}
         {{- with $s.podLabels }}{{ toYaml . | nindent 8 }}{{- end }}
       annotations:
-        checksum/config: {{ include "tempod.config" $root | sha256sum }}
+        checksum/config: {{ toYaml $v.file | sha256sum }}
         {{- with $s.podAnnotations }}{{ toYaml . | nindent 8 }}{{- end }}
     spec:
       serviceAccountName: {{ include "tempod.serviceAccountName" $root }}
@@ -64,7 +71,7 @@ spec:
       {{- with $v.image.pullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- range $key := list "affinity" "tolerations" "priorityClassName" }}
+      {{- range $key := list "affinity" "tolerations" "priorityClassName" "hostAliases" "dnsConfig" "initContainers" }}
       {{- with index $s $key }}
       {{ $key }}: {{- include "tempod.tpl" (dict "value" . "root" $root) | nindent 8 }}
       {{- end }}
@@ -98,7 +105,7 @@ spec:
             {{- if .holds }}
             - --shutdown.handover-timeout={{ div $grace 2 }}s
             {{- end }}
-            {{- with concat ($v.global.extraArgs | default list) ($s.extraArgs | default list) }}{{ toYaml . | nindent 12 }}{{- end }}
+            {{- with $s.extraArgs }}{{ toYaml . | nindent 12 }}{{- end }}
           env:
             - {name: TEMPOD_INSTANCE_ID, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             {{- if eq $v.mode "distributed" }}
@@ -111,33 +118,44 @@ spec:
             - {name: TEMPOD_MEMBERLIST_BIND_ADDR, value: 0.0.0.0}
             - {name: TEMPOD_MEMBERLIST_ADVERTISE_ADDR, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
             {{- end }}
-            {{- with concat ($v.global.extraEnv | default list) ($s.extraEnv | default list) }}{{ toYaml . | nindent 12 }}{{- end }}
-          {{- with concat ($v.global.extraEnvFrom | default list) ($s.extraEnvFrom | default list) }}
+            {{- with $s.extraEnv }}{{ toYaml . | nindent 12 }}{{- end }}
+          {{- with $s.extraEnvFrom }}
           envFrom: {{- toYaml . | nindent 12 }}
           {{- end }}
           ports:
-            - {name: http-metrics, containerPort: 3200}
-            - {name: grpc, containerPort: 9095}
+            - {name: http-metrics, containerPort: {{ $v.file.server.http_listen_port }}}
+            - {name: grpc, containerPort: {{ $v.file.server.grpc_listen_port }}}
             {{- if eq $v.mode "distributed" }}
             - {name: http-memberlist, containerPort: 7946}
             {{- end }}
             {{- if .receives }}
-            - {name: otlp-grpc, containerPort: 4317}
-            - {name: otlp-http, containerPort: 4318}
+            {{- range $v.receivers }}
+            - {name: {{ .name }}, containerPort: {{ .port }}, protocol: {{ .protocol }}}
+            {{- end }}
             {{- end }}
           {{- $ready := dict "path" "/ready" "port" "http-metrics" "scheme" (ternary "HTTPS" "HTTP" $root.Values.tls.enabled) | toJson }}
           startupProbe: {httpGet: {{ $ready }}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 300}
           readinessProbe: {httpGet: {{ $ready }}, periodSeconds: 5, timeoutSeconds: 5}
           securityContext: {{- toYaml $v.containerSecurityContext | nindent 12 }}
           resources: {{- toYaml $s.resources | nindent 12 }}
+          {{- with $s.lifecycle }}
+          lifecycle: {{- toYaml . | nindent 12 }}
+          {{- end }}
           volumeMounts:
             - {name: config, mountPath: /etc/tempod, readOnly: true}
             {{- if $root.Values.tls.enabled }}
             - {name: tls, mountPath: /etc/tempod-tls, readOnly: true}
             {{- end }}
             - {name: data, mountPath: /data}
+            {{- range $path, $volume := dict "/var/tempo" "data" "/tmp" "tempod-tmp" }}
+            {{- if not (include "tempod.isMounted" (dict "path" $path "mounts" $s.extraVolumeMounts)) }}
+            - {name: {{ $volume }}, mountPath: {{ $path }}}
+            {{- end }}
+            {{- end }}
             {{- with $s.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{- end }}
+        {{- with $s.extraContainers }}{{ toYaml . | nindent 8 }}{{- end }}
       volumes:
+        - {name: tempod-tmp, emptyDir: {}}
         - name: config
           secret: {secretName: {{ $name }}, defaultMode: 288}
         {{- if $root.Values.tls.enabled }}
@@ -163,7 +181,9 @@ spec:
 {{- $max := $s.autoscaling.maxReplicas | default 10 | int }}
 {{- /* Each step moves recent spans to other pods. */}}
 {{- $behavior := dict }}
-{{- if .holds }}
+{{- if $s.autoscaling.behavior }}
+{{- $behavior = pick $s.autoscaling "behavior" }}
+{{- else if .holds }}
 {{- $behavior = dict "behavior" (dict "scaleDown" (dict "stabilizationWindowSeconds" 1800 "policies" (list (dict "type" "Pods" "value" 1 "periodSeconds" 600)))) }}
 {{- end }}
 ---
@@ -182,6 +202,10 @@ spec:
   {{- else }}
     - type: Resource
       resource: {name: cpu, target: {type: Utilization, averageUtilization: {{ $s.autoscaling.targetCPUUtilizationPercentage | default 70 }}}}
+    {{- with $s.autoscaling.targetMemoryUtilizationPercentage }}
+    - type: Resource
+      resource: {name: memory, target: {type: Utilization, averageUtilization: {{ . }}}}
+    {{- end }}
   {{- end }}
   {{- with $behavior }}
   {{- toYaml . | nindent 2 }}
@@ -192,9 +216,11 @@ spec:
 {{- $budgets := dict }}
 {{- range include "tempod.workloads" . | fromYamlArray }}
 {{- $replicas := dig "replicas" .replicas (index $v .component) | int }}
-{{- if gt (add $replicas (ternary 1 0 (hasKey . "zone"))) 1 }}{{ $_ := set $budgets .target true }}{{ end }}
+{{- if and (gt (add $replicas (ternary 1 0 (hasKey . "zone"))) 1) (dig .component "podDisruptionBudget" "enabled" true $v) }}
+{{- $_ := set $budgets .target (dig .component "maxUnavailable" 1 $v) }}
 {{- end }}
-{{- range $component, $_ := $budgets }}
+{{- end }}
+{{- range $component, $unavailable := $budgets }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -202,7 +228,7 @@ metadata:
   name: {{ $name }}-{{ $component }}
   labels: {{- include "tempod.labels" $root | nindent 4 }}
 spec:
-  maxUnavailable: 1
+  maxUnavailable: {{ $unavailable }}
   selector:
     matchLabels:
       {{- include "tempod.selectorLabels" $root | nindent 6 }}
