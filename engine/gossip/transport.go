@@ -415,7 +415,7 @@ func shortIP(ip net.IP) net.IP {
 }
 
 // advertiseIP returns the address to advertise for a bind address: the address itself, or, when listening on every
-// interface, the first private address of its family, else the first global one.
+// interface, the best one of this machine.
 func advertiseIP(bind net.IP) (net.IP, error) {
 	if !bind.IsUnspecified() {
 		return bind, nil
@@ -424,19 +424,7 @@ func advertiseIP(bind net.IP) (net.IP, error) {
 	if err != nil {
 		return nil, fmt.Errorf("gossip: list local addresses: %w", err)
 	}
-	var best net.IP
-	for _, a := range addrs {
-		n, ok := a.(*net.IPNet)
-		if !ok || !n.IP.IsGlobalUnicast() || (n.IP.To4() != nil) != (bind.To4() != nil) {
-			continue
-		}
-		if n.IP.IsPrivate() {
-			return shortIP(n.IP), nil
-		}
-		if best == nil {
-			best = shortIP(n.IP)
-		}
-	}
+	best := bestAddress(addrs, bind.To4() != nil)
 	if best == nil {
 		return nil, errors.New("gossip: no private or global address found on this machine; set advertise_addr (127.0.0.1 for a cluster on one machine)")
 	}

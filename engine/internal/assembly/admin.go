@@ -32,8 +32,8 @@ func (e *Engine) openAdmin() (err error) {
 		return nil
 	}
 	e.admin, err = net.Listen("tcp", address)
-	if errors.Is(err, syscall.EADDRINUSE) && address == config.DefaultAdminAddress {
-		e.admin, err = net.Listen("tcp", "127.0.0.1:0")
+	if (errors.Is(err, syscall.EADDRINUSE) || errors.Is(err, syscall.EADDRNOTAVAIL)) && address == config.DefaultAdminAddress {
+		e.admin, err = net.Listen("tcp", net.JoinHostPort(config.Loopback(), "0"))
 	}
 	if err != nil {
 		return fmt.Errorf("admin listener (server.admin_listen_address): %w", err)

@@ -52,7 +52,7 @@ func openRings(cfg *config.Config, grpcPort int, certs *security.Source, ready *
 	if gossips(cfg) {
 		mc := cfg.Memberlist
 		if !cfg.Clustered() {
-			mc.BindAddr = []string{"127.0.0.1"}
+			mc.BindAddr = []string{config.Loopback()}
 		}
 		mc.NodeTLS = certs.Nodes
 		for i := range config.RingTable {
@@ -69,7 +69,7 @@ func openRings(cfg *config.Config, grpcPort int, certs *security.Source, ready *
 			}
 		}
 	}
-	r.addr = net.JoinHostPort(cmp.Or(host, "127.0.0.1"), strconv.Itoa(grpcPort))
+	r.addr = net.JoinHostPort(cmp.Or(host, config.Loopback()), strconv.Itoa(grpcPort))
 	return r, nil
 }
 

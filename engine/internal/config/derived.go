@@ -2,6 +2,7 @@ package config
 
 import (
 	"net"
+	"slices"
 	"strings"
 )
 
@@ -41,7 +42,7 @@ func (c *Config) APIHost() string {
 // on the same machine can join, otherwise all interfaces.
 func (c *Config) ListenHost() string {
 	if !c.Clustered() {
-		return "127.0.0.1"
+		return Loopback()
 	}
 	for _, a := range c.Memberlist.BindAddr {
 		if ip := net.ParseIP(a); ip != nil && ip.IsLoopback() {
@@ -49,6 +50,18 @@ func (c *Config) ListenHost() string {
 		}
 	}
 	return ""
+}
+
+// Loopback returns 127.0.0.1, or ::1 on a machine that has only that.
+func Loopback() string {
+	addrs, _ := net.InterfaceAddrs() // unknown: the usual one
+	has := func(prefix string) bool {
+		return slices.ContainsFunc(addrs, func(a net.Addr) bool { return strings.HasPrefix(a.String(), prefix) })
+	}
+	if has("::1/") && !has("127.") {
+		return "::1"
+	}
+	return "127.0.0.1"
 }
 
 // listenAddress returns the address of a receiver's endpoint.
