@@ -3,13 +3,11 @@ package translator
 import (
 	"bytes"
 	"encoding/binary"
-	"encoding/json"
 	"errors"
 	"io"
 
 	"github.com/apache/thrift/lib/go/thrift"
 	"github.com/open-telemetry/opentelemetry-collector-contrib/pkg/translator/zipkin/zipkinv1"
-	"github.com/openzipkin/zipkin-go/model"
 	"github.com/openzipkin/zipkin-go/proto/zipkin_proto3"
 	"go.opentelemetry.io/collector/pdata/ptrace"
 )
@@ -31,8 +29,8 @@ func ZipkinProto(message []byte) (spans, error) { return Zipkin{}.Proto(message)
 // JSON is the format of [ZipkinJSON].
 func (z Zipkin) JSON(message []byte) (spans, error) {
 	return jsonList(message, func(list []byte) (ptrace.Traces, error) {
-		var models []*model.SpanModel
-		if err := json.Unmarshal(list, &models); err != nil {
+		models, err := decodeZipkinJSON(list)
+		if err != nil {
 			return ptrace.Traces{}, err
 		}
 		return z.convert(models)

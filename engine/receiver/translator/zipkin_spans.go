@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/open-telemetry/opentelemetry-collector-contrib/pkg/translator/zipkin/zipkinv2"
 	"github.com/openzipkin/zipkin-go/model"
@@ -23,9 +24,6 @@ func (z Zipkin) convert(models []*model.SpanModel) (ptrace.Traces, error) {
 	out := ptrace.NewTraces()
 	groups := out.ResourceSpans()
 	for _, m := range models {
-		if m == nil {
-			continue
-		}
 		one, err := z.convertSpan(m)
 		if err != nil {
 			return out, err
@@ -116,4 +114,38 @@ func sortAttrs(attrs pcommon.Map) {
 		values[key].MoveTo(sorted.PutEmpty(key))
 	}
 	sorted.MoveTo(attrs)
+}
+
+// plainSpan is a span without the decoder of its package, which refuses negative durations and annotations without a time.
+type plainSpan model.SpanModel
+
+// decodeZipkinJSON decodes a list of spans of API v2.
+func decodeZipkinJSON(list []byte) ([]*model.SpanModel, error) {
+	var decoded []struct {
+		plainSpan
+		Start  int64 `json:"timestamp"`
+		Micros int64 `json:"duration"`
+		Events []struct {
+			Timestamp int64
+			Value     string
+		} `json:"annotations"`
+	}
+	if err := json.Unmarshal(list, &decoded); err != nil {
+		return nil, err
+	}
+	models := make([]*model.SpanModel, len(decoded))
+	for i := range decoded {
+		d := &decoded[i]
+		if d.ID == 0 {
+			return nil, model.ErrValidIDRequired
+		}
+		if d.Duration = time.Duration(d.Micros) * time.Microsecond; d.Start > 0 {
+			d.Timestamp = time.UnixMicro(d.Start)
+		}
+		for _, e := range d.Events {
+			d.Annotations = append(d.Annotations, model.Annotation{Timestamp: time.UnixMicro(max(e.Timestamp, 0)), Value: e.Value})
+		}
+		models[i] = (*model.SpanModel)(&d.plainSpan)
+	}
+	return models, nil
 }
