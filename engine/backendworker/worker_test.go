@@ -88,8 +88,8 @@ func TestMergeDoneByOtherWorker(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	s.b.Before = func(op, name string) error {
-		if op == "get" && strings.HasSuffix(name, "data.parquet") { // download by the first worker
+	s.b.Before = func(op, _ string) error {
+		if op == "list" { // the first worker has merged, and is about to upload
 			s.b.Before = nil
 			if !second.MergeOne(t.Context()) {
 				t.Error("the second worker had nothing to do")

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/internal/rangecache"
 )
 
 // bloomBatch is the number of row groups whose bloom filters of a column are read with one request.
@@ -18,7 +19,7 @@ func (s *segment) excludes(ctx context.Context, leaf int, value []byte) bool {
 		return false
 	}
 	if c.Bloom >= b.tailAt {
-		return parquet.Bloom(b.tail[c.Bloom-b.tailAt:][:c.BloomLen]).Excludes(value)
+		return b.bloomInTail(c).Excludes(value)
 	}
 	filter, ok := b.cache.get(s.key(leaf + cacheBloom)).(parquet.Bloom)
 	if !ok {
@@ -30,26 +31,25 @@ func (s *segment) excludes(ctx context.Context, leaf int, value []byte) bool {
 // readBlooms caches the bloom filters of a column in this row group and its neighbours. It returns that of this row group, nil
 // after an error.
 func (s *segment) readBlooms(ctx context.Context, leaf int) (own parquet.Bloom) {
-	first := s.group - s.group%bloomBatch
-	groups := s.b.file.Groups[first:min(first+bloomBatch, len(s.b.file.Groups))]
-	from, to := int64(math.MaxInt64), int64(0)
-	for g := range groups {
-		if c := &groups[g].Chunks[leaf]; c.BloomLen > 0 {
-			from, to = min(from, c.Bloom), max(to, c.Bloom+int64(c.BloomLen))
-		}
-	}
-	if to-from > parquet.MaxFooter {
+	r, ok := s.bloomRange(leaf)
+	if !ok {
 		return nil
 	}
-	buf := s.b.cache.getBuffer(int(to - from))
-	defer s.b.cache.putBuffer(buf)
-	if s.b.readAt(ctx, DataName, buf, from) != nil {
+	s.followPlans(ctx, leaf, r)
+	if filter, ok := s.b.cache.get(s.key(leaf + cacheBloom)).(parquet.Bloom); ok { // a plan has read it
+		return filter
+	}
+	pooled := s.b.cache.getBuffer(0)
+	buf, err := s.b.fetch(ctx, r, &pooled)
+	defer s.b.cache.putBuffer(pooled)
+	if err != nil {
 		return nil
 	}
+	first, groups := s.bloomGroups()
 	key := s.key(leaf + cacheBloom)
 	for g := range groups {
 		if c := &groups[g].Chunks[leaf]; c.BloomLen > 0 {
-			filter := parquet.Bloom(slices.Clone(buf[c.Bloom-from:][:c.BloomLen]))
+			filter := parquet.Bloom(slices.Clone(buf[c.Bloom-r.Start:][:c.BloomLen]))
 			if key.group = first + g; key.group == s.group {
 				own = filter
 			}
@@ -57,4 +57,29 @@ func (s *segment) readBlooms(ctx context.Context, leaf int) (own parquet.Bloom) 
 		}
 	}
 	return own
+}
+
+func (b *Block) bloomInTail(c *parquet.ChunkInfo) parquet.Bloom {
+	return b.tail[c.Bloom-b.tailAt:][:c.BloomLen]
+}
+
+// bloomGroups returns the row groups whose bloom filters are read together with this one's.
+func (s *segment) bloomGroups() (first int, groups []parquet.GroupInfo) {
+	first = s.group - s.group%bloomBatch
+	return first, s.b.file.Groups[first:min(first+bloomBatch, len(s.b.file.Groups))]
+}
+
+// bloomRange returns the bytes that readBlooms reads, if the row group has a filter outside of the tail.
+func (s *segment) bloomRange(leaf int) (r rangecache.Range, ok bool) {
+	if c := s.chunk(leaf); c.BloomLen == 0 || c.Bloom >= s.b.tailAt {
+		return r, false
+	}
+	r = rangecache.Range{Name: s.b.dataName, Start: math.MaxInt64, Role: rangecache.Bloom}
+	_, groups := s.bloomGroups()
+	for g := range groups {
+		if c := &groups[g].Chunks[leaf]; c.BloomLen > 0 {
+			r.Start, r.End = min(r.Start, c.Bloom), max(r.End, c.Bloom+int64(c.BloomLen))
+		}
+	}
+	return r, r.End-r.Start <= parquet.MaxFooter
 }

@@ -33,7 +33,8 @@ type cacheKey struct {
 // Cached values other than dictionaries.
 const (
 	cacheTraces = -1 - iota
-	cacheTimes
+	cacheStarts
+	cacheEnds
 	cacheGroup
 	cacheOverflow
 )

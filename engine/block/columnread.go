@@ -136,8 +136,11 @@ func (c *columnReader) Read(ctx context.Context, within columnar.Bitmap, dst *co
 func (s *segment) shouldReadAll(n int, within columnar.Bitmap) bool {
 	c := s.chunk(n)
 	l, err := s.index(n)
-	if err != nil || within == nil || s.b.fewReads || !s.b.cache.keepsPages(c.End-c.Data) {
+	if err != nil || within == nil || !s.b.cache.keepsPages(c.End-c.Data) {
 		return false
+	}
+	if s.b.fewReads && (s.b.ranges == nil || !s.b.ranges.Has(s.b.dataRange(c.Start, c.End))) {
+		return false // not worth a request
 	}
 	hit := 0
 	for i := range l.pages {
@@ -199,9 +202,12 @@ func (s *segment) dict(ctx context.Context, n int) (*columnar.Dict, error) {
 
 func (s *segment) readDict(ctx context.Context, n int, fetched *byteRanges) (*columnar.Dict, error) {
 	ch := s.chunk(n)
-	buf := make([]byte, ch.Data-ch.Start)
-	if err := fetched.readAt(ctx, s.b, buf, ch.Start); err != nil {
-		return nil, s.b.wrapError(s.location(n), err)
+	buf := fetched.bytes(ch.Start, ch.Data)
+	if buf == nil {
+		var err error
+		if buf, err = s.fetchColumn(ctx, n, ch.Start, ch.Data, new([]byte)); err != nil {
+			return nil, s.b.wrapError(s.location(n), err)
+		}
 	}
 	return s.decodeDict(n, buf)
 }
@@ -298,9 +304,7 @@ func (s *segment) readPages(ctx context.Context, n int, within columnar.Bitmap, 
 	}
 	buf := fetched.bytes(from, to)
 	if buf == nil && missing >= 0 {
-		sc.buf = sized(sc.buf, int(to-from))
-		buf = sc.buf
-		if err := s.b.readAt(ctx, DataName, buf, from); err != nil {
+		if buf, err = s.fetchColumn(ctx, n, from, to, &sc.buf); err != nil {
 			return s.b.wrapError(s.location(n), err)
 		}
 	}
@@ -317,8 +321,9 @@ func (s *segment) readPages(ctx context.Context, n int, within columnar.Bitmap, 
 			return err
 		}
 	}
-	// Local reads are cheap, so their pages are cached only on a repeated partial read. Whole columns are cached as values.
-	borrow := !s.b.fewReads && (known == nil || !r.partial)
+	// Local and cached ranges are cheap to read again, so their pages are cached only on a repeated partial read. Whole
+	// columns are cached as values.
+	borrow := (!s.b.fewReads || s.b.ranges != nil) && (known == nil || !r.partial)
 	var keep []parquet.Body
 	if missing >= 0 && fetched == nil && s.b.cache.keepsPages(to-from) {
 		keep = make([]parquet.Body, len(l.pages))

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"sync"
 	"sync/atomic"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/rangecache"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -36,7 +36,9 @@ type OpenOptions struct {
 type Block struct {
 	meta     *Meta
 	bucket   bucket.Bucket
+	ranges   *rangecache.Reader // the bucket, if it can read ahead; else nil
 	prefix   string
+	dataName string
 	fewReads bool
 	cache    *Cache
 	file     *parquet.File
@@ -48,7 +50,8 @@ type Block struct {
 	failed   atomic.Bool // see Damaged
 
 	tables struct {
-		sync.Mutex
+		lock   chan struct{} // held while they are read
+		loaded atomic.Bool   // groups and tables are set and no longer change
 		groups [2][]trace.Group
 		tables [2]*columnar.Table
 	}
@@ -73,6 +76,7 @@ func ReadMeta(ctx context.Context, b bucket.Bucket, tenantID, id string) (*Meta,
 		err = fmt.Errorf("it describes block %s of tenant %s", m.ID, m.Tenant)
 	}
 	if err != nil {
+		forgetCached(b, Path(tenantID, id))
 		return nil, &CorruptError{Tenant: tenantID, Block: id, Part: MetaName, Err: err}
 	}
 	return m, nil
@@ -100,11 +104,14 @@ func Open(ctx context.Context, b bucket.Bucket, tenantID, id string, o OpenOptio
 		o.Cache = NewCache(16 << 20)
 	}
 	bl := &Block{meta: m, bucket: b, prefix: Path(tenantID, id), fewReads: o.FewReads, cache: o.Cache, overflow: m.overflowIndex(), tailAt: m.DataIndex}
+	bl.dataName, bl.tables.lock = bl.prefix+DataName, make(chan struct{}, 1)
+	bl.ranges, _ = b.(*rangecache.Reader)
 	if m.DataBytes-m.DataIndex > parquet.MaxFooter {
 		return nil, bl.wrapError(DataName, fmt.Errorf("%w: metadata of %d bytes", parquet.ErrDamaged, m.DataBytes-m.DataIndex))
 	}
-	bl.tail = make([]byte, m.DataBytes-m.DataIndex)
-	if err := bl.readAt(ctx, DataName, bl.tail, m.DataIndex); err != nil {
+	tail := rangecache.Range{Name: bl.dataName, Start: m.DataIndex, End: m.DataBytes, Role: rangecache.Footer}
+	var err error
+	if bl.tail, err = bl.fetch(ctx, tail, new([]byte)); err != nil {
 		return nil, bl.wrapError(DataName, err)
 	}
 	f, need, err := parquet.ParseTail(bl.tail, m.DataBytes)
@@ -150,8 +157,8 @@ func (b *Block) indexColumns() error {
 }
 
 // readAt fills p. An object that ends early is damaged.
-func (b *Block) readAt(ctx context.Context, object string, p []byte, off int64) error {
-	n, err := b.bucket.ReadAt(ctx, b.prefix+object, p, off)
+func (b *Block) readAt(ctx context.Context, name string, p []byte, off int64) error {
+	n, err := b.bucket.ReadAt(ctx, name, p, off)
 	columnar.MeterFrom(ctx).Add(int64(n))
 	if n == len(p) {
 		return nil
@@ -174,9 +181,15 @@ func (b *Block) Segments() []columnar.Segment { return b.segments }
 // groups returns the resources (0) or scopes (1) of the block and their table.
 func (b *Block) groups(ctx context.Context, which int) ([]trace.Group, *columnar.Table, error) {
 	t := &b.tables
-	t.Lock()
-	defer t.Unlock()
-	if t.tables[0] != nil {
+	if !t.loaded.Load() {
+		select {
+		case t.lock <- struct{}{}:
+			defer func() { <-t.lock }()
+		case <-ctx.Done():
+			return nil, nil, ctx.Err()
+		}
+	}
+	if t.loaded.Load() {
 		return t.groups[which], t.tables[which], nil
 	}
 	groups, err := b.readTables(ctx)
@@ -190,7 +203,13 @@ func (b *Block) groups(ctx context.Context, which int) ([]trace.Group, *columnar
 		}
 	}
 	t.groups, t.tables = groups, tables
+	t.loaded.Store(true)
 	return groups[which], tables[which], nil
+}
+
+// needsTables reports whether groups would read resources.parquet.
+func (b *Block) needsTables() bool {
+	return !b.tables.loaded.Load() && b.meta.ResourcesBytes <= maxResources
 }
 
 // readTables reads all of resources.parquet.
@@ -199,8 +218,8 @@ func (b *Block) readTables(ctx context.Context) (out [2][]trace.Group, err error
 	if size > maxResources {
 		return out, fmt.Errorf("%w: %d bytes", parquet.ErrDamaged, size)
 	}
-	raw := make([]byte, size)
-	if err := b.readAt(ctx, ResourcesName, raw, 0); err != nil {
+	raw, err := b.fetch(ctx, b.tablesRange(), new([]byte))
+	if err != nil {
 		return out, err
 	}
 	f, _, err := parquet.ParseTail(raw, size)
@@ -291,6 +310,7 @@ func (b *Block) wrapError(part string, err error) error {
 		return nil
 	}
 	if errors.Is(err, parquet.ErrDamaged) {
+		forgetCached(b.bucket, b.prefix)
 		return &CorruptError{Tenant: b.meta.Tenant, Block: b.meta.ID, Part: part, Err: err}
 	}
 	return fmt.Errorf("block %s: %s: %w", b.meta.ID, part, err)

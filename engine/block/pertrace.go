@@ -8,37 +8,38 @@ import (
 	"github.com/ringctl/ringctl/engine/columnar"
 )
 
-// traceTimes holds the start and end of each trace of a row group.
-type traceTimes struct {
-	start, end []int64
-}
-
-// traceTimes returns the start and end of each trace, from the cache if possible.
-func (s *segment) traceTimes(ctx context.Context, traces *columnar.Traces) (*traceTimes, error) {
-	key := s.key(cacheTimes)
-	if t, ok := s.b.cache.get(key).(*traceTimes); ok {
-		return t, nil
+// traceTimes returns the start (ColTraceStart) or the end (ColTraceDuration) of each trace, from
+// the cache if possible. lost reports that some are missing because of damage.
+func (s *segment) traceTimes(ctx context.Context, n int, traces *columnar.Traces) (times []int64, lost bool, err error) {
+	key := s.key(cacheStarts)
+	if n == ColTraceDuration {
+		key = s.key(cacheEnds)
+	}
+	if times, ok := s.b.cache.get(key).([]int64); ok {
+		return times, false, nil
 	}
 	first := columnar.NewBitmap(s.info.Rows)
 	for _, r := range traces.Offsets[:len(traces.IDs)] {
 		first.Set(r)
 	}
-	t := &traceTimes{start: make([]int64, len(traces.IDs)), end: make([]int64, len(traces.IDs))}
-	lostStart, err := s.readFirstRows(ctx, ColTraceStart, first, traces, t.start)
-	if err != nil {
-		return nil, err
+	times = make([]int64, len(traces.IDs))
+	if lost, err = s.readFirstRows(ctx, n, first, traces, times); err != nil {
+		return nil, false, err
 	}
-	lostEnd, err := s.readFirstRows(ctx, ColTraceDuration, first, traces, t.end)
-	if err != nil {
-		return nil, err
+	if n == ColTraceDuration {
+		starts, lostStarts, err := s.traceTimes(ctx, ColTraceStart, traces)
+		if err != nil {
+			return nil, false, err
+		}
+		for i, start := range starts {
+			times[i] += start
+		}
+		lost = lost || lostStarts
 	}
-	for i, start := range t.start {
-		t.end[i] += start
+	if !lost {
+		s.b.cache.put(key, times, int64(8*len(times)))
 	}
-	if !lostStart && !lostEnd {
-		s.b.cache.put(key, t, int64(16*len(t.start)))
-	}
-	return t, nil
+	return times, lost, nil
 }
 
 // readStart reads span start times: the start of the trace plus the span's offset.
@@ -48,7 +49,7 @@ func (s *segment) readStart(ctx context.Context, within columnar.Bitmap, dst *co
 	if err != nil {
 		return false, err
 	}
-	times, err := s.traceTimes(ctx, traces)
+	starts, _, err := s.traceTimes(ctx, ColTraceStart, traces)
 	if err != nil {
 		return false, err
 	}
@@ -64,7 +65,7 @@ func (s *segment) readStart(ctx context.Context, within columnar.Bitmap, dst *co
 			for traces.Offsets[t+1] <= row {
 				t++
 			}
-			dst.Ints[i] += times.start[t]
+			dst.Ints[i] += starts[t]
 		}
 		return nil
 	})
@@ -140,14 +141,8 @@ func (s *segment) readPerTrace(ctx context.Context, n int, t columnar.Type, dst 
 		return err
 	}
 	if t == columnar.Int {
-		times, err := s.traceTimes(ctx, traces)
-		if err != nil {
-			return err
-		}
-		if dst.Ints = times.start; n == ColTraceDuration {
-			dst.Ints = times.end
-		}
-		return nil
+		dst.Ints, _, err = s.traceTimes(ctx, n, traces)
+		return err
 	}
 	return s.read(ctx, n, nil, func(r *rawColumn) error {
 		if r.dict == nil { // mostly unique names, or none

@@ -24,7 +24,7 @@ const maxGroup = 7 << 19
 // storage, the first call reads the whole row group with one request and leaves it
 // in the cache for Spans.
 func (s *segment) tracesForFind(ctx context.Context) (*columnar.Traces, error) {
-	if _, ok := s.b.cache.get(s.key(cacheTraces)).(*columnar.Traces); ok || !s.b.fewReads {
+	if _, ok := s.b.cache.get(s.key(cacheTraces)).(*columnar.Traces); ok || !s.b.fewReads || s.b.ranges != nil {
 		return s.Traces(ctx)
 	}
 	all := byteRange{start: math.MaxInt64}
@@ -37,7 +37,7 @@ func (s *segment) tracesForFind(ctx context.Context) (*columnar.Traces, error) {
 		return s.Traces(ctx)
 	}
 	all.buf = make([]byte, all.end-all.start)
-	if err := s.b.readAt(ctx, DataName, all.buf, all.start); err != nil {
+	if err := s.b.readAt(ctx, s.b.dataName, all.buf, all.start); err != nil {
 		return nil, s.b.wrapError(DataName, err)
 	}
 	fetched := &byteRanges{ranges: []byteRange{all}}
@@ -87,15 +87,6 @@ func (r *byteRanges) bytes(at, end int64) []byte {
 	return nil
 }
 
-// readAt fills p from memory if possible, otherwise from the bucket.
-func (r *byteRanges) readAt(ctx context.Context, b *Block, p []byte, off int64) error {
-	if v := r.bytes(off, off+int64(len(p))); v != nil {
-		copy(p, v)
-		return nil
-	}
-	return b.readAt(ctx, DataName, p, off)
-}
-
 // prefetch reads the pages that within(leaf) requests, for all columns, in few
 // reads.
 func (s *segment) prefetch(ctx context.Context, within func(leaf int) columnar.Bitmap) (*byteRanges, error) {
@@ -116,14 +107,19 @@ func (s *segment) prefetch(ctx context.Context, within func(leaf int) columnar.B
 			want = append(want, byteRange{start: c.Start, end: c.Data})
 		}
 		if first, last, _ := requestedPages(l.pages, sel); first >= 0 {
-			want = append(want, byteRange{start: l.pages[first].At, end: l.pages[last].At + int64(l.pages[last].Size)})
+			pages := s.b.dataRange(l.pages[first].At, l.pages[last].At+int64(l.pages[last].Size))
+			s.followPlans(ctx, n, pages)
+			want = append(want, byteRange{start: pages.Start, end: pages.End})
 		}
+	}
+	if s.b.ranges != nil {
+		return s.b.fetchAll(ctx, want)
 	}
 	out := &byteRanges{ranges: mergeRanges(want, s.b.fewReads), pooled: true}
 	for i := range out.ranges {
 		g := &out.ranges[i]
 		g.buf = s.b.cache.getBuffer(int(g.end - g.start))
-		if err := s.b.readAt(ctx, DataName, g.buf, g.start); err != nil {
+		if err := s.b.readAt(ctx, s.b.dataName, g.buf, g.start); err != nil {
 			return nil, s.b.wrapError(DataName, err)
 		}
 	}

@@ -71,6 +71,9 @@ func (s *segment) Table(ctx context.Context, scope columnar.Scope) (*columnar.Ta
 	if scope == columnar.ScopeInstrumentation {
 		which = 1
 	}
+	if s.b.needsTables() {
+		s.followPlans(ctx, tablesLeaf, s.b.tablesRange())
+	}
 	_, t, err := s.b.groups(ctx, which)
 	if err != nil {
 		return nil, s.b.loseBlock(ctx, err)

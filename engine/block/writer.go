@@ -26,6 +26,8 @@ type WriterOptions struct {
 	GroupRows int
 	// Blooms adds bloom filters to string columns of many short values, such as ids.
 	Blooms bool
+	// Clustered stores the columns that most queries read together across row groups.
+	Clustered bool
 }
 
 // Writer writes blocks. It is not safe for concurrent use. It keeps a few tens of
@@ -92,6 +94,9 @@ func (w *Writer) create(dir string, m Meta) (*output, error) {
 	}
 	o := &output{dir: dir, data: f, buf: bufio.NewWriterSize(f, 256<<10), meta: m}
 	o.pq = parquet.NewWriter(o.buf, w.enc)
+	if w.o.Clustered {
+		o.pq.Cluster(familyOf)
+	}
 	o.schema = *newSchema(o.pq, w.o.Blooms)
 	return o, nil
 }

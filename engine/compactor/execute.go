@@ -33,17 +33,16 @@ func Merge(ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir s
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(copies.Root())) }()
+	if err := download(ctx, b, tenantID, job.Inputs, copies.Root()); err != nil {
+		return nil, err
+	}
 	cache := block.NewCache(inputCache)
 	inputs := make([]*block.Block, len(job.Inputs))
 	for i, in := range job.Inputs {
-		dir := filepath.Join(copies.Root(), tenantID, in.ID)
 		if in.Format != "" {
-			_, err = tempoblock.Convert(ctx, b, tenantID, in.ID, dir)
-		} else {
-			err = block.Download(ctx, b, tenantID, in.ID, dir)
-		}
-		if err != nil {
-			return nil, err
+			if _, err := tempoblock.Convert(ctx, b, tenantID, in.ID, filepath.Join(copies.Root(), tenantID, in.ID)); err != nil {
+				return nil, err
+			}
 		}
 		if inputs[i], err = block.Open(ctx, copies, tenantID, in.ID, block.OpenOptions{Cache: cache}); err != nil {
 			return nil, err
@@ -53,7 +52,7 @@ func Merge(ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir s
 	if err != nil {
 		return nil, err
 	}
-	w, err := block.NewWriter(block.WriterOptions{Level: outputLevel, Blooms: true})
+	w, err := block.NewWriter(block.WriterOptions{Level: outputLevel, Blooms: true, Clustered: true})
 	if err != nil {
 		return nil, err
 	}

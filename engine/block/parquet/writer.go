@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/parquet-go/parquet-go/encoding/thrift"
 	"github.com/parquet-go/parquet-go/format"
@@ -21,6 +22,10 @@ type Writer struct {
 	groups []writtenGroup
 	enc    *Encoder
 	err    error
+
+	familyOf func(leaf, size int) int // nil unless Cluster was called
+	families []family
+	deferred int // bytes in families
 }
 
 type writtenGroup struct {
@@ -60,17 +65,16 @@ func (f *Writer) AddLeaf(l Leaf) int {
 func (f *Writer) Leaf(n int) *Leaf { return &f.leaves[n] }
 
 // AddGroup writes the pages of a row group contiguously, so that one read can fetch
-// it.
+// it, apart from those that [Writer.Cluster] moves.
 func (f *Writer) AddGroup(g *Group) error {
-	w := writtenGroup{rows: g.Rows, at: f.off}
-	w.chunks = append(w.chunks, g.chunks...)
-	base := f.off
-	f.write(g.buf)
+	w := writtenGroup{rows: g.Rows, at: f.off, bytes: int64(len(g.buf)), chunks: slices.Clone(g.chunks)}
 	for i := range w.chunks {
-		w.chunks[i].shift(base)
+		f.place(&w.chunks[i], g.buf)
 	}
-	w.bytes = f.off - base
 	f.groups = append(f.groups, w)
+	if f.deferred >= maxDeferred {
+		f.writeFamilies()
+	}
 	return f.err
 }
 
@@ -98,6 +102,7 @@ type KeyValue = format.KeyValue
 // Close writes null chunks for late columns, the bloom filters, the page indexes
 // and the footer with the given metadata.
 func (f *Writer) Close(kv ...KeyValue) (Tail, error) {
+	f.writeFamilies()
 	for i := range f.groups {
 		if err := f.fillMissing(&f.groups[i]); err != nil {
 			return Tail{}, err

@@ -13,7 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/columnar"
 )
 
-// Pace tells how certain the reads of a plan are.
+// Pace is the certainty of the reads of a plan.
 type Pace uint8
 
 // The paces.

@@ -1,0 +1,165 @@
+package block
+
+import (
+	"bytes"
+	"context"
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/readplan"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// plannedLeaf is a stored column that a plan needs.
+type plannedLeaf struct {
+	leaf   int
+	equals []byte // see readplan.Column
+}
+
+// plannedLeaves translates needs to stored columns. A column may occur twice.
+func (s *segment) plannedLeaves(needs *readplan.Needs) (out []plannedLeaf) {
+	add := func(leaves ...int) {
+		for _, leaf := range leaves {
+			out = append(out, plannedLeaf{leaf: leaf})
+		}
+	}
+	if needs.Tables || needs.Spans {
+		add(tablesLeaf)
+	}
+	if needs.Traces {
+		add(ColTraceID)
+	}
+	if needs.Spans || needs.Attributes {
+		for leaf := range s.b.file.Leaves {
+			if _, isAttr := attrOf(s.leaf(leaf)); isAttr || leaf < FixedColumns && (needs.Spans || leaf >= ColOverflowKey) {
+				add(leaf)
+			}
+		}
+	}
+	for _, want := range needs.Columns {
+		for _, column := range s.Columns(nil, want.Scope, want.Key) {
+			if c, ok := column.(*columnReader); !ok {
+				add(ColOverflowKey, ColOverflowValue)
+			} else if want.Equals == nil || c.t.Elem() == columnar.String {
+				out = append(out, plannedLeaf{c.n, want.Equals})
+				add(c.derivedFrom()...)
+			}
+		}
+	}
+	return out
+}
+
+// derivedFrom returns the other columns that Read needs.
+func (c *columnReader) derivedFrom() []int {
+	switch {
+	case c.form == parentForm:
+		return []int{ColTraceID, ColSpanID, ColNestedLeft, ColNestedParent}
+	case c.form == startForm, c.n == ColTraceDuration:
+		return []int{ColTraceID, ColTraceStart}
+	case c.form == traceForm:
+		return []int{ColTraceID}
+	}
+	return nil
+}
+
+func (s *segment) plansLeaf(needs *readplan.Needs, leaf int) bool {
+	return slices.ContainsFunc(s.plannedLeaves(needs), func(p plannedLeaf) bool { return p.leaf == leaf })
+}
+
+// plannedBlooms returns the ranges of the bloom filters that plannedRanges reads.
+func (s *segment) plannedBlooms(needs *readplan.Needs) (out []rangecache.Range) {
+	if !slices.ContainsFunc(needs.Columns, func(c readplan.Column) bool { return c.Equals != nil }) {
+		return nil
+	}
+	for _, p := range s.plannedLeaves(needs) {
+		if p.equals == nil || s.b.cache.get(s.key(p.leaf+cacheBloom)) != nil {
+			continue
+		}
+		if r, ok := s.bloomRange(p.leaf); ok {
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
+// plannedRanges returns the bytes that reading the needs of some rows (nil: all) takes, apart from
+// the columns that are cached as values.
+func (s *segment) plannedRanges(ctx context.Context, needs *readplan.Needs, rows columnar.Bitmap) (out []rangecache.Range) {
+	for _, p := range s.plannedLeaves(needs) {
+		switch {
+		case p.leaf == tablesLeaf:
+			if s.b.needsTables() {
+				out = append(out, s.b.tablesRange())
+			}
+		case !needs.Spans && s.isDecoded(p.leaf):
+		case p.equals == nil || !s.excludes(ctx, p.leaf, p.equals):
+			out = s.appendChunk(out, p.leaf, rows)
+		}
+	}
+	return out
+}
+
+func (s *segment) isDecoded(leaf int) bool {
+	key := leaf + cacheVectors
+	switch leaf {
+	case ColTraceID:
+		key = cacheTraces
+	case ColTraceStart:
+		key = cacheStarts
+	case ColTraceDuration:
+		key = cacheEnds
+	case ColOverflowKey, ColOverflowValue:
+		key = cacheOverflow
+	default:
+		if s.chunk(leaf).HasDict() && s.b.cache.get(s.key(leaf)) == nil {
+			return false
+		}
+	}
+	return s.b.cache.get(s.key(key)) != nil
+}
+
+// appendChunk appends the dictionary of a column and its pages with some rows (nil: all).
+func (s *segment) appendChunk(dst []rangecache.Range, leaf int, rows columnar.Bitmap) []rangecache.Range {
+	c := s.chunk(leaf)
+	if c.Nulls == c.Values && !isDerived(leaf) {
+		return dst
+	}
+	if rows == nil || c.End-c.Start <= smallChunk || isReadWhole(leaf) {
+		return append(dst, s.b.dataRange(c.Start, c.End))
+	}
+	index, err := s.index(leaf)
+	if err != nil {
+		return dst // reading the column reports it
+	}
+	first, last, _ := requestedPages(index.pages, rows)
+	if first < 0 {
+		return dst
+	}
+	from, to := index.pages[first].At, index.pages[last].At+int64(index.pages[last].Size)
+	if first == 0 {
+		return append(dst, s.b.dataRange(c.Start, to))
+	}
+	return append(dst, s.b.dataRange(c.Start, c.Data), s.b.dataRange(from, to))
+}
+
+// isReadWhole reports whether queries decode all rows of a column, whichever they need.
+func isReadWhole(leaf int) bool {
+	return leaf == ColTraceID || leaf == ColParentID || leaf == ColTraceStart || leaf >= ColTraceDuration && leaf < FixedColumns
+}
+
+// mayHaveAny reports whether the segment may have one of the traces, which ascend; nil means any.
+func (s *segment) mayHaveAny(ids []trace.ID) bool {
+	var filter parquet.Bloom
+	if c := s.chunk(ColTraceID); c.Bloom >= s.b.tailAt {
+		filter = s.b.bloomInTail(c)
+	}
+	first, _ := slices.BinarySearchFunc(ids, s.info.MinID, func(a, b trace.ID) int { return bytes.Compare(a[:], b[:]) })
+	for i := first; i < len(ids) && bytes.Compare(ids[i][:], s.info.MaxID[:]) <= 0; i++ {
+		if !filter.Excludes(ids[i][:]) {
+			return true
+		}
+	}
+	return ids == nil
+}

@@ -1,0 +1,143 @@
+package block
+
+import (
+	"context"
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/internal/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/readplan"
+)
+
+// A plan is turned into byte ranges in stages of some segments each.
+const (
+	// maxStage bounds the segments of a stage, and so the memory of its ranges.
+	maxStage = 1024
+	// A loop that may end early begins with one segment. Each stage is this many times the last.
+	untilDoneGrowth = 24
+	// Stages of a loop that reads only on a match grow while the next match is at most
+	// denseMatches segments behind the last stage, and shrink otherwise.
+	onMatchGrowth = 4
+	denseMatches  = 4
+)
+
+// followPlans tells the plans of ctx that a range of a column is about to be read. If the range is
+// missing, a plan with that column requests it together with the following ones. followPlans
+// returns false if the read needs a request of its own.
+func (s *segment) followPlans(ctx context.Context, leaf int, r rangecache.Range) bool {
+	ranges := s.b.ranges
+	if ranges == nil {
+		return true
+	}
+	// Certain reads come first, the widest plan before those within it. Of the others the
+	// innermost risks the fewest bytes.
+	plans := make([]*readplan.Plan, 0, 4)
+	for p := readplan.From(ctx); p != nil; p = p.Outer {
+		if p.Pace == readplan.All {
+			plans = slices.Insert(plans, 0, p)
+		} else {
+			plans = append(plans, p)
+		}
+	}
+	present := ranges.Has(r)
+	for _, p := range plans {
+		fetcher, wanted := p.Started(), !present && s.plansLeaf(&p.Needs, leaf)
+		if wanted {
+			fetcher = p.Start(func(steps []readplan.Step) readplan.Fetcher { return newReadAhead(ranges, p, steps) })
+		}
+		if a, ok := fetcher.(*readAhead); ok {
+			a.reach(ctx, s, wanted)
+			present = present || wanted && ranges.Has(r)
+		}
+	}
+	return present
+}
+
+// readAhead carries out a plan on the blocks of one bucket.
+type readAhead struct {
+	plan   *readplan.Plan
+	ranges *rangecache.Reader
+	steps  []readplan.Step    // each has a *segment
+	stepOf map[*segment][]int // ascending
+
+	lock     chan struct{} // guards the fields below; held while bloom filters are read
+	requests *rangecache.Plan
+	current  int // the highest step that was reached
+	planned  int // steps that were added to requests, or passed
+	stage    int // size of the last stage
+}
+
+func newReadAhead(ranges *rangecache.Reader, plan *readplan.Plan, steps []readplan.Step) *readAhead {
+	a := &readAhead{plan: plan, ranges: ranges, stepOf: map[*segment][]int{}}
+	a.lock, a.requests = make(chan struct{}, 1), ranges.NewPlan()
+	for _, step := range steps {
+		if s, ok := step.Segment.(*segment); ok && s.b.ranges == ranges && s.mayHaveAny(plan.IDs) {
+			a.stepOf[s] = append(a.stepOf[s], len(a.steps))
+			a.steps = append(a.steps, step)
+		}
+	}
+	return a
+}
+
+// Close implements readplan.Fetcher.
+func (a *readAhead) Close() { a.requests.Close() }
+
+// reach moves the plan to a segment. missed reports that one of its planned ranges is missing.
+func (a *readAhead) reach(ctx context.Context, s *segment, missed bool) {
+	steps := a.stepOf[s]
+	if len(steps) == 0 {
+		return
+	}
+	a.lock <- struct{}{}
+	defer func() { <-a.lock }()
+	// A segment occurs again if it has parts of joined traces.
+	step := slices.MinFunc(steps, func(x, y int) int { return max(x-a.current, a.current-x) - max(y-a.current, a.current-y) })
+	a.current = max(a.current, step)
+	switch {
+	case missed && step < a.planned: // another thread was faster, or the range waits or was evicted
+		a.requests.Reach(ctx, step)
+		a.add(ctx, step, step+1)
+	case missed, a.plan.Pace == readplan.All && step+maxStage/2 >= a.planned:
+		a.stage = a.nextStage(step)
+		from := max(step, a.planned)
+		a.planned = min(from+a.stage, len(a.steps))
+		a.add(ctx, from, a.planned)
+	}
+	a.requests.Reach(ctx, step)
+}
+
+func (a *readAhead) nextStage(step int) int {
+	size := a.stage / 2
+	switch {
+	case a.plan.Pace == readplan.All:
+		size = maxStage
+	case a.plan.Pace == readplan.UntilDone:
+		size = a.stage * untilDoneGrowth
+	case step-a.planned < denseMatches:
+		size = a.stage * onMatchGrowth
+	}
+	return min(max(size, 1), maxStage)
+}
+
+// add plans the steps [from, to). It reads their bloom filters first, which rule out columns.
+func (a *readAhead) add(ctx context.Context, from, to int) {
+	if from == to {
+		return
+	}
+	ctx = readplan.Without(ctx)
+	blooms := a.ranges.NewPlan()
+	defer blooms.Close()
+	blooms.Add(a.collect(from, to, func(_ int, s *segment) []rangecache.Range { return s.plannedBlooms(&a.plan.Needs) }))
+	a.requests.Add(a.collect(from, to, func(i int, s *segment) []rangecache.Range {
+		blooms.Reach(ctx, i)
+		return s.plannedRanges(ctx, &a.plan.Needs, a.steps[i].Rows)
+	}))
+}
+
+func (a *readAhead) collect(from, to int, of func(int, *segment) []rangecache.Range) (out []rangecache.Planned) {
+	for i := from; i < to; i++ {
+		for _, r := range of(i, a.steps[i].Segment.(*segment)) {
+			out = append(out, rangecache.Planned{Range: r, Step: i})
+		}
+	}
+	return out
+}
