@@ -164,7 +164,7 @@ func (c *Client) RunJob(ctx context.Context, addr string, job *query.Job) (_ *qu
 	if c.Local(addr) && c.querier != nil {
 		return c.querier.RunJob(ctx, job)
 	}
-	req := &peerpb.JobRequest{Request: encodeRequest(&job.Request, peerpb.Role_ROLE_UNSPECIFIED), Recent: job.Recent, Blocks: job.Blocks}
+	req := encodeJob(job)
 	var r *peerpb.QueryResponse
 	err = c.callResponsive(ctx, addr, func(ctx context.Context, cc *grpc.ClientConn) (err error) {
 		r, err = peerpb.NewQuerierClient(cc).RunJob(ctx, req)

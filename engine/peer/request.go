@@ -29,6 +29,10 @@ func checkVersion(version uint32) error {
 	return nil
 }
 
+func encodeJob(job *query.Job) *peerpb.JobRequest {
+	return &peerpb.JobRequest{Request: encodeRequest(&job.Request, peerpb.Role_ROLE_UNSPECIFIED), Recent: job.Recent, Blocks: job.Blocks}
+}
+
 // encodeRequest returns the message for a request to a component.
 func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 	r := &peerpb.QueryRequest{
@@ -49,6 +53,7 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 		r.Query = &peerpb.QueryRequest_Metrics{Metrics: &peerpb.MetricsQuery{
 			Query: validText(m.Query), Start: m.Start, End: m.End, Step: m.Step, Instant: m.Instant, Exemplars: int64(m.Exemplars), MaxSeries: int64(m.MaxSeries),
 			Tokens: encodeTokens(m.Tokens), Ids: encodeIDs(m.IDs), RecentBlockTokens: encodeTokens(m.RecentBlockTokens),
+			Tally: m.Tally, Recount: encodeTallies(m.Recount),
 		}}
 	case q.Tags != nil:
 		t := q.Tags
@@ -122,7 +127,7 @@ func decodeSearch(s *peerpb.SearchQuery, tenantID string) (*search.Request, erro
 func decodeMetrics(m *peerpb.MetricsQuery, tenantID string) (*metrics.Request, error) {
 	out := &metrics.Request{
 		Query: m.GetQuery(), Start: m.GetStart(), End: m.GetEnd(), Step: m.GetStep(), Instant: m.GetInstant(), Exemplars: int(m.GetExemplars()),
-		MaxSeries: int(m.GetMaxSeries()), Tenant: tenantID,
+		MaxSeries: int(m.GetMaxSeries()), Tenant: tenantID, Tally: m.GetTally(), Recount: decodeTallies(m.GetRecount()),
 	}
 	var err error
 	if out.Tokens, err = decodeTokens(m.GetTokens()); err != nil {

@@ -4,12 +4,14 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/querycost"
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/budget"
@@ -46,6 +48,7 @@ func encodeResponse(r *query.Response, mem *budget.Budget) (*peerpb.QueryRespons
 
 // decodeResponse returns the response to q. Its memory is taken from the budget of ctx before it is decoded.
 func decodeResponse(ctx context.Context, q *query.Request, r *peerpb.QueryResponse) (*query.Response, error) {
+	querycost.From(ctx).Add(querycost.Cost{Requests: r.GetStorageRequests(), Bytes: r.GetStorageBytes(), Latency: time.Duration(r.GetStorageLatency())})
 	mem := budget.FromContext(ctx).Part()
 	encoded := int64(len(r.GetResult()))
 	if err := mem.Take(encoded); err != nil {

@@ -16,6 +16,7 @@ func encodeMetricsResult(r *metrics.Result) *peerpb.MetricsResult {
 	for i := range r.Functions {
 		l := &r.Functions[i]
 		f := &peerpb.MetricsResult_Function{Function: uint32(l.Func), Series: make([]*peerpb.Series, len(l.Series)), Exemplars: make([]*peerpb.Exemplar, len(l.Exemplars))}
+		f.Tallies, f.TallyAbove = encodeTallies(l.Tallies), uint32(l.TallyAbove)
 		for k := range l.Series {
 			f.Series[k] = encodeSeries(&l.Series[k])
 		}
@@ -80,6 +81,10 @@ func decodeMetricsResult(m *peerpb.MetricsResult) (*metrics.Result, error) {
 			return nil, fmt.Errorf("metrics function %d", f.GetFunction())
 		}
 		l := metrics.FunctionResult{Func: traceql.MetricFunc(f.GetFunction()), Series: list[metrics.PartialSeries](len(f.GetSeries()))}
+		l.Tallies, l.TallyAbove = decodeTallies(f.GetTallies()), int(f.GetTallyAbove())
+		if err := checkTallies(l.Tallies); err != nil {
+			return nil, err
+		}
 		for i, s := range f.GetSeries() {
 			if len(s.GetSteps()) > 0 {
 				cells += out.Steps

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/status"
 
+	"github.com/ringctl/ringctl/engine/internal/querycost"
 	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/query"
@@ -118,9 +119,16 @@ func (c *Client) serveQuery(ctx context.Context, r *peerpb.QueryRequest, run fun
 	}
 	ctx, mem := c.memory.Begin(ctx, q.Tenant)
 	defer mem.Release()
+	ctx, counter := querycost.Begin(ctx)
 	response, err := run(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	return encodeResponse(response, mem)
+	out, err := encodeResponse(response, mem)
+	if err != nil {
+		return nil, err
+	}
+	cost := counter.Total()
+	out.StorageRequests, out.StorageBytes, out.StorageLatency = cost.Requests, cost.Bytes, int64(cost.Latency)
+	return out, nil
 }

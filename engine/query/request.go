@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/metrics"
@@ -160,6 +161,22 @@ func (r *Response) mergeTrace(part *Response) error {
 	}
 	r.Trace = merged
 	return nil
+}
+
+// Gaps returns everything that the response lacks because data could not be read or kept.
+func (r *Response) Gaps() []string {
+	var partial []string
+	switch {
+	case r.Search != nil:
+		partial = r.Search.Partial
+	case r.Metrics != nil:
+		partial = r.Metrics.Partial
+	case r.Tags != nil:
+		partial = r.Tags.Partial
+	case r.TagValues != nil:
+		partial = r.TagValues.Partial
+	}
+	return slices.Concat(r.Missing, partial)
 }
 
 // Size estimates the memory of the parts that grow with the data, in bytes.

@@ -576,6 +576,8 @@ type MetricsQuery struct {
 	Tokens            *TokenRanges           `protobuf:"bytes,8,opt,name=tokens,proto3" json:"tokens,omitempty"` // absent: all
 	Ids               *IDRanges              `protobuf:"bytes,9,opt,name=ids,proto3" json:"ids,omitempty"`       // absent: all
 	RecentBlockTokens *TokenRanges           `protobuf:"bytes,10,opt,name=recent_block_tokens,json=recentBlockTokens,proto3" json:"recent_block_tokens,omitempty"`
+	Tally             bool                   `protobuf:"varint,11,opt,name=tally,proto3" json:"tally,omitempty"`    // compare() may return tallies
+	Recount           []*Tally               `protobuf:"bytes,12,rep,name=recount,proto3" json:"recount,omitempty"` // compare() counts only these values
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -680,6 +682,89 @@ func (x *MetricsQuery) GetRecentBlockTokens() *TokenRanges {
 	return nil
 }
 
+func (x *MetricsQuery) GetTally() bool {
+	if x != nil {
+		return x.Tally
+	}
+	return false
+}
+
+func (x *MetricsQuery) GetRecount() []*Tally {
+	if x != nil {
+		return x.Recount
+	}
+	return nil
+}
+
+// Tally counts the values of an attribute on one side of compare().
+type Tally struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Side          string                 `protobuf:"bytes,1,opt,name=side,proto3" json:"side,omitempty"`
+	Attribute     []byte                 `protobuf:"bytes,2,opt,name=attribute,proto3" json:"attribute,omitempty"`
+	Fingerprints  []uint64               `protobuf:"fixed64,3,rep,packed,name=fingerprints,proto3" json:"fingerprints,omitempty"`
+	Counts        []float64              `protobuf:"fixed64,4,rep,packed,name=counts,proto3" json:"counts,omitempty"` // parallel to fingerprints; empty in a request
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Tally) Reset() {
+	*x = Tally{}
+	mi := &file_peer_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Tally) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Tally) ProtoMessage() {}
+
+func (x *Tally) ProtoReflect() protoreflect.Message {
+	mi := &file_peer_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Tally.ProtoReflect.Descriptor instead.
+func (*Tally) Descriptor() ([]byte, []int) {
+	return file_peer_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Tally) GetSide() string {
+	if x != nil {
+		return x.Side
+	}
+	return ""
+}
+
+func (x *Tally) GetAttribute() []byte {
+	if x != nil {
+		return x.Attribute
+	}
+	return nil
+}
+
+func (x *Tally) GetFingerprints() []uint64 {
+	if x != nil {
+		return x.Fingerprints
+	}
+	return nil
+}
+
+func (x *Tally) GetCounts() []float64 {
+	if x != nil {
+		return x.Counts
+	}
+	return nil
+}
+
 type TagsQuery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Scope         uint32                 `protobuf:"varint,1,opt,name=scope,proto3" json:"scope,omitempty"`
@@ -695,7 +780,7 @@ type TagsQuery struct {
 
 func (x *TagsQuery) Reset() {
 	*x = TagsQuery{}
-	mi := &file_peer_proto_msgTypes[6]
+	mi := &file_peer_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -707,7 +792,7 @@ func (x *TagsQuery) String() string {
 func (*TagsQuery) ProtoMessage() {}
 
 func (x *TagsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[6]
+	mi := &file_peer_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -720,7 +805,7 @@ func (x *TagsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagsQuery.ProtoReflect.Descriptor instead.
 func (*TagsQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{6}
+	return file_peer_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *TagsQuery) GetScope() uint32 {
@@ -787,7 +872,7 @@ type TagValuesQuery struct {
 
 func (x *TagValuesQuery) Reset() {
 	*x = TagValuesQuery{}
-	mi := &file_peer_proto_msgTypes[7]
+	mi := &file_peer_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -799,7 +884,7 @@ func (x *TagValuesQuery) String() string {
 func (*TagValuesQuery) ProtoMessage() {}
 
 func (x *TagValuesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[7]
+	mi := &file_peer_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -812,7 +897,7 @@ func (x *TagValuesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValuesQuery.ProtoReflect.Descriptor instead.
 func (*TagValuesQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{7}
+	return file_peer_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *TagValuesQuery) GetTag() string {
@@ -874,7 +959,7 @@ type TokenRanges struct {
 
 func (x *TokenRanges) Reset() {
 	*x = TokenRanges{}
-	mi := &file_peer_proto_msgTypes[8]
+	mi := &file_peer_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -886,7 +971,7 @@ func (x *TokenRanges) String() string {
 func (*TokenRanges) ProtoMessage() {}
 
 func (x *TokenRanges) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[8]
+	mi := &file_peer_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -899,7 +984,7 @@ func (x *TokenRanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TokenRanges.ProtoReflect.Descriptor instead.
 func (*TokenRanges) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{8}
+	return file_peer_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *TokenRanges) GetFirst() []uint32 {
@@ -926,7 +1011,7 @@ type IDRanges struct {
 
 func (x *IDRanges) Reset() {
 	*x = IDRanges{}
-	mi := &file_peer_proto_msgTypes[9]
+	mi := &file_peer_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -938,7 +1023,7 @@ func (x *IDRanges) String() string {
 func (*IDRanges) ProtoMessage() {}
 
 func (x *IDRanges) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[9]
+	mi := &file_peer_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -951,7 +1036,7 @@ func (x *IDRanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IDRanges.ProtoReflect.Descriptor instead.
 func (*IDRanges) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{9}
+	return file_peer_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *IDRanges) GetFirst() [][]byte {
@@ -972,16 +1057,20 @@ type QueryResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// TracesData of OTLP, or a SearchResult, MetricsResult, TagsResult or TagValuesResult, as the request asked for. It is
 	// bytes, so that the receiver decodes it after it has reserved the memory.
-	Result        []byte   `protobuf:"bytes,1,opt,name=result,proto3" json:"result,omitempty"`
-	Missing       []string `protobuf:"bytes,2,rep,name=missing,proto3" json:"missing,omitempty"`
-	Incomplete    string   `protobuf:"bytes,4,opt,name=incomplete,proto3" json:"incomplete,omitempty"` // why the replica cannot confirm; there is no result then
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Result     []byte   `protobuf:"bytes,1,opt,name=result,proto3" json:"result,omitempty"`
+	Missing    []string `protobuf:"bytes,2,rep,name=missing,proto3" json:"missing,omitempty"`
+	Incomplete string   `protobuf:"bytes,4,opt,name=incomplete,proto3" json:"incomplete,omitempty"` // why the replica cannot confirm; there is no result then
+	// What the request took from object storage.
+	StorageRequests int64 `protobuf:"varint,5,opt,name=storage_requests,json=storageRequests,proto3" json:"storage_requests,omitempty"`
+	StorageBytes    int64 `protobuf:"varint,6,opt,name=storage_bytes,json=storageBytes,proto3" json:"storage_bytes,omitempty"`
+	StorageLatency  int64 `protobuf:"varint,7,opt,name=storage_latency,json=storageLatency,proto3" json:"storage_latency,omitempty"` // nanoseconds
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *QueryResponse) Reset() {
 	*x = QueryResponse{}
-	mi := &file_peer_proto_msgTypes[10]
+	mi := &file_peer_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -993,7 +1082,7 @@ func (x *QueryResponse) String() string {
 func (*QueryResponse) ProtoMessage() {}
 
 func (x *QueryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[10]
+	mi := &file_peer_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1006,7 +1095,7 @@ func (x *QueryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueryResponse.ProtoReflect.Descriptor instead.
 func (*QueryResponse) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{10}
+	return file_peer_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *QueryResponse) GetResult() []byte {
@@ -1030,6 +1119,27 @@ func (x *QueryResponse) GetIncomplete() string {
 	return ""
 }
 
+func (x *QueryResponse) GetStorageRequests() int64 {
+	if x != nil {
+		return x.StorageRequests
+	}
+	return 0
+}
+
+func (x *QueryResponse) GetStorageBytes() int64 {
+	if x != nil {
+		return x.StorageBytes
+	}
+	return 0
+}
+
+func (x *QueryResponse) GetStorageLatency() int64 {
+	if x != nil {
+		return x.StorageLatency
+	}
+	return 0
+}
+
 type Stats struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Traces        int64                  `protobuf:"varint,1,opt,name=traces,proto3" json:"traces,omitempty"`
@@ -1044,7 +1154,7 @@ type Stats struct {
 
 func (x *Stats) Reset() {
 	*x = Stats{}
-	mi := &file_peer_proto_msgTypes[11]
+	mi := &file_peer_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1056,7 +1166,7 @@ func (x *Stats) String() string {
 func (*Stats) ProtoMessage() {}
 
 func (x *Stats) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[11]
+	mi := &file_peer_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1069,7 +1179,7 @@ func (x *Stats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stats.ProtoReflect.Descriptor instead.
 func (*Stats) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{11}
+	return file_peer_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Stats) GetTraces() int64 {
@@ -1127,7 +1237,7 @@ type Attribute struct {
 
 func (x *Attribute) Reset() {
 	*x = Attribute{}
-	mi := &file_peer_proto_msgTypes[12]
+	mi := &file_peer_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1139,7 +1249,7 @@ func (x *Attribute) String() string {
 func (*Attribute) ProtoMessage() {}
 
 func (x *Attribute) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[12]
+	mi := &file_peer_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1152,7 +1262,7 @@ func (x *Attribute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attribute.ProtoReflect.Descriptor instead.
 func (*Attribute) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{12}
+	return file_peer_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Attribute) GetKey() []byte {
@@ -1194,7 +1304,7 @@ type SearchResult struct {
 
 func (x *SearchResult) Reset() {
 	*x = SearchResult{}
-	mi := &file_peer_proto_msgTypes[13]
+	mi := &file_peer_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1206,7 +1316,7 @@ func (x *SearchResult) String() string {
 func (*SearchResult) ProtoMessage() {}
 
 func (x *SearchResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[13]
+	mi := &file_peer_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1219,7 +1329,7 @@ func (x *SearchResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchResult.ProtoReflect.Descriptor instead.
 func (*SearchResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{13}
+	return file_peer_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *SearchResult) GetTraces() []*TraceResult {
@@ -1259,7 +1369,7 @@ type TraceResult struct {
 
 func (x *TraceResult) Reset() {
 	*x = TraceResult{}
-	mi := &file_peer_proto_msgTypes[14]
+	mi := &file_peer_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1271,7 +1381,7 @@ func (x *TraceResult) String() string {
 func (*TraceResult) ProtoMessage() {}
 
 func (x *TraceResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[14]
+	mi := &file_peer_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1284,7 +1394,7 @@ func (x *TraceResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TraceResult.ProtoReflect.Descriptor instead.
 func (*TraceResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{14}
+	return file_peer_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *TraceResult) GetId() []byte {
@@ -1356,7 +1466,7 @@ type SpanSet struct {
 
 func (x *SpanSet) Reset() {
 	*x = SpanSet{}
-	mi := &file_peer_proto_msgTypes[15]
+	mi := &file_peer_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1368,7 +1478,7 @@ func (x *SpanSet) String() string {
 func (*SpanSet) ProtoMessage() {}
 
 func (x *SpanSet) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[15]
+	mi := &file_peer_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1381,7 +1491,7 @@ func (x *SpanSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpanSet.ProtoReflect.Descriptor instead.
 func (*SpanSet) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{15}
+	return file_peer_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *SpanSet) GetMatched() int64 {
@@ -1432,7 +1542,7 @@ type SpanResult struct {
 
 func (x *SpanResult) Reset() {
 	*x = SpanResult{}
-	mi := &file_peer_proto_msgTypes[16]
+	mi := &file_peer_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1444,7 +1554,7 @@ func (x *SpanResult) String() string {
 func (*SpanResult) ProtoMessage() {}
 
 func (x *SpanResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[16]
+	mi := &file_peer_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1457,7 +1567,7 @@ func (x *SpanResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpanResult.ProtoReflect.Descriptor instead.
 func (*SpanResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{16}
+	return file_peer_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *SpanResult) GetId() uint64 {
@@ -1508,7 +1618,7 @@ type ServiceStats struct {
 
 func (x *ServiceStats) Reset() {
 	*x = ServiceStats{}
-	mi := &file_peer_proto_msgTypes[17]
+	mi := &file_peer_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1520,7 +1630,7 @@ func (x *ServiceStats) String() string {
 func (*ServiceStats) ProtoMessage() {}
 
 func (x *ServiceStats) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[17]
+	mi := &file_peer_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1533,7 +1643,7 @@ func (x *ServiceStats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceStats.ProtoReflect.Descriptor instead.
 func (*ServiceStats) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{17}
+	return file_peer_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ServiceStats) GetName() []byte {
@@ -1586,7 +1696,7 @@ type MetricsResult struct {
 
 func (x *MetricsResult) Reset() {
 	*x = MetricsResult{}
-	mi := &file_peer_proto_msgTypes[18]
+	mi := &file_peer_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1598,7 +1708,7 @@ func (x *MetricsResult) String() string {
 func (*MetricsResult) ProtoMessage() {}
 
 func (x *MetricsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[18]
+	mi := &file_peer_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1611,7 +1721,7 @@ func (x *MetricsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsResult.ProtoReflect.Descriptor instead.
 func (*MetricsResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{18}
+	return file_peer_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *MetricsResult) GetStart() int64 {
@@ -1681,7 +1791,7 @@ type Series struct {
 
 func (x *Series) Reset() {
 	*x = Series{}
-	mi := &file_peer_proto_msgTypes[19]
+	mi := &file_peer_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1693,7 +1803,7 @@ func (x *Series) String() string {
 func (*Series) ProtoMessage() {}
 
 func (x *Series) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[19]
+	mi := &file_peer_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1706,7 +1816,7 @@ func (x *Series) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Series.ProtoReflect.Descriptor instead.
 func (*Series) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{19}
+	return file_peer_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Series) GetLabels() []*Attribute {
@@ -1777,7 +1887,7 @@ type Exemplar struct {
 
 func (x *Exemplar) Reset() {
 	*x = Exemplar{}
-	mi := &file_peer_proto_msgTypes[20]
+	mi := &file_peer_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1789,7 +1899,7 @@ func (x *Exemplar) String() string {
 func (*Exemplar) ProtoMessage() {}
 
 func (x *Exemplar) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[20]
+	mi := &file_peer_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1802,7 +1912,7 @@ func (x *Exemplar) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exemplar.ProtoReflect.Descriptor instead.
 func (*Exemplar) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{20}
+	return file_peer_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Exemplar) GetLabels() []*Attribute {
@@ -1847,7 +1957,7 @@ type TagsResult struct {
 
 func (x *TagsResult) Reset() {
 	*x = TagsResult{}
-	mi := &file_peer_proto_msgTypes[21]
+	mi := &file_peer_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1859,7 +1969,7 @@ func (x *TagsResult) String() string {
 func (*TagsResult) ProtoMessage() {}
 
 func (x *TagsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[21]
+	mi := &file_peer_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1872,7 +1982,7 @@ func (x *TagsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagsResult.ProtoReflect.Descriptor instead.
 func (*TagsResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{21}
+	return file_peer_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *TagsResult) GetScopes() []*ScopeTags {
@@ -1927,7 +2037,7 @@ type ScopeTags struct {
 
 func (x *ScopeTags) Reset() {
 	*x = ScopeTags{}
-	mi := &file_peer_proto_msgTypes[22]
+	mi := &file_peer_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1939,7 +2049,7 @@ func (x *ScopeTags) String() string {
 func (*ScopeTags) ProtoMessage() {}
 
 func (x *ScopeTags) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[22]
+	mi := &file_peer_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1952,7 +2062,7 @@ func (x *ScopeTags) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScopeTags.ProtoReflect.Descriptor instead.
 func (*ScopeTags) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{22}
+	return file_peer_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ScopeTags) GetScope() uint32 {
@@ -1984,7 +2094,7 @@ type TagValuesResult struct {
 
 func (x *TagValuesResult) Reset() {
 	*x = TagValuesResult{}
-	mi := &file_peer_proto_msgTypes[23]
+	mi := &file_peer_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1996,7 +2106,7 @@ func (x *TagValuesResult) String() string {
 func (*TagValuesResult) ProtoMessage() {}
 
 func (x *TagValuesResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[23]
+	mi := &file_peer_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2009,7 +2119,7 @@ func (x *TagValuesResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValuesResult.ProtoReflect.Descriptor instead.
 func (*TagValuesResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{23}
+	return file_peer_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *TagValuesResult) GetValues() []*TagValue {
@@ -2072,7 +2182,7 @@ type TagValue struct {
 
 func (x *TagValue) Reset() {
 	*x = TagValue{}
-	mi := &file_peer_proto_msgTypes[24]
+	mi := &file_peer_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2084,7 +2194,7 @@ func (x *TagValue) String() string {
 func (*TagValue) ProtoMessage() {}
 
 func (x *TagValue) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[24]
+	mi := &file_peer_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2097,7 +2207,7 @@ func (x *TagValue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValue.ProtoReflect.Descriptor instead.
 func (*TagValue) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{24}
+	return file_peer_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *TagValue) GetType() uint32 {
@@ -2127,13 +2237,15 @@ type MetricsResult_Function struct {
 	Function      uint32                 `protobuf:"varint,1,opt,name=function,proto3" json:"function,omitempty"`
 	Series        []*Series              `protobuf:"bytes,2,rep,name=series,proto3" json:"series,omitempty"`
 	Exemplars     []*Exemplar            `protobuf:"bytes,3,rep,name=exemplars,proto3" json:"exemplars,omitempty"`
+	Tallies       []*Tally               `protobuf:"bytes,4,rep,name=tallies,proto3" json:"tallies,omitempty"`
+	TallyAbove    uint32                 `protobuf:"varint,5,opt,name=tally_above,json=tallyAbove,proto3" json:"tally_above,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *MetricsResult_Function) Reset() {
 	*x = MetricsResult_Function{}
-	mi := &file_peer_proto_msgTypes[25]
+	mi := &file_peer_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2145,7 +2257,7 @@ func (x *MetricsResult_Function) String() string {
 func (*MetricsResult_Function) ProtoMessage() {}
 
 func (x *MetricsResult_Function) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[25]
+	mi := &file_peer_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2158,7 +2270,7 @@ func (x *MetricsResult_Function) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsResult_Function.ProtoReflect.Descriptor instead.
 func (*MetricsResult_Function) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{18, 0}
+	return file_peer_proto_rawDescGZIP(), []int{19, 0}
 }
 
 func (x *MetricsResult_Function) GetFunction() uint32 {
@@ -2180,6 +2292,20 @@ func (x *MetricsResult_Function) GetExemplars() []*Exemplar {
 		return x.Exemplars
 	}
 	return nil
+}
+
+func (x *MetricsResult_Function) GetTallies() []*Tally {
+	if x != nil {
+		return x.Tallies
+	}
+	return nil
+}
+
+func (x *MetricsResult_Function) GetTallyAbove() uint32 {
+	if x != nil {
+		return x.TallyAbove
+	}
+	return 0
 }
 
 var File_peer_proto protoreflect.FileDescriptor
@@ -2229,7 +2355,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x13recent_block_tokens\x18\b \x01(\v2\x1c.ringctl.peer.v1.TokenRangesR\x11recentBlockTokens\x12#\n" +
 	"\rskip_services\x18\t \x01(\bR\fskipServices\x12\x1b\n" +
 	"\tspan_keys\x18\n" +
-	" \x01(\bR\bspanKeys\"\xe8\x02\n" +
+	" \x01(\bR\bspanKeys\"\xb0\x03\n" +
 	"\fMetricsQuery\x12\x14\n" +
 	"\x05query\x18\x01 \x01(\tR\x05query\x12\x14\n" +
 	"\x05start\x18\x02 \x01(\x03R\x05start\x12\x10\n" +
@@ -2242,7 +2368,14 @@ const file_peer_proto_rawDesc = "" +
 	"\x06tokens\x18\b \x01(\v2\x1c.ringctl.peer.v1.TokenRangesR\x06tokens\x12+\n" +
 	"\x03ids\x18\t \x01(\v2\x19.ringctl.peer.v1.IDRangesR\x03ids\x12L\n" +
 	"\x13recent_block_tokens\x18\n" +
-	" \x01(\v2\x1c.ringctl.peer.v1.TokenRangesR\x11recentBlockTokens\"\xaf\x01\n" +
+	" \x01(\v2\x1c.ringctl.peer.v1.TokenRangesR\x11recentBlockTokens\x12\x14\n" +
+	"\x05tally\x18\v \x01(\bR\x05tally\x120\n" +
+	"\arecount\x18\f \x03(\v2\x16.ringctl.peer.v1.TallyR\arecount\"u\n" +
+	"\x05Tally\x12\x12\n" +
+	"\x04side\x18\x01 \x01(\tR\x04side\x12\x1c\n" +
+	"\tattribute\x18\x02 \x01(\fR\tattribute\x12\"\n" +
+	"\ffingerprints\x18\x03 \x03(\x06R\ffingerprints\x12\x16\n" +
+	"\x06counts\x18\x04 \x03(\x01R\x06counts\"\xaf\x01\n" +
 	"\tTagsQuery\x12\x14\n" +
 	"\x05scope\x18\x01 \x01(\rR\x05scope\x12\x14\n" +
 	"\x05query\x18\x02 \x01(\tR\x05query\x12\x14\n" +
@@ -2264,13 +2397,16 @@ const file_peer_proto_rawDesc = "" +
 	"\x04last\x18\x02 \x03(\rR\x04last\"4\n" +
 	"\bIDRanges\x12\x14\n" +
 	"\x05first\x18\x01 \x03(\fR\x05first\x12\x12\n" +
-	"\x04last\x18\x02 \x03(\fR\x04last\"g\n" +
+	"\x04last\x18\x02 \x03(\fR\x04last\"\xe0\x01\n" +
 	"\rQueryResponse\x12\x16\n" +
 	"\x06result\x18\x01 \x01(\fR\x06result\x12\x18\n" +
 	"\amissing\x18\x02 \x03(\tR\amissing\x12\x1e\n" +
 	"\n" +
 	"incomplete\x18\x04 \x01(\tR\n" +
-	"incompleteJ\x04\b\x03\x10\x04\"\x97\x01\n" +
+	"incomplete\x12)\n" +
+	"\x10storage_requests\x18\x05 \x01(\x03R\x0fstorageRequests\x12#\n" +
+	"\rstorage_bytes\x18\x06 \x01(\x03R\fstorageBytes\x12'\n" +
+	"\x0fstorage_latency\x18\a \x01(\x03R\x0estorageLatencyJ\x04\b\x03\x10\x04\"\x97\x01\n" +
 	"\x05Stats\x12\x16\n" +
 	"\x06traces\x18\x01 \x01(\x03R\x06traces\x12\x14\n" +
 	"\x05spans\x18\x02 \x01(\x03R\x05spans\x12\x14\n" +
@@ -2318,7 +2454,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x05spans\x18\x02 \x01(\x03R\x05spans\x12\x16\n" +
 	"\x06errors\x18\x03 \x01(\x03R\x06errors\x12\x12\n" +
 	"\x04keys\x18\x04 \x03(\x06R\x04keys\x12\x1a\n" +
-	"\bcontents\x18\x05 \x03(\aR\bcontents\"\x8f\x03\n" +
+	"\bcontents\x18\x05 \x03(\aR\bcontents\"\xe2\x03\n" +
 	"\rMetricsResult\x12\x14\n" +
 	"\x05start\x18\x01 \x01(\x03R\x05start\x12\x12\n" +
 	"\x04step\x18\x02 \x01(\x03R\x04step\x12\x14\n" +
@@ -2326,11 +2462,14 @@ const file_peer_proto_rawDesc = "" +
 	"\texemplars\x18\x04 \x01(\x03R\texemplars\x12E\n" +
 	"\tfunctions\x18\x05 \x03(\v2'.ringctl.peer.v1.MetricsResult.FunctionR\tfunctions\x12,\n" +
 	"\x05stats\x18\x06 \x01(\v2\x16.ringctl.peer.v1.StatsR\x05stats\x12\x18\n" +
-	"\apartial\x18\a \x03(\tR\apartial\x1a\x90\x01\n" +
+	"\apartial\x18\a \x03(\tR\apartial\x1a\xe3\x01\n" +
 	"\bFunction\x12\x1a\n" +
 	"\bfunction\x18\x01 \x01(\rR\bfunction\x12/\n" +
 	"\x06series\x18\x02 \x03(\v2\x17.ringctl.peer.v1.SeriesR\x06series\x127\n" +
-	"\texemplars\x18\x03 \x03(\v2\x19.ringctl.peer.v1.ExemplarR\texemplars\"\xfe\x01\n" +
+	"\texemplars\x18\x03 \x03(\v2\x19.ringctl.peer.v1.ExemplarR\texemplars\x120\n" +
+	"\atallies\x18\x04 \x03(\v2\x16.ringctl.peer.v1.TallyR\atallies\x12\x1f\n" +
+	"\vtally_above\x18\x05 \x01(\rR\n" +
+	"tallyAbove\"\xfe\x01\n" +
 	"\x06Series\x122\n" +
 	"\x06labels\x18\x01 \x03(\v2\x1a.ringctl.peer.v1.AttributeR\x06labels\x12\x14\n" +
 	"\x05steps\x18\x02 \x03(\rR\x05steps\x12\x16\n" +
@@ -2391,7 +2530,7 @@ func file_peer_proto_rawDescGZIP() []byte {
 }
 
 var file_peer_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
 var file_peer_proto_goTypes = []any{
 	(Role)(0),                      // 0: ringctl.peer.v1.Role
 	(*PushRequest)(nil),            // 1: ringctl.peer.v1.PushRequest
@@ -2400,70 +2539,73 @@ var file_peer_proto_goTypes = []any{
 	(*JobRequest)(nil),             // 4: ringctl.peer.v1.JobRequest
 	(*SearchQuery)(nil),            // 5: ringctl.peer.v1.SearchQuery
 	(*MetricsQuery)(nil),           // 6: ringctl.peer.v1.MetricsQuery
-	(*TagsQuery)(nil),              // 7: ringctl.peer.v1.TagsQuery
-	(*TagValuesQuery)(nil),         // 8: ringctl.peer.v1.TagValuesQuery
-	(*TokenRanges)(nil),            // 9: ringctl.peer.v1.TokenRanges
-	(*IDRanges)(nil),               // 10: ringctl.peer.v1.IDRanges
-	(*QueryResponse)(nil),          // 11: ringctl.peer.v1.QueryResponse
-	(*Stats)(nil),                  // 12: ringctl.peer.v1.Stats
-	(*Attribute)(nil),              // 13: ringctl.peer.v1.Attribute
-	(*SearchResult)(nil),           // 14: ringctl.peer.v1.SearchResult
-	(*TraceResult)(nil),            // 15: ringctl.peer.v1.TraceResult
-	(*SpanSet)(nil),                // 16: ringctl.peer.v1.SpanSet
-	(*SpanResult)(nil),             // 17: ringctl.peer.v1.SpanResult
-	(*ServiceStats)(nil),           // 18: ringctl.peer.v1.ServiceStats
-	(*MetricsResult)(nil),          // 19: ringctl.peer.v1.MetricsResult
-	(*Series)(nil),                 // 20: ringctl.peer.v1.Series
-	(*Exemplar)(nil),               // 21: ringctl.peer.v1.Exemplar
-	(*TagsResult)(nil),             // 22: ringctl.peer.v1.TagsResult
-	(*ScopeTags)(nil),              // 23: ringctl.peer.v1.ScopeTags
-	(*TagValuesResult)(nil),        // 24: ringctl.peer.v1.TagValuesResult
-	(*TagValue)(nil),               // 25: ringctl.peer.v1.TagValue
-	(*MetricsResult_Function)(nil), // 26: ringctl.peer.v1.MetricsResult.Function
+	(*Tally)(nil),                  // 7: ringctl.peer.v1.Tally
+	(*TagsQuery)(nil),              // 8: ringctl.peer.v1.TagsQuery
+	(*TagValuesQuery)(nil),         // 9: ringctl.peer.v1.TagValuesQuery
+	(*TokenRanges)(nil),            // 10: ringctl.peer.v1.TokenRanges
+	(*IDRanges)(nil),               // 11: ringctl.peer.v1.IDRanges
+	(*QueryResponse)(nil),          // 12: ringctl.peer.v1.QueryResponse
+	(*Stats)(nil),                  // 13: ringctl.peer.v1.Stats
+	(*Attribute)(nil),              // 14: ringctl.peer.v1.Attribute
+	(*SearchResult)(nil),           // 15: ringctl.peer.v1.SearchResult
+	(*TraceResult)(nil),            // 16: ringctl.peer.v1.TraceResult
+	(*SpanSet)(nil),                // 17: ringctl.peer.v1.SpanSet
+	(*SpanResult)(nil),             // 18: ringctl.peer.v1.SpanResult
+	(*ServiceStats)(nil),           // 19: ringctl.peer.v1.ServiceStats
+	(*MetricsResult)(nil),          // 20: ringctl.peer.v1.MetricsResult
+	(*Series)(nil),                 // 21: ringctl.peer.v1.Series
+	(*Exemplar)(nil),               // 22: ringctl.peer.v1.Exemplar
+	(*TagsResult)(nil),             // 23: ringctl.peer.v1.TagsResult
+	(*ScopeTags)(nil),              // 24: ringctl.peer.v1.ScopeTags
+	(*TagValuesResult)(nil),        // 25: ringctl.peer.v1.TagValuesResult
+	(*TagValue)(nil),               // 26: ringctl.peer.v1.TagValue
+	(*MetricsResult_Function)(nil), // 27: ringctl.peer.v1.MetricsResult.Function
 }
 var file_peer_proto_depIdxs = []int32{
 	0,  // 0: ringctl.peer.v1.PushRequest.role:type_name -> ringctl.peer.v1.Role
 	0,  // 1: ringctl.peer.v1.QueryRequest.role:type_name -> ringctl.peer.v1.Role
 	5,  // 2: ringctl.peer.v1.QueryRequest.search:type_name -> ringctl.peer.v1.SearchQuery
 	6,  // 3: ringctl.peer.v1.QueryRequest.metrics:type_name -> ringctl.peer.v1.MetricsQuery
-	7,  // 4: ringctl.peer.v1.QueryRequest.tags:type_name -> ringctl.peer.v1.TagsQuery
-	8,  // 5: ringctl.peer.v1.QueryRequest.tag_values:type_name -> ringctl.peer.v1.TagValuesQuery
+	8,  // 4: ringctl.peer.v1.QueryRequest.tags:type_name -> ringctl.peer.v1.TagsQuery
+	9,  // 5: ringctl.peer.v1.QueryRequest.tag_values:type_name -> ringctl.peer.v1.TagValuesQuery
 	3,  // 6: ringctl.peer.v1.JobRequest.request:type_name -> ringctl.peer.v1.QueryRequest
-	9,  // 7: ringctl.peer.v1.SearchQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	10, // 8: ringctl.peer.v1.SearchQuery.ids:type_name -> ringctl.peer.v1.IDRanges
-	9,  // 9: ringctl.peer.v1.SearchQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	9,  // 10: ringctl.peer.v1.MetricsQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	10, // 11: ringctl.peer.v1.MetricsQuery.ids:type_name -> ringctl.peer.v1.IDRanges
-	9,  // 12: ringctl.peer.v1.MetricsQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	15, // 13: ringctl.peer.v1.SearchResult.traces:type_name -> ringctl.peer.v1.TraceResult
-	12, // 14: ringctl.peer.v1.SearchResult.stats:type_name -> ringctl.peer.v1.Stats
-	16, // 15: ringctl.peer.v1.TraceResult.sets:type_name -> ringctl.peer.v1.SpanSet
-	18, // 16: ringctl.peer.v1.TraceResult.services:type_name -> ringctl.peer.v1.ServiceStats
-	17, // 17: ringctl.peer.v1.SpanSet.spans:type_name -> ringctl.peer.v1.SpanResult
-	13, // 18: ringctl.peer.v1.SpanSet.attributes:type_name -> ringctl.peer.v1.Attribute
-	13, // 19: ringctl.peer.v1.SpanResult.attributes:type_name -> ringctl.peer.v1.Attribute
-	26, // 20: ringctl.peer.v1.MetricsResult.functions:type_name -> ringctl.peer.v1.MetricsResult.Function
-	12, // 21: ringctl.peer.v1.MetricsResult.stats:type_name -> ringctl.peer.v1.Stats
-	13, // 22: ringctl.peer.v1.Series.labels:type_name -> ringctl.peer.v1.Attribute
-	13, // 23: ringctl.peer.v1.Exemplar.labels:type_name -> ringctl.peer.v1.Attribute
-	23, // 24: ringctl.peer.v1.TagsResult.scopes:type_name -> ringctl.peer.v1.ScopeTags
-	12, // 25: ringctl.peer.v1.TagsResult.stats:type_name -> ringctl.peer.v1.Stats
-	25, // 26: ringctl.peer.v1.TagValuesResult.values:type_name -> ringctl.peer.v1.TagValue
-	25, // 27: ringctl.peer.v1.TagValuesResult.next:type_name -> ringctl.peer.v1.TagValue
-	12, // 28: ringctl.peer.v1.TagValuesResult.stats:type_name -> ringctl.peer.v1.Stats
-	20, // 29: ringctl.peer.v1.MetricsResult.Function.series:type_name -> ringctl.peer.v1.Series
-	21, // 30: ringctl.peer.v1.MetricsResult.Function.exemplars:type_name -> ringctl.peer.v1.Exemplar
-	1,  // 31: ringctl.peer.v1.Replica.Push:input_type -> ringctl.peer.v1.PushRequest
-	3,  // 32: ringctl.peer.v1.Replica.Query:input_type -> ringctl.peer.v1.QueryRequest
-	4,  // 33: ringctl.peer.v1.Querier.RunJob:input_type -> ringctl.peer.v1.JobRequest
-	2,  // 34: ringctl.peer.v1.Replica.Push:output_type -> ringctl.peer.v1.PushResponse
-	11, // 35: ringctl.peer.v1.Replica.Query:output_type -> ringctl.peer.v1.QueryResponse
-	11, // 36: ringctl.peer.v1.Querier.RunJob:output_type -> ringctl.peer.v1.QueryResponse
-	34, // [34:37] is the sub-list for method output_type
-	31, // [31:34] is the sub-list for method input_type
-	31, // [31:31] is the sub-list for extension type_name
-	31, // [31:31] is the sub-list for extension extendee
-	0,  // [0:31] is the sub-list for field type_name
+	10, // 7: ringctl.peer.v1.SearchQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	11, // 8: ringctl.peer.v1.SearchQuery.ids:type_name -> ringctl.peer.v1.IDRanges
+	10, // 9: ringctl.peer.v1.SearchQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	10, // 10: ringctl.peer.v1.MetricsQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	11, // 11: ringctl.peer.v1.MetricsQuery.ids:type_name -> ringctl.peer.v1.IDRanges
+	10, // 12: ringctl.peer.v1.MetricsQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	7,  // 13: ringctl.peer.v1.MetricsQuery.recount:type_name -> ringctl.peer.v1.Tally
+	16, // 14: ringctl.peer.v1.SearchResult.traces:type_name -> ringctl.peer.v1.TraceResult
+	13, // 15: ringctl.peer.v1.SearchResult.stats:type_name -> ringctl.peer.v1.Stats
+	17, // 16: ringctl.peer.v1.TraceResult.sets:type_name -> ringctl.peer.v1.SpanSet
+	19, // 17: ringctl.peer.v1.TraceResult.services:type_name -> ringctl.peer.v1.ServiceStats
+	18, // 18: ringctl.peer.v1.SpanSet.spans:type_name -> ringctl.peer.v1.SpanResult
+	14, // 19: ringctl.peer.v1.SpanSet.attributes:type_name -> ringctl.peer.v1.Attribute
+	14, // 20: ringctl.peer.v1.SpanResult.attributes:type_name -> ringctl.peer.v1.Attribute
+	27, // 21: ringctl.peer.v1.MetricsResult.functions:type_name -> ringctl.peer.v1.MetricsResult.Function
+	13, // 22: ringctl.peer.v1.MetricsResult.stats:type_name -> ringctl.peer.v1.Stats
+	14, // 23: ringctl.peer.v1.Series.labels:type_name -> ringctl.peer.v1.Attribute
+	14, // 24: ringctl.peer.v1.Exemplar.labels:type_name -> ringctl.peer.v1.Attribute
+	24, // 25: ringctl.peer.v1.TagsResult.scopes:type_name -> ringctl.peer.v1.ScopeTags
+	13, // 26: ringctl.peer.v1.TagsResult.stats:type_name -> ringctl.peer.v1.Stats
+	26, // 27: ringctl.peer.v1.TagValuesResult.values:type_name -> ringctl.peer.v1.TagValue
+	26, // 28: ringctl.peer.v1.TagValuesResult.next:type_name -> ringctl.peer.v1.TagValue
+	13, // 29: ringctl.peer.v1.TagValuesResult.stats:type_name -> ringctl.peer.v1.Stats
+	21, // 30: ringctl.peer.v1.MetricsResult.Function.series:type_name -> ringctl.peer.v1.Series
+	22, // 31: ringctl.peer.v1.MetricsResult.Function.exemplars:type_name -> ringctl.peer.v1.Exemplar
+	7,  // 32: ringctl.peer.v1.MetricsResult.Function.tallies:type_name -> ringctl.peer.v1.Tally
+	1,  // 33: ringctl.peer.v1.Replica.Push:input_type -> ringctl.peer.v1.PushRequest
+	3,  // 34: ringctl.peer.v1.Replica.Query:input_type -> ringctl.peer.v1.QueryRequest
+	4,  // 35: ringctl.peer.v1.Querier.RunJob:input_type -> ringctl.peer.v1.JobRequest
+	2,  // 36: ringctl.peer.v1.Replica.Push:output_type -> ringctl.peer.v1.PushResponse
+	12, // 37: ringctl.peer.v1.Replica.Query:output_type -> ringctl.peer.v1.QueryResponse
+	12, // 38: ringctl.peer.v1.Querier.RunJob:output_type -> ringctl.peer.v1.QueryResponse
+	36, // [36:39] is the sub-list for method output_type
+	33, // [33:36] is the sub-list for method input_type
+	33, // [33:33] is the sub-list for extension type_name
+	33, // [33:33] is the sub-list for extension extendee
+	0,  // [0:33] is the sub-list for field type_name
 }
 
 func init() { file_peer_proto_init() }
@@ -2484,7 +2626,7 @@ func file_peer_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_peer_proto_rawDesc), len(file_peer_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   26,
+			NumMessages:   27,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

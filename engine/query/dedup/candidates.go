@@ -1,9 +1,11 @@
 package dedup
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/readplan"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
@@ -12,6 +14,7 @@ import (
 // "a span of some part matches this filter", combined by and, or.
 type Candidates struct {
 	condition eval.Condition // a single condition; nil: every trace
+	expr      traceql.Field  // of condition
 	and       bool           // combines list
 	list      []*Candidates  // nil: a single condition
 	exact     bool           // the condition is also sufficient
@@ -34,11 +37,12 @@ func candidatesOf(x traceql.Stage) (*Candidates, error) {
 	case *traceql.Pipeline:
 		return NewCandidates(x)
 	case *traceql.Filter:
-		if x.Expr == nil || traceql.DependsOnOtherSpans(x.Expr) {
+		expr := ownConditions(x.Expr)
+		if expr == nil {
 			return &Candidates{}, nil
 		}
-		p, err := eval.NewCondition(x.Expr)
-		return &Candidates{condition: p}, err
+		p, err := eval.NewCondition(expr)
+		return &Candidates{condition: p, expr: expr}, err
 	case *traceql.SpansetOp:
 		r, err := candidatesOf(x.Right)
 		if err != nil || x.Op.Negated() {
@@ -48,6 +52,23 @@ func candidatesOf(x traceql.Stage) (*Candidates, error) {
 		return &Candidates{and: x.Op != traceql.OpOr, list: []*Candidates{l, r}}, err
 	}
 	return &Candidates{}, nil
+}
+
+// ownConditions returns the operands of && that depend on the span alone, such as the status in
+// { nestedSetParent < 0 && status = error }, or nil.
+func ownConditions(f traceql.Field) traceql.Field {
+	and, ok := f.(*traceql.Binary)
+	if !ok || and.Op != traceql.OpAnd {
+		if traceql.DependsOnOtherSpans(f) {
+			return nil
+		}
+		return f
+	}
+	own := *and
+	if own.Left, own.Right = ownConditions(and.Left), ownConditions(and.Right); own.Left == nil || own.Right == nil {
+		return cmp.Or(own.Left, own.Right)
+	}
+	return &own
 }
 
 // find returns the shared traces that can be in the result, by index.
@@ -71,6 +92,8 @@ func (c *Candidates) find(ctx context.Context, segments []*segment, sharedTraces
 		out.Fill(sharedTraces)
 		return out, nil
 	}
+	ctx, end := planParts(ctx, readplan.All, c.needs(), sharedParts(segments))
+	defer end()
 	var s eval.Scan
 	defer s.End()
 	for _, p := range segments {

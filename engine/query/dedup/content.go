@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/readplan"
 )
 
 // completeContents computes the contents that their segments do not store, of the spans whose id and kind occur twice
@@ -35,6 +36,8 @@ func completeContents(ctx context.Context, parts []segmentTraces, all spanIdenti
 			}
 		}
 	}
+	ctx, end := planParts(ctx, readplan.OnMatch, readplan.Needs{Spans: true}, parts)
+	defer end()
 	return run(len(parts), func(i int) error {
 		var wanted []*spanIdentity
 		for index, x := range parts[i].spans(all[i]) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -157,6 +158,9 @@ type spanIdentities [][][]spanIdentity
 
 // identify reads the identities of all shared traces.
 func identify(ctx context.Context, segments []*segment, run Runner) (spanIdentities, error) {
+	parts := sharedParts(segments)
+	ctx, end := planParts(ctx, readplan.All, identities(), parts)
+	defer end()
 	all := make(spanIdentities, len(segments))
 	err := run(len(segments), func(i int) error {
 		p := segments[i]
@@ -184,10 +188,6 @@ func identify(ctx context.Context, segments []*segment, run Runner) (spanIdentit
 	})
 	if err != nil {
 		return nil, err
-	}
-	parts := make([]segmentTraces, len(segments))
-	for i, p := range segments {
-		parts[i] = segmentTraces{p, p.shared}
 	}
 	return all, completeContents(ctx, parts, all, run)
 }

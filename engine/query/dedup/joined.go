@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/readplan"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -51,6 +52,11 @@ func newJoined(ctx context.Context, parts []segmentTraces) (*joinedSegment, erro
 	for _, x := range parts {
 		sharedTraces = max(sharedTraces, x.traces[len(x.traces)-1].index+1)
 	}
+	needs := identities()
+	needs.Tables = true
+	needs.Add(columnar.ScopeIntrinsic, columnar.KeyStart)
+	ctx, end := planParts(ctx, readplan.All, needs, parts)
+	defer end()
 	unique, err := uniqueRows(ctx, parts)
 	if err != nil {
 		return nil, err
@@ -278,7 +284,7 @@ func (j *joinedSegment) Columns(dst []columnar.Column, scope columnar.Scope, key
 			})
 			if at < 0 {
 				at = len(dst) - first
-				dst = append(dst, &joinedColumn{j: j, typ: c.Type(), table: kind, cols: make([]columnar.Column, len(j.parts))})
+				dst = append(dst, &joinedColumn{j: j, key: readplan.Column{Scope: scope, Key: key}, typ: c.Type(), table: kind, cols: make([]columnar.Column, len(j.parts))})
 			}
 			dst[first+at].(*joinedColumn).cols[i] = c
 		}
@@ -289,6 +295,7 @@ func (j *joinedSegment) Columns(dst []columnar.Column, scope columnar.Scope, key
 // joinedColumn is a column of a joined segment.
 type joinedColumn struct {
 	j     *joinedSegment
+	key   readplan.Column
 	typ   columnar.Type
 	table int               // 0, 1: the values are entries of that table; -1: they are not
 	cols  []columnar.Column // by part; nil: no values
@@ -305,6 +312,8 @@ func (c *joinedColumn) Dict(context.Context) (*columnar.Dict, error) { return ni
 
 // Read implements [columnar.Column]. It returns plain values for all rows, and sparse ones for lists.
 func (c *joinedColumn) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
+	ctx, end := readplan.Begin(ctx, readplan.All, readplan.Needs{Columns: []readplan.Column{c.key}}, c.j.steps)
+	defer end()
 	w := c.writer(dst)
 	var tmp columnar.Vector
 	for i, p := range c.j.parts {

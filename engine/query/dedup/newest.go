@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"iter"
-	"maps"
 	"slices"
 	"sort"
 
@@ -34,7 +33,30 @@ func NewestUnits(ctx context.Context, sources []columnar.Source, o Options, limi
 		c.limit = limit
 	}
 	units, err = c.divide(ctx, sources)
-	return units, c.limited, err
+	return units, c.limited && c.limit > 0, err
+}
+
+// takeNamedTraces returns the ids if each of the ranges is a single trace, and removes the ranges. Bloom filters find such
+// traces without reading the ids of every segment.
+func (c *divider) takeNamedTraces(sources []columnar.Source) map[trace.ID]struct{} {
+	if len(c.IDs) == 0 || slices.ContainsFunc(c.IDs, func(r IDRange) bool { return r.First != r.Last }) ||
+		slices.ContainsFunc(sources, func(s columnar.Source) bool { return useOf(s) != UseAll }) {
+		return nil
+	}
+	ids := make(map[trace.ID]struct{}, len(c.IDs))
+	for _, r := range c.IDs {
+		ids[r.First] = struct{}{}
+	}
+	c.IDs, c.limit = nil, 0
+	return ids
+}
+
+// choose restricts the request to the named traces, or else to the newest ones if these suffice.
+func (c *divider) choose(ctx context.Context, segments []*segment, named map[trace.ID]struct{}) (sharedTraces int, err error) {
+	if named != nil {
+		return c.lookUp(ctx, segments, named)
+	}
+	return c.chooseNewest(ctx, segments)
 }
 
 // chooseNewest selects candidates and numbers the shared traces among them. It does nothing if there are probably fewer
@@ -62,6 +84,8 @@ func (c *divider) newestCandidates(ctx context.Context, segments []*segment) (ma
 	if !c.Candidates.exact {
 		want = min(want*oversample, maxNewest)
 	}
+	ctx, end := c.Candidates.planNewest(ctx, segments)
+	defer end()
 	ids := map[trace.ID]struct{}{}
 	var s eval.Scan
 	defer s.End()
@@ -137,47 +161,22 @@ func (c *divider) addNewest(s *eval.Scan, traces columnar.Bitmap, ids map[trace.
 
 // lookUp masks everything except the traces with the ids in all segments, and numbers those that are shared.
 func (c *divider) lookUp(ctx context.Context, segments []*segment, ids map[trace.ID]struct{}) (sharedTraces int, err error) {
-	var occurrences []occurrence
-	var rows []uint32
-	live := make([]columnar.Bitmap, len(segments))
-	sorted := slices.SortedFunc(maps.Keys(ids), compareIDs)
-	for order, p := range segments {
-		first, _ := slices.BinarySearchFunc(sorted, p.info.MinID, compareIDs)
-		for _, id := range sorted[first:] {
-			if compareIDs(id, p.info.MaxID) > 0 {
-				break
-			}
-			if rows, err = p.seg.Find(ctx, id, rows[:0]); err != nil {
-				return 0, err
-			}
-			if len(rows) == 0 {
-				continue
-			}
-			t, err := p.load(ctx)
-			if err != nil {
-				return 0, err
-			}
-			if i, ok := slices.BinarySearchFunc(t.IDs, id, compareIDs); ok {
-				occurrences = append(occurrences, occurrence{id, p, order, uint32(i)})
-			}
-			if live[order] == nil {
-				live[order] = columnar.NewBitmap(p.info.Rows)
-			}
-			for _, row := range rows {
-				live[order].Set(row)
-			}
+	occurrences, err := findTraces(ctx, segments, ids)
+	if err != nil {
+		return 0, err
+	}
+	kept := map[*segment]columnar.Bitmap{}
+	for _, x := range occurrences {
+		if kept[x.seg] == nil {
+			kept[x.seg] = columnar.NewBitmap(len(x.seg.traces.IDs))
 		}
+		kept[x.seg].Set(x.number)
+	}
+	for p, traces := range kept {
+		p.keep(traces)
+		p.found = true
 	}
 	c.candidateIDs, c.limited = ids, true
-	for i, p := range segments {
-		if live[i] == nil {
-			continue
-		}
-		if p.live != nil {
-			live[i].And(p.live)
-		}
-		p.live, p.found = live[i], true
-	}
 	return numberShared(ctx, occurrences, 0)
 }
 

@@ -2,10 +2,13 @@ package dedup
 
 import (
 	"context"
+	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
 
+	"github.com/ringctl/ringctl/engine/internal/readplan"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -51,8 +54,13 @@ func (c *Candidates) Share(ctx context.Context, segments []*segment, run Runner)
 		}
 		return min(1, sum), nil
 	case c.condition == nil:
+		for _, p := range segments {
+			p.mayMatch = true
+		}
 		return 1, nil
 	}
+	ctx, end := planSegments(ctx, c.needs(), segments, nil)
+	defer end()
 	shares := make([]float64, len(segments))
 	scans := sync.Pool{New: func() any { return new(eval.Scan) }}
 	err := run(len(segments), func(i int) (err error) {
@@ -65,6 +73,7 @@ func (c *Candidates) Share(ctx context.Context, segments []*segment, run Runner)
 	})
 	rows, hits := 0.0, 0.0
 	for i, p := range segments {
+		p.mayMatch = p.mayMatch || shares[i] > 0
 		rows += float64(p.info.Rows)
 		hits += shares[i] * float64(p.info.Rows)
 	}
@@ -79,6 +88,10 @@ func (c *Candidates) ids(ctx context.Context, segments []*segment, run Runner) (
 	if c.condition == nil {
 		return nil, false, nil
 	}
+	needs := c.needs()
+	needs.Traces = true
+	ctx, end := planSegments(ctx, needs, segments, func(p *segment) bool { return p.mayMatch })
+	defer end()
 	found := make([][]trace.ID, len(segments))
 	scans := sync.Pool{New: func() any { return new(eval.Scan) }}
 	var count atomic.Int64
@@ -109,7 +122,7 @@ func (c *Candidates) ids(ctx context.Context, segments []*segment, run Runner) (
 // segmentIDs is ids for one segment.
 func (c *Candidates) segmentIDs(s *eval.Scan) ([]trace.ID, error) {
 	hit := s.Bitmap()
-	if err := eval.Select(s, c.condition, s.Rows(), hit); err != nil {
+	if err := eval.Select(s, c.condition, s.Rows(), hit); err != nil || hit.Empty() {
 		return nil, err
 	}
 	traces, err := s.TracesOf(hit)
@@ -164,22 +177,44 @@ func (c *Candidates) findRare(ctx context.Context, segments []*segment, rare flo
 	if err != nil || !ok || len(found) > maxRare {
 		return 0, nil, err
 	}
-	var occurrences []occurrence
-	for id := range found {
-		for order, p := range segments {
-			if compareIDs(id, p.info.MinID) < 0 || compareIDs(id, p.info.MaxID) > 0 {
-				continue
-			}
-			t, err := p.load(ctx)
-			if err != nil {
-				return 0, nil, err
-			}
-			if i, ok := slices.BinarySearchFunc(t.IDs, id, compareIDs); ok {
-				occurrences = append(occurrences, occurrence{id, p, order, uint32(i)})
-				p.found = true
-			}
-		}
+	occurrences, err := findTraces(ctx, segments, found)
+	if err != nil {
+		return 0, nil, err
+	}
+	for _, x := range occurrences {
+		x.seg.found = true
 	}
 	sharedTraces, err = numberShared(ctx, occurrences, 0)
 	return sharedTraces, found, err
+}
+
+// findTraces returns the occurrences of traces by segment. It reads the ids only of segments whose bloom filter has one.
+func findTraces(ctx context.Context, segments []*segment, ids map[trace.ID]struct{}) (found []occurrence, err error) {
+	sorted := slices.SortedFunc(maps.Keys(ids), compareIDs)
+	ctx, end := planSegments(ctx, readplan.Needs{Traces: true, IDs: sorted}, segments, nil)
+	defer end()
+	var rows []uint32
+	for order, p := range segments {
+		first, _ := slices.BinarySearchFunc(sorted, p.info.MinID, compareIDs)
+		for _, id := range sorted[first:] {
+			if compareIDs(id, p.info.MaxID) > 0 {
+				break
+			}
+			if p.traces == nil {
+				if rows, err = p.seg.Find(ctx, id, rows[:0]); err != nil {
+					return nil, fmt.Errorf("%s: %w", p.source, err)
+				} else if len(rows) == 0 {
+					continue
+				}
+			}
+			t, err := p.load(ctx)
+			if err != nil {
+				return nil, err
+			}
+			if i, ok := slices.BinarySearchFunc(t.IDs, id, compareIDs); ok {
+				found = append(found, occurrence{id, p, order, uint32(i)})
+			}
+		}
+	}
+	return found, nil
 }

@@ -31,6 +31,8 @@ type Unit struct {
 	live     columnar.Bitmap // nil: all rows
 	parts    []segmentTraces // of a joined segment, which Begin creates
 	deferred *deferredJoin
+	noMatch  bool // dictionaries or bloom filters rule out a match
+	chosen   bool // see Chosen
 }
 
 // deferredJoin finds the parts of a joined unit when it is evaluated.
@@ -136,6 +138,7 @@ type divider struct {
 	tokens, recentTokens tokenSet
 	candidateIDs         map[trace.ID]struct{} // the candidates, if they were found first; nil: all traces
 	limit                int                   // number of traces that suffice; 0: all are needed
+	estimated            bool                  // segment.mayMatch is set
 	limited              bool                  // only some of the candidates were chosen
 }
 
@@ -156,15 +159,16 @@ const maxJoined = 1 << 16
 
 // segment is a segment of a source while the request is divided.
 type segment struct {
-	source string
-	use    Use
-	seg    eval.CachedSegment
-	info   *columnar.Info
-	traces *columnar.Traces
-	live   columnar.Bitmap
-	lost   columnar.Bitmap // damaged rows; nil: none
-	shared []sharedTrace   // traces that other segments have parts of, by trace number
-	found  bool            // has a trace that can be in the result, if these were found first
+	source   string
+	use      Use
+	seg      eval.CachedSegment
+	info     *columnar.Info
+	traces   *columnar.Traces
+	live     columnar.Bitmap
+	lost     columnar.Bitmap // damaged rows; nil: none
+	shared   []sharedTrace   // traces that other segments have parts of, by trace number
+	found    bool            // has a trace that can be in the result, if these were found first
+	mayMatch bool            // dictionaries and bloom filters allow one of the conditions of the candidates
 }
 
 type sharedTrace struct {
@@ -178,6 +182,7 @@ func (c *divider) divide(ctx context.Context, sources []columnar.Source) ([]*Uni
 	own := whole.Part()
 	defer own.Release()
 	ctx = budget.NewContext(ctx, own)
+	named := c.takeNamedTraces(sources)
 	var segments []*segment
 	for _, src := range sources {
 		for _, seg := range src.Segments() {
@@ -196,16 +201,10 @@ func (c *divider) divide(ctx context.Context, sources []columnar.Source) ([]*Uni
 	if c.blocksFirst() {
 		recentBlocksFirst(segments)
 	}
-	for _, p := range segments {
-		if err := c.mask(ctx, p); err != nil {
-			return nil, err
-		}
-		if p.lost != nil {
-			p.ensureLive()
-			p.live.AndNot(p.lost)
-		}
+	if err := c.maskAll(ctx, segments); err != nil {
+		return nil, err
 	}
-	sharedTraces, err := c.chooseNewest(ctx, segments)
+	sharedTraces, err := c.choose(ctx, segments, named)
 	if err == nil && !c.limited {
 		sharedTraces, err = c.findShared(ctx, segments)
 	}
@@ -240,8 +239,11 @@ func (c *divider) divide(ctx context.Context, sources []columnar.Source) ([]*Uni
 			continue
 		}
 		if p.live == nil || !p.live.Empty() {
-			units = append(units, &Unit{Source: p.source, info: *p.info, seg: p.seg, live: p.live})
+			units = append(units, &Unit{Source: p.source, info: *p.info, seg: p.seg, live: p.live, noMatch: c.estimated && !p.mayMatch})
 		}
+	}
+	for _, u := range units {
+		u.chosen = c.candidateIDs != nil
 	}
 	sort.SliceStable(units, func(i, j int) bool {
 		if a, b := units[i].seg == nil, units[j].seg == nil; a != b && !c.NewestFirst {
@@ -270,16 +272,29 @@ func (c *divider) countOnce(ctx context.Context, segments []*segment, sharedTrac
 	return nil, dropCopies(ctx, segments, all)
 }
 
-// mask selects the rows within the ranges of tokens and ids.
-func (c *divider) mask(ctx context.Context, p *segment) error {
-	tokens := c.tokens
-	if p.use == UseRecentBlock {
-		tokens = nil // chosen later by RecentBlockTokens
+// maskAll selects the undamaged rows within the ranges of tokens and ids.
+func (c *divider) maskAll(ctx context.Context, segments []*segment) error {
+	tokens := func(p *segment) tokenSet {
+		if p.use == UseRecentBlock {
+			return nil // chosen later by RecentBlockTokens
+		}
+		return c.tokens
 	}
-	if tokens == nil && within(c.IDs, p.info) || p.use == UseToExclude {
-		return nil
+	masked := func(p *segment) bool { return (tokens(p) != nil || !within(c.IDs, p.info)) && p.use != UseToExclude }
+	ctx, end := planSegments(ctx, traceIDs, segments, masked)
+	defer end()
+	for _, p := range segments {
+		if masked(p) {
+			if err := c.maskTo(ctx, p, tokens(p)); err != nil {
+				return err
+			}
+		}
+		if p.lost != nil {
+			p.ensureLive()
+			p.live.AndNot(p.lost)
+		}
 	}
-	return c.maskTo(ctx, p, tokens)
+	return nil
 }
 
 func (c *divider) maskTo(ctx context.Context, p *segment, tokens tokenSet) error {
@@ -360,11 +375,14 @@ func (c *divider) findShared(ctx context.Context, segments []*segment) (sharedTr
 		overlap = overlap || compareIDs(byID[i].info.MinID, byID[i-1].info.MaxID) <= 0
 	}
 	if overlap && c.Candidates != nil {
+		c.estimated = true
 		sharedTraces, ids, err := c.Candidates.findRare(ctx, segments, c.RareShare, c.Run)
 		if c.candidateIDs = ids; ids != nil || err != nil {
 			return sharedTraces, err
 		}
 	}
+	ctx, done := planSegments(ctx, traceIDs, byID, nil)
+	defer done()
 	for i := 0; i < len(byID); {
 		end, last := i+1, byID[i].info.MaxID
 		for end < len(byID) && bytes.Compare(byID[end].info.MinID[:], last[:]) <= 0 {

@@ -116,6 +116,8 @@ func (c *divider) applyUses(ctx context.Context, segments []*segment, sharedTrac
 // applyRecentBlocks selects the traces of recent blocks that are in own, by index, or have the right tokens. It adds
 // the latter to own.
 func (c *divider) applyRecentBlocks(ctx context.Context, segments []*segment, own columnar.Bitmap) error {
+	ctx, end := planSegments(ctx, traceIDs, segments, isRecentBlock)
+	defer end()
 	before := own.Clone()
 	for _, p := range segments {
 		if p.use != UseRecentBlock {
@@ -169,6 +171,8 @@ func recentBlocksFirst(segments []*segment) {
 
 // maskRecentBlocks applies the tokens to recent blocks, after copies of their spans were dropped from other segments.
 func (c *divider) maskRecentBlocks(ctx context.Context, segments []*segment) error {
+	ctx, end := planSegments(ctx, traceIDs, segments, isRecentBlock)
+	defer end()
 	for _, p := range segments {
 		if p.use != UseRecentBlock {
 			continue

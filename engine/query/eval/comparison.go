@@ -56,6 +56,7 @@ const (
 	byID                             // span or parent id equal to a hex string
 	byTrace                          // property of the trace
 	byTraceID                        // trace id equal to a hex string
+	byNested                         // number of the nested set
 )
 
 var IntrinsicColumns = [...]string{
@@ -82,6 +83,10 @@ func (l *comparison) strategy() strategy {
 	case traceql.Duration, traceql.Name, traceql.Status, traceql.StatusMessage, traceql.Kind:
 		if l.matcher != nil {
 			return byIntrinsic
+		}
+	case traceql.NestedSetLeft, traceql.NestedSetRight, traceql.NestedSetParent:
+		if l.matcher != nil && l.matcher.lit.Type.Numeric() {
+			return byNested
 		}
 	case traceql.SpanID, traceql.ParentID:
 		if equal {
@@ -147,7 +152,7 @@ func (l *comparison) state(s *Scan) (*comparisonState, error) {
 		}
 	case byTrace, byID, byTraceID:
 		st.share = 0.01
-	case byRow:
+	case byRow, byNested:
 		l.prepareRow(s, st)
 	}
 	if err != nil {

@@ -29,6 +29,8 @@ func (l *comparison) Eval(s *Scan, within, out columnar.Bitmap) error {
 		return l.evalTraceID(s, within, out)
 	case byTrace:
 		return l.evalTrace(s, within, out)
+	case byNested:
+		return l.evalNested(s, within, out)
 	case byRow:
 	}
 	get, err := s.AttributeGetter(l.attr, within)
@@ -284,6 +286,27 @@ func (s *Scan) present(c *ColumnSet, within, out columnar.Bitmap) error {
 		default:
 			out.Or(within)
 		}
+	}
+	return nil
+}
+
+// evalNested compares one number of the nested set, such as nestedSetParent < 0 for root spans.
+func (l *comparison) evalNested(s *Scan, within, out columnar.Bitmap) error {
+	numbers, err := s.nestedNumbers(l.attr.Intrinsic, within)
+	if err != nil {
+		return err
+	}
+	for w, word := range within {
+		if word == 0 {
+			continue
+		}
+		var hits uint64
+		for i, n := range numbers[w*64 : min(w*64+64, len(numbers))] {
+			if l.matcher.int(int64(int32(n))) {
+				hits |= 1 << i
+			}
+		}
+		out[w] |= hits & word
 	}
 	return nil
 }

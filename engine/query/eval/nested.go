@@ -168,6 +168,21 @@ func (s *Scan) withTree() (*nestedSet, error) {
 	return n, nil
 }
 
+// nestedNumbers returns one number of the nested set for the rows in within (nil: all).
+func (s *Scan) nestedNumbers(i traceql.Intrinsic, within columnar.Bitmap) ([]uint32, error) {
+	part := map[traceql.Intrinsic]int{traceql.NestedSetLeft: partLeft, traceql.NestedSetRight: partRight, traceql.NestedSetParent: partParent}[i]
+	n, err := s.nestedSets(within, part)
+	switch {
+	case err != nil:
+		return nil, err
+	case part == partLeft:
+		return n.left, nil
+	case part == partRight:
+		return n.right, nil
+	}
+	return n.parent, nil
+}
+
 func (s *Scan) nestedGetter(i traceql.Intrinsic) (Getter, error) {
 	if i == traceql.ChildCount {
 		n, err := s.withTree()
@@ -176,13 +191,10 @@ func (s *Scan) nestedGetter(i traceql.Intrinsic) (Getter, error) {
 		}
 		return func(row uint32) Value { return IntValue(traceql.TypeInt, int64(n.children[row])) }, nil
 	}
-	n, err := s.nestedSets(nil, partsAll)
+	numbers, err := s.nestedNumbers(i, nil)
 	if err != nil {
 		return nil, err
 	}
-	numbers := map[traceql.Intrinsic][]uint32{
-		traceql.NestedSetLeft: n.left, traceql.NestedSetRight: n.right, traceql.NestedSetParent: n.parent,
-	}[i]
 	return func(row uint32) Value { return IntValue(traceql.TypeInt, int64(int32(numbers[row]))) }, nil
 }
 

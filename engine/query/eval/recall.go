@@ -25,7 +25,7 @@ func withRecall(c *comparison) Condition {
 	switch c.strategy() {
 	case bySpan, byTable, bySpanOrResource, byIntrinsic:
 		return &recalled{c, "rows " + c.matcher.lit.Type.String() + " " + c.text}
-	case byRow, byID, byTrace, byTraceID:
+	case byRow, byID, byTrace, byTraceID, byNested:
 	}
 	return c
 }

@@ -53,6 +53,8 @@ func runSearch(ctx context.Context, req search.Request, sources []columnar.Sourc
 		return nil, err
 	}
 	return plan.Search(ctx, sources, parallel(threads), func(units []*dedup.Unit) (*search.Result, error) {
+		ctx, end := plan.ReadAhead(ctx, units)
+		defer end()
 		res := plan.Collect()
 		err := runUnits(ctx, units, threads, steps[search.Result]{
 			run:    plan.Run,
@@ -74,6 +76,8 @@ func runMetrics(ctx context.Context, req metrics.Request, sources []columnar.Sou
 	if err != nil {
 		return nil, err
 	}
+	ctx, end := plan.ReadAhead(ctx, units)
+	defer end()
 	res := plan.Empty()
 	err = runUnits(ctx, units, threads, steps[metrics.Result]{
 		run:    plan.Run,

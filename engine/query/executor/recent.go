@@ -53,8 +53,8 @@ type Opener struct {
 	Errs    []error
 }
 
-// concurrentOpens is the number of blocks that a request opens at once. Each takes two round trips to the bucket.
-const concurrentOpens = 16
+// concurrentOpens is the number of blocks that a request opens at once. Each takes two requests to the bucket.
+const concurrentOpens = 64
 
 // Open opens blocks as sources that a request uses in the given way.
 func (o *Opener) Open(ctx context.Context, ids []string, use dedup.Use) (out []columnar.Source) {

@@ -3,6 +3,7 @@ package metrics
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/eval"
@@ -19,11 +20,16 @@ const (
 	tooMany     = "__too_many_values__"
 )
 
+// sides are the values of labelType for the other spans and the selected ones.
+var sides = [...]string{"baseline", "selection"}
+
 // comparison evaluates compare(): it counts the values of every attribute in the selected spans and in all others.
 type comparison struct {
 	selection  eval.Condition
 	start, end int64 // select only spans that start in [start, end]; both 0: all
 	top        int
+	// recount holds the only groups and values that a second pass counts; nil in the first pass.
+	recount map[comparedGroup][]uint64
 }
 
 func newComparison(m *traceql.MetricPipe) (*comparison, error) {
@@ -31,170 +37,64 @@ func newComparison(m *traceql.MetricPipe) (*comparison, error) {
 	return &comparison{selection: p, start: m.Start, end: m.End, top: m.TopN}, err
 }
 
-// maxCompared bounds the values per attribute in the result of a unit.
-const maxCompared = 1000
+// An attribute is tallied if it has more than maxUntallied values, or their series more than maxUntalliedPoints steps.
+// Without tallies, a unit keeps up to maxCompared values.
+const (
+	maxUntallied       = 64
+	maxUntalliedPoints = 1 << 14
+	maxCompared        = 1000
+)
 
-// comparedAttrs lists the span and resource attributes of the segment and some intrinsics.
-func comparedAttrs(info *columnar.Info) []*traceql.Attr {
-	var out []*traceql.Attr
-	for _, i := range [...]traceql.Intrinsic{traceql.Name, traceql.Status, traceql.StatusMessage, traceql.Kind, traceql.TraceRootName, traceql.TraceRootService,
-		traceql.InstrumentationName, traceql.InstrumentationVersion} {
+// seriesPerGroup returns how many values of an attribute get a series on each side. With tallies it is the same in all units.
+func (c *comparison) seriesPerGroup(p *Plan, attrs int) int {
+	if p.req.Tally {
+		return max(c.top, min(maxUntallied, maxUntalliedPoints/p.v.n))
+	}
+	return min(maxCompared, max(c.top, MaxValues/(2*p.v.n*attrs+1)))
+}
+
+// setRecount restricts the comparison to some values.
+func (c *comparison) setRecount(tallies []*Tally) {
+	c.recount = map[comparedGroup][]uint64{}
+	for _, t := range tallies {
+		c.recount[t.group()] = t.Fingerprints
+	}
+}
+
+var (
+	comparedIntrinsics = [...]traceql.Intrinsic{
+		traceql.Name, traceql.Status, traceql.StatusMessage, traceql.Kind,
+		traceql.TraceRootName, traceql.TraceRootService, traceql.InstrumentationName, traceql.InstrumentationVersion,
+	}
+	comparedScopes = map[columnar.Scope]traceql.Scope{
+		columnar.ScopeSpan:            traceql.ScopeSpan,
+		columnar.ScopeResource:        traceql.ScopeResource,
+		columnar.ScopeInstrumentation: traceql.ScopeInstrumentation,
+	}
+)
+
+// attrs lists the attributes and intrinsics to count in a segment.
+func (c *comparison) attrs(info *columnar.Info) (out []*traceql.Attr) {
+	for _, i := range comparedIntrinsics {
 		out = append(out, &traceql.Attr{Intrinsic: i})
 	}
 	seen := map[eval.ColumnKey]bool{}
 	for _, f := range info.Fields {
-		scope := traceql.ScopeSpan
-		if f.Scope == columnar.ScopeResource {
-			scope = traceql.ScopeResource
-		}
 		k := eval.ColumnKey{Scope: f.Scope, Key: f.Key}
-		if (f.Scope == columnar.ScopeSpan || f.Scope == columnar.ScopeResource) && !seen[k] {
+		if scope, ok := comparedScopes[f.Scope]; ok && !seen[k] {
 			seen[k] = true
 			out = append(out, &traceql.Attr{Scope: scope, Name: f.Key})
 		}
 	}
-	return out
-}
-
-// counting maps the rows of a unit to steps and weights.
-type counting struct {
-	steps  []int32 // by row
-	n      int
-	weight func(row uint32) float64
-}
-
-func (c *comparison) run(s *eval.Scan, v intervals, rows columnar.Bitmap, weighted bool, out *FunctionResult) error {
-	start, err := s.Intrinsic(columnar.KeyStart, rows)
-	if err != nil {
-		return err
-	}
-	selected := s.Bitmap()
-	if err := c.selection.Eval(s, rows, selected); err != nil {
-		return err
-	}
-	at := indexer{v: v, lo: 1<<63 - 1}
-	steps := make([]int32, s.Len)
-	inside := s.Bitmap()
-	err = s.EachRow(rows, inside, func(row uint32) bool {
-		t := start.Int(row)
-		if c.end != 0 && (t < c.start || t > c.end) {
-			selected.Unset(row)
-		}
-		steps[row] = int32(at.of(t))
-		return steps[row] >= 0
+	return slices.DeleteFunc(out, func(a *traceql.Attr) bool {
+		recounted := func(side string) bool { return c.recount[comparedGroup{side, a.String()}] != nil }
+		return c.recount != nil && !slices.ContainsFunc(sides[:], recounted)
 	})
-	if err != nil {
-		return err
-	}
-	count := counting{steps, v.n, func(uint32) float64 { return 1 }}
-	if weighted {
-		switch weight, err := weights(s, inside); {
-		case err != nil:
-			return err
-		case weight != nil:
-			count.weight = weight
-		}
-	}
-	mark := s.Mark() // the memory of each attribute is reused for the next
-	attrs := comparedAttrs(s.Info)
-	keep := min(maxCompared, max(c.top, MaxValues/(2*v.n*len(attrs)+1)))
-	for _, a := range attrs {
-		if err := c.attribute(s, a, inside, selected, count, keep, out); err != nil {
-			return err
-		}
-		s.Reset(mark)
-	}
-	return nil
-}
-
-// attribute counts the values of one attribute.
-func (c *comparison) attribute(s *eval.Scan, a *traceql.Attr, rows, selected columnar.Bitmap, in counting, keep int, out *FunctionResult) error {
-	n := in.n
-	col, err := s.GroupColumn(a, rows)
-	if err != nil {
-		return err
-	}
-	totals := [2][]int{make([]int, len(col.Values)), make([]int, len(col.Values))}
-	side := func(row uint32) int {
-		if selected.Has(row) {
-			return 1
-		}
-		return 0
-	}
-	for row, ok := rows.Next(0); ok; row, ok = rows.Next(row + 1) {
-		if err := s.Step(); err != nil {
-			return err
-		}
-		totals[side(row)][col.Number[col.Codes[row]]]++
-	}
-	for i, name := range [...]string{"baseline", "selection"} {
-		place, err := c.pickValues(s, &col, totals[i], keep)
-		if err != nil {
-			return err
-		}
-		if err := s.Memory.Take(int64(len(place)+1) * (sizeSeries + int64(8*n))); err != nil {
-			return err
-		}
-		series := make([]PartialSeries, len(place)+1)
-		total := &series[len(place)]
-		*total = PartialSeries{Labels: comparedLabels(name+"_total", a, trace.Value{}), Counts: make([]float64, n)}
-		for value, k := range place {
-			series[k] = PartialSeries{Labels: comparedLabels(name, a, col.Values[value].OwnedAttribute()), Counts: make([]float64, n)}
-		}
-		any := false
-		for row, ok := rows.Next(0); ok; row, ok = rows.Next(row + 1) {
-			if err := s.Step(); err != nil {
-				return err
-			}
-			value := col.Number[col.Codes[row]]
-			if side(row) != i || !col.Values[value].Set {
-				continue
-			}
-			any = true
-			weight := in.weight(row)
-			total.Counts[in.steps[row]] += weight
-			if k, ok := place[value]; ok {
-				series[k].Counts[in.steps[row]] += weight
-			}
-		}
-		if !any {
-			continue
-		}
-		out.Series = append(out.Series, series...)
-		if len(place) == keep {
-			out.Series = append(out.Series, PartialSeries{
-				Labels: cutLabels(name, a.String()), Counts: make([]float64, n)})
-		}
-	}
-	return s.Context.Err()
-}
-
-// pickValues numbers the most frequent values.
-func (c *comparison) pickValues(s *eval.Scan, col *eval.GroupColumn, totals []int, keep int) (map[uint32]int, error) {
-	var list []uint32
-	for v, n := range totals {
-		if n > 0 && col.Values[v].Set {
-			list = append(list, uint32(v))
-		}
-	}
-	err := eval.Sort(s.Context, list, func(a, b uint32) int { return cmp.Or(cmp.Compare(totals[b], totals[a]), cmp.Compare(a, b)) })
-	if err != nil {
-		return nil, err
-	}
-	place := map[uint32]int{}
-	for i, v := range list[:min(len(list), keep)] {
-		place[v] = i
-	}
-	return place, nil
 }
 
 // cutLabels marks an attribute with more values than shown.
 func cutLabels(kind, attr string) []eval.Attribute {
 	return []eval.Attribute{{Key: labelType, Value: trace.StringValue([]byte(kind))}, {Key: attr, Value: trace.Value{}}, {Key: labelError, Value: trace.StringValue([]byte(tooMany))}}
-}
-
-func comparedLabels(kind string, a *traceql.Attr, v trace.Value) []eval.Attribute {
-	return []eval.Attribute{{Key: labelType, Value: trace.StringValue([]byte(kind))}, {Key: a.String(), Value: v}}
 }
 
 // topCompared keeps the totals and the most frequent values of each attribute and side, and marks attributes with

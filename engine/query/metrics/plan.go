@@ -121,6 +121,11 @@ func Prepare(req Request) (*Plan, error) {
 	if p.functions, err = functionsOf(nil, q.Metric); err != nil {
 		return nil, err
 	}
+	for _, f := range p.functions {
+		if f.comparison != nil && len(req.Recount) > 0 {
+			f.comparison.setRecount(req.Recount)
+		}
+	}
 	p.hints()
 	p.scans.New = func() any { return new(eval.Scan) }
 	return p, nil
@@ -263,7 +268,7 @@ func (p *Plan) runFunction(s *eval.Scan, l *function, out *FunctionResult) error
 		return err
 	}
 	if l.comparison != nil {
-		return l.comparison.run(s, p.v, st.Rows, p.weighted, out)
+		return l.comparison.run(s, p, st.Rows, out)
 	}
 	c := &collector{s: s, p: p, fn: l, out: out, rows: st.Rows}
 	return c.run()
@@ -524,14 +529,28 @@ func (c *collector) pickExemplars() error {
 
 // Run evaluates a query on the calling goroutine. A source that fails makes the result partial.
 func Run(ctx context.Context, sources []columnar.Source, req Request) (*Result, error) {
+	req.Tally = req.Recount == nil
 	p, err := Prepare(req)
 	if err != nil {
 		return nil, err
 	}
+	res, err := p.runAll(ctx, sources)
+	if err == nil {
+		err = p.Recount(ctx, res, func(second Request) (*Result, error) { return Run(ctx, sources, second) })
+	}
+	if err != nil {
+		return nil, err
+	}
+	return res, nil
+}
+
+func (p *Plan) runAll(ctx context.Context, sources []columnar.Source) (*Result, error) {
 	units, err := p.Units(ctx, sources, nil)
 	if err != nil {
 		return nil, err
 	}
+	ctx, end := p.ReadAhead(ctx, units)
+	defer end()
 	res := p.Empty()
 	for _, u := range units {
 		part, err := p.Run(ctx, u)

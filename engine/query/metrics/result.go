@@ -17,7 +17,7 @@ const sizeSeries = 160
 func (r *Result) Size() int64 {
 	n := int64(0)
 	for i := range r.Functions {
-		n += r.Functions[i].size()
+		n += r.Functions[i].size() + sizeTallied*int64(r.Functions[i].talliedValues())
 	}
 	return n
 }
@@ -38,6 +38,11 @@ type Request struct {
 	Tokens            []dedup.TokenRange // only traces with these tokens; nil: all
 	IDs               []dedup.IDRange    // only traces with these ids; nil: all
 	RecentBlockTokens []dedup.TokenRange // see [dedup.Options]
+	// Tally lets compare() return tallies for attributes with many values; the caller then calls [Plan.Recount].
+	// Without it, each unit leaves out its rarest values, so that counts may be too low.
+	Tally bool
+	// Recount restricts compare() to these values. [Plan.Recount] sets it.
+	Recount []*Tally
 }
 
 // Limits of metrics queries.
@@ -65,6 +70,9 @@ type FunctionResult struct {
 	Func      traceql.MetricFunc
 	Series    []PartialSeries
 	Exemplars []Exemplar
+	// Tallies replace the series of attributes with more than TallyAbove values; see [Request.Tally].
+	Tallies    []*Tally
+	TallyAbove int
 
 	index *seriesIndex // used while merging
 }
@@ -121,6 +129,7 @@ func (r *Result) Merge(ctx context.Context, o *Result) error {
 		if err != nil {
 			return err
 		}
+		r.Functions[i].mergeTallies(&o.Functions[i])
 		if !complete {
 			r.Partial = append(r.Partial, fmt.Sprintf("more than %d series: some are left out", maxSeries))
 		}

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/eval"
@@ -19,13 +20,14 @@ const maxResults = 1 << 18
 
 // Plan is a compiled search. Safe for concurrent use.
 type Plan struct {
-	req        Request
-	pipe       eval.Pipeline
-	cand       *dedup.Candidates
-	shown      []*traceql.Attr
-	elements   eval.ElementChooser
-	mostRecent bool
-	scans      sync.Pool
+	req         Request
+	pipe        eval.Pipeline
+	cand        *dedup.Candidates
+	shown       []*traceql.Attr
+	elements    eval.ElementChooser
+	filterNeeds readplan.Needs // of pipe
+	mostRecent  bool
+	scans       sync.Pool
 }
 
 // Prepare compiles a search. Its errors are a *traceql.Error, an *eval.UnsupportedError or a *budget.LimitError.
@@ -53,6 +55,7 @@ func Prepare(req Request) (*Plan, error) {
 	if h, ok := q.Hint("most_recent"); ok {
 		p.mostRecent = h.Type == traceql.TypeBool && h.Bool()
 	}
+	p.filterNeeds.AddStage(q.Pipeline)
 	p.shown = shownAttrs(q.Pipeline)
 	if p.elements, err = eval.NewElementChooser(q.Pipeline); err != nil {
 		return nil, err
@@ -223,6 +226,8 @@ func Run(ctx context.Context, sources []columnar.Source, req Request) (*Result, 
 }
 
 func (p *Plan) runAll(ctx context.Context, units []*dedup.Unit) (*Result, error) {
+	ctx, end := p.ReadAhead(ctx, units)
+	defer end()
 	res := &Result{}
 	for _, u := range units {
 		if p.Done(res, u.Info().End) {

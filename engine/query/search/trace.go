@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -12,20 +13,22 @@ import (
 // FindTrace returns all spans of a trace as OTLP TracesData, each once. The bytes are empty if there are none. Sources
 // that fail are reported in partial.
 func FindTrace(ctx context.Context, sources []columnar.Source, id trace.ID) (otlp []byte, partial []string, err error) {
+	parts := locate(ctx, sources, id)
+	ctx, end := readplan.Begin(ctx, readplan.All, readplan.Needs{Spans: true}, parts.steps)
+	defer end()
 	f := traceBuilder{ctx: ctx, mem: budget.FromContext(ctx)}
-	var rows []uint32
-	for _, src := range sources {
-		for _, seg := range src.Segments() {
-			if rows, err = f.find(ctx, seg, id, rows); err == nil {
-				continue
-			}
-			if ctx.Err() != nil {
-				return nil, nil, ctx.Err()
-			}
-			if budget.IsExceeded(err) {
-				return nil, nil, err
-			}
-			partial = append(partial, fmt.Sprintf("%s: %v", src.Name(), err))
+	for _, part := range parts {
+		if err = part.err; err == nil {
+			err = addSpans(ctx, part.segment, part.rows, &f)
+		}
+		switch {
+		case err == nil:
+		case ctx.Err() != nil:
+			return nil, nil, ctx.Err()
+		case budget.IsExceeded(err):
+			return nil, nil, err
+		default:
+			partial = append(partial, fmt.Sprintf("%s: %v", part.source, err))
 		}
 	}
 	if f.b.Spans() == 0 {
@@ -34,19 +37,49 @@ func FindTrace(ctx context.Context, sources []columnar.Source, id trace.ID) (otl
 	return f.b.Append(nil), partial, nil
 }
 
+// tracePart is a segment that has rows of a trace, or could not be searched.
+type tracePart struct {
+	source  string
+	segment columnar.Segment
+	rows    []uint32
+	err     error
+}
+
+type traceParts []tracePart
+
+func locate(ctx context.Context, sources []columnar.Source, id trace.ID) (parts traceParts) {
+	needs := readplan.Needs{Traces: true, IDs: []trace.ID{id}}
+	ctx, end := readplan.Begin(ctx, readplan.All, needs, readplan.EverySegment(sources...))
+	defer end()
+	for _, source := range sources {
+		for _, segment := range source.Segments() {
+			if rows, err := segment.Find(ctx, id, nil); err != nil || len(rows) > 0 {
+				parts = append(parts, tracePart{source.Name(), segment, rows, err})
+			}
+		}
+	}
+	return parts
+}
+
+func (parts traceParts) steps() (steps []readplan.Step) {
+	for _, part := range parts {
+		if part.err != nil {
+			continue
+		}
+		rows := columnar.NewBitmap(part.segment.Info().Rows)
+		for _, row := range part.rows {
+			rows.Set(row)
+		}
+		steps = append(steps, readplan.Step{Segment: part.segment, Rows: rows})
+	}
+	return steps
+}
+
 // traceBuilder collects the spans of a trace.
 type traceBuilder struct {
 	ctx context.Context
 	mem *budget.Budget
 	b   trace.Builder
-}
-
-func (f *traceBuilder) find(ctx context.Context, seg columnar.Segment, id trace.ID, rows []uint32) ([]uint32, error) {
-	rows, err := seg.Find(ctx, id, rows[:0])
-	if err != nil || len(rows) == 0 {
-		return rows, err
-	}
-	return rows, addSpans(ctx, seg, rows, f)
 }
 
 // Resource implements trace.Visitor.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/eval"
@@ -14,6 +15,7 @@ import (
 // filter selects the spans whose tags are listed.
 type filter struct {
 	pipe       *eval.Pipeline // nil: every span
+	needs      readplan.Needs // of pipe
 	candidates *dedup.Candidates
 	traces     bool // the filter needs whole traces
 	start, end int64
@@ -42,6 +44,7 @@ func newFilter(ctx context.Context, text string, start, end int64) (*filter, err
 		return f, nil
 	}
 	f.pipe = &pipe
+	f.needs.AddStage(q.Pipeline)
 	filter, single := q.Pipeline.Stages[0].(*traceql.Filter)
 	f.traces = !single || len(q.Pipeline.Stages) > 1 || traceql.DependsOnOtherSpans(filter.Expr)
 	return f, nil
@@ -65,6 +68,8 @@ type collector interface {
 	visit(s *eval.Scan, rows columnar.Bitmap) (done bool, err error)
 	// complete reports whether the segment has nothing new. It neither evaluates the filter nor reads data pages.
 	complete(s *eval.Scan) (bool, error)
+	// readAhead announces what filtering and visiting the units reads.
+	readAhead(ctx context.Context, f *filter, units []*dedup.Unit) (_ context.Context, end func())
 }
 
 // each visits every segment, newest first, with the matching rows (nil: all), until the collector is done. The scan is
@@ -80,6 +85,8 @@ func (f *filter) each(ctx context.Context, sources []columnar.Source, st *eval.S
 	if err != nil {
 		return nil, err
 	}
+	ctx, end := c.readAhead(ctx, f, units)
+	defer end()
 	var s eval.Scan
 	for _, u := range units {
 		own := budget.FromContext(ctx).Part()

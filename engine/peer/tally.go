@@ -1,0 +1,34 @@
+package peer
+
+import (
+	"fmt"
+
+	"github.com/ringctl/ringctl/engine/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/query/metrics"
+)
+
+func encodeTallies(tallies []*metrics.Tally) (out []*peerpb.Tally) {
+	for _, t := range tallies {
+		out = append(out, &peerpb.Tally{Side: t.Side, Attribute: []byte(t.Attr), Fingerprints: t.Fingerprints, Counts: t.Counts})
+	}
+	return out
+}
+
+func decodeTallies(tallies []*peerpb.Tally) (out []*metrics.Tally) {
+	for _, t := range tallies {
+		out = append(out, &metrics.Tally{
+			Side: t.GetSide(), Attr: string(t.GetAttribute()), Fingerprints: t.GetFingerprints(), Counts: t.GetCounts(),
+		})
+	}
+	return out
+}
+
+// checkTallies checks the tallies of a result.
+func checkTallies(tallies []*metrics.Tally) error {
+	for _, t := range tallies {
+		if len(t.Counts) != len(t.Fingerprints) {
+			return fmt.Errorf("a tally has %d counts for %d values", len(t.Counts), len(t.Fingerprints))
+		}
+	}
+	return nil
+}

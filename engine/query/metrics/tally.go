@@ -1,0 +1,201 @@
+package metrics
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/query/eval"
+)
+
+// compare() cannot keep a series for each value of an attribute such as user.id, and no unit knows
+// which values are the most frequent in all. So the first pass only tallies such values, and
+// [Plan.Recount] computes the series of the most frequent ones.
+
+const (
+	// maxTallied bounds the values in all tallies of a result. Beyond it the rarer half of the
+	// largest tally is dropped, so that values of nearly equal frequency may change places.
+	maxTallied = 1 << 20
+	// sizeTallied is the estimated memory of a value in a tally.
+	sizeTallied = 48
+)
+
+// Tally counts the values of an attribute on one side of compare(), without labels and steps.
+type Tally struct {
+	Side, Attr   string
+	Fingerprints []uint64  // distinct; see [eval.Fingerprint]
+	Counts       []float64 // parallel to Fingerprints; nil in a request
+
+	index map[uint64]int32 // of Fingerprints; nil until a merge needs it
+}
+
+// comparedGroup is an attribute on one side of compare().
+type comparedGroup struct{ side, attr string }
+
+func (t *Tally) group() comparedGroup { return comparedGroup{t.Side, t.Attr} }
+
+// add counts a value and returns its position.
+func (t *Tally) add(fingerprint uint64, count float64) int32 {
+	if t.index == nil {
+		t.index = make(map[uint64]int32, len(t.Fingerprints))
+		for i, f := range t.Fingerprints {
+			t.index[f] = int32(i)
+		}
+	}
+	i, ok := t.index[fingerprint]
+	if !ok {
+		i = int32(len(t.Fingerprints))
+		t.index[fingerprint] = i
+		t.Fingerprints, t.Counts = append(t.Fingerprints, fingerprint), append(t.Counts, 0)
+	}
+	t.Counts[i] += count
+	return i
+}
+
+// tallied is an entry of a tally.
+type tallied struct {
+	fingerprint uint64
+	count       float64
+}
+
+func (t *Tally) at(i int) tallied { return tallied{t.Fingerprints[i], t.Counts[i]} }
+
+// compare orders values by frequency. The order of equally frequent ones does not depend on how a
+// query is divided.
+func (a tallied) compare(b tallied) int {
+	return cmp.Or(cmp.Compare(b.count, a.count), cmp.Compare(a.fingerprint, b.fingerprint))
+}
+
+// top returns the n most frequent values.
+func (t *Tally) top(n int) []uint64 {
+	best := make([]tallied, 0, n+1)
+	for i := range t.Fingerprints {
+		if x := t.at(i); len(best) < n || x.compare(best[n-1]) < 0 {
+			at, _ := slices.BinarySearchFunc(best, x, tallied.compare)
+			best = slices.Insert(best, at, x)
+			best = best[:min(len(best), n)]
+		}
+	}
+	out := make([]uint64, len(best))
+	for i := range best {
+		out[i] = best[i].fingerprint
+	}
+	return out
+}
+
+// halve drops about half of the values, the rarer ones, and at least one.
+func (t *Tally) halve() {
+	const samples = 256
+	var sample []tallied
+	for i := 0; i < len(t.Fingerprints); i += len(t.Fingerprints)/samples + 1 {
+		sample = append(sample, t.at(i))
+	}
+	slices.SortFunc(sample, tallied.compare)
+	kept := 0
+	for i := range t.Fingerprints {
+		if x := t.at(i); x.compare(sample[len(sample)/2]) < 0 {
+			t.Fingerprints[kept], t.Counts[kept] = x.fingerprint, x.count
+			kept++
+		}
+	}
+	t.Fingerprints, t.Counts, t.index = slices.Clone(t.Fingerprints[:kept]), slices.Clone(t.Counts[:kept]), nil
+}
+
+func (l *FunctionResult) talliedValues() (n int) {
+	for _, t := range l.Tallies {
+		n += len(t.Fingerprints)
+	}
+	return n
+}
+
+// limitTallies enforces maxTallied.
+func (l *FunctionResult) limitTallies() {
+	for l.talliedValues() > maxTallied {
+		slices.MaxFunc(l.Tallies, func(a, b *Tally) int { return len(a.Fingerprints) - len(b.Fingerprints) }).halve()
+	}
+}
+
+// mergeTallies adds the tallies of another result whose series are merged already. Afterwards each
+// group has either a tally or at most TallyAbove series of values.
+func (l *FunctionResult) mergeTallies(o *FunctionResult) {
+	if l.TallyAbove = max(l.TallyAbove, o.TallyAbove); l.TallyAbove == 0 {
+		return
+	}
+	tallies, values := map[comparedGroup]*Tally{}, map[comparedGroup]int{}
+	for _, t := range l.Tallies {
+		tallies[t.group()] = t
+	}
+	tallyOf := func(g comparedGroup) *Tally {
+		if tallies[g] == nil {
+			tallies[g] = &Tally{Side: g.side, Attr: g.attr}
+			l.Tallies = append(l.Tallies, tallies[g])
+		}
+		return tallies[g]
+	}
+	for _, from := range o.Tallies {
+		to := tallyOf(from.group())
+		for i, f := range from.Fingerprints {
+			to.add(f, from.Counts[i])
+		}
+	}
+	for i := range l.Series {
+		if g, isValue := groupOf(&l.Series[i]); isValue {
+			values[g]++
+		}
+	}
+	l.Series = slices.DeleteFunc(l.Series, func(s PartialSeries) bool {
+		g, isValue := groupOf(&s)
+		if !isValue || tallies[g] == nil && values[g] <= l.TallyAbove {
+			return false
+		}
+		total := 0.0
+		for _, n := range s.Counts {
+			total += n
+		}
+		tallyOf(g).add(eval.Fingerprint(&s.Labels[1].Value), total)
+		l.index = nil
+		return true
+	})
+	l.limitTallies()
+}
+
+// groupOf returns the group of a series of compare(), and whether the series counts one value.
+func groupOf(s *PartialSeries) (g comparedGroup, isValue bool) {
+	if len(s.Labels) < 2 {
+		return g, false
+	}
+	for _, side := range sides {
+		if kind := s.Labels[0].Value.Bytes; len(kind) >= len(side) && string(kind[:len(side)]) == side {
+			return comparedGroup{side, s.Labels[1].Key}, len(kind) == len(side) && len(s.Labels) == 2
+		}
+	}
+	return g, false
+}
+
+// Recount completes the merged result of a request with [Request.Tally]. If the result has tallies,
+// it calls run with a second request for the same sources, and replaces them by its series.
+func (p *Plan) Recount(ctx context.Context, r *Result, run func(Request) (*Result, error)) error {
+	if len(r.Functions) != 1 || len(r.Functions[0].Tallies) == 0 || p.functions[0].comparison == nil {
+		return nil
+	}
+	l, req, groups := &r.Functions[0], p.req, map[comparedGroup]bool{}
+	req.Tally = false
+	for _, t := range l.Tallies {
+		// More values than are shown make the result say that there are further ones.
+		top := t.top(2 * p.functions[0].comparison.top)
+		req.Recount, groups[t.group()] = append(req.Recount, &Tally{Side: t.Side, Attr: t.Attr, Fingerprints: top}), true
+	}
+	slices.SortFunc(req.Recount, func(a, b *Tally) int { return cmp.Or(cmp.Compare(a.Attr, b.Attr), cmp.Compare(a.Side, b.Side)) })
+	recounted := func(s PartialSeries) bool { g, _ := groupOf(&s); return groups[g] }
+	*l = FunctionResult{Func: l.Func, Series: slices.DeleteFunc(l.Series, recounted)}
+	second, err := run(req)
+	if err != nil {
+		return err
+	}
+	for i := range second.Functions { // a node of an earlier release counts all groups again
+		f := &second.Functions[i]
+		f.Series = slices.DeleteFunc(f.Series, func(s PartialSeries) bool { return !recounted(s) })
+	}
+	second.Stats = eval.Stats{Bytes: second.Stats.Bytes, Reads: second.Stats.Reads} // the spans are the same
+	return r.Merge(ctx, second)
+}

@@ -1,0 +1,62 @@
+package tags
+
+import (
+	"context"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/readplan"
+	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/traceql"
+)
+
+// readAhead implements collector.
+func (c *valueCollector) readAhead(ctx context.Context, f *filter, units []*dedup.Unit) (context.Context, func()) {
+	needs := f.needs.Clone()
+	if f.pipe == nil && inTable(c.attr) {
+		needs.Tables = true
+	} else {
+		needs.AddAttr(c.attr)
+	}
+	return planUnits(ctx, paceOf(c.maxStale), needs, units)
+}
+
+// readAhead implements collector. With a filter, the columns of the keys that no matching span has
+// had so far are read in each segment with a match.
+func (c *keyCollector) readAhead(ctx context.Context, f *filter, units []*dedup.Unit) (context.Context, func()) {
+	needs := f.needs.Clone()
+	needs.Tables = needs.Tables || c.wants(columnar.ScopeResource) || c.wants(columnar.ScopeInstrumentation)
+	if f.pipe == nil {
+		return planUnits(ctx, paceOf(c.req.MaxStale), needs, units)
+	}
+	keys := readplan.Needs{Attributes: c.wants(columnar.ScopeSpan)}
+	for scope, column := range map[columnar.Scope]string{
+		columnar.ScopeResource: columnar.KeyResource, columnar.ScopeInstrumentation: columnar.KeyScope,
+		columnar.ScopeEvent: columnar.KeyEvents, columnar.ScopeLink: columnar.KeyLinks,
+	} {
+		if c.wants(scope) {
+			keys.Add(columnar.ScopeIntrinsic, column)
+		}
+	}
+	ctx, endKeys := planUnits(ctx, readplan.OnMatch, keys, units)
+	ctx, endFilter := planUnits(ctx, paceOf(c.req.MaxStale), needs, units)
+	return ctx, func() { endFilter(); endKeys() }
+}
+
+func planUnits(ctx context.Context, pace readplan.Pace, needs readplan.Needs, units []*dedup.Unit) (context.Context, func()) {
+	return readplan.Begin(ctx, pace, needs, func() []readplan.Step { return dedup.Steps(units) })
+}
+
+func paceOf(maxStale int) readplan.Pace {
+	if maxStale > 0 {
+		return readplan.UntilDone
+	}
+	return readplan.All
+}
+
+// inTable reports whether the tables of a block have all values of an attribute.
+func inTable(a *traceql.Attr) bool {
+	if a.Intrinsic != traceql.NotIntrinsic {
+		return a.Intrinsic == traceql.InstrumentationName || a.Intrinsic == traceql.InstrumentationVersion
+	}
+	return a.Scope == traceql.ScopeResource || a.Scope == traceql.ScopeInstrumentation
+}
