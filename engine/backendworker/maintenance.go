@@ -54,10 +54,13 @@ func (w *Worker) Maintain(ctx context.Context) error {
 		}
 	}
 	for _, t := range w.scanner.Indexes() { // tenants without blocks
-		if !slices.Contains(tenants, t) && w.ownsIndex(t) {
+		if !slices.Contains(tenants, t) && w.ownsIndex(t) && !w.listedBefore(now) {
 			errs = append(errs, catalog.RemoveIndex(ctx, w.b, t), w.removeTraceIndexes(ctx, t, nil, 0))
 			w.forget(t)
 		}
+	}
+	if w.cfg.Announced {
+		errs = append(errs, w.expireAnnouncements(ctx))
 	}
 	w.prune()
 	return errors.Join(errs...)
@@ -78,7 +81,6 @@ func (w *Worker) forget(tenantID string) {
 
 // maintainTenant runs maintenance for one tenant.
 func (w *Worker) maintainTenant(ctx context.Context, tenantID string, now time.Time) error {
-	h := w.tenantBlocks(tenantID)
 	w.m.outstanding.WithLabelValues(tenantID).Set(w.outstanding(tenantID, now))
 	if !w.ownsIndex(tenantID) {
 		delete(w.indexes, tenantID)
@@ -87,6 +89,12 @@ func (w *Worker) maintainTenant(ctx context.Context, tenantID string, now time.T
 		return nil
 	}
 	w.m.builder.WithLabelValues(tenantID).Set(1)
+	if w.indexes[tenantID] == nil && w.listedBefore(now) { // the previous owner may have deleted blocks
+		if err := w.scan(ctx, tenantID); err != nil {
+			return err
+		}
+	}
+	h := w.tenantBlocks(tenantID)
 	w.logDamaged(tenantID, h)
 	if h.ReadError != nil {
 		return h.ReadError // with a block missing, other blocks could seem visible
@@ -237,6 +245,9 @@ func (w *Worker) remove(ctx context.Context, tenantID string, id block.ID, why s
 		w.m.retentionErrors.Inc()
 		return err
 	}
+	w.scanMu.Lock()
+	w.scanner.Forget(tenantID, id)
+	w.scanMu.Unlock()
 	w.m.deleted.WithLabelValues(why).Inc()
 	w.log.Info("deleted block", append([]any{"tenant", tenantID, "block", id, "reason", why}, more...)...)
 	return nil

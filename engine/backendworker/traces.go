@@ -1,6 +1,7 @@
 package backendworker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/readplan"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceindex"
 )
@@ -180,7 +182,7 @@ func (w *Worker) buildTraceIndex(ctx context.Context, tenantID string, members [
 	}
 	b, cache := traceindex.NewBuilder(dir, traces/int64(len(members))), block.NewCache(traceCache)
 	for _, m := range members {
-		ids, err := tracesOf(ctx, w.b, cache, m)
+		ids, err := tracesOf(ctx, cmp.Or(w.cfg.Reads, w.b), cache, m)
 		if err == nil {
 			err = b.Add(ids)
 		}
@@ -209,6 +211,8 @@ func tracesOf(ctx context.Context, b bucket.Bucket, cache *block.Cache, m *block
 	if err != nil {
 		return nil, err
 	}
+	ctx, end := readplan.Begin(ctx, readplan.All, readplan.Needs{Traces: true}, readplan.EverySegment(open))
+	defer end()
 	ids := make([]trace.ID, 0, m.Traces)
 	for _, s := range open.Segments() {
 		t, err := s.Traces(ctx)

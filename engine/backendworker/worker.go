@@ -40,6 +40,10 @@ type Config struct {
 	// Tenant returns the configuration of one tenant, based on that of all, and whether
 	// its blocks are merged. If it is nil, all tenants are treated alike.
 	Tenant func(tenantID string, all compactor.Config) (c compactor.Config, merge bool)
+	// Reads is the bucket through which the trace ids of blocks are read. Default the maintained bucket.
+	Reads bucket.Bucket
+	// Announced reports that writers use [catalog.Announcing], so that a large bucket is rarely listed.
+	Announced bool
 	// Now replaces time.Now.
 	Now func() time.Time
 }
@@ -79,10 +83,12 @@ type Worker struct {
 	tracesMu sync.Mutex
 	traces   map[string][]traceGroup // by tenant, once its index was read
 
-	scanMu  sync.Mutex
-	scanner *catalog.Scanner
-	listed  time.Time     // start of the last listing of all blocks
-	took    time.Duration // duration of that listing
+	scanMu        sync.Mutex
+	scanner       *catalog.Scanner
+	listed        time.Time     // start of the last listing of all blocks
+	took          time.Duration // duration of that listing
+	searched      time.Time     // start of the last listing of all or of the recent blocks
+	announcements *catalog.Announcements
 
 	// The fields below belong to the maintenance loop.
 	indexes  map[string]*writtenIndex
@@ -103,6 +109,7 @@ func New(cfg Config, b bucket.Bucket, owner Owner, log *slog.Logger, reg prometh
 	w := &Worker{cfg: cfg, b: b, owner: owner, log: log, blocks: map[string]*catalog.TenantBlocks{}, running: map[uint32]bool{},
 		failed: map[uint32]*backoff{}, unreadable: map[block.ID]time.Time{}, scanned: make(chan struct{}), scanner: catalog.NewScanner(b),
 		indexes: map[string]*writtenIndex{}, traces: map[string][]traceGroup{}, verified: map[block.ID]bool{}, damaged: map[block.ID]bool{}, unlisted: map[block.ID]time.Time{}}
+	w.announcements = catalog.NewAnnouncements(w.scanner)
 	var err error
 	if w.m, err = newMetrics(reg); err != nil {
 		return nil, fmt.Errorf("open backend worker: %w", err)
@@ -184,26 +191,6 @@ func (w *Worker) scan(ctx context.Context, tenantID string) error {
 	close(w.scanned)
 	w.scanned = make(chan struct{})
 	return nil
-}
-
-// listShare limits the listing of all blocks to 1/listShare of a worker's time.
-const listShare = 20
-
-// list lists the blocks of one tenant, or of all. While a complete listing would take too much time, it lists the recent ones.
-func (w *Worker) list(ctx context.Context, tenantID string) (map[string]*catalog.TenantBlocks, error) {
-	now := w.cfg.Now()
-	if tenantID != "" {
-		return w.scanner.Scan(ctx, tenantID)
-	}
-	if w.took > time.Second && now.Sub(w.listed) < listShare*w.took {
-		return w.scanner.ScanRecent(ctx, now)
-	}
-	began := time.Now()
-	held, err := w.scanner.Scan(ctx, "")
-	if err == nil {
-		w.listed, w.took = now, time.Since(began)
-	}
-	return held, err
 }
 
 // tenants returns the tenants of the last scan, sorted.

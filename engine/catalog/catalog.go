@@ -16,6 +16,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/rangecache"
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
@@ -46,6 +47,8 @@ type Config struct {
 	TempoDir string
 	// TempoBytes limits the size of TempoDir. Default 10 GiB.
 	TempoBytes int64
+	// Announced reports that writers use [Announcing], so that new tenants are found without listing all objects.
+	Announced bool
 	// Now replaces time.Now.
 	Now func() time.Time
 }
@@ -104,6 +107,7 @@ type Catalog struct {
 type snapshot struct {
 	blocks map[string][]*block.Meta
 	tempo  map[blockKey]*block.Meta // blocks that Tempo wrote
+	listed map[blockKey]*block.Meta // all blocks
 	traces map[string][]tracesOf
 	// complete holds the last time at which all blocks of a tenant were known, and for "" all tenants.
 	complete map[string]time.Time
@@ -210,6 +214,7 @@ func (c *Catalog) Overlapping(tenantID string, start, end int64) []*block.Meta {
 // too. Errors are those of [block.Open].
 func (c *Catalog) Open(ctx context.Context, tenantID string, id block.ID) (*block.Block, error) {
 	return c.open.get(ctx, blockKey{tenantID, id}, func() (*block.Block, error) {
+		defer c.prefetchTail(ctx, blockKey{tenantID, id})()
 		m, err := block.ReadMeta(ctx, c.cfg.Reads, tenantID, id)
 		if err != nil {
 			return nil, err
@@ -219,4 +224,16 @@ func (c *Catalog) Open(ctx context.Context, tenantID string, id block.ID) (*bloc
 		}
 		return block.Open(ctx, c.cfg.Reads, tenantID, id, block.OpenOptions{Meta: m, Cache: c.cache, FewReads: c.cfg.FewReads})
 	})
+}
+
+// prefetchTail requests the metadata of a listed block's data file, so that it arrives together with meta.json.
+func (c *Catalog) prefetchTail(ctx context.Context, k blockKey) (release func()) {
+	const maxTail = 32 << 20
+	ranges, ok := c.cfg.Reads.(*rangecache.Reader)
+	m := c.snapshot.Load().listed[k]
+	if !ok || m == nil || m.DataIndex <= 0 || m.DataIndex == m.DataBytes || m.DataBytes-m.DataIndex > maxTail {
+		return func() {}
+	}
+	name := block.Path(k.tenant, k.id) + block.DataName
+	return ranges.Prefetch(ctx, rangecache.Range{Name: name, Start: m.DataIndex, End: m.DataBytes, Role: rangecache.Footer})
 }

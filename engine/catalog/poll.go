@@ -33,10 +33,12 @@ func (c *Catalog) poll(ctx context.Context) error {
 	if c.cfg.Unlisted && !c.polled.IsZero() {
 		return nil
 	}
-	indexes := map[string]bucket.Object{}
+	indexes, announced := map[string]bucket.Object{}, map[string]bool{}
 	err := c.b.List(ctx, IndexPrefix, func(o bucket.Object) error {
 		if t, ok := indexTenant(o.Name); ok {
 			indexes[t] = o
+		} else if k, ok := parseAnnouncement(o.Name); ok {
+			announced[k.tenant] = true
 		}
 		return nil
 	})
@@ -50,9 +52,14 @@ func (c *Catalog) poll(ctx context.Context) error {
 	for t, o := range indexes {
 		c.readIndex(ctx, t, o)
 	}
+	for t := range announced {
+		if c.tenants[t] == nil {
+			c.tenants[t] = new(tenantState)
+		}
+	}
 	now := c.cfg.Now()
 	stale := c.stale(indexes, now)
-	if now.Sub(c.listed) >= max(c.cfg.ListEvery, listShare*c.took) || len(stale) > len(c.tenants)/2 || len(indexes) == 0 {
+	if now.Sub(c.listed) >= c.listInterval() || len(stale) > len(c.tenants)/2 || len(indexes) == 0 {
 		return c.list(ctx, "", stale)
 	}
 	var errs []error
@@ -89,6 +96,32 @@ func (c *Catalog) readIndex(ctx context.Context, tenantID string, o bucket.Objec
 // listShare limits the listing of all objects to 1/listShare of the time.
 const listShare = 50
 
+// announcedPageInterval is the time between two listings of all objects for each of their requests, if writers
+// announce their blocks.
+const announcedPageInterval = 30 * time.Second
+
+// listInterval returns the time between two listings of all objects.
+func (c *Catalog) listInterval() time.Duration {
+	interval := max(c.cfg.ListEvery, listShare*c.took)
+	if c.cfg.Announced {
+		interval = max(interval, time.Duration(c.scanner.Pages()-1)*announcedPageInterval)
+	}
+	return interval
+}
+
+// addUnindexed adds the blocks that were uploaded after the index was built. A process that uploaded a block at its
+// shutdown, and starts again without its disk, would otherwise miss that block until the next index.
+func (s *tenantState) addUnindexed(h *TenantBlocks) {
+	const skew = time.Minute // between the store and the builder of the index
+	all := slices.Clone(s.blocks)
+	for _, b := range h.Blocks {
+		if b.Modified.After(s.built.Add(-skew)) && b.Meta.Level == 0 && !slices.ContainsFunc(s.blocks, func(m *block.Meta) bool { return m.ID == b.Meta.ID }) {
+			all = append(all, b.Meta)
+		}
+	}
+	s.blocks = Visible(all)
+}
+
 // stale returns the tenants whose index is missing, unusable or too old.
 func (c *Catalog) stale(indexes map[string]bucket.Object, now time.Time) []string {
 	var out []string
@@ -114,6 +147,9 @@ func (c *Catalog) list(ctx context.Context, tenantID string, stale []string) err
 	for t, h := range held {
 		c.logDamaged(t, h)
 		if s := c.tenants[t]; s != nil && !slices.Contains(stale, t) {
+			if c.listed.IsZero() {
+				s.addUnindexed(h)
+			}
 			continue
 		}
 		if h.ReadError != nil {
@@ -165,7 +201,7 @@ func (c *Catalog) logDamaged(tenantID string, h *TenantBlocks) {
 // publish replaces the snapshot after a poll and closes deleted blocks.
 func (c *Catalog) publish() {
 	v := &snapshot{blocks: make(map[string][]*block.Meta, len(c.tenants)), tempo: map[blockKey]*block.Meta{}, traces: map[string][]tracesOf{}}
-	v.complete = map[string]time.Time{}
+	v.complete, v.listed = map[string]time.Time{}, map[blockKey]*block.Meta{}
 	if !c.listed.IsZero() {
 		v.complete[""] = c.polled
 	}
@@ -176,7 +212,7 @@ func (c *Catalog) publish() {
 			v.blocks[t], v.traces[t] = s.blocks, s.traces
 		}
 		for _, m := range s.blocks {
-			alive[blockKey{t, m.ID}] = true
+			alive[blockKey{t, m.ID}], v.listed[blockKey{t, m.ID}] = true, m
 			if m.Format != "" {
 				v.tempo[blockKey{t, m.ID}] = m
 			}

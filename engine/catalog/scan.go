@@ -108,6 +108,8 @@ type Scanner struct {
 	b       bucket.Bucket
 	known   map[string]map[block.ID]*record
 	indexes []string // tenants with an index object
+	objects int      // ever listed
+	pages   int      // requests of the last listing of all objects
 }
 
 // NewScanner returns a Scanner.
@@ -151,6 +153,15 @@ func (s *Scanner) LoadIndexes(ctx context.Context) error {
 // tenants.
 func (s *Scanner) Indexes() []string { return s.indexes }
 
+// pageSize is the number of objects that one request lists.
+const pageSize = 1000
+
+// Pages returns the number of requests that the last scan of all tenants took.
+func (s *Scanner) Pages() int { return s.pages }
+
+// Forget removes a block that the caller has deleted.
+func (s *Scanner) Forget(tenantID string, id block.ID) { delete(s.known[tenantID], id) }
+
 // addMetas stores the metas of an index, so that they need not be read, and returns
 // them. A block keeps its address unless the index lists fewer blocks that it replaced.
 func (s *Scanner) addMetas(tenantID string, metas []*block.Meta) []*block.Meta {
@@ -179,12 +190,13 @@ func (s *Scanner) Scan(ctx context.Context, tenantID string) (map[string]*Tenant
 		prefix = tenantID + "/"
 	}
 	found := map[string]map[block.ID]*record{}
+	before := s.objects
 	indexes, err := s.list(ctx, prefix, found)
 	if err != nil {
 		return nil, err
 	}
 	if tenantID == "" {
-		s.indexes = indexes
+		s.indexes, s.pages = indexes, (s.objects-before)/pageSize+1
 	}
 	s.update(found, tenantID)
 	if err := s.readNew(ctx); err != nil {
@@ -240,6 +252,7 @@ func CreatedAt(id block.ID) time.Time {
 // list adds the blocks below a prefix to found. It returns the tenants whose index is there.
 func (s *Scanner) list(ctx context.Context, prefix string, found map[string]map[block.ID]*record) (indexes []string, err error) {
 	err = s.b.List(ctx, prefix, func(o bucket.Object) error {
+		s.objects++
 		if t, ok := indexTenant(o.Name); ok {
 			indexes = append(indexes, t)
 		}
@@ -292,6 +305,11 @@ func (s *Scanner) ScanRecent(ctx context.Context, now time.Time) (map[string]*Te
 		})
 		maps.Copy(known, found[t])
 	}
+	return s.all(ctx)
+}
+
+// all reads new meta.json objects and returns all known blocks.
+func (s *Scanner) all(ctx context.Context) (map[string]*TenantBlocks, error) {
 	if err := s.readNew(ctx); err != nil {
 		return nil, err
 	}

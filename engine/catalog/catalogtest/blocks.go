@@ -29,7 +29,20 @@ type Span struct{ Trace, Number int }
 // apart by their number. created is the store's clock.
 func UploadBlock(t testing.TB, b bucket.Bucket, tenantID string, start time.Time, created time.Time, spans []Span) *block.Meta {
 	t.Helper()
-	var meta *block.Meta
+	raw, err := proto.Marshal(request(start, spans))
+	if err != nil {
+		t.Fatal(err)
+	}
+	meta := UploadOTLP(t, b, tenantID, created, raw)
+	if meta == nil || meta.Spans != int64(len(spans)) {
+		t.Fatalf("no block of %d spans was uploaded", len(spans))
+	}
+	return meta
+}
+
+// UploadOTLP uploads a block with the spans of a TracesData message.
+func UploadOTLP(t testing.TB, b bucket.Bucket, tenantID string, created time.Time, otlp []byte) (meta *block.Meta) {
+	t.Helper()
 	store, err := recent.Open(recent.Config{Dir: t.TempDir(), Now: func() time.Time { return created },
 		Upload: func(ctx context.Context, _, dir string, m *block.Meta) error {
 			meta = m
@@ -38,15 +51,8 @@ func UploadBlock(t testing.TB, b bucket.Bucket, tenantID string, start time.Time
 	if err != nil {
 		t.Fatal(err)
 	}
-	raw, err := proto.Marshal(request(start, spans))
-	if err != nil {
+	if err := errors.Join(store.Push(t.Context(), tenantID, otlp), store.Flush(t.Context()), store.Close()); err != nil {
 		t.Fatal(err)
-	}
-	if err := errors.Join(store.Push(t.Context(), tenantID, raw), store.Flush(t.Context()), store.Close()); err != nil {
-		t.Fatal(err)
-	}
-	if meta == nil || meta.Spans != int64(len(spans)) {
-		t.Fatalf("no block of %d spans was uploaded", len(spans))
 	}
 	return meta
 }

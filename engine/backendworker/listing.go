@@ -1,0 +1,62 @@
+package backendworker
+
+import (
+	"context"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/catalog"
+)
+
+const (
+	// listShare limits the listing of all blocks to 1/listShare of a worker's time.
+	listShare = 20
+	// With announcements, a listing of all blocks only finds what was changed by hand. It is repeated
+	// after pageInterval for each of its requests but the first, and at least every maxListInterval.
+	pageInterval    = 6 * time.Second
+	maxListInterval = time.Hour
+)
+
+// list lists the blocks of one tenant, or of all. Most of the time it reads only the announcements.
+func (w *Worker) list(ctx context.Context, tenantID string) (map[string]*catalog.TenantBlocks, error) {
+	now := w.cfg.Now()
+	switch {
+	case tenantID != "":
+		return w.scanner.Scan(ctx, tenantID)
+	case !w.cfg.Announced:
+		return w.search(ctx, now)
+	}
+	due := now.Sub(w.listed) >= max(min(time.Duration(w.scanner.Pages()-1)*pageInterval, maxListInterval), listShare*w.took)
+	if due || w.announcements.Bypassed(now) && now.Sub(w.searched) >= w.cfg.Stale/2 {
+		if _, err := w.search(ctx, now); err != nil {
+			return nil, err
+		}
+	}
+	return w.announcements.Scan(ctx, now)
+}
+
+// search lists all blocks, or the recent ones while a complete listing would take too much time.
+func (w *Worker) search(ctx context.Context, now time.Time) (held map[string]*catalog.TenantBlocks, err error) {
+	began := time.Now()
+	if w.took > time.Second && now.Sub(w.listed) < listShare*w.took {
+		held, err = w.scanner.ScanRecent(ctx, now)
+	} else if held, err = w.scanner.Scan(ctx, ""); err == nil {
+		w.listed, w.took = now, time.Since(began)
+	}
+	if err == nil {
+		w.searched = now
+	}
+	return held, err
+}
+
+// listedBefore reports whether the last listing of all blocks began before a time.
+func (w *Worker) listedBefore(t time.Time) bool {
+	w.scanMu.Lock()
+	defer w.scanMu.Unlock()
+	return w.listed.Before(t)
+}
+
+func (w *Worker) expireAnnouncements(ctx context.Context) error {
+	w.scanMu.Lock()
+	defer w.scanMu.Unlock()
+	return w.announcements.Expire(ctx, w.cfg.Now(), w.ownsIndex)
+}

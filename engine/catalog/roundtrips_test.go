@@ -1,0 +1,147 @@
+package catalog_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math/rand"
+	"path/filepath"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/catalog"
+	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/bucketio"
+	"github.com/ringctl/ringctl/engine/internal/rangecache"
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/executor"
+	"github.com/ringctl/ringctl/engine/query/metrics"
+	"github.com/ringctl/ringctl/engine/query/querytest"
+	"github.com/ringctl/ringctl/engine/query/search"
+	"github.com/ringctl/ringctl/engine/query/tags"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+const (
+	roundTrip  = 30 * time.Millisecond // on the virtual clock of synctest
+	testBlocks = 30
+)
+
+// scatteredBlocks returns a bucket whose blocks each share a trace with the next. Every other block
+// has small row groups with clustered columns.
+func scatteredBlocks(t *testing.T) (b *catalogtest.Bucket, someTrace trace.ID) {
+	const each = 8
+	b, traces := new(catalogtest.Bucket), querytest.Random(1, each*testBlocks+1)
+	w, err := block.NewWriter(block.WriterOptions{GroupRows: 20, Clustered: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer w.Close()
+	for i := range testBlocks {
+		m := catalogtest.UploadOTLP(t, b, "t", time.Unix(0, querytest.Epoch), bytes.Join(traces[i*each:][:each+1], nil))
+		if someTrace = trace.ID(m.MinTrace); i%2 == 0 {
+			continue
+		}
+		in, err := block.Open(t.Context(), b, "t", m.ID, block.OpenOptions{})
+		id, idErr := block.NewID()
+		dir := filepath.Join(t.TempDir(), id)
+		if err = errors.Join(err, idErr); err == nil {
+			m, err = w.Merge(t.Context(), dir, []*block.Block{in}, block.MergeOptions{Tenant: "t", ID: id})
+		}
+		if err == nil {
+			err = block.Upload(t.Context(), b, dir, m)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	return b, someTrace
+}
+
+type sourceOpener struct{ *catalog.Catalog }
+
+func (o sourceOpener) Open(ctx context.Context, tenantID, id string) (columnar.Source, error) {
+	return o.Catalog.Open(ctx, tenantID, id)
+}
+
+// firstRun runs a request with empty caches. Without ranges it reads the bucket directly.
+func firstRun(t *testing.T, b *catalogtest.Bucket, req *query.Request, ranges *rangecache.Config) (result string, roundTrips int) {
+	synctest.Test(t, func(t *testing.T) {
+		log, cfg := slog.New(slog.DiscardHandler), catalog.Config{}
+		if ranges != nil {
+			slow := b.Clone()
+			slow.Before = func(string, string) error { <-time.After(roundTrip); return nil }
+			scheduler := bucketio.New(slow, bucketio.Config{}, log, nil)
+			defer func() { <-time.After(roundTrip); scheduler.Close() }() // cancelled requests end too
+			cfg.Reads, cfg.FewReads = rangecache.New(scheduler, *ranges), true
+		}
+		c, err := catalog.Open(b, cfg, log, nil)
+		if err != nil || c.Refresh(t.Context()) != nil {
+			t.Fatal(err, c.Ready())
+		}
+		var ids []string
+		for _, m := range c.Blocks("t") {
+			ids = append(ids, m.ID)
+		}
+		began, opener := time.Now(), executor.Opener{Blocks: sourceOpener{c}, Tenant: "t"}
+		r, err := executor.Run(t.Context(), req, opener.Open(t.Context(), ids, 0), 1)
+		result, roundTrips = fmt.Sprint(err, opener.Missing), int(time.Since(began)/roundTrip)
+		if err == nil {
+			result += responseText(r)
+		}
+	})
+	return result, roundTrips
+}
+
+func responseText(r *query.Response) string {
+	text := fmt.Sprint(r.Gaps(), r.Trace)
+	switch {
+	case r.Search != nil:
+		return text + fmt.Sprint(r.Search.Traces)
+	case r.Tags != nil:
+		return text + fmt.Sprint(r.Tags.Scopes)
+	case r.TagValues != nil:
+		return text + fmt.Sprint(r.TagValues.Values)
+	case r.Metrics != nil:
+		for _, f := range r.Metrics.Functions {
+			text += fmt.Sprint(f.Series)
+		}
+	}
+	return text
+}
+
+// A column that no plan names would cost a round trip for each block.
+func TestQueriesTakeFewRoundTrips(t *testing.T) {
+	const most = testBlocks * 2 / 3
+	b, id := scatteredBlocks(t)
+	series := func(text string) *metrics.Request {
+		return &metrics.Request{Query: text, Start: querytest.Epoch, End: querytest.Epoch + 3600e9, Step: 600e9, Exemplars: 5}
+	}
+	requests := []query.Request{{TraceID: &id}, {Tags: &tags.Request{}}, {Metrics: series("{ nestedSetParent < 0 } | compare({ status = error })")}}
+	r, names := rand.New(rand.NewSource(1)), []string{"name", "resource.service.name", "rootName", "event:name"}
+	for i := range 12 {
+		requests = append(requests,
+			query.Request{Search: &search.Request{Query: querytest.RandomQuery(r), Limit: 3}},
+			query.Request{Search: &search.Request{Query: querytest.RandomQuery(r), Limit: 5000, SpanKeys: true}},
+			query.Request{Metrics: series(querytest.RandomMetrics(r))},
+			query.Request{Tags: &tags.Request{Query: querytest.RandomQuery(r)}},
+			query.Request{TagValues: &tags.ValuesRequest{Tag: names[i%len(names)], Query: querytest.RandomQuery(r)}})
+	}
+	for _, req := range requests {
+		name, _ := json.Marshal(req)
+		want, _ := firstRun(t, b, &req, nil)
+		got, roundTrips := firstRun(t, b, &req, &rangecache.Config{MemoryBytes: 64 << 20, AheadBytes: 64 << 20})
+		if got != want || roundTrips > most {
+			t.Errorf("%s\n%d round trips, want at most %d\ngot  %.300s\nwant %.300s", name, roundTrips, most, got, want)
+		}
+		if got, _ := firstRun(t, b, &req, &rangecache.Config{AheadBytes: 4 << 10}); got != want {
+			t.Errorf("%s without memory\ngot  %.300s\nwant %.300s", name, got, want)
+		}
+	}
+}
