@@ -34,6 +34,7 @@ func (a api) ask(path, accept string) (int, []byte, error) {
 	}
 	req.Header.Set("X-Scope-OrgID", a.tenant)
 	req.Header.Set("Accept", accept)
+	req.Header.Set("X-Allow-Partial-Results", "true")
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
 		return 0, nil, err

@@ -54,6 +54,15 @@ func codeOf(err error) codes.Code {
 	return status.Code(err)
 }
 
+// endsRequest reports whether an error concerns the request itself, and not only some of its data.
+func endsRequest(err error) bool {
+	switch codeOf(err) {
+	case codes.InvalidArgument, codes.ResourceExhausted, codes.Aborted, codes.Canceled, codes.DeadlineExceeded:
+		return true
+	}
+	return false
+}
+
 // statusClientClosed is nginx's status for a client that left before the response.
 const statusClientClosed = 499
 

@@ -65,6 +65,13 @@ type Config struct {
 	// may have copies of these.
 	Replicated bool
 	RecentAge  time.Duration
+	// RefusePartial fails results that lack data and whose status Grafana does not show, unless the request or its tenants
+	// allow them.
+	RefusePartial bool
+	// CachedJobs reports that the JobRunner caches the results of jobs without recent data.
+	CachedJobs bool
+	// SlowQuery is the duration from which a request is logged; 0 logs none.
+	SlowQuery time.Duration
 }
 
 // Frontend serves the query API. Safe for concurrent use.

@@ -1,6 +1,7 @@
 package frontend
 
 import (
+	"cmp"
 	"io"
 	"net/http"
 	"strconv"
@@ -55,7 +56,12 @@ func (f *Frontend) handler(op string, handle endpoint) http.Handler {
 			defer control.SetWriteDeadline(time.Time{}) //nolint:errcheck // the connection is closed then
 		}
 		out := &response{ResponseWriter: w, acceptsGzip: acceptsGzip(r.Header.Get("Accept-Encoding"))}
-		err := f.serve(r.Context(), op, r.Header.Get("X-Scope-OrgID"), func(s *session) error { return handle(s, out, r) })
+		err := f.serve(r.Context(), op, r.Header.Get("X-Scope-OrgID"), func(s *session) error {
+			if err := s.choosePartial(cmp.Or(r.URL.Query().Get(partialParam), r.Header.Get(partialHeader))); err != nil {
+				return err
+			}
+			return handle(s, out, r)
+		})
 		out.close()
 		switch {
 		case err == nil:
@@ -84,18 +90,11 @@ func wantsProtobuf(r *http.Request) bool {
 	return strings.Contains(r.Header.Get("Accept"), typeProtobuf)
 }
 
-// maxWarning bounds the text of a Warning header.
-const maxWarning = 2 << 10
-
 // warn reports in a header what is missing from a response whose message has no field for it.
 func (s *session) warn(w *response, missing []string) {
 	s.countPartial(missing)
 	if len(missing) == 0 {
 		return
 	}
-	text := strings.Join(missing, "; ")
-	if len(text) > maxWarning {
-		text = text[:maxWarning] + "…"
-	}
-	w.Header().Set("Warning", "199 - "+strconv.QuoteToASCII(text))
+	w.Header().Set("Warning", "199 - "+strconv.QuoteToASCII(joinMissing(missing)))
 }

@@ -316,34 +316,6 @@ func TestTenants(t *testing.T) {
 	}
 }
 
-func TestJobsHaveEachBlockOnce(t *testing.T) {
-	for n := range 60 {
-		for queriers := 1; queriers < 6; queriers++ {
-			var blocks []Block
-			for i := range n {
-				blocks = append(blocks, Block{ID: fmt.Sprint(i), Bytes: int64(i*i*7919%1000) << (i % 5)})
-			}
-			f := &Frontend{blocks: &stub{blocks: blocks}, cfg: Config{Limits: func(string) tenant.Limits { return tenant.Limits{} }}}
-			jobs := (&session{f: f}).plan(query.Request{ExcludedBlocks: []string{"x"}}, timeRange{}, queriers).jobs
-			next := 0
-			for k, p := range jobs {
-				if p.Recent != (k == 0) || (len(p.ExcludedBlocks) > 0) != p.Recent || k > 0 && len(p.Blocks) == 0 {
-					t.Fatalf("%d blocks, %d queriers: job %d is %+v", n, queriers, k, p)
-				}
-				for _, id := range p.Blocks {
-					if id != fmt.Sprint(next) {
-						t.Fatalf("%d blocks, %d queriers: block %s, want %d", n, queriers, id, next)
-					}
-					next++
-				}
-			}
-			if next != n || len(jobs) > max(1, queriers*jobsPerQuerier) || queriers == 1 && len(jobs) != 1 {
-				t.Fatalf("%d blocks, %d queriers: %d in %d jobs", n, queriers, next, len(jobs))
-			}
-		}
-	}
-}
-
 // mergeAll merges the results of jobs that complete in the given order.
 func mergeAll(t *testing.T, jobs []jobResult, order ...int) (*query.Response, error) {
 	m := &merger{ctx: t.Context(), req: &query.Request{Search: &search.Request{}}, jobs: jobs}

@@ -25,12 +25,13 @@ type jobPlan struct {
 	blocks     int
 	blockBytes int64
 	missing    []string // blocks that no job reads, and why
+	skipped    []string // the same, because of a limit
 	// byID reports that jobs share the blocks by trace id instead of by time.
 	byID bool
 }
 
 // plan divides the request of one tenant into jobs. The first one queries the replicas.
-func (s *session) plan(req query.Request, w timeRange, queriers int) jobPlan {
+func (s *session) plan(req query.Request, w timeRange, queriers []string) jobPlan {
 	f := s.f
 	var p jobPlan
 	var blocks, recent []Block
@@ -38,17 +39,18 @@ func (s *session) plan(req query.Request, w timeRange, queriers int) jobPlan {
 	for _, b := range blocks {
 		req.ExcludedBlocks = append(append(req.ExcludedBlocks, b.ID), b.Replaces...)
 	}
-	if req.TraceID != nil && f.cfg.WithoutTrace != nil {
-		blocks = s.blocksWithTrace(&req, blocks)
+	if ids := indexedTraces(&req, len(blocks)); ids != nil && f.cfg.WithoutTrace != nil {
+		blocks = s.blocksWithTraces(req.Tenant, ids, blocks)
 	}
 	blocks, skipped := f.limitTagBlocks(&req, blocks)
 	if skipped > 0 {
-		p.missing = append(p.missing, fmt.Sprintf("%d older blocks (read.max_blocks_per_tag_values_query)", skipped))
+		p.skipped = append(p.skipped, fmt.Sprintf("%d older blocks (read.max_blocks_per_tag_values_query)", skipped))
 	}
 	p.blocks, p.blockBytes = len(blocks), sizeOf(blocks)
 
-	streaming := s.onPartial != nil
-	severalPlaces := f.cfg.Replicated || streaming || queriers > 1 // may evaluate copies of a span
+	cached := f.cfg.CachedJobs && req.TraceID == nil && len(blocks) > 0
+	blocksApart := cached || s.onPartial != nil                           // from the job for the replicas
+	severalPlaces := f.cfg.Replicated || blocksApart || len(queriers) > 1 // may evaluate copies of a span
 	req.WholeTraces = req.Metrics != nil && query.NeedsWholeTraces(req.Metrics.Query) || req.Search != nil && query.NeedsWholeTraces(req.Search.Query)
 	if severalPlaces && req.Search != nil {
 		search := *req.Search
@@ -66,34 +68,27 @@ func (s *session) plan(req query.Request, w timeRange, queriers int) jobPlan {
 
 	first := &query.Job{Request: req, Recent: true}
 	req.ExcludedBlocks = nil // only for replicas
-	switch n := s.jobCount(&req, len(blocks), queriers); {
-	case req.WholeTraces && n > 1:
+	switch n := s.jobCount(&req, len(blocks), len(queriers)); {
+	case req.WholeTraces && (n > 1 || cached && len(blocks) > 0):
 		p.jobs, p.byID = divideByID(req, blocks, n), true
 	case req.WholeTraces || !severalPlaces:
 		first.Blocks = blockIDs(blocks)
 	case req.Metrics != nil:
-		p.jobs = divideCounting(req, recent, blocks, n)
+		p.jobs, p.byID = divideCounting(req, recent, f.groupByQuerier(blocks, w, queriers, n))
 	default:
-		for i, group := range groupByTime(blocks, n) {
-			if i == 0 && !streaming {
+		for i, group := range f.groupByQuerier(blocks, w, queriers, n) {
+			if i == 0 && !blocksApart {
 				first.Blocks = blockIDs(group)
 				continue
 			}
 			p.jobs = append(p.jobs, &query.Job{Request: req, Blocks: blockIDs(group)})
 		}
 	}
+	if cached {
+		f.dropRanges(p.jobs, req.Tenant, w)
+	}
 	p.jobs = slices.Insert(p.jobs, 0, first)
 	return p
-}
-
-// blocksWithTrace returns the blocks that may contain the trace of a request.
-func (s *session) blocksWithTrace(req *query.Request, blocks []Block) []Block {
-	wanted := make(map[string]bool, len(blocks))
-	for _, b := range blocks {
-		wanted[b.ID] = true
-	}
-	without := s.f.cfg.WithoutTrace(s.ctx, req.Tenant, *req.TraceID, wanted)
-	return slices.DeleteFunc(blocks, func(b Block) bool { return without[b.ID] })
 }
 
 // splitByAge separates the blocks with spans that ended or arrived after a time from older ones.
@@ -145,7 +140,11 @@ func (s *session) jobCount(req *query.Request, blocks, queriers int) int {
 	if queriers == 1 && (s.onPartial == nil || req.WholeTraces) {
 		return 1
 	}
-	return min(queriers*perQuerier, (blocks+perJob-1)/perJob)
+	n := (blocks + perJob - 1) / perJob
+	if n <= queriers {
+		return n
+	}
+	return queriers * min(perQuerier, (n+queriers-1)/queriers) // as many for each querier
 }
 
 // groupByTime divides the blocks, newest first, into up to n groups of similar size.
@@ -164,29 +163,26 @@ func groupByTime(blocks []Block, n int) (groups [][]Block) {
 // divideCounting returns jobs that count each span of the blocks once, unless a recent block has it. Blocks that overlap in
 // time may have copies of a span, so each job names the overlapping blocks of earlier jobs and leaves their spans out. If
 // that more than doubles the blocks to open, the jobs share the blocks by trace id instead.
-func divideCounting(req query.Request, recent, blocks []Block, n int) (jobs []*query.Job) {
+func divideCounting(req query.Request, recent []Block, groups [][]Block) (jobs []*query.Job, byID bool) {
 	req = *req.WithTokens(nil, []dedup.TokenRange{})
 	earlier, compared := slices.Clone(recent), 0
-	for _, group := range groupByTime(blocks, n) {
+	for _, group := range groups {
 		req.RecentBlocks = blockIDs(overlapping(earlier, group))
 		jobs = append(jobs, &query.Job{Request: req, Blocks: blockIDs(group)})
 		earlier, compared = append(earlier, group...), compared+len(req.RecentBlocks)
 	}
 	if compared <= len(earlier) {
-		return jobs
+		return jobs, false
 	}
+	blocks := earlier[len(recent):]
 	req.RecentBlocks = blockIDs(overlapping(recent, blocks))
-	return divideByID(req, blocks, n)
+	return divideByID(req, blocks, len(groups)), true
 }
 
-// overlapping returns the blocks that overlap the time range of a group.
+// overlapping returns the blocks that overlap a block of a group in time.
 func overlapping(blocks, group []Block) (out []Block) {
-	start, end := group[0].Start, group[0].End
-	for _, b := range group {
-		start, end = min(start, b.Start), max(end, b.End)
-	}
 	for _, b := range blocks {
-		if b.Start <= end && b.End >= start {
+		if slices.ContainsFunc(group, func(g Block) bool { return b.Start <= g.End && b.End >= g.Start }) {
 			out = append(out, b)
 		}
 	}

@@ -52,6 +52,7 @@ type scattered struct {
 	rings  *querier.Rings // plans queries; nil: Plan does
 
 	queriers int
+	cached   bool // jobs are divided for a cache of results
 }
 
 func (s *scattered) Overlapping(string, int64, int64) ([]Block, []string) { return s.list, nil }
@@ -110,7 +111,7 @@ func (s *scattered) RunJob(ctx context.Context, _ string, p *query.Job) (*query.
 
 func (s *scattered) frontend() *Frontend {
 	now := time.Unix(0, querytest.Epoch)
-	cfg := Config{Timeout: time.Minute, Replicated: true, RecentAge: recentAge, DefaultLimit: 20, MaxLimit: 100}
+	cfg := Config{Timeout: time.Minute, Replicated: true, RecentAge: recentAge, DefaultLimit: 20, MaxLimit: 100, CachedJobs: s.cached}
 	return New(cfg, s, s, s, func() time.Time { return now }, slog.New(slog.DiscardHandler), prometheus.NewRegistry())
 }
 
@@ -271,7 +272,7 @@ func TestWholeTracesAcrossJobs(t *testing.T) {
 	for seed := range int64(12) {
 		r := rand.New(rand.NewSource(seed))
 		s := scatter(t, r, querytest.Random(seed, 40))
-		s.local = seed%5 == 4
+		s.local, s.cached = seed%5 == 4, seed%3 == 1
 		for range 25 {
 			text := querytest.RandomQuery(r)
 			req := search.Request{Query: text, Limit: 10000}
@@ -366,7 +367,7 @@ func TestSpansCountOnce(t *testing.T) {
 	for seed := range int64(10) {
 		r := rand.New(rand.NewSource(seed))
 		s := scatter(t, r, querytest.Random(seed, 40))
-		s.local = seed%5 == 4
+		s.local, s.cached = seed%5 == 4, seed%3 == 1
 		for range 30 {
 			text := querytest.RandomMetrics(r)
 			if strings.Contains(text, "sum_") || strings.Contains(text, "avg_") {
@@ -400,7 +401,8 @@ func TestJobsNameOverlappingBlocks(t *testing.T) {
 		blocks = append(blocks, Block{ID: fmt.Sprint(i), Start: 90 - 10*i, End: 101 - 10*i, Bytes: 1})
 	}
 	var got []string
-	for _, job := range divideCounting(query.Request{Metrics: &metrics.Request{}}, blocks[:1], blocks[1:], 3) {
+	jobs, _ := divideCounting(query.Request{Metrics: &metrics.Request{}}, blocks[:1], groupByTime(blocks[1:], 3))
+	for _, job := range jobs {
 		got = append(got, fmt.Sprint(job.Blocks, " without ", job.RecentBlocks))
 	}
 	if want := []string{"[1 2] without [0]", "[3 4] without [2]", "[5 6] without [4]"}; !slices.Equal(got, want) {

@@ -18,6 +18,7 @@ type readLimits struct {
 	search, metrics      rangeLimit
 	tagBytes, traceBytes int
 	padTraceIDs          bool
+	allowPartial         bool
 }
 
 func (f *Frontend) limitsOf(tenants []string) readLimits {
@@ -34,6 +35,7 @@ func (f *Frontend) limitsOf(tenants []string) readLimits {
 		r.tagBytes = stricter(r.tagBytes, l.Read.MaxBytesPerTagValuesQuery)
 		r.traceBytes = stricter(r.traceBytes, l.Global.MaxBytesPerTrace)
 		r.padTraceIDs = r.padTraceIDs || l.Read.LeftPadTraceIDs
+		r.allowPartial = (i == 0 || r.allowPartial) && l.Read.AllowPartialResults
 	}
 	return r
 }

@@ -83,7 +83,7 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 	if err := s.limits.metrics.check(w, true); err != nil {
 		return nil, err
 	}
-	req.Start, req.End = w.start, w.end
+	req.Start, req.End, req.Tally = w.start, w.end, true
 	if req.Exemplars == 0 && !req.Instant {
 		req.Exemplars = metrics.MaxExemplars
 	}
@@ -101,7 +101,13 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 		}
 	}
 	w.start, w.end = plan.Range()
+	if s.f.cfg.CachedJobs && !req.Instant && req.Step > 0 && (w.end-w.start)/req.Step <= metrics.MaxIntervals {
+		req.Start, req.End = w.start+req.Step, w.end // ranges with the same steps have the same jobs
+	}
 	found, err := s.run(query.Request{Metrics: &req}, w)
+	if err == nil && found.Metrics != nil {
+		err = s.recount(plan, w, found)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -110,6 +116,19 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 		s.countPartial(m.missing)
 	}
 	return m, err
+}
+
+// recount runs the second pass of compare(), if the result needs one.
+func (s *session) recount(plan *metrics.Plan, w timeRange, found *result) error {
+	defer s.pauseStreaming()()
+	return plan.Recount(s.ctx, found.Metrics, func(req metrics.Request) (*metrics.Result, error) {
+		second, err := s.run(query.Request{Metrics: &req}, w)
+		if err != nil {
+			return nil, err
+		}
+		found.Missing = summarize(append(found.Missing, second.Missing...))
+		return second.Metrics, nil
+	})
 }
 
 // finishMetrics computes the series of a merged result.

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/search"
+	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // blockPerMinute lists 100 blocks that end at a time.
@@ -24,20 +26,21 @@ func (b blockPerMinute) Overlapping(_ string, start, _ int64) (out []Block, _ []
 	return out, nil
 }
 
+func inTwoBlocks(_ context.Context, _ string, _ trace.ID, wanted map[string]bool) map[string]bool {
+	without := maps.Clone(wanted)
+	delete(without, "0")
+	delete(without, "70")
+	return without
+}
+
 func TestSearchReadsNewestBlocks(t *testing.T) {
 	for _, c := range []struct {
 		name, query string
 		limit       int
-		age         time.Duration // of the only matching trace
-		noRoot      bool
 		err         error // of jobs without the oldest block
 		blocks      []int // in each attempt
 	}{
-		{name: "a new trace", query: "{}", limit: 1, age: time.Second, blocks: []int{1}},
-		{name: "a trace near the next block", query: "{}", limit: 1, age: 55 * time.Second, blocks: []int{1, 2}},
-		{name: "a long trace", query: "{}", limit: 1, age: 10 * time.Minute, blocks: []int{1, 11}},
-		{name: "a very long trace", query: "{}", limit: 1, age: time.Hour, blocks: []int{1, 100}},
-		{name: "a trace without its root", query: "{}", limit: 1, noRoot: true, blocks: []int{1, 26}},
+		{name: "enough traces, completed where the index has them", query: "{}", limit: 1, blocks: []int{1, 2}},
 		{name: "too few traces", query: "{}", limit: 2, blocks: []int{1, 100}},
 		{name: "an unreadable block", query: "{}", limit: 1, err: errors.New("damaged"), blocks: []int{1, 100}},
 		{name: "a query on whole traces", query: "{} | count() < 3", limit: 1, blocks: []int{100}},
@@ -45,14 +48,14 @@ func TestSearchReadsNewestBlocks(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			queriers := &stub{addrs: []string{"q1"}}
-			f := frontendOf(queriers, Config{RecentAge: 25 * time.Minute})
+			f := frontendOf(queriers, Config{WithoutTrace: inTwoBlocks})
 			f.blocks = blockPerMinute{f.now()}
 			var blocks []int
 			queriers.run = func(_ context.Context, _ string, job *query.Job) (*query.Response, error) {
 				if blocks = append(blocks, len(job.Blocks)); c.err != nil && len(job.Blocks) < 100 {
 					return nil, c.err
 				}
-				found := search.Trace{Start: f.now().Add(-c.age).UnixNano(), HasRoot: !c.noRoot}
+				found := search.Trace{Start: f.now().UnixNano()}
 				return &query.Response{Search: &search.Result{Traces: []search.Trace{found}}}, nil
 			}
 			s := &session{f: f, ctx: t.Context(), tenants: []string{"t"}}

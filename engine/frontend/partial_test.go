@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/query/querytest"
+	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/internal/script"
 )
@@ -85,4 +86,42 @@ func idsOf(t *testing.T, m *querytest.Memory) []trace.ID {
 		t.Fatal(err)
 	}
 	return traces.IDs
+}
+
+func TestPartialResultsAreRefused(t *testing.T) {
+	s := scatter(t, rand.New(rand.NewSource(1)), querytest.Random(1, 40))
+	id := idsOf(t, s.heads[0])[0].String()
+	delete(s.blocks, "b3")
+	f, mux := s.frontend(), http.NewServeMux()
+	f.cfg.RefusePartial, f.cfg.MultiTenant = true, true
+	f.cfg.Limits = func(id string) tenant.Limits {
+		return tenant.Limits{Read: tenant.Read{AllowPartialResults: id == "lenient"}}
+	}
+	f.Routes(mux)
+	for _, path := range []string{"/api/search", "/api/search/tags", "/api/v2/search/tag/name/values", "/api/traces/" + id, "/api/v2/traces/" + id, "/api/metrics/query", "/api/metrics/query_range"} {
+		byDefault, q := http.StatusServiceUnavailable, "{}"
+		if strings.Contains(path, "v2/traces") {
+			byDefault = http.StatusOK
+		} else if strings.Contains(path, "metrics") {
+			q = "{}|rate()"
+		}
+		for _, c := range []struct {
+			tenants, param, header string
+			want                   int
+		}{
+			{"a", "", "", byDefault},
+			{"a|lenient", "", "", byDefault},
+			{"lenient", "", "", http.StatusOK},
+			{"a", "true", "", http.StatusOK},
+			{"a", "", "true", http.StatusOK},
+			{"lenient", "false", "true", http.StatusServiceUnavailable},
+			{"a", "maybe", "", http.StatusBadRequest},
+		} {
+			w := call(mux, http.MethodGet, path+"?q="+q+"&partial="+c.param, "X-Scope-OrgID", c.tenants, partialHeader, c.header)
+			named := strings.Contains(w.Body.String()+w.Header().Get("Warning"), "block b3")
+			if w.Code != c.want || !named && c.want != http.StatusBadRequest {
+				t.Errorf("%s with %+v: status %d, %.200s; want %d and the missing block", path, c, w.Code, w.Body, c.want)
+			}
+		}
+	}
 }

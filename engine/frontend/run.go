@@ -6,11 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"time"
-
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
@@ -22,6 +18,7 @@ type result struct {
 	jobs, completedJobs int
 	blocks              int
 	blockBytes          int64
+	skipped             []string // what the limits of tenants leave out on purpose
 }
 
 // run executes a request for the tenants of the session, one after the other.
@@ -29,6 +26,7 @@ func (s *session) run(req query.Request, w timeRange) (*result, error) {
 	if len(s.tenants) > 1 && req.Metrics != nil {
 		s.onPartial = nil // values of one tenant would replace those of another
 	}
+	s.text, s.window = textOf(&req), w
 	var sum *result
 	for _, t := range s.tenants {
 		one := forTenant(req, t)
@@ -47,8 +45,12 @@ func (s *session) run(req query.Request, w timeRange) (*result, error) {
 		sum.completedJobs += part.completedJobs
 		sum.blocks += part.blocks
 		sum.blockBytes += part.blockBytes
+		sum.skipped = append(sum.skipped, part.skipped...)
 	}
-	sum.Missing = summarize(sum.Missing)
+	if err := s.checkComplete(sum); err != nil {
+		return nil, err
+	}
+	sum.Missing = summarize(append(sum.Missing, sum.skipped...))
 	return sum, nil
 }
 
@@ -71,15 +73,16 @@ const partialInterval = 500 * time.Millisecond
 
 // runTenant executes the request of one tenant. It returns at the end of the context even if jobs do not.
 func (s *session) runTenant(req query.Request, w timeRange) (*result, error) {
-	queriers := s.f.queriers.Healthy()
+	queriers := slices.Sorted(slices.Values(s.f.queriers.Healthy()))
 	if len(queriers) == 0 {
 		return nil, errNoQuerier()
 	}
-	plan := s.plan(req, w, len(queriers))
+	plan := s.plan(req, w, queriers)
 	m := &merger{ctx: s.ctx, req: &req, jobs: make([]jobResult, len(plan.jobs))}
 	done := make(chan int, len(plan.jobs))
 	for i, job := range plan.jobs {
-		s.startJob(func() { m.jobs[i].response, m.jobs[i].err = s.f.runJob(s.ctx, queriers, job) }, func() { done <- i })
+		preferred := plan.querierOf(i, queriers)
+		s.startJob(func() { m.jobs[i].response, m.jobs[i].err = s.f.runJob(s.ctx, queriers, preferred, job) }, func() { done <- i })
 	}
 	if err := s.collect(&plan, m, done); err != nil {
 		return nil, err
@@ -104,7 +107,7 @@ const localBlocksTimeout = 250 * time.Millisecond
 func (f *Frontend) addLocalBlocks(ctx context.Context, queriers []string, m *merger) error {
 	ctx, cancel := context.WithTimeout(ctx, localBlocksTimeout)
 	defer cancel()
-	if found, err := f.runJob(ctx, queriers, &query.Job{Request: *m.req, Recent: true}); err == nil && len(found.Trace) > 0 {
+	if found, err := f.runJob(ctx, queriers, "", &query.Job{Request: *m.req, Recent: true}); err == nil && len(found.Trace) > 0 {
 		return m.merge(&jobResult{response: &query.Response{Trace: found.Trace}})
 	}
 	return nil // the result is partial already
@@ -140,7 +143,7 @@ func (s *session) collect(plan *jobPlan, m *merger, done <-chan int) error {
 }
 
 func (p *jobPlan) result(m *merger) *result {
-	return &result{Response: m.sum, jobs: len(p.jobs), completedJobs: m.completed, blocks: p.blocks, blockBytes: p.blockBytes}
+	return &result{Response: m.sum, jobs: len(p.jobs), completedJobs: m.completed, blocks: p.blocks, blockBytes: p.blockBytes, skipped: p.skipped}
 }
 
 // merger merges the responses of jobs in the order of the jobs, so that partial results begin with the newest data and
@@ -164,8 +167,7 @@ type jobResult struct {
 
 // add records that job i is complete. The error of a job makes the result partial, unless the request is at fault.
 func (m *merger) add(i int) error {
-	switch codeOf(m.jobs[i].err) {
-	case codes.InvalidArgument, codes.ResourceExhausted, codes.Aborted, codes.Canceled, codes.DeadlineExceeded:
+	if endsRequest(m.jobs[i].err) {
 		return m.jobs[i].err
 	}
 	m.jobs[i].done = true
@@ -213,49 +215,4 @@ func summarize(missing []string) []string {
 		}
 	}
 	return out
-}
-
-// runJob runs a job on the least busy querier, and on another one when the first cannot be reached.
-func (f *Frontend) runJob(ctx context.Context, queriers []string, job *query.Job) (*query.Response, error) {
-	queriers = slices.Clone(queriers)
-	for {
-		addr := f.load.acquire(queriers)
-		response, err := f.runner.RunJob(ctx, addr, job)
-		f.load.release(addr)
-		if status.Code(err) != codes.Unavailable || len(queriers) == 1 {
-			return response, err
-		}
-		queriers = slices.DeleteFunc(queriers, func(a string) bool { return a == addr })
-	}
-}
-
-// querierLoad counts the jobs of this frontend on each querier.
-type querierLoad struct {
-	mu   sync.Mutex
-	jobs map[string]int
-}
-
-// acquire selects the least busy querier and counts a job for it.
-func (l *querierLoad) acquire(addrs []string) string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.jobs == nil {
-		l.jobs = map[string]int{}
-	}
-	best := addrs[0]
-	for _, a := range addrs[1:] {
-		if l.jobs[a] < l.jobs[best] {
-			best = a
-		}
-	}
-	l.jobs[best]++
-	return best
-}
-
-func (l *querierLoad) release(addr string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.jobs[addr]--; l.jobs[addr] <= 0 {
-		delete(l.jobs, addr)
-	}
 }

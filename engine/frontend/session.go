@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
+	"github.com/ringctl/ringctl/engine/internal/querycost"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/tenant"
@@ -22,6 +23,12 @@ type session struct {
 	limits  readLimits
 	// onPartial receives the results of the jobs that are complete while others are running; nil without streaming.
 	onPartial func(*result) error
+
+	refusePartial bool // a result that lacks data is an error
+	chosePartial  bool // the client has set refusePartial
+
+	text   string // of the query, for the log
+	window timeRange
 
 	jobs    sync.WaitGroup
 	running atomic.Int32 // jobs
@@ -55,12 +62,23 @@ func (f *Frontend) admit(ctx context.Context, op, orgID string, handle func(*ses
 		return errBusy
 	}
 	ctx, memory := f.cfg.Memory.Begin(ctx, tenants...)
+	ctx, _ = querycost.Begin(ctx)
 	s := &session{f: f, op: op, ctx: ctx, tenants: tenants, limits: f.limitsOf(tenants)}
 	defer s.release(func() {
 		memory.Release()
 		f.outstanding.release(tenants)
 	})
-	return handle(s)
+	began := time.Now()
+	err = handle(s)
+	s.logIfSlow(time.Since(began), err)
+	return err
+}
+
+// pauseStreaming keeps the next runs from sending results to the client.
+func (s *session) pauseStreaming() (resume func()) {
+	onPartial := s.onPartial
+	s.onPartial = nil
+	return func() { s.onPartial = onPartial }
 }
 
 // tenantsOf returns the tenants to query, which the header separates by "|".

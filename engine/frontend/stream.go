@@ -34,11 +34,18 @@ const maxPacket = 1 << 20
 
 // stream runs a request and converts its error to a gRPC status.
 func (q streamingQuerier) stream(ctx context.Context, op string, handle func(*session) error) error {
-	orgID := ""
-	if ids := metadata.ValueFromIncomingContext(ctx, "x-scope-orgid"); len(ids) > 0 {
-		orgID = ids[0]
+	header := func(name string) string {
+		if values := metadata.ValueFromIncomingContext(ctx, name); len(values) > 0 {
+			return values[0]
+		}
+		return ""
 	}
-	err := q.f.serve(ctx, op, orgID, handle)
+	err := q.f.serve(ctx, op, header("x-scope-orgid"), func(s *session) error {
+		if err := s.choosePartial(header(partialHeader)); err != nil {
+			return err
+		}
+		return handle(s)
+	})
 	if err == nil {
 		return nil
 	}

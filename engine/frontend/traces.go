@@ -68,6 +68,7 @@ func (s *session) serveTraceV1(w *response, r *http.Request) error {
 // serveTraceV2 serves /api/v2/traces/{id}: the trace with a status. As in Tempo, an unknown trace is empty and a trace
 // over the size limit is truncated.
 func (s *session) serveTraceV2(w *response, r *http.Request) error {
+	s.showsPartial()
 	found, err := s.findTrace(r)
 	if err != nil {
 		return err

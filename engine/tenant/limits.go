@@ -67,6 +67,8 @@ type Read struct {
 	MaxQueryBytes int64 `yaml:"max_query_bytes"`
 	// LeftPadTraceIDs keeps leading zeros in the trace ids of search results.
 	LeftPadTraceIDs bool `yaml:"left_pad_trace_ids"`
+	// AllowPartialResults returns results that lack data instead of an error, although Grafana shows them as complete.
+	AllowPartialResults bool `yaml:"allow_partial_results"`
 }
 
 // Compaction configures the retention and compaction of blocks.

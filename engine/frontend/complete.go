@@ -1,0 +1,134 @@
+package frontend
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"sync"
+
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/query/search"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// completeBatch bounds the trace ids in one request.
+const completeBatch = 10_000
+
+// completeTraces adds the spans that the traces of a search result lack: those in skipped blocks, and
+// those of jobs and replicas that found no match in the trace or had enough other traces.
+func (s *session) completeTraces(req query.Request, w timeRange, found *result) error {
+	defer s.pauseStreaming()()
+	for batch := range slices.Chunk(found.Search.Traces, completeBatch) {
+		traces := make(map[trace.ID]*search.Trace, len(batch))
+		for i := range batch {
+			traces[batch[i].ID] = &batch[i]
+		}
+		if err := s.completeBatch(req, w, found, traces); err != nil {
+			return err
+		}
+	}
+	slices.SortFunc(found.Search.Traces, func(a, b search.Trace) int {
+		return cmp.Or(cmp.Compare(b.Start, a.Start), bytes.Compare(a.ID[:], b.ID[:]))
+	})
+	return nil
+}
+
+// completeBatch gets the summaries of the traces, and then the matching spans of those that have grown.
+func (s *session) completeBatch(req query.Request, w timeRange, found *result, traces map[trace.ID]*search.Trace) error {
+	summaries, err := s.searchTraces(search.Request{Query: "{}", SpansPerSet: 1, Tenant: req.Tenant}, w, traces, found)
+	if err != nil {
+		return err
+	}
+	grown := map[trace.ID]*search.Trace{}
+	for _, whole := range summaries {
+		if t := traces[whole.ID]; t != nil && spanCount(&whole) > spanCount(t) {
+			whole.Sets = t.Sets
+			*t, grown[t.ID] = whole, t
+		}
+	}
+	if len(grown) == 0 {
+		return nil
+	}
+	matches, err := s.searchTraces(*req.Search, w, grown, found)
+	for _, match := range matches {
+		if t := grown[match.ID]; t != nil {
+			t.Sets = match.Sets
+		}
+	}
+	return err
+}
+
+// searchTraces runs a search on some traces, and adds its gaps and reads to sum.
+func (s *session) searchTraces(req search.Request, w timeRange, traces map[trace.ID]*search.Trace, sum *result) ([]search.Trace, error) {
+	req.Start, req.End, req.Limit = 0, 0, len(traces) // a part of a trace may lie outside of the range
+	for id := range traces {
+		req.IDs = append(req.IDs, dedup.IDRange{First: id, Last: id})
+	}
+	slices.SortFunc(req.IDs, func(a, b dedup.IDRange) int { return bytes.Compare(a.First[:], b.First[:]) })
+	found, err := s.runTenant(query.Request{Tenant: req.Tenant, Search: &req}, w)
+	switch {
+	case endsRequest(err):
+		return nil, err
+	case err != nil:
+		sum.Missing = append(sum.Missing, "further spans of the traces: "+message(err))
+		return nil, nil
+	}
+	sum.Missing = append(sum.Missing, found.Gaps()...)
+	sum.Search.Stats.Bytes += found.Search.Stats.Bytes
+	return found.Search.Traces, nil
+}
+
+func spanCount(t *search.Trace) (n int) {
+	for i := range t.Services {
+		n += t.Services[i].Spans
+	}
+	return n
+}
+
+// indexedTraces returns the traces of a request if looking them up in the trace index is cheaper than opening the blocks.
+func indexedTraces(req *query.Request, blocks int) (ids []trace.ID) {
+	switch {
+	case req.TraceID != nil:
+		return []trace.ID{*req.TraceID}
+	case req.Search == nil || blocks < manyBlocks || len(req.Search.IDs) > blocks:
+		return nil
+	}
+	for _, r := range req.Search.IDs {
+		if r.First != r.Last {
+			return nil
+		}
+		ids = append(ids, r.First)
+	}
+	return ids
+}
+
+// concurrentLookups is the number of traces that are looked up in the trace index at once.
+const concurrentLookups = 32
+
+// blocksWithTraces returns the blocks that may contain one of the traces.
+func (s *session) blocksWithTraces(tenantID string, ids []trace.ID, blocks []Block) []Block {
+	wanted := make(map[string]bool, len(blocks))
+	for _, b := range blocks {
+		wanted[b.ID] = true
+	}
+	var mu sync.Mutex
+	lacks := make(map[string]int, len(blocks)) // number of the traces, by block
+	for batch := range slices.Chunk(ids, concurrentLookups) {
+		var wg sync.WaitGroup
+		for _, id := range batch {
+			wg.Go(func() {
+				without := s.f.cfg.WithoutTrace(s.ctx, tenantID, id, wanted)
+				mu.Lock()
+				defer mu.Unlock()
+				for block, absent := range without {
+					if absent {
+						lacks[block]++
+					}
+				}
+			})
+		}
+		wg.Wait()
+	}
+	return slices.DeleteFunc(blocks, func(b Block) bool { return lacks[b.ID] == len(ids) })
+}

@@ -1,0 +1,56 @@
+package frontend
+
+import (
+	"strconv"
+	"strings"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+)
+
+// Grafana's data source reads the status of /api/v2/traces only. It would show any other partial
+// result as a complete one, so those fail unless the request or its tenants allow them.
+const (
+	partialParam  = "partial"
+	partialHeader = "X-Allow-Partial-Results"
+)
+
+// choosePartial applies the choice of the client, which is empty or a boolean.
+func (s *session) choosePartial(choice string) error {
+	if choice == "" {
+		s.refusePartial = s.f.cfg.RefusePartial && !s.limits.allowPartial
+		return nil
+	}
+	allow, err := strconv.ParseBool(choice)
+	if err != nil {
+		return badRequest("%s or %s is %q: want true or false", partialParam, partialHeader, choice)
+	}
+	s.refusePartial, s.chosePartial = !allow, true
+	return nil
+}
+
+// showsPartial marks a response whose status every client reads.
+func (s *session) showsPartial() { s.refusePartial = s.refusePartial && s.chosePartial }
+
+// checkComplete returns an error for a partial result that the client must not get.
+func (s *session) checkComplete(r *result) error {
+	gaps := r.Gaps()
+	if !s.refusePartial || len(gaps) == 0 {
+		return nil
+	}
+	s.countPartial(gaps)
+	return status.Errorf(codes.Unavailable,
+		"the result would be partial; retry, or accept that with %s=true or the override read.allow_partial_results. Missing: %s",
+		partialParam, joinMissing(summarize(gaps)))
+}
+
+// maxMissing bounds the text that names missing data in a header or an error.
+const maxMissing = 2 << 10
+
+func joinMissing(missing []string) string {
+	text := strings.Join(missing, "; ")
+	if len(text) > maxMissing {
+		text = text[:maxMissing] + "…"
+	}
+	return validText(text)
+}

@@ -1,0 +1,61 @@
+package frontend
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/search"
+)
+
+func TestEachBlockMeetsOneQuerier(t *testing.T) {
+	for count := 1; count <= 5; count++ {
+		queriers, met := []string{"a", "b", "c", "d", "e"}[:count], map[string]string{}
+		var blocks []Block
+		for n := range 60 {
+			blocks = append(blocks, Block{ID: fmt.Sprint(n), Bytes: int64(n*n*7919%1000) << (n % 5)})
+			s := &session{f: frontendOf(&stub{blocks: blocks}, Config{})}
+			p := s.plan(query.Request{}, timeRange{}, queriers)
+			planned := map[string]bool{}
+			for i, job := range p.jobs {
+				if job.Recent != (i == 0) || (len(job.ExcludedBlocks) > 0) != job.Recent || len(job.Blocks) == 0 {
+					t.Fatalf("job %d is %+v; want blocks in each job, and the replicas in the first", i, job)
+				}
+				for _, id := range job.Blocks {
+					got := p.querierOf(i, queriers)
+					if want, ok := met[id]; planned[id] || ok && got != want {
+						t.Fatalf("block %s goes to %s (again: %t), want it to go to %s once", id, got, planned[id], want)
+					}
+					met[id], planned[id] = got, true
+				}
+			}
+			if most := count * jobsPerQuerier; len(planned) != len(blocks) || len(p.jobs) > most {
+				t.Fatalf("%d blocks in %d jobs, want %d in at most %d", len(planned), len(p.jobs), len(blocks), most)
+			}
+		}
+	}
+}
+
+func TestBusyQuerierIsRelieved(t *testing.T) {
+	var load querierLoad
+	for range maxLead + 10 {
+		load.acquire([]string{"a", "b"}, "b")
+	}
+	if load.jobs["a"] != 5 {
+		t.Errorf("jobs %v, want 5 on a", load.jobs)
+	}
+}
+
+func TestCachedJobsSurviveAMovingRange(t *testing.T) {
+	const hour = int64(time.Hour)
+	blocks := []Block{{ID: "edge", Start: 30 * hour, End: 31 * hour}, {ID: "inner", Start: 29 * hour, End: 30 * hour}}
+	s := &session{f: frontendOf(&stub{blocks: blocks}, Config{CachedJobs: true})}
+	w, got := timeRange{hour, 30*hour + 1}, ""
+	for _, job := range s.plan(query.Request{Search: &search.Request{Query: "{}", Start: w.start, End: w.end}}, w, []string{"a"}).jobs {
+		got += fmt.Sprint(job.Blocks, job.Search.End != 0, "; ")
+	}
+	if want := "[] true; [edge] true; [inner] false; "; got != want {
+		t.Errorf("jobs and whether they have a range: %q, want %q", got, want)
+	}
+}
