@@ -30,6 +30,8 @@ const (
 // Responsive is a bucket for reads that cannot wait, such as those of queries. When
 // the store stops responding, all waiting reads fail after a short time, and later
 // ones at once until the store responds again. Other operations are unaffected.
+//
+// Deprecated: One slow request fails all reads. tempod retries and hedges them instead.
 type Responsive struct {
 	Bucket
 	log    *slog.Logger

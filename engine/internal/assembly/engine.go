@@ -26,6 +26,7 @@ import (
 	"github.com/ringctl/ringctl/engine/generator"
 	"github.com/ringctl/ringctl/engine/internal/config"
 	"github.com/ringctl/ringctl/engine/internal/memory"
+	"github.com/ringctl/ringctl/engine/internal/remotecache"
 	"github.com/ringctl/ringctl/engine/kubernetes"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/querier"
@@ -53,6 +54,8 @@ type Engine struct {
 	admin      net.Listener // nil without admin_listen_address
 	rings      *rings
 	bucket     bucket.Bucket
+	blockReads bucket.Bucket // the same behind caches; nil for a local folder
+	caches     *remotecache.Caches
 	spans      *spanlog.Client // nil without the Kafka write path
 	catalog    *catalog.Catalog
 	peers      *peer.Client
@@ -158,10 +161,8 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 	cache := cacheBytes(cfg.CacheBytes, debug.SetMemoryLimit(-1), memlimit.FromSystem)
 	catalogConfig := catalog.Config{Poll: cfg.Poll, CacheBytes: cache, TempoDir: filepath.Join(cfg.WAL.Path, "tempo-blocks")}
 	catalogConfig.Unlisted = !slices.ContainsFunc([]string{config.TargetFrontend, config.TargetQuerier, config.TargetWorker}, e.cfg.Has)
-	if cfg.Backend != "local" {
-		reads := bucket.NewResponsive(e.bucket, e.log)
-		e.closers = append(e.closers, reads.Close)
-		catalogConfig.FewReads, catalogConfig.Reads = true, reads
+	if err := e.openBucketReads(&catalogConfig); err != nil {
+		return err
 	}
 	e.catalog, err = catalog.Open(e.bucket, catalogConfig, e.log, e.reg)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/frontend"
 	"github.com/ringctl/ringctl/engine/internal/config"
+	"github.com/ringctl/ringctl/engine/internal/remotecache"
 	"github.com/ringctl/ringctl/engine/mcpserver"
 	"github.com/ringctl/ringctl/engine/membership"
 	"github.com/ringctl/ringctl/engine/peer"
@@ -93,11 +94,16 @@ func (e *Engine) openFrontend() error {
 	}
 	e.takeRingServices()
 	c := e.cfg.Frontend
+	var runner frontend.JobRunner = e.peers
+	results := e.caches.ForRole(remotecache.RoleJobResults)
+	if results != nil {
+		runner = peer.CachedJobs{Client: e.peers, Cache: results, Release: VersionLine(e.process.Build)}
+	}
 	f := frontend.New(frontend.Config{MultiTenant: e.cfg.MultiTenant, SingleTenantQueries: !c.SeveralTenants, Timeout: c.Timeout, DefaultLimit: c.DefaultLimit, MaxLimit: c.MaxLimit,
 		MaxSearch: c.MaxSearchTime, MaxMetrics: c.MaxMetricsTime, Limits: e.limits.limits,
 		Replicated: e.cfg.Clustered() || e.cfg.UsesKafka(), RecentAge: recentFor(&e.cfg), MaxOutstanding: c.MaxOutstanding, Memory: e.memory,
-		WithoutTrace: e.catalog.WithoutTrace},
-		catalogBlocks{e.catalog}, queriers{w}, e.peers, time.Now, e.log, e.reg)
+		WithoutTrace: e.catalog.WithoutTrace, RefusePartial: true, CachedJobs: results != nil, SlowQuery: c.SlowQuery},
+		catalogBlocks{e.catalog}, queriers{w}, runner, time.Now, e.log, e.reg)
 	f.Routes(e.mux)
 	e.frontend = f
 	if c.MCP.Enabled {

@@ -58,6 +58,7 @@ func (e *Engine) openWorker() error {
 		Dir: scratch, Every: c.Every, Poll: e.cfg.Storage.Trace.Poll,
 		Compaction: compactor.Config{Window: c.Window, MaxInputs: c.MaxInputs, MaxSpans: c.MaxSpans, Settle: c.Settle, Retention: c.BlockRetention, Delay: c.KeepCompacted, ConvertTempo: c.ConvertTempo},
 		Tenant:     e.tenantCompaction,
+		Reads:      e.blockReads, Announced: e.blockReads != nil,
 	}, e.bucket, ownedJobs{instance}, e.log.With("component", config.TargetWorker), e.reg)
 	if err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/generator/remotewrite"
 	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/engine/internal/remotecache"
 	"github.com/ringctl/ringctl/engine/secret"
 	"github.com/ringctl/ringctl/engine/security"
 	"github.com/ringctl/ringctl/engine/spanlog"
@@ -14,27 +15,28 @@ import (
 // Config is the configuration of tempod. Keys have Tempo's names where the meaning is the same. [Default] creates it; a file, the
 // environment and flags change it. After [Config.Validate] it does not change.
 type Config struct {
-	Target       string            `yaml:"target"`               // comma-separated names of Targets
-	MultiTenant  bool              `yaml:"multitenancy_enabled"` // take tenants from X-Scope-OrgID
-	Instance     InstanceConfig    `yaml:"instance"`
-	Server       ServerConfig      `yaml:"server"`
-	TLS          security.Config   `yaml:"tls"`
-	Memory       MemoryConfig      `yaml:"memory"`
-	Distributor  DistributorConfig `yaml:"distributor"`
-	Ingester     IngesterConfig    `yaml:"ingester"`
-	LiveStore    LiveStoreConfig   `yaml:"live_store"`
-	Querier      QuerierConfig     `yaml:"querier"`
-	Frontend     FrontendConfig    `yaml:"query_frontend"`
-	Worker       WorkerConfig      `yaml:"backend_worker"`
-	Generator    GeneratorConfig   `yaml:"metrics_generator"`
-	Builder      BuilderConfig     `yaml:"block_builder"`
-	Ingest       IngestConfig      `yaml:"ingest"`
-	Storage      StorageConfig     `yaml:"storage"`
-	Memberlist   gossip.Config     `yaml:"memberlist"`
-	Overrides    OverridesConfig   `yaml:"overrides"`
-	RingAdmin    RingAdminConfig   `yaml:"ring_admin"`
-	Tenants      TenantsConfig     `yaml:"tenants"`
-	ShutdownWait time.Duration     `yaml:"shutdown_delay"` // between the first failure of /ready and the shutdown of the services
+	Target       string             `yaml:"target"`               // comma-separated names of Targets
+	MultiTenant  bool               `yaml:"multitenancy_enabled"` // take tenants from X-Scope-OrgID
+	Instance     InstanceConfig     `yaml:"instance"`
+	Server       ServerConfig       `yaml:"server"`
+	TLS          security.Config    `yaml:"tls"`
+	Memory       MemoryConfig       `yaml:"memory"`
+	Distributor  DistributorConfig  `yaml:"distributor"`
+	Ingester     IngesterConfig     `yaml:"ingester"`
+	LiveStore    LiveStoreConfig    `yaml:"live_store"`
+	Querier      QuerierConfig      `yaml:"querier"`
+	Frontend     FrontendConfig     `yaml:"query_frontend"`
+	Worker       WorkerConfig       `yaml:"backend_worker"`
+	Generator    GeneratorConfig    `yaml:"metrics_generator"`
+	Builder      BuilderConfig      `yaml:"block_builder"`
+	Ingest       IngestConfig       `yaml:"ingest"`
+	Storage      StorageConfig      `yaml:"storage"`
+	Cache        remotecache.Config `yaml:"cache"`
+	Memberlist   gossip.Config      `yaml:"memberlist"`
+	Overrides    OverridesConfig    `yaml:"overrides"`
+	RingAdmin    RingAdminConfig    `yaml:"ring_admin"`
+	Tenants      TenantsConfig      `yaml:"tenants"`
+	ShutdownWait time.Duration      `yaml:"shutdown_delay"` // between the first failure of /ready and the shutdown of the services
 	// HandoverTimeout bounds how long an ingester or live-store still serves after the request to stop, until the others
 	// can do without it. 0: it stops at once.
 	HandoverTimeout time.Duration `yaml:"shutdown_handover_timeout"`
@@ -189,6 +191,8 @@ type FrontendConfig struct {
 		Enabled bool `yaml:"enabled"` // serve /api/mcp, through which AI assistants read traces
 	} `yaml:"mcp_server"`
 	SeveralTenants bool `yaml:"multi_tenant_queries_enabled"` // accept queries over several tenants
+	// SlowQuery is the duration from which a query is logged with its requests to object storage; 0 logs none.
+	SlowQuery time.Duration `yaml:"log_queries_longer_than"`
 }
 
 // WorkerConfig configures compaction and retention.
@@ -249,8 +253,9 @@ type StorageConfig struct {
 		WAL          struct {
 			Path string `yaml:"path"`
 		} `yaml:"wal"`
-		Poll       time.Duration `yaml:"blocklist_poll"` // at most a minute
-		CacheBytes int64         `yaml:"cache_bytes"`    // cache of decoded blocks; 0: an eighth of the memory
+		Poll        time.Duration `yaml:"blocklist_poll"` // at most a minute
+		CacheBytes  int64         `yaml:"cache_bytes"`    // cache of blocks in memory; 0: an eighth of the memory
+		ReadsConfig `yaml:",inline"`
 	} `yaml:"trace"`
 }
 

@@ -70,6 +70,7 @@ func (c *Config) Validate() error {
 	}
 	p.check(c.Builder.Concurrency >= 1, "block_builder.concurrency is %d; at least 1", c.Builder.Concurrency)
 	p.storage(c.Storage)
+	p.reads(c)
 	p.ringAdmin(c.RingAdmin)
 	p.generator(c.Generator)
 	if err := c.Overrides.Defaults.Validate(); err != nil {

@@ -1,0 +1,42 @@
+package config
+
+import (
+	"github.com/ringctl/ringctl/engine/bucket"
+)
+
+// ReadsConfig configures how blocks are read from object storage.
+type ReadsConfig struct {
+	// MaxConcurrentReads bounds the reads from object storage that a process has in progress; 0: 128.
+	MaxConcurrentReads int `yaml:"max_concurrent_reads"`
+	// ReadAheadBytes bounds what all queries of a process have fetched in advance; 0: half of cache_bytes, 32 to 256 MiB.
+	ReadAheadBytes int64           `yaml:"read_ahead_bytes"`
+	DiskCache      DiskCacheConfig `yaml:"disk_cache"`
+}
+
+// DiskCacheConfig configures the cache of queriers on their local disk.
+type DiskCacheConfig struct {
+	// MaxBytes is the size of a querier's cache of object storage on local disk; 0 disables it.
+	MaxBytes int64 `yaml:"max_bytes"`
+	// Path is the folder of the disk cache; empty: block-cache in wal.path.
+	Path string `yaml:"path"`
+}
+
+// Hedging returns the settings of the selected backend.
+func (c *BucketConfig) Hedging() bucket.Hedging {
+	return map[string]bucket.Hedging{"s3": c.S3.Hedging, "gcs": c.GCS.Hedging, "azure": c.Azure.Hedging}[c.Backend]
+}
+
+func (p *problems) reads(c *Config) {
+	t := &c.Storage.Trace
+	p.check(t.MaxConcurrentReads >= 0, "storage.trace.max_concurrent_reads must not be negative")
+	p.check(t.ReadAheadBytes >= 0, "storage.trace.read_ahead_bytes must not be negative")
+	p.check(t.DiskCache.MaxBytes >= 0, "storage.trace.disk_cache.max_bytes must not be negative")
+	p.check(t.DiskCache.Path == "" || t.DiskCache.MaxBytes > 0, "storage.trace.disk_cache.path needs max_bytes")
+	p.check(t.Backend != "local" || t.ReadsConfig == ReadsConfig{},
+		"storage.trace: disk_cache, max_concurrent_reads and read_ahead_bytes need the backend s3, gcs or azure")
+	p.check(c.Frontend.SlowQuery >= 0, "query_frontend.log_queries_longer_than must not be negative")
+	err := t.Hedging().Validate()
+	p.check(err == nil, "storage.trace.%s: %v", t.Backend, err)
+	err = c.Cache.Validate()
+	p.check(err == nil, "cache: %v", err)
+}
