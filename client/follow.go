@@ -67,8 +67,9 @@ type follower struct {
 
 	// pulling is true while a whole state is being read. replay are the events since then, and the relevant events of the
 	// preceding replayWindow: the node may not have received them yet, and they may not be repeated.
-	pulling bool
-	replay  []gossip.Event
+	pulling  bool
+	pulledAt time.Time
+	replay   []gossip.Event
 
 	last   *model.Snapshot
 	lastAt time.Time
@@ -194,7 +195,7 @@ func (f *follower) pull(ctx context.Context, views chan<- pullResult) {
 	if f.pulling {
 		return
 	}
-	f.pulling, f.missed = true, f.guest.Missed()
+	f.pulling, f.pulledAt, f.missed = true, f.client.cfg.Now(), f.guest.Missed()
 	addrs, last := f.addresses(), f.last
 	go func() { // ends with ctx at the latest
 		p, err := f.client.firstView(ctx, addrs)
@@ -244,7 +245,7 @@ func (f *follower) reload(p pullResult) bool {
 	defer f.client.buffers.put(p.buffer)
 	f.heardAt, f.lost = time.Now(), false
 	before := f.values
-	f.from, f.bytes, f.verified = p.view.From, p.view.Bytes, p.view.At
+	f.from, f.bytes, f.verified = p.view.From, p.view.Bytes, f.pulledAt
 	f.markChanged()
 	f.nodes, f.pairs = map[string]gossip.Node{}, map[string]gossip.Pair{}
 	f.values, f.unshared, f.resized = map[string]model.Value{}, map[string]bool{}, map[string]bool{}

@@ -1,6 +1,7 @@
 package client_test
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/ringapi"
 )
 
@@ -161,4 +163,37 @@ func TestOwnersOfTempod(t *testing.T) {
 			checkStop(t, dial(t, client.Config{Seeds: cluster.Seeds(), HeartbeatTimeout: time.Hour}), tc.want, "node-0")
 		})
 	}
+}
+
+// TestZoneHasLeft checks that partitions are not OK after all owners of a zone have shut down.
+func TestZoneHasLeft(t *testing.T) {
+	cluster, c := drained(t)
+	gone := ring.Instance{ID: "live-store-b", Zone: "b", State: ring.Left, Timestamp: time.Now().Unix()}
+	must(t, cluster.Put(stores, &ring.Desc{Instances: map[string]ring.Instance{gone.ID: gone}}))
+	if s := viewsOf(t, c)[0]; !strings.Contains(s.Problem, "all owners in zone b have left") {
+		t.Errorf("got %s (%s), want a warning about zone b", s.Verdict, s.Problem)
+	}
+}
+
+// TestGuestCatchesUp joins a cluster that does not gossip. The age of each snapshot must reach back to before a change
+// that it lacks.
+func TestGuestCatchesUp(t *testing.T) {
+	cluster := start(t, clienttest.Config{})
+	must(t, cluster.Put(ingester, clienttest.Ring("ingester", 3, 8, time.Now())))
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	var changed time.Time
+	for s, err := range dial(t, client.Config{Seeds: cluster.Seeds(), Join: true, Poll: time.Second}).Watch(ctx) {
+		must(t, err)
+		switch {
+		case changed.IsZero():
+			must(t, cluster.Put(stores, clienttest.Ring("live-store", 1, 0, time.Now())))
+			changed = time.Now()
+		case len(s.Rings) == 2:
+			return
+		case s.Mode == model.Join && s.Age(changed) < 0:
+			t.Fatalf("the snapshot is dated %s after a change that it lacks", -s.Age(changed))
+		}
+	}
+	t.Error("the change did not arrive")
 }

@@ -95,14 +95,22 @@ func (p *diagnosis) apply(r Rule, v *model.Snapshot) {
 	}
 	if r.ring != nil {
 		for i := range v.Rings {
-			r.ring(p, r, v, &v.Rings[i])
+			r.ring(p, r.forRing(v.Rings[i].Unused), v, &v.Rings[i])
 		}
 	}
 	if r.partitions != nil {
 		for i := range v.PartitionRings {
-			r.partitions(p, r, v, &v.PartitionRings[i])
+			r.partitions(p, r.forRing(v.PartitionRings[i].Unused), v, &v.PartitionRings[i])
 		}
 	}
+}
+
+// forRing returns the rule as a warning for an unused ring, where no request fails.
+func (r Rule) forRing(unused bool) Rule {
+	if unused {
+		r.Severity = model.Warning
+	}
+	return r
 }
 
 // add adds a finding of a view; v is nil for findings about all views.

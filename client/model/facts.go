@@ -182,7 +182,7 @@ func (r *Ring) WritesNeeded(replicas int) int {
 // Facts lists the inputs of decisions about a ring, with their sources.
 func (s *Snapshot) Facts(r *Ring) []Fact {
 	if r.Unused {
-		return []Fact{{r.Name, "use", "none", SourceCluster}}
+		return []Fact{{r.Name, "data", "none, the ring is unused", SourceCluster}}
 	}
 	var out []Fact
 	add := func(name, value string, from Source, otherwise string) {
@@ -220,5 +220,5 @@ func (p *Probes) leaseFact(counted int) Fact {
 	case p.LeaseStore == "":
 		return Fact{Name: "leases", Value: "have no store, so another caller can get a yes as well", Source: SourceUnknown}
 	}
-	return Fact{Name: "leases", Value: fmt.Sprintf("%d in %s", counted, p.LeaseStore), Source: SourceCluster}
+	return Fact{Name: "leases", Value: fmt.Sprintf("%d, kept by %s", counted, p.LeaseStore), Source: SourceCluster}
 }

@@ -114,6 +114,8 @@ func (r *Ring) withEvidence(ids []string) []string {
 	for n, id := range out {
 		if i, ok := r.Instance(id); ok && i.Health != Healthy {
 			out[n] = id + " (" + i.Evidence + ")"
+		} else if ok && i.State != "ACTIVE" {
+			out[n] = id + " (" + i.State + ")"
 		}
 	}
 	return out

@@ -289,6 +289,11 @@ func (l *processCluster) healthy(t *testing.T) {
 	l.ringctl(0, "status", "--format", "nagios")
 	l.ringctl(0, "can-stop", "--ring", "ingester", "--zone", "b")
 	l.ringctl(1, "can-stop", "--ring", "ingester", "--zone", "a,b")
+	if _, facts := l.ringctl(0, "can-stop", "live-store-a-0", "--hold", "1h"); !strings.Contains(facts, "ready 6 of 6 (cluster)") {
+		t.Errorf("can-stop: got the facts %s, want all live-stores ready", facts)
+	}
+	l.ringctl(1, "can-stop", "live-store-b-0") // one of three owners is no quorum
+	l.ringctl(0, "can-stop", "live-store-a-0", "--release")
 	if _, stderr := l.ringctl(5, "forget", "ingester", "ingester-a", "--yes"); !strings.Contains(stderr, "it is alive") {
 		t.Errorf("forget: %s", stderr)
 	}
@@ -374,6 +379,7 @@ func (l *processCluster) drain(t *testing.T) {
 	if !strings.Contains(next, "does not own partition 1") {
 		t.Errorf("asking a live-store that does not own the partition: %s", next)
 	}
+	l.ringctl(0, "can-stop", "live-store-a-1", "live-store-b-1", "live-store-c-1")
 	for _, s := range owners {
 		s.stop(t)
 	}

@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -63,7 +64,11 @@ func (d Dialer) Call(ctx context.Context, addr string, request, result any) erro
 	defer conn.Close()
 	defer closeOnCancel(ctx, conn)()
 	response := callResponse{Result: result}
-	if err := json.NewDecoder(io.LimitReader(conn, maxCallResponse)).Decode(&response); err != nil {
+	line, err := bufio.NewReader(io.LimitReader(conn, maxCallResponse)).ReadBytes('\n')
+	if err == nil {
+		err = json.Unmarshal(line, &response)
+	}
+	if err != nil {
 		return fmt.Errorf("call %s: %w", addr, d.explain(ctx, err))
 	}
 	if response.Error != "" {

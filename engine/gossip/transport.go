@@ -188,10 +188,8 @@ func (t *transport) serve(conn net.Conn) {
 		defer mem.release()
 		if err := t.serveCall(conn, in, envelope); err != nil {
 			t.log.Debug("gossip: call refused", "from", conn.RemoteAddr(), "err", err)
-			refuse(conn)
-			return
 		}
-		conn.Close()
+		refuse(conn) // also after a response: the caller may still close TLS
 	case wire.ConnStream:
 		t.metrics.incomingStreams.Inc()
 		msg, err := envelope.ReadRequest(in)

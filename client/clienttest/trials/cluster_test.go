@@ -93,7 +93,7 @@ func (c *cluster) start(p *process) {
 		c.t.Fatal(err)
 	}
 	p.cmd = exec.Command(os.Args[0])
-	p.cmd.Env = append(os.Environ(), nodeEnv+"="+string(cfg))
+	p.cmd.Env = append(os.Environ(), nodeEnv+"="+string(cfg), "GOMAXPROCS=1")
 	p.cmd.Stderr = os.Stderr
 	stdin, errIn := p.cmd.StdinPipe()
 	stdout, errOut := p.cmd.StdoutPipe()

@@ -243,11 +243,16 @@ func (c *cluster) decide(stop []*process) (allowed []*process, why string) {
 // race requests a lease for each process at the same time.
 func (c *cluster) race(stop []*process, overHTTP bool) (allowed []*process, why string) {
 	holds, errs := make([]*client.Hold, len(stop)), make([]error, len(stop))
+	reasons := make([][]model.StopReason, len(stop))
 	var wg sync.WaitGroup
 	for i, p := range stop {
 		cl := c.connect(overHTTP)
 		wg.Go(func() {
-			_, holds[i], errs[i] = cl.HoldStop(c.t.Context(), model.StopRequest{IDs: []string{p.Name}}, client.LeaseRequest{Duration: time.Minute})
+			var res *model.StopResult
+			res, holds[i], errs[i] = cl.HoldStop(c.t.Context(), model.StopRequest{IDs: []string{p.Name}}, client.LeaseRequest{Duration: time.Minute})
+			if res != nil {
+				reasons[i] = res.Reasons
+			}
 		})
 	}
 	wg.Wait()
@@ -256,5 +261,5 @@ func (c *cluster) race(stop []*process, overHTTP bool) (allowed []*process, why 
 			allowed, errs[i] = append(allowed, stop[i]), h.Release(c.t.Context())
 		}
 	}
-	return allowed, fmt.Sprintf("two callers: %v", errs)
+	return allowed, fmt.Sprintf("two callers: %v, %v", reasons, errs)
 }

@@ -18,7 +18,7 @@ import (
 // its callers may change the rings anyway.
 func (e *Engine) serveNode() {
 	var leases lease.Table
-	settings := e.publicSettings()
+	settings := e.publicSettings(&e.cfg)
 	e.mux.HandleFunc("GET "+ringapi.PathNode, func(w http.ResponseWriter, _ *http.Request) {
 		writeJSON(w, e.describeNode(settings, leases.List(time.Now())))
 	})
@@ -69,6 +69,16 @@ func (e *Engine) writePaths() []string {
 }
 
 // publicSettings returns the part of the configuration that ringctl needs. The admin listener has the whole one.
-func (e *Engine) publicSettings() string {
-	return fmt.Sprintf("%stls:\n    nodes_authenticated: %t\n", ringSettings(&e.cfg), len(e.openPorts()) == 0)
+func (e *Engine) publicSettings(cfg *config.Config) string {
+	return fmt.Sprintf("%stls:\n    nodes_authenticated: %t\n", ringSettings(cfg), len(e.openPorts()) == 0)
+}
+
+// currentSettings is publicSettings with the replication factor of this moment: by default, a single ingester stores
+// one copy.
+func (e *Engine) currentSettings() string {
+	cfg := e.cfg
+	if w := e.rings.instances[config.RingIngester]; w != nil {
+		cfg.Ingester.Lifecycler.Ring.ReplicationFactor = w.Ring().Config().ReplicationFactor
+	}
+	return e.publicSettings(&cfg)
 }

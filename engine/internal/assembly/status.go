@@ -47,7 +47,7 @@ func (e *Engine) statusRoutes() {
 		{"services", e.writeServices},
 		{"replicas", e.writeReplicas},
 		{"endpoints", e.mux.writeEndpoints},
-		{"config", func(w io.Writer) { fmt.Fprint(w, e.publicSettings()) }},
+		{"config", func(w io.Writer) { fmt.Fprint(w, e.currentSettings()) }},
 	}
 	if e.generator != nil {
 		sections = append(sections, section{"metrics-generator", e.generator.WriteStatus})
