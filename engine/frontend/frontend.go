@@ -54,6 +54,7 @@ type Config struct {
 	MaxLimit            int
 	MaxSearch           time.Duration // time range of a search, for tenants without a limit of their own
 	MaxMetrics          time.Duration // time range of a metrics query, likewise
+	Results             *ResultLimits // nil: Tempo's defaults
 	// Limits returns the limits of a tenant; nil selects the defaults for all.
 	Limits func(tenantID string) tenant.Limits
 	// WithoutTrace returns those of the wanted blocks that certainly do not contain a trace. Nil: all are searched.
@@ -95,6 +96,7 @@ type frontendMetrics struct {
 
 // New returns a frontend.
 func New(cfg Config, blocks Blocks, queriers Queriers, runner JobRunner, now func() time.Time, log *slog.Logger, reg prometheus.Registerer) *Frontend {
+	cfg.Results = cfg.Results.complete()
 	if cfg.Limits == nil {
 		cfg.Limits = func(string) tenant.Limits { return tenant.DefaultLimits() }
 	}

@@ -87,6 +87,8 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 	if req.Exemplars == 0 && !req.Instant {
 		req.Exemplars = metrics.MaxExemplars
 	}
+	limits := s.f.cfg.Results
+	req.Exemplars, req.MaxSeries = min(req.Exemplars, limits.MaxExemplars), stricter(req.MaxSeries, limits.MaxSeries)
 	plan, err := metrics.Prepare(req)
 	if err != nil {
 		return nil, peer.StatusOf(err)

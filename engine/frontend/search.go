@@ -12,7 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/search"
 )
 
-// Bounds of the spans in each spanset of a result.
+// Default bounds of the spans in each spanset of a result.
 const (
 	defaultSpansPerSet = 3
 	maxSpansPerSet     = 100
@@ -24,10 +24,10 @@ func (s *session) serveSearch(w *response, r *http.Request) error {
 	req := search.Request{
 		Query:       p.searchQuery(),
 		Limit:       p.integer("limit", s.f.cfg.DefaultLimit, 1, s.f.cfg.MaxLimit),
-		SpansPerSet: p.integer("spss", defaultSpansPerSet, 0, maxSpansPerSet),
+		SpansPerSet: p.integer("spss", 0, 0, s.f.cfg.Results.MaxSpansPerSet),
 	}
-	if req.SpansPerSet == 0 { // sent by tempo-cli
-		req.SpansPerSet = defaultSpansPerSet
+	if req.SpansPerSet == 0 { // also sent by tempo-cli
+		req.SpansPerSet = s.f.cfg.Results.DefaultSpansPerSet
 	}
 	window := p.seconds()
 	if p.err != nil {

@@ -90,10 +90,10 @@ func (q streamingQuerier) Search(r *tempopb.SearchRequest, stream grpc.ServerStr
 			req.Limit = q.f.cfg.DefaultLimit
 		}
 		if req.SpansPerSet == 0 {
-			req.SpansPerSet = defaultSpansPerSet
+			req.SpansPerSet = q.f.cfg.Results.DefaultSpansPerSet
 		}
-		if req.Limit > q.f.cfg.MaxLimit || req.SpansPerSet > maxSpansPerSet {
-			return badRequest("limit %d, spans per span set %d: at most %d and %d", req.Limit, req.SpansPerSet, q.f.cfg.MaxLimit, maxSpansPerSet)
+		if req.Limit > q.f.cfg.MaxLimit || req.SpansPerSet > q.f.cfg.Results.MaxSpansPerSet {
+			return badRequest("limit %d, spans per span set %d: at most %d and %d", req.Limit, req.SpansPerSet, q.f.cfg.MaxLimit, q.f.cfg.Results.MaxSpansPerSet)
 		}
 		sent := sentTraces{}
 		s.onPartial = func(found *result) error { return sent.send(stream, found, s.limits.padTraceIDs) }

@@ -102,6 +102,8 @@ func (e *Engine) openFrontend() error {
 	f := frontend.New(frontend.Config{MultiTenant: e.cfg.MultiTenant, SingleTenantQueries: !c.SeveralTenants, Timeout: c.Timeout, DefaultLimit: c.DefaultLimit, MaxLimit: c.MaxLimit,
 		MaxSearch: c.MaxSearchTime, MaxMetrics: c.MaxMetricsTime, Limits: e.limits.limits,
 		Replicated: e.cfg.Clustered() || e.cfg.UsesKafka(), RecentAge: recentFor(&e.cfg), MaxOutstanding: c.MaxOutstanding, Memory: e.memory,
+		Results: &frontend.ResultLimits{DefaultSpansPerSet: c.DefaultSpansPerSet, MaxSpansPerSet: c.MaxSpansPerSet,
+			MaxSeries: c.MaxSeries, MaxExemplars: c.MaxExemplars},
 		WithoutTrace: e.catalog.WithoutTrace, RefusePartial: true, CachedJobs: results != nil, SlowQuery: c.SlowQuery},
 		catalogBlocks{e.catalog}, queriers{w}, runner, time.Now, e.log, e.reg)
 	f.Routes(e.mux)

@@ -191,6 +191,11 @@ type FrontendConfig struct {
 		Enabled bool `yaml:"enabled"` // serve /api/mcp, through which AI assistants read traces
 	} `yaml:"mcp_server"`
 	SeveralTenants bool `yaml:"multi_tenant_queries_enabled"` // accept queries over several tenants
+
+	DefaultSpansPerSet int `yaml:"default_spans_per_span_set"` // of a search without spss; 0: as many as allowed
+	MaxSpansPerSet     int `yaml:"max_spans_per_span_set"`     // the largest spss of a search; 0: no limit
+	MaxSeries          int `yaml:"max_response_series"`        // of a metrics result; 0: only the built-in limit
+	MaxExemplars       int `yaml:"max_exemplars"`              // of a metrics result without a hint in the query; at most 100
 	// SlowQuery is the duration from which a query is logged with its requests to object storage; 0 logs none.
 	SlowQuery time.Duration `yaml:"log_queries_longer_than"`
 }
@@ -233,6 +238,7 @@ type GeneratorConfig struct {
 	} `yaml:"storage"`
 	Slack         time.Duration `yaml:"metrics_ingestion_time_range_slack"` // older spans are left out; 0: none are
 	MaxQueueBytes int64         `yaml:"max_queue_bytes"`                    // spans that a distributor holds for generators
+	TenantLabel   string        `yaml:"inject_tenant_id_as"`                // the label that names the tenant in remote write; empty: none
 }
 
 // BuilderConfig configures block-builders.

@@ -96,6 +96,9 @@ func Parse(cfg *Config, text []byte) error {
 	if kafka := cfg.Distributor.Receivers.Kafka; kafka != nil {
 		kafka.SetDefaults()
 	}
+	for _, l := range Listeners(cfg) {
+		cfg.warnings = append(cfg.warnings, l.Warnings()...)
+	}
 	cfg.Target = tempoconfig.CurrentTarget(cfg.Target)
 	microservices := cfg.Target != TargetAll || flagTarget != TargetAll
 	if cfg.Ingest.Kafka.Address != "" && microservices && yamltree.Get(root, "distributor", "write_path") == nil {

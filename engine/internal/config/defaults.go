@@ -41,7 +41,7 @@ const (
 
 // maxMessageBytes is the largest export that fits a record of the write-ahead
 // log (64 MiB) with its tenant.
-const maxMessageBytes = 63 << 20
+const maxMessageBytes = receiver.MaxMessageLimit
 
 // Default returns a configuration for a laptop: everything in one process, one copy
 // of each span, data under dataDir, reachable only from this machine. A cluster
@@ -59,6 +59,7 @@ func Default(target, dataDir string) Config {
 	c.LiveStore.PartitionRing = defaultPartitionRing()
 	c.Querier = QuerierConfig{Ring: defaultRing(2), MaxConcurrent: 20, ReplicaTimeout: 10 * time.Second, MaxQueryBytes: 256 << 20, MaxBytes: 512 << 20}
 	c.Frontend = FrontendConfig{Timeout: time.Minute, DefaultLimit: 20, MaxLimit: 262144, MaxSearchTime: 168 * time.Hour, MaxMetricsTime: 24 * time.Hour, MaxOutstanding: 2000, SeveralTenants: true}
+	c.Frontend.DefaultSpansPerSet, c.Frontend.MaxSpansPerSet, c.Frontend.MaxExemplars = 3, 100, 100
 	c.Frontend.SlowQuery = 5 * time.Second
 	c.Worker.Ring = defaultRing(2)
 	c.Worker.Compaction.Every = 10 * time.Second

@@ -1,10 +1,11 @@
 package tempoconfig
 
-var RenamedKeys, IgnoredKeys = renamedKeys, ignoredKeys
+var RenamedKeys = renamedKeys
 
-func (g keyGroups) Keys() (keys []string) {
-	for _, group := range g {
-		keys = append(keys, group.keys)
+// Fate returns the rule of fates.txt for a key, if there is one.
+func Fate(key string) (kind, except, reason string) {
+	if f := fates()[key]; f != nil {
+		return f.kind, f.except, f.reason
 	}
-	return keys
+	return "", "", ""
 }

@@ -20,9 +20,6 @@ type Schema struct {
 	Rings []string     // the keys of the settings of all rings
 }
 
-// Unsupported returns what to do instead of setting a key that tempod refuses, or "" for other keys.
-func Unsupported(key string) string { return unsupportedKeys.reason(key) }
-
 // renameKeys gives Tempo's keys their names in tempod.
 func renameKeys(root *yaml.Node) (warnings []string) {
 	names := slices.Clone(renamedKeys)
@@ -34,11 +31,41 @@ func renameKeys(root *yaml.Node) (warnings []string) {
 		}
 	}
 	for _, n := range names {
-		if value := yamltree.Move(root, strings.Split(n[0], "."), strings.Split(n[1], ".")); value != nil && value.Tag != "!!null" {
+		from, to := strings.Split(n[0], "."), strings.Split(n[1], ".")
+		warnings = append(warnings, conflicts(yamltree.Get(root, from...), yamltree.Get(root, to...), n[0], n[1])...)
+		if value := yamltree.Move(root, from, to); value != nil && value.Tag != "!!null" {
 			warnings = append(warnings, fmt.Sprintf("line %d: %s is read as %s", value.Line, n[0], n[1]))
 		}
 	}
 	return warnings
+}
+
+// conflicts warns about the values that a rename loses because its target has other ones.
+func conflicts(value, present *yaml.Node, from, to string) (warnings []string) {
+	switch {
+	case value == nil || present == nil || value.Tag == "!!null" || present.Tag == "!!null":
+	case value.Kind == yaml.MappingNode:
+		for pair := range slices.Chunk(value.Content, 2) {
+			key := pair[0].Value
+			warnings = append(warnings, conflicts(pair[1], yamltree.Get(present, key), from+"."+key, to+"."+key)...)
+		}
+	case !sameValue(value, present):
+		warnings = append(warnings, fmt.Sprintf("line %d: %s has no effect%s%s has another value, from line %d", value.Line, from, unlike, to, present.Line))
+	}
+	return warnings
+}
+
+func sameValue(a, b *yaml.Node) bool {
+	return a.Value == b.Value && slices.EqualFunc(a.Content, b.Content, sameValue)
+}
+
+// keepKafkaTLS keeps the tls block of the Kafka receiver, which enables TLS, when all its keys are renamed.
+func keepKafkaTLS(root *yaml.Node) {
+	for _, key := range []string{"tls", "auth.tls"} {
+		if block := yamltree.Get(root, strings.Split(kafkaReceiver+key, ".")...); block != nil {
+			yamltree.Add(block, []string{"insecure"}, &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!bool", Value: "false", Line: block.Line})
+		}
+	}
 }
 
 // readHashRing gives the keys of hash_ring blocks their names in tempod.
@@ -131,10 +158,28 @@ func removeEmptyNames(root *yaml.Node, rings []string) {
 
 // removeZeros removes the zeros with which Tempo disables something that tempod always has.
 func removeZeros(root *yaml.Node) (warnings []string) {
-	for _, key := range []string{"storage.trace.blocklist_poll", "query_frontend.max_result_limit", "query_frontend.api_timeout",
-		"distributor.retry_after_on_resource_exhausted"} {
-		if value := removeIf(root, key, isZero); value != nil {
-			warnings = append(warnings, fmt.Sprintf("line %d: %s cannot be 0: using the default", value.Line, key))
+	for _, z := range [][2]string{
+		{"storage.trace.blocklist_poll", "the bucket is polled at the default interval"},
+		{"query_frontend.max_result_limit", "a search returns at most 262144 traces"},
+		{"query_frontend.api_timeout", "a query ends after the default timeout"},
+		{"distributor.retry_after_on_resource_exhausted", "refused senders are told to retry, unless ingestion.retry_info_enabled is false"},
+	} {
+		if value := removeIf(root, z[0], isZero); value != nil {
+			warnings = append(warnings, fmt.Sprintf("line %d: %s cannot be 0%s%s", value.Line, z[0], unlike, z[1]))
+		}
+	}
+	return warnings
+}
+
+// outOfRange warns about numbers that tempod replaces by the nearest one in their range.
+func outOfRange(root *yaml.Node) (warnings []string) {
+	for _, r := range []struct {
+		key       string
+		low, high int64
+	}{{"query_frontend.max_exemplars", 0, 100}, {"storage.trace.s3.part_size", 5 << 20, 5 << 30}} {
+		var n int64
+		if value := yamltree.Get(root, strings.Split(r.key, ".")...); value != nil && value.Decode(&n) == nil && n != 0 && (n < r.low || n > r.high) {
+			warnings = append(warnings, fmt.Sprintf("line %d: %s cannot be %d%s%d is used", value.Line, r.key, n, unlike, min(max(n, r.low), r.high)))
 		}
 	}
 	return warnings
@@ -144,22 +189,29 @@ func removeZeros(root *yaml.Node) (warnings []string) {
 func removeDisabledKafka(root *yaml.Node) []string {
 	block := removeIf(root, "ingest", func(n *yaml.Node) bool {
 		enabled := yamltree.Get(n, "enabled")
-		return enabled != nil && isZero(enabled)
+		address, topic := yamltree.Get(n, "kafka", "address"), yamltree.Get(n, "kafka", "topic")
+		defaults := address != nil && address.Value == "localhost:9092" && topic != nil && topic.Value == "" // of Tempo 3
+		return enabled != nil && isZero(enabled) || defaults
 	})
 	if block == nil {
 		return nil
 	}
-	return []string{fmt.Sprintf("line %d: ingest has no effect: ingest.enabled is false", block.Line)}
+	return []string{fmt.Sprintf("line %d: ingest has no effect: it is disabled, or has no topic", block.Line)}
 }
 
 // Adapt renames Tempo's keys and removes those without a meaning here, with a warning for each.
 func Adapt(root *yaml.Node, s Schema) []string {
+	yamltree.Resolve(root)
+	keepKafkaTLS(root)
 	removeEmptyNames(root, s.Rings)
 	warnings := append(readHashRing(root), renameKeys(root)...)
 	warnings = append(warnings, removeZeros(root)...)
 	warnings = append(warnings, removeDisabledKafka(root)...)
-	warnings = append(warnings, removeIgnored(root, s.Type, "")...)
-	return append(warnings, shareKVStore(root, s.Rings)...)
+	warnings = append(warnings, readStorageCache(root)...)
+	warnings = append(warnings, outOfRange(root)...)
+	w := walker{warnings}
+	w.walk(root, s.Type, "")
+	return append(w.warnings, shareKVStore(root, s.Rings)...)
 }
 
 // currentTargets are targets of Tempo that have another name here.
@@ -178,38 +230,4 @@ func CurrentTarget(list string) string {
 		names[i] = name
 	}
 	return strings.Join(names, ",")
-}
-
-// removeIgnored removes keys that t does not have but Tempo does.
-func removeIgnored(n *yaml.Node, t reflect.Type, path string) (warnings []string) {
-	for t.Kind() == reflect.Pointer {
-		t = t.Elem()
-	}
-	if n.Kind == yaml.SequenceNode && t.Kind() == reflect.Slice {
-		for _, item := range n.Content {
-			warnings = append(warnings, removeIgnored(item, t.Elem(), path)...)
-		}
-	}
-	if n.Kind != yaml.MappingNode || t.Kind() != reflect.Struct {
-		return warnings
-	}
-	known := map[string]reflect.Type{}
-	yamltree.Fields(t, known)
-	kept := n.Content[:0:0]
-	for i := 0; i+1 < len(n.Content); i += 2 {
-		key, value := n.Content[i], n.Content[i+1]
-		if field, ok := known[key.Value]; ok {
-			warnings = append(warnings, removeIgnored(value, field, path+key.Value+".")...)
-		} else if unsupportedKeys.reason(path+key.Value) != "" && (isZero(value) || value.Value == "VersionTLS12") {
-			continue
-		} else if reason := ignoredKeys.reason(path + key.Value); reason != "" {
-			if value.Kind != yaml.MappingNode || len(value.Content) > 0 {
-				warnings = append(warnings, fmt.Sprintf("line %d: %s%s has no effect: %s", key.Line, path, key.Value, reason))
-			}
-			continue
-		}
-		kept = append(kept, key, value)
-	}
-	n.Content = kept
-	return warnings
 }

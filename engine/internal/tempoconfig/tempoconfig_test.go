@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/internal/config"
-	"github.com/ringctl/ringctl/engine/internal/tempoconfig"
 	"github.com/ringctl/ringctl/internal/script"
 )
 
@@ -34,32 +33,4 @@ func TestTempoConfig(t *testing.T) {
 			return strings.Join(out, "\n")
 		}
 	})
-}
-
-// Every name that a key of Tempo is read as exists, and no key is both ignored and known.
-func TestTempoKeysAreCurrent(t *testing.T) {
-	for _, names := range tempoconfig.RenamedKeys {
-		text := ""
-		for i, key := range strings.Split(names[1], ".") {
-			text += strings.Repeat(" ", i) + key + ":\n"
-		}
-		if err := config.Parse(&config.Config{}, []byte(text)); err != nil {
-			t.Errorf("%s: %v", names[0], err)
-		}
-	}
-	for _, group := range tempoconfig.IgnoredKeys.Keys() {
-		for key := range strings.FieldsSeq(group) {
-			if key[0] == '.' {
-				continue
-			}
-			text := ""
-			for i, k := range strings.Split(key, ".") {
-				text += strings.Repeat(" ", i) + k + ":\n"
-			}
-			c := config.Config{}
-			if err := config.Parse(&c, []byte(text)); err != nil || len(c.Warnings()) != 1 {
-				t.Errorf("%s: %v, warnings %q", key, err, c.Warnings())
-			}
-		}
-	}
 }

@@ -1,0 +1,110 @@
+package tempoconfig
+
+import (
+	_ "embed" // fates.txt
+	"os"
+	"strings"
+	"sync"
+)
+
+//go:embed fates.txt
+var fatesText string
+
+// The kinds of fates. fates.txt explains them.
+const (
+	ignored      = "ignored"
+	unused       = "unused"
+	differs      = "differs"
+	differsIfSet = "differs if set"
+	refused      = "refused"
+)
+
+// fate says what happens to a key of Tempo that does not take effect.
+type fate struct {
+	kind, reason string
+	except       string // a value that is not refused
+}
+
+// fates holds the fate of each key.
+var fates = sync.OnceValue(func() map[string]*fate {
+	all, names := map[string]*fate{}, map[string]string{}
+	var current *fate
+	for line := range strings.SplitSeq(fatesText, "\n") {
+		line = os.Expand(strings.TrimRight(line, "\r"), func(name string) string { return names[name] })
+		switch name, value, defines := strings.Cut(line, " = "); {
+		case line == "" || line[0] == '#':
+		case defines:
+			names[name] = value
+		case line[0] != ' ':
+			current = new(fate)
+			current.kind, current.reason, _ = strings.Cut(line, ": ")
+			current.kind, current.except, _ = strings.Cut(current.kind, " unless ")
+		default:
+			for _, key := range expand(strings.Fields(line)...) {
+				all[key] = current
+			}
+		}
+	}
+	return all
+})
+
+// expand replaces braces as a shell does.
+func expand(patterns ...string) (keys []string) {
+	for _, pattern := range patterns {
+		before, rest, found := strings.Cut(pattern, "{")
+		if !found {
+			keys = append(keys, pattern)
+			continue
+		}
+		choices, after := cutChoices(rest)
+		for _, choice := range choices {
+			keys = append(keys, expand(before+choice+after)...)
+		}
+	}
+	return keys
+}
+
+// cutChoices divides the text after an opening brace into its choices and what follows the closing one.
+func cutChoices(text string) (choices []string, after string) {
+	depth, from := 0, 0
+	for i, c := range text {
+		switch {
+		case c == '{':
+			depth++
+		case c == ',' && depth == 0:
+			choices, from = append(choices, text[from:i]), i+1
+		case c == '}' && depth == 0:
+			return append(choices, text[from:i]), text[i+1:]
+		case c == '}':
+			depth--
+		}
+	}
+	panic("fates.txt: no closing brace in " + text)
+}
+
+// sections holds the blocks of Tempo that contain a key with a fate.
+var sections = sync.OnceValue(func() map[string]bool {
+	all := map[string]bool{}
+	for key := range fates() {
+		for i := range key {
+			if key[i] == '.' {
+				all[key[:i]] = true
+			}
+		}
+	}
+	return all
+})
+
+// Unsupported returns what to do instead of setting a key that tempod refuses, or "" for other keys.
+func Unsupported(key string) string {
+	if f := fates()[key]; f != nil && f.kind == refused {
+		return f.reason
+	}
+	return ""
+}
+
+// unlike is part of each warning about behaviour that is not Tempo's.
+const unlike = ", unlike in Tempo: "
+
+// IsDifference reports whether a warning of [Adapt] says that tempod will behave otherwise than Tempo.
+func IsDifference(warning string) bool { return strings.Contains(warning, unlike) }

@@ -1,0 +1,107 @@
+package tempoconfig
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/internal/yamltree"
+)
+
+// walker visits a file together with the types that it is decoded into. It respells values, and removes the keys that
+// only Tempo has. Refused and unknown keys stay, for the caller to report.
+type walker struct{ warnings []string }
+
+// walk visits the value at a path. t is nil in a block that only Tempo has.
+func (w *walker) walk(n *yaml.Node, t reflect.Type, path string) {
+	for t != nil && t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	known := map[string]reflect.Type{}
+	if t != nil {
+		switch respell(n, t); {
+		case t.Kind() == reflect.Struct && n.Kind == yaml.MappingNode:
+			yamltree.Fields(t, known)
+		case t.Kind() == reflect.Slice && n.Kind == yaml.SequenceNode:
+			t = t.Elem()
+		default:
+			return
+		}
+	}
+	if n.Kind == yaml.SequenceNode {
+		for _, item := range n.Content {
+			w.walk(item, t, path)
+		}
+		return
+	}
+	kept := n.Content[:0:0]
+	for pair := range slices.Chunk(n.Content, 2) {
+		key := strings.TrimPrefix(path+"."+pair[0].Value, ".")
+		if field, ok := known[pair[0].Value]; ok {
+			w.walk(pair[1], field, key)
+		} else if w.dispose(key, pair[0].Line, pair[1], t == nil) {
+			continue
+		}
+		kept = append(kept, pair...)
+	}
+	n.Content = kept
+}
+
+// dispose warns about a key that tempod does not have, and reports whether it may be removed.
+func (w *walker) dispose(key string, line int, value *yaml.Node, inTempoBlock bool) bool {
+	warn := func(text string) {
+		w.warnings = append(w.warnings, fmt.Sprintf("line %d: %s has no effect%s", line, key, text))
+	}
+	switch f := fates()[key]; {
+	case f == nil && sections()[key] && (value.Kind != yaml.ScalarNode || isZero(value)):
+		w.walk(value, nil, key)
+	case f == nil && (inTempoBlock || sections()[key] || isTolerated(key)):
+		if value.Kind != yaml.MappingNode || len(value.Content) > 0 {
+			warn(": it is not a known key of Tempo; check its name and place")
+		}
+	case f == nil:
+		return false
+	case f.kind == refused:
+		return isZero(value) || f.except != "" && value.Value == f.except
+	case f.kind == ignored:
+		warn(": " + f.reason)
+	case f.kind == differs || !isZero(value):
+		warn(unlike + f.reason)
+	}
+	return true
+}
+
+// respell changes a value that Tempo accepts for a type, and yaml.v3 does not.
+func respell(n *yaml.Node, t reflect.Type) {
+	scalar := n.Kind == yaml.ScalarNode && n.Tag != "!!null"
+	switch {
+	case scalar && t == reflect.TypeFor[time.Duration]():
+		var days tenant.Duration
+		if nanoseconds, err := strconv.ParseInt(n.Value, 10, 64); err == nil && (nanoseconds == 0 || nanoseconds >= 1e6) {
+			n.SetString(time.Duration(nanoseconds).String()) // a smaller number has lost its unit
+		} else if strings.ContainsAny(n.Value, "dw") && days.UnmarshalText([]byte(n.Value)) == nil {
+			n.SetString(days.Std().String())
+		}
+	case scalar && n.Tag == "!!str" && t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.String:
+		for item := range strings.SplitSeq(n.Value, ",") {
+			if item = strings.TrimSpace(item); item != "" {
+				n.Content = append(n.Content, &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: item, Line: n.Line})
+			}
+		}
+		n.Kind, n.Tag, n.Value, n.Style = yaml.SequenceNode, "!!seq", "", yaml.FlowStyle
+	case n.Kind == yaml.SequenceNode && t.Kind() == reflect.Map: // the Collector's list of headers
+		var pairs []*yaml.Node
+		for _, item := range n.Content {
+			pairs = append(pairs, yamltree.Get(item, "name"), yamltree.Get(item, "value"))
+		}
+		if !slices.Contains(pairs, nil) {
+			n.Kind, n.Tag, n.Content = yaml.MappingNode, "!!map", pairs
+		}
+	}
+}
