@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/readplan"
 )
 
 // form determines how stored values are converted for queries.
@@ -118,6 +119,7 @@ func (c *columnReader) Read(ctx context.Context, within columnar.Bitmap, dst *co
 		return nil
 	}
 	again := c.s.cachedPages(c.n) != nil || c.n == ColResource && cache.keepsPages(0) // nearly every query reads it
+	again = again && !readplan.IsWide(ctx)
 	if c.form == traceForm || again && c.s.shouldReadAll(c.n, within) {
 		within = nil
 	}
@@ -209,11 +211,14 @@ func (s *segment) readDict(ctx context.Context, n int, fetched *byteRanges) (*co
 			return nil, s.b.wrapError(s.location(n), err)
 		}
 	}
-	return s.decodeDict(n, buf)
+	return s.decodeDict(ctx, n, buf)
 }
 
+// maxWideDict is the largest dictionary that a query over all attributes leaves in the cache.
+const maxWideDict = 16 << 10
+
 // decodeDict decodes the dictionary page in buf and caches it.
-func (s *segment) decodeDict(n int, buf []byte) (*columnar.Dict, error) {
+func (s *segment) decodeDict(ctx context.Context, n int, buf []byte) (*columnar.Dict, error) {
 	sc, err := s.b.cache.getScratch()
 	if err != nil {
 		return nil, err
@@ -245,7 +250,9 @@ func (s *segment) decodeDict(n int, buf []byte) (*columnar.Dict, error) {
 		d.Sorted = n == ColTraceID
 		size = len(p.Arena) + 4*len(p.Offsets)
 	}
-	s.b.cache.put(s.key(n), d, int64(size))
+	if size <= maxWideDict || !readplan.IsWide(ctx) {
+		s.b.cache.put(s.key(n), d, int64(size))
+	}
 	return d, nil
 }
 
@@ -313,7 +320,7 @@ func (s *segment) readPages(ctx context.Context, n int, within columnar.Bitmap, 
 		case d != nil:
 			r.dict, _ = d.(*columnar.Dict)
 		case from == ch.Start:
-			r.dict, err = s.decodeDict(n, buf)
+			r.dict, err = s.decodeDict(ctx, n, buf)
 		default:
 			r.dict, err = s.readDict(ctx, n, fetched)
 		}
@@ -325,7 +332,7 @@ func (s *segment) readPages(ctx context.Context, n int, within columnar.Bitmap, 
 	// columns are cached as values.
 	borrow := (!s.b.fewReads || s.b.ranges != nil) && (known == nil || !r.partial)
 	var keep []parquet.Body
-	if missing >= 0 && fetched == nil && s.b.cache.keepsPages(to-from) {
+	if missing >= 0 && fetched == nil && s.b.cache.keepsPages(to-from) && !readplan.IsWide(ctx) {
 		keep = make([]parquet.Body, len(l.pages))
 		copy(keep, known)
 	}

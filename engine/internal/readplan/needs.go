@@ -15,6 +15,8 @@ type Needs struct {
 	Tables     bool // Segment.Table
 	Attributes bool // all attributes of spans
 	Spans      bool // Segment.Spans
+	// Wide marks a loop over so many attributes that their values would displace all others from a cache.
+	Wide bool
 	// IDs restricts the plan to the segments that may have one of these traces, in ascending order.
 	IDs []trace.ID
 }

@@ -52,6 +52,7 @@ type planKey struct{}
 // called at most once, during a read on any goroutine. Call end after the last read.
 func Begin(ctx context.Context, pace Pace, needs Needs, steps func() []Step) (_ context.Context, end func()) {
 	p := &Plan{Needs: needs, Pace: pace, Outer: From(ctx), steps: steps}
+	p.Wide = p.Wide || IsWide(ctx)
 	return context.WithValue(ctx, planKey{}, p), func() {
 		if f := p.Started(); f != nil {
 			f.Close()
@@ -63,6 +64,12 @@ func Begin(ctx context.Context, pace Pace, needs Needs, steps func() []Step) (_ 
 func From(ctx context.Context) *Plan {
 	p, _ := ctx.Value(planKey{}).(*Plan)
 	return p
+}
+
+// IsWide reports whether a plan of ctx has [Needs.Wide].
+func IsWide(ctx context.Context) bool {
+	p := From(ctx)
+	return p != nil && p.Wide
 }
 
 // Without returns a context without plans.

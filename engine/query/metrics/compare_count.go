@@ -122,16 +122,10 @@ func (c *comparisonCounter) attribute(a *traceql.Attr) (err error) {
 // too many, it adds their tally to the result, or the mark that some are left out.
 func (c *comparisonCounter) chooseValues(g comparedGroup, rows []comparedRow) (values []uint64, found bool) {
 	t := &c.tally
-	t.Fingerprints, t.Counts = t.Fingerprints[:0], t.Counts[:0]
-	clear(t.index)
-	last, at := uint64(0), int32(0)
+	t.reset()
 	for _, row := range rows {
-		switch f := c.fingerprints[row.index]; f {
-		case 0:
-		case last:
-			t.Counts[at] += row.weight
-		default:
-			last, at = f, t.add(f, row.weight)
+		if f := c.fingerprints[row.index]; f != 0 {
+			t.add(f, row.weight)
 		}
 	}
 	switch {
@@ -148,31 +142,35 @@ func (c *comparisonCounter) chooseValues(g comparedGroup, rows []comparedRow) (v
 
 // count adds the series of those values that occur, and the total of all values.
 func (c *comparisonCounter) count(g comparedGroup, rows []comparedRow, values []uint64) error {
-	series := make(map[uint64][]float64, len(values))
+	var wanted Tally
 	for _, f := range values {
-		series[f] = nil
+		wanted.add(f, 0)
 	}
+	series := make([][]float64, len(values)+1) // by slot of wanted
 	total, err := c.newSeries(g.side+"_total", g.attr, trace.Value{})
-	var counts []float64 // of the value last
-	for i, last := 0, uint64(0); i < len(rows) && err == nil; i++ {
-		row := &rows[i]
+	if err != nil {
+		return err
+	}
+	for _, row := range rows {
 		f := c.fingerprints[row.index]
 		if f == 0 {
 			continue
 		}
-		if f != last {
-			var wanted bool
-			if counts, wanted = series[f]; wanted && counts == nil {
-				counts, err = c.newSeries(g.side, g.attr, c.value(c.rows[row.index]).OwnedAttribute())
-				series[f] = counts
+		if total[row.step] += row.weight; len(values) == 0 {
+			continue
+		}
+		i := *wanted.slot(f)
+		if i == 0 {
+			continue
+		}
+		if series[i] == nil {
+			if series[i], err = c.newSeries(g.side, g.attr, c.value(c.rows[row.index]).OwnedAttribute()); err != nil {
+				return err
 			}
-			last = f
 		}
-		if total[row.step] += row.weight; counts != nil {
-			counts[row.step] += row.weight
-		}
+		series[i][row.step] += row.weight
 	}
-	return err
+	return nil
 }
 
 // newSeries adds a series to the result and returns its counts.

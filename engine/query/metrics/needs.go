@@ -45,6 +45,7 @@ func (p *Plan) needs() (n readplan.Needs) {
 }
 
 func (c *comparison) addNeeds(n *readplan.Needs) {
+	n.Wide = true
 	for g := range c.recount {
 		if a, err := traceql.ParseAttr(g.attr); err == nil {
 			n.AddAttr(a)

@@ -3,6 +3,8 @@ package metrics
 import (
 	"cmp"
 	"context"
+	"math/bits"
+	"math/rand/v2"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/query/eval"
@@ -17,7 +19,7 @@ const (
 	// largest tally is dropped, so that values of nearly equal frequency may change places.
 	maxTallied = 1 << 20
 	// sizeTallied is the estimated memory of a value in a tally.
-	sizeTallied = 48
+	sizeTallied = 40
 )
 
 // Tally counts the values of an attribute on one side of compare(), without labels and steps.
@@ -26,7 +28,9 @@ type Tally struct {
 	Fingerprints []uint64  // distinct; see [eval.Fingerprint]
 	Counts       []float64 // parallel to Fingerprints; nil in a request
 
-	index map[uint64]int32 // of Fingerprints; nil until a merge needs it
+	// slots is a hash table with linear probing that holds positions plus 1, and is at most half
+	// full. It is nil until add needs it. A map takes three times as long.
+	slots []int32
 }
 
 // comparedGroup is an attribute on one side of compare().
@@ -34,22 +38,38 @@ type comparedGroup struct{ side, attr string }
 
 func (t *Tally) group() comparedGroup { return comparedGroup{t.Side, t.Attr} }
 
-// add counts a value and returns its position.
-func (t *Tally) add(fingerprint uint64, count float64) int32 {
-	if t.index == nil {
-		t.index = make(map[uint64]int32, len(t.Fingerprints))
+// add counts a value.
+func (t *Tally) add(fingerprint uint64, count float64) {
+	if 2*len(t.Fingerprints) >= len(t.slots) {
+		t.slots = make([]int32, max(256, 2<<bits.Len(uint(len(t.Fingerprints)))))
 		for i, f := range t.Fingerprints {
-			t.index[f] = int32(i)
+			*t.slot(f) = int32(i + 1)
 		}
 	}
-	i, ok := t.index[fingerprint]
-	if !ok {
-		i = int32(len(t.Fingerprints))
-		t.index[fingerprint] = i
+	slot := t.slot(fingerprint)
+	if *slot == 0 {
 		t.Fingerprints, t.Counts = append(t.Fingerprints, fingerprint), append(t.Counts, 0)
+		*slot = int32(len(t.Fingerprints))
 	}
-	t.Counts[i] += count
-	return i
+	t.Counts[*slot-1] += count
+}
+
+// slotMultiplier is random, so that senders cannot choose values that collide.
+var slotMultiplier = rand.Uint64() | 1
+
+// slot returns the slot of a value, which holds 0 if the value is new.
+func (t *Tally) slot(fingerprint uint64) *int32 {
+	high, low := bits.Mul64(fingerprint, slotMultiplier)
+	for i := (high ^ low) * slotMultiplier >> 32; ; i++ {
+		if slot := &t.slots[i&uint64(len(t.slots)-1)]; *slot == 0 || t.Fingerprints[*slot-1] == fingerprint {
+			return slot
+		}
+	}
+}
+
+func (t *Tally) reset() {
+	t.Fingerprints, t.Counts = t.Fingerprints[:0], t.Counts[:0]
+	clear(t.slots)
 }
 
 // tallied is an entry of a tally.
@@ -98,7 +118,7 @@ func (t *Tally) halve() {
 			kept++
 		}
 	}
-	t.Fingerprints, t.Counts, t.index = slices.Clone(t.Fingerprints[:kept]), slices.Clone(t.Counts[:kept]), nil
+	t.Fingerprints, t.Counts, t.slots = slices.Clone(t.Fingerprints[:kept]), slices.Clone(t.Counts[:kept]), nil
 }
 
 func (l *FunctionResult) talliedValues() (n int) {
