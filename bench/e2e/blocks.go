@@ -23,6 +23,7 @@ type blocks struct {
 	spans, bytes   int64
 	largest        string // directory of the largest block
 	most           int64
+	metas          []meta       // of the visible blocks, by id
 	columns        []columnSize // of the largest block
 }
 
@@ -33,7 +34,12 @@ type columnSize struct {
 
 // meta contains the fields of meta.json that are used here.
 type meta struct {
-	ID             string
+	Tenant, ID string
+	Start, End time.Time
+	Groups     []struct {
+		First string `json:"min_trace_id"`
+		Last  string `json:"max_trace_id"`
+	} `json:"row_groups"`
 	Spans          int64
 	Level          int
 	DataBytes      int64 `json:"data_bytes"`
@@ -70,6 +76,7 @@ func (s *server) blocks() (out blocks, err error) {
 			continue
 		}
 		out.visible++
+		out.metas = append(out.metas, m)
 		out.spans += m.Spans
 		out.bytes += m.DataBytes + m.ResourcesBytes
 		if m.Level == 0 {
@@ -79,6 +86,7 @@ func (s *server) blocks() (out blocks, err error) {
 			out.most, out.largest = m.Spans, dir
 		}
 	}
+	slices.SortFunc(out.metas, func(a, b meta) int { return cmp.Compare(a.ID, b.ID) })
 	return out, nil
 }
 

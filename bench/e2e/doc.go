@@ -4,6 +4,9 @@
 //
 // go run ./bench/e2e -tempod bin/tempod -spans 2000000
 //
+// The first table has the queries of one investigation in Grafana, each run once in a new process, with the blocks behind an
+// S3 server that takes 30 ms to the first byte. The run fails unless a local disk and a cluster give the same results.
+//
 // With -kafka, spans take the Kafka write path through a broker, whose CPU time does not count. With -split, each
 // component runs in a process of its own.
 //

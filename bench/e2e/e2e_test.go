@@ -40,7 +40,7 @@ func TestSmall(t *testing.T) {
 			t.Parallel()
 			var out, progress bytes.Buffer
 			c := config{tempod: os.Args[0], env: []string{asTempod + "=1"}, spans: 6000, seed: 3, transport: transport, conns: 2, runs: 5, recent: true, verify: 50,
-				dir: t.TempDir(), age: time.Second, block: 2000}
+				dir: t.TempDir(), age: time.Second, block: 2000, bucket: transport == "grpc", faults: 5}
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 			defer cancel()
 			if err := run(ctx, c, &out, &progress); err != nil {

@@ -33,6 +33,9 @@ type config struct {
 	kafka     string        // address of a broker
 	split     bool          // one process per component
 	generator bool
+	bucket    bool   // also query the blocks on object storage
+	blocks    string // existing blocks to query
+	faults    int    // queries on a faulty store
 }
 
 func main() {
@@ -51,6 +54,9 @@ func main() {
 	flag.StringVar(&c.kafka, "kafka", "", "use the Kafka write path with the broker at `ADDRESS`")
 	flag.BoolVar(&c.split, "split", false, "run one process per component, without replication, and show the CPU time of each")
 	flag.BoolVar(&c.generator, "generator", true, "generate span metrics and service graphs, as tempod does by default")
+	flag.BoolVar(&c.bucket, "bucket", true, "measure first runs of queries on object storage with realistic latency")
+	flag.StringVar(&c.blocks, "blocks", "", "measure only that, with the existing blocks in `DIR`")
+	flag.IntVar(&c.faults, "faults", 0, "also run `N` queries while 1 % of the requests take 2 s and 1 % fail")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	err := run(ctx, c, os.Stdout, os.Stderr)
@@ -77,6 +83,9 @@ func run(ctx context.Context, c config, out, progress io.Writer) (err error) {
 	if err := os.MkdirAll(c.dir, 0o700); err != nil {
 		return err
 	}
+	if c.blocks != "" {
+		return investigate(ctx, c, c.blocks, out)
+	}
 	fmt.Fprintf(progress, "making %d spans, seed %d\n", c.spans, c.seed)
 	load := filepath.Join(c.dir, "load")
 	truth, err := gen.Create(load, c.spans, c.seed)
@@ -97,7 +106,10 @@ func run(ctx context.Context, c config, out, progress io.Writer) (err error) {
 	if err := t.measure(ctx, c, s, load, progress); err != nil {
 		return fmt.Errorf("%w\ntempod said:\n%s", err, s.logEnd())
 	}
-	return t.print(out, c)
+	if err = s.stop(); err == nil && c.bucket {
+		err = investigate(ctx, c, s.data, out)
+	}
+	return errors.Join(err, t.print(out, c))
 }
 
 // table contains the measured values.

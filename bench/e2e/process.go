@@ -20,6 +20,7 @@ import (
 // process is a tempod process started by this program.
 type process struct {
 	target string
+	id     string // of the instance
 	cmd    *exec.Cmd
 	stdin  io.Closer
 	addr   map[string]string // by the names in the log line of the start

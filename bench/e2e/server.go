@@ -94,9 +94,16 @@ func newServer(c config) (*server, error) {
 
 // start starts the processes and waits until they are ready. Call stop also after an error.
 func (s *server) start(ctx context.Context, c config) error {
-	for i, target := range c.targets() {
-		args := []string{"--config.file", filepath.Join(c.dir, "tempod.yaml"), "--instance.id", target + "-0",
-			"--data.dir", filepath.Join(c.dir, "data", target), "--storage.local-path", s.data}
+	return s.startTargets(ctx, c, c.targets())
+}
+
+func (s *server) startTargets(ctx context.Context, c config, targets []string) error {
+	started := map[string]int{}
+	for i, target := range targets {
+		id := fmt.Sprint(target, "-", started[target])
+		started[target]++
+		args := []string{"--config.file", filepath.Join(c.dir, "tempod.yaml"), "--instance.id", id,
+			"--data.dir", filepath.Join(c.dir, "data", id), "--storage.local-path", s.data}
 		if i > 0 {
 			args = append(args, "--memberlist.join", s.processes[0].addr["gossip"])
 		}
@@ -104,7 +111,7 @@ func (s *server) start(ctx context.Context, c config) error {
 		if err != nil {
 			return err
 		}
-		s.processes = append(s.processes, p)
+		p.id, s.processes = id, append(s.processes, p)
 	}
 	s.addr = maps.Clone(s.processes[0].addr)
 	for _, p := range s.processes {

@@ -1,0 +1,106 @@
+//go:build linux
+
+package main
+
+import (
+	"bytes"
+	"io/fs"
+	"log/slog"
+	"math/rand/v2"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"time"
+
+	"github.com/johannesboyne/gofakes3"
+	"github.com/johannesboyne/gofakes3/backend/s3mem"
+)
+
+// The behaviour of a slowStore.
+const (
+	firstByte      = 30 * time.Millisecond
+	bytesPerSecond = 80e6 // of one response
+	slowFirstByte  = 2 * time.Second
+)
+
+const storeBucket = "traces"
+
+// slowStore is an S3 server with the latency of a real one.
+type slowStore struct {
+	*httptest.Server
+	s3          http.Handler
+	faulty      atomic.Bool // 1 % of the requests are slow, and 1 % fail
+	gets, bytes atomic.Int64
+}
+
+// newSlowStore serves a copy of some blocks below root.
+func newSlowStore(root string, blocks []meta) (*slowStore, error) {
+	backend := s3mem.New()
+	if err := backend.CreateBucket(storeBucket); err != nil {
+		return nil, err
+	}
+	for _, m := range blocks {
+		for _, object := range []string{"data.parquet", "resources.parquet", "meta.json"} {
+			name := filepath.Join(m.Tenant, m.ID, object)
+			data, err := fs.ReadFile(os.DirFS(root), name)
+			if err == nil {
+				header := map[string]string{"Last-Modified": time.Now().UTC().Format(http.TimeFormat)}
+				_, err = backend.PutObject(storeBucket, name, header, bytes.NewReader(data), int64(len(data)), nil)
+			}
+			if err != nil {
+				return nil, err
+			}
+		}
+	}
+	s := &slowStore{s3: gofakes3.New(backend, gofakes3.WithLogger(gofakes3.DiscardLog())).Server()}
+	s.Server = httptest.NewUnstartedServer(s)
+	s.Config.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, slog.LevelError) // hedging cancels responses
+	s.Start()
+	return s, nil
+}
+
+func (s *slowStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if r.Method == http.MethodGet && !r.URL.Query().Has("prefix") {
+		s.gets.Add(1)
+	}
+	delay, fault := firstByte, -1
+	if s.faulty.Load() {
+		fault = rand.IntN(100)
+	}
+	if fault == 0 {
+		delay = slowFirstByte
+	}
+	select {
+	case <-r.Context().Done():
+		return
+	case <-time.After(delay):
+	}
+	if fault == 1 {
+		w.WriteHeader(http.StatusServiceUnavailable)
+		return
+	}
+	s.s3.ServeHTTP(&pacedWriter{ResponseWriter: w, total: &s.bytes, due: time.Now()}, r)
+}
+
+// pacedWriter sends bytesPerSecond.
+type pacedWriter struct {
+	http.ResponseWriter
+	total *atomic.Int64
+	due   time.Time // of the bytes written so far
+}
+
+func (w *pacedWriter) Write(p []byte) (written int, err error) {
+	for len(p) > written && err == nil {
+		var n int
+		n, err = w.ResponseWriter.Write(p[written:min(written+128<<10, len(p))])
+		written += n
+		w.total.Add(int64(n))
+		w.due = w.due.Add(time.Duration(float64(n) / bytesPerSecond * float64(time.Second)))
+		if wait := time.Until(w.due); wait > time.Millisecond {
+			time.Sleep(wait)
+		}
+	}
+	return written, err
+}
