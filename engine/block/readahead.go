@@ -2,6 +2,7 @@ package block
 
 import (
 	"context"
+	"runtime"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/internal/rangecache"
@@ -28,28 +29,36 @@ func (s *segment) followPlans(ctx context.Context, leaf int, r rangecache.Range)
 	if ranges == nil {
 		return true
 	}
-	// Certain reads come first, the widest plan before those within it. Of the others the
-	// innermost risks the fewest bytes.
-	plans := make([]*readplan.Plan, 0, 4)
+	plans := make([]*readplan.Plan, 0, 4) // innermost first
 	for p := readplan.From(ctx); p != nil; p = p.Outer {
-		if p.Pace == readplan.All {
-			plans = slices.Insert(plans, 0, p)
-		} else {
-			plans = append(plans, p)
-		}
+		plans = append(plans, p)
 	}
-	present := ranges.Has(r)
-	for _, p := range plans {
-		fetcher, wanted := p.Started(), !present && s.plansLeaf(&p.Needs, leaf)
-		if wanted {
-			fetcher = p.Start(func(steps []readplan.Step) readplan.Fetcher { return newReadAhead(ranges, p, steps) })
+	start := func(p *readplan.Plan) readplan.Fetcher {
+		return p.Start(func(steps []readplan.Step) readplan.Fetcher { return newReadAhead(ranges, p, steps) })
+	}
+	// Of the plans with certain reads, the outermost joins the most ranges.
+	for _, p := range slices.Backward(plans) {
+		fetcher := p.Started()
+		if fetcher == nil && p.Pace == readplan.All && !ranges.Has(r) && s.plansLeaf(&p.Needs, leaf) {
+			fetcher = start(p)
 		}
 		if a, ok := fetcher.(*readAhead); ok {
-			a.reach(ctx, s, wanted)
-			present = present || wanted && ranges.Has(r)
+			a.at(s, func(step int) { a.advance(ctx, step) })
 		}
 	}
-	return present
+	// For a range that is still missing, the innermost plan risks the fewest bytes.
+	for _, p := range plans {
+		if ranges.Has(r) {
+			return true
+		}
+		if !s.plansLeaf(&p.Needs, leaf) {
+			continue
+		}
+		if a, ok := start(p).(*readAhead); ok {
+			a.at(s, func(step int) { a.miss(ctx, s, step) })
+		}
+	}
+	return ranges.Has(r)
 }
 
 // readAhead carries out a plan on the blocks of one bucket.
@@ -61,7 +70,7 @@ type readAhead struct {
 
 	lock     chan struct{} // guards the fields below; held while bloom filters are read
 	requests *rangecache.Plan
-	current  int // the highest step that was reached
+	current  int // the step of the last read
 	planned  int // steps that were added to requests, or passed
 	stage    int // size of the last stage
 }
@@ -81,8 +90,8 @@ func newReadAhead(ranges *rangecache.Reader, plan *readplan.Plan, steps []readpl
 // Close implements readplan.Fetcher.
 func (a *readAhead) Close() { a.requests.Close() }
 
-// reach moves the plan to a segment. missed reports that one of its planned ranges is missing.
-func (a *readAhead) reach(ctx context.Context, s *segment, missed bool) {
+// at calls f under the lock with the step of a segment, if it has one.
+func (a *readAhead) at(s *segment, f func(step int)) {
 	steps := a.stepOf[s]
 	if len(steps) == 0 {
 		return
@@ -90,19 +99,40 @@ func (a *readAhead) reach(ctx context.Context, s *segment, missed bool) {
 	a.lock <- struct{}{}
 	defer func() { <-a.lock }()
 	// A segment occurs again if it has parts of joined traces.
-	step := slices.MinFunc(steps, func(x, y int) int { return max(x-a.current, a.current-x) - max(y-a.current, a.current-y) })
-	a.current = max(a.current, step)
-	switch {
-	case missed && step < a.planned: // another thread was faster, or the range waits or was evicted
-		a.requests.Reach(ctx, step)
-		a.add(ctx, step, step+1)
-	case missed, a.plan.Pace == readplan.All && step+maxStage/2 >= a.planned:
-		a.stage = a.nextStage(step)
-		from := max(step, a.planned)
-		a.planned = min(from+a.stage, len(a.steps))
-		a.add(ctx, from, a.planned)
+	distance := func(step int) int { return max(step-a.current, a.current-step) }
+	a.current = slices.MinFunc(steps, func(x, y int) int { return distance(x) - distance(y) })
+	f(a.current)
+}
+
+// advance keeps the requests ahead of a step.
+func (a *readAhead) advance(ctx context.Context, step int) {
+	if a.plan.Pace == readplan.All && step+maxStage/2 >= a.planned {
+		a.addStage(ctx, step)
 	}
 	a.requests.Reach(ctx, step)
+}
+
+// miss handles a missing range of a step.
+func (a *readAhead) miss(ctx context.Context, s *segment, step int) {
+	missing := func(r rangecache.Range) bool { return r.Start < r.End && !a.ranges.Has(r) }
+	switch {
+	case step >= a.planned:
+		a.addStage(ctx, step)
+	case slices.ContainsFunc(s.plannedRanges(readplan.Without(ctx), &a.plan.Needs, a.steps[step].Rows), missing):
+		// A cache has evicted what the plan relied on, probably for later steps too.
+		a.requests.DropWaiting()
+		a.add(ctx, step, a.planned)
+	}
+	a.requests.Reach(ctx, step)
+}
+
+func (a *readAhead) addStage(ctx context.Context, step int) {
+	from := a.planned
+	if a.stage = a.nextStage(step); step >= from+runtime.GOMAXPROCS(0) || a.plan.Pace != readplan.All {
+		from = max(step, from) // the steps before are done, and not with another thread
+	}
+	a.planned = min(from+a.stage, len(a.steps))
+	a.add(ctx, from, a.planned)
 }
 
 func (a *readAhead) nextStage(step int) int {

@@ -79,7 +79,7 @@ func (p *Plan) Reach(ctx context.Context, step int) {
 		switch {
 		case q.last < oldest:
 			continue
-		case p.fits(q.size()):
+		case p.fits(q.size()) || p.makeRoom(q.size(), step):
 		case q.first > step:
 			return
 		default:
@@ -91,9 +91,32 @@ func (p *Plan) Reach(ctx context.Context, step int) {
 	}
 }
 
+// makeRoom leaves ranges that were used, and will be again, to the cache if they take more than half
+// of the plan's memory. It reports whether n bytes fit then.
+func (p *Plan) makeRoom(n int64, step int) bool {
+	used := func(q *request) bool { return q.first < step && q.extent.finished() }
+	excess := -p.r.cfg.AheadBytes / 4
+	for i := range p.held {
+		if used(&p.held[i]) {
+			excess += p.held[i].size()
+		}
+	}
+	p.releaseIf(func(q *request) bool {
+		if excess <= 0 || !used(q) {
+			return false
+		}
+		excess -= q.size()
+		return true
+	})
+	return p.fits(n)
+}
+
+// DropWaiting removes the ranges that were not requested yet.
+func (p *Plan) DropWaiting() { p.waiting = nil }
+
 // Close releases all ranges, and cancels the requests that no other query waits for.
 func (p *Plan) Close() {
-	p.waiting = nil
+	p.DropWaiting()
 	p.releaseIf(func(*request) bool { return true })
 }
 

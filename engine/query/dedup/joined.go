@@ -43,15 +43,10 @@ type joinedRow struct {
 	start int64
 }
 
-// newJoined joins parts, some of which may be empty. Of the copies of a span, the first in the order of the parts
+// newJoined joins parts. Of the copies of a span, the first in the order of the parts
 // counts.
 func newJoined(ctx context.Context, parts []segmentTraces) (*joinedSegment, error) {
 	j := &joinedSegment{}
-	parts = slices.DeleteFunc(slices.Clone(parts), func(x segmentTraces) bool { return len(x.traces) == 0 })
-	sharedTraces := 0
-	for _, x := range parts {
-		sharedTraces = max(sharedTraces, x.traces[len(x.traces)-1].index+1)
-	}
 	needs := identities()
 	needs.Tables = true
 	needs.Add(columnar.ScopeIntrinsic, columnar.KeyStart)
@@ -75,7 +70,7 @@ func newJoined(ctx context.Context, parts []segmentTraces) (*joinedSegment, erro
 		j.parts = append(j.parts, p)
 		j.addInfo(x.seg.info, len(rows))
 	}
-	j.group(parts, all, sharedTraces)
+	j.group(parts, all)
 	for kind := range j.tables {
 		if err := j.joinTables(ctx, kind); err != nil {
 			return nil, err
@@ -149,8 +144,8 @@ func (j *joinedSegment) addInfo(of *columnar.Info, rows int) {
 }
 
 // group lists the rows by trace and start. Indexes of shared traces ascend with their ids.
-func (j *joinedSegment) group(parts []segmentTraces, all []joinedRow, sharedTraces int) {
-	ids := make([]trace.ID, sharedTraces)
+func (j *joinedSegment) group(parts []segmentTraces, all []joinedRow) {
+	ids := map[int]trace.ID{}
 	for _, x := range parts {
 		for _, t := range x.traces {
 			ids[t.index] = x.seg.traces.IDs[t.number]

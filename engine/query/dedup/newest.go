@@ -97,6 +97,7 @@ func (c *divider) newestCandidates(ctx context.Context, segments []*segment) (ma
 			return nil, err
 		}
 		if traces == nil {
+			p.ruledOut = c.Candidates.list == nil
 			continue
 		}
 		scanned++

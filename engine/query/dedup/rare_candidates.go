@@ -59,11 +59,14 @@ func (c *Candidates) Share(ctx context.Context, segments []*segment, run Runner)
 		}
 		return 1, nil
 	}
-	ctx, end := planSegments(ctx, c.needs(), segments, nil)
+	ctx, end := planSegments(ctx, c.needs(), segments, func(p *segment) bool { return !p.ruledOut })
 	defer end()
 	shares := make([]float64, len(segments))
 	scans := sync.Pool{New: func() any { return new(eval.Scan) }}
 	err := run(len(segments), func(i int) (err error) {
+		if segments[i].ruledOut {
+			return nil
+		}
 		s := scans.Get().(*eval.Scan)
 		defer scans.Put(s)
 		defer s.End()
@@ -96,7 +99,7 @@ func (c *Candidates) ids(ctx context.Context, segments []*segment, run Runner) (
 	scans := sync.Pool{New: func() any { return new(eval.Scan) }}
 	var count atomic.Int64
 	err = run(len(segments), func(i int) (err error) {
-		if count.Load() > maxRare {
+		if count.Load() > maxRare || !segments[i].mayMatch {
 			return nil
 		}
 		s := scans.Get().(*eval.Scan)

@@ -78,7 +78,10 @@ func (u *Unit) segment(ctx context.Context) (columnar.Segment, error) {
 			return nil, err
 		}
 		var all Unit
-		all.collect(u.deferred.segments, make([]int, len(u.deferred.segments)), wanted, uint32(u.deferred.sharedTraces))
+		for _, p := range u.deferred.segments {
+			traces := slices.DeleteFunc(slices.Clone(p.shared), func(t sharedTrace) bool { return !wanted.Has(uint32(t.index)) })
+			all.addPart(segmentTraces{p, traces})
+		}
 		parts, rows = all.parts, all.info.Rows
 	}
 	if err := budget.FromContext(ctx).Take(sizeJoined * int64(rows)); err != nil {
@@ -168,6 +171,7 @@ type segment struct {
 	lost     columnar.Bitmap // damaged rows; nil: none
 	shared   []sharedTrace   // traces that other segments have parts of, by trace number
 	found    bool            // has a trace that can be in the result, if these were found first
+	ruledOut bool            // the search for the newest traces has found that mayMatch is false
 	mayMatch bool            // dictionaries and bloom filters allow one of the conditions of the candidates
 }
 
@@ -381,8 +385,7 @@ func (c *divider) findShared(ctx context.Context, segments []*segment) (sharedTr
 			return sharedTraces, err
 		}
 	}
-	ctx, done := planSegments(ctx, traceIDs, byID, nil)
-	defer done()
+	var groups [][]*segment
 	for i := 0; i < len(byID); {
 		end, last := i+1, byID[i].info.MaxID
 		for end < len(byID) && bytes.Compare(byID[end].info.MinID[:], last[:]) <= 0 {
@@ -392,13 +395,30 @@ func (c *divider) findShared(ctx context.Context, segments []*segment) (sharedTr
 			end++
 		}
 		if end-i > 1 {
-			if sharedTraces, err = numberSharedIDs(ctx, byID[i:end], sharedTraces); err != nil {
-				return 0, err
-			}
+			groups = append(groups, byID[i:end])
 		}
 		i = end
 	}
-	return sharedTraces, nil
+	err = c.loadTraces(ctx, segments, groups)
+	for i := 0; i < len(groups) && err == nil; i++ {
+		sharedTraces, err = numberSharedIDs(ctx, groups[i], sharedTraces)
+	}
+	return sharedTraces, err
+}
+
+// loadTraces reads the trace ids of the segments in the groups, in the order in which they are stored.
+func (c *divider) loadTraces(ctx context.Context, segments []*segment, groups [][]*segment) error {
+	wanted := map[*segment]bool{}
+	for _, p := range slices.Concat(groups...) {
+		wanted[p] = p.traces == nil
+	}
+	segments = slices.DeleteFunc(slices.Clone(segments), func(p *segment) bool { return !wanted[p] })
+	ctx, end := planSegments(ctx, traceIDs, segments, nil)
+	defer end()
+	return c.Run(len(segments), func(i int) error {
+		_, err := segments[i].load(ctx)
+		return err
+	})
 }
 
 // occurrence is a trace in a segment.
@@ -500,23 +520,8 @@ func (c *divider) joinShared(ctx context.Context, segments []*segment, sharedTra
 			return nil, err
 		}
 	}
-	var units []*Unit
-	unit := &Unit{Source: "traces in several occurrences"}
-	at := make([]int, len(whole))
-	for next, ok := wanted.Next(0); ok; {
-		if err := ctx.Err(); err != nil {
-			return nil, err
-		}
-		stop := next + 256
-		unit.collect(whole, at, wanted, stop)
-		next, ok = wanted.Next(stop)
-		if unit.info.Rows >= maxJoined || !ok && unit.info.Rows > 0 {
-			units = append(units, unit)
-			unit = &Unit{Source: unit.Source}
-		}
-	}
 	removeShared(segments)
-	return units, nil
+	return joinedUnits(ctx, whole, wanted, sharedTraces)
 }
 
 // withShared copies the segments that have shared traces.
@@ -534,46 +539,17 @@ func withShared(segments []*segment) []*segment {
 // deferJoin returns one unit for all shared traces, which selects the candidates when it is evaluated. It returns nil
 // if the traces are too large for that.
 func (c *divider) deferJoin(segments []*segment, sharedTraces int) *Unit {
-	u := &Unit{Source: "traces in several occurrences", deferred: &deferredJoin{c: c.Candidates, segments: segments, sharedTraces: sharedTraces}}
+	u := &Unit{Source: joinedSource, deferred: &deferredJoin{c: c.Candidates, segments: segments, sharedTraces: sharedTraces}}
 	for _, p := range segments {
 		for _, t := range p.shared {
-			u.info.Rows += int(p.traces.Offsets[t.number+1] - p.traces.Offsets[t.number])
+			u.info.Rows += p.rowsOf(t)
 		}
 		u.info.End = max(u.info.End, p.info.End)
 	}
-	if u.info.Rows > maxJoined {
+	if u.info.Rows > maxJoined || len(segments) > 2*maxJoinedParts {
 		return nil
 	}
 	return u
-}
-
-// collect adds the wanted shared traces with an index below stop. at holds the position in each segment's list, which
-// is ordered by index.
-func (u *Unit) collect(segments []*segment, at []int, wanted columnar.Bitmap, stop uint32) {
-	if u.parts == nil {
-		u.parts = make([]segmentTraces, len(segments))
-	}
-	for i, p := range segments {
-		rows, x := 0, &u.parts[i]
-		for at[i] < len(p.shared) && p.shared[at[i]].index < int(stop) {
-			t := p.shared[at[i]]
-			at[i]++
-			if wanted.Has(uint32(t.index)) {
-				x.traces = append(x.traces, t)
-				rows += int(p.traces.Offsets[t.number+1] - p.traces.Offsets[t.number])
-			}
-		}
-		if rows == 0 {
-			continue
-		}
-		x.seg = p
-		u.info.Rows += rows
-		u.info.Bytes += p.info.Bytes * int64(rows) / int64(p.info.Rows)
-		if u.info.Start == 0 || p.info.Start < u.info.Start {
-			u.info.Start = p.info.Start
-		}
-		u.info.End = max(u.info.End, p.info.End)
-	}
 }
 
 func (p *segment) appendRows(t uint32, dst []uint32) []uint32 {

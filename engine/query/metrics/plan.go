@@ -186,6 +186,7 @@ func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.R
 	o := dedup.Options{
 		Tenant: p.req.Tenant, Tokens: p.req.Tokens, RecentBlockTokens: p.req.RecentBlockTokens, IDs: p.req.IDs,
 		Start: p.v.start, End: p.v.stamp(p.v.n - 1), RareShare: dedup.RareShare, Run: run,
+		NewestFirst: true, // joined traces are read together with the rest of their blocks
 	}
 	for _, l := range p.functions {
 		o.JoinTraces = o.JoinTraces || l.whole
