@@ -36,6 +36,7 @@ func (c *Client) readForPlan(ctx context.Context) (*planViews, error) {
 	if err != nil {
 		return nil, err
 	}
+	c.addProbes(ctx, found)
 	r := &planViews{views: found.views, failed: found.failed}
 	newest := int64(0)
 	for _, s := range r.views {

@@ -56,10 +56,17 @@ func (c *Client) ViewsReusing(ctx context.Context, before *model.Snapshot) ([]*m
 	if err != nil {
 		return nil, err
 	}
+	c.addProbes(ctx, found)
 	if len(found.failed) == 0 {
 		return found.views, nil
 	}
 	return found.views, &UnreachableError{Nodes: found.failed}
+}
+
+// addProbes judges the views of a survey again, with its failures and the responses of all processes.
+func (c *Client) addProbes(ctx context.Context, found *surveyResult) {
+	contacts := found.contacts()
+	found.views = c.probe(ctx, found.views, contacts, patientProbe).apply(contacts, found.views...)
 }
 
 // surveyResult holds the views of the nodes, sorted by node, and why others could not be read, by name and by address.
@@ -146,8 +153,6 @@ func (c *Client) survey(ctx context.Context, choose func([]string) []string, bui
 		out.views = append(out.views, a.snapshot)
 	}
 	slices.SortFunc(out.views, func(a, b *model.Snapshot) int { return strings.Compare(a.From, b.From) })
-	contacts := out.contacts()
-	out.views = c.probe(ctx, out.views, contacts, patientProbe).apply(contacts, out.views...)
 	return out, nil
 }
 
