@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/gossip"
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
@@ -129,16 +130,25 @@ func (c *Client) send(ctx context.Context, p *Plan) ([]string, error) {
 }
 
 func (c *Client) sendTo(ctx context.Context, addr string, steps []Step) error {
-	d := c.dialer(min(c.cfg.Timeout, exchangeTimeout))
 	for _, s := range steps {
 		if s.Skip {
 			continue
 		}
-		if err := d.Send(ctx, addr, s.pair); err != nil {
+		if err := c.sendPair(ctx, addr, s.pair); err != nil {
 			return printableError{err}
 		}
 	}
 	return nil
+}
+
+// sendPair delivers one change to a node, or to the store.
+func (c *Client) sendPair(ctx context.Context, addr string, p gossip.Pair) error {
+	if c.store == nil {
+		return c.dialer(min(c.cfg.Timeout, exchangeTimeout)).Send(ctx, addr, p)
+	}
+	ctx, cancel := context.WithTimeout(ctx, c.cfg.Timeout)
+	defer cancel()
+	return c.store.send(ctx, p, c.cfg.Now())
 }
 
 // readBack polls the targets until all of them have all changes, or the time is up.
@@ -213,11 +223,12 @@ func (c *Client) laggards(ctx context.Context, p *Plan) []Laggard {
 }
 
 func (c *Client) missing(ctx context.Context, p *Plan, t target) []Laggard {
-	view, err := c.dialer(min(c.cfg.Timeout, exchangeTimeout)).Pull(ctx, t.addr)
-	if err != nil {
-		return []Laggard{{Member: t.name, Has: "no response: " + printableError{err}.Error(), unanswered: true}}
+	pulled := c.pull(ctx, t.addr, min(c.cfg.Timeout, exchangeTimeout))
+	if pulled.err != nil {
+		return []Laggard{{Member: t.name, Has: "no response: " + pulled.err.Error(), unanswered: true}}
 	}
-	s := model.Decode(view, c.options(model.Observe))
+	defer c.buffers.put(pulled.buffer)
+	s := model.Decode(pulled.view, c.options(model.Observe))
 	var out []Laggard
 	for _, step := range p.Steps {
 		if step.Skip {

@@ -52,6 +52,11 @@ type Config struct {
 	Seeds []string
 	// HTTP are base URLs of servers, used instead of gossip when Seeds is empty.
 	HTTP []string
+	// Etcd are the endpoints of an etcd, and Consul is the address of an agent: HOST:PORT or https://HOST:PORT. Either one
+	// replaces Seeds and HTTP. KVPrefixes select the keys of the rings there; nil is the defaults of all products.
+	Etcd       []string
+	Consul     string
+	KVPrefixes []string
 	// HTTPPort is the HTTP port of the processes, and HTTPPorts are further ones. Without any, the usual ports of the
 	// product are tried. tempod publishes its port.
 	HTTPPort  int
@@ -102,6 +107,7 @@ const DefaultHTTPPort = 3200
 type Client struct {
 	cfg     Config
 	buffers bufferPool
+	store   *ringStore // nil unless etcd or Consul is read directly
 
 	findings atomic.Pointer[findings] // of the last round of probes; never nil
 	builtAt  sync.Map                 // when blocks first contained all data of a partition: time.Time by drainID
@@ -125,12 +131,19 @@ func New(cfg Config) (*Client, error) {
 	if err := CheckLeaseStore(cfg.LeaseStore); err != nil {
 		errs = append(errs, err)
 	}
+	store, err := newRingStore(&cfg)
+	if err != nil {
+		errs = append(errs, err)
+	}
 	if len(errs) > 0 {
 		return nil, model.Fail(model.CodeUsage, "configure client", "", "%w", errors.Join(errs...))
 	}
-	if cfg.Platform != nil {
+	switch {
+	case store != nil:
+		cfg.Join = false
+	case cfg.Platform != nil:
 		cfg.Seeds, cfg.HTTP, cfg.Dial, cfg.Join = nil, nil, cfg.Platform.Dial, false
-	} else if len(cfg.Seeds) == 0 && len(cfg.HTTP) == 0 {
+	case len(cfg.Seeds) == 0 && len(cfg.HTTP) == 0:
 		cfg.Seeds = []string{DefaultSeed}
 	}
 	if cfg.Timeout == 0 {
@@ -142,7 +155,7 @@ func New(cfg Config) (*Client, error) {
 	if cfg.Poll == 0 {
 		cfg.Poll = defaultPoll
 	}
-	c := &Client{cfg: cfg}
+	c := &Client{cfg: cfg, store: store}
 	c.findings.Store(&findings{})
 	return c, nil
 }
@@ -163,6 +176,9 @@ func (c *Client) dial(ctx context.Context, addr string) (net.Conn, error) {
 }
 
 func (c *Client) options(mode model.Mode) model.Options {
+	if c.store != nil {
+		mode = model.Store
+	}
 	o := model.Options{
 		Now: c.cfg.Now(), Mode: mode, Label: c.cfg.Label, Product: c.cfg.Product,
 		HeartbeatTimeout: c.cfg.HeartbeatTimeout, Profiles: c.cfg.Profiles,
@@ -216,7 +232,13 @@ type pullResult struct {
 // pull reads the view of one node and dates it by the configured clock.
 func (c *Client) pull(ctx context.Context, addr string, timeout time.Duration) pullResult {
 	p := pullResult{addr: addr}
-	p.view, p.buffer, p.err = c.dialer(timeout).PullInto(ctx, addr, c.buffers.get())
+	if c.store != nil {
+		ctx, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+		p.view, p.err = c.store.pull(ctx)
+	} else {
+		p.view, p.buffer, p.err = c.dialer(timeout).PullInto(ctx, addr, c.buffers.get())
+	}
 	if p.err != nil {
 		c.buffers.put(p.buffer)
 		return pullResult{addr: addr, err: printableError{p.err}}
@@ -239,7 +261,7 @@ func (c *Client) SnapshotFrom(ctx context.Context, name string) (*model.Snapshot
 // SnapshotFromReusing is [Client.SnapshotFrom] with an earlier snapshot of the cluster, see [model.Options.Previous].
 func (c *Client) SnapshotFromReusing(ctx context.Context, name string, before *model.Snapshot) (*model.Snapshot, error) {
 	addr := name
-	if !strings.Contains(name, ":") {
+	if !strings.Contains(name, ":") || c.store != nil {
 		s, err := c.Snapshot(ctx)
 		if err != nil {
 			return nil, err
@@ -252,7 +274,7 @@ func (c *Client) SnapshotFromReusing(ctx context.Context, name string, before *m
 	}
 	p := c.pull(ctx, addr, c.cfg.Timeout)
 	if p.err != nil {
-		return nil, noViewError(p.err)
+		return nil, c.noViewError(p.err)
 	}
 	defer c.buffers.put(p.buffer)
 	return c.probed(ctx, c.build(p.view, model.Observe, before), before != nil), nil
@@ -277,9 +299,12 @@ func findNode(s *model.Snapshot, name string) (*model.Node, bool) {
 	return same[0], true
 }
 
-func noViewError(err error) error {
+func (c *Client) noViewError(err error) error {
 	if model.CodeOf(err) == model.CodeInterrupted {
 		return err
+	}
+	if c.store != nil {
+		return model.Fail(model.CodeNoView, "read "+c.store.String(), "check the address, --tls-*, and ETCDCTL_USER or CONSUL_HTTP_TOKEN", "%w", err)
 	}
 	return &model.Error{Code: model.CodeNoView, Op: "get a view", Err: err,
 		Hint: "check --seeds (gossip port, 7946 by default), --label and --tls-*"}
@@ -287,6 +312,9 @@ func noViewError(err error) error {
 
 // seeds resolves the configured seeds to distinct addresses, in order.
 func (c *Client) seeds(ctx context.Context) ([]string, error) {
+	if c.store != nil {
+		return []string{c.store.String()}, nil
+	}
 	if c.cfg.Platform != nil {
 		seeds, err := c.cfg.Platform.Seeds(ctx)
 		if err != nil {
@@ -308,7 +336,7 @@ func (c *Client) seeds(ctx context.Context) ([]string, error) {
 		}
 	}
 	if len(out) == 0 {
-		return nil, noViewError(errors.Join(errs...))
+		return nil, c.noViewError(errors.Join(errs...))
 	}
 	return out, nil
 }
@@ -341,7 +369,7 @@ func (c *Client) firstView(ctx context.Context, addrs []string) (pullResult, err
 			}
 			errs = append(errs, a.err)
 			if len(errs) == len(addrs) {
-				return pullResult{}, noViewError(errors.Join(errs...))
+				return pullResult{}, c.noViewError(errors.Join(errs...))
 			}
 			if next < len(addrs) {
 				start()

@@ -117,7 +117,7 @@ func (g *guard) check(ctx context.Context, step *Step, views []*model.Snapshot, 
 		for _, v := range views {
 			if slices.Contains(r.Holders, v.From) {
 				// A node that cannot be written to keeps the entry, and the next poll finds it again.
-				_ = g.client.dialer(exchangeTimeout).Send(ctx, v.Addr, step.pair)
+				_ = g.client.sendPair(ctx, v.Addr, step.pair)
 			}
 		}
 	}

@@ -6,18 +6,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net/url"
-	"os"
 	"path"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/kv"
-	"github.com/ringctl/ringctl/engine/kv/consulkv"
-	"github.com/ringctl/ringctl/engine/kv/etcdkv"
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/internal/lease"
 )
@@ -43,7 +38,11 @@ type LeasePlatform interface {
 func (c *Client) leaseStoreOf(nodes []model.Node, probes *model.Probes) leaseStore {
 	if c.cfg.LeaseStore != "" {
 		u, _ := url.Parse(c.cfg.LeaseStore) // New has checked it
-		return c.serverLeases(u, true)
+		kind, secure := strings.CutSuffix(u.Scheme, "+https")
+		return c.serverLeases(kvServer{kind: kind, addrs: []string{u.Host}, secure: secure, tls: c.cfg.TLS}, u.Path)
+	}
+	if c.store != nil {
+		return c.serverLeases(c.store.kvServer, "")
 	}
 	granting := nodeLeases{client: c}
 	for _, n := range nodes {
@@ -57,14 +56,14 @@ func (c *Client) leaseStoreOf(nodes []model.Node, probes *model.Probes) leaseSto
 	if p, ok := c.cfg.Platform.(LeasePlatform); ok {
 		return valueLeases{"the Kubernetes Lease ringctl", p.UpdateLeases, c.cfg.Now}
 	}
-	if u := ringServer(probes); u != nil && c.cfg.Dial == nil {
-		return c.serverLeases(u, false)
+	if server := ringServer(probes); server != nil && c.cfg.Dial == nil {
+		return c.serverLeases(*server, "")
 	}
 	return nil
 }
 
-// ringServer returns the URL of the etcd or Consul that holds rings; nil if there is none.
-func ringServer(probes *model.Probes) *url.URL {
+// ringServer returns the etcd or Consul that holds rings; nil if there is none.
+func ringServer(probes *model.Probes) *kvServer {
 	for _, page := range pages() {
 		store := probes.Stores[page.key]
 		for _, p := range probes.Processes {
@@ -77,13 +76,10 @@ func ringServer(probes *model.Probes) *url.URL {
 			} else if store == "consul" {
 				addr = ring.Text("kvstore.consul.host")
 			}
-			addr, secure := strings.CutPrefix(strings.TrimPrefix(addr, "http://"), "https://")
-			switch {
-			case addr == "":
-			case secure:
-				return &url.URL{Scheme: store + "+https", Host: fromHere(p, addr)}
-			default:
-				return &url.URL{Scheme: store, Host: fromHere(p, addr)}
+			if addr != "" {
+				server := newKVServer(store, []string{addr}, nil)
+				server.addrs[0], server.anonymous = fromHere(p, server.addrs[0]), true
+				return &server
 			}
 		}
 	}
@@ -160,47 +156,13 @@ func CheckLeaseStore(store string) error {
 	return nil
 }
 
-// serverLeases returns the leases in etcd or Consul. Credentials go only to a server that the user has named.
-func (c *Client) serverLeases(u *url.URL, named bool) leaseStore {
-	getenv := func(string) string { return "" }
-	if named {
-		getenv = os.Getenv
-	}
+// serverLeases returns the leases in etcd or Consul.
+func (c *Client) serverLeases(server kvServer, below string) leaseStore {
+	key := leaseKey + strings.TrimSuffix(path.Clean("/"+below), "/")
 	update := func(ctx context.Context, update func([]byte) ([]byte, error)) error {
-		store, err := c.openServer(u, getenv)
-		if err != nil {
-			return err
-		}
-		if etcd, ok := store.(*etcdkv.Store); ok {
-			defer etcd.Close() //nolint:errcheck // the change is complete
-		}
-		return store.CAS(ctx, leaseKey+strings.TrimSuffix(path.Clean("/"+u.Path), "/"), func(in []byte) ([]byte, bool, error) {
-			out, err := update(in)
-			return out, false, err
-		})
+		return server.update(ctx, key, update)
 	}
-	return valueLeases{u.String(), update, c.cfg.Now}
-}
-
-// openServer connects to etcd or Consul with the credentials in the variables of their own command lines.
-func (c *Client) openServer(u *url.URL, getenv func(string) string) (kv.Store, error) {
-	kind, secure := strings.CutSuffix(u.Scheme, "+https")
-	base, log := "http://"+u.Host, slog.New(slog.DiscardHandler)
-	if secure {
-		base = "https://" + u.Host
-	}
-	if kind == "consul" {
-		cfg := consulkv.DefaultConfig()
-		cfg.Host, cfg.ConsistentReads, cfg.TLS = base, true, c.cfg.TLS
-		cfg.ACLToken = cmp.Or(getenv("CONSUL_HTTP_TOKEN"), "anonymous")
-		return consulkv.Open(cfg, log)
-	}
-	cfg := etcdkv.DefaultConfig()
-	cfg.Endpoints, cfg.TLSEnabled = []string{base}, secure
-	cfg.CAPath, cfg.CertPath, cfg.KeyPath = getenv("ETCDCTL_CACERT"), getenv("ETCDCTL_CERT"), getenv("ETCDCTL_KEY")
-	cfg.Username, cfg.Password, _ = strings.Cut(getenv("ETCDCTL_USER"), ":")
-	cfg.Password = cmp.Or(getenv("ETCDCTL_PASSWORD"), cfg.Password)
-	return etcdkv.Open(cfg, log)
+	return valueLeases{model.Printable(server.String()) + below, update, c.cfg.Now}
 }
 
 // cleanLeases returns each lease once, printable and sorted by expiry.

@@ -27,7 +27,7 @@ type planViews struct {
 // readForPlan reads the views of all nodes, or of maxPlanViews of them in large clusters.
 func (c *Client) readForPlan(ctx context.Context) (*planViews, error) {
 	if len(c.cfg.HTTP) > 0 {
-		return nil, model.Fail(model.CodeRefused, "change a ring", "use --seeds with a gossip address",
+		return nil, model.Fail(model.CodeRefused, "change a ring", "use --seeds with a gossip address, or --etcd or --consul",
 			"changes require gossip, because every node is written to and read back")
 	}
 	found, err := c.surveySome(ctx, maxPlanViews, func(v *gossip.View, first *model.Snapshot) *model.Snapshot {
@@ -214,10 +214,10 @@ func (r *planViews) commonChecks(c *Client) []Check {
 // storeChecks blocks changes of a ring that is not gossiped: the nodes would store them without effect.
 func (r *planViews) storeChecks(key string) []Check {
 	store := r.views[0].Probes().Stores[key]
-	if store == "" {
+	if store == "" || r.views[0].Mode == model.Store {
 		return nil
 	}
-	return []Check{{Name: "store", Level: Block, Text: "the ring is kept in " + store + ", not in gossip; change it on the ring page of a server"}}
+	return []Check{{Name: "store", Level: Block, Text: "the ring is kept in " + store + ", not in gossip; connect with --" + store}}
 }
 
 // describeSkew describes the age of the latest heartbeat, which bounds the difference of the clocks.

@@ -68,16 +68,11 @@ func (c *Client) probe(ctx context.Context, views []*model.Snapshot, failed map[
 	}
 	r := &probeRound{client: c, views: views, nodes: runningNodes(views), route: routeTo(views), timeout: min(timeout, c.cfg.Timeout)}
 	r.Failed, r.Stores, r.at = map[string]model.Contact{}, map[string]string{}, time.Now()
-	probeEach(ctx, r, c.cfg.HTTP, r.probeURL)
-	probeEach(ctx, r, slices.DeleteFunc(slices.Clone(r.nodes), func(n model.Node) bool {
-		return failed[n.Addr] != 0 || !r.route.reaches(hostOf(n.Addr)) ||
-			slices.ContainsFunc(r.Processes, func(p *model.Process) bool { return p.Node == n.Addr })
-	}), r.probeNode)
-	if len(r.Processes) == 0 {
-		probeEach(ctx, r, views[:1], r.probeTunnel)
+	if c.store != nil {
+		r.probeStore(ctx)
+	} else {
+		r.probeCluster(ctx, failed)
 	}
-	r.readExternalRings(ctx)
-	probeEach(ctx, r, r.entriesWithoutProcess(), r.probeEntry)
 	if !r.direct {
 		clear(r.Failed)
 	}
@@ -86,6 +81,20 @@ func (c *Client) probe(ctx context.Context, views []*model.Snapshot, failed map[
 	found := r.findings // a copy, which does not retain the views
 	c.findings.Store(&found)
 	return &found
+}
+
+// probeCluster probes the named URLs, the gossip nodes, and the instances that are neither.
+func (r *probeRound) probeCluster(ctx context.Context, failed map[string]model.Contact) {
+	probeEach(ctx, r, r.client.cfg.HTTP, r.probeURL)
+	probeEach(ctx, r, slices.DeleteFunc(slices.Clone(r.nodes), func(n model.Node) bool {
+		return failed[n.Addr] != 0 || !r.route.reaches(hostOf(n.Addr)) ||
+			slices.ContainsFunc(r.Processes, func(p *model.Process) bool { return p.Node == n.Addr })
+	}), r.probeNode)
+	if len(r.Processes) == 0 {
+		probeEach(ctx, r, r.views[:1], r.probeTunnel)
+	}
+	r.readExternalRings(ctx)
+	probeEach(ctx, r, r.entriesWithoutProcess(), r.probeEntry)
 }
 
 // probeEach is one step of a round: it probes all targets in parallel and within a bounded time.
@@ -224,7 +233,7 @@ type ringEntry struct {
 // not gossiped, and over HTTP those at the host of a node.
 func (r *probeRound) entriesWithoutProcess() []ringEntry {
 	s := r.views[0]
-	if s.Mode != model.HTTP && len(r.external) == 0 {
+	if s.Mode != model.HTTP && len(r.Stores) == 0 {
 		return nil
 	}
 	s = r.apply(nil, s)[0]

@@ -147,7 +147,7 @@ func (c *Client) survey(ctx context.Context, choose func([]string) []string, bui
 		}
 	}
 	if len(r.views) == 0 {
-		return nil, noViewError(&UnreachableError{Nodes: out.failed})
+		return nil, c.noViewError(&UnreachableError{Nodes: out.failed})
 	}
 	for _, a := range r.views {
 		out.views = append(out.views, a.snapshot)

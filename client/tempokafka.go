@@ -62,6 +62,11 @@ func (c *Client) tempoSpanLog(ctx context.Context, s *model.Snapshot) (*ringapi.
 		l = c.lagFromMetrics(ctx, t)
 	}
 	l.Topic = model.Printable(cfg.Topic)
+	// Block-builders are in no ring, so only gossip leads to them.
+	for i := 0; len(s.Nodes) == 0 && i < len(l.Partitions); i++ {
+		builder := &l.Partitions[i].Consumers[0]
+		builder.Instance = cmp.Or(builder.Instance, "unknown")
+	}
 	for _, p := range t.processes {
 		l.BuilderCycle = max(l.BuilderCycle, p.Config.Duration("block_builder.consume_cycle_duration").Seconds())
 	}

@@ -127,7 +127,7 @@ func (m *Model) header(c widget.Canvas) {
 func (m *Model) viewSource(room int) string {
 	s := m.session
 	snap := s.timeline.shown.Snap
-	mode, ok := map[model.Mode]string{model.Join: "joined as guest", model.Observe: "observing", model.HTTP: "over HTTP"}[snap.Mode]
+	mode, ok := map[model.Mode]string{model.Join: "joined as guest", model.Observe: "observing", model.HTTP: "over HTTP", model.Store: "polling"}[snap.Mode]
 	if !ok {
 		mode = string(snap.Mode)
 	}

@@ -30,7 +30,7 @@ func foreignKeys(p *diagnosis, r Rule, v *model.Snapshot) {
 }
 
 func unlabelled(p *diagnosis, r Rule, v *model.Snapshot) {
-	if v.Label == "" && v.Mode != model.HTTP && v.Mode != model.Recorded && !slices.Contains(v.Products, "cortex") {
+	if v.Label == "" && v.Mode != model.HTTP && v.Mode != model.Store && v.Mode != model.Recorded && !slices.Contains(v.Products, "cortex") {
 		p.add(r, v, Finding{Cause: "nodes accept connections without a cluster label"})
 	}
 }

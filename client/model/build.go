@@ -491,7 +491,7 @@ func spreadOf(shares []float64) Spread {
 // Otherwise it returns "".
 func (s *Snapshot) MissingRings() string {
 	if unread := s.Probes().Unread; len(unread) > 0 {
-		return "no process shows the ring " + JoinSome(unread)
+		return "cannot read the ring " + JoinSome(unread)
 	}
 	if len(s.Rings) == 0 && len(s.PartitionRings) == 0 {
 		return "the state contains no ring"

@@ -17,6 +17,8 @@ const (
 	Join Mode = "join"
 	// HTTP reads the memberlist and ring pages of a server.
 	HTTP Mode = "http"
+	// Store reads the rings in etcd or Consul.
+	Store Mode = "store"
 	// Recorded snapshots come from a history file.
 	Recorded Mode = "recorded"
 )

@@ -16,6 +16,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/ringctl/ringctl/client/internal/consultest"
 )
 
 // fault is the state of a process.
@@ -62,7 +64,7 @@ func randomSettings(rng *rand.Rand) settings {
 
 // newCluster starts a random cluster.
 func newCluster(t *testing.T, rng *rand.Rand) *cluster {
-	c := &cluster{t: t, rng: rng, settings: randomSettings(rng), leaseStore: startLeaseStore(t)}
+	c := &cluster{t: t, rng: rng, settings: randomSettings(rng), leaseStore: "consul://" + consultest.Start(t, "")}
 	zones := []string{""}
 	if c.Labelled {
 		zones = []string{"a", "b", "c"}

@@ -3,14 +3,10 @@ package trials
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"strconv"
-	"sync"
-	"testing"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -81,33 +77,4 @@ memberlist: {advertise_addr: 127.0.0.1, advertise_port: %d}
 			http.Error(w, "starting", http.StatusServiceUnavailable)
 		}
 	})
-}
-
-// startLeaseStore serves one key with Consul's compare-and-swap, and returns the URL of the store.
-func startLeaseStore(t *testing.T) string {
-	var (
-		mu      sync.Mutex
-		value   []byte
-		version int
-	)
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		mu.Lock()
-		defer mu.Unlock()
-		w.Header().Set("X-Consul-Index", strconv.Itoa(version))
-		w.Header().Set("X-Consul-LastContact", "0")
-		switch {
-		case r.Method == http.MethodGet && version == 0:
-			w.WriteHeader(http.StatusNotFound)
-		case r.Method == http.MethodGet:
-			_ = json.NewEncoder(w).Encode([]map[string]any{{"Value": value, "ModifyIndex": version}})
-		case r.URL.Query().Get("cas") == strconv.Itoa(version):
-			value, _ = io.ReadAll(r.Body)
-			version++
-			fmt.Fprint(w, true)
-		default:
-			fmt.Fprint(w, false)
-		}
-	}))
-	t.Cleanup(server.Close)
-	return "consul://" + server.Listener.Addr().String()
 }

@@ -1,9 +1,7 @@
 package command
 
 import (
-	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"slices"
@@ -14,10 +12,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ringctl/ringctl/client"
-	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
-	"github.com/ringctl/ringctl/engine/gossip"
 )
 
 // connection selects the cluster: flags over environment variables over the context in use.
@@ -27,6 +23,8 @@ type connection struct {
 	out  *printer
 
 	seeds, http                 []string
+	etcd, kvPrefixes            []string
+	consul                      string
 	kube, kubeSelector          string
 	contextName, label, product string
 	tls                         settings.TLS
@@ -48,6 +46,9 @@ type connection struct {
 func (c *connection) addFlags(f *pflag.FlagSet) {
 	f.StringSliceVar(&c.seeds, "seeds", nil, "gossip `addresses` to connect to: host:port, dns+host:port, dnssrv+name")
 	f.StringSliceVar(&c.http, "http", nil, "base `URLs` of members, when the gossip port cannot be reached")
+	f.StringSliceVar(&c.etcd, "etcd", nil, "`endpoints` of the etcd with the rings: host:port or https://host:port")
+	f.StringVar(&c.consul, "consul", "", "`address` of the Consul with the rings: host:port or https://host:port")
+	f.StringSliceVar(&c.kvPrefixes, "kv-prefix", nil, "`prefixes` of the rings in etcd or Consul (default: collectors/, rulers/, alertmanagers/)")
 	f.StringVar(&c.kube, "kube", "", "Kubernetes `[CONTEXT/]NAMESPACE` of the cluster; ringctl reaches its pods with your kubectl")
 	f.StringVar(&c.kubeSelector, "kube-selector", "", "`label` selector of the pods, for namespaces with several clusters")
 	if c.env.Plugin {
@@ -56,7 +57,7 @@ func (c *connection) addFlags(f *pflag.FlagSet) {
 	f.StringVar(&c.contextName, "context", "", "use the cluster saved under this `name` (see ringctl context list)")
 	f.StringVar(&c.label, "label", "", "cluster `label`")
 	f.StringVar(&c.product, "product", "", "product whose default settings apply: "+strings.Join(model.Products(), ", "))
-	f.BoolVar(&c.tls.Enabled, "tls", false, "use TLS for gossip")
+	f.BoolVar(&c.tls.Enabled, "tls", false, "use TLS for gossip, etcd or Consul")
 	f.StringVar(&c.tls.CA, "tls-ca", "", "`file` with the certificate authority")
 	f.StringVar(&c.tls.Cert, "tls-cert", "", "`file` with the client certificate")
 	f.StringVar(&c.tls.Key, "tls-key", "", "`file` with the client key")
@@ -86,7 +87,7 @@ func (c *connection) checkValues() error {
 	if _, err := parseZoneAware(c.zoneAware); err != nil {
 		return err
 	}
-	_, err := client.New(client.Config{Product: c.product, Label: c.label, LeaseStore: c.leaseStore,
+	_, err := client.New(client.Config{Product: c.product, Label: c.label, LeaseStore: c.leaseStore, Etcd: c.etcd, Consul: c.consul,
 		Timeout: c.timeout, HeartbeatTimeout: c.heartbeatTimeout})
 	return err
 }
@@ -120,6 +121,9 @@ func (c *connection) selectingFlags() []string {
 	add("--kube-selector", c.kubeSelector)
 	add("--seeds", strings.Join(c.seeds, ","))
 	add("--http", strings.Join(c.http, ","))
+	add("--etcd", strings.Join(c.etcd, ","))
+	add("--consul", c.consul)
+	add("--kv-prefix", strings.Join(c.kvPrefixes, ","))
 	add("--label", c.label)
 	return out
 }
@@ -130,7 +134,8 @@ func (c *connection) selected() []string {
 	for _, f := range []struct {
 		name  string
 		given bool
-	}{{"--seeds", len(c.seeds) > 0}, {"--http", len(c.http) > 0}, {"--kube", c.kube != ""}} {
+	}{{"--seeds", len(c.seeds) > 0}, {"--http", len(c.http) > 0}, {"--kube", c.kube != ""},
+		{"--etcd", len(c.etcd) > 0}, {"--consul", c.consul != ""}} {
 		if f.given {
 			out = append(out, f.name)
 		}
@@ -154,10 +159,10 @@ func parseZoneAware(s string) (*bool, error) {
 func flagsFromEnvironment(all *pflag.FlagSet, getenv func(string) string) error {
 	var errs []error
 	byContext := all.Changed("context")
-	selectors := []string{"seeds", "http", "kube", "namespace"}
+	selectors := []string{"seeds", "http", "kube", "namespace", "etcd", "consul"}
 	selected := byContext || slices.ContainsFunc(selectors, all.Changed)
 	all.VisitAll(func(f *pflag.Flag) {
-		if selected && slices.Contains(selectors, f.Name) || byContext && (f.Name == "label" || f.Name == "from" || f.Name == "product" || strings.HasPrefix(f.Name, "tls")) {
+		if selected && slices.Contains(selectors, f.Name) || byContext && (f.Name == "label" || f.Name == "from" || f.Name == "kv-prefix" || f.Name == "product" || strings.HasPrefix(f.Name, "tls")) {
 			return
 		}
 		name := "RINGCTL_" + strings.ToUpper(strings.ReplaceAll(f.Name, "-", "_"))
@@ -206,160 +211,6 @@ func (c *connection) useContext() error {
 	}
 	c.context = file.Contexts[c.contextName]
 	return nil
-}
-
-// config merges flags over the context.
-func (c *connection) config(ctx context.Context) (client.Config, error) {
-	cfg := client.Config{
-		Seeds: c.seeds, HTTP: c.http, Label: cmp.Or(c.label, c.context.Label), Product: cmp.Or(c.product, c.context.Product),
-		Timeout:          cmp.Or(c.timeout, time.Duration(c.context.Timeout)),
-		HeartbeatTimeout: cmp.Or(c.heartbeatTimeout, time.Duration(c.context.HeartbeatTimeout)),
-		LeaseStore:       cmp.Or(c.leaseStore, c.context.LeaseStore),
-		KafkaConfig:      cmp.Or(c.kafkaConfig, c.context.KafkaConfig), KafkaStatus: c.context.KafkaStatus,
-		Now: c.env.Now, Dial: c.env.Dial, Profiles: map[string]model.Profile{},
-	}
-	if c.isSet["label"] {
-		cfg.Label = c.label
-	}
-	var err error
-	if len(c.selected()) == 0 {
-		cfg.Seeds, cfg.HTTP = c.context.Seeds, c.context.HTTP
-	}
-	if cfg.Platform, err = c.platform(); err != nil {
-		return cfg, err
-	}
-	if cfg.TLS, err = c.loadTLS(ctx, cfg.Platform); err != nil {
-		return cfg, usageError("%w", err)
-	}
-	return cfg, c.addFacts(&cfg)
-}
-
-// addFacts adds what the user states about the cluster. A flag also overrides the context's settings of single rings.
-func (c *connection) addFacts(cfg *client.Config) error {
-	zoneAware, err := parseZoneAware(c.zoneAware)
-	cfg.ZoneAware, cfg.AssumeReady = c.context.ZoneAware, c.context.AssumeReady
-	if c.isSet["zone-aware"] {
-		cfg.ZoneAware = zoneAware
-	}
-	if c.isSet["assume-ready"] {
-		cfg.AssumeReady = c.assumeReady
-	}
-	cfg.ReplicationFactor = cmp.Or(c.replicationFactor, c.context.ReplicationFactor)
-	for name, r := range c.context.Rings {
-		p := model.Profile{ReplicationFactor: r.ReplicationFactor, ZoneAware: r.ZoneAware,
-			HeartbeatTimeout: time.Duration(r.HeartbeatTimeout), Stateless: r.Stateless}
-		if p.ReplicationFactor > 0 {
-			p.ReplicationFactor = cmp.Or(c.replicationFactor, p.ReplicationFactor)
-		}
-		if c.isSet["zone-aware"] {
-			p.ZoneAware = zoneAware
-		}
-		cfg.Profiles[name] = p
-	}
-	ports := c.httpPorts
-	if len(ports) == 0 {
-		ports = c.context.HTTPPorts
-	}
-	if len(ports) > 0 {
-		cfg.HTTPPort, cfg.HTTPPorts = ports[0], ports[1:]
-	}
-	return err
-}
-
-// platform returns the Kubernetes cluster that is selected, or nil. The plugin of kubectl uses the current namespace if
-// nothing is selected.
-func (c *connection) platform() (client.Platform, error) {
-	target, selector := c.kube, c.kubeSelector
-	if len(c.selected()) == 0 {
-		target, selector = c.context.Kube, cmp.Or(selector, c.context.KubeSelector)
-	}
-	switch {
-	case target != "":
-		t, err := kube.ParseTarget(target)
-		if err != nil {
-			return nil, usageError("%w", err)
-		}
-		t.Selector = selector
-		return c.env.kubectl.Open(t), nil
-	case c.env.Plugin && c.contextName == "" && len(c.selected()) == 0:
-		return c.env.kubectl.Open(kube.Target{Selector: selector}), nil
-	case slices.Contains(c.given, "--kube-selector"):
-		return nil, usageError("--kube-selector requires --kube")
-	}
-	return nil, nil
-}
-
-// loadTLS reads the certificates from files, or from a Secret of the platform.
-func (c *connection) loadTLS(ctx context.Context, platform client.Platform) (*tls.Config, error) {
-	t := cmp.Or(c.tls, c.context.TLS)
-	if t.KubeSecret == "" {
-		return t.Load()
-	}
-	cluster, ok := platform.(*kube.Cluster)
-	if !ok {
-		return nil, errors.New("--tls-kube-secret needs --kube")
-	}
-	secret, err := cluster.Secret(ctx, t.KubeSecret)
-	if err != nil {
-		return nil, err
-	}
-	return t.FromKubeSecret(secret)
-}
-
-const (
-	// defaultLabel is the cluster label of tempod without configuration.
-	defaultLabel = "tempod"
-	// searchTimeout limits the time to find the label.
-	searchTimeout = 2 * time.Second
-)
-
-// configWithLabel returns the configuration. If no label is given, it finds out whether the cluster has none or that of
-// tempod.
-func (c *connection) configWithLabel(ctx context.Context) (client.Config, error) {
-	cfg, err := c.config(ctx)
-	if err != nil || c.isSet["label"] || cfg.Label != "" || len(cfg.HTTP) > 0 {
-		return cfg, err
-	}
-	if cfg.Platform != nil { // each installation has a label of its own
-		cl, err := client.New(cfg)
-		if err != nil {
-			return cfg, err
-		}
-		cfg.Label, err = cl.ConfiguredLabel(ctx)
-		return cfg, err
-	}
-	if cfg.Product != "" && cfg.Product != defaultLabel {
-		return cfg, err
-	}
-	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
-	defer cancel()
-	labels := []string{"", defaultLabel}
-	if len(cfg.Seeds) == 0 { // probably a local tempod, or a port-forward
-		cfg.Seeds, labels = []string{client.DefaultSeed}, []string{defaultLabel, ""}
-	}
-	for _, seed := range cfg.Seeds {
-		addrs, _ := gossip.Resolve(ctx, seed) // the command reports the error
-		for _, addr := range addrs {
-			if label, found := findLabel(ctx, cfg, addr, labels); found {
-				cfg.Label = label
-				return cfg, nil
-			}
-		}
-	}
-	return cfg, nil
-}
-
-// findLabel returns the first label that a member accepts.
-func findLabel(ctx context.Context, cfg client.Config, addr string, labels []string) (string, bool) {
-	for _, label := range labels {
-		d := gossip.Dialer{Label: label, Timeout: searchTimeout, TLS: cfg.TLS, Dial: cfg.Dial}
-		if err := d.Ping(ctx, addr); err == nil {
-			return label, true
-		} else if !errors.Is(err, gossip.ErrRefused) {
-			break
-		}
-	}
-	return "", false
 }
 
 func (c *connection) client(ctx context.Context) (*client.Client, error) {

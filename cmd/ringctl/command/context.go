@@ -152,11 +152,10 @@ func newContextSetCommand(f *factory) *cobra.Command {
 // updateContext copies the given flags to a context, and reports whether there are any.
 func (c *connection) updateContext(cmd *cobra.Command, x *settings.Context) bool {
 	changed := false
+	where := func() { x.Seeds, x.HTTP, x.Kube, x.Etcd, x.Consul = c.seeds, c.http, c.kube, c.etcd, c.consul }
 	for name, set := range map[string]func(){
-		"seeds":                    func() { x.Seeds, x.HTTP, x.Kube = c.seeds, nil, "" },
-		"http":                     func() { x.HTTP, x.Seeds, x.Kube = c.http, nil, "" },
-		"kube":                     func() { x.Kube, x.Seeds, x.HTTP = c.kube, nil, nil },
-		"namespace":                func() { x.Kube, x.Seeds, x.HTTP = c.kube, nil, nil },
+		"seeds": where, "http": where, "kube": where, "namespace": where, "etcd": where, "consul": where,
+		"kv-prefix":                func() { x.KVPrefixes = c.kvPrefixes },
 		"rf":                       func() { x.ReplicationFactor = c.replicationFactor },
 		"zone-aware":               func() { x.ZoneAware, _ = parseZoneAware(c.zoneAware) }, // checked by the caller
 		"http-port":                func() { x.HTTPPorts = c.httpPorts },

@@ -12,7 +12,7 @@ import (
 const (
 	// reachFlags matter only to commands that connect to a cluster.
 	reachFlags = "seeds http kube namespace kube-selector label timeout from http-port assume-ready lease-store kafka-config " +
-		"tls tls-ca tls-cert tls-key tls-server-name tls-insecure-skip-verify tls-kube-secret tls-cluster-secret"
+		"etcd consul kv-prefix tls tls-ca tls-cert tls-key tls-server-name tls-insecure-skip-verify tls-kube-secret tls-cluster-secret"
 	clusterFlags = reachFlags + " context product rf zone-aware heartbeat-timeout"
 	formatFlags  = "output no-headers"
 	filterFlags  = "state zone match older-than sort"
@@ -36,6 +36,7 @@ var flagRules = []flagRule{
 	{commands: "can-stop,wait,doctor,views,forget,partition,plan,serve,top,watch,history record", flags: "from"},
 	{flags: "from", with: "watch http all-views format"},
 	{flags: "join advertise", with: "http kube namespace observe"},
+	{flags: "from join advertise label assume-ready", with: "etcd consul"},
 	{flags: "wait", with: "no-wait"},
 	{flags: "tls-ca tls-cert tls-key", with: "tls-cluster-secret tls-kube-secret"},
 	{commands: "status,members,partitions", flags: "join observe interval", without: "watch"},

@@ -16,8 +16,8 @@ It reads the complete state of one member through the gossip port, without joini
 ownership and quorum. Changes are checked first, sent to every reachable member, and read back until all agree.
 
 ringctl connects to the first of these that is set:
-  --seeds, --http or --kube
-  RINGCTL_SEEDS, RINGCTL_HTTP or RINGCTL_KUBE
+  --seeds, --http, --kube, --etcd or --consul
+  RINGCTL_SEEDS, RINGCTL_HTTP, RINGCTL_KUBE, RINGCTL_ETCD or RINGCTL_CONSUL
   the current context (ringctl context use NAME)
   127.0.0.1:7946`
 

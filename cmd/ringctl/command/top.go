@@ -5,6 +5,7 @@ import (
 	"context"
 	"io"
 	"iter"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -90,7 +91,7 @@ func (o *topOptions) open(ctx context.Context, f *factory) (Cluster, error) {
 		return Cluster{}, err
 	}
 	changes := changeOptions{factory: f}
-	name := strings.Join(append(cl.Config().Seeds, cl.Config().HTTP...), ",")
+	name := cl.Config().Consul + strings.Join(slices.Concat(cl.Config().Seeds, cl.Config().HTTP, cl.Config().Etcd), ",")
 	if p := cl.Config().Platform; p != nil {
 		name = p.Name()
 	}

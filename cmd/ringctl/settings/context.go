@@ -57,6 +57,9 @@ type Context struct {
 	Seeds            []string        `yaml:"seeds,omitempty" json:"seeds,omitempty"`
 	HTTP             []string        `yaml:"http,omitempty" json:"http,omitempty"`
 	Kube             string          `yaml:"kube,omitempty" json:"kube,omitempty"`
+	Etcd             []string        `yaml:"etcd,omitempty" json:"etcd,omitempty"`
+	Consul           string          `yaml:"consul,omitempty" json:"consul,omitempty"`
+	KVPrefixes       []string        `yaml:"kvPrefixes,omitempty" json:"kvPrefixes,omitempty"`
 	KubeSelector     string          `yaml:"kubeSelector,omitempty" json:"kubeSelector,omitempty"`
 	KafkaStatus      []string        `yaml:"kafkaStatus,omitempty" json:"kafkaStatus,omitempty"`
 	Label            string          `yaml:"label,omitempty" json:"label,omitempty"`
@@ -78,8 +81,13 @@ type Context struct {
 
 // Addresses returns where the cluster is.
 func (c *Context) Addresses() string {
-	if c.Kube != "" {
+	switch {
+	case c.Kube != "":
 		return "kube:" + c.Kube
+	case c.Consul != "":
+		return "consul:" + c.Consul
+	case len(c.Etcd) > 0:
+		return "etcd:" + strings.Join(c.Etcd, ",")
 	}
 	return strings.Join(append(slices.Clone(c.Seeds), c.HTTP...), ",")
 }

@@ -41,9 +41,10 @@ func DefaultConfig() Config {
 
 // Store is a kv.Store in Consul.
 type Store struct {
-	kv  *api.KV
-	cfg Config
-	log *slog.Logger
+	kv   *api.KV
+	http *http.Client
+	cfg  Config
+	log  *slog.Logger
 }
 
 var _ kv.Store = (*Store)(nil)
@@ -53,14 +54,21 @@ func Open(cfg Config, log *slog.Logger) (*Store, error) {
 	if cfg.HTTPClientTimeout <= 0 {
 		return nil, errors.New("consul: http_client_timeout must be above 0")
 	}
+	web := &http.Client{Timeout: cfg.HTTPClientTimeout, Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: cfg.TLS}}
 	client, err := api.NewClient(&api.Config{
 		Address: cfg.Host, Token: cfg.ACLToken,
-		HttpClient: &http.Client{Timeout: cfg.HTTPClientTimeout, Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: cfg.TLS}},
+		HttpClient: web,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("consul: %w", err)
 	}
-	return &Store{kv: client.KV(), cfg: cfg, log: log}, nil
+	return &Store{kv: client.KV(), http: web, cfg: cfg, log: log}, nil
+}
+
+// Close closes the idle connections.
+func (s *Store) Close() error {
+	s.http.CloseIdleConnections()
+	return nil
 }
 
 func (s *Store) options(ctx context.Context) *api.QueryOptions {

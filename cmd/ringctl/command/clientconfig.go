@@ -1,0 +1,119 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/kube"
+	"github.com/ringctl/ringctl/client/model"
+)
+
+// config merges flags over the context.
+func (c *connection) config(ctx context.Context) (client.Config, error) {
+	cfg := client.Config{
+		Seeds: c.seeds, HTTP: c.http, Label: cmp.Or(c.label, c.context.Label), Product: cmp.Or(c.product, c.context.Product),
+		Timeout:          cmp.Or(c.timeout, time.Duration(c.context.Timeout)),
+		HeartbeatTimeout: cmp.Or(c.heartbeatTimeout, time.Duration(c.context.HeartbeatTimeout)),
+		LeaseStore:       cmp.Or(c.leaseStore, c.context.LeaseStore),
+		KafkaConfig:      cmp.Or(c.kafkaConfig, c.context.KafkaConfig), KafkaStatus: c.context.KafkaStatus,
+		Etcd: c.etcd, Consul: c.consul, KVPrefixes: c.kvPrefixes,
+		Now: c.env.Now, Dial: c.env.Dial, Profiles: map[string]model.Profile{},
+	}
+	if c.isSet["label"] {
+		cfg.Label = c.label
+	}
+	var err error
+	if len(c.selected()) == 0 {
+		cfg.Seeds, cfg.HTTP, cfg.Etcd, cfg.Consul = c.context.Seeds, c.context.HTTP, c.context.Etcd, c.context.Consul
+	}
+	if len(cfg.KVPrefixes) == 0 {
+		cfg.KVPrefixes = c.context.KVPrefixes
+	}
+	if slices.Contains(c.given, "--kv-prefix") && len(cfg.Etcd) == 0 && cfg.Consul == "" {
+		return cfg, usageError("--kv-prefix requires --etcd or --consul")
+	}
+	if cfg.Platform, err = c.platform(); err != nil {
+		return cfg, err
+	}
+	if cfg.TLS, err = c.loadTLS(ctx, cfg.Platform); err != nil {
+		return cfg, usageError("%w", err)
+	}
+	return cfg, c.addFacts(&cfg)
+}
+
+// addFacts adds what the user states about the cluster. A flag also overrides the context's settings of single rings.
+func (c *connection) addFacts(cfg *client.Config) error {
+	zoneAware, err := parseZoneAware(c.zoneAware)
+	cfg.ZoneAware, cfg.AssumeReady = c.context.ZoneAware, c.context.AssumeReady
+	if c.isSet["zone-aware"] {
+		cfg.ZoneAware = zoneAware
+	}
+	if c.isSet["assume-ready"] {
+		cfg.AssumeReady = c.assumeReady
+	}
+	cfg.ReplicationFactor = cmp.Or(c.replicationFactor, c.context.ReplicationFactor)
+	for name, r := range c.context.Rings {
+		p := model.Profile{ReplicationFactor: r.ReplicationFactor, ZoneAware: r.ZoneAware,
+			HeartbeatTimeout: time.Duration(r.HeartbeatTimeout), Stateless: r.Stateless}
+		if p.ReplicationFactor > 0 {
+			p.ReplicationFactor = cmp.Or(c.replicationFactor, p.ReplicationFactor)
+		}
+		if c.isSet["zone-aware"] {
+			p.ZoneAware = zoneAware
+		}
+		cfg.Profiles[name] = p
+	}
+	ports := c.httpPorts
+	if len(ports) == 0 {
+		ports = c.context.HTTPPorts
+	}
+	if len(ports) > 0 {
+		cfg.HTTPPort, cfg.HTTPPorts = ports[0], ports[1:]
+	}
+	return err
+}
+
+// platform returns the Kubernetes cluster that is selected, or nil. The plugin of kubectl uses the current namespace if
+// nothing is selected.
+func (c *connection) platform() (client.Platform, error) {
+	target, selector := c.kube, c.kubeSelector
+	if len(c.selected()) == 0 {
+		target, selector = c.context.Kube, cmp.Or(selector, c.context.KubeSelector)
+	}
+	switch {
+	case target != "":
+		t, err := kube.ParseTarget(target)
+		if err != nil {
+			return nil, usageError("%w", err)
+		}
+		t.Selector = selector
+		return c.env.kubectl.Open(t), nil
+	case c.env.Plugin && c.contextName == "" && len(c.selected()) == 0:
+		return c.env.kubectl.Open(kube.Target{Selector: selector}), nil
+	case slices.Contains(c.given, "--kube-selector"):
+		return nil, usageError("--kube-selector requires --kube")
+	}
+	return nil, nil
+}
+
+// loadTLS reads the certificates from files, or from a Secret of the platform.
+func (c *connection) loadTLS(ctx context.Context, platform client.Platform) (*tls.Config, error) {
+	t := cmp.Or(c.tls, c.context.TLS)
+	if t.KubeSecret == "" {
+		return t.Load()
+	}
+	cluster, ok := platform.(*kube.Cluster)
+	if !ok {
+		return nil, errors.New("--tls-kube-secret needs --kube")
+	}
+	secret, err := cluster.Secret(ctx, t.KubeSecret)
+	if err != nil {
+		return nil, err
+	}
+	return t.FromKubeSecret(secret)
+}
