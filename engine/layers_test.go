@@ -136,26 +136,27 @@ var layers = map[string]string{
 	"internal/reference":      "internal/script", // generates docs/reference in tests
 	"internal/released":       "internal/reference",
 	// client and dashboard
-	"client/model":             "internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell engine/ringapi", // judges what a node knows
-	"client":                   "internal/clock client/model engine/naming engine/ring engine/partition engine/ringapi engine/gossip internal/lease engine/kv engine/kv/consulkv engine/kv/etcdkv engine/spanlog",
-	"client/kube":              "client/model engine/naming", // the pods of a cluster
-	"client/clienttest":        "client engine/ring engine/partition engine/ringapi engine/gossip engine/kv engine/kv/gossipkv engine/membership engine/ringadmin internal/lease",
-	"client/clienttest/trials": "client client/model engine/gossip engine/kv/gossipkv engine/ring", // can-stop on real processes
-	"client/doctor":            "client/model client engine/ring engine/partition engine/ringapi engine/gossip",
-	"client/history":           "client/model client engine/ring engine/partition engine/gossip",
-	"tui":                      "client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
-	"tui/viewmodel":            "client/model client client/doctor tui/widget" + domain,                                                // what is shown
-	"tui/screen":               "internal/humanize client/model client internal/shell client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
-	"tui/widget":               domain,
-	"tui/terminal":             "internal/clock", // a real terminal, for tests
-	"tui/pictures":             "tui/terminal",
-	"cmd/ringctl":              "*",
-	"cmd/ringctl/settings":     "engine/durable client engine/security",                                   // the cluster secret
-	"cmd/ringctl/document":     "internal/humanize client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
-	"cmd/ringctl/monitor":      "client/model client cmd/ringctl/document cmd/ringctl/render",
-	"cmd/ringctl/command":      "internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace",
-	"cmd/ringctl/render":       "client engine/ring engine/partition engine/ringapi",
-	"cmd/ringctl/demo":         "client/model engine/folderlock client tui engine/trace engine/ring engine/partition engine/ringapi engine/gossip",
+	"client/model":               "internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell engine/ringapi", // judges what a node knows
+	"client":                     "internal/clock client/model engine/naming engine/ring engine/partition engine/ringapi engine/gossip internal/lease engine/kv engine/kv/consulkv engine/kv/etcdkv engine/spanlog",
+	"client/internal/consultest": "",                           // a store for tests
+	"client/kube":                "client/model engine/naming", // the pods of a cluster
+	"client/clienttest":          "client engine/ring engine/partition engine/ringapi engine/gossip engine/kv engine/kv/gossipkv engine/membership engine/ringadmin internal/lease",
+	"client/clienttest/trials":   "client client/model engine/gossip engine/kv/gossipkv engine/ring", // can-stop on real processes
+	"client/doctor":              "client/model client engine/ring engine/partition engine/ringapi engine/gossip",
+	"client/history":             "client/model client engine/ring engine/partition engine/gossip",
+	"tui":                        "client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
+	"tui/viewmodel":              "client/model client client/doctor tui/widget" + domain,                                                // what is shown
+	"tui/screen":                 "internal/humanize client/model client internal/shell client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
+	"tui/widget":                 domain,
+	"tui/terminal":               "internal/clock", // a real terminal, for tests
+	"tui/pictures":               "tui/terminal",
+	"cmd/ringctl":                "*",
+	"cmd/ringctl/settings":       "engine/durable client engine/security",                                   // the cluster secret
+	"cmd/ringctl/document":       "internal/humanize client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
+	"cmd/ringctl/monitor":        "client/model client cmd/ringctl/document cmd/ringctl/render",
+	"cmd/ringctl/command":        "internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace",
+	"cmd/ringctl/render":         "client engine/ring engine/partition engine/ringapi",
+	"cmd/ringctl/demo":           "client/model engine/folderlock client tui engine/trace engine/ring engine/partition engine/ringapi engine/gossip",
 }
 
 const (

@@ -69,6 +69,10 @@ func openRings(cfg *config.Config, grpcPort int, certs *security.Source, ready *
 			}
 		}
 	}
+	if host == "" && cfg.Clustered() {
+		own, _ := net.InterfaceAddrs() // without them, only this machine reaches the process
+		host = reachableHost(cmp.Or(cfg.Server.GRPCAddress, cfg.ListenHost()), own)
+	}
 	r.addr = net.JoinHostPort(cmp.Or(host, config.Loopback()), strconv.Itoa(grpcPort))
 	return r, nil
 }
@@ -107,6 +111,12 @@ func (r *rings) openStore(s *config.RingSpec) (kv.Store, error) {
 		c := etcdkv.DefaultConfig()
 		c.Endpoints, c.Username, c.Password = k.Etcd.Endpoints, k.Etcd.Username, string(k.Etcd.Password)
 		c.TLS = r.tls.Servers()
+		if k.Etcd.TLSEnabled {
+			var err error
+			if c.TLS, err = k.Etcd.TLS().DialConfig(); err != nil {
+				return nil, fmt.Errorf("etcd: %w", err)
+			}
+		}
 		store, err := etcdkv.Open(c, r.log)
 		if err != nil {
 			return nil, err

@@ -51,7 +51,7 @@ type Config struct {
 type InstanceConfig struct {
 	ID   string `yaml:"id"`   // default: the host name
 	Zone string `yaml:"zone"` // availability zone; replicas of a span go to different zones
-	Addr string `yaml:"addr"` // host at which other nodes reach this process; default: the advertised gossip address
+	Addr string `yaml:"addr"` // host at which other nodes reach this process; default: the advertised gossip address, or one of this machine
 }
 
 // ServerConfig configures the listeners for the HTTP API and for other nodes.
@@ -109,13 +109,6 @@ type KVStoreConfig struct {
 type ConsulConfig struct {
 	Host     string `yaml:"host"`
 	ACLToken Secret `yaml:"acl_token"`
-}
-
-// EtcdConfig configures the client of an etcd cluster.
-type EtcdConfig struct {
-	Endpoints []string `yaml:"endpoints"`
-	Username  string   `yaml:"username"`
-	Password  Secret   `yaml:"password"`
 }
 
 // IngesterConfig configures the replica of the replicated write path.

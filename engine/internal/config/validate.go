@@ -117,6 +117,7 @@ func (p *problems) rings(c *Config) {
 	for i := range RingTable {
 		s := &RingTable[i]
 		p.oneOf(s.Config+".kvstore.store", s.KVStore(c).Store, "memberlist", "consul", "etcd", "inmemory")
+		p.etcd(s.Config+".kvstore.etcd", &s.KVStore(c).Etcd)
 		if s.Instances == nil {
 			continue
 		}
