@@ -61,7 +61,7 @@ func (c *Client) serverURL(i *model.Instance) string {
 		return ""
 	}
 	scheme := "http://"
-	if c.cfg.TLS != nil {
+	if c.cfg.TLS != nil && c.store == nil {
 		scheme = "https://"
 	}
 	return scheme + net.JoinHostPort(host, i.HTTPPort(strconv.Itoa(cmp.Or(c.cfg.HTTPPort, DefaultHTTPPort))))

@@ -202,7 +202,11 @@ func (s *Snapshot) Facts(r *Ring) []Fact {
 		from      Source
 	}{{Ready, SourceCluster}, {ReadinessGiven, SourceGiven}, {ReadinessUnknown, SourceUnknown}, {"", SourceAssumed}} {
 		if ids := r.idsWhere(func(i *Instance) bool { return i.serves && i.Readiness == of.readiness }); len(ids) > 0 {
-			out = append(out, Fact{r.Name, "ready", fmt.Sprintf("%d of %d", len(ids), len(r.Instances)), of.from})
+			name := "ready"
+			if of.from == SourceUnknown {
+				name = "unconfirmed"
+			}
+			out = append(out, Fact{r.Name, name, fmt.Sprintf("%d of %d", len(ids), len(r.Instances)), of.from})
 		}
 	}
 	return out

@@ -15,7 +15,7 @@ const (
 	Ready Readiness = "ready"
 	// NotReady means that the process runs, but is starting or shutting down.
 	NotReady Readiness = "not-ready"
-	// ReadinessGiven means that the user vouches for the instance, and its node has responded.
+	// ReadinessGiven means that the user vouches for the instance, and its gossip node is alive.
 	ReadinessGiven Readiness = "given"
 	// ReadinessUnknown means that the process was not found or did not respond.
 	ReadinessUnknown Readiness = "unknown"
@@ -33,7 +33,7 @@ func (r *Ring) Unconfirmed() []string {
 }
 
 // ReadinessHint names the ways to confirm that instances are ready.
-const ReadinessHint = "make the HTTP ports reachable (--http-port, --kube), or pass --assume-ready"
+const ReadinessHint = "make the HTTP ports reachable (--http-port, --kube), or pass --assume-ready with --seeds"
 
 // instanceJudge combines all evidence about the instances of one ring.
 type instanceJudge struct {
@@ -60,7 +60,7 @@ func (j *instanceJudge) judge(id string, entry *ring.Instance) Instance {
 		}
 	case p != nil:
 		readiness = Ready
-	case j.options.AssumeReady && node == nodeAlive && j.options.Mode != HTTP:
+	case j.options.AssumeReady && node == nodeAlive:
 		readiness = ReadinessGiven
 	case result.serves:
 		result.evidence += ", readiness unknown"

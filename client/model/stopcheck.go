@@ -23,8 +23,14 @@ func (s *Snapshot) doubtful(r *Ring) []string {
 	timeout := s.possibleSettings(r).timeout
 	return r.idsWhere(func(i *Instance) bool {
 		late := timeout < time.Duration(r.HeartbeatTimeout) && time.Duration(i.HeartbeatAge) > timeout
-		return i.serves && (!i.Confirmed() || late)
+		return s.unproven(i) || i.serves && late
 	})
+}
+
+// unproven reports whether an instance only looks healthy. Over HTTP no node is contacted, and gossip lists a killed one
+// as alive for a while, so the word of the user is not enough to stop another instance.
+func (s *Snapshot) unproven(i *Instance) bool {
+	return i.serves && (!i.Confirmed() || i.Readiness == ReadinessGiven && s.Mode == HTTP)
 }
 
 // reason returns why the instances cannot stop together; "" when they can. It adds leases and doubts one after the
@@ -47,7 +53,7 @@ func (c *stopCheck) reason(ids []string, leases []Lease) string {
 	if len(c.doubtful) == 0 || c.failure(ids, slices.Concat(down, c.doubtful)) == "" {
 		return ""
 	}
-	if unknown := slices.DeleteFunc(c.ring.Unconfirmed(), isDown); len(unknown) > 0 {
+	if unknown := slices.DeleteFunc(c.ring.idsWhere(c.view.unproven), isDown); len(unknown) > 0 {
 		return fmt.Sprintf("the readiness of %s is unknown: %s", JoinSome(unknown), ReadinessHint)
 	}
 	return fmt.Sprintf("the heartbeat of %s may have timed out: set --heartbeat-timeout to that of the cluster", JoinSome(c.doubtful))
