@@ -241,7 +241,7 @@ func TestListColumns(t *testing.T) {
 		dir := t.TempDir()
 		one := seal(t, dir, "one", c, block.WriterOptions{GroupRows: 300 + rng.IntN(3000), Blooms: seed%2 == 0})
 		checkLists(t, one, c)
-		w, err := block.NewWriter(block.WriterOptions{Level: 3, GroupRows: 200 + rng.IntN(900), Blooms: true})
+		w, err := block.NewWriter(block.WriterOptions{Level: 3, GroupRows: 200 + rng.IntN(900), Blooms: true, Clustered: seed%2 == 1})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -267,7 +267,7 @@ func TestOtherReaders(t *testing.T) {
 	one := seal(t, dir, "sealed", c, block.WriterOptions{GroupRows: 9000})
 	small, _ := exampleColumns(3000)
 	two := seal(t, dir, "part", small, block.WriterOptions{})
-	w, err := block.NewWriter(block.WriterOptions{Level: 3, GroupRows: 7000, Blooms: true})
+	w, err := block.NewWriter(block.WriterOptions{Level: 3, GroupRows: 7000, Blooms: true, Clustered: true})
 	if err != nil {
 		t.Fatal(err)
 	}
