@@ -9,7 +9,10 @@ import (
 
 func encodeTallies(tallies []*metrics.Tally) (out []*peerpb.Tally) {
 	for _, t := range tallies {
-		out = append(out, &peerpb.Tally{Side: t.Side, Attribute: []byte(t.Attr), Fingerprints: t.Fingerprints, Counts: t.Counts})
+		out = append(out, &peerpb.Tally{
+			Side: t.Side, Attribute: []byte(t.Attr), Fingerprints: t.Fingerprints, Counts: t.Counts,
+			Dropped: uint32(t.Dropped),
+		})
 	}
 	return out
 }
@@ -18,6 +21,7 @@ func decodeTallies(tallies []*peerpb.Tally) (out []*metrics.Tally) {
 	for _, t := range tallies {
 		out = append(out, &metrics.Tally{
 			Side: t.GetSide(), Attr: string(t.GetAttribute()), Fingerprints: t.GetFingerprints(), Counts: t.GetCounts(),
+			Dropped: uint8(t.GetDropped()),
 		})
 	}
 	return out

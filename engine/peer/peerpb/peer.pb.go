@@ -703,6 +703,7 @@ type Tally struct {
 	Attribute     []byte                 `protobuf:"bytes,2,opt,name=attribute,proto3" json:"attribute,omitempty"`
 	Fingerprints  []uint64               `protobuf:"fixed64,3,rep,packed,name=fingerprints,proto3" json:"fingerprints,omitempty"`
 	Counts        []float64              `protobuf:"fixed64,4,rep,packed,name=counts,proto3" json:"counts,omitempty"` // parallel to fingerprints; empty in a request
+	Dropped       uint32                 `protobuf:"varint,5,opt,name=dropped,proto3" json:"dropped,omitempty"`       // low bits that are cleared in the fingerprints
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -763,6 +764,13 @@ func (x *Tally) GetCounts() []float64 {
 		return x.Counts
 	}
 	return nil
+}
+
+func (x *Tally) GetDropped() uint32 {
+	if x != nil {
+		return x.Dropped
+	}
+	return 0
 }
 
 type TagsQuery struct {
@@ -2370,12 +2378,13 @@ const file_peer_proto_rawDesc = "" +
 	"\x13recent_block_tokens\x18\n" +
 	" \x01(\v2\x1c.ringctl.peer.v1.TokenRangesR\x11recentBlockTokens\x12\x14\n" +
 	"\x05tally\x18\v \x01(\bR\x05tally\x120\n" +
-	"\arecount\x18\f \x03(\v2\x16.ringctl.peer.v1.TallyR\arecount\"u\n" +
+	"\arecount\x18\f \x03(\v2\x16.ringctl.peer.v1.TallyR\arecount\"\x8f\x01\n" +
 	"\x05Tally\x12\x12\n" +
 	"\x04side\x18\x01 \x01(\tR\x04side\x12\x1c\n" +
 	"\tattribute\x18\x02 \x01(\fR\tattribute\x12\"\n" +
 	"\ffingerprints\x18\x03 \x03(\x06R\ffingerprints\x12\x16\n" +
-	"\x06counts\x18\x04 \x03(\x01R\x06counts\"\xaf\x01\n" +
+	"\x06counts\x18\x04 \x03(\x01R\x06counts\x12\x18\n" +
+	"\adropped\x18\x05 \x01(\rR\adropped\"\xaf\x01\n" +
 	"\tTagsQuery\x12\x14\n" +
 	"\x05scope\x18\x01 \x01(\rR\x05scope\x12\x14\n" +
 	"\x05query\x18\x02 \x01(\tR\x05query\x12\x14\n" +

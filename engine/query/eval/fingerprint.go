@@ -8,10 +8,12 @@ import (
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
-// Fingerprint identifies the value of a label, alike on all nodes. It is never 0.
+// Fingerprint identifies the value of a label, alike on all nodes. It is never 0, and its high
+// bits are spread evenly.
 func Fingerprint(v *trace.Value) uint64 {
 	const odd = 0x9E3779B97F4A7C15
-	return max((xxhash.Sum64(v.Bytes)+uint64(v.Kind))*odd+uint64(v.Int), 1)
+	h := (xxhash.Sum64(v.Bytes)+uint64(v.Kind))*odd + uint64(v.Int)
+	return max((h^h>>32)*odd, 1)
 }
 
 // Fingerprints sets dst[i] to the [Fingerprint] of an attribute in rows[i], or to 0 if the row has

@@ -29,7 +29,7 @@ type comparison struct {
 	start, end int64 // select only spans that start in [start, end]; both 0: all
 	top        int
 	// recount holds the only groups and values that a second pass counts; nil in the first pass.
-	recount map[comparedGroup][]uint64
+	recount map[comparedGroup]*Tally
 }
 
 func newComparison(m *traceql.MetricPipe) (*comparison, error) {
@@ -47,6 +47,9 @@ const (
 
 // seriesPerGroup returns how many values of an attribute get a series on each side. With tallies it is the same in all units.
 func (c *comparison) seriesPerGroup(p *Plan, attrs int) int {
+	if c.recount != nil {
+		return max(2*c.top, min(maxCompared, 8*maxUntalliedPoints/p.v.n))
+	}
 	if p.req.Tally {
 		return max(c.top, min(maxUntallied, maxUntalliedPoints/p.v.n))
 	}
@@ -55,9 +58,9 @@ func (c *comparison) seriesPerGroup(p *Plan, attrs int) int {
 
 // setRecount restricts the comparison to some values.
 func (c *comparison) setRecount(tallies []*Tally) {
-	c.recount = map[comparedGroup][]uint64{}
+	c.recount = map[comparedGroup]*Tally{}
 	for _, t := range tallies {
-		c.recount[t.group()] = t.Fingerprints
+		c.recount[t.group()] = newValueSet(t.Fingerprints, t.Dropped)
 	}
 }
 

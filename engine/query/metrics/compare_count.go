@@ -18,8 +18,8 @@ type comparisonCounter struct {
 	s       *eval.Scan
 	p       *Plan
 	out     *FunctionResult
-	recount map[comparedGroup][]uint64 // see comparison
-	keep    int                        // values of a group that get a series
+	recount map[comparedGroup]*Tally // see comparison
+	keep    int                      // values of a group that get a series
 
 	within columnar.Bitmap
 	rows   []uint32 // of within
@@ -105,11 +105,10 @@ func (c *comparisonCounter) attribute(a *traceql.Attr) (err error) {
 	}
 	for i, side := range sides {
 		g := comparedGroup{side, a.String()}
-		values, wanted := c.recount[g]
-		if c.recount == nil {
-			values, wanted = c.chooseValues(g, c.sides[i])
+		if c.recount != nil && c.recount[g] == nil {
+			continue
 		}
-		if wanted {
+		if values, found := c.chooseValues(g, c.sides[i]); found {
 			if err := c.count(g, c.sides[i], values); err != nil {
 				return err
 			}
@@ -121,16 +120,17 @@ func (c *comparisonCounter) attribute(a *traceql.Attr) (err error) {
 // chooseValues returns the values that get a series, and whether a row has any value. If there are
 // too many, it adds their tally to the result, or the mark that some are left out.
 func (c *comparisonCounter) chooseValues(g comparedGroup, rows []comparedRow) (values []uint64, found bool) {
-	t := &c.tally
+	t, only := &c.tally, c.recount[g]
 	t.reset()
 	for _, row := range rows {
-		if f := c.fingerprints[row.index]; f != 0 {
+		f := c.fingerprints[row.index]
+		if found = found || f != 0; f != 0 && (only == nil || only.position(f) > 0) {
 			t.add(f, row.weight)
 		}
 	}
 	switch {
 	case len(t.Fingerprints) <= c.keep:
-		return t.Fingerprints, len(t.Fingerprints) > 0
+		return t.Fingerprints, found
 	case c.p.req.Tally:
 		own := &Tally{Side: g.side, Attr: g.attr, Fingerprints: slices.Clone(t.Fingerprints), Counts: slices.Clone(t.Counts)}
 		c.out.Tallies = append(c.out.Tallies, own)
@@ -142,11 +142,8 @@ func (c *comparisonCounter) chooseValues(g comparedGroup, rows []comparedRow) (v
 
 // count adds the series of those values that occur, and the total of all values.
 func (c *comparisonCounter) count(g comparedGroup, rows []comparedRow, values []uint64) error {
-	var wanted Tally
-	for _, f := range values {
-		wanted.add(f, 0)
-	}
-	series := make([][]float64, len(values)+1) // by slot of wanted
+	wanted := newValueSet(values, 0)
+	series := make([][]float64, len(values)+1) // by position in wanted
 	total, err := c.newSeries(g.side+"_total", g.attr, trace.Value{})
 	if err != nil {
 		return err
@@ -156,10 +153,8 @@ func (c *comparisonCounter) count(g comparedGroup, rows []comparedRow, values []
 		if f == 0 {
 			continue
 		}
-		if total[row.step] += row.weight; len(values) == 0 {
-			continue
-		}
-		i := *wanted.slot(f)
+		total[row.step] += row.weight
+		i := wanted.position(f)
 		if i == 0 {
 			continue
 		}

@@ -530,19 +530,22 @@ func (c *collector) pickExemplars() error {
 
 // Run evaluates a query on the calling goroutine. A source that fails makes the result partial.
 func Run(ctx context.Context, sources []columnar.Source, req Request) (*Result, error) {
-	req.Tally = req.Recount == nil
+	req.Tally = true
 	p, err := Prepare(req)
 	if err != nil {
 		return nil, err
 	}
 	res, err := p.runAll(ctx, sources)
-	if err == nil {
-		err = p.Recount(ctx, res, func(second Request) (*Result, error) { return Run(ctx, sources, second) })
-	}
 	if err != nil {
 		return nil, err
 	}
-	return res, nil
+	return res, p.Recount(ctx, res, func(req Request) (*Result, error) {
+		next, err := Prepare(req)
+		if err != nil {
+			return nil, err
+		}
+		return next.runAll(ctx, sources)
+	})
 }
 
 func (p *Plan) runAll(ctx context.Context, sources []columnar.Source) (*Result, error) {

@@ -2,7 +2,6 @@ package metrics
 
 import (
 	"cmp"
-	"context"
 	"math/bits"
 	"math/rand/v2"
 	"slices"
@@ -15,8 +14,9 @@ import (
 // [Plan.Recount] computes the series of the most frequent ones.
 
 const (
-	// maxTallied bounds the values in all tallies of a result. Beyond it the rarer half of the
-	// largest tally is dropped, so that values of nearly equal frequency may change places.
+	// maxTallied bounds the values in all tallies of a result. Beyond it the largest tallies count
+	// values with the same prefix together. Frequent values still stand out, and unlike dropping rare
+	// values it gives the same result in any order of units.
 	maxTallied = 1 << 20
 	// sizeTallied is the estimated memory of a value in a tally.
 	sizeTallied = 40
@@ -27,6 +27,8 @@ type Tally struct {
 	Side, Attr   string
 	Fingerprints []uint64  // distinct; see [eval.Fingerprint]
 	Counts       []float64 // parallel to Fingerprints; nil in a request
+	// Dropped is the number of low bits that are cleared in all fingerprints.
+	Dropped uint8
 
 	// slots is a hash table with linear probing that holds positions plus 1, and is at most half
 	// full. It is nil until add needs it. A map takes three times as long.
@@ -46,12 +48,32 @@ func (t *Tally) add(fingerprint uint64, count float64) {
 			*t.slot(f) = int32(i + 1)
 		}
 	}
+	fingerprint = t.prefix(fingerprint)
 	slot := t.slot(fingerprint)
 	if *slot == 0 {
 		t.Fingerprints, t.Counts = append(t.Fingerprints, fingerprint), append(t.Counts, 0)
 		*slot = int32(len(t.Fingerprints))
 	}
 	t.Counts[*slot-1] += count
+}
+
+func (t *Tally) prefix(fingerprint uint64) uint64 { return fingerprint >> t.Dropped << t.Dropped }
+
+// position returns the position of a value plus 1, or 0, in a tally that add has filled.
+func (t *Tally) position(fingerprint uint64) int32 {
+	if t.slots == nil {
+		return 0
+	}
+	return *t.slot(t.prefix(fingerprint))
+}
+
+// newValueSet returns a tally in which to look up values.
+func newValueSet(fingerprints []uint64, dropped uint8) *Tally {
+	t := &Tally{Dropped: dropped}
+	for _, f := range fingerprints {
+		t.add(f, 0)
+	}
+	return t
 }
 
 // slotMultiplier is random, so that senders cannot choose values that collide.
@@ -103,22 +125,19 @@ func (t *Tally) top(n int) []uint64 {
 	return out
 }
 
-// halve drops about half of the values, the rarer ones, and at least one.
-func (t *Tally) halve() {
-	const samples = 256
-	var sample []tallied
-	for i := 0; i < len(t.Fingerprints); i += len(t.Fingerprints)/samples + 1 {
-		sample = append(sample, t.at(i))
+func (t *Tally) merge(o *Tally) {
+	t.shorten(o.Dropped)
+	for i, f := range o.Fingerprints {
+		t.add(f, o.Counts[i])
 	}
-	slices.SortFunc(sample, tallied.compare)
-	kept := 0
-	for i := range t.Fingerprints {
-		if x := t.at(i); x.compare(sample[len(sample)/2]) < 0 {
-			t.Fingerprints[kept], t.Counts[kept] = x.fingerprint, x.count
-			kept++
-		}
+}
+
+// shorten drops at least some bits of the fingerprints.
+func (t *Tally) shorten(dropped uint8) {
+	if long := *t; dropped > long.Dropped {
+		*t = Tally{Side: t.Side, Attr: t.Attr, Dropped: dropped}
+		t.merge(&long)
 	}
-	t.Fingerprints, t.Counts, t.slots = slices.Clone(t.Fingerprints[:kept]), slices.Clone(t.Counts[:kept]), nil
 }
 
 func (l *FunctionResult) talliedValues() (n int) {
@@ -128,10 +147,28 @@ func (l *FunctionResult) talliedValues() (n int) {
 	return n
 }
 
-// limitTallies enforces maxTallied.
+// limitTallies finds the highest limit for each tally that keeps all within maxTallied, and shortens
+// those above it. That limit only falls as results are merged.
 func (l *FunctionResult) limitTallies() {
-	for l.talliedValues() > maxTallied {
-		slices.MaxFunc(l.Tallies, func(a, b *Tally) int { return len(a.Fingerprints) - len(b.Fingerprints) }).halve()
+	exceeds := func(t *Tally, limit int) bool { return t.Dropped > 0 || len(t.Fingerprints) > limit }
+	total := func(limit int) (n int) {
+		for _, t := range l.Tallies {
+			if exceeds(t, limit) {
+				n += limit
+			} else {
+				n += len(t.Fingerprints)
+			}
+		}
+		return n
+	}
+	limit := maxTallied
+	for limit > 2 && total(limit) > maxTallied {
+		limit /= 2
+	}
+	for _, t := range l.Tallies {
+		if exceeds(t, limit) {
+			t.shorten(uint8(bits.LeadingZeros64(uint64(limit - 1))))
+		}
 	}
 }
 
@@ -153,10 +190,7 @@ func (l *FunctionResult) mergeTallies(o *FunctionResult) {
 		return tallies[g]
 	}
 	for _, from := range o.Tallies {
-		to := tallyOf(from.group())
-		for i, f := range from.Fingerprints {
-			to.add(f, from.Counts[i])
-		}
+		tallyOf(from.group()).merge(from)
 	}
 	for i := range l.Series {
 		if g, isValue := groupOf(&l.Series[i]); isValue {
@@ -190,32 +224,4 @@ func groupOf(s *PartialSeries) (g comparedGroup, isValue bool) {
 		}
 	}
 	return g, false
-}
-
-// Recount completes the merged result of a request with [Request.Tally]. If the result has tallies,
-// it calls run with a second request for the same sources, and replaces them by its series.
-func (p *Plan) Recount(ctx context.Context, r *Result, run func(Request) (*Result, error)) error {
-	if len(r.Functions) != 1 || len(r.Functions[0].Tallies) == 0 || p.functions[0].comparison == nil {
-		return nil
-	}
-	l, req, groups := &r.Functions[0], p.req, map[comparedGroup]bool{}
-	req.Tally = false
-	for _, t := range l.Tallies {
-		// More values than are shown make the result say that there are further ones.
-		top := t.top(2 * p.functions[0].comparison.top)
-		req.Recount, groups[t.group()] = append(req.Recount, &Tally{Side: t.Side, Attr: t.Attr, Fingerprints: top}), true
-	}
-	slices.SortFunc(req.Recount, func(a, b *Tally) int { return cmp.Or(cmp.Compare(a.Attr, b.Attr), cmp.Compare(a.Side, b.Side)) })
-	recounted := func(s PartialSeries) bool { g, _ := groupOf(&s); return groups[g] }
-	*l = FunctionResult{Func: l.Func, Series: slices.DeleteFunc(l.Series, recounted)}
-	second, err := run(req)
-	if err != nil {
-		return err
-	}
-	for i := range second.Functions { // a node of an earlier release counts all groups again
-		f := &second.Functions[i]
-		f.Series = slices.DeleteFunc(f.Series, func(s PartialSeries) bool { return !recounted(s) })
-	}
-	second.Stats = eval.Stats{Bytes: second.Stats.Bytes, Reads: second.Stats.Reads} // the spans are the same
-	return r.Merge(ctx, second)
 }

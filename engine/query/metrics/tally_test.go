@@ -1,24 +1,43 @@
 package metrics
 
 import (
+	"math/rand/v2"
 	"slices"
 	"testing"
 )
 
-func TestTalliesKeepFrequentValuesInBoundedMemory(t *testing.T) {
-	const units, rare = 30, 50_000
-	var sum FunctionResult
-	for unit := range uint64(units) {
-		part := &Tally{Side: "baseline", Attr: "span.user.id", Fingerprints: []uint64{7, 8}, Counts: []float64{1, 2}}
-		for i := range uint64(rare) {
-			part.Fingerprints = append(part.Fingerprints, (100+unit*rare+i)*0x9E3779B97F4A7C15)
-			part.Counts = append(part.Counts, 1)
+const frequent = 0xABCDEF0123456789
+
+// tallyUnits merges units with many rare values in one attribute and few in another.
+func tallyUnits(t *testing.T, units []int) (sum FunctionResult) {
+	for _, unit := range units {
+		random := rand.New(rand.NewPCG(uint64(unit), 0))
+		many, few := &Tally{Attr: "many"}, &Tally{Attr: "few"}
+		many.add(frequent, 2)
+		for range 50_000 {
+			many.add(random.Uint64(), 1)
 		}
-		if sum.mergeTallies(&FunctionResult{Tallies: []*Tally{part}, TallyAbove: 1}); sum.talliedValues() > maxTallied {
+		few.add(uint64(unit), float64(unit))
+		if sum.mergeTallies(&FunctionResult{Tallies: []*Tally{many, few}, TallyAbove: 1}); sum.talliedValues() > maxTallied {
 			t.Fatalf("%d values, want at most %d", sum.talliedValues(), maxTallied)
 		}
 	}
-	if got, want := sum.Tallies[0].top(2), []uint64{8, 7}; !slices.Equal(got, want) {
-		t.Errorf("most frequent values %v, want %v", got, want)
+	return sum
+}
+
+func TestTalliesBeyondTheirLimit(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	whole, order := tallyUnits(t, random.Perm(26)), random.Perm(26)
+	first, second := tallyUnits(t, order[:3]), tallyUnits(t, order[3:])
+	first.mergeTallies(&second)
+	many, few := whole.Tallies[0], whole.Tallies[1]
+	if got, want := first.Tallies[0].top(20), many.top(20); !slices.Equal(got, want) {
+		t.Errorf("in another order the top values are %x, want %x", got, want)
+	}
+	if got := many.top(1); many.Dropped == 0 || newValueSet(got, many.Dropped).position(frequent) == 0 {
+		t.Errorf("top value %x without %d bits, want a prefix of %x", got, many.Dropped, uint64(frequent))
+	}
+	if got, want := few.top(2), []uint64{25, 24}; !slices.Equal(got, want) {
+		t.Errorf("top values of the small tally %v, want %v", got, want)
 	}
 }

@@ -1,0 +1,57 @@
+package metrics
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/query/eval"
+)
+
+// Recount completes the merged result of a request with [Request.Tally]. If the result has tallies,
+// it calls run with further requests for the same sources, and replaces the tallies by their series.
+func (p *Plan) Recount(ctx context.Context, r *Result, run func(Request) (*Result, error)) error {
+	// The second pass has tallies only if very many values share a prefix.
+	for _, tally := range []bool{true, false} {
+		if len(r.Functions) != 1 || len(r.Functions[0].Tallies) == 0 || p.functions[0].comparison == nil {
+			break
+		}
+		req := p.req
+		req.Tally, req.Recount = tally, p.functions[0].comparison.candidates(r.Functions[0].Tallies)
+		next, err := run(req)
+		if err == nil {
+			err = r.replaceTallies(ctx, next)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// candidates returns the values to count again. With more than are shown, the result says that there
+// are further ones.
+func (c *comparison) candidates(tallies []*Tally) (out []*Tally) {
+	for _, t := range tallies {
+		out = append(out, &Tally{Side: t.Side, Attr: t.Attr, Dropped: t.Dropped, Fingerprints: t.top(2 * c.top)})
+	}
+	slices.SortFunc(out, func(a, b *Tally) int { return cmp.Or(cmp.Compare(a.Attr, b.Attr), cmp.Compare(a.Side, b.Side)) })
+	return out
+}
+
+// replaceTallies replaces the groups with a tally by those of the next pass.
+func (r *Result) replaceTallies(ctx context.Context, next *Result) error {
+	l, groups := &r.Functions[0], map[comparedGroup]bool{}
+	for _, t := range l.Tallies {
+		groups[t.group()] = true
+	}
+	replaced := func(s PartialSeries) bool { g, _ := groupOf(&s); return groups[g] }
+	*l = FunctionResult{Func: l.Func, Series: slices.DeleteFunc(l.Series, replaced)}
+	for i := range next.Functions { // a node of an earlier release counts all groups again
+		f := &next.Functions[i]
+		f.Series = slices.DeleteFunc(f.Series, func(s PartialSeries) bool { return !replaced(s) })
+		f.Tallies = slices.DeleteFunc(f.Tallies, func(t *Tally) bool { return !groups[t.group()] })
+	}
+	next.Stats = eval.Stats{Bytes: next.Stats.Bytes, Reads: next.Stats.Reads} // the spans are the same
+	return r.Merge(ctx, next)
+}
