@@ -171,6 +171,15 @@ func removeZeros(root *yaml.Node) (warnings []string) {
 	return warnings
 }
 
+// retentionStays warns about disabled compaction, with which Tempo deletes nothing either.
+func retentionStays(root *yaml.Node) []string {
+	value := yamltree.Get(root, "overrides", "defaults", "compaction", "compaction_disabled")
+	if value == nil || isZero(value) {
+		return nil
+	}
+	return []string{fmt.Sprintf("line %d: retention applies although compaction is disabled%sset backend_worker.compaction.block_retention to 0s to stop it", value.Line, unlike)}
+}
+
 // outOfRange warns about numbers that tempod replaces by the nearest one in their range.
 func outOfRange(root *yaml.Node) (warnings []string) {
 	for _, r := range []struct {
@@ -209,6 +218,7 @@ func Adapt(root *yaml.Node, s Schema) []string {
 	warnings = append(warnings, removeDisabledKafka(root)...)
 	warnings = append(warnings, readStorageCache(root)...)
 	warnings = append(warnings, outOfRange(root)...)
+	warnings = append(warnings, retentionStays(root)...)
 	w := walker{warnings}
 	w.walk(root, s.Type, "")
 	return append(w.warnings, shareKVStore(root, s.Rings)...)
