@@ -41,7 +41,7 @@ func (e *Engine) openBucketReads(c *catalog.Config) (err error) {
 	if ranges.Disk, err = e.openDiskCache(); err != nil {
 		return err
 	}
-	scheduler := bucketio.New(e.bucket, schedulerConfig(&e.cfg.Storage), e.log, e.reg)
+	scheduler := bucketio.New(e.bucket, schedulerConfig(&storage.BucketConfig, storage.MaxConcurrentReads), e.log, e.reg)
 	e.closers = append(e.closers, scheduler.Close)
 	e.bucket, e.blockReads = catalog.Announcing(scheduler), rangecache.New(scheduler, ranges)
 	c.Reads, c.FewReads, c.Announced = e.blockReads, true, true
@@ -49,9 +49,9 @@ func (e *Engine) openBucketReads(c *catalog.Config) (err error) {
 	return nil
 }
 
-func schedulerConfig(storage *config.StorageConfig) bucketio.Config {
-	hedging := storage.Trace.Hedging()
-	c := bucketio.Config{Concurrency: storage.Trace.MaxConcurrentReads, HedgeUpTo: hedging.HedgeUpTo}
+func schedulerConfig(b *config.BucketConfig, concurrency int) bucketio.Config {
+	hedging := b.Hedging()
+	c := bucketio.Config{Concurrency: concurrency, HedgeUpTo: hedging.HedgeUpTo}
 	switch {
 	case hedging.HedgeAt == nil:
 	case *hedging.HedgeAt == 0:
@@ -59,8 +59,8 @@ func schedulerConfig(storage *config.StorageConfig) bucketio.Config {
 	default:
 		c.HedgeAt, c.HedgeUpTo = *hedging.HedgeAt, cmp.Or(c.HedgeUpTo, 2)
 	}
-	if storage.Trace.Backend == "s3" {
-		c.Attempts = max(storage.Trace.S3.MaxRetries, 0)
+	if b.Backend == "s3" {
+		c.Attempts = max(b.S3.MaxRetries, 0)
 	}
 	return c
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/ringctl/ringctl/engine/internal/bucketio"
 	"github.com/ringctl/ringctl/engine/internal/config"
 	"github.com/ringctl/ringctl/engine/overridesapi"
 	"github.com/ringctl/ringctl/engine/tenant"
@@ -160,6 +161,8 @@ func (e *Engine) openOverridesAPI(ctx context.Context) error {
 		if documents, err = openBucket(ctx, &c.Client); err != nil {
 			return fmt.Errorf("overrides.user_configurable_overrides.client: %w", err)
 		}
+		scheduler := bucketio.New(documents, schedulerConfig(&c.Client, 0), e.log, nil)
+		documents, e.closers = scheduler, append(e.closers, scheduler.Close)
 	}
 	store := overridesapi.NewStore(documents, e.limits.setSettings, e.log, e.reg)
 	e.services = append(e.services, service{"overrides of tenants", func(ctx context.Context) error { return store.Run(ctx, c.Poll) }})

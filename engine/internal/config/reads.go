@@ -37,6 +37,8 @@ func (p *problems) reads(c *Config) {
 	p.check(c.Frontend.SlowQuery >= 0, "query_frontend.log_queries_longer_than must not be negative")
 	err := t.Hedging().Validate()
 	p.check(err == nil, "storage.trace.%s: %v", t.Backend, err)
+	err = c.Overrides.User.Client.Hedging().Validate()
+	p.check(err == nil, "overrides.user_configurable_overrides.client: %v", err)
 	err = c.Cache.Validate()
 	p.check(err == nil, "cache: %v", err)
 }
