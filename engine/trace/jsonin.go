@@ -499,10 +499,10 @@ func (r *jsonReader) string() ([]byte, *JSONError) {
 	for i := from; i < len(r.src); i++ {
 		switch c := r.src[i]; {
 		case c == '"':
-			if !valid(r.src[from:i]) {
-				return nil, r.problem("string is not UTF-8")
-			}
 			r.pos = i + 1
+			if !valid(r.src[from:i]) {
+				return r.notUTF8(r.src[from:i])
+			}
 			return r.src[from:i], nil
 		case c == '\\':
 			return r.escaped(from, i)
@@ -524,7 +524,7 @@ func (r *jsonReader) escaped(from, i int) ([]byte, *JSONError) {
 		case c == '"':
 			r.text, r.pos = out, i+1
 			if !utf8.Valid(out) {
-				return nil, r.problem("string is not UTF-8")
+				return r.notUTF8(out)
 			}
 			return out, nil
 		case c < 0x20:

@@ -16,7 +16,7 @@ func (s *Skipped) Add(spans int, why error) {
 }
 
 // FromJSONSkipping is [FromJSON] for exports in which one span must not cost the others. It skips and counts spans
-// with an invalid value, and those below an unknown key.
+// with an invalid value, and those below an unknown key. Invalid UTF-8 becomes replacement characters.
 func FromJSONSkipping(dst, src []byte) ([]byte, Skipped, error) {
 	r := jsonReader{src: src, out: dst, skipped: new(Skipped)}
 	out, err := r.export()
@@ -77,4 +77,12 @@ func (r *jsonReader) countUnread(key string, from int) {
 			return
 		}
 	}
+}
+
+// notUTF8 repairs or refuses a string. Senders produce such strings when they cut a value in the middle of a character.
+func (r *jsonReader) notUTF8(s []byte) ([]byte, *JSONError) {
+	if r.skipped == nil {
+		return nil, r.problem("string is not UTF-8")
+	}
+	return bytes.ToValidUTF8(s, []byte("\uFFFD")), nil
 }
