@@ -72,6 +72,7 @@ func (w *Worker) ownsIndex(tenantID string) bool {
 }
 
 func (w *Worker) forget(tenantID string) {
+	delete(w.exempt, tenantID)
 	delete(w.indexes, tenantID)
 	w.forgetTraces(tenantID)
 	w.m.builder.DeleteLabelValues(tenantID)
@@ -100,6 +101,7 @@ func (w *Worker) maintainTenant(ctx context.Context, tenantID string, now time.T
 		return h.ReadError // with a block missing, other blocks could seem visible
 	}
 	rules, _ := w.tenantConfig(tenantID)
+	w.logExempt(tenantID, now, h, rules)
 	over := compactor.Expired(now, h.Metas(), rules)
 	if err := w.writeIndex(ctx, tenantID, now, h, over); err != nil {
 		return err
@@ -107,6 +109,7 @@ func (w *Worker) maintainTenant(ctx context.Context, tenantID string, now time.T
 	return errors.Join(
 		w.removeReplaced(ctx, tenantID, now, h, rules),
 		w.removeExpired(ctx, tenantID, now, h, over, rules),
+		w.removeCompacted(ctx, tenantID, now, h, rules),
 		w.removeAbandoned(ctx, tenantID, now, h, rules))
 }
 
@@ -208,7 +211,7 @@ func (w *Worker) removeExpired(ctx context.Context, tenantID string, now time.Ti
 		}
 	}
 	for _, d := range h.Damaged {
-		if rules.Retention > 0 && now.Sub(d.Modified) > rules.Retention+rules.Delay {
+		if rules.Retention > 0 && now.Sub(d.Modified) > rules.Retention+rules.Delay && !rules.Exempts(d.Meta) {
 			if err := w.remove(ctx, tenantID, d.ID, "retention", "damage", d.Err); err != nil {
 				return err
 			}

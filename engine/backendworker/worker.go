@@ -95,6 +95,7 @@ type Worker struct {
 	verified map[block.ID]bool
 	damaged  map[block.ID]bool      // damaged blocks that were logged
 	unlisted map[block.ID]time.Time // expired blocks, with the time they left the index
+	exempt   map[string]time.Time   // when the blocks of a tenant that outlive the retention were last logged
 }
 
 // backoff delays the next attempt of a failed job.
@@ -108,7 +109,8 @@ func New(cfg Config, b bucket.Bucket, owner Owner, log *slog.Logger, reg prometh
 	cfg.setDefaults()
 	w := &Worker{cfg: cfg, b: b, owner: owner, log: log, blocks: map[string]*catalog.TenantBlocks{}, running: map[uint32]bool{},
 		failed: map[uint32]*backoff{}, unreadable: map[block.ID]time.Time{}, scanned: make(chan struct{}), scanner: catalog.NewScanner(b),
-		indexes: map[string]*writtenIndex{}, traces: map[string][]traceGroup{}, verified: map[block.ID]bool{}, damaged: map[block.ID]bool{}, unlisted: map[block.ID]time.Time{}}
+		indexes: map[string]*writtenIndex{}, traces: map[string][]traceGroup{}, verified: map[block.ID]bool{}, damaged: map[block.ID]bool{}, unlisted: map[block.ID]time.Time{},
+		exempt: map[string]time.Time{}}
 	w.announcements = catalog.NewAnnouncements(w.scanner)
 	var err error
 	if w.m, err = newMetrics(reg); err != nil {

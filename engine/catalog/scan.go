@@ -26,6 +26,8 @@ type TenantBlocks struct {
 	Blocks     []StoredBlock     // complete blocks, by id
 	Damaged    []DamagedBlock    // blocks that cannot be read, by id
 	Unfinished []UnfinishedBlock // folders without a meta.json, by id
+	// Compacted are blocks that Tempo has marked for deletion, by id, with the time of the mark.
+	Compacted []UnfinishedBlock
 	// Foreign are blocks in a format that this build cannot read. They are left alone.
 	Foreign []*block.ForeignError
 	// ReadError is set if some meta.json could not be read for now, so that blocks may
@@ -121,15 +123,19 @@ func NewScanner(b bucket.Bucket) *Scanner {
 type record struct {
 	objects   [3]bucket.Object // data, resources and meta; the name of a missing object is empty
 	meta      *block.Meta
-	others    bool  // there are objects of another program
-	err       error // why the meta could not be read
-	transient bool  // err does not mean damage
-	fromIndex bool  // meta comes from an index
+	others    bool      // there are objects of another program
+	compacted time.Time // when Tempo marked the block for deletion
+	err       error     // why the meta could not be read
+	transient bool      // err does not mean damage
+	fromIndex bool      // meta comes from an index
 }
 
 var objectNames = [3]string{block.DataName, block.ResourcesName, block.MetaName}
 
 const metaObject = 2
+
+// compactedName is what Tempo renames meta.json to when it has replaced a block, or the block has expired.
+const compactedName = "meta.compacted.json"
 
 // LoadIndexes reads the indexes, so that the blocks in them need not be read one by
 // one. Unusable indexes are skipped.
@@ -224,8 +230,10 @@ func forgetReplaced(blocks map[block.ID]*record, now time.Time) {
 			}
 		}
 	}
+	ofTempo := func(id block.ID) bool { return blocks[id] != nil && blocks[id].others }
 	for _, r := range blocks {
-		if r.meta == nil {
+		// Tempo's originals outlive the other inputs. If only they were listed, they would seem to hold all spans of the block.
+		if r.meta == nil || slices.ContainsFunc(r.meta.Replaces, ofTempo) {
 			continue
 		}
 		old := func(id block.ID) bool {
@@ -270,6 +278,9 @@ func (s *Scanner) list(ctx context.Context, prefix string, found map[string]map[
 		}
 		if n < 0 {
 			r.others = true
+			if strings.HasSuffix(o.Name, "/"+compactedName) {
+				r.compacted = o.Modified
+			}
 		} else {
 			r.objects[n] = o
 		}
@@ -447,8 +458,10 @@ func tenantBlocks(tenantID string, blocks map[block.ID]*record) *TenantBlocks {
 		var foreign *block.ForeignError
 		if errors.As(r.err, &foreign) {
 			h.Foreign = append(h.Foreign, foreign)
+		} else if r.objects[metaObject].Name == "" && !r.compacted.IsZero() {
+			h.Compacted = append(h.Compacted, UnfinishedBlock{id, r.compacted})
 		} else if r.objects[metaObject].Name == "" && r.others {
-			continue // an unfinished or deleted block of another program
+			continue // an unfinished block of another program
 		} else if r.objects[metaObject].Name == "" {
 			for _, o := range r.objects {
 				if o.Modified.After(modified) {

@@ -16,13 +16,16 @@ func Expired(now time.Time, metas []*block.Meta, cfg Config) []*block.Meta {
 	cfg = cfg.WithDefaults()
 	var out []*block.Meta
 	for _, m := range metas {
-		if isExpired(now, m, &cfg) {
+		if isExpired(now, m, &cfg) && !cfg.Exempts(m) {
 			out = append(out, m)
 		}
 	}
 	slices.SortFunc(out, byLevel)
 	return out
 }
+
+// Exempts reports whether retention does not apply to a block. m is nil if it cannot be read.
+func (c Config) Exempts(m *block.Meta) bool { return c.KeepExpiredTempo && m != nil && m.Format != "" }
 
 // byLevel sorts blocks before those that replace them.
 func byLevel(a, b *block.Meta) int {
@@ -65,6 +68,9 @@ func Replaced(now time.Time, stored []catalog.StoredBlock, cfg Config) [][]Remov
 func replacedInFamily(now time.Time, left []*block.Meta, written map[block.ID]time.Time, cfg *Config) (out []Removal) {
 	visible := catalog.Visible(left)
 	for _, m := range slices.Clone(left) {
+		if m.Format != "" && cfg.KeepConverted {
+			continue
+		}
 		by, since := coveredBy(m, visible, written)
 		if by != "" && now.Sub(since) >= cfg.Delay && catalog.Redundant(left, m.ID) {
 			out = append(out, Removal{ID: m.ID, By: by})

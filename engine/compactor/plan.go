@@ -47,6 +47,10 @@ type Config struct {
 	Abandon time.Duration
 	// ConvertTempo merges blocks that Tempo wrote into blocks of this engine.
 	ConvertTempo bool
+	// KeepConverted keeps the originals of converted blocks until they expire, so that Tempo can still read them.
+	KeepConverted bool
+	// KeepExpiredTempo exempts blocks that Tempo wrote from Retention. Those beyond it are not converted.
+	KeepExpiredTempo bool
 	// Exclude lists blocks that must not be merged because they cannot be read.
 	Exclude map[block.ID]bool
 }

@@ -56,9 +56,12 @@ func (e *Engine) openWorker() error {
 	c := e.cfg.Worker.Compaction
 	w, err := backendworker.New(backendworker.Config{
 		Dir: scratch, Every: c.Every, Poll: e.cfg.Storage.Trace.Poll,
-		Compaction: compactor.Config{Window: c.Window, MaxInputs: c.MaxInputs, MaxSpans: c.MaxSpans, Settle: c.Settle, Retention: c.BlockRetention, Delay: c.KeepCompacted, ConvertTempo: c.ConvertTempo},
-		Tenant:     e.tenantCompaction,
-		Reads:      e.blockReads, Announced: e.blockReads != nil,
+		Compaction: compactor.Config{
+			Window: c.Window, MaxInputs: c.MaxInputs, MaxSpans: c.MaxSpans, Settle: c.Settle, Retention: c.BlockRetention, Delay: c.KeepCompacted,
+			ConvertTempo: c.ConvertTempo, KeepConverted: !e.cfg.Worker.MigrationFinished, KeepExpiredTempo: !config.RetentionChosen(&e.cfg),
+		},
+		Tenant: e.tenantCompaction,
+		Reads:  e.blockReads, Announced: e.blockReads != nil,
 	}, e.bucket, ownedJobs{instance}, e.log.With("component", config.TargetWorker), e.reg)
 	if err != nil {
 		return err
@@ -71,7 +74,7 @@ func (e *Engine) openWorker() error {
 func (e *Engine) tenantCompaction(tenantID string, c compactor.Config) (compactor.Config, bool) {
 	l := e.limits.limits(tenantID).Compaction
 	if l.BlockRetention > 0 {
-		c.Retention = time.Duration(l.BlockRetention)
+		c.Retention, c.KeepExpiredTempo = time.Duration(l.BlockRetention), false
 	}
 	if l.CompactionWindow > 0 {
 		c.Window = time.Duration(l.CompactionWindow)

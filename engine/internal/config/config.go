@@ -206,6 +206,18 @@ type WorkerConfig struct {
 		Settle         time.Duration `yaml:"compaction_settle"` // a few blocks wait this long for more
 		ConvertTempo   bool          `yaml:"convert_tempo_blocks"`
 	} `yaml:"compaction"`
+	// MigrationFinished declares that Tempo will not use the bucket again. The originals of converted blocks, and blocks that
+	// Tempo has marked as compacted, are then deleted before their retention ends.
+	MigrationFinished bool `yaml:"tempo_migration_finished"`
+
+	retentionInFile bool
+}
+
+const defaultRetention = 336 * time.Hour
+
+// RetentionChosen reports whether the retention of all tenants was set, even if to the default.
+func RetentionChosen(c *Config) bool {
+	return c.Worker.retentionInFile || c.Worker.Compaction.BlockRetention != defaultRetention
 }
 
 // GeneratorConfig makes metrics of spans.

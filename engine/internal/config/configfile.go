@@ -105,6 +105,9 @@ func Parse(cfg *Config, text []byte) error {
 		cfg.Distributor.WritePath = PathKafka
 		cfg.warnings = append(cfg.warnings, "spans are written to Kafka, because ingest.kafka.address is set; distributor.write_path selects another write path")
 	}
+	if n := yamltree.Get(root, "backend_worker", "compaction", "block_retention"); n != nil && n.ShortTag() != "!!null" {
+		cfg.Worker.retentionInFile = true
+	}
 	if n := yamltree.Get(root, "ring_admin", "token_file"); n != nil {
 		cfg.RingAdmin.tokenLine = n.Line
 	}

@@ -64,7 +64,7 @@ func Default(target, dataDir string) Config {
 	c.Worker.Ring = defaultRing(2)
 	c.Worker.Compaction.Every = 10 * time.Second
 	c.Worker.Compaction.Settle = time.Minute
-	c.Worker.Compaction.BlockRetention = 336 * time.Hour
+	c.Worker.Compaction.BlockRetention = defaultRetention
 	c.Worker.Compaction.KeepCompacted = time.Hour
 	c.Worker.Compaction.Window = time.Hour
 	c.Worker.Compaction.MaxSpans = 20_000_000

@@ -110,7 +110,7 @@ config.WorkerConfig.Compaction:
   compaction_window: Blocks are merged if they end in the same window of this length.
   max_compaction_spans: The most spans in a merged block.
   max_input_blocks: The most blocks in one merge.
-  convert_tempo_blocks: Replace blocks that Tempo wrote by blocks of tempod, and delete the originals.
+  convert_tempo_blocks: Convert blocks that Tempo wrote into blocks of tempod.
 tenant.ServiceGraphs:
   wait: Time after which a request to a named peer without spans is recorded.
   max_wait: Time after which a span without counterpart is given up.

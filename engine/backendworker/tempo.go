@@ -1,0 +1,43 @@
+package backendworker
+
+import (
+	"context"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/catalog"
+	"github.com/ringctl/ringctl/engine/compactor"
+)
+
+// logExempt warns once a day about blocks of Tempo that only exist because nobody has chosen a retention.
+func (w *Worker) logExempt(tenantID string, now time.Time, h *catalog.TenantBlocks, rules compactor.Config) {
+	if rules.Retention <= 0 || now.Sub(w.exempt[tenantID]) < 24*time.Hour {
+		return
+	}
+	kept := 0
+	for _, b := range h.Blocks {
+		if rules.Exempts(b.Meta) && now.Sub(b.Meta.Latest()) > rules.Retention {
+			kept++
+		}
+	}
+	if kept > 0 {
+		w.exempt[tenantID] = now
+		w.log.Warn("keeping blocks of Tempo that are older than the default retention; set backend_worker.compaction.block_retention",
+			"tenant", tenantID, "blocks", kept, "default", rules.Retention)
+	}
+}
+
+// removeCompacted removes blocks that Tempo has marked for deletion. While Tempo may still run, they are left to it until the
+// mark is older than the retention.
+func (w *Worker) removeCompacted(ctx context.Context, tenantID string, now time.Time, h *catalog.TenantBlocks, rules compactor.Config) error {
+	for _, b := range h.Compacted {
+		age := now.Sub(b.Modified)
+		expired := rules.Retention > 0 && age > rules.Retention
+		if age < rules.Delay || rules.KeepConverted && !expired {
+			continue
+		}
+		if err := w.remove(ctx, tenantID, b.ID, "replaced", "by", "Tempo"); err != nil {
+			return err
+		}
+	}
+	return nil
+}
