@@ -8,8 +8,9 @@ info:
     A process serves the paths of its components; /status/endpoints lists them. Spans are sent to the
     receivers, which have ports of their own. /api/overrides and /api/mcp must be enabled.
 
-    Queries return protobuf for Accept: application/protobuf. A result that lacks data has the status
-    PARTIAL, or a Warning header where its message has no status. Later versions may add fields.
+    Queries return protobuf for Accept: application/protobuf. A query that cannot read some data fails
+    with 503, except for /api/v2/traces and with partial=true. The result then has the status PARTIAL,
+    or a Warning header where its message has no status. Later versions may add fields.
 
     Queries need a token if tenants.token_file is set. Changes of rings need that of ring_admin.token_file.
 servers: [{url: "http://localhost:3200"}]
@@ -81,6 +82,18 @@ paths:
           required: false
           schema:
             type: string
+        - description: The same as partial, for clients that can only set headers.
+          in: header
+          name: X-Allow-Partial-Results
+          required: false
+          schema:
+            type: boolean
+        - description: 'Accept a result that lacks data. Default: read.allow_partial_results.'
+          in: query
+          name: partial
+          required: false
+          schema:
+            type: boolean
         - description: A TraceQL metrics query.
           in: query
           name: q
@@ -132,6 +145,18 @@ paths:
           required: false
           schema:
             type: string
+        - description: The same as partial, for clients that can only set headers.
+          in: header
+          name: X-Allow-Partial-Results
+          required: false
+          schema:
+            type: boolean
+        - description: 'Accept a result that lacks data. Default: read.allow_partial_results.'
+          in: query
+          name: partial
+          required: false
+          schema:
+            type: boolean
         - description: A TraceQL metrics query.
           in: query
           name: q
@@ -315,6 +340,23 @@ paths:
             text/plain: {}
           description: What went wrong
       summary: Replace the tenant's own limits
+  /api/ring/v1/node:
+    get:
+      parameters: []
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Node'
+          description: Success
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
+          description: What went wrong
+      summary: Get the readiness, ring settings and leases of this process
   /api/ring/v1/partition-rings/{ring}:
     get:
       parameters:
@@ -636,6 +678,18 @@ paths:
           required: false
           schema:
             type: string
+        - description: The same as partial, for clients that can only set headers.
+          in: header
+          name: X-Allow-Partial-Results
+          required: false
+          schema:
+            type: boolean
+        - description: 'Accept a result that lacks data. Default: read.allow_partial_results.'
+          in: query
+          name: partial
+          required: false
+          schema:
+            type: boolean
         - description: Start of the time range in Unix seconds. Set both start and end, or neither.
           in: query
           name: start
@@ -711,6 +765,18 @@ paths:
           required: false
           schema:
             type: string
+        - description: The same as partial, for clients that can only set headers.
+          in: header
+          name: X-Allow-Partial-Results
+          required: false
+          schema:
+            type: boolean
+        - description: 'Accept a result that lacks data. Default: read.allow_partial_results.'
+          in: query
+          name: partial
+          required: false
+          schema:
+            type: boolean
         - description: Start of the time range in Unix seconds. Set both start and end, or neither.
           in: query
           name: start
@@ -762,6 +828,18 @@ paths:
           required: false
           schema:
             type: string
+        - description: The same as partial, for clients that can only set headers.
+          in: header
+          name: X-Allow-Partial-Results
+          required: false
+          schema:
+            type: boolean
+        - description: 'Accept a result that lacks data. Default: read.allow_partial_results.'
+          in: query
+          name: partial
+          required: false
+          schema:
+            type: boolean
         - description: Start of the time range in Unix seconds. Set both start and end, or neither.
           in: query
           name: start
@@ -840,6 +918,18 @@ paths:
           required: false
           schema:
             type: string
+        - description: The same as partial, for clients that can only set headers.
+          in: header
+          name: X-Allow-Partial-Results
+          required: false
+          schema:
+            type: boolean
+        - description: 'Accept a result that lacks data. Default: read.allow_partial_results.'
+          in: query
+          name: partial
+          required: false
+          schema:
+            type: boolean
         - description: Start of the time range in Unix seconds. Set both start and end, or neither.
           in: query
           name: start
@@ -886,6 +976,18 @@ paths:
           required: false
           schema:
             type: string
+        - description: The same as partial, for clients that can only set headers.
+          in: header
+          name: X-Allow-Partial-Results
+          required: false
+          schema:
+            type: boolean
+        - description: 'Accept a result that lacks data. Default: read.allow_partial_results.'
+          in: query
+          name: partial
+          required: false
+          schema:
+            type: boolean
         - description: Start of the time range in Unix seconds. Set both start and end, or neither.
           in: query
           name: start
@@ -937,6 +1039,18 @@ paths:
           required: false
           schema:
             type: string
+        - description: The same as partial, for clients that can only set headers.
+          in: header
+          name: X-Allow-Partial-Results
+          required: false
+          schema:
+            type: boolean
+        - description: 'Accept a result that lacks data. Default: read.allow_partial_results.'
+          in: query
+          name: partial
+          required: false
+          schema:
+            type: boolean
         - description: Start of the time range in Unix seconds. Set both start and end, or neither.
           in: query
           name: start
@@ -1000,6 +1114,18 @@ paths:
           required: false
           schema:
             type: string
+        - description: The same as partial, for clients that can only set headers.
+          in: header
+          name: X-Allow-Partial-Results
+          required: false
+          schema:
+            type: boolean
+        - description: 'Accept a result that lacks data. Default: read.allow_partial_results.'
+          in: query
+          name: partial
+          required: false
+          schema:
+            type: boolean
         - description: Start of the time range in Unix seconds. Set both start and end, or neither.
           in: query
           name: start
@@ -1672,6 +1798,84 @@ components:
         - instance
         - reason
       type: object
+    Node:
+      additionalProperties: false
+      properties:
+        blockDelaySeconds:
+          type: number
+        https:
+          type: boolean
+        instances:
+          items:
+            type: string
+          type:
+            - "null"
+            - array
+        leases:
+          items:
+            additionalProperties: false
+            properties:
+              expires:
+                type: string
+              holder:
+                type: string
+              id:
+                type: string
+              instances:
+                items:
+                  type: string
+                type:
+                  - "null"
+                  - array
+              partition:
+                type: string
+              reason:
+                type: string
+            required:
+              - id
+              - holder
+              - expires
+            type: object
+          type:
+            - "null"
+            - array
+        lookbackSeconds:
+          type: number
+        notReady:
+          type: string
+        notUploadedBytes:
+          type: integer
+        product:
+          type: string
+        roles:
+          items:
+            type: string
+          type:
+            - "null"
+            - array
+        settings:
+          type: string
+        unused:
+          items:
+            type: string
+          type:
+            - "null"
+            - array
+        writePaths:
+          items:
+            type: string
+          type:
+            - "null"
+            - array
+      required:
+        - product
+        - instances
+        - roles
+        - settings
+        - notUploadedBytes
+        - lookbackSeconds
+        - blockDelaySeconds
+      type: object
     OwnerRemoveRequest:
       additionalProperties: false
       properties:
@@ -2321,6 +2525,10 @@ components:
     SpanLog:
       additionalProperties: false
       properties:
+        builderCycleSeconds:
+          type: number
+        fromMetrics:
+          type: boolean
         now:
           type: string
         partitions:
@@ -2343,6 +2551,8 @@ components:
                       type: string
                     lag:
                       type: integer
+                    lagUnknown:
+                      type: boolean
                     offset:
                       type: integer
                   required:

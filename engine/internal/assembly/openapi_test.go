@@ -29,8 +29,9 @@ info:
     A process serves the paths of its components; /status/endpoints lists them. Spans are sent to the
     receivers, which have ports of their own. /api/overrides and /api/mcp must be enabled.
 
-    Queries return protobuf for Accept: application/protobuf. A result that lacks data has the status
-    PARTIAL, or a Warning header where its message has no status. Later versions may add fields.
+    Queries return protobuf for Accept: application/protobuf. A query that cannot read some data fails
+    with 503, except for /api/v2/traces and with partial=true. The result then has the status PARTIAL,
+    or a Warning header where its message has no status. Later versions may add fields.
 
     Queries need a token if tenants.token_file is set. Changes of rings need that of ring_admin.token_file.
 servers: [{url: "http://localhost:3200"}]

@@ -61,6 +61,8 @@ var parameters = map[string]parameter{
 	"format":         {"string", "json", "json; without it or Accept: application/json, the response is an HTML page."},
 	"reason":         {"string", "", "The reason of a change, for the audit log."},
 
+	"partial":                          {"boolean", "", "Accept a result that lacks data. Default: read.allow_partial_results."},
+	"X-Allow-Partial-Results":          {"boolean", "", "The same as partial, for clients that can only set headers."},
 	"skip-conflicting-overrides-check": {"boolean", "", "Also replace limits that the operator has set."},
 }
 
@@ -75,9 +77,9 @@ func operations() []operation {
 
 func queryOperations() []operation {
 	const (
-		lookup  = "X-Scope-OrgID start end"
+		lookup  = "X-Scope-OrgID X-Allow-Partial-Results partial start end"
 		tags    = lookup + " q limit maxStaleValues"
-		metrics = "X-Scope-OrgID q#metrics start#metrics end#metrics since maxSeries"
+		metrics = "X-Scope-OrgID X-Allow-Partial-Results partial q#metrics start#metrics end#metrics since maxSeries"
 	)
 	batches := &jsonschema.Schema{Type: "object", Required: []string{"batches"}, Properties: reference.Schemas{
 		"batches": {Type: "array", Items: &jsonschema.Schema{Ref: reference.SchemaPrefix + "trace.v1.ResourceSpans"}},
