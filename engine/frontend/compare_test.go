@@ -9,7 +9,6 @@ import (
 
 	commonpb "go.opentelemetry.io/proto/otlp/common/v1"
 	tracepb "go.opentelemetry.io/proto/otlp/trace/v1"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
@@ -24,11 +23,7 @@ func visits(t *testing.T, r *rand.Rand, users int) (otlp [][]byte, counts map[st
 		counts[user]++
 		value := &commonpb.AnyValue{Value: &commonpb.AnyValue_StringValue{StringValue: user}}
 		span := &tracepb.Span{TraceId: id, SpanId: id[:8], StartTimeUnixNano: at, EndTimeUnixNano: at, Attributes: []*commonpb.KeyValue{{Key: "user", Value: value}}}
-		raw, err := proto.Marshal(&tracepb.TracesData{ResourceSpans: []*tracepb.ResourceSpans{{ScopeSpans: []*tracepb.ScopeSpans{{Spans: []*tracepb.Span{span}}}}}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		otlp = append(otlp, raw)
+		otlp = append(otlp, encodeSpans(t, span))
 	}
 	return otlp, counts
 }

@@ -192,6 +192,25 @@ func identify(ctx context.Context, segments []*segment, run Runner) (spanIdentit
 	return all, completeContents(ctx, parts, all, run)
 }
 
+// pairsShareIDs reports whether a client and a server span of a trace have the same id, as in Zipkin. Only then can a span
+// be a root in its part of a trace, and not in the whole.
+func (all spanIdentities) pairsShareIDs(segments []*segment) bool {
+	kinds := map[spanKey]trace.SpanKind{}
+	for i, part := range sharedParts(segments) {
+		for index, x := range part.spans(all[i]) {
+			key, kind := spanKey{trace: index, span: x.id}, trace.SpanKind(x.kind)
+			if kind != trace.SpanKindClient && kind != trace.SpanKindServer {
+				continue
+			}
+			if other, ok := kinds[key]; ok && other != kind {
+				return true
+			}
+			kinds[key] = kind
+		}
+	}
+	return false
+}
+
 // retain keeps the shared traces of segment i for which keep returns true.
 func (all spanIdentities) retain(p *segment, i int, keep func(t sharedTrace, spans []spanIdentity) bool) {
 	n := 0

@@ -101,6 +101,7 @@ type Options struct {
 	RecentBlockTokens []TokenRange
 
 	JoinTraces  bool        // evaluate the parts of a trace together; otherwise only count each span once
+	OnlyRoots   bool        // JoinTraces serves only to tell root spans from others
 	Candidates  *Candidates // which traces can be in the result; nil: unknown
 	NewestFirst bool        // the result needs the newest traces
 	RareShare   float64     // find the candidates first if their estimated share of the spans is lower
@@ -270,7 +271,7 @@ func (c *divider) countOnce(ctx context.Context, segments []*segment, sharedTrac
 	switch {
 	case err != nil:
 		return nil, err
-	case c.JoinTraces:
+	case c.JoinTraces && (!c.OnlyRoots || all.pairsShareIDs(segments)):
 		return c.joinShared(ctx, segments, sharedTraces)
 	}
 	return nil, dropCopies(ctx, segments, all)

@@ -188,8 +188,9 @@ func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.R
 		Start: p.v.start, End: p.v.stamp(p.v.n - 1), RareShare: dedup.RareShare, Run: run,
 		NewestFirst: true, // joined traces are read together with the rest of their blocks
 	}
+	o.OnlyRoots = true
 	for _, l := range p.functions {
-		o.JoinTraces = o.JoinTraces || l.whole
+		o.JoinTraces, o.OnlyRoots = o.JoinTraces || l.whole, o.OnlyRoots && needsOnlyRoots(l.expr)
 	}
 	if len(p.functions) == 1 {
 		cand, err := dedup.NewCandidates(p.functions[0].expr.Pipeline)
