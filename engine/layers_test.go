@@ -54,8 +54,9 @@ var layers = map[string]string{
 	"engine/kv/kvtest":          "engine/kv engine/ring engine/partition",
 	"engine/membership":         "engine/naming engine/metric engine/ring engine/partition engine/kv engine/ringapi engine/durable", // errors and audit records of the admin API
 	"engine/peer":               "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb engine/internal/querycost" + queries,
-	"engine/internal/cloudauth": "", // credentials from the libraries of AWS and Azure
-	"engine/spanlog":            "engine/security engine/internal/cloudauth engine/tenant engine/trace engine/metric engine/ringapi engine/secret",
+	"engine/internal/awsauth":   "",
+	"engine/internal/azureauth": "",
+	"engine/spanlog":            "engine/security engine/internal/awsauth engine/tenant engine/trace engine/metric engine/ringapi engine/secret",
 	"engine/peer/peerpb":        "",
 	// storage
 	"engine/durable":             "", // files that survive a power cut
@@ -64,10 +65,10 @@ var layers = map[string]string{
 	"engine/wal/waltest":         "engine/wal", // a disk that breaks on purpose
 	"engine/bucket":              "internal/clock",
 	"engine/bucket/local":        "engine/bucket engine/durable",
-	"engine/bucket/s3":           "engine/security engine/internal/cloudauth engine/secret engine/bucket engine/internal/bucketio",
+	"engine/bucket/s3":           "engine/security engine/internal/awsauth engine/secret engine/bucket engine/internal/bucketio",
 	"engine/bucket/rest":         "internal/clock engine/bucket engine/internal/bucketio",
 	"engine/bucket/gcs":          "engine/bucket engine/bucket/rest",
-	"engine/bucket/azure":        "engine/internal/cloudauth engine/bucket engine/bucket/rest engine/secret engine/internal/bucketio",
+	"engine/bucket/azure":        "engine/internal/azureauth engine/bucket engine/bucket/rest engine/secret engine/internal/bucketio",
 	"engine/bucket/buckettest":   "engine/bucket",
 	"engine/block":               "engine/panics engine/trace engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable engine/internal/readplan engine/internal/rangecache",
 	"engine/block/parquet":       "", // Parquet pages and footers, no spans
@@ -103,10 +104,10 @@ var layers = map[string]string{
 	"engine/mcpserver":           "engine/traceql engine/metric docs",
 
 	"engine/generator":             domain + " engine/metric engine/spanlog engine/durable engine/generator/processor engine/generator/registry engine/generator/remotewrite",
-	"engine/generator/processor":   "engine/trace engine/tenant engine/generator/registry",                 // spans to metrics
-	"engine/generator/registry":    "engine/trace",                                                         // series and their limits
-	"engine/generator/remotewrite": "engine/internal/cloudauth engine/metric engine/tenant engine/durable", // series to Prometheus
-	"engine/generator/forwarder":   "engine/metric" + domain,                                               // spans from distributors to generators
+	"engine/generator/processor":   "engine/trace engine/tenant engine/generator/registry",                                         // spans to metrics
+	"engine/generator/registry":    "engine/trace",                                                                                 // series and their limits
+	"engine/generator/remotewrite": "engine/internal/awsauth engine/internal/azureauth engine/metric engine/tenant engine/durable", // series to Prometheus
+	"engine/generator/forwarder":   "engine/metric" + domain,                                                                       // spans from distributors to generators
 
 	// assembly
 	"engine":                      "engine/internal/cli engine/internal/assembly engine/internal/config",

@@ -24,7 +24,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"github.com/ringctl/ringctl/engine/internal/cloudauth"
+	"github.com/ringctl/ringctl/engine/internal/awsauth"
 )
 
 // auth returns how to log in, nil for not at all. Credentials are fetched at each login.
@@ -85,7 +85,7 @@ func (c *Config) mskLogin() (mskLogin, error) {
 		return mskLogin{}, errors.New("ingest.kafka: set at most one of sasl_msk_iam_access_key with _secret_key, _file_path and _http_socket_path")
 	}
 	return mskLogin{c, sync.OnceValues(func() (aws.Config, error) {
-		return cloudauth.AWS{Region: c.MSKRegion}.Load(context.Background())
+		return awsauth.Options{Region: c.MSKRegion}.Load(context.Background())
 	})}, nil
 }
 

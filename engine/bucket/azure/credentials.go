@@ -17,7 +17,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 
 	"github.com/ringctl/ringctl/engine/bucket/rest"
-	"github.com/ringctl/ringctl/engine/internal/cloudauth"
+	"github.com/ringctl/ringctl/engine/internal/azureauth"
 )
 
 // credentials returns a function that signs requests.
@@ -33,7 +33,7 @@ func (c *Config) credentials() (func(*http.Request) error, error) {
 	if err != nil {
 		return nil, err
 	}
-	return rest.Bearer(cloudauth.AzureTokens(identity, "https://storage.azure.com/.default")), nil
+	return rest.Bearer(azureauth.Tokens(identity, "https://storage.azure.com/.default")), nil
 }
 
 // identity returns the identity of this process in Microsoft Entra ID.
@@ -43,7 +43,7 @@ func (c *Config) identity() (azcore.TokenCredential, error) {
 		// Discovery would contact the public cloud, whatever AZURE_AUTHORITY_HOST names.
 		return azidentity.NewWorkloadIdentityCredential(&azidentity.WorkloadIdentityCredentialOptions{DisableInstanceDiscovery: true})
 	case c.ManagedIdentity || c.UserAssignedID != "":
-		return cloudauth.AzureManagedIdentity(c.UserAssignedID)
+		return azureauth.ManagedIdentity(c.UserAssignedID)
 	}
 	return azidentity.NewDefaultAzureCredential(&azidentity.DefaultAzureCredentialOptions{DisableInstanceDiscovery: true})
 }

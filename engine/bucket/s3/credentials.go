@@ -8,7 +8,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
-	"github.com/ringctl/ringctl/engine/internal/cloudauth"
+	"github.com/ringctl/ringctl/engine/internal/awsauth"
 )
 
 func (c *Config) credentials(ctx context.Context) (*credentials.Credentials, error) {
@@ -18,7 +18,7 @@ func (c *Config) credentials(ctx context.Context) (*credentials.Credentials, err
 		p = &credentials.Static{Value: credentials.Value{AccessKeyID: c.AccessKey, SecretAccessKey: string(c.SecretKey),
 			SessionToken: string(c.SessionToken), SignerType: credentials.SignatureV4}}
 	case c.NativeAuth:
-		sdk, err := cloudauth.AWS{Region: c.Region}.Load(ctx)
+		sdk, err := awsauth.Options{Region: c.Region}.Load(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("s3: %w", err)
 		}

@@ -12,21 +12,21 @@ import (
 	"github.com/prometheus/common/config"
 	"golang.org/x/oauth2"
 
-	"github.com/ringctl/ringctl/engine/internal/cloudauth"
+	"github.com/ringctl/ringctl/engine/internal/azureauth"
 )
 
 // AzureADConfig selects one identity of Microsoft Entra ID. Without any, Azure's library finds one.
 type AzureADConfig struct {
 	Cloud            string                 `yaml:"cloud,omitempty"` // AzurePublic (default), AzureChina or AzureGovernment
 	Scope            string                 `yaml:"scope,omitempty"` // of tokens; empty: Azure Monitor
-	ManagedIdentity  *AzureManagedIdentity  `yaml:"managed_identity,omitempty"`
+	ManagedIdentity  *ManagedIdentity       `yaml:"managed_identity,omitempty"`
 	WorkloadIdentity *AzureWorkloadIdentity `yaml:"workload_identity,omitempty"`
 	OAuth            *AzureApplication      `yaml:"oauth,omitempty"`
 	SDK              *AzureDefaultIdentity  `yaml:"sdk,omitempty"`
 }
 
-// AzureManagedIdentity is the identity of a machine, app or container.
-type AzureManagedIdentity struct {
+// ManagedIdentity is the identity of a machine, app or container.
+type ManagedIdentity struct {
 	ClientID string `yaml:"client_id"` // empty: the system-assigned identity
 }
 
@@ -79,14 +79,14 @@ func (c *AzureADConfig) tokens(login policy.Transporter) (oauth2.TokenSource, er
 	if err != nil {
 		return nil, fmt.Errorf("azuread: %w", err)
 	}
-	return cloudauth.AzureTokens(identity, cmp.Or(c.Scope, "https://"+azureClouds[c.Cloud].monitor+"//.default")), nil
+	return azureauth.Tokens(identity, cmp.Or(c.Scope, "https://"+azureClouds[c.Cloud].monitor+"//.default")), nil
 }
 
 // identity disables discovery, which would contact the public cloud whatever the login host is.
 func (c *AzureADConfig) identity(o azcore.ClientOptions) (azcore.TokenCredential, error) {
 	switch pod, app := c.WorkloadIdentity, c.OAuth; {
 	case c.ManagedIdentity != nil:
-		return cloudauth.AzureManagedIdentity(c.ManagedIdentity.ClientID)
+		return azureauth.ManagedIdentity(c.ManagedIdentity.ClientID)
 	case pod != nil:
 		return azidentity.NewWorkloadIdentityCredential(&azidentity.WorkloadIdentityCredentialOptions{
 			ClientOptions: o, DisableInstanceDiscovery: true, ClientID: pod.ClientID, TenantID: pod.TenantID, TokenFilePath: pod.TokenFile})

@@ -16,7 +16,7 @@ import (
 	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 	"github.com/prometheus/common/config"
 
-	"github.com/ringctl/ringctl/engine/internal/cloudauth"
+	"github.com/ringctl/ringctl/engine/internal/awsauth"
 )
 
 // SigV4Config selects credentials of AWS. The AWS SDK finds what is not set.
@@ -42,7 +42,7 @@ func (c *SigV4Config) validate() error {
 }
 
 func (c *SigV4Config) transport(ctx context.Context, next http.RoundTripper) (http.RoundTripper, error) {
-	sdk, err := cloudauth.AWS{Region: c.Region, Profile: c.Profile, AccessKey: c.AccessKey, SecretKey: string(c.SecretKey),
+	sdk, err := awsauth.Options{Region: c.Region, Profile: c.Profile, AccessKey: c.AccessKey, SecretKey: string(c.SecretKey),
 		RoleARN: c.RoleARN, ExternalID: c.ExternalID, FIPS: c.FIPS}.Load(ctx)
 	if err != nil {
 		return nil, err

@@ -1,6 +1,6 @@
-// Package cloudauth gets credentials from the libraries of AWS and Azure, for buckets, Kafka and remote write.
+// Package awsauth gets credentials from the library of AWS, for buckets, Kafka and remote write.
 // Nothing is contacted before the first credential is needed.
-package cloudauth
+package awsauth
 
 import (
 	"context"
@@ -14,9 +14,9 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sts"
 )
 
-// AWS selects credentials. The zero value is the SDK's default chain: the environment, the shared files, a web
+// Options selects credentials. The zero value is the SDK's default chain: the environment, the shared files, a web
 // identity, and the role of the container or machine.
-type AWS struct {
+type Options struct {
 	Region, Profile      string
 	AccessKey, SecretKey string
 	RoleARN, ExternalID  string // a role that is assumed with the other credentials
@@ -24,7 +24,7 @@ type AWS struct {
 }
 
 // Load returns the region, and credentials that renew themselves.
-func (a AWS) Load(ctx context.Context) (aws.Config, error) {
+func (a Options) Load(ctx context.Context) (aws.Config, error) {
 	renewEarly := func(o *aws.CredentialsCacheOptions) { o.ExpiryWindow = renewBefore }
 	options := []func(*config.LoadOptions) error{
 		config.WithRegion(a.Region), config.WithSharedConfigProfile(a.Profile), config.WithCredentialsCacheOptions(renewEarly),

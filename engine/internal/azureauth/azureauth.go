@@ -1,4 +1,5 @@
-package cloudauth
+// Package azureauth gets tokens from the library of Azure, for buckets and remote write.
+package azureauth
 
 import (
 	"context"
@@ -10,9 +11,12 @@ import (
 	"golang.org/x/oauth2"
 )
 
-// AzureManagedIdentity returns the identity of the machine, app or container. Without a client ID it is the
+// renewBefore is the time before their end at which tokens are renewed.
+const renewBefore = 2 * time.Minute
+
+// ManagedIdentity returns the identity of the machine, app or container. Without a client ID it is the
 // system-assigned one.
-func AzureManagedIdentity(clientID string) (azcore.TokenCredential, error) {
+func ManagedIdentity(clientID string) (azcore.TokenCredential, error) {
 	var o azidentity.ManagedIdentityCredentialOptions
 	if clientID != "" {
 		o.ID = azidentity.ClientID(clientID)
@@ -20,18 +24,18 @@ func AzureManagedIdentity(clientID string) (azcore.TokenCredential, error) {
 	return azidentity.NewManagedIdentityCredential(&o)
 }
 
-// AzureTokens returns the tokens of a credential for a scope. Each is reused until shortly before its end.
-func AzureTokens(credential azcore.TokenCredential, scope string) oauth2.TokenSource {
-	return oauth2.ReuseTokenSourceWithExpiry(nil, azureTokens{credential, scope}, renewBefore)
+// Tokens returns the tokens of a credential for a scope. Each is reused until shortly before its end.
+func Tokens(credential azcore.TokenCredential, scope string) oauth2.TokenSource {
+	return oauth2.ReuseTokenSourceWithExpiry(nil, tokenSource{credential, scope}, renewBefore)
 }
 
-type azureTokens struct {
+type tokenSource struct {
 	credential azcore.TokenCredential
 	scope      string
 }
 
 // Token implements oauth2.TokenSource.
-func (a azureTokens) Token() (*oauth2.Token, error) {
+func (a tokenSource) Token() (*oauth2.Token, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	token, err := a.credential.GetToken(ctx, policy.TokenRequestOptions{Scopes: []string{a.scope}})
