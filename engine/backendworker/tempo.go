@@ -8,7 +8,7 @@ import (
 	"github.com/ringctl/ringctl/engine/compactor"
 )
 
-// logExempt warns once a day about blocks of Tempo that only exist because nobody has chosen a retention.
+// logExempt warns once a day about blocks of Tempo that are kept because no retention is configured.
 func (w *Worker) logExempt(tenantID string, now time.Time, h *catalog.TenantBlocks, rules compactor.Config) {
 	if rules.Retention <= 0 || now.Sub(w.exempt[tenantID]) < 24*time.Hour {
 		return

@@ -134,7 +134,7 @@ var objectNames = [3]string{block.DataName, block.ResourcesName, block.MetaName}
 
 const metaObject = 2
 
-// compactedName is what Tempo renames meta.json to when it has replaced a block, or the block has expired.
+// compactedName replaces meta.json in blocks that Tempo has marked for deletion.
 const compactedName = "meta.compacted.json"
 
 // LoadIndexes reads the indexes, so that the blocks in them need not be read one by

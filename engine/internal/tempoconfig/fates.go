@@ -19,7 +19,7 @@ const (
 	refused      = "refused"
 )
 
-// fate says what happens to a key of Tempo that does not take effect.
+// fate describes the handling of a key of Tempo that does not take effect.
 type fate struct {
 	kind, reason string
 	except       string // a value that is not refused
