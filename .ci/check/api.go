@@ -14,18 +14,18 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// api holds the packages that other modules can import, by path.
+// api holds the packages of a module except its programs, by path.
 type api map[string]*types.Package
 
 func loadAPI(dir string) (api, error) {
 	all, err := load(&packages.Config{Dir: dir, Mode: packages.NeedName | packages.NeedTypes}, "./...")
-	public := api{}
+	libraries := api{}
 	for _, p := range all {
-		if p.Name != "main" && !strings.Contains(p.PkgPath+"/", "/internal/") {
-			public[p.PkgPath] = p.Types
+		if p.Name != "main" {
+			libraries[p.PkgPath] = p.Types
 		}
 	}
-	return public, err
+	return libraries, err
 }
 
 func checkAPI(oldDir, newDir string) error {
@@ -36,17 +36,51 @@ func checkAPI(oldDir, newDir string) error {
 	}
 	var breaks []error
 	for _, path := range slices.Sorted(maps.Keys(old)) {
+		if strings.Contains(path+"/", "/internal/") {
+			continue
+		}
 		if current[path] == nil {
 			breaks = append(breaks, fmt.Errorf("%s: removed", path))
 			continue
 		}
-		for _, change := range apidiff.Changes(old[path], current[path]).Changes {
-			if !change.Compatible && !current.harmless(path, change.Message) {
-				breaks = append(breaks, fmt.Errorf("%s: %s", path, change.Message))
-			}
+		for _, message := range append(current.breaks(old[path], current[path]), current.breaksOfMovedTypes(old[path])...) {
+			breaks = append(breaks, fmt.Errorf("%s: %s", path, message))
 		}
 	}
 	return errors.Join(breaks...)
+}
+
+// breaks returns the incompatible changes between two packages.
+func (a api) breaks(old, current *types.Package) (messages []string) {
+	for _, change := range apidiff.Changes(old, current).Changes {
+		if !change.Compatible && !a.harmless(old.Path(), current.Path(), change.Message) {
+			messages = append(messages, change.Message)
+		}
+	}
+	return messages
+}
+
+// breaksOfMovedTypes compares each type that has become an alias with the type of its name in the
+// package that it has moved to. apidiff does not follow it there.
+func (a api) breaksOfMovedTypes(old *types.Package) (messages []string) {
+	for _, name := range old.Scope().Names() {
+		was, isType := old.Scope().Lookup(name).(*types.TypeName)
+		now := a[old.Path()].Scope().Lookup(name)
+		if !isType || !was.Exported() || was.IsAlias() || now == nil {
+			continue
+		}
+		named, ok := types.Unalias(now.Type()).(*types.Named)
+		if !ok || named.Obj().Pkg() == now.Pkg() {
+			continue
+		}
+		subject := regexp.MustCompile(`^[^:]*\b` + name + `\b`)
+		for _, message := range a.breaks(old, named.Obj().Pkg()) {
+			if subject.MatchString(message) {
+				messages = append(messages, message)
+			}
+		}
+	}
+	return messages
 }
 
 var (
@@ -56,12 +90,12 @@ var (
 
 // harmless reports whether a changed type has only moved to another package, leaving an alias, or is
 // an unnamed struct with further fields. Sections of the configuration are such structs.
-func (a api) harmless(path, message string) bool {
+func (a api) harmless(oldPath, path, message string) bool {
 	m := changedType.FindStringSubmatch(message)
 	if m == nil {
 		return false
 	}
-	old, current := a.resolve(path, m[1]), a.resolve(path, m[2])
+	old, current := a.resolve(oldPath, m[1]), a.resolve(path, m[2])
 	if !strings.HasPrefix(old, "struct{") {
 		return old == current
 	}

@@ -3,6 +3,7 @@ package assembly
 import (
 	"log/slog"
 	"maps"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -11,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/johannesboyne/gofakes3"
+	"github.com/johannesboyne/gofakes3/backend/s3mem"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kfake"
 
@@ -32,6 +35,12 @@ live_store: {partition_ring: {min_partition_owners_duration: 0s}}
 query_frontend: {mcp_server: {enabled: true}}
 metrics_generator: {ring_mode: generator}
 overrides: {user_configurable_overrides: {enabled: true}}
+storage:
+  trace:
+    backend: s3
+    s3: {bucket: traces, region: us-east-1, access_key: a, secret_key: b, insecure: true, forcepathstyle: true}
+    disk_cache: {max_bytes: 1073741824}
+cache: {caches: [{roles: [bloom], memcached: {addresses: "CACHE"}}]}
 `
 
 const adminToken = "token-of-the-ring-admin"
@@ -42,8 +51,14 @@ func runEveryFeature(t *testing.T) *Engine {
 	kafka, err := kfake.NewCluster(kfake.NumBrokers(1))
 	must(t, err)
 	t.Cleanup(kafka.Close)
+	objects := s3mem.New()
+	must(t, objects.CreateBucket("traces"))
+	bucket := httptest.NewServer(gofakes3.New(objects).Server())
+	t.Cleanup(bucket.Close)
+	address := bucket.Listener.Addr().String() // also of the cache, which is not used without blocks
 	cfg := config.Default(config.TargetAll, t.TempDir())
-	must(t, config.Parse(&cfg, []byte(everyFeature)))
+	must(t, config.Parse(&cfg, []byte(strings.Replace(everyFeature, "CACHE", address, 1))))
+	cfg.Storage.Trace.S3.Endpoint = address
 	cfg.Ingest.Kafka.Address = kafka.ListenAddrs()[0]
 	cfg.RingAdmin.TokenFile = filepath.Join(t.TempDir(), "token")
 	must(t, os.WriteFile(cfg.RingAdmin.TokenFile, []byte(adminToken), 0o600))
