@@ -58,7 +58,7 @@ func (b *Bucket) Put(ctx context.Context, name string, r io.Reader, size int64) 
 }
 
 func (b *Bucket) upload(ctx context.Context, key string, r io.Reader, size int64) error {
-	o := b.put
+	o := *b.put
 	o.UserMetadata = maps.Clone(o.UserMetadata) // the client may add to it
 	switch {
 	case size >= 0 && size <= int64(o.PartSize):

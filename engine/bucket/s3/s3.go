@@ -35,8 +35,8 @@ type Bucket struct {
 	prefix string
 	sse    encrypt.ServerSide // nil: the default of the bucket
 
-	put      minio.PutObjectOptions
-	ownParts bool // see putParts
+	put      *minio.PutObjectOptions // a pointer keeps Bucket comparable
+	ownParts bool                    // see putParts
 }
 
 var _ bucket.Bucket = (*Bucket)(nil)
@@ -82,7 +82,7 @@ func open(ctx context.Context, c Config, transport http.RoundTripper) (*Bucket, 
 		return nil, fmt.Errorf("s3.sse: %w", err)
 	}
 	client.SetS3EnableDualstack(c.DualStack || strings.Contains(c.Endpoint, ".dualstack."))
-	b.put, b.ownParts = c.putOptions(b.sse), s3utils.IsGoogleEndpoint(*client.EndpointURL())
+	b.put, b.ownParts = new(c.putOptions(b.sse)), s3utils.IsGoogleEndpoint(*client.EndpointURL())
 	if err := b.check(ctx); err != nil {
 		return nil, b.wrapError(ctx, "open", "", err)
 	}
