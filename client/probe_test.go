@@ -39,6 +39,11 @@ func TestSettingsAreRead(t *testing.T) {
 			checkStop(t, c, tc.one, "ingester-0")
 			checkStop(t, c, tc.zone, "ingester-0", "ingester-3")
 			s := viewsOf(t, c)[0]
+			result, err := model.CanStop([]*model.Snapshot{s}, model.StopRequest{IDs: []string{"ingester-0"}})
+			must(t, err)
+			if warned := len(result.Assumptions) > 0; warned != (tc.factor == 2) {
+				t.Errorf("got the assumptions %q, want one about single copies only for factor 2", result.Assumptions)
+			}
 			for _, f := range s.Facts(&s.Rings[0]) {
 				if f.Source != model.SourceCluster {
 					t.Errorf("got %+v, want it from the cluster", f)

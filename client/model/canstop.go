@@ -7,6 +7,9 @@ import (
 	"strings"
 )
 
+// singleCopies is the limit of a yes under Tempo's rule for two replicas.
+const singleCopies = "recent traces reached both replicas (Tempo acknowledges the first; a trace without the second is missing meanwhile)"
+
 // StopRequest names the instances that should stop together.
 type StopRequest struct {
 	// Ring limits the check to one ring; "" checks every ring with one of the instances.
@@ -75,6 +78,9 @@ func CanStop(views []*Snapshot, req StopRequest) (*StopResult, error) {
 		}
 		res.Rings = append(res.Rings, c.ring.Name)
 		res.Facts = append(res.Facts, c.view.Facts(c.ring)...)
+		if c.ring.Write != nil && c.ring.ReplicationFactor > 1 && c.ring.WritesNeeded(0) == 1 {
+			res.Assumptions = append(res.Assumptions, singleCopies)
+		}
 		if c.ring.Assumed && c.ring.Read != nil && !c.view.Probed() {
 			res.Assumptions = append(res.Assumptions, fmt.Sprintf("ring %s has replication factor %d", c.ring.Name, c.ring.ReplicationFactor))
 		}
