@@ -92,24 +92,26 @@ func (c *divider) newestCandidates(ctx context.Context, segments []*segment) (ma
 	scanned := 0
 	for i, p := range newestFirst(segments) {
 		s.Begin(ctx, p.seg, p.live)
-		traces, err := c.Candidates.traces(&s)
+		traces, read, err := c.Candidates.traces(&s)
+		if err == nil && traces != nil {
+			err = c.addNewest(&s, traces, ids, want)
+		}
 		if err != nil {
 			return nil, err
 		}
-		if traces == nil {
-			p.ruledOut = c.Candidates.list == nil
+		if p.ruledOut = traces == nil && c.Candidates.list == nil; !read {
 			continue
 		}
 		scanned++
-		if err := c.addNewest(&s, traces, ids, want); err != nil {
-			return nil, err
-		}
 		if len(ids) >= want {
 			return ids, nil
 		}
 		if expected := len(ids) * (len(segments) - i - 1) / scanned; scanned >= maxScanned && len(ids)+expected < 2*want {
 			break
 		}
+	}
+	if len(ids) == 0 && c.RareShare > 0 {
+		c.RareShare = 1 // candidates are rare, whatever the dictionaries suggest
 	}
 	return nil, nil
 }
@@ -182,30 +184,28 @@ func (c *divider) lookUp(ctx context.Context, segments []*segment, ids map[trace
 }
 
 // traces returns the traces of one segment that can be in the result, nil for none. It looks only at the spans of the
-// segment, so it may miss traces that match because of others.
-func (c *Candidates) traces(s *eval.Scan) (columnar.Bitmap, error) {
+// segment, so it may miss traces that match because of others. read is false if dictionaries have ruled out the segment.
+func (c *Candidates) traces(s *eval.Scan) (out columnar.Bitmap, read bool, err error) {
 	if c.list == nil {
 		hit := s.Rows()
 		if c.condition != nil {
 			share, err := c.condition.Share(s)
 			if err != nil || share == 0 {
-				return nil, err
+				return nil, false, err
 			}
 			hit = s.Bitmap()
-			if err := c.condition.Eval(s, s.Rows(), hit); err != nil {
-				return nil, err
+			if err := c.condition.Eval(s, s.Rows(), hit); err != nil || hit.Empty() {
+				return nil, true, err
 			}
 		}
-		return s.TracesOf(hit)
+		out, err = s.TracesOf(hit)
+		return out, true, err
 	}
-	var out columnar.Bitmap
 	for i, x := range c.list {
-		traces, err := x.traces(s)
-		switch {
-		case err != nil:
-			return nil, err
-		case traces == nil && c.and:
-			return nil, nil
+		traces, readPart, err := x.traces(s)
+		switch read = read || readPart; {
+		case err != nil || traces == nil && c.and:
+			return nil, readPart, err
 		case traces == nil:
 		case out == nil && (i == 0 || !c.and):
 			out = traces
@@ -215,5 +215,5 @@ func (c *Candidates) traces(s *eval.Scan) (columnar.Bitmap, error) {
 			out.Or(traces)
 		}
 	}
-	return out, nil
+	return out, read, nil
 }

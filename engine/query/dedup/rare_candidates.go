@@ -91,9 +91,7 @@ func (c *Candidates) ids(ctx context.Context, segments []*segment, run Runner) (
 	if c.condition == nil {
 		return nil, false, nil
 	}
-	needs := c.needs()
-	needs.Traces = true
-	ctx, end := planSegments(ctx, needs, segments, func(p *segment) bool { return p.mayMatch })
+	ctx, end := c.planRare(ctx, segments)
 	defer end()
 	found := make([][]trace.ID, len(segments))
 	scans := sync.Pool{New: func() any { return new(eval.Scan) }}

@@ -53,6 +53,14 @@ func planSegments(ctx context.Context, needs readplan.Needs, segments []*segment
 	})
 }
 
+// planRare announces a search for all candidates. Trace ids have a plan of their own, which starts at the first match.
+func (c *Candidates) planRare(ctx context.Context, segments []*segment) (context.Context, func()) {
+	mayMatch := func(p *segment) bool { return p.mayMatch }
+	ctx, endIDs := planSegments(ctx, traceIDs, segments, mayMatch)
+	ctx, endFilter := planSegments(ctx, c.needs(), segments, mayMatch)
+	return ctx, func() { endFilter(); endIDs() }
+}
+
 // planParts announces a loop that reads some traces of each segment.
 func planParts(ctx context.Context, pace readplan.Pace, needs readplan.Needs, parts []segmentTraces) (context.Context, func()) {
 	return readplan.Begin(ctx, pace, needs, func() []readplan.Step { return partSteps(parts) })
