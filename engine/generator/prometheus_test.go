@@ -81,8 +81,9 @@ func testPrometheus(t *testing.T, binary, rules, message string) {
 			}
 		}
 	}()
-	push(t, g, export(0, 200))
-	push(t, g, export(100, 200)) // half of it again
+	twice := export(100, 100)
+	push(t, g, append(export(0, 100), twice...))
+	push(t, g, append(export(200, 100), twice...))
 
 	const sent = `{__metrics_gen_instance="g1"}`
 	for query, want := range map[string]string{
