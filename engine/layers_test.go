@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -56,7 +57,7 @@ var layers = map[string]string{
 	"engine/peer":               "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb engine/internal/querycost" + queries,
 	"engine/internal/awsauth":   "",
 	"engine/internal/azureauth": "",
-	"engine/spanlog":            "engine/security engine/internal/awsauth engine/tenant engine/trace engine/metric engine/ringapi engine/secret",
+	"engine/spanlog":            "engine/security engine/tenant engine/trace engine/metric engine/ringapi engine/secret",
 	"engine/peer/peerpb":        "",
 	// storage
 	"engine/durable":             "", // files that survive a power cut
@@ -88,7 +89,7 @@ var layers = map[string]string{
 	"engine/internal/rangecache":  "engine/bucket engine/folderlock engine/metric engine/panics",
 	"engine/internal/remotecache": "internal/clock engine/metric engine/secret engine/security engine/gossip engine/internal/rendezvous",
 	// components
-	"engine/receiver":            "engine/auth engine/connlimit engine/metric engine/panics engine/receiver/translator engine/spanlog" + domain,
+	"engine/receiver":            "engine/auth engine/connlimit engine/internal/awsauth engine/metric engine/panics engine/receiver/translator engine/spanlog" + domain,
 	"engine/receiver/translator": "engine/trace", // spans of Jaeger and Zipkin to OTLP
 	"engine/distributor":         "engine/metric" + domain + " engine/membership engine/peer engine/spanlog",
 	"engine/replica":             domain + transport + storage, // what ingesters and live-stores have in common
@@ -217,5 +218,16 @@ func TestLayers(t *testing.T) {
 		if !seen[name] {
 			t.Errorf("the table names %s, which does not exist", name)
 		}
+	}
+}
+
+func TestRingctlLinksNoCloudSDK(t *testing.T) {
+	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", module+"cmd/ringctl").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	vendors := regexp.MustCompile(`(?m)^(github\.com/(aws|Azure|AzureAD)/|cloud\.google\.com/|golang\.org/x/oauth2/google).*`)
+	if got := vendors.FindAllString(string(out), 5); len(got) > 0 {
+		t.Errorf("ringctl links %v, want no SDK of a cloud", got)
 	}
 }

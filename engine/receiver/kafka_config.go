@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/ringctl/ringctl/engine/internal/awsauth"
 	"github.com/ringctl/ringctl/engine/receiver/translator"
 	"github.com/ringctl/ringctl/engine/spanlog"
 )
@@ -97,7 +98,7 @@ func (c *KafkaConfig) Validate() error {
 func (c *KafkaConfig) client() ([]kgo.Opt, error) {
 	sasl := c.Auth.SASL
 	conn := spanlog.Config{Address: strings.Join(c.Brokers, ","), ClientID: c.ClientID, DialTimeout: 10 * time.Second,
-		SASLMechanism: sasl.Mechanism, SASLUsername: sasl.Username, SASLPassword: sasl.Password, MSKRegion: c.AWSRegion,
+		SASLMechanism: sasl.Mechanism, SASLUsername: sasl.Username, SASLPassword: sasl.Password, AWS: awsauth.NewMSK(c.AWSRegion),
 		ClientRack: c.Rack, TLSSkipVerify: c.TLSSkipVerify, TLSMinVersion: c.TLSMinVersion}
 	if t := c.TLS; t != nil && !t.Insecure {
 		conn.TLSEnabled, conn.TLSCAPath, conn.TLSCertPath, conn.TLSKeyPath, conn.TLSServerName = true, t.CAFile, t.CertFile, t.KeyFile, t.ServerName

@@ -13,18 +13,13 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
-	"github.com/aws/aws-msk-iam-sasl-signer-go/signer"
-	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/twmb/franz-go/pkg/sasl"
 	mskiam "github.com/twmb/franz-go/pkg/sasl/aws"
 	"github.com/twmb/franz-go/pkg/sasl/oauth"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
-
-	"github.com/ringctl/ringctl/engine/internal/awsauth"
 )
 
 // auth returns how to log in, nil for not at all. Credentials are fetched at each login.
@@ -46,11 +41,9 @@ func (c *Config) auth() (sasl.Mechanism, error) {
 		}
 		return oauth.Oauth(c.oauthToken), nil
 	case "AWS_MSK_IAM":
-		m, err := c.mskLogin()
-		return mskiam.ManagedStreamingIAM(m.keys), err
+		return mskiam.ManagedStreamingIAM(c.mskKeys), c.validateMSK()
 	case "AWS_MSK_IAM_OAUTHBEARER":
-		m, err := c.mskLogin()
-		return oauth.Oauth(m.token), err
+		return oauth.Oauth(c.mskToken), c.validateMSK()
 	}
 	return nil, fmt.Errorf("ingest.kafka.sasl_mechanism: %q is not one of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, "+
 		"AWS_MSK_IAM, AWS_MSK_IAM_OAUTHBEARER", c.SASLMechanism)
@@ -74,49 +67,46 @@ func (c *Config) oauthToken(ctx context.Context) (oauth.Auth, error) {
 	return a, err
 }
 
-// mskLogin logs in to Amazon MSK with IAM.
-type mskLogin struct {
-	cfg *Config
-	sdk func() (aws.Config, error)
+// AWS is what logins to Amazon MSK need from the AWS SDK, which programs that only read offsets do not link.
+type AWS interface {
+	// Keys returns the credentials that the SDK finds.
+	Keys(context.Context) (mskiam.Auth, error)
+	// Token signs a token for OAUTHBEARER.
+	Token(context.Context, mskiam.Auth) (string, error)
 }
 
-func (c *Config) mskLogin() (mskLogin, error) {
+var errNoAWS = errors.New("this program has no AWS SDK: use AWS_MSK_IAM with sasl_msk_iam_access_key, _file_path or _http_socket_path")
+
+func (c *Config) validateMSK() error {
 	if countSet(string(c.MSKAccessKey), c.MSKFile, c.MSKSocket) > 1 || (c.MSKAccessKey == "") != (c.MSKSecretKey == "") {
-		return mskLogin{}, errors.New("ingest.kafka: set at most one of sasl_msk_iam_access_key with _secret_key, _file_path and _http_socket_path")
+		return errors.New("ingest.kafka: set at most one of sasl_msk_iam_access_key with _secret_key, _file_path and _http_socket_path")
 	}
-	return mskLogin{c, sync.OnceValues(func() (aws.Config, error) {
-		return awsauth.Options{Region: c.MSKRegion}.Load(context.Background())
-	})}, nil
+	return nil
 }
 
-func (m mskLogin) keys(ctx context.Context) (mskiam.Auth, error) {
-	c := m.cfg
+func (c *Config) mskKeys(ctx context.Context) (mskiam.Auth, error) {
 	a := mskiam.Auth{AccessKey: string(c.MSKAccessKey), SecretKey: string(c.MSKSecretKey), SessionToken: string(c.MSKSessionToken), UserAgent: c.MSKUserAgent}
 	if countSet(a.AccessKey, c.MSKFile, c.MSKSocket) > 0 {
 		err := readCredentials(ctx, c.MSKFile, c.MSKSocket, c.MSKSocketTimeout, &a)
 		return a, err
 	}
-	sdk, err := m.sdk()
-	if err != nil {
-		return a, err
+	if c.AWS == nil {
+		return a, errNoAWS
 	}
-	found, err := sdk.Credentials.Retrieve(ctx)
-	a.AccessKey, a.SecretKey, a.SessionToken = found.AccessKeyID, found.SecretAccessKey, found.SessionToken
+	a, err := c.AWS.Keys(ctx)
+	a.UserAgent = c.MSKUserAgent
 	return a, err
 }
 
-// Retrieve implements aws.CredentialsProvider.
-func (m mskLogin) Retrieve(ctx context.Context) (aws.Credentials, error) {
-	a, err := m.keys(ctx)
-	return aws.Credentials{AccessKeyID: a.AccessKey, SecretAccessKey: a.SecretKey, SessionToken: a.SessionToken}, err
-}
-
-func (m mskLogin) token(ctx context.Context) (oauth.Auth, error) {
-	sdk, err := m.sdk()
+func (c *Config) mskToken(ctx context.Context) (oauth.Auth, error) {
+	if c.AWS == nil {
+		return oauth.Auth{}, errNoAWS
+	}
+	keys, err := c.mskKeys(ctx)
 	if err != nil {
 		return oauth.Auth{}, err
 	}
-	token, _, err := signer.GenerateAuthTokenFromCredentialsProvider(ctx, sdk.Region, m)
+	token, err := c.AWS.Token(ctx, keys)
 	return oauth.Auth{Token: token}, err
 }
 

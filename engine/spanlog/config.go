@@ -50,6 +50,9 @@ type Config struct {
 	MSKSocket        string        `yaml:"sasl_msk_iam_http_socket_path"`    // Unix socket that responds to GET / with such JSON
 	MSKSocketTimeout time.Duration `yaml:"sasl_msk_iam_http_socket_timeout"` // of that request; 0: 10s
 
+	// AWS finds credentials and signs tokens for MSK. If it is nil, only AWS_MSK_IAM with configured keys works.
+	AWS AWS `yaml:"-"`
+
 	TLSEnabled      bool   `yaml:"tls_enabled"`
 	TLSCAPath       string `yaml:"tls_ca_path"`
 	TLSCertPath     string `yaml:"tls_cert_path"`

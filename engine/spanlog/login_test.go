@@ -10,6 +10,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/ringctl/ringctl/engine/internal/awsauth"
 )
 
 // TestFirstMessageOfLogins checks what each source of credentials would send to a broker. No broker is contacted.
@@ -41,6 +43,7 @@ func TestFirstMessageOfLogins(t *testing.T) {
 		`"ENV/`:                     {SASLMechanism: "AWS_MSK_IAM"},
 		"Bearer " + signedURL:       {SASLMechanism: "AWS_MSK_IAM_OAUTHBEARER", MSKRegion: "eu-west-1"},
 	} {
+		cfg.AWS = awsauth.NewMSK(cfg.MSKRegion)
 		mechanism, err := cfg.auth()
 		if err != nil {
 			t.Fatal(err)
@@ -51,5 +54,21 @@ func TestFirstMessageOfLogins(t *testing.T) {
 	}
 	if mechanism, err := (&Config{SASLMechanism: "PLAIN"}).auth(); mechanism != nil || err != nil {
 		t.Errorf("PLAIN without a user: %v, %v; want no login", mechanism, err)
+	}
+}
+
+func TestMSKLoginsWithoutTheSDK(t *testing.T) {
+	for cfg, want := range map[Config]error{
+		{SASLMechanism: "AWS_MSK_IAM", MSKAccessKey: "FIXED", MSKSecretKey: "mock"}: nil,
+		{SASLMechanism: "AWS_MSK_IAM"}:                                              errNoAWS,
+		{SASLMechanism: "AWS_MSK_IAM_OAUTHBEARER"}:                                  errNoAWS,
+	} {
+		mechanism, err := cfg.auth()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, _, err := mechanism.Authenticate(t.Context(), "b.kafka.eu-west-1.amazonaws.com:9098"); !errors.Is(err, want) {
+			t.Errorf("%s: got error %v, want %v", cfg.SASLMechanism, err, want)
+		}
 	}
 }

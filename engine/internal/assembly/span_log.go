@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/blockbuilder"
+	"github.com/ringctl/ringctl/engine/internal/awsauth"
 	"github.com/ringctl/ringctl/engine/internal/config"
 	"github.com/ringctl/ringctl/engine/livestore"
 	"github.com/ringctl/ringctl/engine/partition"
@@ -32,7 +33,11 @@ func (e *Engine) openSpanLog() (err error) {
 	if !e.cfg.UsesKafka() {
 		return nil
 	}
-	if e.spans, err = spanlog.Open(e.cfg.Ingest.Kafka, e.log.With("component", "span log")); err != nil {
+	kafka := e.cfg.Ingest.Kafka
+	if kafka.AWS == nil {
+		kafka.AWS = awsauth.NewMSK(kafka.MSKRegion)
+	}
+	if e.spans, err = spanlog.Open(kafka, e.log.With("component", "span log")); err != nil {
 		return err
 	}
 	e.closers = append(e.closers, e.spans.Close)
