@@ -38,7 +38,7 @@ linters:
       default-signifies-exhaustive: true
       # Switches on value kinds, operators, error codes and field numbers list only the special cases.
       # Switches on states (of instances, partitions, rings, dialogs) must be exhaustive.
-      ignore-types: '^(google\.golang\.org/.*|regexp/syntax\.Op|github\.com/ringctl/ringctl/engine/(trace|traceql|block/parquet)\..*|github\.com/ringctl/ringctl/engine/(query/tags\.Type|columnar\.(Type|Scope)).*|github\.com/ringctl/ringctl/client.*\.EventKind|github\.com/ringctl/ringctl/tui\.arguments|github\.com/prometheus/client_model/.*)$'
+      ignore-enum-types: '^(google\.golang\.org/.*|regexp/syntax\.Op|github\.com/ringctl/ringctl/engine/(trace|traceql|block/parquet)\..*|github\.com/ringctl/ringctl/engine/(query/tags\.Type|columnar\.(Type|Scope)).*|github\.com/ringctl/ringctl/client.*\.EventKind|github\.com/ringctl/ringctl/tui\.arguments|github\.com/prometheus/client_model/.*)$'
     staticcheck:
       checks: [all, -QF*, -ST1000, -ST1003, -ST1005, -ST1016, -ST1020, -ST1021, -ST1022]
     nolintlint:

@@ -197,7 +197,7 @@ func (n *node) close() error {
 	n.dead = true
 	n.stop()
 	err := n.cluster.Close()
-	<-n.done //nolint:errcheck // why it ended is in the error of Close
+	<-n.done // why it ended is in the error of Close
 	return errors.Join(err, n.proxy.close())
 }
 

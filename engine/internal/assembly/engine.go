@@ -161,7 +161,7 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 	cache := cacheBytes(cfg.CacheBytes, debug.SetMemoryLimit(-1), memlimit.FromSystem)
 	catalogConfig := catalog.Config{Poll: cfg.Poll, CacheBytes: cache, TempoDir: filepath.Join(cfg.WAL.Path, "tempo-blocks")}
 	catalogConfig.Unlisted = !slices.ContainsFunc([]string{config.TargetFrontend, config.TargetQuerier, config.TargetWorker}, e.cfg.Has)
-	if err := e.openBucketReads(&catalogConfig); err != nil {
+	if err := e.openBucketReads(&catalogConfig); err != nil { //nolint:contextcheck // the scheduler runs until it is closed
 		return err
 	}
 	e.catalog, err = catalog.Open(e.bucket, catalogConfig, e.log, e.reg)

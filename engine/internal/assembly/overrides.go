@@ -161,7 +161,7 @@ func (e *Engine) openOverridesAPI(ctx context.Context) error {
 		if documents, err = openBucket(ctx, &c.Client); err != nil {
 			return fmt.Errorf("overrides.user_configurable_overrides.client: %w", err)
 		}
-		scheduler := bucketio.New(documents, schedulerConfig(&c.Client, 0), e.log, nil)
+		scheduler := bucketio.New(documents, schedulerConfig(&c.Client, 0), e.log, nil) //nolint:contextcheck // the scheduler runs until it is closed
 		documents, e.closers = scheduler, append(e.closers, scheduler.Close)
 	}
 	store := overridesapi.NewStore(documents, e.limits.setSettings, e.log, e.reg)
