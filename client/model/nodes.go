@@ -58,7 +58,9 @@ type nodeIndex struct {
 	claimed      map[string]bool // addresses of the nodes that an instance matches by ID
 	// matched is true when any instance of any ring has a node: an instance without one is then suspicious.
 	matched bool
-	pods    podIndex
+	// namesDiffer is true when a node of an instance may have the name of its machine, like those of other processes.
+	namesDiffer bool
+	pods        podIndex
 }
 
 func newNodeIndex(nodes []gossip.Node, failed map[string]Contact, rings map[string]*ring.Desc) *nodeIndex {
@@ -91,7 +93,9 @@ func hostOf(addr string) string {
 func (x *nodeIndex) match(rings map[string]*ring.Desc) {
 	for _, d := range rings {
 		for id, i := range d.Instances {
-			for _, n := range x.named(id, i.Addr) {
+			named := x.named(id, i.Addr)
+			x.namesDiffer = x.namesDiffer || len(named) == 0 && i.State != ring.Left
+			for _, n := range named {
 				x.claimed[n.addr] = x.claimed[n.addr] || i.State != ring.Left
 			}
 		}
@@ -144,7 +148,7 @@ func (x *nodeIndex) status(id, addr string) nodeStatus {
 	}
 	best := slices.MinFunc(nodes, func(a, b indexedNode) int { return cmp.Compare(a.status, b.status) })
 	failedNamesake := func(n indexedNode) bool { return n.addr != best.addr && n.status != nodeAlive }
-	if best.status == nodeAlive && !best.declared && slices.ContainsFunc(nodes, failedNamesake) {
+	if best.status == nodeAlive && !best.declared && x.namesDiffer && slices.ContainsFunc(nodes, failedNamesake) {
 		return nodeUnknown // the living node may be another process
 	}
 	return best.status

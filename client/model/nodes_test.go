@@ -32,3 +32,13 @@ func TestNodesWithOneName(t *testing.T) {
 		}
 	}
 }
+
+// TestRestartAtAnotherAddress checks that the dead node of an earlier process does not hide the running one.
+func TestRestartAtAnotherAddress(t *testing.T) {
+	d := clienttest.Ring("ingester", 3, 8, noon)
+	nodes := append(nodesOf(d), gossip.Node{Name: "ingester-0-ffffffff", Addr: "10.0.0.1:7947", State: gossip.NodeDead})
+	s := model.Build(viewOf(d, nodes), model.Options{Probes: &model.Probes{}, AssumeReady: true})
+	if got := s.Rings[0].Instances[0]; !got.Confirmed() {
+		t.Errorf("got readiness %s (%s), want it confirmed", got.Readiness, got.Evidence)
+	}
+}
