@@ -67,7 +67,7 @@ func (c *Config) oauthToken(ctx context.Context) (oauth.Auth, error) {
 	return a, err
 }
 
-// AWS is what logins to Amazon MSK need from the AWS SDK, which programs that only read offsets do not link.
+// AWS gives logins to Amazon MSK access to the AWS SDK, which ringctl does not link.
 type AWS interface {
 	// Keys returns the credentials that the SDK finds.
 	Keys(context.Context) (mskiam.Auth, error)
