@@ -202,7 +202,7 @@ func (w *walker) Span(raw []byte) error {
 	}
 	s.Raw = raw
 	w.counts.spans++
-	if !w.i.seen.add(w.origin, raw) {
+	if !w.i.seen.add(w.origin, s.End, raw) {
 		w.counts.repeated++
 		return nil
 	}

@@ -8,7 +8,9 @@ import (
 // spanSet remembers the spans of the last minutes, so that a span that is sent twice counts once: a sender repeats an
 // export whose acknowledgement was lost, and a distributor repeats a push.
 type spanSet struct {
-	now, before fingerprints
+	// By the second in which a span ended, so that the tables in use fit the processor's caches.
+	now, before [128]fingerprints
+	n           int // entries in now
 	since       time.Time
 }
 
@@ -22,20 +24,25 @@ var seed = maphash.MakeSeed()
 
 // add reports whether an encoded span is new. resource is a hash of its resource. A repeated export has the same
 // bytes, so that comparing them saves decoding the span.
-func (s *spanSet) add(resource uint64, span []byte) bool {
+func (s *spanSet) add(resource, end uint64, span []byte) bool {
 	h := maphash.Bytes(seed, span) ^ resource
 	if h == 0 {
 		h = 1
 	}
-	return !s.before.has(h) && s.now.add(h)
+	second := end / uint64(time.Second) % uint64(len(s.now))
+	if s.before[second].has(h) || !s.now[second].add(h) {
+		return false
+	}
+	s.n++
+	return true
 }
 
 // renew forgets the oldest spans when it is time.
 func (s *spanSet) renew(now time.Time) {
-	if now.Sub(s.since) < rememberFor && s.now.n < maxRemembered {
+	if now.Sub(s.since) < rememberFor && s.n < maxRemembered {
 		return
 	}
-	s.before, s.now, s.since = s.now, fingerprints{}, now
+	*s = spanSet{before: s.now, since: now}
 }
 
 // fingerprints is a set of numbers other than 0, by open addressing.
@@ -80,7 +87,7 @@ func (f *fingerprints) add(h uint64) bool {
 
 func (f *fingerprints) grow() {
 	old := f.slots
-	f.slots = make([]uint64, max(1024, 2*len(old)))
+	f.slots = make([]uint64, max(16, 2*len(old)))
 	for _, h := range old {
 		if h != 0 {
 			i, _ := f.find(h)

@@ -74,6 +74,7 @@ func (g *Group) gatherHistograms(i int, series []*Series, metrics []dto.Metric) 
 
 // gatherExemplars puts exemplars into the classic buckets, and into the list that native histograms have.
 func (g *Group) gatherExemplars(h *histogram, out *dto.Histogram) {
+	h.fresh = 0
 	for b := range h.exemplars {
 		e := &h.exemplars[b]
 		if e.time == 0 {

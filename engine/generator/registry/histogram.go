@@ -37,6 +37,7 @@ type histogram struct {
 	counts    []float64  // by bucket; the last one is beyond all bounds
 	exemplars []exemplar // by bucket: the first of the present interval, or the last known
 	native    *native
+	fresh     uint64 // bit i: exemplars[i] is of the present interval; saves reading it
 }
 
 type exemplar struct {
@@ -66,8 +67,9 @@ func (h *histogram) observe(bounds []float64, v, weight float64, id *trace.ID, n
 	if h.counts != nil {
 		h.counts[i] += weight
 	}
-	if e := &h.exemplars[i]; e.time == 0 || e.old {
+	if e := &h.exemplars[i]; h.fresh&(1<<i) == 0 && (e.time == 0 || e.old) {
 		*e = exemplar{trace: *id, value: v, time: now}
+		h.fresh |= 1 << i
 	}
 	if h.native != nil {
 		h.native.observe(v, weight)
