@@ -11,6 +11,7 @@ import (
 type ForeignError struct {
 	Tenant, Block string
 	Format        string
+	Start, End    time.Time // of its spans; zero if unknown
 }
 
 // Error implements error.
@@ -19,7 +20,7 @@ func (e *ForeignError) Error() string {
 }
 
 // tempoFormats are the formats of Tempo that package tempoblock reads.
-var tempoFormats = map[string]bool{"vParquet4": true, "vParquet5": true}
+var tempoFormats = map[string]bool{"vParquet3": true, "vParquet4": true, "vParquet5": true}
 
 // tempoBytesPerSpan is used to estimate the number of spans in a Tempo block.
 const tempoBytesPerSpan = 100
@@ -40,7 +41,7 @@ func parseTempoMeta(raw []byte) (*Meta, error) {
 		return nil, fmt.Errorf("parse %s of Tempo: %w", MetaName, err)
 	}
 	if !tempoFormats[t.Format] {
-		return nil, &ForeignError{Format: t.Format}
+		return nil, &ForeignError{Format: t.Format, Start: t.StartTime, End: t.EndTime}
 	}
 	return &Meta{Format: t.Format, Tenant: t.TenantID, ID: t.BlockID, Start: t.StartTime, End: t.EndTime, Created: t.EndTime, Traces: t.TotalObjects,
 		Spans: t.Size / tempoBytesPerSpan, Level: t.CompactionLevel, DataBytes: t.Size, DataIndex: t.Size}, nil

@@ -168,7 +168,7 @@ func ParseMeta(b []byte) (*Meta, error) {
 		return parseTempoMeta(b)
 	}
 	if m.Version > Version {
-		return nil, &ForeignError{Format: fmt.Sprint("version ", m.Version)}
+		return nil, &ForeignError{Format: fmt.Sprint("version ", m.Version), Start: m.Start, End: m.End}
 	}
 	return m, m.Check()
 }

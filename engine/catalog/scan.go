@@ -15,6 +15,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/tempoblock"
 	"github.com/ringctl/ringctl/engine/tenant"
 )
 
@@ -45,13 +46,19 @@ func (h *TenantBlocks) Metas() []*block.Meta {
 }
 
 // Visible returns the blocks that queries must read, see [Visible]. It includes damaged
-// blocks whose spans are not in other ones: they cannot be opened, so that results name
+// and foreign blocks whose spans are not in other ones: they cannot be opened, so that results name
 // them as missing.
 func (h *TenantBlocks) Visible() []*block.Meta {
 	all := h.Metas()
 	out := Visible(all)
 	for i := range h.Damaged {
 		if d := &h.Damaged[i]; !d.covered(all) {
+			out = append(out, d.placeholder())
+		}
+	}
+	for _, f := range h.Foreign {
+		if d := (DamagedBlock{Tenant: f.Tenant, ID: f.Block, Modified: f.End}); !d.covered(all) {
+			d.Meta = &block.Meta{Start: f.Start, End: f.End}
 			out = append(out, d.placeholder())
 		}
 	}
@@ -133,9 +140,6 @@ type record struct {
 var objectNames = [3]string{block.DataName, block.ResourcesName, block.MetaName}
 
 const metaObject = 2
-
-// compactedName replaces meta.json in blocks that Tempo has marked for deletion.
-const compactedName = "meta.compacted.json"
 
 // LoadIndexes reads the indexes, so that the blocks in them need not be read one by
 // one. Unusable indexes are skipped.
@@ -278,7 +282,7 @@ func (s *Scanner) list(ctx context.Context, prefix string, found map[string]map[
 		}
 		if n < 0 {
 			r.others = true
-			if strings.HasSuffix(o.Name, "/"+compactedName) {
+			if strings.HasSuffix(o.Name, "/"+tempoblock.CompactedName) {
 				r.compacted = o.Modified
 			}
 		} else {
@@ -457,6 +461,12 @@ func tenantBlocks(tenantID string, blocks map[block.ID]*record) *TenantBlocks {
 		modified := r.objects[metaObject].Modified
 		var foreign *block.ForeignError
 		if errors.As(r.err, &foreign) {
+			if foreign.Start.IsZero() { // any earlier span may be in it
+				foreign.Start = time.Unix(0, 0).UTC()
+			}
+			if foreign.End.IsZero() {
+				foreign.End = modified
+			}
 			h.Foreign = append(h.Foreign, foreign)
 		} else if r.objects[metaObject].Name == "" && !r.compacted.IsZero() {
 			h.Compacted = append(h.Compacted, UnfinishedBlock{id, r.compacted})

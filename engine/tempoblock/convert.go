@@ -92,9 +92,15 @@ func download(ctx context.Context, b bucket.Bucket, tenantID, id, path string) (
 	return nil, errors.Join(err, file.Close())
 }
 
+// CompactedName replaces meta.json in blocks that Tempo has marked for deletion.
+const CompactedName = "meta.compacted.json"
+
 // readDedicated reads the list of dedicated columns in meta.json.
 func readDedicated(ctx context.Context, b bucket.Bucket, tenantID, id string) ([]DedicatedColumn, error) {
 	raw, err := bucket.ReadAll(ctx, b, block.Path(tenantID, id)+block.MetaName, block.MaxMeta)
+	if errors.Is(err, bucket.ErrNotFound) { // Tempo may have merged the block since it was listed
+		raw, err = bucket.ReadAll(ctx, b, block.Path(tenantID, id)+CompactedName, block.MaxMeta)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-// Package tempoblock reads blocks that Grafana Tempo wrote in its formats vParquet4 and
+// Package tempoblock reads blocks that Grafana Tempo wrote in its formats vParquet3 to
 // vParquet5.
 //
 // A Tempo block has one row per trace, in which resources, scopes, spans and

@@ -32,11 +32,14 @@ type span struct {
 	duration uint64
 	events   []event
 	links    []link
+	linkList []byte // the links as protobuf
 }
 
 type event struct {
 	attributeSet
 	sinceStart uint64
+	time       uint64 // replaces sinceStart if absolute
+	absolute   bool
 	name       []byte
 }
 
@@ -57,9 +60,16 @@ type attribute struct {
 	isArray bool
 	values  []trace.Value
 	json    []byte // AnyValue of a type without a column
+	proto   []byte // AnyValue as protobuf
 }
 
 func (a *attribute) add(v trace.Value) { a.values = append(a.values, v) }
+
+func (a *attribute) setJSON(v parquet.Value) {
+	if len(v.ByteArray()) > 0 {
+		a.json = clone(v)
+	}
+}
 
 // addDedicated adds a value of a dedicated column. Several values are an array.
 func (s *attributeSet) addDedicated(key string, v trace.Value) {
@@ -150,7 +160,10 @@ func (s *span) otlp(id trace.ID, b *trace.Builder) (err error) {
 		if err != nil {
 			return err
 		}
-		s.Events = trace.AppendEvent(s.Events, &trace.Event{Time: s.Start + e.sinceStart, Name: e.name, Attrs: attrs, DroppedAttributes: e.dropped})
+		if !e.absolute {
+			e.time = s.Start + e.sinceStart
+		}
+		s.Events = trace.AppendEvent(s.Events, &trace.Event{Time: e.time, Name: e.name, Attrs: attrs, DroppedAttributes: e.dropped})
 	}
 	for i := range s.links {
 		l := &s.links[i]
@@ -159,6 +172,9 @@ func (s *span) otlp(id trace.ID, b *trace.Builder) (err error) {
 		}
 		l.DroppedAttributes = l.dropped
 		s.Links = trace.AppendLink(s.Links, &l.Link)
+	}
+	if s.Links, err = appendLinks(s.Links, s.linkList); err != nil {
+		return err
 	}
 	b.AddSpan(&s.Span)
 	return nil
@@ -183,6 +199,8 @@ func (a *attribute) value() (trace.Value, error) {
 	switch {
 	case a.json != nil:
 		return parseJSON(a.json)
+	case len(a.proto) > 0:
+		return parseProto(a.proto)
 	case a.isArray:
 		v := trace.Value{Kind: trace.KindArray}
 		for i := range a.values {

@@ -1,7 +1,10 @@
 package tempoblock
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/parquet-go/parquet-go"
@@ -13,6 +16,14 @@ type DedicatedColumn struct {
 	Scope string `json:"s"` // "resource", "event", or "" for "span"
 	Name  string `json:"n"`
 	Type  string `json:"t"` // "int", or "" for "string"
+}
+
+// UnmarshalJSON implements json.Unmarshaler. Early releases of Tempo spell the keys out.
+func (d *DedicatedColumn) UnmarshalJSON(raw []byte) error {
+	var k struct{ S, N, T, Scope, Name, Type string }
+	err := json.Unmarshal(raw, &k)
+	*d = DedicatedColumn{cmp.Or(k.S, k.Scope), cmp.Or(k.N, k.Name), cmp.Or(k.T, k.Type)}
+	return err
 }
 
 // column is a column of the file with the function that decodes its values.
@@ -29,15 +40,15 @@ var listNodes = map[string]bool{"list": true, "element": true, "key_value": true
 func columnsOf(f *parquet.File, dedicated []DedicatedColumn) ([]column, error) {
 	setters := settersOf(dedicated)
 	var out []column
-	found := map[string]bool{}
+	var paths []string
 	var walk func(c *parquet.Column, path string)
 	walk = func(c *parquet.Column, path string) {
 		if c.Depth() > 0 && !listNodes[c.Name()] {
 			path = strings.TrimPrefix(path+"."+c.Name(), ".")
 		}
 		if c.Leaf() {
-			found[path] = true
-			out = append(out, column{max: c.MaxDefinitionLevel(), set: setters[path]})
+			paths = append(paths, path)
+			out = append(out, column{max: c.MaxDefinitionLevel()})
 			return
 		}
 		for _, child := range c.Columns() {
@@ -45,8 +56,14 @@ func columnsOf(f *parquet.File, dedicated []DedicatedColumn) ([]column, error) {
 		}
 	}
 	walk(f.Root(), "")
+	if slices.Contains(paths, eventTimeV3) {
+		addVParquet3(setters)
+	}
+	for i, path := range paths {
+		out[i].set = setters[path]
+	}
 	for _, path := range []string{"TraceID", "rs.ss.Spans.SpanID", "rs.ss.Spans.StartTimeUnixNano", "rs.ss.Spans.Attrs.Key"} {
-		if !found[path] {
+		if !slices.Contains(paths, path) {
 			return nil, fmt.Errorf("not a Tempo block: column %s is missing", path)
 		}
 	}
@@ -114,7 +131,9 @@ func attributes(m map[string]func(*traceRow, []int, parquet.Value), path string,
 		"ValueInt":         func(a *attribute, v parquet.Value) { a.add(intValue(v)) },
 		"ValueDouble":      func(a *attribute, v parquet.Value) { a.add(doubleValue(v)) },
 		"ValueBool":        func(a *attribute, v parquet.Value) { a.add(boolValue(v)) },
-		"ValueUnsupported": func(a *attribute, v parquet.Value) { a.json = clone(v) },
+		"ValueUnsupported": (*attribute).setJSON,
+		"ValueArray":       (*attribute).setJSON,
+		"ValueKVList":      (*attribute).setJSON,
 	} {
 		m[path+".Attrs."+name] = func(t *traceRow, at []int, v parquet.Value) { set(element(&of(t, at).attrs, at[depth]), v) }
 	}
@@ -122,7 +141,7 @@ func attributes(m map[string]func(*traceRow, []int, parquet.Value), path string,
 }
 
 // addFixedAttributes adds the attributes that always have a column: service.name, and in
-// vParquet4 some more.
+// vParquet3 and 4 some more.
 func addFixedAttributes(m map[string]func(*traceRow, []int, parquet.Value), resourceAt func(*traceRow, []int) *resourceSpans, spanAt func(*traceRow, []int) *span) {
 	for name, key := range map[string]string{"ServiceName": "service.name", "Cluster": "cluster", "Namespace": "namespace", "Pod": "pod", "Container": "container",
 		"K8sClusterName": "k8s.cluster.name", "K8sNamespaceName": "k8s.namespace.name", "K8sPodName": "k8s.pod.name", "K8sContainerName": "k8s.container.name"} {

@@ -121,3 +121,18 @@ func TestFileOfAnotherWriter(t *testing.T) {
 		}
 	}
 }
+
+func TestBlockThatTempoHasJustMerged(t *testing.T) {
+	dir := t.TempDir()
+	b, err := local.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	m := &block.Meta{Tenant: "t", ID: "b", DataBytes: tempotest.Upload(t, b, "vParquet4", "t", "b")}
+	if err := os.Rename(filepath.Join(dir, "t/b/meta.json"), filepath.Join(dir, "t/b/meta.compacted.json")); err != nil {
+		t.Fatal(err)
+	}
+	if src, err := tempoblock.OpenTrace(t.Context(), b, m, tempotest.Traces()[0].ID()); err != nil || len(src.Segments()) == 0 {
+		t.Errorf("got no spans and error %v, want the trace", err)
+	}
+}
