@@ -13,6 +13,9 @@ import (
 
 // findTrace parses the parameters of a request for a trace and runs it. The trace may be empty.
 func (s *session) findTrace(r *http.Request) (*result, error) {
+	if err := refuseUnsupportedLookup(r); err != nil {
+		return nil, err
+	}
 	id, err := trace.ParseID(r.PathValue("traceID"))
 	if err != nil {
 		return nil, clientError{err}
@@ -23,6 +26,20 @@ func (s *session) findTrace(r *http.Request) (*result, error) {
 		return nil, p.err
 	}
 	return s.run(query.Request{TraceID: &id}, w)
+}
+
+// refuseUnsupportedLookup refuses the parameters with which Tempo returns only a part of a trace.
+func refuseUnsupportedLookup(r *http.Request) error {
+	if r.PathValue("traceID") == "diff" {
+		return badRequest("tempod cannot compare traces")
+	}
+	values := r.URL.Query()
+	for _, p := range [...]struct{ name, whole string }{{"mode", "all"}, {"q", ""}, {"span_pruning", "false"}} {
+		if v := values.Get(p.name); v != "" && v != p.whole {
+			return badRequest("parameter %s is not supported: tempod returns whole traces", p.name)
+		}
+	}
+	return nil
 }
 
 // completeTrace adds the empty messages that strict clients expect, and separates spans that share an ID.
