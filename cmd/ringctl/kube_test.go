@@ -10,9 +10,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/cmd/ringctl/command"
 	"github.com/ringctl/ringctl/engine/security"
 )
@@ -130,6 +132,32 @@ func TestKubernetes(t *testing.T) {
 
 	if code, out := run(false, "--kube", "empty", "status"); code != 3 || !strings.Contains(out, "no running pod in namespace empty") {
 		t.Errorf("empty namespace: exit code %d\n%s", code, out)
+	}
+}
+
+// TestKubernetesLease lets eight callers each add a letter to a Lease that does not exist yet.
+func TestKubernetesLease(t *testing.T) {
+	if os.Getenv("RINGCTL_TEST_KUBE") == "" {
+		t.Skip("requires a Kubernetes cluster and RINGCTL_TEST_KUBE; see .ci/run")
+	}
+	kubectl(t, nil, "create", "namespace", "leases")
+	var k kube.Kubectl
+	defer k.Close()
+	c := k.Open(kube.Target{Namespace: "leases"})
+	const want = "abcdefgh"
+	var callers sync.WaitGroup
+	for _, letter := range []byte(want) {
+		callers.Go(func() {
+			if err := c.UpdateLeases(t.Context(), func(v []byte) ([]byte, error) { return append(v, letter), nil }); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	callers.Wait()
+	var got []byte
+	err := c.UpdateLeases(t.Context(), func(v []byte) ([]byte, error) { got = v; return nil, nil })
+	if slices.Sort(got); err != nil || string(got) != want {
+		t.Errorf("got %q and error %v, want %q", got, err, want)
 	}
 }
 
