@@ -79,8 +79,10 @@ var layers = map[string]string{
 	"engine/catalog/catalogtest": "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/recent engine/trace" + queries, // buckets that fail on purpose
 	"engine/compactor":           "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock",
 
-	"engine/tempoblock":           "engine/durable engine/trace engine/bucket engine/bucket/local engine/block engine/columnar engine/recent", // blocks of Grafana Tempo
-	"engine/tempoblock/tempotest": "engine/trace engine/bucket engine/block",
+	"engine/tempoblock":            "engine/durable engine/trace engine/bucket engine/bucket/local engine/block engine/columnar engine/recent", // blocks of Grafana Tempo
+	"engine/internal/sharedbucket": "engine/bucket engine/block",
+	"engine/internal/migration":    "engine/bucket engine/block engine/catalog engine/compactor engine/internal/sharedbucket",
+	"engine/tempoblock/tempotest":  "engine/trace engine/bucket engine/block",
 
 	"engine/internal/querycost":   "",                                            // requests of one query
 	"engine/internal/rendezvous":  "",                                            // owners without a ring
@@ -112,7 +114,7 @@ var layers = map[string]string{
 
 	// assembly
 	"engine":                      "engine/internal/cli engine/internal/assembly engine/internal/config",
-	"engine/internal/cli":         "engine/internal/assembly engine/internal/config engine/internal/tempoconfig engine/internal/memory engine/security engine/folderlock",
+	"engine/internal/cli":         "engine/bucket engine/internal/migration engine/internal/sharedbucket engine/internal/assembly engine/internal/config engine/internal/tempoconfig engine/internal/memory engine/security engine/folderlock",
 	"engine/internal/assembly":    "*",
 	"engine/internal/config":      "*", // the settings of every package
 	"engine/internal/tempoconfig": "engine/tenant internal/yamltree",

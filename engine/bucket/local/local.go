@@ -54,6 +54,15 @@ func Open(root string) (*Bucket, error) {
 	return b, b.removeUnfinished(time.Now().Add(-staleAfter))
 }
 
+// OpenExisting returns the bucket in a folder, which it neither creates nor cleans up.
+func OpenExisting(root string) (*Bucket, error) {
+	if _, err := os.Stat(root); err != nil {
+		return nil, fmt.Errorf("%w: %w", bucket.ErrNoBucket, err)
+	}
+	root, err := filepath.Abs(root)
+	return &Bucket{root: root}, err
+}
+
 // removeUnfinished removes unfinished files last written before a time. It skips
 // what it cannot read or remove.
 func (b *Bucket) removeUnfinished(before time.Time) error {

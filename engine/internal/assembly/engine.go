@@ -27,6 +27,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/config"
 	"github.com/ringctl/ringctl/engine/internal/memory"
 	"github.com/ringctl/ringctl/engine/internal/remotecache"
+	"github.com/ringctl/ringctl/engine/internal/sharedbucket"
 	"github.com/ringctl/ringctl/engine/kubernetes"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/querier"
@@ -158,6 +159,7 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 		return err
 	}
 	cfg := e.cfg.Storage.Trace
+	e.bucket = sharedbucket.Wrap(e.bucket, cfg.SharedWithTempo)
 	cache := cacheBytes(cfg.CacheBytes, debug.SetMemoryLimit(-1), memlimit.FromSystem)
 	catalogConfig := catalog.Config{Poll: cfg.Poll, CacheBytes: cache, TempoDir: filepath.Join(cfg.WAL.Path, "tempo-blocks")}
 	catalogConfig.Unlisted = !slices.ContainsFunc([]string{config.TargetFrontend, config.TargetQuerier, config.TargetWorker}, e.cfg.Has)

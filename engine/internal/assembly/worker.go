@@ -56,12 +56,9 @@ func (e *Engine) openWorker() error {
 	c := e.cfg.Worker.Compaction
 	w, err := backendworker.New(backendworker.Config{
 		Dir: scratch, Every: c.Every, Poll: e.cfg.Storage.Trace.Poll,
-		Compaction: compactor.Config{
-			Window: c.Window, MaxInputs: c.MaxInputs, MaxSpans: c.MaxSpans, Settle: c.Settle, Retention: c.BlockRetention, Delay: c.KeepCompacted,
-			ConvertTempo: c.ConvertTempo, KeepConverted: !e.cfg.Worker.MigrationFinished, KeepExpiredTempo: !config.RetentionChosen(&e.cfg),
-		},
-		Tenant: e.tenantCompaction,
-		Reads:  e.blockReads, Announced: e.blockReads != nil,
+		Compaction: compactionRules(&e.cfg),
+		Tenant:     e.limits.compaction,
+		Reads:      e.blockReads, Announced: e.blockReads != nil,
 	}, e.bucket, ownedJobs{instance}, e.log.With("component", config.TargetWorker), e.reg)
 	if err != nil {
 		return err
@@ -70,9 +67,18 @@ func (e *Engine) openWorker() error {
 	return nil
 }
 
-// tenantCompaction applies the limits of a tenant to the settings for all.
-func (e *Engine) tenantCompaction(tenantID string, c compactor.Config) (compactor.Config, bool) {
-	l := e.limits.limits(tenantID).Compaction
+// compactionRules returns the settings for all tenants.
+func compactionRules(cfg *config.Config) compactor.Config {
+	c := cfg.Worker.Compaction
+	return compactor.Config{
+		Window: c.Window, MaxInputs: c.MaxInputs, MaxSpans: c.MaxSpans, Settle: c.Settle, Retention: c.BlockRetention, Delay: c.KeepCompacted,
+		ConvertTempo: c.ConvertTempo, KeepConverted: !cfg.Worker.MigrationFinished, KeepExpiredTempo: !config.RetentionChosen(cfg),
+	}
+}
+
+// compaction applies the limits of a tenant to the settings for all.
+func (o *overrides) compaction(tenantID string, c compactor.Config) (compactor.Config, bool) {
+	l := o.limits(tenantID).Compaction
 	if l.BlockRetention > 0 {
 		c.Retention, c.KeepExpiredTempo = time.Duration(l.BlockRetention), false
 	}

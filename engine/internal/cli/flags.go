@@ -104,6 +104,7 @@ func bindFlags(fs *flag.FlagSet, c *config.Config) {
 	fs.IntVar(&c.Ingester.Lifecycler.Ring.ReplicationFactor, "ingester.replication-factor", c.Ingester.Lifecycler.Ring.ReplicationFactor, "copies of each span on the replicated path; 0 is 3, or 1 as long as there is one ingester")
 	fs.BoolVar(&c.Ingester.Lifecycler.Ring.ZoneAwareness, "ingester.zone-awareness", c.Ingester.Lifecycler.Ring.ZoneAwareness, "put the copies into different zones")
 	fs.StringVar(&c.Storage.Trace.Local.Path, "storage.local-path", c.Storage.Trace.Local.Path, "`DIR` of the blocks when they are kept locally")
+	fs.BoolVar(&c.Storage.Trace.SharedWithTempo, "storage.shared-with-tempo", c.Storage.Trace.SharedWithTempo, "hide new blocks from a Tempo that uses the same bucket")
 	fs.StringVar(&c.HTTPPrefix, "http-api-prefix", c.HTTPPrefix, "`PREFIX` of the paths of the query API")
 	fs.Var(&listFlag{values: &c.Memberlist.JoinMembers}, "memberlist.join", "join the cluster through `HOST:PORT` (dns+ and dnssrv+ too); may be given several times")
 	fs.Var(&listFlag{values: &c.Memberlist.BindAddr}, "memberlist.bind-addr", "`IP` of the gossip port")
@@ -159,6 +160,8 @@ func printHelp(w io.Writer, fs *flag.FlagSet) {
   tempod --config.file tempod.yaml       as the file says
   tempod --target ingester --instance.zone a --memberlist.join 10.0.0.1:7946
   tempod certs DIR [HOST...]             create certificates for a test cluster
+  tempod migrate check [FLAG...]         report on Tempo's configuration and bucket
+  tempod migrate hide|unhide [FLAG...]   hide tempod's blocks from Tempo, or undo that
 
 Each flag can be given as a variable too: --server.http-listen-port is
 TEMPOD_SERVER_HTTP_LISTEN_PORT. A flag wins over the variable, the variable

@@ -19,9 +19,10 @@ import (
 
 // Exit codes of tempod.
 const (
-	exitOK     = 0
-	exitFailed = 1
-	exitUsage  = 2
+	exitOK       = 0
+	exitFailed   = 1
+	exitUsage    = 2
+	exitFindings = 3 // of migrate check
 )
 
 // Main runs the tempod command until ctx ends and returns the exit code. The ready
@@ -29,6 +30,14 @@ const (
 func Main(ctx context.Context, build assembly.BuildInfo, args []string, stdout, stderr io.Writer) int {
 	if len(args) > 0 && args[0] == "certs" {
 		return createCertificates(args[1:], stdout, stderr)
+	}
+	var step migrateStep
+	if len(args) > 0 && args[0] == "migrate" {
+		if len(args) < 2 || migrateSteps[args[1]] == nil {
+			fmt.Fprintln(stderr, "tempod: migrate takes check, hide or unhide, and then the flags of tempod (see tempod --help)")
+			return exitUsage
+		}
+		step, args = migrateSteps[args[1]], args[2:]
 	}
 	o, err := parseArgs(args, os.LookupEnv, stderr)
 	switch {
@@ -55,6 +64,9 @@ func Main(ctx context.Context, build assembly.BuildInfo, args []string, stdout, 
 		}
 		fmt.Fprint(stdout, o.config.String())
 		return exitOK
+	}
+	if step != nil {
+		return step.run(ctx, &o.config, stdout, stderr)
 	}
 	if _, ok := os.LookupEnv("GOGC"); !ok {
 		memory.TuneGC(0)

@@ -267,6 +267,8 @@ type StorageConfig struct {
 		Poll        time.Duration `yaml:"blocklist_poll"` // at most a minute
 		CacheBytes  int64         `yaml:"cache_bytes"`    // cache of blocks in memory; 0: an eighth of the memory
 		ReadsConfig `yaml:",inline"`
+		// SharedWithTempo hides new blocks from a Tempo that uses the same bucket.
+		SharedWithTempo bool `yaml:"shared_with_tempo"`
 	} `yaml:"trace"`
 }
 

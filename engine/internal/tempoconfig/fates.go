@@ -105,3 +105,6 @@ func Unsupported(key string) string {
 
 // unlike is part of each warning about behaviour that is not Tempo's.
 const unlike = ", unlike in Tempo: "
+
+// IsDifference reports whether a warning of [Adapt] says that tempod will behave otherwise than Tempo.
+func IsDifference(warning string) bool { return strings.Contains(warning, unlike) }
