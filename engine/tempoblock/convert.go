@@ -163,7 +163,7 @@ func OpenTrace(ctx context.Context, b bucket.Bucket, m *block.Meta, id trace.ID)
 	if err != nil {
 		return nil, err
 	}
-	f, err := Open(&object{ctx, b, block.Path(m.Tenant, m.ID) + block.DataName}, m.DataBytes, dedicated)
+	f, err := Open(&object{ctx: ctx, b: b, name: block.Path(m.Tenant, m.ID) + block.DataName, size: m.DataBytes}, m.DataBytes, dedicated)
 	if err != nil {
 		return nil, err
 	}
@@ -172,18 +172,4 @@ func OpenTrace(ctx context.Context, b bucket.Bucket, m *block.Meta, id trace.ID)
 		return nil, err
 	}
 	return recent.NewSource(m.ID, otlp)
-}
-
-// object reads an object of a bucket at any offset.
-type object struct {
-	ctx  context.Context // of the one call of OpenTrace
-	b    bucket.Bucket
-	name string
-}
-
-// ReadAt implements io.ReaderAt.
-func (o *object) ReadAt(p []byte, off int64) (int, error) {
-	n, err := o.b.ReadAt(o.ctx, o.name, p, off)
-	columnar.MeterFrom(o.ctx).Add(int64(n))
-	return n, err
 }
