@@ -217,7 +217,7 @@ func TestCutOutlivesTombstone(t *testing.T) {
 	rest[1].forget(t, "dead")
 	all(t, rest)
 	began := time.Now()
-	eventually(t, "the tombstone is older than tombstones get", func() bool { return time.Since(began) > keep+2*time.Second })
+	eventually(t, "the tombstone has expired and is no longer repeated", func() bool { return time.Since(began) > 4*keep })
 	rest[2].set(t, "new") // a merge removes the expired tombstone
 	all(t, rest, "new")
 	all(t, []*host{cut}, "dead")
