@@ -34,7 +34,7 @@ func refuseUnsupportedLookup(r *http.Request) error {
 		return badRequest("tempod cannot compare traces")
 	}
 	values := r.URL.Query()
-	for _, p := range [...]struct{ name, whole string }{{"mode", "all"}, {"q", ""}, {"span_pruning", "false"}} {
+	for _, p := range [...]struct{ name, whole string }{{"mode", "all"}, {"q", "{}"}, {"span_pruning", "false"}} {
 		if v := values.Get(p.name); v != "" && v != p.whole {
 			return badRequest("parameter %s is not supported: tempod returns whole traces", p.name)
 		}
