@@ -23,8 +23,7 @@ type Node struct {
 	Unused []string `json:"unused,omitempty"`
 	// NotUploaded is the number of bytes of its live-store that are in no block yet.
 	NotUploaded int64 `json:"notUploadedBytes"`
-	// Lookback is how long its queries need the owners of an INACTIVE partition, BlockDelay how long they may miss a
-	// new block.
+	// Queries need the owners of an INACTIVE partition for Lookback, and may miss a new block for BlockDelay.
 	Lookback   float64 `json:"lookbackSeconds"`
 	BlockDelay float64 `json:"blockDelaySeconds"`
 	// Leases are those that it has granted and that have not expired.

@@ -146,7 +146,7 @@ func (r *race) exhausted() bool {
 	return r.failures >= r.s.cfg.Attempts || r.failures > 1 && r.s.broken.has(r.name)
 }
 
-// brokenFor is how long the reads of an object get a single retry after one of them has failed.
+// After a read has failed, reads of the same object retry only once for brokenFor.
 // A query would otherwise wait for all retries of each of its row groups.
 const brokenFor = 10 * time.Second
 

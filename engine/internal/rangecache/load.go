@@ -75,8 +75,8 @@ func (r *Reader) putRemote(have Range, data []byte) {
 	}
 }
 
-// distrustFor is how long reads of a damaged folder overwrite the remote cache instead of using
-// it. Its entries cannot be listed and removed.
+// Entries of a remote cache cannot be listed and removed. So after damage, reads of the folder
+// bypass and overwrite them for distrustFor.
 const distrustFor = 24 * time.Hour
 
 // distrust requires r.mu.
