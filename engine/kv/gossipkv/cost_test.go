@@ -83,7 +83,7 @@ func (p *population) forgetOne(b *testing.B) {
 	}
 	p.await(b, func(d *ring.Desc) bool { return d.Instances["i1"].ID == "" })
 	b.ReportMetric(float64(time.Since(begin).Milliseconds()), "forget-ms")
-	quiet(b, 5*time.Second)
+	quiet(b, 15*time.Second) // until the last repetition
 	b.ReportMetric((p.total(b, "tempo_memberlist_client_received_broadcasts_total")-copies)/float64(len(p.members)), "copies/member/forget")
 	b.ReportMetric((p.total(b, "tempo_memberlist_client_received_broadcasts_bytes_total")-bytes)/float64(len(p.members)), "bytes/member/forget")
 }
