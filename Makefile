@@ -9,6 +9,8 @@ TIMEOUT ?= 20m
 # Tag and architecture of `make image`.
 VERSION ?= $(shell sed -n 's/^appVersion: //p' deploy/helm/tempod/Chart.yaml)
 ARCH    ?= $(shell $(GO) env GOARCH)
+# Cached findings name the files of the checkout that was linted, so a shared cache defeats the exclusions by path.
+export GOLANGCI_LINT_CACHE ?= $(CURDIR)/build/lint-cache
 
 .DEFAULT_GOAL := help
 .PHONY: help reference freeze image generated pictures terminal-test build demo test check race bench bench-go lint layers fuzz release-check clean
