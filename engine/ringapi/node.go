@@ -15,6 +15,8 @@ type Node struct {
 	NotReady string `json:"notReady,omitempty"`
 	// HTTPS is true if its HTTP port uses TLS.
 	HTTPS bool `json:"https,omitempty"`
+	// OTLPPort is the port of its OTLP/HTTP receiver; 0 if it has none.
+	OTLPPort int `json:"otlpHttpPort,omitempty"`
 	// Settings are the effective settings of its rings, as YAML under the keys of the configuration.
 	Settings string `json:"settings"`
 	// WritePaths are those of all tenants.

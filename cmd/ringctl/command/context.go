@@ -131,7 +131,11 @@ func newContextSetCommand(f *factory) *cobra.Command {
 			}
 			return f.editContexts(func(file *settings.File) error {
 				x := file.Contexts[args[0]]
-				changed := f.cluster.updateContext(c, &x)
+				changed, err := updateTraces(c.Flags(), &x.Traces)
+				if err != nil {
+					return err
+				}
+				changed = f.cluster.updateContext(c, &x) || changed
 				if c.Flags().Changed("read-only") {
 					x.ReadOnly, changed = readOnly, true
 				}
@@ -146,6 +150,7 @@ func newContextSetCommand(f *factory) *cobra.Command {
 		},
 	}
 	c.Flags().BoolVar(&readOnly, "read-only", false, "refuse every change through this context")
+	addTraceFlags(c.Flags(), &settings.Traces{}, "")
 	return c
 }
 

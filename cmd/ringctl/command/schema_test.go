@@ -74,6 +74,8 @@ func schemaOf(t reflect.Type) schema {
 	switch t.Kind() {
 	case reflect.Pointer:
 		return schemaOf(t.Elem())
+	case reflect.Interface:
+		return schema{}
 	case reflect.String:
 		return schema{"type": "string"}
 	case reflect.Bool:

@@ -75,6 +75,8 @@ type Context struct {
 	AssumeReady       bool   `yaml:"assumeReady,omitempty" json:"assumeReady,omitempty"`
 	LeaseStore        string `yaml:"leaseStore,omitempty" json:"leaseStore,omitempty"`
 	KafkaConfig       string `yaml:"kafkaConfig,omitempty" json:"kafkaConfig,omitempty"`
+	// Traces is used by ringctl traces and the dashboard.
+	Traces Traces `yaml:"traces,omitempty" json:"traces,omitzero"`
 	// ReadOnly refuses every change through this context.
 	ReadOnly bool `yaml:"readOnly,omitempty" json:"readOnly,omitempty"`
 }

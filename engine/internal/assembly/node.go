@@ -2,6 +2,7 @@ package assembly
 
 import (
 	"fmt"
+	"net"
 	"net/http"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/config"
 	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/receiver"
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/internal/lease"
@@ -40,6 +42,11 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 	}
 	if err := e.ready.err(); err != nil {
 		n.NotReady = err.Error()
+	}
+	if e.receiver != nil {
+		if a, ok := e.receiver.Addr(receiver.OTLPHTTP).(*net.TCPAddr); ok {
+			n.OTLPPort = a.Port
+		}
 	}
 	if r := e.replicas[peer.RoleLiveStore]; r != nil {
 		n.NotUploaded = r.Store().NotUploadedBytes()
