@@ -58,6 +58,7 @@ func newRootCommand(f *factory) *cobra.Command {
 		newWatchCommand(f), newHistoryCommand(f))
 	addGroup(root, "check", "Check:", newDoctorCommand(f), newExplainCommand(f), newSimulateCommand(f), newCanStopCommand(f), newWaitCommand(f))
 	addGroup(root, "change", "Change:", newForgetCommand(f), newPartitionCommand(f), newRolloutCommand(f), newPlanCommand(f))
+	addGroup(root, "traces", "Traces:", newTracesCommand(f))
 	addGroup(root, "other", "Other:", newServeCommand(f), newContextCommand(f), newVersionCommand(f), newCompletionCommand(f), newManCommand(f))
 	addGroup(root, "other", "", f.env.Extra...)
 	root.RunE = func(c *cobra.Command, _ []string) error { return c.Help() }
