@@ -16,6 +16,8 @@ const (
 	clusterFlags = reachFlags + " context product rf zone-aware heartbeat-timeout"
 	formatFlags  = "output no-headers"
 	filterFlags  = "state zone match older-than sort"
+	// discoveryFlags only find the servers of traces.
+	discoveryFlags = "seeds http kube namespace kube-selector label product from http-port etcd consul kv-prefix"
 )
 
 // flagRule names flags that have no effect in some commands: always, with one of the flags in with, or without all of
@@ -52,6 +54,10 @@ var flagRules = []flagRule{
 	{commands: "can-stop", flags: "reason", without: "hold"},
 	{commands: "can-stop", flags: "holder", without: "hold release"},
 	{commands: "can-stop", flags: "hold max", with: "release"},
+	{commands: "traces", flags: "rf zone-aware heartbeat-timeout assume-ready lease-store kafka-config"},
+	{commands: "traces", flags: discoveryFlags, with: "api otlp"},
+	{commands: "traces", flags: "since", with: "start"},
+	{commands: "traces export", flags: formatFlags, without: "file"},
 }
 
 // checkFlagUse refuses flags that the command would ignore.

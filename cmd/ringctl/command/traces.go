@@ -1,13 +1,43 @@
 package command
 
-import "github.com/spf13/cobra"
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/document"
+)
 
 // newTracesCommand groups the commands that work on the traces of tempod or Tempo.
-func newTracesCommand(*factory) *cobra.Command {
-	return &cobra.Command{
+func newTracesCommand(f *factory) *cobra.Command {
+	c := &cobra.Command{
 		Use:   "traces",
 		Short: "Search, show and move traces",
-		Args:  unknownCommand,
-		RunE:  func(c *cobra.Command, _ []string) error { return c.Help() },
+		Long: `Search, show and move the traces of tempod or Tempo.
+
+ringctl finds a query-frontend in the cluster; --api names one instead. --api, --otlp, --tenant and --token-file can be saved
+with ringctl context set, or set as RINGCTL_API, RINGCTL_OTLP, RINGCTL_TENANT and RINGCTL_TOKEN_FILE.
+
+A partial result is printed, names what is missing, and has the exit code 1.`,
+		Example: "  ringctl traces search '{ status = error }'\n  ringctl traces get 2f3e0cee77ae5dc9c17ade3689eb2e54",
+		Args:    unknownCommand,
+		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
+	c.AddCommand(newTracesSearchCommand(f), newTracesGetCommand(f), newTracesExportCommand(f), newTracesImportCommand(f))
+	return c
+}
+
+// traceLayout returns the layout of tables for the chosen format.
+func (f *factory) traceLayout() document.TraceLayout {
+	return document.TraceLayout{ForPeople: f.out.format.ForPeople(), Wide: f.out.format.Wide(), ASCII: f.env.Getenv("RINGCTL_ASCII") != ""}
+}
+
+// partialError returns the error that follows a partial result; nil for a complete one.
+func partialError(partial bool, what string, missing ...string) error {
+	if !partial {
+		return nil
+	}
+	return &model.Error{Code: model.CodeNo, Err: fmt.Errorf("the %s is partial; missing: %s", what, strings.Join(missing, "\n  "))}
 }

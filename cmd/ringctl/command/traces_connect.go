@@ -1,0 +1,130 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"strings"
+	"unicode"
+
+	"github.com/spf13/pflag"
+
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/settings"
+	"github.com/ringctl/ringctl/internal/traceclient"
+)
+
+// traceOptions are the flags with which a command reaches the traces of a cluster.
+type traceOptions struct {
+	*factory
+	given settings.Traces
+}
+
+// addFlags adds --api, --tenant and --token-file.
+func (o *traceOptions) addFlags(flags *pflag.FlagSet) { addTraceFlags(flags, &o.given, "otlp") }
+
+// settings merges flags over variables over the context. A saved address does not apply to a cluster that a flag selects.
+func (o *traceOptions) settings() (settings.Traces, error) {
+	t, saved, c := o.given, o.cluster.context.Traces, o.cluster
+	if len(c.selected()) > 0 {
+		saved.API, saved.OTLP = "", ""
+	}
+	for i, s := range traceSettings(&t) {
+		variable := o.env.Getenv("RINGCTL_" + strings.ToUpper(strings.ReplaceAll(s.flag, "-", "_")))
+		if len(c.given) > 0 && (s.flag == "api" || s.flag == "otlp") {
+			variable = ""
+		}
+		*s.value = cmp.Or(*s.value, variable, *traceSettings(&saved)[i].value)
+	}
+	if strings.ContainsFunc(t.Tenant, unicode.IsControl) {
+		return t, usageError("invalid --tenant %q: it contains a control character", t.Tenant)
+	}
+	return t, cmp.Or(checkBaseURL("api", t.API), checkBaseURL("otlp", t.OTLP))
+}
+
+// credentials returns the configuration of a client without its servers.
+func (o *traceOptions) credentials(t settings.Traces, cluster client.Config) (traceclient.Config, error) {
+	cfg := traceclient.Config{Tenant: t.Tenant, Timeout: o.cluster.timeout, Dial: o.env.Dial}
+	if cmp.Or(o.cluster.tls, o.cluster.context.TLS).SecretFile == "" { // the secret is for connections between nodes only
+		cfg.TLS = cluster.TLS
+	}
+	if t.TokenFile == "" {
+		return cfg, nil
+	}
+	token, err := os.ReadFile(t.TokenFile)
+	if err != nil {
+		return cfg, usageError("read the token: %w", err)
+	}
+	if cfg.Token = strings.TrimSpace(string(token)); cfg.Token == "" || strings.ContainsFunc(cfg.Token, unicode.IsControl) {
+		return cfg, usageError("read the token: %s must contain one line", t.TokenFile)
+	}
+	return cfg, nil
+}
+
+// api returns a client of the query API, with tenant, token and TLS. Its method Do calls any path.
+func (o *traceOptions) api(ctx context.Context) (*traceclient.Client, error) {
+	return o.apiOf(ctx, traceclient.RoleFrontend)
+}
+
+// apiOf returns a client of the server that --api names, or else of the processes with a role.
+func (o *traceOptions) apiOf(ctx context.Context, role string) (*traceclient.Client, error) {
+	t, err := o.settings()
+	if err != nil {
+		return nil, err
+	}
+	return o.dial(ctx, t, t.API, "--api", role, func(cl *client.Client, _ traceclient.Config, s *model.Snapshot) []string {
+		return traceclient.Locate(cl, s, role)
+	})
+}
+
+// receiver returns a client of the OTLP/HTTP receiver.
+func (o *traceOptions) receiver(ctx context.Context) (*traceclient.Client, error) {
+	t, err := o.settings()
+	if err != nil {
+		return nil, err
+	}
+	t.OTLP = strings.TrimSuffix(strings.TrimSuffix(t.OTLP, "/"), "/v1/traces")
+	return o.dial(ctx, t, t.OTLP, "--otlp", "OTLP/HTTP receiver", func(_ *client.Client, cfg traceclient.Config, s *model.Snapshot) []string {
+		return traceclient.LocateReceivers(ctx, cfg, s)
+	})
+}
+
+// dial returns a client of the named server. Without a name it reads the cluster, in which locate finds the servers.
+func (o *traceOptions) dial(ctx context.Context, t settings.Traces, named, flag, what string,
+	locate func(*client.Client, traceclient.Config, *model.Snapshot) []string,
+) (*traceclient.Client, error) {
+	cluster, err := o.cluster.config(ctx)
+	if err != nil {
+		return nil, err
+	}
+	cfg, err := o.credentials(t, cluster)
+	if err != nil {
+		return nil, err
+	}
+	if named != "" {
+		cfg.URLs = []string{named}
+		return traceclient.New(cfg), nil
+	}
+	cl, err := o.cluster.client(ctx)
+	if err != nil {
+		return nil, err
+	}
+	cfg.Dial = cl.Config().Dial
+	s, err := o.cluster.snapshotOf(ctx, cl)
+	if err == nil {
+		cfg.URLs = locate(cl, cfg, s)
+	}
+	if len(cfg.URLs) == 0 && flag == "--api" { // perhaps a gateway, which has no ring pages
+		cfg.URLs = cl.Config().HTTP
+	}
+	if len(cfg.URLs) > 0 {
+		return traceclient.New(cfg), nil
+	}
+	if err == nil {
+		err = fmt.Errorf("no %s of tempod or Tempo was found in the cluster", what)
+	}
+	hint := strings.TrimSuffix(fmt.Sprintf("%s URL names the %s; %s", flag, what, model.HintOf(err)), "; ")
+	return nil, &model.Error{Code: model.CodeOf(err), Err: err, Hint: hint}
+}

@@ -1,0 +1,133 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/traceclient"
+)
+
+// partialSuffix marks the file of an export until it is complete.
+const partialSuffix = ".partial"
+
+// tracesExportOptions are the flags of ringctl traces export.
+type tracesExportOptions struct {
+	traceOptions
+	within          searchOptions
+	limit, pageSize int
+	order, file     string
+}
+
+func newTracesExportCommand(f *factory) *cobra.Command {
+	o := tracesExportOptions{traceOptions: traceOptions{factory: f}}
+	c := &cobra.Command{
+		Use:   "export QUERY|TRACE_ID...",
+		Short: "Write traces as OTLP JSON",
+		Long: `Write the traces with some IDs, or all that match a TraceQL query, as OTLP JSON with one trace on each line.
+
+With --file, the traces go to FILE.partial, which becomes FILE when nothing is missing. An existing FILE is never replaced.
+Otherwise they go to standard output. The exit code is 1 if a trace, or a part of one, is missing.`,
+		Example: `  ringctl traces export 2f3e0cee77ae5dc9c17ade3689eb2e54 > trace.json
+  ringctl traces export '{ status = error }' --since 6h --file errors.jsonl
+  ringctl traces export '{}' --order slowest --limit 100 --file slowest.jsonl`,
+		RunE: o.run,
+	}
+	o.addFlags(c.Flags())
+	o.within.addFlags(c)
+	c.Flags().StringVarP(&o.file, "file", "f", "", "write to this new `file` instead of standard output")
+	c.Flags().IntVar(&o.limit, "limit", 0, "largest `number` of traces (default: all)")
+	c.Flags().IntVar(&o.pageSize, "page-size", 1000, "`number` of traces that one search returns")
+	addOrderFlag(c, &o.order, " (default: oldest)")
+	return c
+}
+
+// selection returns the function that exports what the arguments select.
+func (o *tracesExportOptions) selection(c *cobra.Command, args []string) (func(context.Context, *traceclient.Exporter) error, error) {
+	ids := make([]trace.ID, len(args))
+	for i, arg := range args {
+		var err error
+		if ids[i], err = trace.ParseID(arg); err != nil && len(args) > 1 {
+			return nil, usageError("%w; pass trace IDs, or one query in quotes", err)
+		} else if err != nil {
+			return o.query(arg)
+		}
+	}
+	if flag := firstGiven(c, "since start end limit page-size order"); flag != "" {
+		return nil, usageError("--%s requires a query", flag)
+	}
+	return func(ctx context.Context, e *traceclient.Exporter) error { return e.IDs(ctx, ids) }, nil
+}
+
+func (o *tracesExportOptions) query(query string) (func(context.Context, *traceclient.Exporter) error, error) {
+	if o.limit < 0 || o.pageSize < 1 {
+		return nil, usageError("invalid --limit or --page-size: they are numbers of traces")
+	}
+	s, err := o.within.search(query, o.env.Now())
+	s.Limit, s.Order = o.pageSize, o.order
+	return func(ctx context.Context, e *traceclient.Exporter) error { return e.Query(ctx, s, o.limit) }, err
+}
+
+func (o *tracesExportOptions) run(c *cobra.Command, args []string) error {
+	export, err := o.selection(c, args)
+	if err != nil {
+		return err
+	}
+	api, err := o.api(c.Context())
+	if err != nil {
+		return err
+	}
+	defer api.Close()
+	progress := o.newTransferProgress("exported")
+	e := &traceclient.Exporter{Client: api, Out: o.env.Stdout, Progress: progress.report}
+	if o.file != "" {
+		err = o.toFile(e, progress, func() error { return export(c.Context(), e) })
+	} else {
+		progress.inPlace = progress.inPlace && !o.env.StdoutTerminal
+		err = export(c.Context(), e)
+		if progress.clear(); err == nil || e.Done.Traces > 0 {
+			o.out.message("%s", progress.describe(e.Done))
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if e.Done.Limited {
+		o.out.message("the export has reached --limit %d; more traces match", o.limit)
+	}
+	return partialError(e.Done.Partial, "export", e.Done.Missing...)
+}
+
+// toFile runs an export into the file, and prints its result.
+func (o *tracesExportOptions) toFile(e *traceclient.Exporter, progress *transferProgress, export func() error) error {
+	partial := o.file + partialSuffix
+	if _, err := os.Lstat(o.file); err == nil {
+		return usageError("%s exists; remove it or choose another --file", o.file)
+	}
+	file, err := os.OpenFile(partial, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if errors.Is(err, fs.ErrExist) {
+		return usageError("%s exists from an earlier export; remove it or choose another --file", partial)
+	} else if err != nil {
+		return err
+	}
+	e.Out = file
+	err = errors.Join(export(), file.Sync(), file.Close())
+	progress.clear()
+	switch {
+	case err == nil && !e.Done.Partial:
+		err = os.Rename(partial, o.file)
+	case e.Done.Traces == 0:
+		err = errors.Join(err, os.Remove(partial))
+	default:
+		o.out.message("%s to %s", progress.describe(e.Done), partial)
+	}
+	if err != nil {
+		return err
+	}
+	return o.out.print(document.TraceTransfer(e.Done))
+}

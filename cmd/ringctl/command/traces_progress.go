@@ -1,0 +1,57 @@
+package command
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/internal/traceclient"
+)
+
+// transferProgress reports an export or import on standard error: in one changing line on a terminal, and otherwise in a new
+// line every few seconds.
+type transferProgress struct {
+	out     *printer
+	verb    string
+	total   int64 // bytes; 0 if unknown
+	inPlace bool
+	last    time.Time
+	shown   bool // the cursor is at the end of a progress line
+}
+
+func (f *factory) newTransferProgress(verb string) *transferProgress {
+	return &transferProgress{out: f.out, verb: verb, last: f.env.Now(), inPlace: f.env.StderrTerminal && f.env.Getenv("TERM") != "dumb"}
+}
+
+func (p *transferProgress) describe(done traceclient.Transfer) string {
+	return fmt.Sprintf("%s %s with %s", p.verb, document.Count(done.Traces, "trace"), document.Count(done.Spans, "span"))
+}
+
+func (p *transferProgress) report(done traceclient.Transfer) {
+	interval, now := 5*time.Second, p.out.env.Now()
+	if p.inPlace {
+		interval = 100 * time.Millisecond
+	}
+	if p.out.quiet || now.Sub(p.last) < interval {
+		return
+	}
+	p.last = now
+	line := fmt.Sprintf("%s, %.1f MB", p.describe(done), float64(done.Bytes)/1e6)
+	if p.total > 0 && done.Bytes <= p.total {
+		line += fmt.Sprintf(" (%d%%)", done.Bytes*100/p.total)
+	}
+	if !p.inPlace {
+		p.out.message("%s", line)
+		return
+	}
+	fmt.Fprint(p.out.env.Stderr, "\r\x1b[K"+line)
+	p.shown = true
+}
+
+// clear removes the progress line before other output.
+func (p *transferProgress) clear() {
+	if p.shown {
+		fmt.Fprint(p.out.env.Stderr, "\r\x1b[K")
+		p.shown = false
+	}
+}

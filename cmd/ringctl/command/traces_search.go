@@ -1,0 +1,144 @@
+package command
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/internal/traceclient"
+)
+
+const defaultSince = time.Hour
+
+// searchOptions are the flags that select traces together with a query.
+type searchOptions struct {
+	since      time.Duration
+	start, end string
+}
+
+func (o *searchOptions) addFlags(c *cobra.Command) {
+	c.Flags().DurationVar(&o.since, "since", defaultSince, "length of the time range")
+	c.Flags().StringVar(&o.start, "start", "", "start of the range, a `time` such as 2026-01-02T15:04:05Z (default: --since before its end)")
+	c.Flags().StringVar(&o.end, "end", "", "end of the range, a `time` (default: now)")
+}
+
+// search returns the search of a query in the chosen range.
+func (o *searchOptions) search(query string, now time.Time) (s traceclient.Search, err error) {
+	parse := func(flag, text string, fallback time.Time) (time.Time, error) {
+		if text == "" {
+			return fallback, nil
+		}
+		t, err := time.Parse(time.RFC3339, text)
+		if err != nil {
+			return t, usageError("invalid --%s %q: use a time such as 2026-01-02T15:04:05Z", flag, text)
+		}
+		return t, nil
+	}
+	if s.Query = query; strings.TrimSpace(query) == "" {
+		return s, usageError("the query is empty; {} selects all traces")
+	}
+	if s.End, err = parse("end", o.end, now.Truncate(time.Second).Add(time.Second)); err != nil {
+		return s, err
+	}
+	if s.Start, err = parse("start", o.start, s.End.Add(-o.since)); err != nil {
+		return s, err
+	}
+	if !s.Start.Before(s.End) || s.Start.Unix() < 0 {
+		return s, usageError("invalid range from %s to %s", s.Start.UTC().Format(time.RFC3339), s.End.UTC().Format(time.RFC3339))
+	}
+	return s, nil
+}
+
+// addOrderFlag adds --order.
+func addOrderFlag(c *cobra.Command, order *string, usage string) {
+	c.Flags().StringVar(order, "order", "", "`order` of the traces, on tempod: "+strings.Join(traceclient.Orders, ", ")+usage)
+	_ = c.RegisterFlagCompletionFunc("order", cobra.FixedCompletions(traceclient.Orders, cobra.ShellCompDirectiveNoFileComp))
+}
+
+// tracesSearchOptions are the flags of ringctl traces search.
+type tracesSearchOptions struct {
+	traceOptions
+	within        searchOptions
+	limit         int
+	order, cursor string
+}
+
+func newTracesSearchCommand(f *factory) *cobra.Command {
+	o := tracesSearchOptions{traceOptions: traceOptions{factory: f}}
+	c := &cobra.Command{
+		Use:   "search [QUERY]",
+		Short: "List the traces that match a TraceQL query",
+		Long: `List the traces that match a TraceQL query, or any traces without one.
+
+Without --order, the server returns the first matches that it finds. With it, tempod returns the slowest, newest or oldest traces
+of the whole range, and a cursor if more follow. The same command with --cursor lists the next page of the same range.`,
+		Example: `  ringctl traces search '{ resource.service.name = "checkout" && status = error }'
+  ringctl traces search '{ span.http.route = "/cart" }' --since 24h --order slowest
+  ringctl traces search --api http://localhost:3200 --tenant team-a -o json`,
+		RunE: func(c *cobra.Command, args []string) error {
+			return o.run(c.Context(), append(args, "{}")[0], c.Flags().Changed("since"))
+		},
+	}
+	o.addFlags(c.Flags())
+	o.within.addFlags(c)
+	c.Flags().IntVar(&o.limit, "limit", 20, "largest `number` of traces")
+	addOrderFlag(c, &o.order, "")
+	c.Flags().StringVar(&o.cursor, "cursor", "", "continue an ordered search after the page that printed this `cursor`")
+	return c
+}
+
+func (o *tracesSearchOptions) run(ctx context.Context, query string, sinceGiven bool) error {
+	if o.limit < 1 {
+		return usageError("invalid --limit %d: the minimum is 1", o.limit)
+	}
+	s, err := o.within.search(query, o.env.Now())
+	if err != nil {
+		return err
+	}
+	s.Limit, s.Order, s.Cursor = o.limit, o.order, o.cursor
+	if err := o.checkCursor(s, sinceGiven); err != nil {
+		return err
+	}
+	api, err := o.api(ctx)
+	if err != nil {
+		return err
+	}
+	defer api.Close()
+	found, err := api.Search(ctx, s)
+	if err != nil {
+		return err
+	}
+	if err := o.out.print(document.TraceSearch(found, o.traceLayout())); err != nil {
+		return err
+	}
+	switch {
+	case found.NextCursor != "":
+		o.out.message("more traces may follow; continue with --cursor %s", found.NextCursor)
+	case found.More:
+		o.out.message("the result has reached --limit %d; more traces may match", o.limit)
+	case len(found.Traces) == 0:
+		o.out.notes("no trace matches from " + found.Start.Format(time.RFC3339) + " to " + found.End.Format(time.RFC3339))
+	}
+	return partialError(found.Partial, "result", found.Missing)
+}
+
+// checkCursor refuses flags that name another range than that of the cursor.
+func (o *tracesSearchOptions) checkCursor(s traceclient.Search, sinceGiven bool) error {
+	if s.Cursor == "" {
+		return nil
+	}
+	start, end, err := traceclient.CursorRange(s.Cursor)
+	if err != nil {
+		return err
+	}
+	differs := func(d time.Duration) bool { return d.Abs() > time.Second } // ranges are rounded to seconds
+	if o.within.start != "" && differs(s.Start.Sub(start)) || o.within.end != "" && differs(s.End.Sub(end)) ||
+		sinceGiven && differs(end.Sub(start)-o.within.since) {
+		return usageError("the cursor continues a search from %s to %s; repeat its range, or leave it out",
+			start.UTC().Format(time.RFC3339), end.UTC().Format(time.RFC3339))
+	}
+	return nil
+}

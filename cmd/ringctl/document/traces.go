@@ -1,0 +1,161 @@
+package document
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/traceclient"
+	"github.com/ringctl/ringctl/internal/tracetree"
+)
+
+// TraceLayout controls the tables of traces.
+type TraceLayout struct {
+	// ForPeople indents names and draws the timeline. Names are shortened unless Wide is true.
+	ForPeople, Wide bool
+	ASCII           bool
+}
+
+const (
+	timelineWidth = 24
+	maxNameWidth  = 36
+	maxIndent     = 10 // levels
+	timeLayout    = "2006-01-02T15:04:05Z"
+)
+
+// fit shortens a name for a narrow table.
+func (l TraceLayout) fit(name string, width int) string {
+	if !l.ForPeople || l.Wide {
+		return name
+	}
+	if l.ASCII {
+		return ansi.Truncate(name, width, "~")
+	}
+	return ansi.Truncate(name, width, "…")
+}
+
+// TraceSearch lists the traces that a search has found.
+func TraceSearch(r *traceclient.Results, l TraceLayout) *render.Document {
+	t := &render.Table{Columns: []render.Column{{Title: "TRACE"}, {Title: "START"}, {Title: "DURATION", Right: true},
+		{Title: "SPANS", Right: true}, {Title: "ERRORS", Right: true}, {Title: "MATCHED", Right: true, Wide: true},
+		{Title: "SERVICES", Right: true, Wide: true}, {Title: "SERVICE"}, {Title: "NAME"}}}
+	d := &render.Document{Kind: "TraceSearch", Data: r, Table: t}
+	for _, s := range r.Traces {
+		d.Names = append(d.Names, s.ID)
+		t.Add(s.ID, s.Start.Format(timeLayout), s.Duration, s.Spans, errorCell(s.Errors), s.Matched, s.Services,
+			l.fit(s.Service, maxNameWidth), l.fit(s.Name, maxNameWidth))
+	}
+	return d
+}
+
+func errorCell(n int) render.Cell {
+	if n == 0 {
+		return render.Cell{Text: "0"}
+	}
+	return render.Cell{Text: strconv.Itoa(n), Tone: render.Bad}
+}
+
+// Trace shows the spans of a trace as a waterfall.
+func Trace(tree *tracetree.Trace, l TraceLayout) *render.Document {
+	t := &render.Table{Columns: []render.Column{{Title: "SPAN"}, {Title: "SERVICE"}, {Title: "START", Right: true, Wide: true},
+		{Title: "DURATION", Right: true}, {Title: "CRITICAL", Right: true, Wide: true}, {Title: "KIND", Wide: true},
+		{Title: "ID", Wide: true}, {Title: "PARENT", Wide: true}}}
+	if l.ForPeople {
+		t.Columns = append(t.Columns, render.Column{Title: "TIMELINE"})
+	}
+	t.Columns = append(t.Columns, render.Column{Title: "STATUS"})
+	d := &render.Document{Kind: "Trace", Data: tree, Table: t}
+	for i := range tree.Spans {
+		s := &tree.Spans[i]
+		d.Names = append(d.Names, s.ID)
+		row := []any{l.spanName(s), l.fit(s.Service, maxNameWidth/2), tracetree.FormatDuration(s.Offset),
+			tracetree.FormatDuration(s.Duration), tracetree.FormatDuration(s.Critical), s.Kind, s.ID, s.ParentID}
+		if l.ForPeople {
+			row = append(row, l.timeline(tree, i))
+		}
+		t.Add(append(row, l.status(s))...)
+	}
+	return d
+}
+
+// spanName indents a name. Beyond maxIndent, the depth is a number.
+func (l TraceLayout) spanName(s *tracetree.Span) string {
+	if !l.ForPeople {
+		return s.Name
+	}
+	indent := strings.Repeat("  ", min(s.Depth, maxIndent))
+	if s.Depth > maxIndent {
+		indent = fmt.Sprintf("%*d ", 2*maxIndent-1, s.Depth)
+	}
+	return indent + l.fit(s.Name, maxNameWidth-len(indent)/2)
+}
+
+func (l TraceLayout) status(s *tracetree.Span) render.Cell {
+	switch {
+	case s.Failed() && s.StatusMessage != "":
+		return render.Cell{Text: "error: " + l.fit(tracetree.Line(s.StatusMessage), maxNameWidth), Tone: render.Bad}
+	case s.Failed():
+		return render.Cell{Text: s.Status, Tone: render.Bad}
+	case s.Status == "unset":
+		return render.Cell{}
+	}
+	return render.Cell{Text: s.Status}
+}
+
+// glyphs returns the symbols of a timeline, by [tracetree.Cell].
+func (l TraceLayout) glyphs() []string {
+	if l.ASCII {
+		return []string{".", "=", "#"}
+	}
+	return []string{"·", "░", "█"}
+}
+
+func (l TraceLayout) timeline(tree *tracetree.Trace, i int) render.Cell {
+	var cells [timelineWidth]tracetree.Cell
+	tree.Timeline(cells[:], i, false)
+	var bar render.Cell
+	for _, c := range cells {
+		bar.Text += l.glyphs()[c]
+	}
+	if tree.Spans[i].Failed() {
+		bar.Tone = render.Bad
+	}
+	return bar
+}
+
+// TraceNotes describes a trace below its waterfall.
+func TraceNotes(t *tracetree.Trace, l TraceLayout) []string {
+	notes := []string{fmt.Sprintf("%s in %s, %s, %s from %s; %s marks the critical path", Count(len(t.Spans), "span"),
+		Count(len(t.Services), "service"), Count(t.Errors, "error"), tracetree.FormatDuration(t.Duration),
+		t.Start.Format(time.RFC3339Nano), l.glyphs()[tracetree.Critical])}
+	if t.Orphans > 0 {
+		notes = append(notes, fmt.Sprintf("the parent of %s is not in the trace", Count(t.Orphans, "span")))
+	}
+	return notes
+}
+
+// TraceTransfer counts what an export or import has moved.
+func TraceTransfer(done traceclient.Transfer) *render.Document {
+	t := &render.Table{Columns: []render.Column{{Title: "TRACES", Right: true}, {Title: "SPANS", Right: true},
+		{Title: "REJECTED", Right: true}, {Title: "BYTES", Right: true}, {Title: "RESULT"}}}
+	result := render.Cell{Text: "complete", Tone: render.Good}
+	if done.Partial {
+		result = render.Cell{Text: "partial", Tone: render.Bad}
+	} else if done.Limited {
+		result = render.Cell{Text: "limited", Tone: render.Warn}
+	}
+	t.Add(done.Traces, done.Spans, errorCell(done.Rejected), done.Bytes, result)
+	return &render.Document{Kind: "TraceTransfer", Data: done, Table: t, Names: []string{result.Text}}
+}
+
+// Count formats a number with its noun.
+func Count(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return strconv.Itoa(n) + " " + noun + "s"
+}

@@ -1,0 +1,195 @@
+package traceclient
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"unicode"
+	"unicode/utf16"
+	"unicode/utf8"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+const (
+	parallelLookups = 8
+	// maxProblems bounds the problems that a transfer describes.
+	maxProblems = 20
+)
+
+// Transfer counts what an export or import has moved.
+type Transfer struct {
+	Traces int   `json:"traces"`
+	Spans  int   `json:"spans"`
+	Bytes  int64 `json:"bytes"` // of JSON
+	// Rejected counts the spans that an import could not store.
+	Rejected int `json:"rejectedSpans"`
+	// Limited is true if an export ended at the limit that was asked for, and further traces match.
+	Limited bool `json:"limited"`
+	// Partial is true if anything else is missing. Missing then describes the first problems.
+	Partial bool     `json:"partial"`
+	Missing []string `json:"missing,omitempty"`
+}
+
+func (t *Transfer) miss(format string, args ...any) {
+	t.Partial = true
+	switch text := fmt.Sprintf(format, args...); {
+	case slices.Contains(t.Missing, text):
+	case len(t.Missing) < maxProblems:
+		t.Missing = append(t.Missing, text)
+	case len(t.Missing) == maxProblems:
+		t.Missing = append(t.Missing, "and more")
+	}
+}
+
+// Exporter writes traces as OTLP JSON, one trace on each line, and each of them once.
+type Exporter struct {
+	Client *Client
+	Out    io.Writer
+	// Progress is called after each trace. It can be nil.
+	Progress func(Transfer)
+	// Done counts what was written, also after an error.
+	Done Transfer
+
+	seen map[trace.ID]bool
+}
+
+// Query exports the traces that a search finds: all of them, or at most limit if that is not 0. s.Limit is the size of a page.
+// Without cursors, it repeats the search with larger pages until one is not full.
+func (e *Exporter) Query(ctx context.Context, s Search, limit int) error {
+	if s.Order == "" && !HasOrder(s.Query) {
+		can, err := e.Client.CanOrder(ctx)
+		if err != nil {
+			return err
+		}
+		if can {
+			s.Order = "oldest"
+		}
+	}
+	if limit > 0 {
+		s.Limit = min(s.Limit, limit+1) // one more shows whether the limit cuts the export
+	}
+	for grown := false; ; {
+		page, err := e.Client.Search(ctx, s)
+		if grown && Status(err) == http.StatusBadRequest {
+			e.Done.miss("traces after the first %d, because the server refuses a larger result: %v; export shorter ranges", len(e.seen), err)
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		if err := e.page(ctx, page, limit); err != nil || e.Done.Limited || !page.More {
+			return err
+		}
+		switch page.NextCursor {
+		case "":
+			s.Limit, grown = s.Limit*4, true
+		case s.Cursor:
+			return e.Client.unexpected("the next page", fmt.Errorf("it repeats the cursor %s", s.Cursor))
+		default:
+			s.Cursor = page.NextCursor
+		}
+	}
+}
+
+func (e *Exporter) page(ctx context.Context, page *Results, limit int) error {
+	if page.Partial {
+		e.Done.miss("in the search: %s", page.Missing)
+	}
+	var ids []trace.ID
+	for _, t := range page.Traces {
+		if id, err := trace.ParseID(t.ID); err == nil && !e.seen[id] { // the search has checked it
+			ids = append(ids, id)
+		}
+	}
+	if room := limit - len(e.seen); limit > 0 && len(ids) > room {
+		ids, e.Done.Limited = ids[:room], true
+	}
+	return e.IDs(ctx, ids)
+}
+
+// IDs exports traces in the given order. One that is not found makes the export partial.
+func (e *Exporter) IDs(ctx context.Context, ids []trace.ID) error {
+	if e.seen == nil {
+		e.seen = map[trace.ID]bool{}
+	}
+	ids = slices.DeleteFunc(slices.Clone(ids), func(id trace.ID) bool {
+		repeated := e.seen[id]
+		e.seen[id] = true
+		return repeated
+	})
+	for chunk := range slices.Chunk(ids, parallelLookups) {
+		found := make([]Lookup, len(chunk))
+		g, ctx := errgroup.WithContext(ctx)
+		for i, id := range chunk {
+			g.Go(func() error {
+				return retry(ctx, nil, func() (err error) {
+					found[i], err = e.Client.Lookup(ctx, id)
+					return err
+				})
+			})
+		}
+		if err := g.Wait(); err != nil {
+			return err
+		}
+		for i, id := range chunk {
+			if err := e.write(id, found[i]); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (e *Exporter) write(id trace.ID, found Lookup) error {
+	var spans trace.Batch
+	if err := spans.Reset(found.OTLP); err != nil {
+		return e.Client.unexpected("a trace", err)
+	}
+	n := spans.Spans() + spans.Rejected()
+	switch {
+	case found.Missing != "":
+		e.Done.miss("in trace %s: %s", id, found.Missing)
+	case n == 0:
+		e.Done.miss("trace %s, which was not found", id)
+	}
+	if n == 0 {
+		return nil
+	}
+	line, err := trace.AppendJSON(nil, found.OTLP, trace.JSONOptions{})
+	if err != nil {
+		return e.Client.unexpected("a trace", err)
+	}
+	line = append(escapeJSON(line), '\n')
+	if _, err := e.Out.Write(line); err != nil {
+		return err
+	}
+	e.Done.Traces++
+	e.Done.Spans += n
+	e.Done.Bytes += int64(len(line))
+	if e.Progress != nil {
+		e.Progress(e.Done)
+	}
+	return nil
+}
+
+// escapeJSON escapes the characters that JSON allows in strings, but that can control a terminal. The values stay the same.
+func escapeJSON(text []byte) []byte {
+	out := make([]byte, 0, len(text)+1)
+	for len(text) > 0 {
+		r, size := utf8.DecodeRune(text)
+		if r < unicode.MaxASCII || unicode.IsGraphic(r) {
+			out = append(out, text[:size]...)
+		} else {
+			for _, unit := range utf16.AppendRune(nil, r) {
+				out = fmt.Appendf(out, `\u%04x`, unit)
+			}
+		}
+		text = text[size:]
+	}
+	return out
+}

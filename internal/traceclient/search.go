@@ -1,0 +1,205 @@
+package traceclient
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/tracetree"
+)
+
+// Orders are the values of [Search.Order].
+var Orders = []string{"slowest", "newest", "oldest"}
+
+// Search selects traces.
+type Search struct {
+	Query string
+	// Start and End are rounded outward to seconds.
+	Start, End time.Time
+	Limit      int
+	// Order is one of [Orders]; "" is the order that Query names, or any.
+	Order string
+	// Cursor is the [Results.NextCursor] of the same search. It replaces Start and End.
+	Cursor string
+}
+
+// Results is one page of a search.
+type Results struct {
+	Query  string    `json:"query"`
+	Start  time.Time `json:"start"`
+	End    time.Time `json:"end"`
+	Traces []Summary `json:"traces"`
+	// More is true if further traces may match. NextCursor then continues an ordered search.
+	More       bool   `json:"more"`
+	NextCursor string `json:"nextCursor,omitempty"`
+	// Partial is true if the server could not read all data. Missing then describes it.
+	Partial bool   `json:"partial"`
+	Missing string `json:"missing,omitempty"`
+}
+
+// Summary describes a trace that a search has found.
+type Summary struct {
+	ID string `json:"id"`
+	// Service and Name are those of the root span.
+	Service  string    `json:"service"`
+	Name     string    `json:"name"`
+	Start    time.Time `json:"start"`
+	Duration Millis    `json:"durationMs"`
+	// Spans and Errors count the spans of the trace, Matched those that the query selects.
+	Spans    int `json:"spans"`
+	Errors   int `json:"errors"`
+	Matched  int `json:"matched"`
+	Services int `json:"services"`
+}
+
+// Millis is a duration in whole milliseconds, the precision of search results.
+type Millis int64
+
+// String formats the duration.
+func (m Millis) String() string {
+	switch {
+	case m == 0:
+		return "<1ms"
+	case m < 1000:
+		return fmt.Sprintf("%dms", int64(m))
+	}
+	return tracetree.FormatDuration(time.Duration(m) * time.Millisecond)
+}
+
+// searchResponse is the JSON form of tempopb.SearchResponse.
+type searchResponse struct {
+	Traces []struct {
+		TraceID, RootServiceName, RootTraceName string
+		StartTimeUnixNano                       json.Number
+		DurationMs                              uint32
+		SpanSets                                []struct{ Matched int }
+		ServiceStats                            map[string]struct{ SpanCount, ErrorCount int }
+	}
+	Metrics                     *struct{}
+	NextCursor, Status, Message string
+}
+
+// errNoOrder is returned for an ordered search on a server that would ignore the order.
+var errNoOrder = &model.Error{Code: model.CodeUsage, Hint: "search without an order, or upgrade tempod",
+	Err: errors.New("this server cannot order a search or continue it with a cursor; Tempo and older versions of tempod do neither")}
+
+// Search returns a page of the traces that match a query. It accepts a partial result, and marks it.
+func (c *Client) Search(ctx context.Context, s Search) (*Results, error) {
+	query, ordered, err := withOrder(s.Query, s.Order)
+	if err != nil {
+		return nil, err
+	}
+	start, end, cursor := s.Start.Unix(), s.End.Add(time.Second-1).Unix(), ""
+	if s.Cursor != "" {
+		if !ordered {
+			return nil, model.Fail(model.CodeUsage, "", "repeat the query and the order of the first page", "a cursor requires an order")
+		}
+		if start, end, cursor, err = parseCursor(s.Cursor); err != nil {
+			return nil, err
+		}
+	}
+	if ordered {
+		if can, err := c.CanOrder(ctx); err != nil || !can {
+			return nil, cmp.Or[error](err, errNoOrder)
+		}
+	}
+	params := searchParams(query, start, end, s.Limit, cursor)
+	resp, err := c.Do(ctx, Request{Path: "/api/search", Query: params})
+	if err != nil {
+		return nil, err
+	}
+	r := &Results{Query: tracetree.Text(s.Query), Start: time.Unix(start, 0).UTC(), End: time.Unix(end, 0).UTC()}
+	if err := r.read(resp); err != nil {
+		return nil, c.unexpected("a search result", err)
+	}
+	r.More = r.NextCursor != "" || !ordered && len(r.Traces) >= s.Limit
+	return r, nil
+}
+
+func searchParams(query string, start, end int64, limit int, cursor string) url.Values {
+	params := url.Values{"q": {query}, "start": {fmt.Sprint(start)}, "end": {fmt.Sprint(end)}, "limit": {fmt.Sprint(limit)},
+		"spss": {"1"}, "partial": {"true"}}
+	if cursor != "" {
+		params.Set("cursor", cursor)
+	}
+	return params
+}
+
+func (r *Results) read(resp *Response) error {
+	var found searchResponse
+	if err := json.Unmarshal(resp.Body, &found); err != nil {
+		return err
+	}
+	if found.Traces == nil && found.Metrics == nil {
+		return errors.New("it has neither traces nor metrics")
+	}
+	r.Traces = make([]Summary, len(found.Traces))
+	for i, t := range found.Traces {
+		id, err := trace.ParseID(t.TraceID)
+		if err != nil {
+			return err
+		}
+		start, _ := t.StartTimeUnixNano.Int64() // a trace can lack it
+		s := Summary{ID: id.String(), Service: tracetree.Line(t.RootServiceName), Name: tracetree.Line(t.RootTraceName),
+			Start: time.Unix(0, start).UTC(), Duration: Millis(t.DurationMs), Services: len(t.ServiceStats)}
+		for _, set := range t.SpanSets {
+			s.Matched += set.Matched
+		}
+		for _, service := range t.ServiceStats {
+			s.Spans += service.SpanCount
+			s.Errors += service.ErrorCount
+		}
+		r.Traces[i] = s
+	}
+	if r.Missing = warning(resp.Header); found.Status == "PARTIAL" {
+		r.Missing = cmp.Or(tracetree.Line(found.Message), unnamedGap)
+	}
+	r.Partial = r.Missing != ""
+	if found.NextCursor != "" {
+		r.NextCursor = fmt.Sprintf("%d.%d.%s", r.Start.Unix(), r.End.Unix(), url.QueryEscape(found.NextCursor))
+	}
+	return nil
+}
+
+// parseCursor splits a cursor into the range of its search and the cursor of the server. With the range in it, a search
+// of the last hour can be continued later.
+func parseCursor(text string) (start, end int64, cursor string, err error) {
+	if parts := strings.SplitN(text, ".", 3); len(parts) == 3 {
+		start, badStart := strconv.ParseInt(parts[0], 10, 64)
+		end, badEnd := strconv.ParseInt(parts[1], 10, 64)
+		if cursor, err := url.QueryUnescape(parts[2]); cmp.Or(badStart, badEnd, err) == nil && cursor != "" {
+			return start, end, cursor, nil
+		}
+	}
+	return 0, 0, "", model.Fail(model.CodeUsage, "", "pass the whole cursor that ringctl printed for the previous page", "invalid cursor")
+}
+
+// CursorRange returns the range of the search that a cursor continues.
+func CursorRange(cursor string) (start, end time.Time, err error) {
+	from, to, _, err := parseCursor(cursor)
+	return time.Unix(from, 0), time.Unix(to, 0), err
+}
+
+// CanOrder reports whether the server orders searches and continues them with cursors. Tempo ignores unknown hints and
+// parameters, and tempod reports Tempo's version, so the test is whether an invalid cursor is refused.
+func (c *Client) CanOrder(ctx context.Context) (bool, error) {
+	if c.orders.Load() {
+		return true, nil
+	}
+	_, err := c.Do(ctx, Request{Path: "/api/search", Query: searchParams(`{ false } with (order="oldest")`, 1, 2, 1, "?")})
+	if err != nil && Status(err) != http.StatusBadRequest {
+		return false, err
+	}
+	can := err != nil && strings.Contains(err.Error(), "cursor")
+	c.orders.Store(can)
+	return can, nil
+}

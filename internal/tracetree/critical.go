@@ -1,0 +1,102 @@
+package tracetree
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Segment is a part of the critical path, in offsets from the start of the trace.
+type Segment struct{ From, To time.Duration }
+
+// findCriticalPath divides the time of the longest root among the spans that it waited for.
+func (t *Trace) findCriticalPath() {
+	longest := 0
+	for i := 0; i < len(t.Spans); i = t.Spans[i].End {
+		if t.Spans[i].Duration > t.Spans[longest].Duration {
+			longest = i
+		}
+	}
+	if len(t.Spans) > 0 {
+		root := &t.Spans[longest]
+		t.follow(longest, Segment{root.Offset, root.Offset + root.Duration})
+	}
+}
+
+// follow walks back from the end of a span: it waited for the child that ended last, and before the start of that child for the
+// last one that had ended by then. Children count only as far as they are within their parent.
+func (t *Trace) follow(i int, within Segment) {
+	type child struct {
+		index int
+		Segment
+	}
+	s := &t.Spans[i]
+	s.OnPath = true
+	var children []child
+	for c := i + 1; c < s.End; c = t.Spans[c].End {
+		span := &t.Spans[c]
+		if part := (Segment{max(span.Offset, within.From), min(span.Offset+span.Duration, within.To)}); part.From < part.To {
+			children = append(children, child{c, part})
+		}
+	}
+	slices.SortStableFunc(children, func(a, b child) int { return cmp.Compare(b.To, a.To) })
+	at := within.To
+	ownSince := func(from time.Duration) {
+		if from < at {
+			s.Segments = append(s.Segments, Segment{from, at})
+			s.Critical += at - from
+		}
+	}
+	for _, c := range children {
+		if c.To <= at {
+			ownSince(c.To)
+			t.follow(c.index, c.Segment)
+			at = c.From
+		}
+	}
+	ownSince(within.From)
+}
+
+// Cell describes one column in the timeline of a span.
+type Cell uint8
+
+// The cells of a timeline.
+const (
+	Outside Cell = iota
+	Running
+	Critical
+)
+
+// Timeline fills one cell for each column. With folded, the critical path of the descendants counts as that of the span.
+func (t *Trace) Timeline(cells []Cell, i int, folded bool) {
+	clear(cells)
+	if len(cells) == 0 {
+		return
+	}
+	s := &t.Spans[i]
+	first, last := t.Columns(s.Offset, s.Duration, len(cells))
+	for x := first; x < last; x++ {
+		cells[x] = Running
+	}
+	// A column is critical if the span has the path for at least half of its time there.
+	scale := float64(len(cells)) / float64(max(t.Duration, 1))
+	share := make([]float64, len(cells))
+	end := i + 1
+	if folded && s.OnPath {
+		end = s.End
+	}
+	for j := i; j < end; j++ {
+		for _, segment := range t.Spans[j].Segments {
+			from, to := float64(segment.From)*scale, float64(segment.To)*scale
+			for x := int(from); x < len(cells) && float64(x) < to; x++ {
+				share[x] += min(to, float64(x+1)) - max(from, float64(x))
+			}
+		}
+	}
+	from, to := float64(s.Offset)*scale, float64(s.Offset+s.Duration)*scale
+	for x := first; x < last; x++ {
+		if share[x] > 0 && 2*share[x] >= min(to, float64(x+1))-max(from, float64(x)) {
+			cells[x] = Critical
+		}
+	}
+}

@@ -1,0 +1,90 @@
+package tracetree
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+)
+
+// Line escapes the characters that could control a terminal, reorder text or forge lines, as in `\x1b` and `\u202e`.
+func Line(s string) string { return escape(s, "") }
+
+// Text is [Line] for text that keeps its line ends and tabs, such as a stack trace.
+func Text(s string) string { return escape(s, "\n\t") }
+
+func escape(s, kept string) string {
+	unsafe := func(r rune) bool {
+		return r == utf8.RuneError || !unicode.IsGraphic(r) && !strings.ContainsRune(kept, r)
+	}
+	if !strings.ContainsFunc(s, unsafe) {
+		return s
+	}
+	var b strings.Builder
+	for len(s) > 0 {
+		r, size := utf8.DecodeRuneInString(s)
+		if unsafe(r) {
+			quoted := strconv.Quote(s[:size])
+			b.WriteString(quoted[1 : len(quoted)-1])
+		} else {
+			b.WriteRune(r)
+		}
+		s = s[size:]
+	}
+	return b.String()
+}
+
+// printable applies [Text] to the strings of an attribute value, and [Line] to its keys.
+func printable(value any) any {
+	switch v := value.(type) {
+	case string:
+		return Text(v)
+	case []any:
+		for i := range v {
+			v[i] = printable(v[i])
+		}
+	case map[string]any:
+		return printableMap(v)
+	}
+	return value
+}
+
+func printableMap(m map[string]any) map[string]any {
+	if len(m) == 0 {
+		return nil
+	}
+	out := make(map[string]any, len(m))
+	for key, v := range m {
+		out[Line(key)] = printable(v)
+	}
+	return out
+}
+
+// FormatDuration formats a duration with about three digits, in ASCII: "850us", "12.3ms", "1.20s", "4m12s".
+func FormatDuration(d time.Duration) string {
+	switch {
+	case d == 0:
+		return "0"
+	case d < 0:
+		return "-" + FormatDuration(max(-d, -(d+1)))
+	case d < time.Microsecond:
+		return fmt.Sprintf("%dns", int64(d))
+	case d >= time.Hour:
+		return fmt.Sprintf("%dh%02dm", int64(d/time.Hour), int64(d/time.Minute%60))
+	case d >= time.Minute:
+		return fmt.Sprintf("%dm%02ds", int64(d/time.Minute), int64(d/time.Second%60))
+	}
+	value, units := float64(d)/1000, []string{"us", "ms", "s"}
+	for value >= 999.5 {
+		value, units = value/1000, units[1:]
+	}
+	decimals := 0
+	if value < 9.995 {
+		decimals = 2
+	} else if value < 99.95 {
+		decimals = 1
+	}
+	return strconv.FormatFloat(value, 'f', decimals, 64) + units[0]
+}
