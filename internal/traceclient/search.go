@@ -112,7 +112,10 @@ func (c *Client) Search(ctx context.Context, s Search) (*Results, error) {
 			return nil, cmp.Or[error](err, errNoOrder)
 		}
 	}
-	params := searchParams(query, start, end, s.Limit, cursor)
+	params := searchParams(query, start, end, s.Limit)
+	if ordered { // also an empty one, without which tempod returns no cursor
+		params.Set("cursor", cursor)
+	}
 	resp, err := c.Do(ctx, Request{Path: "/api/search", Query: params})
 	if err != nil {
 		return nil, err
@@ -121,17 +124,13 @@ func (c *Client) Search(ctx context.Context, s Search) (*Results, error) {
 	if err := r.read(resp); err != nil {
 		return nil, c.unexpected("a search result", err)
 	}
-	r.More = r.NextCursor != "" || !ordered && len(r.Traces) >= s.Limit
+	r.More = r.NextCursor != "" || len(r.Traces) >= s.Limit
 	return r, nil
 }
 
-func searchParams(query string, start, end int64, limit int, cursor string) url.Values {
-	params := url.Values{"q": {query}, "start": {fmt.Sprint(start)}, "end": {fmt.Sprint(end)}, "limit": {fmt.Sprint(limit)},
+func searchParams(query string, start, end int64, limit int) url.Values {
+	return url.Values{"q": {query}, "start": {fmt.Sprint(start)}, "end": {fmt.Sprint(end)}, "limit": {fmt.Sprint(limit)},
 		"spss": {"1"}, "partial": {"true"}}
-	if cursor != "" {
-		params.Set("cursor", cursor)
-	}
-	return params
 }
 
 func (r *Results) read(resp *Response) error {
@@ -195,7 +194,9 @@ func (c *Client) CanOrder(ctx context.Context) (bool, error) {
 	if c.orders.Load() {
 		return true, nil
 	}
-	_, err := c.Do(ctx, Request{Path: "/api/search", Query: searchParams(`{ false } with (order="oldest")`, 1, 2, 1, "?")})
+	params := searchParams(`{ false } with (order="oldest")`, 1, 2, 1)
+	params.Set("cursor", "?")
+	_, err := c.Do(ctx, Request{Path: "/api/search", Query: params})
 	if err != nil && Status(err) != http.StatusBadRequest {
 		return false, err
 	}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -50,7 +51,7 @@ func (s *traceServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		q.Get("limit"), q.Get("cursor"), r.Header.Get("X-Scope-OrgID"), r.Header.Get("Authorization"))), " "))
 	switch r.URL.Path {
 	case "/api/search":
-		s.search(w, q.Get("q"), q.Get("limit"), q.Get("cursor"))
+		s.search(w, q)
 	case "/v1/traces":
 		_, _ = io.Copy(io.Discard, r.Body)
 		w.Header().Set("Content-Type", "application/x-protobuf")
@@ -81,10 +82,10 @@ func (s *traceServer) lookup(w http.ResponseWriter, text string) {
 	_, _ = w.Write(body)
 }
 
-func (s *traceServer) search(w http.ResponseWriter, query, limitText, cursor string) {
-	limit, _ := strconv.Atoi(limitText)
-	ordered, from := s.orders && strings.Contains(query, "order="), 0
-	if ordered && cursor != "" {
+func (s *traceServer) search(w http.ResponseWriter, q url.Values) {
+	limit, _ := strconv.Atoi(q.Get("limit"))
+	ordered, from := s.orders && strings.Contains(q.Get("q"), "order="), 0
+	if cursor := q.Get("cursor"); ordered && cursor != "" {
 		if _, err := fmt.Sscanf(cursor, "after/%d", &from); err != nil {
 			http.Error(w, "invalid cursor", http.StatusBadRequest)
 			return
@@ -105,7 +106,7 @@ func (s *traceServer) search(w http.ResponseWriter, query, limitText, cursor str
 			"serviceStats": map[string]any{"frontend": map[string]int{"spanCount": 6, "errorCount": 1}}})
 	}
 	result := map[string]any{"traces": traces, "metrics": struct{}{}}
-	if ordered && to < s.traces {
+	if ordered && q.Has("cursor") && len(traces) == limit {
 		result["nextCursor"] = fmt.Sprint("after/", to)
 	}
 	if s.missing != "" {
