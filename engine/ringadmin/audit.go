@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"sync"
 
 	"github.com/ringctl/ringctl/engine/durable"
@@ -49,6 +50,9 @@ func (a *auditor) check() error {
 func (a *auditor) append(line []byte) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	if err := os.MkdirAll(filepath.Dir(a.path), 0o700); err != nil { // a process without storage has no data directory yet
+		return fmt.Errorf("audit log: %w", err)
+	}
 	f, err := durable.Open(a.path, os.O_APPEND|os.O_CREATE|os.O_WRONLY)
 	if err != nil {
 		return fmt.Errorf("audit log: %w", err)

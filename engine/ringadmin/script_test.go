@@ -153,7 +153,7 @@ func (s *stage) exec(w []string) string {
 		s.down.now = s.cfg.Now
 		s.open()
 	case "audit-broken":
-		s.cfg.AuditFile = filepath.Join(s.audit, "no", "such", "dir")
+		s.cfg.AuditFile = filepath.Join(s.cfg.TokenFile, "below", "a", "file")
 		s.open()
 	case "audit":
 		return s.showAudit()
