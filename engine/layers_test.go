@@ -77,9 +77,11 @@ var layers = map[string]string{
 	"engine/traceindex":          "engine/bucket engine/trace", // which blocks may contain a trace
 	"engine/catalog":             "internal/clock engine/traceindex engine/panics engine/metric engine/tenant engine/bucket engine/block engine/bucket/local engine/columnar engine/trace engine/tempoblock engine/internal/rangecache",
 	"engine/catalog/catalogtest": "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/recent engine/trace" + queries, // buckets that fail on purpose
-	"engine/compactor":           "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock",
+	"engine/compactor":           "engine/columnar engine/trace engine/internal/blockparts engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock",
 
 	"engine/tempoblock":            "engine/durable engine/trace engine/bucket engine/bucket/local engine/block engine/columnar engine/recent", // blocks of Grafana Tempo
+	"engine/internal/blockparts":   "engine/block engine/bucket/local engine/recent",                                                           // writes a large block span by span
+	"engine/internal/tracemarks":   "internal/clock engine/block engine/bucket engine/tenant engine/trace",                                     // deletions and pins
 	"engine/internal/sharedbucket": "engine/bucket engine/block",
 	"engine/internal/migration":    "engine/bucket engine/block engine/catalog engine/compactor engine/internal/sharedbucket",
 	"engine/tempoblock/tempotest":  "engine/trace engine/bucket engine/block",
@@ -91,20 +93,22 @@ var layers = map[string]string{
 	"engine/internal/rangecache":  "engine/bucket engine/folderlock engine/metric engine/panics",
 	"engine/internal/remotecache": "internal/clock engine/metric engine/secret engine/security engine/gossip engine/internal/rendezvous",
 	// components
-	"engine/receiver":            "engine/auth engine/connlimit engine/internal/awsauth engine/metric engine/panics engine/receiver/translator engine/spanlog" + domain,
-	"engine/receiver/translator": "engine/trace", // spans of Jaeger and Zipkin to OTLP
-	"engine/distributor":         "engine/metric" + domain + " engine/membership engine/peer engine/spanlog",
-	"engine/replica":             domain + transport + storage, // what ingesters and live-stores have in common
-	"engine/ingester":            domain + " engine/replica",
-	"engine/blockbuilder":        "engine/metric" + domain + transport + storage,
-	"engine/livestore":           domain + " internal/clock engine/replica engine/recent engine/block engine/spanlog",
-	"engine/querier":             domain + transport + storage,
-	"engine/frontend":            domain + transport + " engine/catalog engine/block engine/frontend/tempopb engine/internal/querycost engine/internal/rendezvous",
-	"engine/frontend/tempopb":    "", // Tempo's messages
-	"engine/backendworker":       domain + transport + storage + " engine/internal/readplan",
-	"engine/ringadmin":           domain + transport + " engine/durable", // the audit file
-	"engine/overridesapi":        "engine/tenant engine/bucket",
-	"engine/mcpserver":           "engine/traceql engine/metric docs",
+	"engine/receiver":                        "engine/auth engine/connlimit engine/internal/awsauth engine/metric engine/panics engine/receiver/translator engine/spanlog" + domain,
+	"engine/receiver/translator":             "engine/trace", // spans of Jaeger and Zipkin to OTLP
+	"engine/distributor":                     "engine/metric" + domain + " engine/membership engine/peer engine/spanlog",
+	"engine/replica":                         domain + transport + storage, // what ingesters and live-stores have in common
+	"engine/ingester":                        domain + " engine/replica",
+	"engine/blockbuilder":                    "engine/metric" + domain + transport + storage,
+	"engine/livestore":                       domain + " internal/clock engine/replica engine/recent engine/block engine/spanlog",
+	"engine/querier":                         domain + transport + storage,
+	"engine/frontend":                        domain + transport + " engine/catalog engine/block engine/frontend/tempopb engine/internal/querycost engine/internal/rendezvous",
+	"engine/frontend/tempopb":                "", // Tempo's messages
+	"engine/backendworker":                   domain + transport + storage + " engine/internal/readplan engine/internal/tracemarks engine/panics internal/clock",
+	"engine/ringadmin":                       domain + transport + " engine/durable", // the audit file
+	"engine/internal/traceadmin":             "engine/internal/tracemarks engine/internal/traceadmin/redactionpb internal/traceapi" + domain,
+	"engine/internal/traceadmin/redactionpb": "", // Tempo's messages
+	"engine/overridesapi":                    "engine/tenant engine/bucket",
+	"engine/mcpserver":                       "engine/traceql engine/metric docs",
 
 	"engine/generator":             domain + " engine/metric engine/spanlog engine/durable engine/generator/processor engine/generator/registry engine/generator/remotewrite",
 	"engine/generator/processor":   "engine/trace engine/tenant engine/generator/registry",                                         // spans to metrics
@@ -134,6 +138,7 @@ var layers = map[string]string{
 	"internal/clock":          "",                // sleeps that end with a context
 	"internal/humanize":       "",                // text of messages
 	"internal/lease":          "engine/ringapi",  // leases on instances, for tempod and the client
+	"internal/traceapi":       "",                // deletions and pins over HTTP, for tempod and ringctl
 	"internal/shell":          "",                // command lines to paste
 	"internal/yamltree":       "",                // configuration files as trees
 	"internal/script":         "",                // runs text scripts as tests

@@ -29,6 +29,139 @@ paths:
             text/plain: {}
           description: What went wrong
       summary: Show the start page
+  /api/admin/deletions:
+    get:
+      parameters:
+        - description: The tenant, with multitenancy_enabled. Queries accept several, separated by |.
+          in: header
+          name: X-Scope-OrgID
+          required: false
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/DeletionList'
+          description: Success
+        default:
+          content:
+            text/plain: {}
+          description: What went wrong
+      summary: List the deletions with their states
+    post:
+      parameters:
+        - description: The tenant, with multitenancy_enabled. Queries accept several, separated by |.
+          in: header
+          name: X-Scope-OrgID
+          required: false
+          schema:
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/DeleteRequest'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/DeleteResponse'
+          description: Success
+        default:
+          content:
+            text/plain: {}
+          description: What went wrong
+      summary: Delete traces, or count them in a dry run
+  /api/admin/pins:
+    get:
+      parameters:
+        - description: The tenant, with multitenancy_enabled. Queries accept several, separated by |.
+          in: header
+          name: X-Scope-OrgID
+          required: false
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/PinList'
+          description: Success
+        default:
+          content:
+            text/plain: {}
+          description: What went wrong
+      summary: List the pinned traces
+  /api/admin/pins/{traceID}:
+    delete:
+      parameters:
+        - description: A trace ID of up to 32 hexadecimal digits.
+          in: path
+          name: traceID
+          required: true
+          schema:
+            type: string
+        - description: The tenant, with multitenancy_enabled. Queries accept several, separated by |.
+          in: header
+          name: X-Scope-OrgID
+          required: false
+          schema:
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/PinRequest'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Pin'
+          description: Success
+        default:
+          content:
+            text/plain: {}
+          description: What went wrong
+      summary: Remove the pin of a trace
+    put:
+      parameters:
+        - description: A trace ID of up to 32 hexadecimal digits.
+          in: path
+          name: traceID
+          required: true
+          schema:
+            type: string
+        - description: The tenant, with multitenancy_enabled. Queries accept several, separated by |.
+          in: header
+          name: X-Scope-OrgID
+          required: false
+          schema:
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/PinRequest'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Pin'
+          description: Success
+        default:
+          content:
+            text/plain: {}
+          description: What went wrong
+      summary: Keep a trace beyond the retention
   /api/echo:
     get:
       parameters: []
@@ -714,6 +847,12 @@ paths:
           required: false
           schema:
             type: integer
+        - description: 'With the hint order: empty for the first page, then the field nextCursor that this parameter adds to the response.'
+          in: query
+          name: cursor
+          required: false
+          schema:
+            type: string
         - description: The largest number of spans per span set.
           in: query
           name: spss
@@ -1717,6 +1856,88 @@ components:
         - hash
         - audit
       type: object
+    DeleteRequest:
+      additionalProperties: false
+      properties:
+        dry_run:
+          type: boolean
+        reason:
+          type: string
+        trace_ids:
+          items:
+            type: string
+          type:
+            - "null"
+            - array
+      required:
+        - trace_ids
+        - reason
+      type: object
+    DeleteResponse:
+      additionalProperties: false
+      properties:
+        count:
+          additionalProperties: false
+          properties:
+            missing:
+              items:
+                type: string
+              type:
+                - "null"
+                - array
+            pinned:
+              type: integer
+            stored:
+              type: integer
+          required:
+            - stored
+            - pinned
+          type:
+            - "null"
+            - object
+        deletion:
+          type: string
+        traces:
+          type: integer
+      required:
+        - traces
+      type: object
+    DeletionList:
+      additionalProperties: false
+      properties:
+        deletions:
+          items:
+            additionalProperties: false
+            properties:
+              actor:
+                type: string
+              id:
+                type: string
+              reason:
+                type: string
+              state:
+                type: string
+              time:
+                type: string
+              traces:
+                type: integer
+            required:
+              - id
+              - time
+              - actor
+              - reason
+              - traces
+              - state
+            type: object
+          type:
+            - "null"
+            - array
+        pending_blocks:
+          type: integer
+      required:
+        - deletions
+        - pending_blocks
+      type: object
     DrainStatus:
       additionalProperties: false
       properties:
@@ -1844,6 +2065,8 @@ components:
         notReady:
           type: string
         notUploadedBytes:
+          type: integer
+        otlpHttpPort:
           type: integer
         product:
           type: string
@@ -2187,6 +2410,56 @@ components:
         - hash
         - states
         - partitions
+      type: object
+    Pin:
+      additionalProperties: false
+      properties:
+        actor:
+          type: string
+        reason:
+          type: string
+        time:
+          type: string
+        trace_id:
+          type: string
+      required:
+        - trace_id
+        - time
+        - actor
+        - reason
+      type: object
+    PinList:
+      additionalProperties: false
+      properties:
+        pins:
+          items:
+            additionalProperties: false
+            properties:
+              actor:
+                type: string
+              reason:
+                type: string
+              time:
+                type: string
+              trace_id:
+                type: string
+            required:
+              - trace_id
+              - time
+              - actor
+              - reason
+            type: object
+          type:
+            - "null"
+            - array
+      required:
+        - pins
+      type: object
+    PinRequest:
+      additionalProperties: false
+      properties:
+        reason:
+          type: string
       type: object
     Ring:
       additionalProperties: false

@@ -1,12 +1,14 @@
 // Package backendworker merges blocks in the bucket and deletes old ones.
 //
-// Start with [New] and [Worker.Run]. A worker does two things at once:
+// Start with [New] and [Worker.Run]. A worker does three things at once:
 //
 //   - Maintenance, at a fixed interval: it lists the bucket. For each tenant that it
 //     owns, it writes the index that readers poll, deletes blocks that were replaced
 //     or are older than the retention, and removes the remains of interrupted uploads.
 //   - Merges, one at a time: it runs the jobs of [compactor.Plan] that it owns,
 //     alternating between tenants.
+//   - For each tenant that it owns, it rewrites the blocks that have deleted traces, and
+//     adds late spans to pins.
 //
 // An [Owner] decides which jobs this worker runs, based on the ring of workers. Two
 // workers may briefly own the same job: catalog.Visible hides the duplicate output.

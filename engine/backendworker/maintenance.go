@@ -103,12 +103,18 @@ func (w *Worker) maintainTenant(ctx context.Context, tenantID string, now time.T
 	rules, _ := w.tenantConfig(tenantID)
 	w.logExempt(tenantID, now, h, rules)
 	over := compactor.Expired(now, h.Metas(), rules)
-	if err := w.writeIndex(ctx, tenantID, now, h, over); err != nil {
+	oversized := slices.DeleteFunc(compactor.Oversized(h.Metas(), rules), func(m *block.Meta) bool { return slices.Contains(over, m) })
+	if err := w.writeIndex(ctx, tenantID, now, h, slices.Concat(over, oversized)); err != nil {
 		return err
+	}
+	w.forgetRelisted(h, slices.Concat(over, oversized))
+	if exceedsSizeLimit(h, rules) {
+		rules.Delay = w.readerDelay()
 	}
 	return errors.Join(
 		w.removeReplaced(ctx, tenantID, now, h, rules),
 		w.removeExpired(ctx, tenantID, now, h, over, rules),
+		w.removeOversized(ctx, tenantID, now, oversized),
 		w.removeCompacted(ctx, tenantID, now, h, rules),
 		w.removeAbandoned(ctx, tenantID, now, h, rules))
 }

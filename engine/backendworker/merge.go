@@ -86,6 +86,9 @@ func (w *Worker) jobs(tenantID string, now time.Time) []compactor.Job {
 		rules.Exclude[id] = now.Before(until)
 	}
 	w.mu.Unlock()
+	for _, m := range compactor.Oversized(h.Metas(), rules) {
+		rules.Exclude[m.ID] = true
+	}
 	return slices.DeleteFunc(compactor.Plan(now, h.Metas(), rules), func(j compactor.Job) bool { return !w.owner.Owns(j.Hash()) })
 }
 
@@ -112,15 +115,22 @@ func (w *Worker) reserve(j *compactor.Job, now time.Time) bool {
 // errObsolete reports that another worker did the job or owns it now.
 var errObsolete = errors.New("merge is no longer needed")
 
-// merge runs a job. Because the merge may take minutes, it checks again before the
-// upload that the result is still needed.
-func (w *Worker) merge(ctx context.Context, job compactor.Job) (m *block.Meta, err error) {
+// merge runs a job.
+func (w *Worker) merge(ctx context.Context, job compactor.Job) (*block.Meta, error) {
+	return w.replace(ctx, job, func() bool { return w.owner.Owns(job.Hash()) }, func(dir string) (*block.Meta, error) {
+		return compactor.Merge(ctx, w.b, job.Tenant, job, dir)
+	})
+}
+
+// replace publishes the output of a job, which write puts below a folder. Because that may take minutes, it checks again
+// before the upload that the result is still needed.
+func (w *Worker) replace(ctx context.Context, job compactor.Job, owned func() bool, write func(dir string) (*block.Meta, error)) (m *block.Meta, err error) {
 	dir, err := os.MkdirTemp(w.cfg.Dir, scratchPrefix)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	if m, err = compactor.Merge(ctx, w.b, job.Tenant, job, dir); err != nil {
+	if m, err = write(dir); err != nil {
 		return nil, err
 	}
 	if err := w.scan(ctx, job.Tenant); err != nil {
@@ -128,7 +138,7 @@ func (w *Worker) merge(ctx context.Context, job compactor.Job) (m *block.Meta, e
 	}
 	if h := w.tenantBlocks(job.Tenant); h.ReadError != nil {
 		return nil, h.ReadError
-	} else if !job.Current(h.Metas()) || !w.owner.Owns(job.Hash()) {
+	} else if !job.Current(h.Metas()) || !owned() {
 		return nil, errObsolete
 	}
 	if err := compactor.Publish(ctx, w.b, filepath.Join(dir, job.Tenant, m.ID), m, w.cfg.Now()); err != nil {

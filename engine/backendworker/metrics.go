@@ -20,6 +20,7 @@ type metrics struct {
 	outstanding, builder, damaged    *prometheus.GaugeVec
 	indexErrors, jobs, deleted       *prometheus.CounterVec
 	retentionErrors                  prometheus.Counter
+	pendingDeletions                 *prometheus.GaugeVec
 }
 
 func newMetrics(reg prometheus.Registerer) (*metrics, error) {
@@ -52,13 +53,14 @@ func newMetrics(reg prometheus.Registerer) (*metrics, error) {
 		deleted:     counter("tempodb_retention_deleted_total", "Deleted blocks, by reason.", "reason"),
 		retention: histogram("tempodb_retention_duration_seconds", "Duration of deleting the expired blocks of a tenant.",
 			prometheus.ExponentialBuckets(0.01, 4, 8)),
-		retentionErrors: one("tempodb_retention_errors_total", "Failed deletions of blocks."),
+		retentionErrors:  one("tempodb_retention_errors_total", "Failed deletions of blocks."),
+		pendingDeletions: gauge("tempod_deletion_pending_blocks", "Blocks in the bucket that have deleted traces or cannot be examined for them."),
 	}
 	if reg == nil {
 		return m, nil
 	}
 	all := []prometheus.Collector{m.blocks, m.bytes, m.objects, m.combined, m.errors, m.deduped, m.size, m.outstanding, m.builder, m.damaged,
-		m.indexErrors, m.jobs, m.deleted, m.retention, m.retentionErrors}
+		m.indexErrors, m.jobs, m.deleted, m.retention, m.retentionErrors, m.pendingDeletions}
 	for i, c := range all {
 		if err := reg.Register(c); err != nil {
 			for _, done := range all[:i] {

@@ -16,7 +16,9 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/catalog"
+	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/tracemarks"
 )
 
 // Owner decides which jobs this worker runs, given the job's position in the ring.
@@ -44,6 +46,9 @@ type Config struct {
 	Reads bucket.Bucket
 	// Announced reports that writers use [catalog.Announcing], so that a large bucket is rarely listed.
 	Announced bool
+	// Marks holds deletions and pins, and Open opens blocks to apply them. Nil: there are none.
+	Marks *tracemarks.Store
+	Open  func(ctx context.Context, tenantID string, id block.ID) (columnar.Source, error)
 	// Now replaces time.Now.
 	Now func() time.Time
 }
@@ -90,6 +95,9 @@ type Worker struct {
 	searched      time.Time     // start of the last listing of all or of the recent blocks
 	announcements *catalog.Announcements
 
+	// dirty holds the blocks that are known to have deleted traces, by tenant. It belongs to ApplyMarks.
+	dirty map[string]map[block.ID]bool
+
 	// The fields below belong to the maintenance loop.
 	indexes  map[string]*writtenIndex
 	verified map[block.ID]bool
@@ -110,7 +118,7 @@ func New(cfg Config, b bucket.Bucket, owner Owner, log *slog.Logger, reg prometh
 	w := &Worker{cfg: cfg, b: b, owner: owner, log: log, blocks: map[string]*catalog.TenantBlocks{}, running: map[uint32]bool{},
 		failed: map[uint32]*backoff{}, unreadable: map[block.ID]time.Time{}, scanned: make(chan struct{}), scanner: catalog.NewScanner(b),
 		indexes: map[string]*writtenIndex{}, traces: map[string][]traceGroup{}, verified: map[block.ID]bool{}, damaged: map[block.ID]bool{}, unlisted: map[block.ID]time.Time{},
-		exempt: map[string]time.Time{}}
+		exempt: map[string]time.Time{}, dirty: map[string]map[block.ID]bool{}}
 	w.announcements = catalog.NewAnnouncements(w.scanner)
 	var err error
 	if w.m, err = newMetrics(reg); err != nil {
@@ -152,6 +160,7 @@ func (w *Worker) Run(ctx context.Context) error {
 		wg.Go(func() { w.mergeLoop(ctx) })
 	}
 	wg.Go(func() { w.traceLoop(ctx) })
+	wg.Go(func() { w.marksLoop(ctx) })
 	w.maintenanceLoop(ctx)
 	wg.Wait()
 	return nil

@@ -28,31 +28,17 @@ func Merge(ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir s
 			err = fmt.Errorf("merge blocks of tenant %s: %w", tenantID, err)
 		}
 	}()
-	copies, err := local.Open(filepath.Join(dir, "inputs"))
+	scratch := filepath.Join(dir, "inputs")
+	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
+	inputs, err := openInputs(ctx, b, tenantID, job.Inputs, scratch)
 	if err != nil {
 		return nil, err
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(copies.Root())) }()
-	if err := download(ctx, b, tenantID, job.Inputs, copies.Root()); err != nil {
-		return nil, err
-	}
-	cache := block.NewCache(inputCache)
-	inputs := make([]*block.Block, len(job.Inputs))
-	for i, in := range job.Inputs {
-		if in.Format != "" {
-			if _, err := tempoblock.Convert(ctx, b, tenantID, in.ID, filepath.Join(copies.Root(), tenantID, in.ID)); err != nil {
-				return nil, err
-			}
-		}
-		if inputs[i], err = block.Open(ctx, copies, tenantID, in.ID, block.OpenOptions{Cache: cache}); err != nil {
-			return nil, err
-		}
 	}
 	id, err := block.NewID()
 	if err != nil {
 		return nil, err
 	}
-	w, err := block.NewWriter(block.WriterOptions{Level: outputLevel, Blooms: true, Clustered: true})
+	w, err := newOutputWriter()
 	if err != nil {
 		return nil, err
 	}
@@ -63,6 +49,34 @@ func Merge(ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir s
 	}
 	m.Replaces = job.Replaces
 	return m, nil
+}
+
+// openInputs copies blocks to the folder scratch and opens them there.
+func openInputs(ctx context.Context, b bucket.Bucket, tenantID string, metas []*block.Meta, scratch string) ([]*block.Block, error) {
+	copies, err := local.Open(scratch)
+	if err != nil {
+		return nil, err
+	}
+	if err := download(ctx, b, tenantID, metas, copies.Root()); err != nil {
+		return nil, err
+	}
+	cache := block.NewCache(inputCache)
+	inputs := make([]*block.Block, len(metas))
+	for i, in := range metas {
+		if in.Format != "" {
+			if _, err := tempoblock.Convert(ctx, b, tenantID, in.ID, filepath.Join(copies.Root(), tenantID, in.ID)); err != nil {
+				return nil, err
+			}
+		}
+		if inputs[i], err = block.Open(ctx, copies, tenantID, in.ID, block.OpenOptions{Cache: cache}); err != nil {
+			return nil, err
+		}
+	}
+	return inputs, nil
+}
+
+func newOutputWriter() (*block.Writer, error) {
+	return block.NewWriter(block.WriterOptions{Level: outputLevel, Blooms: true, Clustered: true})
 }
 
 // Publish uploads the output of [Merge] from its folder. A job may be repeated on

@@ -36,6 +36,8 @@ type Config struct {
 	MaxJobs int
 	// Retention limits the age of spans; 0 means no limit.
 	Retention time.Duration
+	// MaxStored limits the bytes of the visible blocks; 0 means no limit. See [Oversized].
+	MaxStored int64
 	// Delay postpones the removal of replaced and expired blocks, for readers that have
 	// not noticed yet. Default 1h.
 	Delay time.Duration
@@ -64,6 +66,9 @@ func (c Config) WithDefaults() Config {
 	c.MinMerged = min(max(cmp.Or(c.MinMerged, 4), c.MinInputs), c.MaxInputs)
 	c.MaxSpans = cmp.Or(max(c.MaxSpans, 0), 20_000_000)
 	c.MaxBytes = cmp.Or(max(c.MaxBytes, 0), 100<<30)
+	if c.MaxStored > 0 {
+		c.MaxBytes = min(c.MaxBytes, max(c.MaxStored/blocksPerSizeLimit, 1))
+	}
 	c.Settle = cmp.Or(max(c.Settle, 0), 5*time.Minute)
 	c.MaxJobs = cmp.Or(max(c.MaxJobs, 0), 256)
 	c.Delay = cmp.Or(max(c.Delay, 0), time.Hour)

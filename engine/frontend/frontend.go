@@ -73,6 +73,8 @@ type Config struct {
 	CachedJobs bool
 	// SlowQuery is the duration from which a request is logged; 0 logs none.
 	SlowQuery time.Duration
+	// Marks is nil if no trace can be deleted or pinned.
+	Marks Marks
 }
 
 // Frontend serves the query API. Safe for concurrent use.

@@ -35,7 +35,11 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string) jobPla
 	f := s.f
 	var p jobPlan
 	var blocks, recent []Block
-	blocks, p.missing = f.blocks.Overlapping(req.Tenant, w.start, w.end)
+	read := w
+	if req.Search != nil {
+		read.start, read.end = req.Search.Order.Widen(w.start, w.end)
+	}
+	blocks, p.missing = f.blocks.Overlapping(req.Tenant, read.start, read.end)
 	for _, b := range blocks {
 		req.ExcludedBlocks = append(append(req.ExcludedBlocks, b.ID), b.Replaces...)
 	}

@@ -19,6 +19,7 @@ type result struct {
 	blocks              int
 	blockBytes          int64
 	skipped             []string // what the limits of tenants leave out on purpose
+	nextCursor          string   // of an ordered search
 }
 
 // run executes a request for the tenants of the session, one after the other.
@@ -31,6 +32,9 @@ func (s *session) run(req query.Request, w timeRange) (*result, error) {
 	for _, t := range s.tenants {
 		one := forTenant(req, t)
 		part, err := s.runNewestFirst(one, w)
+		if err == nil {
+			err = s.addPinned(&one, part)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -76,6 +80,9 @@ func (s *session) runTenant(req query.Request, w timeRange) (*result, error) {
 	queriers := slices.Sorted(slices.Values(s.f.queriers.Healthy()))
 	if len(queriers) == 0 {
 		return nil, errNoQuerier()
+	}
+	if err := s.nameDeletions(&req); err != nil {
+		return nil, err
 	}
 	plan := s.plan(req, w, queriers)
 	m := &merger{ctx: s.ctx, req: &req, jobs: make([]jobResult, len(plan.jobs))}

@@ -33,9 +33,12 @@ func (s *session) serveSearch(w *response, r *http.Request) error {
 	if p.err != nil {
 		return p.err
 	}
-	found, err := s.search(req, window)
+	found, err := s.searchPage(req, window, p.Get(cursorParam))
 	if err != nil {
 		return err
+	}
+	if !p.Has(cursorParam) { // clients of Tempo refuse a response with an unknown field
+		found.nextCursor = ""
 	}
 	s.warn(w, found.Missing)
 	return encodeSearch(&textStream{response: w, contentType: typeJSON, memory: s.responseMemory()}, found, s.limits.padTraceIDs)
@@ -43,16 +46,27 @@ func (s *session) serveSearch(w *response, r *http.Request) error {
 
 // search runs a search. The response includes the partial results of its sources in Missing.
 func (s *session) search(req search.Request, w timeRange) (*result, error) {
+	return s.searchPage(req, w, "")
+}
+
+// searchPage is search from a cursor on.
+func (s *session) searchPage(req search.Request, w timeRange, cursor string) (*result, error) {
 	if err := s.limits.search.check(w, false); err != nil {
 		return nil, err
 	}
 	req.Start, req.End = w.start, w.end
-	if _, err := search.Prepare(req); err != nil { // reports an invalid query even without queriers
+	plan, err := search.Prepare(req) // reports an invalid query even without queriers
+	if err != nil {
 		return nil, peer.StatusOf(err)
+	}
+	req.Order = plan.Order()
+	if req.After, err = s.parseCursor(cursor, &req); err != nil {
+		return nil, err
 	}
 	found, err := s.run(query.Request{Search: &req}, w)
 	if err == nil {
 		found.Missing = append(found.Missing, found.Search.Partial...)
+		found.nextCursor = s.nextCursor(&req, found.Search.Traces)
 	}
 	return found, err
 }
@@ -72,7 +86,11 @@ func encodeSearch(out *textStream, found *result, padTraceIDs bool) error {
 			return err
 		}
 	}
-	return out.end(append(appendSearchMetrics(append(b, ']'), found, &found.Search.Stats), '}'))
+	b = appendSearchMetrics(append(b, ']'), found, &found.Search.Stats)
+	if found.nextCursor != "" {
+		b = appendString(append(b, `,"nextCursor":`...), found.nextCursor)
+	}
+	return out.end(append(b, '}'))
 }
 
 // appendSearchMetrics appends the key and value of a tempopb.SearchMetrics.

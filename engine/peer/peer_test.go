@@ -109,12 +109,12 @@ func TestRequestsOfNewerReleasesAreRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	req := encodeRequest(requests()["metrics"], RoleIngester)
-	req.Version = protocolVersion + 1
+	req.Version = latestVersion + 1
 	_, queryErr := peerpb.NewReplicaClient(cc).Query(t.Context(), req)
 	_, jobErr := peerpb.NewQuerierClient(cc).RunJob(t.Context(), &peerpb.JobRequest{Request: req})
-	_, pushErr := peerpb.NewReplicaClient(cc).Push(t.Context(), &peerpb.PushRequest{Role: RoleIngester, Version: protocolVersion + 1})
+	_, pushErr := peerpb.NewReplicaClient(cc).Push(t.Context(), &peerpb.PushRequest{Role: RoleIngester, Version: latestVersion + 1})
 	for _, err := range []error{queryErr, jobErr, pushErr} {
-		if status.Code(err) != codes.FailedPrecondition || !strings.Contains(err.Error(), "needs protocol version 2, this node supports 1") {
+		if status.Code(err) != codes.FailedPrecondition || !strings.Contains(err.Error(), "needs protocol version 3, this node supports 2") {
 			t.Errorf("%v", err)
 		}
 	}

@@ -16,15 +16,25 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// protocolVersion is sent with every request. Increase it when a node that ignores a new field, or knows an older
-// meaning of one, would return a wrong result. Such a node then refuses the request, and the caller treats it as a node
-// that is down. Responses have the version of the request.
-const protocolVersion = 1
+// Every request has the lowest version that evaluates it correctly. Add one when a node that ignores a new field, or knows
+// an older meaning of one, would return a wrong result. Such a node then refuses the request, and the caller treats it as a
+// node that is down. Responses have the version of the request.
+const (
+	protocolVersion = 1
+	latestVersion   = 2 // ordered searches and deletions
+)
+
+func versionOf(q *query.Request) uint32 {
+	if q.Deletions != "" || q.Search != nil && q.Search.Order != "" {
+		return latestVersion
+	}
+	return protocolVersion
+}
 
 // checkVersion refuses requests of later releases that this one cannot evaluate correctly.
 func checkVersion(version uint32) error {
-	if version > protocolVersion {
-		return status.Errorf(codes.FailedPrecondition, "the request needs protocol version %d, this node supports %d: upgrade it to the release of the other nodes", version, protocolVersion)
+	if version > latestVersion {
+		return status.Errorf(codes.FailedPrecondition, "the request needs protocol version %d, this node supports %d: upgrade it to the release of the other nodes", version, latestVersion)
 	}
 	return nil
 }
@@ -36,7 +46,7 @@ func encodeJob(job *query.Job) *peerpb.JobRequest {
 // encodeRequest returns the message for a request to a component.
 func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 	r := &peerpb.QueryRequest{
-		Version: protocolVersion, Role: role, Tenant: q.Tenant,
+		Version: versionOf(q), Role: role, Tenant: q.Tenant, Deletions: q.Deletions,
 		ExcludedBlocks: q.ExcludedBlocks, RecentBlocks: q.RecentBlocks, BoundaryBlocks: q.BoundaryBlocks, WholeTraces: q.WholeTraces, Confirm: q.Confirm, View: q.View,
 	}
 	switch {
@@ -47,6 +57,7 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 		r.Query = &peerpb.QueryRequest_Search{Search: &peerpb.SearchQuery{
 			Query: validText(s.Query), Start: s.Start, End: s.End, Limit: int64(s.Limit), SpansPerSet: int64(s.SpansPerSet),
 			Tokens: encodeTokens(s.Tokens), Ids: encodeIDs(s.IDs), RecentBlockTokens: encodeTokens(s.RecentBlockTokens), SkipServices: s.SkipServices, SpanKeys: s.SpanKeys,
+			Order: string(s.Order), After: encodePosition(s.After),
 		}}
 	case q.Metrics != nil:
 		m := q.Metrics
@@ -77,6 +88,7 @@ func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 	q := &query.Request{
 		Tenant: r.GetTenant(), ExcludedBlocks: r.GetExcludedBlocks(), RecentBlocks: r.GetRecentBlocks(),
 		BoundaryBlocks: r.GetBoundaryBlocks(), WholeTraces: r.GetWholeTraces(), Confirm: r.GetConfirm(), View: r.GetView(),
+		Deletions: r.GetDeletions(),
 	}
 	var err error
 	switch x := r.GetQuery().(type) {
@@ -111,9 +123,12 @@ func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 func decodeSearch(s *peerpb.SearchQuery, tenantID string) (*search.Request, error) {
 	out := &search.Request{
 		Query: s.GetQuery(), Start: s.GetStart(), End: s.GetEnd(), Limit: int(s.GetLimit()), SpansPerSet: int(s.GetSpansPerSet()),
-		Tenant: tenantID, SkipServices: s.GetSkipServices(), SpanKeys: s.GetSpanKeys(),
+		Tenant: tenantID, SkipServices: s.GetSkipServices(), SpanKeys: s.GetSpanKeys(), Order: search.Order(s.GetOrder()),
 	}
 	var err error
+	if out.After, err = decodePosition(s.GetAfter()); err != nil {
+		return nil, err
+	}
 	if out.Tokens, err = decodeTokens(s.GetTokens()); err != nil {
 		return nil, err
 	}
@@ -138,6 +153,23 @@ func decodeMetrics(m *peerpb.MetricsQuery, tenantID string) (*metrics.Request, e
 	}
 	out.IDs, err = decodeIDs(m.GetIds())
 	return out, err
+}
+
+func encodePosition(p *search.Position) *peerpb.Position {
+	if p == nil {
+		return nil
+	}
+	return &peerpb.Position{Key: p.Key, TraceId: p.ID[:]}
+}
+
+func decodePosition(p *peerpb.Position) (*search.Position, error) {
+	if p == nil {
+		return nil, nil
+	}
+	if len(p.GetTraceId()) != len(trace.ID{}) {
+		return nil, status.Error(codes.InvalidArgument, "position of a search: an id must have 16 bytes")
+	}
+	return &search.Position{Key: p.GetKey(), ID: trace.ID(p.GetTraceId())}, nil
 }
 
 // validText replaces what a protobuf string cannot hold.

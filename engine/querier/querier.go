@@ -122,7 +122,7 @@ func (q *Querier) evaluate(ctx context.Context, job *query.Job, sources []column
 	if len(sources) == 0 {
 		return
 	}
-	response, err := executor.Run(ctx, &job.Request, sources, q.cfg.Threads)
+	response, err := executor.RunWithoutDeleted(ctx, &job.Request, sources, q.blocks, q.cfg.Threads)
 	if err != nil {
 		g.fail("blocks", peer.StatusOf(err))
 		return

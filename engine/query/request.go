@@ -37,6 +37,8 @@ type Request struct {
 	// View identifies what the querier knows of the ring of the replicas, 0 for unknown. The response is incomplete with the
 	// reason [OtherView] if a replica knows another ring.
 	View uint64
+	// Deletions identifies the tenant's deletions that the response must honour; it is empty if there are none.
+	Deletions string
 }
 
 // OtherView is the reason of an incomplete response when a change of a ring has not reached every node.
@@ -136,7 +138,7 @@ func (q *Request) Merge(ctx context.Context, sum, part *Response) error {
 	case q.TraceID != nil:
 		return sum.mergeTrace(part)
 	case q.Search != nil:
-		sum.Search.Merge(part.Search, q.Search.Limit, q.Search.SpansPerSet)
+		q.Search.Order.Merge(sum.Search, part.Search, q.Search.Limit, q.Search.SpansPerSet)
 	case q.Metrics != nil:
 		return sum.Metrics.Merge(ctx, part.Metrics)
 	case q.Tags != nil:
@@ -197,5 +199,9 @@ func (r *Response) Size() int64 {
 // NeedsWholeTraces reports whether the parts of a trace cannot be evaluated apart. It is false for malformed queries.
 func NeedsWholeTraces(text string) bool {
 	q, err := traceql.Parse(text)
-	return err == nil && q.NeedsWholeTraces()
+	if err != nil {
+		return false
+	}
+	order, _ := search.OrderOf(q) // an invalid one is reported when the query is prepared
+	return q.NeedsWholeTraces() || order != "" && q.Pipeline != nil
 }

@@ -75,7 +75,8 @@ type Audit struct {
 	// Server is the instance id of the server.
 	Server string `json:"server,omitempty"`
 	// Action is "forget", "partition", "partition-remove", "owner-remove",
-	// "prepare-partition-downscale", "prepare-downscale" or their "cancel-" forms.
+	// "prepare-partition-downscale", "prepare-downscale" or their "cancel-" forms; without a ring,
+	// "delete-traces", "pin-trace" or "unpin-trace".
 	Action  string `json:"action"`
 	Ring    string `json:"ring"`
 	Subject string `json:"subject"`

@@ -76,6 +76,8 @@ type Compaction struct {
 	BlockRetention     Duration `yaml:"block_retention"`   // 0: the compactor's
 	CompactionWindow   Duration `yaml:"compaction_window"` // 0: the compactor's
 	CompactionDisabled bool     `yaml:"compaction_disabled"`
+	// MaxStoredBytes limits the size of the tenant's blocks; the oldest ones are removed first. 0: no limit.
+	MaxStoredBytes int64 `yaml:"max_stored_bytes"`
 }
 
 // Global holds limits that apply to writes, compaction and reads.
@@ -166,6 +168,7 @@ func (l *Limits) durations() []count {
 		{"read.max_search_duration", int64(l.Read.MaxSearchDuration)},
 		{"read.max_metrics_duration", int64(l.Read.MaxMetricsDuration)},
 		{"compaction.block_retention", int64(l.Compaction.BlockRetention)},
+		{"compaction.max_stored_bytes", l.Compaction.MaxStoredBytes},
 		{"compaction.compaction_window", int64(l.Compaction.CompactionWindow)},
 		{"metrics_generator.collection_interval", int64(l.MetricsGenerator.CollectionInterval)},
 		{"metrics_generator.ingestion_time_range_slack", int64(l.MetricsGenerator.IngestionTimeRangeSlack)},

@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/engine/auth"
+	"github.com/ringctl/ringctl/engine/internal/traceadmin"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/traceapi"
 )
 
 // accessOfPath returns the access that a request to the HTTP port needs if clients have tokens: all paths of the API
@@ -22,6 +24,8 @@ func accessOfPath(r *http.Request) auth.Access {
 		return auth.Read
 	case !isAPI, path == "echo", strings.HasPrefix(path, "status/"), strings.HasPrefix(path, "ring/"):
 		return ""
+	case strings.HasPrefix(r.URL.Path, traceapi.Prefix) && r.Method != http.MethodGet && r.Method != http.MethodHead:
+		return "" // these take the credential of ring changes
 	case path == "overrides" && r.Method != http.MethodGet && r.Method != http.MethodHead:
 		return auth.Admin
 	}
@@ -54,7 +58,8 @@ func withTenantOfPath(next http.Handler) http.Handler {
 
 // accessOfMethod returns the access that a gRPC method needs. Nodes authenticate with TLS.
 func accessOfMethod(method string) auth.Access {
-	if strings.HasPrefix(strings.TrimPrefix(method, "/"), "tempopb.") { // gRPC accepts both forms
+	method = "/" + strings.TrimPrefix(method, "/") // gRPC accepts both forms
+	if strings.HasPrefix(method, "/tempopb.") && method != traceadmin.RedactionMethod {
 		return auth.Read
 	}
 	return ""

@@ -28,6 +28,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/memory"
 	"github.com/ringctl/ringctl/engine/internal/remotecache"
 	"github.com/ringctl/ringctl/engine/internal/sharedbucket"
+	"github.com/ringctl/ringctl/engine/internal/tracemarks"
 	"github.com/ringctl/ringctl/engine/kubernetes"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/querier"
@@ -59,6 +60,7 @@ type Engine struct {
 	caches     *remotecache.Caches
 	spans      *spanlog.Client // nil without the Kafka write path
 	catalog    *catalog.Catalog
+	marks      *tracemarks.Store
 	peers      *peer.Client
 	querier    *querier.Querier
 	frontend   *frontend.Frontend
@@ -172,6 +174,7 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 	}
 	e.services = append(e.services, service{"catalog", e.catalog.Run})
 	e.ready.add("catalog", e.catalog.Ready)
+	e.openMarks(!catalogConfig.Unlisted)
 	return e.openOverridesAPI(ctx)
 }
 
@@ -254,6 +257,7 @@ func (e *Engine) openPages() error {
 	}
 	e.peers.Serve(e.rings.addr, e.components, jobs)
 	nodes := newGRPCServer(e.nodeTLS.Nodes, e.tokens, e.peers, e.frontend)
+	e.serveTraceAdmin(pages, nodes)
 	if e.admin != nil {
 		e.services = append(e.services, e.adminService(nodes))
 	}

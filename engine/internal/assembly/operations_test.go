@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/config"
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/internal/reference"
+	"github.com/ringctl/ringctl/internal/traceapi"
 )
 
 // operation describes a route of the HTTP port for docs/reference/openapi.yaml, with a request that tries it.
@@ -50,6 +51,7 @@ var parameters = map[string]parameter{
 	"exemplars":      {"integer", "5", "The largest number of exemplars."},
 	"maxSeries":      {"integer", "", "The largest number of series."},
 	"limit":          {"integer", "20", "The largest number of traces, names or values."},
+	"cursor":         {"string", "", "With the hint order: empty for the first page, then the field nextCursor that this parameter adds to the response."},
 	"spss":           {"integer", "3", "The largest number of spans per span set."},
 	"tags":           {"string", "", "Instead of q: attributes in logfmt, such as service.name=cart."},
 	"minDuration":    {"string", "", "Instead of q: the shortest duration of a trace."},
@@ -72,7 +74,7 @@ var anyObject = &jsonschema.Schema{Type: "object"}
 
 // operations returns all operations, in an order in which their examples succeed.
 func operations() []operation {
-	return slices.Concat(queryOperations(), tenantOperations(), statusOperations(), ringOperations(), pageOperations())
+	return slices.Concat(queryOperations(), tenantOperations(), traceOperations(), statusOperations(), ringOperations(), pageOperations())
 }
 
 func queryOperations() []operation {
@@ -90,7 +92,7 @@ func queryOperations() []operation {
 		{route: "GET /api/v2/traces/{traceID}", summary: "Get a trace with a status; an unknown one is empty",
 			params: lookup, returns: &tempopb.TraceByIDResponse{}, shows: "buy"},
 		{route: "GET /api/search", summary: "Search traces",
-			params: lookup + " q limit spss tags minDuration maxDuration", returns: &tempopb.SearchResponse{}, shows: "buy"},
+			params: lookup + " q limit cursor spss tags minDuration maxDuration", returns: &tempopb.SearchResponse{}, shows: "buy"},
 		{route: "GET /api/search/tags", summary: "List the names of attributes",
 			params: tags + " scope", returns: &tempopb.SearchTagsResponse{}, shows: "items"},
 		{route: "GET /api/v2/search/tags", summary: "List the names of attributes by scope",
@@ -103,6 +105,22 @@ func queryOperations() []operation {
 			params: metrics + " step exemplars", returns: &tempopb.QueryRangeResponse{}, shows: "buy"},
 		{route: "GET /api/metrics/query", summary: "Compute one value per series from spans",
 			params: metrics, returns: &tempopb.QueryInstantResponse{}, shows: "buy"},
+	}
+}
+
+func traceOperations() []operation {
+	const pin = traceapi.Pins + "/{traceID}"
+	return []operation{
+		{route: "PUT " + pin, summary: "Keep a trace beyond the retention", params: "X-Scope-OrgID",
+			body: traceapi.PinRequest{Reason: "incident 42"}, returns: traceapi.Pin{}, shows: "incident 42"},
+		{route: "GET " + traceapi.Pins, summary: "List the pinned traces", params: "X-Scope-OrgID",
+			returns: traceapi.PinList{}, shows: exampleTrace},
+		{route: "DELETE " + pin, summary: "Remove the pin of a trace", params: "X-Scope-OrgID",
+			body: traceapi.PinRequest{Reason: "resolved"}, returns: traceapi.Pin{}, shows: exampleTrace},
+		{route: "POST " + traceapi.Deletions, summary: "Delete traces, or count them in a dry run", params: "X-Scope-OrgID",
+			body: traceapi.DeleteRequest{TraceIDs: []string{"abc"}, Reason: "ticket 7"}, returns: traceapi.DeleteResponse{}, shows: "deletion"},
+		{route: "GET " + traceapi.Deletions, summary: "List the deletions with their states", params: "X-Scope-OrgID",
+			returns: traceapi.DeletionList{}, shows: "ticket 7"},
 	}
 }
 

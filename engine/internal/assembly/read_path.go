@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/frontend"
 	"github.com/ringctl/ringctl/engine/internal/config"
 	"github.com/ringctl/ringctl/engine/internal/remotecache"
+	"github.com/ringctl/ringctl/engine/internal/tracemarks"
 	"github.com/ringctl/ringctl/engine/mcpserver"
 	"github.com/ringctl/ringctl/engine/membership"
 	"github.com/ringctl/ringctl/engine/peer"
@@ -18,7 +19,12 @@ import (
 )
 
 // catalogBlocks adapts the catalog to what queriers, replicas and frontends need.
-type catalogBlocks struct{ *catalog.Catalog }
+type catalogBlocks struct {
+	*catalog.Catalog
+	marks *tracemarks.Store
+}
+
+func (e *Engine) blocks() catalogBlocks { return catalogBlocks{e.catalog, e.marks} }
 
 // Open opens a block.
 func (b catalogBlocks) Open(ctx context.Context, tenantID, id string) (columnar.Source, error) {
@@ -62,7 +68,7 @@ func (e *Engine) openQuerier() error {
 	}
 	e.querier = querier.New(querier.Config{
 		Threads: queryThreads(), Concurrent: e.cfg.Querier.MaxConcurrent, PerTenant: jobsPerTenant(&e.cfg), ReplicaTimeout: e.cfg.Querier.ReplicaTimeout,
-	}, plans, catalogBlocks{e.catalog}, e.peers)
+	}, plans, e.blocks(), e.peers)
 	return nil
 }
 
@@ -104,8 +110,8 @@ func (e *Engine) openFrontend() error {
 		Replicated: e.cfg.Clustered() || e.cfg.UsesKafka(), RecentAge: recentFor(&e.cfg), MaxOutstanding: c.MaxOutstanding, Memory: e.memory,
 		Results: &frontend.ResultLimits{DefaultSpansPerSet: c.DefaultSpansPerSet, MaxSpansPerSet: c.MaxSpansPerSet,
 			MaxSeries: c.MaxSeries, MaxExemplars: c.MaxExemplars},
-		WithoutTrace: e.catalog.WithoutTrace, RefusePartial: true, CachedJobs: results != nil, SlowQuery: c.SlowQuery},
-		catalogBlocks{e.catalog}, queriers{w}, runner, time.Now, e.log, e.reg)
+		WithoutTrace: e.catalog.WithoutTrace, RefusePartial: true, CachedJobs: results != nil, SlowQuery: c.SlowQuery, Marks: frontendMarks{e.marks}},
+		e.blocks(), queriers{w}, runner, time.Now, e.log, e.reg)
 	f.Routes(e.mux)
 	e.frontend = f
 	if c.MCP.Enabled {

@@ -134,7 +134,7 @@ func (e *Engine) newReplica(name string, role peer.Role, c config.RecentConfig, 
 		Receives: func(tenantID string) bool {
 			return e.writePath(tenantID) == map[peer.Role]string{peer.RoleIngester: config.PathReplicated, peer.RoleLiveStore: config.PathPartitions}[role]
 		},
-	}, store, catalogBlocks{e.catalog}, e.peers, e.log.With("component", name), e.componentMetrics(name))
+	}, store, e.blocks(), e.peers, e.log.With("component", name), e.componentMetrics(name))
 }
 
 // recentSpans counts the spans of a trace in each replica of this process.

@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -62,8 +63,9 @@ func TestStatusPages(t *testing.T) {
 		}
 	}
 	for line := range strings.Lines(endpoints) {
-		path := strings.TrimSpace(line[5:])
-		if _, pattern := e.mux.Handler(httptest.NewRequest(http.MethodGet, path, http.NoBody)); pattern == "" {
+		method, path, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " ")
+		path = strings.TrimSpace(path)
+		if _, pattern := e.mux.Handler(httptest.NewRequest(cmp.Or(method, http.MethodGet), path, http.NoBody)); pattern == "" {
 			t.Errorf("%s is listed and not served", path)
 		}
 	}

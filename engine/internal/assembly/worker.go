@@ -59,6 +59,7 @@ func (e *Engine) openWorker() error {
 		Compaction: compactionRules(&e.cfg),
 		Tenant:     e.limits.compaction,
 		Reads:      e.blockReads, Announced: e.blockReads != nil,
+		Marks: e.marks, Open: e.blocks().Open,
 	}, e.bucket, ownedJobs{instance}, e.log.With("component", config.TargetWorker), e.reg)
 	if err != nil {
 		return err
@@ -85,5 +86,6 @@ func (o *overrides) compaction(tenantID string, c compactor.Config) (compactor.C
 	if l.CompactionWindow > 0 {
 		c.Window = time.Duration(l.CompactionWindow)
 	}
+	c.MaxStored = l.MaxStoredBytes
 	return c, !l.CompactionDisabled
 }

@@ -303,6 +303,7 @@ type RingAdminConfig struct {
 	tokenLine          int    // in the configuration file; 0: none
 	ClientCertificates bool   `yaml:"client_certificates"`          // let verified client certificates change rings
 	OpenDownscale      bool   `yaml:"downscale_without_credential"` // for rollout tools that have no credential
+	OpenRedaction      bool   `yaml:"redaction_without_credential"` // lets tempo-cli redact, which has no credential, delete traces
 	AuditFile          string `yaml:"audit_file"`
 }
 

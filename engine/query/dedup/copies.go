@@ -124,7 +124,7 @@ func (p *segment) dropRepeated(ctx context.Context, only map[trace.ID]struct{}) 
 			return err
 		}
 		if m.content == nil {
-			if err := completeContents(ctx, []segmentTraces{{p, []sharedTrace{{}}}}, spanIdentities{{spans}}, sequential); err != nil {
+			if err := completeContents(ctx, []segmentTraces{{p, []sharedTrace{{}}}}, spanIdentities{{spans}}, Sequential); err != nil {
 				return err
 			}
 		}

@@ -88,7 +88,7 @@ func uniqueRows(ctx context.Context, parts []segmentTraces) (_ [][]joinedRow, er
 			return nil, fmt.Errorf("%s: %w", parts[i].seg.source, err)
 		}
 	}
-	if err := completeContents(ctx, parts, spans, sequential); err != nil {
+	if err := completeContents(ctx, parts, spans, Sequential); err != nil {
 		return nil, err
 	}
 	seen, rows := make(map[spanKey]struct{}), make([][]joinedRow, len(parts))

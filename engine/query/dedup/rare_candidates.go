@@ -26,8 +26,8 @@ const (
 // Runner calls f with 0 to n-1, possibly concurrently, and returns an error of one of the calls.
 type Runner func(n int, f func(i int) error) error
 
-// sequential is a [Runner] without goroutines.
-func sequential(n int, f func(i int) error) error {
+// Sequential is a [Runner] without goroutines.
+func Sequential(n int, f func(i int) error) error {
 	for i := range n {
 		if err := f(i); err != nil {
 			return err

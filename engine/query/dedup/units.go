@@ -114,7 +114,7 @@ func SegmentUnits(ctx context.Context, sources []columnar.Source, start, end int
 	var units []*Unit
 	for _, src := range sources {
 		for _, seg := range src.Segments() {
-			info, lost := seg.Info(), columnar.DamageFrom(ctx).Lost(seg)
+			info, lost := seg.Info(), columnar.Excluded(ctx, seg)
 			if outsideTime(info, start, end) || lost.Count() == info.Rows {
 				continue
 			}
@@ -153,7 +153,7 @@ func Units(ctx context.Context, sources []columnar.Source, o Options) ([]*Unit, 
 
 func newDivider(o Options) *divider {
 	if o.Run == nil {
-		o.Run = sequential
+		o.Run = Sequential
 	}
 	return &divider{Options: o, tokens: newTokenSet(o.Tokens), recentTokens: newTokenSet(o.RecentBlockTokens)}
 }
@@ -169,7 +169,7 @@ type segment struct {
 	info     *columnar.Info
 	traces   *columnar.Traces
 	live     columnar.Bitmap
-	lost     columnar.Bitmap // damaged rows; nil: none
+	lost     columnar.Bitmap // damaged and hidden rows; nil: none
 	shared   []sharedTrace   // traces that other segments have parts of, by trace number
 	found    bool            // has a trace that can be in the result, if these were found first
 	ruledOut bool            // the search for the newest traces has found that mayMatch is false
@@ -192,7 +192,7 @@ func (c *divider) divide(ctx context.Context, sources []columnar.Source) ([]*Uni
 	for _, src := range sources {
 		for _, seg := range src.Segments() {
 			info := seg.Info()
-			lost := columnar.DamageFrom(ctx).Lost(seg)
+			lost := columnar.Excluded(ctx, seg)
 			if outsideTime(info, c.Start, c.End) || outside(c.IDs, info) || lost.Count() == info.Rows {
 				continue
 			}

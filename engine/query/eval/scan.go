@@ -118,6 +118,9 @@ func (s *Scan) Rows() columnar.Bitmap {
 	return s.live
 }
 
+// NearHidden reports whether the dictionaries, tables and fields of the segment may have values of hidden rows.
+func (s *Scan) NearHidden() bool { return columnar.HiddenFrom(s.Context)[s.seg] != nil }
+
 // sizedBitmap returns b resized for n rows, with any content. It never returns nil.
 func sizedBitmap(b columnar.Bitmap, n int) columnar.Bitmap {
 	if words := (n + 63) / 64; b != nil && words <= cap(b) {

@@ -31,7 +31,7 @@ func RunRecent(ctx context.Context, req *query.Request, recent []columnar.Source
 		recent = append(recent, o.Open(ctx, req.RecentBlocks, use)...)
 		recent = append(recent, o.Open(ctx, req.BoundaryBlocks, dedup.UseToComplete)...)
 	}
-	r, err := Run(ctx, req, recent, threads)
+	r, err := RunWithoutDeleted(ctx, req, recent, blocks, threads)
 	if err != nil {
 		return nil, err
 	}

@@ -45,6 +45,9 @@ func Prepare(req Request) (*Plan, error) {
 	if req.Limit < 0 || req.Limit > maxResults {
 		return nil, &budget.LimitError{What: "limit of traces"}
 	}
+	if req.Order, err = OrderOf(q); err != nil {
+		return nil, err
+	}
 	p := &Plan{req: req}
 	if p.pipe, err = eval.NewPipeline(q.Pipeline); err != nil {
 		return nil, err
@@ -64,14 +67,18 @@ func Prepare(req Request) (*Plan, error) {
 	return p, nil
 }
 
+// Order returns the order that the query asks for.
+func (p *Plan) Order() Order { return p.req.Order }
+
 // Units divides the sources into independent units, newest first.
 func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.Runner) ([]*dedup.Unit, error) {
 	return dedup.Units(ctx, sources, p.options(run))
 }
 
 func (p *Plan) options(run dedup.Runner) dedup.Options {
+	start, end := p.req.Order.Widen(p.req.Start, p.req.End)
 	return dedup.Options{
-		Tenant: p.req.Tenant, Tokens: p.req.Tokens, IDs: p.req.IDs, RecentBlockTokens: p.req.RecentBlockTokens, Start: p.req.Start, End: p.req.End,
+		Tenant: p.req.Tenant, Tokens: p.req.Tokens, IDs: p.req.IDs, RecentBlockTokens: p.req.RecentBlockTokens, Start: start, End: end,
 		JoinTraces: true, Candidates: p.cand, RareShare: dedup.RareShare, NewestFirst: p.mostRecent, Run: run,
 	}
 }
@@ -79,6 +86,9 @@ func (p *Plan) options(run dedup.Runner) dedup.Options {
 // Search divides the sources and returns the result of evaluate for the units. Usually it evaluates only the newest
 // matching traces up to the limit, and all units if that is not enough.
 func (p *Plan) Search(ctx context.Context, sources []columnar.Source, run dedup.Runner, evaluate func([]*dedup.Unit) (*Result, error)) (*Result, error) {
+	if p.req.Order != "" {
+		return p.searchInOrder(ctx, sources, run, evaluate)
+	}
 	units, limited, err := dedup.NewestUnits(ctx, sources, p.options(run), p.req.Limit)
 	if err != nil {
 		return nil, err
@@ -103,6 +113,11 @@ func (p *Plan) Done(r *Result, end int64) bool {
 
 // Run evaluates a unit.
 func (p *Plan) Run(ctx context.Context, u *dedup.Unit) (*Result, error) {
+	return p.scan(ctx, u, p.addTraces)
+}
+
+// scan runs the pipeline on a unit, and calls use if spans match.
+func (p *Plan) scan(ctx context.Context, u *dedup.Unit, use func(*eval.Scan, eval.Spansets, *Result) error) (*Result, error) {
 	meter := &columnar.Meter{}
 	outer := columnar.MeterFrom(ctx)
 	ctx = columnar.WithMeter(ctx, meter)
@@ -118,7 +133,7 @@ func (p *Plan) Run(ctx context.Context, u *dedup.Unit) (*Result, error) {
 	}
 	share, err := p.pipe.Share(s)
 	if err == nil && share > 0 {
-		err = p.evaluate(s, res)
+		err = p.evaluate(s, res, use)
 	}
 	if err = cmp.Or(err, ctx.Err()); err != nil {
 		return nil, err
@@ -132,7 +147,7 @@ func (p *Plan) Run(ctx context.Context, u *dedup.Unit) (*Result, error) {
 	return res, nil
 }
 
-func (p *Plan) evaluate(s *eval.Scan, res *Result) error {
+func (p *Plan) evaluate(s *eval.Scan, res *Result, use func(*eval.Scan, eval.Spansets, *Result) error) error {
 	s.Elements = p.elements
 	rows := s.Bitmap()
 	copy(rows, s.Rows())
@@ -140,7 +155,12 @@ func (p *Plan) evaluate(s *eval.Scan, res *Result) error {
 	if err != nil || out.Rows.Empty() {
 		return err
 	}
-	found, sum, err := p.choose(s, out)
+	return use(s, out, res)
+}
+
+// addTraces adds the results of the matching spans.
+func (p *Plan) addTraces(s *eval.Scan, matches eval.Spansets, res *Result) error {
+	found, sum, err := p.choose(s, matches)
 	if err != nil || len(found) == 0 {
 		return err
 	}
@@ -163,6 +183,11 @@ func newestFirst(a, b *foundTrace) int {
 	return cmp.Compare(a.number, b.number)
 }
 
+// inRange reports whether a time range touches that of the request.
+func (p *Plan) inRange(start, end int64) bool {
+	return (p.req.Start == 0 || end >= p.req.Start) && (p.req.End == 0 || start <= p.req.End)
+}
+
 // choose returns the newest matching traces up to the limit, and summaries of at least these.
 func (p *Plan) choose(s *eval.Scan, in eval.Spansets) ([]foundTrace, *eval.TraceSummaries, error) {
 	traces, err := s.TracesOf(in.Rows)
@@ -176,10 +201,9 @@ func (p *Plan) choose(s *eval.Scan, in eval.Spansets) ([]foundTrace, *eval.Trace
 	found := make([]foundTrace, 0, traces.Count())
 	for t, ok := traces.Next(0); ok; t, ok = traces.Next(t + 1) {
 		f := foundTrace{number: t, start: sum.Start(t), end: sum.End(t)}
-		if p.req.Start != 0 && f.end < p.req.Start || p.req.End != 0 && f.start > p.req.End {
-			continue
+		if p.inRange(f.start, f.end) {
+			found = append(found, f)
 		}
-		found = append(found, f)
 	}
 	if len(found) > p.req.Limit {
 		slices.SortFunc(found, func(a, b foundTrace) int { return newestFirst(&a, &b) })

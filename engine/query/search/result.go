@@ -65,6 +65,10 @@ type Request struct {
 	SkipServices bool
 	// SpanKeys makes the result identify each span that it counts. Results with copies of the same spans can be merged then.
 	SpanKeys bool
+	// Order repeats [Plan.Order] for the code that divides the request and merges its results.
+	Order Order
+	// After continues an ordered search behind a trace; nil starts it.
+	After *Position
 }
 
 // DefaultLimit is the limit of requests without one.
@@ -72,7 +76,7 @@ const DefaultLimit = 20
 
 // Result is a complete or partial result.
 type Result struct {
-	Traces  []Trace // newest first
+	Traces  []Trace // newest first, or in the order of the request
 	Stats   eval.Stats
 	Partial []string // what is missing and why; empty: complete
 

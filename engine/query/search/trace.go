@@ -19,7 +19,7 @@ func FindTrace(ctx context.Context, sources []columnar.Source, id trace.ID) (otl
 	f := traceBuilder{ctx: ctx, mem: budget.FromContext(ctx)}
 	for _, part := range parts {
 		if err = part.err; err == nil {
-			err = addSpans(ctx, part.segment, part.rows, &f)
+			err = columnar.VisitSpans(ctx, part.segment, part.rows, &f)
 		}
 		switch {
 		case err == nil:
@@ -104,30 +104,4 @@ func (f *traceBuilder) Span(raw []byte) error {
 	}
 	_, err := f.b.Add(raw)
 	return err
-}
-
-// addSpans passes whole spans of a segment to a visitor.
-func addSpans(ctx context.Context, seg columnar.Segment, rows []uint32, b trace.Visitor) error {
-	resources, err := seg.Table(ctx, columnar.ScopeResource)
-	if err != nil {
-		return err
-	}
-	scopes, err := seg.Table(ctx, columnar.ScopeInstrumentation)
-	if err != nil {
-		return err
-	}
-	resource, scope := uint32(1<<32-1), uint32(1<<32-1)
-	return seg.Spans(ctx, rows, func(r columnar.RawSpan) error {
-		if r.Resource != resource || r.Scope != scope {
-			resource, scope = r.Resource, r.Scope
-			of, in := resources.Entry(int(resource)), scopes.Entry(int(scope))
-			if err := b.Resource(&of); err != nil {
-				return err
-			}
-			if err := b.Scope(&in); err != nil {
-				return err
-			}
-		}
-		return b.Span(r.Span)
-	})
 }

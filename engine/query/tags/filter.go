@@ -121,6 +121,9 @@ func (f *filter) run(ctx context.Context, u *dedup.Unit, s *eval.Scan, st *eval.
 		return false, err
 	}
 	st.Segments++
+	if f.pipe == nil && s.NearHidden() {
+		return c.visit(s, s.Rows())
+	}
 	if f.pipe == nil {
 		return c.visit(s, nil)
 	}

@@ -219,7 +219,7 @@ func (c *valueCollector) column(s *eval.Scan, col columnar.Column, rows columnar
 		if used, err = c.read(s, col, rows); err != nil {
 			return err
 		}
-		if dict = c.vec.Dict; dict != nil && c.recallKey != "" {
+		if dict = c.vec.Dict; dict != nil && c.recallKey != "" && !s.NearHidden() {
 			s.Remember(c.keyOf(col), used, 8*len(used))
 		}
 	}
@@ -232,7 +232,7 @@ func (c *valueCollector) column(s *eval.Scan, col columnar.Column, rows columnar
 // recall returns the codes that the matching rows use, if an earlier request read the column.
 func (c *valueCollector) recall(s *eval.Scan, col columnar.Column) (used columnar.Bitmap, ok bool) {
 	used, ok = s.Recall(c.keyOf(col)).(columnar.Bitmap)
-	return used, ok
+	return used, ok && !s.NearHidden()
 }
 
 func (c *valueCollector) keyOf(col columnar.Column) string {

@@ -1,0 +1,45 @@
+package backendworker
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/catalog"
+	"github.com/ringctl/ringctl/engine/compactor"
+)
+
+// exceedsSizeLimit reports whether the blocks of a tenant exceed its limit, together with those that wait for their removal.
+func exceedsSizeLimit(h *catalog.TenantBlocks, rules compactor.Config) bool {
+	size := int64(0)
+	for _, b := range h.Blocks {
+		size += b.Meta.Bytes()
+	}
+	return rules.MaxStored > 0 && size > rules.MaxStored
+}
+
+// removeOversized removes the blocks beyond the size limit, in order, once they have been out of the index long enough.
+func (w *Worker) removeOversized(ctx context.Context, tenantID string, now time.Time, oversized []*block.Meta) error {
+	for _, m := range oversized {
+		if w.unlisted[m.ID].IsZero() {
+			w.unlisted[m.ID] = now
+		}
+		if now.Sub(w.unlisted[m.ID]) < w.readerDelay() {
+			continue
+		}
+		if err := w.remove(ctx, tenantID, m.ID, "size", "end", m.End); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// forgetRelisted restarts the delay of blocks that are in the index again, because a limit was raised or a merge made room.
+func (w *Worker) forgetRelisted(h *catalog.TenantBlocks, unlisted []*block.Meta) {
+	for _, b := range h.Blocks {
+		if _, waits := w.unlisted[b.Meta.ID]; waits && !slices.Contains(unlisted, b.Meta) {
+			delete(w.unlisted, b.Meta.ID)
+		}
+	}
+}

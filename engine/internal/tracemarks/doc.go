@@ -1,0 +1,10 @@
+// Package tracemarks keeps the deletions and pins of traces in the bucket.
+//
+// A [Deletion] is an immutable list of trace ids. Queries hide these traces, and the backend worker rewrites the blocks
+// that have them. It records in a [Progress] which blocks have none, so that queries need not look there. Nothing on the
+// write path knows about deletions: spans that return from a replica, a merge or Kafka are hidden and removed like others.
+//
+// A [Pin] is a copy of a trace that retention does not remove.
+//
+// Start with [NewStore]. docs/formats/bucket.md describes the objects.
+package tracemarks

@@ -1,0 +1,47 @@
+package dedup
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// Only returns a unit with some of the traces of u, which are known to be in the result. It sorts the ids.
+func (u *Unit) Only(ctx context.Context, ids []trace.ID) (*Unit, error) {
+	slices.SortFunc(ids, compareIDs)
+	if u.seg == nil {
+		return u.onlyJoined(ids), nil
+	}
+	traces, err := u.seg.Traces(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", u.Source, err)
+	}
+	numbers := columnar.NewBitmap(len(traces.IDs))
+	for _, id := range ids {
+		if n, ok := slices.BinarySearchFunc(traces.IDs, id, compareIDs); ok {
+			numbers.Set(uint32(n))
+		}
+	}
+	p := segment{info: &u.info, traces: traces, live: u.live}
+	p.keep(numbers)
+	return &Unit{Source: u.Source, info: u.info, seg: u.seg, live: p.live, chosen: true}, nil
+}
+
+func (u *Unit) onlyJoined(sorted []trace.ID) *Unit {
+	parts := u.parts
+	if u.deferred != nil {
+		parts = sharedParts(u.deferred.segments)
+	}
+	out := &Unit{Source: u.Source, chosen: true}
+	for _, part := range parts {
+		part.traces = slices.DeleteFunc(slices.Clone(part.traces), func(t sharedTrace) bool {
+			_, wanted := slices.BinarySearchFunc(sorted, part.seg.traces.IDs[t.number], compareIDs)
+			return !wanted
+		})
+		out.addPart(part)
+	}
+	return out
+}

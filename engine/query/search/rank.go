@@ -1,0 +1,180 @@
+package search
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"sync"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/readplan"
+	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// An ordered search has two passes. The first one reads only the filter and the times of traces, and ranks them. The
+// second one builds the results of the winners.
+
+// searchInOrder is [Plan.Search] with an order.
+func (p *Plan) searchInOrder(ctx context.Context, sources []columnar.Source, run dedup.Runner, evaluate func([]*dedup.Unit) (*Result, error)) (*Result, error) {
+	units, err := p.Units(ctx, sources, run)
+	if err != nil {
+		return nil, err
+	}
+	r := &ranking{p: p}
+	if err := r.rankAll(ctx, units, run); err != nil {
+		return nil, err
+	}
+	winners, err := r.units(ctx)
+	if err != nil {
+		return nil, err
+	}
+	res, err := evaluate(winners)
+	if err != nil {
+		return nil, err
+	}
+	p.req.Order.sort(res)
+	r.stats.Bytes, r.stats.Reads = r.stats.Bytes+res.Stats.Bytes, r.stats.Reads+res.Stats.Reads
+	res.Stats, res.Partial = r.stats, append(r.partial, res.Partial...)
+	return res, nil
+}
+
+// ranking holds the first traces of the units that were ranked so far.
+type ranking struct {
+	p *Plan
+
+	mu      sync.Mutex
+	best    []ranked // ascending, at most the limit
+	stats   eval.Stats
+	partial []string
+}
+
+type ranked struct {
+	Position
+	unit *dedup.Unit
+}
+
+// keyRange returns bounds for the keys of the traces of a unit.
+func (p *Plan) keyRange(u *dedup.Unit) (first, last int64) {
+	info, o := u.Info(), p.req.Order
+	switch {
+	case o == Newest:
+		return o.key(info.End, 0), o.key(info.Start, 0)
+	case o == Oldest:
+		return o.key(info.Start, 0), o.key(info.End, 0)
+	case info.Start <= 0:
+		return math.MinInt64, 0
+	}
+	return o.key(info.Start, info.End), 0
+}
+
+// rankAll ranks the units that may have a trace of the result, the most promising one first.
+func (r *ranking) rankAll(ctx context.Context, units []*dedup.Unit, run dedup.Runner) error {
+	p := r.p
+	units = slices.DeleteFunc(units, func(u *dedup.Unit) bool {
+		_, last := p.keyRange(u)
+		return !p.inRange(u.Info().Start, u.Info().End) || p.req.After != nil && last < p.req.After.Key
+	})
+	pace := readplan.All
+	if p.req.Order != Slowest { // which needs nearly all units; their stored order joins the most reads
+		pace = readplan.UntilDone
+		slices.SortStableFunc(units, func(a, b *dedup.Unit) int {
+			first, _ := p.keyRange(a)
+			second, _ := p.keyRange(b)
+			return cmp.Compare(first, second)
+		})
+	}
+	var times readplan.Needs
+	times.Traces = true
+	times.Add(columnar.ScopeTrace, columnar.KeyTraceStart, columnar.KeyTraceEnd)
+	steps := func() []readplan.Step { return dedup.Steps(units) }
+	ctx, endTimes := readplan.Begin(ctx, pace, times, steps)
+	defer endTimes()
+	ctx, endFilter := readplan.Begin(ctx, pace, p.filterNeeds, steps)
+	defer endFilter()
+	if run == nil {
+		run = dedup.Sequential
+	}
+	return run(len(units), func(i int) error {
+		u := units[i]
+		if first, _ := p.keyRange(u); first > r.worst() {
+			return nil
+		}
+		memory := budget.FromContext(ctx).Part()
+		defer memory.Release()
+		res, err := p.scan(budget.NewContext(ctx, memory), u, func(s *eval.Scan, matches eval.Spansets, _ *Result) error {
+			return r.rank(s, matches.Rows, u)
+		})
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		switch {
+		case err == nil:
+			r.stats.Add(res.Stats)
+		case ctx.Err() != nil || budget.IsExceeded(err):
+			return cmp.Or(ctx.Err(), err)
+		default:
+			r.partial = append(r.partial, fmt.Sprintf("%s: %v", u.Source, err))
+		}
+		return nil
+	})
+}
+
+// worst returns the largest key that can still be in the result.
+func (r *ranking) worst() int64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if len(r.best) < r.p.req.Limit {
+		return math.MaxInt64
+	}
+	return r.best[len(r.best)-1].Key
+}
+
+// rank adds the traces of the matching rows of a unit.
+func (r *ranking) rank(s *eval.Scan, rows columnar.Bitmap, u *dedup.Unit) error {
+	traces, err := s.TracesOf(rows)
+	if err != nil {
+		return err
+	}
+	times, err := s.TraceTimes(traces)
+	if err != nil {
+		return err
+	}
+	req, worst := &r.p.req, r.worst()
+	var found []ranked
+	for t := range traces.All {
+		start, end := times.Start(t), times.End(t)
+		at := Position{req.Order.key(start, end), s.TraceID(t)}
+		if at.Key <= worst && r.p.inRange(start, end) && (req.After == nil || at.compare(*req.After) > 0) {
+			found = append(found, ranked{at, u})
+		}
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if len(found) > 0 {
+		r.best = append(r.best, found...)
+		slices.SortFunc(r.best, func(a, b ranked) int { return a.compare(b.Position) })
+		r.best = r.best[:min(len(r.best), req.Limit)]
+	}
+	return nil
+}
+
+// units returns units with only the best traces.
+func (r *ranking) units(ctx context.Context) (out []*dedup.Unit, err error) {
+	ids := map[*dedup.Unit][]trace.ID{}
+	for _, t := range r.best {
+		if ids[t.unit] == nil {
+			out = append(out, t.unit)
+		}
+		ids[t.unit] = append(ids[t.unit], t.ID)
+	}
+	for i, u := range out {
+		if out[i], err = u.Only(ctx, ids[u]); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}

@@ -1,0 +1,79 @@
+// Package traceapi contains the requests and responses with which ringctl deletes and pins the traces of tempod.
+// The header X-Scope-OrgID selects the tenant. Errors are those of package ringapi.
+package traceapi
+
+import "time"
+
+// The paths. GET lists; POST to Deletions deletes; PUT and DELETE of Pins + "/" + a trace id pin and unpin.
+const (
+	Prefix    = "/api/admin/"
+	Deletions = Prefix + "deletions"
+	Pins      = Prefix + "pins"
+)
+
+// MaxTraces bounds the traces of one request.
+const MaxTraces = 100_000
+
+// DeleteRequest deletes traces.
+type DeleteRequest struct {
+	TraceIDs []string `json:"trace_ids"`
+	Reason   string   `json:"reason"`
+	DryRun   bool     `json:"dry_run,omitempty"` // only count the traces
+}
+
+// DeleteResponse is the result of a [DeleteRequest].
+type DeleteResponse struct {
+	Deletion string `json:"deletion,omitempty"` // its id; empty for a dry run
+	Traces   int    `json:"traces"`             // different ids in the request
+	// Count is set for a dry run.
+	Count *Count `json:"count,omitempty"`
+}
+
+// Count tells how many of the traces of a request exist.
+type Count struct {
+	Stored  int      `json:"stored"`
+	Pinned  int      `json:"pinned"`            // of the stored ones
+	Missing []string `json:"missing,omitempty"` // data that could not be searched
+}
+
+// DeletionList lists the deletions of a tenant that have not expired.
+type DeletionList struct {
+	Deletions []Deletion `json:"deletions"`
+	// PendingBlocks counts the blocks in the bucket that have a deleted trace or cannot be read.
+	PendingBlocks int `json:"pending_blocks"`
+}
+
+// The states of a deletion. Queries leave out its traces in all of them.
+const (
+	StateWaiting   = "waiting"   // no backend worker has examined the blocks yet
+	StateRewriting = "rewriting" // the tenant has pending blocks
+	StateRemoved   = "removed"   // no block in the bucket has its traces
+)
+
+// Deletion is an entry of a [DeletionList].
+type Deletion struct {
+	ID     string    `json:"id"`
+	Time   time.Time `json:"time"`
+	Actor  string    `json:"actor"`
+	Reason string    `json:"reason"`
+	Traces int       `json:"traces"`
+	State  string    `json:"state"`
+}
+
+// PinRequest pins or unpins a trace.
+type PinRequest struct {
+	Reason string `json:"reason,omitempty"`
+}
+
+// PinList lists the pins of a tenant.
+type PinList struct {
+	Pins []Pin `json:"pins"`
+}
+
+// Pin is a trace that outlives the retention.
+type Pin struct {
+	TraceID string    `json:"trace_id"`
+	Time    time.Time `json:"time"`
+	Actor   string    `json:"actor"`
+	Reason  string    `json:"reason"`
+}
