@@ -41,7 +41,8 @@ func (r *Ring) Ranges(op Operation) iter.Seq2[TokenRange, []*Instance] {
 // Need returns how many of a number of owners must store a key, as in [Ring.Get].
 func (r *Ring) Need(owners int) int { return r.need(r.cfg.ReplicationFactor, owners) }
 
-// OwnersHash returns a number that two snapshots share, on any node, when [Ring.Ranges] visits the same owners in both.
+// OwnersHash returns a number that two snapshots share, on any node, when [Ring.Ranges] visits the same owners in both,
+// also after [Ring.Writable].
 func (r *Ring) OwnersHash() uint64 {
 	h := fnv.New64a()
 	var buf []byte
@@ -52,7 +53,13 @@ func (r *Ring) OwnersHash() uint64 {
 		for _, t := range i.Tokens {
 			buf = binary.BigEndian.AppendUint32(buf, t)
 		}
+		if i.ReadOnly { // earlier versions have the same hash for all other rings
+			buf = append(buf, 1)
+		}
 		h.Write(binary.BigEndian.AppendUint32(buf, uint32(len(i.Tokens))))
+	}
+	if ignored, used := zoneMarks(r.instances); ignored && used { // the next change of a mark may change the owners
+		h.Write([]byte{1})
 	}
 	return h.Sum64()
 }
@@ -67,7 +74,7 @@ func (r *Ring) SameRanges(o *Ring) bool {
 		return false
 	}
 	for n := range r.liveness {
-		if r.liveness[n].state != o.liveness[n].state {
+		if r.liveness[n].state != o.liveness[n].state || r.instances[n].ReadOnly != o.instances[n].ReadOnly {
 			return false
 		}
 	}

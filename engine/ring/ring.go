@@ -25,7 +25,8 @@ type Config struct {
 	ReplicationFactor int
 	// SingleCopyAlone stores one copy while the ring has one instance.
 	SingleCopyAlone bool
-	// ZoneAwareness spreads the replicas of a key over zones.
+	// ZoneAwareness spreads the replicas of a key over zones. Instances that
+	// publish [MarkZones] override it.
 	ZoneAwareness bool
 	// HeartbeatTimeout is the age from which an instance is unhealthy; 0
 	// ignores heartbeats.
@@ -43,6 +44,7 @@ type Ring struct {
 	topo      *topology
 	instances []Instance // sorted by id
 	liveness  []liveness // by instance, for lookups
+	subsets   *subsets   // nil without read-only instances
 }
 
 // liveness is the part of an instance that heartbeats change.
@@ -62,6 +64,7 @@ type topology struct {
 	// contested reports that a token has two instances, so that their states
 	// determine its owner.
 	contested bool
+	last      lastSubsets
 }
 
 // New returns a snapshot of d without tombstones. It shares the token slices
@@ -81,6 +84,7 @@ func New(d *Desc, cfg Config) *Ring {
 	}
 	slices.SortFunc(instances, func(a, b Instance) int { return strings.Compare(a.ID, b.ID) })
 	given := cfg
+	cfg.ZoneAwareness = zoneAwareness(instances, cfg.ZoneAwareness)
 	if cfg.SingleCopyAlone && len(instances) == 1 {
 		cfg.ReplicationFactor = 1
 	}
@@ -92,9 +96,7 @@ func New(d *Desc, cfg Config) *Ring {
 // fromInstances returns a snapshot that owns the slice.
 func fromInstances(instances []Instance, cfg Config) *Ring {
 	cfg.SingleCopyAlone = false // a part of a ring keeps the replication factor of the whole
-	r := &Ring{cfg: cfg, given: cfg, instances: instances, topo: newTopology(instances, cfg.ZoneAwareness)}
-	r.liveness = newLiveness(instances, r.topo, cfg.ZoneAwareness)
-	return r
+	return newSnapshot(cfg, cfg, newTopology(instances, cfg.ZoneAwareness), instances)
 }
 
 func newTopology(instances []Instance, zoneAware bool) *topology {
@@ -170,15 +172,12 @@ func WithHeartbeats(prev *Ring, d *Desc) *Ring {
 		var ok bool
 		*i, ok = d.Instances[old.ID]
 		if !ok || i.State == Left || i.Zone != old.Zone || !sameTokens(i.Tokens, old.Tokens) ||
-			prev.topo.contested && i.State != old.State {
+			prev.topo.contested && i.State != old.State || i.Versions[MarkZones] != old.Versions[MarkZones] {
 			return New(d, prev.given)
 		}
 		i.ID, i.Tokens = old.ID, old.Tokens
 	}
-	return &Ring{
-		cfg: prev.cfg, given: prev.given, topo: prev.topo, instances: instances,
-		liveness: newLiveness(instances, prev.topo, prev.cfg.ZoneAwareness),
-	}
+	return newSnapshot(prev.cfg, prev.given, prev.topo, instances)
 }
 
 // members returns the number of entries in a snapshot of d.

@@ -34,10 +34,10 @@ func (r *Ring) Down(ids ...string) *Ring {
 // instances are down.
 func (r *Ring) CheckDown(now time.Time, ids ...string) error {
 	down := r.Down(ids...)
-	if q := down.Quorum(Write, now); q.Ranges == 0 || len(q.Lost) > 0 {
+	if q := down.Writable().Quorum(Write, now); q.Ranges == 0 || len(q.Lost) > 0 {
 		return fmt.Errorf("writes would fail without %s", list(ids))
 	}
-	if q := down.Quorum(Read, now); q.WholeErr != nil {
+	if q := down.Undrained().Quorum(Read, now); q.WholeErr != nil {
 		return fmt.Errorf("queries would fail without %s: %w", list(ids), q.WholeErr)
 	}
 	return nil
@@ -50,7 +50,7 @@ func (r *Ring) changed(f func(*Instance)) *Ring {
 	for n := range instances {
 		f(&instances[n])
 	}
-	return &Ring{cfg: r.cfg, given: r.given, topo: r.topo, instances: instances, liveness: newLiveness(instances, r.topo, r.cfg.ZoneAwareness)}
+	return newSnapshot(r.cfg, r.given, r.topo, instances)
 }
 
 func (r *Ring) filtered(keep func(*Instance) bool) *Ring {
@@ -109,17 +109,16 @@ func (r *Ring) WithNew(n, tokens int, now time.Time) *Ring {
 
 // WithReplicationFactor returns the ring with another replication factor.
 func (r *Ring) WithReplicationFactor(n int) *Ring {
-	out := *r
-	out.cfg.ReplicationFactor, out.cfg.SingleCopyAlone = max(1, n), false
-	out.given = out.cfg
-	return &out
+	cfg := r.cfg
+	cfg.ReplicationFactor, cfg.SingleCopyAlone = max(1, n), false
+	return newSnapshot(cfg, cfg, r.topo, r.instances)
 }
 
 // WithStrategy returns the ring with another replication strategy.
 func (r *Ring) WithStrategy(s Strategy) *Ring {
-	out := *r
-	out.cfg.Strategy, out.given.Strategy = s, s
-	return &out
+	cfg, given := r.cfg, r.given
+	cfg.Strategy, given.Strategy = s, s
+	return newSnapshot(cfg, given, r.topo, r.instances)
 }
 
 // WithTokens returns the ring with n tokens per instance, derived from its

@@ -1,0 +1,68 @@
+package ring
+
+import (
+	"maps"
+	"strconv"
+)
+
+// The keys of [Instance.Versions] under which tempod publishes facts about an instance. Other products ignore them.
+const (
+	// MarkStopping is the time of the request to stop, in Unix seconds.
+	MarkStopping = 0x73746f70
+	// MarkDrained is the ReadOnlyUpdatedTimestamp of a completed drain. A later change of ReadOnly invalidates it.
+	MarkDrained = 0x6472616e
+	// MarkExcluded is 1 while the configuration of the instance excludes its zone, which makes it read-only.
+	MarkExcluded = 0x6578636c
+	// MarkNew orders the instances that have just chosen their tokens: it is about that time, in Unix milliseconds.
+	MarkNew = 0x6e657720
+	// MarkZones is [ZonesIgnored] or [ZonesUsed].
+	MarkZones = 0x7a6f6e65
+)
+
+// The values of [MarkZones]: the zone awareness in the configuration of an instance.
+const (
+	ZonesIgnored = 1
+	ZonesUsed    = 2
+)
+
+// MarkName returns the name of a key of [Instance.Versions], or else its number.
+func MarkName(key uint64) string {
+	names := map[uint64]string{MarkStopping: "stopping", MarkDrained: "drained", MarkExcluded: "excluded", MarkNew: "new", MarkZones: "zones"}
+	if name, ok := names[key]; ok {
+		return name
+	}
+	return strconv.FormatUint(key, 10)
+}
+
+// Drained reports whether the instance is read-only and queries find all its spans in blocks.
+func (i *Instance) Drained() bool {
+	at := i.Versions[MarkDrained]
+	return i.ReadOnly && at != 0 && at == uint64(i.ReadOnlyUpdatedTimestamp)
+}
+
+// SetDrained marks a read-only instance as drained.
+func (i *Instance) SetDrained() {
+	versions := map[uint64]uint64{}
+	maps.Copy(versions, i.Versions) // which other copies of the instance share
+	versions[MarkDrained] = uint64(i.ReadOnlyUpdatedTimestamp)
+	i.Versions = versions
+}
+
+// Excluded reports whether the instance is read-only because its configuration excludes its zone.
+func (i *Instance) Excluded() bool { return i.ReadOnly && i.Versions[MarkExcluded] != 0 }
+
+// zoneMarks reports which values of [MarkZones] the instances publish.
+func zoneMarks(instances []Instance) (ignored, used bool) {
+	for n := range instances {
+		mark := instances[n].Versions[MarkZones]
+		ignored, used = ignored || mark == ZonesIgnored, used || mark == ZonesUsed
+	}
+	return ignored, used
+}
+
+// zoneAwareness returns whether a ring uses zones. Instances that publish their setting override that of the reader: zones
+// are used once none ignores them. All readers therefore change their placement with the same change of the ring.
+func zoneAwareness(instances []Instance, configured bool) bool {
+	ignored, used := zoneMarks(instances)
+	return !ignored && (used || configured)
+}
