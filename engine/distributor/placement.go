@@ -61,6 +61,7 @@ func (d *Distributor) placeInRing(p *placement, tenantID string, shardSize int) 
 	if shardSize > 0 {
 		r = r.ShuffleShard(tenantID, shardSize)
 	}
+	r = r.Writable()
 	now := d.deps.Now()
 	indexes := make([]int32, 0, 4*len(p.ids))
 	var buf [8]*ring.Instance

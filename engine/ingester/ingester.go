@@ -17,7 +17,7 @@ import (
 // Instance is this node's entry in the ingester ring.
 type Instance interface{ State() ring.State }
 
-// Ingester is a [replica.Replica] that refuses spans once it has left the ring.
+// Ingester is a [replica.Replica] that refuses spans once it has left the ring or is drained.
 type Ingester struct {
 	*replica.Replica
 	instance Instance
@@ -30,6 +30,9 @@ func New(r *replica.Replica, instance Instance) *Ingester { return &Ingester{r, 
 func (i *Ingester) Push(ctx context.Context, tenantID string, otlp []byte, received time.Time) error {
 	if i.instance.State() == ring.Left {
 		return status.Error(codes.Unavailable, "this ingester has left the ring")
+	}
+	if d, ok := i.instance.(interface{ Drained() bool }); ok && d.Drained() {
+		return status.Error(codes.Unavailable, "this ingester is drained") // no query would read the spans
 	}
 	return i.Replica.Push(ctx, tenantID, otlp, received)
 }

@@ -22,6 +22,10 @@ type Config struct {
 	Zone string
 	// NumTokens is the number of tokens, zero for rings without keys.
 	NumTokens int
+	// EvenTokens lets a new instance take an even share of the keys; otherwise its tokens are random.
+	EvenTokens bool
+	// Excluded makes the instance read-only until it is started without it.
+	Excluded bool
 	// TokensFile stores the tokens across restarts. Empty: only the ring stores them.
 	TokensFile string
 	// HeartbeatPeriod is the interval between heartbeats.

@@ -35,6 +35,8 @@ const (
 	EventOwnerForgot                       // an owner without instance was removed
 	EventChanged                           // another process changed the state or the lock
 	EventRetired                           // the partition was removed with its last owner
+	EventTokensMoved                       // a rebalance moved tokens
+	EventTokensCorrected                   // a new instance chose its tokens again
 )
 
 var eventLog = [...]struct {
@@ -63,6 +65,8 @@ var eventLog = [...]struct {
 	EventOwnerForgot:      {"removed owner without instance", slog.LevelWarn},
 	EventChanged:          {"partition changed", slog.LevelInfo},
 	EventRetired:          {"removed partition with its last owner", slog.LevelInfo},
+	EventTokensMoved:      {"tokens moved by another process", slog.LevelInfo},
+	EventTokensCorrected:  {"chose tokens again, because other instances started at the same time", slog.LevelInfo},
 }
 
 // Event is an event in the lifecycle of an instance or a partition. Subject is the instance, owner or

@@ -68,8 +68,14 @@ func (i *Instance) ID() string { return i.cfg.ID }
 // State returns the state of the instance, which its snapshot of the ring may show later.
 func (i *Instance) State() ring.State { return i.state.Load().phase.state() }
 
+// Drained reports whether the latest snapshot has the instance as drained, see [ring.Instance.Drained].
+func (i *Instance) Drained() bool {
+	self, ok := i.Ring().InstanceByID(i.cfg.ID)
+	return ok && self.Drained()
+}
+
 // SetReadOnly sets or clears read-only and returns after the ring has stored it. A read-only instance keeps its data
-// but receives no new keys with shuffle sharding.
+// but receives no writes.
 func (i *Instance) SetReadOnly(ctx context.Context, on bool) error {
 	return i.send(ctx, setReadOnly{on})
 }

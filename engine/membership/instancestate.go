@@ -40,7 +40,9 @@ type instanceState struct {
 	registered int64    // Unix seconds
 	readOnly   bool
 	readOnlyAt int64 // Unix seconds of the last change; 0 for none
+	drained    bool  // since readOnlyAt
 	stopping   int64 // Unix seconds of the request to stop; 0 for none
+	choice     choice
 
 	heartbeat     int64     // timestamp of the last written entry; 0 for none
 	activeSince   time.Time // start of phaseActive
@@ -89,6 +91,7 @@ func (m instanceState) step(action any, d *ring.Desc, now time.Time, rng *rand.R
 			m.phase = phaseGone
 			return m, e, nil
 		}
+		m.adoptChanges(cur, found, &e)
 		m.phase = phaseLeaving
 	case announceStop:
 		if m.phase == phaseNew || m.phase == phaseGone {
@@ -102,8 +105,7 @@ func (m instanceState) step(action any, d *ring.Desc, now time.Time, rng *rand.R
 		}
 		m.adoptChanges(cur, found, &e)
 		if m.readOnly != action.on {
-			m.readOnly, m.readOnlyAt = action.on, max(now.Unix(), m.readOnlyAt+1)
-			e.record(EventReadOnly, m.cfg.ID, "read_only", action.on)
+			m.setReadOnly(action.on, now, &e)
 		}
 	default:
 		m.advance(d, cur, found, now, rng, &e)
@@ -134,6 +136,14 @@ func (m *instanceState) advance(d *ring.Desc, cur ring.Instance, found bool, now
 		m.adoptChanges(cur, found, e)
 	case phaseGone:
 	}
+	if m.phase == phaseObserving || m.phase == phaseActive {
+		m.reviewChoice(d, now, e)
+	}
+}
+
+func (m *instanceState) setReadOnly(on bool, now time.Time, e *effect) {
+	m.readOnly, m.readOnlyAt, m.drained = on, max(now.Unix(), m.readOnlyAt+1), false
+	e.record(EventReadOnly, m.cfg.ID, "read_only", on)
 }
 
 // register starts a new instance, or resumes one with the tokens in the ring or the tokens file.
@@ -143,9 +153,12 @@ func (m *instanceState) register(d *ring.Desc, cur ring.Instance, found bool, no
 	fromFile := m.tokens
 	if found {
 		m.registered = cur.RegisteredTimestamp
-		m.readOnly, m.readOnlyAt = cur.ReadOnly, cur.ReadOnlyUpdatedTimestamp
+		m.readOnly, m.readOnlyAt, m.drained = cur.ReadOnly, cur.ReadOnlyUpdatedTimestamp, cur.Drained()
 		m.tokens = cur.Tokens
 		e.record(EventFound, m.cfg.ID, "state", cur.State.String(), "tokens", len(cur.Tokens))
+	}
+	if m.cfg.Excluded && !m.readOnly || !m.cfg.Excluded && found && cur.Excluded() {
+		m.setReadOnly(m.cfg.Excluded, now, e)
 	}
 	if len(m.tokens) == 0 {
 		m.tokens = fromFile
@@ -169,6 +182,10 @@ func (m *instanceState) register(d *ring.Desc, cur ring.Instance, found bool, no
 
 // takeTokens selects the missing tokens and starts to observe them, unless the observe period is zero.
 func (m *instanceState) takeTokens(d *ring.Desc, now time.Time, rng *rand.Rand, e *effect) {
+	if m.cfg.EvenTokens && len(m.tokens) == 0 {
+		m.chooseEven(d, now)
+		e.save = true
+	}
 	m.adjustTokens(d, rng, e)
 	if m.cfg.ObservePeriod == 0 {
 		m.enter(phaseActive, now, e)
@@ -223,18 +240,22 @@ func (m *instanceState) adjustTokens(d *ring.Desc, rng *rand.Rand, e *effect) {
 	m.tokens = tokens
 }
 
-// adoptChanges adopts changes that other processes may make to the entry: tokens lost in a conflict, and
-// read-only.
+// adoptChanges adopts changes that other processes may make to the entry: tokens that were lost in a conflict or
+// moved by a rebalance, read-only, and the end of a drain.
 func (m *instanceState) adoptChanges(cur ring.Instance, found bool, e *effect) {
 	if !found {
 		return
 	}
 	if cur.ReadOnlyUpdatedTimestamp > m.readOnlyAt {
-		m.readOnly, m.readOnlyAt = cur.ReadOnly, cur.ReadOnlyUpdatedTimestamp
+		m.readOnly, m.readOnlyAt, m.drained = cur.ReadOnly, cur.ReadOnlyUpdatedTimestamp, false
 		e.record(EventReadOnly, m.cfg.ID, "read_only", cur.ReadOnly, "by", "another member")
 	}
+	m.drained = m.drained || cur.Drained() && cur.ReadOnlyUpdatedTimestamp == m.readOnlyAt
 	if m.phase != phasePending && !slices.Equal(cur.Tokens, m.tokens) {
-		if m.phase != phaseObserving {
+		if len(cur.Tokens) == len(m.tokens) && cur.Addr == m.cfg.Addr {
+			m.choice = choice{}
+			e.record(EventTokensMoved, m.cfg.ID)
+		} else if m.phase != phaseObserving {
 			e.record(EventTokensChanged, m.cfg.ID, "had", len(m.tokens), "has", len(cur.Tokens))
 		}
 		m.tokens, e.save = cur.Tokens, true

@@ -10,8 +10,6 @@ import (
 )
 
 const (
-	// versionStopping is the key under which an instance publishes the time of its request to stop. Other products ignore it.
-	versionStopping = 0x73746f70
 	// turnSettle is the time for which a shutdown must have been safe. Meanwhile the announcement reaches the other
 	// instances, and new owners of tokens copy the spans of an instance that has just left.
 	turnSettle = 3 * time.Second
@@ -67,7 +65,7 @@ func stoppingBefore(r *ring.Ring, self string, gone func(*ring.Instance) bool, n
 		if i.ID == self {
 			continue
 		}
-		at := int64(i.Versions[versionStopping])
+		at := int64(i.Versions[ring.MarkStopping])
 		first := at > now.Add(-turnExpiry).Unix() && (own == 0 || at < own || at == own && i.ID < self)
 		if first || i.State == ring.Leaving || gone != nil && gone(i) {
 			down = append(down, i.ID)
@@ -78,17 +76,23 @@ func stoppingBefore(r *ring.Ring, self string, gone func(*ring.Instance) bool, n
 
 func stopRequested(r *ring.Ring, id string) int64 {
 	if i, ok := r.InstanceByID(id); ok {
-		return int64(i.Versions[versionStopping])
+		return int64(i.Versions[ring.MarkStopping])
 	}
 	return 0
 }
 
 // versions returns the versions that the entry publishes.
 func (m *instanceState) versions() map[uint64]uint64 {
-	if m.stopping == 0 {
+	v := map[uint64]uint64{ring.MarkStopping: uint64(m.stopping), ring.MarkNew: m.choice.order}
+	if m.drained {
+		v[ring.MarkDrained] = uint64(m.readOnlyAt)
+	}
+	if m.cfg.Excluded {
+		v[ring.MarkExcluded] = 1
+	}
+	if maps.DeleteFunc(v, func(_, value uint64) bool { return value == 0 }); len(v) == 0 {
 		return m.cfg.Versions
 	}
-	v := map[uint64]uint64{versionStopping: uint64(m.stopping)}
 	maps.Copy(v, m.cfg.Versions)
 	return v
 }

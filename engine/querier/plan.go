@@ -120,6 +120,7 @@ func (r *Rings) planIngesters(p *Plan, q *query.Request, excluded Excluded, now 
 		r.divideTokens(p, q, replica, excluded, now)
 		return alwaysCovered
 	}
+	all = all.Undrained()
 	needed, err := all.ReplicationSetForOperation(ring.Read, now)
 	if err != nil {
 		p.Missing = append(p.Missing, fmt.Sprintf("recent spans of ring ingester: %v; see: ringctl status", err))

@@ -85,10 +85,13 @@ func (r *Reconciler) confirm(ctx context.Context, tenantID string, tokens []dedu
 		}
 		equal[l.id] = true
 	}
-	if len(equal) == 1 && len(r.cfg.Placement.Ring().Instances()) > 1 {
+	if len(equal) == 1 && len(r.cfg.Placement.Ring().Undrained().Instances()) > 1 {
 		return errors.New("it reaches no other replica, so its view of the ring may be old")
 	}
-	return r.quorum(tenantID, tokens, equal)
+	if err := r.quorum(tenantID, tokens, equal); err != nil {
+		return err
+	}
+	return r.checkFormerOwners(equal)
 }
 
 // quorum checks that no span can be on other replicas only: of every quorum that may have acknowledged a span, one member
@@ -139,7 +142,7 @@ func (r *Reconciler) notSyncedSinceLoss() map[string]bool {
 	if r.left.IsZero() || r.cfg.Now().Sub(r.left) > r.cfg.BlocksAfter {
 		return out
 	}
-	for _, i := range r.ring.Instances() {
+	for _, i := range r.ring.Undrained().Instances() {
 		l := r.links[i.ID]
 		out[i.ID] = i.ID != r.cfg.ID && (l == nil || l.synced.Load() < r.left.UnixNano())
 	}

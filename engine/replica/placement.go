@@ -35,11 +35,14 @@ func (p *Placement) sharded(tenantID string) bool {
 	return p.shardSize != nil && p.shardSize(tenantID) > 0
 }
 
-// Of returns the ring of the replicas that a tenant uses.
+// Of returns the ring of the replicas that own the spans of a tenant, which are not read-only. For "" it returns all.
 func (p *Placement) Of(tenantID string) *ring.Ring {
 	base := p.ring()
-	if !p.sharded(tenantID) {
+	if tenantID == "" {
 		return base
+	}
+	if !p.sharded(tenantID) {
+		return base.Writable()
 	}
 	size := p.shardSize(tenantID)
 	p.mu.Lock()

@@ -90,6 +90,7 @@ type Reconciler struct {
 	owned []ring.TokenRange // by this replica
 	hash  uint64            // of the owners
 	left  time.Time         // when a replica last lost its tokens or its disk, and perhaps spans; or when quorums became larger
+	moved time.Time         // when keys last moved between replicas that stay in the ring
 }
 
 // link describes another replica.
@@ -102,6 +103,8 @@ type link struct {
 	// Reconciler.mu guards these.
 	seen   time.Time         // in the ring
 	gained []ring.TokenRange // that this replica owns now and whose spans it has not copied
+	// changes counts the changes of the owners, any of which may change the shard of a tenant; copied is its value at the last copy.
+	changes, copied int
 
 	synced   atomic.Int64 // everything that the other replica had then was compared, Unix ns by the clock of this one
 	failed   atomic.Bool  // the last call failed
@@ -154,7 +157,7 @@ func (r *Reconciler) reachable() []*link {
 	defer r.mu.Unlock()
 	r.follow(current, now)
 	var out []*link
-	instances := current.Instances()
+	instances := current.Undrained().Instances()
 	for n := range instances {
 		i := &instances[n]
 		if i.ID == r.cfg.ID || !i.IsHealthy(ring.Reporting, current.Config().HeartbeatTimeout, now) {
@@ -184,13 +187,16 @@ func (r *Reconciler) follow(current *ring.Ring, now time.Time) {
 		return
 	}
 	r.hash = current.OwnersHash()
-	owned := ownedBy(r.cfg.ID, current)
-	if gained := subtract(owned, r.owned); len(gained) > 0 {
-		for _, l := range r.links {
-			l.gained = merge(l.gained, gained)
-		}
+	owned := ownedBy(r.cfg.ID, current.Writable())
+	gained := subtract(owned, r.owned)
+	for _, l := range r.links {
+		l.gained = merge(l.gained, gained)
+		l.changes++
 	}
 	r.owned = owned
+	if before != nil && moved(before, current) {
+		r.left, r.moved = now, now
+	}
 	if before != nil && (lost(before, current) || before.Config().ReplicationFactor < current.Config().ReplicationFactor) {
 		r.left = now
 	}
@@ -302,9 +308,9 @@ func (r *Reconciler) noteLoss(l *link, complete int64) {
 // copyGained copies the spans of all tenants with tokens that this replica did not own before.
 func (r *Reconciler) copyGained(ctx context.Context, l *link) error {
 	r.mu.Lock()
-	gained := l.gained
+	gained, changes, uncopied := l.gained, l.changes, l.uncopied()
 	r.mu.Unlock()
-	if len(gained) == 0 {
+	if !uncopied {
 		return nil
 	}
 	d, err := call(ctx, l, digestTimeout, r.peers.Digest, &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID})
@@ -316,13 +322,18 @@ func (r *Reconciler) copyGained(ctx context.Context, l *link) error {
 		if r.cfg.Placement.sharded(t.GetTenant()) {
 			tokens = ownedBy(r.cfg.ID, r.cfg.Placement.Of(t.GetTenant()))
 		}
+		if len(tokens) == 0 {
+			continue
+		}
 		if err := r.copyMissing(ctx, l, t.GetTenant(), 0, tokens); err != nil {
 			return fmt.Errorf("copy spans of tenant %s: %w", t.GetTenant(), err)
 		}
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	l.gained = subtract(l.gained, gained)
+	if l.copied = changes; l.changes == changes { // otherwise tokens may have been lost and gained again
+		l.gained = nil
+	}
 	return nil
 }
 

@@ -33,7 +33,7 @@ func BuildRing(d *ring.Desc, o RingOptions, now time.Time) Ring {
 	v := Ring{
 		Key: o.Key, Name: o.Name, Now: now.UTC(), Hash: d.TopologyHash().String(),
 		HeartbeatTimeout:  o.Lookup.HeartbeatTimeout.Seconds(),
-		ReplicationFactor: r.Config().ReplicationFactor, ZoneAware: o.Lookup.ZoneAwareness,
+		ReplicationFactor: r.Config().ReplicationFactor, ZoneAware: r.Config().ZoneAwareness,
 		States: map[string]int{}, Zones: []Zone{}, Instances: []Instance{},
 	}
 	owners := r.Ownership()
@@ -49,7 +49,7 @@ func BuildRing(d *ring.Desc, o RingOptions, now time.Time) Ring {
 	}
 	v.Zones = sumZones(v.Instances)
 	if r.TokenCount() > 0 {
-		v.Write, v.Read = buildQuorum(r, ring.Write, now), buildQuorum(r, ring.Read, now)
+		v.Write, v.Read = buildQuorum(r.Writable(), ring.Write, now), buildQuorum(r.Undrained(), ring.Read, now)
 	}
 	v.Problems = ringProblems(v, d)
 	return v

@@ -30,6 +30,10 @@ type Node struct {
 	BlockDelay float64 `json:"blockDelaySeconds"`
 	// Leases are those that it has granted and that have not expired.
 	Leases []Lease `json:"leases,omitempty"`
+	// Ingesters is nil in versions that cannot drain and rebalance ingesters.
+	Ingesters *IngesterView `json:"ingesters,omitempty"`
+	// UnknownBlocks counts the blocks of [NodeRequest].Blocks that its queries would not read.
+	UnknownBlocks *int `json:"unknownBlocks,omitempty"`
 }
 
 // NodeRequest is a call on the gossip port. The response is the [Node] after the change, if any.
@@ -39,6 +43,8 @@ type NodeRequest struct {
 	Seconds float64 `json:"seconds,omitempty"`
 	// Release removes the lease with this ID.
 	Release string `json:"release,omitempty"`
+	// Blocks requests [Node].UnknownBlocks.
+	Blocks *BlockQuery `json:"blocks,omitempty"`
 }
 
 // Lease announces that instances are about to stop. Other callers count them as stopped until it expires.
@@ -48,6 +54,8 @@ type Lease struct {
 	Reason    string   `json:"reason,omitempty"`
 	Instances []string `json:"instances,omitempty"`
 	// Partition is "RING/NUMBER" for the lease of a drain.
-	Partition string    `json:"partition,omitempty"`
-	Expires   time.Time `json:"expires"`
+	Partition string `json:"partition,omitempty"`
+	// Job is "drain-instance", "undo-drain" or "rebalance" for the lease of such a job.
+	Job     string    `json:"job,omitempty"`
+	Expires time.Time `json:"expires"`
 }

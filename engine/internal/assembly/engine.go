@@ -72,6 +72,7 @@ type Engine struct {
 	replicas   map[peer.Role]*replica.Replica
 	components map[peer.Role]peer.Replica // the same behind the rules of ingesters and live-stores
 	handovers  []handover
+	uploads    uploadLog       // of the ingester
 	pod        *kubernetes.Pod // nil outside Kubernetes
 	mux        *router
 	services   []service      // in start order

@@ -66,6 +66,9 @@ func (e *Engine) handOverIngester(instance *membership.Instance) handover {
 		if rf := instance.Ring().Config().ReplicationFactor; rf < 3 {
 			return nil // no instance can be missed
 		}
+		if instance.Drained() {
+			return nil
+		}
 		return instance.AwaitTurn(ctx, e.rings.dead, func(r *ring.Ring, down []string, now time.Time) error { return r.CheckDown(now, down...) })
 	}}
 }

@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"encoding/json"
 	"fmt"
 	"net"
 	"net/http"
@@ -29,7 +30,11 @@ func (e *Engine) serveNode() {
 	}
 	e.rings.cluster.HandleCalls(func(request []byte) (any, error) {
 		granted, err := leases.Handle(request, time.Now())
-		return e.describeNode(settings, granted), err
+		n := e.describeNode(settings, granted)
+		if req := (ringapi.NodeRequest{}); json.Unmarshal(request, &req) == nil && req.Blocks != nil {
+			n.UnknownBlocks = e.unknownBlocks(req.Blocks)
+		}
+		return n, err
 	})
 }
 
@@ -37,7 +42,7 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 	n := ringapi.Node{
 		Product: "tempod", Instances: []string{e.cfg.Instance.ID}, HTTPS: e.https,
 		Roles:    strings.Split(strings.ReplaceAll(e.cfg.Target, " ", ""), ","),
-		Settings: settings, WritePaths: e.writePaths(), Leases: leases,
+		Settings: settings, WritePaths: e.writePaths(), Leases: leases, Ingesters: e.describeIngesters(),
 		Lookback: e.cfg.LiveStore.Recent.KeepBlocks.Seconds(), BlockDelay: e.cfg.Storage.Trace.Poll.Seconds(),
 	}
 	if err := e.ready.err(); err != nil {

@@ -11,7 +11,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/ingester"
 	"github.com/ringctl/ringctl/engine/internal/config"
 	"github.com/ringctl/ringctl/engine/livestore"
@@ -36,7 +35,7 @@ func keepPolledBlocks(c *config.Config) {
 	poll := &c.Storage.Trace.Poll
 	*poll = min(*poll, longestPoll)
 	for _, r := range []*config.RecentConfig{&c.Ingester.Recent, &c.LiveStore.Recent} {
-		r.KeepBlocks = max(r.KeepBlocks, catalog.StaleAfter(*poll)+2**poll)
+		r.KeepBlocks = max(r.KeepBlocks, listedAfter(*poll))
 	}
 }
 
@@ -64,6 +63,10 @@ func (e *Engine) openIngester() error {
 	r := e.newReplica(config.TargetIngester, peer.RoleIngester, e.cfg.Ingester.Recent, store, replica.NewPlacement(instance.Ring, e.shardSize), func() uint64 { return instance.Ring().OwnersHash() }, nil)
 	e.addReplica(config.TargetIngester, peer.RoleIngester, r, ingester.New(r, instance))
 	e.handovers = append(e.handovers, e.handOverIngester(instance))
+	e.services = append(e.services, e.flushWhileReadOnly(instance, store))
+	if len(store.Tenants()) > 0 {
+		e.uploads.add(upload{at: time.Now()}) // those before the start
+	}
 	return nil
 }
 
@@ -118,7 +121,7 @@ func (e *Engine) openStore(name string, c config.RecentConfig, among func() (rep
 	}
 	store, err := recent.Open(recent.Config{
 		Dir: filepath.Join(e.cfg.Storage.Trace.WAL.Path, name), MaxRows: c.MaxBlockSpans, MaxAge: c.MaxBlockAge, HoldBack: c.TraceIdle,
-		TenantBytes: c.MaxTenantBytes, NodeBytes: c.MaxNodeBytes, KeepLocal: c.KeepBlocks, Upload: e.uploadBlock, Limits: limits,
+		TenantBytes: c.MaxTenantBytes, NodeBytes: c.MaxNodeBytes, KeepLocal: c.KeepBlocks, Upload: e.uploader(name), Limits: limits,
 	}, e.log.With("component", name), e.componentMetrics(name))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
@@ -167,6 +170,17 @@ func (e *Engine) componentMetrics(name string) prometheus.Registerer {
 	return prometheus.WrapRegistererWith(prometheus.Labels{"component": name}, e.reg)
 }
 
+// uploader returns the function that uploads the blocks of a component.
+func (e *Engine) uploader(name string) func(ctx context.Context, tenantID, dir string, m *block.Meta) error {
+	return func(ctx context.Context, tenantID, dir string, m *block.Meta) error {
+		err := e.uploadBlock(ctx, tenantID, dir, m)
+		if err == nil && name == config.TargetIngester {
+			e.uploads.add(upload{tenantID, m.ID, time.Now()})
+		}
+		return err
+	}
+}
+
 func (e *Engine) uploadBlock(ctx context.Context, _, dir string, m *block.Meta) error {
 	return block.Upload(ctx, e.bucket, dir, m)
 }
@@ -177,7 +191,7 @@ func (e *Engine) shardSize(tenantID string) int {
 
 // healthy counts the healthy instances of the ring that i is in.
 func healthy(i *membership.Instance) int {
-	rs, err := i.Ring().AllHealthy(ring.WriteNoExtend, time.Now())
+	rs, err := i.Ring().Writable().AllHealthy(ring.WriteNoExtend, time.Now())
 	if err != nil {
 		return 1
 	}

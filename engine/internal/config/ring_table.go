@@ -115,7 +115,7 @@ func (c *Config) ingesterLookup() ring.Config {
 func registerIngester(c *Config, m *membership.Config) {
 	l := c.Ingester.Lifecycler
 	m.NumTokens, m.JoinAfter, m.ObservePeriod, m.MinReadyDuration = l.NumTokens, l.JoinAfter, l.ObservePeriod, l.MinReadyDuration
-	m.UnregisterOnShutdown = l.UnregisterOnShutdown
+	m.UnregisterOnShutdown, m.EvenTokens = l.UnregisterOnShutdown, true
 	m.TokensFile = filepath.Join(c.Storage.Trace.WAL.Path, "ingester-tokens.json")
 }
 

@@ -1,0 +1,80 @@
+package membership
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/ring"
+)
+
+// TestInstancesThatStartTogether lets instances register on separate copies of a ring, which then merge.
+func TestInstancesThatStartTogether(t *testing.T) {
+	for seed := range uint64(20) {
+		rng, now := rand.New(rand.NewPCG(seed, 0)), time.Unix(1_700_000_000, 0)
+		lookup := ring.Config{ReplicationFactor: 2, ZoneAwareness: true, HeartbeatTimeout: time.Minute}
+		shared := ring.NewDesc()
+		var all []instanceState
+		beat := func(m *instanceState, d *ring.Desc) {
+			var err error
+			if *m, _, err = m.step(tick{}, d, now, rng); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for range 3 { // a new cluster, and two steps of growth
+			var copies []*ring.Desc
+			for range 1 + rng.IntN(8) {
+				n := len(all)
+				m := instanceState{cfg: &Config{ID: fmt.Sprint("i-", n), Zone: fmt.Sprint(n % 2), NumTokens: 128, EvenTokens: true, Lookup: lookup}}
+				copies, now = append(copies, shared.Clone()), now.Add(time.Duration(rng.IntN(2))*time.Millisecond)
+				beat(&m, copies[len(copies)-1])
+				all = append(all, m)
+			}
+			for _, d := range copies {
+				ring.Merge(shared, d, false, now)
+			}
+			for round := range []int{2, 20}[rng.IntN(2)] { // the next instances start within the window or after it
+				now = now.Add(5 * time.Second)
+				for _, n := range rng.Perm(len(all)) {
+					beat(&all[n], shared)
+				}
+				if r := ring.New(shared, lookup); r.Spread() > 0.02 || r.TokenCount() != 128*len(all) {
+					t.Fatalf("seed %d, heartbeat %d: spread %.3f with %d tokens of %d instances, want at most 0.02 with 128 each",
+						seed, round+1, r.Spread(), r.TokenCount(), len(all))
+				}
+			}
+		}
+	}
+}
+
+func TestMarksOutlastHeartbeats(t *testing.T) {
+	rng, now, d := rand.New(rand.NewPCG(1, 0)), time.Unix(1_700_000_000, 0), ring.NewDesc()
+	run := func(m instanceState) (instanceState, *ring.Instance) {
+		now = now.Add(time.Second)
+		m, _, err := m.step(tick{}, d, now, rng)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return m, new(d.Instances["a"])
+	}
+	start := func(excluded bool) (instanceState, *ring.Instance) {
+		return run(instanceState{cfg: &Config{ID: "a", NumTokens: 4, Excluded: excluded}})
+	}
+	if _, i := start(true); !i.Excluded() {
+		t.Fatalf("in an excluded zone: got %+v, want it read-only", i)
+	}
+	m, i := start(false)
+	if i.ReadOnly {
+		t.Fatalf("restarted without the exclusion: got %+v, want it writable", i)
+	}
+	i.ReadOnly, i.ReadOnlyUpdatedTimestamp = true, now.Unix()+1
+	i.SetDrained()
+	d.Instances["a"] = *i
+	if _, i = run(m); !i.Drained() {
+		t.Errorf("after a heartbeat: got %+v, want it drained", i)
+	}
+	if _, i = start(false); !i.Drained() {
+		t.Errorf("after a crash: got %+v, want it drained", i)
+	}
+}
