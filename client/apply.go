@@ -24,7 +24,7 @@ type ApplyOptions struct {
 	Progress func(Progress)
 	// Sent is called when the messages are sent, before the nodes are read back.
 	Sent func(members []string)
-	// Every is the poll interval of a drain; zero is 5 s.
+	// Every is the poll interval of a drain or a job; zero is 5 s for a partition, otherwise 1 s.
 	Every time.Duration
 }
 
@@ -42,6 +42,9 @@ const (
 func (c *Client) Apply(ctx context.Context, p *Plan, o ApplyOptions) (*Result, error) {
 	if err := p.Allowed(o.Force); err != nil {
 		return nil, err
+	}
+	if p.job != nil {
+		return c.applyJob(ctx, p, o)
 	}
 	if p.Pending() == 0 {
 		return &Result{Plan: p, Total: len(p.targets), Converged: len(p.targets)}, nil

@@ -226,12 +226,12 @@ func (c *Client) ReleaseStop(ctx context.Context, stop model.StopRequest, holder
 	return own, nil
 }
 
-// leasesOn selects the leases of a holder on instances, without those of drains.
+// leasesOn selects the leases of a holder on instances, without those of drains and jobs.
 func leasesOn(all []model.Lease, ids []string, holder string) (own []model.Lease, err error) {
 	for _, l := range all {
 		further := slices.DeleteFunc(slices.Clone(l.Instances), func(id string) bool { return slices.Contains(ids, id) })
 		switch {
-		case l.Partition != "" || len(further) == len(l.Instances):
+		case l.Partition != "" || l.Job != "" || len(further) == len(l.Instances):
 		case l.Holder != holder:
 			err = model.Fail(model.CodeRefused, "release", "to release it anyway, pass that name as --holder", "the lease belongs to %s", l.Holder)
 		case len(further) > 0:

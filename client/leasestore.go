@@ -173,7 +173,7 @@ func cleanLeases(leases []model.Lease) []model.Lease {
 			continue
 		}
 		l.ID, l.Holder, l.Reason, l.Partition = oneLine(l.ID), oneLine(l.Holder), oneLine(l.Reason), oneLine(l.Partition)
-		l.Instances = slices.Clone(l.Instances)
+		l.Job, l.Instances = oneLine(l.Job), slices.Clone(l.Instances)
 		for i, id := range l.Instances {
 			l.Instances[i] = model.Printable(model.Raw(id))
 		}

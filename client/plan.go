@@ -86,6 +86,8 @@ type Plan struct {
 	targets []target
 	// drain is the request of a drain plan.
 	drain *DrainRequest
+	// job runs the plan of a job.
+	job *job
 }
 
 // target is a node and the address at which it is reached.
@@ -177,7 +179,7 @@ func (p *Plan) Pending() int {
 
 // Progress describes how far a plan has been applied.
 type Progress struct {
-	// Phase is "sending" or "verifying". A drain also has "made" after each change and "waiting" between changes.
+	// Phase is "sending" or "verifying". A drain or a job has "made" after each change and "waiting" between changes.
 	Phase string
 	// Done of Total nodes have all changes.
 	Done, Total int
@@ -186,7 +188,9 @@ type Progress struct {
 
 	// Drain is the latest status of a drain; nil before the first poll and for other plans.
 	Drain *DrainStatus
-	// Made is the change that a drain has just made.
+	// Job is the latest status of a job; nil before its first poll and for other plans.
+	Job *JobStatus
+	// Made is the change that a drain or a job has just made.
 	Made *Result
 	// Err is an error that does not end the drain: no node could be read, or nodes do not agree yet.
 	Err error
@@ -215,4 +219,6 @@ type Result struct {
 	Laggards []Laggard `json:"laggards,omitempty"`
 	// Took is the time from the first message to the last poll.
 	Took model.Duration `json:"tookSeconds"`
+	// Job is the final status of a job.
+	Job *JobStatus `json:"job,omitempty"`
 }

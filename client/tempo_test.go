@@ -37,7 +37,10 @@ func startTempo(t *testing.T, settings string, names ...string) *tempoCluster {
 // serve starts the HTTP port of a process, which is also its address in the rings.
 func (c *tempoCluster) serve(t *testing.T, name, settings string) {
 	c.servers[name] = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch page, ok := c.pages.Load(name + r.URL.Path); {
+		page, ok := c.pages.Load(name + r.URL.Path)
+		switch handle, isHandler := page.(func(*http.Request)); {
+		case isHandler:
+			handle(r)
 		case ok && r.URL.Path == "/ready":
 			http.Error(w, fmt.Sprint(page), http.StatusServiceUnavailable)
 		case ok:

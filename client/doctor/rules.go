@@ -92,7 +92,7 @@ func layoutRules() []Rule {
 			Cure: "Add instances, or reduce the replication factor. If ringctl assumes the wrong factor, set it with --rf or in the context."},
 		{ID: "uneven-ownership", Severity: model.Warning, Title: "One instance owns many more keys than the others", ring: unevenOwnership,
 			Why:  "The busiest instance owns more than one and a half times the mean of its zone, usually because instances have few tokens.",
-			Cure: "Add tokens or instances: ringctl simulate --tokens 512 and --add N show the effect."},
+			Cure: "On tempod, run ringctl rebalance. Otherwise add tokens or instances: ringctl simulate --tokens 512 and --add N show the effect."},
 	}
 }
 

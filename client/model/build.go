@@ -353,7 +353,7 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 	}
 	built := ring.New(d, cfg)
 	share := make(map[string]float64, len(r.Instances))
-	for _, o := range built.Ownership() {
+	for _, o := range built.Writable().Ownership() {
 		share[o.ID] = rounded(o.Percent)
 	}
 	r.fillOwnership(share)
@@ -443,7 +443,7 @@ func (r *Ring) fillOwnership(share map[string]float64) {
 		if i.Health == Healthy {
 			z.Healthy++
 		}
-		if i.Tokens > 0 {
+		if i.Tokens > 0 && !i.ReadOnly {
 			shares[i.Zone] = append(shares[i.Zone], i.Ownership)
 			all = append(all, i.Ownership)
 		}

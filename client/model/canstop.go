@@ -169,6 +169,9 @@ func (s *stopChecks) conflicts(ids []string) []StopReason {
 		out = append(out, StopReason{Text: text})
 	}
 	for _, l := range s.leases {
+		if l.Job == JobRebalance && slices.ContainsFunc(s.rings, func(c *stopCheck) bool { return c.ring.Name == "ingester" }) {
+			out = append(out, StopReason{Text: l.Holder + " is rebalancing the ingesters; interrupt that first"})
+		}
 		i := slices.IndexFunc(ids, func(id string) bool { return slices.Contains(l.Instances, id) })
 		if s.exclusive && i >= 0 && l.Partition == "" { // a drain waits for its owners to be stopped
 			out = append(out, StopReason{Text: ids[i] + " is already leased by " + l.Holder})

@@ -101,6 +101,7 @@ func (s *Snapshot) lookupInstances(r *Ring, req LookupRequest) Placement {
 	if req.ShardSize > 0 {
 		lookup = lookup.ShuffleShard(req.Tenant, req.ShardSize)
 	}
+	lookup = lookup.Writable()
 	p := Placement{Ring: r.Name, Kind: "ring", Key: req.Key, Replicas: []Replica{}}
 	var buf [8]*ring.Instance
 	set, err := lookup.Get(req.Key, ring.Write, s.At, buf[:0])

@@ -23,7 +23,9 @@ func QuorumOf(kind Kind, r *ring.Ring, op ring.Operation, now time.Time) *Quorum
 	}
 	q := &Quorum{Operation: "write", ZoneMargin: -1}
 	if op == ring.Read {
-		q.Operation = "read"
+		q.Operation, r = "read", r.Undrained()
+	} else {
+		r = r.Writable()
 	}
 	report := r.Quorum(op, now)
 	q.Ranges = report.Ranges

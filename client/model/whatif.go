@@ -20,6 +20,9 @@ type WhatIf struct {
 	Add               int
 	ReplicationFactor int
 	Tokens            int
+	// Tenants are judged one by one; without any, those with a shard that the cluster names. ShardSize overrides their size.
+	Tenants   []string
+	ShardSize *int
 }
 
 // Simulation compares a ring before and after.
@@ -34,6 +37,8 @@ type Simulation struct {
 	Loads []Load `json:"loads,omitempty"`
 	// LostPartitions have a healthy owner before and none after the change.
 	LostPartitions []LostPartition `json:"lostPartitions,omitempty"`
+	// Tenants describes the shards of tenants; empty if none is known.
+	Tenants []TenantImpact `json:"tenants,omitempty"`
 	// OK is true when no quorum and no partition is lost.
 	OK bool `json:"ok"`
 }
@@ -95,10 +100,13 @@ func (s *Snapshot) Simulate(w WhatIf) (*Simulation, error) {
 	}
 	sim := &Simulation{Ring: r.Name, Key: r.Key, Before: s.outcome(r, before), After: s.outcome(r, after)}
 	if before.TokenCount() > 0 && (len(w.Remove) > 0 || w.Add > 0 || w.ReplicationFactor > 0 || w.Tokens > 0) {
-		sim.Moved = ring.MovedKeys(before, after).Replicas * 100
+		sim.Moved = ring.MovedKeys(before.Writable(), after.Writable()).Replicas * 100
 		sim.Loads = loads(before, after)
 	}
 	sim.LostPartitions = s.partitionsWithout(r.Key, append(slices.Clone(lose), w.Remove...))
+	if sim.Tenants, err = s.tenantImpacts(r, w, append(slices.Clone(lose), w.Remove...), after); err != nil {
+		return nil, err
+	}
 	sim.OK = !sim.Before.Write.LostIn(sim.After.Write) && !sim.Before.Read.LostIn(sim.After.Read) &&
 		len(sim.LostPartitions) == 0 && (sim.After.Healthy > 0 || sim.Before.Healthy == 0)
 	return sim, nil
@@ -187,7 +195,7 @@ func (s *Snapshot) outcome(r *Ring, built *ring.Ring) Outcome {
 	o.Write, o.Read = QuorumOf(r.Kind, built, ring.Write, s.At), QuorumOf(r.Kind, built, ring.Read, s.At)
 	byZone := map[string][]float64{}
 	var all []float64
-	for _, w := range built.Ownership() {
+	for _, w := range built.Writable().Ownership() {
 		if w.Tokens > 0 {
 			byZone[w.Zone] = append(byZone[w.Zone], w.Percent)
 			all = append(all, w.Percent)
@@ -205,10 +213,10 @@ func (s *Snapshot) outcome(r *Ring, built *ring.Ring) Outcome {
 
 func loads(before, after *ring.Ring) []Load {
 	byID := map[string]*Load{}
-	for _, o := range before.Ownership() {
+	for _, o := range before.Writable().Ownership() {
 		byID[o.ID] = &Load{ID: o.ID, Zone: o.Zone, Before: rounded(o.Percent)}
 	}
-	for _, o := range after.Ownership() {
+	for _, o := range after.Writable().Ownership() {
 		l := byID[o.ID]
 		if l == nil {
 			l = &Load{ID: o.ID, Zone: o.Zone}

@@ -24,13 +24,19 @@ type changeOptions struct {
 }
 
 func (o *changeOptions) addFlags(c *cobra.Command) {
+	o.addPlanFlags(c)
+	f := c.Flags()
+	f.StringVar(&o.confirm, "confirm", "", "confirm a dangerous change by `name` (the error message tells which)")
+	f.DurationVar(&o.wait, "wait", 30*time.Second, "how long to wait until all members agree")
+	f.BoolVar(&o.noWait, "no-wait", false, "do not wait until all members agree")
+}
+
+// addPlanFlags adds the flags that jobs have as well.
+func (o *changeOptions) addPlanFlags(c *cobra.Command) {
 	f := c.Flags()
 	f.BoolVar(&o.dryRun, "dry-run", false, "run the checks and change nothing")
 	f.BoolVarP(&o.yes, "yes", "y", false, "confirm without a prompt")
-	f.StringVar(&o.confirm, "confirm", "", "confirm a dangerous change by `name` (the error message tells which)")
 	f.BoolVar(&o.force, "force", false, "override checks that refuse the change")
-	f.DurationVar(&o.wait, "wait", 30*time.Second, "how long to wait until all members agree")
-	f.BoolVar(&o.noWait, "no-wait", false, "do not wait until all members agree")
 	f.StringVar(&o.reason, "reason", "", "reason for the change, for the audit log")
 	c.PreRun = func(c *cobra.Command, _ []string) { o.command = c.CommandPath() }
 }

@@ -22,7 +22,7 @@ import (
 type lookupOptions struct {
 	showOptions
 	tenant, key, ring string
-	shardSize         int
+	shardSize         *int // nil unless it is given
 	find              bool
 	tokenFile         string
 }
@@ -35,18 +35,24 @@ func newLookupCommand(f *factory) *cobra.Command {
 		Long: `Show where a trace is written in each ring that distributes data by key: its token, the partition, the replicas and their health,
 and whether it can be written and read now. The exit code is 1 if it cannot.
 
---key looks up any 32-bit key instead. A tenant with a shard size uses only a part of the ring: pass --shard-size.
+--key looks up any 32-bit key instead. A tenant with a shard size uses only a part of the ring. tempod reports that size;
+for other products, pass --shard-size.
 
 --find asks the ingesters and live-stores of tempod where the trace is now, which differs after changes of the rings. It finds
 them in their rings and uses the HTTP ports of their pods or --http-port. With --http, it asks these processes instead. Spans that are
 only in blocks are not listed.`,
 		Example: "  ringctl lookup 2f3e0cee77ae5dc9c17ade3689eb2e54\n  ringctl lookup 2f3e0cee77ae5dc9c17ade3689eb2e54 --tenant team-a --shard-size 3\n  ringctl lookup --key 0xdeadbeef -o json\n  ringctl --kube tracing lookup 2f3e0cee77ae5dc9c17ade3689eb2e54 --find",
-		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },
+		RunE: func(c *cobra.Command, args []string) (err error) {
+			if o.shardSize, err = givenShardSize(c); err != nil {
+				return err
+			}
+			return o.run(c.Context(), args)
+		},
 	}
 	c.Flags().StringVar(&o.tenant, "tenant", model.DefaultTenant, "the trace's `tenant`")
 	c.Flags().StringVar(&o.key, "key", "", "look up this 32-bit `number` instead of a trace id")
 	c.Flags().StringVar(&o.ring, "ring", "", "only in this `ring`")
-	c.Flags().IntVar(&o.shardSize, "shard-size", 0, "the tenant's shuffle shard size; 0 is the whole ring")
+	addShardSizeFlag(c)
 	c.Flags().BoolVar(&o.find, "find", false, "list the tempod instances that store recent spans of the trace")
 	c.Flags().StringVar(&o.tokenFile, "token-file", "", "with --find: `file` with the tenant's token, if the cluster has tokens")
 	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
@@ -58,9 +64,6 @@ func (o *lookupOptions) run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	if o.shardSize < 0 {
-		return usageError("invalid --shard-size %d: it is a number of instances", o.shardSize)
-	}
 	if o.find {
 		if len(args) == 0 {
 			return usageError("--find needs a trace id")
@@ -69,7 +72,8 @@ func (o *lookupOptions) run(ctx context.Context, args []string) error {
 	}
 	problem := ""
 	err = o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
-		places, err := s.Lookup(model.LookupRequest{Key: token, Ring: o.ring, Tenant: o.tenant, ShardSize: o.shardSize})
+		size, _ := s.ResolveShardSize(o.tenant, o.shardSize) // unknown: the whole ring
+		places, err := s.Lookup(model.LookupRequest{Key: token, Ring: o.ring, Tenant: o.tenant, ShardSize: size})
 		if err != nil {
 			return nil, err
 		}

@@ -72,6 +72,9 @@ type membersOptions struct {
 	gossip  bool
 	tokens  bool
 	ringMap bool
+	tenant  string
+	// shardSize is nil unless it is given.
+	shardSize *int
 }
 
 func newMembersCommand(f *factory) *cobra.Command {
@@ -83,17 +86,27 @@ func newMembersCommand(f *factory) *cobra.Command {
 and failed connections. With --gossip, list the nodes of the gossip cluster instead.
 
 --tokens shows how the keys of one ring are distributed. Each zone holds one replica, so the shares of a zone add up to 100 %.
-RELATIVE compares a share with the mean of its zone: 1.20x is a fifth more than average.`,
+RELATIVE compares a share with the mean of its zone: 1.20x is a fifth more than average.
+
+--tenant lists the instances that receive the writes of a tenant: its shuffle shard. tempod reports its size; for other products,
+pass --shard-size.`,
 		Example: "  ringctl members ingester\n  ringctl members --state unhealthy --older-than 15m\n  ringctl members ingester --zone zone-a --sort age -o wide\n" +
-			"  ringctl members ingester --tokens\n  ringctl members ingester --ring-map\n  ringctl members --gossip",
+			"  ringctl members ingester --tokens\n  ringctl members ingester --ring-map\n  ringctl members ingester --tenant team-a\n  ringctl members --gossip",
 		ValidArgsFunction: f.completeRings,
-		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },
+		RunE: func(c *cobra.Command, args []string) (err error) {
+			if o.shardSize, err = givenShardSize(c); err != nil {
+				return err
+			}
+			return o.run(c.Context(), args)
+		},
 	}
 	o.selector.addFlags(c)
 	c.Flags().StringVar(&o.sortBy, "sort", "id", "sort by id, age, zone, state, ownership or tokens")
 	c.Flags().BoolVar(&o.gossip, "gossip", false, "list the nodes of the gossip cluster")
 	c.Flags().BoolVar(&o.tokens, "tokens", false, "show how keys are distributed; JSON, YAML and CSV include every token")
 	c.Flags().BoolVar(&o.ringMap, "ring-map", false, "draw the key space, one line per zone")
+	c.Flags().StringVar(&o.tenant, "tenant", "", "only the instances in the shard of this `tenant`")
+	addShardSizeFlag(c)
 	o.showOptions.addFlags(c)
 	c.MarkFlagsMutuallyExclusive("gossip", "tokens", "ring-map")
 	return c
@@ -144,13 +157,40 @@ func (o *membersOptions) instances(s *model.Snapshot, args []string) ([]document
 	}
 	items := []document.Member{}
 	for i := range rings {
+		var shard []string
+		if o.tenant != "" {
+			size, err := s.ResolveShardSize(o.tenant, o.shardSize)
+			if err != nil {
+				return nil, err
+			}
+			var sharded bool
+			if shard, sharded = s.Shard(&rings[i], o.tenant, size); !sharded && len(args) > 0 {
+				return nil, usageError("tenants have no shards in ring %s", rings[i].Name)
+			}
+		}
 		for _, in := range rings[i].Instances {
-			if o.selects(&in) {
+			if o.selects(&in) && (o.tenant == "" || slices.Contains(shard, in.ID)) {
 				items = append(items, document.Member{Ring: rings[i].Name, Key: rings[i].Key, Instance: in})
 			}
 		}
 	}
 	return items, nil
+}
+
+func addShardSizeFlag(c *cobra.Command) {
+	c.Flags().Int("shard-size", 0, "the tenant's shuffle shard size; 0 is the whole ring (default: as tempod reports it)")
+}
+
+// givenShardSize returns the value of --shard-size; nil if it is not given.
+func givenShardSize(c *cobra.Command) (*int, error) {
+	size, err := c.Flags().GetInt("shard-size")
+	switch {
+	case err != nil || !c.Flags().Changed("shard-size"):
+		return nil, err
+	case size < 0:
+		return nil, usageError("invalid --shard-size %d: it is a number of instances", size)
+	}
+	return &size, nil
 }
 
 // findRing finds an instance ring by name, or returns an error that suggests one.

@@ -57,7 +57,8 @@ func newRootCommand(f *factory) *cobra.Command {
 	addGroup(root, "show", "Show:", newStatusCommand(f), newMembersCommand(f), newPartitionsCommand(f), newViewsCommand(f), newLookupCommand(f), newReplicasCommand(f), newGeneratorsCommand(f),
 		newWatchCommand(f), newHistoryCommand(f))
 	addGroup(root, "check", "Check:", newDoctorCommand(f), newExplainCommand(f), newSimulateCommand(f), newCanStopCommand(f), newWaitCommand(f))
-	addGroup(root, "change", "Change:", newForgetCommand(f), newPartitionCommand(f), newRolloutCommand(f), newPlanCommand(f))
+	addGroup(root, "change", "Change:", newForgetCommand(f), newDrainInstanceCommand(f), newRebalanceCommand(f), newPartitionCommand(f),
+		newRolloutCommand(f), newPlanCommand(f))
 	addGroup(root, "traces", "Traces:", newTracesCommand(f))
 	addGroup(root, "other", "Other:", newServeCommand(f), newContextCommand(f), newVersionCommand(f), newCompletionCommand(f), newManCommand(f))
 	addGroup(root, "other", "", f.env.Extra...)

@@ -49,6 +49,7 @@ var kinds = map[string]any{
 	"CheckList":          []monitor.Check{},
 	"Explanation":        &document.Explanation{},
 	"DrainStatus":        &client.DrainStatus{},
+	"JobStatus":          &client.JobStatus{},
 	"RolloutPlan":        []rolloutStep{},
 	"RepairList":         []repairItem{},
 	"StagedChanges":      []plannedChange{},

@@ -24,10 +24,15 @@ func newSimulateCommand(f *factory) *cobra.Command {
 		Use:   "simulate RING",
 		Short: "Simulate losing or adding instances, or other settings",
 		Long: `Compute what would happen to a ring: which quorum is lost, which partitions lose their last healthy owner, how much data moves, and
-how evenly keys are distributed afterwards. Nothing is changed. The exit code is 1 if a quorum or a partition would be lost.`,
+how evenly keys are distributed afterwards. Nothing is changed. The exit code is 1 if a quorum or a partition would be lost.
+
+With shuffle sharding it also names the tenants whose shards lose instances: those that tempod reports, or those in --tenant.`,
 		Example:           "  ringctl simulate ingester --lose ingester-0,ingester-1\n  ringctl simulate ingester --lose-zone zone-a\n  ringctl simulate ingester --add 3\n  ringctl simulate ingester --replication-factor 2\n  ringctl simulate ingester --tokens 512 --loads",
 		ValidArgsFunction: f.completeRings,
-		RunE: func(c *cobra.Command, args []string) error {
+		RunE: func(c *cobra.Command, args []string) (err error) {
+			if o.ShardSize, err = givenShardSize(c); err != nil {
+				return err
+			}
 			for flag, limit := range map[string]int{"add": 10000, "replication-factor": 100, "tokens": 1 << 16} {
 				if n, _ := c.Flags().GetInt(flag); c.Flags().Changed(flag) && (n < 1 || n > limit) {
 					return usageError("invalid --%s %d: use a number from 1 to %d", flag, n, limit)
@@ -44,6 +49,8 @@ how evenly keys are distributed afterwards. Nothing is changed. The exit code is
 	flags.IntVar(&o.Add, "add", 0, "number of instances to add")
 	flags.IntVar(&o.ReplicationFactor, "replication-factor", 0, "replication factor to simulate")
 	flags.IntVar(&o.Tokens, "tokens", 0, "number of tokens of every instance")
+	flags.StringSliceVar(&o.Tenants, "tenant", nil, "judge the shards of these `tenants`")
+	addShardSizeFlag(c)
 	flags.BoolVar(&o.loads, "loads", false, "show the share of each instance before and after")
 	return c
 }

@@ -33,7 +33,7 @@ func Members(s *model.Snapshot, items []Member, withRing bool, sortBy string) (*
 	d := &render.Document{Kind: "MemberList", Data: items, View: ViewOf(s), Table: t}
 	for _, m := range items {
 		d.Names = append(d.Names, m.ID)
-		row := []any{m.Ring, m.ID, stateCell(m.State), healthCell(m.Health), ago(s.At, m.Heartbeat), m.Zone, m.Addr, m.Tokens, ownText(m.Ownership, m.Tokens),
+		row := []any{m.Ring, m.ID, memberState(&m.Instance), healthCell(m.Health), ago(s.At, m.Heartbeat), m.Zone, m.Addr, m.Tokens, ownText(m.Ownership, m.Tokens),
 			m.Evidence, YesNo(m.ReadOnly), YesNo(m.CountsForWrite), YesNo(m.CountsForRead), model.FormatTime(m.Heartbeat), model.FormatTime(m.Registered), versionsText(m.Versions)}
 		if pods {
 			row = append(row, podCells(m.Pod, s.At)...)
@@ -41,6 +41,18 @@ func Members(s *model.Snapshot, items []Member, withRing bool, sortBy string) (*
 		t.Add(row...)
 	}
 	return d, nil
+}
+
+// memberState returns the state of an instance, and whether it receives no writes.
+func memberState(i *model.Instance) render.Cell {
+	cell := stateCell(i.State)
+	switch {
+	case i.Drained():
+		cell.Text += ",drained"
+	case i.ReadOnly:
+		cell.Text += ",read-only"
+	}
+	return cell
 }
 
 // podCells returns the status of a pod, its restarts, its last exit and its node.
@@ -66,7 +78,7 @@ func versionsText(v map[uint64]uint64) string {
 	keys := slices.Sorted(maps.Keys(v))
 	parts := make([]string, len(keys))
 	for i, k := range keys {
-		parts[i] = fmt.Sprintf("%d:%d", k, v[k])
+		parts[i] = fmt.Sprintf("%s:%d", model.VersionName(k), v[k])
 	}
 	return strings.Join(parts, ",")
 }

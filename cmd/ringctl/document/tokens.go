@@ -68,7 +68,7 @@ func DrawRing(r *model.Ring, width int) string {
 		var points []point
 		var ids []string
 		for _, i := range r.Instances {
-			if i.Zone != z.Name || i.Tokens == 0 {
+			if i.Zone != z.Name || i.Tokens == 0 || i.ReadOnly {
 				continue
 			}
 			for _, t := range i.TokenValues {

@@ -79,6 +79,30 @@ func Simulation(s *model.Snapshot, sim *model.Simulation, loads bool) *render.Do
 	if len(lost) > 0 {
 		t.Add("partitions lost", "", render.Cell{Text: strings.Join(lost, ","), Tone: render.Bad})
 	}
+	addTenants(t, sim.Tenants)
 	d.Table = t
 	return d
+}
+
+// addTenants adds a row for each tenant whose shard loses instances.
+func addTenants(t *render.Table, tenants []model.TenantImpact) {
+	var spared []string
+	for _, tenant := range tenants {
+		name := "tenant " + tenant.Tenant
+		if tenant.Tenant == model.OtherTenants {
+			name = "other tenants"
+		}
+		after := render.Cell{Text: "loses " + model.JoinSome(tenant.Lost), Tone: render.Warn}
+		switch {
+		case len(tenant.Lost) == 0:
+			spared = append(spared, tenant.Tenant)
+			continue
+		case tenant.Write != nil && !tenant.Write.OK:
+			after = render.Cell{Text: fmt.Sprintf("%s: %.0f%% of its writes fail", after.Text, tenant.Write.Without), Tone: render.Bad}
+		}
+		t.Add(name, model.Plural(tenant.Instances, "instance"), after)
+	}
+	if len(spared) > 0 {
+		t.Add("tenants not hit", "", model.JoinSome(spared))
+	}
 }

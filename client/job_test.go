@@ -1,0 +1,146 @@
+package client_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/clienttest"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/ringapi"
+)
+
+// checkRefusal compares the reason against a plan; "<nil>" is none.
+func checkRefusal(t *testing.T, want string, p *client.Plan, err error) {
+	t.Helper()
+	if err == nil {
+		err = p.Allowed(false)
+	}
+	if !strings.Contains(fmt.Sprint(err), want) {
+		t.Errorf("got %v, want %s", err, want)
+	}
+}
+
+func TestJobsSeeVersionsAndLeases(t *testing.T) {
+	cluster := start(t, clienttest.Config{Names: []string{"node-0", "node-1", "node-2", "node-3"}})
+	must(t, cluster.Put(ingester, clienttest.Ring("node", 4, 8, time.Now())))
+	c := dial(t, client.Config{Seeds: cluster.Seeds(), HeartbeatTimeout: time.Hour})
+	drain := func(id, holder string) (*client.Plan, error) {
+		return c.PlanInstanceDrain(t.Context(), client.InstanceDrainRequest{ID: id, Lease: client.LeaseRequest{Holder: holder}})
+	}
+	check := func(id, holder, want string) {
+		t.Helper()
+		p, err := drain(id, holder)
+		checkRefusal(t, want, p, err)
+	}
+	cluster.Describe(func(_ string, n *ringapi.Node) { n.Product = "tempod" })
+	check("node-0", "first", "upgrade these processes first")
+	cluster.Describe(func(_ string, n *ringapi.Node) { n.Ingesters = &ringapi.IngesterView{} })
+	check("node-9", "first", "not found")
+
+	first, err := drain("node-0", "first")
+	must(t, err)
+	late, err := drain("node-1", "second") // planned before the first one runs
+	must(t, err)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	_, err = c.Apply(ctx, first, client.ApplyOptions{Progress: func(p client.Progress) {
+		if p.Job == nil || ctx.Err() != nil {
+			return
+		}
+		defer cancel()
+		check("node-0", "second", "first has a lease")
+		check("node-0", "first", "<nil>") // it resumes
+		_, err := c.Apply(ctx, late, client.ApplyOptions{})
+		checkRefusal(t, "fewer copies", late, err)
+		rebalance, err := c.PlanRebalance(ctx, client.RebalanceRequest{})
+		checkRefusal(t, "first has a lease", rebalance, err)
+	}})
+	if !errors.Is(err, context.Canceled) || !cluster.Ring("node-3", ingester).Instances["node-0"].ReadOnly {
+		t.Errorf("got %v, want an interruption after node-0 became read-only", err)
+	}
+	if leases := viewsOf(t, c)[0].Probes().Leases; len(leases) > 0 {
+		t.Errorf("got the leases %v after the interruption, want none", leases)
+	}
+}
+
+func TestDrainOfOtherProducts(t *testing.T) {
+	const settings = "ingester: {lifecycler: {id: NAME, ring: {replication_factor: 3, zone_awareness_enabled: false, heartbeat_timeout: 7m}}}\n"
+	for product, c := range map[string]struct{ section, drain, undo, next string }{
+		"tempo":  {drain: "tempo has no read-only mode"},
+		"mimir":  {"activity_tracker: {}\nquerier: {query_store_after: 1m}", "POST /ingester/prepare-instance-ring-downscale", "DELETE /ingester/prepare-instance-ring-downscale", "/ingester/shutdown"},
+		"cortex": {"blocks_storage: {}", "POST /ingester/mode?mode=READONLY", "POST /ingester/mode?mode=ACTIVE", "does not record"},
+	} {
+		t.Run(product, func(t *testing.T) {
+			cluster := startTempo(t, settings+c.section, "ingester-0", "ingester-1", "ingester-2", "ingester-3")
+			cluster.register(t, ingester, "ingester", 4)
+			cl := dial(t, cluster.config())
+			if c.undo == "" {
+				p, err := cl.PlanInstanceDrain(t.Context(), client.InstanceDrainRequest{ID: "ingester-0"})
+				checkRefusal(t, c.drain, p, err)
+				return
+			}
+			for _, call := range []string{c.drain, c.undo} {
+				undo := call == c.undo
+				path, _, _ := strings.Cut(strings.Fields(call)[1], "?")
+				cluster.pages.Store("ingester-0"+path, func(r *http.Request) {
+					if got := r.Method + " " + r.URL.RequestURI(); got != call {
+						t.Errorf("got %s, want %s", got, call)
+					}
+					err := cluster.Put(ingester, clienttest.Edit(cluster.Ring("ingester-0", ingester), "ingester-0", func(i *ring.Instance) {
+						if i.Timestamp++; product == "cortex" {
+							i.State = map[bool]ring.State{false: 5}[undo]
+						} else {
+							i.ReadOnly, i.ReadOnlyUpdatedTimestamp = !undo, time.Now().Add(-time.Hour).Unix()
+						}
+					}))
+					if err != nil {
+						t.Error(err)
+					}
+				})
+				p, err := cl.PlanInstanceDrain(t.Context(), client.InstanceDrainRequest{ID: "ingester-0", Undo: undo})
+				must(t, err)
+				res, err := cl.Apply(t.Context(), p, client.ApplyOptions{Every: time.Millisecond})
+				must(t, err)
+				if want := map[bool]string{false: c.next, true: "receives writes"}[undo]; !strings.Contains(res.Job.Next, want) {
+					t.Errorf("%s: got %q, want %q", call, res.Job.Next, want)
+				}
+			}
+		})
+	}
+}
+
+func TestSimulatedTenants(t *testing.T) {
+	cluster := start(t, clienttest.Config{})
+	d := clienttest.Ring("ingester", 12, 8, time.Now())
+	must(t, cluster.Put(ingester, d))
+	r, spared := ring.New(d, ring.Config{}), "b"
+	for shared := true; shared; { // find a tenant with other instances than a
+		spared += "b"
+		shared = slices.ContainsFunc(r.ShuffleShard(spared, 3).Instances(), func(i ring.Instance) bool {
+			_, ok := r.ShuffleShard("a", 3).InstanceByID(i.ID)
+			return ok
+		})
+	}
+	cluster.Describe(func(_ string, n *ringapi.Node) {
+		n.Roles, n.Ingesters = []string{"distributor"}, &ringapi.IngesterView{ShardSizes: map[string]int{"a": 3, spared: 3}}
+	})
+	s := viewsOf(t, dial(t, client.Config{Seeds: cluster.Seeds(), HeartbeatTimeout: time.Hour}))[0]
+	shard, _ := s.Shard(&s.Rings[0], "a", 3)
+	sim, err := s.Simulate(model.WhatIf{Ring: "ingester", Lose: shard[:2]})
+	must(t, err)
+	var got []string
+	for _, tenant := range sim.Tenants {
+		got = append(got, fmt.Sprintf("%s: %d of %d, writes %t", tenant.Tenant, len(tenant.Lost), tenant.Instances, tenant.Write.OK))
+	}
+	if want := "[*: 2 of 12, writes false a: 2 of 3, writes false " + spared + ": 0 of 3, writes true]"; fmt.Sprint(got) != want {
+		t.Errorf("got %v, want %s", got, want)
+	}
+}

@@ -1,0 +1,177 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/render"
+)
+
+// jobOptions belong to commands that run a job of package client.
+type jobOptions struct {
+	changeOptions
+	holder string
+	max    time.Duration
+}
+
+func (o *jobOptions) addFlags(c *cobra.Command) {
+	o.addPlanFlags(c)
+	addHolderFlag(c, &o.holder)
+	c.Flags().DurationVar(&o.max, "max", 0, "stop following the job after this time; repeat the command to resume (default: no limit)")
+}
+
+func (o *jobOptions) lease() client.LeaseRequest {
+	return client.LeaseRequest{Holder: o.holder, Reason: o.reason}
+}
+
+func newDrainInstanceCommand(f *factory) *cobra.Command {
+	o := jobOptions{changeOptions: changeOptions{factory: f}}
+	var undo bool
+	c := &cobra.Command{
+		Use:   "drain INSTANCE",
+		Short: "Prepare an ingester for its removal",
+		Long: `Make an ingester read-only, and wait until it can stop for good: other ingesters own its keys, blocks hold its spans, and queries
+read these blocks. The progress is stored in the ring, so the command can be interrupted and repeated. --undo lets the ingester
+receive writes again.
+
+Ingesters of Mimir and Cortex are made read-only through their own endpoints. Tempo and Loki have none. For live-stores, use
+ringctl partition drain.
+
+The exit code is 0 when the ingester can stop, and 1 if it is drained but its process is still needed.`,
+		Example:           "  ringctl drain ingester-zone-a-3 --dry-run\n  ringctl drain ingester-zone-a-3 --yes --reason 'scale down'\n  ringctl drain ingester-zone-a-3 --undo --yes",
+		ValidArgsFunction: f.completeInstances,
+		RunE: func(c *cobra.Command, args []string) error {
+			s, err := o.run(c.Context(), func(cl *client.Client) (*client.Plan, error) {
+				return cl.PlanInstanceDrain(c.Context(), client.InstanceDrainRequest{ID: args[0], Undo: undo, Lease: o.lease()})
+			})
+			if s != nil && !undo && !s.CanStop {
+				return &model.Error{Code: model.CodeNo, Op: "drain " + s.ID, Err: errors.New(s.Next)}
+			}
+			return err
+		},
+	}
+	c.Flags().BoolVar(&undo, "undo", false, "let the ingester receive writes again")
+	o.addFlags(c)
+	return c
+}
+
+func newRebalanceCommand(f *factory) *cobra.Command {
+	o := jobOptions{changeOptions: changeOptions{factory: f}}
+	var req client.RebalanceRequest
+	c := &cobra.Command{
+		Use:   "rebalance [RING]",
+		Short: "Even out the keys that tempod's ingesters own",
+		Long: `Move tokens until the largest and the smallest share of each zone differ by at most --spread percent of their mean. Each move changes
+one ingester, and the next one waits until the new owners have copied the recent spans of their keys. The rebalance pauses while an
+ingester does not serve. It can be interrupted and repeated at any time.
+
+The exit code is 1 if the ingesters have too few tokens to reach the goal.`,
+		Example:           "  ringctl rebalance --dry-run\n  ringctl rebalance --yes\n  ringctl rebalance --spread 5 --step 1 --max 10m --yes",
+		ValidArgsFunction: f.completeRings,
+		RunE: func(c *cobra.Command, args []string) error {
+			if req.Spread == 0 || req.Step == 0 {
+				return usageError("invalid --spread or --step 0: use 0.1 to 100")
+			}
+			if req.Lease = o.lease(); len(args) > 0 {
+				req.Ring = args[0]
+			}
+			s, err := o.run(c.Context(), func(cl *client.Client) (*client.Plan, error) { return cl.PlanRebalance(c.Context(), req) })
+			if s != nil && s.Spread > req.Spread {
+				return model.Fail(model.CodeNo, "rebalance", "raise ingester.lifecycler.num_tokens", "the spread stays at %.1f%%", s.Spread)
+			}
+			return err
+		},
+	}
+	c.Flags().Float64Var(&req.Spread, "spread", client.DefaultSpread, "the goal, in `percent` of the mean share")
+	c.Flags().Float64Var(&req.Step, "step", client.DefaultStep, "the `percent` of a zone's keys that one move may give to other instances")
+	o.addFlags(c)
+	return c
+}
+
+// run plans, confirms and follows a job, and prints its outcome. The status is nil with --dry-run and after an error.
+func (o *jobOptions) run(ctx context.Context, plan func(*client.Client) (*client.Plan, error)) (*client.JobStatus, error) {
+	cl, err := o.cluster.client(ctx)
+	if err != nil {
+		return nil, err
+	}
+	p, err := plan(cl)
+	if err != nil {
+		return nil, err
+	}
+	o.showPlan(p)
+	if o.dryRun {
+		return nil, errors.Join(o.out.print(planDocument(p)), p.Allowed(o.force))
+	}
+	if err := o.checkWritable(p.Action); err != nil {
+		return nil, err
+	}
+	if err := p.Allowed(o.force); err != nil {
+		return nil, err
+	}
+	if err := o.askToConfirm(ctx, p); err != nil {
+		return nil, err
+	}
+	s, err := o.follow(ctx, cl, p)
+	if err != nil {
+		return nil, err
+	}
+	if err := o.out.print(jobDocument(s)); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// follow runs a job, prints its progress, and writes each change to the audit log.
+func (o *jobOptions) follow(ctx context.Context, cl *client.Client, p *client.Plan) (*client.JobStatus, error) {
+	if o.max > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, o.max)
+		defer cancel()
+	}
+	last := "it has not started"
+	res, err := cl.Apply(ctx, p, client.ApplyOptions{Force: o.force, Progress: func(pr client.Progress) {
+		next := last
+		switch {
+		case pr.Made != nil:
+			if err := o.audit(pr.Made, o.command, nil); err != nil {
+				o.out.message("warning: the change was made but could not be written to the audit log: %v", err)
+			}
+			s := pr.Made.Plan.Steps[0]
+			o.out.message("%s: %s -> %s", s.ID, s.Before, s.After)
+		case pr.Err != nil:
+			next = fmt.Sprintf("retrying: %v", pr.Err)
+		default:
+			next = pr.Job.Next
+		}
+		if next != last {
+			last = next
+			o.out.message("%s", next)
+		}
+	}})
+	switch {
+	case err == nil:
+		return res.Job, nil
+	case errors.Is(ctx.Err(), context.DeadlineExceeded):
+		return nil, model.Fail(model.CodeTimeout, string(p.Action), "repeat the command to resume", "not done after %s: %s", o.max, last)
+	}
+	return nil, err
+}
+
+// jobDocument lists the stages of a job: kind JobStatus.
+func jobDocument(s *client.JobStatus) *render.Document {
+	t := &render.Table{Columns: []render.Column{{Title: "STAGE"}, {Title: "RESULT"}}}
+	for _, step := range s.Steps {
+		t.Add(string(step.Stage), step.Text)
+	}
+	d := &render.Document{Kind: "JobStatus", Data: s, Table: t}
+	if s.CanStop {
+		d.Names = []string{s.ID}
+	}
+	return d
+}
