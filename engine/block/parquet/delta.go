@@ -109,35 +109,41 @@ var errDelta = errors.New("damaged delta data")
 
 // decodeDelta fills out, whose length must equal the number of values in src.
 func decodeDelta(out []int64, src []byte) error {
+	_, err := decodeDeltaPrefix(out, src)
+	return err
+}
+
+// decodeDeltaPrefix is decodeDelta, and returns the bytes after the values.
+func decodeDeltaPrefix(out []int64, src []byte) ([]byte, error) {
 	var head [3]uint64
 	for i := range head {
 		v, n := binary.Uvarint(src)
 		if n <= 0 {
-			return errDelta
+			return nil, errDelta
 		}
 		head[i], src = v, src[n:]
 	}
 	if head[0] != deltaBlock || head[1] != deltaBlock/deltaMini || head[2] != uint64(len(out)) {
-		return errDelta
+		return nil, errDelta
 	}
 	prev, n := binary.Varint(src)
 	if n <= 0 {
-		return errDelta
+		return nil, errDelta
 	}
 	src = src[n:]
 	if len(out) == 0 {
-		return nil
+		return src, nil
 	}
 	out[0] = prev
 	for out = out[1:]; len(out) > 0; {
 		k := min(len(out), deltaBlock)
 		rest, err := decodeDeltaBlock(out[:k], src, prev)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		prev, src, out = out[k-1], rest, out[k:]
 	}
-	return nil
+	return src, nil
 }
 
 func decodeDeltaBlock(out []int64, src []byte, prev int64) ([]byte, error) {

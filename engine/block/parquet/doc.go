@@ -9,7 +9,8 @@
 // The package writes only what span columns need: data pages of version 1,
 // RLE/bit-packed levels and dictionary indices, PLAIN, DELTA_BINARY_PACKED, zstd,
 // page checksums, page indexes, statistics and split-block bloom filters. It reads
-// only what it writes; anything else is an error, never a panic.
+// what it writes and, with [ParseNested] and [Decoder.NestedPage], the nested files of
+// Grafana Tempo; anything else is an error, never a panic.
 //
 // Metadata structs come from parquet-go (packages format and encoding/thrift).
 // Its row-oriented writer takes 3 to 4 times as long for span columns: see

@@ -53,7 +53,9 @@ type ChunkInfo struct {
 	Bloom            int64
 	BloomLen         int
 	offsets, columns indexRange
-	compressed       bool
+	compressed       bool // with zstd
+	codec            format.CompressionCodec
+	allCoded         bool // every data page refers to the dictionary
 }
 
 type indexRange struct {
@@ -79,6 +81,20 @@ func (c *ChunkInfo) Ints(k Kind) (low, high int64, ok bool) {
 // ParseTail reads the metadata of a file of the given size from its last bytes. If
 // tail is too short for the footer, it returns the number of bytes needed. The file refers to tail.
 func ParseTail(tail []byte, size int64) (f *File, need int, err error) {
+	if f, need, err = parseTail(tail, size, leavesOf); f == nil || err != nil {
+		return f, need, err
+	}
+	for i := range f.Groups {
+		for j := range f.Groups[i].Chunks {
+			if c := &f.Groups[i].Chunks[j]; !c.compressed && c.codec != format.Uncompressed {
+				return nil, 0, damaged("footer is malformed")
+			}
+		}
+	}
+	return f, 0, nil
+}
+
+func parseTail(tail []byte, size int64, leavesOf func([]format.SchemaElement) ([]Leaf, error)) (f *File, need int, err error) {
 	if len(tail) < 12 || size < 12 || string(tail[len(tail)-4:]) != magic {
 		return nil, 0, damaged("no %s at the end", magic)
 	}
@@ -301,11 +317,8 @@ func (r *compact) chunkMeta(c *ChunkInfo) {
 	r.each(func(id int, typ byte) bool {
 		switch {
 		case id == 4 && typ == tI32:
-			v := r.int()
-			c.compressed = v == int64(format.Zstd)
-			if !c.compressed && v != int64(format.Uncompressed) {
-				r.fail()
-			}
+			c.codec = format.CompressionCodec(r.int())
+			c.compressed = c.codec == format.Zstd
 		case id == 5 && typ == tI64:
 			c.Values = r.int()
 		case id == 7 && typ == tI64:
@@ -316,6 +329,8 @@ func (r *compact) chunkMeta(c *ChunkInfo) {
 			c.Start = r.int()
 		case id == 12 && typ == tStruct:
 			r.statistics(c)
+		case id == 13 && typ == tList:
+			c.allCoded = r.allCoded()
 		case id == 14 && typ == tI64:
 			c.Bloom = r.int()
 		case id == 15 && typ == tI32:
