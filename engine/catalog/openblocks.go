@@ -6,6 +6,8 @@ import (
 	"sync"
 
 	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/tempoblock"
 )
 
 // openBlocks caches open blocks, bounded by their size in memory. Evicted blocks
@@ -28,19 +30,34 @@ type blockKey struct {
 
 type openBlock struct {
 	key   blockKey
-	b     *block.Block
+	b     openSource
 	size  int64
 	polls int // polls since the block was last listed or used
+}
+
+// openSource is a *block.Block or a *tempoblock.Block.
+type openSource interface {
+	columnar.Source
+	Damaged() bool
 }
 
 func newOpenBlocks(limit int64, forget func(block.ID)) *openBlocks {
 	return &openBlocks{limit: limit, onRemove: forget, byKey: map[blockKey]*list.Element{}, opening: map[blockKey]chan struct{}{}}
 }
 
-// get returns a block, opening it if necessary. Concurrent callers of the same
+// get is getSource for a block in the format of package block.
+func (s *openBlocks) get(ctx context.Context, k blockKey, open func() (*block.Block, error)) (*block.Block, error) {
+	source, err := s.getSource(ctx, k, func() (openSource, error) { return open() })
+	if b, ok := source.(*block.Block); ok || err != nil {
+		return b, err
+	}
+	return open() // queries read it in Tempo's format
+}
+
+// getSource returns a block, opening it if necessary. Concurrent callers of the same
 // block open it once. A block with a failed read is opened again, because its objects
 // may have been repaired.
-func (s *openBlocks) get(ctx context.Context, k blockKey, open func() (*block.Block, error)) (*block.Block, error) {
+func (s *openBlocks) getSource(ctx context.Context, k blockKey, open func() (openSource, error)) (openSource, error) {
 	for {
 		s.mu.Lock()
 		if e := s.byKey[k]; e != nil && !e.Value.(*openBlock).b.Damaged() {
@@ -74,7 +91,14 @@ func (s *openBlocks) get(ctx context.Context, k blockKey, open func() (*block.Bl
 	if err != nil {
 		return nil, err
 	}
-	s.put(&openBlock{key: k, b: b, size: memoryOf(b.Meta())})
+	o := &openBlock{key: k, b: b}
+	switch b := b.(type) {
+	case *block.Block:
+		o.size = memoryOf(b.Meta())
+	case *tempoblock.Block:
+		o.size = b.Size()
+	}
+	s.put(o)
 	return b, nil
 }
 

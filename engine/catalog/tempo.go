@@ -13,13 +13,14 @@ import (
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/bucket/local"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/readplan"
 	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/tempoblock"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// tempoCopies opens blocks that Tempo wrote. It converts each one on first use and keeps
-// the copies in a local folder of limited size.
+// tempoCopies opens blocks that Tempo wrote for [Catalog.Open], which queries do not use.
+// It converts each one on first use and keeps the copies in a local folder of limited size.
 type tempoCopies struct {
 	b     bucket.Bucket
 	dir   string
@@ -141,11 +142,39 @@ func (t *tempoCopies) evict(except blockKey) error {
 	}
 }
 
-// OpenTrace returns the spans that a block has of one trace, or more. It avoids converting
-// blocks that Tempo wrote.
-func (c *Catalog) OpenTrace(ctx context.Context, tenantID string, id block.ID, t trace.ID) (columnar.Source, error) {
-	if m := c.snapshot.Load().tempo[blockKey{tenantID, id}]; m != nil {
-		return tempoblock.OpenTrace(ctx, c.cfg.Reads, m, t)
+// OpenSource returns a block for queries. Unlike [Catalog.Open], it reads blocks that Tempo wrote in place.
+func (c *Catalog) OpenSource(ctx context.Context, tenantID string, id block.ID) (columnar.Source, error) {
+	source, err := c.openSource(ctx, blockKey{tenantID, id})
+	if b, ok := source.(*tempoblock.Block); ok && readplan.NeedsFields(ctx) {
+		err = b.ListFields(ctx)
 	}
-	return c.Open(ctx, tenantID, id)
+	if err != nil {
+		return nil, err
+	}
+	return source, nil
+}
+
+func (c *Catalog) openSource(ctx context.Context, k blockKey) (openSource, error) {
+	return c.open.getSource(ctx, k, func() (_ openSource, err error) {
+		m := c.snapshot.Load().tempo[k]
+		if m == nil {
+			defer c.prefetchTail(ctx, k)()
+			if m, err = block.ReadMeta(ctx, c.cfg.Reads, k.tenant, k.id); err != nil {
+				return nil, err
+			}
+		}
+		if m.Format != "" {
+			return tempoblock.OpenBlock(ctx, c.cfg.Reads, m, c.cache)
+		}
+		return block.Open(ctx, c.cfg.Reads, k.tenant, k.id, block.OpenOptions{Meta: m, Cache: c.cache, FewReads: c.cfg.FewReads})
+	})
+}
+
+// OpenTrace returns the spans that a block has of one trace, or more.
+func (c *Catalog) OpenTrace(ctx context.Context, tenantID string, id block.ID, t trace.ID) (columnar.Source, error) {
+	source, err := c.openSource(ctx, blockKey{tenantID, id})
+	if b, ok := source.(*tempoblock.Block); ok {
+		return b.OpenTrace(ctx, t)
+	}
+	return source, err
 }

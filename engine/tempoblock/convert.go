@@ -156,20 +156,11 @@ func (p *parts) merge(ctx context.Context, dir, id string) (*block.Meta, error) 
 	return p.w.Merge(ctx, dir, inputs, block.MergeOptions{Tenant: p.tenant, ID: id})
 }
 
-// OpenTrace returns a source with the spans of one trace of a Tempo block, which it reads
-// without converting the block.
+// OpenTrace opens a block for one call of [Block.OpenTrace].
 func OpenTrace(ctx context.Context, b bucket.Bucket, m *block.Meta, id trace.ID) (columnar.Source, error) {
-	dedicated, err := readDedicated(ctx, b, m.Tenant, m.ID)
+	open, err := OpenBlock(ctx, b, m, block.NewCache(0))
 	if err != nil {
 		return nil, err
 	}
-	f, err := Open(&object{ctx: ctx, b: b, name: block.Path(m.Tenant, m.ID) + block.DataName, size: m.DataBytes}, m.DataBytes, dedicated)
-	if err != nil {
-		return nil, err
-	}
-	otlp, err := f.Find(ctx, id)
-	if err != nil {
-		return nil, err
-	}
-	return recent.NewSource(m.ID, otlp)
+	return open.OpenTrace(ctx, id)
 }

@@ -128,28 +128,41 @@ func decode(row parquet.Row, cols []column) *traceRow {
 func (t *traceRow) otlp(b *trace.Builder) error {
 	for i := range t.resources {
 		r := &t.resources[i]
-		attrs, err := r.list()
+		g, err := r.group()
 		if err != nil {
 			return err
 		}
-		b.SetResource(&trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: attrs, DroppedAttributes: r.dropped})})
+		b.SetResource(&g)
 		for j := range r.scopes {
 			s := &r.scopes[j]
-			if attrs, err = s.list(); err != nil {
+			if g, err = s.group(); err != nil {
 				return err
 			}
-			b.SetScope(&trace.Group{Raw: trace.AppendScope(nil, &trace.Scope{Name: s.name, Version: s.version, Attrs: attrs, DroppedAttributes: s.dropped})})
+			b.SetScope(&g)
 			for k := range s.spans {
-				if err := s.spans[k].otlp(t.id, b); err != nil {
+				if err := s.spans[k].complete(t.id); err != nil {
 					return err
 				}
+				b.AddSpan(&s.spans[k].Span)
 			}
 		}
 	}
 	return nil
 }
 
-func (s *span) otlp(id trace.ID, b *trace.Builder) (err error) {
+func (r *resourceSpans) group() (trace.Group, error) {
+	attrs, err := r.list()
+	return trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: attrs, DroppedAttributes: r.dropped})}, err
+}
+
+func (s *scopeSpans) group() (trace.Group, error) {
+	attrs, err := s.list()
+	scope := trace.Scope{Name: s.name, Version: s.version, Attrs: attrs, DroppedAttributes: s.dropped}
+	return trace.Group{Raw: trace.AppendScope(nil, &scope)}, err
+}
+
+// complete sets the remaining fields of s.Span from the decoded columns.
+func (s *span) complete(id trace.ID) (err error) {
 	s.TraceID, s.End, s.DroppedAttributes = id, s.Start+s.duration, s.dropped
 	if s.Attrs, err = s.list(); err != nil {
 		return err
@@ -173,11 +186,8 @@ func (s *span) otlp(id trace.ID, b *trace.Builder) (err error) {
 		l.DroppedAttributes = l.dropped
 		s.Links = trace.AppendLink(s.Links, &l.Link)
 	}
-	if s.Links, err = appendLinks(s.Links, s.linkList); err != nil {
-		return err
-	}
-	b.AddSpan(&s.Span)
-	return nil
+	s.Links, err = appendLinks(s.Links, s.linkList)
+	return err
 }
 
 // list returns the attributes in OTLP form.

@@ -36,38 +36,45 @@ type column struct {
 // listNodes are the nodes that Parquet's LIST and MAP types add to a path.
 var listNodes = map[string]bool{"list": true, "element": true, "key_value": true}
 
+// pathOf returns the name of a column, which is the same in all formats.
+func pathOf(nodes []string) string {
+	return strings.Join(slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return listNodes[n] }), ".")
+}
+
 // columnsOf returns the columns of a file, by index. Unknown columns have no set function.
 func columnsOf(f *parquet.File, dedicated []DedicatedColumn) ([]column, error) {
-	setters := settersOf(dedicated)
 	var out []column
 	var paths []string
-	var walk func(c *parquet.Column, path string)
-	walk = func(c *parquet.Column, path string) {
-		if c.Depth() > 0 && !listNodes[c.Name()] {
-			path = strings.TrimPrefix(path+"."+c.Name(), ".")
-		}
+	var walk func(c *parquet.Column)
+	walk = func(c *parquet.Column) {
 		if c.Leaf() {
-			paths = append(paths, path)
+			paths = append(paths, pathOf(c.Path()))
 			out = append(out, column{max: c.MaxDefinitionLevel()})
-			return
 		}
 		for _, child := range c.Columns() {
-			walk(child, path)
+			walk(child)
 		}
 	}
-	walk(f.Root(), "")
-	if slices.Contains(paths, eventTimeV3) {
-		addVParquet3(setters)
-	}
+	walk(f.Root())
+	setters, err := settersFor(paths, dedicated)
 	for i, path := range paths {
 		out[i].set = setters[path]
 	}
+	return out, err
+}
+
+// settersFor is settersOf for the format of a file with these columns.
+func settersFor(paths []string, dedicated []DedicatedColumn) (map[string]func(*traceRow, []int, parquet.Value), error) {
 	for _, path := range []string{"TraceID", "rs.ss.Spans.SpanID", "rs.ss.Spans.StartTimeUnixNano", "rs.ss.Spans.Attrs.Key"} {
 		if !slices.Contains(paths, path) {
 			return nil, fmt.Errorf("not a Tempo block: column %s is missing", path)
 		}
 	}
-	return out, nil
+	setters := settersOf(dedicated)
+	if slices.Contains(paths, eventTimeV3) {
+		addVParquet3(setters)
+	}
+	return setters, nil
 }
 
 // settersOf returns the functions that decode the columns, by path.
@@ -108,16 +115,23 @@ func settersOf(dedicated []DedicatedColumn) map[string]func(*traceRow, []int, pa
 	m["rs.ss.Spans.Links.TraceID"] = func(t *traceRow, at []int, v parquet.Value) { copy(linkAt(t, at).TraceID[:], v.ByteArray()) }
 	m["rs.ss.Spans.Links.SpanID"] = func(t *traceRow, at []int, v parquet.Value) { copy(linkAt(t, at).SpanID[:], v.ByteArray()) }
 	m["rs.ss.Spans.Links.TraceState"] = func(t *traceRow, at []int, v parquet.Value) { linkAt(t, at).TraceState = clone(v) }
-	addFixedAttributes(m, resourceAt, spanAt)
-	addDedicated(m, dedicated, func(scope string) (string, func(*traceRow, []int) *attributeSet) {
-		switch scope {
+	for path, d := range namedColumns(dedicated) {
+		of, value := func(t *traceRow, at []int) *attributeSet { return &spanAt(t, at).attributeSet }, stringValue
+		switch d.Scope {
 		case "resource":
-			return "rs.Resource.", func(t *traceRow, at []int) *attributeSet { return &resourceAt(t, at).attributeSet }
+			of = func(t *traceRow, at []int) *attributeSet { return &resourceAt(t, at).attributeSet }
 		case "event":
-			return "rs.ss.Spans.Events.", func(t *traceRow, at []int) *attributeSet { return &eventAt(t, at).attributeSet }
+			of = func(t *traceRow, at []int) *attributeSet { return &eventAt(t, at).attributeSet }
 		}
-		return "rs.ss.Spans.", func(t *traceRow, at []int) *attributeSet { return &spanAt(t, at).attributeSet }
-	})
+		if d.Type == "int" {
+			value = intValue
+		}
+		m[path] = func(t *traceRow, at []int, v parquet.Value) {
+			if path != serviceName || len(v.ByteArray()) > 0 { // required, so empty means absent
+				of(t, at).addDedicated(d.Name, value(v))
+			}
+		}
+	}
 	return m
 }
 
@@ -140,38 +154,33 @@ func attributes(m map[string]func(*traceRow, []int, parquet.Value), path string,
 	m[path+".DroppedAttributesCount"] = func(t *traceRow, at []int, v parquet.Value) { of(t, at).dropped = uint32(v.Int32()) }
 }
 
-// addFixedAttributes adds the attributes that always have a column: service.name, and in
-// vParquet3 and 4 some more.
-func addFixedAttributes(m map[string]func(*traceRow, []int, parquet.Value), resourceAt func(*traceRow, []int) *resourceSpans, spanAt func(*traceRow, []int) *span) {
-	for name, key := range map[string]string{"ServiceName": "service.name", "Cluster": "cluster", "Namespace": "namespace", "Pod": "pod", "Container": "container",
-		"K8sClusterName": "k8s.cluster.name", "K8sNamespaceName": "k8s.namespace.name", "K8sPodName": "k8s.pod.name", "K8sContainerName": "k8s.container.name"} {
-		m["rs.Resource."+name] = func(t *traceRow, at []int, v parquet.Value) {
-			if name != "ServiceName" || len(v.ByteArray()) > 0 { // required, so empty means absent
-				resourceAt(t, at).addDedicated(key, stringValue(v))
-			}
-		}
-	}
-	m["rs.ss.Spans.HttpMethod"] = func(t *traceRow, at []int, v parquet.Value) {
-		spanAt(t, at).addDedicated("http.method", stringValue(v))
-	}
-	m["rs.ss.Spans.HttpUrl"] = func(t *traceRow, at []int, v parquet.Value) { spanAt(t, at).addDedicated("http.url", stringValue(v)) }
-	m["rs.ss.Spans.HttpStatusCode"] = func(t *traceRow, at []int, v parquet.Value) {
-		spanAt(t, at).addDedicated("http.status_code", intValue(v))
-	}
-}
+const serviceName = "rs.Resource.ServiceName"
 
-// addDedicated adds the dedicated columns, which are numbered by scope and type. node
-// returns the path and the attributes of a scope.
-func addDedicated(m map[string]func(*traceRow, []int, parquet.Value), dedicated []DedicatedColumn, node func(scope string) (string, func(*traceRow, []int) *attributeSet)) {
-	count := map[string]int{}
-	for _, d := range dedicated {
-		path, of := node(d.Scope)
-		kind, value := "String", stringValue
-		if d.Type == "int" {
-			kind, value = "Int", intValue
-		}
-		path += "DedicatedAttributes." + kind
-		count[path]++
-		m[fmt.Sprintf("%s%02d", path, count[path])] = func(t *traceRow, at []int, v parquet.Value) { of(t, at).addDedicated(d.Name, value(v)) }
+// namedColumns returns the attributes with a column of their own, by path: service.name, some more in vParquet3 and 4,
+// and the dedicated columns, which are numbered by scope and type.
+func namedColumns(dedicated []DedicatedColumn) map[string]DedicatedColumn {
+	m := map[string]DedicatedColumn{
+		serviceName:                  {Scope: "resource", Name: "service.name"},
+		"rs.ss.Spans.HttpMethod":     {Name: "http.method"},
+		"rs.ss.Spans.HttpUrl":        {Name: "http.url"},
+		"rs.ss.Spans.HttpStatusCode": {Name: "http.status_code", Type: "int"},
 	}
+	for name, key := range map[string]string{
+		"Cluster": "cluster", "Namespace": "namespace", "Pod": "pod", "Container": "container",
+		"K8sClusterName": "k8s.cluster.name", "K8sNamespaceName": "k8s.namespace.name",
+		"K8sPodName": "k8s.pod.name", "K8sContainerName": "k8s.container.name",
+	} {
+		m["rs.Resource."+name] = DedicatedColumn{Scope: "resource", Name: key}
+	}
+	nodes, count := map[string]string{"resource": "rs.Resource.", "event": "rs.ss.Spans.Events."}, map[string]int{}
+	for _, d := range dedicated {
+		kind := "String"
+		if d.Type == "int" {
+			kind = "Int"
+		}
+		path := cmp.Or(nodes[d.Scope], "rs.ss.Spans.") + "DedicatedAttributes." + kind
+		count[path]++
+		m[fmt.Sprintf("%s%02d", path, count[path])] = d
+	}
+	return m
 }

@@ -134,7 +134,7 @@ func (r *Reader) Has(want Range) bool {
 	return ok || r.cfg.Disk.has(want)
 }
 
-// ReadAt implements bucket.Bucket. Lookups in trace indexes and in Tempo's blocks use it.
+// ReadAt implements bucket.Bucket. Lookups in trace indexes use it.
 func (r *Reader) ReadAt(ctx context.Context, name string, p []byte, off int64) (int, error) {
 	data, err := r.Read(ctx, Range{name, off, off + int64(len(p)), TraceIndex})
 	if err == nil && len(data) < len(p) {

@@ -15,6 +15,7 @@ type Needs struct {
 	Tables     bool // Segment.Table
 	Attributes bool // all attributes of spans
 	Spans      bool // Segment.Spans
+	Keys       bool // Info.Fields, where the metadata does not have them
 	// Wide marks a loop over so many attributes that their values would displace all others from a cache.
 	Wide bool
 	// IDs restricts the plan to the segments that may have one of these traces, in ascending order.
@@ -27,6 +28,8 @@ type Column struct {
 	Key   string
 	// Equals is set if the column is only read where its bloom filter has this string.
 	Equals []byte
+	// Compared is String or Float if the attribute is only compared with a string or a number, else Nil.
+	Compared columnar.Type
 }
 
 // Clone returns a copy to which needs can be added.
@@ -84,8 +87,8 @@ func (n *Needs) AddExpr(f traceql.Field) {
 	case *traceql.Binary:
 		a, isAttr := x.Left.(*traceql.Attr)
 		lit, isLit := x.Right.(*traceql.Lit)
-		if isAttr && isLit && !a.Parent && x.Op == traceql.OpEq && lit.Value.Type == traceql.TypeString {
-			n.addAttr(a, []byte(lit.Value.Str))
+		if isAttr && isLit && !a.Parent {
+			n.addAttr(a, comparedWith(x.Op, lit))
 			return
 		}
 		n.AddExpr(x.Left)
@@ -93,10 +96,23 @@ func (n *Needs) AddExpr(f traceql.Field) {
 	}
 }
 
-// AddAttr adds the columns of an attribute or intrinsic.
-func (n *Needs) AddAttr(a *traceql.Attr) { n.addAttr(a, nil) }
+// comparedWith returns a Column without a name.
+func comparedWith(op traceql.Op, lit *traceql.Lit) (c Column) {
+	switch lit.Value.Type {
+	case traceql.TypeString:
+		if c.Compared = columnar.String; op == traceql.OpEq {
+			c.Equals = []byte(lit.Value.Str)
+		}
+	case traceql.TypeInt, traceql.TypeFloat, traceql.TypeDuration:
+		c.Compared = columnar.Float
+	}
+	return c
+}
 
-func (n *Needs) addAttr(a *traceql.Attr, equals []byte) {
+// AddAttr adds the columns of an attribute or intrinsic.
+func (n *Needs) AddAttr(a *traceql.Attr) { n.addAttr(a, Column{}) }
+
+func (n *Needs) addAttr(a *traceql.Attr, use Column) {
 	if a.Parent {
 		n.addTree()
 	}
@@ -105,7 +121,8 @@ func (n *Needs) addAttr(a *traceql.Attr, equals []byte) {
 		return
 	}
 	if a.Scope == traceql.ScopeSpan || a.Scope == traceql.ScopeNone {
-		n.Columns = append(n.Columns, Column{columnar.ScopeSpan, a.Name, equals})
+		use.Scope, use.Key = columnar.ScopeSpan, a.Name
+		n.Columns = append(n.Columns, use)
 	}
 	switch a.Scope {
 	case traceql.ScopeResource, traceql.ScopeNone:

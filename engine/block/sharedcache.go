@@ -1,0 +1,14 @@
+package block
+
+// cacheOtherFormat stands for the values of a block in another format among the columns of a cache key.
+const cacheOtherFormat = -1 << 20
+
+// Remember keeps a value of a row group of a block that another package reads, as long as the cache has space.
+func (c *Cache) Remember(block ID, group int, key string, value any, size int64) {
+	c.put(cacheKey{block, group, cacheOtherFormat, key}, value, size+int64(len(key)))
+}
+
+// Recall returns the value that Remember kept, or nil.
+func (c *Cache) Recall(block ID, group int, key string) any {
+	return c.get(cacheKey{block, group, cacheOtherFormat, key})
+}

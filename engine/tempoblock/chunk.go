@@ -1,0 +1,145 @@
+package tempoblock
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"sync"
+
+	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/internal/rangecache"
+)
+
+// scratch is the memory for reading one leaf.
+type scratch struct {
+	*parquet.Decoder
+	page   parquet.NestedPage
+	owners []uint32
+}
+
+var scratches sync.Pool
+
+func newScratch() (*scratch, error) {
+	if m, ok := scratches.Get().(*scratch); ok {
+		return m, nil
+	}
+	d, err := parquet.NewDecoder()
+	return &scratch{Decoder: d}, err
+}
+
+func (m *scratch) release() {
+	m.page.Strings = parquet.Dict{} // it may refer to a cache
+	scratches.Put(m)
+}
+
+func (s *segment) dictRange(l *leaf) rangecache.Range {
+	return rangecache.Range{Name: s.b.name, Start: s.chunk(l).Start, End: s.chunk(l).Data}
+}
+
+func (s *segment) pagesRange(l *leaf) rangecache.Range {
+	return rangecache.Range{Name: s.b.name, Start: s.chunk(l).Data, End: s.chunk(l).End}
+}
+
+func dictName(l *leaf) string { return "dictionary " + strconv.Itoa(l.index) }
+
+func (l *leaf) wrapError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("column %s: %w", l.path, err)
+}
+
+// dictionary returns the dictionary of a leaf, or nil if it has none.
+func (s *segment) dictionary(ctx context.Context, l *leaf) (*parquet.NestedPage, error) {
+	if !s.chunk(l).HasDict() {
+		return nil, nil
+	}
+	d, err := decoded(s, dictName(l), func() (*parquet.NestedPage, int, error) {
+		s.follow(ctx, l, s.dictRange(l))
+		data, err := s.b.fetch(ctx, s.dictRange(l))
+		if err != nil {
+			return nil, 0, err
+		}
+		m, err := newScratch()
+		if err != nil {
+			return nil, 0, err
+		}
+		defer m.release()
+		d, err := m.NestedDict(l.NestedLeaf, s.chunk(l), data)
+		if err != nil {
+			return nil, 0, err
+		}
+		return d, int(d.Size()), nil
+	})
+	return d, l.wrapError(err)
+}
+
+// eachPage decodes a leaf. The page is valid until visit returns.
+func (s *segment) eachPage(ctx context.Context, l *leaf, visit func(*parquet.NestedPage) error) error {
+	return s.eachScratch(ctx, l, func(m *scratch) error { return visit(&m.page) })
+}
+
+func (s *segment) eachScratch(ctx context.Context, l *leaf, visit func(*scratch) error) error {
+	dict, err := s.dictionary(ctx, l)
+	if err != nil {
+		return err
+	}
+	m, err := newScratch()
+	if err != nil {
+		return err
+	}
+	defer m.release()
+	data, err := s.b.fetch(ctx, s.pagesRange(l))
+	for len(data) > 0 && err == nil {
+		if data, err = m.NestedPage(&m.page, l.NestedLeaf, s.chunk(l), dict, data); err == nil {
+			err = visit(m)
+		}
+		if err == nil {
+			err = ctx.Err()
+		}
+	}
+	return l.wrapError(err)
+}
+
+// eachValue is eachPage with the owner of each value: its position among all elements of the lists at a depth, of
+// which there must be n. A nil leaf has no values.
+func (s *segment) eachValue(ctx context.Context, l *leaf, depth, n int, visit func(p *parquet.NestedPage, owners []uint32) error) error {
+	if l == nil {
+		return nil
+	}
+	seen := uint32(0)
+	err := s.eachScratch(ctx, l, func(m *scratch) error {
+		if seen = m.findOwners(l, depth, seen); int(seen) > n || m.page.Count > 0 && m.owners[0] >= seen {
+			return damaged("more than %d elements", n)
+		}
+		return visit(&m.page, m.owners[:m.page.Count])
+	})
+	if err == nil && int(seen) != n {
+		err = l.wrapError(damaged("%d elements instead of %d", seen, n))
+	}
+	return err
+}
+
+// findOwners sets m.owners for a page that comes after some elements, and returns the elements up to its end.
+func (m *scratch) findOwners(l *leaf, depth int, seen uint32) uint32 {
+	p := &m.page
+	if cap(m.owners) <= p.Count {
+		m.owners = make([]uint32, 2*p.Count+1)
+	}
+	owners, definition := m.owners[:p.Count+1], p.Definition[:len(p.Repetition)]
+	deepest, exists, defined, n := uint8(depth), l.Lists[depth-1], l.Defined, uint32(0)
+	for i, r := range p.Repetition {
+		seen += oneIf(r <= deepest) & oneIf(definition[i] >= exists)
+		owners[n] = seen - 1
+		n += oneIf(definition[i] == defined)
+	}
+	return seen
+}
+
+// oneIf compiles to no branch.
+func oneIf(b bool) uint32 {
+	if b {
+		return 1
+	}
+	return 0
+}
