@@ -97,6 +97,10 @@ func (u *user) confirm(key, phrase string) {
 			break
 		}
 		u.press([]string{"Escape"})
+		// Otherwise the next round takes this dialog for its own, and closes the one that follows.
+		if _, err := u.Wait(u.t.Context(), func(s string) bool { return !strings.Contains(s, "esc close") }); err != nil {
+			u.t.Fatal(err)
+		}
 	}
 	if phrase != "" {
 		u.press([]string{"n", "o", "Enter"}, "> no", prompt) // a wrong phrase does nothing
