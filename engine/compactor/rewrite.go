@@ -71,30 +71,9 @@ func copySpans(ctx context.Context, segment columnar.Segment, without []trace.ID
 	if kept.Fill(segment.Info().Rows); dropped != nil {
 		kept.AndNot(dropped)
 	}
-	var spans spanCopier
+	var spans trace.Copier
 	if err := columnar.VisitSpans(ctx, segment, kept.Append(nil), &spans); err != nil {
 		return err
 	}
-	return out.Add(spans.out.Append(nil), spans.out.Spans())
-}
-
-// spanCopier collects the spans that it visits.
-type spanCopier struct{ out trace.Builder }
-
-// Resource implements trace.Visitor.
-func (c *spanCopier) Resource(g *trace.Group) error {
-	c.out.SetResource(g)
-	return nil
-}
-
-// Scope implements trace.Visitor.
-func (c *spanCopier) Scope(g *trace.Group) error {
-	c.out.SetScope(g)
-	return nil
-}
-
-// Span implements trace.Visitor.
-func (c *spanCopier) Span(raw []byte) error {
-	_, err := c.out.Add(raw)
-	return err
+	return out.Add(spans.Out.Append(nil), spans.Out.Spans())
 }

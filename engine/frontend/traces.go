@@ -11,16 +11,13 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// findTrace parses the parameters of a request for a trace and runs it. The trace may be empty.
-func (s *session) findTrace(r *http.Request) (*result, error) {
-	if err := refuseUnsupportedLookup(r); err != nil {
-		return nil, err
-	}
+// findTrace parses the further parameters of a request for a trace and runs it. The trace may be empty.
+func (s *session) findTrace(r *http.Request, p *params) (*result, error) {
 	id, err := trace.ParseID(r.PathValue("traceID"))
 	if err != nil {
 		return nil, clientError{err}
 	}
-	p := params{Values: r.URL.Query()}
+	p.refuseSharding()
 	w := p.seconds()
 	if p.err != nil {
 		return nil, p.err
@@ -28,35 +25,28 @@ func (s *session) findTrace(r *http.Request) (*result, error) {
 	return s.run(query.Request{TraceID: &id}, w)
 }
 
-// refuseUnsupportedLookup refuses the parameters with which Tempo returns only a part of a trace.
-func refuseUnsupportedLookup(r *http.Request) error {
-	if r.PathValue("traceID") == "diff" {
-		return badRequest("tempod cannot compare traces")
-	}
-	values := r.URL.Query()
-	for _, p := range [...]struct{ name, whole string }{{"mode", "all"}, {"q", "{}"}, {"span_pruning", "false"}} {
-		if v := values.Get(p.name); v != "" && v != p.whole {
-			return badRequest("parameter %s is not supported: tempod returns whole traces", p.name)
-		}
-	}
-	return nil
-}
-
-// completeTrace adds the empty messages that strict clients expect, and separates spans that share an ID.
-func (s *session) completeTrace(otlp []byte) ([]byte, error) {
+// completeTrace separates spans that share an ID, selects a part, and adds the empty messages that strict clients expect.
+func (s *session) completeTrace(otlp []byte, part tracePart) (_ []byte, omitted []string, err error) {
 	if err := s.responseMemory().reserve(2 * len(otlp)); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	otlp, err := separateSharedIDs(otlp)
-	if err != nil {
-		return nil, err
+	if otlp, err = separateSharedIDs(otlp); err != nil {
+		return nil, nil, err
 	}
-	return trace.AppendComplete(make([]byte, 0, len(otlp)+len(otlp)/16), otlp)
+	if otlp, omitted, err = s.selectPart(part, otlp); err != nil {
+		return nil, nil, err
+	}
+	otlp, err = trace.AppendComplete(make([]byte, 0, len(otlp)+len(otlp)/16), otlp)
+	return otlp, omitted, err
 }
 
 // serveTraceV1 serves /api/traces/{id}: the trace without a status.
 func (s *session) serveTraceV1(w *response, r *http.Request) error {
-	found, err := s.findTrace(r)
+	p := params{Values: r.URL.Query()}
+	if p.tracePart() != (tracePart{}) {
+		return badRequest("q and span_pruning need /api/v2/traces, whose status marks a part of a trace")
+	}
+	found, err := s.findTrace(r, &p)
 	switch {
 	case err != nil:
 		return err
@@ -68,7 +58,7 @@ func (s *session) serveTraceV1(w *response, r *http.Request) error {
 		return errTraceTooLarge
 	}
 	s.warn(w, found.Missing)
-	otlp, err := s.completeTrace(found.Trace)
+	otlp, _, err := s.completeTrace(found.Trace, tracePart{})
 	if err != nil {
 		return err
 	}
@@ -86,7 +76,9 @@ func (s *session) serveTraceV1(w *response, r *http.Request) error {
 // over the size limit is truncated.
 func (s *session) serveTraceV2(w *response, r *http.Request) error {
 	s.showsPartial()
-	found, err := s.findTrace(r)
+	p := params{Values: r.URL.Query()}
+	part := p.tracePart()
+	found, err := s.findTrace(r, &p)
 	if err != nil {
 		return err
 	}
@@ -98,9 +90,11 @@ func (s *session) serveTraceV2(w *response, r *http.Request) error {
 		found.Missing = append(found.Missing, fmt.Sprintf("spans of a trace of %d bytes that exceed %d bytes (global.max_bytes_per_trace)", len(found.Trace), s.limits.traceBytes))
 	}
 	s.countPartial(found.Missing)
-	if otlp, err = s.completeTrace(otlp); err != nil {
+	otlp, omitted, err := s.completeTrace(otlp, part)
+	if err != nil {
 		return err
 	}
+	found.Missing = append(found.Missing, omitted...)
 	if wantsProtobuf(r) {
 		return w.send(typeProtobuf, traceByIDResponse(otlp, found.Missing))
 	}

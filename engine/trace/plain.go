@@ -7,17 +7,20 @@ import (
 )
 
 // PlainAttrs converts attributes to values that encoding/json accepts. The first of several attributes with the same key counts.
-func PlainAttrs(attrs []Attr) map[string]any {
+func PlainAttrs(attrs []Attr) map[string]any { return PlainAttrsWith(attrs, hex.EncodeToString) }
+
+// PlainAttrsWith is [PlainAttrs] with another text for byte strings than hexadecimal digits.
+func PlainAttrsWith(attrs []Attr, encode func([]byte) string) map[string]any {
 	m := make(map[string]any, len(attrs))
 	for i := range attrs {
 		if _, ok := m[string(attrs[i].Key)]; !ok {
-			m[string(attrs[i].Key)] = plainValue(&attrs[i].Value)
+			m[string(attrs[i].Key)] = plainValue(&attrs[i].Value, encode)
 		}
 	}
 	return m
 }
 
-func plainValue(v *Value) any {
+func plainValue(v *Value, encode func([]byte) string) any {
 	switch v.Kind {
 	case KindString:
 		return string(v.Bytes)
@@ -36,7 +39,7 @@ func plainValue(v *Value) any {
 			if err != nil {
 				return nil
 			}
-			list = append(list, plainValue(&e))
+			list = append(list, plainValue(&e, encode))
 		}
 		return list
 	case KindMap:
@@ -45,11 +48,11 @@ func plainValue(v *Value) any {
 			if err != nil {
 				return nil
 			}
-			m[string(e.Key)] = plainValue(&e.Value)
+			m[string(e.Key)] = plainValue(&e.Value, encode)
 		}
 		return m
 	case KindBytes:
-		return hex.EncodeToString(v.Bytes)
+		return encode(v.Bytes)
 	}
 	return nil
 }

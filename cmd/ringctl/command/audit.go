@@ -11,6 +11,27 @@ import (
 
 // audit writes one line per changed entry to the audit log.
 func (o *changeOptions) audit(r *client.Result, command string, failure error) error {
+	outcome := fmt.Sprintf("converged on %d of %d", r.Converged, r.Total)
+	if failure != nil {
+		outcome = failure.Error()
+	}
+	e := o.auditEntry(command, o.reason)
+	e.Action, e.Ring, e.Forced, e.Outcome = string(r.Plan.Action), r.Plan.Key, o.force, outcome
+	var entries []settings.Entry
+	for _, s := range r.Plan.Steps {
+		if !s.Skip {
+			e.ID, e.Before, e.After = s.ID, s.Before, s.After
+			entries = append(entries, e)
+		}
+	}
+	if len(entries) == 0 {
+		return nil
+	}
+	return o.dirs.Audit(entries...)
+}
+
+// auditEntry returns an entry with the time and the origin of a change.
+func (f *factory) auditEntry(command, reason string) settings.Entry {
 	username := "unknown"
 	if u, err := user.Current(); err == nil {
 		username = u.Username
@@ -19,19 +40,5 @@ func (o *changeOptions) audit(r *client.Result, command string, failure error) e
 	if err != nil {
 		host = "unknown"
 	}
-	outcome := fmt.Sprintf("converged on %d of %d", r.Converged, r.Total)
-	if failure != nil {
-		outcome = failure.Error()
-	}
-	var entries []settings.Entry
-	for _, s := range r.Plan.Steps {
-		if !s.Skip {
-			entries = append(entries, settings.Entry{At: o.env.Now().UTC(), User: username, Host: host, Context: o.cluster.contextName, Command: command,
-				Reason: o.reason, Action: string(r.Plan.Action), Ring: r.Plan.Key, ID: s.ID, Before: s.Before, After: s.After, Forced: o.force, Outcome: outcome})
-		}
-	}
-	if len(entries) == 0 {
-		return nil
-	}
-	return o.dirs.Audit(entries...)
+	return settings.Entry{At: f.env.Now().UTC(), User: username, Host: host, Context: f.cluster.contextName, Command: command, Reason: reason}
 }

@@ -60,6 +60,7 @@ var flagRules = []flagRule{
 	{commands: "traces", flags: "rf zone-aware heartbeat-timeout assume-ready lease-store kafka-config"},
 	{commands: "traces", flags: discoveryFlags, with: "api otlp"},
 	{commands: "traces", flags: "since", with: "start"},
+	{commands: "traces delete", flags: "confirm", with: "dry-run"},
 	{commands: "traces export", flags: formatFlags, without: "file"},
 }
 

@@ -8,14 +8,15 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // newTracesCommand groups the commands that work on the traces of tempod or Tempo.
 func newTracesCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "traces",
-		Short: "Search, show and move traces",
-		Long: `Search, show and move the traces of tempod or Tempo.
+		Short: "Search, show, move, delete and pin traces",
+		Long: `Search, show and move the traces of tempod or Tempo, and delete or pin those of tempod.
 
 ringctl finds a query-frontend in the cluster; --api names one instead. --api, --otlp, --tenant and --token-file can be saved
 with ringctl context set, or set as RINGCTL_API, RINGCTL_OTLP, RINGCTL_TENANT and RINGCTL_TOKEN_FILE.
@@ -25,8 +26,25 @@ A partial result is printed, names what is missing, and has the exit code 1.`,
 		Args:    unknownCommand,
 		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	c.AddCommand(newTracesSearchCommand(f), newTracesGetCommand(f), newTracesExportCommand(f), newTracesImportCommand(f))
+	c.AddCommand(newTracesSearchCommand(f), newTracesGetCommand(f), newTracesExportCommand(f), newTracesImportCommand(f),
+		newTracesDeleteCommand(f), newTracesDeletionsCommand(f), newTracesPinCommand(f), newTracesUnpinCommand(f), newTracesPinsCommand(f))
 	return c
+}
+
+// tracesOrQuery parses arguments that are trace IDs or one query. It refuses flags of queries together with IDs.
+func tracesOrQuery(c *cobra.Command, args []string, queryFlags string) (ids []trace.ID, query string, err error) {
+	ids = make([]trace.ID, len(args))
+	for i, arg := range args {
+		if ids[i], err = trace.ParseID(arg); err != nil && len(args) > 1 {
+			return nil, "", usageError("%w; pass trace IDs, or one query in quotes", err)
+		} else if err != nil {
+			return nil, arg, nil
+		}
+	}
+	if flag := firstGiven(c, queryFlags); flag != "" {
+		return nil, "", usageError("--%s requires a query", flag)
+	}
+	return ids, "", nil
 }
 
 // traceLayout returns the layout of tables for the chosen format.

@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
-	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/internal/traceclient"
 )
 
@@ -49,17 +48,12 @@ Otherwise they go to standard output. The exit code is 1 if a trace, or a part o
 
 // selection returns the function that exports what the arguments select.
 func (o *tracesExportOptions) selection(c *cobra.Command, args []string) (func(context.Context, *traceclient.Exporter) error, error) {
-	ids := make([]trace.ID, len(args))
-	for i, arg := range args {
-		var err error
-		if ids[i], err = trace.ParseID(arg); err != nil && len(args) > 1 {
-			return nil, usageError("%w; pass trace IDs, or one query in quotes", err)
-		} else if err != nil {
-			return o.query(arg)
-		}
+	ids, query, err := tracesOrQuery(c, args, "since start end limit page-size order")
+	if err != nil {
+		return nil, err
 	}
-	if flag := firstGiven(c, "since start end limit page-size order"); flag != "" {
-		return nil, usageError("--%s requires a query", flag)
+	if ids == nil {
+		return o.query(query)
 	}
 	return func(ctx context.Context, e *traceclient.Exporter) error { return e.IDs(ctx, ids) }, nil
 }

@@ -18,8 +18,10 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/internal/traceapi"
 	"github.com/ringctl/ringctl/internal/traceclient"
 	"github.com/ringctl/ringctl/internal/tracetree"
 	"github.com/ringctl/ringctl/internal/tracetree/treetest"
@@ -27,6 +29,7 @@ import (
 
 func init() {
 	kinds["TraceSearch"], kinds["Trace"], kinds["TraceTransfer"] = &traceclient.Results{}, &tracetree.Trace{}, traceclient.Transfer{}
+	kinds["TraceDeletion"], kinds["TraceDeletions"], kinds["TracePinList"] = document.TraceDeletion{}, &traceapi.DeletionList{}, []traceapi.Pin{}
 }
 
 // traceServer imitates the APIs of Tempo or tempod, with the traces 1 to traces.

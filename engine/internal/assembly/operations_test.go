@@ -63,6 +63,15 @@ var parameters = map[string]parameter{
 	"format":         {"string", "json", "json; without it or Accept: application/json, the response is an HTML page."},
 	"reason":         {"string", "", "The reason of a change, for the audit log."},
 
+	"q#lookup":                      {"string", "", "A TraceQL query that selects the spans to return. The status is PARTIAL if it leaves some out."},
+	"keep_hierarchy":                {"boolean", "", "With q: also return the ancestors of these spans."},
+	"ancestor_depth":                {"integer", "", "With keep_hierarchy: the levels of ancestors. Default: -1, all."},
+	"match_depth":                   {"integer", "", "With q: the levels of descendants to return; -1 for all. Default: 0."},
+	"span_pruning":                  {"boolean", "", "Replace similar leaf spans by a summary span. The status is PARTIAL then."},
+	"span_pruning_group_by":         {"string", "", "Patterns of the attributes in which these spans must agree, separated by commas."},
+	"span_pruning_min_spans":        {"integer", "", "The smallest group that is replaced. Default: 5."},
+	"span_pruning_max_parent_depth": {"integer", "", "The levels of their ancestors that may be replaced too; -1 for all. Default: 1."},
+
 	"partial":                          {"boolean", "", "Accept a result that lacks data. Default: read.allow_partial_results."},
 	"X-Allow-Partial-Results":          {"boolean", "", "The same as partial, for clients that can only set headers."},
 	"skip-conflicting-overrides-check": {"boolean", "", "Also replace limits that the operator has set."},
@@ -80,9 +89,11 @@ func operations() []operation {
 func queryOperations() []operation {
 	const (
 		lookup  = "X-Scope-OrgID X-Allow-Partial-Results partial start end"
+		part    = " q#lookup keep_hierarchy ancestor_depth match_depth span_pruning span_pruning_group_by span_pruning_min_spans span_pruning_max_parent_depth"
 		tags    = lookup + " q limit maxStaleValues"
 		metrics = "X-Scope-OrgID X-Allow-Partial-Results partial q#metrics start#metrics end#metrics since maxSeries"
 	)
+	side := object{"traceId": exampleTrace, "start": 1, "end": 1 << 32}
 	batches := &jsonschema.Schema{Type: "object", Required: []string{"batches"}, Properties: reference.Schemas{
 		"batches": {Type: "array", Items: &jsonschema.Schema{Ref: reference.SchemaPrefix + "trace.v1.ResourceSpans"}},
 	}}
@@ -90,7 +101,9 @@ func queryOperations() []operation {
 		{route: "GET /api/traces/{traceID}", summary: "Get a trace; 404 if it is unknown",
 			params: lookup, returns: batches, shows: "buy"},
 		{route: "GET /api/v2/traces/{traceID}", summary: "Get a trace with a status; an unknown one is empty",
-			params: lookup, returns: &tempopb.TraceByIDResponse{}, shows: "buy"},
+			params: lookup + part, returns: &tempopb.TraceByIDResponse{}, shows: "buy"},
+		{route: "POST /api/v2/traces/diff", summary: "Compare two traces; start, end and format are optional", params: "X-Scope-OrgID",
+			body: object{"base": side, "compare": side, "format": "trace-summary-v0-native"}, returns: anyObject, shows: "buy"},
 		{route: "GET /api/search", summary: "Search traces",
 			params: lookup + " q limit cursor spss tags minDuration maxDuration", returns: &tempopb.SearchResponse{}, shows: "buy"},
 		{route: "GET /api/search/tags", summary: "List the names of attributes",

@@ -1,0 +1,198 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/traceapi"
+	"github.com/ringctl/ringctl/internal/traceclient"
+)
+
+// deletePage is the number of traces that one search for a deletion returns.
+const deletePage = 5000
+
+// tracesDeleteOptions are the flags of ringctl traces delete.
+type tracesDeleteOptions struct {
+	traceOptions
+	within          searchOptions
+	reason, confirm string
+	dryRun          bool
+}
+
+func newTracesDeleteCommand(f *factory) *cobra.Command {
+	o := tracesDeleteOptions{traceOptions: traceOptions{factory: f}}
+	c := &cobra.Command{
+		Use:   "delete QUERY|TRACE_ID...",
+		Short: "Delete traces of tempod for good",
+		Long: `Delete the traces with some IDs, or all that match a TraceQL query in a time range. Pins do not protect them.
+
+ringctl shows their number first; confirm by typing it, or with --confirm. The traces leave all results within one poll of the
+bucket, also spans with these IDs that arrive later. ringctl traces deletions shows when they have left the blocks.
+
+--token-file must hold an admin token. The server records the deletion with its reason, but not the query.`,
+		Example: `  ringctl traces delete '{ span.user.id = "4711" }' --since 168h --dry-run
+  ringctl traces delete 2f3e0cee77ae5dc9c17ade3689eb2e54 --reason "ticket 7" --confirm 1`,
+		RunE: o.run,
+	}
+	o.addFlags(c.Flags())
+	o.within.addFlags(c)
+	c.Flags().StringVar(&o.reason, "reason", "", "reason for the deletion, for the audit logs")
+	c.Flags().StringVar(&o.confirm, "confirm", "", "delete without a prompt if exactly this `number` of traces is selected")
+	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "count the traces and delete nothing; -o name lists them")
+	return c
+}
+
+func (o *tracesDeleteOptions) run(c *cobra.Command, args []string) error {
+	ctx := c.Context()
+	if !o.dryRun {
+		if strings.TrimSpace(o.reason) == "" {
+			return usageError("a deletion needs --reason")
+		}
+		if err := o.checkWritable("delete"); err != nil {
+			return err
+		}
+	}
+	ids, query, err := tracesOrQuery(c, args, "since start end")
+	if err != nil {
+		return err
+	}
+	api, err := o.api(ctx)
+	if err != nil {
+		return err
+	}
+	defer api.Close()
+	result, err := o.count(ctx, api, ids, query)
+	if err != nil {
+		return err
+	}
+	if !o.dryRun && len(result.TraceIDs) > 0 {
+		if err := o.askToDelete(ctx, result); err != nil {
+			return err
+		}
+		deleted, err := api.Delete(ctx, traceapi.DeleteRequest{TraceIDs: result.TraceIDs, Reason: o.reason})
+		if err == nil {
+			result.Deletion = deleted.Deletion
+		}
+		o.auditTraces(c, "delete-traces", cmp.Or(result.Deletion, document.Count(len(result.TraceIDs), "trace")), o.reason, err)
+		if err != nil {
+			return err
+		}
+	}
+	return o.out.print(document.Deletion(result))
+}
+
+// count selects the traces, and prints how many of them are stored.
+func (o *tracesDeleteOptions) count(ctx context.Context, api *traceclient.Client, ids []trace.ID, query string) (document.TraceDeletion, error) {
+	result, seen := document.TraceDeletion{TraceIDs: []string{}}, map[string]bool{}
+	add := func(id string) {
+		if !seen[id] {
+			result.TraceIDs, seen[id] = append(result.TraceIDs, id), true
+		}
+	}
+	for _, id := range ids {
+		add(id.String())
+	}
+	if ids == nil {
+		if err := o.eachMatch(ctx, api, query, add); err != nil || len(result.TraceIDs) == 0 {
+			return result, err
+		}
+	}
+	counted, err := api.Delete(ctx, traceapi.DeleteRequest{TraceIDs: result.TraceIDs, DryRun: true})
+	if err != nil {
+		return result, err
+	}
+	result.Stored, result.Pinned, result.Missing = counted.Count.Stored, counted.Count.Pinned, counted.Count.Missing
+	o.out.message("%s selected: %d stored, %d pinned", document.Count(len(result.TraceIDs), "trace"), result.Stored, result.Pinned)
+	if len(result.Missing) > 0 {
+		o.out.message("more may be stored; not searched: %s", strings.Join(result.Missing, "; "))
+	}
+	return result, nil
+}
+
+// eachMatch calls add for every trace that matches a query. It fails if some may be left out.
+func (o *tracesDeleteOptions) eachMatch(ctx context.Context, api *traceclient.Client, query string, add func(id string)) error {
+	s, err := o.within.search(query, o.env.Now())
+	if err != nil {
+		return err
+	}
+	s.Order, s.Limit = "oldest", deletePage
+	for matches := 0; ; {
+		page, err := api.Search(ctx, s)
+		switch {
+		case traceclient.ExceedsLimit(err) && s.Limit > 1:
+			s.Limit /= 2
+			continue
+		case err != nil:
+			return err
+		case page.Partial:
+			return model.Fail(model.CodeNoView, "delete", "retry when all data can be read",
+				"nothing was deleted, because the search is partial; missing: %s", page.Missing)
+		}
+		if matches += len(page.Traces); matches > traceapi.MaxTraces {
+			return usageError("more than %d traces match; delete them in shorter time ranges", traceapi.MaxTraces)
+		}
+		for _, t := range page.Traces {
+			add(t.ID)
+		}
+		if s.Cursor = page.NextCursor; s.Cursor == "" {
+			o.out.message("searched from %s to %s", page.Start.Format("2006-01-02 15:04:05Z"), page.End.Format("2006-01-02 15:04:05Z"))
+			return nil
+		}
+	}
+}
+
+// askToDelete requires the number of traces, so that a query that selects more than expected deletes nothing.
+func (o *tracesDeleteOptions) askToDelete(ctx context.Context, d document.TraceDeletion) (err error) {
+	want, typed := strconv.Itoa(len(d.TraceIDs)), o.confirm
+	if typed == "" && o.env.StdinTerminal {
+		asker := changeOptions{factory: o.factory}
+		if typed, err = asker.prompt(ctx, fmt.Sprintf("This cannot be undone. Type %s to continue: ", want)); err != nil {
+			return err
+		}
+	}
+	if typed == want {
+		return nil
+	}
+	return &model.Error{Code: model.CodeConfirm, Op: "delete", Err: errors.New("not confirmed, nothing was deleted"),
+		Hint: "check the selection with --dry-run, then confirm it with --confirm=" + want}
+}
+
+func newTracesDeletionsCommand(f *factory) *cobra.Command {
+	o := traceOptions{factory: f}
+	c := &cobra.Command{
+		Use:   "deletions",
+		Short: "List the deletions of tempod and their states",
+		Long: `List the deletions of a tenant. Queries leave out their traces in every state.
+
+  waiting     no backend worker has examined the blocks yet
+  rewriting   blocks in the bucket still have deleted traces, or cannot be read
+  removed     no block in the bucket has these traces`,
+		Example: "  ringctl traces deletions --tenant team-a",
+		RunE: func(c *cobra.Command, _ []string) error {
+			api, err := o.api(c.Context())
+			if err != nil {
+				return err
+			}
+			defer api.Close()
+			list, err := api.Deletions(c.Context())
+			if err != nil {
+				return err
+			}
+			if list.PendingBlocks > 0 {
+				defer o.out.notes("pending: " + document.Count(list.PendingBlocks, "block"))
+			}
+			return o.out.print(document.Deletions(list))
+		},
+	}
+	o.addFlags(c.Flags())
+	return c
+}

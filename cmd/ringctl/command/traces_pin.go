@@ -1,0 +1,90 @@
+package command
+
+import (
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/traceapi"
+)
+
+func newTracesPinCommand(f *factory) *cobra.Command {
+	return withPinChange(f, true, &cobra.Command{
+		Use:   "pin TRACE_ID...",
+		Short: "Keep traces of tempod beyond the retention",
+		Long: `Keep traces beyond the retention and the size limit, with spans that arrive later. Lookups by ID return a pinned trace at any
+time; searches and metrics cover it only within the retention. --token-file must hold an admin token.`,
+		Example: `  ringctl traces pin 2f3e0cee77ae5dc9c17ade3689eb2e54 --reason "incident 42"`,
+	})
+}
+
+func newTracesUnpinCommand(f *factory) *cobra.Command {
+	return withPinChange(f, false, &cobra.Command{
+		Use:     "unpin TRACE_ID...",
+		Short:   "Remove the pins of traces",
+		Long:    "Remove the pins of traces. Those beyond the retention are lost at once. --token-file must hold an admin token.",
+		Example: "  ringctl traces unpin 2f3e0cee77ae5dc9c17ade3689eb2e54",
+	})
+}
+
+// withPinChange makes a command pin or unpin the traces of its arguments. It prints those that were changed.
+func withPinChange(f *factory, pin bool, c *cobra.Command) *cobra.Command {
+	o, reason := traceOptions{factory: f}, ""
+	o.addFlags(c.Flags())
+	c.Flags().StringVar(&reason, "reason", "", "reason for the change, for the audit logs")
+	c.RunE = func(c *cobra.Command, args []string) (err error) {
+		ids := make([]trace.ID, len(args))
+		for i, arg := range args {
+			if ids[i], err = trace.ParseID(arg); err != nil {
+				return usageError("%w", err)
+			}
+		}
+		if err := o.checkWritable("pin"); err != nil {
+			return err
+		}
+		api, err := o.api(c.Context())
+		if err != nil {
+			return err
+		}
+		defer api.Close()
+		var changed []traceapi.Pin
+		var errs []error
+		for _, id := range ids {
+			p, err := api.SetPin(c.Context(), id, pin, reason)
+			o.auditTraces(c, c.Name()+"-trace", id.String(), reason, err)
+			if errs = append(errs, err); err == nil {
+				changed = append(changed, *p)
+			}
+		}
+		if len(changed) > 0 {
+			errs = append(errs, o.out.print(document.Pins(changed)))
+		}
+		return errors.Join(errs...)
+	}
+	return c
+}
+
+func newTracesPinsCommand(f *factory) *cobra.Command {
+	o := traceOptions{factory: f}
+	c := &cobra.Command{
+		Use:     "pins",
+		Short:   "List the pinned traces of tempod",
+		Example: "  ringctl traces pins --tenant team-a",
+		RunE: func(c *cobra.Command, _ []string) error {
+			api, err := o.api(c.Context())
+			if err != nil {
+				return err
+			}
+			defer api.Close()
+			list, err := api.Pins(c.Context())
+			if err != nil {
+				return err
+			}
+			return o.out.print(document.Pins(list.Pins))
+		},
+	}
+	o.addFlags(c.Flags())
+	return c
+}

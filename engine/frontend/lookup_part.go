@@ -1,0 +1,98 @@
+package frontend
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/ringctl/ringctl/engine/internal/tracepart"
+	"github.com/ringctl/ringctl/engine/peer"
+)
+
+// tracePart selects the part of a trace that a lookup returns. The zero value selects all.
+type tracePart struct {
+	filter *tracepart.Filter
+	pruner *tracepart.Pruner
+}
+
+// The defaults of span pruning.
+const (
+	defaultPrunedSpans = 5
+	defaultPrunedDepth = 1
+)
+
+// boolean parses a parameter that is false if it is missing.
+func (p *params) boolean(key string) bool {
+	if p.Get(key) == "" {
+		return false
+	}
+	b, err := strconv.ParseBool(p.Get(key))
+	if err != nil {
+		p.fail(badRequest("%s=%q: want true or false", key, p.Get(key)))
+	}
+	return b
+}
+
+// tracePart parses q and span_pruning with their further parameters.
+func (p *params) tracePart() (part tracePart) {
+	var err error
+	if q := strings.TrimSpace(p.Get("q")); q != "" && q != "{}" {
+		ancestors := 0
+		if p.boolean("keep_hierarchy") {
+			ancestors = p.integer("ancestor_depth", tracepart.All, tracepart.All, math.MaxInt32)
+		}
+		if part.filter, err = tracepart.NewFilter(q, ancestors, p.integer("match_depth", 0, tracepart.All, math.MaxInt32)); err != nil {
+			p.fail(peer.StatusOf(err))
+		}
+	}
+	if p.boolean("span_pruning") {
+		patterns := strings.FieldsFunc(p.Get("span_pruning_group_by"), func(r rune) bool { return r == ',' || r == ' ' })
+		part.pruner, err = tracepart.NewPruner(patterns, p.integer("span_pruning_min_spans", defaultPrunedSpans, 2, math.MaxInt32),
+			p.integer("span_pruning_max_parent_depth", defaultPrunedDepth, tracepart.All, math.MaxInt32))
+		p.invalid("span pruning", err)
+	}
+	return part
+}
+
+// refuseSharding refuses the parameters with which the queriers of Tempo search only some places, unless they select all.
+func (p *params) refuseSharding() {
+	for _, x := range [...]struct{ name, all string }{
+		{"mode", "all"}, {"blockStart", "00000000-0000-0000-0000-000000000000"}, {"blockEnd", "ffffffff-ffff-ffff-ffff-ffffffffffff"},
+	} {
+		if v := p.Get(x.name); v != "" && !strings.EqualFold(v, x.all) {
+			p.fail(badRequest("parameter %s is not supported: tempod searches recent data and all blocks", x.name))
+		}
+	}
+}
+
+// partPerByte estimates the memory of filtering or pruning per byte of a trace.
+const partPerByte = 10
+
+// selectPart returns the part of a trace, and what it leaves out.
+func (s *session) selectPart(part tracePart, otlp []byte) (_ []byte, omitted []string, err error) {
+	if part == (tracePart{}) {
+		return otlp, nil, nil
+	}
+	memory := s.responseMemory()
+	defer memory.budget.Release()
+	if err := memory.reserve(partPerByte * len(otlp)); err != nil {
+		return nil, nil, err
+	}
+	dropped := 0
+	if part.filter != nil {
+		if otlp, dropped, err = part.filter.Apply(s.ctx, otlp); err != nil {
+			return nil, nil, peer.StatusOf(err)
+		} else if dropped > 0 {
+			omitted = append(omitted, fmt.Sprintf("%d spans that the parameter q does not select", dropped))
+		}
+	}
+	if part.pruner != nil {
+		if otlp, dropped, err = part.pruner.Apply(s.ctx, otlp); err != nil {
+			return nil, nil, err
+		} else if dropped > 0 {
+			omitted = append(omitted, fmt.Sprintf("%d spans that span_pruning has replaced by summaries", dropped))
+		}
+	}
+	return otlp, omitted, nil
+}
