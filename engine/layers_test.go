@@ -71,17 +71,17 @@ var layers = map[string]string{
 	"engine/bucket/gcs":          "engine/bucket engine/bucket/rest",
 	"engine/bucket/azure":        "engine/internal/azureauth engine/bucket engine/bucket/rest engine/secret engine/internal/bucketio",
 	"engine/bucket/buckettest":   "engine/bucket",
-	"engine/block":               "engine/panics engine/trace engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable engine/internal/readplan engine/internal/rangecache",
+	"engine/block":               "engine/panics engine/trace engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable engine/internal/readplan engine/internal/rangecache engine/internal/readahead",
 	"engine/block/parquet":       "", // Parquet pages and footers, no spans
 	"engine/recent":              "engine/metric engine/trace engine/tenant engine/columnar engine/wal engine/block engine/block/parquet engine/bucket engine/bucket/local engine/durable",
 	"engine/traceindex":          "engine/bucket engine/trace", // which blocks may contain a trace
-	"engine/catalog":             "internal/clock engine/traceindex engine/panics engine/metric engine/tenant engine/bucket engine/block engine/bucket/local engine/columnar engine/trace engine/tempoblock engine/internal/rangecache",
+	"engine/catalog":             "internal/clock engine/traceindex engine/panics engine/metric engine/tenant engine/bucket engine/block engine/bucket/local engine/columnar engine/trace engine/tempoblock engine/internal/rangecache engine/internal/readplan",
 	"engine/catalog/catalogtest": "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/recent engine/trace" + queries, // buckets that fail on purpose
 	"engine/compactor":           "engine/columnar engine/trace engine/internal/blockparts engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock",
 
-	"engine/tempoblock":            "engine/durable engine/trace engine/bucket engine/bucket/local engine/block engine/columnar engine/recent", // blocks of Grafana Tempo
-	"engine/internal/blockparts":   "engine/block engine/bucket/local engine/recent",                                                           // writes a large block span by span
-	"engine/internal/tracemarks":   "internal/clock engine/block engine/bucket engine/tenant engine/trace",                                     // deletions and pins
+	"engine/tempoblock":            "engine/durable engine/trace engine/bucket engine/bucket/local engine/block engine/columnar engine/recent engine/block/parquet engine/internal/readplan engine/internal/rangecache engine/internal/readahead", // blocks of Grafana Tempo
+	"engine/internal/blockparts":   "engine/block engine/bucket/local engine/recent",                                                                                                                                                              // writes a large block span by span
+	"engine/internal/tracemarks":   "internal/clock engine/block engine/bucket engine/tenant engine/trace",                                                                                                                                        // deletions and pins
 	"engine/internal/sharedbucket": "engine/bucket engine/block",
 	"engine/internal/migration":    "engine/bucket engine/block engine/catalog engine/compactor engine/internal/sharedbucket",
 	"engine/tempoblock/tempotest":  "engine/trace engine/bucket engine/block",
@@ -90,6 +90,7 @@ var layers = map[string]string{
 	"engine/internal/rendezvous":  "",                                            // owners without a ring
 	"engine/internal/readplan":    "engine/columnar engine/trace engine/traceql", // what a query is going to read
 	"engine/internal/bucketio":    "internal/clock engine/bucket engine/metric engine/panics engine/internal/querycost",
+	"engine/internal/readahead":   "engine/columnar engine/trace engine/internal/readplan engine/internal/rangecache", // carries out read plans
 	"engine/internal/rangecache":  "engine/bucket engine/folderlock engine/metric engine/panics",
 	"engine/internal/remotecache": "internal/clock engine/metric engine/secret engine/security engine/gossip engine/internal/rendezvous",
 	// components

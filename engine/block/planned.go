@@ -68,8 +68,8 @@ func (s *segment) plansLeaf(needs *readplan.Needs, leaf int) bool {
 	return slices.ContainsFunc(s.plannedLeaves(needs), func(p plannedLeaf) bool { return p.leaf == leaf })
 }
 
-// plannedBlooms returns the ranges of the bloom filters that plannedRanges reads.
-func (s *segment) plannedBlooms(needs *readplan.Needs) (out []rangecache.Range) {
+// PlannedFilters returns the ranges of the bloom filters that PlannedRanges reads.
+func (s *segment) PlannedFilters(needs *readplan.Needs) (out []rangecache.Range) {
 	if !slices.ContainsFunc(needs.Columns, func(c readplan.Column) bool { return c.Equals != nil }) {
 		return nil
 	}
@@ -84,9 +84,9 @@ func (s *segment) plannedBlooms(needs *readplan.Needs) (out []rangecache.Range) 
 	return out
 }
 
-// plannedRanges returns the bytes that reading the needs of some rows (nil: all) takes, apart from
+// PlannedRanges returns the bytes that reading the needs of some rows (nil: all) takes, apart from
 // the columns that are cached as values.
-func (s *segment) plannedRanges(ctx context.Context, needs *readplan.Needs, rows columnar.Bitmap) (out []rangecache.Range) {
+func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, rows columnar.Bitmap) (out []rangecache.Range) {
 	for _, p := range s.plannedLeaves(needs) {
 		switch {
 		case p.leaf == tablesLeaf:
@@ -149,8 +149,8 @@ func isReadWhole(leaf int) bool {
 	return leaf == ColTraceID || leaf == ColParentID || leaf == ColTraceStart || leaf >= ColTraceDuration && leaf < FixedColumns
 }
 
-// mayHaveAny reports whether the segment may have one of the traces, which ascend; nil means any.
-func (s *segment) mayHaveAny(ids []trace.ID) bool {
+// MayHaveAny reports whether the segment may have one of the traces, which ascend; nil means any.
+func (s *segment) MayHaveAny(ids []trace.ID) bool {
 	var filter parquet.Bloom
 	if c := s.chunk(ColTraceID); c.Bloom >= s.b.tailAt {
 		filter = s.b.bloomInTail(c)

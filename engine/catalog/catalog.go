@@ -42,8 +42,8 @@ type Config struct {
 	FewReads bool
 	// Reads is the bucket through which Open reads blocks. Default the polled bucket.
 	Reads bucket.Bucket
-	// TempoDir is a folder for converted copies of blocks that Tempo wrote, which can only
-	// be searched with one. Its content is removed at first use.
+	// TempoDir is a folder for converted copies of blocks that Tempo wrote, which [Catalog.Open] needs
+	// and [Catalog.OpenSource] does not. Its content is removed at first use.
 	TempoDir string
 	// TempoBytes limits the size of TempoDir. Default 10 GiB.
 	TempoBytes int64

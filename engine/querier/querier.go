@@ -74,7 +74,7 @@ func (q *Querier) RunJob(ctx context.Context, job *query.Job) (*query.Response, 
 		plan = q.planner.Plan(&job.Request, nil)
 		wg.Go(func() { q.queryReplicas(ctx, plan, g) })
 	}
-	q.evaluate(ctx, job, q.open(ctx, job, &plan, g), g)
+	q.evaluate(ctx, job, q.open(executor.OpenContext(ctx, &job.Request), job, &plan, g), g)
 	wg.Wait()
 	return g.response(ctx)
 }

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"os"
 	"path/filepath"
 	"runtime/debug"
 	"slices"
@@ -164,7 +165,10 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 	cfg := e.cfg.Storage.Trace
 	e.bucket = sharedbucket.Wrap(e.bucket, cfg.SharedWithTempo)
 	cache := cacheBytes(cfg.CacheBytes, debug.SetMemoryLimit(-1), memlimit.FromSystem)
-	catalogConfig := catalog.Config{Poll: cfg.Poll, CacheBytes: cache, TempoDir: filepath.Join(cfg.WAL.Path, "tempo-blocks")}
+	catalogConfig := catalog.Config{Poll: cfg.Poll, CacheBytes: cache}
+	if err := os.RemoveAll(filepath.Join(cfg.WAL.Path, "tempo-blocks")); err != nil { // of releases that converted them for queries
+		e.log.Warn("cannot remove local copies of Tempo's blocks", "err", err)
+	}
 	catalogConfig.Unlisted = !slices.ContainsFunc([]string{config.TargetFrontend, config.TargetQuerier, config.TargetWorker}, e.cfg.Has)
 	if err := e.openBucketReads(&catalogConfig); err != nil { //nolint:contextcheck // the scheduler runs until it is closed
 		return err

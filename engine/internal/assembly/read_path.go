@@ -28,7 +28,7 @@ func (e *Engine) blocks() catalogBlocks { return catalogBlocks{e.catalog, e.mark
 
 // Open opens a block.
 func (b catalogBlocks) Open(ctx context.Context, tenantID, id string) (columnar.Source, error) {
-	return b.Catalog.Open(ctx, tenantID, id)
+	return b.OpenSource(ctx, tenantID, id)
 }
 
 // Overlapping lists the blocks with spans in a time range, newest first.

@@ -28,6 +28,7 @@ func RunRecent(ctx context.Context, req *query.Request, recent []columnar.Source
 	}
 	held := slices.ContainsFunc(recent, func(s columnar.Source) bool { return len(s.Segments()) > 0 })
 	if held || tokens == nil || len(tokens) > 0 { // otherwise another replica counts the blocks
+		ctx := OpenContext(ctx, req)
 		recent = append(recent, o.Open(ctx, req.RecentBlocks, use)...)
 		recent = append(recent, o.Open(ctx, req.BoundaryBlocks, dedup.UseToComplete)...)
 	}
