@@ -17,18 +17,20 @@ type scratch struct {
 	owners []uint32
 }
 
-var scratches sync.Pool
+// scratches holds scratch memory without decoders. Those have channels, which tests cannot share between synctest bubbles.
+var scratches = sync.Pool{New: func() any { return new(scratch) }}
 
-func newScratch() (*scratch, error) {
-	if m, ok := scratches.Get().(*scratch); ok {
-		return m, nil
+func (b *Block) newScratch() (m *scratch, err error) {
+	m = scratches.Get().(*scratch)
+	if m.Decoder, _ = b.decoders.Get().(*parquet.Decoder); m.Decoder == nil {
+		m.Decoder, err = parquet.NewDecoder()
 	}
-	d, err := parquet.NewDecoder()
-	return &scratch{Decoder: d}, err
+	return m, err
 }
 
-func (m *scratch) release() {
-	m.page.Strings = parquet.Dict{} // it may refer to a cache
+func (b *Block) release(m *scratch) {
+	b.decoders.Put(m.Decoder)
+	m.Decoder, m.page.Strings = nil, parquet.Dict{} // the strings may refer to a cache
 	scratches.Put(m)
 }
 
@@ -60,11 +62,11 @@ func (s *segment) dictionary(ctx context.Context, l *leaf) (*parquet.NestedPage,
 		if err != nil {
 			return nil, 0, err
 		}
-		m, err := newScratch()
+		m, err := s.b.newScratch()
 		if err != nil {
 			return nil, 0, err
 		}
-		defer m.release()
+		defer s.b.release(m)
 		d, err := m.NestedDict(l.NestedLeaf, s.chunk(l), data)
 		if err != nil {
 			return nil, 0, err
@@ -84,11 +86,11 @@ func (s *segment) eachScratch(ctx context.Context, l *leaf, visit func(*scratch)
 	if err != nil {
 		return err
 	}
-	m, err := newScratch()
+	m, err := s.b.newScratch()
 	if err != nil {
 		return err
 	}
-	defer m.release()
+	defer s.b.release(m)
 	data, err := s.b.fetch(ctx, s.pagesRange(l))
 	for len(data) > 0 && err == nil {
 		if data, err = m.NestedPage(&m.page, l.NestedLeaf, s.chunk(l), dict, data); err == nil {

@@ -52,10 +52,10 @@ func (s *segment) eachTrace(ctx context.Context, leaves []*leaf, traces []uint32
 		if c.dict, err = s.dictionary(ctx, l); err != nil {
 			return err
 		}
-		if c.scratch, err = newScratch(); err != nil {
+		if c.scratch, err = s.b.newScratch(); err != nil {
 			return err
 		}
-		defer c.release()
+		defer s.b.release(c.scratch)
 		c.entry = len(c.page.Repetition)
 	}
 	for _, t := range traces {

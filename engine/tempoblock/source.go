@@ -8,6 +8,7 @@ import (
 	"io"
 	"math"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/ringctl/ringctl/engine/block"
@@ -31,6 +32,7 @@ type Block struct {
 
 	segments []columnar.Segment // each is a *segment
 	failed   atomic.Bool
+	decoders sync.Pool // of *parquet.Decoder
 }
 
 // OpenBlock reads the metadata of a block that Tempo wrote. Blocks may share a cache. The segments have no

@@ -2,6 +2,8 @@ package tempoblock_test
 
 import (
 	"context"
+	"encoding/binary"
+	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"math/rand"
@@ -9,10 +11,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/bucket/local"
+	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/rangecache"
 	"github.com/ringctl/ringctl/engine/query"
@@ -83,7 +88,7 @@ func resultOf(ctx context.Context, req *query.Request, sources []columnar.Source
 		}
 		result = r.Metrics.Partial
 		for _, s := range series.Series {
-			result = fmt.Sprintf("%s\n%v %.6g", result, s.Labels, s.Values)
+			result = fmt.Sprintf("%v\n%v %.6g", result, s.Labels, s.Values)
 		}
 	case r.Tags != nil:
 		result = fmt.Sprint(r.Tags.Scopes, r.Tags.Partial)
@@ -158,6 +163,117 @@ func TestResultsEqualThoseOfConvertedBlocks(t *testing.T) {
 					t.Fatalf("seed %d, %s run of %s: got\n%s", seed, run, must(json.Marshal(req)), difference(got, want))
 				}
 			}
+		}
+	}
+}
+
+// bytesRead returns what a first search reads of a block.
+func bytesRead(t *testing.T, b bucket.Bucket, m *block.Meta, q string) int64 {
+	var meter columnar.Meter
+	open := inPlace(t, b, m, block.NewCache(64<<20), false)
+	must(executor.Run(columnar.WithMeter(t.Context(), &meter), &query.Request{Search: &search.Request{Query: q}}, []columnar.Source{open}, 1))
+	n, _ := meter.Total()
+	return n
+}
+
+func TestSearchReadsOnlyItsColumns(t *testing.T) {
+	b := must(local.Open(t.TempDir()))
+	l := tempotest.Layout{Version: 4, GroupTraces: 500, PageBytes: 1 << 16, PageVersion: 2, Text: "a", Number: "b"}
+	m := tempotest.UploadOTLP(t, b, l, "t", "b", querytest.Random(1, 500))
+	for q, percent := range map[string]int64{
+		`{ span.absent = 1 }`: 1, `{ span.c = "absent" }`: 1, `{ span.c =~ "absent.*" }`: 30, `{ name = "absent" }`: 1, `{ duration > 1h }`: 0,
+	} {
+		if got, most := bytesRead(t, b, m, q), m.DataBytes*percent/100; got > most {
+			t.Errorf("%s read %d of %d bytes, want at most %d", q, got, m.DataBytes, most)
+		}
+	}
+}
+
+// slowStore takes one second for each read.
+type slowStore struct{ store }
+
+func (s slowStore) ReadRange(ctx context.Context, name string, off, n int64) ([]byte, error) {
+	time.Sleep(time.Second)
+	return s.store.ReadRange(ctx, name, off, n)
+}
+
+func TestRoundTripsDoNotGrowWithRowGroups(t *testing.T) {
+	b := new(catalogtest.Bucket)
+	l := tempotest.Layout{Version: 5, GroupTraces: 2, PageBytes: 1 << 16, PageVersion: 2, Text: "a", Number: "b"}
+	m := tempotest.UploadOTLP(t, b, l, "t", "b", querytest.Random(1, 60))
+	rate := metrics.Request{Query: `{ span.c > 0 } | rate() by (resource.service.name)`, Start: querytest.Epoch, End: querytest.Epoch + 3600e9}
+	for _, req := range []*query.Request{{Metrics: &rate}, {Tags: &tags.Request{}}, {Search: &search.Request{Query: `{ span.c = "absent" }`}}} {
+		synctest.Test(t, func(t *testing.T) {
+			ranges := rangecache.New(slowStore{store{b}}, rangecache.Config{MemoryBytes: 64 << 20, AheadBytes: 64 << 20})
+			open := inPlace(t, ranges, m, block.NewCache(64<<20), false)
+			ranges.Forget("t/b/") // the file is so small that much of it came with the footer
+			began := time.Now()
+			if req.Tags != nil {
+				must(0, open.ListFields(t.Context()))
+			}
+			must(executor.Run(t.Context(), req, []columnar.Source{open}, 1))
+			if got := time.Since(began) / time.Second; got > 5 {
+				t.Errorf("%s: %d round trips for 30 row groups, want at most 5", must(json.Marshal(req)), got)
+			}
+		})
+	}
+}
+
+// TestDamageIsReported flips single bytes. A result may only change if it says so, or if the byte is in the footer,
+// which has no checksum.
+func TestDamageIsReported(t *testing.T) {
+	good := new(catalogtest.Bucket)
+	l := tempotest.Layout{Version: 5, GroupTraces: 10, PageBytes: 1 << 16, PageVersion: 2, Text: "a", Number: "b"}
+	m := tempotest.UploadOTLP(t, good, l, "t", "b", querytest.Random(1, 20))
+	req := &query.Request{Search: &search.Request{Query: `{ } | select(.a, .b, event.a)`, Limit: 100}}
+	want := resultOf(t.Context(), req, []columnar.Source{inPlace(t, good, m, block.NewCache(1<<20), false)})
+	r, reported := rand.New(rand.NewSource(1)), 0
+	for range 200 {
+		b, at, inFooter := good.Clone(), r.Intn(int(m.DataBytes)), false
+		must(0, b.Damage("t/b/"+block.DataName, func(data []byte) []byte {
+			inFooter = at >= len(data)-8-int(binary.LittleEndian.Uint32(data[len(data)-8:]))
+			data = slices.Clone(data)
+			data[at] ^= 1 << r.Intn(8)
+			return data
+		}))
+		open, err := tempoblock.OpenBlock(t.Context(), b, m, block.NewCache(1<<20))
+		if err != nil {
+			continue
+		}
+		switch got := resultOf(t.Context(), req, []columnar.Source{open}); {
+		case strings.Contains(got, "block b of tenant t is damaged") && open.Damaged():
+			reported++
+		case got != want && !inFooter:
+			t.Fatalf("byte %d: got\n%s", at, difference(got, want))
+		}
+	}
+	if reported == 0 {
+		t.Error("no damage was reported")
+	}
+}
+
+// TestLookupReadsFewPages needs columns above the size at which they are read whole.
+func TestLookupReadsFewPages(t *testing.T) {
+	r, b := rand.New(rand.NewSource(1)), new(catalogtest.Bucket)
+	var messages [][]byte
+	for i := range 256 {
+		text := make([]byte, 1024)
+		r.Read(text)
+		var one trace.Builder
+		one.SetResource(&trace.Group{})
+		one.SetScope(&trace.Group{})
+		one.AddSpan(&trace.Span{TraceID: trace.ID{1, byte(i)}, SpanID: trace.SpanID{1}, StatusMessage: hex.AppendEncode(nil, text)})
+		messages = append(messages, one.Append(nil))
+	}
+	m := tempotest.UploadOTLP(t, b, tempotest.Layout{Version: 4, GroupTraces: 256, PageBytes: 8 << 10, PageVersion: 2}, "t", "b", messages)
+	open := inPlace(t, b, m, block.NewCache(1<<20), false)
+	for _, i := range []byte{0, 3, 4, 100, 255} {
+		var meter columnar.Meter
+		id := trace.ID{1, i}
+		source := must(open.OpenTrace(columnar.WithMeter(t.Context(), &meter), id))
+		got, want := resultOf(t.Context(), &query.Request{TraceID: &id}, []columnar.Source{source}), must(tempotest.Describe(messages[i]))
+		if n, _ := meter.Total(); !strings.HasPrefix(got, want) || n > m.DataBytes/10 {
+			t.Errorf("trace %d: read %d of %d bytes, want at most a tenth; got\n%s", i, n, m.DataBytes, difference(got, want))
 		}
 	}
 }
