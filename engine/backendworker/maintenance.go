@@ -133,7 +133,7 @@ func (w *Worker) logDamaged(tenantID string, h *catalog.TenantBlocks) {
 // writeIndex writes the index if the blocks have changed or readers would soon
 // consider it stale.
 func (w *Worker) writeIndex(ctx context.Context, tenantID string, now time.Time, h *catalog.TenantBlocks, over []*block.Meta) error {
-	blocks := slices.DeleteFunc(h.Visible(), func(m *block.Meta) bool { return slices.Contains(over, m) })
+	blocks := w.indexedBlocks(tenantID, h, over)
 	groups, err := w.traceGroups(ctx, tenantID)
 	if err != nil {
 		return err

@@ -2,8 +2,10 @@ package backendworker
 
 import (
 	"context"
+	"slices"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/compactor"
 )
@@ -24,6 +26,23 @@ func (w *Worker) logExempt(tenantID string, now time.Time, h *catalog.TenantBloc
 		w.log.Warn("keeping blocks of Tempo that are older than the default retention; set backend_worker.compaction.block_retention",
 			"tenant", tenantID, "blocks", kept, "default", rules.Retention)
 	}
+}
+
+// indexedBlocks returns the blocks for the index of a tenant, without the expired ones. A kept original of Tempo takes the
+// place of its expired copy at once, although the copy is deleted later.
+func (w *Worker) indexedBlocks(tenantID string, h *catalog.TenantBlocks, over []*block.Meta) []*block.Meta {
+	expired := func(m *block.Meta) bool { return slices.Contains(over, m) }
+	blocks := slices.DeleteFunc(h.Visible(), expired)
+	if rules, _ := w.tenantConfig(tenantID); len(over) == 0 || !rules.KeepConverted {
+		return blocks
+	}
+	for _, m := range catalog.Visible(slices.DeleteFunc(h.Metas(), expired)) {
+		if m.Format != "" && !slices.Contains(blocks, m) {
+			blocks = append(blocks, m)
+		}
+	}
+	slices.SortStableFunc(blocks, func(a, b *block.Meta) int { return b.End.Compare(a.End) })
+	return blocks
 }
 
 // removeCompacted removes blocks that Tempo has marked for deletion. While Tempo may still run, they are left to it until the

@@ -2,6 +2,7 @@ package backendworker
 
 import (
 	"bytes"
+	"errors"
 	"log/slog"
 	"slices"
 	"strings"
@@ -105,6 +106,33 @@ func TestOriginalDoesNotStandForOtherInputs(t *testing.T) {
 		}
 		if catalog.Replaceable(left.Metas(), visible[0].ID) {
 			t.Errorf("the merged block seems replaceable by %v", visible[0].Replaces)
+		}
+	})
+}
+
+func TestOriginalIsListedOnceItsCopyExpires(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, log := tempoBucket(t), slog.New(slog.DiscardHandler)
+		rules := compactor.Config{ConvertTempo: true, KeepConverted: true, KeepExpiredTempo: true, Retention: 5 * time.Hour}
+		w, err := New(Config{Dir: t.TempDir(), Compaction: rules}, b, ownsAll{}, log, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var formats []string
+		for range 24 {
+			time.Sleep(20 * time.Minute)
+			w.MergeOne(t.Context())
+			c, err := catalog.Open(b, catalog.Config{}, log, nil)
+			if err = errors.Join(err, w.Maintain(t.Context()), c.Refresh(t.Context())); err != nil {
+				t.Fatal(err)
+			}
+			if blocks := c.Blocks("t"); len(blocks) != 1 {
+				t.Fatalf("after the formats %q: got %d blocks, want 1", formats, len(blocks))
+			}
+			formats = append(formats, c.Blocks("t")[0].Format)
+		}
+		if got, want := slices.Compact(formats), []string{"vParquet4", "", "vParquet4"}; !slices.Equal(got, want) {
+			t.Errorf("got the formats %q, want %q", got, want)
 		}
 	})
 }
