@@ -95,7 +95,9 @@ var layers = map[string]string{
 	"engine/internal/remotecache": "internal/clock engine/metric engine/secret engine/security engine/gossip engine/internal/rendezvous",
 	// components
 	"engine/receiver":                        "engine/auth engine/connlimit engine/internal/awsauth engine/metric engine/panics engine/receiver/translator engine/spanlog" + domain,
-	"engine/receiver/translator":             "engine/trace", // spans of Jaeger and Zipkin to OTLP
+	"engine/receiver/translator":             "engine/trace",                                           // spans of Jaeger and Zipkin to OTLP
+	"engine/internal/usage":                  "engine/metric engine/naming engine/tenant engine/trace", // cost attribution
+	"engine/internal/forwarders":             "engine/metric engine/naming engine/panics",              // copies of spans for other receivers
 	"engine/distributor":                     "engine/metric" + domain + " engine/membership engine/peer engine/spanlog",
 	"engine/replica":                         domain + transport + storage, // what ingesters and live-stores have in common
 	"engine/ingester":                        domain + " engine/replica",

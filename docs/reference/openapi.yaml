@@ -1780,6 +1780,19 @@ paths:
             text/plain: {}
           description: What went wrong
       summary: Show the version
+  /usage_metrics:
+    get:
+      parameters: []
+      responses:
+        "200":
+          content:
+            text/plain: {}
+          description: Success
+        default:
+          content:
+            text/plain: {}
+          description: What went wrong
+      summary: Get the received bytes by the attributes of cost attribution
 components:
   schemas:
     BuildInfo:

@@ -62,6 +62,10 @@ type Pusher interface {
 // does not block.
 type Stored func(tenantID string, b *trace.Batch, omit func(t int) bool)
 
+// Received is notified of the valid spans of every export within the rate limit, before their attributes are shortened
+// and before they are stored. It copies what it keeps and does not block.
+type Received func(tenantID string, limits tenant.Limits, otlp []byte)
+
 // Deps holds the collaborators of a distributor. The replicated path needs
 // Ingesters, the partitions path LiveStores and Partitions, the Kafka path Partitions
 // and SpanLog.
@@ -74,6 +78,7 @@ type Deps struct {
 	Limits     func(tenantID string) tenant.Limits
 	Peers      func() int // healthy distributors, for the global rate strategy; at least 1
 	Stored     Stored     // may be nil
+	Received   Received   // may be nil
 	Now        func() time.Time
 	Log        *slog.Logger
 	Registerer prometheus.Registerer
@@ -193,6 +198,9 @@ func (d *Distributor) index(tenantID string, l tenant.Limits, b *trace.Batch, ot
 		}
 	} else if out.Accepted == 0 {
 		out.Message = "the export contains no spans"
+	}
+	if d.deps.Received != nil && out.Accepted > 0 {
+		d.deps.Received(tenantID, l, b.Raw())
 	}
 	return out, d.truncateAttributes(tenantID, l.Ingestion.MaxAttributeBytes, b)
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/ringctl/ringctl/engine/bucket"
@@ -17,6 +18,8 @@ type Config struct {
 	MultiTenant bool
 	// Operator returns the limits that the operator has set, without the settings of tenants.
 	Operator func() *tenant.Overrides
+	// Forwarders lists the names of the forwarders that a tenant may choose.
+	Forwarders []string
 	// CheckConflicts refuses the first settings of a tenant if they contain limits that the operator has set for it.
 	CheckConflicts bool
 }
@@ -174,6 +177,12 @@ func (a *API) check(r *http.Request, id, version string, settings tenant.Setting
 	operator := a.cfg.Operator()
 	if _, err := settings.Over(operator.For(id)); err != nil {
 		return httpError{http.StatusBadRequest, err}
+	}
+	chosen, _ := settings["forwarders"].([]any)
+	for _, name := range chosen {
+		if !slices.Contains(a.cfg.Forwarders, fmt.Sprint(name)) {
+			return fail(http.StatusBadRequest, "forwarders: %v is not configured", name)
+		}
 	}
 	if !a.cfg.CheckConflicts || version != noVersion || r.URL.Query().Get("skip-conflicting-overrides-check") == "true" {
 		return nil

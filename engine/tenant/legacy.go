@@ -43,7 +43,7 @@ func CurrentKey(flat string) []string {
 }
 
 // withoutMeaning are the limits of Tempo that tempod does not have.
-var withoutMeaning = []string{"forwarders", "cost_attribution", "storage", "parquet_dedicated_columns", "metrics_generator.processor.local_blocks",
+var withoutMeaning = []string{"storage", "parquet_dedicated_columns", "metrics_generator.processor.local_blocks",
 	"read.max_condition_groups_per_tag_query", "read.metrics_spanonly_fetch", "read.engine_bytes_tracking",
 	"max_condition_groups_per_tag_query", "metrics_spanonly_fetch", "engine_bytes_tracking",
 	"read.span_pruning_enabled", "read.span_pruning_awareness", "span_pruning_enabled", "span_pruning_awareness",

@@ -32,13 +32,14 @@ overrides:
 	want := tenant.DefaultLimits()
 	want.Ingestion.RateLimitBytes, want.Ingestion.BurstSizeBytes, want.Ingestion.MaxTracesPerUser = 2e7, 3e7, 7
 	want.Read.MaxSearchDuration, want.Compaction.BlockRetention = tenant.Duration(24*time.Hour), tenant.Duration(14*24*time.Hour)
+	want.Forwarders = []string{"otlp"}
 	g := &want.MetricsGenerator
 	g.Processors, g.CollectionInterval = []string{"span-metrics"}, tenant.Duration(5*time.Second)
 	g.Processor.SpanMetrics.Dimensions, g.Processor.ServiceGraphs.HistogramBuckets = []string{"http.route"}, []float64{1, 2}
 	if got := o.For("shop"); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v\nwant %+v", got, want)
 	}
-	if got := o.Ignored("shop"); !slices.Equal(got, []string{"forwarders", "metrics_generator.processor.local_blocks"}) {
+	if got := o.Ignored("shop"); !slices.Equal(got, []string{"metrics_generator.processor.local_blocks"}) {
 		t.Errorf("ignored: %v", got)
 	}
 }

@@ -18,6 +18,9 @@ type Limits struct {
 	Global     Global     `yaml:"global"`
 
 	MetricsGenerator MetricsGenerator `yaml:"metrics_generator"`
+	CostAttribution  CostAttribution  `yaml:"cost_attribution,omitempty"`
+	// Forwarders lists the entries of distributor.forwarders that get a copy of the tenant's spans.
+	Forwarders []string `yaml:"forwarders,omitempty"`
 }
 
 // RateStrategy selects how distributors share RateLimitBytes.
@@ -135,6 +138,7 @@ func (l *Limits) Validate() error {
 		add("ingestion.artificial_delay", "longer than 1m holds senders up until they time out, got %s", in.ArtificialDelay)
 	}
 	l.MetricsGenerator.validate(add)
+	l.CostAttribution.validate(add)
 	return errors.Join(errs...)
 }
 
@@ -155,6 +159,7 @@ func (l *Limits) counts() []count {
 		{"read.max_blocks_per_tag_values_query", int64(l.Read.MaxBlocksPerTagValuesQuery)},
 		{"read.max_query_bytes", l.Read.MaxQueryBytes},
 		{"global.max_bytes_per_trace", int64(l.Global.MaxBytesPerTrace)},
+		{"cost_attribution.max_cardinality", int64(l.CostAttribution.MaxCardinality)},
 		{"metrics_generator.ring_size", int64(l.MetricsGenerator.RingSize)},
 		{"metrics_generator.max_active_series", int64(l.MetricsGenerator.MaxActiveSeries)},
 		{"metrics_generator.max_active_entities", int64(l.MetricsGenerator.MaxActiveEntities)},

@@ -47,9 +47,6 @@ func ParseSettings(text []byte) (Settings, error) {
 			return nil, fmt.Errorf("%s cannot be set by a tenant; most settings of metrics_generator can", key)
 		}
 	}
-	if f, _ := s["forwarders"].([]any); len(f) > 0 {
-		return nil, fmt.Errorf("forwarders: %v is not configured", f[0])
-	}
 	return s, nil
 }
 

@@ -38,6 +38,9 @@ func tenantOfPath(r *http.Request) string {
 	if r.URL.Path == generatedPath {
 		return cmp.Or(r.URL.Query().Get("tenant"), "*")
 	}
+	if r.URL.Path == usagePath {
+		return "*"
+	}
 	rest, _ := strings.CutPrefix(r.URL.Path, ringapi.Prefix+"/tenants/")
 	if rest == r.URL.Path {
 		return ""

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"reflect"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/bucketio"
 	"github.com/ringctl/ringctl/engine/internal/config"
+	"github.com/ringctl/ringctl/engine/internal/forwarders"
 	"github.com/ringctl/ringctl/engine/overridesapi"
 	"github.com/ringctl/ringctl/engine/tenant"
 )
@@ -28,6 +30,8 @@ type overrides struct {
 	text    []byte
 	good    prometheus.Gauge
 	current atomic.Pointer[tenant.Overrides] // with the settings of tenants
+
+	distributor *config.DistributorConfig // nil if this process has none; set before run
 
 	mu       sync.Mutex // guards what current is made of
 	operator *tenant.Overrides
@@ -69,6 +73,7 @@ func (o *overrides) load() error {
 	}
 	o.text = text
 	o.setOperator(parsed)
+	o.warnOfDistributor()
 	for _, id := range append(parsed.Tenants(), tenant.Wildcard) {
 		if l := parsed.For(id); !reflect.DeepEqual(l, o.cfg.Defaults) {
 			o.warn("tenant "+id, l, parsed.Ignored(id)...)
@@ -114,6 +119,30 @@ func (o *overrides) ofOperator() *tenant.Overrides {
 func (o *overrides) warn(where string, l tenant.Limits, ignored ...string) {
 	if keys := append(withoutEffect(l), ignored...); len(keys) > 0 {
 		o.log.Warn("limits that tempod reads and that have no effect", "where", where, "keys", keys)
+	}
+}
+
+// setDistributor makes o warn of limits that need a setting of the distributor.
+func (o *overrides) setDistributor(c *config.DistributorConfig) {
+	o.distributor = c
+	o.warnOfDistributor()
+}
+
+func (o *overrides) warnOfDistributor() {
+	if o.distributor == nil {
+		return
+	}
+	limits, known := o.ofOperator(), forwarders.Names(o.distributor.Forwarders)
+	for _, id := range append(limits.Tenants(), tenant.Wildcard) {
+		l := limits.For(id)
+		for _, name := range l.Forwarders {
+			if !slices.Contains(known, name) {
+				o.log.Warn("spans are not forwarded: add the forwarder to distributor.forwarders", "tenant", id, "forwarder", name)
+			}
+		}
+		if len(l.CostAttribution.Dimensions) > 0 && !o.distributor.Usage.CostAttribution.Enabled {
+			o.log.Warn("cost_attribution.dimensions has no effect: set distributor.usage.cost_attribution.enabled", "tenant", id)
+		}
 	}
 }
 
@@ -169,6 +198,7 @@ func (e *Engine) openOverridesAPI(ctx context.Context) error {
 	if e.cfg.Has(config.TargetFrontend) {
 		e.mux.Handle("/api/overrides", overridesapi.New(overridesapi.Config{
 			MultiTenant: e.cfg.MultiTenant, Operator: e.limits.ofOperator, CheckConflicts: c.API.CheckConflicts,
+			Forwarders: forwarders.Names(e.cfg.Distributor.Forwarders),
 		}, store))
 	}
 	return nil

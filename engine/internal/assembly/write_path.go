@@ -3,16 +3,20 @@ package assembly
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync/atomic"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/distributor"
 	"github.com/ringctl/ringctl/engine/generator/forwarder"
 	"github.com/ringctl/ringctl/engine/internal/config"
+	"github.com/ringctl/ringctl/engine/internal/forwarders"
+	"github.com/ringctl/ringctl/engine/internal/usage"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/receiver"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -44,6 +48,34 @@ func (e *Engine) forward(to *forwarder.Forwarder) func(tenantID string, b *trace
 	}
 }
 
+// usagePath is the page of cost attribution, with attribute values of all tenants.
+const usagePath = "/usage_metrics"
+
+// openObservers opens cost attribution and the forwarders. The result is nil if neither is configured.
+func (e *Engine) openObservers() (distributor.Received, error) {
+	c := &e.cfg.Distributor
+	e.limits.setDistributor(c)
+	if !c.Usage.CostAttribution.Enabled && len(c.Forwarders) == 0 {
+		return nil, nil
+	}
+	copies, err := forwarders.New(c.Forwarders, e.log, e.reg)
+	if err != nil {
+		return nil, fmt.Errorf("distributor.forwarders: %w", err)
+	}
+	e.services = append(e.services, service{"forwarders", copies.Run})
+	var tracker *usage.Tracker
+	if c.Usage.CostAttribution.Enabled {
+		tracker = usage.New(c.Usage.CostAttribution, time.Now, e.log, e.reg)
+		e.mux.Handle("GET "+usagePath, tracker.Handler())
+	}
+	return func(tenantID string, l tenant.Limits, otlp []byte) {
+		if tracker != nil {
+			tracker.Observe(tenantID, l.CostAttribution, otlp)
+		}
+		copies.Forward(tenantID, l.Forwarders, otlp)
+	}, nil
+}
+
 // maxInflight bounds the bytes of exports in progress.
 const maxInflight = 256 << 20
 
@@ -65,6 +97,10 @@ func (e *Engine) openDistributor() error {
 		return err
 	}
 	e.takeRingServices()
+	received, err := e.openObservers()
+	if err != nil {
+		return err
+	}
 	var spans distributor.SpanLog
 	if e.spans != nil {
 		spans = e.spans
@@ -75,6 +111,7 @@ func (e *Engine) openDistributor() error {
 	}, distributor.Deps{
 		Ingesters: watched.ingesters, LiveStores: watched.liveStores, Partitions: watched.partitions, Pusher: pusher{e.peers}, Stored: e.forward(generators), SpanLog: spans,
 		Limits: e.limits.limits, Peers: func() int { return healthy(self) }, Now: time.Now, Log: e.log, Registerer: e.reg,
+		Received: received,
 	})
 	e.services = append(e.services, service{"distributor", func(ctx context.Context) error {
 		<-ctx.Done()

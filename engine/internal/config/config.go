@@ -5,7 +5,9 @@ import (
 
 	"github.com/ringctl/ringctl/engine/generator/remotewrite"
 	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/engine/internal/forwarders"
 	"github.com/ringctl/ringctl/engine/internal/remotecache"
+	"github.com/ringctl/ringctl/engine/internal/usage"
 	"github.com/ringctl/ringctl/engine/secret"
 	"github.com/ringctl/ringctl/engine/security"
 	"github.com/ringctl/ringctl/engine/spanlog"
@@ -87,6 +89,10 @@ type DistributorConfig struct {
 	// ReadyWithoutReplicas lets a process with a distributor and an ingester be ready before enough ingesters have joined for the
 	// configured replication factor. It is the default on Kubernetes, where the next pod may start only after this one is ready.
 	ReadyWithoutReplicas bool `yaml:"ready_without_replicas"`
+
+	Usage usage.Config `yaml:"usage"`
+	// Forwarders send copies of spans to other receivers, for the tenants whose overrides name them.
+	Forwarders []forwarders.Config `yaml:"forwarders,omitempty"`
 }
 
 // RingConfig configures an instance ring.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/generator"
 	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/engine/internal/usage"
 	"github.com/ringctl/ringctl/engine/receiver"
 	"github.com/ringctl/ringctl/engine/spanlog"
 	"github.com/ringctl/ringctl/engine/tenant"
@@ -117,6 +118,7 @@ func defaultPartitionRing() PartitionRingConfig {
 
 func defaultDistributor() DistributorConfig {
 	d := DistributorConfig{WritePath: PathReplicated, Carrier: "direct", Ring: defaultRing(2), Timeout: 5 * time.Second, RetryHint: 5 * time.Second}
+	d.Usage = usage.DefaultConfig()
 	d.Receivers.OTLP.Protocols.GRPC.Endpoint = autoHost + ":4317"
 	d.Receivers.OTLP.Protocols.HTTP.Endpoint = autoHost + ":4318"
 	d.Receivers.MaxMessageBytes = receiver.DefaultMaxMessage

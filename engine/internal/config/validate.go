@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ringctl/ringctl/engine/internal/forwarders"
 	"github.com/ringctl/ringctl/engine/ringadmin"
 	"github.com/ringctl/ringctl/engine/security"
 )
@@ -39,6 +40,12 @@ func (c *Config) Validate() error {
 	for _, e := range Listeners(c) {
 		p.endpoint("distributor.receivers: the endpoint of "+e.Protocol, e.Address)
 		p.listenerTLS("distributor.receivers: tls of "+e.Protocol, e.Certificates)
+	}
+	if err := c.Distributor.Usage.Validate(); err != nil {
+		p = append(p, fmt.Errorf("distributor.usage.%w", err))
+	}
+	if err := forwarders.Validate(c.Distributor.Forwarders); err != nil {
+		p = append(p, fmt.Errorf("distributor.forwarders: %w", err))
 	}
 	if kafka := c.Distributor.Receivers.Kafka; kafka != nil {
 		if err := kafka.Validate(); err != nil {

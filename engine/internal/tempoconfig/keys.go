@@ -13,6 +13,8 @@ const (
 // renamedKeys are keys of Tempo 2 and 3 with a meaning here under another name.
 // Mappings are merged; where both names are set, tempod's own wins.
 var renamedKeys = [][2]string{
+	{"overrides.forwarders", "overrides.defaults.forwarders"},
+	{"overrides.cost_attribution", "overrides.defaults.cost_attribution"},
 	{"auth_enabled", "multitenancy_enabled"},
 	{"backend_scheduler.provider.compaction.compaction", "backend_worker.compaction"},
 	{"compactor.compaction", "backend_worker.compaction"},

@@ -94,7 +94,11 @@
   {{- $v := .v -}}
   {{- range $component := include "tempod.components" . | splitList " " -}}
     {{- $config := omit (dig $component "config" dict $v) "replication_factor" -}}
-    {{- range $key, $value := pick $config "cost_attribution" "backend_scheduler_client" "service_graphs_max_items" "storage_remote_write" -}}
+    {{- if eq $component "distributor" -}}
+      {{- with $config.cost_attribution }}{{ $_ := mustMergeOverwrite $config (dict "usage" (dict "cost_attribution" .)) }}{{ end -}}
+      {{- $_ := unset $config "cost_attribution" -}}
+    {{- end -}}
+    {{- range $key, $value := pick $config "backend_scheduler_client" "service_graphs_max_items" "storage_remote_write" -}}
       {{- $_ := unset $config $key -}}
       {{- if include "tempod.isSet" $value -}}
         {{- include "tempod.notice" (list $v (printf "%s.config.%s has no effect" $component $key)) -}}
