@@ -95,6 +95,22 @@ func (m *spanReader) of(number uint32) ([]spanIdentity, error) {
 	return m.found, nil
 }
 
+// dropRepeated masks the repeated spans of all segments that may have some: recent data, and blocks of Tempo.
+func (c *divider) dropRepeated(ctx context.Context, segments []*segment) error {
+	var repeating []*segment
+	for _, p := range segments {
+		if !p.info.Unique && (c.candidateIDs == nil || p.found) {
+			repeating = append(repeating, p)
+		}
+	}
+	if len(repeating) == 0 {
+		return nil
+	}
+	ctx, end := planSegments(ctx, identities(), repeating, nil)
+	defer end()
+	return c.Run(len(repeating), func(i int) error { return repeating[i].dropRepeated(ctx, c.candidateIDs) })
+}
+
 // dropRepeated masks all but the first copy of spans that the segment has several times, of the traces in only (nil:
 // all).
 func (p *segment) dropRepeated(ctx context.Context, only map[trace.ID]struct{}) error {

@@ -222,10 +222,8 @@ func (c *divider) divide(ctx context.Context, sources []columnar.Source) ([]*Uni
 	if err := c.applyUses(ctx, segments, sharedTraces); err != nil {
 		return nil, err
 	}
-	for _, p := range segments {
-		if err := p.dropRepeated(ctx, c.candidateIDs); err != nil {
-			return nil, err
-		}
+	if err := c.dropRepeated(ctx, segments); err != nil {
+		return nil, err
 	}
 	for _, p := range segments {
 		p.seg.Freeze()
