@@ -45,6 +45,8 @@ func commands() []command {
 		{[]string{"instance", "member"}, instanceIDs, "show an instance", runInstance},
 		{[]string{"partition"}, partitionIDs, "show a partition", runPartition},
 		{[]string{"whatif", "simulate"}, instanceIDs, "simulate stopping instances", runWhatIf},
+		{[]string{"trace"}, noArguments, "show the trace with an ID", runTrace},
+		{[]string{"tenant"}, noArguments, "search the traces of another tenant", runTenant},
 		{[]string{"forget"}, instanceIDs, "remove dead instances…", proposeChange(client.Forget)},
 		{[]string{"activate"}, partitionIDs, "activate a partition…", proposeChange(client.Activate)},
 		{[]string{"deactivate"}, partitionIDs, "deactivate a partition…", proposeChange(client.Deactivate)},

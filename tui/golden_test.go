@@ -39,12 +39,15 @@ func TestGoldenScreens(t *testing.T) {
 		{"drain", []string{"3", "j", "D"}},
 		{"drain-window", []string{"3", "j", "D", "d", "r", "a", "i", "n", "space", "1", "enter"}},
 		{"command", []string{":", "d", "e"}},
+		{"traces", []string{"8", "j"}},
+		{"waterfall", []string{"8", "enter", "j", "space", "e"}},
+		{"owners", []string{"8", "o"}},
 	}
 	for _, s := range screens {
 		for _, theme := range []string{"dark", "mono"} {
 			t.Run(s.name+"-"+theme, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
-					d := drive(eventful(time.Now()), Options{Theme: theme})
+					d := drive(scriptSource("traces"), Options{Theme: theme})
 					defer d.end()
 					d.wait(3 * time.Second)
 					d.press(s.keys...)
@@ -111,10 +114,11 @@ func TestGoldenStates(t *testing.T) {
 // TestASCII makes sure that the ASCII mode is what it says.
 func TestASCII(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		d := drive(eventful(time.Now()), Options{ASCII: true})
+		d := drive(scriptSource("traces"), Options{ASCII: true})
 		defer d.end()
 		d.wait(3 * time.Second)
-		for _, keys := range [][]string{{"1"}, {"2"}, {"2", "tab"}, {"3"}, {"4"}, {"5"}, {"6"}, {"7", "a"}, {"2", "tab", "enter"}, {"?"}} {
+		for _, keys := range [][]string{{"1"}, {"2"}, {"2", "tab"}, {"3"}, {"4"}, {"5"}, {"6"}, {"7", "a"}, {"2", "tab", "enter"},
+			{"8"}, {"enter"}, {"o"}, {"?"}} {
 			d.press(keys...)
 			for i, r := range d.View().Content {
 				if r > 0x7e || r < ' ' && r != '\n' && r != 0x1b {
@@ -128,10 +132,10 @@ func TestASCII(t *testing.T) {
 // TestWindow says so when it is too small, and never draws outside of it.
 func TestWindow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		d := drive(eventful(time.Now()), Options{})
+		d := drive(scriptSource("traces"), Options{})
 		defer d.end()
 		d.wait(2 * time.Second)
-		for _, tab := range []string{"1", "2", "3", "4", "5", "6", "7"} {
+		for _, tab := range []string{"1", "2", "3", "4", "5", "6", "7", "8", "enter", "o"} {
 			d.press(tab)
 			for _, w := range []int{0, 1, 20, 59, 60, 61, 80, 99, 118, 119, 160, 400} {
 				for _, h := range []int{0, 1, 5, 19, 20, 21, 24, 40, 120} {

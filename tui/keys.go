@@ -32,7 +32,7 @@ func (m *Model) onKey(key, text string) tea.Cmd {
 		m.help = false
 		return nil
 	}
-	if s.timeline.shown != nil {
+	if s.usable() {
 		if a, done := s.screens.pane().HandleKey(key); done {
 			return m.act(a)
 		}
@@ -64,8 +64,12 @@ func (m *Model) onPromptKey(key, text string) tea.Cmd {
 			p.input.Remember()
 			return m.runCommand(p.input.Value())
 		}
+		if mode == promptQuery {
+			p.query.Remember()
+			return m.session.query(p.query.Value(), m.now)
+		}
 	default:
-		p.input.HandleKey(key, text)
+		p.line().HandleKey(key, text)
 		m.applyFilter()
 	}
 	return nil
@@ -73,7 +77,7 @@ func (m *Model) onPromptKey(key, text string) tea.Cmd {
 
 func (m *Model) onGlobalKey(key string) tea.Cmd {
 	s := m.session
-	if n := strings.Index("1234567", key); n >= 0 && len(key) == 1 {
+	if n := strings.Index("12345678", key); n >= 0 && len(key) == 1 {
 		s.screens.enter(tabs[n].name)
 		if name := tabs[n].name; !s.about.Recorded && (name == "views" || name == "doctor") {
 			return s.poller.refresh(m.now)
@@ -116,7 +120,7 @@ func (m *Model) onGlobalKey(key string) tea.Cmd {
 
 func (m *Model) onWheel(msg tea.MouseWheelMsg) {
 	s := m.session
-	if s.timeline.shown == nil || m.prompt.mode != promptClosed || m.help {
+	if !s.usable() || m.prompt.mode != promptClosed || m.help {
 		return
 	}
 	key := "down"
@@ -152,7 +156,7 @@ func (m *Model) onClick(msg tea.MouseClickMsg) tea.Cmd {
 	}
 	previous := m.lastClick
 	m.lastClick = click{msg.X, msg.Y, m.now}
-	if s.timeline.shown == nil || !s.screens.pane().Click(msg.X, msg.Y) {
+	if !s.usable() || !s.screens.pane().Click(msg.X, msg.Y) {
 		return nil
 	}
 	if previous.y == msg.Y && m.now.Sub(previous.at) <= doubleClick {

@@ -67,7 +67,7 @@ func New(ctx context.Context, o Options) *Model {
 	o = o.withDefaults()
 	m := &Model{ctx: ctx, opts: o, now: o.Now(), mouse: !o.NoMouse, appearance: newAppearance(&o)}
 	m.session = newSession(ctx, o.Source, &m.opts, &m.requests)
-	m.prompt.input.Complete = m.complete
+	m.prompt.input.Complete, m.prompt.query.Limit = m.complete, maxQuery
 	return m
 }
 
@@ -93,6 +93,9 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	m.drawn = m.drawn && m.invisible(msg)
 	cmd := m.route(msg)
 	m.session.sync()
+	if search := m.session.firstSearch(m.now); search != nil {
+		cmd = tea.Batch(cmd, search)
+	}
 	return m, cmd
 }
 
@@ -131,6 +134,10 @@ func (m *Model) route(msg tea.Msg) tea.Cmd {
 		return s.onLog(msg)
 	case logDueMsg:
 		return s.onLogDue(msg)
+	case searchMsg:
+		s.onSearch(msg)
+	case traceMsg:
+		s.onTrace(msg)
 	case planMsg:
 		s.changes.onPlan(msg)
 	case progressMsg:
@@ -207,6 +214,8 @@ func (m *Model) act(a screen.Action) tea.Cmd {
 		return m.session.openLog(a)
 	case screen.Notify:
 		m.notify(a.Text)
+	default:
+		return m.actOnTraces(a)
 	}
 	return nil
 }
@@ -245,7 +254,7 @@ func (m *Model) onPaste(text string) {
 	case m.session.changes.dialog != nil:
 		m.session.changes.dialog.HandleKey("", text)
 	case m.prompt.mode != promptClosed:
-		m.prompt.input.HandleKey("", text)
+		m.prompt.line().HandleKey("", strings.NewReplacer("\r\n", " ", "\n", " ", "\r", " ", "\t", " ").Replace(text))
 		m.applyFilter()
 	}
 }

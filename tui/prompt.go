@@ -13,6 +13,7 @@ import (
 type prompt struct {
 	mode     promptMode
 	input    widget.Input
+	query    widget.Input     // has a history of its own
 	previous viewmodel.Filter // restored by esc
 }
 
@@ -22,12 +23,24 @@ const (
 	promptClosed promptMode = iota
 	promptCommand
 	promptFilter
+	promptQuery
 )
+
+// maxQuery bounds the characters of a query.
+const maxQuery = 16 << 10
+
+// line returns the input of the current mode.
+func (p *prompt) line() *widget.Input {
+	if p.mode == promptQuery {
+		return &p.query
+	}
+	return &p.input
+}
 
 func (p *prompt) open(mode promptMode, text string) {
 	p.mode = mode
 	p.previous = viewmodel.ParseFilter(text)
-	p.input.Reset(text)
+	p.line().Reset(text)
 }
 
 // maxChoices is the number of choices shown at once.
@@ -36,18 +49,13 @@ const maxChoices = 10
 // view draws the line on footer and the choices at the bottom of body. describe returns
 // the description of a choice.
 func (p *prompt) view(footer, body widget.Canvas, describe func(choice string) string) {
-	t, in := footer.Theme, &p.input
-	sign := ":"
-	if p.mode == promptFilter {
-		sign = "/"
-	}
+	t, in := footer.Theme, p.line()
+	sign := map[promptMode]string{promptCommand: ":", promptFilter: "/", promptQuery: "TraceQL or ID: "}[p.mode]
 	x := footer.Text(1, 0, t.Accent, sign)
-	footer.In(x, 0, footer.W-x-1, t.Strong, in.Value())
-	if cursor := x + in.Cursor(); cursor < footer.W {
-		runes := []rune(in.Value() + " ")
-		at := min(len([]rune(in.Value()[:in.Offset()])), len(runes)-1)
-		footer.Text(cursor, 0, t.Strong.With(widget.Reverse), string(runes[at]))
-	}
+	field := footer.Sub(x, 0, footer.W-x-1, 1)
+	scroll := max(in.Cursor()-field.W+2, 0) // keeps the cursor visible
+	field.Text(-scroll, 0, t.Strong, in.Value())
+	field.Text(in.Cursor()-scroll, 0, t.Strong.With(widget.Reverse), string([]rune(in.Value()[in.Offset():] + " ")[0]))
 	choices, selected := in.Choices()
 	if len(choices) == 0 {
 		return

@@ -28,6 +28,7 @@ var tabs = [...]struct{ name, title string }{
 	{"doctor", "Doctor"},
 	{"events", "Events"},
 	{"whatif", "What-if"},
+	{"traces", "Traces"},
 }
 
 // screens holds all screens and the path of the user through them.
@@ -41,6 +42,9 @@ type screens struct {
 	whatif     screen.WhatIf
 	detail     screen.Detail
 	log        screen.Log
+	traces     screen.Traces
+	waterfall  screen.Waterfall
+	owners     screen.Owners
 
 	current  string
 	back     []string
@@ -52,10 +56,13 @@ func (s *screens) panes() map[string]pane {
 	return map[string]pane{
 		"overview": &s.overview, "ring": &s.ring, "partitions": &s.partitions, "views": &s.views,
 		"doctor": &s.doctor, "events": &s.events, "whatif": &s.whatif, "instance": &s.detail, "partition": &s.detail, "log": &s.log,
+		"traces": &s.traces, "trace": &s.waterfall, "owners": &s.owners,
 	}
 }
 
 func (s *screens) pane() pane { return s.panes()[s.current] }
+
+func (s *screens) showsTraces() bool { return s.current == "traces" || s.current == "trace" }
 
 // show passes a scene and the event feed to all screens, if they have changed.
 func (s *screens) show(scene *viewmodel.Scene, feed *viewmodel.Feed) {

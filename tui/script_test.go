@@ -67,6 +67,8 @@ func scriptSource(name string) *fake {
 	case "calm":
 		s := calm().at(time.Now())
 		return &fake{shots: []*model.Snapshot{s.snapshot()}, all: s.views(), hold: true}
+	case "traces":
+		f.about = About{Name: "demo", Traces: &fakeTraces{}, Tenant: "shop"}
 	case "readonly":
 		f.about = About{Name: "prod", ReadOnly: "the context says so"}
 	case "unreachable":

@@ -23,6 +23,8 @@ type session struct {
 	traffic  *traffic
 	logs     logs
 	screens  screens
+	// search and lookup are the latest requests for traces.
+	search, lookup traceRequest
 }
 
 func newSession(parent context.Context, src Source, o *Options, ids *requests) *session {
@@ -32,7 +34,7 @@ func newSession(parent context.Context, src Source, o *Options, ids *requests) *
 	s.changes = changes{ctx: ctx, source: src, timeout: o.Timeout, requests: ids, feed: &s.timeline.feed}
 	s.traffic = &traffic{ctx: ctx, source: src}
 	s.logs = logs{ctx: ctx, source: src, requests: ids}
-	s.screens.current = "overview"
+	s.screens.current, s.screens.traces.Tenant = "overview", s.about.Tenant
 	return s
 }
 
@@ -50,6 +52,9 @@ func (s *session) close() {
 	s.cancel()
 	s.timeline.stream.close()
 }
+
+// usable reports whether the current screen has something to show. Traces do not depend on the rings.
+func (s *session) usable() bool { return s.timeline.shown != nil || s.screens.showsTraces() }
 
 // sync passes new data to the screens.
 func (s *session) sync() { s.screens.show(s.timeline.shown, &s.timeline.feed) }

@@ -22,6 +22,9 @@ type About struct {
 	ReadOnly string
 	// Recorded is true for recorded history, which has an end.
 	Recorded bool
+	// Traces reads the traces of the cluster, at first those of Tenant. It can be nil.
+	Traces TraceSource
+	Tenant string
 }
 
 // Source provides rings and applies changes. Its methods are called concurrently, and

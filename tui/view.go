@@ -60,11 +60,11 @@ func (m *Model) draw() string {
 	if !s.timeline.frozen() {
 		env.Traffic = &s.traffic.rates
 	}
-	if s.timeline.shown == nil {
+	if !s.usable() {
 		m.waiting(body)
 	} else {
 		s.screens.pane().View(body, env)
-		if s.timeline.stale(m.now) {
+		if !s.screens.showsTraces() && s.timeline.stale(m.now) {
 			body.Dim(t.Faint)
 		}
 	}
@@ -183,56 +183,70 @@ func (m *Model) freshness() (string, widget.Style) {
 // tabPosition is the position of a tab in its line.
 type tabPosition struct {
 	index, x, w int
-	title       string
+	title       string // "" if only its number is shown
+	gap         int    // between the number and the title
 }
 
-// tabPositions places the tabs. In narrow windows only the current one has a title.
+// tabPositions places the tabs. In narrow windows the titles follow their numbers directly. If that is not enough, or a page
+// below a tab needs the room, only the current one has a title.
 func (m *Model) tabPositions() []tabPosition {
-	place := func(short bool) ([]tabPosition, int) {
-		var out []tabPosition
-		x := 1
+	place := func(gap int, short bool) (out []tabPosition, x int) {
+		x = 1
 		for i, tab := range tabs {
-			title := fmt.Sprintf("%d %s", i+1, tab.title)
-			if short && tab.name != m.session.screens.current {
-				title = fmt.Sprint(i + 1)
+			p := tabPosition{index: i, x: x, w: 3}
+			if !short || tab.name == m.session.screens.current {
+				p.title, p.gap, p.w = tab.title, gap, 3+gap+len(tab.title)
 			}
-			w := len(title) + 2
 			if tab.name == "views" || tab.name == "doctor" {
-				w += 2 // for the badge
+				p.w += 2 // for the badge
 			}
-			out = append(out, tabPosition{i, x, w, title})
-			x += w
+			out, x = append(out, p), x+p.w
 		}
-		return out, x
+		return out, x - 2
 	}
-	out, width := place(false)
-	if width > m.width {
-		out, _ = place(true)
+	room := m.width
+	if page := m.page(); page != "" {
+		room -= widget.Width(page) + 4
 	}
+	for _, gap := range []int{1, 0} {
+		if out, width := place(gap, false); width <= room {
+			return out
+		}
+	}
+	out, _ := place(1, true)
 	return out
+}
+
+// page names the current screen if it has no tab.
+func (m *Model) page() string {
+	switch s := &m.session.screens; s.current {
+	case "instance", "partition":
+		return s.current + " " + s.detail.ID()
+	case "log":
+		return "log " + s.log.Subject().Pod
+	case "trace":
+		return "trace"
+	case "owners":
+		return "owners"
+	}
+	return ""
 }
 
 func (m *Model) tabs(c widget.Canvas) {
 	t, x := m.appearance.theme, 0
 	for _, p := range m.tabPositions() {
-		number, title, _ := strings.Cut(p.title, " ")
 		key, st := t.Accent, t.Dim
 		if tabs[p.index].name == m.session.screens.current {
 			key, st = t.Strong, t.Strong.With(widget.Underline)
 		}
-		x = c.Text(p.x, 0, key, number) + 1
-		if title != "" {
-			x = c.Text(x, 0, st, title) + 1
-		}
+		x = c.Text(p.x, 0, key, fmt.Sprint(p.index+1))
+		x = c.Text(x+p.gap, 0, st, p.title)
 		badge, badgeStyle := m.badge(tabs[p.index].name)
-		c.Text(x, 0, badgeStyle, badge)
+		c.Text(x+1, 0, badgeStyle, badge)
 		x = p.x + p.w
 	}
-	switch s := &m.session.screens; s.current {
-	case "instance", "partition":
-		c.In(x, 0, c.W-x, t.Strong, t.Glyph.Pointer+" "+s.current+" "+s.detail.ID())
-	case "log":
-		c.In(x, 0, c.W-x, t.Strong, t.Glyph.Pointer+" log "+s.log.Subject().Pod)
+	if page := m.page(); page != "" {
+		c.In(x, 0, c.W-x, t.Strong, t.Glyph.Pointer+" "+page)
 	}
 }
 
@@ -275,7 +289,7 @@ func (m *Model) hints(c widget.Canvas) {
 	switch {
 	case s.changes.dialog != nil:
 		hints = s.changes.dialog.Hints()
-	case s.timeline.shown == nil:
+	case !s.usable():
 		hints = globalHints
 	default:
 		hints = append(slices.Clone(s.screens.pane().Hints()), globalHints...)

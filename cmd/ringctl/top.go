@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/command"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/traceclient"
 	"github.com/ringctl/ringctl/tui"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
@@ -42,7 +43,10 @@ func top(ctx context.Context, t command.Top) error {
 }
 
 func liveSource(c command.Cluster) tui.Source {
-	about := tui.About{Name: c.Name, Flags: c.Flags, Distributors: c.Distributors}
+	about := tui.About{Name: c.Name, Flags: c.Flags, Distributors: c.Distributors, Tenant: c.Tenant}
+	if c.OpenTraces != nil {
+		about.Traces = &traceclient.Lazy{Open: c.OpenTraces}
+	}
 	if c.ReadOnly {
 		about.ReadOnly = "the context is read-only"
 	}

@@ -177,10 +177,3 @@ func (t *Trace) count() {
 		}
 	}
 }
-
-// Columns returns the columns that a part of the trace covers in a timeline of a width: at least one.
-func (t *Trace) Columns(offset, duration time.Duration, width int) (from, to int) {
-	scale := float64(width) / float64(max(t.Duration, 1))
-	from = max(min(int(float64(offset)*scale), width-1), 0)
-	return from, max(min(int((float64(offset)+float64(duration))*scale+0.5), width), from+1)
-}

@@ -69,7 +69,8 @@ func (t term) found(fields []Field) bool {
 // containsFold is strings.Contains, ignoring the case of ASCII letters.
 func containsFold(s, want string) bool {
 	for i := 0; i+len(want) <= len(s); i++ {
-		if strings.EqualFold(s[i:i+len(want)], want) {
+		differs := s[i]|want[0] < 0x80 && s[i]|0x20 != want[0]|0x20 // in the first letter, which is cheap to see
+		if !differs && strings.EqualFold(s[i:i+len(want)], want) {
 			return true
 		}
 	}

@@ -1,6 +1,7 @@
 package widget
 
 import (
+	"cmp"
 	"sort"
 	"strings"
 )
@@ -14,9 +15,11 @@ type Input struct {
 	// Complete returns the candidates for the current word, given the text before
 	// the cursor. It can be nil.
 	Complete func(before string) []string
-	choices  []string
-	choice   int
-	stem     string
+	// Limit bounds the characters of the text; 0 is 512.
+	Limit   int
+	choices []string
+	choice  int
+	stem    string
 }
 
 // Reset replaces the text and offers completions for it.
@@ -64,6 +67,11 @@ func (in *Input) HandleKey(key, text string) {
 		in.at = len(in.text)
 	case "backspace", "ctrl+h":
 		in.erase(max(in.at-1, 0))
+	case "delete":
+		if in.at < len(in.text) {
+			in.at++
+			in.erase(in.at - 1)
+		}
 	case "ctrl+w":
 		in.erase(in.wordStart())
 	case "ctrl+u":
@@ -84,7 +92,7 @@ func (in *Input) HandleKey(key, text string) {
 // insert adds text at the cursor, without control characters.
 func (in *Input) insert(text string) {
 	for _, r := range text {
-		if hidden(r) || len(in.text) >= 512 {
+		if hidden(r) || len(in.text) >= cmp.Or(in.Limit, 512) {
 			continue
 		}
 		in.text = append(in.text[:in.at], append([]rune{r}, in.text[in.at:]...)...)

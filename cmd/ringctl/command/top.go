@@ -12,6 +12,8 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/settings"
+	"github.com/ringctl/ringctl/internal/traceclient"
 )
 
 // Top configures the dashboard.
@@ -40,6 +42,9 @@ type Cluster struct {
 	Flags []string
 	// Distributors are the URLs of all distributors, if they do not use the default port.
 	Distributors []string
+	// OpenTraces finds the query API, and Tenant selects its traces. OpenTraces can be nil.
+	OpenTraces func(context.Context) (*traceclient.Client, error)
+	Tenant     string
 	// Audit writes a change to the audit log.
 	Audit func(*client.Result, error) error
 }
@@ -48,7 +53,8 @@ type Cluster struct {
 type topOptions struct {
 	*factory
 	followOptions
-	mouse bool
+	mouse  bool
+	traces settings.Traces
 }
 
 func newTopCommand(f *factory) *cobra.Command {
@@ -56,7 +62,7 @@ func newTopCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "top",
 		Short: "Open the dashboard",
-		Long: `Open the live dashboard: overview, rings, partitions, views, doctor, events and what-if. Press ? for the keys.
+		Long: `Open the live dashboard: overview, rings, partitions, views, doctor, events, what-if and traces. Press ? for the keys.
 
 ringctl joins the cluster as a guest if members can reach this machine, and polls one member otherwise. :ctx switches to another
 saved cluster.
@@ -68,6 +74,7 @@ turn colors off. RINGCTL_ASCII=1 restricts the screen to ASCII characters.`,
 	}
 	c.Flags().BoolVar(&o.mouse, "mouse", true, "support the mouse; selecting text then requires shift")
 	o.addFlags(c)
+	addTraceFlags(c.Flags(), &o.traces, "otlp")
 	return c
 }
 
@@ -90,12 +97,21 @@ func (o *topOptions) open(ctx context.Context, f *factory) (Cluster, error) {
 	if err != nil {
 		return Cluster{}, err
 	}
+	traces := &traceOptions{factory: f}
+	if f == o.factory { // the flags do not apply to the contexts that :ctx opens
+		traces.given = o.traces
+	}
+	saved, err := traces.settings()
+	if err != nil {
+		return Cluster{}, err
+	}
 	changes := changeOptions{factory: f}
 	name := cl.Config().Consul + strings.Join(slices.Concat(cl.Config().Seeds, cl.Config().HTTP, cl.Config().Etcd), ",")
 	if p := cl.Config().Platform; p != nil {
 		name = p.Name()
 	}
 	return Cluster{Client: cl, Name: cmp.Or(f.cluster.contextName, name), Flags: f.cluster.selectingFlags(),
+		OpenTraces: traces.api, Tenant: saved.Tenant,
 		ReadOnly: f.cluster.context.ReadOnly, Audit: func(r *client.Result, err error) error { return changes.audit(r, "ringctl top", err) }}, nil
 }
 
@@ -113,6 +129,7 @@ func (o *topOptions) connect(ctx context.Context, name string) (Cluster, error) 
 	f := newFactory(o.env)
 	f.out.quiet = true
 	f.cluster.contextName, f.cluster.zoneAware = name, "auto"
+	f.cluster.given = f.cluster.selectingFlags()
 	if err := f.cluster.useContext(); err != nil {
 		return Cluster{}, err
 	}

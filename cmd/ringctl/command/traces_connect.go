@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -25,7 +26,8 @@ type traceOptions struct {
 // addFlags adds --api, --tenant and --token-file.
 func (o *traceOptions) addFlags(flags *pflag.FlagSet) { addTraceFlags(flags, &o.given, "otlp") }
 
-// settings merges flags over variables over the context. A saved address does not apply to a cluster that a flag selects.
+// settings merges flags over variables over the context. Addresses do not apply to another cluster that a flag selects, and no
+// variable applies to a context that is named.
 func (o *traceOptions) settings() (settings.Traces, error) {
 	t, saved, c := o.given, o.cluster.context.Traces, o.cluster
 	if len(c.selected()) > 0 {
@@ -33,7 +35,7 @@ func (o *traceOptions) settings() (settings.Traces, error) {
 	}
 	for i, s := range traceSettings(&t) {
 		variable := o.env.Getenv("RINGCTL_" + strings.ToUpper(strings.ReplaceAll(s.flag, "-", "_")))
-		if len(c.given) > 0 && (s.flag == "api" || s.flag == "otlp") {
+		if slices.Contains(c.given, "--context") || len(c.given) > 0 && (s.flag == "api" || s.flag == "otlp") {
 			variable = ""
 		}
 		*s.value = cmp.Or(*s.value, variable, *traceSettings(&saved)[i].value)

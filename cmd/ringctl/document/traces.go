@@ -116,7 +116,7 @@ func (l TraceLayout) glyphs() []string {
 
 func (l TraceLayout) timeline(tree *tracetree.Trace, i int) render.Cell {
 	var cells [timelineWidth]tracetree.Cell
-	tree.Timeline(cells[:], i, false)
+	tree.Timeline(cells[:], i, false, tree.Whole())
 	var bar render.Cell
 	for _, c := range cells {
 		bar.Text += l.glyphs()[c]

@@ -1,0 +1,308 @@
+package screen
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/traceclient"
+	"github.com/ringctl/ringctl/tui/viewmodel"
+	"github.com/ringctl/ringctl/tui/widget"
+)
+
+// EditQuery opens the line in which the query of the traces is typed.
+type EditQuery struct{}
+
+// SearchTraces runs the search of the traces again, or with More continues it.
+type SearchTraces struct{ More bool }
+
+// OpenTrace shows the waterfall of a trace.
+type OpenTrace struct{ ID trace.ID }
+
+// ShowOwners shows the instances that a trace is written to.
+type ShowOwners struct {
+	ID     trace.ID
+	Tenant string
+}
+
+func (EditQuery) isAction()    {}
+func (SearchTraces) isAction() {}
+func (OpenTrace) isAction()    {}
+func (ShowOwners) isAction()   {}
+
+// pageSize is the number of traces that a search starts with.
+const pageSize = 100
+
+var (
+	searchRanges = []time.Duration{time.Hour, 6 * time.Hour, 24 * time.Hour, 168 * time.Hour, 5 * time.Minute, 15 * time.Minute}
+	searchOrders = slices.Concat([]string{""}, traceclient.Orders)
+)
+
+// Traces shows a TraceQL query and the traces that it has found.
+type Traces struct {
+	// Query is TraceQL; "" selects all traces. Tenant is "" without multi-tenancy.
+	Query, Tenant string
+
+	within, order int // indexes of searchRanges and searchOrders
+	search        traceclient.Search
+	running       bool
+	results       *traceclient.Results // of search; nil before its first page
+	err           error
+	list          widget.List
+}
+
+// Show does nothing: traces are no part of the rings.
+func (t *Traces) Show(*viewmodel.Scene, *viewmodel.Feed) {}
+
+// SetFilter does nothing: the query selects the traces.
+func (t *Traces) SetFilter(viewmodel.Filter) {}
+
+// Filter returns an empty filter.
+func (t *Traces) Filter() viewmodel.Filter { return viewmodel.Filter{} }
+
+// Click selects the trace at a position on the screen.
+func (t *Traces) Click(x, y int) bool { return t.list.Click(x, y) }
+
+// Start returns the search to run, whose result goes to SetResults. With more, it is that of the next page; without
+// cursors, that is a larger one.
+func (t *Traces) Start(more bool, now time.Time) traceclient.Search {
+	t.running, t.err = true, nil
+	switch {
+	case !more || t.results == nil:
+		t.results = nil
+		t.list.SetLen(0)
+		end := now.Truncate(time.Second).Add(time.Second)
+		t.search = traceclient.Search{Query: cmp.Or(t.Query, "{}"), Start: end.Add(-searchRanges[t.within]), End: end, Limit: pageSize}
+		if !traceclient.HasOrder(t.Query) {
+			t.search.Order = searchOrders[t.order]
+		}
+	case t.results.NextCursor != "":
+		t.search.Cursor = t.results.NextCursor
+	default:
+		t.search.Limit = 2 * len(t.results.Traces)
+	}
+	return t.search
+}
+
+// SetResults shows the result of the search that was started last. Traces of earlier pages keep their places.
+func (t *Traces) SetResults(r *traceclient.Results, err error) {
+	if t.running, t.err = false, err; err != nil {
+		return
+	}
+	all := *r
+	if earlier := t.results; earlier != nil {
+		listed := map[string]bool{}
+		for _, s := range earlier.Traces {
+			listed[s.ID] = true
+		}
+		added := slices.DeleteFunc(slices.Clone(r.Traces), func(s traceclient.Summary) bool { return listed[s.ID] })
+		all.Traces = slices.Concat(earlier.Traces, added)
+		all.Partial, all.Missing = r.Partial || earlier.Partial, cmp.Or(earlier.Missing, r.Missing)
+	}
+	t.results = &all
+	t.list.SetLen(len(all.Traces))
+}
+
+// HandleKey changes the search and opens traces.
+func (t *Traces) HandleKey(key string) (Action, bool) {
+	switch {
+	case t.list.HandleKey(key):
+		return nil, true
+	case key == "/":
+		return EditQuery{}, true
+	case key == "s" && traceclient.HasOrder(t.Query):
+		return Notify{Text: "the query has the hint order"}, true
+	case key == "s":
+		t.order = (t.order + 1) % len(searchOrders)
+	case key == "S":
+		t.order = 0
+	case key == "d":
+		t.within = (t.within + 1) % len(searchRanges)
+	case key == "n" && (t.running || t.results == nil || !t.results.More):
+		return Notify{Text: ternary(t.running, "the search is still running", "there are no more traces")}, true
+	case key == "n":
+		return SearchTraces{More: true}, true
+	case key != "r":
+		return t.traceKey(key)
+	}
+	return SearchTraces{}, true
+}
+
+func (t *Traces) traceKey(key string) (Action, bool) {
+	if t.results == nil || len(t.results.Traces) == 0 {
+		return nil, false
+	}
+	id, _ := trace.ParseID(t.results.Traces[t.list.Cursor].ID) // the search has checked it
+	switch key {
+	case "enter":
+		return OpenTrace{id}, true
+	case "o":
+		return ShowOwners{id, t.Tenant}, true
+	case "y":
+		return Copy{What: "trace ID", Text: id.String()}, true
+	}
+	return nil, false
+}
+
+// Hints returns the keys of this screen.
+func (t *Traces) Hints() []Hint {
+	hints := []Hint{{"/", "query"}, {"enter", "open"}, {"s", "order"}, {"d", "range"}, {"o", "owners"}, {"r", "search again"},
+		{"y", "copy ID"}, {"S", "no order"}}
+	if t.results != nil && t.results.More {
+		hints = slices.Insert(hints, 2, Hint{"n", "more"})
+	}
+	return hints
+}
+
+// View draws the query above its results.
+func (t *Traces) View(c widget.Canvas, _ Env) {
+	t.headline(c.Top(1).Inset(1))
+	c = c.Below(1)
+	switch {
+	case t.results != nil && t.err != nil:
+		c = alert(c, "no further page", t.err.Error())
+	case t.results != nil && t.results.Partial:
+		c = alert(c, "PARTIAL", "missing: "+t.results.Missing)
+	}
+	in := c.Box("Traces", t.remark()).Inset(1)
+	switch {
+	case t.results != nil && len(t.results.Traces) > 0:
+		t.rows(in)
+	case t.err != nil:
+		t.failure(in)
+	case t.results == nil:
+		Notice(in, c.Theme.Strong, "searching"+c.Theme.Glyph.More)
+	default:
+		Notice(in, c.Theme.Strong, "no trace matches", "Press / for another query or a trace ID, d for another time range.")
+	}
+}
+
+func (t *Traces) headline(c widget.Canvas) {
+	sep := " " + c.Theme.Glyph.Separator + " "
+	scope := "last " + humanize.Duration(searchRanges[t.within])
+	if t.search.Order != "" {
+		scope += sep + t.search.Order + " first"
+	}
+	if t.Tenant != "" {
+		scope += sep + "tenant " + t.Tenant
+	}
+	scope = c.Fit(scope, c.W*2/3)
+	c.In(0, 0, c.W-widget.Width(scope)-2, c.Theme.Strong, cmp.Or(t.Query, "{}"))
+	c.Right(0, 0, c.W, c.Theme.Dim, scope)
+}
+
+func (t *Traces) remark() string {
+	if t.results == nil {
+		return ""
+	}
+	text := count(len(t.results.Traces), "trace") + " until " + clock(t.results.End)
+	switch {
+	case t.running:
+		return text + ", searching"
+	case t.results.More:
+		return text + ", more may match"
+	}
+	return text
+}
+
+// failure explains why the search has failed, with the next step in the dashboard.
+func (t *Traces) failure(c widget.Canvas) {
+	hint := model.HintOf(t.err)
+	switch {
+	case traceclient.Status(t.err) == 401:
+		hint = "Select a tenant with :tenant NAME. For a token, start ringctl top with --token-file."
+	case t.search.Order != "" && model.CodeOf(t.err) == model.CodeUsage:
+		hint = "Press S to search without an order, / to edit the query."
+	case model.CodeOf(t.err) == model.CodeUsage:
+		hint = "Press / to edit the query."
+	}
+	failure(c, "cannot search", t.err, hint)
+}
+
+// failure fills a canvas with an error. It keeps the lines of the error, which may point into a query.
+func failure(c widget.Canvas, title string, err error, hint string) {
+	c.Text(1, 1, c.Theme.Bad, c.Theme.Glyph.Bad+" "+title)
+	lines := textLines(err.Error(), c.W-2)
+	for y, l := range lines {
+		c.Text(1, y+3, c.Theme.Text, l)
+	}
+	for y, l := range widget.Wrap(hint, c.W-2) {
+		c.Text(1, len(lines)+4+y, c.Theme.Dim, l)
+	}
+}
+
+// textLines wraps the lines of a text that are too long, and keeps the spaces of the others.
+func textLines(text string, w int) (out []string) {
+	for l := range strings.SplitSeq(strings.ReplaceAll(text, "\t", "  "), "\n") {
+		if widget.Width(l) <= w {
+			out = append(out, l)
+		} else {
+			out = append(out, widget.Wrap(l, w)...)
+		}
+	}
+	return out
+}
+
+// alert draws a warning of at most two lines, and returns the canvas below it.
+func alert(c widget.Canvas, title, text string) widget.Canvas {
+	x := c.Text(1, 0, c.Theme.Warn.With(widget.Bold), c.Theme.Glyph.Warn+" "+title) + 2
+	lines := widget.Wrap(text, c.W-x-1)
+	if len(lines) > 2 {
+		lines = []string{lines[0], strings.Join(lines[1:], " ")}
+	}
+	for y, l := range lines {
+		c.In(x, y, c.W-x-1, c.Theme.Text, l)
+	}
+	return c.Below(max(len(lines), 1))
+}
+
+var traceColumns = []column{
+	{title: "START", width: 8, keep: 90},
+	{title: "SERVICE", width: 12, grow: true, keep: 80},
+	{title: "NAME", width: 16, grow: true, keep: always},
+	{title: "DURATION", width: 8, right: true, keep: always},
+	{title: "", width: 10, keep: 10},
+	{title: "SPANS", width: 6, right: true, keep: 50},
+	{title: "ERRORS", width: 6, right: true, keep: 95},
+	{title: "TRACE", width: 32, keep: 20},
+}
+
+func (t *Traces) rows(c widget.Canvas) {
+	th, traces, cols, layout := c.Theme, t.results.Traces, slices.Clone(traceColumns), time.TimeOnly
+	if searchRanges[t.within] >= 24*time.Hour {
+		layout = "01-02 15:04:05"
+	}
+	if cols[0].width = len(layout); c.W < 124 {
+		cols[len(cols)-1].width = 8
+	}
+	longest := slices.MaxFunc(traces, func(a, b traceclient.Summary) int { return cmp.Compare(a.Duration, b.Duration) }).Duration
+	at := place(cols, c.W-3, false)
+	heads(c.Sub(2, 0, c.W-2, 1), cols, at)
+	t.list.Draw(c.Below(1), len(traces), func(line widget.Canvas, i int) {
+		s, line := &traces[i], line.Sub(2, 0, line.W-2, 1)
+		for _, p := range at {
+			switch p.index {
+			case 0:
+				line.In(p.x, 0, p.w, th.Dim, s.Start.Local().Format(layout))
+			case 1:
+				line.In(p.x, 0, p.w, th.Text, s.Service)
+			case 2:
+				line.In(p.x, 0, p.w, th.Strong, s.Name)
+			case 3:
+				line.Right(p.x, 0, p.w, th.Text, s.Duration.String())
+			case 4:
+				line.Bar(p.x, 0, p.w, float64(s.Duration)/float64(max(longest, 1)), th.Accent)
+			case 5:
+				line.Right(p.x, 0, p.w, th.Dim, grouped(s.Spans))
+			case 6:
+				line.Right(p.x, 0, p.w, th.Bad, ternary(s.Errors > 0, th.Glyph.Bad+" "+grouped(s.Errors), ""))
+			case 7:
+				line.In(p.x, 0, p.w, th.Dim, s.ID)
+			}
+		}
+	})
+}
