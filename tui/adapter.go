@@ -143,7 +143,11 @@ func (c *liveSource) Examine(views []*model.Snapshot) []viewmodel.Finding {
 	if c.examine == nil {
 		return nil
 	}
-	return c.examine(views)
+	findings := c.examine(views)
+	for i := range findings {
+		findings[i].Fix = model.OnCluster(c.about.Flags, findings[i].Fix)
+	}
+	return findings
 }
 
 var errReadOnly = errors.New("changes are disabled")

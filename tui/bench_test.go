@@ -43,7 +43,7 @@ func BenchmarkFrame(b *testing.B) {
 func BenchmarkKey(b *testing.B) {
 	m := largeModel(b)
 	for _, c := range []struct{ name, screen, key string }{
-		{"down", "ring", "j"}, {"sort", "ring", "s"}, {"turn", "ring", "tab"}, {"partition", "partitions", "j"},
+		{"down", "ring", "j"}, {"sort", "ring", "s"}, {"turn", "ring", "o"}, {"partition", "partitions", "j"},
 		{"sort-partitions", "partitions", "s"}, {"stop", "whatif", "space"}, {"stop-zone", "whatif", "a"},
 	} {
 		b.Run(c.name, func(b *testing.B) {

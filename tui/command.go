@@ -26,6 +26,7 @@ const (
 	ownerIDs
 	themeNames
 	contextNames
+	demoArguments
 )
 
 // command is a command of the command line. Its first name is the preferred one.
@@ -56,13 +57,14 @@ func commands() []command {
 		{[]string{"remove"}, partitionIDs, "remove a partition…", proposeChange(client.RemovePartition)},
 		{[]string{"remove-owner"}, ownerIDs, "remove an owner of a partition…", proposeChange(client.RemoveOwner)},
 		{[]string{"undo"}, noArguments, "undo the latest change…", func(m *Model, _ []string) tea.Cmd { return m.notifyOr(m.session.undo()) }},
+		{[]string{"demo"}, demoArguments, "kill, pause, restart or add a process", runDemo},
 		{[]string{"theme"}, themeNames, "select a theme", runTheme},
 		{[]string{"mouse"}, noArguments, "turn mouse support on or off", func(m *Model, _ []string) tea.Cmd { m.toggleMouse(); return nil }},
 		{[]string{"wide"}, noArguments, "show more columns", func(m *Model, _ []string) tea.Cmd { m.wide = !m.wide; return nil }},
 		{[]string{"pause"}, noArguments, "freeze the screen", func(m *Model, _ []string) tea.Cmd { return m.session.timeline.togglePause() }},
 		{[]string{"live"}, noArguments, "return to the live view", func(m *Model, _ []string) tea.Cmd { m.session.timeline.toLive(); return nil }},
 		{[]string{"refresh"}, noArguments, "read all members now", func(m *Model, _ []string) tea.Cmd { return m.session.poller.poll() }},
-		{[]string{"help"}, noArguments, "list keys and commands", func(m *Model, _ []string) tea.Cmd { m.help = true; return nil }},
+		{[]string{"help"}, noArguments, "list keys and commands", func(m *Model, _ []string) tea.Cmd { m.help.open = true; return nil }},
 		{[]string{"quit", "q"}, noArguments, "quit", func(m *Model, _ []string) tea.Cmd { return m.quit() }},
 	}
 	for _, t := range tabs {
@@ -72,6 +74,11 @@ func commands() []command {
 		}
 	}
 	return list
+}
+
+// offeredCommands returns the commands that are useful with this cluster.
+func (m *Model) offeredCommands() []command {
+	return slices.DeleteFunc(commands(), func(c command) bool { return c.args == demoArguments && m.session.about.Nodes == nil })
 }
 
 func findIn(list []command, name string) *command {
@@ -94,7 +101,7 @@ func (m *Model) runCommand(text string) tea.Cmd {
 		return c.run(m, words[1:])
 	}
 	var near []string
-	for _, c := range commands() {
+	for _, c := range m.offeredCommands() {
 		if strings.HasPrefix(c.names[0], words[0]) {
 			near = append(near, c.names[0])
 		}
@@ -122,15 +129,17 @@ func (m *Model) complete(before string) []string {
 	if m.prompt.mode != promptCommand {
 		return nil
 	}
-	name, _, hasArguments := strings.Cut(strings.TrimLeft(before, " "), " ")
+	name, typed, hasArguments := strings.Cut(strings.TrimLeft(before, " "), " ")
 	if hasArguments {
-		if c := findCommand(name); c != nil {
+		if c := findCommand(name); c != nil && c.args == demoArguments {
+			return m.demoWords(typed)
+		} else if c != nil {
 			return m.names(c.args)
 		}
 		return nil
 	}
 	var out []string
-	for _, c := range commands() {
+	for _, c := range m.offeredCommands() {
 		for i, n := range c.names {
 			if i == 0 || name != "" && !strings.HasPrefix(c.names[0], name) { // aliases only if the preferred name does not match
 				out = append(out, n)

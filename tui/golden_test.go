@@ -26,7 +26,8 @@ func TestGoldenScreens(t *testing.T) {
 	}{
 		{"overview", nil},
 		{"ring", []string{"2", "j", "j", "space", "j"}},
-		{"ring-drawing", []string{"2", "tab", "l", "l", "n"}},
+		{"ring-drawing", []string{"2", "o", "l", "l", "n"}},
+		{"ring-owners", []string{"2", "m", "j"}},
 		{"partitions", []string{"3", "j", "j", "j"}},
 		{"views", []string{"4", "j"}},
 		{"doctor", []string{"5"}},
@@ -117,7 +118,7 @@ func TestASCII(t *testing.T) {
 		d := drive(scriptSource("traces"), Options{ASCII: true})
 		defer d.end()
 		d.wait(3 * time.Second)
-		for _, keys := range [][]string{{"1"}, {"2"}, {"2", "tab"}, {"3"}, {"4"}, {"5"}, {"6"}, {"7", "a"}, {"2", "tab", "enter"},
+		for _, keys := range [][]string{{"1"}, {"2"}, {"o"}, {"o", "m"}, {"3"}, {"4"}, {"5"}, {"6"}, {"7", "a"}, {"2", "m", "enter"},
 			{"8"}, {"enter"}, {"o"}, {"?"}} {
 			d.press(keys...)
 			for i, r := range d.View().Content {

@@ -28,45 +28,94 @@ var helpKeys = []screen.Hint{
 	{Key: "q", Does: "quit"},
 }
 
-// drawHelp covers the body with keys and commands.
-func (m *Model) drawHelp(c widget.Canvas) {
-	c.Fill(widget.Style{})
-	in := c.Box("Help", "press any key to close").Inset(1)
-	left := in.Sub(0, 0, in.W/2-1, in.H)
-	right := in.Sub(in.W/2+1, 0, in.W-in.W/2-1, in.H)
-	keys, row := m.session.screens.pane().Hints(), -1
-	if y := drawKeys(left, 0, "All screens", helpKeys); y+2+len(keys) <= left.H {
-		drawKeys(left, y+1, "This screen", keys)
-	} else {
-		row = drawKeys(right, 0, "This screen", keys)
-	}
-	note := widget.Wrap("Capital letters open a dialog with the checks of a change. Hold shift to select text with the mouse.", right.W)
-	var all []screen.Hint
-	for _, cmd := range commands() {
-		all = append(all, screen.Hint{Key: ":" + cmd.names[0], Does: cmd.does})
-	}
-	if room := max(right.H-row-2-len(note)-1, 0); len(all) > room {
-		shown := max(room-1, 0)
-		all = append(all[:shown], screen.Hint{Key: ":", Does: fmt.Sprintf("%d more", len(all)-shown)})
-	}
-	drawKeys(right, row+1, "Commands", all)
-	for i, l := range note {
-		right.Text(0, right.H-len(note)+i, c.Theme.Dim, l)
-	}
+// help is the page of keys and commands.
+type help struct {
+	open bool
+	// top is the scroll position, hidden the number of lines that do not fit.
+	top, hidden, height int
 }
 
-// drawKeys draws a titled list of keys and returns the line after it.
-func drawKeys(c widget.Canvas, y int, title string, hints []screen.Hint) int {
-	c.Text(0, y, c.Theme.Title, title)
+// handleKey scrolls. Any other key closes the page.
+func (h *help) handleKey(key string) {
+	page := max(h.height-1, 1)
+	delta, scrolls := map[string]int{
+		"j": 1, "down": 1, "k": -1, "up": -1, "g": -h.hidden, "home": -h.hidden, "G": h.hidden, "end": h.hidden,
+		"ctrl+d": page / 2, "ctrl+u": -page / 2, "pgdown": page, "space": page, "pgup": -page,
+	}[key]
+	if !scrolls {
+		*h = help{}
+	}
+	h.top = min(max(h.top+delta, 0), h.hidden)
+}
+
+// helpLine is a key with its effect, or a text without a key.
+type helpLine struct {
+	screen.Hint
+	keyWidth int // 0 for a text
+	title    bool
+}
+
+// helpSection returns a titled list of keys, and an empty line.
+func helpSection(title string, hints []screen.Hint) []helpLine {
 	width := 0
 	for _, h := range hints {
 		width = max(width, widget.Width(h.Key))
 	}
-	width = min(width, c.W/2)
+	lines := []helpLine{{Hint: screen.Hint{Does: title}, title: true}}
 	for _, h := range hints {
-		y++
-		c.In(0, y, width, c.Theme.Accent, h.Key)
-		c.In(width+1, y, c.W-width-1, c.Theme.Text, strings.ReplaceAll(h.Does, "…", c.Theme.Glyph.More))
+		lines = append(lines, helpLine{Hint: h, keyWidth: width})
 	}
-	return y + 1
+	return append(lines, helpLine{})
+}
+
+// helpColumns returns the keys and the commands: side by side if there is room.
+func (m *Model) helpColumns(width int) [][]helpLine {
+	keys := helpSection("This screen", m.session.screens.pane().Hints())
+	if m.session.about.Nodes != nil {
+		keys = append(keys, helpSection("Demo, on the screen Ring", demoKeys)...)
+	}
+	keys = append(keys, helpSection("All screens", helpKeys)...)
+	var hints []screen.Hint
+	for _, cmd := range m.offeredCommands() {
+		hints = append(hints, screen.Hint{Key: ":" + cmd.names[0], Does: cmd.does})
+	}
+	commands := helpSection("Commands", hints)
+	for _, l := range widget.Wrap("Dots mark a change that shows its checks in a dialog first. Hold shift to select text with the mouse.", 48) {
+		commands = append(commands, helpLine{Hint: screen.Hint{Does: l}})
+	}
+	if width < 104 {
+		return [][]helpLine{append(keys, commands...)}
+	}
+	return [][]helpLine{keys, commands}
+}
+
+// drawHelp covers the body with keys and commands.
+func (m *Model) drawHelp(c widget.Canvas) {
+	t, h, columns, n := c.Theme, &m.help, m.helpColumns(c.W), 0
+	for _, lines := range columns {
+		n = max(n, len(lines))
+	}
+	h.height = c.H - 2
+	h.hidden = max(n-h.height, 0)
+	h.top = min(h.top, h.hidden)
+	remark := "press any key to close"
+	if h.hidden > 0 {
+		remark = fmt.Sprintf("lines %d-%d of %d, j k scroll, esc closes", h.top+1, h.top+h.height, n)
+	}
+	c.Fill(widget.Style{})
+	in := c.Box("Help", remark).Inset(1)
+	for i, lines := range columns {
+		column := in.Sub(i*in.W/len(columns), 0, in.W/len(columns)-1, in.H)
+		for y, l := range lines[min(h.top, len(lines)):] {
+			switch {
+			case l.title:
+				column.Text(0, y, t.Title, l.Does)
+			case l.keyWidth == 0:
+				column.Text(0, y, t.Dim, l.Does)
+			default:
+				x := column.In(0, y, l.keyWidth, t.Accent, l.Key) + 1
+				column.In(x, y, column.W-x, t.Text, strings.ReplaceAll(l.Does, "…", t.Glyph.More))
+			}
+		}
+	}
 }

@@ -28,8 +28,8 @@ func (m *Model) onKey(key, text string) tea.Cmd {
 		return s.changes.handleKey(key, text)
 	case m.prompt.mode != promptClosed:
 		return m.onPromptKey(key, text)
-	case m.help:
-		m.help = false
+	case m.help.open:
+		m.help.handleKey(key)
 		return nil
 	}
 	if s.usable() {
@@ -88,7 +88,7 @@ func (m *Model) onGlobalKey(key string) tea.Cmd {
 	case "q":
 		return m.quit()
 	case "?":
-		m.help = true
+		m.help.open = true
 	case ":":
 		m.prompt.open(promptCommand, "")
 	case "/":
@@ -115,12 +115,12 @@ func (m *Model) onGlobalKey(key string) tea.Cmd {
 	case "z":
 		return m.notifyOr(s.undo())
 	}
-	return nil
+	return m.onDemoKey(key)
 }
 
 func (m *Model) onWheel(msg tea.MouseWheelMsg) {
 	s := m.session
-	if !s.usable() || m.prompt.mode != promptClosed || m.help {
+	if !s.usable() || m.prompt.mode != promptClosed {
 		return
 	}
 	key := "down"
@@ -128,9 +128,12 @@ func (m *Model) onWheel(msg tea.MouseWheelMsg) {
 		key = "up"
 	}
 	for range 3 {
-		if s.changes.dialog != nil {
+		switch {
+		case s.changes.dialog != nil:
 			s.changes.dialog.HandleKey(key, "")
-		} else {
+		case m.help.open:
+			m.help.handleKey(key)
+		default:
 			s.screens.pane().HandleKey(key)
 		}
 	}
@@ -145,7 +148,7 @@ func (m *Model) onClick(msg tea.MouseClickMsg) tea.Cmd {
 	if msg.Button != tea.MouseLeft || s.changes.dialog != nil || m.prompt.mode != promptClosed || m.tooSmall() {
 		return nil
 	}
-	m.help = false
+	m.help = help{}
 	if msg.Y == tabsLine {
 		for _, t := range m.tabPositions() {
 			if msg.X >= t.x && msg.X < t.x+t.w {

@@ -27,7 +27,7 @@ type Model struct {
 	width, height int
 	wide          bool // whether optional columns are shown
 	mouse         bool
-	help          bool
+	help          help
 	prompt        prompt
 	message       message
 	lastClick     click
@@ -138,6 +138,8 @@ func (m *Model) route(msg tea.Msg) tea.Cmd {
 		s.onSearch(msg)
 	case traceMsg:
 		s.onTrace(msg)
+	case demoMsg:
+		return m.onDemo(msg)
 	case planMsg:
 		s.changes.onPlan(msg)
 	case progressMsg:

@@ -69,6 +69,8 @@ func scriptSource(name string) *fake {
 		return &fake{shots: []*model.Snapshot{s.snapshot()}, all: s.views(), hold: true}
 	case "traces":
 		f.about = About{Name: "demo", Traces: &fakeTraces{}, Tenant: "shop"}
+	case "demo":
+		f.about = About{Name: "demo", Nodes: fakeNodes{}, Flags: []string{"--seeds", "127.0.0.1:1"}}
 	case "readonly":
 		f.about = About{Name: "prod", ReadOnly: "the context says so"}
 	case "unreachable":

@@ -35,6 +35,7 @@ func newSession(parent context.Context, src Source, o *Options, ids *requests) *
 	s.traffic = &traffic{ctx: ctx, source: src}
 	s.logs = logs{ctx: ctx, source: src, requests: ids}
 	s.screens.current, s.screens.traces.Tenant = "overview", s.about.Tenant
+	s.screens.whatif.Flags = s.about.Flags
 	return s
 }
 

@@ -25,6 +25,8 @@ type About struct {
 	// Traces reads the traces of the cluster, at first those of Tenant. It can be nil.
 	Traces TraceSource
 	Tenant string
+	// Nodes controls the processes of a demo; nil for other clusters.
+	Nodes Nodes
 }
 
 // Source provides rings and applies changes. Its methods are called concurrently, and

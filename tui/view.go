@@ -54,6 +54,8 @@ func (m *Model) draw() string {
 	c.Rule(2, "")
 	if lost := s.timeline.lost; lost != nil && s.timeline.shown != nil {
 		c.In(1, 2, c.W-2, t.Bad, " "+t.Glyph.Bad+" "+lost.Error()+" ")
+	} else if s.about.Nodes != nil && s.timeline.shown != nil && slices.Contains([]string{"overview", "ring", "instance"}, s.screens.current) {
+		m.demoGuide(c.Sub(0, 2, c.W, 1))
 	}
 	body, footer := c.Sub(0, 3, c.W, c.H-4), c.Sub(0, c.H-1, c.W, 1)
 	env := screen.Env{Now: s.timeline.at(m.now), Wide: m.wide}
@@ -77,7 +79,7 @@ func (m *Model) draw() string {
 	default:
 		m.hints(footer)
 	}
-	if m.help {
+	if m.help.open {
 		m.drawHelp(body)
 	}
 	if s.changes.dialog != nil {
@@ -242,7 +244,11 @@ func (m *Model) tabs(c widget.Canvas) {
 		x = c.Text(p.x, 0, key, fmt.Sprint(p.index+1))
 		x = c.Text(x+p.gap, 0, st, p.title)
 		badge, badgeStyle := m.badge(tabs[p.index].name)
-		c.Text(x+1, 0, badgeStyle, badge)
+		if badge != "" && p.title == "" { // a count would look like the number of a tab
+			c.Text(x, 0, badgeStyle, t.Glyph.Warn)
+		} else {
+			c.Text(x+1, 0, badgeStyle, badge)
+		}
 		x = p.x + p.w
 	}
 	if page := m.page(); page != "" {

@@ -16,6 +16,7 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/command"
 	"github.com/ringctl/ringctl/cmd/ringctl/demo"
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
+	"github.com/ringctl/ringctl/internal/traceclient"
 )
 
 // demoOptions are the flags of ringctl demo.
@@ -26,11 +27,12 @@ type demoOptions struct {
 }
 
 func demoCommand(env command.Env) *cobra.Command {
-	o := demoOptions{env: env, Options: demo.Options{Out: env.Stderr}}
+	o := demoOptions{env: env, Options: demo.Options{Out: env.Stderr, Terminal: env.StderrTerminal && env.Getenv("TERM") != "dumb"}}
 	c := &cobra.Command{
 		Use:   "demo",
 		Short: "Run a local tempod cluster to try ringctl",
 		Long: `Start a tempod cluster on this machine, with three zones, nine ingesters and traffic, and open the dashboard.
+On its screen Ring, K kills a node, P pauses it, R restarts it, + adds a node and Z a zone.
 Without a terminal, or with --script, the demo causes and repairs failures and checks the result of every step.
 With --keep the cluster runs until you press Ctrl-C, and other terminals can use it.
 One tenant uses the replicated write path. The other uses --write-path; for kafka, the demo contains a broker and block-builders.
@@ -69,9 +71,13 @@ func (o *demoOptions) run(ctx context.Context) error {
 }
 
 func (o *demoOptions) dashboard(ctx context.Context, c *demo.Cluster) error {
-	cluster := command.Cluster{Client: c.Client, Name: "demo", Distributors: []string{c.Distributor}, Audit: func(*client.Result, error) error { return nil }}
-	return top(ctx, command.Top{Cluster: cluster, Color: o.env.Getenv("NO_COLOR") == "", ASCII: o.env.Getenv("RINGCTL_ASCII") != "", Mouse: true,
-		In: o.env.Stdin, Out: o.env.Stdout})
+	cluster := command.Cluster{Client: c.Client, Name: "demo", Distributors: []string{c.Distributor}, Tenant: demo.Tenant,
+		Flags: []string{"--seeds", c.Seeds[0], "--label", demo.Label}, Audit: func(*client.Result, error) error { return nil }}
+	cluster.OpenTraces = func(context.Context) (*traceclient.Client, error) {
+		return traceclient.New(traceclient.Config{URLs: []string{c.API}}), nil
+	}
+	return topWith(ctx, command.Top{Cluster: cluster, Color: o.env.Getenv("NO_COLOR") == "", ASCII: o.env.Getenv("RINGCTL_ASCII") != "", Mouse: true,
+		In: o.env.Stdin, Out: o.env.Stdout}, c)
 }
 
 // demoContext is the name of the context that --keep saves.
@@ -95,7 +101,8 @@ func saveDemoContext(dirs settings.Dirs, c *demo.Cluster) error {
 	}
 	zoneAware := true
 	file.Contexts[demoContext] = settings.Context{Seeds: c.Seeds, KafkaStatus: c.KafkaStatus, Label: demo.Label, Product: "tempod", HeartbeatTimeout: settings.Duration(c.HeartbeatTimeout),
-		Rings: map[string]settings.Ring{"ingester": {ReplicationFactor: demo.ReplicationFactor, ZoneAware: &zoneAware}}}
+		Traces: settings.Traces{Tenant: demo.Tenant},
+		Rings:  map[string]settings.Ring{"ingester": {ReplicationFactor: demo.ReplicationFactor, ZoneAware: &zoneAware}}}
 	return dirs.Save(file)
 }
 
@@ -129,6 +136,7 @@ func printUsage(w io.Writer, program string, c *demo.Cluster) {
 
   %[1]s --context %[2]s status
   %[1]s --context %[2]s top
+  %[1]s --context %[2]s traces search '{ status = error }'
   curl -sG -H 'X-Scope-OrgID: replicated' %[3]s/api/search --data-urlencode 'q={ status = error }'
 
 Without the saved context:

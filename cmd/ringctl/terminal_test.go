@@ -234,3 +234,25 @@ func TestClosedTerminalLeavesCluster(t *testing.T) {
 		return state
 	}, equals("left"))
 }
+
+// TestDemoKeysInTerminal causes failures with the keys of the demo and repairs them, adds nodes, and opens a trace.
+func TestDemoKeysInTerminal(t *testing.T) {
+	ringctl, tempod := programs(t)
+	tmp := t.TempDir()
+	u := openTerminal(t, terminal.Config{Env: []string{"TMPDIR=" + tmp}, Args: []string{ringctl, "demo"}, Width: 80, Height: 24})
+	u.see("6 rings, all with quorum", "Try: 2")
+	u.press([]string{"2", "K"}, "▸ ingester-a-0 a ACTIVE ✗ unhealthy", "R restarts it", "✗a-0")
+	u.press([]string{"R"}, "▸ ingester-a-0 a ACTIVE ✓ healthy", "✓ OK")
+	u.press([]string{"j", "P"}, "▸ ingester-a-1", "▲ WARNING")
+	u.press([]string{"P"}, "▸ ingester-a-1 a ACTIVE ✓ healthy", "✓ OK")
+	u.press([]string{"+"}, "ingester-a-3 a ACTIVE ✓ healthy")
+	u.press([]string{"G", "Z"}, "13 instances", "ingester-d-0 d ACTIVE")
+	u.press([]string{"8"}, "gateway HTTP GET /")
+	u.press([]string{"Enter"}, "critical path", "gateway HTTP GET /")
+	u.press([]string{"o"}, "ingester ring", "tenant replicated")
+	u.press([]string{"q"})
+	if code, err := u.WaitEnd(t.Context()); err != nil || code != 0 {
+		t.Errorf("exit code %d, %v", code, err)
+	}
+	waitRemoved(t, tmp, ringctl, tempod)
+}

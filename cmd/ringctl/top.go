@@ -21,14 +21,17 @@ import (
 const topGCPercent = 75
 
 // top opens the dashboard on a cluster or a recording.
-func top(ctx context.Context, t command.Top) error {
+func top(ctx context.Context, t command.Top) error { return topWith(ctx, t, nil) }
+
+// topWith is top with the keys of the demo, unless nodes is nil.
+func topWith(ctx context.Context, t command.Top, nodes tui.Nodes) error {
 	debug.SetGCPercent(topGCPercent)
 	o := tui.Options{In: t.In, Out: t.Out, Env: os.Environ(), ASCII: t.ASCII, NoColor: !t.Color, NoMouse: !t.Mouse, Copy: tmuxCopy(os.Getenv)}
 	if t.Recording != nil {
 		o.Source = tui.NewReplay(t.Name, t.Recording, examine)
 		return tui.Run(ctx, o)
 	}
-	o.Source = liveSource(t.Cluster)
+	o.Source = liveSource(t.Cluster, nodes)
 	if t.Connect != nil {
 		o.Contexts = t.Contexts
 		o.Connect = func(ctx context.Context, name string) (tui.Source, error) {
@@ -36,14 +39,14 @@ func top(ctx context.Context, t command.Top) error {
 			if err != nil {
 				return nil, err
 			}
-			return liveSource(c), nil
+			return liveSource(c, nil), nil
 		}
 	}
 	return tui.Run(ctx, o)
 }
 
-func liveSource(c command.Cluster) tui.Source {
-	about := tui.About{Name: c.Name, Flags: c.Flags, Distributors: c.Distributors, Tenant: c.Tenant}
+func liveSource(c command.Cluster, nodes tui.Nodes) tui.Source {
+	about := tui.About{Name: c.Name, Flags: c.Flags, Distributors: c.Distributors, Tenant: c.Tenant, Nodes: nodes}
 	if c.OpenTraces != nil {
 		about.Traces = &traceclient.Lazy{Open: c.OpenTraces}
 	}

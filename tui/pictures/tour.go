@@ -13,7 +13,7 @@ import (
 
 // all creates all pictures.
 func (s *studio) all(ctx context.Context) error {
-	for _, part := range []func(context.Context) error{s.trouble, s.forget, s.sizes, s.partitions, s.themes} {
+	for _, part := range []func(context.Context) error{s.trouble, s.forget, s.traces, s.sizes, s.partitions, s.themes} {
 		if err := part(ctx); err != nil {
 			return err
 		}
@@ -28,7 +28,8 @@ func (s *studio) trouble(ctx context.Context) error {
 		{await: []string{"6 rings", "ingester ━━━━━━━━━ 9/9", "all 19 views agree"}, story: true},
 		{do: kill, await: []string{"▸ ▲ WARNING ingester", "19 alive, 1 dead"}, name: "overview", title: "Overview: one ingester does not answer", story: true},
 		{keys: []string{"2", "j", "j", "j", "j"}, await: []string{"▸ ingester-b-1", "✗ unhealthy"}, name: "ring", title: "Ring: instances and their keys", story: true},
-		{keys: []string{"Enter"}, await: []string{"UNHEALTHY ingester-b-1", "unhealthy 18 members"}, name: "instance", title: "Details of an instance, as seen by all members"},
+		{keys: []string{"o"}, await: []string{"0 at the top"}, name: "ring-tokens", title: "Ring in token order"},
+		{keys: []string{"o", "Enter"}, await: []string{"UNHEALTHY ingester-b-1", "unhealthy 18 members"}, name: "instance", title: "Details of an instance, as seen by all members"},
 		{keys: []string{"i"}, await: []string{"[✗] ingester-b-1"}},
 		{keys: []string{"g", "Space"}, await: []string{"2 of 9 stopped"}, name: "whatif", title: "What-if: stop two ingesters in different zones", story: true},
 		{keys: []string{"4"}, await: []string{"AGREED"}, name: "views", title: "Views: differences between members"},
@@ -50,6 +51,17 @@ func (s *studio) forget(ctx context.Context) error {
 		{do: thaw, await: []string{"done", "agree"}, name: "forgotten", title: "Forget: all members agree", story: true},
 		{keys: []string{"Escape"}, await: []string{"8 instances, timeout"}},
 		{keys: []string{"1"}, await: []string{"ingester ━━━━━━━━━ 8/8"}, story: true},
+	})
+}
+
+// traces searches for a failed checkout and opens it.
+func (s *studio) traces(ctx context.Context) error {
+	const query = `{ status = error } && { name = "charge card" }`
+	return s.record(ctx, []step{
+		{keys: []string{"8", "/"}, await: []string{"TraceQL or ID"}},
+		{typed: query, keys: []string{"Enter", "s"}, await: []string{query, "slowest first", "traces until"}, name: "traces", title: "Traces: a query and its results"},
+		{keys: []string{"Enter"}, await: []string{"critical path", "charge card"}},
+		{keys: []string{"e"}, await: []string{"✗ error upstream"}, name: "trace", title: "A trace: errors, critical path and attributes"},
 	})
 }
 

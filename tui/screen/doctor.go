@@ -119,7 +119,11 @@ func (d *Doctor) findingTable(c widget.Canvas) {
 		sym, st := verdict(c.Theme, f.Severity)
 		x := line.In(2, 0, 10, st, sym+" "+string(f.Severity))
 		x = line.In(x+2, 0, ruleW, c.Theme.Strong, f.Rule)
-		x = line.In(x+2, 0, min(28, line.W/4), c.Theme.Dim, strings.TrimSpace(f.Ring+" "+f.Subject))
+		subject, w := strings.TrimSpace(f.Ring+" "+f.Subject), min(28, max(line.W/4, line.W-x-18))
+		if widget.Width(subject) > w && f.Subject != "" { // the box below names the ring
+			subject = f.Subject
+		}
+		x = line.In(x+2, 0, w, c.Theme.Dim, subject)
 		line.In(x+2, 0, line.W-x-2, c.Theme.Text, f.Cause)
 	})
 }

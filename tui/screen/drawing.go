@@ -11,19 +11,30 @@ import (
 	"github.com/ringctl/ringctl/tui/widget"
 )
 
-// drawing draws the ring and explains the arc at the pointer.
+// legendHeight is the number of lines that the legend needs in a narrow box.
+const legendHeight = 4
+
+func (r *Ring) dial(t *widget.Theme, ring *model.Ring, m *viewmodel.Map) *dial {
+	return &dial{m: m, ring: ring, scene: r.scene, theme: t, pointer: r.slot, focus: r.selected(), marks: r.marks}
+}
+
+// drawing draws the ring by owners and explains the selected one, or in token order and explains the arc at the pointer.
 func (r *Ring) drawing(c widget.Canvas, ring *model.Ring, m *viewmodel.Map) {
-	in := c.Box(ternary(r.onMap, "Ring "+c.Theme.Glyph.Pointer, "Ring"), "0 at the top, clockwise")
-	explainH := min(ternary(in.W < 56, 11, 7), max(in.H-12, 5))
-	d := dial{m: m, ring: ring, scene: r.scene, theme: c.Theme, pointer: r.slot, focus: r.selected(), marks: r.marks}
+	d := r.dial(c.Theme, ring, m)
+	title, remark, draw, explain, explainH := "Owners", "o token order", d.drawShares, d.explainShare, legendHeight+2
+	if r.byToken {
+		title, remark, draw, explain, explainH = "Tokens", "0 at the top, clockwise", d.draw, d.explain, legendHeight+7
+	}
+	in := c.Box(title+ternary(r.onMap && r.byToken, " "+c.Theme.Glyph.Pointer, ""), remark)
 	if in.W >= 56 && in.W > 3*in.H { // wide and flat: the explanation is beside the circle
-		side := 2 * in.H
-		d.draw(in.Sub(0, 0, side, in.H))
-		r.explain(in.Sub(side+2, 1, in.W-side-3, in.H-1), ring, m)
+		side := min(2*in.H+2, in.W-30)
+		draw(in.Sub(0, 0, side, in.H))
+		explain(in.Sub(side+1, 1, in.W-side-2, in.H-1))
 		return
 	}
-	d.draw(in.Top(in.H - explainH))
-	r.explain(in.Sub(1, in.H-explainH, in.W-2, explainH), ring, m)
+	explainH = min(explainH-ternary(in.W < 56, 0, 2), max(in.H-12, 5))
+	draw(in.Top(in.H - explainH))
+	explain(in.Sub(1, in.H-explainH, in.W-2, explainH))
 }
 
 // dial is the drawing of a ring: a rim that shows the write quorum, and a circle for
@@ -41,9 +52,6 @@ type dial struct {
 	letters []string // of each instance, for themes without colors
 	coarse  bool     // whether arcs are too narrow to be distinguished
 }
-
-// hotTint is the share of the warning color in hot arcs.
-const hotTint = 0.65
 
 // bands are the radii of a dial in pixels: a rim, and one band for each circle.
 type bands struct {
@@ -109,7 +117,7 @@ func (d *dial) pixel(b bands, r, turn float64, parity int) widget.Pixel {
 		return widget.Pixel{}
 	}
 	if depth < 1 || depth < 1.5 && b.gap == 0 {
-		return d.rim(slot)
+		return d.rim(d.m.Points[slot].Margin)
 	}
 	depth -= 1 + b.gap
 	circle := int(depth / (b.thick + b.gap))
@@ -119,10 +127,10 @@ func (d *dial) pixel(b bands, r, turn float64, parity int) widget.Pixel {
 	return d.replica(slot, circle, parity)
 }
 
-// rim returns the color of the write quorum at a slot.
-func (d *dial) rim(slot int) widget.Pixel {
+// rim returns the color of the write quorum with a margin.
+func (d *dial) rim(margin int8) widget.Pixel {
 	t := d.theme
-	switch margin := d.m.Points[slot].Margin; {
+	switch {
 	case margin < 0:
 		return widget.Pixel{Color: t.Bad.FG, Letter: "X", Style: t.Bad}
 	case margin == 0 && d.ring.ReplicationFactor > 1:
@@ -143,15 +151,13 @@ func (d *dial) replica(slot, circle, parity int) widget.Pixel {
 	chosen := in == d.focus || d.marks[inst.ID]
 	switch {
 	case !inst.CountsForWrite && chosen && parity%2 == 1:
-		return widget.Pixel{Color: t.Marked.FG, Letter: "X", Style: t.Marked}
+		return widget.Pixel{Color: selectedColor(t), Letter: "X", Style: t.Strong}
 	case !inst.CountsForWrite && parity%2 == 0:
 		return widget.Pixel{Color: t.Bad.FG, Letter: "x", Style: t.Bad}
 	case !inst.CountsForWrite:
 		return widget.Pixel{Color: widget.Mix(t.Bad.FG, t.Paper, 0.75), Letter: "x", Style: t.Bad}
 	case chosen:
-		return widget.Pixel{Color: t.Marked.FG, Letter: strings.ToUpper(letter), Style: t.Marked.With(widget.Bold)}
-	case d.m.Hot[in]:
-		return widget.Pixel{Color: widget.Mix(st.FG, t.Warn.FG, hotTint), Letter: strings.ToUpper(letter), Style: t.Warn}
+		return widget.Pixel{Color: selectedColor(t), Letter: strings.ToUpper(letter), Style: t.Strong}
 	case in%2 == 1 && !d.coarse:
 		return widget.Pixel{Color: widget.Mix(st.FG, t.Paper, 0.38), Letter: letter, Style: st}
 	}
@@ -185,10 +191,7 @@ func zoneLetter(ring *model.Ring, at int) string {
 // hand draws the pointer.
 func (d *dial) hand(px *widget.Pixels, b bands, cx, cy float64) {
 	sin, cos := math.Sincos(2 * math.Pi * (float64(d.pointer) + 0.5) / viewmodel.Slots)
-	dot := widget.Pixel{Color: d.theme.Strong.FG, Letter: "#", Style: d.theme.Strong}
-	if dot.Color == 0 {
-		dot.Color = widget.ANSI(15)
-	}
+	dot := widget.Pixel{Color: selectedColor(d.theme), Letter: "#", Style: d.theme.Strong}
 	for at := b.inner(d.m.Circles) - 2; at <= b.outer; at += 0.4 {
 		px.Set(int(math.Floor(cx+at*sin)), int(math.Floor(cy-at*cos/px.Tall)), dot)
 	}
@@ -206,8 +209,8 @@ func (d *dial) center(c widget.Canvas, radius int) {
 			lines = append(lines, widget.Span{Style: d.theme.Dim, Text: q.Operation + " " + margin(q)})
 		}
 	}
-	w := 2*radius - 4
-	if w < 10 || radius < len(lines)+1 {
+	w := 2*radius - 2
+	if lines = lines[:min(len(lines), max(radius-2, 0)/2*2)]; w < 10 {
 		return
 	}
 	box := c.Sub((c.W-w)/2, max((c.H-len(lines))/2, 0), w, len(lines))
@@ -217,9 +220,9 @@ func (d *dial) center(c widget.Canvas, radius int) {
 }
 
 // explain describes the arc at the pointer and the colors.
-func (r *Ring) explain(c widget.Canvas, ring *model.Ring, m *viewmodel.Map) {
-	t := c.Theme
-	a := m.Explain(r.slot)
+func (d *dial) explain(c widget.Canvas) {
+	t, ring, m := c.Theme, d.ring, d.m
+	a := m.Explain(d.pointer)
 	owner := &ring.Instances[a.Owner]
 	f := flow{c: c}
 	f.put(widget.Span{Style: t.Strong, Text: fmt.Sprintf("key %08x", a.Key)})
@@ -252,7 +255,7 @@ func (r *Ring) explain(c widget.Canvas, ring *model.Ring, m *viewmodel.Map) {
 	f.put(widget.Span{Style: st, Text: text})
 	f.put(widget.Span{Style: t.Dim, Text: fmt.Sprintf("%d healthy, %d required", a.Healthy, a.Need)})
 	f.line(0)
-	r.legend(&f, ring, m)
+	d.legend(&f, true)
 }
 
 // flow places groups of text on as many lines as necessary.
@@ -275,25 +278,34 @@ func (f *flow) put(parts ...widget.Span) {
 // line starts a new line. Its continuations are indented.
 func (f *flow) line(indent int) { f.x, f.y, f.indent = 0, f.y+1, indent }
 
-// legend explains the colors and letters.
-func (r *Ring) legend(f *flow, ring *model.Ring, m *viewmodel.Map) {
+// legend explains all colors and letters of the drawing by owners, or of that in token order.
+func (d *dial) legend(f *flow, byToken bool) {
 	t := f.c.Theme
-	block := func(st widget.Style, letter, text string) {
-		f.put(widget.Span{Style: st, Text: ternary(t.Pictures, "█", letter)}, widget.Span{Style: t.Dim, Text: " " + text})
+	item := func(color widget.Color, letter, text string) {
+		f.put(widget.Span{Style: widget.Style{FG: color}, Text: ternary(t.Pictures, "█", letter)}, widget.Span{Style: t.Dim, Text: " " + text})
 	}
-	if colorByOwner(ring) {
-		f.put(widget.Span{Style: t.Dim, Text: "one color per owner,"})
-		f.put(widget.Span{Style: t.Dim, Text: "first replica outermost"})
-	} else {
-		for i, z := range ring.Zones {
-			block(t.Zone(r.scene.Zone(z.Name)), zoneLetter(ring, i), zone(z.Name))
+	f.indent = 5
+	f.put(widget.Span{Style: t.Text, Text: "arc"})
+	switch {
+	case byToken && colorByOwner(d.ring):
+		f.put(widget.Span{Style: t.Dim, Text: "one color per owner"})
+	case !byToken && !t.Pictures:
+		item(0, shade(t), "up")
+	default:
+		for i, z := range d.ring.Zones {
+			item(t.Zone(d.scene.Zone(z.Name)).FG, zoneLetter(d.ring, i), ternary(z.Name == "", "up", z.Name))
 		}
 	}
-	block(t.Marked, "A", "selected")
-	if slices.Contains(m.Hot, true) {
-		block(widget.Style{FG: widget.Mix(t.Zone(0).FG, t.Warn.FG, hotTint)}, "A", "hot")
+	item(t.Bad.FG, "x", "no writes")
+	if d.focus >= 0 {
+		item(selectedColor(t), ternary(byToken, "A", "#"), "selected")
 	}
-	f.put(widget.Span{Style: t.Bad, Text: ternary(t.Pictures, "▚", "x")}, widget.Span{Style: t.Dim, Text: " unhealthy"})
-	block(t.Warn, "!", "no margin")
-	block(t.Bad, "X", "no quorum")
+	if !byToken && slices.Contains(d.m.Hot, true) {
+		f.put(widget.Span{Style: t.Dim, Text: t.Glyph.Up + " above its share"})
+	}
+	f.line(5)
+	f.put(widget.Span{Style: t.Text, Text: "rim"})
+	item(t.Border.FG, ".", "quorum")
+	item(t.Warn.FG, "!", "at risk")
+	item(t.Bad.FG, "X", "no quorum")
 }

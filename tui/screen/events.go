@@ -90,6 +90,9 @@ func (e *Events) View(c widget.Canvas, env Env) {
 	in := c.Below(3).Box("Events", remark+ternary(e.detached, "", ", following")).Inset(1)
 	switch {
 	case len(e.rows) > 0:
+		if c.W < wideEvents {
+			in = e.selectedInFull(in)
+		}
 		e.list.Draw(in, len(e.rows), func(line widget.Canvas, i int) { e.entry(line, &e.feed.Entries[e.rows[i]]) })
 	case len(e.feed.Entries) > 0:
 		e.noMatch(in, "event")
@@ -129,19 +132,48 @@ func (e *Events) entry(c widget.Canvas, en *viewmodel.Entry) {
 		c.In(x, 0, c.W-x, t.Strong, en.Note)
 		return
 	}
-	x = c.In(x, 0, 20, st, kindText(en.Kind))
-	if c.W > 70 {
-		x = c.In(x+1, 0, 18, t.Dim, e.ringName(en.Key))
+	if c.W+5 < wideEvents { // the names come first, because the end may be cut off
+		x = c.Text(x, 0, t.Text, c.Fit(e.subject(en)+"  "+transition(t, en), c.W-x))
+		c.In(x, 0, c.W-x, t.Dim, e.origin(en))
+		return
 	}
-	x = c.Text(x+1, 0, t.Text, transition(t, en))
-	text := en.Subject()
+	x = c.In(x, 0, 20, st, kindText(en.Kind))
+	x = c.In(x+1, 0, 20, t.Dim, e.ringName(en.Key))
+	c.In(x+1, 0, c.W-x-1, t.Text, transition(t, en)+e.subject(en))
+}
+
+// wideEvents is the width from which kind and ring have columns of their own.
+const wideEvents = 110
+
+func (e *Events) subject(en *viewmodel.Entry) string {
+	text := ternary(len(en.IDs) == 0, e.ringName(en.Key), en.Subject())
 	if en.Count > 1 {
 		text = count(en.Count, ternary(en.Flapping, "change", "time")) + ": " + text
 		if d := en.Last.Sub(en.First); d >= time.Second {
 			text += ", within " + age(d)
 		}
 	}
-	c.In(x, 0, c.W-x, t.Text, text)
+	return text
+}
+
+// origin names the kind of an event and its ring.
+func (e *Events) origin(en *viewmodel.Entry) string {
+	return kindText(en.Kind) + ternary(en.Key != "" && len(en.IDs) > 0, " in "+e.ringName(en.Key), "")
+}
+
+// selectedInFull draws the selected event without cuts at the bottom, and returns the canvas above it.
+func (e *Events) selectedInFull(c widget.Canvas) widget.Canvas {
+	const height = 3
+	en := &e.feed.Entries[e.rows[e.list.Cursor]]
+	text := en.Note
+	if text == "" {
+		text = e.subject(en) + ": " + transition(c.Theme, en) + "(" + e.origin(en) + ")"
+	}
+	c.Rule(c.H-height, "")
+	for y, l := range widget.Wrap(text, c.W) {
+		c.Text(0, c.H-height+1+y, c.Theme.Strong, l)
+	}
+	return c.Top(c.H - height)
 }
 
 // ringName returns the short name of a ring.

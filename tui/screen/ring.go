@@ -20,9 +20,9 @@ type Ring struct {
 	key    string
 	marks  map[string]bool
 	widest int
-	// onMap is true if keys move the pointer on the drawing. slot is its position.
-	onMap bool
-	slot  int
+	// onMap is true if the drawing has the focus. In token order, keys then move its pointer, whose position is slot.
+	onMap, byToken bool
+	slot           int
 }
 
 // ringOrders are the ways to sort instances, each with its column.
@@ -160,7 +160,7 @@ func (r *Ring) markedOr(id string) []string {
 
 // HandleKey moves, sorts, marks and proposes changes.
 func (r *Ring) HandleKey(key string) (Action, bool) {
-	if r.onMap {
+	if r.onMap && r.byToken {
 		if a, done := r.mapKey(key); done {
 			return a, true
 		}
@@ -169,8 +169,11 @@ func (r *Ring) HandleKey(key string) (Action, bool) {
 	case r.list.HandleKey(key):
 	case r.handleKey(key, len(ringOrders)):
 		r.collect()
-	case key == "tab" || key == "m":
+	case key == "m", key == "esc" && r.onMap:
 		r.onMap = !r.onMap
+	case key == "o":
+		r.byToken = !r.byToken
+		r.onMap = r.byToken
 	case key == "n" || key == "N":
 		if r.scene != nil && len(r.scene.Snap.Rings) > 0 {
 			r.SetRing(neighbor(ringKeys(r.scene), r.key, key == "n"))
@@ -195,6 +198,9 @@ func (r *Ring) instanceKey(key string, in *model.Instance) (Action, bool) {
 	case "space", " ":
 		toggle(&r.marks, in.ID)
 		return nil, true
+	case "a":
+		r.toggleZone(in.Zone)
+		return Notify{Text: count(len(r.marks), "instance") + " marked"}, true
 	case "enter":
 		return Open{Screen: "instance", Ring: r.key, ID: in.ID}, true
 	case "y":
@@ -207,6 +213,28 @@ func (r *Ring) instanceKey(key string, in *model.Instance) (Action, bool) {
 		return Propose{NewChange(client.Forget, r.key, r.markedOr(in.ID)...)}, true
 	}
 	return nil, false
+}
+
+// toggleZone marks the instances of a zone, or removes their marks if all have one.
+func (r *Ring) toggleZone(zone string) {
+	all := r.ring().Instances
+	mark := slices.ContainsFunc(all, func(in model.Instance) bool { return in.Zone == zone && !r.marks[in.ID] })
+	for _, in := range all {
+		if in.Zone == zone && r.marks[in.ID] != mark {
+			toggle(&r.marks, in.ID)
+		}
+	}
+}
+
+// Chosen returns the instances that a key applies to: the marked ones, or else the one at the pointer or the selected one.
+func (r *Ring) Chosen() []string {
+	switch ring, m := findRing(r.scene, r.key); {
+	case m != nil && r.onMap && r.byToken:
+		return r.markedOr(ring.Instances[m.Explain(r.slot).Owner].ID)
+	case r.selected() >= 0:
+		return r.markedOr(ring.Instances[r.selected()].ID)
+	}
+	return nil
 }
 
 // mapKey handles keys while the pointer is on the drawing. They apply to the owner of
@@ -235,10 +263,12 @@ func (r *Ring) mapKey(key string) (Action, bool) {
 
 // Hints returns the keys of this screen.
 func (r *Ring) Hints() []Hint {
-	if r.onMap {
-		return []Hint{{"h l", "turn"}, {"H L", "next owner"}, {"n", "next weak arc"}, {"enter", "owner"}, {"D", "forget owner…"}, {"tab", "table"}}
+	if r.onMap && r.byToken {
+		return []Hint{{"h l", "turn"}, {"H L", "next owner"}, {"n", "next weak arc"}, {"enter", "owner"}, {"o", "by owners"},
+			{"m", "table"}, {"D", "forget owner…"}}
 	}
-	hints := []Hint{{"enter", "details"}, {"space", "mark"}, {"i", "what if"}, {"D", "forget…"}, {"s", "sort"}, {"tab", "drawing"}, {"n", "next ring"}}
+	hints := []Hint{{"enter", "details"}, {"m", ternary(r.onMap, "table", "drawing")}, {"o", ternary(r.byToken, "by owners", "tokens")},
+		{"i", "what if"}, {"D", "forget…"}, {"n", "next ring"}, {"space", "mark"}, {"a", "mark zone"}, {"s", "sort"}}
 	if r.hasPods() {
 		hints = slices.Insert(hints, 1, Hint{"l", "log"})
 	}
@@ -267,7 +297,7 @@ func (r *Ring) View(c widget.Canvas, env Env) {
 	body := c.Below(1)
 	side := mapWidth(body)
 	switch {
-	case m != nil && side > 0:
+	case m != nil && side > 0 && (r.byToken || !r.onMap):
 		left := body.Sub(0, 0, body.W-side, body.H)
 		if h := len(ring.Zones) + 3; left.H-h > len(r.rows)+3 && h < 12 {
 			drawZones(left.Below(left.H-h).Box("Zones", count(len(ring.Zones), "zone")).Inset(1), ring, r.scene)
@@ -282,6 +312,11 @@ func (r *Ring) View(c widget.Canvas, env Env) {
 	case m != nil && r.onMap:
 		r.drawing(body, ring, m)
 	default:
+		if rows := stripRows(ring); m != nil && len(rows) > 0 && body.H-len(rows)-2 >= len(ring.Instances)+3 {
+			box := body.Below(body.H-len(rows)-2).Box("Owners", "! at risk, X no quorum")
+			r.dial(c.Theme, ring, m).drawStrips(box.Inset(1), rows)
+			body = body.Top(body.H - len(rows) - 2)
+		}
 		r.instances(body, ring, env)
 	}
 }
@@ -291,7 +326,7 @@ func mapWidth(c widget.Canvas) int {
 	if c.W < 118 || c.H < 16 {
 		return 0
 	}
-	return min(2*(c.H-8)+6, c.W-82, 84)
+	return min(2*(c.H-8)+6, c.W-76, 84)
 }
 
 func (r *Ring) missing(c widget.Canvas) {
@@ -327,10 +362,10 @@ func quorumText(ring *model.Ring) string {
 
 var instanceColumns = []column{
 	{title: "INSTANCE", width: 12, keep: always}, // widened to the longest id
-	{title: "ZONE", width: 8, keep: 70},
+	{title: "ZONE", width: 4, keep: 70},          // widened to the longest name
 	{title: "STATE", width: 8, keep: 90},
 	{title: "HEALTH", width: 11, keep: always},
-	{title: "AGE", width: 6, right: true, keep: 80},
+	{title: "HEARTBEAT", width: 9, right: true, keep: 80},
 	{title: "OWNS", width: 12, keep: 60},
 	{title: "TOKENS", width: 6, right: true, keep: 20},
 	{title: "ADDRESS", width: 21, grow: true, keep: 10, wide: true},
@@ -365,7 +400,14 @@ func (r *Ring) instances(c widget.Canvas, ring *model.Ring, env Env) {
 		cols[last].keep = always - 1
 	}
 	cols[0].width = min(max(cols[0].width, r.widest), 34)
-	cols[ringOrders[r.order].column].sorted = r.direction()
+	for _, z := range ring.Zones {
+		cols[1].width = min(max(cols[1].width, widget.Width(z.Name)), 14)
+	}
+	if slices.ContainsFunc(ring.Instances, func(in model.Instance) bool { return in.ReadOnly }) {
+		cols[2].width = len("LEAVING ro")
+	}
+	sorted := &cols[ringOrders[r.order].column]
+	sorted.sorted, sorted.width = r.direction(), max(sorted.width, len(sorted.title)+1)
 	at := place(cols, in.W-4, env.Wide || in.W > 104)
 	heads(in.Sub(3, 0, in.W-3, 1), cols, at)
 	r.list.Draw(in.Below(1), len(r.rows), func(line widget.Canvas, i int) {

@@ -89,7 +89,7 @@ func (c *sequence) renewed(p pane) pane {
 		n := &Overview{table: list(&p.table), moved: p.moved}
 		fresh, to, from = n, &n.table, &p.table
 	case *Ring:
-		n := &Ring{table: list(&p.table), ordering: p.ordering, key: p.key, marks: p.marks, onMap: p.onMap, slot: p.slot}
+		n := &Ring{table: list(&p.table), ordering: p.ordering, key: p.key, marks: p.marks, onMap: p.onMap, byToken: p.byToken, slot: p.slot}
 		fresh, to, from = n, &n.table, &p.table
 	case *Partitions:
 		n := &Partitions{table: list(&p.table), ordering: p.ordering, key: p.key, marks: p.marks}
@@ -124,7 +124,7 @@ func (c *sequence) draw(p pane, w, h int) []string {
 
 // press presses a random key and carries out what the screen asks for.
 func (c *sequence) press(p pane) {
-	keys := strings.Fields("j k g G ctrl+d ctrl+u s S n N h l H L m tab space a u i enter y D I A X")
+	keys := strings.Fields("j k g G ctrl+d ctrl+u s S n N h l H L m o space a u i enter y D I A X")
 	action, _ := p.HandleKey(keys[c.IntN(len(keys))])
 	switch a := action.(type) {
 	case Open:

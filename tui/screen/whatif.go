@@ -17,6 +17,8 @@ import (
 
 // WhatIf simulates stopping instances of a ring.
 type WhatIf struct {
+	// Flags select the cluster in the equivalent command.
+	Flags []string
 	table
 	key     string
 	stopped map[string]bool
@@ -119,9 +121,9 @@ func (w *WhatIf) toggleZone(ring *model.Ring, name string) {
 func (w *WhatIf) command(ring *model.Ring) string {
 	ids := w.stoppedIDs(ring)
 	if len(ids) == 0 {
-		return shell.Join("ringctl", "explain", "quorum", ring.Name)
+		return model.OnCluster(w.Flags, shell.Join("ringctl", "explain", "quorum", ring.Name))
 	}
-	return shell.Join(append([]string{"ringctl", "can-stop"}, ids...)...)
+	return model.OnCluster(w.Flags, shell.Join(append([]string{"ringctl", "can-stop"}, ids...)...))
 }
 
 func (w *WhatIf) stoppedIDs(ring *model.Ring) []string {
@@ -164,7 +166,8 @@ func (w *WhatIf) View(c widget.Canvas, _ Env) {
 		after := withoutStopped(ring, w.stopped)
 		after.Verdict, _ = w.verdict()
 		d := dial{m: w.result.Map, ring: after, scene: w.scene, theme: c.Theme, focus: -1, pointer: -1}
-		d.draw(in)
+		d.drawShares(in.Top(in.H - legendHeight))
+		d.legend(&flow{c: in.Below(in.H - legendHeight).Inset(1)}, false)
 	}
 }
 

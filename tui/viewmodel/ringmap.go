@@ -2,6 +2,7 @@ package viewmodel
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -30,6 +31,8 @@ type Map struct {
 	Points [Slots]Point
 	// Hot marks the instances that own far more than their share.
 	Hot []bool
+	// Margins has the lowest margin of the keys that each instance stores. In large rings it is that of a sample of them.
+	Margins []int8
 	// Lost counts the slots without a write quorum, Edge those that tolerate no
 	// further failure.
 	Lost, Edge int
@@ -118,6 +121,7 @@ func hot(r *model.Ring, in *model.Instance) bool {
 }
 
 func (m *Map) fill() {
+	m.fillMargins()
 	var set []int
 	for i := range m.Points {
 		p := &m.Points[i]
@@ -137,6 +141,31 @@ func (m *Map) fill() {
 			m.Lost++
 		case p.Margin == 0:
 			m.Edge++
+		}
+	}
+}
+
+func (m *Map) fillMargins() {
+	p := &m.place
+	m.Margins = slices.Repeat([]int8{math.MaxInt8}, len(p.of.Instances))
+	var set []int
+	examine := func(key uint32) {
+		set = p.get(key, set[:0])
+		healthy, need := p.quorum(set)
+		for _, in := range set {
+			m.Margins[in] = min(m.Margins[in], int8(healthy-need))
+		}
+	}
+	if n := p.index.Len(); n <= sampleAbove {
+		for i := range n {
+			examine(p.index.At(i).Token)
+		}
+		return
+	}
+	for i := range p.of.Instances {
+		tokens := p.of.Instances[i].TokenValues
+		for _, token := range tokens[:min(len(tokens), max(sampleAbove/4/len(p.of.Instances), 1))] {
+			examine(token - 1)
 		}
 	}
 }

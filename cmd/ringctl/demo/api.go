@@ -2,6 +2,7 @@ package demo
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -129,12 +130,14 @@ func (c *Cluster) waitReady(ctx context.Context) error {
 		if len(views) != len(c.nodes.all) {
 			return fmt.Errorf("%d of %d nodes are known", len(views), len(c.nodes.all))
 		}
+		var errs []error
 		for _, s := range views {
 			if err := complete(s, c.nodes.layout); err != nil {
-				return fmt.Errorf("%s: %w", s.From, err)
+				errs = append(errs, fmt.Errorf("%s: %w", s.From, err))
 			}
 		}
-		return nil
+		c.nodes.progress.report(len(views)-len(errs), len(views), "processes see complete rings")
+		return cmp.Or(errs...)
 	})
 	if err != nil {
 		return fmt.Errorf("the cluster did not become ready: %w", err)

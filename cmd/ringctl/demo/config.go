@@ -1,10 +1,13 @@
 package demo
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 )
 
@@ -14,6 +17,9 @@ const (
 	tenantPartitions = "partitions"
 	tenantKafka      = "kafka"
 )
+
+// Tenant is the tenant with the replicated write path.
+const Tenant = tenantReplicated
 
 // WritePaths are the values of [Options.WritePath].
 var WritePaths = []string{tenantPartitions, tenantKafka}
@@ -25,18 +31,28 @@ const (
 	nameVariable = "RINGCTL_DEMO_NODE"
 )
 
+// portVariables returns the variables for the ports in the configuration: those of addrs, or 0.
+func portVariables(addrs map[string]string) (env []string) {
+	for _, protocol := range []string{"http", "grpc", "gossip", "otlp-http"} {
+		_, port, _ := net.SplitHostPort(addrs[protocol])
+		env = append(env, "RINGCTL_DEMO_"+strings.ToUpper(strings.ReplaceAll(protocol, "-", "_"))+"="+cmp.Or(port, "0"))
+	}
+	return env
+}
+
 // writeConfig writes the configuration that all nodes share. writePath is that of the second tenant; kafka is the address of
 // the broker, if there is one.
 func writeConfig(dir, writePath, kafka string, heartbeatTimeout time.Duration) error {
 	overrides := filepath.Join(dir, "overrides.yaml")
 	ring := fmt.Sprintf("{heartbeat_period: 1s, heartbeat_timeout: %s, auto_forget_unhealthy_periods: 0}", heartbeatTimeout)
 	config := fmt.Sprintf(`multitenancy_enabled: true
-server: {http_listen_address: 127.0.0.1, http_listen_port: 0, grpc_listen_address: 127.0.0.1, grpc_listen_port: 0, log_level: info}
-memberlist: {node_name: "${%[1]s}", cluster_label: %[2]s, bind_addr: [127.0.0.1], bind_port: 0, rejoin_interval: 5s}
+server: {http_listen_address: 127.0.0.1, http_listen_port: ${RINGCTL_DEMO_HTTP},
+  grpc_listen_address: 127.0.0.1, grpc_listen_port: ${RINGCTL_DEMO_GRPC}, log_level: info}
+memberlist: {node_name: "${%[1]s}", cluster_label: %[2]s, bind_addr: [127.0.0.1], bind_port: ${RINGCTL_DEMO_GOSSIP}, rejoin_interval: 5s}
 distributor:
   write_path: replicated
   ring: %[3]s
-  receivers: {otlp: {protocols: {grpc: {endpoint: "127.0.0.1:0"}, http: {endpoint: "127.0.0.1:0"}}}}
+  receivers: {otlp: {protocols: {grpc: {endpoint: "127.0.0.1:0"}, http: {endpoint: "127.0.0.1:${RINGCTL_DEMO_OTLP_HTTP}"}}}}
 ingester:
   lifecycler: {num_tokens: 64, ring: {heartbeat_period: 1s, heartbeat_timeout: %[4]s, replication_factor: %[5]d, zone_awareness_enabled: true}}
   max_block_duration: 30s

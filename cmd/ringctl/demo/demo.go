@@ -34,6 +34,8 @@ type Options struct {
 	Tempod string
 	// Out receives progress messages.
 	Out io.Writer
+	// Terminal allows a line in Out that changes.
+	Terminal bool
 	// Seed makes the traffic reproducible; 0 selects a random one.
 	Seed uint64
 	// WritePath selects the write path of the second tenant, see [WritePaths]; "" selects the first.
@@ -77,7 +79,12 @@ func Run(ctx context.Context, o Options, use func(context.Context, *Cluster) err
 	if err != nil {
 		return err
 	}
-	return errors.Join(n.run(ctx, o, use), n.close())
+	n.progress = newProgress(o)
+	err = n.run(ctx, o, use)
+	if n.progress.clear(); o.Terminal {
+		fmt.Fprintln(o.Out, "stopping the processes...")
+	}
+	return errors.Join(err, n.close())
 }
 
 func (n *nodes) run(ctx context.Context, o Options, use func(context.Context, *Cluster) error) error {
@@ -102,6 +109,7 @@ func (n *nodes) run(ctx context.Context, o Options, use func(context.Context, *C
 	if err := c.waitReady(ctx); err != nil {
 		return err
 	}
+	n.progress.clear()
 	ctx, cancel := context.WithCancel(ctx)
 	var sending sync.WaitGroup
 	sending.Go(func() { c.traffic.run(ctx, 50*time.Millisecond) })

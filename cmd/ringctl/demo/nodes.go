@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/folderlock"
@@ -49,15 +50,24 @@ type node struct {
 	addrs   map[string]string
 	log     string // path
 	stopped chan struct{}
+	paused  bool
 }
 
 // nodes are the processes of a demo and their directory.
 type nodes struct {
 	tempod, dir string
 	lock        *folderlock.Lock // of dir, shared with the processes
-	layout      []process
-	all         []*node
-	broker      *broker // nil without the Kafka write path
+	broker      *broker          // nil without the Kafka write path
+	progress    *progress
+
+	// changing is held for reading during each change of a process, so that close can wait for them.
+	changing sync.RWMutex
+	// mu guards the fields below once the demo has started.
+	mu     sync.Mutex
+	layout []process
+	all    []*node         // by layout; nil for a process that has never started
+	busy   map[string]bool // the names of those that are being changed
+	closed bool
 }
 
 // newNodes creates the directory with the configuration.
@@ -66,7 +76,7 @@ func newNodes(tempod, writePath string, heartbeatTimeout time.Duration) (*nodes,
 	if err != nil {
 		return nil, err
 	}
-	n := &nodes{tempod: tempod, dir: dir, lock: lock, layout: layout}
+	n := &nodes{tempod: tempod, dir: dir, lock: lock, layout: layout, busy: map[string]bool{}}
 	address := ""
 	if writePath == tenantKafka {
 		if n.broker, err = startBroker(dir); err != nil {
@@ -82,25 +92,32 @@ func newNodes(tempod, writePath string, heartbeatTimeout time.Duration) (*nodes,
 
 // startAll starts the first process, and then all others, which join it.
 func (n *nodes) startAll(ctx context.Context) error {
-	first, err := n.start(ctx, 0, "")
+	var started atomic.Int32
+	report := func() { n.progress.report(int(started.Add(1))-1, len(n.layout), "processes have started") }
+	report()
+	first, err := n.start(ctx, n.layout[0], "", nil)
 	n.all = append(n.all, first)
 	if err != nil {
 		return err
 	}
+	report()
 	n.all = append(n.all, make([]*node, len(n.layout)-1)...)
 	errs := make([]error, len(n.layout))
 	var wg sync.WaitGroup
 	for i := 1; i < len(n.layout); i++ {
-		wg.Go(func() { n.all[i], errs[i] = n.start(ctx, i, first.addrs["gossip"]) })
+		wg.Go(func() {
+			if n.all[i], errs[i] = n.start(ctx, n.layout[i], first.addrs["gossip"], nil); errs[i] == nil {
+				report()
+			}
+		})
 	}
 	wg.Wait()
 	return errors.Join(errs...)
 }
 
-// start starts process i of the layout and waits until it is ready. It returns the node also with an error, unless the
-// process was not started.
-func (n *nodes) start(ctx context.Context, i int, join string) (*node, error) {
-	l := n.layout[i]
+// start starts a process on the ports of addrs, or on free ones, and waits until it is ready. It returns the node also with
+// an error, unless the process was not started.
+func (n *nodes) start(ctx context.Context, l process, join string, addrs map[string]string) (*node, error) {
 	p := &node{name: l.name, log: filepath.Join(n.dir, l.name+".log"), stopped: make(chan struct{})}
 	args := []string{"--config.file", filepath.Join(n.dir, configName), "--config.expand-env", "--target", l.target, "--instance.id", l.name,
 		"--instance.zone", l.zone, "--data.dir", filepath.Join(n.dir, l.name), "--stop-on-stdin-eof"}
@@ -114,6 +131,7 @@ func (n *nodes) start(ctx context.Context, i int, join string) (*node, error) {
 	defer log.Close()                       //nolint:errcheck // the process has its own descriptor
 	p.cmd = exec.Command(n.tempod, args...) // stopped through stdin, so that it can flush its data
 	p.cmd.Env = append(os.Environ(), nameVariable+"="+l.name)
+	p.cmd.Env = append(p.cmd.Env, portVariables(addrs)...)
 	p.cmd.Stderr = log
 	detach(p.cmd)
 	shareLock(p.cmd, n.lock)
@@ -186,6 +204,34 @@ func (p *node) kill() {
 	<-p.stopped
 }
 
+// running reports whether the process has started and not ended. p can be nil.
+func (p *node) running() bool {
+	if p == nil {
+		return false
+	}
+	select {
+	case <-p.stopped:
+		return false
+	default:
+		return true
+	}
+}
+
+// stop shuts the process down, and kills it if that takes too long.
+func (p *node) stop() {
+	if p.paused {
+		freeze(p.cmd.Process, false) //nolint:errcheck // already ended
+	}
+	p.stdin.Close() //nolint:errcheck // the process has ended
+	timeout := time.NewTimer(stopTimeout)
+	defer timeout.Stop()
+	select {
+	case <-p.stopped:
+	case <-timeout.C:
+		p.kill()
+	}
+}
+
 // kafkaStatus returns the URLs of processes that know the state of Kafka. The demo's script kills neither of them.
 func (n *nodes) kafkaStatus() (urls []string) {
 	for i, p := range n.layout {
@@ -202,21 +248,14 @@ func (n *nodes) node(name string) *node {
 
 // close stops all processes and removes the directory.
 func (n *nodes) close() error {
+	n.changing.Lock()
+	defer n.changing.Unlock()
+	n.closed = true
 	var wg sync.WaitGroup
 	for _, p := range n.all {
-		if p == nil {
-			continue // was not started
+		if p != nil {
+			wg.Go(p.stop)
 		}
-		wg.Go(func() {
-			p.stdin.Close() //nolint:errcheck // the process has ended
-			timeout := time.NewTimer(stopTimeout)
-			defer timeout.Stop()
-			select {
-			case <-p.stopped:
-			case <-timeout.C:
-				p.kill()
-			}
-		})
 	}
 	wg.Wait()
 	if n.broker != nil {

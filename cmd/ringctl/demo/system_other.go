@@ -3,7 +3,9 @@
 package demo
 
 import (
+	"errors"
 	"io/fs"
+	"os"
 	"os/exec"
 
 	"github.com/ringctl/ringctl/engine/folderlock"
@@ -17,3 +19,6 @@ func shareLock(*exec.Cmd, *folderlock.Lock) {}
 
 // isPrivate returns true: every user has a directory for temporary files.
 func isPrivate(fs.FileInfo) bool { return true }
+
+// freeze returns an error: there is no signal for it.
+func freeze(*os.Process, bool) error { return errors.ErrUnsupported }

@@ -24,3 +24,11 @@ func isPrivate(info fs.FileInfo) bool {
 	st, ok := info.Sys().(*syscall.Stat_t)
 	return ok && int(st.Uid) == os.Geteuid() && info.Mode().Perm()&0o077 == 0
 }
+
+// freeze stops a process from running, or continues it.
+func freeze(p *os.Process, frozen bool) error {
+	if frozen {
+		return p.Signal(syscall.SIGSTOP)
+	}
+	return p.Signal(syscall.SIGCONT)
+}

@@ -103,7 +103,7 @@ func (t *traffic) newTrace(tenant string) (sentTrace, []byte) {
 	binary.BigEndian.PutUint64(s.id[:8], t.random.Uint64())
 	binary.BigEndian.PutUint64(s.id[8:], t.random.Uint64()|1)
 	var b trace.Builder
-	const duration = 300 * time.Millisecond
+	duration := 40*time.Millisecond + time.Duration(min(t.random.ExpFloat64(), 8)*float64(200*time.Millisecond))
 	s.spans = t.addCall(&b, s.id, trace.SpanID{}, "gateway", time.Now().Add(-duration), duration)
 	return s, b.Append(nil)
 }
@@ -115,12 +115,13 @@ func (t *traffic) addCall(b *trace.Builder, id trace.ID, parent trace.SpanID, se
 	t.describe(&s, service)
 	addSpan(b, service, &s)
 	spans := 1
-	for _, called := range calls[service] {
+	for i, called := range calls[service] {
 		if t.random.IntN(4) == 0 {
 			continue
 		}
-		part := time.Duration(float64(duration) * (0.2 + 0.6*t.random.Float64()))
-		spans += t.addCall(b, id, s.SpanID, called, start.Add((duration-part)/2), part)
+		turn := duration / time.Duration(len(calls[service])) // the calls follow each other
+		part := time.Duration(float64(turn) * (0.6 + 0.35*t.random.Float64()))
+		spans += t.addCall(b, id, s.SpanID, called, start.Add(time.Duration(i)*turn+(turn-part)/2), part)
 	}
 	return spans
 }
