@@ -159,6 +159,9 @@ func (c *liveSource) Plan(ctx context.Context, ch screen.Change) (*client.Plan, 
 	if ch.Action == client.Forget {
 		return c.client.PlanForget(ctx, client.ForgetRequest{Ring: ch.Ring, IDs: ch.IDs})
 	}
+	if screen.IsJob(ch.Action) {
+		return c.planJob(ctx, ch)
+	}
 	if len(ch.IDs) != 1 {
 		return nil, fmt.Errorf("%s: select one partition; %d are selected", ch.Action, len(ch.IDs))
 	}
@@ -176,6 +179,21 @@ func (c *liveSource) Plan(ctx context.Context, ch screen.Change) (*client.Plan, 
 	}
 	req.Partition = int32(n)
 	return c.client.PlanPartition(ctx, req)
+}
+
+func (c *liveSource) planJob(ctx context.Context, ch screen.Change) (*client.Plan, error) {
+	lease := client.LeaseRequest{Reason: "ringctl top"}
+	if ch.Action == client.Rebalance {
+		return c.client.PlanRebalance(ctx, client.RebalanceRequest{Ring: ch.Ring, Lease: lease})
+	}
+	if len(ch.IDs) != 1 {
+		return nil, fmt.Errorf("drain one instance at a time; %d are selected", len(ch.IDs))
+	}
+	p, err := c.client.PlanInstanceDrain(ctx, client.InstanceDrainRequest{ID: ch.IDs[0], Undo: ch.Action == client.UndoDrain, Lease: lease})
+	if err == nil && p.Key != ch.Ring { // one process can have the same ID in all rings
+		return nil, errors.New("only ingesters can be drained; select the instance in their ring")
+	}
+	return p, err
 }
 
 func (c *liveSource) Apply(ctx context.Context, p *client.Plan, report func(client.Progress)) (*client.Result, error) {

@@ -31,7 +31,7 @@ type changes struct {
 	warned  bool            // whether quitting has been refused once
 }
 
-// drain is a drain in progress. It ends with the dashboard at the latest, and can be
+// drain is a drain or a rebalance in progress. It ends with the dashboard at the latest, and can be
 // continued later, because its progress is stored in the ring.
 type drain struct {
 	id     int
@@ -114,7 +114,7 @@ func (c *changes) handleKey(key, text string) tea.Cmd {
 // apply makes a confirmed change. The progress channel holds only the latest progress.
 func (c *changes) apply(p *client.Plan) tea.Cmd {
 	id, ctx, src := c.id, c.ctx, c.source
-	if p.Action == client.Drain {
+	if screen.RunsLong(p.Action) {
 		var stop context.CancelFunc
 		ctx, stop = context.WithCancel(ctx)
 		c.drains = append(c.drains, &drain{id: id, dialog: c.dialog, stop: stop})
@@ -165,7 +165,11 @@ func (c *changes) drainByID(id int) *drain {
 func (c *changes) onProgress(msg progressMsg, now time.Time) tea.Cmd {
 	if d := c.drainByID(msg.id); d != nil {
 		d.dialog.SetProgress(msg.progress)
-		if made := msg.progress.Made; made != nil && made.Plan.Action != client.RemovePartition { // the removal is the result
+		if made := msg.progress.Made; made != nil && screen.IsJob(made.Plan.Action) {
+			for _, s := range made.Plan.Steps {
+				c.feed.AddNote(now, false, fmt.Sprintf("%s: %s, %s -> %s", d.dialog.Change.Title(), s.ID, s.Before, s.After))
+			}
+		} else if made != nil && made.Plan.Action != client.RemovePartition { // the removal is the result
 			c.feed.AddNote(now, made.Converged < made.Total, fmt.Sprintf("%s: %s, %d of %d members agree", d.dialog.Change.Title(), made.Plan.Action, made.Converged, made.Total))
 		}
 	} else if msg.id == c.id && c.dialog != nil {
@@ -204,16 +208,23 @@ func (c *changes) onSpin() tea.Cmd {
 	return spin()
 }
 
-// draining names the partitions that are being drained, if there are any.
+// draining names the drains and the rebalance that are in progress, if there are any.
 func (c *changes) draining() string {
-	if len(c.drains) == 0 {
-		return ""
-	}
-	var ids []string
+	var ids, others []string
 	for _, d := range c.drains {
-		ids = append(ids, d.dialog.Change.IDs...)
+		switch ch := d.dialog.Change; ch.Action {
+		case client.Rebalance:
+			others = append(others, "rebalancing")
+		case client.UndoDrain:
+			others = append(others, "undoing a drain")
+		default:
+			ids = append(ids, ch.IDs...)
+		}
 	}
-	return "draining " + strings.Join(ids, ", ")
+	if len(ids) > 0 {
+		others = append(others, "draining "+strings.Join(ids, ", "))
+	}
+	return strings.Join(others, ", ")
 }
 
 // refuseQuit returns a warning the first time that quitting would abandon a change.
@@ -224,7 +235,7 @@ func (c *changes) refuseQuit() string {
 	}
 	c.warned = true
 	if len(c.drains) > 0 {
-		return c.draining() + ": quitting stops the drain; repeat the key to quit"
+		return c.draining() + ": quitting stops that; repeat the key to quit"
 	}
 	return "a change is in progress; repeat the key to quit without waiting for its result"
 }

@@ -27,6 +27,7 @@ const (
 	themeNames
 	contextNames
 	demoArguments
+	drainable // partitions and instances
 )
 
 // command is a command of the command line. Its first name is the preferred one.
@@ -53,7 +54,8 @@ func commands() []command {
 		{[]string{"deactivate"}, partitionIDs, "deactivate a partition…", proposeChange(client.Deactivate)},
 		{[]string{"lock"}, partitionIDs, "lock the state of a partition…", proposeChange(client.Lock)},
 		{[]string{"unlock"}, partitionIDs, "unlock the state of a partition…", proposeChange(client.Unlock)},
-		{[]string{"drain"}, partitionIDs, "scale down a partition step by step…", runDrain},
+		{[]string{"drain"}, drainable, "scale down a partition or an ingester…", runDrain},
+		{[]string{"rebalance"}, noArguments, "even out the ownership of a ring…", runRebalance},
 		{[]string{"remove"}, partitionIDs, "remove a partition…", proposeChange(client.RemovePartition)},
 		{[]string{"remove-owner"}, ownerIDs, "remove an owner of a partition…", proposeChange(client.RemoveOwner)},
 		{[]string{"undo"}, noArguments, "undo the latest change…", func(m *Model, _ []string) tea.Cmd { return m.notifyOr(m.session.undo()) }},
@@ -152,6 +154,8 @@ func (m *Model) complete(before string) []string {
 // names returns the names that an argument can have.
 func (m *Model) names(a arguments) []string {
 	switch a {
+	case drainable:
+		return append(m.names(partitionIDs), m.names(instanceIDs)...)
 	case themeNames:
 		return themes
 	case contextNames:
@@ -296,6 +300,9 @@ func proposeChange(action client.Action) func(*Model, []string) tea.Cmd {
 // runDrain proposes a drain. A duration after the partition sets the window, URLs name
 // owners to ask for their data.
 func runDrain(m *Model, args []string) tea.Cmd {
+	if len(args) == 1 && !slices.Contains(m.names(partitionIDs), args[0]) && slices.Contains(m.names(instanceIDs), args[0]) {
+		return m.notifyOr(m.session.propose(screen.NewChange(client.DrainInstance, m.session.screens.ring.Key(), args[0])))
+	}
 	c := screen.NewChange(client.Drain, m.session.screens.partitions.Key())
 	for _, arg := range args {
 		window, err := time.ParseDuration(arg)
@@ -308,9 +315,17 @@ func runDrain(m *Model, args []string) tea.Cmd {
 		case strings.HasPrefix(arg, "http://") || strings.HasPrefix(arg, "https://"):
 			c.Ask = append(c.Ask, arg)
 		default:
-			m.notify("usage: drain NUMBER [WINDOW] [OWNER_URL]..., for example drain 3 1h30m")
+			m.notify("usage: drain INSTANCE, or drain NUMBER [WINDOW] [OWNER_URL]..., as in drain 3 1h30m")
 			return nil
 		}
 	}
 	return m.notifyOr(m.session.propose(c))
+}
+
+func runRebalance(m *Model, args []string) tea.Cmd {
+	if len(args) > 0 {
+		m.notify("usage: rebalance; it applies to the selected ring")
+		return nil
+	}
+	return m.notifyOr(m.session.propose(screen.NewChange(client.Rebalance, m.session.screens.ring.Key())))
 }

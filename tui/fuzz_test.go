@@ -63,7 +63,10 @@ func FuzzKeys(f *testing.F) {
 			if m.session.changes.dialog != nil && m.session.changes.dialog.Phase() == screen.Checking {
 				m.Update(planMsg{id: m.session.changes.id, plan: samplePlan(m.session.changes.dialog.Change)})
 			}
-			if m.session.changes.dialog != nil && m.session.changes.dialog.Phase() == screen.Applying {
+			if d := m.session.changes.dialog; d != nil && d.Phase() == screen.Applying {
+				if d.Phrase() == "" {
+					return // Enter confirms a change that can be undone
+				}
 				t.Fatalf("key %d (%q) applied a change; no sequence of these keys spells the words", i, name)
 			}
 			m.View()

@@ -288,6 +288,9 @@ func (f *fake) Apply(ctx context.Context, p *client.Plan, report func(client.Pro
 	if p.Action == client.Drain {
 		return f.drain(ctx, p, report)
 	}
+	if screen.IsJob(p.Action) {
+		return f.job(ctx, p, report)
+	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.applied = append(f.applied, p)
@@ -341,6 +344,9 @@ func (f *fake) changes() int {
 }
 
 func samplePlan(c screen.Change) *client.Plan {
+	if screen.IsJob(c.Action) {
+		return sampleJobPlan(c)
+	}
 	p := &client.Plan{Action: c.Action, Key: c.Ring, Ring: "ingester", Danger: client.Moderate,
 		Views:  []string{"ingester-zone-a-0", "ingester-zone-b-0", "ingester-zone-c-0"},
 		Effect: "write quorum ok +0 -> ok +1, read quorum ok +0 -> ok +1", // the check below says so, once is enough

@@ -7,6 +7,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/tui/screen"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
@@ -103,7 +104,7 @@ func (s *session) propose(c screen.Change) (tea.Cmd, string) {
 		return nil, "changes are disabled: " + s.about.ReadOnly
 	case s.timeline.frozen():
 		return nil, "this view is not live; press ] or p to return before a change"
-	case s.timeline.shown == nil || len(c.IDs) == 0:
+	case s.timeline.shown == nil || len(c.IDs) == 0 && c.Action != client.Rebalance:
 		return nil, "nothing is selected"
 	case s.timeline.lost != nil:
 		return nil, "the cluster cannot be reached, so nothing can be checked or changed"

@@ -149,6 +149,9 @@ func (m *Model) viewSource(room int) string {
 	if widget.Width(long) <= room {
 		return long
 	}
+	if s.changes.draining() != "" {
+		return sep + strings.Join(append(state, mode), sep)
+	}
 	return sep + strings.Join(append(append([]string{mode}, state...), "view of "+snap.From), sep)
 }
 

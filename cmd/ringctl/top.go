@@ -14,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/internal/traceclient"
 	"github.com/ringctl/ringctl/tui"
+	"github.com/ringctl/ringctl/tui/screen"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
 
@@ -98,7 +99,7 @@ func (a audited) Apply(ctx context.Context, p *client.Plan, report func(client.P
 		}
 		report(pr)
 	})
-	if res != nil && p.Action != client.Drain {
+	if res != nil && !screen.RunsLong(p.Action) {
 		failed = a.log(res, err)
 	}
 	return res, errors.Join(err, failed)

@@ -39,6 +39,9 @@ func (c Change) Same(o Change) bool {
 // Title names the change.
 func (c Change) Title() string {
 	ids := humanize.List(c.IDs, 3)
+	if IsJob(c.Action) {
+		return map[client.Action]string{client.DrainInstance: "drain ", client.UndoDrain: "undo the drain of ", client.Rebalance: "rebalance"}[c.Action] + ids
+	}
 	if c.Action == client.Forget || c.Action == client.RemoveOwner || c.Action == client.RemovePartition {
 		return strings.ReplaceAll(string(c.Action), "-", " ") + " " + ids
 	}
@@ -49,6 +52,12 @@ func (c Change) Title() string {
 func (c Change) Command(ring string) string {
 	words := []string{"ringctl"}
 	switch c.Action {
+	case client.DrainInstance:
+		return shell.Join(append(append(words, "drain"), c.IDs...)...)
+	case client.UndoDrain:
+		return shell.Join(append(append(words, "drain", "--undo"), c.IDs...)...)
+	case client.Rebalance:
+		return "ringctl rebalance" + ternary(ring == "ingester", "", " "+shell.Quote(ring))
 	case client.Forget:
 		words = append(words, "forget", ring)
 	case client.RemoveOwner:

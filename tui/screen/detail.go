@@ -96,7 +96,8 @@ func (d *Detail) instanceKey(key string) (Action, bool) {
 	case "y":
 		return Copy{What: d.id, Text: jsonText(in)}, true
 	}
-	return nil, false
+	a := jobOf(key, d.key, d.id)
+	return a, a != nil
 }
 
 func (d *Detail) partitionKey(key string) (Action, bool) {
@@ -119,6 +120,9 @@ func (d *Detail) Hints() []Hint {
 		return []Hint{{"A", "activate…"}, {"I", "deactivate…"}, {"L U", "lock, unlock…"}, {"D", "drain…"}, {"X", "remove…"}, {"y", "copy"}, {"esc", "back"}}
 	}
 	hints := []Hint{{"D", "forget…"}, {"i", "what if"}, {"y", "copy"}, {"esc", "back"}}
+	if ring, _ := d.instance(); ring != nil && ring.Name == "ingester" {
+		hints = slices.Insert(hints, 1, jobHints[0], jobHints[2])
+	}
 	if _, in := d.instance(); in != nil && in.Pod != nil {
 		hints = slices.Insert(hints, 0, Hint{"l", "log"})
 	}

@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -67,7 +68,10 @@ func (d *Dialog) SetPlan(p *client.Plan, err error) {
 }
 
 // SetProgress shows the progress of the change.
-func (d *Dialog) SetProgress(p client.Progress) { d.progress = p }
+func (d *Dialog) SetProgress(p client.Progress) {
+	p.Job = cmp.Or(p.Job, d.progress.Job)
+	d.progress = p
+}
 
 // SetResult shows the result of the change.
 func (d *Dialog) SetResult(r *client.Result, err error) { d.result, d.err, d.phase = r, err, Done }
@@ -125,7 +129,7 @@ func (d *Dialog) scroll(key string) bool {
 	return ok
 }
 
-func (d *Dialog) drains() bool { return d.Change.Action == client.Drain }
+func (d *Dialog) drains() bool { return RunsLong(d.Change.Action) }
 
 // Busy reports whether the dialog expects an update soon.
 func (d *Dialog) Busy() bool {
@@ -178,6 +182,10 @@ func (d *Dialog) lines(t *widget.Theme, w int, env Env, spinner int) (upper, low
 		return nil, []line{{{Style: t.Info, Text: t.Glyph.Spinner[spinner%len(t.Glyph.Spinner)] + " Running the checks…"}}}
 	}
 	switch {
+	case d.result != nil && d.result.Job != nil:
+		upper = jobLines(t, d.result.Job, w)
+	case d.progress.Job != nil:
+		upper = jobLines(t, d.progress.Job, w)
 	case d.drains() && d.progress.Drain != nil:
 		upper = d.drainLines(t, w, env.Now)
 	case d.plan != nil && d.result == nil:
@@ -306,11 +314,15 @@ func (d *Dialog) progressLine(t *widget.Theme, spinner int) line {
 	if p.Total == 0 {
 		return line{{Style: t.Info, Text: head + "sending"}}
 	}
+	return slices.Concat(line{{Style: t.Info, Text: head + p.Phase + " "}}, progressBar(t, p.Done, p.Total),
+		line{{Style: t.Text, Text: fmt.Sprintf(" %d of %d members agree", p.Done, p.Total)}})
+}
+
+func progressBar(t *widget.Theme, done, total int) line {
 	const width = 24
-	done := width * p.Done / p.Total
-	return line{{Style: t.Info, Text: head + p.Phase + " "}, {Style: t.Good, Text: strings.Repeat(t.Glyph.Bar[len(t.Glyph.Bar)-1], done)},
-		{Style: t.Faint, Text: strings.Repeat(t.Glyph.Track, width-done)},
-		{Style: t.Text, Text: fmt.Sprintf(" %d of %d members agree", p.Done, p.Total)}}
+	full := min(width*done/total, width)
+	return line{{Style: t.Good, Text: strings.Repeat(t.Glyph.Bar[len(t.Glyph.Bar)-1], full)},
+		{Style: t.Faint, Text: strings.Repeat(t.Glyph.Track, width-full)}}
 }
 
 // outcome describes the result and the next step.
@@ -318,7 +330,7 @@ func (d *Dialog) outcome(t *widget.Theme, w int) []line {
 	out := []line{nil}
 	switch {
 	case d.stopped():
-		return append(out, wrapped(t.Warn, t.Glyph.Warn+" stopped  ", t.Text, stoppedText, w)...)
+		return append(out, wrapped(t.Warn, t.Glyph.Warn+" stopped  ", t.Text, d.stoppedText(), w)...)
 	case d.err != nil:
 		out = append(out, wrapped(t.Bad, t.Glyph.Bad+" ", t.Text, d.err.Error(), w)...)
 		if hint := model.HintOf(d.err); hint != "" {
@@ -327,7 +339,7 @@ func (d *Dialog) outcome(t *widget.Theme, w int) []line {
 		return out
 	case d.result != nil:
 		return append(out, d.resultLines(t, w)...)
-	case d.plan.Pending() == 0:
+	case d.plan.Pending() == 0 && (d.plan.Allowed(false) == nil || !IsJob(d.Change.Action)):
 		return append(out, line{{Style: t.Good, Text: t.Glyph.Good + " "}, {Style: t.Text, Text: "nothing to do"}})
 	}
 	out = append(out, wrapped(t.Bad, t.Glyph.Bad+" refused  ", t.Text, d.plan.Allowed(false).Error(), w)...)
@@ -338,6 +350,9 @@ func (d *Dialog) resultLines(t *widget.Theme, w int) []line {
 	r := d.result
 	took := time.Duration(r.Took)
 	took = took.Round(ternary(took > time.Second, 100*time.Millisecond, time.Millisecond))
+	if r.Job != nil {
+		return wrapped(t.Good, t.Glyph.Good+" done  ", t.Text, r.Job.Next, w)
+	}
 	if d.drains() {
 		return wrapped(t.Good, t.Glyph.Good+" removed  ", t.Text, fmt.Sprintf("from all %d views, after %s", r.Total, took), w)
 	}
@@ -360,9 +375,11 @@ func (d *Dialog) Outcome() (text string, bad bool) {
 	title := d.Change.Title()
 	switch {
 	case d.stopped():
-		return title + ": stopped. " + stoppedText, false
+		return title + ": stopped. " + d.stoppedText(), false
 	case d.err != nil:
 		return title + " failed: " + d.err.Error(), true
+	case d.result != nil && d.result.Job != nil:
+		return title + ": " + d.result.Job.Next, false
 	case d.result != nil && d.result.Converged < d.result.Total:
 		return fmt.Sprintf("%s: sent, %d of %d members agree", title, d.result.Converged, d.result.Total), true
 	case d.result != nil && d.drains():

@@ -2,37 +2,46 @@ package screen
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/tui/widget"
 )
 
-const stoppedText = "Completed steps remain; drain the partition again to continue."
-
-// stageNames are the titles of the stages of a drain.
-var stageNames = map[client.DrainStage]string{
-	client.DrainDeactivate: "deactivate", client.DrainQuiet: "window", client.DrainBlocks: "blocks",
-	client.DrainOwners: "owners", client.DrainViews: "members", client.DrainRemove: "remove",
+// stoppedText explains how a drain or a job continues.
+func (d *Dialog) stoppedText() string {
+	if IsJob(d.Change.Action) {
+		return "Completed steps remain; start it again to continue."
+	}
+	return "Completed steps remain; drain the partition again to continue."
 }
 
 // drainLines lists the stages of a drain.
 func (d *Dialog) drainLines(t *widget.Theme, w int, now time.Time) []line {
 	s := d.progress.Drain
+	steps := slices.Clone(s.Steps)
+	for i, step := range steps {
+		if left := s.QuietAt.Sub(now); step.Stage == client.DrainQuiet && !step.Done && !s.QuietAt.IsZero() && left > 0 {
+			steps[i].Text = fmt.Sprintf("queries may need its owners for another %s, until %s", age(left), clock(s.QuietAt))
+		}
+	}
+	return stageLines(t, steps, w)
+}
+
+// stageLines marks the stages that are done, and the current one.
+func stageLines(t *widget.Theme, steps []client.DrainStep, w int) (out []line) {
 	current := true
-	var out []line
-	for _, step := range s.Steps {
-		sym, st, text := t.Glyph.Separator, t.Faint, step.Text
+	for _, step := range steps {
+		sym, st := t.Glyph.Separator, t.Faint
 		switch {
 		case step.Done:
 			sym, st = t.Glyph.Good, t.Good
 		case current:
 			sym, st, current = t.Glyph.Pointer, t.Info, false
 		}
-		if left := s.QuietAt.Sub(now); step.Stage == client.DrainQuiet && !step.Done && !s.QuietAt.IsZero() && left > 0 {
-			text = fmt.Sprintf("queries may need its owners for another %s, until %s", age(left), s.QuietAt.Local().Format(time.TimeOnly))
-		}
-		out = append(out, wrapped(st, fmt.Sprintf("%s %-11s ", sym, stageNames[step.Stage]), t.Text, text, w)...)
+		name := ternary(step.Stage == client.DrainViews, "members", string(step.Stage))
+		out = append(out, wrapped(st, fmt.Sprintf("%s %-11s ", sym, name), t.Text, step.Text, w)...)
 	}
 	return out
 }
@@ -50,5 +59,5 @@ func (d *Dialog) drainProgress(t *widget.Theme, w, spinner int) []line {
 	default:
 		out = append(out, d.progressLine(t, spinner))
 	}
-	return append(out, line{{Style: t.Dim, Text: "Esc continues in the background, " + StopKey + " stops the drain."}}, nil)
+	return append(out, line{{Style: t.Dim, Text: "Esc continues in the background, " + StopKey + ternary(IsJob(d.Change.Action), " stops it.", " stops the drain.")}}, nil)
 }

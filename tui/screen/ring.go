@@ -212,7 +212,8 @@ func (r *Ring) instanceKey(key string, in *model.Instance) (Action, bool) {
 	case "D":
 		return Propose{NewChange(client.Forget, r.key, r.markedOr(in.ID)...)}, true
 	}
-	return nil, false
+	a := jobOf(key, r.key, in.ID)
+	return a, a != nil
 }
 
 // toggleZone marks the instances of a zone, or removes their marks if all have one.
@@ -269,6 +270,9 @@ func (r *Ring) Hints() []Hint {
 	}
 	hints := []Hint{{"enter", "details"}, {"m", ternary(r.onMap, "table", "drawing")}, {"o", ternary(r.byToken, "by owners", "tokens")},
 		{"i", "what if"}, {"D", "forget…"}, {"n", "next ring"}, {"space", "mark"}, {"a", "mark zone"}, {"s", "sort"}}
+	if ring := r.ring(); ring != nil && ring.Name == "ingester" {
+		hints = slices.Insert(hints, 5, jobHints...)
+	}
 	if r.hasPods() {
 		hints = slices.Insert(hints, 1, Hint{"l", "log"})
 	}
@@ -404,7 +408,7 @@ func (r *Ring) instances(c widget.Canvas, ring *model.Ring, env Env) {
 		cols[1].width = min(max(cols[1].width, widget.Width(z.Name)), 14)
 	}
 	if slices.ContainsFunc(ring.Instances, func(in model.Instance) bool { return in.ReadOnly }) {
-		cols[2].width = len("LEAVING ro")
+		cols[5].keep = 85 // only its ownership shows that an instance is read-only
 	}
 	sorted := &cols[ringOrders[r.order].column]
 	sorted.sorted, sorted.width = r.direction(), max(sorted.width, len(sorted.title)+1)
@@ -429,7 +433,7 @@ func (r *Ring) cell(c widget.Canvas, p placed, in *model.Instance, ring *model.R
 	case 1:
 		c.In(p.x, 0, p.w, t.Zone(r.scene.Zone(in.Zone)), zone(in.Zone))
 	case 2:
-		c.In(p.x, 0, p.w, state(t, in.State), in.State+ternary(in.ReadOnly, " ro", ""))
+		c.In(p.x, 0, p.w, state(t, in.State), in.State)
 	case 3:
 		sym, name, st := health(t, in.Health)
 		c.In(p.x, 0, p.w, st, sym+" "+name)
@@ -481,6 +485,10 @@ func zoneMean(ring *model.Ring, in *model.Instance) float64 {
 
 // ownsCell draws ownership as a bar. A full bar is twice the mean.
 func ownsCell(c widget.Canvas, p placed, in *model.Instance, ring *model.Ring) {
+	if in.ReadOnly {
+		c.In(p.x, 0, p.w, c.Theme.Info, ternary(in.Drained(), "drained", "read-only"))
+		return
+	}
 	if in.Tokens == 0 {
 		c.Text(p.x, 0, c.Theme.Faint, "-")
 		return

@@ -71,7 +71,7 @@ func buildMap(r *model.Ring, prev *Map) *Map {
 	if r.Tokens == 0 {
 		return nil
 	}
-	m := &Map{topology: fmt.Sprint(r.Hash, " ", r.ReplicationFactor, " ", r.ZoneAware), health: healthOf(r)}
+	m := &Map{topology: fmt.Sprint(r.Hash, " ", r.ReplicationFactor, " ", r.ZoneAware, readOnly(r)), health: healthOf(r)}
 	same := prev != nil && r.Hash != "" && prev.topology == m.topology
 	if same && prev.health == m.health {
 		return prev
@@ -96,6 +96,16 @@ func buildMap(r *model.Ring, prev *Map) *Map {
 	}
 	m.fill()
 	return m
+}
+
+// readOnly returns the numbers of the instances whose tokens place no writes.
+func readOnly(r *model.Ring) (numbers []int) {
+	for i := range r.Instances {
+		if r.Instances[i].ReadOnly {
+			numbers = append(numbers, i)
+		}
+	}
+	return numbers
 }
 
 // healthOf returns one letter per instance: + if it counts for writes.
@@ -234,7 +244,9 @@ func newPlacement(r *model.Ring) placement {
 		p.zone[i] = int32(slices.IndexFunc(r.Zones, func(z model.Zone) bool { return z.Name == in.Zone }))
 		state, _ := ring.ParseState(in.State)
 		p.byID[in.ID] = int32(i)
-		d.Instances[in.ID] = ring.Instance{ID: in.ID, State: state, Zone: in.Zone, Tokens: in.TokenValues}
+		if !in.ReadOnly {
+			d.Instances[in.ID] = ring.Instance{ID: in.ID, State: state, Zone: in.Zone, Tokens: in.TokenValues}
+		}
 	}
 	// Without a timeout, heartbeats are ignored: the snapshot knows which instances are healthy.
 	// The strategy returns every set completely, whatever its health.
