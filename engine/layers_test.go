@@ -104,10 +104,12 @@ var layers = map[string]string{
 	"engine/blockbuilder":                    "engine/metric" + domain + transport + storage,
 	"engine/livestore":                       domain + " internal/clock engine/replica engine/recent engine/block engine/spanlog",
 	"engine/querier":                         domain + transport + storage,
-	"engine/frontend":                        domain + transport + " engine/catalog engine/block engine/frontend/tempopb engine/internal/querycost engine/internal/rendezvous",
+	"engine/frontend":                        domain + transport + " engine/internal/tracediff engine/internal/tracepart engine/catalog engine/block engine/frontend/tempopb engine/internal/querycost engine/internal/rendezvous",
 	"engine/frontend/tempopb":                "", // Tempo's messages
 	"engine/backendworker":                   domain + transport + storage + " engine/internal/readplan engine/internal/tracemarks engine/panics internal/clock",
 	"engine/ringadmin":                       domain + transport + " engine/durable", // the audit file
+	"engine/internal/tracediff":              "engine/trace engine/traceql",          // compares two traces
+	"engine/internal/tracepart":              "engine/recent" + domain,               // filters and prunes one trace
 	"engine/internal/traceadmin":             "engine/internal/tracemarks engine/internal/traceadmin/redactionpb internal/traceapi" + domain,
 	"engine/internal/traceadmin/redactionpb": "", // Tempo's messages
 	"engine/overridesapi":                    "engine/tenant engine/bucket",
@@ -148,27 +150,30 @@ var layers = map[string]string{
 	"internal/reference":      "internal/script", // generates docs/reference in tests
 	"internal/released":       "internal/reference",
 	// client and dashboard
-	"client/model":               "internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell engine/ringapi", // judges what a node knows
-	"client":                     "internal/clock client/model engine/naming engine/ring engine/partition engine/ringapi engine/gossip internal/lease engine/kv engine/kv/consulkv engine/kv/etcdkv engine/spanlog",
-	"client/internal/consultest": "",                           // a store for tests
-	"client/kube":                "client/model engine/naming", // the pods of a cluster
-	"client/clienttest":          "client engine/ring engine/partition engine/ringapi engine/gossip engine/kv engine/kv/gossipkv engine/membership engine/ringadmin internal/lease",
-	"client/clienttest/trials":   "client client/model engine/gossip engine/kv/gossipkv engine/ring", // can-stop on real processes
-	"client/doctor":              "client/model client engine/ring engine/partition engine/ringapi engine/gossip",
-	"client/history":             "client/model client engine/ring engine/partition engine/gossip",
-	"tui":                        "client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
-	"tui/viewmodel":              "client/model client client/doctor tui/widget" + domain,                                                // what is shown
-	"tui/screen":                 "internal/humanize client/model client internal/shell client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
-	"tui/widget":                 domain,
-	"tui/terminal":               "internal/clock", // a real terminal, for tests
-	"tui/pictures":               "tui/terminal",
-	"cmd/ringctl":                "*",
-	"cmd/ringctl/settings":       "engine/durable client engine/security",                                   // the cluster secret
-	"cmd/ringctl/document":       "internal/humanize client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
-	"cmd/ringctl/monitor":        "client/model client cmd/ringctl/document cmd/ringctl/render",
-	"cmd/ringctl/command":        "internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace",
-	"cmd/ringctl/render":         "client engine/ring engine/partition engine/ringapi",
-	"cmd/ringctl/demo":           "client/model engine/folderlock client tui engine/trace engine/ring engine/partition engine/ringapi engine/gossip",
+	"client/model":                "internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell engine/ringapi", // judges what a node knows
+	"client":                      "internal/clock client/model engine/naming engine/ring engine/partition engine/ringapi engine/gossip internal/lease engine/kv engine/kv/consulkv engine/kv/etcdkv engine/spanlog",
+	"client/internal/consultest":  "",             // a store for tests
+	"internal/tracetree":          "engine/trace", // a trace as a tree of printable text
+	"internal/tracetree/treetest": "engine/trace",
+	"internal/traceclient":        "client client/model engine/trace engine/ringapi internal/clock internal/traceapi internal/tracetree", // the HTTP APIs for traces
+	"client/kube":                 "client/model engine/naming",                                                                          // the pods of a cluster
+	"client/clienttest":           "client engine/ring engine/partition engine/ringapi engine/gossip engine/kv engine/kv/gossipkv engine/membership engine/ringadmin internal/lease",
+	"client/clienttest/trials":    "client client/model engine/gossip engine/kv/gossipkv engine/ring", // can-stop on real processes
+	"client/doctor":               "client/model client engine/ring engine/partition engine/ringapi engine/gossip",
+	"client/history":              "client/model client engine/ring engine/partition engine/gossip",
+	"tui":                         "internal/traceclient internal/tracetree client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
+	"tui/viewmodel":               "client/model client client/doctor tui/widget" + domain,                                                                                        // what is shown
+	"tui/screen":                  "internal/traceclient internal/tracetree internal/humanize client/model client internal/shell client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
+	"tui/widget":                  domain,
+	"tui/terminal":                "internal/clock", // a real terminal, for tests
+	"tui/pictures":                "tui/terminal",
+	"cmd/ringctl":                 "*",
+	"cmd/ringctl/settings":        "engine/durable client engine/security",                                                                                             // the cluster secret
+	"cmd/ringctl/document":        "internal/traceapi internal/traceclient internal/tracetree internal/humanize client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
+	"cmd/ringctl/monitor":         "client/model client cmd/ringctl/document cmd/ringctl/render",
+	"cmd/ringctl/command":         "internal/traceapi internal/traceclient internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace",
+	"cmd/ringctl/render":          "client engine/ring engine/partition engine/ringapi",
+	"cmd/ringctl/demo":            "client/model engine/folderlock client tui engine/trace engine/ring engine/partition engine/ringapi engine/gossip",
 }
 
 const (

@@ -1277,6 +1277,54 @@ paths:
           required: false
           schema:
             type: integer
+        - description: A TraceQL query that selects the spans to return. The status is PARTIAL if it leaves some out.
+          in: query
+          name: q
+          required: false
+          schema:
+            type: string
+        - description: 'With q: also return the ancestors of these spans.'
+          in: query
+          name: keep_hierarchy
+          required: false
+          schema:
+            type: boolean
+        - description: 'With keep_hierarchy: the levels of ancestors. Default: -1, all.'
+          in: query
+          name: ancestor_depth
+          required: false
+          schema:
+            type: integer
+        - description: 'With q: the levels of descendants to return; -1 for all. Default: 0.'
+          in: query
+          name: match_depth
+          required: false
+          schema:
+            type: integer
+        - description: Replace similar leaf spans by a summary span. The status is PARTIAL then.
+          in: query
+          name: span_pruning
+          required: false
+          schema:
+            type: boolean
+        - description: Patterns of the attributes in which these spans must agree, separated by commas.
+          in: query
+          name: span_pruning_group_by
+          required: false
+          schema:
+            type: string
+        - description: 'The smallest group that is replaced. Default: 5.'
+          in: query
+          name: span_pruning_min_spans
+          required: false
+          schema:
+            type: integer
+        - description: 'The levels of their ancestors that may be replaced too; -1 for all. Default: 1.'
+          in: query
+          name: span_pruning_max_parent_depth
+          required: false
+          schema:
+            type: integer
       responses:
         "200":
           content:
@@ -1289,6 +1337,43 @@ paths:
             text/plain: {}
           description: What went wrong
       summary: Get a trace with a status; an unknown one is empty
+  /api/v2/traces/diff:
+    post:
+      parameters:
+        - description: The tenant, with multitenancy_enabled. Queries accept several, separated by |.
+          in: header
+          name: X-Scope-OrgID
+          required: false
+          schema:
+            type: string
+      requestBody:
+        content:
+          application/json:
+            example:
+              base:
+                end: 4.294967296e+09
+                start: 1
+                traceId: 5b8efff798038103d269b633813fc60c
+              compare:
+                end: 4.294967296e+09
+                start: 1
+                traceId: 5b8efff798038103d269b633813fc60c
+              format: trace-summary-v0-native
+            schema:
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                type: object
+          description: Success
+        default:
+          content:
+            text/plain: {}
+          description: What went wrong
+      summary: Compare two traces; start, end and format are optional
   /backend-worker/ring:
     get:
       parameters:
@@ -2039,6 +2124,66 @@ components:
           type: number
         https:
           type: boolean
+        ingesters:
+          additionalProperties: false
+          properties:
+            drained:
+              items:
+                type: string
+              type:
+                - "null"
+                - array
+            own:
+              additionalProperties: false
+              properties:
+                notUploadedBytes:
+                  type: integer
+                uncopied:
+                  items:
+                    type: string
+                  type:
+                    - "null"
+                    - array
+                uploadError:
+                  type: string
+                uploads:
+                  items:
+                    additionalProperties: false
+                    properties:
+                      ageSeconds:
+                        type: number
+                      block:
+                        type: string
+                      tenant:
+                        type: string
+                    required:
+                      - ageSeconds
+                    type: object
+                  type:
+                    - "null"
+                    - array
+              required:
+                - notUploadedBytes
+              type:
+                - "null"
+                - object
+            owners:
+              type: string
+            readOnly:
+              items:
+                type: string
+              type:
+                - "null"
+                - array
+            shardSize:
+              type: integer
+            shardSizes:
+              additionalProperties:
+                type: integer
+              type: object
+          type:
+            - "null"
+            - object
         instances:
           items:
             type: string
@@ -2061,6 +2206,8 @@ components:
                 type:
                   - "null"
                   - array
+              job:
+                type: string
               partition:
                 type: string
               reason:
@@ -2091,6 +2238,10 @@ components:
             - array
         settings:
           type: string
+        unknownBlocks:
+          type:
+            - "null"
+            - integer
         unused:
           items:
             type: string

@@ -56,7 +56,9 @@ func (l *lookups) RunJob(_ context.Context, _ string, job *query.Job) (*query.Re
 func spanNames(t *testing.T, body []byte) string {
 	var r struct {
 		Trace struct {
-			ResourceSpans []struct{ ScopeSpans []struct{ Spans []struct{ Name string } } }
+			ResourceSpans []struct {
+				ScopeSpans []struct{ Spans []struct{ Name string } }
+			}
 		}
 		Status, Message string
 	}

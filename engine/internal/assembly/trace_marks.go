@@ -41,7 +41,7 @@ func (m frontendMarks) Deletions(ctx context.Context, tenantID string) (string, 
 	return marks.Version(), nil
 }
 
-// serveTraceAdmin serves deletions and pins on query-frontends, and the redaction call also on backend workers.
+// serveTraceAdmin serves deletions and pins on query-frontends, and the redaction call also where tempo-cli may expect it.
 func (e *Engine) serveTraceAdmin(guard traceadmin.Guard, nodes *grpc.Server) {
 	api := &traceadmin.API{
 		Marks: e.marks, Guard: guard, MultiTenant: e.cfg.MultiTenant, OpenRedaction: e.cfg.RingAdmin.OpenRedaction,
@@ -51,7 +51,7 @@ func (e *Engine) serveTraceAdmin(guard traceadmin.Guard, nodes *grpc.Server) {
 		api.Traces = e.frontend
 		api.Routes(e.mux)
 	}
-	if e.frontend != nil || e.cfg.Has(config.TargetWorker) {
+	if e.frontend != nil || e.cfg.Has(config.TargetWorker) || e.cfg.Has(config.TargetScheduler) {
 		api.RegisterRedaction(nodes)
 	}
 }

@@ -25,7 +25,7 @@ const (
 	TargetWorker      = "backend-worker"
 	TargetGenerator   = "metrics-generator"
 	TargetBuilder     = "block-builder"
-	TargetScheduler   = "backend-scheduler" // of Tempo; does nothing, because workers divide the jobs themselves
+	TargetScheduler   = "backend-scheduler" // of Tempo; takes only redactions, because workers divide the jobs themselves
 )
 
 // Targets lists the names that Config.Target may hold.
