@@ -68,6 +68,9 @@ type Config struct {
 
 	// NodeTLS returns the TLS configuration of connections between nodes, or nil for plain ones. TLSEnabled overrides it.
 	NodeTLS func() *tls.Config `yaml:"-"`
+	// AcceptPlain also accepts connections without NodeTLS, and DialPlain opens such connections.
+	AcceptPlain bool `yaml:"-"`
+	DialPlain   bool `yaml:"-"`
 
 	// Keys are the only keys that the node accepts from others. Nil: all.
 	Keys []string `yaml:"-"`

@@ -17,6 +17,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/ringctl/ringctl/engine/gossip/wire"
+	"github.com/ringctl/ringctl/engine/security"
 )
 
 // network opens connections. Tests replace it.
@@ -47,8 +48,11 @@ const maxScratch = 1 << 20
 // transport carries memberlist's packets and streams over TCP or TLS, one connection each, distinguished by their
 // first byte. It handles labels, checksums and compression, so that memberlist receives plain messages.
 type transport struct {
-	net       network
-	tls       func() *tls.Config // returns nil for plain connections
+	net network
+	tls func() *tls.Config // returns nil for plain connections
+	// Despite tls, plain connections are accepted or opened.
+	acceptPlain, dialPlain bool
+
 	label     string
 	algorithm string
 	envelope  wire.Envelope
@@ -92,6 +96,7 @@ func newTransport(cfg Config, conf func() *tls.Config, nw network, log *slog.Log
 		streams:  make(chan net.Conn), writers: make(chan struct{}, cfg.MaxConcurrentWrites),
 		ctx: ctx, stop: stop, failing: map[string]bool{}, writing: map[string]int{},
 	}
+	t.acceptPlain, t.dialPlain = cfg.AcceptPlain && !cfg.TLSEnabled, cfg.DialPlain && !cfg.TLSEnabled
 	addrs := cfg.BindAddr
 	if len(addrs) == 0 {
 		addrs = []string{"0.0.0.0"}
@@ -151,18 +156,18 @@ func (t *transport) accept(l net.Listener) {
 // serve reads the first byte of a connection and handles the rest as a packet or a stream.
 func (t *transport) serve(conn net.Conn) {
 	defer t.reading.add(conn)()
-	if conf := t.tls(); conf != nil {
-		conn = tls.Server(conn, conf)
-	}
-	release := context.AfterFunc(t.ctx, func() { conn.Close() })
-	defer release()
+	defer closeOnCancel(t.ctx, conn)()
 	deadline := time.Now().Add(max(t.timeouts.packetWrite, t.timeouts.stream))
 	if err := conn.SetDeadline(deadline); err != nil {
 		conn.Close()
 		return
 	}
 	kind := make([]byte, 1)
-	if _, err := io.ReadFull(conn, kind); err != nil {
+	conn, err := t.secure(conn)
+	if err == nil {
+		_, err = io.ReadFull(conn, kind)
+	}
+	if err != nil {
 		t.metrics.unknownConnections.Inc()
 		t.log.Debug("gossip: connection closed without a message", "from", conn.RemoteAddr(), "err", err)
 		conn.Close()
@@ -209,6 +214,27 @@ func (t *transport) serve(conn net.Conn) {
 		t.log.Warn("gossip: refused a connection of another protocol", "from", conn.RemoteAddr(), "first_byte", kind[0])
 		refuse(conn)
 	}
+}
+
+// secure returns an accepted connection behind TLS, unless it may be plain.
+func (t *transport) secure(conn net.Conn) (_ net.Conn, err error) {
+	conf := t.tls()
+	secure := conf != nil
+	if secure && t.acceptPlain {
+		conn, secure, err = security.StartsTLS(conn)
+	}
+	if secure {
+		conn = tls.Server(conn, conf)
+	}
+	return conn, err
+}
+
+// dialTLS returns the configuration for opening a connection; nil for a plain one.
+func (t *transport) dialTLS() *tls.Config {
+	if t.dialPlain {
+		return nil
+	}
+	return t.tls()
 }
 
 // receive reads one packet and hands its message to memberlist.
@@ -339,7 +365,7 @@ func (t *transport) write(payload []byte, addr string) error {
 	t.mu.Unlock()
 	ctx, cancel := context.WithTimeout(t.ctx, t.timeouts.packetDial)
 	defer cancel()
-	conn, err := dialStream(ctx, addr, t.tls(), t.net.Dial)
+	conn, err := dialStream(ctx, addr, t.dialTLS(), t.net.Dial)
 	if err != nil {
 		return err
 	}
@@ -365,7 +391,7 @@ func (t *transport) DialTimeout(addr string, timeout time.Duration) (net.Conn, e
 	ctx, cancel := context.WithTimeout(t.ctx, timeout)
 	defer cancel()
 	t.metrics.outgoingStreams.Inc()
-	conn, err := dialStream(ctx, addr, t.tls(), t.net.Dial)
+	conn, err := dialStream(ctx, addr, t.dialTLS(), t.net.Dial)
 	if err == nil {
 		_, err = conn.Write(wire.AppendLabel([]byte{wire.ConnStream}, t.label))
 		if err != nil {

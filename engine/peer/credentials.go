@@ -35,3 +35,29 @@ func (r reloading) ServerHandshake(conn net.Conn) (net.Conn, credentials.AuthInf
 
 // Clone implements credentials.TransportCredentials.
 func (r reloading) Clone() credentials.TransportCredentials { return r }
+
+// OrPlain returns credentials for a server that also accepts plain connections. startsTLS tells them apart, and returns the
+// connection to use instead of its argument.
+func OrPlain(secure credentials.TransportCredentials, startsTLS func(net.Conn) (net.Conn, bool, error)) credentials.TransportCredentials {
+	return orPlain{secure, startsTLS}
+}
+
+type orPlain struct {
+	credentials.TransportCredentials
+	startsTLS func(net.Conn) (net.Conn, bool, error)
+}
+
+// ServerHandshake implements credentials.TransportCredentials.
+func (o orPlain) ServerHandshake(conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
+	conn, secure, err := o.startsTLS(conn)
+	switch {
+	case err != nil:
+		return nil, nil, err
+	case secure:
+		return o.TransportCredentials.ServerHandshake(conn)
+	}
+	return insecure.NewCredentials().ServerHandshake(conn)
+}
+
+// Clone implements credentials.TransportCredentials.
+func (o orPlain) Clone() credentials.TransportCredentials { return o }

@@ -32,6 +32,8 @@ type Node struct {
 	Leases []Lease `json:"leases,omitempty"`
 	// Ingesters is nil in versions that cannot drain and rebalance ingesters.
 	Ingesters *IngesterView `json:"ingesters,omitempty"`
+	// Phases is nil in versions that cannot change these settings in a running cluster.
+	Phases *Phases `json:"phases,omitempty"`
 	// UnknownBlocks counts the blocks of [NodeRequest].Blocks that its queries would not read.
 	UnknownBlocks *int `json:"unknownBlocks,omitempty"`
 }

@@ -28,6 +28,9 @@ type Config struct {
 	// SecretPath authenticates and encrypts connections between nodes without certificates. The file is the same on all
 	// nodes.
 	SecretPath string `yaml:"cluster_secret_file"`
+	// Mode introduces TLS to a running cluster: accept (also accept plain connections, and call nodes without TLS), then dial
+	// (call them with TLS), then require, the default.
+	Mode string `yaml:"mode"`
 
 	// Anonymous accepts nodes without a certificate.
 	Anonymous bool `yaml:"-"`
@@ -46,6 +49,15 @@ func (c Config) Validate() error {
 	}
 	if c.SecretPath != "" && c.CertPath != "" {
 		errs = append(errs, errors.New("cluster_secret_file is for clusters without certificates; remove it or cert_path"))
+	}
+	switch c.Mode {
+	case "", ModeRequire:
+	case ModeAccept, ModeDial:
+		if c.SecretPath == "" && c.CertPath == "" {
+			errs = append(errs, fmt.Errorf("mode %s needs cert_path or cluster_secret_file", c.Mode))
+		}
+	default:
+		errs = append(errs, fmt.Errorf("unknown mode %q, want accept, dial or require", c.Mode))
 	}
 	_, err := c.base()
 	return errors.Join(append(errs, err)...)

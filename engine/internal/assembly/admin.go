@@ -122,7 +122,7 @@ func ringSettings(c *config.Config) string {
 		path := strings.Split(config.RingTable[i].Config, ".")
 		if settings := yamltree.Get(all.Content[0], path...); settings != nil {
 			yamltree.Remove(settings, "kvstore") // addresses and users
-			if store := config.RingTable[i].KVStore(c).Store; store != "memberlist" {
+			if store := config.RingTable[i].KVStore(c).Stores()[0]; store != "memberlist" {
 				yamltree.Add(settings, []string{"kvstore", "store"}, scalar(store))
 			}
 			if config.RingTable[i].Name == config.RingIngester && lookup.SingleCopyAlone {

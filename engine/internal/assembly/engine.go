@@ -132,7 +132,9 @@ func (e *Engine) openServers() (err error) {
 	if e.http, err = listen("HTTP API", "server.http_listen_port", cmp.Or(s.HTTPAddress, e.cfg.APIHost()), s.HTTPPort); err != nil {
 		return err
 	}
-	if conf := certs.Clients(); conf != nil {
+	if conf := certs.Clients(); conf != nil && certs.AcceptsPlain() {
+		e.http = security.OptionalTLS(e.http, conf)
+	} else if conf != nil {
 		e.http, e.https = tls.NewListener(e.http, conf), true
 	}
 	e.closers = append(e.closers, e.http.Close)
@@ -192,7 +194,7 @@ func (e *Engine) openRings() (err error) {
 	e.services = append(e.services, e.rings.services...)
 	e.rings.services = nil
 	e.closers = append(e.closers, e.rings.close)
-	e.peers = peer.NewClient(e.nodeTLS.Nodes)
+	e.peers = peer.NewClient(e.nodeTLS.Dialing)
 	e.peers.Bound(e.memory)
 	e.closers = append(e.closers, e.peers.Close)
 	e.services = append(e.services, service{"idle connections", e.closeIdle})
@@ -261,7 +263,7 @@ func (e *Engine) openPages() error {
 		jobs = e.querier
 	}
 	e.peers.Serve(e.rings.addr, e.components, jobs)
-	nodes := newGRPCServer(e.nodeTLS.Nodes, e.tokens, e.peers, e.frontend)
+	nodes := newGRPCServer(e.nodeTLS, e.tokens, e.peers, e.frontend)
 	e.serveTraceAdmin(pages, nodes)
 	if e.admin != nil {
 		e.services = append(e.services, e.adminService(nodes))
@@ -299,6 +301,7 @@ func (e *Engine) Run(ctx context.Context) error {
 	})
 	defer drained()
 	e.warnUnauthenticated()
+	e.warnExcludedZones()
 	e.warnReadableSecrets()
 	err := runServices(running, e.services, e.log)
 	for i := len(e.closers) - 1; i >= 0; i-- {

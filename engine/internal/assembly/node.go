@@ -42,7 +42,7 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 	n := ringapi.Node{
 		Product: "tempod", Instances: []string{e.cfg.Instance.ID}, HTTPS: e.https,
 		Roles:    strings.Split(strings.ReplaceAll(e.cfg.Target, " ", ""), ","),
-		Settings: settings, WritePaths: e.writePaths(), Leases: leases, Ingesters: e.describeIngesters(),
+		Settings: settings, WritePaths: e.writePaths(), Leases: leases, Ingesters: e.describeIngesters(), Phases: e.describePhases(),
 		Lookback: e.cfg.LiveStore.Recent.KeepBlocks.Seconds(), BlockDelay: e.cfg.Storage.Trace.Poll.Seconds(),
 	}
 	if err := e.ready.err(); err != nil {

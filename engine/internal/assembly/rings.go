@@ -15,6 +15,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/gossip"
 	"github.com/ringctl/ringctl/engine/internal/config"
+	"github.com/ringctl/ringctl/engine/internal/multikv"
 	"github.com/ringctl/ringctl/engine/kv"
 	"github.com/ringctl/ringctl/engine/kv/consulkv"
 	"github.com/ringctl/ringctl/engine/kv/etcdkv"
@@ -54,7 +55,7 @@ func openRings(cfg *config.Config, grpcPort int, certs *security.Source, ready *
 		if !cfg.Clustered() {
 			mc.BindAddr = []string{config.Loopback()}
 		}
-		mc.NodeTLS = certs.Nodes
+		mc.NodeTLS, mc.AcceptPlain, mc.DialPlain = certs.Nodes, certs.AcceptsPlain(), certs.Dialing() == nil
 		for i := range config.RingTable {
 			mc.Keys = append(mc.Keys, config.RingTable[i].StoreKey(cfg))
 		}
@@ -79,7 +80,7 @@ func openRings(cfg *config.Config, grpcPort int, certs *security.Source, ready *
 
 // gossips reports whether any ring is gossiped.
 func gossips(c *config.Config) bool {
-	return slices.ContainsFunc(config.RingTable, func(s config.RingSpec) bool { return s.KVStore(c).Store == "memberlist" })
+	return slices.ContainsFunc(config.RingTable, func(s config.RingSpec) bool { return slices.Contains(s.KVStore(c).Stores(), "memberlist") })
 }
 
 // store returns the KV store of a ring, opened on first use.
@@ -87,16 +88,33 @@ func (r *rings) store(s *config.RingSpec) (kv.Store, error) {
 	if store := r.stores[s.Name]; store != nil {
 		return store, nil
 	}
-	store, err := r.openStore(s)
-	if err != nil {
-		return nil, fmt.Errorf("ring %s: %w", s.Name, err)
+	var stores []kv.Store
+	for _, kind := range s.KVStore(r.cfg).Stores() {
+		store, err := r.openStore(s, kind)
+		if err != nil {
+			return nil, fmt.Errorf("ring %s: %w", s.Name, err)
+		}
+		stores = append(stores, store)
 	}
-	r.stores[s.Name] = store
-	return store, nil
+	if r.stores[s.Name] = stores[0]; len(stores) > 1 {
+		r.stores[s.Name] = r.mirror(s, stores[0], stores[1])
+	}
+	return r.stores[s.Name], nil
 }
 
-func (r *rings) openStore(s *config.RingSpec) (kv.Store, error) {
-	switch k := s.KVStore(r.cfg); k.Store {
+// mirror returns the primary store of a ring, whose changes also reach the secondary.
+func (r *rings) mirror(s *config.RingSpec, primary, secondary kv.Store) kv.Store {
+	var kind multikv.Kind = multikv.Partitions{}
+	if s.Instances != nil {
+		kind = multikv.Instances{HeartbeatTimeout: s.Instances(r.cfg).HeartbeatTimeout}
+	}
+	store := multikv.New(primary, secondary, s.StoreKey(r.cfg), kind, r.log)
+	r.services = append(r.services, service{"comparison of the stores of ring " + s.Name, r.afterJoin(store.Run)})
+	return store
+}
+
+func (r *rings) openStore(s *config.RingSpec, kind string) (kv.Store, error) {
+	switch k := s.KVStore(r.cfg); kind {
 	case "memberlist":
 		if s.Partitions != nil {
 			return gossipkv.New(r.cluster, gossipkv.PartitionCodec{}), nil

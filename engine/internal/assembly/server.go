@@ -2,7 +2,6 @@ package assembly
 
 import (
 	"context"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -25,6 +24,7 @@ import (
 	"github.com/ringctl/ringctl/engine/frontend"
 	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/security"
 )
 
 // listen binds a port. Its error names the setting to change.
@@ -197,9 +197,13 @@ func withGRPC(h http.Handler, srv *grpc.Server) http.Handler {
 }
 
 // newGRPCServer returns the server for calls of other nodes and of clients that stream results.
-func newGRPCServer(conf func() *tls.Config, tokens *auth.Tokens, c *peer.Client, f *frontend.Frontend) *grpc.Server {
+func newGRPCServer(certs *security.Source, tokens *auth.Tokens, c *peer.Client, f *frontend.Frontend) *grpc.Server {
+	creds := peer.Credentials(certs.Nodes)
+	if certs.AcceptsPlain() {
+		creds = peer.OrPlain(creds, security.StartsTLS)
+	}
 	// A server that stops waits for connections that have said nothing yet, but not longer than this.
-	srv := grpc.NewServer(append(peer.ServerOptions(), grpc.Creds(peer.Credentials(conf)), grpc.ConnectionTimeout(shutdownGrace), grpc.InTapHandle(tokens.Tap(accessOfMethod)))...)
+	srv := grpc.NewServer(append(peer.ServerOptions(), grpc.Creds(creds), grpc.ConnectionTimeout(shutdownGrace), grpc.InTapHandle(tokens.Tap(accessOfMethod)))...)
 	peer.Register(srv, c)
 	if f != nil {
 		f.RegisterStreaming(srv)

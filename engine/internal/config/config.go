@@ -105,10 +105,11 @@ type RingConfig struct {
 
 // KVStoreConfig selects the store of a ring.
 type KVStoreConfig struct {
-	Store  string       `yaml:"store"`  // memberlist, consul, etcd, inmemory
+	Store  string       `yaml:"store"`  // memberlist, consul, etcd, inmemory, multi
 	Prefix string       `yaml:"prefix"` // before every ring key
 	Consul ConsulConfig `yaml:"consul"`
 	Etcd   EtcdConfig   `yaml:"etcd"`
+	Multi  MultiConfig  `yaml:"multi"`
 }
 
 // ConsulConfig configures the client of a Consul agent.
@@ -127,8 +128,10 @@ type IngesterConfig struct {
 type LifecyclerConfig struct {
 	Ring struct {
 		RingConfig        `yaml:",inline"`
-		ReplicationFactor int  `yaml:"replication_factor"` // 0: 3, or 1 as long as there is one ingester
-		ZoneAwareness     bool `yaml:"zone_awareness_enabled"`
+		ReplicationFactor int  `yaml:"replication_factor"`     // 0: 3, or 1 as long as there is one ingester
+		ZoneAwareness     bool `yaml:"zone_awareness_enabled"` // zones are used once all ingesters have it
+		// ExcludedZones are comma-separated zones whose ingesters are read-only. Each ingester applies it to itself.
+		ExcludedZones string `yaml:"excluded_zones"`
 	} `yaml:"ring"`
 	NumTokens            int           `yaml:"num_tokens"`
 	JoinAfter            time.Duration `yaml:"join_after"`

@@ -9,7 +9,7 @@ import (
 // Clustered reports whether other processes can join this one: it runs only some components, shares a KV store, or has an
 // address to join or to bind.
 func (c *Config) Clustered() bool {
-	shared := func(s KVStoreConfig) bool { return s.Store == "consul" || s.Store == "etcd" }
+	shared := func(s KVStoreConfig) bool { return s.Store == "consul" || s.Store == "etcd" || s.Store == StoreMulti }
 	return c.Target != TargetAll || len(c.Memberlist.JoinMembers) > 0 || len(c.Memberlist.BindAddr) > 0 ||
 		shared(c.Ingester.Lifecycler.Ring.KVStore) || shared(c.LiveStore.Ring.KVStore)
 }

@@ -116,6 +116,10 @@ func registerIngester(c *Config, m *membership.Config) {
 	l := c.Ingester.Lifecycler
 	m.NumTokens, m.JoinAfter, m.ObservePeriod, m.MinReadyDuration = l.NumTokens, l.JoinAfter, l.ObservePeriod, l.MinReadyDuration
 	m.UnregisterOnShutdown, m.EvenTokens = l.UnregisterOnShutdown, true
+	m.Excluded, m.Versions = c.excluded(), map[uint64]uint64{ring.MarkZones: ring.ZonesIgnored}
+	if l.Ring.ZoneAwareness {
+		m.Versions[ring.MarkZones] = ring.ZonesUsed
+	}
 	m.TokensFile = filepath.Join(c.Storage.Trace.WAL.Path, "ingester-tokens.json")
 }
 

@@ -123,8 +123,7 @@ func (p *problems) listenerTLS(key string, l *security.ListenerConfig) {
 func (p *problems) rings(c *Config) {
 	for i := range RingTable {
 		s := &RingTable[i]
-		p.oneOf(s.Config+".kvstore.store", s.KVStore(c).Store, "memberlist", "consul", "etcd", "inmemory")
-		p.etcd(s.Config+".kvstore.etcd", &s.KVStore(c).Etcd)
+		p.kvStore(s.Config+".kvstore", s.KVStore(c))
 		if s.Instances == nil {
 			continue
 		}
