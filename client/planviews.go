@@ -215,9 +215,19 @@ func (r *planViews) commonChecks(c *Client) []Check {
 func (r *planViews) storeChecks(key string) []Check {
 	store := r.views[0].Probes().Stores[key]
 	if store == "" || r.views[0].Mode == model.Store {
-		return nil
+		return r.mirrorChecks(key)
 	}
 	return []Check{{Name: "store", Level: Block, Text: "the ring is kept in " + store + ", not in gossip; connect with --" + store}}
+}
+
+// mirrorChecks refuses changes of a ring that tempod keeps in two stores.
+func (r *planViews) mirrorChecks(key string) []Check {
+	for _, p := range r.views[0].Probes().Processes {
+		if p.Report != nil && p.Report.Phases != nil && len(p.Report.Phases.Stores[model.ProfileOf("", key).Name].Also) > 0 {
+			return []Check{{Name: "store", Level: Refuse, Text: "the ring is moving to another store, and this change reaches only one; finish that first"}}
+		}
+	}
+	return nil
 }
 
 // describeSkew describes the age of the latest heartbeat, which bounds the difference of the clocks.

@@ -448,11 +448,12 @@ func TestRulesOnAllViews(t *testing.T) {
 	}
 }
 
+// The rules about changes need the reports of processes: see TestPhasesOfAChange, and engine/enginetest.
 func TestEveryRuleIsTested(t *testing.T) {
 	for _, r := range doctor.Rules() {
 		_, tested := cases[r.ID]
 		_, kafka := kafkaCases[r.ID]
-		if !tested && !kafka && r.ID != "islands" && r.ID != "views-differ" && r.ID != "unreached-member" {
+		if !tested && !kafka && !strings.HasSuffix(r.ID, "-change") && r.ID != "islands" && r.ID != "views-differ" && r.ID != "unreached-member" {
 			t.Errorf("rule %s has no case", r.ID)
 		}
 		if r.Title == "" || r.Why == "" || r.Cure == "" {

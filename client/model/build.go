@@ -420,6 +420,12 @@ func (r *Ring) fillSettings(p ringSettings) {
 	} else {
 		r.ZoneAware = everywhere && len(zones) > 1 && len(zones) >= r.ReplicationFactor
 	}
+	publishes := func(mark uint64) bool {
+		return slices.ContainsFunc(r.Instances, func(i Instance) bool { return i.Versions[ring.MarkZones] == mark })
+	}
+	if ignored := publishes(ring.ZonesIgnored); ignored || publishes(ring.ZonesUsed) { // all of tempod's processes follow these
+		r.ZoneAware, r.ZoneAwareFrom = !ignored, SourceCluster
+	}
 }
 
 // rounded drops meaningless digits: the percentages of a ring add up to 100.00000002.

@@ -81,6 +81,9 @@ func (r *reported) add(process *Process, key string) {
 	if p.HeartbeatTimeout > 0 {
 		r.timeouts = including(r.timeouts, p.HeartbeatTimeout)
 	}
+	if process.Product == "tempod" { // its excluded instances are read-only
+		return
+	}
 	for zone := range strings.FieldsFuncSeq(block.Text("excluded_zones"), func(c rune) bool { return c == ',' }) {
 		r.excluded = including(r.excluded, zone)
 	}
