@@ -29,7 +29,7 @@ type DeleteResponse struct {
 	Count *Count `json:"count,omitempty"`
 }
 
-// Count tells how many of the traces of a request exist.
+// Count counts the traces of a request that exist.
 type Count struct {
 	Stored  int      `json:"stored"`
 	Pinned  int      `json:"pinned"`            // of the stored ones

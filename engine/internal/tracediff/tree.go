@@ -14,7 +14,7 @@ import (
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
-// operation is what spans of different traces must have in common to be paired.
+// operation identifies the spans of different traces that can be paired.
 type operation struct {
 	Service string `json:"service"`
 	Name    string `json:"name"`

@@ -32,7 +32,7 @@ const formatVersion = 1
 // maxObject bounds the size of an object that is read.
 const maxObject = 256 << 20
 
-// Origin tells when and why a mark was made.
+// Origin records the time, the actor and the reason of a mark.
 type Origin struct {
 	Time   time.Time `json:"time"`
 	Actor  string    `json:"actor"`
