@@ -76,6 +76,7 @@ func (r *Receiver) grpcServer(e Endpoint, desc *grpc.ServiceDesc, exports grpcEx
 		grpc.KeepaliveParams(keepalive.ServerParameters(e.Options.Keepalive.Server)),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy(e.Options.Keepalive.Policy)),
 		grpc.NumStreamWorkers(streamWorkers),
+		grpc.StatsHandler(unhandled{r.refusals, e.source()}),
 		grpc.InTapHandle(abortable(r.refusals.tap(e.source(), r.cfg.Tokens.Tap(accessOf)))),
 	}
 	if e.TLS != nil {

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/stats"
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/tap"
 
@@ -89,6 +91,28 @@ func (r *refusals) tap(from source, next tap.ServerInHandle) tap.ServerInHandle 
 		return ctx, err
 	}
 }
+
+// unhandled adds the calls that gRPC refuses before their handler runs, such as those with an unknown compression.
+type unhandled struct {
+	refusals *refusals
+	from     source
+}
+
+// HandleRPC implements stats.Handler. No handler returns the code Unimplemented.
+func (u unhandled) HandleRPC(ctx context.Context, s stats.RPCStats) {
+	if end, ok := s.(*stats.End); ok && status.Code(end.Error) == codes.Unimplemented {
+		u.refusals.addError(u.from, orgID(ctx), end.Error)
+	}
+}
+
+// TagRPC implements stats.Handler.
+func (unhandled) TagRPC(ctx context.Context, _ *stats.RPCTagInfo) context.Context { return ctx }
+
+// TagConn implements stats.Handler.
+func (unhandled) TagConn(ctx context.Context, _ *stats.ConnTagInfo) context.Context { return ctx }
+
+// HandleConn implements stats.Handler.
+func (unhandled) HandleConn(context.Context, stats.ConnStats) {}
 
 // handler adds the requests with a body that next refuses. Those without one are probes.
 func (r *refusals) handler(from source, next http.Handler) http.Handler {
