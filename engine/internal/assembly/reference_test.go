@@ -30,11 +30,12 @@ server: {http_listen_port: 0, grpc_listen_port: 0, admin_listen_address: "127.0.
 memberlist: {bind_port: 0}
 distributor:
   receivers: {otlp: {protocols: {grpc: {endpoint: "127.0.0.1:0"}, http: {endpoint: "127.0.0.1:0"}}}}
+  usage: {cost_attribution: {enabled: true}}
 ingest: {kafka: {auto_create_topic_default_partitions: 1}}
 live_store: {partition_ring: {min_partition_owners_duration: 0s}}
 query_frontend: {mcp_server: {enabled: true}}
 metrics_generator: {ring_mode: generator}
-overrides: {user_configurable_overrides: {enabled: true}}
+overrides: {user_configurable_overrides: {enabled: true}, defaults: {cost_attribution: {dimensions: {service.name: ""}}}}
 storage:
   trace:
     backend: s3

@@ -12,7 +12,7 @@ import (
 
 // Config configures one forwarder.
 type Config struct {
-	// Name is what the override forwarders of a tenant lists.
+	// Name is the name by which the overrides of tenants choose the forwarder.
 	Name string `yaml:"name"`
 	// Backend is the protocol, which must be otlpgrpc.
 	Backend  string       `yaml:"backend"`
@@ -24,7 +24,7 @@ type Config struct {
 
 // TargetConfig names the receivers of a forwarder.
 type TargetConfig struct {
-	// Endpoints lists addresses of OTLP over gRPC. Each gets all spans.
+	// Endpoints are the addresses of OTLP over gRPC. Each gets all spans.
 	Endpoints []string  `yaml:"endpoints"`
 	TLS       TLSConfig `yaml:"tls"`
 }
@@ -33,15 +33,15 @@ type TargetConfig struct {
 type TLSConfig struct {
 	// Insecure disables TLS.
 	Insecure bool `yaml:"insecure"`
-	// CertFile has the authorities that verify the endpoints. It is required with TLS.
+	// CertFile is the file with the authorities that verify the endpoints. It is required with TLS.
 	CertFile string `yaml:"cert_file"`
 }
 
 // FilterConfig selects what a forwarder leaves out.
 type FilterConfig struct {
-	// Span lists conditions in OTTL. Spans that match one are not forwarded.
+	// Span is a list of conditions in OTTL. Spans that match one are not forwarded.
 	Span []string `yaml:"span"`
-	// SpanEvent lists conditions in OTTL. Events that match one are not forwarded.
+	// SpanEvent is a list of conditions in OTTL. Events that match one are not forwarded.
 	SpanEvent []string `yaml:"spanevent"`
 }
 
