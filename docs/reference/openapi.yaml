@@ -6,7 +6,7 @@ info:
   license: {name: Apache-2.0, identifier: Apache-2.0}
   description: |
     A process serves the paths of its components; /status/endpoints lists them. Spans are sent to the
-    receivers, which have ports of their own. /api/overrides and /api/mcp must be enabled.
+    receivers, which have ports of their own. /api/overrides, /api/mcp and /usage_metrics must be enabled.
 
     Queries return protobuf for Accept: application/protobuf. A query that cannot read some data fails
     with 503, except for /api/v2/traces and with partial=true. The result then has the status PARTIAL,
