@@ -58,6 +58,7 @@ type Endpoint struct {
 	Address  string // host:port; empty disables the protocol
 	CORS     CORS   // of a protocol over HTTP
 	TLS      *tls.Config
+	Wrap     func(net.Listener) net.Listener // replaces the listener of a protocol over TCP; may be nil
 	Options  Options
 	HTTP     HTTPOptions
 }
@@ -174,6 +175,9 @@ func (r *Receiver) listen(e Endpoint) (server, error) {
 
 // serverOn returns the server for a protocol over TCP.
 func (r *Receiver) serverOn(l net.Listener, e Endpoint) server {
+	if e.Wrap != nil {
+		l = e.Wrap(l)
+	}
 	s := server{protocol: e.Protocol, addr: l.Addr(), close: l.Close}
 	if e.TLS != nil && !e.isGRPC() {
 		l = tls.NewListener(l, e.TLS)

@@ -14,10 +14,10 @@ func (e *Engine) openPorts() map[string]string {
 		}
 	}
 	anonymous := func(conf *tls.Config) bool { return conf == nil || conf.ClientAuth != tls.RequireAndVerifyClientCert }
-	if anonymous(e.nodeTLS.Nodes()) {
+	if anonymous(e.nodeTLS.Nodes()) || e.nodeTLS.AcceptsPlain() {
 		add("gRPC", e.grpc.Addr())
 	}
-	if c := e.rings.cluster; c != nil && !e.cfg.Memberlist.TLSEnabled && anonymous(e.tls.Nodes()) {
+	if c := e.rings.cluster; c != nil && !e.cfg.Memberlist.TLSEnabled && (anonymous(e.tls.Nodes()) || e.tls.AcceptsPlain()) {
 		add("gossip", c.ListenAddr())
 	}
 	return ports

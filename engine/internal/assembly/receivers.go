@@ -2,9 +2,11 @@ package assembly
 
 import (
 	"fmt"
+	"net"
 
 	"github.com/ringctl/ringctl/engine/internal/config"
 	"github.com/ringctl/ringctl/engine/receiver"
+	"github.com/ringctl/ringctl/engine/security"
 )
 
 // receiverEndpoints returns the endpoints with their certificates.
@@ -14,7 +16,11 @@ func (e *Engine) receiverEndpoints() (out []receiver.Endpoint, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s receiver: %w", p.Protocol, err)
 		}
-		p.TLS = certs.Clients()
+		if conf := certs.Clients(); conf != nil && certs.AcceptsPlain() {
+			p.Wrap = func(l net.Listener) net.Listener { return security.OptionalTLS(l, conf) }
+		} else {
+			p.TLS = conf
+		}
 		out = append(out, p.Endpoint)
 	}
 	return out, nil

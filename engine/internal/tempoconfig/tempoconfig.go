@@ -100,7 +100,7 @@ func shareKVStore(root *yaml.Node, rings []string) []string {
 	var from string
 	for _, ring := range rings {
 		store := yamltree.Get(root, strings.Split(ring+".kvstore.store", ".")...)
-		if store != nil && (store.Value == "consul" || store.Value == "etcd") {
+		if store != nil && (store.Value == "consul" || store.Value == "etcd" || store.Value == "multi") {
 			from = ring
 			break
 		}
