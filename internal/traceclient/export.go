@@ -66,7 +66,9 @@ func (e *Exporter) Query(ctx context.Context, s Search, limit int) error {
 		if err != nil {
 			return err
 		}
-		if can {
+		if can && hasHint(s.Query, mostRecentHint) {
+			s.Order = "newest"
+		} else if can {
 			s.Order = "oldest"
 		}
 	}

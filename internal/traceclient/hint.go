@@ -11,9 +11,10 @@ import (
 
 var (
 	// opaque matches the strings and comments of TraceQL.
-	opaque    = regexp.MustCompile(`(?s)"(?:[^"\\]|\\.)*"|` + "`[^`]*`" + `|//[^\n]*|/\*.*?\*/`)
-	hintList  = regexp.MustCompile(`\bwith\s*\(([^()]*)\)$`)
-	orderHint = regexp.MustCompile(`(^|,)\s*order\s*=`)
+	opaque         = regexp.MustCompile(`(?s)"(?:[^"\\]|\\.)*"|` + "`[^`]*`" + `|//[^\n]*|/\*.*?\*/`)
+	hintList       = regexp.MustCompile(`\bwith\s*\(([^()]*)\)$`)
+	orderHint      = regexp.MustCompile(`(^|,)\s*order\s*=`)
+	mostRecentHint = regexp.MustCompile(`(^|,)\s*most_recent\s*=\s*true`)
 )
 
 // masked returns a query of the same length whose strings and comments contain no syntax, without the space at its end.
@@ -27,9 +28,11 @@ func masked(query string) string {
 }
 
 // HasOrder reports whether a query names its order in a hint.
-func HasOrder(query string) bool {
+func HasOrder(query string) bool { return hasHint(query, orderHint) }
+
+func hasHint(query string, hint *regexp.Regexp) bool {
 	hints := hintList.FindStringSubmatch(masked(query))
-	return hints != nil && orderHint.MatchString(hints[1])
+	return hints != nil && hint.MatchString(hints[1])
 }
 
 // withOrder adds an order to the hints of a query, and reports whether the result has one.
