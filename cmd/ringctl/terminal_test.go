@@ -88,7 +88,7 @@ func (u *user) confirm(key, phrase string) {
 			u.t.Fatal(err)
 		}
 		screen, err := u.Wait(u.t.Context(), func(s string) bool {
-			return strings.Contains(s, prompt) || strings.Contains(s, "esc close")
+			return strings.Contains(s, prompt) || strings.Contains(s, "esc close") && !strings.Contains(s, "Running the checks")
 		})
 		if err != nil {
 			u.t.Fatal(err)

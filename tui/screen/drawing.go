@@ -23,7 +23,7 @@ func (r *Ring) drawing(c widget.Canvas, ring *model.Ring, m *viewmodel.Map) {
 	d := r.dial(c.Theme, ring, m)
 	title, remark, draw, explain, explainH := "Owners", "o token order", d.drawShares, d.explainShare, legendHeight+2
 	if r.byToken {
-		title, remark, draw, explain, explainH = "Tokens", "0 at the top, clockwise", d.draw, d.explain, legendHeight+7
+		title, remark, draw, explain, explainH = "Tokens", "0 at the top", d.draw, d.explain, legendHeight+10
 	}
 	in := c.Box(title+ternary(r.onMap && r.byToken, " "+c.Theme.Glyph.Pointer, ""), remark)
 	if in.W >= 56 && in.W > 3*in.H { // wide and flat: the explanation is beside the circle

@@ -299,7 +299,7 @@ func (r *Ring) View(c widget.Canvas, env Env) {
 	head.In(x+2, 0, head.W-x-2, c.Theme.Text, ternary(ring.Verdict == model.OK, quorumText(ring), ring.Problem))
 
 	body := c.Below(1)
-	side := mapWidth(body)
+	side := min(mapWidth(body), max(body.W-r.tableWidth(ring), minMapWidth))
 	switch {
 	case m != nil && side > 0 && (r.byToken || !r.onMap):
 		left := body.Sub(0, 0, body.W-side, body.H)
@@ -323,6 +323,29 @@ func (r *Ring) View(c widget.Canvas, env Env) {
 		}
 		r.instances(body, ring, env)
 	}
+}
+
+// minMapWidth is the width that the drawing keeps beside a table with long names.
+const minMapWidth = 38
+
+// tableWidth returns the width that the table needs up to the ownership.
+func (r *Ring) tableWidth(ring *model.Ring) int {
+	const frame = 8
+	width := frame - gap
+	for _, c := range r.columns(ring)[:6] {
+		width += c.width + gap
+	}
+	return width
+}
+
+// columns returns the columns with the widths of the names in a ring.
+func (r *Ring) columns(ring *model.Ring) []column {
+	cols := slices.Clone(instanceColumns)
+	cols[0].width = min(max(cols[0].width, r.widest), 34)
+	for _, z := range ring.Zones {
+		cols[1].width = min(max(cols[1].width, widget.Width(z.Name)), 14)
+	}
+	return cols
 }
 
 // mapWidth returns the width of the drawing beside the table, or 0 without room.
@@ -397,15 +420,11 @@ func (r *Ring) instances(c widget.Canvas, ring *model.Ring, env Env) {
 		r.noMatch(in, "instance")
 		return
 	}
-	cols := slices.Clone(instanceColumns)
+	cols := r.columns(ring)
 	if last := len(cols) - 1; !r.hasPods() {
 		cols = cols[:last]
 	} else if slices.ContainsFunc(ring.Instances, func(in model.Instance) bool { return in.Pod != nil && podTrouble(in.Pod, env.Now) }) {
 		cols[last].keep = always - 1
-	}
-	cols[0].width = min(max(cols[0].width, r.widest), 34)
-	for _, z := range ring.Zones {
-		cols[1].width = min(max(cols[1].width, widget.Width(z.Name)), 14)
 	}
 	if slices.ContainsFunc(ring.Instances, func(in model.Instance) bool { return in.ReadOnly }) {
 		cols[5].keep = 85 // only its ownership shows that an instance is read-only

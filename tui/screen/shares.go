@@ -3,6 +3,7 @@ package screen
 import (
 	"cmp"
 	"fmt"
+	"image"
 	"math"
 	"slices"
 	"sort"
@@ -147,6 +148,7 @@ func (d *dial) worst(shares []share, first, middle, last int, around float64, ri
 
 // labels writes on the arcs that are long enough, along a circle of a radius. Zones whose arcs are too short get their name.
 func (d *dial) labels(c widget.Canvas, shares []share, radius, thickness float64) {
+	var taken []image.Rectangle
 	write := func(from, to float64, st widget.Style, lines ...string) bool {
 		sin, cos := math.Sincos(math.Pi * (from + to))
 		length := (to - from) * 2 * math.Pi * radius
@@ -155,9 +157,21 @@ func (d *dial) labels(c widget.Canvas, shares []share, radius, thickness float64
 			return false
 		}
 		x, y := float64(c.W)/2+radius*sin, float64(c.H)/2-radius*cos/2
-		for i, l := range lines {
-			l = c.FitEnd(l, w)
-			c.Text(int(math.Round(x-float64(widget.Width(l))/2)), int(math.Round(y-float64(len(lines))/2))+i, st, l)
+		lines[0] = c.FitEnd(lines[0], w)
+		for ; len(lines) > 0; lines = lines[:len(lines)-1] { // a label that touches another one would read as a wrong number
+			places := make([]image.Rectangle, len(lines))
+			for i, l := range lines {
+				left, top := int(math.Round(x-float64(widget.Width(l))/2)), int(math.Round(y-float64(len(lines))/2))+i
+				places[i] = image.Rect(left, top, left+widget.Width(l)+1, top+1)
+			}
+			if slices.ContainsFunc(places, func(r image.Rectangle) bool { return slices.ContainsFunc(taken, r.Overlaps) }) {
+				continue
+			}
+			for i, l := range lines {
+				c.Text(places[i].Min.X, places[i].Min.Y, st, l)
+			}
+			taken = append(taken, places...)
+			break
 		}
 		return true
 	}
@@ -230,12 +244,14 @@ func (d *dial) explainShare(c widget.Canvas) {
 		case in.Ownership == 0:
 			st, text = t.Dim, "it has no keys"
 		case margin < 0:
-			st, text = t.Bad, t.Glyph.Bad+" some of its keys have no write quorum"
+			st, text = t.Bad, t.Glyph.Bad+" some keys have no write quorum"
 		case margin == 0:
 			st, text = t.Warn, "some keys tolerate no further failure"
 		}
-		f.put(widget.Span{Style: st, Text: text})
-		f.line(0)
+		for _, l := range widget.Wrap(text, c.W) {
+			f.put(widget.Span{Style: st, Text: l})
+			f.line(0)
+		}
 	}
 	d.legend(&f, false)
 }
