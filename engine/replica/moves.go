@@ -25,7 +25,7 @@ func (r *Reconciler) checkFormerOwners(equal map[string]bool) error {
 		return nil
 	}
 	for _, i := range r.ring.Undrained().Instances() {
-		if l := r.links[i.ID]; !equal[i.ID] && (l == nil || l.uncopied()) {
+		if l := r.links[i.ID]; !equal[i.ID] && (l == nil || l.copied < l.lastMove) {
 			return fmt.Errorf("%s cannot be reached, and keys have moved since its spans were copied", i.ID)
 		}
 	}
@@ -33,7 +33,7 @@ func (r *Reconciler) checkFormerOwners(equal map[string]bool) error {
 }
 
 // uncopied reports whether the other replica may have spans of keys that this one has gained. The caller holds Reconciler.mu.
-func (l *link) uncopied() bool { return len(l.gained) > 0 || l.changes != l.copied }
+func (l *link) uncopied() bool { return l.copied < l.changes }
 
 // Uncopied returns the other replicas whose spans this one has not copied since the last change of the owners.
 func (r *Reconciler) Uncopied() []string {

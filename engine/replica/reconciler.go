@@ -103,8 +103,9 @@ type link struct {
 	// Reconciler.mu guards these.
 	seen   time.Time         // in the ring
 	gained []ring.TokenRange // that this replica owns now and whose spans it has not copied
-	// changes counts the changes of the owners, any of which may change the shard of a tenant; copied is its value at the last copy.
-	changes, copied int
+	// changes counts the changes of the owners, any of which may change the shard of a tenant. copied is its value at the last
+	// copy, and lastMove at the last change that moved keys.
+	changes, copied, lastMove int
 
 	synced   atomic.Int64 // everything that the other replica had then was compared, Unix ns by the clock of this one
 	failed   atomic.Bool  // the last call failed
@@ -165,7 +166,8 @@ func (r *Reconciler) reachable() []*link {
 		}
 		l := r.links[i.ID]
 		if l == nil {
-			l = &link{id: i.ID, bytes: r.m.bytes, busy: make(chan struct{}, 1), missing: map[string]int64{}, gained: r.owned}
+			l = &link{id: i.ID, bytes: r.m.bytes, busy: make(chan struct{}, 1), missing: map[string]int64{}, gained: r.owned,
+				changes: 1, lastMove: 1}
 			r.links[i.ID] = l
 		}
 		l.addr.Store(&i.Addr)
@@ -196,6 +198,9 @@ func (r *Reconciler) follow(current *ring.Ring, now time.Time) {
 	r.owned = owned
 	if before != nil && moved(before, current) {
 		r.left, r.moved = now, now
+		for _, l := range r.links {
+			l.lastMove = l.changes
+		}
 	}
 	if before != nil && (lost(before, current) || before.Config().ReplicationFactor < current.Config().ReplicationFactor) {
 		r.left = now

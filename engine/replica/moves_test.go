@@ -1,0 +1,111 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/recent"
+	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// movingRing is three replicas with one copy of each span. They exchange spans only in [movingRing.exchange].
+type movingRing struct {
+	directPeers
+	t       *testing.T
+	desc    *ring.Desc
+	current *ring.Ring
+	down    string
+}
+
+func (m *movingRing) Digest(ctx context.Context, addr string, r *peerpb.DigestRequest) (*peerpb.DigestResponse, error) {
+	if addr == m.down {
+		return nil, errors.New("connection refused")
+	}
+	return m.directPeers.Digest(ctx, addr, r)
+}
+
+func newMovingRing(t *testing.T, shardSize int) *movingRing {
+	m := &movingRing{directPeers: directPeers{}, t: t, desc: ring.NewDesc()}
+	for n, id := range []string{"a", "b", "c"} {
+		m.edit(id, func(i *ring.Instance) {
+			*i = ring.Instance{Addr: id, Tokens: []uint32{uint32(n+1) << 30}, RegisteredTimestamp: 1 << 40}
+		})
+		store, err := recent.Open(recent.Config{Dir: t.TempDir()}, slog.New(slog.DiscardHandler), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = store.Close() })
+		placement := NewPlacement(func() *ring.Ring { return m.current }, func(string) int { return shardSize })
+		m.directPeers[id] = New(Config{ID: id, Placement: placement, BlocksAfter: time.Hour, Now: time.Now}, store, nil, m, slog.New(slog.DiscardHandler), nil)
+	}
+	m.exchange()
+	return m
+}
+
+func (m *movingRing) edit(id string, f func(*ring.Instance)) {
+	i := m.desc.Instances[id]
+	f(&i)
+	m.desc.Instances[id] = i
+	m.current = ring.New(m.desc, ring.Config{})
+}
+
+func (m *movingRing) exchange() {
+	for _, r := range m.directPeers {
+		for _, l := range r.reachable() {
+			if err := r.refresh(m.t.Context(), l, time.Now(), 0, ""); err != nil && l.id != m.down {
+				m.t.Fatal(err)
+			}
+		}
+	}
+}
+
+// owner returns the replica of a trace.
+func (m *movingRing) owner(id trace.ID) *Replica {
+	return m.directPeers[m.directPeers["a"].cfg.Placement.Of("t").Owner(trace.Token("t", id)).ID]
+}
+
+// TestShardsFollowMovedTokens moves tokens at random. That also changes shards of replicas that gain no key of the whole ring.
+func TestShardsFollowMovedTokens(t *testing.T) {
+	m, rng, id := newMovingRing(t, 1), rand.New(rand.NewPCG(1, 1)), trace.ID{1}
+	for step := range 30 {
+		if err := m.owner(id).Push(t.Context(), "t", export(trace.ID{2, byte(step)}, 1), time.Now()); err != nil {
+			t.Fatal(err)
+		}
+		m.exchange()
+		if m.edit([]string{"a", "b", "c"}[rng.IntN(3)], func(i *ring.Instance) { i.Tokens = []uint32{rng.Uint32()} }); step%2 == 0 {
+			m.edit("a", func(i *ring.Instance) { i.ReadOnly = !i.ReadOnly })
+		}
+		m.exchange()
+		keys, err := m.owner(id).store.SpanKeys(t.Context(), "t", time.Time{}, func(trace.ID) bool { return true }, 0, 1)
+		if err != nil || len(keys) != step+1 {
+			t.Fatalf("step %d: the shard has %d spans and %v, want %d", step, len(keys), err, step+1)
+		}
+	}
+}
+
+func TestAFormerOwnerIsNeededUntilItIsCopied(t *testing.T) {
+	m := newMovingRing(t, 0)
+	check := func(when, want string) {
+		t.Helper()
+		m.exchange()
+		if err := m.directPeers["b"].checkFormerOwners(map[string]bool{"b": true, "c": true, "a": m.down != "a"}); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: got %v, want %s", when, err, want)
+		}
+	}
+	m.down = "a"
+	m.edit("a", func(i *ring.Instance) { i.ReadOnly = true })
+	check("it failed before its spans were copied", "a cannot be reached, and keys have moved")
+	m.down = ""
+	check("it is back", "<nil>")
+	m.down = "a"
+	m.edit("c", func(i *ring.Instance) { i.State = ring.Leaving })
+	check("it failed afterwards, and the ring changed in another way", "<nil>")
+}
