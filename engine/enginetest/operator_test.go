@@ -103,7 +103,11 @@ func steadyLoad(t *testing.T, front *node, pause *sync.RWMutex, tenants ...strin
 		repeat(loadInterval, func() { _ = tr.send(t.Context(), rng, 6, 3) }) // send keeps the error
 		tr.awaitAcks(3)
 		exact, partial, wrong := 0, 0, false
-		t.Cleanup(func() { cancel(); running.Wait(); t.Logf("%s: %d exact and %d partial results", tenant, exact, partial) })
+		t.Cleanup(func() {
+			cancel()
+			running.Wait()
+			t.Logf("%s: %d exact and %d partial results", tenant, exact, partial)
+		})
 		repeat(3*loadInterval, func() {
 			known := tr.snapshot()
 			complete, err := a.agrees(tr)

@@ -45,6 +45,7 @@ func unevenCluster(t *testing.T, factor int, zones ...string) (*cluster, *node) 
 
 // TestRebalanceAndDrain moves keys under load. With one copy of each span, any span that a move overlooks is missing.
 func TestRebalanceAndDrain(t *testing.T) {
+	t.Parallel()
 	for factor, zones := range map[int][]string{1: {"", "", ""}, 3: {"a", "a", "b", "c"}} {
 		t.Run(fmt.Sprint("factor ", factor), func(t *testing.T) {
 			t.Parallel()
