@@ -221,6 +221,6 @@ func (c *Client) explain(base string, err error) error {
 
 // unexpected returns the error for a successful response that is not of the API.
 func (c *Client) unexpected(what string, cause error) error {
-	return model.Fail(model.CodeNoView, c.URL(), "check that the URL is that of tempod, or of Tempo 2.7 or later",
+	return model.Fail(model.CodeNoView, c.URL(), "check that the URL is that of the query API of tempod or Tempo",
 		"the response is not %s: %s", what, tracetree.Line(cause.Error()))
 }
