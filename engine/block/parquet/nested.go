@@ -90,7 +90,9 @@ func (r *compact) allCoded() bool {
 	return all
 }
 
-func isCoded(e format.Encoding) bool { return e == format.RLEDictionary || e == format.PlainDictionary }
+func isCoded(e format.Encoding) bool {
+	return e == format.RLEDictionary || e == format.PlainDictionary //nolint:staticcheck // files of other writers have it
+}
 
 // AllCoded reports whether the dictionary is known to have every value of the chunk.
 func (c *ChunkInfo) AllCoded() bool { return c.allCoded && c.HasDict() }
