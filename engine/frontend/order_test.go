@@ -93,6 +93,8 @@ func TestPagesFollowTheOrderWhileSpansMove(t *testing.T) {
 			text, w := querytest.RandomQuery(r), timeRange{}
 			if i < 3 {
 				text = "{}"
+			} else if i < 10 {
+				text = "{ " + querytest.RandomFilter(r, 1) + " }"
 			}
 			if r.Intn(2) == 0 {
 				w.start = querytest.Epoch + r.Int63n(1800e9)

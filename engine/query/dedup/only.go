@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -19,14 +18,8 @@ func (u *Unit) Only(ctx context.Context, ids []trace.ID) (*Unit, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", u.Source, err)
 	}
-	numbers := columnar.NewBitmap(len(traces.IDs))
-	for _, id := range ids {
-		if n, ok := slices.BinarySearchFunc(traces.IDs, id, compareIDs); ok {
-			numbers.Set(uint32(n))
-		}
-	}
 	p := segment{info: &u.info, traces: traces, live: u.live}
-	p.keep(numbers)
+	p.keep(numbersOf(traces, ids))
 	return &Unit{Source: u.Source, info: u.info, seg: u.seg, live: p.live, chosen: true}, nil
 }
 

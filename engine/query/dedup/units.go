@@ -105,6 +105,7 @@ type Options struct {
 	Candidates  *Candidates // which traces can be in the result; nil: unknown
 	NewestFirst bool        // the result needs the newest traces
 	RareShare   float64     // find the candidates first if their estimated share of the spans is lower
+	Ranker      Ranker      // the result needs only the traces that it selects; nil: all
 	Run         Runner
 }
 
@@ -220,6 +221,9 @@ func (c *divider) divide(ctx context.Context, sources []columnar.Source) ([]*Uni
 		segments = slices.DeleteFunc(segments, func(p *segment) bool { return !p.found })
 	}
 	if err := c.applyUses(ctx, segments, sharedTraces); err != nil {
+		return nil, err
+	}
+	if err := c.keepBest(ctx, segments, sharedTraces); err != nil {
 		return nil, err
 	}
 	if err := c.dropRepeated(ctx, segments); err != nil {

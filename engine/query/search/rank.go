@@ -17,11 +17,13 @@ import (
 )
 
 // An ordered search has two passes. The first one reads only the filter and the times of traces, and ranks them. The
-// second one builds the results of the winners.
+// second one builds the results of the winners. With a filter on single spans, the units have only the winners already.
 
 // searchInOrder is [Plan.Search] with an order.
 func (p *Plan) searchInOrder(ctx context.Context, sources []columnar.Source, run dedup.Runner, evaluate func([]*dedup.Unit) (*Result, error)) (*Result, error) {
-	units, err := p.Units(ctx, sources, run)
+	options := p.options(run)
+	options.Ranker = &ranking{p: p}
+	units, err := dedup.Units(ctx, sources, options)
 	if err != nil {
 		return nil, err
 	}
@@ -143,12 +145,31 @@ func (r *ranking) rank(s *eval.Scan, rows columnar.Bitmap, u *dedup.Unit) error 
 	if err != nil {
 		return err
 	}
+	list := make([]dedup.TimedTrace, 0, traces.Count())
+	for t := range traces.All {
+		list = append(list, dedup.TimedTrace{ID: s.TraceID(t), Start: times.Start(t), End: times.End(t)})
+	}
+	r.add(list, u)
+	return nil
+}
+
+// Offer implements dedup.Ranker.
+func (r *ranking) Offer(traces []dedup.TimedTrace) { r.add(traces, nil) }
+
+// Best implements dedup.Ranker.
+func (r *ranking) Best() (ids []trace.ID) {
+	for _, t := range r.best {
+		ids = append(ids, t.ID)
+	}
+	return ids
+}
+
+func (r *ranking) add(traces []dedup.TimedTrace, u *dedup.Unit) {
 	req, worst := &r.p.req, r.worst()
 	var found []ranked
-	for t := range traces.All {
-		start, end := times.Start(t), times.End(t)
-		at := Position{req.Order.key(start, end), s.TraceID(t)}
-		if at.Key <= worst && r.p.inRange(start, end) && (req.After == nil || at.compare(*req.After) > 0) {
+	for _, t := range traces {
+		at := Position{req.Order.key(t.Start, t.End), t.ID}
+		if at.Key <= worst && r.p.inRange(t.Start, t.End) && (req.After == nil || at.compare(*req.After) > 0) {
 			found = append(found, ranked{at, u})
 		}
 	}
@@ -159,7 +180,6 @@ func (r *ranking) rank(s *eval.Scan, rows columnar.Bitmap, u *dedup.Unit) error 
 		slices.SortFunc(r.best, func(a, b ranked) int { return a.compare(b.Position) })
 		r.best = r.best[:min(len(r.best), req.Limit)]
 	}
-	return nil
 }
 
 // units returns units with only the best traces.
