@@ -52,6 +52,7 @@ var layers = map[string]string{
 	"engine/kv/gossipkv":        "engine/kv engine/gossip engine/ring engine/partition",
 	"engine/kv/consulkv":        "internal/clock engine/kv",
 	"engine/kv/etcdkv":          "internal/clock engine/kv",
+	"engine/internal/multikv":   "internal/clock engine/kv engine/ring engine/partition", // a ring in two stores
 	"engine/kv/kvtest":          "engine/kv engine/ring engine/partition",
 	"engine/membership":         "engine/naming engine/metric engine/ring engine/partition engine/kv engine/ringapi engine/durable", // errors and audit records of the admin API
 	"engine/peer":               "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb engine/internal/querycost" + queries,
@@ -161,7 +162,7 @@ var layers = map[string]string{
 	"client/clienttest/trials":    "client client/model engine/gossip engine/kv/gossipkv engine/ring", // can-stop on real processes
 	"client/doctor":               "client/model client engine/ring engine/partition engine/ringapi engine/gossip",
 	"client/history":              "client/model client engine/ring engine/partition engine/gossip",
-	"tui":                         "internal/traceclient internal/tracetree client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
+	"tui":                         "internal/humanize internal/traceclient internal/tracetree client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
 	"tui/viewmodel":               "client/model client client/doctor tui/widget" + domain,                                                                                        // what is shown
 	"tui/screen":                  "internal/traceclient internal/tracetree internal/humanize client/model client internal/shell client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
 	"tui/widget":                  domain,
