@@ -87,8 +87,12 @@ func New(list []Config, log *slog.Logger, reg prometheus.Registerer) (*Set, erro
 
 func (s *Set) add(c *Config) error {
 	f, err := newFilter(&c.Filter.Traces)
+	if err != nil { // not fatal, because earlier releases started with any filter
+		s.log.Warn("the forwarder sends no spans, because its filter is not supported", "forwarder", c.Name, "err", err)
+		return nil
+	}
 	creds := insecure.NewCredentials()
-	if err == nil && !c.OTLPGRPC.TLS.Insecure {
+	if !c.OTLPGRPC.TLS.Insecure {
 		creds, err = credentials.NewClientTLSFromFile(c.OTLPGRPC.TLS.CertFile, "")
 	}
 	if err != nil {

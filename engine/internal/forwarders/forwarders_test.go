@@ -153,11 +153,24 @@ func TestForward(t *testing.T) {
 
 func TestValidate(t *testing.T) {
 	bad := Config{Name: "a", Backend: "kafka", OTLPGRPC: TargetConfig{Endpoints: []string{"http://host", "dns:///host:4317"}}}
-	bad.Filter.Traces.SpanEvent = []string{"Len(name) > 1"}
 	got := fmt.Sprint(Validate([]Config{{Name: "a"}, bad}))
-	for _, want := range []string{"has this name", `backend is "kafka"`, "endpoints is empty", `"http://host" is not host:port`, "cert_file", "Len is not supported"} {
+	for _, want := range []string{"has this name", `backend is "kafka"`, "endpoints is empty", `"http://host" is not host:port`, "cert_file"} {
 		if !strings.Contains(got, want) || strings.Contains(got, "dns:") {
 			t.Errorf("got %s\nwant %s", got, want)
 		}
+	}
+}
+
+func TestUnsupportedFilterSendsNothing(t *testing.T) {
+	c := Config{Name: "a", Backend: "otlpgrpc", OTLPGRPC: TargetConfig{Endpoints: []string{"127.0.0.1:1"}, TLS: TLSConfig{Insecure: true}}}
+	c.Filter.Traces.SpanEvent = []string{"Len(name) > 1"}
+	var log strings.Builder
+	s, err := New([]Config{c}, slog.New(slog.NewTextHandler(&log, nil)), prometheus.NewRegistry())
+	if invalid := Validate([]Config{c}); err != nil || invalid != nil {
+		t.Fatalf("got %v and %v, want a start", err, invalid)
+	}
+	s.Forward("t", []string{"a"}, sample(t))
+	if got := testutil.CollectAndCount(s.pushes); got != 0 || !strings.Contains(log.String(), "Len is not supported") {
+		t.Errorf("got %d series of pushes and the log %q, want none and a warning", got, &log)
 	}
 }
