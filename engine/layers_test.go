@@ -80,9 +80,9 @@ var layers = map[string]string{
 	"engine/catalog/catalogtest": "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/recent engine/trace" + queries, // buckets that fail on purpose
 	"engine/compactor":           "engine/columnar engine/trace engine/internal/blockparts engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock",
 
-	"engine/tempoblock":            "engine/durable engine/trace engine/bucket engine/bucket/local engine/block engine/columnar engine/recent engine/block/parquet engine/internal/readplan engine/internal/rangecache engine/internal/readahead", // blocks of Grafana Tempo
-	"engine/internal/blockparts":   "engine/block engine/bucket/local engine/recent",                                                                                                                                                              // writes a large block span by span
-	"engine/internal/tracemarks":   "internal/clock engine/block engine/bucket engine/tenant engine/trace",                                                                                                                                        // deletions and pins
+	"engine/tempoblock":            "engine/internal/blockparts engine/durable engine/trace engine/bucket engine/bucket/local engine/block engine/columnar engine/recent engine/block/parquet engine/internal/readplan engine/internal/rangecache engine/internal/readahead", // blocks of Grafana Tempo
+	"engine/internal/blockparts":   "engine/block engine/bucket/local engine/recent",                                                                                                                                                                                         // writes a large block span by span
+	"engine/internal/tracemarks":   "internal/clock engine/block engine/bucket engine/tenant engine/trace",                                                                                                                                                                   // deletions and pins
 	"engine/internal/sharedbucket": "engine/bucket engine/block",
 	"engine/internal/migration":    "engine/bucket engine/block engine/catalog engine/compactor engine/internal/sharedbucket",
 	"engine/tempoblock/tempotest":  "engine/trace engine/bucket engine/block",

@@ -8,19 +8,14 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strconv"
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/bucket/local"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/durable"
-	"github.com/ringctl/ringctl/engine/recent"
+	"github.com/ringctl/ringctl/engine/internal/blockparts"
 	"github.com/ringctl/ringctl/engine/trace"
 )
-
-// spansPerPart is the number of spans that Convert holds in memory.
-const spansPerPart = 1 << 17
 
 // Convert writes a Tempo block in the format of package block to the new local folder dir.
 // The copy has the same id. Scratch files are in dir+".tmp" until Convert returns.
@@ -44,21 +39,19 @@ func Convert(ctx context.Context, b bucket.Bucket, tenantID, id, dir string) (m 
 		return nil, err
 	}
 	defer w.Close() //nolint:errcheck // frees memory
-	p := parts{w: w, tenant: tenantID, dir: scratch}
+	out, spans := blockparts.New(w, tenantID, scratch), 0
+	var otlp []byte
 	err = f.Each(ctx, func(_ trace.ID, one *trace.Builder) error {
-		p.otlp = one.Append(p.otlp)
-		if p.spans += one.Spans(); p.spans < spansPerPart {
-			return nil
-		}
-		return p.seal()
+		otlp, spans = one.Append(otlp[:0]), spans+one.Spans()
+		return out.Add(otlp, one.Spans())
 	})
-	if err == nil {
-		err = p.seal()
-	}
 	if err != nil {
 		return nil, err
 	}
-	return p.merge(ctx, dir, id)
+	if spans == 0 {
+		return nil, errors.New("it has no spans")
+	}
+	return out.Finish(ctx, dir, id)
 }
 
 // localFile is a File with the open file that it reads.
@@ -111,49 +104,6 @@ func readDedicated(ctx context.Context, b bucket.Bucket, tenantID, id string) ([
 		return nil, fmt.Errorf("parse %s: %w", block.MetaName, err)
 	}
 	return m.DedicatedColumns, nil
-}
-
-// parts writes the spans of a block as several small blocks, which it merges.
-type parts struct {
-	w      *block.Writer
-	tenant string
-	dir    string // bucket of the parts
-	n      int
-	otlp   []byte
-	spans  int
-}
-
-func (p *parts) seal() error {
-	if p.spans == 0 {
-		return nil
-	}
-	cols, err := recent.NewColumns(p.otlp)
-	if err != nil {
-		return err
-	}
-	id := strconv.Itoa(p.n)
-	if _, err := p.w.Seal(filepath.Join(p.dir, p.tenant, id), cols, block.SealOptions{Tenant: p.tenant, ID: id}); err != nil {
-		return err
-	}
-	p.otlp, p.spans, p.n = p.otlp[:0], 0, p.n+1
-	return nil
-}
-
-func (p *parts) merge(ctx context.Context, dir, id string) (*block.Meta, error) {
-	if p.n == 0 {
-		return nil, errors.New("it has no spans")
-	}
-	b, err := local.Open(p.dir)
-	if err != nil {
-		return nil, err
-	}
-	inputs, cache := make([]*block.Block, p.n), block.NewCache(8<<20)
-	for i := range inputs {
-		if inputs[i], err = block.Open(ctx, b, p.tenant, strconv.Itoa(i), block.OpenOptions{Cache: cache}); err != nil {
-			return nil, err
-		}
-	}
-	return p.w.Merge(ctx, dir, inputs, block.MergeOptions{Tenant: p.tenant, ID: id})
 }
 
 // OpenTrace opens a block for one call of [Block.OpenTrace].
