@@ -91,7 +91,7 @@ func (s *plannedChange) plan(ctx context.Context, cl *client.Client) (*client.Pl
 			return nil, err
 		}
 		return cl.PlanPartition(ctx, client.PartitionRequest{Ring: s.Ring, Partition: id, Action: s.Action, AndLock: s.Lock})
-	case client.Drain: // takes hours, so it cannot be planned ahead
+	case client.Drain, client.DrainInstance, client.UndoDrain, client.Rebalance: // take long, so they cannot be planned ahead
 	}
 	return nil, usageError("unknown action %q: use %s", s.Action, strings.Join(plannableActions(), ", "))
 }
