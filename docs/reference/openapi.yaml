@@ -2228,6 +2228,82 @@ components:
           type: integer
         otlpHttpPort:
           type: integer
+        phases:
+          additionalProperties: false
+          properties:
+            excludedZones:
+              items:
+                type: string
+              type:
+                - "null"
+                - array
+            label:
+              additionalProperties: false
+              properties:
+                also:
+                  items:
+                    type: string
+                  type:
+                    - "null"
+                    - array
+                any:
+                  type: boolean
+                problem:
+                  type: string
+                uses:
+                  type: string
+              required:
+                - uses
+              type:
+                - "null"
+                - object
+            stores:
+              additionalProperties:
+                additionalProperties: false
+                properties:
+                  also:
+                    items:
+                      type: string
+                    type:
+                      - "null"
+                      - array
+                  any:
+                    type: boolean
+                  problem:
+                    type: string
+                  uses:
+                    type: string
+                required:
+                  - uses
+                type: object
+              type: object
+            tls:
+              additionalProperties: false
+              properties:
+                also:
+                  items:
+                    type: string
+                  type:
+                    - "null"
+                    - array
+                any:
+                  type: boolean
+                problem:
+                  type: string
+                uses:
+                  type: string
+              required:
+                - uses
+              type: object
+            zoneAware:
+              type: boolean
+          required:
+            - stores
+            - tls
+            - zoneAware
+          type:
+            - "null"
+            - object
         product:
           type: string
         roles:
