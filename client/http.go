@@ -292,10 +292,7 @@ func (p page) pair(body []byte) (gossip.Pair, error) {
 func ringOfPage(j *ringapi.RingPage) *ring.Desc {
 	d := ring.NewDesc()
 	for _, s := range j.Shards {
-		state, ok := ring.ParseState(cmp.Or(s.StoredState, s.State))
-		if !ok {
-			state = ring.Active // UNHEALTHY replaces the state on the page; the heartbeat shows it as well
-		}
+		state := model.PageState(cmp.Or(s.StoredState, s.State))
 		tokens := slices.Clone(s.Tokens)
 		slices.Sort(tokens)
 		d.Instances[s.ID] = ring.Instance{ID: s.ID, Addr: s.Address, Zone: s.Zone, State: state, Tokens: tokens,

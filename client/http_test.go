@@ -144,3 +144,26 @@ func FuzzPages(f *testing.F) {
 		}
 	})
 }
+
+// Cortex names a state that dskit does not have. No state that ringctl does not know counts as ACTIVE.
+func TestStatesOfRingPages(t *testing.T) {
+	for state, want := range map[string]string{
+		"ACTIVE":   "ACTIVE, read-only false, owns true, is read true",
+		"READONLY": "ACTIVE, read-only true, owns false, is read true",
+		"RETIRED":  "-1, read-only false, owns true, is read false",
+	} {
+		mux := http.NewServeMux()
+		mux.HandleFunc("/ingester/ring", func(w http.ResponseWriter, _ *http.Request) {
+			fmt.Fprintf(w, `{"shards":[{"id":"a","state":%q,"timestamp":%[2]q,"tokens":[7]},{"id":"b","state":"ACTIVE","timestamp":%[2]q,"tokens":[2147483648]}]}`,
+				state, time.Now().Format(time.RFC3339))
+		})
+		server := httptest.NewServer(mux)
+		t.Cleanup(server.Close)
+		s, err := dial(t, client.Config{HTTP: []string{server.URL}}).Snapshot(t.Context())
+		must(t, err)
+		i := s.Rings[0].Instances[0]
+		if got := fmt.Sprintf("%s, read-only %t, owns %t, is read %t", i.State, i.ReadOnly, i.Ownership > 0, i.CountsForRead); got != want {
+			t.Errorf("%s: got %s, want %s", state, got, want)
+		}
+	}
+}

@@ -55,14 +55,14 @@ func (c *Client) PlanInstanceDrain(ctx context.Context, req InstanceDrainRequest
 	action, step := DrainInstance, Step{ID: req.ID, Before: describeDrain(instance), After: "drained", Skip: instance.Drained(), Undo: UndoDrain}
 	j := &job{lease: req.Lease, instances: []string{req.ID}, checks: d.checks, poll: d.poll}
 	if req.Undo {
-		action, step.After, step.Skip, step.Undo = UndoDrain, "writable", !isReadOnly(instance), DrainInstance
+		action, step.After, step.Skip, step.Undo = UndoDrain, "writable", !instance.ReadOnly, DrainInstance
 		j.poll = d.pollUndo
 	}
 	if d.product != "tempod" {
 		j.poll = d.pollProduct
 	}
 	p := c.newJobPlan(r, action, target, j)
-	if p.Steps = []Step{step}; isReadOnly(instance) == req.Undo { // the rest of a drain only waits
+	if p.Steps = []Step{step}; instance.ReadOnly == req.Undo { // the rest of a drain only waits
 		p.Danger = Moderate
 	}
 	if p.Effect = "read-only -> blocks hold its data -> queries read them -> it can stop"; req.Undo {
@@ -99,7 +99,7 @@ func describeDrain(i *model.Instance) string {
 	switch {
 	case i.Drained():
 		return "drained"
-	case isReadOnly(i):
+	case i.ReadOnly:
 		return "read-only"
 	}
 	return "writable"
@@ -156,7 +156,7 @@ func (d *instanceDrain) quorumCheck(v *model.Snapshot, of *model.Ring, others []
 		}
 	}
 	for n := range of.Instances {
-		if isReadOnly(&of.Instances[n]) {
+		if of.Instances[n].ReadOnly {
 			gone = append(gone, of.Instances[n].ID)
 		}
 	}

@@ -21,13 +21,8 @@ var readOnlyEndpoints = map[string]func(on bool) (method, path string){
 	},
 }
 
-// cortexReadOnly is the state of a read-only ingester of Cortex, which dskit does not have.
-const cortexReadOnly = "5"
-
 // mimirStoreAfter is Mimir's default of querier.query_store_after.
 const mimirStoreAfter = 12 * time.Hour
-
-func isReadOnly(i *model.Instance) bool { return i.ReadOnly || i.State == cortexReadOnly }
 
 func noReadOnlyMode(product string) string {
 	instead := map[string]string{"tempo": "/shutdown", "loki": "/ingester/shutdown"}[product]
@@ -44,7 +39,7 @@ func (d *instanceDrain) pollProduct(ctx context.Context, run *jobRun, r *planVie
 		return nil, err
 	}
 	s := &JobStatus{ID: d.ID}
-	if isReadOnly(i) == d.Undo {
+	if i.ReadOnly == d.Undo {
 		if run.changes == 0 {
 			if err := d.callProduct(ctx, r); err != nil {
 				return nil, err

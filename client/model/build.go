@@ -328,7 +328,7 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 	}
 	judge := instanceJudge{&s.contents.options, nodes, s.Probes().Index(r.Key), r.Store == "", p.HeartbeatTimeout}
 	for _, id := range ids {
-		i := d.Instances[id]
+		i := withReadOnlyFlag(d.Instances[id])
 		if i.State == ring.Left {
 			r.Tombstones = append(r.Tombstones, Tombstone{ID: id, At: UnixTime(i.Timestamp), Addr: i.Addr, Zone: i.Zone})
 			continue
@@ -351,7 +351,7 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 		r.copyPlacement(old)
 		return
 	}
-	built := ring.New(d, cfg)
+	built := newRing(d, cfg)
 	share := make(map[string]float64, len(r.Instances))
 	for _, o := range built.Writable().Ownership() {
 		share[o.ID] = rounded(o.Percent)

@@ -154,7 +154,7 @@ func (s *Snapshot) PossibleRings(r *Ring) []*ring.Ring {
 		for _, aware := range p.zoneAware {
 			cfg := ring.Config{ReplicationFactor: factor, ZoneAwareness: aware, Strategy: r.strategy(factor),
 				HeartbeatTimeout: time.Duration(r.HeartbeatTimeout), ExcludedZones: r.reported.excluded}
-			out = append(out, ring.New(s.contents.rings[r.Key], cfg).Down(r.down()...))
+			out = append(out, newRing(s.contents.rings[r.Key], cfg).Down(r.down()...))
 		}
 	}
 	return out

@@ -120,7 +120,7 @@ func (q *Quorum) LostIn(after *Quorum) bool {
 // ServingRing returns the ring for lookups and quorums. Instances that cannot serve count as failed, even if their
 // heartbeats are fresh.
 func (s *Snapshot) ServingRing(r *Ring) *ring.Ring {
-	built := ring.New(s.contents.rings[r.Key], s.contents.configs[r.Key])
+	built := newRing(s.contents.rings[r.Key], s.contents.configs[r.Key])
 	if down := s.contents.down[r.Key]; len(down) > 0 {
 		return built.Down(down...)
 	}
