@@ -116,6 +116,12 @@ var commandArgs = map[string]string{
 	"ringctl-plan-create": "plan create forget ingester tempod-0 --file " + os.DevNull, "ringctl-replicas": "replicas", "ringctl-rollout": "rollout ingester --stable-for 0s --max 1ms",
 	"ringctl-serve": "serve --listen 127.0.0.1:0", "ringctl-simulate": "simulate ingester --add 1 --loads", "ringctl-status": "status --all-views", "ringctl-views": "views",
 	"ringctl-wait": "wait --for=healthy --max 1ms", "ringctl-watch": "watch --observe --for 1ms",
+
+	"ringctl-drain": "drain tempod-0 --dry-run", "ringctl-rebalance": "rebalance --dry-run",
+	"ringctl-traces": "", "ringctl-traces-search": "traces search", "ringctl-traces-get": "traces get 0102030405060708090a0b0c0d0e0f10",
+	"ringctl-traces-export": "traces export {}", "ringctl-traces-import": "traces import " + os.DevNull,
+	"ringctl-traces-delete": "traces delete {} --dry-run", "ringctl-traces-deletions": "traces deletions",
+	"ringctl-traces-pin": "traces pin 1", "ringctl-traces-unpin": "traces unpin 1", "ringctl-traces-pins": "traces pins",
 }
 
 // commandLines returns the lines of commandArgs, and fails the test if a command is missing there.
