@@ -25,7 +25,7 @@ func (s *segment) plannedLeaves(needs *readplan.Needs) (out []plannedLeaf) {
 			out = append(out, plannedLeaf{leaf: leaf})
 		}
 	}
-	if needs.Tables || needs.Spans {
+	if needs.Tables || needs.Services || needs.Spans {
 		add(tablesLeaf)
 	}
 	if needs.Traces {

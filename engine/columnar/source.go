@@ -89,6 +89,10 @@ const (
 	ScopeInstrumentation
 )
 
+// ScopeService names a table of resources that may lack all attributes but service.name. A segment offers it, with
+// KeyService, if it is cheaper to read than the whole resources. It is no scope of columns.
+const ScopeService Scope = 255
+
 var scopeNames = [...]string{"none", "intrinsic", "trace", "span", "resource", "event", "link", "instrumentation"}
 
 // Valid reports whether the scope is one of the constants.
@@ -114,6 +118,7 @@ const (
 	KeyStatusMessage = "statusMessage" // String; no column or null = empty
 	KeyTraceState    = "traceState"    // String; optional: no column or null = empty
 	KeyResource      = "resource"      // Int as direct codes: entry of Table(ScopeResource)
+	KeyService       = "serviceEntry"  // Int as direct codes: entry of Table(ScopeService); optional
 	KeyScope         = "scope"         // Int as direct codes: entry of Table(ScopeInstrumentation)
 	KeyEvents        = "events"        // Bytes: the span's events fields, each with tag and length; null = none
 	KeyLinks         = "links"         // Bytes: the span's links fields, each with tag and length; null = none

@@ -75,9 +75,12 @@ func (t *Table) Find(i int, key string) *trace.Value {
 // ScopeName returns the name and the version of instrumentation scope i.
 func (t *Table) ScopeName(i int) (name, version []byte) { return t.names[i].name, t.names[i].version }
 
+// ServiceAttr is the resource attribute that names the service.
+const ServiceAttr = "service.name"
+
 // Service returns the service.name of resource i, or nil if it is not a string.
 func (t *Table) Service(i int) []byte {
-	if v := t.Find(i, "service.name"); v != nil && v.Kind == trace.KindString {
+	if v := t.Find(i, ServiceAttr); v != nil && v.Kind == trace.KindString {
 		return v.Bytes
 	}
 	return nil

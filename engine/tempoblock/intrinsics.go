@@ -44,6 +44,7 @@ var intrinsics = map[intrinsicKey]intrinsic{
 	{columnar.ScopeIntrinsic, columnar.KeyStatusMessage}: {typ: columnar.String, read: readTexts},
 	{columnar.ScopeIntrinsic, columnar.KeyTraceState}:    {typ: columnar.String, read: readTexts},
 	{columnar.ScopeIntrinsic, columnar.KeyResource}:      {typ: columnar.Int, read: readEntries},
+	{columnar.ScopeIntrinsic, columnar.KeyService}:       {typ: columnar.Int, read: readEntries},
 	{columnar.ScopeIntrinsic, columnar.KeyScope}:         {typ: columnar.Int, read: readEntries},
 	{columnar.ScopeIntrinsic, columnar.KeyEvents}:        {typ: columnar.Bytes, read: readMessages, exists: hasEvents},
 	{columnar.ScopeIntrinsic, columnar.KeyLinks}:         {typ: columnar.Bytes, read: readMessages, exists: hasLinks},
@@ -269,11 +270,11 @@ func readRoots(ctx context.Context, s *segment, key string, o *order) (*columnar
 		}
 		text = names.Text
 	} else {
-		entries, err := s.vector(ctx, columnar.KeyResource, readEntries)
+		entries, err := s.vector(ctx, columnar.KeyService, readEntries)
 		if err != nil {
 			return nil, err
 		}
-		resources, err := s.table(ctx, &resourceTable)
+		resources, err := s.table(ctx, &serviceTable)
 		if err != nil {
 			return nil, err
 		}

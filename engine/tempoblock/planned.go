@@ -18,6 +18,7 @@ const (
 	partOrder     = "order"
 	partTraces    = "traces"
 	partResources = "resources"
+	partServices  = "services"
 	partScopes    = "scopes"
 )
 
@@ -25,11 +26,13 @@ const (
 var builtFrom = map[string][]string{
 	partShape: {}, partOrder: {partShape}, partTraces: {partShape}, partResources: {partShape}, partScopes: {partShape},
 	columnar.KeyResource:         {partOrder, partResources},
+	partServices:                 {partShape},
+	columnar.KeyService:          {partOrder, partServices},
 	columnar.KeyScope:            {partOrder, partScopes},
 	columnar.KeyContent:          {columnar.KeySpanID, columnar.KeyKind},
 	columnar.KeyTraceEnd:         {columnar.KeyDuration},
 	columnar.KeyTraceRootName:    {partTraces, columnar.KeyParentID, columnar.KeyName},
-	columnar.KeyTraceRootService: {partTraces, columnar.KeyParentID, columnar.KeyResource},
+	columnar.KeyTraceRootService: {partTraces, columnar.KeyParentID, columnar.KeyService},
 	columnar.KeyNestedLeft:       nestedParts,
 	columnar.KeyNestedRight:      nestedParts,
 	columnar.KeyNestedParent:     nestedParts,
@@ -48,6 +51,8 @@ func (s *segment) ownLeaves(part string) []*leaf {
 		return []*leaf{s.b.traceID}
 	case partResources:
 		return s.under(nodeResource)
+	case partServices:
+		return s.under(serviceName)
 	case partScopes:
 		return s.under(nodeScope)
 	case columnar.KeyEvents, columnar.KeyLinks:
@@ -73,6 +78,9 @@ func (s *segment) missing(dst []leafRange, parts ...string) []leafRange {
 			from = []string{partOrder}
 		}
 		dst = s.appendLeaves(s.missing(dst, from...), s.ownLeaves(part)...)
+		if part == partServices {
+			dst = s.appendDictionary(dst, s.leaf(nodeResource+"Attrs.Key"))
+		}
 	}
 	return dst
 }
@@ -131,9 +139,14 @@ func (s *segment) plannedParts(needs *readplan.Needs) (out []leafRange) {
 	if needs.Traces {
 		out = s.missing(out, partTraces)
 	}
+	if needs.Services {
+		out = s.missing(out, partServices)
+	}
 	onlyScopes := false
 	for _, c := range needs.Columns {
-		if c.Scope != columnar.ScopeSpan {
+		if c.ForService {
+			out = s.missing(out, columnar.KeyService)
+		} else if c.Scope != columnar.ScopeSpan {
 			out, onlyScopes = s.missing(out, c.Key), onlyScopes || c.Key == columnar.KeyScope
 		}
 	}

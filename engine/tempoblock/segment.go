@@ -168,8 +168,11 @@ func (s *segment) Columns(dst []columnar.Column, scope columnar.Scope, key strin
 func (s *segment) Table(ctx context.Context, scope columnar.Scope) (_ *columnar.Table, err error) {
 	defer s.report(ctx, &err)
 	kind := &resourceTable
-	if scope == columnar.ScopeInstrumentation {
+	switch scope {
+	case columnar.ScopeInstrumentation:
 		kind = &scopeTable
+	case columnar.ScopeService:
+		kind = &serviceTable
 	}
 	t, err := s.table(ctx, kind)
 	if err != nil {

@@ -189,6 +189,45 @@ func TestSearchReadsOnlyItsColumns(t *testing.T) {
 	}
 }
 
+// Searches show services, and resources are the widest part of Tempo's blocks.
+func TestServicesAreReadWithoutResources(t *testing.T) {
+	text := func(s string) trace.Value { return trace.StringValue([]byte(s)) }
+	service := func(v trace.Value) trace.Attr { return trace.Attr{Key: []byte("service.name"), Value: v} }
+	for name, last := range map[string][]trace.Attr{"text": nil, "number": {service(trace.IntValue(7))}} {
+		r := rand.New(rand.NewSource(1))
+		var messages [][]byte
+		for i := range byte(30) {
+			noise := make([]byte, 4000)
+			r.Read(noise)
+			attrs := []trace.Attr{service(text([]string{"cart", "db"}[i%2])), {Key: []byte("noise"), Value: text(fmt.Sprintf("%x", noise))}}
+			if i%3 == 0 {
+				attrs = append(attrs[1:], last...)
+			}
+			var m trace.Builder
+			m.SetResource(&trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: attrs})})
+			m.SetScope(&trace.Group{})
+			m.AddSpan(&trace.Span{TraceID: trace.ID{i + 1}, SpanID: trace.SpanID{1}, Start: uint64(querytest.Epoch), End: uint64(querytest.Epoch)})
+			messages = append(messages, m.Append(nil))
+		}
+		b := must(local.Open(t.TempDir()))
+		m := tempotest.UploadOTLP(t, b, tempotest.Layout{Version: 4, GroupTraces: 20, PageBytes: 1 << 16, PageVersion: 2}, "t", "b", messages)
+		for _, req := range []*query.Request{
+			{Search: &search.Request{Query: `{ resource.service.name = 7 || .service.name = "db" }`, Limit: 100}},
+			{Search: &search.Request{Query: `{ resource.service.name != nil && resource.noise != "" }`, Limit: 100}},
+			{TagValues: &tags.ValuesRequest{Tag: "resource.service.name"}},
+			{Metrics: &metrics.Request{Query: `{} | rate() by (.service.name)`, Start: querytest.Epoch - 60e9, End: querytest.Epoch + 60e9, Step: 60e9}},
+		} {
+			got := resultOf(t.Context(), req, []columnar.Source{inPlace(t, b, m, block.NewCache(64<<20), false)})
+			if want := resultOf(t.Context(), req, []columnar.Source{converted(t, b, m)}); got != want || !strings.Contains(got, "db") && !strings.Contains(got, "[100 98]") {
+				t.Errorf("%s, %s: got\n%s\nwant results with db, and\n%s", name, must(json.Marshal(req)), got, want)
+			}
+		}
+		if got := bytesRead(t, b, m, `{ resource.service.name = "cart" }`); last == nil && got > m.DataBytes/20 {
+			t.Errorf("a search by service read %d of %d bytes, want at most a twentieth", got, m.DataBytes)
+		}
+	}
+}
+
 // slowStore takes one second for each read.
 type slowStore struct{ store }
 

@@ -4,24 +4,26 @@ import (
 	"context"
 	"hash/maphash"
 	"math/bits"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// tableKind describes the resources or the instrumentation scopes.
+// tableKind describes the resources, their services or the instrumentation scopes.
 type tableKind struct {
 	part  string
 	scope columnar.Scope
-	node  string
+	node  string // the prefix of its leaves
 	depth int
 }
 
 var (
 	resourceTable = tableKind{partResources, columnar.ScopeResource, nodeResource, depthResource}
 	scopeTable    = tableKind{partScopes, columnar.ScopeInstrumentation, nodeScope, depthScope}
-	tableKinds    = map[string]*tableKind{columnar.KeyResource: &resourceTable, columnar.KeyScope: &scopeTable}
+	serviceTable  = tableKind{partServices, columnar.ScopeResource, serviceName, depthResource}
+	tableKinds    = map[string]*tableKind{columnar.KeyResource: &resourceTable, columnar.KeyScope: &scopeTable, columnar.KeyService: &serviceTable}
 )
 
 // table holds the distinct resources or scopes that have spans, in the order of the file.
@@ -34,6 +36,11 @@ type table struct {
 func (s *segment) table(ctx context.Context, kind *tableKind) (*table, error) {
 	return decoded(s, kind.part, func() (*table, int, error) {
 		defer s.request(ctx, s.missing(nil, kind.part))()
+		if kind == &serviceTable {
+			if t, err := s.mixedServices(ctx); t != nil || err != nil {
+				return t, 4 * s.rows, err
+			}
+		}
 		shape, err := s.shape(ctx)
 		if err != nil {
 			return nil, 0, err
@@ -65,6 +72,20 @@ func (s *segment) table(ctx context.Context, kind *tableKind) (*table, error) {
 		t.Table, err = columnar.NewTable(kind.scope, groups)
 		return t, size, err
 	})
+}
+
+// mixedServices returns the whole resources unless one leaf has every service.name, else nil. Tempo keeps names that are
+// no strings among the other attributes.
+func (s *segment) mixedServices(ctx context.Context) (*table, error) {
+	keys, err := s.keys(ctx, nodeResource)
+	if err != nil {
+		return nil, err
+	}
+	dedicated := slices.ContainsFunc(s.under(nodeResource), func(l *leaf) bool { return l.key == columnar.ServiceAttr && l.path != serviceName })
+	if keys[columnar.ServiceAttr] || dedicated || s.leaf(serviceName) == nil {
+		return s.table(ctx, &resourceTable)
+	}
+	return nil, nil
 }
 
 // The seeds are random, so that no sender can choose colliding values.

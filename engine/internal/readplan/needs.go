@@ -13,6 +13,7 @@ type Needs struct {
 	Columns    []Column
 	Traces     bool // Segment.Traces or Segment.Find
 	Tables     bool // Segment.Table
+	Services   bool // Segment.Table, only for service.name
 	Attributes bool // all attributes of spans
 	Spans      bool // Segment.Spans
 	Keys       bool // Info.Fields, where the metadata does not have them
@@ -30,6 +31,8 @@ type Column struct {
 	Equals []byte
 	// Compared is String or Float if the attribute is only compared with a string or a number, else Nil.
 	Compared columnar.Type
+	// ForService is set if KeyResource is only read for service.name.
+	ForService bool
 }
 
 // Clone returns a copy to which needs can be added.
@@ -126,7 +129,11 @@ func (n *Needs) addAttr(a *traceql.Attr, use Column) {
 	}
 	switch a.Scope {
 	case traceql.ScopeResource, traceql.ScopeNone:
-		n.addTable(columnar.KeyResource)
+		if a.Name == columnar.ServiceAttr {
+			n.AddServices()
+		} else {
+			n.addTable(columnar.KeyResource)
+		}
 	case traceql.ScopeInstrumentation:
 		n.addTable(columnar.KeyScope)
 	case traceql.ScopeEvent:
@@ -171,6 +178,12 @@ func (n *Needs) addIntrinsic(i traceql.Intrinsic) {
 func (n *Needs) addTable(key string) {
 	n.Tables = true
 	n.Add(columnar.ScopeIntrinsic, key)
+}
+
+// AddServices adds the service.name of each row. A segment with KeyService reads that in the place of KeyResource.
+func (n *Needs) AddServices() {
+	n.Services = true
+	n.Columns = append(n.Columns, Column{Scope: columnar.ScopeIntrinsic, Key: columnar.KeyResource, ForService: true})
 }
 
 func (n *Needs) addTree() {

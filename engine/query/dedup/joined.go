@@ -257,7 +257,7 @@ func (j *joinedSegment) Columns(dst []columnar.Column, scope columnar.Scope, key
 	switch {
 	case scope == columnar.ScopeTrace || scope == columnar.ScopeEvent || scope == columnar.ScopeLink:
 		return dst
-	case key == columnar.KeyNestedLeft || key == columnar.KeyNestedRight || key == columnar.KeyNestedParent:
+	case key == columnar.KeyNestedLeft || key == columnar.KeyNestedRight || key == columnar.KeyNestedParent || key == columnar.KeyService:
 		if scope == columnar.ScopeIntrinsic {
 			return dst
 		}

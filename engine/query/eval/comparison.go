@@ -253,7 +253,7 @@ func (l *comparison) prepareRow(s *Scan, st *comparisonState) {
 
 // tableSet returns the matching entries of the resource or scope table.
 func (l *comparison) tableSet(s *Scan) (*codeSet, error) {
-	scope := tableScope(l.attr)
+	scope := s.TableScope(l.attr)
 	t, err := s.Table(scope)
 	if err != nil {
 		return nil, err
@@ -279,13 +279,6 @@ func (l *comparison) tableSet(s *Scan) (*codeSet, error) {
 type tableKey struct {
 	l *comparison
 	t *columnar.Table
-}
-
-func tableScope(a *traceql.Attr) columnar.Scope {
-	if a.Scope == traceql.ScopeInstrumentation || a.Intrinsic != traceql.NotIntrinsic {
-		return columnar.ScopeInstrumentation
-	}
-	return columnar.ScopeResource
 }
 
 func TableValue(t *columnar.Table, i int, a *traceql.Attr) Value {

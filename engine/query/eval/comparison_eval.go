@@ -20,7 +20,7 @@ func (l *comparison) Eval(s *Scan, within, out columnar.Bitmap) error {
 	case byIntrinsic:
 		return l.evalFixed(s, st, within, out)
 	case byTable:
-		return s.selectTable(tableScope(l.attr), st.table, within, out)
+		return s.selectTable(s.TableScope(l.attr), st.table, within, out)
 	case bySpanOrResource:
 		return l.evalBoth(s, st, within, out)
 	case byID:
@@ -80,7 +80,7 @@ func (l *comparison) evalExists(s *Scan, st *comparisonState, within, out column
 // evalBoth compares the span attribute where there is one, and the resource attribute elsewhere.
 func (l *comparison) evalBoth(s *Scan, st *comparisonState, within, out columnar.Bitmap) error {
 	if len(st.span.Columns) == 0 {
-		return s.selectTable(columnar.ScopeResource, st.table, within, out)
+		return s.selectTable(s.TableScope(l.attr), st.table, within, out)
 	}
 	if l.matcher != nil {
 		if err := l.evalSpan(s, st, within, out); err != nil {
@@ -101,7 +101,7 @@ func (l *comparison) evalBoth(s *Scan, st *comparisonState, within, out columnar
 	if l.matcher == nil && !l.absent {
 		out.Or(there)
 	}
-	return s.selectTable(columnar.ScopeResource, st.table, rest, out)
+	return s.selectTable(s.TableScope(l.attr), st.table, rest, out)
 }
 
 // evalColumn adds the matching rows of one column.
@@ -247,11 +247,7 @@ func (s *Scan) selectTable(scope columnar.Scope, set *codeSet, within, out colum
 		out.Or(within)
 		return nil
 	}
-	key := columnar.KeyResource
-	if scope == columnar.ScopeInstrumentation {
-		key = columnar.KeyScope
-	}
-	v, err := s.Intrinsic(key, within)
+	v, err := s.Entries(scope, within)
 	if err != nil {
 		return err
 	}

@@ -71,7 +71,7 @@ func (s *Scan) soleColumn(a *traceql.Attr, within columnar.Bitmap) (v *columnar.
 	case byIntrinsic:
 		set = s.Columns(columnar.ScopeIntrinsic, IntrinsicColumns[a.Intrinsic])
 	case byTable:
-		return s.tableColumn(tableScope(a), within)
+		return s.tableColumn(s.TableScope(a), within)
 	default:
 		return new(columnar.Vector), 0, nil
 	}
@@ -93,10 +93,6 @@ func (s *Scan) tableColumn(scope columnar.Scope, within columnar.Bitmap) (*colum
 	if err != nil {
 		return nil, 0, err
 	}
-	key := columnar.KeyResource
-	if scope == columnar.ScopeInstrumentation {
-		key = columnar.KeyScope
-	}
-	v, err := s.Intrinsic(key, within)
+	v, err := s.Entries(scope, within)
 	return v, t.Len(), err
 }

@@ -190,7 +190,7 @@ func (s *Scan) spanGetter(key string, within columnar.Bitmap) (Getter, error) {
 
 // tableGetter evaluates the attribute once per entry of the table.
 func (s *Scan) tableGetter(a *traceql.Attr, within columnar.Bitmap) (Getter, error) {
-	scope := tableScope(a)
+	scope := s.TableScope(a)
 	t, err := s.Table(scope)
 	if err != nil {
 		return nil, err
@@ -202,11 +202,7 @@ func (s *Scan) tableGetter(a *traceql.Attr, within columnar.Bitmap) (Getter, err
 	if !any {
 		return func(uint32) Value { return Value{} }, nil
 	}
-	key := columnar.KeyResource
-	if scope == columnar.ScopeInstrumentation {
-		key = columnar.KeyScope
-	}
-	v, err := s.Intrinsic(key, within)
+	v, err := s.Entries(scope, within)
 	if err != nil {
 		return nil, err
 	}

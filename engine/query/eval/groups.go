@@ -149,11 +149,12 @@ func (s *Scan) GroupColumn(a *traceql.Attr, rows columnar.Bitmap) (GroupColumn, 
 }
 
 func (s *Scan) resourceLabels(a *traceql.Attr, rows columnar.Bitmap) (GroupColumn, error) {
-	t, err := s.Table(columnar.ScopeResource)
+	scope := s.TableScope(a)
+	t, err := s.Table(scope)
 	if err != nil {
 		return GroupColumn{}, err
 	}
-	v, err := s.Intrinsic(columnar.KeyResource, rows)
+	v, err := s.Entries(scope, rows)
 	if err != nil {
 		return GroupColumn{}, err
 	}

@@ -120,8 +120,8 @@ type rowServices struct {
 
 func (r *rowServices) of(row uint32) uint32 {
 	if r.table == nil && r.err == nil {
-		if r.resource, r.err = r.s.Intrinsic(columnar.KeyResource, r.within); r.err == nil {
-			r.table, r.err = r.s.Table(columnar.ScopeResource)
+		if r.resource, r.err = r.s.Entries(r.s.ServiceScope(), r.within); r.err == nil {
+			r.table, r.err = r.s.Table(r.s.ServiceScope())
 		}
 	}
 	if r.err != nil {

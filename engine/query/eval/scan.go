@@ -28,7 +28,7 @@ type Scan struct {
 
 	traces      *columnar.Traces
 	traceOfRow  []uint32 // trace by row, created on first use
-	tables      [2]*columnar.Table
+	tables      [3]*columnar.Table
 	cols        map[ColumnKey]*ColumnSet
 	comparisons map[*comparison]*comparisonState
 	nested      *nestedSet
@@ -99,7 +99,7 @@ func (s *Scan) Begin(ctx context.Context, seg columnar.Segment, live columnar.Bi
 	s.Context, s.seg, s.Info, s.Len = ctx, seg, seg.Info(), seg.Info().Rows
 	s.traces, s.nested, s.sum, s.services, s.bitmapsUsed = nil, nil, nil, nil, 0
 	s.traceOfRow = s.traceOfRow[:0]
-	s.tables = [2]*columnar.Table{}
+	s.tables = [3]*columnar.Table{}
 	s.selected, s.live = live, nil
 }
 
@@ -243,21 +243,6 @@ func (s *Scan) Optional(key string, within columnar.Bitmap) (*columnar.Vector, e
 		return nil, nil
 	}
 	return s.read(c, 0, within)
-}
-
-func (s *Scan) Table(scope columnar.Scope) (*columnar.Table, error) {
-	i := 0
-	if scope == columnar.ScopeInstrumentation {
-		i = 1
-	}
-	if s.tables[i] == nil {
-		t, err := s.seg.Table(s.Context, scope)
-		if err != nil {
-			return nil, err
-		}
-		s.tables[i] = t
-	}
-	return s.tables[i], nil
 }
 
 func (s *Scan) Traces() (*columnar.Traces, error) {

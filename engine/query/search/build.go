@@ -408,7 +408,7 @@ func (d *resultBuilder) addServiceStats(found []foundTrace, place []int, out []T
 	if err != nil {
 		return err
 	}
-	resource, err := s.Intrinsic(columnar.KeyResource, rows)
+	resource, err := s.Entries(s.ServiceScope(), rows)
 	if err != nil {
 		return err
 	}
@@ -416,7 +416,7 @@ func (d *resultBuilder) addServiceStats(found []foundTrace, place []int, out []T
 	if err != nil {
 		return err
 	}
-	table, err := s.Table(columnar.ScopeResource)
+	table, err := s.Table(s.ServiceScope())
 	if err != nil {
 		return err
 	}

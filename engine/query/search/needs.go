@@ -30,8 +30,8 @@ func (p *Plan) resultNeeds() readplan.Needs {
 		n.AddAttr(a)
 	}
 	if !p.req.SkipServices {
-		n.Tables = true
-		n.Add(columnar.ScopeIntrinsic, columnar.KeyResource, columnar.KeyStatus)
+		n.AddServices()
+		n.Add(columnar.ScopeIntrinsic, columnar.KeyStatus)
 	}
 	if p.req.SpanKeys {
 		n.Add(columnar.ScopeIntrinsic, columnar.KeyKind, columnar.KeyContent)

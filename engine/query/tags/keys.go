@@ -163,11 +163,7 @@ func usedEntries(s *eval.Scan, t *columnar.Table, scope columnar.Scope, rows col
 	if rows == nil {
 		return nil, nil
 	}
-	key := columnar.KeyResource
-	if scope == columnar.ScopeInstrumentation {
-		key = columnar.KeyScope
-	}
-	v, err := s.Intrinsic(key, rows)
+	v, err := s.Entries(scope, rows)
 	if err != nil {
 		return nil, err
 	}

@@ -13,7 +13,8 @@ import (
 func (c *valueCollector) readAhead(ctx context.Context, f *filter, units []*dedup.Unit) (context.Context, func()) {
 	needs := f.needs.Clone()
 	if f.pipe == nil && inTable(c.attr) {
-		needs.Tables = true
+		needs.Services = c.attr.Name == columnar.ServiceAttr
+		needs.Tables = !needs.Services || c.attr.Scope == traceql.ScopeInstrumentation
 	} else {
 		needs.AddAttr(c.attr)
 	}

@@ -123,7 +123,7 @@ func (c *valueCollector) knowsColumn(s *eval.Scan, col columnar.Column) (bool, e
 }
 
 func (c *valueCollector) knowsTable(s *eval.Scan) (bool, error) {
-	t, err := s.Table(columnar.ScopeResource)
+	t, err := s.Table(s.TableScope(c.attr))
 	if err != nil {
 		return false, err
 	}
@@ -361,6 +361,9 @@ func eachValue(s *eval.Scan, v *columnar.Vector, rows columnar.Bitmap, one func(
 
 // table adds the values in resources or instrumentation scopes.
 func (c *valueCollector) table(s *eval.Scan, scope columnar.Scope, rows columnar.Bitmap) error {
+	if scope == columnar.ScopeResource {
+		scope = s.TableScope(c.attr)
+	}
 	t, err := s.Table(scope)
 	if err != nil {
 		return err
