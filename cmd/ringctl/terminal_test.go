@@ -96,11 +96,7 @@ func (u *user) confirm(key, phrase string) {
 		if strings.Contains(screen, prompt) {
 			break
 		}
-		u.press([]string{"Escape"})
-		// Otherwise the next round takes this dialog for its own, and closes the one that follows.
-		if _, err := u.Wait(u.t.Context(), func(s string) bool { return !strings.Contains(s, "esc close") }); err != nil {
-			u.t.Fatal(err)
-		}
+		u.closeDialog()
 	}
 	if phrase != "" {
 		u.press([]string{"n", "o", "Enter"}, "> no", prompt) // a wrong phrase does nothing
@@ -110,8 +106,17 @@ func (u *user) confirm(key, phrase string) {
 		}
 		u.see("> " + phrase)
 	}
-	u.press([]string{"Enter"}, "done", "agree", "esc close")
+	u.press([]string{"Enter"}, "✓ done", "agree", "esc close")
+	u.closeDialog()
+}
+
+// closeDialog presses Escape and waits until the dialog is gone. A key that arrives before would be read as part of the escape.
+func (u *user) closeDialog() {
+	u.t.Helper()
 	u.press([]string{"Escape"})
+	if _, err := u.Wait(u.t.Context(), func(s string) bool { return !strings.Contains(s, "esc close") }); err != nil {
+		u.t.Fatal(err)
+	}
 }
 
 // waitRemoved waits until tmp is empty and no process of the programs is running.
