@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -113,8 +114,8 @@ func TestKubernetes(t *testing.T) {
 	until(false, []string{"--kube", "tracing", "status"}, "label release.tracing", "ingester OK 3/3")
 	until(false, []string{"--kube", "tracing", "views"}, "ingester-0", "ingester-1", "ingester-2")
 	until(false, []string{"--kube", "tracing", "can-stop", "ingester-0", "--ring", "ingester"}, "yes")
-	kill(t, "ingester-1")
-	until(false, []string{"--kube", "tracing", "members", "ingester"}, "Running 1 exit code 137")
+	restarts := crash(t, "ingester-1")
+	until(false, []string{"--kube", "tracing", "members", "ingester"}, fmt.Sprintf("Running %d exit code 137", restarts))
 	until(false, []string{"context", "set", "prod", "--kube", "tracing"})
 	until(false, []string{"status"}, "ingester OK 3/3")
 	until(true, []string{"--namespace", "tracing", "status"}, "ingester OK 3/3")
@@ -159,6 +160,25 @@ func TestKubernetesLease(t *testing.T) {
 	if slices.Sort(got); err != nil || string(got) != want {
 		t.Errorf("got %q and error %v, want %q", got, err, want)
 	}
+}
+
+// crash kills the tempod in a pod until Kubernetes reports how it ended, and returns the number of restarts. The kubelet keeps one
+// container that does not run: if it collects garbage while the new one is only created, it removes the record of the old one.
+func crash(t *testing.T, pod string) int {
+	t.Helper()
+	const container = "{.status.containerStatuses[0]"
+	name := "pod/" + pod
+	for restarts := 1; restarts <= 3; restarts++ {
+		kill(t, pod)
+		for _, condition := range []string{".restartCount}=" + strconv.Itoa(restarts), ".ready}=true"} {
+			kubectl(t, nil, "wait", name, "--namespace=tracing", "--timeout=2m", "--for=jsonpath="+container+condition)
+		}
+		if kubectl(t, nil, "get", name, "--namespace=tracing", "--output=jsonpath="+container+".lastState.terminated}") != "" {
+			return restarts
+		}
+	}
+	t.Fatalf("Kubernetes reports no last exit:\n%s", kubectl(t, nil, "get", name, "--namespace=tracing", "--output=yaml"))
+	return 0
 }
 
 // kill kills the tempod in a pod. Kubernetes starts it again.
