@@ -59,6 +59,23 @@ func (r *Reconciler) Confirm(ctx context.Context, tenantID string, tokens []dedu
 // errOwners says that a change of the ring has not reached every replica.
 var errOwners = errors.New("replicas do not yet agree on who owns which tokens")
 
+// errUnreachable says that nothing was compared with a replica, because it does not answer.
+var errUnreachable = errors.New("it cannot be reached")
+
+// catchUp returns nil when this replica has all spans of a tenant that another one had at a time.
+func (r *Reconciler) catchUp(ctx context.Context, l *link, since time.Time, tenantID string) error {
+	err := r.refresh(ctx, l, since, 0, tenantID)
+	switch {
+	case err != nil && l.failed.Load():
+		return errUnreachable
+	case err == nil && l.disagree.Load():
+		return errOwners
+	}
+	return err
+}
+
+// confirm counts a replica as equal only for a comparison since the given time. The flags of a link do not tell that: the
+// exchanges of every second change them meanwhile.
 func (r *Reconciler) confirm(ctx context.Context, tenantID string, tokens []dedup.TokenRange, since time.Time) error {
 	links := r.reachable()
 	errs := make([]error, len(links))
@@ -66,24 +83,24 @@ func (r *Reconciler) confirm(ctx context.Context, tenantID string, tokens []dedu
 	for n, l := range links {
 		switch {
 		case l.failed.Load():
+			errs[n] = errUnreachable
 		case l.copying.Load():
 			errs[n] = errCopying
 		default:
-			wg.Go(func() { errs[n] = r.refresh(ctx, l, since, 0, tenantID) })
+			wg.Go(func() { errs[n] = r.catchUp(ctx, l, since, tenantID) })
 		}
 	}
 	wg.Wait()
 	equal := map[string]bool{r.cfg.ID: true}
 	for n, l := range links {
 		switch {
-		case l.failed.Load():
-			continue
-		case errs[n] != nil:
-			return fmt.Errorf("it is still copying spans from %s: %w", l.id, errs[n])
-		case l.disagree.Load():
+		case errs[n] == nil:
+			equal[l.id] = true
+		case errors.Is(errs[n], errOwners):
 			return errOwners
+		case !errors.Is(errs[n], errUnreachable):
+			return fmt.Errorf("it is still copying spans from %s: %w", l.id, errs[n])
 		}
-		equal[l.id] = true
 	}
 	if len(equal) == 1 && len(r.cfg.Placement.Ring().Undrained().Instances()) > 1 {
 		return errors.New("it reaches no other replica, so its view of the ring may be old")
@@ -91,7 +108,10 @@ func (r *Reconciler) confirm(ctx context.Context, tenantID string, tokens []dedu
 	if err := r.quorum(tenantID, tokens, equal); err != nil {
 		return err
 	}
-	return r.checkFormerOwners(equal)
+	if err := r.checkFormerOwners(equal); err != nil {
+		return err
+	}
+	return r.checkFormerQuorums(equal)
 }
 
 // quorum checks that no span can be on other replicas only: of every quorum that may have acknowledged a span, one member
@@ -144,7 +164,7 @@ func (r *Reconciler) notSyncedSinceLoss() map[string]bool {
 	}
 	for _, i := range r.ring.Undrained().Instances() {
 		l := r.links[i.ID]
-		out[i.ID] = i.ID != r.cfg.ID && (l == nil || l.synced.Load() < r.left.UnixNano())
+		out[i.ID] = i.ID != r.cfg.ID && (l == nil || l.complete.Load() < r.left.UnixNano())
 	}
 	return out
 }

@@ -3,6 +3,7 @@ package replica
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ringctl/ringctl/engine/ring"
 )
@@ -32,6 +33,33 @@ func (r *Reconciler) checkFormerOwners(equal map[string]bool) error {
 	return nil
 }
 
+// checkFormerQuorums returns an error if the replicas that are not equal to this one may be a whole quorum of an earlier ring.
+// Any of them may have been owners together. Distributors use an old ring until its heartbeats expire.
+func (r *Reconciler) checkFormerQuorums(equal map[string]bool) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	cfg := r.ring.Config()
+	if r.cfg.Now().Sub(r.changed) > cfg.HeartbeatTimeout+r.cfg.BlocksAfter {
+		return nil
+	}
+	var ids []string
+	members, zones := 0, map[string]bool{} // a quorum has one member in a zone
+	for _, i := range r.ring.Undrained().Instances() {
+		if equal[i.ID] {
+			continue
+		}
+		ids = append(ids, i.ID)
+		if !cfg.ZoneAwareness || i.Zone == "" || !zones[i.Zone] {
+			members++
+		}
+		zones[i.Zone] = true
+	}
+	if members < r.ring.Need(cfg.ReplicationFactor) {
+		return nil
+	}
+	return fmt.Errorf("%s cannot be reached, and may have stored spans before the owners changed", strings.Join(ids, ", "))
+}
+
 // uncopied reports whether the other replica may have spans of keys that this one has gained. The caller holds Reconciler.mu.
 func (l *link) uncopied() bool { return l.copied < l.changes }
 
@@ -43,7 +71,7 @@ func (r *Reconciler) Uncopied() []string {
 	var out []string
 	for _, i := range r.ring.Undrained().Instances() {
 		l := r.links[i.ID]
-		if i.ID != r.cfg.ID && (l == nil || l.uncopied() || l.disagree.Load() || l.synced.Load() < r.left.UnixNano()) {
+		if i.ID != r.cfg.ID && (l == nil || l.uncopied() || l.disagree.Load() || l.complete.Load() < r.left.UnixNano()) {
 			out = append(out, i.ID)
 		}
 	}

@@ -22,12 +22,26 @@ type movingRing struct {
 	t       *testing.T
 	desc    *ring.Desc
 	current *ring.Ring
-	down    string
+	cfg     ring.Config
+	down    string // one letter for each replica
+	called  func() // before a digest is sent, unless nil
+
+	refuseKeys error
+}
+
+func (m *movingRing) Keys(ctx context.Context, addr string, r *peerpb.KeysRequest) (*peerpb.KeysResponse, error) {
+	if m.refuseKeys != nil {
+		return nil, m.refuseKeys
+	}
+	return m.directPeers.Keys(ctx, addr, r)
 }
 
 func (m *movingRing) Digest(ctx context.Context, addr string, r *peerpb.DigestRequest) (*peerpb.DigestResponse, error) {
-	if addr == m.down {
+	if strings.Contains(m.down, addr) {
 		return nil, errors.New("connection refused")
+	}
+	if m.called != nil {
+		m.called()
 	}
 	return m.directPeers.Digest(ctx, addr, r)
 }
@@ -35,32 +49,40 @@ func (m *movingRing) Digest(ctx context.Context, addr string, r *peerpb.DigestRe
 func newMovingRing(t *testing.T, shardSize int) *movingRing {
 	m := &movingRing{directPeers: directPeers{}, t: t, desc: ring.NewDesc()}
 	for n, id := range []string{"a", "b", "c"} {
-		m.edit(id, func(i *ring.Instance) {
-			*i = ring.Instance{Addr: id, Tokens: []uint32{uint32(n+1) << 30}, RegisteredTimestamp: 1 << 40}
-		})
-		store, err := recent.Open(recent.Config{Dir: t.TempDir()}, slog.New(slog.DiscardHandler), nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = store.Close() })
-		placement := NewPlacement(func() *ring.Ring { return m.current }, func(string) int { return shardSize })
-		m.directPeers[id] = New(Config{ID: id, Placement: placement, BlocksAfter: time.Hour, Now: time.Now}, store, nil, m, slog.New(slog.DiscardHandler), nil)
+		m.join(id, uint32(n+1)<<30, shardSize)
 	}
 	m.exchange()
 	return m
+}
+
+func (m *movingRing) join(id string, token uint32, shardSize int) {
+	m.edit(id, func(i *ring.Instance) {
+		*i = ring.Instance{Addr: id, Tokens: []uint32{token}, RegisteredTimestamp: 1 << 40}
+	})
+	log := slog.New(slog.DiscardHandler)
+	store, err := recent.Open(recent.Config{Dir: m.t.TempDir()}, log, nil)
+	if err != nil {
+		m.t.Fatal(err)
+	}
+	m.t.Cleanup(func() { _ = store.Close() })
+	placement := NewPlacement(func() *ring.Ring { return m.current }, func(string) int { return shardSize })
+	m.directPeers[id] = New(Config{ID: id, Placement: placement, BlocksAfter: time.Hour, Now: time.Now}, store, nil, m, log, nil)
 }
 
 func (m *movingRing) edit(id string, f func(*ring.Instance)) {
 	i := m.desc.Instances[id]
 	f(&i)
 	m.desc.Instances[id] = i
-	m.current = ring.New(m.desc, ring.Config{})
+	m.current = ring.New(m.desc, m.cfg)
 }
 
 func (m *movingRing) exchange() {
-	for _, r := range m.directPeers {
+	for id, r := range m.directPeers {
+		if strings.Contains(m.down, id) {
+			continue
+		}
 		for _, l := range r.reachable() {
-			if err := r.refresh(m.t.Context(), l, time.Now(), 0, ""); err != nil && l.id != m.down {
+			if err := r.refresh(m.t.Context(), l, time.Now(), 0, ""); err != nil && !strings.Contains(m.down, l.id) {
 				m.t.Fatal(err)
 			}
 		}

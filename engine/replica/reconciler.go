@@ -91,6 +91,8 @@ type Reconciler struct {
 	hash  uint64            // of the owners
 	left  time.Time         // when a replica last lost its tokens or its disk, and perhaps spans; or when quorums became larger
 	moved time.Time         // when keys last moved between replicas that stay in the ring
+	// changed is when the owners last changed in any way, or else the start: they may have changed just before it.
+	changed time.Time
 }
 
 // link describes another replica.
@@ -108,6 +110,7 @@ type link struct {
 	changes, copied, lastMove int
 
 	synced   atomic.Int64 // everything that the other replica had then was compared, Unix ns by the clock of this one
+	complete atomic.Int64 // the last value of synced at which no span was missing here
 	failed   atomic.Bool  // the last call failed
 	copying  atomic.Bool  // an exchange copies many spans
 	lacking  atomic.Bool  // spans could not be copied
@@ -188,7 +191,7 @@ func (r *Reconciler) follow(current *ring.Ring, now time.Time) {
 	if before != nil && current.SameRanges(before) {
 		return
 	}
-	r.hash = current.OwnersHash()
+	r.hash, r.changed = current.OwnersHash(), now
 	owned := ownedBy(r.cfg.ID, current.Writable())
 	gained := subtract(owned, r.owned)
 	for _, l := range r.links {
@@ -227,6 +230,12 @@ func (r *Reconciler) refresh(ctx context.Context, l *link, since time.Time, sett
 	case <-ctx.Done():
 		return errCopying
 	}
+	complete := false
+	defer func() {
+		if complete {
+			l.complete.Store(l.synced.Load())
+		}
+	}()
 	if l.synced.Load() <= since.UnixNano() {
 		began := r.cfg.Now()
 		if err := r.compare(ctx, l, settle); err != nil {
@@ -249,6 +258,7 @@ func (r *Reconciler) refresh(ctx context.Context, l *link, since time.Time, sett
 		}
 		delete(l.missing, id)
 	}
+	complete = len(l.missing) == 0
 	return errors.Join(errs...)
 }
 

@@ -28,6 +28,7 @@ import (
 var (
 	simSeeds = flag.Int("sim.seeds", 200, "number of simulated clusters")
 	simFirst = flag.Int("sim.first", 1, "seed of the first simulated cluster")
+	simEvery = flag.Int("sim.every", 25, "tenths of a second between two faults, at least 6")
 )
 
 const (
@@ -38,10 +39,6 @@ const (
 	simFaults  = 20 * time.Second
 	simCalm    = 12 * time.Second // after the faults
 )
-
-// knownFault is a seed that fails in a few runs of a hundred, so it runs only as -sim.first: after a node has joined, with two
-// nodes cut off and a full disk, a search of whole traces misses spans and is not marked partial.
-const knownFault = 191
 
 // TestSimulatedClusters writes to clusters with random faults, on both write paths, and queries them at random moments; see
 // [sim.query]. When the faults are over, every replica must confirm that it has all spans.
@@ -55,9 +52,6 @@ func TestSimulatedClusters(t *testing.T) {
 		t.Run(fmt.Sprint(w), func(t *testing.T) {
 			t.Parallel()
 			for seed := *simFirst + w; seed < *simFirst+seeds && !t.Failed(); seed += workers {
-				if seed == knownFault && seed != *simFirst {
-					continue
-				}
 				synctest.Test(t, func(t *testing.T) {
 					s := newSim(t, uint64(seed))
 					s.run()
@@ -274,6 +268,9 @@ func (s *sim) write(v view, spans []span, delays []time.Duration) {
 		pushes.Go(func() {
 			time.Sleep(delays[n%len(delays)])
 			node, rec, err := s.reach(ctx, "distributor", to.ID)
+			if err == nil && !s.registered(node) {
+				err = errors.New("it has shut down")
+			}
 			if err == nil {
 				var arrivals []recent.Arrival
 				if arrivals, err = node.store.add(spans...); err == nil {
@@ -293,6 +290,13 @@ func (s *sim) write(v view, spans []span, delays []time.Duration) {
 		}
 	}
 	pushes.Wait()
+}
+
+func (s *sim) registered(n *node) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	_, ok := s.instances.Instances[n.id]
+	return ok
 }
 
 // place returns the replicas for the spans of a token.
@@ -316,6 +320,7 @@ func (s *sim) run() {
 			n.kill()
 		}
 	}()
+	time.Sleep(time.Second) // the ring tells a lost disk from a new one by whole seconds
 	var growing [4]trace.ID // get more spans from time to time
 	began := time.Now()
 	for tick := 0; time.Since(began) < simFaults+simCalm && !s.t.Failed(); tick++ {
@@ -326,7 +331,7 @@ func (s *sim) run() {
 		}
 		if calm {
 			s.heal()
-		} else if tick%25 == 5 {
+		} else if tick%*simEvery == 5 {
 			s.fault()
 		}
 		id := &growing[s.rng.IntN(len(growing))]
@@ -477,7 +482,7 @@ func (s *sim) restart(n *node) {
 	}
 }
 
-// leave takes a node out of the ring if all are healthy: it uploads its spans first, as a scale-down does.
+// leave takes a node out of the ring if all are healthy: it takes no more spans and uploads its own, as in a scale-down.
 func (s *sim) leave(n *node) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -493,7 +498,7 @@ func (s *sim) leave(n *node) {
 	s.log = append(s.log, time.Now().Format("04:05.000 leave ")+n.id)
 	delete(s.instances.Instances, n.id)
 	s.wg.Go(func() {
-		time.Sleep(3 * time.Second) // until distributors know
+		time.Sleep(3 * time.Second) // until queriers see its blocks
 		n.store.upload(time.Now().Add(time.Hour))
 		n.kill()
 	})

@@ -1,0 +1,72 @@
+package replica
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/ring"
+)
+
+// newTripleRing returns three replicas that each own every span. Nothing has changed for a long time.
+func newTripleRing(t *testing.T) *movingRing {
+	m := newMovingRing(t, 0)
+	m.cfg.ReplicationFactor = 3
+	m.edit("a", func(*ring.Instance) {})
+	m.exchange()
+	for _, r := range m.directPeers {
+		r.left, r.changed = time.Time{}, time.Time{}
+	}
+	return m
+}
+
+// wantConfirm asks replica a to confirm the lowest keys.
+func (m *movingRing) wantConfirm(when, want string) {
+	m.t.Helper()
+	err := m.directPeers["a"].Confirm(m.t.Context(), "t", []dedup.TokenRange{{First: 0, Last: 100}})
+	if !strings.Contains(fmt.Sprint(err), want) {
+		m.t.Errorf("%s: got %v, want %s", when, err, want)
+	}
+}
+
+func TestAReplicaThatReturnsDuringAConfirmationIsNotEqual(t *testing.T) {
+	m := newTripleRing(t)
+	m.join("d", math.MaxUint32, 0) // owns none of the lowest keys
+	m.down = "bc"
+	m.exchange()
+	a := m.directPeers["a"]
+	a.changed = time.Time{}
+	m.called = func() { a.links["b"].failed.Store(false) } // as an exchange does that still leaves out the latest spans
+	m.wantConfirm("b answers while d is compared", "b, c cannot be reached")
+}
+
+func TestQuorumsOfEarlierRingsCount(t *testing.T) {
+	m := newTripleRing(t)
+	m.join("d", 1000, 0) // the owners of the lowest keys were a, b and c, and are d, a and b
+	m.down = "b"
+	m.exchange()
+	m.wantConfirm("one earlier owner is down", "<nil>")
+	m.down = "bc"
+	m.exchange()
+	m.wantConfirm("two are down", "b, c cannot be reached, and may have stored spans before the owners changed")
+	m.directPeers["a"].changed = time.Now().Add(-2 * time.Hour)
+	m.wantConfirm("their spans are in blocks", "<nil>")
+}
+
+func TestAComparisonWithoutTheCopyDoesNotCoverALoss(t *testing.T) {
+	m := newTripleRing(t)
+	a := m.directPeers["a"]
+	a.left = time.Now()
+	l := a.links["b"]
+	l.missing["t"] = 1
+	m.refuseKeys = errors.New("connection lost")
+	if err := a.refresh(t.Context(), l, time.Now(), 0, ""); !errors.Is(err, m.refuseKeys) {
+		t.Fatalf("got %v, want the error of the copy", err)
+	}
+	m.down, m.refuseKeys = "b", nil
+	m.wantConfirm("b failed between comparison and copy", "b cannot be reached, and the replicas of these tokens have changed")
+}
