@@ -162,6 +162,14 @@ func (r *Ring) OwnersHash() uint64 {
 	return h.Sum64()
 }
 
+// LastChange returns the latest time at which a partition got its state, in Unix seconds.
+func (r *Ring) LastChange() (last int64) {
+	for _, p := range r.partitions {
+		last = max(last, p.StateTimestamp)
+	}
+	return last
+}
+
 // OwnersOf returns the sorted owner ids of a partition, independent of their
 // health; see [OwnerInstance].
 func (r *Ring) OwnersOf(id int32) []string { return slices.Clone(r.owners[id]) }

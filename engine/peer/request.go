@@ -48,6 +48,7 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 	r := &peerpb.QueryRequest{
 		Version: versionOf(q), Role: role, Tenant: q.Tenant, Deletions: q.Deletions,
 		ExcludedBlocks: q.ExcludedBlocks, RecentBlocks: q.RecentBlocks, BoundaryBlocks: q.BoundaryBlocks, WholeTraces: q.WholeTraces, Confirm: q.Confirm, View: q.View,
+		ViewTime: q.ViewTime,
 	}
 	switch {
 	case q.TraceID != nil:
@@ -88,7 +89,7 @@ func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 	q := &query.Request{
 		Tenant: r.GetTenant(), ExcludedBlocks: r.GetExcludedBlocks(), RecentBlocks: r.GetRecentBlocks(),
 		BoundaryBlocks: r.GetBoundaryBlocks(), WholeTraces: r.GetWholeTraces(), Confirm: r.GetConfirm(), View: r.GetView(),
-		Deletions: r.GetDeletions(),
+		ViewTime: r.GetViewTime(), Deletions: r.GetDeletions(),
 	}
 	var err error
 	switch x := r.GetQuery().(type) {

@@ -36,6 +36,8 @@ type Replica struct {
 	// Confirm requires that the replica has every span.
 	Confirm bool
 	View    uint64 // see [query.Request]
+	// ViewTime is set for queries of whole traces, which are partial after any change of a partition.
+	ViewTime int64
 }
 
 // ReplicaKey identifies a replica: a process may run one of each role.
@@ -264,7 +266,7 @@ func (r *Rings) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now
 			shares = dividePartitions(partitions, plan.Sets)
 		}
 		for _, set := range plan.Sets {
-			r.chooseOwner(p, q, set, excluded, shares[set.Partition], view)
+			r.chooseOwner(p, q, set, excluded, shares[set.Partition], partitions, view)
 		}
 		if at := lastMove(partitions); inUse && q.WholeTraces && at > now.Add(-r.Lookback).Unix() {
 			p.Missing = append(p.Missing, fmt.Sprintf("traces that continued after a change of partitions at %s: their parts are evaluated separately until they are in blocks; see: ringctl partitions",
@@ -318,7 +320,8 @@ func lastMove(partitions *partition.Ring) (last int64) {
 // chooseOwner adds an owner of a partition. It counts all spans of the partition that it holds, also those with tokens that
 // went to this partition only for a while; the recent blocks are divided by tokens. A metrics request about whole traces is
 // the exception: each trace must be evaluated in one place.
-func (r *Rings) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSet, excluded Excluded, share []dedup.TokenRange, view uint64) {
+func (r *Rings) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSet, excluded Excluded, share []dedup.TokenRange,
+	partitions *partition.Ring, view uint64) {
 	to := r.prefer(set.Instances, peer.RoleLiveStore, excluded)
 	if to == nil {
 		p.Missing = append(p.Missing, fmt.Sprintf("recent spans of partition %d: no owner answers; see: ringctl partitions", set.Partition))
@@ -330,6 +333,9 @@ func (r *Rings) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSe
 	}
 	replica := Replica{ID: to.ID, Addr: to.Addr, Role: peer.RoleLiveStore, Confirm: !incomplete, View: view,
 		Tokens: share, ReadsRecentBlocks: share != nil}
+	if q.WholeTraces {
+		replica.ViewTime = partitions.LastChange()
+	}
 	if countsSpans(q) {
 		replica.ReadsRecentBlocks, replica.Tokens, replica.RecentBlockTokens = true, nil, append([]dedup.TokenRange{}, share...)
 	}

@@ -116,6 +116,6 @@ func (q *Querier) queryReplica(ctx context.Context, to Replica, req *query.Reque
 			part.RecentBlocks, part.BoundaryBlocks = nil, nil
 		}
 	}
-	part.Confirm, part.View = to.Confirm, to.View
+	part.Confirm, part.View, part.ViewTime = to.Confirm, to.View, to.ViewTime
 	return q.replicas.Query(ctx, to.Addr, to.Role, &part)
 }

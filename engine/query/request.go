@@ -37,6 +37,9 @@ type Request struct {
 	// View identifies what the querier knows of the ring of the replicas, 0 for unknown. The response is incomplete with the
 	// reason [OtherView] if a replica knows another ring.
 	View uint64
+	// ViewTime is the last change of a partition's state that the querier knows, in Unix seconds, 0 for unknown. It tells
+	// rings apart that have the same View because a change was undone.
+	ViewTime int64
 	// Deletions identifies the tenant's deletions that the response must honour; it is empty if there are none.
 	Deletions string
 }

@@ -13,6 +13,14 @@ import (
 	"github.com/ringctl/ringctl/engine/ring"
 )
 
+// checkView returns an error if the querier has planned a request with other rings than this replica knows.
+func (r *Reconciler) checkView(q *query.Request) error {
+	if q.View != 0 && q.View != r.cfg.View() || q.ViewTime != 0 && r.cfg.ViewTime != nil && q.ViewTime < r.cfg.ViewTime() {
+		return errors.New(query.OtherView)
+	}
+	return nil
+}
+
 // check returns an error if spans may be missing for a request: a replica confirms if the request requires it, and otherwise only
 // tells that it has lost its disk.
 func (r *Reconciler) check(ctx context.Context, q *query.Request) error {

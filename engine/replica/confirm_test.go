@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/ring"
 )
@@ -69,4 +70,17 @@ func TestAComparisonWithoutTheCopyDoesNotCoverALoss(t *testing.T) {
 	}
 	m.down, m.refuseKeys = "b", nil
 	m.wantConfirm("b failed between comparison and copy", "b cannot be reached, and the replicas of these tokens have changed")
+}
+
+func TestAQuerierThatMissedAnUndoneChangeHasAnotherView(t *testing.T) {
+	r := &Reconciler{cfg: Config{View: func() uint64 { return 7 }, ViewTime: func() int64 { return 100 }}}
+	for _, c := range []struct {
+		view uint64
+		time int64
+		want string
+	}{{7, 100, "<nil>"}, {7, 0, "<nil>"}, {7, 101, "<nil>"}, {7, 99, query.OtherView}, {8, 100, query.OtherView}} {
+		if got := fmt.Sprint(r.checkView(&query.Request{View: c.view, ViewTime: c.time})); got != c.want {
+			t.Errorf("view %d of time %d: got %s, want %s", c.view, c.time, got, c.want)
+		}
+	}
 }

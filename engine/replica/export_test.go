@@ -24,5 +24,10 @@ func (r *Reconciler) Received(tenantID string, received time.Time, arrivals []re
 	r.digests.add(tenantID, received, arrivals)
 }
 
-// Check is check.
-func (r *Reconciler) Check(ctx context.Context, q *query.Request) error { return r.check(ctx, q) }
+// Check is checkView and check.
+func (r *Reconciler) Check(ctx context.Context, q *query.Request) error {
+	if err := r.checkView(q); err != nil {
+		return err
+	}
+	return r.check(ctx, q)
+}

@@ -52,6 +52,7 @@ type Config struct {
 	Now             func() time.Time
 	Follower        Follower      // nil without a span log
 	View            func() uint64 // identifies the ring that queriers use to find the replicas, see [query.Request]
+	ViewTime        func() int64  // see [query.Request]; nil without partitions
 	// Receives reports whether distributors send the spans of a tenant to replicas of this role; nil: of every tenant.
 	Receives func(tenantID string) bool
 }

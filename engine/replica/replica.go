@@ -91,8 +91,8 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 
 // missing returns an error if acknowledged spans may be missing here.
 func (r *Replica) missing(ctx context.Context, q *query.Request) error {
-	if q.View != 0 && q.View != r.cfg.View() {
-		return errors.New(query.OtherView)
+	if err := r.checkView(q); err != nil {
+		return err
 	}
 	if err := r.check(ctx, q); err != nil && r.mayHold(q.Tenant) {
 		return err

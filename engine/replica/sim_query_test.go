@@ -148,9 +148,6 @@ func (c simReplicas) Query(ctx context.Context, addr string, _ peer.Role, q *que
 		return nil, status.Error(codes.Unavailable, err.Error())
 	}
 	missing := rec.Check(ctx, q)
-	if v := n.now(); q.View != v.ring.OwnersHash() && q.View != v.partitions.OwnersHash() {
-		missing = errors.New(query.OtherView)
-	}
 	if missing != nil && q.Confirm {
 		return &query.Response{Incomplete: missing.Error()}, ctx.Err()
 	}

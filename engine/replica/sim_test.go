@@ -167,7 +167,9 @@ func (s *sim) logf(format string, args ...any) {
 // start runs the replica of a node, with the spans that are on its disk.
 func (n *node) start() {
 	ringNow := func() *ring.Ring { return n.now().ring }
+	hash := func() uint64 { return n.now().ring.OwnersHash() }
 	if n.s.partitioned {
+		hash = func() uint64 { return n.now().partitions.OwnersHash() }
 		ringNow = livestore.NewOwners(n.partition(), func() *partition.Ring { return n.now().partitions }, ringNow).Ring
 	}
 	n.s.mu.Lock()
@@ -176,6 +178,7 @@ func (n *node) start() {
 	ctx, stop := context.WithCancel(n.s.ctx)
 	rec, stopped := replica.NewReconciler(replica.Config{
 		ID: n.id, Placement: replica.NewPlacement(ringNow, nil), BlocksAfter: simBlocks, Now: time.Now,
+		View: hash, ViewTime: func() int64 { return n.now().partitions.LastChange() },
 	}, n.store, simPeers{n}), make(chan struct{})
 	n.s.mu.Lock()
 	n.up, n.rec, n.stop, n.stopped = true, rec, stop, stopped

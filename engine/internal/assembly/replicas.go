@@ -60,7 +60,7 @@ func (e *Engine) openIngester() error {
 	if instance, err = e.rings.join(config.RingIngester); err != nil {
 		return err
 	}
-	r := e.newReplica(config.TargetIngester, peer.RoleIngester, e.cfg.Ingester.Recent, store, replica.NewPlacement(instance.Ring, e.shardSize), func() uint64 { return instance.Ring().OwnersHash() }, nil)
+	r := e.newReplica(config.TargetIngester, peer.RoleIngester, e.cfg.Ingester.Recent, store, replica.NewPlacement(instance.Ring, e.shardSize), func() uint64 { return instance.Ring().OwnersHash() }, nil, nil)
 	e.addReplica(config.TargetIngester, peer.RoleIngester, r, ingester.New(r, instance))
 	e.handovers = append(e.handovers, e.handOverIngester(instance))
 	e.services = append(e.services, e.flushWhileReadOnly(instance, store))
@@ -97,7 +97,8 @@ func (e *Engine) openLiveStore() error {
 		return err
 	}
 	owners := livestore.NewOwners(owned.ID(), owned.Ring, instance.Ring)
-	r := e.newReplica(config.TargetLiveStore, peer.RoleLiveStore, e.cfg.LiveStore.Recent, store, replica.NewPlacement(owners.Ring, nil), func() uint64 { return owned.Ring().OwnersHash() }, follower)
+	r := e.newReplica(config.TargetLiveStore, peer.RoleLiveStore, e.cfg.LiveStore.Recent, store, replica.NewPlacement(owners.Ring, nil),
+		func() uint64 { return owned.Ring().OwnersHash() }, func() int64 { return owned.Ring().LastChange() }, follower)
 	e.addReplica(config.TargetLiveStore, peer.RoleLiveStore, r, livestore.New(r, owned, time.Now))
 	h := &liveStoreHandover{engine: e, instance: instance, owned: owned, replica: r}
 	e.handovers = append(e.handovers, handover{config.TargetLiveStore, h.run})
@@ -130,10 +131,11 @@ func (e *Engine) openStore(name string, c config.RecentConfig, among func() (rep
 	return store, nil
 }
 
-func (e *Engine) newReplica(name string, role peer.Role, c config.RecentConfig, store *recent.Store, placement *replica.Placement, view func() uint64, follower replica.Follower) *replica.Replica {
+func (e *Engine) newReplica(name string, role peer.Role, c config.RecentConfig, store *recent.Store, placement *replica.Placement,
+	view func() uint64, viewTime func() int64, follower replica.Follower) *replica.Replica {
 	return replica.New(replica.Config{
 		ID: e.cfg.Instance.ID, Role: role, Placement: placement, BlocksAfter: 2 * (c.MaxBlockAge + e.cfg.Storage.Trace.Poll),
-		FlushOnShutdown: c.FlushOnShutdown, Threads: queryThreads(), Now: time.Now, View: view, Follower: follower,
+		FlushOnShutdown: c.FlushOnShutdown, Threads: queryThreads(), Now: time.Now, View: view, ViewTime: viewTime, Follower: follower,
 		Receives: func(tenantID string) bool {
 			return e.writePath(tenantID) == map[peer.Role]string{peer.RoleIngester: config.PathReplicated, peer.RoleLiveStore: config.PathPartitions}[role]
 		},

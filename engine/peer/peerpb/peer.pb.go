@@ -203,9 +203,10 @@ type QueryRequest struct {
 	RecentBlocks   []string             `protobuf:"bytes,10,rep,name=recent_blocks,json=recentBlocks,proto3" json:"recent_blocks,omitempty"`
 	BoundaryBlocks []string             `protobuf:"bytes,11,rep,name=boundary_blocks,json=boundaryBlocks,proto3" json:"boundary_blocks,omitempty"`
 	WholeTraces    bool                 `protobuf:"varint,12,opt,name=whole_traces,json=wholeTraces,proto3" json:"whole_traces,omitempty"`
-	Confirm        bool                 `protobuf:"varint,13,opt,name=confirm,proto3" json:"confirm,omitempty"`    // evaluate only if the replica has every acknowledged span
-	View           uint64               `protobuf:"fixed64,14,opt,name=view,proto3" json:"view,omitempty"`         // a hash of the ring as the caller knows it, 0 for unknown
-	Deletions      string               `protobuf:"bytes,15,opt,name=deletions,proto3" json:"deletions,omitempty"` // identifies the deletions of the tenant that the caller knows; needs version 2
+	Confirm        bool                 `protobuf:"varint,13,opt,name=confirm,proto3" json:"confirm,omitempty"`                   // evaluate only if the replica has every acknowledged span
+	View           uint64               `protobuf:"fixed64,14,opt,name=view,proto3" json:"view,omitempty"`                        // a hash of the ring as the caller knows it, 0 for unknown
+	Deletions      string               `protobuf:"bytes,15,opt,name=deletions,proto3" json:"deletions,omitempty"`                // identifies the deletions of the tenant that the caller knows; needs version 2
+	ViewTime       int64                `protobuf:"varint,16,opt,name=view_time,json=viewTime,proto3" json:"view_time,omitempty"` // the last change of a partition's state that the caller knows, in Unix seconds; 0 for unknown
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -360,6 +361,13 @@ func (x *QueryRequest) GetDeletions() string {
 		return x.Deletions
 	}
 	return ""
+}
+
+func (x *QueryRequest) GetViewTime() int64 {
+	if x != nil {
+		return x.ViewTime
+	}
+	return 0
 }
 
 type isQueryRequest_Query interface {
@@ -2405,7 +2413,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x04otlp\x18\x03 \x01(\fR\x04otlp\x12\x18\n" +
 	"\aversion\x18\x04 \x01(\rR\aversion\x12\x1a\n" +
 	"\breceived\x18\x05 \x01(\x03R\breceived\"\x0e\n" +
-	"\fPushResponse\"\xde\x04\n" +
+	"\fPushResponse\"\xfb\x04\n" +
 	"\fQueryRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12)\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x16\n" +
@@ -2423,7 +2431,8 @@ const file_peer_proto_rawDesc = "" +
 	"\fwhole_traces\x18\f \x01(\bR\vwholeTraces\x12\x18\n" +
 	"\aconfirm\x18\r \x01(\bR\aconfirm\x12\x12\n" +
 	"\x04view\x18\x0e \x01(\x06R\x04view\x12\x1c\n" +
-	"\tdeletions\x18\x0f \x01(\tR\tdeletionsB\a\n" +
+	"\tdeletions\x18\x0f \x01(\tR\tdeletions\x12\x1b\n" +
+	"\tview_time\x18\x10 \x01(\x03R\bviewTimeB\a\n" +
 	"\x05query\"u\n" +
 	"\n" +
 	"JobRequest\x127\n" +
