@@ -144,11 +144,11 @@ func (c *Client) HoldStop(ctx context.Context, stop model.StopRequest, req Lease
 	}
 	stop.Exclusive = true
 	for try := 1; ; try++ {
-		result, views, err := c.canStop(ctx, stop)
-		if err != nil || !result.OK {
-			return result, nil, err
+		d, err := c.decideStop(ctx, stop)
+		if err != nil || !d.result.OK {
+			return d.result, nil, err
 		}
-		result, h, err := c.holdAndCheck(ctx, views, model.StopRequest{Ring: stop.Ring, IDs: result.Asked, Exclusive: true}, req)
+		result, h, err := c.holdAndCheck(ctx, d.views, model.StopRequest{Ring: stop.Ring, IDs: d.result.Asked, Exclusive: true}, req)
 		if err != nil || result.OK || try == holdTries {
 			return result, h, err
 		}
@@ -170,7 +170,8 @@ func (c *Client) holdAndCheck(ctx context.Context, views []*model.Snapshot, stop
 		return nil, nil, err
 	}
 	stop.Leases, stop.OwnLease = all, h.grant.Grant.ID
-	result, _, err := c.canStop(ctx, stop)
+	d, err := c.decideStopOnce(ctx, stop)
+	result := d.result
 	if err == nil && !c.cfg.Now().Before(h.grant.Grant.Expires) {
 		err = leaseError(errors.New("it has expired during the check; request a longer one"))
 	}
@@ -180,15 +181,6 @@ func (c *Client) holdAndCheck(ctx context.Context, views []*model.Snapshot, stop
 	}
 	result.Held = new(*h.grant.Grant)
 	return result, h, nil
-}
-
-func (c *Client) canStop(ctx context.Context, stop model.StopRequest) (*model.StopResult, []*model.Snapshot, error) {
-	views, err := c.Views(ctx)
-	if len(views) == 0 {
-		return nil, nil, err
-	}
-	result, err := model.CanStop(views, stop)
-	return result, views, err
 }
 
 // ReleaseStop ends the leases of a holder on the instances of a request and returns them. It refuses if only other

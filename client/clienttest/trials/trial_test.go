@@ -226,11 +226,7 @@ func (c *cluster) decide(stop []*process) (allowed []*process, why string) {
 	if len(stop) == 2 && c.rng.IntN(2) == 0 {
 		return c.race(stop, overHTTP)
 	}
-	views, err := c.connect(overHTTP).Views(c.t.Context())
-	if len(views) == 0 {
-		return nil, err.Error()
-	}
-	res, err := model.CanStop(views, model.StopRequest{IDs: strings.Split(names(stop), ",")})
+	res, _, err := c.connect(overHTTP).CanStop(c.t.Context(), model.StopRequest{IDs: strings.Split(names(stop), ",")})
 	switch {
 	case err != nil:
 		return nil, err.Error()

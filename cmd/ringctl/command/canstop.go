@@ -87,11 +87,15 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 // decide checks the request, and takes a lease with --hold.
 func (o *canStopOptions) decide(ctx context.Context) (*model.StopResult, error) {
 	if !o.hold {
-		views, _, err := o.cluster.views(ctx)
+		cl, err := o.cluster.client(ctx)
 		if err != nil {
 			return nil, err
 		}
-		return model.CanStop(views, o.StopRequest)
+		result, unreachable, err := cl.CanStop(ctx, o.StopRequest)
+		if unreachable != nil {
+			o.cluster.reportUnreachable(unreachable)
+		}
+		return result, err
 	}
 	cl, err := o.leaseClient(ctx)
 	if err != nil {

@@ -269,10 +269,14 @@ func (c *connection) views(ctx context.Context) ([]*model.Snapshot, map[string]e
 	views, err := cl.Views(ctx)
 	var some *client.UnreachableError
 	if errors.As(err, &some) && len(views) > 0 {
-		for _, n := range some.Names() {
-			c.out.message("no view from %s: %v", n, some.Nodes[n])
-		}
+		c.reportUnreachable(some)
 		return views, some.Nodes, nil
 	}
 	return views, nil, err
+}
+
+func (c *connection) reportUnreachable(some *client.UnreachableError) {
+	for _, n := range some.Names() {
+		c.out.message("no view from %s: %v", n, some.Nodes[n])
+	}
 }
