@@ -133,7 +133,10 @@ var cases = map[string]struct {
 		yes := true
 		c.options.ZoneAware, c.options.ReplicationFactor = &yes, 4
 	}},
-	"too-few-members":  {"", func(c *cluster) { c.options.ReplicationFactor = 7 }},
+	"too-few-members": {"", func(c *cluster) { c.options.ReplicationFactor = 7 }},
+	"single-copies": {"", func(c *cluster) {
+		c.options.Product, c.options.ReplicationFactor, c.options.Probes = "tempo", 2, &model.Probes{}
+	}},
 	"uneven-ownership": {"", func(c *cluster) { c.edit("ingester-3", func(i *ring.Instance) { i.Tokens = i.Tokens[:4] }) }},
 	"old-tombstone": {"ingester-9", func(c *cluster) {
 		c.ingesters.Instances["ingester-9"] = ring.Instance{ID: "ingester-9", State: ring.Left, Timestamp: now.Unix() - 3600}

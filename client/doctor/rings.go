@@ -254,6 +254,13 @@ func tooFewMembers(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 	}
 }
 
+func singleCopies(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
+	if of.AcceptsOneOfSeveral() {
+		p.add(r, v, Finding{Ring: of.Name, Cause: fmt.Sprintf("a write needs only one of %d replicas", of.ReplicationFactor),
+			Fix: model.Command("explain quorum", []string{of.Name})})
+	}
+}
+
 func unevenOwnership(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 	if of.Stateless || of.Spread.MaxOverMean <= 1.5 {
 		return

@@ -90,6 +90,10 @@ func layoutRules() []Rule {
 		{ID: "too-few-members", Severity: model.Warning, Title: "There are fewer instances than replicas", ring: tooFewMembers,
 			Why:  "Keys have fewer copies than configured, so the next failure may break the quorum.",
 			Cure: "Add instances, or reduce the replication factor. If ringctl assumes the wrong factor, set it with --rf or in the context."},
+		{ID: "single-copies", Severity: model.Warning, Title: "Queries can miss recent traces that have one copy", ring: singleCopies,
+			Why: "With replication factor 2, Tempo acknowledges a write after the first ingester and may abandon the second. " +
+				"A query does not wait for the slowest ingester, so it can miss such a trace even while all are healthy.",
+			Cure: "Set the replication factor to 3."},
 		{ID: "uneven-ownership", Severity: model.Warning, Title: "One instance owns many more keys than the others", ring: unevenOwnership,
 			Why:  "The busiest instance owns more than one and a half times the mean of its zone, usually because instances have few tokens.",
 			Cure: "On tempod, run ringctl rebalance. Otherwise add tokens or instances: ringctl simulate --tokens 512 and --add N show the effect."},

@@ -78,7 +78,7 @@ func CanStop(views []*Snapshot, req StopRequest) (*StopResult, error) {
 		}
 		res.Rings = append(res.Rings, c.ring.Name)
 		res.Facts = append(res.Facts, c.view.Facts(c.ring)...)
-		if c.ring.Write != nil && c.ring.ReplicationFactor > 1 && c.ring.WritesNeeded(0) == 1 {
+		if c.ring.AcceptsOneOfSeveral() {
 			res.Assumptions = append(res.Assumptions, singleCopies)
 		}
 		if c.ring.Assumed && c.ring.Read != nil && !c.view.Probed() {

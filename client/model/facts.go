@@ -182,6 +182,11 @@ func (r *Ring) WritesNeeded(replicas int) int {
 	return max(r.ReplicationFactor, replicas)/2 + 1
 }
 
+// AcceptsOneOfSeveral reports whether keys have several replicas, but one is enough for a write.
+func (r *Ring) AcceptsOneOfSeveral() bool {
+	return r.Write != nil && r.ReplicationFactor > 1 && r.WritesNeeded(0) == 1
+}
+
 // Facts lists the inputs of decisions about a ring, with their sources.
 func (s *Snapshot) Facts(r *Ring) []Fact {
 	if r.Unused {
