@@ -41,8 +41,8 @@ func TestSettingsAreRead(t *testing.T) {
 			s := viewsOf(t, c)[0]
 			result, err := model.CanStop([]*model.Snapshot{s}, model.StopRequest{IDs: []string{"ingester-0"}})
 			must(t, err)
-			if warned := len(result.Assumptions) > 0; warned != (tc.factor == 2) {
-				t.Errorf("got the assumptions %q, want one about single copies only for factor 2", result.Assumptions)
+			if warned := len(result.Limits) > 0; warned != (tc.factor == 2) || len(result.Assumptions) > 0 {
+				t.Errorf("got the limits %q and assumptions %q, want only a limit for factor 2", result.Limits, result.Assumptions)
 			}
 			for _, f := range s.Facts(&s.Rings[0]) {
 				if f.Source != model.SourceCluster {
@@ -50,6 +50,52 @@ func TestSettingsAreRead(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// TestDepartedIngestersCount lets ingester-3 leave the ring, as Tempo's do on SIGTERM with their recent traces on disk.
+func TestDepartedIngestersCount(t *testing.T) {
+	const refusal = "lacks the copies of ingester-3 (left "
+	for _, tc := range []struct {
+		name            string
+		zoneAware       bool
+		age             time.Duration
+		sameZone, other string
+	}{
+		{"without zones", false, 0, refusal, refusal},
+		{"with zones", true, 0, "yes", refusal},
+		{"long ago", false, time.Hour, "yes", "yes"},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			cluster := startIngesters(t, 3, tc.zoneAware)
+			left := clienttest.Edit(cluster.Ring("ingester-0", ingester), "ingester-3", func(i *ring.Instance) {
+				i.State, i.Tokens, i.Timestamp = ring.Left, nil, i.Timestamp+1
+			})
+			must(t, cluster.Put(ingester, left))
+			views := viewsOf(t, dial(t, cluster.config()))
+			for _, v := range views {
+				v.Rings[0].Tombstones[0].At = v.At.Add(-tc.age)
+			}
+			for id, want := range map[string]string{"ingester-0": tc.sameZone, "ingester-1": tc.other} {
+				if got := answer(t, views, id); !strings.Contains(got, want) {
+					t.Errorf("can-stop %s: got %q, want %q", id, got, want)
+				}
+			}
+		})
+	}
+}
+
+func TestAYesNamesTheLimitOfUnregistering(t *testing.T) {
+	for _, unregister := range []bool{true, false} {
+		settings := fmt.Sprintf("ingester: {lifecycler: {id: NAME, unregister_on_shutdown: %t, ring: %s}}", unregister,
+			"{replication_factor: 3, zone_awareness_enabled: false}")
+		cluster := startTempo(t, settings, "ingester-0", "ingester-1", "ingester-2")
+		cluster.register(t, ingester, "ingester", 3)
+		result, _, err := dial(t, cluster.config()).CanStop(t.Context(), model.StopRequest{IDs: []string{"ingester-0"}})
+		must(t, err)
+		if named := strings.Contains(fmt.Sprint(result.Limits), "unregister_on_shutdown: false"); !result.OK || named != unregister {
+			t.Errorf("unregister %t: got %+v, want a yes that names the setting only if it is true", unregister, result)
+		}
 	}
 }
 

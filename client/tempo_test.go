@@ -89,13 +89,18 @@ func viewsOf(t *testing.T, c *client.Client) []*model.Snapshot {
 // checkStop checks that instances can stop if want is "yes", and otherwise that the reasons contain want.
 func checkStop(t *testing.T, c *client.Client, want string, ids ...string) {
 	t.Helper()
-	result, err := model.CanStop(viewsOf(t, c), model.StopRequest{IDs: ids})
-	must(t, err)
-	got := "yes"
-	if !result.OK {
-		got = fmt.Sprint(result.Reasons)
-	}
-	if !strings.Contains(got, want) {
+	if got := answer(t, viewsOf(t, c), ids...); !strings.Contains(got, want) {
 		t.Errorf("can-stop %v: got %q, want %q", ids, got, want)
 	}
+}
+
+// answer returns "yes", or the reasons against stopping instances.
+func answer(t *testing.T, views []*model.Snapshot, ids ...string) string {
+	t.Helper()
+	result, err := model.CanStop(views, model.StopRequest{IDs: ids})
+	must(t, err)
+	if result.OK {
+		return "yes"
+	}
+	return fmt.Sprint(result.Reasons)
 }

@@ -7,9 +7,6 @@ import (
 	"strings"
 )
 
-// singleCopies is the limit of a yes under Tempo's rule for two replicas.
-const singleCopies = "recent traces reached both replicas (Tempo acknowledges the first; a trace without the second is missing meanwhile)"
-
 // StopRequest names the instances that should stop together.
 type StopRequest struct {
 	// Ring limits the check to one ring; "" checks every ring with one of the instances.
@@ -35,6 +32,8 @@ type StopResult struct {
 	Reasons []StopReason `json:"reasons,omitempty"`
 	// Assumptions are the settings that the result depends on and that the cluster did not confirm.
 	Assumptions []string `json:"assumptions,omitempty"`
+	// Limits are known effects of the cluster's settings that no choice of instances avoids.
+	Limits []string `json:"limits,omitempty"`
 	// Facts are the inputs of the decision with their sources.
 	Facts []Fact `json:"facts,omitempty"`
 	// Leases are those of other callers. Their instances count as stopped.
@@ -78,9 +77,7 @@ func CanStop(views []*Snapshot, req StopRequest) (*StopResult, error) {
 		}
 		res.Rings = append(res.Rings, c.ring.Name)
 		res.Facts = append(res.Facts, c.view.Facts(c.ring)...)
-		if c.ring.AcceptsOneOfSeveral() {
-			res.Assumptions = append(res.Assumptions, singleCopies)
-		}
+		res.Limits = append(res.Limits, c.ring.StopLimits()...)
 		if c.ring.Assumed && c.ring.Read != nil && !c.view.Probed() {
 			res.Assumptions = append(res.Assumptions, fmt.Sprintf("ring %s has replication factor %d", c.ring.Name, c.ring.ReplicationFactor))
 		}
@@ -232,6 +229,9 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 func (r *Ring) situation(v *Snapshot) string {
 	var b strings.Builder
 	b.WriteString(r.Key + " " + r.Hash + " " + strings.Join(r.down(), " ") + "/" + strings.Join(v.doubtful(r), " "))
+	for _, t := range v.departed(r) {
+		b.WriteString(" -" + t.ID)
+	}
 	for i := range v.PartitionRings {
 		if v.PartitionRings[i].InstanceRing == r.Key {
 			b.WriteString(" " + v.PartitionRings[i].Hash)

@@ -80,7 +80,10 @@ func (c *stopCheck) failure(stop, down []string) string {
 			}
 		}
 	}
-	return ""
+	if len(stop) == 0 {
+		return ""
+	}
+	return c.lostCopies(down)
 }
 
 func (r *Ring) lostQuorum(q *Quorum, factor int) string {

@@ -72,6 +72,9 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 	for _, l := range result.Leases {
 		o.out.notes(document.LeaseLine(l))
 	}
+	for _, limit := range result.Limits {
+		o.out.message("warning: %s", limit)
+	}
 	if result.Held != nil {
 		o.out.notes("took a " + document.LeaseLine(*result.Held))
 	}

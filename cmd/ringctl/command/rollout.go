@@ -78,6 +78,9 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 	if len(steps) == 0 {
 		return &model.Error{Code: model.CodeNotFound, Op: "rollout " + name, Err: errors.New("the ring has no instances")}
 	}
+	for _, limit := range ring.StopLimits() {
+		o.out.message("warning: %s", limit)
+	}
 	if o.command == "" {
 		return errors.Join(o.out.print(rolloutDocument(steps)), o.checkFirst(ctx, name, steps[0]))
 	}
