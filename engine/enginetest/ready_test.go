@@ -45,6 +45,25 @@ func TestReadinessWithoutReplicas(t *testing.T) {
 	}
 }
 
+// TestANewDistributorAcceptsItsFirstExport writes as soon as a distributor has printed its addresses.
+func TestANewDistributorAcceptsItsFirstExport(t *testing.T) {
+	c := newCluster(t)
+	for _, zone := range []string{"a", "b", "c"} {
+		c.add("ingester", "ingester-"+zone, zone)
+	}
+	for _, n := range c.nodes {
+		until(t, "the ring is complete", func() error { return ringComplete(n, "/ingester/ring", 3) })
+	}
+	d := c.add("distributor,querier", "distributor", "a")
+	tr := newTraffic(t, func() string { return d.addr("otlp-http") }, byRing, "first")
+	if err := tr.send(t.Context(), rand.New(rand.NewPCG(1, 2)), 20, 1); err != nil {
+		t.Fatal(err)
+	}
+	if log := d.logText(); strings.Contains(log, "spans are refused") {
+		t.Errorf("got this log, want no refusal:\n%s", log)
+	}
+}
+
 // A process with target all removes its partition at shutdown, unless a tenant writes to partitions.
 func TestScaleDownOfTargetAll(t *testing.T) {
 	for path, want := range map[string]int{"replicated": 1, "partitions": 2} {

@@ -28,7 +28,8 @@ func AwaitWrites(ctx context.Context, e *Engine) {
 	if c.Clustered() {
 		patience = awaitInCluster
 	}
-	for end := time.Now().Add(patience); ; {
+	end := time.Now().Add(patience)
+	for e.awaitFirstView(ctx); ; {
 		settled := e.waitsForOthers()
 		err := e.writable()
 		if err != nil && (settled || time.Now().After(end)) {

@@ -97,6 +97,7 @@ func (e *Engine) openDistributor() error {
 		return err
 	}
 	e.takeRingServices()
+	e.services = append(e.services, e.readFirstView(watched))
 	received, err := e.openObservers()
 	if err != nil {
 		return err
@@ -129,6 +130,7 @@ func (e *Engine) openDistributor() error {
 		Endpoints: endpoints, Kafka: rc.Kafka, MaxMessage: rc.MaxMessageBytes, MultiTenant: e.cfg.MultiTenant,
 		Tokens: e.tokens,
 	}, func(ctx context.Context, tenantID string, otlp []byte) (receiver.Outcome, error) {
+		e.awaitFirstView(ctx)
 		out, err := d.Push(ctx, tenantID, otlp)
 		return receiver.Outcome(out), err
 	}, e.log, e.reg)
