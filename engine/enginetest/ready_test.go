@@ -3,6 +3,7 @@ package enginetest
 import (
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -62,6 +63,29 @@ func TestANewDistributorAcceptsItsFirstExport(t *testing.T) {
 	if log := d.logText(); strings.Contains(log, "spans are refused") {
 		t.Errorf("got this log, want no refusal:\n%s", log)
 	}
+}
+
+// TestAQuerierWithoutItsClusterIsPartial starts a querier whose only seed has ended.
+func TestAQuerierWithoutItsClusterIsPartial(t *testing.T) {
+	c := newCluster(t)
+	c.add("ingester", "ingester-a", "a").kill()
+	q := c.add("querier,query-frontend", "querier", "a").ready()
+	until(t, "a search is refused as partial", func() error {
+		req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, q.http()+"/api/search?q=%7B%7D", nil)
+		if err != nil {
+			return err
+		}
+		req.Header.Set("X-Scope-OrgID", byRing)
+		resp, err := http.DefaultClient.Do(req)
+		if err != nil {
+			return err
+		}
+		defer resp.Body.Close()
+		if body, _ := io.ReadAll(resp.Body); !strings.Contains(string(body), "reaches no other node") {
+			return fmt.Errorf("%d %s", resp.StatusCode, body)
+		}
+		return nil
+	})
 }
 
 // A process with target all removes its partition at shutdown, unless a tenant writes to partitions.

@@ -68,7 +68,7 @@ type Engine struct {
 	memory     budget.Bounds // of queries
 	receiver   *receiver.Receiver
 	receive    func(ctx context.Context) error // runs the receiver
-	firstView  chan struct{}                   // see readFirstView; nil without a distributor
+	firstView  chan struct{}                   // see readFirstView; nil without a distributor or querier
 	limits     *overrides
 	generator  *generator.Generator // nil if this process runs none
 	replicas   map[peer.Role]*replica.Replica

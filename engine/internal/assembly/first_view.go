@@ -6,12 +6,17 @@ import (
 
 	"github.com/ringctl/ringctl/engine/internal/config"
 	"github.com/ringctl/ringctl/engine/membership"
+	"github.com/ringctl/ringctl/engine/querier"
+	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
-// readFirstView closes e.firstView when the rings of the replicas have arrived from their stores, or after [awaitInCluster].
-// Until then they look empty, and exports to a healthy cluster would be refused.
-func (e *Engine) readFirstView(watched *replicaRings) service {
+// readFirstView adds the service that closes e.firstView when the rings of the replicas have arrived from their stores, or
+// after [awaitInCluster]. Until then they look empty: exports would be refused, and queries would skip the recent spans.
+func (e *Engine) readFirstView(watched *replicaRings) {
+	if e.firstView != nil {
+		return
+	}
 	e.firstView = make(chan struct{})
 	read := e.rings.afterJoin(func(ctx context.Context) error {
 		for ctx.Err() == nil && !e.rings.arrived(ctx, watched) {
@@ -19,14 +24,37 @@ func (e *Engine) readFirstView(watched *replicaRings) service {
 		}
 		return nil
 	})
-	return service{"first view of the rings", func(ctx context.Context) error {
+	e.services = append(e.services, service{"first view of the rings", func(ctx context.Context) error {
 		limited, cancel := context.WithTimeout(ctx, awaitInCluster)
 		defer cancel()
 		err := read(limited)
 		close(e.firstView)
 		<-ctx.Done()
 		return err
-	}}
+	}})
+}
+
+// informedPlanner plans queries only with rings that have arrived.
+type informedPlanner struct {
+	*querier.Rings
+	engine *Engine
+}
+
+// Plan implements [querier.Planner].
+func (p informedPlanner) Plan(q *query.Request, excluded querier.Excluded) querier.Plan {
+	<-p.engine.firstView
+	plan := p.Rings.Plan(q, excluded)
+	if len(p.Ingesters("").Instances()) == 0 && !p.InPartitions(q.Tenant) && p.engine.isolated() {
+		plan.Missing = append(plan.Missing, "recent spans of ring ingester: this querier reaches no other node of memberlist.join_members")
+	}
+	return plan
+}
+
+// isolated reports whether the ring of the ingesters depends on other nodes, of which gossip knows none.
+func (e *Engine) isolated() bool {
+	c := &e.cfg
+	return len(c.Memberlist.JoinMembers) > 0 && !c.Has(config.TargetIngester) &&
+		c.Ingester.Lifecycler.Ring.KVStore.Stores()[0] == "memberlist" && len(e.rings.cluster.Members()) < 2
 }
 
 // awaitFirstView returns when e.firstView is closed or ctx is done.

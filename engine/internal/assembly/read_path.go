@@ -61,6 +61,7 @@ func (e *Engine) openQuerier() error {
 		return err
 	}
 	e.takeRingServices()
+	e.readFirstView(watched)
 	plans := &querier.Rings{
 		Ingesters: replica.NewPlacement(watched.ingesters.Ring, e.shardSize).Of, LiveStores: watched.liveStores.Ring, Partitions: watched.partitions.Ring,
 		InPartitions: func(tenantID string) bool { return e.writePath(tenantID) != config.PathReplicated },
@@ -68,7 +69,7 @@ func (e *Engine) openQuerier() error {
 	}
 	e.querier = querier.New(querier.Config{
 		Threads: queryThreads(), Concurrent: e.cfg.Querier.MaxConcurrent, PerTenant: jobsPerTenant(&e.cfg), ReplicaTimeout: e.cfg.Querier.ReplicaTimeout,
-	}, plans, e.blocks(), e.peers)
+	}, informedPlanner{plans, e}, e.blocks(), e.peers)
 	return nil
 }
 

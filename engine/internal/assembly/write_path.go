@@ -97,7 +97,7 @@ func (e *Engine) openDistributor() error {
 		return err
 	}
 	e.takeRingServices()
-	e.services = append(e.services, e.readFirstView(watched))
+	e.readFirstView(watched)
 	received, err := e.openObservers()
 	if err != nil {
 		return err
