@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -218,4 +219,55 @@ func TestPinnedTraceOutlivesItsBlock(t *testing.T) {
 	if td, err := a.trace(all[0].id); err != nil || len(td.ResourceSpans) > 0 {
 		t.Errorf("after unpinning: got %v, %v; want no spans", td, err)
 	}
+}
+
+// A live-store without its disk and a block-builder read deleted traces from Kafka. No query shows them, and they leave the bucket.
+func TestKafkaDoesNotReturnDeletedTraces(t *testing.T) {
+	dir := t.TempDir()
+	c := newCluster(t)
+	settings, err := os.ReadFile(c.config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const compaction = "backend_worker: {compaction: {compaction_cycle: 300ms, compacted_block_retention: 1s}, "
+	settings = bytes.Replace(settings, []byte("backend_worker: {"), []byte(compaction), 1)
+	err = errors.Join(os.WriteFile(c.config, append(settings, kafka(t)+withAdminToken(t, "")...), 0o600),
+		os.WriteFile(c.dir+"/overrides.yaml", []byte("overrides: {log: {ingestion: {write_path: kafka}}}\n"), 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
+	store := c.add("live-store", "live-store-a-0", "a", "--data.dir", dir)
+	front := c.add("distributor,querier,query-frontend,backend-worker", "front", "a").ready()
+	until(t, "partition 0 has an owner", func() error { return partitionComplete(front, 1) })
+	tr := newTraffic(t, func() string { return front.addr("otlp-http") }, "log", "delete")
+	if err := tr.send(t.Context(), rand.New(rand.NewPCG(1, 2)), 12, 4); err != nil {
+		t.Fatal(err)
+	}
+	a, all := api{front.http, "log"}, tr.acknowledged()
+	deleted, left := all[:2], all[2:]
+	until(t, "all traces are found", func() error { return a.onlyLeft(all, nil) })
+	req := traceapi.DeleteRequest{TraceIDs: []string{deleted[0].id, deleted[1].id}, Reason: "ticket 8"}
+	a.administer(t, "POST", traceapi.Deletions, traceAdminToken, req, http.StatusOK, nil)
+	until(t, "the traces are hidden", func() error { return a.onlyLeft(left, deleted) })
+	stayHidden := func() error {
+		if td, err := a.trace(deleted[0].id); err == nil && len(td.ResourceSpans) > 0 {
+			t.Fatalf("got the deleted trace %s again", deleted[0].id)
+		}
+		return a.onlyLeft(left, deleted)
+	}
+
+	store.kill()
+	if err := os.RemoveAll(dir); err != nil {
+		t.Fatal(err)
+	}
+	c.launch(store)
+	until(t, "the live-store has read the log again", stayHidden)
+
+	c.add("block-builder", "builder", "a")
+	until(t, "the traces have left the new block", func() error {
+		if err := stayHidden(); err != nil || strings.Contains(front.logText(), "removed deleted traces") {
+			return err
+		}
+		return errors.New("no block was rewritten")
+	})
 }
