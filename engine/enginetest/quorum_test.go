@@ -1,9 +1,12 @@
 package enginetest
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
+	"os"
 	"strings"
 	"testing"
 )
@@ -70,4 +73,36 @@ func TestLostQuorum(t *testing.T) {
 		until(t, "exports are taken again", func() error { return tr.send(t.Context(), rng, 3, 5) })
 		api{front.http, tr.tenant}.allWhole(t, tr.acknowledged())
 	}
+}
+
+// TestAZoneOfLeavingIngesters stops all ingesters of a zone, which stay in the ring as LEAVING. Writes and queries continue.
+func TestAZoneOfLeavingIngesters(t *testing.T) {
+	c := newCluster(t)
+	settings, err := os.ReadFile(c.config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	settings = bytes.Replace(settings, []byte("lifecycler: {"), []byte("lifecycler: {unregister_on_shutdown: false, "), 1)
+	if err := os.WriteFile(c.config, settings, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"b0", "c0", "a0", "a1", "a2"} {
+		c.add("ingester", name, name[:1])
+	}
+	front := c.add("distributor,querier,query-frontend", "front", "a").ready()
+	until(t, "the ring is complete", func() error { return ringComplete(front, "/ingester/ring", 5) })
+	tr, rng := newTraffic(t, func() string { return front.addr("otlp-http") }, byRing, "zone"), rand.New(rand.NewPCG(1, 2))
+	for _, name := range []string{"a0", "a1", "a2"} {
+		c.node(name).stop()
+		if err := tr.send(t.Context(), rng, 20, 2); err != nil {
+			t.Fatalf("after the stop of %s: %v", name, err)
+		}
+	}
+	until(t, "all spans are counted", func() error {
+		got, err := api{front.http, byRing}.counts(tr.run)
+		if want := tr.batchesNow(); err == nil && !maps.Equal(got, want) {
+			err = fmt.Errorf("got %v, want %v", got, want)
+		}
+		return err
+	})
 }

@@ -131,15 +131,16 @@ func (r *Reconciler) quorum(tenantID string, tokens []dedup.TokenRange, equal ma
 		if !overlaps(tokens, keys) {
 			continue
 		}
-		need := len(owners) - current.Need(len(owners)) + 1
+		need := 1 - current.Need(len(owners)) // positive if the unequal owners are a quorum
 		own := false
 		for _, i := range owners {
 			own = own || i.ID == r.cfg.ID
 			switch {
 			case equal[i.ID]:
-				need--
 			case behind[i.ID]:
 				return fmt.Errorf("%s cannot be reached, and the replicas of these tokens have changed", i.ID)
+			case i.State == ring.Active: // the others get no writes; checkFormerQuorums covers their earlier ones
+				need++
 			}
 		}
 		if !own {

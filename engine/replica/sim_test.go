@@ -108,7 +108,7 @@ func newSim(t *testing.T, seed uint64) *sim {
 	s := &sim{
 		t: t, rng: rand.New(rand.NewPCG(seed, 7)), partitioned: seed%2 == 0, bucket: &simBucket{in: map[uint64]int{}},
 		instances: ring.NewDesc(), partitions: partition.NewDesc(), cut: map[[2]string]bool{}, sent: map[trace.ID]int{}, acked: map[trace.ID]int{},
-		cfg: ring.Config{HeartbeatTimeout: simTimeout},
+		cfg: ring.Config{HeartbeatTimeout: simTimeout, Strategy: ring.ZoneMajority},
 	}
 	s.cfg.ReplicationFactor, s.cfg.ZoneAwareness = 2+s.rng.IntN(2), s.rng.IntN(2) == 0
 	s.ctx, s.stop = context.WithCancel(t.Context())
@@ -146,6 +146,14 @@ func (s *sim) register() *node {
 	return n
 }
 
+// setState changes the state of a node that is in the ring. The caller holds mu.
+func (s *sim) setState(n *node, state ring.State) {
+	if i, ok := s.instances.Instances[n.id]; ok {
+		i.State = state
+		s.instances.Instances[n.id] = i
+	}
+}
+
 // partition returns the partition that a node owns.
 func (n *node) partition() int32 {
 	var no int32
@@ -173,6 +181,7 @@ func (n *node) start() {
 		ringNow = livestore.NewOwners(n.partition(), func() *partition.Ring { return n.now().partitions }, ringNow).Ring
 	}
 	n.s.mu.Lock()
+	n.s.setState(n, ring.Active)
 	n.view = n.s.truth()
 	n.s.mu.Unlock()
 	ctx, stop := context.WithCancel(n.s.ctx)
@@ -425,6 +434,12 @@ func (s *sim) fault() {
 			n.store.clear()
 		}
 		after := time.Duration(s.rng.IntN(8000)) * time.Millisecond
+		if after%(2*time.Millisecond) == 0 && !s.partitioned {
+			s.logf("%s is LEAVING", n.id)
+			s.mu.Lock()
+			s.setState(n, ring.Leaving)
+			s.mu.Unlock()
+		}
 		s.wg.Go(func() {
 			time.Sleep(after)
 			s.restart(n)

@@ -63,6 +63,9 @@ func (r *Ring) need(rf, replicas int) int {
 	if r.cfg.Strategy == IgnoreUnhealthy {
 		return 1
 	}
+	if r.cfg.Strategy == ZoneMajority && r.cfg.ZoneAwareness {
+		return rf/2 + 1
+	}
 	return max(rf, replicas)/2 + 1
 }
 
@@ -91,6 +94,9 @@ const (
 // on enlarges the set and does not count as a replica of its zone. The result
 // has at most most owners.
 func (r *Ring) walk(start int, op Operation, rf, most int, out []uint32) []uint32 {
+	if op == Write && r.cfg.Strategy == Unextended {
+		op = WriteNoExtend
+	}
 	t := r.topo
 	var leftRoom, foundRoom [smallZones]uint32
 	left, found := leftRoom[:], foundRoom[:]

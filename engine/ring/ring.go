@@ -15,6 +15,11 @@ const (
 	Quorum Strategy = iota
 	// IgnoreUnhealthy needs one healthy instance.
 	IgnoreUnhealthy
+	// ZoneMajority is Quorum, except that with zone awareness it needs a majority of the replication factor. Each leaving
+	// instance of a zone enlarges the replica set, so a majority of that would not outlast the restart of one zone.
+	ZoneMajority
+	// Unextended is Quorum for writers that use [WriteNoExtend] in place of [Write].
+	Unextended
 )
 
 // Config configures lookups in a ring. It is not part of the value that nodes

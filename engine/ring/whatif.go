@@ -30,6 +30,15 @@ func (r *Ring) Down(ids ...string) *Ring {
 	})
 }
 
+// Leaving is [Ring.Down] after a graceful stop that keeps the instances in the ring as LEAVING.
+func (r *Ring) Leaving(ids ...string) *Ring {
+	return r.changed(func(i *Instance) {
+		if slices.Contains(ids, i.ID) {
+			i.State, i.Timestamp = Leaving, neverHealthy
+		}
+	})
+}
+
 // CheckDown returns an error if keys would lose their write quorum, or queries of all keys their read quorum, while these
 // instances are down.
 func (r *Ring) CheckDown(now time.Time, ids ...string) error {

@@ -109,7 +109,8 @@ func (s *RingSpec) LookupConfig(c *Config) ring.Config {
 
 func (c *Config) ingesterLookup() ring.Config {
 	l := c.Ingester.Lifecycler.Ring
-	return ring.Config{ReplicationFactor: c.ReplicationFactor(), SingleCopyAlone: l.ReplicationFactor == 0, ZoneAwareness: l.ZoneAwareness, HeartbeatTimeout: l.HeartbeatTimeout}
+	return ring.Config{ReplicationFactor: c.ReplicationFactor(), SingleCopyAlone: l.ReplicationFactor == 0, ZoneAwareness: l.ZoneAwareness, HeartbeatTimeout: l.HeartbeatTimeout,
+		Strategy: ring.ZoneMajority}
 }
 
 func registerIngester(c *Config, m *membership.Config) {
