@@ -85,12 +85,36 @@ func TestDepartedIngestersCount(t *testing.T) {
 	}
 }
 
+// startStopping starts zone-aware ingesters like startIngesters, with Tempo's settings for their shutdown.
+func startStopping(t *testing.T, unregister, extend bool) *tempoCluster {
+	t.Helper()
+	const settings = `distributor:
+  extend_writes: %t
+ingester:
+  lifecycler:
+    id: NAME
+    unregister_on_shutdown: %t
+    ring: {replication_factor: 3, zone_awareness_enabled: true}`
+	c := startTempo(t, fmt.Sprintf(settings, extend, unregister), "distributor-0", "ingester-0", "ingester-1", "ingester-2", "ingester-3")
+	c.register(t, ingester, "ingester", 4, "a", "b", "c")
+	return c
+}
+
+// TestAZoneThatStaysAsLeaving stops the two ingesters of a zone. Extended to both, a replica set has four members and needs three.
+func TestAZoneThatStaysAsLeaving(t *testing.T) {
+	for _, tc := range []struct {
+		unregister, extend bool
+		want               string
+	}{{true, true, "yes"}, {false, false, "yes"}, {false, true, "distributor.extend_writes: false"}} {
+		c := dial(t, startStopping(t, tc.unregister, tc.extend).config())
+		checkStop(t, c, tc.want, "ingester-0", "ingester-3")
+		checkStop(t, c, "yes", "ingester-0")
+	}
+}
+
 func TestAYesNamesTheLimitOfUnregistering(t *testing.T) {
 	for _, unregister := range []bool{true, false} {
-		settings := fmt.Sprintf("ingester: {lifecycler: {id: NAME, unregister_on_shutdown: %t, ring: %s}}", unregister,
-			"{replication_factor: 3, zone_awareness_enabled: false}")
-		cluster := startTempo(t, settings, "ingester-0", "ingester-1", "ingester-2")
-		cluster.register(t, ingester, "ingester", 3)
+		cluster := startStopping(t, unregister, true)
 		result, _, err := dial(t, cluster.config()).CanStop(t.Context(), model.StopRequest{IDs: []string{"ingester-0"}})
 		must(t, err)
 		if named := strings.Contains(fmt.Sprint(result.Limits), "unregister_on_shutdown: false"); !result.OK || named != unregister {

@@ -56,7 +56,7 @@ func (c *stopCheck) lostCopies(down []string) string {
 // StopLimits describes the traces that Tempo's queries can miss while an ingester is down, although every quorum remains.
 func (r *Ring) StopLimits() []string {
 	unregisters := func(i Instance) bool {
-		return i.process != nil && i.process.Config.Value("ingester.lifecycler.unregister_on_shutdown") == true
+		return i.process != nil && i.process.Config.Value(unregisterKey) == true
 	}
 	switch {
 	case r.knownProduct != "tempo" || lastPart(r.Key) != "ring":
@@ -65,7 +65,7 @@ func (r *Ring) StopLimits() []string {
 		return []string{"with replication factor 2, Tempo stores some traces only once, and queries miss these while their ingester is down"}
 	case slices.ContainsFunc(r.Instances, unregisters):
 		return []string{"Tempo's queries can miss recent traces while an ingester is out of the ring; " +
-			"set ingester.lifecycler.unregister_on_shutdown: false to prevent that"}
+			"set ingester.lifecycler.unregister_on_shutdown: false and distributor.extend_writes: false to prevent that"}
 	}
 	return nil
 }

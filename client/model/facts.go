@@ -32,6 +32,7 @@ type reported struct {
 	timeouts        []time.Duration
 	excluded        []string // zones that any process excludes
 	singleCopyAlone bool
+	writers         []ring.Strategy // how the processes that may place writes treat instances that are not ACTIVE
 }
 
 // reportedSettings collects the settings of a ring from its instances and readers. Other processes may not have been
@@ -53,6 +54,9 @@ func (c *contents) reportedSettings(key string) reported {
 	for _, p := range probes.Processes {
 		if users[p] || hasReplicas && p.ReadsRings() {
 			out.add(p, key)
+		}
+		if hasReplicas && lastPart(key) == "ring" && p.ReadsRings() {
+			out.writers = including(out.writers, p.writeStrategy())
 		}
 	}
 	slices.Sort(out.factors)
@@ -171,13 +175,19 @@ func (r *Ring) strategy(factor int) ring.Strategy {
 	if r.knownProduct == "tempo" && factor == 2 {
 		return ring.IgnoreUnhealthy
 	}
+	if len(r.reported.writers) == 1 {
+		return r.reported.writers[0]
+	}
 	return ring.Quorum
 }
 
 // WritesNeeded returns how many instances of a replica set of this size must acknowledge a write.
 func (r *Ring) WritesNeeded(replicas int) int {
-	if r.strategy(r.ReplicationFactor) == ring.IgnoreUnhealthy {
+	switch s := r.strategy(r.ReplicationFactor); {
+	case s == ring.IgnoreUnhealthy:
 		return 1
+	case s == ring.ZoneMajority && r.ZoneAware:
+		return r.ReplicationFactor/2 + 1
 	}
 	return max(r.ReplicationFactor, replicas)/2 + 1
 }

@@ -89,7 +89,7 @@ func idsOf(d *ring.Desc, old *Ring) []string {
 // sameHealth reports whether two states of a ring that differ in heartbeats only have the same health and settings.
 func (r *Ring) sameHealth(old *Ring) bool {
 	return r.ReplicationFactor == old.ReplicationFactor && r.ZoneAware == old.ZoneAware &&
-		r.Assumed == old.Assumed && r.Unused == old.Unused && r.WritesNeeded(0) == old.WritesNeeded(0) &&
+		r.Assumed == old.Assumed && r.Unused == old.Unused && r.strategy(r.ReplicationFactor) == old.strategy(r.ReplicationFactor) &&
 		slices.EqualFunc(r.Instances, old.Instances, func(a, b Instance) bool {
 			return a.ID == b.ID && a.Health == b.Health && a.Evidence == b.Evidence && a.CountsForWrite == b.CountsForWrite && a.CountsForRead == b.CountsForRead
 		})

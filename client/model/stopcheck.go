@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -83,7 +84,7 @@ func (c *stopCheck) failure(stop, down []string) string {
 	if len(stop) == 0 {
 		return ""
 	}
-	return c.lostCopies(down)
+	return cmp.Or(c.lostWhileLeaving(down), c.lostCopies(down))
 }
 
 func (r *Ring) lostQuorum(q *Quorum, factor int) string {
