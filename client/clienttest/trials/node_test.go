@@ -50,7 +50,10 @@ type settings struct {
 
 // strategy returns the quorum rule of the product.
 func (s settings) strategy() ring.Strategy {
-	if s.Product == "tempo" && s.ReplicationFactor == 2 {
+	switch {
+	case s.Product == "tempod":
+		return ring.ZoneMajority
+	case s.ReplicationFactor == 2:
 		return ring.IgnoreUnhealthy
 	}
 	return ring.Quorum

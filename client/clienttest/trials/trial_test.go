@@ -115,7 +115,7 @@ func (c *cluster) trial(n int, total *counts) {
 	stop := c.pick([]int{1, 1, 2}[c.rng.IntN(3)], broken)
 	keys := []uint32{c.rng.Uint32(), c.rng.Uint32(), c.rng.Uint32()}
 	var stored []uint32
-	if c.use(keys, impatience) == nil && c.strategy() == ring.Quorum { // otherwise a key may have a single copy
+	if c.use(keys, impatience) == nil && c.strategy() != ring.IgnoreUnhealthy { // otherwise a key may have a single copy
 		stored = keys
 	}
 	allowed, why := c.decide(stop)
