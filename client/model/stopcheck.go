@@ -40,10 +40,11 @@ func (c *stopCheck) reason(ids []string, leases []Lease) string {
 	if c.ring.Unused {
 		return ""
 	}
-	if text := c.failure(ids, ids); text != "" {
+	// A LEAVING instance may still serve queries, but not for long.
+	down := slices.Concat(ids, c.ring.idsWhere(func(i *Instance) bool { return i.State == "LEAVING" }))
+	if text := c.failure(ids, down); text != "" {
 		return text
 	}
-	down := slices.Clone(ids)
 	for _, l := range leases {
 		down = append(down, l.Instances...)
 		if text := c.failure(ids, down); text != "" {
