@@ -10,7 +10,7 @@ import (
 const recentData = 35 * time.Minute
 
 // departed returns the ingesters that have left a ring with recent data that queries may lack. They keep it on their disks or
-// upload it for the next poll, and no other ingester copies it. Those of tempod do, and those on Kafka share a log.
+// upload it for the next poll. It skips tempod, whose ingesters copy from each other, and ingesters that read from Kafka.
 func (s *Snapshot) departed(r *Ring) []Tombstone {
 	onKafka := slices.ContainsFunc(s.PartitionRings, func(p PartitionRing) bool { return p.InstanceRing == r.Key })
 	if !s.Probed() || r.knownProduct == "tempod" || lastPart(r.Key) != "ring" || r.Kind != KindQuorum || onKafka {

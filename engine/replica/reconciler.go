@@ -92,7 +92,7 @@ type Reconciler struct {
 	hash  uint64            // of the owners
 	left  time.Time         // when a replica last lost its tokens or its disk, and perhaps spans; or when quorums became larger
 	moved time.Time         // when keys last moved between replicas that stay in the ring
-	// changed is when the owners last changed in any way, or else the start: they may have changed just before it.
+	// changed holds the time of the last change of the owners. The start counts as one, because earlier changes are unknown.
 	changed time.Time
 }
 
