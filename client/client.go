@@ -84,6 +84,8 @@ type Config struct {
 	// ReplicationFactor and ZoneAware override the settings of all rings with replicas.
 	ReplicationFactor int
 	ZoneAware         *bool
+	// ExtendWrites is the setting distributor.extend_writes, for clusters where it cannot be read.
+	ExtendWrites *bool
 	// Profiles override the settings of single rings, by key or short name.
 	Profiles map[string]model.Profile
 	// Join lets Watch join as a guest where possible. Advertise is the ip:port at which nodes reach the guest.
@@ -182,7 +184,7 @@ func (c *Client) options(mode model.Mode) model.Options {
 	o := model.Options{
 		Now: c.cfg.Now(), Mode: mode, Label: c.cfg.Label, Product: c.cfg.Product,
 		HeartbeatTimeout: c.cfg.HeartbeatTimeout, Profiles: c.cfg.Profiles,
-		ReplicationFactor: c.cfg.ReplicationFactor, ZoneAware: c.cfg.ZoneAware,
+		ReplicationFactor: c.cfg.ReplicationFactor, ZoneAware: c.cfg.ZoneAware, ExtendWrites: c.cfg.ExtendWrites,
 		Probes: &c.findings.Load().Probes, AssumeReady: c.cfg.AssumeReady,
 	}
 	if c.cfg.Platform != nil {

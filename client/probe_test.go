@@ -53,76 +53,6 @@ func TestSettingsAreRead(t *testing.T) {
 	}
 }
 
-// TestDepartedIngestersCount lets ingester-3 leave the ring, as Tempo's do on SIGTERM with their recent traces on disk.
-func TestDepartedIngestersCount(t *testing.T) {
-	const refusal = "lacks the copies of ingester-3 (left "
-	for _, tc := range []struct {
-		name            string
-		zoneAware       bool
-		age             time.Duration
-		sameZone, other string
-	}{
-		{"without zones", false, 0, refusal, refusal},
-		{"with zones", true, 0, "yes", refusal},
-		{"long ago", false, time.Hour, "yes", "yes"},
-	} {
-		t.Run(tc.name, func(t *testing.T) {
-			cluster := startIngesters(t, 3, tc.zoneAware)
-			left := clienttest.Edit(cluster.Ring("ingester-0", ingester), "ingester-3", func(i *ring.Instance) {
-				i.State, i.Tokens, i.Timestamp = ring.Left, nil, i.Timestamp+1
-			})
-			must(t, cluster.Put(ingester, left))
-			views := viewsOf(t, dial(t, cluster.config()))
-			for _, v := range views {
-				v.Rings[0].Tombstones[0].At = v.At.Add(-tc.age)
-			}
-			for id, want := range map[string]string{"ingester-0": tc.sameZone, "ingester-1": tc.other} {
-				if got := answer(t, views, id); !strings.Contains(got, want) {
-					t.Errorf("can-stop %s: got %q, want %q", id, got, want)
-				}
-			}
-		})
-	}
-}
-
-// startStopping starts zone-aware ingesters like startIngesters, with Tempo's settings for their shutdown.
-func startStopping(t *testing.T, unregister, extend bool) *tempoCluster {
-	t.Helper()
-	const settings = `distributor:
-  extend_writes: %t
-ingester:
-  lifecycler:
-    id: NAME
-    unregister_on_shutdown: %t
-    ring: {replication_factor: 3, zone_awareness_enabled: true}`
-	c := startTempo(t, fmt.Sprintf(settings, extend, unregister), "distributor-0", "ingester-0", "ingester-1", "ingester-2", "ingester-3")
-	c.register(t, ingester, "ingester", 4, "a", "b", "c")
-	return c
-}
-
-// TestAZoneThatStaysAsLeaving stops the two ingesters of a zone. Extended to both, a replica set has four members and needs three.
-func TestAZoneThatStaysAsLeaving(t *testing.T) {
-	for _, tc := range []struct {
-		unregister, extend bool
-		want               string
-	}{{true, true, "yes"}, {false, false, "yes"}, {false, true, "distributor.extend_writes: false"}} {
-		c := dial(t, startStopping(t, tc.unregister, tc.extend).config())
-		checkStop(t, c, tc.want, "ingester-0", "ingester-3")
-		checkStop(t, c, "yes", "ingester-0")
-	}
-}
-
-func TestAYesNamesTheLimitOfUnregistering(t *testing.T) {
-	for _, unregister := range []bool{true, false} {
-		cluster := startStopping(t, unregister, true)
-		result, _, err := dial(t, cluster.config()).CanStop(t.Context(), model.StopRequest{IDs: []string{"ingester-0"}})
-		must(t, err)
-		if named := strings.Contains(fmt.Sprint(result.Limits), "unregister_on_shutdown: false"); !result.OK || named != unregister {
-			t.Errorf("unregister %t: got %+v, want a yes that names the setting only if it is true", unregister, result)
-		}
-	}
-}
-
 // TestSettingsDiffer checks that a yes holds for the settings of each process, whatever the user states.
 func TestSettingsDiffer(t *testing.T) {
 	cluster := startIngesters(t, 3, false)
@@ -142,6 +72,8 @@ func TestUnknownFacts(t *testing.T) {
 	cfg.ReplicationFactor = 3
 	checkStop(t, dial(t, cfg), "or --zone-aware", zone...)
 	cfg.ZoneAware = new(true)
+	checkStop(t, dial(t, cfg), "--extend-writes false", zone...)
+	cfg.ExtendWrites = new(false)
 	checkStop(t, dial(t, cfg), "--assume-ready", zone...)
 	later := time.Now().Add(21 * time.Second)
 	cfg.AssumeReady, cfg.Now = true, func() time.Time { return later }

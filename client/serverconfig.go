@@ -106,7 +106,8 @@ ingest.enabled ingest.kafka.address ingest.kafka.topic ingest.kafka.consumer_gro
 block_builder.instance_id block_builder.assigned_partitions block_builder.partitions_per_instance
 block_builder.consume_cycle_duration storage.trace.blocklist_poll querier.query_store_after
 query_frontend.search.query_backend_after query_frontend.metrics.query_backend_after
-distributor.extend_writes ingester.lifecycler.unregister_on_shutdown`
+distributor.extend_writes ingester.lifecycler.unregister_on_shutdown ingester.lifecycler.final_sleep
+ingester.lifecycler.observe_period blocks_storage.tsdb.flush_blocks_on_shutdown`
 	ringSettings = `heartbeat_timeout replication_factor single_copy_alone zone_awareness_enabled excluded_zones
 instance_id instance_addr instance_port kvstore.store kvstore.multi.primary kvstore.consul.host kvstore.etcd.endpoints`
 )

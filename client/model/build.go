@@ -30,6 +30,8 @@ type Options struct {
 	// ReplicationFactor and ZoneAware override the settings of all rings with replicas.
 	ReplicationFactor int
 	ZoneAware         *bool
+	// ExtendWrites is the setting distributor.extend_writes.
+	ExtendWrites *bool
 	// Config is the configuration of a server of the cluster, if known.
 	Config ServerConfig
 	// Profiles override the settings of single rings, by key or short name. Zero fields keep the default.

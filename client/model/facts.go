@@ -41,7 +41,7 @@ func (c *contents) reportedSettings(key string) reported {
 	var out reported
 	probes := c.options.Probes
 	if probes == nil {
-		return out
+		probes = &Probes{}
 	}
 	users := map[*Process]bool{}
 	if d := c.rings[key]; d != nil {
@@ -55,10 +55,14 @@ func (c *contents) reportedSettings(key string) reported {
 		if users[p] || hasReplicas && p.ReadsRings() {
 			out.add(p, key)
 		}
-		if hasReplicas && lastPart(key) == "ring" && p.ReadsRings() {
-			out.writers = including(out.writers, p.writeStrategy())
+		if strategy, ok := p.writeStrategy(); ok && hasReplicas && holdsIngesters(key) && p.ReadsRings() {
+			out.writers = including(out.writers, strategy)
 		}
 	}
+	if given := c.options.ExtendWrites; given != nil && hasReplicas && holdsIngesters(key) {
+		out.writers = including(out.writers, strategyFor(*given))
+	}
+	slices.Sort(out.writers)
 	slices.Sort(out.factors)
 	slices.Sort(out.timeouts)
 	return out
@@ -156,9 +160,12 @@ func (s *Snapshot) PossibleRings(r *Ring) []*ring.Ring {
 	var out []*ring.Ring
 	for _, factor := range p.factors {
 		for _, aware := range p.zoneAware {
-			cfg := ring.Config{ReplicationFactor: factor, ZoneAwareness: aware, Strategy: r.strategy(factor),
+			cfg := ring.Config{ReplicationFactor: factor, ZoneAwareness: aware,
 				HeartbeatTimeout: time.Duration(r.HeartbeatTimeout), ExcludedZones: r.reported.excluded}
-			out = append(out, newRing(s.contents.rings[r.Key], cfg).Down(r.down()...))
+			built := newRing(s.contents.rings[r.Key], cfg).Down(r.down()...)
+			for _, strategy := range s.possibleStrategies(r, factor) {
+				out = append(out, built.WithStrategy(strategy))
+			}
 		}
 	}
 	return out
@@ -175,10 +182,15 @@ func (r *Ring) strategy(factor int) ring.Strategy {
 	if r.knownProduct == "tempo" && factor == 2 {
 		return ring.IgnoreUnhealthy
 	}
-	if len(r.reported.writers) == 1 {
-		return r.reported.writers[0]
+	return r.writeStrategies()[0]
+}
+
+// possibleStrategies returns every quorum rule that may apply with a replication factor.
+func (s *Snapshot) possibleStrategies(r *Ring, factor int) []ring.Strategy {
+	if shown := r.strategy(factor); shown == ring.IgnoreUnhealthy || !s.Probed() {
+		return []ring.Strategy{shown}
 	}
-	return ring.Quorum
+	return r.writeStrategies()
 }
 
 // WritesNeeded returns how many instances of a replica set of this size must acknowledge a write.
@@ -213,6 +225,7 @@ func (s *Snapshot) Facts(r *Ring) []Fact {
 	if r.Kind.hasReplicas() {
 		add("replication factor", alternatives(p.factors), r.ReplicationFactorFrom, "any")
 		add("zone awareness", alternatives(p.zoneAware), r.ZoneAwareFrom, "any")
+		out = append(out, s.extensionFact(r)...)
 	}
 	add("heartbeat timeout", humanize.Duration(p.timeout), r.HeartbeatTimeoutFrom, "at least "+humanize.Duration(p.timeout))
 	for _, of := range []struct {

@@ -82,10 +82,10 @@ func (c *stopCheck) failure(stop, down []string) string {
 			}
 		}
 	}
-	if len(stop) == 0 {
+	if len(stop) == 0 || !c.view.Probed() {
 		return ""
 	}
-	return cmp.Or(c.lostWhileLeaving(down), c.lostCopies(down))
+	return cmp.Or(c.lostAfterJoining(down), c.lostWhileLeaving(down), c.lostCopies(down))
 }
 
 func (r *Ring) lostQuorum(q *Quorum, factor int) string {

@@ -39,6 +39,21 @@ func (r *Ring) Leaving(ids ...string) *Ring {
 	})
 }
 
+// Joined returns the ring after these instances have become ACTIVE. They keep their heartbeats. One without tokens gets
+// that many, derived from its name.
+func (r *Ring) Joined(tokens int, ids ...string) *Ring {
+	taken := map[uint32]struct{}{}
+	members := slices.Clone(r.instances)
+	for n := range members {
+		if i := &members[n]; slices.Contains(ids, i.ID) {
+			if i.State = Active; len(i.Tokens) == 0 {
+				i.Tokens = namedTokens(i.ID, tokens, taken)
+			}
+		}
+	}
+	return fromInstances(members, r.cfg)
+}
+
 // CheckDown returns an error if keys would lose their write quorum, or queries of all keys their read quorum, while these
 // instances are down.
 func (r *Ring) CheckDown(now time.Time, ids ...string) error {

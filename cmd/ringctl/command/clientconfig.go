@@ -48,10 +48,13 @@ func (c *connection) config(ctx context.Context) (client.Config, error) {
 
 // addFacts adds what the user states about the cluster. A flag also overrides the context's settings of single rings.
 func (c *connection) addFacts(cfg *client.Config) error {
-	zoneAware, err := parseZoneAware(c.zoneAware)
-	cfg.ZoneAware, cfg.AssumeReady = c.context.ZoneAware, c.context.AssumeReady
+	zoneAware, err := parseSwitch("zone-aware", c.zoneAware)
+	cfg.ZoneAware, cfg.ExtendWrites, cfg.AssumeReady = c.context.ZoneAware, c.context.ExtendWrites, c.context.AssumeReady
 	if c.isSet["zone-aware"] {
 		cfg.ZoneAware = zoneAware
+	}
+	if c.isSet["extend-writes"] {
+		cfg.ExtendWrites, _ = parseSwitch("extend-writes", c.extendWrites) // checkValues has checked it
 	}
 	if c.isSet["assume-ready"] {
 		cfg.AssumeReady = c.assumeReady

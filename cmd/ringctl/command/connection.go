@@ -30,7 +30,7 @@ type connection struct {
 	tls                         settings.TLS
 	timeout, heartbeatTimeout   time.Duration
 	replicationFactor           int
-	zoneAware                   string
+	zoneAware, extendWrites     string
 	from                        string
 	httpPorts                   []int
 	assumeReady                 bool
@@ -69,6 +69,7 @@ func (c *connection) addFlags(f *pflag.FlagSet) {
 	f.DurationVar(&c.heartbeatTimeout, "heartbeat-timeout", 0, "heartbeat age at which an instance is unhealthy (default: per ring)")
 	f.IntVar(&c.replicationFactor, "rf", 0, "replication `factor` of the rings (default: per ring)")
 	f.StringVar(&c.zoneAware, "zone-aware", "auto", "whether replicas are spread over zones: true, false, auto")
+	f.StringVar(&c.extendWrites, "extend-writes", "auto", "the setting distributor.extend_writes of Tempo and Cortex: true, false, auto")
 	f.StringVar(&c.from, "from", "", "read the view of this `member` (gossip name or address) instead of the first that answers")
 	f.IntSliceVar(&c.httpPorts, "http-port", nil, "HTTP `ports` of the processes (default: those they publish, or the product's usual ones)")
 	f.BoolVar(&c.assumeReady, "assume-ready", false, "count an instance whose readiness cannot be read as ready if its gossip node responds")
@@ -84,7 +85,10 @@ func (c *connection) checkValues() error {
 	case slices.ContainsFunc(c.httpPorts, func(port int) bool { return port < 1 || port > 65535 }):
 		return usageError("invalid --http-port: a port is a number from 1 to 65535")
 	}
-	if _, err := parseZoneAware(c.zoneAware); err != nil {
+	if _, err := parseSwitch("zone-aware", c.zoneAware); err != nil {
+		return err
+	}
+	if _, err := parseSwitch("extend-writes", c.extendWrites); err != nil {
 		return err
 	}
 	_, err := client.New(client.Config{Product: c.product, Label: c.label, LeaseStore: c.leaseStore, Etcd: c.etcd, Consul: c.consul,
@@ -143,13 +147,14 @@ func (c *connection) selected() []string {
 	return out
 }
 
-func parseZoneAware(s string) (*bool, error) {
+// parseSwitch parses the value of a flag that is true, false or auto; nil is auto.
+func parseSwitch(flag, s string) (*bool, error) {
 	if s == "auto" {
 		return nil, nil
 	}
 	v, err := strconv.ParseBool(s)
 	if err != nil {
-		return nil, usageError("invalid --zone-aware %q: use true, false or auto", s)
+		return nil, usageError("invalid --%s %q: use true, false or auto", flag, s)
 	}
 	return &v, nil
 }

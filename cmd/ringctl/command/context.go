@@ -162,7 +162,8 @@ func (c *connection) updateContext(cmd *cobra.Command, x *settings.Context) bool
 		"seeds": where, "http": where, "kube": where, "namespace": where, "etcd": where, "consul": where,
 		"kv-prefix":                func() { x.KVPrefixes = c.kvPrefixes },
 		"rf":                       func() { x.ReplicationFactor = c.replicationFactor },
-		"zone-aware":               func() { x.ZoneAware, _ = parseZoneAware(c.zoneAware) }, // checked by the caller
+		"zone-aware":               func() { x.ZoneAware, _ = parseSwitch("zone-aware", c.zoneAware) }, // checked by the caller
+		"extend-writes":            func() { x.ExtendWrites, _ = parseSwitch("extend-writes", c.extendWrites) },
 		"http-port":                func() { x.HTTPPorts = c.httpPorts },
 		"assume-ready":             func() { x.AssumeReady = c.assumeReady },
 		"lease-store":              func() { x.LeaseStore = c.leaseStore },

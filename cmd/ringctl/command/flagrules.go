@@ -13,7 +13,7 @@ const (
 	// reachFlags matter only to commands that connect to a cluster.
 	reachFlags = "seeds http kube namespace kube-selector label timeout from http-port assume-ready lease-store kafka-config " +
 		"etcd consul kv-prefix tls tls-ca tls-cert tls-key tls-server-name tls-insecure-skip-verify tls-kube-secret tls-cluster-secret"
-	clusterFlags = reachFlags + " context product rf zone-aware heartbeat-timeout"
+	clusterFlags = reachFlags + " context product rf zone-aware extend-writes heartbeat-timeout"
 	formatFlags  = "output no-headers"
 	filterFlags  = "state zone match older-than sort"
 	// discoveryFlags only find the servers of traces.
@@ -57,7 +57,7 @@ var flagRules = []flagRule{
 	{commands: "can-stop", flags: "reason", without: "hold"},
 	{commands: "can-stop", flags: "holder", without: "hold release"},
 	{commands: "can-stop", flags: "hold max", with: "release"},
-	{commands: "traces", flags: "rf zone-aware heartbeat-timeout assume-ready lease-store kafka-config"},
+	{commands: "traces", flags: "rf zone-aware extend-writes heartbeat-timeout assume-ready lease-store kafka-config"},
 	{commands: "traces", flags: discoveryFlags, with: "api otlp"},
 	{commands: "traces", flags: "since", with: "start"},
 	{commands: "traces delete", flags: "confirm", with: "dry-run"},

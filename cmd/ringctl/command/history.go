@@ -93,7 +93,7 @@ func (f *factory) openHistory(ctx context.Context, path string) (iter.Seq2[*mode
 		return nil, nil, fmt.Errorf("read history: %w", err)
 	}
 	return history.Read(file, model.Options{Product: cfg.Product, HeartbeatTimeout: cfg.HeartbeatTimeout, Profiles: cfg.Profiles,
-		ReplicationFactor: cfg.ReplicationFactor, ZoneAware: cfg.ZoneAware}), file, nil
+		ReplicationFactor: cfg.ReplicationFactor, ZoneAware: cfg.ZoneAware, ExtendWrites: cfg.ExtendWrites}), file, nil
 }
 
 // replayOptions are the flags of ringctl history replay.

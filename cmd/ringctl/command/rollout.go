@@ -38,8 +38,8 @@ func newRolloutCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "rollout RING",
 		Short: "Restart a ring zone by zone, each step only when it is safe",
-		Long: `Restart the instances of a ring in batches: one zone at a time, or one instance at a time in rings without zone awareness. For each batch,
-ringctl
+		Long: `Restart the instances of a ring in batches: one zone at a time, or one instance at a time in rings that do not tolerate that. For each
+batch, ringctl
 
   1. waits until all members agree and the batch can stop (as in ringctl can-stop), for --stable-for;
   2. takes a lease, checks again and runs the --run command in a shell, with the zone or instance in RINGCTL_BATCH and the instances in
@@ -53,7 +53,7 @@ first one can stop; the exit code is 1 if it cannot.`,
 		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
 	}
 	flags := c.Flags()
-	flags.StringVar(&o.by, "by", "auto", "batch size: zone, member, or auto (a zone if the ring is zone-aware)")
+	flags.StringVar(&o.by, "by", "auto", "batch size: zone, member, or auto (a zone if the ring tolerates that)")
 	flags.StringVar(&o.command, "run", "", "the shell `command` that restarts a batch")
 	flags.DurationVar(&o.stableFor, "stable-for", 30*time.Second, "how long the ring must be stable before and after each step")
 	flags.DurationVar(&o.max, "max", 15*time.Minute, "how long a batch can take to become healthy")
@@ -71,7 +71,7 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	steps, err := rolloutSteps(ring, o.by)
+	steps, err := rolloutSteps(s, ring, o.by)
 	if err != nil {
 		return err
 	}
@@ -99,12 +99,12 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 }
 
 // rolloutSteps divides a ring into batches that restart together.
-func rolloutSteps(r *model.Ring, by string) ([]rolloutStep, error) {
+func rolloutSteps(s *model.Snapshot, r *model.Ring, by string) ([]rolloutStep, error) {
 	if by != "zone" && by != "member" && by != "auto" {
 		return nil, usageError("invalid --by %q: use zone, member or auto", by)
 	}
 	var out []rolloutStep
-	if by == "member" || by == "auto" && (!r.ZoneAware || r.Read != nil && !r.ZoneAwareFrom.Known()) {
+	if by == "member" || by == "auto" && !s.RestartsByZone(r) {
 		for _, i := range r.Instances {
 			out = append(out, rolloutStep{Name: i.ID, Members: []string{i.ID}})
 		}

@@ -128,7 +128,7 @@ func (o *topOptions) contexts() []string {
 func (o *topOptions) connect(ctx context.Context, name string) (Cluster, error) {
 	f := newFactory(o.env)
 	f.out.quiet = true
-	f.cluster.contextName, f.cluster.zoneAware = name, "auto"
+	f.cluster.contextName, f.cluster.zoneAware, f.cluster.extendWrites = name, "auto", "auto"
 	f.cluster.given = f.cluster.selectingFlags()
 	if err := f.cluster.useContext(); err != nil {
 		return Cluster{}, err

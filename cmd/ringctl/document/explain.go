@@ -43,7 +43,11 @@ func ExplainQuorum(r *model.Ring) *Explanation {
 	if r.WritesNeeded(n) <= n/2 {
 		needed = "in Tempo only 1"
 	}
-	e.add("Write: ACTIVE and healthy instances count, and %s of %d must succeed. An instance that is not ACTIVE adds one more to the set.", needed, n)
+	inactive := "counts as failed"
+	if r.ExtendsWrites() {
+		inactive = "adds one more to the set"
+	}
+	e.add("Write: ACTIVE and healthy instances count, and %s of %d must succeed. An instance that is not ACTIVE %s.", needed, n, inactive)
 	e.add("  now: %s", quorumText(r.Write))
 	if r.ZoneAware {
 		e.add("Read: a query reads the whole ring. A zone with an unhealthy instance counts as lost; %d of %d zones can be lost.", min(len(r.Zones), n)/2, len(r.Zones))

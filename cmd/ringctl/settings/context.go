@@ -71,6 +71,7 @@ type Context struct {
 	// ReplicationFactor and ZoneAware apply to the rings that have no value in Rings.
 	ReplicationFactor int    `yaml:"replicationFactor,omitempty" json:"replicationFactor,omitempty"`
 	ZoneAware         *bool  `yaml:"zoneAware,omitempty" json:"zoneAware,omitempty"`
+	ExtendWrites      *bool  `yaml:"extendWrites,omitempty" json:"extendWrites,omitempty"`
 	HTTPPorts         []int  `yaml:"httpPorts,omitempty" json:"httpPorts,omitempty"`
 	AssumeReady       bool   `yaml:"assumeReady,omitempty" json:"assumeReady,omitempty"`
 	LeaseStore        string `yaml:"leaseStore,omitempty" json:"leaseStore,omitempty"`
