@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/ringctl/ringctl/client/internal/ringhistory"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/gossip"
 	"github.com/ringctl/ringctl/engine/ringapi"
@@ -32,7 +33,9 @@ const (
 type findings struct {
 	model.Probes
 	external []gossip.Pair // the rings that are not gossiped
-	at       time.Time
+	// histories are the past of the rings in etcd, by key. The next round continues them.
+	histories map[string]ringhistory.History
+	at        time.Time
 }
 
 func (f *findings) apply(failed map[string]model.Contact, views ...*model.Snapshot) []*model.Snapshot {
@@ -78,6 +81,7 @@ func (c *Client) probe(ctx context.Context, views []*model.Snapshot, failed map[
 	}
 	slices.SortFunc(r.Processes, func(a, b *model.Process) int { return cmp.Compare(a.Name, b.Name) })
 	r.readLeases(ctx)
+	r.readDepartures(ctx)
 	found := r.findings // a copy, which does not retain the views
 	c.findings.Store(&found)
 	return &found

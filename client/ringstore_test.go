@@ -50,6 +50,7 @@ func TestRingInConsul(t *testing.T) {
 		t.Errorf("stored %+v, want %+v", got, d)
 	}
 	checkStop(t, c, "yes", "ingester-0")
+	checkFact(t, cfg, "departures", "not recorded unknown")
 	_, _, err = c.HoldStop(t.Context(), model.StopRequest{IDs: []string{"ingester-1"}}, anHour)
 	must(t, err)
 	checkStop(t, c, "first has a lease on ingester-1", "ingester-0")

@@ -107,9 +107,11 @@ block_builder.instance_id block_builder.assigned_partitions block_builder.partit
 block_builder.consume_cycle_duration storage.trace.blocklist_poll querier.query_store_after
 query_frontend.search.query_backend_after query_frontend.metrics.query_backend_after
 distributor.extend_writes ingester.lifecycler.unregister_on_shutdown ingester.lifecycler.final_sleep
-ingester.lifecycler.observe_period blocks_storage.tsdb.flush_blocks_on_shutdown`
+ingester.lifecycler.observe_period blocks_storage.tsdb.flush_blocks_on_shutdown
+ingester.max_block_duration memberlist.left_ingesters_timeout`
 	ringSettings = `heartbeat_timeout replication_factor single_copy_alone zone_awareness_enabled excluded_zones
-instance_id instance_addr instance_port kvstore.store kvstore.multi.primary kvstore.consul.host kvstore.etcd.endpoints`
+instance_id instance_addr instance_port instance_availability_zone
+kvstore.prefix kvstore.store kvstore.multi.primary kvstore.consul.host kvstore.etcd.endpoints`
 )
 
 // settingTree holds the wanted keys of a section. Nil wants all of them.
@@ -140,7 +142,7 @@ var wantedSettings = sync.OnceValue(func() settingTree {
 			t.add(ring + "." + path)
 		}
 		if parent, ok := strings.CutSuffix(ring, "lifecycler.ring"); ok {
-			for _, key := range []string{"id", "address", "port"} {
+			for _, key := range []string{"id", "address", "port", "availability_zone"} {
 				t.add(parent + "lifecycler." + key)
 			}
 		}

@@ -205,7 +205,7 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 			situation := r.situation(v)
 			c := bySituation[situation]
 			if c == nil {
-				c = &stopCheck{ring: r, view: v, possible: v.PossibleRings(r), doubtful: v.doubtful(r)}
+				c = &stopCheck{ring: r, view: v, possible: v.PossibleRings(r), doubtful: v.doubtful(r), absent: v.absent(r)}
 				bySituation[situation] = c
 				out.rings = append(out.rings, c)
 			}
@@ -229,8 +229,8 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 func (r *Ring) situation(v *Snapshot) string {
 	var b strings.Builder
 	b.WriteString(r.Key + " " + r.Hash + " " + strings.Join(r.down(), " ") + "/" + strings.Join(v.doubtful(r), " "))
-	for _, t := range v.departed(r) {
-		b.WriteString(" -" + t.ID)
+	for _, a := range v.absent(r) {
+		b.WriteString(" -" + a.id)
 	}
 	for i := range v.PartitionRings {
 		if v.PartitionRings[i].InstanceRing == r.Key {

@@ -59,16 +59,16 @@ func ConfigPaths() []string {
 }
 
 // identity is the entry that a process registers in a ring. Unknown parts are "".
-type identity struct{ id, host, port string }
+type identity struct{ id, host, port, zone string }
 
 func (c ServerConfig) identity(key string) identity {
 	path, grpcPort := c.ringPath(key), c.Text("server.grpc_listen_port")
 	if parent, ok := strings.CutSuffix(path, "lifecycler.ring"); ok {
 		at := parent + "lifecycler."
-		return identity{c.Text(at + "id"), c.Text(at + "address"), cmp.Or(c.Text(at+"port"), grpcPort)}
+		return identity{c.Text(at + "id"), c.Text(at + "address"), cmp.Or(c.Text(at+"port"), grpcPort), c.Text(at + "availability_zone")}
 	}
 	at := path + ".instance_"
-	own := identity{c.Text(at + "id"), c.Text(at + "addr"), c.Text(at + "port")}
+	own := identity{c.Text(at + "id"), c.Text(at + "addr"), c.Text(at + "port"), c.Text(at + "availability_zone")}
 	// Instances that receive no gRPC calls may register any port.
 	if k, _ := lookupKey(key); own.id == "" || k.profile.Kind == "" || k.suffix == "live-store" {
 		own.port = cmp.Or(own.port, grpcPort)

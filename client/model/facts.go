@@ -240,7 +240,7 @@ func (s *Snapshot) Facts(r *Ring) []Fact {
 			out = append(out, Fact{r.Name, name, fmt.Sprintf("%d of %d", len(ids), len(r.Instances)), of.from})
 		}
 	}
-	return out
+	return append(out, s.departureFact(r)...)
 }
 
 func alternatives[T any](values []T) string {

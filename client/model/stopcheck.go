@@ -17,6 +17,7 @@ type stopCheck struct {
 	from     []string // the nodes with such a view
 	possible []*ring.Ring
 	doubtful []string // instances that look healthy without proof
+	absent   []absence
 }
 
 // doubtful returns the healthy instances whose readiness is unknown, or whose heartbeat may have timed out.

@@ -10,7 +10,7 @@ import (
 const unregisterKey = "ingester.lifecycler.unregister_on_shutdown"
 
 // holdsIngesters reports whether the key is that of a ring of ingesters.
-func holdsIngesters(key string) bool { return lastPart(key) == "ring" }
+func holdsIngesters(key string) bool { return ProfileOf("", key).Name == "ingester" }
 
 func strategyFor(extendWrites bool) ring.Strategy {
 	if extendWrites {

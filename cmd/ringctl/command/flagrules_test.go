@@ -15,7 +15,7 @@ func TestContextSavesOrRefuses(t *testing.T) {
 	all := pflag.NewFlagSet("", pflag.ContinueOnError)
 	(&connection{env: Env{Plugin: true}}).addFlags(all)
 	values := map[string]string{"bool": "true", "duration": "7s", "product": "loki", "zone-aware": "true", "lease-store": "etcd://localhost:7",
-		"etcd": "localhost:7", "consul": "localhost:7"}
+		"etcd": "localhost:7", "consul": "localhost:7", "extend-writes": "true"}
 	all.VisitAll(func(f *pflag.Flag) {
 		if !strings.Contains(" "+clusterFlags+" ", " "+f.Name+" ") {
 			t.Errorf("--%s is missing in clusterFlags", f.Name)

@@ -15,6 +15,7 @@ import (
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
@@ -92,6 +93,21 @@ func (s *Store) Get(ctx context.Context, key string) ([]byte, error) {
 		return nil, err
 	}
 	return cur.Value, nil
+}
+
+// GetAt returns the value of a key at a revision, and the revision that wrote it. Revision 0 is the current one. The value
+// is nil if the key did not exist then, or if that revision has been compacted.
+func (s *Store) GetAt(ctx context.Context, key string, revision int64) (value []byte, written int64, err error) {
+	resp, err := s.client.Get(ctx, key, clientv3.WithRev(revision))
+	switch {
+	case errors.Is(err, rpctypes.ErrCompacted):
+		return nil, 0, nil
+	case err != nil:
+		return nil, 0, fmt.Errorf("etcd: get %s at revision %d: %w", key, revision, err)
+	case len(resp.Kvs) == 0:
+		return nil, 0, nil
+	}
+	return resp.Kvs[0].Value, resp.Kvs[0].ModRevision, nil
 }
 
 // get returns the entry, or nil, and the revision of the response.

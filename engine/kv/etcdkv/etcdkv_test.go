@@ -1,10 +1,13 @@
 package etcdkv_test
 
 import (
+	"errors"
 	"log/slog"
 	"os"
 	"os/exec"
 	"testing"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/ringctl/ringctl/engine/kv"
 	"github.com/ringctl/ringctl/engine/kv/etcdkv"
@@ -39,6 +42,41 @@ func open(t *testing.T, addr string) kv.Store {
 func TestStore(t *testing.T) {
 	addr := server(t)
 	kvtest.Run(t, func(t *testing.T) kv.Store { return open(t, addr) })
+}
+
+// TestGetAt reads the values of a key before and after a compaction, on a server of its own.
+func TestGetAt(t *testing.T) {
+	addr, kill := starter(t, t.TempDir)(t)
+	defer kill()
+	store := open(t, addr).(*etcdkv.Store)
+	check := func(revision int64, want string) int64 {
+		t.Helper()
+		got, written, err := store.GetAt(t.Context(), "key", revision)
+		if err != nil || string(got) != want {
+			t.Fatalf("revision %d: got %q, %v; want %q", revision, got, err, want)
+		}
+		return written
+	}
+	var revisions []int64
+	for _, value := range []string{"first", "second"} {
+		if err := store.CAS(t.Context(), "key", func([]byte) ([]byte, bool, error) { return []byte(value), false, nil }); err != nil {
+			t.Fatal(err)
+		}
+		revisions = append(revisions, check(0, value))
+	}
+	check(revisions[0]-1, "")
+	check(revisions[0], "first")
+
+	admin, err := clientv3.NewFromURL(addr)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = admin.Compact(t.Context(), revisions[1])
+	if err := errors.Join(err, admin.Close()); err != nil {
+		t.Fatal(err)
+	}
+	check(revisions[0], "")
+	check(revisions[1], "second")
 }
 
 func TestWatchSurvivesInterruptions(t *testing.T) {
