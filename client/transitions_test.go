@@ -12,8 +12,8 @@ import (
 	"github.com/ringctl/ringctl/engine/ring"
 )
 
-// startStopping starts zone-aware ingesters like startIngesters, with one more setting of their lifecycler.
-func startStopping(t *testing.T, lifecycler string, extend bool) *tempoCluster {
+// startStopping starts zone-aware ingesters like startIngesters, and more if named, with one more setting of their lifecycler.
+func startStopping(t *testing.T, lifecycler string, extend bool, more ...string) *tempoCluster {
 	t.Helper()
 	const settings = `distributor:
   extend_writes: %t
@@ -22,8 +22,9 @@ ingester:
     id: NAME
     %s
     ring: {replication_factor: 3, zone_awareness_enabled: true}`
-	c := startTempo(t, fmt.Sprintf(settings, extend, lifecycler), "distributor-0", "ingester-0", "ingester-1", "ingester-2", "ingester-3")
-	c.register(t, ingester, "ingester", 4, "a", "b", "c")
+	names := append([]string{"distributor-0", "ingester-0", "ingester-1", "ingester-2", "ingester-3"}, more...)
+	c := startTempo(t, fmt.Sprintf(settings, extend, lifecycler), names...)
+	c.register(t, ingester, "ingester", len(names)-1, "a", "b", "c")
 	return c
 }
 
@@ -58,6 +59,12 @@ func TestAZoneThatStaysInactive(t *testing.T) {
 			checkZoneRestart(t, startStopping(t, tc.lifecycler, tc.extend).config(), tc.want)
 		})
 	}
+}
+
+// TestOneOfTwoMayNotLeave stops two of a zone's three ingesters. The third replaces them only if both are seen as LEAVING.
+func TestOneOfTwoMayNotLeave(t *testing.T) {
+	cluster := startStopping(t, "unregister_on_shutdown: false", true, "ingester-4", "ingester-5", "ingester-6")
+	checkZoneRestart(t, cluster.config(), "with ingester-0 LEAVING")
 }
 
 // TestExtendedWritesAreUnknown stops a zone of processes whose settings cannot be read.

@@ -77,15 +77,30 @@ func (c *stopCheck) lostWhileLeaving(down []string) string {
 	}
 	leaving := c.ring.mayStayInactive(down)
 	for _, possible := range c.possible {
-		if len(leaving) == 0 || possible.Config().Strategy == ring.Unextended {
+		if possible.Config().Strategy != ring.Quorum { // only a majority of the replica set grows with it
 			continue
 		}
-		if q := QuorumOf(c.ring.Kind, possible.Down(down...).Leaving(leaving...), ring.Write, c.view.At); q != nil && !q.OK {
-			return fmt.Sprintf("writes of %s of keys would fail while %s are LEAVING or JOINING, because each enlarges the quorum: %s",
-				percent(q.Without), JoinSome(leaving), c.ring.extensionRemedy())
+		for _, some := range mixesOf(leaving) {
+			if q := QuorumOf(c.ring.Kind, possible.Down(down...).Leaving(some...), ring.Write, c.view.At); q != nil && !q.OK {
+				return fmt.Sprintf("writes of %s of keys would fail with %s LEAVING or JOINING, because that enlarges the quorum: %s",
+					percent(q.Without), JoinSome(some), c.ring.extensionRemedy())
+			}
 		}
 	}
 	return ""
+}
+
+// mixesOf returns the sets of instances that are LEAVING in the worst cases: all, each one, and all but one. The others stay
+// ACTIVE in the ring, because they are killed or end before gossip has spread their state. No instance replaces those.
+func mixesOf(ids []string) [][]string {
+	if len(ids) == 0 {
+		return nil
+	}
+	mixes := [][]string{ids}
+	for n := 0; n < len(ids) && len(ids) > 1; n++ {
+		mixes = append(mixes, ids[n:n+1], slices.Concat(ids[:n], ids[n+1:]))
+	}
+	return mixes
 }
 
 func (r *Ring) extensionRemedy() string {
