@@ -433,6 +433,19 @@ func TestUnknownHealthIsNotCritical(t *testing.T) {
 	}
 }
 
+func TestTombstonesLastAsConfigured(t *testing.T) {
+	for life, old := range map[string]bool{"40m": true, "2h": false} {
+		c := healthy(t)
+		c.ingesters.Instances["ingester-9"] = ring.Instance{ID: "ingester-9", State: ring.Left, Timestamp: now.Unix() - 3600}
+		settings := model.ServerConfig{"memberlist": map[string]any{"left_ingesters_timeout": life}}
+		c.options.Probes = &model.Probes{Processes: []*model.Process{{Config: settings}}}
+		found := doctor.Diagnose([]*model.Snapshot{c.snapshot("10.0.0.1:7946")}, doctor.Options{})
+		if got := slices.ContainsFunc(found, func(f doctor.Finding) bool { return f.Rule == "old-tombstone" }); got != old {
+			t.Errorf("a tombstone of an hour with a timeout of %s: got a finding: %t, want %t", life, got, old)
+		}
+	}
+}
+
 func TestRulesOnAllViews(t *testing.T) {
 	a, b := healthy(t), healthy(t)
 	a.nodes, b.nodes = a.nodes[:1], b.nodes[1:2]

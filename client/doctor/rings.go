@@ -275,12 +275,12 @@ func unevenOwnership(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 		Evidence: []string{fmt.Sprintf("%s owns %.1f%%, the mean is %.1f%%", busiest.ID, busiest.Ownership, of.Spread.Mean)}, Fix: model.Command("members", []string{of.Name}, "--tokens")})
 }
 
-// tombstoneLife covers the time for which nodes keep tombstones, plus one exchange.
-const tombstoneLife = 10 * time.Minute
+// tombstoneGrace covers the exchanges in which nodes drop an expired tombstone.
+const tombstoneGrace = 5 * time.Minute
 
 func oldTombstone(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 	for _, t := range of.Tombstones {
-		if d := v.At.Sub(t.At); d > tombstoneLife && v.Mode != model.HTTP {
+		if d := v.At.Sub(t.At); d > v.Probes().TombstoneLife()+tombstoneGrace && v.Mode != model.HTTP {
 			p.add(r, v, Finding{Ring: of.Name, Subject: t.ID, Cause: fmt.Sprintf("it was removed %s ago, and its tombstone still spreads", model.FormatAge(d)), Fix: "ringctl views"})
 		}
 	}

@@ -104,7 +104,7 @@ func layoutRules() []Rule {
 func gossipRules() []Rule {
 	return []Rule{
 		{ID: "old-tombstone", Severity: model.Warning, Title: "An old tombstone still spreads", ring: oldTombstone,
-			Why:  "Nodes delete tombstones after five minutes. An older one comes from a node that was cut off, which may also restore removed entries.",
+			Why:  "Nodes delete tombstones after left_ingesters_timeout, by default five minutes. An older one comes from a node that was cut off, which may also restore removed entries.",
 			Cure: "Find the node with ringctl views and restart it."},
 		{ID: "ring-deleted", Severity: model.Critical, Title: "The key of a ring is marked as deleted", ring: ringDeleted,
 			Why:  "Nodes delete the key after half a minute, and the ring is empty until running instances register again.",

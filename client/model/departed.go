@@ -36,6 +36,15 @@ func (p *Probes) RecentData() time.Duration {
 	return block + poll
 }
 
+// TombstoneLife returns how long gossip keeps a tombstone.
+func (p *Probes) TombstoneLife() time.Duration {
+	var longest time.Duration
+	for _, process := range p.Processes {
+		longest = max(longest, process.Config.Duration("memberlist.left_ingesters_timeout"))
+	}
+	return cmp.Or(longest, defaultTombstoneLife)
+}
+
 // keepsOwnCopies reports whether an ingester takes its copies of recent data along when it leaves the ring. It keeps them on
 // its disk or uploads them for the next poll. Those of tempod copy from each other, and others read from Kafka.
 func (s *Snapshot) keepsOwnCopies(r *Ring) bool {
@@ -152,10 +161,7 @@ func (s *Snapshot) departureFact(r *Ring) []Fact {
 	case ok:
 		recorded = s.At.Sub(history.Since)
 	case r.Store == "" && len(s.Nodes) > 0:
-		for _, p := range s.Probes().Processes {
-			recorded = max(recorded, p.Config.Duration("memberlist.left_ingesters_timeout"))
-		}
-		recorded = cmp.Or(recorded, defaultTombstoneLife)
+		recorded = s.Probes().TombstoneLife()
 	default:
 		return []Fact{{r.Name, "departures", "not recorded", SourceUnknown}}
 	}
