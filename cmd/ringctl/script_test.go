@@ -97,7 +97,7 @@ func (s *state) at(age string) (time.Time, error) {
 
 // commands are the commands of scripts in addition to those of testscript:
 //
-//	cluster [label=L] [live] [alone] NODE...           start members, set $RINGCTL_SEEDS
+//	cluster [label=L] [live] [alone] [foreign] NODE... start members, set $RINGCTL_SEEDS
 //	join NODE                                          start another member
 //	ring KEY NAME COUNT TOKENS [ZONE...]               prepare COUNT active instances NAME-0...
 //	set KEY ID FIELD=VALUE... [on=NODE,..]             change one instance: age, state, zone, addr, tokens, readonly
@@ -136,6 +136,8 @@ func cmdCluster(ts *testscript.TestScript, _ bool, args []string) {
 			cfg.Label = strings.TrimPrefix(a, "label=")
 		case a == "live":
 			cfg.Live = true
+		case a == "foreign":
+			cfg.Foreign = true
 		case a == "alone":
 			cfg.Alone = true
 		default:
