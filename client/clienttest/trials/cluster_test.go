@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/internal/consultest"
+	"github.com/ringctl/ringctl/engine/ring"
 )
 
 // fault is the state of a process.
@@ -29,6 +30,8 @@ const (
 	paused  fault = "paused"  // it holds its connections and does nothing
 	dropped fault = "dropped" // packets to it are lost, packets from it arrive
 	unready fault = "unready" // it is ACTIVE and sends heartbeats, but refuses requests
+	joining fault = "joining" // it is JOINING, and becomes unready after the decision
+	left    fault = "left"    // it has shut down gracefully
 )
 
 // process is a node in a process of its own, behind a proxy for each of its ports.
@@ -47,6 +50,7 @@ type cluster struct {
 	nodes []*process
 	settings
 	leaseStore string
+	early      []uint32 // keys that have no more copies than their quorum
 }
 
 func oneOf[T any](rng *rand.Rand, values ...T) T { return values[rng.IntN(len(values))] }
@@ -59,6 +63,7 @@ func randomSettings(rng *rand.Rand) settings {
 	}
 	s.ZoneAware = s.Labelled && rng.IntN(2) == 0 || rng.IntN(10) == 0
 	s.Hidden = s.Product == "tempo" && rng.IntN(6) == 0
+	s.StaysLeaving, s.Unextended = rng.IntN(2) == 0, s.Product == "tempo" && rng.IntN(3) == 0
 	return s
 }
 
@@ -127,7 +132,7 @@ func (c *cluster) inject(p *process, f fault) {
 		p.gossip.drop(false)
 		p.data.drop(false)
 		p.pages.drop(false)
-	case unready:
+	case unready, joining:
 		c.send(p, "ready")
 	}
 	p.fault = f
@@ -140,8 +145,21 @@ func (c *cluster) inject(p *process, f fault) {
 		p.gossip.drop(true)
 		p.data.drop(true)
 		p.pages.drop(true)
-	case unready:
-		c.send(p, "unready")
+	case unready, joining:
+		c.send(p, string(f))
+	case left:
+		c.end(p, syscall.SIGTERM)
+	}
+}
+
+// awaitState gives gossip some time to show the state of a process to all running nodes. A process that has ended may have
+// taken that news along.
+func (c *cluster) awaitState(p *process, state ring.State) {
+	pace, end := time.Tick(100*time.Millisecond), time.Now().Add(requestTimeout)
+	for _, entry := range c.entries() {
+		for request(entry.dataAddr(), fmt.Sprintf("sees %d %d", p.Port, state), impatience) != nil && time.Now().Before(end) {
+			<-pace
+		}
 	}
 }
 

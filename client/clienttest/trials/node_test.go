@@ -46,6 +46,8 @@ type settings struct {
 	Labelled          bool   // the instances have zones
 	OneName           bool   // all nodes are named after the machine
 	Hidden            bool   // the processes show neither settings nor readiness
+	StaysLeaving      bool   // an instance stays in the ring after a graceful stop
+	Unextended        bool   // Tempo does not extend writes
 }
 
 // strategy returns the quorum rule of the product.
@@ -55,6 +57,8 @@ func (s settings) strategy() ring.Strategy {
 		return ring.ZoneMajority
 	case s.ReplicationFactor == 2:
 		return ring.IgnoreUnhealthy
+	case s.Unextended:
+		return ring.Unextended
 	}
 	return ring.Quorum
 }
@@ -85,6 +89,7 @@ type node struct {
 	nodeConfig
 	cluster *gossip.Cluster
 	unready atomic.Bool
+	joining atomic.Bool
 
 	mu   sync.Mutex
 	keys map[uint32]bool
@@ -136,12 +141,15 @@ func runNode(config string) error {
 	return errors.Join(n.register(ctx), n.cluster.Leave(), n.cluster.Close())
 }
 
-// register keeps the entry in the ring alive until ctx ends, and removes it then.
+// register keeps the entry in the ring alive until ctx ends, and leaves then.
 func (n *node) register(ctx context.Context) error {
 	registered := time.Now().Unix()
 	beat := func(state ring.State) error {
 		i := ring.Instance{ID: n.Name, Addr: "127.0.0.1:" + strconv.Itoa(n.Port), Zone: n.Zone, State: state, Tokens: n.Tokens,
 			Timestamp: time.Now().Unix(), RegisteredTimestamp: registered}
+		if state == ring.Leaving || state == ring.Left {
+			i.Timestamp++ // within the second of the last heartbeat, it would not replace that
+		}
 		if state == ring.Left {
 			i.Tokens = nil
 		}
@@ -157,8 +165,13 @@ func (n *node) register(ctx context.Context) error {
 		}
 		select {
 		case <-ticker.C:
-			state = ring.Active
+			if state = ring.Active; n.joining.Load() {
+				state = ring.Joining
+			}
 		case <-ctx.Done():
+			if n.StaysLeaving {
+				return beat(ring.Leaving)
+			}
 			return errors.Join(beat(ring.Leaving), beat(ring.Left))
 		}
 	}
@@ -216,13 +229,19 @@ func parseKeys(s string) []uint32 {
 }
 
 func (n *node) handle(verb string, keys []uint32) error {
-	if n.unready.Load() && verb != "ready" {
+	if verb == "ready" || verb == "unready" || verb == "joining" {
+		n.unready.Store(verb != "ready")
+		n.joining.Store(verb == "joining")
+		return nil
+	}
+	if n.unready.Load() {
 		return errors.New("starting")
 	}
 	switch verb {
-	case "ready", "unready":
-		n.unready.Store(verb == "unready")
-		return nil
+	case "sees":
+		return n.sees(int(keys[0]), ring.State(keys[1]))
+	case "write-quorum":
+		return n.forEach(keys, n.writeQuorum)
 	case "put":
 		n.mu.Lock()
 		defer n.mu.Unlock()
@@ -303,6 +322,33 @@ func (n *node) write(key uint32) error {
 		}
 	}
 	return fmt.Errorf("write %d: %d replicas failed, %d tolerated: %w", key, len(failed), set.MaxErrors, errors.Join(failed...))
+}
+
+// writeQuorum stores a key on no more replicas than its quorum, as Tempo can.
+func (n *node) writeQuorum(key uint32) error {
+	r, err := n.ring()
+	if err != nil {
+		return err
+	}
+	set, err := r.Get(key, ring.Write, time.Now(), nil)
+	for res := range requestAll(set.Instances[set.MaxErrors:], fmt.Sprintf("put %d", key)) {
+		err = errors.Join(err, res.err)
+	}
+	return err
+}
+
+// sees returns an error if the ring has the instance with a port in another state.
+func (n *node) sees(port int, state ring.State) error {
+	r, err := n.ring()
+	if err != nil {
+		return err
+	}
+	for _, i := range r.Instances() {
+		if i.Addr == "127.0.0.1:"+strconv.Itoa(port) && i.State != state {
+			return errors.New(i.State.String())
+		}
+	}
+	return nil
 }
 
 // query requests keys from the whole ring. It succeeds once the instances that may fail are the only ones left, and each key

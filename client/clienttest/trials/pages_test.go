@@ -37,11 +37,12 @@ func (n *node) ringSettings() string {
 	return fmt.Sprintf(`ingester:
   lifecycler:
     id: %s
+    unregister_on_shutdown: %t
     ring:
       replication_factor: %d
       zone_awareness_enabled: %t
       heartbeat_timeout: %s
-`, n.Name, n.ReplicationFactor, n.ZoneAware, n.HeartbeatTimeout)
+`, n.Name, !n.StaysLeaving, n.ReplicationFactor, n.ZoneAware, n.HeartbeatTimeout)
 }
 
 func (n *node) describeAsTempod(mux *http.ServeMux) {
@@ -68,9 +69,10 @@ func (n *node) describeAsTempo(mux *http.ServeMux) {
 ---
 target: scalable-single-binary
 metrics_generator: {}
+distributor: {extend_writes: %t}
 server: {grpc_listen_port: %d}
 memberlist: {advertise_addr: 127.0.0.1, advertise_port: %d}
-%s`, n.Port, n.GossipPort, n.ringSettings())
+%s`, !n.Unextended, n.Port, n.GossipPort, n.ringSettings())
 	})
 	mux.HandleFunc("/ready", func(w http.ResponseWriter, _ *http.Request) {
 		if n.unready.Load() {

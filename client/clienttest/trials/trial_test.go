@@ -7,7 +7,6 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -70,6 +69,10 @@ func TestCanStop(t *testing.T) {
 			c := newCluster(t, rand.New(rand.NewPCG(s, 0)))
 			t.Logf("%d nodes, %+v", len(c.nodes), c.settings)
 			await.Until(t, "writes and queries through every node", func() error { return c.use([]uint32{1}, patience) })
+			if c.Product == "tempo" && c.strategy() != ring.IgnoreUnhealthy {
+				c.early = c.randomKeys(40)
+				await.Until(t, "the early keys", func() error { return request(c.nodes[0].dataAddr(), "write-quorum"+joinKeys(c.early), patience) })
+			}
 			for n := range *trials {
 				c.trial(n, totals[c.Hidden])
 			}
@@ -84,21 +87,29 @@ const (
 	impatience = 3 * time.Second
 )
 
-// use writes keys and queries them through every running node. It returns the first error.
-func (c *cluster) use(keys []uint32, timeout time.Duration) error {
+// use writes keys, and queries them and stored ones, through every running node. It returns the first error.
+func (c *cluster) use(keys []uint32, timeout time.Duration, stored ...uint32) error {
 	for _, p := range c.entries() {
-		for _, verb := range []string{"write", "query"} {
-			if err := request(p.dataAddr(), verb+joinKeys(keys), timeout); err != nil {
+		for _, req := range []string{"write" + joinKeys(keys), "query" + joinKeys(slices.Concat(keys, stored))} {
+			if err := request(p.dataAddr(), req, timeout); err != nil {
 				text := err.Error()
-				return fmt.Errorf("%s through %s: %s", verb, p.Name, text[:min(len(text), 600)])
+				return fmt.Errorf("%s through %s: %s", req[:5], p.Name, text[:min(len(text), 600)])
 			}
 		}
 	}
 	return nil
 }
 
+func (c *cluster) randomKeys(n int) []uint32 {
+	keys := make([]uint32, n)
+	for i := range keys {
+		keys[i] = c.rng.Uint32()
+	}
+	return keys
+}
+
 func (c *cluster) trial(n int, total *counts) {
-	faults := []fault{killed, killed, paused, dropped, unready, unready}
+	faults := []fault{killed, killed, paused, dropped, unready, unready, joining, left}
 	broken := c.pick([]int{0, 0, 0, 1, 1, 2}[c.rng.IntN(6)], nil)
 	for _, p := range c.nodes {
 		f := running
@@ -113,10 +124,10 @@ func (c *cluster) trial(n int, total *counts) {
 		_ = c.use([]uint32{1}, 100*time.Millisecond)
 	}
 	stop := c.pick([]int{1, 1, 2}[c.rng.IntN(3)], broken)
-	keys := []uint32{c.rng.Uint32(), c.rng.Uint32(), c.rng.Uint32()}
+	keys := c.randomKeys(3)
 	var stored []uint32
-	if c.use(keys, impatience) == nil && c.strategy() != ring.IgnoreUnhealthy { // otherwise a key may have a single copy
-		stored = keys
+	if c.use(keys, impatience, c.early...) == nil && c.strategy() != ring.IgnoreUnhealthy { // otherwise a key may have a single copy
+		stored = slices.Concat(keys, c.early)
 	}
 	allowed, why := c.decide(stop)
 	yes := len(allowed) > 0
@@ -124,32 +135,24 @@ func (c *cluster) trial(n int, total *counts) {
 		stop = allowed
 	}
 	state := c.String()
-	for _, p := range stop {
-		if p.fault != killed {
-			if p.fault == paused {
-				c.signal(p, syscall.SIGCONT)
-			}
-			how := os.Signal(syscall.SIGKILL)
-			if yes && p.fault == running && c.rng.IntN(3) == 0 {
-				how = syscall.SIGTERM
-			}
-			c.end(p, how)
+	c.stopAll(stop, func(p *process) bool {
+		if yes {
+			return c.rng.IntN(2) == 0
 		}
-	}
-	fresh := make([]uint32, 40)
-	for i := range fresh {
-		fresh[i] = c.rng.Uint32()
-	}
+		named, _, found := strings.Cut(why, " LEAVING or JOINING") // a no is tested with the kind of stop that it names
+		return found && strings.Contains(named[strings.LastIndex(named, " with "):], p.Name)
+	})
+	fresh := c.randomKeys(40)
 	failure := errors.New("no node is left")
 	switch {
 	case len(c.entries()) == 0:
 	case yes:
 		// A node may take the heartbeats of a busy machine for old; a lost quorum does not return.
 		for end := time.Now().Add(time.Minute); failure != nil && time.Now().Before(end); {
-			failure = c.use(append(fresh, stored...), patience)
+			failure = c.use(fresh, patience, stored...)
 		}
 	default:
-		failure = c.use(append(fresh, stored...), impatience)
+		failure = c.use(fresh, impatience, stored...)
 	}
 	total.add(yes, failure == nil)
 	c.t.Logf("trial %d: stop %s: %v, works without: %v", n, names(stop), yes, failure == nil)
@@ -158,6 +161,31 @@ func (c *cluster) trial(n int, total *counts) {
 		c.t.Errorf("trial %d: wrong yes for %s in %s: %v", n, names(stop), state, failure)
 	case !yes && failure == nil:
 		c.t.Logf("trial %d: needless no for %s in %s: %s", n, names(stop), state, why)
+	}
+}
+
+// stopAll lets joining instances become ACTIVE, and ends processes.
+func (c *cluster) stopAll(stop []*process, gracefully func(*process) bool) {
+	for _, p := range c.nodes {
+		if p.fault == joining {
+			c.send(p, string(unready))
+			p.fault = unready
+			c.awaitState(p, ring.Active)
+		}
+	}
+	var leaving []*process
+	for _, p := range stop {
+		switch {
+		case p.fault == killed:
+		case (p.fault == running || p.fault == unready) && gracefully(p):
+			c.end(p, syscall.SIGTERM)
+			leaving = append(leaving, p)
+		default:
+			c.end(p, syscall.SIGKILL)
+		}
+	}
+	for _, p := range leaving {
+		c.awaitState(p, ring.Leaving)
 	}
 }
 
@@ -210,7 +238,8 @@ func (c *cluster) connect(overHTTP bool) *client.Client {
 	}
 	if c.Hidden {
 		cfg.ReplicationFactor, cfg.ZoneAware = oneOf(c.rng, 0, c.ReplicationFactor), oneOf(c.rng, nil, &c.ZoneAware)
-		cfg.AssumeReady = !slices.ContainsFunc(c.nodes, func(p *process) bool { return p.fault == unready })
+		cfg.ExtendWrites = oneOf(c.rng, nil, new(!c.Unextended))
+		cfg.AssumeReady = !slices.ContainsFunc(c.nodes, func(p *process) bool { return p.fault == unready || p.fault == joining })
 	}
 	cl, err := client.New(cfg)
 	if err != nil {
