@@ -152,7 +152,8 @@ var layers = map[string]string{
 	"internal/released":       "internal/reference",
 	// client and dashboard
 	"client/model":                "internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell engine/ringapi", // judges what a node knows
-	"client":                      "internal/clock client/model engine/naming engine/ring engine/partition engine/ringapi engine/gossip internal/lease engine/kv engine/kv/consulkv engine/kv/etcdkv engine/spanlog",
+	"client":                      "internal/clock client/model client/internal/ringhistory engine/naming engine/ring engine/partition engine/ringapi engine/gossip internal/lease engine/kv engine/kv/consulkv engine/kv/etcdkv engine/spanlog",
+	"client/internal/ringhistory": "engine/ring",  // the instances that have left a ring in etcd
 	"client/internal/consultest":  "",             // a store for tests
 	"internal/tracetree":          "engine/trace", // a trace as a tree of printable text
 	"internal/tracetree/treetest": "engine/trace",
