@@ -81,7 +81,7 @@ func (s *Snapshot) absent(r *Ring) []absence {
 	return out
 }
 
-// unregistered returns the running ingesters that may be outside of the ring: Tempo's replay their WAL before they join.
+// unregistered returns the running ingesters that are not ready. Tempo replays the WAL of an ingester before it joins the ring.
 func (s *Snapshot) unregistered(r *Ring) []absence {
 	var out []absence
 	for _, p := range s.Probes().Processes {

@@ -59,8 +59,8 @@ func (p *Process) restartsInactive() bool {
 		c.Duration("ingester.lifecycler.final_sleep") > 0 || c.Duration("ingester.lifecycler.observe_period") > 0
 }
 
-// mayStayInactive returns those of the instances that may restart in that way. An instance without a response has the
-// settings of any other one, or any settings if none has responded.
+// mayStayInactive returns the instances among ids that may stay LEAVING or JOINING during a restart. An instance that has not
+// responded is judged by the settings of the others. If none has responded, all of them may.
 func (r *Ring) mayStayInactive(ids []string) []string {
 	responded := r.idsWhere(func(i *Instance) bool { return i.process != nil })
 	inactive := r.idsWhere(func(i *Instance) bool { return i.process != nil && i.process.restartsInactive() })
@@ -91,7 +91,7 @@ func (c *stopCheck) lostWhileLeaving(down []string) string {
 }
 
 // mixesOf returns the sets of instances that are LEAVING in the worst cases: all, each one, and all but one. The others stay
-// ACTIVE in the ring, because they are killed or end before gossip has spread their state. No instance replaces those.
+// ACTIVE in the ring, because they are killed or end before gossip has spread their state. Writes are not extended for them.
 func mixesOf(ids []string) [][]string {
 	if len(ids) == 0 {
 		return nil
@@ -139,7 +139,7 @@ func (c *stopCheck) lostAfterJoining(down []string) string {
 	for _, possible := range c.possible {
 		joined := possible.Down(down...).Joined(tokensPerInstance(c.ring), joining...)
 		if q := QuorumOf(c.ring.Kind, joined, ring.Write, c.view.At); q != nil && !q.OK {
-			return fmt.Sprintf("writes of %s of keys would fail if %s became ACTIVE without serving: wait for the end of the start",
+			return fmt.Sprintf("writes of %s of keys would fail if %s became ACTIVE without serving: wait until the start is complete",
 				percent(q.Without), JoinSome(joining))
 		}
 	}
