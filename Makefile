@@ -35,7 +35,7 @@ race: ## run all tests with the race detector
 	$(GO) test -race -timeout $(TIMEOUT) ./...
 
 reference: ## regenerate docs/reference from the code
-	$(GO) test -vet=off ./engine/internal/config ./engine/internal/tempoconfig ./engine/internal/assembly -run '^TestReference' -rewrite
+	$(GO) test -vet=off ./engine/internal/process/config ./engine/internal/process/tempoconfig ./engine/internal/process/assembly -run '^TestReference' -rewrite
 
 freeze: ## before a release: add all current flags, keys, routes and metrics to those that must stay
 	RINGCTL_FREEZE=1 $(GO) test -count=1 -run '^TestRe(leased|ference)' ./cmd/... ./engine/internal/... ./deploy/helm

@@ -1,6 +1,6 @@
 package engine
 
-import "github.com/ringctl/ringctl/engine/internal/config"
+import "github.com/ringctl/ringctl/engine/internal/process/config"
 
 // The configuration and its sections. docs/reference/configuration.md lists every key.
 type (

@@ -35,31 +35,31 @@ var layers = map[string]string{
 	"engine/columnar":        "engine/trace",
 	"engine/query/budget":    "", // memory of queries
 	"engine/query/eval":      "engine/trace engine/traceql engine/columnar engine/query/budget",
-	"engine/query/dedup":     "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/internal/readplan",
-	"engine/query/search":    "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/readplan",
-	"engine/query/metrics":   "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/readplan",
-	"engine/query/tags":      "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/readplan",
+	"engine/query/dedup":     "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/internal/reads/readplan",
+	"engine/query/search":    "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
+	"engine/query/metrics":   "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
+	"engine/query/tags":      "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
 	"engine/query":           "engine/trace engine/traceql engine/query/dedup engine/query/search engine/query/metrics engine/query/tags",
-	"engine/query/executor":  "engine/trace engine/panics engine/columnar engine/internal/readplan" + queries, // runs a request on several goroutines
-	"engine/query/querytest": "engine/columnar engine/trace engine/traceql" + queries,                         // reference implementation
-	"engine/ring/ringtest":   "engine/ring internal/script",                                                   // scripts and generated rings
+	"engine/query/executor":  "engine/trace engine/panics engine/columnar engine/internal/reads/readplan" + queries, // runs a request on several goroutines
+	"engine/query/querytest": "engine/columnar engine/trace engine/traceql" + queries,                               // reference implementation
+	"engine/ring/ringtest":   "engine/ring internal/script",                                                         // scripts and generated rings
 	"engine/ringapi":         "internal/humanize engine/ring engine/partition",
 	// transport
-	"engine/gossip":             "internal/clock engine/security engine/naming engine/metric engine/gossip/wire",
-	"engine/gossip/wire":        "engine/naming",                               // messages as bytes, so that observers need no memberlist
-	"engine/kv":                 "internal/clock engine/ring engine/partition", // typed views of the two codecs
-	"engine/kv/memkv":           "engine/kv",
-	"engine/kv/gossipkv":        "engine/kv engine/gossip engine/ring engine/partition",
-	"engine/kv/consulkv":        "internal/clock engine/kv",
-	"engine/kv/etcdkv":          "internal/clock engine/kv",
-	"engine/internal/multikv":   "internal/clock engine/kv engine/ring engine/partition", // a ring in two stores
-	"engine/kv/kvtest":          "engine/kv engine/ring engine/partition",
-	"engine/membership":         "engine/naming engine/metric engine/ring engine/partition engine/kv engine/ringapi engine/durable", // errors and audit records of the admin API
-	"engine/peer":               "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb engine/internal/querycost" + queries,
-	"engine/internal/awsauth":   "",
-	"engine/internal/azureauth": "",
-	"engine/spanlog":            "engine/security engine/tenant engine/trace engine/metric engine/ringapi engine/secret",
-	"engine/peer/peerpb":        "",
+	"engine/gossip":                   "internal/clock engine/security engine/naming engine/metric engine/gossip/wire",
+	"engine/gossip/wire":              "engine/naming",                               // messages as bytes, so that observers need no memberlist
+	"engine/kv":                       "internal/clock engine/ring engine/partition", // typed views of the two codecs
+	"engine/kv/memkv":                 "engine/kv",
+	"engine/kv/gossipkv":              "engine/kv engine/gossip engine/ring engine/partition",
+	"engine/kv/consulkv":              "internal/clock engine/kv",
+	"engine/kv/etcdkv":                "internal/clock engine/kv",
+	"engine/internal/cluster/multikv": "internal/clock engine/kv engine/ring engine/partition", // a ring in two stores
+	"engine/kv/kvtest":                "engine/kv engine/ring engine/partition",
+	"engine/membership":               "engine/naming engine/metric engine/ring engine/partition engine/kv engine/ringapi engine/durable", // errors and audit records of the admin API
+	"engine/peer":                     "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb engine/internal/reads/querycost" + queries,
+	"engine/internal/cloud/awsauth":   "",
+	"engine/internal/cloud/azureauth": "",
+	"engine/spanlog":                  "engine/security engine/tenant engine/trace engine/metric engine/ringapi engine/secret",
+	"engine/peer/peerpb":              "",
 	// storage
 	"engine/durable":             "", // files that survive a power cut
 	"engine/folderlock":          "", // one process per folder
@@ -67,68 +67,68 @@ var layers = map[string]string{
 	"engine/wal/waltest":         "engine/wal", // a disk that breaks on purpose
 	"engine/bucket":              "internal/clock",
 	"engine/bucket/local":        "engine/bucket engine/durable",
-	"engine/bucket/s3":           "engine/security engine/internal/awsauth engine/secret engine/bucket engine/internal/bucketio",
-	"engine/bucket/rest":         "internal/clock engine/bucket engine/internal/bucketio",
+	"engine/bucket/s3":           "engine/security engine/internal/cloud/awsauth engine/secret engine/bucket engine/internal/reads/bucketio",
+	"engine/bucket/rest":         "internal/clock engine/bucket engine/internal/reads/bucketio",
 	"engine/bucket/gcs":          "engine/bucket engine/bucket/rest",
-	"engine/bucket/azure":        "engine/internal/azureauth engine/bucket engine/bucket/rest engine/secret engine/internal/bucketio",
+	"engine/bucket/azure":        "engine/internal/cloud/azureauth engine/bucket engine/bucket/rest engine/secret engine/internal/reads/bucketio",
 	"engine/bucket/buckettest":   "engine/bucket",
-	"engine/block":               "engine/panics engine/trace engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable engine/internal/readplan engine/internal/rangecache engine/internal/readahead",
+	"engine/block":               "engine/panics engine/trace engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable engine/internal/reads/readplan engine/internal/reads/rangecache engine/internal/reads/readahead",
 	"engine/block/parquet":       "", // Parquet pages and footers, no spans
 	"engine/recent":              "engine/metric engine/trace engine/tenant engine/columnar engine/wal engine/block engine/block/parquet engine/bucket engine/bucket/local engine/durable",
 	"engine/traceindex":          "engine/bucket engine/trace", // which blocks may contain a trace
-	"engine/catalog":             "internal/clock engine/traceindex engine/panics engine/metric engine/tenant engine/bucket engine/block engine/bucket/local engine/columnar engine/trace engine/tempoblock engine/internal/rangecache engine/internal/readplan",
+	"engine/catalog":             "internal/clock engine/traceindex engine/panics engine/metric engine/tenant engine/bucket engine/block engine/bucket/local engine/columnar engine/trace engine/tempoblock engine/internal/reads/rangecache engine/internal/reads/readplan",
 	"engine/catalog/catalogtest": "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/recent engine/trace" + queries, // buckets that fail on purpose
-	"engine/compactor":           "engine/columnar engine/trace engine/internal/blockparts engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock",
+	"engine/compactor":           "engine/columnar engine/trace engine/internal/blocks/blockparts engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock",
 
-	"engine/tempoblock":            "engine/internal/blockparts engine/durable engine/trace engine/bucket engine/bucket/local engine/block engine/columnar engine/recent engine/block/parquet engine/internal/readplan engine/internal/rangecache engine/internal/readahead", // blocks of Grafana Tempo
-	"engine/internal/blockparts":   "engine/block engine/bucket/local engine/recent",                                                                                                                                                                                         // writes a large block span by span
-	"engine/internal/tracemarks":   "internal/clock engine/block engine/bucket engine/tenant engine/trace",                                                                                                                                                                   // deletions and pins
-	"engine/internal/sharedbucket": "engine/bucket engine/block",
-	"engine/internal/migration":    "engine/bucket engine/block engine/catalog engine/compactor engine/internal/sharedbucket",
-	"engine/tempoblock/tempotest":  "engine/trace engine/bucket engine/block",
+	"engine/tempoblock":                   "engine/internal/blocks/blockparts engine/durable engine/trace engine/bucket engine/bucket/local engine/block engine/columnar engine/recent engine/block/parquet engine/internal/reads/readplan engine/internal/reads/rangecache engine/internal/reads/readahead", // blocks of Grafana Tempo
+	"engine/internal/blocks/blockparts":   "engine/block engine/bucket/local engine/recent",                                                                                                                                                                                                                  // writes a large block span by span
+	"engine/internal/traces/tracemarks":   "internal/clock engine/block engine/bucket engine/tenant engine/trace",                                                                                                                                                                                            // deletions and pins
+	"engine/internal/blocks/sharedbucket": "engine/bucket engine/block",
+	"engine/internal/blocks/migration":    "engine/bucket engine/block engine/catalog engine/compactor engine/internal/blocks/sharedbucket",
+	"engine/tempoblock/tempotest":         "engine/trace engine/bucket engine/block",
 
-	"engine/internal/querycost":   "",                                            // requests of one query
-	"engine/internal/rendezvous":  "",                                            // owners without a ring
-	"engine/internal/readplan":    "engine/columnar engine/trace engine/traceql", // what a query is going to read
-	"engine/internal/bucketio":    "internal/clock engine/bucket engine/metric engine/panics engine/internal/querycost",
-	"engine/internal/readahead":   "engine/columnar engine/trace engine/internal/readplan engine/internal/rangecache", // carries out read plans
-	"engine/internal/rangecache":  "engine/bucket engine/folderlock engine/metric engine/panics",
-	"engine/internal/remotecache": "internal/clock engine/metric engine/secret engine/security engine/gossip engine/internal/rendezvous",
+	"engine/internal/reads/querycost":    "",                                            // requests of one query
+	"engine/internal/cluster/rendezvous": "",                                            // owners without a ring
+	"engine/internal/reads/readplan":     "engine/columnar engine/trace engine/traceql", // what a query is going to read
+	"engine/internal/reads/bucketio":     "internal/clock engine/bucket engine/metric engine/panics engine/internal/reads/querycost",
+	"engine/internal/reads/readahead":    "engine/columnar engine/trace engine/internal/reads/readplan engine/internal/reads/rangecache", // carries out read plans
+	"engine/internal/reads/rangecache":   "engine/bucket engine/folderlock engine/metric engine/panics",
+	"engine/internal/reads/remotecache":  "internal/clock engine/metric engine/secret engine/security engine/gossip engine/internal/cluster/rendezvous",
 	// components
-	"engine/receiver":                        "engine/auth engine/connlimit engine/internal/awsauth engine/metric engine/panics engine/receiver/translator engine/spanlog" + domain,
-	"engine/receiver/translator":             "engine/trace",                                           // spans of Jaeger and Zipkin to OTLP
-	"engine/internal/usage":                  "engine/metric engine/naming engine/tenant engine/trace", // cost attribution
-	"engine/internal/forwarders":             "engine/metric engine/naming engine/panics",              // copies of spans for other receivers
-	"engine/distributor":                     "engine/metric" + domain + " engine/membership engine/peer engine/spanlog",
-	"engine/replica":                         domain + transport + storage, // what ingesters and live-stores have in common
-	"engine/ingester":                        domain + " engine/replica",
-	"engine/blockbuilder":                    "engine/metric" + domain + transport + storage,
-	"engine/livestore":                       domain + " internal/clock engine/replica engine/recent engine/block engine/spanlog",
-	"engine/querier":                         domain + transport + storage,
-	"engine/frontend":                        domain + transport + " engine/internal/tracediff engine/internal/tracepart engine/catalog engine/block engine/frontend/tempopb engine/internal/querycost engine/internal/rendezvous",
-	"engine/frontend/tempopb":                "", // Tempo's messages
-	"engine/backendworker":                   domain + transport + storage + " engine/internal/readplan engine/internal/tracemarks engine/panics internal/clock",
-	"engine/ringadmin":                       domain + transport + " engine/durable", // the audit file
-	"engine/internal/tracediff":              "engine/trace engine/traceql",          // compares two traces
-	"engine/internal/tracepart":              "engine/recent" + domain,               // filters and prunes one trace
-	"engine/internal/traceadmin":             "engine/internal/tracemarks engine/internal/traceadmin/redactionpb internal/traceapi" + domain,
-	"engine/internal/traceadmin/redactionpb": "", // Tempo's messages
-	"engine/overridesapi":                    "engine/tenant engine/bucket",
-	"engine/mcpserver":                       "engine/traceql engine/metric docs",
+	"engine/receiver":                               "engine/auth engine/connlimit engine/internal/cloud/awsauth engine/metric engine/panics engine/receiver/translator engine/spanlog" + domain,
+	"engine/receiver/translator":                    "engine/trace",                                           // spans of Jaeger and Zipkin to OTLP
+	"engine/internal/writes/usage":                  "engine/metric engine/naming engine/tenant engine/trace", // cost attribution
+	"engine/internal/writes/forwarders":             "engine/metric engine/naming engine/panics",              // copies of spans for other receivers
+	"engine/distributor":                            "engine/metric" + domain + " engine/membership engine/peer engine/spanlog",
+	"engine/replica":                                domain + transport + storage, // what ingesters and live-stores have in common
+	"engine/ingester":                               domain + " engine/replica",
+	"engine/blockbuilder":                           "engine/metric" + domain + transport + storage,
+	"engine/livestore":                              domain + " internal/clock engine/replica engine/recent engine/block engine/spanlog",
+	"engine/querier":                                domain + transport + storage,
+	"engine/frontend":                               domain + transport + " engine/internal/traces/tracediff engine/internal/traces/tracepart engine/catalog engine/block engine/frontend/tempopb engine/internal/reads/querycost engine/internal/cluster/rendezvous",
+	"engine/frontend/tempopb":                       "", // Tempo's messages
+	"engine/backendworker":                          domain + transport + storage + " engine/internal/reads/readplan engine/internal/traces/tracemarks engine/panics internal/clock",
+	"engine/ringadmin":                              domain + transport + " engine/durable", // the audit file
+	"engine/internal/traces/tracediff":              "engine/trace engine/traceql",          // compares two traces
+	"engine/internal/traces/tracepart":              "engine/recent" + domain,               // filters and prunes one trace
+	"engine/internal/traces/traceadmin":             "engine/internal/traces/tracemarks engine/internal/traces/traceadmin/redactionpb internal/traceapi" + domain,
+	"engine/internal/traces/traceadmin/redactionpb": "", // Tempo's messages
+	"engine/overridesapi":                           "engine/tenant engine/bucket",
+	"engine/mcpserver":                              "engine/traceql engine/metric docs",
 
 	"engine/generator":             domain + " engine/metric engine/spanlog engine/durable engine/generator/processor engine/generator/registry engine/generator/remotewrite",
-	"engine/generator/processor":   "engine/trace engine/tenant engine/generator/registry",                                         // spans to metrics
-	"engine/generator/registry":    "engine/trace",                                                                                 // series and their limits
-	"engine/generator/remotewrite": "engine/internal/awsauth engine/internal/azureauth engine/metric engine/tenant engine/durable", // series to Prometheus
-	"engine/generator/forwarder":   "engine/metric" + domain,                                                                       // spans from distributors to generators
+	"engine/generator/processor":   "engine/trace engine/tenant engine/generator/registry",                                                     // spans to metrics
+	"engine/generator/registry":    "engine/trace",                                                                                             // series and their limits
+	"engine/generator/remotewrite": "engine/internal/cloud/awsauth engine/internal/cloud/azureauth engine/metric engine/tenant engine/durable", // series to Prometheus
+	"engine/generator/forwarder":   "engine/metric" + domain,                                                                                   // spans from distributors to generators
 
 	// assembly
-	"engine":                      "engine/internal/cli engine/internal/assembly engine/internal/config",
-	"engine/internal/cli":         "engine/bucket engine/internal/migration engine/internal/sharedbucket engine/internal/assembly engine/internal/config engine/internal/tempoconfig engine/internal/memory engine/security engine/folderlock",
-	"engine/internal/assembly":    "*",
-	"engine/internal/config":      "*", // the settings of every package
-	"engine/internal/tempoconfig": "engine/tenant internal/yamltree",
-	"engine/internal/memory":      "",
+	"engine":                              "engine/internal/process/cli engine/internal/process/assembly engine/internal/process/config",
+	"engine/internal/process/cli":         "engine/bucket engine/internal/blocks/migration engine/internal/blocks/sharedbucket engine/internal/process/assembly engine/internal/process/config engine/internal/process/tempoconfig engine/internal/process/memory engine/security engine/folderlock",
+	"engine/internal/process/assembly":    "*",
+	"engine/internal/process/config":      "*", // the settings of every package
+	"engine/internal/process/tempoconfig": "engine/tenant internal/yamltree",
+	"engine/internal/process/memory":      "",
 
 	"engine/enginetest":       "*",
 	"engine/ring/vectorcheck": "*",

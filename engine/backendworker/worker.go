@@ -18,7 +18,7 @@ import (
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/compactor"
-	"github.com/ringctl/ringctl/engine/internal/tracemarks"
+	"github.com/ringctl/ringctl/engine/internal/traces/tracemarks"
 )
 
 // Owner decides which jobs this worker runs, given the job's position in the ring.

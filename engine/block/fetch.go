@@ -7,7 +7,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
 )
 
 // tablesLeaf stands for resources.parquet among the columns of a read.

@@ -3,9 +3,9 @@ package block
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/engine/internal/rangecache"
-	"github.com/ringctl/ringctl/engine/internal/readahead"
-	"github.com/ringctl/ringctl/engine/internal/readplan"
+	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/reads/readahead"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 )
 
 // Ranges implements readahead.Segment.

@@ -11,7 +11,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/blockparts"
+	"github.com/ringctl/ringctl/engine/internal/blocks/blockparts"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/internal/tracepart"
+	"github.com/ringctl/ringctl/engine/internal/traces/tracepart"
 	"github.com/ringctl/ringctl/engine/peer"
 )
 

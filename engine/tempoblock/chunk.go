@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
-	"github.com/ringctl/ringctl/engine/internal/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
 )
 
 // scratch is the memory for reading one leaf.

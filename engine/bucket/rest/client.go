@@ -9,7 +9,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"github.com/ringctl/ringctl/engine/internal/bucketio"
+	"github.com/ringctl/ringctl/engine/internal/reads/bucketio"
 	"io"
 	"math/rand/v2"
 	"net"

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/readplan"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 )
 
 // completeContents computes the contents that their segments do not store, of the spans whose id and kind occur twice

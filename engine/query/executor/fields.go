@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/internal/readplan"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query"
 )
 

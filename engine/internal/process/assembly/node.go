@@ -1,0 +1,96 @@
+package assembly
+
+import (
+	"encoding/json"
+	"fmt"
+	"net"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/internal/process/config"
+	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/receiver"
+	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/internal/lease"
+)
+
+// serveNode describes this process to ringctl on the HTTP and gossip ports. Only the gossip port grants leases, because
+// its callers may change the rings anyway.
+func (e *Engine) serveNode() {
+	var leases lease.Table
+	settings := e.publicSettings(&e.cfg)
+	e.mux.HandleFunc("GET "+ringapi.PathNode, func(w http.ResponseWriter, _ *http.Request) {
+		writeJSON(w, e.describeNode(settings, leases.List(time.Now())))
+	})
+	if e.rings.cluster == nil {
+		return
+	}
+	e.rings.cluster.HandleCalls(func(request []byte) (any, error) {
+		granted, err := leases.Handle(request, time.Now())
+		n := e.describeNode(settings, granted)
+		if req := (ringapi.NodeRequest{}); json.Unmarshal(request, &req) == nil && req.Blocks != nil {
+			n.UnknownBlocks = e.unknownBlocks(req.Blocks)
+		}
+		return n, err
+	})
+}
+
+func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.Node {
+	n := ringapi.Node{
+		Product: "tempod", Instances: []string{e.cfg.Instance.ID}, HTTPS: e.https,
+		Roles:    strings.Split(strings.ReplaceAll(e.cfg.Target, " ", ""), ","),
+		Settings: settings, WritePaths: e.writePaths(), Leases: leases, Ingesters: e.describeIngesters(), Phases: e.describePhases(),
+		Lookback: e.cfg.LiveStore.Recent.KeepBlocks.Seconds(), BlockDelay: e.cfg.Storage.Trace.Poll.Seconds(),
+	}
+	if err := e.ready.err(); err != nil {
+		n.NotReady = err.Error()
+	}
+	if e.receiver != nil {
+		if a, ok := e.receiver.Addr(receiver.OTLPHTTP).(*net.TCPAddr); ok {
+			n.OTLPPort = a.Port
+		}
+	}
+	if r := e.replicas[peer.RoleLiveStore]; r != nil {
+		n.NotUploaded = r.Store().NotUploadedBytes()
+	}
+	// The ring of a process that exists for it alone counts as used.
+	idle := func(role peer.Role) bool {
+		r := e.replicas[role]
+		return r == nil || e.cfg.Has(config.TargetAll) && len(r.Store().Tenants()) == 0
+	}
+	if !slices.Contains(n.WritePaths, config.PathReplicated) && idle(peer.RoleIngester) {
+		n.Unused = append(n.Unused, config.RingIngester)
+	}
+	if slices.Equal(n.WritePaths, []string{config.PathReplicated}) && idle(peer.RoleLiveStore) {
+		n.Unused = append(n.Unused, config.RingLiveStore, config.RingPartitions)
+	}
+	return n
+}
+
+// writePaths returns the write paths of all tenants, sorted.
+func (e *Engine) writePaths() []string {
+	paths := []string{e.writePath(tenant.Wildcard)}
+	for _, id := range e.limits.ofOperator().Tenants() {
+		paths = append(paths, e.writePath(id))
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths)
+}
+
+// publicSettings returns the part of the configuration that ringctl needs. The admin listener has the whole one.
+func (e *Engine) publicSettings(cfg *config.Config) string {
+	return fmt.Sprintf("%stls:\n    nodes_authenticated: %t\n", ringSettings(cfg), len(e.openPorts()) == 0)
+}
+
+// currentSettings is publicSettings with the replication factor of this moment: by default, a single ingester stores
+// one copy.
+func (e *Engine) currentSettings() string {
+	cfg := e.cfg
+	if w := e.rings.instances[config.RingIngester]; w != nil {
+		cfg.Ingester.Lifecycler.Ring.ReplicationFactor = w.Ring().Config().ReplicationFactor
+	}
+	return e.publicSettings(&cfg)
+}

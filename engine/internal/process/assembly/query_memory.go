@@ -1,0 +1,76 @@
+package assembly
+
+import (
+	"cmp"
+	"sync/atomic"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/ringctl/ringctl/engine/internal/process/config"
+	"github.com/ringctl/ringctl/engine/metric"
+	"github.com/ringctl/ringctl/engine/query/budget"
+)
+
+// newQueryMemory returns the memory limits of queries in this process: per query,
+// per tenant, and for all.
+func newQueryMemory(cfg *config.Config, limits *overrides, reg prometheus.Registerer) budget.Bounds {
+	c := cfg.Querier
+	usual := c.MaxTenantBytes
+	if usual == 0 && cfg.MultiTenant {
+		usual = c.MaxBytes / 2
+	}
+	most := func(tenantID string) int64 { return cmp.Or(limits.limits(tenantID).Read.MaxQueryBytes, usual) }
+	m := budget.Bounds{
+		All:     budget.New(c.MaxBytes, "querier.max_bytes"),
+		Tenants: budget.NewTenants(most, "querier.max_bytes_per_tenant, or read.max_query_bytes in the tenant's overrides"),
+		Query:   c.MaxQueryBytes, Key: "querier.max_bytes_per_query", Refused: new(atomic.Int64),
+	}
+	reg.MustRegister(newQueryMemoryMetrics(m))
+	return m
+}
+
+// queryMemoryMetrics exports the memory of queries. A tenant appears while it has
+// queries in progress.
+type queryMemoryMetrics struct {
+	m                                      budget.Bounds
+	held, most, tenant, queries, refusedBy *prometheus.Desc
+}
+
+func newQueryMemoryMetrics(m budget.Bounds) *queryMemoryMetrics {
+	desc := func(name, help string, labels ...string) *prometheus.Desc {
+		return prometheus.NewDesc("tempod_query_memory_"+name, help, labels, nil)
+	}
+	return &queryMemoryMetrics{m: m,
+		held:      desc("bytes", "Memory that all running queries hold, by estimate."),
+		most:      desc("limit_bytes", "Memory that all queries together may hold."),
+		tenant:    desc("tenant_bytes", "Memory that the queries of a tenant hold, by estimate.", "tenant"),
+		queries:   desc("tenant_queries", "Running queries of a tenant, jobs for other nodes included.", "tenant"),
+		refusedBy: desc("refused_total", "Refusals of memory, by the bound that was reached: query, tenant or process.", "bound"),
+	}
+}
+
+// Describe implements prometheus.Collector.
+func (c *queryMemoryMetrics) Describe(ch chan<- *prometheus.Desc) {
+	for _, d := range []*prometheus.Desc{c.held, c.most, c.tenant, c.queries, c.refusedBy} {
+		ch <- d
+	}
+}
+
+// Collect implements prometheus.Collector.
+func (c *queryMemoryMetrics) Collect(ch chan<- prometheus.Metric) {
+	gauge := func(d *prometheus.Desc, n int64, labels ...string) {
+		ch <- metric.NewConst(d, prometheus.GaugeValue, float64(n), labels...)
+	}
+	gauge(c.held, c.m.All.Used())
+	gauge(c.most, c.m.All.Limit())
+	for _, u := range c.m.Tenants.Use() {
+		gauge(c.tenant, u.Bytes, u.Tenant)
+		gauge(c.queries, int64(u.Queries), u.Tenant)
+	}
+	for _, r := range []struct {
+		bound string
+		n     int64
+	}{{"query", c.m.Refused.Load()}, {"tenant", c.m.Tenants.Refused()}, {"process", c.m.All.Refused()}} {
+		ch <- metric.NewConst(c.refusedBy, prometheus.CounterValue, float64(r.n), r.bound)
+	}
+}

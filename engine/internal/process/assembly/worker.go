@@ -1,0 +1,91 @@
+package assembly
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/backendworker"
+	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/folderlock"
+	"github.com/ringctl/ringctl/engine/internal/process/config"
+	"github.com/ringctl/ringctl/engine/membership"
+	"github.com/ringctl/ringctl/engine/ring"
+)
+
+// ownedJobs selects the maintenance jobs that belong to this process.
+type ownedJobs struct{ instance *membership.Instance }
+
+// Owns reports whether this process runs a job.
+func (o ownedJobs) Owns(hash uint32) bool {
+	return taskOwner(o.instance.Ring(), hash, time.Now()) == o.instance.ID()
+}
+
+// taskOwner returns the first healthy instance for a task. It is empty without one.
+func taskOwner(r *ring.Ring, hash uint32, now time.Time) string {
+	if r == nil {
+		return ""
+	}
+	set, err := r.GetRF(hash, ring.WriteNoExtend, now, len(r.Instances()), nil)
+	if err != nil {
+		return ""
+	}
+	return set.Instances[0].ID
+}
+
+// openWorker starts compaction and retention, if this process is a backend worker.
+func (e *Engine) openWorker() error {
+	if !e.cfg.Has(config.TargetWorker) {
+		return nil
+	}
+	instance, err := e.rings.join(config.RingWorker)
+	if err != nil {
+		return err
+	}
+	e.takeRingServices()
+	scratch := filepath.Join(e.cfg.Storage.Trace.WAL.Path, "compaction") // a worker removes what it finds there
+	if err := os.MkdirAll(scratch, 0o700); err != nil {
+		return fmt.Errorf("backend worker: %w", err)
+	}
+	lock, err := folderlock.Acquire(scratch)
+	if err != nil {
+		return fmt.Errorf("backend worker: %w", err)
+	}
+	e.closers = append(e.closers, lock.Close)
+	c := e.cfg.Worker.Compaction
+	w, err := backendworker.New(backendworker.Config{
+		Dir: scratch, Every: c.Every, Poll: e.cfg.Storage.Trace.Poll,
+		Compaction: compactionRules(&e.cfg),
+		Tenant:     e.limits.compaction,
+		Reads:      e.blockReads, Announced: e.blockReads != nil,
+		Marks: e.marks, Open: e.blocks().Open,
+	}, e.bucket, ownedJobs{instance}, e.log.With("component", config.TargetWorker), e.reg)
+	if err != nil {
+		return err
+	}
+	e.services = append(e.services, service{config.TargetWorker, w.Run})
+	return nil
+}
+
+// compactionRules returns the settings for all tenants.
+func compactionRules(cfg *config.Config) compactor.Config {
+	c := cfg.Worker.Compaction
+	return compactor.Config{
+		Window: c.Window, MaxInputs: c.MaxInputs, MaxSpans: c.MaxSpans, Settle: c.Settle, Retention: c.BlockRetention, Delay: c.KeepCompacted,
+		ConvertTempo: c.ConvertTempo, KeepConverted: !cfg.Worker.MigrationFinished, KeepExpiredTempo: !config.RetentionChosen(cfg),
+	}
+}
+
+// compaction applies the limits of a tenant to the settings for all.
+func (o *overrides) compaction(tenantID string, c compactor.Config) (compactor.Config, bool) {
+	l := o.limits(tenantID).Compaction
+	if l.BlockRetention > 0 {
+		c.Retention, c.KeepExpiredTempo = time.Duration(l.BlockRetention), false
+	}
+	if l.CompactionWindow > 0 {
+		c.Window = time.Duration(l.CompactionWindow)
+	}
+	c.MaxStored = l.MaxStoredBytes
+	return c, !l.CompactionDisabled
+}

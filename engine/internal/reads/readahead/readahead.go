@@ -1,0 +1,189 @@
+// Package readahead carries out the plans of package readplan: it turns the coming steps of a query into byte
+// ranges and requests them through a [rangecache.Reader]. Storage calls [Follow] before each read.
+package readahead
+
+import (
+	"context"
+	"runtime"
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// A plan is turned into byte ranges in stages of some segments each.
+const (
+	// maxStage bounds the segments of a stage, and so the memory of its ranges.
+	maxStage = 1024
+	// A loop that may end early begins with one segment. Each stage is this many times the last.
+	untilDoneGrowth = 24
+	// Stages of a loop that reads only on a match grow while the next match is at most
+	// denseMatches segments behind the last stage, and shrink otherwise.
+	onMatchGrowth = 4
+	denseMatches  = 4
+)
+
+// Segment is a columnar.Segment in a bucket.
+type Segment interface {
+	// Ranges returns the reader of the bucket, or nil if it cannot read ahead.
+	Ranges() *rangecache.Reader
+	// MayHaveAny reports whether the segment may have one of the traces, which ascend; nil means any.
+	MayHaveAny(ids []trace.ID) bool
+	// PlannedFilters returns the ranges that PlannedRanges reads to rule out others, such as bloom filters.
+	PlannedFilters(needs *readplan.Needs) []rangecache.Range
+	// PlannedRanges returns the bytes that reading the needs of some rows (nil: all) takes, apart from cached values.
+	PlannedRanges(ctx context.Context, needs *readplan.Needs, rows columnar.Bitmap) []rangecache.Range
+}
+
+// Follow tells the plans of ctx that a range is about to be read. If the range is missing, a plan
+// whose needs include it requests it together with the following ones. Follow returns false if the
+// read needs a request of its own.
+func Follow(ctx context.Context, s Segment, r rangecache.Range, includes func(*readplan.Needs) bool) bool {
+	ranges := s.Ranges()
+	if ranges == nil {
+		return true
+	}
+	plans := make([]*readplan.Plan, 0, 4) // innermost first
+	for p := readplan.From(ctx); p != nil; p = p.Outer {
+		plans = append(plans, p)
+	}
+	start := func(p *readplan.Plan) readplan.Fetcher {
+		return p.Start(func(steps []readplan.Step) readplan.Fetcher { return newReadAhead(ranges, p, steps) })
+	}
+	// Of the plans with certain reads, the outermost joins the most ranges.
+	for _, p := range slices.Backward(plans) {
+		fetcher := p.Started()
+		if fetcher == nil && p.Pace == readplan.All && !ranges.Has(r) && includes(&p.Needs) {
+			fetcher = start(p)
+		}
+		if a, ok := fetcher.(*readAhead); ok {
+			a.at(s, func(step int) { a.advance(ctx, step) })
+		}
+	}
+	// For a range that is still missing, the innermost plan risks the fewest bytes.
+	for _, p := range plans {
+		if ranges.Has(r) {
+			return true
+		}
+		if !includes(&p.Needs) {
+			continue
+		}
+		if a, ok := start(p).(*readAhead); ok {
+			a.at(s, func(step int) { a.miss(ctx, s, step) })
+		}
+	}
+	return ranges.Has(r)
+}
+
+// readAhead carries out a plan on the blocks of one bucket.
+type readAhead struct {
+	plan   *readplan.Plan
+	ranges *rangecache.Reader
+	steps  []readplan.Step   // each has a Segment
+	stepOf map[Segment][]int // ascending
+
+	lock     chan struct{} // guards the fields below; held while filters are read
+	requests *rangecache.Plan
+	current  int // the step of the last read
+	planned  int // steps that were added to requests, or passed
+	stage    int // size of the last stage
+}
+
+func newReadAhead(ranges *rangecache.Reader, plan *readplan.Plan, steps []readplan.Step) *readAhead {
+	a := &readAhead{plan: plan, ranges: ranges, stepOf: map[Segment][]int{}}
+	a.lock, a.requests = make(chan struct{}, 1), ranges.NewPlan()
+	for _, step := range steps {
+		if s, ok := step.Segment.(Segment); ok && s.Ranges() == ranges && s.MayHaveAny(plan.IDs) {
+			a.stepOf[s] = append(a.stepOf[s], len(a.steps))
+			a.steps = append(a.steps, step)
+		}
+	}
+	return a
+}
+
+// Close implements readplan.Fetcher.
+func (a *readAhead) Close() { a.requests.Close() }
+
+// at calls f under the lock with the step of a segment, if it has one.
+func (a *readAhead) at(s Segment, f func(step int)) {
+	steps := a.stepOf[s]
+	if len(steps) == 0 {
+		return
+	}
+	a.lock <- struct{}{}
+	defer func() { <-a.lock }()
+	// A segment occurs again if it has parts of joined traces.
+	distance := func(step int) int { return max(step-a.current, a.current-step) }
+	a.current = slices.MinFunc(steps, func(x, y int) int { return distance(x) - distance(y) })
+	f(a.current)
+}
+
+// advance keeps the requests ahead of a step.
+func (a *readAhead) advance(ctx context.Context, step int) {
+	if a.plan.Pace == readplan.All && step+maxStage/2 >= a.planned {
+		a.addStage(ctx, step)
+	}
+	a.requests.Reach(ctx, step)
+}
+
+// miss handles a missing range of a step.
+func (a *readAhead) miss(ctx context.Context, s Segment, step int) {
+	missing := func(r rangecache.Range) bool { return r.Start < r.End && !a.ranges.Has(r) }
+	switch {
+	case step >= a.planned:
+		a.addStage(ctx, step)
+	case slices.ContainsFunc(s.PlannedRanges(readplan.Without(ctx), &a.plan.Needs, a.steps[step].Rows), missing):
+		// A cache has evicted what the plan relied on, probably for later steps too.
+		a.requests.DropWaiting()
+		a.add(ctx, step, a.planned)
+	}
+	a.requests.Reach(ctx, step)
+}
+
+func (a *readAhead) addStage(ctx context.Context, step int) {
+	from := a.planned
+	if a.stage = a.nextStage(step); step >= from+runtime.GOMAXPROCS(0) || a.plan.Pace != readplan.All {
+		from = max(step, from) // the steps before are done, and not with another thread
+	}
+	a.planned = min(from+a.stage, len(a.steps))
+	a.add(ctx, from, a.planned)
+}
+
+func (a *readAhead) nextStage(step int) int {
+	size := a.stage / 2
+	switch {
+	case a.plan.Pace == readplan.All:
+		size = maxStage
+	case a.plan.Pace == readplan.UntilDone:
+		size = a.stage * untilDoneGrowth
+	case step-a.planned < denseMatches:
+		size = a.stage * onMatchGrowth
+	}
+	return min(max(size, 1), maxStage)
+}
+
+// add plans the steps [from, to). It reads their filters first, which rule out columns.
+func (a *readAhead) add(ctx context.Context, from, to int) {
+	if from == to {
+		return
+	}
+	ctx = readplan.Without(ctx)
+	filters := a.ranges.NewPlan()
+	defer filters.Close()
+	filters.Add(a.collect(from, to, func(_ int, s Segment) []rangecache.Range { return s.PlannedFilters(&a.plan.Needs) }))
+	a.requests.Add(a.collect(from, to, func(i int, s Segment) []rangecache.Range {
+		filters.Reach(ctx, i)
+		return s.PlannedRanges(ctx, &a.plan.Needs, a.steps[i].Rows)
+	}))
+}
+
+func (a *readAhead) collect(from, to int, of func(int, Segment) []rangecache.Range) (out []rangecache.Planned) {
+	for i := from; i < to; i++ {
+		for _, r := range of(i, a.steps[i].Segment.(Segment)) {
+			out = append(out, rangecache.Planned{Range: r, Step: i})
+		}
+	}
+	return out
+}
