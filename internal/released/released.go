@@ -17,8 +17,9 @@ import (
 // Freezing reports whether Check adds the current names to its list.
 func Freezing() bool { return os.Getenv("RINGCTL_FREEZE") != "" }
 
-// Check fails the test for each name of a list that is not among the current names.
-func Check(t testing.TB, list string, current []string) {
+// Check fails the test for each name of a list that is not among the current names. The implied names exist too, but
+// follow from others, so they are not added to the list.
+func Check(t testing.TB, list string, current []string, implied ...string) {
 	t.Helper()
 	path := reference.Path(t, "internal/released/testdata/"+list+".txt")
 	text, err := os.ReadFile(path)
@@ -27,7 +28,7 @@ func Check(t testing.TB, list string, current []string) {
 	}
 	names := strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' || r == '\r' })
 	for _, name := range names {
-		if !slices.Contains(current, name) {
+		if !slices.Contains(current, name) && !slices.Contains(implied, name) {
 			t.Errorf("%s: %q was released and is gone; keep it as an alias", list, name)
 		}
 	}

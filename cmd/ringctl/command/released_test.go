@@ -13,22 +13,22 @@ import (
 
 func TestReleasedCommands(t *testing.T) {
 	env, _, _ := testEnv()
-	var names []string
+	var names, inherited []string
 	each(newRootCommand(newFactory(env)), func(c *cobra.Command) {
 		names = append(names, c.CommandPath())
-		add := func(f *pflag.Flag) {
-			names = append(names, c.CommandPath()+" --"+f.Name)
-			if f.Shorthand != "" {
-				names = append(names, c.CommandPath()+" --"+f.Name+" -"+f.Shorthand)
+		addTo := func(list *[]string) func(*pflag.Flag) {
+			return func(f *pflag.Flag) {
+				*list = append(*list, c.CommandPath()+" --"+f.Name)
+				if f.Shorthand != "" {
+					*list = append(*list, c.CommandPath()+" --"+f.Name+" -"+f.Shorthand)
+				}
 			}
 		}
-		c.LocalFlags().VisitAll(add)
-		if !released.Freezing() { // a flag may move up to all commands
-			c.InheritedFlags().VisitAll(add)
-		}
+		c.LocalFlags().VisitAll(addTo(&names))
+		c.InheritedFlags().VisitAll(addTo(&inherited)) // a flag may move up to all commands
 	})
 	for _, code := range model.Codes() {
 		names = append(names, fmt.Sprintf("exit code %d: %v", code.Exit(), code))
 	}
-	released.Check(t, "ringctl-commands", names)
+	released.Check(t, "ringctl-commands", names, inherited...)
 }
