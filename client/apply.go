@@ -1,14 +1,15 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
 	"slices"
-	"strings"
-	"sync"
 	"time"
 
+	"github.com/ringctl/ringctl/client/internal/source"
+	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/gossip"
 	"github.com/ringctl/ringctl/internal/clock"
@@ -32,8 +33,6 @@ const (
 	defaultWait   = 30 * time.Second
 	readBackPause = 200 * time.Millisecond
 	maxPause      = 2 * time.Second
-	// exchangeTimeout bounds one exchange, so that a node that hangs does not delay the results of all others.
-	exchangeTimeout = 5 * time.Second
 )
 
 // Apply carries out a plan. It reads the ring again and refuses if an entry has changed, sends each entry as one message to
@@ -57,7 +56,13 @@ func (c *Client) Apply(ctx context.Context, p *Plan, o ApplyOptions) (*Result, e
 	}
 	res := &Result{Plan: p, Total: len(p.targets)}
 	start := time.Now()
-	sent, err := c.send(ctx, p)
+	var changes []gossip.Pair
+	for _, s := range p.Steps {
+		if !s.Skip {
+			changes = append(changes, s.pair)
+		}
+	}
+	sent, err := source.Deliver(ctx, c.source, p.targets, changes...)
 	res.Sent = sent
 	if len(sent) == 0 {
 		return nil, model.Fail(model.CodeNoView, string(p.Action)+" "+p.Ring, "", "no node accepted the change: %w", err)
@@ -71,7 +76,7 @@ func (c *Client) Apply(ctx context.Context, p *Plan, o ApplyOptions) (*Result, e
 	if o.Wait == 0 {
 		o.Wait = defaultWait
 	}
-	err = c.readBack(ctx, p, o, res)
+	err = p.readBack(ctx, c.source, o, res)
 	res.Took = model.Duration(time.Since(start))
 	return res, err
 }
@@ -93,7 +98,7 @@ func (c *Client) recheck(ctx context.Context, p *Plan) error {
 		}
 	}
 	// Nodes that were read for the plan must agree, even if they do not respond now.
-	for _, t := range r.targets {
+	for _, t := range r.Targets {
 		if !slices.Contains(p.targets, t) {
 			p.targets = append(p.targets, t)
 		}
@@ -101,68 +106,15 @@ func (c *Client) recheck(ctx context.Context, p *Plan) error {
 	return nil
 }
 
-// send delivers all messages to all targets and returns the nodes that accepted all of them.
-func (c *Client) send(ctx context.Context, p *Plan) ([]string, error) {
-	type outcome struct {
-		name string
-		err  error
-	}
-	results := make(chan outcome, len(p.targets))
-	limit := make(chan struct{}, parallelPulls)
-	var wg sync.WaitGroup
-	for _, t := range p.targets {
-		wg.Go(func() {
-			limit <- struct{}{}
-			defer func() { <-limit }()
-			results <- outcome{t.name, c.sendTo(ctx, t.addr, p.Steps)}
-		})
-	}
-	wg.Wait()
-	close(results)
-	var sent []string
-	var errs []error
-	for r := range results {
-		if r.err != nil {
-			errs = append(errs, r.err)
-		} else {
-			sent = append(sent, r.name)
-		}
-	}
-	slices.Sort(sent)
-	return sent, errors.Join(errs...)
-}
-
-func (c *Client) sendTo(ctx context.Context, addr string, steps []Step) error {
-	for _, s := range steps {
-		if s.Skip {
-			continue
-		}
-		if err := c.sendPair(ctx, addr, s.pair); err != nil {
-			return printableError{err}
-		}
-	}
-	return nil
-}
-
-// sendPair delivers one change to a node, or to the store.
-func (c *Client) sendPair(ctx context.Context, addr string, p gossip.Pair) error {
-	if c.store == nil {
-		return c.dialer(min(c.cfg.Timeout, exchangeTimeout)).Send(ctx, addr, p)
-	}
-	ctx, cancel := context.WithTimeout(ctx, c.cfg.Timeout)
-	defer cancel()
-	return c.store.send(ctx, p, c.cfg.Now())
-}
-
 // readBack polls the targets until all of them have all changes, or the time is up.
-func (c *Client) readBack(ctx context.Context, p *Plan, o ApplyOptions, res *Result) error {
+func (p *Plan) readBack(ctx context.Context, from source.Source, o ApplyOptions, res *Result) error {
 	limit, cancel := context.WithTimeout(ctx, o.Wait)
 	defer cancel()
 	pause := readBackPause
 	agreed := map[string]bool{} // nodes that had all changes when last read
 	for {
-		res.Laggards = c.laggards(limit, p)
-		if expired(limit) { // a poll was cut short: the previous results remain valid
+		res.Laggards = p.laggards(limit, from)
+		if transport.Expired(limit) { // a poll was cut short: the previous results remain valid
 			res.Laggards = slices.DeleteFunc(res.Laggards, func(l Laggard) bool { return l.unanswered && agreed[l.Member] })
 		}
 		behind := map[string]bool{}
@@ -170,7 +122,7 @@ func (c *Client) readBack(ctx context.Context, p *Plan, o ApplyOptions, res *Res
 			behind[l.Member] = true
 		}
 		for _, t := range p.targets {
-			agreed[t.name] = !behind[t.name]
+			agreed[t.Name] = !behind[t.Name]
 		}
 		res.Converged = res.Total - len(behind)
 		if o.Progress != nil {
@@ -191,54 +143,30 @@ func (c *Client) readBack(ctx context.Context, p *Plan, o ApplyOptions, res *Res
 	}
 }
 
-// expired reports whether the deadline of ctx has passed. Connections time out slightly before ctx does.
-func expired(ctx context.Context) bool {
-	end, ends := ctx.Deadline()
-	return ctx.Err() != nil || ends && !time.Now().Before(end)
-}
-
 // laggards reads every target once and lists the missing changes.
-func (c *Client) laggards(ctx context.Context, p *Plan) []Laggard {
-	var (
-		mu    sync.Mutex
-		out   []Laggard
-		wg    sync.WaitGroup
-		limit = make(chan struct{}, parallelPulls)
-	)
-	for _, t := range p.targets {
-		wg.Go(func() {
-			limit <- struct{}{}
-			defer func() { <-limit }()
-			missing := c.missing(ctx, p, t)
-			mu.Lock()
-			out = append(out, missing...)
-			mu.Unlock()
-		})
-	}
-	wg.Wait()
+func (p *Plan) laggards(ctx context.Context, from source.Source) []Laggard {
+	out := slices.Concat(transport.Map(p.targets,
+		func(t source.Target) []Laggard { return p.missing(ctx, from, t) })...)
 	slices.SortFunc(out, func(a, b Laggard) int {
-		if d := strings.Compare(a.Member, b.Member); d != 0 {
-			return d
-		}
-		return strings.Compare(a.ID, b.ID)
+		return cmp.Or(cmp.Compare(a.Member, b.Member), cmp.Compare(a.ID, b.ID))
 	})
 	return out
 }
 
-func (c *Client) missing(ctx context.Context, p *Plan, t target) []Laggard {
-	pulled := c.pull(ctx, t.addr, min(c.cfg.Timeout, exchangeTimeout))
-	if pulled.err != nil {
-		return []Laggard{{Member: t.name, Has: "no response: " + pulled.err.Error(), unanswered: true}}
+func (p *Plan) missing(ctx context.Context, from source.Source, t source.Target) []Laggard {
+	view, err := from.Pull(ctx, t.Addr, transport.ExchangeTimeout)
+	if err != nil {
+		return []Laggard{{Member: t.Name, Has: "no response: " + err.Error(), unanswered: true}}
 	}
-	defer c.buffers.put(pulled.buffer)
-	s := model.Decode(pulled.view, c.options(model.Observe))
+	defer view.Release()
+	s := view.Decode()
 	var out []Laggard
 	for _, step := range p.Steps {
 		if step.Skip {
 			continue
 		}
 		if has, ok := step.done(s); !ok {
-			out = append(out, Laggard{Member: t.name, ID: step.ID, Has: has})
+			out = append(out, Laggard{Member: t.Name, ID: step.ID, Has: has})
 		}
 	}
 	return out

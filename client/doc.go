@@ -13,6 +13,6 @@
 // effect. [Client.Apply] sends one message per entry to every node and reads them back until all agree. [Client.Drain] makes
 // such changes over hours, each when it is safe.
 //
-// What it does not do: it never runs a whole-ring compare-and-swap, never deletes a key, never forwards
-// state it received, and never writes an entry it has not read in full.
+// What it does not do: it never deletes a key, never forwards state it received, and never writes an entry it has not
+// read in full. In gossip it sends single entries; in etcd and Consul it changes them by compare-and-swap on the ring.
 package client

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ringctl/ringctl/client/internal/jobs"
+	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/partition"
 )
@@ -46,9 +48,9 @@ const (
 	// DrainDeactivate stops new data.
 	DrainDeactivate DrainStage = "deactivate"
 	// DrainQuiet waits until no query reads from the owners.
-	DrainQuiet DrainStage = "window"
+	DrainQuiet DrainStage = jobs.StageQuiet
 	// DrainBlocks waits until the owners confirm that blocks hold all data.
-	DrainBlocks DrainStage = "blocks"
+	DrainBlocks DrainStage = jobs.StageBlocks
 	// DrainOwners waits until the owners have left the ring. An operator stops them. On Tempo it follows the
 	// removal, because every query fails while a partition has no owner.
 	DrainOwners DrainStage = "owners"
@@ -165,7 +167,7 @@ func (c *Client) Drain(ctx context.Context, req DrainRequest, o DrainOptions) (*
 			if s.passed(DrainQuiet) && s.passed(DrainBlocks) {
 				req.OwnerURLs = nil // the owners have confirmed, and are stopped next
 			}
-		case expired(ctx):
+		case transport.Expired(ctx):
 			<-ctx.Done() // connections time out slightly earlier
 			return last, ctx.Err()
 		case model.CodeOf(err) != model.CodeNoView:
@@ -209,18 +211,17 @@ func (c *Client) drainStep(ctx context.Context, req DrainRequest, seen bool, car
 
 // readDrain derives the status of a drain from all views. seen is true when the partition is known to have existed.
 func (c *Client) readDrain(ctx context.Context, req DrainRequest, seen bool) (*DrainStatus, error) {
-	views, err := c.Views(ctx)
-	if len(views) == 0 {
+	views, err := c.cluster.Views(ctx, nil)
+	if err != nil {
 		return nil, err
 	}
-	rings := &planViews{views: views}
-	target, ringErr := rings.onlyPartitionRing(req.Ring)
-	if ringErr != nil {
-		return nil, ringErr
+	target, err := views.PartitionRing(req.Ring)
+	if err != nil {
+		return nil, err
 	}
 	s := &DrainStatus{Ring: target.Name, Partition: req.Partition, State: StateGone, Owners: []string{}, Blocking: []string{}, Steps: []DrainStep{}}
 	var known []string
-	for _, v := range views {
+	for _, v := range views.All {
 		r, ok := v.PartitionRing(target.Key)
 		if !ok {
 			continue
@@ -242,11 +243,11 @@ func (c *Client) readDrain(ctx context.Context, req DrainRequest, seen bool) (*D
 	if s.State == StateGone && !seen {
 		return nil, model.NotFound("partition", fmt.Sprint(req.Partition), known)
 	}
-	probes := views[0].Probes()
+	probes := views.Probes()
 	s.removeFirst = target.Product == "tempo" && (probes.Product() == "tempo" || len(probes.Processes) == 0)
 	slices.Sort(s.Owners)
 	s.setWindow(req, probes)
-	c.judgeDrain(ctx, req, s, views, err)
+	c.drains.judge(ctx, req, s, views.All, unreachable(views.Failed))
 	return s, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/ringapi"
 )
@@ -19,29 +20,29 @@ type drainID struct {
 }
 
 // judgeBlocks checks that blocks contain the data of the owners and that in Kafka, and that queries see these blocks.
-func (c *Client) judgeBlocks(ctx context.Context, req DrainRequest, s *DrainStatus, v *model.Snapshot) {
-	proofs, waiting := c.checkOwners(ctx, req, s, v)
-	if text, built := c.checkKafka(ctx, v, s.Ring, s.Partition, req.Force); !built {
+func (j *drainJudge) judgeBlocks(ctx context.Context, req DrainRequest, s *DrainStatus, v *model.Snapshot) {
+	proofs, waiting := j.checkOwners(ctx, req, s, v)
+	if text, built := j.topic.Built(ctx, v, s.Ring, s.Partition, req.Force); !built {
 		waiting = append(waiting, text)
 	} else if text != "" {
 		proofs = append(proofs, text)
 	}
 	id := drainID{s.Ring, s.Partition, s.Since.Unix()}
 	if len(waiting) > 0 {
-		c.builtAt.Store(id, time.Time{})
+		j.builtAt.Store(id, time.Time{})
 		s.block(DrainBlocks, strings.Join(waiting, "; "), "wait until blocks contain its data: "+waiting[0])
 		return
 	}
 	if len(proofs) == 0 {
 		return
 	}
-	earlier, _ := c.builtAt.LoadOrStore(id, req.BuiltAt)
+	earlier, _ := j.builtAt.LoadOrStore(id, req.BuiltAt)
 	if s.BuiltAt, _ = earlier.(time.Time); s.BuiltAt.Before(s.Since) {
-		s.BuiltAt = c.cfg.Now().UTC()
-		c.builtAt.Store(id, s.BuiltAt)
+		s.BuiltAt = j.net.Now().UTC()
+		j.builtAt.Store(id, s.BuiltAt)
 	}
 	_, delay := v.Probes().QueryDelays()
-	if visible := s.BuiltAt.Add(delay); c.cfg.Now().Before(visible) && s.hasRunningOwners() && !req.Force {
+	if visible := s.BuiltAt.Add(delay); j.net.Now().Before(visible) && s.hasRunningOwners() && !req.Force {
 		s.block(DrainBlocks, "queriers may not have seen its last block yet (blocklist_poll)",
 			"wait until queriers have seen its last block at "+model.FormatTime(visible))
 		return
@@ -50,7 +51,8 @@ func (c *Client) judgeBlocks(ctx context.Context, req DrainRequest, s *DrainStat
 }
 
 // checkOwners reads from the owners of a tempod partition whether they have data that is in no block.
-func (c *Client) checkOwners(ctx context.Context, req DrainRequest, s *DrainStatus, v *model.Snapshot) (proofs, waiting []string) {
+func (j *drainJudge) checkOwners(ctx context.Context, req DrainRequest, s *DrainStatus, v *model.Snapshot) (proofs,
+	waiting []string) {
 	urls, confirmed := slices.Clone(req.OwnerURLs), len(req.OwnerURLs) > 0
 	instances, ok := v.Ring("live-store")
 	for i := 0; ok && s.Ring == "livestore-partitions" && !s.removeFirst && i < len(s.Owners); i++ {
@@ -71,7 +73,7 @@ func (c *Client) checkOwners(ctx context.Context, req DrainRequest, s *DrainStat
 		}
 	}
 	for _, base := range urls {
-		if why := c.unflushedData(ctx, base, s); why != "" {
+		if why := j.unflushedData(ctx, base, s); why != "" {
 			waiting = append(waiting, why)
 		}
 	}
@@ -81,44 +83,13 @@ func (c *Client) checkOwners(ctx context.Context, req DrainRequest, s *DrainStat
 	return proofs, waiting
 }
 
-// checkKafka reports whether blocks contain all records of a partition, with the evidence. The text is "" if the ring
-// has nothing to do with a topic that ringctl can read. A lag metric may be outdated, so it counts only with trustMetrics.
-func (c *Client) checkKafka(ctx context.Context, v *model.Snapshot, ring string, id int32, trustMetrics bool) (text string, built bool) {
-	const unknown = "it is unknown whether Kafka has data of the partition that is in no block: "
-	if strings.Contains(ring, generatorGroup) {
-		return "", true
-	}
-	l, err := c.SpanLog(ctx, v)
-	switch {
-	case err != nil:
-		return strings.TrimSuffix(fmt.Sprintf("%s%v; %s", unknown, err, model.HintOf(err)), "; "), false
-	case l == nil:
-		return "", true
-	case slices.Contains(l.Unavailable, id):
-		return unknown + "it has no leader", false
-	case l.Unbuilt(id) > 0:
-		return fmt.Sprintf("Kafka has %s of partition %d that are in no block yet", model.Plural(int(l.Unbuilt(id)), "record"), id), false
-	}
-	i := slices.IndexFunc(l.Partitions, func(p ringapi.LogPartition) bool { return p.ID == id })
-	switch {
-	case !l.FromMetrics && i < 0:
-		return "the topic has no records for it", true
-	case !l.FromMetrics:
-		return fmt.Sprintf("block-builders have committed its end offset %d", l.Partitions[i].End), true
-	case i < 0 || l.Partitions[i].Consumers[0].LagUnknown:
-		return unknown + "the brokers cannot be read (pass --kafka-config), and no block-builder reports its lag", false
-	case !trustMetrics:
-		return unknown + "the brokers cannot be read; pass --kafka-config, or --force to trust the block-builder's last measured lag of 0", false
-	}
-	return "its block-builder last measured a lag of 0", true
-}
-
 // unflushedData returns why blocks may not hold all data of an owner; "" when they do.
-func (c *Client) unflushedData(ctx context.Context, base string, s *DrainStatus) string {
-	ctx, cancel := context.WithTimeout(ctx, ownerTimeout)
+func (j *drainJudge) unflushedData(ctx context.Context, base string, s *DrainStatus) string {
+	ctx, cancel := context.WithTimeout(ctx, transport.DefaultTimeout)
 	defer cancel()
 	var status ringapi.DrainStatus
-	err := c.fetchRingAPI(ctx, strings.TrimSuffix(base, "/")+ringapi.PathPartitionDrain(s.Ring, s.Partition), "", &status)
+	err := j.net.RingAPI(ctx, strings.TrimSuffix(base, "/")+ringapi.PathPartitionDrain(s.Ring, s.Partition), "",
+		&status)
 	switch {
 	case err != nil && len(s.Owners) == 0:
 		return fmt.Sprintf("%s did not respond (%v). Its owners are stopped: omit --ask if it has already confirmed that blocks contain its data", base, err)

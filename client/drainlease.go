@@ -6,11 +6,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/ringctl/ringctl/client/internal/leases"
 	"github.com/ringctl/ringctl/client/model"
 )
-
-// drainLease is the default duration of the lease of a drain.
-const drainLease = 4 * renewInterval
 
 // HoldDrain takes the lease of a drain, so that other callers count the owners of the partition as stopped. It refuses
 // if another holder drains the partition, or if all other ACTIVE ones are being drained. The same holder may resume a
@@ -20,38 +18,34 @@ func (c *Client) HoldDrain(ctx context.Context, drain DrainRequest, req LeaseReq
 	if err != nil {
 		return nil, err
 	}
-	store, err := c.usableLeaseStore(views)
-	if err != nil {
-		return nil, err
-	}
 	l := model.Lease{Partition: partitionSubject(target, drain.Partition)}
 	for _, o := range target.AllOwners() {
 		if o.Partition == drain.Partition {
 			l.Instances = append(l.Instances, o.Instance)
 		}
 	}
-	req.Reason, req.Duration = cmp.Or(req.Reason, "drain of "+l.Partition), cmp.Or(req.Duration, drainLease)
-	h, all, err := c.hold(ctx, store, l, req)
+	req.Reason, req.Duration = cmp.Or(req.Reason, "drain of "+l.Partition), cmp.Or(req.Duration, leases.RenewedDuration)
+	h, err := c.leases.Take(ctx, views, l, leases.Request(req))
 	if err != nil {
 		return nil, err
 	}
 	if _, target, err = c.readPartitions(ctx, target.Key); err == nil { // with the changes of earlier drains
-		err = checkDrains(target, drain.Partition, h.grant.Grant, all)
+		err = checkDrains(target, drain.Partition, &h.Lease, h.All)
 	}
 	if err != nil {
 		_ = h.Release(ctx) // otherwise it expires
 		return nil, err
 	}
-	return h, nil
+	return &Hold{h, c.cluster}, nil
 }
 
 func (c *Client) readPartitions(ctx context.Context, ring string) ([]*model.Snapshot, *model.PartitionRing, error) {
-	views, err := c.Views(ctx)
-	if len(views) == 0 {
+	views, err := c.cluster.Views(ctx, nil)
+	if err != nil {
 		return nil, nil, err
 	}
-	target, err := (&planViews{views: views}).onlyPartitionRing(ring)
-	return views, target, err
+	target, err := views.PartitionRing(ring)
+	return views.All, target, err
 }
 
 func partitionSubject(r *model.PartitionRing, id int32) string {

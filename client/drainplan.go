@@ -22,12 +22,12 @@ func (c *Client) PlanDrain(ctx context.Context, req DrainRequest) (*Plan, error)
 	if err != nil {
 		return nil, err
 	}
-	target, err := r.onlyPartitionRing(req.Ring)
+	target, err := r.PartitionRing(req.Ring)
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{Action: Drain, Key: target.Key, Ring: target.Name, Views: r.names(), Unread: r.unreachable(), targets: r.targets, ClusterNow: r.now,
-		Checks: r.commonChecks(c), drain: &req, Danger: Harmless}
+	p := r.newPlan(Drain, target.Key, target.Name, Harmless)
+	p.drain = &req
 	if s.State == StateGone {
 		p.Steps = []Step{{ID: fmt.Sprint(req.Partition), Before: StateGone, After: StateGone, Skip: true}}
 		return p, nil
@@ -50,9 +50,7 @@ func (c *Client) PlanDrain(ctx context.Context, req DrainRequest) (*Plan, error)
 	}
 	p.Steps = []Step{step}
 	p.drainChecks(s, req)
-	if _, err := c.usableLeaseStore(r.views); err != nil {
-		p.Checks = append(p.Checks, Check{Name: "lease", Level: Warn, Text: "no lease can be taken, so other callers do not see this drain"})
-	}
+	p.Checks = append(p.Checks, r.leaseChecks(c.leases, "drain")...)
 	return p, nil
 }
 

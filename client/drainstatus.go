@@ -3,24 +3,27 @@ package client
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
+	"github.com/ringctl/ringctl/client/internal/topic"
+	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ringapi"
 )
 
-// ownerTimeout bounds one request to an owner.
-const ownerTimeout = 10 * time.Second
+// drainJudge derives the status of the drains of partitions.
+type drainJudge struct {
+	net     *transport.Network
+	topic   *topic.Reader
+	builtAt sync.Map // when blocks first contained all data of a partition: time.Time by drainID
+}
 
-// judgeDrain decides what blocks the drain and what comes next. unread is the error of reading the views, if any.
-func (c *Client) judgeDrain(ctx context.Context, req DrainRequest, s *DrainStatus, views []*model.Snapshot, unread error) {
+// judge decides what blocks the drain and what comes next. unread is the error of reading the views, if any.
+func (j *drainJudge) judge(ctx context.Context, req DrainRequest, s *DrainStatus, views []*model.Snapshot,
+	unread error) {
 	if s.State == StateGone {
 		s.done(DrainRemove, "removed")
 		if len(s.Owners) > 0 {
@@ -38,8 +41,8 @@ func (c *Client) judgeDrain(ctx context.Context, req DrainRequest, s *DrainStatu
 		return
 	}
 	s.done(DrainDeactivate, fmt.Sprintf("INACTIVE in %d of %s since %s", s.inactive, model.Plural(s.views, "view"), model.FormatTime(s.Since)))
-	s.judgeWindow(c.cfg.Now())
-	c.judgeBlocks(ctx, req, s, views[0])
+	s.judgeWindow(j.net.Now())
+	j.judgeBlocks(ctx, req, s, views[0])
 	if !s.removeFirst {
 		s.checkStop(req, views)
 		s.judgeOwners()
@@ -61,7 +64,8 @@ func (c *Client) judgeDrain(ctx context.Context, req DrainRequest, s *DrainStatu
 // setWindow sets the window to that of the request, or to the longer one that the queries of the cluster need.
 func (s *DrainStatus) setWindow(req DrainRequest, probes *model.Probes) {
 	s.Window, s.WindowFrom = model.Duration(req.Window), model.SourceGiven
-	if lookback, _ := probes.QueryDelays(); lookback > 0 && lookback >= req.Window && !req.Force && !strings.Contains(s.Ring, generatorGroup) {
+	if lookback, _ := probes.QueryDelays(); lookback > 0 && lookback >= req.Window && !req.Force &&
+		!strings.Contains(s.Ring, topic.GeneratorGroup) {
 		s.Window, s.WindowFrom = model.Duration(lookback+time.Second), model.SourceCluster // rings have whole seconds
 	}
 }
@@ -160,32 +164,4 @@ func removeOwners(ids []string) string {
 		commands[i] = model.Command("partition owner remove", []string{id})
 	}
 	return strings.Join(commands, "; ")
-}
-
-// fetchRingAPI reads a document of tempod's ring API.
-func (c *Client) fetchRingAPI(ctx context.Context, url, token string, out any) error {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return err
-	}
-	if token != "" {
-		req.Header.Set("Authorization", "Bearer "+token)
-	}
-	resp, err := c.httpClient().Do(req)
-	if err != nil {
-		return err
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
-	if err != nil {
-		return err
-	}
-	if resp.StatusCode != http.StatusOK {
-		var said ringapi.Error
-		if json.Unmarshal(body, &said) == nil && said.Message != "" {
-			return printableError{fmt.Errorf("%s: %s", resp.Status, said.Message)}
-		}
-		return printableError{errors.New(resp.Status)}
-	}
-	return json.Unmarshal(body, out)
 }

@@ -2,8 +2,6 @@ package client
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"maps"
 	"slices"
@@ -36,7 +34,7 @@ func (c *Client) PlanForget(ctx context.Context, req ForgetRequest) (*Plan, erro
 	if err != nil {
 		return nil, err
 	}
-	target, err := r.instanceRing(req.Ring)
+	target, err := r.InstanceRing(req.Ring)
 	if err != nil {
 		return nil, err
 	}
@@ -44,8 +42,8 @@ func (c *Client) PlanForget(ctx context.Context, req ForgetRequest) (*Plan, erro
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{Action: Forget, Key: target.Key, Ring: target.Name, Views: r.names(), Unread: r.unreachable(), targets: r.targets, ClusterNow: r.now,
-		Danger: Harmless, Checks: append(r.commonChecks(c), r.storeChecks(target.Key)...)}
+	p := r.newPlan(Forget, target.Key, target.Name, Harmless)
+	p.Checks = append(p.Checks, r.storeChecks(target.Key)...)
 	alive := 0
 	for _, id := range ids {
 		step, checks := r.forgetStep(target, id)
@@ -73,7 +71,7 @@ func (c *Client) PlanForget(ctx context.Context, req ForgetRequest) (*Plan, erro
 func (r *planViews) selectInstances(target *model.Ring, req ForgetRequest) ([]string, error) {
 	var known []string
 	picked := map[string]bool{}
-	for _, v := range r.views {
+	for _, v := range r.All {
 		of, ok := v.Ring(target.Key)
 		if !ok {
 			continue
@@ -86,7 +84,7 @@ func (r *planViews) selectInstances(target *model.Ring, req ForgetRequest) ([]st
 		}
 	}
 	for _, id := range req.IDs {
-		if _, _, found := r.newestInstance(target.Key, id); !found {
+		if _, _, found := r.NewestInstance(target.Key, id); !found {
 			return nil, model.NotFound("instance", id, known)
 		}
 		picked[id] = true
@@ -100,10 +98,10 @@ func (r *planViews) selectInstances(target *model.Ring, req ForgetRequest) ([]st
 
 // forgetStep prepares the tombstone of one instance and checks that the instance is gone.
 func (r *planViews) forgetStep(target *model.Ring, id string) (Step, []Check) {
-	e, alive, _ := r.newestInstance(target.Key, id)
+	e, alive, _ := r.NewestInstance(target.Key, id)
 	timeout := target.ForgetTimeout()
-	age := r.now.Sub(time.Unix(e.Timestamp, 0))
-	s := Step{ID: id, Before: describeInstance(&e, r.now), Written: model.UnixTime(max(r.now.Unix(), e.Timestamp))}
+	age := r.Now.Sub(time.Unix(e.Timestamp, 0))
+	s := Step{ID: id, Before: describeInstance(&e, r.Now), Written: model.UnixTime(max(r.Now.Unix(), e.Timestamp))}
 	s.done = func(v *model.Snapshot) (string, bool) { return instanceGone(v, target.Key, id) }
 	if alive == 0 {
 		s.Skip, s.After = true, s.Before
@@ -111,9 +109,10 @@ func (r *planViews) forgetStep(target *model.Ring, id string) (Step, []Check) {
 	}
 	var checks []Check
 	s.Fingerprint = fingerprint(&e, true)
-	switch health := model.HeartbeatHealth(&e, r.now, timeout); {
+	switch health := model.HeartbeatHealth(&e, r.Now, timeout); {
 	case e.State == ring.Left:
-		checks = append(checks, Check{Name: "heartbeat", Level: Pass, ID: id, Text: fmt.Sprintf("removed %s ago, which %d of %d nodes missed", model.FormatAge(age), alive, len(r.views))})
+		checks = append(checks, Check{Name: "heartbeat", Level: Pass, ID: id, Text: fmt.Sprintf("removed %s ago, "+
+			"which %d of %d nodes missed", model.FormatAge(age), alive, len(r.All))})
 	case health == model.Future:
 		checks = append(checks, Check{Name: "future", Level: Refuse, ID: id, Text: fmt.Sprintf(
 			"its heartbeat is dated %s in the future (%s), and so must be its removal: an instance with this id cannot register again "+
@@ -131,11 +130,12 @@ func (r *planViews) forgetStep(target *model.Ring, id string) (Step, []Check) {
 		checks = append(checks, Check{Name: "heartbeat", Level: Refuse, ID: id, Text: text})
 		s.Fingerprint = fingerprint(&e, false)
 	}
-	if alive < len(r.views) && e.State != ring.Left {
-		checks = append(checks, Check{Name: "views", Level: Warn, ID: id, Text: fmt.Sprintf("only %d of %d views contain it", alive, len(r.views))})
+	if alive < len(r.All) && e.State != ring.Left {
+		checks = append(checks, Check{Name: "views", Level: Warn, ID: id,
+			Text: fmt.Sprintf("only %d of %d views contain it", alive, len(r.All))})
 	}
 	tomb := e
-	tomb.State, tomb.Tokens, tomb.Timestamp = ring.Left, nil, max(r.now.Unix(), e.Timestamp)
+	tomb.State, tomb.Tokens, tomb.Timestamp = ring.Left, nil, max(r.Now.Unix(), e.Timestamp)
 	s.After = "LEFT, no tokens, dated " + s.Written.Format(time.RFC3339)
 	s.pair = gossip.Pair{Key: model.Raw(target.Key), Codec: ring.Codec,
 		Value: ring.EncodeValue(model.RawRing(&ring.Desc{Instances: map[string]ring.Instance{id: tomb}}))}
@@ -154,7 +154,7 @@ func (r *planViews) forgetChecks(p *Plan, target *model.Ring, ids []string, maxC
 		p.Checks = append(p.Checks, Check{Name: "maybe-us", Level: Refuse, Text: fmt.Sprintf(
 			"%d of %d instances in all rings look dead from here: check for a network partition or a wrong clock on this side first", bad, all)})
 	}
-	for _, v := range r.views {
+	for _, v := range r.All {
 		if of, ok := v.Ring(target.Key); ok {
 			check, effect := forgetQuorum(v, of, ids)
 			if check != nil && !slices.Contains(p.Checks, *check) {
@@ -164,7 +164,7 @@ func (r *planViews) forgetChecks(p *Plan, target *model.Ring, ids []string, maxC
 		}
 	}
 	seen := map[string]bool{}
-	for _, v := range r.views {
+	for _, v := range r.All {
 		for _, c := range ownedPartitions(v, target.Key, ids) {
 			if !seen[c.Text] {
 				seen[c.Text] = true
@@ -176,29 +176,18 @@ func (r *planViews) forgetChecks(p *Plan, target *model.Ring, ids []string, maxC
 
 // down reports whether no view considers an instance healthy.
 func (r *planViews) down(key, id string) bool {
-	return !r.inAnyView(key, id, func(i *model.Instance) bool { return i.Health == model.Healthy })
+	return !r.InAnyView(key, id, func(i *model.Instance) bool { return i.Health == model.Healthy })
 }
 
 // running reports whether the process of an instance has responded.
 func (r *planViews) running(key, id string) bool {
-	return r.inAnyView(key, id, func(i *model.Instance) bool { return i.Process() != nil })
-}
-
-func (r *planViews) inAnyView(key, id string, matches func(*model.Instance) bool) bool {
-	return slices.ContainsFunc(r.views, func(v *model.Snapshot) bool {
-		of, ok := v.Ring(key)
-		if !ok {
-			return false
-		}
-		i, ok := of.Instance(id)
-		return ok && matches(i)
-	})
+	return r.InAnyView(key, id, func(i *model.Instance) bool { return i.Process() != nil })
 }
 
 // unhealthy counts the instances of all rings, and those that no view considers healthy.
 func (r *planViews) unhealthy() (bad, all int) {
 	healthy := map[string]bool{}
-	for _, v := range r.views {
+	for _, v := range r.All {
 		for i := range v.Rings {
 			for n := range v.Rings[i].Instances {
 				in := &v.Rings[i].Instances[n]
@@ -315,12 +304,11 @@ func fingerprint(e *ring.Instance, heartbeat bool) string {
 		c.Timestamp = 0
 	}
 	b := ring.EncodeValue(&ring.Desc{Instances: map[string]ring.Instance{c.ID: c}})
-	sum := sha256.Sum256(b)
 	mark := "e"
 	if heartbeat {
 		mark = "h"
 	}
-	return mark + hex.EncodeToString(sum[:8])
+	return mark + digest(b)
 }
 
 // Forget plans, checks and removes in one call. The plan must be [Plan.Allowed]; the caller is responsible for confirmation.

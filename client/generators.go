@@ -1,15 +1,11 @@
 package client
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 
-	dto "github.com/prometheus/client_model/go"
-	"github.com/prometheus/common/expfmt"
-	prommodel "github.com/prometheus/common/model"
+	"github.com/ringctl/ringctl/client/internal/transport"
 )
 
 // GeneratorTenant describes the metrics that one metrics-generator makes of a tenant's spans, and the spans that a
@@ -32,31 +28,28 @@ type GeneratorTenant struct {
 // Generators reads the metrics of tempod or Tempo processes at their base URLs. Processes that did not answer are in an
 // [UnreachableError] beside the others.
 func (c *Client) Generators(ctx context.Context, urls []string) ([]GeneratorTenant, error) {
-	all, err := queryServers(urls, func(base string) ([]GeneratorTenant, error) { return c.generator(ctx, base) })
+	metrics, failed := c.net.Metrics(ctx, urls)
+	var all []GeneratorTenant
+	for _, m := range metrics {
+		all = append(all, generatorTenantsOf(m)...)
+	}
 	slices.SortFunc(all, func(a, b GeneratorTenant) int {
 		return cmp.Or(cmp.Compare(a.Tenant, b.Tenant), cmp.Compare(a.Server, b.Server))
 	})
-	return all, err
+	return all, unreachable(failed)
 }
 
-func (c *Client) generator(ctx context.Context, base string) ([]GeneratorTenant, error) {
-	families, err := c.metrics(ctx, base)
-	if err != nil {
-		return nil, err
-	}
+func generatorTenantsOf(metrics transport.Metrics) []GeneratorTenant {
 	tenants := map[string]*GeneratorTenant{}
 	// each calls f for the series of a metric, with the value of one more label.
 	each := func(name, label string, f func(t *GeneratorTenant, label string, v int64)) {
-		for _, m := range families[name].GetMetric() {
-			labels := map[string]string{}
-			for _, l := range m.GetLabel() {
-				labels[l.GetName()] = l.GetValue()
-			}
-			id := labels["tenant"]
+		for _, s := range metrics.Series(name) {
+			id := s.Labels["tenant"]
 			if tenants[id] == nil {
-				tenants[id] = &GeneratorTenant{Server: base, Tenant: id, Dropped: map[string]int64{}, Labels: map[string]int64{}}
+				tenants[id] = &GeneratorTenant{Server: metrics.URL, Tenant: id, Dropped: map[string]int64{},
+					Labels: map[string]int64{}}
 			}
-			f(tenants[id], labels[label], int64(value(m)))
+			f(tenants[id], s.Labels[label], int64(s.Value))
 		}
 	}
 	const generator = "tempo_metrics_generator_"
@@ -76,26 +69,5 @@ func (c *Client) generator(ctx context.Context, base string) ([]GeneratorTenant,
 	for _, t := range tenants {
 		out = append(out, *t)
 	}
-	return out, nil
-}
-
-// metrics reads the metrics of a process.
-func (c *Client) metrics(ctx context.Context, base string) (map[string]*dto.MetricFamily, error) {
-	body, err := c.get(ctx, base+"/metrics")
-	if err != nil {
-		return nil, err
-	}
-	parser := expfmt.NewTextParser(prommodel.UTF8Validation)
-	families, err := parser.TextToMetricFamilies(bytes.NewReader(body))
-	if err != nil {
-		return nil, fmt.Errorf("read %s/metrics: %w", base, err)
-	}
-	return families, nil
-}
-
-func value(m *dto.Metric) float64 {
-	if m.GetCounter() != nil {
-		return m.GetCounter().GetValue()
-	}
-	return m.GetGauge().GetValue()
+	return out
 }

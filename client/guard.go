@@ -9,6 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/client/internal/cluster"
+	"github.com/ringctl/ringctl/client/internal/source"
+	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/gossip"
 )
@@ -36,7 +39,7 @@ func (c *Client) Guard(ctx context.Context, p *Plan, d time.Duration, report fun
 	defer cancel()
 	ticker := time.NewTicker(max(min(c.cfg.Poll, d/4), time.Second))
 	defer ticker.Stop()
-	g := guard{client: c, plan: p, without: map[string]bool{}, report: report}
+	g := guard{cluster: c.cluster, plan: p, without: map[string]bool{}, report: report}
 	for {
 		g.poll(ctx) // a poll that has started completes: it may be the only one
 		select {
@@ -46,7 +49,7 @@ func (c *Client) Guard(ctx context.Context, p *Plan, d time.Duration, report fun
 				return ctx.Err()
 			}
 			if len(g.holders) > 0 { // the entries were just removed again: check once more
-				again, done := context.WithTimeout(ctx, exchangeTimeout)
+				again, done := context.WithTimeout(ctx, transport.ExchangeTimeout)
 				defer done()
 				g.poll(again)
 			}
@@ -57,8 +60,8 @@ func (c *Client) Guard(ctx context.Context, p *Plan, d time.Duration, report fun
 
 // guard holds the state of one [Client.Guard].
 type guard struct {
-	client *Client
-	plan   *Plan
+	cluster *cluster.Reader
+	plan    *Plan
 	// without are the nodes that were seen without the entries.
 	without map[string]bool
 	// holders are the nodes with an entry in the last successful poll, by entry.
@@ -69,15 +72,15 @@ type guard struct {
 // poll reads the nodes once, including those that could not be read for the plan, and sends the removal where it is missing.
 // A failed poll changes nothing.
 func (g *guard) poll(ctx context.Context) {
-	found, err := g.client.surveySome(ctx, maxPlanViews, func(v *gossip.View, _ *model.Snapshot) *model.Snapshot {
-		s := model.Decode(v, g.client.options(model.Observe))
-		s.From = nodeName(v)
+	found, err := g.cluster.Sample(ctx, func(v *source.View, _ *model.Snapshot) *model.Snapshot {
+		s := v.Decode()
+		s.From = nodeName(v.View)
 		return s
 	})
 	if err != nil {
 		return
 	}
-	views := found.views
+	views := found.Views
 	g.holders = map[string][]string{}
 	clean := map[string]bool{}
 	for _, v := range views {
@@ -117,7 +120,7 @@ func (g *guard) check(ctx context.Context, step *Step, views []*model.Snapshot, 
 		for _, v := range views {
 			if slices.Contains(r.Holders, v.From) {
 				// A node that cannot be written to keeps the entry, and the next poll finds it again.
-				_ = g.client.sendPair(ctx, v.Addr, step.pair)
+				_ = g.cluster.Source.Send(ctx, v.Addr, step.pair)
 			}
 		}
 	}

@@ -2,9 +2,11 @@ package client_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"testing"
 	"time"
 
@@ -165,5 +167,21 @@ func TestStatesOfRingPages(t *testing.T) {
 		if got := fmt.Sprintf("%s, read-only %t, owns %t, is read %t", i.State, i.ReadOnly, i.Ownership > 0, i.CountsForRead); got != want {
 			t.Errorf("%s: got %s, want %s", state, got, want)
 		}
+	}
+}
+
+// TestViewsNameTheURLsThatFailed checks that a caller learns each reason even if no server responds.
+func TestViewsNameTheURLsThatFailed(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	urls := []string{server.URL + "/a", server.URL + "/b"}
+	c, err := client.New(client.Config{HTTP: urls})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = c.Views(t.Context())
+	some, ok := errors.AsType[*client.UnreachableError](err)
+	if !ok || model.CodeOf(err) != model.CodeNoView || !slices.Equal(some.Names(), urls) {
+		t.Errorf("got %v, want no view and an UnreachableError for %v", err, urls)
 	}
 }

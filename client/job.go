@@ -1,15 +1,15 @@
 package client
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/ringctl/ringctl/client/internal/cluster"
+	"github.com/ringctl/ringctl/client/internal/jobs"
+	"github.com/ringctl/ringctl/client/internal/leases"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // The actions of jobs: changes of the ingester ring that take several steps. [Client.Apply] runs a job under a lease until it
@@ -19,9 +19,6 @@ const (
 	UndoDrain     Action = "undo-drain"
 	Rebalance     Action = model.JobRebalance
 )
-
-// jobInterval is the default pause between two polls of a job.
-const jobInterval = time.Second
 
 // JobStatus describes the progress of a job.
 type JobStatus struct {
@@ -40,139 +37,79 @@ type JobStatus struct {
 	Moves     int     `json:"moves,omitempty"`
 	MovesLeft int     `json:"movesLeft,omitempty"`
 	Spread    float64 `json:"spreadPercent,omitempty"`
-
-	pause time.Duration // until the next poll, if longer than usual
 }
 
-// stage adds a stage that waits for a reason, or is done if that is "". It reports whether all stages so far are done.
-func (s *JobStatus) stage(stage DrainStage, waiting, done string) bool {
-	s.Steps = append(s.Steps, DrainStep{Stage: stage, Done: waiting == "" && s.Next == "", Text: cmp.Or(waiting, done)})
-	if waiting == "" && s.Next != "" {
-		s.Steps[len(s.Steps)-1].Text = "follows"
-	}
-	s.Next = cmp.Or(s.Next, waiting)
-	return s.Next == ""
-}
-
-// job is the part of a plan that runs a job.
-type job struct {
-	lease LeaseRequest
-	// instances count as stopped while it runs.
-	instances []string
+// plannedJob is the part of a plan that runs a job.
+type plannedJob struct {
+	jobs.Job
 	// checks judges the job, given the leases of other callers.
 	checks func(r *planViews, others []model.Lease) []Check
-	// poll makes the change that is due, if any, and returns the progress.
-	poll func(ctx context.Context, run *jobRun, r *planViews) (*JobStatus, error)
-}
-
-// jobRun is one execution of a job.
-type jobRun struct {
-	plan     *Plan
-	progress func(Progress)
-	lease    string     // its ID
-	status   *JobStatus // of the last poll
-	changes  int
-}
-
-// made reports a change of the ring.
-func (j *jobRun) made(step Step, sent []string, total int) {
-	j.changes++
-	p := &Plan{Action: j.plan.Action, Key: j.plan.Key, Ring: j.plan.Ring, Steps: []Step{step}}
-	j.progress(Progress{Phase: "made", Done: len(sent), Total: total, Job: j.status,
-		Made: &Result{Plan: p, Sent: sent, Converged: len(sent), Total: total}})
 }
 
 // newJobPlan returns the plan of a job, without steps.
-func (c *Client) newJobPlan(r *planViews, action Action, target *model.Ring, j *job) *Plan {
-	p := &Plan{Action: action, Key: target.Key, Ring: target.Name, Views: r.names(), Unread: r.unreachable(), targets: r.targets,
-		ClusterNow: r.now, Danger: Harmless, job: j}
-	p.Checks = slices.Concat(r.commonChecks(c), r.storeChecks(target.Key), j.checks(r, j.otherLeases(action, r.views[0].Probes().Leases)))
-	if _, err := c.usableLeaseStore(r.views); err != nil {
-		p.Checks = append(p.Checks, Check{Name: "lease", Level: Warn, Text: "no lease can be taken, so other callers do not see this job"})
-	}
+func (c *Client) newJobPlan(r *planViews, action Action, target *model.Ring, j *plannedJob) *Plan {
+	j.Action, j.Key = string(action), target.Key
+	p := r.newPlan(action, target.Key, target.Name, Harmless)
+	p.job = j
+	p.Checks = slices.Concat(p.Checks, r.storeChecks(target.Key), j.checks(r, j.OtherLeases(r.Probes().Leases)),
+		r.leaseChecks(c.leases, "job"))
 	return p
 }
 
-// otherLeases leaves out the leases of this job, also those of an earlier run by the same holder.
-func (j *job) otherLeases(action Action, all []model.Lease) []model.Lease {
-	return slices.DeleteFunc(slices.Clone(all), func(l model.Lease) bool {
-		return l.Holder == holderOrDefault(j.lease.Holder) && l.Job == string(action) && slices.Equal(l.Instances, j.instances)
-	})
-}
-
-// holdJob takes the lease of a job and repeats its checks, so that it sees each earlier caller.
-func (c *Client) holdJob(ctx context.Context, run *jobRun, force bool) (release func(), _ error) {
-	p, release := run.plan, func() {}
-	r, err := c.readForPlan(ctx)
-	if err != nil {
-		return nil, err
-	}
-	leases := r.views[0].Probes().Leases
-	if store, err := c.usableLeaseStore(r.views); err == nil {
-		req := p.job.lease
-		req.Reason, req.Duration = cmp.Or(req.Reason, string(p.Action)), cmp.Or(req.Duration, drainLease)
-		var h *Hold
-		if h, leases, err = c.hold(ctx, store, model.Lease{Instances: p.job.instances, Job: string(p.Action)}, req); err != nil {
-			return nil, err
-		}
-		end := h.Keep(ctx)
-		run.lease, release = h.grant.Grant.ID, func() { _ = end() } // otherwise it expires
-	} else if !errors.Is(err, ErrNoLeaseStore) { // the plan has a warning
-		return nil, err
-	}
-	if r, err = c.readForPlan(ctx); err == nil { // with the changes of earlier callers
-		again := Plan{Action: p.Action, Ring: p.Ring, Checks: p.job.checks(r, p.job.otherLeases(p.Action, leases))}
-		err = again.Allowed(force)
-	}
-	if err != nil {
-		release()
-		return nil, err
-	}
-	return release, nil
-}
-
-// applyJob runs a job. It retries while the cluster cannot be read or does not accept a change.
+// applyJob runs the job of a plan, and repeats its checks once it has the lease.
 func (c *Client) applyJob(ctx context.Context, p *Plan, o ApplyOptions) (*Result, error) {
-	run, start := &jobRun{plan: p, progress: func(Progress) {}}, time.Now()
-	if o.Progress != nil {
-		run.progress = o.Progress
+	start, report := time.Now(), o.Progress
+	if report == nil {
+		report = func(Progress) {}
 	}
-	release, err := c.holdJob(ctx, run, o.Force)
+	run := jobs.Run{Job: &p.job.Job, Cluster: c.cluster, Leases: c.leases, Every: o.Every}
+	run.Check = func(views *cluster.Views, others []model.Lease) error {
+		again := Plan{Action: p.Action, Ring: p.Ring, Checks: p.job.checks(&planViews{views}, others)}
+		return again.Allowed(o.Force)
+	}
+	run.Made = func(last *jobs.Status, change jobs.Change) {
+		step := Step{ID: change.ID, Before: change.Before, After: change.After, Written: change.Written}
+		made := &Result{Plan: &Plan{Action: p.Action, Key: p.Key, Ring: p.Ring, Steps: []Step{step}},
+			Sent: change.Sent, Converged: len(change.Sent), Total: change.Total}
+		report(Progress{Phase: "made", Done: made.Converged, Total: made.Total, Job: p.jobStatus(last), Made: made})
+	}
+	run.Polled = func(last *jobs.Status, err error) {
+		report(Progress{Phase: "waiting", Job: p.jobStatus(last), Err: err})
+	}
+	last, views, err := run.Finish(ctx)
 	if err != nil {
 		return nil, err
 	}
-	defer release()
-	for {
-		pause := cmp.Or(o.Every, jobInterval)
-		var s *JobStatus
-		r, err := c.readForPlan(ctx)
-		if err == nil {
-			s, err = p.job.poll(ctx, run, r)
-		}
-		switch {
-		case expired(ctx):
-			<-ctx.Done() // connections time out slightly earlier
-			return nil, ctx.Err()
-		case err == nil:
-			s.Action, s.Ring = p.Action, p.Ring
-			run.status, pause = s, max(pause, s.pause)
-		case model.CodeOf(err) != model.CodeNoView:
-			return nil, err
-		}
-		run.progress(Progress{Phase: "waiting", Job: run.status, Err: err})
-		if err == nil && s.Done {
-			return &Result{Plan: p, Sent: r.names(), Converged: len(r.views), Total: len(r.views), Job: s, Took: model.Duration(time.Since(start))}, nil
-		}
-		if err := clock.Sleep(ctx, pause); err != nil {
-			return nil, err
-		}
+	return &Result{Plan: p, Sent: views.Names(), Converged: len(views.All), Total: len(views.All),
+		Job: p.jobStatus(last), Took: model.Duration(time.Since(start))}, nil
+}
+
+// jobStatus returns the progress of the plan's job in its released form; nil for nil.
+func (p *Plan) jobStatus(s *jobs.Status) *JobStatus {
+	if s == nil {
+		return nil
 	}
+	out := &JobStatus{Action: p.Action, Ring: p.Ring, ID: s.ID, Done: s.Done, Next: s.Next, CanStop: s.CanStop,
+		Moves: s.Moves, MovesLeft: s.MovesLeft, Spread: s.Spread}
+	for _, step := range s.Steps {
+		out.Steps = append(out.Steps, DrainStep{Stage: DrainStage(step.Stage), Done: step.Done, Text: step.Text})
+	}
+	return out
+}
+
+// leaseChecks warns if the work of a plan would run without a lease.
+func (r *planViews) leaseChecks(finder *leases.Finder, work string) []Check {
+	if _, err := finder.Usable(r.All); err == nil {
+		return nil
+	}
+	return []Check{{Name: "lease", Level: Warn,
+		Text: "no lease can be taken, so other callers do not see this " + work}}
 }
 
 // tempodChecks checks that all processes respond and can follow a job.
 func (r *planViews) tempodChecks() []Check {
 	var old []string
-	for _, p := range r.views[0].Probes().Processes {
+	for _, p := range r.Probes().Processes {
 		if p.Report == nil || p.Report.Ingesters == nil {
 			old = append(old, p.Name)
 		}
@@ -180,34 +117,15 @@ func (r *planViews) tempodChecks() []Check {
 	if len(old) > 0 {
 		return []Check{{Name: "version", Level: Block, Text: "upgrade these processes first, because they would not follow the change: " + model.JoinSome(old)}}
 	}
-	if silent := r.silent(); silent != "" {
+	if silent := r.Silent(); silent != "" {
 		return []Check{{Name: "processes", Level: Refuse, Text: silent}}
 	}
-	return []Check{{Name: "processes", Level: Pass, Text: fmt.Sprintf("all %d respond", len(r.views[0].Probes().Processes))}}
-}
-
-// silent describes the processes that may run and have not responded; "" if there is none.
-func (r *planViews) silent() string {
-	if names := model.Silent(r.views); len(names) > 0 {
-		return "no response from " + model.JoinSome(names)
-	}
-	return ""
-}
-
-// unhealthyIn returns the instances of a ring that are needed and do not serve, except one.
-func unhealthyIn(of *model.Ring, except string) []string {
-	var ids []string
-	for n := range of.Instances {
-		if i := &of.Instances[n]; i.ID != except && !i.Drained() && (i.Health != model.Healthy || i.State != "ACTIVE") {
-			ids = append(ids, i.ID)
-		}
-	}
-	return ids
+	return []Check{{Name: "processes", Level: Pass, Text: fmt.Sprintf("all %d respond", len(r.Probes().Processes))}}
 }
 
 // healthCheck refuses to move keys while other instances are down.
 func healthCheck(of *model.Ring, except string) Check {
-	if ids := unhealthyIn(of, except); len(ids) > 0 {
+	if ids := jobs.UnhealthyIn(of, except); len(ids) > 0 {
 		return Check{Name: "health", Level: Refuse, Text: "queries would be partial while keys move, because these instances do not serve: " + model.JoinSome(ids)}
 	}
 	return Check{Name: "health", Level: Pass, Text: "the other instances are healthy"}

@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"time"
 
@@ -30,21 +29,8 @@ type PartitionRequest struct {
 	drained *DrainStatus // of the drain that has found the removal safe
 }
 
-// inverse returns the action that undoes another one; "" for none.
-func inverse(a Action) Action {
-	switch a {
-	case Activate:
-		return Deactivate
-	case Deactivate:
-		return Activate
-	case Lock:
-		return Unlock
-	case Unlock:
-		return Lock
-	default:
-		return ""
-	}
-}
+// inverses are the actions that undo others.
+var inverses = map[Action]Action{Activate: Deactivate, Deactivate: Activate, Lock: Unlock, Unlock: Lock}
 
 // PlanPartition reads the partition ring from several nodes and prepares one change. An impossible change is an error with
 // [model.CodeRefused].
@@ -53,12 +39,11 @@ func (c *Client) PlanPartition(ctx context.Context, req PartitionRequest) (*Plan
 	if err != nil {
 		return nil, err
 	}
-	target, err := r.onlyPartitionRing(req.Ring)
+	target, err := r.PartitionRing(req.Ring)
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{Action: req.Action, Key: target.Key, Ring: target.Name, Views: r.names(), Unread: r.unreachable(), targets: r.targets, ClusterNow: r.now,
-		Checks: r.commonChecks(c), Danger: Moderate}
+	p := r.newPlan(req.Action, target.Key, target.Name, Moderate)
 	var step Step
 	if req.Action == RemoveOwner {
 		step, err = r.ownerStep(p, target, req.Owner)
@@ -70,11 +55,11 @@ func (c *Client) PlanPartition(ctx context.Context, req PartitionRequest) (*Plan
 	}
 	p.Checks = append(p.Checks, r.storeChecks(target.Key)...)
 	if req.Action == RemovePartition && req.drained == nil && !step.Skip {
-		if text, built := c.checkKafka(ctx, r.views[0], target.Name, req.Partition, false); !built {
+		if text, built := c.topic.Built(ctx, r.All[0], target.Name, req.Partition, false); !built {
 			p.Checks = append(p.Checks, Check{Name: "kafka", Level: Refuse, ID: step.ID, Text: text})
 		}
 	}
-	step.Undo = inverse(req.Action)
+	step.Undo = inverses[req.Action]
 	p.Steps = []Step{step}
 	switch {
 	case step.Skip:
@@ -85,48 +70,14 @@ func (c *Client) PlanPartition(ctx context.Context, req PartitionRequest) (*Plan
 	return p, nil
 }
 
-// onlyPartitionRing finds a partition ring; "" selects the only one.
-func (r *planViews) onlyPartitionRing(name string) (*model.PartitionRing, error) {
-	if name != "" {
-		return r.partitionRing(name)
-	}
-	var found []*model.PartitionRing
-	var names []string
-	for _, v := range r.views {
-		for i := range v.PartitionRings {
-			if !slices.Contains(names, v.PartitionRings[i].Name) {
-				names = append(names, v.PartitionRings[i].Name)
-				found = append(found, &v.PartitionRings[i])
-			}
-		}
-	}
-	switch len(found) {
-	case 0:
-		return nil, model.Fail(model.CodeNotFound, "partition ring", "", "no node has a partition ring")
-	case 1:
-		return found[0], nil
-	default:
-		return nil, model.Fail(model.CodeUsage, "partition ring", "name one of "+model.JoinSome(names)+" with --ring", "there are %d partition rings", len(found))
-	}
-}
-
-// targetState returns the partition state that an action sets; ok is false for actions on the lock.
-func targetState(a Action) (s partition.State, ok bool) {
-	switch a {
-	case Activate:
-		return partition.Active, true
-	case Deactivate:
-		return partition.Inactive, true
-	case RemovePartition:
-		return partition.Deleted, true
-	default:
-		return 0, false
-	}
+// targetStates are the states that actions give a partition. The others change its lock.
+var targetStates = map[Action]partition.State{
+	Activate: partition.Active, Deactivate: partition.Inactive, RemovePartition: partition.Deleted,
 }
 
 func (r *planViews) partitionStep(p *Plan, target *model.PartitionRing, req PartitionRequest) (Step, error) {
 	id := strconv.Itoa(int(req.Partition))
-	entry, found := r.newestPartition(target.Key, req.Partition)
+	entry, found := r.NewestPartition(target.Key, req.Partition)
 	if !found || entry.State == partition.Deleted && req.Action != RemovePartition {
 		var known []string
 		for i := range target.Partitions {
@@ -135,7 +86,7 @@ func (r *planViews) partitionStep(p *Plan, target *model.PartitionRing, req Part
 		return Step{}, model.NotFound("partition", id, known)
 	}
 	s := Step{ID: id, Before: describePartition(&entry), Fingerprint: fingerprintPartition(&entry)}
-	next, err := changedPartition(entry, req, r.now)
+	next, err := changedPartition(entry, req, r.Now)
 	if err != nil {
 		return Step{}, refusedMove(req, &entry, err)
 	}
@@ -155,7 +106,7 @@ func (r *planViews) partitionStep(p *Plan, target *model.PartitionRing, req Part
 func changedPartition(entry partition.Partition, req PartitionRequest, now time.Time) (partition.Partition, error) {
 	d := &partition.Desc{Partitions: map[int32]partition.Partition{req.Partition: entry}}
 	var err error
-	switch state, ok := targetState(req.Action); {
+	switch state, ok := targetStates[req.Action]; {
 	case ok && state == partition.Deleted:
 		if entry.State != partition.Deleted {
 			entry.State, entry.StateTimestamp = state, max(now.Unix(), entry.StateTimestamp+1)
@@ -193,7 +144,7 @@ func (r *planViews) partitionChecks(p *Plan, target *model.PartitionRing, req Pa
 	add := func(name string, level CheckLevel, format string, args ...any) {
 		p.Checks = append(p.Checks, Check{Name: name, Level: level, Text: fmt.Sprintf(format, args...), ID: strconv.Itoa(int(req.Partition))})
 	}
-	owners, healthy := r.ownersOf(target.Key, req.Partition)
+	owners, healthy := r.OwnersOf(target.Key, req.Partition)
 	switch req.Action {
 	case Deactivate:
 		switch left := target.States["ACTIVE"]; {
@@ -235,32 +186,8 @@ func (r *planViews) partitionChecks(p *Plan, target *model.PartitionRing, req Pa
 	}
 }
 
-// ownersOf lists the owners of a partition in all views and counts the healthy ones.
-func (r *planViews) ownersOf(key string, id int32) (owners []string, healthy int) {
-	good := map[string]bool{}
-	for _, v := range r.views {
-		pr, ok := v.PartitionRing(key)
-		if !ok {
-			continue
-		}
-		for _, o := range pr.AllOwners() {
-			if o.Partition == id {
-				good[o.ID] = good[o.ID] || o.Readable()
-			}
-		}
-	}
-	for o, ok := range good {
-		owners = append(owners, o)
-		if ok {
-			healthy++
-		}
-	}
-	slices.Sort(owners)
-	return owners, healthy
-}
-
 func (r *planViews) ownerStep(p *Plan, target *model.PartitionRing, id string) (Step, error) {
-	entry, found := r.newestOwner(target.Key, id)
+	entry, found := r.NewestOwner(target.Key, id)
 	if !found {
 		var known []string
 		for _, o := range target.AllOwners() {
@@ -271,7 +198,7 @@ func (r *planViews) ownerStep(p *Plan, target *model.PartitionRing, id string) (
 	s := Step{ID: id, Before: describeOwner(entry), Fingerprint: fingerprintOwner(id, entry), Skip: entry.State == partition.OwnerDeleted}
 	next := entry
 	if !s.Skip {
-		next.State, next.UpdatedTimestamp = partition.OwnerDeleted, max(r.now.Unix(), entry.UpdatedTimestamp+1)
+		next.State, next.UpdatedTimestamp = partition.OwnerDeleted, max(r.Now.Unix(), entry.UpdatedTimestamp+1)
 	}
 	s.After, s.Written = describeOwner(next), model.UnixTime(next.UpdatedTimestamp)
 	s.pair = partitionPair(target.Key, &partition.Desc{Owners: map[string]partition.Owner{id: next}})
@@ -280,7 +207,7 @@ func (r *planViews) ownerStep(p *Plan, target *model.PartitionRing, id string) (
 		return s, nil
 	}
 	check := Check{Name: "instance", Level: Pass, ID: id, Text: "its instance is in no view of the instance ring"}
-	for _, v := range r.views {
+	for _, v := range r.All {
 		pr, ok := v.PartitionRing(target.Key)
 		if !ok {
 			continue
@@ -357,13 +284,13 @@ func digest(b []byte) string {
 func (r *planViews) fingerprint(key string, a Action, s *Step) string {
 	switch a {
 	case Forget:
-		e, _, found := r.newestInstance(key, s.ID)
+		e, _, found := r.NewestInstance(key, s.ID)
 		if !found {
 			return ""
 		}
 		return fingerprint(&e, s.Fingerprint[0] == 'h')
 	case RemoveOwner:
-		o, found := r.newestOwner(key, s.ID)
+		o, found := r.NewestOwner(key, s.ID)
 		if !found {
 			return ""
 		}
@@ -373,7 +300,7 @@ func (r *planViews) fingerprint(key string, a Action, s *Step) string {
 		if err != nil {
 			return ""
 		}
-		p, found := r.newestPartition(key, int32(id))
+		p, found := r.NewestPartition(key, int32(id))
 		if !found {
 			return ""
 		}

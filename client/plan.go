@@ -1,8 +1,10 @@
 package client
 
 import (
+	"slices"
 	"time"
 
+	"github.com/ringctl/ringctl/client/internal/source"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/gossip"
 )
@@ -83,15 +85,12 @@ type Plan struct {
 	Effect string `json:"effect,omitempty"`
 
 	// targets are the nodes to write to and read back from.
-	targets []target
+	targets []source.Target
 	// drain is the request of a drain plan.
 	drain *DrainRequest
 	// job runs the plan of a job.
-	job *job
+	job *plannedJob
 }
-
-// target is a node and the address at which it is reached.
-type target struct{ name, addr string }
 
 // Step is one entry to write.
 type Step struct {
@@ -123,18 +122,7 @@ func (p *Plan) Worst() CheckLevel {
 	return worst
 }
 
-func levelRank(l CheckLevel) int {
-	switch l {
-	case Warn:
-		return 1
-	case Refuse:
-		return 2
-	case Block:
-		return 3
-	default:
-		return 0
-	}
-}
+func levelRank(l CheckLevel) int { return slices.Index([]CheckLevel{Warn, Refuse, Block}, l) }
 
 // Allowed returns nil when the plan may be applied, and otherwise an error with [model.CodeRefused] that names the failed
 // check.

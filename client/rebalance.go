@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/ringctl/ringctl/client/internal/jobs"
+	"github.com/ringctl/ringctl/client/internal/leases"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/ring"
 )
@@ -16,9 +18,6 @@ const (
 	DefaultSpread = 2.0
 	DefaultStep   = 2.0
 )
-
-// maxMoves bounds the moves of one plan.
-const maxMoves = 10_000
 
 // RebalanceRequest describes a rebalance of tempod's ingesters.
 type RebalanceRequest struct {
@@ -42,18 +41,19 @@ func (c *Client) PlanRebalance(ctx context.Context, req RebalanceRequest) (*Plan
 	if err != nil {
 		return nil, err
 	}
-	target, err := r.instanceRing(cmp.Or(req.Ring, "ingester"))
+	target, err := r.InstanceRing(cmp.Or(req.Ring, "ingester"))
 	if err != nil {
 		return nil, err
 	}
-	v, _, err := r.viewWith(target.Key)
+	v, _, err := r.ViewWith(target.Key)
 	if err != nil {
 		return nil, err
 	}
-	b := &rebalance{client: c, RebalanceRequest: req, key: target.Key}
-	p := c.newJobPlan(r, Rebalance, target, &job{lease: req.Lease, checks: b.checks, poll: b.poll})
+	b := &rebalance{jobs.Rebalance{Spread: req.Spread, Step: req.Step}, target.Key}
+	j := &plannedJob{jobs.Job{Lease: leases.Request(req.Lease), Poll: b.Poll}, b.checks}
+	p := c.newJobPlan(r, Rebalance, target, j)
 	before := v.ServingRing(target)
-	moves := b.moves(before)
+	moves := b.Moves(before)
 	after, moved := afterMoves(before, moves), 0.0
 	if len(moves) > 0 {
 		p.Danger, moved = Moderate, 100*ring.MovedKeys(before.Writable(), after.Writable()).Replicas
@@ -84,27 +84,20 @@ func shareSteps(before, after *ring.Ring) []Step {
 	steps, old, now := []Step{}, before.Shares(), after.Shares()
 	for _, id := range slices.Sorted(maps.Keys(old)) {
 		if old[id] != now[id] {
-			steps = append(steps, Step{ID: id, Before: describeShare(old[id]), After: describeShare(now[id])})
+			steps = append(steps, Step{ID: id, Before: jobs.DescribeShare(old[id]), After: jobs.DescribeShare(now[id])})
 		}
 	}
 	return steps
 }
 
-func describeShare(keys uint64) string { return fmt.Sprintf("owns %.2f%%", ring.Percent(keys)) }
-
 // rebalance is the job of a [RebalanceRequest].
 type rebalance struct {
-	RebalanceRequest
-	client *Client
-	key    string
-}
-
-func (b *rebalance) moves(r *ring.Ring) []ring.Move {
-	return r.Rebalance(b.Spread/100, b.Step/100, maxMoves)
+	jobs.Rebalance
+	key string
 }
 
 func (b *rebalance) checks(r *planViews, others []model.Lease) []Check {
-	v, of, err := r.viewWith(b.key)
+	v, of, err := r.ViewWith(b.key)
 	if err != nil {
 		return []Check{{Name: "present", Level: Block, Text: "no view has the ring"}}
 	}
@@ -121,47 +114,4 @@ func (b *rebalance) checks(r *planViews, others []model.Lease) []Check {
 		}
 	}
 	return checks
-}
-
-func (b *rebalance) poll(ctx context.Context, run *jobRun, r *planViews) (*JobStatus, error) {
-	v, of, err := r.viewWith(b.key)
-	if err != nil {
-		return nil, err
-	}
-	current := v.ServingRing(of)
-	moves := b.moves(current)
-	s := &JobStatus{Moves: run.changes, MovesLeft: len(moves), Spread: 100 * current.Spread()}
-	waiting := r.unsettled(v, b.key, "")
-	if ids := unhealthyIn(of, ""); len(ids) > 0 {
-		waiting = "paused until these instances serve: " + model.JoinSome(ids)
-	}
-	if waiting == "" && len(moves) > 0 {
-		if err := b.move(ctx, run, r, current, moves[0]); err != nil {
-			return nil, err
-		}
-		s.Moves, s.MovesLeft, s.Spread, waiting = s.Moves+1, s.MovesLeft-1, 100*moves[0].Spread, "the change is spreading"
-	}
-	progress := fmt.Sprintf("%d of %s, spread %.1f%%", s.Moves, model.Plural(s.Moves+s.MovesLeft, "move"), s.Spread)
-	s.Steps = []DrainStep{{Stage: StageMove, Done: s.MovesLeft == 0, Text: progress},
-		{Stage: StageCopy, Done: waiting == "", Text: cmp.Or(waiting, "all ingesters have the recent spans of their keys")}}
-	if s.Done, s.Next = waiting == "", progress+": "+waiting; s.Done {
-		s.Next = fmt.Sprintf("the spread is %.1f%%", s.Spread)
-	}
-	return s, nil
-}
-
-func (b *rebalance) move(ctx context.Context, run *jobRun, r *planViews, current *ring.Ring, m ring.Move) error {
-	planned, _ := current.InstanceByID(m.ID)
-	step := Step{Before: describeShare(m.Before), After: describeShare(m.After)}
-	return b.client.editEntry(ctx, run, r, entryEdit{m.ID, step, func(i *ring.Instance) (bool, error) {
-		switch {
-		case slices.Equal(i.Tokens, m.Tokens):
-			return false, nil
-		case !slices.Equal(i.Tokens, planned.Tokens):
-			return false, errEntryChanged
-		}
-		i.Tokens, i.Versions = m.Tokens, maps.Clone(i.Versions)
-		delete(i.Versions, ring.MarkNew) // so that newer instances do not choose theirs again
-		return true, nil
-	}})
 }

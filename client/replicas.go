@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"slices"
+
+	"github.com/ringctl/ringctl/client/internal/transport"
 )
 
 // ReplicaStatus describes how complete the recent spans of an ingester or live-store are.
@@ -22,18 +24,18 @@ type ReplicaStatus struct {
 // Replicas reads from the metrics of tempod processes, at their base URLs, how complete the recent spans of each replica are.
 // Processes that did not answer are in an [UnreachableError] beside the others.
 func (c *Client) Replicas(ctx context.Context, urls []string) ([]ReplicaStatus, error) {
-	all, err := queryServers(urls, func(base string) ([]ReplicaStatus, error) { return c.replicas(ctx, base) })
+	metrics, failed := c.net.Metrics(ctx, urls)
+	var all []ReplicaStatus
+	for _, m := range metrics {
+		all = append(all, replicasOf(m)...)
+	}
 	slices.SortFunc(all, func(a, b ReplicaStatus) int {
 		return cmp.Or(cmp.Compare(a.Component, b.Component), cmp.Compare(a.Server, b.Server))
 	})
-	return all, err
+	return all, unreachable(failed)
 }
 
-func (c *Client) replicas(ctx context.Context, base string) ([]ReplicaStatus, error) {
-	families, err := c.metrics(ctx, base)
-	if err != nil {
-		return nil, err
-	}
+func replicasOf(metrics transport.Metrics) []ReplicaStatus {
 	var out []ReplicaStatus
 	for name, field := range map[string]func(*ReplicaStatus) *int64{
 		"peers_behind":              func(r *ReplicaStatus) *int64 { return &r.Behind },
@@ -41,20 +43,15 @@ func (c *Client) replicas(ctx context.Context, base string) ([]ReplicaStatus, er
 		"repaired_spans_total":      func(r *ReplicaStatus) *int64 { return &r.Repaired },
 		"unconfirmed_queries_total": func(r *ReplicaStatus) *int64 { return &r.Unconfirmed },
 	} {
-		for _, m := range families["tempod_replica_"+name].GetMetric() {
-			component := ""
-			for _, l := range m.GetLabel() {
-				if l.GetName() == "component" {
-					component = l.GetValue()
-				}
-			}
+		for _, s := range metrics.Series("tempod_replica_" + name) {
+			component := s.Labels["component"]
 			i := slices.IndexFunc(out, func(r ReplicaStatus) bool { return r.Component == component })
 			if i < 0 {
 				i = len(out)
-				out = append(out, ReplicaStatus{Server: base, Component: component})
+				out = append(out, ReplicaStatus{Server: metrics.URL, Component: component})
 			}
-			*field(&out[i]) = int64(value(m))
+			*field(&out[i]) = int64(s.Value)
 		}
 	}
-	return out, nil
+	return out
 }

@@ -150,9 +150,19 @@ var layers = map[string]string{
 	"internal/script":         "",                // runs text scripts as tests
 	"internal/reference":      "internal/script", // generates docs/reference in tests
 	"internal/released":       "internal/reference",
+	// the parts of the client; each imports only those above it
+	"client/internal/transport": clientBase + " engine/kv engine/kv/consulkv engine/kv/etcdkv",
+	"client/internal/source":    clientBase + " engine/kv engine/ring engine/partition",
+	"client/internal/leases":    clientBase + " client/internal/source internal/lease",
+	"client/internal/probe": clientBase + " client/internal/source client/internal/leases client/internal/ringhistory" +
+		" engine/kv engine/kv/etcdkv",
+	"client/internal/topic":   clientBase + " client/internal/probe engine/spanlog",
+	"client/internal/cluster": clientBase + " client/internal/source client/internal/probe engine/ring engine/partition",
+	"client/internal/watch":   clientBase + " client/internal/source client/internal/cluster engine/ring engine/partition",
+	"client/internal/jobs":    clientBase + " client/internal/source client/internal/leases client/internal/cluster engine/ring",
 	// client and dashboard
 	"client/model":                "internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell engine/ringapi", // judges what a node knows
-	"client":                      "internal/clock client/model client/internal/ringhistory engine/naming engine/ring engine/partition engine/ringapi engine/gossip internal/lease engine/kv engine/kv/consulkv engine/kv/etcdkv engine/spanlog",
+	"client":                      "internal/clock internal/lease client/model engine/ring engine/partition engine/ringapi engine/gossip" + clientParts,
 	"client/internal/ringhistory": "engine/ring",  // the instances that have left a ring in etcd
 	"client/internal/consultest":  "",             // a store for tests
 	"internal/tracetree":          "engine/trace", // a trace as a tree of printable text
@@ -183,6 +193,12 @@ const (
 	domain    = " engine/trace engine/tenant engine/ring engine/partition engine/traceql engine/columnar" + queries + " engine/ringapi"
 	transport = " engine/metric engine/kv engine/gossip engine/membership engine/peer engine/peer/peerpb engine/spanlog"
 	storage   = " engine/wal engine/bucket engine/block engine/recent engine/catalog engine/compactor engine/traceindex"
+)
+
+const (
+	clientBase  = " internal/clock engine/naming engine/gossip engine/ringapi client/model client/internal/transport"
+	clientParts = " client/internal/transport client/internal/source client/internal/leases client/internal/probe" +
+		" client/internal/topic client/internal/cluster client/internal/watch client/internal/jobs"
 )
 
 type goPackage struct {

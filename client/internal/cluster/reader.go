@@ -1,0 +1,148 @@
+// Package cluster combines a source with the probes of the processes into judged snapshots.
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/client/internal/probe"
+	"github.com/ringctl/ringctl/client/internal/source"
+	"github.com/ringctl/ringctl/client/internal/transport"
+	"github.com/ringctl/ringctl/client/model"
+)
+
+// maxSample bounds how many nodes are read before and after a change in large clusters.
+const maxSample = 32
+
+// Reader reads the judged state of one cluster. It is safe for concurrent use.
+type Reader struct {
+	Net    *transport.Network
+	Source source.Source
+	Prober *probe.Prober
+	// Stated are the settings of the cluster that the user has stated.
+	Stated model.Options
+}
+
+// Options returns the options for a snapshot of this moment, with the last findings of the prober.
+func (r *Reader) Options(mode model.Mode) model.Options {
+	o := r.Stated
+	o.Now, o.Mode, o.Probes = r.Net.Now(), mode, &r.Prober.Last().Probes
+	if r.Prober.Pods != nil {
+		o.Pods = r.Prober.Pods()
+	}
+	return o
+}
+
+// build judges a view at the time it arrived, because other nodes may take much longer to respond.
+func (r *Reader) build(v *source.View, before *model.Snapshot) *model.Snapshot {
+	o := r.Options(v.Mode)
+	o.Now, o.Previous, o.Note, o.Product = v.At, before, v.Note, cmp.Or(o.Product, v.Product)
+	s := model.Build(v.View, o)
+	s.From = cmp.Or(v.Name, s.From)
+	return s
+}
+
+// Judge returns the snapshot of a view for display. before is an earlier snapshot of the cluster, or nil.
+func (r *Reader) Judge(ctx context.Context, v *source.View, before *model.Snapshot) *model.Snapshot {
+	return r.Prober.ForDisplay(ctx, r.build(v, before), before != nil)
+}
+
+// Snapshot reads the first node that responds.
+func (r *Reader) Snapshot(ctx context.Context) (*model.Snapshot, error) { return r.Refresh(ctx, nil) }
+
+// Refresh is [Reader.Snapshot] with an earlier snapshot of the cluster.
+func (r *Reader) Refresh(ctx context.Context, before *model.Snapshot) (*model.Snapshot, error) {
+	view, err := r.Source.First(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer view.Release()
+	return r.Judge(ctx, view, before), nil
+}
+
+// SnapshotFrom reads the node with a gossip name or address.
+func (r *Reader) SnapshotFrom(ctx context.Context, name string, before *model.Snapshot) (*model.Snapshot, error) {
+	addr := name
+	if !strings.Contains(name, ":") || r.Source.Mode() == model.Store {
+		s, err := r.Snapshot(ctx)
+		if err != nil {
+			return nil, err
+		}
+		m, ok := findNode(s, name)
+		if !ok {
+			return nil, model.Fail(model.CodeNotFound, "ask "+name, "ringctl views lists the nodes",
+				"no gossip node has this name")
+		}
+		addr = m.Addr
+	}
+	view, err := r.Source.Pull(ctx, addr, r.Net.Timeout)
+	if err != nil {
+		return nil, source.NoGossipView(err)
+	}
+	defer view.Release()
+	return r.Judge(ctx, view, before), nil
+}
+
+// findNode finds a gossip node by its name or address. The name without its random suffix is enough if only one running
+// node has it.
+func findNode(s *model.Snapshot, name string) (*model.Node, bool) {
+	var same []*model.Node
+	for i := range s.Nodes {
+		m := &s.Nodes[i]
+		if m.Name == name || m.Addr == name {
+			return m, true
+		}
+		if model.TrimNodeSuffix(m.Name) == name && (m.State == "alive" || m.State == "suspect") {
+			same = append(same, m)
+		}
+	}
+	if len(same) != 1 {
+		return nil, false
+	}
+	return same[0], true
+}
+
+// Views reads all nodes and probes all processes. before is an earlier snapshot of the cluster, or nil.
+func (r *Reader) Views(ctx context.Context, before *model.Snapshot) (*Views, error) {
+	build := func(v *source.View, first *model.Snapshot) *model.Snapshot { return r.build(v, cmp.Or(before, first)) }
+	survey, err := r.Source.Survey(ctx, 0, build)
+	if err != nil {
+		return nil, err
+	}
+	return r.probed(ctx, survey, build), nil
+}
+
+// ForChange is [Reader.Views] for the nodes that a change is written to: a sample of them in a large cluster.
+func (r *Reader) ForChange(ctx context.Context) (*Views, error) {
+	survey, err := r.Sample(ctx, r.build)
+	if err != nil {
+		return nil, err
+	}
+	return r.probed(ctx, survey, r.build), nil
+}
+
+// Sample reads the nodes that a change is written to, without probes.
+func (r *Reader) Sample(ctx context.Context, build source.Builder) (*source.Survey, error) {
+	if r.Source.Mode() == model.HTTP {
+		return nil, model.Fail(model.CodeRefused, "change a ring",
+			"use --seeds with a gossip address, or --etcd or --consul",
+			"changes require gossip, because every node is written to and read back")
+	}
+	return r.Source.Survey(ctx, maxSample, build)
+}
+
+// probed judges the views of a survey again, with its failures and the responses of all processes.
+func (r *Reader) probed(ctx context.Context, survey *source.Survey, build source.Builder) *Views {
+	found := r.Prober.ForDecision(ctx, survey)
+	r.Source.Extend(ctx, survey, found.Processes, build)
+	views := &Views{All: found.Apply(survey.Contacts, survey.Views...), Failed: survey.Failed}
+	now := r.Net.Now().Unix()
+	for _, s := range views.All {
+		now = max(now, s.NewestHeartbeat())
+		views.Targets = append(views.Targets, source.Target{Name: s.From, Addr: s.Addr})
+	}
+	views.Now = time.Unix(now, 0).UTC()
+	return views
+}

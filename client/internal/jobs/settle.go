@@ -1,0 +1,52 @@
+package jobs
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/ringctl/ringctl/client/internal/cluster"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/ringapi"
+)
+
+// lagging returns the processes that read the ingester ring and do not fulfil a condition.
+func lagging(r *cluster.Views, ok func(*ringapi.IngesterView) bool) []string {
+	var names []string
+	for _, p := range r.Probes().Processes {
+		if p.Report == nil || p.Report.Ingesters == nil || p.Report.Ingesters.Owners != "" && !ok(p.Report.Ingesters) {
+			names = append(names, p.DisplayName())
+		}
+	}
+	return names
+}
+
+// unsettled describes why keys are still moving; "" when all processes use the owners of this view and the ingesters
+// have copied the spans of their keys: from one instance, or from all for "".
+func unsettled(r *cluster.Views, v *model.Snapshot, key, from string) string {
+	if silent := r.Silent(); silent != "" {
+		return silent
+	}
+	owners := strconv.FormatUint(ring.New(model.RawRing(v.Desc(key)), ring.Config{}).OwnersHash(), 16)
+	if names := lagging(r, func(i *ringapi.IngesterView) bool { return i.Owners == owners }); len(names) > 0 {
+		return "the change has not reached " + model.JoinSome(names)
+	}
+	if names := lagging(r, func(i *ringapi.IngesterView) bool {
+		return i.Own == nil || len(i.Own.Uncopied) == 0 || from != "" &&
+			!slices.Contains(i.Own.Uncopied, model.Raw(from))
+	}); len(names) > 0 {
+		return "spans are being copied to " + model.JoinSome(names)
+	}
+	return ""
+}
+
+// UnhealthyIn returns the instances of a ring that are needed and do not serve, except one.
+func UnhealthyIn(of *model.Ring, except string) []string {
+	var ids []string
+	for n := range of.Instances {
+		if i := &of.Instances[n]; i.ID != except && !i.Drained() && (i.Health != model.Healthy || i.State != "ACTIVE") {
+			ids = append(ids, i.ID)
+		}
+	}
+	return ids
+}

@@ -1,0 +1,74 @@
+package probe
+
+import (
+	"context"
+	"path"
+
+	"github.com/ringctl/ringctl/client/internal/ringhistory"
+	"github.com/ringctl/ringctl/client/internal/source"
+	"github.com/ringctl/ringctl/client/internal/transport"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/kv"
+	"github.com/ringctl/ringctl/engine/kv/etcdkv"
+)
+
+// readDepartures reads which ingesters have left the rings in etcd. If that fails, the facts of a decision say so.
+func (r *round) readDepartures(ctx context.Context) {
+	if r.Product() == "tempod" {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, r.timeout)
+	defer cancel()
+	r.Departures, r.histories = map[string]model.Departures{}, map[string]ringhistory.History{}
+	for key, store := range r.Stores {
+		if store != "etcd" || model.ProfileOf("", key).Name != "ingester" {
+			continue
+		}
+		if h := r.readHistory(ctx, key); !h.Since.IsZero() {
+			r.histories[key], r.Departures[key] = h, departuresOf(h)
+		}
+	}
+}
+
+// readHistory continues the history of a ring from the previous round.
+func (r *round) readHistory(ctx context.Context, key string) (h ringhistory.History) {
+	server, stored := r.etcdOf(key)
+	if server == nil || r.LeaseError != "" && r.LeaseStore == server.String() { // it has just failed
+		return h
+	}
+	_ = server.Use(ctx, func(store kv.Store) (err error) { // h has what was read before an error
+		if etcd, ok := store.(*etcdkv.Store); ok {
+			read := func(ctx context.Context, revision int64) ([]byte, int64, error) {
+				return etcd.GetAt(ctx, stored, revision)
+			}
+			h, err = r.prober.Last().histories[key].Update(ctx, read, r.prober.Net.Now().Add(-r.RecentData()))
+		}
+		return err
+	})
+	return h
+}
+
+// etcdOf returns the server of a ring, or nil if it cannot be reached from here, and the key that the ring has there.
+func (r *round) etcdOf(key string) (server *transport.KVServer, stored string) {
+	switch {
+	case r.prober.Server != nil:
+		return r.prober.Server, key
+	case r.prober.Net.Tunnel != nil:
+		return nil, ""
+	}
+	for _, p := range r.Processes { // a ring page has the default key
+		if prefix, ok := p.Config.Ring(key).Value("kvstore.prefix").(string); ok && p.ReadsRings() {
+			return source.ConfiguredServer(&r.Probes), prefix + path.Base(key)
+		}
+	}
+	return source.ConfiguredServer(&r.Probes), key
+}
+
+func departuresOf(h ringhistory.History) model.Departures {
+	out := model.Departures{Since: h.Since}
+	for id, i := range h.Left {
+		out.Left = append(out.Left, model.Tombstone{ID: model.Printable(id), At: model.UnixTime(i.Timestamp),
+			Addr: model.Printable(i.Addr), Zone: model.Printable(i.Zone)})
+	}
+	return out
+}

@@ -1,0 +1,223 @@
+package topic
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/ringctl/ringctl/client/internal/transport"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/engine/spanlog"
+)
+
+// GeneratorGroup is the consumer group of metrics-generators.
+const GeneratorGroup = "metrics-generator"
+
+// tempoTopic is the Kafka topic of a Tempo cluster.
+type tempoTopic struct {
+	partitions *model.PartitionRing
+	processes  []*model.Process
+}
+
+// tempoSpanLog describes the topic of a Tempo cluster; nil if it is another product or uses none.
+func (r *Reader) tempoSpanLog(ctx context.Context, s *model.Snapshot) (*ringapi.SpanLog, error) {
+	const op = "read the state of the Kafka topic"
+	t := tempoTopic{processes: s.Probes().Processes}
+	if t.partitions, _ = s.PartitionRing("livestore-partitions"); t.partitions == nil {
+		t.partitions, _ = s.PartitionRing("ingester-partitions")
+	}
+	hasTopic := func(p *model.Process) bool { return p.Product == "tempo" && p.Config.Text("ingest.kafka.topic") != "" }
+	switch {
+	case t.partitions == nil || t.partitions.Product != "tempo":
+		return nil, nil
+	case r.KafkaConfig != "":
+	case len(t.processes) == 0:
+		return nil, model.Fail(model.CodeNoView, op, "pass --http-port or --kafka-config",
+			"no process has shown its configuration")
+	case !slices.ContainsFunc(t.processes, hasTopic):
+		return nil, nil
+	}
+	cfg, reachable := t.brokers()
+	if err := readKafkaConfig(r.KafkaConfig, &cfg); err != nil {
+		return nil, model.Fail(model.CodeUsage, op, "", "%w", err)
+	}
+	var l *ringapi.SpanLog
+	var err error
+	if r.KafkaConfig != "" || reachable && r.Net.Tunnel == nil {
+		l, err = r.describeTopic(ctx, t, cfg)
+	}
+	switch {
+	case err != nil && r.KafkaConfig != "":
+		return nil, model.Fail(model.CodeNoView, op, "check "+r.KafkaConfig, "%w", transport.Printable(err))
+	case l == nil:
+		l = r.lagFromMetrics(ctx, t)
+	}
+	l.Topic = model.Printable(cfg.Topic)
+	// Block-builders are in no ring, so only gossip leads to them.
+	for i := 0; len(s.Nodes) == 0 && i < len(l.Partitions); i++ {
+		builder := &l.Partitions[i].Consumers[0]
+		builder.Instance = cmp.Or(builder.Instance, "unknown")
+	}
+	for _, p := range t.processes {
+		l.BuilderCycle = max(l.BuilderCycle, p.Config.Duration("block_builder.consume_cycle_duration").Seconds())
+	}
+	return l, nil
+}
+
+// brokers returns the settings of the topic that the processes report, and whether they may be enough to connect.
+func (t tempoTopic) brokers() (cfg spanlog.Config, reachable bool) {
+	cfg = spanlog.DefaultConfig()
+	cfg.ClientID, cfg.Topic = "ringctl", ""
+	for _, p := range t.processes {
+		if topic := p.Config.Text("ingest.kafka.topic"); topic != "" && !reachable {
+			cfg.Topic, cfg.Address = topic, transport.FromHere(p.Host, p.Config.Text("ingest.kafka.address"))
+			reachable = p.Host != "" && p.Config.Text("ingest.kafka.sasl_username") == ""
+		}
+	}
+	return cfg, reachable
+}
+
+// readKafkaConfig overrides settings with those in a file, if one is named.
+func readKafkaConfig(file string, cfg *spanlog.Config) error {
+	if file == "" {
+		return nil
+	}
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	d := yaml.NewDecoder(bytes.NewReader(text))
+	d.KnownFields(true)
+	if err := cmp.Or(d.Decode(cfg), cfg.Validate()); err != nil {
+		return fmt.Errorf("%s: %w", file, err)
+	}
+	return nil
+}
+
+// describeTopic reads the offsets from the brokers. Tempo creates 1,000 partitions, so it leaves out those that are not
+// in the ring, unless they have records that are in no block.
+func (r *Reader) describeTopic(ctx context.Context, t tempoTopic, cfg spanlog.Config) (*ringapi.SpanLog, error) {
+	ctx, cancel := context.WithTimeout(ctx, r.Net.Timeout/2)
+	defer cancel()
+	kafka, err := spanlog.Open(cfg, slog.New(slog.DiscardHandler))
+	if err != nil {
+		return nil, err
+	}
+	defer kafka.Close() //nolint:errcheck // nothing was written
+	l, err := kafka.Describe(ctx, t.consumers, GeneratorGroup, r.Net.Now())
+	if err != nil {
+		return nil, err
+	}
+	if len(l.Partitions)+len(l.Unavailable) == 0 {
+		return nil, errors.New("the brokers have no topic " + cfg.Topic)
+	}
+	l.Partitions = slices.DeleteFunc(l.Partitions, func(p ringapi.LogPartition) bool {
+		_, inRing := t.partitions.Partition(p.ID)
+		return !inRing && p.Consumers[0].Lag == 0
+	})
+	printableConsumers(l)
+	return l, nil
+}
+
+// consumers returns the block-builder of a partition, followed by its live-stores.
+func (t tempoTopic) consumers(id int32) []ringapi.LogConsumer {
+	out := []ringapi.LogConsumer{{Group: ringapi.BuilderGroup}}
+	entry, inRing := t.partitions.Partition(id)
+	if !inRing { // block-builders skip it
+		return out
+	}
+	for _, p := range t.processes {
+		if builds(p, id) {
+			out[0].Instance = p.Config.Text("block_builder.instance_id")
+		}
+	}
+	for _, o := range entry.Owners {
+		if t.partitions.Name != "livestore-partitions" {
+			break
+		}
+		consumer := ringapi.LogConsumer{}
+		if consumer.Group, _ = splitOrdinal(o.Instance); o.Readable() {
+			consumer.Instance = o.Instance
+		}
+		out = append(out, consumer)
+	}
+	return out
+}
+
+// builds reports whether a process is a running block-builder of a partition.
+func builds(p *model.Process, partition int32) bool {
+	if !p.Runs(ringapi.BuilderGroup) || p.NotReady != "" {
+		return false
+	}
+	id := p.Config.Text("block_builder.instance_id")
+	if all, _ := p.Config.Value("block_builder.assigned_partitions").(map[string]any); len(all) > 0 {
+		assigned, _ := all[id].([]any)
+		return slices.Contains(assigned, any(int(partition)))
+	}
+	each, _ := p.Config.Value("block_builder.partitions_per_instance").(int)
+	_, ordinal := splitOrdinal(id)
+	return each > 0 && int(partition)/each == ordinal
+}
+
+// splitOrdinal splits "live-store-a-3" into "live-store-a" and 3. The ordinal is -1 if there is none.
+func splitOrdinal(id string) (string, int) {
+	dash := strings.LastIndexByte(id, '-')
+	n, err := strconv.Atoi(id[dash+1:])
+	if dash < 0 || err != nil {
+		return id, -1
+	}
+	return id[:dash], n
+}
+
+// lagFromMetrics describes the topic as far as the metrics of its consumers do.
+func (r *Reader) lagFromMetrics(ctx context.Context, t tempoTopic) *ringapi.SpanLog {
+	var urls []string
+	for _, p := range t.processes {
+		if p.Runs(ringapi.BuilderGroup, "live-store") {
+			urls = append(urls, p.URL)
+		}
+	}
+	metrics, _ := r.Net.Metrics(ctx, urls) // missing lags are unknown
+	lags := byConsumer(metrics, "tempo_ingest_group_partition_lag")
+	ages := byConsumer(metrics, "tempo_ingest_group_partition_lag_seconds")
+	l := &ringapi.SpanLog{Now: r.Net.Now().UTC(), FromMetrics: true, Partitions: []ringapi.LogPartition{}}
+	for _, p := range t.partitions.Partitions {
+		consumers := t.consumers(p.ID)
+		for i := range consumers {
+			key := consumerKey{consumers[i].Group, fmt.Sprint(p.ID)}
+			lag, known := lags[key]
+			if consumers[i].Lag, consumers[i].LagUnknown = int64(max(lag, 0)), !known || lag < 0; lag > 0 {
+				consumers[i].Behind = ages[key]
+			}
+		}
+		l.Partitions = append(l.Partitions, ringapi.LogPartition{ID: p.ID, Consumers: consumers})
+	}
+	printableConsumers(l)
+	return l
+}
+
+type consumerKey struct{ group, partition string }
+
+// byConsumer returns the largest value of a metric for each consumer group and partition.
+func byConsumer(processes []transport.Metrics, name string) map[consumerKey]float64 {
+	out := map[consumerKey]float64{}
+	for _, metrics := range processes {
+		for _, s := range metrics.Series(name) {
+			key := consumerKey{s.Labels["group"], s.Labels["partition"]}
+			if old, ok := out[key]; !ok || s.Value > old {
+				out[key] = s.Value
+			}
+		}
+	}
+	return out
+}

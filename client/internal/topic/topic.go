@@ -1,0 +1,118 @@
+// Package topic reads the state of the Kafka topic of a cluster and of its consumers.
+package topic
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ringctl/ringctl/client/internal/probe"
+	"github.com/ringctl/ringctl/client/internal/transport"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/naming"
+	"github.com/ringctl/ringctl/engine/ringapi"
+)
+
+// Reader reads the Kafka topic of one cluster.
+type Reader struct {
+	Net    *transport.Network
+	Prober *probe.Prober
+	// URLs are base URLs of tempod processes that use Kafka. Without them, they are found in the rings.
+	URLs []string
+	// KafkaConfig is a file with settings that replace those that Tempo's processes report; "" for none.
+	KafkaConfig string
+}
+
+// Describe reads the state of the Kafka topic and its consumers from a tempod process. For Tempo it reads the
+// brokers, or else the metrics of the consumers. It returns nil if the cluster does not use Kafka.
+func (r *Reader) Describe(ctx context.Context, s *model.Snapshot) (*ringapi.SpanLog, error) {
+	usesKafka := func(p *model.Process) bool { return p.Report != nil && slices.Contains(p.Report.WritePaths, "kafka") }
+	if _, ok := s.Ring(ringapi.BuilderGroup); !ok && !slices.ContainsFunc(s.Probes().Processes, usesKafka) {
+		return r.tempoSpanLog(ctx, s)
+	}
+	errs := []error{errors.New("no block-builder or live-store is healthy")}
+	for i, base := range r.spanLogURLs(s) {
+		l, err := r.spanLog(ctx, strings.TrimSuffix(base, "/"))
+		if err == nil {
+			return l, nil
+		}
+		errs = append(errs[:i], err)
+	}
+	return nil, &model.Error{Code: model.CodeNoView, Op: "read the state of the Kafka topic", Err: errors.Join(errs...),
+		Hint: "set --http-port to the HTTP port of block-builders and live-stores, or name one with --http"}
+}
+
+func (r *Reader) spanLog(ctx context.Context, base string) (*ringapi.SpanLog, error) {
+	ctx, cancel := context.WithTimeout(ctx, transport.DefaultTimeout)
+	defer cancel()
+	body, err := r.Net.Get(ctx, base+ringapi.PathSpanLog())
+	if err != nil {
+		return nil, err
+	}
+	var l ringapi.SpanLog
+	if err := json.Unmarshal(body, &l); err != nil {
+		return nil, fmt.Errorf("read %s%s: %w", base, ringapi.PathSpanLog(), err)
+	}
+	l.Topic = naming.Printable(l.Topic)
+	printableConsumers(&l)
+	return &l, nil
+}
+
+// maxSpanLogURLs bounds how many processes are tried, because each may cost a timeout.
+const maxSpanLogURLs = 4
+
+// spanLogURLs returns the base URLs of processes that use Kafka: those of the configuration, or block-builders and
+// live-stores.
+func (r *Reader) spanLogURLs(s *model.Snapshot) []string {
+	if len(r.URLs) > 0 {
+		return r.URLs
+	}
+	urls, _ := r.Prober.ServerURLs(s, ringapi.BuilderGroup, "live-store") // any of them knows the state of Kafka
+	return urls[:min(len(urls), maxSpanLogURLs)]
+}
+
+func printableConsumers(l *ringapi.SpanLog) {
+	for _, p := range l.Partitions {
+		for i, c := range p.Consumers {
+			p.Consumers[i].Group, p.Consumers[i].Instance = naming.Printable(c.Group), naming.Printable(c.Instance)
+		}
+	}
+}
+
+// Built reports whether blocks contain all records of a partition, with the evidence. The text is "" if the ring has
+// nothing to do with a topic that ringctl can read. A lag metric may be outdated, so it counts only with trustMetrics.
+func (r *Reader) Built(ctx context.Context, v *model.Snapshot, ring string, id int32,
+	trustMetrics bool) (text string, built bool) {
+	const unknown = "it is unknown whether Kafka has data of the partition that is in no block: "
+	if strings.Contains(ring, GeneratorGroup) {
+		return "", true
+	}
+	l, err := r.Describe(ctx, v)
+	switch {
+	case err != nil:
+		return strings.TrimSuffix(fmt.Sprintf("%s%v; %s", unknown, err, model.HintOf(err)), "; "), false
+	case l == nil:
+		return "", true
+	case slices.Contains(l.Unavailable, id):
+		return unknown + "it has no leader", false
+	case l.Unbuilt(id) > 0:
+		return fmt.Sprintf("Kafka has %s of partition %d that are in no block yet",
+			model.Plural(int(l.Unbuilt(id)), "record"), id), false
+	}
+	i := slices.IndexFunc(l.Partitions, func(p ringapi.LogPartition) bool { return p.ID == id })
+	switch {
+	case !l.FromMetrics && i < 0:
+		return "the topic has no records for it", true
+	case !l.FromMetrics:
+		return fmt.Sprintf("block-builders have committed its end offset %d", l.Partitions[i].End), true
+	case i < 0 || l.Partitions[i].Consumers[0].LagUnknown:
+		return unknown + "the brokers cannot be read (pass --kafka-config), and no block-builder reports its lag", false
+	case !trustMetrics:
+		return unknown + "the brokers cannot be read; pass --kafka-config, " +
+			"or --force to trust the block-builder's last measured lag of 0", false
+	}
+	return "its block-builder last measured a lag of 0", true
+}

@@ -1,0 +1,125 @@
+package transport
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"fmt"
+	"log/slog"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/kv"
+	"github.com/ringctl/ringctl/engine/kv/consulkv"
+	"github.com/ringctl/ringctl/engine/kv/etcdkv"
+)
+
+// KVServer is an etcd or Consul. Credentials come from the variables that their own command lines read.
+type KVServer struct {
+	Kind   string   // "etcd" or "consul"
+	Addrs  []string // host:port
+	Secure bool
+	TLS    *tls.Config // used if Secure; nil is the default
+	// Anonymous withholds the credentials from a server that the user has not named.
+	Anonymous bool
+}
+
+// NewKVServer takes addresses with or without a scheme. Without one, a TLS configuration selects https.
+func NewKVServer(kind string, addrs []string, conf *tls.Config) KVServer {
+	s := KVServer{Kind: kind, TLS: conf}
+	for _, addr := range addrs {
+		addr, plain := strings.CutPrefix(addr, "http://")
+		addr, secure := strings.CutPrefix(addr, "https://")
+		s.Addrs = append(s.Addrs, strings.TrimSuffix(addr, "/"))
+		s.Secure = s.Secure || secure || (conf != nil && !plain)
+	}
+	return s
+}
+
+func (s KVServer) String() string { return s.Kind + "://" + strings.Join(s.Addrs, ",") }
+
+func (s KVServer) getenv(name string) string {
+	if s.Anonymous {
+		return ""
+	}
+	return os.Getenv(name)
+}
+
+func (s KVServer) urls() []string {
+	urls := make([]string, len(s.Addrs))
+	for i, addr := range s.Addrs {
+		urls[i] = "http://" + addr
+		if s.Secure {
+			urls[i] = "https://" + addr
+		}
+	}
+	return urls
+}
+
+// session is a connection to a server.
+type session interface {
+	kv.Store
+	Close() error
+}
+
+// Use connects for the duration of f.
+func (s KVServer) Use(ctx context.Context, f func(kv.Store) error) error {
+	open := s.openEtcd
+	if s.Kind == "consul" {
+		open = s.openConsul
+	}
+	timeout := DefaultTimeout
+	if deadline, ok := ctx.Deadline(); ok {
+		timeout = max(time.Until(deadline), time.Millisecond)
+	}
+	store, err := open(timeout)
+	if err != nil {
+		return err
+	}
+	defer store.Close() //nolint:errcheck // f has the result
+	return f(store)
+}
+
+// Update replaces a value by compare-and-swap. f returns nil for no change.
+func (s KVServer) Update(ctx context.Context, key string, f func([]byte) ([]byte, error)) error {
+	return s.Use(ctx, func(store kv.Store) error {
+		if _, err := store.Get(ctx, key); err != nil { // a compare-and-swap would retry it until the timeout
+			return err
+		}
+		return store.CAS(ctx, key, func(in []byte) ([]byte, bool, error) {
+			out, err := f(in)
+			return out, false, err
+		})
+	})
+}
+
+func (s KVServer) openConsul(timeout time.Duration) (session, error) {
+	cfg := consulkv.DefaultConfig()
+	cfg.Host, cfg.ConsistentReads, cfg.TLS, cfg.HTTPClientTimeout = s.urls()[0], true, s.TLS, timeout
+	cfg.ACLToken = s.getenv("CONSUL_HTTP_TOKEN")
+	if s.Anonymous {
+		cfg.ACLToken = "anonymous" // without a token, Consul's client reads the variables itself
+	}
+	if file := s.getenv("CONSUL_HTTP_TOKEN_FILE"); file != "" {
+		token, err := os.ReadFile(file)
+		if err != nil {
+			return nil, fmt.Errorf("CONSUL_HTTP_TOKEN_FILE: %w", err)
+		}
+		cfg.ACLToken = strings.TrimSpace(string(token))
+	}
+	return consulkv.Open(cfg, slog.New(slog.DiscardHandler))
+}
+
+func (s KVServer) openEtcd(timeout time.Duration) (session, error) {
+	cfg := etcdkv.DefaultConfig()
+	cfg.Endpoints, cfg.DialTimeout = s.urls(), timeout
+	cfg.CAPath, cfg.CertPath, cfg.KeyPath = s.getenv("ETCDCTL_CACERT"), s.getenv("ETCDCTL_CERT"),
+		s.getenv("ETCDCTL_KEY")
+	if s.Secure {
+		cfg.TLS, cfg.TLSEnabled = s.TLS, s.TLS == nil || cfg.CAPath != "" || cfg.CertPath != ""
+	}
+	cfg.Username, cfg.Password, _ = strings.Cut(s.getenv("ETCDCTL_USER"), ":")
+	cfg.Password = cmp.Or(s.getenv("ETCDCTL_PASSWORD"), cfg.Password)
+	return etcdkv.Open(cfg, slog.New(slog.DiscardHandler))
+}

@@ -1,0 +1,132 @@
+// Package transport sends single requests to the processes of a cluster and to etcd or Consul, and classifies their
+// failures.
+package transport
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"net/http"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/engine/naming"
+	"github.com/ringctl/ringctl/engine/ringapi"
+)
+
+const (
+	// DefaultTimeout bounds a request for which no timeout is configured.
+	DefaultTimeout = 10 * time.Second
+	// ExchangeTimeout bounds one exchange of many, so that a node that hangs does not delay the results of all others.
+	ExchangeTimeout = 5 * time.Second
+	// maxPage bounds one HTTP response, and maxDocument one of tempod's ring API.
+	maxPage     = 64 << 20
+	maxDocument = 1 << 20
+)
+
+// Network sends requests to the processes of one cluster. It keeps no connections between them.
+type Network struct {
+	// Label and TLS are the settings of gossip.
+	Label string
+	TLS   *tls.Config
+	// Timeout bounds each exchange with one process.
+	Timeout time.Duration
+	// Tunnel replaces the network dialer; nil if the cluster is reached directly.
+	Tunnel func(ctx context.Context, addr string) (net.Conn, error)
+	HTTP   *http.Client
+	// Now is the clock that dates the responses.
+	Now func() time.Time
+}
+
+// NewHTTPClient returns a client that connects through a tunnel or, if that is nil, as the environment says.
+func NewHTTPClient(conf *tls.Config, timeout time.Duration,
+	tunnel func(context.Context, string) (net.Conn, error)) *http.Client {
+	t := &http.Transport{TLSClientConfig: conf, Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true}
+	if tunnel != nil {
+		t.Proxy = nil
+		t.DialContext = func(ctx context.Context, _, addr string) (net.Conn, error) { return tunnel(ctx, addr) }
+	}
+	return &http.Client{Timeout: timeout, Transport: t}
+}
+
+// Gossip returns a dialer for gossip ports whose exchanges take at most limit, and at most the configured timeout.
+func (n *Network) Gossip(limit time.Duration) gossip.Dialer {
+	return gossip.Dialer{Label: n.Label, TLS: n.TLS, Timeout: min(limit, n.Timeout), Dial: n.Tunnel}
+}
+
+// Dial connects to an address of the cluster.
+func (n *Network) Dial(ctx context.Context, addr string) (net.Conn, error) {
+	if n.Tunnel != nil {
+		return n.Tunnel(ctx, addr)
+	}
+	return new(net.Dialer).DialContext(ctx, "tcp", addr)
+}
+
+// CallNode sends a request to the gossip port of a tempod.
+func (n *Network) CallNode(ctx context.Context, addr string, req ringapi.NodeRequest) (*ringapi.Node, error) {
+	var report ringapi.Node
+	if err := n.Gossip(ExchangeTimeout).Call(ctx, addr, req, &report); err != nil {
+		return nil, Printable(err)
+	}
+	return &report, nil
+}
+
+// Do sends an HTTP request without a body. The caller closes the body of the response.
+func (n *Network) Do(ctx context.Context, method, url string, header http.Header) (*http.Response, error) {
+	req, err := http.NewRequestWithContext(ctx, method, url, nil)
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(req.Header, header)
+	return n.HTTP.Do(req)
+}
+
+// Get downloads a page, as JSON if the server has a choice.
+func (n *Network) Get(ctx context.Context, addr string) ([]byte, error) {
+	resp, err := n.Do(ctx, http.MethodGet, addr, http.Header{"Accept": {"application/json"}})
+	if err != nil {
+		return nil, err
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("get %s: %s", addr, naming.Printable(resp.Status))
+	}
+	body, err := io.ReadAll(io.LimitReader(resp.Body, maxPage+1))
+	if err != nil {
+		return nil, fmt.Errorf("get %s: %w", addr, err)
+	}
+	if len(body) > maxPage {
+		return nil, fmt.Errorf("get %s: the response is larger than %d bytes", addr, maxPage)
+	}
+	return body, nil
+}
+
+// RingAPI reads a document of tempod's ring API. token may be "".
+func (n *Network) RingAPI(ctx context.Context, url, token string, out any) error {
+	header := http.Header{}
+	if token != "" {
+		header.Set("Authorization", "Bearer "+token)
+	}
+	resp, err := n.Do(ctx, http.MethodGet, url, header)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	body, err := io.ReadAll(io.LimitReader(resp.Body, maxDocument))
+	if err != nil {
+		return err
+	}
+	if resp.StatusCode != http.StatusOK {
+		var said ringapi.Error
+		if json.Unmarshal(body, &said) == nil && said.Message != "" {
+			return Printable(fmt.Errorf("%s: %s", resp.Status, said.Message))
+		}
+		return Printable(errors.New(resp.Status))
+	}
+	return json.Unmarshal(body, out)
+}
