@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/internal/backoff"
 )
 
 // A failed job is retried after minBackoff, doubled each time up to maxBackoff.
@@ -179,10 +180,10 @@ func (w *Worker) finish(ctx context.Context, job compactor.Job, m *block.Meta, e
 	}
 	b := w.failed[hash]
 	if b == nil {
-		b = new(backoff)
+		b = new(failedJob)
 		w.failed[hash] = b
 	}
-	wait := min(minBackoff<<min(b.failures, 10), maxBackoff)
+	wait := backoff.Policy{First: minBackoff, Max: maxBackoff}.Delay(b.failures)
 	b.failures++
 	b.until = w.cfg.Now().Add(wait)
 	if errors.Is(err, bucket.ErrNotFound) {

@@ -80,7 +80,7 @@ type Worker struct {
 	mu         sync.Mutex // guards all below; not held during bucket operations
 	blocks     map[string]*catalog.TenantBlocks
 	running    map[uint32]bool        // hashes of jobs in progress
-	failed     map[uint32]*backoff    // jobs that failed, by hash
+	failed     map[uint32]*failedJob  // jobs that failed, by hash
 	unreadable map[block.ID]time.Time // blocks that a merge could not read, until they are tried again
 	last       string                 // tenant of the last merge
 	scanned    chan struct{}          // closed and replaced after each scan
@@ -106,8 +106,8 @@ type Worker struct {
 	exempt   map[string]time.Time   // when the blocks of a tenant that outlive the retention were last logged
 }
 
-// backoff delays the next attempt of a failed job.
-type backoff struct {
+// failedJob delays the next attempt of a failed job.
+type failedJob struct {
 	failures int
 	until    time.Time
 }
@@ -116,7 +116,7 @@ type backoff struct {
 func New(cfg Config, b bucket.Bucket, owner Owner, log *slog.Logger, reg prometheus.Registerer) (*Worker, error) {
 	cfg.setDefaults()
 	w := &Worker{cfg: cfg, b: b, owner: owner, log: log, blocks: map[string]*catalog.TenantBlocks{}, running: map[uint32]bool{},
-		failed: map[uint32]*backoff{}, unreadable: map[block.ID]time.Time{}, scanned: make(chan struct{}), scanner: catalog.NewScanner(b),
+		failed: map[uint32]*failedJob{}, unreadable: map[block.ID]time.Time{}, scanned: make(chan struct{}), scanner: catalog.NewScanner(b),
 		indexes: map[string]*writtenIndex{}, traces: map[string][]traceGroup{}, verified: map[block.ID]bool{}, damaged: map[block.ID]bool{}, unlisted: map[block.ID]time.Time{},
 		exempt: map[string]time.Time{}, dirty: map[string]map[block.ID]bool{}}
 	w.announcements = catalog.NewAnnouncements(w.scanner)

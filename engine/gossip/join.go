@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ringctl/ringctl/internal/backoff"
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
@@ -225,7 +226,6 @@ func (c *Cluster) fastJoin(ctx context.Context) error {
 	want := max(c.cfg.AbortIfClusterFastJoinMinNodes, 1)
 	var joined int
 	var last error
-	backoff := c.cfg.MinJoinBackoff
 	for try := 0; ; try++ {
 		seeds, none := c.seeds(ctx, c.cfg.JoinMembers)
 		rand.Shuffle(len(seeds), func(i, j int) { seeds[i], seeds[j] = seeds[j], seeds[i] })
@@ -240,10 +240,9 @@ func (c *Cluster) fastJoin(ctx context.Context) error {
 		if joined >= want || !c.cfg.AbortIfClusterFastJoinFails || try >= c.cfg.MaxJoinRetries {
 			break
 		}
-		if err := clock.Sleep(ctx, jitter(backoff)); err != nil {
+		if err := clock.Sleep(ctx, c.joinDelay(try)); err != nil {
 			return err
 		}
-		backoff = min(2*backoff, c.cfg.MaxJoinBackoff)
 	}
 	if joined >= want {
 		c.log.Info("gossip: joined", "members", c.roster.count(), "asked", joined)
@@ -279,7 +278,6 @@ func (c *Cluster) fullJoin(ctx context.Context) error {
 	if len(c.cfg.JoinMembers) == 0 {
 		return nil
 	}
-	backoff := c.cfg.MinJoinBackoff
 	for try := 0; ; try++ {
 		seeds, none := c.seeds(ctx, c.cfg.JoinMembers)
 		joined, err := c.join(ctx, c.unknownMembers(seeds), len(seeds))
@@ -297,11 +295,15 @@ func (c *Cluster) fullJoin(ctx context.Context) error {
 			c.log.Error("gossip: joining failed", "err", err, "abort", c.cfg.AbortIfClusterJoinFails)
 			return err
 		}
-		if clock.Sleep(ctx, jitter(backoff)) != nil {
+		if clock.Sleep(ctx, c.joinDelay(try)) != nil {
 			return nil
 		}
-		backoff = min(2*backoff, c.cfg.MaxJoinBackoff)
 	}
+}
+
+// joinDelay returns the time to wait after a failed attempt to join.
+func (c *Cluster) joinDelay(try int) time.Duration {
+	return jitter(backoff.Policy{First: c.cfg.MinJoinBackoff, Max: c.cfg.MaxJoinBackoff}.Delay(try))
 }
 
 // rejoin contacts the seeds periodically, so that two parts of a divided cluster find each other again.

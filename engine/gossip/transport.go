@@ -18,6 +18,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/gossip/wire"
 	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/internal/backoff"
 )
 
 // network opens connections. Tests replace it.
@@ -133,13 +134,14 @@ func (t *transport) port() int { return portOf(t.listeners[0].Addr()) }
 
 // accept serves each connection in a goroutine until the listener is closed.
 func (t *transport) accept(l net.Listener) {
-	for wait := time.Duration(0); ; {
+	for retry := 0; ; {
 		conn, err := l.Accept()
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
 		if err != nil {
-			wait = min(max(2*wait, 5*time.Millisecond), time.Second)
+			wait := backoff.Policy{First: 5 * time.Millisecond, Max: time.Second}.Delay(retry)
+			retry++
 			t.log.Warn("gossip: accept", "err", err, "retry_in", wait)
 			select {
 			case <-time.After(wait):
@@ -148,7 +150,7 @@ func (t *transport) accept(l net.Listener) {
 			}
 			continue
 		}
-		wait = 0
+		retry = 0
 		t.reads.Go(func() { t.serve(conn) })
 	}
 }

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"time"
 
+	"github.com/ringctl/ringctl/internal/backoff"
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
@@ -31,6 +31,5 @@ func Retry(ctx context.Context, op string, tries int, pause func(try int) time.D
 
 // Backoff returns a random delay that doubles with each try, up to limit.
 func Backoff(try int, limit time.Duration) time.Duration {
-	d := max(min(10*time.Millisecond<<min(try, 12), limit), 2)
-	return d/2 + rand.N(d/2)
+	return backoff.Policy{First: 10 * time.Millisecond, Max: limit, Jitter: 0.5}.Delay(try)
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/ringctl/ringctl/internal/backoff"
 )
 
 // kafkaReader reads topics as a member of a consumer group. An offset is committed once the spans before it are stored.
@@ -82,7 +84,8 @@ func (k *kafkaReader) storeAll(ctx context.Context, records []*kgo.Record) {
 
 // store pushes a record until it is stored or can never be. It fails only when ctx ends.
 func (k *kafkaReader) store(ctx context.Context, record *kgo.Record) error {
-	for pause := 100 * time.Millisecond; ; pause = min(2*pause, 10*time.Second) {
+	pauses := backoff.Policy{First: 100 * time.Millisecond, Max: 10 * time.Second}
+	for retry := 0; ; retry++ {
 		err := k.push(ctx, record)
 		switch {
 		case err == nil:
@@ -99,7 +102,7 @@ func (k *kafkaReader) store(ctx context.Context, record *kgo.Record) error {
 		k.r.log.Warn("spans from Kafka not stored; retrying", at...)
 		select {
 		case <-ctx.Done():
-		case <-time.After(pause):
+		case <-time.After(pauses.Delay(retry)):
 		}
 	}
 }

@@ -9,9 +9,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"github.com/ringctl/ringctl/engine/internal/reads/bucketio"
 	"io"
-	"math/rand/v2"
 	"net"
 	"net/http"
 	"slices"
@@ -20,6 +18,8 @@ import (
 
 	"golang.org/x/oauth2"
 
+	"github.com/ringctl/ringctl/engine/internal/reads/bucketio"
+	"github.com/ringctl/ringctl/internal/backoff"
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
@@ -89,7 +89,7 @@ func (e *StatusError) temporary() bool {
 
 // Do sends a request. The caller closes the body of the response.
 func (c *Client) Do(ctx context.Context, r Request) (*http.Response, error) {
-	pause := firstPause
+	pauses := backoff.Policy{First: firstPause, Max: maxPause, Jitter: 0.5}
 	for try := 1; ; try++ {
 		resp, err := c.once(ctx, r)
 		if err == nil {
@@ -99,10 +99,9 @@ func (c *Client) Do(ctx context.Context, r Request) (*http.Response, error) {
 		if errors.As(err, &failed) && !failed.temporary() || try == attempts || ctx.Err() != nil {
 			return nil, err
 		}
-		if clock.Sleep(ctx, pause/2+rand.N(pause/2)) != nil {
+		if clock.Sleep(ctx, pauses.Delay(try-1)) != nil {
 			return nil, err
 		}
-		pause = min(2*pause, maxPause)
 	}
 }
 

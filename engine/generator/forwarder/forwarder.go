@@ -20,6 +20,7 @@ import (
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/backoff"
 )
 
 // Ring publishes the current snapshot of the generator ring.
@@ -200,11 +201,11 @@ func (f *Forwarder) release(b *batch) {
 	f.bytes -= int64(len(b.otlp))
 }
 
-const firstBackoff, maxBackoff = 50 * time.Millisecond, 2 * time.Second
+var resendDelays = backoff.Policy{First: 50 * time.Millisecond, Max: 2 * time.Second}
 
 // send empties the queue of one generator.
 func (f *Forwarder) send(addr string, q *queue) {
-	backoff := firstBackoff
+	retry := 0
 	for b := f.next(q); b != nil; b = f.next(q) {
 		ctx, cancel := context.WithTimeout(context.Background(), f.cfg.PushTimeout)
 		err := f.deps.Pusher.PushSpans(ctx, addr, b.tenant, b.otlp)
@@ -213,7 +214,7 @@ func (f *Forwarder) send(addr string, q *queue) {
 		f.metrics.pushes.Inc()
 		if err == nil {
 			batches.Put(b)
-			backoff = firstBackoff
+			retry = 0
 			continue
 		}
 		f.metrics.failures.Inc()
@@ -225,10 +226,10 @@ func (f *Forwarder) send(addr string, q *queue) {
 		select {
 		case <-f.stopped:
 			f.drop(b, "shutdown", err)
-		case <-time.After(backoff):
+		case <-time.After(resendDelays.Delay(retry)):
 			f.requeue(b)
 		}
-		backoff = min(2*backoff, maxBackoff)
+		retry++
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/spanlog"
+	"github.com/ringctl/ringctl/internal/backoff"
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
@@ -30,7 +31,8 @@ func (w *topicWatcher) ready() error {
 }
 
 func (w *topicWatcher) run(ctx context.Context) error {
-	for pause := time.Second; ctx.Err() == nil; pause = min(2*pause, topicPoll) {
+	for try := 0; ctx.Err() == nil; try++ {
+		pause := backoff.Policy{First: time.Second, Max: topicPoll}.Delay(try)
 		err := w.spans.Prepare(ctx)
 		if err == nil || errors.Is(err, spanlog.ErrNoTopic) {
 			w.mu.Lock()

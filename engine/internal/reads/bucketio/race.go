@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/reads/querycost"
 	"github.com/ringctl/ringctl/engine/panics"
+	"github.com/ringctl/ringctl/internal/backoff"
 )
 
 const (
@@ -52,7 +52,9 @@ type race struct {
 	running  []*attempt    // at most HedgeUpTo
 	ended    chan *attempt // has room for all of running, so that losers end unattended
 	failures int
-	pause    time.Duration // before the last retry, without jitter
+
+	retries, throttledRetries int // so far; the latter while the store throttled
+
 }
 
 // run returns the winning result. The caller then cancels ctx, which ends the other attempts.
@@ -77,7 +79,7 @@ func (r *race) run(ctx context.Context) ([]byte, error) {
 				r.s.broken.add(r.name)
 				return nil, fmt.Errorf("read %q after %d attempts: %w", r.name, r.failures, a.err)
 			}
-			timer.Reset(r.backoff())
+			timer.Reset(r.nextPause())
 		}
 	}
 	return nil, fmt.Errorf("read %q: %w", r.name, context.Cause(ctx))
@@ -134,12 +136,17 @@ func (r *race) nextCheck() time.Duration {
 	return min(wait, time.Second)
 }
 
-func (r *race) backoff() time.Duration {
-	r.pause = min(max(3*r.pause, firstPause), maxPause)
+// nextPause returns the time to wait before the next attempt.
+func (r *race) nextPause() time.Duration {
+	pauses := backoff.Policy{First: firstPause, Max: maxPause, Factor: 3, Jitter: 0.25}
+	pause := pauses.Delay(r.retries)
+	r.retries++
 	if r.s.slots.throttled() {
-		r.pause = max(r.pause, throttledPause)
+		pauses.First = throttledPause
+		pause = max(pause, pauses.Delay(r.throttledRetries))
+		r.throttledRetries++
 	}
-	return r.pause - rand.N(r.pause/4)
+	return pause
 }
 
 func (r *race) exhausted() bool {
