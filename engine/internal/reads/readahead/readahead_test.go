@@ -1,0 +1,129 @@
+package readahead
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/clock"
+)
+
+const roundTrip = 30 * time.Millisecond // on the virtual clock of synctest
+
+// slowStore counts its requests.
+type slowStore struct {
+	bucket.Bucket
+	requests atomic.Int64
+}
+
+func (s *slowStore) ReadRange(ctx context.Context, _ string, _, n int64) ([]byte, error) {
+	s.requests.Add(1)
+	return make([]byte, n), clock.Sleep(ctx, roundTrip)
+}
+
+// oneColumn is a segment with one column, in an object of its own.
+type oneColumn struct {
+	columnar.Segment
+	ranges *rangecache.Reader
+	column rangecache.Range
+	id     trace.ID
+}
+
+func (s *oneColumn) Ranges() *rangecache.Reader                        { return s.ranges }
+func (s *oneColumn) PlannedFilters(*readplan.Needs) []rangecache.Range { return nil }
+
+func (s *oneColumn) MayHaveAny(ids []trace.ID) bool { return ids == nil || slices.Contains(ids, s.id) }
+
+func (s *oneColumn) PlannedRanges(context.Context, *readplan.Needs, columnar.Bitmap) []rangecache.Range {
+	return []rangecache.Range{s.column}
+}
+
+func TestRoundTripsAndRequests(t *testing.T) {
+	const segments, size = 100, 1 << 10
+	first := func(n int) (all []int) {
+		for i := range n {
+			all = append(all, i)
+		}
+		return all
+	}
+	for name, c := range map[string]struct {
+		pace      readplan.Pace
+		ids       []trace.ID
+		unplanned bool  // the plan lacks the column
+		reads     []int // segments
+
+		roundTrips, requests int
+	}{
+		"all at once": {
+			pace: readplan.All, reads: first(segments),
+			roundTrips: 1, requests: segments,
+		},
+		"only certain traces": {
+			pace: readplan.All, ids: []trace.ID{{3}, {7}}, reads: []int{3, 7},
+			roundTrips: 1, requests: 2,
+		},
+		"a column without a plan": {
+			pace: readplan.All, unplanned: true, reads: first(5),
+			roundTrips: 5, requests: 5,
+		},
+		"done after the first": {
+			pace: readplan.UntilDone, reads: first(1),
+			roundTrips: 1, requests: 1,
+		},
+		"done after the second": {
+			pace: readplan.UntilDone, reads: first(2),
+			roundTrips: 2, requests: 1 + untilDoneGrowth,
+		},
+		"never done": {
+			pace: readplan.UntilDone, reads: first(segments),
+			roundTrips: 3, requests: segments,
+		},
+		"rare matches": {
+			pace: readplan.OnMatch, reads: []int{10, 40, 90},
+			roundTrips: 3, requests: 3,
+		},
+		"dense matches": {
+			pace: readplan.OnMatch, reads: first(21),
+			roundTrips: 3, requests: 1 + 4 + 16,
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			store := new(slowStore)
+			ranges := rangecache.New(store, rangecache.Config{AheadBytes: 4 * segments * size})
+			steps := make([]readplan.Step, segments)
+			for i := range steps {
+				column := rangecache.Range{Name: fmt.Sprint(i), End: size}
+				steps[i].Segment = &oneColumn{ranges: ranges, column: column, id: trace.ID{byte(i)}}
+			}
+			list := func() []readplan.Step { return steps }
+			ctx, end := readplan.Begin(t.Context(), c.pace, readplan.Needs{IDs: c.ids}, list)
+			defer end()
+			began := time.Now()
+			for _, i := range c.reads {
+				s := steps[i].Segment.(*oneColumn)
+				planned := Follow(ctx, s, s.column, func(*readplan.Needs) bool { return !c.unplanned })
+				if planned == c.unplanned {
+					t.Errorf("%s: Follow returns %v for segment %d", name, planned, i)
+				}
+				if _, err := ranges.Read(ctx, s.column); err != nil {
+					t.Fatal(err)
+				}
+				synctest.Wait()
+			}
+			roundTrips, requests := int(time.Since(began)/roundTrip), int(store.requests.Load())
+			if roundTrips != c.roundTrips || requests != c.requests {
+				t.Errorf("%s: got %d round trips and %d requests, want %d and %d",
+					name, roundTrips, requests, c.roundTrips, c.requests)
+			}
+		})
+	}
+}
