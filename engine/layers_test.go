@@ -19,31 +19,34 @@ const module = "github.com/ringctl/ringctl/"
 // components. Add a new import here with its reason.
 var layers = map[string]string{
 	// domain
-	"engine/trace":           "",
-	"engine/tenant":          "internal/yamltree",
-	"engine/secret":          "",
-	"engine/naming":          "",
-	"engine/metric":          "engine/naming",
-	"engine/security":        "",              // TLS for all listeners and clients
-	"engine/auth":            "engine/tenant", // tokens of clients
-	"engine/connlimit":       "",              // connections per remote address
-	"engine/kubernetes":      "",              // why a pod is asked to stop
-	"engine/panics":          "",              // one request that panics fails alone
-	"engine/ring":            "internal/humanize engine/naming",
-	"engine/partition":       "engine/ring engine/naming",
-	"engine/traceql":         "internal/humanize engine/trace",
-	"engine/columnar":        "engine/trace",
-	"engine/query/budget":    "", // memory of queries
-	"engine/query/eval":      "engine/trace engine/traceql engine/columnar engine/query/budget",
-	"engine/query/dedup":     "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/internal/reads/readplan",
-	"engine/query/search":    "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
-	"engine/query/metrics":   "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
-	"engine/query/tags":      "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
-	"engine/query":           "engine/trace engine/traceql engine/query/dedup engine/query/search engine/query/metrics engine/query/tags",
-	"engine/query/executor":  "engine/trace engine/panics engine/columnar engine/internal/reads/readplan" + queries, // runs a request on several goroutines
-	"engine/query/querytest": "engine/columnar engine/trace engine/traceql" + queries,                               // reference implementation
-	"engine/ring/ringtest":   "engine/ring internal/script",                                                         // scripts and generated rings
-	"engine/ringapi":         "internal/humanize engine/ring engine/partition",
+	"engine/trace":                  "",
+	"engine/tenant":                 "internal/yamltree",
+	"engine/secret":                 "",
+	"engine/naming":                 "",
+	"engine/metric":                 "engine/naming",
+	"engine/security":               "",              // TLS for all listeners and clients
+	"engine/auth":                   "engine/tenant", // tokens of clients
+	"engine/connlimit":              "",              // connections per remote address
+	"engine/kubernetes":             "",              // why a pod is asked to stop
+	"engine/panics":                 "",              // one request that panics fails alone
+	"engine/ring":                   "internal/humanize engine/naming",
+	"engine/partition":              "engine/ring engine/naming",
+	"engine/traceql":                "internal/humanize engine/trace",
+	"engine/columnar":               "engine/trace",
+	"engine/gap":                    "", // what a result lacks
+	"engine/query/internal/planner": evaluation,
+	"engine/internal/reads/lru":     "",
+	"engine/query/budget":           "", // memory of queries
+	"engine/query/eval":             "engine/trace engine/traceql engine/columnar engine/query/budget",
+	"engine/query/dedup":            evaluation + " engine/query/internal/planner",
+	"engine/query/search":           "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
+	"engine/query/metrics":          "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
+	"engine/query/tags":             "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
+	"engine/query":                  "engine/trace engine/traceql engine/query/dedup engine/query/search engine/query/metrics engine/query/tags",
+	"engine/query/executor":         "engine/trace engine/panics engine/columnar engine/internal/reads/readplan" + queries, // runs a request on several goroutines
+	"engine/query/querytest":        "engine/columnar engine/trace engine/traceql" + queries,                               // reference implementation
+	"engine/ring/ringtest":          "engine/ring internal/script",                                                         // scripts and generated rings
+	"engine/ringapi":                "internal/humanize engine/ring engine/partition",
 	// transport
 	"engine/gossip":                   "internal/clock engine/security engine/naming engine/metric engine/gossip/wire",
 	"engine/gossip/wire":              "engine/naming",                               // messages as bytes, so that observers need no memberlist
@@ -141,6 +144,7 @@ var layers = map[string]string{
 	"deploy/packages":         "",
 	"deploy/helm":             "",                // tests only
 	"internal/await":          "",                // waits for processes in tests
+	"internal/backoff":        "",                // delays between retries
 	"internal/clock":          "",                // sleeps that end with a context
 	"internal/humanize":       "",                // text of messages
 	"internal/lease":          "engine/ringapi",  // leases on instances, for tempod and the client
@@ -189,6 +193,12 @@ var layers = map[string]string{
 }
 
 const (
+	// anywhere lists small packages without imports from this module, which every package may import.
+	anywhere = " engine/gap engine/internal/reads/lru internal/backoff"
+
+	evaluation = "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval" +
+		" engine/internal/reads/readplan"
+
 	queries   = " engine/query engine/query/budget engine/query/dedup engine/query/eval engine/query/executor engine/query/metrics engine/query/search engine/query/tags"
 	domain    = " engine/trace engine/tenant engine/ring engine/partition engine/traceql engine/columnar" + queries + " engine/ringapi"
 	transport = " engine/metric engine/kv engine/gossip engine/membership engine/peer engine/peer/peerpb engine/spanlog"
@@ -242,7 +252,8 @@ func TestLayers(t *testing.T) {
 			continue
 		}
 		for _, imp := range p.Imports {
-			if other, ours := strings.CutPrefix(imp, module); ours && !slices.Contains(strings.Fields(allowed), other) {
+			other, ours := strings.CutPrefix(imp, module)
+			if ours && !slices.Contains(strings.Fields(allowed+anywhere), other) {
 				t.Errorf("%s imports %s, which the table does not allow", name, other)
 			}
 		}

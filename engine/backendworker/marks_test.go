@@ -104,7 +104,7 @@ func (m *markedBucket) run(req query.Request, sources ...columnar.Source) *query
 		m.must(err)
 		sources = append(sources, b)
 	}
-	r, err := executor.RunWithoutDeleted(ctx, &req, sources, m, 2)
+	r, err := executor.NewQuery(&req, m, sources).Run(ctx, 2)
 	if err != nil || len(r.Gaps()) > 0 {
 		m.t.Fatalf("got %+v, %v; want a complete response", r, err)
 	}

@@ -267,7 +267,7 @@ func (s *segment) Spans(ctx context.Context, rows []uint32, visit func(columnar.
 	if err != nil {
 		return err
 	}
-	defer fetched.release(s.b.cache)
+	defer fetched.release()
 	// Damage of most columns leaves a span incomplete. Without the essential ones it is lost.
 	essential := columnar.DamageFrom(ctx).Tolerant()
 	if err := s.assemble(ctx, columnar.WithDamage(ctx, essential), a, traces, within, fetched); err != nil {

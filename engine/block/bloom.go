@@ -39,9 +39,12 @@ func (s *segment) readBlooms(ctx context.Context, leaf int) (own parquet.Bloom) 
 	if filter, ok := s.b.cache.get(s.key(leaf + cacheBloom)).(parquet.Bloom); ok { // a plan has read it
 		return filter
 	}
-	pooled := s.b.cache.getBuffer(0)
-	buf, err := s.b.fetch(ctx, r, &pooled)
-	defer s.b.cache.putBuffer(pooled)
+	sc, err := s.b.cache.getScratch()
+	if err != nil {
+		return nil
+	}
+	defer s.b.cache.putScratch(sc)
+	buf, err := s.b.fetch(ctx, r, &sc.buf)
 	if err != nil {
 		return nil
 	}

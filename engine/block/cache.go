@@ -1,10 +1,10 @@
 package block
 
 import (
-	"container/list"
 	"sync"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/internal/reads/lru"
 )
 
 // Cache holds what readers of blocks would decode again, such as dictionaries and
@@ -14,13 +14,10 @@ import (
 type Cache struct {
 	limit int64
 
-	mu    sync.Mutex
-	size  int64
-	order list.List // of *cacheEntry, most recent first
-	byKey map[cacheKey]*list.Element
+	mu     sync.Mutex
+	values lru.Map[cacheKey, any]
 
 	scratch sync.Pool // of *scratch
-	buffers sync.Pool // of *[]byte
 }
 
 type cacheKey struct {
@@ -35,7 +32,6 @@ const (
 	cacheTraces = -1 - iota
 	cacheStarts
 	cacheEnds
-	cacheGroup
 	cacheOverflow
 )
 
@@ -51,12 +47,6 @@ const (
 // callers that read everything once.
 func (c *Cache) keepsPages(n int64) bool { return c.limit >= 16<<20 && n <= c.limit/256 }
 
-type cacheEntry struct {
-	key  cacheKey
-	v    any
-	size int64
-}
-
 // scratch is the memory of one read. It is pooled.
 type scratch struct {
 	dec  *parquet.Decoder
@@ -66,18 +56,14 @@ type scratch struct {
 
 // NewCache returns a cache of at most limit bytes.
 func NewCache(limit int64) *Cache {
-	return &Cache{limit: limit, byKey: make(map[cacheKey]*list.Element)}
+	return &Cache{limit: limit}
 }
 
 func (c *Cache) get(k cacheKey) any {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	e := c.byKey[k]
-	if e == nil {
-		return nil
-	}
-	c.order.MoveToFront(e)
-	return e.Value.(*cacheEntry).v
+	v, _ := c.values.Use(k)
+	return v
 }
 
 // put adds v and reports whether it did. It refuses values larger than an eighth of
@@ -88,43 +74,30 @@ func (c *Cache) put(k cacheKey, v any, size int64) bool {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.byKey[k] != nil {
+	if c.values.Has(k) {
 		return false
 	}
-	c.byKey[k] = c.order.PushFront(&cacheEntry{k, v, size})
-	c.size += size
-	for c.size > c.limit {
-		last := c.order.Back()
-		old := c.order.Remove(last).(*cacheEntry)
-		delete(c.byKey, old.key)
-		c.size -= old.size
+	c.values.Put(k, v, size)
+	for c.values.Size() > c.limit {
+		c.values.Remove(c.values.Oldest())
 	}
 	return true
 }
 
-// remove deletes and returns the value of k.
-func (c *Cache) remove(k cacheKey) any {
+// remove deletes the value of k.
+func (c *Cache) remove(k cacheKey) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	e := c.byKey[k]
-	if e == nil {
-		return nil
-	}
-	delete(c.byKey, k)
-	old := c.order.Remove(e).(*cacheEntry)
-	c.size -= old.size
-	return old.v
+	c.values.Remove(k)
 }
 
 // Forget removes everything that belongs to a block.
 func (c *Cache) Forget(block string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for k, e := range c.byKey {
+	for k := range c.values.All() {
 		if k.block == block {
-			c.size -= e.Value.(*cacheEntry).size
-			c.order.Remove(e)
-			delete(c.byKey, k)
+			c.values.Remove(k)
 		}
 	}
 }
@@ -141,7 +114,7 @@ func (c *Cache) getScratch() (*scratch, error) {
 	return &scratch{dec: dec}, nil
 }
 
-// maxPooled is the largest buffer that the pools retain.
+// maxPooled is the largest buffer that the pool retains.
 const maxPooled = 8 << 20
 
 func (c *Cache) putScratch(s *scratch) {
@@ -153,18 +126,4 @@ func (c *Cache) putScratch(s *scratch) {
 	}
 	s.vals.Reset()
 	c.scratch.Put(s)
-}
-
-// getBuffer returns a buffer of n bytes from the pool. Return it with putBuffer.
-func (c *Cache) getBuffer(n int) []byte {
-	if b, ok := c.buffers.Get().(*[]byte); ok && cap(*b) >= n {
-		return (*b)[:n]
-	}
-	return make([]byte, n, n+n/4)
-}
-
-func (c *Cache) putBuffer(b []byte) {
-	if cap(b) <= maxPooled {
-		c.buffers.Put(&b)
-	}
 }

@@ -141,7 +141,7 @@ func (s *segment) shouldReadAll(n int, within columnar.Bitmap) bool {
 	if err != nil || within == nil || !s.b.cache.keepsPages(c.End-c.Data) {
 		return false
 	}
-	if s.b.fewReads && (s.b.ranges == nil || !s.b.ranges.Has(s.b.dataRange(c.Start, c.End))) {
+	if s.Ranges() != nil && !s.b.fetcher.Has(s.b.dataRange(c.Start, c.End)) {
 		return false // not worth a request
 	}
 	hit := 0
@@ -330,7 +330,7 @@ func (s *segment) readPages(ctx context.Context, n int, within columnar.Bitmap, 
 	}
 	// Local and cached ranges are cheap to read again, so their pages are cached only on a repeated partial read. Whole
 	// columns are cached as values.
-	borrow := (!s.b.fewReads || s.b.ranges != nil) && (known == nil || !r.partial)
+	borrow := known == nil || !r.partial
 	var keep []parquet.Body
 	if missing >= 0 && fetched == nil && s.b.cache.keepsPages(to-from) && !readplan.IsWide(ctx) {
 		keep = make([]parquet.Body, len(l.pages))

@@ -27,7 +27,7 @@ func (s *segment) loseRows(ctx context.Context, from, to int, err error) error {
 	switch {
 	case d == nil:
 		return err
-	case d.Add(s, from, to, err.Error()):
+	case d.AddError(s, from, to, err):
 		return nil
 	}
 	return lostError{err}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
-	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
 )
@@ -26,48 +25,27 @@ func (b *Block) tablesRange() rangecache.Range {
 
 // fetch returns the read-only bytes of a range. It may use *buf for them, and grow it.
 func (b *Block) fetch(ctx context.Context, r rangecache.Range, buf *[]byte) ([]byte, error) {
-	if b.ranges == nil {
-		*buf = sized(*buf, int(r.End-r.Start))
-		return *buf, b.readAt(ctx, r.Name, *buf, r.Start)
+	data, err := b.fetcher.Fetch(ctx, r, buf)
+	if err != nil {
+		return nil, err
 	}
-	data, err := b.ranges.Read(ctx, r)
-	columnar.MeterFrom(ctx).Add(int64(len(data)))
-	if end := r.Start + int64(len(data)); err == nil && end < r.End {
-		err = fmt.Errorf("%w: unexpected end at byte %d", parquet.ErrDamaged, end)
+	return data, received(ctx, rangecache.Part{Range: r, Data: data})
+}
+
+// received counts the bytes of a read. An object that ends early is damaged.
+func received(ctx context.Context, p rangecache.Part) error {
+	columnar.MeterFrom(ctx).Add(int64(len(p.Data)))
+	if end := p.Start + int64(len(p.Data)); end < p.End {
+		return fmt.Errorf("%w: unexpected end at byte %d", parquet.ErrDamaged, end)
 	}
-	return data, err
+	return nil
 }
 
 // fetchColumn is fetch for a part of a column chunk.
 func (s *segment) fetchColumn(ctx context.Context, leaf int, from, to int64, buf *[]byte) ([]byte, error) {
 	r := s.b.dataRange(from, to)
 	if c := s.chunk(leaf); !s.followPlans(ctx, leaf, r) && c.End-c.Start <= smallChunk {
-		defer s.b.ranges.Prefetch(ctx, s.b.dataRange(c.Start, c.End))()
+		defer s.b.fetcher.Prefetch(ctx, s.b.dataRange(c.Start, c.End))()
 	}
 	return s.b.fetch(ctx, r, buf)
-}
-
-// fetchAll reads ranges of the data file in parallel. It requires b.ranges.
-func (b *Block) fetchAll(ctx context.Context, want []byteRange) (_ *byteRanges, err error) {
-	planned := make([]rangecache.Planned, len(want))
-	for i, w := range want {
-		planned[i].Range = b.dataRange(w.start, w.end)
-	}
-	plan := b.ranges.NewPlan()
-	defer plan.Close()
-	plan.Add(planned)
-	plan.Reach(ctx, 0)
-	for i, w := range want {
-		if want[i].buf, err = b.fetch(ctx, b.dataRange(w.start, w.end), nil); err != nil {
-			return nil, b.wrapError(DataName, err)
-		}
-	}
-	return &byteRanges{ranges: want}, nil
-}
-
-// forgetCached removes the bytes of a damaged block from the caches in front of a bucket.
-func forgetCached(b bucket.Bucket, folder string) {
-	if ranges, ok := b.(*rangecache.Reader); ok {
-		ranges.Forget(folder)
-	}
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"sync/atomic"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
@@ -27,7 +26,8 @@ type OpenOptions struct {
 	// own.
 	Cache *Cache
 	// FewReads is for storage where requests are slow and bytes are cheap, such as S3:
-	// nearby pages are read as well if that saves requests.
+	// nearby pages are read as well if that saves requests, and the block keeps up to
+	// 4 MiB of them.
 	FewReads bool
 }
 
@@ -35,11 +35,9 @@ type OpenOptions struct {
 // segments. It is safe for concurrent use and needs no Close.
 type Block struct {
 	meta     *Meta
-	bucket   bucket.Bucket
-	ranges   *rangecache.Reader // the bucket, if it can read ahead; else nil
+	fetcher  rangecache.Fetcher
 	prefix   string
 	dataName string
-	fewReads bool
 	cache    *Cache
 	file     *parquet.File
 	tail     []byte
@@ -76,7 +74,7 @@ func ReadMeta(ctx context.Context, b bucket.Bucket, tenantID, id string) (*Meta,
 		err = fmt.Errorf("it describes block %s of tenant %s", m.ID, m.Tenant)
 	}
 	if err != nil {
-		forgetCached(b, Path(tenantID, id))
+		rangecache.For(b, false).Forget(Path(tenantID, id))
 		return nil, &CorruptError{Tenant: tenantID, Block: id, Part: MetaName, Err: err}
 	}
 	return m, nil
@@ -103,9 +101,11 @@ func Open(ctx context.Context, b bucket.Bucket, tenantID, id string, o OpenOptio
 	if o.Cache == nil {
 		o.Cache = NewCache(16 << 20)
 	}
-	bl := &Block{meta: m, bucket: b, prefix: Path(tenantID, id), fewReads: o.FewReads, cache: o.Cache, overflow: m.overflowIndex(), tailAt: m.DataIndex}
+	bl := &Block{
+		meta: m, fetcher: rangecache.For(b, o.FewReads), prefix: Path(tenantID, id), cache: o.Cache,
+		overflow: m.overflowIndex(), tailAt: m.DataIndex,
+	}
 	bl.dataName, bl.tables.lock = bl.prefix+DataName, make(chan struct{}, 1)
-	bl.ranges, _ = b.(*rangecache.Reader)
 	if m.DataBytes-m.DataIndex > parquet.MaxFooter {
 		return nil, bl.wrapError(DataName, fmt.Errorf("%w: metadata of %d bytes", parquet.ErrDamaged, m.DataBytes-m.DataIndex))
 	}
@@ -154,19 +154,6 @@ func (b *Block) indexColumns() error {
 		b.segments = append(b.segments, s)
 	}
 	return nil
-}
-
-// readAt fills p. An object that ends early is damaged.
-func (b *Block) readAt(ctx context.Context, name string, p []byte, off int64) error {
-	n, err := b.bucket.ReadAt(ctx, name, p, off)
-	columnar.MeterFrom(ctx).Add(int64(n))
-	if n == len(p) {
-		return nil
-	}
-	if err == nil || errors.Is(err, io.EOF) {
-		return fmt.Errorf("%w: unexpected end at byte %d", parquet.ErrDamaged, off+int64(n))
-	}
-	return err
 }
 
 // Meta returns the block's metadata, which is read-only.
@@ -310,7 +297,7 @@ func (b *Block) wrapError(part string, err error) error {
 		return nil
 	}
 	if errors.Is(err, parquet.ErrDamaged) {
-		forgetCached(b.bucket, b.prefix)
+		b.fetcher.Forget(b.prefix)
 		return &CorruptError{Tenant: b.meta.Tenant, Block: b.meta.ID, Part: part, Err: err}
 	}
 	return fmt.Errorf("block %s: %s: %w", b.meta.ID, part, err)

@@ -9,7 +9,7 @@ import (
 )
 
 // Ranges implements readahead.Segment.
-func (s *segment) Ranges() *rangecache.Reader { return s.b.ranges }
+func (s *segment) Ranges() *rangecache.Reader { return s.b.fetcher.Ahead() }
 
 // followPlans is [readahead.Follow] for a range of a column.
 func (s *segment) followPlans(ctx context.Context, leaf int, r rangecache.Range) bool {

@@ -185,13 +185,8 @@ func (s *segment) Traces(ctx context.Context) (*columnar.Traces, error) {
 	if t, ok := s.b.cache.get(key).(*columnar.Traces); ok {
 		return t, nil
 	}
-	return s.readTraces(ctx, nil)
-}
-
-// readTraces reads the column of trace ids. Some of its bytes may be prefetched.
-func (s *segment) readTraces(ctx context.Context, fetched *byteRanges) (*columnar.Traces, error) {
 	var t *columnar.Traces
-	err := s.readPages(columnar.WithDamage(ctx, nil), ColTraceID, nil, fetched, func(r *rawColumn) (err error) {
+	err := s.readPages(columnar.WithDamage(ctx, nil), ColTraceID, nil, nil, func(r *rawColumn) (err error) {
 		t, err = s.parseTraces(&columnar.Vector{Dict: r.dict, Codes: r.v.Codes})
 		return s.b.wrapError(s.location(ColTraceID), err)
 	})
@@ -233,13 +228,12 @@ func (s *segment) Find(ctx context.Context, id trace.ID, dst []uint32) ([]uint32
 	if s.excludes(ctx, ColTraceID, id[:]) {
 		return dst, nil
 	}
-	t, err := s.tracesForFind(ctx)
+	t, err := s.Traces(ctx)
 	if err != nil {
 		return dst, err
 	}
 	i, ok := slices.BinarySearchFunc(t.IDs, id, func(a, b trace.ID) int { return bytes.Compare(a[:], b[:]) })
 	if !ok {
-		s.b.cache.remove(s.groupKey())
 		return dst, nil
 	}
 	for r := t.Offsets[i]; r < t.Offsets[i+1]; r++ {

@@ -32,6 +32,8 @@ const (
 // ones at once until the store responds again. Other operations are unaffected.
 //
 // Deprecated: One slow request fails all reads. tempod retries and hedges them instead.
+//
+// Deprecated: tempod schedules its reads itself and does not use this type, which stays for programs that do.
 type Responsive struct {
 	Bucket
 	log    *slog.Logger

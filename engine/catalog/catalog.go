@@ -38,14 +38,19 @@ type Config struct {
 	// Unlisted is for processes that only open blocks by id. The catalog then keeps no list: it checks
 	// once that the bucket responds, and closes blocks that are no longer used.
 	Unlisted bool
-	// FewReads is passed to block.OpenOptions. Set it for object storage.
+	// FewReads makes blocks read ahead, join nearby ranges, and keep them in a third of CacheBytes. Set it for object
+	// storage.
 	FewReads bool
 	// Reads is the bucket through which Open reads blocks. Default the polled bucket.
 	Reads bucket.Bucket
 	// TempoDir is a folder for converted copies of blocks that Tempo wrote, which [Catalog.Open] needs
 	// and [Catalog.OpenSource] does not. Its content is removed at first use.
+	//
+	// Deprecated: use [Catalog.OpenSource], which reads these blocks in place.
 	TempoDir string
 	// TempoBytes limits the size of TempoDir. Default 10 GiB.
+	//
+	// Deprecated: see TempoDir.
 	TempoBytes int64
 	// Announced reports that writers use [Announcing], so that new tenants are found without listing all objects.
 	Announced bool
@@ -130,6 +135,11 @@ func Open(b bucket.Bucket, cfg Config, log *slog.Logger, reg prometheus.Register
 	cfg.setDefaults()
 	if cfg.Reads == nil {
 		cfg.Reads = b
+	}
+	if cfg.FewReads && rangecache.For(cfg.Reads, false).Ahead() == nil { // one reader for all blocks
+		ranges := rangecache.Config{MemoryBytes: cfg.CacheBytes / 3, AheadBytes: cfg.CacheBytes / 2}
+		cfg.Reads = rangecache.New(rangecache.StoreOf(cfg.Reads), ranges)
+		cfg.CacheBytes -= ranges.MemoryBytes
 	}
 	c := &Catalog{cfg: cfg, b: b, log: log, cache: block.NewCache(cfg.CacheBytes), scanner: NewScanner(b),
 		tenants: map[string]*tenantState{}, damaged: map[block.ID]bool{}}
@@ -222,18 +232,18 @@ func (c *Catalog) Open(ctx context.Context, tenantID string, id block.ID) (*bloc
 		if m.Format != "" {
 			return c.tempo.open(ctx, m, c.cache)
 		}
-		return block.Open(ctx, c.cfg.Reads, tenantID, id, block.OpenOptions{Meta: m, Cache: c.cache, FewReads: c.cfg.FewReads})
+		return block.Open(ctx, c.cfg.Reads, tenantID, id, block.OpenOptions{Meta: m, Cache: c.cache})
 	})
 }
 
 // prefetchTail requests the metadata of a listed block's data file, so that it arrives together with meta.json.
 func (c *Catalog) prefetchTail(ctx context.Context, k blockKey) (release func()) {
 	const maxTail = 32 << 20
-	ranges, ok := c.cfg.Reads.(*rangecache.Reader)
 	m := c.snapshot.Load().listed[k]
-	if !ok || m == nil || m.DataIndex <= 0 || m.DataIndex == m.DataBytes || m.DataBytes-m.DataIndex > maxTail {
+	if m == nil || m.DataIndex <= 0 || m.DataIndex == m.DataBytes || m.DataBytes-m.DataIndex > maxTail {
 		return func() {}
 	}
 	name := block.Path(k.tenant, k.id) + block.DataName
-	return ranges.Prefetch(ctx, rangecache.Range{Name: name, Start: m.DataIndex, End: m.DataBytes, Role: rangecache.Footer})
+	tail := rangecache.Range{Name: name, Start: m.DataIndex, End: m.DataBytes, Role: rangecache.Footer}
+	return rangecache.For(c.cfg.Reads, false).Prefetch(ctx, tail)
 }

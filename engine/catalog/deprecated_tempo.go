@@ -12,11 +12,8 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/bucket/local"
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/tempoblock"
-	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // tempoCopies opens blocks that Tempo wrote for [Catalog.Open], which queries do not use.
@@ -140,41 +137,4 @@ func (t *tempoCopies) evict(except blockKey) error {
 		delete(t.copies, oldest)
 		errs = append(errs, os.RemoveAll(filepath.Join(t.dir, oldest.tenant, oldest.id)))
 	}
-}
-
-// OpenSource returns a block for queries. Unlike [Catalog.Open], it reads blocks that Tempo wrote in place.
-func (c *Catalog) OpenSource(ctx context.Context, tenantID string, id block.ID) (columnar.Source, error) {
-	source, err := c.openSource(ctx, blockKey{tenantID, id})
-	if b, ok := source.(*tempoblock.Block); ok && readplan.NeedsFields(ctx) {
-		err = b.ListFields(ctx)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return source, nil
-}
-
-func (c *Catalog) openSource(ctx context.Context, k blockKey) (openSource, error) {
-	return c.open.getSource(ctx, k, func() (_ openSource, err error) {
-		m := c.snapshot.Load().tempo[k]
-		if m == nil {
-			defer c.prefetchTail(ctx, k)()
-			if m, err = block.ReadMeta(ctx, c.cfg.Reads, k.tenant, k.id); err != nil {
-				return nil, err
-			}
-		}
-		if m.Format != "" {
-			return tempoblock.OpenBlock(ctx, c.cfg.Reads, m, c.cache)
-		}
-		return block.Open(ctx, c.cfg.Reads, k.tenant, k.id, block.OpenOptions{Meta: m, Cache: c.cache, FewReads: c.cfg.FewReads})
-	})
-}
-
-// OpenTrace returns the spans that a block has of one trace, or more.
-func (c *Catalog) OpenTrace(ctx context.Context, tenantID string, id block.ID, t trace.ID) (columnar.Source, error) {
-	source, err := c.openSource(ctx, blockKey{tenantID, id})
-	if b, ok := source.(*tempoblock.Block); ok {
-		return b.OpenTrace(ctx, t)
-	}
-	return source, err
 }

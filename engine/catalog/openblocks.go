@@ -1,12 +1,12 @@
 package catalog
 
 import (
-	"container/list"
 	"context"
 	"sync"
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/lru"
 	"github.com/ringctl/ringctl/engine/tempoblock"
 )
 
@@ -17,9 +17,7 @@ type openBlocks struct {
 	onRemove func(block.ID) // called with the ids of deleted blocks
 
 	mu      sync.Mutex
-	size    int64
-	order   list.List // of *openBlock, most recent first
-	byKey   map[blockKey]*list.Element
+	blocks  lru.Map[blockKey, *openBlock]
 	opening map[blockKey]chan struct{} // closed when the block is open
 }
 
@@ -29,9 +27,7 @@ type blockKey struct {
 }
 
 type openBlock struct {
-	key   blockKey
 	b     openSource
-	size  int64
 	polls int // polls since the block was last listed or used
 }
 
@@ -42,7 +38,7 @@ type openSource interface {
 }
 
 func newOpenBlocks(limit int64, forget func(block.ID)) *openBlocks {
-	return &openBlocks{limit: limit, onRemove: forget, byKey: map[blockKey]*list.Element{}, opening: map[blockKey]chan struct{}{}}
+	return &openBlocks{limit: limit, onRemove: forget, opening: map[blockKey]chan struct{}{}}
 }
 
 // get is getSource for a block in the format of package block.
@@ -60,13 +56,12 @@ func (s *openBlocks) get(ctx context.Context, k blockKey, open func() (*block.Bl
 func (s *openBlocks) getSource(ctx context.Context, k blockKey, open func() (openSource, error)) (openSource, error) {
 	for {
 		s.mu.Lock()
-		if e := s.byKey[k]; e != nil && !e.Value.(*openBlock).b.Damaged() {
-			s.order.MoveToFront(e)
-			e.Value.(*openBlock).polls = 0
+		if o, ok := s.blocks.Use(k); ok && !o.b.Damaged() {
+			o.polls = 0
 			s.mu.Unlock()
-			return e.Value.(*openBlock).b, nil
-		} else if e != nil {
-			s.remove(e)
+			return o.b, nil
+		} else if ok {
+			s.blocks.Remove(k)
 			s.onRemove(k.id)
 		}
 		wait := s.opening[k]
@@ -91,14 +86,17 @@ func (s *openBlocks) getSource(ctx context.Context, k blockKey, open func() (ope
 	if err != nil {
 		return nil, err
 	}
-	o := &openBlock{key: k, b: b}
+	var size int64
 	switch b := b.(type) {
 	case *block.Block:
-		o.size = memoryOf(b.Meta())
+		size = memoryOf(b.Meta())
 	case *tempoblock.Block:
-		o.size = b.Size()
+		size = b.Size()
 	}
-	s.put(o)
+	s.blocks.Put(k, &openBlock{b: b}, size)
+	for s.blocks.Size() > s.limit && s.blocks.Len() > 1 {
+		s.blocks.Remove(s.blocks.Oldest())
+	}
 	return b, nil
 }
 
@@ -106,21 +104,6 @@ func (s *openBlocks) getSource(ctx context.Context, k blockKey, open func() (ope
 // meta.
 func memoryOf(m *block.Meta) int64 {
 	return 3*(m.DataBytes-m.DataIndex) + 8*m.ResourcesBytes + int64(128*(len(m.Groups)+len(m.Fields))+48*len(m.Replaces)) + 4096
-}
-
-// put adds a block and evicts the least recently used ones.
-func (s *openBlocks) put(o *openBlock) {
-	s.byKey[o.key] = s.order.PushFront(o)
-	s.size += o.size
-	for s.size > s.limit && s.order.Len() > 1 {
-		s.remove(s.order.Back())
-	}
-}
-
-func (s *openBlocks) remove(e *list.Element) {
-	o := s.order.Remove(e).(*openBlock)
-	delete(s.byKey, o.key)
-	s.size -= o.size
 }
 
 // maxMissedPolls is the number of polls after which an open block that was neither
@@ -131,16 +114,14 @@ const maxMissedPolls = 3
 func (s *openBlocks) removeDeleted(alive map[blockKey]bool) {
 	s.mu.Lock()
 	var gone []block.ID
-	for e := s.order.Front(); e != nil; {
-		next := e.Next()
-		o := e.Value.(*openBlock)
-		if o.polls++; alive[o.key] {
+	for k, o := range s.blocks.All() {
+		o.polls++
+		if alive[k] {
 			o.polls = 0
 		} else if o.polls >= maxMissedPolls {
-			s.remove(e)
-			gone = append(gone, o.key.id)
+			s.blocks.Remove(k)
+			gone = append(gone, k.id)
 		}
-		e = next
 	}
 	s.mu.Unlock()
 	for _, id := range gone {
@@ -152,5 +133,5 @@ func (s *openBlocks) removeDeleted(alive map[blockKey]bool) {
 func (s *openBlocks) stats() (int, int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.order.Len(), s.size
+	return s.blocks.Len(), s.blocks.Size()
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/reads/bucketio"
 	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
 	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/executor"
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
@@ -67,7 +68,7 @@ func scatteredBlocks(t *testing.T) (b *catalogtest.Bucket, someTrace trace.ID) {
 type sourceOpener struct{ *catalog.Catalog }
 
 func (o sourceOpener) Open(ctx context.Context, tenantID, id string) (columnar.Source, error) {
-	return o.Catalog.Open(ctx, tenantID, id)
+	return o.OpenSource(ctx, tenantID, id)
 }
 
 // firstRun runs a request with empty caches. Without ranges it reads the bucket directly.
@@ -89,9 +90,12 @@ func firstRun(t *testing.T, b *catalogtest.Bucket, req *query.Request, ranges *r
 		for _, m := range c.Blocks("t") {
 			ids = append(ids, m.ID)
 		}
-		began, opener := time.Now(), executor.Opener{Blocks: sourceOpener{c}, Tenant: "t"}
-		r, err := executor.Run(t.Context(), req, opener.Open(t.Context(), ids, 0), 1)
-		result, roundTrips = fmt.Sprint(err, opener.Missing), int(time.Since(began)/roundTrip)
+		req := *req
+		req.Tenant = "t"
+		began, q := time.Now(), executor.NewQuery(&req, sourceOpener{c}, nil)
+		q.Open(t.Context(), ids, dedup.UseAll)
+		r, err := q.Run(t.Context(), 1)
+		result, roundTrips = fmt.Sprint(err), int(time.Since(began)/roundTrip)
 		if err == nil {
 			result += responseText(r)
 		}

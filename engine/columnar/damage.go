@@ -2,20 +2,23 @@ package columnar
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
+
+	"github.com/ringctl/ringctl/engine/gap"
 )
 
 // Damage records the rows that segments cannot read for one request. A segment that finds unreadable rows adds them and
 // fails; the request is then evaluated again without them. So damage costs a result only the rows that it concerns.
 // Damage is safe for concurrent use. A nil Damage records nothing, and every error is final.
 type Damage struct {
-	mu      sync.Mutex
-	lost    map[Segment]Bitmap
-	missing []string
-	grown   bool
+	mu    sync.Mutex
+	lost  map[Segment]Bitmap
+	gaps  []gap.Gap
+	grown bool
 
-	outer *Damage // gets the missing of a tolerant Damage
+	outer *Damage // gets the gaps of a tolerant Damage
 }
 
 type damageKey struct{}
@@ -31,7 +34,7 @@ func DamageFrom(ctx context.Context) *Damage {
 	return d
 }
 
-// Tolerant returns a Damage for reads whose caller handles missing values itself: it treats all damage as known. Missing
+// Tolerant returns a Damage for reads whose caller handles missing values itself: it treats all damage as known. Its gaps
 // are added to d as well.
 func (d *Damage) Tolerant() *Damage {
 	if d == nil {
@@ -43,10 +46,15 @@ func (d *Damage) Tolerant() *Damage {
 // Add records that rows [from, to) of a segment cannot be read, and why. It returns whether the caller should go on as if
 // these rows had no values. Otherwise the caller must fail, because the request will be evaluated again.
 func (d *Damage) Add(s Segment, from, to int, why string) bool {
+	return d.AddError(s, from, to, errors.New(why))
+}
+
+// AddError is [Damage.Add] with an error, whose cause the gap keeps.
+func (d *Damage) AddError(s Segment, from, to int, why error) bool {
 	if d == nil {
 		return false
 	}
-	d.addMissing(why)
+	d.addGap(gap.FromError(gap.Unreadable, "", why))
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	b := d.lost[s]
@@ -65,16 +73,16 @@ func (d *Damage) Add(s Segment, from, to int, why string) bool {
 	return d.outer != nil
 }
 
-// addMissing records what is missing in the result.
-func (d *Damage) addMissing(what string) {
+// addGap records what is missing in the result.
+func (d *Damage) addGap(what gap.Gap) {
 	if d == nil {
 		return
 	}
-	d.outer.addMissing(what)
+	d.outer.addGap(what)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if !slices.Contains(d.missing, what) {
-		d.missing = append(d.missing, what)
+	if !slices.Contains(d.gaps, what) {
+		d.gaps = append(d.gaps, what)
 	}
 }
 
@@ -97,12 +105,15 @@ func (d *Damage) Grown() bool {
 	return grown
 }
 
-// Missing returns what is missing in the result, each text once.
-func (d *Damage) Missing() []string {
+// Missing returns the texts of [Damage.Gaps].
+func (d *Damage) Missing() []string { return gap.Texts(d.Gaps()) }
+
+// Gaps returns what is missing in the result, each gap once.
+func (d *Damage) Gaps() []gap.Gap {
 	if d == nil {
 		return nil
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return slices.Clone(d.missing)
+	return slices.Clone(d.gaps)
 }

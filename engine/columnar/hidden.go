@@ -8,7 +8,8 @@ type Hidden map[Segment]Bitmap
 
 type hiddenKey struct{}
 
-// WithHidden returns a context whose evaluations leave out rows.
+// WithHidden returns a context whose evaluations leave out rows. Prefer dedup.WithHidden, which binds the rows
+// to their source, so that they stay hidden in every context.
 func WithHidden(ctx context.Context, h Hidden) context.Context {
 	return context.WithValue(ctx, hiddenKey{}, h)
 }

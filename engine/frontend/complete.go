@@ -71,10 +71,10 @@ func (s *session) searchTraces(req search.Request, w timeRange, traces map[trace
 	case endsRequest(err):
 		return nil, err
 	case err != nil:
-		sum.Missing = append(sum.Missing, "further spans of the traces: "+message(err))
+		sum.AddGaps(jobGap("further spans of the traces", err))
 		return nil, nil
 	}
-	sum.Missing = append(sum.Missing, found.Gaps()...)
+	sum.AddGaps(found.AllGaps()...)
 	sum.Search.Stats.Bytes += found.Search.Stats.Bytes
 	return found.Search.Traces, nil
 }

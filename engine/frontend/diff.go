@@ -113,7 +113,7 @@ func (s *session) findDiffSide(name string, side diffSide) ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case len(found.Missing) > 0:
-		return nil, errUnreadable(found.Missing)
+		return nil, errUnreadable(found.missing())
 	case len(found.Trace) == 0:
 		return nil, fmt.Errorf("%s: %w", name, errNotFound)
 	case s.limits.traceBytes > 0 && len(found.Trace) > s.limits.traceBytes:

@@ -332,7 +332,7 @@ func mergeAll(t *testing.T, jobs []jobResult, order ...int) (*query.Response, er
 	if m.sum == nil {
 		return nil, m.failure
 	}
-	m.sum.Missing = append(m.sum.Missing, m.missing...)
+	m.sum.AddGaps(m.gaps...)
 	return m.sum, nil
 }
 

@@ -1,10 +1,10 @@
 package frontend
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 )
@@ -20,66 +20,65 @@ const (
 )
 
 // jobPlan holds the jobs of a request, those with the newest data first.
+//
+// The same span may be in the recent data of several replicas and in several blocks. Traces and tags merge such copies
+// by their identity, but metrics are sums, and a structural query needs all spans of a trace together. So the division
+// keeps these invariants, which checkPlan in invariants_test.go checks for every plan of the simulated cluster:
+//
+//  1. Only the first job queries replicas, and it excludes every listed block, with the blocks that it replaces. A
+//     replica keeps its copy of an uploaded block for a while; that copy is skipped exactly if the list has the block.
+//  2. Each block to read has one reader for each trace id: the first job as a recent block, one job that has it in
+//     Blocks, or all other jobs, whose ranges of ids then divide all ids.
+//  3. If several places evaluate a request that counts once, a block that may share spans with replicas is a recent
+//     block. The replica that counts a token reads its recent data and those blocks together, and so sees the copies.
+//  4. For metrics of single spans, a block that overlaps a block with an earlier reader in time may share spans with
+//     it. Its job names that block in RecentBlocks without tokens, which leaves the shared spans to the earlier reader.
+//  5. For whole traces, the older blocks are in one job or divided by id, never by time, and every job names the same
+//     recent and boundary blocks. So all jobs agree on which traces the replicas evaluate; see [dedup.Use].
+//  6. If several places evaluate a search, it has SpanKeys, by which the merge recognizes copies.
 type jobPlan struct {
 	jobs       []*query.Job
 	blocks     int
 	blockBytes int64
-	missing    []string // blocks that no job reads, and why
-	skipped    []string // the same, because of a limit
+	gaps       []gap.Gap // blocks that no job reads
+	skipped    []gap.Gap // the same, because of a limit
 	// byID reports that jobs share the blocks by trace id instead of by time.
 	byID bool
 }
 
-// plan divides the request of one tenant into jobs. The first one queries the replicas.
+// plan divides the request of one tenant into jobs.
 func (s *session) plan(req query.Request, w timeRange, queriers []string) jobPlan {
 	f := s.f
 	var p jobPlan
-	var blocks, recent []Block
-	read := w
-	if req.Search != nil {
-		read.start, read.end = req.Search.Order.Widen(w.start, w.end)
-	}
-	blocks, p.missing = f.blocks.Overlapping(req.Tenant, read.start, read.end)
-	for _, b := range blocks {
-		req.ExcludedBlocks = append(append(req.ExcludedBlocks, b.ID), b.Replaces...)
-	}
-	if ids := indexedTraces(&req, len(blocks)); ids != nil && f.cfg.WithoutTrace != nil {
-		blocks = s.blocksWithTraces(req.Tenant, ids, blocks)
-	}
-	blocks, skipped := f.limitTagBlocks(&req, blocks)
-	if skipped > 0 {
-		p.skipped = append(p.skipped, fmt.Sprintf("%d older blocks (read.max_blocks_per_tag_values_query)", skipped))
-	}
+	listed := p.list(f.blocks, &req, w)
+	blocks := s.selectBlocks(&req, listed, &p)
 	p.blocks, p.blockBytes = len(blocks), sizeOf(blocks)
 
 	cached := f.cfg.CachedJobs && req.TraceID == nil && len(blocks) > 0
 	blocksApart := cached || s.onPartial != nil                           // from the job for the replicas
 	severalPlaces := f.cfg.Replicated || blocksApart || len(queriers) > 1 // may evaluate copies of a span
-	req.WholeTraces = req.Metrics != nil && query.NeedsWholeTraces(req.Metrics.Query) || req.Search != nil && query.NeedsWholeTraces(req.Search.Query)
-	if severalPlaces && req.Search != nil {
-		search := *req.Search
-		search.SpanKeys, req.Search = true, &search
+	req.WholeTraces = needsWholeTraces(&req)
+	if severalPlaces && req.Search != nil { // invariant 6
+		req.Search = new(*req.Search)
+		req.Search.SpanKeys = true
 	}
-	if severalPlaces && req.CountOnce() {
-		recentSince := f.now().Add(-f.cfg.RecentAge)
-		recent, blocks = splitByAge(blocks, recentSince)
-		req.RecentBlocks = blockIDs(recent)
-		if req.WholeTraces {
-			boundary, _ := splitByAge(blocks, earliestSpan(recent, recentSince).Add(-f.cfg.RecentAge))
-			req.BoundaryBlocks = blockIDs(boundary)
-		}
+	var recent []Block
+	if severalPlaces && req.CountOnce() { // invariant 3; it comes before the jobs, which copy the request (5)
+		recent, blocks = f.takeRecent(&req, blocks)
 	}
 
 	first := &query.Job{Request: req, Recent: true}
-	req.ExcludedBlocks = nil // only for replicas
-	switch n := s.jobCount(&req, len(blocks), len(queriers)); {
-	case req.WholeTraces && (n > 1 || cached && len(blocks) > 0):
+	for _, b := range listed { // invariant 1: also blocks that are not read, whose spans the request does not want
+		first.ExcludedBlocks = append(append(first.ExcludedBlocks, b.ID), b.Replaces...)
+	}
+	switch n := s.jobCount(&req, len(blocks), len(queriers)); { // each case gives every block one reader (2)
+	case req.WholeTraces && (n > 1 || (cached && len(blocks) > 0)): // invariant 5
 		p.jobs, p.byID = divideByID(req, blocks, n), true
-	case req.WholeTraces || !severalPlaces:
+	case req.WholeTraces || !severalPlaces: // one place sees all copies and all parts
 		first.Blocks = blockIDs(blocks)
-	case req.Metrics != nil:
+	case req.Metrics != nil: // invariant 4
 		p.jobs, p.byID = divideCounting(req, recent, f.groupByQuerier(blocks, w, queriers, n))
-	default:
+	default: // the merge recognizes copies, so any division will do
 		for i, group := range f.groupByQuerier(blocks, w, queriers, n) {
 			if i == 0 && !blocksApart {
 				first.Blocks = blockIDs(group)
@@ -93,6 +92,50 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string) jobPla
 	}
 	p.jobs = slices.Insert(p.jobs, 0, first)
 	return p
+}
+
+// list returns the blocks with spans that a request may need, newest first.
+func (p *jobPlan) list(all Blocks, req *query.Request, w timeRange) []Block {
+	if req.Search != nil {
+		w.start, w.end = req.Search.Order.Widen(w.start, w.end)
+	}
+	blocks, missing := all.Overlapping(req.Tenant, w.start, w.end)
+	for _, text := range missing {
+		p.gaps = append(p.gaps, gap.Gap{Code: gap.Unlisted, Text: text})
+	}
+	return blocks
+}
+
+// selectBlocks leaves out the blocks that the trace index rules out, and those beyond a limit, which it notes in p.
+func (s *session) selectBlocks(req *query.Request, blocks []Block, p *jobPlan) []Block {
+	if ids := indexedTraces(req, len(blocks)); ids != nil && s.f.cfg.WithoutTrace != nil {
+		blocks = s.blocksWithTraces(req.Tenant, ids, slices.Clone(blocks))
+	}
+	blocks, skipped := s.f.limitTagBlocks(req, blocks)
+	if skipped > 0 {
+		p.skipped = []gap.Gap{gap.New(gap.Limit, "%d older blocks (read.max_blocks_per_tag_values_query)", skipped)}
+	}
+	return blocks
+}
+
+func needsWholeTraces(req *query.Request) bool {
+	if req.Metrics != nil {
+		return query.NeedsWholeTraces(req.Metrics.Query)
+	}
+	return req.Search != nil && query.NeedsWholeTraces(req.Search.Query)
+}
+
+// takeRecent names the recent and the boundary blocks in a request. Boundary blocks are among the old ones, because
+// replicas read them only for traces that continue in recent data or recent blocks.
+func (f *Frontend) takeRecent(req *query.Request, blocks []Block) (recent, old []Block) {
+	since := f.now().Add(-f.cfg.RecentAge)
+	recent, old = splitByAge(blocks, since)
+	req.RecentBlocks = blockIDs(recent)
+	if req.WholeTraces {
+		boundary, _ := splitByAge(old, earliestSpan(recent, since).Add(-f.cfg.RecentAge))
+		req.BoundaryBlocks = blockIDs(boundary)
+	}
+	return recent, old
 }
 
 // splitByAge separates the blocks with spans that ended or arrived after a time from older ones.

@@ -257,13 +257,23 @@ func foundText(r *search.Result) string {
 	return strings.Join(lines, "\n")
 }
 
-// run executes a request of the tenant "" as the frontend does, with or without streaming.
-func (s *scattered) run(t *testing.T, req query.Request, streaming bool) (*result, error) {
+// session returns a session of the tenant "", after checking how it divides a request.
+func (s *scattered) session(t *testing.T, req query.Request, streaming bool) *session {
+	t.Helper()
 	session := &session{f: s.frontend(), ctx: t.Context()}
 	if streaming {
 		session.onPartial = func(*result) error { return nil }
 	}
-	return session.runTenant(req, timeRange{})
+	plan := session.plan(req, timeRange{}, s.Healthy())
+	if err := checkPlan(&plan, s.list, session.f.now().Add(-recentAge)); err != nil {
+		t.Fatalf("%s with %d queriers and the blocks %v: %v", textOf(&req), s.queriers, s.list, err)
+	}
+	return session
+}
+
+// run executes a request as the frontend does, with or without streaming.
+func (s *scattered) run(t *testing.T, req query.Request, streaming bool) (*result, error) {
+	return s.session(t, req, streaming).runTenant(req, timeRange{})
 }
 
 // The result of a search does not depend on where the spans are, on the number of queriers or on streaming.

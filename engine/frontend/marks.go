@@ -7,6 +7,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -39,7 +40,7 @@ func (s *session) addPinned(req *query.Request, found *result) error {
 	}
 	otlp, err := s.f.cfg.Marks.PinnedSpans(s.ctx, req.Tenant, *req.TraceID)
 	if err != nil {
-		found.Missing = append(found.Missing, err.Error())
+		found.AddGaps(gap.FromError(gap.Unreadable, "", err))
 		return s.ctx.Err()
 	}
 	return req.Merge(s.ctx, found.Response, &query.Response{Trace: otlp})
@@ -54,7 +55,7 @@ func (f *Frontend) WholeTrace(ctx context.Context, tenantID string, id trace.ID)
 		case err != nil:
 			return err
 		case len(found.Missing) > 0:
-			return errUnreadable(found.Missing)
+			return errUnreadable(found.missing())
 		}
 		otlp = found.Trace
 		return nil
@@ -80,7 +81,7 @@ func (f *Frontend) StoredTraces(ctx context.Context, tenantID string, ids []trac
 				stored = append(stored, found[i].ID)
 			}
 		}
-		missing = summarize(sum.Missing)
+		missing = sum.missing()
 		return nil
 	})
 	return stored, missing, err

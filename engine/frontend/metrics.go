@@ -3,11 +3,11 @@ package frontend
 import (
 	"math"
 	"net/http"
-	"slices"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/metrics"
@@ -128,7 +128,7 @@ func (s *session) recount(plan *metrics.Plan, w timeRange, found *result) error 
 		if err != nil {
 			return nil, err
 		}
-		found.Missing = summarize(append(found.Missing, second.Missing...))
+		found.AddGaps(second.AllGaps()...)
 		return second.Metrics, nil
 	})
 }
@@ -145,7 +145,7 @@ func (s *session) finishMetrics(plan *metrics.Plan, r *result) (*metricsResult, 
 	if err != nil {
 		return nil, peer.StatusOf(err)
 	}
-	return &metricsResult{result: r, SeriesSet: answer, missing: append(slices.Clip(r.Missing), answer.Partial...)}, nil
+	return &metricsResult{result: r, SeriesSet: answer, missing: gap.Summary(append(r.AllGaps(), answer.Lacks...))}, nil
 }
 
 // appendRange appends a tempopb.QueryRangeResponse. Steps without a value are omitted.

@@ -34,14 +34,14 @@ func (s *session) showsPartial() { s.refusePartial = s.refusePartial && s.choseP
 
 // checkComplete returns an error for a partial result that the client must not get.
 func (s *session) checkComplete(r *result) error {
-	gaps := r.Gaps()
-	if !s.refusePartial || len(gaps) == 0 {
+	missing := r.missing()
+	if !s.refusePartial || len(missing) == 0 {
 		return nil
 	}
-	s.countPartial(gaps)
+	s.countPartial(missing)
 	return status.Errorf(codes.Unavailable,
 		"the result would be partial; retry, or accept that with %s=true or the override read.allow_partial_results. Missing: %s",
-		partialParam, joinMissing(summarize(gaps)))
+		partialParam, joinMissing(missing))
 }
 
 // maxMissing bounds the text that names missing data in a header or an error.

@@ -2,12 +2,13 @@ package frontend
 
 import (
 	"context"
-	"fmt"
-	"maps"
+	"errors"
 	"slices"
-	"strings"
 	"time"
 
+	"google.golang.org/grpc/codes"
+
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
 )
@@ -18,9 +19,12 @@ type result struct {
 	jobs, completedJobs int
 	blocks              int
 	blockBytes          int64
-	skipped             []string // what the limits of tenants leave out on purpose
-	nextCursor          string   // of an ordered search
+	skipped             []gap.Gap // what the limits of tenants leave out on purpose
+	nextCursor          string    // of an ordered search
 }
+
+// missing returns what the client is told about the gaps of the result.
+func (r *result) missing() []string { return gap.Summary(r.AllGaps()) }
 
 // run executes a request for the tenants of the session, one after the other.
 func (s *session) run(req query.Request, w timeRange) (*result, error) {
@@ -54,7 +58,7 @@ func (s *session) run(req query.Request, w timeRange) (*result, error) {
 	if err := s.checkComplete(sum); err != nil {
 		return nil, err
 	}
-	sum.Missing = summarize(append(sum.Missing, sum.skipped...))
+	sum.AddGaps(sum.skipped...)
 	return sum, nil
 }
 
@@ -102,7 +106,7 @@ func (s *session) runTenant(req query.Request, w timeRange) (*result, error) {
 	if m.sum == nil {
 		return nil, m.failure
 	}
-	m.sum.Missing = slices.Concat(m.sum.Missing, m.missing, plan.missing)
+	m.sum.AddGaps(slices.Concat(m.gaps, plan.gaps)...)
 	return plan.result(m), nil
 }
 
@@ -162,7 +166,7 @@ type merger struct {
 	merged    int // jobs, from the first one
 	completed int
 	sum       *query.Response // nil while every job failed
-	missing   []string
+	gaps      []gap.Gap       // of failed jobs
 	failure   error
 }
 
@@ -191,7 +195,7 @@ func (m *merger) merge(job *jobResult) error {
 	defer func() { job.response = nil }()
 	switch {
 	case job.err != nil:
-		m.missing, m.failure = append(m.missing, message(job.err)), job.err
+		m.gaps, m.failure = append(m.gaps, jobGap("", job.err)), job.err
 	case m.sum == nil:
 		m.sum = job.response
 	default:
@@ -200,26 +204,11 @@ func (m *merger) merge(job *jobResult) error {
 	return nil
 }
 
-// summarize removes duplicates, because several jobs may report the same missing block, and names only the first of many
-// blocks that are missing for the same reason, which follows the last colon.
-func summarize(missing []string) []string {
-	const named = 3
-	var out []string
-	seen, byReason := map[string]bool{}, map[string]int{}
-	for _, text := range missing {
-		if seen[text] {
-			continue
-		}
-		seen[text] = true
-		reason := text[strings.LastIndex(text, ": ")+1:]
-		if byReason[reason]++; byReason[reason] <= named {
-			out = append(out, text)
-		}
+// jobGap returns the gap that a failed job leaves.
+func jobGap(subject string, err error) gap.Gap {
+	code := gap.Unreadable
+	if codeOf(err) == codes.Unavailable {
+		code = gap.Unreachable
 	}
-	for _, reason := range slices.Sorted(maps.Keys(byReason)) {
-		if n := byReason[reason] - named; n > 0 {
-			out = append(out, fmt.Sprintf("%d more:%s", n, reason))
-		}
-	}
-	return out
+	return gap.FromError(code, subject, errors.New(message(err)))
 }

@@ -40,7 +40,7 @@ func (s *session) serveSearch(w *response, r *http.Request) error {
 	if !p.Has(cursorParam) { // clients of Tempo refuse a response with an unknown field
 		found.nextCursor = ""
 	}
-	s.warn(w, found.Missing)
+	s.warn(w, found.missing())
 	return encodeSearch(&textStream{response: w, contentType: typeJSON, memory: s.responseMemory()}, found, s.limits.padTraceIDs)
 }
 
@@ -65,7 +65,6 @@ func (s *session) searchPage(req search.Request, w timeRange, cursor string) (*r
 	}
 	found, err := s.run(query.Request{Search: &req}, w)
 	if err == nil {
-		found.Missing = append(found.Missing, found.Search.Partial...)
 		found.nextCursor = s.nextCursor(&req, found.Search.Traces)
 	}
 	return found, err

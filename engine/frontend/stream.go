@@ -101,7 +101,7 @@ func (q streamingQuerier) Search(r *tempopb.SearchRequest, stream grpc.ServerStr
 		if err != nil {
 			return err
 		}
-		s.countPartial(found.Missing)
+		s.countPartial(found.missing())
 		return s.onPartial(found)
 	})
 }
@@ -178,7 +178,7 @@ func (q streamingQuerier) tags(ctx context.Context, r *tempopb.SearchTagsRequest
 		if err != nil {
 			return err
 		}
-		s.countPartial(found.Missing)
+		s.countPartial(found.missing())
 		return send(found)
 	})
 }
@@ -216,7 +216,7 @@ func (q streamingQuerier) tagValues(ctx context.Context, r *tempopb.SearchTagVal
 		if err != nil {
 			return err
 		}
-		s.countPartial(found.Missing)
+		s.countPartial(found.missing())
 		return send(found)
 	})
 }

@@ -4,13 +4,13 @@ import (
 	"math"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/query/tags"
@@ -55,16 +55,15 @@ func (s *session) tags(req tags.Request, w timeRange) (*result, error) {
 	if err != nil {
 		return nil, err
 	}
-	found.Missing = s.missingTags(append(found.Missing, found.Tags.Partial...), found.Tags.Cut)
+	s.noteCutTags(found, found.Tags.Cut)
 	return found, nil
 }
 
-// missingTags adds the limit of the response size to the reasons why tags are missing.
-func (s *session) missingTags(missing []string, truncated bool) []string {
-	if truncated {
-		missing = append(missing, "only the first "+strconv.Itoa(s.limits.tagBytes)+" bytes (max_bytes_per_tag_values_query)")
+// noteCutTags adds the gap that the limit of the response size leaves.
+func (s *session) noteCutTags(found *result, cut bool) {
+	if cut {
+		found.AddGaps(gap.New(gap.Limit, "only the first %d bytes (max_bytes_per_tag_values_query)", s.limits.tagBytes))
 	}
-	return missing
 }
 
 // serveTagsV1 serves /api/search/tags: names without scopes, and intrinsics only on request.
@@ -73,7 +72,7 @@ func (s *session) serveTagsV1(w *response, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	s.warn(w, found.Missing)
+	s.warn(w, found.missing())
 	b := appendStrings([]byte(`{"tagNames":`), tagNames(found.Tags, r.URL.Query().Get("scope")))
 	return w.send(typeJSON, appendTagMetrics(b, found, &found.Tags.Stats))
 }
@@ -96,7 +95,7 @@ func (s *session) serveTagsV2(w *response, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	s.warn(w, found.Missing)
+	s.warn(w, found.missing())
 	b := []byte(`{"scopes":[`)
 	for i, t := range found.Tags.Scopes {
 		if i > 0 {
@@ -136,7 +135,7 @@ func (s *session) tagValues(req tags.ValuesRequest, w timeRange) (*result, error
 	if err != nil {
 		return nil, err
 	}
-	found.Missing = s.missingTags(append(found.Missing, found.TagValues.Partial...), found.TagValues.Cut)
+	s.noteCutTags(found, found.TagValues.Cut)
 	return found, nil
 }
 
@@ -150,7 +149,7 @@ func (s *session) serveTagValuesV1(w *response, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	s.warn(w, found.Missing)
+	s.warn(w, found.missing())
 	b := appendStrings([]byte(`{"tagValues":`), valueTexts(found.TagValues))
 	return w.send(typeJSON, appendTagMetrics(b, found, &found.TagValues.Stats))
 }
@@ -194,7 +193,7 @@ func (s *session) serveTagValuesV2(w *response, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	s.warn(w, found.Missing)
+	s.warn(w, found.missing())
 	if wantsOutline(r) {
 		return w.send(typeOutline+"+json", append(appendStrings([]byte(`{"tagValues":`), valueTexts(found.TagValues)), '}'))
 	}

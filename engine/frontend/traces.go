@@ -1,12 +1,12 @@
 package frontend
 
 import (
-	"fmt"
 	"net/http"
 	"strings"
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -51,13 +51,13 @@ func (s *session) serveTraceV1(w *response, r *http.Request) error {
 	case err != nil:
 		return err
 	case len(found.Trace) == 0 && len(found.Missing) > 0:
-		return errUnreadable(found.Missing)
+		return errUnreadable(found.missing())
 	case len(found.Trace) == 0:
 		return errNotFound
 	case s.limits.traceBytes > 0 && len(found.Trace) > s.limits.traceBytes:
 		return errTraceTooLarge
 	}
-	s.warn(w, found.Missing)
+	s.warn(w, found.missing())
 	otlp, _, err := s.completeTrace(found.Trace, tracePart{})
 	if err != nil {
 		return err
@@ -87,19 +87,21 @@ func (s *session) serveTraceV2(w *response, r *http.Request) error {
 		return err
 	}
 	if truncated {
-		found.Missing = append(found.Missing, fmt.Sprintf("spans of a trace of %d bytes that exceed %d bytes (global.max_bytes_per_trace)", len(found.Trace), s.limits.traceBytes))
+		found.AddGaps(gap.New(gap.Limit,
+			"spans of a trace of %d bytes that exceed %d bytes (global.max_bytes_per_trace)",
+			len(found.Trace), s.limits.traceBytes))
 	}
-	s.countPartial(found.Missing)
+	s.countPartial(found.missing())
 	otlp, omitted, err := s.completeTrace(otlp, part)
 	if err != nil {
 		return err
 	}
-	found.Missing = append(found.Missing, omitted...)
+	missing := append(found.missing(), omitted...) // the client has asked for these to be left out
 	if wantsProtobuf(r) {
-		return w.send(typeProtobuf, traceByIDResponse(otlp, found.Missing))
+		return w.send(typeProtobuf, traceByIDResponse(otlp, missing))
 	}
 	if wantsOutline(r) {
-		b, err := s.appendOutline(nil, otlp, found.Missing)
+		b, err := s.appendOutline(nil, otlp, missing)
 		if err != nil {
 			return err
 		}
@@ -110,7 +112,7 @@ func (s *session) serveTraceV2(w *response, r *http.Request) error {
 		return err
 	}
 	b = append(b, `,"metrics":{}`...)
-	return w.send(typeJSON, append(appendPartial(b, found.Missing), '}'))
+	return w.send(typeJSON, append(appendPartial(b, missing), '}'))
 }
 
 func (s *session) appendTrace(dst, otlp []byte, o trace.JSONOptions) ([]byte, error) {

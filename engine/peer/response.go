@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/internal/reads/querycost"
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/query"
@@ -27,6 +28,7 @@ func encodeResponse(r *query.Response, mem *budget.Budget) (*peerpb.QueryRespons
 		return nil, StatusOf(err)
 	}
 	out := &peerpb.QueryResponse{Incomplete: validText(r.Incomplete), Missing: validTexts(r.Missing)}
+	out.IncompleteCode, out.Gaps = uint32(r.IncompleteCode), encodeGaps(r.Missing, r.Lacks)
 	var m proto.Message
 	switch {
 	case r.Search != nil:
@@ -58,8 +60,8 @@ func decodeResponse(ctx context.Context, q *query.Request, r *peerpb.QueryRespon
 	if err != nil {
 		return nil, status.Errorf(codes.Internal, "malformed response: %v", err)
 	}
-	out.Missing = r.GetMissing()
-	out.Incomplete = r.GetIncomplete()
+	out.Missing, out.Lacks = r.GetMissing(), decodeGaps(r.GetMissing(), r.GetGaps())
+	out.Incomplete, out.IncompleteCode = r.GetIncomplete(), gap.Code(r.GetIncompleteCode())
 	if err := mem.Set(max(encoded, out.Size())); err != nil {
 		return nil, StatusOf(err)
 	}
@@ -158,6 +160,7 @@ func (n names) of(b []byte) string {
 
 func encodeSearchResult(r *search.Result) *peerpb.SearchResult {
 	out := &peerpb.SearchResult{Stats: encodeStats(&r.Stats), Partial: validTexts(r.Partial), Traces: make([]*peerpb.TraceResult, len(r.Traces))}
+	out.Gaps = encodeGaps(r.Partial, r.Lacks)
 	for i := range r.Traces {
 		t := &r.Traces[i]
 		m := &peerpb.TraceResult{
@@ -186,6 +189,7 @@ func encodeSpanSet(s *search.SpanSet) *peerpb.SpanSet {
 
 func decodeSearchResult(m *peerpb.SearchResult) (*search.Result, error) {
 	out := &search.Result{Stats: decodeStats(m.GetStats()), Partial: m.GetPartial(), Traces: list[search.Trace](len(m.GetTraces()))}
+	out.Lacks = decodeGaps(out.Partial, m.GetGaps())
 	all := names{}
 	for i, t := range m.GetTraces() {
 		if len(t.GetId()) != len(trace.ID{}) {
@@ -217,6 +221,7 @@ func decodeSpanSet(s *peerpb.SpanSet, all names) search.SpanSet {
 
 func encodeTagsResult(r *tags.Result) *peerpb.TagsResult {
 	out := &peerpb.TagsResult{Cut: r.Cut, Limit: int64(r.Limit), MaxBytes: int64(r.MaxBytes), Stats: encodeStats(&r.Stats), Partial: validTexts(r.Partial)}
+	out.Gaps = encodeGaps(r.Partial, r.Lacks)
 	for _, s := range r.Scopes {
 		keys := make([][]byte, len(s.Tags))
 		for i, t := range s.Tags {
@@ -229,6 +234,7 @@ func encodeTagsResult(r *tags.Result) *peerpb.TagsResult {
 
 func decodeTagsResult(m *peerpb.TagsResult) (*tags.Result, error) {
 	out := &tags.Result{Cut: m.GetCut(), Limit: int(max(0, m.GetLimit())), MaxBytes: int(max(0, m.GetMaxBytes())), Stats: decodeStats(m.GetStats()), Partial: m.GetPartial()}
+	out.Lacks = decodeGaps(out.Partial, m.GetGaps())
 	for _, s := range m.GetScopes() {
 		scope := columnar.Scope(s.GetScope())
 		if s.GetScope() > 255 || !scope.Valid() {
@@ -248,6 +254,7 @@ func encodeTagValuesResult(r *tags.ValuesResult) *peerpb.TagValuesResult {
 		Cut: r.Cut, Limit: int64(r.Limit), MaxBytes: int64(r.MaxBytes), Stats: encodeStats(&r.Stats), Partial: validTexts(r.Partial),
 		Values: make([]*peerpb.TagValue, len(r.Values)),
 	}
+	out.Gaps = encodeGaps(r.Partial, r.Lacks)
 	for i := range r.Values {
 		out.Values[i] = encodeTagValue(&r.Values[i])
 	}
@@ -266,6 +273,7 @@ func decodeTagValuesResult(m *peerpb.TagValuesResult) (*tags.ValuesResult, error
 		Cut: m.GetCut(), Limit: int(max(0, m.GetLimit())), MaxBytes: int(max(0, m.GetMaxBytes())), Stats: decodeStats(m.GetStats()), Partial: m.GetPartial(),
 		Values: list[tags.Value](len(m.GetValues())),
 	}
+	out.Lacks = decodeGaps(out.Partial, m.GetGaps())
 	var err error
 	for i, v := range m.GetValues() {
 		if out.Values[i], err = decodeTagValue(v); err != nil {

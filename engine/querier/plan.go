@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
@@ -21,8 +22,15 @@ type Plan struct {
 	Replicas []Replica
 	Local    []columnar.Source // of replicas in this process that share their spans with no other
 	Missing  []string          // spans that no replica can return, and why
+	Lacks    []gap.Gap         // the gaps that Missing describes
 	// Covered reports whether the other replicas have all spans without the excluded ones. Nil: they have not.
 	Covered func(Excluded) bool
+}
+
+// AddGaps records spans that no replica can return.
+func (p *Plan) AddGaps(gaps ...gap.Gap) {
+	p.Lacks = append(p.Lacks, gaps...)
+	p.Missing = append(p.Missing, gap.Texts(gaps)...)
 }
 
 // Replica is a replica to query.
@@ -125,7 +133,7 @@ func (r *Rings) planIngesters(p *Plan, q *query.Request, excluded Excluded, now 
 	all = all.Undrained()
 	needed, err := all.ReplicationSetForOperation(ring.Read, now)
 	if err != nil {
-		p.Missing = append(p.Missing, fmt.Sprintf("recent spans of ring ingester: %v; see: ringctl status", err))
+		p.AddGaps(gap.New(gap.Unreachable, "recent spans of ring ingester: %v; see: ringctl status", err))
 	}
 	healthy, err := all.AllHealthy(ring.Read, now)
 	if err != nil {
@@ -168,7 +176,7 @@ func (r *Rings) divideTokens(p *Plan, q *query.Request, template Replica, exclud
 	owners := r.Ingesters(q.Tenant)
 	timeout := owners.Config().HeartbeatTimeout
 	shares := map[*ring.Instance]int{} // index in p.Replicas
-	var lost, unconfirmed gap
+	var lost, unconfirmed tokenGap
 	for keys, candidates := range owners.Ranges(ring.Write) {
 		candidates = slices.DeleteFunc(candidates, func(i *ring.Instance) bool { return !i.IsHealthy(ring.Read, timeout, now) })
 		to := r.prefer(candidates, peer.RoleIngester, excluded)
@@ -194,31 +202,33 @@ func (r *Rings) divideTokens(p *Plan, q *query.Request, template Replica, exclud
 			*share = append(*share, dedup.TokenRange(keys))
 		}
 	}
-	p.Missing = append(append(p.Missing, lost.message()...), unconfirmed.message()...)
+	lost.addTo(p, gap.Unreachable)
+	unconfirmed.addTo(p, gap.Unconfirmed)
 }
 
-// gap describes tokens for which a response is incomplete.
-type gap struct {
+// tokenGap describes tokens for which a response is incomplete.
+type tokenGap struct {
 	first  ring.TokenRange
 	ranges int
 	why    string
 }
 
-func (g *gap) add(keys ring.TokenRange, why string) {
+func (g *tokenGap) add(keys ring.TokenRange, why string) {
 	if g.ranges++; g.ranges == 1 {
 		g.first, g.why = keys, why
 	}
 }
 
-func (g *gap) message() []string {
+func (g *tokenGap) addTo(p *Plan, code gap.Code) {
 	if g.ranges == 0 {
-		return nil
+		return
 	}
 	more := ""
 	if g.ranges > 1 {
 		more = fmt.Sprintf(" and of %d more ranges", g.ranges-1)
 	}
-	return []string{fmt.Sprintf("recent spans of tokens %d to %d%s: %s; see: ringctl status", g.first.First, g.first.Last, more, g.why)}
+	p.AddGaps(gap.New(code, "recent spans of tokens %d to %d%s: %s; see: ringctl status",
+		g.first.First, g.first.Last, more, g.why))
 }
 
 // prefer returns the instance to query of several with the same spans: one that is not excluded, if possible in the zone of
@@ -258,7 +268,7 @@ func (r *Rings) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now
 		err = ring.ErrEmptyRing
 	}
 	if err != nil && inUse {
-		p.Missing = append(p.Missing, fmt.Sprintf("recent spans of livestore-partitions: %v; see: ringctl partitions", err))
+		p.AddGaps(gap.New(gap.Unreachable, "recent spans of livestore-partitions: %v; see: ringctl partitions", err))
 	}
 	if q.CountOnce() {
 		shares := map[int32][]dedup.TokenRange{}
@@ -269,7 +279,9 @@ func (r *Rings) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now
 			r.chooseOwner(p, q, set, excluded, shares[set.Partition], partitions, view)
 		}
 		if at := lastMove(partitions); inUse && q.WholeTraces && at > now.Add(-r.Lookback).Unix() {
-			p.Missing = append(p.Missing, fmt.Sprintf("traces that continued after a change of partitions at %s: their parts are evaluated separately until they are in blocks; see: ringctl partitions",
+			p.AddGaps(gap.New(gap.Inconsistent,
+				"traces that continued after a change of partitions at %s: their parts are evaluated "+
+					"separately until they are in blocks; see: ringctl partitions",
 				time.Unix(at, 0).UTC().Format(time.TimeOnly)))
 		}
 		return alwaysCovered
@@ -277,7 +289,10 @@ func (r *Rings) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now
 	asked := map[string]bool{}
 	for _, set := range plan.Sets {
 		if need, have := r.ownersNeeded(partitions, set.Partition, now), len(set.Instances); inUse && have < need {
-			p.Missing = append(p.Missing, fmt.Sprintf("recent spans of partition %d: %d of its owners are healthy, %d are needed to have them all; see: ringctl partitions", set.Partition, have, need))
+			p.AddGaps(gap.New(gap.Unreachable,
+				"recent spans of partition %d: %d of its owners are healthy, %d are needed to have "+
+					"them all; see: ringctl partitions",
+				set.Partition, have, need))
 		}
 		for _, i := range set.Instances {
 			if !asked[i.ID] {
@@ -324,12 +339,16 @@ func (r *Rings) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSe
 	partitions *partition.Ring, view uint64) {
 	to := r.prefer(set.Instances, peer.RoleLiveStore, excluded)
 	if to == nil {
-		p.Missing = append(p.Missing, fmt.Sprintf("recent spans of partition %d: no owner answers; see: ringctl partitions", set.Partition))
+		p.AddGaps(gap.New(gap.Unreachable,
+			"recent spans of partition %d: no owner answers; see: ringctl partitions",
+			set.Partition))
 		return
 	}
 	x, incomplete := excluded[ReplicaKey{peer.RoleLiveStore, to.ID}]
 	if incomplete {
-		p.Missing = append(p.Missing, fmt.Sprintf("recent spans of partition %d: %s may lack some: %v; see: ringctl partitions", set.Partition, to.ID, x.Err))
+		p.AddGaps(gap.New(gap.Unconfirmed,
+			"recent spans of partition %d: %s may lack some: %v; see: ringctl partitions",
+			set.Partition, to.ID, x.Err))
 	}
 	replica := Replica{ID: to.ID, Addr: to.Addr, Role: peer.RoleLiveStore, Confirm: !incomplete, View: view,
 		Tokens: share, ReadsRecentBlocks: share != nil}

@@ -9,7 +9,6 @@ package querier
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -18,6 +17,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/dedup"
@@ -74,36 +74,32 @@ func (q *Querier) RunJob(ctx context.Context, job *query.Job) (*query.Response, 
 		plan = q.planner.Plan(&job.Request, nil)
 		wg.Go(func() { q.queryReplicas(ctx, plan, g) })
 	}
-	q.evaluate(ctx, job, q.open(executor.OpenContext(ctx, &job.Request), job, &plan, g), g)
+	q.evaluate(ctx, q.open(ctx, job, &plan), g)
 	wg.Wait()
 	return g.response(ctx)
 }
 
 // open opens the sources that are evaluated here: local replicas, the blocks of the job, and the recent blocks if no other
 // replica reads them. Whole traces in boundary blocks are evaluated with the recent blocks.
-func (q *Querier) open(ctx context.Context, job *query.Job, plan *Plan, g *merger) []columnar.Source {
-	o := executor.Opener{Blocks: q.blocks, Tenant: job.Tenant, TraceID: job.TraceID}
-	sources := plan.Local
+func (q *Querier) open(ctx context.Context, job *query.Job, plan *Plan) *executor.Query {
+	local := executor.NewQuery(&job.Request, q.blocks, plan.Local)
 	readsRecent := job.Recent && !slices.ContainsFunc(plan.Replicas, func(r Replica) bool { return r.countsRecentBlocks() })
 	if readsRecent {
-		sources = append(sources, o.Open(ctx, job.RecentBlocks, dedup.UseAll)...)
-		sources = append(sources, o.Open(ctx, without(job.BoundaryBlocks, job.Blocks), dedup.UseToComplete)...)
+		local.Open(ctx, job.RecentBlocks, dedup.UseAll)
+		local.Open(ctx, without(job.BoundaryBlocks, job.Blocks), dedup.UseToComplete)
 	}
 	if readsRecent || !job.WholeTraces {
-		sources = append(sources, o.Open(ctx, job.Blocks, dedup.UseAll)...)
+		local.Open(ctx, job.Blocks, dedup.UseAll)
 		if !job.Recent {
-			sources = append(sources, o.Open(ctx, job.RecentBlocks, dedup.UseRecentBlock)...)
+			local.Open(ctx, job.RecentBlocks, dedup.UseRecentBlock)
 		}
 	} else if len(job.Blocks) > 0 {
 		older := without(job.Blocks, job.BoundaryBlocks)
-		sources = append(sources, o.Open(ctx, older, dedup.UseAll)...)
-		sources = append(sources, o.Open(ctx, without(job.Blocks, older), dedup.UseUnlessExcluded)...)
-		sources = append(sources, o.Open(ctx, job.RecentBlocks, dedup.UseToExclude)...)
+		local.Open(ctx, older, dedup.UseAll)
+		local.Open(ctx, without(job.Blocks, older), dedup.UseUnlessExcluded)
+		local.Open(ctx, job.RecentBlocks, dedup.UseToExclude)
 	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.errs, g.missing = append(g.errs, o.Errs...), append(g.missing, o.Missing...)
-	return sources
+	return local
 }
 
 // without returns the ids of list that are not in other.
@@ -118,13 +114,17 @@ func without(list, other []string) []string {
 }
 
 // evaluate runs the job over all sources together.
-func (q *Querier) evaluate(ctx context.Context, job *query.Job, sources []columnar.Source, g *merger) {
-	if len(sources) == 0 {
+func (q *Querier) evaluate(ctx context.Context, local *executor.Query, g *merger) {
+	unopened, errs := local.Unopened()
+	g.miss(nil, errs...)
+	if local.Empty() {
+		g.miss(unopened)
 		return
 	}
-	response, err := executor.RunWithoutDeleted(ctx, &job.Request, sources, q.blocks, q.cfg.Threads)
+	response, err := local.Run(ctx, q.cfg.Threads)
 	if err != nil {
-		g.fail("blocks", peer.StatusOf(err))
+		g.miss(unopened)
+		g.fail(gap.Unreadable, "blocks", peer.StatusOf(err))
 		return
 	}
 	g.add(response)
@@ -132,12 +132,12 @@ func (q *Querier) evaluate(ctx context.Context, job *query.Job, sources []column
 
 // merger merges responses as they arrive. Safe for concurrent use.
 type merger struct {
-	ctx     context.Context
-	q       *query.Request
-	mu      sync.Mutex
-	sum     *query.Response
-	missing []string
-	errs    []error
+	ctx  context.Context
+	q    *query.Request
+	mu   sync.Mutex
+	sum  *query.Response
+	gaps []gap.Gap
+	errs []error
 }
 
 // add merges a response.
@@ -151,17 +151,20 @@ func (g *merger) add(response *query.Response) {
 	}
 }
 
-func (g *merger) fail(what string, err error) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.errs = append(g.errs, err)
-	g.missing = append(g.missing, fmt.Sprintf("%s: %v", what, status.Convert(err).Message()))
+// fail records that a part of the job has failed. err is a gRPC status or a gap.
+func (g *merger) fail(code gap.Code, subject string, err error) {
+	why := err
+	if s, ok := status.FromError(err); ok {
+		why = errors.New(s.Message())
+	}
+	g.miss([]gap.Gap{gap.FromError(code, subject, why)}, err)
 }
 
-func (g *merger) miss(what ...string) {
+// miss records gaps, and the errors that fail the job if nothing could be queried.
+func (g *merger) miss(gaps []gap.Gap, errs ...error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.missing = append(g.missing, what...)
+	g.gaps, g.errs = append(g.gaps, gaps...), append(g.errs, errs...)
 }
 
 // final reports whether an error ends the request: it is wrong, over a limit, or there is no memory for it now.
@@ -186,6 +189,6 @@ func (g *merger) response(ctx context.Context) (*query.Response, error) {
 		}
 		g.sum = g.q.EmptyResponse()
 	}
-	g.sum.Missing = append(g.sum.Missing, g.missing...)
+	g.sum.AddGaps(g.gaps...)
 	return g.sum, nil
 }

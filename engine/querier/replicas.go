@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query"
 )
 
@@ -33,7 +34,7 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 			continue
 		}
 		g.addAll(&r.merger)
-		g.miss(plan.Missing...)
+		g.miss(gap.Match(plan.Missing, plan.Lacks))
 		if len(plan.Replicas) == 0 {
 			g.mu.Lock()
 			for _, x := range excluded { // the request fails if nothing else answers it
@@ -43,7 +44,7 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 		}
 		if r.refused != nil || plan.Covered == nil || !plan.Covered(r.excluded) {
 			for _, key := range slices.SortedFunc(maps.Keys(r.excluded), ReplicaKey.compare) {
-				g.fail("recent spans of "+key.ID, r.excluded[key].Err)
+				g.fail(gap.Unreachable, "recent spans of "+key.ID, r.excluded[key].Err)
 			}
 		}
 		return
@@ -68,10 +69,11 @@ func (q *Querier) round(ctx context.Context, plan Plan, req *query.Request) *rou
 				r.exclude(to, Exclusion{Err: err, Failed: true})
 				return
 			}
-			if response.Incomplete != "" {
-				r.exclude(to, Exclusion{Err: incompleteError(response.Incomplete)})
+			why, unconfirmed := response.Unconfirmed()
+			if unconfirmed {
+				r.exclude(to, Exclusion{Err: why})
 			}
-			if response.Incomplete == "" || !to.Confirm { // otherwise it has no result
+			if !unconfirmed || !to.Confirm { // otherwise it has no result
 				r.add(response)
 			}
 		})
@@ -80,16 +82,13 @@ func (q *Querier) round(ctx context.Context, plan Plan, req *query.Request) *rou
 	return r
 }
 
-// incompleteError tells which spans a replica lacks.
-type incompleteError string
-
-func (e incompleteError) Error() string { return string(e) }
-
 func (r *round) exclude(replica Replica, x Exclusion) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.excluded[replica.key()] = x
-	r.otherView = r.otherView || errors.Is(x.Err, incompleteError(query.OtherView))
+	if why, ok := errors.AsType[gap.Gap](x.Err); ok && why.Code == gap.OtherView {
+		r.otherView = true
+	}
 	if final(x.Err) {
 		r.refused = x.Err
 	}

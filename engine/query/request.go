@@ -3,8 +3,8 @@ package query
 import (
 	"context"
 	"fmt"
-	"slices"
 
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/search"
@@ -35,7 +35,7 @@ type Request struct {
 	// Confirm makes a replica run the request only if it has every span that was acknowledged before.
 	Confirm bool
 	// View identifies what the querier knows of the ring of the replicas, 0 for unknown. The response is incomplete with the
-	// reason [OtherView] if a replica knows another ring.
+	// code [gap.OtherView] if a replica knows another ring.
 	View uint64
 	// ViewTime is the last change of a partition's state that the querier knows, in Unix seconds, 0 for unknown. It tells
 	// rings apart that have the same View because a change was undone.
@@ -44,7 +44,8 @@ type Request struct {
 	Deletions string
 }
 
-// OtherView is the reason of an incomplete response when a change of a ring has not reached every node.
+// OtherView is the text of a gap with the code [gap.OtherView]. Older nodes know that gap only by this text, so it
+// must not change.
 const OtherView = "the querier and the replica do not know the same ring yet"
 
 // CountOnce reports whether the request is divided between replicas by the tokens of traces, so that one replica evaluates all
@@ -114,9 +115,12 @@ type Response struct {
 	Metrics   *metrics.Result
 	Tags      *tags.Result
 	TagValues *tags.ValuesResult
-	Missing   []string // what could not be queried, and why
+	Missing   []string  // what could not be queried, and why
+	Lacks     []gap.Gap // the gaps that Missing describes
 	// Incomplete tells which recent spans a replica lacks. A request with Confirm has no result then.
 	Incomplete string
+	// IncompleteCode is the code of Incomplete; see [Response.Unconfirmed].
+	IncompleteCode gap.Code
 }
 
 // EmptyResponse returns the response of a node without matching spans.
@@ -136,7 +140,7 @@ func (q *Request) EmptyResponse() *Response {
 
 // Merge adds part to sum. Copies of spans count once in traces, and in searches with [search.Request.SpanKeys].
 func (q *Request) Merge(ctx context.Context, sum, part *Response) error {
-	sum.Missing = append(sum.Missing, part.Missing...)
+	sum.AddGaps(gap.Match(part.Missing, part.Lacks)...)
 	switch {
 	case q.TraceID != nil:
 		return sum.mergeTrace(part)
@@ -166,22 +170,6 @@ func (r *Response) mergeTrace(part *Response) error {
 	}
 	r.Trace = merged
 	return nil
-}
-
-// Gaps returns everything that the response lacks because data could not be read or kept.
-func (r *Response) Gaps() []string {
-	var partial []string
-	switch {
-	case r.Search != nil:
-		partial = r.Search.Partial
-	case r.Metrics != nil:
-		partial = r.Metrics.Partial
-	case r.Tags != nil:
-		partial = r.Tags.Partial
-	case r.TagValues != nil:
-		partial = r.TagValues.Partial
-	}
-	return slices.Concat(r.Missing, partial)
 }
 
 // Size estimates the memory of the parts that grow with the data, in bytes.

@@ -20,6 +20,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -57,6 +58,12 @@ func (c *counted) bytes() (n int64) {
 		n += r.to - r.from
 	}
 	return n
+}
+
+// open opens a block as a querier does on object storage, with empty caches.
+func (c *counted) open(t *testing.T, m *block.Meta) (*block.Block, error) {
+	ranges := rangecache.New(rangecache.StoreOf(c), rangecache.Config{MemoryBytes: 32 << 20, AheadBytes: 32 << 20})
+	return block.Open(t.Context(), ranges, "t", m.ID, block.OpenOptions{Meta: m, Cache: block.NewCache(64 << 20)})
 }
 
 // shop makes a merged block of realistic spans, of at least n, in a folder.
@@ -106,9 +113,8 @@ func shop(t *testing.T, n int64) (dir string, m *block.Meta, truth *load.Truth) 
 	return dir, m, truth
 }
 
-// From a store where a request is slow, a trace costs three requests in a block
-// that was never read before: metadata, the row group, resources. The next one
-// of the row group costs two. A trace that is not there costs none.
+// From object storage, a trace in a block that was never read costs at most five requests: metadata, trace ids, and
+// then together the resources and the pages. Finding it again costs none, and neither does a trace that is not there.
 func TestColdFind(t *testing.T) {
 	dir, m, truth := shop(t, 140_000)
 	for i := 0; i < len(truth.IDs); i += len(truth.IDs) / 20 {
@@ -117,14 +123,14 @@ func TestColdFind(t *testing.T) {
 			t.Fatal(err)
 		}
 		b := &counted{folder: folder{dir: dir}}
-		open, err := block.Open(t.Context(), b, "t", m.ID, block.OpenOptions{Meta: m, FewReads: true, Cache: block.NewCache(64 << 20)})
+		open, err := b.open(t, m)
 		if err != nil {
 			t.Fatal(err)
 		}
-		want := []int{3, 2}
+		want := []int{5, 0}
 		for _, most := range want {
-			otlp, err := open.Find(t.Context(), id)
-			if err != nil {
+			otlp, gaps, err := search.LookUp(t.Context(), []columnar.Source{open}, id)
+			if err != nil || gaps != nil {
 				t.Fatal(err)
 			}
 			var td tracepb.TracesData
@@ -147,14 +153,14 @@ func TestColdFind(t *testing.T) {
 		}
 		absent := id
 		absent[15]++
-		if otlp, err := open.Find(t.Context(), absent); err != nil || otlp != nil {
+		if otlp, err := open.Find(t.Context(), absent); err != nil || otlp != nil || len(b.reads) > 0 {
 			t.Errorf("absent trace: %v, %d bytes read", err, b.bytes())
 		}
 	}
 }
 
-// A search reads the columns that it names and those that every answer shows,
-// and nothing of any other.
+// A search reads the columns that it names and those that every answer shows. From a folder it reads nothing else. On
+// object storage it joins these into few requests, each of which begins and ends in such a column.
 func TestColdSearch(t *testing.T) {
 	dir, m, truth := shop(t, 70_000)
 	raw, err := os.ReadFile(filepath.Join(dir, "t", m.ID, block.DataName))
@@ -187,24 +193,40 @@ func TestColdSearch(t *testing.T) {
 		`{ span.user.id = "user-none" }`:                                              {"span.user.id"},
 		`{ span.http.status_code = 500 } | select(span.net.peer.ip, span.session.id)`: {"span.http.status_code", "span.net.peer.ip", "span.session.id"},
 	} {
-		b := &counted{folder: folder{dir: dir}}
-		open, err := block.Open(t.Context(), b, "t", m.ID, block.OpenOptions{Meta: m, FewReads: true, Cache: block.NewCache(64 << 20)})
-		if err != nil {
-			t.Fatal(err)
-		}
-		res, err := search.Run(t.Context(), []columnar.Source{open}, search.Request{Query: q, Limit: 100_000})
-		if err != nil || len(res.Partial) > 0 {
-			t.Fatal(q, err, res)
-		}
-		if strings.HasPrefix(q, "{ span.http.status_code = 500 }") && int64(len(res.Traces)) != truth.Status500 {
-			t.Errorf("%s: %d traces, want %d", q, len(res.Traces), truth.Status500)
-		}
-		for _, r := range b.reads {
-			if c := columnOf(r); !slices.Contains(shown, c) && !slices.Contains(named, c) {
-				t.Errorf("%s reads %s", q, c)
+		for _, remote := range []bool{false, true} {
+			b := &counted{folder: folder{dir: dir}}
+			var open *block.Block
+			if remote {
+				open, err = b.open(t, m)
+			} else {
+				open, err = block.Open(t.Context(), b, "t", m.ID, block.OpenOptions{Meta: m})
 			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			res, err := search.Run(t.Context(), []columnar.Source{open}, search.Request{Query: q, Limit: 100_000})
+			if err != nil || len(res.Partial) > 0 {
+				t.Fatal(q, err, res)
+			}
+			if strings.HasPrefix(q, "{ span.http.status_code = 500 }") && int64(len(res.Traces)) != truth.Status500 {
+				t.Errorf("%s: %d traces, want %d", q, len(res.Traces), truth.Status500)
+			}
+			for _, r := range b.reads {
+				parts := []read{r}
+				if remote && columnOf(r) == fmt.Sprint(r) {
+					parts = []read{{r.object, r.from, r.from + 1}, {r.object, r.to - 1, r.to}}
+				}
+				for _, part := range parts {
+					if c := columnOf(part); !slices.Contains(shown, c) && !slices.Contains(named, c) {
+						t.Errorf("%s reads %s (object storage: %v)", q, c, remote)
+					}
+				}
+			}
+			if remote && len(b.reads) > 8 {
+				t.Errorf("%s: %d requests, want at most 8", q, len(b.reads))
+			}
+			t.Logf("%s (object storage: %v): %d requests, %d of %d bytes", q, remote, len(b.reads), b.bytes(), m.DataBytes)
 		}
-		t.Logf("%s: %d traces, %d requests, %d of %d bytes", q, len(res.Traces), len(b.reads), b.bytes(), m.DataBytes)
 	}
 }
 
@@ -298,7 +320,7 @@ func values(t *testing.T, s columnar.Segment, k columnar.Field, within columnar.
 func TestColdBloomFilters(t *testing.T) {
 	dir, m, _ := shop(t, 200_000)
 	b := &counted{folder: folder{dir: dir}}
-	open, err := block.Open(t.Context(), b, "t", m.ID, block.OpenOptions{Meta: m, FewReads: true})
+	open, err := b.open(t, m)
 	if err != nil || len(open.Segments()) < 3 || b.bytes() > m.DataBytes/100 {
 		t.Fatalf("read %d of %d bytes in %d row groups: %v", b.bytes(), m.DataBytes, len(m.Groups), err)
 	}

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/ring"
@@ -16,7 +17,7 @@ import (
 // checkView returns an error if the querier has planned a request with other rings than this replica knows.
 func (r *Reconciler) checkView(q *query.Request) error {
 	if q.View != 0 && q.View != r.cfg.View() || q.ViewTime != 0 && r.cfg.ViewTime != nil && q.ViewTime < r.cfg.ViewTime() {
-		return errors.New(query.OtherView)
+		return gap.Gap{Code: gap.OtherView, Text: query.OtherView}
 	}
 	return nil
 }

@@ -96,7 +96,22 @@ type Reconciler struct {
 	changed time.Time
 }
 
-// link describes another replica.
+// link holds what this replica knows of the spans of another one.
+//
+// A span that the other replica has and this one owns is found in one of two ways. If it arrived while the owners were
+// the same, it shows in the digests: compare moves it from "later than verified" to "here or in missing", and
+// copyMissing brings it here. If it arrived before a change of the owners, or before the link existed, copyGained
+// compares all keys. So these invariants hold, which CheckInvariants in invariants_test.go checks after every step of
+// the simulation:
+//
+//  1. 0 <= copied <= changes and 1 <= lastMove <= changes. A new link counts as a change and as a move.
+//  2. gained is empty if copied == changes: no range is forgotten before its spans are copied.
+//  3. Nothing is known before the first comparison: if verified is 0, so are synced and complete, and missing is empty.
+//  4. Each time in missing is at most verified, and between exchanges lacking implies that missing is not empty.
+//  5. synced is not in the future, and complete is at most synced + settle. It may exceed synced, because a periodic
+//     exchange leaves out the last moments and so sets synced back.
+//  6. If the owners have not changed since, every span that the other replica had at complete, and that this one
+//     owns, is here or in a block. Confirmations rest on this.
 type link struct {
 	id    string
 	addr  atomic.Pointer[string]
@@ -110,6 +125,7 @@ type link struct {
 	// copy, and lastMove at the last change that moved keys.
 	changes, copied, lastMove int
 
+	// Only the holder of busy changes these.
 	synced   atomic.Int64 // everything that the other replica had then was compared, Unix ns by the clock of this one
 	complete atomic.Int64 // the last value of synced at which no span was missing here
 	failed   atomic.Bool  // the last call failed
@@ -231,6 +247,9 @@ func (r *Reconciler) refresh(ctx context.Context, l *link, since time.Time, sett
 	case <-ctx.Done():
 		return errCopying
 	}
+	// The order is compare, copyGained, copyMissing. The first comparison only sets verified, so the copy of all earlier
+	// spans must come after it, or spans that arrive in between would be in neither. synced and then complete are
+	// published on return, so that no reader sees a time for which the copying still runs (invariant 6).
 	complete := false
 	defer func() {
 		if complete {
@@ -238,7 +257,7 @@ func (r *Reconciler) refresh(ctx context.Context, l *link, since time.Time, sett
 		}
 	}()
 	if l.synced.Load() <= since.UnixNano() {
-		began := r.cfg.Now()
+		began := r.cfg.Now() // before the call: what the other replica has now is in its reply
 		if err := r.compare(ctx, l, settle); err != nil {
 			return err
 		}
@@ -259,7 +278,7 @@ func (r *Reconciler) refresh(ctx context.Context, l *link, since time.Time, sett
 		}
 		delete(l.missing, id)
 	}
-	complete = len(l.missing) == 0
+	complete = len(l.missing) == 0 // of every tenant, also those that this call has skipped
 	return errors.Join(errs...)
 }
 
@@ -291,9 +310,10 @@ func (r *Reconciler) compare(ctx context.Context, l *link, settle time.Duration)
 	}
 	settled, next := d.GetNow()-int64(settle), d.GetNow()
 	for _, t := range d.GetTenants() {
-		lacks := l.verified
+		lacks := l.verified // if the digests do not reach back that far, any span since then may be missing
 		if l.verified >= d.GetFrom() {
 			lacks = r.digests.compare(l.id, t, d.GetByContent(), settled)
+			// Spans that have not settled were not compared, so verified must stay before them.
 			for _, first := range t.GetFirst() {
 				if first > settled {
 					next = min(next, first-1)
@@ -303,7 +323,7 @@ func (r *Reconciler) compare(ctx context.Context, l *link, settle time.Duration)
 				continue
 			}
 		}
-		if old, ok := l.missing[t.GetTenant()]; !ok || lacks < old {
+		if old, ok := l.missing[t.GetTenant()]; !ok || lacks < old { // keeps what an earlier copy has failed to get
 			l.missing[t.GetTenant()] = lacks
 		}
 	}
@@ -347,7 +367,8 @@ func (r *Reconciler) copyGained(ctx context.Context, l *link) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if l.copied = changes; l.changes == changes { // otherwise tokens may have been lost and gained again
+	l.copied = changes        // not l.changes: a change during the copy needs another one (invariant 2)
+	if l.changes == changes { // otherwise tokens may have been lost and gained again
 		l.gained = nil
 	}
 	return nil

@@ -79,12 +79,12 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 	missing := r.missing(ctx, q)
 	if q.Confirm && missing != nil {
 		response := q.EmptyResponse()
-		response.Incomplete = missing.Error()
+		response.SetUnconfirmed(missing)
 		return response, ctx.Err()
 	}
 	response, err := executor.RunRecent(ctx, q, r.Sources(q), r.blocks, r.cfg.Threads)
 	if err == nil && missing != nil {
-		response.Incomplete = missing.Error()
+		response.SetUnconfirmed(missing)
 	}
 	return response, err
 }

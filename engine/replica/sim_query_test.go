@@ -149,7 +149,9 @@ func (c simReplicas) Query(ctx context.Context, addr string, _ peer.Role, q *que
 	}
 	missing := rec.Check(ctx, q)
 	if missing != nil && q.Confirm {
-		return &query.Response{Incomplete: missing.Error()}, ctx.Err()
+		response := new(query.Response)
+		response.SetUnconfirmed(missing)
+		return response, ctx.Err()
 	}
 	if len(q.ExcludedBlocks) != 1 {
 		return nil, fmt.Errorf("%d excluded blocks", len(q.ExcludedBlocks))
@@ -163,7 +165,7 @@ func (c simReplicas) Query(ctx context.Context, addr string, _ peer.Role, q *que
 	}
 	response, err := executor.RunRecent(ctx, q, []columnar.Source{source}, c.s.bucket, 1)
 	if response != nil && missing != nil {
-		response.Incomplete = missing.Error()
+		response.SetUnconfirmed(missing)
 	}
 	return response, errors.Join(err, ctx.Err())
 }

@@ -102,6 +102,8 @@ type node struct {
 	rec     *replica.Reconciler
 	stop    context.CancelFunc
 	stopped chan struct{}
+
+	checked map[string]time.Time // the last promise about each peer
 }
 
 func newSim(t *testing.T, seed uint64) *sim {
@@ -136,7 +138,7 @@ func (s *sim) register() *node {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	no := len(s.nodes)
-	n := &node{s: s, id: fmt.Sprint("n", no), store: &simStore{bucket: s.bucket}}
+	n := &node{s: s, id: fmt.Sprint("n", no), store: &simStore{bucket: s.bucket}, checked: map[string]time.Time{}}
 	n.store.clear()
 	s.nodes = append(s.nodes, n)
 	s.instances.Instances[n.id] = ring.Instance{ID: n.id, Addr: n.id, Zone: string(rune('a' + no%3)), State: ring.Active, Timestamp: time.Now().Unix(), RegisteredTimestamp: time.Now().Unix(), Tokens: tokens}
@@ -337,6 +339,7 @@ func (s *sim) run() {
 	began := time.Now()
 	for tick := 0; time.Since(began) < simFaults+simCalm && !s.t.Failed(); tick++ {
 		time.Sleep(100 * time.Millisecond)
+		s.checkInvariants()
 		calm := time.Since(began) > simFaults
 		if tick%10 == 0 {
 			s.maintain(calm)
@@ -371,6 +374,41 @@ func (s *sim) run() {
 	if s.exact == 0 {
 		s.t.Errorf("no exact response, %d partial ones", s.partial)
 	}
+}
+
+// checkInvariants checks the links of every running replica, and their promises against the stores.
+func (s *sim) checkInvariants() {
+	synctest.Wait()
+	for _, n := range s.nodes {
+		if !n.up {
+			continue
+		}
+		promises, err := n.rec.CheckInvariants()
+		for _, p := range promises {
+			if !n.checked[p.Peer].Equal(p.Before) {
+				n.checked[p.Peer] = p.Before
+				err = errors.Join(err, s.checkPromise(n, p))
+			}
+		}
+		if err != nil {
+			s.t.Errorf("%s: %s: %v", time.Now().Format("04:05.000"), n.id, err)
+		}
+	}
+}
+
+func (s *sim) checkPromise(n *node, p replica.Promise) error {
+	peer := s.nodes[slices.IndexFunc(s.nodes, func(m *node) bool { return m.id == p.Peer })]
+	for key, x := range peer.store.spans {
+		if _, here := n.store.spans[key]; here || !x.arrived.Before(p.Before) || s.bucket.has(key, -1) {
+			continue
+		}
+		token := trace.Token(simTenant, x.id)
+		if slices.ContainsFunc(p.Tokens, func(r ring.TokenRange) bool { return r.First <= token && token <= r.Last }) {
+			return fmt.Errorf("invariant 6: complete at %s, but lacks a span that %s has had since %s",
+				p.Before.Format("04:05.000"), p.Peer, x.arrived.Format("04:05.000"))
+		}
+	}
+	return nil
 }
 
 // ownsAll reports whether a node owns every token of its placement.

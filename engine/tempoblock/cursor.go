@@ -84,7 +84,7 @@ func (s *segment) pageRuns(ctx context.Context, leaves []*leaf, traces []uint32)
 		runs[i] = []pageRun{{Range: all}}
 		from, to := s.chunk(l).OffsetIndex()
 		few := len(traces) < s.b.file.Groups[s.group].Rows/64
-		if few && from < to && all.End-all.Start > smallChunk && (s.b.ranges == nil || !s.b.ranges.Has(all)) {
+		if few && from < to && all.End-all.Start > smallChunk && !s.b.fetcher.Has(all) {
 			indexed, index.Start, index.End = append(indexed, i), min(index.Start, from), max(index.End, to)
 		}
 	}

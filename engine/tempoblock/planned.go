@@ -103,7 +103,7 @@ func (s *segment) appendDictionary(dst []leafRange, l *leaf) []leafRange {
 
 // request requests ranges in parallel, and keeps them until release is called.
 func (s *segment) request(ctx context.Context, ranges []leafRange) (release func()) {
-	if s.b.ranges == nil {
+	if s.Ranges() == nil {
 		return func() {}
 	}
 	planned := make([]rangecache.Planned, len(ranges))
@@ -111,7 +111,7 @@ func (s *segment) request(ctx context.Context, ranges []leafRange) (release func
 		s.follow(ctx, r.leaf, r.Range)
 		planned[i].Range = r.Range
 	}
-	plan := s.b.ranges.NewPlan()
+	plan := s.Ranges().NewPlan()
 	plan.Add(planned)
 	plan.Reach(ctx, 0)
 	return plan.Close
@@ -157,7 +157,7 @@ func (s *segment) plannedParts(needs *readplan.Needs) (out []leafRange) {
 }
 
 // Ranges implements readahead.Segment.
-func (s *segment) Ranges() *rangecache.Reader { return s.b.ranges }
+func (s *segment) Ranges() *rangecache.Reader { return s.b.fetcher.Ahead() }
 
 // MayHaveAny implements readahead.Segment.
 func (s *segment) MayHaveAny(ids []trace.ID) bool {

@@ -144,7 +144,7 @@ func (s *segment) report(ctx context.Context, err *error) {
 	}
 	if *err = s.b.wrapError(fmt.Sprintf("%s, row group %d", block.DataName, s.group), *err); ctx.Err() == nil {
 		s.b.failed.Store(true)
-		columnar.DamageFrom(ctx).Add(s, 0, s.rows, (*err).Error())
+		columnar.DamageFrom(ctx).AddError(s, 0, s.rows, *err)
 		*err = lostError{*err}
 	}
 }

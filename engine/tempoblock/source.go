@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"math"
 	"strings"
 	"sync"
@@ -21,13 +20,12 @@ import (
 // Block is an open block of Tempo. It implements columnar.Source with its row groups as segments. It is safe for
 // concurrent use and needs no Close.
 type Block struct {
-	meta   *block.Meta
-	bucket bucket.Bucket
-	ranges *rangecache.Reader // the bucket, if it can read ahead; else nil
-	name   string             // of data.parquet
-	cache  *block.Cache
-	file   *parquet.NestedFile
-	footer int // its bytes
+	meta    *block.Meta
+	fetcher rangecache.Fetcher
+	name    string // of data.parquet
+	cache   *block.Cache
+	file    *parquet.NestedFile
+	footer  int // its bytes
 	schema
 
 	segments []columnar.Segment // each is a *segment
@@ -38,13 +36,11 @@ type Block struct {
 // OpenBlock reads the metadata of a block that Tempo wrote. Blocks may share a cache. The segments have no
 // [columnar.Info.Fields] until [Block.ListFields] is called.
 func OpenBlock(ctx context.Context, b bucket.Bucket, m *block.Meta, cache *block.Cache) (*Block, error) {
-	bl := &Block{meta: m, bucket: b, name: block.Path(m.Tenant, m.ID) + block.DataName, cache: cache}
-	bl.ranges, _ = b.(*rangecache.Reader)
+	bl := &Block{meta: m, name: block.Path(m.Tenant, m.ID) + block.DataName, cache: cache}
+	bl.fetcher = rangecache.For(b, false)
 	// The footer takes about a thousandth of the file.
 	tail := bl.tailRange(min(m.DataBytes, 64<<10+m.DataBytes/1000, 4<<20))
-	if bl.ranges != nil {
-		defer bl.ranges.Prefetch(ctx, tail)()
-	}
+	defer bl.fetcher.Prefetch(ctx, tail)()
 	dedicated, err := readDedicated(ctx, b, m.Tenant, m.ID)
 	if err == nil {
 		err = bl.readFooter(ctx, tail)
@@ -83,20 +79,12 @@ func (b *Block) readFooter(ctx context.Context, r rangecache.Range) error {
 }
 
 // fetch returns the read-only bytes of a range.
-func (b *Block) fetch(ctx context.Context, r rangecache.Range) (data []byte, err error) {
-	switch {
-	case r.Start >= r.End:
+func (b *Block) fetch(ctx context.Context, r rangecache.Range) ([]byte, error) {
+	if r.Start >= r.End {
 		return nil, ctx.Err()
-	case b.ranges != nil:
-		data, err = b.ranges.Read(ctx, r)
-	default:
-		data = make([]byte, r.End-r.Start)
-		var n int
-		if n, err = b.bucket.ReadAt(ctx, r.Name, data, r.Start); errors.Is(err, io.EOF) {
-			err = nil
-		}
-		data = data[:n]
 	}
+	var buf []byte
+	data, err := b.fetcher.Fetch(ctx, r, &buf)
 	columnar.MeterFrom(ctx).Add(int64(len(data)))
 	if end := r.Start + int64(len(data)); err == nil && end < r.End {
 		err = damaged("unexpected end at byte %d", end)
@@ -113,9 +101,7 @@ func (b *Block) wrapError(part string, err error) error {
 	if !errors.Is(err, parquet.ErrDamaged) {
 		return fmt.Errorf("block %s: %s: %w", b.meta.ID, part, err)
 	}
-	if b.ranges != nil {
-		b.ranges.Forget(block.Path(b.meta.Tenant, b.meta.ID))
-	}
+	b.fetcher.Forget(block.Path(b.meta.Tenant, b.meta.ID))
 	return &block.CorruptError{Tenant: b.meta.Tenant, Block: b.meta.ID, Part: part, Err: err}
 }
 

@@ -54,7 +54,7 @@ func (x *segmentTraces) spans(byTrace [][]spanIdentity) iter.Seq2[int, *spanIden
 	return func(yield func(int, *spanIdentity) bool) {
 		for k, spans := range byTrace {
 			for i := range spans {
-				if !yield(x.traces[k].index, &spans[i]) {
+				if !yield(x.traces[k].Index, &spans[i]) {
 					return
 				}
 			}

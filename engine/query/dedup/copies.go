@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/query/internal/planner"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -71,7 +72,7 @@ func (p *segment) spanReader(ctx context.Context, traces iter.Seq[uint32]) (_ *s
 func numbers(list []sharedTrace) iter.Seq[uint32] {
 	return func(yield func(uint32) bool) {
 		for _, t := range list {
-			if !yield(t.number) {
+			if !yield(t.Number) {
 				return
 			}
 		}
@@ -96,10 +97,10 @@ func (m *spanReader) of(number uint32) ([]spanIdentity, error) {
 }
 
 // dropRepeated masks the repeated spans of all segments that may have some: recent data, and blocks of Tempo.
-func (c *divider) dropRepeated(ctx context.Context, segments []*segment) error {
+func (c *divider) dropRepeated(ctx context.Context, d *division) error {
 	var repeating []*segment
-	for _, p := range segments {
-		if !p.info.Unique && (c.candidateIDs == nil || p.found) {
+	for _, p := range d.segments {
+		if !p.info.Unique {
 			repeating = append(repeating, p)
 		}
 	}
@@ -108,12 +109,12 @@ func (c *divider) dropRepeated(ctx context.Context, segments []*segment) error {
 	}
 	ctx, end := planSegments(ctx, identities(), repeating, nil)
 	defer end()
-	return c.Run(len(repeating), func(i int) error { return repeating[i].dropRepeated(ctx, c.candidateIDs) })
+	return c.Run(len(repeating), func(i int) error { return repeating[i].dropRepeated(ctx, d.chosen) })
 }
 
 // dropRepeated masks all but the first copy of spans that the segment has several times, of the traces in only (nil:
 // all).
-func (p *segment) dropRepeated(ctx context.Context, only map[trace.ID]struct{}) error {
+func (p *segment) dropRepeated(ctx context.Context, only planner.IDs) error {
 	if p.info.Unique || only != nil && len(only) == 0 {
 		return nil
 	}
@@ -191,7 +192,7 @@ func identify(ctx context.Context, segments []*segment, run Runner) (spanIdentit
 		defer m.scan.End()
 		all[i] = make([][]spanIdentity, len(p.shared))
 		for k, t := range p.shared {
-			spans, err := m.of(t.number)
+			spans, err := m.of(t.Number)
 			if err != nil {
 				return err
 			}
@@ -255,18 +256,18 @@ func dropEqual(ctx context.Context, segments []*segment, all spanIdentities, sha
 			if f.spans == 0 {
 				return false
 			}
-			if slices.Contains(kept[t.index], f) {
+			if slices.Contains(kept[t.Index], f) {
 				for _, x := range spans {
 					p.live.Unset(x.row)
 				}
 				return false
 			}
-			kept[t.index] = append(kept[t.index], f)
+			kept[t.Index] = append(kept[t.Index], f)
 			return true
 		})
 	}
 	for i, p := range segments {
-		all.retain(p, i, func(t sharedTrace, _ []spanIdentity) bool { return len(kept[t.index]) > 1 })
+		all.retain(p, i, func(t sharedTrace, _ []spanIdentity) bool { return len(kept[t.Index]) > 1 })
 	}
 	return nil
 }
@@ -287,7 +288,7 @@ func dropCopies(ctx context.Context, segments []*segment, all spanIdentities) er
 				return ctx.Err()
 			}
 			for _, x := range all[i][k] {
-				key := x.key(t.index)
+				key := x.key(t.Index)
 				if _, dup := seen[key]; dup {
 					p.live.Unset(x.row)
 				}

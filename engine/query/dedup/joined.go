@@ -120,7 +120,7 @@ func (x *segmentTraces) read(ctx context.Context) (byTrace [][]spanIdentity, sta
 	all := make([]spanIdentity, 0, m.within.Count())
 	byTrace, starts = make([][]spanIdentity, len(x.traces)), make([]int64, 0, cap(all))
 	for k, t := range x.traces {
-		spans, err := m.of(t.number)
+		spans, err := m.of(t.Number)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -148,7 +148,7 @@ func (j *joinedSegment) group(parts []segmentTraces, all []joinedRow) {
 	ids := map[int]trace.ID{}
 	for _, x := range parts {
 		for _, t := range x.traces {
-			ids[t.index] = x.seg.traces.IDs[t.number]
+			ids[t.Index] = x.seg.traces.IDs[t.Number]
 		}
 	}
 	slices.SortStableFunc(all, func(a, b joinedRow) int {

@@ -25,13 +25,13 @@ func joinedUnits(ctx context.Context, segments []*segment, wanted columnar.Bitma
 	lastSegment := make([]int32, sharedTraces)
 	for i, p := range segments {
 		for _, t := range p.shared {
-			if wanted.Has(uint32(t.index)) {
-				places, lastSegment[t.index] = append(places, place{i, t}), int32(i)
+			if wanted.Has(uint32(t.Index)) {
+				places, lastSegment[t.Index] = append(places, place{i, t}), int32(i)
 			}
 		}
 	}
 	err := eval.Sort(ctx, places, func(a, b place) int {
-		return cmp.Or(cmp.Compare(lastSegment[a.trace.index], lastSegment[b.trace.index]), a.trace.index-b.trace.index)
+		return cmp.Or(cmp.Compare(lastSegment[a.trace.Index], lastSegment[b.trace.Index]), a.trace.Index-b.trace.Index)
 	})
 	if err != nil {
 		return nil, err
@@ -41,9 +41,9 @@ func joinedUnits(ctx context.Context, segments []*segment, wanted columnar.Bitma
 	for i, x := range places {
 		rows, parts[x.segment] = rows+segments[x.segment].rowsOf(x.trace), true
 		if i+1 < len(places) {
-			next := places[i+1].trace.index
-			full := rows >= maxJoined || len(parts) >= maxJoinedParts && lastSegment[next] != lastSegment[x.trace.index]
-			if next == x.trace.index || !full {
+			next := places[i+1].trace.Index
+			full := rows >= maxJoined || len(parts) >= maxJoinedParts && lastSegment[next] != lastSegment[x.trace.Index]
+			if next == x.trace.Index || !full {
 				continue
 			}
 		}
@@ -59,7 +59,7 @@ func joinedUnits(ctx context.Context, segments []*segment, wanted columnar.Bitma
 
 // joinedUnit returns the unit of some places, which it reorders.
 func joinedUnit(segments []*segment, places []place) *Unit {
-	slices.SortFunc(places, func(a, b place) int { return cmp.Or(a.segment-b.segment, a.trace.index-b.trace.index) })
+	slices.SortFunc(places, func(a, b place) int { return cmp.Or(a.segment-b.segment, a.trace.Index-b.trace.Index) })
 	u := &Unit{Source: joinedSource}
 	for len(places) > 0 {
 		part := segmentTraces{seg: segments[places[0].segment]}
@@ -71,7 +71,7 @@ func joinedUnit(segments []*segment, places []place) *Unit {
 	return u
 }
 
-const joinedSource = "traces in several occurrences"
+const joinedSource = "traces in several segments"
 
 // addPart adds traces of a segment, in ascending order, to a joined unit.
 func (u *Unit) addPart(part segmentTraces) {
@@ -92,5 +92,74 @@ func (u *Unit) addPart(part segmentTraces) {
 }
 
 func (p *segment) rowsOf(t sharedTrace) int {
-	return int(p.traces.Offsets[t.number+1] - p.traces.Offsets[t.number])
+	return int(p.traces.Offsets[t.Number+1] - p.traces.Offsets[t.Number])
+}
+
+// maxJoined is the approximate number of spans of a joined segment.
+const maxJoined = 1 << 16
+
+// joinShared removes the shared traces from their segments and returns joined units of those that can be in the result.
+func (c *divider) joinShared(ctx context.Context, segments []*segment, sharedTraces int) ([]*Unit, error) {
+	whole := withShared(segments)
+	wanted := columnar.NewBitmap(sharedTraces)
+	wanted.Fill(sharedTraces)
+	if c.Candidates != nil {
+		if u := c.deferJoin(whole, sharedTraces); u != nil {
+			removeShared(segments)
+			return []*Unit{u}, nil
+		}
+		var err error
+		if wanted, err = c.Candidates.filter.MatchShared(ctx, views(whole), sharedTraces); err != nil {
+			return nil, err
+		}
+	}
+	removeShared(segments)
+	return joinedUnits(ctx, whole, wanted, sharedTraces)
+}
+
+// withShared copies the segments that have shared traces.
+func withShared(segments []*segment) []*segment {
+	var out []*segment
+	for _, p := range segments {
+		if len(p.shared) > 0 {
+			before := *p
+			out = append(out, &before)
+		}
+	}
+	return out
+}
+
+// deferJoin returns one unit for all shared traces, which selects the candidates when it is evaluated. It returns nil
+// if the traces are too large for that.
+func (c *divider) deferJoin(segments []*segment, sharedTraces int) *Unit {
+	u := &Unit{Source: joinedSource}
+	u.deferred = &deferredJoin{c: c.Candidates, segments: segments, sharedTraces: sharedTraces}
+	for _, p := range segments {
+		for _, t := range p.shared {
+			u.info.Rows += p.rowsOf(t)
+		}
+		u.info.End = max(u.info.End, p.info.End)
+	}
+	if u.info.Rows > maxJoined || len(segments) > 2*maxJoinedParts {
+		return nil
+	}
+	return u
+}
+
+// removeShared masks the shared traces in their segments.
+func removeShared(segments []*segment) {
+	var rows []uint32
+	for _, p := range segments {
+		if len(p.shared) == 0 {
+			continue
+		}
+		p.live = p.live.Clone() // copies of the segment keep theirs
+		p.ensureLive()
+		for _, t := range p.shared {
+			rows = p.appendRows(t.Number, rows[:0])
+			for _, row := range rows {
+				p.live.Unset(row)
+			}
+		}
+	}
 }

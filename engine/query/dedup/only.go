@@ -20,7 +20,7 @@ func (u *Unit) Only(ctx context.Context, ids []trace.ID) (*Unit, error) {
 	}
 	p := segment{info: &u.info, traces: traces, live: u.live}
 	p.keep(numbersOf(traces, ids))
-	return &Unit{Source: u.Source, info: u.info, seg: u.seg, live: p.live, chosen: true}, nil
+	return &Unit{Source: u.Source, info: u.info, seg: u.seg, live: p.live, chosen: true, nearHidden: u.nearHidden}, nil
 }
 
 func (u *Unit) onlyJoined(sorted []trace.ID) *Unit {
@@ -31,7 +31,7 @@ func (u *Unit) onlyJoined(sorted []trace.ID) *Unit {
 	out := &Unit{Source: u.Source, chosen: true}
 	for _, part := range parts {
 		part.traces = slices.DeleteFunc(slices.Clone(part.traces), func(t sharedTrace) bool {
-			_, wanted := slices.BinarySearchFunc(sorted, part.seg.traces.IDs[t.number], compareIDs)
+			_, wanted := slices.BinarySearchFunc(sorted, part.seg.traces.IDs[t.Number], compareIDs)
 			return !wanted
 		})
 		out.addPart(part)

@@ -9,6 +9,8 @@ import (
 )
 
 // Steps returns the segments and rows that evaluating the units reads, in order.
+//
+// Not for use outside this module.
 func Steps(units []*Unit) (steps []readplan.Step) {
 	for _, u := range units {
 		switch seg := u.seg.(type) {
@@ -53,45 +55,9 @@ func planSegments(ctx context.Context, needs readplan.Needs, segments []*segment
 	})
 }
 
-// planRare announces a search for all candidates. Trace ids have a plan of their own, which starts at the first match.
-func (c *Candidates) planRare(ctx context.Context, segments []*segment) (context.Context, func()) {
-	mayMatch := func(p *segment) bool { return p.mayMatch }
-	ctx, endIDs := planSegments(ctx, traceIDs, segments, mayMatch)
-	ctx, endFilter := planSegments(ctx, c.needs(), segments, mayMatch)
-	return ctx, func() { endFilter(); endIDs() }
-}
-
 // planParts announces a loop that reads some traces of each segment.
 func planParts(ctx context.Context, pace readplan.Pace, needs readplan.Needs, parts []segmentTraces) (context.Context, func()) {
 	return readplan.Begin(ctx, pace, needs, func() []readplan.Step { return partSteps(parts) })
-}
-
-// planNewest announces a search for candidates from the newest segment on.
-func (c *Candidates) planNewest(ctx context.Context, segments []*segment) (context.Context, func()) {
-	steps := func() (steps []readplan.Step) {
-		for _, p := range newestFirst(segments) {
-			steps = append(steps, readplan.Step{Segment: p.seg.Segment})
-		}
-		return steps
-	}
-	var summaries readplan.Needs
-	summaries.AddSummaries()
-	ctx, endSummaries := readplan.Begin(ctx, readplan.OnMatch, summaries, steps)
-	ctx, endFilter := readplan.Begin(ctx, readplan.UntilDone, c.needs(), steps)
-	return ctx, func() { endFilter(); endSummaries() }
-}
-
-// needs returns what the conditions read.
-func (c *Candidates) needs() (n readplan.Needs) {
-	c.addNeeds(&n)
-	return n
-}
-
-func (c *Candidates) addNeeds(n *readplan.Needs) {
-	n.AddExpr(c.expr)
-	for _, x := range c.list {
-		x.addNeeds(n)
-	}
 }
 
 func sharedParts(segments []*segment) []segmentTraces {
@@ -102,17 +68,9 @@ func sharedParts(segments []*segment) []segmentTraces {
 	return parts
 }
 
-// partSteps leaves out segments that are not sorted by trace, which are in memory.
 func partSteps(parts []segmentTraces) (steps []readplan.Step) {
 	for _, x := range parts {
-		if len(x.traces) == 0 || x.seg.traces.Perm != nil {
-			continue
-		}
-		rows, offsets := columnar.NewBitmap(x.seg.info.Rows), x.seg.traces.Offsets
-		for _, t := range x.traces {
-			rows.SetRange(offsets[t.number], offsets[t.number+1])
-		}
-		steps = append(steps, readplan.Step{Segment: x.seg.seg.Segment, Rows: rows})
+		steps = x.seg.view(x.traces).AppendSharedStep(steps)
 	}
 	return steps
 }

@@ -6,11 +6,12 @@ import (
 	"sort"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/query/internal/planner"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // Use is the way in which a request uses a source. A request that needs whole traces must evaluate every trace in exactly one
-// place. The occurrences divide the traces by id ([IDRange]), and by the use of sources that only one of them can read.
+// place. The places divide the traces by id ([IDRange]), and by the use of sources that only one of them can read.
 type Use uint8
 
 // The uses of sources.
@@ -27,10 +28,11 @@ const (
 	UseRecentBlock
 )
 
-// usedSource is a source with a use other than UseAll.
+// usedSource is a source with a use other than UseAll, or with hidden rows.
 type usedSource struct {
 	columnar.Source
-	use Use
+	use    Use
+	hidden columnar.Hidden
 }
 
 // WithUse returns the source with a use.
@@ -38,7 +40,34 @@ func WithUse(s columnar.Source, use Use) columnar.Source {
 	if use == UseAll {
 		return s
 	}
-	return usedSource{s, use}
+	return usedSource{s, use, hiddenOf(s)}
+}
+
+// WithHidden returns the source with rows that no unit includes.
+func WithHidden(s columnar.Source, hidden columnar.Hidden) columnar.Source {
+	if len(hidden) == 0 {
+		return s
+	}
+	return usedSource{s, useOf(s), hidden}
+}
+
+func hiddenOf(s columnar.Source) columnar.Hidden {
+	x, _ := s.(usedSource)
+	return x.hidden
+}
+
+// excluded returns the rows of a segment of a source that are damaged or hidden, or nil. The caller does not change
+// them.
+func excluded(ctx context.Context, s columnar.Source, seg columnar.Segment) columnar.Bitmap {
+	lost, hidden := columnar.Excluded(ctx, seg), hiddenOf(s)[seg]
+	if lost == nil {
+		return hidden
+	}
+	if hidden != nil {
+		lost = lost.Clone()
+		lost.Or(hidden)
+	}
+	return lost
 }
 
 func useOf(s columnar.Source) Use {
@@ -78,17 +107,18 @@ func inIDs(ranges []IDRange, id trace.ID) bool {
 }
 
 // applyUses selects the traces of every segment that this request evaluates. The shared traces must be known.
-func (c *divider) applyUses(ctx context.Context, segments []*segment, sharedTraces int) error {
-	own, others := columnar.NewBitmap(sharedTraces), columnar.NewBitmap(sharedTraces)
+func (c *divider) applyUses(ctx context.Context, d *division) error {
+	segments := d.segments
+	own, others := columnar.NewBitmap(d.shared), columnar.NewBitmap(d.shared)
 	sides := false
 	for _, p := range segments {
 		sides = sides || p.use != UseAll
 		for _, t := range p.shared {
 			switch p.use {
 			case UseToExclude:
-				others.Set(uint32(t.index))
+				others.Set(uint32(t.Index))
 			case UseAll, UseUnlessExcluded:
-				own.Set(uint32(t.index))
+				own.Set(uint32(t.Index))
 			case UseToComplete, UseRecentBlock:
 			}
 		}
@@ -96,7 +126,7 @@ func (c *divider) applyUses(ctx context.Context, segments []*segment, sharedTrac
 	if !sides || c.blocksFirst() {
 		return nil
 	}
-	if err := c.applyRecentBlocks(ctx, segments, own); err != nil {
+	if err := c.applyRecentBlocks(ctx, d, own); err != nil {
 		return err
 	}
 	for _, p := range segments {
@@ -115,11 +145,11 @@ func (c *divider) applyUses(ctx context.Context, segments []*segment, sharedTrac
 
 // applyRecentBlocks selects the traces of recent blocks that are in own, by index, or have the right tokens. It adds
 // the latter to own.
-func (c *divider) applyRecentBlocks(ctx context.Context, segments []*segment, own columnar.Bitmap) error {
-	ctx, end := planSegments(ctx, traceIDs, segments, isRecentBlock)
+func (c *divider) applyRecentBlocks(ctx context.Context, d *division, own columnar.Bitmap) error {
+	ctx, end := planSegments(ctx, traceIDs, d.segments, isRecentBlock)
 	defer end()
 	before := own.Clone()
-	for _, p := range segments {
+	for _, p := range d.segments {
 		if p.use != UseRecentBlock {
 			continue
 		}
@@ -127,13 +157,13 @@ func (c *divider) applyRecentBlocks(ctx context.Context, segments []*segment, ow
 		if err != nil {
 			return err
 		}
-		kept := c.tracesWithTokens(t)
+		kept := c.tracesWithTokens(t, d.chosen)
 		for _, x := range p.shared {
 			switch {
-			case kept.Has(x.number):
-				own.Set(uint32(x.index))
-			case before.Has(uint32(x.index)):
-				kept.Set(x.number)
+			case kept.Has(x.Number):
+				own.Set(uint32(x.Index))
+			case before.Has(uint32(x.Index)):
+				kept.Set(x.Number)
 			}
 		}
 		p.keep(kept)
@@ -143,9 +173,9 @@ func (c *divider) applyRecentBlocks(ctx context.Context, segments []*segment, ow
 
 // tracesWithTokens returns the traces of a recent block with the right tokens, restricted to the candidates if these
 // are known.
-func (c *divider) tracesWithTokens(t *columnar.Traces) columnar.Bitmap {
+func (c *divider) tracesWithTokens(t *columnar.Traces, chosen planner.IDs) columnar.Bitmap {
 	kept := columnar.NewBitmap(len(t.IDs))
-	if c.candidateIDs == nil {
+	if chosen == nil {
 		for i, id := range t.IDs {
 			if c.recentTokens.has(trace.Token(c.Tenant, id)) {
 				kept.Set(uint32(i))
@@ -153,7 +183,7 @@ func (c *divider) tracesWithTokens(t *columnar.Traces) columnar.Bitmap {
 		}
 		return kept
 	}
-	for id := range c.candidateIDs {
+	for id := range chosen {
 		if i, ok := slices.BinarySearchFunc(t.IDs, id, compareIDs); ok && c.recentTokens.has(trace.Token(c.Tenant, id)) {
 			kept.Set(uint32(i))
 		}
@@ -171,6 +201,9 @@ func recentBlocksFirst(segments []*segment) {
 
 // maskRecentBlocks applies the tokens to recent blocks, after copies of their spans were dropped from other segments.
 func (c *divider) maskRecentBlocks(ctx context.Context, segments []*segment) error {
+	if !c.blocksFirst() {
+		return nil
+	}
 	ctx, end := planSegments(ctx, traceIDs, segments, isRecentBlock)
 	defer end()
 	for _, p := range segments {
@@ -178,7 +211,7 @@ func (c *divider) maskRecentBlocks(ctx context.Context, segments []*segment) err
 			continue
 		}
 		before := p.live
-		if err := c.maskTo(ctx, p, c.recentTokens); err != nil {
+		if err := c.maskTo(ctx, p, c.recentTokens, c.IDs); err != nil {
 			return err
 		}
 		if before != nil {
@@ -198,7 +231,7 @@ func (p *segment) keep(kept columnar.Bitmap) {
 			live.Set(row)
 		}
 	}
-	p.shared = slices.DeleteFunc(p.shared, func(t sharedTrace) bool { return !kept.Has(t.number) })
+	p.shared = slices.DeleteFunc(p.shared, func(t sharedTrace) bool { return !kept.Has(t.Number) })
 	p.live = live
 }
 
@@ -206,8 +239,8 @@ func (p *segment) keep(kept columnar.Bitmap) {
 func (p *segment) keepShared(keep func(index uint32) bool) {
 	kept := columnar.NewBitmap(p.numbers())
 	for _, t := range p.shared {
-		if keep(uint32(t.index)) {
-			kept.Set(t.number)
+		if keep(uint32(t.Index)) {
+			kept.Set(t.Number)
 		}
 	}
 	p.keep(kept)
@@ -217,7 +250,7 @@ func (p *segment) keepShared(keep func(index uint32) bool) {
 func (p *segment) numbers() int {
 	n := 0
 	for _, t := range p.shared {
-		n = max(n, int(t.number)+1)
+		n = max(n, int(t.Number)+1)
 	}
 	return n
 }
@@ -227,12 +260,12 @@ func (p *segment) dropShared(drop func(index uint32) bool) {
 	left := p.shared[:0]
 	var rows []uint32
 	for _, t := range p.shared {
-		if !drop(uint32(t.index)) {
+		if !drop(uint32(t.Index)) {
 			left = append(left, t)
 			continue
 		}
 		p.ensureLive()
-		rows = p.appendRows(t.number, rows[:0])
+		rows = p.appendRows(t.Number, rows[:0])
 		for _, row := range rows {
 			p.live.Unset(row)
 		}

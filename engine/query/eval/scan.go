@@ -41,6 +41,8 @@ type Scan struct {
 	free        []columnRead
 	bitmaps     []columnar.Bitmap
 	bitmapsUsed int // number of bitmaps in use
+
+	nearHidden bool
 }
 
 type ColumnKey struct {
@@ -100,7 +102,7 @@ func (s *Scan) Begin(ctx context.Context, seg columnar.Segment, live columnar.Bi
 	s.traces, s.nested, s.sum, s.services, s.bitmapsUsed = nil, nil, nil, nil, 0
 	s.traceOfRow = s.traceOfRow[:0]
 	s.tables = [3]*columnar.Table{}
-	s.selected, s.live = live, nil
+	s.selected, s.live, s.nearHidden = live, nil, false
 }
 
 // Rows returns the rows that count; do not change them. The bitmap is created on first use, because searches for rare
@@ -119,7 +121,10 @@ func (s *Scan) Rows() columnar.Bitmap {
 }
 
 // NearHidden reports whether the dictionaries, tables and fields of the segment may have values of hidden rows.
-func (s *Scan) NearHidden() bool { return columnar.HiddenFrom(s.Context)[s.seg] != nil }
+func (s *Scan) NearHidden() bool { return s.nearHidden || columnar.HiddenFrom(s.Context)[s.seg] != nil }
+
+// SetNearHidden makes NearHidden true until the next Begin.
+func (s *Scan) SetNearHidden() { s.nearHidden = true }
 
 // sizedBitmap returns b resized for n rows, with any content. It never returns nil.
 func sizedBitmap(b columnar.Bitmap, n int) columnar.Bitmap {

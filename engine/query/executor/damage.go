@@ -27,9 +27,9 @@ func withoutDamage(ctx context.Context, evaluate func(context.Context) (*query.R
 		if err != nil {
 			return nil, err
 		}
-		for _, what := range damage.Missing() {
-			if !slices.Contains(r.Missing, what) {
-				r.Missing = append(r.Missing, what)
+		for _, g := range damage.Gaps() {
+			if !slices.Contains(r.Lacks, g) {
+				r.AddGaps(g)
 			}
 		}
 		return r, nil

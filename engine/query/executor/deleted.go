@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/panics"
-	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -21,50 +21,40 @@ type DeletionSource interface {
 	Deleted(ctx context.Context, tenantID, version string) (func(source string) []trace.ID, error)
 }
 
-// RunWithoutDeleted is [Run] for a request that may name deletions. A source whose deleted traces cannot be found is left
-// out, and the response names it.
-func RunWithoutDeleted(ctx context.Context, req *query.Request, sources []columnar.Source, blocks BlockOpener, threads int) (*query.Response, error) {
-	if req.Deletions == "" {
-		return Run(ctx, req, sources, threads)
+// withoutDeleted returns the sources with their deleted traces hidden. A source in which these cannot be located is
+// left out and becomes a gap: a smaller result is better than one with a deleted trace.
+func (q *Query) withoutDeleted(ctx context.Context) (sources []columnar.Source, gaps []gap.Gap, err error) {
+	if q.req.Deletions == "" {
+		return q.sources, nil, nil
 	}
-	known, ok := blocks.(DeletionSource)
+	known, ok := q.blocks.(DeletionSource)
 	if !ok {
-		return nil, errors.New("the tenant has deleted traces, and this process cannot read their list")
+		return nil, nil, errors.New("the tenant has deleted traces, and this process cannot read their list")
 	}
-	deleted, err := known.Deleted(ctx, req.Tenant, req.Deletions)
+	deleted, err := known.Deleted(ctx, q.req.Tenant, q.req.Deletions)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	if req.TraceID != nil {
-		has := func(s columnar.Source) bool {
-			_, ok := slices.BinarySearchFunc(deleted(s.Name()), *req.TraceID, func(a, b trace.ID) int { return bytes.Compare(a[:], b[:]) })
-			return ok
-		}
-		return Run(ctx, req, slices.DeleteFunc(slices.Clone(sources), has), threads)
+	if id := q.req.TraceID; id != nil { // a lookup reads no other trace, so it skips the whole source
+		compare := func(a, b trace.ID) int { return bytes.Compare(a[:], b[:]) }
+		return slices.DeleteFunc(slices.Clone(q.sources), func(s columnar.Source) bool {
+			_, found := slices.BinarySearchFunc(deleted(s.Name()), *id, compare)
+			return found
+		}), nil, nil
 	}
-	found, errs := make([]columnar.Hidden, len(sources)), make([]error, len(sources))
-	_ = parallel(concurrentOpens)(len(sources), func(i int) error { // an error does not stop the others
-		found[i], errs[i] = hiddenRows(ctx, sources[i], deleted(sources[i].Name()))
+	hidden, errs := make([]columnar.Hidden, len(q.sources)), make([]error, len(q.sources))
+	_ = parallel(concurrentOpens)(len(q.sources), func(i int) error { // an error does not stop the others
+		hidden[i], errs[i] = hiddenRows(ctx, q.sources[i], deleted(q.sources[i].Name()))
 		return nil
 	})
-	hidden := columnar.Hidden{}
-	var readable []columnar.Source
-	var missing []string
-	for i, source := range sources {
+	for i, source := range q.sources {
 		if errs[i] != nil {
-			missing = append(missing, fmt.Sprintf("%s: %v", source.Name(), errs[i]))
-			continue
-		}
-		readable = append(readable, source)
-		for segment, rows := range found[i] {
-			hidden[segment] = rows
+			gaps = append(gaps, gap.FromError(gap.Unreadable, source.Name(), errs[i]))
+		} else {
+			sources = append(sources, dedup.WithHidden(source, hidden[i]))
 		}
 	}
-	r, err := Run(columnar.WithHidden(ctx, hidden), req, readable, threads)
-	if err == nil {
-		r.Missing = append(r.Missing, missing...)
-	}
-	return r, err
+	return sources, gaps, nil
 }
 
 // hiddenRows returns an entry for every segment of a source that has one of the traces, and nil for other sources.

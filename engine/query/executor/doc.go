@@ -1,5 +1,6 @@
 // Package executor runs read requests over the sources of this process: recent data and blocks.
 //
-// Start with [Run], or with [RunRecent] on a replica. Both divide the work into units, evaluate these on several
-// goroutines and merge the results; the goroutines have ended when they return. Package query does the rest.
+// Start with [NewQuery], open blocks with it, and call [Query.Run]; [RunRecent] does that for a replica. A run divides
+// the work into units, evaluates these on several goroutines and merges the results; the goroutines have ended when it
+// returns. Package query does the rest.
 package executor

@@ -3,11 +3,11 @@ package executor
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"sync"
 	"sync/atomic"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/budget"
@@ -18,18 +18,13 @@ import (
 	"github.com/ringctl/ringctl/engine/query/tags"
 )
 
-// Run evaluates a request over the sources on up to threads goroutines. A source that fails makes the response partial.
-// Memory is taken from the [query.Budget] of ctx; that of the response stays taken until the caller releases the budget.
-func Run(ctx context.Context, req *query.Request, sources []columnar.Source, threads int) (_ *query.Response, err error) {
-	defer panics.Recover(&err)
-	return withoutDamage(ctx, func(ctx context.Context) (*query.Response, error) { return evaluate(ctx, req, sources, threads) })
-}
-
 func evaluate(ctx context.Context, req *query.Request, sources []columnar.Source, threads int) (_ *query.Response, err error) {
 	r := &query.Response{}
 	switch {
 	case req.TraceID != nil:
-		r.Trace, r.Missing, err = search.FindTrace(ctx, sources, *req.TraceID)
+		var gaps []gap.Gap
+		r.Trace, gaps, err = search.LookUp(ctx, sources, *req.TraceID)
+		r.AddGaps(gaps...)
 	case req.Search != nil:
 		r.Search, err = runSearch(ctx, *req.Search, sources, threads)
 	case req.Metrics != nil:
@@ -61,7 +56,7 @@ func runSearch(ctx context.Context, req search.Request, sources []columnar.Sourc
 			merge:  func(part *search.Result) error { res.Add(part); return nil },
 			size:   res.Size,
 			done:   func(u *dedup.Unit) bool { return res.Done(u.Info().End) },
-			failed: res.Failed,
+			failed: res.AddGaps,
 		})
 		return res.Result(), err
 	})
@@ -84,7 +79,7 @@ func runMetrics(ctx context.Context, req metrics.Request, sources []columnar.Sou
 		merge:  func(part *metrics.Result) error { return res.Merge(ctx, part) },
 		size:   res.Size,
 		done:   func(*dedup.Unit) bool { return false },
-		failed: func(what string) { res.Partial = append(res.Partial, what) },
+		failed: res.AddGaps,
 	})
 	return res, err
 }
@@ -119,7 +114,7 @@ type steps[R any] struct {
 	merge  func(*R) error
 	size   func() int64           // bytes of the merged result
 	done   func(*dedup.Unit) bool // neither this unit nor a later one can change the result
-	failed func(what string)
+	failed func(...gap.Gap)
 }
 
 // runUnits evaluates the units in order on up to threads goroutines, until all are evaluated or the result is certain.
@@ -150,7 +145,7 @@ func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s st
 		case budget.IsExceeded(err):
 			fatal, stopped = err, true
 		default:
-			s.failed(fmt.Sprintf("%s: %v", u.Source, err))
+			s.failed(u.Gap(err))
 		}
 	}
 	run := func(ctx context.Context, u *dedup.Unit) (part *R, err error) {

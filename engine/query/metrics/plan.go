@@ -568,7 +568,7 @@ func (p *Plan) runAll(ctx context.Context, sources []columnar.Source) (*Result, 
 		case budget.IsExceeded(err):
 			return nil, err
 		case err != nil:
-			res.Partial = append(res.Partial, u.Source+": "+err.Error())
+			res.AddGaps(u.Gap(err))
 		}
 	}
 	return res, nil

@@ -2,8 +2,8 @@ package metrics
 
 import (
 	"context"
-	"fmt"
 
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -62,7 +62,8 @@ type Result struct {
 	Exemplars   int // most exemplars of a function
 	Functions   []FunctionResult
 	Stats       eval.Stats
-	Partial     []string // what is missing and why; empty: complete
+	Partial     []string  // what is missing and why; empty: complete
+	Lacks       []gap.Gap // the gaps that Partial describes
 }
 
 // FunctionResult is the result of one metrics function. Arithmetic has several, from left to right.
@@ -112,7 +113,7 @@ func (p *PartialSeries) empty() bool {
 // of ctx; after it only some series are merged.
 func (r *Result) Merge(ctx context.Context, o *Result) error {
 	r.Stats.Add(o.Stats)
-	r.Partial = append(r.Partial, o.Partial...)
+	r.AddGaps(gap.Match(o.Partial, o.Lacks)...)
 	if len(o.Functions) == 0 {
 		return ctx.Err()
 	}
@@ -121,7 +122,7 @@ func (r *Result) Merge(ctx context.Context, o *Result) error {
 		return ctx.Err()
 	}
 	if r.Start != o.Start || r.Step != o.Step || r.Steps != o.Steps || len(r.Functions) != len(o.Functions) {
-		r.Partial = append(r.Partial, "a partial result has other steps")
+		r.AddGaps(gap.New(gap.Inconsistent, "a partial result has other steps"))
 		return ctx.Err()
 	}
 	for i := range r.Functions {
@@ -131,7 +132,7 @@ func (r *Result) Merge(ctx context.Context, o *Result) error {
 		}
 		r.Functions[i].mergeTallies(&o.Functions[i])
 		if !complete {
-			r.Partial = append(r.Partial, fmt.Sprintf("more than %d series: some are left out", maxSeries))
+			r.AddGaps(gap.New(gap.Limit, "more than %d series: some are left out", maxSeries))
 		}
 	}
 	return nil
@@ -240,4 +241,10 @@ func (p *PartialSeries) merge(ctx context.Context, o *PartialSeries, fn traceql.
 	}
 	p.Buckets, err = mergeBuckets(ctx, p.Buckets, o.Buckets)
 	return err
+}
+
+// AddGaps records what the result lacks.
+func (r *Result) AddGaps(gaps ...gap.Gap) {
+	r.Lacks = append(r.Lacks, gaps...)
+	r.Partial = append(r.Partial, gap.Texts(gaps)...)
 }

@@ -3,10 +3,10 @@ package metrics
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"math"
 	"slices"
 
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceql"
@@ -17,7 +17,8 @@ type SeriesSet struct {
 	Start, Step int64    // ns; value i covers (Start+i·Step, Start+(i+1)·Step]
 	Series      []Series // sorted by labels
 	Stats       eval.Stats
-	Partial     []string // what is missing and why; empty: complete
+	Partial     []string  // what is missing and why; empty: complete
+	Lacks       []gap.Gap // the gaps that Partial describes
 }
 
 // Stamp returns the timestamp of value i, the end of its interval, in Unix ns.
@@ -32,7 +33,8 @@ type Series struct {
 
 // Series computes the series of a merged result. The error is that of ctx.
 func (p *Plan) Series(ctx context.Context, r *Result) (*SeriesSet, error) {
-	out := &SeriesSet{Start: p.v.start, Step: p.v.step, Stats: r.Stats, Partial: append([]string(nil), r.Partial...)}
+	out := &SeriesSet{Start: p.v.start, Step: p.v.step, Stats: r.Stats}
+	out.AddGaps(gap.Match(r.Partial, r.Lacks)...)
 	if len(r.Functions) == 0 { // no source has spans
 		r = p.Empty()
 	}
@@ -57,7 +59,7 @@ func (p *Plan) Series(ctx context.Context, r *Result) (*SeriesSet, error) {
 		}
 	}
 	if limit := p.req.MaxSeries; limit > 0 && len(out.Series) > limit {
-		out.Partial = append(out.Partial, fmt.Sprintf("%d series, only %d are shown", len(out.Series), limit))
+		out.AddGaps(gap.New(gap.Limit, "%d series, only %d are shown", len(out.Series), limit))
 		out.Series = out.Series[:limit]
 	}
 	return out, nil
@@ -436,4 +438,10 @@ func calculate(op traceql.Op, a, b float64) float64 {
 		return math.NaN()
 	}
 	return f
+}
+
+// AddGaps records what the result lacks.
+func (s *SeriesSet) AddGaps(gaps ...gap.Gap) {
+	s.Lacks = append(s.Lacks, gaps...)
+	s.Partial = append(s.Partial, gap.Texts(gaps)...)
 }

@@ -266,7 +266,8 @@ func (p *Plan) runAll(ctx context.Context, units []*dedup.Unit) (*Result, error)
 			case errors.As(err, &limit):
 				return nil, limit
 			}
-			part = &Result{Partial: []string{u.Source + ": " + err.Error()}}
+			part = new(Result)
+			part.AddGaps(u.Gap(err))
 		}
 		p.Merge(res, part)
 	}

@@ -3,12 +3,12 @@ package search
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"math"
 	"slices"
 	"sync"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/dedup"
@@ -41,7 +41,8 @@ func (p *Plan) searchInOrder(ctx context.Context, sources []columnar.Source, run
 	}
 	p.req.Order.sort(res)
 	r.stats.Bytes, r.stats.Reads = r.stats.Bytes+res.Stats.Bytes, r.stats.Reads+res.Stats.Reads
-	res.Stats, res.Partial = r.stats, append(r.partial, res.Partial...)
+	res.Stats = r.stats
+	res.AddGaps(r.gaps...)
 	return res, nil
 }
 
@@ -49,10 +50,10 @@ func (p *Plan) searchInOrder(ctx context.Context, sources []columnar.Source, run
 type ranking struct {
 	p *Plan
 
-	mu      sync.Mutex
-	best    []ranked // ascending, at most the limit
-	stats   eval.Stats
-	partial []string
+	mu    sync.Mutex
+	best  []ranked // ascending, at most the limit
+	stats eval.Stats
+	gaps  []gap.Gap
 }
 
 type ranked struct {
@@ -119,7 +120,7 @@ func (r *ranking) rankAll(ctx context.Context, units []*dedup.Unit, run dedup.Ru
 		case ctx.Err() != nil || budget.IsExceeded(err):
 			return cmp.Or(ctx.Err(), err)
 		default:
-			r.partial = append(r.partial, fmt.Sprintf("%s: %v", u.Source, err))
+			r.gaps = append(r.gaps, u.Gap(err))
 		}
 		return nil
 	})

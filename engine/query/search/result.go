@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -78,7 +79,8 @@ const DefaultLimit = 20
 type Result struct {
 	Traces  []Trace // newest first, or in the order of the request
 	Stats   eval.Stats
-	Partial []string // what is missing and why; empty: complete
+	Partial []string  // what is missing and why; empty: complete
+	Lacks   []gap.Gap // the gaps that Partial describes
 
 	seen map[trace.ID]struct{} // ids of Traces; used while merging
 	size int64                 // of Traces; used while merging
@@ -124,7 +126,7 @@ type ServiceStats struct {
 // Merge adds another partial result and combines traces that are in both. It keeps the newest traces up to the limit.
 func (r *Result) Merge(o *Result, limit, spansPerSet int) {
 	r.Stats.Add(o.Stats)
-	r.Partial = append(r.Partial, o.Partial...)
+	r.AddGaps(gap.Match(o.Partial, o.Lacks)...)
 	if len(o.Traces) == 0 {
 		return
 	}
@@ -271,4 +273,10 @@ func (x *SpanSet) addSpans(spans []Span, spansPerSet int) {
 	if spansPerSet > 0 && len(x.Spans) > spansPerSet {
 		x.Spans = x.Spans[:spansPerSet]
 	}
+}
+
+// AddGaps records what the result lacks.
+func (r *Result) AddGaps(gaps ...gap.Gap) {
+	r.Lacks = append(r.Lacks, gaps...)
+	r.Partial = append(r.Partial, gap.Texts(gaps)...)
 }

@@ -2,9 +2,9 @@ package search
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -13,6 +13,12 @@ import (
 // FindTrace returns all spans of a trace as OTLP TracesData, each once. The bytes are empty if there are none. Sources
 // that fail are reported in partial.
 func FindTrace(ctx context.Context, sources []columnar.Source, id trace.ID) (otlp []byte, partial []string, err error) {
+	otlp, gaps, err := LookUp(ctx, sources, id)
+	return otlp, gap.Texts(gaps), err
+}
+
+// LookUp is [FindTrace] with gaps instead of their texts.
+func LookUp(ctx context.Context, sources []columnar.Source, id trace.ID) (otlp []byte, gaps []gap.Gap, err error) {
 	parts := locate(ctx, sources, id)
 	ctx, end := readplan.Begin(ctx, readplan.All, readplan.Needs{Spans: true}, parts.steps)
 	defer end()
@@ -28,13 +34,13 @@ func FindTrace(ctx context.Context, sources []columnar.Source, id trace.ID) (otl
 		case budget.IsExceeded(err):
 			return nil, nil, err
 		default:
-			partial = append(partial, fmt.Sprintf("%s: %v", part.source, err))
+			gaps = append(gaps, gap.FromError(gap.Unreadable, part.source, err))
 		}
 	}
 	if f.b.Spans() == 0 {
-		return nil, partial, nil
+		return nil, gaps, nil
 	}
-	return f.b.Append(nil), partial, nil
+	return f.b.Append(nil), gaps, nil
 }
 
 // tracePart is a segment that has rows of a trace, or could not be searched.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/dedup"
@@ -73,8 +74,10 @@ type collector interface {
 }
 
 // each visits every segment, newest first, with the matching rows (nil: all), until the collector is done. The scan is
-// only valid during the call. Segments that fail are reported in partial.
-func (f *filter) each(ctx context.Context, sources []columnar.Source, st *eval.Stats, c collector) (partial []string, err error) {
+// only valid during the call. Segments that fail leave gaps.
+func (f *filter) each(
+	ctx context.Context, sources []columnar.Source, st *eval.Stats, c collector,
+) (gaps []gap.Gap, err error) {
 	meter, outer := &columnar.Meter{}, columnar.MeterFrom(ctx)
 	ctx = columnar.WithMeter(ctx, meter)
 	defer func() {
@@ -98,12 +101,12 @@ func (f *filter) each(ctx context.Context, sources []columnar.Source, st *eval.S
 		case budget.IsExceeded(err):
 			return nil, err
 		case err != nil:
-			partial = append(partial, u.Source+": "+err.Error())
+			gaps = append(gaps, u.Gap(err))
 		case done:
-			return partial, nil
+			return gaps, nil
 		}
 	}
-	return partial, nil
+	return gaps, nil
 }
 
 // units returns every segment as a unit, because copies of a span have the same tags. Only filters that need whole

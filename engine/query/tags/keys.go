@@ -30,9 +30,11 @@ func Keys(ctx context.Context, sources []columnar.Source, req Request) (*Result,
 	res := &Result{Limit: req.Limit, MaxBytes: req.MaxBytes}
 	c := keyCollector{req: &req, seen: make(map[eval.ColumnKey]struct{}), tables: make(map[*columnar.Table]struct{}), mem: budget.FromContext(ctx)}
 	if req.Scope != columnar.ScopeIntrinsic {
-		if res.Partial, err = f.each(ctx, sources, &res.Stats, &c); err != nil {
+		gaps, err := f.each(ctx, sources, &res.Stats, &c)
+		if err != nil {
 			return nil, err
 		}
+		res.AddGaps(gaps...)
 	}
 	if c.wants(columnar.ScopeIntrinsic) {
 		for _, name := range Intrinsics() {

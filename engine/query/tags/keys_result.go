@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query/eval"
 )
 
@@ -24,7 +25,8 @@ type Result struct {
 	Scopes  []ScopeTags // scopes with keys; intrinsics come last
 	Cut     bool        // keys are missing because of MaxBytes
 	Stats   eval.Stats
-	Partial []string // what else is missing and why; empty: nothing
+	Partial []string  // what else is missing and why; empty: nothing
+	Lacks   []gap.Gap // the gaps that Partial describes
 
 	Limit, MaxBytes int // of the request, for Merge
 }
@@ -49,7 +51,7 @@ func (r *Result) put(scope columnar.Scope, key string) {
 // Merge adds another partial result and takes over its memory.
 func (r *Result) Merge(o *Result) {
 	r.Stats.Add(o.Stats)
-	r.Partial = append(r.Partial, o.Partial...)
+	r.AddGaps(gap.Match(o.Partial, o.Lacks)...)
 	r.Cut = r.Cut || o.Cut
 	r.Limit, r.MaxBytes = tighter(r.Limit, o.Limit), tighter(r.MaxBytes, o.MaxBytes)
 	for _, from := range o.Scopes {
@@ -103,4 +105,10 @@ func (r *Result) trim() {
 		r.Scopes[i].Tags = tags
 	}
 	r.Scopes = slices.DeleteFunc(r.Scopes, func(s ScopeTags) bool { return len(s.Tags) == 0 })
+}
+
+// AddGaps records what the result lacks.
+func (r *Result) AddGaps(gaps ...gap.Gap) {
+	r.Lacks = append(r.Lacks, gaps...)
+	r.Partial = append(r.Partial, gap.Texts(gaps)...)
 }

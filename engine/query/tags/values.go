@@ -60,9 +60,11 @@ func Values(ctx context.Context, sources []columnar.Source, req ValuesRequest) (
 		}
 	}
 	if !identifies(attr.Intrinsic) && keywords(attr) == nil {
-		if res.Partial, err = f.each(ctx, sources, &res.Stats, &c); err != nil {
+		gaps, err := f.each(ctx, sources, &res.Stats, &c)
+		if err != nil {
 			return nil, err
 		}
+		res.AddGaps(gaps...)
 	}
 	if err := c.seen.trim(ctx); err != nil {
 		return nil, err

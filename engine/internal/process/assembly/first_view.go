@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/internal/process/config"
 	"github.com/ringctl/ringctl/engine/membership"
 	"github.com/ringctl/ringctl/engine/querier"
@@ -45,7 +46,8 @@ func (p informedPlanner) Plan(q *query.Request, excluded querier.Excluded) queri
 	<-p.engine.firstView
 	plan := p.Rings.Plan(q, excluded)
 	if len(p.Ingesters("").Instances()) == 0 && !p.InPartitions(q.Tenant) && p.engine.isolated() {
-		plan.Missing = append(plan.Missing, "recent spans of ring ingester: this querier reaches no other node of memberlist.join_members")
+		plan.AddGaps(gap.New(gap.Unreachable,
+			"recent spans of ring ingester: this querier reaches no other node of memberlist.join_members"))
 	}
 	return plan
 }

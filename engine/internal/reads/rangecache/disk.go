@@ -1,7 +1,6 @@
 package rangecache
 
 import (
-	"container/list"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ringctl/ringctl/engine/folderlock"
+	"github.com/ringctl/ringctl/engine/internal/reads/lru"
 	"github.com/ringctl/ringctl/engine/metric"
 )
 
@@ -44,8 +44,7 @@ type Disk struct {
 
 	mu     sync.Mutex
 	files  rangeSet[*diskFile]
-	order  list.List // of the entries of files, most recent first
-	bytes  int64     // of files, at most limit
+	order  lru.Map[*diskFile, struct{}] // the entries of files; their size is at most limit
 	queue  []*diskFile
 	queued int64 // bytes of queue
 	warned time.Time
@@ -54,9 +53,8 @@ type Disk struct {
 // diskFile is a cached range, with a hashed name.
 type diskFile struct {
 	Range
-	used  time.Time
-	place *list.Element // nil once the file is removed
-	data  []byte        // until the file is written
+	used time.Time
+	data []byte // until the file is written
 }
 
 func (f *diskFile) bounds() Range { return f.Range }
@@ -86,7 +84,7 @@ func OpenDisk(dir string, limit int64, log *slog.Logger, reg prometheus.Register
 	}, func() float64 {
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		return float64(d.bytes)
+		return float64(d.order.Size())
 	}))
 	return d, nil
 }
@@ -142,7 +140,7 @@ func (d *Disk) flush() {
 	d.evict()
 	for ; len(d.queue) > 0; d.queue = d.queue[1:] {
 		f := d.queue[0]
-		if f.place != nil {
+		if d.order.Has(f) {
 			d.mu.Unlock()
 			err := writeFile(d.path(f.Range), f.Range, f.data)
 			d.mu.Lock()
@@ -150,7 +148,7 @@ func (d *Disk) flush() {
 				d.warn(err)
 				d.remove(f)
 			}
-			if f.place == nil {
+			if !d.order.Has(f) {
 				d.unlink(f.Range)
 			}
 		}
@@ -232,7 +230,7 @@ func (d *Disk) use(want Range) (*diskFile, []byte) {
 	if !ok {
 		return nil, nil
 	}
-	d.order.MoveToFront(f.place)
+	d.order.Use(f)
 	if now := time.Now(); now.Sub(f.used) > sweepEvery {
 		f.used = now
 		_ = os.Chtimes(d.path(f.Range), now, now) // only the order of eviction depends on it
@@ -244,7 +242,7 @@ func (d *Disk) use(want Range) (*diskFile, []byte) {
 func (d *Disk) discard(f *diskFile, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if f.place != nil {
+	if d.order.Has(f) {
 		d.requests.WithLabelValues("damaged").Inc()
 		d.warn(err)
 		d.remove(f)
@@ -277,16 +275,15 @@ func (d *Disk) add(f *diskFile) bool {
 	for _, contained := range d.files.add(f) {
 		d.remove(contained)
 	}
-	f.place = d.order.PushFront(f)
-	d.bytes += f.space()
+	d.order.Put(f, struct{}{}, f.space())
 	d.evict()
 	return true
 }
 
 func (d *Disk) evict() {
 	for d.order.Len() > 0 {
-		f := d.order.Back().Value.(*diskFile)
-		if d.bytes <= d.limit && time.Since(f.used) < maxUnused {
+		f := d.order.Oldest()
+		if d.order.Size() <= d.limit && time.Since(f.used) < maxUnused {
 			return
 		}
 		d.remove(f)
@@ -294,13 +291,11 @@ func (d *Disk) evict() {
 }
 
 func (d *Disk) remove(f *diskFile) {
-	if f.place == nil {
+	if !d.order.Has(f) {
 		return
 	}
 	d.files.remove(f)
-	d.order.Remove(f.place)
-	f.place = nil
-	d.bytes -= f.space()
+	d.order.Remove(f)
 	d.unlink(f.Range)
 }
 

@@ -1,5 +1,7 @@
 // Package rangecache reads ranges of immutable objects through caches, and ahead of their use.
 //
+// Blocks read through a [Fetcher]. That of object storage is a [Reader].
+//
 // A [Reader] tries memory, a [Disk], a [Remote] cache and the store, in this order. A read
 // within a range that is already requested waits for that request. A [Plan] joins the ranges
 // that a query will need, and requests them in parallel within a budget of bytes.
@@ -7,7 +9,6 @@ package rangecache
 
 import (
 	"bytes"
-	"container/list"
 	"context"
 	"io"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/reads/lru"
 	"github.com/ringctl/ringctl/engine/panics"
 )
 
@@ -60,11 +62,10 @@ type Reader struct {
 	cfg   Config
 	ahead atomic.Int64 // bytes that plans hold
 
-	mu        sync.Mutex
-	extents   rangeSet[*extent]
-	idle      list.List // of the listed extents without users, most recent first; all are loaded
-	idleBytes int64
-	damaged   map[string]time.Time // folders that Forget was called for
+	mu      sync.Mutex
+	extents rangeSet[*extent]
+	idle    lru.Map[*extent, struct{}] // the listed extents without users; all are loaded
+	damaged map[string]time.Time       // folders that Forget was called for
 }
 
 // extent is a range that is in memory or requested.
@@ -77,8 +78,7 @@ type extent struct {
 
 	// Guarded by Reader.mu.
 	users  int
-	listed bool          // in Reader.extents
-	place  *list.Element // in Reader.idle, or nil
+	listed bool // in Reader.extents
 }
 
 func (e *extent) bounds() Range { return e.Range }
@@ -127,8 +127,8 @@ func (r *Reader) Prefetch(ctx context.Context, want Range) (release func()) {
 func (r *Reader) Has(want Range) bool {
 	r.mu.Lock()
 	e, ok := r.extents.find(want)
-	if ok && e.place != nil {
-		r.idle.MoveToFront(e.place)
+	if ok {
+		r.idle.Use(e)
 	}
 	r.mu.Unlock()
 	return ok || r.cfg.Disk.has(want)
@@ -175,7 +175,7 @@ func (r *Reader) acquire(ctx context.Context, want Range) *extent {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if e, ok := r.extents.find(want); ok {
-		r.leaveIdle(e)
+		r.idle.Remove(e)
 		e.users++
 		return e
 	}
@@ -207,11 +207,10 @@ func (r *Reader) release(e *extent) {
 		e.cancel = nil // it refers to the context of a query
 	}
 	if e.listed {
-		e.place = r.idle.PushFront(e)
-		r.idleBytes += e.size() + extentOverhead
+		r.idle.Put(e, struct{}{}, e.size()+extentOverhead)
 	}
-	for r.idleBytes > r.cfg.MemoryBytes {
-		r.drop(r.idle.Back().Value.(*extent))
+	for r.idle.Size() > r.cfg.MemoryBytes {
+		r.drop(r.idle.Oldest())
 	}
 }
 
@@ -225,13 +224,5 @@ func (r *Reader) drop(e *extent) {
 
 func (r *Reader) unlisted(e *extent) {
 	e.listed = false
-	r.leaveIdle(e)
-}
-
-func (r *Reader) leaveIdle(e *extent) {
-	if e.place != nil {
-		r.idle.Remove(e.place)
-		e.place = nil
-		r.idleBytes -= e.size() + extentOverhead
-	}
+	r.idle.Remove(e)
 }

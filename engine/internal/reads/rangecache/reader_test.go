@@ -114,8 +114,10 @@ func TestRandomReadsStayWithinLimits(t *testing.T) {
 						}
 					})
 				}
-				if wg.Wait(); r.idleBytes > memory || r.idle.Len() != len(r.extents[object]) {
-					t.Errorf("%d bytes in %d of %d extents, want at most %d in all", r.idleBytes, r.idle.Len(), len(r.extents[object]), memory)
+				wg.Wait()
+				if r.idle.Size() > memory || r.idle.Len() != len(r.extents[object]) {
+					t.Errorf("%d bytes in %d of %d extents, want at most %d in all",
+						r.idle.Size(), r.idle.Len(), len(r.extents[object]), memory)
 				}
 			})
 			if _, size := cacheFiles(t, dir); size == 0 || size > disk {

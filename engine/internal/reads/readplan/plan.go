@@ -75,16 +75,6 @@ func IsWide(ctx context.Context) bool {
 // Without returns a context without plans.
 func Without(ctx context.Context) context.Context { return context.WithValue(ctx, planKey{}, nil) }
 
-type noFieldsKey struct{}
-
-// WithoutFields returns a context for opening sources whose [columnar.Info.Fields] the request does not use.
-func WithoutFields(ctx context.Context) context.Context {
-	return context.WithValue(ctx, noFieldsKey{}, true)
-}
-
-// NeedsFields reports whether a source that is opened with ctx must list its fields.
-func NeedsFields(ctx context.Context) bool { return ctx.Value(noFieldsKey{}) == nil }
-
 // Start returns the fetcher of the plan, creating it on first use.
 func (p *Plan) Start(create func([]Step) Fetcher) Fetcher {
 	p.mu.Lock()

@@ -1,8 +1,7 @@
-package dedup
+package planner
 
 import (
 	"context"
-	"slices"
 	"sync"
 
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -11,18 +10,17 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// Joining the parts of shared traces reads their spans. A search that ranks traces by their times avoids that for all but
-// the best ones: copies do not change the times, and a filter on single spans can be tested on each part.
+// Timed is a matching trace with its first start and its last end, in Unix ns.
+type Timed interface{ ~timed }
 
-// TimedTrace is a matching trace with its first start and its last end, in Unix ns.
-type TimedTrace struct {
+type timed = struct {
 	ID         trace.ID
 	Start, End int64
 }
 
 // Ranker selects the best traces. Offer must be safe for concurrent use.
-type Ranker interface {
-	Offer([]TimedTrace)
+type Ranker[T Timed] interface {
+	Offer([]T)
 	Best() []trace.ID
 }
 
@@ -31,117 +29,88 @@ const sizeTimes = 40
 
 // sharedTimes combines the parts of a shared trace.
 type sharedTimes struct {
-	TimedTrace
+	timed
 	matches bool
 }
 
-// keepBest masks all traces except those that c.Ranker selects. It does nothing if the candidates are not exact, or if a
-// segment cannot be read, because units report that without failing the others.
-func (c *divider) keepBest(ctx context.Context, segments []*segment, sharedTraces int) error {
-	if c.Ranker == nil || c.Candidates == nil || !c.Candidates.exact {
-		return nil
-	}
-	segments = slices.DeleteFunc(slices.Clone(segments), func(p *segment) bool {
-		return c.candidateIDs != nil && !p.found || p.live != nil && p.live.Empty()
-	})
-	if err := c.offerAll(ctx, segments, sharedTraces); ctx.Err() != nil || budget.IsExceeded(err) {
-		return err
-	} else if err != nil {
-		return nil
-	}
-	best := c.Ranker.Best()
-	c.candidateIDs = make(map[trace.ID]struct{}, len(best))
-	for _, id := range best {
-		c.candidateIDs[id] = struct{}{}
-	}
-	for _, p := range segments {
-		var kept columnar.Bitmap
-		if p.traces != nil { // else it has no match and no shared trace
-			kept = numbersOf(p.traces, best)
-		}
-		p.keep(kept)
-		p.found = !kept.Empty()
-	}
-	return nil
-}
-
-// numbersOf returns the numbers of those traces that a segment has.
-func numbersOf(traces *columnar.Traces, ids []trace.ID) columnar.Bitmap {
-	numbers := columnar.NewBitmap(len(traces.IDs))
-	for _, id := range ids {
-		if n, ok := slices.BinarySearchFunc(traces.IDs, id, compareIDs); ok {
-			numbers.Set(uint32(n))
-		}
-	}
-	return numbers
-}
-
-// offerAll offers every matching trace once.
-func (c *divider) offerAll(ctx context.Context, segments []*segment, sharedTraces int) error {
+// Best offers every matching trace to a ranker once, and returns the best ones. The filter must be exact.
+//
+// That spares joining the parts of all other shared traces, which reads their spans. It leaves out no trace of the
+// result: copies of spans do not change the times of a trace, and an exact filter can be tested on each part alone.
+//
+// read holds the traces of each segment that has a match or a shared trace, and nil for the others.
+func Best[T Timed](
+	ctx context.Context, c *Filter, segments []Segment, sharedTraces int, r Ranker[T], run Runner,
+) (best []trace.ID, read []*columnar.Traces, err error) {
 	if err := budget.FromContext(ctx).Take(sizeTimes * int64(sharedTraces)); err != nil {
-		return err
+		return nil, nil, err
 	}
-	needs := c.Candidates.needs()
+	needs, all := c.needs(), func(int) bool { return true }
 	needs.Traces = true
 	needs.Add(columnar.ScopeTrace, columnar.KeyTraceStart, columnar.KeyTraceEnd)
-	ctx, end := planSegments(ctx, needs, segments, nil)
+	ctx, end := announce(ctx, needs, segments, all)
 	defer end()
 	var mu sync.Mutex
 	shared := make([]sharedTimes, sharedTraces)
-	scans := sync.Pool{New: func() any { return new(eval.Scan) }}
-	err := c.Run(len(segments), func(i int) error {
-		s := scans.Get().(*eval.Scan)
-		defer scans.Put(s)
-		defer s.End()
-		s.Begin(ctx, segments[i].seg, segments[i].live)
-		return c.offerSegment(s, segments[i], func(index int, part TimedTrace, matches bool) {
-			mu.Lock()
-			defer mu.Unlock()
-			t := &shared[index]
-			t.ID, t.Start, t.End, t.matches = part.ID, eval.EarlierStart(t.Start, part.Start), max(t.End, part.End), t.matches || matches
-		})
+	addPart := func(index int, part timed, matches bool) {
+		mu.Lock()
+		defer mu.Unlock()
+		t := &shared[index]
+		t.timed = timed{part.ID, eval.EarlierStart(t.Start, part.Start), max(t.End, part.End)}
+		t.matches = t.matches || matches
+	}
+	read = make([]*columnar.Traces, len(segments))
+	err = scanEach(segments, run, all, func(i int, s *eval.Scan) (err error) {
+		s.Begin(ctx, segments[i].Data, segments[i].Live)
+		read[i], err = offerSegment(s, c, segments[i].Shared, r, addPart)
+		return err
 	})
-	var whole []TimedTrace
+	if err != nil {
+		return nil, nil, err
+	}
+	var whole []T
 	for _, t := range shared {
 		if t.matches {
-			whole = append(whole, t.TimedTrace)
+			whole = append(whole, T(t.timed))
 		}
 	}
-	c.Ranker.Offer(whole)
-	return err
+	r.Offer(whole)
+	return r.Best(), read, nil
 }
 
 // offerSegment offers the matching traces that only this segment has, and passes its parts of shared ones to addPart.
-func (c *divider) offerSegment(s *eval.Scan, p *segment, addPart func(index int, part TimedTrace, matches bool)) error {
-	matching, _, err := c.Candidates.traces(s)
-	if err != nil || matching == nil && len(p.shared) == 0 {
-		return err
+func offerSegment[T Timed](
+	s *eval.Scan, c *Filter, shared []Shared, r Ranker[T], addPart func(index int, part timed, matches bool),
+) (*columnar.Traces, error) {
+	matching, _, err := c.traces(s)
+	if err != nil || (matching == nil && len(shared) == 0) {
+		return nil, err
 	}
-	all, err := p.load(s.Context)
+	all, err := s.Traces()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	live, err := s.TracesOf(s.Rows())
 	if err != nil {
-		return err
+		return nil, err
 	}
 	times, err := s.TraceTimes(live)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	timed := func(t uint32) TimedTrace { return TimedTrace{all.IDs[t], times.Start(t), times.End(t)} }
+	timesOf := func(t uint32) timed { return timed{all.IDs[t], times.Start(t), times.End(t)} }
 	own := columnar.NewBitmap(len(all.IDs))
 	copy(own, matching)
-	for _, t := range p.shared {
-		if live.Has(t.number) {
-			addPart(t.index, timed(t.number), own.Has(t.number))
+	for _, t := range shared {
+		if live.Has(t.Number) {
+			addPart(t.Index, timesOf(t.Number), own.Has(t.Number))
 		}
-		own.Unset(t.number)
+		own.Unset(t.Number)
 	}
-	list := make([]TimedTrace, 0, own.Count())
+	list := make([]T, 0, own.Count())
 	for t := range own.All {
-		list = append(list, timed(t))
+		list = append(list, T(timesOf(t)))
 	}
-	c.Ranker.Offer(list)
-	return nil
+	r.Offer(list)
+	return all, nil
 }

@@ -1,4 +1,4 @@
-package dedup
+package planner
 
 import (
 	"cmp"
@@ -10,48 +10,48 @@ import (
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
-// Candidates is a necessary condition for a trace to be in the result. It can be tested on each part of a trace alone:
+// Filter is a necessary condition for a trace to be in the result. It can be tested on each part of a trace alone:
 // "a span of some part matches this filter", combined by and, or.
-type Candidates struct {
+type Filter struct {
 	condition eval.Condition // a single condition; nil: every trace
 	expr      traceql.Field  // of condition
 	and       bool           // combines list
-	list      []*Candidates  // nil: a single condition
+	list      []*Filter      // nil: a single condition
 	exact     bool           // the condition is also sufficient
 }
 
-// NewCandidates derives the condition from a pipeline.
-func NewCandidates(p *traceql.Pipeline) (*Candidates, error) {
+// NewFilter derives the condition from a pipeline.
+func NewFilter(p *traceql.Pipeline) (*Filter, error) {
 	if len(p.Stages) == 0 {
-		return &Candidates{exact: true}, nil
+		return &Filter{exact: true}, nil
 	}
-	c, err := candidatesOf(p.Stages[0])
+	c, err := filterOf(p.Stages[0])
 	if f, ok := p.Stages[0].(*traceql.Filter); ok && err == nil {
 		c.exact = len(p.Stages) == 1 && (f.Expr == nil || !traceql.DependsOnOtherSpans(f.Expr))
 	}
 	return c, err
 }
 
-func candidatesOf(x traceql.Stage) (*Candidates, error) {
+func filterOf(x traceql.Stage) (*Filter, error) {
 	switch x := x.(type) {
 	case *traceql.Pipeline:
-		return NewCandidates(x)
+		return NewFilter(x)
 	case *traceql.Filter:
 		expr := ownConditions(x.Expr)
 		if expr == nil {
-			return &Candidates{}, nil
+			return &Filter{}, nil
 		}
 		p, err := eval.NewCondition(expr)
-		return &Candidates{condition: p, expr: expr}, err
+		return &Filter{condition: p, expr: expr}, err
 	case *traceql.SpansetOp:
-		r, err := candidatesOf(x.Right)
+		r, err := filterOf(x.Right)
 		if err != nil || x.Op.Negated() {
 			return r, err
 		}
-		l, err := candidatesOf(x.Left)
-		return &Candidates{and: x.Op != traceql.OpOr, list: []*Candidates{l, r}}, err
+		l, err := filterOf(x.Left)
+		return &Filter{and: x.Op != traceql.OpOr, list: []*Filter{l, r}}, err
 	}
-	return &Candidates{}, nil
+	return &Filter{}, nil
 }
 
 // ownConditions returns the operands of && that depend on the span alone, such as the status in
@@ -71,13 +71,13 @@ func ownConditions(f traceql.Field) traceql.Field {
 	return &own
 }
 
-// find returns the shared traces that can be in the result, by index.
-func (c *Candidates) find(ctx context.Context, segments []*segment, sharedTraces int) (columnar.Bitmap, error) {
+// MatchShared returns the shared traces that can be in the result, by index.
+func (c *Filter) MatchShared(ctx context.Context, segments []Segment, sharedTraces int) (columnar.Bitmap, error) {
 	out := columnar.NewBitmap(sharedTraces)
 	switch {
 	case c.list != nil:
 		for i, x := range c.list {
-			b, err := x.find(ctx, segments, sharedTraces)
+			b, err := x.MatchShared(ctx, segments, sharedTraces)
 			if err != nil {
 				return nil, err
 			}
@@ -92,22 +92,27 @@ func (c *Candidates) find(ctx context.Context, segments []*segment, sharedTraces
 		out.Fill(sharedTraces)
 		return out, nil
 	}
-	ctx, end := planParts(ctx, readplan.All, c.needs(), sharedParts(segments))
+	ctx, end := readplan.Begin(ctx, readplan.All, c.needs(), func() (steps []readplan.Step) {
+		for _, p := range segments {
+			steps = p.AppendSharedStep(steps)
+		}
+		return steps
+	})
 	defer end()
 	var s eval.Scan
 	defer s.End()
 	for _, p := range segments {
-		if len(p.shared) == 0 {
+		if len(p.Shared) == 0 {
 			continue
 		}
-		s.Begin(ctx, p.seg, p.live)
+		s.Begin(ctx, p.Data, p.Live)
 		all, err := s.Traces()
 		if err != nil {
 			return nil, err
 		}
 		traces := s.BitmapOf(len(all.IDs))
-		for _, t := range p.shared {
-			traces.Set(t.number)
+		for _, t := range p.Shared {
+			traces.Set(t.Number)
 		}
 		rows, err := s.RowsOf(traces)
 		if err != nil {
@@ -120,11 +125,63 @@ func (c *Candidates) find(ctx context.Context, segments []*segment, sharedTraces
 		if traces, err = s.TracesOf(hit); err != nil {
 			return nil, err
 		}
-		for _, t := range p.shared {
-			if traces.Has(t.number) {
-				out.Set(uint32(t.index))
+		for _, t := range p.Shared {
+			if traces.Has(t.Number) {
+				out.Set(uint32(t.Index))
 			}
 		}
 	}
 	return out, nil
+}
+
+// traces returns the traces of one segment that can be in the result, nil for none. It looks only at the spans of the
+// segment, so it may miss traces that match because of others. read is false if dictionaries have ruled out the segment.
+func (c *Filter) traces(s *eval.Scan) (out columnar.Bitmap, read bool, err error) {
+	if c.list == nil {
+		hit := s.Rows()
+		if c.condition != nil {
+			share, err := c.condition.Share(s)
+			if err != nil || share == 0 {
+				return nil, false, err
+			}
+			hit = s.Bitmap()
+			if err := c.condition.Eval(s, s.Rows(), hit); err != nil || hit.Empty() {
+				return nil, true, err
+			}
+		}
+		out, err = s.TracesOf(hit)
+		return out, true, err
+	}
+	for i, x := range c.list {
+		traces, readPart, err := x.traces(s)
+		read = read || readPart
+		switch {
+		case err != nil || (traces == nil && c.and):
+			return nil, readPart, err
+		case traces == nil:
+		case out == nil && (i == 0 || !c.and):
+			out = traces
+		case c.and:
+			out.And(traces)
+		default:
+			out.Or(traces)
+		}
+	}
+	return out, read, nil
+}
+
+// Exact reports whether every trace that passes the filter is in the result.
+func (c *Filter) Exact() bool { return c.exact }
+
+// needs returns what the conditions read.
+func (c *Filter) needs() (n readplan.Needs) {
+	c.addNeeds(&n)
+	return n
+}
+
+func (c *Filter) addNeeds(n *readplan.Needs) {
+	n.AddExpr(c.expr)
+	for _, x := range c.list {
+		x.addNeeds(n)
+	}
 }

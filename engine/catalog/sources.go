@@ -1,0 +1,53 @@
+package catalog
+
+import (
+	"context"
+
+	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/tempoblock"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// OpenSource returns a block for queries. Unlike [Catalog.Open], it reads blocks that Tempo wrote in place.
+func (c *Catalog) OpenSource(ctx context.Context, tenantID string, id block.ID) (columnar.Source, error) {
+	source, err := c.openSource(ctx, blockKey{tenantID, id})
+	if b, ok := source.(*tempoblock.Block); ok {
+		err = b.ListFields(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return source, nil
+}
+
+// OpenWithoutFields is [Catalog.OpenSource] for a query that does not use [columnar.Info.Fields]. That saves reading
+// the attribute keys of a block that Tempo wrote.
+func (c *Catalog) OpenWithoutFields(ctx context.Context, tenantID string, id block.ID) (columnar.Source, error) {
+	return c.openSource(ctx, blockKey{tenantID, id})
+}
+
+func (c *Catalog) openSource(ctx context.Context, k blockKey) (openSource, error) {
+	return c.open.getSource(ctx, k, func() (_ openSource, err error) {
+		m := c.snapshot.Load().tempo[k]
+		if m == nil {
+			defer c.prefetchTail(ctx, k)()
+			if m, err = block.ReadMeta(ctx, c.cfg.Reads, k.tenant, k.id); err != nil {
+				return nil, err
+			}
+		}
+		if m.Format != "" {
+			return tempoblock.OpenBlock(ctx, c.cfg.Reads, m, c.cache)
+		}
+		return block.Open(ctx, c.cfg.Reads, k.tenant, k.id, block.OpenOptions{Meta: m, Cache: c.cache})
+	})
+}
+
+// OpenTrace returns the spans that a block has of one trace, or more.
+func (c *Catalog) OpenTrace(ctx context.Context, tenantID string, id block.ID, t trace.ID) (columnar.Source, error) {
+	source, err := c.openSource(ctx, blockKey{tenantID, id})
+	if b, ok := source.(*tempoblock.Block); ok {
+		return b.OpenTrace(ctx, t)
+	}
+	return source, err
+}

@@ -1,0 +1,116 @@
+// Package gap describes what the result of a query lacks.
+//
+// A [Gap] is created where data turns out to be missing, and travels with the result to the frontend. Decisions on
+// the way use its [Code], never its text, which is for people and may change.
+//
+// Results also list their gaps as plain texts, in the fields Missing and Partial. Older nodes and programs know only
+// these lists, so a text may come without a gap; [Match] joins the two.
+package gap
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+)
+
+// Code is the kind of a gap. Codes are sent between nodes, so they keep their numbers. A node treats a code that it
+// does not know like any other reason for a partial result.
+type Code uint32
+
+// The codes.
+const (
+	// Unknown is the code of a gap that was reported as a text only.
+	Unknown Code = 0
+	// Unreadable says that a block, recent data, or some of their rows could not be read.
+	Unreadable Code = 1
+	// Unreachable says that the replicas or the querier for some data did not respond.
+	Unreachable Code = 2
+	// Unconfirmed says that a replica has responded, but may lack acknowledged spans.
+	Unconfirmed Code = 3
+	// OtherView says that a change of a ring has not reached every node. A retry soon succeeds.
+	OtherView Code = 4
+	// Limit says that a limit has cut the result.
+	Limit Code = 5
+	// Unlisted says that the list of blocks is out of date.
+	Unlisted Code = 6
+	// Inconsistent says that parts of the result could not be combined.
+	Inconsistent Code = 7
+)
+
+var descriptions = map[Code]string{
+	Unreadable:   "data cannot be read",
+	Unreachable:  "nodes do not respond",
+	Unconfirmed:  "replicas may lack spans",
+	OtherView:    "nodes know different rings",
+	Limit:        "limits were reached",
+	Unlisted:     "lists of blocks are out of date",
+	Inconsistent: "parts cannot be combined",
+}
+
+// String describes all gaps with the code.
+func (c Code) String() string {
+	if text, ok := descriptions[c]; ok {
+		return text
+	}
+	return "data is missing"
+}
+
+// Gap is something that a result lacks.
+type Gap struct {
+	Code Code
+	Text string // what is missing, and why
+	// Cause is the same for gaps of one origin, such as "connection refused" for all blocks of a bucket that is down.
+	// It may be empty.
+	Cause string
+}
+
+// Error returns the text, so that a function can return a gap as its error.
+func (g Gap) Error() string { return g.Text }
+
+// New returns a gap with a formatted text.
+func New(code Code, format string, args ...any) Gap {
+	return Gap{Code: code, Text: fmt.Sprintf(format, args...)}
+}
+
+// FromError returns the gap that an error leaves. The subject says what is missing, unless it is empty because the
+// error does. If the error is or wraps a Gap, its code is used instead of the given one.
+func FromError(code Code, subject string, err error) Gap {
+	g := Gap{Code: code, Text: err.Error()}
+	if subject != "" {
+		g.Text = subject + ": " + g.Text
+	}
+	if inner, ok := errors.AsType[Gap](err); ok {
+		g.Code, g.Cause = inner.Code, inner.Cause
+		return g
+	}
+	for errors.Unwrap(err) != nil {
+		err = errors.Unwrap(err)
+	}
+	g.Cause = err.Error()
+	return g
+}
+
+// Texts returns the texts of gaps.
+func Texts(gaps []Gap) (texts []string) {
+	for _, g := range gaps {
+		texts = append(texts, g.Text)
+	}
+	return texts
+}
+
+// Match returns the gap of each text. A text without one is from an older node or program, and gets the code
+// [Unknown]; these put the cause after the last colon.
+func Match(texts []string, known []Gap) (gaps []Gap) {
+	byText := make(map[string]Gap, len(known))
+	for _, g := range known {
+		byText[g.Text] = g
+	}
+	for _, text := range texts {
+		g, ok := byText[text]
+		if !ok {
+			g = Gap{Text: text, Cause: strings.TrimSpace(text[strings.LastIndex(text, ": ")+1:])}
+		}
+		gaps = append(gaps, g)
+	}
+	return gaps
+}

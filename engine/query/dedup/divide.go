@@ -1,0 +1,162 @@
+package dedup
+
+import (
+	"context"
+	"sort"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/query/internal/planner"
+)
+
+// divider holds the options of one request. Its methods are the steps of [divider.divide], and do not change it.
+type divider struct {
+	Options
+	tokens, recentTokens tokenSet
+	// afterStep lets tests check the invariants of a division; see invariants_test.go.
+	afterStep func(step string, d *division)
+}
+
+func newDivider(o Options) *divider {
+	if o.Run == nil {
+		o.Run = Sequential
+	}
+	return &divider{
+		Options: o, tokens: newTokenSet(o.Tokens), recentTokens: newTokenSet(o.RecentBlockTokens),
+		afterStep: func(string, *division) {},
+	}
+}
+
+// division is what one step hands to the next. A trace is wanted if it is within the request's ranges of ids and
+// tokens, can be in the result, and is in chosen unless that is nil. These invariants hold:
+//
+//  1. Steps only mask rows, and damaged or hidden rows are masked by the first. So no such row reaches a unit.
+//  2. From the step choose on, every segment that has live rows of a wanted trace lists it as shared if another one has
+//     some too, and an index stands for the same trace in all segments. So later steps need look only at shared traces.
+//  3. A span of a wanted trace is masked only if a copy stays live or goes into a joined unit, or if [Use] assigns it
+//     to another place. So no span is lost.
+//  4. At the end, no span of a wanted trace is in the units twice, and with JoinTraces each such trace is in one unit.
+//
+// Other traces may keep their copies, because they cannot be in the result.
+type division struct {
+	segments []*segment
+	shared   int         // number of shared traces; their indexes are lower
+	chosen   planner.IDs // the only traces that the result needs; nil: unknown
+	sampled  bool        // chosen lacks matching traces, see [NewestUnits]
+	joined   []*Unit     // of shared traces, which were masked in the segments
+}
+
+// divide returns the units, newest first. A limit above 0 allows a sample of that many traces.
+func (c *divider) divide(
+	ctx context.Context, sources []columnar.Source, limit int,
+) (_ []*Unit, sampled bool, err error) {
+	whole := budget.FromContext(ctx)
+	own := whole.Part()
+	defer own.Release()
+	ctx = budget.NewContext(ctx, own)
+
+	named, ranges := c.namedTraces(sources), c.IDs
+	if named != nil {
+		ranges = nil // looking the traces up masks all others
+	}
+	d := &division{segments: c.listSegments(ctx, sources, ranges, whole)}
+	for _, step := range []struct {
+		name string
+		run  func() error
+	}{
+		// Masking comes first, so that no later step is misled by a row that does not count: a hidden span must not make
+		// its trace a candidate, and a damaged one must not be the copy that stays.
+		{"mask", func() error { return c.maskAll(ctx, d.segments, ranges) }},
+		// Choosing traces and numbering the shared ones is one step, because a choice spares comparing all ids.
+		{"choose", func() error { return c.choose(ctx, d, named, limit) }},
+		// A use depends on which other sources have a trace, so it needs the shared traces.
+		{"uses", func() error { return c.applyUses(ctx, d) }},
+		// Ranking must not see the traces of other places, which would displace those of this one. It comes before the
+		// copies are removed because they do not affect it, and removing them from a few traces is cheaper.
+		{"rank", func() error { return c.keepBest(ctx, d) }},
+		// Parts of a trace are compared by the sum of their spans, so each must be free of repeats first.
+		{"repeats", func() error { return c.dropRepeated(ctx, d) }},
+		{"copies", func() error { return c.countOnce(ctx, d) }},
+		// A span of a recent block with another token is counted by another replica. Its copies here must be dropped
+		// too, so the block is masked only after it has displaced them.
+		{"recent blocks", func() error { return c.maskRecentBlocks(ctx, d.segments) }},
+	} {
+		if err := step.run(); err != nil {
+			return nil, false, err
+		}
+		c.afterStep(step.name, d)
+	}
+	return c.units(d), d.sampled, nil
+}
+
+// listSegments returns the segments that may have rows for the request. Of several copies of a span, that of the first
+// segment stays. Caches take their memory from mem, because they live as long as the units.
+func (c *divider) listSegments(
+	ctx context.Context, sources []columnar.Source, ranges []IDRange, mem *budget.Budget,
+) (segments []*segment) {
+	for _, src := range sources {
+		for _, seg := range src.Segments() {
+			info, lost := seg.Info(), excluded(ctx, src, seg)
+			if outsideTime(info, c.Start, c.End) || outside(ranges, info) || lost.Count() == info.Rows {
+				continue
+			}
+			p := &segment{
+				source: src.Name(), use: useOf(src), seg: eval.NewCachedSegment(seg, mem), info: info, lost: lost,
+				nearHidden: hiddenOf(src)[seg] != nil,
+			}
+			if p.use == UseToExclude {
+				p.live = columnar.NewBitmap(info.Rows)
+			}
+			segments = append(segments, p)
+		}
+	}
+	if c.blocksFirst() {
+		recentBlocksFirst(segments)
+	}
+	return segments
+}
+
+// countOnce makes every span of the shared traces count once: in joined units, or in one of the segments.
+func (c *divider) countOnce(ctx context.Context, d *division) error {
+	for _, p := range d.segments {
+		p.seg.Freeze() // from here on, several goroutines may scan a segment
+	}
+	if d.shared == 0 {
+		return nil
+	}
+	all, err := identify(ctx, d.segments, c.Run)
+	if err != nil {
+		return err
+	}
+	if err := dropEqual(ctx, d.segments, all, d.shared); err != nil {
+		return err
+	}
+	if c.JoinTraces && (!c.OnlyRoots || all.pairsShareIDs(d.segments)) {
+		d.joined, err = c.joinShared(ctx, d.segments, d.shared)
+		return err
+	}
+	return dropCopies(ctx, d.segments, all)
+}
+
+// units returns the joined units and one for each segment with live rows, newest first.
+func (c *divider) units(d *division) []*Unit {
+	units := d.joined
+	for _, p := range d.segments {
+		if !p.isEmpty() {
+			units = append(units, &Unit{
+				Source: p.source, info: *p.info, seg: p.seg, live: p.live, noMatch: p.noMatch, nearHidden: p.nearHidden,
+			})
+		}
+	}
+	for _, u := range units {
+		u.chosen = d.chosen != nil
+	}
+	sort.SliceStable(units, func(i, j int) bool {
+		if a, b := units[i].seg == nil, units[j].seg == nil; a != b && !c.NewestFirst {
+			return b // joining is expensive, and the other units may suffice
+		}
+		return units[i].info.End > units[j].info.End
+	})
+	return units
+}

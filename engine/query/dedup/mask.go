@@ -1,0 +1,86 @@
+package dedup
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sort"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// maskAll selects the undamaged rows within the ranges of tokens and ids.
+func (c *divider) maskAll(ctx context.Context, segments []*segment, ranges []IDRange) error {
+	tokens := func(p *segment) tokenSet {
+		if p.use == UseRecentBlock {
+			return nil // chosen later by RecentBlockTokens
+		}
+		return c.tokens
+	}
+	masked := func(p *segment) bool { return (tokens(p) != nil || !within(ranges, p.info)) && p.use != UseToExclude }
+	ctx, end := planSegments(ctx, traceIDs, segments, masked)
+	defer end()
+	for _, p := range segments {
+		if masked(p) {
+			if err := c.maskTo(ctx, p, tokens(p), ranges); err != nil {
+				return err
+			}
+		}
+		if p.lost != nil {
+			p.ensureLive()
+			p.live.AndNot(p.lost)
+		}
+	}
+	return nil
+}
+
+func (c *divider) maskTo(ctx context.Context, p *segment, tokens tokenSet, ranges []IDRange) error {
+	t, err := p.load(ctx)
+	if err != nil {
+		return err
+	}
+	p.live = columnar.NewBitmap(p.info.Rows)
+	for i, id := range t.IDs {
+		if i&255 == 0 && ctx.Err() != nil { // there may be many ranges
+			return ctx.Err()
+		}
+		if !inIDs(ranges, id) || (tokens != nil && !tokens.has(trace.Token(c.Tenant, id))) {
+			continue
+		}
+		if t.Perm == nil {
+			p.live.SetRange(t.Offsets[i], t.Offsets[i+1])
+			continue
+		}
+		for _, row := range t.Perm[t.Offsets[i]:t.Offsets[i+1]] {
+			p.live.Set(row)
+		}
+	}
+	return nil
+}
+
+// tokenSet is a list of disjoint ranges in ascending order.
+type tokenSet []TokenRange
+
+// newTokenSet returns the union of ranges; nil stays nil.
+func newTokenSet(ranges []TokenRange) tokenSet {
+	if ranges == nil {
+		return nil
+	}
+	sorted := slices.Clone(ranges)
+	slices.SortFunc(sorted, func(a, b TokenRange) int { return cmp.Compare(a.First, b.First) })
+	set := tokenSet{}
+	for _, r := range sorted {
+		if n := len(set); n > 0 && r.First <= set[n-1].Last {
+			set[n-1].Last = max(set[n-1].Last, r.Last)
+		} else if r.First <= r.Last {
+			set = append(set, r)
+		}
+	}
+	return set
+}
+
+func (s tokenSet) has(token uint32) bool {
+	i := sort.Search(len(s), func(i int) bool { return s[i].Last >= token })
+	return i < len(s) && s[i].First <= token
+}

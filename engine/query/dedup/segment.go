@@ -1,0 +1,85 @@
+package dedup
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/query/internal/planner"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// segment is a segment of a source while the request is divided.
+type segment struct {
+	source string
+	use    Use
+	seg    eval.CachedSegment
+	info   *columnar.Info
+	traces *columnar.Traces // nil until load; never nil with shared traces
+	live   columnar.Bitmap  // the rows that count; nil: all
+	lost   columnar.Bitmap  // damaged and hidden rows; nil: none
+	shared []sharedTrace    // traces that other segments have parts of, by trace number
+
+	noMatch, nearHidden bool // for its unit
+}
+
+type sharedTrace = planner.Shared
+
+// view returns the segment for the planner, with some of its shared traces.
+func (p *segment) view(shared []sharedTrace) planner.Segment {
+	return planner.Segment{Data: p.seg, Live: p.live, Traces: p.traces, Shared: shared}
+}
+
+func views(segments []*segment) []planner.Segment {
+	out := make([]planner.Segment, len(segments))
+	for i, p := range segments {
+		out[i] = p.view(p.shared)
+	}
+	return out
+}
+
+func (p *segment) isEmpty() bool { return p.live != nil && p.live.Empty() }
+
+func (p *segment) load(ctx context.Context) (*columnar.Traces, error) {
+	if p.traces == nil {
+		t, err := p.seg.Traces(ctx)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", p.source, err)
+		}
+		p.traces = t
+	}
+	return p.traces, nil
+}
+
+func (p *segment) ensureLive() {
+	if p.live == nil {
+		p.live = columnar.NewBitmap(p.info.Rows)
+		p.live.Fill(p.info.Rows)
+	}
+}
+
+func (p *segment) appendRows(t uint32, dst []uint32) []uint32 {
+	for k := p.traces.Offsets[t]; k < p.traces.Offsets[t+1]; k++ {
+		row := k
+		if p.traces.Perm != nil {
+			row = p.traces.Perm[k]
+		}
+		if p.live == nil || p.live.Has(row) {
+			dst = append(dst, row)
+		}
+	}
+	return dst
+}
+
+// numbersOf returns the numbers of those traces that a segment has.
+func numbersOf(traces *columnar.Traces, ids []trace.ID) columnar.Bitmap {
+	numbers := columnar.NewBitmap(len(traces.IDs))
+	for _, id := range ids {
+		if n, ok := slices.BinarySearchFunc(traces.IDs, id, compareIDs); ok {
+			numbers.Set(uint32(n))
+		}
+	}
+	return numbers
+}

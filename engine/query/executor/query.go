@@ -1,0 +1,153 @@
+package executor
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
+	"github.com/ringctl/ringctl/engine/panics"
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// BlockOpener opens blocks of the bucket. It must be safe for concurrent use.
+type BlockOpener interface {
+	Open(ctx context.Context, tenantID, id string) (columnar.Source, error)
+}
+
+// TraceOpener is a [BlockOpener] that can open a block for the lookup of one trace at lower cost.
+type TraceOpener interface {
+	OpenTrace(ctx context.Context, tenantID, id string, traceID trace.ID) (columnar.Source, error)
+}
+
+// FieldlessOpener is a [BlockOpener] that can open a block at lower cost if [columnar.Info.Fields] may stay empty.
+type FieldlessOpener interface {
+	OpenWithoutFields(ctx context.Context, tenantID, id string) (columnar.Source, error)
+}
+
+// Query is the handle of one request in this process. It is not safe for concurrent use.
+//
+// A response must show no deleted trace, and must name every block that it lacks. The handle ensures both by never
+// giving out a source: blocks are opened into it, and [Query.Run] is the only way to evaluate them. Run binds the rows
+// of deleted traces to their sources, so that they stay hidden whichever context a later read uses.
+//
+// The calls of [columnar.Segment] and of HTTP clients take only a context, so some state of the query travels in it:
+// the memory budget, the read plan, the counters of reads, and the [columnar.Damage] that Run creates. None of these
+// can make a result wrong unnoticed. A read without them is unlimited, slower or uncounted, or reports damage as an
+// error.
+type Query struct {
+	req     *query.Request
+	blocks  BlockOpener
+	sources []columnar.Source
+	gaps    []gap.Gap // one for each block that could not be opened
+	errs    []error   // of gaps
+}
+
+// NewQuery returns the handle of a request, with the sources that are open already, such as recent data. If the request
+// names deletions, blocks must be a [DeletionSource].
+func NewQuery(req *query.Request, blocks BlockOpener, open []columnar.Source) *Query {
+	return &Query{req: req, blocks: blocks, sources: slices.Clip(open)}
+}
+
+// concurrentOpens is the number of blocks that a request opens at once. Each takes two requests to the bucket.
+const concurrentOpens = 64
+
+// Open adds blocks that the request uses in the given way. A block that cannot be opened becomes a gap.
+func (q *Query) Open(ctx context.Context, ids []string, use dedup.Use) {
+	q.openWith(ctx, ids, use, listsFields(q.req))
+}
+
+func (q *Query) openWith(ctx context.Context, ids []string, use dedup.Use, fields bool) {
+	blocks, errs := make([]columnar.Source, len(ids)), make([]error, len(ids))
+	_ = parallel(concurrentOpens)(len(ids), func(i int) error { // an error does not stop the others
+		blocks[i], errs[i] = q.openBlock(ctx, ids[i], fields)
+		return nil
+	})
+	for i, err := range errs {
+		if err != nil {
+			q.gaps = append(q.gaps, gap.FromError(gap.Unreadable, "block "+ids[i], err))
+			q.errs = append(q.errs, err)
+			continue
+		}
+		q.sources = append(q.sources, dedup.WithUse(blocks[i], use))
+	}
+}
+
+func (q *Query) openBlock(ctx context.Context, id string, fields bool) (_ columnar.Source, err error) {
+	defer panics.Recover(&err)
+	if o, ok := q.blocks.(TraceOpener); ok && q.req.TraceID != nil {
+		return o.OpenTrace(ctx, q.req.Tenant, id, *q.req.TraceID)
+	}
+	if o, ok := q.blocks.(FieldlessOpener); ok && !fields {
+		return o.OpenWithoutFields(ctx, q.req.Tenant, id)
+	}
+	return q.blocks.Open(ctx, q.req.Tenant, id)
+}
+
+// listsFields reports whether a request may use the attribute keys of its sources.
+func listsFields(req *query.Request) bool {
+	switch {
+	case req.TagValues != nil:
+		return strings.Contains(req.TagValues.Tag, "event") || strings.Contains(req.TagValues.Tag, "link")
+	case req.Metrics != nil:
+		return strings.Contains(req.Metrics.Query, "compare")
+	}
+	return req.Tags != nil
+}
+
+// Empty reports whether there is no source.
+func (q *Query) Empty() bool { return len(q.sources) == 0 }
+
+// Unopened returns the gaps of the blocks that could not be opened, and their errors.
+func (q *Query) Unopened() ([]gap.Gap, []error) { return q.gaps, q.errs }
+
+// Run evaluates the request over all sources together, on up to threads goroutines. The response names the blocks that
+// could not be opened, and the sources that fail. Memory is taken from the budget of ctx; that of the response stays
+// taken until the caller releases the budget.
+func (q *Query) Run(ctx context.Context, threads int) (_ *query.Response, err error) {
+	defer panics.Recover(&err)
+	sources, unreadable, err := q.withoutDeleted(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r, err := withoutDamage(ctx, func(ctx context.Context) (*query.Response, error) {
+		return evaluate(ctx, q.req, sources, threads)
+	})
+	if err != nil {
+		return nil, err
+	}
+	r.AddGaps(slices.Concat(unreadable, q.gaps)...)
+	return r, nil
+}
+
+// Run is [Query.Run] over sources that are open already. It refuses a request that names deletions, unless the caller
+// has hidden their rows with [columnar.WithHidden].
+func Run(ctx context.Context, req *query.Request, sources []columnar.Source, threads int) (*query.Response, error) {
+	if req.Deletions != "" && columnar.HiddenFrom(ctx) != nil {
+		req = new(*req)
+		req.Deletions = ""
+	}
+	return NewQuery(req, nil, sources).Run(ctx, threads)
+}
+
+// RunRecent evaluates a request on a replica: over its recent data together with the request's recent blocks, and with
+// the boundary blocks for traces that lie in both.
+func RunRecent(
+	ctx context.Context, req *query.Request, recent []columnar.Source, blocks BlockOpener, threads int,
+) (*query.Response, error) {
+	q := NewQuery(req, blocks, recent)
+	use := dedup.UseAll
+	_, tokens := req.Tokens()
+	if tokens != nil {
+		use = dedup.UseRecentBlock
+	}
+	held := slices.ContainsFunc(recent, func(s columnar.Source) bool { return len(s.Segments()) > 0 })
+	if held || tokens == nil || len(tokens) > 0 { // otherwise another replica counts the blocks
+		q.Open(ctx, req.RecentBlocks, use)
+		q.Open(ctx, req.BoundaryBlocks, dedup.UseToComplete)
+	}
+	return q.Run(ctx, threads)
+}

@@ -1,0 +1,78 @@
+// Package planner chooses the traces that a query has to evaluate, so that package dedup need not compare and join the
+// others.
+//
+// Start with [NewFilter]. [Filter.Newest], [Filter.Rare] and [Best] each return trace ids, and change no segment.
+// Since they choose whole traces and never spans, a choice cannot make a span count twice or split a trace. It can only
+// leave traces out, and each function says why the result does not need those.
+package planner
+
+import (
+	"context"
+	"sync"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// Segment is what the planner may know of a segment.
+type Segment struct {
+	Data   eval.CachedSegment
+	Live   columnar.Bitmap  // the rows that count; nil: all
+	Traces *columnar.Traces // nil if they were not read; never nil with Shared
+	Shared []Shared
+}
+
+// Shared is the part of a trace that other segments have parts of too.
+type Shared struct {
+	Number uint32 // of the trace in the segment
+	Index  int    // among all shared traces
+}
+
+// IDs is a set of traces.
+type IDs map[trace.ID]struct{}
+
+// Runner calls f with 0 to n-1, possibly concurrently, and returns an error of one of the calls.
+type Runner = func(n int, f func(i int) error) error
+
+// scanEach calls f with the index of each segment for which wanted returns true, and with a scan to begin.
+func scanEach(segments []Segment, run Runner, wanted func(i int) bool, f func(i int, s *eval.Scan) error) error {
+	scans := sync.Pool{New: func() any { return new(eval.Scan) }}
+	return run(len(segments), func(i int) error {
+		if !wanted(i) {
+			return nil
+		}
+		s := scans.Get().(*eval.Scan)
+		defer scans.Put(s)
+		defer s.End()
+		return f(i, s)
+	})
+}
+
+// announce begins the read plan of a loop over the segments for which wanted returns true.
+func announce(
+	ctx context.Context, needs readplan.Needs, segments []Segment, wanted func(i int) bool,
+) (_ context.Context, end func()) {
+	return readplan.Begin(ctx, readplan.All, needs, func() (steps []readplan.Step) {
+		for i := range segments {
+			if wanted(i) {
+				steps = append(steps, readplan.Step{Segment: segments[i].Data.Segment})
+			}
+		}
+		return steps
+	})
+}
+
+// AppendSharedStep appends the step that reads the shared traces of the segment. A segment that is not sorted by trace
+// is in memory, and needs none.
+func (p Segment) AppendSharedStep(steps []readplan.Step) []readplan.Step {
+	if len(p.Shared) == 0 || p.Traces.Perm != nil {
+		return steps
+	}
+	rows := columnar.NewBitmap(p.Data.Info().Rows)
+	for _, t := range p.Shared {
+		rows.SetRange(p.Traces.Offsets[t.Number], p.Traces.Offsets[t.Number+1])
+	}
+	return append(steps, readplan.Step{Segment: p.Data.Segment, Rows: rows})
+}
