@@ -2,7 +2,6 @@ package render
 
 import (
 	"bytes"
-	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -208,36 +207,6 @@ func blockStyle(n *yaml.Node) {
 	for _, c := range n.Content {
 		blockStyle(c)
 	}
-}
-
-func writeCSV(w io.Writer, d *Document, l Layout) error {
-	if d.Table == nil {
-		return fmt.Errorf("%s has no table form; use -o json", d.Kind)
-	}
-	out := csv.NewWriter(w)
-	if !l.NoHeaders {
-		row := make([]string, len(d.Table.Columns))
-		for i, c := range d.Table.Columns {
-			row[i] = c.Title
-		}
-		if err := out.Write(row); err != nil {
-			return err
-		}
-	}
-	for _, r := range d.Table.rows {
-		row := make([]string, len(r))
-		for i, c := range r {
-			row[i] = c.Text
-			if row[i] == "-" {
-				row[i] = ""
-			}
-		}
-		if err := out.Write(row); err != nil {
-			return err
-		}
-	}
-	out.Flush()
-	return out.Error()
 }
 
 // query applies the template or path to the JSON form, which has the documented names.

@@ -1,0 +1,54 @@
+package render
+
+import (
+	"encoding/csv"
+	"fmt"
+	"io"
+	"regexp"
+)
+
+var (
+	// formulaStart matches where a spreadsheet would start a formula: at the start of a cell, and after a semicolon,
+	// which separates cells where the decimal mark is a comma.
+	formulaStart = regexp.MustCompile(`(^|;)("*[=+\-@＝＋－＠])|^( +[=+\-@＝＋－＠])`)
+	// quantity matches a signed number, percentage or duration, which computes nothing.
+	quantity = regexp.MustCompile(`^ *[+-](\d+(\.\d+)?(%|[nµm]?s|[mhd])?)+$`)
+)
+
+// asText puts an apostrophe before what a spreadsheet would run as a formula. Senders choose the names of spans and
+// instances, and quotes do not prevent it.
+func asText(cell string) string {
+	if quantity.MatchString(cell) {
+		return cell
+	}
+	return formulaStart.ReplaceAllString(cell, "$1'$2$3")
+}
+
+func writeCSV(w io.Writer, d *Document, l Layout) error {
+	if d.Table == nil {
+		return fmt.Errorf("%s has no table form; use -o json", d.Kind)
+	}
+	out := csv.NewWriter(w)
+	if !l.NoHeaders {
+		row := make([]string, len(d.Table.Columns))
+		for i, c := range d.Table.Columns {
+			row[i] = asText(c.Title)
+		}
+		if err := out.Write(row); err != nil {
+			return err
+		}
+	}
+	for _, r := range d.Table.rows {
+		row := make([]string, len(r))
+		for i, c := range r {
+			if c.Text != "-" {
+				row[i] = asText(c.Text)
+			}
+		}
+		if err := out.Write(row); err != nil {
+			return err
+		}
+	}
+	out.Flush()
+	return out.Error()
+}
