@@ -167,9 +167,10 @@ var layers = map[string]string{
 	// client and dashboard
 	"client/model":                "internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell engine/ringapi", // judges what a node knows
 	"client":                      "internal/clock internal/lease client/model engine/ring engine/partition engine/ringapi engine/gossip" + clientParts,
-	"client/internal/ringhistory": "engine/ring",  // the instances that have left a ring in etcd
-	"client/internal/consultest":  "",             // a store for tests
-	"internal/tracetree":          "engine/trace", // a trace as a tree of printable text
+	"client/internal/ringhistory": "engine/ring",                             // the instances that have left a ring in etcd
+	"client/internal/consultest":  "",                                        // a store for tests
+	"internal/tracetree":          "engine/trace",                            // a trace as a tree of printable text
+	"internal/tracefile":          "engine/trace engine/receiver/translator", // files of other programs to OTLP
 	"internal/tracetree/treetest": "engine/trace",
 	"internal/traceclient":        "client client/model engine/trace engine/ringapi internal/clock internal/traceapi internal/tracetree", // the HTTP APIs for traces
 	"client/kube":                 "client/model engine/naming",                                                                          // the pods of a cluster
@@ -187,7 +188,7 @@ var layers = map[string]string{
 	"cmd/ringctl/settings":        "engine/durable client engine/security",                                                                                             // the cluster secret
 	"cmd/ringctl/document":        "internal/traceapi internal/traceclient internal/tracetree internal/humanize client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
 	"cmd/ringctl/monitor":         "client/model client cmd/ringctl/document cmd/ringctl/render",
-	"cmd/ringctl/command":         "internal/traceapi internal/traceclient internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace",
+	"cmd/ringctl/command":         "internal/traceapi internal/traceclient internal/tracefile internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace",
 	"cmd/ringctl/render":          "client engine/ring engine/partition engine/ringapi",
 	"cmd/ringctl/demo":            "client/model engine/folderlock client tui engine/trace engine/ring engine/partition engine/ringapi engine/gossip",
 }

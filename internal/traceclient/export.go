@@ -36,12 +36,17 @@ type Transfer struct {
 }
 
 func (t *Transfer) miss(format string, args ...any) {
+	t.missUpTo(maxProblems, fmt.Sprintf(format, args...))
+}
+
+func (t *Transfer) missUpTo(limit int, text string) {
 	t.Partial = true
-	switch text := fmt.Sprintf(format, args...); {
+	switch {
+	case len(t.Missing) > limit:
 	case slices.Contains(t.Missing, text):
-	case len(t.Missing) < maxProblems:
+	case len(t.Missing) < limit:
 		t.Missing = append(t.Missing, text)
-	case len(t.Missing) == maxProblems:
+	default:
 		t.Missing = append(t.Missing, "and more")
 	}
 }

@@ -1,15 +1,8 @@
 package traceclient
 
 import (
-	"bufio"
-	"bytes"
-	"cmp"
-	"compress/gzip"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"time"
 
@@ -22,9 +15,11 @@ const (
 	// batchBytes is the size of a request, unless a single span is larger. maxSpanBytes is below the default limit of receivers.
 	batchBytes   = 1 << 20
 	maxSpanBytes = 15 << 20
+	// maxLosses bounds the parts of files that are named. Their owner needs each position to repair them.
+	maxLosses = 1000
 )
 
-// Importer sends OTLP JSON to a receiver. Call Read for each file, and then Flush.
+// Importer sends spans to a receiver. Call Add for each part of a file, and then Flush.
 type Importer struct {
 	// Client is that of the receiver. Without it, the files are only checked.
 	Client *Client
@@ -35,67 +30,12 @@ type Importer struct {
 	Done Transfer
 
 	pending []byte // several TracesData messages in a row are one
-	read    int64  // bytes of JSON, including those of pending
+	read    int64  // bytes of the files, including those of pending
 	seen    map[trace.ID]bool
 }
 
-// Read imports a sequence of JSON documents, which may be compressed with gzip. Errors in them start with name.
-func (im *Importer) Read(ctx context.Context, name string, file io.Reader) error {
-	r, err := uncompressed(file)
-	if err != nil {
-		return fmt.Errorf("%s: %w", name, err)
-	}
-	documents := json.NewDecoder(r)
-	for n := 1; ; n++ {
-		var document json.RawMessage
-		err := documents.Decode(&document)
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		var otlp []byte
-		if err == nil {
-			otlp, err = convert(document)
-		}
-		if err != nil {
-			return fmt.Errorf("%s: document %d: %s", name, n, tracetree.Line(err.Error()))
-		}
-		if err := im.add(ctx, otlp); err != nil {
-			return err
-		}
-		im.read += int64(len(document)) + 1
-	}
-}
-
-// uncompressed removes gzip and the byte order mark that some editors write.
-func uncompressed(file io.Reader) (io.Reader, error) {
-	r := bufio.NewReader(file)
-	head, _ := r.Peek(3) // the next read returns the error
-	if bytes.HasPrefix(head, []byte("\x1f\x8b")) {
-		return gzip.NewReader(r)
-	}
-	if string(head) == "\ufeff" {
-		_, _ = r.Discard(len(head)) // they are in the buffer
-	}
-	return r, nil
-}
-
-// convert returns the protobuf form of a document. It refuses other JSON, in which it would find no spans.
-func convert(document []byte) ([]byte, error) {
-	otlp, skipped, err := trace.FromJSONSkipping(nil, document)
-	if err != nil || skipped.Spans > 0 {
-		return nil, cmp.Or(err, skipped.First)
-	}
-	if len(otlp) > 0 {
-		return otlp, nil
-	}
-	var keys map[string]json.RawMessage
-	if json.Unmarshal(document, &keys) != nil || len(keys) > 0 && keys["resourceSpans"] == nil {
-		return nil, errors.New("it has no resourceSpans, so it is not OTLP JSON")
-	}
-	return nil, nil
-}
-
-func (im *Importer) add(ctx context.Context, otlp []byte) error {
+// Add imports the spans of a TracesData message, which had a size in its file.
+func (im *Importer) Add(ctx context.Context, otlp []byte, size int) error {
 	parts, tooLarge, err := trace.Split(otlp, batchBytes)
 	if err == nil && tooLarge > 0 {
 		parts, tooLarge, err = trace.Split(otlp, maxSpanBytes)
@@ -112,13 +52,20 @@ func (im *Importer) add(ctx context.Context, otlp []byte) error {
 		}
 		im.pending = append(im.pending, part...)
 	}
+	im.read += int64(size)
 	return ctx.Err()
+}
+
+// Lose records a part of a file that cannot be imported, with the number of its spans as far as that is known.
+func (im *Importer) Lose(where string, spans int, why error) {
+	im.Done.Rejected += spans
+	im.Done.missUpTo(maxLosses, tracetree.Line(where+": "+why.Error()))
 }
 
 func (im *Importer) reject(spans int, why string) {
 	if spans > 0 {
 		im.Done.Rejected += spans
-		im.Done.miss("rejected spans: %s", why)
+		im.Done.missUpTo(maxLosses, "rejected spans: "+why)
 	}
 }
 

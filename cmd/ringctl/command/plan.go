@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -13,6 +14,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
@@ -46,6 +49,8 @@ const (
 	maxPlanBytes = 4 << 20
 )
 
+var errEmptyPlan = errors.New("is empty")
+
 func loadPlan(path string) (*planFile, error) {
 	raw, err := os.ReadFile(path)
 	if err != nil {
@@ -54,16 +59,43 @@ func loadPlan(path string) (*planFile, error) {
 	if len(raw) > maxPlanBytes {
 		return nil, fmt.Errorf("read plan: %s is larger than %d bytes", path, maxPlanBytes)
 	}
+	raw, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), raw) // editors on Windows write a BOM or UTF-16
+	if err != nil {
+		return nil, fmt.Errorf("read plan: %s: %w", path, err)
+	}
+	if len(bytes.TrimSpace(raw)) == 0 {
+		return nil, &model.Error{Code: model.CodeUsage, Op: "read plan", Err: fmt.Errorf("%s %w", path, errEmptyPlan),
+			Hint: "add a change with ringctl plan create --file " + shell.Quote(path)}
+	}
 	var f planFile
 	dec := json.NewDecoder(bytes.NewReader(raw))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(&f); err != nil {
-		return nil, fmt.Errorf("read plan: %s: %w", path, err)
+		return nil, fmt.Errorf("read plan: %s: %w", path, withLine(raw, err))
+	}
+	if len(bytes.TrimSpace(raw[dec.InputOffset():])) > 0 {
+		return nil, fmt.Errorf("read plan: %s has text after the end of the plan; a file holds one plan", path)
 	}
 	if f.Kind != planKind || f.APIVersion != render.APIVersion {
 		return nil, fmt.Errorf("read plan: %s has kind %q of %q, want %q of %q", path, f.Kind, f.APIVersion, planKind, render.APIVersion)
 	}
 	return &f, nil
+}
+
+// withLine adds the line to an error of decoding JSON, where it is known.
+func withLine(text []byte, err error) error {
+	var offset int64
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+		offset = syntax.Offset
+	} else if value, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		offset = value.Offset
+	} else if errors.Is(err, io.ErrUnexpectedEOF) {
+		offset, err = int64(len(text)), errors.New("the JSON is cut off")
+	}
+	if offset == 0 {
+		return err
+	}
+	return fmt.Errorf("line %d: %w", 1+bytes.Count(text[:offset-1], []byte("\n")), err)
 }
 
 func (f *planFile) save(path string) error {
@@ -155,7 +187,7 @@ func (o *planCreateOptions) run(ctx context.Context, action, ring string, ids []
 		return err
 	}
 	f, err := loadPlan(o.file)
-	if errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, errEmptyPlan) {
 		f, err = &planFile{}, nil
 	}
 	if err != nil {

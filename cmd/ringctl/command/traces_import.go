@@ -2,32 +2,39 @@ package command
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"io"
 	"os"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/internal/traceclient"
+	"github.com/ringctl/ringctl/internal/tracefile"
 )
 
 // tracesImportOptions are the flags of ringctl traces import.
 type tracesImportOptions struct {
 	traceOptions
 	dryRun bool
+	noted  map[string]bool // files whose other signals were mentioned; each is read twice
 }
 
 func newTracesImportCommand(f *factory) *cobra.Command {
-	o := tracesImportOptions{traceOptions: traceOptions{factory: f}}
+	o := tracesImportOptions{traceOptions: traceOptions{factory: f}, noted: map[string]bool{}}
 	c := &cobra.Command{
 		Use:   "import FILE...",
-		Short: "Send traces from OTLP JSON files",
-		Long: `Send the traces in OTLP JSON files to a distributor; - is standard input. A file contains one document or several, as
-ringctl traces export, the OpenTelemetry Collector and Grafana write them, and may be compressed with gzip.
+		Short: "Send traces from files of OTLP, Jaeger or Zipkin",
+		Long: `Send the traces in files to a distributor; - is standard input. ringctl reads the files of ringctl traces export
+and of the OpenTelemetry Collector's file exporter, and downloads from Grafana, Jaeger and Zipkin. They may be
+compressed with gzip or zstd.
 
 Files are checked before the first span is sent; pipes are checked while they are read. Spans keep their IDs and times.
-The exit code is 1 if the receiver rejects some.`,
+A damaged line is named and left out. The exit code is then 1, as it is if the receiver rejects spans.`,
 		Example: "  ringctl traces import errors.jsonl\n  ringctl traces import trace.json --otlp http://localhost:4318 --tenant team-a",
 		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },
 	}
@@ -74,7 +81,7 @@ func (o *tracesImportOptions) run(ctx context.Context, files []string) error {
 }
 
 func (o *tracesImportOptions) finish(done traceclient.Transfer) error {
-	if done.Spans+done.Rejected == 0 {
+	if done.Spans == 0 && !done.Partial {
 		return usageError("the input contains no spans")
 	}
 	if err := o.out.print(document.TraceTransfer(done)); err != nil {
@@ -108,7 +115,7 @@ func (o *tracesImportOptions) send(ctx context.Context, receiver *traceclient.Cl
 
 func (o *tracesImportOptions) read(ctx context.Context, im *traceclient.Importer, name string) error {
 	if name == "-" {
-		return im.Read(ctx, "standard input", o.env.Stdin)
+		return o.importFile(ctx, im, "standard input", o.env.Stdin)
 	}
 	file, err := os.Open(name)
 	if err != nil {
@@ -118,5 +125,43 @@ func (o *tracesImportOptions) read(ctx context.Context, im *traceclient.Importer
 	if strings.HasSuffix(name, partialSuffix) && im.Client == nil {
 		o.out.message("%s is from an export that was not complete", name)
 	}
-	return im.Read(ctx, name, file)
+	return o.importFile(ctx, im, name, file)
+}
+
+// importFile imports the records of a file. A file without any record of a known format is not damaged but mistaken,
+// so it is an error.
+func (o *tracesImportOptions) importFile(ctx context.Context, im *traceclient.Importer, name string,
+	file io.Reader) error {
+	records, foreign, otherSignals := 0, 0, 0
+	for r, err := range tracefile.Read(ctx, file) {
+		if err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+		records++
+		if r.OtherSignal {
+			otherSignals++
+		}
+		if errors.Is(r.Damage, tracefile.ErrFormat) {
+			foreign++
+		}
+		if r.Damage != nil {
+			im.Lose(name+": "+r.Where, 0, r.Damage)
+		}
+		if r.Skipped.Spans > 0 {
+			why := fmt.Errorf("%s: %w", document.Count(r.Skipped.Spans, "invalid span"), r.Skipped.First)
+			im.Lose(name+": "+r.Where, r.Skipped.Spans, why)
+		}
+		if err := im.Add(ctx, r.OTLP, r.Bytes); err != nil {
+			return err
+		}
+	}
+	if foreign > 0 && foreign == records {
+		return &model.Error{Code: model.CodeUsage, Op: name, Err: tracefile.ErrFormat,
+			Hint: "ringctl traces import --help lists the formats"}
+	}
+	if otherSignals > 0 && !o.noted[name] {
+		o.noted[name] = true
+		o.out.message("%s: left out %s of logs, metrics or profiles", name, document.Count(otherSignals, "export"))
+	}
+	return nil
 }
