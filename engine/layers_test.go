@@ -102,7 +102,7 @@ var layers = map[string]string{
 	"engine/receiver/translator":                    "engine/trace",                                           // spans of Jaeger and Zipkin to OTLP
 	"engine/internal/writes/usage":                  "engine/metric engine/naming engine/tenant engine/trace", // cost attribution
 	"engine/internal/writes/forwarders":             "engine/metric engine/naming engine/panics",              // copies of spans for other receivers
-	"engine/distributor":                            "engine/metric" + domain + " engine/membership engine/peer engine/spanlog",
+	"engine/distributor":                            "engine/ringapi engine/metric" + domain + " engine/membership engine/peer engine/spanlog",
 	"engine/replica":                                domain + transport + storage, // what ingesters and live-stores have in common
 	"engine/ingester":                               domain + " engine/replica",
 	"engine/blockbuilder":                           "engine/metric" + domain + transport + storage,
@@ -149,6 +149,7 @@ var layers = map[string]string{
 	"internal/humanize":       "",                // text of messages
 	"internal/lease":          "engine/ringapi",  // leases on instances, for tempod and the client
 	"internal/traceapi":       "",                // deletions and pins over HTTP, for tempod and ringctl
+	"internal/product":        "engine/ring",     // what differs between the products
 	"internal/shell":          "",                // command lines to paste
 	"internal/yamltree":       "",                // configuration files as trees
 	"internal/script":         "",                // runs text scripts as tests
@@ -165,20 +166,20 @@ var layers = map[string]string{
 	"client/internal/watch":   clientBase + " client/internal/source client/internal/cluster engine/ring engine/partition",
 	"client/internal/jobs":    clientBase + " client/internal/source client/internal/leases client/internal/cluster engine/ring",
 	// client and dashboard
-	"client/model":                "internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell engine/ringapi", // judges what a node knows
-	"client":                      "internal/clock internal/lease client/model engine/ring engine/partition engine/ringapi engine/gossip" + clientParts,
+	"client/model":                "internal/product internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell engine/ringapi", // judges what a node knows
+	"client":                      "internal/product internal/clock internal/lease client/model engine/ring engine/partition engine/ringapi engine/gossip" + clientParts,
 	"client/internal/ringhistory": "engine/ring",                             // the instances that have left a ring in etcd
 	"client/internal/consultest":  "",                                        // a store for tests
 	"internal/tracetree":          "engine/trace",                            // a trace as a tree of printable text
 	"internal/tracefile":          "engine/trace engine/receiver/translator", // files of other programs to OTLP
 	"internal/tracetree/treetest": "engine/trace",
-	"internal/traceclient":        "client client/model engine/trace engine/ringapi internal/clock internal/traceapi internal/tracetree", // the HTTP APIs for traces
-	"client/kube":                 "client/model engine/naming",                                                                          // the pods of a cluster
+	"internal/traceclient":        "internal/product client client/model engine/trace engine/ringapi internal/clock internal/traceapi internal/tracetree", // the HTTP APIs for traces
+	"client/kube":                 "client/model engine/naming",                                                                                           // the pods of a cluster
 	"client/clienttest":           "client engine/ring engine/partition engine/ringapi engine/gossip engine/kv engine/kv/gossipkv engine/membership engine/ringadmin internal/lease",
 	"client/clienttest/trials":    "client client/model engine/gossip engine/kv/gossipkv engine/ring", // can-stop on real processes
-	"client/doctor":               "client/model client engine/ring engine/partition engine/ringapi engine/gossip",
+	"client/doctor":               "internal/product internal/shell client/model client engine/ring engine/partition engine/ringapi engine/gossip",
 	"client/history":              "client/model client engine/ring engine/partition engine/gossip",
-	"tui":                         "internal/humanize internal/traceclient internal/tracetree client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
+	"tui":                         "internal/product internal/humanize internal/traceclient internal/tracetree client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
 	"tui/viewmodel":               "client/model client client/doctor tui/widget" + domain,                                                                                        // what is shown
 	"tui/screen":                  "internal/traceclient internal/tracetree internal/humanize client/model client internal/shell client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
 	"tui/widget":                  domain,
@@ -188,7 +189,7 @@ var layers = map[string]string{
 	"cmd/ringctl/settings":        "engine/durable client engine/security",                                                                                             // the cluster secret
 	"cmd/ringctl/document":        "internal/traceapi internal/traceclient internal/tracetree internal/humanize client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
 	"cmd/ringctl/monitor":         "client/model client cmd/ringctl/document cmd/ringctl/render",
-	"cmd/ringctl/command":         "internal/traceapi internal/traceclient internal/tracefile internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace",
+	"cmd/ringctl/command":         "internal/product internal/traceapi internal/traceclient internal/tracefile internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace",
 	"cmd/ringctl/render":          "client engine/ring engine/partition engine/ringapi",
 	"cmd/ringctl/demo":            "client/model engine/folderlock client tui engine/trace engine/ring engine/partition engine/ringapi engine/gossip",
 }
@@ -207,7 +208,7 @@ const (
 )
 
 const (
-	clientBase  = " internal/clock engine/naming engine/gossip engine/ringapi client/model client/internal/transport"
+	clientBase  = " internal/clock internal/product internal/humanize engine/naming engine/gossip engine/ringapi client/model client/internal/transport"
 	clientParts = " client/internal/transport client/internal/source client/internal/leases client/internal/probe" +
 		" client/internal/topic client/internal/cluster client/internal/watch client/internal/jobs"
 )

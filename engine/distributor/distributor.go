@@ -112,11 +112,13 @@ type Distributor struct {
 	skipDelays chan struct{} // closed by SkipDelays
 	skipOnce   sync.Once
 	metrics    metrics
+	outcomes   outcomes
 }
 
 // New returns a distributor. Call Close after the last Push.
 func New(cfg Config, deps Deps) *Distributor {
 	d := &Distributor{cfg: cfg, deps: deps, skipDelays: make(chan struct{}), metrics: newMetrics(deps.Registerer)}
+	d.outcomes.histories = map[callee]history{}
 	d.inflight.max = cfg.MaxInflight
 	d.tenants.Max, d.tenants.Forget = cfg.MaxTenants, d.metrics.forget
 	d.batches.New = func() any { return new(trace.Batch) }
@@ -164,6 +166,7 @@ func (d *Distributor) Push(ctx context.Context, tenantID string, otlp []byte) (O
 	d.metrics.spans.WithLabelValues(tenantID).Add(float64(out.Accepted))
 	began := d.deps.Now()
 	overLimit, err := d.store(ctx, tenantID, limits, b, &out)
+	d.recordExport(err)
 	d.metrics.push.Observe(d.deps.Now().Sub(began).Seconds())
 	if err != nil {
 		d.metrics.refused.WithLabelValues(tenantID, "store_failed").Inc()
@@ -255,7 +258,7 @@ func (d *Distributor) store(ctx context.Context, tenantID string, l tenant.Limit
 	if to == nil || !d.deps.Pusher.Local(to) {
 		return d.pushAll(ctx, tenantID, p, b, otlp)
 	}
-	err = d.deps.Pusher.Push(ctx, p.path, to, tenantID, otlp, p.received)
+	err = d.push(ctx, p, to, tenantID, otlp)
 	if refused := peer.RefusedTraces(err); refused != nil {
 		return p.refusals(refused), nil
 	}

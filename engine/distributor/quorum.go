@@ -25,7 +25,7 @@ func (d *Distributor) pushAll(ctx context.Context, tenantID string, p *placement
 	var pushes sync.WaitGroup
 	for k, to := range p.replicas {
 		pushes.Go(func() {
-			errs[k] = d.deps.Pusher.Push(ctx, p.path, to, tenantID, parts[k], p.received)
+			errs[k] = d.push(ctx, p, to, tenantID, parts[k])
 			if errs[k] != nil && peer.RefusedTraces(errs[k]) == nil {
 				d.metrics.pushFailures.WithLabelValues(to.ID).Inc()
 			}

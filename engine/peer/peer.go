@@ -56,7 +56,8 @@ var reconnect = backoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 1.
 
 // Client calls other nodes. Create it with [NewClient]. Safe for concurrent use.
 type Client struct {
-	creds credentials.TransportCredentials
+	creds    credentials.TransportCredentials
+	instance string // own ID
 
 	mu       sync.Mutex
 	conns    map[string]*conn
@@ -131,6 +132,9 @@ func (c *Client) dial(addr string) (*conn, error) {
 func (c *Client) Push(ctx context.Context, addr string, role Role, tenantID string, otlp []byte, received time.Time) (err error) {
 	defer panics.Recover(&err)
 	if r := c.localReplica(addr, role); r != nil {
+		if err := c.checkLocalCall(ctx); err != nil {
+			return err
+		}
 		return r.Push(ctx, tenantID, otlp, received)
 	}
 	cc, err := c.dial(addr)
@@ -145,6 +149,9 @@ func (c *Client) Push(ctx context.Context, addr string, role Role, tenantID stri
 func (c *Client) Query(ctx context.Context, addr string, role Role, q *query.Request) (_ *query.Response, err error) {
 	defer panics.Recover(&err)
 	if r := c.localReplica(addr, role); r != nil {
+		if err := c.checkLocalCall(ctx); err != nil {
+			return nil, err
+		}
 		return r.Query(ctx, q)
 	}
 	var r *peerpb.QueryResponse

@@ -48,8 +48,8 @@ type reconcilerServer struct {
 	c *Client
 }
 
-func (s reconcilerServer) reconciler(role Role) (Reconciler, error) {
-	replica, err := s.c.replica(role)
+func (s reconcilerServer) reconciler(ctx context.Context, role Role) (Reconciler, error) {
+	replica, err := s.c.replica(ctx, role)
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (s reconcilerServer) reconciler(role Role) (Reconciler, error) {
 
 // Digest implements peerpb.ReconcilerServer.
 func (s reconcilerServer) Digest(ctx context.Context, r *peerpb.DigestRequest) (*peerpb.DigestResponse, error) {
-	replica, err := s.reconciler(r.GetRole())
+	replica, err := s.reconciler(ctx, r.GetRole())
 	if err != nil {
 		return nil, err
 	}
@@ -71,7 +71,7 @@ func (s reconcilerServer) Digest(ctx context.Context, r *peerpb.DigestRequest) (
 
 // Keys implements peerpb.ReconcilerServer.
 func (s reconcilerServer) Keys(ctx context.Context, r *peerpb.KeysRequest) (*peerpb.KeysResponse, error) {
-	replica, err := s.reconciler(r.GetRole())
+	replica, err := s.reconciler(ctx, r.GetRole())
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +80,7 @@ func (s reconcilerServer) Keys(ctx context.Context, r *peerpb.KeysRequest) (*pee
 
 // Spans implements peerpb.ReconcilerServer.
 func (s reconcilerServer) Spans(ctx context.Context, r *peerpb.SpansRequest) (*peerpb.SpansResponse, error) {
-	replica, err := s.reconciler(r.GetRole())
+	replica, err := s.reconciler(ctx, r.GetRole())
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/keepalive"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/internal/reads/querycost"
@@ -65,8 +66,11 @@ type replicaServer struct {
 	c *Client
 }
 
-// replica returns the replica of this process with a role.
-func (c *Client) replica(role Role) (Replica, error) {
+// replica returns the replica of this process with a role, for a call from another node.
+func (c *Client) replica(ctx context.Context, role Role) (Replica, error) {
+	if err := c.checkAddressee(metadata.ValueFromIncomingContext(ctx, addresseeKey)); err != nil {
+		return nil, err
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if r := c.replicas[role]; r != nil {
@@ -80,7 +84,7 @@ func (s replicaServer) Push(ctx context.Context, r *peerpb.PushRequest) (*peerpb
 	if err := checkVersion(r.GetVersion()); err != nil {
 		return nil, err
 	}
-	replica, err := s.c.replica(r.GetRole())
+	replica, err := s.c.replica(ctx, r.GetRole())
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +93,7 @@ func (s replicaServer) Push(ctx context.Context, r *peerpb.PushRequest) (*peerpb
 
 // Query implements peerpb.ReplicaServer.
 func (s replicaServer) Query(ctx context.Context, r *peerpb.QueryRequest) (*peerpb.QueryResponse, error) {
-	replica, err := s.c.replica(r.GetRole())
+	replica, err := s.c.replica(ctx, r.GetRole())
 	if err != nil {
 		return nil, err
 	}

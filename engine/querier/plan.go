@@ -151,6 +151,9 @@ func (r *Rings) local(p *Plan, role peer.Role, members *ring.Ring, q *query.Requ
 	if slices.ContainsFunc(members.Instances(), func(i ring.Instance) bool { return i.Addr != r.Addr }) {
 		return false
 	}
+	if healthy, _ := members.AllHealthy(ring.Reporting, r.Now()); len(healthy.Instances) > 1 { // they share this address
+		return false
+	}
 	sources, ok := r.Sources(role, q)
 	p.Local = append(p.Local, sources...)
 	return ok

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/gap"
+	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
 )
 
@@ -116,5 +117,5 @@ func (q *Querier) queryReplica(ctx context.Context, to Replica, req *query.Reque
 		}
 	}
 	part.Confirm, part.View, part.ViewTime = to.Confirm, to.View, to.ViewTime
-	return q.replicas.Query(ctx, to.Addr, to.Role, &part)
+	return q.replicas.Query(peer.To(ctx, to.ID), to.Addr, to.Role, &part)
 }

@@ -128,8 +128,9 @@ type Store struct {
 	batches    sync.Pool     // *trace.Batch
 	segment    atomic.Uint64 // no later record is in an earlier log segment
 	walFailing atomic.Bool   // the last write to the log failed
-	damaged    bool          // a restart found damage
-	complete   time.Time     // see CompleteSince
+	lastWrite  writeOutcome
+	damaged    bool      // a restart found damage
+	complete   time.Time // see CompleteSince
 
 	// cutting excludes cuts while a push is in the log but not yet in the head. Lock
 	// order: cutting, mu, tenantState.mu.
@@ -348,8 +349,11 @@ func (s *Store) appendToWAL(ctx context.Context, tenantID string, otlp []byte) e
 // logWALState logs when writes to the log start failing, as on a full disk, and
 // when they recover.
 func (s *Store) logWALState(ctx context.Context, err error) {
+	if ctx.Err() != nil || errors.Is(err, wal.ErrTooLarge) || (err != nil && s.isClosed()) {
+		return // the disk is not the cause
+	}
+	s.lastWrite.set(s.cfg.Now(), err)
 	switch {
-	case ctx.Err() != nil, errors.Is(err, wal.ErrTooLarge), err != nil && s.isClosed():
 	case err != nil && s.walFailing.CompareAndSwap(false, true):
 		s.log.Error("recent spans: the log cannot be written, spans are refused", "err", err)
 	case err == nil && s.walFailing.Load() && s.walFailing.CompareAndSwap(true, false):

@@ -286,7 +286,7 @@ func (r *Reconciler) refresh(ctx context.Context, l *link, since time.Time, sett
 func call[Request, Reply proto.Message](ctx context.Context, l *link, timeout time.Duration, f func(context.Context, string, Request) (Reply, error), req Request) (Reply, error) {
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	reply, err := f(limited, *l.addr.Load(), req)
+	reply, err := f(peer.To(limited, l.id), *l.addr.Load(), req)
 	l.bytes.Add(float64(proto.Size(req) + proto.Size(reply)))
 	if err == nil || ctx.Err() == nil {
 		l.failed.Store(err != nil)

@@ -36,6 +36,29 @@ type Node struct {
 	Phases *Phases `json:"phases,omitempty"`
 	// UnknownBlocks counts the blocks of [NodeRequest].Blocks that its queries would not read.
 	UnknownBlocks *int `json:"unknownBlocks,omitempty"`
+	// CannotStore has the reason why it cannot store spans, such as a full disk, by the name of the ring.
+	CannotStore map[string]string `json:"cannotStore,omitempty"`
+	// Traffic is set while writes or calls of its distributor fail.
+	Traffic *Traffic `json:"traffic,omitempty"`
+}
+
+// Traffic describes the latest requests of a distributor. A request that is refused for a limit has not failed.
+type Traffic struct {
+	// Writes are the requests of its clients.
+	Writes Outcomes `json:"writes"`
+	// Calls are its requests to instances.
+	Calls []Outcomes `json:"calls,omitempty"`
+}
+
+// Outcomes counts the latest requests of one kind.
+type Outcomes struct {
+	// Ring and Instance name the called instance, the latter by its ID or address. Each is "" if it is unknown.
+	Ring     string `json:"ring,omitempty"`
+	Instance string `json:"instance,omitempty"`
+	Total    int    `json:"total"`
+	Failed   int    `json:"failed"`
+	// Error is that of the last failure, if it is known.
+	Error string `json:"error,omitempty"`
 }
 
 // NodeRequest is a call on the gossip port. The response is the [Node] after the change, if any.

@@ -23,6 +23,7 @@ import (
 	"github.com/ringctl/ringctl/engine/auth"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/catalog"
+	"github.com/ringctl/ringctl/engine/distributor"
 	"github.com/ringctl/ringctl/engine/frontend"
 	"github.com/ringctl/ringctl/engine/generator"
 	"github.com/ringctl/ringctl/engine/internal/blocks/sharedbucket"
@@ -43,42 +44,43 @@ import (
 
 // Engine is one tempod process. Create it with [Open], then call [Engine.Run].
 type Engine struct {
-	cfg        config.Config
-	process    Process
-	log        *slog.Logger
-	reg        *prometheus.Registry
-	ready      readiness
-	tls        *security.Source // nil without certificates
-	nodeTLS    *security.Source // of the gRPC port and of calls to other nodes
-	tokens     *auth.Tokens     // nil if clients need none
-	http       net.Listener
-	https      bool // the HTTP port uses TLS
-	grpc       net.Listener
-	admin      net.Listener // nil without admin_listen_address
-	rings      *rings
-	bucket     bucket.Bucket
-	blockReads bucket.Bucket // the same behind caches; nil for a local folder
-	caches     *remotecache.Caches
-	spans      *spanlog.Client // nil without the Kafka write path
-	catalog    *catalog.Catalog
-	marks      *tracemarks.Store
-	peers      *peer.Client
-	querier    *querier.Querier
-	frontend   *frontend.Frontend
-	memory     budget.Bounds // of queries
-	receiver   *receiver.Receiver
-	receive    func(ctx context.Context) error // runs the receiver
-	firstView  chan struct{}                   // see readFirstView; nil without a distributor or querier
-	limits     *overrides
-	generator  *generator.Generator // nil if this process runs none
-	replicas   map[peer.Role]*replica.Replica
-	components map[peer.Role]peer.Replica // the same behind the rules of ingesters and live-stores
-	handovers  []handover
-	uploads    uploadLog       // of the ingester
-	pod        *kubernetes.Pod // nil outside Kubernetes
-	mux        *router
-	services   []service      // in start order
-	closers    []func() error // of what no service closes, called in reverse order
+	cfg         config.Config
+	process     Process
+	log         *slog.Logger
+	reg         *prometheus.Registry
+	ready       readiness
+	tls         *security.Source // nil without certificates
+	nodeTLS     *security.Source // of the gRPC port and of calls to other nodes
+	tokens      *auth.Tokens     // nil if clients need none
+	http        net.Listener
+	https       bool // the HTTP port uses TLS
+	grpc        net.Listener
+	admin       net.Listener // nil without admin_listen_address
+	rings       *rings
+	bucket      bucket.Bucket
+	blockReads  bucket.Bucket // the same behind caches; nil for a local folder
+	caches      *remotecache.Caches
+	spans       *spanlog.Client // nil without the Kafka write path
+	catalog     *catalog.Catalog
+	marks       *tracemarks.Store
+	peers       *peer.Client
+	querier     *querier.Querier
+	frontend    *frontend.Frontend
+	memory      budget.Bounds            // of queries
+	distributor *distributor.Distributor // nil if this process runs none
+	receiver    *receiver.Receiver
+	receive     func(ctx context.Context) error // runs the receiver
+	firstView   chan struct{}                   // see readFirstView; nil without a distributor or querier
+	limits      *overrides
+	generator   *generator.Generator // nil if this process runs none
+	replicas    map[peer.Role]*replica.Replica
+	components  map[peer.Role]peer.Replica // the same behind the rules of ingesters and live-stores
+	handovers   []handover
+	uploads     uploadLog       // of the ingester
+	pod         *kubernetes.Pod // nil outside Kubernetes
+	mux         *router
+	services    []service      // in start order
+	closers     []func() error // of what no service closes, called in reverse order
 }
 
 // Process describes the program around an engine.
@@ -263,6 +265,7 @@ func (e *Engine) openPages() error {
 	if e.querier != nil {
 		jobs = e.querier
 	}
+	e.peers.SetInstance(e.cfg.Instance.ID)
 	e.peers.Serve(e.rings.addr, e.components, jobs)
 	nodes := newGRPCServer(e.nodeTLS, e.tokens, e.peers, e.frontend)
 	e.serveTraceAdmin(pages, nodes)

@@ -53,6 +53,7 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 			n.OTLPPort = a.Port
 		}
 	}
+	n.CannotStore, n.Traffic = e.cannotStore(), e.failingTraffic()
 	if r := e.replicas[peer.RoleLiveStore]; r != nil {
 		n.NotUploaded = r.Store().NotUploadedBytes()
 	}
@@ -68,6 +69,27 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 		n.Unused = append(n.Unused, config.RingLiveStore, config.RingPartitions)
 	}
 	return n
+}
+
+// cannotStore returns why replicas of this process cannot store spans, by the name of their ring.
+func (e *Engine) cannotStore() map[string]string {
+	reasons := map[string]string{}
+	for name, role := range map[string]peer.Role{config.RingIngester: peer.RoleIngester, config.RingLiveStore: peer.RoleLiveStore} {
+		if r := e.replicas[role]; r != nil {
+			if err := r.Store().WriteError(); err != nil {
+				reasons[name] = err.Error()
+			}
+		}
+	}
+	return reasons
+}
+
+// failingTraffic returns the recent failures of the distributor; nil if there are none.
+func (e *Engine) failingTraffic() *ringapi.Traffic {
+	if e.distributor == nil {
+		return nil
+	}
+	return e.distributor.Failures()
 }
 
 // writePaths returns the write paths of all tenants, sorted.

@@ -29,7 +29,7 @@ func (p pusher) Push(ctx context.Context, path distributor.Path, to *ring.Instan
 	if path == distributor.Partitions {
 		role = peer.RoleLiveStore
 	}
-	return p.peers.Push(ctx, to.Addr, role, tenantID, otlp, received)
+	return p.peers.Push(peer.To(ctx, to.ID), to.Addr, role, tenantID, otlp, received)
 }
 
 // Local implements distributor.Pusher.
@@ -114,6 +114,7 @@ func (e *Engine) openDistributor() error {
 		Limits: e.limits.limits, Peers: func() int { return healthy(self) }, Now: time.Now, Log: e.log, Registerer: e.reg,
 		Received: received,
 	})
+	e.distributor = d
 	e.services = append(e.services, service{"distributor", func(ctx context.Context) error {
 		<-ctx.Done()
 		d.Close()

@@ -1,0 +1,50 @@
+package peer
+
+import (
+	"net"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/ringctl/ringctl/engine/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/query"
+)
+
+func TestAReplicaAnswersOnlyForItself(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	addr, there, remote := l.Addr().String(), NewClient(nil), NewClient(nil)
+	there.SetInstance("ingester-ä")
+	there.Serve(addr, map[Role]Replica{RoleIngester: &replicaStub{err: status.Error(codes.DataLoss, "reached")}}, nil)
+	srv := grpc.NewServer(ServerOptions()...)
+	Register(srv, there)
+	go srv.Serve(l) //nolint:errcheck // it ends with Stop
+	defer srv.Stop()
+	defer remote.Close()
+	var q *query.Request
+	for _, q = range requests() {
+		break
+	}
+	for caller, c := range map[string]*Client{"the same process": there, "another process": remote} {
+		for id, want := range map[string]codes.Code{"": codes.DataLoss, "ingester-ä": codes.DataLoss, "other": codes.Unavailable} {
+			ctx := t.Context()
+			if id != "" { // older versions name no instance
+				ctx = To(ctx, id)
+			}
+			pushErr := c.Push(ctx, addr, RoleIngester, "t", nil, time.Now())
+			_, queryErr := c.Query(ctx, addr, RoleIngester, q)
+			if status.Code(pushErr) != want || status.Code(queryErr) != want {
+				t.Errorf("%s calls %q: got %v and %v, want %s", caller, id, pushErr, queryErr, want)
+			}
+		}
+	}
+	_, err = remote.Digest(To(t.Context(), "other"), addr, &peerpb.DigestRequest{Role: RoleIngester})
+	if status.Code(err) != codes.Unavailable {
+		t.Errorf("a digest of another instance: got %v, want Unavailable", err)
+	}
+}
