@@ -63,7 +63,7 @@ func (c *Client) connect() {
 		c.source = &source.Store{Net: c.net, Server: *server, Prefixes: cfg.KVPrefixes}
 		c.prober.Server, c.leases.Rings = server, server
 	case len(cfg.HTTP) > 0:
-		c.source = &source.HTTP{Gossip: nodes, URLs: cfg.HTTP}
+		c.source = &source.HTTP{Gossip: nodes, URLs: cfg.HTTP, Product: cfg.Product}
 		c.prober.URLs, c.leases.NoGossip = cfg.HTTP, true
 		httpTunnel = nil // the user has named URLs that are valid here
 	case cfg.Platform != nil:

@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // DefaultDrainWindow covers the recent data that queries read from the owners of partitions.
@@ -95,6 +96,8 @@ type DrainStatus struct {
 	Steps []DrainStep `json:"steps"`
 
 	removeFirst bool     // the partition is removed before its owners stop
+	builders    bool     // block-builders or its owners show what is in blocks
+	ownerRing   string   // the key of the instance ring of its owners
 	ownLock     bool     // it was locked together with its deactivation
 	stale       []string // owners without an instance
 	views       int      // views with the ring
@@ -244,9 +247,13 @@ func (c *Client) readDrain(ctx context.Context, req DrainRequest, seen bool) (*D
 		return nil, model.NotFound("partition", fmt.Sprint(req.Partition), known)
 	}
 	probes := views.Probes()
-	s.removeFirst = target.Product == "tempo" && (probes.Product() == "tempo" || len(probes.Processes) == 0)
+	described := product.Named(target.Product)
+	rules := described.Partitions(target.Key)
+	// Keys alone do not tell a product from another one that has inherited them.
+	sure := target.Product != "" && (probes.Product() == target.Product || len(probes.Processes) == 0)
+	s.removeFirst, s.builders, s.ownerRing = sure && !described.Native && !rules.SkipsInactive, rules.BlockBuilders, target.InstanceRing
 	slices.Sort(s.Owners)
-	s.setWindow(req, probes)
+	s.setWindow(req, target)
 	c.drains.judge(ctx, req, s, views.All, unreachable(views.Failed))
 	return s, nil
 }

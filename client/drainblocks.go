@@ -54,8 +54,8 @@ func (j *drainJudge) judgeBlocks(ctx context.Context, req DrainRequest, s *Drain
 func (j *drainJudge) checkOwners(ctx context.Context, req DrainRequest, s *DrainStatus, v *model.Snapshot) (proofs,
 	waiting []string) {
 	urls, confirmed := slices.Clone(req.OwnerURLs), len(req.OwnerURLs) > 0
-	instances, ok := v.Ring("live-store")
-	for i := 0; ok && s.Ring == "livestore-partitions" && !s.removeFirst && i < len(s.Owners); i++ {
+	instances, ok := v.Ring(s.ownerRing)
+	for i := 0; ok && s.builders && !s.removeFirst && i < len(s.Owners); i++ {
 		in, registered := instances.Instance(s.Owners[i])
 		if !registered {
 			continue

@@ -72,7 +72,7 @@ func (p *Plan) drainChecks(s *DrainStatus, req DrainRequest) {
 	switch {
 	case len(req.OwnerURLs) > 0:
 		add("data", Pass, "blocks must contain all data of its owners, according to %s", strings.Join(req.OwnerURLs, ", "))
-	case s.removeFirst || s.Ring == "livestore-partitions":
+	case s.builders:
 		add("data", Pass, "blocks must contain all its data, according to its owners or the offsets in Kafka")
 	default:
 		add("data", Warn, "no owner confirms that blocks contain its data (--ask): the drain only waits for the query window")

@@ -62,18 +62,17 @@ func (j *drainJudge) judge(ctx context.Context, req DrainRequest, s *DrainStatus
 }
 
 // setWindow sets the window to that of the request, or to the longer one that the queries of the cluster need.
-func (s *DrainStatus) setWindow(req DrainRequest, probes *model.Probes) {
+func (s *DrainStatus) setWindow(req DrainRequest, r *model.PartitionRing) {
 	s.Window, s.WindowFrom = model.Duration(req.Window), model.SourceGiven
-	if lookback, _ := probes.QueryDelays(); lookback > 0 && lookback >= req.Window && !req.Force &&
-		!strings.Contains(s.Ring, topic.GeneratorGroup) {
-		s.Window, s.WindowFrom = model.Duration(lookback+time.Second), model.SourceCluster // rings have whole seconds
+	if r.Window() > req.Window && !req.Force {
+		s.Window, s.WindowFrom = model.Duration(r.Window()), r.WindowFrom()
 	}
 }
 
 func (s *DrainStatus) judgeWindow(now time.Time) {
 	s.QuietAt = s.Since.Add(time.Duration(s.Window))
 	left, next := s.QuietAt.Sub(now), "wait until "+model.FormatTime(s.QuietAt)
-	if s.WindowFrom == model.SourceCluster {
+	if s.WindowFrom != model.SourceGiven {
 		next += fmt.Sprintf(" (the cluster's queries need a window of %s)", s.Window)
 	}
 	switch {
@@ -88,9 +87,9 @@ func (s *DrainStatus) judgeWindow(now time.Time) {
 
 func (s *DrainStatus) hasRunningOwners() bool { return len(s.Owners) > len(s.stale) }
 
-// checkStop withholds the request to stop tempod's owners while can-stop refuses them: they may be in other rings too.
+// checkStop withholds the request to stop the owners while can-stop refuses them: they may be in other rings too.
 func (s *DrainStatus) checkStop(req DrainRequest, views []*model.Snapshot) {
-	if s.Next != "" || req.Force || !s.hasRunningOwners() || views[0].Probes().Product() != "tempod" {
+	if s.Next != "" || req.Force || !s.hasRunningOwners() || views[0].Probes().Product() == "" {
 		return
 	}
 	running := slices.DeleteFunc(slices.Clone(s.Owners), func(id string) bool { return slices.Contains(s.stale, id) })

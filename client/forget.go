@@ -156,19 +156,12 @@ func (r *planViews) forgetChecks(p *Plan, target *model.Ring, ids []string, maxC
 	}
 	for _, v := range r.All {
 		if of, ok := v.Ring(target.Key); ok {
-			check, effect := forgetQuorum(v, of, ids)
-			if check != nil && !slices.Contains(p.Checks, *check) {
-				p.Checks = append(p.Checks, *check)
-			}
-			p.Effect = effect
-		}
-	}
-	seen := map[string]bool{}
-	for _, v := range r.All {
-		for _, c := range ownedPartitions(v, target.Key, ids) {
-			if !seen[c.Text] {
-				seen[c.Text] = true
-				p.Checks = append(p.Checks, c)
+			var checks []Check
+			checks, p.Effect = judgeForget(v, of, ids)
+			for _, check := range checks {
+				if !slices.Contains(p.Checks, check) {
+					p.Checks = append(p.Checks, check)
+				}
 			}
 		}
 	}
@@ -203,64 +196,42 @@ func (r *planViews) unhealthy() (bad, all int) {
 	return bad, len(healthy)
 }
 
-// forgetQuorum compares the quorums with and without the instances.
-func forgetQuorum(s *model.Snapshot, r *model.Ring, ids []string) (*Check, string) {
-	if r.Read == nil || r.Unused {
-		return nil, fmt.Sprintf("%s -> %s", model.Plural(len(r.Instances), "instance"), model.Plural(len(r.Instances)-len(ids), "instance"))
+// judgeForget returns the checks of a removal in one view, and its effect.
+func judgeForget(s *model.Snapshot, r *model.Ring, ids []string) (checks []Check, effect string) {
+	j := s.Judge(r, model.Hypothesis{Remove: ids, Leases: s.Probes().Leases})
+	effect = model.Plural(len(r.Instances), "instance") + " -> " + model.Plural(len(r.Instances)-len(ids), "instance")
+	hasQuorum := r.Read != nil && !r.Unused
+	if hasQuorum {
+		effect = fmt.Sprintf("write quorum %s -> %s, read quorum %s -> %s",
+			r.Write.Summary(), j.Write.Summary(), r.Read.Summary(), j.Read.Summary())
 	}
-	left := s.ServingRing(r).Without(ids...)
-	write, read := model.QuorumOf(r.Kind, left, ring.Write, s.At), model.QuorumOf(r.Kind, left, ring.Read, s.At)
-	effect := fmt.Sprintf("write quorum %s -> %s, read quorum %s -> %s", r.Write.Summary(), write.Summary(), r.Read.Summary(), read.Summary())
-	switch {
-	case r.Write.LostIn(write) || r.Read.LostIn(read):
-		return &Check{Name: "quorum", Level: Refuse, Text: "the ring would lose its quorum: " + effect}, effect
-	case slices.ContainsFunc(s.PossibleRings(r), func(before *ring.Ring) bool { return losesQuorum(r.Kind, before, ids, s.At) }):
-		return &Check{Name: "quorum", Level: Refuse, Text: "the ring would lose its quorum with settings that the cluster may have; pass --rf and --zone-aware"}, effect
-	case len(left.Instances()) < r.ReplicationFactor:
-		return &Check{Name: "quorum", Level: Warn, Text: fmt.Sprintf("%s would remain for replication factor %d, with fewer copies of the data: %s",
-			model.Plural(len(left.Instances()), "instance"), r.ReplicationFactor, effect)}, effect
-	default:
-		return &Check{Name: "quorum", Level: Pass, Text: effect}, effect
+	for _, reason := range j.Reasons {
+		if len(reason.Partitions) > 0 {
+			checks = append(checks, checkOf("partition-owner", Refuse, "", reason))
+		} else {
+			checks = append(checks, checkOf("quorum", Refuse, "", reason))
+		}
 	}
+	for n := 0; j.OK() && n < len(j.Limits); n++ {
+		checks = append(checks, checkOf("quorum", Warn, "", j.Limits[n]))
+	}
+	if hasQuorum && len(checks) == 0 {
+		checks = append(checks, Check{Name: "quorum", Level: Pass, Text: effect})
+	}
+	return append(checks, remainingOwners(s, r.Key, ids)...), effect
 }
 
-// losesQuorum reports whether the removal of instances costs a ring one of its quorums.
-func losesQuorum(kind model.Kind, before *ring.Ring, ids []string, now time.Time) bool {
-	after := before.Without(ids...)
-	return slices.ContainsFunc([]ring.Operation{ring.Write, ring.Read}, func(op ring.Operation) bool {
-		return model.QuorumOf(kind, before, op, now).LostIn(model.QuorumOf(kind, after, op, now))
-	})
-}
-
-// ownedPartitions checks the partitions that the instances own.
-func ownedPartitions(s *model.Snapshot, key string, ids []string) []Check {
-	var out []Check
+// remainingOwners warns of the owner entries that the instances leave behind.
+func remainingOwners(s *model.Snapshot, key string, ids []string) (out []Check) {
 	for i := range s.PartitionRings {
 		pr := &s.PartitionRings[i]
-		if pr.InstanceRing != key || pr.Unused {
-			continue
-		}
-		for j := range pr.Partitions {
-			p := &pr.Partitions[j]
-			remaining := p.HealthyOwners
-			var mine []string
-			for _, o := range p.Owners {
-				if slices.Contains(ids, o.Instance) {
-					mine = append(mine, o.Instance)
-					if o.Health == model.Healthy {
-						remaining--
-					}
-				}
+		for _, o := range pr.AllOwners() {
+			p, ok := pr.Partition(o.Partition)
+			if ok && pr.InstanceRing == key && !pr.Unused && slices.Contains(ids, o.Instance) {
+				out = append(out, Check{Name: "partition-owner", Level: Warn, ID: o.Instance, Text: fmt.Sprintf(
+					"it owns partition %d (%s) of %s, and its owner entry remains; remove it with ringctl partition owner remove",
+					p.ID, p.State, pr.Name)})
 			}
-			if len(mine) == 0 {
-				continue
-			}
-			c := Check{Name: "partition-owner", Level: Warn, ID: mine[0], Text: fmt.Sprintf(
-				"it owns partition %d (%s) of %s, and its owner entry remains; remove it with ringctl partition owner remove", p.ID, p.State, pr.Name)}
-			if remaining <= 0 && p.State == "ACTIVE" {
-				c.Level, c.Text = Refuse, fmt.Sprintf("it is the last owner of the ACTIVE partition %d of %s, whose recent data would become unreadable", p.ID, pr.Name)
-			}
-			out = append(out, c)
 		}
 	}
 	return out
@@ -281,7 +252,7 @@ func instanceGone(v *model.Snapshot, key, id string) (string, bool) {
 
 // describeInstance describes an entry in a few words.
 func describeInstance(e *ring.Instance, now time.Time) string {
-	parts := []string{e.State.String(), model.Plural(len(e.Tokens), "token")}
+	parts := []string{model.StateName(e.State), model.Plural(len(e.Tokens), "token")}
 	if e.Zone != "" {
 		parts = append(parts, "zone "+e.Zone)
 	}

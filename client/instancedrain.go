@@ -79,15 +79,15 @@ func (d *instanceDrain) checks(r *planViews, others []model.Lease) []Check {
 	switch {
 	case err != nil || !found || entry.State == ring.Left:
 		return block("present", "it has left the ring")
-	case jobs.NoReadOnlyMode(d.Product) != "":
-		return block("product", jobs.NoReadOnlyMode(d.Product))
+	case d.Impossible() != "":
+		return block("product", d.Impossible())
 	case !r.running(d.key, d.ID):
 		return block("running", "its process does not respond. Start it, or pass its --http-port; ringctl forget removes one that is lost")
 	case d.Undo && entry.Excluded():
 		return block("excluded", "its zone is in its excluded_zones; restart it without that setting")
 	}
 	var checks []Check
-	if d.Product == "tempod" {
+	if d.Native() {
 		checks = append(r.tempodChecks(), healthCheck(of, d.ID))
 	}
 	for _, l := range others {
@@ -105,41 +105,27 @@ func describeLease(l *model.Lease) string {
 	return fmt.Sprintf("%s has a lease until %s: %s", l.Holder, model.FormatTime(l.Expires), cmp.Or(l.Reason, model.JoinSome(l.Instances)))
 }
 
-// quorumCheck checks the writes without the instance, and without those that other callers drain or stop.
+// quorumCheck judges the ring without the writes of the instance, and without the instances that other callers drain or
+// stop.
 func (d *instanceDrain) quorumCheck(v *model.Snapshot, of *model.Ring, others []model.Lease) Check {
-	gone, down := []string{d.ID}, []string{}
+	h := model.Hypothesis{ReadOnly: []string{d.ID}}
 	for _, l := range others {
 		if l.Job == string(DrainInstance) {
-			gone = append(gone, l.Instances...)
+			h.ReadOnly = append(h.ReadOnly, l.Instances...)
 		} else {
-			down = append(down, l.Instances...)
+			h.Leases = append(h.Leases, l)
 		}
 	}
-	for n := range of.Instances {
-		if of.Instances[n].ReadOnly {
-			gone = append(gone, of.Instances[n].ID)
-		}
+	j := v.Judge(of, h)
+	switch {
+	case of.Unused:
+		return Check{Name: "quorum", Level: Pass, ID: d.ID, Text: "the ring stores no data"}
+	case !j.OK() && (j.Reasons[0].If == model.IfNotReady || j.Reasons[0].If == model.IfTimedOut):
+		return checkOf("quorum", Refuse, d.ID, j.Reasons[0]) // the user may know better
+	case !j.OK():
+		return checkOf("quorum", Block, d.ID, j.Reasons[0])
+	case len(j.Limits) > 0:
+		return checkOf("quorum", Refuse, d.ID, j.Limits[0])
 	}
-	check := Check{Name: "quorum", Level: Pass, ID: d.ID, Text: "the ring stores no data"}
-	if of.Unused {
-		return check
-	}
-	for _, possible := range v.PossibleRings(of) {
-		after := possible.Without(gone...)
-		factor, places, unit := after.Config().ReplicationFactor, len(after.Instances()), "instance"
-		if after.Config().ZoneAwareness && !slices.Contains(after.Zones(), "") {
-			places, unit = len(after.Zones()), "zone"
-		}
-		q := model.QuorumOf(of.Kind, after.Down(down...), ring.Write, v.At)
-		left := fmt.Sprintf("%s would receive writes, with replication factor %d", model.Plural(places, unit), factor)
-		switch {
-		case q == nil || !q.OK:
-			return Check{Name: "quorum", Level: Block, ID: d.ID, Text: "writes would fail: " + left}
-		case places < factor:
-			check.Level, check.Text = Refuse, "new data would have fewer copies: "+left
-		case check.Level == Pass:
-			check.Text = left
-		}
-	}
-	return check
+	return Check{Name: "quorum", Level: Pass, ID: d.ID, Text: "write quorum " + j.Write.Summary()}
 }

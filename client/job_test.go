@@ -74,7 +74,7 @@ func TestJobsSeeVersionsAndLeases(t *testing.T) {
 func TestDrainOfOtherProducts(t *testing.T) {
 	const settings = "ingester: {lifecycler: {id: NAME, ring: {replication_factor: 3, zone_awareness_enabled: false, heartbeat_timeout: 7m}}}\n"
 	for product, c := range map[string]struct{ section, drain, undo, next string }{
-		"tempo":  {drain: "tempo has no read-only mode"},
+		"tempo":  {drain: "Tempo has no read-only mode"},
 		"mimir":  {"activity_tracker: {}\nquerier: {query_store_after: 1m}", "POST /ingester/prepare-instance-ring-downscale", "DELETE /ingester/prepare-instance-ring-downscale", "/ingester/shutdown"},
 		"cortex": {"blocks_storage: {}", "POST /ingester/mode?mode=READONLY", "POST /ingester/mode?mode=ACTIVE", "does not record"},
 	} {

@@ -140,6 +140,16 @@ func refusedMove(req PartitionRequest, entry *partition.Partition, err error) er
 	}
 }
 
+// judgePartition returns the reasons of all views against a new state of a partition.
+func (r *planViews) judgePartition(key string, id int32, state string) (reasons []model.Reason) {
+	for _, v := range r.All {
+		if of, ok := v.PartitionRing(key); ok {
+			reasons = append(reasons, v.JudgePartition(of, id, state)...)
+		}
+	}
+	return reasons
+}
+
 func (r *planViews) partitionChecks(p *Plan, target *model.PartitionRing, req PartitionRequest, entry *partition.Partition) {
 	add := func(name string, level CheckLevel, format string, args ...any) {
 		p.Checks = append(p.Checks, Check{Name: name, Level: level, Text: fmt.Sprintf(format, args...), ID: strconv.Itoa(int(req.Partition))})
@@ -147,16 +157,16 @@ func (r *planViews) partitionChecks(p *Plan, target *model.PartitionRing, req Pa
 	owners, healthy := r.OwnersOf(target.Key, req.Partition)
 	switch req.Action {
 	case Deactivate:
-		switch left := target.States["ACTIVE"]; {
+		switch reasons := r.judgePartition(target.Key, req.Partition, "INACTIVE"); {
 		case entry.State != partition.Active:
-		case left <= 1:
-			add("active", Block, "it is the last ACTIVE partition: all writes would fail")
+		case len(reasons) > 0:
+			p.Checks = append(p.Checks, checkOf("active", Block, strconv.Itoa(int(req.Partition)), reasons[0]))
 		default:
-			add("active", Pass, "%s will receive its new data", model.Plural(left-1, "ACTIVE partition"))
+			add("active", Pass, "%s will receive its new data", model.Plural(target.States["ACTIVE"]-1, "ACTIVE partition"))
 		}
 	case Activate:
-		if healthy == 0 {
-			add("owners", Refuse, "none of its %s is healthy: new data could not be read", model.Plural(len(owners), "owner"))
+		if reasons := r.judgePartition(target.Key, req.Partition, "ACTIVE"); len(reasons) > 0 {
+			p.Checks = append(p.Checks, checkOf("owners", Refuse, strconv.Itoa(int(req.Partition)), reasons[0]))
 		} else {
 			add("owners", Pass, "%d of %s healthy", healthy, model.Plural(len(owners), "owner"))
 		}

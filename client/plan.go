@@ -60,6 +60,12 @@ type Check struct {
 	Text string `json:"text"`
 	// ID is the instance, partition or owner; empty for the whole plan.
 	ID string `json:"id,omitempty"`
+	// Code is set if the check reports a reason or a limit of [model.Snapshot.Judge].
+	Code model.ReasonCode `json:"code,omitempty"`
+}
+
+func checkOf(name string, level CheckLevel, id string, reason model.Reason) Check {
+	return Check{Name: name, Level: level, ID: id, Text: reason.String(), Code: reason.Code}
 }
 
 // Plan is a checked change that has not been made yet.

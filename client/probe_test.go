@@ -3,6 +3,7 @@ package client_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -41,8 +42,10 @@ func TestSettingsAreRead(t *testing.T) {
 			s := viewsOf(t, c)[0]
 			result, err := model.CanStop([]*model.Snapshot{s}, model.StopRequest{IDs: []string{"ingester-0"}})
 			must(t, err)
-			if warned := len(result.Limits) > 0; warned != (tc.factor == 2) || len(result.Assumptions) > 0 {
-				t.Errorf("got the limits %q and assumptions %q, want only a limit for factor 2", result.Limits, result.Assumptions)
+			warned := slices.ContainsFunc(result.Costs, func(r model.Reason) bool { return r.Code == model.LimitSingleCopies })
+			if warned != (tc.factor == 2) || len(result.Assumptions) > 0 {
+				t.Errorf("got the limits %q and assumptions %q, want single copies only for factor 2",
+					result.Limits, result.Assumptions)
 			}
 			for _, f := range s.Facts(&s.Rings[0]) {
 				if f.Source != model.SourceCluster {

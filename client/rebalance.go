@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/leases"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // The defaults of a [RebalanceRequest], in percent.
@@ -101,7 +102,7 @@ func (b *rebalance) checks(r *planViews, others []model.Lease) []Check {
 	if err != nil {
 		return []Check{{Name: "present", Level: Block, Text: "no view has the ring"}}
 	}
-	if product := cmp.Or(v.Probes().Product(), of.Product); product != "tempod" && len(v.Probes().Processes) > 0 {
+	if !product.Named(cmp.Or(v.Probes().Product(), of.Product)).Native && len(v.Probes().Processes) > 0 {
 		return []Check{{Name: "product", Level: Block, Text: "only tempod's instances adopt tokens that ringctl moves"}}
 	}
 	if of.Name != "ingester" {

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"iter"
 	"strconv"
-	"strings"
 	"sync/atomic"
 	"time"
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/product"
 	"github.com/ringctl/ringctl/tui/screen"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
@@ -117,7 +117,7 @@ func (c *liveSource) sample(ctx context.Context, last *model.Snapshot) ([]*model
 func (c *liveSource) Traffic(ctx context.Context) (client.Traffic, error) {
 	urls := c.about.Distributors
 	if last := c.last.Load(); urls == nil && last != nil {
-		if len(last.Products) == 1 && strings.HasPrefix(last.Products[0], "tempo") {
+		if len(last.Products) == 1 && product.Named(last.Products[0]).ServesTraces {
 			urls, _ = c.client.ServerURLs(last, "distributor") // without any, below
 		}
 	}

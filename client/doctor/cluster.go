@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 func clockSkew(p *diagnosis, r Rule, v *model.Snapshot) {
@@ -30,7 +31,8 @@ func foreignKeys(p *diagnosis, r Rule, v *model.Snapshot) {
 }
 
 func unlabelled(p *diagnosis, r Rule, v *model.Snapshot) {
-	if v.Label == "" && v.Mode != model.HTTP && v.Mode != model.Store && v.Mode != model.Recorded && !slices.Contains(v.Products, "cortex") {
+	gossiped := v.Mode != model.HTTP && v.Mode != model.Store && v.Mode != model.Recorded
+	if v.Label == "" && gossiped && !slices.ContainsFunc(v.Products, func(name string) bool { return product.Named(name).NoLabel }) {
 		p.add(r, v, Finding{Cause: "nodes accept connections without a cluster label"})
 	}
 }

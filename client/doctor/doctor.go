@@ -25,7 +25,8 @@ type Finding struct {
 	// Cause describes the problem in one sentence, and Evidence the facts.
 	Cause    string   `json:"cause"`
 	Evidence []string `json:"evidence,omitempty"`
-	// Fix is a command that fixes the problem, or shows more if a decision is needed; it may be empty.
+	// Fix is a command that fixes the problem, or shows more if a decision is needed; it may be empty. It is the step
+	// that ringctl accepts now, so a repair can take several rounds.
 	Fix string `json:"fix,omitempty"`
 	// Doc is the path of the page about the rule.
 	Doc string `json:"doc"`
@@ -93,24 +94,17 @@ func (p *diagnosis) apply(r Rule, v *model.Snapshot) {
 	if r.view != nil {
 		r.view(p, r, v)
 	}
-	if r.ring != nil {
-		for i := range v.Rings {
-			r.ring(p, r.forRing(v.Rings[i].Unused), v, &v.Rings[i])
+	// No request depends on an unused ring, and its processes are checked in the rings that they serve.
+	for i := range v.Rings {
+		if r.ring != nil && !v.Rings[i].Unused {
+			r.ring(p, r, v, &v.Rings[i])
 		}
 	}
-	if r.partitions != nil {
-		for i := range v.PartitionRings {
-			r.partitions(p, r.forRing(v.PartitionRings[i].Unused), v, &v.PartitionRings[i])
+	for i := range v.PartitionRings {
+		if r.partitions != nil && !v.PartitionRings[i].Unused {
+			r.partitions(p, r, v, &v.PartitionRings[i])
 		}
 	}
-}
-
-// forRing returns the rule as a warning for an unused ring, where no request fails.
-func (r Rule) forRing(unused bool) Rule {
-	if unused {
-		r.Severity = model.Warning
-	}
-	return r
 }
 
 // add adds a finding of a view; v is nil for findings about all views.

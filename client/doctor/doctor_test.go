@@ -56,11 +56,24 @@ func (c *cluster) snapshot(from string) *model.Snapshot {
 	v := &gossip.View{From: from, At: now, Nodes: c.nodes, Pairs: append([]gossip.Pair{
 		{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(c.ingesters), Deleted: c.deleted},
 		{Key: "collectors/live-store", Codec: ring.Codec, Value: ring.EncodeValue(c.liveStores)},
-		{Key: "collectors/livestore-partitions", Codec: partition.Codec, Value: partition.EncodeValue(c.partitions)},
 	}, c.pairs...)}
+	if c.partitions != nil {
+		value := partition.EncodeValue(c.partitions)
+		v.Pairs = append(v.Pairs, gossip.Pair{Key: "collectors/livestore-partitions", Codec: partition.Codec, Value: value})
+	}
 	o := c.options
 	o.Label, o.Mode = c.label, model.Observe
 	return model.Build(v, o)
+}
+
+// report lets each node describe itself as a process of a product with all components.
+func (c *cluster) report(product string, edit func(*model.Process)) {
+	c.options.Probes = &model.Probes{}
+	for _, n := range c.nodes {
+		p := &model.Process{Name: n.Name, Node: n.Addr, Product: product, Roles: []string{"all"}, Instances: []string{n.Name}}
+		edit(p)
+		c.options.Probes.Processes = append(c.options.Probes.Processes, p)
+	}
 }
 
 func (c *cluster) edit(id string, f func(*ring.Instance)) { clienttest.Edit(c.ingesters, id, f) }
@@ -88,7 +101,7 @@ var cases = map[string]struct {
 	}},
 	"elected-failed": {"", func(c *cluster) {
 		d := clienttest.Ring("scheduler", 1, 1, now)
-		c.pairs = append(c.pairs, gossip.Pair{Key: "collectors/overrides-exporter", Codec: ring.Codec, Value: ring.EncodeValue(clienttest.Edit(d, "scheduler-0", clienttest.HeartbeatAge(now, time.Hour)))})
+		c.pairs = append(c.pairs, gossip.Pair{Key: "collectors/scheduler", Codec: ring.Codec, Value: ring.EncodeValue(clienttest.Edit(d, "scheduler-0", clienttest.HeartbeatAge(now, time.Hour)))})
 	}},
 	"unhealthy-member": {"ingester-3", func(c *cluster) { c.edit("ingester-3", clienttest.HeartbeatAge(now, time.Hour)) }},
 	"all-unhealthy": {"", func(c *cluster) {
@@ -134,7 +147,7 @@ var cases = map[string]struct {
 		c.options.ZoneAware, c.options.ReplicationFactor = &yes, 4
 	}},
 	"too-few-members": {"", func(c *cluster) { c.options.ReplicationFactor = 7 }},
-	"single-copies": {"", func(c *cluster) {
+	"single-copies": {"ingester.lifecycler.ring.replication_factor", func(c *cluster) {
 		c.options.Product, c.options.ReplicationFactor, c.options.Probes = "tempo", 2, &model.Probes{}
 	}},
 	"uneven-ownership": {"", func(c *cluster) { c.edit("ingester-3", func(i *ring.Instance) { i.Tokens = i.Tokens[:4] }) }},
@@ -168,6 +181,31 @@ var cases = map[string]struct {
 		for _, id := range []string{"live-store-2", "live-store-3"} {
 			clienttest.Edit(c.liveStores, id, clienttest.HeartbeatAge(now, time.Hour))
 		}
+	}},
+	"partition-quorum-lost": {"1", func(c *cluster) {
+		c.report("tempod", func(p *model.Process) { p.Report = &ringapi.Node{WritePaths: []string{"partitions"}} })
+		clienttest.Edit(c.liveStores, "live-store-2", clienttest.HeartbeatAge(now, time.Hour))
+	}},
+	"writes-failing": {"", func(c *cluster) {
+		c.report("tempo", func(p *model.Process) { p.Traffic = &ringapi.Traffic{Writes: ringapi.Outcomes{Total: 9, Failed: 3}} })
+	}},
+	"calls-failing": {"", func(c *cluster) {
+		c.report("tempo", func(p *model.Process) { p.Traffic = &ringapi.Traffic{Calls: []ringapi.Outcomes{{Total: 9, Failed: 3}}} })
+	}},
+	"ring-unread": {"", func(c *cluster) {
+		c.report("tempo", func(*model.Process) {})
+		c.partitions = nil
+	}},
+	"stops-miss-data": {"ingester.lifecycler.unregister_on_shutdown", func(c *cluster) {
+		c.report("tempo", func(p *model.Process) {
+			p.Config = model.ServerConfig{"ingester": map[string]any{"lifecycler": map[string]any{"unregister_on_shutdown": true}}}
+		})
+	}},
+	"duplicate-id": {"ingester-0", func(c *cluster) {
+		c.report("tempod", func(*model.Process) {})
+		twin := *c.options.Probes.Processes[0]
+		twin.Node = "10.0.0.99:7946"
+		c.options.Probes.Processes = append(c.options.Probes.Processes, &twin)
 	}},
 	"partition-inactive-ownerless": {"1", func(c *cluster) {
 		c.partition(1, func(p *partition.Partition) { p.State = partition.Inactive })
@@ -412,8 +450,8 @@ func TestEveryVerdictIsExplained(t *testing.T) {
 		c.break_(cl)
 		s := cl.snapshot("10.0.0.1:7946")
 		found := doctor.Diagnose([]*model.Snapshot{s}, doctor.Options{})
-		if s.Verdict != model.OK && len(found) == 0 {
-			t.Errorf("%s: %s %s, and no finding", name, s.Verdict, s.Problem)
+		if s.Verdict != model.OK && (len(found) == 0 || found[0].Severity.Rank() < s.Verdict.Rank()) {
+			t.Errorf("%s: got %+v, want a finding that explains %s: %s", name, found, s.Verdict, s.Problem)
 		}
 	}
 }

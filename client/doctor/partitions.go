@@ -11,54 +11,35 @@ import (
 // eachPartition adds a finding for every partition for which bad returns a cause.
 func eachPartition(p *diagnosis, r Rule, v *model.Snapshot, of *model.PartitionRing, bad func(*model.Partition) (cause, fix string)) {
 	for n := range of.Partitions {
-		x := &of.Partitions[n]
-		cause, fix := bad(x)
-		if cause == "" {
-			continue
+		if cause, fix := bad(&of.Partitions[n]); cause != "" {
+			p.add(r, v, partitionFinding(of, &of.Partitions[n], cause, fix))
 		}
-		f := Finding{Ring: of.Name, Subject: strconv.Itoa(int(x.ID)), Cause: cause, Fix: fix,
-			Evidence: []string{fmt.Sprintf("%s for %s, %d of %d owners healthy", x.State, model.FormatAge(time.Duration(x.Age)), x.HealthyOwners, len(x.Owners))}}
-		for _, o := range x.Owners {
-			if o.Health != model.Healthy {
-				f.Evidence = append(f.Evidence, fmt.Sprintf("owner %s: %s", o.ID, o.Health))
-			}
-		}
-		p.add(r, v, f)
 	}
 }
 
+func partitionFinding(of *model.PartitionRing, x *model.Partition, cause, fix string) Finding {
+	f := Finding{Ring: of.Name, Subject: strconv.Itoa(int(x.ID)), Cause: cause, Fix: fix, Evidence: []string{fmt.Sprintf(
+		"%s for %s, %d of %d owners healthy", x.State, model.FormatAge(time.Duration(x.Age)), x.HealthyOwners, len(x.Owners))}}
+	for _, o := range x.Owners {
+		if o.Health != model.Healthy {
+			f.Evidence = append(f.Evidence, fmt.Sprintf("owner %s: %s", o.ID, o.Health))
+		}
+	}
+	return f
+}
+
 func noActivePartition(p *diagnosis, r Rule, v *model.Snapshot, of *model.PartitionRing) {
-	if of.States["ACTIVE"] > 0 {
+	reason, ok := reasonOf(of.Reasons, model.ReasonNoActivePartition)
+	if !ok {
 		return
 	}
-	f := Finding{Ring: of.Name, Cause: fmt.Sprintf("none of %s is ACTIVE", model.Plural(len(of.Partitions), "partition")), Fix: model.Command("partitions", []string{of.Name})}
+	f := Finding{Ring: of.Name, Severity: reason.Verdict, Fix: model.Command("partitions", []string{of.Name}),
+		Cause: fmt.Sprintf("none of %s is ACTIVE", model.Plural(len(of.Partitions), "partition"))}
 	if n := of.Waiting(); n > 0 {
-		f.Severity = model.Warning
 		f.Cause += " yet, but " + model.Plural(n, "new partition") + " will become ACTIVE"
 		f.Fix = "ringctl wait --for=healthy"
 	}
 	p.add(r, v, f)
-}
-
-func partitionUnowned(p *diagnosis, r Rule, v *model.Snapshot, of *model.PartitionRing) {
-	eachPartition(p, r, v, of, func(x *model.Partition) (string, string) {
-		if x.State != "ACTIVE" || x.HealthyOwners > 0 || x.Uncertain() || of.InstanceRing == "" && len(x.Owners) > 0 {
-			return "", ""
-		}
-		return "it receives data and has no healthy owner", fmt.Sprintf("ringctl explain partition %d", x.ID)
-	})
-}
-
-func inactiveOwnerless(p *diagnosis, r Rule, v *model.Snapshot, of *model.PartitionRing) {
-	if of.Product == "tempod" {
-		r.Severity = model.Warning
-	}
-	eachPartition(p, r, v, of, func(x *model.Partition) (string, string) {
-		if x.State != "INACTIVE" || x.HealthyOwners > 0 || x.Uncertain() || of.InstanceRing == "" && len(x.Owners) > 0 {
-			return "", ""
-		}
-		return "it is INACTIVE without a healthy owner", fmt.Sprintf("ringctl partition remove %d --dry-run", x.ID)
-	})
 }
 
 func singleOwner(p *diagnosis, r Rule, v *model.Snapshot, of *model.PartitionRing) {
@@ -81,7 +62,11 @@ func singleOwner(p *diagnosis, r Rule, v *model.Snapshot, of *model.PartitionRin
 
 func orphanOwner(p *diagnosis, r Rule, v *model.Snapshot, of *model.PartitionRing) {
 	note := func(o *model.Owner, cause string) {
-		p.add(r, v, Finding{Ring: of.Name, Subject: o.ID, Cause: cause, Fix: model.Command("partition owner remove", []string{o.ID}, "--dry-run"),
+		fix := partitionCommand(v, of, "owner remove", o.ID, "--dry-run")
+		if o.Health != model.NoInstance { // ringctl removes an owner only after its instance
+			fix = model.Command("partitions", []string{of.Name}, "--owners")
+		}
+		p.add(r, v, Finding{Ring: of.Name, Subject: o.ID, Cause: cause, Fix: fix,
 			Evidence: []string{fmt.Sprintf("owner of partition %d since %s", o.Partition, o.Since.Format(time.RFC3339))}})
 	}
 	for n := range of.Orphans {
@@ -104,7 +89,11 @@ func pendingPartition(p *diagnosis, r Rule, v *model.Snapshot, of *model.Partiti
 		if x.State != "PENDING" || x.Waiting() {
 			return "", ""
 		}
-		return "it has been PENDING for " + model.FormatAge(time.Duration(x.Age)), fmt.Sprintf("ringctl partition activate %d --dry-run", x.ID)
+		cause := "it has been PENDING for " + model.FormatAge(time.Duration(x.Age))
+		if x.Locked || len(v.JudgePartition(of, x.ID, "ACTIVE")) > 0 {
+			return cause, repairPartition(v, of, x)
+		}
+		return cause, partitionCommand(v, of, "activate", strconv.Itoa(int(x.ID)), "--dry-run")
 	})
 }
 
@@ -112,9 +101,12 @@ func partitionGap(p *diagnosis, r Rule, v *model.Snapshot, of *model.PartitionRi
 	next := int32(0)
 	for _, x := range of.Partitions {
 		if x.ID > next && x.ID-next < 1000 {
-			for ; next < x.ID; next++ {
-				p.add(r, v, Finding{Ring: of.Name, Subject: strconv.Itoa(int(next)), Cause: fmt.Sprintf("partition %d is missing, but partition %d exists", next, x.ID), Fix: model.Command("partitions", []string{of.Name})})
+			cause := fmt.Sprintf("partition %d is missing, but partition %d exists", next, x.ID)
+			if x.ID-next > 1 {
+				cause = fmt.Sprintf("partitions %d to %d are missing, but partition %d exists", next, x.ID-1, x.ID)
 			}
+			p.add(r, v, Finding{Ring: of.Name, Subject: strconv.Itoa(int(next)), Cause: cause,
+				Fix: model.Command("partitions", []string{of.Name})})
 		}
 		next = x.ID + 1
 	}
@@ -125,7 +117,8 @@ func lockedLong(p *diagnosis, r Rule, v *model.Snapshot, of *model.PartitionRing
 		if !x.Locked || v.At.Sub(x.LockedSince) < 24*time.Hour {
 			return "", ""
 		}
-		return "it has been locked for " + model.FormatAge(v.At.Sub(x.LockedSince)), fmt.Sprintf("ringctl partition unlock %d", x.ID)
+		return "it has been locked for " + model.FormatAge(v.At.Sub(x.LockedSince)),
+			partitionCommand(v, of, "unlock", strconv.Itoa(int(x.ID)), "--dry-run")
 	})
 }
 

@@ -9,50 +9,6 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 )
 
-func writeQuorum(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
-	quorum(p, r, v, of, of.Write)
-}
-
-func readQuorum(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
-	quorum(p, r, v, of, of.Read)
-}
-
-func quorum(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring, q *model.Quorum) {
-	if q == nil || q.OK {
-		return
-	}
-	f := Finding{Ring: of.Name, Cause: fmt.Sprintf("%.0f%% of keys have no %s quorum (replication factor %d)", q.Without, q.Operation, of.ReplicationFactor),
-		Fix: model.Command("explain quorum", []string{of.Name})}
-	switch {
-	case q.Error != "":
-		f.Cause = "no " + q.Operation + " quorum: " + q.Error
-	case q.Unknown:
-		f.Cause, f.Severity = "the "+q.Operation+" quorum depends on instances of unknown health", model.Unknown
-	}
-	for _, id := range q.Blocking {
-		if i, ok := of.Instance(id); ok {
-			f.Evidence = append(f.Evidence, fmt.Sprintf("%s is %s, %s, last heartbeat %s", id, i.State, i.Health, age(i, v)))
-		}
-	}
-	p.add(r, v, f)
-}
-
-func electedFailed(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
-	f := Finding{Ring: of.Name, Fix: model.Command("forget", append([]string{of.Name}, of.Elected...), "--dry-run")}
-	for _, id := range of.Elected {
-		if i, ok := of.Instance(id); ok && i.Health != model.Healthy {
-			f.Evidence = append(f.Evidence, id+": "+i.Evidence)
-			if i.Health == model.HealthUnknown {
-				f.Severity = model.Unknown
-			}
-		}
-	}
-	if len(f.Evidence) > 0 && len(f.Evidence) == len(of.Elected) {
-		f.Cause = "no other instance takes over from " + strings.Join(of.Elected, " and ")
-		p.add(r, v, f)
-	}
-}
-
 func age(i *model.Instance, v *model.Snapshot) string {
 	if i.Heartbeat.IsZero() {
 		return "never"
@@ -71,38 +27,66 @@ func each(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring, bad func(*mod
 	}
 }
 
-func forget(of *model.Ring, i *model.Instance) string {
-	return model.Command("forget", []string{of.Name, i.ID}, "--dry-run")
+// lost reports whether an instance has been silent for so long that forget accepts it.
+func lost(v *model.Snapshot, of *model.Ring, i *model.Instance) bool {
+	return i.Health == model.Unhealthy && i.Process() == nil && v.At.Sub(i.Heartbeat) > of.ForgetTimeout()
+}
+
+// forgetOrExplain returns the command that forgets an instance if ringctl would accept it, and else the one that explains
+// its state.
+func forgetOrExplain(v *model.Snapshot, of *model.Ring, i *model.Instance) string {
+	if lost(v, of, i) && v.Judge(of, model.Hypothesis{Remove: []string{i.ID}, Leases: v.Probes().Leases}).OK() {
+		return model.Command("forget", []string{of.Name, i.ID}, "--dry-run")
+	}
+	return model.Command("explain member", []string{of.Name, i.ID})
 }
 
 func unhealthy(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 	each(p, r, v, of, func(i *model.Instance) (string, string) {
-		if i.Health != model.Unhealthy || i.Heartbeat.IsZero() || i.State == "LEAVING" {
+		switch {
+		case i.Health != model.Unhealthy || i.Heartbeat.IsZero() || (i.State == "LEAVING" && lost(v, of, i)):
 			return "", ""
+		case lost(v, of, i):
+			return "its last heartbeat was " + age(i, v), forgetOrExplain(v, of, i)
+		case i.Process() == nil:
+			return i.Evidence + ": start it again", forgetOrExplain(v, of, i)
 		}
-		if age := v.At.Sub(i.Heartbeat); age > time.Duration(of.HeartbeatTimeout) {
-			return "its last heartbeat was " + model.FormatAge(age) + " ago", forget(of, i)
-		}
-		return i.Evidence, "ringctl members --gossip"
+		return i.Evidence, forgetOrExplain(v, of, i)
 	})
 }
 
-func allUnhealthy(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
-	if len(of.Instances) > 1 && !slices.ContainsFunc(of.Instances, func(i model.Instance) bool { return i.Health == model.Healthy || i.Health == model.HealthUnknown }) {
-		p.add(r, v, Finding{Ring: of.Name, Cause: fmt.Sprintf("none of %d instances is healthy", len(of.Instances)), Fix: "ringctl views",
-			Evidence: []string{"latest heartbeat compared with this machine's clock: " + v.ClockSkew.String()}})
+func duplicateAddress(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
+	byAddr := map[string][]*model.Instance{}
+	for n := range of.Instances {
+		// Instances that receive no calls register port 0, and may share a host.
+		if i := &of.Instances[n]; i.Addr != "" && !strings.HasSuffix(i.Addr, ":0") {
+			byAddr[i.Addr] = append(byAddr[i.Addr], i)
+		}
+	}
+	for addr, is := range byAddr {
+		if len(is) < 2 {
+			continue
+		}
+		slices.SortStableFunc(is, func(a, b *model.Instance) int { return a.Heartbeat.Compare(b.Heartbeat) })
+		f := Finding{Ring: of.Name, Subject: addr, Cause: fmt.Sprintf("%d instances have the address %s", len(is), addr),
+			Fix: forgetOrExplain(v, of, is[0])}
+		if is[0].Process() != nil {
+			f.Cause += ", and they run: give each its own address"
+		}
+		for _, i := range is {
+			f.Evidence = append(f.Evidence, fmt.Sprintf("%s: heartbeat %s", i.ID, age(i, v)))
+		}
+		p.add(r, v, f)
 	}
 }
 
-func emptyRing(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
-	if len(of.Instances) > 0 || of.Deleted {
-		return
-	}
-	f := Finding{Ring: of.Name, Cause: "the ring is empty", Fix: model.Command("members", []string{of.Name}), Severity: of.Verdict}
-	for _, t := range of.Tombstones {
-		f.Evidence = append(f.Evidence, fmt.Sprintf("%s left %s ago", t.ID, model.FormatAge(v.At.Sub(t.At))))
-	}
-	p.add(r, v, f)
+func duplicateID(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
+	each(p, r, v, of, func(i *model.Instance) (string, string) {
+		if len(i.Namesakes) == 0 {
+			return "", ""
+		}
+		return "the processes at " + model.JoinSome(i.Namesakes) + " have this ID", "ringctl members --gossip"
+	})
 }
 
 func futureHeartbeat(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
@@ -110,7 +94,8 @@ func futureHeartbeat(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 		if i.Health != model.Future {
 			return "", ""
 		}
-		return fmt.Sprintf("its heartbeat is dated %s in the future, %s", model.FormatAge(i.Heartbeat.Sub(v.At)), i.Heartbeat.Format(time.RFC3339)), forget(of, i)
+		return fmt.Sprintf("its heartbeat is dated %s in the future, %s", model.FormatAge(i.Heartbeat.Sub(v.At)), i.Heartbeat.Format(time.RFC3339)),
+			model.Command("forget", []string{of.Name, i.ID}, "--force", "--dry-run")
 	})
 }
 
@@ -119,16 +104,16 @@ func zeroHeartbeat(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 		if !i.Heartbeat.IsZero() {
 			return "", ""
 		}
-		return "it never sent a heartbeat", forget(of, i)
+		return "it never sent a heartbeat", forgetOrExplain(v, of, i)
 	})
 }
 
 func stuckLeaving(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 	each(p, r, v, of, func(i *model.Instance) (string, string) {
-		if i.State != "LEAVING" || i.Health != model.Unhealthy {
+		if i.State != "LEAVING" || !lost(v, of, i) {
 			return "", ""
 		}
-		return "it was LEAVING when it sent its last heartbeat, " + age(i, v), forget(of, i)
+		return "it was LEAVING when it sent its last heartbeat, " + age(i, v), forgetOrExplain(v, of, i)
 	})
 }
 
@@ -186,27 +171,6 @@ func duplicateTokens(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 	}
 }
 
-func duplicateAddress(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
-	byAddr := map[string][]*model.Instance{}
-	for n := range of.Instances {
-		i := &of.Instances[n]
-		if i.Addr != "" {
-			byAddr[i.Addr] = append(byAddr[i.Addr], i)
-		}
-	}
-	for addr, is := range byAddr {
-		if len(is) < 2 {
-			continue
-		}
-		slices.SortFunc(is, func(a, b *model.Instance) int { return a.Heartbeat.Compare(b.Heartbeat) })
-		f := Finding{Ring: of.Name, Subject: addr, Cause: fmt.Sprintf("%d instances have the address %s", len(is), addr), Fix: forget(of, is[0])}
-		for _, i := range is {
-			f.Evidence = append(f.Evidence, fmt.Sprintf("%s: heartbeat %s", i.ID, age(i, v)))
-		}
-		p.add(r, v, f)
-	}
-}
-
 func mixedZones(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 	if len(of.Zones) < 2 || of.Zones[0].Name != "" {
 		return
@@ -243,21 +207,14 @@ func zoneImbalance(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 }
 
 func tooFewZones(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
-	if of.ZoneAware && !of.Stateless && len(of.Zones) < of.ReplicationFactor {
+	if of.ZoneAware && of.Kind == model.KindQuorum && len(of.Zones) < of.ReplicationFactor {
 		p.add(r, v, Finding{Ring: of.Name, Cause: fmt.Sprintf("%d zones for replication factor %d", len(of.Zones), of.ReplicationFactor), Fix: model.Command("explain quorum", []string{of.Name})})
 	}
 }
 
 func tooFewMembers(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
-	if !of.Stateless && of.Tokens > 0 && len(of.Instances) < of.ReplicationFactor {
+	if _, ok := reasonOf(of.Reasons, model.LimitFewerCopies); ok {
 		p.add(r, v, Finding{Ring: of.Name, Cause: fmt.Sprintf("%s for replication factor %d", model.Plural(len(of.Instances), "instance"), of.ReplicationFactor), Fix: model.Command("explain quorum", []string{of.Name})})
-	}
-}
-
-func singleCopies(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
-	if of.AcceptsOneOfSeveral() {
-		p.add(r, v, Finding{Ring: of.Name, Cause: fmt.Sprintf("a write needs only one of %d replicas", of.ReplicationFactor),
-			Fix: model.Command("explain quorum", []string{of.Name})})
 	}
 }
 

@@ -31,6 +31,8 @@ type restart struct {
 	evidence map[string]string
 	// left maps instances that left recently to their zone, by "key id".
 	left map[string]string
+	// crashed are the instances that have ended without a shutdown.
+	crashed []string
 }
 
 // findRestart reports whether all problems of a view are in one zone, as during a restart.
@@ -38,12 +40,14 @@ func findRestart(v *model.Snapshot) (zone string, a restart, ok bool) {
 	a = restart{zones: map[string]bool{}, evidence: map[string]string{}, left: map[string]string{}}
 	for i := range v.Rings {
 		r := &v.Rings[i]
-		if !a.ring(v, r) {
+		if !r.Unused && !a.ring(v, r) {
 			return "", a, false
 		}
 	}
 	for i := range v.PartitionRings {
-		a.owners(&v.PartitionRings[i])
+		if !v.PartitionRings[i].Unused {
+			a.owners(&v.PartitionRings[i])
+		}
 	}
 	if len(a.zones) != 1 || a.zones[""] || len(a.evidence) == 0 {
 		return "", a, false
@@ -62,7 +66,12 @@ func (a *restart) ring(v *model.Snapshot, r *model.Ring) bool {
 		switch {
 		case i.Health == model.Future || i.Heartbeat.IsZero():
 			return false
+		case i.Health == model.Unhealthy && i.Readiness == model.Ready && i.HeartbeatAge <= r.HeartbeatTimeout:
+			return false // it runs, and fails for a reason that waiting does not remove
 		case i.Health == model.Unhealthy || i.Health == model.HealthUnknown:
+			if i.State == "ACTIVE" && i.Health == model.Unhealthy && i.Process() == nil && !slices.Contains(a.crashed, i.ID) {
+				a.crashed = append(a.crashed, i.ID)
+			}
 			a.evidence[r.Name+" "+i.ID] = i.State + ", " + i.Evidence
 		case i.State == "LEAVING":
 			a.evidence[r.Name+" "+i.ID] = "LEAVING"
@@ -103,22 +112,15 @@ func (a *restart) owners(r *model.PartitionRing) {
 func otherZonesWork(v *model.Snapshot, zone string) bool {
 	others := false
 	for i := range v.Rings {
-		r := &v.Rings[i]
-		if r.Write != nil && !r.Write.OK || r.Read != nil && !r.Read.OK {
+		if v.Rings[i].Verdict.Rank() > model.Warning.Rank() {
 			return false
 		}
-		for _, z := range r.Zones {
+		for _, z := range v.Rings[i].Zones {
 			others = others || z.Name != zone && z.Healthy > 0
 		}
 	}
-	for i := range v.PartitionRings {
-		for n := range v.PartitionRings[i].Partitions {
-			if p := &v.PartitionRings[i].Partitions[n]; p.State == "ACTIVE" && p.HealthyOwners == 0 {
-				return false
-			}
-		}
-	}
-	return others
+	fails := func(r model.PartitionRing) bool { return r.Verdict.Rank() > model.Warning.Rank() }
+	return others && !slices.ContainsFunc(v.PartitionRings, fails)
 }
 
 // zoneRestart reports the restart of a zone as one finding instead of many.
@@ -131,6 +133,10 @@ func zoneRestart(p *diagnosis, r Rule, v *model.Snapshot) {
 		Fix: "ringctl wait --for=healthy --max 15m"}
 	for _, who := range slices.Sorted(maps.Keys(a.evidence)) {
 		f.Evidence = append(f.Evidence, strings.Replace(who, " ", "/", 1)+": "+a.evidence[who])
+	}
+	if len(a.crashed) > 0 {
+		f.Cause += "; start what has ended without a shutdown, unless your platform does: " + model.JoinSome(a.crashed)
+		f.Fix = "ringctl members --state unhealthy"
 	}
 	p.add(r, v, f)
 	p.explain(v, zone, &a)
@@ -162,7 +168,7 @@ func (p *diagnosis) explain(v *model.Snapshot, zone string, a *restart) {
 			}
 		}
 		if lost {
-			for _, rule := range []string{"too-few-zones", "too-few-members", "zone-imbalance", "uneven-ownership", "empty-ring"} {
+			for _, rule := range []string{"too-few-zones", "too-few-members", "zone-imbalance", "uneven-ownership", "empty-ring", "all-unhealthy"} {
 				mark(rule, r.Name, "")
 			}
 		}

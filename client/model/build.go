@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/naming"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // Options control how a view is judged.
@@ -102,44 +103,52 @@ func Build(v *gossip.View, o Options) *Snapshot {
 	slices.Sort(s.Unreachable)
 	reuse := reuse{o.Previous}
 	keys := s.decode(v.Pairs, o.Values, reuse)
-	s.Products, s.Unauthenticated = DetectProducts(keys), o.Config.acceptsAnyNode()
-	if o.Product == "cortex" && slices.Equal(s.Products, []string{"mimir"}) {
-		s.Products[0] = o.Product
-	}
+	s.Products, s.Unauthenticated = c.detectProducts(keys, probes), o.Config.acceptsAnyNode()
 	for _, p := range probes.Processes {
 		s.Unauthenticated = s.Unauthenticated || p.Config.acceptsAnyNode()
 	}
-	known := cmp.Or(probes.Product(), o.Product)
-	if probes.Product() != "" && len(s.Products) < 2 {
-		s.Products = []string{known}
-	}
-	product := cmp.Or(o.Product, known)
-	if product == "" && len(s.Products) == 1 {
-		product = s.Products[0]
-	}
 	s.ClockSkew = c.clockSkew(o.Now)
-	short := shortNames(keys, product)
 	nodes := newNodeIndex(v.Nodes, failed, c.rings)
 	nodes.pods = newPodIndex(o.Pods)
+	s.fillRings(keys, nodes, reuse)
+	s.linkNodes(nodes)
+	s.judge()
+	return s
+}
+
+// fillRings fills and judges the instance rings and the partition rings.
+func (s *Snapshot) fillRings(keys []string, nodes *nodeIndex, reuse reuse) {
+	c, probes := s.contents, s.Probes()
+	known := cmp.Or(probes.Product(), c.options.Product)
+	likely := cmp.Or(c.options.Product, known)
+	if likely == "" && len(s.Products) == 1 {
+		likely = s.Products[0]
+	}
+	short := shortNames(keys, likely)
+	unused := func(key, productName string) bool {
+		return probes.unused(short[key]) || c.shown(key, specOf(productName, key).Unused)
+	}
 	for i := range s.Rings {
 		r := &s.Rings[i]
-		r.Name, r.Product = short[r.Key], productFor(r.Key, product)
-		r.knownProduct, r.Store, r.Unused = known, probes.Stores[r.Key], probes.unused(r.Name)
-		s.fillRing(r, c.rings[r.Key], c.settings(r.Key, r.Name, product), nodes, reuse)
+		r.Name, r.Product = short[r.Key], productFor(r.Key, likely)
+		r.described, r.knownProduct = specOf(r.Product, r.Key), known
+		r.Store, r.Unused = probes.Stores[r.Key], unused(r.Key, r.Product)
+		s.fillRing(r, c.rings[r.Key], c.settings(r.Key, r.Name, r.Product, known), nodes, reuse)
 	}
 	steady := reuse.sameRings(s)
 	for i := range s.PartitionRings {
 		r := &s.PartitionRings[i]
-		r.Name, r.Product = short[r.Key], productFor(r.Key, product)
-		r.Unused = probes.unused(r.Name)
-		if steady && reuse.partitions(s, r) {
-			continue
+		r.Name, r.Product = short[r.Key], productFor(r.Key, likely)
+		r.Unused = unused(r.Key, r.Product)
+		if !steady || !reuse.partitions(s, r) {
+			s.fillPartitions(r, c.partitions[r.Key], c.settings(r.Key, r.Name, r.Product, known))
 		}
-		s.fillPartitions(r, c.partitions[r.Key], c.settings(r.Key, r.Name, product))
+		r.partitionRules = s.rulesOf(r, known)
+		s.judgePartitions(r)
 	}
-	s.linkNodes(nodes)
-	s.judge()
-	return s
+	for i := range s.Rings {
+		s.judgeRing(&s.Rings[i])
+	}
 }
 
 // failedNodes returns the nodes that could not be read or probed, by address.
@@ -220,13 +229,6 @@ func roleName(m gossip.Meta) string {
 		return ""
 	}
 	return m.Role.String()
-}
-
-func productFor(key, product string) string {
-	if k, ok := lookupKey(key); ok && len(k.products) == 1 && keyFamily(product) != k.products[0] {
-		return k.products[0]
-	}
-	return product
 }
 
 // decode sorts the pairs into rings, partition rings and opaque keys, and returns all keys.
@@ -328,39 +330,49 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 	if old != nil && len(old.Instances) > 0 {
 		r.Instances = make([]Instance, 0, len(old.Instances))
 	}
-	judge := instanceJudge{&s.contents.options, nodes, s.Probes().Index(r.Key), r.Store == "", p.HeartbeatTimeout}
+	r.Kind, r.Stateless, r.reported = p.Kind, !p.Kind.hasReplicas(), p.reported
+	judge := instanceJudge{options: &s.contents.options, ring: r, nodes: nodes, processes: s.Probes().Index(r.Key),
+		calls: s.Probes().callsTo(r), gossiped: r.Store == "", timeout: p.HeartbeatTimeout}
+	if !p.timeoutFrom.Known() {
+		judge.longest = product.Named(r.Product).LongestTimeout(r.Key)
+	}
 	for _, id := range ids {
 		i := withReadOnlyFlag(d.Instances[id])
 		if i.State == ring.Left {
-			r.Tombstones = append(r.Tombstones, Tombstone{ID: id, At: UnixTime(i.Timestamp), Addr: i.Addr, Zone: i.Zone})
+			r.Tombstones = append(r.Tombstones, TombstoneOf(id, &i))
 			continue
 		}
-		inst := judge.judge(id, &i)
-		inst.Pod = nodes.pods.find(id, i.Addr)
-		inst.explainByPod(now)
-		r.States[inst.State]++
-		r.Tokens += inst.Tokens
-		if inst.Health == Healthy {
+		r.Instances = append(r.Instances, judge.judge(id, &i))
+	}
+	judge.separateAddresses()
+	for n := range r.Instances {
+		i := &r.Instances[n]
+		i.Pod = nodes.pods.find(i.ID, i.Addr)
+		i.explainByPod(now)
+		r.States[i.State]++
+		r.Tokens += i.Tokens
+		if i.Health == Healthy {
 			r.HealthyCount++
 		}
-		r.Instances = append(r.Instances, inst)
 	}
 	r.fillSettings(p)
+	r.possible, r.strategy, r.electors = s.possibleSettings(r), r.strategies(r.ReplicationFactor)[0], max(p.Electors, 1)
 	cfg := ring.Config{ReplicationFactor: r.ReplicationFactor, ZoneAwareness: r.ZoneAware, HeartbeatTimeout: p.HeartbeatTimeout,
-		Strategy: r.strategy(r.ReplicationFactor)}
-	s.contents.configs[r.Key], s.contents.down[r.Key] = cfg, r.down()
+		ExcludedZones: r.reported.excluded, Strategy: r.strategy}
+	s.contents.configs[r.Key] = cfg
+	s.contents.down[r.Key] = r.idsWhere(func(i *Instance) bool { return !i.serves || i.refuses })
 	if old != nil && r.sameHealth(old) {
 		r.copyPlacement(old)
 		return
 	}
+	cfg.HeartbeatTimeout = 0 // the health of the instances decides
 	built := newRing(d, cfg)
 	share := make(map[string]float64, len(r.Instances))
 	for _, o := range built.Writable().Ownership() {
 		share[o.ID] = rounded(o.Percent)
 	}
 	r.fillOwnership(share)
-	r.Write, r.Read = r.quorum(built, ring.Write, now), r.quorum(built, ring.Read, now)
-	r.Elected = r.elected(built, p.Electors)
+	s.fillQuorums(r, built)
 	if old != nil {
 		r.Hash, r.DuplicateTokens = old.Hash, old.DuplicateTokens
 	} else {
@@ -369,18 +381,18 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 			r.DuplicateTokens = append(r.DuplicateTokens, DuplicateToken{Token: dup.Token, Instances: dup.Holders})
 		}
 	}
-	r.judge()
 }
 
-func instanceOf(id string, i *ring.Instance, j judgement, now time.Time) Instance {
+func (r *Ring) instanceOf(id string, i *ring.Instance, j assessment, now time.Time) Instance {
 	out := Instance{
 		ID: id, Addr: i.Addr, Zone: i.Zone, State: i.State.String(), Health: j.health, Evidence: j.evidence, serves: j.serves, uncertain: j.unknown,
 		Heartbeat: UnixTime(i.Timestamp), Tokens: len(i.Tokens), TokenValues: i.Tokens,
 		Registered: UnixTime(i.RegisteredTimestamp), ReadOnly: i.ReadOnly, ReadOnlySince: UnixTime(i.ReadOnlyUpdatedTimestamp),
 		Versions: i.Versions,
 	}
-	out.CountsForWrite = j.serves && ring.Write.Accepts(i.State)
-	out.CountsForRead = j.serves && ring.Read.Accepts(i.State)
+	out.refuses = j.refuses
+	out.CountsForWrite = j.serves && !j.refuses && ring.Write.Accepts(i.State)
+	out.CountsForRead = j.serves && ring.Read.Accepts(i.State) && r.readsIn(out.State)
 	if !out.Heartbeat.IsZero() {
 		out.HeartbeatAge = Duration(now.Sub(out.Heartbeat))
 	}
@@ -405,9 +417,8 @@ func (r *Ring) fillSettings(p ringSettings) {
 		zones[i.Zone] = true
 		everywhere = everywhere && i.Zone != ""
 	}
-	r.Kind, r.Stateless = p.Kind, !p.Kind.hasReplicas()
 	r.ReplicationFactor, r.ReplicationFactorFrom = p.ReplicationFactor, p.replicasFrom
-	r.Assumed, r.ZoneAwareFrom, r.reported = !p.replicasFrom.Known(), p.zonesFrom, p.reported
+	r.Assumed, r.ZoneAwareFrom = !p.replicasFrom.Known(), p.zonesFrom
 	if p.reported.singleCopyAlone && p.replicasFrom == SourceCluster && len(r.Instances) == 1 {
 		r.ReplicationFactor, r.reported.factors = 1, nil
 	}
@@ -500,6 +511,11 @@ func spreadOf(shares []float64) Spread {
 func (s *Snapshot) MissingRings() string {
 	if unread := s.Probes().Unread; len(unread) > 0 {
 		return "cannot read the ring " + JoinSome(unread)
+	}
+	for i := range s.Rings {
+		if missing := s.missingPartitions(&s.Rings[i]); missing != "" && !s.Rings[i].Unused {
+			return "cannot read the ring " + missing
+		}
 	}
 	if len(s.Rings) == 0 && len(s.PartitionRings) == 0 {
 		return "the state contains no ring"

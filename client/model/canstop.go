@@ -21,6 +21,10 @@ type StopRequest struct {
 	OwnLease string
 	// Exclusive refuses instances that another caller is about to stop.
 	Exclusive bool
+	// Strict refuses a stop that has a limit, unless the product always has it.
+	Strict bool
+	// NoBatch saves the search for a smaller group after a no.
+	NoBatch bool
 }
 
 // StopResult is the result of [CanStop].
@@ -32,8 +36,9 @@ type StopResult struct {
 	Reasons []StopReason `json:"reasons,omitempty"`
 	// Assumptions are the settings that the result depends on and that the cluster did not confirm.
 	Assumptions []string `json:"assumptions,omitempty"`
-	// Limits are known effects of the cluster's settings that no choice of instances avoids.
+	// Limits are the known costs of the stop, each with its remedy. Costs are the same with their codes.
 	Limits []string `json:"limits,omitempty"`
+	Costs  []Reason `json:"costs,omitempty"`
 	// Facts are the inputs of the decision with their sources.
 	Facts []Fact `json:"facts,omitempty"`
 	// Leases are those of other callers. Their instances count as stopped.
@@ -53,12 +58,13 @@ type StopReason struct {
 	View string `json:"view"`
 	Ring string `json:"ring"`
 	Text string `json:"text"`
+	// Code and If are those of a [Reason].
+	Code ReasonCode `json:"code"`
+	If   Doubt      `json:"if,omitempty"`
 }
 
-// CanStop decides on all views whether the instances can stop at the same time without any key losing its write or read
-// quorum and any partition the owners it needs. A yes holds for every value of the settings that are unknown. Instances
-// count as failed unless they are confirmed to be ready and have no lease, and nodes whose view is unknown are a reason
-// against it. The result is valid at this moment only: check again right before acting.
+// CanStop applies [Snapshot.Judge] to all views and rings with one of the instances. Nodes whose view is unknown are a
+// reason against the stop. The result is valid at this moment only: check again right before acting.
 func CanStop(views []*Snapshot, req StopRequest) (*StopResult, error) {
 	if len(views) == 0 {
 		return nil, Fail(CodeNoView, "can-stop", "", "no view to decide on")
@@ -67,7 +73,11 @@ func CanStop(views []*Snapshot, req StopRequest) (*StopResult, error) {
 	if err != nil {
 		return nil, err
 	}
-	res := &StopResult{Asked: asked, Batch: []string{}, Reasons: checks.reasons(asked), Leases: checks.leases}
+	res := &StopResult{Asked: asked, Batch: []string{}, Leases: checks.leases}
+	res.Reasons, res.Costs = checks.judge(asked)
+	for _, cost := range res.Costs {
+		res.Limits = append(res.Limits, cost.String())
+	}
 	for _, v := range views {
 		res.Views = append(res.Views, v.From)
 	}
@@ -77,7 +87,6 @@ func CanStop(views []*Snapshot, req StopRequest) (*StopResult, error) {
 		}
 		res.Rings = append(res.Rings, c.ring.Name)
 		res.Facts = append(res.Facts, c.view.Facts(c.ring)...)
-		res.Limits = append(res.Limits, c.ring.StopLimits()...)
 		if c.ring.Assumed && c.ring.Read != nil && !c.view.Probed() {
 			res.Assumptions = append(res.Assumptions, fmt.Sprintf("ring %s has replication factor %d", c.ring.Name, c.ring.ReplicationFactor))
 		}
@@ -85,29 +94,34 @@ func CanStop(views []*Snapshot, req StopRequest) (*StopResult, error) {
 	res.Facts = append(res.Facts, views[0].Probes().leaseFact(len(checks.leases)))
 	limit := len(asked)
 	if req.Max > 0 && limit > req.Max {
-		res.Reasons = append(res.Reasons, StopReason{Text: fmt.Sprintf("%d instances requested, at most %d can stop together", limit, req.Max)})
+		res.Reasons = append(res.Reasons, StopReason{Code: ReasonTooMany,
+			Text: fmt.Sprintf("%d instances requested, at most %d can stop together", limit, req.Max)})
 		limit = req.Max
 	}
 	if res.OK = len(res.Reasons) == 0; res.OK {
 		res.Batch = asked
 		return res, nil
 	}
-	res.Batch = largestBatch(asked, limit, func(ids []string) bool { return len(checks.reasons(ids)) == 0 })
+	if req.NoBatch {
+		return res, nil
+	}
+	res.Batch = largestBatch(asked, limit, func(ids []string) bool {
+		reasons, _ := checks.judge(ids)
+		return len(reasons) == 0
+	})
 	return res, nil
 }
 
 // Objection returns the first reason of [CanStop] against stopping instances of a ring in this view; "" if there is none.
-// Simulations use the settings that are shown, so they need it before they call a step safe.
 func (s *Snapshot) Objection(ring string, ids ...string) string {
-	if !s.Probed() || len(ids) == 0 {
+	if s.contents == nil || len(ids) == 0 {
 		return ""
 	}
-	checks, asked, err := newStopChecks([]*Snapshot{s}, StopRequest{Ring: ring, IDs: ids})
-	if err != nil {
+	switch result, err := CanStop([]*Snapshot{s}, StopRequest{Ring: ring, IDs: ids, NoBatch: true}); {
+	case err != nil:
 		return err.Error()
-	}
-	if reasons := checks.reasons(asked); len(reasons) > 0 {
-		return reasons[0].String()
+	case !result.OK:
+		return result.Reasons[0].String()
 	}
 	return ""
 }
@@ -120,17 +134,23 @@ func (r StopReason) String() string {
 	return r.Text
 }
 
+// stopCheck judges one ring for all views that agree about it.
+type stopCheck struct {
+	*judge
+	from []string // the nodes with such a view
+}
+
 // stopChecks holds the checks of one request.
 type stopChecks struct {
 	rings []*stopCheck
 	// unreachable are the nodes whose views are unknown.
 	unreachable []string
 	// instances are the IDs of each node's instances, by the name of the node.
-	instances map[string][]string
-	leases    []Lease
-	exclusive bool
+	instances         map[string][]string
+	leases            []Lease
+	exclusive, strict bool
 	// obstacles prevent every yes.
-	obstacles []string
+	obstacles []StopReason
 }
 
 // addView adds what a view knows beyond its rings.
@@ -144,10 +164,11 @@ func (s *stopChecks) addView(v *Snapshot, ownLease string) {
 	p := v.Probes()
 	s.addLeases(p.Leases, ownLease)
 	if len(p.Unread) > 0 {
-		s.obstacles = including(s.obstacles, v.MissingRings())
+		s.obstacles = including(s.obstacles, StopReason{Code: ReasonRingUnread, Text: v.MissingRings()})
 	}
 	if p.LeasesRequired && p.LeaseError != "" {
-		s.obstacles = including(s.obstacles, "the leases cannot be read: "+p.LeaseError)
+		s.obstacles = including(s.obstacles,
+			StopReason{Code: ReasonLeasesUnread, Text: "the leases cannot be read: " + p.LeaseError})
 	}
 }
 
@@ -161,17 +182,14 @@ func (s *stopChecks) addLeases(leases []Lease, own string) {
 
 // conflicts returns the reasons that concern no single ring.
 func (s *stopChecks) conflicts(ids []string) []StopReason {
-	var out []StopReason
-	for _, text := range s.obstacles {
-		out = append(out, StopReason{Text: text})
-	}
+	out := slices.Clone(s.obstacles)
 	for _, l := range s.leases {
-		if l.Job == JobRebalance && slices.ContainsFunc(s.rings, func(c *stopCheck) bool { return c.ring.Name == "ingester" }) {
-			out = append(out, StopReason{Text: l.Holder + " is rebalancing the ingesters; interrupt that first"})
+		if l.Job == JobRebalance && slices.ContainsFunc(s.rings, func(c *stopCheck) bool { return c.ring.spec().Ingesters != nil }) {
+			out = append(out, StopReason{Code: ReasonLeased, Text: l.Holder + " is rebalancing the ingesters; interrupt that first"})
 		}
 		i := slices.IndexFunc(ids, func(id string) bool { return slices.Contains(l.Instances, id) })
 		if s.exclusive && i >= 0 && l.Partition == "" { // a drain waits for its owners to be stopped
-			out = append(out, StopReason{Text: ids[i] + " is already leased by " + l.Holder})
+			out = append(out, StopReason{Code: ReasonLeased, Text: ids[i] + " is already leased by " + l.Holder})
 		}
 	}
 	return out
@@ -179,7 +197,7 @@ func (s *stopChecks) conflicts(ids []string) []StopReason {
 
 // newStopChecks finds the rings and the instances of a request.
 func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, error) {
-	out := &stopChecks{instances: map[string][]string{}, exclusive: req.Exclusive}
+	out := &stopChecks{instances: map[string][]string{}, exclusive: req.Exclusive, strict: req.Strict}
 	out.addLeases(req.Leases, req.OwnLease)
 	found := map[string]bool{}
 	bySituation := map[string]*stopCheck{}
@@ -205,7 +223,7 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 			situation := r.situation(v)
 			c := bySituation[situation]
 			if c == nil {
-				c = &stopCheck{ring: r, view: v, possible: v.PossibleRings(r), doubtful: v.doubtful(r), absent: v.absent(r)}
+				c = &stopCheck{judge: v.judgeOf(r)}
 				bySituation[situation] = c
 				out.rings = append(out.rings, c)
 			}
@@ -228,7 +246,8 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 // situation identifies everything in a view that the check of a ring depends on.
 func (r *Ring) situation(v *Snapshot) string {
 	var b strings.Builder
-	b.WriteString(r.Key + " " + r.Hash + " " + strings.Join(r.down(), " ") + "/" + strings.Join(v.doubtful(r), " "))
+	unready, late := v.doubtful(r)
+	fmt.Fprint(&b, r.Key, r.Hash, r.down(), v.contents.down[r.Key], unready, late, r.idsWhere(r.looksHealthy))
 	for _, a := range v.absent(r) {
 		b.WriteString(" -" + a.id)
 	}
@@ -240,13 +259,13 @@ func (r *Ring) situation(v *Snapshot) string {
 	return b.String()
 }
 
-// reasons returns the reasons against stopping the instances together. The views of the stopping nodes are ignored if there
-// are others: a node that is cut off from the cluster is often the one to restart.
-func (s *stopChecks) reasons(ids []string) []StopReason {
+// judge returns the reasons against stopping the instances together, and the limits. The views of the stopping nodes
+// are ignored if there are others: a node that is cut off from the cluster is often the one to restart.
+func (s *stopChecks) judge(ids []string) (reasons []StopReason, limits []Reason) {
 	stops := func(node string) bool {
 		return slices.ContainsFunc(s.instances[node], func(id string) bool { return slices.Contains(ids, id) })
 	}
-	out := s.conflicts(ids)
+	reasons = s.conflicts(ids)
 	seenByOthers := map[string]bool{} // by key of the ring
 	for _, c := range s.rings {
 		if slices.ContainsFunc(c.from, func(node string) bool { return !stops(node) }) {
@@ -255,19 +274,31 @@ func (s *stopChecks) reasons(ids []string) []StopReason {
 	}
 	for _, c := range s.rings {
 		i := max(slices.IndexFunc(c.from, func(node string) bool { return !stops(node) }), 0)
-		if stops(c.from[i]) && seenByOthers[c.ring.Key] {
+		inRing := c.ring.idsWhere(func(in *Instance) bool { return slices.Contains(ids, in.ID) })
+		if len(inRing) == 0 || (stops(c.from[i]) && seenByOthers[c.ring.Key]) {
 			continue
 		}
-		if text := c.reason(ids, s.leases); text != "" {
-			out = append(out, StopReason{View: c.from[i], Ring: c.ring.Name, Text: text})
+		j := c.decide(Hypothesis{Stop: inRing, Leases: s.leases})
+		for _, limit := range j.Limits {
+			if !slices.ContainsFunc(limits, func(l Reason) bool { return l.Text == limit.Text }) {
+				limits = append(limits, limit)
+			}
+			if s.strict && limit.Code != LimitProduct {
+				j.Reasons = append(j.Reasons, limit)
+			}
+		}
+		if !j.OK() {
+			first := j.Reasons[0]
+			reasons = append(reasons, StopReason{c.from[i], c.ring.Name, first.String(), first.Code, first.If})
 		}
 	}
 	for _, node := range s.unreachable {
 		if !stops(node) {
-			out = append(out, StopReason{View: node, Text: "unreachable, so its view could not be checked"})
+			reasons = append(reasons,
+				StopReason{View: node, Code: ReasonViewUnread, Text: "unreachable, so its view could not be checked"})
 		}
 	}
-	return out
+	return reasons, limits
 }
 
 // exactBatch is the number of candidates up to which all subsets are tried, and maxTries bounds the work beyond.

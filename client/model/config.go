@@ -2,9 +2,12 @@ package model
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // Value returns the setting under a path such as "server.grpc_listen_port"; nil if there is none.
@@ -28,10 +31,7 @@ func (c ServerConfig) Text(path string) string {
 }
 
 // Duration returns a duration; zero if it is missing or invalid.
-func (c ServerConfig) Duration(path string) time.Duration {
-	d, _ := time.ParseDuration(c.Text(path))
-	return d
-}
+func (c ServerConfig) Duration(path string) time.Duration { return product.Duration(c.Value(path)) }
 
 // Ring returns the settings of the ring under a key; nil if there are none.
 func (c ServerConfig) Ring(key string) ServerConfig {
@@ -40,8 +40,7 @@ func (c ServerConfig) Ring(key string) ServerConfig {
 }
 
 func (c ServerConfig) ringPath(key string) string {
-	k, _ := lookupKey(key)
-	for _, path := range k.config {
+	for _, path := range product.ConfigSections(key) {
 		if _, ok := c.block(path); ok {
 			return path
 		}
@@ -52,26 +51,32 @@ func (c ServerConfig) ringPath(key string) string {
 // ConfigPaths lists the paths under which servers have the settings of rings.
 func ConfigPaths() []string {
 	var out []string
-	for i := range knownKeys {
-		out = append(out, knownKeys[i].config...)
+	for _, p := range product.All() {
+		for i := range p.Rings {
+			out = append(out, p.Rings[i].Config...)
+		}
 	}
-	return out
+	slices.Sort(out)
+	return slices.Compact(out)
 }
 
 // identity is the entry that a process registers in a ring. Unknown parts are "".
 type identity struct{ id, host, port, zone string }
 
-func (c ServerConfig) identity(key string) identity {
-	path, grpcPort := c.ringPath(key), c.Text("server.grpc_listen_port")
+func (p *Process) identity(key string) identity {
+	c, spec := p.Config, specOf(p.Product, key)
+	path, serverPort := c.ringPath(key), c.Text("server.grpc_listen_port")
+	if spec.RegistersHTTPPort {
+		serverPort = c.Text("server.http_listen_port")
+	}
 	if parent, ok := strings.CutSuffix(path, "lifecycler.ring"); ok {
 		at := parent + "lifecycler."
-		return identity{c.Text(at + "id"), c.Text(at + "address"), cmp.Or(c.Text(at+"port"), grpcPort), c.Text(at + "availability_zone")}
+		return identity{c.Text(at + "id"), c.Text(at + "address"), cmp.Or(c.Text(at+"port"), serverPort), c.Text(at + "availability_zone")}
 	}
 	at := path + ".instance_"
 	own := identity{c.Text(at + "id"), c.Text(at + "addr"), c.Text(at + "port"), c.Text(at + "availability_zone")}
-	// Instances that receive no gRPC calls may register any port.
-	if k, _ := lookupKey(key); own.id == "" || k.profile.Kind == "" || k.suffix == "live-store" {
-		own.port = cmp.Or(own.port, grpcPort)
+	if own.id == "" || spec.TakesWrites { // instances that receive no calls may register any port
+		own.port = cmp.Or(own.port, serverPort)
 	}
 	return own
 }

@@ -7,15 +7,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/internal/humanize"
 )
 
-const (
-	// defaultRecentData is the time that Tempo's traces need to reach queries of blocks with its default settings.
-	defaultRecentData = 40 * time.Minute
-	// defaultTombstoneLife is the default of memberlist.left_ingesters_timeout.
-	defaultTombstoneLife = 5 * time.Minute
-)
+// defaultTombstoneLife is the default of memberlist.left_ingesters_timeout.
+const defaultTombstoneLife = 5 * time.Minute
 
 // Departures lists the instances that have left a ring since a time, each dated with its last heartbeat.
 type Departures struct {
@@ -23,17 +20,17 @@ type Departures struct {
 	Left  []Tombstone
 }
 
-// RecentData bounds the time in which only ingesters hold a trace.
+// RecentData bounds the time in which only ingesters hold new data, for the product of the processes.
 func (p *Probes) RecentData() time.Duration {
-	var block time.Duration
-	for _, process := range p.Processes {
-		block = max(block, process.Config.Duration("ingester.max_block_duration"))
-	}
-	if block == 0 {
-		return defaultRecentData
-	}
-	_, poll := p.QueryDelays()
-	return block + poll
+	d, _ := specOf(p.Product(), "ring").Ingesters.RecentData.In(p.configs()...)
+	return d
+}
+
+// RecentData bounds the time in which only the instances of a ring hold new data. It is zero if they take none along
+// when they leave: those of tempod copy from each other, and owners of partitions read from Kafka.
+func (s *Snapshot) RecentData(r *Ring) time.Duration {
+	d, _ := r.ingesters().RecentData.In(s.Probes().configs()...)
+	return d
 }
 
 // TombstoneLife returns how long gossip keeps a tombstone.
@@ -46,10 +43,19 @@ func (p *Probes) TombstoneLife() time.Duration {
 }
 
 // keepsOwnCopies reports whether an ingester takes its copies of recent data along when it leaves the ring. It keeps them on
-// its disk or uploads them for the next poll. Those of tempod copy from each other, and others read from Kafka.
+// its disk, or uploads them for a later poll.
 func (s *Snapshot) keepsOwnCopies(r *Ring) bool {
-	onKafka := slices.ContainsFunc(s.PartitionRings, func(p PartitionRing) bool { return p.InstanceRing == r.Key })
-	return s.Probed() && r.knownProduct != "tempod" && holdsIngesters(r.Key) && r.Kind == KindQuorum && !onKafka
+	onKafka := slices.ContainsFunc(s.PartitionRings, func(p PartitionRing) bool { return p.InstanceRing == r.Key && !p.Unused })
+	return s.Probed() && !r.ingesters().RecentData.IsZero() && !onKafka
+}
+
+// TombstoneOf describes the last entry of an instance that has left its ring.
+func TombstoneOf(id string, i *ring.Instance) Tombstone {
+	t := Tombstone{ID: Printable(id), At: UnixTime(i.Timestamp), Addr: Printable(i.Addr), Zone: Printable(i.Zone)}
+	if i.ReadOnly {
+		t.ReadOnlySince = UnixTime(i.ReadOnlyUpdatedTimestamp)
+	}
+	return t
 }
 
 // absence is an ingester outside of the ring, with the evidence for it.
@@ -65,10 +71,10 @@ func (s *Snapshot) absent(r *Ring) []absence {
 	for i := range r.Instances {
 		known[r.Instances[i].ID] = true
 	}
-	recent := s.Probes().RecentData()
+	recent := s.RecentData(r)
 	for _, t := range slices.Concat(r.Tombstones, s.Probes().Departures[r.Key].Left) {
-		if age := s.At.Sub(t.At); !known[t.ID] && age <= recent {
-			out = append(out, absence{t.ID, t.Zone, "left " + FormatAge(age) + " ago"})
+		if lastWrite := cmp.Or(t.ReadOnlySince, t.At); !known[t.ID] && s.At.Sub(lastWrite) <= recent {
+			out = append(out, absence{t.ID, t.Zone, "left " + FormatAge(s.At.Sub(t.At)) + " ago"})
 		}
 		known[t.ID] = true
 	}
@@ -81,11 +87,11 @@ func (s *Snapshot) absent(r *Ring) []absence {
 	return out
 }
 
-// unregistered returns the running ingesters that are not ready. Tempo replays the WAL of an ingester before it joins the ring.
+// unregistered returns the running ingesters that are not ready. An ingester replays its WAL before it joins the ring.
 func (s *Snapshot) unregistered(r *Ring) []absence {
 	var out []absence
 	for _, p := range s.Probes().Processes {
-		if own := p.Config.identity(r.Key); p.NotReady != "" && p.Runs("ingester") && own.id != "" {
+		if own := p.identity(r.Key); p.NotReady != "" && p.Runs(r.spec().Target()) && own.id != "" {
 			out = append(out, absence{Printable(own.id), Printable(own.zone), "not ready and not in the ring"})
 		}
 	}
@@ -118,39 +124,6 @@ func statefulSetOf(pod string) (string, bool) {
 	return strings.CutSuffix(strings.TrimRight(pod, "0123456789"), "-")
 }
 
-// lostCopies explains why queries would miss recent data although they keep their quorum; "" if they would not. Absent
-// ingesters count as failed, because the quorum of the smaller ring no longer allows for their copies.
-func (c *stopCheck) lostCopies(down []string) string {
-	if len(c.absent) == 0 {
-		return ""
-	}
-	zones := map[string]string{} // of the missing instances
-	var absent []string
-	for _, a := range c.absent {
-		zones[a.id] = a.zone
-		absent = append(absent, fmt.Sprintf("%s (%s)", a.id, a.evidence))
-	}
-	for _, id := range slices.Concat(down, c.ring.down()) {
-		if i, ok := c.ring.Instance(id); ok {
-			zones[id] = i.Zone
-		}
-	}
-	for _, possible := range c.possible {
-		cfg, failures := possible.Config(), map[string]bool{}
-		for id, zone := range zones {
-			if cfg.ZoneAwareness && zone != "" {
-				id = "zone " + zone
-			}
-			failures[id] = true
-		}
-		if len(failures) > cfg.ReplicationFactor/2 {
-			return fmt.Sprintf("queries would miss recent data that also lacks the copies of %s: wait for the return, or %s after a scale-down",
-				JoinSome(absent), humanize.Duration(c.view.Probes().RecentData())) + c.ring.condition(cfg)
-		}
-	}
-	return ""
-}
-
 // departureFact states how many ingesters are absent, and how far back the cluster records that.
 func (s *Snapshot) departureFact(r *Ring) []Fact {
 	if !s.keepsOwnCopies(r) {
@@ -165,24 +138,7 @@ func (s *Snapshot) departureFact(r *Ring) []Fact {
 	default:
 		return []Fact{{r.Name, "departures", "not recorded", SourceUnknown}}
 	}
-	recorded = max(0, min(recorded, s.Probes().RecentData())).Truncate(time.Second)
+	recorded = max(0, min(recorded, s.RecentData(r))).Truncate(time.Second)
 	value := fmt.Sprintf("%d in %s", len(s.absent(r)), humanize.Duration(recorded))
 	return []Fact{{r.Name, "departures", value, SourceCluster}}
-}
-
-// StopLimits describes the traces that Tempo's queries can miss while an ingester is down, although every quorum remains.
-func (r *Ring) StopLimits() []string {
-	unregisters := func(i Instance) bool {
-		return i.process != nil && i.process.Config.Value(unregisterKey) == true
-	}
-	switch {
-	case r.knownProduct != "tempo" || !holdsIngesters(r.Key):
-		return nil
-	case r.AcceptsOneOfSeveral():
-		return []string{"with replication factor 2, Tempo stores some traces only once, and queries miss these while their ingester is down"}
-	case slices.ContainsFunc(r.Instances, unregisters):
-		return []string{"Tempo's queries can miss recent traces while an ingester is out of the ring; " +
-			"set ingester.lifecycler.unregister_on_shutdown: false and distributor.extend_writes: false to prevent that"}
-	}
-	return nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // SourceUnknown marks an input of a decision that was neither read nor given. A yes holds for all its values.
@@ -35,32 +36,43 @@ type reported struct {
 	writers         []ring.Strategy // how the processes that may place writes treat instances that are not ACTIVE
 }
 
+// registered returns the processes of the instances under a key that have responded.
+func (c *contents) registered(key string) (out []*Process) {
+	if d := c.rings[key]; d != nil {
+		index := c.probes().Index(key)
+		for id, i := range d.Instances {
+			if p := index.Find(Raw(id), i.Addr); p != nil {
+				out = append(out, p)
+			}
+		}
+	}
+	return out
+}
+
 // reportedSettings collects the settings of a ring from its instances and readers. Other processes may not have been
 // given these settings, and report defaults.
-func (c *contents) reportedSettings(key string) reported {
+func (c *contents) reportedSettings(key, known string) reported {
 	var out reported
-	probes := c.options.Probes
-	if probes == nil {
-		probes = &Probes{}
-	}
-	users := map[*Process]bool{}
-	if d := c.rings[key]; d != nil {
-		index := probes.Index(key)
-		for id, i := range d.Instances {
-			users[index.Find(Raw(id), i.Addr)] = true
+	probes, spec, users := c.probes(), specOf(known, key), map[*Process]bool{}
+	// Ingesters place nothing, and some charts give them no settings for that. Those of tempod copy from each other.
+	readersDecide := spec.Ingesters != nil && known != "" && !product.Named(known).Native &&
+		len(probes.running("distributor")) > 0 && len(probes.running("querier")) > 0
+	if !readersDecide {
+		for _, p := range c.registered(key) {
+			users[p] = true
 		}
 	}
-	hasReplicas := ProfileOf("", key).Kind.hasReplicas()
 	for _, p := range probes.Processes {
-		if users[p] || hasReplicas && p.ReadsRings() {
+		reads := Kind(spec.Kind).hasReplicas() && p.ReadsRings()
+		if users[p] || reads {
 			out.add(p, key)
 		}
-		if strategy, ok := p.writeStrategy(); ok && hasReplicas && holdsIngesters(key) && p.ReadsRings() {
+		if strategy, ok := p.writeStrategy(key); ok && reads {
 			out.writers = including(out.writers, strategy)
 		}
 	}
-	if given := c.options.ExtendWrites; given != nil && hasReplicas && holdsIngesters(key) {
-		out.writers = including(out.writers, strategyFor(*given))
+	if given := c.options.ExtendWrites; given != nil && spec.Ingesters != nil {
+		out.writers = including(out.writers, strategyFor(spec.Ingesters, *given))
 	}
 	slices.Sort(out.writers)
 	slices.Sort(out.factors)
@@ -73,8 +85,8 @@ func (r *reported) add(process *Process, key string) {
 	if !ok {
 		return
 	}
-	block := process.Config.Ring(key)
-	if process.Product == "tempod" && (block["replication_factor"] == 0 || block["single_copy_alone"] == true) {
+	block, native := process.Config.Ring(key), product.Named(process.Product).Native
+	if native && (block["replication_factor"] == 0 || block["single_copy_alone"] == true) {
 		r.singleCopyAlone = true
 		if p.ReplicationFactor == 0 { // older versions report their default as 0
 			p.ReplicationFactor = defaultReplicationFactor
@@ -89,7 +101,7 @@ func (r *reported) add(process *Process, key string) {
 	if p.HeartbeatTimeout > 0 {
 		r.timeouts = including(r.timeouts, p.HeartbeatTimeout)
 	}
-	if process.Product == "tempod" { // its excluded instances are read-only
+	if native { // its excluded instances are read-only
 		return
 	}
 	for zone := range strings.FieldsFuncSeq(block.Text("excluded_zones"), func(c rune) bool { return c == ',' }) {
@@ -124,7 +136,16 @@ func (r *reported) profile() Profile {
 // product is 15 s, and gossip needs a few more.
 const shortestTimeout = 20 * time.Second
 
-// possible holds every value that the settings of a ring may have.
+// withFirst returns a value followed by the others that differ from it.
+func withFirst[T comparable](first T, others ...T) []T {
+	out := []T{first}
+	for _, v := range others {
+		out = including(out, v)
+	}
+	return out
+}
+
+// possible holds every value that the settings of a ring may have, the shown one first.
 type possible struct {
 	factors   []int
 	zoneAware []bool
@@ -133,13 +154,13 @@ type possible struct {
 
 // possibleSettings returns the given and the reported values of each setting, or all values if it has neither.
 func (s *Snapshot) possibleSettings(r *Ring) possible {
-	p := possible{including(r.reported.factors, r.ReplicationFactor), including(r.reported.zoneAware, r.ZoneAware),
+	p := possible{withFirst(r.ReplicationFactor, r.reported.factors...), withFirst(r.ZoneAware, r.reported.zoneAware...),
 		slices.Min(including(r.reported.timeouts, time.Duration(r.HeartbeatTimeout)))}
 	if !s.Probed() {
 		return p
 	}
 	if !r.ReplicationFactorFrom.Known() {
-		p.factors = []int{3, 1, 2} // what factor 1 tolerates, larger ones do as well
+		p.factors = withFirst(r.ReplicationFactor, 3, 1, 2) // what factor 1 tolerates, larger ones do as well
 	}
 	if !r.ZoneAwareFrom.Known() {
 		p.zoneAware = []bool{r.ZoneAware, !r.ZoneAware}
@@ -150,22 +171,41 @@ func (s *Snapshot) possibleSettings(r *Ring) possible {
 	return p
 }
 
-// PossibleRings returns the ring under every combination of settings that the cluster may use. Instances that cannot
-// serve count as failed.
-func (s *Snapshot) PossibleRings(r *Ring) []*ring.Ring {
+// placements returns the ring under every combination of settings that the cluster may use, the shown one first. Its
+// heartbeats are ignored. A ring whose tokens decide nothing has one placement, which is nil.
+func (s *Snapshot) placements(r *Ring) []*ring.Ring {
 	if !r.Kind.hasReplicas() {
+		return []*ring.Ring{s.placement(r, r.ReplicationFactor, r.ZoneAware)}
+	}
+	var out []*ring.Ring
+	for _, factor := range r.possible.factors {
+		for _, aware := range r.possible.zoneAware {
+			placed, strategies := s.placement(r, factor, aware), r.strategies(factor)
+			if !s.Probed() {
+				strategies = strategies[:1]
+			}
+			for _, strategy := range strategies {
+				out = append(out, placed.WithStrategy(strategy))
+			}
+		}
+	}
+	return out
+}
+
+func (s *Snapshot) placement(r *Ring, factor int, zoneAware bool) *ring.Ring {
+	if !r.Kind.hasReplicas() && r.Kind != KindElected {
 		return nil
 	}
-	p := s.possibleSettings(r)
-	var out []*ring.Ring
-	for _, factor := range p.factors {
-		for _, aware := range p.zoneAware {
-			cfg := ring.Config{ReplicationFactor: factor, ZoneAwareness: aware,
-				HeartbeatTimeout: time.Duration(r.HeartbeatTimeout), ExcludedZones: r.reported.excluded}
-			built := newRing(s.contents.rings[r.Key], cfg).Down(r.down()...)
-			for _, strategy := range s.possibleStrategies(r, factor) {
-				out = append(out, built.WithStrategy(strategy))
-			}
+	return newRing(s.contents.rings[r.Key], ring.Config{ReplicationFactor: factor, ZoneAwareness: zoneAware,
+		ExcludedZones: r.reported.excluded, Strategy: r.strategies(factor)[0]})
+}
+
+// PossibleRings returns the ring under every combination of settings that the cluster may use. Instances that cannot
+// serve count as failed.
+func (s *Snapshot) PossibleRings(r *Ring) (out []*ring.Ring) {
+	if r.Kind.hasReplicas() {
+		for _, placed := range s.placements(r) {
+			out = append(out, placed.Down(s.contents.down[r.Key]...))
 		}
 	}
 	return out
@@ -173,35 +213,14 @@ func (s *Snapshot) PossibleRings(r *Ring) []*ring.Ring {
 
 // KeepsQuorums reports whether a ring has its quorums under all settings that the cluster may use.
 func (s *Snapshot) KeepsQuorums(r *Ring) bool {
-	c := stopCheck{ring: r, view: s, possible: s.PossibleRings(r)}
-	return c.possible == nil || c.failure(nil, nil) == ""
-}
-
-// strategy returns the quorum rule of the product: with two replicas, Tempo needs only one.
-func (r *Ring) strategy(factor int) ring.Strategy {
-	if r.knownProduct == "tempo" && factor == 2 {
-		return ring.IgnoreUnhealthy
-	}
-	return r.writeStrategies()[0]
-}
-
-// possibleStrategies returns every quorum rule that may apply with a replication factor.
-func (s *Snapshot) possibleStrategies(r *Ring, factor int) []ring.Strategy {
-	if shown := r.strategy(factor); shown == ring.IgnoreUnhealthy || !s.Probed() {
-		return []ring.Strategy{shown}
-	}
-	return r.writeStrategies()
+	return !r.Kind.hasReplicas() || !slices.ContainsFunc(s.Judge(r, Hypothesis{}).Reasons, func(reason Reason) bool {
+		return reason.If == "" || reason.If == IfSettings
+	})
 }
 
 // WritesNeeded returns how many instances of a replica set of this size must acknowledge a write.
 func (r *Ring) WritesNeeded(replicas int) int {
-	switch s := r.strategy(r.ReplicationFactor); {
-	case s == ring.IgnoreUnhealthy:
-		return 1
-	case s == ring.ZoneMajority && r.ZoneAware:
-		return r.ReplicationFactor/2 + 1
-	}
-	return max(r.ReplicationFactor, replicas)/2 + 1
+	return r.strategy.Need(r.ReplicationFactor, replicas, r.ZoneAware)
 }
 
 // AcceptsOneOfSeveral reports whether keys have several replicas, but one is enough for a write.
@@ -221,7 +240,7 @@ func (s *Snapshot) Facts(r *Ring) []Fact {
 		}
 		out = append(out, Fact{r.Name, name, value, from})
 	}
-	p := s.possibleSettings(r)
+	p := r.possible
 	if r.Kind.hasReplicas() {
 		add("replication factor", alternatives(p.factors), r.ReplicationFactorFrom, "any")
 		add("zone awareness", alternatives(p.zoneAware), r.ZoneAwareFrom, "any")

@@ -38,49 +38,50 @@ const (
 	NoRoute
 )
 
-// judgement is the health of an instance with the deciding evidence.
-type judgement struct {
+// assessment is the health of an instance with the deciding evidence.
+type assessment struct {
 	health   Health
 	serves   bool // requests reach it
+	refuses  bool // it serves queries, but stores no writes
 	unknown  bool // serves is false only because the evidence is incomplete
 	evidence string
 }
 
 // judgeNode judges the state of an instance's node.
-func judgeNode(s nodeStatus) judgement {
+func judgeNode(s nodeStatus) assessment {
 	switch s {
 	case nodeRefused:
-		return judgement{health: Unhealthy, evidence: "connection refused"}
+		return assessment{health: Unhealthy, evidence: "connection refused"}
 	case nodeDead:
-		return judgement{health: Unhealthy, evidence: "gossip reports its node as dead"}
+		return assessment{health: Unhealthy, evidence: "gossip reports its node as dead"}
 	case nodeLeft:
-		return judgement{health: Unhealthy, evidence: "its node has left the cluster"}
+		return assessment{health: Unhealthy, evidence: "its node has left the cluster"}
 	case nodeAbsent:
-		return judgement{health: HealthUnknown, unknown: true, evidence: "no gossip node has its name or address"}
+		return assessment{health: HealthUnknown, unknown: true, evidence: "no gossip node has its name or address"}
 	case nodeUnanswered:
-		return judgement{health: HealthUnknown, unknown: true, evidence: "its node does not respond"}
+		return assessment{health: HealthUnknown, unknown: true, evidence: "its node does not respond"}
 	case nodeSuspect:
-		return judgement{health: HealthUnknown, unknown: true, evidence: "gossip suspects its node"}
+		return assessment{health: HealthUnknown, unknown: true, evidence: "gossip suspects its node"}
 	case nodeAlive:
-		return judgement{health: Healthy, serves: true, evidence: "fresh heartbeat, node alive"}
+		return assessment{health: Healthy, serves: true, evidence: "fresh heartbeat, node alive"}
 	default:
-		return judgement{health: Healthy, serves: true, evidence: "fresh heartbeat"}
+		return assessment{health: Healthy, serves: true, evidence: "fresh heartbeat"}
 	}
 }
 
 // judgeInstance judges an instance on its heartbeat and its node.
-func judgeInstance(i *ring.Instance, node nodeStatus, now time.Time, timeout time.Duration) judgement {
+func judgeInstance(i *ring.Instance, node nodeStatus, now time.Time, timeout time.Duration) assessment {
 	switch i.HeartbeatState(now, timeout) {
 	case ring.Fresh: // the node decides
 	case ring.Stale:
 		if i.Timestamp == 0 {
-			return judgement{health: Unhealthy, evidence: "no heartbeat"}
+			return assessment{health: Unhealthy, evidence: "no heartbeat"}
 		}
-		return judgement{health: Unhealthy, evidence: fmt.Sprintf("heartbeat older than %s", timeout)}
+		return assessment{health: Unhealthy, evidence: fmt.Sprintf("heartbeat older than %s", timeout)}
 	case ring.Future:
 		j := judgeNode(node)
 		if node == nodeUnknown { // the heartbeat proves nothing
-			j = judgement{unknown: true, evidence: "heartbeat in the future"}
+			j = assessment{unknown: true, evidence: "heartbeat in the future"}
 		}
 		j.health = Future
 		return j
@@ -91,6 +92,11 @@ func judgeInstance(i *ring.Instance, node nodeStatus, now time.Time, timeout tim
 // HeartbeatHealth judges the heartbeat of an entry alone.
 func HeartbeatHealth(i *ring.Instance, now time.Time, timeout time.Duration) Health {
 	return judgeInstance(i, nodeUnknown, now, timeout).health
+}
+
+// looksHealthy reports whether the entry of an instance has a fresh heartbeat and is ACTIVE, so that other processes call it.
+func (r *Ring) looksHealthy(i *Instance) bool {
+	return i.State == "ACTIVE" && !i.Heartbeat.IsZero() && i.HeartbeatAge <= r.HeartbeatTimeout
 }
 
 // idsWhere returns the ids of the instances for which f is true, sorted.

@@ -103,27 +103,25 @@ func (s *Snapshot) lookupInstances(r *Ring, req LookupRequest) Placement {
 	}
 	lookup = lookup.Writable()
 	p := Placement{Ring: r.Name, Kind: "ring", Key: req.Key, Replicas: []Replica{}}
-	var buf [8]*ring.Instance
-	set, err := lookup.Get(req.Key, ring.Write, s.At, buf[:0])
-	p.WriteOK, p.WriteError = err == nil, text(err)
+	set, err := lookup.Get(req.Key, ring.Write, s.At, nil)
 	for _, i := range set.Instances {
 		p.add(r, i.ID)
 	}
-	set, err = lookup.Get(req.Key, ring.Read, s.At, buf[:0])
-	p.ReadOK, p.ReadError = err == nil, text(err)
-	for _, i := range set.Instances {
-		p.add(r, i.ID)
-	}
-	// Add the replicas that should store it, whatever their state and health.
-	for _, id := range replicasOf(allHealthy(lookup), req.Key) {
-		p.add(r, id)
+	for _, op := range []ring.Operation{ring.Read, ring.Reporting} { // also those that should store it, in any state
+		for _, id := range replicasOf(allHealthy(lookup), req.Key, op) {
+			p.add(r, id)
+		}
 	}
 	slices.SortFunc(p.Replicas, func(a, b Replica) int { return strings.Compare(a.ID, b.ID) })
-	if p.ReadsOnly = r.Kind == KindReads; p.ReadsOnly {
-		p.WriteOK, p.WriteError = true, ""
-		if p.ReadOK = slices.ContainsFunc(p.Replicas, func(i Replica) bool { return i.Read }); p.ReadOK {
-			p.ReadError = ""
-		}
+	p.WriteOK, p.ReadOK, p.ReadsOnly = err == nil || r.Write == nil || r.Unused, true, r.Kind == KindReads
+	if !p.WriteOK {
+		p.WriteError = err.Error()
+	}
+	// A query of the whole ring fails for every key. Otherwise one replica of the key is enough.
+	n := slices.IndexFunc(r.Reasons, func(reason Reason) bool { return reason.Code == ReasonReadQuorum })
+	oneIsEnough := r.Kind == KindReads && !r.spec().ReadsWholeRing
+	if n >= 0 && (!oneIsEnough || !slices.ContainsFunc(p.Replicas, func(i Replica) bool { return i.Read })) {
+		p.ReadOK, p.ReadError = false, r.Reasons[n].Text
 	}
 	return p
 }
@@ -131,7 +129,7 @@ func (s *Snapshot) lookupInstances(r *Ring, req LookupRequest) Placement {
 // allHealthy returns the ring as it would be if all instances were healthy.
 func allHealthy(r *ring.Ring) *ring.Ring {
 	cfg := r.Config()
-	cfg.HeartbeatTimeout = 0 // disables the check
+	cfg.HeartbeatTimeout, cfg.Strategy = 0, ring.IgnoreUnhealthy // no check, and a set of any size
 	d := ring.NewDesc()
 	for _, i := range r.Instances() {
 		i.Timestamp = 0
@@ -140,9 +138,9 @@ func allHealthy(r *ring.Ring) *ring.Ring {
 	return ring.New(d, cfg)
 }
 
-// replicasOf returns the replicas of a key, whatever their state.
-func replicasOf(r *ring.Ring, key uint32) []string {
-	set, err := r.Get(key, ring.Reporting, time.Time{}, nil)
+// replicasOf returns the replicas of a key that are in a state for the operation.
+func replicasOf(r *ring.Ring, key uint32, op ring.Operation) []string {
+	set, err := r.Get(key, op, time.Time{}, nil)
 	if err != nil {
 		return nil
 	}
@@ -164,13 +162,6 @@ func (p *Placement) add(r *Ring, id string) {
 	p.Replicas = append(p.Replicas, Replica{ID: id, Addr: i.Addr, Zone: i.Zone, State: i.State, Health: i.Health, Write: i.CountsForWrite, Read: i.CountsForRead})
 }
 
-func text(err error) string {
-	if err == nil {
-		return ""
-	}
-	return err.Error()
-}
-
 func (s *Snapshot) lookupPartition(r *PartitionRing, req LookupRequest) Placement {
 	p := Placement{Ring: r.Name, Kind: "partition-ring", Key: req.Key, Replicas: []Replica{}}
 	lookup := partition.New(s.contents.partitions[r.Key])
@@ -182,15 +173,20 @@ func (s *Snapshot) lookupPartition(r *PartitionRing, req LookupRequest) Placemen
 		p.WriteError, p.ReadError = err.Error(), err.Error()
 		return p
 	}
-	p.Partition, p.WriteOK = &id, true
+	p.Partition = &id
 	p.Earlier = s.earlierPartitions(r, req.Key, id)
 	part, _ := r.Partition(id)
 	for _, o := range part.Owners {
 		p.Replicas = append(p.Replicas, Replica{ID: o.ID, Addr: o.Addr, Zone: o.Zone, State: o.State, Health: o.Health, Write: true, Read: o.Readable()})
 	}
-	p.ReadOK = part.HealthyOwners > 0
+	writes, reads := s.ownersScenario(r).owners(r, part)
+	idle := r.sharded || r.Unused
+	p.WriteOK, p.ReadOK = writes.margin() >= 0 || idle, reads.margin() >= 0 || idle
+	if !p.WriteOK {
+		p.WriteError = fmt.Sprintf("partition %d: %s", id, part.Problem)
+	}
 	if !p.ReadOK {
-		p.ReadError = fmt.Sprintf("partition %d has no healthy owner", id)
+		p.ReadError = fmt.Sprintf("partition %d: %s", id, part.Problem)
 	}
 	return p
 }

@@ -1,20 +1,73 @@
 package model
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/internal/product"
 )
+
+// partitionRules describes which owners of a partition ring requests need.
+type partitionRules struct {
+	needs product.Partitions
+	// sharded partitions hold no data: other owners take over the work of one that fails.
+	sharded bool
+	// native owners report whether blocks have all their data.
+	native bool
+	// readsByZone is true if a query needs all owners of one zone that look healthy in the ring.
+	readsByZone bool
+	// writesToOwners is true if a distributor reports that owners store its writes, mayWriteToOwners if none denies it.
+	writesToOwners, mayWriteToOwners bool
+	// lookback is how long queries need the owners after the last write; zero if it is unknown.
+	lookback     time.Duration
+	lookbackFrom Source
+}
+
+// rulesOf returns the rules of a partition ring in a cluster whose product is known, or "".
+func (s *Snapshot) rulesOf(r *PartitionRing, known string) partitionRules {
+	spec, probes := product.Named(r.Product).Partitions(r.Key), s.Probes()
+	rules := partitionRules{needs: spec, sharded: specOf(r.Product, r.Key).Kind == product.Sharded,
+		native: product.Named(r.Product).Native, readsByZone: known != "" && !spec.ReadsHalf, lookbackFrom: SourceDefault}
+	if spec.WritePath != "" {
+		rules.mayWriteToOwners = probes.mayUse(spec.WritePath)
+		rules.writesToOwners = rules.mayWriteToOwners && len(probes.distributors()) > 0
+	}
+	var read bool
+	if rules.lookback, _, read = probes.delays(&spec); read {
+		rules.lookbackFrom = SourceCluster
+	}
+	return rules
+}
+
+// Window returns how long a partition must be INACTIVE until no query needs its owners; zero if that is unknown or the
+// partitions hold no data.
+func (r *PartitionRing) Window() time.Duration {
+	if r.lookback == 0 || r.sharded {
+		return 0
+	}
+	return r.lookback + time.Second // rings have whole seconds
+}
+
+// WindowFrom returns the source of [PartitionRing.Window].
+func (r *PartitionRing) WindowFrom() Source { return r.lookbackFrom }
+
+// instances returns the instances of its owners.
+func (p *Partition) instances() []string {
+	ids := make([]string, len(p.Owners))
+	for i := range p.Owners {
+		ids[i] = p.Owners[i].Instance
+	}
+	return ids
+}
 
 // fillPartitions fills a partition ring. The instance rings must be filled already.
 func (s *Snapshot) fillPartitions(r *PartitionRing, d *partition.Desc, p ringSettings) {
 	r.Hash = d.TopologyHash().String()
 	r.States = map[string]int{}
-	r.HeartbeatTimeout, r.sharded = Duration(p.HeartbeatTimeout), p.Kind == KindSharded
-	r.InstanceRing = instanceKeyFor(r.Key, ownerInstances(d), s.instanceIDs())
+	r.HeartbeatTimeout = Duration(p.HeartbeatTimeout)
+	r.InstanceRing = instanceKeyFor(r.Key, product.Named(r.Product).Partitions(r.Key).Owners, ownerInstances(d), s.instanceIDs())
 	instances, found := s.Ring(r.InstanceRing)
 	if found {
 		r.HeartbeatTimeout, r.lostZones = instances.HeartbeatTimeout, instances.lostZones()
@@ -61,11 +114,11 @@ func (s *Snapshot) fillPartitions(r *PartitionRing, d *partition.Desc, p ringSet
 	for _, orphans := range byPartition {
 		r.Orphans = append(r.Orphans, orphans...)
 	}
-	r.finish(s)
+	r.finish()
 }
 
-// finish sorts and judges the partitions and the ring.
-func (r *PartitionRing) finish(s *Snapshot) {
+// finish sorts the partitions and their owners, and counts them.
+func (r *PartitionRing) finish() {
 	slices.SortFunc(r.Partitions, func(a, b Partition) int { return int(a.ID) - int(b.ID) })
 	slices.SortFunc(r.Orphans, byZone)
 	zones := map[string]bool{}
@@ -91,7 +144,6 @@ func (r *PartitionRing) finish(s *Snapshot) {
 	}
 	slices.Sort(r.Zones)
 	r.Spread = spreadOf(shares)
-	r.judge()
 }
 
 func byZone(a, b Owner) int {
@@ -152,130 +204,4 @@ func trafficOf(d *partition.Desc) map[int32]float64 {
 		out[o.ID] = rounded(o.Percent)
 	}
 	return out
-}
-
-// MaxPendingAge bounds how long a new partition may be PENDING. It becomes ACTIVE within seconds once it has its owners, and
-// these may take minutes to start.
-const MaxPendingAge = 10 * time.Minute
-
-// pendingTooLong describes partitions beyond MaxPendingAge. Problems contain no ages, because each new text is reported
-// again.
-const pendingTooLong = "PENDING for more than ten minutes"
-
-// Waiting reports whether the partition is PENDING, but not for too long.
-func (p *Partition) Waiting() bool {
-	return p.State == "PENDING" && time.Duration(p.Age) < MaxPendingAge
-}
-
-// Waiting counts the new partitions that will become ACTIVE by themselves.
-func (r *PartitionRing) Waiting() int {
-	n := 0
-	for i := range r.Partitions {
-		if r.Partitions[i].Waiting() {
-			n++
-		}
-	}
-	return n
-}
-
-// judge finds the problems of each partition and of the ring.
-func (r *PartitionRing) judge() {
-	var ps []problem
-	add := func(v Verdict, format string, args ...any) { ps = append(ps, problem{v, fmt.Sprintf(format, args...)}) }
-	if r.Deleted {
-		add(Critical, "the key is marked as deleted")
-	}
-	idle := "writes fail"
-	if r.sharded {
-		idle = "its owners do no work"
-	}
-	if len(r.Partitions) == 0 {
-		add(Critical, "the ring has no partition")
-	} else if r.States["ACTIVE"] == 0 {
-		if n := r.Waiting(); n > 0 {
-			add(Warning, "no partition is ACTIVE yet: writes wait for %s", Plural(n, "PENDING partition"))
-		} else {
-			add(Critical, "no partition is ACTIVE: %s", idle)
-		}
-	}
-	if r.InstanceRing == "" && r.Owners > 0 {
-		add(Unknown, "the instance ring of the owners was not found, so their health is unknown")
-	}
-	for i := range r.Partitions {
-		p := &r.Partitions[i]
-		p.Verdict, p.Problem = r.judgePartition(p)
-		if p.Verdict != OK {
-			add(p.Verdict, "partition %d: %s", p.ID, p.Problem)
-		}
-	}
-	if n := len(r.Orphans); n > 0 {
-		names := make([]string, n)
-		for i, o := range r.Orphans {
-			names[i] = o.ID
-		}
-		add(Warning, "%s of partitions that do not exist: %s", Plural(n, "owner"), JoinSome(names))
-	}
-	if len(r.lostZones) > 0 && !r.sharded && !r.Unused {
-		add(Warning, "all owners in zone %s have left", JoinSome(r.lostZones))
-	}
-	r.Verdict, r.Problem, r.Problems = worstFirst(discount(ps, r.Unused))
-}
-
-// Uncertain reports whether no owner is known to be healthy, but one may be.
-func (p *Partition) Uncertain() bool {
-	return p.HealthyOwners == 0 && slices.ContainsFunc(p.Owners, func(o Owner) bool { return o.Health == HealthUnknown })
-}
-
-func (r *PartitionRing) judgePartition(p *Partition) (Verdict, string) {
-	if p.Uncertain() && p.State != "PENDING" || r.InstanceRing == "" && len(p.Owners) > 0 {
-		return Unknown, "the health of its owners is unknown"
-	}
-	if p.HealthyOwners == 0 {
-		what := "no owner"
-		if len(p.Owners) > 0 {
-			what = "no healthy owner"
-		}
-		switch {
-		case r.sharded && p.State == "ACTIVE":
-			return Warning, "ACTIVE with " + what + ": others do its work"
-		case p.State == "ACTIVE":
-			return Critical, "ACTIVE with " + what + ": its recent data is unreadable"
-		case p.Waiting() && len(p.Owners) == 0:
-			return OK, ""
-		case p.Waiting():
-			return Warning, "PENDING with " + what
-		case p.State == "PENDING":
-			return Warning, pendingTooLong + " with " + what
-		case r.Product == "tempod":
-			return Warning, p.State + " with " + what + ": it can be removed"
-		default:
-			return Critical, p.State + " with " + what + ": queries over recent data fail until it is removed"
-		}
-	}
-	have := map[string]bool{}
-	var bad []string
-	for _, o := range p.Owners {
-		if o.Readable() {
-			have[o.Zone] = true
-		} else {
-			bad = append(bad, o.ID)
-		}
-	}
-	if p.Tokens == 0 {
-		return Warning, "it has no tokens and never gets traffic"
-	}
-	if len(bad) > 0 {
-		return Warning, fmt.Sprintf("%d of %s not healthy: %s", len(bad), Plural(len(p.Owners), "owner"), JoinSome(bad))
-	}
-	if p.State == "PENDING" && !p.Waiting() {
-		return Warning, pendingTooLong + " although it has owners"
-	}
-	if p.State == "ACTIVE" && !r.sharded && !r.Unused {
-		for _, z := range r.Zones {
-			if !have[z] {
-				return Warning, "no owner in zone " + zoneName(z)
-			}
-		}
-	}
-	return OK, ""
 }

@@ -2,11 +2,14 @@ package model
 
 import (
 	"cmp"
+	"maps"
 	"net"
 	"slices"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // Lease announces that instances are about to stop.
@@ -23,23 +26,47 @@ type Process struct {
 	Roles []string
 	// Instances are its IDs in all rings. Without them, its configuration has the ID for each ring.
 	Instances []string
-	// NotReady is the reason why it serves no requests; "" if it is ready.
+	// NotReady is the reason why it is not ready; "" if it is. Some reasons do not keep it from serving requests.
 	NotReady string
 	Config   ServerConfig
 	// Report is the description that tempod sends; nil for other products.
 	Report *ringapi.Node
+	// Traffic describes the latest requests of its distributor; nil if nothing is known about them.
+	Traffic *ringapi.Traffic
 }
 
-// Runs reports whether the process has one of the roles, alone or as a part of a target that has all.
+// Runs reports whether the process has one of the roles, alone or as a part of a target that has several.
 func (p *Process) Runs(roles ...string) bool {
-	return slices.ContainsFunc(p.Roles, func(r string) bool {
-		return r == "all" || r == "scalable-single-binary" || slices.Contains(roles, r)
+	described := product.Named(p.Product)
+	return slices.ContainsFunc(p.Roles, func(target string) bool {
+		return slices.ContainsFunc(roles, func(role string) bool { return described.Runs(target, role) })
 	})
+}
+
+// running returns the processes with a role.
+func (p *Probes) running(role string) []*Process {
+	return slices.DeleteFunc(slices.Clone(p.Processes), func(process *Process) bool { return !process.Runs(role) })
+}
+
+// hostsAny reports whether an instance of a ring is at the host of a process that has responded.
+func (p *Probes) hostsAny(d *ring.Desc) bool {
+	return d != nil && slices.ContainsFunc(slices.Collect(maps.Values(d.Instances)), func(i ring.Instance) bool {
+		return slices.ContainsFunc(p.Processes, func(process *Process) bool { return process.Host == hostOf(i.Addr) })
+	})
+}
+
+// configs returns the configurations of the processes.
+func (p *Probes) configs() []product.Config {
+	out := make([]product.Config, len(p.Processes))
+	for i, process := range p.Processes {
+		out[i] = process.Config
+	}
+	return out
 }
 
 // ReadsRings reports whether the process may place writes or queries with its own settings of a ring.
 func (p *Process) ReadsRings() bool {
-	return len(p.Roles) == 0 || p.Runs("distributor", "querier", "ruler", "write", "read")
+	return len(p.Roles) == 0 || p.Runs("distributor", "querier", "ruler")
 }
 
 // Registers reports whether an entry of a ring belongs to the process. All that is known must match, because processes
@@ -49,7 +76,7 @@ func (p *Process) Registers(key, id, addr string) bool {
 		return slices.Contains(p.Instances, id)
 	}
 	host, port, _ := net.SplitHostPort(addr)
-	own := p.Config.identity(key)
+	own := p.identity(key)
 	own.host = cmp.Or(own.host, p.Host)
 	agrees := func(known, value string) bool { return known == "" || known == value }
 	identified := own.id != "" || own.host != "" && own.port != ""
@@ -77,11 +104,13 @@ type Probes struct {
 }
 
 // Probes returns what the processes responded. It is empty if they were not probed.
-func (s *Snapshot) Probes() *Probes {
-	if !s.Probed() {
+func (s *Snapshot) Probes() *Probes { return s.contents.probes() }
+
+func (c *contents) probes() *Probes {
+	if c == nil || c.options.Probes == nil {
 		return &Probes{}
 	}
-	return s.contents.options.Probes
+	return c.options.Probes
 }
 
 // Probed reports whether the processes were probed, as for all snapshots of a client. Recordings were not.
@@ -127,19 +156,28 @@ func (p *Probes) unused(name string) bool {
 // QueryDelays returns how long queries need the owners of a partition after its last write, and how long they may miss
 // a new block. Both are zero if they are unknown.
 func (p *Probes) QueryDelays() (lookback, newBlock time.Duration) {
-	for _, process := range p.Processes {
-		if r := process.Report; r != nil {
-			lookback = max(lookback, time.Duration(r.Lookback*float64(time.Second)))
-			newBlock = max(newBlock, time.Duration(r.BlockDelay*float64(time.Second)))
-			continue
+	described := product.Named(p.Product())
+	for i := range described.Rings {
+		if spec := described.Rings[i].Partitions; spec != nil {
+			back, block, _ := p.delays(spec)
+			lookback, newBlock = max(lookback, back), max(newBlock, block)
 		}
-		c := process.Config
-		lookback = max(lookback, c.Duration("query_frontend.search.query_backend_after"),
-			c.Duration("query_frontend.metrics.query_backend_after"))
-		// One poll writes the tenant index, and another one reads it.
-		newBlock = max(newBlock, 2*c.Duration("storage.trace.blocklist_poll"))
 	}
 	return lookback, newBlock
+}
+
+// delays is QueryDelays for one partition ring. read is false if no process shows the lookback.
+func (p *Probes) delays(spec *product.Partitions) (lookback, newBlock time.Duration, read bool) {
+	configs := p.configs()
+	lookback, read = spec.Lookback.In(configs...)
+	newBlock, _ = spec.NewBlock.In(configs...)
+	for _, process := range p.Processes {
+		if r := process.Report; r != nil {
+			lookback, read = max(lookback, time.Duration(r.Lookback*float64(time.Second))), true
+			newBlock = max(newBlock, time.Duration(r.BlockDelay*float64(time.Second)))
+		}
+	}
+	return lookback, newBlock, read
 }
 
 // ProcessIndex finds the processes of the instances in one ring.
@@ -153,7 +191,7 @@ func (p *Probes) Index(key string) ProcessIndex {
 	x := ProcessIndex{key, make(map[string][]*Process, len(p.Processes))}
 	for _, process := range p.Processes {
 		if len(process.Instances) == 0 {
-			id := process.Config.identity(key).id
+			id := process.identity(key).id
 			x.byID[id] = append(x.byID[id], process)
 			continue
 		}
@@ -174,4 +212,21 @@ func (x ProcessIndex) Find(id, addr string) *Process {
 		}
 	}
 	return nil
+}
+
+// namesakes returns the gossip addresses of the processes that have an ID and a role, if there are several.
+func (x ProcessIndex) namesakes(id, role string) (nodes []string) {
+	if len(x.byID[id]) < 2 {
+		return nil
+	}
+	for _, p := range x.byID[id] {
+		if p.Node != "" && p.Runs(role) {
+			nodes = including(nodes, p.Node)
+		}
+	}
+	if len(nodes) < 2 {
+		return nil
+	}
+	slices.Sort(nodes)
+	return nodes
 }

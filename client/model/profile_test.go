@@ -17,7 +17,7 @@ func TestProfiles(t *testing.T) {
 	const ok, warning, critical = model.OK, model.Warning, model.Critical
 	products := map[string]string{ // a ring that identifies the product
 		"loki": "collectors/index-gateway", "pyroscope": "collectors/segment-writer-ring", "mimir": "rulers/ring", "cortex": "rulers/ring",
-		"tempo": "collectors/live-store", "tempod": "collectors/querier",
+		"tempo": "collectors/live-store", "tempod": "collectors/block-builder",
 	}
 	for _, c := range []struct {
 		product, key  string
@@ -27,29 +27,31 @@ func TestProfiles(t *testing.T) {
 	}{
 		{"loki", "collectors/ring", model.KindQuorum, warning, critical, critical, 1},
 		{"loki", "collectors/distributor", model.KindStateless, warning, warning, critical, 2},
-		{"loki", "collectors/index-gateway", model.KindReads, warning, warning, critical, 2},
+		{"loki", "collectors/index-gateway", model.KindReads, warning, critical, critical, 1},
 		{"loki", "collectors/scheduler", model.KindElected, warning, critical, critical, 2},
-		{"loki", "collectors/compactor", model.KindElected, critical, critical, critical, 2},
+		{"loki", "collectors/compactor", model.KindElected, warning, warning, warning, 3},
 		{"loki", "rulers/rulers", model.KindSharded, warning, warning, critical, 2},
 		{"loki", "collectors/rulers", model.KindSharded, warning, warning, critical, 2},
-		{"loki", "collectors/pattern-ring", model.KindBestEffort, warning, warning, warning, 2},
-		{"loki", "collectors/ui", model.KindMembership, warning, warning, warning, 2},
+		{"loki", "collectors/pattern-ring", model.KindBestEffort, warning, warning, warning, 3},
+		{"loki", "collectors/ui", model.KindMembership, warning, warning, warning, 3},
 		{"pyroscope", "collectors/segment-writer-ring", model.KindAnyInstance, warning, warning, critical, 2},
 		{"pyroscope", "collectors/store-gateway", model.KindReads, critical, critical, critical, 0}, // one copy by default
-		{"pyroscope", "collectors/compactor", model.KindSharded, warning, warning, critical, 2},
+		{"pyroscope", "collectors/compactor", model.KindSharded, warning, warning, warning, 3},
 		{"pyroscope", "collectors/distributor", model.KindStateless, warning, warning, critical, 2},
 		{"pyroscope", "collectors/query-scheduler", model.KindStateless, warning, warning, critical, 2},
-		{"pyroscope", "collectors/overrides-exporter", model.KindElected, critical, critical, critical, 2},
+		{"pyroscope", "collectors/overrides-exporter", model.KindElected, warning, warning, warning, 3},
 		{"mimir", "collectors/ring", model.KindQuorum, warning, critical, critical, 1},
 		{"mimir", "collectors/store-gateway", model.KindReads, warning, warning, critical, 2},
-		{"mimir", "collectors/compactor", model.KindSharded, warning, warning, critical, 2},
+		{"mimir", "collectors/compactor", model.KindSharded, warning, warning, warning, 3},
 		{"mimir", "rulers/ring", model.KindSharded, warning, warning, critical, 2},
-		{"mimir", "alertmanagers/alertmanager", model.KindQuorum, warning, critical, critical, 1},
+		{"mimir", "alertmanagers/alertmanager", model.KindReads, warning, warning, critical, 2},
 		{"cortex", "collectors/ring", model.KindQuorum, warning, critical, critical, 1},
+		{"cortex", "collectors/parquet-converter", model.KindSharded, warning, warning, warning, 3},
+		{"mimir", "collectors/querier", model.KindStateless, warning, warning, critical, 2},
 		{"tempo", "collectors/ring", model.KindQuorum, warning, critical, critical, 1},
-		{"tempo", "collectors/metrics-generator", model.KindSharded, warning, warning, critical, 2},
+		{"tempo", "collectors/metrics-generator", model.KindSharded, warning, warning, warning, 3},
 		{"tempo", "collectors/live-store", model.KindStateless, warning, warning, critical, 2},
-		{"tempo", "collectors/backend-worker", model.KindSharded, warning, warning, critical, 2},
+		{"tempo", "collectors/backend-worker", model.KindSharded, warning, warning, warning, 3},
 		{"tempod", "collectors/querier", model.KindStateless, warning, warning, critical, 2},
 	} {
 		t.Run(c.product+"/"+strings.ReplaceAll(c.key, "/", "_"), func(t *testing.T) {

@@ -51,21 +51,6 @@ func QuorumOf(kind Kind, r *ring.Ring, op ring.Operation, now time.Time) *Quorum
 	return q
 }
 
-// quorum judges the ring with all instances that cannot serve counted as failed. If the quorum is lost, it checks whether
-// that depends on instances of unknown health.
-func (r *Ring) quorum(built *ring.Ring, op ring.Operation, now time.Time) *Quorum {
-	down := r.down()
-	if len(down) == 0 {
-		return QuorumOf(r.Kind, built, op, now)
-	}
-	q := QuorumOf(r.Kind, built.Down(down...), op, now)
-	if uncertain := r.uncertain(); q != nil && !q.OK && len(uncertain) > 0 {
-		failed := slices.DeleteFunc(down, func(id string) bool { return slices.Contains(uncertain, id) })
-		q.Unknown = QuorumOf(r.Kind, built.Down(failed...), op, now).OK
-	}
-	return q
-}
-
 // anyReplica judges a ring in which one healthy replica of a key is enough.
 func anyReplica(r *ring.Ring, now time.Time) *Quorum {
 	q := &Quorum{Operation: "read", ZoneMargin: -1, OK: true}
@@ -85,7 +70,7 @@ func anyReplica(r *ring.Ring, now time.Time) *Quorum {
 	slices.Sort(tokens)
 	all, lost := allHealthy(r), uint32(0)
 	for n, token := range tokens {
-		replicas := replicasOf(all, token-1)
+		replicas := replicasOf(all, token-1, ring.Reporting)
 		alive := 0
 		for _, id := range replicas {
 			if healthy[id] {
@@ -106,16 +91,6 @@ func anyReplica(r *ring.Ring, now time.Time) *Quorum {
 	slices.Sort(q.Blocking)
 	q.Blocking = slices.Compact(q.Blocking)
 	return q
-}
-
-// elected returns the instances that own key 0 in a ring of KindElected, sorted.
-func (r *Ring) elected(built *ring.Ring, electors int) []string {
-	if r.Kind != KindElected || r.Tokens == 0 {
-		return nil
-	}
-	ids := replicasOf(allHealthy(built.WithReplicationFactor(max(electors, 1))), 0)
-	slices.Sort(ids)
-	return ids
 }
 
 // readMargin replaces the margin of the worst range by the margin of the whole ring.

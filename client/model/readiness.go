@@ -1,10 +1,13 @@
 package model
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // Readiness is the result of probing the process of an instance. It is "" in a snapshot without probes.
@@ -38,36 +41,94 @@ const ReadinessHint = "make the HTTP ports reachable (--http-port, --kube), or p
 // instanceJudge combines all evidence about the instances of one ring.
 type instanceJudge struct {
 	options   *Options
+	ring      *Ring
 	nodes     *nodeIndex
 	processes ProcessIndex
+	calls     map[string][]call
 	gossiped  bool // the ring is gossiped, so each of its processes is a node
-	timeout   time.Duration
+	// timeout is the shown one. longest is the longest one that the cluster may have.
+	timeout, longest time.Duration
 }
 
+// judge weighs the evidence about an instance, the weakest first: its heartbeat, its gossip node, its readiness, and
+// the outcome of real requests.
 func (j *instanceJudge) judge(id string, entry *ring.Instance) Instance {
-	node := j.nodes.status(id, entry.Addr)
+	node, now := j.nodes.status(id, entry.Addr), j.options.Now
 	if j.options.Probes == nil {
-		return instanceOf(id, entry, judgeInstance(entry, node, j.options.Now, j.timeout), j.options.Now)
+		return j.ring.instanceOf(id, entry, judgeInstance(entry, node, now, j.timeout), now)
 	}
 	p := j.processes.Find(Raw(id), entry.Addr)
 	node = j.refine(node, p, entry.Addr)
-	result := judgeInstance(entry, node, j.options.Now, j.timeout)
+	result := judgeInstance(entry, node, now, j.timeout)
+	if !result.serves && !result.unknown && j.longest > j.timeout && judgeInstance(entry, node, now, j.longest).serves {
+		result = assessment{health: HealthUnknown, unknown: true,
+			evidence: fmt.Sprintf("heartbeat older than %s, but the timeout could not be read", j.timeout)}
+	}
+	calls := slices.Concat(j.calls[Raw(id)], j.calls[Raw(entry.Addr)])
 	readiness := ReadinessUnknown
 	switch {
-	case p != nil && p.NotReady != "":
-		if readiness = NotReady; result.serves {
-			result = judgement{health: Unhealthy, evidence: "not ready: " + p.NotReady}
-		}
-	case p != nil:
+	case p != nil && (p.NotReady == "" || p.servesUnready(calls)):
 		readiness = Ready
+	case p != nil:
+		if readiness = NotReady; result.serves {
+			result = assessment{health: Unhealthy, evidence: "not ready: " + p.NotReady}
+		}
 	case j.options.AssumeReady && node == nodeAlive:
 		readiness = ReadinessGiven
 	case result.serves:
 		result.evidence += ", readiness unknown"
 	}
-	out := instanceOf(id, entry, result, j.options.Now)
-	out.Readiness, out.process = readiness, p
+	if why := refusal(j.ring, p, calls); why != "" && result.serves {
+		result.health, result.refuses, result.evidence = Unhealthy, true, why
+	}
+	out := j.ring.instanceOf(id, entry, result, now)
+	out.Readiness, out.process, out.Namesakes = readiness, p, j.processes.namesakes(Raw(id), j.ring.spec().Target())
 	return out
+}
+
+// servesUnready reports whether a process serves requests although it is not ready: the product gives that reason while
+// it serves, or calls to it succeed. A process that is stopping may still serve, but not for long.
+func (p *Process) servesUnready(calls []call) bool {
+	stopping := strings.Contains(strings.ToLower(p.NotReady), "stopping")
+	return !stopping && (product.Named(p.Product).ServesDespite(p.NotReady) || (p.Report == nil && succeed(calls)))
+}
+
+// separateAddresses finds the healthy instances that share an address. Requests for all of them reach one process, so
+// only the instance that runs at that host serves. If that does not decide, the health of all is unknown.
+func (j *instanceJudge) separateAddresses() {
+	r := j.ring
+	if !r.Kind.hasReplicas() && !r.spec().TakesWrites { // nothing calls its instances
+		return
+	}
+	first, shared := make(map[string]*Instance, len(r.Instances)), map[string][]*Instance{}
+	for n := range r.Instances {
+		switch i := &r.Instances[n]; {
+		case !i.serves || i.Addr == "" || strings.HasSuffix(i.Addr, ":0"):
+		case first[i.Addr] == nil:
+			first[i.Addr] = i
+		default:
+			shared[i.Addr] = append(including(shared[i.Addr], first[i.Addr]), i)
+		}
+	}
+	for addr, all := range shared {
+		there := slices.DeleteFunc(slices.Clone(all), func(i *Instance) bool {
+			return !slices.ContainsFunc(j.nodes.named(i.ID, addr), func(n indexedNode) bool { return n.host == hostOf(addr) })
+		})
+		for _, i := range all {
+			switch {
+			case len(there) != 1:
+				i.fail(HealthUnknown, fmt.Sprintf("%d instances have its address %s", len(all), addr))
+			case i != there[0]:
+				i.fail(Unhealthy, fmt.Sprintf("its address %s leads to %s", addr, there[0].ID))
+			}
+		}
+	}
+}
+
+// fail records that an instance does not serve, or that this is unknown.
+func (i *Instance) fail(health Health, evidence string) {
+	i.Health, i.Evidence, i.uncertain = health, evidence, health == HealthUnknown
+	i.serves, i.refuses, i.CountsForWrite, i.CountsForRead = false, false, false, false
 }
 
 // refine corrects the status of an instance's node by the result of its probe.

@@ -89,7 +89,8 @@ func idsOf(d *ring.Desc, old *Ring) []string {
 // sameHealth reports whether two states of a ring that differ in heartbeats only have the same health and settings.
 func (r *Ring) sameHealth(old *Ring) bool {
 	return r.ReplicationFactor == old.ReplicationFactor && r.ZoneAware == old.ZoneAware &&
-		r.Assumed == old.Assumed && r.Unused == old.Unused && r.strategy(r.ReplicationFactor) == old.strategy(r.ReplicationFactor) &&
+		r.Assumed == old.Assumed && r.Name == old.Name && r.Product == old.Product && r.knownProduct == old.knownProduct &&
+		reflect.DeepEqual(r.possible, old.possible) && reflect.DeepEqual(r.reported, old.reported) &&
 		slices.EqualFunc(r.Instances, old.Instances, func(a, b Instance) bool {
 			return a.ID == b.ID && a.Health == b.Health && a.Evidence == b.Evidence && a.CountsForWrite == b.CountsForWrite && a.CountsForRead == b.CountsForRead
 		})
@@ -102,7 +103,7 @@ func (r *Ring) copyPlacement(old *Ring) {
 	}
 	r.Hash, r.Zones, r.Spread = old.Hash, old.Zones, old.Spread
 	r.Write, r.Read, r.DuplicateTokens, r.Elected = old.Write, old.Read, old.DuplicateTokens, old.Elected
-	r.Verdict, r.Problem, r.Problems = old.Verdict, old.Problem, old.Problems
+	r.failures = old.failures
 }
 
 // sameRings reports whether every instance ring, and its health, is unchanged.
@@ -120,7 +121,7 @@ func (o *Options) sameSettings(p *Options) bool {
 		reflect.DeepEqual(o.ZoneAware, p.ZoneAware) && reflect.DeepEqual(o.Profiles, p.Profiles) && reflect.DeepEqual(o.Config, p.Config)
 }
 
-// partitions copies an unchanged partition ring from the previous snapshot. All instance rings must be unchanged too.
+// partitions copies an unchanged partition ring from the previous snapshot, to be judged again. All instance rings must be unchanged too.
 func (u reuse) partitions(s *Snapshot, r *PartitionRing) bool {
 	if u.previous.contents.partitions[r.Key] != s.contents.partitions[r.Key] {
 		return false
@@ -128,15 +129,6 @@ func (u reuse) partitions(s *Snapshot, r *PartitionRing) bool {
 	old, ok := u.previous.PartitionRing(r.Key)
 	if !ok || old.Deleted != r.Deleted || old.Product != r.Product || old.Unused != r.Unused {
 		return false
-	}
-	for _, p := range old.Partitions { // the problem of a PENDING partition depends on its age
-		was := p.Waiting()
-		if !p.Since.IsZero() {
-			p.Age = Duration(s.At.Sub(p.Since))
-		}
-		if p.Waiting() != was {
-			return false
-		}
 	}
 	name, size := r.Name, r.Bytes
 	*r = *old

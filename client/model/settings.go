@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // Source names the origin of a ring's settings.
@@ -25,29 +27,17 @@ type ServerConfig map[string]any
 
 // profile returns the settings of the ring under a key; ok is false if the configuration does not contain them.
 func (c ServerConfig) profile(key string) (p Profile, ok bool) {
-	k, known := lookupKey(key)
-	if !known {
-		return p, false
+	block := c.Ring(key)
+	if d := block.Duration("heartbeat_timeout"); d > 0 {
+		p.HeartbeatTimeout, ok = d, true
 	}
-	for _, path := range k.config {
-		block, found := c.block(path)
-		if !found {
-			continue
-		}
-		if text, isText := block["heartbeat_timeout"].(string); isText {
-			if d, err := time.ParseDuration(text); err == nil && d > 0 {
-				p.HeartbeatTimeout, ok = d, true
-			}
-		}
-		if n, isInt := block["replication_factor"].(int); isInt && n > 0 {
-			p.ReplicationFactor, ok = n, true
-		}
-		if aware, isBool := block["zone_awareness_enabled"].(bool); isBool {
-			p.ZoneAware, ok = &aware, true
-		}
-		return p, ok
+	if n, isInt := block["replication_factor"].(int); isInt && n > 0 {
+		p.ReplicationFactor, ok = n, true
 	}
-	return p, false
+	if aware, isBool := block["zone_awareness_enabled"].(bool); isBool {
+		p.ZoneAware, ok = &aware, true
+	}
+	return p, ok
 }
 
 // ClusterLabel returns the label of the gossip cluster.
@@ -102,7 +92,7 @@ type ringSettings struct {
 
 // settings combines the settings of a ring, the most reliable source last: the defaults of the product, the configuration of
 // the cluster, the context, and flags.
-func (c *contents) settings(key, name, product string) ringSettings {
+func (c *contents) settings(key, name, product string, known string) ringSettings {
 	o := &c.options
 	s := ringSettings{Profile: ProfileOf(product, key), timeoutFrom: SourceDefault, replicasFrom: SourceDefault, zonesFrom: SourceAssumed}
 	if product == "" {
@@ -123,8 +113,13 @@ func (c *contents) settings(key, name, product string) ringSettings {
 	if p, ok := o.Config.profile(key); ok {
 		take(p, SourceCluster)
 	}
-	s.reported = c.reportedSettings(key)
+	s.reported = c.reportedSettings(key, known)
 	take(s.reported.profile(), SourceCluster)
+	if spec := specOf(product, key); c.shown(key, spec.ListsOnly) {
+		s.Kind = KindStateless
+	} else if spec.IgnoresZones {
+		s.ZoneAware, s.reported.zoneAware = new(false), nil
+	}
 	if s.Kind.hasReplicas() {
 		take(Profile{ReplicationFactor: o.ReplicationFactor}, SourceGiven)
 	}
@@ -147,13 +142,32 @@ func (c *contents) settings(key, name, product string) ringSettings {
 }
 
 // ForgetTimeout returns the heartbeat age after which an instance may be forgotten: the timeout of the ring, or the longest
-// timeout of any product if it is not known.
+// one in defaults and charts if it is not known.
 func (r *Ring) ForgetTimeout() time.Duration {
-	if r.HeartbeatTimeoutFrom == SourceAssumed {
-		return max(time.Duration(r.HeartbeatTimeout), longestHeartbeatTimeout)
+	timeout := time.Duration(r.HeartbeatTimeout)
+	switch r.HeartbeatTimeoutFrom {
+	case SourceGiven:
+		return timeout
+	case SourceCluster:
+		return slices.Max(including(r.reported.timeouts, timeout))
+	case SourceAssumed:
+		timeout = max(timeout, longestHeartbeatTimeout)
+	default:
 	}
-	if r.HeartbeatTimeoutFrom == SourceCluster {
-		return slices.Max(including(r.reported.timeouts, time.Duration(r.HeartbeatTimeout)))
+	return max(timeout, product.Named(r.Product).LongestTimeout(r.Key))
+}
+
+// shown reports whether there are conditions about the ring under a key, and the processes show that all hold. Each
+// must hold in every process that decides it, and at least one of those must have responded.
+func (c *contents) shown(key string, conditions []product.Condition) bool {
+	for _, condition := range conditions {
+		deciders := c.registered(key)
+		if condition.Of != "" {
+			deciders = c.probes().running(condition.Of)
+		}
+		if len(deciders) == 0 || slices.ContainsFunc(deciders, func(p *Process) bool { return !condition.Shown(p.Config) }) {
+			return false
+		}
 	}
-	return time.Duration(r.HeartbeatTimeout)
+	return len(conditions) > 0
 }

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // Mode names the way a snapshot was obtained.
@@ -207,9 +209,17 @@ type Ring struct {
 	Verdict  Verdict  `json:"verdict"`
 	Problem  string   `json:"problem,omitempty"`
 	Problems []string `json:"problems,omitempty"`
+	// Reasons are the Problems with their codes.
+	Reasons []Reason `json:"reasons,omitempty"`
 
+	described    *product.Ring // by Product, which may be derived from keys
+	knownProduct string        // reported by the processes or given
 	reported     reported
-	knownProduct string // reported by the processes or given; Product may be derived from keys
+	possible     possible
+	strategy     ring.Strategy // the shown one
+	electors     int
+	// failures follow from the entries of the ring, observed from the reports of processes.
+	failures, observed []Reason
 }
 
 // Instance is an entry of an instance ring.
@@ -243,9 +253,13 @@ type Instance struct {
 	Versions      map[uint64]uint64 `json:"versions,omitempty"`
 	// Pod is its Kubernetes pod, if the cluster was read through Kubernetes.
 	Pod *Pod `json:"pod,omitempty"`
+	// Namesakes are the gossip addresses of the processes with its ID, if there are several.
+	Namesakes []string `json:"namesakes,omitempty"`
 
-	serves, uncertain bool // from the judgement of its health
-	process           *Process
+	// serves is true if requests reach it, uncertain if it is false only for lack of evidence. refuses is true if it
+	// serves queries, but stores no writes.
+	serves, uncertain, refuses bool
+	process                    *Process
 }
 
 // Tombstone is a removed instance.
@@ -254,6 +268,8 @@ type Tombstone struct {
 	At   time.Time `json:"at"`
 	Addr string    `json:"addr,omitempty"`
 	Zone string    `json:"zone,omitempty"`
+	// ReadOnlySince is the time from which it received no writes before it left; the zero time if it is unknown.
+	ReadOnlySince time.Time `json:"readOnlySince,omitzero"`
 }
 
 // Zone summarises the instances of one zone of a ring.
@@ -295,7 +311,7 @@ type Quorum struct {
 	Without float64 `json:"keysWithoutQuorumPercent"`
 	// Blocking are the instances whose failure breaks the quorum, sorted by id.
 	Blocking []string `json:"blocking,omitempty"`
-	// Unknown is true when the quorum depends on instances of unknown health; OK is then false.
+	// Unknown is true when the quorum depends on instances of unknown health, or on unknown settings; OK is then false.
 	Unknown bool `json:"unknown,omitempty"`
 	// Error explains why there is no result ("no tokens").
 	Error string `json:"error,omitempty"`
@@ -315,10 +331,8 @@ type PartitionRing struct {
 	// InstanceRing is the key of the ring with the owners; "" if there is none.
 	InstanceRing string `json:"instanceRing,omitempty"`
 	// Unused is true if all processes confirm that the partitions have no data and receive none.
-	Unused    bool     `json:"unused,omitempty"`
-	lostZones []string // whose owners have all left
-	// sharded partitions hold no data: other owners take over the work of one that fails.
-	sharded          bool
+	Unused           bool     `json:"unused,omitempty"`
+	lostZones        []string // whose owners have all left
 	HeartbeatTimeout Duration `json:"heartbeatTimeoutSeconds"`
 	// Partitions are sorted by number, without tombstones.
 	Partitions []Partition `json:"partitions"`
@@ -340,6 +354,10 @@ type PartitionRing struct {
 	Verdict  Verdict  `json:"verdict"`
 	Problem  string   `json:"problem,omitempty"`
 	Problems []string `json:"problems,omitempty"`
+	// Reasons are the Problems with their codes.
+	Reasons []Reason `json:"reasons,omitempty"`
+
+	partitionRules
 }
 
 // Partition is an entry of a partition ring.
@@ -363,9 +381,13 @@ type Partition struct {
 	// Owners are sorted by zone, then id.
 	Owners []Owner `json:"owners"`
 	// HealthyOwners is the number of owners that recent data can be read from.
-	HealthyOwners int     `json:"healthyOwners"`
-	Verdict       Verdict `json:"verdict"`
-	Problem       string  `json:"problem,omitempty"`
+	HealthyOwners int `json:"healthyOwners"`
+	// WritesNeed and ReadsNeed are the numbers of owners that must serve a write and a query.
+	WritesNeed int        `json:"ownersForWrites"`
+	ReadsNeed  int        `json:"ownersForReads"`
+	Verdict    Verdict    `json:"verdict"`
+	Problem    string     `json:"problem,omitempty"`
+	Code       ReasonCode `json:"code,omitempty"`
 }
 
 // Owner is an owner of a partition.

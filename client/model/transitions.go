@@ -1,93 +1,118 @@
 package model
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
-const unregisterKey = "ingester.lifecycler.unregister_on_shutdown"
+// ingesters returns the rules of the product for the ring's recent data; the zero value for other rings. Keys may
+// suggest the wrong product, so only one that is reported or given counts here.
+func (r *Ring) ingesters() *product.Ingesters {
+	if rules := r.known().Ring(r.Key).Ingesters; rules != nil && r.Kind == KindQuorum {
+		return rules
+	}
+	return &product.Ingesters{}
+}
 
-// holdsIngesters reports whether the key is that of a ring of ingesters.
-func holdsIngesters(key string) bool { return ProfileOf("", key).Name == "ingester" }
-
-func strategyFor(extendWrites bool) ring.Strategy {
+func strategyFor(rules *product.Ingesters, extendWrites bool) ring.Strategy {
 	if extendWrites {
-		return ring.Quorum
+		if rules.Strategies[0] == ring.Unextended { // the user knows of a version that extends them
+			return ring.Quorum
+		}
+		return rules.Strategies[0]
 	}
 	return ring.Unextended
 }
 
-// writeStrategy returns the rule by which a process writes to ingesters of which some are not ACTIVE, if it shows one.
-func (p *Process) writeStrategy() (ring.Strategy, bool) {
-	if p.Report != nil { // older versions of tempod send none
+// writeStrategy returns the rule by which a process writes to the ingesters under a key, if it shows one.
+func (p *Process) writeStrategy(key string) (ring.Strategy, bool) {
+	rules := product.Named(p.Product).Ring(key).Ingesters
+	if rules == nil {
+		return 0, false
+	}
+	if p.Report != nil {
 		return ring.ZoneMajority, true
 	}
-	if extend, ok := p.Config.Value("distributor.extend_writes").(bool); ok && p.Product != "tempod" {
-		return strategyFor(extend), true
+	if extend, ok := p.Config.Value(rules.ExtendWrites).(bool); ok {
+		return strategyFor(rules, extend), true
 	}
-	return ring.Quorum, slices.Contains([]string{"tempod", "tempo", "cortex"}, p.Product)
+	return rules.Strategies[0], p.Product != "" && rules.Strategies[0] != ring.Unextended
 }
 
-// writeStrategies returns the rules that the distributors may use, the strictest first.
-func (r *Ring) writeStrategies() []ring.Strategy {
-	switch {
+// strategies returns the quorum rules that the writers may use with a replication factor, the shown one first.
+func (r *Ring) strategies(factor int) []ring.Strategy {
+	switch rules := r.ingesters(); {
+	case r.Kind == KindReads && !r.spec().ReadsWholeRing, rules.OneOfTwo && factor == 2:
+		return []ring.Strategy{ring.IgnoreUnhealthy}
+	case len(rules.Strategies) == 0:
+		return []ring.Strategy{ring.Quorum}
 	case len(r.reported.writers) > 0:
 		return r.reported.writers
-	case !holdsIngesters(r.Key) || r.knownProduct == "tempod":
-		return []ring.Strategy{ring.Quorum}
-	case r.knownProduct == "mimir" || r.knownProduct == "loki":
-		return []ring.Strategy{ring.Unextended}
+	default:
+		return rules.Strategies
 	}
-	return []ring.Strategy{ring.Quorum, ring.Unextended}
 }
 
 // ExtendsWrites reports whether a write may go to one more instance for each of its replicas that is not ACTIVE.
-func (r *Ring) ExtendsWrites() bool { return r.writeStrategies()[0] != ring.Unextended }
+func (r *Ring) ExtendsWrites() bool { return r.strategies(0)[0] != ring.Unextended }
 
 // extensionUnknown reports whether neither the cluster, the user nor the product settles if writes are extended.
 func (r *Ring) extensionUnknown() bool {
-	return len(r.reported.writers) == 0 && len(r.writeStrategies()) > 1
+	return len(r.reported.writers) == 0 && len(r.ingesters().Strategies) > 1
 }
 
-// restartsInactive reports whether an ingester stays LEAVING or JOINING for more than a moment when it restarts. tempod
-// uploads while it is LEAVING.
-func (p *Process) restartsInactive() bool {
-	c := p.Config
-	return p.Product == "tempod" || c.Value(unregisterKey) == false || c.Value("blocks_storage.tsdb.flush_blocks_on_shutdown") == true ||
-		c.Duration("ingester.lifecycler.final_sleep") > 0 || c.Duration("ingester.lifecycler.observe_period") > 0
-}
-
-// mayStayInactive returns the instances among ids that may stay LEAVING or JOINING during a restart. An instance that has not
-// responded is judged by the settings of the others. If none has responded, all of them may.
+// mayStayInactive returns the ingesters among ids that may stay LEAVING or JOINING for more than a moment when they
+// restart. An instance that has not responded is judged by the settings of the others. If none has responded, all may.
 func (r *Ring) mayStayInactive(ids []string) []string {
 	responded := r.idsWhere(func(i *Instance) bool { return i.process != nil })
-	inactive := r.idsWhere(func(i *Instance) bool { return i.process != nil && i.process.restartsInactive() })
+	inactive := r.idsWhere(func(i *Instance) bool {
+		shown := func(c product.Condition) bool { return c.Shown(i.process.Config) }
+		if i.process == nil {
+			return false
+		}
+		rules := product.Named(i.process.Product).Ring(r.Key).Ingesters
+		return rules != nil && slices.ContainsFunc(rules.StaysInactive, shown)
+	})
 	others := len(responded) == 0 || len(inactive) > 0
 	return r.idsWhere(func(i *Instance) bool {
-		return slices.Contains(ids, i.ID) && (i.process == nil && others || slices.Contains(inactive, i.ID))
+		return slices.Contains(ids, i.ID) && ((i.process == nil && others) || slices.Contains(inactive, i.ID))
 	})
 }
 
-// lostWhileLeaving explains why writes would fail after a graceful stop, although they outlast a crash; "" if they would not.
-func (c *stopCheck) lostWhileLeaving(down []string) string {
-	if !holdsIngesters(c.ring.Key) {
-		return ""
+// transitions yields the variants of an attempt in which instances change their state, and reports whether to go on.
+// stopped are the instances that the attempt stops.
+func (j *judge) transitions(a attempt, stopped []string, yield func(attempt) bool) bool {
+	r, base := j.ring, a.after
+	if !r.Kind.hasReplicas() {
+		return true
 	}
-	leaving := c.ring.mayStayInactive(down)
-	for _, possible := range c.possible {
-		if possible.Config().Strategy != ring.Quorum { // only a majority of the replica set grows with it
-			continue
+	try := func(doubt Doubt, ids []string, placed *ring.Ring) bool {
+		variant := a
+		variant.after = base.changed(func(c *scenario) { c.placed = placed })
+		variant.after.quorums = map[ring.Operation]*Quorum{ring.Read: base.quorum(ring.Read)} // states only move writes
+		if a.doubt != IfNotReady && a.doubt != IfTimedOut {
+			variant.doubt, variant.suspects = doubt, ids
 		}
-		for _, some := range mixesOf(leaving) {
-			if q := QuorumOf(c.ring.Kind, possible.Down(down...).Leaving(some...), ring.Write, c.view.At); q != nil && !q.OK {
-				return fmt.Sprintf("writes of %s of keys would fail with %s LEAVING or JOINING, because that enlarges the quorum: %s",
-					percent(q.Without), JoinSome(some), c.ring.extensionRemedy())
-			}
+		return yield(variant)
+	}
+	// Writes avoid a joining instance. It can become ACTIVE without being ready, or be so already in a late heartbeat.
+	joining := r.idsWhere(func(i *Instance) bool { return (i.State == "JOINING" || i.State == "PENDING") && base.down[i.ID] })
+	if len(joining) > 0 && !try(IfJoined, joining, base.placed.Joined(tokensPerInstance(r), joining...)) {
+		return false
+	}
+	// Only a majority of the replica set grows when the set is extended.
+	if len(r.ingesters().Strategies) == 0 || base.placed.Config().Strategy != ring.Quorum {
+		return true
+	}
+	leaving := r.idsWhere(func(i *Instance) bool { return i.State == "LEAVING" })
+	for _, some := range mixesOf(r.mayStayInactive(slices.Concat(stopped, leaving))) {
+		if !try(IfLeaving, some, base.placed.Leaving(some...)) {
+			return false
 		}
 	}
-	return ""
+	return true
 }
 
 // mixesOf returns the sets of instances that are LEAVING in the worst cases: all, each one, and all but one. The others stay
@@ -103,23 +128,13 @@ func mixesOf(ids []string) [][]string {
 	return mixes
 }
 
-func (r *Ring) extensionRemedy() string {
-	const remedy = "stop one at a time (rollout --by member)"
-	switch {
-	case r.extensionUnknown():
-		return remedy + "; distributor.extend_writes could not be read: pass --http-port, or --extend-writes false if it is off"
-	case r.knownProduct != "tempod":
-		return remedy + ", or set distributor.extend_writes: false"
-	}
-	return remedy
-}
-
 // RestartsByZone reports whether the settings of a ring allow all instances of a zone to restart together.
 func (s *Snapshot) RestartsByZone(r *Ring) bool {
 	if !r.ZoneAware || r.Read != nil && !r.ZoneAwareFrom.Known() {
 		return false
 	}
-	if !s.Probed() || !holdsIngesters(r.Key) || !slices.Contains(s.possibleStrategies(r, r.ReplicationFactor), ring.Quorum) {
+	grows := len(r.ingesters().Strategies) > 0 && slices.Contains(r.strategies(r.ReplicationFactor), ring.Quorum)
+	if !s.Probed() || !grows {
 		return true
 	}
 	return !slices.ContainsFunc(r.Zones, func(z Zone) bool {
@@ -127,34 +142,15 @@ func (s *Snapshot) RestartsByZone(r *Ring) bool {
 	})
 }
 
-// lostAfterJoining explains why writes would fail once the instances that are still joining are ACTIVE; "" if they would not.
-// Writes avoid such an instance until then. It can become ACTIVE without being ready, or be so already in a late heartbeat.
-func (c *stopCheck) lostAfterJoining(down []string) string {
-	joining := c.ring.idsWhere(func(i *Instance) bool {
-		return (i.State == "JOINING" || i.State == "PENDING") && (!i.serves || slices.Contains(down, i.ID))
-	})
-	if len(joining) == 0 {
-		return ""
-	}
-	for _, possible := range c.possible {
-		joined := possible.Down(down...).Joined(tokensPerInstance(c.ring), joining...)
-		if q := QuorumOf(c.ring.Kind, joined, ring.Write, c.view.At); q != nil && !q.OK {
-			return fmt.Sprintf("writes of %s of keys would fail if %s became ACTIVE without serving: wait until the start is complete",
-				percent(q.Without), JoinSome(joining))
-		}
-	}
-	return ""
-}
-
-// extensionFact describes distributor.extend_writes where it can decide: in a zone-aware ring of ingesters.
+// extensionFact describes whether writes are extended where that can decide: in a zone-aware ring of ingesters.
 func (s *Snapshot) extensionFact(r *Ring) []Fact {
-	if !s.Probed() || !holdsIngesters(r.Key) || !r.ZoneAware || r.knownProduct == "tempod" ||
+	if !s.Probed() || len(r.ingesters().Strategies) == 0 || !r.ZoneAware || r.known().Native ||
 		slices.Contains(r.reported.writers, ring.ZoneMajority) {
 		return nil
 	}
 	f := Fact{Ring: r.Name, Name: "extended writes", Source: SourceCluster}
 	var values []bool
-	for _, strategy := range r.writeStrategies() {
+	for _, strategy := range r.strategies(0) {
 		values = append(values, strategy != ring.Unextended)
 	}
 	switch f.Value = alternatives(values); {

@@ -4,100 +4,139 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/internal/humanize"
 )
 
-// problem is one problem of a ring.
-type problem struct {
-	verdict Verdict
-	text    string
+// problems collects the present problems of a ring.
+type problems struct {
+	ring string
+	list []Reason
 }
 
-// worstFirst sorts problems and returns the verdict, the worst problem and all problems.
-func worstFirst(problems []problem) (Verdict, string, []string) {
-	if len(problems) == 0 {
+func (p *problems) add(code ReasonCode, v Verdict, instances []string, format string, args ...any) {
+	p.list = append(p.list, Reason{Code: code, Verdict: v, Ring: p.ring, Instances: instances, Text: fmt.Sprintf(format, args...)})
+}
+
+// summary sorts the problems, the worst first, and returns the verdict, the worst problem and the texts of all.
+func (p *problems) summary() (Verdict, string, []string) {
+	if len(p.list) == 0 {
 		return OK, "", nil
 	}
-	slices.SortStableFunc(problems, func(a, b problem) int { return b.verdict.Rank() - a.verdict.Rank() })
-	texts := make([]string, len(problems))
-	for i, p := range problems {
-		texts[i] = p.text
+	slices.SortStableFunc(p.list, func(a, b Reason) int { return b.Verdict.Rank() - a.Verdict.Rank() })
+	texts := make([]string, len(p.list))
+	for i := range p.list {
+		texts[i] = p.list[i].Text
 	}
-	return problems[0].verdict, texts[0], texts
+	return p.list[0].Verdict, texts[0], texts
 }
 
-// discount turns the problems of an unused ring into warnings, because no request fails.
-func discount(problems []problem, unused bool) []problem {
-	for i, p := range problems {
-		if unused && p.verdict != Warning {
-			problems[i] = problem{Warning, "unused ring: " + p.text}
+// hopeful returns the scenario in which the instances of unknown health serve.
+func (c *scenario) hopeful() *scenario {
+	return c.changed(func(c *scenario) {
+		c.down = c.down.with()
+		for _, id := range c.ring.uncertain() {
+			delete(c.down, id)
 		}
-	}
-	return problems
+	})
 }
 
-// judge finds the problems of an instance ring.
-func (r *Ring) judge() {
-	var ps []problem
-	add := func(v Verdict, format string, args ...any) { ps = append(ps, problem{v, fmt.Sprintf(format, args...)}) }
-	if r.Deleted {
-		add(Critical, "the key is marked as deleted")
+// fillQuorums applies the rules to the ring as it is shown. A failure is CRITICAL only if it is certain: if it remains
+// with all settings that the cluster may have, and although the instances of unknown health serve.
+func (s *Snapshot) fillQuorums(r *Ring, placed *ring.Ring) {
+	c := s.present(r, placed)
+	r.Write, r.Read, r.Elected, r.failures = c.quorum(ring.Write), c.quorum(ring.Read), c.elected(), nil
+	failures := c.ringFailures()
+	if len(failures) == 0 {
+		return
 	}
-	if len(r.Instances) == 0 {
-		add(r.Kind.outage(), "the ring is empty")
+	certain := slices.Clone(failures)
+	for _, possible := range s.placements(r) {
+		best := s.present(r, possible).hopeful().ringFailures()
+		certain = slices.DeleteFunc(certain, func(f failure) bool { return !slices.ContainsFunc(best, f.same) })
 	}
-	r.judgeHealth(add)
-	r.judgeElected(add)
-	for _, q := range []*Quorum{r.Write, r.Read} {
+	for n := range failures {
+		f := &failures[n]
+		isCertain := slices.ContainsFunc(certain, f.same)
+		reason := Reason{Code: f.code, Verdict: Critical, Ring: r.Name, Instances: f.instances, Text: r.describe(f, isCertain)}
+		if f.quorum != nil {
+			f.quorum.Unknown = !isCertain
+		}
 		switch {
-		case q == nil || q.OK:
-		case q.Unknown:
-			add(Unknown, "the %s quorum depends on %s", q.Operation, JoinSome(r.withEvidence(r.uncertain())))
-		case q.Error != "":
-			add(Critical, "no %s quorum: %s", q.Operation, q.Error)
-		default:
-			add(Critical, "no %s quorum for %s of keys: %s", q.Operation, percent(q.Without), JoinSome(r.withEvidence(q.Blocking)))
+		case r.background() != "":
+			reason.Verdict, reason.Text = Warning, r.background()+": "+reason.Text
+		case !isCertain:
+			reason.Verdict = Unknown
 		}
+		r.failures = append(r.failures, reason)
 	}
-	if n := len(r.Instances); r.Tokens > 0 && !r.Stateless && n < r.ReplicationFactor {
-		add(Warning, "%s for replication factor %d%s", Plural(n, "instance"), r.ReplicationFactor, assumed(r.Assumed))
+}
+
+// judgeRing finds the problems of an instance ring, whose quorums and partitions must be filled. An unused ring has
+// none: no request depends on it, and its processes are judged in the rings that they serve.
+func (s *Snapshot) judgeRing(r *Ring) {
+	ps := problems{ring: r.Name}
+	if r.Unused {
+		r.Verdict = OK
+		return
+	}
+	r.observed = s.Probes().trafficProblems(r)
+	if missing := s.missingPartitions(r); missing != "" {
+		r.observed = append(r.observed, Reason{Code: ReasonRingUnread, Verdict: Unknown, Ring: r.Name,
+			Text: "cannot read the ring " + missing + ", whose partitions these instances own; if it is in another store, " +
+				"connect with --seeds or --http"})
+	}
+	if r.Deleted {
+		ps.add(ReasonDeleted, Critical, nil, "the key is marked as deleted")
+	}
+	ps.list = slices.Concat(ps.list, r.failures)
+	r.judgeHealth(&ps)
+	ps.list = append(ps.list, r.observed...)
+	if n := len(r.Instances); r.Tokens > 0 && r.Kind == KindQuorum && n < r.ReplicationFactor {
+		ps.add(LimitFewerCopies, Warning, nil, "%s for replication factor %d%s",
+			Plural(n, "instance"), r.ReplicationFactor, assumed(r.Assumed))
 	}
 	if n := len(r.DuplicateTokens); n > 0 {
-		add(Warning, "%s held by more than one instance: %s", Plural(n, "token"), JoinSome(r.DuplicateTokens[0].Instances))
+		holders := r.DuplicateTokens[0].Instances
+		ps.add(ReasonDuplicateTokens, Warning, holders, "%s held by more than one instance: %s", Plural(n, "token"), JoinSome(holders))
 	}
-	r.Verdict, r.Problem, r.Problems = worstFirst(discount(ps, r.Unused))
+	if ids := r.idsWhere(func(i *Instance) bool { return len(i.Namesakes) > 0 }); len(ids) > 0 {
+		ps.add(ReasonDuplicateID, Warning, ids, "several processes use the same ID: %s", JoinSome(ids))
+	}
+	r.Verdict, r.Problem, r.Problems = ps.summary()
+	r.Reasons = ps.list
 }
 
 // judgeHealth adds the problems with the health of instances.
-func (r *Ring) judgeHealth(add func(v Verdict, format string, args ...any)) {
-	var unhealthy, future, unknown []string
-	for i := range r.Instances {
-		switch in := &r.Instances[i]; in.Health {
-		case Unhealthy:
-			unhealthy = append(unhealthy, in.ID)
-		case Future:
-			future = append(future, in.ID)
-		case HealthUnknown:
-			unknown = append(unknown, in.ID)
-		case Healthy, NoInstance:
+func (r *Ring) judgeHealth(ps *problems) {
+	with := func(h Health) []string { return r.idsWhere(func(i *Instance) bool { return i.Health == h }) }
+	if !slices.ContainsFunc(r.failures, func(f Reason) bool { return f.Code == ReasonNoInstance }) {
+		all := Plural(len(r.Instances), "instance")
+		if ids := with(Unhealthy); len(ids) > 0 {
+			ps.add(ReasonUnhealthy, Warning, ids, "%d of %s unhealthy: %s", len(ids), all, JoinSome(r.withEvidence(ids)))
+		}
+		if ids := with(HealthUnknown); len(ids) > 0 {
+			ps.add(ReasonHealthUnknown, Warning, ids, "the health of %d of %s is unknown: %s",
+				len(ids), all, JoinSome(r.withEvidence(ids)))
 		}
 	}
-	all := Plural(len(r.Instances), "instance")
-	switch n := len(unhealthy); {
-	case n > 0 && n == len(r.Instances):
-		add(r.Kind.outage(), "all %s unhealthy: %s", all, JoinSome(r.withEvidence(unhealthy)))
-	case n > 0:
-		add(Warning, "%d of %s unhealthy: %s", n, all, JoinSome(r.withEvidence(unhealthy)))
+	if ids := with(Future); len(ids) > 0 {
+		ps.add(ReasonFuture, Warning, ids, "heartbeat from the future: %s", JoinSome(ids))
 	}
-	switch n := len(unknown); {
-	case n > 0 && n+len(unhealthy) == len(r.Instances):
-		add(Unknown, "no instance is known to be healthy: %s", JoinSome(r.withEvidence(unknown)))
-	case n > 0:
-		add(Warning, "the health of %d of %s is unknown: %s", n, all, JoinSome(r.withEvidence(unknown)))
+}
+
+// missingPartitions returns the name of the partition ring that the instances of a ring own, if the view lacks it. Its
+// store can differ from that of the instances, and without it nothing is known about their data.
+func (s *Snapshot) missingPartitions(r *Ring) string {
+	if !s.Probed() || r.Kind != KindStateless || !r.spec().TakesWrites || len(r.Instances) == 0 {
+		return ""
 	}
-	if len(future) > 0 {
-		add(Warning, "heartbeat from the future: %s", JoinSome(future))
+	expected := r.known().PartitionsOf(r.spec())
+	owned := func(p PartitionRing) bool { return p.InstanceRing == r.Key }
+	if expected == nil || r.knownProduct == "" || slices.ContainsFunc(s.PartitionRings, owned) {
+		return ""
 	}
+	return expected.Name
 }
 
 func assumed(yes bool) string {
@@ -107,27 +146,8 @@ func assumed(yes bool) string {
 	return ""
 }
 
-// judgeElected adds the problems with the instances that do all the work of the ring.
-func (r *Ring) judgeElected(add func(v Verdict, format string, args ...any)) {
-	down := r.down()
-	failed := slices.DeleteFunc(slices.Clone(r.Elected), func(id string) bool { return !slices.Contains(down, id) })
-	switch n := len(failed); {
-	case n > 0 && n == len(r.Elected):
-		add(Critical, "the elected %s failed, and no other instance takes over until they are forgotten: %s", Plural(n, "instance"), JoinSome(r.withEvidence(failed)))
-	case n > 0:
-		add(Warning, "%d of %s failed: %s", n, Plural(len(r.Elected), "elected instance"), JoinSome(r.withEvidence(failed)))
-	}
-}
-
-// outage returns the verdict for a ring of this kind without any healthy instance.
-func (k Kind) outage() Verdict {
-	switch k {
-	case KindBestEffort, KindMembership:
-		return Warning
-	default:
-		return Critical
-	}
-}
+// background describes the effect of an outage of the ring if that fails no request; otherwise it is "".
+func (r *Ring) background() string { return r.spec().Background }
 
 // JoinSome joins at most four names.
 func JoinSome(names []string) string { return humanize.List(names, 4) }

@@ -35,12 +35,14 @@ type Simulation struct {
 	Moved float64 `json:"movedPercent"`
 	// Loads are the instances whose share changes.
 	Loads []Load `json:"loads,omitempty"`
-	// LostPartitions have a healthy owner before and none after the change.
+	// LostPartitions lack the owners that they need after the change.
 	LostPartitions []LostPartition `json:"lostPartitions,omitempty"`
 	// Tenants describes the shards of tenants; empty if none is known.
 	Tenants []TenantImpact `json:"tenants,omitempty"`
-	// OK is true when no quorum and no partition is lost.
-	OK bool `json:"ok"`
+	// OK, Reasons and Limits are the [Judgement] of the change.
+	OK      bool     `json:"ok"`
+	Reasons []Reason `json:"reasons,omitempty"`
+	Limits  []Reason `json:"limits,omitempty"`
 }
 
 // Outcome describes the ring before or after the change.
@@ -61,7 +63,7 @@ type Load struct {
 	After  float64 `json:"afterPercent"`
 }
 
-// LostPartition is a partition without a healthy owner.
+// LostPartition is a partition on which requests fail.
 type LostPartition struct {
 	Ring  string `json:"ring"`
 	ID    int32  `json:"id"`
@@ -81,35 +83,34 @@ func (s *Snapshot) Simulate(w WhatIf) (*Simulation, error) {
 	if _, err := r.resolve(w.Remove, nil); err != nil {
 		return nil, err
 	}
-	before := s.ServingRing(r)
-	after := before
-	if len(lose) > 0 {
-		after = after.Down(lose...)
-	}
-	if len(w.Remove) > 0 {
-		after = after.Without(w.Remove...)
-	}
-	if w.Add > 0 {
-		after = after.WithNew(w.Add, tokensPerInstance(r), s.At)
-	}
-	if w.ReplicationFactor > 0 {
-		after = after.WithReplicationFactor(w.ReplicationFactor).WithStrategy(r.strategy(w.ReplicationFactor))
-	}
-	if w.Tokens > 0 {
-		after = after.WithTokens(w.Tokens)
-	}
-	sim := &Simulation{Ring: r.Name, Key: r.Key, Before: s.outcome(r, before), After: s.outcome(r, after)}
+	h := Hypothesis{Stop: lose, Remove: w.Remove, Add: w.Add, ReplicationFactor: w.ReplicationFactor, Tokens: w.Tokens,
+		Leases: s.Probes().Leases}
+	j, before := s.Judge(r, h), s.ServingRing(r)
+	after := s.rearranged(r, before.Down(lose...), &h)
+	sim := &Simulation{Ring: r.Name, Key: r.Key, Before: s.outcome(before), After: s.outcome(after),
+		OK: j.OK(), Reasons: j.Reasons, Limits: j.Limits}
+	sim.Before.Write, sim.Before.Read, sim.After.Write, sim.After.Read = r.Write, r.Read, j.Write, j.Read
 	if before.TokenCount() > 0 && (len(w.Remove) > 0 || w.Add > 0 || w.ReplicationFactor > 0 || w.Tokens > 0) {
 		sim.Moved = ring.MovedKeys(before.Writable(), after.Writable()).Replicas * 100
 		sim.Loads = loads(before, after)
 	}
-	sim.LostPartitions = s.partitionsWithout(r.Key, append(slices.Clone(lose), w.Remove...))
-	if sim.Tenants, err = s.tenantImpacts(r, w, append(slices.Clone(lose), w.Remove...), after); err != nil {
+	sim.LostPartitions = s.lostPartitions(j.Reasons)
+	if sim.Tenants, err = s.tenantImpacts(r, w, slices.Concat(lose, w.Remove), after); err != nil {
 		return nil, err
 	}
-	sim.OK = !sim.Before.Write.LostIn(sim.After.Write) && !sim.Before.Read.LostIn(sim.After.Read) &&
-		len(sim.LostPartitions) == 0 && (sim.After.Healthy > 0 || sim.Before.Healthy == 0)
 	return sim, nil
+}
+
+// lostPartitions lists the partitions that reasons name.
+func (s *Snapshot) lostPartitions(reasons []Reason) (out []LostPartition) {
+	for _, reason := range reasons {
+		for _, id := range reason.Partitions {
+			r, _ := s.PartitionRing(reason.Ring)
+			p, _ := r.Partition(id)
+			out = append(out, LostPartition{Ring: r.Name, ID: id, State: p.State})
+		}
+	}
+	return out
 }
 
 // LostIn reports whether a quorum is lost after a change.
@@ -184,7 +185,7 @@ func tokensPerInstance(r *Ring) int {
 	return best
 }
 
-func (s *Snapshot) outcome(r *Ring, built *ring.Ring) Outcome {
+func (s *Snapshot) outcome(built *ring.Ring) Outcome {
 	o := Outcome{Instances: len(built.Instances()), ReplicationFactor: built.Config().ReplicationFactor}
 	timeout := built.Config().HeartbeatTimeout
 	for i := range built.Instances() {
@@ -192,7 +193,6 @@ func (s *Snapshot) outcome(r *Ring, built *ring.Ring) Outcome {
 			o.Healthy++
 		}
 	}
-	o.Write, o.Read = QuorumOf(r.Kind, built, ring.Write, s.At), QuorumOf(r.Kind, built, ring.Read, s.At)
 	byZone := map[string][]float64{}
 	var all []float64
 	for _, w := range built.Writable().Ownership() {
@@ -229,29 +229,5 @@ func loads(before, after *ring.Ring) []Load {
 		out = append(out, *l)
 	}
 	slices.SortFunc(out, func(a, b Load) int { return strings.Compare(a.ID, b.ID) })
-	return out
-}
-
-// partitionsWithout lists the partitions that lose their last readable owner with these instances.
-func (s *Snapshot) partitionsWithout(key string, ids []string) []LostPartition {
-	var out []LostPartition
-	for i := range s.PartitionRings {
-		r := &s.PartitionRings[i]
-		if r.InstanceRing != key || r.sharded || r.Unused {
-			continue
-		}
-		for j := range r.Partitions {
-			p := &r.Partitions[j]
-			left := 0
-			for k := range p.Owners {
-				if p.Owners[k].Readable() && !slices.Contains(ids, p.Owners[k].Instance) {
-					left++
-				}
-			}
-			if p.HealthyOwners > 0 && left == 0 {
-				out = append(out, LostPartition{Ring: r.Name, ID: p.ID, State: p.State})
-			}
-		}
-	}
 	return out
 }

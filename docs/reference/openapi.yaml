@@ -2122,6 +2122,10 @@ components:
       properties:
         blockDelaySeconds:
           type: number
+        cannotStore:
+          additionalProperties:
+            type: string
+          type: object
         https:
           type: boolean
         ingesters:
@@ -2314,6 +2318,52 @@ components:
             - array
         settings:
           type: string
+        traffic:
+          additionalProperties: false
+          properties:
+            calls:
+              items:
+                additionalProperties: false
+                properties:
+                  error:
+                    type: string
+                  failed:
+                    type: integer
+                  instance:
+                    type: string
+                  ring:
+                    type: string
+                  total:
+                    type: integer
+                required:
+                  - total
+                  - failed
+                type: object
+              type:
+                - "null"
+                - array
+            writes:
+              additionalProperties: false
+              properties:
+                error:
+                  type: string
+                failed:
+                  type: integer
+                instance:
+                  type: string
+                ring:
+                  type: string
+                total:
+                  type: integer
+              required:
+                - total
+                - failed
+              type: object
+          required:
+            - writes
+          type:
+            - "null"
+            - object
         unknownBlocks:
           type:
             - "null"

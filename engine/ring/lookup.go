@@ -59,11 +59,14 @@ func (r *Ring) GetRF(key uint32, op Operation, now time.Time, rf int, buf []*Ins
 }
 
 // need returns how many instances of a replica set must be healthy.
-func (r *Ring) need(rf, replicas int) int {
-	if r.cfg.Strategy == IgnoreUnhealthy {
+func (r *Ring) need(rf, replicas int) int { return r.cfg.Strategy.Need(rf, replicas, r.cfg.ZoneAwareness) }
+
+// Need returns how many instances of a replica set of some size must be healthy with a replication factor.
+func (s Strategy) Need(rf, replicas int, zoneAware bool) int {
+	switch {
+	case s == IgnoreUnhealthy:
 		return 1
-	}
-	if r.cfg.Strategy == ZoneMajority && r.cfg.ZoneAwareness {
+	case s == FactorMajority, s == ZoneMajority && zoneAware:
 		return rf/2 + 1
 	}
 	return max(rf, replicas)/2 + 1

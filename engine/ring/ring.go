@@ -20,6 +20,8 @@ const (
 	ZoneMajority
 	// Unextended is Quorum for writers that use [WriteNoExtend] in place of [Write].
 	Unextended
+	// FactorMajority needs a majority of the replication factor, however far the replica set is extended.
+	FactorMajority
 )
 
 // Config configures lookups in a ring. It is not part of the value that nodes

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // RoleFrontend is the role of the processes that serve the query API.
@@ -24,7 +25,7 @@ const defaultOTLPPort = "4318"
 // processes returns the processes with a role and a known URL, the ready ones first.
 func processes(s *model.Snapshot, role string) []*model.Process {
 	found := slices.DeleteFunc(slices.Clone(s.Probes().Processes), func(p *model.Process) bool {
-		return p.URL == "" || !p.Runs(role) || p.Product != "" && !strings.HasPrefix(p.Product, "tempo")
+		return p.URL == "" || !p.Runs(role) || (p.Product != "" && !product.Named(p.Product).ServesTraces)
 	})
 	slices.SortStableFunc(found, func(a, b *model.Process) int { return min(len(a.NotReady), 1) - min(len(b.NotReady), 1) })
 	return found

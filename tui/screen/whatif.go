@@ -199,17 +199,19 @@ func (w *WhatIf) verdict() (model.Verdict, string) {
 		lost = append(lost, percent(r.Lost)+" of the keys would have no write quorum")
 	}
 	if orphaned > 0 {
-		lost = append(lost, count(orphaned, "partition")+" would have no owner")
+		lost = append(lost, count(orphaned, "partition")+" would have too few owners")
 	}
 	switch {
-	case len(lost) > 0:
+	case r.Objection != "" && len(lost) > 0:
 		return model.Critical, strings.Join(lost, ", ")
 	case r.Objection != "":
 		return model.Critical, r.Objection
+	case r.Limit != "":
+		return model.Warning, r.Limit
 	case r.Edge > 0:
 		return model.Warning, "all keys keep a write quorum, but " + percent(r.Edge) + " of them tolerate no further failure"
 	case last > 0:
-		return model.Warning, count(last, "partition") + " would have only one owner"
+		return model.Warning, count(last, "partition") + " would tolerate no further failure"
 	}
 	return model.OK, "all keys keep a write quorum and tolerate another failure"
 }
@@ -218,6 +220,9 @@ func (w *WhatIf) headline(c widget.Canvas, ring *model.Ring) {
 	v, text := w.verdict()
 	sym, st := verdict(c.Theme, v)
 	title := map[model.Verdict]string{model.OK: "SAFE", model.Warning: "NO MARGIN", model.Critical: "NOT SAFE"}[v]
+	if v == model.Warning && w.result.Limit != "" {
+		title = "AT A COST"
+	}
 	x := c.Text(0, 0, st.With(widget.Bold), sym+" "+title)
 	c.In(x+2, 0, c.W-x-2, c.Theme.Strong, text)
 	subject := "  Press Space to stop an instance in the simulation, a for a whole zone."
@@ -282,8 +287,8 @@ func (w *WhatIf) results(c widget.Canvas) {
 		line(t.Text, "write quorum", "not applicable: this ring stores no keys")
 	}
 	for _, p := range r.Partitions {
-		line(ternary(len(p.Orphaned) > 0, t.Bad, t.Text), "no owner", p.Ring+": "+partitionList(p.Orphaned))
-		line(ternary(len(p.Last) > 0, t.Warn, t.Text), "one owner", p.Ring+": "+partitionList(p.Last))
+		line(ternary(len(p.Orphaned) > 0, t.Bad, t.Text), "failing", p.Ring+": "+partitionList(p.Orphaned))
+		line(ternary(len(p.Last) > 0, t.Warn, t.Text), "no margin", p.Ring+": "+partitionList(p.Last))
 	}
 }
 

@@ -20,12 +20,14 @@ type Impact struct {
 	// Worst lists the replicas of the range with the fewest healthy replicas.
 	Worst      []string
 	Partitions []PartitionImpact
-	// Objection is the reason of can-stop against it: also queries, leases and unknown facts count there.
+	// Objection is the reason of can-stop against it, and alone decides whether it is safe. The other fields illustrate it.
 	Objection string
+	// Limit is the first cost of a stop that is safe.
+	Limit string
 }
 
-// PartitionImpact lists the partitions of one ring that would have no healthy owner,
-// and only one.
+// PartitionImpact lists the partitions of one ring that would lack the owners that they need,
+// and those that would tolerate no further failure.
 type PartitionImpact struct {
 	Ring           string
 	Orphaned, Last []int32
@@ -38,26 +40,44 @@ const sampleAbove = 16_000
 // Simulate computes the effect of stopping the given instances of a ring.
 func Simulate(s *Scene, ringKey string, ids map[string]bool) *Impact {
 	im := &Impact{Exact: true}
+	var stop []string
 	for i := range s.Snap.Rings {
 		if r := &s.Snap.Rings[i]; r.Key == ringKey {
 			if m := s.Maps[i]; m != nil {
 				im.withMap(m, without(r, ids))
 			}
-			var stop []string
 			for k := range r.Instances {
 				if id := r.Instances[k].ID; ids[id] {
 					stop = append(stop, id)
 				}
 			}
-			im.Objection = s.Snap.Objection(r.Key, stop...)
+			im.judge(s.Snap, r, stop)
 		}
 	}
 	for i := range s.Snap.PartitionRings {
 		if pr := &s.Snap.PartitionRings[i]; pr.InstanceRing == ringKey && !pr.Unused {
-			im.Partitions = append(im.Partitions, partitionImpact(pr, ids))
+			im.Partitions = append(im.Partitions, partitionImpact(s.Snap, pr, stop))
 		}
 	}
 	return im
+}
+
+func (im *Impact) judge(s *model.Snapshot, r *model.Ring, stop []string) {
+	if len(stop) == 0 {
+		if r.Verdict.Rank() > model.Warning.Rank() {
+			im.Objection = r.Problem
+		}
+		return
+	}
+	result, err := model.CanStop([]*model.Snapshot{s}, model.StopRequest{Ring: r.Key, IDs: stop, NoBatch: true})
+	switch {
+	case err != nil:
+		im.Objection = err.Error()
+	case !result.OK:
+		im.Objection = result.Reasons[0].String()
+	case len(result.Limits) > 0:
+		im.Limit = result.Limits[0]
+	}
 }
 
 // without returns the ring with the given instances stopped. They keep their
@@ -126,23 +146,17 @@ func names(r *model.Ring, set []int) []string {
 	return out
 }
 
-func partitionImpact(pr *model.PartitionRing, ids map[string]bool) PartitionImpact {
+func partitionImpact(s *model.Snapshot, pr *model.PartitionRing, stop []string) PartitionImpact {
 	im := PartitionImpact{Ring: pr.Name}
 	for i := range pr.Partitions {
 		p := &pr.Partitions[i]
-		left, hit := 0, false
-		for _, o := range p.Owners {
-			switch {
-			case ids[o.Instance]:
-				hit = true
-			case o.Health == model.Healthy:
-				left++
-			}
+		if !slices.ContainsFunc(p.Owners, func(o model.Owner) bool { return slices.Contains(stop, o.Instance) }) {
+			continue
 		}
-		switch {
-		case hit && left == 0:
+		switch margin, needed := s.PartitionMargin(pr, p, stop...); {
+		case needed && margin < 0:
 			im.Orphaned = append(im.Orphaned, p.ID)
-		case hit && left == 1:
+		case needed && margin == 0:
 			im.Last = append(im.Last, p.ID)
 		}
 	}

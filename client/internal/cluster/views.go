@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // Views are the judged views of many nodes, on which a decision or a change is based.
@@ -85,11 +86,15 @@ func (r *Views) ViewWith(key string) (*model.Snapshot, *model.Ring, error) {
 	return nil, nil, model.Fail(model.CodeNoView, "read "+key, "", "no view has the ring")
 }
 
-// Ingester finds an instance in the ring of the ingesters.
+// Ingester finds an instance in a ring of ingesters that store replicas.
 func (r *Views) Ingester(id string) (*model.Ring, *model.Instance, error) {
 	var known []string
 	for _, v := range r.All {
-		if of, ok := v.Ring("ingester"); ok {
+		for k := range v.Rings {
+			of := &v.Rings[k]
+			if product.Named(of.Product).Ring(of.Key).Ingesters == nil || of.Kind != model.KindQuorum {
+				continue
+			}
 			if i, ok := of.Instance(id); ok {
 				return of, i, nil
 			}

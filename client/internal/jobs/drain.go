@@ -25,7 +25,7 @@ type InstanceDrain struct {
 // Poll is the [Job.Poll] of the drain.
 func (d *InstanceDrain) Poll(ctx context.Context, run *Run, r *cluster.Views) (*Status, error) {
 	switch {
-	case d.Product != "tempod":
+	case !d.Native():
 		return d.pollProduct(ctx, run, r)
 	case d.Undo:
 		return d.pollUndo(ctx, run, r)

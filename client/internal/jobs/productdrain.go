@@ -1,47 +1,41 @@
 package jobs
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
-	"net/http"
+	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/client/internal/cluster"
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
-// readOnlyEndpoints return the request that makes an ingester of another product read-only, or writable.
-var readOnlyEndpoints = map[string]func(on bool) (method, path string){
-	"mimir": func(on bool) (string, string) {
-		return map[bool]string{true: http.MethodPost, false: http.MethodDelete}[on],
-			"/ingester/prepare-instance-ring-downscale"
-	},
-	"cortex": func(on bool) (string, string) {
-		return http.MethodPost, "/ingester/mode?mode=" + map[bool]string{true: "READONLY", false: "ACTIVE"}[on]
-	},
+// ingesters returns the description of the product's ingesters.
+func (d *InstanceDrain) ingesters() *product.Ingesters {
+	return product.Named(d.Product).Ring("ring").Ingesters
 }
 
-// mimirStoreAfter is Mimir's default of querier.query_store_after.
-const mimirStoreAfter = 12 * time.Hour
+// Native reports whether the instance takes part in the job itself, so that it needs no request to its process.
+func (d *InstanceDrain) Native() bool { return product.Named(d.Product).Native }
 
-// NoReadOnlyMode describes what to do instead of a drain; "" if the ingesters of the product can be drained.
-func NoReadOnlyMode(product string) string {
-	if product == "tempod" || readOnlyEndpoints[product] != nil {
+// Impossible describes what to do instead of a drain; "" if the ingesters of the product can be drained.
+func (d *InstanceDrain) Impossible() string {
+	switch title, rules := product.Named(d.Product).Title, d.ingesters(); {
+	case d.Native() || rules.ReadOnly != "":
 		return ""
+	case rules.Shutdown == "":
+		return "ringctl knows no read-only mode of " + title + "; check ringctl can-stop, and stop the ingester gracefully"
+	default:
+		return fmt.Sprintf("%s has no read-only mode for ingesters. Check ringctl can-stop; "+
+			"then %s uploads its data and removes it from the ring", title, rules.Shutdown)
 	}
-	instead := map[string]string{"tempo": "/shutdown", "loki": "/ingester/shutdown"}[product]
-	if instead == "" {
-		return "ringctl knows no read-only mode of " + cmp.Or(product, "this product") +
-			"; check ringctl can-stop, and stop the ingester gracefully"
-	}
-	return fmt.Sprintf("%s has no read-only mode for ingesters. Check ringctl can-stop; "+
-		"then POST %s uploads its data and removes it from the ring", product, instead)
 }
 
-// pollProduct drains an ingester of Mimir or Cortex through its own endpoint.
+// pollProduct drains an ingester of another product through its own endpoint.
 func (d *InstanceDrain) pollProduct(ctx context.Context, run *Run, r *cluster.Views) (*Status, error) {
 	_, i, err := r.Ingester(d.ID)
 	if err != nil {
@@ -67,22 +61,28 @@ func (d *InstanceDrain) pollProduct(ctx context.Context, run *Run, r *cluster.Vi
 	switch {
 	case d.Undo:
 		s.Next = d.ID + " receives writes"
-	case d.Product == "cortex":
-		s.Next = "Cortex does not record since when it is read-only: stop it after query_store_after, " +
-			"when queries read its data from blocks"
+	case i.ReadOnlySince.IsZero():
+		s.Next = fmt.Sprintf("%s does not record since when it is read-only: stop it %s after that, when queries read "+
+			"its data from blocks", product.Named(d.Product).Title, humanize.Duration(d.window(r)))
 	default:
-		d.awaitMimir(s, run, r, i.ReadOnlySince)
+		d.awaitBlocks(s, run, r, i.ReadOnlySince)
 	}
 	return s, nil
 }
 
-// awaitMimir waits until queries read the data of a read-only ingester from blocks.
-func (d *InstanceDrain) awaitMimir(s *Status, run *Run, r *cluster.Views, since time.Time) {
-	window := time.Duration(0)
+// window returns the time in which only the ingester has new data.
+func (d *InstanceDrain) window(r *cluster.Views) time.Duration {
+	var configs []product.Config
 	for _, p := range r.Probes().Processes {
-		window = max(window, cmp.Or(p.Config.Duration("querier.query_store_after"), mimirStoreAfter))
+		configs = append(configs, p.Config)
 	}
-	waiting, end := "", since.Add(cmp.Or(window, mimirStoreAfter))
+	window, _ := d.ingesters().RecentData.In(configs...)
+	return window
+}
+
+// awaitBlocks waits until queries read the data of a read-only ingester from blocks.
+func (d *InstanceDrain) awaitBlocks(s *Status, run *Run, r *cluster.Views, since time.Time) {
+	waiting, end := "", since.Add(d.window(r))
 	if left := end.Sub(r.Now); left > 0 {
 		waiting, s.pause = "queries read its data only from ingesters until "+model.FormatTime(end), min(left,
 			time.Minute)
@@ -91,7 +91,7 @@ func (d *InstanceDrain) awaitMimir(s *Status, run *Run, r *cluster.Views, since 
 		return
 	}
 	if d.judgeStop(s, run, r); s.CanStop {
-		s.Next = "POST /ingester/shutdown uploads the rest and removes it from the ring; then " + d.ID + " can stop"
+		s.Next = d.ingesters().Shutdown + " uploads the rest and removes it from the ring; then " + d.ID + " can stop"
 	}
 }
 
@@ -100,7 +100,11 @@ func (d *InstanceDrain) callProduct(ctx context.Context, run *Run, r *cluster.Vi
 	if p == nil || p.URL == "" {
 		return model.Fail(model.CodeNoView, "drain "+d.ID, "", "its process does not respond")
 	}
-	method, path := readOnlyEndpoints[d.Product](!d.Undo)
+	request := d.ingesters().ReadOnly
+	if d.Undo {
+		request = d.ingesters().Writable
+	}
+	method, path, _ := strings.Cut(request, " ")
 	resp, err := run.Cluster.Net.Do(ctx, method, p.URL+path, nil)
 	if err != nil {
 		return model.Fail(model.CodeNoView, "drain "+d.ID, "", "%w", transport.Printable(err))

@@ -10,18 +10,19 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/kv"
 	"github.com/ringctl/ringctl/engine/kv/etcdkv"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // readDepartures reads which ingesters have left the rings in etcd. If that fails, the facts of a decision say so.
 func (r *round) readDepartures(ctx context.Context) {
-	if r.Product() == "tempod" {
+	if r.RecentData() == 0 { // its ingesters take no data along
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
 	r.Departures, r.histories = map[string]model.Departures{}, map[string]ringhistory.History{}
 	for key, store := range r.Stores {
-		if store != "etcd" || model.ProfileOf("", key).Name != "ingester" {
+		if store != "etcd" || product.Named("").Ring(key).Ingesters == nil {
 			continue
 		}
 		if h := r.readHistory(ctx, key); !h.Since.IsZero() {
@@ -67,8 +68,7 @@ func (r *round) etcdOf(key string) (server *transport.KVServer, stored string) {
 func departuresOf(h ringhistory.History) model.Departures {
 	out := model.Departures{Since: h.Since}
 	for id, i := range h.Left {
-		out.Left = append(out.Left, model.Tombstone{ID: model.Printable(id), At: model.UnixTime(i.Timestamp),
-			Addr: model.Printable(i.Addr), Zone: model.Printable(i.Zone)})
+		out.Left = append(out.Left, model.TombstoneOf(id, &i))
 	}
 	return out
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // DefaultHTTPPort is the HTTP port of tempod and Tempo.
@@ -62,22 +63,12 @@ func (r *round) httpPorts(addr string, usual int) []int {
 	return slices.Compact(ports)
 }
 
-// usualHTTPPorts returns the ports of a product in its defaults and charts.
-func usualHTTPPorts(product string, detected []string) []int {
+// usualHTTPPorts returns the ports in the defaults and charts of a product, or of all products.
+func usualHTTPPorts(stated string, detected []string) []int {
 	if len(detected) == 1 {
-		product = cmp.Or(product, detected[0])
+		stated = cmp.Or(stated, detected[0])
 	}
-	switch product {
-	case "tempo", "tempod":
-		return []int{DefaultHTTPPort, 3100}
-	case "loki":
-		return []int{3100}
-	case "mimir", "cortex":
-		return []int{8080, 9009, 80}
-	case "pyroscope":
-		return []int{4040}
-	}
-	return []int{DefaultHTTPPort, 3100, 8080, 9009, 4040}
+	return product.Collect(product.Candidates(stated), func(p *product.Product) []int { return p.HTTPPorts })
 }
 
 // search reads all ports of a host at once and returns the first process that read accepts.
@@ -125,7 +116,9 @@ func (r *round) findProcess(ctx context.Context, n *model.Node) (*model.Process,
 		switch {
 		case err != nil:
 			return nil, err
-		case gossipsAt(p, n), p.Product == "tempod" && (len(pr.URLs) > 0 || p.Config.ClusterLabel() == pr.Net.Label):
+		case gossipsAt(p, n):
+			return p, nil
+		case product.Named(p.Product).Native && (len(pr.URLs) > 0 || p.Config.ClusterLabel() == pr.Net.Label):
 			return p, nil
 		}
 		return nil, errOtherProcess
@@ -149,7 +142,15 @@ func (r *round) sameProcess(n *model.Node) *model.Process {
 // findInstance finds the HTTP port of an instance and reads its process.
 func (r *round) findInstance(ctx context.Context, e ringEntry) (*model.Process, error) {
 	host := transport.Host(e.addr)
-	return r.search(ctx, host, r.httpPorts(e.addr, defaultGRPCPort),
+	ports, port := r.httpPorts(e.addr, defaultGRPCPort), transport.Port(e.addr)
+	hasHTTPPort := func(p *product.Product) bool {
+		own := p.OwnRing(e.key)
+		return own != nil && own.RegistersHTTPPort && (p.Name == r.prober.Product || slices.Contains(p.HTTPPorts, port))
+	}
+	if slices.ContainsFunc(product.Candidates(r.prober.Product), hasHTTPPort) && !slices.Contains(ports, port) {
+		ports = append(ports, port)
+	}
+	return r.search(ctx, host, ports,
 		func(ctx context.Context, base string) (*model.Process, error) {
 			p, err := r.prober.readProcess(ctx, base, nil)
 			if err != nil {

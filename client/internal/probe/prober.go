@@ -55,7 +55,9 @@ type Findings struct {
 	External []gossip.Pair
 	// histories are the past of the rings in etcd, by key. The next round continues them.
 	histories map[string]ringhistory.History
-	at        time.Time
+	// samples are the last counters of distributors, by their URL. The next round compares its own with them.
+	samples map[string]sample
+	at      time.Time
 }
 
 // Apply judges views again, with the findings and the nodes that could not be read.
@@ -98,6 +100,7 @@ func (pr *Prober) probe(ctx context.Context, views []*model.Snapshot, failed map
 		clear(r.Failed)
 	}
 	slices.SortFunc(r.Processes, func(a, b *model.Process) int { return cmp.Compare(a.Name, b.Name) })
+	r.readTraffic(ctx)
 	r.readLeases(ctx)
 	r.readDepartures(ctx)
 	found := r.Findings // a copy, which does not retain the views

@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // readTempod reads the description of a tempod from its HTTP port.
@@ -30,7 +31,8 @@ func (pr *Prober) readTempod(ctx context.Context, base string) (*model.Process, 
 func processOf(report *ringapi.Node, base string) *model.Process {
 	cfg, _ := parseServerConfig([]byte(report.Settings)) // invalid settings are unknown
 	return &model.Process{Name: base, URL: base, Product: model.Printable(report.Product), Roles: report.Roles,
-		Instances: report.Instances, NotReady: transport.OneLine(report.NotReady), Config: cfg, Report: report}
+		Instances: report.Instances, NotReady: transport.OneLine(report.NotReady), Config: cfg, Report: report,
+		Traffic: report.Traffic}
 }
 
 // readProcess reads the readiness of a process of any product, and its configuration unless known has it.
@@ -57,7 +59,7 @@ func (pr *Prober) identify(ctx context.Context, base string) (*model.Process, er
 	}
 	p := &model.Process{Name: base, URL: base, Product: productOf(cfg), Config: cfg,
 		Roles: strings.Fields(strings.ReplaceAll(cfg.Text("target"), ",", " "))}
-	if p.Product != "tempod" {
+	if !product.Named(p.Product).Native {
 		return p, nil
 	}
 	if described, err := pr.readTempod(ctx, base); err == nil {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // Label returns the cluster label from the configuration of one of the first seeds; "" if none serves it.
@@ -32,12 +33,13 @@ func (pr *Prober) Label(ctx context.Context, seeds []string) (string, error) {
 	return "", nil
 }
 
-// serverConfig downloads the configuration of a server from the first of its base URLs that responds: Tempo and tempod
-// serve it below /status, the others at the root.
+// serverConfig downloads the configuration of a server from the first of its base URLs that responds. It tries the
+// pages of all products.
 func (pr *Prober) serverConfig(ctx context.Context, bases ...string) (model.ServerConfig, error) {
 	var errs []error
+	paths := product.Collect(product.All(), func(p *product.Product) []string { return []string{p.ConfigPage} })
 	for _, base := range bases {
-		for _, path := range []string{"/status/config", "/config"} {
+		for _, path := range paths {
 			body, err := pr.Net.Get(ctx, strings.TrimSuffix(base, "/")+path)
 			var cfg model.ServerConfig
 			if err == nil {
@@ -54,36 +56,22 @@ func (pr *Prober) serverConfig(ctx context.Context, bases ...string) (model.Serv
 	return nil, errors.Join(errs...)
 }
 
-// productKeys identify a product by a section of its configuration. The first match counts.
-var productKeys = []struct{ key, product string }{
-	{"pyroscopedb", "pyroscope"}, {"schema_config", "loki"}, {"activity_tracker", "mimir"},
-	{"blocks_storage", "cortex"}, {"metrics_generator", "tempo"},
-}
-
 // productOf returns the product of a configuration; "" if it is unknown.
 func productOf(cfg model.ServerConfig) string {
-	if cfg.Value("tls.nodes_authenticated") != nil {
-		return "tempod"
-	}
-	for _, k := range productKeys {
-		if _, ok := cfg[k.key]; ok {
-			return k.product
-		}
-	}
-	return ""
+	return product.Recognize(func(mark string) bool {
+		_, isSection := cfg[mark]
+		return isSection || cfg.Value(mark) != nil
+	})
 }
 
-// The settings that ringctl reads: of the process, and of each ring.
+// The settings that ringctl reads besides those that the descriptions of the products name: of the process, and of
+// each ring.
 const (
-	processSettings = `target server.grpc_listen_port tls.nodes_authenticated
+	processSettings = `target server.grpc_listen_port server.http_listen_port tls.nodes_authenticated
 memberlist.cluster_label memberlist.advertise_addr memberlist.advertise_port memberlist.bind_port
-ingest.enabled ingest.kafka.address ingest.kafka.topic ingest.kafka.consumer_group ingest.kafka.sasl_username
+memberlist.left_ingesters_timeout ingest.kafka.address ingest.kafka.topic ingest.kafka.sasl_username
 block_builder.instance_id block_builder.assigned_partitions block_builder.partitions_per_instance
-block_builder.consume_cycle_duration storage.trace.blocklist_poll querier.query_store_after
-query_frontend.search.query_backend_after query_frontend.metrics.query_backend_after
-distributor.extend_writes ingester.lifecycler.unregister_on_shutdown ingester.lifecycler.final_sleep
-ingester.lifecycler.observe_period blocks_storage.tsdb.flush_blocks_on_shutdown
-ingester.max_block_duration memberlist.left_ingesters_timeout`
+block_builder.consume_cycle_duration`
 	ringSettings = `heartbeat_timeout replication_factor single_copy_alone zone_awareness_enabled excluded_zones
 instance_id instance_addr instance_port instance_availability_zone
 kvstore.prefix kvstore.store kvstore.multi.primary kvstore.consul.host kvstore.etcd.endpoints`
@@ -106,10 +94,11 @@ func (t settingTree) add(path string) {
 
 var wantedSettings = sync.OnceValue(func() settingTree {
 	t := settingTree{}
-	for _, k := range productKeys {
-		t[k.key] = settingTree{}
+	for _, p := range product.All() {
+		section, _, _ := strings.Cut(p.Mark, ".")
+		t[section] = settingTree{}
 	}
-	for path := range strings.FieldsSeq(processSettings) {
+	for _, path := range append(strings.Fields(processSettings), product.Settings()...) {
 		t.add(path)
 	}
 	for _, ring := range model.ConfigPaths() {

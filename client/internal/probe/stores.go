@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // maxPageSources bounds how many processes are tried for the page of one ring.
@@ -16,47 +17,52 @@ const maxPageSources = 4
 
 // readExternalRings reads the rings that are kept in etcd or Consul from the pages of the processes.
 func (r *round) readExternalRings(ctx context.Context) {
-	probeEach(ctx, r, source.PageKeys(), r.readExternalRing)
+	var rings []*product.Ring
+	for _, p := range product.Candidates(cmp.Or(r.Product(), r.prober.Product)) {
+		for i := range p.Rings {
+			spec := &p.Rings[i]
+			if len(spec.Pages) > 0 && !slices.ContainsFunc(rings, func(r *product.Ring) bool { return r.Key == spec.Key }) {
+				rings = append(rings, spec)
+			}
+		}
+	}
+	probeEach(ctx, r, rings, r.readExternalRing)
 	slices.SortFunc(r.External, func(a, b gossip.Pair) int { return cmp.Compare(a.Key, b.Key) })
 	slices.Sort(r.Unread)
 }
 
-func (r *round) readExternalRing(ctx context.Context, key string) {
-	name := model.ProfileOf("", key).Name
-	holdsData := slices.Contains([]string{"ingester", "live-store", "livestore-partitions"}, name)
+func (r *round) readExternalRing(ctx context.Context, spec *product.Ring) {
+	holdsData := spec.TakesWrites || (spec.Partitions != nil && spec.Kind != product.Sharded)
 	var sources []*model.Process
 	for _, p := range r.Processes { // Consul is also the default of rings that a process does not use
 		switch {
-		case p.URL == "":
-		case holdsData && p.ReadsRings() && source.ConfiguredStore(p, key) != "":
+		case p.URL == "" || source.ConfiguredStore(p, spec.Key) == "":
+		case holdsData && p.ReadsRings():
 			sources = slices.Insert(sources, 0, p)
-		case p.Runs(name) && source.ConfiguredStore(p, key) != "":
+		case p.Runs(spec.Target()):
 			sources = append(sources, p)
 		}
 	}
-	if len(sources) == 0 {
-		return
+	for _, p := range sources[:min(len(sources), maxPageSources)] {
+		if pair, err := source.RingPage(ctx, r.prober.Net, p.URL, spec); err == nil {
+			r.addExternal(pair, source.ConfiguredStore(p, spec.Key))
+			return
+		}
 	}
-	store := source.ConfiguredStore(sources[0], key)
-	pair, found := r.ringPage(ctx, key, sources[:min(len(sources), maxPageSources)])
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	switch {
-	case found && source.InUse(pair):
-		r.External, r.Stores[pair.Key] = append(r.External, pair), store
-	case !found && holdsData:
-		r.Unread = append(r.Unread, name+", which is kept in "+store)
+	// The model knows from the owners whether a partition ring is missing.
+	if len(sources) > 0 && spec.TakesWrites {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.Unread = append(r.Unread, spec.Name+", which is kept in "+source.ConfiguredStore(sources[0], spec.Key))
 	}
 }
 
-// ringPage reads a ring from the first process that shows it.
-func (r *round) ringPage(ctx context.Context, key string, sources []*model.Process) (gossip.Pair, bool) {
-	for _, p := range sources {
-		if pair, err := source.RingPage(ctx, r.prober.Net, p.URL, key); err == nil {
-			return pair, true
-		}
+func (r *round) addExternal(pair gossip.Pair, store string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if source.InUse(pair) {
+		r.External, r.Stores[pair.Key] = append(r.External, pair), store
 	}
-	return gossip.Pair{}, false
 }
 
 // probeStore probes the instances of a store, and notes the rings with data that they keep elsewhere.
@@ -69,21 +75,30 @@ func (r *round) probeStore(ctx context.Context) {
 		r.Stores[s.Rings[i].Key] = store.Kind
 	}
 	probeEach(ctx, r, r.entriesWithoutProcess(), r.probeEntry)
-	runs := func(role, key string) bool {
-		return slices.ContainsFunc(r.Processes, func(p *model.Process) bool {
-			if p.Report != nil {
-				return p.Runs(role) && !slices.Contains(p.Report.Unused, role)
+	for _, p := range r.Processes {
+		for _, name := range missingRings(p, s) {
+			if text := name + ", which has another store or --kv-prefix"; !slices.Contains(r.Unread, text) {
+				r.Unread = append(r.Unread, text)
 			}
-			// Target all of Tempo 2 has the settings of a live-store, but runs none.
-			return slices.Contains(p.Roles, role) || role == "ingester" && p.Runs(role) && p.Config.Ring(key) != nil
-		})
+		}
 	}
-	const elsewhere = ", which has another store or --kv-prefix"
-	if _, ok := s.Ring("ingester"); !ok && runs("ingester", "ring") {
-		r.Unread = append(r.Unread, "ingester"+elsewhere)
+}
+
+// missingRings returns the names of the rings in which a process takes writes, and which a view lacks.
+func missingRings(p *model.Process, s *model.Snapshot) (names []string) {
+	described := product.Named(p.Product)
+	for i := range described.Rings {
+		spec := &described.Rings[i]
+		// A target with everything can have the settings of a component that its version lacks.
+		runs := slices.Contains(p.Roles, spec.Target()) ||
+			(spec.Ingesters != nil && p.Runs(spec.Target()) && p.Config.Ring(spec.Key) != nil)
+		if p.Report != nil {
+			runs = p.Runs(spec.Target()) && !slices.Contains(p.Report.Unused, spec.Name)
+		}
+		inView := func(r model.Ring) bool { return described.OwnRing(r.Key) == spec }
+		if spec.TakesWrites && runs && !slices.ContainsFunc(s.Rings, inView) {
+			names = append(names, spec.Name)
+		}
 	}
-	if p, ok := s.PartitionRing("livestore-partitions"); (!ok || p.InstanceRing == "") &&
-		runs("live-store", "live-store") {
-		r.Unread = append(r.Unread, "of the live-stores or their partitions"+elsewhere)
-	}
+	return names
 }

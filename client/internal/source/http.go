@@ -19,6 +19,7 @@ import (
 	"github.com/ringctl/ringctl/engine/gossip"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // HTTP reads the pages of servers. Pages accept no changes and do not lead to a named node, so the other methods of a
@@ -27,6 +28,8 @@ type HTTP struct {
 	*Gossip
 	// URLs are the base URLs of the servers.
 	URLs []string
+	// Product names the pages; "" if the user has stated none.
+	Product string
 }
 
 // Mode implements [Source].
@@ -103,7 +106,8 @@ func (h *HTTP) read(ctx context.Context, base string) (*View, error) {
 		}
 		v.View, v.Note = pages, "read from the ring pages: no tombstones, default names of keys"
 	} else if !slices.ContainsFunc(v.Pairs, func(p gossip.Pair) bool { return p.Codec != "" }) {
-		v.Product = "cortex" // its page names no codecs
+		all := product.All()
+		v.Product = all[slices.IndexFunc(all, func(p *product.Product) bool { return p.NoCodecs })].Name
 	}
 	for i := range v.Pairs {
 		v.Pairs[i].Codec = cmp.Or(v.Pairs[i].Codec, codecOf(v.Pairs[i].Value))

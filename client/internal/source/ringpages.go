@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/client/internal/transport"
@@ -14,74 +15,73 @@ import (
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
-// page is the usual path and key of a ring page.
-type page struct {
-	path, key string
-	partition bool
-}
-
-// pages lists the ring pages to try.
-func pages() []page {
-	return []page{
-		{path: "/ingester/ring", key: "collectors/ring"},
-		{path: "/ring", key: "collectors/ring"},
-		{path: "/distributor/ring", key: "collectors/distributor"},
-		{path: "/compactor/ring", key: "collectors/compactor"},
-		{path: "/store-gateway/ring", key: "collectors/store-gateway"},
-		{path: "/query-scheduler/ring", key: "collectors/query-scheduler"},
-		{path: "/scheduler/ring", key: "collectors/scheduler"},
-		{path: "/overrides-exporter/ring", key: "collectors/overrides-exporter"},
-		{path: "/ruler/ring", key: "rulers/ring"},
-		{path: "/multitenant_alertmanager/ring", key: "alertmanagers/alertmanager"},
-		{path: "/indexgateway/ring", key: "collectors/index-gateway"},
-		{path: "/pattern/ring", key: "collectors/pattern-ring"},
-		{path: "/live-store/ring", key: "collectors/live-store"},
-		{path: "/backend-worker/ring", key: "collectors/backend-worker"},
-		{path: "/querier/ring", key: "collectors/querier"},
-		{path: "/ring-segment-writer", key: "collectors/segment-writer-ring"},
-		{path: "/ui/ring", key: "collectors/ui"},
-		{path: "/partition-ring", key: "collectors/livestore-partitions", partition: true},
-		{path: "/ingester/partition-ring", key: "collectors/ingester-partitions", partition: true},
-	}
-}
-
-// PageKeys returns the default keys of the rings that have a page.
-func PageKeys() []string {
-	var keys []string
-	for _, p := range pages() {
-		keys = append(keys, p.key)
-	}
-	return slices.Compact(keys)
-}
-
-// RingPage reads the ring with a default key from the server at a base URL.
-func RingPage(ctx context.Context, n *transport.Network, base, key string) (gossip.Pair, error) {
+// RingPage reads a ring from the server at a base URL.
+func RingPage(ctx context.Context, n *transport.Network, base string, r *product.Ring) (gossip.Pair, error) {
 	var first error
-	for _, p := range pages() {
-		if p.key != key {
-			continue
-		}
-		pair, err := p.read(ctx, n, base)
+	for _, path := range r.Pages {
+		body, err := n.Get(ctx, base+path)
 		if err == nil {
-			return pair, nil
+			return pairOfPage(body, path, r)
 		}
 		first = cmp.Or(first, err)
 	}
-	return gossip.Pair{}, cmp.Or(first, fmt.Errorf("no page shows %s", key))
+	return gossip.Pair{}, cmp.Or(first, fmt.Errorf("no page shows %s", r.Key))
 }
 
-// ringPages reads the ring pages that exist.
+// ringAt returns the ring that a product shows at a path; nil if there is none.
+func ringAt(p *product.Product, path string) *product.Ring {
+	for i := range p.Rings {
+		if slices.Contains(p.Rings[i].Pages, path) {
+			return &p.Rings[i]
+		}
+	}
+	return nil
+}
+
+// ringPages reads the ring pages that exist. Products show different rings at the same path, so the one that is stated
+// names them, or else the one that has most of the pages.
 func (h *HTTP) ringPages(ctx context.Context, base string) (*gossip.View, error) {
-	view, found := &gossip.View{}, false
+	paths := product.Collect(product.All(), func(p *product.Product) (paths []string) {
+		for i := range p.Rings {
+			paths = append(paths, p.Rings[i].Pages...)
+		}
+		return paths
+	})
 	var first error
-	for _, key := range PageKeys() {
-		pair, err := RingPage(ctx, h.Net, base, key)
-		if err == nil && InUse(pair) {
+	bodies := map[string][]byte{}
+	for _, path := range paths {
+		body, err := h.Net.Get(ctx, base+path)
+		if err == nil && !json.Valid(body) { // some servers answer every path with their UI
+			err = fmt.Errorf("read %s: the response is not JSON", path)
+		}
+		if first = cmp.Or(first, err); err == nil {
+			bodies[path] = body
+		}
+	}
+	paths = slices.DeleteFunc(paths, func(path string) bool { return bodies[path] == nil })
+	lacks := func(p *product.Product) int {
+		if p.Name == h.Product {
+			return -1
+		}
+		return len(slices.DeleteFunc(slices.Clone(paths), func(path string) bool { return ringAt(p, path) != nil }))
+	}
+	products := product.All()
+	slices.SortStableFunc(products, func(a, b *product.Product) int { return lacks(a) - lacks(b) })
+	view, found := &gossip.View{}, false
+	for _, path := range paths {
+		p := products[slices.IndexFunc(products, func(p *product.Product) bool { return ringAt(p, path) != nil })]
+		pair, err := pairOfPage(bodies[path], path, ringAt(p, path))
+		if err != nil {
+			first = err
+			continue
+		}
+		seen := slices.ContainsFunc(view.Pairs, func(other gossip.Pair) bool { return other.Key == pair.Key })
+		if found = true; InUse(pair) && !seen {
 			view.Pairs = append(view.Pairs, pair)
 		}
-		found, first = found || err == nil, cmp.Or(first, err)
 	}
 	if !found {
 		return nil, first
@@ -91,37 +91,61 @@ func (h *HTTP) ringPages(ctx context.Context, base string) (*gossip.View, error)
 
 // InUse reports whether the ring of a page matters. Servers also show empty pages for components that do not run.
 func InUse(p gossip.Pair) bool {
-	return codecOf(p.Value) != "" || model.ProfileOf("", p.Key).Name == "ingester"
+	return codecOf(p.Value) != "" || product.Named("").Ring(p.Key).Ingesters != nil
 }
 
-func (p page) read(ctx context.Context, n *transport.Network, base string) (gossip.Pair, error) {
-	body, err := n.Get(ctx, base+p.path)
-	if err != nil {
-		return gossip.Pair{}, err
-	}
-	if p.partition {
+// pairOfPage returns the ring on a page. It has the default key, unless the page names one.
+func pairOfPage(body []byte, path string, r *product.Ring) (gossip.Pair, error) {
+	if r.Partitions != nil {
 		var j ringapi.PartitionPage
 		if err := json.Unmarshal(body, &j); err != nil {
-			return gossip.Pair{}, fmt.Errorf("read %s: %w", p.path, err)
+			return gossip.Pair{}, fmt.Errorf("read %s: %w", path, err)
 		}
-		return gossip.Pair{Key: cmp.Or(j.Key, p.key), Codec: partition.Codec,
+		return gossip.Pair{Key: cmp.Or(j.Key, r.Key), Codec: partition.Codec,
 			Value: partition.EncodeValue(partitionsOfPage(&j))}, nil
 	}
-	var j ringapi.RingPage
+	var j ringPage
 	if err := json.Unmarshal(body, &j); err != nil {
-		return gossip.Pair{}, fmt.Errorf("read %s: %w", p.path, err)
+		return gossip.Pair{}, fmt.Errorf("read %s: %w", path, err)
 	}
-	return gossip.Pair{Key: cmp.Or(j.Key, p.key), Codec: ring.Codec, Value: ring.EncodeValue(ringOfPage(&j))}, nil
+	return gossip.Pair{Key: cmp.Or(j.Key, r.Key), Codec: ring.Codec, Value: ring.EncodeValue(ringOfPage(&j))}, nil
 }
 
-func ringOfPage(j *ringapi.RingPage) *ring.Desc {
+// ringPage is a [ringapi.RingPage] whose times may have another notation.
+type ringPage struct {
+	Key    string `json:"key"`
+	Shards []struct {
+		ringapi.Shard
+		Timestamp           pageTime `json:"timestamp"`
+		RegisteredTimestamp pageTime `json:"registered_timestamp"`
+	} `json:"shards"`
+}
+
+// pageTime is a time in RFC 3339, in the notation of [time.Time.String], or empty.
+type pageTime struct{ time.Time }
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (t *pageTime) UnmarshalJSON(b []byte) error {
+	var text string
+	if err := json.Unmarshal(b, &text); err != nil || text == "" {
+		return err
+	}
+	if fields := strings.Fields(text); len(fields) >= 3 { // the name of the zone adds nothing to its offset
+		parsed, err := time.Parse("2006-01-02 15:04:05 -0700", strings.Join(fields[:3], " "))
+		t.Time = parsed
+		return err
+	}
+	return t.Time.UnmarshalJSON(b)
+}
+
+func ringOfPage(j *ringPage) *ring.Desc {
 	d := ring.NewDesc()
 	for _, s := range j.Shards {
 		state := model.PageState(cmp.Or(s.StoredState, s.State))
 		tokens := slices.Clone(s.Tokens)
 		slices.Sort(tokens)
 		d.Instances[s.ID] = ring.Instance{ID: s.ID, Addr: s.Address, Zone: s.Zone, State: state, Tokens: tokens,
-			Timestamp: seconds(s.Timestamp), RegisteredTimestamp: seconds(s.RegisteredTimestamp),
+			Timestamp: seconds(s.Timestamp.Time), RegisteredTimestamp: seconds(s.RegisteredTimestamp.Time),
 			ReadOnly: s.ReadOnly, ReadOnlyUpdatedTimestamp: seconds(s.ReadOnlyUpdatedTimestamp), Versions: s.Versions}
 	}
 	return d

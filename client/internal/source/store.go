@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/engine/kv"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // Store reads and changes rings in etcd or Consul. It is a cluster with a single view and no nodes, so its methods
@@ -60,7 +61,7 @@ func (s *Store) Pull(ctx context.Context, _ string, limit time.Duration) (*View,
 	defer cancel()
 	prefixes := s.Prefixes
 	if len(prefixes) == 0 {
-		prefixes = []string{kv.Prefix, "rulers/", "alertmanagers/"}
+		prefixes = product.Collect(product.All(), (*product.Product).Prefixes)
 	}
 	view := &gossip.View{From: s.Server.String()}
 	err := s.Server.Use(ctx, func(store kv.Store) error {
@@ -94,13 +95,14 @@ func (s *Store) Pull(ctx context.Context, _ string, limit time.Duration) (*View,
 
 // storedCodec returns the codec of a value, which these stores do not record; "" if it is no ring.
 func storedCodec(key string, value []byte) string {
-	if strings.HasSuffix(model.ProfileOf("", key).Name, "-partitions") {
+	spec := product.Named("").Ring(key)
+	if spec.Partitions != nil || strings.HasSuffix(spec.Name, "-partitions") {
 		return partition.Codec
 	}
 	if codec := codecOf(value); codec != "" {
 		return codec
 	}
-	if _, err := ring.DecodeValue(value); err == nil || model.ProfileOf("", key).Name == "ingester" {
+	if _, err := ring.DecodeValue(value); err == nil || spec.Ingesters != nil {
 		return ring.Codec
 	}
 	return ""
@@ -195,7 +197,9 @@ func ConfiguredStore(p *model.Process, key string) string {
 
 // ConfiguredServer returns the etcd or Consul in which the processes keep rings; nil if there is none.
 func ConfiguredServer(probes *model.Probes) *transport.KVServer {
-	for _, key := range PageKeys() {
+	keys := slices.Sorted(maps.Keys(probes.Stores))
+	slices.SortStableFunc(keys, func(a, b string) int { return rank(a) - rank(b) })
+	for _, key := range keys {
 		store := probes.Stores[key]
 		for _, p := range probes.Processes {
 			if store == "" || p.Host == "" || ConfiguredStore(p, key) != store {
@@ -215,4 +219,12 @@ func ConfiguredServer(probes *model.Probes) *transport.KVServer {
 		}
 	}
 	return nil
+}
+
+// rank puts the rings that take writes first, so that all callers choose the same server whichever other rings they see.
+func rank(key string) int {
+	if product.Named("").Ring(key).TakesWrites {
+		return 0
+	}
+	return 1
 }

@@ -18,14 +18,16 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/engine/spanlog"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
-// GeneratorGroup is the consumer group of metrics-generators.
-const GeneratorGroup = "metrics-generator"
+// generatorGroup is the consumer group of metrics-generators.
+const generatorGroup = "metrics-generator"
 
 // tempoTopic is the Kafka topic of a Tempo cluster.
 type tempoTopic struct {
 	partitions *model.PartitionRing
+	groups     bool // the owners of the partitions are consumer groups
 	processes  []*model.Process
 }
 
@@ -33,12 +35,19 @@ type tempoTopic struct {
 func (r *Reader) tempoSpanLog(ctx context.Context, s *model.Snapshot) (*ringapi.SpanLog, error) {
 	const op = "read the state of the Kafka topic"
 	t := tempoTopic{processes: s.Probes().Processes}
-	if t.partitions, _ = s.PartitionRing("livestore-partitions"); t.partitions == nil {
-		t.partitions, _ = s.PartitionRing("ingester-partitions")
+	for i := range s.PartitionRings {
+		r := &s.PartitionRings[i]
+		described := product.Named(r.Product)
+		// During a migration, block-builders follow the ring whose owners read the topic as consumer groups.
+		if rules := described.Partitions(r.Key); rules.BlockBuilders && !described.Native && r.Product != "" && !t.groups {
+			t.partitions, t.groups = r, rules.OwnersAreGroups
+		}
 	}
-	hasTopic := func(p *model.Process) bool { return p.Product == "tempo" && p.Config.Text("ingest.kafka.topic") != "" }
+	hasTopic := func(p *model.Process) bool {
+		return p.Product == t.partitions.Product && p.Config.Text("ingest.kafka.topic") != ""
+	}
 	switch {
-	case t.partitions == nil || t.partitions.Product != "tempo":
+	case t.partitions == nil:
 		return nil, nil
 	case r.KafkaConfig != "":
 	case len(t.processes) == 0:
@@ -114,7 +123,7 @@ func (r *Reader) describeTopic(ctx context.Context, t tempoTopic, cfg spanlog.Co
 		return nil, err
 	}
 	defer kafka.Close() //nolint:errcheck // nothing was written
-	l, err := kafka.Describe(ctx, t.consumers, GeneratorGroup, r.Net.Now())
+	l, err := kafka.Describe(ctx, t.consumers, generatorGroup, r.Net.Now())
 	if err != nil {
 		return nil, err
 	}
@@ -142,7 +151,7 @@ func (t tempoTopic) consumers(id int32) []ringapi.LogConsumer {
 		}
 	}
 	for _, o := range entry.Owners {
-		if t.partitions.Name != "livestore-partitions" {
+		if !t.groups {
 			break
 		}
 		consumer := ringapi.LogConsumer{}

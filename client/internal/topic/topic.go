@@ -14,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/naming"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // Reader reads the Kafka topic of one cluster.
@@ -87,7 +88,7 @@ func printableConsumers(l *ringapi.SpanLog) {
 func (r *Reader) Built(ctx context.Context, v *model.Snapshot, ring string, id int32,
 	trustMetrics bool) (text string, built bool) {
 	const unknown = "it is unknown whether Kafka has data of the partition that is in no block: "
-	if strings.Contains(ring, GeneratorGroup) {
+	if of, ok := v.PartitionRing(ring); ok && !product.Named(of.Product).Partitions(of.Key).BlockBuilders {
 		return "", true
 	}
 	l, err := r.Describe(ctx, v)

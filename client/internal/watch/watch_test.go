@@ -60,7 +60,7 @@ func (b *beater) last(i int, at time.Time) time.Time {
 
 func (b *beater) instance(i int) (string, ring.Instance) {
 	id := fmt.Sprintf("m-%02d", i)
-	return id, ring.Instance{ID: id, Addr: "10.0.0.1:1", Zone: "a", State: ring.Active,
+	return id, ring.Instance{ID: id, Addr: id + ":1", Zone: "a", State: ring.Active,
 		Timestamp: b.last(i, time.Now()).Unix(), Tokens: []uint32{uint32(i + 1)}}
 }
 

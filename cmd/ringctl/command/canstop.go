@@ -28,7 +28,8 @@ func newCanStopCommand(f *factory) *cobra.Command {
 losing the owners it needs. All members are read, and every ring with one of the instances is checked. If they cannot, ringctl
 prints the reasons and the largest group of them that can stop, and exits with 1.
 
-Settings and readiness are read from the processes. A yes holds for every value of what could not be read.
+Settings and readiness are read from the processes. A yes holds for every value of what could not be read. Where the settings of
+the product let queries miss data during any stop, the yes comes with a warning and its remedy; --strict makes it a no.
 
 The result is valid at this moment only. With --hold, a yes comes with a lease: other callers count the instances as stopped until
 it expires or is released, so two pipelines cannot both get a yes. If no lease can be taken, the exit code is 5.`,
@@ -43,12 +44,17 @@ it expires or is released, so two pipelines cannot both get a yes. If no lease c
 	c.Flags().StringVar(&o.Ring, "ring", "", "check only this `ring` (default: every ring with one of the instances)")
 	c.Flags().StringSliceVar(&o.Zones, "zone", nil, "all instances in these `zones`")
 	c.Flags().IntVar(&o.Max, "max", 0, "stop at most this many together")
+	addStrictFlag(c, &o.Strict)
 	c.Flags().DurationVar(&o.lease.Duration, "hold", 0, "after a yes, hold a lease on the instances for this long")
 	c.Flags().StringVar(&o.lease.Reason, "reason", "", "reason for the lease, which other callers see")
 	c.Flags().BoolVar(&o.release, "release", false, "release the holder's leases on the instances instead")
 	addHolderFlag(c, &o.lease.Holder)
 	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
 	return c
+}
+
+func addStrictFlag(c *cobra.Command, strict *bool) {
+	c.Flags().BoolVar(strict, "strict", false, "refuse a stop during which a setting lets queries miss data, or work pauses")
 }
 
 func (o *canStopOptions) run(ctx context.Context, args []string) error {

@@ -7,14 +7,11 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
-const (
-	// defaultLabel is the cluster label of tempod without configuration.
-	defaultLabel = "tempod"
-	// searchTimeout limits the time to find the label.
-	searchTimeout = 2 * time.Second
-)
+// searchTimeout limits the time to find the label.
+const searchTimeout = 2 * time.Second
 
 // configWithLabel returns the configuration. If no label is given, it finds out whether the cluster has none or that of
 // tempod.
@@ -31,7 +28,8 @@ func (c *connection) configWithLabel(ctx context.Context) (client.Config, error)
 		cfg.Label, err = cl.ConfiguredLabel(ctx)
 		return cfg, err
 	}
-	if cfg.Product != "" && cfg.Product != defaultLabel {
+	defaultLabel := product.Own().DefaultLabel
+	if cfg.Product != "" && product.Named(cfg.Product).DefaultLabel == "" {
 		return cfg, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, searchTimeout)

@@ -31,6 +31,7 @@ type rolloutOptions struct {
 	by, command    string
 	stableFor, max time.Duration
 	lease          client.LeaseRequest
+	strict         bool
 }
 
 func newRolloutCommand(f *factory) *cobra.Command {
@@ -58,6 +59,7 @@ first one can stop; the exit code is 1 if it cannot.`,
 	flags.DurationVar(&o.stableFor, "stable-for", 30*time.Second, "how long the ring must be stable before and after each step")
 	flags.DurationVar(&o.max, "max", 15*time.Minute, "how long a batch can take to become healthy")
 	flags.StringVar(&o.lease.Reason, "reason", "", "reason for the leases, which other callers see")
+	addStrictFlag(c, &o.strict)
 	addHolderFlag(c, &o.lease.Holder)
 	return c
 }
@@ -130,7 +132,7 @@ func (o *rolloutOptions) checkFirst(ctx context.Context, ring string, first roll
 	if err != nil {
 		return err
 	}
-	if ok, why := canStop(first.Members)(views); !ok {
+	if ok, why := o.canStop(first.Members)(views); !ok {
 		return &model.Error{Code: model.CodeNo, Op: "rollout " + ring, Err: errors.New(why)}
 	}
 	return nil
@@ -169,11 +171,11 @@ func (o *rolloutOptions) awaitTurn(ctx context.Context, ring string, s *rolloutS
 	if err != nil {
 		return nil, err
 	}
-	lease, stop := o.lease, model.StopRequest{IDs: s.Members}
+	lease, stop := o.lease, model.StopRequest{IDs: s.Members, Strict: o.strict}
 	// If ringctl is killed, the lease must outlast the restart that it has started.
 	lease.Reason, lease.Duration = cmp.Or(lease.Reason, "rollout of "+ring), min(o.max+time.Minute, client.MaxLease)
 	for end := time.Now().Add(o.max); ; {
-		if err := o.waitFor(ctx, converged, canStop(s.Members)); err != nil {
+		if err := o.waitFor(ctx, converged, o.canStop(s.Members)); err != nil {
 			return nil, err
 		}
 		result, h, err := cl.HoldStop(ctx, stop, lease) // it checks again before it finds that there is no store
@@ -197,9 +199,9 @@ func (o *rolloutOptions) waitFor(ctx context.Context, conditions ...condition) e
 }
 
 // canStop returns the condition that instances can stop together now. A restart takes them out of all their rings.
-func canStop(ids []string) condition {
+func (o *rolloutOptions) canStop(ids []string) condition {
 	return func(views []*model.Snapshot) (bool, string) {
-		result, err := model.CanStop(views, model.StopRequest{IDs: ids, Exclusive: true})
+		result, err := model.CanStop(views, model.StopRequest{IDs: ids, Exclusive: true, Strict: o.strict})
 		switch {
 		case err != nil:
 			return false, err.Error()

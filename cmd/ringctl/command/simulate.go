@@ -24,7 +24,8 @@ func newSimulateCommand(f *factory) *cobra.Command {
 		Use:   "simulate RING",
 		Short: "Simulate losing or adding instances, or other settings",
 		Long: `Compute what would happen to a ring: which quorum is lost, which partitions lose their last healthy owner, how much data moves, and
-how evenly keys are distributed afterwards. Nothing is changed. The exit code is 1 if a quorum or a partition would be lost.
+how evenly keys are distributed afterwards. Nothing is changed. The exit code is 1 if requests would fail; for
+lost instances, that is the answer of ringctl can-stop in this view.
 
 With shuffle sharding it also names the tenants whose shards lose instances: those that tempod reports, or those in --tenant.`,
 		Example:           "  ringctl simulate ingester --lose ingester-0,ingester-1\n  ringctl simulate ingester --lose-zone zone-a\n  ringctl simulate ingester --add 3\n  ringctl simulate ingester --replication-factor 2\n  ringctl simulate ingester --tokens 512 --loads",
@@ -64,6 +65,9 @@ func (o *simulateOptions) run(ctx context.Context) error {
 		var err error
 		if sim, err = s.Simulate(o.WhatIf); err != nil {
 			return nil, err
+		}
+		for _, limit := range sim.Limits {
+			o.out.message("warning: %s", limit)
 		}
 		return document.Simulation(s, sim, o.loads), nil
 	})

@@ -24,7 +24,12 @@ func (e *Explanation) add(format string, args ...any) {
 func ExplainQuorum(r *model.Ring) *Explanation {
 	e := &Explanation{Subject: r.Name}
 	e.add("Ring %s (%s) has %s, %d of them healthy (heartbeat at most %s old).", r.Name, r.Key, model.Plural(len(r.Instances), "instance"), r.HealthyCount, humanize.Duration(time.Duration(r.HeartbeatTimeout)))
-	if r.Write == nil {
+	defer e.addProblems(r)
+	switch {
+	case len(r.Elected) > 0:
+		e.add("The owners of key 0 do all its work: %s. One of them must be healthy.", strings.Join(r.Elected, ", "))
+		return e
+	case r.Read == nil:
 		e.add("It only lists instances and stores no keys, so it has no quorum. It works as long as one instance is healthy.")
 		return e
 	}
@@ -39,9 +44,14 @@ func ExplainQuorum(r *model.Ring) *Explanation {
 	} else {
 		e.add("Zones are ignored: replicas can share a zone.")
 	}
-	needed := fmt.Sprintf("a majority of %d", n/2+1)
-	if r.WritesNeeded(n) <= n/2 {
-		needed = "in Tempo only 1"
+	if r.Write == nil {
+		e.add("Only queries use it.")
+		e.add("  now: %s", quorumText(r.Read))
+		return e
+	}
+	needed := fmt.Sprintf("a majority of %d", r.WritesNeeded(n))
+	if r.AcceptsOneOfSeveral() {
+		needed = "only 1"
 	}
 	inactive := "counts as failed"
 	if r.ExtendsWrites() {
@@ -58,6 +68,21 @@ func ExplainQuorum(r *model.Ring) *Explanation {
 	return e
 }
 
+// addProblems adds the failures that do not follow from the arithmetic, and the costs of a stop.
+func (e *Explanation) addProblems(r *model.Ring) {
+	if r.Unused {
+		e.add("No request uses this ring.")
+	}
+	for _, reason := range r.Reasons {
+		if reason.Code == model.ReasonWritesFail || reason.Code == model.ReasonCallsFail || reason.Code == model.ReasonRingUnread {
+			e.add("Observed: %s.", reason)
+		}
+	}
+	for _, limit := range r.Limits() {
+		e.add("During a stop: %s.", limit)
+	}
+}
+
 func zoneList(r *model.Ring) string {
 	var parts []string
 	for _, z := range r.Zones {
@@ -68,6 +93,8 @@ func zoneList(r *model.Ring) string {
 
 func quorumText(q *model.Quorum) string {
 	switch {
+	case q.Unknown:
+		return "unknown: it depends on instances or settings that could not be read"
 	case q.Error != "":
 		return "fails: " + q.Error
 	case !q.OK:
@@ -96,18 +123,13 @@ func ExplainMember(s *model.Snapshot, r *model.Ring, i *model.Instance) *Explana
 	if i.Tokens > 0 {
 		e.add("It owns %.1f%% of the keys of its zone with %d tokens.", i.Ownership, i.Tokens)
 	}
-	sim, err := s.Simulate(model.WhatIf{Ring: r.Key, Lose: []string{i.ID}})
-	switch {
-	case err != nil:
-		e.add("The effect of losing it cannot be computed: %v.", err)
-	case i.Health != model.Healthy && sim.OK:
+	switch objection := s.Objection(r.Key, i.ID); {
+	case objection != "":
+		e.add("It cannot stop now: %s.", objection)
+	case i.Health != model.Healthy:
 		e.add("It already counts as stopped, and every quorum is intact.")
-	case sim.OK && s.Objection(r.Key, i.ID) != "":
-		e.add("It cannot stop now: %s.", s.Objection(r.Key, i.ID))
-	case sim.OK:
-		e.add("If it stopped now, every quorum would remain.")
 	default:
-		e.add("If it stopped now, the ring %s.", SimulationSummary(sim))
+		e.add("If it stopped now, every quorum would remain.")
 	}
 	for n := range s.PartitionRings {
 		pr := &s.PartitionRings[n]
@@ -157,13 +179,16 @@ func ExplainPartition(s *model.Snapshot, r *model.PartitionRing, p *model.Partit
 		}
 		e.add("Owner %s%s: %s.", o.ID, zone, o.Health)
 	}
-	switch {
-	case p.HealthyOwners == 0:
-		e.add("Reads: no owner can be queried. %s", p.Problem)
-	case p.HealthyOwners == 1:
-		e.add("Reads: only one owner is healthy; without it, recent data cannot be queried.")
+	if p.WritesNeed > 0 {
+		e.add("Writes need %d of its %s.", p.WritesNeed, model.Plural(len(p.Owners), "owner"))
+	}
+	switch margin, needed := s.PartitionMargin(r, p); {
+	case !needed:
+		e.add("No request needs its owners.")
+	case margin < 0:
+		e.add("Queries need %s. Requests fail now: %s.", model.Plural(p.ReadsNeed, "owner"), p.Problem)
 	default:
-		e.add("Reads: one of its %d healthy owners is sufficient.", p.HealthyOwners)
+		e.add("Queries need %s. It tolerates %s.", model.Plural(p.ReadsNeed, "owner"), model.Plural(margin, "more failure"))
 	}
 	return e
 }

@@ -20,7 +20,11 @@ type RingStatus struct {
 	Verdict model.Verdict `json:"verdict"`
 	Problem string        `json:"problem,omitempty"`
 	// Problems lists all problems, the most severe first.
-	Problems          []string       `json:"problems,omitempty"`
+	Problems []string `json:"problems,omitempty"`
+	// Reasons are the Problems with their codes.
+	Reasons []model.Reason `json:"reasons,omitempty"`
+	// Unused is true if no request depends on the ring.
+	Unused            bool           `json:"unused,omitempty"`
 	States            map[string]int `json:"states"`
 	Members           int            `json:"members"`
 	Healthy           int            `json:"healthy"`
@@ -57,6 +61,9 @@ func Status(s *model.Snapshot) *render.Document {
 	d := &render.Document{Kind: "RingStatusList", Data: items, View: ViewOf(s), Table: t}
 	for _, r := range items {
 		d.Names = append(d.Names, r.Name)
+		if r.Unused {
+			r.Write, r.Read = nil, nil
+		}
 		t.Add(r.Name, VerdictCell(r.Verdict), fmt.Sprintf("%d/%d", r.Healthy, r.Members), humanize.Counts(r.States), zonesText(r.Zones),
 			quorumCell(r.Write), quorumCell(r.Read), spreadText(r.Spread), r.Key, factorText(r.ReplicationFactor, r.Assumed),
 			humanize.Duration(time.Duration(r.HeartbeatTimeout)), r.Tokens, r.Bytes, r.Hash, r.Problem)
@@ -66,6 +73,7 @@ func Status(s *model.Snapshot) *render.Document {
 
 func statusOfRing(r *model.Ring) RingStatus {
 	out := RingStatus{Key: r.Key, Name: r.Name, Kind: "ring", Product: r.Product, Verdict: r.Verdict, Problem: r.Problem, Problems: r.Problems,
+		Reasons: r.Reasons, Unused: r.Unused,
 		States: r.States, Members: len(r.Instances), Healthy: r.HealthyCount, HeartbeatTimeout: r.HeartbeatTimeout, Write: r.Write, Read: r.Read,
 		Spread: r.Spread, Tokens: r.Tokens, Tombstones: len(r.Tombstones), Hash: r.Hash, Bytes: r.Bytes, Zones: []string{}}
 	if !r.Stateless {
@@ -82,6 +90,7 @@ func statusOfRing(r *model.Ring) RingStatus {
 // StatusOfPartitions summarizes a partition ring.
 func StatusOfPartitions(r *model.PartitionRing) RingStatus {
 	out := RingStatus{Key: r.Key, Name: r.Name, Kind: "partition-ring", Product: r.Product, Verdict: r.Verdict, Problem: r.Problem, Problems: r.Problems,
+		Reasons: r.Reasons, Unused: r.Unused,
 		States: r.States, Members: len(r.Partitions), HeartbeatTimeout: r.HeartbeatTimeout, Spread: r.Spread, Tombstones: r.Tombstones,
 		Hash: r.Hash, Bytes: r.Bytes, Zones: []string{}}
 	for i := range r.Partitions {
@@ -110,6 +119,8 @@ func quorumCell(q *model.Quorum) render.Cell {
 	switch {
 	case q == nil:
 		return render.Cell{}
+	case q.Unknown:
+		return render.Cell{Text: "unknown", Tone: render.Warn}
 	case q.Error != "":
 		return render.Cell{Text: "LOST", Tone: render.Bad}
 	case !q.OK:

@@ -32,20 +32,22 @@ func StopAnswer(s *model.StopResult) *render.Document {
 	return &render.Document{Kind: "StopAnswer", Data: s, Table: t, Names: s.Batch}
 }
 
-// SimulationSummary names what would be lost.
+// SimulationSummary names what would be lost, or else the first reason against the change.
 func SimulationSummary(s *model.Simulation) string {
 	var lost []string
-	if s.Before.Write.LostIn(s.After.Write) {
-		lost = append(lost, "write quorum")
+	for _, reason := range s.Reasons {
+		switch {
+		case reason.If != "":
+		case reason.Code == model.ReasonWriteQuorum && s.Before.Write.LostIn(s.After.Write):
+			lost = append(lost, "write quorum")
+		case reason.Code == model.ReasonReadQuorum && s.Before.Read.LostIn(s.After.Read):
+			lost = append(lost, "read quorum")
+		case reason.Code == model.ReasonUnowned:
+			lost = append(lost, model.Plural(len(reason.Partitions), "partition"))
+		}
 	}
-	if s.Before.Read.LostIn(s.After.Read) {
-		lost = append(lost, "read quorum")
-	}
-	if n := len(s.LostPartitions); n > 0 {
-		lost = append(lost, model.Plural(n, "partition"))
-	}
-	if len(lost) == 0 {
-		return "no healthy instance would remain"
+	if len(lost) == 0 && len(s.Reasons) > 0 {
+		return s.Reasons[0].String()
 	}
 	return "would lose: " + strings.Join(lost, ", ")
 }

@@ -4,11 +4,8 @@ import (
 	"maps"
 
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/product"
 )
-
-// cortexReadOnly is Cortex's state READONLY. Such an instance is read and replaced in writes, as dskit does with an
-// ACTIVE one that has the read-only flag, so the model shows and judges it as that.
-const cortexReadOnly ring.State = 5
 
 // PageState returns the state that a ring page names. UNHEALTHY replaces the state there and reads as ACTIVE, because
 // the heartbeat shows it as well. An unknown name becomes a state that serves nothing.
@@ -17,16 +14,25 @@ func PageState(name string) ring.State {
 		return state
 	}
 	switch name {
-	case "READONLY":
-		return cortexReadOnly
+	case product.ReadOnlyStateName:
+		return product.ReadOnlyState
 	case "UNHEALTHY", "Unhealthy":
 		return ring.Active
 	}
 	return -1
 }
 
+// StateName returns the name of the state of an entry.
+func StateName(state ring.State) string {
+	if state == product.ReadOnlyState {
+		return product.ReadOnlyStateName
+	}
+	return state.String()
+}
+
+// withReadOnlyFlag returns an entry in the state READONLY as an ACTIVE one with the read-only flag, which means the same.
 func withReadOnlyFlag(i ring.Instance) ring.Instance {
-	if i.State == cortexReadOnly {
+	if i.State == product.ReadOnlyState {
 		i.State, i.ReadOnly = ring.Active, true
 	}
 	return i
@@ -36,7 +42,7 @@ func withReadOnlyFlag(i ring.Instance) ring.Instance {
 func newRing(d *ring.Desc, cfg ring.Config) *ring.Ring {
 	flagged := d
 	for id, i := range d.Instances {
-		if i.State != cortexReadOnly {
+		if i.State != product.ReadOnlyState {
 			continue
 		}
 		if flagged == d {

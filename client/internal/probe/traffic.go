@@ -1,0 +1,151 @@
+package probe
+
+import (
+	"context"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/client/internal/transport"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/product"
+)
+
+const (
+	// maxDistributors bounds how many are read. Each calls all instances, so a few see nearly all that fails.
+	maxDistributors = 4
+	// Counters only grow, so it takes two readings to see what fails now. They are at least shortestWindow apart, and
+	// an earlier one than longestWindow would show failures that are over.
+	shortestWindow = time.Second
+	longestWindow  = 10 * time.Second
+)
+
+// sample is one reading of the counters of a distributor.
+type sample struct {
+	at            time.Time
+	writes, calls map[string]count // by the called instance, or ""
+	// traffic is the difference from the reading before; nil if there was none.
+	traffic *ringapi.Traffic
+}
+
+// count has the value of counters. failed is by the labels that tell failures from other requests.
+type count struct {
+	total  float64
+	failed map[string]float64
+}
+
+// readTraffic reads from the metrics of distributors whether their requests succeed. tempod has reported that already.
+func (r *round) readTraffic(ctx context.Context) {
+	distributors := slices.DeleteFunc(slices.Clone(r.Processes), func(p *model.Process) bool {
+		return p.URL == "" || !p.Runs("distributor") || product.Named(p.Product).Traffic.Writes.All.Metric == ""
+	})
+	distributors = distributors[:min(len(distributors), maxDistributors)]
+	unready := slices.ContainsFunc(r.Processes, func(p *model.Process) bool { return p.NotReady != "" })
+	earlier := r.prober.Last().samples
+	samples := transport.Map(distributors, func(p *model.Process) sample {
+		return r.measure(ctx, p, earlier[p.URL], unready)
+	})
+	r.samples = map[string]sample{}
+	for i, p := range distributors {
+		p.Traffic, r.samples[p.URL] = samples[i].traffic, samples[i]
+	}
+}
+
+// measure returns the next sample of a distributor. Without a recent one before it, it waits for a second reading only
+// if that can matter: if a request has ever failed, or if traffic may show that a process serves although it is unready.
+func (r *round) measure(ctx context.Context, p *model.Process, before sample, unready bool) sample {
+	if time.Since(before.at) < shortestWindow {
+		return before
+	}
+	now := r.read(ctx, p)
+	if time.Since(before.at) > longestWindow {
+		if now.at.IsZero() || (!unready && !now.anyFailed()) || clock.Sleep(ctx, shortestWindow) != nil {
+			return now
+		}
+		before, now = now, r.read(ctx, p)
+	}
+	if !now.at.IsZero() {
+		now.traffic = &ringapi.Traffic{Writes: now.writes[""].since(before.writes[""])}
+		for _, instance := range slices.Sorted(maps.Keys(now.calls)) {
+			o := now.calls[instance].since(before.calls[instance])
+			o.Instance = instance
+			now.traffic.Calls = append(now.traffic.Calls, o)
+		}
+	}
+	return now
+}
+
+// read returns the counters of a distributor; the zero value if it does not respond.
+func (r *round) read(ctx context.Context, p *model.Process) sample {
+	ctx, cancel := context.WithTimeout(ctx, r.timeout)
+	defer cancel()
+	all, _ := r.prober.Net.Metrics(ctx, []string{p.URL}) // without them, nothing is known about its traffic
+	if len(all) == 0 {
+		return sample{}
+	}
+	traffic := product.Named(p.Product).Traffic
+	return sample{at: time.Now(), writes: counts(all[0], traffic.Writes), calls: counts(all[0], traffic.Calls)}
+}
+
+func (s *sample) anyFailed() bool {
+	failed := func(c count) bool { return len(c.failed) > 0 }
+	return failed(s.writes[""]) || slices.ContainsFunc(slices.Collect(maps.Values(s.calls)), failed)
+}
+
+// counts adds up the series of some counters for each called instance.
+func counts(m transport.Metrics, counters product.Counters) map[string]count {
+	out := map[string]count{}
+	for _, s := range matching(m, counters.All) {
+		c := out[s.Labels[counters.Instance]]
+		c.total += s.Value + s.Count
+		out[s.Labels[counters.Instance]] = c
+	}
+	for _, s := range matching(m, counters.Failed) {
+		if s.Value+s.Count == 0 {
+			continue
+		}
+		var cause []string
+		for _, label := range slices.Sorted(maps.Keys(counters.Failed.Labels)) {
+			if _, selectsAll := counters.All.Labels[label]; !selectsAll {
+				cause = append(cause, label+" "+transport.OneLine(s.Labels[label]))
+			}
+		}
+		c := out[s.Labels[counters.Instance]]
+		if c.failed == nil {
+			c.failed = map[string]float64{}
+		}
+		c.failed[strings.Join(cause, ", ")] += s.Value + s.Count
+		out[s.Labels[counters.Instance]] = c
+	}
+	return out
+}
+
+func matching(m transport.Metrics, wanted product.Series) []transport.Series {
+	all := m.Series(wanted.Metric)
+	for label, pattern := range wanted.Labels {
+		whole := regexp.MustCompile("^(?:" + pattern + ")$")
+		all = slices.DeleteFunc(all, func(s transport.Series) bool { return !whole.MatchString(s.Labels[label]) })
+	}
+	return all
+}
+
+// since returns the requests between an earlier count and this one, with the most frequent cause of failures. After a
+// restart of the process it returns none.
+func (c count) since(before count) (o ringapi.Outcomes) {
+	if c.total < before.total {
+		return o
+	}
+	most := 0
+	for _, cause := range slices.Sorted(maps.Keys(c.failed)) {
+		n := int(c.failed[cause] - before.failed[cause])
+		if o.Failed += max(n, 0); n > most {
+			o.Error, most = cause, n
+		}
+	}
+	o.Total = max(int(c.total-before.total), o.Failed) // a request may be counted when it starts
+	return o
+}

@@ -1,0 +1,49 @@
+package product
+
+// The parts of descriptions that several products have from their common library, dskit.
+
+// stillServing are the reasons of a lifecycler that concern other instances, or its own wait after it has become ready
+// (dskit ring/lifecycler.go, CheckReady; ring/model.go, IsReady), and those of components that are in no ring.
+var stillServing = []string{"past heartbeat timeout", " in state ", "after being ready", "Query Frontend not ready"}
+
+// staysInactive returns the conditions under which the lifecycler at a path stays LEAVING or JOINING during a restart.
+func staysInactive(lifecycler string, more ...Condition) []Condition {
+	return append([]Condition{
+		{Path: lifecycler + ".unregister_on_shutdown", Is: false},
+		{Path: lifecycler + ".final_sleep", Is: Positive{}},
+		{Path: lifecycler + ".observe_period", Is: Positive{}},
+	}, more...)
+}
+
+// unregistering returns the cost of an ingester that leaves the ring while it restarts. A query does not wait for the
+// slowest ingester. In the smaller ring it can skip the only other one that has data with two copies.
+func unregistering(lifecycler, data, moreRemedy string) Cost {
+	setting := lifecycler + ".unregister_on_shutdown"
+	return Cost{
+		When:   Condition{Path: setting, Is: true, Default: true},
+		Effect: "queries can miss recent " + data + " while an ingester is out of the ring",
+		Remedy: "set " + setting + ": false" + moreRemedy,
+	}
+}
+
+// requests returns the counters of a server's requests on some routes. A status of 5xx is a failure.
+func requests(metric, routes string) Counters {
+	return Counters{
+		All:    Series{metric, map[string]string{"route": routes}},
+		Failed: Series{metric, map[string]string{"route": routes, "status_code": "5.."}},
+	}
+}
+
+const (
+	extendWrites   = "distributor.extend_writes"
+	andNoExtension = " and " + extendWrites + ": false"
+)
+
+// pushes returns the counters of a client's calls with one gRPC method. Limits and bad input have other codes.
+func pushes(metric, method string) Counters {
+	const failed = "5xx|5..|error|Unavailable|Internal|DeadlineExceeded"
+	return Counters{
+		All:    Series{metric, map[string]string{"operation": method}},
+		Failed: Series{metric, map[string]string{"operation": method, "status_code": failed}},
+	}
+}

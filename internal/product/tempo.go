@@ -1,0 +1,110 @@
+package product
+
+import (
+	"time"
+
+	"github.com/ringctl/ringctl/engine/ring"
+)
+
+// tempoPoll is the time until queries read a new block: one poll writes the tenant index, and another one reads it.
+var tempoPoll = Term{Path: "storage.trace.blocklist_poll", Times: 2}
+
+// tempoLookback is the time for which Tempo's queries read only recent data.
+var tempoLookback = Wait{Longest: []Term{
+	{Path: "query_frontend.search.query_backend_after"}, {Path: "query_frontend.metrics.query_backend_after"},
+}}
+
+// tempo describes Grafana Tempo 2 and 3. Its sources are in github.com/grafana/tempo.
+var tempo = Product{
+	Name: "tempo", Title: "Tempo", Mark: "metrics_generator",
+	ConfigPage: "/status/config", HTTPPorts: []int{3200, 3100}, ServesTraces: true,
+	Targets:      map[string][]string{"all": {Everything}, "scalable-single-binary": {Everything}},
+	BareRings:    []string{"ingester", "compactor"},
+	StillServing: stillServing,
+	Traffic: Traffic{
+		Writes: Counters{
+			All:    Series{Metric: "tempo_distributor_spans_received_total"},
+			Failed: Series{"tempo_discarded_spans_total", map[string]string{"reason": "internal_error|unknown_error"}},
+		},
+		Calls: Counters{
+			All:      Series{Metric: "tempo_distributor_ingester_appends_total"},
+			Failed:   Series{Metric: "tempo_distributor_ingester_append_failures_total"},
+			Instance: "ingester",
+		},
+	},
+	Rings: []Ring{
+		{
+			Name: "ingester", Key: "collectors/ring", Kind: Quorum, TakesWrites: true, Timeout: 5 * time.Minute,
+			Config: []string{"ingester.lifecycler.ring"}, Pages: []string{"/ingester/ring"},
+			Ingesters: &Ingesters{
+				Strategies: []ring.Strategy{ring.Quorum, ring.Unextended}, ExtendWrites: extendWrites, OneOfTwo: true,
+				StaysInactive: staysInactive("ingester.lifecycler"),
+				RecentData: Wait{Plus: []Term{
+					{Path: "ingester.max_block_duration", Default: 30 * time.Minute},
+					{Path: tempoPoll.Path, Times: 2, Default: 5 * time.Minute},
+				}},
+				Shutdown: "POST /shutdown",
+			},
+			Costs: []Cost{
+				unregistering("ingester.lifecycler", "traces", andNoExtension),
+				{
+					Effect: "a killed ingester returns without the traces of its last seconds, and lookups can miss them",
+					Remedy: "stop it with SIGTERM",
+				},
+			},
+			Source: "modules/ingester/config.go, pkg/ring/ring.go",
+		},
+		{
+			Name: "distributor", Key: "collectors/distributor", Kind: Stateless, Timeout: 5 * time.Minute,
+			Config: []string{"distributor.ring"}, Pages: []string{"/distributor/ring"},
+			Source: "modules/distributor/distributor_ring.go",
+		},
+		{
+			Name: "compactor", Key: "collectors/compactor", Kind: Sharded, Background: "compaction and retention stop",
+			Config: []string{"compactor.ring"}, Pages: []string{"/compactor/ring"},
+			Source: "modules/compactor/compactor.go",
+		},
+		{
+			Name: "backend-worker", Key: "collectors/backend-worker", Kind: Sharded,
+			Background: "compaction and retention stop",
+			Config:     []string{"backend_worker.ring"}, Pages: []string{"/backend-worker/ring"},
+			Source: "modules/backendworker/backendworker.go",
+		},
+		{
+			Name: "metrics-generator", Key: "collectors/metrics-generator", Kind: Sharded,
+			Background: "no metrics are generated",
+			Config:     []string{"metrics_generator.ring"}, Pages: []string{"/metrics-generator/ring"},
+			Costs: []Cost{{
+				Effect: "TraceQL metrics of recent spans need every metrics-generator, and fail or lack data while one is down",
+				Remedy: "Tempo 3 reads them from live-stores",
+			}},
+			Source: "modules/generator/generator_ring.go, modules/querier/querier.go",
+		},
+		{
+			Name: "metrics-generator-partitions", Key: "collectors/metrics-generator-partitions", Kind: Sharded,
+			Component: "metrics-generator", Partitions: &Partitions{Owners: "metrics-generator"},
+			Source: "cmd/tempo/app/modules.go",
+		},
+		{
+			Name: "live-store", Key: "collectors/live-store", Kind: Stateless, TakesWrites: true,
+			Config: []string{"live_store.ring"}, Pages: []string{"/live-store/ring"},
+			Source: "modules/livestore/live_store.go",
+		},
+		{
+			Name: "livestore-partitions", Key: "collectors/livestore-partitions", Kind: Quorum, Component: "live-store",
+			Config: []string{"live_store.partition_ring"}, Pages: []string{"/partition-ring"},
+			Partitions: &Partitions{
+				Owners: "live-store", Lookback: tempoLookback, NewBlock: Wait{Plus: []Term{tempoPoll}},
+				BlockBuilders: true, OwnersAreGroups: true,
+			},
+			Source: "modules/livestore/live_store.go, modules/querier/querier.go",
+		},
+		{
+			Name: "ingester-partitions", Key: "collectors/ingester-partitions", Kind: Quorum, Component: "ingester",
+			Partitions: &Partitions{
+				Owners: "ring", Lookback: tempoLookback, NewBlock: Wait{Plus: []Term{tempoPoll}}, BlockBuilders: true,
+			},
+			Source: "modules/ingester/ingester.go",
+		},
+	},
+}

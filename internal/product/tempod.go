@@ -1,0 +1,66 @@
+package product
+
+import "github.com/ringctl/ringctl/engine/ring"
+
+// tempod reports its waits, its unused rings and its traffic itself. Its rings are in the table RingTable of its
+// package config.
+var tempod = Product{
+	Name: "tempod", Title: "tempod", KeysOf: "tempo", Mark: "tls.nodes_authenticated",
+	ConfigPage: "/status/config", HTTPPorts: []int{3200, 3100},
+	Native: true, ServesTraces: true, DefaultLabel: "tempod",
+	Targets: map[string][]string{"all": {Everything}, "scalable-single-binary": {Everything}},
+	Rings: []Ring{
+		{
+			Name: "ingester", Key: "collectors/ring", Kind: Quorum, TakesWrites: true,
+			Config: []string{"ingester.lifecycler.ring"}, Pages: []string{"/ingester/ring"},
+			Ingesters: &Ingesters{
+				Strategies:    []ring.Strategy{ring.Quorum}, // versions that describe themselves use ring.ZoneMajority
+				StaysInactive: []Condition{{}},              // it uploads while it is LEAVING
+			},
+			Source: "engine/distributor/placement.go, engine/querier/plan.go",
+		},
+		{
+			Name: "distributor", Key: "collectors/distributor", Kind: Stateless,
+			Config: []string{"distributor.ring"}, Pages: []string{"/distributor/ring"},
+			Source: "engine/distributor/limits.go",
+		},
+		{
+			Name: "querier", Key: "collectors/querier", Kind: Stateless,
+			Config: []string{"querier.ring"}, Pages: []string{"/querier/ring"},
+			Source: "docs/decisions/0001-queriers-in-a-ring.md",
+		},
+		{
+			Name: "live-store", Key: "collectors/live-store", Kind: Stateless, TakesWrites: true,
+			Config: []string{"live_store.ring"}, Pages: []string{"/live-store/ring"},
+			Source: "engine/querier/plan.go",
+		},
+		{
+			Name: "livestore-partitions", Key: "collectors/livestore-partitions", Kind: Quorum, Component: "live-store",
+			Config: []string{"live_store.partition_ring"}, Pages: []string{"/partition-ring"},
+			Partitions: &Partitions{
+				Owners: "live-store", WritePath: "partitions", ReadsHalf: true, SkipsInactive: true, BlockBuilders: true,
+			},
+			Source: "engine/partition/sets.go, engine/querier/plan.go",
+		},
+		{
+			Name: "backend-worker", Key: "collectors/backend-worker", Kind: Sharded,
+			Background: "compaction and retention stop",
+			Config:     []string{"backend_worker.ring"}, Pages: []string{"/backend-worker/ring"},
+			Source: "engine/backendworker",
+		},
+		{
+			Name: "block-builder", Key: "collectors/block-builder", Kind: Sharded, Config: []string{"block_builder.ring"},
+			Source: "engine/blockbuilder",
+		},
+		{
+			Name: "metrics-generator", Key: "collectors/metrics-generator", Kind: Sharded,
+			Background: "no metrics are generated", Config: []string{"metrics_generator.ring"},
+			Source: "engine/generator/forwarder",
+		},
+		{
+			Name: "metrics-generator-partitions", Key: "collectors/metrics-generator-partitions", Kind: Sharded,
+			Component: "metrics-generator", Partitions: &Partitions{Owners: "metrics-generator"},
+			Source: "engine/generator",
+		},
+	},
+}
