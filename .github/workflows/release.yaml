@@ -19,7 +19,7 @@ jobs:
       - uses: actions/checkout@v4
         with: {fetch-depth: 0}
       - uses: actions/setup-go@v5
-        with: {go-version-file: go.mod}
+        with: {go-version: 1.26.x, check-latest: true} # go.mod names the oldest version, which lacks the fixes
       - uses: mamba-org/setup-micromamba@v2
       - name: check that the chart installs this version
         run: |
