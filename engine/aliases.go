@@ -1,6 +1,11 @@
 package engine
 
-import "github.com/ringctl/ringctl/engine/internal/process/config"
+import (
+	"github.com/ringctl/ringctl/engine/internal/process/config"
+	"github.com/ringctl/ringctl/engine/internal/reads/remotecache"
+	"github.com/ringctl/ringctl/engine/internal/writes/forwarders"
+	"github.com/ringctl/ringctl/engine/internal/writes/usage"
+)
 
 // The configuration and its sections. docs/reference/configuration.md lists every key.
 type (
@@ -64,6 +69,36 @@ type (
 	EndpointConfig = config.EndpointConfig
 	// HTTPEndpointConfig configures a listener that web pages may use too.
 	HTTPEndpointConfig = config.HTTPEndpointConfig
+	// MultiConfig keeps a ring in two stores.
+	MultiConfig = config.MultiConfig
+	// ReadsConfig configures how queries read from object storage.
+	ReadsConfig = config.ReadsConfig
+	// DiskCacheConfig configures the cache of blocks on the disk of a querier.
+	DiskCacheConfig = config.DiskCacheConfig
+	// CachesConfig configures the caches that processes share.
+	CachesConfig = remotecache.Config
+	// CacheConfig configures one of these caches.
+	CacheConfig = remotecache.CacheConfig
+	// CacheBackgroundConfig configures the writes to these caches.
+	CacheBackgroundConfig = remotecache.BackgroundConfig
+	// CacheClientConfig holds what the clients of memcached and Redis have in common.
+	CacheClientConfig = remotecache.ClientConfig
+	// MemcachedConfig configures a client of memcached.
+	MemcachedConfig = remotecache.MemcachedConfig
+	// RedisConfig configures a client of Redis.
+	RedisConfig = remotecache.RedisConfig
+	// UsageConfig configures the usage trackers of a distributor.
+	UsageConfig = usage.Config
+	// CostAttributionConfig attributes received bytes to the values of attributes.
+	CostAttributionConfig = usage.CostAttribution
+	// ForwarderConfig configures copies of spans for another receiver.
+	ForwarderConfig = forwarders.Config
+	// ForwarderTargetConfig names that receiver.
+	ForwarderTargetConfig = forwarders.TargetConfig
+	// ForwarderTLSConfig configures TLS to that receiver.
+	ForwarderTLSConfig = forwarders.TLSConfig
+	// ForwarderFilterConfig selects the spans that are not copied.
+	ForwarderFilterConfig = forwarders.FilterConfig
 )
 
 // Targets that Config.Target may contain.

@@ -126,7 +126,7 @@ var layers = map[string]string{
 	"engine/generator/forwarder":   "engine/metric" + domain,                                                                                   // spans from distributors to generators
 
 	// assembly
-	"engine":                              "engine/internal/process/cli engine/internal/process/assembly engine/internal/process/config",
+	"engine":                              "engine/internal/process/cli engine/internal/process/assembly engine/internal/process/config engine/internal/reads/remotecache engine/internal/writes/forwarders engine/internal/writes/usage",
 	"engine/internal/process/cli":         "engine/bucket engine/internal/blocks/migration engine/internal/blocks/sharedbucket engine/internal/process/assembly engine/internal/process/config engine/internal/process/tempoconfig engine/internal/process/memory engine/security engine/folderlock",
 	"engine/internal/process/assembly":    "*",
 	"engine/internal/process/config":      "*", // the settings of every package
@@ -145,6 +145,8 @@ var layers = map[string]string{
 	"deploy/helm":             "",                // tests only
 	"internal/await":          "",                // waits for processes in tests
 	"internal/backoff":        "",                // delays between retries
+	"internal/testbin":        "",                // the programs, for tests
+	"internal/testsize":       "",                // quick and long tests
 	"internal/clock":          "",                // sleeps that end with a context
 	"internal/humanize":       "",                // text of messages
 	"internal/lease":          "engine/ringapi",  // leases on instances, for tempod and the client

@@ -47,6 +47,7 @@ type Config struct {
 	// Announced reports that writers use [catalog.Announcing], so that a large bucket is rarely listed.
 	Announced bool
 	// Marks holds deletions and pins, and Open opens blocks to apply them. Nil: there are none.
+	// Not for use outside this module.
 	Marks *tracemarks.Store
 	Open  func(ctx context.Context, tenantID string, id block.ID) (columnar.Source, error)
 	// Now replaces time.Now.
@@ -116,7 +117,8 @@ type failedJob struct {
 func New(cfg Config, b bucket.Bucket, owner Owner, log *slog.Logger, reg prometheus.Registerer) (*Worker, error) {
 	cfg.setDefaults()
 	w := &Worker{cfg: cfg, b: b, owner: owner, log: log, blocks: map[string]*catalog.TenantBlocks{}, running: map[uint32]bool{},
-		failed: map[uint32]*failedJob{}, unreadable: map[block.ID]time.Time{}, scanned: make(chan struct{}), scanner: catalog.NewScanner(b),
+		failed: map[uint32]*failedJob{}, unreadable: map[block.ID]time.Time{},
+		scanned: make(chan struct{}), scanner: catalog.NewScanner(b),
 		indexes: map[string]*writtenIndex{}, traces: map[string][]traceGroup{}, verified: map[block.ID]bool{}, damaged: map[block.ID]bool{}, unlisted: map[block.ID]time.Time{},
 		exempt: map[string]time.Time{}, dirty: map[string]map[block.ID]bool{}}
 	w.announcements = catalog.NewAnnouncements(w.scanner)
