@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"go/types"
 	"maps"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -60,21 +61,25 @@ func (a api) breaks(old, current *types.Package) (messages []string) {
 	return messages
 }
 
-// breaksOfMovedTypes compares each type that has become an alias with the type of its name in the
-// package that it has moved to. apidiff does not follow it there.
+// breaksOfMovedTypes compares each type that is an alias with the type of its name in the package
+// that declares it. apidiff does not follow it there.
 func (a api) breaksOfMovedTypes(old *types.Package) (messages []string) {
 	for _, name := range old.Scope().Names() {
 		was, isType := old.Scope().Lookup(name).(*types.TypeName)
 		now := a[old.Path()].Scope().Lookup(name)
-		if !isType || !was.Exported() || was.IsAlias() || now == nil {
+		if !isType || !was.Exported() || now == nil {
 			continue
 		}
 		named, ok := types.Unalias(now.Type()).(*types.Named)
 		if !ok || named.Obj().Pkg() == now.Pkg() {
 			continue
 		}
+		from := old
+		if target, ok := types.Unalias(was.Type()).(*types.Named); ok {
+			from = target.Obj().Pkg()
+		}
 		subject := regexp.MustCompile(`^[^:]*\b` + name + `\b`)
-		for _, message := range a.breaks(old, named.Obj().Pkg()) {
+		for _, message := range a.breaks(from, named.Obj().Pkg()) {
 			if subject.MatchString(message) {
 				messages = append(messages, message)
 			}
@@ -125,9 +130,24 @@ func fieldsOf(text string) (fields []string) {
 func (a api) resolve(path, text string) string {
 	return typeName.ReplaceAllStringFunc(text, func(name string) string {
 		m := typeName.FindStringSubmatch(name)
-		if p := a[cmp.Or(m[1], path)]; p != nil && p.Scope().Lookup(m[2]) != nil {
+		if p := a.find(cmp.Or(m[1], path)); p != nil && p.Scope().Lookup(m[2]) != nil {
 			return types.Unalias(p.Scope().Lookup(m[2]).Type()).String()
 		}
 		return name
 	})
+}
+
+// find returns the package of a path, or nil. An internal package may have moved to another folder below the same
+// "internal", since no other module can name it.
+func (a api) find(path string) *types.Package {
+	root, _, internal := strings.Cut(path, "/internal/")
+	if a[path] != nil || !internal {
+		return a[path]
+	}
+	for _, other := range slices.Sorted(maps.Keys(a)) {
+		if strings.HasPrefix(other, root+"/internal/") && filepath.Base(other) == filepath.Base(path) {
+			return a[other]
+		}
+	}
+	return nil
 }

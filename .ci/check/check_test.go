@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -68,4 +69,41 @@ func TestSkips(t *testing.T) {
 	wantError(t, checkSkips("none", []string{"passed", "skipped"}), "")
 	wantError(t, checkSkips("allowed", []string{"skipped"}), "")
 	wantError(t, checkSkips("none", []string{"none"}), "no test")
+}
+
+func TestAliasedTypesMayMove(t *testing.T) {
+	at := func(folder, fields string) string {
+		return module(t, "a/a.go", `package a; import "example.com/m/`+folder+`"; type T = c.T; func F(T) {}`,
+			folder+"/c.go", "package c; type T struct{"+fields+"}")
+	}
+	old := at("internal/c", "N int")
+	wantError(t, checkAPI(old, at("internal/role/c", "N, More int")), "")
+	wantError(t, checkAPI(old, at("internal/role/c", "")), "N: removed")
+	wantError(t, checkAPI(old, at("internal/c", "N string")), "changed from int to string")
+}
+
+func TestLines(t *testing.T) {
+	long := func(n int) string { return "// " + strings.Repeat("é", n-3) + "\n" }
+	inIf := func(s string) string { return "func f() {\n\tif " + s + "; ok {\n\t}\n}\n" }
+	dir := module(t, "old.go", "package m\n"+long(200)+inIf("old.n++"))
+	for _, command := range []string{"init -q", "add .", "-c user.name=t -c user.email=t@localhost commit -qm old"} {
+		if _, err := git(dir, strings.Fields(command)...); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for text, want := range map[string]string{
+		long(120):              "",
+		long(121):              "new.go:2: 121 columns",
+		"\t" + long(200):       "", // moved
+		inIf("old.n++"):        "",
+		inIf("x, err = g()"):   "",
+		inIf("x.n++"):          "new.go:3: a field",
+		inIf("x.n, err = g()"): "a field",
+		inIf("x.m[k] = 1"):     "a field",
+	} {
+		if err := os.WriteFile(filepath.Join(dir, "new.go"), []byte("package m\n"+text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		wantError(t, checkLines(dir, "HEAD"), want)
+	}
 }

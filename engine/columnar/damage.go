@@ -34,8 +34,8 @@ func DamageFrom(ctx context.Context) *Damage {
 	return d
 }
 
-// Tolerant returns a Damage for reads whose caller handles missing values itself: it treats all damage as known. Its gaps
-// are added to d as well.
+// Tolerant returns a Damage for reads whose caller handles missing values itself: it treats all damage as known. Its
+// gaps are added to d as well.
 func (d *Damage) Tolerant() *Damage {
 	if d == nil {
 		return nil

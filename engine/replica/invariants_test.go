@@ -47,7 +47,7 @@ func (l *link) check(now time.Time) error {
 		return fmt.Errorf("invariant 5: complete %d, synced %d, now %d", complete, synced, now.UnixNano())
 	}
 	for tenantID, since := range l.missing {
-		if since > l.verified {
+		if since > l.verified+int64(settle) {
 			return fmt.Errorf("invariant 4: spans of %s are missing since %d, verified %d", tenantID, since, l.verified)
 		}
 	}

@@ -28,7 +28,7 @@ func newDivider(o Options) *divider {
 	}
 }
 
-// division is what one step hands to the next. A trace is wanted if it is within the request's ranges of ids and
+// division holds the state between two steps. A trace is wanted if it is within the ranges of ids and
 // tokens, can be in the result, and is in chosen unless that is nil. These invariants hold:
 //
 //  1. Steps only mask rows, and damaged or hidden rows are masked by the first. So no such row reaches a unit.

@@ -35,7 +35,8 @@ func scatter(t *testing.T, rng *rand.Rand) *scattered {
 		for k := range 1 + rng.IntN(4) {
 			name := []string{"a", "a", "a", "b", "b", "rare"}[rng.IntN(6)]
 			start := uint64(1+rng.IntN(100)) * 1e9
-			span := trace.Span{TraceID: id, SpanID: trace.SpanID{7: byte(1 + k)}, Name: []byte(name), Start: start, End: start + 1}
+			span := trace.Span{TraceID: id, SpanID: trace.SpanID{7: byte(1 + k)}, Name: []byte(name)}
+			span.Start, span.End = start, start+1
 			parts[home].AddSpan(&span)
 			for range rng.IntN(3) {
 				parts[rng.IntN(len(parts))].AddSpan(&span)
@@ -123,7 +124,8 @@ func TestDivisionsKeepTheirInvariants(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if o.Candidates, err = dedup.NewCandidates(q.Pipeline); err != nil {
+			o.Candidates, err = dedup.NewCandidates(q.Pipeline)
+			if err != nil {
 				t.Fatal(err)
 			}
 			units, err := dedup.CheckedUnits(t.Context(), s.sources, o, limit, func(id trace.ID) bool {

@@ -51,7 +51,8 @@ func (d direct) FetchAll(ctx context.Context, want []Range) (parts []Part, relea
 			buf = new(make([]byte, n, n+n/4))
 		}
 		held[i] = buf
-		if parts[i].Data, err = d.Fetch(ctx, parts[i].Range, buf); err != nil {
+		parts[i].Data, err = d.Fetch(ctx, parts[i].Range, buf)
+		if err != nil {
 			return nil, nil, err
 		}
 	}

@@ -82,7 +82,8 @@ func (r *Reader) FetchAll(ctx context.Context, want []Range) (parts []Part, rele
 	parts = make([]Part, len(want))
 	for i, w := range want {
 		parts[i].Range = w
-		if parts[i].Data, err = r.Read(ctx, w); err != nil {
+		parts[i].Data, err = r.Read(ctx, w)
+		if err != nil {
 			return nil, nil, err
 		}
 	}

@@ -28,7 +28,7 @@ func (w Window) excludes(start, end int64) bool {
 	return (w.Start != 0 && end < w.Start) || (w.End != 0 && start > w.End)
 }
 
-// Sample is what [Filter.Newest] has learned.
+// Sample holds the results of [Filter.Newest].
 type Sample struct {
 	IDs IDs // nil if there are probably fewer candidates than needed
 	// RuledOut marks the segments in which no span passes the filter, by index.

@@ -16,7 +16,7 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// Segment is what the planner may know of a segment.
+// Segment holds the parts of a segment that the planner reads.
 type Segment struct {
 	Data   eval.CachedSegment
 	Live   columnar.Bitmap  // the rows that count; nil: all

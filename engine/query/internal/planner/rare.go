@@ -13,9 +13,9 @@ import (
 // maxRare bounds the traces that [Filter.Rare] returns.
 const maxRare = 2048
 
-// Rare returns all traces that pass the filter, or nil if there are many: an estimated share of the rows above maxShare,
-// or more than maxRare. Looking a few traces up in every segment is cheaper than comparing the ids of all traces. No
-// trace of the result is left out, because the filter is a necessary condition.
+// Rare returns all traces that pass the filter, or nil if there are many: an estimated share of the rows above
+// maxShare, or more than maxRare. Looking a few traces up in every segment is cheaper than comparing the ids of all
+// traces. No trace of the result is left out, because the filter is a necessary condition.
 //
 // ruledOut is nil or [Sample.RuledOut]. mayMatch marks the segments whose dictionaries and bloom filters allow one of
 // the conditions, by index.
