@@ -6,36 +6,49 @@ T     ?= 30s
 SPANS ?= 2000000
 # Timeout for the tests of one package.
 TIMEOUT ?= 20m
+# Packages, and tests of one package, that `make test` runs at once.
+JOBS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
+# `make lint` checks the shape of the lines that this commit does not have.
+LINES_SINCE := f8b4636
 # Tag and architecture of `make image`.
 VERSION ?= $(shell sed -n 's/^appVersion: //p' deploy/helm/tempod/Chart.yaml)
 ARCH    ?= $(shell $(GO) env GOARCH)
 # Cached findings name the files of the checkout that was linted, so a shared cache defeats the exclusions by path.
 export GOLANGCI_LINT_CACHE ?= $(CURDIR)/build/lint-cache
 
+# All targets compile with the flags of a release, so that each package is compiled once. The linter runs go vet.
+export CGO_ENABLED ?= 0
+override GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -vet=off
+export GOFLAGS
+
 .DEFAULT_GOAL := help
-.PHONY: help reference freeze image generated pictures terminal-test build demo test check race bench bench-go lint layers fuzz release-check clean
+.PHONY: help reference freeze image generated pictures terminal-test build demo test test-long check race bench bench-go lint layers fuzz release-check clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-14s %s\n", $$1, $$2}'
 
 build: ## build bin/ringctl and bin/tempod
-	$(GO) build -trimpath -o $(BIN)/ ./cmd/ringctl ./cmd/tempod
+	$(GO) build -ldflags=-w -o $(BIN)/ ./cmd/ringctl ./cmd/tempod
 
 image: ## build the image of chart, Compose and Nomad as build/tempod-image.tar, for docker load
-	CGO_ENABLED=0 GOOS=linux GOARCH=$(ARCH) $(GO) build -trimpath -ldflags '-s -w' -o build/linux/ ./cmd/tempod
+	CGO_ENABLED=0 GOOS=linux GOARCH=$(ARCH) $(GO) build -ldflags '-s -w' -o build/linux/ ./cmd/tempod
 	$(GO) run -C deploy/image . -archive ../../build/tempod-image.tar -name tempod -version $(VERSION) -arch $(ARCH) ../../build/linux/tempod
 
 demo: build ## start a local cluster with traffic and open the dashboard
 	$(BIN)/ringctl demo
 
-test: ## run all tests that need only Go
-	$(GO) test $(TESTFLAGS) -timeout $(TIMEOUT) ./...
+# Many tests wait for processes, so more of them run at once than there are processors.
+test: build ## run every kind of test that needs only Go, with few seeds and without the longest scenarios
+	RINGCTL_TEST_BIN=$(abspath $(BIN)) $(GO) test -p $(JOBS) -parallel $(JOBS) $(TESTFLAGS) -timeout $(TIMEOUT) ./...
+
+test-long: build ## run these tests in full, as CI does
+	RINGCTL_TEST_BIN=$(abspath $(BIN)) RINGCTL_TEST_LONG=1 $(GO) test $(TESTFLAGS) -timeout $(TIMEOUT) ./...
 
 race: ## run all tests with the race detector
-	$(GO) test -race -timeout $(TIMEOUT) ./...
+	CGO_ENABLED=1 $(GO) test -race -timeout $(TIMEOUT) ./...
 
 reference: ## regenerate docs/reference from the code
-	$(GO) test -vet=off ./engine/internal/process/config ./engine/internal/process/tempoconfig ./engine/internal/process/assembly -run '^TestReference' -rewrite
+	$(GO) test ./engine/internal/process/config ./engine/internal/process/tempoconfig ./engine/internal/process/assembly -run '^TestReference' -rewrite
 
 freeze: ## before a release: add all current flags, keys, routes and metrics to those that must stay
 	RINGCTL_FREEZE=1 $(GO) test -count=1 -run '^TestRe(leased|ference)' ./cmd/... ./engine/internal/... ./deploy/helm
@@ -43,8 +56,9 @@ freeze: ## before a release: add all current flags, keys, routes and metrics to 
 layers: ## check imports between packages
 	$(GO) test -run TestLayers ./engine
 
-lint: ## run golangci-lint and check the wording of comments, messages and docs
+lint: ## run golangci-lint, and check new lines and the wording of comments, messages and docs
 	golangci-lint run ./...
+	$(GO) run -C .ci/check . lines $(CURDIR) $(LINES_SINCE)
 	$(GO) test -run TestLanguage ./docs
 
 check: lint layers race ## run everything a change must pass

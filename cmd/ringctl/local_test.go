@@ -56,6 +56,7 @@ func TestQuickstartIsDocumented(t *testing.T) {
 
 // TestGossipTLS connects to a member that requires client certificates.
 func TestGossipTLS(t *testing.T) {
+	t.Parallel()
 	program(t, "tempod") // skips the test with -short
 	dir := t.TempDir()
 	pki, err := security.WriteCertificates(dir, nil)

@@ -20,6 +20,7 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/command"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/testbin"
 )
 
 func TestMain(m *testing.M) {
@@ -30,11 +31,7 @@ func TestMain(m *testing.M) {
 type cleanup struct{ m *testing.M }
 
 func (c cleanup) Run() int {
-	defer func() {
-		if binDir != "" {
-			os.RemoveAll(binDir) //nolint:errcheck // it is in the directory for temporary files
-		}
-	}()
+	defer testbin.Remove()
 	return c.m.Run()
 }
 
@@ -49,6 +46,7 @@ func ringctl() {
 
 // TestScripts runs testdata/script/*.txtar. UPDATE=1 rewrites the expected output.
 func TestScripts(t *testing.T) {
+	t.Parallel()
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata/script",
 		Setup:               setup,

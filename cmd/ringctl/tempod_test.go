@@ -12,42 +12,15 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/ringctl/ringctl/internal/await"
+	"github.com/ringctl/ringctl/internal/testbin"
 )
 
-// binDir contains the binaries, or is empty if no test has required them.
-var binDir string
-
-// build builds ringctl and tempod once for all tests.
-var build = sync.OnceValues(func() (string, error) {
-	dir, err := os.MkdirTemp("", "ringctl-test-")
-	if err != nil {
-		return "", err
-	}
-	binDir = dir
-	out, err := exec.Command("go", "build", "-o", dir+string(filepath.Separator), ".", "../tempod").CombinedOutput()
-	if err != nil {
-		return "", fmt.Errorf("go build: %w\n%s", err, out)
-	}
-	return dir, nil
-})
-
 // program returns the path of a binary.
-func program(t *testing.T, name string) string {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("builds binaries and starts processes")
-	}
-	dir, err := build()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return filepath.Join(dir, name)
-}
+var program = testbin.Path
 
 // processCluster is a cluster of tempod processes in zones a, b and c.
 type processCluster struct {
@@ -267,6 +240,7 @@ func (l *processCluster) write(n int) {
 
 // TestProcessCluster runs ringctl on a cluster of tempod processes.
 func TestProcessCluster(t *testing.T) {
+	t.Parallel()
 	l := startProcesses(t)
 	t.Run("healthy", l.healthy)
 	t.Run("find a trace", l.findTrace)

@@ -3,8 +3,6 @@ package main
 import (
 	"context"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -15,18 +13,13 @@ import (
 	"github.com/ringctl/ringctl/tui/terminal"
 )
 
-// programs builds both binaries for tests that use a real terminal.
+// programs returns both binaries for tests that use a real terminal.
 func programs(t testing.TB) (ringctl, tempod string) {
 	t.Helper()
 	if os.Getenv("RINGCTL_TEST_TMUX") == "" {
 		t.Skip("set RINGCTL_TEST_TMUX=1; requires tmux and some minutes")
 	}
-	dir := t.TempDir()
-	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", dir+string(filepath.Separator), ".", "../tempod").CombinedOutput()
-	if err != nil {
-		t.Fatalf("go build: %v\n%s", err, out)
-	}
-	return filepath.Join(dir, "ringctl"), filepath.Join(dir, "tempod")
+	return program(t, "ringctl"), program(t, "tempod")
 }
 
 // user operates a terminal. Its methods fail the test if the screen is not as expected.

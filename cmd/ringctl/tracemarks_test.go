@@ -19,6 +19,7 @@ distributor: {receivers: {otlp: {protocols: {grpc: {endpoint: "127.0.0.1:0"}, ht
 `
 
 func TestDeleteAndPinOnTempod(t *testing.T) {
+	t.Parallel()
 	program(t, "tempod") // skips the test with -short
 	dir := t.TempDir()
 	var input []byte

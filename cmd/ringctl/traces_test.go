@@ -22,6 +22,7 @@ distributor: {receivers: {otlp: {protocols: {grpc: {endpoint: "127.0.0.1:0"}, ht
 
 // TestTracesOnTempod finds both APIs through gossip, with TLS and a token, and copies traces from one tenant to another.
 func TestTracesOnTempod(t *testing.T) {
+	t.Parallel()
 	program(t, "tempod") // skips the test with -short
 	dir := t.TempDir()
 	write := func(name, text string) string {

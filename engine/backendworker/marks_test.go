@@ -29,6 +29,7 @@ import (
 	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // markedBucket is a bucket of the tenant "t" with a clock, a reader that outlives workers, and a frontend's list of marks.
@@ -212,7 +213,7 @@ func (m *markedBucket) checkResults(r *rand.Rand, left map[trace.ID][]byte, dele
 // Deleted traces leave every result at once and the bucket later, and no other span is lost. Meanwhile blocks are merged,
 // a replica returns with old spans, and workers die at any operation.
 func TestDeletionsAgainstReference(t *testing.T) {
-	for seed := range int64(6) {
+	for seed := range testsize.Of(int64(6)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r, m := rand.New(rand.NewSource(seed)), newMarkedBucket(t, compactor.Config{MaxInputs: 3})
 			left, sent := map[trace.ID][]byte{}, map[trace.ID][]byte{}

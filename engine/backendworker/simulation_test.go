@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
 	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 var (
@@ -153,7 +154,7 @@ func TestCrashes(t *testing.T) {
 	origin := newSimulation(t, 5)
 	for first, lost := range []bool{false, true} {
 		total := 1 << 20
-		for n := first; n < total; n += 3 {
+		for n := first; n < total; n += testsize.Pick(17, 3) {
 			name := fmt.Sprintf("before operation %d", n)
 			if lost {
 				name = fmt.Sprintf("after operation %d", n)

@@ -16,6 +16,7 @@ import (
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // memory is a read-only bucket in memory that counts requests.
@@ -213,7 +214,8 @@ func TestDamageCostsOnlyItsRows(t *testing.T) {
 	}
 	rng := rand.New(rand.NewPCG(3, 3))
 	kept := 0
-	for range 20 {
+	rounds := testsize.Of(20)
+	for range rounds {
 		m := &memory{objects: maps.Clone(whole.objects)}
 		name := block.Path("t", "x") + block.DataName
 		m.objects[name] = bytes.Clone(m.objects[name])
@@ -248,7 +250,7 @@ func TestDamageCostsOnlyItsRows(t *testing.T) {
 			checkSpans(t, s, sound.Segments()[i])
 		}
 	}
-	if all := 20 * 20000 * len(want) / 2; kept < all*9/10 {
+	if all := rounds * 20000 * len(want) / 2; kept < all*9/10 {
 		t.Errorf("%d of %d values are left", kept, all)
 	}
 }

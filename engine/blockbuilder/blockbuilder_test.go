@@ -24,6 +24,7 @@ import (
 	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/spanlog"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 const partitions = 3
@@ -156,7 +157,7 @@ func TestEachSpanIsInOneBlock(t *testing.T) {
 	r := rand.New(rand.NewPCG(seed, 0))
 	c := newCluster(t)
 	at := time.Now().Add(-2 * time.Hour)
-	for range 200 {
+	for range testsize.Of(200) {
 		at = at.Add(time.Duration(r.IntN(10_000)) * time.Millisecond)
 		c.write(int32(r.IntN(partitions)), []string{"a", "b"}[r.IntN(2)], at, 1+r.IntN(4))
 	}
@@ -165,7 +166,7 @@ func TestEachSpanIsInOneBlock(t *testing.T) {
 			t.Fatal("the builders make no progress")
 		}
 		life := time.Duration(r.IntN(150)) * time.Millisecond
-		if round > 20 {
+		if round > testsize.Of(20) {
 			life = 5 * time.Second
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), life)

@@ -27,6 +27,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/query/tags"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 const (
@@ -129,7 +130,7 @@ func TestQueriesTakeFewRoundTrips(t *testing.T) {
 	}
 	requests := []query.Request{{TraceID: &id}, {Tags: &tags.Request{}}, {Metrics: series("{ nestedSetParent < 0 } | compare({ status = error })")}}
 	r, names := rand.New(rand.NewSource(1)), []string{"name", "resource.service.name", "rootName", "event:name"}
-	for i := range 12 {
+	for i := range testsize.Of(12) {
 		requests = append(requests,
 			query.Request{Search: &search.Request{Query: querytest.RandomQuery(r), Limit: 3}},
 			query.Request{Search: &search.Request{Query: querytest.RandomQuery(r), Limit: 5000, SpanKeys: true}},

@@ -5,11 +5,14 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // TestThreeProcessesWithAllComponents sends spans to one of three processes and
 // queries each of them, also after one was killed.
 func TestThreeProcessesWithAllComponents(t *testing.T) {
+	testsize.OnlyLong(t)
 	c := newCluster(t)
 	for _, zone := range []string{"a", "b", "c"} {
 		c.add("all", "tempod-"+zone+"-0", zone)

@@ -63,6 +63,7 @@ func restore(t *testing.T, program, dir, folder string) *node {
 
 // TestBackupAndRestore makes both kinds of backup in docs/operations.md.
 func TestBackupAndRestore(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	tr := leaveBlocksAndLog(t, tempod(t), dir)
 	tr.check(restore(t, tempod(t), dir, ".").http)

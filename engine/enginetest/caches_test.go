@@ -82,6 +82,7 @@ func wantMetric(n *node, pattern string) error {
 }
 
 func TestLostAndRefusedRequestsChangeNoResult(t *testing.T) {
+	t.Parallel()
 	s := newStoredTraffic(t)
 	s.fault.Store(new(func(n int64, w http.ResponseWriter, r *http.Request) bool {
 		switch n {
@@ -112,6 +113,7 @@ func TestLostAndRefusedRequestsChangeNoResult(t *testing.T) {
 }
 
 func TestDiskCacheSurvivesRestart(t *testing.T) {
+	t.Parallel()
 	s, settings := newStoredTraffic(t), fmt.Sprintf("disk_cache: {max_bytes: 10000000, path: %q}", t.TempDir())
 	for _, wantReads := range []bool{true, false} {
 		n := s.start(t, settings, "")
@@ -125,6 +127,7 @@ func TestDiskCacheSurvivesRestart(t *testing.T) {
 const allRoles = "cache: {caches: [{roles: [parquet-footer, bloom, parquet-page, frontend-search], %s}]}"
 
 func TestCacheThatIsNoCacheChangesNoResult(t *testing.T) {
+	t.Parallel()
 	s := newStoredTraffic(t)
 	for _, server := range []string{"memcached: {addresses: %q}", "redis: {endpoint: %q}"} {
 		n := s.start(t, "", fmt.Sprintf(allRoles, fmt.Sprintf(server, s.endpoint))) // it speaks HTTP

@@ -20,6 +20,7 @@ import (
 	healthpb "google.golang.org/grpc/health/grpc_health_v1"
 
 	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // restart stops a node gracefully, starts it with the current configuration, and waits until all nodes see all ingesters.
@@ -51,6 +52,7 @@ func externalStore() (name, settings string) {
 // TestChangingARunningCluster introduces a cluster secret, another label and zone awareness in three rolling restarts under
 // load. With RINGCTL_TEST_ETCD or RINGCTL_TEST_CONSUL, the rings move from that server to gossip as well.
 func TestChangingARunningCluster(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	c := newCluster(t)
 	secret := filepath.Join(c.dir, "secret")

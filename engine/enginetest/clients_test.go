@@ -21,6 +21,7 @@ distributor:
 // TestClientsOfOtherProtocols sends with the real clients of OTLP, Jaeger and Zipkin in Go, JavaScript and Python.
 // RINGCTL_TEST_CLIENTS is the folder in which .ci/run installs them.
 func TestClientsOfOtherProtocols(t *testing.T) {
+	t.Parallel()
 	dir := os.Getenv("RINGCTL_TEST_CLIENTS")
 	if dir == "" {
 		t.Skip("RINGCTL_TEST_CLIENTS is not set")

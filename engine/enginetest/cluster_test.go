@@ -11,6 +11,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // cluster is several tempod processes with one bucket folder.
@@ -208,6 +209,7 @@ func partitionComplete(n *node, owners int) error {
 // TestKillingEachNodeLosesNothing kills and restarts one node of each kind in turn
 // while both write paths receive spans.
 func TestKillingEachNodeLosesNothing(t *testing.T) {
+	t.Parallel()
 	c := startLayout(t)
 	otlp := func() string { return c.node("distributor").addr("otlp-http") }
 	frontend := func() string { return c.node("query-frontend").http() }
@@ -224,7 +226,10 @@ func TestKillingEachNodeLosesNothing(t *testing.T) {
 			close(stop)
 		}
 	}()
-	for _, victim := range []string{"ingester-b", "live-store-b-0", "distributor", "querier", "query-frontend", "backend-worker", "ingester-a"} {
+	victims := []string{
+		"ingester-b", "live-store-b-0", "distributor", "querier", "query-frontend", "backend-worker", "ingester-a",
+	}
+	for _, victim := range testsize.Pick(victims[:2], victims) {
 		n := c.node(victim)
 		n.kill()
 		for _, tr := range paths {

@@ -3,6 +3,8 @@ package enginetest
 import (
 	"math/rand/v2"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // busy cuts, uploads and compacts blocks all the time, so that a crash interrupts
@@ -20,6 +22,7 @@ ingester: {max_block_duration: 1h}
 
 // TestKilledSingleProcessLosesNothing kills tempod repeatedly under full load.
 func TestKilledSingleProcessLosesNothing(t *testing.T) {
+	t.Parallel()
 	for name, yaml := range map[string]string{"blocks are cut": busy, "all in the log": calm} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -28,7 +31,7 @@ func TestKilledSingleProcessLosesNothing(t *testing.T) {
 			n.ready()
 			tr := newTraffic(t, func() string { return n.addr("otlp-http") }, "", "crash")
 			rng := rand.New(rand.NewPCG(1, 2))
-			for range 4 {
+			for range testsize.Of(4) {
 				stop := make(chan struct{})
 				senders := tr.flood(4, stop)
 				tr.awaitAcks(150 + rng.IntN(150))

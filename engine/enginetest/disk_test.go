@@ -27,6 +27,7 @@ func lastSegment(t *testing.T, dir string) string {
 // TestBrokenLogTailLosesNothing damages the end of the log of a killed process,
 // after the last acknowledged record.
 func TestBrokenLogTailLosesNothing(t *testing.T) {
+	t.Parallel()
 	for name, breakTail := range map[string]func(good, whole []byte) []byte{
 		"garbage": func(good, _ []byte) []byte {
 			return append(bytes.Clone(good), bytes.Repeat([]byte("garbage\x00\xff"), 999)...)
@@ -92,6 +93,7 @@ func read(t *testing.T, path string) []byte {
 // TestDamageInsideTheLogIsReported damages the middle of the log. Spans there are
 // lost and reported, all others are found.
 func TestDamageInsideTheLogIsReported(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	n := single(t, dir, calm)
 	n.launch()
@@ -133,6 +135,7 @@ func TestDamageInsideTheLogIsReported(t *testing.T) {
 // TestFullDisk fills the disk. tempod refuses exports for now, loses no
 // acknowledged span, and recovers when there is space.
 func TestFullDisk(t *testing.T) {
+	t.Parallel()
 	tempod(t)
 	dir := smallDisk(t, 24<<20)
 	n := single(t, filepath.Join(dir, "data"), busy)

@@ -4,5 +4,5 @@
 // acknowledged; api_test.go queries, and compares every field with what was sent.
 //
 // RINGCTL_TEST_TEMPOD names a tempod binary to test instead of building one, RINGCTL_TEST_TELEMETRYGEN a telemetrygen to send
-// with. With -short nothing runs.
+// with. With -short nothing runs, and the longest scenarios need RINGCTL_TEST_LONG.
 package enginetest

@@ -10,6 +10,7 @@ import (
 // TestResponsesAreExactOrPartial kills replicas of both write paths while spans arrive, and starts them again without the spans
 // that they missed. A response must have every span that was acknowledged before the query, or say that it is partial.
 func TestResponsesAreExactOrPartial(t *testing.T) {
+	t.Parallel()
 	c := newClusterWithTimeout(t, "6s")
 	var replicas []*node
 	for _, zone := range []string{"a", "b", "c"} {

@@ -8,6 +8,7 @@ import (
 
 // TestOneProcessPerFolder starts a second process on a folder that is in use.
 func TestOneProcessPerFolder(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	first := single(t, dir, calm)
 	first.launch()

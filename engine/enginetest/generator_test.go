@@ -10,11 +10,14 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // TestGeneratedMetricsCountEverySpanOnce restarts a metrics-generator and an ingester while spans with three replicas
 // arrive: in the end the counters show exactly what was acknowledged.
 func TestGeneratedMetricsCountEverySpanOnce(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	for _, zone := range []string{"a", "b", "c"} {
 		c.add("ingester", "ingester-"+zone, zone)
@@ -51,6 +54,7 @@ func TestGeneratedMetricsCountEverySpanOnce(t *testing.T) {
 // TestGeneratorsReadKafka kills one metrics-generator, restarts another, and takes the partition of a third out of service
 // while spans arrive through Kafka: in the end the counters show exactly what was acknowledged.
 func TestGeneratorsReadKafka(t *testing.T) {
+	testsize.OnlyLong(t)
 	c := newCluster(t)
 	config, err := os.ReadFile(c.config)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 
 // TestHomePageLinks follows every link of the home page.
 func TestHomePageLinks(t *testing.T) {
+	t.Parallel()
 	n := single(t, t.TempDir(), "")
 	n.launch()
 	n.ready()

@@ -23,6 +23,7 @@ import (
 	"github.com/ringctl/ringctl/engine/kv/gossipkv"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // ringKeys are the keys into which the fuzz target writes.
@@ -36,10 +37,12 @@ func FuzzHostileCluster(f *testing.F) {
 		f.Skip("runs an engine; not with -short")
 	}
 	addrs := startEngine(f)
-	f.Add("ingester-0", "ingester-0", "10.0.0.1:9095", "a", uint64(1))
 	f.Add("x\xff", "x\xff", "\x1b]52;c;eA==\a", "zone\n", uint64(2))
-	f.Add("a|b", "$(reboot)", "", "\xff", uint64(3))
-	f.Add(strings.Repeat("é", 300), strings.Repeat("x", 5000), "[::1]:0", "\u202e", uint64(4))
+	if testsize.Long() {
+		f.Add("ingester-0", "ingester-0", "10.0.0.1:9095", "a", uint64(1))
+		f.Add("a|b", "$(reboot)", "", "\xff", uint64(3))
+		f.Add(strings.Repeat("é", 300), strings.Repeat("x", 5000), "[::1]:0", "\u202e", uint64(4))
+	}
 	f.Fuzz(func(t *testing.T, node, id, addr, zone string, seed uint64) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -222,7 +225,11 @@ func ringctl(ctx context.Context, t *testing.T, args []string) {
 	var out bytes.Buffer
 	ctx, cancel := context.WithTimeout(ctx, commandTime)
 	defer cancel()
-	command.Run(ctx, command.Env{Args: args, Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Now: time.Now, Getenv: func(string) string { return "" }})
+	env := map[string]string{"HOME": t.TempDir()} // for the audit file
+	command.Run(ctx, command.Env{
+		Args: args, Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Now: time.Now,
+		Getenv: func(name string) string { return env[name] },
+	})
 	if i := strings.IndexFunc(out.String(), func(r rune) bool { return r < ' ' && r != '\n' && r != '\t' || r == 0x7f || r == 0x202e }); i >= 0 {
 		t.Errorf("ringctl %q prints a control character: %q", args, out.String()[max(0, i-50):min(out.Len(), i+50)])
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // kafka returns configuration for a span log in a Kafka cluster: that of RINGCTL_TEST_KAFKA if it is set, else a fake one.
@@ -132,6 +133,7 @@ func broker(t *testing.T, action string, number int) bool {
 // TestKafkaClusterSurvivesKills kills each process of the Kafka write path while spans arrive, and each broker of a real Kafka.
 // Another one takes over, and each acknowledged span is found and counts once.
 func TestKafkaClusterSurvivesKills(t *testing.T) {
+	testsize.OnlyLong(t)
 	c := newCluster(t)
 	f, err := os.OpenFile(c.config, os.O_APPEND|os.O_WRONLY, 0)
 	if err != nil {

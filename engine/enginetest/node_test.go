@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"cmp"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"net/http"
@@ -18,52 +17,21 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/await"
+	"github.com/ringctl/ringctl/internal/testbin"
 )
 
 func TestMain(m *testing.M) {
-	flag.Parse()
-	code := m.Run()
-	if dir := buildDir(); dir != "" {
-		_ = os.RemoveAll(dir)
-	}
-	os.Exit(code)
+	defer testbin.Remove()
+	m.Run()
 }
 
-// buildDir returns the folder of the binary under test.
-var buildDir = sync.OnceValue(func() string {
-	if testing.Short() || os.Getenv("RINGCTL_TEST_TEMPOD") != "" {
-		return ""
-	}
-	dir, err := os.MkdirTemp("", "tempod-test-")
-	if err != nil {
-		return ""
-	}
-	return dir
-})
-
-// build builds tempod once for all tests.
-var build = sync.OnceValues(func() (string, error) {
-	if path := os.Getenv("RINGCTL_TEST_TEMPOD"); path != "" {
-		return path, nil
-	}
-	path := filepath.Join(buildDir(), "tempod")
-	out, err := exec.Command("go", "build", "-o", path, "github.com/ringctl/ringctl/cmd/tempod").CombinedOutput()
-	if err != nil {
-		return "", fmt.Errorf("go build: %w\n%s", err, out)
-	}
-	return path, nil
-})
-
+// tempod returns the path of the program under test.
 func tempod(t testing.TB) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts tempod processes; not with -short")
+	if path := os.Getenv("RINGCTL_TEST_TEMPOD"); path != "" {
+		return path
 	}
-	path, err := build()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return path
+	return testbin.Path(t, "tempod")
 }
 
 // patience bounds every wait for tempod, on a busy machine with a slow disk.

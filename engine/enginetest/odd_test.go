@@ -50,6 +50,7 @@ func storedSpans(n *node, id int64) (spans []*otlp.Span, err error) {
 // TestOddSpansHarmNoOthers sends traces of one ordinary span and some with random odd times and sizes through every
 // receiver, and reads them from recent data and from a block.
 func TestOddSpansHarmNoOthers(t *testing.T) {
+	t.Parallel()
 	const perTrace, year = 6, int64(365 * 24 * time.Hour / time.Microsecond)
 	broker := kfake.MustCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "otlp_spans"))
 	t.Cleanup(broker.Close)
@@ -114,6 +115,7 @@ func checkOddQueries(t *testing.T, n *node, now int64, traces int) {
 
 // TestNoSpanVanishes sends bodies that are not quite OTLP. Their spans are stored, or the response says that they are not.
 func TestNoSpanVanishes(t *testing.T) {
+	t.Parallel()
 	n := single(t, t.TempDir(), everyReceiver)
 	n.launch()
 	n.ready()
@@ -147,6 +149,7 @@ func TestNoSpanVanishes(t *testing.T) {
 
 // TestSharedIDsGiveOneTree sends a message with two readers that share the ID of its sender, and a child of each.
 func TestSharedIDsGiveOneTree(t *testing.T) {
+	t.Parallel()
 	n := single(t, t.TempDir(), everyReceiver+"ingester: {flush_all_on_shutdown: true}")
 	n.launch()
 	now := time.Now()

@@ -18,6 +18,7 @@ import (
 // as rollout tools do. Writes follow, and every span counts once at every step,
 // although replicas hold spans of tokens that now belong to others.
 func TestDeactivatedPartition(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	config, err := os.ReadFile(c.config)
 	if err != nil {

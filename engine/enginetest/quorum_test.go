@@ -9,12 +9,15 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // TestLostQuorum kills two of three replicas of each path. Exports are refused with
 // a reason and may be retried, responses are partial, and both recover with the
 // replicas.
 func TestLostQuorum(t *testing.T) {
+	t.Parallel()
 	c := newClusterWithTimeout(t, "6s")
 	var replicas []*node
 	for _, zone := range []string{"a", "b", "c"} {
@@ -77,6 +80,7 @@ func TestLostQuorum(t *testing.T) {
 
 // TestAZoneOfLeavingIngesters stops all ingesters of a zone, which stay in the ring as LEAVING. Writes and queries continue.
 func TestAZoneOfLeavingIngesters(t *testing.T) {
+	testsize.OnlyLong(t)
 	c := newCluster(t)
 	settings, err := os.ReadFile(c.config)
 	if err != nil {

@@ -48,6 +48,7 @@ func TestReadinessWithoutReplicas(t *testing.T) {
 
 // TestANewDistributorAcceptsItsFirstExport writes as soon as a distributor has printed its addresses.
 func TestANewDistributorAcceptsItsFirstExport(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	for _, zone := range []string{"a", "b", "c"} {
 		c.add("ingester", "ingester-"+zone, zone)
@@ -67,6 +68,7 @@ func TestANewDistributorAcceptsItsFirstExport(t *testing.T) {
 
 // TestAQuerierWithoutItsClusterIsPartial starts a querier whose only seed has ended.
 func TestAQuerierWithoutItsClusterIsPartial(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	c.add("ingester", "ingester-a", "a").kill()
 	q := c.add("querier,query-frontend", "querier", "a").ready()
@@ -90,6 +92,7 @@ func TestAQuerierWithoutItsClusterIsPartial(t *testing.T) {
 
 // A process with target all removes its partition at shutdown, unless a tenant writes to partitions.
 func TestScaleDownOfTargetAll(t *testing.T) {
+	t.Parallel()
 	for path, want := range map[string]int{"replicated": 1, "partitions": 2} {
 		t.Run(path, func(t *testing.T) {
 			c := newCluster(t)

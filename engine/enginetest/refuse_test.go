@@ -21,6 +21,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // postOTLP sends a body to /v1/traces.
@@ -44,6 +45,7 @@ func export(spans ...*otlp.Span) *coltrace.ExportTraceServiceRequest {
 
 // TestBadExportsAreRefused sends malformed, too large and partly invalid exports.
 func TestBadExportsAreRefused(t *testing.T) {
+	t.Parallel()
 	n := single(t, t.TempDir(), "distributor: {receivers: {max_message_bytes: 100000}}")
 	n.launch()
 	n.ready()
@@ -76,6 +78,7 @@ func TestBadExportsAreRefused(t *testing.T) {
 
 // TestInvalidSpansAreRejectedAlone sends valid and invalid spans in one export.
 func TestInvalidSpansAreRejectedAlone(t *testing.T) {
+	t.Parallel()
 	n := single(t, t.TempDir(), calm)
 	n.launch()
 	n.ready()
@@ -104,6 +107,7 @@ func TestInvalidSpansAreRejectedAlone(t *testing.T) {
 // TestTraceLimits sends more traces and larger ones than a tenant may have. The
 // rest is stored, and the response names the rejected spans.
 func TestTraceLimits(t *testing.T) {
+	t.Parallel()
 	overrides := filepath.Join(t.TempDir(), "overrides.yaml")
 	if err := os.WriteFile(overrides, []byte("overrides: {single-tenant: {ingestion: {max_traces_per_user: 2}, global: {max_bytes_per_trace: 5000}}}\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -157,6 +161,8 @@ func TestTraceLimits(t *testing.T) {
 // TestLargeExportArrivesWhole sends a trace of nearly the maximum size of an
 // export, and kills the process that stores it.
 func TestLargeExportArrivesWhole(t *testing.T) {
+	testsize.OnlyLong(t)
+	t.Parallel()
 	n := single(t, t.TempDir(), calm+"overrides: {defaults: {global: {max_bytes_per_trace: 50000000}}}\n")
 	n.launch()
 	n.ready()
@@ -194,6 +200,7 @@ func TestLargeExportArrivesWhole(t *testing.T) {
 
 // TestInvalidRequests checks the errors for unknown traces and invalid queries.
 func TestInvalidRequests(t *testing.T) {
+	t.Parallel()
 	n := single(t, t.TempDir(), calm)
 	n.launch()
 	n.ready()
@@ -237,6 +244,7 @@ func startAndFail(t *testing.T, code int, args ...string) string {
 // TestStartErrors starts tempod with mistakes in flags, configuration and
 // environment.
 func TestStartErrors(t *testing.T) {
+	t.Parallel()
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -286,6 +294,7 @@ func TestStartErrors(t *testing.T) {
 // TestOtherClusterLabelDoesNotJoin starts a process with the label of another
 // cluster.
 func TestOtherClusterLabelDoesNotJoin(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	first := c.add("ingester", "ingester-a", "a")
 	first.ready()

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // sharded is a tenant that uses a part of the ingesters.
@@ -45,6 +46,7 @@ func unevenCluster(t *testing.T, factor int, zones ...string) (*cluster, *node) 
 
 // TestRebalanceAndDrain moves keys under load. With one copy of each span, any span that a move overlooks is missing.
 func TestRebalanceAndDrain(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	for factor, zones := range map[int][]string{1: {"", "", ""}, 3: {"a", "a", "b", "c"}} {
 		t.Run(fmt.Sprint("factor ", factor), func(t *testing.T) {

@@ -5,11 +5,14 @@ import (
 	"math/rand/v2"
 	"sync"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // TestRollingRestart restarts two replicas of each path in turn. No export may be
 // refused, and no response may miss a span.
 func TestRollingRestart(t *testing.T) {
+	testsize.OnlyLong(t)
 	c := startLayout(t)
 	otlp := func() string { return c.node("distributor").addr("otlp-http") }
 	frontend := func() string { return c.node("query-frontend").http() }

@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // rotations counts the replacements of the certificates.
@@ -23,6 +24,7 @@ const rotations = 3
 // TestCertificatesRotateUnderLoad replaces the certificates of a cluster with mutual TLS while senders write over new
 // connections. No write may fail.
 func TestCertificatesRotateUnderLoad(t *testing.T) {
+	testsize.OnlyLong(t)
 	c := newCluster(t)
 	certs := filepath.Join(c.dir, "certs")
 	cfg, err := security.WriteCertificates(certs, nil)

@@ -96,6 +96,7 @@ func dialOTLP(t *testing.T, addr string) coltrace.TraceServiceClient {
 // TestSDKSpansArriveWhole sends with the OpenTelemetry SDK, with and without
 // compression, and compares with what the SDK sent to a recorder.
 func TestSDKSpansArriveWhole(t *testing.T) {
+	t.Parallel()
 	n := single(t, t.TempDir(), calm)
 	n.launch()
 	n.ready()
@@ -141,6 +142,7 @@ func TestSDKSpansArriveWhole(t *testing.T) {
 // TestTelemetrygenSpansArriveWhole sends with telemetrygen, through a recorder
 // over gRPC and directly over HTTP.
 func TestTelemetrygenSpansArriveWhole(t *testing.T) {
+	t.Parallel()
 	path := os.Getenv("RINGCTL_TEST_TELEMETRYGEN")
 	if path == "" {
 		t.Skip("RINGCTL_TEST_TELEMETRYGEN names no telemetrygen")

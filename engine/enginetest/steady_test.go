@@ -6,12 +6,15 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // TestCountsAreExactWhileBlocksMove queries while spans arrive and blocks are cut,
 // uploaded, merged and removed. Each acknowledged span must count once at any time,
 // in metrics and searches.
 func TestCountsAreExactWhileBlocksMove(t *testing.T) {
+	testsize.OnlyLong(t)
 	n := single(t, t.TempDir(), busy)
 	n.launch()
 	n.ready()

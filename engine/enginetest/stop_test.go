@@ -25,6 +25,7 @@ func blocks(t *testing.T, dir string) int {
 // TestShutdownUploadsEverything shuts a single process down. A process without its
 // log must find all spans in the bucket.
 func TestShutdownUploadsEverything(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	n := single(t, dir, "ingester: {max_block_duration: 1h, flush_all_on_shutdown: true}")
 	n.launch()
@@ -56,6 +57,7 @@ func TestShutdownUploadsEverything(t *testing.T) {
 // TestShutdownSkipsArtificialDelay shuts a process down while it delays a response
 // for longer than a shutdown may take. The sender must get the response.
 func TestShutdownSkipsArtificialDelay(t *testing.T) {
+	t.Parallel()
 	n := single(t, t.TempDir(), calm+"\noverrides: {defaults: {ingestion: {artificial_delay: 1m}}}\n")
 	n.launch()
 	n.ready()
@@ -82,6 +84,7 @@ func TestShutdownSkipsArtificialDelay(t *testing.T) {
 // TestLeavingTheRing shuts one ingester of a cluster down. The others must remove
 // it from the ring, and its spans must be in the bucket.
 func TestLeavingTheRing(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	for _, zone := range []string{"a", "b", "c"} {
 		c.add("ingester", "ingester-"+zone, zone)
@@ -119,6 +122,7 @@ func TestLeavingTheRing(t *testing.T) {
 // TestNotReady checks /ready of a distributor without replicas, and of a live-store
 // whose partition is not active yet.
 func TestNotReady(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	l := c.add("live-store", "live-store-a-0", "a")
 	until(t, "it waits for its partition, if for anything", func() error { // its rings come first
@@ -141,6 +145,7 @@ func TestNotReady(t *testing.T) {
 
 // TestMetricNames checks the names that dashboards and alerts use.
 func TestMetricNames(t *testing.T) {
+	t.Parallel()
 	n := single(t, t.TempDir(), calm)
 	n.launch()
 	n.ready()
@@ -176,6 +181,7 @@ func TestMetricNames(t *testing.T) {
 // TestShutdownWithoutBucket removes the bucket before the shutdown. The process
 // must report that, exit, and have every span after a restart.
 func TestShutdownWithoutBucket(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	n := single(t, dir, "ingester: {max_block_duration: 1h, flush_all_on_shutdown: true}")
 	n.launch()
@@ -215,6 +221,7 @@ func TestShutdownWithoutBucket(t *testing.T) {
 // TestShutdownAtAnyTime shuts processes down while they start, twice at once, and
 // by closing their standard input.
 func TestShutdownAtAnyTime(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	n := single(t, dir, calm)
 	n.launch()

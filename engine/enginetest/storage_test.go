@@ -17,6 +17,7 @@ import (
 
 // While object storage hangs, queries return recent data and say what is missing. Afterwards they are complete again.
 func TestHangingObjectStorage(t *testing.T) {
+	t.Parallel()
 	backend := s3mem.New()
 	if err := backend.CreateBucket("traces"); err != nil {
 		t.Fatal(err)

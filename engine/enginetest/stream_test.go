@@ -20,6 +20,7 @@ import (
 
 // Grafana sends streaming queries to the HTTP port, other clients to the gRPC port.
 func TestStreamingOnBothPorts(t *testing.T) {
+	t.Parallel()
 	n := single(t, t.TempDir(), "")
 	n.launch()
 	n.ready()
@@ -28,6 +29,7 @@ func TestStreamingOnBothPorts(t *testing.T) {
 
 // With certificates, streaming queries reach the HTTP port through TLS.
 func TestStreamingOverTLS(t *testing.T) {
+	t.Parallel()
 	c, err := security.WriteCertificates(t.TempDir(), nil)
 	if err != nil {
 		t.Fatal(err)

@@ -20,6 +20,7 @@ import (
 
 // TestTempoSettingsTakeEffect follows settings with Tempo's names from the file to the responses.
 func TestTempoSettingsTakeEffect(t *testing.T) {
+	t.Parallel()
 	var labelled atomic.Bool
 	samples := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		packed, _ := io.ReadAll(r.Body)

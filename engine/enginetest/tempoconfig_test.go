@@ -34,6 +34,7 @@ usage_report: {reporting_enabled: false}
 
 // TestTempoConfigurations starts tempod with the configurations and arguments of Tempo, and stores and finds a trace.
 func TestTempoConfigurations(t *testing.T) {
+	t.Parallel()
 	for version, text := range tempoConfigs {
 		t.Run(version, func(t *testing.T) {
 			n := single(t, t.TempDir(), strings.ReplaceAll(text, "DIR", t.TempDir()))

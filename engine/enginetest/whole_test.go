@@ -18,6 +18,7 @@ import (
 // replicas. Queries on the tree of the trace must find every acknowledged span at
 // any time.
 func TestWholeTraces(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	for _, zone := range []string{"a", "b", "c"} {
 		c.add("ingester,live-store,querier", "replica-"+zone+"-0", zone)

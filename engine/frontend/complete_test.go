@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 func summaryText(t search.Trace) string {
@@ -25,7 +26,7 @@ func TestLimitedSearchReturnsCompleteTraces(t *testing.T) {
 	for seed := range int64(8) {
 		r := rand.New(rand.NewSource(seed))
 		s := scatter(t, r, querytest.Random(seed, 40))
-		for range 25 {
+		for range testsize.Of(25) {
 			req := search.Request{Query: querytest.RandomQuery(r), Limit: 10000}
 			all, err := search.Run(t.Context(), s.sources(), req)
 			if err != nil {
@@ -47,7 +48,7 @@ func TestLimitedSearchReturnsCompleteTraces(t *testing.T) {
 			}
 		}
 	}
-	if compared < 200 {
-		t.Errorf("%d traces compared, want at least 200", compared)
+	if want := testsize.Of(200); compared < want {
+		t.Errorf("%d traces compared, want at least %d", compared, want)
 	}
 }

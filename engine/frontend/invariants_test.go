@@ -46,7 +46,7 @@ func checkPlan(p *jobPlan, listed []Block, since time.Time) error {
 		readers[id] = append(readers[id], 0)
 	}
 	for _, b := range listed {
-		if slices.ContainsFunc(append([]string{b.ID}, b.Replaces...), func(id string) bool { return !first.IsExcluded()(id) }) {
+		if len(slices.DeleteFunc(append([]string{b.ID}, b.Replaces...), first.IsExcluded())) > 0 {
 			return fmt.Errorf("invariant 1: replicas do not exclude block %s or its inputs", b.ID)
 		}
 		if !p.sharesAllIDs(readers[b.ID]) {

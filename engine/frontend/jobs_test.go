@@ -30,6 +30,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 const (
@@ -283,7 +284,7 @@ func TestWholeTracesAcrossJobs(t *testing.T) {
 		r := rand.New(rand.NewSource(seed))
 		s := scatter(t, r, querytest.Random(seed, 40))
 		s.local, s.cached = seed%5 == 4, seed%3 == 1
-		for range 25 {
+		for range testsize.Of(25) {
 			text := querytest.RandomQuery(r)
 			req := search.Request{Query: text, Limit: 10000}
 			want, err := search.Run(t.Context(), s.sources(), req)
@@ -300,7 +301,7 @@ func TestWholeTracesAcrossJobs(t *testing.T) {
 			hits += len(want.Traces)
 		}
 	}
-	if hits < 1000 {
+	if hits < testsize.Of(1000) {
 		t.Errorf("only %d traces found", hits)
 	}
 }
@@ -378,7 +379,7 @@ func TestSpansCountOnce(t *testing.T) {
 		r := rand.New(rand.NewSource(seed))
 		s := scatter(t, r, querytest.Random(seed, 40))
 		s.local, s.cached = seed%5 == 4, seed%3 == 1
-		for range 30 {
+		for range testsize.Of(30) {
 			text := querytest.RandomMetrics(r)
 			if strings.Contains(text, "sum_") || strings.Contains(text, "avg_") {
 				continue // sums of floats depend on the order
@@ -399,7 +400,7 @@ func TestSpansCountOnce(t *testing.T) {
 			points += strings.Count(w, "\n")
 		}
 	}
-	if points < 500 {
+	if points < testsize.Of(500) {
 		t.Errorf("only %d series compared", points)
 	}
 }

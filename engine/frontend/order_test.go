@@ -16,6 +16,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // timedTrace is a generated trace with its first start and last end.
@@ -83,7 +84,7 @@ func sortedMatches(t *testing.T, otlp [][]byte, text string, order search.Order,
 // The pages of an ordered search list the matches of the reference, although the spans move between any two pages.
 func TestPagesFollowTheOrderWhileSpansMove(t *testing.T) {
 	pages := 0
-	for seed := range int64(6) {
+	for seed := range testsize.Of(int64(6)) {
 		r := rand.New(rand.NewSource(seed))
 		otlp := querytest.Random(seed, 40)
 		layouts := []*scattered{scatter(t, r, otlp), scatter(t, r, otlp), scatter(t, r, otlp)}
@@ -125,8 +126,8 @@ func TestPagesFollowTheOrderWhileSpansMove(t *testing.T) {
 			}
 		}
 	}
-	if pages < 100 {
-		t.Errorf("got %d continued pages, want at least 100", pages)
+	if want := testsize.Of(100); pages < want {
+		t.Errorf("got %d continued pages, want at least %d", pages, want)
 	}
 }
 

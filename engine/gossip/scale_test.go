@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // pace contains gossip settings and the expected time to convergence.
@@ -40,7 +41,7 @@ func TestForgetConverges(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	n := 60
+	n := testsize.Pick(20, 60)
 	if s := os.Getenv("RINGCTL_TEST_MEMBERS"); s != "" {
 		var err error
 		if n, err = strconv.Atoi(s); err != nil {
@@ -61,7 +62,7 @@ func forgetConverges(t *testing.T, n int, p pace) {
 		t.Fatal(err)
 	}
 	var took []time.Duration
-	for i := range 20 {
+	for i := range testsize.Of(20) {
 		id := fmt.Sprint("i", i)
 		nodes[i].set(t, id, "up")
 		await(t, "all have it", 5*time.Minute, func() bool { return allHave(nodes, id) })

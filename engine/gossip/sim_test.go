@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // simulate starts n nodes that join the first one, on an in-memory network with a simulated clock.
@@ -141,7 +142,7 @@ func TestCleanLeave(t *testing.T) {
 
 // TestCloseWhileStarting closes a node while Run starts its background goroutines.
 func TestCloseWhileStarting(t *testing.T) {
-	for range 50 {
+	for range testsize.Of(50) {
 		c, err := open(testConfig("10.0.0.1"), []Codec{toyCodec{"toy"}}, quiet(), nil, host{newLAN(), "10.0.0.1"})
 		if err != nil {
 			t.Fatal(err)
@@ -324,7 +325,7 @@ func TestLargeChanges(t *testing.T) {
 // TestRandomFaults runs a cluster through random writes, removals, network splits and unreachable nodes, repairs it,
 // and compares it with the expected state: for each entry the latest write on any node.
 func TestRandomFaults(t *testing.T) {
-	for seed := range uint64(8) {
+	for seed := range testsize.Of(uint64(8)) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { randomFaults(t, rand.New(rand.NewPCG(seed, 9))) })
 		})

@@ -14,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/query/tags"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // watched is a segment that counts reads after the context has ended.
@@ -124,7 +125,7 @@ func TestLongQueriesStop(t *testing.T) {
 			if looks < tt.least {
 				t.Errorf("it looked only %d times", looks)
 			}
-			for i := range 5 {
+			for _, i := range testsize.Pick([]int{1}, []int{0, 1, 2, 3, 4}) {
 				ctx := &ends{Context: t.Context(), left: i * (looks - 1) / 4}
 				src := &watched{Memory: memory, ctx: ctx}
 				err := askLong(ctx, []columnar.Source{src}, tt.kind, tt.q)

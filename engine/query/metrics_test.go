@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 func seriesText(s *metrics.Series) string {
@@ -50,7 +51,7 @@ func answer(t testing.TB, sources []columnar.Source, req metrics.Request) (*metr
 // TestMetricsAgainstReference compares random metrics queries with the slow evaluator.
 func TestMetricsAgainstReference(t *testing.T) {
 	points := 0
-	for seed := range int64(30) {
+	for seed := range testsize.Of(int64(30)) {
 		r := rand.New(rand.NewSource(seed))
 		otlp := querytest.Random(seed, 30)
 		reference, err := querytest.NewReference(otlp)
@@ -78,7 +79,7 @@ func TestMetricsAgainstReference(t *testing.T) {
 			points += compareSeries(t, fmt.Sprintf("seed %d, %d sources: %s", seed, len(sources), text), m.Func, want, got)
 		}
 	}
-	if points < 5000 {
+	if points < testsize.Of(5000) {
 		t.Errorf("only %d points compared", points)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/query/tags"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // recallingSource has segments that recall results, as those of blocks do.
@@ -56,7 +57,7 @@ func TestRecalledSearchesAndValues(t *testing.T) {
 		plain := spread(t, r, querytest.Random(seed, 30))
 		recalling := withRecall(plain, &hits)
 		queries := []string{`{ kind = server && status = error }`, `{ kind = server || status = error }`}
-		for range 30 {
+		for range testsize.Of(30) {
 			queries = append(queries, querytest.RandomQuery(r))
 		}
 		for _, text := range slices.Repeat(queries, 2) {
@@ -65,7 +66,7 @@ func TestRecalledSearchesAndValues(t *testing.T) {
 			}
 		}
 	}
-	if hits < 200 {
+	if hits < testsize.Of(200) {
 		t.Errorf("only %d results were recalled", hits)
 	}
 }
@@ -88,7 +89,7 @@ func searchAndList(t *testing.T, sources []columnar.Source, text string) (out st
 // TestRecalledMetrics compares recalled results with those of segments that recall nothing, while the range moves.
 func TestRecalledMetrics(t *testing.T) {
 	hits := 0
-	for seed := range int64(8) {
+	for seed := range testsize.Of(int64(8)) {
 		r := rand.New(rand.NewSource(seed))
 		plain := spread(t, r, querytest.Random(seed, 30))
 		recalling := withRecall(plain, &hits)
@@ -114,7 +115,7 @@ func TestRecalledMetrics(t *testing.T) {
 			}
 		}
 	}
-	if hits < 200 {
+	if hits < testsize.Of(200) {
 		t.Errorf("only %d results were recalled", hits)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // memory returns one segment with the spans of OTLP messages.
@@ -183,7 +184,7 @@ func searchUnits(t *testing.T, sources []columnar.Source, req search.Request, ra
 // TestSearchAgainstReference compares random queries over random traces with the slow evaluator.
 func TestSearchAgainstReference(t *testing.T) {
 	hits, unsupported := 0, 0
-	for seed := range int64(25) {
+	for seed := range testsize.Of(int64(25)) {
 		r := rand.New(rand.NewSource(seed))
 		otlp := querytest.Random(seed, 30)
 		reference, err := querytest.NewReference(otlp)
@@ -220,7 +221,7 @@ func TestSearchAgainstReference(t *testing.T) {
 			}
 		}
 	}
-	if hits < 300 || unsupported > 1000 {
+	if hits < testsize.Of(300) || unsupported > testsize.Of(1000) {
 		t.Errorf("%d queries with an answer, %d unsupported", hits, unsupported)
 	}
 }
@@ -229,7 +230,7 @@ func TestSearchAgainstReference(t *testing.T) {
 // does.
 func TestLimitedSearch(t *testing.T) {
 	limited := 0
-	for seed := range int64(20) {
+	for seed := range testsize.Of(int64(20)) {
 		r := rand.New(rand.NewSource(seed))
 		sources := spread(t, r, querytest.Random(seed, 60))
 		for range 30 {
@@ -257,7 +258,7 @@ func TestLimitedSearch(t *testing.T) {
 			}
 		}
 	}
-	if limited < 200 {
+	if limited < testsize.Of(200) {
 		t.Errorf("only %d searches were limited", limited)
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // TestEveryIDIsInOneShare tests ids at every boundary, of 128 and of 64 bits.
@@ -122,7 +123,7 @@ func (d *byToken) Span(raw []byte) error {
 // Each of two replicas searches its own spans, and recent blocks for its tokens.
 func TestRecentBlocksOfTwoReplicas(t *testing.T) {
 	hits := 0
-	for seed := range int64(12) {
+	for seed := range testsize.Of(int64(12)) {
 		r := rand.New(rand.NewSource(seed))
 		otlp := querytest.Random(seed, 40)
 		d := &byToken{r, [2]*querytest.MemoryBuilder{{}, {}}, [2]*querytest.MemoryBuilder{{}, {}}}
@@ -161,7 +162,7 @@ func TestRecentBlocksOfTwoReplicas(t *testing.T) {
 			hits += len(all.Traces)
 		}
 	}
-	if hits < 1000 {
+	if hits < testsize.Of(1000) {
 		t.Errorf("only %d traces found", hits)
 	}
 }

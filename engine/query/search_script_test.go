@@ -16,6 +16,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/traceql"
 	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 func scriptSpans(t testing.TB) [][]byte {
@@ -47,7 +48,7 @@ func TestSearchScripts(t *testing.T) {
 		t.Fatal(err)
 	}
 	layouts := [][]columnar.Source{{memory(t, otlp...)}}
-	for seed := range int64(3) {
+	for seed := range testsize.Of(int64(3)) {
 		layouts = append(layouts, spread(t, rand.New(rand.NewSource(seed)), otlp))
 	}
 	runScripts(t, "testdata/search/*.txt", func(t *testing.T, q string) string {

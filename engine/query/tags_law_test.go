@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/query/tags"
 	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // tagLines formats a result like Reference.Tags, without intrinsics.
@@ -58,7 +59,7 @@ func randomSpanset(r *rand.Rand) string {
 func TestTagsAgainstReference(t *testing.T) {
 	ctx := context.Background()
 	filtered := 0
-	for seed := range int64(30) {
+	for seed := range testsize.Of(int64(30)) {
 		r := rand.New(rand.NewSource(seed))
 		otlp := querytest.Random(seed, 20)
 		reference, err := querytest.NewReference(otlp)
@@ -112,7 +113,7 @@ func TestTagsAgainstReference(t *testing.T) {
 			}
 		}
 	}
-	if filtered < 100 {
+	if filtered < testsize.Of(100) {
 		t.Errorf("only %d filters with an answer", filtered)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/query/tags"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // one is a source of one segment.
@@ -78,7 +79,7 @@ func places(t *testing.T, seed int64) map[string][]columnar.Source {
 
 // A search has the same result wherever the spans are, and when it is repeated: blocks then use cached pages, values and matches.
 func TestSameAnswers(t *testing.T) {
-	for seed := range int64(6) {
+	for seed := range testsize.Of(int64(6)) {
 		at := places(t, seed)
 		rng := rand.New(rand.NewSource(seed))
 		for range 40 {
@@ -102,7 +103,7 @@ func TestSameAnswers(t *testing.T) {
 
 // Lists of tags and of their values do not depend on where the spans lie.
 func TestSameTags(t *testing.T) {
-	for seed := range int64(4) {
+	for seed := range testsize.Of(int64(4)) {
 		at := places(t, seed)
 		for _, q := range []string{"", "{ kind = server }", "{ status = error && kind != client }", "{ duration > 1us }"} {
 			want, err := tags.Keys(t.Context(), at["memory"], tags.Request{Query: q})
@@ -149,7 +150,7 @@ func sameValues(t *testing.T, memory, sources []columnar.Source, q string, all *
 // Series do not depend on where the spans lie. Sums depend on their order.
 func TestSameSeries(t *testing.T) {
 	points := 0
-	for seed := range int64(4) {
+	for seed := range testsize.Of(int64(4)) {
 		at := places(t, seed)
 		rng := rand.New(rand.NewSource(seed))
 		for range 40 {
@@ -177,7 +178,7 @@ func TestSameSeries(t *testing.T) {
 			}
 		}
 	}
-	if points < 200 {
+	if points < testsize.Of(200) {
 		t.Errorf("only %d series", points)
 	}
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // arrays holds the same spans in one head and in blocks.
@@ -293,7 +294,7 @@ func TestArrays(t *testing.T) {
 // Queries on arrays have the same result, wherever the spans are stored.
 func TestSameArrays(t *testing.T) {
 	found := 0
-	for seed := int64(1); seed < 12; seed += 2 {
+	for seed := int64(1); seed < testsize.Of(int64(12)); seed += 2 {
 		at := places(t, seed)
 		rng := rand.New(rand.NewPCG(uint64(seed), 5))
 		for range 40 {
@@ -323,7 +324,7 @@ func TestSameArrays(t *testing.T) {
 			}
 		}
 	}
-	if found < 500 {
+	if found < testsize.Of(500) {
 		t.Errorf("only %d traces were found", found)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/ringctl/ringctl/engine/wal"
 	"github.com/ringctl/ringctl/engine/wal/waltest"
 	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // limited is a store with limits, a clock and a simulated disk.
@@ -203,7 +204,7 @@ func TestLimits(t *testing.T) {
 // TestLimitsProperties compares random pushes with a simple model: no live trace exceeds its size limit, the number of
 // live traces stays below its limit, and nothing is refused that fits.
 func TestLimitsProperties(t *testing.T) {
-	for seed := range uint64(30) {
+	for seed := range testsize.Of(uint64(30)) {
 		rng := rand.New(rand.NewPCG(seed, 5))
 		w := newLimited(t, Limits{Traces: 1 + rng.IntN(8), TraceBytes: int64(500 + rng.IntN(3000))})
 		// Bytes in the head, and in earlier ones: those count as long as the trace lives.

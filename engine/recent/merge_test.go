@@ -10,12 +10,13 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // Merging blocks that share traces and spans gives the block that one head with
 // all the spans would have become: same spans, same trees, same summaries.
 func TestMergeIsLikeOneHead(t *testing.T) {
-	for seed := range uint64(6) {
+	for seed := range testsize.Of(uint64(6)) {
 		g := newGen(seed)
 		rng := rand.New(rand.NewPCG(seed, 3))
 		var heads []*head

@@ -18,6 +18,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // folder is a read-only bucket on a folder.
@@ -113,7 +114,7 @@ func firstDifference(want, have []string) string {
 // Whatever goes into a head comes out of it, and out of the block it becomes, as
 // google's protobuf sees it.
 func TestNothingIsLost(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range testsize.Of(uint64(4)) {
 		g := newGen(seed)
 		h := newHead()
 		want := facts{}

@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // uncached opens a block once more, with too little memory to keep what it reads: only the pages that are needed are read.
@@ -48,7 +49,7 @@ func TestFewSpansAreShownWithTheirParents(t *testing.T) {
 		t.Fatal(len(all.Traces), err)
 	}
 	shown := 0
-	for _, tr := range all.Traces {
+	for _, tr := range all.Traces[:testsize.Of(len(all.Traces))] {
 		sp := tr.Sets[0].Spans[len(tr.Sets[0].Spans)-1]
 		for _, list := range []string{"parent.name", "parent.duration", "span:childCount", "nestedSetParent, name", "kind, parent.kind, status", "span:parentID, event:name"} {
 			req := search.Request{Query: fmt.Sprintf(`{ span:id = "%x" } | select(%s)`, sp.ID[:], list), Limit: 10}
@@ -68,7 +69,7 @@ func TestFewSpansAreShownWithTheirParents(t *testing.T) {
 			}
 		}
 	}
-	if shown < 100 {
+	if shown < testsize.Of(100) {
 		t.Error(shown)
 	}
 }

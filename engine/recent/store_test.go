@@ -16,6 +16,7 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/wal"
 	"github.com/ringctl/ringctl/engine/wal/waltest"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // world is a store with a bucket behind it, a clock, and what must be true.
@@ -234,7 +235,7 @@ func (w *world) crash() {
 
 // Whatever happens in whatever order: what was acknowledged is there, once.
 func TestRandomCrashes(t *testing.T) {
-	for seed := range uint64(6) {
+	for seed := range testsize.Of(uint64(6)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			w := newWorld(t, seed)
 			for i := range 40 {

@@ -23,10 +23,11 @@ import (
 	"github.com/ringctl/ringctl/engine/replica"
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 var (
-	simSeeds = flag.Int("sim.seeds", 200, "number of simulated clusters")
+	simSeeds = flag.Int("sim.seeds", testsize.Pick(20, 200), "number of simulated clusters")
 	simFirst = flag.Int("sim.first", 1, "seed of the first simulated cluster")
 	simEvery = flag.Int("sim.every", 25, "tenths of a second between two faults, at least 6")
 )

@@ -29,6 +29,7 @@ import (
 	"github.com/ringctl/ringctl/engine/tempoblock"
 	"github.com/ringctl/ringctl/engine/tempoblock/tempotest"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 func must[T any](v T, err error) T {
@@ -148,7 +149,7 @@ func TestResultsEqualThoseOfConvertedBlocks(t *testing.T) {
 			want = append(want, converted(t, b, metas[i]))
 		}
 		ids, cache := traceIDs(t, want), block.NewCache(64<<20)
-		for range 80 {
+		for range testsize.Of(80) {
 			if r.Intn(4) == 0 {
 				cache = block.NewCache([]int64{256 << 10, 64 << 20}[r.Intn(2)])
 			}

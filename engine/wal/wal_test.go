@@ -18,6 +18,7 @@ import (
 	"github.com/ringctl/ringctl/engine/folderlock"
 	"github.com/ringctl/ringctl/engine/wal"
 	"github.com/ringctl/ringctl/engine/wal/waltest"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write golden files and the output of scripts")
@@ -57,7 +58,7 @@ func replay(l *wal.Log) (recs []string, info wal.ReplayInfo, err error) {
 // Power cuts at any moment, full disks and broken fsyncs, by seed: what was
 // acknowledged is there, what is there was sent.
 func TestAcknowledgedRecordsSurvive(t *testing.T) {
-	for seed := range uint64(400) {
+	for seed := range testsize.Of(uint64(400)) {
 		d := &rng{Rand: rand.New(rand.NewPCG(seed, 1)), faults: seed%2 == 1}
 		d.run(t, seed)
 	}

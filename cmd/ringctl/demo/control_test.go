@@ -6,6 +6,8 @@ import (
 	"io"
 	"testing"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/testbin"
 )
 
 func TestAdditions(t *testing.T) {
@@ -31,15 +33,15 @@ func TestAdditions(t *testing.T) {
 
 // TestControl changes the processes of a small cluster, and ends it while one is paused.
 func TestControl(t *testing.T) {
-	tempod, tmp := buildTempod(t), t.TempDir()
+	tempod, tmp := testbin.Path(t, "tempod"), t.TempDir()
 	t.Setenv("TMPDIR", tmp)
 	n, err := newNodes(tempod, WritePaths[0], time.Minute)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := n.close(); err != nil || len(leftovers(t, tmp, tempod)) > 0 {
-			t.Errorf("got %v and left %v, want nothing", err, leftovers(t, tmp, tempod))
+		if err := n.close(); err != nil || len(leftovers(t, tmp)) > 0 {
+			t.Errorf("got %v and left %v, want nothing", err, leftovers(t, tmp))
 		}
 	})
 	n.layout, n.progress = []process{{"ingester", "ingester-a-0", "a"}}, newProgress(Options{Out: io.Discard})

@@ -4,38 +4,27 @@ import (
 	"context"
 	"errors"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testbin"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
-func buildTempod(t *testing.T) string {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("starts a cluster of processes")
-	}
-	path := filepath.Join(t.TempDir(), "tempod")
-	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", path, "github.com/ringctl/ringctl/cmd/tempod").CombinedOutput()
-	if err != nil {
-		t.Fatalf("go build: %v\n%s", err, out)
-	}
-	return path
-}
-
-// leftovers returns the directories of demos in tmp, and the processes of a binary.
-func leftovers(t *testing.T, tmp, tempod string) []string {
+// leftovers returns the directories of demos in tmp, and the processes that use them.
+func leftovers(t *testing.T, tmp string) []string {
 	t.Helper()
 	found, err := filepath.Glob(filepath.Join(tmp, dirPrefix+"*"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	processes, err := filepath.Glob("/proc/[0-9]*/exe")
+	processes, err := filepath.Glob("/proc/[0-9]*/cmdline")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, p := range processes {
-		if exe, err := os.Readlink(p); err == nil && exe == tempod {
+		if args, err := os.ReadFile(p); err == nil && strings.Contains(string(args), tmp) {
 			found = append(found, p)
 		}
 	}
@@ -43,7 +32,7 @@ func leftovers(t *testing.T, tmp, tempod string) []string {
 }
 
 func TestScript(t *testing.T) {
-	tempod := buildTempod(t)
+	tempod := testbin.Path(t, "tempod")
 	tmp := t.TempDir()
 	t.Setenv("TMPDIR", tmp)
 	var out strings.Builder
@@ -56,13 +45,14 @@ func TestScript(t *testing.T) {
 			t.Errorf("missing %q in\n%s", want, out.String())
 		}
 	}
-	if left := leftovers(t, tmp, tempod); len(left) > 0 {
+	if left := leftovers(t, tmp); len(left) > 0 {
 		t.Errorf("left behind: %v", left)
 	}
 }
 
 func TestKafkaScript(t *testing.T) {
-	tempod := buildTempod(t)
+	testsize.OnlyLong(t)
+	tempod := testbin.Path(t, "tempod")
 	tmp := t.TempDir()
 	t.Setenv("TMPDIR", tmp)
 	var out strings.Builder
@@ -74,13 +64,14 @@ func TestKafkaScript(t *testing.T) {
 			t.Errorf("missing %q in\n%s", want, out.String())
 		}
 	}
-	if left := leftovers(t, tmp, tempod); len(left) > 0 {
+	if left := leftovers(t, tmp); len(left) > 0 {
 		t.Errorf("left behind: %v", left)
 	}
 }
 
 func TestInterrupt(t *testing.T) {
-	tempod := buildTempod(t)
+	testsize.OnlyLong(t)
+	tempod := testbin.Path(t, "tempod")
 	tmp := t.TempDir()
 	t.Setenv("TMPDIR", tmp)
 	ctx, interrupt := context.WithCancel(t.Context())
@@ -93,7 +84,7 @@ func TestInterrupt(t *testing.T) {
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("err = %v\n%s", err, out.String())
 	}
-	if left := leftovers(t, tmp, tempod); len(left) > 0 {
+	if left := leftovers(t, tmp); len(left) > 0 {
 		t.Errorf("left behind: %v", left)
 	}
 }

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/folderlock"
+	"github.com/ringctl/ringctl/internal/testbin"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // TestMain also runs the demo that a test kills.
@@ -32,13 +34,16 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(0)
 	}
-	os.Exit(m.Run())
+	defer testbin.Remove()
+	m.Run()
 }
 
 // TestKilledDemo checks that the processes of a killed demo stop by themselves, and that only then the next demo removes
 // its directory.
 func TestKilledDemo(t *testing.T) {
-	tempod := buildTempod(t)
+	testsize.OnlyLong(t)
+	t.Parallel()
+	tempod := testbin.Path(t, "tempod")
 	tmp := t.TempDir()
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), "RINGCTL_TEST_DEMO_TEMPOD="+tempod, "TMPDIR="+tmp)
@@ -67,7 +72,7 @@ func TestKilledDemo(t *testing.T) {
 	}
 	cmd.Process.Kill() //nolint:errcheck // seen by Wait
 	cmd.Wait()         //nolint:errcheck // killed
-	if left := leftovers(t, tmp, tempod); len(left) == 0 {
+	if left := leftovers(t, tmp); len(left) == 0 {
 		t.Fatal("the killed demo left no directory, so this test proves nothing")
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -78,7 +83,7 @@ func TestKilledDemo(t *testing.T) {
 		if removed, err = removeAbandoned(tmp); err != nil {
 			t.Fatal(err)
 		}
-		running := leftovers(t, tmp, tempod)
+		running := leftovers(t, tmp)
 		if removed > 0 && len(running) > 0 {
 			t.Errorf("removed while %v are running", running)
 		}

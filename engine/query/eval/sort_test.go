@@ -7,6 +7,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // after is a context that ends after a number of checks.
@@ -42,7 +44,7 @@ func TestSortStopsWithItsContext(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	list := make([]int, 100*CheckEvery)
 	most := 0
-	for left := range 400 {
+	for left := 0; left < 400; left += testsize.Pick(13, 1) {
 		for i := range list {
 			list[i] = rng.Int()
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 const blockSpans = 20000
@@ -87,7 +88,7 @@ func TestDamagedBlock(t *testing.T) {
 			t.Fatalf("%s: %d, missing %q", q, n, missing)
 		}
 	}
-	for at := 100; at < len(sound)*9/10; at += len(sound) / 12 {
+	for at := 100; at < len(sound)*9/10; at += len(sound) / testsize.Of(12) {
 		damaged := bytes.Clone(sound)
 		damaged[at] ^= 0x10
 		if err := os.WriteFile(path, damaged, 0o600); err != nil {

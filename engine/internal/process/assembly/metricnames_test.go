@@ -18,7 +18,8 @@ func TestChartUsesKnownMetrics(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no examples: %v", err)
 	}
-	for _, file := range append(files, "../../../../deploy/helm/tempod/files/alerts.yaml", "../../../../deploy/helm/tempod/files/dashboard.json") {
+	const chart = "../../../../deploy/helm/tempod/files/"
+	for _, file := range append(files, chart+"alerts.yaml", chart+"dashboard.json") {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
