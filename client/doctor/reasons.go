@@ -34,7 +34,7 @@ func reported(code model.ReasonCode, complete func(*model.Snapshot, *model.Ring,
 	}
 }
 
-func lostQuorum(v *model.Snapshot, of *model.Ring, reason model.Reason, f *Finding) bool {
+func lostQuorum(_ *model.Snapshot, of *model.Ring, reason model.Reason, f *Finding) bool {
 	q := of.Write
 	if reason.Code == model.ReasonReadQuorum {
 		q = of.Read
@@ -44,7 +44,7 @@ func lostQuorum(v *model.Snapshot, of *model.Ring, reason model.Reason, f *Findi
 	}
 	for _, id := range reason.Instances {
 		if i, ok := of.Instance(id); ok {
-			f.Evidence = append(f.Evidence, fmt.Sprintf("%s is %s, %s, last heartbeat %s", id, i.State, i.Health, age(i, v)))
+			f.Evidence = append(f.Evidence, fmt.Sprintf("%s is %s and %s: %s", id, i.State, i.Health, i.Evidence))
 		}
 	}
 	return true

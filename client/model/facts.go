@@ -174,13 +174,18 @@ func (s *Snapshot) possibleSettings(r *Ring) possible {
 // placements returns the ring under every combination of settings that the cluster may use, the shown one first. Its
 // heartbeats are ignored. A ring whose tokens decide nothing has one placement, which is nil.
 func (s *Snapshot) placements(r *Ring) []*ring.Ring {
-	if !r.Kind.hasReplicas() {
-		return []*ring.Ring{s.placement(r, r.ReplicationFactor, r.ZoneAware)}
+	factors := r.possible.factors
+	switch {
+	case r.Kind == KindElected: // zones decide which instances are elected
+		factors = factors[:1]
+	case !r.Kind.hasReplicas():
+		return []*ring.Ring{nil}
 	}
 	var out []*ring.Ring
-	for _, factor := range r.possible.factors {
+	for _, factor := range factors {
 		for _, aware := range r.possible.zoneAware {
-			placed, strategies := s.placement(r, factor, aware), r.strategies(factor)
+			cfg := ring.Config{ReplicationFactor: factor, ZoneAwareness: aware, ExcludedZones: r.reported.excluded}
+			placed, strategies := newRing(s.contents.rings[r.Key], cfg), r.strategies(factor)
 			if !s.Probed() {
 				strategies = strategies[:1]
 			}
@@ -190,14 +195,6 @@ func (s *Snapshot) placements(r *Ring) []*ring.Ring {
 		}
 	}
 	return out
-}
-
-func (s *Snapshot) placement(r *Ring, factor int, zoneAware bool) *ring.Ring {
-	if !r.Kind.hasReplicas() && r.Kind != KindElected {
-		return nil
-	}
-	return newRing(s.contents.rings[r.Key], ring.Config{ReplicationFactor: factor, ZoneAwareness: zoneAware,
-		ExcludedZones: r.reported.excluded, Strategy: r.strategies(factor)[0]})
 }
 
 // PossibleRings returns the ring under every combination of settings that the cluster may use. Instances that cannot

@@ -167,7 +167,7 @@ func (j *judge) qualify(a attempt, text string) string {
 			JoinSome(a.suspects))
 	default:
 	}
-	if a.after.placed != nil && j.ring.Kind.hasReplicas() && a.before != nil {
+	if a.after.placed != nil && a.before != nil {
 		text += j.ring.condition(a.before.placed.Config())
 	}
 	if a.lease != nil {
@@ -179,7 +179,7 @@ func (j *judge) qualify(a attempt, text string) string {
 // condition explains settings that differ from those shown for the ring, and names the flag that settles them.
 func (r *Ring) condition(cfg ring.Config) string {
 	var unknown, flags []string
-	if !r.ReplicationFactorFrom.Known() {
+	if !r.ReplicationFactorFrom.Known() && r.Kind.hasReplicas() {
 		unknown, flags = append(unknown, "replication factor"), append(flags, "--rf")
 	}
 	if !r.ZoneAwareFrom.Known() {

@@ -164,6 +164,8 @@ func (c *contents) shown(key string, conditions []product.Condition) bool {
 		deciders := c.registered(key)
 		if condition.Of != "" {
 			deciders = c.probes().running(condition.Of)
+		} else if len(deciders) == 0 { // usually all processes share one file
+			deciders = c.probes().running("distributor")
 		}
 		if len(deciders) == 0 || slices.ContainsFunc(deciders, func(p *Process) bool { return !condition.Shown(p.Config) }) {
 			return false

@@ -51,7 +51,11 @@ func (s *Snapshot) fillQuorums(r *Ring, placed *ring.Ring) {
 		return
 	}
 	certain := slices.Clone(failures)
-	for _, possible := range s.placements(r) {
+	placements := s.placements(r)
+	if s.mayListOnly(r) {
+		placements = []*ring.Ring{nil}
+	}
+	for _, possible := range placements {
 		best := s.present(r, possible).hopeful().ringFailures()
 		certain = slices.DeleteFunc(certain, func(f failure) bool { return !slices.ContainsFunc(best, f.same) })
 	}
@@ -70,6 +74,20 @@ func (s *Snapshot) fillQuorums(r *Ring, placed *ring.Ring) {
 		}
 		r.failures = append(r.failures, reason)
 	}
+}
+
+// mayListOnly reports whether a ring of ingesters may have no quorum at all: its instances own partitions, and no
+// process has shown which of the two rings requests use.
+func (s *Snapshot) mayListOnly(r *Ring) bool {
+	if r.spec().Ingesters == nil || !s.Probed() || len(s.Probes().Processes) > 0 {
+		return false
+	}
+	for _, d := range s.contents.partitions {
+		if slices.ContainsFunc(ownerInstances(d), func(id string) bool { _, ok := r.Instance(id); return ok }) {
+			return true
+		}
+	}
+	return false
 }
 
 // judgeRing finds the problems of an instance ring, whose quorums and partitions must be filled. An unused ring has

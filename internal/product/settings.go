@@ -21,7 +21,7 @@ type Condition struct {
 	Is any
 	// Default is true if it holds without configuration.
 	Default bool
-	// Of is the component whose processes decide; "" means the instances of the ring.
+	// Of is the component whose processes decide; "" means the instances of the ring, or without them the distributors.
 	Of string
 }
 
