@@ -105,6 +105,7 @@ func (s *state) at(age string) (time.Time, error) {
 //	load                                               load the prepared rings into the members
 //	crash|cut|heal|deafen NODE, sync                   fail and repair members
 //	exits CODE ringctl...                              run a command that exits with CODE
+//	paste RULE [FLAG...]                               run the doctor's fix for a rule, then with FLAGs in place of --dry-run
 //	valid                                              check the last output against its schema in docs/schemas
 //	block NAME, console CODE ringctl...                record a terminal session, see transcript
 //	compare-blocks FILE                                compare it with a document
@@ -119,7 +120,22 @@ func commands() map[string]func(*testscript.TestScript, bool, []string) {
 		"heal":   onNode(func(c *clienttest.Cluster, n string) error { c.Heal(n); return nil }),
 		"deafen": onNode(func(c *clienttest.Cluster, n string) error { c.DropIncoming(n); return nil }),
 		"sync":   cmdSync, "exits": cmdExits, "normalize": cmdNormalize, "valid": cmdValid,
+		"paste": cmdPaste,
 		"block": cmdBlock, "console": cmdConsole, "advance": cmdAdvance, "compare-blocks": cmdCompareBlocks,
+	}
+}
+
+func cmdPaste(ts *testscript.TestScript, _ bool, args []string) {
+	ts.Check(ts.Exec("ringctl", "doctor", "--fail-on", "never", "--rule", args[0], "-o", "jsonpath={.items[0].fix}"))
+	fix := strings.TrimSpace(ts.ReadFile("stdout"))
+	commands := []string{fix}
+	if len(args) > 1 {
+		commands = append(commands, strings.Replace(fix, "--dry-run", strings.Join(args[1:], " "), 1))
+	}
+	for _, command := range commands {
+		if err := ts.Exec("sh", "-c", command); err != nil || fix == "" {
+			ts.Fatalf("the fix %q of %s: got %v, want exit code 0", command, args[0], err)
+		}
 	}
 }
 
