@@ -1,11 +1,12 @@
 # Values of the tempod chart. Keys have the names of the tempo-distributed chart, and its values can be used unchanged, also below a
-# top-level key `tempo-distributed`.
+# top-level key `tempo-distributed`. So can those of the single-binary chart tempo, see files/single-chart.yaml.
 
 # single: one process runs everything. distributed: one workload per component.
 # Empty: distributed if a component sets `replicas` and the pods can share their storage, else single.
 mode: ""
 
 # Paths of values that may be left without effect, such as minio. files/supported.yaml lists all that take effect.
+# Also paths of keys in the configuration file that tempod would refuse, which are then left out.
 ignoreValues: []
 
 nameOverride: ""
@@ -154,6 +155,26 @@ networkPolicy:
   clients: []
   # Peers that may read the metrics of all pods, such as Prometheus. Empty: none.
   metrics: []
+
+# Access from outside the cluster. tempod asks for no login unless tenants.token_file is set.
+# Both take `paths`, by default {distributor: [{path: /v1/traces}], query-frontend: [{path: /api}]}. An empty list leaves a
+# component out, and `port` selects another receiver than OTLP/HTTP.
+ingress:
+  enabled: false
+  ingressClassName: ""
+  hosts: [] # such as [traces.example.com]
+  tls: [] # such as [{secretName: traces-tls, hosts: [traces.example.com]}]
+  annotations: {}
+  labels: {}
+
+# HTTPRoutes of the Gateway API, by name. They also take `filters` and `timeouts` for their rules.
+route:
+  main:
+    enabled: false
+    parentRefs: [] # such as [{name: public, namespace: gateways}]
+    hostnames: []
+    annotations: {}
+    labels: {}
 
 metaMonitoring:
   serviceMonitor:

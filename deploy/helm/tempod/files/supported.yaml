@@ -1,5 +1,5 @@
 # The values that the templates read; true covers everything below a key. Any other value that is set
-# is named at install time, see templates/_unused.tpl.
+# is named at install time, see templates/_unused.tpl. single-chart.yaml has further ones for a single process.
 values:
   mode: true
   ignoreValues: true
@@ -25,7 +25,9 @@ values:
     jaeger: {grpc: *receiver, thriftHttp: *receiver, thriftCompact: *receiver, thriftBinary: *receiver}
     kafka: true
   tls: true
-  networkPolicy: true
+  networkPolicy: {enabled: true, clients: true, metrics: true, ingress: true, allowExternal: true}
+  ingress: true # templates/_routes.tpl checks the keys of these two
+  route: true
   podSecurityContext: true
   containerSecurityContext: true
   serviceAccount: {create: true, name: true, annotations: true, labels: true, imagePullSecrets: true}
@@ -82,8 +84,13 @@ values:
 refused:
   '^(tempo\.)?retention$|block_retention$': set backendWorker.config.compaction.block_retention
   '^storage\.(backend|s3|gcs|azure|local)$': move it to storage.trace
-  '^(persistence|tempo\.(tempo|storage|receivers|overrides|extraEnv|extraEnvFrom))$':
-    it belongs to the chart tempo; use the keys of this chart's values.yaml
+  '^(persistence|tempo\.(tempo|storage|receivers|(per_tenant_|global_)?overrides|extraEnv|extraEnvFrom))$':
+    it belongs to the chart tempo, and needs a single process and a config that refers to it; use the keys of this chart's values.yaml
+  '^persistence\.(selector|existingClaim)$': tempod gets a new volume; choose it by persistence.storageClassName
+  '(?i)(multi_?tenancy_?enabled|auth_enabled)$': all tenants would share their traces; set multitenancyEnabled at the top level
+  '^(tempo\.)?server\.(http|grpc)_tls_config$': clients would connect without TLS; move it to tempod.structuredConfig.server
+  '^networkPolicy\.explicitNamespacesSelector$': list the clients in networkPolicy.clients
+  '^networkPolicy\.egress$': this chart limits only who can connect; create a NetworkPolicy for egress separately
   '^traces\.': tempod receives OTLP, Jaeger, Zipkin and Kafka
   '^minio$': this chart installs no MinIO, and removing Tempo's release removes that one; run the storage separately
   '^useExternalConfig$': put that configuration into tempod.structuredConfig

@@ -14,7 +14,8 @@
     {{- include "tempod.notice" (list $v "in config, memberlist, caches and the HTTP port have no effect") -}}
   {{- end -}}
   {{- $all := dict -}}
-  {{- range $i, $layer := list $text (dig "tempod" "structuredConfig" dict $v) (dig "tempo" "structuredConfig" dict $v) -}}
+  {{- range $i, $layer := list $text ($v.singleFile | default dict) (dig "tempod" "structuredConfig" dict $v)
+      (dig "tempo" "structuredConfig" dict $v) -}}
     {{- /* One name for the retention, so that a later layer wins whichever name it uses. */ -}}
     {{- $compaction := mustMergeOverwrite dict (dig "compactor" "compaction" dict .)
         (dig "backend_scheduler" "provider" "compaction" "compaction" dict .) (dig "backend_worker" "compaction" dict .) -}}
@@ -200,6 +201,10 @@
     {{- $path := index . 1 -}}
     {{- $writer := ternary "single" (last .) (eq $v.mode "single") -}}
     {{- $mounts := concat (list (dict "mountPath" "/data") (dict "mountPath" "/var/tempo")) ((get $v $writer).extraVolumeMounts | default list) -}}
+    {{- if hasPrefix "metrics_generator" (first .) -}}
+      {{- /* The default of the chart tempo. Samples that were not sent yet are lost with the pod, there as here. */ -}}
+      {{- $mounts = append $mounts (dict "mountPath" "/tmp") -}}
+    {{- end -}}
     {{- if and $path (isAbs $path) (not (include "tempod.isMounted" (dict "path" $path "mounts" $mounts))) -}}
       {{- fail (printf "%s is on no volume: move %s below /var/tempo, or add it to %s.extraVolumeMounts" (first .) $path $writer) -}}
     {{- end -}}

@@ -1,8 +1,9 @@
 {{/*
-The values of the release as YAML, with those of tempo-distributed moved to their place, and with:
+The values of the release as YAML, with those of tempo-distributed and tempo moved to their place, and with:
   file       the configuration file
   writePath  the default write path
   receivers  their ports: name, port, servicePort, protocol
+  exposed    the Ingress and the HTTPRoutes
   notices    what the user should know about the values
 They are computed once. Each step takes .root and .v, and changes .v.
 */}}
@@ -11,6 +12,12 @@ They are computed once. Each step takes .root and .v, and changes .v.
     {{- $v := .Values | toYaml | fromYaml -}}
     {{- $nested := get $v "tempo-distributed" | default dict -}}
     {{- $v = mustMergeOverwrite (omit $v "tempo-distributed") $nested -}}
+    {{- $_ := set $v "ignoreValues" ($v.ignoreValues | default list) -}}
+    {{- /* As a dependency of another chart, the chart tempo has its values below its name. */ -}}
+    {{- if and (kindIs "map" (dig "tempo" "" ($v.tempo | default dict))) (not (has "tempo.tempo" $v.ignoreValues)) -}}
+      {{- $nested = $v.tempo -}}
+      {{- $v = mustMergeOverwrite (omit $v "tempo") $nested -}}
+    {{- end -}}
     {{- $given := deepCopy $v -}}
     {{- $context := dict "Values" $given "Release" .Release "Chart" .Chart "Capabilities" .Capabilities "Template" .Template -}}
     {{- include "tempod.removeNulls" $v -}}
@@ -18,7 +25,8 @@ They are computed once. Each step takes .root and .v, and changes .v.
     {{- range $key, $name := pick $nested "nameOverride" "fullnameOverride" -}}
       {{- if $name }}{{ include "tempod.notice" (list $v (print $key " has an effect only at the top level")) }}{{ end -}}
     {{- end -}}
-    {{- range list "checkUnused" "readLayers" "mergeWorker" "shareCredentials" "chooseMode" "chooseComponents" "podDefaults" "buildConfig" -}}
+    {{- range list "readSingleChart" "checkUnused" "readLayers" "mergeWorker" "shareCredentials" "chooseMode" "chooseComponents"
+        "podDefaults" "buildConfig" "checkKeys" "chooseRoutes" -}}
       {{- $_ := include (print "tempod." .) (dict "root" $ "v" $v "given" $given "context" $context) -}}
     {{- end -}}
     {{- /* Templates read these from .Values. */ -}}
