@@ -38,6 +38,7 @@ require (
 
 require (
 	github.com/apache/thrift v0.25.0
+	github.com/coder/websocket v1.8.15
 	github.com/jaegertracing/jaeger-idl v0.13.1
 	github.com/moby/spdystream v0.5.1
 	github.com/modelcontextprotocol/go-sdk v1.9.1

@@ -12,23 +12,47 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/coder/websocket"
 	"github.com/moby/spdystream"
 
 	"github.com/ringctl/ringctl/engine/naming"
 )
 
-// forwardProtocol is the port-forward protocol of Kubernetes: a pair of SPDY streams for each connection.
-const forwardProtocol = "portforward.k8s.io"
+const (
+	// forwardProtocol is the port-forward protocol of Kubernetes: a pair of SPDY streams for each connection.
+	forwardProtocol = "portforward.k8s.io"
+	// tunnelProtocol carries the same bytes in the binary messages of a WebSocket.
+	tunnelProtocol = "SPDY/3.1+" + forwardProtocol
+)
 
-// forward opens a connection to a port of a pod.
+// upgrade turns a connection to the Kubernetes API into one that carries SPDY.
+type upgrade func(ctx context.Context, raw net.Conn, path string) (net.Conn, error)
+
+// forward opens a connection to a port of a pod. It tries plain SPDY first, which every version of Kubernetes speaks,
+// and then a WebSocket, because many gateways pass no other upgrade.
 func forward(ctx context.Context, p *proxy, path, port string) (net.Conn, error) {
+	c, plainErr := forwardBy(ctx, p, upgradeToSPDY, path, port)
+	if plainErr == nil || ctx.Err() != nil {
+		return c, plainErr
+	}
+	c, err := forwardBy(ctx, p, upgradeToWebSocket, path, port)
+	if err != nil && err.Error() != plainErr.Error() {
+		return nil, fmt.Errorf("%w; by WebSocket: %w", plainErr, err)
+	}
+	return c, err
+}
+
+func forwardBy(ctx context.Context, p *proxy, to upgrade, path, port string) (net.Conn, error) {
 	raw, err := p.dial(ctx)
 	if err != nil {
 		return nil, err
 	}
 	stop := context.AfterFunc(ctx, func() { raw.Close() })
 	defer stop()
-	c, err := openStreams(raw, path, port)
+	c, err := to(ctx, raw, path)
+	if err == nil {
+		c, err = openStreams(c, port)
+	}
 	if err != nil {
 		raw.Close()
 		return nil, errors.Join(ctx.Err(), err)
@@ -36,8 +60,8 @@ func forward(ctx context.Context, p *proxy, path, port string) (net.Conn, error)
 	return c, nil
 }
 
-func openStreams(raw net.Conn, path, port string) (net.Conn, error) {
-	req, err := http.NewRequest(http.MethodPost, "http://localhost"+path, http.NoBody)
+func upgradeToSPDY(ctx context.Context, raw net.Conn, path string) (net.Conn, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://localhost"+path, http.NoBody)
 	if err != nil {
 		return nil, err
 	}
@@ -51,10 +75,48 @@ func openStreams(raw net.Conn, path, port string) (net.Conn, error) {
 		return nil, err
 	}
 	if resp.StatusCode != http.StatusSwitchingProtocols {
-		body, _ := io.ReadAll(io.LimitReader(resp.Body, 4096))
-		return nil, statusError(resp.StatusCode, body)
+		return nil, refusal(resp)
 	}
-	session, err := spdystream.NewConnection(bufferedConn{raw, buffered}, false)
+	return bufferedConn{raw, buffered}, nil
+}
+
+func upgradeToWebSocket(ctx context.Context, raw net.Conn, path string) (net.Conn, error) {
+	dial := func(context.Context, string, string) (net.Conn, error) { return raw, nil }
+	client := &http.Client{Transport: &http.Transport{DialContext: dial},
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	socket, resp, err := websocket.Dial(ctx, "ws://localhost"+path,
+		&websocket.DialOptions{HTTPClient: client, Subprotocols: []string{tunnelProtocol}})
+	switch {
+	case err != nil && resp != nil && resp.StatusCode != http.StatusSwitchingProtocols:
+		return nil, refusal(resp)
+	case err != nil:
+		return nil, err
+	case socket.Subprotocol() != tunnelProtocol:
+		_ = socket.CloseNow() // nothing was sent
+		return nil, errors.New("the API server does not forward ports in a WebSocket; that needs Kubernetes 1.31")
+	}
+	// The connection outlives the call that opens it.
+	return tunnel{websocket.NetConn(context.WithoutCancel(ctx), socket, websocket.MessageBinary), socket}, nil
+}
+
+// tunnel is a WebSocket as a stream of bytes.
+type tunnel struct {
+	net.Conn
+	socket *websocket.Conn
+}
+
+// Close does not wait for the other side to confirm, which may hang.
+func (t tunnel) Close() error { return t.socket.CloseNow() }
+
+// refusal returns the reason in the response to an upgrade.
+func refusal(resp *http.Response) error {
+	body, _ := io.ReadAll(io.LimitReader(resp.Body, 4096)) // the status decides
+	return statusError(resp.StatusCode, body)
+}
+
+// openStreams starts one forwarded connection in a SPDY session of its own.
+func openStreams(raw net.Conn, port string) (net.Conn, error) {
+	session, err := spdystream.NewConnection(raw, false)
 	if err != nil {
 		return nil, err
 	}
