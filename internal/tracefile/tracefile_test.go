@@ -265,7 +265,8 @@ func FuzzRead(f *testing.F) {
 		f.Add(append(l.export("a"), l.otherSignals()...))
 	}
 	f.Add([]byte(`[[{"traceId":"7","id":"0000000000000001","tags":{"a":"b"}}]]`))
-	f.Add([]byte(`{"data":[{"spans":[{"traceID":"7","spanID":"1","processID":"p","tags":[{}]}],"processes":{"p":{}}}]}`))
+	f.Add([]byte(`{"data":[{"spans":[{"traceID":"7","spanID":"1","processID":"p","tags":[{}]}],` +
+		`"processes":{"p":{}}}]}`))
 	f.Fuzz(func(t *testing.T, file []byte) {
 		for r := range Read(t.Context(), bytes.NewReader(file)) {
 			if err := new(trace.Batch).ResetChecked(r.OTLP); err != nil {

@@ -16,7 +16,8 @@
     {{- if kindIs "map" $rule -}}
       {{- range ternary $value (list $value) (kindIs "slice" $value) -}}
         {{- if kindIs "map" . -}}
-          {{- include "tempod.invalidKeys" (dict "node" . "keys" $rule "path" (print $path ".") "anywhere" $.anywhere "v" $.v) -}}
+          {{- include "tempod.invalidKeys"
+              (dict "node" . "keys" $rule "path" (print $path ".") "anywhere" $.anywhere "v" $.v) -}}
         {{- end -}}
       {{- end -}}
     {{- else if $rule -}}
@@ -32,18 +33,22 @@
   {{- end -}}
 {{- end -}}
 
-{{/* Prints why a value breaks a rule of files/keys.yaml. Takes a list: rule, value. Variables are only known in the pod. */}}
+{{/*
+Prints why a value breaks a rule of files/keys.yaml. Takes a list: rule, value. Variables are only known in the pod.
+*/}}
 {{- define "tempod.invalidValue" -}}
   {{- $rule := first . }}{{ $value := last . }}{{ $text := toString $value -}}
   {{- $number := or (kindIs "float64" $value) (kindIs "int" $value) (kindIs "int64" $value) -}}
   {{- if or (eq $rule "any") (kindIs "invalid" $value) (eq $text "") (contains "${" $text) -}}
   {{- else if eq $rule "switch" -}}
-    {{- if not (or (kindIs "bool" $value) (regexMatch "^(?i)(y|yes|on|n|no|off)$" $text)) }}must be true or false, without quotes{{ end -}}
+    {{- if not (or (kindIs "bool" $value)
+        (regexMatch "^(?i)(y|yes|on|n|no|off)$" $text)) }}must be true or false, without quotes{{ end -}}
   {{- else if eq $rule "number" -}}
     {{- if not $number }}must be a number, without quotes or a unit{{ end -}}
   {{- else if eq $rule "duration" -}}
     {{- $nanoseconds := and (or $number (regexMatch "^[0-9]+$" $text)) (or (eq $text "0") (ge (float64 $value) 1e6)) -}}
-    {{- if not (or $nanoseconds (regexMatch "^[-+]?([0-9.]+([nuµμm]?s|[mhdwy]))+$" $text)) }}must be a duration such as 90s or 48h{{ end -}}
+    {{- if not (or $nanoseconds
+        (regexMatch "^[-+]?([0-9.]+([nuµμm]?s|[mhdwy]))+$" $text)) }}must be a duration such as 90s or 48h{{ end -}}
   {{- else if and $value (not (regexMatch "^(false|0(s|m|h|ms|m0s)?)$" $text)) -}}
     {{- $rule -}}
   {{- end -}}

@@ -7,7 +7,8 @@ limited who can connect.
   {{- $v := .v -}}
   {{- $name := include "tempod.fullname" .root -}}
   {{- $all := dict -}}
-  {{- if kindIs "map" $v.ingress }}{{ $_ := set $all "ingress" (merge (dict "kind" "Ingress" "name" $name) $v.ingress) }}{{ end -}}
+  {{- if kindIs "map" $v.ingress }}{{ $_ := set $all "ingress"
+      (merge (dict "kind" "Ingress" "name" $name) $v.ingress) }}{{ end -}}
   {{- range $key, $route := ternary $v.route dict (kindIs "map" $v.route) -}}
     {{- if kindIs "map" $route -}}
       {{- $own := dict "name" (ternary $name (print $name "-" $key) (eq $key "main")) -}}
@@ -18,10 +19,12 @@ limited who can connect.
   {{- range $path, $s := $all -}}
     {{- if and $s.enabled (not (include "tempod.isIgnored" (dict "v" $v "path" $path))) -}}
       {{- $ingress := eq $path "ingress" -}}
-      {{- $known := ternary (list "ingressClassName" "hosts" "tls") (list "apiVersion" "parentRefs" "hostnames" "filters" "timeouts") $ingress -}}
+      {{- $known := ternary (list "ingressClassName" "hosts" "tls")
+          (list "apiVersion" "parentRefs" "hostnames" "filters" "timeouts") $ingress -}}
       {{- range $key, $value := omit $s "enabled" "kind" "name" "labels" "annotations" "paths" -}}
         {{- if and $value (not (has $key $known)) (not (has (print $path "." $key) $v.ignoreValues)) -}}
-          {{- fail (printf "%s.%s cannot take effect: this chart has %s, labels, annotations and paths" $path $key (join ", " $known)) -}}
+          {{- fail (printf "%s.%s cannot take effect: this chart has %s, labels, annotations and paths" $path $key
+              (join ", " $known)) -}}
         {{- end -}}
       {{- end -}}
       {{- if and $ingress (not (regexMatch "^\\[\"" (toJson $s.hosts))) -}}
@@ -32,7 +35,8 @@ limited who can connect.
       {{- include "tempod.chooseBackends" (dict "v" $v "s" $s "path" $path "name" $name) -}}
       {{- $_ := set $v "exposed" (append $v.exposed $s) -}}
       {{- if $v.tls.enabled -}}
-        {{- include "tempod.notice" (list $v (print "with tls.enabled, the controller of " $path " must connect to tempod with TLS")) -}}
+        {{- include "tempod.notice"
+            (list $v (print "with tls.enabled, the controller of " $path " must connect to tempod with TLS")) -}}
       {{- end -}}
     {{- end -}}
   {{- end -}}
@@ -45,7 +49,8 @@ limited who can connect.
   {{- range $component, $list := .s.paths }}{{ $_ := set $paths $component $list }}{{ end -}}
   {{- $receivers := dict -}}
   {{- range $v.receivers -}}
-    {{- if eq .protocol "TCP" }}{{ $_ := set (set $receivers .name .servicePort) (toString .servicePort) .servicePort }}{{ end -}}
+    {{- if eq .protocol "TCP" }}{{ $_ := set (set $receivers .name .servicePort)
+        (toString .servicePort) .servicePort }}{{ end -}}
   {{- end -}}
   {{- $backends := list -}}
   {{- range $component, $list := $paths -}}
@@ -56,9 +61,11 @@ limited who can connect.
         {{- if eq $v.mode "distributed" }}{{ $service = print $service "-distributor" }}{{ end -}}
       {{- end -}}
       {{- if $port -}}
-        {{- $backends = append $backends (dict "path" .path "pathType" (.pathType | default "") "service" $service "port" $port) -}}
+        {{- $backends = append $backends
+            (dict "path" .path "pathType" (.pathType | default "") "service" $service "port" $port) -}}
       {{- else -}}
-        {{- include "tempod.notice" (list $v (printf "%s leaves out %s: only queries and receivers have a Service" $.path .path)) -}}
+        {{- include "tempod.notice"
+            (list $v (printf "%s leaves out %s: only queries and receivers have a Service" $.path .path)) -}}
       {{- end -}}
     {{- end -}}
   {{- end -}}

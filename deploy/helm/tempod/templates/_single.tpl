@@ -37,7 +37,8 @@ stay unread, and tempod.checkUnused names or refuses them.
     {{- end -}}
     {{- if and (regexMatch "tempo\\.(retention|storage|receivers|metricsGenerator)" (join " " $v.read))
         (not (dig "receivers" "jaeger" "" $tempo)) (not (include "tempod.isSet" (dig "traces" "jaeger" dict $v))) -}}
-      {{- include "tempod.notice" (list $v "Jaeger's receivers are off, unlike in the chart tempo; traces.jaeger enables them") -}}
+      {{- include "tempod.notice"
+          (list $v "Jaeger's receivers are off, unlike in the chart tempo; traces.jaeger enables them") -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}
@@ -87,7 +88,8 @@ switch that is off, except that of the volume, which is on by default here.
   {{- $v := .v -}}
   {{- $tempo := .from.tempo | default dict -}}
   {{- $generator := $tempo.metricsGenerator | default dict -}}
-  {{- $generates := and $generator.enabled (not (include "tempod.isIgnored" (dict "v" $v "path" "tempo.metricsGenerator"))) -}}
+  {{- $generates := and $generator.enabled
+      (not (include "tempod.isIgnored" (dict "v" $v "path" "tempo.metricsGenerator"))) -}}
   {{- if not $generates -}}
     {{- $_ := unset $tempo "metricsGenerator" -}}
   {{- else -}}
@@ -95,7 +97,8 @@ switch that is off, except that of the volume, which is on by default here.
     {{- $url := $generator.remoteWriteUrl | default "http://prometheus.monitoring:9090/api/v1/write" -}}
     {{- $_ := set $storage "remote_write" ($storage.remote_write | default (list (dict "url" $url))) -}}
     {{- $_ := set $generator "storage" $storage -}}
-    {{- $_ := set $v "read" (concat $v.read (list "tempo.metricsGenerator.enabled" "tempo.metricsGenerator.remoteWriteUrl")) -}}
+    {{- $_ := set $v "read"
+        (concat $v.read (list "tempo.metricsGenerator.enabled" "tempo.metricsGenerator.remoteWriteUrl")) -}}
   {{- end -}}
   {{- $chosen := dig "config" "compaction" "block_retention" "" $v.backendWorker -}}
   {{- range $path, $to := .table -}}
@@ -105,8 +108,10 @@ switch that is off, except that of the volume, which is on by default here.
     {{- fail "tempo.retention and backendWorker differ in block_retention: remove one" -}}
   {{- end -}}
   {{- $_ := unset (dig "singleFile" "server" dict $v) "http_listen_port" -}}
-  {{- if and $generates (not (contains "processors\":" (toJson (list $v.overrides $v.global_overrides $v.per_tenant_overrides)))) -}}
-    {{- include "tempod.notice" (list $v "no metrics are generated until overrides.defaults.metrics_generator.processors names some") -}}
+  {{- if and $generates (not
+      (contains "processors\":" (toJson (list $v.overrides $v.global_overrides $v.per_tenant_overrides)))) -}}
+    {{- include "tempod.notice"
+        (list $v "no metrics are generated until overrides.defaults.metrics_generator.processors names some") -}}
   {{- end -}}
 {{- end -}}
 

@@ -12,7 +12,9 @@
   {{- else if . }}x{{ end -}}
 {{- end -}}
 
-{{/* Prints a line with the path of each value of .node that is set and neither in .supported nor in the paths .read. */}}
+{{/*
+Prints a line with the path of each value of .node that is set and neither in .supported nor in the paths .read.
+*/}}
 {{- define "tempod.unusedPaths" -}}
   {{- range $key, $value := .node -}}
     {{- $path := print $.path $key -}}
@@ -20,8 +22,10 @@
     {{- if not (include "tempod.isSet" $value) -}}
     {{- else if or (eq (toString $supported) "true") (has $path $.read) -}}
     {{- else if and (kindIs "map" $value) (or $supported (contains (print " " $path ".") (print " " (join " " $.read)))
-        (regexMatch "\"(block_retention|(http|grpc)_tls_config)\":|\"(?i:multi_?tenancy_?enabled|auth_enabled)\":true" (toJson $value))) -}}
-      {{- include "tempod.unusedPaths" (dict "node" $value "supported" ($supported | default dict) "path" (print $path ".") "read" $.read) -}}
+        (regexMatch "\"(block_retention|(http|grpc)_tls_config)\":|\"(?i:multi_?tenancy_?enabled|auth_enabled)\":true"
+            (toJson $value))) -}}
+      {{- include "tempod.unusedPaths"
+          (dict "node" $value "supported" ($supported | default dict) "path" (print $path ".") "read" $.read) -}}
     {{- else -}}
       {{- println $path -}}
     {{- end -}}
@@ -46,7 +50,8 @@
   {{- $policy := .v.networkPolicy | default dict -}}
   {{- if and $policy.enabled (not (dig "allowExternal" true $policy)) (not $policy.clients)
       (not (has "networkPolicy.allowExternal" .v.ignoreValues)) -}}
-    {{- $refused = append $refused "networkPolicy.allowExternal cannot take effect: list the clients in networkPolicy.clients" -}}
+    {{- $refused = append $refused
+        "networkPolicy.allowExternal cannot take effect: list the clients in networkPolicy.clients" -}}
   {{- end -}}
   {{- with $refused -}}
     {{- fail (printf "\n%s\nTo install without a value, add its path to ignoreValues." (join "\n" .)) -}}

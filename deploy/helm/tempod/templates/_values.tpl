@@ -25,7 +25,8 @@ They are computed once. Each step takes .root and .v, and changes .v.
     {{- range $key, $name := pick $nested "nameOverride" "fullnameOverride" -}}
       {{- if $name }}{{ include "tempod.notice" (list $v (print $key " has an effect only at the top level")) }}{{ end -}}
     {{- end -}}
-    {{- range list "readSingleChart" "checkUnused" "readLayers" "mergeWorker" "shareCredentials" "chooseMode" "chooseComponents"
+    {{- range list "readSingleChart" "checkUnused" "readLayers" "mergeWorker" "shareCredentials" "chooseMode"
+        "chooseComponents"
         "podDefaults" "buildConfig" "checkKeys" "chooseRoutes" -}}
       {{- $_ := include (print "tempod." .) (dict "root" $ "v" $v "given" $given "context" $context) -}}
     {{- end -}}
