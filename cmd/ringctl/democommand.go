@@ -48,7 +48,7 @@ All processes and files are removed at the end.`,
 	c.Flags().StringVar(&o.WritePath, "write-path", demo.WritePaths[0], "write `path` of the second tenant: "+strings.Join(demo.WritePaths, " or "))
 	_ = c.RegisterFlagCompletionFunc("write-path", cobra.FixedCompletions(demo.WritePaths, cobra.ShellCompDirectiveNoFileComp))
 	c.MarkFlagsMutuallyExclusive("script", "keep")
-	return c
+	return command.Standalone(c)
 }
 
 func (o *demoOptions) run(ctx context.Context) error {

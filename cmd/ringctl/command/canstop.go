@@ -50,7 +50,11 @@ it expires or is released, so two pipelines cannot both get a yes. If no lease c
 	c.Flags().BoolVar(&o.release, "release", false, "release the holder's leases on the instances instead")
 	addHolderFlag(c, &o.lease.Holder)
 	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
-	return c
+	return withRules(c,
+		unused("from"),
+		requires("reason", "hold"),
+		requires("holder", "hold release"),
+		unusedWith("hold max", "release"))
 }
 
 func addStrictFlag(c *cobra.Command, strict *bool) {

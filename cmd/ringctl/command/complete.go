@@ -30,7 +30,7 @@ fi
 
 func newCompletionCommand(f *factory) *cobra.Command {
 	shells := []string{"bash", "zsh", "fish", "powershell"}
-	return &cobra.Command{
+	return withRules(&cobra.Command{
 		Use:   "completion " + strings.Join(shells, "|"),
 		Short: "Print a shell completion script",
 		Long: `Print a completion script for a shell. Names of rings, instances, partitions and owners are read from the cluster, with a timeout of
@@ -54,7 +54,7 @@ two seconds.`,
 				return root.GenPowerShellCompletionWithDesc(out)
 			}
 		},
-	}
+	}, unused(clusterFlags), unused(formatFlags))
 }
 
 // completeFlags registers completions for the values of flags, unless a command has registered its own.

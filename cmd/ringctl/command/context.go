@@ -37,7 +37,7 @@ type contextItem struct {
 }
 
 func newContextListCommand(f *factory) *cobra.Command {
-	return &cobra.Command{
+	return withRules(&cobra.Command{
 		Use: "list", Short: "List the contexts", Example: "  ringctl context list -o wide",
 		RunE: func(*cobra.Command, []string) error {
 			file, err := f.dirs.Load()
@@ -57,11 +57,11 @@ func newContextListCommand(f *factory) *cobra.Command {
 			}
 			return f.out.print(&render.Document{Kind: "ContextList", Data: items, Table: t, Names: file.Names()})
 		},
-	}
+	}, unused(clusterFlags))
 }
 
 func newContextUseCommand(f *factory) *cobra.Command {
-	return &cobra.Command{
+	return withRules(&cobra.Command{
 		Use: "use NAME", Short: "Make a context the current one", ValidArgsFunction: f.completeContexts,
 		Example: "  ringctl context use prod",
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -74,11 +74,11 @@ func newContextUseCommand(f *factory) *cobra.Command {
 				return nil
 			})
 		},
-	}
+	}, unused(clusterFlags), unused(formatFlags))
 }
 
 func newContextRemoveCommand(f *factory) *cobra.Command {
-	return &cobra.Command{
+	return withRules(&cobra.Command{
 		Use: "remove NAME", Short: "Remove a context", ValidArgsFunction: f.completeContexts,
 		Example: "  ringctl context remove old",
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -93,7 +93,7 @@ func newContextRemoveCommand(f *factory) *cobra.Command {
 				return nil
 			})
 		},
-	}
+	}, unused(clusterFlags), unused(formatFlags))
 }
 
 // editContexts loads the context file, changes it and saves it.
@@ -151,7 +151,7 @@ func newContextSetCommand(f *factory) *cobra.Command {
 	}
 	c.Flags().BoolVar(&readOnly, "read-only", false, "refuse every change through this context")
 	addTraceFlags(c.Flags(), &settings.Traces{}, "")
-	return c
+	return withRules(c, unused(formatFlags), unused("context from"))
 }
 
 // updateContext copies the given flags to a context, and reports whether there are any.

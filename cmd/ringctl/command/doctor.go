@@ -46,7 +46,10 @@ without owners) and what each repair costs. It changes nothing.`,
 	c.Flags().BoolVar(&o.repair, "repair", false, "list repairs of damaged entries and their cost")
 	c.MarkFlagsMutuallyExclusive("list", "repair")
 	_ = c.RegisterFlagCompletionFunc("rule", completeList(fixed(ruleIDs()...)))
-	return c
+	return withRules(c,
+		unused("from"),
+		unusedWith(clusterFlags+" rule", "list"),
+		unusedWith("fail-on", "list repair"))
 }
 
 func (o *doctorOptions) run(ctx context.Context) error {

@@ -1,7 +1,7 @@
 package command
 
 import (
-	"slices"
+	"encoding/json"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -20,63 +20,57 @@ const (
 	discoveryFlags = "seeds http kube namespace kube-selector label product from http-port etcd consul kv-prefix"
 )
 
-// flagRule names flags that have no effect in some commands: always, with one of the flags in with, or without all of
-// those in without.
-type flagRule struct {
-	commands      string // separated by commas, with their subcommands; "" for all
-	flags         string
-	with, without string
+// flagRule names flags that have no effect in a command and its subcommands: always, with one of the flags in With, or
+// without all of those in Without. Rules keep a flag from being dropped silently. They apply to the command line only,
+// because variables and contexts serve many commands. TestFlagRulesNameFlags refuses a name that is no flag.
+type flagRule struct{ Flags, With, Without string }
+
+func unused(flags string) flagRule             { return flagRule{Flags: flags} }
+func unusedWith(flags, others string) flagRule { return flagRule{Flags: flags, With: others} }
+func requires(flags, oneOf string) flagRule    { return flagRule{Flags: flags, Without: oneOf} }
+
+// rulesAnnotation is the annotation of a command that holds its rules.
+const rulesAnnotation = "ringctl flag rules"
+
+// withRules declares the rules of a command, and returns it.
+func withRules(c *cobra.Command, rules ...flagRule) *cobra.Command {
+	text, _ := json.Marshal(rules) // strings always encode
+	if c.Annotations == nil {
+		c.Annotations = map[string]string{}
+	}
+	c.Annotations[rulesAnnotation] = string(text)
+	return c
 }
 
-// flagRules keep a flag from being dropped silently. They apply to the command line only, because variables and contexts
-// serve many commands.
-var flagRules = []flagRule{
-	{commands: "version,completion,man,demo,context list,context use,context remove", flags: clusterFlags},
-	{commands: "completion,man,demo,top,serve,history record,context set,context use,context remove", flags: formatFlags},
-	{commands: "context set", flags: "context from"},
-	{commands: "history show,history replay", flags: reachFlags},
-	{commands: "can-stop,wait,doctor,views,forget,drain,rebalance,partition,plan,serve,top,watch,history record", flags: "from"},
-	{flags: "from", with: "watch http all-views format"},
-	{flags: "join advertise", with: "http kube namespace observe"},
-	{flags: "from join advertise label assume-ready", with: "etcd consul"},
-	{flags: "wait", with: "no-wait"},
-	{flags: "tls-ca tls-cert tls-key", with: "tls-cluster-secret tls-kube-secret"},
-	{commands: "status,members,partitions", flags: "join observe interval", without: "watch"},
-	{commands: "status,members,partitions", flags: "advertise", without: "join"},
-	{commands: "status", flags: "fail-on", with: "keys format watch"},
-	{commands: "status", flags: formatFlags, with: "format"},
-	{commands: "members", flags: filterFlags, with: "gossip tokens ring-map"},
-	{commands: "members", flags: "tenant", with: "gossip tokens ring-map"},
-	{commands: "members,simulate", flags: "shard-size", without: "tenant"},
-	{commands: "drain,rebalance", flags: "max", with: "dry-run"},
-	{commands: "lookup", flags: "token-file", without: "find"},
-	{commands: "lookup", flags: "ring shard-size", with: "find"},
-	{commands: "views", flags: "tolerance", without: "heartbeats"},
-	{commands: "doctor", flags: clusterFlags + " rule", with: "list"},
-	{commands: "doctor", flags: "fail-on", with: "list repair"},
-	{commands: "can-stop", flags: "reason", without: "hold"},
-	{commands: "can-stop", flags: "holder", without: "hold release"},
-	{commands: "can-stop", flags: "hold max", with: "release"},
-	{commands: "traces", flags: "rf zone-aware extend-writes heartbeat-timeout assume-ready lease-store kafka-config"},
-	{commands: "traces", flags: discoveryFlags, with: "api otlp"},
-	{commands: "traces", flags: "since", with: "start"},
-	{commands: "traces delete", flags: "confirm", with: "dry-run"},
-	{commands: "traces export", flags: formatFlags, without: "file"},
+// Standalone makes a command of [Env.Extra] refuse the flags that select a cluster or an output format, and returns it.
+func Standalone(c *cobra.Command) *cobra.Command {
+	return withRules(c, unused(clusterFlags), unused(formatFlags))
+}
+
+func rulesOf(c *cobra.Command) (rules []flagRule) {
+	_ = json.Unmarshal([]byte(c.Annotations[rulesAnnotation]), &rules) // fails only if there are none
+	return rules
 }
 
 // checkFlagUse refuses flags that the command would ignore.
 func checkFlagUse(c *cobra.Command) (err error) {
-	name := strings.TrimPrefix(c.CommandPath(), c.Root().CommandPath()+" ")
-	for _, r := range flagRules {
-		flag, with := firstGiven(c, r.flags), firstGiven(c, r.with)
+	var rules []flagRule
+	for outer := c; outer != nil; outer = outer.Parent() {
+		rules = append(rulesOf(outer), rules...)
+	}
+	for _, r := range rules { // first, because no other flag would help
+		if flag := firstGiven(c, r.Flags); flag != "" && r.With == "" && r.Without == "" {
+			return usageError("--%s has no effect on %s", flag, c.CommandPath())
+		}
+	}
+	for _, r := range rules {
+		flag, with := firstGiven(c, r.Flags), firstGiven(c, r.With)
 		switch {
-		case flag == "" || !r.covers(name):
+		case flag == "":
 		case with != "":
 			return usageError("--%s has no effect with --%s", flag, with)
-		case r.without != "" && firstGiven(c, r.without) == "":
-			return usageError("--%s requires --%s", flag, strings.ReplaceAll(r.without, " ", " or --"))
-		case r.with == "" && r.without == "":
-			return usageError("--%s has no effect on %s", flag, c.CommandPath())
+		case r.Without != "" && firstGiven(c, r.Without) == "":
+			return usageError("--%s requires --%s", flag, strings.ReplaceAll(r.Without, " ", " or --"))
 		}
 	}
 	c.Flags().Visit(func(f *pflag.Flag) {
@@ -85,12 +79,6 @@ func checkFlagUse(c *cobra.Command) (err error) {
 		}
 	})
 	return err
-}
-
-func (r flagRule) covers(command string) bool {
-	return r.commands == "" || slices.ContainsFunc(strings.Split(r.commands, ","), func(name string) bool {
-		return strings.HasPrefix(command+" ", name+" ")
-	})
 }
 
 // firstGiven returns the first of the flags that is on the command line and not switched off; "" if there is none.

@@ -1,10 +1,13 @@
 package command
 
 import (
+	"context"
+	"maps"
 	"os"
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
@@ -33,4 +36,34 @@ func TestContextSavesOrRefuses(t *testing.T) {
 			t.Errorf("--%s: exit code %d, %s, saved %q; want %s saved or refused", f.Name, code, stderr, saved, value)
 		}
 	})
+}
+
+// TestFlagRulesNameFlags refuses a rule with a misspelled or renamed flag, which would never apply.
+func TestFlagRulesNameFlags(t *testing.T) {
+	env, _, _ := testEnv()
+	env.Plugin, env.Top = true, func(context.Context, Top) error { return nil }
+	checked := 0
+	var visit func(c *cobra.Command) (flags map[string]bool)
+	visit = func(c *cobra.Command) map[string]bool {
+		flags := map[string]bool{} // of c and its subcommands
+		for _, set := range []*pflag.FlagSet{c.LocalFlags(), c.InheritedFlags()} {
+			set.VisitAll(func(f *pflag.Flag) { flags[f.Name] = true })
+		}
+		for _, sub := range c.Commands() {
+			maps.Copy(flags, visit(sub))
+		}
+		for _, r := range rulesOf(c) {
+			for name := range strings.FieldsSeq(r.Flags + " " + r.With + " " + r.Without) {
+				checked++
+				if !flags[name] {
+					t.Errorf("a rule of %s names --%s, which it does not have", c.CommandPath(), name)
+				}
+			}
+		}
+		return flags
+	}
+	visit(newRootCommand(newFactory(env)))
+	if checked < 100 {
+		t.Errorf("got %d names in rules, want at least 100", checked)
+	}
 }

@@ -135,7 +135,7 @@ prints one JSON document per line.`,
 	}
 	c.Flags().DurationVar(&o.limit, "for", 0, "stop after this time (default: run until interrupted)")
 	o.addFlags(c)
-	return c
+	return withRules(c, unused("from"))
 }
 
 func (o *watchOptions) run(ctx context.Context) error {

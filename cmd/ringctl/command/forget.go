@@ -46,7 +46,7 @@ One dead instance needs --yes. A live instance, or several, need --confirm with 
 	o.changeOptions.addFlags(c)
 	c.Flags().IntVar(&o.maxChanges, "max-changes", 10, "refuse to remove more instances than this")
 	c.Flags().DurationVar(&o.guard, "guard", 0, "keep watching for this long, and remove entries that return")
-	return c
+	return withRules(c, unused("from"))
 }
 
 func (o *forgetOptions) run(ctx context.Context, ring string, ids []string) error {

@@ -46,7 +46,7 @@ written once. docs/formats/history.md describes the format.`,
 	}
 	c.Flags().DurationVar(&o.limit, "for", 0, "stop after this time (default: run until interrupted)")
 	o.addFlags(c)
-	return c
+	return withRules(c, unused(formatFlags), unused("from"))
 }
 
 func (o *recordOptions) run(ctx context.Context, path string) (err error) {
@@ -113,7 +113,7 @@ at that time, or at the end.`,
 		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
 	}
 	c.Flags().StringVar(&o.at, "at", "", "the `time` to show: RFC 3339, or an age like 2h")
-	return c
+	return withRules(c, unused(reachFlags))
 }
 
 func (o *replayOptions) run(ctx context.Context, path string) error {
@@ -168,7 +168,7 @@ that returned after its removal, without having registered again, is reported as
 	c.Flags().StringVar(&o.since, "since", "", "only events since this `time`: RFC 3339, or an age like 2h")
 	c.Flags().StringVar(&o.until, "until", "", "only events until this `time`: RFC 3339, or an age like 2h")
 	c.Flags().BoolVar(&o.problems, "problems", false, "only events that indicate a problem")
-	return c
+	return withRules(c, unused(reachFlags))
 }
 
 func (o *eventsOptions) run(ctx context.Context, path string) error {

@@ -58,7 +58,7 @@ The exit code is 0 when the ingester can stop, and 1 if it is drained but its pr
 	}
 	c.Flags().BoolVar(&undo, "undo", false, "let the ingester receive writes again")
 	o.addFlags(c)
-	return c
+	return withRules(c, unused("from"), unusedWith("max", "dry-run"))
 }
 
 func newRebalanceCommand(f *factory) *cobra.Command {
@@ -91,7 +91,7 @@ The exit code is 1 if the ingesters have too few tokens to reach the goal.`,
 	c.Flags().Float64Var(&req.Spread, "spread", client.DefaultSpread, "the goal, in `percent` of the mean share")
 	c.Flags().Float64Var(&req.Step, "step", client.DefaultStep, "the `percent` of a zone's keys that one move may give to other instances")
 	o.addFlags(c)
-	return c
+	return withRules(c, unused("from"), unusedWith("max", "dry-run"))
 }
 
 // run plans, confirms and follows a job, and prints its outcome. The status is nil with --dry-run and after an error.

@@ -56,7 +56,7 @@ only in blocks are not listed.`,
 	c.Flags().BoolVar(&o.find, "find", false, "list the tempod instances that store recent spans of the trace")
 	c.Flags().StringVar(&o.tokenFile, "token-file", "", "with --find: `file` with the tenant's token, if the cluster has tokens")
 	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
-	return c
+	return withRules(c, requires("token-file", "find"), unusedWith("ring shard-size", "find"))
 }
 
 func (o *lookupOptions) run(ctx context.Context, args []string) error {

@@ -34,5 +34,5 @@ func newManCommand(f *factory) *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&dir, "dir", "", "write one page per command to this `directory`")
-	return c
+	return withRules(c, unused(clusterFlags), unused(formatFlags))
 }

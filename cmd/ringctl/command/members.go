@@ -109,7 +109,11 @@ pass --shard-size.`,
 	addShardSizeFlag(c)
 	o.showOptions.addFlags(c)
 	c.MarkFlagsMutuallyExclusive("gossip", "tokens", "ring-map")
-	return c
+	return withRules(c,
+		requires("join observe interval", "watch"),
+		requires("advertise", "join"),
+		unusedWith(filterFlags+" tenant", "gossip tokens ring-map"),
+		requires("shard-size", "tenant"))
 }
 
 func (o *membersOptions) run(ctx context.Context, args []string) error {

@@ -33,7 +33,7 @@ and INACTIVE to ACTIVE. The state of a locked partition cannot change. After eac
 		newDrainCommand(f, &ring),
 		newOwnerCommand(f, &ring),
 	)
-	return c
+	return withRules(c, unused("from"))
 }
 
 // partitionOptions are the flags of the commands that change one partition or owner.

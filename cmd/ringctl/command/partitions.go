@@ -39,7 +39,7 @@ or in --kafka-config, and otherwise the metrics of the consumers.`,
 	o.addFlags(c)
 	c.MarkFlagsMutuallyExclusive("owners", "lag")
 	c.MarkFlagsMutuallyExclusive("watch", "lag")
-	return c
+	return withRules(c, requires("join observe interval", "watch"), requires("advertise", "join"))
 }
 
 func (o *partitionsOptions) run(ctx context.Context, args []string) error {

@@ -143,7 +143,7 @@ it is refused if the entry has changed since.`,
 		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	c.AddCommand(newPlanCreateCommand(f), newPlanApplyCommand(f), newPlanUndoCommand(f))
-	return c
+	return withRules(c, unused("from"))
 }
 
 // planCreateOptions are the flags of ringctl plan create.

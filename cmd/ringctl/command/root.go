@@ -73,7 +73,12 @@ func newRootCommand(f *factory) *cobra.Command {
 	root.SetHelpCommandGroupID("other")
 	checkArguments(root)
 	completeFlags(f, root)
-	return root
+	return withRules(root,
+		unusedWith("from", "watch http all-views format"),
+		unusedWith("join advertise", "http kube namespace observe"),
+		unusedWith("from join advertise label assume-ready", "etcd consul"),
+		unusedWith("wait", "no-wait"),
+		unusedWith("tls-ca tls-cert tls-key", "tls-cluster-secret tls-kube-secret"))
 }
 
 // addGroup adds commands under a title in the help. A group keeps its first title.

@@ -37,7 +37,7 @@ ringctl_up is 0. contrib/prometheus contains alerting rules, contrib/grafana a d
 	}
 	c.Flags().StringVar(&o.listen, "listen", "127.0.0.1:9946", "`address` to listen on")
 	c.Flags().DurationVar(&o.interval, "interval", 30*time.Second, "poll interval")
-	return c
+	return withRules(c, unused(formatFlags), unused("from"))
 }
 
 func (o *serveOptions) run(ctx context.Context) error {

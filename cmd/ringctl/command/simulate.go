@@ -53,7 +53,7 @@ With shuffle sharding it also names the tenants whose shards lose instances: tho
 	flags.StringSliceVar(&o.Tenants, "tenant", nil, "judge the shards of these `tenants`")
 	addShardSizeFlag(c)
 	flags.BoolVar(&o.loads, "loads", false, "show the share of each instance before and after")
-	return c
+	return withRules(c, requires("shard-size", "tenant"))
 }
 
 func (o *simulateOptions) run(ctx context.Context) error {

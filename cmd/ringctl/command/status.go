@@ -46,7 +46,11 @@ by its worst view, and checks whether all members agree. --format does the same 
 	o.addFlags(c)
 	c.MarkFlagsMutuallyExclusive("keys", "all-views", "format")
 	c.MarkFlagsMutuallyExclusive("watch", "all-views", "format")
-	return c
+	return withRules(c,
+		requires("join observe interval", "watch"),
+		requires("advertise", "join"),
+		unusedWith("fail-on", "keys format watch"),
+		unusedWith(formatFlags, "format"))
 }
 
 func (o *statusOptions) run(ctx context.Context) error {

@@ -75,7 +75,7 @@ turn colors off. RINGCTL_ASCII=1 restricts the screen to ASCII characters.`,
 	c.Flags().BoolVar(&o.mouse, "mouse", true, "support the mouse; selecting text then requires shift")
 	o.addFlags(c)
 	addTraceFlags(c.Flags(), &o.traces, "otlp")
-	return c
+	return withRules(c, unused(formatFlags), unused("from"))
 }
 
 func (o *topOptions) run(ctx context.Context) error {

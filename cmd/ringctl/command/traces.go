@@ -28,7 +28,10 @@ A partial result is printed, names what is missing, and has the exit code 1.`,
 	}
 	c.AddCommand(newTracesSearchCommand(f), newTracesGetCommand(f), newTracesExportCommand(f), newTracesImportCommand(f),
 		newTracesDeleteCommand(f), newTracesDeletionsCommand(f), newTracesPinCommand(f), newTracesUnpinCommand(f), newTracesPinsCommand(f))
-	return c
+	return withRules(c,
+		unused("rf zone-aware extend-writes heartbeat-timeout assume-ready lease-store kafka-config"),
+		unusedWith(discoveryFlags, "api otlp"),
+		unusedWith("since", "start"))
 }
 
 // tracesOrQuery parses arguments that are trace IDs or one query. It refuses flags of queries together with IDs.

@@ -48,7 +48,7 @@ bucket, also spans with these IDs that arrive later. ringctl traces deletions sh
 	c.Flags().StringVar(&o.reason, "reason", "", "reason for the deletion, for the audit logs")
 	c.Flags().StringVar(&o.confirm, "confirm", "", "delete without a prompt if exactly this `number` of traces is selected")
 	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "count the traces and delete nothing; -o name lists them")
-	return c
+	return withRules(c, unusedWith("confirm", "dry-run"))
 }
 
 func (o *tracesDeleteOptions) run(c *cobra.Command, args []string) error {

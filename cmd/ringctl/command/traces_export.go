@@ -43,7 +43,7 @@ Otherwise they go to standard output. The exit code is 1 if a trace, or a part o
 	c.Flags().IntVar(&o.limit, "limit", 0, "largest `number` of traces (default: all)")
 	c.Flags().IntVar(&o.pageSize, "page-size", 1000, "`number` of traces that one search returns")
 	addOrderFlag(c, &o.order, " (default: oldest)")
-	return c
+	return withRules(c, requires(formatFlags, "file"))
 }
 
 // selection returns the function that exports what the arguments select.

@@ -41,7 +41,7 @@ func readBuild() buildInfo {
 }
 
 func newVersionCommand(f *factory) *cobra.Command {
-	return &cobra.Command{
+	return withRules(&cobra.Command{
 		Use: "version", Short: "Print the version",
 		Example: "  ringctl version\n  ringctl version -o json",
 		RunE: func(*cobra.Command, []string) error {
@@ -50,5 +50,5 @@ func newVersionCommand(f *factory) *cobra.Command {
 			t.Add(b.Version, b.Revision, b.Go, b.Platform)
 			return f.out.print(&render.Document{Kind: "Version", Data: b, Table: t, Names: []string{b.Version}})
 		},
-	}
+	}, unused(clusterFlags))
 }

@@ -51,7 +51,7 @@ The exit code is 1 if members disagree, cannot be reached, or do not know each o
 	}
 	c.Flags().BoolVar(&o.heartbeats, "heartbeats", false, "with two members: compare heartbeats too")
 	c.Flags().DurationVar(&o.tolerance, "tolerance", 30*time.Second, "ignore smaller differences between heartbeats")
-	return c
+	return withRules(c, unused("from"), requires("tolerance", "heartbeats"))
 }
 
 // all compares the views of all members.

@@ -52,7 +52,7 @@ Conditions (all of several --for must hold):
 	flags.BoolVar(&o.reachedOnly, "reached-only", false, "ignore members that cannot be reached, for example through a tunnel; implies --assume-ready")
 	flags.DurationVar(&o.interval, "interval", 5*time.Second, "poll interval")
 	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
-	return c
+	return withRules(c, unused("from"))
 }
 
 func (o *waitOptions) run(ctx context.Context) error {
