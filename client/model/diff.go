@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // Difference is one field that differs between two views.
@@ -216,12 +218,7 @@ func FormatTime(t time.Time) string {
 }
 
 // Plural counts a noun: 1 node, 2 nodes.
-func Plural(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return strconv.Itoa(n) + " " + noun + "s"
-}
+func Plural(n int, noun string) string { return humanize.Count(n, noun) }
 
 // Agreement groups the nodes by their view of one key.
 type Agreement struct {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -60,4 +61,15 @@ func EditDistance(a, b string, limit int) int {
 		}
 	}
 	return prev[len(b)]
+}
+
+// Count returns a number with its noun: "1 node", "2 nodes".
+func Count(n int, noun string) string { return strconv.Itoa(n) + " " + Noun(n, noun) }
+
+// Noun returns the form of a regular noun that follows a number.
+func Noun(n int, noun string) string {
+	if n == 1 {
+		return noun
+	}
+	return noun + "s"
 }

@@ -10,6 +10,8 @@ func TestFormats(t *testing.T) {
 		{List([]string{"a", "b"}, 2), "a, b"},
 		{List([]string{"a", "b", "c"}, 2), "a, b and 1 more"},
 		{Counts(map[string]int{"b": 1, "a": 1, "c": 2}), "2 c, 1 a, 1 b"},
+		{Count(0, "node"), "0 nodes"},
+		{Count(1, "node"), "1 node"},
 		{Duration(0), "0s"},
 		{Duration(10 * time.Minute), "10m"},
 		{Duration(time.Hour), "1h"},

@@ -102,12 +102,7 @@ func percent(f float64) string {
 }
 
 // count formats a number with its noun.
-func count(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return grouped(n) + " " + noun + "s"
-}
+func count(n int, noun string) string { return grouped(n) + " " + humanize.Noun(n, noun) }
 
 // grouped formats a number with groups of three digits.
 func grouped(n int) string {

@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/internal/traceclient"
 	"github.com/ringctl/ringctl/internal/tracetree"
 )
@@ -153,9 +154,4 @@ func TraceTransfer(done traceclient.Transfer) *render.Document {
 }
 
 // Count formats a number with its noun.
-func Count(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return strconv.Itoa(n) + " " + noun + "s"
-}
+func Count(n int, noun string) string { return humanize.Count(n, noun) }
