@@ -29,7 +29,7 @@ func newTracesImportCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "import FILE...",
 		Short: "Send traces from files of OTLP, Jaeger or Zipkin",
-		Long: `Send the traces in files to a distributor; - is standard input. ringctl reads the files of ringctl traces export
+		Long: `Send the traces in files to a distributor; - is standard input. It reads the files of ringctl traces export
 and of the OpenTelemetry Collector's file exporter, and downloads from Grafana, Jaeger and Zipkin. They may be
 compressed with gzip or zstd.
 
