@@ -49,6 +49,7 @@ race: ## run all tests with the race detector
 
 reference: ## regenerate docs/reference from the code
 	$(GO) test ./engine/internal/process/config ./engine/internal/process/tempoconfig ./engine/internal/process/assembly -run '^TestReference' -rewrite
+	$(GO) test ./deploy/helm -run '^TestReferenceOfKeys' -rewrite
 
 freeze: ## before a release: add all current flags, keys, routes and metrics to those that must stay
 	RINGCTL_FREEZE=1 $(GO) test -count=1 -run '^TestRe(leased|ference)' ./cmd/... ./engine/internal/... ./deploy/helm

@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/internal/backoff"
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
@@ -29,11 +30,10 @@ type ApplyOptions struct {
 	Every time.Duration
 }
 
-const (
-	defaultWait   = 30 * time.Second
-	readBackPause = 200 * time.Millisecond
-	maxPause      = 2 * time.Second
-)
+const defaultWait = 30 * time.Second
+
+// readBackPauses are the pauses between the polls of readBack.
+var readBackPauses = backoff.Policy{First: 200 * time.Millisecond, Max: 2 * time.Second}
 
 // Apply carries out a plan. It reads the ring again and refuses if an entry has changed, sends each entry as one message to
 // every node, and polls the nodes until all of them agree. With [model.CodeNotConverged] the result is valid and names the
@@ -110,9 +110,8 @@ func (c *Client) recheck(ctx context.Context, p *Plan) error {
 func (p *Plan) readBack(ctx context.Context, from source.Source, o ApplyOptions, res *Result) error {
 	limit, cancel := context.WithTimeout(ctx, o.Wait)
 	defer cancel()
-	pause := readBackPause
 	agreed := map[string]bool{} // nodes that had all changes when last read
-	for {
+	for poll := 0; ; poll++ {
 		res.Laggards = p.laggards(limit, from)
 		if transport.Expired(limit) { // a poll was cut short: the previous results remain valid
 			res.Laggards = slices.DeleteFunc(res.Laggards, func(l Laggard) bool { return l.unanswered && agreed[l.Member] })
@@ -131,7 +130,7 @@ func (p *Plan) readBack(ctx context.Context, from source.Source, o ApplyOptions,
 		if len(res.Laggards) == 0 {
 			return nil
 		}
-		if clock.Sleep(limit, pause) != nil {
+		if clock.Sleep(limit, readBackPauses.Delay(poll)) != nil {
 			if err := ctx.Err(); err != nil && errors.Is(err, context.Canceled) {
 				return err
 			}
@@ -139,7 +138,6 @@ func (p *Plan) readBack(ctx context.Context, from source.Source, o ApplyOptions,
 			return model.Fail(model.CodeNotConverged, string(p.Action)+" "+p.Ring, "ringctl views shows the differences; it is safe to repeat the command",
 				"%d of %d nodes agree after %s; missing: %s", res.Converged, res.Total, o.Wait, model.JoinSome(names))
 		}
-		pause = min(2*pause, maxPause)
 	}
 }
 

@@ -251,7 +251,8 @@ func (c *Client) readDrain(ctx context.Context, req DrainRequest, seen bool) (*D
 	rules := described.Partitions(target.Key)
 	// Keys alone do not tell a product from another one that has inherited them.
 	sure := target.Product != "" && (probes.Product() == target.Product || len(probes.Processes) == 0)
-	s.removeFirst, s.builders, s.ownerRing = sure && !described.Native && !rules.SkipsInactive, rules.BlockBuilders, target.InstanceRing
+	s.removeFirst = sure && !described.Native && !rules.SkipsInactive
+	s.builders, s.ownerRing = rules.BlockBuilders, target.InstanceRing
 	slices.Sort(s.Owners)
 	s.setWindow(req, target)
 	c.drains.judge(ctx, req, s, views.All, unreachable(views.Failed))

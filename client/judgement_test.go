@@ -17,7 +17,7 @@ import (
 
 var worlds = flag.Uint64("worlds", 3000, "number of random clusters in TestOneJudgement")
 
-// TestOneJudgement puts the questions of all commands to random clusters. The answers must agree with each other, and
+// TestOneJudgement runs all commands on random clusters. The results must agree with each other, and
 // with what happens to requests in the [world]: never a wrong yes, and no needless no while all facts can be read.
 func TestOneJudgement(t *testing.T) {
 	t.Parallel()
@@ -42,7 +42,8 @@ func TestOneJudgement(t *testing.T) {
 		}
 	}
 	for _, rule := range []any{
-		model.ReasonNoInstance, model.ReasonElected, model.ReasonWriteQuorum, model.ReasonReadQuorum, model.ReasonMissingCopies,
+		model.ReasonNoInstance, model.ReasonElected, model.ReasonWriteQuorum, model.ReasonReadQuorum,
+		model.ReasonMissingCopies,
 		model.ReasonUnowned, model.ReasonPartitionWrites, model.ReasonPartitionReads, model.ReasonWritesFail,
 		model.IfSettings, model.IfLeased, model.IfNotReady, model.IfTimedOut, model.IfJoined, model.IfLeaving, "yes",
 	} {
@@ -152,7 +153,8 @@ func (q inquiry) checkDrain(id string) {
 	fails := q.world.changed(func(m *member) {
 		m.readOnly, m.dead = m.id == id, m.dead || slices.Contains(q.world.leased, m.id)
 	}).failures(nil)
-	if (len(fails) > 0 && check.Level == client.Pass) || (len(fails) == 0 && check.Level == client.Block && !q.world.hides()) {
+	if (len(fails) > 0 && check.Level == client.Pass) ||
+		(len(fails) == 0 && check.Level == client.Block && !q.world.hides()) {
 		q.t.Errorf("drain %s: got %+v, want it to follow the failures %s", id, check, fails)
 	}
 }

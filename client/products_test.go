@@ -107,7 +107,8 @@ func TestStrictRefusesAYesWithACost(t *testing.T) {
 					must(t, err)
 					named := strings.Contains(fmt.Sprint(result.Limits), "set ingester.lifecycler.unregister_on_shutdown: false")
 					if want := !strict || !unregister; result.OK != want || named != unregister {
-						t.Errorf("strict %t: got %t for %v with the limits %q, want %t", strict, result.OK, result.Reasons, result.Limits, want)
+						t.Errorf("strict %t: got %t for %v with the limits %q, want %t",
+							strict, result.OK, result.Reasons, result.Limits, want)
 					}
 				}
 			})

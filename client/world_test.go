@@ -280,12 +280,15 @@ func (w *world) failures(owners []string) codes {
 		add(model.ReasonWriteQuorum, !w.everyKey(w.writeSucceeds))
 		add(model.ReasonReadQuorum, !w.querySucceeds())
 	case w.role == "alertmanager":
-		add(model.ReasonReadQuorum, !w.everyKey(func(key uint32) bool { return count(w.replicas(key, w.factor, never), alive) > 0 }))
+		add(model.ReasonReadQuorum, !w.everyKey(func(key uint32) bool {
+			return count(w.replicas(key, w.factor, never), alive) > 0
+		}))
 	case w.role == "query-scheduler":
 		add(model.ReasonElected, count(w.replicas(0, 2, never), alive) == 0)
 	}
 	for _, p := range w.partitions {
-		concerned := owners == nil || slices.ContainsFunc(p.owners, func(id string) bool { return slices.Contains(owners, id) })
+		concerned := owners == nil ||
+			slices.ContainsFunc(p.owners, func(id string) bool { return slices.Contains(owners, id) })
 		if code := w.partitionFailure(p); concerned {
 			add(code, code != "")
 		}
@@ -295,7 +298,8 @@ func (w *world) failures(owners []string) codes {
 
 func (w *world) partitionFailure(p part) model.ReasonCode {
 	owners := slices.DeleteFunc(slices.Clone(w.members), func(m member) bool { return !slices.Contains(p.owners, m.id) })
-	// Queriers call an owner as long as its heartbeat is fresh. Other products than tempod need all that they call in one zone.
+	// Queriers call an owner as long as its heartbeat is fresh. Other products than tempod need all that they call in one
+	// zone.
 	spoils := func(m member) bool { return m.dead && m.state == ring.Active && (m.silent || m.late) }
 	wholeZone := func(m member) bool {
 		return w.answers(m) && count(owners, func(o member) bool { return o.zone == m.zone && spoils(o) }) == 0
@@ -324,8 +328,8 @@ func (w *world) changed(change func(*member)) *world {
 	return &c
 }
 
-// duringStop returns all that can fail while instances are stopped: each is killed or stays LEAVING, the holder of a lease
-// stops its own, shutdowns end, instances become ACTIVE whether they serve or not, and so do PENDING partitions.
+// duringStop returns all that can fail while instances are stopped: each is killed or stays LEAVING, the holder of a
+// lease stops its own, shutdowns end, instances become ACTIVE whether they serve or not, and so do PENDING partitions.
 func (w *world) duringStop(ids []string) codes {
 	out := w.whileStopped(ids, ids)
 	if len(w.leased) > 0 {

@@ -32,7 +32,8 @@ func foreignKeys(p *diagnosis, r Rule, v *model.Snapshot) {
 
 func unlabelled(p *diagnosis, r Rule, v *model.Snapshot) {
 	gossiped := v.Mode != model.HTTP && v.Mode != model.Store && v.Mode != model.Recorded
-	if v.Label == "" && gossiped && !slices.ContainsFunc(v.Products, func(name string) bool { return product.Named(name).NoLabel }) {
+	if v.Label == "" && gossiped &&
+		!slices.ContainsFunc(v.Products, func(name string) bool { return product.Named(name).NoLabel }) {
 		p.add(r, v, Finding{Cause: "nodes accept connections without a cluster label"})
 	}
 }

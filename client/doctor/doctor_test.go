@@ -101,7 +101,8 @@ var cases = map[string]struct {
 	}},
 	"elected-failed": {"", func(c *cluster) {
 		d := clienttest.Ring("scheduler", 1, 1, now)
-		c.pairs = append(c.pairs, gossip.Pair{Key: "collectors/scheduler", Codec: ring.Codec, Value: ring.EncodeValue(clienttest.Edit(d, "scheduler-0", clienttest.HeartbeatAge(now, time.Hour)))})
+		c.pairs = append(c.pairs, gossip.Pair{Key: "collectors/scheduler", Codec: ring.Codec,
+			Value: ring.EncodeValue(clienttest.Edit(d, "scheduler-0", clienttest.HeartbeatAge(now, time.Hour)))})
 	}},
 	"unhealthy-member": {"ingester-3", func(c *cluster) { c.edit("ingester-3", clienttest.HeartbeatAge(now, time.Hour)) }},
 	"all-unhealthy": {"", func(c *cluster) {
@@ -187,10 +188,14 @@ var cases = map[string]struct {
 		clienttest.Edit(c.liveStores, "live-store-2", clienttest.HeartbeatAge(now, time.Hour))
 	}},
 	"writes-failing": {"", func(c *cluster) {
-		c.report("tempo", func(p *model.Process) { p.Traffic = &ringapi.Traffic{Writes: ringapi.Outcomes{Total: 9, Failed: 3}} })
+		c.report("tempo", func(p *model.Process) {
+			p.Traffic = &ringapi.Traffic{Writes: ringapi.Outcomes{Total: 9, Failed: 3}}
+		})
 	}},
 	"calls-failing": {"", func(c *cluster) {
-		c.report("tempo", func(p *model.Process) { p.Traffic = &ringapi.Traffic{Calls: []ringapi.Outcomes{{Total: 9, Failed: 3}}} })
+		c.report("tempo", func(p *model.Process) {
+			p.Traffic = &ringapi.Traffic{Calls: []ringapi.Outcomes{{Total: 9, Failed: 3}}}
+		})
 	}},
 	"ring-unread": {"", func(c *cluster) {
 		c.report("tempo", func(*model.Process) {})
@@ -198,7 +203,8 @@ var cases = map[string]struct {
 	}},
 	"stops-miss-data": {"ingester.lifecycler.unregister_on_shutdown", func(c *cluster) {
 		c.report("tempo", func(p *model.Process) {
-			p.Config = model.ServerConfig{"ingester": map[string]any{"lifecycler": map[string]any{"unregister_on_shutdown": true}}}
+			p.Config = model.ServerConfig{"ingester": map[string]any{
+				"lifecycler": map[string]any{"unregister_on_shutdown": true}}}
 		})
 	}},
 	"duplicate-id": {"ingester-0", func(c *cluster) {

@@ -19,7 +19,8 @@ func eachPartition(p *diagnosis, r Rule, v *model.Snapshot, of *model.PartitionR
 
 func partitionFinding(of *model.PartitionRing, x *model.Partition, cause, fix string) Finding {
 	f := Finding{Ring: of.Name, Subject: strconv.Itoa(int(x.ID)), Cause: cause, Fix: fix, Evidence: []string{fmt.Sprintf(
-		"%s for %s, %d of %d owners healthy", x.State, model.FormatAge(time.Duration(x.Age)), x.HealthyOwners, len(x.Owners))}}
+		"%s for %s, %d of %d owners healthy", x.State, model.FormatAge(time.Duration(x.Age)),
+		x.HealthyOwners, len(x.Owners))}}
 	for _, o := range x.Owners {
 		if o.Health != model.Healthy {
 			f.Evidence = append(f.Evidence, fmt.Sprintf("owner %s: %s", o.ID, o.Health))

@@ -19,15 +19,20 @@ func reasonOf(reasons []model.Reason, code model.ReasonCode) (model.Reason, bool
 	return model.Reason{}, false
 }
 
-// ringRule is the check of a rule on one instance ring.
-type ringRule = func(*diagnosis, Rule, *model.Snapshot, *model.Ring)
+// ringRule checks one instance ring, and partitionRule one partition ring.
+type (
+	ringRule      = func(*diagnosis, Rule, *model.Snapshot, *model.Ring)
+	partitionRule = func(*diagnosis, Rule, *model.Snapshot, *model.PartitionRing)
+)
 
 // reported returns the rule that reports a reason of a ring. complete adds what is particular to the rule, and reports
 // whether it applies.
-func reported(code model.ReasonCode, complete func(*model.Snapshot, *model.Ring, model.Reason, *Finding) bool) ringRule {
+func reported(code model.ReasonCode,
+	complete func(*model.Snapshot, *model.Ring, model.Reason, *Finding) bool) ringRule {
 	return func(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 		reason, ok := reasonOf(of.Reasons, code)
-		f := Finding{Ring: of.Name, Severity: reason.Verdict, Cause: reason.Text, Fix: model.Command("members", []string{of.Name})}
+		f := Finding{Ring: of.Name, Severity: reason.Verdict, Cause: reason.Text,
+			Fix: model.Command("members", []string{of.Name})}
 		if ok && (complete == nil || complete(v, of, reason, &f)) {
 			p.add(r, v, f)
 		}
@@ -39,8 +44,10 @@ func lostQuorum(_ *model.Snapshot, of *model.Ring, reason model.Reason, f *Findi
 	if reason.Code == model.ReasonReadQuorum {
 		q = of.Read
 	}
-	if f.Fix = model.Command("explain quorum", []string{of.Name}); q.Error == "" && !q.Unknown {
-		f.Cause = fmt.Sprintf("%.0f%% of keys have no %s quorum (replication factor %d)", q.Without, q.Operation, of.ReplicationFactor)
+	f.Fix = model.Command("explain quorum", []string{of.Name})
+	if q.Error == "" && !q.Unknown {
+		f.Cause = fmt.Sprintf("%.0f%% of keys have no %s quorum (replication factor %d)",
+			q.Without, q.Operation, of.ReplicationFactor)
 	}
 	for _, id := range reason.Instances {
 		if i, ok := of.Instance(id); ok {
@@ -55,7 +62,8 @@ func electedFailed(v *model.Snapshot, of *model.Ring, reason model.Reason, f *Fi
 	flags := []string{"--dry-run"}
 	for _, id := range reason.Instances {
 		i, _ := of.Instance(id)
-		if f.Evidence = append(f.Evidence, id+": "+i.Evidence); !lost(v, of, i) {
+		f.Evidence = append(f.Evidence, id+": "+i.Evidence)
+		if !lost(v, of, i) {
 			flags = []string{"--force", "--dry-run"}
 		}
 	}
@@ -91,7 +99,7 @@ func limited(code model.ReasonCode) ringRule {
 }
 
 // failingPartitions returns the rule that reports the partitions whose problem it accepts.
-func failingPartitions(accept func(*model.Partition) bool) func(*diagnosis, Rule, *model.Snapshot, *model.PartitionRing) {
+func failingPartitions(accept func(*model.Partition) bool) partitionRule {
 	return func(p *diagnosis, r Rule, v *model.Snapshot, of *model.PartitionRing) {
 		for n := range of.Partitions {
 			if x := &of.Partitions[n]; accept(x) {

@@ -32,8 +32,8 @@ func lost(v *model.Snapshot, of *model.Ring, i *model.Instance) bool {
 	return i.Health == model.Unhealthy && i.Process() == nil && v.At.Sub(i.Heartbeat) > of.ForgetTimeout()
 }
 
-// forgetOrExplain returns the command that forgets an instance if ringctl would accept it, and else the one that explains
-// its state.
+// forgetOrExplain returns the command that forgets an instance if ringctl would accept it, and else the one that
+// explains its state.
 func forgetOrExplain(v *model.Snapshot, of *model.Ring, i *model.Instance) string {
 	if lost(v, of, i) && v.Judge(of, model.Hypothesis{Remove: []string{i.ID}, Leases: v.Probes().Leases}).OK() {
 		return model.Command("forget", []string{of.Name, i.ID}, "--dry-run")
@@ -94,7 +94,8 @@ func futureHeartbeat(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 		if i.Health != model.Future {
 			return "", ""
 		}
-		return fmt.Sprintf("its heartbeat is dated %s in the future, %s", model.FormatAge(i.Heartbeat.Sub(v.At)), i.Heartbeat.Format(time.RFC3339)),
+		return fmt.Sprintf("its heartbeat is dated %s in the future, %s",
+				model.FormatAge(i.Heartbeat.Sub(v.At)), i.Heartbeat.Format(time.RFC3339)),
 			model.Command("forget", []string{of.Name, i.ID}, "--force", "--dry-run")
 	})
 }

@@ -16,8 +16,9 @@ func availabilityRules() []Rule {
 	return []Rule{
 		// This rule comes first, because it suppresses findings of later rules.
 		{ID: "zone-restart", Severity: model.Warning, Title: "One zone is restarting or has just failed", view: zoneRestart,
-			Why:  "All unhealthy, leaving or joining instances are in one zone, and every quorum is intact. This is normal during a rolling restart, and for the first minutes after losing a zone. An instance that stays down for longer than five minutes after its heartbeat timeout, or joins for longer than 15 minutes, is reported by itself.",
-			Cure: "Start the instances that have crashed. Wait until the zone is healthy before stopping anything else: ringctl wait --for=healthy."},
+			Why: "All unhealthy, leaving or joining instances are in one zone, and every quorum is intact. This is normal during a rolling restart, and for the first minutes after losing a zone. An instance that stays down for longer than five minutes after its heartbeat timeout, or joins for longer than 15 minutes, is reported by itself.",
+			Cure: "Start the instances that have crashed. Wait until the zone is healthy before " +
+				"stopping anything else: ringctl wait --for=healthy."},
 		{ID: "write-quorum-lost", Severity: model.Critical, Title: "Writes of some keys fail",
 			ring: reported(model.ReasonWriteQuorum, lostQuorum),
 			Why:  "Fewer than a majority of the replicas of these keys are ACTIVE and healthy.",
@@ -41,7 +42,8 @@ func availabilityRules() []Rule {
 			ring: reported(model.ReasonRingUnread, nil),
 			Why: "The instances own partitions, but the partition ring is in another store than the one that ringctl reads. " +
 				"Without it, any instance may be the last owner of a partition, so ringctl lets none stop.",
-			Cure: "Connect with --seeds or --http. ringctl then reads gossip, and the rings in etcd or Consul from their pages."},
+			Cure: "Connect with --seeds or --http. ringctl then reads gossip, and " +
+				"the rings in etcd or Consul from their pages."},
 		{ID: "stops-miss-data", Severity: model.Warning, Title: "A setting lets queries miss data during a restart",
 			ring: limited(model.LimitSetting),
 			Why: "A write needs only two of three replicas, and a query does not wait for the slowest ingester. While an " +
@@ -52,7 +54,9 @@ func availabilityRules() []Rule {
 			Why:  "The instances that own key 0 do all the work of this ring. They keep that role after a crash: for example, queries of Loki hang when both elected schedulers are dead.",
 			Cure: "Forget the dead instances, so that others take over at once, or restart them."},
 		{ID: "unhealthy-member", Severity: model.Warning, Title: "An instance cannot serve requests", ring: unhealthy,
-			Why:  "Its heartbeat has expired, gossip reports its node as dead, the node refuses connections, its process is not ready, or it fails to store writes. It still owns its keys and counts as failed in every quorum.",
+			Why: "Its heartbeat has expired, gossip reports its node as dead, the node refuses connections, " +
+				"its process is not ready, or it fails to store writes. " +
+				"It still owns its keys and counts as failed in every quorum.",
 			Cure: "Restart it, or forget it if it is permanently lost. Most ingester rings never forget instances by themselves."},
 		{ID: "unknown-health", Severity: model.Warning, Title: "The health of an instance is unknown", ring: unknownHealth,
 			Why:  "Its heartbeat is still fresh, but gossip suspects or no longer lists its node, or the node does not respond. It may have just failed. ringctl counts it as failed in every safety decision.",
@@ -81,7 +85,8 @@ func lifecycleRules() []Rule {
 			Why:  "Several heartbeats are ahead of this machine's clock. Ages and health are wrong by the difference, and changes made here may be overridden.",
 			Cure: "Correct the clock (NTP). ringctl refuses changes until then."},
 		{ID: "stuck-leaving", Severity: model.Warning, Title: "An instance failed while LEAVING", ring: stuckLeaving,
-			Why:  "It did not complete its shutdown, or has not returned from a restart within its heartbeat timeout. It keeps its keys and accepts no writes.",
+			Why: "It did not complete its shutdown, or has not returned from a restart within " +
+				"its heartbeat timeout. It keeps its keys and accepts no writes.",
 			Cure: "Make sure that its data has been flushed, then forget it."},
 		{ID: "stuck-joining", Severity: model.Warning, Title: "An instance has been JOINING or PENDING for a long time", ring: stuckJoining,
 			Why:  "It registered more than 15 minutes ago and sends heartbeats, but accepts no writes. Often its readiness check waits for an unhealthy instance.",
@@ -187,9 +192,11 @@ func partitionRules() []Rule {
 			Cure: "Start the missing owners, or deactivate the partition. Three zones tolerate the loss of one."},
 		{ID: "partition-inactive-ownerless", Severity: model.Critical, Title: "An INACTIVE partition has no healthy owner",
 			partitions: failingPartitions(inactiveUnowned),
-			Why: "Queries that need it fail: those of Tempo until it is removed, those of other products until it has been INACTIVE " +
+			Why: "Queries that need it fail: those of Tempo until it is removed, " +
+				"those of other products until it has been INACTIVE " +
 				"for as long as they read recent data. After that it is a warning.",
-			Cure: "Start an owner. If none will return, forget their instances, remove their owner entries, and then remove the " +
+			Cure: "Start an owner. If none will return, forget their instances, " +
+				"remove their owner entries, and then remove the " +
 				"partition. The fix of the finding is the next of these steps."},
 		{ID: "partition-single-owner", Severity: model.Warning, Title: "A partition has fewer owners than the others", partitions: singleOwner,
 			Why:  "Its recent data becomes unreadable with the next failure.",

@@ -168,7 +168,8 @@ func (p *diagnosis) explain(v *model.Snapshot, zone string, a *restart) {
 			}
 		}
 		if lost {
-			for _, rule := range []string{"too-few-zones", "too-few-members", "zone-imbalance", "uneven-ownership", "empty-ring", "all-unhealthy"} {
+			for _, rule := range []string{"too-few-zones", "too-few-members", "zone-imbalance", "uneven-ownership",
+				"empty-ring", "all-unhealthy"} {
 				mark(rule, r.Name, "")
 			}
 		}

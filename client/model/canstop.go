@@ -184,8 +184,10 @@ func (s *stopChecks) addLeases(leases []Lease, own string) {
 func (s *stopChecks) conflicts(ids []string) []StopReason {
 	out := slices.Clone(s.obstacles)
 	for _, l := range s.leases {
-		if l.Job == JobRebalance && slices.ContainsFunc(s.rings, func(c *stopCheck) bool { return c.ring.spec().Ingesters != nil }) {
-			out = append(out, StopReason{Code: ReasonLeased, Text: l.Holder + " is rebalancing the ingesters; interrupt that first"})
+		if l.Job == JobRebalance &&
+			slices.ContainsFunc(s.rings, func(c *stopCheck) bool { return c.ring.spec().Ingesters != nil }) {
+			out = append(out, StopReason{Code: ReasonLeased,
+				Text: l.Holder + " is rebalancing the ingesters; interrupt that first"})
 		}
 		i := slices.IndexFunc(ids, func(id string) bool { return slices.Contains(l.Instances, id) })
 		if s.exclusive && i >= 0 && l.Partition == "" { // a drain waits for its owners to be stopped

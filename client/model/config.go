@@ -71,7 +71,8 @@ func (p *Process) identity(key string) identity {
 	}
 	if parent, ok := strings.CutSuffix(path, "lifecycler.ring"); ok {
 		at := parent + "lifecycler."
-		return identity{c.Text(at + "id"), c.Text(at + "address"), cmp.Or(c.Text(at+"port"), serverPort), c.Text(at + "availability_zone")}
+		return identity{c.Text(at + "id"), c.Text(at + "address"),
+			cmp.Or(c.Text(at+"port"), serverPort), c.Text(at + "availability_zone")}
 	}
 	at := path + ".instance_"
 	own := identity{c.Text(at + "id"), c.Text(at + "addr"), c.Text(at + "port"), c.Text(at + "availability_zone")}

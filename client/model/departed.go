@@ -45,7 +45,9 @@ func (p *Probes) TombstoneLife() time.Duration {
 // keepsOwnCopies reports whether an ingester takes its copies of recent data along when it leaves the ring. It keeps them on
 // its disk, or uploads them for a later poll.
 func (s *Snapshot) keepsOwnCopies(r *Ring) bool {
-	onKafka := slices.ContainsFunc(s.PartitionRings, func(p PartitionRing) bool { return p.InstanceRing == r.Key && !p.Unused })
+	onKafka := slices.ContainsFunc(s.PartitionRings, func(p PartitionRing) bool {
+		return p.InstanceRing == r.Key && !p.Unused
+	})
 	return s.Probed() && !r.ingesters().RecentData.IsZero() && !onKafka
 }
 

@@ -94,7 +94,8 @@ func HeartbeatHealth(i *ring.Instance, now time.Time, timeout time.Duration) Hea
 	return judgeInstance(i, nodeUnknown, now, timeout).health
 }
 
-// looksHealthy reports whether the entry of an instance has a fresh heartbeat and is ACTIVE, so that other processes call it.
+// looksHealthy reports whether the entry of an instance has a fresh heartbeat and is ACTIVE, so that other processes
+// call it.
 func (r *Ring) looksHealthy(i *Instance) bool {
 	return i.State == "ACTIVE" && !i.Heartbeat.IsZero() && i.HeartbeatAge <= r.HeartbeatTimeout
 }

@@ -171,7 +171,9 @@ func (j *judge) attempts(h *Hypothesis, bases []attempt) iter.Seq[attempt] {
 		var down []string // the suspects of all stages so far
 		for n, stage := range stages {
 			fresh := func(id string) bool { return !bases[0].after.down[id] && !slices.Contains(down, id) }
-			stage.suspects = j.ring.idsWhere(func(i *Instance) bool { return slices.Contains(stage.suspects, i.ID) && fresh(i.ID) })
+			stage.suspects = j.ring.idsWhere(func(i *Instance) bool {
+				return slices.Contains(stage.suspects, i.ID) && fresh(i.ID)
+			})
 			if n > 0 && len(stage.suspects) == 0 {
 				continue
 			}

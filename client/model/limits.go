@@ -7,8 +7,8 @@ import (
 	"github.com/ringctl/ringctl/internal/product"
 )
 
-// limits returns the costs of a change. bases has the change under each placement, and pauses is true if it may stop the
-// background work of the ring.
+// limits returns the costs of a change. bases has the change under each placement, and pauses is true if it may stop
+// the background work of the ring.
 func (j *judge) limits(h *Hypothesis, bases []attempt, pauses bool) (out []Reason) {
 	r := j.ring
 	if len(h.Stop) > 0 {
@@ -44,7 +44,8 @@ func (r *Ring) Limits() (out []Reason) {
 	}
 	if r.AcceptsOneOfSeveral() {
 		out = append(out, Reason{Code: LimitSingleCopies, Ring: r.Name, Setting: r.spec().Config[0] + ".replication_factor",
-			Text: fmt.Sprintf("with replication factor 2, %s stores some data only once, and queries miss it while its ingester is down",
+			Text: fmt.Sprintf("with replication factor 2, %s stores some data only once, "+
+				"and queries miss it while its ingester is down",
 				r.known().Title),
 			Remedy: "set the replication factor to 3"})
 	}

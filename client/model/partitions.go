@@ -35,7 +35,8 @@ func (s *Snapshot) rulesOf(r *PartitionRing, known string) partitionRules {
 		rules.writesToOwners = rules.mayWriteToOwners && len(probes.distributors()) > 0
 	}
 	var read bool
-	if rules.lookback, _, read = probes.delays(&spec); read {
+	rules.lookback, _, read = probes.delays(&spec)
+	if read {
 		rules.lookbackFrom = SourceCluster
 	}
 	return rules
@@ -67,7 +68,8 @@ func (s *Snapshot) fillPartitions(r *PartitionRing, d *partition.Desc, p ringSet
 	r.Hash = d.TopologyHash().String()
 	r.States = map[string]int{}
 	r.HeartbeatTimeout = Duration(p.HeartbeatTimeout)
-	r.InstanceRing = instanceKeyFor(r.Key, product.Named(r.Product).Partitions(r.Key).Owners, ownerInstances(d), s.instanceIDs())
+	r.InstanceRing = instanceKeyFor(r.Key, product.Named(r.Product).Partitions(r.Key).Owners,
+		ownerInstances(d), s.instanceIDs())
 	instances, found := s.Ring(r.InstanceRing)
 	if found {
 		r.HeartbeatTimeout, r.lostZones = instances.HeartbeatTimeout, instances.lostZones()

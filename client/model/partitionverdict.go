@@ -137,7 +137,8 @@ func (r *PartitionRing) flaw(p *Partition) Reason {
 	case p.Tokens == 0:
 		return warn(ReasonNoTokens, "it has no tokens and never gets traffic")
 	case len(bad) > 0:
-		return warn(ReasonUnhealthy, fmt.Sprintf("%d of %s not healthy: %s", len(bad), Plural(len(p.Owners), "owner"), JoinSome(bad)))
+		return warn(ReasonUnhealthy, fmt.Sprintf("%d of %s not healthy: %s",
+			len(bad), Plural(len(p.Owners), "owner"), JoinSome(bad)))
 	case p.State == "PENDING" && !p.Waiting():
 		return warn(ReasonPending, pendingTooLong+" although it has owners")
 	case p.State == "ACTIVE" && !r.sharded && lacksZone >= 0:

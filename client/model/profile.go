@@ -127,8 +127,8 @@ func productFor(key, cluster string) string {
 	return cluster
 }
 
-// instanceKeyFor finds the instance ring of the owners of a partition ring; usual is the suffix of its key. The id lists
-// are sorted.
+// instanceKeyFor finds the instance ring of the owners of a partition ring; usual is the suffix of its key. The id
+// lists are sorted.
 //
 // It is the ring with most of the owners, because during a migration two rings have the usual name. Of equal ones it is
 // the one beside the partitions. Rings with other names count only if none has the usual one: a process that has left

@@ -143,7 +143,8 @@ func predictPartitions(failures []failure) Reason {
 	reason := Reason{Code: failures[0].code, Ring: failures[0].partitions.Name}
 	var names []string
 	for _, f := range failures {
-		reason.Partitions, reason.Instances = append(reason.Partitions, f.partition.ID), append(reason.Instances, f.instances...)
+		reason.Partitions = append(reason.Partitions, f.partition.ID)
+		reason.Instances = append(reason.Instances, f.instances...)
 		names = append(names, fmt.Sprintf("%d (%s)", f.partition.ID, f.partition.State))
 	}
 	lack := "too few healthy owners for a quorum"
@@ -200,7 +201,8 @@ func (r *Ring) extensionRemedy() string {
 	const remedy = "stop one at a time (rollout --by member)"
 	switch setting := r.ingesters().ExtendWrites; {
 	case r.extensionUnknown():
-		return fmt.Sprintf("%s; %s could not be read: pass --http-port, or --extend-writes false if it is off", remedy, setting)
+		return fmt.Sprintf("%s; %s could not be read: "+
+			"pass --http-port, or --extend-writes false if it is off", remedy, setting)
 	case setting != "":
 		return fmt.Sprintf("%s, or set %s: false", remedy, setting)
 	}

@@ -121,7 +121,8 @@ func (o *Options) sameSettings(p *Options) bool {
 		reflect.DeepEqual(o.ZoneAware, p.ZoneAware) && reflect.DeepEqual(o.Profiles, p.Profiles) && reflect.DeepEqual(o.Config, p.Config)
 }
 
-// partitions copies an unchanged partition ring from the previous snapshot, to be judged again. All instance rings must be unchanged too.
+// partitions copies an unchanged partition ring from the previous snapshot, to be judged again. All instance rings must
+// be unchanged too.
 func (u reuse) partitions(s *Snapshot, r *PartitionRing) bool {
 	if u.previous.contents.partitions[r.Key] != s.contents.partitions[r.Key] {
 		return false

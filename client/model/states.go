@@ -30,7 +30,8 @@ func StateName(state ring.State) string {
 	return state.String()
 }
 
-// withReadOnlyFlag returns an entry in the state READONLY as an ACTIVE one with the read-only flag, which means the same.
+// withReadOnlyFlag returns an entry in the state READONLY as an ACTIVE one with the read-only flag, which means the
+// same.
 func withReadOnlyFlag(i ring.Instance) ring.Instance {
 	if i.State == product.ReadOnlyState {
 		i.State, i.ReadOnly = ring.Active, true

@@ -86,7 +86,8 @@ func (p *Probes) trafficProblems(r *Ring) (out []Reason) {
 	for _, c := range p.callsTo(r)[""] {
 		if fails(c.Outcomes, failingCalls*len(r.Instances)) {
 			return append(out, Reason{Code: ReasonCallsFail, Verdict: Warning, Ring: r.Name,
-				Text: describeOutcomes(c.Outcomes, "calls", c.from) + ", although all instances look healthy: its log names the instance"})
+				Text: describeOutcomes(c.Outcomes, "calls", c.from) +
+					", although all instances look healthy: its log names the instance"})
 		}
 	}
 	return out

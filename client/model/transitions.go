@@ -98,7 +98,9 @@ func (j *judge) transitions(a attempt, stopped []string, yield func(attempt) boo
 		return yield(variant)
 	}
 	// Writes avoid a joining instance. It can become ACTIVE without being ready, or be so already in a late heartbeat.
-	joining := r.idsWhere(func(i *Instance) bool { return (i.State == "JOINING" || i.State == "PENDING") && base.down[i.ID] })
+	joining := r.idsWhere(func(i *Instance) bool {
+		return (i.State == "JOINING" || i.State == "PENDING") && base.down[i.ID]
+	})
 	if len(joining) > 0 && !try(IfJoined, joining, base.placed.Joined(tokensPerInstance(r), joining...)) {
 		return false
 	}

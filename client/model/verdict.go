@@ -15,7 +15,8 @@ type problems struct {
 }
 
 func (p *problems) add(code ReasonCode, v Verdict, instances []string, format string, args ...any) {
-	p.list = append(p.list, Reason{Code: code, Verdict: v, Ring: p.ring, Instances: instances, Text: fmt.Sprintf(format, args...)})
+	p.list = append(p.list, Reason{Code: code, Verdict: v, Ring: p.ring, Instances: instances,
+		Text: fmt.Sprintf(format, args...)})
 }
 
 // summary sorts the problems, the worst first, and returns the verdict, the worst problem and the texts of all.
@@ -62,7 +63,8 @@ func (s *Snapshot) fillQuorums(r *Ring, placed *ring.Ring) {
 	for n := range failures {
 		f := &failures[n]
 		isCertain := slices.ContainsFunc(certain, f.same)
-		reason := Reason{Code: f.code, Verdict: Critical, Ring: r.Name, Instances: f.instances, Text: r.describe(f, isCertain)}
+		reason := Reason{Code: f.code, Verdict: Critical, Ring: r.Name, Instances: f.instances,
+			Text: r.describe(f, isCertain)}
 		if f.quorum != nil {
 			f.quorum.Unknown = !isCertain
 		}
@@ -116,7 +118,8 @@ func (s *Snapshot) judgeRing(r *Ring) {
 	}
 	if n := len(r.DuplicateTokens); n > 0 {
 		holders := r.DuplicateTokens[0].Instances
-		ps.add(ReasonDuplicateTokens, Warning, holders, "%s held by more than one instance: %s", Plural(n, "token"), JoinSome(holders))
+		ps.add(ReasonDuplicateTokens, Warning, holders, "%s held by more than one instance: %s",
+			Plural(n, "token"), JoinSome(holders))
 	}
 	if ids := r.idsWhere(func(i *Instance) bool { return len(i.Namesakes) > 0 }); len(ids) > 0 {
 		ps.add(ReasonDuplicateID, Warning, ids, "several processes use the same ID: %s", JoinSome(ids))

@@ -95,7 +95,8 @@ func (s *Snapshot) Simulate(w WhatIf) (*Simulation, error) {
 		sim.Loads = loads(before, after)
 	}
 	sim.LostPartitions = s.lostPartitions(j.Reasons)
-	if sim.Tenants, err = s.tenantImpacts(r, w, slices.Concat(lose, w.Remove), after); err != nil {
+	sim.Tenants, err = s.tenantImpacts(r, w, slices.Concat(lose, w.Remove), after)
+	if err != nil {
 		return nil, err
 	}
 	return sim, nil

@@ -8,9 +8,9 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// An address does not identify a replica: addresses are reused, and can be configured alike. A process that answered for
-// another instance would acknowledge a write twice, or confirm spans that it never received. So calls name the instance
-// that they are meant for. Versions that do not know the header ignore it, and their calls are accepted.
+// An address does not identify a replica: addresses are reused, and can be configured alike. A process that answered
+// for another instance would acknowledge a write twice, or confirm spans that it never received. So calls name the
+// instance that they are meant for. Versions that do not know the header ignore it, and their calls are accepted.
 
 // addresseeKey is the gRPC header with the ID of the instance. Its suffix allows any bytes in the value.
 const addresseeKey = "tempod-instance-bin"
@@ -28,7 +28,8 @@ func (c *Client) checkAddressee(ids []string) error {
 	if len(ids) == 0 || c.instance == "" || ids[len(ids)-1] == c.instance {
 		return nil
 	}
-	return status.Errorf(codes.Unavailable, "its address leads to %s; give each instance its own instance.addr", c.instance)
+	return status.Errorf(codes.Unavailable, "its address leads to %s; give each instance its own instance.addr",
+		c.instance)
 }
 
 // checkLocalCall is checkAddressee for a call that stays in this process.

@@ -31,7 +31,8 @@ func TestAReplicaAnswersOnlyForItself(t *testing.T) {
 		break
 	}
 	for caller, c := range map[string]*Client{"the same process": there, "another process": remote} {
-		for id, want := range map[string]codes.Code{"": codes.DataLoss, "ingester-ä": codes.DataLoss, "other": codes.Unavailable} {
+		wanted := map[string]codes.Code{"": codes.DataLoss, "ingester-ä": codes.DataLoss, "other": codes.Unavailable}
+		for id, want := range wanted {
 			ctx := t.Context()
 			if id != "" { // older versions name no instance
 				ctx = To(ctx, id)

@@ -84,7 +84,8 @@ func (p *Product) LongestTimeout(key string) time.Duration {
 
 // HasKey reports whether the product writes a key.
 func (p *Product) HasKey(key string) bool {
-	return p.OwnRing(key) != nil || slices.ContainsFunc(p.OtherKeys, func(s string) bool { return strings.HasPrefix(key, s) })
+	return p.OwnRing(key) != nil ||
+		slices.ContainsFunc(p.OtherKeys, func(s string) bool { return strings.HasPrefix(key, s) })
 }
 
 // family returns the product that has introduced its keys.
@@ -101,8 +102,8 @@ func Writers(keys ...string) []*Product {
 	return candidates
 }
 
-// Detect returns the names of the products that the keys suggest, sorted. It returns none if unrelated products have all
-// these keys, and several only if no single product has them, as after two clusters have merged.
+// Detect returns the names of the products that the keys suggest, sorted. It returns none if unrelated products have
+// all these keys, and several only if no single product has them, as after two clusters have merged.
 func Detect(keys []string) []string {
 	candidates := Writers(keys...)
 	if len(candidates) == 0 {

@@ -1,8 +1,8 @@
 // Package product describes the products whose rings ringctl operates, one file each. All that differs between them is
 // here, as data: no other code names a product.
 //
-// To add a product, write its description and list it in [All] and [Recognize]. Each entry cites the file of the product that it was
-// read from, so that it can be checked against a newer version.
+// To add a product, write its description and list it in [All] and [Recognize]. Each entry cites the file of the
+// product that it was read from, so that it can be checked against a newer version.
 package product
 
 import (

@@ -24,7 +24,8 @@ func TestDescriptionsAreComplete(t *testing.T) {
 		if p.Title == "" || p.ConfigPage == "" || len(p.HTTPPorts) == 0 {
 			t.Errorf("%s: got %+v, want a title, a page and ports", p.Name, p)
 		}
-		for _, s := range []product.Series{p.Traffic.Writes.All, p.Traffic.Writes.Failed, p.Traffic.Calls.All, p.Traffic.Calls.Failed} {
+		writes, calls := p.Traffic.Writes, p.Traffic.Calls
+		for _, s := range []product.Series{writes.All, writes.Failed, calls.All, calls.Failed} {
 			for _, pattern := range s.Labels {
 				if _, err := regexp.Compile(pattern); err != nil {
 					t.Errorf("%s, metric %s: %v", p.Name, s.Metric, err)
@@ -85,10 +86,13 @@ func TestRecentData(t *testing.T) {
 	}{
 		{"tempod", nil, 0},
 		{"tempo", nil, 40 * time.Minute},
-		{"tempo", []product.Config{settings{"ingester.max_block_duration": "5m", "storage.trace.blocklist_poll": "1m"}}, 7 * time.Minute},
+		{"tempo", []product.Config{settings{"ingester.max_block_duration": "5m", "storage.trace.blocklist_poll": "1m"}},
+			7 * time.Minute},
 		{"mimir", nil, 12 * time.Hour},
-		{"mimir", []product.Config{settings{"querier.query_store_after": "1h"}, settings{"querier.query_store_after": "1d"}}, 24 * time.Hour},
-		{"mimir", []product.Config{settings{"querier.query_store_after": "0s", "compactor.cleanup_interval": "1h"}}, 2 * time.Hour},
+		{"mimir", []product.Config{settings{"querier.query_store_after": "1h"}, settings{"querier.query_store_after": "1d"}},
+			24 * time.Hour},
+		{"mimir", []product.Config{settings{"querier.query_store_after": "0s", "compactor.cleanup_interval": "1h"}},
+			2 * time.Hour},
 		{"pyroscope", nil, 4 * time.Hour},
 	} {
 		if got, _ := product.Named(c.product).Ring("ring").Ingesters.RecentData.In(c.configs...); got != c.want {

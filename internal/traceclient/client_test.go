@@ -74,7 +74,7 @@ func TestRetry(t *testing.T) {
 			waited             time.Duration
 		}{
 			{StatusError{Status: 429, RetryAfter: 3 * time.Second}, 2, 3, 6 * time.Second},
-			{StatusError{Status: 503}, 100, maxAttempts, 127 * firstPause},
+			{StatusError{Status: 503}, 100, maxAttempts, 127 * pauses.First},
 			{StatusError{Status: 400}, 100, 1, 0},
 		} {
 			start, attempts := time.Now(), 0

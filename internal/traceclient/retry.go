@@ -8,14 +8,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ringctl/ringctl/internal/backoff"
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
-const (
-	maxAttempts = 8
-	firstPause  = 250 * time.Millisecond
-	maxPause    = 30 * time.Second
-)
+const maxAttempts = 8
+
+var pauses = backoff.Policy{First: 250 * time.Millisecond, Max: 30 * time.Second}
 
 // temporary are the statuses after which OTLP repeats a request.
 var temporary = []int{http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout}
@@ -28,7 +27,7 @@ func retry(ctx context.Context, waiting func(time.Duration, error), request func
 		if !ok || !slices.Contains(temporary, refusal.Status) || attempt == maxAttempts {
 			return err
 		}
-		pause := min(cmp.Or(refusal.RetryAfter, firstPause<<(attempt-1)), maxPause)
+		pause := min(cmp.Or(refusal.RetryAfter, pauses.Delay(attempt-1)), pauses.Max)
 		if waiting != nil {
 			waiting(pause, refusal)
 		}

@@ -20,7 +20,8 @@ type Impact struct {
 	// Worst lists the replicas of the range with the fewest healthy replicas.
 	Worst      []string
 	Partitions []PartitionImpact
-	// Objection is the reason of can-stop against it, and alone decides whether it is safe. The other fields illustrate it.
+	// Objection is the reason of can-stop against it, and alone decides whether it is safe. The other fields illustrate
+	// it.
 	Objection string
 	// Limit is the first cost of a stop that is safe.
 	Limit string

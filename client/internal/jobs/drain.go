@@ -198,7 +198,8 @@ func (d *InstanceDrain) pollUndo(ctx context.Context, run *Run, r *cluster.Views
 		waiting = "the change is spreading"
 	}
 	s.stage(StageReadOnly, waiting, "it receives writes")
-	if s.Done = s.stage(StageCopy, unsettled(r, v, run.Key, ""), "it has the recent spans of its keys"); s.Done {
+	s.Done = s.stage(StageCopy, unsettled(r, v, run.Key, ""), "it has the recent spans of its keys")
+	if s.Done {
 		s.Next = d.ID + " receives writes"
 	}
 	return s, nil

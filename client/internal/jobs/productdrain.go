@@ -87,7 +87,8 @@ func (d *InstanceDrain) awaitBlocks(s *Status, run *Run, r *cluster.Views, since
 		waiting, s.pause = "queries read its data only from ingesters until "+model.FormatTime(end), min(left,
 			time.Minute)
 	}
-	if s.Done = s.stage(StageQuiet, waiting, "queries read its data from blocks"); !s.Done {
+	s.Done = s.stage(StageQuiet, waiting, "queries read its data from blocks")
+	if !s.Done {
 		return
 	}
 	if d.judgeStop(s, run, r); s.CanStop {

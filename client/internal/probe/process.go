@@ -45,7 +45,8 @@ func (pr *Prober) readProcess(ctx context.Context, base string, known *model.Pro
 		}
 	}
 	p := *known
-	if p.NotReady, err = pr.notReady(ctx, base); err != nil {
+	p.NotReady, err = pr.notReady(ctx, base)
+	if err != nil {
 		return nil, err
 	}
 	return &p, nil

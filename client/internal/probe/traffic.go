@@ -56,7 +56,8 @@ func (r *round) readTraffic(ctx context.Context) {
 }
 
 // measure returns the next sample of a distributor. Without a recent one before it, it waits for a second reading only
-// if that can matter: if a request has ever failed, or if traffic may show that a process serves although it is unready.
+// if that can matter: if a request has ever failed, or if traffic may show that a process serves although it is
+// unready.
 func (r *round) measure(ctx context.Context, p *model.Process, before sample, unready bool) sample {
 	if time.Since(before.at) < shortestWindow {
 		return before
@@ -142,7 +143,8 @@ func (c count) since(before count) (o ringapi.Outcomes) {
 	most := 0
 	for _, cause := range slices.Sorted(maps.Keys(c.failed)) {
 		n := int(c.failed[cause] - before.failed[cause])
-		if o.Failed += max(n, 0); n > most {
+		o.Failed += max(n, 0)
+		if n > most {
 			o.Error, most = cause, n
 		}
 	}

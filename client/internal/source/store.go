@@ -221,7 +221,8 @@ func ConfiguredServer(probes *model.Probes) *transport.KVServer {
 	return nil
 }
 
-// rank puts the rings that take writes first, so that all callers choose the same server whichever other rings they see.
+// rank puts the rings that take writes first, so that all callers choose the same server whichever other rings they
+// see.
 func rank(key string) int {
 	if product.Named("").Ring(key).TakesWrites {
 		return 0

@@ -14,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/internal/backoff"
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
@@ -94,7 +95,7 @@ type pollSchedule struct {
 func (p *pollSchedule) next(s *model.Snapshot, now time.Time) time.Duration {
 	if s == nil {
 		p.failures++
-		return min(retryDelay<<min(p.failures-1, 8), p.usual)
+		return backoff.Policy{First: retryDelay, Max: p.usual}.Delay(p.failures - 1)
 	}
 	p.failures = 0
 	wait := max(p.usual, pauseFor(s.StateBytes, observeRate))

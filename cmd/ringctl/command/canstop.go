@@ -28,8 +28,9 @@ func newCanStopCommand(f *factory) *cobra.Command {
 losing the owners it needs. All members are read, and every ring with one of the instances is checked. If they cannot, ringctl
 prints the reasons and the largest group of them that can stop, and exits with 1.
 
-Settings and readiness are read from the processes. A yes holds for every value of what could not be read. Where the settings of
-the product let queries miss data during any stop, the yes comes with a warning and its remedy; --strict makes it a no.
+Settings and readiness are read from the processes. A yes holds for every value of what could not be read.
+Where a setting of the product lets queries miss data during any stop, the yes comes with a warning and its remedy.
+With --strict, it is a no.
 
 The result is valid at this moment only. With --hold, a yes comes with a lease: other callers count the instances as stopped until
 it expires or is released, so two pipelines cannot both get a yes. If no lease can be taken, the exit code is 5.`,
@@ -58,7 +59,8 @@ it expires or is released, so two pipelines cannot both get a yes. If no lease c
 }
 
 func addStrictFlag(c *cobra.Command, strict *bool) {
-	c.Flags().BoolVar(strict, "strict", false, "refuse a stop during which a setting lets queries miss data, or work pauses")
+	c.Flags().BoolVar(strict, "strict", false,
+		"refuse a stop during which a setting lets queries miss data, or work pauses")
 }
 
 func (o *canStopOptions) run(ctx context.Context, args []string) error {

@@ -74,7 +74,8 @@ func (e *Explanation) addProblems(r *model.Ring) {
 		e.add("No request uses this ring.")
 	}
 	for _, reason := range r.Reasons {
-		if reason.Code == model.ReasonWritesFail || reason.Code == model.ReasonCallsFail || reason.Code == model.ReasonRingUnread {
+		if reason.Code == model.ReasonWritesFail || reason.Code == model.ReasonCallsFail ||
+			reason.Code == model.ReasonRingUnread {
 			e.add("Observed: %s.", reason)
 		}
 	}

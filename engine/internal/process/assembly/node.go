@@ -74,7 +74,8 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 // cannotStore returns why replicas of this process cannot store spans, by the name of their ring.
 func (e *Engine) cannotStore() map[string]string {
 	reasons := map[string]string{}
-	for name, role := range map[string]peer.Role{config.RingIngester: peer.RoleIngester, config.RingLiveStore: peer.RoleLiveStore} {
+	roles := map[string]peer.Role{config.RingIngester: peer.RoleIngester, config.RingLiveStore: peer.RoleLiveStore}
+	for name, role := range roles {
 		if r := e.replicas[role]; r != nil {
 			if err := r.Store().WriteError(); err != nil {
 				reasons[name] = err.Error()
