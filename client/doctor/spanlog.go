@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -48,9 +49,22 @@ func eachConsumer(p *diagnosis, r Rule, bad func(l *ringapi.SpanLog, c *ringapi.
 			if !c.Committed.IsZero() {
 				evidence += ", committed at " + c.Committed.Format(time.RFC3339)
 			}
-			p.add(r, nil, Finding{Ring: "kafka", Subject: strconv.Itoa(int(part.ID)) + " " + c.Group, Cause: cause, Evidence: []string{evidence}, Fix: "ringctl partitions --lag"})
+			f := Finding{Ring: "kafka", Subject: strconv.Itoa(int(part.ID)) + " " + c.Group, Cause: cause,
+				Evidence: []string{evidence}, Fix: "ringctl partitions --lag"}
+			if c.Group != ringapi.BuilderGroup && servesQueries(l, part.Consumers) {
+				f.Severity = model.Warning
+			}
+			p.add(r, nil, f)
 		}
 	}
+}
+
+// servesQueries reports whether a live-store keeps up with a partition. Queries need only that of one zone.
+func servesQueries(l *ringapi.SpanLog, consumers []ringapi.LogConsumer) bool {
+	return slices.ContainsFunc(consumers, func(c ringapi.LogConsumer) bool {
+		late, _ := overdue(l, &c)
+		return c.Group != ringapi.BuilderGroup && c.Instance != "" && !late
+	})
 }
 
 func kafkaUnavailable(p *diagnosis, r Rule) {
