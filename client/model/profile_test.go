@@ -39,7 +39,7 @@ func TestProfiles(t *testing.T) {
 		{"pyroscope", "collectors/compactor", model.KindSharded, warning, warning, warning, 3},
 		{"pyroscope", "collectors/distributor", model.KindStateless, warning, warning, critical, 2},
 		{"pyroscope", "collectors/query-scheduler", model.KindStateless, warning, warning, critical, 2},
-		{"pyroscope", "collectors/overrides-exporter", model.KindElected, warning, warning, warning, 3},
+		{"pyroscope", "collectors/overrides-exporter", model.KindStateless, warning, warning, critical, 2},
 		{"mimir", "collectors/ring", model.KindQuorum, warning, critical, critical, 1},
 		{"mimir", "collectors/store-gateway", model.KindReads, warning, warning, critical, 2},
 		{"mimir", "collectors/compactor", model.KindSharded, warning, warning, warning, 3},

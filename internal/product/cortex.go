@@ -58,7 +58,8 @@ var cortex = Product{
 		{
 			Name: "store-gateway", Key: "collectors/store-gateway", Kind: AnyReplica,
 			Config: []string{"store_gateway.sharding_ring"}, Pages: []string{"/store-gateway/ring"},
-			Source: "pkg/storegateway/gateway_ring.go",
+			Costs:  []Cost{unhedged},
+			Source: "pkg/storegateway/gateway_ring.go, pkg/querier/blocks_store_queryable.go",
 		},
 		{
 			Name: "compactor", Key: "collectors/compactor", Kind: Sharded, Background: "compaction stops",

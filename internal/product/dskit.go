@@ -26,6 +26,13 @@ func unregistering(lifecycler, data, moreRemedy string) Cost {
 	}
 }
 
+// unhedged is the cost of a ring whose readers call no more instances than they need, and another one only after an
+// error. An instance that has exited gives that error at once.
+var unhedged = Cost{
+	Effect: "queries can time out while an instance hangs with open connections",
+	Remedy: "let the process exit before its host stops",
+}
+
 // requests returns the counters of a server's requests on some routes. A status of 5xx is a failure.
 func requests(metric, routes string) Counters {
 	return Counters{

@@ -64,7 +64,11 @@ var loki = Product{
 		{
 			Name: "scheduler", Key: "collectors/scheduler", Kind: Elected, Electors: 2, Component: "query-scheduler",
 			Config: []string{"query_scheduler.scheduler_ring"}, Pages: []string{"/scheduler/ring"},
-			Source: "pkg/scheduler/scheduler.go",
+			Costs: []Cost{{
+				Effect: "queries that wait in a scheduler can time out when it hangs, stops or loses the election",
+				Remedy: "repeat them",
+			}},
+			Source: "pkg/scheduler/scheduler.go, pkg/util/ring_watcher.go",
 		},
 		{
 			Name: "compactor", Key: "collectors/compactor", Kind: Elected, Background: "compaction and retention stop",
@@ -81,6 +85,7 @@ var loki = Product{
 			Config: []string{"index_gateway.ring"}, Pages: []string{"/indexgateway/ring"},
 			ReadsWholeRing: true, Unread: []ring.State{ring.Pending, ring.Leaving},
 			ListsOnly: []Condition{{Path: "index_gateway.mode", Is: "simple", Of: "querier"}},
+			Costs:     []Cost{unhedged},
 			Source:    "pkg/indexgateway/client.go",
 		},
 		{

@@ -11,7 +11,10 @@ var mimir = Product{
 	Name: "mimir", Title: "Mimir", Mark: "activity_tracker",
 	ConfigPage: "/config", HTTPPorts: []int{8080, 9009, 80},
 	Targets: map[string][]string{
-		"all":     {"distributor", "ingester", "querier", "query-frontend", "ruler", "store-gateway", "compactor"},
+		"all": {
+			"distributor", "ingester", "querier", "query-frontend", "query-scheduler", "ruler", "store-gateway",
+			"compactor",
+		},
 		"write":   {"distributor", "ingester"},
 		"read":    {"query-frontend", "querier"},
 		"backend": {"query-scheduler", "ruler", "store-gateway", "compactor", "alertmanager", "overrides-exporter"},

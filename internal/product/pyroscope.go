@@ -26,7 +26,10 @@ var pyroscope = Product{
 				StaysInactive: staysInactive("ingester.lifecycler"),
 				RecentData:    Wait{Plus: []Term{{Path: "querier.query_store_after", Default: 4 * time.Hour}}},
 			},
-			Costs:  []Cost{unregistering("ingester.lifecycler", "profiles", "")},
+			Costs: []Cost{unregistering("ingester.lifecycler", "profiles", ""), unhedged, {
+				Effect: "a killed ingester returns without the profiles in its memory, and queries can miss them",
+				Remedy: "stop it with SIGTERM",
+			}},
 			Source: "pkg/pyroscope/modules.go, pkg/distributor/distributor.go",
 		},
 		{
@@ -43,7 +46,8 @@ var pyroscope = Product{
 			Name: "store-gateway", Key: "collectors/store-gateway", Kind: AnyReplica, Factor: 1, IgnoresZones: true,
 			Config: []string{"store_gateway.sharding_ring"}, Pages: []string{"/store-gateway/ring"},
 			RegistersHTTPPort: true, ReadsWholeRing: true, Unread: []ring.State{ring.Pending, ring.Leaving},
-			Source: "pkg/storegateway/gateway_ring.go",
+			Costs:  []Cost{unhedged},
+			Source: "pkg/storegateway/gateway_ring.go, pkg/querier/store_gateway_querier.go",
 		},
 		{
 			Name: "compactor", Key: "collectors/compactor", Kind: Sharded, Background: "compaction stops",
@@ -58,13 +62,14 @@ var pyroscope = Product{
 		{
 			Name: "query-scheduler", Key: "collectors/query-scheduler", Kind: Stateless,
 			Config: []string{"query_scheduler.ring"}, RegistersHTTPPort: true,
+			Costs:  []Cost{unhedged},
 			Source: "pkg/scheduler/schedulerdiscovery/ring.go",
 		},
 		{
-			Name: "overrides-exporter", Key: "collectors/overrides-exporter", Kind: Elected,
-			Background: "limits are not exported",
-			Config:     []string{"overrides_exporter.ring"}, Pages: []string{"/overrides-exporter/ring"},
-			Source: "pkg/validation/exporter/ring.go",
+			// It elects one exporter, but its instances are the query-frontends, so queries need one of them.
+			Name: "overrides-exporter", Key: "collectors/overrides-exporter", Kind: Stateless,
+			Config: []string{"overrides_exporter.ring"}, Pages: []string{"/overrides-exporter/ring"},
+			Source: "pkg/validation/exporter/ring.go, pkg/pyroscope/pyroscope.go",
 		},
 	},
 }

@@ -26,11 +26,7 @@ var tempo = Product{
 			All:    Series{Metric: "tempo_distributor_spans_received_total"},
 			Failed: Series{"tempo_discarded_spans_total", map[string]string{"reason": "internal_error|unknown_error"}},
 		},
-		Calls: Counters{
-			All:      Series{Metric: "tempo_distributor_ingester_appends_total"},
-			Failed:   Series{Metric: "tempo_distributor_ingester_append_failures_total"},
-			Instance: "ingester",
-		},
+		// Its counter of failed calls is no evidence: it includes those that are cancelled after the quorum.
 	},
 	Rings: []Ring{
 		{
@@ -88,7 +84,12 @@ var tempo = Product{
 		{
 			Name: "live-store", Key: "collectors/live-store", Kind: Stateless, TakesWrites: true,
 			Config: []string{"live_store.ring"}, Pages: []string{"/live-store/ring"},
-			Source: "modules/livestore/live_store.go",
+			Costs: []Cost{{
+				Effect: "queries can miss traces on a live-store that has returned: the newest until it has " +
+					"caught up, and those of its last seconds if it was killed",
+				Remedy: "stop it with SIGTERM, and set live_store.readiness_target_lag",
+			}},
+			Source: "modules/livestore/live_store.go, partition_reader.go",
 		},
 		{
 			Name: "livestore-partitions", Key: "collectors/livestore-partitions", Kind: Quorum, Component: "live-store",
