@@ -84,6 +84,12 @@ func TestExamplesParse(t *testing.T) {
 			}
 		}
 	})
+	for _, topic := range topics() {
+		for _, line := range strings.Split(topic.text, "\n  ringctl ")[1:] {
+			line, _, _ = strings.Cut(line, "\n")
+			parses(t, "help "+topic.name, line)
+		}
+	}
 	if n < 60 {
 		t.Errorf("only %d examples", n)
 	}

@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
@@ -72,6 +74,26 @@ func TestHelpHasExamples(t *testing.T) {
 		}
 		if strings.HasSuffix(c.Short, ".") {
 			t.Errorf("%s: the short text is a title, not a sentence", c.CommandPath())
+		}
+	})
+}
+
+// TestEveryFlagHasATopic checks that `ringctl help TOPIC` shows each flag of all commands, in exactly one topic.
+func TestEveryFlagHasATopic(t *testing.T) {
+	var pages strings.Builder
+	for _, topic := range topics() {
+		env, out, errs := testEnv("help", topic.name)
+		if code := Run(t.Context(), env); code != 0 {
+			t.Fatalf("help %s: got exit code %d, want 0\n%s", topic.name, code, errs)
+		}
+		_, flags, _ := strings.Cut(out.String(), "\nFlags:")
+		pages.WriteString(flags)
+	}
+	env, _, _ := testEnv()
+	newRootCommand(newFactory(env)).PersistentFlags().VisitAll(func(f *pflag.Flag) {
+		listed := regexp.MustCompile(`(?m)^ +(-\w, )?--`+f.Name+` `).FindAllString(pages.String(), -1)
+		if !f.Hidden && len(listed) != 1 {
+			t.Errorf("--%s is in %d topics, want 1; see topics.go", f.Name, len(listed))
 		}
 	})
 }

@@ -73,12 +73,14 @@ func newRootCommand(f *factory) *cobra.Command {
 	root.SetHelpCommandGroupID("other")
 	checkArguments(root)
 	completeFlags(f, root)
-	return withRules(root,
+	withRules(root,
 		unusedWith("from", "watch http all-views format"),
 		unusedWith("join advertise", "http kube namespace observe"),
 		unusedWith("from join advertise label assume-ready", "etcd consul"),
 		unusedWith("wait", "no-wait"),
 		unusedWith("tls-ca tls-cert tls-key", "tls-cluster-secret tls-kube-secret"))
+	addTopics(root)
+	return root
 }
 
 // addGroup adds commands under a title in the help. A group keeps its first title.
@@ -198,7 +200,7 @@ const helpTemplate = `{{with (or .Long .Short)}}{{. | trimTrailingWhitespaces}}
 
 {{end}}{{.UsageString}}`
 
-// usageTemplate lists the global flags only in the help of ringctl itself.
+// usageTemplate lists the flags of the command itself. For the flags of all commands, it points to the topics.
 const usageTemplate = `{{if .HasExample}}Examples:
 {{.Example}}
 
@@ -213,7 +215,11 @@ Commands:{{range $cmds}}{{if .IsAvailableCommand}}
   {{rpad .Name .NamePadding}} {{.Short}}{{end}}{{end}}{{end}}{{end}}{{end}}{{if .HasAvailableLocalFlags}}
 
 Flags:
-{{.LocalFlags.FlagUsages | trimTrailingWhitespaces}}{{end}}{{if .HasAvailableInheritedFlags}}
+{{or (index .Annotations "` + commonFlagsAnnotation + `") .LocalFlags.FlagUsages | trimTrailingWhitespaces}}
+{{- end}}{{if .HasHelpSubCommands}}
 
-Run ringctl --help for the flags of all commands (--seeds, --context, --output, …).{{end}}
+More flags, by topic (ringctl help TOPIC):{{range .Commands}}{{if .IsAdditionalHelpTopicCommand}}
+  {{rpad .Name .NamePadding}} {{.Short}}{{end}}{{end}}{{end}}{{if .HasAvailableInheritedFlags}}
+
+For the flags of all commands, run ringctl help with a topic: connecting, tls, settings or output.{{end}}
 `
