@@ -171,6 +171,7 @@ var layers = map[string]string{
 	"client/model":                "internal/product internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell engine/ringapi", // judges what a node knows
 	"client":                      "internal/product internal/clock internal/lease client/model engine/ring engine/partition engine/ringapi engine/gossip" + clientParts,
 	"client/internal/ringhistory": "engine/ring",                             // the instances that have left a ring in etcd
+	"client/internal/replay":      "",                                        // tests against recordings of real clusters
 	"client/internal/consultest":  "",                                        // a store for tests
 	"internal/tracetree":          "engine/trace",                            // a trace as a tree of printable text
 	"internal/tracefile":          "engine/trace engine/receiver/translator", // files of other programs to OTLP
