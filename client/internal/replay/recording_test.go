@@ -26,7 +26,7 @@ type step struct {
 	whole tree // the state with all changes so far
 }
 
-// requests are what the clients of a cluster observed in some time.
+// requests counts what the clients of a cluster observed in some time.
 type requests struct {
 	Writes        int
 	FailedWrites  int `yaml:"failedWrites"`

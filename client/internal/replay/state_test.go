@@ -18,7 +18,7 @@ import (
 	"github.com/ringctl/ringctl/engine/ring"
 )
 
-// state is what ringctl read from a cluster at one moment: the view of one node, and the responses of all processes.
+// state holds what ringctl read from a cluster at one moment: the view of one node, and the responses of processes.
 type state struct {
 	At    time.Time
 	From  string
