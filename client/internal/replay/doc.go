@@ -8,8 +8,8 @@
 //	         all queries, the cluster must be CRITICAL.
 //	healthy  nothing was wrong. The cluster must be OK, and the doctor may only advise on settings.
 //	stop     the instances that were stopped next, and by: kill, pause or restart.
-//	after    the requests until they were back. Failed writes need a no. Failed queries and missing data need a no, or
-//	         a yes with a cost.
+//	after    the requests until they were back. Failed writes need a no, and so does an outage in the next step.
+//	         Other failed queries and missing data need a no, or a yes with a cost.
 //	routine  operators depend on this stop, so it needs a yes.
 //
 // To record a step, run a cluster that keeps its rings in gossip, and append its state to a file:

@@ -36,6 +36,9 @@ type requests struct {
 	Missing int
 }
 
+// outage reports whether writes failed, or all queries.
+func (r *requests) outage() bool { return r.FailedWrites > 0 || (r.Queries > 0 && r.FailedQueries == r.Queries) }
+
 func (r *requests) String() string {
 	return fmt.Sprintf("%d of %d writes and %d of %d queries failed, and %d items were missing",
 		r.FailedWrites, r.Writes, r.FailedQueries, r.Queries, r.Missing)

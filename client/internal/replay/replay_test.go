@@ -27,13 +27,14 @@ func TestReplay(t *testing.T) {
 				t.Fatal(err)
 			}
 			for i := range steps {
-				t.Run(steps[i].Name, func(t *testing.T) { replay(t, &steps[i]) })
+				outageFollows := i+1 < len(steps) && steps[i+1].Now != nil && steps[i+1].Now.outage()
+				t.Run(steps[i].Name, func(t *testing.T) { replay(t, &steps[i], outageFollows) })
 			}
 		})
 	}
 }
 
-func replay(t *testing.T, s *step) {
+func replay(t *testing.T, s *step, outageFollows bool) {
 	if (s.Now == nil && s.After == nil) || (s.After == nil) != (len(s.Stop) == 0) {
 		t.Fatal("got an incomplete step, want now, or stop with after")
 	}
@@ -46,7 +47,7 @@ func replay(t *testing.T, s *step) {
 		checkQuiet(t, view, findings)
 	}
 	if s.After != nil {
-		checkStop(t, view, s)
+		checkStop(t, view, s, outageFollows)
 	}
 }
 
@@ -68,7 +69,7 @@ func snapshotOf(t *testing.T, s *step) *model.Snapshot {
 func checkAlarm(t *testing.T, view *model.Snapshot, findings []doctor.Finding, now *requests) {
 	critical := slices.IndexFunc(findings, func(f doctor.Finding) bool { return f.Severity == model.Critical })
 	switch {
-	case now.FailedWrites > 0 || now.FailedQueries == now.Queries:
+	case now.outage():
 		if view.Verdict != model.Critical {
 			t.Errorf("got %s (%s), want CRITICAL: %s", view.Verdict, view.Problem, now)
 		}
@@ -99,7 +100,7 @@ func checkQuiet(t *testing.T, view *model.Snapshot, findings []doctor.Finding) {
 
 var adviceRules = []string{"unlabelled", "stops-miss-data"}
 
-func checkStop(t *testing.T, view *model.Snapshot, s *step) {
+func checkStop(t *testing.T, view *model.Snapshot, s *step, outageFollows bool) {
 	answer, err := model.CanStop([]*model.Snapshot{view}, model.StopRequest{IDs: s.Stop, NoBatch: true})
 	if err != nil {
 		t.Fatal(err)
@@ -113,7 +114,7 @@ func checkStop(t *testing.T, view *model.Snapshot, s *step) {
 	switch {
 	case !answer.OK && s.Routine:
 		t.Errorf("got no for %v (%s), want yes: %s", s.Stop, answer.Reasons[0].Text, s.After)
-	case answer.OK && s.After.FailedWrites > 0:
+	case answer.OK && (s.After.FailedWrites > 0 || outageFollows): // no cost excuses these
 		t.Errorf("got yes for %v, want no: after the %s, %s", s.Stop, s.By, s.After)
 	case answer.OK && unannounced:
 		t.Errorf("got yes for %v without a cost, want no or a cost: after the %s, %s", s.Stop, s.By, s.After)
