@@ -1,6 +1,7 @@
 package docs_test
 
 import (
+	"cmp"
 	"errors"
 	"log/slog"
 	"os"
@@ -49,11 +50,31 @@ func TestLinksLeadSomewhere(t *testing.T) {
 	}
 }
 
-// isFunction reports whether a function such as engine/ring.Merge or engine/ring.Ring.Get exists.
+var (
+	anchorLink  = regexp.MustCompile(`\]\(([^)#: ]+\.md)?#([^)]+)\)`)
+	heading     = regexp.MustCompile(`(?m)^#+ (.*)`)
+	punctuation = regexp.MustCompile(`[^\w -]`)
+)
+
+func TestAnchorsLeadToHeadings(t *testing.T) {
+	for path, text := range documents(t) {
+		for _, m := range anchorLink.FindAllStringSubmatch(text, -1) {
+			target, err := os.ReadFile(filepath.Join(filepath.Dir(path), cmp.Or(m[1], filepath.Base(path))))
+			found := slices.ContainsFunc(heading.FindAllStringSubmatch(string(target), -1), func(h []string) bool {
+				return strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(h[1]), ""), " ", "-") == m[2]
+			})
+			if err == nil && !found { // TestLinksLeadSomewhere reports a missing page
+				t.Errorf("%s links to %s#%s, which is no heading", path, m[1], m[2])
+			}
+		}
+	}
+}
+
+// isFunction reports whether a function or type such as engine/ring.Merge or engine/ring.Ring.Get exists.
 func isFunction(name string) bool {
 	dir, base := filepath.Split(name)
 	pkg, function, _ := strings.Cut(base, ".")
-	pattern := "(?m)^func " + function + `[(\[]`
+	pattern := "(?m)^(func|type) " + function + `[(\[ ]`
 	if receiver, method, isMethod := strings.Cut(function, "."); isMethod {
 		pattern = `(?m)^func \(\w* ?\*?` + receiver + `\) ` + method + `\(`
 	}
