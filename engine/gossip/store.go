@@ -191,6 +191,14 @@ func (s *Store) Delete(key string, now time.Time) (*Change, error) {
 	return s.merge(Update{Pair: p, codec: e.codec, value: e.value.Clone()}, false, now)
 }
 
+// misdated is a value that can recover from a wrong clock. Entries that this node stored while its clock was ahead
+// would win over every update until that time comes.
+type misdated interface {
+	// GiveWay removes the entries dated after latest for which in has one that is not. The others stay, because it may
+	// be now that the clock is wrong: a node whose clock is hours behind must not lose the ring.
+	GiveWay(in Value, latest time.Time)
+}
+
 // merge applies an update. All changes of values happen here. The order of the steps is dskit's; with another order,
 // nodes would disagree.
 func (s *Store) merge(u Update, localCAS bool, now time.Time) (*Change, error) {
@@ -208,6 +216,9 @@ func (s *Store) merge(u Update, localCAS bool, now time.Time) (*Change, error) {
 	if created {
 		e.value, change = u.value, u.value.Clone()
 	} else {
+		if v, ok := e.value.(misdated); ok && s.opt.MaxAhead > 0 {
+			v.GiveWay(u.value, now.Add(s.opt.MaxAhead))
+		}
 		change = e.value.Merge(u.value, localCAS, now)
 	}
 	flag := u.Deleted && u.UpdateTimeMillis != 0 && u.UpdateTimeMillis > e.updated

@@ -42,6 +42,9 @@ type Config struct {
 	UnregisterOnShutdown bool
 	// AutoForget removes other instances without a heartbeat for this number of timeouts. Zero: never.
 	AutoForget int
+	// MaxAhead is how far in the future other nodes accept a heartbeat. An entry that a wrong clock has dated later is
+	// dated back. Zero: never.
+	MaxAhead time.Duration
 	// Versions are component versions to publish; may be nil.
 	Versions map[uint64]uint64
 	// Lookup configures the snapshots: replication, zones and the heartbeat timeout.

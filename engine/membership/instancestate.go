@@ -139,6 +139,12 @@ func (m *instanceState) advance(d *ring.Desc, cur ring.Instance, found bool, now
 	if m.phase == phaseObserving || m.phase == phaseActive {
 		m.reviewChoice(d, now, e)
 	}
+	// An ACTIVE instance without tokens looks healthy and stores nothing. That is left of one of two instances that
+	// start at once from copies of a volume. Another address is a second process with this ID, whose tokens stay.
+	if m.phase == phaseActive && len(m.tokens) == 0 && m.cfg.NumTokens > 0 && cur.Addr == m.cfg.Addr {
+		e.record(EventConflict, m.cfg.ID, "lost", m.cfg.NumTokens)
+		m.selectTokens(d, now, rng, e)
+	}
 }
 
 func (m *instanceState) setReadOnly(on bool, now time.Time, e *effect) {
@@ -160,8 +166,12 @@ func (m *instanceState) register(d *ring.Desc, cur ring.Instance, found bool, no
 	if m.cfg.Excluded && !m.readOnly || !m.cfg.Excluded && found && cur.Excluded() {
 		m.setReadOnly(m.cfg.Excluded, now, e)
 	}
-	if len(m.tokens) == 0 {
-		m.tokens = fromFile
+	if !found || len(m.tokens) == 0 {
+		// The file may have come with the volume of another instance, which keeps its tokens.
+		m.tokens = slices.DeleteFunc(slices.Clone(fromFile), func(t uint32) bool { return takenByOther(d, m.cfg.ID, t) })
+		if lost := len(fromFile) - len(m.tokens); lost > 0 {
+			e.record(EventConflict, m.cfg.ID, "lost", lost)
+		}
 	}
 	resumed := len(m.tokens) > 0 && !(found && cur.State == ring.Joining)
 	switch {
@@ -180,13 +190,18 @@ func (m *instanceState) register(d *ring.Desc, cur ring.Instance, found bool, no
 	e.save = m.phase != phasePending && !slices.Equal(m.tokens, fromFile)
 }
 
-// takeTokens selects the missing tokens and starts to observe them, unless the observe period is zero.
-func (m *instanceState) takeTokens(d *ring.Desc, now time.Time, rng *rand.Rand, e *effect) {
+// selectTokens selects the missing tokens.
+func (m *instanceState) selectTokens(d *ring.Desc, now time.Time, rng *rand.Rand, e *effect) {
 	if m.cfg.EvenTokens && len(m.tokens) == 0 {
 		m.chooseEven(d, now)
 		e.save = true
 	}
 	m.adjustTokens(d, rng, e)
+}
+
+// takeTokens selects the missing tokens and starts to observe them, unless the observe period is zero.
+func (m *instanceState) takeTokens(d *ring.Desc, now time.Time, rng *rand.Rand, e *effect) {
+	m.selectTokens(d, now, rng, e)
 	if m.cfg.ObservePeriod == 0 {
 		m.enter(phaseActive, now, e)
 		return
@@ -275,7 +290,8 @@ func (m *instanceState) checkOwnHeartbeat(cur ring.Instance, found bool, now tim
 
 // write stores the entry with a timestamp that wins over the existing one, even if that is in the future.
 // Timestamps have whole seconds, and an equal one loses, so a second change within a second is dated one
-// second ahead. A heartbeat without changes is omitted in that case.
+// second ahead. A heartbeat without changes is omitted in that case. The exception is an entry beyond
+// Config.MaxAhead: other nodes have refused it, and wait for one with the right time.
 func (m *instanceState) write(d *ring.Desc, cur ring.Instance, found bool, now time.Time, e *effect) {
 	next := cur
 	if !found {
@@ -298,6 +314,9 @@ func (m *instanceState) write(d *ring.Desc, cur ring.Instance, found bool, now t
 		if behind {
 			e.record(EventClockBehind, m.cfg.ID, "by", time.Duration(before-now.Unix())*time.Second)
 		}
+	}
+	if m.cfg.MaxAhead > 0 && before > now.Add(m.cfg.MaxAhead).Unix() {
+		before = 0
 	}
 	if found && m.heartbeat != 0 && before >= now.Unix() && sameContent(cur, next) {
 		return

@@ -74,3 +74,14 @@ func (r Ring) Pick(names []string) gossip.Value {
 	}
 	return Ring{Desc: out}
 }
+
+// GiveWay removes the entries dated after latest for which in has one that is not.
+func (r Ring) GiveWay(in gossip.Value, latest time.Time) {
+	if o, ok := in.(Ring); ok {
+		for id := range o.Instances {
+			if r.Instances[id].Timestamp > latest.Unix() && o.Instances[id].Timestamp <= latest.Unix() {
+				delete(r.Instances, id)
+			}
+		}
+	}
+}

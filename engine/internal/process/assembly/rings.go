@@ -190,6 +190,7 @@ func (r *rings) join(name string) (*membership.Instance, error) {
 	c, mc := s.Instances(r.cfg), membership.DefaultConfig()
 	mc.Key, mc.Name, mc.ID, mc.Addr, mc.Zone = s.StoreKey(r.cfg), name, r.cfg.Instance.ID, r.addr, r.cfg.Instance.Zone
 	mc.HeartbeatPeriod, mc.AutoForget, mc.Lookup = c.HeartbeatPeriod, c.AutoForget, s.LookupConfig(r.cfg)
+	mc.MaxAhead = r.cfg.Memberlist.MaxHeartbeatAhead
 	if s.Register != nil {
 		s.Register(r.cfg, &mc)
 	}
