@@ -107,6 +107,9 @@ func (w *Worker) maintainTenant(ctx context.Context, tenantID string, now time.T
 	if err := w.writeIndex(ctx, tenantID, now, h, slices.Concat(over, oversized)); err != nil {
 		return err
 	}
+	if w.clockError != nil {
+		return w.clockError
+	}
 	w.forgetRelisted(h, slices.Concat(over, oversized))
 	if exceedsSizeLimit(h, rules) {
 		rules.Delay = w.readerDelay()
@@ -144,7 +147,8 @@ func (w *Worker) writeIndex(ctx context.Context, tenantID string, now time.Time,
 		traces, names = append(traces, catalog.NewTraceIndex(g.id, g.blocks, blocks)), append(names, g.id)
 	}
 	last := w.indexes[tenantID]
-	if last != nil && slices.EqualFunc(last.blocks, blocks, sameBlock) && slices.Equal(last.traces, names) && now.Sub(last.built) < w.cfg.Stale/3 {
+	same := last != nil && slices.EqualFunc(last.blocks, blocks, sameBlock) && slices.Equal(last.traces, names)
+	if same && now.Round(0).Sub(last.built.Round(0)).Abs() < w.cfg.Stale/3 { // by the wall clock, to notice its jumps
 		return nil
 	}
 	if err := catalog.WriteIndex(ctx, w.b, tenantID, now, blocks, traces); err != nil {
@@ -152,6 +156,7 @@ func (w *Worker) writeIndex(ctx context.Context, tenantID string, now time.Time,
 		return err
 	}
 	w.indexes[tenantID] = &writtenIndex{now, blocks, names}
+	w.checkClock(ctx, tenantID, now)
 	return nil
 }
 

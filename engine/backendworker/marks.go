@@ -73,6 +73,9 @@ func (w *Worker) applyMarks(ctx context.Context, tenantID string) error {
 	if err != nil {
 		return err
 	}
+	if w.clockAhead.Load() { // deletions would expire early; the maintenance reports it
+		return nil
+	}
 	now := w.cfg.Now()
 	if len(marks.Deletions) == 0 && len(marks.Pins) == 0 {
 		w.m.pendingDeletions.DeleteLabelValues(tenantID)

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -99,12 +100,16 @@ type Worker struct {
 	// dirty holds the blocks that are known to have deleted traces, by tenant. It belongs to ApplyMarks.
 	dirty map[string]map[block.ID]bool
 
+	clockAhead atomic.Bool // see checkClock
+
 	// The fields below belong to the maintenance loop.
-	indexes  map[string]*writtenIndex
-	verified map[block.ID]bool
-	damaged  map[block.ID]bool      // damaged blocks that were logged
-	unlisted map[block.ID]time.Time // expired blocks, with the time they left the index
-	exempt   map[string]time.Time   // when the blocks of a tenant that outlive the retention were last logged
+	clockChecked time.Time // start of the cycle with the last comparison
+	clockError   error     // its result
+	indexes      map[string]*writtenIndex
+	verified     map[block.ID]bool
+	damaged      map[block.ID]bool      // damaged blocks that were logged
+	unlisted     map[block.ID]time.Time // expired blocks, with the time they left the index
+	exempt       map[string]time.Time   // when the blocks of a tenant that outlive the retention were last logged
 }
 
 // failedJob delays the next attempt of a failed job.

@@ -49,6 +49,12 @@ func (c *Catalog) poll(ctx context.Context) error {
 	if c.polled = c.cfg.Now(); c.cfg.Unlisted {
 		return nil
 	}
+	for _, s := range c.tenants {
+		// A list that a wrong clock has dated ahead would look newer than every index until that time.
+		if s.asOf.Round(0).After(c.polled.Add(c.cfg.Poll).Round(0)) {
+			s.asOf, s.index = time.Time{}, bucket.Object{}
+		}
+	}
 	for t, o := range indexes {
 		c.readIndex(ctx, t, o)
 	}
@@ -59,7 +65,7 @@ func (c *Catalog) poll(ctx context.Context) error {
 	}
 	now := c.cfg.Now()
 	stale := c.stale(indexes, now)
-	if now.Sub(c.listed) >= c.listInterval() || len(stale) > len(c.tenants)/2 || len(indexes) == 0 {
+	if now.Sub(c.listed).Abs() >= c.listInterval() || len(stale) > len(c.tenants)/2 || len(indexes) == 0 {
 		return c.list(ctx, "", stale)
 	}
 	var errs []error

@@ -3,6 +3,7 @@ package recent
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -21,7 +22,7 @@ func (s *Store) isDue(t *tenantState) (due, aged bool) {
 	case h.rows >= s.cfg.MaxRows || int64(h.bytes) >= s.cfg.TenantBytes/2:
 		return true, false
 	}
-	aged = s.cfg.Now().UnixNano()-h.oldest >= int64(s.cfg.MaxAge)
+	aged = time.Duration(s.cfg.Now().UnixNano()-h.oldest).Abs() >= s.cfg.MaxAge // also after the clock went back
 	return aged, aged
 }
 

@@ -257,8 +257,9 @@ func (r *Reconciler) refresh(ctx context.Context, l *link, since time.Time, sett
 			l.complete.Store(l.synced.Load())
 		}
 	}()
-	if l.synced.Load() <= since.UnixNano() {
-		began := r.cfg.Now() // before the call: what the other replica has now is in its reply
+	began := r.cfg.Now() // before the call: what the other replica has now is in its reply
+	// A comparison that is dated after now was made while the clock was ahead, and is not a recent one.
+	if synced := l.synced.Load(); synced <= since.UnixNano() || synced > began.UnixNano() {
 		if err := r.compare(ctx, l, settle); err != nil {
 			return err
 		}
