@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/wal"
@@ -23,13 +25,25 @@ func (s *Store) restore() error {
 		return err
 	}
 	lastWrite := s.wal.LastWrite()
-	info, err := s.wal.Replay(func(rec []byte) error { return s.replay(rec, done) })
+	plan, err := s.planReplay()
+	if err != nil {
+		return err
+	}
+	info, err := s.wal.Replay(func(rec []byte) error { return s.replay(rec, plan, done) })
 	var damage *wal.DamageError
 	if errors.As(err, &damage) {
 		s.damaged = true
 		s.m.replayLost.Add(float64(len(damage.Damage)))
 		s.log.Error("recent spans: the log is damaged, what could be read was", "err", err)
 	} else if err != nil {
+		return err
+	}
+	for _, cut := range plan.added {
+		if err := s.replay(appendCut(nil, cut.tenant, cut.id, nil), plan, done); err != nil {
+			return err
+		}
+	}
+	if err := s.adoptParts(); err != nil {
 		return err
 	}
 	if info.Records > 0 {
@@ -67,8 +81,9 @@ func (s *Store) loadBlocks() (map[block.ID]*localBlock, error) {
 			continue
 		}
 		names, err := os.ReadDir(filepath.Join(s.blocksDir(), d.Name()))
-		if err != nil {
-			return nil, fmt.Errorf("list blocks: %w", err)
+		if err != nil { // such as a folder of another user
+			s.log.Error("recent spans: a folder cannot be read and is skipped", "tenant", d.Name(), "err", err)
+			continue
 		}
 		for _, n := range names {
 			if err := s.loadBlock(d.Name(), n.Name(), done); err != nil {
@@ -82,7 +97,10 @@ func (s *Store) loadBlocks() (map[block.ID]*localBlock, error) {
 func (s *Store) loadBlock(tenantID, name string, done map[block.ID]*localBlock) error {
 	dir := filepath.Join(s.blocksDir(), tenantID, name)
 	switch {
-	case strings.HasSuffix(name, tmpSuffix):
+	case !isBlockFolder(dir):
+		s.log.Warn("recent spans: an entry is not a block and is skipped", "path", dir)
+		return nil
+	case strings.HasSuffix(name, tmpSuffix) || isOrphan(dir):
 		if err := os.RemoveAll(dir); err != nil {
 			return fmt.Errorf("remove unfinished block: %w", err)
 		}
@@ -112,8 +130,15 @@ func (s *Store) loadBlock(tenantID, name string, done map[block.ID]*localBlock) 
 	return nil
 }
 
+// isBlockFolder reports whether a path has the name that a store gives to the folder of a block.
+func isBlockFolder(path string) bool {
+	id, _, _ := strings.Cut(filepath.Base(path), ".")
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir() && uuid.Validate(id) == nil
+}
+
 // replay applies one record of the log.
-func (s *Store) replay(rec []byte, done map[block.ID]*localBlock) error {
+func (s *Store) replay(rec []byte, plan *replayPlan, done map[block.ID]*localBlock) error {
 	r, err := parseRecord(rec)
 	if err != nil {
 		s.damaged = true
@@ -126,12 +151,23 @@ func (s *Store) replay(rec []byte, done map[block.ID]*localBlock) error {
 		return err
 	}
 	if r.kind == recordPush {
+		if err := s.spill(t, plan, done); err != nil {
+			return err
+		}
 		s.bytes.Add(int64(len(r.otlp)))
 		_, err := s.addToHead(t, r.otlp, 0, nil)
 		return err
 	}
+	if cuts := plan.cuts[t.id]; len(cuts) > 0 {
+		plan.cuts[t.id] = cuts[1:]
+	}
+	return s.replayCut(t, r, done)
+}
+
+// replayCut empties a head: into the block of the cut, unless that exists.
+func (s *Store) replayCut(t *tenantState, r record, done map[block.ID]*localBlock) error {
 	t.mu.Lock()
-	err = s.moveHead(t, r.id, r.held, 1)
+	err := s.moveHead(t, r.id, r.held, 1)
 	t.mu.Unlock()
 	if err != nil {
 		return err

@@ -32,6 +32,7 @@ func (s *Store) Run(ctx context.Context) error {
 
 // cutAndSeal cuts the heads that are due and seals what is cut.
 func (s *Store) cutAndSeal(ctx context.Context) {
+	s.relieve(ctx)
 	for _, t := range s.allTenants() {
 		if ctx.Err() != nil {
 			return

@@ -88,6 +88,9 @@ func (s *Store) seal(tenantID string, c *cutHead) (*localBlock, error) {
 	if m.Spans == 0 {
 		return nil, os.RemoveAll(tmp)
 	}
+	if err := markPart(tmp, c.partOf); err != nil {
+		return nil, fmt.Errorf("seal block: %w", err)
+	}
 	if err := os.Rename(tmp, final); err != nil {
 		return nil, fmt.Errorf("seal block: %w", err)
 	}
@@ -113,7 +116,8 @@ func (s *Store) replaceCut(t *tenantState, c *cutHead, b *localBlock) {
 		t.blocks = append(t.blocks[:len(t.blocks):len(t.blocks)], b)
 	}
 	// Only a tenant that fills its heads soon needs the memory again.
-	if !c.shared && t.spareHead == nil && 4*c.cols.Rows >= s.cfg.MaxRows {
+	// A spare head is not counted, so a store that is short of memory keeps none.
+	if !c.shared && t.spareHead == nil && 4*c.cols.Rows >= s.cfg.MaxRows && s.bytes.Load() <= s.cfg.NodeBytes/2 {
 		c.head.reset()
 		t.spareHead = c.head
 	}

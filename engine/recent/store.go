@@ -178,6 +178,7 @@ type cutHead struct {
 	after  uint64 // first log segment behind the cut
 	bytes  int64
 	shared bool
+	partOf block.ID // see [partName]
 }
 
 // localBlock is a finished block in the store's folder.

@@ -33,6 +33,8 @@ type world struct {
 	want   map[string]facts
 	spans  map[string]int
 	upload func() error
+	// capacity is Config.NodeBytes.
+	capacity int64
 }
 
 func newWorld(t *testing.T, seed uint64) *world {
@@ -56,6 +58,7 @@ func (w *world) open() {
 	w.t.Helper()
 	var err error
 	w.s, err = Open(Config{Dir: w.dir, MaxRows: 400, MaxAge: time.Minute, KeepLocal: time.Minute, Now: func() time.Time { return w.now }, WAL: wal.Options{FS: w.disk},
+		NodeBytes: w.capacity,
 		Upload: func(ctx context.Context, tenantID, dir string, m *block.Meta) error {
 			if err := w.upload(); err != nil {
 				return err

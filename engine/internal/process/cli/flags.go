@@ -14,6 +14,7 @@ import (
 
 type options struct {
 	config          config.Config
+	shares          config.Shares // of config
 	file            string
 	expand          bool
 	dataDir, target string
@@ -48,10 +49,15 @@ func parseArgs(args []string, env func(string) (string, bool), stderr io.Writer)
 	o.config = config.Default(o.target, o.dataDir)
 	apiServer, _ := env("KUBERNETES_SERVICE_HOST")
 	o.config.Distributor.ReadyWithoutReplicas = apiServer != ""
-	if o.file != "" {
-		if err := config.ReadFile(&o.config, o.file, o.expand); err != nil {
-			return nil, err
+	var err error
+	o.shares, err = config.FindShares(&o.config, func() error {
+		if o.file == "" {
+			return nil
 		}
+		return config.ReadFile(&o.config, o.file, o.expand)
+	})
+	if err != nil {
+		return nil, err
 	}
 	probe.Visit(func(f *flag.Flag) {
 		if f.Name == "target" {

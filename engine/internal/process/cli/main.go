@@ -8,6 +8,7 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"runtime/debug"
 	"sync"
 	"syscall"
 
@@ -58,6 +59,12 @@ func Main(ctx context.Context, build assembly.BuildInfo, args []string, stdout, 
 		fmt.Fprintf(stderr, "tempod: the configuration has mistakes:\n%v\n", err)
 		return exitUsage
 	}
+	log, level := newLogger(&o.config.Server, stderr)
+	if o.verify || step != nil {
+		log = slog.New(slog.DiscardHandler)
+	}
+	setMemoryLimit(o.config.Memory, log)
+	o.shares.Fit(debug.SetMemoryLimit(-1))
 	if o.verify {
 		for _, w := range o.config.Warnings() {
 			fmt.Fprintf(stderr, "tempod: %s\n", w)
@@ -71,12 +78,10 @@ func Main(ctx context.Context, build assembly.BuildInfo, args []string, stdout, 
 	if _, ok := os.LookupEnv("GOGC"); !ok {
 		memory.TuneGC(0)
 	}
-	log, level := newLogger(&o.config.Server, stderr)
 	slog.SetDefault(log)
 	for _, w := range o.config.Warnings() {
 		log.Warn("configuration: " + w)
 	}
-	setMemoryLimit(o.config.Memory, log)
 	if o.stdinEOF {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithCancel(ctx)

@@ -1,0 +1,35 @@
+package config
+
+import (
+	"math"
+	"testing"
+)
+
+func TestSharesFollowTheLimit(t *testing.T) {
+	for _, c := range []struct {
+		name, file string
+		limit      int64
+		want       [4]int64 // MiB: recent spans of a tenant and of all, one query and all
+	}{
+		{"no limit", "", math.MaxInt64, [4]int64{512, 1024, 256, 512}},
+		{"large limit", "", 64 << 30, [4]int64{512, 1024, 256, 512}},
+		{"small limit", "", 600 << 20, [4]int64{100, 120, 120, 150}},
+		{"tiny limit", "", 20 << 20, [4]int64{16, 16, 16, 16}},
+		{"a setting stays, also with the default value", "ingester: {max_bytes: 1073741824}", 600 << 20,
+			[4]int64{100, 1024, 120, 150}},
+		{"a total covers a part that is set", "querier: {max_bytes_per_query: 209715200}", 600 << 20,
+			[4]int64{100, 120, 200, 200}},
+	} {
+		cfg := Default(TargetAll, t.TempDir())
+		open, err := FindShares(&cfg, func() error { return Parse(&cfg, []byte(c.file)) })
+		if err != nil {
+			t.Fatal(err)
+		}
+		open.Fit(c.limit)
+		r, q := cfg.Ingester.Recent, cfg.Querier
+		got := [4]int64{r.MaxTenantBytes >> 20, r.MaxNodeBytes >> 20, q.MaxQueryBytes >> 20, q.MaxBytes >> 20}
+		if err := cfg.Validate(); got != c.want || err != nil {
+			t.Errorf("%s: got %v MiB and error %v, want %v", c.name, got, err, c.want)
+		}
+	}
+}

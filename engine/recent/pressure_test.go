@@ -1,0 +1,84 @@
+package recent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+)
+
+// TestManyTenantsDoNotFillTheStore pushes ten times the capacity, of which no tenant has enough for a head to be due.
+func TestManyTenantsDoNotFillTheStore(t *testing.T) {
+	const capacity = 256 << 10
+	s, err := Open(Config{Dir: t.TempDir(), NodeBytes: capacity, TenantBytes: capacity, PushWait: time.Nanosecond},
+		slog.New(slog.DiscardHandler), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = s.Close() })
+	for n, sent, spans := 0, 0, newGen(1); sent < 10*capacity; n++ {
+		otlp := spans.otlp(20)
+		if err := s.Push(t.Context(), fmt.Sprint("t", n%40), otlp); err != nil {
+			t.Fatalf("after %d bytes: got %v, want room", sent, err)
+		}
+		sent += len(otlp)
+		s.cutAndSeal(t.Context())
+	}
+}
+
+// TestReplayWithLessMemory restarts with a log that is many times the capacity, and crashes between the parts of a cut.
+func TestReplayWithLessMemory(t *testing.T) {
+	for seed := range uint64(4) {
+		w := newWorld(t, seed)
+		w.upload = func() error { return errors.New("the bucket is down") }
+		for n := range 120 {
+			w.push([]string{"a", "b"}[w.rng.IntN(2)])
+			if n == 40 && seed%2 == 1 { // a cut that is a block already
+				w.s.cutAndSeal(t.Context())
+			}
+		}
+		w.capacity = w.s.bytes.Load() / 8
+		w.crash()
+		parts := w.s.tenants["a"].blocks
+		if held := w.s.bytes.Load(); held != 0 || len(parts) < 3 {
+			t.Fatalf("seed %d: got %d bytes in memory and %d blocks, want none and several", seed, held, len(parts))
+		}
+		w.check()
+		w.crash()
+		w.check()
+		w.upload = func() error { return nil }
+		if err := w.s.Flush(context.Background()); err != nil {
+			t.Fatal(err)
+		}
+		w.check()
+	}
+}
+
+func TestUnfinishedPartsAndForeignEntries(t *testing.T) {
+	w := newWorld(t, 1)
+	w.push("a")
+	if err := w.s.CutAll(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	// The state after a crash in a replay: a part is sealed, and the block of its cut is not.
+	cut := *w.s.tenants["a"].cuts[0]
+	cut.id, cut.partOf = "00000000-0000-7000-8000-000000000001", cut.id
+	if _, err := w.s.seal("a", &cut); err != nil {
+		t.Fatal(err)
+	}
+	notes, found := filepath.Join(w.dir, "blocks/a/notes.tmp"), filepath.Join(w.dir, "blocks/a/lost+found")
+	if err := errors.Join(os.WriteFile(notes, nil, 0o600), os.Mkdir(found, 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	w.crash()
+	w.check()
+	for _, path := range []string{notes, found} {
+		if _, err := os.Stat(path); err != nil || w.s.damaged {
+			t.Errorf("got %v and damage %t, want the entry to be left alone", err, w.s.damaged)
+		}
+	}
+}
