@@ -46,6 +46,8 @@ type Replica struct {
 	View    uint64 // see [query.Request]
 	// ViewTime is set for queries of whole traces, which are partial after any change of a partition.
 	ViewTime int64
+	// Strays are the tokens of other partitions, if tokens have moved lately. The replica may have parts of their traces.
+	Strays []dedup.TokenRange
 }
 
 // ReplicaKey identifies a replica: a process may run one of each role.
@@ -281,12 +283,6 @@ func (r *Rings) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now
 		for _, set := range plan.Sets {
 			r.chooseOwner(p, q, set, excluded, shares[set.Partition], partitions, view)
 		}
-		if at := lastMove(partitions); inUse && q.WholeTraces && at > now.Add(-r.Lookback).Unix() {
-			p.AddGaps(gap.New(gap.Inconsistent,
-				"traces that continued after a change of partitions at %s: their parts are evaluated "+
-					"separately until they are in blocks; see: ringctl partitions",
-				time.Unix(at, 0).UTC().Format(time.TimeOnly)))
-		}
 		return alwaysCovered
 	}
 	asked := map[string]bool{}
@@ -357,6 +353,9 @@ func (r *Rings) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSe
 		Tokens: share, ReadsRecentBlocks: share != nil}
 	if q.WholeTraces {
 		replica.ViewTime = partitions.LastChange()
+		if r.InPartitions(q.Tenant) && lastMove(partitions) > r.Now().Add(-r.Lookback).Unix() {
+			replica.Strays = complement(share)
+		}
 	}
 	if countsSpans(q) {
 		replica.ReadsRecentBlocks, replica.Tokens, replica.RecentBlockTokens = true, nil, append([]dedup.TokenRange{}, share...)

@@ -76,6 +76,7 @@ func (q *Querier) round(ctx context.Context, plan Plan, req *query.Request) *rou
 			}
 			if !unconfirmed || !to.Confirm { // otherwise it has no result
 				r.add(response)
+				r.miss(q.strayGaps(ctx, to, req))
 			}
 		})
 	}
@@ -102,7 +103,7 @@ func (g *merger) addAll(other *merger) {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.errs = append(g.errs, other.errs...)
+	g.gaps, g.errs = append(g.gaps, other.gaps...), append(g.errs, other.errs...)
 }
 
 // queryReplica queries one replica for its part of a request.
