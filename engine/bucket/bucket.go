@@ -13,6 +13,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
+	"net/http"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -59,6 +61,9 @@ var (
 	ErrNoBucket = errors.New("bucket not found")
 	// ErrDenied is wrapped if the store refuses access.
 	ErrDenied = errors.New("access denied")
+	// ErrDown is wrapped if a store could not be checked when it was opened, because it did not respond or had a fault
+	// of its own. The bucket is returned with this error, and works once the store is back.
+	ErrDown = errors.New("the store is unavailable")
 	// ErrName is wrapped if a name is not a valid object name.
 	ErrName = errors.New("bad object name")
 )
@@ -137,4 +142,17 @@ func DeletePrefix(ctx context.Context, b Bucket, prefix string) (int, error) {
 		}
 	}
 	return len(names), nil
+}
+
+// Outage wraps [ErrDown] in the error of a request if it shows an outage, and not a mistake in the configuration.
+// status is that of the response; 0 for none.
+func Outage(err error, status int) error {
+	op, isNetwork := errors.AsType[*net.OpError](err)
+	down := status >= http.StatusInternalServerError || status == http.StatusTooManyRequests ||
+		isNetwork && op.Op != "remote error" || // that is an alert of TLS
+		errors.Is(err, context.DeadlineExceeded) || errors.Is(err, io.EOF)
+	if !down || errors.Is(err, ErrDenied) || errors.Is(err, ErrNoBucket) {
+		return err
+	}
+	return fmt.Errorf("%w (%w)", err, ErrDown)
 }

@@ -47,11 +47,14 @@ func Open(ctx context.Context, api API, client *Client, place, prefix string) (*
 		b.prefix += "/"
 	}
 	if _, _, err := api.List(ctx, b.prefix, ""); err != nil {
-		var failed *StatusError
+		failed := new(StatusError)
 		if errors.As(err, &failed) && failed.Code == http.StatusNotFound {
 			return nil, fmt.Errorf("open %s: %w: %w", place, bucket.ErrNoBucket, err)
 		}
-		return nil, b.wrapError(ctx, "open", "", err)
+		if err = bucket.Outage(b.wrapError(ctx, "open", "", err), failed.Code); errors.Is(err, bucket.ErrDown) {
+			return b, err
+		}
+		return nil, err
 	}
 	return b, nil
 }

@@ -84,7 +84,11 @@ func open(ctx context.Context, c Config, transport http.RoundTripper) (*Bucket, 
 	client.SetS3EnableDualstack(c.DualStack || strings.Contains(c.Endpoint, ".dualstack."))
 	b.put, b.ownParts = new(c.putOptions(b.sse)), s3utils.IsGoogleEndpoint(*client.EndpointURL())
 	if err := b.check(ctx); err != nil {
-		return nil, b.wrapError(ctx, "open", "", err)
+		err = bucket.Outage(b.wrapError(ctx, "open", "", err), minio.ToErrorResponse(err).StatusCode)
+		if errors.Is(err, bucket.ErrDown) {
+			return b, err
+		}
+		return nil, err
 	}
 	return b, nil
 }

@@ -54,6 +54,7 @@ type Engine struct {
 	tokens      *auth.Tokens     // nil if clients need none
 	http        net.Listener
 	https       bool // the HTTP port uses TLS
+	noBucket    bool // the process has started while the bucket was down
 	grpc        net.Listener
 	admin       net.Listener // nil without admin_listen_address
 	rings       *rings
@@ -164,7 +165,8 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 	}
 	e.services = append(e.services, service{"idle memory", memory.ReleaseIdle}, service{"overrides", e.limits.run})
 	e.memory = newQueryMemory(&e.cfg, e.limits, e.reg)
-	if e.bucket, err = openBucket(ctx, &e.cfg.Storage.Trace.BucketConfig); err != nil {
+	e.bucket, err = e.openDespiteOutage(ctx, &e.cfg.Storage.Trace.BucketConfig)
+	if err != nil {
 		return err
 	}
 	cfg := e.cfg.Storage.Trace
@@ -183,7 +185,12 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 		return err
 	}
 	e.services = append(e.services, service{"catalog", e.catalog.Run})
-	e.ready.add("catalog", e.catalog.Ready)
+	e.ready.add("catalog", func() error {
+		if err := e.catalog.Ready(); !e.noBucket {
+			return err
+		}
+		return nil // spans must get here; queries say that they lack the blocks
+	})
 	e.openMarks(!catalogConfig.Unlisted)
 	return e.openOverridesAPI(ctx)
 }

@@ -187,7 +187,7 @@ func (e *Engine) openOverridesAPI(ctx context.Context) error {
 	documents := e.bucket
 	if c.Client.Backend != "" {
 		var err error
-		if documents, err = openBucket(ctx, &c.Client); err != nil {
+		if documents, err = e.openDespiteOutage(ctx, &c.Client); err != nil {
 			return fmt.Errorf("overrides.user_configurable_overrides.client: %w", err)
 		}
 		scheduler := bucketio.New(documents, schedulerConfig(&c.Client, 0), e.log, nil) //nolint:contextcheck // the scheduler runs until it is closed

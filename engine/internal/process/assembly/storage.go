@@ -2,6 +2,7 @@ package assembly
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/bucket"
@@ -14,6 +15,31 @@ import (
 
 // openTimeout bounds the first call to the bucket.
 const openTimeout = 30 * time.Second
+
+// outageTimeout is the time after which a process that takes spans starts without a response of the bucket.
+const outageTimeout = 10 * time.Second
+
+// openDespiteOutage opens a bucket. A process that takes spans starts although the store is down, because it keeps them
+// on its disk meanwhile. Wrong credentials or a missing bucket stop every process.
+func (e *Engine) openDespiteOutage(ctx context.Context, c *config.BucketConfig) (bucket.Bucket, error) {
+	if !e.takesSpans() {
+		return openBucket(ctx, c)
+	}
+	limited, cancel := context.WithTimeout(ctx, outageTimeout)
+	defer cancel()
+	b, err := openBucket(limited, c)
+	if errors.Is(err, bucket.ErrDown) && ctx.Err() == nil {
+		e.log.Error("starting without the bucket; blocks are uploaded when it is back", "err", err)
+		e.noBucket = true
+		return b, nil
+	}
+	return b, err
+}
+
+// takesSpans reports whether the process is on the write path.
+func (e *Engine) takesSpans() bool {
+	return e.cfg.Has(config.TargetDistributor) || e.cfg.Has(config.TargetIngester) || e.cfg.Has(config.TargetLiveStore)
+}
 
 func openBucket(ctx context.Context, c *config.BucketConfig) (bucket.Bucket, error) {
 	ctx, cancel := context.WithTimeout(ctx, openTimeout)
