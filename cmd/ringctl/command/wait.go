@@ -104,21 +104,14 @@ type waiter struct {
 	missing string    // what the latest poll missed
 	printed string    // the latest message
 	reached bool      // whether any poll returned a view
+
+	labelled bool // the label of the cluster is known
 }
 
 // wait returns the latest views and for how long the conditions have held.
 func (w *waiter) wait(ctx context.Context, cluster *connection) ([]*model.Snapshot, time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, w.max)
 	defer cancel()
-	cfg, err := cluster.configWithLabel(ctx)
-	if err != nil {
-		return nil, 0, err
-	}
-	cfg.AssumeReady = cfg.AssumeReady || w.reachedOnly
-	cl, err := client.New(cfg)
-	if err != nil {
-		return nil, 0, err
-	}
 	every := max(w.interval, 100*time.Millisecond)
 	if w.stableFor > 0 {
 		every = min(every, max(w.stableFor/2, 100*time.Millisecond))
@@ -128,7 +121,15 @@ func (w *waiter) wait(ctx context.Context, cluster *connection) ([]*model.Snapsh
 	w.missing = "no member could be reached"
 	pollCtx, stop := withoutDeadline(ctx) // the first poll always completes: it may be the only one
 	defer stop()
+	var cl *client.Client
 	for ; ; pollCtx = ctx {
+		if !w.reached && !w.labelled { // a cluster that is still starting has not shown its label
+			if next, err := w.connect(ctx, cluster); err == nil {
+				cl = next
+			} else if cl == nil {
+				return nil, 0, err
+			}
+		}
 		views, err := cl.Views(pollCtx)
 		if w.done(pollCtx, views, err) {
 			return views, time.Since(w.since).Truncate(time.Millisecond), nil
@@ -139,6 +140,16 @@ func (w *waiter) wait(ctx context.Context, cluster *connection) ([]*model.Snapsh
 			return nil, 0, w.timeoutError(ctx)
 		}
 	}
+}
+
+func (w *waiter) connect(ctx context.Context, cluster *connection) (*client.Client, error) {
+	cfg, err := cluster.configWithLabel(ctx)
+	if err != nil {
+		return nil, err
+	}
+	cfg.AssumeReady = cfg.AssumeReady || w.reachedOnly
+	w.labelled = cfg.Label != "" || cfg.Platform != nil
+	return client.New(cfg)
 }
 
 // withoutDeadline returns a context that is canceled with ctx but ignores its deadline.
