@@ -59,7 +59,9 @@ func (r *Ring) GetRF(key uint32, op Operation, now time.Time, rf int, buf []*Ins
 }
 
 // need returns how many instances of a replica set must be healthy.
-func (r *Ring) need(rf, replicas int) int { return r.cfg.Strategy.Need(rf, replicas, r.cfg.ZoneAwareness) }
+func (r *Ring) need(rf, replicas int) int {
+	return r.cfg.Strategy.Need(rf, replicas, r.cfg.ZoneAwareness)
+}
 
 // Need returns how many instances of a replica set of some size must be healthy with a replication factor.
 func (s Strategy) Need(rf, replicas int, zoneAware bool) int {
