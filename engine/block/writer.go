@@ -134,7 +134,7 @@ func (o *output) finish(w *Writer, tables *tables, fields *FieldSet) (*Meta, err
 	if err != nil {
 		return nil, fmt.Errorf("write %s: %w", DataName, err)
 	}
-	m := &o.meta
+	m := new(o.meta) // a pointer into o would keep its buffers for as long as the block is known
 	m.Version, m.DataBytes, m.DataIndex = o.version(), tail.Size, tail.Index
 	m.Fields, m.FieldsTruncated = fields.list(o.attrs), fields.truncated
 	m.sumGroups()

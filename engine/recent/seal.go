@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
@@ -111,7 +112,7 @@ func (s *Store) seal(tenantID string, c *cutHead) (*localBlock, error) {
 // replaceCut replaces a cut with its block.
 func (s *Store) replaceCut(t *tenantState, c *cutHead, b *localBlock) {
 	t.mu.Lock()
-	t.cuts = t.cuts[1:]
+	t.cuts = slices.Delete(t.cuts, 0, 1) // a slice from 1 would keep the head alive
 	if b != nil {
 		t.blocks = append(t.blocks[:len(t.blocks):len(t.blocks)], b)
 	}
