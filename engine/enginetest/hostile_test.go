@@ -108,6 +108,7 @@ func scrape(t *testing.T, url string) {
 var commandArgs = map[string]string{
 	"ringctl": "", "ringctl-completion": "", "ringctl-context": "", "ringctl-context-list": "", "ringctl-context-remove": "", "ringctl-context-set": "",
 	"ringctl-context-use": "", "ringctl-explain": "", "ringctl-history": "", "ringctl-history-replay": "", "ringctl-history-show": "", "ringctl-man": "",
+	"ringctl-connecting": "", "ringctl-output": "", "ringctl-settings": "", "ringctl-tls": "", // topics of the help
 	"ringctl-partition": "", "ringctl-partition-owner": "", "ringctl-plan": "", "ringctl-plan-apply": "", "ringctl-plan-undo": "", "ringctl-top": "", "ringctl-version": "",
 
 	"ringctl-can-stop": "can-stop tempod-0", "ringctl-doctor": "doctor --repair", "ringctl-explain-member": "explain member ingester tempod-0",
