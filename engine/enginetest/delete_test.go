@@ -134,8 +134,9 @@ func TestDeletedTracesDoNotReturn(t *testing.T) {
 		}
 		var list traceapi.DeletionList
 		a.administer(t, "GET", traceapi.Deletions, "", nil, http.StatusOK, &list)
-		if !strings.Contains(c.node("backend-worker").logText(), "removed deleted traces") || list.Deletions[0].State != traceapi.StateRemoved {
-			return fmt.Errorf("got %+v, want a rewritten block and the state removed", list)
+		rewritten := strings.Contains(c.node("backend-worker").logText(), "removed deleted traces")
+		if !rewritten || list.Deletions[0].State != traceapi.StateHeld { // the ingesters keep their copies for minutes
+			return fmt.Errorf("got %+v, want a rewritten block and the state held", list)
 		}
 		return a.onlyLeft(left, deleted)
 	})

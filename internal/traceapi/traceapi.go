@@ -47,7 +47,8 @@ type DeletionList struct {
 const (
 	StateWaiting   = "waiting"   // no backend worker has examined the blocks yet
 	StateRewriting = "rewriting" // the tenant has pending blocks
-	StateRemoved   = "removed"   // no block in the bucket has its traces
+	StateHeld      = "held"      // the bucket is clean, but a replica may still have its traces
+	StateRemoved   = "removed"   // neither the bucket nor a running replica has its traces
 )
 
 // Deletion is an entry of a [DeletionList].

@@ -175,7 +175,8 @@ func newTracesDeletionsCommand(f *factory) *cobra.Command {
 
   waiting     no backend worker has examined the blocks yet
   rewriting   blocks in the bucket still have deleted traces, or cannot be read
-  removed     no block in the bucket has these traces`,
+  held        the bucket is clean, but a replica may still have these traces
+  removed     neither the bucket nor a running replica has these traces`,
 		Example: "  ringctl traces deletions --tenant team-a",
 		RunE: func(c *cobra.Command, _ []string) error {
 			api, err := o.api(c.Context())

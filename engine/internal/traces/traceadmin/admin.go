@@ -27,6 +27,7 @@ type Guard interface {
 type Traces interface {
 	WholeTrace(ctx context.Context, tenantID string, id trace.ID) ([]byte, error)
 	StoredTraces(ctx context.Context, tenantID string, ids []trace.ID) (stored []trace.ID, missing []string, err error)
+	HeldByReplicas(ctx context.Context, tenantID string, ids []trace.ID) ([]trace.ID, error)
 }
 
 // API serves the requests. It is safe for concurrent use.

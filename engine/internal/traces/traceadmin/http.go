@@ -1,11 +1,15 @@
 package traceadmin
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
+	"slices"
 
+	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/internal/traces/tracemarks"
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/internal/traceapi"
@@ -128,6 +132,7 @@ func (a *API) listDeletions(r *http.Request, c caller) (any, error) {
 		return nil, unavailable(err)
 	}
 	list := traceapi.DeletionList{Deletions: []traceapi.Deletion{}, PendingBlocks: marks.Progress.Pending}
+	isHeld := a.heldTraces(r.Context(), c.tenant, marks)
 	for _, d := range marks.Deletions {
 		state := traceapi.StateRemoved
 		switch {
@@ -135,11 +140,24 @@ func (a *API) listDeletions(r *http.Request, c caller) (any, error) {
 			state = traceapi.StateWaiting
 		case marks.Progress.Pending > 0:
 			state = traceapi.StateRewriting
+		case slices.ContainsFunc(d.Traces, isHeld):
+			state = traceapi.StateHeld
 		}
 		list.Deletions = append(list.Deletions,
 			traceapi.Deletion{ID: d.ID, Time: d.Time, Actor: d.Actor, Reason: d.Reason, Traces: len(d.Traces), State: state})
 	}
 	return list, nil
+}
+
+// heldTraces returns a test for the deleted traces that a replica may still have. If the replicas cannot be asked, that
+// is any of them.
+func (a *API) heldTraces(ctx context.Context, tenantID string, marks *tracemarks.Marks) func(block.HexID) bool {
+	held, err := a.Traces.HeldByReplicas(ctx, tenantID, marks.Deleted())
+	set := map[block.HexID]bool{}
+	for _, id := range held {
+		set[block.HexID(id)] = true
+	}
+	return func(id block.HexID) bool { return err != nil || set[id] }
 }
 
 func (a *API) listPins(r *http.Request, c caller) (any, error) {

@@ -19,6 +19,7 @@ import (
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/internal/traceapi"
+	"github.com/ringctl/ringctl/internal/traceapi"
 )
 
 // guard accepts the token "good", and records the changes that succeed.
@@ -53,6 +54,37 @@ func (oneTrace) WholeTrace(_ context.Context, _ string, id trace.ID) ([]byte, er
 
 func (oneTrace) StoredTraces(_ context.Context, _ string, ids []trace.ID) ([]trace.ID, []string, error) {
 	return slices.DeleteFunc(ids, func(id trace.ID) bool { return id != storedTrace }), nil, nil
+}
+
+func (o oneTrace) HeldByReplicas(ctx context.Context, tenantID string, ids []trace.ID) ([]trace.ID, error) {
+	held, _, err := o.StoredTraces(ctx, tenantID, slices.Clone(ids))
+	return held, err
+}
+
+func TestRemovedWaitsForReplicas(t *testing.T) {
+	api, _ := newAPI(t)
+	var examined tracemarks.Progress
+	for _, id := range []trace.ID{storedTrace, {15: 2}} {
+		d, err := api.Marks.Delete(t.Context(), "t", []trace.ID{id}, tracemarks.Origin{Reason: id.String()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		examined.Deletions = append(examined.Deletions, d.ID)
+	}
+	if err := api.Marks.SaveProgress(t.Context(), "t", &tracemarks.Marks{}, examined); err != nil {
+		t.Fatal(err)
+	}
+	list, err := api.listDeletions(httptest.NewRequestWithContext(t.Context(), "GET", "/", nil), caller{tenant: "t"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	states := map[bool]string{}
+	for _, d := range list.(traceapi.DeletionList).Deletions {
+		states[d.Reason == storedTrace.String()] = d.State
+	}
+	if states[true] != traceapi.StateHeld || states[false] != traceapi.StateRemoved {
+		t.Errorf("got %+v, want held for the trace that a replica has, and removed for the other", list)
+	}
 }
 
 func newAPI(t *testing.T) (*API, *guard) {

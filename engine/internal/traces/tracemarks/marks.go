@@ -95,3 +95,6 @@ func (m *Marks) PinnedBefore(t time.Time) (ids []trace.ID) {
 	}
 	return sortIDs(ids)
 }
+
+// Deleted returns the traces of all deletions, ascending. The caller must not change them.
+func (m *Marks) Deleted() []trace.ID { return m.deleted }
