@@ -19,7 +19,6 @@ import (
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/internal/traceapi"
-	"github.com/ringctl/ringctl/internal/traceapi"
 )
 
 // guard accepts the token "good", and records the changes that succeed.
