@@ -28,8 +28,8 @@ func DefaultProcessors() tenant.GeneratorProcessors {
 	g, s := &p.ServiceGraphs, &p.SpanMetrics
 	g.Wait, g.MaxWait, g.MaxItems = tenant.Duration(10*time.Second), tenant.Duration(10*time.Minute), 200_000
 	g.HistogramBuckets = exponentialBuckets(0.1, 8)
-	g.PeerAttributes = []string{"peer.service", "db.name", "db.system"}
-	g.DatabaseNameAttributes = []string{"db.namespace", "db.name", "db.system"}
+	g.PeerAttributes = []string{"peer.service", "db.name", "db.system", "db.system.name"}
+	g.DatabaseNameAttributes = []string{"db.namespace", "db.name", "db.system", "db.system.name"}
 	s.HistogramBuckets = exponentialBuckets(0.002, 14)
 	p.HostInfo = tenant.HostInfo{HostIdentifiers: []string{"k8s.node.name", "host.id"}, MetricName: "traces_host_info"}
 	return p

@@ -231,7 +231,8 @@ func validatePolicies(policies []FilterPolicy, add func(format string, args ...a
 }
 
 func (a *PolicyAttribute) validate(matchType string) error {
-	if !slices.Contains([]string{"kind", "status", "name"}, a.Key) && !strings.HasPrefix(a.Key, "resource.") && !strings.HasPrefix(a.Key, "span.") {
+	intrinsic := slices.Contains([]string{"kind", "status", "name"}, strings.TrimPrefix(a.Key, "span:"))
+	if !intrinsic && !strings.HasPrefix(a.Key, "resource.") && !strings.HasPrefix(a.Key, "span.") {
 		return fmt.Errorf("key %q must be kind, status, name, or an attribute such as resource.cluster or span.db.system", a.Key)
 	}
 	if matchType != "regex" {

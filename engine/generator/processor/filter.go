@@ -18,7 +18,7 @@ type match []condition
 type condition struct {
 	scope string   // kind, status, name, resource, span
 	key   []string // of the attribute
-	want  string
+	want  any      // a string, bool, int or float64
 	regex *regexp.Regexp
 	found [1]trace.Value
 }
@@ -41,27 +41,16 @@ func newFilter(policies []tenant.FilterPolicy) filter {
 func newMatch(p *tenant.PolicyMatch) match {
 	m := make(match, len(p.Attributes))
 	for i, a := range p.Attributes {
-		scope, key, _ := strings.Cut(a.Key, ".")
-		m[i] = condition{scope: scope, key: []string{key}, want: valueText(a.Value)}
-		if p.MatchType == "regex" {
-			m[i].regex = regexp.MustCompile("^(?:" + m[i].want + ")$") // validated with the limits
+		scope, key, _ := strings.Cut(strings.TrimPrefix(a.Key, "span:"), ".")
+		if unquoted, err := strconv.Unquote(key); err == nil && key[0] == '"' {
+			key = unquoted
+		}
+		m[i] = condition{scope: scope, key: []string{key}, want: a.Value}
+		if pattern, ok := a.Value.(string); ok && p.MatchType == "regex" {
+			m[i].regex = regexp.MustCompile(pattern) // validated with the limits
 		}
 	}
 	return m
-}
-
-func valueText(v any) string {
-	switch v := v.(type) {
-	case string:
-		return v
-	case bool:
-		return strconv.FormatBool(v)
-	case int:
-		return strconv.Itoa(v)
-	case float64:
-		return strconv.FormatFloat(v, 'g', -1, 64)
-	}
-	return ""
 }
 
 // accepts reports whether a span counts.
@@ -94,29 +83,40 @@ func (m match) matches(r *Resource, s *Span) bool {
 }
 
 func (c *condition) holds(r *Resource, s *Span) bool {
-	var text []byte
+	v := &c.found[0]
+	*v = trace.Value{}
 	switch c.scope {
 	case "kind":
-		text = enumName(kindNames, s.Kind)
+		*v = trace.StringValue(enumName(kindNames, s.Kind))
 	case "status":
-		text = enumName(statusNames, s.StatusCode)
+		*v = trace.StringValue(enumName(statusNames, s.StatusCode))
 	case "name":
-		text = s.Name
+		*v = trace.StringValue(s.Name)
+	case "resource":
+		return trace.FindResourceAttrs(r.Raw, c.key, c.found[:]) > 0 && c.accepts(v)
 	default:
-		c.found[0] = trace.Value{}
-		n := 0
-		if c.scope == "resource" {
-			n = trace.FindResourceAttrs(r.Raw, c.key, c.found[:])
-		} else {
-			n = trace.FindSpanAttrs(s.Raw, c.key, c.found[:])
-		}
-		if n == 0 {
-			return false
-		}
-		text = appendText(nil, &c.found[0])
+		return trace.FindSpanAttrs(s.Raw, c.key, c.found[:]) > 0 && c.accepts(v)
 	}
-	if c.regex != nil {
-		return c.regex.Match(text)
+	return c.accepts(v)
+}
+
+// accepts compares a value as Tempo does: in the type of the policy's value, of which any other type is the zero. So
+// "200" and the regular expression 2.. do not match the number 200.
+func (c *condition) accepts(v *trace.Value) bool {
+	switch want := c.want.(type) {
+	case string:
+		if c.regex != nil {
+			return c.regex.Match(as(trace.KindString, v).Bytes)
+		}
+		return want == string(as(trace.KindString, v).Bytes)
+	case bool:
+		return want == as(trace.KindBool, v).Bool()
+	case int:
+		return int64(want) == as(trace.KindInt, v).Int
+	case int64:
+		return want == as(trace.KindInt, v).Int
+	case float64:
+		return want == as(trace.KindDouble, v).Float()
 	}
-	return c.want == string(text)
+	return false
 }

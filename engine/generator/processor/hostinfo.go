@@ -29,7 +29,7 @@ func (h *HostInfo) Resource(r *Resource) {
 	clear(h.found)
 	trace.FindResourceAttrs(r.Raw, h.keys, h.found)
 	for i := range h.found {
-		if id := appendText(nil, &h.found[i]); len(id) > 0 {
+		if id := as(trace.KindString, &h.found[i]).Bytes; len(id) > 0 {
 			h.group.Series([][]byte{id, []byte(h.keys[i])}).Set(0, 1)
 			return
 		}

@@ -18,6 +18,7 @@ type endpoint struct {
 	failed    bool
 	messaging bool
 	answered  bool         // a client that was recorded, and waits for more servers that share its ID
+	excluded  bool         // by the filter, and so is its request
 	parent    trace.SpanID // of a server that waits under its own ID; zero if that is known to be shared
 	service   []byte
 	peer      []byte // the other end, by the attributes of the span

@@ -5,8 +5,12 @@
 package processor
 
 import (
+	"cmp"
+	"math"
+	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/trace"
@@ -49,6 +53,15 @@ type Span struct {
 	Raw []byte
 }
 
+// KindName returns the label value of the span's kind, such as SPAN_KIND_SERVER.
+func (s *Span) KindName() string { return string(enumName(kindNames, s.Kind)) }
+
+// StatusName returns the label value of the span's status, such as STATUS_CODE_OK.
+func (s *Span) StatusName() string { return string(enumName(statusNames, s.StatusCode)) }
+
+// LabelValue returns an attribute value as label text.
+func LabelValue(v *trace.Value) string { return string(text(v)) }
+
 // text returns an attribute value as label text, without copying a string.
 func text(v *trace.Value) []byte {
 	if v.Kind == trace.KindString {
@@ -57,33 +70,46 @@ func text(v *trace.Value) []byte {
 	return appendText(nil, v)
 }
 
-// appendText appends an attribute value as label text.
+// appendText appends an attribute value as label text. The format is Tempo's, so that series keep their labels: bytes
+// are empty, and nothing separates the members of arrays and maps.
 func appendText(dst []byte, v *trace.Value) []byte {
 	switch v.Kind {
-	case trace.KindString, trace.KindBytes:
+	case trace.KindString:
 		return append(dst, v.Bytes...)
 	case trace.KindBool:
 		return strconv.AppendBool(dst, v.Bool())
 	case trace.KindInt:
 		return strconv.AppendInt(dst, v.Int, 10)
 	case trace.KindDouble:
-		return strconv.AppendFloat(dst, v.Float(), 'g', -1, 64)
+		return strconv.AppendFloat(dst, v.Float(), 'f', -1, 64)
 	case trace.KindArray:
 		dst = append(dst, '[')
-		first := true
 		for e, err := range v.Elements() {
 			if err != nil {
 				break
 			}
-			if !first {
-				dst = append(dst, ',')
-			}
-			first = false
 			dst = appendText(dst, &e)
 		}
 		return append(dst, ']')
+	case trace.KindMap:
+		dst = append(dst, '{')
+		for e, err := range v.Entries() {
+			if err != nil {
+				break
+			}
+			dst = appendText(append(append(dst, e.Key...), ':'), &e.Value)
+		}
+		return append(dst, '}')
 	}
 	return dst
+}
+
+// as returns v if it is of a kind, and otherwise a zero value.
+func as(kind trace.ValueKind, v *trace.Value) *trace.Value {
+	if v.Kind != kind {
+		return &trace.Value{}
+	}
+	return v
 }
 
 // attributes reads the values of some attributes, of the resource or else of the span.
@@ -131,16 +157,33 @@ func (a *attributes) get(i int) []byte {
 
 // LabelName returns the label of an attribute: characters that a label cannot have become underscores.
 func LabelName(attribute string) string {
-	name := []byte(attribute)
-	for i, c := range name {
-		if !('a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || c == '_' || '0' <= c && c <= '9') {
-			name[i] = '_'
+	name := strings.Map(func(c rune) rune {
+		if 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9' {
+			return c
+		}
+		return '_'
+	}, attribute)
+	if startsWithDigit(name) {
+		return "_" + name
+	}
+	return name
+}
+
+func startsWithDigit(s string) bool { return s != "" && '0' <= s[0] && s[0] <= '9' }
+
+// dimensionName returns the label of an attribute in span metrics. The names of intrinsic labels are reserved even
+// where those are off, and so are job and instance with target info.
+func dimensionName(attribute string, targetInfo bool) string {
+	name := LabelName(attribute)
+	switch name {
+	case "service", "span_name", "span_kind", "status_code", "status_message":
+		return "__" + name
+	case "job", "instance":
+		if targetInfo {
+			return "__" + name
 		}
 	}
-	if len(name) > 0 && '0' <= name[0] && name[0] <= '9' {
-		return "_" + string(name)
-	}
-	return string(name)
+	return name
 }
 
 // multiplier returns how many spans a sampled span stands for.
@@ -158,30 +201,33 @@ func newMultiplier(traceState bool, key string) multiplier {
 	return m
 }
 
+// unsampled matches a trace state with the threshold 0, which says that every span was kept.
+var unsampled = regexp.MustCompile(`(^|,)\s*ot=([^,]*;)?th:0+\s*($|[;,])`)
+
+// of takes the first that exists: the threshold in the trace state, the span's ratio, the resource's ratio.
 func (m *multiplier) of(r *Resource, s *Span) float64 {
-	if m.traceState {
-		if w := trace.SamplingWeight(s.TraceState); w != 1 {
+	if m.traceState && len(s.TraceState) > 0 {
+		if w := trace.SamplingWeight(s.TraceState); w != 1 || m.key == nil || unsampled.Match(s.TraceState) {
 			return w
 		}
 	}
 	if m.key == nil {
 		return 1
 	}
+	if w := m.inverse(trace.FindSpanAttrs, s.Raw); w > 0 {
+		return w
+	}
+	return cmp.Or(m.inverse(trace.FindResourceAttrs, r.Raw), 1)
+}
+
+// inverse returns the inverse of the ratio in a message, or 0 unless that is a positive double.
+func (m *multiplier) inverse(find func([]byte, []string, []trace.Value) int, message []byte) float64 {
 	m.found[0] = trace.Value{}
-	if trace.FindSpanAttrs(s.Raw, m.key, m.found[:]) == 0 {
-		trace.FindResourceAttrs(r.Raw, m.key, m.found[:])
+	find(message, m.key, m.found[:])
+	if w := 1 / as(trace.KindDouble, &m.found[0]).Float(); w > 0 && !math.IsInf(w, 1) {
+		return w
 	}
-	ratio := 0.0
-	switch v := &m.found[0]; v.Kind {
-	case trace.KindDouble:
-		ratio = v.Float()
-	case trace.KindInt:
-		ratio = float64(v.Int)
-	}
-	if ratio <= 0 || ratio > 1 {
-		return 1
-	}
-	return 1 / ratio
+	return 0
 }
 
 var (

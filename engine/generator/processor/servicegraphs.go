@@ -25,6 +25,8 @@ type ServiceGraphs struct {
 	peers      attributes
 	dimensions attributes
 	values     [][]byte
+	slots      []int // the label of each value: of several with one name, the last one counts
+	labelCount int
 	filter     filter
 	multiplier multiplier
 	pairs      pairs
@@ -67,8 +69,8 @@ var (
 // outside names the client of a request that comes from outside.
 var outside = []byte("user")
 
-// databaseNames lists the attributes that name a database node, the best one first.
-var databaseNames = []string{"peer.service", "server.address", "network.peer.address", "db.namespace", "db.name", "db.system"}
+// databaseNames lists the attributes that name a database node before the configured ones, the best one first.
+var databaseNames = []string{"peer.service", "server.address", "network.peer.address"}
 
 // NewServiceGraphs declares the selected metrics in r. Spans that wait in old, which may be nil, are taken over.
 func NewServiceGraphs(r *registry.Registry, c tenant.ServiceGraphs, sub Subprocessors, old *ServiceGraphs) *ServiceGraphs {
@@ -97,8 +99,14 @@ func NewServiceGraphs(r *registry.Registry, c tenant.ServiceGraphs, sub Subproce
 	if p.metrics.info = add(sub.Info, "connection_info", "Connections between services.", nil); p.metrics.info >= 0 {
 		metrics[p.metrics.info].Kind = registry.Gauge
 	}
-	labels := p.labels()
-	p.values = make([][]byte, len(labels))
+	var labels []string
+	for _, name := range p.labels() {
+		if !slices.Contains(labels, name) {
+			labels = append(labels, name)
+		}
+		p.slots = append(p.slots, slices.Index(labels, name))
+	}
+	p.values, p.labelCount = make([][]byte, len(p.slots)), len(labels)
 	p.group = r.Group(ServiceGraphsGroup, labels, metrics...)
 	ends := []string{"client", "server", "connection_type"}
 	p.unpaired = r.Group(UnpairedGroup, ends, registry.Metric{Name: "traces_service_graph_unpaired_spans_total", Help: "Spans of a request whose counterpart did not come."})
@@ -120,7 +128,7 @@ func (p *ServiceGraphs) labels() []string {
 	}
 	for _, d := range p.cfg.Dimensions {
 		if p.cfg.ClientServerPrefix == tenant.On {
-			names = append(names, "client_"+LabelName(d), "server_"+LabelName(d))
+			names = append(names, LabelName("client_"+d), LabelName("server_"+d))
 		} else {
 			names = append(names, LabelName(d))
 		}
@@ -132,6 +140,7 @@ func (p *ServiceGraphs) labels() []string {
 func (p *ServiceGraphs) Resource(r *Resource) {
 	p.resource = r
 	p.dimensions.readResource(r)
+	p.peers.readResource(r)
 	if !bytes.Equal(p.service, r.Service) {
 		p.service = bytes.Clone(r.Service)
 	}
@@ -155,9 +164,11 @@ func (p *ServiceGraphs) Span(s *Span) {
 	default:
 		return
 	}
-	if len(p.service) == 0 || !p.filter.accepts(p.resource, s) {
+	if len(p.service) == 0 {
 		return
 	}
+	// A span that the filter excludes still meets its counterpart, which would otherwise count as a virtual node.
+	e.excluded = !p.filter.accepts(p.resource, s)
 	e.failed, e.trace = s.StatusCode == trace.StatusError, s.TraceID
 	e.start, e.end, e.waits = int64(s.Start), int64(s.End), p.now
 	e.weight = p.multiplier.of(p.resource, s)
@@ -178,8 +189,7 @@ func (p *ServiceGraphs) Span(s *Span) {
 	p.peers.values = p.peers.values[:len(p.peers.keys)]
 	clear(p.peers.values)
 	p.peers.text = p.peers.text[:0]
-	named := trace.FindSpanAttrs(s.Raw, p.peers.keys, p.peers.values) > 0
-	if named {
+	if trace.FindSpanAttrs(s.Raw, p.peers.keys, p.peers.values) > 0 {
 		e.peer = p.peerName()
 	}
 	switch {
@@ -188,7 +198,7 @@ func (p *ServiceGraphs) Span(s *Span) {
 			e.peer = outside
 		}
 		p.recordAlone(&e, virtualNode)
-	case named && !e.messaging && p.isDatabase():
+	case p.isDatabase():
 		e.peer = p.databaseName()
 		p.recordAlone(&e, database)
 	default:
@@ -206,8 +216,13 @@ func (p *ServiceGraphs) peerName() []byte {
 	return nil
 }
 
+// peerAttribute returns an attribute that describes a database, of the resource or else of the span.
 func (p *ServiceGraphs) peerAttribute(key string) []byte {
-	return p.peers.get(slices.Index(p.peers.keys, key))
+	i := slices.Index(p.peers.keys, key)
+	if v := text(&p.peers.resource[i]); len(v) > 0 {
+		return v
+	}
+	return p.peers.get(i)
 }
 
 func (p *ServiceGraphs) isDatabase() bool {
@@ -269,7 +284,7 @@ func (p *ServiceGraphs) limitWaiting() {
 	}
 	for _, q := range []*fifo{&p.pairs.second, &p.pairs.first} {
 		if _, e, ok := p.pairs.next(q, math.MaxInt64); ok {
-			if !e.answered {
+			if !e.answered && !e.excluded {
 				p.stats.Dropped++
 				p.countAlone(p.dropped, &e)
 			}
@@ -305,6 +320,9 @@ func (p *ServiceGraphs) recordAlone(e *endpoint, connection []byte) {
 }
 
 func (p *ServiceGraphs) record(client, server *endpoint, connection, virtual []byte) {
+	if client.excluded || server.excluded {
+		return
+	}
 	v := append(p.values[:0], client.service, server.service, connection)
 	if p.cfg.VirtualNodeLabel == tenant.On {
 		v = append(v, virtual)
@@ -320,6 +338,10 @@ func (p *ServiceGraphs) record(client, server *endpoint, connection, virtual []b
 			v = append(v, c)
 		}
 	}
+	for i, slot := range p.slots {
+		v[slot] = v[i]
+	}
+	v = v[:p.labelCount]
 	p.stats.Edges++
 	series, m, weight := p.group.Series(v), &p.metrics, max(client.weight, server.weight)
 	if m.total >= 0 {
@@ -332,8 +354,8 @@ func (p *ServiceGraphs) record(client, server *endpoint, connection, virtual []b
 		series.Observe(m.server, server.seconds(), weight, &server.trace)
 		series.Observe(m.client, client.seconds(), weight, &client.trace)
 	}
-	if m.messaging >= 0 && (client.messaging || server.messaging) {
-		series.Observe(m.messaging, float64(max(0, server.start-client.end))/1e9, weight, &client.trace)
+	if m.messaging >= 0 && bytes.Equal(connection, messaging) && server.start > client.end {
+		series.Observe(m.messaging, float64(server.start-client.end)/1e9, weight, &client.trace)
 	}
 	if m.info >= 0 {
 		series.Set(m.info, 1)
@@ -368,7 +390,7 @@ func (p *ServiceGraphs) Tick(now time.Time) {
 		if !ok {
 			break
 		}
-		if e.answered {
+		if e.answered || e.excluded {
 			continue
 		}
 		if len(e.peer) > 0 {

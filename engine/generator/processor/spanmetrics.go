@@ -26,6 +26,7 @@ type SpanMetrics struct {
 	filter     filter
 	multiplier multiplier
 	target     *targetInfo
+	targetDue  bool // no span of the resource has passed the filter yet
 	resource   *Resource
 }
 
@@ -104,12 +105,12 @@ func (p *SpanMetrics) dimensionLabels(c tenant.SpanMetrics, names []string) []st
 		return len(keys) - 1
 	}
 	add := func(name string, l label) {
-		if name = LabelName(name); slices.Contains(names, name) {
-			name = "__" + name
+		name = dimensionName(name, c.TargetInfo == tenant.On)
+		if i := slices.Index(names, name); i >= 0 {
+			p.labels[i-len(p.intrinsic)] = l // the last one with a name counts
+			return
 		}
-		if !slices.Contains(names, name) {
-			names, p.labels = append(names, name), append(p.labels, l)
-		}
+		names, p.labels = append(names, name), append(p.labels, l)
 	}
 	for _, d := range c.Dimensions {
 		add(d, label{from: []int{index(d)}})
@@ -129,9 +130,7 @@ func (p *SpanMetrics) dimensionLabels(c tenant.SpanMetrics, names []string) []st
 func (p *SpanMetrics) Resource(r *Resource) {
 	p.resource = r
 	p.dimensions.readResource(r)
-	if p.target != nil {
-		p.target.update(r)
-	}
+	p.targetDue = p.target != nil
 }
 
 // Tick implements [Processor].
@@ -141,6 +140,10 @@ func (p *SpanMetrics) Tick(time.Time) {}
 func (p *SpanMetrics) Span(s *Span) {
 	if !p.filter.accepts(p.resource, s) {
 		return
+	}
+	if p.targetDue {
+		p.target.update(p.resource)
+		p.targetDue = false
 	}
 	for i, is := range p.intrinsic {
 		p.values[i] = p.intrinsicValue(is, s)
@@ -155,7 +158,7 @@ func (p *SpanMetrics) Span(s *Span) {
 		series.Add(p.count, weight)
 	}
 	if p.size >= 0 {
-		series.Add(p.size, weight*float64(len(s.Raw)))
+		series.Add(p.size, float64(len(s.Raw))) // what was received, also of sampled spans
 	}
 	if p.latency >= 0 {
 		series.Observe(p.latency, s.Seconds(), weight, &s.TraceID)

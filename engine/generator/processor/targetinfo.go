@@ -27,21 +27,29 @@ func newTargetInfo(r *registry.Registry, c tenant.SpanMetrics) *targetInfo {
 }
 
 func (t *targetInfo) update(r *Resource) {
-	var labels []registry.Label
+	values := map[string]string{} // the last attribute with a label's name counts
 	trace.EachResourceAttr(r.Raw, func(a *trace.Attr) {
-		if !slices.Contains(t.excluded, string(a.Key)) {
-			labels = append(labels, registry.Label{Name: LabelName(string(a.Key)), Value: string(appendText(nil, &a.Value))})
+		if key := string(a.Key); key != "" && !startsWithDigit(key) && !slices.Contains(t.excluded, key) {
+			values[dimensionName(key, true)] = LabelValue(&a.Value)
 		}
 	})
-	if len(labels) == 0 || len(r.Job) == 0 && len(r.Instance) == 0 {
+	var labels []registry.Label
+	add := func(name, value string) {
+		if value != "" {
+			labels = append(labels, registry.Label{Name: name, Value: value})
+		}
+	}
+	for name, value := range values {
+		add(name, value)
+	}
+	described := len(labels)
+	add("job", string(r.Job))
+	if t.instance {
+		add("instance", string(r.Instance))
+	}
+	if described == 0 || len(labels) == described { // nothing to tell, or nothing to join it by
 		return
 	}
-	own := []registry.Label{{Name: "job", Value: string(r.Job)}}
-	if t.instance {
-		own = append(own, registry.Label{Name: "instance", Value: string(r.Instance)})
-	}
-	labels = slices.DeleteFunc(append(own, labels...), func(l registry.Label) bool { return l.Value == "" || l.Name == "" })
-	slices.SortStableFunc(labels, func(a, b registry.Label) int { return cmp.Compare(a.Name, b.Name) })
-	labels = slices.CompactFunc(labels, func(a, b registry.Label) bool { return a.Name == b.Name })
+	slices.SortFunc(labels, func(a, b registry.Label) int { return cmp.Compare(a.Name, b.Name) })
 	t.group.Labelled(labels).Set(0, 1)
 }
