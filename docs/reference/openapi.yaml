@@ -823,7 +823,7 @@ paths:
           required: false
           schema:
             type: boolean
-        - description: Start of the time range in Unix seconds. Set both start and end, or neither.
+        - description: Start of the time range in Unix seconds. A search needs end too.
           in: query
           name: start
           required: false
@@ -916,7 +916,7 @@ paths:
           required: false
           schema:
             type: boolean
-        - description: Start of the time range in Unix seconds. Set both start and end, or neither.
+        - description: Start of the time range in Unix seconds. A search needs end too.
           in: query
           name: start
           required: false
@@ -979,7 +979,7 @@ paths:
           required: false
           schema:
             type: boolean
-        - description: Start of the time range in Unix seconds. Set both start and end, or neither.
+        - description: Start of the time range in Unix seconds. A search needs end too.
           in: query
           name: start
           required: false
@@ -1069,7 +1069,7 @@ paths:
           required: false
           schema:
             type: boolean
-        - description: Start of the time range in Unix seconds. Set both start and end, or neither.
+        - description: Start of the time range in Unix seconds. A search needs end too.
           in: query
           name: start
           required: false
@@ -1127,7 +1127,7 @@ paths:
           required: false
           schema:
             type: boolean
-        - description: Start of the time range in Unix seconds. Set both start and end, or neither.
+        - description: Start of the time range in Unix seconds. A search needs end too.
           in: query
           name: start
           required: false
@@ -1190,7 +1190,7 @@ paths:
           required: false
           schema:
             type: boolean
-        - description: Start of the time range in Unix seconds. Set both start and end, or neither.
+        - description: Start of the time range in Unix seconds. A search needs end too.
           in: query
           name: start
           required: false
@@ -1265,7 +1265,7 @@ paths:
           required: false
           schema:
             type: boolean
-        - description: Start of the time range in Unix seconds. Set both start and end, or neither.
+        - description: Start of the time range in Unix seconds. A search needs end too.
           in: query
           name: start
           required: false

@@ -15,7 +15,7 @@ type tag struct{ key, value string }
 
 // searchQuery returns the TraceQL of a search: the parameter q, or the translation of the older parameters.
 func (p *params) searchQuery() string {
-	legacy := p.Get("tags") != "" || p.Has("minDuration") || p.Has("maxDuration")
+	legacy := p.Get("tags") != "" || p.Get("minDuration") != "" || p.Get("maxDuration") != ""
 	if q := p.Get("q"); q != "" {
 		if legacy {
 			p.fail(badRequest("q excludes the older parameters tags, minDuration and maxDuration"))
@@ -24,7 +24,7 @@ func (p *params) searchQuery() string {
 	}
 	tags, err := parseLogfmt(p.Get("tags"))
 	p.invalid("tags", err)
-	if !legacy && !p.Has("start") && !p.Has("end") {
+	if !legacy && p.seconds() == (timeRange{}) {
 		tags = p.otherTags()
 	}
 	var shortest, longest time.Duration
@@ -44,9 +44,10 @@ func (p *params) searchQuery() string {
 
 // otherTags returns the parameters that the search does not know: the oldest clients send tags that way.
 func (p *params) otherTags() []tag {
+	known := []string{"q", "tags", "limit", "spss", "start", "end", "skip_ast_transformations"}
 	var tags []tag
 	for key, values := range p.Values {
-		if key != "" && !slices.Contains([]string{"q", "tags", "limit", "spss", "start", "end", "skip_ast_transformations"}, key) {
+		if key != "" && values[0] != "" && !slices.Contains(known, key) {
 			tags = append(tags, tag{key, values[0]})
 		}
 	}

@@ -25,7 +25,7 @@ func (s *session) metricsParams(r *http.Request, instant bool) (metrics.Request,
 	}
 	w := p.metricsRange(s.f.now())
 	req.Step = int64(p.step())
-	req.Exemplars = p.integer("exemplars", 0, 0, metrics.MaxExemplars)
+	req.Exemplars = min(p.integer("exemplars", 0, 0, math.MaxInt32), metrics.MaxExemplars)
 	req.MaxSeries = p.integer("maxSeries", 0, 0, 1<<20)
 	return req, w, p.err
 }
@@ -98,6 +98,9 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 			m, err := s.finishMetrics(plan, r)
 			if err != nil {
 				return err
+			}
+			if !plan.KeepsPoints() { // Grafana never removes a streamed sample, so it gets only the progress
+				m.Series = nil
 			}
 			return onPartial(m)
 		}

@@ -1,6 +1,7 @@
 package frontend
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"strconv"
@@ -47,23 +48,16 @@ func (p *params) integer(key string, missing, low, high int) int {
 // lastSecond is in the year 2242 and still a valid number of nanoseconds.
 const lastSecond = 1 << 33
 
-// seconds parses start and end in Unix seconds. Both or neither are required.
+// seconds parses start and end in Unix seconds. A bound that is missing, empty or 0 is open.
 func (p *params) seconds() timeRange {
 	start, end := p.Get("start"), p.Get("end")
-	if start == "" && end == "" {
-		return timeRange{}
-	}
-	if start == "" || end == "" {
-		p.fail(badRequest("set both start and end (Unix seconds), or neither"))
-		return timeRange{}
-	}
-	s, err1 := strconv.ParseInt(start, 10, 64)
-	e, err2 := strconv.ParseInt(end, 10, 64)
+	s, err1 := strconv.ParseInt(cmp.Or(start, "0"), 10, 64)
+	e, err2 := strconv.ParseInt(cmp.Or(end, "0"), 10, 64)
 	if err1 != nil || err2 != nil || s < 0 || e < 0 || s > lastSecond || e > lastSecond {
 		p.fail(badRequest("start=%q end=%q: want Unix seconds", start, end))
 		return timeRange{}
 	}
-	if e <= s {
+	if e != 0 && e <= s {
 		p.fail(badRequest("end (%d) must be after start (%d)", e, s))
 	}
 	return timeRange{s * int64(time.Second), e * int64(time.Second)}
@@ -83,7 +77,7 @@ func (p *params) metricsRange(now time.Time) timeRange {
 		p.invalid("since", err)
 		since = d
 	}
-	w.start = w.end - int64(since)
+	w.start = min(w.end, now.UnixNano()) - int64(since)
 	if text := p.Get("start"); text != "" {
 		n, err := parseTime(text)
 		p.invalid("start", err)

@@ -39,7 +39,8 @@ func TestLegacySearch(t *testing.T) {
 func TestInvalidParameters(t *testing.T) {
 	for _, query := range []string{
 		"q={}&tags=a=b", `tags="a"=b`, "minDuration=2s&maxDuration=1s", `tags=a="open`, "minDuration=soon",
-		"start=1", "start=2&end=1", "start=x&end=y", "limit=0", "limit=ten", "spss=1000", "step=-1", "step=1e-12", "since=eternity", "end=tomorrow",
+		"start=-1", "start=2&end=1", "start=x&end=y",
+		"limit=0", "limit=ten", "spss=1000", "step=-1", "step=1e-12", "since=eternity", "end=tomorrow",
 		"end=9999-12-31T00:00:00Z", "end=9300000000", "end=9999999999999999999", "limit=1000000000000000000000",
 	} {
 		v := parse(query)
@@ -65,5 +66,12 @@ func TestParseTime(t *testing.T) {
 		if got, err := parseTime(text); err != nil || got != want {
 			t.Errorf("%s: %d, %v", text, got, err)
 		}
+	}
+}
+
+func TestSinceCountsFromNowAtTheLatest(t *testing.T) {
+	got := parse("since=10s&end=2000").metricsRange(time.Unix(1000, 0))
+	if want := (timeRange{990e9, 2000e9}); got != want {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -51,6 +51,9 @@ func (s *session) search(req search.Request, w timeRange) (*result, error) {
 
 // searchPage is search from a cursor on.
 func (s *session) searchPage(req search.Request, w timeRange, cursor string) (*result, error) {
+	if w.start != 0 && w.end == 0 { // as in Tempo; the limit of the range could not apply
+		return nil, badRequest("a search with start needs end too (Unix seconds)")
+	}
 	if err := s.limits.search.check(w, false); err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package frontend
 
 import (
+	"cmp"
 	"context"
 	"hash/maphash"
 	"time"
@@ -62,11 +63,11 @@ func (q streamingQuerier) stream(ctx context.Context, op string, handle func(*se
 	return status.Error(code, message(err))
 }
 
-// seconds converts the time range of a request, of which both bounds or none are set.
+// secondsRange converts the time range of a request. A bound of 0 is open.
 func secondsRange(start, end uint32) (timeRange, error) {
 	w := timeRange{int64(start) * int64(time.Second), int64(end) * int64(time.Second)}
-	if (start == 0) != (end == 0) || end < start {
-		return w, badRequest("end (%d) must be after start (%d); set both or neither", end, start)
+	if end != 0 && end < start {
+		return w, badRequest("end (%d) must be after start (%d)", end, start)
 	}
 	return w, nil
 }
@@ -269,8 +270,8 @@ func (q streamingQuerier) metrics(ctx context.Context, req metrics.Request, star
 	return q.stream(ctx, "metrics", func(s *session) error {
 		w := timeRange{int64(start), int64(end)}
 		if end == 0 {
-			w = timeRange{end: q.f.now().UnixNano()}
-			w.start = w.end - int64(time.Hour)
+			w.end = q.f.now().UnixNano()
+			w.start = cmp.Or(w.start, w.end-int64(time.Hour))
 		}
 		if w.start < 0 || w.end <= w.start {
 			return badRequest("end must be after start")

@@ -18,6 +18,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/frontend/tempopb"
 	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/query/search"
 )
@@ -187,4 +188,40 @@ func TestPartialResultsAreStreamed(t *testing.T) {
 	}
 	leave()
 	<-cancelled
+}
+
+// Grafana never removes a streamed sample, so an interim result has only those that the final one will have too.
+func TestInterimSeriesAreNeverWithdrawn(t *testing.T) {
+	otlp, err := querytest.ParseSpans(tagSpans)
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := sourceFrontend(t, otlp)
+	start, end := uint64(querytest.Epoch-60e9), uint64(querytest.Epoch+60e9)
+	w := timeRange{int64(start), int64(end)}
+	for text, interim := range map[string]bool{
+		"{ } | rate() by (name)":            true,
+		"{ } | rate() by (name) | topk(1)":  false,
+		"{ } | rate() < 1000":               false,
+		"{ } | compare({ status = error })": false,
+	} {
+		err := f.serve(t.Context(), "metrics", "", func(s *session) error {
+			streamed := 0
+			final, err := s.queryMetrics(metrics.Request{Query: text}, w, func(m *metricsResult) error {
+				streamed = len(m.Series)
+				return nil
+			})
+			if err != nil {
+				return err
+			}
+			err = s.onPartial(final.result)
+			if len(final.Series) == 0 || (streamed > 0) != interim {
+				t.Errorf("%s: %d of %d series were streamed, want some: %t", text, streamed, len(final.Series), interim)
+			}
+			return err
+		})
+		if err != nil {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
 }

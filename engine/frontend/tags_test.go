@@ -123,8 +123,8 @@ func TestInvalidTagRequests(t *testing.T) {
 		"/api/search/tags?scope=spam":               "scope",
 		"/api/v2/search/tags?limit=-1":              "limit",
 		"/api/v2/search/tags?maxStaleValues=x":      "maxStaleValues",
-		"/api/v2/search/tags?start=1":               "both start and end",
-		"/api/v2/search/tag/name/values?start=2":    "both start and end",
+		"/api/v2/search/tags?start=x":               "Unix seconds",
+		"/api/v2/search/tag/name/values?end=-1":     "Unix seconds",
 		"/api/v2/search/tag/service.name/values":    "service.name",
 		"/api/v2/search/tag/parent.x/values":        "parent",
 		"/api/v2/search/tag/%7B.a%7D/values":        "{.a}",
@@ -160,5 +160,24 @@ func TestTagValuesSizeLimit(t *testing.T) {
 	w := call(mux, http.MethodGet, "/api/v2/search/tag/span.big/values")
 	if n := strings.Count(w.Body.String(), `"type"`); n != 1_000_000/40 || !strings.Contains(w.Header().Get("Warning"), "max_bytes_per_tag_values_query") {
 		t.Errorf("%d values, %s", n, w.Header())
+	}
+}
+
+// TestOpenRanges compares each request that has open bounds or empty parameters with the same one without them.
+func TestOpenRanges(t *testing.T) {
+	mux := tagMux(t, tagSpans)
+	for path, queries := range map[string][]string{
+		"/api/v2/search/tags?":            {"start=1", "end=4000000000", "start=0&end=0", "start=&end=&limit=&scope="},
+		"/api/v2/search/tag/name/values?": {"start=1", "end=4000000000", "start=0&end=0", "start=1&end=0&q="},
+		"/api/search?":                    {"start=0&end=0", "minDuration=&maxDuration=&tags=&other="},
+		"/api/search?q={}&":               {"start=0&end=0", "minDuration=&maxDuration=&tags=&limit=&spss="},
+	} {
+		_, want := get(mux, path)
+		want, _, _ = strings.Cut(want, `"metrics"`)
+		for _, query := range queries {
+			if code, got := get(mux, path+query); code != http.StatusOK || !strings.HasPrefix(got, want) {
+				t.Errorf("%s%s: got %d %s, want %s", path, query, code, got, want)
+			}
+		}
 	}
 }

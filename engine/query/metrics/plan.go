@@ -178,6 +178,13 @@ func functionsOf(dst []*function, m traceql.MetricExpr) ([]*function, error) {
 	return dst, nil
 }
 
+// KeepsPoints reports whether every point of an interim result is also in the final one, perhaps with another value.
+// More spans can remove a point from compare(), topk, bottomk, a comparison with a number, and a quotient.
+func (p *Plan) KeepsPoints() bool {
+	_, plain := p.query.Metric.(*traceql.MetricPipe)
+	return plain && p.functions[0].comparison == nil
+}
+
 // Range returns the time range of the spans that count: that of the request, extended to whole steps.
 func (p *Plan) Range() (start, end int64) { return p.v.start, p.v.stamp(p.v.n - 1) }
 

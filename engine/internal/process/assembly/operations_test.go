@@ -42,7 +42,7 @@ var parameters = map[string]parameter{
 	"partition":      {"integer", "0", "The number of a partition."},
 	"q":              {"string", `{ span.items > 0 }`, "A TraceQL query that selects spans."},
 	"q#metrics":      {"string", `{} | rate() by (name)`, "A TraceQL metrics query."},
-	"start":          {"integer", "", "Start of the time range in Unix seconds. Set both start and end, or neither."},
+	"start":          {"integer", "", "Start of the time range in Unix seconds. A search needs end too."},
 	"end":            {"integer", "", "End of the time range in Unix seconds."},
 	"start#metrics":  {"string", "", "Start in Unix seconds, nanoseconds or RFC 3339. Default: end minus since."},
 	"end#metrics":    {"string", "", "End in Unix seconds, nanoseconds or RFC 3339. Default: now."},
