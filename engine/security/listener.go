@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 )
 
 // ListenerConfig replaces the certificates of one listener. Its keys are those of Grafana's servers and OpenTelemetry's
@@ -13,11 +14,25 @@ type ListenerConfig struct {
 	KeyFile      string `yaml:"key_file,omitempty"`
 	ClientCAFile string `yaml:"client_ca_file,omitempty"`
 	// ClientAuth is the name of a tls.ClientAuthType. Empty: clients need a certificate if there is a ClientCAFile.
-	ClientAuth string `yaml:"client_auth_type,omitempty"`
-	MinVersion string `yaml:"min_version,omitempty"`
+	ClientAuth   string     `yaml:"client_auth_type,omitempty"`
+	MinVersion   string     `yaml:"min_version,omitempty"`
+	CipherSuites SuiteNames `yaml:"cipher_suites,omitempty"` // accepted cipher suites, as a list or with commas
 	// CAFile and ServerName verify the certificates of other nodes on the gRPC port.
 	CAFile     string `yaml:"ca_file,omitempty"`
 	ServerName string `yaml:"server_name,omitempty"`
+}
+
+// SuiteNames holds comma-separated names of cipher suites. A file may have them as a list.
+type SuiteNames string
+
+// UnmarshalYAML implements the interface of package yaml.
+func (s *SuiteNames) UnmarshalYAML(decode func(any) error) error {
+	var names []string
+	if decode(&names) != nil {
+		return decode((*string)(s))
+	}
+	*s = SuiteNames(strings.Join(names, ","))
+	return nil
 }
 
 // clientAuthTypes maps each type to whether it requires a certificate. Those that accept any certificate verify it here.
@@ -31,7 +46,8 @@ func (l *ListenerConfig) Over(c Config) Config {
 	}
 	required := clientAuthTypes[l.ClientAuth] || l.ClientAuth == "" && l.ClientCAFile != ""
 	return Config{CertPath: l.CertFile, KeyPath: l.KeyFile, CAPath: cmp.Or(l.ClientCAFile, l.CAFile, c.CAPath), ServerName: cmp.Or(l.ServerName, c.ServerName),
-		MinVersion: cmp.Or(l.MinVersion, c.MinVersion), CipherSuites: c.CipherSuites, ClientAuth: required, Anonymous: !required}
+		MinVersion: cmp.Or(l.MinVersion, c.MinVersion), CipherSuites: cmp.Or(string(l.CipherSuites), c.CipherSuites),
+		ClientAuth: required, Anonymous: !required}
 }
 
 // Validate checks the settings without reading files.

@@ -65,7 +65,8 @@ querier: {ring: %[3]s}
 backend_worker: {ring: %[3]s}
 storage: {trace: {backend: local, local: {path: %[6]q}, blocklist_poll: 5s}}
 overrides: {per_tenant_override_config: %[7]q}
-`, nameVariable, Label, ring, heartbeatTimeout, ReplicationFactor, filepath.Join(dir, "blocks"), overrides)
+`, nameVariable, Label, ring, heartbeatTimeout, ReplicationFactor,
+		filepath.ToSlash(filepath.Join(dir, "blocks")), filepath.ToSlash(overrides)) // expansion halves backslashes
 	if kafka != "" {
 		config += fmt.Sprintf(`ingest: {kafka: {address: %q, auto_create_topic_default_partitions: 2, section_duration: 10s}}
 block_builder: {ring: %s}

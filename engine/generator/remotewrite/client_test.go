@@ -58,9 +58,10 @@ func TestHeadersOfRequests(t *testing.T) {
 		t.Setenv(name, value)
 	}
 	for setting, want := range map[string]string{
-		"round_robin_dns: true":             `X-Scope-Orgid:\[team-a\]`,
-		"headers: {x-scope-orgid: central}": `X-Scope-Orgid:\[central\]`,
-		"sigv4: {}":                         `Credential=ENV/\d+/here/aps/.*x-scope-orgid`,
+		"round_robin_dns: true":                            `X-Scope-Orgid:\[team-a\]`,
+		"headers: {x-scope-orgid: central}":                `X-Scope-Orgid:\[central\]`,
+		"http_headers: {X-A: {values: [b], secrets: [c]}}": `X-A:\[b c\]`,
+		"sigv4: {}": `Credential=ENV/\d+/here/aps/.*x-scope-orgid`,
 		"sigv4: {region: r, access_key: K, secret_key: mock}": `Credential=K/\d+/r/aps/`,
 		"sigv4: {role_arn: role, external_id: ROLE}":          `Credential=ROLE/`,
 		"azuread: {managed_identity: {}}":                     `Bearer https://monitor.azure.com`,

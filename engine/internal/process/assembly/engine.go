@@ -126,6 +126,9 @@ func (e *Engine) openServers() (err error) {
 	if e.nodeTLS, err = e.listenerTLS(s.GRPCTLS); err != nil {
 		return fmt.Errorf("server.grpc_tls_config: %w", err)
 	}
+	if err := checkNodeName(&e.cfg, e.nodeTLS.Dialing()); err != nil {
+		return err
+	}
 	certs, err := e.listenerTLS(s.HTTPTLS)
 	if err != nil {
 		return fmt.Errorf("server.http_tls_config: %w", err)

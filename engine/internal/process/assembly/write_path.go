@@ -51,11 +51,11 @@ func (e *Engine) forward(to *forwarder.Forwarder) func(tenantID string, b *trace
 // usagePath is the page of cost attribution, with attribute values of all tenants.
 const usagePath = "/usage_metrics"
 
-// openObservers opens cost attribution and the forwarders. The result is nil if neither is configured.
+// openObservers opens cost attribution, the forwarders and the log of spans. The result is nil if none is configured.
 func (e *Engine) openObservers() (distributor.Received, error) {
 	c := &e.cfg.Distributor
 	e.limits.setDistributor(c)
-	if !c.Usage.CostAttribution.Enabled && len(c.Forwarders) == 0 {
+	if !c.Usage.CostAttribution.Enabled && len(c.Forwarders) == 0 && !c.LogReceived.Enabled {
 		return nil, nil
 	}
 	copies, err := forwarders.New(c.Forwarders, e.log, e.reg)
@@ -69,6 +69,9 @@ func (e *Engine) openObservers() (distributor.Received, error) {
 		e.mux.Handle("GET "+usagePath, tracker.Handler())
 	}
 	return func(tenantID string, l tenant.Limits, otlp []byte) {
+		if c.LogReceived.Enabled {
+			logReceived(e.log, c.LogReceived, tenantID, otlp)
+		}
 		if tracker != nil {
 			tracker.Observe(tenantID, l.CostAttribution, otlp)
 		}

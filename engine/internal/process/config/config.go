@@ -93,6 +93,15 @@ type DistributorConfig struct {
 	Usage usage.Config `yaml:"usage"`
 	// Forwarders send copies of spans to other receivers, for the tenants whose overrides name them.
 	Forwarders []forwarders.Config `yaml:"forwarders,omitempty"`
+
+	LogReceived LogSpansConfig `yaml:"log_received_spans"`
+}
+
+// LogSpansConfig configures a line in the log for each span.
+type LogSpansConfig struct {
+	Enabled       bool `yaml:"enabled"`                // log the IDs of each valid span within the rate limit
+	AllAttributes bool `yaml:"include_all_attributes"` // also log its name, duration, kind, status and attributes
+	OnlyErrors    bool `yaml:"filter_by_status_error"` // log only spans with the status error
 }
 
 // RingConfig configures an instance ring.

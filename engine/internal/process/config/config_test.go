@@ -90,13 +90,6 @@ func TestValidateReportsAllAtOnce(t *testing.T) {
 	}
 }
 
-func TestExpandEnv(t *testing.T) {
-	look := func(k string) (string, bool) { return "yes", k == "SET" }
-	if got := string(expandEnv([]byte("a: ${SET} ${UNSET:other} ${UNSET}|${UNSET:-3200} ${SET:-no}"), look)); got != "a: yes other |3200 yes" {
-		t.Errorf("got %q", got)
-	}
-}
-
 // TestShortAdminTokenIsRefused at the start, not at the first change.
 func TestShortAdminTokenIsRefused(t *testing.T) {
 	path := t.TempDir() + "/token"

@@ -1,13 +1,13 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"os"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -32,7 +32,8 @@ func ReadFile(cfg *Config, path string, expand bool) error {
 	}
 	cfg.file = path
 	if expand {
-		text = expandEnv(text, os.LookupEnv)
+		expanded, warnings := expandEnv(string(text), os.LookupEnv)
+		text, cfg.warnings = []byte(expanded), append(cfg.warnings, warnings...)
 	}
 	if err := Parse(cfg, text); err != nil {
 		return fmt.Errorf("config %s:\n%w", path, err)
@@ -55,19 +56,6 @@ func readConfig(path string) ([]byte, error) {
 		return nil, fmt.Errorf("config: %s is larger than %d bytes", path, maxConfigSize)
 	}
 	return text, nil
-}
-
-var envReference = regexp.MustCompile(`\$\{([A-Za-z_][A-Za-z0-9_]*)(?::([-=]?)([^}]*))?\}`)
-
-// expandEnv replaces references to variables. As in a shell, the default after ":-" or ":=" also replaces an empty value.
-func expandEnv(text []byte, lookup func(string) (string, bool)) []byte {
-	return envReference.ReplaceAllFunc(text, func(m []byte) []byte {
-		parts := envReference.FindSubmatch(m)
-		if v, ok := lookup(string(parts[1])); ok && (v != "" || len(parts[2]) == 0) {
-			return []byte(v)
-		}
-		return parts[3]
-	})
 }
 
 // Parse applies YAML text to cfg, see [ReadFile].
@@ -139,10 +127,10 @@ func unknownKeys(n *yaml.Node, t reflect.Type, path string, problems *[]error) {
 		}
 	case n.Kind == yaml.MappingNode && t.Kind() == reflect.Struct:
 		known := map[string]reflect.Type{}
-		yamltree.Fields(t, known)
+		others := yamltree.Fields(t, known)
 		for i := 0; i+1 < len(n.Content); i += 2 {
 			key := n.Content[i]
-			if ft, ok := known[key.Value]; ok {
+			if ft := cmp.Or(known[key.Value], others); ft != nil {
 				unknownKeys(n.Content[i+1], ft, path+key.Value+".", problems)
 				continue
 			}

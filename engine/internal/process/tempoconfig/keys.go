@@ -69,7 +69,7 @@ var hashRingKeys = [][2]string{
 
 // lenientBlocks are blocks in which an unknown key is a warning, not an error, because releases of tempod have started
 // with it.
-var lenientBlocks = strings.Fields("cache keepalive")
+var lenientBlocks = strings.Fields("cache keepalive log_received_spans")
 
 // lenientNames are keys of Tempo that are a warning in any block, for the same reason.
 var lenientNames = strings.Fields(`block_config buffer_size chunk_buffer_size complete_block_concurrency compression_algorithms

@@ -1,6 +1,7 @@
 package tempoconfig
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -24,10 +25,11 @@ func (w *walker) walk(n *yaml.Node, t reflect.Type, path string) {
 		t = t.Elem()
 	}
 	known := map[string]reflect.Type{}
+	var others reflect.Type
 	if t != nil {
 		switch respell(n, t); {
 		case t.Kind() == reflect.Struct && n.Kind == yaml.MappingNode:
-			yamltree.Fields(t, known)
+			others = yamltree.Fields(t, known)
 		case t.Kind() == reflect.Slice && n.Kind == yaml.SequenceNode:
 			t = t.Elem()
 		default:
@@ -43,7 +45,7 @@ func (w *walker) walk(n *yaml.Node, t reflect.Type, path string) {
 	kept := n.Content[:0:0]
 	for pair := range slices.Chunk(n.Content, 2) {
 		key := strings.TrimPrefix(path+"."+pair[0].Value, ".")
-		if field, ok := known[pair[0].Value]; ok {
+		if field := cmp.Or(known[pair[0].Value], others); field != nil {
 			w.walk(pair[1], field, key)
 		} else if w.dispose(key, pair[0].Line, pair[1], t == nil) {
 			continue

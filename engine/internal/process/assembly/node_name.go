@@ -1,0 +1,31 @@
+package assembly
+
+import (
+	"crypto/tls"
+	"fmt"
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/internal/process/config"
+)
+
+// checkNodeName refuses a certificate that other nodes would refuse, because it lacks the name that they expect.
+//
+// Tempo expects a name for each component, and tempod one for all nodes: a query-frontend calls queriers, whose name is
+// in no configuration of Tempo. With one certificate per component, all processes would be ready and no call succeed.
+func checkNodeName(c *config.Config, nodes *tls.Config) error {
+	if nodes == nil || nodes.ServerName == "" || len(nodes.Certificates) == 0 || nodes.Certificates[0].Leaf == nil {
+		return nil
+	}
+	alone := c.Has(config.TargetAll) && len(c.Memberlist.JoinMembers) == 0
+	called := []string{config.TargetIngester, config.TargetLiveStore, config.TargetQuerier, config.TargetGenerator}
+	verified := nodes.ClientAuth == tls.RequireAndVerifyClientCert || slices.ContainsFunc(called, c.Has)
+	if alone || !verified {
+		return nil
+	}
+	if err := nodes.Certificates[0].Leaf.VerifyHostname(nodes.ServerName); err != nil {
+		return fmt.Errorf("other nodes would refuse the certificate of this one: %w; add one name to the certificates "+
+			"of all components, and set it as server_name of tls or server.grpc_tls_config "+
+			"(in Tempo, tls_server_name)", err)
+	}
+	return nil
+}

@@ -1,0 +1,110 @@
+package config
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/drone/envsubst"
+	"go.yaml.in/yaml/v3"
+)
+
+var (
+	referenceStart = regexp.MustCompile(`^\$\{#?[\pL\d_]+[}:=,^/#%]`)
+	withDefault    = regexp.MustCompile(`(?s)^\$\{(\w+)(:[-=?+]?|=)(.*)\}$`)
+	substring      = regexp.MustCompile(`^\$\{\w+:\d{1,9}:\d{1,9}\}$`)
+)
+
+// expandEnv replaces references to variables and the escapes $$, \\ and \/ as Tempo does.
+//
+// Three things keep the meaning that releases of tempod gave them. ${VAR:text} has a default, where Tempo reads an
+// offset. A malformed reference stays text, where Tempo refuses the file. Backslashes stay if the file is not YAML
+// without them, as with "\\d", because such a file was not written for Tempo.
+func expandEnv(text string, lookup func(string) (string, bool)) (expanded string, warnings []string) {
+	for _, escapes := range [][]string{{`$$`, `\\`, `\/`}, {`$$`}} {
+		x := expansion{lookup: lookup}
+		expanded = x.text(text, 1, escapes)
+		warnings = x.warnings
+		if yaml.Unmarshal([]byte(expanded), new(yaml.Node)) == nil {
+			break
+		}
+	}
+	return expanded, warnings
+}
+
+// expansion is one pass over a file. Its warnings never quote a value, which may be a secret.
+type expansion struct {
+	lookup   func(string) (string, bool)
+	warnings []string
+}
+
+func (x *expansion) warn(line int, format string, args ...any) {
+	x.warnings = append(x.warnings, fmt.Sprintf("line %d: ", line)+fmt.Sprintf(format, args...))
+}
+
+// text expands a text that starts in a line. Each of the escapes stands for its second character.
+func (x *expansion) text(text string, line int, escapes []string) string {
+	var out strings.Builder
+	for text != "" {
+		n := referenceLength(text)
+		switch {
+		case n > 0:
+			out.WriteString(x.reference(text[:n], line))
+		case len(text) > 1 && slices.Contains(escapes, text[:2]):
+			x.warn(line, "%s is read as %c, because of --config.expand-env", text[:2], text[1])
+			out.WriteByte(text[1])
+			n = 2
+		default:
+			out.WriteByte(text[0])
+			n = 1
+		}
+		line += strings.Count(text[:n], "\n")
+		text = text[n:]
+	}
+	return out.String()
+}
+
+// referenceLength returns the length of the reference at the start of a text, or 0 if there is none.
+func referenceLength(text string) int {
+	if !strings.HasPrefix(text, "${") || !referenceStart.MatchString(text) {
+		return 0
+	}
+	for i, depth := 0, 0; i < len(text); i++ {
+		if strings.HasPrefix(text[i:], "${") {
+			depth++
+		} else if text[i] == '}' {
+			if depth--; depth == 0 {
+				return i + 1
+			}
+		}
+	}
+	return 0
+}
+
+// reference returns the value of one reference.
+func (x *expansion) reference(ref string, line int) string {
+	parts := withDefault.FindStringSubmatch(ref)
+	if parts == nil || substring.MatchString(ref) {
+		value, err := envsubst.Eval(ref, func(name string) string {
+			value, _ := x.lookup(name)
+			return value
+		})
+		if err != nil {
+			x.warn(line, "a malformed reference to a variable is read as text: %v", err)
+			return ref
+		}
+		return value
+	}
+	name, operator, fallback := parts[1], parts[2], parts[3]
+	value, set := x.lookup(name)
+	if !set || (value == "" && operator != ":") {
+		return x.text(fallback, line, nil)
+	}
+	if offset, err := strconv.Atoi(fallback); err == nil && operator == ":" && offset > 0 && offset < len(value) {
+		x.warn(line, "the number in %s is a default, and in Tempo an offset; write ${%s:-%d} or ${%[2]s:%[3]d:LENGTH}",
+			ref, name, offset)
+	}
+	return value
+}
