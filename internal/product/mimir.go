@@ -100,12 +100,12 @@ var mimir = Product{
 		{
 			Name: "usage-tracker", Key: "collectors/usage-tracker-instances", Kind: Stateless,
 			Config: []string{"usage_tracker.instance_ring"},
-			Source: "pkg/usagetracker/instance_ring.go",
+			Source: "pkg/usagetracker/tracker_instance_ring.go",
 		},
 		{
 			Name: "usage-tracker-partitions", Key: "collectors/usage-tracker-partitions", Kind: Quorum,
 			Component: "usage-tracker", Partitions: &Partitions{Owners: "usage-tracker-instances"},
-			Source: "pkg/usagetracker/partition_ring.go",
+			Source: "pkg/usagetracker/tracker_partition_ring.go",
 		},
 	},
 }

@@ -74,7 +74,7 @@ var tempo = Product{
 				Effect: "TraceQL metrics of recent spans need every metrics-generator, and fail or lack data while one is down",
 				Remedy: "Tempo 3 reads them from live-stores",
 			}},
-			Source: "modules/generator/generator_ring.go, modules/querier/querier.go",
+			Source: "modules/generator/generator.go, modules/querier/querier.go",
 		},
 		{
 			Name: "metrics-generator-partitions", Key: "collectors/metrics-generator-partitions", Kind: Sharded,
