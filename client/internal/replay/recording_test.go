@@ -37,7 +37,9 @@ type requests struct {
 }
 
 // outage reports whether writes failed, or all queries.
-func (r *requests) outage() bool { return r.FailedWrites > 0 || (r.Queries > 0 && r.FailedQueries == r.Queries) }
+func (r *requests) outage() bool {
+	return r.FailedWrites > 0 || (r.Queries > 0 && r.FailedQueries == r.Queries)
+}
 
 func (r *requests) String() string {
 	return fmt.Sprintf("%d of %d writes and %d of %d queries failed, and %d items were missing",
