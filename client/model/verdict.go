@@ -6,6 +6,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // problems collects the present problems of a ring.
@@ -78,10 +79,15 @@ func (s *Snapshot) fillQuorums(r *Ring, placed *ring.Ring) {
 	}
 }
 
-// mayListOnly reports whether a ring of ingesters may have no quorum at all: its instances own partitions, and no
-// process has shown which of the two rings requests use.
+// mayListOnly reports whether a ring may have no quorum at all, because no process has shown whether requests are
+// placed by its tokens. For ingesters that is in doubt only if they also own partitions.
 func (s *Snapshot) mayListOnly(r *Ring) bool {
-	if r.spec().Ingesters == nil || !s.Probed() || len(s.Probes().Processes) > 0 {
+	if r.spec().Ingesters == nil {
+		return s.Probed() && slices.ContainsFunc(r.spec().ListsOnly, func(c product.Condition) bool {
+			return len(s.Probes().running(c.Of)) == 0
+		})
+	}
+	if !s.Probed() || len(s.Probes().Processes) > 0 {
 		return false
 	}
 	for _, d := range s.contents.partitions {

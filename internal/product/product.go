@@ -171,6 +171,8 @@ type Traffic struct {
 // Counters count requests, and those that failed for another reason than a limit or bad input.
 type Counters struct {
 	All, Failed Series
+	// Excused counts those of Failed that a limit or bad input has caused, if Failed cannot tell them apart.
+	Excused Series
 	// Instance is the label with the ID or address of the called instance; "" if there is none.
 	Instance string
 }

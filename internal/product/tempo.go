@@ -23,8 +23,9 @@ var tempo = Product{
 	StillServing: stillServing,
 	Traffic: Traffic{
 		Writes: Counters{
-			All:    Series{Metric: "tempo_distributor_spans_received_total"},
-			Failed: Series{"tempo_discarded_spans_total", map[string]string{"reason": "internal_error|unknown_error"}},
+			All:     Series{Metric: "tempo_distributor_spans_received_total"},
+			Failed:  Series{Metric: "tempo_receiver_refused_spans"},
+			Excused: Series{"tempo_discarded_spans_total", map[string]string{"reason": "rate_limited|invalid_.*"}},
 		},
 		// Its counter of failed calls is no evidence: it includes those that are cancelled after the quorum.
 	},

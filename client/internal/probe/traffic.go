@@ -122,6 +122,11 @@ func counts(m transport.Metrics, counters product.Counters) map[string]count {
 		c.failed[strings.Join(cause, ", ")] += s.Value + s.Count
 		out[s.Labels[counters.Instance]] = c
 	}
+	if failed := out[""].failed; failed != nil {
+		for _, s := range matching(m, counters.Excused) {
+			failed[""] -= s.Value
+		}
+	}
 	return out
 }
 
