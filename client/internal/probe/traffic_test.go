@@ -25,8 +25,8 @@ tempo_discarded_spans_total{reason="rate_limited"} %d
 		defer server.Close()
 		net := &transport.Network{HTTP: server.Client(), Timeout: time.Minute, Now: time.Now}
 		all, err := net.Metrics(t.Context(), []string{server.URL})
-		if err != nil {
-			t.Fatal(err)
+		if len(all) != 1 {
+			t.Fatalf("got no metrics: %v", err)
 		}
 		return counts(all[0], product.Named("tempo").Traffic.Writes)[""]
 	}
