@@ -38,6 +38,14 @@ func unlabelled(p *diagnosis, r Rule, v *model.Snapshot) {
 	}
 }
 
+func spansLost(p *diagnosis, r Rule) {
+	for _, process := range p.processes() {
+		if process.Report != nil && process.Report.LostSpans != "" {
+			p.add(r, nil, Finding{Subject: process.DisplayName(), Cause: model.Printable(process.Report.LostSpans)})
+		}
+	}
+}
+
 func unauthenticated(p *diagnosis, r Rule, v *model.Snapshot) {
 	if v.Unauthenticated {
 		p.add(r, v, Finding{Cause: "the nodes listen beyond loopback without certificates or a cluster secret"})

@@ -192,6 +192,10 @@ var cases = map[string]struct {
 			p.Traffic = &ringapi.Traffic{Writes: ringapi.Outcomes{Total: 9, Failed: 3}}
 		})
 	}},
+	"spans-lost": {"ingester-0", func(c *cluster) {
+		c.report("tempod", func(*model.Process) {})
+		c.options.Probes.Processes[0].Report = &ringapi.Node{LostSpans: "a damaged log has lost spans"}
+	}},
 	"calls-failing": {"", func(c *cluster) {
 		c.report("tempo", func(p *model.Process) {
 			p.Traffic = &ringapi.Traffic{Calls: []ringapi.Outcomes{{Total: 9, Failed: 3}}}

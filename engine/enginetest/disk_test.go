@@ -123,13 +123,24 @@ func TestDamageInsideTheLogIsReported(t *testing.T) {
 	}
 	n.launch()
 	n.ready()
-	tr.check(n.http)
 	if log := n.logText(); !strings.Contains(log, "the log is damaged") {
 		t.Errorf("the log does not tell of the damage:\n%s", log)
 	}
 	if _, metrics, err := n.get("/metrics"); err != nil || !strings.Contains(metrics, `tempod_recent_replay_damage_total{component="ingester"} 1`) {
 		t.Errorf("the metrics do not tell of the damage (%v)", err)
 	}
+	n.kill() // the marks outlast a restart
+	n.launch()
+	n.ready()
+	const search = "/api/search?q=%7B%7D"
+	if status, body, _ := n.get(search); status != http.StatusServiceUnavailable || !strings.Contains(body, "lost spans") {
+		t.Errorf("got %d %s, want a refusal that names the loss", status, body)
+	}
+	if status, body, _ := n.get(search + "&start=1000&end=2000"); status != http.StatusOK {
+		t.Errorf("another time: got %d %s, want 200", status, body)
+	}
+	request(t, http.MethodDelete, "http://"+n.addr("admin")+"/lost-spans", "")
+	tr.check(n.http)
 }
 
 // TestFullDisk fills the disk. tempod refuses exports for now, loses no

@@ -24,6 +24,7 @@ func (s *Store) restore() error {
 	if err != nil {
 		return err
 	}
+	s.loadLoss()
 	lastWrite := s.wal.LastWrite()
 	plan, err := s.planReplay()
 	if err != nil {
@@ -33,6 +34,7 @@ func (s *Store) restore() error {
 	var damage *wal.DamageError
 	if errors.As(err, &damage) {
 		s.damaged = true
+		s.noteLoss(lastWrite)
 		s.m.replayLost.Add(float64(len(damage.Damage)))
 		s.log.Error("recent spans: the log is damaged, what could be read was", "err", err)
 	} else if err != nil {

@@ -131,6 +131,7 @@ type Store struct {
 	lastWrite  writeOutcome
 	damaged    bool      // a restart found damage
 	complete   time.Time // see CompleteSince
+	loss       atomic.Pointer[Loss]
 
 	// cutting excludes cuts while a push is in the log but not yet in the head. Lock
 	// order: cutting, mu, tenantState.mu.

@@ -83,10 +83,14 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 		return response, ctx.Err()
 	}
 	response, err := executor.RunRecent(ctx, q, r.Sources(q), r.blocks, r.cfg.Threads)
-	if err == nil && missing != nil {
+	if err != nil {
+		return response, err
+	}
+	if missing != nil {
 		response.SetUnconfirmed(missing)
 	}
-	return response, err
+	response.AddGaps(r.lossGaps(q)...)
+	return response, nil
 }
 
 // missing returns an error if acknowledged spans may be missing here.

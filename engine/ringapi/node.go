@@ -38,6 +38,8 @@ type Node struct {
 	UnknownBlocks *int `json:"unknownBlocks,omitempty"`
 	// CannotStore has the reason why it cannot store spans, such as a full disk, by the name of the ring.
 	CannotStore map[string]string `json:"cannotStore,omitempty"`
+	// LostSpans describes acknowledged spans that it has lost and no replica has, until an operator accepts that.
+	LostSpans string `json:"lostSpans,omitempty"`
 	// Traffic is set while writes or calls of its distributor fail.
 	Traffic *Traffic `json:"traffic,omitempty"`
 }

@@ -56,6 +56,7 @@ func (e *Engine) adminService(nodes reflection.ServiceInfoProvider) service {
 	mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)
 	mux.HandleFunc("GET /status/config", func(w http.ResponseWriter, _ *http.Request) { io.WriteString(textResponse(w), e.cfg.String()) }) //nolint:errcheck // the client is gone
+	mux.HandleFunc("DELETE /lost-spans", e.acceptLoss)
 	if level := e.process.LogLevel; level != nil {
 		mux.Handle("/log_level", logLevelHandler(level, e.log))
 	}

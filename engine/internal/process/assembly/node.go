@@ -53,7 +53,7 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 			n.OTLPPort = a.Port
 		}
 	}
-	n.CannotStore, n.Traffic = e.cannotStore(), e.failingTraffic()
+	n.CannotStore, n.Traffic, n.LostSpans = e.cannotStore(), e.failingTraffic(), e.lostSpans()
 	if r := e.replicas[peer.RoleLiveStore]; r != nil {
 		n.NotUploaded = r.Store().NotUploadedBytes()
 	}

@@ -79,6 +79,9 @@ func (e *Engine) localSources(role peer.Role, q *query.Request) ([]columnar.Sour
 	if r == nil || role == peer.RoleLiveStore && e.writePath(q.Tenant) == config.PathKafka { // which reads the span log before it answers
 		return nil, false
 	}
+	if r.Lost() != nil { // the replica marks its response
+		return nil, false
+	}
 	return r.Sources(q), true
 }
 
