@@ -2226,6 +2226,8 @@ components:
             - array
         lookbackSeconds:
           type: number
+        lostSpans:
+          type: string
         notReady:
           type: string
         notUploadedBytes:

@@ -48,7 +48,8 @@ func (c *connection) addFlags(f *pflag.FlagSet) {
 	f.StringSliceVar(&c.http, "http", nil, "base `URLs` of members, when the gossip port cannot be reached")
 	f.StringSliceVar(&c.etcd, "etcd", nil, "`endpoints` of the etcd with the rings: host:port or https://host:port")
 	f.StringVar(&c.consul, "consul", "", "`address` of the Consul with the rings: host:port or https://host:port")
-	f.StringSliceVar(&c.kvPrefixes, "kv-prefix", nil, "`prefixes` of the rings in etcd or Consul (default: collectors/, rulers/, alertmanagers/)")
+	f.StringSliceVar(&c.kvPrefixes, "kv-prefix", nil,
+		"`prefixes` of the rings in etcd or Consul (default: those of the products and their charts)")
 	f.StringVar(&c.kube, "kube", "", "Kubernetes `[CONTEXT/]NAMESPACE` of the cluster; ringctl reaches its pods with your kubectl")
 	f.StringVar(&c.kubeSelector, "kube-selector", "", "`label` selector of the pods, for namespaces with several clusters")
 	if c.env.Plugin {

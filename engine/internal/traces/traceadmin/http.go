@@ -6,9 +6,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"slices"
 
-	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/internal/traces/tracemarks"
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -140,7 +138,7 @@ func (a *API) listDeletions(r *http.Request, c caller) (any, error) {
 			state = traceapi.StateWaiting
 		case marks.Progress.Pending > 0:
 			state = traceapi.StateRewriting
-		case slices.ContainsFunc(d.Traces, isHeld):
+		case isHeld(d):
 			state = traceapi.StateHeld
 		}
 		list.Deletions = append(list.Deletions,
@@ -149,15 +147,22 @@ func (a *API) listDeletions(r *http.Request, c caller) (any, error) {
 	return list, nil
 }
 
-// heldTraces returns a test for the deleted traces that a replica may still have. If the replicas cannot be asked, that
-// is any of them.
-func (a *API) heldTraces(ctx context.Context, tenantID string, marks *tracemarks.Marks) func(block.HexID) bool {
-	held, err := a.Traces.HeldByReplicas(ctx, tenantID, marks.Deleted())
-	set := map[block.HexID]bool{}
+// heldTraces returns a test for the deletions whose traces a replica may still have. If the replicas cannot be asked,
+// that is any of them.
+func (a *API) heldTraces(ctx context.Context, tenantID string, m *tracemarks.Marks) func(*tracemarks.Deletion) bool {
+	held, err := a.Traces.HeldByReplicas(ctx, tenantID, m.Deleted())
+	set := map[trace.ID]bool{}
 	for _, id := range held {
-		set[block.HexID(id)] = true
+		set[id] = true
 	}
-	return func(id block.HexID) bool { return err != nil || set[id] }
+	return func(d *tracemarks.Deletion) bool {
+		for _, id := range d.Traces {
+			if set[trace.ID(id)] {
+				return true
+			}
+		}
+		return err != nil
+	}
 }
 
 func (a *API) listPins(r *http.Request, c caller) (any, error) {
