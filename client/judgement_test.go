@@ -138,6 +138,12 @@ func (q inquiry) checkForget(id string) {
 	if refused == sim.OK {
 		q.t.Errorf("forget %s: got %+v, want %+v as from simulate", id, checks, sim.Reasons)
 	}
+	lacks := func(r model.Reason) bool { return r.Code == model.ReasonMissingCopies }
+	dead := count(q.world.members, func(m member) bool { return m.dead || m.id == id })
+	if w := q.world; w.product == "cortex" && w.replicated() && !w.zones && !w.hides() && dead > w.factor/2 &&
+		!slices.ContainsFunc(sim.Limits, lacks) {
+		q.t.Errorf("forget %s with %d ingesters gone: got limits %+v, want the missing copies", id, dead, sim.Limits)
+	}
 	after := q.world.changed(func(*member) {})
 	after.members = slices.DeleteFunc(after.members, func(m member) bool { return m.id == id })
 	if fails := after.failures(nil); !refused && !q.world.hides() && len(q.world.failures(nil)) == 0 && len(fails) > 0 {

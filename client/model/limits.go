@@ -21,6 +21,19 @@ func (j *judge) limits(h *Hypothesis, bases []attempt, pauses bool) (out []Reaso
 	if len(h.ReadOnly)+len(h.Remove) == 0 || r.Kind != KindQuorum {
 		return out
 	}
+	if len(h.Remove) > 0 && j.view.keepsOwnCopies(r) {
+		absent := slices.Clone(j.absent)
+		for _, id := range h.Remove {
+			if i, ok := r.Instance(id); ok {
+				absent = append(absent, absence{id: id, zone: i.Zone})
+			}
+		}
+		if len(bases[0].after.missingCopies(absent)) > 0 {
+			out = append(out, Reason{Code: ReasonMissingCopies, Ring: r.Name, Instances: h.Remove,
+				Text:   "queries would succeed without the recent data that only failed and removed ingesters have",
+				Remedy: "if they can return with their disks, start them instead"})
+		}
+	}
 	for _, a := range bases {
 		placed := a.after.placed.Writable()
 		cfg, places, unit := placed.Config(), len(placed.Instances()), "instance"
