@@ -21,6 +21,8 @@ type (
 	MemoryConfig = config.MemoryConfig
 	// DistributorConfig configures receivers and distributors.
 	DistributorConfig = config.DistributorConfig
+	// LogSpansConfig configures the logging of received spans.
+	LogSpansConfig = config.LogSpansConfig
 	// RingConfig configures an instance ring.
 	RingConfig = config.RingConfig
 	// KVStoreConfig selects the store of a ring.
