@@ -24,7 +24,9 @@ func TestForgetAtDskit(t *testing.T) {
 		t.Helper()
 		at := time.Now().Add(-age).Unix()
 		d := ring.NewDesc()
-		d.Instances[id] = ring.Instance{ID: id, Addr: "10.0.0.1:9095", Timestamp: at, RegisteredTimestamp: at, Tokens: []uint32{token}}
+		// Port 0 is not probed. Instances that shared a real address would not count as healthy.
+		d.Instances[id] = ring.Instance{ID: id, Addr: "127.0.0.1:0", Timestamp: at, RegisteredTimestamp: at,
+			Tokens: []uint32{token}}
 		for _, addr := range seeds {
 			if err := (gossip.Dialer{Label: "c"}).Send(t.Context(), addr, gossip.Pair{Key: ringKey, Codec: ring.Codec, Value: ring.EncodeValue(d)}); err != nil {
 				t.Fatal(err)
