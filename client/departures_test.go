@@ -101,8 +101,8 @@ func TestDeparturesInEtcd(t *testing.T) {
 	for _, tc := range []struct {
 		block, want, fact string
 	}{
-		{"30m", "lacks the copies of ingester-3 (left 20m", "1 in 30m cluster"},
-		{"15m", "yes", "0 in 15m cluster"},
+		{"30m", "lacks the copies of ingester-3 (left 20m", "1 in 40m cluster"}, // with two polls of the default
+		{"5m", "yes", "0 in 15m cluster"},
 	} {
 		processes, now := &tempoCluster{servers: map[string]*httptest.Server{}}, time.Now().Truncate(time.Second)
 		cfg := client.Config{Etcd: server.Endpoints, KVPrefixes: []string{fmt.Sprintf("departures-%d/", time.Now().UnixNano())},
