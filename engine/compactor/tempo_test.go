@@ -61,8 +61,7 @@ func blocksOf(t *testing.T, b bucket.Bucket) *catalog.TenantBlocks {
 // the whole block.
 func checkTempoTraces(t *testing.T, b bucket.Bucket) {
 	t.Helper()
-	copies := catalog.Config{TempoDir: t.TempDir()} //nolint:staticcheck // programs may still set it
-	c, err := catalog.Open(b, copies, slog.New(slog.DiscardHandler), nil)
+	c, err := catalog.Open(b, catalog.Config{TempoDir: t.TempDir()}, slog.New(slog.DiscardHandler), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
