@@ -33,13 +33,8 @@ func (c *overflowReader) Stats() columnar.ColumnStats {
 func (c *overflowReader) Dict(context.Context) (*columnar.Dict, error) { return nil, nil }
 
 // Read implements columnar.Column.
-func (c *overflowReader) Read(ctx context.Context, _ columnar.Bitmap, dst *columnar.Vector) error {
-	dst.Reset()
-	list, err := c.s.overflow(ctx)
-	if err != nil {
-		return err
-	}
-	return list.Extract([]byte(c.key), c.t, dst)
+func (c *overflowReader) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
+	return OverflowColumn{Segment: c.s, List: c.s.overflow, Key: c.key, Type: c.t}.Read(ctx, within, dst)
 }
 
 // OverflowIndex tells which attributes may be in the overflow list of a segment.

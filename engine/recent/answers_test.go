@@ -40,6 +40,11 @@ func places(t *testing.T, seed int64) map[string][]columnar.Source {
 			otlp = append(otlp, g.otlp(20))
 		}
 	}
+	return placesOf(t, otlp)
+}
+
+func placesOf(t *testing.T, otlp [][]byte) map[string][]columnar.Source {
+	t.Helper()
 	var b querytest.MemoryBuilder
 	h, parts := newHead(), []*head{newHead(), newHead(), newHead()}
 	for i, m := range otlp {

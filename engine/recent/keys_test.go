@@ -9,7 +9,10 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket/local"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/query/metrics"
+	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // spansWithKeys returns spans with keysPerSpan new attribute keys each, from key-first
@@ -141,5 +144,63 @@ func TestOverColumnLimit(t *testing.T) {
 		if err := s.Flush(t.Context()); err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+// compare() agrees with the slow evaluator wherever the spans are, when most keys have no column.
+func TestCompareManyKeys(t *testing.T) {
+	for seed := range testsize.Of(int64(3)) {
+		// The first spans use up the columns of a head, so that it has an overflow list too.
+		otlp := append([][]byte{spansWithKeys(1000, 50, maxKeys/50)}, querytest.RandomKeys(seed, 150, 2000)...)
+		reference, err := querytest.NewReference(otlp)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for place, sources := range placesOf(t, otlp) {
+			t.Run(fmt.Sprint(seed, place), func(t *testing.T) {
+				for _, c := range []struct {
+					query            string
+					step             int64
+					maxSeries, limit int
+					cut              bool
+				}{
+					{"{ } | compare({ status = error })", 600e9, 0, 10_000, false},
+					{"{ nestedSetParent < 0 } | compare({ span.k3 != nil }, 2)", 600e9, 150, 150, true},
+					{"{ } | compare({ status = error }, 3)", 1e9, 0, metrics.MaxValues / 4 / 3601, true},
+				} {
+					req := metrics.Request{
+						Query: c.query, Start: querytest.Epoch, End: querytest.Epoch + 3600e9, Step: c.step, MaxSeries: c.maxSeries,
+					}
+					if left := reference.CheckCompare(t, sources, req, c.limit); (left > 0) != c.cut {
+						t.Errorf("%s: got %d attributes left out, want some: %v", c.query, left, c.cut)
+					}
+				}
+			})
+		}
+	}
+}
+
+// compare() reads the overflow list once, even if no cache keeps it.
+func TestCompareReadsOverflowOnce(t *testing.T) {
+	reads := func(keysPerSpan int) int64 {
+		cols, err := NewColumns(spansWithKeys(0, 100, keysPerSpan))
+		if err != nil {
+			t.Fatal(err)
+		}
+		dir := t.TempDir()
+		id := sealed(t, dir, cols, block.WriterOptions{}).Meta().ID
+		b, err := block.Open(t.Context(), folder{dir: dir}, "t", id, block.OpenOptions{Cache: block.NewCache(1)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		req := metrics.Request{Query: "{ } | compare({ status = error })", Start: 1e18 - 1, End: 1e18 + 1, Instant: true}
+		r, err := metrics.Run(t.Context(), []columnar.Source{b}, req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r.Stats.Reads
+	}
+	if few, many := reads(10), reads(40); many > few {
+		t.Errorf("got %d reads for 4,000 keys, want no more than the %d for 1,000", many, few)
 	}
 }

@@ -332,9 +332,10 @@ func (o *overflow) Stats() columnar.ColumnStats { return columnar.ColumnStats{} 
 func (o *overflow) Dict(context.Context) (*columnar.Dict, error) { return nil, nil }
 
 // Read implements columnar.Column.
-func (o *overflow) Read(_ context.Context, _ columnar.Bitmap, dst *columnar.Vector) error {
-	dst.Reset()
-	f := &o.s.cols.Fixed
-	l := block.OverflowList{Key: f[block.ColOverflowKey], Value: f[block.ColOverflowValue]}
-	return l.Extract([]byte(o.key), o.t, dst)
+func (o *overflow) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
+	list := func(context.Context) (*block.OverflowList, error) {
+		f := &o.s.cols.Fixed
+		return &block.OverflowList{Key: f[block.ColOverflowKey], Value: f[block.ColOverflowValue]}, nil
+	}
+	return block.OverflowColumn{Segment: o.s, List: list, Key: o.key, Type: o.t}.Read(ctx, within, dst)
 }

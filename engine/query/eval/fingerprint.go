@@ -17,7 +17,7 @@ func Fingerprint(v *trace.Value) uint64 {
 }
 
 // Fingerprints sets dst[i] to the [Fingerprint] of an attribute in rows[i], or to 0 if the row has
-// no value. rows lists the rows of within. The getter returns the values themselves.
+// no value. rows ascend and are in within. The getter returns the values themselves.
 func (s *Scan) Fingerprints(a *traceql.Attr, within columnar.Bitmap, rows []uint32, dst []uint64) (Getter, error) {
 	get, err := s.AttributeGetter(a, within)
 	if err != nil {

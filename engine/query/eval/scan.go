@@ -57,9 +57,10 @@ type ColumnSet struct {
 }
 
 type columnRead struct {
-	vec  *columnar.Vector
-	have columnar.Bitmap // rows read so far, unless all
-	all  bool
+	vec   *columnar.Vector
+	have  columnar.Bitmap // rows read so far, unless all
+	all   bool
+	taken int64 // from the budget
 }
 
 // Take takes memory from the budget until the scan ends.
@@ -182,23 +183,19 @@ func (s *Scan) read(c *ColumnSet, i int, within columnar.Bitmap) (*columnar.Vect
 	if err := s.Context.Err(); err != nil {
 		return nil, err
 	}
-	known := int64(0)
 	if r.vec == nil {
 		*r = s.newRead()
-	} else {
-		known = r.vec.Size()
-		if within != nil {
-			within = union(within, r.have)
-		}
+	} else if within != nil {
+		within = union(within, r.have)
 	}
 	r.vec.Reset()
 	if err := c.Columns[i].Read(s.Context, within, r.vec); err != nil {
 		return nil, fmt.Errorf("read column: %w", err)
 	}
-	if err := s.Take(r.vec.Size() - known); err != nil {
+	if err := s.Take(r.vec.Size() - r.taken); err != nil {
 		return nil, err
 	}
-	r.all = within == nil
+	r.all, r.taken = within == nil, r.vec.Size()
 	r.have = append(r.have[:0], within...)
 	return r.vec, nil
 }

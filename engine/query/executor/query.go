@@ -35,9 +35,9 @@ type FieldlessOpener interface {
 // of deleted traces to their sources, so that they stay hidden whichever context a later read uses.
 //
 // The calls of [columnar.Segment] and of HTTP clients take only a context, so some state of the query travels in it:
-// the memory budget, the read plan, the counters of reads, and the [columnar.Damage] that Run creates. None of these
-// can make a result wrong unnoticed. A read without them is unlimited, slower or uncounted, or reports damage as an
-// error.
+// the memory budget, the read plan and its memo, the counters of reads, and the [columnar.Damage] that Run creates.
+// None of these can make a result wrong unnoticed. A read without them is unlimited, slower or uncounted, or reports
+// damage as an error.
 type Query struct {
 	req     *query.Request
 	blocks  BlockOpener

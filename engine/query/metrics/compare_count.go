@@ -1,10 +1,13 @@
 package metrics
 
 import (
+	"cmp"
+	"context"
 	"math"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceql"
@@ -20,15 +23,23 @@ type comparisonCounter struct {
 	out     *FunctionResult
 	recount map[comparedGroup]*Tally // see comparison
 	keep    int                      // values of a group that get a series
+	tallied int                      // values in the tallies of out
 
 	within columnar.Bitmap
-	rows   []uint32 // of within
-	sides  [len(sides)][]comparedRow
+	all    comparedRows // of within
 
 	// Of the current attribute.
+	comparedRows          // all, or sparse
+	sparse       comparedRows
 	fingerprints []uint64 // parallel to rows
 	value        eval.Getter
 	tally        Tally // of the current side
+}
+
+// comparedRows lists rows in ascending order.
+type comparedRows struct {
+	rows  []uint32
+	sides [len(sides)][]comparedRow
 }
 
 // comparedRow is a span that compare() counts.
@@ -44,20 +55,30 @@ func (c *comparison) run(s *eval.Scan, p *Plan, rows columnar.Bitmap, out *Funct
 	if p.req.Tally {
 		out.TallyAbove = counter.keep
 	}
-	if err := counter.divide(c, rows); err != nil || len(counter.rows) == 0 {
+	if err := counter.divide(c, rows); err != nil || len(counter.all.rows) == 0 {
 		return err
 	}
+	defer func(outer context.Context) { s.Context = outer }(s.Context)
+	s.Context = readplan.WithMemo(s.Context, s.Take)
 	mark, tallies := s.Mark(), s.Memory.Part() // the memory of each attribute is reused for the next
 	for _, a := range attrs {
+		if p.req.Tally && c.recount == nil && len(out.Series) > p.comparedSeries() {
+			counter.keep = 0 // too many attributes: tally the others
+		}
 		if err := counter.attribute(a); err != nil {
 			return err
 		}
 		s.Reset(mark)
-		out.limitTallies()
-		if err := tallies.Set(sizeTallied * int64(out.talliedValues())); err != nil {
+		s.Forget(a)
+		if counter.tallied > maxTallied {
+			out.limitTallies()
+			counter.tallied = out.talliedValues()
+		}
+		if err := tallies.Set(int64(sizeTally*len(out.Tallies) + sizeTallied*counter.tallied)); err != nil {
 			return err
 		}
 	}
+	out.limitTallies()
 	return nil
 }
 
@@ -82,7 +103,7 @@ func (c *comparisonCounter) divide(by *comparison, rows columnar.Bitmap) error {
 	c.within = c.s.Bitmap()
 	err = c.s.EachRow(rows, c.within, func(row uint32) bool {
 		t, side := start.Int(row), 0
-		x := comparedRow{index: int32(len(c.rows)), step: int32(at.of(t)), weight: 1}
+		x := comparedRow{index: int32(len(c.all.rows)), step: int32(at.of(t)), weight: 1}
 		if x.step < 0 {
 			return false
 		}
@@ -92,14 +113,39 @@ func (c *comparisonCounter) divide(by *comparison, rows columnar.Bitmap) error {
 		if selected.Has(row) && (by.end == 0 || t >= by.start && t <= by.end) {
 			side = 1
 		}
-		c.rows, c.sides[side] = append(c.rows, row), append(c.sides[side], x)
+		c.all.rows, c.all.sides[side] = append(c.all.rows, row), append(c.all.sides[side], x)
 		return true
 	})
-	c.fingerprints = make([]uint64, len(c.rows))
+	c.fingerprints = make([]uint64, len(c.all.rows))
 	return err
 }
 
+// chooseRows sets the rows to visit for an attribute: all, unless its columns list those with a value.
+func (c *comparisonCounter) chooseRows(a *traceql.Attr) error {
+	rows, sparse, err := c.s.SparseRows(c.sparse.rows[:0], a, c.within)
+	if err != nil || !sparse || 8*len(rows) > len(c.all.rows) {
+		c.comparedRows = c.all
+		return err
+	}
+	byRow := func(x comparedRow, row uint32) int { return cmp.Compare(c.all.rows[x.index], row) }
+	for side, all := range c.all.sides {
+		some := c.sparse.sides[side][:0]
+		for i, row := range rows {
+			if at, ok := slices.BinarySearchFunc(all, row, byRow); ok {
+				some = append(some, comparedRow{index: int32(i), step: all[at].step, weight: all[at].weight})
+			}
+		}
+		c.sparse.sides[side] = some
+	}
+	c.sparse.rows = rows
+	c.comparedRows = c.sparse
+	return nil
+}
+
 func (c *comparisonCounter) attribute(a *traceql.Attr) (err error) {
+	if err := c.chooseRows(a); err != nil {
+		return err
+	}
 	if c.value, err = c.s.Fingerprints(a, c.within, c.rows, c.fingerprints); err != nil {
 		return err
 	}
@@ -117,8 +163,8 @@ func (c *comparisonCounter) attribute(a *traceql.Attr) (err error) {
 	return c.s.Context.Err()
 }
 
-// chooseValues returns the values that get a series, and whether a row has any value. If there are
-// too many, it adds their tally to the result, or the mark that some are left out.
+// chooseValues returns the values that get a series, and whether the group gets any series. If there are too many
+// values, it adds the mark that some are left out, or their tally in the place of all series.
 func (c *comparisonCounter) chooseValues(g comparedGroup, rows []comparedRow) (values []uint64, found bool) {
 	t, only := &c.tally, c.recount[g]
 	t.reset()
@@ -133,8 +179,8 @@ func (c *comparisonCounter) chooseValues(g comparedGroup, rows []comparedRow) (v
 		return t.Fingerprints, found
 	case c.p.req.Tally:
 		own := &Tally{Side: g.side, Attr: g.attr, Fingerprints: slices.Clone(t.Fingerprints), Counts: slices.Clone(t.Counts)}
-		c.out.Tallies = append(c.out.Tallies, own)
-		return nil, true
+		c.out.Tallies, c.tallied = append(c.out.Tallies, own), c.tallied+len(own.Counts)
+		return nil, false
 	}
 	c.out.Series = append(c.out.Series, PartialSeries{Labels: cutLabels(g.side, g.attr), Counts: make([]float64, c.p.v.n)})
 	return t.top(c.keep), true

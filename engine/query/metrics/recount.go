@@ -10,23 +10,45 @@ import (
 
 // Recount completes the merged result of a request with [Request.Tally]. If the result has tallies,
 // it calls run with further requests for the same sources, and replaces the tallies by their series.
+// Of more attributes than the limit of series allows, it keeps those that differ most, and adds a gap.
 func (p *Plan) Recount(ctx context.Context, r *Result, run func(Request) (*Result, error)) error {
-	// The second pass has tallies only if very many values share a prefix.
+	if len(r.Functions) != 1 || p.functions[0].comparison == nil {
+		return nil
+	}
+	pass := func(tally bool, values []*Tally) error {
+		req := p.req
+		req.Tally, req.Recount = tally, values
+		next, err := run(req)
+		if err != nil {
+			return err
+		}
+		return r.replaceTallies(ctx, next)
+	}
+	l := &r.Functions[0]
+	// Tallies that were shortened for attributes that are now left out get their precision back.
+	if p.chooseAttrs(r) && slices.ContainsFunc(l.Tallies, func(t *Tally) bool { return t.Dropped > 0 }) {
+		if err := pass(true, allValues(l.Tallies)); err != nil {
+			return err
+		}
+	}
+	// A pass over candidates has tallies only if very many values share a prefix.
 	for _, tally := range []bool{true, false} {
-		if len(r.Functions) != 1 || len(r.Functions[0].Tallies) == 0 || p.functions[0].comparison == nil {
+		if len(l.Tallies) == 0 {
 			break
 		}
-		req := p.req
-		req.Tally, req.Recount = tally, p.functions[0].comparison.candidates(r.Functions[0].Tallies)
-		next, err := run(req)
-		if err == nil {
-			err = r.replaceTallies(ctx, next)
-		}
-		if err != nil {
+		if err := pass(tally, p.functions[0].comparison.candidates(l.Tallies)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// allValues asks for every value in the groups of the tallies: without its 64 bits, each fingerprint is 0.
+func allValues(tallies []*Tally) (out []*Tally) {
+	for _, t := range tallies {
+		out = append(out, &Tally{Side: t.Side, Attr: t.Attr, Dropped: 64, Fingerprints: []uint64{0}})
+	}
+	return out
 }
 
 // candidates returns the values to count again. With more than are shown, the result says that there

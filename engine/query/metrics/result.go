@@ -17,7 +17,8 @@ const sizeSeries = 160
 func (r *Result) Size() int64 {
 	n := int64(0)
 	for i := range r.Functions {
-		n += r.Functions[i].size() + sizeTallied*int64(r.Functions[i].talliedValues())
+		l := &r.Functions[i]
+		n += l.size() + int64(sizeTally*len(l.Tallies)+sizeTallied*l.talliedValues())
 	}
 	return n
 }
@@ -130,7 +131,7 @@ func (r *Result) Merge(ctx context.Context, o *Result) error {
 		if err != nil {
 			return err
 		}
-		r.Functions[i].mergeTallies(&o.Functions[i])
+		r.Functions[i].mergeTallies(&o.Functions[i], r.Steps)
 		if !complete {
 			r.AddGaps(gap.New(gap.Limit, "more than %d series: some are left out", maxSeries))
 		}

@@ -18,7 +18,8 @@ const (
 	// values with the same prefix together. Frequent values still stand out, and unlike dropping rare
 	// values it gives the same result in any order of units.
 	maxTallied = 1 << 20
-	// sizeTallied is the estimated memory of a value in a tally.
+	// sizeTally and sizeTallied are the estimated memory of an empty tally and of a value in it.
+	sizeTally   = 200
 	sizeTallied = 40
 )
 
@@ -43,7 +44,7 @@ func (t *Tally) group() comparedGroup { return comparedGroup{t.Side, t.Attr} }
 // add counts a value.
 func (t *Tally) add(fingerprint uint64, count float64) {
 	if 2*len(t.Fingerprints) >= len(t.slots) {
-		t.slots = make([]int32, max(256, 2<<bits.Len(uint(len(t.Fingerprints)))))
+		t.slots = make([]int32, max(8, 2<<bits.Len(uint(len(t.Fingerprints)))))
 		for i, f := range t.Fingerprints {
 			*t.slot(f) = int32(i + 1)
 		}
@@ -55,6 +56,19 @@ func (t *Tally) add(fingerprint uint64, count float64) {
 		*slot = int32(len(t.Fingerprints))
 	}
 	t.Counts[*slot-1] += count
+}
+
+// addSeries counts the value of a series.
+func (t *Tally) addSeries(s *PartialSeries) {
+	t.add(eval.Fingerprint(&s.Labels[1].Value), sum(s.Counts))
+}
+
+// count returns the count of a value in a tally that add has filled.
+func (t *Tally) count(fingerprint uint64) float64 {
+	if i := t.position(fingerprint); i > 0 {
+		return t.Counts[i-1]
+	}
+	return 0
 }
 
 func (t *Tally) prefix(fingerprint uint64) uint64 { return fingerprint >> t.Dropped << t.Dropped }
@@ -90,6 +104,9 @@ func (t *Tally) slot(fingerprint uint64) *int32 {
 }
 
 func (t *Tally) reset() {
+	if len(t.slots) > 256+16*len(t.Fingerprints) { // clearing them would cost more than the values did
+		t.slots = nil
+	}
 	t.Fingerprints, t.Counts = t.Fingerprints[:0], t.Counts[:0]
 	clear(t.slots)
 }
@@ -173,8 +190,9 @@ func (l *FunctionResult) limitTallies() {
 }
 
 // mergeTallies adds the tallies of another result whose series are merged already. Afterwards each
-// group has either a tally or at most TallyAbove series of values.
-func (l *FunctionResult) mergeTallies(o *FunctionResult) {
+// group has either a tally, or its total and at most TallyAbove series of values. Beyond a number of series, all groups
+// get a tally; that number leaves room for the candidates of a second pass.
+func (l *FunctionResult) mergeTallies(o *FunctionResult, steps int) {
 	if l.TallyAbove = max(l.TallyAbove, o.TallyAbove); l.TallyAbove == 0 {
 		return
 	}
@@ -197,16 +215,15 @@ func (l *FunctionResult) mergeTallies(o *FunctionResult) {
 			values[g]++
 		}
 	}
+	fits := len(l.Series) <= 3*maxComparedSeries(steps)
 	l.Series = slices.DeleteFunc(l.Series, func(s PartialSeries) bool {
 		g, isValue := groupOf(&s)
-		if !isValue || tallies[g] == nil && values[g] <= l.TallyAbove {
+		if g.side == "" || (fits && tallies[g] == nil && values[g] <= l.TallyAbove) {
 			return false
 		}
-		total := 0.0
-		for _, n := range s.Counts {
-			total += n
+		if t := tallyOf(g); isValue { // the next pass counts the total of each group with a tally
+			t.addSeries(&s)
 		}
-		tallyOf(g).add(eval.Fingerprint(&s.Labels[1].Value), total)
 		l.index = nil
 		return true
 	})

@@ -18,7 +18,8 @@ func tallyUnits(t *testing.T, units []int) (sum FunctionResult) {
 			many.add(random.Uint64(), 1)
 		}
 		few.add(uint64(unit), float64(unit))
-		if sum.mergeTallies(&FunctionResult{Tallies: []*Tally{many, few}, TallyAbove: 1}); sum.talliedValues() > maxTallied {
+		sum.mergeTallies(&FunctionResult{Tallies: []*Tally{many, few}, TallyAbove: 1}, 1)
+		if sum.talliedValues() > maxTallied {
 			t.Fatalf("%d values, want at most %d", sum.talliedValues(), maxTallied)
 		}
 	}
@@ -29,7 +30,7 @@ func TestTalliesBeyondTheirLimit(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	whole, order := tallyUnits(t, random.Perm(26)), random.Perm(26)
 	first, second := tallyUnits(t, order[:3]), tallyUnits(t, order[3:])
-	first.mergeTallies(&second)
+	first.mergeTallies(&second, 1)
 	many, few := whole.Tallies[0], whole.Tallies[1]
 	if got, want := first.Tallies[0].top(20), many.top(20); !slices.Equal(got, want) {
 		t.Errorf("in another order the top values are %x, want %x", got, want)

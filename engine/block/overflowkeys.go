@@ -1,0 +1,123 @@
+package block
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// OverflowColumn is a key and type of the overflow list of a segment.
+type OverflowColumn struct {
+	Segment columnar.Segment
+	List    func(context.Context) (*OverflowList, error) // decodes the list of the segment
+	Key     string
+	Type    columnar.Type
+}
+
+// Read is the Read of a columnar.Column. For a query that reads all attributes, the first call groups the list by key,
+// and the others only visit their own values.
+func (c OverflowColumn) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
+	dst.Reset()
+	memo := readplan.MemoFrom(ctx)
+	if memo == nil || within == nil {
+		list, err := c.List(ctx)
+		if err != nil {
+			return err
+		}
+		return list.Extract([]byte(c.Key), c.Type, dst)
+	}
+	rows, taken := within.Clone(), int64(0)
+	if known, ok := memo.Values[c.Segment].(*groupedOverflow); ok {
+		rows.Or(known.rows)
+		if slices.Equal(rows, known.rows) {
+			return known.extract(c.Key, c.Type, dst)
+		}
+		taken = known.size()
+	}
+	list, err := c.List(ctx)
+	if err != nil {
+		return err
+	}
+	grouped := list.group(rows)
+	if err := memo.Take(grouped.size() - taken); err != nil {
+		return err
+	}
+	memo.Values[c.Segment] = grouped
+	return grouped.extract(c.Key, c.Type, dst)
+}
+
+// groupedOverflow holds the overflow list of some rows by key.
+type groupedOverflow struct {
+	rows   columnar.Bitmap
+	byKey  map[string]*[]overflowValue // in the order of the list
+	values parquet.Dict                // encoded AnyValue messages
+}
+
+type overflowValue struct{ row, entry uint32 }
+
+// group copies the attributes of some rows, so that the rest of the list can be freed.
+func (l *OverflowList) group(rows columnar.Bitmap) *groupedOverflow {
+	g := &groupedOverflow{rows: rows, byKey: map[string]*[]overflowValue{}}
+	copied := make([]uint32, l.Value.Dict.Len()) // code in g.values by entry of the list; 0: not yet
+	end := uint32(0)
+	for i, row := range l.Key.Rows {
+		end += l.Key.Lens[i]
+		if !rows.Has(row) {
+			continue
+		}
+		for e := end - l.Key.Lens[i]; e < end; e++ {
+			key, value := l.Key.Dict.Entry(int(l.Key.Codes[e]-1)), int(l.Value.Codes[e]-1)
+			if copied[value] == 0 {
+				g.values.Append(l.Value.Dict.Entry(value))
+				copied[value] = uint32(g.values.Len())
+			}
+			list := g.byKey[string(key)]
+			if list == nil {
+				list = new([]overflowValue)
+				g.byKey[string(key)] = list
+			}
+			*list = append(*list, overflowValue{row, copied[value] - 1})
+		}
+	}
+	return g
+}
+
+// size estimates the memory in bytes.
+func (g *groupedOverflow) size() int64 {
+	const sizeKey = 80
+	n := 8*len(g.rows) + cap(g.values.Arena) + 4*cap(g.values.Offsets)
+	for key, list := range g.byKey {
+		n += sizeKey + len(key) + 8*cap(*list)
+	}
+	return int64(n)
+}
+
+// extract is [OverflowList.Extract] for the rows of g.
+func (g *groupedOverflow) extract(key string, t columnar.Type, dst *columnar.Vector) error {
+	x := extractor{offsets: []uint32{0}}
+	var dec anyDecoder
+	var list []overflowValue
+	if found := g.byKey[key]; found != nil {
+		list = *found
+	}
+	for _, v := range list {
+		if n := len(x.rows); n > 0 && x.rows[n-1] == v.row {
+			continue // the first value of a row counts
+		}
+		var val trace.Value
+		raw := g.values.Entry(int(v.entry))
+		if err := dec.decode(raw, &val); err != nil {
+			return fmt.Errorf("overflow value of %q: %w", key, err)
+		}
+		if TypeOf(&val) == t {
+			x.add(v.row, t, &val, raw)
+		}
+	}
+	x.finish(t, dst)
+	return nil
+}

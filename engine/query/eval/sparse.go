@@ -1,0 +1,53 @@
+package eval
+
+import (
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/traceql"
+)
+
+// The methods below let a loop over thousands of attributes cost what their values cost.
+
+// SparseRows appends, in ascending order, the rows of within that may have an attribute. It returns false if the
+// columns of the attribute do not list their rows.
+func (s *Scan) SparseRows(dst []uint32, a *traceql.Attr, within columnar.Bitmap) (_ []uint32, sparse bool, _ error) {
+	if (&comparison{attr: a}).strategy() != bySpan {
+		return dst, false, nil
+	}
+	set, first := s.Columns(columnar.ScopeSpan, a.Name), len(dst)
+	for i := range set.Columns {
+		v, err := s.read(set, i, within)
+		if err != nil || v.Rows == nil {
+			return dst[:first], false, err
+		}
+		for _, row := range v.Rows {
+			if within.Has(row) {
+				dst = append(dst, row)
+			}
+		}
+	}
+	slices.Sort(dst[first:])
+	return dst[:first+len(slices.Compact(dst[first:]))], true, nil
+}
+
+// Forget frees the values of a span attribute. Getters of the attribute must not be called afterwards.
+func (s *Scan) Forget(a *traceql.Attr) {
+	if (&comparison{attr: a}).strategy() == bySpan {
+		s.release(s.Columns(columnar.ScopeSpan, a.Name).reads)
+	}
+}
+
+// release returns the memory of reads to the budget, and keeps it for the next ones.
+func (s *Scan) release(reads []columnRead) {
+	for i, r := range reads {
+		if r.vec == nil {
+			continue
+		}
+		s.Memory.Return(r.taken)
+		s.taken -= r.taken
+		r.vec.Reset()
+		s.free = append(s.free, columnRead{vec: r.vec, have: r.have[:0]})
+		reads[i] = columnRead{}
+	}
+}

@@ -1,0 +1,124 @@
+package metrics
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/gap"
+	"github.com/ringctl/ringctl/engine/traceql"
+)
+
+// With thousands of attributes, compare() has more series than fit into a response. The first pass then tallies all of
+// them, which takes no memory for steps. The merged tallies show which attributes differ most, and the second pass
+// computes the series of only these. No unit or job chooses, because an attribute may differ only in the sum.
+
+// maxComparedSeries returns the built-in limit for the series of compare().
+func maxComparedSeries(steps int) int { return min(10_000, MaxValues/4/max(steps, 1)) }
+
+// comparedSeries returns the limit for the series of compare() in this query.
+func (p *Plan) comparedSeries() int {
+	limit := maxComparedSeries(p.v.n)
+	if _, last := p.query.Metric.(*traceql.MetricPipe); last && p.req.MaxSeries > 0 {
+		return min(limit, p.req.MaxSeries)
+	}
+	return limit
+}
+
+// comparedAttr holds the values of an attribute on each side.
+type comparedAttr struct {
+	name       string
+	sides      [len(sides)]Tally
+	difference float64
+}
+
+// chooseAttrs removes the attributes that differ least from the result of the first pass, until the series of the
+// others are within the limit. One attribute always stays. It reports whether it removed any.
+func (p *Plan) chooseAttrs(r *Result) bool {
+	l, top := &r.Functions[0], p.functions[0].comparison.top
+	attrs, chosen, room := rankAttrs(l), map[string]bool{}, p.comparedSeries()
+	for _, a := range attrs {
+		if room -= a.series(top); room < 0 && len(chosen) > 0 {
+			break
+		}
+		chosen[a.name] = true
+	}
+	if len(chosen) == len(attrs) {
+		return false
+	}
+	l.Series = slices.DeleteFunc(l.Series, func(s PartialSeries) bool { g, _ := groupOf(&s); return !chosen[g.attr] })
+	l.Tallies, l.index = slices.DeleteFunc(l.Tallies, func(t *Tally) bool { return !chosen[t.Attr] }), nil
+	r.AddGaps(gap.New(gap.Limit, "compare() shows the %d attributes that differ most and leaves out %d (limit: %d series)",
+		len(chosen), len(attrs)-len(chosen), p.comparedSeries()))
+	return true
+}
+
+// rankAttrs returns the attributes of a result, those that differ most first.
+func rankAttrs(l *FunctionResult) []*comparedAttr {
+	byName := map[string]*comparedAttr{}
+	tallyOf := func(g comparedGroup) *Tally {
+		if byName[g.attr] == nil {
+			byName[g.attr] = &comparedAttr{name: g.attr}
+		}
+		return &byName[g.attr].sides[max(0, slices.Index(sides[:], g.side))]
+	}
+	for _, t := range l.Tallies {
+		tallyOf(t.group()).merge(t)
+	}
+	for i := range l.Series {
+		if g, isValue := groupOf(&l.Series[i]); isValue {
+			tallyOf(g).addSeries(&l.Series[i])
+		}
+	}
+	attrs := slices.Collect(maps.Values(byName))
+	var spans [len(sides)]float64 // every span has a status, so the largest total counts them all
+	for _, a := range attrs {
+		for i := range spans {
+			spans[i] = max(spans[i], sum(a.sides[i].Counts))
+		}
+	}
+	for _, a := range attrs {
+		a.measure(spans)
+	}
+	slices.SortFunc(attrs, func(a, b *comparedAttr) int {
+		return cmp.Or(cmp.Compare(b.difference, a.difference), cmp.Compare(a.name, b.name))
+	})
+	return attrs
+}
+
+// measure sets the largest difference between the sides in the share of spans with one value, or with any value.
+// Shares are of all spans of a side; otherwise a key that one span has would differ most.
+func (a *comparedAttr) measure(spans [len(sides)]float64) {
+	baseline, selection := a.sides[0], a.sides[1]
+	baseline.shorten(selection.Dropped)
+	selection.shorten(baseline.Dropped)
+	compare := func(inBaseline, inSelection float64) {
+		a.difference = max(a.difference, math.Abs(inBaseline/max(spans[0], 1)-inSelection/max(spans[1], 1)))
+	}
+	compare(sum(baseline.Counts), sum(selection.Counts))
+	for _, f := range slices.Concat(baseline.Fingerprints, selection.Fingerprints) {
+		compare(baseline.count(f), selection.count(f))
+	}
+}
+
+// series returns the most series that the attribute can have: on each side the total, the values, and the mark that
+// there are further ones.
+func (a *comparedAttr) series(top int) (n int) {
+	for i := range a.sides {
+		switch t := &a.sides[i]; {
+		case t.Dropped > 0:
+			n += top + 2
+		case len(t.Fingerprints) > 0:
+			n += 1 + min(len(t.Fingerprints), top+1)
+		}
+	}
+	return n
+}
+
+func sum(values []float64) (total float64) {
+	for _, v := range values {
+		total += v
+	}
+	return total
+}
