@@ -111,6 +111,9 @@ func (c *columnReader) Read(ctx context.Context, within columnar.Bitmap, dst *co
 	case c.form == traceForm && c.t == columnar.Int:
 		return c.s.readPerTrace(ctx, c.n, c.t, dst)
 	}
+	if starts := c.Batches(); starts != nil && within != nil {
+		return c.readBatches(ctx, starts, within, dst)
+	}
 	cache, pages := c.s.b.cache, c.s.pagesKey(c.n)
 	key := pages
 	key.leaf = c.n + cacheVectors

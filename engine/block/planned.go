@@ -85,7 +85,7 @@ func (s *segment) PlannedFilters(needs *readplan.Needs) (out []rangecache.Range)
 }
 
 // PlannedRanges returns the bytes that reading the needs of some rows (nil: all) takes, apart from
-// the columns that are cached as values.
+// the columns that are cached as values or fetched in batches.
 func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, rows columnar.Bitmap) (out []rangecache.Range) {
 	for _, p := range s.plannedLeaves(needs) {
 		switch {
@@ -95,10 +95,19 @@ func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, rows
 			}
 		case !needs.Spans && s.isDecoded(p.leaf):
 		case p.equals == nil || !s.excludes(ctx, p.leaf, p.equals):
-			out = s.appendChunk(out, p.leaf, rows)
+			chunk := s.appendChunk(nil, p.leaf, rows)
+			if needs.Spans || !s.isFetchedInBatches(p.leaf, chunk) {
+				out = append(out, chunk...)
+			}
 		}
 	}
 	return out
+}
+
+// isFetchedInBatches reports whether ranges of a column of long text are too large to hold in advance.
+func (s *segment) isFetchedInBatches(leaf int, ranges []rangecache.Range) bool {
+	large := func(r rangecache.Range) bool { return r.End-r.Start > columnar.LongBytes }
+	return !isReadWhole(leaf) && slices.ContainsFunc(ranges, large) && s.batchStarts(leaf) != nil
 }
 
 func (s *segment) isDecoded(leaf int) bool {

@@ -181,3 +181,26 @@ func (b Bitmap) Fill(n int) {
 	clear(b)
 	b.SetRange(0, uint32(n))
 }
+
+// Split divides the set before each of the ascending rows, and yields the parts that are not empty. It reuses the
+// memory of a part for the next.
+func (b Bitmap) Split(starts []uint32) iter.Seq[Bitmap] {
+	return func(yield func(Bitmap) bool) {
+		part, from := make(Bitmap, len(b)), uint32(0)
+		for i := range len(starts) + 1 {
+			to := uint32(64 * len(b))
+			if i < len(starts) {
+				to = starts[i]
+			}
+			if b.AnyIn(from, to) {
+				clear(part)
+				part.SetRange(from, to)
+				part.And(b)
+				if !yield(part) {
+					return
+				}
+			}
+			from = to
+		}
+	}
+}

@@ -193,6 +193,20 @@ type Excluder interface {
 	Excludes(ctx context.Context, value []byte) bool
 }
 
+// Batcher is a [Column] whose values may be too large to read at once. Its Read takes memory only for the rows in
+// within.
+type Batcher interface {
+	// Batches returns the ascending rows at which the second and later batches of about [BatchBytes] start. It returns
+	// nil if a read of all rows takes no more than about [LongBytes]. No I/O.
+	Batches() []uint32
+}
+
+// The sizes of a [Batcher]. Smaller columns are read at once, so that they can be fetched ahead and cached.
+const (
+	BatchBytes = 4 << 20
+	LongBytes  = 16 << 20
+)
+
 // PageBounds is an Int [Column] that knows the minimum and maximum of its pages.
 type PageBounds interface {
 	// Restrict removes from sel (never nil) the rows of pages that have no value in [lo, hi]. No I/O.

@@ -253,7 +253,7 @@ func (v *vector) Dict(context.Context) (*columnar.Dict, error) {
 func (v *vector) plain() bool { return v.col.Plain || v.t == columnar.Bytes }
 
 // Read implements columnar.Column.
-func (v *vector) Read(ctx context.Context, _ columnar.Bitmap, dst *columnar.Vector) error {
+func (v *vector) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
 	dst.Reset()
 	c := v.col
 	if c.Rows != nil && len(c.Rows) < v.rows {
@@ -283,7 +283,7 @@ func (v *vector) Read(ctx context.Context, _ columnar.Bitmap, dst *columnar.Vect
 	case c.Dict == nil || v.t == columnar.Int:
 		dst.Codes = c.Codes
 	case v.plain():
-		v.strings(dst)
+		v.strings(within, dst)
 	default:
 		d, err := v.Dict(ctx)
 		if err != nil {
@@ -295,24 +295,64 @@ func (v *vector) Read(ctx context.Context, _ columnar.Bitmap, dst *columnar.Vect
 }
 
 // strings lists plain values. Codes ascend one by one unless the column stopped
-// looking values up halfway.
-func (v *vector) strings(dst *columnar.Vector) {
+// looking values up halfway. It then copies the values of within, and leaves the others empty.
+func (v *vector) strings(within columnar.Bitmap, dst *columnar.Vector) {
 	c := v.col
 	if len(c.Codes) == c.Dict.Len() {
 		dst.Arena, dst.Offsets = c.Dict.Arena, c.Dict.Offsets
 		return
 	}
 	size := 0
-	for _, k := range c.Codes {
-		size += len(c.Dict.Entry(int(k - 1)))
+	for row, text := range v.texts {
+		if within == nil || within.Has(row) {
+			size += len(text)
+		}
 	}
 	arena, offsets := dst.UseStrings(size, len(c.Codes)+1)
-	at := 0
-	for i, k := range c.Codes {
+	at, i := 0, 0
+	for row, text := range v.texts {
 		offsets[i] = uint32(at)
-		at += copy(arena[at:], c.Dict.Entry(int(k-1)))
+		i++
+		if within == nil || within.Has(row) {
+			at += copy(arena[at:], text)
+		}
 	}
 	offsets[len(c.Codes)] = uint32(at)
+}
+
+// texts yields each string of the column with its row.
+func (v *vector) texts(yield func(row uint32, text []byte) bool) {
+	c := v.col
+	for i, codes := 0, c.Codes; len(codes) > 0; i++ {
+		row, n := uint32(i), uint32(1)
+		if c.Rows != nil {
+			row = c.Rows[i]
+		}
+		if c.Lens != nil {
+			n = c.Lens[i]
+		}
+		for _, k := range codes[:n] {
+			if !yield(row, c.Dict.Entry(int(k-1))) {
+				return
+			}
+		}
+		codes = codes[n:]
+	}
+}
+
+// Batches implements columnar.Batcher. Even values that Read does not copy have batches, for callers that do.
+func (v *vector) Batches() (starts []uint32) {
+	if v.col.Dict == nil || len(v.col.Dict.Arena) <= columnar.LongBytes {
+		return nil
+	}
+	size := 0
+	for row, text := range v.texts {
+		if size >= columnar.BatchBytes {
+			starts, size = append(starts, row), 0
+		}
+		size += len(text)
+	}
+	return starts
 }
 
 // overflow is a key and type of the overflow list as a columnar.Column.

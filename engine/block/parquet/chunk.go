@@ -216,11 +216,11 @@ func (e *Encoder) strings(g *Group, ch *encoded, leaf *Leaf, c Chunk) error {
 	})
 }
 
-// Size limits for strings. A page ends after pageBytes, because reading one trace
+// Size limits for strings. A page ends after PageBytes, because reading one trace
 // decompresses a page of each column. A dictionary larger than maxDict is not
 // written, because readers hold it in memory completely.
 const (
-	pageBytes = 128 << 10
+	PageBytes = 128 << 10
 	maxDict   = 16 << 20
 )
 
@@ -236,7 +236,7 @@ func (e *Encoder) dictBytes(d *Dict) (n int) {
 func cutBytes(d *Dict, codes []uint32, from, to int) int {
 	n := 0
 	for i, k := range codes[from:to] {
-		if n += len(d.Entry(int(k-1))) + 4; n > pageBytes && i > 0 {
+		if n += len(d.Entry(int(k-1))) + 4; n > PageBytes && i > 0 {
 			return from + i
 		}
 	}

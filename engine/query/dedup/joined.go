@@ -305,6 +305,25 @@ func (c *joinedColumn) Stats() columnar.ColumnStats { return columnar.ColumnStat
 // Dict implements [columnar.Column].
 func (c *joinedColumn) Dict(context.Context) (*columnar.Dict, error) { return nil, nil }
 
+// Batches implements [columnar.Batcher] with the batches of the parts.
+func (c *joinedColumn) Batches() (starts []uint32) {
+	for i, p := range c.j.parts {
+		b, ok := c.cols[i].(columnar.Batcher)
+		if !ok {
+			continue
+		}
+		rows := b.Batches()
+		if len(rows) > 0 {
+			starts = append(starts, p.base)
+		}
+		for _, row := range rows {
+			n, _ := slices.BinarySearch(p.rows, row)
+			starts = append(starts, p.base+uint32(n))
+		}
+	}
+	return starts
+}
+
 // Read implements [columnar.Column]. It returns plain values for all rows, and sparse ones for lists.
 func (c *joinedColumn) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
 	ctx, end := readplan.Begin(ctx, readplan.All, readplan.Needs{Columns: []readplan.Column{c.key}}, c.j.steps)

@@ -14,6 +14,11 @@ func (l *comparison) Eval(s *Scan, within, out columnar.Bitmap) error {
 	if err != nil || st.zero {
 		return err
 	}
+	evalPart := func(part columnar.Bitmap) error { return l.eval(s, st, part, out) }
+	return s.InBatches(within, []*traceql.Attr{l.attr}, evalPart)
+}
+
+func (l *comparison) eval(s *Scan, st *comparisonState, within, out columnar.Bitmap) error {
 	switch l.strategy() {
 	case bySpan:
 		return l.evalSpan(s, st, within, out)

@@ -218,11 +218,19 @@ func (p negation) Eval(s *Scan, within, out columnar.Bitmap) error {
 func (p perRow) Share(*Scan) (float64, error) { return 1, nil }
 
 func (p perRow) Eval(s *Scan, within, out columnar.Bitmap) error {
-	get, err := s.getter(p.expr, within)
-	if err != nil {
-		return err
-	}
-	return s.EachRow(within, out, func(row uint32) bool { return get(row).truth() })
+	var attrs []*traceql.Attr
+	traceql.WalkFields(&traceql.Pipeline{Stages: []traceql.Stage{&traceql.Filter{Expr: p.expr}}}, func(f traceql.Field) {
+		if a, ok := f.(*traceql.Attr); ok {
+			attrs = append(attrs, a)
+		}
+	})
+	return s.InBatches(within, attrs, func(part columnar.Bitmap) error {
+		get, err := s.getter(p.expr, part)
+		if err != nil {
+			return err
+		}
+		return s.EachRow(part, out, func(row uint32) bool { return get(row).truth() })
+	})
 }
 
 // EachRow adds the rows of within for which test is true to out.

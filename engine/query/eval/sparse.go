@@ -10,9 +10,9 @@ import (
 // The methods below let a loop over thousands of attributes cost what their values cost.
 
 // SparseRows appends, in ascending order, the rows of within that may have an attribute. It returns false if the
-// columns of the attribute do not list their rows.
+// columns of the attribute do not list their rows, or are too large to read at once.
 func (s *Scan) SparseRows(dst []uint32, a *traceql.Attr, within columnar.Bitmap) (_ []uint32, sparse bool, _ error) {
-	if (&comparison{attr: a}).strategy() != bySpan {
+	if (&comparison{attr: a}).strategy() != bySpan || s.textColumns(a).batches() != nil {
 		return dst, false, nil
 	}
 	set, first := s.Columns(columnar.ScopeSpan, a.Name), len(dst)

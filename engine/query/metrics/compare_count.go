@@ -29,11 +29,17 @@ type comparisonCounter struct {
 	all    comparedRows // of within
 
 	// Of the current attribute.
-	comparedRows          // all, or sparse
+	comparedRows // all, or sparse
 	sparse       comparedRows
 	fingerprints []uint64 // parallel to rows
-	value        eval.Getter
+	unlabelled   []unlabelledSeries
 	tally        Tally // of the current side
+}
+
+// unlabelledSeries is a series whose label is the value of a row.
+type unlabelledSeries struct {
+	label *trace.Value
+	row   uint32
 }
 
 // comparedRows lists rows in ascending order.
@@ -142,11 +148,20 @@ func (c *comparisonCounter) chooseRows(a *traceql.Attr) error {
 	return nil
 }
 
-func (c *comparisonCounter) attribute(a *traceql.Attr) (err error) {
+func (c *comparisonCounter) attribute(a *traceql.Attr) error {
 	if err := c.chooseRows(a); err != nil {
 		return err
 	}
-	if c.value, err = c.s.Fingerprints(a, c.within, c.rows, c.fingerprints); err != nil {
+	done := 0 // of c.rows
+	err := c.s.InBatches(c.within, []*traceql.Attr{a}, func(part columnar.Bitmap) error {
+		from := done
+		for done < len(c.rows) && part.Has(c.rows[done]) {
+			done++
+		}
+		_, err := c.s.Fingerprints(a, part, c.rows[from:done], c.fingerprints[from:done])
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	for i, side := range sides {
@@ -160,7 +175,30 @@ func (c *comparisonCounter) attribute(a *traceql.Attr) (err error) {
 			}
 		}
 	}
-	return c.s.Context.Err()
+	return cmp.Or(c.label(a), c.s.Context.Err())
+}
+
+// label sets the values in the labels of the new series. Of long text, it reads only these again.
+func (c *comparisonCounter) label(a *traceql.Attr) error {
+	if len(c.unlabelled) == 0 {
+		return nil
+	}
+	rows := c.s.Bitmap()
+	for _, x := range c.unlabelled {
+		rows.Set(x.row)
+	}
+	get, err := c.s.AttributeGetter(a, rows)
+	if err != nil {
+		return err
+	}
+	get = c.s.Elements.Choose(c.s.Context, a, get)
+	size := 0
+	for _, x := range c.unlabelled {
+		*x.label = get(x.row).OwnedAttribute()
+		size += len(x.label.Bytes)
+	}
+	c.unlabelled = c.unlabelled[:0]
+	return c.s.Memory.Take(int64(size))
 }
 
 // chooseValues returns the values that get a series, and whether the group gets any series. If there are too many
@@ -190,7 +228,7 @@ func (c *comparisonCounter) chooseValues(g comparedGroup, rows []comparedRow) (v
 func (c *comparisonCounter) count(g comparedGroup, rows []comparedRow, values []uint64) error {
 	wanted := newValueSet(values, 0)
 	series := make([][]float64, len(values)+1) // by position in wanted
-	total, err := c.newSeries(g.side+"_total", g.attr, trace.Value{})
+	total, err := c.newSeries(g.side+"_total", g.attr)
 	if err != nil {
 		return err
 	}
@@ -205,18 +243,20 @@ func (c *comparisonCounter) count(g comparedGroup, rows []comparedRow, values []
 			continue
 		}
 		if series[i] == nil {
-			if series[i], err = c.newSeries(g.side, g.attr, c.value(c.rows[row.index]).OwnedAttribute()); err != nil {
+			if series[i], err = c.newSeries(g.side, g.attr); err != nil {
 				return err
 			}
+			label := &c.out.Series[len(c.out.Series)-1].Labels[1].Value
+			c.unlabelled = append(c.unlabelled, unlabelledSeries{label, c.rows[row.index]})
 		}
 		series[i][row.step] += row.weight
 	}
 	return nil
 }
 
-// newSeries adds a series to the result and returns its counts.
-func (c *comparisonCounter) newSeries(kind, attr string, value trace.Value) ([]float64, error) {
-	labels := []eval.Attribute{{Key: labelType, Value: trace.StringValue([]byte(kind))}, {Key: attr, Value: value}}
+// newSeries adds a series without a value in its label to the result, and returns its counts.
+func (c *comparisonCounter) newSeries(kind, attr string) ([]float64, error) {
+	labels := []eval.Attribute{{Key: labelType, Value: trace.StringValue([]byte(kind))}, {Key: attr}}
 	series := PartialSeries{Labels: labels, Counts: make([]float64, c.p.v.n)}
 	c.out.Series = append(c.out.Series, series)
 	return series.Counts, c.s.Memory.Take(series.size())

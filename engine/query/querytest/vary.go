@@ -9,7 +9,8 @@ import (
 )
 
 // Vary returns a segment with the rows of another in random order and its columns in other encodings: dense or sparse,
-// with or without a dictionary, with or without unread pages. Whatever is undefined has arbitrary values.
+// with or without a dictionary, with or without unread pages, at once or in batches.
+// Whatever is undefined has arbitrary values.
 func Vary(seg columnar.Segment, seed int64) (columnar.Segment, error) {
 	ctx := context.Background()
 	r := rand.New(rand.NewSource(seed))
@@ -114,6 +115,14 @@ func (c *variedColumn) Dict(ctx context.Context) (*columnar.Dict, error) {
 	return c.Column.Dict(ctx)
 }
 
+// Batches implements columnar.Batcher, for the columns that omit the rows that are not requested.
+func (c *variedColumn) Batches() []uint32 {
+	if n := uint32(c.v.info.Rows); c.r%2 == 1 {
+		return []uint32{n / 7, n / 2}
+	}
+	return nil
+}
+
 // Read implements columnar.Column.
 func (c *variedColumn) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
 	var in columnar.Vector
@@ -146,7 +155,7 @@ func (c *variedColumn) Read(ctx context.Context, within columnar.Bitmap, dst *co
 		switch {
 		case !ok && !direct:
 			entries = append(entries, -1)
-		case within != nil && !within.Has(uint32(row)) && c.r == 1 && !direct:
+		case within != nil && !within.Has(uint32(row)) && c.r%2 == 1 && !direct:
 			entries = append(entries, -1) // not requested: omitted
 		default:
 			entries = append(entries, e)
