@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // Run cuts, seals and uploads until ctx ends. It logs and counts errors and tries
@@ -100,22 +102,31 @@ func (s *Store) logFailure(step, tenantID string, err error) {
 	s.log.Warn("recent spans: "+step+" failed, will be tried again", "tenant", tenantID, "err", err)
 }
 
-// Flush turns all spans into blocks and uploads them.
+// Flush turns all spans into blocks and uploads them. An error of one tenant does not stop the others.
 func (s *Store) Flush(ctx context.Context) error {
-	var errs []error
-	for _, t := range s.allTenants() {
-		t.mu.Lock()
-		rows := t.head.rows
-		t.mu.Unlock()
-		if rows > 0 {
-			if err := s.cut(ctx, t, false); err != nil {
-				errs = append(errs, fmt.Errorf("flush tenant %s: %w", t.id, err))
-				continue
+	tenants := s.allTenants()
+	errs := make([]error, len(tenants))
+	var group errgroup.Group
+	group.SetLimit(s.cfg.FlushConcurrency)
+	for i, t := range tenants {
+		group.Go(func() error {
+			if err := s.flushTenant(ctx, t); err != nil {
+				errs[i] = fmt.Errorf("flush tenant %s: %w", t.id, err)
 			}
-		}
-		if err := errors.Join(s.sealAll(t), s.uploadAll(ctx, t)); err != nil {
-			errs = append(errs, fmt.Errorf("flush tenant %s: %w", t.id, err))
+			return nil
+		})
+	}
+	return errors.Join(append(errs, group.Wait())...)
+}
+
+func (s *Store) flushTenant(ctx context.Context, t *tenantState) error {
+	t.mu.Lock()
+	rows := t.head.rows
+	t.mu.Unlock()
+	if rows > 0 {
+		if err := s.cut(ctx, t, false); err != nil {
+			return err
 		}
 	}
-	return errors.Join(errs...)
+	return errors.Join(s.sealAll(t), s.uploadAll(ctx, t))
 }

@@ -47,6 +47,9 @@ type Config struct {
 	// Upload copies a finished block to the bucket; nil keeps blocks here for good. It
 	// may be called again for the same block after an error or a crash.
 	Upload func(ctx context.Context, tenantID, dir string, m *block.Meta) error
+	// FlushConcurrency is the number of tenants that Flush works on at once. Above 1, Upload is called concurrently for
+	// small blocks of different tenants. Default 1.
+	FlushConcurrency int
 	// Tick is the period of all checks for age. Default 1s.
 	Tick time.Duration
 	// Level is the zstd level of blocks. Default 1, because they will be merged.
@@ -84,6 +87,7 @@ func (c *Config) setDefaults() {
 	def(&c.TenantBytes, 128<<20)
 	def(&c.NodeBytes, 256<<20)
 	def(&c.CacheBytes, 32<<20)
+	c.FlushConcurrency = max(c.FlushConcurrency, 1)
 	if c.Level <= 0 {
 		c.Level = 1
 	}
@@ -146,13 +150,14 @@ type Store struct {
 	sealMu     sync.Mutex    // one seal at a time
 	writer     *block.Writer // created on first use
 	writerUsed int64         // Unix ns
-	uploadMu   sync.Mutex
+	uploadMu   sync.Mutex    // one upload of a large block at a time
 	uploadNow  chan struct{}
 }
 
 // tenantState holds the spans of one tenant.
 type tenantState struct {
-	id string
+	id       string
+	uploadMu sync.Mutex // held while its blocks are uploaded; taken before Store.uploadMu
 
 	mu           sync.Mutex
 	head         *head

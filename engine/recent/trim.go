@@ -1,6 +1,10 @@
 package recent
 
-import "fmt"
+import (
+	"fmt"
+	"maps"
+	"slices"
+)
 
 // trimLog removes the log segments whose spans are all in blocks.
 func (s *Store) trimLog() error {
@@ -18,7 +22,10 @@ func (s *Store) trimLog() error {
 // oldestSegment returns the first log segment with spans that are in no block.
 func (s *Store) oldestSegment() uint64 {
 	floor := s.segment.Load()
-	for _, t := range s.allTenants() {
+	s.mu.Lock()
+	tenants := slices.Collect(maps.Values(s.tenants)) // allTenants would sort them after each block
+	s.mu.Unlock()
+	for _, t := range tenants {
 		t.mu.Lock()
 		if t.head.rows > 0 {
 			floor = min(floor, t.floor)

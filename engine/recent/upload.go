@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/durable"
 )
 
@@ -22,6 +24,9 @@ func (s *Store) uploadLoop(ctx context.Context) {
 		case <-tick.C:
 		}
 		for _, t := range s.allTenants() {
+			if ctx.Err() != nil {
+				return
+			}
 			if err := s.uploadAll(ctx, t); err != nil && ctx.Err() == nil {
 				s.logFailure("upload", t.id, err)
 			}
@@ -39,8 +44,8 @@ func (s *Store) uploadAll(ctx context.Context, t *tenantState) error {
 	if s.cfg.Upload == nil {
 		return nil
 	}
-	s.uploadMu.Lock()
-	defer s.uploadMu.Unlock()
+	t.uploadMu.Lock()
+	defer t.uploadMu.Unlock()
 	t.mu.Lock()
 	list := t.blocks
 	t.mu.Unlock()
@@ -49,7 +54,7 @@ func (s *Store) uploadAll(ctx context.Context, t *tenantState) error {
 			continue
 		}
 		dir, began := filepath.Join(s.blocksDir(), t.id, b.meta.ID), s.cfg.Now()
-		if err := s.cfg.Upload(ctx, t.id, dir, b.meta); err != nil {
+		if err := s.upload(ctx, t.id, dir, b.meta); err != nil {
 			return fmt.Errorf("upload block %s: %w", b.meta.ID, err)
 		}
 		if err := markUploaded(dir); err != nil {
@@ -63,6 +68,18 @@ func (s *Store) uploadAll(ctx context.Context, t *tenantState) error {
 			"took", b.uploadedAt(t).Sub(began).Round(time.Millisecond))
 	}
 	return nil
+}
+
+// smallBlock is the size up to which blocks are uploaded concurrently. Their uploads mostly wait for round trips, while
+// that of a large block holds a buffer of many megabytes.
+const smallBlock = 1 << 20
+
+func (s *Store) upload(ctx context.Context, tenantID, dir string, m *block.Meta) error {
+	if s.cfg.FlushConcurrency == 1 || m.Bytes() > smallBlock {
+		s.uploadMu.Lock()
+		defer s.uploadMu.Unlock()
+	}
+	return s.cfg.Upload(ctx, tenantID, dir, m)
 }
 
 func (b *localBlock) uploadedAt(t *tenantState) time.Time {
@@ -88,7 +105,14 @@ const grace = time.Minute
 // removeUploaded removes blocks that every querier finds in the bucket: first from
 // queries, later from the disk, and never before the log has dropped their spans.
 func (s *Store) removeUploaded(t *tenantState) {
-	now, floor := s.cfg.Now(), s.oldestSegment()
+	now, floor := s.cfg.Now(), uint64(0)
+	unused := func(b *localBlock) bool { return !b.hidden.IsZero() && now.Sub(b.hidden) >= grace }
+	t.mu.Lock()
+	due := slices.ContainsFunc(t.blocks, unused)
+	t.mu.Unlock()
+	if due { // finding the floor visits all tenants, and each tick calls this for each of them
+		floor = s.oldestSegment()
+	}
 	t.mu.Lock()
 	var keep, drop []*localBlock
 	for _, b := range t.blocks {
@@ -96,7 +120,7 @@ func (s *Store) removeUploaded(t *tenantState) {
 		case b.uploaded.IsZero() || now.Sub(b.uploaded) < s.cfg.KeepLocal:
 		case b.hidden.IsZero():
 			b.hidden = now
-		case now.Sub(b.hidden) >= grace && floor >= b.after:
+		case unused(b) && floor >= b.after:
 			drop = append(drop, b)
 			continue
 		}

@@ -137,6 +137,9 @@ func (e *Engine) partitionsUnused(store *recent.Store) bool {
 	return !slices.ContainsFunc(tenants, func(id string) bool { return e.writePath(id) != config.PathReplicated })
 }
 
+// flushConcurrency lets a shutdown upload the blocks of 1,000 tenants, with four requests of 100 ms each, in 13 s.
+const flushConcurrency = 32
+
 func (e *Engine) openStore(name string, c config.RecentConfig, among func() (replicas, copies int)) (*recent.Store, error) {
 	limits := func(tenantID string) recent.Limits {
 		replicas, copies := among()
@@ -145,6 +148,7 @@ func (e *Engine) openStore(name string, c config.RecentConfig, among func() (rep
 	store, err := recent.Open(recent.Config{
 		Dir: filepath.Join(e.cfg.Storage.Trace.WAL.Path, name), MaxRows: c.MaxBlockSpans, MaxAge: c.MaxBlockAge, HoldBack: c.TraceIdle,
 		TenantBytes: c.MaxTenantBytes, NodeBytes: c.MaxNodeBytes, KeepLocal: c.KeepBlocks, Upload: e.uploader(name), Limits: limits,
+		FlushConcurrency: flushConcurrency,
 	}, e.log.With("component", name), e.componentMetrics(name))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)

@@ -1,0 +1,63 @@
+package recent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+
+	"github.com/ringctl/ringctl/engine/block"
+)
+
+// Flush uploads as many tenants at once as it may, each block once, and goes on after the error of a tenant.
+func TestFlushUploadsTenantsConcurrently(t *testing.T) {
+	for _, concurrency := range []int{0, 4} {
+		synctest.Test(t, func(t *testing.T) {
+			var mu sync.Mutex
+			started, got, want := 0, map[string]int64{}, map[string]int64{}
+			proceed, broken := make(chan struct{}), errors.New("broken")
+			upload := func(_ context.Context, tenantID, _ string, m *block.Meta) error {
+				mu.Lock()
+				started++
+				mu.Unlock()
+				<-proceed
+				if tenantID == "t1" {
+					return broken
+				}
+				mu.Lock()
+				defer mu.Unlock()
+				got[tenantID] += m.Spans
+				return nil
+			}
+			s := small(t, Config{FlushConcurrency: concurrency, Upload: upload})
+			for i := range 10 {
+				id := fmt.Sprint("t", i)
+				if err := s.Push(t.Context(), id, spansWithKeys(0, i+1, 1)); err != nil {
+					t.Fatal(err)
+				}
+				want[id] = int64(i + 1)
+			}
+			delete(want, "t1")
+			done := make(chan error)
+			go func() { done <- s.Flush(t.Context()) }()
+			synctest.Wait()
+			if started != max(concurrency, 1) {
+				t.Errorf("got %d uploads at once, want %d", started, max(concurrency, 1))
+			}
+			close(proceed)
+			if err := <-done; !errors.Is(err, broken) || !strings.Contains(err.Error(), "tenant t1") {
+				t.Errorf("got %v, want the error of tenant t1", err)
+			}
+			// Two more at once upload nothing but the failed block.
+			go func() { done <- s.Flush(t.Context()) }()
+			_, _ = s.Flush(t.Context()), <-done
+			if !maps.Equal(got, want) {
+				t.Errorf("got the spans %v in the bucket, want %v", got, want)
+			}
+		})
+	}
+}
