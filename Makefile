@@ -22,7 +22,7 @@ override GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -vet=off
 export GOFLAGS
 
 .DEFAULT_GOAL := help
-.PHONY: help reference freeze image generated pictures terminal-test build demo test test-long check race bench bench-go lint layers fuzz release-check clean
+.PHONY: help reference freeze image image-ringctl generated pictures terminal-test build demo test test-long check race bench bench-go lint layers fuzz release-check clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-14s %s\n", $$1, $$2}'
@@ -33,6 +33,10 @@ build: ## build bin/ringctl and bin/tempod
 image: ## build the image of chart, Compose and Nomad as build/tempod-image.tar, for docker load
 	CGO_ENABLED=0 GOOS=linux GOARCH=$(ARCH) $(GO) build -ldflags '-s -w' -o build/linux/ ./cmd/tempod
 	$(GO) run -C deploy/image . -archive ../../build/tempod-image.tar -name tempod -version $(VERSION) -arch $(ARCH) ../../build/linux/tempod
+
+image-ringctl: ## build the image of the guard as build/ringctl-image.tar
+	CGO_ENABLED=0 GOOS=linux GOARCH=$(ARCH) $(GO) build -ldflags '-s -w' -o build/linux/ ./cmd/ringctl
+	$(GO) run -C deploy/image . -archive ../../build/ringctl-image.tar -name ringctl -version $(VERSION) -arch $(ARCH) ../../build/linux/ringctl
 
 demo: build ## start a local cluster with traffic and open the dashboard
 	$(BIN)/ringctl demo

@@ -192,9 +192,11 @@ var layers = map[string]string{
 	"cmd/ringctl/settings":        "engine/durable client engine/security",                                                                                             // the cluster secret
 	"cmd/ringctl/document":        "internal/traceapi internal/traceclient internal/tracetree internal/humanize client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
 	"cmd/ringctl/monitor":         "client/model client cmd/ringctl/document cmd/ringctl/render",
-	"cmd/ringctl/command":         "internal/product internal/traceapi internal/traceclient internal/tracefile internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace",
-	"cmd/ringctl/render":          "client engine/ring engine/partition engine/ringapi",
-	"cmd/ringctl/demo":            "client/model engine/folderlock client tui engine/trace engine/ring engine/partition engine/ringapi engine/gossip",
+	"cmd/ringctl/command": "internal/product internal/traceapi internal/traceclient internal/tracefile internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace" +
+		" cmd/ringctl/internal/guard",
+	"cmd/ringctl/internal/guard": "client client/model client/kube engine/naming internal/clock",
+	"cmd/ringctl/render":         "client engine/ring engine/partition engine/ringapi",
+	"cmd/ringctl/demo":           "client/model engine/folderlock client tui engine/trace engine/ring engine/partition engine/ringapi engine/gossip",
 }
 
 const (

@@ -18,8 +18,9 @@ import (
 // pod is the part of a Kubernetes pod that is needed.
 type pod struct {
 	Metadata struct {
-		Name              string
+		Name, UID         string
 		Labels            map[string]string
+		Annotations       map[string]string
 		DeletionTimestamp time.Time
 	}
 	Spec struct {

@@ -121,6 +121,8 @@ var commandArgs = map[string]string{
 	"ringctl-serve": "serve --listen 127.0.0.1:0", "ringctl-simulate": "simulate ingester --add 1 --loads", "ringctl-status": "status --all-views", "ringctl-views": "views",
 	"ringctl-wait": "wait --for=healthy --max 1ms", "ringctl-watch": "watch --observe --for 1ms",
 
+	"ringctl-guard": "", // runs only in a pod
+
 	"ringctl-drain": "drain tempod-0 --dry-run", "ringctl-rebalance": "rebalance --dry-run",
 	"ringctl-traces": "", "ringctl-traces-search": "traces search", "ringctl-traces-get": "traces get 0102030405060708090a0b0c0d0e0f10",
 	"ringctl-traces-export": "traces export {}", "ringctl-traces-import": "traces import " + os.DevNull,

@@ -89,6 +89,10 @@ func (c *connection) platform() (client.Platform, error) {
 		target, selector = c.context.Kube, cmp.Or(selector, c.context.KubeSelector)
 	}
 	switch {
+	case c.inside != nil && len(c.selected()) == 0:
+		return c.inside, nil
+	case c.inside != nil:
+		return nil, nil
 	case target != "":
 		t, err := kube.ParseTarget(target)
 		if err != nil {

@@ -41,6 +41,8 @@ type connection struct {
 	isSet map[string]bool
 	// given are the selecting flags of the command line, for suggested commands.
 	given []string
+	// inside is the namespace of this process's pod. Only the guard sets it.
+	inside client.Platform
 }
 
 func (c *connection) addFlags(f *pflag.FlagSet) {

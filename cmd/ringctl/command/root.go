@@ -61,6 +61,7 @@ func newRootCommand(f *factory) *cobra.Command {
 		newRolloutCommand(f), newPlanCommand(f))
 	addGroup(root, "traces", "Traces:", newTracesCommand(f))
 	addGroup(root, "other", "Other:", newServeCommand(f), newContextCommand(f), newVersionCommand(f), newCompletionCommand(f), newManCommand(f))
+	addGroup(root, "other", "", newGuardCommand(f))
 	addGroup(root, "other", "", f.env.Extra...)
 	root.RunE = func(c *cobra.Command, _ []string) error { return c.Help() }
 	if f.env.Top != nil {

@@ -1,0 +1,170 @@
+package kube
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// ServiceAccount is the directory in which Kubernetes mounts the credentials of a pod.
+const ServiceAccount = "/var/run/secrets/kubernetes.io/serviceaccount"
+
+// Inside is a [Cluster] for a process that runs in a pod of the same namespace. It needs no kubectl: it calls the API
+// server with the pod's service account, and connects to other pods directly.
+type Inside struct {
+	*Cluster
+	api *proxy
+}
+
+// OpenInside returns the cluster in the namespace of a service account, without connecting. server is the HOST:PORT of
+// the API server, dir is usually [ServiceAccount], and selector is that of a [Target].
+func OpenInside(server, dir, selector string) (*Inside, error) {
+	namespace, err := os.ReadFile(filepath.Join(dir, "namespace"))
+	if err != nil {
+		return nil, fmt.Errorf("read the service account: %w", err)
+	}
+	ca, err := os.ReadFile(filepath.Join(dir, "ca.crt"))
+	if err != nil {
+		return nil, fmt.Errorf("read the service account: %w", err)
+	}
+	roots := x509.NewCertPool()
+	if !roots.AppendCertsFromPEM(ca) {
+		return nil, errors.New("read the service account: ca.crt contains no certificate")
+	}
+	next := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}}
+	api := &proxy{http: &http.Client{Timeout: 30 * time.Second,
+		Transport: accountTransport{server, filepath.Join(dir, "token"), next}}}
+	running := &Kubectl{proxies: map[string]*proxy{"": api}} // this proxy never ends, so kubectl never starts
+	return &Inside{running.Open(Target{Namespace: strings.TrimSpace(string(namespace)), Selector: selector}), api}, nil
+}
+
+// accountTransport does the work of `kubectl proxy`: it sends requests to the API server, with a token.
+type accountTransport struct {
+	server, tokenFile string
+	next              http.RoundTripper
+}
+
+func (t accountTransport) RoundTrip(req *http.Request) (*http.Response, error) {
+	token, err := os.ReadFile(t.tokenFile) // each time, because Kubernetes renews it
+	if err != nil {
+		return nil, err
+	}
+	req = req.Clone(req.Context())
+	req.URL.Scheme, req.URL.Host, req.Host = "https", t.server, t.server
+	req.Header.Set("Authorization", "Bearer "+strings.TrimSpace(string(token)))
+	return t.next.RoundTrip(req)
+}
+
+// Name returns the namespace. Unlike that of a [Cluster], it never waits for the API server.
+func (c *Inside) Name() string { return c.target.Namespace }
+
+// Dial connects to an address directly.
+func (c *Inside) Dial(ctx context.Context, addr string) (net.Conn, error) {
+	return new(net.Dialer).DialContext(ctx, "tcp", addr)
+}
+
+// PodState describes a pod for a decision about its eviction.
+type PodState struct {
+	// UID differs between pods that have the same name one after the other.
+	Name, UID, IP string
+	Annotations   map[string]string
+	// Gossips is true if it has a gossip port.
+	Gossips bool
+	// Running is false before its process starts, after that has ended, and between two restarts.
+	Running bool
+	// Terminating is true from its deletion on, while its process may still serve.
+	Terminating bool
+}
+
+// PodStates lists the pods anew.
+func (c *Inside) PodStates(ctx context.Context) ([]PodState, error) {
+	pods, err := c.list(ctx, 0)
+	if err != nil {
+		return nil, err
+	}
+	out := make([]PodState, len(pods))
+	for i := range pods {
+		p := &pods[i]
+		container, port := p.gossip()
+		stopped := func(s containerStatus) bool {
+			isMain := s.Name == container || len(p.Spec.Containers) == 1
+			return isMain && (s.State.Waiting != nil || s.State.Terminated != nil)
+		}
+		out[i] = PodState{Name: p.Metadata.Name, UID: p.Metadata.UID, IP: p.Status.PodIP,
+			Annotations: p.Metadata.Annotations, Gossips: port > 0, Terminating: !p.Metadata.DeletionTimestamp.IsZero(),
+			Running: p.Status.Phase == "Running" && !slices.ContainsFunc(p.Status.ContainerStatuses, stopped)}
+	}
+	return out, nil
+}
+
+// Recreates reports whether a StatefulSet wants a pod with this name, so that the pod returns after a deletion.
+func (c *Inside) Recreates(ctx context.Context, pod string) (bool, error) {
+	name, numbered := strings.CutSuffix(strings.TrimRight(pod, "0123456789"), "-")
+	ordinal, err := strconv.Atoi(strings.TrimPrefix(pod, name+"-"))
+	if !numbered || name == "" || err != nil {
+		return false, nil
+	}
+	path := "/apis/apps/v1/namespaces/" + url.PathEscape(c.target.Namespace) + "/statefulsets/" + url.PathEscape(name)
+	code, body, err := c.api.do(ctx, http.MethodGet, path, nil)
+	if code == http.StatusNotFound {
+		return false, nil
+	}
+	var set struct {
+		Spec struct {
+			Replicas int
+			Ordinals struct{ Start int }
+		}
+	}
+	if err == nil {
+		err = json.Unmarshal(body, &set)
+	}
+	if err != nil {
+		return false, fmt.Errorf("read StatefulSet %s: %w", name, err)
+	}
+	first := set.Spec.Ordinals.Start
+	return first <= ordinal && ordinal < first+set.Spec.Replicas, nil
+}
+
+// PodEvent is a Kubernetes event about a pod.
+type PodEvent struct {
+	Pod, UID string
+	// Source names the component, and Reason is one word in UpperCamelCase.
+	Source, Reason, Message string
+	Warning                 bool
+}
+
+// Record creates an event.
+func (c *Inside) Record(ctx context.Context, e PodEvent) error {
+	kind, now := "Normal", time.Now().UTC().Format(time.RFC3339)
+	if e.Warning {
+		kind = "Warning"
+	}
+	type object = map[string]string
+	body, err := json.Marshal(map[string]any{
+		"metadata": object{"generateName": "ringctl-"},
+		"involvedObject": object{"apiVersion": "v1", "kind": "Pod", "namespace": c.target.Namespace,
+			"name": e.Pod, "uid": e.UID},
+		"source": object{"component": e.Source}, "type": kind, "reason": e.Reason, "message": e.Message,
+		"count": 1, "firstTimestamp": now, "lastTimestamp": now,
+	})
+	if err == nil {
+		path := "/api/v1/namespaces/" + url.PathEscape(c.target.Namespace) + "/events"
+		_, _, err = c.api.do(ctx, http.MethodPost, path, body)
+	}
+	if err != nil {
+		return fmt.Errorf("create an event: %w", err)
+	}
+	return nil
+}

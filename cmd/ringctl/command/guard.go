@@ -1,0 +1,116 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"fmt"
+	"log/slog"
+	"net"
+	"regexp"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ringctl/ringctl/client/kube"
+	"github.com/ringctl/ringctl/cmd/ringctl/internal/guard"
+	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
+)
+
+// guardTimeout is the guard's default for --timeout. A decision reads all nodes twice within the webhook's timeout.
+const guardTimeout = 3 * time.Second
+
+// guardName matches the names that a store of leases keeps unchanged.
+var guardName = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{0,58}$`)
+
+// guardOptions are the flags of ringctl guard.
+type guardOptions struct {
+	*factory
+	guard.Config
+	listen, metrics, cert, key string
+}
+
+func newGuardCommand(f *factory) *cobra.Command {
+	o := guardOptions{factory: f}
+	c := &cobra.Command{
+		Use:   "guard",
+		Short: "Refuse evictions on Kubernetes that would break a ring",
+		Long: `Run in a pod as an admission webhook for the evictions in its namespace. An eviction is allowed if the pod's
+instances can stop, as in ringctl can-stop, and they have a lease until they serve again. Otherwise the response
+is 429 with the reason, which kubectl drain prints before it retries.
+
+Without --enforce, the guard refuses nothing and changes nothing in the rings: it reports what it would do.
+Each decision is a line of JSON on stdout. /metrics also has the metrics of ringctl serve.
+
+The guard finds the cluster among the pods of its namespace, unless --seeds, --etcd or --consul is given.
+Its default for --timeout is 3s. The Helm chart deploy/helm/ringctl installs it.`,
+		Example: "  ringctl guard --webhook-cert tls.crt --webhook-key tls.key\n" +
+			"  ringctl guard --webhook-cert tls.crt --webhook-key tls.key --enforce --forget-after 1h",
+		RunE: func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
+	}
+	flags := c.Flags()
+	flags.BoolVar(&o.Enforce, "enforce", false, "refuse evictions and take leases, instead of only reporting")
+	flags.StringVar(&o.listen, "listen", ":9443", "`address` of the webhook, whose path is /evictions")
+	flags.StringVar(&o.metrics, "metrics-listen", ":9946", "`address` of /metrics and /ready")
+	flags.StringVar(&o.cert, "webhook-cert", "", "`file` with the certificate of the webhook")
+	flags.StringVar(&o.key, "webhook-key", "", "`file` with the key of the webhook")
+	flags.StringVar(&o.Name, "name", "ringctl-guard", "`name` in leases and events, the same for all replicas")
+	flags.DurationVar(&o.ForgetAfter, "forget-after", 0,
+		"forget an instance that is dead for this long and whose pod is gone for good (default: never)")
+	flags.IntVar(&o.ForgetMax, "forget-max", 3, "forget nothing while more instances than this are dead")
+	addStrictFlag(c, &o.Strict)
+	return withRules(c, unused(formatFlags), unused("from http kube namespace context tls-kube-secret kafka-config"),
+		requires("forget-max", "forget-after"))
+}
+
+func (o *guardOptions) check() error {
+	switch {
+	case o.cert == "" || o.key == "":
+		return usageError("--webhook-cert and --webhook-key are required")
+	case !guardName.MatchString(o.Name):
+		return usageError("invalid --name %q: use up to 59 lowercase letters, digits, dots and hyphens", o.Name)
+	case o.ForgetMax < 1:
+		return usageError("invalid --forget-max %d: it is a number of instances, at least 1", o.ForgetMax)
+	case o.cluster.kube != "" || len(o.cluster.http) > 0 || o.cluster.contextName != "":
+		return usageError("the guard covers the namespace of its pod: unset RINGCTL_KUBE, RINGCTL_HTTP and the context")
+	case o.env.Getenv("KUBERNETES_SERVICE_HOST") == "":
+		return usageError("the guard runs only in a pod; the Helm chart deploy/helm/ringctl installs it")
+	}
+	return nil
+}
+
+func (o *guardOptions) run(ctx context.Context) error {
+	if err := o.check(); err != nil {
+		return err
+	}
+	serverTLS, err := guard.ServerTLS(o.cert, o.key)
+	if err != nil {
+		return err
+	}
+	server := net.JoinHostPort(o.env.Getenv("KUBERNETES_SERVICE_HOST"), o.env.Getenv("KUBERNETES_SERVICE_PORT"))
+	inside, err := kube.OpenInside(server, kube.ServiceAccount, o.cluster.kubeSelector)
+	if err != nil {
+		return err
+	}
+	o.cluster.inside, o.cluster.timeout = inside, cmp.Or(o.cluster.timeout, guardTimeout)
+	if _, err := o.cluster.config(ctx); err != nil { // wrong flags must not look like a cluster that is down
+		return err
+	}
+	o.Kubernetes, o.Connect = inside, o.cluster.client
+	o.RingsInStore = len(o.cluster.etcd) > 0 || o.cluster.consul != ""
+	o.Log = slog.New(slog.NewJSONHandler(o.env.Stdout, nil))
+
+	webhook, err := tls.Listen("tcp", o.listen, serverTLS)
+	if err != nil {
+		return fmt.Errorf("guard: %w", err)
+	}
+	defer webhook.Close()
+	status, err := net.Listen("tcp", o.metrics)
+	if err != nil {
+		return fmt.Errorf("guard: %w", err)
+	}
+	o.Log.Info("started", "namespace", inside.Name(), "enforce", o.Enforce,
+		"webhook", webhook.Addr().String(), "metrics", status.Addr().String())
+	g := guard.New(o.Config)
+	return g.Serve(ctx, webhook, status, monitor.NewExporter(g, guard.IdleInterval, nil, diagnose))
+}

@@ -1,0 +1,245 @@
+package guard
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/kube"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/naming"
+	"github.com/ringctl/ringctl/internal/clock"
+)
+
+// A pod with this annotation and value is evicted without a check.
+const (
+	overrideAnnotation = "ringctl/guard"
+	overrideValue      = "off"
+)
+
+// Two replicas may see each other's leases and both withdraw. They try up to holdTries times, after a random part of
+// holdBackoff.
+const (
+	holdTries   = 3
+	holdBackoff = time.Second
+)
+
+// Eviction is a request to evict a pod.
+type Eviction struct {
+	Pod, User string
+	DryRun    bool
+}
+
+// Cause classifies a decision. It is a label of the metrics.
+type Cause string
+
+// Unsafe and Undecided speak against an eviction, the other causes for it.
+const (
+	Safe       Cause = "safe"
+	NoRing     Cause = "no-ring"
+	Dead       Cause = "dead"
+	Overridden Cause = "overridden"
+	Unsafe     Cause = "unsafe"
+	Undecided  Cause = "undecided"
+)
+
+// Outcome is the effect of a decision. It is a label of the metrics.
+type Outcome string
+
+// WouldRefuse takes the place of Refused in a dry run, and in a guard that only reports.
+const (
+	Allowed     Outcome = "allowed"
+	Refused     Outcome = "refused"
+	WouldRefuse Outcome = "would-refuse"
+)
+
+// Decision is the response to an eviction.
+type Decision struct {
+	Outcome Outcome
+	Cause   Cause
+	// Text explains the cause.
+	Text string
+	// Limits are the costs of a yes.
+	Limits []string
+
+	uid string // of the pod
+}
+
+// Decide judges an eviction and records the decision. It returns when ctx ends, with a no if it has no result by then.
+func (g *Guard) Decide(ctx context.Context, e Eviction) Decision {
+	binding := g.cfg.Enforce && !e.DryRun
+	d := g.decide(ctx, e.Pod, binding)
+	switch {
+	case d.Cause != Unsafe && d.Cause != Undecided:
+		d.Outcome = Allowed
+	case binding:
+		d.Outcome = Refused
+	default:
+		d.Outcome = WouldRefuse
+	}
+	g.record.eviction(ctx, e, d)
+	return d
+}
+
+func undecided(err error) Decision {
+	return Decision{Cause: Undecided, Text: "the rings could not be checked: " + naming.Printable(err.Error())}
+}
+
+// decide settles what needs no ring first, so that an override works while the rings cannot be read.
+func (g *Guard) decide(ctx context.Context, name string, binding bool) (d Decision) {
+	pods, err := g.pods.get(ctx)
+	pod, found := pods[name]
+	switch {
+	case err != nil:
+		return undecided(err)
+	case !found:
+		d = Decision{Cause: NoRing, Text: "it is not a pod of this cluster"}
+	case pod.Terminating || !pod.Running:
+		d = Decision{Cause: Dead, Text: "it is terminating or does not run"}
+	case pod.Annotations[overrideAnnotation] == overrideValue:
+		d = Decision{Cause: Overridden, Text: "it has the annotation " + overrideAnnotation + "=" + overrideValue}
+	default:
+		d = g.decideByRings(ctx, pod, pods, binding)
+	}
+	d.uid = pod.UID
+	return d
+}
+
+func (g *Guard) decideByRings(ctx context.Context, pod kube.PodState, pods podList, binding bool) Decision {
+	for try := 1; ; try++ {
+		r, err := g.rings.get(ctx)
+		var ids []string
+		if err == nil {
+			ids = r.instancesOf(pod, pods)
+			if missing := r.views[0].MissingRings(); len(ids) == 0 && missing != "" {
+				err = errors.New(missing)
+			}
+		}
+		switch {
+		case err != nil && !pod.Gossips && !g.cfg.RingsInStore:
+			return Decision{Cause: NoRing, Text: "it has no gossip port"}
+		case err != nil:
+			return undecided(err)
+		case len(ids) == 0:
+			return Decision{Cause: NoRing, Text: "it is in no ring"}
+		case r.dead(ids):
+			return Decision{Cause: Dead, Text: "all views show it as dead"}
+		}
+		d := g.judge(r, pods, ids, nil)
+		if d.Cause != Safe || !binding {
+			return d
+		}
+		d = g.holdInTime(ctx, r, pod, pods, ids)
+		if d.Cause != Unsafe || try == holdTries || clock.Sleep(ctx, rand.N(holdBackoff)) != nil {
+			return d
+		}
+	}
+}
+
+// judge applies the one judgement. The request is not exclusive: Kubernetes repeats an eviction that a disruption
+// budget has refused, and a pipeline may drain a node while it holds a lease on the instances there.
+func (g *Guard) judge(r *rings, pods podList, ids []string, leases []model.Lease) Decision {
+	result, err := model.CanStop(r.views, model.StopRequest{IDs: ids, Strict: g.cfg.Strict, NoBatch: true,
+		Leases: slices.Concat(leases, r.views[0].Probes().Leases, r.terminating(pods))})
+	switch {
+	case err != nil:
+		return undecided(err)
+	case !result.OK:
+		reason := result.Reasons[0]
+		text := reason.String()
+		if reason.Ring != "" {
+			text = "ring " + reason.Ring + ": " + text
+		}
+		return Decision{Cause: Unsafe, Text: text}
+	}
+	return Decision{Cause: Safe, Limits: result.Limits,
+		Text: fmt.Sprintf("%s can stop (rings: %s)", model.JoinSome(ids), strings.Join(result.Rings, ", "))}
+}
+
+// holdInTime is hold, but returns when ctx ends although a lease is still being released.
+func (g *Guard) holdInTime(ctx context.Context, r *rings, pod kube.PodState, pods podList, ids []string) Decision {
+	done := make(chan Decision, 1)
+	go func() { done <- g.hold(ctx, r, pod, pods, ids) }()
+	select {
+	case d := <-done:
+		return d
+	case <-ctx.Done():
+		return undecided(context.Cause(ctx))
+	}
+}
+
+// hold takes the lease first and decides afterwards, on views that were read after the grant. It therefore sees each
+// earlier caller: by its lease, or by the instances that it has stopped.
+func (g *Guard) hold(ctx context.Context, before *rings, pod kube.PodState, pods podList, ids []string) Decision {
+	own, all, d := g.take(ctx, before, pod, pods, ids)
+	if d.Cause != Safe {
+		return d
+	}
+	pods, r, err := g.read(ctx)
+	if err != nil {
+		d = undecided(err)
+	} else {
+		d = g.judge(r, pods, ids, all)
+	}
+	if d.Cause != Safe {
+		g.release(ctx, before, own)
+		return d
+	}
+	// The new lease replaces those of earlier requests for this pod. Only leases from before the grant are released,
+	// so that two concurrent requests cannot release each other's.
+	for _, l := range before.views[0].Probes().Leases {
+		if l.Holder == own.Holder {
+			g.release(ctx, r, l)
+		}
+	}
+	select {
+	case g.granted <- struct{}{}:
+	default:
+	}
+	return d
+}
+
+// take takes a lease, and keeps it if it is compatible with the others. The evictions of one replica take turns here,
+// so that the first one wins where all would otherwise see each other and withdraw. The later ones lose before they
+// take a lease, because even a brief one could turn the winner's last check into a no.
+func (g *Guard) take(ctx context.Context, r *rings, pod kube.PodState, pods podList,
+	ids []string) (own model.Lease, all []model.Lease, d Decision) {
+	select {
+	case g.granting <- struct{}{}:
+		defer func() { <-g.granting }()
+	case <-ctx.Done():
+		return own, nil, undecided(context.Cause(ctx))
+	}
+	if r.grants < g.grants.Load() {
+		if d = g.judge(r, pods, ids, g.latest); d.Cause != Safe {
+			return own, nil, d
+		}
+	}
+	own, all, err := r.client.TakeLease(ctx, r.views, ids,
+		client.LeaseRequest{Holder: g.holder(pod), Reason: "eviction", Duration: firstLease})
+	if err != nil {
+		return own, nil, undecided(err)
+	}
+	if d = g.judge(r, pods, ids, all); d.Cause != Safe {
+		g.release(ctx, r, own)
+		return own, nil, d
+	}
+	g.latest = all
+	g.grants.Add(1)
+	return own, all, d
+}
+
+// read returns the pods, and views that are at least as recent.
+func (g *Guard) read(ctx context.Context) (podList, *rings, error) {
+	pods, err := g.pods.get(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	r, err := g.rings.get(ctx)
+	return pods, r, err
+}

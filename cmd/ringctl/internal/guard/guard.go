@@ -1,0 +1,116 @@
+// Package guard answers the eviction requests of Kubernetes with [model.CanStop].
+//
+// Start with [New]. [Guard.Decide] judges one eviction and takes a lease for a yes. [Guard.Poll] keeps that lease until
+// the instance serves again, and forgets dead instances. A guard remembers nothing that a decision depends on: each
+// lease names its pod, so any replica continues the work of one that was killed.
+package guard
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/kube"
+	"github.com/ringctl/ringctl/client/model"
+)
+
+// Kubernetes is the namespace of the guard. *kube.Inside implements it.
+type Kubernetes interface {
+	// Name returns the name of the namespace.
+	Name() string
+	PodStates(ctx context.Context) ([]kube.PodState, error)
+	Recreates(ctx context.Context, pod string) (bool, error)
+	Record(ctx context.Context, e kube.PodEvent) error
+}
+
+// Config describes a guard.
+type Config struct {
+	Kubernetes Kubernetes
+	// Connect returns a client. It is called again after a failed read, because the guard may start before the cluster.
+	Connect func(context.Context) (*client.Client, error)
+	// RingsInStore is true if the rings are in etcd or Consul, so that a pod without a gossip port may be in one.
+	RingsInStore bool
+	// Name starts the holders of the guard's leases. All replicas have the same one.
+	Name string
+	// Enforce refuses evictions, takes leases and forgets instances. Without it, the guard only reports.
+	Enforce bool
+	// Strict is that of a [model.StopRequest].
+	Strict bool
+	// ForgetAfter is the heartbeat age from which an instance without a pod is forgotten; zero is never.
+	ForgetAfter time.Duration
+	// ForgetMax is the number of dead instances above which none is forgotten.
+	ForgetMax int
+	// Log receives one line for each decision.
+	Log *slog.Logger
+}
+
+// Guard decides about evictions. Its methods are safe for concurrent use, except that polls must not overlap.
+type Guard struct {
+	cfg   Config
+	pods  sharedRead[podList]
+	rings sharedRead[*rings]
+	// client belongs to the read of the rings that is running.
+	client *client.Client
+	// granting admits one eviction at a time to the store of leases.
+	granting chan struct{}
+	// grants counts the leases that this replica has taken and kept. latest, which granting protects, are all leases
+	// at the last of these grants.
+	grants atomic.Int64
+	latest []model.Lease
+	// granted wakes the poll after a yes.
+	granted chan struct{}
+	// polled are the IDs of the guard's leases at the previous poll.
+	polled map[string]bool
+	record *recorder
+
+	mu   sync.Mutex
+	last *rings // of the latest poll; nil if that failed
+}
+
+// New returns a guard. It does not connect.
+func New(cfg Config) *Guard {
+	g := &Guard{cfg: cfg, granting: make(chan struct{}, 1), granted: make(chan struct{}, 1), record: newRecorder(cfg)}
+	g.pods.read, g.rings.read = g.readPods, g.readRings
+	return g
+}
+
+func (g *Guard) readPods(ctx context.Context) (podList, error) {
+	states, err := g.cfg.Kubernetes.PodStates(ctx)
+	pods := make(podList, len(states))
+	for _, p := range states {
+		pods[p.Name] = p
+	}
+	return pods, err
+}
+
+func (g *Guard) readRings(ctx context.Context) (*rings, error) {
+	if g.client == nil {
+		connected, err := g.cfg.Connect(ctx)
+		if err != nil {
+			return nil, err
+		}
+		g.client = connected
+	}
+	grants := g.grants.Load()
+	views, err := g.client.Views(ctx)
+	if len(views) == 0 {
+		g.client = nil
+		return nil, err
+	}
+	r := newRings(g.client, views)
+	r.unreachable, r.grants = err, grants
+	return r, nil
+}
+
+// Views returns the views of the latest poll as [client.Client.Views] does; none if that poll failed.
+func (g *Guard) Views(context.Context) ([]*model.Snapshot, error) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.last == nil {
+		return nil, errNoPoll
+	}
+	return g.last.views, g.last.unreachable
+}

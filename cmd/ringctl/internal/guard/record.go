@@ -1,0 +1,121 @@
+package guard
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/ringctl/ringctl/client/kube"
+)
+
+// eventInterval is the least time between two events with one pod and reason. kubectl drain retries every 5 seconds.
+const eventInterval = time.Minute
+
+// forgetOutcome is the result of an attempt to forget an instance. It is a label of the metrics.
+type forgetOutcome string
+
+const (
+	forgotten     forgetOutcome = "forgotten"
+	wouldForget   forgetOutcome = "would-forget"
+	forgetSkipped forgetOutcome = "skipped"
+)
+
+var (
+	evictionReasons = map[Outcome]string{
+		Allowed: "EvictionAllowed", Refused: "EvictionRefused", WouldRefuse: "EvictionWouldBeRefused"}
+	forgetReasons = map[forgetOutcome]string{
+		forgotten: "InstanceForgotten", wouldForget: "InstanceWouldBeForgotten", forgetSkipped: "InstanceNotForgotten"}
+)
+
+// recorder turns decisions into audit lines, Kubernetes events and metrics.
+type recorder struct {
+	cfg     Config
+	leases  atomic.Int64
+	sending sync.WaitGroup
+
+	mu        sync.Mutex
+	evictions map[evictionLabels]int
+	forgets   map[forgetOutcome]int
+	sent      map[kube.PodEvent]time.Time // without their messages
+}
+
+type evictionLabels struct {
+	outcome Outcome
+	cause   Cause
+}
+
+// allEvictionLabels are exported from the start, so that the first decision of each kind shows as an increase.
+var allEvictionLabels = []evictionLabels{{Allowed, Safe}, {Allowed, NoRing}, {Allowed, Dead}, {Allowed, Overridden},
+	{Refused, Unsafe}, {Refused, Undecided}, {WouldRefuse, Unsafe}, {WouldRefuse, Undecided}}
+
+func newRecorder(cfg Config) *recorder {
+	return &recorder{cfg: cfg, evictions: map[evictionLabels]int{}, forgets: map[forgetOutcome]int{},
+		sent: map[kube.PodEvent]time.Time{}}
+}
+
+// eviction records a decision. A dry run leaves only its audit line, and a pod outside the rings gets no event.
+func (r *recorder) eviction(ctx context.Context, e Eviction, d Decision) {
+	r.cfg.Log.Info("eviction", "pod", e.Pod, "user", e.User, "dryRun", e.DryRun,
+		"outcome", d.Outcome, "cause", d.Cause, "reason", d.Text)
+	if e.DryRun {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.evictions[evictionLabels{d.Outcome, d.Cause}]++
+	if d.Cause != NoRing {
+		r.send(ctx, kube.PodEvent{Pod: e.Pod, UID: d.uid, Reason: evictionReasons[d.Outcome],
+			Warning: d.Outcome != Allowed || d.Cause == Overridden}, d.Text)
+	}
+}
+
+func (r *recorder) forgetting(ctx context.Context, id string, outcome forgetOutcome, text string) {
+	r.cfg.Log.Info("forget", "instance", id, "outcome", outcome, "reason", text)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.forgets[outcome]++
+	r.send(ctx, kube.PodEvent{Pod: id, Reason: forgetReasons[outcome], Warning: outcome == forgetSkipped}, text)
+}
+
+// send creates an event in the background, so that no response waits for it. The caller holds the lock.
+func (r *recorder) send(ctx context.Context, e kube.PodEvent, message string) {
+	maps.DeleteFunc(r.sent, func(_ kube.PodEvent, at time.Time) bool { return time.Since(at) > eventInterval })
+	if _, recent := r.sent[e]; recent {
+		return
+	}
+	r.sent[e] = time.Now()
+	e.Source, e.Message = r.cfg.Name, message
+	r.sending.Go(func() {
+		if err := r.cfg.Kubernetes.Record(context.WithoutCancel(ctx), e); err != nil {
+			r.cfg.Log.Warn("event lost", "pod", e.Pod, "error", err)
+		}
+	})
+}
+
+// WriteMetrics writes the metrics of the guard in the text format of Prometheus.
+func (g *Guard) WriteMetrics(w io.Writer) {
+	r := g.record
+	r.mu.Lock()
+	evictions, forgets := maps.Clone(r.evictions), maps.Clone(r.forgets)
+	r.mu.Unlock()
+	family := func(name, kind, help string) string {
+		name = "ringctl_guard_" + name
+		fmt.Fprintf(w, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, kind)
+		return name
+	}
+	name := family("evictions_total", "counter", "Decisions about evictions, without dry runs.")
+	for _, l := range allEvictionLabels {
+		fmt.Fprintf(w, "%s{cause=%q,outcome=%q} %d\n", name, l.cause, l.outcome, evictions[l])
+	}
+	name = family("forgets_total", "counter", "Attempts to forget a dead instance.")
+	for _, outcome := range slices.Sorted(maps.Keys(forgetReasons)) {
+		fmt.Fprintf(w, "%s{outcome=%q} %d\n", name, outcome, forgets[outcome])
+	}
+	name = family("leases", "gauge", "Leases of all replicas of the guard at the latest successful poll.")
+	fmt.Fprintf(w, "%s %d\n", name, r.leases.Load())
+}

@@ -1,0 +1,183 @@
+package guard
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/clienttest"
+	"github.com/ringctl/ringctl/client/kube"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/ringapi"
+)
+
+const ringKey = "collectors/ring"
+
+// world is a gossip cluster of ingesters in zones a, b and c, in turn, and the namespace with their pods.
+type world struct {
+	t       *testing.T
+	cluster *clienttest.Cluster
+	client  *client.Client
+
+	mu       sync.Mutex
+	pods     podList
+	wanted   map[string]bool // by a StatefulSet
+	notReady map[string]bool
+	events   []string
+}
+
+func newWorld(t *testing.T, ingesters int) *world {
+	t.Parallel()
+	w := &world{t: t, pods: podList{"grafana": {Name: "grafana", Running: true}},
+		wanted: map[string]bool{}, notReady: map[string]bool{}}
+	var names []string
+	for i := range ingesters {
+		name := fmt.Sprint("ingester-", i)
+		names, w.wanted[name] = append(names, name), true
+		w.pods[name] = kube.PodState{Name: name, UID: fmt.Sprint("first", i), Gossips: true, Running: true}
+	}
+	var err error
+	w.cluster, err = clienttest.Start(t.Context(), clienttest.Config{Names: names})
+	w.must(err)
+	t.Cleanup(func() { w.must(w.cluster.Close()) })
+	w.cluster.Describe(func(name string, n *ringapi.Node) {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		if w.notReady[name] {
+			n.NotReady = "starting"
+		}
+	})
+	w.must(w.cluster.Put(ringKey, clienttest.Ring("ingester", ingesters, 8, time.Now(), "a", "b", "c")))
+	w.client, err = client.New(client.Config{Seeds: w.cluster.Seeds(), HeartbeatTimeout: time.Hour})
+	w.must(err)
+	return w
+}
+
+func (w *world) must(err error) {
+	w.t.Helper()
+	if err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+func (w *world) equal(what string, got any, want string) {
+	w.t.Helper()
+	if fmt.Sprint(got) != want {
+		w.t.Errorf("%s: got %v, want %s", what, got, want)
+	}
+}
+
+// guard starts a replica. Config needs only what a user sets.
+func (w *world) guard(cfg Config) *Guard {
+	cfg.Kubernetes, cfg.Name, cfg.Log = w, "guard", slog.New(slog.NewTextHandler(w.t.Output(), nil))
+	if cfg.Connect == nil {
+		cfg.Connect = func(context.Context) (*client.Client, error) { return w.client, nil }
+	}
+	g := New(cfg)
+	w.t.Cleanup(g.record.sending.Wait)
+	return g
+}
+
+func (w *world) change(f func()) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	f()
+}
+
+func (w *world) editPod(name string, edit func(*kube.PodState)) {
+	w.change(func() {
+		pod := w.pods[name]
+		pod.Name = name
+		edit(&pod)
+		w.pods[name] = pod
+	})
+}
+
+// addDead adds an entry to zone a whose process ended some time ago.
+func (w *world) addDead(id string, age time.Duration) {
+	d := ring.NewDesc()
+	d.Instances[id] = ring.Instance{ID: id, Addr: "127.0.0.1:0", Zone: "a", State: ring.Active,
+		Tokens: []uint32{uint32(id[len(id)-1])}, Timestamp: time.Now().Add(-age).Unix()}
+	w.must(w.cluster.Put(ringKey, d))
+}
+
+func (w *world) Name() string { return "traces" }
+
+func (w *world) PodStates(context.Context) (pods []kube.PodState, _ error) {
+	w.change(func() { pods = slices.Collect(maps.Values(w.pods)) })
+	return pods, nil
+}
+
+func (w *world) Recreates(_ context.Context, pod string) (wanted bool, _ error) {
+	w.change(func() { wanted = w.wanted[pod] })
+	return wanted, nil
+}
+
+func (w *world) Record(_ context.Context, e kube.PodEvent) error {
+	w.change(func() { w.events = append(w.events, e.Pod+" "+e.Reason) })
+	return nil
+}
+
+func (w *world) eventsOf(g *Guard) []string {
+	g.record.sending.Wait()
+	return slices.Sorted(slices.Values(w.events))
+}
+
+func (w *world) snapshot() *model.Snapshot {
+	views, err := w.client.Views(w.t.Context())
+	w.must(err)
+	return views[0]
+}
+
+// holders returns the holders of all leases, sorted.
+func (w *world) holders() (out []string) {
+	for _, l := range w.snapshot().Probes().Leases {
+		out = append(out, l.Holder)
+	}
+	slices.Sort(out)
+	return out
+}
+
+// poll polls twice, because a poll leaves new leases alone.
+func (w *world) poll(g *Guard) {
+	w.t.Helper()
+	w.must(g.Poll(w.t.Context()))
+	w.must(g.Poll(w.t.Context()))
+}
+
+// post sends a review, and returns "allowed" or the status, followed by the warnings.
+func (w *world) post(g *Guard, timeout, fields string) string {
+	body := `{"request": {"uid": "7", "namespace": "traces", "subResource": "eviction", ` + fields + `}}`
+	recorder := httptest.NewRecorder()
+	g.ServeHTTP(recorder, httptest.NewRequest(http.MethodPost, "/?timeout="+timeout, strings.NewReader(body)))
+	var out review
+	if err := json.Unmarshal(recorder.Body.Bytes(), &out); err != nil || out.Response.UID != "7" {
+		return fmt.Sprint("HTTP ", recorder.Code, " ", recorder.Body)
+	}
+	result := "allowed"
+	if !out.Response.Allowed {
+		result = fmt.Sprint(out.Response.Status.Code, " ", out.Response.Status.Message)
+	}
+	return strings.Join(append([]string{result}, out.Response.Warnings...), "; ")
+}
+
+// evict wants a response that starts with the first text and contains the others.
+func (w *world) evict(g *Guard, pod string, want ...string) {
+	w.t.Helper()
+	got := w.post(g, "5m", `"name": "`+pod+`"`)
+	lacks := func(text string) bool { return !strings.Contains(got, text) }
+	if !strings.HasPrefix(got, want[0]) || slices.ContainsFunc(want, lacks) {
+		w.t.Errorf("evict %s: got %q, want %q", pod, got, want)
+	}
+}

@@ -1,0 +1,64 @@
+package helm
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"go.yaml.in/yaml/v3"
+)
+
+func TestGuardChartHasTheAlertsOfTheExporter(t *testing.T) {
+	got, err := os.ReadFile("ringctl/files/alerts.yaml")
+	want, err2 := os.ReadFile("../../contrib/prometheus/ringctl-rules.yaml")
+	if err != nil || err2 != nil || string(got) != string(want) {
+		t.Errorf("ringctl/files/alerts.yaml is no copy of contrib/prometheus/ringctl-rules.yaml (%v, %v)", err, err2)
+	}
+}
+
+func TestGuardChart(t *testing.T) {
+	if os.Getenv("RINGCTL_TEST_HELM") == "" {
+		t.Skip("set RINGCTL_TEST_HELM=1; needs helm")
+	}
+	const (
+		hook = "ValidatingWebhookConfiguration.webhooks.0."
+		args = "Deployment.CONTAINER.args"
+	)
+	for _, c := range []struct{ values, path, want string }{
+		{"{}", args, "tls.key]"},
+		{"{}", hook + "failurePolicy", "Ignore"},
+		{"{}", hook + "namespaceSelector.matchExpressions.0.values", "[traces]"},
+		{"{}", hook + "clientConfig.caBundle", "LS0tLS1CRUdJTi"}, // -----BEGIN
+		{"enforce: true", hook + "failurePolicy", "Fail"},
+		{"{enforce: true, failurePolicy: Ignore}", hook + "failurePolicy", "Ignore"},
+		{"{enforce: true, forget: {after: 1h}, extraArgs: [--strict]}", args,
+			"--enforce --forget-after=1h --forget-max=3 --strict]"},
+		{"certManager: {enabled: true}", "Certificate.spec.dnsNames", "[ringctl-guard.traces.svc]"},
+		{"certManager: {enabled: true}", "Secret", "<nil>"},
+		{"prometheusRule: {enabled: true}", "PrometheusRule.spec.groups.0.rules.0.alert", "RingctlBlind"},
+		{"serviceMonitor: {enabled: true, labels: {team: a}}", "ServiceMonitor.metadata.labels.team", "a"},
+		{"enforced: true", "error", "enforced"},
+	} {
+		cmd := exec.CommandContext(t.Context(), "helm", "template", "ringctl", "ringctl", "-n", "traces", "-f", "-",
+			"--kube-version", "1.30.0")
+		cmd.Stdin = strings.NewReader(c.values)
+		manifests, err := cmd.CombinedOutput()
+		all := tree{}
+		if err != nil {
+			all["error"], manifests = string(manifests), nil
+		}
+		for manifest := range strings.SplitSeq(string(manifests), "\n---\n") {
+			var object tree
+			if err := yaml.Unmarshal([]byte(manifest), &object); err != nil {
+				t.Fatalf("%v in\n%s", err, manifest)
+			}
+			all[fmt.Sprint(object["kind"])] = object
+		}
+		got := fmt.Sprint(lookup(all, c.path))
+		if !strings.Contains(got, c.want) || (err != nil) != (c.path == "error") {
+			t.Errorf("%s: %s is %s (error: %v), want %s", c.values, c.path, got, all["error"], c.want)
+		}
+	}
+}

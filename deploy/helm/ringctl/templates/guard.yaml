@@ -1,0 +1,84 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata: {{- include "ringctl.metadata" . | nindent 2 }}
+spec:
+  replicas: {{ .Values.replicas }}
+  selector:
+    matchLabels: {{- include "ringctl.selectorLabels" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- merge (include "ringctl.selectorLabels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
+    spec:
+      serviceAccountName: {{ include "ringctl.name" . }}
+      priorityClassName: {{ .Values.priorityClassName | quote }}
+      nodeSelector: {{ toJson .Values.nodeSelector }}
+      tolerations: {{ toJson .Values.tolerations }}
+      {{- with .Values.image.pullSecrets }}
+      imagePullSecrets:
+        {{- range . }}
+        - name: {{ quote . }}
+        {{- end }}
+      {{- end }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {{- include "ringctl.selectorLabels" . | nindent 14 }}
+      securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+      containers:
+        - name: guard
+          image: "{{ .Values.image.registry }}/{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args:
+            - guard
+            - --name={{ include "ringctl.name" . }}
+            - --webhook-cert=/etc/webhook/tls.crt
+            - --webhook-key=/etc/webhook/tls.key
+            {{- if .Values.enforce }}
+            - --enforce
+            {{- end }}
+            {{- if .Values.forget.after }}
+            - --forget-after={{ .Values.forget.after }}
+            - --forget-max={{ .Values.forget.max }}
+            {{- end }}
+            {{- range .Values.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
+          env: {{ toJson .Values.extraEnv }}
+          ports:
+            - {name: webhook, containerPort: 9443}
+            - {name: metrics, containerPort: 9946}
+          readinessProbe: {httpGet: {path: /ready, port: metrics}, periodSeconds: 2}
+          lifecycle:
+            preStop: {sleep: {seconds: 5}} # until the API server no longer calls this pod
+          resources: {{ toJson .Values.resources }}
+          securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+          volumeMounts:
+            - {name: webhook, mountPath: /etc/webhook, readOnly: true}
+            {{- range .Values.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
+      volumes:
+        - {name: webhook, secret: {secretName: {{ include "ringctl.name" . }}}}
+        {{- range .Values.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
+---
+apiVersion: v1
+kind: Service
+metadata: {{- include "ringctl.metadata" . | nindent 2 }}
+spec:
+  selector: {{- include "ringctl.selectorLabels" . | nindent 4 }}
+  ports:
+    - {name: webhook, port: 9443}
+    - {name: metrics, port: 9946}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {{- include "ringctl.metadata" . | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels: {{- include "ringctl.selectorLabels" . | nindent 6 }}

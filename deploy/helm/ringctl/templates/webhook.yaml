@@ -1,0 +1,67 @@
+{{- $name := include "ringctl.name" . -}}
+{{- $host := printf "%s.%s.svc" $name .Release.Namespace -}}
+{{- $secret := dict -}}
+{{- if .Values.certManager.enabled -}}
+# An authority of its own signs the certificate, so that a renewal does not change what the API server trusts.
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata: {name: {{ $name }}-root, namespace: {{ .Release.Namespace | quote }}}
+spec: {selfSigned: {}}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata: {name: {{ $name }}-root, namespace: {{ .Release.Namespace | quote }}}
+spec: {isCA: true, commonName: {{ $name }}, duration: 87600h, secretName: {{ $name }}-root, issuerRef: {name: {{ $name }}-root}}
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata: {{- include "ringctl.metadata" . | nindent 2 }}
+spec: {ca: {secretName: {{ $name }}-root}}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata: {{- include "ringctl.metadata" . | nindent 2 }}
+spec: {dnsNames: [{{ $host }}], secretName: {{ $name }}, issuerRef: {name: {{ $name }}}}
+{{- else -}}
+{{- $secret = (lookup "v1" "Secret" .Release.Namespace $name).data -}}
+{{- if not $secret -}}
+{{- $ca := genCA $name 3650 -}}
+{{- $cert := genSignedCert $name nil (list $host) 3650 $ca -}}
+{{- $secret = dict "ca.crt" (b64enc $ca.Cert) "tls.crt" (b64enc $cert.Cert) "tls.key" (b64enc $cert.Key) -}}
+{{- end -}}
+apiVersion: v1
+kind: Secret
+metadata: {{- include "ringctl.metadata" . | nindent 2 }}
+type: kubernetes.io/tls
+data: {{ toJson $secret }}
+{{- end }}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata:
+  name: {{ $name }}.{{ .Release.Namespace }}
+  labels: {{- include "ringctl.selectorLabels" . | nindent 4 }}
+  {{- if .Values.certManager.enabled }}
+  annotations:
+    cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/{{ $name }}
+  {{- end }}
+webhooks:
+  - name: {{ $host }}
+    admissionReviewVersions: [v1]
+    sideEffects: NoneOnDryRun
+    timeoutSeconds: 25
+    failurePolicy: {{ ternary .Values.failurePolicy "Ignore" .Values.enforce }}
+    rules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods/eviction], scope: Namespaced}
+    namespaceSelector:
+      matchExpressions:
+        - {key: kubernetes.io/metadata.name, operator: In, values: [{{ .Release.Namespace | quote }}]}
+        - {key: ringctl/guard, operator: NotIn, values: ["off"]}
+    matchConditions: # a guard that is down must not hold up its own pods; an eviction has no labels
+      - name: not-the-guard
+        expression: "!request.name.matches('^{{ $name }}-[a-z0-9]+-[a-z0-9]{5}$')"
+    clientConfig:
+      service: {name: {{ $name }}, namespace: {{ .Release.Namespace | quote }}, port: 9443, path: /evictions}
+      {{- with get $secret "ca.crt" }}
+      caBundle: {{ . }}
+      {{- end }}

@@ -1,0 +1,39 @@
+# Install the chart in the namespace of the cluster that it guards. docs/guard.md explains it.
+
+# false only reports what the guard would refuse or forget.
+enforce: false
+# What Kubernetes does with an eviction while no replica responds: Fail or Ignore. It is Ignore without enforce.
+failurePolicy: Fail
+
+forget:
+  after: "" # such as 1h; empty: never
+  max: 3 # nothing is forgotten while more instances are dead
+
+# Further flags of ringctl guard, such as --strict, --kube-selector or --etcd, and the files and variables that they need.
+extraArgs: []
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+certManager:
+  # false: the chart creates a certificate for ten years, and keeps it in upgrades.
+  enabled: false
+
+# Objects of the Prometheus operator.
+serviceMonitor: {enabled: false, labels: {}}
+prometheusRule: {enabled: false, labels: {}}
+
+image:
+  registry: ghcr.io
+  repository: ringctl/ringctl
+  tag: "" # default: the chart's appVersion
+  pullPolicy: IfNotPresent
+  pullSecrets: [] # names
+
+replicas: 2
+resources:
+  requests: {cpu: 100m, memory: 128Mi}
+podLabels: {}
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
