@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/doctor"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
@@ -162,5 +163,21 @@ func (q inquiry) checkDrain(id string) {
 	if (len(fails) > 0 && check.Level == client.Pass) ||
 		(len(fails) == 0 && check.Level == client.Block && !q.world.hides()) {
 		q.t.Errorf("drain %s: got %+v, want it to follow the failures %s", id, check, fails)
+	}
+}
+
+// TestLeaseOutlastsTheEntry leases an ingester that has left the ring without a tombstone. It must count as one with.
+func TestLeaseOutlastsTheEntry(t *testing.T) {
+	w := &world{layout: layouts[1], factor: 3}
+	for n, id := range []string{"a", "b", "c", "d"} {
+		w.members = append(w.members, member{id: id, tokens: []uint32{uint32(n+1) << 28}, state: ring.Active})
+	}
+	view := w.snapshot()
+	ingesters, _ := view.Ring(w.key)
+	for _, leased := range [][]string{nil, {"gone"}} {
+		got := view.Judge(ingesters, model.Hypothesis{Stop: []string{"a"}, Leases: []model.Lease{{Instances: leased}}})
+		if got.OK() != (leased == nil) || !got.OK() && got.Reasons[0].Code != model.ReasonMissingCopies {
+			t.Errorf("with a lease on %v: got %+v, want missing copies only for the absent ingester", leased, got.Reasons)
+		}
 	}
 }

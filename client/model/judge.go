@@ -89,7 +89,31 @@ type attempt struct {
 	lease    *Lease
 }
 
+// withLeased returns the judge for which leased instances count as absent if they are in no ring. A lease is the only
+// record of an ingester that has left a ring without tombstones. It names no ring, so it may have been an ingester.
+func (j *judge) withLeased(leases []Lease) *judge {
+	if len(leases) == 0 || !j.view.keepsOwnCopies(j.ring) {
+		return j
+	}
+	with := *j
+	for _, lease := range leases {
+		for _, id := range lease.Instances {
+			elsewhere := func(r Ring) bool {
+				_, found := r.Instance(id)
+				left := slices.ContainsFunc(r.Tombstones, func(t Tombstone) bool { return t.ID == id })
+				return found || left && r.Key != j.ring.Key
+			}
+			counted := slices.ContainsFunc(with.absent, func(a absence) bool { return a.id == id })
+			if !counted && !slices.ContainsFunc(j.view.Rings, elsewhere) {
+				with.absent = append(slices.Clip(with.absent), absence{id: id, evidence: "leased by " + lease.Holder})
+			}
+		}
+	}
+	return &with
+}
+
 func (j *judge) decide(h Hypothesis) Judgement {
+	j = j.withLeased(h.Leases)
 	var bases []attempt
 	for _, placed := range j.placements {
 		before := j.view.present(j.ring, placed)
