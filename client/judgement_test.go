@@ -11,8 +11,8 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/doctor"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
 
