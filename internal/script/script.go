@@ -54,7 +54,7 @@ func RunInside(t *testing.T, pattern string, test func(t *testing.T, play func(c
 				return
 			}
 			if !*rewrite {
-				t.Fatalf("%s has a different output (-rewrite accepts it):\n%s", file, got)
+				t.Fatalf("%s has a different output (-rewrite accepts it):\n%s", file, differences(got, string(want)))
 			}
 			if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 				t.Fatal(err)
@@ -91,6 +91,19 @@ func run(text string, command func(args []string) string) string {
 		}
 		for len(lines) > 0 && strings.HasPrefix(lines[0], "  ") {
 			lines = lines[1:]
+		}
+	}
+	return out.String()
+}
+
+// differences lists the commands whose output differs between two versions of a script. The versions have the same
+// commands, because run copies them.
+func differences(got, want string) string {
+	var out strings.Builder
+	gotParts, wantParts := strings.Split("\n"+got, "\n> "), strings.Split("\n"+want, "\n> ")
+	for i := range min(len(gotParts), len(wantParts)) {
+		if gotParts[i] != wantParts[i] {
+			fmt.Fprintf(&out, "got:\n> %s\nwant:\n> %s\n", gotParts[i], wantParts[i])
 		}
 	}
 	return out.String()
