@@ -41,10 +41,41 @@ func JaegerProto(message []byte) (spans, error) {
 		if err := batch.Unmarshal(part); err != nil {
 			return ptrace.Traces{}, wrap("Jaeger protobuf", err)
 		}
-		batch.Process = process
-		return jaeger.ProtoToTraces([]*jaegerproto.Batch{&batch})
+		return convertByProcess(batch.Spans, process)
 	}
 	return s, wrap("Jaeger protobuf", err)
+}
+
+// convertByProcess translates spans that have a process of their own, or else that of their batch. Given several
+// processes, the Collector's translator returns them in the order of a map. But the same message must always give the
+// same bytes, by which generators recognize a repeated export.
+func convertByProcess(list []*jaegerproto.Span, ofBatch *jaegerproto.Process) (ptrace.Traces, error) {
+	var batches []*jaegerproto.Batch
+	byProcess := map[string]*jaegerproto.Batch{} // by the encoded process; "" is that of the batch
+	for _, span := range list {
+		key, process := "", ofBatch
+		if span.Process != nil {
+			encoded, err := span.Process.Marshal()
+			if err != nil {
+				return ptrace.Traces{}, wrap("Jaeger protobuf", err)
+			}
+			key, process = "own"+string(encoded), span.Process
+		}
+		if byProcess[key] == nil {
+			byProcess[key] = &jaegerproto.Batch{Process: process}
+			batches = append(batches, byProcess[key])
+		}
+		byProcess[key].Spans = append(byProcess[key].Spans, span)
+	}
+	out := ptrace.NewTraces()
+	for _, batch := range batches {
+		one, err := jaeger.ProtoToTraces([]*jaegerproto.Batch{batch})
+		if err != nil {
+			return out, err
+		}
+		one.ResourceSpans().MoveAndAppendTo(out.ResourceSpans())
+	}
+	return out, nil
 }
 
 // JaegerSpan is jaeger.api_v2.Span, the message in Kafka.
@@ -55,7 +86,7 @@ func JaegerSpan(message []byte) (spans, error) {
 		if err := span.Unmarshal(part); err != nil {
 			return ptrace.Traces{}, wrap("Jaeger protobuf", err)
 		}
-		return jaeger.ProtoToTraces([]*jaegerproto.Batch{{Spans: []*jaegerproto.Span{&span}, Process: span.Process}})
+		return convertByProcess([]*jaegerproto.Span{&span}, nil)
 	}}, nil
 }
 

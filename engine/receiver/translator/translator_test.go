@@ -149,6 +149,37 @@ func TestEveryFormat(t *testing.T) {
 	}
 }
 
+// TestRepeatedMessageGivesSameBytes matters because generators recognize a repeated export by its bytes.
+func TestRepeatedMessageGivesSameBytes(t *testing.T) {
+	messages := encodings(t, 20)
+	several := messages["jaeger protobuf"]
+	var request api_v2.PostSpansRequest
+	err := request.Unmarshal(several.message)
+	for i, span := range request.Batch.Spans[1:] {
+		span.Process = &jaegerproto.Process{ServiceName: fmt.Sprint("service", i%7)}
+	}
+	message, marshalErr := request.Marshal()
+	if err := errors.Join(err, marshalErr); err != nil {
+		t.Fatal(err)
+	}
+	several.message = message
+	messages["jaeger protobuf with several processes"] = several
+
+	for name, m := range messages {
+		results := map[string]bool{}
+		for range 20 {
+			otlp, err := New().Translate(t.Context(), m.format, m.message, 16<<20)
+			if err != nil {
+				t.Fatalf("%s: %v", name, err)
+			}
+			results[string(otlp)] = true
+		}
+		if len(results) != 1 {
+			t.Errorf("%s: got %d different results, want 1", name, len(results))
+		}
+	}
+}
+
 func TestLimits(t *testing.T) {
 	tags := strings.Repeat(`"key":"value",`, maxElements)
 	batch := jaegerThriftBatch(1)
