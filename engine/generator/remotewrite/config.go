@@ -9,6 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/exp/api/remote"
 	"github.com/prometheus/common/config"
+	"github.com/prometheus/prometheus/model/relabel"
 
 	"github.com/ringctl/ringctl/engine/tenant"
 )
@@ -24,6 +25,8 @@ type EndpointConfig struct {
 	NativeHistograms bool                     `yaml:"send_native_histograms"` // also send native histograms
 	Queue            QueueConfig              `yaml:"queue_config"`
 	HTTP             config.HTTPClientConfig  `yaml:",inline"`
+
+	Relabel []*relabel.Config `yaml:"write_relabel_configs,omitempty"` // change or drop series before they are sent
 
 	SigV4         *SigV4Config     `yaml:"sigv4,omitempty"`           // sign requests for Amazon Managed Service for Prometheus
 	AzureAD       *AzureADConfig   `yaml:"azuread,omitempty"`         // send tokens of Microsoft Entra ID
@@ -73,5 +76,5 @@ func (c *EndpointConfig) Validate() error {
 	if c.Timeout <= 0 || c.Queue.MinBackoff <= 0 || c.Queue.MaxBackoff < c.Queue.MinBackoff {
 		errs = append(errs, errors.New("remote_timeout and queue_config.min_backoff must be positive, and max_backoff at least min_backoff"))
 	}
-	return errors.Join(append(errs, c.HTTP.Validate(), c.validateAuth())...)
+	return errors.Join(append(errs, c.HTTP.Validate(), c.validateAuth(), c.validateRelabel())...)
 }

@@ -105,6 +105,9 @@ var staleNaN = math.Float64frombits(0x7ff0000000000002)
 // number adds a series. One that is new starts with 0, so that its first value counts as an increase.
 func (e *encoder) number(f *dto.MetricFamily, name string, m *dto.Metric, le string, v float64, created time.Time, kind writev2.Metadata_MetricType) *writev2.TimeSeries {
 	ts := e.series(f, name, m, le, kind)
+	if ts == nil {
+		return nil
+	}
 	now := e.s.Time.UnixMilli()
 	if e.gone {
 		v = staleNaN
@@ -116,6 +119,7 @@ func (e *encoder) number(f *dto.MetricFamily, name string, m *dto.Metric, le str
 	return ts
 }
 
+// series adds a series without samples. It returns nil for one that write_relabel_configs drop.
 func (e *encoder) series(f *dto.MetricFamily, name string, m *dto.Metric, le string, kind writev2.Metadata_MetricType) *writev2.TimeSeries {
 	e.labels = append(e.labels[:0], label{"__name__", name})
 	for _, l := range m.GetLabel() {
@@ -129,6 +133,10 @@ func (e *encoder) series(f *dto.MetricFamily, name string, m *dto.Metric, le str
 	if le != "" {
 		e.labels = append(e.labels, label{"le", le})
 	}
+	e.labels = applyRelabel(e.cfg.Relabel, e.labels)
+	if len(e.labels) == 0 {
+		return nil
+	}
 	slices.SortFunc(e.labels, func(a, b label) int { return cmp.Compare(a.name, b.name) })
 	ts := &writev2.TimeSeries{LabelsRefs: make([]uint32, 0, 2*len(e.labels)), Metadata: &writev2.Metadata{Type: kind, HelpRef: e.symbols.Symbolize(f.GetHelp())}}
 	for _, l := range e.labels {
@@ -140,7 +148,7 @@ func (e *encoder) series(f *dto.MetricFamily, name string, m *dto.Metric, le str
 
 // exemplar adds an exemplar that was not sent before.
 func (e *encoder) exemplar(ts *writev2.TimeSeries, x *dto.Exemplar) {
-	if x == nil || e.gone || !e.cfg.Exemplars || !x.GetTimestamp().AsTime().After(e.s.Since) {
+	if ts == nil || x == nil || e.gone || !e.cfg.Exemplars || !x.GetTimestamp().AsTime().After(e.s.Since) {
 		return
 	}
 	out := &writev2.Exemplar{Value: x.GetValue(), Timestamp: x.GetTimestamp().AsTime().UnixMilli()}
@@ -152,6 +160,9 @@ func (e *encoder) exemplar(ts *writev2.TimeSeries, x *dto.Exemplar) {
 
 func (e *encoder) native(f *dto.MetricFamily, m *dto.Metric, created time.Time) {
 	ts, h := e.series(f, f.GetName(), m, "", writev2.Metadata_METRIC_TYPE_HISTOGRAM), m.GetHistogram()
+	if ts == nil {
+		return
+	}
 	now := e.s.Time.UnixMilli()
 	out := &writev2.Histogram{Schema: h.GetSchema(), ZeroThreshold: h.GetZeroThreshold(), Timestamp: now}
 	if e.gone {

@@ -67,6 +67,9 @@ func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Writer, err
 	w := &Writer{cfg: cfg, log: log, queues: map[string][]*sender{}}
 	w.metrics = newMetrics(w, reg)
 	for _, e := range cfg.Endpoints {
+		if err := e.validateRelabel(); err != nil {
+			return nil, fmt.Errorf("remote write to %s: %w", e.URL, err)
+		}
 		client, err := newClient(context.Background(), &e)
 		if err != nil {
 			return nil, fmt.Errorf("remote write to %s: %w", e.URL, err)

@@ -518,7 +518,7 @@ keys:
         sigv4: {access_key: any, external_id: any, profile: any, region: any, role_arn: any, secret_key: any, service_name: any, use_fips_sts_endpoint: switch}
         tls_config: {ca: any, ca_file: any, ca_ref: any, cert: any, cert_file: any, cert_ref: any, insecure_skip_verify: switch, key: any, key_file: any, key_ref: any, max_version: any, min_version: any, server_name: any}
         url: any
-        write_relabel_configs: is not supported; send the samples through a Prometheus agent or a Collector
+        write_relabel_configs: {action: any, modulus: number, regex: any, replacement: any, separator: any, source_labels: any, target_label: any}
       remote_write_add_org_id_header: switch
       remote_write_flush_deadline: duration
       remote_write_max_queue_bytes: number

@@ -375,3 +375,11 @@ config.RingAdminConfig:
 config.TenantsConfig:
   token_file: File with the tokens of clients; without it, clients need none.
   max_tenants: The most tenants with recent spans per distributor; 0 is unlimited.
+relabel.Config:
+  source_labels: The labels whose values are joined and matched.
+  separator: Joins the values of source_labels; by default a semicolon.
+  regex: Must match the whole joined value; by default (.*).
+  modulus: The divisor of the action hashmod.
+  target_label: The label that the action writes.
+  replacement: The value that the action writes, with groups of regex; by default $1.
+  action: One of the relabel actions of Prometheus; by default replace.
