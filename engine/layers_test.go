@@ -36,6 +36,7 @@ var layers = map[string]string{
 	"engine/gap":                    "", // what a result lacks
 	"engine/query/internal/planner": evaluation,
 	"engine/internal/reads/lru":     "",
+	"engine/internal/checksum":      "",
 	"engine/query/budget":           "", // memory of queries
 	"engine/query/eval":             "engine/trace engine/traceql engine/columnar engine/query/budget",
 	"engine/query/dedup":            evaluation + " engine/query/internal/planner",
@@ -201,7 +202,7 @@ var layers = map[string]string{
 
 const (
 	// anywhere lists small packages without imports from this module, which every package may import.
-	anywhere = " engine/gap engine/internal/reads/lru internal/backoff"
+	anywhere = " engine/gap engine/internal/checksum engine/internal/reads/lru internal/backoff"
 
 	evaluation = "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval" +
 		" engine/internal/reads/readplan"

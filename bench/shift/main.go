@@ -8,6 +8,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"flag"
@@ -107,6 +108,7 @@ func (c *blockCopy) change() error {
 		end = max(end, g.End)
 	}
 	m := c.meta
+	m.DataIndexCRC = crc32.Checksum(c.data[m.DataIndex:], castagnoli)
 	m.Start, m.End = time.Unix(0, c.shifted(m.Start.UnixNano())), time.Unix(0, end)
 	m.MinTrace, m.MaxTrace = m.Groups[0].Min, m.Groups[len(m.Groups)-1].Max
 	return nil
@@ -131,6 +133,11 @@ func (c *blockCopy) changeIDs(chunk *parquet.ChunkInfo, g *block.Group) error {
 	copy(c.data[chunk.Bloom+int64(chunk.BloomLen%bloom.BlockSize):], filter.Bytes())
 	return err
 }
+
+// headerSumField precedes the checksum at the end of a page header.
+const headerSumField = "\xf8\x04"
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // Without options, these cannot fail.
 var (
@@ -167,6 +174,9 @@ func changePage(page []byte, width int, change func(value []byte)) error {
 		binary.LittleEndian.PutUint32(body[size-4:], filler)
 		if crc := binary.AppendVarint(nil, int64(int32(crc32.ChecksumIEEE(body)))); len(crc) == at-sum {
 			copy(page[sum:], crc)
+			if header := page[:len(page)-size]; bytes.HasSuffix(header[:len(header)-5], []byte(headerSumField)) {
+				binary.LittleEndian.PutUint32(header[len(header)-5:], crc32.Checksum(header[:len(header)-5], castagnoli))
+			}
 			return nil
 		}
 	}

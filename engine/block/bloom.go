@@ -53,6 +53,9 @@ func (s *segment) readBlooms(ctx context.Context, leaf int) (own parquet.Bloom) 
 	for g := range groups {
 		if c := &groups[g].Chunks[leaf]; c.BloomLen > 0 {
 			filter := parquet.Bloom(slices.Clone(buf[c.Bloom-r.Start:][:c.BloomLen]))
+			if !c.IsSoundBloom(filter) {
+				filter = nil // rules out nothing
+			}
 			if key.group = first + g; key.group == s.group {
 				own = filter
 			}

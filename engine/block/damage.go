@@ -3,9 +3,11 @@ package block
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/checksum"
 )
 
 // lostError reports unreadable rows that are recorded in the request's
@@ -59,4 +61,12 @@ func (r *rawColumn) losePage(before parquet.Mark, first int) {
 		}
 	}
 	r.partial, r.lost = true, true
+}
+
+// verify compares bytes with their checksum in meta.json, if it has one.
+func verify(b []byte, want uint32) error {
+	if want != 0 && checksum.Of(b) != want {
+		return fmt.Errorf("%w: %w", parquet.ErrDamaged, checksum.ErrMismatch)
+	}
+	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/checksum"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -70,8 +71,12 @@ type Meta struct {
 	DataBytes      int64 `json:"data_bytes"`
 	DataIndex      int64 `json:"data_index"`
 	ResourcesBytes int64 `json:"resources_bytes"`
-	MinTrace       HexID `json:"min_trace_id"`
-	MaxTrace       HexID `json:"max_trace_id"`
+	// DataIndexCRC is the CRC-32C of the metadata of data.parquet, and ResourcesCRC that of resources.parquet. They are 0
+	// in blocks of earlier releases.
+	DataIndexCRC uint32 `json:"data_index_crc32c,omitempty"`
+	ResourcesCRC uint32 `json:"resources_crc32c,omitempty"`
+	MinTrace     HexID  `json:"min_trace_id"`
+	MaxTrace     HexID  `json:"max_trace_id"`
 	// Groups are the row groups in file order.
 	Groups []Group `json:"row_groups"`
 	// Fields are the attribute keys of spans, events, links, resources and scopes, with
@@ -160,6 +165,9 @@ func ParseMeta(b []byte) (*Meta, error) {
 	if len(b) > MaxMeta {
 		return nil, fmt.Errorf("parse %s: larger than %d bytes", MetaName, MaxMeta)
 	}
+	if err := checksum.CheckJSON(b); err != nil {
+		return nil, fmt.Errorf("parse %s: %w", MetaName, err)
+	}
 	m := new(Meta)
 	if err := json.Unmarshal(b, m); err != nil {
 		return nil, fmt.Errorf("parse %s: %w", MetaName, err)
@@ -197,7 +205,7 @@ func (m *Meta) Encode() ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode %s: %w", MetaName, err)
 	}
-	return append(b, '\n'), nil
+	return append(checksum.AddToJSON(b), '\n'), nil
 }
 
 // Bytes returns the stored size of the block without meta.json.

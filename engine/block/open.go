@@ -114,6 +114,9 @@ func Open(ctx context.Context, b bucket.Bucket, tenantID, id string, o OpenOptio
 	if bl.tail, err = bl.fetch(ctx, tail, new([]byte)); err != nil {
 		return nil, bl.wrapError(DataName, err)
 	}
+	if err := verify(bl.tail, m.DataIndexCRC); err != nil {
+		return nil, bl.wrapError(DataName, err)
+	}
 	f, need, err := parquet.ParseTail(bl.tail, m.DataBytes)
 	if err == nil && need > 0 {
 		err = fmt.Errorf("%w: footer of %d bytes starts before the metadata", parquet.ErrDamaged, need)
@@ -206,6 +209,9 @@ func (b *Block) readTables(ctx context.Context) (out [2][]trace.Group, err error
 		return out, fmt.Errorf("%w: %d bytes", parquet.ErrDamaged, size)
 	}
 	raw, err := b.fetch(ctx, b.tablesRange(), new([]byte))
+	if err == nil {
+		err = verify(raw, b.meta.ResourcesCRC)
+	}
 	if err != nil {
 		return out, err
 	}

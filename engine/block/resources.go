@@ -1,13 +1,13 @@
 package block
 
 import (
-	"bufio"
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"strings"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
-	"github.com/ringctl/ringctl/engine/durable"
+	"github.com/ringctl/ringctl/engine/internal/checksum"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -88,32 +88,19 @@ func (t *tables) services() ([]uint32, *parquet.Dict) {
 	return codes, &names.Dict
 }
 
-// write writes resources.parquet and returns its size.
-func (t *tables) write(path string, enc *parquet.Encoder) (int64, error) {
-	f, err := durable.Create(path)
-	if err != nil {
-		return 0, fmt.Errorf("write %s: %w", ResourcesName, err)
-	}
-	b := bufio.NewWriter(f)
-	w := parquet.NewWriter(b, enc)
-	err = t.encode(w, enc)
-	var tail parquet.Tail
+// write writes resources.parquet, and sets its size and checksum in m.
+func (t *tables) write(path string, enc *parquet.Encoder, m *Meta) error {
+	var b bytes.Buffer
+	w := parquet.NewWriter(&b, enc)
+	err := t.encode(w, enc)
 	if err == nil {
-		tail, err = w.Close()
-	}
-	if err == nil {
-		err = b.Flush()
-	}
-	if err == nil {
-		err = f.Sync()
-	}
-	if err2 := f.Close(); err == nil {
-		err = err2
+		_, err = w.Close()
 	}
 	if err != nil {
-		return 0, fmt.Errorf("write %s: %w", ResourcesName, err)
+		return fmt.Errorf("write %s: %w", ResourcesName, err)
 	}
-	return tail.Size, nil
+	m.ResourcesBytes, m.ResourcesCRC = int64(b.Len()), checksum.Of(b.Bytes())
+	return writeSynced(path, b.Bytes())
 }
 
 func (t *tables) encode(w *parquet.Writer, enc *parquet.Encoder) error {

@@ -136,9 +136,10 @@ func (o *output) finish(w *Writer, tables *tables, fields *FieldSet) (*Meta, err
 	}
 	m := new(o.meta) // a pointer into o would keep its buffers for as long as the block is known
 	m.Version, m.DataBytes, m.DataIndex = o.version(), tail.Size, tail.Index
+	m.DataIndexCRC = tail.Checksum
 	m.Fields, m.FieldsTruncated = fields.list(o.attrs), fields.truncated
 	m.sumGroups()
-	if m.ResourcesBytes, err = tables.write(filepath.Join(o.dir, ResourcesName), w.enc); err != nil {
+	if err = tables.write(filepath.Join(o.dir, ResourcesName), w.enc, m); err != nil {
 		return nil, err
 	}
 	b, err := m.Encode()

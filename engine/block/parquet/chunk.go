@@ -421,7 +421,9 @@ func (e *Encoder) writePage(g *Group, ch *encoded, h *format.PageHeader, levelBy
 	if err := thrift.NewEncoder(e.proto.NewWriter(&e.head)).Encode(h); err != nil {
 		return fmt.Errorf("page header: %w", err)
 	}
-	g.buf = append(append(g.buf, e.head.Bytes()...), body...)
-	ch.uncompressed += int64(e.head.Len() + len(e.page))
+	start := len(g.buf)
+	g.buf = appendHeader(g.buf, e.head.Bytes())
+	ch.uncompressed += int64(len(g.buf) - start + len(e.page))
+	g.buf = append(g.buf, body...)
 	return nil
 }

@@ -182,11 +182,11 @@ const spare = 4
 
 // page reads the header of the page at the start of b. It returns the body,
 // decompressed into *buf if necessary, and the bytes after the page.
-func (d *Decoder) page(b []byte, want format.PageType, compressed bool, buf *[]byte) (h header, body, rest []byte, err error) {
+func (d *Decoder) page(b []byte, want format.PageType, c *ChunkInfo, buf *[]byte) (h header, body, rest []byte, err error) {
 	r := compact{b: b}
 	h = r.header()
 	switch {
-	case r.bad || h.typ != want:
+	case r.bad || h.typ != want || c.summed && !isSoundHeader(b[:len(b)-len(r.b)]):
 		return h, nil, nil, damaged("page header")
 	case h.compressed < 0 || h.compressed > int64(len(r.b)) || h.uncompressed < 0 || h.uncompressed > maxPageSize || h.values < 0 || h.values > maxGroupRows*16:
 		return h, nil, nil, damaged("page of %d bytes, %d of them there", h.compressed, len(r.b))
@@ -195,7 +195,7 @@ func (d *Decoder) page(b []byte, want format.PageType, compressed bool, buf *[]b
 	if h.hasCRC && crc32.ChecksumIEEE(body) != h.crc {
 		return h, nil, nil, damaged("page checksum")
 	}
-	if !compressed {
+	if !c.compressed {
 		if h.uncompressed != h.compressed {
 			return h, nil, nil, damaged("page of %d bytes in %d", h.uncompressed, h.compressed)
 		}
@@ -245,7 +245,7 @@ func (d *Decoder) dictBody(c *ChunkInfo, b []byte) (header, []byte, error) {
 		return header{}, nil, damaged("no dictionary page")
 	}
 	var own []byte
-	h, body, _, err := d.page(b[:c.Data-c.Start], format.DictionaryPage, c.compressed, &own)
+	h, body, _, err := d.page(b[:c.Data-c.Start], format.DictionaryPage, c, &own)
 	if err != nil {
 		return h, nil, fmt.Errorf("dictionary: %w", err)
 	}
@@ -323,7 +323,7 @@ func (d *Decoder) body(c *ChunkInfo, p PageInfo, b []byte, buf *[]byte) (Body, e
 	if len(b) < p.Size {
 		return Body{}, damaged("page is cut off")
 	}
-	h, data, _, err := d.page(b[:p.Size], format.DataPage, c.compressed, buf)
+	h, data, _, err := d.page(b[:p.Size], format.DataPage, c, buf)
 	return Body{h.encoding, int(h.values), data}, err
 }
 

@@ -56,6 +56,8 @@ type ChunkInfo struct {
 	compressed       bool // with zstd
 	codec            format.CompressionCodec
 	allCoded         bool // every data page refers to the dictionary
+	summed           bool // page headers and the bloom filter have checksums
+	bloomSum         uint32
 }
 
 type indexRange struct {
@@ -91,7 +93,7 @@ func ParseTail(tail []byte, size int64) (f *File, need int, err error) {
 			}
 		}
 	}
-	return f, 0, nil
+	return f, 0, f.readChecksums()
 }
 
 func parseTail(tail []byte, size int64, leavesOf func([]format.SchemaElement) ([]Leaf, error)) (f *File, need int, err error) {

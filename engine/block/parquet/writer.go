@@ -8,6 +8,8 @@ import (
 
 	"github.com/parquet-go/parquet-go/encoding/thrift"
 	"github.com/parquet-go/parquet-go/format"
+
+	"github.com/ringctl/ringctl/engine/internal/checksum"
 )
 
 const magic = "PAR1"
@@ -22,6 +24,8 @@ type Writer struct {
 	groups []writtenGroup
 	enc    *Encoder
 	err    error
+	inTail bool   // the bytes that are written count for sum
+	sum    uint32 // see Tail.Checksum
 
 	familyOf func(leaf, size int) int // nil unless Cluster was called
 	families []family
@@ -49,6 +53,9 @@ func (f *Writer) write(b []byte) {
 	}
 	n, err := f.w.Write(b)
 	f.off += int64(n)
+	if f.inTail {
+		f.sum = checksum.Update(f.sum, b)
+	}
 	if err != nil {
 		f.err = fmt.Errorf("write Parquet file: %w", err)
 	}
@@ -93,7 +100,8 @@ func (c *encoded) shift(base int64) {
 // bytes [Index, Size), so that one read opens the file. The far larger bloom filters of strings precede it.
 type Tail struct {
 	Index, Size int64
-	Footer      int // length of the footer including its last 8 bytes
+	Footer      int    // length of the footer including its last 8 bytes
+	Checksum    uint32 // CRC-32C of [Index, Size)
 }
 
 // KeyValue is an entry of a file's key-value metadata.
@@ -110,13 +118,14 @@ func (f *Writer) Close(kv ...KeyValue) (Tail, error) {
 	}
 	f.blooms(String)
 	t := Tail{Index: f.off}
+	f.inTail = true
 	f.blooms(Fixed16)
-	b, err := f.footer(kv)
+	b, err := f.footer(append(slices.Clip(kv), f.checksums()))
 	if err != nil {
 		return Tail{}, err
 	}
 	f.write(b)
-	t.Size, t.Footer = f.off, len(b)
+	t.Size, t.Footer, t.Checksum = f.off, len(b), f.sum
 	return t, f.err
 }
 
