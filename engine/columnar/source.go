@@ -257,3 +257,14 @@ type Traces struct {
 	// Perm lists the rows by trace. It is nil in segments that are sorted by trace.
 	Perm []uint32
 }
+
+// SetRows adds the rows of the trace with an index to a bitmap.
+func (t *Traces) SetRows(rows Bitmap, index int) {
+	if t.Perm == nil {
+		rows.SetRange(t.Offsets[index], t.Offsets[index+1])
+		return
+	}
+	for _, row := range t.Perm[t.Offsets[index]:t.Offsets[index+1]] {
+		rows.Set(row)
+	}
+}

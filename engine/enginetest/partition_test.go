@@ -1,6 +1,7 @@
 package enginetest
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -10,13 +11,17 @@ import (
 	"strings"
 	"testing"
 
+	coltrace "go.opentelemetry.io/proto/otlp/collector/trace/v1"
+	otlp "go.opentelemetry.io/proto/otlp/trace/v1"
+
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ringapi"
 )
 
 // TestDeactivatedPartition makes one of two partitions INACTIVE and ACTIVE again,
 // as rollout tools do. Writes follow, and every span counts once at every step,
-// although replicas hold spans of tokens that now belong to others.
+// although replicas hold spans of tokens that now belong to others. Traces that
+// grow through all steps are evaluated whole, without a block.
 func TestDeactivatedPartition(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
@@ -42,7 +47,7 @@ func TestDeactivatedPartition(t *testing.T) {
 	a := api{front.http, byPartition}
 	rng := rand.New(rand.NewPCG(3, 4))
 	before := map[string]float64{}
-	for _, step := range []struct {
+	for n, step := range []struct {
 		method string
 		want   partition.State
 		takes  bool // partition 1 takes spans
@@ -73,7 +78,32 @@ func TestDeactivatedPartition(t *testing.T) {
 		})
 		until(t, "every span is counted once", func() error { return a.allCounted(tr) }) // the last owner may still be writing
 		a.allWhole(t, tr.acknowledged())
+		growTraces(t, tr, a, n+1)
 	}
+}
+
+// growTraces adds the nth span to the same 30 traces, and checks that a query sees all n spans of each together.
+func growTraces(t *testing.T, tr *traffic, a api, n int) {
+	t.Helper()
+	const traces = 30
+	rng := rand.New(rand.NewPCG(5, uint64(n)))
+	var spans []*otlp.Span
+	for i := range traces {
+		s := span(rng, bytes.Repeat([]byte{byte(i + 1)}, 16), nil, 0)
+		s.Name = "growing"
+		spans = append(spans, s)
+	}
+	export := []*otlp.ResourceSpans{{ScopeSpans: []*otlp.ScopeSpans{{Spans: spans}}}}
+	if err := tr.deliver(t.Context(), &coltrace.ExportTraceServiceRequest{ResourceSpans: export}); err != nil {
+		t.Fatal(err)
+	}
+	until(t, "the growing traces are whole", func() error {
+		found, err := a.search(fmt.Sprintf(`{ name = "growing" } | count() = %d`, n))
+		if err == nil && len(found.Traces) != traces {
+			err = fmt.Errorf("got %d traces with %d spans, want %d", len(found.Traces), n, traces)
+		}
+		return err
+	})
 }
 
 // downscale makes the partition of a live-store INACTIVE (POST) or ACTIVE (DELETE).

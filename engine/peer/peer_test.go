@@ -18,7 +18,9 @@ import (
 
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/search"
+	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // replicaStub records what it receives and returns a fixed response.
@@ -74,6 +76,24 @@ func serve(t *testing.T, replicas map[Role]Replica, querier Querier) (c *Client,
 		}
 	})
 	return c, l.Addr().String()
+}
+
+func TestSplitIsTheSameOnBothNodes(t *testing.T) {
+	q := &query.Request{Tenant: "t", Search: &search.Request{Query: "{}", Tenant: "t"}, Split: &query.Split{
+		Step: query.EvaluateHosted, Share: []dedup.TokenRange{{First: 1, Last: 2}}, Hosted: []trace.ID{{1}, {2}},
+		Ceded: []trace.ID{{3}}, Parts: []byte("spans")}}
+	for _, report := range []*query.SplitReport{nil, {},
+		{Strays: []trace.ID{{4}, {5}}, Parts: []query.TracePart{{ID: trace.ID{6}, OTLP: []byte("part")}}}} {
+		replica := &replicaStub{response: &query.Response{Search: &search.Result{}, Split: report}}
+		c, addr := serve(t, map[Role]Replica{RoleLiveStore: replica}, nil)
+		got, err := c.Query(t.Context(), addr, RoleLiveStore, q)
+		if err != nil || !reflect.DeepEqual(got.Split, report) {
+			t.Errorf("got %+v and %v, want the report %+v", got, err, report)
+		}
+		if !reflect.DeepEqual(replica.request.Split, q.Split) {
+			t.Errorf("the replica got %+v, want %+v", replica.request.Split, q.Split)
+		}
+	}
 }
 
 func TestRequestsAndResponsesAreTheSameOnBothNodes(t *testing.T) {

@@ -48,7 +48,7 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 	r := &peerpb.QueryRequest{
 		Version: versionOf(q), Role: role, Tenant: q.Tenant, Deletions: q.Deletions,
 		ExcludedBlocks: q.ExcludedBlocks, RecentBlocks: q.RecentBlocks, BoundaryBlocks: q.BoundaryBlocks, WholeTraces: q.WholeTraces, Confirm: q.Confirm, View: q.View,
-		ViewTime: q.ViewTime,
+		ViewTime: q.ViewTime, Split: encodeSplit(q.Split),
 	}
 	switch {
 	case q.TraceID != nil:
@@ -92,6 +92,10 @@ func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 		ViewTime: r.GetViewTime(), Deletions: r.GetDeletions(),
 	}
 	var err error
+	q.Split, err = decodeSplit(r.GetSplit())
+	if err != nil {
+		return nil, err
+	}
 	switch x := r.GetQuery().(type) {
 	case *peerpb.QueryRequest_TraceId:
 		if len(x.TraceId) != len(trace.ID{}) {

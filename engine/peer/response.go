@@ -29,6 +29,7 @@ func encodeResponse(r *query.Response, mem *budget.Budget) (*peerpb.QueryRespons
 	}
 	out := &peerpb.QueryResponse{Incomplete: validText(r.Incomplete), Missing: validTexts(r.Missing)}
 	out.IncompleteCode, out.Gaps = uint32(r.IncompleteCode), encodeGaps(r.Missing, r.Lacks)
+	out.Split = encodeSplitReport(r.Split)
 	var m proto.Message
 	switch {
 	case r.Search != nil:
@@ -62,6 +63,10 @@ func decodeResponse(ctx context.Context, q *query.Request, r *peerpb.QueryRespon
 	}
 	out.Missing, out.Lacks = r.GetMissing(), decodeGaps(r.GetMissing(), r.GetGaps())
 	out.Incomplete, out.IncompleteCode = r.GetIncomplete(), gap.Code(r.GetIncompleteCode())
+	out.Split, err = decodeSplitReport(r.GetSplit())
+	if err != nil {
+		return nil, err
+	}
 	if err := mem.Set(max(encoded, out.Size())); err != nil {
 		return nil, StatusOf(err)
 	}

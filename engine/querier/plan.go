@@ -44,10 +44,12 @@ type Replica struct {
 	// Confirm requires that the replica has every span.
 	Confirm bool
 	View    uint64 // see [query.Request]
-	// ViewTime is set for queries of whole traces, which are partial after any change of a partition.
+	// ViewTime is set for queries of whole traces, for which all must agree on when partitions last changed.
 	ViewTime int64
-	// Strays are the tokens of other partitions, if tokens have moved lately. The replica may have parts of their traces.
-	Strays []dedup.TokenRange
+	// Split is set if the replica may share traces with other partitions. Moved says that this is likely, because
+	// tokens have moved lately.
+	Split *query.Split
+	Moved bool
 }
 
 // ReplicaKey identifies a replica: a process may run one of each role.
@@ -95,6 +97,8 @@ type Rings struct {
 	Ingesters  func(tenantID string) *ring.Ring // that a tenant uses; all for ""
 	LiveStores func() *ring.Ring
 	Partitions func() *partition.Ring
+	// ShardSize returns the number of partitions that a tenant uses, 0 for all. Nil: all for every tenant.
+	ShardSize func(tenantID string) int
 	// InPartitions reports whether the spans of a tenant go to partitions, and not to ingesters.
 	InPartitions func(tenantID string) bool
 	// Sources returns the recent spans of a replica in this process; ok is false if there is none.
@@ -278,7 +282,7 @@ func (r *Rings) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now
 	if q.CountOnce() {
 		shares := map[int32][]dedup.TokenRange{}
 		if inUse {
-			shares = dividePartitions(partitions, plan.Sets)
+			shares = dividePartitions(r.shard(partitions, q.Tenant), plan.Sets)
 		}
 		for _, set := range plan.Sets {
 			r.chooseOwner(p, q, set, excluded, shares[set.Partition], partitions, view)
@@ -314,6 +318,14 @@ func (r *Rings) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now
 		}
 		return true
 	}
+}
+
+// shard returns the partitions to which distributors send the spans of a tenant.
+func (r *Rings) shard(all *partition.Ring, tenantID string) *partition.Ring {
+	if r.ShardSize == nil || r.ShardSize(tenantID) <= 0 {
+		return all
+	}
+	return all.ShuffleShard(tenantID, r.ShardSize(tenantID))
 }
 
 // lastMove returns when tokens moved between partitions for the last time, in Unix seconds, 0 for never: one became ACTIVE or
@@ -353,9 +365,11 @@ func (r *Rings) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSe
 		Tokens: share, ReadsRecentBlocks: share != nil}
 	if q.WholeTraces {
 		replica.ViewTime = partitions.LastChange()
-		if r.InPartitions(q.Tenant) && lastMove(partitions) > r.Now().Add(-r.Lookback).Unix() {
-			replica.Strays = complement(share)
-		}
+	}
+	// Metrics of single spans need a split only for an export that was repeated just when its tokens moved.
+	replica.Moved = lastMove(partitions) > r.Now().Add(-r.Lookback).Unix()
+	if r.InPartitions(q.Tenant) && (q.WholeTraces || replica.Moved) {
+		replica.Split = &query.Split{Share: share}
 	}
 	if countsSpans(q) {
 		replica.ReadsRecentBlocks, replica.Tokens, replica.RecentBlockTokens = true, nil, append([]dedup.TokenRange{}, share...)

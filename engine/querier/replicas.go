@@ -55,17 +55,35 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 // round collects the responses of the replicas of one plan.
 type round struct {
 	merger
+	querier   *Querier
 	excluded  Excluded
 	otherView bool  // a replica knows another ring
 	refused   error // the request is wrong or over a limit
 }
 
 func (q *Querier) round(ctx context.Context, plan Plan, req *query.Request) *round {
-	r := &round{merger: merger{ctx: ctx, q: req}, excluded: Excluded{}}
+	r := &round{merger: merger{ctx: ctx, q: req}, querier: q, excluded: Excluded{}}
+	responses := r.queryAll(ctx, plan.Replicas, func(int) bool { return true })
+	r.joinSplitTraces(ctx, plan.Replicas, responses)
+	for _, response := range responses {
+		if response != nil {
+			r.add(response)
+		}
+	}
+	return r
+}
+
+// queryAll queries the selected replicas at once. It excludes those that fail or cannot confirm, and returns nil for
+// each that has no result.
+func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(index int) bool) []*query.Response {
+	responses := make([]*query.Response, len(replicas))
 	var wg sync.WaitGroup
-	for _, to := range plan.Replicas {
+	for i, to := range replicas {
+		if !selected(i) {
+			continue
+		}
 		wg.Go(func() {
-			response, err := q.queryReplica(ctx, to, req)
+			response, err := r.querier.queryReplica(ctx, to, r.q)
 			if err != nil {
 				r.exclude(to, Exclusion{Err: err, Failed: true})
 				return
@@ -75,13 +93,12 @@ func (q *Querier) round(ctx context.Context, plan Plan, req *query.Request) *rou
 				r.exclude(to, Exclusion{Err: why})
 			}
 			if !unconfirmed || !to.Confirm { // otherwise it has no result
-				r.add(response)
-				r.miss(q.strayGaps(ctx, to, req))
+				responses[i] = response
 			}
 		})
 	}
 	wg.Wait()
-	return r
+	return responses
 }
 
 func (r *round) exclude(replica Replica, x Exclusion) {
@@ -113,10 +130,11 @@ func (q *Querier) queryReplica(ctx context.Context, to Replica, req *query.Reque
 	part := *req
 	if req.CountOnce() {
 		part = *req.WithTokens(to.Tokens, to.RecentBlockTokens)
-		if !to.ReadsRecentBlocks {
+		hosts := to.Split != nil && to.Split.Step == query.EvaluateHosted // its strays may continue in those blocks
+		if !to.ReadsRecentBlocks && !hosts {
 			part.RecentBlocks, part.BoundaryBlocks = nil, nil
 		}
 	}
-	part.Confirm, part.View, part.ViewTime = to.Confirm, to.View, to.ViewTime
+	part.Confirm, part.View, part.ViewTime, part.Split = to.Confirm, to.View, to.ViewTime, to.Split
 	return q.replicas.Query(peer.To(ctx, to.ID), to.Addr, to.Role, &part)
 }

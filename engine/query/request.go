@@ -42,6 +42,8 @@ type Request struct {
 	ViewTime int64
 	// Deletions identifies the tenant's deletions that the response must honour; it is empty if there are none.
 	Deletions string
+	// Split is set for a live-store that may share traces with other partitions.
+	Split *Split
 }
 
 // OtherView is the text of a gap with the code [gap.OtherView]. Older nodes know that gap only by this text, so it
@@ -121,6 +123,8 @@ type Response struct {
 	Incomplete string
 	// IncompleteCode is the code of Incomplete; see [Response.Unconfirmed].
 	IncompleteCode gap.Code
+	// Split answers [Request.Split]. It is nil if the replica runs a release that ignores it.
+	Split *SplitReport
 }
 
 // EmptyResponse returns the response of a node without matching spans.
@@ -174,7 +178,7 @@ func (r *Response) mergeTrace(part *Response) error {
 
 // Size estimates the memory of the parts that grow with the data, in bytes.
 func (r *Response) Size() int64 {
-	n := int64(len(r.Trace))
+	n := int64(len(r.Trace)) + r.Split.size()
 	if r.Search != nil {
 		n += r.Search.Size()
 	}

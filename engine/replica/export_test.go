@@ -31,3 +31,6 @@ func (r *Reconciler) Check(ctx context.Context, q *query.Request) error {
 	}
 	return r.check(ctx, q)
 }
+
+// Evaluate is evaluate.
+var Evaluate = evaluate

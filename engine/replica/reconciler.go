@@ -246,7 +246,10 @@ func (r *Reconciler) refresh(ctx context.Context, l *link, since time.Time, sett
 	case l.busy <- struct{}{}:
 		defer func() { <-l.busy }()
 	case <-ctx.Done():
-		return errCopying
+		if l.copying.Load() {
+			return errCopying
+		}
+		return errors.New("an earlier comparison has not ended in time")
 	}
 	// The order is compare, copyGained, copyMissing. The first comparison only sets verified, so the copy of all earlier
 	// spans must come after it, or spans that arrive in between would be in neither. synced and then complete are

@@ -82,7 +82,7 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 		response.SetUnconfirmed(missing)
 		return response, ctx.Err()
 	}
-	response, err := executor.RunRecent(ctx, q, r.Sources(q), r.blocks, r.cfg.Threads)
+	response, err := evaluate(ctx, q, r.Sources(q), r.blocks, r.cfg.Threads)
 	if err != nil {
 		return response, err
 	}

@@ -16,10 +16,10 @@ import (
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/querier"
 	"github.com/ringctl/ringctl/engine/query"
-	"github.com/ringctl/ringctl/engine/query/executor"
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/query/search"
+	"github.com/ringctl/ringctl/engine/replica"
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -163,7 +163,7 @@ func (c simReplicas) Query(ctx context.Context, addr string, _ peer.Role, q *que
 	if _, now, err := c.s.reach(ctx, "querier", addr); err != nil || now != rec { // killed in the meantime
 		return nil, status.Error(codes.Unavailable, "connection lost")
 	}
-	response, err := executor.RunRecent(ctx, q, []columnar.Source{source}, c.s.bucket, 1)
+	response, err := replica.Evaluate(ctx, q, []columnar.Source{source}, c.s.bucket, 1)
 	if response != nil && missing != nil {
 		response.SetUnconfirmed(missing)
 	}

@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"bytes"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -79,6 +80,9 @@ func (id ID) String() string { return hex.EncodeToString(id[:]) }
 
 // IsZero reports whether all bytes are zero.
 func (id ID) IsZero() bool { return id == ID{} }
+
+// Compare orders IDs by their bytes, as blocks do.
+func (id ID) Compare(other ID) int { return bytes.Compare(id[:], other[:]) }
 
 // String returns 16 lower-case hex digits.
 func (id SpanID) String() string { return hex.EncodeToString(id[:]) }

@@ -48,13 +48,7 @@ func (c *divider) maskTo(ctx context.Context, p *segment, tokens tokenSet, range
 		if !inIDs(ranges, id) || (tokens != nil && !tokens.has(trace.Token(c.Tenant, id))) {
 			continue
 		}
-		if t.Perm == nil {
-			p.live.SetRange(t.Offsets[i], t.Offsets[i+1])
-			continue
-		}
-		for _, row := range t.Perm[t.Offsets[i]:t.Offsets[i+1]] {
-			p.live.Set(row)
-		}
+		t.SetRows(p.live, i)
 	}
 	return nil
 }
@@ -84,3 +78,6 @@ func (s tokenSet) has(token uint32) bool {
 	i := sort.Search(len(s), func(i int) bool { return s[i].Last >= token })
 	return i < len(s) && s[i].First <= token
 }
+
+// HasToken returns a function that reports whether one of the ranges has a token.
+func HasToken(ranges []TokenRange) func(token uint32) bool { return newTokenSet(ranges).has }

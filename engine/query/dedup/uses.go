@@ -43,10 +43,17 @@ func WithUse(s columnar.Source, use Use) columnar.Source {
 	return usedSource{s, use, hiddenOf(s)}
 }
 
-// WithHidden returns the source with rows that no unit includes.
+// WithHidden returns the source with more rows that no unit includes. It may change hidden.
 func WithHidden(s columnar.Source, hidden columnar.Hidden) columnar.Source {
 	if len(hidden) == 0 {
 		return s
+	}
+	for segment, rows := range hiddenOf(s) {
+		if hidden[segment] == nil {
+			hidden[segment] = rows
+		} else {
+			hidden[segment].Or(rows)
+		}
 	}
 	return usedSource{s, useOf(s), hidden}
 }

@@ -1,7 +1,6 @@
 package executor
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"slices"
@@ -10,7 +9,6 @@ import (
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/panics"
-	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -21,8 +19,7 @@ type DeletionSource interface {
 	Deleted(ctx context.Context, tenantID, version string) (func(source string) []trace.ID, error)
 }
 
-// withoutDeleted returns the sources with their deleted traces hidden. A source in which these cannot be located is
-// left out and becomes a gap: a smaller result is better than one with a deleted trace.
+// withoutDeleted returns the sources with their deleted traces hidden.
 func (q *Query) withoutDeleted(ctx context.Context) (sources []columnar.Source, gaps []gap.Gap, err error) {
 	if q.req.Deletions == "" {
 		return q.sources, nil, nil
@@ -36,24 +33,14 @@ func (q *Query) withoutDeleted(ctx context.Context) (sources []columnar.Source, 
 		return nil, nil, err
 	}
 	if id := q.req.TraceID; id != nil { // a lookup reads no other trace, so it skips the whole source
-		compare := func(a, b trace.ID) int { return bytes.Compare(a[:], b[:]) }
 		return slices.DeleteFunc(slices.Clone(q.sources), func(s columnar.Source) bool {
-			_, found := slices.BinarySearchFunc(deleted(s.Name()), *id, compare)
+			_, found := slices.BinarySearchFunc(deleted(s.Name()), *id, trace.ID.Compare)
 			return found
 		}), nil, nil
 	}
-	hidden, errs := make([]columnar.Hidden, len(q.sources)), make([]error, len(q.sources))
-	_ = parallel(concurrentOpens)(len(q.sources), func(i int) error { // an error does not stop the others
-		hidden[i], errs[i] = hiddenRows(ctx, q.sources[i], deleted(q.sources[i].Name()))
-		return nil
+	sources, gaps = hide(q.sources, func(s columnar.Source) (columnar.Hidden, error) {
+		return hiddenRows(ctx, s, deleted(s.Name()))
 	})
-	for i, source := range q.sources {
-		if errs[i] != nil {
-			gaps = append(gaps, gap.FromError(gap.Unreadable, source.Name(), errs[i]))
-		} else {
-			sources = append(sources, dedup.WithHidden(source, hidden[i]))
-		}
-	}
 	return sources, gaps, nil
 }
 

@@ -44,6 +44,7 @@ type Query struct {
 	sources []columnar.Source
 	gaps    []gap.Gap // one for each block that could not be opened
 	errs    []error   // of gaps
+	wanted  func(trace.ID) bool
 }
 
 // NewQuery returns the handle of a request, with the sources that are open already, such as recent data. If the request
@@ -112,6 +113,13 @@ func (q *Query) Run(ctx context.Context, threads int) (_ *query.Response, err er
 	sources, unreadable, err := q.withoutDeleted(ctx)
 	if err != nil {
 		return nil, err
+	}
+	if q.wanted != nil {
+		var gaps []gap.Gap
+		sources, gaps = hide(sources, func(s columnar.Source) (columnar.Hidden, error) {
+			return unwantedRows(ctx, s, q.wanted)
+		})
+		unreadable = append(unreadable, gaps...)
 	}
 	r, err := withoutDamage(ctx, func(ctx context.Context) (*query.Response, error) {
 		return evaluate(ctx, q.req, sources, threads)

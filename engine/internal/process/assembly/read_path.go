@@ -64,6 +64,7 @@ func (e *Engine) openQuerier() error {
 	e.readFirstView(watched)
 	plans := &querier.Rings{
 		Ingesters: replica.NewPlacement(watched.ingesters.Ring, e.shardSize).Of, LiveStores: watched.liveStores.Ring, Partitions: watched.partitions.Ring,
+		ShardSize:    e.shardSize,
 		InPartitions: func(tenantID string) bool { return e.writePath(tenantID) != config.PathReplicated },
 		Sources:      e.localSources, Addr: e.rings.addr, Zone: e.cfg.Instance.Zone, Lookback: e.cfg.LiveStore.Recent.KeepBlocks, Now: time.Now,
 	}

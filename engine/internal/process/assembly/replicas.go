@@ -23,7 +23,6 @@ import (
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // longestPoll bounds storage.trace.blocklist_poll. Tempo lists all blocks and polls every 5 minutes; a poll here reads one small
@@ -101,31 +100,11 @@ func (e *Engine) openLiveStore() error {
 	r := e.newReplica(config.TargetLiveStore, peer.RoleLiveStore, e.cfg.LiveStore.Recent, store, replica.NewPlacement(owners.Ring, nil),
 		func() uint64 { return owned.Ring().OwnersHash() }, func() int64 { return owned.Ring().LastChange() }, follower)
 	e.addReplica(config.TargetLiveStore, peer.RoleLiveStore, r, livestore.New(r, owned, time.Now))
-	e.services = append(e.services, e.cutAfterMoves(owned, store))
 	h := &liveStoreHandover{engine: e, instance: instance, owned: owned, replica: r}
 	e.handovers = append(e.handovers, handover{config.TargetLiveStore, h.run})
 	return nil
 }
 
-// cutAfterMoves cuts the heads of a live-store when a partition has changed its state. Traces may then continue in
-// another partition, and queries can evaluate them whole only once their first spans are in blocks.
-func (e *Engine) cutAfterMoves(owned *membership.Partition, store *recent.Store) service {
-	const spread = 3 * time.Second // until distributors know the change too
-	return service{"blocks after a change of partitions", func(ctx context.Context) error {
-		var handled int64
-		for seen := handled; clock.Sleep(ctx, spread) == nil; seen = owned.Ring().LastChange() {
-			if seen == handled || len(owned.Ring().Partitions()) < 2 {
-				continue
-			}
-			if err := store.CutAll(ctx); err != nil {
-				e.log.Warn("cannot cut blocks after a change of partitions, retrying", "err", err)
-				continue
-			}
-			handled = seen
-		}
-		return nil
-	}}
-}
 
 // partitionsUnused reports whether the live-store runs only as a part of target all: no tenant writes to partitions, and its store
 // is empty.

@@ -1,0 +1,123 @@
+package querier
+
+import (
+	"context"
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/gap"
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// joinSplitTraces takes the responses of the first step of a [query.Split], and replaces them with responses in which
+// every trace was evaluated in one place. A nil response stands for a replica that has failed.
+//
+// Each replica has confirmed that it holds the acknowledged spans of its partition. So such a span is either in a
+// recent block, which all replicas read, or its trace is listed as a stray, or it is with the owner of its token. A
+// stray gets one host, which receives the spans of all others; they leave the trace out. If a replica fails in a later
+// step, the caller plans again, as it does after the first.
+func (r *round) joinSplitTraces(ctx context.Context, replicas []Replica, responses []*query.Response) {
+	strays := slices.ContainsFunc(responses, hasStrays)
+	older := r.olderRelease(replicas, responses, strays)
+	if !strays {
+		return
+	}
+	if older {
+		replicas = slices.Clone(replicas)
+		for i := range replicas { // evaluates the parts apart
+			replicas[i].Split = nil
+		}
+		copy(responses, r.queryAll(ctx, replicas, func(i int) bool { return responses[i] != nil }))
+		return
+	}
+	replicas, hosts := assignStrays(r.q.Tenant, replicas, responses)
+	joins := func(i int) bool { return responses[i] != nil && replicas[i].Split != nil }
+
+	cedes := func(i int) bool { return joins(i) && len(replicas[i].Split.Ceded) > 0 }
+	for _, sent := range r.queryAll(ctx, replicas, cedes) {
+		if sent == nil || sent.Split == nil {
+			continue
+		}
+		r.miss(sent.AllGaps())
+		for _, part := range sent.Split.Parts {
+			if host := hosts[part.ID]; host != nil {
+				host.Parts = append(host.Parts, part.OTLP...)
+			}
+		}
+	}
+
+	for i := range replicas {
+		if joins(i) {
+			r.miss(responses[i].AllGaps())
+			replicas[i].Split.Step = query.EvaluateHosted
+		}
+	}
+	for i, response := range r.queryAll(ctx, replicas, joins) {
+		if joins(i) {
+			responses[i] = response
+		}
+	}
+}
+
+func hasStrays(r *query.Response) bool { return r != nil && r.Split != nil && len(r.Split.Strays) > 0 }
+
+// olderRelease reports whether a replica has ignored the split, and records a gap if traces may be split.
+func (r *round) olderRelease(replicas []Replica, responses []*query.Response, strays bool) (found bool) {
+	for i, to := range replicas {
+		if to.Split != nil && responses[i] != nil && responses[i].Split == nil {
+			found = true
+			if r.q.WholeTraces && (strays || to.Moved) {
+				r.miss([]gap.Gap{gap.New(gap.Inconsistent, "traces that continued in another partition: %s runs an "+
+					"older release, which evaluates their parts separately; see: ringctl partitions", to.ID)})
+			}
+		}
+	}
+	return found
+}
+
+// assignStrays makes the first replica that has a stray its host. It returns copies of the replicas for the second
+// step, and the split of the host of each stray.
+func assignStrays(
+	tenant string, replicas []Replica, responses []*query.Response,
+) (assigned []Replica, hosts map[trace.ID]*query.Split) {
+	assigned, hosts = slices.Clone(replicas), map[trace.ID]*query.Split{}
+	for i, to := range replicas {
+		if to.Split == nil {
+			continue
+		}
+		split := &query.Split{Step: query.SendParts, Share: to.Split.Share}
+		assigned[i].Split = split
+		if !hasStrays(responses[i]) {
+			continue
+		}
+		for _, id := range responses[i].Split.Strays {
+			if hosts[id] == nil {
+				hosts[id], split.Hosted = split, append(split.Hosted, id)
+			} else {
+				split.Ceded = append(split.Ceded, id)
+			}
+		}
+	}
+	type stray struct {
+		id    trace.ID
+		token uint32
+	}
+	strays := make([]stray, 0, len(hosts))
+	for id := range hosts {
+		strays = append(strays, stray{id, trace.Token(tenant, id)})
+	}
+	for _, to := range assigned {
+		if to.Split == nil {
+			continue
+		}
+		owns := dedup.HasToken(to.Split.Share)
+		for _, s := range strays {
+			if owns(s.token) {
+				to.Split.Ceded = append(to.Split.Ceded, s.id)
+			}
+		}
+		slices.SortFunc(to.Split.Ceded, trace.ID.Compare)
+	}
+	return assigned, hosts
+}
