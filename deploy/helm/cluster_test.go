@@ -44,7 +44,13 @@ func kubectl(t *testing.T, args ...string) string {
 // install installs or upgrades the release and waits until it is ready.
 func install(t *testing.T, release string, args ...string) {
 	t.Helper()
-	run(t, "helm", append([]string{"upgrade", "--install", release, "tempod", "--wait", "--timeout", "6m", "--set", "image.pullPolicy=Never,image.tag=" + os.Getenv("RINGCTL_TEST_KUBE")}, args...)...)
+	installChart(t, "tempod", release, args...)
+}
+
+func installChart(t *testing.T, chart, release string, args ...string) {
+	t.Helper()
+	run(t, "helm", append([]string{"upgrade", "--install", release, chart, "--wait", "--timeout", "6m",
+		"--set", "image.pullPolicy=Never,image.tag=" + os.Getenv("RINGCTL_TEST_KUBE")}, args...)...)
 }
 
 // address returns the cluster address of a service.
@@ -66,7 +72,8 @@ func dump(t *testing.T) {
 		return
 	}
 	for _, args := range [][]string{{"get", "pods", "-o", "wide"}, {"get", "events", "--sort-by=.lastTimestamp"},
-		{"logs", "-l", "app.kubernetes.io/name=tempod", "--tail=25", "--prefix", "--max-log-requests=30"}} {
+		{"logs", "-l", "app.kubernetes.io/name=tempod", "--tail=25", "--prefix", "--max-log-requests=30"},
+		{"logs", "-l", "app.kubernetes.io/name=ringctl", "--tail=60", "--prefix"}} {
 		out, _ := exec.Command("kubectl", args...).CombinedOutput()
 		t.Logf("kubectl %s\n%s", strings.Join(args, " "), out)
 	}
@@ -170,6 +177,13 @@ func clients(t *testing.T) *http.Client {
 		TLSClientConfig: &tls.Config{RootCAs: roots, ServerName: "traces-tempod.default.svc", MinVersion: tls.VersionTLS12}}}
 }
 
+// startS3 starts the object store in the namespace default, unless it runs.
+func startS3(t *testing.T) {
+	t.Helper()
+	kubectl(t, "apply", "--namespace=default", "-f", "testdata/s3.yaml")
+	kubectl(t, "rollout", "status", "--namespace=default", "daemonset/s3", "--timeout=2m")
+}
+
 // tempoBucket returns the bucket that tempod shares with Tempo.
 func tempoBucket(t *testing.T) *s3.Bucket {
 	t.Helper()
@@ -226,8 +240,8 @@ func TestMigrationStartsWithoutCompaction(t *testing.T) {
 func TestCluster(t *testing.T) {
 	needsCluster(t)
 	defer dump(t)
-	kubectl(t, "apply", "-f", "testdata/servers.yaml")
-	kubectl(t, "rollout", "status", "deployment/s3", "--timeout=2m")
+	kubectl(t, "apply", "-f", "testdata/kafka.yaml")
+	startS3(t)
 	kubectl(t, "rollout", "status", "deployment/kafka", "--timeout=2m")
 	bucket := tempoBucket(t)
 	tempotest.Upload(t, bucket, "vParquet4", "tempo", "11111111-1111-4111-8111-111111111111")

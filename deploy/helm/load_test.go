@@ -2,6 +2,7 @@ package helm
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
@@ -41,6 +42,7 @@ type stepCounts struct {
 	longest                time.Duration // of an export with its retries
 	read, partial, wrong   int
 	missing                error // why the last partial read was partial
+	refused                error // why the last attempt that failed did not export its trace
 }
 
 // startLoad sends about 10 traces per second until stop is called.
@@ -83,19 +85,21 @@ func (l *load) send(ctx context.Context) {
 		id[i] = byte(rand.Uint32())
 	}
 	body := export(hex.EncodeToString(id), time.Now())
-	began, tries := time.Now(), 0
+	began := time.Now()
+	var refused error
 	ctx, cancel := context.WithTimeout(ctx, retryFor)
 	defer cancel()
 	err := retry(ctx, 100*time.Millisecond, func() error {
-		tries++
 		_, err := l.do(ctx, http.MethodPost, l.receiver+"/v1/traces", body)
+		refused = cmp.Or(err, refused)
 		return err
 	})
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.step.longest = max(l.step.longest, time.Since(began))
-	if tries > 1 {
+	if refused != nil {
 		l.step.retried++
+		l.step.refused = refused
 	}
 	if err != nil {
 		l.step.failed++
