@@ -40,6 +40,8 @@ type Config struct {
 	PullPush time.Duration
 	// Alone keeps the nodes from joining each other.
 	Alone bool
+	// Star lets each node join only the first one, which alone knows all others. That starts hundreds of nodes quickly.
+	Star bool
 	// Foreign nodes do not describe themselves and grant no leases, like those of other products than tempod.
 	Foreign bool
 }
@@ -52,6 +54,9 @@ type Cluster struct {
 	mu    sync.Mutex
 	names []string // of all nodes that were started
 	edits []func(name string, n *ringapi.Node)
+	// lastRing is the ring that was decoded last, from lastValue.
+	lastValue []byte
+	lastRing  *ring.Desc
 }
 
 type node struct {
@@ -76,7 +81,7 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 			return nil, errors.Join(err, c.Close())
 		}
 	}
-	if !cfg.Alone {
+	if !cfg.Alone && !cfg.Star {
 		if err := c.waitForNodes(ctx); err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
@@ -142,6 +147,9 @@ func (c *Cluster) open(name string) (*node, error) {
 	if !c.cfg.Alone {
 		for _, other := range c.nodes {
 			cfg.JoinMembers = append(cfg.JoinMembers, other.proxy.addr())
+			if c.cfg.Star {
+				break
+			}
 		}
 	}
 	cl, err := gossip.Open(cfg, gossipkv.Codecs(), slog.New(slog.DiscardHandler), nil)

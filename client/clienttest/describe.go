@@ -1,10 +1,12 @@
 package clienttest
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/gossip"
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/ringapi"
 )
@@ -37,11 +39,26 @@ func (c *Cluster) serveCalls(n *node) {
 	})
 }
 
+// decode returns the ring in a pair, or nil. Hundreds of nodes with the same ring share one result.
+func (c *Cluster) decode(p gossip.Pair) *ring.Desc {
+	if p.Codec != ring.Codec {
+		return nil
+	}
+	if c.lastRing == nil || !bytes.Equal(p.Value, c.lastValue) {
+		d, err := ring.DecodeValue(p.Value)
+		if err != nil {
+			return nil
+		}
+		c.lastValue, c.lastRing = p.Value, d
+	}
+	return c.lastRing
+}
+
 func (c *Cluster) describe(n *node) ringapi.Node {
 	report, named := ringapi.Node{Instances: []string{n.name}}, false
 	for _, p := range n.cluster.Pairs() {
-		d, err := ring.DecodeValue(p.Value)
-		if p.Codec != ring.Codec || err != nil {
+		d := c.decode(p)
+		if d == nil {
 			continue
 		}
 		zones := map[string]bool{}

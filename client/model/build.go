@@ -51,6 +51,8 @@ type Options struct {
 	Probes *Probes
 	// AssumeReady counts an instance of unknown readiness as ready if its gossip node is alive.
 	AssumeReady bool
+	// Draft may leave out ownership and quorums, which take most of the time. The snapshot is good only for [WithProbes].
+	Draft bool
 }
 
 // Value is a decoded pair: either Ring or Partitions is set. Bytes is its encoded size.
@@ -69,12 +71,13 @@ type contents struct {
 	prints     map[string]Fingerprint // of the encoded values
 	configs    map[string]ring.Config
 	down       map[string][]string // instances that cannot serve, by key of the ring
+	reported   map[string]reported // by key of the ring
 	options    Options
 }
 
 func newContents(v *gossip.View, o Options) *contents {
 	o.Previous, o.Values = nil, nil
-	return &contents{nodes: v.Nodes, options: o, rings: map[string]*ring.Desc{},
+	return &contents{nodes: v.Nodes, options: o, rings: map[string]*ring.Desc{}, reported: map[string]reported{},
 		partitions: map[string]*partition.Desc{}, prints: map[string]Fingerprint{}, configs: map[string]ring.Config{}, down: map[string][]string{}}
 }
 
@@ -133,7 +136,7 @@ func (s *Snapshot) fillRings(keys []string, nodes *nodeIndex, reuse reuse) {
 		r.Name, r.Product = short[r.Key], productFor(r.Key, likely)
 		r.described, r.knownProduct = specOf(r.Product, r.Key), known
 		r.Store, r.Unused = probes.Stores[r.Key], unused(r.Key, r.Product)
-		s.fillRing(r, c.rings[r.Key], c.settings(r.Key, r.Name, r.Product, known), nodes, reuse)
+		s.fillRing(r, c.rings[r.Key], c.settings(r.Key, r.Name, r.Product, known, reuse), nodes, reuse)
 	}
 	steady := reuse.sameRings(s)
 	for i := range s.PartitionRings {
@@ -141,7 +144,7 @@ func (s *Snapshot) fillRings(keys []string, nodes *nodeIndex, reuse reuse) {
 		r.Name, r.Product = short[r.Key], productFor(r.Key, likely)
 		r.Unused = unused(r.Key, r.Product)
 		if !steady || !reuse.partitions(s, r) {
-			s.fillPartitions(r, c.partitions[r.Key], c.settings(r.Key, r.Name, r.Product, known))
+			s.fillPartitions(r, c.partitions[r.Key], c.settings(r.Key, r.Name, r.Product, known, reuse))
 		}
 		r.partitionRules = s.rulesOf(r, known)
 		s.judgePartitions(r)
@@ -187,8 +190,14 @@ func (s *Snapshot) WithFailed(failed map[string]Contact) *Snapshot {
 // and the rings of other stores. These replace gossiped rings with the same key.
 func WithProbes(views []*Snapshot, probes *Probes, failed map[string]Contact, external []gossip.Pair) []*Snapshot {
 	out := make([]*Snapshot, len(views))
+	alike := map[string]*Snapshot{} // the latest result with the same entries, from which the most can be reused
 	for i, v := range views {
-		out[i] = v.rebuild(cmp.Or(out[0], v), probes, failed, external)
+		var entries strings.Builder
+		for r := range v.Rings {
+			entries.WriteString(v.Rings[r].Hash)
+		}
+		out[i] = v.rebuild(cmp.Or(alike[entries.String()], v), probes, failed, external)
+		alike[entries.String()] = out[i]
 	}
 	return out
 }
@@ -196,6 +205,7 @@ func WithProbes(views []*Snapshot, probes *Probes, failed map[string]Contact, ex
 func (s *Snapshot) rebuild(previous *Snapshot, probes *Probes, failed map[string]Contact, external []gossip.Pair) *Snapshot {
 	c := s.contents
 	o := c.options
+	o.Draft = false
 	o.Previous, o.Probes, o.Failed, o.Values = previous, probes, failed, map[string]Value{}
 	for i := range s.Rings {
 		r := &s.Rings[i]
@@ -361,18 +371,21 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 		ExcludedZones: r.reported.excluded, Strategy: r.strategy}
 	s.contents.configs[r.Key] = cfg
 	s.contents.down[r.Key] = r.idsWhere(func(i *Instance) bool { return !i.serves || i.refuses })
-	if old != nil && r.sameHealth(old) {
+	if old != nil && !old.draft && r.sameHealth(old) {
 		r.copyPlacement(old)
 		return
 	}
-	cfg.HeartbeatTimeout = 0 // the health of the instances decides
-	built := newRing(d, cfg)
-	share := make(map[string]float64, len(r.Instances))
-	for _, o := range built.Writable().Ownership() {
-		share[o.ID] = rounded(o.Percent)
+	r.draft = s.contents.options.Draft
+	if !r.draft {
+		cfg.HeartbeatTimeout = 0 // the health of the instances decides
+		built := newRing(d, cfg)
+		share := make(map[string]float64, len(r.Instances))
+		for _, o := range built.Writable().Ownership() {
+			share[o.ID] = rounded(o.Percent)
+		}
+		r.fillOwnership(share)
+		s.fillQuorums(r, built)
 	}
-	r.fillOwnership(share)
-	s.fillQuorums(r, built)
 	if old != nil {
 		r.Hash, r.DuplicateTokens = old.Hash, old.DuplicateTokens
 	} else {

@@ -71,6 +71,22 @@ func (u reuse) ring(s *Snapshot, r *Ring, p ringSettings) *Ring {
 	return old
 }
 
+// reported returns the settings that the processes report for a ring. Reading those of all processes for the view of
+// each node would take quadratic time.
+func (u reuse) reported(c *contents, key, known string) reported {
+	if u.previous == nil || u.previous.contents == nil {
+		return c.reportedSettings(key, known)
+	}
+	old, o := u.previous.contents, &c.options
+	sameInputs := old.options.Probes == o.Probes && old.options.Product == o.Product &&
+		old.options.ExtendWrites == o.ExtendWrites
+	sameEntries := old.rings[key] != nil && c.rings[key] != nil && ring.EqualExceptHeartbeats(old.rings[key], c.rings[key])
+	if r, ok := old.reported[key]; ok && sameInputs && sameEntries {
+		return r
+	}
+	return c.reportedSettings(key, known)
+}
+
 // idsOf returns the ids of all entries, sorted.
 func idsOf(d *ring.Desc, old *Ring) []string {
 	if old == nil {

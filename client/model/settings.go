@@ -92,7 +92,7 @@ type ringSettings struct {
 
 // settings combines the settings of a ring, the most reliable source last: the defaults of the product, the configuration of
 // the cluster, the context, and flags.
-func (c *contents) settings(key, name, product string, known string) ringSettings {
+func (c *contents) settings(key, name, product, known string, reuse reuse) ringSettings {
 	o := &c.options
 	s := ringSettings{Profile: ProfileOf(product, key), timeoutFrom: SourceDefault, replicasFrom: SourceDefault, zonesFrom: SourceAssumed}
 	if product == "" {
@@ -113,7 +113,8 @@ func (c *contents) settings(key, name, product string, known string) ringSetting
 	if p, ok := o.Config.profile(key); ok {
 		take(p, SourceCluster)
 	}
-	s.reported = c.reportedSettings(key, known)
+	s.reported = reuse.reported(c, key, known)
+	c.reported[key] = s.reported
 	take(s.reported.profile(), SourceCluster)
 	if spec := specOf(product, key); c.shown(key, spec.ListsOnly) {
 		s.Kind = KindStateless

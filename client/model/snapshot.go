@@ -215,6 +215,8 @@ type Ring struct {
 	described    *product.Ring // by Product, which may be derived from keys
 	knownProduct string        // reported by the processes or given
 	reported     reported
+	// draft is true if ownership and quorums are missing, see [Options.Draft].
+	draft bool
 	possible     possible
 	strategy     ring.Strategy // the shown one
 	electors     int

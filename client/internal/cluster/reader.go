@@ -37,7 +37,10 @@ func (r *Reader) Options(mode model.Mode) model.Options {
 
 // build judges a view at the time it arrived, because other nodes may take much longer to respond.
 func (r *Reader) build(v *source.View, before *model.Snapshot) *model.Snapshot {
-	o := r.Options(v.Mode)
+	return buildWith(r.Options(v.Mode), v, before)
+}
+
+func buildWith(o model.Options, v *source.View, before *model.Snapshot) *model.Snapshot {
 	o.Now, o.Previous, o.Note, o.Product = v.At, before, v.Note, cmp.Or(o.Product, v.Product)
 	s := model.Build(v.View, o)
 	s.From = cmp.Or(v.Name, s.From)
@@ -106,7 +109,11 @@ func findNode(s *model.Snapshot, name string) (*model.Node, bool) {
 
 // Views reads all nodes and probes all processes. before is an earlier snapshot of the cluster, or nil.
 func (r *Reader) Views(ctx context.Context, before *model.Snapshot) (*Views, error) {
-	build := func(v *source.View, first *model.Snapshot) *model.Snapshot { return r.build(v, cmp.Or(before, first)) }
+	build := func(v *source.View, first *model.Snapshot) *model.Snapshot {
+		o := r.Options(v.Mode)
+		o.Draft = true
+		return buildWith(o, v, cmp.Or(before, first))
+	}
 	survey, err := r.Source.Survey(ctx, 0, build)
 	if err != nil {
 		return nil, err
