@@ -71,6 +71,9 @@ func (c *Client) connect() {
 		if p, ok := cfg.Platform.(LeasePlatform); ok {
 			c.leases.Platform = p.UpdateLeases
 		}
+		if p, ok := cfg.Platform.(GuardedPlatform); ok {
+			c.prober.Refusal = p.LastRefusal
+		}
 	case cfg.Join:
 		c.watcher.Join = nodes
 	}

@@ -46,6 +46,12 @@ type LeasePlatform interface {
 	UpdateLeases(ctx context.Context, update func(value []byte) ([]byte, error)) error
 }
 
+// GuardedPlatform is a [Platform] on which a guard may refuse evictions.
+type GuardedPlatform interface {
+	// LastRefusal returns nil if there is none, or if it cannot be read. No decision depends on it.
+	LastRefusal(ctx context.Context) *model.Refusal
+}
+
 // Config describes a cluster and how to reach it. The zero value connects to [DefaultSeed].
 type Config struct {
 	// Seeds are gossip addresses: host:port, dns+host:port, dnssrv+name.

@@ -168,7 +168,12 @@ func (q inquiry) checkDrain(id string) {
 
 // TestLeaseOutlastsTheEntry leases an ingester that has left the ring without a tombstone. It must count as one with.
 func TestLeaseOutlastsTheEntry(t *testing.T) {
-	w := &world{layout: layouts[1], factor: 3}
+	for _, l := range layouts[:2] {
+		t.Run(l.product, func(t *testing.T) { checkLeaseOutlastsTheEntry(t, &world{layout: l, factor: 3}) })
+	}
+}
+
+func checkLeaseOutlastsTheEntry(t *testing.T, w *world) {
 	for n, id := range []string{"a", "b", "c", "d"} {
 		w.members = append(w.members, member{id: id, tokens: []uint32{uint32(n+1) << 28}, state: ring.Active})
 	}

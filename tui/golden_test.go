@@ -92,6 +92,16 @@ func TestGoldenStates(t *testing.T) {
 			s := calm().at(time.Now())
 			return &fake{shots: []*model.Snapshot{s.snapshot()}, all: s.views(), hold: true}
 		}, []string{"5"}, time.Second},
+		{"guarded", func() *fake {
+			s := calm().at(time.Now())
+			s.probes = &model.Probes{Refusal: &model.Refusal{Pod: "ingester-1", At: s.now.Add(-time.Minute),
+				Reason: "writes would fail", Enforced: true}}
+			for _, id := range []string{"ingester-3", "ingester-0"} {
+				s.probes.Leases = append(s.probes.Leases,
+					model.Lease{Holder: "ringctl-guard/uid/" + id, Reason: model.EvictionReason, Instances: []string{id}})
+			}
+			return &fake{shots: []*model.Snapshot{s.snapshot()}, hold: true}
+		}, nil, time.Second},
 		{"read-only", func() *fake {
 			f := eventful(time.Now())
 			f.about = About{Name: "prod", ReadOnly: "the context says so"}

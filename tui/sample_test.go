@@ -36,6 +36,7 @@ type sample struct {
 	states     map[int32]partition.State
 	locked     map[int32]bool
 	healthy    bool
+	probes     *model.Probes
 }
 
 // noon is the moment of all samples that do not say otherwise.
@@ -161,7 +162,7 @@ func (s sample) snapshot() *model.Snapshot {
 			v.Nodes = append(v.Nodes, gossip.Node{Name: id, Addr: host + ":7946"})
 		}
 	}
-	return plainWords(model.Build(v, model.Options{Now: s.now, Mode: model.Observe}))
+	return plainWords(model.Build(v, model.Options{Now: s.now, Mode: model.Observe, Probes: s.probes}))
 }
 
 // plainWords replaces the client's sentences, which are its own business and not

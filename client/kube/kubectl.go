@@ -201,7 +201,7 @@ func (p *proxy) do(ctx context.Context, method, path string, content []byte) (co
 
 // acceptedPaths are the only parts of the Kubernetes API that the proxy forwards.
 const acceptedPaths = `^/api/v1/namespaces/[^/]+/(pods(/[^/]+/(log|portforward))?|secrets/[^/]+)$,` +
-	`^/apis/coordination\.k8s\.io/v1/namespaces/[^/]+/leases(/` + leaseName + `)?$`
+	`^/apis/coordination\.k8s\.io/v1/namespaces/[^/]+/leases(/(` + leaseName + `|` + refusalName + `))?$`
 
 // maxResponse bounds a response of the Kubernetes API.
 const maxResponse = 256 << 20

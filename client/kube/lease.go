@@ -7,15 +7,25 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+
+	"github.com/ringctl/ringctl/client/model"
 )
 
 const (
-	// leaseName is the Lease in the namespace of the cluster. Its annotation holds the leases of all callers, so that
-	// one compare-and-swap covers them.
-	leaseName       = "ringctl"
-	leaseAnnotation = "ringctl/leases"
+	leaseName   = "ringctl"
+	refusalName = "ringctl-refusal"
 	// leaseTries bounds the attempts of a compare-and-swap.
 	leaseTries = 20
+)
+
+// storedValue is an annotation of a Lease in the namespace of the cluster.
+type storedValue struct{ lease, annotation string }
+
+var (
+	// storedLeases holds the leases of all callers, so that one compare-and-swap covers them.
+	storedLeases = storedValue{leaseName, "ringctl/leases"}
+	// storedRefusal has a Lease of its own, so that many refusals cannot make a grant lose its compare-and-swap.
+	storedRefusal = storedValue{refusalName, "ringctl/refusal"}
 )
 
 // leaseObject is the part of a Kubernetes Lease that is needed.
@@ -32,6 +42,31 @@ type leaseObject struct {
 
 // UpdateLeases replaces the leases of the namespace by compare-and-swap. update returns nil for no change.
 func (c *Cluster) UpdateLeases(ctx context.Context, update func(value []byte) ([]byte, error)) error {
+	return c.update(ctx, storedLeases, update)
+}
+
+// LastRefusal returns the last refusal of the namespace's guard; nil if there is none, or if it cannot be read.
+func (c *Cluster) LastRefusal(ctx context.Context) *model.Refusal {
+	var r model.Refusal
+	if c.update(ctx, storedRefusal, func(value []byte) ([]byte, error) { return nil, json.Unmarshal(value, &r) }) != nil {
+		return nil
+	}
+	r.Pod, r.Ring, r.Reason = printableLine(r.Pod), printableLine(r.Ring), printableLine(r.Reason)
+	return &r
+}
+
+// StoreRefusal sets the result of [Cluster.LastRefusal], unless another replica of the guard has stored a later one.
+func (c *Cluster) StoreRefusal(ctx context.Context, r model.Refusal) error {
+	return c.update(ctx, storedRefusal, func(value []byte) ([]byte, error) {
+		var stored model.Refusal
+		if json.Unmarshal(value, &stored) == nil && stored.At.After(r.At) {
+			return nil, nil
+		}
+		return json.Marshal(r)
+	})
+}
+
+func (c *Cluster) update(ctx context.Context, v storedValue, update func([]byte) ([]byte, error)) error {
 	if _, err := c.list(ctx, listInterval); err != nil { // finds the namespace
 		return err
 	}
@@ -41,18 +76,19 @@ func (c *Cluster) UpdateLeases(ctx context.Context, update func(value []byte) ([
 	}
 	leases := "/apis/coordination.k8s.io/v1/namespaces/" + url.PathEscape(c.target.Namespace) + "/leases"
 	for range leaseTries {
-		if code, err := updateLease(ctx, p, leases, update); code != http.StatusConflict {
+		if code, err := v.update(ctx, p, leases, update); code != http.StatusConflict {
 			return err
 		}
 	}
 	return errors.New("other callers changed the Lease at every attempt")
 }
 
-// updateLease makes one attempt and returns the status of its last request.
-func updateLease(ctx context.Context, p *proxy, leases string, update func([]byte) ([]byte, error)) (int, error) {
+// update makes one attempt and returns the status of its last request.
+func (v storedValue) update(ctx context.Context, p *proxy, leases string,
+	update func([]byte) ([]byte, error)) (int, error) {
 	l := leaseObject{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"}
-	l.Metadata.Name = leaseName
-	method, path := http.MethodPut, leases+"/"+leaseName
+	l.Metadata.Name = v.lease
+	method, path := http.MethodPut, leases+"/"+v.lease
 	code, body, err := p.do(ctx, http.MethodGet, path, nil)
 	if code == http.StatusNotFound {
 		method, path, err = http.MethodPost, leases, nil
@@ -63,13 +99,13 @@ func updateLease(ctx context.Context, p *proxy, leases string, update func([]byt
 		return code, fmt.Errorf("read: %w", err)
 	}
 	var value []byte
-	if value, err = update(append(value, l.Metadata.Annotations[leaseAnnotation]...)); err != nil || value == nil {
+	if value, err = update(append(value, l.Metadata.Annotations[v.annotation]...)); err != nil || value == nil {
 		return code, err
 	}
 	if l.Metadata.Annotations == nil {
 		l.Metadata.Annotations = map[string]string{}
 	}
-	l.Metadata.Annotations[leaseAnnotation] = string(value)
+	l.Metadata.Annotations[v.annotation] = string(value)
 	if body, err = json.Marshal(l); err != nil {
 		return code, err
 	}

@@ -6,16 +6,20 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
+
+	"github.com/ringctl/ringctl/client/model"
 )
 
-// serveLeases is the API of one Lease. Like Kubernetes, it refuses a write that is based on another version.
+// serveLeases is the API of Leases. Like Kubernetes, it refuses a write that is based on another version.
 func serveLeases(mux *http.ServeMux) {
 	const leases = "/apis/coordination.k8s.io/v1/namespaces/tempo/leases"
 	var mu sync.Mutex
-	var stored leaseObject
-	mux.HandleFunc("GET "+leases+"/ringctl", func(w http.ResponseWriter, _ *http.Request) {
+	all := map[string]leaseObject{}
+	mux.HandleFunc("GET "+leases+"/{name}", func(w http.ResponseWriter, r *http.Request) {
 		mu.Lock()
 		defer mu.Unlock()
+		stored := all[r.PathValue("name")]
 		if stored.Kind == "" {
 			w.WriteHeader(http.StatusNotFound)
 		}
@@ -25,15 +29,16 @@ func serveLeases(mux *http.ServeMux) {
 		mu.Lock()
 		defer mu.Unlock()
 		var l leaseObject
-		if json.NewDecoder(r.Body).Decode(&l) != nil || l.Metadata.ResourceVersion != stored.Metadata.ResourceVersion {
+		err := json.NewDecoder(r.Body).Decode(&l)
+		if err != nil || l.Metadata.ResourceVersion != all[l.Metadata.Name].Metadata.ResourceVersion {
 			w.WriteHeader(http.StatusConflict)
 			return
 		}
-		stored = l
-		stored.Metadata.ResourceVersion += "1"
+		l.Metadata.ResourceVersion += "1"
+		all[l.Metadata.Name] = l
 	}
 	mux.HandleFunc("POST "+leases, write)
-	mux.HandleFunc("PUT "+leases+"/ringctl", write)
+	mux.HandleFunc("PUT "+leases+"/{name}", write)
 }
 
 // TestUpdateLeases checks that concurrent callers lose no update, also while the Lease is created.
@@ -57,5 +62,21 @@ func TestUpdateLeases(t *testing.T) {
 	}
 	if err := open(t, "mimir").UpdateLeases(t.Context(), add); err == nil {
 		t.Error("got no error from an API that refuses the Lease")
+	}
+}
+
+func TestLastRefusal(t *testing.T) {
+	c := open(t, "tempo")
+	if got := c.LastRefusal(t.Context()); got != nil {
+		t.Errorf("got %+v before any refusal", got)
+	}
+	for _, r := range []model.Refusal{{Pod: "first", At: time.Unix(1, 0)},
+		{Pod: "last", At: time.Unix(3, 0), Reason: "no\x1b[31m quorum"}, {Pod: "delayed", At: time.Unix(2, 0)}} {
+		if err := c.StoreRefusal(t.Context(), r); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := c.LastRefusal(t.Context()); got == nil || got.Pod != "last" || got.Reason != "no quorum" {
+		t.Errorf("got %+v, want that of the pod last, with the reason as plain text", got)
 	}
 }

@@ -145,23 +145,32 @@ type stopChecks struct {
 	rings []*stopCheck
 	// unreachable are the nodes whose views are unknown.
 	unreachable []string
-	// instances are the IDs of each node's instances, by the name of the node.
+	// instances are the IDs of each node's instances in the request, by the name of the node.
 	instances         map[string][]string
 	leases            []Lease
 	exclusive, strict bool
 	// obstacles prevent every yes.
 	obstacles []StopReason
+	// probes are those of the view that was added last.
+	probes *Probes
 }
 
-// addView adds what a view knows beyond its rings.
-func (s *stopChecks) addView(v *Snapshot, ownLease string) {
+// addView adds what a view knows beyond its rings. asked are the instances of the request.
+func (s *stopChecks) addView(v *Snapshot, ownLease string, asked set) {
 	s.unreachable = append(s.unreachable, v.Unreachable...)
-	for _, n := range v.Nodes {
+	for i := range v.Nodes {
+		n := &v.Nodes[i]
 		for _, entry := range n.Instances {
-			s.instances[n.Name] = including(s.instances[n.Name], lastPart(entry))
+			if id := lastPart(entry); asked[id] {
+				s.instances[n.Name] = including(s.instances[n.Name], id)
+			}
 		}
 	}
 	p := v.Probes()
+	if p == s.probes { // all views of one read share them
+		return
+	}
+	s.probes = p
 	s.addLeases(p.Leases, ownLease)
 	if len(p.Unread) > 0 {
 		s.obstacles = including(s.obstacles, StopReason{Code: ReasonRingUnread, Text: v.MissingRings()})
@@ -173,9 +182,13 @@ func (s *stopChecks) addView(v *Snapshot, ownLease string) {
 }
 
 func (s *stopChecks) addLeases(leases []Lease, own string) {
+	seen := set{own: true}
+	for _, l := range s.leases {
+		seen[l.ID] = true
+	}
 	for _, l := range leases {
-		if l.ID != own && !slices.ContainsFunc(s.leases, func(other Lease) bool { return other.ID == l.ID }) {
-			s.leases = append(s.leases, l)
+		if !seen[l.ID] {
+			seen[l.ID], s.leases = true, append(s.leases, l)
 		}
 	}
 }
@@ -203,18 +216,17 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 	out.addLeases(req.Leases, req.OwnLease)
 	found := map[string]bool{}
 	bySituation := map[string]*stopCheck{}
-	var known []string
+	var checked []*Ring
 	for _, v := range views {
-		out.addView(v, req.OwnLease)
 		for i := range v.Rings {
 			r := &v.Rings[i]
 			if req.Ring != "" && r.Name != req.Ring && r.Key != req.Ring {
 				continue
 			}
+			checked = append(checked, r)
 			concerned := false
 			for k := range r.Instances {
 				inst := &r.Instances[k]
-				known = append(known, inst.ID)
 				if slices.Contains(req.IDs, inst.ID) || slices.Contains(req.Zones, inst.Zone) {
 					concerned, found[inst.ID] = true, true
 				}
@@ -232,8 +244,15 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 			c.from = append(c.from, v.From)
 		}
 	}
+	for _, v := range views {
+		out.addView(v, req.OwnLease, found)
+	}
 	for _, id := range req.IDs {
 		if !found[id] {
+			var known []string
+			for _, r := range checked {
+				known = append(known, r.idsWhere(func(*Instance) bool { return true })...)
+			}
 			return nil, nil, NotFound("instance", id, known)
 		}
 	}
@@ -249,7 +268,8 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 func (r *Ring) situation(v *Snapshot) string {
 	var b strings.Builder
 	unready, late := v.doubtful(r)
-	fmt.Fprint(&b, r.Key, r.Hash, r.down(), v.contents.down[r.Key], unready, late, r.idsWhere(r.looksHealthy))
+	looksDown := r.idsWhere(func(i *Instance) bool { return !r.looksHealthy(i) })
+	fmt.Fprint(&b, r.Key, r.Hash, r.down(), v.contents.down[r.Key], unready, late, looksDown)
 	for _, a := range v.absent(r) {
 		b.WriteString(" -" + a.id)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/ring"
@@ -73,9 +74,9 @@ func (s *Snapshot) absent(r *Ring) []absence {
 	for i := range r.Instances {
 		known[r.Instances[i].ID] = true
 	}
-	recent := s.RecentData(r)
+	recent := sync.OnceValue(func() time.Duration { return s.RecentData(r) }) // it reads all processes
 	for _, t := range slices.Concat(r.Tombstones, s.Probes().Departures[r.Key].Left) {
-		if lastWrite := cmp.Or(t.ReadOnlySince, t.At); !known[t.ID] && s.At.Sub(lastWrite) <= recent {
+		if lastWrite := cmp.Or(t.ReadOnlySince, t.At); !known[t.ID] && s.At.Sub(lastWrite) <= recent() {
 			out = append(out, absence{t.ID, t.Zone, "left " + FormatAge(s.At.Sub(t.At)) + " ago"})
 		}
 		known[t.ID] = true
@@ -93,16 +94,19 @@ func (s *Snapshot) absent(r *Ring) []absence {
 func (s *Snapshot) unregistered(r *Ring) []absence {
 	var out []absence
 	for _, p := range s.Probes().Processes {
-		if own := p.identity(r.Key); p.NotReady != "" && p.Runs(r.spec().Target()) && own.id != "" {
+		if p.NotReady == "" || !p.Runs(r.spec().Target()) {
+			continue
+		}
+		if own := p.identity(r.Key); own.id != "" {
 			out = append(out, absence{Printable(own.id), Printable(own.zone), "not ready and not in the ring"})
 		}
 	}
 	return out
 }
 
-// siblingPods returns the pods of the StatefulSets that have instances in the ring.
-func (s *Snapshot) siblingPods(r *Ring) []absence {
-	zones := map[string]string{} // by StatefulSet; "" if it spans several
+// statefulSetZones returns the zone of each StatefulSet with instances in the ring; "" for one that spans several.
+func (r *Ring) statefulSetZones() map[string]string {
+	zones := map[string]string{}
 	for _, i := range r.Instances {
 		if set, ok := statefulSetOf(i.ID); ok && i.Pod != nil && i.Pod.Name == i.ID {
 			if zone, seen := zones[set]; seen && zone != i.Zone {
@@ -111,6 +115,12 @@ func (s *Snapshot) siblingPods(r *Ring) []absence {
 			zones[set] = i.Zone
 		}
 	}
+	return zones
+}
+
+// siblingPods returns the pods of the StatefulSets that have instances in the ring.
+func (s *Snapshot) siblingPods(r *Ring) []absence {
+	zones := r.statefulSetZones()
 	var out []absence
 	for _, p := range s.contents.options.Pods {
 		set, ok := statefulSetOf(p.Name)

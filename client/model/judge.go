@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"time"
@@ -89,23 +90,40 @@ type attempt struct {
 	lease    *Lease
 }
 
-// withLeased returns the judge for which leased instances count as absent if they are in no ring. A lease is the only
-// record of an ingester that has left a ring without tombstones. It names no ring, so it may have been an ingester.
+// withLeased returns the judge for which leased ingesters count as absent if they have left the ring. Without a
+// tombstone, the lease is the only record of that. It names no ring, so an instance that is in none may be an ingester.
+//
+// This holds for tempod too. Its ingesters copy the spans of one that has left, but nothing shows when they are done,
+// and the leased one may join again at any moment, with tokens for which it has yet to catch up.
 func (j *judge) withLeased(leases []Lease) *judge {
-	if len(leases) == 0 || !j.view.keepsOwnCopies(j.ring) {
+	copiesSpans := j.ring.known().Native && len(j.ring.ingesters().Strategies) > 0
+	if len(leases) == 0 || (!copiesSpans && !j.view.keepsOwnCopies(j.ring)) {
 		return j
 	}
+	skip := set{} // absent already, still in a ring, or known to be no ingester
+	for _, r := range j.view.Rings {
+		for _, t := range r.Tombstones {
+			skip[t.ID] = true
+		}
+		for i := range r.Instances {
+			skip[r.Instances[i].ID] = true
+		}
+	}
+	zones, zonesOfSets := map[string]string{}, j.ring.statefulSetZones()
+	for _, t := range j.ring.Tombstones {
+		skip[t.ID], zones[t.ID] = false, t.Zone
+	}
+	for _, a := range j.absent {
+		skip[a.id] = true
+	}
 	with := *j
+	with.absent = slices.Clone(j.absent)
 	for _, lease := range leases {
 		for _, id := range lease.Instances {
-			elsewhere := func(r Ring) bool {
-				_, found := r.Instance(id)
-				left := slices.ContainsFunc(r.Tombstones, func(t Tombstone) bool { return t.ID == id })
-				return found || left && r.Key != j.ring.Key
-			}
-			counted := slices.ContainsFunc(with.absent, func(a absence) bool { return a.id == id })
-			if !counted && !slices.ContainsFunc(j.view.Rings, elsewhere) {
-				with.absent = append(slices.Clip(with.absent), absence{id: id, evidence: "leased by " + lease.Holder})
+			if !skip[id] {
+				statefulSet, _ := statefulSetOf(id)
+				zone := cmp.Or(zones[id], zonesOfSets[statefulSet])
+				skip[id], with.absent = true, append(with.absent, absence{id, zone, "leased by " + callerOf(lease)})
 			}
 		}
 	}
@@ -113,6 +131,23 @@ func (j *judge) withLeased(leases []Lease) *judge {
 }
 
 func (j *judge) decide(h Hypothesis) Judgement {
+	if len(h.Leases) < 2 || len(h.Stop) == 0 {
+		return j.decideInStages(h)
+	}
+	// The rules are monotonic, so a stop that is safe without all leased instances needs no stage for each of hundreds of
+	// leases. Only a no has to name the lease that decides.
+	all := h
+	all.Leases = make([]Lease, 1)
+	for _, l := range h.Leases {
+		all.Leases[0].Instances = append(all.Leases[0].Instances, l.Instances...)
+	}
+	if out := j.decideInStages(all); out.OK() {
+		return out
+	}
+	return j.decideInStages(h)
+}
+
+func (j *judge) decideInStages(h Hypothesis) Judgement {
 	j = j.withLeased(h.Leases)
 	var bases []attempt
 	for _, placed := range j.placements {

@@ -101,6 +101,8 @@ type Probes struct {
 	// LeaseError is the reason why the store could not be read. It prevents a yes if LeasesRequired is true.
 	LeaseError     string
 	LeasesRequired bool
+	// Refusal is the last one of the guard; nil if there is none, or if the cluster is not read through Kubernetes.
+	Refusal *Refusal
 }
 
 // Probes returns what the processes responded. It is empty if they were not probed.

@@ -104,8 +104,12 @@ func (j *judge) predict(a attempt, f *failure) string {
 		for _, a := range j.absent {
 			absent = append(absent, fmt.Sprintf("%s (%s)", a.id, a.evidence))
 		}
+		recent := j.view.RecentData(r)
+		if recent == 0 {
+			return fmt.Sprintf("queries could miss recent data without %s: wait for the return", JoinSome(absent))
+		}
 		return fmt.Sprintf("queries would miss recent data that also lacks the copies of %s: "+
-			"wait for the return, or %s after a scale-down", JoinSome(absent), humanize.Duration(j.view.RecentData(r)))
+			"wait for the return, or %s after a scale-down", JoinSome(absent), humanize.Duration(recent))
 	default:
 		return j.predictQuorum(a, f)
 	}
@@ -172,7 +176,7 @@ func (j *judge) qualify(a attempt, text string) string {
 		text += j.ring.condition(a.before.placed.Config())
 	}
 	if a.lease != nil {
-		text += fmt.Sprintf(": %s has a lease on %s", a.lease.Holder, JoinSome(a.lease.Instances))
+		text += fmt.Sprintf(": %s has a lease on %s", callerOf(*a.lease), JoinSome(a.lease.Instances))
 	}
 	return text
 }

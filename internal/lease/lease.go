@@ -19,8 +19,9 @@ import (
 const (
 	// MaxDuration bounds a lease, so that a forgotten one ends.
 	MaxDuration = 24 * time.Hour
-	// maxLeases bounds the memory of a list.
-	maxLeases = 128
+	// maxLeases bounds the memory of a list. So many leases of the guard, one for each pod, fit into the 256 KiB of
+	// annotations that a Kubernetes object may have.
+	maxLeases = 800
 )
 
 // Apply returns the leases after a request, without those that have expired. It does not modify its argument.

@@ -146,7 +146,7 @@ func (o *Overview) View(c widget.Canvas, env Env) {
 		return
 	}
 	o.headline(c.Top(2).Inset(1))
-	body := c.Below(2)
+	body := c.Below(2 + o.stops(c.Below(2).Inset(1)))
 	listH := min(len(o.rows)+3, max(body.H*3/5, 6))
 	if len(o.rows) == 0 {
 		listH = body.H
@@ -192,6 +192,24 @@ func (o *Overview) headline(c widget.Canvas) {
 	}
 	parts = append(parts, size(s.StateBytes)+" of state")
 	c.In(0, 1, c.W, c.Theme.Dim, "  "+strings.Join(parts, " "+c.Theme.Glyph.Separator+" "))
+}
+
+// stops draws who holds leases and what the guard has last refused, and returns the number of lines.
+func (o *Overview) stops(c widget.Canvas) (lines int) {
+	s := o.scene.Snap
+	var held []string
+	for _, l := range model.MergeEvictions(s.Probes().Leases) {
+		held = append(held, l.Holder+" holds "+cmp.Or(model.JoinSome(l.Instances), l.Partition))
+	}
+	if len(held) > 0 {
+		c.In(0, lines, c.W, c.Theme.Text, "  "+strings.Join(held, " "+c.Theme.Glyph.Separator+" "))
+		lines++
+	}
+	if refusal := s.LastRefusal(); refusal != nil {
+		c.In(0, lines, c.W, c.Theme.Warn, "  "+refusal.Text(s.At))
+		lines++
+	}
+	return lines
 }
 
 var overviewColumns = []column{

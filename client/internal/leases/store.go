@@ -87,10 +87,12 @@ func (s valueLeases) Apply(ctx context.Context, req ringapi.NodeRequest) ([]mode
 // cleanLeases returns each lease once, printable and sorted by expiry.
 func cleanLeases(leases []model.Lease) []model.Lease {
 	var out []model.Lease
+	seen := map[string]bool{}
 	for _, l := range leases {
-		if slices.ContainsFunc(out, func(other model.Lease) bool { return other.ID == transport.OneLine(l.ID) }) {
+		if seen[l.ID] {
 			continue
 		}
+		seen[l.ID] = true
 		for _, text := range []*string{&l.ID, &l.Holder, &l.Reason, &l.Partition, &l.Job} {
 			*text = transport.OneLine(*text)
 		}

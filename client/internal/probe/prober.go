@@ -39,6 +39,8 @@ type Prober struct {
 	Server *transport.KVServer
 	// Pods describes the processes on a platform; nil without one.
 	Pods func() []model.Pod
+	// Refusal returns the last refusal of the guard on that platform; it is nil if the platform has no guards.
+	Refusal func(context.Context) *model.Refusal
 	// Product, HTTPPort and HTTPPorts are what the user has stated, if anything.
 	Product   string
 	HTTPPort  int

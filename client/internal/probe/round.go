@@ -204,4 +204,7 @@ func (r *round) readLeases(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
 	r.prober.Leases.Collect(ctx, r.nodes, &r.Probes)
+	if r.prober.Refusal != nil {
+		r.Refusal = r.prober.Refusal(ctx)
+	}
 }

@@ -81,7 +81,7 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 		return err
 	}
 	o.out.notes(document.FactLines(result.Facts)...)
-	for _, l := range result.Leases {
+	for _, l := range model.MergeEvictions(result.Leases) {
 		o.out.notes(document.LeaseLine(l))
 	}
 	for _, limit := range result.Limits {

@@ -50,11 +50,15 @@ func Leases(leases []model.Lease) *render.Document {
 	return d
 }
 
-// Caveats lists what the table of rings does not show: leases, and facts that could not be read.
+// Caveats lists what the table of rings does not show: leases, the guard's last refusal, and facts that could not
+// be read.
 func Caveats(s *model.Snapshot) []string {
 	var lines, unconfirmed []string
-	for _, l := range s.Probes().Leases {
+	for _, l := range model.MergeEvictions(s.Probes().Leases) {
 		lines = append(lines, LeaseLine(l))
+	}
+	if refusal := s.LastRefusal(); refusal != nil {
+		lines = append(lines, refusal.Text(s.At))
 	}
 	if p := s.Probes(); p.LeasesRequired && p.LeaseError != "" {
 		lines = append(lines, "the leases cannot be read: "+p.LeaseError)
@@ -73,9 +77,12 @@ func Caveats(s *model.Snapshot) []string {
 	return lines
 }
 
-// leasesIn returns the leases on instances of a ring.
+// leasesIn returns the leases on instances of a ring, also on those that have just left it.
 func leasesIn(s *model.Snapshot, r *model.Ring) []model.Lease {
-	inRing := func(id string) bool { _, ok := r.Instance(id); return ok }
+	inRing := func(id string) bool {
+		_, ok := r.Instance(id)
+		return ok || slices.ContainsFunc(r.Tombstones, func(t model.Tombstone) bool { return t.ID == id })
+	}
 	return slices.DeleteFunc(slices.Clone(s.Probes().Leases), func(l model.Lease) bool {
 		return !slices.ContainsFunc(l.Instances, inRing)
 	})

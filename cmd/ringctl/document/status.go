@@ -42,6 +42,8 @@ type RingStatus struct {
 	// Facts are the inputs of its verdict with their sources, Leases those on its instances.
 	Facts  []model.Fact  `json:"facts,omitempty"`
 	Leases []model.Lease `json:"leases,omitempty"`
+	// Refusal is the last one of the guard, unless it concerns another ring.
+	Refusal *model.Refusal `json:"refusal,omitempty"`
 }
 
 // Status lists every ring in one line: kind RingStatusList.
@@ -50,6 +52,9 @@ func Status(s *model.Snapshot) *render.Document {
 	for i := range s.Rings {
 		item := statusOfRing(&s.Rings[i])
 		item.Facts, item.Leases = s.Facts(&s.Rings[i]), leasesIn(s, &s.Rings[i])
+		if r := s.LastRefusal(); r != nil && (r.Ring == "" || r.Ring == item.Name) {
+			item.Refusal = r
+		}
 		items = append(items, item)
 	}
 	for i := range s.PartitionRings {

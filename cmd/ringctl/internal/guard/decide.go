@@ -67,7 +67,8 @@ type Decision struct {
 	// Limits are the costs of a yes.
 	Limits []string
 
-	uid string // of the pod
+	uid  string // of the pod
+	ring string // that speaks against the eviction, if a single one does
 }
 
 // Decide judges an eviction and records the decision. It returns when ctx ends, with a no if it has no result by then.
@@ -155,7 +156,7 @@ func (g *Guard) judge(r *rings, pods podList, ids []string, leases []model.Lease
 		if reason.Ring != "" {
 			text = "ring " + reason.Ring + ": " + text
 		}
-		return Decision{Cause: Unsafe, Text: text}
+		return Decision{Cause: Unsafe, Text: text, ring: reason.Ring}
 	}
 	return Decision{Cause: Safe, Limits: result.Limits,
 		Text: fmt.Sprintf("%s can stop (rings: %s)", model.JoinSome(ids), strings.Join(result.Rings, ", "))}
@@ -221,7 +222,7 @@ func (g *Guard) take(ctx context.Context, r *rings, pod kube.PodState, pods podL
 		}
 	}
 	own, all, err := r.client.TakeLease(ctx, r.views, ids,
-		client.LeaseRequest{Holder: g.holder(pod), Reason: "eviction", Duration: firstLease})
+		client.LeaseRequest{Holder: g.holder(pod), Reason: model.EvictionReason, Duration: firstLease})
 	if err != nil {
 		return own, nil, undecided(err)
 	}

@@ -24,6 +24,7 @@ type Kubernetes interface {
 	PodStates(ctx context.Context) ([]kube.PodState, error)
 	Recreates(ctx context.Context, pod string) (bool, error)
 	Record(ctx context.Context, e kube.PodEvent) error
+	StoreRefusal(ctx context.Context, r model.Refusal) error
 }
 
 // Config describes a guard.

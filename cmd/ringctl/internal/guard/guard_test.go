@@ -12,8 +12,12 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/ringapi"
 )
 
 var enforce = Config{Enforce: true}
@@ -46,6 +50,50 @@ func TestLeaseLastsUntilTheInstanceServes(t *testing.T) {
 	w.poll(w.guard(enforce))
 	w.equal("leases", w.holders(), "[]")
 	w.evict(w.guard(enforce), "ingester-1", "allowed")
+}
+
+// TestNextZoneWaitsForAnIngesterThatHasLeft has a ring that looks healthy, because the rest of the zone has taken over.
+func TestNextZoneWaitsForAnIngesterThatHasLeft(t *testing.T) {
+	w := newWorld(t, 6)
+	g := w.guard(enforce)
+	w.evict(g, "ingester-0", "allowed")
+	w.change(func() { delete(w.pods, "ingester-0") })
+	w.must(w.cluster.Put(ringKey, clienttest.Edit(w.cluster.Ring("ingester-1", ringKey), "ingester-0",
+		func(i *ring.Instance) { i.State, i.Tokens, i.Timestamp = ring.Left, nil, i.Timestamp+1 })))
+	w.poll(g)
+	w.evict(g, "ingester-1", "429", "ingester-0 (leased by guard): wait for the return")
+	w.evict(g, "ingester-3", "allowed") // in the same zone
+}
+
+// TestZoneOf400Ingesters has a ring in which most instances have no node, because so many would take long to start.
+func TestZoneOf400Ingesters(t *testing.T) {
+	w := newWorld(t, 3)
+	big := clienttest.Ring("big", 1200, 1, time.Now(), "a", "b", "c")
+	for n := range 3 { // the three ingesters have their addresses
+		delete(big.Instances, fmt.Sprint("big-", n))
+	}
+	w.must(w.cluster.Put(ringKey, big))
+	views, err := w.client.Views(t.Context())
+	w.must(err)
+	for n := 3; n < 1200; n += 3 {
+		pod := kube.PodState{Name: fmt.Sprint("big-", n), UID: fmt.Sprint("uid", n)}
+		_, _, err := w.client.TakeLease(t.Context(), views, []string{pod.Name},
+			client.LeaseRequest{Holder: "guard/" + pod.UID + "/" + pod.Name, Reason: "eviction", Duration: time.Hour})
+		w.must(err)
+	}
+	w.cluster.Describe(func(name string, n *ringapi.Node) {
+		for i := 0; i < 1200 && name == "ingester-2"; i++ {
+			n.Instances = append(n.Instances, fmt.Sprint("big-", i))
+		}
+	})
+	g := w.guard(enforce)
+	w.evict(g, "ingester-0", "allowed")
+	w.evict(g, "ingester-1", "429", "would fail")
+	w.equal("number of leases", len(w.holders()), "400")
+	shown := strings.Join(document.Caveats(w.snapshot()), "\n")
+	if strings.Count(shown, "lease on") != 1 || !strings.Contains(shown, " more: held by guard until ") {
+		t.Errorf("status shows\n%s\nwant one line for all leases of the guard", shown)
+	}
 }
 
 func TestLeaseEndsIfThePodDoesNotReturn(t *testing.T) {
@@ -150,6 +198,7 @@ func TestReportOnly(t *testing.T) {
 	w.evict(g, "ingester-1", "allowed; ringctl guard would refuse to evict ingester-1: ring ingester")
 	w.equal("leases", w.holders(), "[]")
 	w.equal("events", w.eventsOf(g), "[ingester-0 EvictionAllowed ingester-1 EvictionWouldBeRefused]")
+	w.equal("last refusal", []any{w.refusal.Pod, w.refusal.Ring, w.refusal.Enforced}, "[ingester-1 ingester false]")
 }
 
 func TestPodIsFoundByItsAddress(t *testing.T) {
@@ -160,7 +209,7 @@ func TestPodIsFoundByItsAddress(t *testing.T) {
 	w.editPod("grafana", func(p *kube.PodState) { p.IP = "10.0.0.2" }) // shared with ingester-1
 	w.evict(g, "other-name", "allowed")
 	w.evict(g, "grafana", "allowed")
-	w.evict(g, "ingester-1", "429", "guard/u/other-name has a lease on ingester-0")
+	w.evict(g, "ingester-1", "429", "guard has a lease on ingester-0")
 }
 
 func TestLeaseOfAPodWithALongName(t *testing.T) {

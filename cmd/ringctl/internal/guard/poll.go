@@ -18,6 +18,9 @@ const (
 	evictedLease = 15 * time.Minute
 	// renewInterval is the time between two renewals, which also reach the nodes that have restarted.
 	renewInterval = 30 * time.Second
+	// earlyRenewals bounds the renewals of a poll among the leases that have more than half of their time left. Each is a
+	// call to all nodes of tempod, so hundreds of leases take turns.
+	earlyRenewals = 4
 
 	// IdleInterval is the time between two polls, and busyInterval that time while the guard holds leases.
 	IdleInterval = 30 * time.Second
@@ -72,13 +75,21 @@ func (g *Guard) Poll(ctx context.Context) error {
 	}
 	var errs []error
 	current := map[string]bool{}
-	for _, l := range r.views[0].Probes().Leases {
+	early := earlyRenewals
+	for _, l := range r.views[0].Probes().Leases { // sorted by expiry
 		if _, _, ours := g.podOf(l); ours {
 			current[l.ID] = true
 		}
 		// A new lease waits for the next poll: its pod may be more recent than the list, and would seem to be gone.
-		if g.polled[l.ID] {
-			errs = append(errs, g.follow(ctx, r, pods, l))
+		if !g.polled[l.ID] {
+			continue
+		}
+		evicted, err := g.follow(ctx, r, pods, l)
+		errs = append(errs, err)
+		left := time.Until(l.Expires)
+		if evicted && (left < evictedLease/2 || (left < evictedLease-renewInterval && early > 0)) {
+			early--
+			errs = append(errs, r.client.RenewLease(ctx, r.views, l, evictedLease))
 		}
 	}
 	g.polled = current
@@ -89,9 +100,10 @@ func (g *Guard) Poll(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// follow keeps a lease from the eviction of its pod until a successor serves, or none will come. While the pod runs,
-// the lease is left to expire: releasing it would race with an eviction that Kubernetes is about to carry out.
-func (g *Guard) follow(ctx context.Context, r *rings, pods podList, l model.Lease) (err error) {
+// follow reports whether the pod of a lease is evicted, so that the lease must be renewed. It ends the lease when a
+// successor serves, or none will come. While the pod runs, the lease is left to expire: releasing it would race with an
+// eviction that Kubernetes is about to carry out.
+func (g *Guard) follow(ctx context.Context, r *rings, pods podList, l model.Lease) (evicted bool, err error) {
 	name, uid, _ := g.podOf(l)
 	for _, pod := range pods {
 		if pod.UID == uid {
@@ -102,18 +114,15 @@ func (g *Guard) follow(ctx context.Context, r *rings, pods podList, l model.Leas
 	case !exists:
 		var returns bool
 		if returns, err = g.cfg.Kubernetes.Recreates(ctx, name); err == nil && !returns {
-			return g.end(ctx, r, l, "the pod is gone and does not return under its name")
+			return false, g.end(ctx, r, l, "the pod is gone and does not return under its name")
 		}
 	case pod.Terminating:
 	case pod.UID == uid:
-		return nil
+		return false, nil
 	case r.serves(pod, pods):
-		return g.end(ctx, r, l, "the pod serves again")
+		return false, g.end(ctx, r, l, "the pod serves again")
 	}
-	if time.Until(l.Expires) > evictedLease-renewInterval {
-		return err
-	}
-	return errors.Join(err, r.client.RenewLease(ctx, r.views, l, evictedLease))
+	return true, err
 }
 
 // end releases the lease of an eviction that is over.

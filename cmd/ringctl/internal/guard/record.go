@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/kube"
+	"github.com/ringctl/ringctl/client/model"
 )
 
 // eventInterval is the least time between two events with one pod and reason. kubectl drain retries every 5 seconds.
@@ -37,11 +38,13 @@ type recorder struct {
 	cfg     Config
 	leases  atomic.Int64
 	sending sync.WaitGroup
+	storing sync.Mutex // held while a refusal is stored
 
 	mu        sync.Mutex
 	evictions map[evictionLabels]int
 	forgets   map[forgetOutcome]int
 	sent      map[kube.PodEvent]time.Time // without their messages
+	refusal   *model.Refusal              // waits to be stored
 }
 
 type evictionLabels struct {
@@ -72,6 +75,31 @@ func (r *recorder) eviction(ctx context.Context, e Eviction, d Decision) {
 		r.send(ctx, kube.PodEvent{Pod: e.Pod, UID: d.uid, Reason: evictionReasons[d.Outcome],
 			Warning: d.Outcome != Allowed || d.Cause == Overridden}, d.Text)
 	}
+	if d.Outcome != Allowed {
+		r.store(ctx, model.Refusal{Pod: e.Pod, At: time.Now().UTC(), Ring: d.ring, Reason: d.Text,
+			Enforced: d.Outcome == Refused})
+	}
+}
+
+// store keeps a refusal for ringctl status, in the background. It replaces one that still waits, so that a burst causes
+// few writes. The caller holds the lock.
+func (r *recorder) store(ctx context.Context, refusal model.Refusal) {
+	waits := r.refusal != nil
+	r.refusal = &refusal
+	if waits {
+		return
+	}
+	r.sending.Go(func() {
+		r.storing.Lock()
+		defer r.storing.Unlock()
+		r.mu.Lock()
+		last := *r.refusal
+		r.refusal = nil
+		r.mu.Unlock()
+		if err := r.cfg.Kubernetes.StoreRefusal(context.WithoutCancel(ctx), last); err != nil {
+			r.cfg.Log.Warn("ringctl status will not show a refusal", "pod", last.Pod, "error", err)
+		}
+	})
 }
 
 func (r *recorder) forgetting(ctx context.Context, id string, outcome forgetOutcome, text string) {

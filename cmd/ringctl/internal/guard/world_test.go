@@ -26,7 +26,7 @@ const ringKey = "collectors/ring"
 
 // world is a gossip cluster of ingesters in zones a, b and c, in turn, and the namespace with their pods.
 type world struct {
-	t       *testing.T
+	t       testing.TB
 	cluster *clienttest.Cluster
 	client  *client.Client
 
@@ -35,10 +35,15 @@ type world struct {
 	wanted   map[string]bool // by a StatefulSet
 	notReady map[string]bool
 	events   []string
+	refusal  model.Refusal
 }
 
 func newWorld(t *testing.T, ingesters int) *world {
 	t.Parallel()
+	return startWorld(t, ingesters, 8)
+}
+
+func startWorld(t testing.TB, ingesters, tokens int) *world {
 	w := &world{t: t, pods: podList{"grafana": {Name: "grafana", Running: true}},
 		wanted: map[string]bool{}, notReady: map[string]bool{}}
 	var names []string
@@ -48,17 +53,18 @@ func newWorld(t *testing.T, ingesters int) *world {
 		w.pods[name] = kube.PodState{Name: name, UID: fmt.Sprint("first", i), Gossips: true, Running: true}
 	}
 	var err error
-	w.cluster, err = clienttest.Start(t.Context(), clienttest.Config{Names: names})
+	w.cluster, err = clienttest.Start(t.Context(), clienttest.Config{Names: names, Star: ingesters > 9})
 	w.must(err)
 	t.Cleanup(func() { w.must(w.cluster.Close()) })
 	w.cluster.Describe(func(name string, n *ringapi.Node) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
+		n.Product = "tempod"
 		if w.notReady[name] {
 			n.NotReady = "starting"
 		}
 	})
-	w.must(w.cluster.Put(ringKey, clienttest.Ring("ingester", ingesters, 8, time.Now(), "a", "b", "c")))
+	w.must(w.cluster.Put(ringKey, clienttest.Ring("ingester", ingesters, tokens, time.Now(), "a", "b", "c")))
 	w.client, err = client.New(client.Config{Seeds: w.cluster.Seeds(), HeartbeatTimeout: time.Hour})
 	w.must(err)
 	return w
@@ -126,6 +132,11 @@ func (w *world) Recreates(_ context.Context, pod string) (wanted bool, _ error) 
 
 func (w *world) Record(_ context.Context, e kube.PodEvent) error {
 	w.change(func() { w.events = append(w.events, e.Pod+" "+e.Reason) })
+	return nil
+}
+
+func (w *world) StoreRefusal(_ context.Context, r model.Refusal) error {
+	w.change(func() { w.refusal = r })
 	return nil
 }
 
