@@ -49,21 +49,22 @@ var layers = map[string]string{
 	"engine/ring/ringtest":          "engine/ring internal/script",                                                         // scripts and generated rings
 	"engine/ringapi":                "internal/humanize engine/ring engine/partition",
 	// transport
-	"engine/gossip":                   "internal/clock engine/security engine/naming engine/metric engine/gossip/wire",
-	"engine/gossip/wire":              "engine/naming",                               // messages as bytes, so that observers need no memberlist
-	"engine/kv":                       "internal/clock engine/ring engine/partition", // typed views of the two codecs
-	"engine/kv/memkv":                 "engine/kv",
-	"engine/kv/gossipkv":              "engine/kv engine/gossip engine/ring engine/partition",
-	"engine/kv/consulkv":              "internal/clock engine/kv",
-	"engine/kv/etcdkv":                "internal/clock engine/kv",
-	"engine/internal/cluster/multikv": "internal/clock engine/kv engine/ring engine/partition", // a ring in two stores
-	"engine/kv/kvtest":                "engine/kv engine/ring engine/partition",
-	"engine/membership":               "engine/naming engine/metric engine/ring engine/partition engine/kv engine/ringapi engine/durable", // errors and audit records of the admin API
-	"engine/peer":                     "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb engine/internal/reads/querycost" + queries,
-	"engine/internal/cloud/awsauth":   "",
-	"engine/internal/cloud/azureauth": "",
-	"engine/spanlog":                  "engine/security engine/tenant engine/trace engine/metric engine/ringapi engine/secret",
-	"engine/peer/peerpb":              "",
+	"engine/gossip":                    "internal/clock engine/security engine/naming engine/metric engine/gossip/wire",
+	"engine/gossip/wire":               "engine/naming",                               // messages as bytes, so that observers need no memberlist
+	"engine/kv":                        "internal/clock engine/ring engine/partition", // typed views of the two codecs
+	"engine/kv/memkv":                  "engine/kv",
+	"engine/kv/gossipkv":               "engine/kv engine/gossip engine/ring engine/partition",
+	"engine/kv/consulkv":               "internal/clock engine/kv",
+	"engine/kv/etcdkv":                 "internal/clock engine/kv",
+	"engine/internal/cluster/identity": "engine/bucket",
+	"engine/internal/cluster/multikv":  "internal/clock engine/kv engine/ring engine/partition", // a ring in two stores
+	"engine/kv/kvtest":                 "engine/kv engine/ring engine/partition",
+	"engine/membership":                "engine/naming engine/metric engine/ring engine/partition engine/kv engine/ringapi engine/durable", // errors and audit records of the admin API
+	"engine/peer":                      "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb engine/internal/reads/querycost" + queries,
+	"engine/internal/cloud/awsauth":    "",
+	"engine/internal/cloud/azureauth":  "",
+	"engine/spanlog":                   "engine/security engine/tenant engine/trace engine/metric engine/ringapi engine/secret",
+	"engine/peer/peerpb":               "",
 	// storage
 	"engine/durable":             "", // files that survive a power cut
 	"engine/folderlock":          "", // one process per folder

@@ -37,6 +37,7 @@ type Cluster struct {
 	transport *transport
 	ml        *memberlist.Memberlist
 	roster    *roster
+	kin       *kin
 	queue     *queue
 	watch     *watchers
 	sent      *history // nil without history
@@ -85,6 +86,12 @@ func open(cfg Config, codecs []Codec, logger *slog.Logger, reg prometheus.Regist
 		cfg: cfg, name: name, log: logger, metrics: newMetrics(own), tls: conf, net: nw,
 		queue: newQueue(heartbeatRounds * cfg.GossipInterval), roster: newRoster(nil), watch: newWatchers(cfg.NotifyInterval > 0), store: NewStore(append(codecs[:len(codecs):len(codecs)], BeaconCodec{}), opt),
 		inbox: make(chan []byte, cfg.ProcessedMessagesQueueSize), joined: make(chan struct{}), closed: make(chan struct{}),
+	}
+	c.kin = newKin(cfg.Identity)
+	c.roster.notify = func(n Node) {
+		if n.Name != name {
+			c.kin.addMember(n.Meta.Storage)
+		}
 	}
 	if cfg.MessageHistoryBufferBytes > 0 {
 		c.sent = &history{budget: cfg.MessageHistoryBufferBytes}
@@ -142,17 +149,18 @@ func randomHex() string {
 
 // listen opens the transport and starts memberlist on it.
 func (c *Cluster) listen() error {
-	t, err := newTransport(c.cfg, c.tls, c.net, c.log, c.metrics.transport)
+	t, err := newTransport(c.cfg, c, c.tls, c.net, c.log, c.metrics.transport)
 	if err != nil {
 		return err
 	}
+	c.transport = t
 	mc := memberConfig(c.cfg, c.name, t, clusterDelegate{c}, c.log)
 	mc.Events = c.roster
 	ml, err := memberlist.Create(mc)
 	if err != nil {
 		return errors.Join(fmt.Errorf("gossip: %w", err), t.Shutdown())
 	}
-	c.transport, c.ml = t, ml
+	c.ml = ml
 	return nil
 }
 
@@ -353,7 +361,8 @@ func (d clusterDelegate) NodeMeta(int) []byte {
 	if d.c.cfg.Instance == "" {
 		return nil
 	}
-	b, _ := AppendMeta(nil, Meta{Instance: d.c.cfg.Instance, HTTPPort: d.c.cfg.HTTPPort}) // rings refuse longer IDs
+	meta := Meta{Instance: d.c.cfg.Instance, HTTPPort: d.c.cfg.HTTPPort, Storage: d.c.kin.mark()}
+	b, _ := AppendMeta(nil, meta) // rings refuse longer IDs
 	return b
 }
 

@@ -78,6 +78,8 @@ type Config struct {
 	// Instance and HTTPPort are published in the [Meta] of the node. A node with an instance must handle calls.
 	Instance string `yaml:"-"`
 	HTTPPort uint16 `yaml:"-"`
+	// Identity keeps nodes of other clusters out. Nil: only the label does. It needs an Instance.
+	Identity *Identity `yaml:"-"`
 }
 
 // DefaultConfig returns Tempo's defaults, except that RejoinInterval is one minute and entries dated more than ten

@@ -83,7 +83,7 @@ func joinAsGuest(ctx context.Context, cfg GuestConfig, log *slog.Logger, nw netw
 		return nil, fmt.Errorf("join as guest: %w", err)
 	}
 	g := &Guest{name: conf.NodeName, duplicates: newDuplicateFilter(), events: make(chan Event, conf.ProcessedMessagesQueueSize)}
-	t, err := newTransport(conf, func() *tls.Config { return cfg.TLS }, nw, log, newTransportMetrics(nil))
+	t, err := newTransport(conf, nil, func() *tls.Config { return cfg.TLS }, nw, log, newTransportMetrics(nil))
 	if err != nil {
 		return nil, fmt.Errorf("join as guest: %w", err)
 	}

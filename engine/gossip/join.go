@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -152,7 +153,7 @@ func (c *Cluster) checkAdvertised(ctx context.Context) error {
 		return nil
 	}
 	addr := c.Addr()
-	d := Dialer{Label: c.cfg.ClusterLabel, TLS: c.tls(), Timeout: c.cfg.StreamTimeout, Dial: c.net.Dial}
+	d := c.dialer()
 	var certificate *tls.CertificateVerificationError
 	view, err := d.Pull(ctx, addr)
 	for again := 0; err != nil && ctx.Err() == nil && !errors.Is(err, ErrTimeout) && again < checksAgain; again++ {
@@ -174,6 +175,10 @@ func (c *Cluster) checkAdvertised(ctx context.Context) error {
 	c.log.Warn("gossip: this node cannot reach itself at its advertised address; if other nodes cannot either, they will report it as dead",
 		"addr", addr, "err", err)
 	return nil
+}
+
+func (c *Cluster) dialer() Dialer {
+	return Dialer{Label: c.cfg.ClusterLabel, TLS: c.transport.dialTLS(), Timeout: c.cfg.StreamTimeout, Dial: c.net.Dial}
 }
 
 // isLocal reports whether "ip:port" is an address of this machine.
@@ -258,7 +263,8 @@ func (c *Cluster) fastJoin(ctx context.Context) error {
 
 // join contacts the addresses one after the other until enough have responded or ctx is done.
 func (c *Cluster) join(ctx context.Context, addrs []string, enough int) (joined int, last error) {
-	last = errAloneMembers
+	addrs, unsuitable := c.kinFirst(ctx, addrs)
+	last = cmp.Or(unsuitable, errAloneMembers)
 	for _, a := range addrs {
 		if joined >= enough || ctx.Err() != nil {
 			break
@@ -266,7 +272,7 @@ func (c *Cluster) join(ctx context.Context, addrs []string, enough int) (joined 
 		n, err := c.ml.Join([]string{a})
 		if n > 0 {
 			joined++
-		} else if err != nil {
+		} else if err != nil && !errors.Is(last, errOtherCluster) { // which says more than a closed connection
 			last = err
 		}
 	}

@@ -69,6 +69,7 @@ type transport struct {
 	packets   chan *memberlist.Packet
 	streams   chan net.Conn
 	calls     atomic.Pointer[CallHandler]
+	cluster   *Cluster // admits messages; nil for a guest
 
 	ctx     context.Context // done at shutdown
 	stop    context.CancelFunc
@@ -88,14 +89,16 @@ type timeouts struct {
 }
 
 // newTransport listens on all configured addresses. Port 0 selects a free port, the same for all of them.
-func newTransport(cfg Config, conf func() *tls.Config, nw network, log *slog.Logger, m *transportMetrics) (*transport, error) {
+func newTransport(
+	cfg Config, of *Cluster, conf func() *tls.Config, nw network, log *slog.Logger, m *transportMetrics,
+) (*transport, error) {
 	ctx, stop := context.WithCancel(context.Background())
 	t := &transport{
 		net: nw, tls: conf, label: cfg.ClusterLabel, algorithm: cfg.algorithm(), envelope: cfg.envelope(), log: log, metrics: m,
 		timeouts: timeouts{cfg.PacketDialTimeout, cfg.PacketWriteTimeout, cfg.AcquireWriterTimeout, cfg.StreamTimeout},
 		packets:  make(chan *memberlist.Packet, cfg.ReceivedMessagesQueueSize),
 		streams:  make(chan net.Conn), writers: make(chan struct{}, cfg.MaxConcurrentWrites),
-		ctx: ctx, stop: stop, failing: map[string]bool{}, writing: map[string]int{},
+		cluster: of, ctx: ctx, stop: stop, failing: map[string]bool{}, writing: map[string]int{},
 	}
 	t.acceptPlain, t.dialPlain = cfg.AcceptPlain && !cfg.TLSEnabled, cfg.DialPlain && !cfg.TLSEnabled
 	addrs := cfg.BindAddr
@@ -200,6 +203,11 @@ func (t *transport) serve(conn net.Conn) {
 	case wire.ConnStream:
 		t.metrics.incomingStreams.Inc()
 		msg, err := envelope.ReadRequest(in)
+		if err == nil && t.cluster != nil {
+			ctx, cancel := context.WithDeadline(t.ctx, deadline)
+			err = t.cluster.admitExchange(ctx, msg)
+			cancel()
+		}
 		if err != nil {
 			mem.release()
 			t.log.Debug("gossip: stream refused", "from", conn.RemoteAddr(), "err", err)
@@ -267,14 +275,27 @@ func (t *transport) receive(conn io.Reader, envelope wire.Envelope) error {
 	if err != nil {
 		return fmt.Errorf("from %s: %w", p.From, err)
 	}
+	ctx, cancel := context.WithTimeout(t.ctx, t.timeouts.packetWrite)
+	defer cancel()
+	from, err := t.kin().admitPacket(ctx, p.From)
+	if err != nil {
+		return err
+	}
 	// memberlist answers a ping without a source address to From, so it must be the advertised address.
-	in := &memberlist.Packet{Buf: bytes.Clone(msg), From: address(p.From), Timestamp: time.Now()}
+	in := &memberlist.Packet{Buf: bytes.Clone(msg), From: address(from), Timestamp: time.Now()}
 	select {
 	case t.packets <- in:
 		return nil
 	case <-t.ctx.Done():
 		return t.ctx.Err()
 	}
+}
+
+func (t *transport) kin() *kin {
+	if t.cluster == nil {
+		return nil
+	}
+	return t.cluster.kin
 }
 
 // address is an "ip:port" as a net.Addr.
@@ -365,6 +386,9 @@ func (t *transport) write(payload []byte, addr string) error {
 	t.mu.Lock()
 	from := t.advertise
 	t.mu.Unlock()
+	if mark := t.kin().mark(); mark != "" {
+		from += markSeparator + mark
+	}
 	ctx, cancel := context.WithTimeout(t.ctx, t.timeouts.packetDial)
 	defer cancel()
 	conn, err := dialStream(ctx, addr, t.dialTLS(), t.net.Dial)

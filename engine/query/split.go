@@ -11,7 +11,7 @@ import (
 // A stray is a trace of which a live-store has recent spans although its token belongs to another partition. Each
 // trace must be evaluated in one place. For a stray, that place is a live-store that has it, its host, because most
 // strays have ended and need not travel at all. For any other trace, it is the owner of the token. A querier gets
-// there in three steps, and stops after the first if nobody has a stray.
+// there in three steps, and stops after the first if no live-store has a stray.
 type Split struct {
 	Step  SplitStep
 	Share []dedup.TokenRange // the tokens of the partition, ascending
@@ -21,7 +21,7 @@ type Split struct {
 	Parts         []byte // the spans of hosted traces that other live-stores have, as OTLP TracesData
 }
 
-// SplitStep is what a live-store does with a request. Nodes exchange the numbers.
+// SplitStep selects what a live-store does with a request. Nodes exchange the numbers.
 type SplitStep uint8
 
 const (

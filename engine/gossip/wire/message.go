@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -156,6 +157,30 @@ func ReadPushPull(r io.Reader, maxState int, memory []byte) (nodes []Node, state
 		return nodes, nil, fmt.Errorf("push/pull: %d bytes of state: %w", size, err)
 	}
 	return nodes, state, nil
+}
+
+// ExchangedNodes returns the nodes in a request that [Envelope.ReadRequest] has read, and whether the sender joins. It
+// returns none if the request is no push/pull, and stops at damage, which memberlist refuses too.
+func ExchangedNodes(request []byte) (nodes []Node, joins bool) {
+	if len(request) == 0 || request[0] != MsgPushPull {
+		return nil, false
+	}
+	r, count := bytes.NewReader(request[1:]), 0
+	err := (&mpReader{r: r, left: maxHeader}).fields(func(name string, v any) {
+		switch name {
+		case "Nodes":
+			count = mpInt(v)
+		case "Join":
+			joins = v == true
+		}
+	})
+	for err == nil && len(nodes) < count {
+		var n Node
+		if n, err = readNode(r); err == nil {
+			nodes = append(nodes, n)
+		}
+	}
+	return nodes, joins
 }
 
 func readNode(r io.Reader) (Node, error) {

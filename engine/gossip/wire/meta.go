@@ -33,13 +33,15 @@ type Meta struct {
 	// of role and zone. A node with an instance accepts calls, see [ConnCall].
 	Instance string `json:",omitempty"`
 	HTTPPort uint16 `json:",omitempty"`
+	// Storage marks the bucket of a node with an instance, "" if it is unknown.
+	Storage string `json:"-"`
 }
 
 const (
 	metaVersion = 1
 	maxMetaZone = 16 // bytes
-	// metaTempod starts the metadata of tempod: HTTP port, length of the instance ID, instance ID. dskit takes it for an
-	// unknown version.
+	// metaTempod starts the metadata of tempod: HTTP port, length of the instance ID, instance ID, and the mark of
+	// the storage. dskit takes it for an unknown version.
 	metaTempod      = 0xd1
 	maxMetaInstance = 255 // bytes
 )
@@ -50,7 +52,12 @@ const (
 func ParseMeta(b []byte) Meta {
 	none := Meta{Role: RoleMember}
 	if len(b) > 4 && b[0] == metaTempod && b[3] > 0 && len(b) >= 4+int(b[3]) {
-		return Meta{Role: RoleMember, HTTPPort: binary.BigEndian.Uint16(b[1:]), Instance: string(b[4 : 4+int(b[3])])}
+		instance, rest := b[4:4+int(b[3])], b[4+int(b[3]):]
+		m := Meta{Role: RoleMember, HTTPPort: binary.BigEndian.Uint16(b[1:]), Instance: string(instance)}
+		if len(rest) > 0 && len(rest) > int(rest[0]) {
+			m.Storage = string(rest[1 : 1+int(rest[0])])
+		}
+		return m
 	}
 	if len(b) < 3 || b[0] != metaVersion {
 		return none
@@ -67,9 +74,16 @@ func AppendMeta(b []byte, m Meta) ([]byte, error) {
 	if len(m.Instance) > maxMetaInstance {
 		return nil, fmt.Errorf("node metadata: instance ID %q is longer than %d bytes", m.Instance, maxMetaInstance)
 	}
+	if len(m.Storage) > maxMetaInstance {
+		return nil, fmt.Errorf("node metadata: mark %q is longer than %d bytes", m.Storage, maxMetaInstance)
+	}
 	if m.Instance != "" {
 		b = binary.BigEndian.AppendUint16(append(b, metaTempod), m.HTTPPort)
-		return append(append(b, byte(len(m.Instance))), m.Instance...), nil
+		b = append(append(b, byte(len(m.Instance))), m.Instance...)
+		if m.Storage != "" {
+			b = append(append(b, byte(len(m.Storage))), m.Storage...)
+		}
+		return b, nil
 	}
 	if len(m.Zone) > maxMetaZone {
 		return nil, fmt.Errorf("node metadata: zone %q is longer than %d bytes", m.Zone, maxMetaZone)

@@ -105,7 +105,10 @@ func Open(ctx context.Context, cfg config.Config, log *slog.Logger, p Process) (
 func (e *Engine) open(ctx context.Context) error {
 	storage := func() error { return e.openStorage(ctx) }
 	pod := func() error { return e.openPod(ctx) }
-	steps := []func() error{e.openServers, pod, storage, e.openRings, e.openSpanLog, e.openIngester, e.openLiveStore, e.openBuilder, e.openQuerier, e.openFrontend, e.openWorker, e.openGenerator, e.openDistributor, e.openPages}
+	identity := func() error { e.readIdentity(ctx); return nil }
+	steps := []func() error{e.openServers, pod, storage, identity, e.openRings, e.openSpanLog, e.openIngester,
+		e.openLiveStore, e.openBuilder, e.openQuerier, e.openFrontend, e.openWorker, e.openGenerator, e.openDistributor,
+		e.openPages}
 	for _, step := range steps {
 		if err := ctx.Err(); err != nil {
 			return err

@@ -10,6 +10,8 @@ import (
 	"github.com/ringctl/ringctl/engine/bucket/gcs"
 	"github.com/ringctl/ringctl/engine/bucket/local"
 	"github.com/ringctl/ringctl/engine/bucket/s3"
+	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/engine/internal/cluster/identity"
 	"github.com/ringctl/ringctl/engine/internal/process/config"
 )
 
@@ -34,6 +36,23 @@ func (e *Engine) openDespiteOutage(ctx context.Context, c *config.BucketConfig) 
 		return b, nil
 	}
 	return b, err
+}
+
+// readIdentity tells gossip which bucket this process has. Without that, only the label keeps other clusters out.
+func (e *Engine) readIdentity(ctx context.Context) {
+	if e.noBucket || !e.cfg.Clustered() || !gossips(&e.cfg) || e.cfg.Memberlist.ClusterLabelVerificationDisabled {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, outageTimeout)
+	defer cancel()
+	ids, err := identity.Ensure(ctx, e.bucket, time.Now())
+	if err != nil {
+		e.log.Warn("cannot read or write the ID of the cluster in the bucket; only the label keeps other clusters out",
+			"err", err)
+		return
+	}
+	e.cfg.Memberlist.Identity = &gossip.Identity{IDs: ids, Shared: e.cfg.Storage.Trace.Backend != "local",
+		Reread: func(ctx context.Context) ([]string, error) { return identity.List(ctx, e.bucket) }}
 }
 
 // takesSpans reports whether the process is on the write path.

@@ -1,0 +1,213 @@
+package gossip
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/gossip/wire"
+)
+
+// Identity tells a cluster from others that have the same label. Its source is the storage that the nodes share.
+type Identity struct {
+	// IDs belong to the storage of this node; it publishes the first. There are several if nodes have found a new
+	// storage at the same moment, and Reread finds those that were added since. Each has at most 32 letters or digits.
+	IDs    []string
+	Reread func(context.Context) ([]string, error)
+	// Shared says that all nodes must have the same storage. Otherwise each may have a directory of its own.
+	Shared bool
+}
+
+// A mark is an ID as nodes publish it, behind a letter that says whether the storage is shared.
+const (
+	sharedMark = "s"
+	localMark  = "l"
+)
+
+// markSeparator precedes the mark in the sender's address of a packet. Other programs only log that address, because
+// every ping names its source itself.
+const markSeparator = "#"
+
+var errOtherCluster = errors.New("it belongs to a cluster with another bucket")
+
+// kin decides which nodes belong to this cluster. A nil kin accepts all. Safe for concurrent use.
+//
+// Two clusters meet when one gets an address that the other still contacts, as a member or as a seed. All state
+// travels in packets and in exchanges of the whole state. So every packet carries the mark of its sender, every
+// exchange has the marks of the sender's members, and the receiver refuses both unless it knows one of these marks.
+// It knows those of its storage, and those of all nodes that have been its members.
+//
+// Messages without a mark are accepted: they come from older releases, from dskit, or from ringctl.
+type kin struct {
+	Identity
+	own string
+
+	mu      sync.Mutex
+	marks   map[string]bool
+	shared  bool      // one of the marks is of shared storage
+	settled bool      // another node with a mark has been a member
+	reread  time.Time // when Reread last began
+}
+
+func newKin(identity *Identity) *kin {
+	if identity == nil || len(identity.IDs) == 0 {
+		return nil
+	}
+	k := &kin{Identity: *identity, marks: map[string]bool{}}
+	k.own = k.markOf(identity.IDs[0])
+	k.addIDs(identity.IDs)
+	return k
+}
+
+func (k *kin) markOf(id string) string {
+	if k.Shared {
+		return sharedMark + id
+	}
+	return localMark + id
+}
+
+func (k *kin) mark() string {
+	if k == nil {
+		return ""
+	}
+	return k.own
+}
+
+func (k *kin) addIDs(ids []string) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for _, id := range ids {
+		k.marks[k.markOf(id)] = true
+	}
+	k.shared = k.shared || k.Shared
+}
+
+// addMember learns the mark of another node of the cluster.
+func (k *kin) addMember(mark string) {
+	if k == nil || mark == "" {
+		return
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.marks[mark], k.settled = true, true
+	k.shared = k.shared || isShared(mark)
+}
+
+func isShared(mark string) bool { return strings.HasPrefix(mark, sharedMark) }
+
+// rereadPeriod limits the requests to the storage that the messages of another cluster cause.
+const rereadPeriod = time.Second
+
+// knows reports whether one of the marks belongs to this cluster. If none does, it reads the storage again.
+func (k *kin) knows(ctx context.Context, marks ...string) bool {
+	lookUp := func() (known, stale bool) {
+		k.mu.Lock()
+		defer k.mu.Unlock()
+		known = slices.ContainsFunc(marks, func(m string) bool { return k.marks[m] })
+		stale = !known && k.Reread != nil && time.Since(k.reread) >= rereadPeriod
+		if stale {
+			k.reread = time.Now()
+		}
+		return known, stale
+	}
+	known, stale := lookUp()
+	if stale {
+		ids, _ := k.Reread(ctx) // without the storage the sender is refused, and tries again
+		k.addIDs(ids)
+		known, _ = lookUp()
+	}
+	return known
+}
+
+// admitPacket takes the sender's address as a packet has it, and returns it without the mark.
+func (k *kin) admitPacket(ctx context.Context, from string) (addr string, _ error) {
+	addr, mark, marked := strings.Cut(from, markSeparator)
+	if k != nil && marked && !k.knows(ctx, mark) {
+		return "", fmt.Errorf("from %s: %w", addr, errOtherCluster)
+	}
+	return addr, nil
+}
+
+func marksOf(nodes []Node) (marks []string) {
+	for _, n := range nodes {
+		if n.Meta.Storage != "" {
+			marks = append(marks, n.Meta.Storage)
+		}
+	}
+	return marks
+}
+
+// admitExchange returns an error if a request on a stream is an exchange of state with another cluster.
+//
+// Two different shared storages are never one cluster. But directories may differ within a cluster, so for these the
+// operator's word counts. A node that is alone may join, because its join_members name this one. A group may join if
+// the join_members of this node name one of its nodes too.
+func (c *Cluster) admitExchange(ctx context.Context, request []byte) error {
+	if c.kin == nil {
+		return nil
+	}
+	nodes, joins := wire.ExchangedNodes(request)
+	marks := marksOf(nodes)
+	if len(marks) == 0 || c.kin.knows(ctx, marks...) {
+		return nil
+	}
+	c.kin.mu.Lock()
+	bothShared := c.kin.shared && slices.ContainsFunc(marks, isShared)
+	c.kin.mu.Unlock()
+	if joins && !bothShared && (len(nodes) == 1 || c.hasSeedAmong(ctx, nodes)) {
+		return nil
+	}
+	c.log.Warn("gossip: refused a node of another cluster, which has the same label and another bucket",
+		"node", nodes[0].Name, "addr", nodes[0].Addr, "hint", otherClusterHint)
+	return errOtherCluster
+}
+
+const otherClusterHint = "if the bucket has moved, copy the objects below ~cluster/ from the old one"
+
+func (c *Cluster) hasSeedAmong(ctx context.Context, nodes []Node) bool {
+	seeds, _ := c.seeds(ctx, c.cfg.JoinMembers)
+	return slices.ContainsFunc(nodes, func(n Node) bool { return n.State == NodeAlive && slices.Contains(seeds, n.Addr) })
+}
+
+// maxStrangers bounds the responses that kinFirst waits for: where each node has a directory of its own, none is known.
+const maxStrangers = 8
+
+// kinFirst returns the seeds to contact, in order.
+//
+// Another cluster may accept a node that is alone. So that node looks for its own cluster before it contacts any other
+// seed, and is no longer alone then. If it has had members before, it waits for them rather than join strangers.
+func (c *Cluster) kinFirst(ctx context.Context, seeds []string) (ordered []string, last error) {
+	if c.kin == nil || c.roster.count() > 1 {
+		return seeds, nil
+	}
+	var unmarked, strangers []string
+	for i, addr := range seeds {
+		view, err := c.dialer().Pull(ctx, addr)
+		if err != nil {
+			last = err
+			continue
+		}
+		switch marks := marksOf(view.Nodes); {
+		case len(marks) == 0:
+			unmarked = append(unmarked, addr)
+		case c.kin.knows(ctx, marks...):
+			return slices.Concat(seeds[i:i+1], unmarked, seeds[i+1:]), nil
+		default:
+			strangers = append(strangers, addr)
+			last = fmt.Errorf("%s: %w; %s", addr, errOtherCluster, otherClusterHint)
+		}
+		if len(unmarked)+len(strangers) == maxStrangers {
+			break
+		}
+	}
+	c.kin.mu.Lock()
+	defer c.kin.mu.Unlock()
+	if c.kin.settled {
+		return unmarked, last
+	}
+	return append(unmarked, strangers...), last
+}

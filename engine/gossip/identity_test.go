@@ -1,0 +1,116 @@
+package gossip
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ringctl/ringctl/internal/clock"
+)
+
+// identityCases are steps that start or kill nodes, and the entries that each running node has in the end. A step is
+// "kill NAME", "wait", or "NAME ADDRESS STORAGE SEED...". Storage in capitals is shared; "-" is an older release.
+var identityCases = map[string]struct {
+	steps []string
+	want  string
+}{
+	"an address of a dead seed is reused": {
+		[]string{"a 1 x 1 2 3", "b 2 x 1 2 3", "c 3 x 1 2 3", "p 9 y 9", "wait", "kill c", "q 3 y 9"},
+		"a:abc b:abc p:pq q:pq"},
+	"the same with shared storage": {
+		[]string{"a 1 X 1 2 3", "b 2 X 1 2 3", "c 3 X 1 2 3", "p 9 Y 9", "wait", "kill c", "q 3 Y 9"},
+		"a:abc b:abc p:pq q:pq"},
+	"a node starts with a seed of another cluster before its own": {
+		[]string{"a 1 x 1", "p 2 y 2", "q 3 y 2", "r 4 y 2", "b 5 x 2 3 4 1"},
+		"a:ab p:pqr q:pqr r:pqr b:ab"},
+	"the last node of a cluster keeps contacting a reused seed": {
+		[]string{"a 1 x 1 2", "b 2 x 1 2", "wait", "kill b", "wait", "p 2 y 2"},
+		"a:ab p:p"},
+	"a node with another bucket names the cluster as its seed": {
+		[]string{"a 1 X 1", "b 2 X 1", "p 3 Y 1 2"},
+		"a:ab b:ab p:p"},
+	"each node has a directory of its own": {
+		[]string{"a 1 x 1", "b 2 y 1", "c 3 z 2", "wait", "kill a", "d 1 w 2"},
+		"b:abcd c:abcd d:abcd"},
+	"a node without the bucket joins, and is the seed of others": {
+		[]string{"a 1 x 1", "b 2 X 1", "c 3 X 1", "p 4 Y 1"},
+		"a:abc b:abc c:abc p:p"},
+	"older releases join in both directions": {
+		[]string{"a 1 - 1", "b 2 X 1", "c 3 - 2", "d 4 X 3"},
+		"a:abcd b:abcd c:abcd d:abcd"},
+	"nodes have found a new bucket at the same moment": {
+		[]string{"a 1 X1 1", "b 2 X2 1", "c 3 X3 2"},
+		"a:abc b:abc c:abc"},
+	"groups with directories of their own name each other": {
+		[]string{"a 1 x 1 4", "b 2 y 1", "c 3 z 3", "d 4 w 3 5", "wait", "e 5 v 2"},
+		"a:abcde b:abcde c:abcde d:abcde e:abcde"},
+}
+
+func TestIdentity(t *testing.T) {
+	for name, c := range identityCases {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				if got := playIdentity(t, c.steps); got != c.want {
+					t.Errorf("got the entries %s, want %s", got, c.want)
+				}
+			})
+		})
+	}
+}
+
+func playIdentity(t *testing.T, steps []string) string {
+	nw, nodes, order := simLAN(t), map[string]*running{}, []string{}
+	wait := func() {
+		if err := clock.Sleep(t.Context(), 3*time.Minute); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, step := range steps {
+		switch words := strings.Fields(step); words[0] {
+		case "wait":
+			wait()
+		case "kill":
+			nodes[words[1]].kill(t)
+			delete(nodes, words[1])
+		default:
+			name, address := words[0], "10.0.0."+words[1]
+			nodes[name] = start(t, identityConfig(name, address, words[2], words[3:]), host{nw, address})
+			nodes[name].set(t, name, "up")
+			order = append(order, name)
+		}
+	}
+	wait()
+	var views []string
+	for _, name := range order {
+		if nodes[name] == nil {
+			continue
+		}
+		view := name + ":"
+		for _, entry := range order {
+			if _, ok := nodes[name].Get(toyKey).(toy)[entry]; ok {
+				view += entry
+			}
+		}
+		views = append(views, view)
+	}
+	return strings.Join(views, " ")
+}
+
+// identityConfig describes a node. Storages with the same letter and another digit are IDs of one bucket.
+func identityConfig(name, address, storage string, seeds []string) Config {
+	cfg := testConfig(address)
+	cfg.NodeName, cfg.Instance = name, name
+	for _, seed := range seeds {
+		cfg.JoinMembers = append(cfg.JoinMembers, fmt.Sprintf("10.0.0.%s:7946", seed))
+	}
+	if storage != "-" {
+		bucket := storage[:1]
+		all := []string{bucket + "1", bucket + "2", bucket + "3"}
+		cfg.Identity = &Identity{IDs: []string{storage}, Shared: bucket == strings.ToUpper(bucket),
+			Reread: func(context.Context) ([]string, error) { return all, nil }}
+	}
+	return cfg
+}

@@ -1,0 +1,47 @@
+// Package identity gives a cluster an ID that stays with its bucket.
+package identity
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/bucket"
+)
+
+// prefix precedes each ID in the name of an empty object.
+const prefix = "~cluster/"
+
+var validID = regexp.MustCompile(`^[0-9a-f]{24}$`)
+
+// List returns the IDs of a bucket, the oldest first.
+func List(ctx context.Context, b bucket.Bucket) (ids []string, _ error) {
+	err := b.List(ctx, prefix, func(o bucket.Object) error {
+		if id := strings.TrimPrefix(o.Name, prefix); validID.MatchString(id) {
+			ids = append(ids, id)
+		}
+		return nil
+	})
+	return ids, err
+}
+
+// Ensure returns the IDs of a bucket, and adds one if there is none.
+//
+// Buckets have no conditional write, so processes that start together cannot agree on one ID. Each adds its own under
+// a new name instead. None is ever overwritten, so whatever a process publishes, the others find it in the list.
+func Ensure(ctx context.Context, b bucket.Bucket, now time.Time) ([]string, error) {
+	ids, err := List(ctx, b)
+	if err != nil || len(ids) > 0 {
+		return ids, err
+	}
+	random := make([]byte, 8)
+	rand.Read(random) // never returns an error
+	id := fmt.Sprintf("%08x%x", uint32(now.Unix()), random)
+	if err := b.Put(ctx, prefix+id, strings.NewReader(""), 0); err != nil {
+		return nil, err
+	}
+	return []string{id}, nil
+}
