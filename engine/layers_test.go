@@ -116,8 +116,9 @@ var layers = map[string]string{
 	"engine/ringadmin":                              domain + transport + " engine/durable", // the audit file
 	"engine/internal/traces/tracediff":              "engine/trace engine/traceql",          // compares two traces
 	"engine/internal/traces/tracepart":              "engine/recent" + domain,               // filters and prunes one trace
-	"engine/internal/traces/traceadmin":             "engine/internal/traces/tracemarks engine/internal/traces/traceadmin/redactionpb internal/traceapi" + domain,
+	"engine/internal/traces/traceadmin":             "engine/internal/traces/tracemarks engine/internal/traces/traceadmin/redactionpb internal/traceapi engine/peer/peerpb" + domain,
 	"engine/internal/traces/traceadmin/redactionpb": "", // Tempo's messages
+	"engine/internal/blocks/cleanupload":            "engine/trace engine/columnar engine/bucket/local" + storage,
 	"engine/overridesapi":                           "engine/tenant engine/bucket",
 	"engine/mcpserver":                              "engine/traceql engine/metric docs",
 

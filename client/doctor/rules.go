@@ -149,10 +149,10 @@ func gossipRules() []Rule {
 			Why:  "The state contains rings of different products. Usually an address was reused and the clusters have no label. They route requests to each other.",
 			Cure: "Give each cluster its own label. Until then, stop the nodes that connect them."},
 		{ID: "spans-lost", Severity: model.Critical, Title: "A node has lost spans that it had accepted", views: spansLost,
-			Why: "Its write-ahead log was damaged on the disk, and no other replica has the spans. Queries about that " +
+			Why: "Its log or a block was damaged on the disk, and no other replica has the spans. Queries about that " +
 				"time fail or are marked as partial, so that no count is too low without a notice.",
-			Cure: "Check the disk. Then accept the loss on the admin listener of the node, which ends the marking: " +
-				"curl -X DELETE 127.0.0.1:3201/lost-spans."},
+			Cure: "Check the disk. Then end the marking with: ringctl traces accept-loss INSTANCE --reason TEXT. Without " +
+				"an admin token, run on the node: curl -X DELETE 127.0.0.1:3201/lost-spans."},
 		{ID: "unauthenticated", Severity: model.Warning, Title: "Nodes accept every host as a node", view: unauthenticated,
 			Why:  "A host that reaches the gRPC or gossip port of tempod can read and write the spans of all tenants, and change rings.",
 			Cure: "Configure tls.cluster_secret_file or certificates on all nodes, or let only nodes reach these ports."},

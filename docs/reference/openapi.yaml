@@ -47,7 +47,9 @@ paths:
           description: Success
         default:
           content:
-            text/plain: {}
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
           description: What went wrong
       summary: List the deletions with their states
     post:
@@ -73,9 +75,57 @@ paths:
           description: Success
         default:
           content:
-            text/plain: {}
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
           description: What went wrong
       summary: Delete traces, or count them in a dry run
+  /api/admin/losses:
+    get:
+      parameters: []
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/LossList'
+          description: Success
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
+          description: What went wrong
+      summary: List the spans that damaged disks have lost
+  /api/admin/losses/{instance}:
+    delete:
+      parameters:
+        - description: The ID of an ingester or live-store.
+          in: path
+          name: instance
+          required: true
+          schema:
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AcceptRequest'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/LossList'
+          description: Success
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
+          description: What went wrong
+      summary: Accept the losses of an instance
   /api/admin/pins:
     get:
       parameters:
@@ -94,7 +144,9 @@ paths:
           description: Success
         default:
           content:
-            text/plain: {}
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
           description: What went wrong
       summary: List the pinned traces
   /api/admin/pins/{traceID}:
@@ -127,7 +179,9 @@ paths:
           description: Success
         default:
           content:
-            text/plain: {}
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
           description: What went wrong
       summary: Remove the pin of a trace
     put:
@@ -159,7 +213,9 @@ paths:
           description: Success
         default:
           content:
-            text/plain: {}
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
           description: What went wrong
       summary: Keep a trace beyond the retention
   /api/echo:
@@ -1880,6 +1936,14 @@ paths:
       summary: Get the received bytes by the attributes of cost attribution
 components:
   schemas:
+    AcceptRequest:
+      additionalProperties: false
+      properties:
+        reason:
+          type: string
+      required:
+        - reason
+      type: object
     BuildInfo:
       additionalProperties: false
       properties:
@@ -2030,6 +2094,12 @@ components:
           type:
             - "null"
             - array
+        held_by:
+          items:
+            type: string
+          type:
+            - "null"
+            - array
         pending_blocks:
           type: integer
       required:
@@ -2116,6 +2186,42 @@ components:
       required:
         - instance
         - reason
+      type: object
+    LossList:
+      additionalProperties: false
+      properties:
+        losses:
+          items:
+            additionalProperties: false
+            properties:
+              bytes:
+                type: integer
+              from:
+                type: string
+              instance:
+                type: string
+              ring:
+                type: string
+              to:
+                type: string
+            required:
+              - instance
+              - ring
+              - from
+              - to
+              - bytes
+            type: object
+          type:
+            - "null"
+            - array
+        missing:
+          items:
+            type: string
+          type:
+            - "null"
+            - array
+      required:
+        - losses
       type: object
     Node:
       additionalProperties: false

@@ -132,6 +132,12 @@ func (w *Worker) examineAll(ctx context.Context, tenantID string, h *catalog.Ten
 	}
 	if len(marks.Deletions) > 0 { // these cannot be read
 		p.Pending += len(h.Damaged) + len(h.Foreign) + len(h.Compacted)
+		last := marks.Deletions[len(marks.Deletions)-1].Time
+		for _, u := range h.Unfinished {
+			if u.Modified.Before(last) { // a later upload leaves the traces out, or is about to finish
+				p.Pending++
+			}
+		}
 	}
 	w.dirty[tenantID] = dirty
 	return p, first

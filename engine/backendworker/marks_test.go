@@ -261,7 +261,7 @@ func TestDeletionsAgainstReference(t *testing.T) {
 				m.checkResults(r, left, deleted, head)
 			}
 			for range 12 {
-				m.must(m.cycle(w, 40*time.Minute))
+				m.must(m.cycle(w, 3*time.Hour)) // an interrupted upload stays for a day
 			}
 			m.checkResults(r, left, deleted, head)
 			m.checkRemoved(deleted)

@@ -122,6 +122,12 @@ func TestDeletedTracesDoNotReturn(t *testing.T) {
 	a.administer(t, "POST", traceapi.Deletions, traceAdminToken, req, http.StatusOK, nil)
 	until(t, "the traces are hidden", func() error { return a.onlyLeft(left, deleted) })
 
+	var whileDown traceapi.DeletionList
+	a.administer(t, "GET", traceapi.Deletions, "", nil, http.StatusOK, &whileDown)
+	if got := strings.Join(whileDown.HeldBy, "; "); !strings.Contains(got, "ingester-c cannot be asked") {
+		t.Errorf("got the replicas %q, want the one that is down among them", got)
+	}
+
 	c.launch(c.node("ingester-c"))
 	c.settle()
 	c.node("ingester-c").stop() // uploads its copy
@@ -134,9 +140,8 @@ func TestDeletedTracesDoNotReturn(t *testing.T) {
 		}
 		var list traceapi.DeletionList
 		a.administer(t, "GET", traceapi.Deletions, "", nil, http.StatusOK, &list)
-		rewritten := strings.Contains(c.node("backend-worker").logText(), "removed deleted traces")
-		if !rewritten || list.Deletions[0].State != traceapi.StateHeld { // the ingesters keep their copies for minutes
-			return fmt.Errorf("got %+v, want a rewritten block and the state held", list)
+		if list.Deletions[0].State != traceapi.StateHeld { // the ingesters keep their copies for minutes
+			return fmt.Errorf("got %+v, want the state held", list)
 		}
 		return a.onlyLeft(left, deleted)
 	})
@@ -222,7 +227,7 @@ func TestPinnedTraceOutlivesItsBlock(t *testing.T) {
 	}
 }
 
-// A live-store without its disk and a block-builder read deleted traces from Kafka. No query shows them, and they leave the bucket.
+// A live-store without its disk and a block-builder read deleted traces from Kafka. No query shows them, and no block gets them.
 func TestKafkaDoesNotReturnDeletedTraces(t *testing.T) {
 	dir := t.TempDir()
 	c := newCluster(t)
@@ -265,10 +270,30 @@ func TestKafkaDoesNotReturnDeletedTraces(t *testing.T) {
 	until(t, "the live-store has read the log again", stayHidden)
 
 	c.add("block-builder", "builder", "a")
-	until(t, "the traces have left the new block", func() error {
-		if err := stayHidden(); err != nil || strings.Contains(front.logText(), "removed deleted traces") {
-			return err
+	until(t, "the new block has only the other traces", func() error {
+		if got := tracesInBlocks(t, filepath.Join(c.dir, "blocks", "log")); got != len(left) {
+			return fmt.Errorf("got %d traces in the bucket, want %d", got, len(left))
 		}
-		return errors.New("no block was rewritten")
+		return stayHidden()
 	})
+	if strings.Contains(front.logText(), "removed deleted traces") {
+		t.Error("the block-builder has uploaded deleted traces")
+	}
+}
+
+// tracesInBlocks counts the traces in the unmerged blocks of a tenant's folder.
+func tracesInBlocks(t *testing.T, dir string) (traces int) {
+	metas, _ := filepath.Glob(filepath.Join(dir, "*", "meta.json")) // the pattern is valid
+	for _, path := range metas {
+		var meta struct{ Traces, Level int }
+		if raw, err := os.ReadFile(path); err == nil { // else it was merged and deleted
+			if err := json.Unmarshal(raw, &meta); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if meta.Level == 0 {
+			traces += meta.Traces
+		}
+	}
+	return traces
 }

@@ -51,6 +51,8 @@ func TestBrokenLogTailLosesNothing(t *testing.T) {
 				}
 			}
 			good := read(t, lastSegment(t, dir))
+			synced := filepath.Join(filepath.Dir(lastSegment(t, dir)), "synced")
+			beforeLast := read(t, synced)
 			last := newTraffic(t, tr.to, "", "last") // its one export is what breaks
 			if err := last.send(t.Context(), rng, 3, 5); err != nil {
 				t.Fatal(err)
@@ -61,7 +63,8 @@ func TestBrokenLogTailLosesNothing(t *testing.T) {
 			if !bytes.HasPrefix(whole, good) || len(whole) == len(good) {
 				t.Fatalf("the log did not grow by appending: %d, then %d bytes", len(good), len(whole))
 			}
-			if err := os.WriteFile(segment, breakTail(good, whole), 0o600); err != nil {
+			err := os.WriteFile(synced, beforeLast, 0o600) // as if the crash had come before its acknowledgement
+			if err := errors.Join(err, os.WriteFile(segment, breakTail(good, whole), 0o600)); err != nil {
 				t.Fatal(err)
 			}
 			n.launch()

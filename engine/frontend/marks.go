@@ -9,7 +9,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query"
-	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -86,33 +85,4 @@ func (f *Frontend) StoredTraces(ctx context.Context, tenantID string, ids []trac
 		return nil
 	})
 	return stored, missing, err
-}
-
-// HeldByReplicas returns those of some traces that running replicas have in their recent data, deleted or not. ids must
-// ascend. It fails if a replica that is needed does not respond.
-func (f *Frontend) HeldByReplicas(ctx context.Context, tenantID string, ids []trace.ID) (held []trace.ID, err error) {
-	queriers := f.queriers.Healthy()
-	if len(queriers) == 0 && len(ids) > 0 {
-		return nil, errNoQuerier()
-	}
-	ctx, cancel := context.WithTimeout(ctx, f.cfg.Timeout)
-	defer cancel()
-	for batch := range slices.Chunk(ids, completeBatch) {
-		req := &search.Request{Query: "{}", Limit: len(batch), SpansPerSet: 1, SkipServices: true, Tenant: tenantID}
-		for _, id := range batch {
-			req.IDs = append(req.IDs, dedup.IDRange{First: id, Last: id})
-		}
-		job := &query.Job{Request: query.Request{Tenant: tenantID, Search: req}, Recent: true}
-		found, err := f.runJob(ctx, queriers, "", job)
-		if err != nil {
-			return nil, err
-		}
-		if gaps := found.AllGaps(); len(gaps) > 0 {
-			return nil, gaps[0]
-		}
-		for i := range found.Search.Traces {
-			held = append(held, found.Search.Traces[i].ID)
-		}
-	}
-	return held, nil
 }

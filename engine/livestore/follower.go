@@ -17,6 +17,7 @@ import (
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/spanlog"
+	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
@@ -284,6 +285,11 @@ func (f *Follower) Confirm(ctx context.Context, tenantID string) error {
 // Sources returns the spans that are in none of the blocks that without accepts.
 func (f *Follower) Sources(tenantID string, without func(block.ID) bool) []columnar.Source {
 	return f.store.Sources(tenantID, without)
+}
+
+// Holds returns those of some traces that the follower has in memory or on its disk, see [recent.Store.Holds].
+func (f *Follower) Holds(ctx context.Context, tenantID string, ids []trace.ID) ([]trace.ID, error) {
+	return f.store.Holds(ctx, tenantID, ids)
 }
 
 // Ready returns an error until the follower has read what the log contained when it started.

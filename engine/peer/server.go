@@ -25,6 +25,7 @@ func Register(s grpc.ServiceRegistrar, c *Client) {
 	peerpb.RegisterQuerierServer(s, querierServer{c: c})
 	peerpb.RegisterMetricsGeneratorServer(s, generatorServer{c: c})
 	peerpb.RegisterReconcilerServer(s, reconcilerServer{c: c})
+	peerpb.RegisterInventoryServer(s, inventoryServer{c: c})
 }
 
 // ServerOptions returns the options of a gRPC server for [Register].

@@ -19,6 +19,7 @@ type storeMetrics struct {
 	uploaded   prometheus.Counter
 	failed     *prometheus.CounterVec
 	replayLost prometheus.Counter
+	lostBytes  prometheus.Counter
 }
 
 func newMetrics(s *Store, reg prometheus.Registerer) (*storeMetrics, error) {
@@ -32,12 +33,14 @@ func newMetrics(s *Store, reg prometheus.Registerer) (*storeMetrics, error) {
 		sealed:     counter("blocks_sealed_total", "Heads sealed into blocks."),
 		uploaded:   counter("blocks_shipped_total", "Blocks sent to the bucket."),
 		replayLost: counter("replay_damage_total", "Damaged places in the log that a replay passed over."),
+		lostBytes:  counter("lost_bytes_total", "Stored bytes of acknowledged spans that were damaged at the start."),
 		failed: metric.NewCounterVec(prometheus.CounterOpts{Namespace: "tempod", Subsystem: "recent", Name: "failures_total",
 			Help: "Cuts, seals and shipments that failed and will be tried again."}, []string{"step"}),
 	}
 	held := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "tempod", Subsystem: "recent", Name: "unsealed_bytes",
 		Help: "OTLP bytes of spans that are not yet in a block."}, func() float64 { return float64(s.bytes.Load()) })
 	m.list = []prometheus.Collector{m.spans, m.rejected, m.refused, m.sealed, m.uploaded, m.replayLost, m.failed, held, newColumnLimitCollector(s)}
+	m.list = append(m.list, m.lostBytes)
 	if reg == nil {
 		return m, nil
 	}

@@ -1,6 +1,7 @@
 package recent
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -122,13 +123,14 @@ func markPart(dir string, cut block.ID) error {
 	if cut == "" {
 		return nil
 	}
-	return durable.WriteFile(filepath.Join(dir, partName), []byte(cut))
+	return durable.WriteFile(filepath.Join(dir, partName), fmt.Appendf(nil, "%s %s", cut, sumOf([]byte(cut))))
 }
 
 // isOrphan reports whether a block is a part of a cut that was not finished.
 func isOrphan(dir string) bool {
-	cut, err := os.ReadFile(filepath.Join(dir, partName))
-	if err != nil {
+	text, err := os.ReadFile(filepath.Join(dir, partName))
+	cut, sum, _ := bytes.Cut(text, []byte(" "))
+	if err != nil || !bytes.Equal(sum, sumOf(cut)) { // queries count copies of spans once, so keeping a block is safe
 		return false
 	}
 	_, err = os.Stat(filepath.Join(filepath.Dir(dir), filepath.Base(string(cut))))

@@ -20,11 +20,12 @@ const damagedSuffix = ".damaged"
 
 // restore loads the finished blocks, then replays the log into heads.
 func (s *Store) restore() error {
+	s.loadLoss()
+	s.loadTimes()
 	done, err := s.loadBlocks()
 	if err != nil {
 		return err
 	}
-	s.loadLoss()
 	lastWrite := s.wal.LastWrite()
 	plan, err := s.planReplay()
 	if err != nil {
@@ -32,9 +33,10 @@ func (s *Store) restore() error {
 	}
 	info, err := s.wal.Replay(func(rec []byte) error { return s.replay(rec, plan, done) })
 	var damage *wal.DamageError
+	var isNoted bool
 	if errors.As(err, &damage) {
 		s.damaged = true
-		s.noteLoss(lastWrite)
+		isNoted = s.noteLogDamage(damage.Damage, lastWrite) == nil
 		s.m.replayLost.Add(float64(len(damage.Damage)))
 		s.log.Error("recent spans: the log is damaged, what could be read was", "err", err)
 	} else if err != nil {
@@ -56,6 +58,10 @@ func (s *Store) restore() error {
 		return fmt.Errorf("start a log segment: %w", err)
 	}
 	s.segment.Store(segment)
+	if s.cfg.BlockID == nil {
+		s.times.segments = map[uint64]timeRange{segment - 1: s.times.stored}
+	}
+	s.findOtherFiles()
 	for _, t := range s.tenants {
 		if t.head.rows > 0 && !lastWrite.IsZero() && s.isOutdated(lastWrite.UnixNano(), s.cfg.Now().Add(s.cfg.MaxAge)) {
 			t.head.oldest = lastWrite.UnixNano()
@@ -67,7 +73,23 @@ func (s *Store) restore() error {
 			}
 		}
 	}
+	if isNoted {
+		s.dropDamagedLog()
+	}
 	return nil
+}
+
+// dropDamagedLog moves all spans into blocks. Otherwise each start would find the damage again, also after the loss is
+// accepted, and the damaged records could keep deleted traces.
+func (s *Store) dropDamagedLog() {
+	s.loadComplete() // the next start may not find the damage
+	err := s.CutAll(context.Background())
+	for _, t := range s.allTenants() {
+		err = errors.Join(err, s.sealAll(t))
+	}
+	if err = errors.Join(err, s.trimLog()); err != nil {
+		s.logFailure("seal", "", err)
+	}
 }
 
 // loadBlocks opens the blocks of the folder and returns them by id. It renames
@@ -80,6 +102,7 @@ func (s *Store) loadBlocks() (map[block.ID]*localBlock, error) {
 	}
 	for _, d := range tenants {
 		if !d.IsDir() || tenant.Valid(d.Name()) != nil {
+			s.log.Warn("recent spans: an entry is not a tenant and is skipped", "path", filepath.Join(s.blocksDir(), d.Name()))
 			continue
 		}
 		names, err := os.ReadDir(filepath.Join(s.blocksDir(), d.Name()))
@@ -108,6 +131,7 @@ func (s *Store) loadBlock(tenantID, name string, done map[block.ID]*localBlock) 
 		}
 		return nil
 	case strings.HasSuffix(name, damagedSuffix):
+		s.setAside.add(dir, tenantID)
 		return nil
 	}
 	t, err := s.tenant(tenantID)
@@ -118,9 +142,14 @@ func (s *Store) loadBlock(tenantID, name string, done map[block.ID]*localBlock) 
 	if err != nil {
 		s.damaged = true
 		s.log.Error("recent spans: a local block cannot be opened and is set aside", "block", name, "tenant", tenantID, "err", err)
-		if err := os.Rename(dir, dir+damagedSuffix); err != nil {
+		if s.noteBlockDamage(dir) != nil {
+			s.setAside.add(dir, tenantID)
+			return nil
+		}
+		if err := errors.Join(os.RemoveAll(dir+damagedSuffix), os.Rename(dir, dir+damagedSuffix)); err != nil {
 			return fmt.Errorf("set damaged block aside: %w", err)
 		}
+		s.setAside.add(dir+damagedSuffix, tenantID)
 		return nil
 	}
 	lb := &localBlock{meta: b.Meta(), open: b, newest: b.Meta().Created.UnixNano()}

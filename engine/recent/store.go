@@ -136,6 +136,8 @@ type Store struct {
 	damaged    bool      // a restart found damage
 	complete   time.Time // see CompleteSince
 	loss       atomic.Pointer[Loss]
+	times      logTimes
+	setAside   setAside
 
 	// cutting excludes cuts while a push is in the log but not yet in the head. Lock
 	// order: cutting, mu, tenantState.mu.
@@ -390,8 +392,9 @@ func (s *Store) addToHead(t *tenantState, otlp []byte, floor uint64, dst []Arriv
 	first := t.head.rows
 	spans, rejected, err := t.head.add(otlp, t.pushed)
 	dst = t.head.appendArrivals(dst, first)
-	full := t.head.rows >= s.cfg.MaxRows
+	full, times := t.head.rows >= s.cfg.MaxRows, t.head.timesFrom(first)
 	t.mu.Unlock()
+	s.noteTimes(times)
 	s.m.spans.Add(float64(spans))
 	s.m.rejected.Add(float64(rejected))
 	if full {
@@ -499,6 +502,9 @@ func (s *Store) Close() error {
 	err := s.wal.Close()
 	s.sealMu.Lock()
 	defer s.sealMu.Unlock()
+	if s.cfg.BlockID != nil { // no later store reads them, and they may have traces that will be deleted
+		err = errors.Join(err, os.RemoveAll(s.blocksDir()))
+	}
 	if s.writer != nil {
 		err = errors.Join(err, s.writer.Close())
 		s.writer = nil

@@ -13,9 +13,11 @@ func (s *Store) trimLog() error {
 	if s.isClosed() {
 		return nil
 	}
-	if err := s.wal.RemoveBefore(s.oldestSegment()); err != nil {
+	floor := s.oldestSegment()
+	if err := s.wal.RemoveBefore(floor); err != nil {
 		return fmt.Errorf("trim log: %w", err)
 	}
+	s.trimTimes(floor)
 	return nil
 }
 

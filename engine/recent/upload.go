@@ -112,6 +112,10 @@ func (s *Store) removeUploaded(t *tenantState) {
 	t.mu.Unlock()
 	if due { // finding the floor visits all tenants, and each tick calls this for each of them
 		floor = s.oldestSegment()
+		if err := s.trimLog(); err != nil { // after a restart, no seal may have done it
+			s.logFailure("tidy", t.id, err)
+			return
+		}
 	}
 	t.mu.Lock()
 	var keep, drop []*localBlock

@@ -1,25 +1,76 @@
 package replica
 
 import (
+	"context"
+	"time"
+
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/recent"
 )
 
-// Lost returns the loss of the store if no other replica has its spans; nil if there is none. With other replicas, the
-// reconciler copies the spans back, and confirms nothing until it has.
+// recovery reports whether other replicas make up for a loss.
+type recovery int
+
+const (
+	recoveryPending    recovery = iota // the reconciler copies spans, and confirms nothing until it has
+	recoveryDone                       // this replica has all spans of the others
+	recoveryImpossible                 // no other replica had the spans, or all have lost them too
+)
+
+// Lost returns the loss of the store if no other replica has its spans; nil if there is none. It ends a loss whose spans
+// were copied back.
 func (r *Replica) Lost() *recent.Loss {
 	loss := r.store.Loss()
 	if loss == nil {
 		return nil
 	}
-	if all := r.cfg.Placement.Ring(); all.Config().ReplicationFactor < 2 || len(all.Instances()) < 2 {
+	switch r.recoveryOf(loss) {
+	case recoveryImpossible:
 		return loss
-	}
-	if r.cfg.Now().After(loss.To.Add(r.cfg.BlocksAfter)) { // the others have put their copies into blocks
-		_ = r.store.AcceptLoss() // the next call tries again
+	case recoveryDone:
+		if r.store.AcceptLoss() == nil { // else the next call tries again
+			r.log.Info("the spans of damaged files were copied from other replicas")
+		}
+	case recoveryPending:
 	}
 	return nil
+}
+
+// recoveryOf decides once this replica has caught up with every other one. The copies count only if one of those has kept
+// all of its spans since before the damaged files were written: a replica that joined later never had them.
+func (r *Reconciler) recoveryOf(loss *recent.Loss) recovery {
+	all := r.cfg.Placement.Ring().Undrained()
+	if all.Config().ReplicationFactor < 2 {
+		return recoveryImpossible
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	result := recoveryImpossible
+	for _, i := range all.Instances() {
+		switch l := r.links[i.ID]; {
+		case i.ID == r.cfg.ID:
+		case l == nil || l.complete.Load() < r.store.CompleteSince().UnixNano():
+			return recoveryPending
+		case l.keptSince.Before(loss.Written):
+			result = recoveryDone
+		}
+	}
+	return result
+}
+
+// followLoss ends the loss of the store when its spans are back, also if no query comes.
+func (r *Replica) followLoss(ctx context.Context) {
+	tick := time.NewTicker(exchangePeriod)
+	defer tick.Stop()
+	for r.store.Loss() != nil {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+			r.Lost()
+		}
+	}
 }
 
 // lossGaps returns a gap if lost spans may belong to the result of a request.

@@ -125,6 +125,7 @@ type link struct {
 	// changes counts the changes of the owners, any of which may change the shard of a tenant. copied is its value at the last
 	// copy, and lastMove at the last change that moved keys.
 	changes, copied, lastMove int
+	keptSince                 time.Time // its Store.CompleteSince, by the clock of this replica
 
 	// Only the holder of busy changes these.
 	synced   atomic.Int64 // everything that the other replica had then was compared, Unix ns by the clock of this one
@@ -340,9 +341,10 @@ func (r *Reconciler) compare(ctx context.Context, l *link, settle time.Duration)
 func (r *Reconciler) noteLoss(l *link, complete int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	l.keptSince = time.Unix(0, complete-l.ahead)
 	i, ok := r.ring.InstanceByID(l.id)
-	if at := time.Unix(0, complete-l.ahead); ok && complete/int64(time.Second) > i.RegisteredTimestamp && at.After(r.left) {
-		r.left = at
+	if ok && complete/int64(time.Second) > i.RegisteredTimestamp && l.keptSince.After(r.left) {
+		r.left = l.keptSince
 	}
 }
 

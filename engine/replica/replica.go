@@ -133,6 +133,7 @@ func (r *Replica) Store() *recent.Store { return r.store }
 func (r *Replica) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	wg.Go(func() { r.reconcile(ctx) })
+	wg.Go(func() { r.followLoss(ctx) })
 	err := r.store.Run(ctx)
 	wg.Wait()
 	if r.cfg.FlushOnShutdown {

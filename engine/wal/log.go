@@ -77,6 +77,9 @@ type Log struct {
 	found []segmentID // segments found by Open, for Replay
 	stage sync.Pool   // *[]byte for compression outside the locks
 
+	synced     segmentInfo // what the file [syncedName] said at Open
+	syncedFile *os.File    // nil if there is none
+
 	// mu guards the group that collects records. It is never held during I/O.
 	mu     sync.Mutex
 	open   *group
@@ -131,6 +134,7 @@ func Open(dir string, o Options) (*Log, error) {
 	if err := l.findSegments(); err != nil {
 		return nil, errors.Join(err, lock.Close())
 	}
+	l.openSynced()
 	return l, nil
 }
 
@@ -338,6 +342,7 @@ func (l *Log) write(drafts []byte) error {
 	}
 	s.size += int64(n)
 	l.segments[len(l.segments)-1].size = s.size
+	l.noteSynced(s)
 	return nil
 }
 
@@ -480,6 +485,9 @@ func (l *Log) Close() error {
 	l.flush.Lock()
 	defer l.flush.Unlock()
 	err := l.closeCurrent()
+	if !was && l.syncedFile != nil {
+		err = errors.Join(err, l.syncedFile.Close())
+	}
 	if !was {
 		err = errors.Join(err, l.lock.Close())
 	}

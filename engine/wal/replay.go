@@ -2,6 +2,7 @@ package wal
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/klauspost/compress/s2"
+
+	"github.com/ringctl/ringctl/engine/folderlock"
 )
 
 // ReplayInfo sums up a replay.
@@ -68,6 +71,9 @@ func (d Damage) String() string {
 	return fmt.Sprintf("segment %d is damaged at offset %d, %d bytes lost: %s", d.Segment, d.Offset, d.Bytes, d.Reason)
 }
 
+// HasRecords reports whether records were in the range. The header of a segment only repeats its name.
+func (d Damage) HasRecords() bool { return d.Offset+d.Bytes > headerSize }
+
 // DamageError is returned by Replay, after all that can be read was handed out,
 // when acknowledged records may have been lost.
 type DamageError struct {
@@ -124,19 +130,23 @@ func (r *replayer) segment(id segmentID, last bool) error {
 	if err != nil {
 		return explain("size of", path, err)
 	}
-	if size == 0 {
-		return nil // made just before a crash, or cut to nothing after one
+	var end int64
+	var reason string
+	if size > 0 { // else it was made just before a crash, or cut to nothing after one
+		r.win.reset(file, size)
+		if end, reason, err = r.records(id, last); err != nil {
+			return err
+		}
 	}
-	r.win.reset(file, size)
-	end, reason, err := r.records(id, last)
-	if err != nil || reason == "" {
-		return err
-	}
-	if last {
+	switch synced := r.log.syncedUpTo(id); {
+	case end < synced:
+		r.damaged(id, end, max(size, synced), cmp.Or(reason, "the segment is cut off"))
+	case reason == "":
+	case last:
 		r.info.Torn = r.cutTail(file, id, end, size)
-		return nil
+	default:
+		r.damaged(id, end, size, reason)
 	}
-	r.damaged(id, end, size, reason)
 	return nil
 }
 
@@ -173,7 +183,7 @@ func (r *replayer) records(id segmentID, last bool) (end int64, reason string, e
 			continue
 		}
 		reason = w.explain(reason)
-		if !r.resync(id) || last && r.unfinished(id) {
+		if !r.resync(id) || last && end >= r.log.syncedUpTo(id) && r.unfinished(id) {
 			return end, reason, nil
 		}
 		r.damaged(id, end, w.at(), reason)
@@ -349,4 +359,19 @@ func (l *Log) resized(id segmentID, size int64) {
 			l.segments[i].size = size
 		}
 	}
+}
+
+// OtherFiles lists the paths in the folder that the log does not read: tails that a replay has cut off, and files of others.
+func (l *Log) OtherFiles() (torn, foreign []string, err error) {
+	names, err := l.opt.FS.ReadDir(l.dir)
+	for _, name := range names {
+		switch _, isSegment := parseName(name); {
+		case isSegment || name == syncedName || name == folderlock.Name:
+		case filepath.Ext(name) == tornSuffix:
+			torn = append(torn, l.path(name))
+		default:
+			foreign = append(foreign, l.path(name))
+		}
+	}
+	return torn, foreign, explain("list", l.dir, err)
 }

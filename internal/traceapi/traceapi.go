@@ -9,6 +9,7 @@ const (
 	Prefix    = "/api/admin/"
 	Deletions = Prefix + "deletions"
 	Pins      = Prefix + "pins"
+	Losses    = Prefix + "losses" // of all tenants; DELETE of Losses + "/" + an instance accepts its losses
 )
 
 // MaxTraces bounds the traces of one request.
@@ -41,6 +42,8 @@ type DeletionList struct {
 	Deletions []Deletion `json:"deletions"`
 	// PendingBlocks counts the blocks in the bucket that have a deleted trace or cannot be read.
 	PendingBlocks int `json:"pending_blocks"`
+	// HeldBy names the replicas that have a deleted trace, or that cannot be asked, each with the reason.
+	HeldBy []string `json:"held_by,omitempty"`
 }
 
 // The states of a deletion. Queries leave out its traces in all of them.
@@ -48,7 +51,7 @@ const (
 	StateWaiting   = "waiting"   // no backend worker has examined the blocks yet
 	StateRewriting = "rewriting" // the tenant has pending blocks
 	StateHeld      = "held"      // the bucket is clean, but a replica may still have its traces
-	StateRemoved   = "removed"   // neither the bucket nor a running replica has its traces
+	StateRemoved   = "removed"   // neither the bucket nor any replica has its traces
 )
 
 // Deletion is an entry of a [DeletionList].
@@ -77,4 +80,26 @@ type Pin struct {
 	Time    time.Time `json:"time"`
 	Actor   string    `json:"actor"`
 	Reason  string    `json:"reason"`
+}
+
+// LossList lists the losses that no operator has accepted.
+type LossList struct {
+	Losses []Loss `json:"losses"`
+	// Missing names the replicas that cannot be asked, each with the reason.
+	Missing []string `json:"missing,omitempty"`
+}
+
+// Loss describes acknowledged spans that damage to the disk of a replica has destroyed, and that no other replica has.
+type Loss struct {
+	Instance string `json:"instance"`
+	Ring     string `json:"ring"`
+	// From and To bound the timestamps of the spans. Results for that time are refused or marked as partial.
+	From  time.Time `json:"from"`
+	To    time.Time `json:"to"`
+	Bytes int64     `json:"bytes"` // that were damaged
+}
+
+// AcceptRequest accepts the losses of an instance.
+type AcceptRequest struct {
+	Reason string `json:"reason"`
 }

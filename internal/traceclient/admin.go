@@ -38,6 +38,9 @@ func (c *Client) Deletions(ctx context.Context) (*traceapi.DeletionList, error) 
 		d := &list.Deletions[i]
 		printable(&d.ID, &d.Actor, &d.Reason, &d.State)
 	}
+	for i := range list.HeldBy {
+		printable(&list.HeldBy[i])
+	}
 	return list, err
 }
 

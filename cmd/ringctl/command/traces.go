@@ -28,6 +28,7 @@ A partial result is printed, names what is missing, and has the exit code 1.`,
 	}
 	c.AddCommand(newTracesSearchCommand(f), newTracesGetCommand(f), newTracesExportCommand(f), newTracesImportCommand(f),
 		newTracesDeleteCommand(f), newTracesDeletionsCommand(f), newTracesPinCommand(f), newTracesUnpinCommand(f), newTracesPinsCommand(f))
+	c.AddCommand(newTracesLossesCommand(f), newTracesAcceptLossCommand(f))
 	return withRules(c,
 		unused("rf zone-aware extend-writes heartbeat-timeout assume-ready lease-store kafka-config"),
 		unusedWith(discoveryFlags, "api otlp"),

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -176,7 +177,7 @@ func newTracesDeletionsCommand(f *factory) *cobra.Command {
   waiting     no backend worker has examined the blocks yet
   rewriting   blocks in the bucket still have deleted traces, or cannot be read
   held        the bucket is clean, but a replica may still have these traces
-  removed     neither the bucket nor a running replica has these traces`,
+  removed     neither the bucket nor any replica has these traces`,
 		Example: "  ringctl traces deletions --tenant team-a",
 		RunE: func(c *cobra.Command, _ []string) error {
 			api, err := o.api(c.Context())
@@ -190,6 +191,9 @@ func newTracesDeletionsCommand(f *factory) *cobra.Command {
 			}
 			if list.PendingBlocks > 0 {
 				defer o.out.notes("pending: " + document.Count(list.PendingBlocks, "block"))
+			}
+			for _, replica := range slices.Backward(list.HeldBy) {
+				defer o.out.notes("held: " + replica)
 			}
 			return o.out.print(document.Deletions(list))
 		},

@@ -29,6 +29,7 @@ import (
 
 func init() {
 	kinds["TraceSearch"], kinds["Trace"], kinds["TraceTransfer"] = &traceclient.Results{}, &tracetree.Trace{}, traceclient.Transfer{}
+	kinds["TraceLosses"] = &traceapi.LossList{}
 	kinds["TraceDeletion"], kinds["TraceDeletions"], kinds["TracePinList"] = document.TraceDeletion{}, &traceapi.DeletionList{}, []traceapi.Pin{}
 }
 

@@ -55,3 +55,15 @@ func Pins(pins []traceapi.Pin) *render.Document {
 	}
 	return d
 }
+
+// Losses lists spans that damaged disks have lost.
+func Losses(list *traceapi.LossList) *render.Document {
+	t := &render.Table{Columns: []render.Column{{Title: "INSTANCE"}, {Title: "RING"}, {Title: "FROM"}, {Title: "TO"},
+		{Title: "DAMAGED BYTES", Right: true}}}
+	d := &render.Document{Kind: "TraceLosses", Data: list, Table: t}
+	for _, l := range list.Losses {
+		d.Names = append(d.Names, l.Instance)
+		t.Add(l.Instance, l.Ring, l.From.UTC().Format(timeLayout), l.To.UTC().Format(timeLayout), l.Bytes)
+	}
+	return d
+}

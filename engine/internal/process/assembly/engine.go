@@ -281,7 +281,9 @@ func (e *Engine) openPages() error {
 	e.peers.SetInstance(e.cfg.Instance.ID)
 	e.peers.Serve(e.rings.addr, e.components, jobs)
 	nodes := newGRPCServer(e.nodeTLS, e.tokens, e.peers, e.frontend)
-	e.serveTraceAdmin(pages, nodes)
+	if err := e.serveTraceAdmin(pages, nodes); err != nil {
+		return err
+	}
 	if e.admin != nil {
 		e.services = append(e.services, e.adminService(nodes))
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/internal/reference"
 	"github.com/ringctl/ringctl/internal/released"
+	"github.com/ringctl/ringctl/internal/traceapi"
 )
 
 type object = map[string]any
@@ -81,7 +82,7 @@ func content(t *testing.T, schemas reference.Schemas, body any) object {
 
 func (op operation) describe(t *testing.T, schemas reference.Schemas) object {
 	var failure any = plainText
-	if strings.Contains(op.route, ringapi.Prefix) || op.params == "format" {
+	if strings.Contains(op.route, ringapi.Prefix) || strings.Contains(op.route, traceapi.Prefix) || op.params == "format" {
 		failure = ringapi.Error{}
 	}
 	o := object{"summary": op.summary, "parameters": op.parameterObjects(), "responses": object{

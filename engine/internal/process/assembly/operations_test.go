@@ -35,6 +35,7 @@ var parameters = map[string]parameter{
 	"X-Scope-OrgID":  {"string", "", "The tenant, with multitenancy_enabled. Queries accept several, separated by |."},
 	"If-Match":       {"string", "", "The ETag of the overrides to replace, or 0 if there are none."},
 	"traceID":        {"string", exampleTrace, "A trace ID of up to 32 hexadecimal digits."},
+	"instance":       {"string", "tempod-0", "The ID of an ingester or live-store."},
 	"trace":          {"string", exampleTrace, "A trace ID of up to 32 hexadecimal digits."},
 	"tag":            {"string", "name", "An attribute or intrinsic. Version 2 takes it as in TraceQL, such as span.http.method."},
 	"tenant":         {"string", "single-tenant", "The name of a tenant."},
@@ -134,6 +135,10 @@ func traceOperations() []operation {
 			body: traceapi.DeleteRequest{TraceIDs: []string{"abc"}, Reason: "ticket 7"}, returns: traceapi.DeleteResponse{}, shows: "deletion"},
 		{route: "GET " + traceapi.Deletions, summary: "List the deletions with their states", params: "X-Scope-OrgID",
 			returns: traceapi.DeletionList{}, shows: "ticket 7"},
+		{route: "GET " + traceapi.Losses, summary: "List the spans that damaged disks have lost",
+			returns: traceapi.LossList{}, shows: "losses"},
+		{route: "DELETE " + traceapi.Losses + "/{instance}", summary: "Accept the losses of an instance",
+			body: traceapi.AcceptRequest{Reason: "disk replaced"}, returns: traceapi.LossList{}, refused: 404},
 	}
 }
 

@@ -105,7 +105,6 @@ func (e *Engine) openLiveStore() error {
 	return nil
 }
 
-
 // partitionsUnused reports whether the live-store runs only as a part of target all: no tenant writes to partitions, and its store
 // is empty.
 func (e *Engine) partitionsUnused(store *recent.Store) bool {
@@ -133,6 +132,9 @@ func (e *Engine) openStore(name string, c config.RecentConfig, among func() (rep
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	e.closers = append(e.closers, store.Close)
+	if store.HasSetAside() {
+		e.services = append(e.services, e.removeSetAside(store))
+	}
 	return store, nil
 }
 
@@ -186,10 +188,6 @@ func (e *Engine) uploader(name string) func(ctx context.Context, tenantID, dir s
 		}
 		return err
 	}
-}
-
-func (e *Engine) uploadBlock(ctx context.Context, _, dir string, m *block.Meta) error {
-	return block.Upload(ctx, e.bucket, dir, m)
 }
 
 func (e *Engine) shardSize(tenantID string) int {

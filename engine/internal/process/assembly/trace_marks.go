@@ -42,16 +42,22 @@ func (m frontendMarks) Deletions(ctx context.Context, tenantID string) (string, 
 }
 
 // serveTraceAdmin serves deletions and pins on query-frontends, and the redaction call also where tempo-cli may expect it.
-func (e *Engine) serveTraceAdmin(guard traceadmin.Guard, nodes *grpc.Server) {
+func (e *Engine) serveTraceAdmin(guard traceadmin.Guard, nodes *grpc.Server) error {
 	api := &traceadmin.API{
 		Marks: e.marks, Guard: guard, MultiTenant: e.cfg.MultiTenant, OpenRedaction: e.cfg.RingAdmin.OpenRedaction,
 		Blocks: func(tenantID string) int { return len(e.catalog.Blocks(tenantID)) },
 	}
 	if e.frontend != nil {
-		api.Traces = e.frontend
+		watched, err := e.rings.watchReplicas()
+		if err != nil {
+			return err
+		}
+		e.takeRingServices()
+		api.Traces, api.Replicas, api.IsBehind = e.frontend, ringReplicas{watched, e.peers}, e.isBehind
 		api.Routes(e.mux)
 	}
 	if e.frontend != nil || e.cfg.Has(config.TargetWorker) || e.cfg.Has(config.TargetScheduler) {
 		api.RegisterRedaction(nodes)
 	}
+	return nil
 }

@@ -27,19 +27,21 @@ type Guard interface {
 type Traces interface {
 	WholeTrace(ctx context.Context, tenantID string, id trace.ID) ([]byte, error)
 	StoredTraces(ctx context.Context, tenantID string, ids []trace.ID) (stored []trace.ID, missing []string, err error)
-	HeldByReplicas(ctx context.Context, tenantID string, ids []trace.ID) ([]trace.ID, error)
 }
 
 // API serves the requests. It is safe for concurrent use.
 type API struct {
 	Marks       *tracemarks.Store
 	Guard       Guard
-	Traces      Traces // needed for the routes only
+	Traces      Traces   // needed for the routes only
+	Replicas    Replicas // likewise
 	MultiTenant bool
 	// OpenRedaction permits the redaction call without a credential, because tempo-cli cannot send one.
 	OpenRedaction bool
 	// Blocks returns the number of blocks of a tenant.
 	Blocks func(tenantID string) int
+	// IsBehind reports whether the bucket has a block that may have traces of a deletion, and that the progress lacks.
+	IsBehind func(tenantID string, m *tracemarks.Marks, d *tracemarks.Deletion) bool
 }
 
 // caller is the origin of a change.

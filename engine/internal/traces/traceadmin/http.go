@@ -1,13 +1,12 @@
 package traceadmin
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
+	"strings"
 
-	"github.com/ringctl/ringctl/engine/internal/traces/tracemarks"
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/internal/traceapi"
@@ -25,6 +24,8 @@ func (a *API) Routes(mux Mux) {
 	mux.Handle("GET "+traceapi.Pins, a.handler(a.listPins))
 	mux.Handle("PUT "+traceapi.Pins+"/{traceID}", a.handler(a.pin))
 	mux.Handle("DELETE "+traceapi.Pins+"/{traceID}", a.handler(a.unpin))
+	mux.Handle("GET "+traceapi.Losses, a.handler(a.listLosses))
+	mux.Handle("DELETE "+traceapi.Losses+"/{instance}", a.handler(a.acceptLosses))
 }
 
 // maxBody holds traceapi.MaxTraces ids with room for white space.
@@ -56,6 +57,9 @@ func (a *API) callerOf(r *http.Request) (c caller, err error) {
 		}
 	}
 	c.remote = r.RemoteAddr
+	if strings.HasPrefix(r.URL.Path, traceapi.Losses) { // they concern all tenants
+		return c, nil
+	}
 	c.tenant, err = a.tenantOf(r.Header.Get("X-Scope-OrgID"))
 	return c, err
 }
@@ -130,39 +134,25 @@ func (a *API) listDeletions(r *http.Request, c caller) (any, error) {
 		return nil, unavailable(err)
 	}
 	list := traceapi.DeletionList{Deletions: []traceapi.Deletion{}, PendingBlocks: marks.Progress.Pending}
-	isHeld := a.heldTraces(r.Context(), c.tenant, marks)
+	if len(marks.Deletions) == 0 {
+		return list, nil
+	}
+	var isHeld func(trace.ID) bool
+	isHeld, list.HeldBy = a.heldTraces(r.Context(), c.tenant, marks.Deleted())
 	for _, d := range marks.Deletions {
 		state := traceapi.StateRemoved
 		switch {
-		case !marks.Examined(d):
+		case !marks.Examined(d) || a.IsBehind(c.tenant, marks, d):
 			state = traceapi.StateWaiting
-		case marks.Progress.Pending > 0:
+		case marks.Progress.Pending > 0 || d.NamesAny(marks.HasCopy):
 			state = traceapi.StateRewriting
-		case isHeld(d):
+		case d.NamesAny(isHeld):
 			state = traceapi.StateHeld
 		}
 		list.Deletions = append(list.Deletions,
 			traceapi.Deletion{ID: d.ID, Time: d.Time, Actor: d.Actor, Reason: d.Reason, Traces: len(d.Traces), State: state})
 	}
 	return list, nil
-}
-
-// heldTraces returns a test for the deletions whose traces a replica may still have. If the replicas cannot be asked,
-// that is any of them.
-func (a *API) heldTraces(ctx context.Context, tenantID string, m *tracemarks.Marks) func(*tracemarks.Deletion) bool {
-	held, err := a.Traces.HeldByReplicas(ctx, tenantID, m.Deleted())
-	set := map[trace.ID]bool{}
-	for _, id := range held {
-		set[id] = true
-	}
-	return func(d *tracemarks.Deletion) bool {
-		for _, id := range d.Traces {
-			if set[trace.ID(id)] {
-				return true
-			}
-		}
-		return err != nil
-	}
 }
 
 func (a *API) listPins(r *http.Request, c caller) (any, error) {

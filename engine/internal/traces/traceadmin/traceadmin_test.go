@@ -55,37 +55,6 @@ func (oneTrace) StoredTraces(_ context.Context, _ string, ids []trace.ID) ([]tra
 	return slices.DeleteFunc(ids, func(id trace.ID) bool { return id != storedTrace }), nil, nil
 }
 
-func (o oneTrace) HeldByReplicas(ctx context.Context, tenantID string, ids []trace.ID) ([]trace.ID, error) {
-	held, _, err := o.StoredTraces(ctx, tenantID, slices.Clone(ids))
-	return held, err
-}
-
-func TestRemovedWaitsForReplicas(t *testing.T) {
-	api, _ := newAPI(t)
-	var examined tracemarks.Progress
-	for _, id := range []trace.ID{storedTrace, {15: 2}} {
-		d, err := api.Marks.Delete(t.Context(), "t", []trace.ID{id}, tracemarks.Origin{Reason: id.String()})
-		if err != nil {
-			t.Fatal(err)
-		}
-		examined.Deletions = append(examined.Deletions, d.ID)
-	}
-	if err := api.Marks.SaveProgress(t.Context(), "t", &tracemarks.Marks{}, examined); err != nil {
-		t.Fatal(err)
-	}
-	list, err := api.listDeletions(httptest.NewRequestWithContext(t.Context(), "GET", "/", nil), caller{tenant: "t"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	states := map[bool]string{}
-	for _, d := range list.(traceapi.DeletionList).Deletions {
-		states[d.Reason == storedTrace.String()] = d.State
-	}
-	if states[true] != traceapi.StateHeld || states[false] != traceapi.StateRemoved {
-		t.Errorf("got %+v, want held for the trace that a replica has, and removed for the other", list)
-	}
-}
-
 func newAPI(t *testing.T) (*API, *guard) {
 	t.Helper()
 	folder, err := local.Open(t.TempDir())
@@ -96,6 +65,7 @@ func newAPI(t *testing.T) (*API, *guard) {
 	return &API{
 		Marks: tracemarks.NewStore(folder, slog.New(slog.DiscardHandler)), Guard: g, Traces: oneTrace{},
 		MultiTenant: true, Blocks: func(string) int { return 7 },
+		Replicas: disks{"a": {}}, IsBehind: func(string, *tracemarks.Marks, *tracemarks.Deletion) bool { return false },
 	}, g
 }
 

@@ -1,8 +1,8 @@
 // Package tracemarks keeps the deletions and pins of traces in the bucket.
 //
 // A [Deletion] is an immutable list of trace ids. Queries hide these traces, and the backend worker rewrites the blocks
-// that have them. It records in a [Progress] which blocks have none, so that queries need not look there. Nothing on the
-// write path knows about deletions: spans that return from a replica, a merge or Kafka are hidden and removed like others.
+// that have them. It records in a [Progress] which blocks have none, so that queries need not look there. Spans that
+// return from a sender, a replica or Kafka are accepted and hidden, and left out when their block is uploaded.
 //
 // A [Pin] is a copy of a trace that retention does not remove.
 //

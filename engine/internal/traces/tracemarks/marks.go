@@ -19,9 +19,10 @@ type Marks struct {
 	// Pins holds the time at which each pin was written, by the clock of the store.
 	Pins map[trace.ID]time.Time
 
-	err      error           // a deletion cannot be read, so queries must fail
-	progress bucket.Object   // from which Progress was read; zero: read it again
-	copies   []bucket.Object // of spans, also those without a pin
+	err      error             // a deletion cannot be read, so queries must fail
+	progress bucket.Object     // from which Progress was read; zero: read it again
+	copies   []bucket.Object   // of spans, also those without a pin
+	copied   map[trace.ID]bool // the traces of copies
 	version  string
 	deleted  []trace.ID // of all deletions, ascending
 	pending  []trace.ID // of the deletions that Progress does not cover, ascending
@@ -98,3 +99,11 @@ func (m *Marks) PinnedBefore(t time.Time) (ids []trace.ID) {
 
 // Deleted returns the traces of all deletions, ascending. The caller must not change them.
 func (m *Marks) Deleted() []trace.ID { return m.deleted }
+
+// HasCopy reports whether the bucket has a pinned copy of a trace, also one whose pin is gone.
+func (m *Marks) HasCopy(id trace.ID) bool { return m.copied[id] }
+
+// NamesAny reports whether a test is true for one of the traces of the deletion.
+func (d *Deletion) NamesAny(test func(trace.ID) bool) bool {
+	return slices.ContainsFunc(d.Traces, func(id block.HexID) bool { return test(trace.ID(id)) })
+}

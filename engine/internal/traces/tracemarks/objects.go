@@ -2,14 +2,18 @@ package tracemarks
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/checksum"
 	"github.com/ringctl/ringctl/engine/tenant"
 )
 
@@ -31,6 +35,9 @@ const formatVersion = 1
 
 // maxObject bounds the size of an object that is read.
 const maxObject = 256 << 20
+
+// ErrDamaged is wrapped by errors about an object that is not what was written.
+var ErrDamaged = errors.New("the object is damaged")
 
 // Origin records the time, the actor and the reason of a mark.
 type Origin struct {
@@ -82,8 +89,8 @@ func readJSON[T any](ctx context.Context, b bucket.Bucket, name string) (*T, err
 		return nil, err
 	}
 	var e envelope[T]
-	if err := json.Unmarshal(raw, &e); err != nil {
-		return nil, fmt.Errorf("parse %s: %w", name, err)
+	if err := cmp.Or(checksum.CheckJSON(raw), json.Unmarshal(raw, &e)); err != nil {
+		return nil, fmt.Errorf("parse %s: %w: %w", name, ErrDamaged, err)
 	}
 	if e.Version != formatVersion {
 		return nil, fmt.Errorf("parse %s: format version %d, this build reads %d", name, e.Version, formatVersion)
@@ -96,7 +103,20 @@ func writeJSON[T any](ctx context.Context, b bucket.Bucket, name string, value T
 	if err != nil {
 		return err
 	}
-	return write(ctx, b, name, raw)
+	return write(ctx, b, name, checksum.AddToJSON(raw))
+}
+
+// readSpans reads a copy of spans.
+func readSpans(ctx context.Context, b bucket.Bucket, name string) ([]byte, error) {
+	raw, err := bucket.ReadAll(ctx, b, name, maxObject+int64(checksum.ProtoSize))
+	if err != nil {
+		return nil, err
+	}
+	return checksum.CutProto(raw)
+}
+
+func writeSpans(ctx context.Context, b bucket.Bucket, name string, otlp []byte) error {
+	return write(ctx, b, name, checksum.AddToProto(slices.Clip(otlp)))
 }
 
 func write(ctx context.Context, b bucket.Bucket, name string, raw []byte) error {

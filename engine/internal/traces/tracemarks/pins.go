@@ -19,7 +19,7 @@ func (s *Store) Pin(ctx context.Context, tenantID string, id trace.ID, otlp []by
 	if len(otlp) > maxObject {
 		return fmt.Errorf("pin trace %s: it has %d bytes; the maximum is %d", id, len(otlp), maxObject)
 	}
-	err := write(ctx, s.b, objectName(tenantID, kindSpans, id.String()), otlp)
+	err := writeSpans(ctx, s.b, objectName(tenantID, kindSpans, id.String()), otlp)
 	if err == nil {
 		err = writeJSON(ctx, s.b, objectName(tenantID, kindPin, id.String()), Pin{block.HexID(id), origin})
 	}
@@ -88,7 +88,7 @@ func (s *Store) readCopies(ctx context.Context, tenantID string, id trace.ID) (s
 	var group errgroup.Group
 	for kind, dst := range map[string]*[]byte{kindSpans: &spans, kindLate: &late} {
 		group.Go(func() (err error) {
-			*dst, err = bucket.ReadAll(ctx, s.b, objectName(tenantID, kind, id.String()), maxObject)
+			*dst, err = readSpans(ctx, s.b, objectName(tenantID, kind, id.String()))
 			return unlessRemoved(err)
 		})
 	}
@@ -118,7 +118,7 @@ func (s *Store) AddToPin(ctx context.Context, tenantID string, id trace.ID, otlp
 	if len(late) > maxObject {
 		return fmt.Errorf("add spans to the pin of trace %s: they have %d bytes; the maximum is %d", id, len(late), maxObject)
 	}
-	return write(ctx, s.b, objectName(tenantID, kindLate, id.String()), late)
+	return writeSpans(ctx, s.b, objectName(tenantID, kindLate, id.String()), late)
 }
 
 // countSpans counts the different spans in the parts of a trace.

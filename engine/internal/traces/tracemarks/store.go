@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -28,7 +29,7 @@ type Store struct {
 
 	turn    chan struct{} // full during a listing, so that an older one never replaces a newer one
 	tenants atomic.Pointer[map[string]*Marks]
-	polled  atomic.Bool // all tenants were listed once
+	polled  atomic.Pointer[time.Time] // when the last listing of all tenants began
 
 	mu sync.Mutex
 	// covered holds, by tenant, the versions of other nodes that were seen before the latest listing began.
@@ -57,6 +58,16 @@ func (s *Store) Run(ctx context.Context, every time.Duration) error {
 // Tenants returns the tenants that have marks, sorted.
 func (s *Store) Tenants() []string { return slices.Sorted(maps.Keys(*s.tenants.Load())) }
 
+// WithDeletions returns the tenants that have deletions.
+func (s *Store) WithDeletions() (tenants []string) {
+	for id, m := range *s.tenants.Load() {
+		if len(m.Deletions) > 0 {
+			tenants = append(tenants, id)
+		}
+	}
+	return tenants
+}
+
 var noMarks = new(Marks)
 
 func (s *Store) known(tenantID string) (*Marks, error) {
@@ -68,7 +79,18 @@ func (s *Store) known(tenantID string) (*Marks, error) {
 
 // Polled returns the marks of a tenant as of the last poll. It waits for the first one.
 func (s *Store) Polled(ctx context.Context, tenantID string) (*Marks, error) {
-	if err := s.refresh(ctx, "", s.polled.Load); err != nil && !s.polled.Load() {
+	return s.Within(ctx, tenantID, math.MaxInt64)
+}
+
+// Within returns marks of a tenant that are younger than an age. One listing serves all tenants. If a deletion cannot be
+// read, it returns the others together with the error.
+func (s *Store) Within(ctx context.Context, tenantID string, age time.Duration) (*Marks, error) {
+	oldest := time.Now().Add(-age)
+	isFresh := func() bool {
+		polled := s.polled.Load()
+		return polled != nil && polled.After(oldest)
+	}
+	if err := s.refresh(ctx, "", isFresh); err != nil && !isFresh() {
 		return nil, err
 	}
 	return s.known(tenantID)
@@ -125,6 +147,7 @@ func (s *Store) refresh(ctx context.Context, tenantID string, done func() bool) 
 	if done() {
 		return nil
 	}
+	began := time.Now()
 	objects, err := s.list(ctx, tenantID)
 	if err != nil {
 		return fmt.Errorf("list deletions and pins: %w", err)
@@ -144,7 +167,7 @@ func (s *Store) refresh(ctx context.Context, tenantID string, done func() bool) 
 	}
 	s.tenants.Store(&next)
 	if tenantID == "" {
-		s.polled.Store(true)
+		s.polled.Store(&began)
 	}
 	return errors.Join(errs...)
 }
@@ -166,7 +189,7 @@ func (s *Store) list(ctx context.Context, tenantID string) (map[string][]bucket.
 // read returns the marks of the listed objects. It reads only those that are new.
 func (s *Store) read(ctx context.Context, tenantID string, objects []bucket.Object) *Marks {
 	old, _ := s.known(tenantID)
-	m := &Marks{Pins: map[trace.ID]time.Time{}}
+	m := &Marks{Pins: map[trace.ID]time.Time{}, copied: map[trace.ID]bool{}}
 	var deletions []string
 	for _, o := range objects {
 		switch _, kind, id, _ := parseName(o.Name); kind {
@@ -180,6 +203,9 @@ func (s *Store) read(ctx context.Context, tenantID string, objects []bucket.Obje
 			}
 		case kindSpans, kindLate:
 			m.copies = append(m.copies, o)
+			if t, err := trace.ParseID(id); err == nil {
+				m.copied[t] = true
+			}
 		}
 	}
 	m.Deletions, m.err = s.readDeletions(ctx, tenantID, deletions, old)

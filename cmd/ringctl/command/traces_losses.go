@@ -1,0 +1,72 @@
+package command
+
+import (
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/document"
+)
+
+func newTracesLossesCommand(f *factory) *cobra.Command {
+	o := traceOptions{factory: f}
+	c := &cobra.Command{
+		Use:   "losses",
+		Short: "List the spans that damaged disks of tempod have lost",
+		Long: `List the replicas that have lost spans which no other replica has. Queries about the time between FROM and TO fail
+or are marked as partial, for every tenant, until you accept the loss with 'ringctl traces accept-loss'.`,
+		Example: "  ringctl traces losses",
+		RunE: func(c *cobra.Command, _ []string) error {
+			api, err := o.api(c.Context())
+			if err != nil {
+				return err
+			}
+			defer api.Close()
+			list, err := api.Losses(c.Context())
+			if err != nil {
+				return err
+			}
+			if err := o.out.print(document.Losses(list)); err != nil || len(list.Missing) == 0 {
+				return err
+			}
+			return model.Fail(model.CodeNoView, "losses", "retry when all replicas run",
+				"the list may be incomplete: %s", strings.Join(list.Missing, "; "))
+		},
+	}
+	o.addFlags(c.Flags())
+	return c
+}
+
+func newTracesAcceptLossCommand(f *factory) *cobra.Command {
+	o, reason := traceOptions{factory: f}, ""
+	c := &cobra.Command{
+		Use:   "accept-loss INSTANCE",
+		Short: "Accept that a replica of tempod has lost spans",
+		Long: `Accept the loss that 'ringctl traces losses' shows for an instance. Queries about its time succeed again, without
+the lost spans and without a notice. This cannot be undone. --token-file must hold an admin token.`,
+		Example: `  ringctl traces accept-loss tempod-0 --reason "disk replaced"`,
+		RunE: func(c *cobra.Command, args []string) error {
+			if strings.TrimSpace(reason) == "" {
+				return usageError("--reason is required")
+			}
+			if err := o.checkWritable("accept-loss"); err != nil {
+				return err
+			}
+			api, err := o.api(c.Context())
+			if err != nil {
+				return err
+			}
+			defer api.Close()
+			list, err := api.AcceptLoss(c.Context(), args[0], reason)
+			o.auditTraces(c, "accept-loss", args[0], reason, err)
+			if err != nil {
+				return err
+			}
+			return o.out.print(document.Losses(list))
+		},
+	}
+	o.addFlags(c.Flags())
+	c.Flags().StringVar(&reason, "reason", "", "reason for the change, for the audit logs (required)")
+	return c
+}
