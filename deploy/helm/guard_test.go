@@ -35,9 +35,12 @@ func TestGuardChart(t *testing.T) {
 		{"{enforce: true, failurePolicy: Ignore}", hook + "failurePolicy", "Ignore"},
 		{"{enforce: true, forget: {after: 1h}, extraArgs: [--strict]}", args,
 			"--enforce --forget-after=1h --forget-max=3 --strict]"},
+		{"tls: {secretName: certs}", args, "--tls-key=/etc/cluster/tls.key --tls-server-name=node.tempod]"},
+		{"tls: {secretName: certs}", "Deployment.spec.template.spec.volumes.1.secret.secretName", "certs"},
 		{"certManager: {enabled: true}", "Certificate.spec.dnsNames", "[ringctl-guard.traces.svc]"},
 		{"certManager: {enabled: true}", "Secret", "<nil>"},
 		{"prometheusRule: {enabled: true}", "PrometheusRule.spec.groups.0.rules.0.alert", "RingctlBlind"},
+		{"prometheusRule: {enabled: true}", "PrometheusRule.spec.groups.1.rules.0.expr", `{namespace="traces"}`},
 		{"serviceMonitor: {enabled: true, labels: {team: a}}", "ServiceMonitor.metadata.labels.team", "a"},
 		{"enforced: true", "error", "enforced"},
 	} {

@@ -9,6 +9,11 @@ forget:
   after: "" # such as 1h; empty: never
   max: 3 # nothing is forgotten while more instances are dead
 
+# The certificates for a cluster that requires TLS, such as that of tempod's chart with tls.enabled.
+tls:
+  secretName: "" # a Secret with ca.crt, tls.crt and tls.key, such as traces-tempod-tls
+  serverName: node.tempod # a name that the certificates of the cluster contain
+
 # Further flags of ringctl guard, such as --strict, --kube-selector or --etcd, and the files and variables that they need.
 extraArgs: []
 extraEnv: []

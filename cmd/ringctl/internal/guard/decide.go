@@ -88,7 +88,8 @@ func (g *Guard) Decide(ctx context.Context, e Eviction) Decision {
 }
 
 func undecided(err error) Decision {
-	return Decision{Cause: Undecided, Text: "the rings could not be checked: " + naming.Printable(err.Error())}
+	first, _, _ := strings.Cut(err.Error(), "\n") // there may be a line for each node
+	return Decision{Cause: Undecided, Text: "the rings could not be checked: " + naming.Printable(first)}
 }
 
 // decide settles what needs no ring first, so that an override works while the rings cannot be read.

@@ -225,9 +225,9 @@ func TestLeaseOfAPodWithALongName(t *testing.T) {
 func TestUnreadableRings(t *testing.T) {
 	w := newWorld(t, 3)
 	cfg := enforce
-	cfg.Connect = func(context.Context) (*client.Client, error) { return nil, errors.New("no route") }
+	cfg.Connect = func(context.Context) (*client.Client, error) { return nil, errors.New("no route\nto b") }
 	g := w.guard(cfg)
-	w.evict(g, "ingester-0", "429 the rings could not be checked: no route")
+	w.equal("eviction", w.post(g, "5m", `"name": "ingester-0"`), "429 the rings could not be checked: no route")
 	w.evict(g, "grafana", "allowed")
 	w.editPod("ingester-0", func(p *kube.PodState) { p.Annotations = map[string]string{"ringctl/guard": "off"} })
 	w.evict(g, "ingester-0", "allowed")

@@ -42,6 +42,12 @@ spec:
             - --forget-after={{ .Values.forget.after }}
             - --forget-max={{ .Values.forget.max }}
             {{- end }}
+            {{- if .Values.tls.secretName }}
+            - --tls-ca=/etc/cluster/ca.crt
+            - --tls-cert=/etc/cluster/tls.crt
+            - --tls-key=/etc/cluster/tls.key
+            - --tls-server-name={{ .Values.tls.serverName }}
+            {{- end }}
             {{- range .Values.extraArgs }}
             - {{ quote . }}
             {{- end }}
@@ -56,11 +62,17 @@ spec:
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:
             - {name: webhook, mountPath: /etc/webhook, readOnly: true}
+            {{- if .Values.tls.secretName }}
+            - {name: cluster, mountPath: /etc/cluster, readOnly: true}
+            {{- end }}
             {{- range .Values.extraVolumeMounts }}
             - {{ toJson . }}
             {{- end }}
       volumes:
         - {name: webhook, secret: {secretName: {{ include "ringctl.name" . }}}}
+        {{- with .Values.tls.secretName }}
+        - {name: cluster, secret: {secretName: {{ quote . }}}}
+        {{- end }}
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}
         {{- end }}

@@ -17,5 +17,7 @@ metadata:
   {{- include "ringctl.metadata" . | nindent 2 }}
     {{- with .Values.prometheusRule.labels }}{{ toYaml . | nindent 4 }}{{- end }}
 spec:
-  {{- .Files.Get "files/alerts.yaml" | nindent 2 }}
+  {{- $rings := .Files.Get "files/alerts.yaml" | fromYaml }}
+  {{- $guard := .Files.Get "files/guard-alerts.yaml" | replace "NAMESPACE" .Release.Namespace | fromYaml }}
+  groups: {{- concat $rings.groups $guard.groups | toYaml | nindent 4 }}
 {{- end }}

@@ -18,6 +18,10 @@ spec:
     - ports: [{port: http-metrics}]
       from: {{- toYaml . | nindent 8 }}
     {{- end }}
+    {{- if eq $v.mode "distributed" }}
+    - ports: [{port: http-memberlist}] # the guard in this namespace reads the rings
+      from: [{podSelector: {matchLabels: {app.kubernetes.io/name: ringctl}}}]
+    {{- end }}
 {{- range include "tempod.workloads" . | fromYamlArray }}
 {{- if or .receives .serves }}
 ---
