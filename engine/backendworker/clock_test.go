@@ -7,6 +7,7 @@ import (
 )
 
 // TestWrongClockDeletesNothing runs a worker whose clock is a month ahead of the bucket's, and then right again.
+// Readers must see the block all the time.
 func TestWrongClockDeletesNothing(t *testing.T) {
 	e := newEnvironment(t)
 	e.upload(strings.Fields("first"))
@@ -18,10 +19,11 @@ func TestWrongClockDeletesNothing(t *testing.T) {
 			if err := w.Maintain(t.Context()); (err != nil) != (ahead > 0) {
 				t.Errorf("with the clock %v ahead: got %v, want an error only for a wrong clock", ahead, err)
 			}
+			if err := e.reader.Refresh(t.Context()); err != nil || len(e.reader.Blocks("t")) != 1 {
+				t.Errorf("with the clock %v ahead: got blocks %v and %v, want the one that was uploaded",
+					ahead, e.reader.Blocks("t"), err)
+			}
 		}
-	}
-	if err := e.reader.Refresh(t.Context()); err != nil || len(e.reader.Blocks("t")) != 1 {
-		t.Errorf("got blocks %v and %v, want the one that was uploaded", e.reader.Blocks("t"), err)
 	}
 }
 

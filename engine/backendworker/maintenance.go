@@ -102,7 +102,10 @@ func (w *Worker) maintainTenant(ctx context.Context, tenantID string, now time.T
 	}
 	rules, _ := w.tenantConfig(tenantID)
 	w.logExempt(tenantID, now, h, rules)
-	over := compactor.Expired(now, h.Metas(), rules)
+	over, err := w.expired(ctx, tenantID, now, h, rules)
+	if err != nil {
+		return err
+	}
 	oversized := slices.DeleteFunc(compactor.Oversized(h.Metas(), rules), func(m *block.Meta) bool { return slices.Contains(over, m) })
 	if err := w.writeIndex(ctx, tenantID, now, h, slices.Concat(over, oversized)); err != nil {
 		return err

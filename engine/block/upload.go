@@ -1,10 +1,12 @@
 package block
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/durable"
@@ -13,12 +15,43 @@ import (
 // Upload copies a block from its local folder to a bucket. It writes meta.json
 // last, so that the block appears whole. It may be repeated.
 func Upload(ctx context.Context, b bucket.Bucket, dir string, m *Meta) error {
-	for _, name := range []string{DataName, ResourcesName, MetaName} {
+	for _, name := range []string{DataName, ResourcesName} {
 		if err := uploadFile(ctx, b, filepath.Join(dir, name), Path(m.Tenant, m.ID)+name); err != nil {
 			return fmt.Errorf("upload block %s: %w", m.ID, err)
 		}
 	}
+	if err := uploadMeta(ctx, b, dir, m); err != nil {
+		return fmt.Errorf("upload block %s: %w", m.ID, err)
+	}
 	return nil
+}
+
+// maxSkew is how far the clocks of a sender, a replica and the bucket may differ without a closer look.
+const maxSkew = 10 * time.Minute
+
+// uploadMeta writes the last object of a block.
+//
+// Spans that end after their arrival expire by the time of arrival, see [Meta.Latest]. But that also looks so when the
+// clock of the replica is behind, and the spans would then be deleted early. For a new block with such spans, the
+// bucket's time of the upload therefore counts as their arrival.
+func uploadMeta(ctx context.Context, b bucket.Bucket, dir string, m *Meta) error {
+	folder := Path(m.Tenant, m.ID)
+	if len(m.Replaces) == 0 && m.Received.Unix() > 0 && m.End.Sub(m.Received) > maxSkew {
+		data, err := b.Stat(ctx, folder+DataName)
+		if err != nil {
+			return err
+		}
+		if data.Modified.Sub(m.Received) > maxSkew {
+			dated := *m
+			dated.Received = data.Modified.UTC()
+			text, err := dated.Encode()
+			if err != nil {
+				return err
+			}
+			return b.Put(ctx, folder+MetaName, bytes.NewReader(text), int64(len(text)))
+		}
+	}
+	return uploadFile(ctx, b, filepath.Join(dir, MetaName), folder+MetaName)
 }
 
 func uploadFile(ctx context.Context, b bucket.Bucket, path, name string) error {
