@@ -370,17 +370,15 @@ func (s *segment) readColumn(ctx context.Context, n int, within func(int) column
 // checkReferences verifies that every span refers to an existing resource and
 // scope.
 func (s *segment) checkReferences(ctx context.Context, a *assembler) error {
-	resources, _, err := s.b.groups(ctx, 0)
+	sizes, err := s.b.tableSizes(ctx)
 	if err != nil {
 		return err
 	}
-	scopes, _, err := s.b.groups(ctx, 1)
-	if err != nil {
-		return err
-	}
+	resources, scopes := sizes[0], sizes[1]
 	for i := range a.rows {
-		if int(a.resource[i]) >= len(resources) || int(a.scope[i]) >= len(scopes) {
-			return s.b.wrapError(ResourcesName, fmt.Errorf("%w: resource %d of %d, scope %d of %d", parquet.ErrDamaged, a.resource[i], len(resources), a.scope[i], len(scopes)))
+		if int(a.resource[i]) >= resources || int(a.scope[i]) >= scopes {
+			return s.b.wrapError(ResourcesName, fmt.Errorf("%w: resource %d of %d, scope %d of %d",
+				parquet.ErrDamaged, a.resource[i], resources, a.scope[i], scopes))
 		}
 	}
 	return nil

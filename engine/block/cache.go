@@ -33,6 +33,7 @@ const (
 	cacheStarts
 	cacheEnds
 	cacheOverflow
+	cacheResources
 )
 
 // Offsets added to a column number for its decompressed pages, its values and its bloom filter.
@@ -68,8 +69,11 @@ func (c *Cache) get(k cacheKey) any {
 
 // put adds v and reports whether it did. It refuses values larger than an eighth of
 // the cache and keys that are present.
-func (c *Cache) put(k cacheKey, v any, size int64) bool {
-	if size > c.limit/8 {
+func (c *Cache) put(k cacheKey, v any, size int64) bool { return c.putUpTo(k, v, size, c.limit/8) }
+
+// putUpTo is put with another limit for the size.
+func (c *Cache) putUpTo(k cacheKey, v any, size, most int64) bool {
+	if size > most {
 		return false
 	}
 	c.mu.Lock()

@@ -112,7 +112,11 @@ func (c *columnReader) Read(ctx context.Context, within columnar.Bitmap, dst *co
 		return c.s.readPerTrace(ctx, c.n, c.t, dst)
 	}
 	if starts := c.Batches(); starts != nil && within != nil {
-		return c.readBatches(ctx, starts, within, dst)
+		if c.s.isPlainText(c.n) && !inOneBatch(within, starts) {
+			return c.readBatches(ctx, starts, within, dst)
+		}
+		_, err := c.read(ctx, within, dst) // too large for the cache
+		return err
 	}
 	cache, pages := c.s.b.cache, c.s.pagesKey(c.n)
 	key := pages
@@ -335,7 +339,7 @@ func (s *segment) readPages(ctx context.Context, n int, within columnar.Bitmap, 
 	// columns are cached as values.
 	borrow := known == nil || !r.partial
 	var keep []parquet.Body
-	if missing >= 0 && fetched == nil && s.b.cache.keepsPages(to-from) && !readplan.IsWide(ctx) {
+	if missing >= 0 && fetched == nil && s.b.cache.keepsPages(to-from) && !readplan.IsWide(ctx) && !s.isLong(n) {
 		keep = make([]parquet.Body, len(l.pages))
 		copy(keep, known)
 	}

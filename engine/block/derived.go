@@ -132,29 +132,6 @@ func (f *derivedColumns) perTraceCodes(get func(*traceInfo) uint32) *Column {
 	return c
 }
 
-// cut divides the rows into row groups of about want rows. A group ends with the
-// trace that fills it.
-func (f *derivedColumns) cut(want int) []int {
-	cuts := []int{0}
-	for i := range f.traces {
-		end := int(f.traces[i].row + f.traces[i].n)
-		if end-cuts[len(cuts)-1] >= want {
-			cuts = append(cuts, end)
-		}
-	}
-	if last := len(f.traces) - 1; last >= 0 {
-		if end := int(f.traces[last].row + f.traces[last].n); cuts[len(cuts)-1] != end {
-			// A small remainder is added to the previous group.
-			if n := len(cuts); n > 1 && end-cuts[n-1] < want/4 {
-				cuts[n-1] = end
-			} else {
-				cuts = append(cuts, end)
-			}
-		}
-	}
-	return cuts
-}
-
 // groups describes the row groups for meta.json.
 func (f *derivedColumns) groups(cuts []int) []Group {
 	out := make([]Group, len(cuts)-1)

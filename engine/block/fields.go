@@ -108,8 +108,8 @@ func (s *FieldSet) addAttrs(scope columnar.Scope, attrs []trace.Attr) {
 
 // addTables adds the attributes of resources and scopes.
 func (s *FieldSet) addTables(t *tables) {
-	for i := range t.resources {
-		s.addAttrs(columnar.ScopeResource, t.resources[i].Attrs)
+	for i := range t.groups[0] {
+		s.addAttrs(columnar.ScopeResource, t.attrs(i))
 	}
 	for i := range t.scopes {
 		s.addAttrs(columnar.ScopeInstrumentation, t.scopes[i].Attrs)
@@ -144,15 +144,30 @@ func (s *FieldSet) addRaw(events, links *Column) {
 func (s *FieldSet) addOverflow(key, value *Column) {
 	var dec anyDecoder
 	var list List
+	type typedKey struct {
+		code uint32
+		t    columnar.Type
+	}
+	counts := map[typedKey]int{} // of storable values; spares looking up the text of a key for each value
 	for ; s.overflowSeen < len(key.Codes); s.overflowSeen++ {
 		e := s.overflowSeen
 		var v trace.Value
-		if err := dec.decode(value.Dict.Entry(int(value.Codes[e]-1)), &v); err == nil {
-			k, t := key.Dict.Entry(int(key.Codes[e]-1)), TypeOf(&v)
-			s.addBytes(columnar.ScopeSpan, k, t)
-			if t != columnar.Nil && t.Elem() != columnar.Other {
-				s.countOverflow(Attr{string(k), t}, list.storable(&v))
-			}
+		if err := dec.decode(value.Dict.Entry(int(value.Codes[e]-1)), &v); err != nil {
+			continue
+		}
+		k := typedKey{key.Codes[e], TypeOf(&v)}
+		n, known := counts[k]
+		if !known {
+			s.addBytes(columnar.ScopeSpan, text(key, e), k.t)
+		}
+		if list.storable(&v) {
+			n++
+		}
+		counts[k] = n
+	}
+	for k, n := range counts {
+		if k.t != columnar.Nil && k.t.Elem() != columnar.Other {
+			s.overflow[Attr{string(key.Dict.Entry(int(k.code - 1))), k.t}] += n
 		}
 	}
 }
@@ -228,7 +243,14 @@ type anyDecoder struct {
 	res trace.Resource
 }
 
+// decode sets v, which may alias raw.
 func (d *anyDecoder) decode(raw []byte, v *trace.Value) error {
+	if len(raw) > 0 {
+		if text, rest, ok := cutField1(raw); ok && len(rest) == 0 { // most values are strings
+			*v = trace.StringValue(text)
+			return nil
+		}
+	}
 	n := 1 + sizeVarint(len(raw)) + len(raw)
 	d.buf = appendUvarint(append(d.buf[:0], 1<<3|2), n)
 	d.buf = appendUvarint(append(d.buf, 2<<3|2), len(raw))

@@ -2,34 +2,37 @@ package block
 
 import (
 	"context"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
 )
 
-// A row group ends at a number of rows, so a column of long text can have hundreds of megabytes. Its pages end at a
-// number of bytes, though. Such a column is fetched and decoded a few pages at a time, and only the requested values
-// are kept.
+// A column can have hundreds of megabytes: earlier builds ended row groups only at a number of rows, and a trace is
+// never divided. Its pages end at a number of bytes, though. A large column is fetched and decoded a few pages at a
+// time, and only the requested values are kept.
+
+// isLong reports whether a column is read in batches.
+func (s *segment) isLong(n int) bool {
+	return s.decodedBytes(n) > columnar.LongBytes && (s.leaf(n).List != "" || s.isPlainText(n))
+}
+
+func (s *segment) isPlainText(n int) bool {
+	return !s.chunk(n).HasDict() && !s.leaf(n).Kind.IsInt()
+}
 
 // batchStarts returns the rows at which the second and later batches start, or nil if the column is read at once.
 func (s *segment) batchStarts(n int) (starts []uint32) {
-	if s.chunk(n).HasDict() || s.leaf(n).Kind.IsInt() {
+	if !s.isLong(n) {
 		return nil
 	}
 	index, err := s.index(n)
 	if err != nil {
 		return nil // reading the column reports it
 	}
-	batch, total := 0, 0
-	for _, p := range index.pages {
-		if batch >= columnar.BatchBytes {
-			starts, batch = append(starts, uint32(p.First)), 0
-		}
-		size := max(p.Size, parquet.PageBytes) // the index has only the compressed size
-		batch, total = batch+size, total+size
-	}
-	if total <= columnar.LongBytes {
-		return nil
+	pages := max(1, int(columnar.BatchBytes*int64(len(index.pages))/s.decodedBytes(n))) // of a batch
+	for i := pages; i < len(index.pages); i += pages {
+		starts = append(starts, uint32(index.pages[i].First))
 	}
 	return starts
 }
@@ -42,11 +45,18 @@ func (c *columnReader) Batches() []uint32 {
 	return c.s.batchStarts(c.n)
 }
 
-// readBatches is Read for a column with batches.
+// inOneBatch reports whether all rows lie in the same batch.
+func inOneBatch(rows columnar.Bitmap, starts []uint32) bool {
+	first, _ := rows.Next(0)
+	next, _ := slices.BinarySearch(starts, first+1)
+	return next == len(starts) || !rows.AnyIn(starts[next], uint32(64*len(rows)))
+}
+
+// readBatches is Read for a column of plain text with batches.
 func (c *columnReader) readBatches(
 	ctx context.Context, starts []uint32, within columnar.Bitmap, dst *columnar.Vector,
 ) error {
-	x := extractor{offsets: []uint32{0}}
+	var x extractor
 	for batch := range within.Split(starts) {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -77,11 +87,10 @@ func (x *extractor) addTexts(v *parquet.Values, lists bool, rows columnar.Bitmap
 		}
 		x.rows = append(x.rows, row)
 		if lists {
-			x.lists = append(x.lists, uint32(len(x.offsets)-1))
+			x.lists = append(x.lists, uint32(len(x.codes)))
 		}
 		for k := from; k < end; k++ {
-			x.arena = append(x.arena, v.Plain.Entry(k)...)
-			x.offsets = append(x.offsets, uint32(len(x.arena)))
+			x.addText(v.Plain.Entry(k))
 		}
 	}
 }

@@ -20,12 +20,18 @@ import (
 // unsorted inputs fewer times.
 const StripeRows = 1 << 18
 
+// StripeBytes ends a stripe of large spans earlier. It counts bytes before compression. A merge takes about three
+// times as much memory.
+const StripeBytes = 64 << 20
+
 // MergeOptions identifies the block that Merge writes.
 type MergeOptions struct {
 	Tenant, ID string
 	Created    time.Time
 	// StripeRows replaces the constant of that name; 0 means the constant.
 	StripeRows int
+	// StripeBytes replaces the constant of that name; 0 means the constant.
+	StripeBytes int64
 }
 
 // Merge merges blocks of one tenant into a block in the new local folder dir. On
@@ -40,6 +46,7 @@ func (w *Writer) Merge(ctx context.Context, dir string, inputs []*Block, o Merge
 	if o.StripeRows == 0 {
 		o.StripeRows = StripeRows
 	}
+	o.StripeBytes = cmp.Or(o.StripeBytes, StripeBytes)
 	meta := Meta{Tenant: o.Tenant, ID: o.ID, Created: o.Created.UTC()}
 	for _, in := range inputs {
 		meta.Level = max(meta.Level, in.meta.Level+1)
@@ -78,27 +85,30 @@ type merger struct {
 	promoter    promoter
 	fields      FieldSet
 	vector      columnar.Vector
-	copies      int // spans dropped so far
-	contentLeaf int // column number; 0: the output has none
+	rowBytes    []int64 // average size of a row in each trace of the stripe
+	copies      int     // spans dropped so far
+	contentLeaf int     // column number; 0: the output has none
 }
 
 // mergeInput is a cursor over the traces of one input block.
 type mergeInput struct {
 	b      *Block
 	group  int
-	traces *columnar.Traces // traces of the row group, nil at the end
-	next   int              // index of the next trace in traces
-	source *source          // rows of the row group in this stripe, if any
-	remap  [2][]uint32      // output index of each resource and scope
+	traces *columnar.Traces   // traces of the row group, nil at the end
+	next   int                // index of the next trace in traces
+	source *source            // rows of the row group in this stripe, if any
+	tables [2]*columnar.Table // keeps them in memory
+	remap  [2][]uint32        // output index of each resource and scope
 }
 
 // source is the part of one input row group that goes into the stripe.
 type source struct {
-	in     *mergeInput
-	seg    *segment
-	rowMap []uint32 // output row of each input row, marked with joined for joined traces
-	rows   int
-	within columnar.Bitmap // nil if all rows are needed
+	in       *mergeInput
+	seg      *segment
+	rowMap   []uint32 // output row of each input row, marked with joined for joined traces
+	rows     int
+	rowBytes int64           // average size of a row
+	within   columnar.Bitmap // nil if all rows are needed
 }
 
 // joined marks the rows of traces that were in several inputs. Their derived
@@ -156,16 +166,17 @@ func (m *merger) mergeTables() error {
 		var seen parquet.Interner
 		var key []byte
 		for _, in := range m.inputs {
-			groups, _, err := in.b.groups(m.ctx, which)
+			table, err := in.b.table(m.ctx, which)
 			if err != nil {
 				return err
 			}
-			in.remap[which] = make([]uint32, len(groups))
-			for i := range groups {
-				key = groupKey(key[:0], &groups[i])
+			in.tables[which], in.remap[which] = table, make([]uint32, table.Len())
+			for i := range table.Len() {
+				group := table.Entry(i)
+				key = groupKey(key[:0], &group)
 				c := seen.Code(key)
 				if int(c) > len(lists[which]) {
-					lists[which] = append(lists[which], groups[i])
+					lists[which] = append(lists[which], group)
 				}
 				in.remap[which][i] = c - 1
 			}
@@ -216,7 +227,7 @@ func (p *source) estimate(leaf int) int {
 // writeStripe writes the planned rows as row groups.
 func (m *merger) writeStripe(rows int) error {
 	w := m.w
-	cuts := w.derived.cut(w.o.GroupRows)
+	cuts := w.derived.cut(&w.o, m.rowBytes)
 	w.stripe.begin(w.enc, cuts)
 	for n := range ColOverflowKey {
 		if err := m.ctx.Err(); err != nil {
@@ -463,7 +474,7 @@ func (m *merger) overflow() error {
 	m.promoter = promoter{columns: m.out.attrs, fields: &m.fields}
 	for _, p := range m.sources {
 		if c := p.seg.chunk(ColOverflowKey); c.Nulls < c.Values {
-			l, err := p.seg.overflow(m.ctx)
+			l, err := p.seg.overflowOf(m.ctx, p.within)
 			if err != nil {
 				return err
 			}

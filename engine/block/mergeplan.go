@@ -14,10 +14,10 @@ import (
 func (m *merger) plan() (int, error) {
 	f := &m.w.derived
 	f.begin(0)
-	m.sources = m.sources[:0]
+	m.sources, m.rowBytes = m.sources[:0], m.rowBytes[:0]
 	var joins []joinedTrace
-	rows := 0
-	for rows < m.o.StripeRows {
+	rows, bytes := 0, int64(0)
+	for rows < m.o.StripeRows && bytes < m.o.StripeBytes {
 		id, ok := m.nextTrace()
 		if !ok {
 			break
@@ -37,6 +37,8 @@ func (m *merger) plan() (int, error) {
 				}
 			}
 		}
+		size := j.bytes()
+		bytes, m.rowBytes = bytes+size, append(m.rowBytes, size/int64(j.n))
 		f.traces = append(f.traces, traceInfo{id: id, row: uint32(rows), n: uint32(j.n), copied: true})
 		if len(j.parts) > 1 {
 			joins = append(joins, j)
@@ -71,7 +73,7 @@ func (m *merger) nextTrace() (id trace.ID, ok bool) {
 func (m *merger) sourceOf(in *mergeInput) *source {
 	if in.source == nil || len(m.sources) == 0 || !slices.Contains(m.sources, in.source) {
 		seg, _ := in.b.segments[in.group].(*segment)
-		p := &source{in: in, seg: seg, rowMap: make([]uint32, seg.info.Rows)}
+		p := &source{in: in, seg: seg, rowMap: make([]uint32, seg.info.Rows), rowBytes: seg.rowBytes()}
 		for i := range p.rowMap {
 			p.rowMap[i] = dropped
 		}
@@ -115,6 +117,14 @@ type joinedTrace struct {
 	trace  int // index in the stripe
 	row, n int
 	parts  []traceRows
+}
+
+// bytes estimates the size of the trace from the averages of its sources.
+func (j *joinedTrace) bytes() (n int64) {
+	for _, part := range j.parts {
+		n += int64(part.to-part.from) * part.source.rowBytes
+	}
+	return n
 }
 
 // joinTraces joins the traces that are in several inputs. Because it drops

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
@@ -49,9 +50,7 @@ type Block struct {
 
 	tables struct {
 		lock   chan struct{} // held while they are read
-		loaded atomic.Bool   // groups and tables are set and no longer change
-		groups [2][]trace.Group
-		tables [2]*columnar.Table
+		loaded atomic.Pointer[loadedTables]
 	}
 }
 
@@ -168,40 +167,6 @@ func (b *Block) Name() string { return b.meta.ID }
 // Segments implements columnar.Source.
 func (b *Block) Segments() []columnar.Segment { return b.segments }
 
-// groups returns the resources (0) or scopes (1) of the block and their table.
-func (b *Block) groups(ctx context.Context, which int) ([]trace.Group, *columnar.Table, error) {
-	t := &b.tables
-	if !t.loaded.Load() {
-		select {
-		case t.lock <- struct{}{}:
-			defer func() { <-t.lock }()
-		case <-ctx.Done():
-			return nil, nil, ctx.Err()
-		}
-	}
-	if t.loaded.Load() {
-		return t.groups[which], t.tables[which], nil
-	}
-	groups, err := b.readTables(ctx)
-	if err != nil {
-		return nil, nil, b.wrapError(ResourcesName, err)
-	}
-	var tables [2]*columnar.Table
-	for k, scope := range []columnar.Scope{columnar.ScopeResource, columnar.ScopeInstrumentation} {
-		if tables[k], err = columnar.NewTable(scope, groups[k]); err != nil {
-			return nil, nil, b.wrapError(ResourcesName, fmt.Errorf("%w: %w", parquet.ErrDamaged, err))
-		}
-	}
-	t.groups, t.tables = groups, tables
-	t.loaded.Store(true)
-	return groups[which], tables[which], nil
-}
-
-// needsTables reports whether groups would read resources.parquet.
-func (b *Block) needsTables() bool {
-	return !b.tables.loaded.Load() && b.meta.ResourcesBytes <= maxResources
-}
-
 // readTables reads all of resources.parquet.
 func (b *Block) readTables(ctx context.Context) (out [2][]trace.Group, err error) {
 	size := b.meta.ResourcesBytes
@@ -233,6 +198,7 @@ func (b *Block) readTables(ctx context.Context) (out [2][]trace.Group, err error
 				return out, err
 			}
 		}
+		out[0] = slices.Grow(out[0], len(cols[0]))
 		for r := range cols[0] {
 			k := 0
 			if string(cols[0][r]) == "scope" {
@@ -263,6 +229,9 @@ func (b *Block) readStrings(f *parquet.File, raw []byte, g, n int) ([][]byte, er
 		}
 	}
 	var v parquet.Values
+	if !c.HasDict() {
+		v.Plain.Arena = make([]byte, 0, min(max(c.Uncompressed, 0), maxResources))
+	}
 	for _, p := range pages {
 		if err := s.dec.Page(&v, leaf, c, p, raw[p.At:p.At+int64(p.Size)], dict.Len()); err != nil {
 			return nil, err

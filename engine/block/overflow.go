@@ -86,6 +86,7 @@ func (w *Writer) finishPromoted(promoted []promotedValue, text, unique bool) *Co
 // list of keys and encoded AnyValue messages.
 type overflow struct {
 	items     []overflowItem
+	spare     []overflowItem
 	keyDict   parquet.Interner
 	valueDict parquet.Interner
 	buf       []byte
@@ -185,9 +186,29 @@ func valueAt(t columnar.Type, c *Column, i int, dict []int64) trace.Value {
 	return trace.Value{Kind: trace.KindDouble, Int: v}
 }
 
+// sortByRow sorts the items by counting, which keeps their order within each row.
+func (o *overflow) sortByRow(rows int) {
+	if len(o.items) < 2 {
+		return
+	}
+	next := make([]uint32, rows+1)
+	for _, it := range o.items {
+		next[it.row+1]++
+	}
+	for row := range rows {
+		next[row+1] += next[row]
+	}
+	sorted := sized(o.spare, len(o.items))
+	for _, it := range o.items {
+		sorted[next[it.row]] = it
+		next[it.row]++
+	}
+	o.items, o.spare = sorted, o.items
+}
+
 // write encodes both overflow columns.
 func (o *overflow) write(s *stripe, w *parquet.Writer) error {
-	slices.SortStableFunc(o.items, func(a, b overflowItem) int { return cmp.Compare(a.row, b.row) })
+	o.sortByRow(s.rows)
 	rows, lens := o.key.Rows[:0], o.key.Lens[:0]
 	keys, values := o.key.Codes[:0], o.value.Codes[:0]
 	for _, it := range o.items {

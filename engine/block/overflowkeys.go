@@ -3,7 +3,6 @@ package block
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -31,12 +30,13 @@ func (c OverflowColumn) Read(ctx context.Context, within columnar.Bitmap, dst *c
 		}
 		return list.Extract([]byte(c.Key), c.Type, dst)
 	}
+	known, ok := memo.Values[c.Segment].(*groupedOverflow)
+	if ok && known.rows.Contains(within) {
+		return known.extract(c.Key, c.Type, dst)
+	}
 	rows, taken := within.Clone(), int64(0)
-	if known, ok := memo.Values[c.Segment].(*groupedOverflow); ok {
+	if ok {
 		rows.Or(known.rows)
-		if slices.Equal(rows, known.rows) {
-			return known.extract(c.Key, c.Type, dst)
-		}
 		taken = known.size()
 	}
 	list, err := c.List(ctx)
@@ -56,6 +56,9 @@ type groupedOverflow struct {
 	rows   columnar.Bitmap
 	byKey  map[string]*[]overflowValue // in the order of the list
 	values parquet.Dict                // encoded AnyValue messages
+
+	extractor extractor
+	decoder   anyDecoder
 }
 
 type overflowValue struct{ row, entry uint32 }
@@ -99,8 +102,8 @@ func (g *groupedOverflow) size() int64 {
 
 // extract is [OverflowList.Extract] for the rows of g.
 func (g *groupedOverflow) extract(key string, t columnar.Type, dst *columnar.Vector) error {
-	x := extractor{offsets: []uint32{0}}
-	var dec anyDecoder
+	x, dec := &g.extractor, &g.decoder
+	x.reset()
 	var list []overflowValue
 	if found := g.byKey[key]; found != nil {
 		list = *found

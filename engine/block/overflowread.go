@@ -34,7 +34,53 @@ func (c *overflowReader) Dict(context.Context) (*columnar.Dict, error) { return 
 
 // Read implements columnar.Column.
 func (c *overflowReader) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
+	if starts := c.Batches(); starts != nil && within != nil {
+		return c.readBatches(ctx, starts, within, dst)
+	}
 	return OverflowColumn{Segment: c.s, List: c.s.overflow, Key: c.key, Type: c.t}.Read(ctx, within, dst)
+}
+
+// Batches implements columnar.Batcher. A list that fits into a row group of today has none, because one pass for all
+// keys needs it whole.
+func (c *overflowReader) Batches() []uint32 {
+	if c.s.chunk(ColOverflowValue).Uncompressed <= 2*groupBytes {
+		return nil
+	}
+	return c.s.batchStarts(ColOverflowValue)
+}
+
+// readBatches is Read for a list with batches. It decodes only the pages of rows that have the key.
+func (c *overflowReader) readBatches(
+	ctx context.Context, starts []uint32, within columnar.Bitmap, dst *columnar.Vector,
+) error {
+	rows := columnar.NewBitmap(c.s.info.Rows)
+	err := c.s.read(ctx, ColOverflowKey, within, func(r *rawColumn) error {
+		keys, _ := r.column()
+		keys.eachList(func(row uint32, from, to int) {
+			for e := from; e < to && within.Has(row); e++ {
+				if string(text(keys, e)) == c.key {
+					rows.Set(row)
+				}
+			}
+		})
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	var x extractor
+	for batch := range rows.Split(starts) {
+		list, err := c.s.overflowOf(ctx, batch)
+		if err == nil {
+			err = cmp.Or(list.extract([]byte(c.key), c.t, batch, &x), ctx.Err())
+		}
+		if err != nil {
+			return err
+		}
+	}
+	dst.Reset()
+	x.finish(c.t, dst)
+	return nil
 }
 
 // OverflowIndex tells which attributes may be in the overflow list of a segment.
@@ -77,16 +123,19 @@ func compareSpanField(f columnar.Field, key string) int {
 }
 
 // overflow decodes the overflow list of the row group.
-func (s *segment) overflow(ctx context.Context) (*OverflowList, error) {
+func (s *segment) overflow(ctx context.Context) (*OverflowList, error) { return s.overflowOf(ctx, nil) }
+
+// overflowOf decodes the overflow list of at least some rows, nil for all.
+func (s *segment) overflowOf(ctx context.Context, within columnar.Bitmap) (*OverflowList, error) {
 	cached := s.key(cacheOverflow)
 	if l, ok := s.b.cache.get(cached).(*OverflowList); ok {
 		return l, nil
 	}
 	var l OverflowList
-	lost := false
+	partial := false
 	for i, n := range []int{ColOverflowKey, ColOverflowValue} {
-		err := s.read(ctx, n, nil, func(r *rawColumn) error {
-			lost = lost || r.lost
+		err := s.read(ctx, n, within, func(r *rawColumn) error {
+			partial = partial || r.partial || r.lost
 			col := Column{Rows: append([]uint32{}, r.v.Rows...), Lens: append([]uint32{}, r.v.Lens...), Codes: append([]uint32{}, r.v.Codes...), Dict: new(parquet.Dict)}
 			if r.dict != nil {
 				*col.Dict = parquet.Dict{Arena: r.dict.Arena, Offsets: r.dict.Offsets, Gap: r.dict.Gap}
@@ -106,7 +155,7 @@ func (s *segment) overflow(ctx context.Context) (*OverflowList, error) {
 			return nil, err
 		}
 	}
-	if lost {
+	if partial {
 		l.align()
 		return &l, nil
 	}
@@ -122,7 +171,8 @@ type OverflowList struct {
 	Key, Value Column
 }
 
-// align removes the rows that are missing in one of the two columns because of damage.
+// align removes the rows that are missing in one of the two columns, because of damage or because their pages end
+// at different rows.
 func (l *OverflowList) align() {
 	keys, values := l.Key, l.Value
 	keyAt, valueAt := listOffsets(keys.Lens), listOffsets(values.Lens)
@@ -154,20 +204,25 @@ func (l *OverflowList) size() int64 {
 // Extract fills dst with the values of one key and type as a sparse vector.
 func (l *OverflowList) Extract(key []byte, t columnar.Type, dst *columnar.Vector) error {
 	var x extractor
-	x.offsets = append(x.offsets, 0)
+	err := l.extract(key, t, nil, &x)
+	x.finish(t, dst)
+	return err
+}
+
+// extract adds the values of some rows, nil for all, to x.
+func (l *OverflowList) extract(key []byte, t columnar.Type, rows columnar.Bitmap, x *extractor) error {
 	isKey, found := make([]bool, l.Key.Dict.Len()), false
 	for i := range isKey {
 		isKey[i] = string(l.Key.Dict.Entry(i)) == string(key)
 		found = found || isKey[i]
 	}
 	if !found {
-		x.finish(t, dst)
 		return nil
 	}
 	var dec anyDecoder
 	e := 0
 	for i, row := range l.Key.Rows {
-		taken := false
+		taken := rows != nil && !rows.Has(row)
 		for range l.Key.Lens[i] {
 			k, v := l.Key.Codes[e], l.Value.Codes[e]
 			e++
@@ -184,16 +239,15 @@ func (l *OverflowList) Extract(key []byte, t columnar.Type, dst *columnar.Vector
 			}
 		}
 	}
-	x.finish(t, dst)
 	return nil
 }
 
-// extractor builds a sparse vector.
+// extractor builds a sparse vector. Its strings have a dictionary, because a long one may occur in every row.
 type extractor struct {
-	rows, lists, offsets []uint32
-	ints                 []int64
-	floats               []float64
-	arena                []byte
+	rows, lists, codes []uint32
+	ints               []int64
+	floats             []float64
+	texts              parquet.Interner
 }
 
 func (x *extractor) add(row uint32, t columnar.Type, v *trace.Value, raw []byte) {
@@ -218,7 +272,7 @@ func (x *extractor) count(t columnar.Type) int {
 	case columnar.Float:
 		return len(x.floats)
 	}
-	return len(x.offsets) - 1
+	return len(x.codes)
 }
 
 func (x *extractor) addValue(t columnar.Type, v *trace.Value, raw []byte) {
@@ -228,12 +282,22 @@ func (x *extractor) addValue(t columnar.Type, v *trace.Value, raw []byte) {
 	case columnar.Float:
 		x.floats = append(x.floats, v.Float())
 	case columnar.Other:
-		x.arena = append(x.arena, raw...)
-		x.offsets = append(x.offsets, uint32(len(x.arena)))
+		x.addText(raw)
 	default:
-		x.arena = append(x.arena, v.Bytes...)
-		x.offsets = append(x.offsets, uint32(len(x.arena)))
+		x.addText(v.Bytes)
 	}
+}
+
+func (x *extractor) addText(v []byte) { x.codes = append(x.codes, x.texts.Code(v)) }
+
+// reset empties the extractor and keeps its memory.
+func (x *extractor) reset() {
+	texts := x.texts
+	if texts.Len() > 64 { // clearing its table would cost more than most keys do
+		texts = parquet.Interner{}
+	}
+	texts.Reset()
+	*x = extractor{x.rows[:0], x.lists[:0], x.codes[:0], x.ints[:0], x.floats[:0], texts}
 }
 
 func (x *extractor) finish(t columnar.Type, dst *columnar.Vector) {
@@ -244,9 +308,8 @@ func (x *extractor) finish(t columnar.Type, dst *columnar.Vector) {
 	case columnar.Float:
 		copy(dst.UseFloats(len(x.floats)), x.floats)
 	default:
-		arena, offsets := dst.UseStrings(len(x.arena), len(x.offsets))
-		copy(arena, x.arena)
-		copy(offsets, x.offsets)
+		dst.UseDict(x.texts.Arena, x.texts.Offsets)
+		copy(dst.UseCodes(len(x.codes)), x.codes)
 	}
 	if t&columnar.Array != 0 {
 		x.lists = append(x.lists, uint32(x.count(t.Elem())))

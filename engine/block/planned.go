@@ -106,8 +106,8 @@ func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, rows
 
 // isFetchedInBatches reports whether ranges of a column of long text are too large to hold in advance.
 func (s *segment) isFetchedInBatches(leaf int, ranges []rangecache.Range) bool {
-	large := func(r rangecache.Range) bool { return r.End-r.Start > columnar.LongBytes }
-	return !isReadWhole(leaf) && slices.ContainsFunc(ranges, large) && s.batchStarts(leaf) != nil
+	large := func(r rangecache.Range) bool { return r.End-r.Start > 2*groupBytes }
+	return slices.ContainsFunc(ranges, large) && s.batchStarts(leaf) != nil
 }
 
 func (s *segment) isDecoded(leaf int) bool {

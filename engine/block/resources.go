@@ -4,7 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"strings"
+	"slices"
+	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/internal/checksum"
@@ -40,21 +41,15 @@ func resourceLeaves() []parquet.Leaf {
 
 // tables holds the distinct resources and scopes of a block.
 type tables struct {
-	groups    [2][]trace.Group
-	resources []trace.Resource
-	scopes    []trace.Scope
+	groups   [2][]trace.Group
+	scopes   []trace.Scope
+	resource trace.Resource // the last one that attrs decoded
+	json     []byte
 }
 
-// newTables decodes resources and scopes. Malformed messages keep their bytes but
-// have no attributes.
+// newTables decodes the scopes. Malformed messages keep their bytes but have no attributes.
 func newTables(resources, scopes []trace.Group) *tables {
-	t := &tables{groups: [2][]trace.Group{resources, scopes},
-		resources: make([]trace.Resource, len(resources)), scopes: make([]trace.Scope, len(scopes))}
-	for i := range resources {
-		if trace.DecodeResource(resources[i].Raw, &t.resources[i]) != nil {
-			t.resources[i] = trace.Resource{}
-		}
-	}
+	t := &tables{groups: [2][]trace.Group{resources, scopes}, scopes: make([]trace.Scope, len(scopes))}
 	for i := range scopes {
 		if trace.DecodeScope(scopes[i].Raw, &t.scopes[i]) != nil {
 			t.scopes[i] = trace.Scope{}
@@ -63,11 +58,18 @@ func newTables(resources, scopes []trace.Group) *tables {
 	return t
 }
 
+// attrs returns the attributes of resource i. They are valid until the next call.
+func (t *tables) attrs(i int) []trace.Attr {
+	if trace.DecodeResource(t.groups[0][i].Raw, &t.resource) != nil {
+		return nil
+	}
+	return t.resource.Attrs
+}
+
 // service returns the service.name of resource i, or nil if it is missing or not a
 // string.
 func (t *tables) service(i int) []byte {
-	for j := range t.resources[i].Attrs {
-		a := &t.resources[i].Attrs[j]
+	for _, a := range t.attrs(i) {
 		if string(a.Key) == "service.name" && a.Value.Kind == trace.KindString {
 			return a.Value.Bytes
 		}
@@ -79,10 +81,10 @@ func (t *tables) service(i int) []byte {
 // dictionary, 0 for none.
 func (t *tables) services() ([]uint32, *parquet.Dict) {
 	var names parquet.Interner
-	codes := make([]uint32, len(t.resources))
+	codes := make([]uint32, len(t.groups[0]))
 	for i := range codes {
 		if s := t.service(i); s != nil {
-			codes[i] = names.Code([]byte(strings.ToValidUTF8(string(s), "\uFFFD")))
+			codes[i] = names.Code(validText(s))
 		}
 	}
 	return codes, &names.Dict
@@ -114,6 +116,10 @@ func (t *tables) encode(w *parquet.Writer, enc *parquet.Encoder) error {
 		if leaf.Optional {
 			ch.Rows = []uint32{}
 		}
+		code := ids.Code
+		if i == resRaw || i == resAttributes { // distinct anyway
+			code, ch.Plain = ids.Add, true
+		}
 		row := uint32(0)
 		for k := range t.groups {
 			for j := range t.groups[k] {
@@ -124,9 +130,9 @@ func (t *tables) encode(w *parquet.Writer, enc *parquet.Encoder) error {
 						ch.Rows = append(ch.Rows, row)
 					}
 					if leaf.Kind == parquet.String {
-						v = []byte(strings.ToValidUTF8(string(v), "\uFFFD"))
+						v = validText(v)
 					}
-					ch.Codes = append(ch.Codes, ids.Code(v))
+					ch.Codes = append(ch.Codes, code(v))
 				}
 				row++
 			}
@@ -153,9 +159,9 @@ func (t *tables) cell(col, k, j int) []byte {
 	case col == resVersion && k == 1:
 		return t.scopes[j].Version
 	case col == resAttributes && k == 0:
-		return attrsJSON(t.resources[j].Attrs)
+		return t.attrsJSON(t.attrs(j))
 	case col == resAttributes:
-		return attrsJSON(t.scopes[j].Attrs)
+		return t.attrsJSON(t.scopes[j].Attrs)
 	case col == resSchemaURL:
 		return g.SchemaURL
 	case col == resRaw:
@@ -167,11 +173,44 @@ func (t *tables) cell(col, k, j int) []byte {
 }
 
 // attrsJSON returns the attributes as a JSON object for other tools to read. The
-// raw column holds the exact message.
-func attrsJSON(attrs []trace.Attr) []byte {
+// raw column holds the exact message. The result is valid until the next call.
+func (t *tables) attrsJSON(attrs []trace.Attr) []byte {
+	var simple bool
+	t.json, simple = appendSimpleJSON(t.json[:0], attrs)
+	if simple {
+		return t.json
+	}
 	b, err := json.Marshal(trace.PlainAttrs(attrs))
 	if err != nil {
 		return []byte("{}")
 	}
 	return b
+}
+
+// appendSimpleJSON appends distinct attributes that are all text without characters to escape, and reports whether
+// they are. It spares a map for each of the many resources of short-lived processes.
+func appendSimpleJSON(dst []byte, attrs []trace.Attr) (_ []byte, simple bool) {
+	const most = 32 // keys are compared in pairs
+	escaped := func(c byte) bool { return c < ' ' || c > '~' || c == '"' || c == '\\' }
+	dst = append(dst, '{')
+	for i, a := range attrs {
+		repeated := slices.ContainsFunc(attrs[:i], func(b trace.Attr) bool { return bytes.Equal(a.Key, b.Key) })
+		if i == most || repeated || a.Value.Kind != trace.KindString ||
+			slices.ContainsFunc(a.Key, escaped) || slices.ContainsFunc(a.Value.Bytes, escaped) {
+			return dst, false
+		}
+		if i > 0 {
+			dst = append(dst, ',')
+		}
+		dst = append(append(append(dst, '"'), a.Key...), `":"`...)
+		dst = append(append(dst, a.Value.Bytes...), '"')
+	}
+	return append(dst, '}'), true
+}
+
+func validText(b []byte) []byte {
+	if utf8.Valid(b) {
+		return b
+	}
+	return bytes.ToValidUTF8(b, []byte("\uFFFD"))
 }

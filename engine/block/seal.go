@@ -41,7 +41,7 @@ func (w *Writer) seal(out *output, c *Columns) (*Meta, error) {
 	if rows == 0 {
 		return out.finish(w, tables, &FieldSet{})
 	}
-	cuts := w.derived.cut(w.o.GroupRows)
+	cuts := w.derived.cut(&w.o, w.rowBytes(c))
 	w.stripe.begin(w.enc, cuts)
 	w.derived.countErrors(&out.meta)
 	if err := w.sealFixed(out, c, rows, serviceDict); err != nil {

@@ -71,10 +71,10 @@ func (s *segment) Table(ctx context.Context, scope columnar.Scope) (*columnar.Ta
 	if scope == columnar.ScopeInstrumentation {
 		which = 1
 	}
-	if s.b.needsTables() {
+	if s.b.needsTables() && s.b.tables.loaded.Load().get(which) == nil {
 		s.followPlans(ctx, tablesLeaf, s.b.tablesRange())
 	}
-	_, t, err := s.b.groups(ctx, which)
+	t, err := s.b.table(ctx, which)
 	if err != nil {
 		return nil, s.b.loseBlock(ctx, err)
 	}

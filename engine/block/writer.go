@@ -2,6 +2,7 @@ package block
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -17,6 +18,10 @@ import (
 // MB. The size matters little for anything else.
 const GroupRows = 65536
 
+// groupBytes ends a row group of large spans earlier, so that readers can hold any of its columns in memory. It
+// counts bytes before compression, and repeated values once.
+const groupBytes = 16 << 20
+
 // WriterOptions configures a Writer.
 type WriterOptions struct {
 	// Level is the zstd level: 1 (the default) for blocks that are merged soon, 3 for
@@ -24,6 +29,8 @@ type WriterOptions struct {
 	Level int
 	// GroupRows replaces the constant of that name; 0 means the constant.
 	GroupRows int
+	// GroupBytes ends a row group earlier at so many bytes before compression; 0 means 16 MiB.
+	GroupBytes int64
 	// Blooms adds bloom filters to string columns of many short values, such as ids.
 	Blooms bool
 	// Clustered stores the columns that most queries read together across row groups.
@@ -46,6 +53,7 @@ type Writer struct {
 	strings  parquet.Interner
 	fields   FieldSet
 	remap    []uint32
+	buf      *bufio.Writer
 }
 
 // NewWriter returns a Writer.
@@ -56,6 +64,7 @@ func NewWriter(o WriterOptions) (*Writer, error) {
 	if o.GroupRows == 0 {
 		o.GroupRows = GroupRows
 	}
+	o.GroupBytes = cmp.Or(o.GroupBytes, groupBytes)
 	enc, err := parquet.NewEncoder(o.Level)
 	if err != nil {
 		return nil, err
@@ -64,7 +73,7 @@ func NewWriter(o WriterOptions) (*Writer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Writer{o: o, enc: enc, dec: dec}, nil
+	return &Writer{o: o, enc: enc, dec: dec, buf: bufio.NewWriterSize(nil, 256<<10)}, nil
 }
 
 // Close releases the writer's memory.
@@ -92,7 +101,8 @@ func (w *Writer) create(dir string, m Meta) (*output, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create block: %w", err)
 	}
-	o := &output{dir: dir, data: f, buf: bufio.NewWriterSize(f, 256<<10), meta: m}
+	o := &output{dir: dir, data: f, buf: w.buf, meta: m}
+	o.buf.Reset(f)
 	o.pq = parquet.NewWriter(o.buf, w.enc)
 	if w.o.Clustered {
 		o.pq.Cluster(familyOf)

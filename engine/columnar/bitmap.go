@@ -125,6 +125,19 @@ func (b Bitmap) Empty() bool {
 	return true
 }
 
+// Contains reports whether the set has all rows of o.
+func (b Bitmap) Contains(o Bitmap) bool {
+	if len(b) < len(o) {
+		return false
+	}
+	for i, word := range o {
+		if word&^b[i] != 0 {
+			return false
+		}
+	}
+	return true
+}
+
 // And removes the rows that are not in o.
 func (b Bitmap) And(o Bitmap) {
 	for i := range b {

@@ -201,10 +201,10 @@ type Batcher interface {
 	Batches() []uint32
 }
 
-// The sizes of a [Batcher]. Smaller columns are read at once, so that they can be fetched ahead and cached.
+// The sizes of a [Batcher]. Smaller columns are read at once, so that they can be cached.
 const (
-	BatchBytes = 4 << 20
-	LongBytes  = 16 << 20
+	BatchBytes = 2 << 20
+	LongBytes  = 8 << 20
 )
 
 // PageBounds is an Int [Column] that knows the minimum and maximum of its pages.
@@ -247,6 +247,15 @@ func (d *Dict) Len() int {
 // Bytes returns entry i of a String, Bytes or Other dictionary. It is read-only.
 func (d *Dict) Bytes(i int) []byte {
 	return d.Arena[d.Offsets[i] : d.Offsets[i+1]-d.Gap : d.Offsets[i+1]-d.Gap]
+}
+
+// Append adds an entry to a dictionary of strings without a Gap.
+func (d *Dict) Append(entry []byte) {
+	if len(d.Offsets) == 0 {
+		d.Offsets = append(d.Offsets, 0)
+	}
+	d.Arena = append(d.Arena, entry...)
+	d.Offsets = append(d.Offsets, uint32(len(d.Arena)))
 }
 
 // Traces maps traces to rows. Traces are numbered by ascending id.

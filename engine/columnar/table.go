@@ -2,6 +2,7 @@ package columnar
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
@@ -11,7 +12,7 @@ import (
 // Table contains the decoded resources or scopes of a block. Immutable.
 type Table struct {
 	entries []trace.Group
-	attrs   [][]trace.Attr // by entry, in the order received
+	attrs   [][]trace.Attr // by entry, in the order received; nil beyond maxDecoded
 	names   []scopeName    // of instrumentation scopes
 
 	once     sync.Once
@@ -20,37 +21,66 @@ type Table struct {
 
 type scopeName struct{ name, version []byte }
 
+// maxDecoded is the most resources whose attributes a table keeps decoded. They would triple its memory, and larger
+// tables have about one entry for each trace, so that no entry is used often.
+const maxDecoded = 4096
+
 // NewTable decodes the entries; scope is ScopeResource or ScopeInstrumentation. It keeps the bytes, which must not
 // change.
 func NewTable(scope Scope, entries []trace.Group) (*Table, error) {
-	t := &Table{entries: entries, attrs: make([][]trace.Attr, len(entries)), names: make([]scopeName, len(entries))}
+	t := &Table{entries: entries}
+	var r trace.Resource
 	for i, e := range entries {
 		if scope == ScopeInstrumentation {
 			var s trace.Scope
 			if err := trace.DecodeScope(e.Raw, &s); err != nil {
 				return nil, fmt.Errorf("instrumentation scope %d: %w", i, err)
 			}
-			t.attrs[i], t.names[i] = s.Attrs, scopeName{s.Name, s.Version}
+			t.attrs, t.names = append(t.attrs, s.Attrs), append(t.names, scopeName{s.Name, s.Version})
 			continue
 		}
-		var r trace.Resource
 		if err := trace.DecodeResource(e.Raw, &r); err != nil {
 			return nil, fmt.Errorf("resource %d: %w", i, err)
 		}
-		t.attrs[i] = r.Attrs
+		if len(entries) <= maxDecoded {
+			t.attrs = append(t.attrs, slices.Clone(r.Attrs))
+		}
 	}
 	return t, nil
 }
 
+// TableEntry is an entry of a table.
+type TableEntry struct {
+	Table *Table
+	Index int
+}
+
+// PickEntries returns a table of some entries of others.
+func PickEntries(entries []TableEntry) *Table {
+	t := &Table{entries: make([]trace.Group, len(entries))}
+	scopes := slices.ContainsFunc(entries, func(e TableEntry) bool { return e.Table.names != nil })
+	for i, e := range entries {
+		t.entries[i] = e.Table.entries[e.Index]
+		if scopes || len(entries) <= maxDecoded {
+			t.attrs = append(t.attrs, e.Table.Attrs(e.Index))
+		}
+		if scopes {
+			name, version := e.Table.ScopeName(e.Index)
+			t.names = append(t.names, scopeName{name, version})
+		}
+	}
+	return t
+}
+
 // JoinTables concatenates tables.
 func JoinTables(tables ...*Table) *Table {
-	sum := &Table{}
+	var all []TableEntry
 	for _, t := range tables {
-		sum.entries = append(sum.entries, t.entries...)
-		sum.attrs = append(sum.attrs, t.attrs...)
-		sum.names = append(sum.names, t.names...)
+		for i := range t.Len() {
+			all = append(all, TableEntry{t, i})
+		}
 	}
-	return sum
+	return PickEntries(all)
 }
 
 // Len returns the number of entries.
@@ -60,27 +90,51 @@ func (t *Table) Len() int { return len(t.entries) }
 func (t *Table) Entry(i int) trace.Group { return t.entries[i] }
 
 // Attrs returns the attributes of entry i. They are read-only.
-func (t *Table) Attrs(i int) []trace.Attr { return t.attrs[i] }
+func (t *Table) Attrs(i int) []trace.Attr {
+	if t.attrs != nil {
+		return t.attrs[i]
+	}
+	var r trace.Resource
+	_ = trace.DecodeResource(t.entries[i].Raw, &r) // NewTable has checked it
+	return r.Attrs
+}
 
 // Find returns the first attribute of entry i with the key, or nil.
 func (t *Table) Find(i int, key string) *trace.Value {
-	for j := range t.attrs[i] {
-		if string(t.attrs[i][j].Key) == key {
-			return &t.attrs[i][j].Value
+	attrs := t.Attrs(i)
+	for j := range attrs {
+		if string(attrs[j].Key) == key {
+			return &attrs[j].Value
 		}
 	}
 	return nil
 }
 
+// Value is Find without allocating. It returns the empty value for nil.
+func (t *Table) Value(i int, key string) trace.Value {
+	var found [1]trace.Value
+	if t.attrs == nil {
+		trace.FindResourceAttrs(t.entries[i].Raw, []string{key}, found[:])
+	} else if v := t.Find(i, key); v != nil {
+		return *v
+	}
+	return found[0]
+}
+
 // ScopeName returns the name and the version of instrumentation scope i.
-func (t *Table) ScopeName(i int) (name, version []byte) { return t.names[i].name, t.names[i].version }
+func (t *Table) ScopeName(i int) (name, version []byte) {
+	if t.names == nil {
+		return nil, nil
+	}
+	return t.names[i].name, t.names[i].version
+}
 
 // ServiceAttr is the resource attribute that names the service.
 const ServiceAttr = "service.name"
 
 // Service returns the service.name of resource i, or nil if it is not a string.
 func (t *Table) Service(i int) []byte {
-	if v := t.Find(i, ServiceAttr); v != nil && v.Kind == trace.KindString {
+	if v := t.Value(i, ServiceAttr); v.Kind == trace.KindString {
 		return v.Bytes
 	}
 	return nil
@@ -95,16 +149,24 @@ type Services struct {
 // Services returns the distinct service names. They are computed once.
 func (t *Table) Services() *Services {
 	t.once.Do(func() {
-		all := make([]string, t.Len())
-		for i := range all {
-			all[i] = string(t.Service(i))
+		n, numbers := &t.services, map[string]uint32{} // in the order of their first entry
+		n.Of = make([]uint32, t.Len())
+		for i := range n.Of {
+			name := t.Service(i)
+			number, ok := numbers[string(name)]
+			if !ok {
+				number = uint32(len(numbers))
+				numbers[string(name)] = number
+			}
+			n.Of[i] = number
 		}
-		n := &t.services
-		n.Names = slices.Compact(slices.Sorted(slices.Values(all)))
-		n.Of = make([]uint32, len(all))
-		for i, name := range all {
-			at, _ := slices.BinarySearch(n.Names, name)
-			n.Of[i] = uint32(at)
+		n.Names = slices.Sorted(maps.Keys(numbers))
+		sorted := make([]uint32, len(n.Names))
+		for i, name := range n.Names {
+			sorted[numbers[name]] = uint32(i)
+		}
+		for i, number := range n.Of {
+			n.Of[i] = sorted[number]
 		}
 	})
 	return &t.services

@@ -92,6 +92,16 @@ func (v *Vector) UseStrings(n, m int) ([]byte, []uint32) {
 	return v.Arena, v.Offsets
 }
 
+// UseDict sets Dict to a copy of some distinct strings in the vector's own memory. Unlike that of a column, this
+// dictionary is valid only until the next Read.
+func (v *Vector) UseDict(arena []byte, offsets []uint32) {
+	d := new(Dict)
+	d.Arena, d.Offsets = v.UseStrings(len(arena), max(len(offsets), 1))
+	d.Offsets[0], v.Arena, v.Offsets, v.Dict = 0, nil, nil, d
+	copy(d.Arena, arena)
+	copy(d.Offsets, offsets)
+}
+
 // UsePresent sets Present to an empty bitmap for n entries; see UseCodes.
 func (v *Vector) UsePresent(n int) Bitmap {
 	v.own.present = sized(v.own.present, (n+63)/64)

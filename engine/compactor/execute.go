@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
@@ -19,6 +20,12 @@ const outputLevel = 3
 
 // inputCache is the cache size of a merge, which reads nothing twice on purpose.
 const inputCache = 8 << 20
+
+// stripeBytes returns the size of a stripe with which a merge takes about a tenth of the memory limit of the process.
+func stripeBytes(memoryLimit int64) int64 {
+	const least = 8 << 20 // smaller stripes would end the row groups of ordinary spans early
+	return min(max(memoryLimit/32, least), block.StripeBytes)
+}
 
 // Merge writes the output of a job to the folder
 // dir/<tenant>/<id> and uploads nothing. It removes its copies of the inputs.
@@ -43,7 +50,8 @@ func Merge(ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir s
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, w.Close()) }()
-	m, err = w.Merge(ctx, filepath.Join(dir, tenantID, id), inputs, block.MergeOptions{Tenant: tenantID, ID: id})
+	options := block.MergeOptions{Tenant: tenantID, ID: id, StripeBytes: stripeBytes(debug.SetMemoryLimit(-1))}
+	m, err = w.Merge(ctx, filepath.Join(dir, tenantID, id), inputs, options)
 	if err != nil {
 		return nil, err
 	}

@@ -77,6 +77,10 @@ func (c Config) WithDefaults() Config {
 	return c
 }
 
+// maxResourcesBytes limits the resources.parquet of the inputs of a job. A merge and each query hold that table whole,
+// in ten times as much memory. Only senders with new resources for each request reach the limit.
+const maxResourcesBytes = 8 << 20
+
 // Job is one merge.
 type Job struct {
 	Tenant string
@@ -215,7 +219,9 @@ func selectInputs(now time.Time, g group, blocks []*block.Meta, cfg *Config) (ou
 	slices.SortFunc(left, func(a, b *block.Meta) int {
 		return cmp.Or(cmp.Compare(a.Bytes(), b.Bytes()), a.Start.Compare(b.Start), cmp.Compare(a.ID, b.ID))
 	})
-	left = slices.DeleteFunc(left, func(m *block.Meta) bool { return !g.tempo && (2*m.Spans > cfg.MaxSpans || 2*m.Bytes() > cfg.MaxBytes) })
+	left = slices.DeleteFunc(left, func(m *block.Meta) bool {
+		return !g.tempo && (2*m.Spans > cfg.MaxSpans || 2*m.Bytes() > cfg.MaxBytes || 2*m.ResourcesBytes > maxResourcesBytes)
+	})
 	for len(left) >= min(cfg.MinInputs, g.minInputs(cfg)) && len(out) < cfg.MaxJobs {
 		job := Job{Inputs: fillJob(left, cfg)}
 		left = slices.DeleteFunc(left, func(m *block.Meta) bool { return slices.Contains(job.Inputs, m) })
@@ -234,14 +240,15 @@ func fillJob(left []*block.Meta, cfg *Config) []*block.Meta {
 	rest := slices.Clone(left[1:])
 	slices.SortStableFunc(rest, func(a, b *block.Meta) int { return cmp.Compare(overlap(seed, b), overlap(seed, a)) })
 	inputs := []*block.Meta{seed}
-	spans, bytes := seed.Spans, seed.Bytes()
+	spans, bytes, resources := seed.Spans, seed.Bytes(), seed.ResourcesBytes
 	for _, m := range rest {
 		if len(inputs) == cfg.MaxInputs {
 			break
 		}
-		if spans+m.Spans <= cfg.MaxSpans && bytes+m.Bytes() <= cfg.MaxBytes {
+		if spans+m.Spans <= cfg.MaxSpans && bytes+m.Bytes() <= cfg.MaxBytes &&
+			resources+m.ResourcesBytes <= maxResourcesBytes {
 			inputs = append(inputs, m)
-			spans, bytes = spans+m.Spans, bytes+m.Bytes()
+			spans, bytes, resources = spans+m.Spans, bytes+m.Bytes(), resources+m.ResourcesBytes
 		}
 	}
 	return inputs

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
@@ -71,9 +72,16 @@ func copySpans(ctx context.Context, segment columnar.Segment, without []trace.ID
 	if kept.Fill(segment.Info().Rows); dropped != nil {
 		kept.AndNot(dropped)
 	}
-	var spans trace.Copier
-	if err := columnar.VisitSpans(ctx, segment, kept.Append(nil), &spans); err != nil {
-		return err
+	const batchBytes = 4 << 20 // as stored
+	info := segment.Info()
+	for rows := range slices.Chunk(kept.Append(nil), int(int64(info.Rows)*batchBytes/max(info.Bytes, 1))+1) {
+		var spans trace.Copier
+		if err := columnar.VisitSpans(ctx, segment, rows, &spans); err != nil {
+			return err
+		}
+		if err := out.Add(spans.Out.Append(nil), spans.Out.Spans()); err != nil {
+			return err
+		}
 	}
-	return out.Add(spans.Out.Append(nil), spans.Out.Spans())
+	return nil
 }

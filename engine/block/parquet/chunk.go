@@ -51,8 +51,17 @@ func (d *Dict) Append(v []byte) {
 	if len(d.Offsets) == 0 {
 		d.Offsets = append(d.Offsets, 0)
 	}
+	if len(v) > cap(d.Arena)-len(d.Arena) {
+		d.grow(len(v))
+	}
 	d.Arena = append(d.Arena, v...)
 	d.Offsets = append(d.Offsets, uint32(len(d.Arena)))
+}
+
+// grow makes room for n more bytes. It doubles the arena, because append would copy each byte of a large one five
+// times, and touch the spare memory too.
+func (d *Dict) grow(n int) {
+	d.Arena = append(make([]byte, 0, max(2*cap(d.Arena), len(d.Arena)+n, 32)), d.Arena...)
 }
 
 // Reset empties the dictionary and keeps its memory.
@@ -126,6 +135,8 @@ type Encoder struct {
 	def     levelWriter
 	proto   thrift.CompactProtocol
 	cut     func(from, to int) int // shortens pages of long strings
+
+	longText bool // the chunk has long strings
 }
 
 // NewEncoder returns an encoder. Use zstd level 1 for blocks that will soon be
@@ -177,10 +188,19 @@ func (e *Encoder) strings(g *Group, ch *encoded, leaf *Leaf, c Chunk) error {
 		}
 	}
 	ch.distinct = int64(len(e.order))
-	if c.Plain || leaf.Hint == Plain || e.dictBytes(c.Dict) > maxDict {
+	size := e.dictBytes(c.Dict)
+	e.longText = size >= longValue*max(len(e.order), 1)
+	defer func() { e.longText = false }()
+	// A dictionary is read whole, even for one value, so long values get one only if they repeat.
+	rarelyRepeats := e.longText && size > window && 5*len(e.order) > 3*len(codes)
+	if c.Plain || leaf.Hint == Plain || size > maxDict || rarelyRepeats {
 		ch.encodings = []format.Encoding{format.Plain, format.RLE}
 		ch.data = len(g.buf)
-		e.cut = func(from, to int) int { return cutBytes(c.Dict, codes, from, to) }
+		limit := PageBytes
+		if e.longText {
+			limit = longPageBytes
+		}
+		e.cut = func(from, to int) int { return cutBytes(c.Dict, codes, from, to, limit) }
 		defer func() { e.cut = nil }()
 		return e.pages(g, ch, leaf, c, rows, len(codes), func(from, to int) format.Encoding {
 			for _, k := range codes[from:to] {
@@ -224,6 +244,13 @@ const (
 	maxDict   = 16 << 20
 )
 
+// Values of longValue bytes or more on average get larger pages. Text that they share, such as a system prompt, is
+// stored once in each page.
+const (
+	longValue     = 512
+	longPageBytes = window - window/16 // leaves room for the levels
+)
+
 // dictBytes returns the size of the used entries.
 func (e *Encoder) dictBytes(d *Dict) (n int) {
 	for _, k := range e.order {
@@ -233,10 +260,10 @@ func (e *Encoder) dictBytes(d *Dict) (n int) {
 }
 
 // cutBytes returns the end of a page of strings that starts at from, at most to.
-func cutBytes(d *Dict, codes []uint32, from, to int) int {
+func cutBytes(d *Dict, codes []uint32, from, to, limit int) int {
 	n := 0
 	for i, k := range codes[from:to] {
-		if n += len(d.Entry(int(k-1))) + 4; n > PageBytes && i > 0 {
+		if n += len(d.Entry(int(k-1))) + 4; n > limit && i > 0 {
 			return from + i
 		}
 	}
@@ -411,7 +438,9 @@ func (e *Encoder) dictPage(g *Group, ch *encoded, n int) error {
 func (e *Encoder) writePage(g *Group, ch *encoded, h *format.PageHeader, levelBytes int) (err error) {
 	body := e.page
 	if ch.codec == format.Zstd {
-		if body, err = e.z.compress(section{ch.leaf, h.Type, h.DataPageHeader.V.Encoding}, e.page, levelBytes); err != nil {
+		s := section{leaf: ch.leaf, page: h.Type, encoding: h.DataPageHeader.V.Encoding}
+		s.longText = e.longText && s.encoding == format.Plain
+		if body, err = e.z.compress(s, e.page, levelBytes); err != nil {
 			return fmt.Errorf("compress page: %w", err)
 		}
 	}

@@ -26,6 +26,7 @@ type section struct {
 	leaf     int
 	page     format.PageType
 	encoding format.Encoding // RLE for levels
+	longText bool            // long strings in the PLAIN encoding
 }
 
 // choice is the best method for a section at the last trial.
@@ -51,16 +52,18 @@ type compressor struct {
 	huffman  huff0.Scratch
 	choices  map[section]choice
 	sample   int // bytes of a trial
+	least    int // smaller sections are not worth a trial, which would be most of the time of a small file
 	gain     int // a more expensive method must save 1/gain of the size
 	frame    []byte
 	trial    []byte
 	err      error
+	prefixes prefixFinder
 }
 
 func newCompressor(level int) (*compressor, error) {
-	c := &compressor{choices: map[section]choice{}, sample: 2 << 10, gain: 3}
+	c := &compressor{choices: map[section]choice{}, sample: 2 << 10, least: 256, gain: 3}
 	if level > 1 {
-		c.sample, c.gain = window, 100
+		c.sample, c.least, c.gain = window, 0, 100
 	}
 	c.huffman.Reuse = huff0.ReusePolicyNone
 	for _, level := range slices.Compact([]int{1, level}) {
@@ -88,26 +91,50 @@ func (c *compressor) compress(s section, page []byte, levels int) ([]byte, error
 	c.frame, c.err = header.AppendTo(c.frame[:0])
 	if levels >= minHuffman && levels < len(page) {
 		// Blocks with matches depend on earlier ones, so only one section of a frame may have them.
-		frame, m := c.appendSection(c.frame, section{s.leaf, s.page, format.RLE}, page[:levels], false)
+		levelSection := section{leaf: s.leaf, page: s.page, encoding: format.RLE}
+		frame, m := c.appendSection(c.frame, levelSection, content{bytes: page[:levels]}, false)
 		if m < fastest {
-			c.frame, page = frame, page[levels:]
+			c.frame, page, levels = frame, page[levels:], 0
 		}
 	}
-	c.frame, _ = c.appendSection(c.frame, s, page, true)
+	values := content{bytes: page}
+	if s.longText {
+		values.texts = len(page) - levels
+	}
+	c.frame, _ = c.appendSection(c.frame, s, values, true)
 	return c.frame, c.err
 }
 
-// appendSection appends the blocks of a section, after a trial if one is due.
-func (c *compressor) appendSection(dst []byte, s section, src []byte, last bool) ([]byte, method) {
-	best := c.choices[s]
-	if best.left -= len(src); best.left <= 0 {
-		best = choice{c.bestMethod(src[:min(len(src), c.sample)]), trialPeriod * len(src)}
-	}
-	c.choices[s] = best
-	return c.appendBlocks(dst, best.method, src, last), best.method
+// content is what a section holds.
+type content struct {
+	bytes []byte
+	texts int // so many bytes at the end are long strings, each after its length
 }
 
-func (c *compressor) bestMethod(sample []byte) method {
+// first returns at most n bytes from the start.
+func (c content) first(n int) content {
+	cut := max(len(c.bytes)-n, 0)
+	return content{c.bytes[:len(c.bytes)-cut], max(c.texts-cut, 0)}
+}
+
+// appendSection appends the blocks of a section, after a trial if one is due.
+func (c *compressor) appendSection(dst []byte, s section, src content, last bool) ([]byte, method) {
+	if len(src.bytes) < c.least {
+		return c.appendBlocks(dst, stored, src.bytes, last), stored
+	}
+	best, sample := c.choices[s], c.sample
+	if s.longText { // repetitions lie far apart
+		sample = max(sample, window/4)
+	}
+	best.left -= len(src.bytes)
+	if best.left <= 0 {
+		best = choice{c.bestMethod(src.first(sample)), trialPeriod * len(src.bytes)}
+	}
+	c.choices[s] = best
+	return c.appendContent(dst, best.method, src, last), best.method
+}
+
+func (c *compressor) bestMethod(sample content) method {
 	best, least := stored, c.size(stored, sample)
 	for m := huffman; int(m) < int(fastest)+len(c.encoders); m++ {
 		if size := c.size(m, sample); size < least-least/c.gain {
@@ -115,6 +142,13 @@ func (c *compressor) bestMethod(sample []byte) method {
 		}
 	}
 	return best
+}
+
+func (c *compressor) appendContent(dst []byte, m method, src content, last bool) []byte {
+	if m == huffman && src.texts > 0 {
+		return c.appendTexts(dst, src, last)
+	}
+	return c.appendBlocks(dst, m, src.bytes, last)
 }
 
 // appendBlocks appends src as blocks. Those of the methods from fastest on always end the frame.
@@ -163,7 +197,7 @@ func appendLittleEndian(dst []byte, v uint64, n int) []byte {
 }
 
 // size returns the compressed size of src.
-func (c *compressor) size(m method, src []byte) int {
-	c.trial = c.appendBlocks(c.trial[:0], m, src, true)
+func (c *compressor) size(m method, src content) int {
+	c.trial = c.appendContent(c.trial[:0], m, src, true)
 	return len(c.trial)
 }

@@ -52,6 +52,43 @@ func TestFrames(t *testing.T) {
 	}
 }
 
+// Long values come back whole, and the start that they share is stored once.
+func TestSharedPrefixes(t *testing.T) {
+	c, err := newCompressor(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	z, err := zstd.NewReader(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer z.Close()
+	r := rand.New(rand.NewPCG(1, 2))
+	oneOf := func(list ...int) int { return list[r.IntN(len(list))] }
+	text := func(n int) []byte { return randomBytes(r, n, oneOf(1, 2, 40, 41, 256), 1<<30) }
+	for range 200 {
+		s := section{longText: true}
+		c.choices[s] = choice{huffman, 1 << 30}
+		prompt := text(oneOf(minPrefix-1, minPrefix, 258, 259, 5000, maxPrefix+1, maxBlock+500))
+		page := text(oneOf(0, 10, 300))
+		levels, own := len(page), 0
+		for range oneOf(1, 2, 12) {
+			rest := text(oneOf(0, 1, minHuffman, 3000, 3000, maxBlock+1))
+			page, own = appendPlain(page, String, slices.Concat(prompt, rest)), own+len(rest)+minPrefix+100
+		}
+		frame, err := c.compress(s, page, levels)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := z.DecodeAll(frame, nil); err != nil || !bytes.Equal(got, page) {
+			t.Fatalf("a prompt of %d bytes in a page of %d: got %d other bytes, %v", len(prompt), len(page), len(got), err)
+		}
+		if most := levels + len(prompt) + own; len(frame) > most {
+			t.Fatalf("a prompt of %d bytes: got a frame of %d bytes, want at most %d", len(prompt), len(frame), most)
+		}
+	}
+}
+
 func TestBestMethod(t *testing.T) {
 	c, err := newCompressor(3)
 	if err != nil {
@@ -63,7 +100,7 @@ func TestBestMethod(t *testing.T) {
 		huffman: randomBytes(r, 9000, 8, 9000),
 		fastest: randomBytes(r, 9000, 256, 16),
 	} {
-		if got := min(c.bestMethod(sample), fastest); got != want {
+		if got := min(c.bestMethod(content{bytes: sample}), fastest); got != want {
 			t.Errorf("method %d, want %d", got, want)
 		}
 	}

@@ -439,6 +439,9 @@ func plainStrings(v *Values, k Kind, body []byte, n int) error {
 	if len(v.Plain.Offsets) == 0 {
 		v.Plain.Offsets = append(v.Plain.Offsets, 0)
 	}
+	if len(body) > cap(v.Plain.Arena)-len(v.Plain.Arena) && n > 1 {
+		v.Plain.grow(len(body))
+	}
 	for range n {
 		size := int64(16)
 		if k != Fixed16 {

@@ -47,6 +47,7 @@ type GroupInfo struct {
 type ChunkInfo struct {
 	Start, End       int64 // dictionary page (if any) and data pages
 	Data             int64 // first data page; equal to Start without a dictionary
+	Uncompressed     int64 // bytes of all pages
 	Values           int64 // number of entries, including nulls
 	Nulls, Distinct  int64
 	Min, Max         []byte // PLAIN bounds, nil if unknown
@@ -323,6 +324,8 @@ func (r *compact) chunkMeta(c *ChunkInfo) {
 			c.compressed = c.codec == format.Zstd
 		case id == 5 && typ == tI64:
 			c.Values = r.int()
+		case id == 6 && typ == tI64:
+			c.Uncompressed = r.int()
 		case id == 7 && typ == tI64:
 			size = r.int()
 		case id == 9 && typ == tI64:

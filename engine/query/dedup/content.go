@@ -13,10 +13,10 @@ import (
 // completeContents computes the contents that their segments do not store, of the spans whose id and kind occur twice
 // in a trace. The parts of a split trace usually have none, so that nothing is read.
 func completeContents(ctx context.Context, parts []segmentTraces, all spanIdentities, run Runner) error {
-	counts := map[spanKey]int{}
+	counts, repeated := map[spanKey]int{}, findRepeatedIDs(parts, all)
 	for i := range parts {
 		for index, x := range parts[i].spans(all[i]) {
-			if x.content == 0 {
+			if x.content == 0 && repeated.mayRepeat(index, x) {
 				counts[x.key(index)] = 0
 			}
 		}
@@ -29,6 +29,9 @@ func completeContents(ctx context.Context, parts []segmentTraces, all spanIdenti
 			return ctx.Err()
 		}
 		for index, x := range parts[i].spans(all[i]) {
+			if !repeated.mayRepeat(index, x) {
+				continue
+			}
 			key := x.key(index)
 			key.content = 0
 			if n, ok := counts[key]; ok {
@@ -41,7 +44,7 @@ func completeContents(ctx context.Context, parts []segmentTraces, all spanIdenti
 	return run(len(parts), func(i int) error {
 		var wanted []*spanIdentity
 		for index, x := range parts[i].spans(all[i]) {
-			if x.content == 0 && counts[x.key(index)] > 1 {
+			if x.content == 0 && repeated.mayRepeat(index, x) && counts[x.key(index)] > 1 {
 				wanted = append(wanted, x)
 			}
 		}

@@ -140,12 +140,13 @@ func (p *segment) dropRepeated(ctx context.Context, only planner.IDs) error {
 		if err != nil {
 			return err
 		}
-		if m.content == nil {
+		slices.SortFunc(spans, spanIdentity.compare)
+		if m.content == nil && hasEqualNeighbours(spans) {
 			if err := completeContents(ctx, []segmentTraces{{p, []sharedTrace{{}}}}, spanIdentities{{spans}}, Sequential); err != nil {
 				return err
 			}
+			slices.SortFunc(spans, spanIdentity.compare)
 		}
-		slices.SortFunc(spans, spanIdentity.compare)
 		for k := 1; k < len(spans); k++ {
 			if spans[k].key(0) == spans[k-1].key(0) {
 				p.live.Unset(spans[k].row) // keep the first received
@@ -153,6 +154,15 @@ func (p *segment) dropRepeated(ctx context.Context, only planner.IDs) error {
 		}
 	}
 	return nil
+}
+
+func hasEqualNeighbours(spans []spanIdentity) bool {
+	for k := 1; k < len(spans); k++ {
+		if spans[k].id == spans[k-1].id {
+			return true
+		}
+	}
+	return false
 }
 
 // spanIdentity is equal for copies of a span, apart from the row.
@@ -212,11 +222,12 @@ func identify(ctx context.Context, segments []*segment, run Runner) (spanIdentit
 // pairsShareIDs reports whether a client and a server span of a trace have the same id, as in Zipkin. Only then can a span
 // be a root in its part of a trace, and not in the whole.
 func (all spanIdentities) pairsShareIDs(segments []*segment) bool {
-	kinds := map[spanKey]trace.SpanKind{}
-	for i, part := range sharedParts(segments) {
+	parts := sharedParts(segments)
+	kinds, repeated := map[spanKey]trace.SpanKind{}, findRepeatedIDs(parts, all)
+	for i, part := range parts {
 		for index, x := range part.spans(all[i]) {
 			key, kind := spanKey{trace: index, span: x.id}, trace.SpanKind(x.kind)
-			if kind != trace.SpanKindClient && kind != trace.SpanKindServer {
+			if (kind != trace.SpanKindClient && kind != trace.SpanKindServer) || !repeated.mayRepeat(index, x) {
 				continue
 			}
 			if other, ok := kinds[key]; ok && other != kind {
@@ -281,13 +292,16 @@ type spanKey struct {
 
 // dropCopies masks the spans of shared traces that an earlier segment has too.
 func dropCopies(ctx context.Context, segments []*segment, all spanIdentities) error {
-	seen := make(map[spanKey]struct{})
+	seen, repeated := make(map[spanKey]struct{}), findRepeatedIDs(sharedParts(segments), all)
 	for i, p := range segments {
 		for k, t := range p.shared {
 			if k&255 == 0 && ctx.Err() != nil {
 				return ctx.Err()
 			}
 			for _, x := range all[i][k] {
+				if !repeated.mayRepeat(t.Index, &x) {
+					continue
+				}
 				key := x.key(t.Index)
 				if _, dup := seen[key]; dup {
 					p.live.Unset(x.row)

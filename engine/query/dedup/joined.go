@@ -19,15 +19,20 @@ type joinedSegment struct {
 	info   columnar.Info
 	traces columnar.Traces
 	parts  []joinedPart
-	tables [2]*columnar.Table
+	tables [2]joinedTable
 }
 
 type joinedPart struct {
 	seg  columnar.Segment
-	rows []uint32  // of seg, ascending; they become rows base, base+1, … of the joined segment
-	base uint32    // row of the first of them
-	off  [2]uint32 // added to entries of the part's tables
-	n    int       // rows of seg
+	rows []uint32 // of seg, ascending; they become rows base, base+1, … of the joined segment
+	base uint32   // row of the first of them
+	n    int      // rows of seg
+}
+
+// joinedTable holds the resources or scopes that the rows of a joined segment refer to.
+type joinedTable struct {
+	*columnar.Table
+	entries []uint32 // by row
 }
 
 // segmentTraces is a subset of the traces of a segment.
@@ -49,7 +54,9 @@ func newJoined(ctx context.Context, parts []segmentTraces) (*joinedSegment, erro
 	j := &joinedSegment{}
 	needs := identities()
 	needs.Tables = true
-	needs.Add(columnar.ScopeIntrinsic, columnar.KeyStart)
+	for _, key := range append(tableKeys[:], columnar.KeyStart) {
+		needs.Add(columnar.ScopeIntrinsic, key)
+	}
 	ctx, end := planParts(ctx, readplan.All, needs, parts)
 	defer end()
 	unique, err := uniqueRows(ctx, parts)
@@ -92,11 +99,17 @@ func uniqueRows(ctx context.Context, parts []segmentTraces) (_ [][]joinedRow, er
 		return nil, err
 	}
 	seen, rows := make(map[spanKey]struct{}), make([][]joinedRow, len(parts))
+	repeated := findRepeatedIDs(parts, spans)
 	for i := range parts {
 		n := 0
+		rows[i] = make([]joinedRow, 0, len(starts[i]))
 		for index, x := range parts[i].spans(spans[i]) {
-			if _, dup := seen[x.key(index)]; !dup {
+			isCopy := false
+			if repeated.mayRepeat(index, x) {
+				_, isCopy = seen[x.key(index)]
 				seen[x.key(index)] = struct{}{}
+			}
+			if !isCopy {
 				rows[i] = append(rows[i], joinedRow{x.row, index, starts[i][n]})
 			}
 			n++
@@ -151,8 +164,14 @@ func (j *joinedSegment) group(parts []segmentTraces, all []joinedRow) {
 			ids[t.Index] = x.seg.traces.IDs[t.Number]
 		}
 	}
-	slices.SortStableFunc(all, func(a, b joinedRow) int {
-		return cmp.Or(cmp.Compare(a.trace, b.trace), cmp.Compare(a.start, b.start))
+	slices.SortFunc(all, func(a, b joinedRow) int {
+		switch {
+		case a.trace != b.trace:
+			return a.trace - b.trace
+		case a.start != b.start:
+			return cmp.Compare(a.start, b.start)
+		}
+		return cmp.Compare(a.row, b.row)
 	})
 	j.traces.Perm = make([]uint32, len(all))
 	for i, r := range all {
@@ -169,28 +188,62 @@ func (j *joinedSegment) group(parts []segmentTraces, all []joinedRow) {
 	}
 }
 
-var tableScopes = [2]columnar.Scope{columnar.ScopeResource, columnar.ScopeInstrumentation}
+var (
+	tableScopes = [2]columnar.Scope{columnar.ScopeResource, columnar.ScopeInstrumentation}
+	tableKeys   = [2]string{columnar.KeyResource, columnar.KeyScope}
+)
 
-// joinTables concatenates the distinct tables of the parts.
+// joinTables makes a table of the entries that the rows use. Those of the parts may have far more.
 func (j *joinedSegment) joinTables(ctx context.Context, kind int) error {
-	var all []*columnar.Table
-	size := 0
-	occurrences := make(map[*columnar.Table]uint32)
-	for i := range j.parts {
-		t, err := j.parts[i].seg.Table(ctx, tableScopes[kind])
+	var used []columnar.TableEntry
+	numbers := map[*columnar.Table][]uint32{} // position in used plus 1, by entry
+	entries := make([]uint32, 0, j.info.Rows)
+	var v columnar.Vector
+	for _, p := range j.parts {
+		t, err := p.seg.Table(ctx, tableScopes[kind])
 		if err != nil {
 			return err
 		}
-		place, ok := occurrences[t]
-		if !ok {
-			place = uint32(size)
-			occurrences[t] = place
-			all, size = append(all, t), size+t.Len()
+		if numbers[t] == nil {
+			numbers[t] = make([]uint32, t.Len())
 		}
-		j.parts[i].off[kind] = place
+		column := p.seg.Columns(nil, columnar.ScopeIntrinsic, tableKeys[kind])
+		if len(column) == 0 {
+			return fmt.Errorf("segment has no column %s", tableKeys[kind])
+		}
+		v.Reset()
+		if err := column[0].Read(ctx, p.rowsIn(nil), &v); err != nil {
+			return err
+		}
+		number := numbers[t]
+		for _, row := range p.rows {
+			entry := int(v.Int(row))
+			if entry < 0 || entry >= len(number) {
+				return fmt.Errorf("%s %d of a table of %d", tableKeys[kind], entry, len(number))
+			}
+			if number[entry] == 0 {
+				used = append(used, columnar.TableEntry{Table: t, Index: entry})
+				number[entry] = uint32(len(used))
+			}
+			entries = append(entries, number[entry]-1)
+		}
 	}
-	j.tables[kind] = columnar.JoinTables(all...)
+	j.tables[kind] = joinedTable{columnar.PickEntries(used), entries}
 	return nil
+}
+
+// rowsIn returns the rows of the part's segment that are among some rows of the joined one, nil for all.
+func (p *joinedPart) rowsIn(within columnar.Bitmap) columnar.Bitmap {
+	rows := columnar.NewBitmap(p.n)
+	if within != nil && !within.AnyIn(p.base, p.base+uint32(len(p.rows))) {
+		return rows
+	}
+	for k, row := range p.rows {
+		if within == nil || within.Has(p.base+uint32(k)) {
+			rows.Set(row)
+		}
+	}
+	return rows
 }
 
 func (j *joinedSegment) listFields() {
@@ -211,9 +264,9 @@ func (j *joinedSegment) Info() *columnar.Info { return &j.info }
 // Table implements [columnar.Segment].
 func (j *joinedSegment) Table(_ context.Context, scope columnar.Scope) (*columnar.Table, error) {
 	if scope == columnar.ScopeInstrumentation {
-		return j.tables[1], nil
+		return j.tables[1].Table, nil
 	}
-	return j.tables[0], nil
+	return j.tables[0].Table, nil
 }
 
 // Traces implements [columnar.Segment].
@@ -240,8 +293,10 @@ func (j *joinedSegment) Spans(ctx context.Context, rows []uint32, visit func(col
 		}
 		at := 0
 		err := p.seg.Spans(ctx, of, func(r columnar.RawSpan) error {
-			r.Row, r.Resource, r.Scope = rows[at], r.Resource+p.off[0], r.Scope+p.off[1]
-			at++
+			for of[at] != r.Row { // damaged rows are left out
+				at++
+			}
+			r.Row, r.Resource, r.Scope = rows[at], j.tables[0].entries[rows[at]], j.tables[1].entries[rows[at]]
 			return visit(r)
 		})
 		if err != nil {
@@ -264,7 +319,7 @@ func (j *joinedSegment) Columns(dst []columnar.Column, scope columnar.Scope, key
 	}
 	kind := -1
 	if scope == columnar.ScopeIntrinsic {
-		kind = slices.Index([]string{columnar.KeyResource, columnar.KeyScope}, key)
+		kind = slices.Index(tableKeys[:], key)
 	}
 	if len(j.parts) == 0 && scope == columnar.ScopeIntrinsic {
 		return append(dst, &joinedColumn{j: j, typ: columnar.Int, table: kind}) // without rows
@@ -285,189 +340,4 @@ func (j *joinedSegment) Columns(dst []columnar.Column, scope columnar.Scope, key
 		}
 	}
 	return dst
-}
-
-// joinedColumn is a column of a joined segment.
-type joinedColumn struct {
-	j     *joinedSegment
-	key   readplan.Column
-	typ   columnar.Type
-	table int               // 0, 1: the values are entries of that table; -1: they are not
-	cols  []columnar.Column // by part; nil: no values
-}
-
-// Type implements [columnar.Column].
-func (c *joinedColumn) Type() columnar.Type { return c.typ }
-
-// Stats implements [columnar.Column].
-func (c *joinedColumn) Stats() columnar.ColumnStats { return columnar.ColumnStats{} }
-
-// Dict implements [columnar.Column].
-func (c *joinedColumn) Dict(context.Context) (*columnar.Dict, error) { return nil, nil }
-
-// Batches implements [columnar.Batcher] with the batches of the parts.
-func (c *joinedColumn) Batches() (starts []uint32) {
-	for i, p := range c.j.parts {
-		b, ok := c.cols[i].(columnar.Batcher)
-		if !ok {
-			continue
-		}
-		rows := b.Batches()
-		if len(rows) > 0 {
-			starts = append(starts, p.base)
-		}
-		for _, row := range rows {
-			n, _ := slices.BinarySearch(p.rows, row)
-			starts = append(starts, p.base+uint32(n))
-		}
-	}
-	return starts
-}
-
-// Read implements [columnar.Column]. It returns plain values for all rows, and sparse ones for lists.
-func (c *joinedColumn) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
-	ctx, end := readplan.Begin(ctx, readplan.All, readplan.Needs{Columns: []readplan.Column{c.key}}, c.j.steps)
-	defer end()
-	w := c.writer(dst)
-	var tmp columnar.Vector
-	for i, p := range c.j.parts {
-		rows := columnar.NewBitmap(p.n)
-		for k, row := range p.rows {
-			if c.cols[i] != nil && (within == nil || within.Has(p.base+uint32(k))) {
-				rows.Set(row)
-			}
-		}
-		if rows.Empty() {
-			w.skip(p.rows)
-			continue
-		}
-		tmp.Reset()
-		if err := c.cols[i].Read(ctx, rows, &tmp); err != nil {
-			return err
-		}
-		if c.table >= 0 {
-			w.off = p.off[c.table]
-		}
-		for _, row := range p.rows {
-			w.add(&tmp, row, rows.Has(row))
-		}
-	}
-	w.end()
-	return ctx.Err()
-}
-
-// joinedWriter fills a vector row by row.
-type joinedWriter struct {
-	dst   *columnar.Vector
-	row   uint32
-	nulls bool
-	text  bool
-	lists bool
-	float bool
-	table bool
-	off   uint32 // added to entries of a table
-}
-
-func (c *joinedColumn) writer(dst *columnar.Vector) *joinedWriter {
-	n := c.j.info.Rows
-	w := &joinedWriter{dst: dst, lists: c.typ&columnar.Array != 0, table: c.table >= 0}
-	values := n
-	if w.lists {
-		dst.UseRows(0)
-		dst.UseLists(1)[0] = 0
-		values = 0
-	} else {
-		dst.UsePresent(n)
-	}
-	switch c.typ.Elem() {
-	case columnar.String, columnar.Bytes, columnar.Other:
-		w.text = true
-		_, offsets := dst.UseStrings(0, values+1)
-		offsets[0] = 0
-	case columnar.Float:
-		w.float = true
-		dst.UseFloats(values)
-	default:
-		if w.table {
-			dst.UseCodes(values)
-		} else {
-			dst.UseInts(values)
-		}
-	}
-	return w
-}
-
-// skip appends nulls.
-func (w *joinedWriter) skip(rows []uint32) {
-	for range rows {
-		w.add(nil, 0, false)
-	}
-}
-
-// add appends the value of a row of v, or null if the row is not wanted.
-func (w *joinedWriter) add(v *columnar.Vector, row uint32, wanted bool) {
-	at, ok := uint32(0), false
-	if wanted {
-		at, ok = v.Entry(row)
-	}
-	switch {
-	case w.lists && ok:
-		for k := v.Lists[at]; k < v.Lists[at+1]; k++ {
-			w.append(v, k)
-		}
-		w.dst.Rows = append(w.dst.Rows, w.row)
-		w.dst.Lists = append(w.dst.Lists, uint32(max(len(w.dst.Offsets)-1, len(w.dst.Floats), len(w.dst.Ints))))
-	case w.lists:
-	case ok:
-		w.dst.Present.Set(w.row)
-		w.set(v, at)
-	default:
-		w.nulls = true
-		w.null()
-	}
-	w.row++
-}
-
-// set stores the value of the current row.
-func (w *joinedWriter) set(v *columnar.Vector, at uint32) {
-	switch {
-	case w.table:
-		w.dst.Codes[w.row] = uint32(v.IntAt(at)) + w.off
-	case w.text:
-		w.dst.Arena = append(w.dst.Arena, v.TextAt(at)...)
-		w.dst.Offsets[w.row+1] = uint32(len(w.dst.Arena))
-	case w.float:
-		w.dst.Floats[w.row] = v.FloatAt(at)
-	default:
-		w.dst.Ints[w.row] = v.IntAt(at)
-	}
-}
-
-// null stores a null for the current row.
-func (w *joinedWriter) null() {
-	switch {
-	case w.table:
-		w.dst.Codes[w.row] = 0
-	case w.text:
-		w.dst.Offsets[w.row+1] = uint32(len(w.dst.Arena))
-	}
-}
-
-// append adds an element to the list of the current row.
-func (w *joinedWriter) append(v *columnar.Vector, at uint32) {
-	switch {
-	case w.text:
-		w.dst.Arena = append(w.dst.Arena, v.TextAt(at)...)
-		w.dst.Offsets = append(w.dst.Offsets, uint32(len(w.dst.Arena)))
-	case w.float:
-		w.dst.Floats = append(w.dst.Floats, v.FloatAt(at))
-	default:
-		w.dst.Ints = append(w.dst.Ints, v.IntAt(at))
-	}
-}
-
-func (w *joinedWriter) end() {
-	if !w.nulls || w.table {
-		w.dst.Present = nil
-	}
 }

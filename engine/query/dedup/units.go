@@ -2,8 +2,12 @@ package dedup
 
 import (
 	"context"
+	"encoding/binary"
 	"slices"
 	"sort"
+	"strconv"
+
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/gap"
@@ -54,6 +58,23 @@ func (u *Unit) Whole() columnar.Segment {
 		return c.Segment
 	}
 	return u.seg
+}
+
+// Recaller returns the segment of the unit if it can keep results, and a text that identifies the rows that count.
+func (u *Unit) Recaller() (_ columnar.Recaller, rows string) {
+	seg := u.seg
+	if c, ok := seg.(eval.CachedSegment); ok {
+		seg = c.Segment
+	}
+	r, _ := seg.(columnar.Recaller)
+	if r == nil || u.Whole() != nil {
+		return r, ""
+	}
+	words := make([]byte, 0, 8*len(u.live))
+	for _, word := range u.live {
+		words = binary.LittleEndian.AppendUint64(words, word)
+	}
+	return r, strconv.FormatUint(xxhash.Sum64(words), 16)
 }
 
 // Begin starts a scan of the unit. The caller ends the scan.

@@ -41,11 +41,20 @@ func (s *Scan) InBatches(within columnar.Bitmap, attrs []*traceql.Attr, f func(p
 	return nil
 }
 
-// textColumns returns the columns of an attribute that may hold long text in the span's own row, or nil.
+// attrsOf lists the attributes of an expression.
+func attrsOf(expr traceql.Field) (attrs []*traceql.Attr) {
+	traceql.WalkFields(&traceql.Pipeline{Stages: []traceql.Stage{&traceql.Filter{Expr: expr}}}, func(f traceql.Field) {
+		if a, ok := f.(*traceql.Attr); ok {
+			attrs = append(attrs, a)
+		}
+	})
+	return attrs
+}
+
+// textColumns returns the columns of an attribute that may hold long text in the rows of spans, or nil. The
+// batches of a span also serve for its parent, which is stored near it.
 func (s *Scan) textColumns(a *traceql.Attr) *ColumnSet {
 	switch {
-	case a.Parent:
-		return nil
 	case eventsKey(a) != "":
 		return s.Columns(columnar.ScopeIntrinsic, eventsKey(a))
 	case a.Intrinsic == traceql.Name || a.Intrinsic == traceql.StatusMessage:

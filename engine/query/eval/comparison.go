@@ -2,6 +2,7 @@ package eval
 
 import (
 	"strings"
+	"weak"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/traceql"
@@ -258,7 +259,7 @@ func (l *comparison) tableSet(s *Scan) (*codeSet, error) {
 	if err != nil {
 		return nil, err
 	}
-	key := tableKey{l, t}
+	key := tableKey{l, weak.Make(t)}
 	if set, ok := s.tableSets[key]; ok {
 		return set, nil
 	}
@@ -278,7 +279,7 @@ func (l *comparison) tableSet(s *Scan) (*codeSet, error) {
 
 type tableKey struct {
 	l *comparison
-	t *columnar.Table
+	t weak.Pointer[columnar.Table] // a query may pass more tables than fit into memory
 }
 
 func TableValue(t *columnar.Table, i int, a *traceql.Attr) Value {
@@ -292,10 +293,8 @@ func TableValue(t *columnar.Table, i int, a *traceql.Attr) Value {
 }
 
 func tableAttr(t *columnar.Table, i int, key string) Value {
-	if v := t.Find(i, key); v != nil {
-		return valueOf(v)
-	}
-	return Value{}
+	v := t.Value(i, key)
+	return valueOf(&v)
 }
 
 func textOrNil(b []byte) Value {

@@ -218,13 +218,7 @@ func (p negation) Eval(s *Scan, within, out columnar.Bitmap) error {
 func (p perRow) Share(*Scan) (float64, error) { return 1, nil }
 
 func (p perRow) Eval(s *Scan, within, out columnar.Bitmap) error {
-	var attrs []*traceql.Attr
-	traceql.WalkFields(&traceql.Pipeline{Stages: []traceql.Stage{&traceql.Filter{Expr: p.expr}}}, func(f traceql.Field) {
-		if a, ok := f.(*traceql.Attr); ok {
-			attrs = append(attrs, a)
-		}
-	})
-	return s.InBatches(within, attrs, func(part columnar.Bitmap) error {
+	return s.InBatches(within, attrsOf(p.expr), func(part columnar.Bitmap) error {
 		get, err := s.getter(p.expr, part)
 		if err != nil {
 			return err

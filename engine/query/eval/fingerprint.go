@@ -16,54 +16,61 @@ func Fingerprint(v *trace.Value) uint64 {
 	return max((h^h>>32)*odd, 1)
 }
 
-// Fingerprints sets dst[i] to the [Fingerprint] of an attribute in rows[i], or to 0 if the row has
-// no value. rows ascend and are in within. The getter returns the values themselves.
-func (s *Scan) Fingerprints(a *traceql.Attr, within columnar.Bitmap, rows []uint32, dst []uint64) (Getter, error) {
+// NumberValues sets dst[i] to what number returns for the value of an attribute in rows[i], or to 0 if the row has no
+// value. rows ascend and are in within. number must not return 0; it is called once for each code of a column.
+func (s *Scan) NumberValues(
+	a *traceql.Attr, within columnar.Bitmap, rows, dst []uint32, number func(trace.Value) uint32,
+) error {
 	get, err := s.AttributeGetter(a, within)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	get = s.Elements.Choose(s.Context, a, get)
-	of := func(row uint32) uint64 {
-		v := get(row)
-		if !v.Set {
-			return 0
-		}
-		label := v.Attribute()
-		return Fingerprint(&label)
-	}
-	v, codes, err := s.soleColumn(a, within)
+	v, codes, text, err := s.soleColumn(a, within)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	known := make([]uint64, codes+1) // fingerprint+1 by code; the last is for rows that v lacks
-	next := 0                        // in v.Rows
+	of := func(row uint32, entry int) uint32 {
+		if text && entry >= 0 && (v.Dict == nil || v.Codes[entry] != 0) {
+			return number(trace.StringValue(v.TextAt(uint32(entry))))
+		}
+		if value := get(row); value.Set {
+			return number(value.Attribute())
+		}
+		return 0
+	}
+	s.numbers = append(s.numbers[:0], make([]uint32, codes+1)...)
+	known := s.numbers // number+1 by code; the last is for rows that v lacks
+	next := 0          // in v.Rows
 	for i, row := range rows {
 		entry, code := int(row), codes
 		if v.Rows != nil {
 			for next < len(v.Rows) && v.Rows[next] < row {
 				next++
 			}
-			entry = next
+			if entry = next; next == len(v.Rows) || v.Rows[next] != row {
+				entry = -1
+			}
 		}
-		if v.Rows == nil || next < len(v.Rows) && v.Rows[next] == row {
+		if entry >= 0 {
 			if codes == 0 {
-				dst[i] = of(row)
+				dst[i] = of(row, entry)
 				continue
 			}
 			code = int(v.Codes[entry])
 		}
 		if known[code] == 0 {
-			known[code] = of(row) + 1
+			known[code] = of(row, entry) + 1
 		}
 		dst[i] = known[code] - 1
 	}
-	return get, s.Context.Err()
+	return s.Context.Err()
 }
 
 // soleColumn returns the one column that determines an attribute, or an empty vector. codes is the
-// number of different codes if equal codes mean equal values, and otherwise 0.
-func (s *Scan) soleColumn(a *traceql.Attr, within columnar.Bitmap) (v *columnar.Vector, codes int, err error) {
+// number of different codes if equal codes mean equal values, and otherwise 0. text reports that the values are the
+// strings of the column.
+func (s *Scan) soleColumn(a *traceql.Attr, within columnar.Bitmap) (v *columnar.Vector, codes int, text bool, _ error) {
 	var set *ColumnSet
 	switch (&comparison{attr: a, matcher: new(matcher)}).strategy() {
 	case bySpan:
@@ -71,28 +78,27 @@ func (s *Scan) soleColumn(a *traceql.Attr, within columnar.Bitmap) (v *columnar.
 	case byIntrinsic:
 		set = s.Columns(columnar.ScopeIntrinsic, IntrinsicColumns[a.Intrinsic])
 	case byTable:
-		return s.tableColumn(s.TableScope(a), within)
+		t, err := s.Table(s.TableScope(a))
+		if err != nil {
+			return nil, 0, false, err
+		}
+		v, err = s.Entries(s.TableScope(a), within)
+		return v, t.Len(), false, err
 	default:
-		return new(columnar.Vector), 0, nil
+		return new(columnar.Vector), 0, false, nil
 	}
 	switch len(set.Columns) {
 	case 0:
-		return &columnar.Vector{Rows: []uint32{}}, 0, nil
+		return &columnar.Vector{Rows: []uint32{}}, 0, false, nil
 	case 1:
-		if v, err = s.read(set, 0, within); err == nil && v.Dict != nil && v.Lists == nil && v.Present == nil {
+		v, err := s.read(set, 0, within)
+		if err != nil || v.Lists != nil || v.Present != nil {
+			return v, 0, false, err
+		}
+		if v.Dict != nil {
 			codes = v.Dict.Len() + 1
 		}
-		return v, codes, err
+		return v, codes, set.Columns[0].Type() == columnar.String, nil
 	}
-	return new(columnar.Vector), 0, nil
-}
-
-// tableColumn returns the entries of the rows in a table, and the size of the table.
-func (s *Scan) tableColumn(scope columnar.Scope, within columnar.Bitmap) (*columnar.Vector, int, error) {
-	t, err := s.Table(scope)
-	if err != nil {
-		return nil, 0, err
-	}
-	v, err := s.Entries(scope, within)
-	return v, t.Len(), err
+	return new(columnar.Vector), 0, false, nil
 }

@@ -188,6 +188,9 @@ func (s *Scan) spanGetter(key string, within columnar.Bitmap) (Getter, error) {
 	}, nil
 }
 
+// maxTableValues is the largest table for whose entries a getter keeps the values.
+const maxTableValues = 4096
+
 // tableGetter evaluates the attribute once per entry of the table.
 func (s *Scan) tableGetter(a *traceql.Attr, within columnar.Bitmap) (Getter, error) {
 	scope := s.TableScope(a)
@@ -195,7 +198,7 @@ func (s *Scan) tableGetter(a *traceql.Attr, within columnar.Bitmap) (Getter, err
 	if err != nil {
 		return nil, err
 	}
-	any := false
+	any := t.Len() > maxTableValues // not worth a search
 	for i := 0; i < t.Len() && !any; i++ {
 		any = TableValue(t, i, a).Set
 	}
@@ -206,7 +209,7 @@ func (s *Scan) tableGetter(a *traceql.Attr, within columnar.Bitmap) (Getter, err
 	if err != nil {
 		return nil, err
 	}
-	if within != nil && within.Count() < t.Len() {
+	if (within != nil && within.Count() < t.Len()) || t.Len() > maxTableValues {
 		return func(row uint32) Value { return TableValue(t, int(v.Codes[row]), a) }, nil
 	}
 	values := make([]Value, t.Len())

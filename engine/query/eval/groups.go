@@ -133,7 +133,7 @@ func (s *Scan) GroupColumn(a *traceql.Attr, rows columnar.Bitmap) (GroupColumn, 
 	case a.Scope == traceql.ScopeSpan && !a.Parent && a.Intrinsic == traceql.NotIntrinsic:
 		cols = s.Columns(columnar.ScopeSpan, a.Name)
 	}
-	if cols != nil && len(cols.Columns) == 1 && cols.Columns[0].Type()&columnar.Array == 0 {
+	if cols != nil && len(cols.Columns) == 1 && cols.Columns[0].Type()&columnar.Array == 0 && cols.batches() == nil {
 		v, err := s.read(cols, 0, rows)
 		if err != nil {
 			return GroupColumn{}, err
@@ -145,7 +145,10 @@ func (s *Scan) GroupColumn(a *traceql.Attr, rows columnar.Bitmap) (GroupColumn, 
 			return dictLabels(v, cols.Columns[0].Type(), a.Intrinsic == traceql.Name), nil
 		}
 	}
-	return s.rowLabels(a, rows)
+	return s.numberRows(a, rows, func(part columnar.Bitmap) (Getter, error) {
+		get, err := s.AttributeGetter(a, part)
+		return s.Elements.Choose(s.Context, a, get), err
+	})
 }
 
 func (s *Scan) resourceLabels(a *traceql.Attr, rows columnar.Bitmap) (GroupColumn, error) {
@@ -161,11 +164,20 @@ func (s *Scan) resourceLabels(a *traceql.Attr, rows columnar.Bitmap) (GroupColum
 	c := GroupColumn{Codes: v.Codes, Number: make([]uint32, t.Len())}
 	n := valueNumbers{}
 	get := s.Elements.Choose(s.Context, a, func(i uint32) Value { return tableAttr(t, int(i), a.Name) })
-	for i := range t.Len() {
+	entries := s.BitmapOf(t.Len())
+	if t.Len() <= rows.Count()/8 {
+		entries.Fill(t.Len())
+	} else {
+		for row := range rows.All {
+			entries.Set(v.Codes[row])
+		}
+	}
+	for i := range entries.All {
 		if err := s.Step(); err != nil {
 			return c, err
 		}
-		if c.Number[i], err = s.numberOf(&n, &c, get(uint32(i))); err != nil {
+		c.Number[i], err = s.numberOf(&n, &c, get(i))
+		if err != nil {
 			return c, err
 		}
 	}
@@ -185,28 +197,23 @@ func dictLabels(v *columnar.Vector, typ columnar.Type, nullIsEmpty bool) GroupCo
 	return c
 }
 
-// rowLabels numbers the values row by row.
-func (s *Scan) rowLabels(a *traceql.Attr, rows columnar.Bitmap) (GroupColumn, error) {
-	get, err := s.AttributeGetter(a, rows)
-	if err != nil {
-		return GroupColumn{}, err
-	}
-	return s.numberRows(s.Elements.Choose(s.Context, a, get), rows)
-}
-
-// numberRows numbers the values of get.
-func (s *Scan) numberRows(get Getter, rows columnar.Bitmap) (GroupColumn, error) {
+// numberRows numbers the values of an expression row by row. getter compiles it for a batch of the rows.
+func (s *Scan) numberRows(
+	f traceql.Field, rows columnar.Bitmap, getter func(part columnar.Bitmap) (Getter, error),
+) (GroupColumn, error) {
 	c := GroupColumn{Codes: make([]uint32, s.Len)}
 	n := valueNumbers{}
-	for row, ok := rows.Next(0); ok; row, ok = rows.Next(row + 1) {
-		if err := s.Step(); err != nil {
-			return c, err
+	err := s.InBatches(rows, attrsOf(f), func(part columnar.Bitmap) error {
+		get, err := getter(part)
+		for row, ok := part.Next(0); ok && err == nil; row, ok = part.Next(row + 1) {
+			if err = s.Step(); err == nil {
+				c.Codes[row], err = s.numberOf(&n, &c, chooseElement(get(row), nil))
+			}
 		}
-		number, err := s.numberOf(&n, &c, chooseElement(get(row), nil))
-		if err != nil {
-			return c, err
-		}
-		c.Codes[row] = number
+		return err
+	})
+	if err != nil {
+		return c, err
 	}
 	c.Number = make([]uint32, len(c.Values))
 	for i := range c.Number {

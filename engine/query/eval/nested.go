@@ -200,7 +200,7 @@ func (s *Scan) nestedGetter(i traceql.Intrinsic) (Getter, error) {
 
 // parentGetter returns a getter for an attribute of the parent span. The value is nil for roots and orphans. The word
 // parent alone is true where there is a parent.
-func (s *Scan) parentGetter(a *traceql.Attr, _ columnar.Bitmap) (Getter, error) {
+func (s *Scan) parentGetter(a *traceql.Attr, within columnar.Bitmap) (Getter, error) {
 	n, err := s.withTree()
 	if err != nil {
 		return nil, err
@@ -215,7 +215,16 @@ func (s *Scan) parentGetter(a *traceql.Attr, _ columnar.Bitmap) (Getter, error) 
 	}
 	own := *a
 	own.Parent = false
-	get, err := s.AttributeGetter(&own, nil)
+	var parents columnar.Bitmap
+	if within != nil {
+		parents = columnar.NewBitmap(s.Len)
+		for row := range within.All {
+			if n.up[row] >= 0 {
+				parents.Set(uint32(n.up[row]))
+			}
+		}
+	}
+	get, err := s.AttributeGetter(&own, parents)
 	if err != nil {
 		return nil, err
 	}

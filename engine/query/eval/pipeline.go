@@ -192,11 +192,7 @@ func (s *Scan) groupColumn(f traceql.Field, rows columnar.Bitmap) (GroupColumn, 
 	if a, ok := f.(*traceql.Attr); ok {
 		return s.GroupColumn(a, rows)
 	}
-	get, err := s.getter(f, rows)
-	if err != nil {
-		return GroupColumn{}, err
-	}
-	return s.numberRows(get, rows)
+	return s.numberRows(f, rows, func(part columnar.Bitmap) (Getter, error) { return s.getter(f, part) })
 }
 
 // inRounds applies f to grouped spansets as if each were the only one of its trace: first to the first spanset of every

@@ -33,7 +33,7 @@ type Scan struct {
 	comparisons map[*comparison]*comparisonState
 	nested      *nestedSet
 	sum         *TraceSummaries
-	services    [][]byte // service.name by resource
+	numbers     []uint32 // memory of NumberValues
 	// tableSets is kept between segments, because the segments of a block share their tables.
 	tableSets map[tableKey]*codeSet
 	steps     int
@@ -100,7 +100,7 @@ func (s *Scan) Begin(ctx context.Context, seg columnar.Segment, live columnar.Bi
 		seg, s.cache = r.Segment, r.cache
 	}
 	s.Context, s.seg, s.Info, s.Len = ctx, seg, seg.Info(), seg.Info().Rows
-	s.traces, s.nested, s.sum, s.services, s.bitmapsUsed = nil, nil, nil, nil, 0
+	s.traces, s.nested, s.sum, s.bitmapsUsed = nil, nil, nil, 0
 	s.traceOfRow = s.traceOfRow[:0]
 	s.tables = [3]*columnar.Table{}
 	s.selected, s.live, s.nearHidden = live, nil, false
@@ -177,7 +177,7 @@ func (s *Scan) Columns(scope columnar.Scope, key string) *ColumnSet {
 // read returns column i with the values for at least the rows in within (nil: all).
 func (s *Scan) read(c *ColumnSet, i int, within columnar.Bitmap) (*columnar.Vector, error) {
 	r := &c.reads[i]
-	if r.vec != nil && (r.all || within != nil && subset(within, r.have)) {
+	if r.vec != nil && (r.all || within != nil && r.have.Contains(within)) {
 		return r.vec, nil
 	}
 	if err := s.Context.Err(); err != nil {
@@ -207,18 +207,6 @@ func (s *Scan) newRead() columnRead {
 		return v
 	}
 	return columnRead{vec: new(columnar.Vector)}
-}
-
-func subset(a, b columnar.Bitmap) bool {
-	if len(b) < len(a) {
-		return false
-	}
-	for i := range a {
-		if a[i]&^b[i] != 0 {
-			return false
-		}
-	}
-	return true
 }
 
 func union(a, b columnar.Bitmap) columnar.Bitmap {

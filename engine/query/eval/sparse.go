@@ -27,7 +27,9 @@ func (s *Scan) SparseRows(dst []uint32, a *traceql.Attr, within columnar.Bitmap)
 			}
 		}
 	}
-	slices.Sort(dst[first:])
+	if len(set.Columns) > 1 {
+		slices.Sort(dst[first:])
+	}
 	return dst[:first+len(slices.Compact(dst[first:]))], true, nil
 }
 

@@ -9,7 +9,7 @@ type TraceSummaries struct {
 	starts, ends                      []int64          // computed
 	roots                             []int32          // row of the root; -1: none
 	spanNames                         *columnar.Vector
-	resourceServices                  [][]byte // by resource
+	resources                         *columnar.Table
 	resource                          *columnar.Vector
 }
 
@@ -91,7 +91,8 @@ func (s *Scan) computeSummaries(sum *TraceSummaries, traces columnar.Bitmap) err
 			return err
 		}
 	}
-	if sum.resourceServices, err = s.serviceNames(); err != nil {
+	sum.resources, err = s.Table(columnar.ScopeResource)
+	if err != nil {
 		return err
 	}
 	n := len(t.IDs)
@@ -128,23 +129,6 @@ func (s *Scan) computeSummaries(sum *TraceSummaries, traces columnar.Bitmap) err
 	return nil
 }
 
-// serviceNames returns the service.name of every resource; nil if it is not a string.
-func (s *Scan) serviceNames() ([][]byte, error) {
-	t, err := s.Table(columnar.ScopeResource)
-	if err != nil {
-		return nil, err
-	}
-	if s.services != nil {
-		return s.services, nil
-	}
-	names := make([][]byte, t.Len())
-	for i := range names {
-		names[i] = t.Service(i)
-	}
-	s.services = names
-	return names, nil
-}
-
 func (m *TraceSummaries) Start(t uint32) int64 {
 	if m.startCol != nil {
 		return m.startCol.Int(t)
@@ -170,14 +154,18 @@ func (m *TraceSummaries) RootName(t uint32) []byte {
 	return orEmpty(m.spanNames.Text(uint32(m.roots[t])))
 }
 
+// RootService returns nil if the trace has no root here, and the empty name for a root without one.
 func (m *TraceSummaries) RootService(t uint32) []byte {
 	if m.Services != nil {
-		return m.Services.Text(t)
+		if name := m.Services.Text(t); name != nil || m.RootName(t) == nil {
+			return name
+		}
+		return []byte{}
 	}
 	if m.roots[t] < 0 {
 		return nil
 	}
-	return orEmpty(m.resourceServices[m.resource.Codes[m.roots[t]]])
+	return orEmpty(m.resources.Service(int(m.resource.Codes[m.roots[t]])))
 }
 
 func orEmpty(b []byte) []byte {

@@ -37,6 +37,9 @@ type comparedAttr struct {
 // others are within the limit. One attribute always stays. It reports whether it removed any.
 func (p *Plan) chooseAttrs(r *Result) bool {
 	l, top := &r.Functions[0], p.functions[0].comparison.top
+	if len(l.Series)*2+len(l.Tallies)*(top+2) <= p.comparedSeries() { // at most a mark for each series
+		return false
+	}
 	attrs, chosen, room := rankAttrs(l), map[string]bool{}, p.comparedSeries()
 	for _, a := range attrs {
 		if room -= a.series(top); room < 0 && len(chosen) > 0 {

@@ -15,7 +15,8 @@ func (p *Plan) ReadAhead(ctx context.Context, units []*dedup.Unit) (_ context.Co
 	return readplan.Begin(ctx, readplan.All, p.needs(), func() []readplan.Step {
 		var unknown []*dedup.Unit
 		for _, u := range units {
-			if seg := p.recallerOf(u); seg == nil || seg.Recall(p.recallKey()) == nil {
+			seg := p.recallerOf(u)
+			if (seg == nil || seg.Recall(p.recallKey()) == nil) && p.extractPlace(u).recall() == nil {
 				unknown = append(unknown, u)
 			}
 		}

@@ -28,7 +28,7 @@ func (p *Plan) recallerOf(u *dedup.Unit) columnar.Recaller {
 		return nil
 	}
 	for _, l := range p.functions {
-		if l.comparison != nil { // selects its series by the number of steps
+		if l.comparison != nil { // keeps an extract instead
 			return nil
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math/bits"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/query/eval"
@@ -31,9 +32,10 @@ type Tally struct {
 	// Dropped is the number of low bits that are cleared in all fingerprints.
 	Dropped uint8
 
-	// slots is a hash table with linear probing that holds positions plus 1, and is at most half
-	// full. It is nil until add needs it. A map takes three times as long.
-	slots []int32
+	// slots is a hash table with linear probing that is at most half full. It is nil until add needs it. A slot holds
+	// 32 bits of a hash, whose first bits are its index, and a position plus 1. So a new value costs one miss of the
+	// processor's cache, and growing none.
+	slots []uint64
 }
 
 // comparedGroup is an attribute on one side of compare().
@@ -41,21 +43,43 @@ type comparedGroup struct{ side, attr string }
 
 func (t *Tally) group() comparedGroup { return comparedGroup{t.Side, t.Attr} }
 
-// add counts a value.
-func (t *Tally) add(fingerprint uint64, count float64) {
+// add counts a value, and returns its position plus 1.
+func (t *Tally) add(fingerprint uint64, count float64) int {
 	if 2*len(t.Fingerprints) >= len(t.slots) {
-		t.slots = make([]int32, max(8, 2<<bits.Len(uint(len(t.Fingerprints)))))
-		for i, f := range t.Fingerprints {
-			*t.slot(f) = int32(i + 1)
-		}
+		t.grow()
 	}
 	fingerprint = t.prefix(fingerprint)
-	slot := t.slot(fingerprint)
+	slot, hash := t.slot(fingerprint)
 	if *slot == 0 {
-		t.Fingerprints, t.Counts = append(t.Fingerprints, fingerprint), append(t.Counts, 0)
-		*slot = int32(len(t.Fingerprints))
+		t.Fingerprints, t.Counts = append(t.Fingerprints, fingerprint), append(t.Counts, count)
+		*slot = hash | uint64(len(t.Fingerprints))
+	} else {
+		t.Counts[uint32(*slot)-1] += count
 	}
-	t.Counts[*slot-1] += count
+	return int(uint32(*slot))
+}
+
+func (t *Tally) grow() {
+	old, size := t.slots, max(8, 2<<bits.Len(uint(len(t.Fingerprints))))
+	t.slots = make([]uint64, size)
+	t.Fingerprints = slices.Grow(t.Fingerprints, size/2-len(t.Fingerprints))
+	t.Counts = slices.Grow(t.Counts, size/2-len(t.Counts))
+	if old == nil {
+		for i, f := range t.Fingerprints {
+			slot, hash := t.slot(f)
+			*slot = hash | uint64(i+1)
+		}
+	}
+	for _, slot := range old {
+		if slot == 0 {
+			continue
+		}
+		i := t.home(slot)
+		for t.slots[i] != 0 {
+			i = (i + 1) & (size - 1)
+		}
+		t.slots[i] = slot
+	}
 }
 
 // addSeries counts the value of a series.
@@ -78,7 +102,8 @@ func (t *Tally) position(fingerprint uint64) int32 {
 	if t.slots == nil {
 		return 0
 	}
-	return *t.slot(t.prefix(fingerprint))
+	slot, _ := t.slot(t.prefix(fingerprint))
+	return int32(*slot)
 }
 
 // newValueSet returns a tally in which to look up values.
@@ -93,15 +118,24 @@ func newValueSet(fingerprints []uint64, dropped uint8) *Tally {
 // slotMultiplier is random, so that senders cannot choose values that collide.
 var slotMultiplier = rand.Uint64() | 1
 
-// slot returns the slot of a value, which holds 0 if the value is new.
-func (t *Tally) slot(fingerprint uint64) *int32 {
-	high, low := bits.Mul64(fingerprint, slotMultiplier)
-	for i := (high ^ low) * slotMultiplier >> 32; ; i++ {
-		if slot := &t.slots[i&uint64(len(t.slots)-1)]; *slot == 0 || t.Fingerprints[*slot-1] == fingerprint {
-			return slot
+// slot returns the slot of a value, which holds 0 if the value is new, and the high bits of its hash.
+func (t *Tally) slot(fingerprint uint64) (slot *uint64, hash uint64) {
+	hash = slotHash(fingerprint)
+	for i := t.home(hash); ; i = (i + 1) & (len(t.slots) - 1) {
+		slot = &t.slots[i]
+		if *slot == 0 || (*slot>>32<<32 == hash && t.Fingerprints[uint32(*slot)-1] == fingerprint) {
+			return slot, hash
 		}
 	}
 }
+
+func slotHash(fingerprint uint64) uint64 {
+	high, low := bits.Mul64(fingerprint, slotMultiplier)
+	return (high ^ low) * slotMultiplier >> 32 << 32
+}
+
+// home returns the first slot to try for a hash.
+func (t *Tally) home(hash uint64) int { return int(hash >> 32 * uint64(len(t.slots)) >> 32) }
 
 func (t *Tally) reset() {
 	if len(t.slots) > 256+16*len(t.Fingerprints) { // clearing them would cost more than the values did
@@ -144,9 +178,23 @@ func (t *Tally) top(n int) []uint64 {
 
 func (t *Tally) merge(o *Tally) {
 	t.shorten(o.Dropped)
+	const batch = 64
 	for i, f := range o.Fingerprints {
+		if i%batch == 0 && len(t.slots) > 1<<14 {
+			t.touch(o.Fingerprints[i:min(i+batch, len(o.Fingerprints))])
+		}
 		t.add(f, o.Counts[i])
 	}
+}
+
+// touch loads the slots of some values into the processor's cache. It waits for all misses at once, and add for one
+// after the other.
+func (t *Tally) touch(fingerprints []uint64) {
+	var sum uint64
+	for _, f := range fingerprints {
+		sum += t.slots[t.home(slotHash(t.prefix(f)))]
+	}
+	runtime.KeepAlive(sum)
 }
 
 // shorten drops at least some bits of the fingerprints.

@@ -3,6 +3,7 @@ package tags
 import (
 	"bytes"
 	"context"
+	"weak"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/budget"
@@ -28,7 +29,7 @@ func Keys(ctx context.Context, sources []columnar.Source, req Request) (*Result,
 		return nil, err
 	}
 	res := &Result{Limit: req.Limit, MaxBytes: req.MaxBytes}
-	c := keyCollector{req: &req, seen: make(map[eval.ColumnKey]struct{}), tables: make(map[*columnar.Table]struct{}), mem: budget.FromContext(ctx)}
+	c := keyCollector{req: &req, seen: map[eval.ColumnKey]struct{}{}, tables: tableSet{}, mem: budget.FromContext(ctx)}
 	if req.Scope != columnar.ScopeIntrinsic {
 		gaps, err := f.each(ctx, sources, &res.Stats, &c)
 		if err != nil {
@@ -52,7 +53,7 @@ func Keys(ctx context.Context, sources []columnar.Source, req Request) (*Result,
 type keyCollector struct {
 	req    *Request
 	seen   map[eval.ColumnKey]struct{}
-	tables map[*columnar.Table]struct{} // whose entries were all read
+	tables tableSet // whose entries were all read
 	vec    columnar.Vector
 	stale  int // number of known keys since the last new one
 	mem    *budget.Budget
@@ -126,7 +127,7 @@ func (c *keyCollector) tableKeys(s *eval.Scan, scope columnar.Scope, rows column
 	if err != nil {
 		return err
 	}
-	if _, ok := c.tables[t]; ok {
+	if _, ok := c.tables[weak.Make(t)]; ok {
 		return nil
 	}
 	used, err := usedEntries(s, t, scope, rows)
@@ -145,7 +146,7 @@ func (c *keyCollector) tableKeys(s *eval.Scan, scope columnar.Scope, rows column
 		}
 	}
 	if rows == nil {
-		c.tables[t] = struct{}{}
+		c.tables[weak.Make(t)] = struct{}{}
 	}
 	return nil
 }
@@ -262,3 +263,6 @@ func firstOf(attrs []trace.Attr, i int) bool {
 	}
 	return true
 }
+
+// tableSet holds tables without keeping them in memory.
+type tableSet map[weak.Pointer[columnar.Table]]struct{}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strconv"
+	"weak"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/budget"
@@ -18,7 +19,7 @@ type valueCollector struct {
 	// recallKey identifies the values of a segment for later requests; it is empty if they depend on other segments.
 	recallKey string
 	seen      valueSet
-	tables    map[*columnar.Table]struct{} // whose entries were all read
+	tables    tableSet // whose entries were all read
 	dicts     map[*columnar.Dict]struct{}
 	vec       columnar.Vector
 	maxStale  int
@@ -214,14 +215,34 @@ func (c *valueCollector) column(s *eval.Scan, col columnar.Column, rows columnar
 	if err != nil {
 		return err
 	}
+	b, ok := col.(columnar.Batcher)
+	if dict != nil || !ok || b.Batches() == nil {
+		return c.values(s, col, dict, rows)
+	}
+	if rows == nil {
+		rows = s.Rows()
+	}
+	for part := range rows.Split(b.Batches()) {
+		if err := c.values(s, col, nil, part); err != nil || c.done() {
+			return err
+		}
+	}
+	return nil
+}
+
+// values adds the values that some rows have in a column. dict is that of the column, if it has one.
+func (c *valueCollector) values(
+	s *eval.Scan, col columnar.Column, dict *columnar.Dict, rows columnar.Bitmap,
+) (err error) {
 	used, recalled := c.recall(s, col)
 	if !recalled || dict == nil {
 		if used, err = c.read(s, col, rows); err != nil {
 			return err
 		}
-		if dict = c.vec.Dict; dict != nil && c.recallKey != "" && !s.NearHidden() {
+		if dict != nil && c.recallKey != "" && !s.NearHidden() { // the codes of other columns change with each read
 			s.Remember(c.keyOf(col), used, 8*len(used))
 		}
+		dict = c.vec.Dict
 	}
 	for code, ok := used.Next(1); ok && !c.done(); code, ok = used.Next(code + 1) {
 		c.add(c.entryValue(dict, int(code)-1, col.Type().Elem()))
@@ -368,7 +389,7 @@ func (c *valueCollector) table(s *eval.Scan, scope columnar.Scope, rows columnar
 	if err != nil {
 		return err
 	}
-	if _, ok := c.tables[t]; ok {
+	if _, ok := c.tables[weak.Make(t)]; ok {
 		return nil
 	}
 	used, err := usedEntries(s, t, scope, rows)
@@ -384,7 +405,7 @@ func (c *valueCollector) table(s *eval.Scan, scope columnar.Scope, rows columnar
 		}
 	}
 	if rows == nil {
-		c.tables[t] = struct{}{}
+		c.tables[weak.Make(t)] = struct{}{}
 	}
 	return nil
 }

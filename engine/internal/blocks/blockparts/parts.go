@@ -11,8 +11,11 @@ import (
 	"github.com/ringctl/ringctl/engine/recent"
 )
 
-// spansPerPart is the number of spans that a Writer holds in memory.
-const spansPerPart = 1 << 17
+// The most spans that a Writer holds in memory.
+const (
+	spansPerPart = 1 << 17
+	bytesPerPart = 64 << 20
+)
 
 // Writer collects the spans of a block.
 type Writer struct {
@@ -32,7 +35,7 @@ func New(w *block.Writer, tenantID, scratch string) *Writer {
 // Add adds a number of spans as OTLP TracesData.
 func (p *Writer) Add(otlp []byte, spans int) error {
 	p.otlp, p.spans = append(p.otlp, otlp...), p.spans+spans
-	if p.spans < spansPerPart {
+	if p.spans < spansPerPart && len(p.otlp) < bytesPerPart {
 		return nil
 	}
 	return p.seal()
