@@ -88,7 +88,7 @@ func TestIdleTenant(t *testing.T) {
 	}
 	now = now.Add(2 * time.Minute)
 	s.cutAndSeal(t.Context())
-	if state.spareHead != nil || cap(state.head.trace) > 0 || s.writer != nil {
+	if state.spareHead != nil || cap(state.head.trace) > 0 || keptWriters(s) > 0 {
 		t.Error("an idle tenant keeps its memory")
 	}
 	for range 2 {
@@ -97,12 +97,12 @@ func TestIdleTenant(t *testing.T) {
 		}
 	}
 	s.cutAndSeal(t.Context())
-	if err := s.Push(t.Context(), "a", newGen(3).otlp(5)); err != nil || state.spareHead == nil || s.writer == nil {
+	if err := s.Push(t.Context(), "a", newGen(3).otlp(5)); err != nil || state.spareHead == nil || keptWriters(s) == 0 {
 		t.Fatal("a busy tenant has no spare head, or nothing was written", err)
 	}
 	now = now.Add(20 * time.Second)
 	s.cutAndSeal(t.Context())
-	if state.spareHead != nil || state.head.rows == 0 || s.writer != nil {
+	if state.spareHead != nil || state.head.rows == 0 || keptWriters(s) > 0 {
 		t.Error("an idle tenant with spans keeps more memory than for them")
 	}
 }
@@ -320,3 +320,5 @@ func TestLogIsTrimmedWhileTracesAreHeldBack(t *testing.T) {
 		t.Errorf("the log has %d segments, %d traces are held back; want 2 and 1", segments, held)
 	}
 }
+
+func keptWriters(s *Store) int { return len(s.smallWriters.idle) + len(s.largeWriter.idle) }

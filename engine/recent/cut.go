@@ -1,8 +1,11 @@
 package recent
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
@@ -19,25 +22,59 @@ func (s *Store) isDue(t *tenantState) (due, aged bool) {
 	switch {
 	case h.rows == 0 || s.cfg.BlockID != nil:
 		return false, false
-	case h.rows >= s.cfg.MaxRows || int64(h.bytes) >= s.cfg.TenantBytes/2:
+	case s.isFull(h):
 		return true, false
 	}
 	aged = time.Duration(s.cfg.Now().UnixNano()-h.oldest).Abs() >= s.cfg.MaxAge // also after the clock went back
 	return aged, aged
 }
 
+// maxColumnBytes cuts a head of long text early. A column is one piece of memory that grows by doubling, so a larger
+// one would take several times the bytes that it counts for.
+const maxColumnBytes = 24 << 20
+
+// isFull reports whether a head has reached the size of a block, in spans or in bytes.
+func (s *Store) isFull(h *head) bool {
+	return h.rows >= s.cfg.MaxRows || int64(h.bytes) >= s.cfg.TenantBytes/2 || h.longest >= maxColumnBytes
+}
+
 // cut replaces the head with a new one. With holdBack, traces that still grow move
 // to the new one.
 func (s *Store) cut(ctx context.Context, t *tenantState, holdBack bool) error {
+	return s.cutTogether(ctx, []*tenantState{t}, holdBack)[0]
+}
+
+// maxCutTogether bounds the tenants of one cutTogether, for which all pushes wait.
+const maxCutTogether = 32
+
+// cutTogether is cut for several tenants, and returns the error of each. They share one new segment of the log, and
+// their records share the waits for the disk.
+func (s *Store) cutTogether(ctx context.Context, tenants []*tenantState, holdBack bool) []error {
+	errs := make([]error, len(tenants))
 	if s.cfg.BlockID != nil {
-		return s.cutUnlogged(t)
+		for i, t := range tenants {
+			errs[i] = s.cutUnlogged(t)
+		}
+		return errs
 	}
+	s.cutting.Lock()
+	defer s.cutting.Unlock()
+	rotate := sync.OnceValues(s.wal.Rotate)
+	var wg sync.WaitGroup
+	for i := 1; i < len(tenants); i++ {
+		wg.Go(func() { errs[i] = s.cutLogged(ctx, tenants[i], holdBack, rotate) })
+	}
+	errs[0] = s.cutLogged(ctx, tenants[0], holdBack, rotate)
+	wg.Wait()
+	return errs
+}
+
+// cutLogged cuts a head while the caller holds cutting. rotate starts the segment for the record.
+func (s *Store) cutLogged(ctx context.Context, t *tenantState, holdBack bool, rotate func() (uint64, error)) error {
 	id, err := block.NewID()
 	if err != nil {
 		return err
 	}
-	s.cutting.Lock()
-	defer s.cutting.Unlock()
 	if s.isClosed() {
 		return ErrClosed
 	}
@@ -50,7 +87,7 @@ func (s *Store) cut(ctx context.Context, t *tenantState, holdBack bool) error {
 	if holdBack {
 		held = t.growingTraces(s.cfg.Now().Add(-s.cfg.HoldBack).UnixNano())
 	}
-	segment, err := s.wal.Rotate()
+	segment, err := rotate()
 	if err != nil {
 		return fmt.Errorf("cut head: %w", err)
 	}
@@ -76,8 +113,8 @@ func (s *Store) cutUnlogged(t *tenantState) error {
 
 // CutAll cuts the heads of all tenants. Run makes blocks of them.
 func (s *Store) CutAll(ctx context.Context) error {
-	for _, t := range s.allTenants() {
-		if err := s.cut(ctx, t, false); err != nil {
+	for tenants := range slices.Chunk(s.allTenants(), maxCutTogether) {
+		if err := cmp.Or(s.cutTogether(ctx, tenants, false)...); err != nil {
 			return err
 		}
 	}

@@ -1,9 +1,12 @@
 package recent
 
 import (
+	"context"
 	"encoding/binary"
 	"fmt"
 	"math/rand"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -77,7 +80,8 @@ func TestLongTextStreams(t *testing.T) {
 	}
 }
 
-// placesOfText puts the spans into a head, a block, and two blocks that share all traces.
+// placesOfText puts the spans into a head, a block, and two blocks that share all traces. The blocks have one row
+// group, as in earlier releases.
 func placesOfText(t *testing.T, otlp [][]byte) map[string][]columnar.Source {
 	dir, all := t.TempDir(), append(append([]byte{}, otlp[0]...), otlp[1]...)
 	seal := func(otlp []byte) columnar.Source {
@@ -85,7 +89,7 @@ func placesOfText(t *testing.T, otlp [][]byte) map[string][]columnar.Source {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return sealed(t, dir, cols, block.WriterOptions{})
+		return sealed(t, dir, cols, block.WriterOptions{GroupBytes: 1 << 40})
 	}
 	head, err := NewSource("head", all)
 	if err != nil {
@@ -97,35 +101,29 @@ func placesOfText(t *testing.T, otlp [][]byte) map[string][]columnar.Source {
 func checkLongText(t *testing.T, reference *querytest.Reference, sources []columnar.Source, attr string) {
 	const limit = 18 << 20
 	req := metrics.Request{Start: querytest.Epoch, End: querytest.Epoch + 60e9, Instant: true}
-	run := func(query string) *metrics.Result {
-		t.Helper()
-		req.Query = strings.ReplaceAll(query, "NOTE", attr)
-		r, err := metrics.Run(budget.NewContext(t.Context(), budget.New(0, "").Query(limit, "limit")), sources, req)
-		if err != nil || len(r.Partial) > 0 {
-			t.Fatalf("%s: got %v, %v, want a complete result", req.Query, r, err)
-		}
-		return r
-	}
+	limited := func() context.Context { return budget.NewContext(t.Context(), budget.New(0, "").Query(limit, "limit")) }
 	for _, spans := range []string{
 		`{ NOTE =~ "QUOTA.*" }`, `{ NOTE !~ "QUOTA.*" }`, `{ NOTE = nil }`, `{ NOTE > name }`,
 		`{ status = error && NOTE > "5" }`, `{ NOTE = "again" || NOTE < "11" }`, `{ NOTE != nil } > { NOTE =~ "QUOTA.*" }`,
+		`{ parent.span.note =~ "QUOTA.*" }`,
 	} {
-		got := run(spans + " | count_over_time()").Functions[0].Series
-		q, err := traceql.Parse(req.Query)
-		if err != nil {
-			t.Fatal(err)
-		}
-		want, err := reference.Metrics(q.Metric.(*traceql.MetricPipe), req.Start, req.End-req.Start, 1)
-		if n := want["__name__=count_over_time"]; err != nil || len(got) != 1 || got[0].Counts[0] != n[0] {
-			t.Errorf("%s: got %v, want %v (%v)", req.Query, got, n, err)
-		}
+		req.Query = strings.ReplaceAll(spans, "NOTE", attr) + " | count_over_time()"
+		checkCount(limited(), t, reference, sources, req)
 	}
-	run("{ } | compare({ status = error })")
+	req.Query = "{ } | compare({ status = error })"
+	if r, err := metrics.Run(limited(), sources, req); err != nil || len(r.Partial) > 0 {
+		t.Fatalf("%s: got %.50v, %v, want a complete result", req.Query, r, err)
+	}
 	reference.CheckCompare(t, sources, req, 10_000)
 
+	grouped := search.Request{Query: fmt.Sprintf(`{ } | by(%s > "5")`, attr), Limit: 10}
+	found, err := search.Run(limited(), sources, grouped)
+	if err != nil || len(found.Traces) != grouped.Limit {
+		t.Fatalf("%s: got %.50v, %v, want %d traces", grouped.Query, found, err, grouped.Limit)
+	}
+
 	query := fmt.Sprintf(`{ %s =~ "QUOTA.*" }`, attr)
-	ctx := budget.NewContext(t.Context(), budget.New(0, "").Query(limit, "limit"))
-	found, err := search.Run(ctx, sources, search.Request{Query: query, Limit: 1000})
+	found, err = search.Run(limited(), sources, search.Request{Query: query, Limit: 1000})
 	if err != nil || len(found.Traces) == 0 {
 		t.Fatalf("%s: got %v, %v, want traces", query, found, err)
 	}
@@ -133,5 +131,98 @@ func checkLongText(t *testing.T, reference *querytest.Reference, sources []colum
 		if shown := x.Sets[0].Spans[0].Attrs; len(shown) != 1 || !strings.HasPrefix(string(shown[0].Value.Bytes), "QUOTA ") {
 			t.Fatalf("%s: got the attributes %.50v, want the matching text", query, shown)
 		}
+	}
+}
+
+// Long text of an attribute without a column streams too, and merges end their row groups at a number of bytes.
+func TestLongTextInOverflowAndMerges(t *testing.T) {
+	r := rand.New(rand.NewSource(2))
+	otlp := spansWithText(5000, func(s *trace.Span, text trace.Value) {
+		s.Attrs = []trace.Attr{{Key: fmt.Append(nil, "note", r.Intn(3000)), Value: text}}
+	})
+	reference, err := querytest.NewReference(otlp)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	cols, err := NewColumns(slices.Concat(otlp...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	whole := sealed(t, dir, cols, block.WriterOptions{GroupBytes: 1 << 40})
+	w, err := block.NewWriter(block.WriterOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer w.Close()
+	options := block.MergeOptions{Tenant: "t", ID: "merged", StripeBytes: 8 << 20}
+	if _, err := w.Merge(t.Context(), filepath.Join(dir, "t", options.ID), []*block.Block{whole}, options); err != nil {
+		t.Fatal(err)
+	}
+	merged, err := block.Open(t.Context(), folder{dir: dir}, "t", options.ID, block.OpenOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for groups, b := range map[int]*block.Block{1: whole, 2: sealed(t, dir, cols, block.WriterOptions{}), 5: merged} {
+		if got := len(b.Segments()); got != groups {
+			t.Errorf("got %d row groups of 36 MB of text, want %d", got, groups)
+		}
+		for key := range 10 {
+			req := metrics.Request{Start: querytest.Epoch, End: querytest.Epoch + 60e9, Instant: true}
+			req.Query = fmt.Sprintf(`{ span.note%d > "3" || span.note%d != nil } | count_over_time()`, key, 10+key)
+			checkCount(t.Context(), t, reference, []columnar.Source{b}, req)
+		}
+	}
+}
+
+// checkCount compares the result of an instant query for one count with that of the reference.
+func checkCount(
+	ctx context.Context, t *testing.T, reference *querytest.Reference, sources []columnar.Source, req metrics.Request,
+) {
+	t.Helper()
+	r, err := metrics.Run(ctx, sources, req)
+	if err != nil || len(r.Partial) > 0 {
+		t.Fatalf("%s: got %v, %v, want a complete result", req.Query, r, err)
+	}
+	q, err := traceql.Parse(req.Query)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := 0.0
+	for _, s := range r.Functions[0].Series {
+		got += s.Counts[0]
+	}
+	want, err := reference.Metrics(q.Metric.(*traceql.MetricPipe), req.Start, req.End-req.Start, 1)
+	if n := want["__name__=count_over_time"]; err != nil || got != n[0] {
+		t.Errorf("%s: got %v, want %v (%v)", req.Query, got, n, err)
+	}
+}
+
+// A prompt that starts every value takes almost no space.
+func TestRepeatedTextIsStoredAboutOnce(t *testing.T) {
+	r := rand.New(rand.NewSource(3))
+	letters := func(n int) []byte {
+		b := make([]byte, n)
+		for i := range b {
+			b[i] = byte('a' + r.Intn(26))
+		}
+		return b
+	}
+	prompt, sizes := letters(3000), map[bool]int64{}
+	for _, withPrompt := range []bool{false, true} {
+		cols, err := NewColumns(slices.Concat(spansWithText(500, func(s *trace.Span, _ trace.Value) {
+			text := letters(8000)
+			if withPrompt {
+				text = slices.Concat(prompt, text)
+			}
+			s.Attrs = []trace.Attr{{Key: []byte("prompt"), Value: trace.StringValue(text)}}
+		})...))
+		if err != nil {
+			t.Fatal(err)
+		}
+		sizes[withPrompt] = sealed(t, t.TempDir(), cols, block.WriterOptions{}).Meta().DataBytes
+	}
+	if got, most := sizes[true], sizes[false]+sizes[false]/25; got > most {
+		t.Errorf("got %d bytes with a prompt and %d without, want at most %d", got, sizes[false], most)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -35,27 +36,44 @@ func (s *Store) Run(ctx context.Context) error {
 // cutAndSeal cuts the heads that are due and seals what is cut.
 func (s *Store) cutAndSeal(ctx context.Context) {
 	s.relieve(ctx)
-	for _, t := range s.allTenants() {
+	for tenants := range slices.Chunk(s.allTenants(), maxCutTogether) {
 		if ctx.Err() != nil {
 			return
 		}
-		if due, aged := s.isDue(t); due {
-			if err := s.cut(ctx, t, aged); err != nil {
-				s.logFailure("cut", t.id, err)
-				continue
+		s.cutDue(ctx, tenants)
+		for _, t := range tenants {
+			if err := s.sealAll(t); err != nil {
+				s.logFailure("seal", t.id, err)
+			}
+			now := s.cfg.Now().UnixNano()
+			t.releaseIdleMemory(now, s.liveSince())
+			if t.isUnused(now) {
+				s.forgetTenant(t, now)
 			}
 		}
-		if err := s.sealAll(t); err != nil {
-			s.logFailure("seal", t.id, err)
-		}
-		now := s.cfg.Now().UnixNano()
-		t.releaseIdleMemory(now, s.liveSince())
-		if t.isUnused(now) {
-			s.forgetTenant(t, now)
+	}
+	if err := s.releaseWriters(s.cfg.Now().UnixNano() - idleAfter); err != nil {
+		s.logFailure("release", "", err)
+	}
+}
+
+// cutDue cuts those heads of some tenants that are full or old.
+func (s *Store) cutDue(ctx context.Context, tenants []*tenantState) {
+	byAge := map[bool][]*tenantState{}
+	for _, t := range tenants {
+		if due, aged := s.isDue(t); due {
+			byAge[aged] = append(byAge[aged], t)
 		}
 	}
-	if err := s.releaseIdleWriter(s.cfg.Now().UnixNano()); err != nil {
-		s.logFailure("release", "", err)
+	for _, aged := range []bool{false, true} {
+		if len(byAge[aged]) == 0 {
+			continue
+		}
+		for i, err := range s.cutTogether(ctx, byAge[aged], aged) {
+			if err != nil {
+				s.logFailure("cut", byAge[aged][i].id, err)
+			}
+		}
 	}
 }
 
@@ -104,29 +122,22 @@ func (s *Store) logFailure(step, tenantID string, err error) {
 
 // Flush turns all spans into blocks and uploads them. An error of one tenant does not stop the others.
 func (s *Store) Flush(ctx context.Context) error {
-	tenants := s.allTenants()
-	errs := make([]error, len(tenants))
+	all := s.allTenants()
+	errs := make([]error, len(all))
 	var group errgroup.Group
 	group.SetLimit(s.cfg.FlushConcurrency)
-	for i, t := range tenants {
-		group.Go(func() error {
-			if err := s.flushTenant(ctx, t); err != nil {
-				errs[i] = fmt.Errorf("flush tenant %s: %w", t.id, err)
-			}
-			return nil
-		})
-	}
-	return errors.Join(append(errs, group.Wait())...)
-}
-
-func (s *Store) flushTenant(ctx context.Context, t *tenantState) error {
-	t.mu.Lock()
-	rows := t.head.rows
-	t.mu.Unlock()
-	if rows > 0 {
-		if err := s.cut(ctx, t, false); err != nil {
-			return err
+	for first := 0; first < len(all); first += maxCutTogether {
+		tenants := all[first:min(first+maxCutTogether, len(all))]
+		for i, err := range s.cutTogether(ctx, tenants, false) {
+			group.Go(func() error {
+				t := tenants[i]
+				if err := errors.Join(err, s.sealAll(t), s.uploadAll(ctx, t)); err != nil {
+					errs[first+i] = fmt.Errorf("flush tenant %s: %w", t.id, err)
+				}
+				return nil
+			})
 		}
 	}
-	return errors.Join(s.sealAll(t), s.uploadAll(ctx, t))
+	_ = group.Wait() // the errors are in errs
+	return errors.Join(errs...)
 }

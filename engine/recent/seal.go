@@ -2,10 +2,12 @@ package recent
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
@@ -15,35 +17,67 @@ import (
 // tmpSuffix ends the names of folders with unfinished blocks.
 const tmpSuffix = ".tmp"
 
-// blockWriter returns the block writer, creating it on first use. The caller holds
-// sealMu.
-func (s *Store) blockWriter() (*block.Writer, error) {
-	s.writerUsed = s.cfg.Now().UnixNano()
-	if s.writer != nil {
-		return s.writer, nil
-	}
-	var err error
-	s.writer, err = block.NewWriter(block.WriterOptions{Level: s.cfg.Level})
-	return s.writer, err
+// Writing a small block mostly waits for the disk, so up to maxSmallSeals are written at once, each by a writer of
+// its own. Larger ones take turns with one writer, whose buffers grow with them.
+const (
+	smallCut      = 1 << 20 // OTLP bytes
+	maxSmallSeals = 8
+)
+
+// writerPool limits the block writers that are in use, and keeps them for the next block.
+type writerPool struct {
+	turns chan struct{}
+	mu    sync.Mutex
+	idle  []*block.Writer
+	used  int64 // Unix ns
 }
 
-// releaseIdleWriter frees the block writer, whose buffers are as large as the
-// largest block, when it is idle.
-func (s *Store) releaseIdleWriter(now int64) error {
-	s.sealMu.Lock()
-	defer s.sealMu.Unlock()
-	if s.writer == nil || now-s.writerUsed <= idleAfter {
+func newWriterPool(size int) *writerPool { return &writerPool{turns: make(chan struct{}, size)} }
+
+// with calls f with a writer, once one is free.
+func (p *writerPool) with(cfg *Config, f func(*block.Writer) error) (err error) {
+	p.turns <- struct{}{}
+	defer func() { <-p.turns }()
+	var w *block.Writer
+	p.mu.Lock()
+	if n := len(p.idle); n > 0 {
+		w, p.idle = p.idle[n-1], slices.Delete(p.idle, n-1, n)
+	}
+	p.mu.Unlock()
+	if w == nil {
+		if w, err = block.NewWriter(block.WriterOptions{Level: cfg.Level}); err != nil {
+			return fmt.Errorf("seal block: %w", err)
+		}
+	}
+	err = f(w)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.idle, p.used = append(p.idle, w), cfg.Now().UnixNano()
+	return err
+}
+
+// release frees the idle writers, unless one was used since a time.
+func (p *writerPool) release(since int64) (err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.used >= since {
 		return nil
 	}
-	err := s.writer.Close()
-	s.writer = nil
+	for _, w := range p.idle {
+		err = errors.Join(err, w.Close())
+	}
+	p.idle = nil
 	return err
+}
+
+func (s *Store) releaseWriters(since int64) error {
+	return errors.Join(s.smallWriters.release(since), s.largeWriter.release(since))
 }
 
 // sealAll turns the cuts of a tenant into blocks.
 func (s *Store) sealAll(t *tenantState) error {
-	s.sealMu.Lock()
-	defer s.sealMu.Unlock()
+	t.sealMu.Lock()
+	defer t.sealMu.Unlock()
 	for {
 		t.mu.Lock()
 		if len(t.cuts) == 0 {
@@ -74,15 +108,20 @@ func (s *Store) seal(tenantID string, c *cutHead) (*localBlock, error) {
 	if err := os.RemoveAll(tmp); err != nil {
 		return nil, fmt.Errorf("seal block: %w", err)
 	}
-	w, err := s.blockWriter()
-	if err != nil {
-		return nil, fmt.Errorf("seal block: %w", err)
-	}
 	received := c.head.newest
 	if s.isOutdated(c.head.oldest, s.cfg.Now()) { // newest may be the time of a replay
 		received = c.head.oldest
 	}
-	m, err := w.Seal(tmp, c.cols, block.SealOptions{Tenant: tenantID, ID: c.id, Created: s.cfg.Now(), Received: time.Unix(0, received)})
+	writers := s.largeWriter
+	if c.bytes <= smallCut {
+		writers = s.smallWriters
+	}
+	var m *block.Meta
+	err := writers.with(&s.cfg, func(w *block.Writer) (err error) {
+		o := block.SealOptions{Tenant: tenantID, ID: c.id, Created: s.cfg.Now(), Received: time.Unix(0, received)}
+		m, err = w.Seal(tmp, c.cols, o)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -118,7 +157,8 @@ func (s *Store) replaceCut(t *tenantState, c *cutHead, b *localBlock) {
 	}
 	// Only a tenant that fills its heads soon needs the memory again.
 	// A spare head is not counted, so a store that is short of memory keeps none.
-	if !c.shared && t.spareHead == nil && 4*c.cols.Rows >= s.cfg.MaxRows && s.bytes.Load() <= s.cfg.NodeBytes/2 {
+	large := 4*c.cols.Rows >= s.cfg.MaxRows || c.head.longest >= maxColumnBytes
+	if !c.shared && t.spareHead == nil && large && s.bytes.Load()-c.bytes <= s.cfg.NodeBytes/2 {
 		c.head.reset()
 		t.spareHead = c.head
 	}

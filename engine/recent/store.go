@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -149,16 +150,16 @@ type Store struct {
 
 	work chan struct{} // signals that a head is full
 
-	sealMu     sync.Mutex    // one seal at a time
-	writer     *block.Writer // created on first use
-	writerUsed int64         // Unix ns
-	uploadMu   sync.Mutex    // one upload of a large block at a time
-	uploadNow  chan struct{}
+	smallWriters, largeWriter *writerPool
+
+	uploadMu  sync.Mutex // one upload of a large block at a time
+	uploadNow chan struct{}
 }
 
 // tenantState holds the spans of one tenant.
 type tenantState struct {
 	id       string
+	sealMu   sync.Mutex // held while its cuts are sealed
 	uploadMu sync.Mutex // held while its blocks are uploaded; taken before Store.uploadMu
 
 	mu           sync.Mutex
@@ -205,6 +206,7 @@ func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Store, erro
 	cfg.setDefaults()
 	s := &Store{cfg: cfg, log: log, tenants: map[string]*tenantState{}, room: make(chan struct{}), cache: block.NewCache(cfg.CacheBytes),
 		work: make(chan struct{}, 1), uploadNow: make(chan struct{}, 1)}
+	s.smallWriters, s.largeWriter = newWriterPool(maxSmallSeals), newWriterPool(1)
 	var err error
 	if s.m, err = newMetrics(s, reg); err != nil {
 		return nil, fmt.Errorf("open recent store: %w", err)
@@ -392,7 +394,7 @@ func (s *Store) addToHead(t *tenantState, otlp []byte, floor uint64, dst []Arriv
 	first := t.head.rows
 	spans, rejected, err := t.head.add(otlp, t.pushed)
 	dst = t.head.appendArrivals(dst, first)
-	full, times := t.head.rows >= s.cfg.MaxRows, t.head.timesFrom(first)
+	full, times := s.isFull(t.head), t.head.timesFrom(first)
 	t.mu.Unlock()
 	s.noteTimes(times)
 	s.m.spans.Add(float64(spans))
@@ -499,15 +501,9 @@ func (s *Store) Close() error {
 		return nil
 	}
 	s.m.unregister()
-	err := s.wal.Close()
-	s.sealMu.Lock()
-	defer s.sealMu.Unlock()
+	err := errors.Join(s.wal.Close(), s.releaseWriters(math.MaxInt64))
 	if s.cfg.BlockID != nil { // no later store reads them, and they may have traces that will be deleted
 		err = errors.Join(err, os.RemoveAll(s.blocksDir()))
-	}
-	if s.writer != nil {
-		err = errors.Join(err, s.writer.Close())
-		s.writer = nil
 	}
 	return err
 }
