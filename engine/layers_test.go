@@ -141,9 +141,10 @@ var layers = map[string]string{
 	"cmd/tempod":              "engine",
 	"bench/gen":               "",
 	"bench/scale":             "engine/trace engine/bucket engine/bucket/local engine/block engine/catalog engine/compactor engine/recent engine/backendworker", // a large bucket
-	"bench/e2e":               "bench/gen engine/block/parquet",                                                                                                 // sizes of the columns of a block
-	"bench/shift":             "engine/block engine/block/parquet",                                                                                              // copies of a block
-	"docs":                    "",                                                                                                                               // documents that tempod serves
+	"bench/internal/shapes":   "engine/trace",
+	"bench/e2e":               "bench/gen bench/internal/shapes engine/block/parquet", // sizes of the columns of a block
+	"bench/shift":             "engine/block engine/block/parquet",                    // copies of a block
+	"docs":                    "",                                                     // documents that tempod serves
 	"deploy/packages":         "",
 	"deploy/helm":             "",                // tests only
 	"internal/await":          "",                // waits for processes in tests

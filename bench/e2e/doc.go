@@ -7,6 +7,9 @@
 // The first table has the queries of one investigation in Grafana, each run once in a new process, with the blocks behind an
 // S3 server that takes 30 ms to the first byte. The run fails unless a local disk and a cluster give the same results.
 //
+// With -shapes, it sends other loads instead, such as long text or a thousand tenants, and checks ten queries on object
+// storage against what it sent. With -tempo, it measures Grafana Tempo in the same way.
+//
 // With -kafka, spans take the Kafka write path through a broker, whose CPU time does not count. With -split, each
 // component runs in a process of its own.
 //

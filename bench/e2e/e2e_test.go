@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/bench/gen"
+	"github.com/ringctl/ringctl/bench/internal/shapes"
 	"github.com/ringctl/ringctl/engine"
 )
 
@@ -56,6 +57,28 @@ func TestSmall(t *testing.T) {
 			}
 			t.Logf("%s%s", &progress, &out)
 		})
+	}
+}
+
+// A small measurement of a shape gets correct results from the bucket.
+func TestShapes(t *testing.T) {
+	var out, progress bytes.Buffer
+	c := config{tempod: os.Args[0], env: []string{asTempod + "=1"}, spans: 3000, transport: "http", shapes: "events"}
+	if err := run(t.Context(), c, &out, &progress); err != nil || !strings.Contains(out.String(), "| events | 600 |") {
+		t.Fatalf("got %v and\n%s%s\nwant a row for the shape", err, &progress, &out)
+	}
+}
+
+func TestJudge(t *testing.T) {
+	count := shapes.Query{Kind: shapes.Count, Want: 3}
+	for body, want := range map[string]string{
+		`{"series":[{"samples":[{"value":1},{"value":2}]}]}`:                      "",
+		`{"series":[{"samples":[{"value":2}]}]}`:                                  "counts 2 instead of 3",
+		`{"series":[{"samples":[{"value":3}]}],"status":"PARTIAL","message":"m"}`: "is partial: m",
+	} {
+		if got := judge(count, 200, []byte(body), nil); got != want {
+			t.Errorf("%s: got %q, want %q", body, got, want)
+		}
 	}
 }
 

@@ -35,6 +35,8 @@ type config struct {
 	generator bool
 	bucket    bool   // also query the blocks on object storage
 	blocks    string // existing blocks to query
+	shapes    string // names of the shapes to measure instead
+	tempo     string // program to measure beside tempod, with shapes
 	faults    int    // queries on a faulty store
 }
 
@@ -57,6 +59,8 @@ func main() {
 	flag.BoolVar(&c.bucket, "bucket", true, "measure first runs of queries on object storage with realistic latency")
 	flag.StringVar(&c.blocks, "blocks", "", "measure only that, with the existing blocks in `DIR`")
 	flag.IntVar(&c.faults, "faults", 0, "also run `N` queries while 1 % of the requests take 2 s and 1 % fail")
+	flag.StringVar(&c.shapes, "shapes", "", "measure only the loads with these `NAMES`, such as wide,prompts or all")
+	flag.StringVar(&c.tempo, "tempo", "", "with -shapes, also measure Grafana Tempo 3 at the absolute `PATH`")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	err := run(ctx, c, os.Stdout, os.Stderr)
@@ -82,6 +86,12 @@ func run(ctx context.Context, c config, out, progress io.Writer) (err error) {
 	}
 	if err := os.MkdirAll(c.dir, 0o700); err != nil {
 		return err
+	}
+	if c.shapes != "" {
+		return measureShapes(ctx, c, out, progress)
+	}
+	if c.tempo != "" {
+		return errors.New("-tempo requires -shapes")
 	}
 	if c.blocks != "" {
 		return investigate(ctx, c, c.blocks, out)

@@ -59,6 +59,12 @@ func startProcess(ctx context.Context, c config, target string, log io.Writer, a
 // stop terminates the process and waits for it.
 func (p *process) stop() error { return errors.Join(p.stdin.Close(), p.cmd.Wait()) }
 
+// kill ends the process at once, unless it has ended.
+func (p *process) kill() {
+	_ = p.cmd.Process.Kill()
+	_ = p.cmd.Wait()
+}
+
 // cpu returns the CPU time of the process.
 func (p *process) cpu() (time.Duration, error) {
 	const scheduled = 2 // CPUCLOCK_SCHED, see clock_getcpuclockid(3)

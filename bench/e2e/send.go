@@ -107,11 +107,16 @@ func (s *server) exporter(c config) (export, func() error, error) {
 }
 
 func (s *server) postExport(ctx context.Context, body []byte) (again bool, err error) {
+	return s.postAs(ctx, "", body)
+}
+
+func (s *server) postAs(ctx context.Context, tenant string, body []byte) (again bool, err error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+s.addr["otlp-http"]+"/v1/traces", bytes.NewReader(body))
 	if err != nil {
 		return false, err
 	}
 	r.Header.Set("Content-Type", "application/x-protobuf")
+	setTenant(r, tenant)
 	res, err := s.client.Do(r)
 	if err != nil {
 		return false, err

@@ -23,6 +23,7 @@ type server struct {
 	addr      map[string]string // of the receivers and the API
 	data      string            // directory of the blocks
 	client    *http.Client
+	tenant    string // of queries; empty without multitenancy
 }
 
 type logBuffer struct {
@@ -165,12 +166,19 @@ func (s *server) get(ctx context.Context, path, accept string) (status int, body
 	if accept != "" {
 		r.Header.Set("Accept", accept)
 	}
+	setTenant(r, s.tenant)
 	res, err := s.client.Do(r)
 	if err != nil {
 		return 0, nil, err
 	}
 	body, err = io.ReadAll(res.Body)
 	return res.StatusCode, body, errors.Join(err, res.Body.Close())
+}
+
+func setTenant(r *http.Request, tenant string) {
+	if tenant != "" {
+		r.Header.Set("X-Scope-OrgID", tenant)
+	}
 }
 
 // sum adds up a measure of all processes.

@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"io/fs"
 	"log/slog"
 	"math/rand/v2"
@@ -11,6 +12,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -31,7 +33,9 @@ const storeBucket = "traces"
 type slowStore struct {
 	*httptest.Server
 	s3          http.Handler
-	faulty      atomic.Bool // 1 % of the requests are slow, and 1 % fail
+	backend     *s3mem.Backend
+	wrote       atomic.Pointer[time.Time] // the last meta.json
+	faulty      atomic.Bool               // 1 % of the requests are slow, and 1 % fail
 	gets, bytes atomic.Int64
 }
 
@@ -54,7 +58,7 @@ func newSlowStore(root string, blocks []meta) (*slowStore, error) {
 			}
 		}
 	}
-	s := &slowStore{s3: gofakes3.New(backend, gofakes3.WithLogger(gofakes3.DiscardLog())).Server()}
+	s := &slowStore{backend: backend, s3: gofakes3.New(backend, gofakes3.WithLogger(gofakes3.DiscardLog())).Server()}
 	s.Server = httptest.NewUnstartedServer(s)
 	s.Config.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, slog.LevelError) // hedging cancels responses
 	s.Start()
@@ -82,6 +86,24 @@ func (s *slowStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.s3.ServeHTTP(&pacedWriter{ResponseWriter: w, total: &s.bytes, due: time.Now()}, r)
+	if r.Method == http.MethodPut && strings.HasSuffix(r.URL.Path, "/meta.json") {
+		s.wrote.Store(new(time.Now()))
+	}
+}
+
+// lastBlock returns the time at which the last block was written, or zero.
+func (s *slowStore) lastBlock() time.Time { return *cmp.Or(s.wrote.Load(), new(time.Time)) }
+
+// size returns the number of objects and their bytes.
+func (s *slowStore) size() (objects, bytes int64, err error) {
+	list, err := s.backend.ListBucket(storeBucket, nil, gofakes3.ListBucketPage{})
+	if err != nil {
+		return 0, 0, err
+	}
+	for _, object := range list.Contents {
+		bytes += object.Size
+	}
+	return int64(len(list.Contents)), bytes, nil
 }
 
 // pacedWriter sends bytesPerSecond.

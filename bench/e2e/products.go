@@ -1,0 +1,144 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"time"
+)
+
+// product is a program that stores traces in a bucket.
+type product interface {
+	name() string
+	// start adds a process to the server, and waits until it can query the blocks of the store.
+	start(ctx context.Context, c config, s *server, store *slowStore) error
+	// flush waits until all spans are in the store, and returns the CPU time and peak memory up to then.
+	flush(ctx context.Context, p *process, store *slowStore) (cpu time.Duration, peak int64, err error)
+}
+
+// unlimited lets both products accept every shape whole.
+const unlimited = `multitenancy_enabled: true
+overrides:
+  defaults:
+    global: {max_bytes_per_trace: 0}
+    ingestion: {rate_limit_bytes: 2000000000, burst_size_bytes: 2000000000, max_traces_per_user: 0}
+`
+
+type tempod struct{}
+
+func (tempod) name() string { return "tempod" }
+
+func (tempod) start(ctx context.Context, c config, s *server, store *slowStore) error {
+	const own = "distributor: {max_attribute_bytes: 0}\ningester: {flush_all_on_shutdown: true}\n"
+	text := fmt.Appendf([]byte(unlimited+own), bucketSettings, 0, storeBucket, store.Listener.Addr())
+	if err := os.WriteFile(filepath.Join(c.dir, "tempod.yaml"), text, 0o600); err != nil {
+		return err
+	}
+	s.data = filepath.Join(c.dir, "unused")
+	return s.startTargets(ctx, c, oneProcess)
+}
+
+func (tempod) flush(_ context.Context, p *process, _ *slowStore) (time.Duration, int64, error) {
+	peak, err := p.peak()
+	if err = errors.Join(err, p.stop()); err != nil {
+		return 0, 0, err
+	}
+	return p.cmd.ProcessState.UserTime() + p.cmd.ProcessState.SystemTime(), peak, nil
+}
+
+// tempo is Grafana Tempo 3 in one process. It listens on loopback only, and reports no usage.
+type tempo struct{}
+
+const tempoSettings = `usage_report: {reporting_enabled: false}
+server:
+  {http_listen_address: 127.0.0.1, http_listen_port: %d, grpc_listen_address: 127.0.0.1, grpc_listen_port: %d}
+memberlist: {bind_addr: [127.0.0.1], advertise_addr: 127.0.0.1, bind_port: %d}
+distributor: {max_attribute_bytes: 0, receivers: {otlp: {protocols: {http: {endpoint: "127.0.0.1:%d"}}}}}
+query_frontend: {query_end_cutoff: 0s, search: {query_backend_after: 0s}, metrics: {query_backend_after: 0s}}
+live_store:
+  max_block_duration: 5s
+  max_trace_idle: 2s
+  flush_check_period: 1s
+  shutdown_marker_dir: marker
+  wal: {path: live, ingestion_time_range_slack: 24h}
+backend_scheduler: {local_work_path: scheduler}
+storage:
+  trace:
+    backend: s3
+    blocklist_poll: %s
+    wal: {path: wal, ingestion_time_range_slack: 24h}
+    s3:
+      {bucket: %s, endpoint: %q, region: us-east-1, access_key: k, secret_key: s, insecure: true, forcepathstyle: true}
+`
+
+// Tempo does not flush at shutdown. Its spans count as stored once it has written no block for tempoQuiet.
+const (
+	tempoPoll  = 5 * time.Second
+	tempoQuiet = 20 * time.Second
+)
+
+func (tempo) name() string { return "Tempo" }
+
+func (tempo) start(ctx context.Context, c config, s *server, store *slowStore) error {
+	ports, err := freePorts(4)
+	if err != nil {
+		return err
+	}
+	text := fmt.Appendf([]byte(unlimited), tempoSettings, ports[0], ports[1], ports[2], ports[3], tempoPoll, storeBucket,
+		store.Listener.Addr())
+	if err := os.WriteFile(filepath.Join(c.dir, "tempo.yaml"), text, 0o600); err != nil {
+		return err
+	}
+	cmd := exec.CommandContext(ctx, c.tempo, "-config.file=tempo.yaml")
+	cmd.Dir, cmd.Stderr = c.dir, &s.log
+	if err := cmd.Start(); err != nil {
+		return fmt.Errorf("start Tempo: %w", err)
+	}
+	s.processes = []*process{{target: "Tempo", cmd: cmd}}
+	s.addr = map[string]string{"http": fmt.Sprint("127.0.0.1:", ports[0]), "otlp-http": fmt.Sprint("127.0.0.1:", ports[3])}
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
+	defer cancel()
+	polled := time.Now()
+	if !store.lastBlock().IsZero() {
+		polled = polled.Add(2 * tempoPoll)
+	}
+	return s.await(ctx, "Tempo", func() (bool, error) {
+		status, _, _ := s.get(ctx, "/ready", "") // refused until it listens
+		return status == http.StatusOK && time.Now().After(polled), nil
+	})
+}
+
+func (tempo) flush(ctx context.Context, p *process, store *slowStore) (cpu time.Duration, peak int64, err error) {
+	sent, seen := time.Now(), time.Time{}
+	err = new(server).await(ctx, "blocks of Tempo", func() (done bool, err error) {
+		if last := store.lastBlock(); last.After(seen) { // the quiet time does not count
+			seen = last
+			cpu, err = p.cpu()
+		}
+		return !seen.IsZero() && min(time.Since(seen), time.Since(sent)) > tempoQuiet, err
+	})
+	if err != nil {
+		return 0, 0, err
+	}
+	peak, err = p.peak()
+	return cpu, peak, err
+}
+
+func freePorts(n int) (ports []int, err error) {
+	for range n {
+		l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+		if err != nil {
+			return nil, err
+		}
+		defer l.Close() //nolint:errcheck // only reserves the port until all differ
+		ports = append(ports, l.Addr().(*net.TCPAddr).Port)
+	}
+	return ports, nil
+}

@@ -1,0 +1,125 @@
+// Package shapes generates spans in the shapes that installations send, and knows the results of some queries.
+//
+// All shapes are variations of one load: traces of about ten spans through twenty services, each span with a few short
+// attributes. The same shape, size, seed and start always give the same bytes.
+package shapes
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// Shape is a kind of load.
+type Shape struct {
+	Name string
+	// Divisor is how many times fewer spans than others the shape sends, because its spans or exports are expensive.
+	Divisor int
+
+	services, tenants int
+	export            int // spans in an export
+	vary              func(g *generator, s *span)
+	continues         bool // half of the traces continue one of a few jobs
+	late              bool // some spans arrive at the end of the load
+}
+
+// All lists the shapes.
+var All = []Shape{
+	{Name: "plain", Divisor: 1, services: 20, tenants: 1, export: 500},
+	{Name: "wide", Divisor: 1, services: 300, tenants: 1, export: 500, vary: addOwnKeys},
+	{Name: "prompts", Divisor: 10, services: 20, tenants: 1, export: 40, vary: addPrompt},
+	{Name: "long", Divisor: 1, services: 20, tenants: 1, export: 500, continues: true},
+	{Name: "serverless", Divisor: 1, services: 20, tenants: 1, export: 100, vary: runInNewProcess},
+	{Name: "tenants", Divisor: 1, services: 20, tenants: 1000, export: 100},
+	{Name: "tiny", Divisor: 5, services: 20, tenants: 1, export: 1},
+	{Name: "events", Divisor: 5, services: 20, tenants: 1, export: 200, vary: addEventsAndLinks},
+	{Name: "arrays", Divisor: 10, services: 20, tenants: 1, export: 100, vary: addArrays},
+	{Name: "late", Divisor: 1, services: 20, tenants: 1, export: 500, late: true},
+}
+
+// Select returns the shapes of a list of names with commas, or all of them for "all".
+func Select(names string) (out []Shape, err error) {
+	if names == "all" {
+		return All, nil
+	}
+	known, byName := []string{"all"}, map[string]Shape{}
+	for _, s := range All {
+		known, byName[s.Name] = append(known, s.Name), s
+	}
+	for name := range strings.SplitSeq(names, ",") {
+		s, ok := byName[name]
+		if !ok {
+			return nil, fmt.Errorf("unknown shape %q: choose from %s", name, strings.Join(known, ", "))
+		}
+		out = append(out, s)
+	}
+	return out, nil
+}
+
+// addOwnKeys gives each service 30 keys that no other has. One span in 80 has a key that contains an ID.
+func addOwnKeys(g *generator, s *span) {
+	first := g.IntN(30)
+	for k := range 8 {
+		s.add(fmt.Sprintf("team%d.field%d", s.service, (first+k)%30), text(g.word(100)))
+	}
+	if g.IntN(80) == 0 {
+		s.add("session."+s.SpanID.String(), trace.IntValue(1))
+	}
+}
+
+// addPrompt replaces the message by the system prompt of the service and a conversation, 6 kB on average.
+func addPrompt(g *generator, s *span) {
+	s.message = strings.Join(g.words[s.service*250:][:350], " ") + g.prose(min(int(550*g.ExpFloat64()), 10_000))
+}
+
+// runInNewProcess gives each trace new resources, as functions do that start for a request.
+func runInNewProcess(_ *generator, s *span) {
+	s.instance = fmt.Sprintf("%x/%d", s.TraceID[:10], s.service)
+}
+
+// addEventsAndLinks adds a dozen events, as bridges from logging do. One span in ten consumes a batch of messages, and
+// links to each of them.
+func addEventsAndLinks(g *generator, s *span) {
+	for i := range g.IntN(25) {
+		attrs := []trace.Attr{attr("log.line", text(g.prose(8))), attr("log.sequence", trace.IntValue(int64(i)))}
+		event := trace.Event{Time: s.Start + uint64(i), Name: []byte(g.word(12)), Attrs: attrs}
+		s.Events = trace.AppendEvent(s.Events, &event)
+	}
+	if g.IntN(10) > 0 {
+		return
+	}
+	for i := range 1 + g.IntN(128) {
+		attrs := []trace.Attr{attr("messaging.offset", trace.IntValue(int64(i)))}
+		s.Links = trace.AppendLink(s.Links, &trace.Link{TraceID: g.traceID(), SpanID: g.spanID(), Attrs: attrs})
+	}
+}
+
+// addArrays adds what a search for documents records: their IDs, and in every other span an embedding.
+func addArrays(g *generator, s *span) {
+	list := func(n int, element func() trace.Value) trace.Value {
+		v := trace.Value{Kind: trace.KindArray}
+		for range n {
+			v.Bytes = trace.AppendElement(v.Bytes, new(element()))
+		}
+		return v
+	}
+	s.add("document.ids", list(1+g.IntN(60), func() trace.Value { return text(fmt.Sprint("doc-", g.zipf(50_000))) }))
+	if g.IntN(2) == 0 {
+		s.add("embedding", list(768, func() trace.Value { return trace.DoubleValue(float64(float32(g.NormFloat64()))) }))
+	}
+}
+
+// Window is the period in which the spans of a load start.
+const Window = 30 * time.Minute
+
+// zipf returns a number below n. Each is about as likely as its reciprocal.
+func (g *generator) zipf(n int) int {
+	return min(int(math.Exp(g.Float64()*math.Log1p(float64(n))))-1, n-1)
+}
+
+func text(s string) trace.Value { return trace.StringValue([]byte(s)) }
+
+func attr(key string, v trace.Value) trace.Attr { return trace.Attr{Key: []byte(key), Value: v} }
