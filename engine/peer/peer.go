@@ -8,6 +8,7 @@
 package peer
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -57,7 +58,8 @@ var reconnect = backoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 1.
 // Client calls other nodes. Create it with [NewClient]. Safe for concurrent use.
 type Client struct {
 	creds    credentials.TransportCredentials
-	instance string // own ID
+	instance string  // own ID
+	queriers *Client // see CallQueriersWith
 
 	mu       sync.Mutex
 	conns    map[string]*conn
@@ -79,6 +81,9 @@ type conn struct {
 func NewClient(conf func() *tls.Config) *Client {
 	return &Client{creds: Credentials(conf), conns: map[string]*conn{}, replicas: map[Role]Replica{}}
 }
+
+// CallQueriersWith gives jobs connections of their own, with another configuration. Call it before the first call.
+func (c *Client) CallQueriersWith(conf func() *tls.Config) { c.queriers = NewClient(conf) }
 
 // Serve registers the components of this process, whose address in the rings is addr. Call it once, before the first call.
 func (c *Client) Serve(addr string, replicas map[Role]Replica, querier Querier) {
@@ -173,7 +178,7 @@ func (c *Client) RunJob(ctx context.Context, addr string, job *query.Job) (_ *qu
 	}
 	req := encodeJob(job)
 	var r *peerpb.QueryResponse
-	err = c.callResponsive(ctx, addr, func(ctx context.Context, cc *grpc.ClientConn) (err error) {
+	err = cmp.Or(c.queriers, c).callResponsive(ctx, addr, func(ctx context.Context, cc *grpc.ClientConn) (err error) {
 		r, err = peerpb.NewQuerierClient(cc).RunJob(ctx, req)
 		return err
 	})
@@ -188,6 +193,9 @@ func (c *Client) CloseIdle(before time.Time) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var all error
+	if c.queriers != nil {
+		all = c.queriers.CloseIdle(before)
+	}
 	for addr, cc := range c.conns {
 		if cc.used.Before(before) {
 			all = errors.Join(all, cc.Close())

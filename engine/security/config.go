@@ -36,6 +36,8 @@ type Config struct {
 	Anonymous bool `yaml:"-"`
 	// SkipVerify accepts any certificate.
 	SkipVerify bool `yaml:"-"`
+	// Calls has what differs for calls to other nodes.
+	Calls Calls `yaml:"-"`
 }
 
 // Validate checks the settings without reading files.

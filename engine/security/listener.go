@@ -20,6 +20,11 @@ type ListenerConfig struct {
 	// CAFile and ServerName verify the certificates of other nodes on the gRPC port.
 	CAFile     string `yaml:"ca_file,omitempty"`
 	ServerName string `yaml:"server_name,omitempty"`
+	// The others are also for the gRPC port only, see [Calls].
+	ComponentNames string `yaml:"component_names,omitempty"`
+	CallCertFile   string `yaml:"call_cert_file,omitempty"`
+	CallKeyFile    string `yaml:"call_key_file,omitempty"`
+	SkipVerify     bool   `yaml:"insecure_skip_verify,omitempty"`
 }
 
 // SuiteNames holds comma-separated names of cipher suites. A file may have them as a list.
@@ -45,9 +50,17 @@ func (l *ListenerConfig) Over(c Config) Config {
 		return c
 	}
 	required := clientAuthTypes[l.ClientAuth] || l.ClientAuth == "" && l.ClientCAFile != ""
-	return Config{CertPath: l.CertFile, KeyPath: l.KeyFile, CAPath: cmp.Or(l.ClientCAFile, l.CAFile, c.CAPath), ServerName: cmp.Or(l.ServerName, c.ServerName),
+	own := Config{CertPath: l.CertFile, KeyPath: l.KeyFile, CAPath: cmp.Or(l.ClientCAFile, l.CAFile, c.CAPath), ServerName: cmp.Or(l.ServerName, c.ServerName),
 		MinVersion: cmp.Or(l.MinVersion, c.MinVersion), CipherSuites: cmp.Or(string(l.CipherSuites), c.CipherSuites),
 		ClientAuth: required, Anonymous: !required}
+	own.Calls = Calls{CertPath: l.CallCertFile, KeyPath: l.CallKeyFile, ComponentNames: l.ComponentNames, SkipVerify: l.SkipVerify}
+	if l.CAFile != own.CAPath {
+		own.Calls.CAPath = l.CAFile
+	}
+	if l.ComponentNames != "" || l.SkipVerify { // callers then need only a certificate of the authority, as in Tempo
+		own.ServerName = ""
+	}
+	return own
 }
 
 // Validate checks the settings without reading files.
@@ -60,6 +73,12 @@ func (l *ListenerConfig) Validate() error {
 	}
 	if _, ok := clientAuthTypes[l.ClientAuth]; !ok && l.ClientAuth != "" {
 		return fmt.Errorf("unknown client_auth_type %q, want RequireAndVerifyClientCert, VerifyClientCertIfGiven or NoClientCert", l.ClientAuth)
+	}
+	if clientAuthTypes[l.ClientAuth] && l.ClientCAFile == "" && l.CAFile == "" {
+		return fmt.Errorf("client_auth_type %s needs client_ca_file, because certificates are always verified", l.ClientAuth)
+	}
+	if (l.CallCertFile == "") != (l.CallKeyFile == "") {
+		return errors.New("call_cert_file and call_key_file belong together")
 	}
 	return l.Over(Config{}).Validate()
 }

@@ -25,12 +25,7 @@ func (s *Source) AcceptsPlain() bool {
 }
 
 // Dialing returns the configuration for calling other nodes, or nil for plain connections.
-func (s *Source) Dialing() *tls.Config {
-	if s == nil || s.cfg.Mode == ModeAccept {
-		return nil
-	}
-	return s.Nodes()
-}
+func (s *Source) Dialing() *tls.Config { return s.callConfigs().others }
 
 // handshakeRecord is the first byte that a TLS client sends. Neither HTTP nor gossip starts with it.
 const handshakeRecord = 0x16

@@ -30,6 +30,7 @@ type Source struct {
 	files   [][]byte // content of the loaded files
 	nodes   *tls.Config
 	clients *tls.Config
+	calls   callConfigs
 }
 
 // Open loads the files. The Source is nil if cfg names none.
@@ -91,8 +92,10 @@ func (s *Source) current() (nodes, clients *tls.Config) {
 
 // load reads the files and replaces the configurations if their content has changed.
 func (s *Source) load() error {
-	files := make([][]byte, 4)
-	for i, path := range []string{s.cfg.CertPath, s.cfg.KeyPath, s.cfg.CAPath, s.cfg.SecretPath} {
+	paths := []string{s.cfg.CertPath, s.cfg.KeyPath, s.cfg.CAPath, s.cfg.SecretPath,
+		s.cfg.Calls.CertPath, s.cfg.Calls.KeyPath, s.cfg.Calls.CAPath}
+	files := make([][]byte, len(paths))
+	for i, path := range paths {
 		if path == "" {
 			continue
 		}
@@ -109,10 +112,14 @@ func (s *Source) load() error {
 		return err
 	}
 	nodes.ClientSessionCache = tls.NewLRUClientSessionCache(maxSessions)
+	calls, err := s.cfg.Calls.build(nodes, files[4], files[5], files[6])
+	if err != nil {
+		return err
+	}
 	if s.files != nil {
 		s.log.Info("reloaded certificates")
 	}
-	s.files, s.nodes, s.clients = files, nodes, clients
+	s.files, s.nodes, s.clients, s.calls = files, nodes, clients, calls
 	return nil
 }
 

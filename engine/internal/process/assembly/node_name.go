@@ -10,8 +10,7 @@ import (
 
 // checkNodeName refuses a certificate that other nodes would refuse, because it lacks the name that they expect.
 //
-// Tempo expects a name for each component, and tempod one for all nodes: a query-frontend calls queriers, whose name is
-// in no configuration of Tempo. With one certificate per component, all processes would be ready and no call succeed.
+// Otherwise all processes would be ready, and no call would succeed.
 func checkNodeName(c *config.Config, nodes *tls.Config) error {
 	if nodes == nil || nodes.ServerName == "" || len(nodes.Certificates) == 0 || nodes.Certificates[0].Leaf == nil {
 		return nil
@@ -23,9 +22,9 @@ func checkNodeName(c *config.Config, nodes *tls.Config) error {
 		return nil
 	}
 	if err := nodes.Certificates[0].Leaf.VerifyHostname(nodes.ServerName); err != nil {
-		return fmt.Errorf("other nodes would refuse the certificate of this one: %w; add one name to the certificates "+
-			"of all components, and set it as server_name of tls or server.grpc_tls_config "+
-			"(in Tempo, tls_server_name)", err)
+		return fmt.Errorf("other nodes would refuse the certificate of this one: %w; add server_name (in Tempo, "+
+			"tls_server_name) to the certificates of all components, or list the names of ingesters, live-stores and "+
+			"generators in server.grpc_tls_config.component_names", err)
 	}
 	return nil
 }

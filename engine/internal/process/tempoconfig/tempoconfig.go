@@ -213,7 +213,7 @@ func Adapt(root *yaml.Node, s Schema) []string {
 	yamltree.Resolve(root)
 	keepKafkaTLS(root)
 	removeEmptyNames(root, s.Rings)
-	warnings := append(readHashRing(root), renameKeys(root)...)
+	warnings := slices.Concat(readHashRing(root), readClientTLS(root), readServerTLS(root), renameKeys(root))
 	warnings = append(warnings, removeZeros(root)...)
 	warnings = append(warnings, removeDisabledKafka(root)...)
 	warnings = append(warnings, readStorageCache(root)...)
