@@ -208,7 +208,7 @@ func (t *Tokens) authorize(authorization, orgID string, need Access) (string, er
 		return orgID, nil
 	}
 	for id := range strings.SplitSeq(wanted, "|") {
-		if !slices.Contains(token.Tenants, id) && id != "" { // handlers refuse an empty one
+		if id = tenant.WithoutMetadata(id); !slices.Contains(token.Tenants, id) && id != "" { // handlers refuse an empty one
 			return "", deniedError(fmt.Sprintf("the token does not permit access to tenant %q", id))
 		}
 	}

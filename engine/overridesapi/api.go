@@ -68,7 +68,8 @@ func (a *API) serve(w http.ResponseWriter, r *http.Request) error {
 		if id = r.Header.Get("X-Scope-OrgID"); id == "" {
 			return fail(http.StatusUnauthorized, "no org id: set the X-Scope-OrgID header to the tenant")
 		}
-		if err := tenant.Valid(id); err != nil {
+		var err error
+		if id, err = tenant.One(id); err != nil {
 			return httpError{http.StatusBadRequest, err}
 		}
 	}

@@ -315,5 +315,5 @@ func (r *Receiver) tenantOf(orgID string) (string, error) {
 	if orgID == "" {
 		return "", errors.New("no org id: set the X-Scope-OrgID header (gRPC: x-scope-orgid metadata) to the tenant of these spans")
 	}
-	return orgID, tenant.Valid(orgID)
+	return tenant.One(orgID)
 }

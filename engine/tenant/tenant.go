@@ -60,6 +60,29 @@ func allowed(c byte) bool {
 	return strings.IndexByte("!-_.*'()", c) >= 0
 }
 
+// WithoutMetadata returns the tenant of one entry of the header X-Scope-OrgID. Gateways of Grafana append metadata after a
+// colon, as in "team-a:product=k6", which Tempo ignores.
+func WithoutMetadata(entry string) string {
+	id, _, _ := strings.Cut(entry, ":")
+	return id
+}
+
+// One returns the tenant of a header that must name exactly one. The error wraps [ErrMissing] or [ErrInvalid].
+func One(header string) (string, error) {
+	if !strings.Contains(header, "|") {
+		id := WithoutMetadata(header)
+		return id, Valid(id)
+	}
+	ids, err := Split(header)
+	if err != nil {
+		return "", err
+	}
+	if len(ids) > 1 {
+		return "", fmt.Errorf("%w %q: it names several tenants", ErrInvalid, header)
+	}
+	return ids[0], nil
+}
+
 // Split returns the tenants of a query, which are separated by "|", sorted and
 // without duplicates. The error wraps [ErrMissing] or [ErrInvalid].
 func Split(list string) ([]string, error) {
@@ -67,8 +90,9 @@ func Split(list string) ([]string, error) {
 		return nil, fmt.Errorf("%w: more than %d tenants in one list", ErrInvalid, maxList)
 	}
 	ids := strings.Split(list, "|")
-	for _, id := range ids {
-		if err := Valid(id); err != nil {
+	for i, id := range ids {
+		ids[i] = WithoutMetadata(id)
+		if err := Valid(ids[i]); err != nil {
 			return nil, err
 		}
 	}

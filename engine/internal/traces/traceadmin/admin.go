@@ -78,10 +78,11 @@ func (a *API) tenantOf(orgID string) (string, error) {
 	case orgID == "":
 		return "", invalid("no org id: set the X-Scope-OrgID header to one tenant")
 	}
-	if err := tenant.Valid(orgID); err != nil {
+	id, err := tenant.One(orgID)
+	if err != nil {
 		return "", invalid("X-Scope-OrgID must name one tenant: %v", err)
 	}
-	return orgID, nil
+	return id, nil
 }
 
 // maxReason bounds a reason, in characters.
