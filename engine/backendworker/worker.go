@@ -182,8 +182,8 @@ func (w *Worker) clearScratch() error {
 	}
 	left, err := filepath.Glob(filepath.Join(w.cfg.Dir, scratchPrefix+"*"))
 	for _, dir := range left {
-		if err == nil {
-			err = os.RemoveAll(dir)
+		if err := os.RemoveAll(dir); err != nil {
+			w.log.Warn("an entry of the scratch folder cannot be removed and is skipped", "path", dir, "err", err)
 		}
 	}
 	return err

@@ -268,6 +268,13 @@ func (s *Scanner) list(ctx context.Context, prefix string, found map[string]map[
 		if t, ok := indexTenant(o.Name); ok {
 			indexes = append(indexes, t)
 		}
+		folder, isUnreadable := strings.CutSuffix(o.Name, "/"+bucket.Unreadable)
+		if isUnreadable { // it counts as a damaged block, which marks the results of its tenant and of no other
+			if !strings.Contains(folder, "/") {
+				folder += "/" + uuid.Nil.String()
+			}
+			o.Name, o.Size = folder+"/"+block.MetaName, -1
+		}
 		t, id, n, ok := splitName(o.Name)
 		if !ok {
 			return nil
@@ -279,6 +286,9 @@ func (s *Scanner) list(ctx context.Context, prefix string, found map[string]map[
 		if r == nil {
 			r = new(record)
 			found[t][id] = r
+		}
+		if isUnreadable {
+			r.err = fmt.Errorf("its folder or that of its tenant cannot be listed: %w", bucket.ErrDenied)
 		}
 		if n < 0 {
 			r.others = true

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/durable"
+	"github.com/ringctl/ringctl/engine/internal/checksum"
 )
 
 // tokensFileJSON is the content of the tokens file, which dskit uses as well: {"tokens":[1,2,3]}.
@@ -22,6 +23,9 @@ const maxTokensFile = 12 * MaxTokens
 
 // parseTokens returns the sorted distinct tokens of a tokens file.
 func parseTokens(b []byte) ([]uint32, error) {
+	if err := checksum.CheckJSON(b); err != nil {
+		return nil, err
+	}
 	var f tokensFileJSON
 	if err := json.Unmarshal(b, &f); err != nil {
 		return nil, err
@@ -63,7 +67,7 @@ func saveTokens(path string, tokens []uint32) error {
 	if err != nil {
 		return fmt.Errorf("save tokens: %w", err)
 	}
-	if err := durable.WriteFile(path, b); err != nil {
+	if err := durable.WriteFile(path, checksum.AddToJSON(b)); err != nil {
 		return fmt.Errorf("save tokens to %s: %w", path, err)
 	}
 	return nil

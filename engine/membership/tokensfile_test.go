@@ -38,6 +38,7 @@ func TestTokensFile(t *testing.T) {
 func TestTokensFileRefusals(t *testing.T) {
 	for name, content := range map[string]string{
 		"no JSON":       "tokens",
+		"changed":       `{"tokens":[3],"crc32c":"00000000"}`,
 		"not a number":  `{"tokens":["1"]}`,
 		"too big":       `{"tokens":[4294967296]}`,
 		"too many":      `{"tokens":[` + strings.Repeat("1,", MaxTokens) + `1]}`,

@@ -93,7 +93,7 @@ func (s *Store) dropDamagedLog() {
 }
 
 // loadBlocks opens the blocks of the folder and returns them by id. It renames
-// blocks that cannot be opened, so that an operator can examine them.
+// blocks that cannot be opened, so that an operator can examine them. A store without a log removes all.
 func (s *Store) loadBlocks() (map[block.ID]*localBlock, error) {
 	done := map[block.ID]*localBlock{}
 	tenants, err := os.ReadDir(s.blocksDir())
@@ -125,9 +125,9 @@ func (s *Store) loadBlock(tenantID, name string, done map[block.ID]*localBlock) 
 	case !isBlockFolder(dir):
 		s.log.Warn("recent spans: an entry is not a block and is skipped", "path", dir)
 		return nil
-	case strings.HasSuffix(name, tmpSuffix) || isOrphan(dir):
+	case strings.HasSuffix(name, tmpSuffix) || isOrphan(dir) || s.cfg.BlockID != nil:
 		if err := os.RemoveAll(dir); err != nil {
-			return fmt.Errorf("remove unfinished block: %w", err)
+			s.log.Error("recent spans: a folder that is not needed cannot be removed and is skipped", "err", err)
 		}
 		return nil
 	case strings.HasSuffix(name, damagedSuffix):

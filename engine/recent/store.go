@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"maps"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -210,11 +209,6 @@ func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Store, erro
 	var err error
 	if s.m, err = newMetrics(s, reg); err != nil {
 		return nil, fmt.Errorf("open recent store: %w", err)
-	}
-	if cfg.BlockID != nil {
-		if err = os.RemoveAll(s.blocksDir()); err != nil {
-			return nil, fmt.Errorf("open recent store: %w", err)
-		}
 	}
 	if s.bucket, err = local.Open(s.blocksDir()); err != nil {
 		return nil, fmt.Errorf("open recent store: %w", err)
@@ -503,7 +497,8 @@ func (s *Store) Close() error {
 	s.m.unregister()
 	err := errors.Join(s.wal.Close(), s.releaseWriters(math.MaxInt64))
 	if s.cfg.BlockID != nil { // no later store reads them, and they may have traces that will be deleted
-		err = errors.Join(err, os.RemoveAll(s.blocksDir()))
+		_, failed := s.loadBlocks() // removes them
+		err = errors.Join(err, failed)
 	}
 	return err
 }

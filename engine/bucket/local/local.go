@@ -311,6 +311,9 @@ func (b *Bucket) walk(ctx context.Context, folder, prefix string, f func(bucket.
 	if errors.Is(err, fs.ErrNotExist) || isNotDir(err) {
 		return nil
 	}
+	if errors.Is(err, fs.ErrPermission) && !strings.HasPrefix(prefix, "~") && folder != "" && folder != prefix {
+		return b.listUnreadable(folder, prefix, f)
+	}
 	if err != nil {
 		return b.wrapError("list", prefix, err)
 	}
@@ -340,6 +343,18 @@ func (b *Bucket) walk(ctx context.Context, folder, prefix string, f func(bucket.
 		}
 	}
 	return nil
+}
+
+// listUnreadable lists [bucket.Unreadable] for a folder that belongs to another user, such as lost+found.
+func (b *Bucket) listUnreadable(folder, prefix string, f func(bucket.Object) error) error {
+	if !strings.HasPrefix(folder, prefix) {
+		return nil
+	}
+	o := bucket.Object{Name: folder + bucket.Unreadable, Modified: time.Now()}
+	if info, err := os.Stat(filepath.Join(b.root, filepath.FromSlash(folder))); err == nil {
+		o.Modified = info.ModTime()
+	}
+	return f(o)
 }
 
 func sortName(e fs.DirEntry) string {

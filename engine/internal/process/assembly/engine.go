@@ -176,6 +176,7 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 		return err
 	}
 	cfg := e.cfg.Storage.Trace
+	e.nameForeignEntries(&cfg.BucketConfig)
 	e.bucket = sharedbucket.Wrap(e.bucket, cfg.SharedWithTempo)
 	cache := cacheBytes(cfg.CacheBytes, debug.SetMemoryLimit(-1), memlimit.FromSystem)
 	catalogConfig := catalog.Config{Poll: cfg.Poll, CacheBytes: cache}
@@ -211,6 +212,9 @@ func (e *Engine) openRings() (err error) {
 	e.rings.services = nil
 	e.closers = append(e.closers, e.rings.close)
 	e.peers = peer.NewClient(e.nodeTLS.Dialing)
+	if l := e.cfg.Server.GRPCTLS; l != nil && l.ComponentNames != "" {
+		e.peers.CallQueriersWith(e.nodeTLS.DialingQueriers)
+	}
 	e.peers.Bound(e.memory)
 	e.closers = append(e.closers, e.peers.Close)
 	e.services = append(e.services, service{"idle connections", e.closeIdle})

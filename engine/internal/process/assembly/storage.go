@@ -3,6 +3,9 @@ package assembly
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/bucket"
@@ -13,6 +16,7 @@ import (
 	"github.com/ringctl/ringctl/engine/gossip"
 	"github.com/ringctl/ringctl/engine/internal/cluster/identity"
 	"github.com/ringctl/ringctl/engine/internal/process/config"
+	"github.com/ringctl/ringctl/engine/tenant"
 )
 
 // openTimeout bounds the first call to the bucket.
@@ -85,4 +89,17 @@ func bucketLocation(c *config.BucketConfig) string {
 		return "azure://" + c.Azure.Container
 	}
 	return c.Local.Path
+}
+
+// nameForeignEntries logs what the folder of a local bucket has besides tenants and the folders of tempod.
+func (e *Engine) nameForeignEntries(c *config.BucketConfig) {
+	if c.Backend != "local" {
+		return
+	}
+	entries, _ := os.ReadDir(c.Local.Path) // the catalog reports an error
+	for _, entry := range entries {
+		if name := entry.Name(); !entry.IsDir() || (tenant.Valid(name) != nil && !strings.HasPrefix(name, "~")) {
+			e.log.Warn("an entry of the bucket is not a tenant and is skipped", "path", filepath.Join(c.Local.Path, name))
+		}
+	}
 }

@@ -98,7 +98,10 @@ func (d *Disk) scan() error {
 	var found []*diskFile
 	for _, entry := range entries {
 		r, ok := parseFileName(entry.Name())
-		if !ok {
+		if !ok || !entry.Type().IsRegular() {
+			if entry.Name() != folderlock.Name {
+				d.log.Warn("an entry is not a part of the disk cache and is skipped", "dir", d.dir, "name", entry.Name())
+			}
 			continue
 		}
 		if info, err := entry.Info(); err == nil && info.Size() == fileSize(r.size()) {
