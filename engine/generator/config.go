@@ -12,7 +12,9 @@ type Config struct {
 	CollectionInterval time.Duration
 	StaleDuration      time.Duration // a series without new spans ends after it
 	MaxLabelValue      int           // bytes
-	Slack              time.Duration // spans that ended longer ago are left out; 0: none are
+	MaxLabelName       int           // bytes
+	Limiter            string        // [LimitSeries] or [LimitEntities] selects one of the two limits; empty: both apply
+	Slack              time.Duration // spans that end further from now are left out; 0: none are
 	Processor          tenant.GeneratorProcessors
 	ExternalLabels     map[string]string // added to the samples of remote write
 	Instance           string            // distinguishes the series of generators in remote write
@@ -20,6 +22,12 @@ type Config struct {
 	MultiTenant        bool
 	Limits             func(tenantID string) tenant.Limits
 }
+
+// Values of [Config].Limiter.
+const (
+	LimitSeries   = "series"
+	LimitEntities = "entity"
+)
 
 // DefaultProcessors returns the settings of the processors, which are Tempo's but for the time that the spans of a
 // request may be apart.

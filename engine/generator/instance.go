@@ -3,6 +3,7 @@ package generator
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"hash/maphash"
@@ -17,11 +18,13 @@ import (
 
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/ringctl/ringctl/engine/durable"
 	"github.com/ringctl/ringctl/engine/generator/processor"
 	"github.com/ringctl/ringctl/engine/generator/registry"
 	"github.com/ringctl/ringctl/engine/generator/remotewrite"
+	"github.com/ringctl/ringctl/engine/internal/checksum"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -75,9 +78,16 @@ func (i *instance) configure(now time.Time) {
 	l, c := i.limits, i.g.cfg
 	i.registry.SetTime(now)
 	mode := l.GenerateNativeHistograms
+	switch c.Limiter {
+	case LimitSeries:
+		l.MaxActiveEntities = 0
+	case LimitEntities:
+		l.MaxActiveSeries = 0
+	}
 	i.registry.Configure(registry.Config{
 		MaxSeries: l.MaxActiveSeries, MaxEntities: l.MaxActiveEntities, MaxLabelValues: l.MaxCardinalityPerLabel, MaxValueLength: c.MaxLabelValue,
-		StaleAfter: c.StaleDuration, ExemplarLabel: cmp.Or(l.TraceIDLabelName, "traceID"),
+		MaxNameLength: c.MaxLabelName,
+		StaleAfter:    c.StaleDuration, ExemplarLabel: cmp.Or(l.TraceIDLabelName, "traceID"),
 		Histograms: registry.HistogramConfig{Native: mode == "native" || mode == "both", NoClassic: mode == "native",
 			Factor: cmp.Or(l.NativeHistogramBucketFactor, 1.1), MaxBuckets: cmp.Or(l.NativeHistogramMaxBucketNumber, 100)},
 	})
@@ -90,7 +100,11 @@ func (i *instance) configure(now time.Time) {
 	var keep []string
 	spans := processor.Subprocessors{Count: on("span-metrics", "span-metrics-count"), Latency: on("span-metrics", "span-metrics-latency"), Size: on("span-metrics", "span-metrics-size")}
 	if spans != (processor.Subprocessors{}) {
-		i.processors = append(i.processors, processor.NewSpanMetrics(i.registry, p.SpanMetrics, spans))
+		metrics := processor.NewSpanMetrics(i.registry, p.SpanMetrics, spans)
+		if l.SpanNameSanitization == "enabled" {
+			metrics.SanitizeNames()
+		}
+		i.processors = append(i.processors, metrics)
 		keep = append(keep, processor.SpanMetricsGroup)
 		if p.SpanMetrics.TargetInfo == tenant.On {
 			keep = append(keep, processor.TargetInfoGroup)
@@ -206,7 +220,7 @@ func (w *walker) Span(raw []byte) error {
 		w.counts.repeated++
 		return nil
 	}
-	if slack := w.i.slack; slack > 0 && int64(s.End) < w.now.Add(-slack).UnixNano() {
+	if slack := w.i.slack; slack > 0 && w.now.Sub(time.Unix(0, int64(s.End))).Abs() > slack {
 		w.counts.late++
 		return nil
 	}
@@ -252,6 +266,9 @@ func (i *instance) collectLocked(now time.Time, send bool) error {
 		gone = i.registry.Expire()
 	}
 	families, disabled := i.registry.Gather(), limits.DisableCollection
+	if send {
+		i.registry.ResetCoarse(limits.NativeHistogramMinReset.Std())
+	}
 	i.saving, i.unsaved = i.unsaved, positions{}
 	saved := families
 	if len(i.counted) > 0 {
@@ -296,20 +313,27 @@ func writeFamilies(path string, families []*dto.MetricFamily) error {
 		}
 		return nil
 	}
-	var b bytes.Buffer
-	e := expfmt.NewEncoder(&b, expfmt.NewFormat(expfmt.TypeProtoDelim))
-	for _, f := range families {
-		if err := e.Encode(f); err != nil {
+	var data []byte
+	for i, f := range families {
+		size := proto.Size(f)
+		if i == len(families)-1 { // its last field is the checksum of the file
+			size += checksum.ProtoSize
+		}
+		var err error
+		if data, err = (proto.MarshalOptions{}).MarshalAppend(binary.AppendUvarint(data, uint64(size)), f); err != nil {
 			return err
 		}
 	}
-	return durable.WriteFile(path, b.Bytes())
+	return durable.WriteFile(path, checksum.AddToProto(data))
 }
 
 func readFamilies(path string) ([]*dto.MetricFamily, error) {
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
+	}
+	if err == nil {
+		_, err = checksum.CutProto(data)
 	}
 	if err != nil {
 		return nil, err

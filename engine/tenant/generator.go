@@ -23,7 +23,7 @@ type MetricsGenerator struct {
 	CollectionInterval Duration `yaml:"collection_interval"`
 	// DisableCollection makes no samples, only the generator's own metrics about the series.
 	DisableCollection bool `yaml:"disable_collection"`
-	// IngestionTimeRangeSlack leaves out spans that ended longer ago than this, 0: the generator's.
+	// IngestionTimeRangeSlack leaves out spans that end further from now than this, 0: the generator's.
 	IngestionTimeRangeSlack Duration `yaml:"ingestion_time_range_slack"`
 	// GenerateNativeHistograms is "classic", "native" or "both"; empty is classic.
 	GenerateNativeHistograms       string   `yaml:"generate_native_histograms"`
@@ -174,8 +174,9 @@ func overlay(dst, src reflect.Value) {
 func (g *MetricsGenerator) Ignored() []string {
 	var keys []string
 	for key, set := range map[string]bool{
-		"processors: local-blocks": slices.Contains(g.Processors, "local-blocks"), "span_name_sanitization": g.SpanNameSanitization != "" && g.SpanNameSanitization != "disabled",
-		"native_histogram_min_reset_duration": g.NativeHistogramMinReset != 0, "forwarder": g.Forwarder.QueueSize != 0 || g.Forwarder.Workers != 0,
+		"processors: local-blocks": slices.Contains(g.Processors, "local-blocks"),
+		"span_name_sanitization":   !slices.Contains([]string{"", "disabled", "enabled"}, g.SpanNameSanitization),
+		"forwarder":                g.Forwarder.QueueSize != 0 || g.Forwarder.Workers != 0,
 	} {
 		if set {
 			keys = append(keys, "metrics_generator."+key)

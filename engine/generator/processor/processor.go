@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/generator/registry"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -173,8 +174,8 @@ func startsWithDigit(s string) bool { return s != "" && '0' <= s[0] && s[0] <= '
 
 // dimensionName returns the label of an attribute in span metrics. The names of intrinsic labels are reserved even
 // where those are off, and so are job and instance with target info.
-func dimensionName(attribute string, targetInfo bool) string {
-	name := LabelName(attribute)
+func dimensionName(r *registry.Registry, attribute string, targetInfo bool) string {
+	name := r.CutName(LabelName(attribute))
 	switch name {
 	case "service", "span_name", "span_kind", "status_code", "status_message":
 		return "__" + name

@@ -100,7 +100,7 @@ func NewServiceGraphs(r *registry.Registry, c tenant.ServiceGraphs, sub Subproce
 		metrics[p.metrics.info].Kind = registry.Gauge
 	}
 	var labels []string
-	for _, name := range p.labels() {
+	for _, name := range p.labels(r) {
 		if !slices.Contains(labels, name) {
 			labels = append(labels, name)
 		}
@@ -121,16 +121,16 @@ func NewServiceGraphs(r *registry.Registry, c tenant.ServiceGraphs, sub Subproce
 	return p
 }
 
-func (p *ServiceGraphs) labels() []string {
+func (p *ServiceGraphs) labels(r *registry.Registry) []string {
 	names := []string{"client", "server", "connection_type"}
 	if p.cfg.VirtualNodeLabel == tenant.On {
 		names = append(names, "virtual_node")
 	}
 	for _, d := range p.cfg.Dimensions {
 		if p.cfg.ClientServerPrefix == tenant.On {
-			names = append(names, LabelName("client_"+d), LabelName("server_"+d))
+			names = append(names, r.CutName(LabelName("client_"+d)), r.CutName(LabelName("server_"+d)))
 		} else {
-			names = append(names, LabelName(d))
+			names = append(names, r.CutName(LabelName(d)))
 		}
 	}
 	return names

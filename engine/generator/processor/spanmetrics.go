@@ -28,6 +28,7 @@ type SpanMetrics struct {
 	target     *targetInfo
 	targetDue  bool // no span of the resource has passed the filter yet
 	resource   *Resource
+	patterns   namePatterns // nil unless names are sanitized
 }
 
 // intrinsic is a label that does not come from an attribute.
@@ -105,7 +106,7 @@ func (p *SpanMetrics) dimensionLabels(c tenant.SpanMetrics, names []string) []st
 		return len(keys) - 1
 	}
 	add := func(name string, l label) {
-		name = dimensionName(name, c.TargetInfo == tenant.On)
+		name = dimensionName(p.registry, name, c.TargetInfo == tenant.On)
 		if i := slices.Index(names, name); i >= 0 {
 			p.labels[i-len(p.intrinsic)] = l // the last one with a name counts
 			return
@@ -125,6 +126,9 @@ func (p *SpanMetrics) dimensionLabels(c tenant.SpanMetrics, names []string) []st
 	p.dimensions = newAttributes(keys)
 	return names
 }
+
+// SanitizeNames replaces the parts of span names that vary, such as IDs, by a placeholder.
+func (p *SpanMetrics) SanitizeNames() { p.patterns = namePatterns{} }
 
 // Resource implements [Processor].
 func (p *SpanMetrics) Resource(r *Resource) {
@@ -170,7 +174,7 @@ func (p *SpanMetrics) intrinsicValue(is intrinsic, s *Span) []byte {
 	case service:
 		return p.resource.Service
 	case spanName:
-		return s.Name
+		return p.patterns.of(s.Name)
 	case spanKind:
 		return enumName(kindNames, s.Kind)
 	case statusCode:

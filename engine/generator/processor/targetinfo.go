@@ -11,6 +11,7 @@ import (
 
 // targetInfo generates a series for each resource, with its attributes as labels.
 type targetInfo struct {
+	registry *registry.Registry
 	group    *registry.Group
 	excluded []string
 	instance bool
@@ -21,6 +22,7 @@ const TargetInfoGroup = "target-info"
 
 func newTargetInfo(r *registry.Registry, c tenant.SpanMetrics) *targetInfo {
 	return &targetInfo{
+		registry: r,
 		group:    r.Group(TargetInfoGroup, nil, registry.Metric{Name: "traces_target_info", Help: "Attributes of the sources of spans.", Kind: registry.Gauge}),
 		excluded: append(slices.Clone(identity), c.TargetInfoExcluded...), instance: c.InstanceLabel != tenant.Off,
 	}
@@ -30,7 +32,7 @@ func (t *targetInfo) update(r *Resource) {
 	values := map[string]string{} // the last attribute with a label's name counts
 	trace.EachResourceAttr(r.Raw, func(a *trace.Attr) {
 		if key := string(a.Key); key != "" && !startsWithDigit(key) && !slices.Contains(t.excluded, key) {
-			values[dimensionName(key, true)] = LabelValue(&a.Value)
+			values[dimensionName(t.registry, key, true)] = LabelValue(&a.Value)
 		}
 	})
 	var labels []registry.Label

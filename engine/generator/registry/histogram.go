@@ -37,6 +37,7 @@ type histogram struct {
 	counts    []float64  // by bucket; the last one is beyond all bounds
 	exemplars []exemplar // by bucket: the first of the present interval, or the last known
 	native    *native
+	reset     int64  // see Registry.ResetCoarse; Unix nanoseconds
 	fresh     uint64 // bit i: exemplars[i] is of the present interval; saves reading it
 }
 

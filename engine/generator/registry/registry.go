@@ -33,6 +33,7 @@ type Config struct {
 	MaxEntities    int // distinct label sets
 	MaxLabelValues int // distinct values of one label
 	MaxValueLength int // bytes of a label value; longer ones are cut
+	MaxNameLength  int // likewise, see [Registry.CutName]
 	StaleAfter     time.Duration
 	Histograms     HistogramConfig
 	ExemplarLabel  string // name of the exemplar label that holds the trace id
@@ -135,6 +136,33 @@ func (r *Registry) Expire() []*dto.MetricFamily {
 	}
 	r.renewDemand(len(gone) > 0)
 	return gone
+}
+
+// CutName returns a label name of ASCII characters, cut to [Config.MaxNameLength].
+func (r *Registry) CutName(name string) string {
+	if most := r.cfg.MaxNameLength; most > 0 && len(name) > most {
+		return name[:most]
+	}
+	return name
+}
+
+// ResetCoarse restarts the native histograms that have lost resolution, each at most once in a period; 0 restarts none.
+// Call it right after a collection that is sent, so that no observation is lost.
+func (r *Registry) ResetCoarse(period time.Duration) {
+	if period <= 0 || !r.cfg.Histograms.Native {
+		return
+	}
+	now, schema := r.now.UnixNano(), schemaOf(r.cfg.Histograms.Factor)
+	for _, g := range r.groups {
+		for _, s := range g.all {
+			for i, h := range s.histograms {
+				if h != nil && h.native.schema < schema && now-max(s.created, h.reset) >= int64(period) {
+					s.histograms[i] = newHistogram(r.cfg.Histograms, len(g.metrics[i].Buckets))
+					s.histograms[i].reset = now
+				}
+			}
+		}
+	}
 }
 
 // Stats describes the series of a registry.

@@ -184,3 +184,24 @@ func TestLabelValuesAreValidText(t *testing.T) {
 		}
 	}
 }
+
+func TestCoarseHistogramsRestartAfterAPeriod(t *testing.T) {
+	r := New(Config{Histograms: HistogramConfig{Native: true, Factor: 1.1, MaxBuckets: 2}})
+	r.SetTime(start)
+	g := requests(r)
+	for path, values := range map[string][]float64{"wide": {1, 10, 100}, "narrow": {1}} {
+		for _, v := range values {
+			g.Series([][]byte{[]byte(path), nil}).Observe(1, v, 1, &trace.ID{})
+		}
+	}
+	for _, step := range []struct {
+		after, period time.Duration
+		want          uint64
+	}{{time.Hour, 0, 4}, {time.Hour, 2 * time.Hour, 4}, {2 * time.Hour, 2 * time.Hour, 1}} {
+		r.SetTime(start.Add(step.after))
+		r.ResetCoarse(step.period)
+		if _, got := total(r.Gather()); got != step.want {
+			t.Errorf("%+v: got %d observations", step, got)
+		}
+	}
+}

@@ -90,7 +90,7 @@ func (e *encoder) histogram(f *dto.MetricFamily, m *dto.Metric) {
 	for _, b := range h.GetBucket() {
 		le := "+Inf"
 		if !math.IsInf(b.GetUpperBound(), 1) {
-			le = strconv.FormatFloat(b.GetUpperBound(), 'g', -1, 64)
+			le = strconv.FormatFloat(b.GetUpperBound(), 'f', -1, 64)
 		}
 		ts := e.number(f, f.GetName()+"_bucket", m, le, float64(b.GetCumulativeCount()), created, kind)
 		e.exemplar(ts, b.GetExemplar())
@@ -122,16 +122,19 @@ func (e *encoder) number(f *dto.MetricFamily, name string, m *dto.Metric, le str
 // series adds a series without samples. It returns nil for one that write_relabel_configs drop.
 func (e *encoder) series(f *dto.MetricFamily, name string, m *dto.Metric, le string, kind writev2.Metadata_MetricType) *writev2.TimeSeries {
 	e.labels = append(e.labels[:0], label{"__name__", name})
-	for _, l := range m.GetLabel() {
-		e.labels = append(e.labels, label{l.GetName(), l.GetValue()})
+	if le != "" {
+		e.labels = append(e.labels, label{"le", le})
 	}
 	for _, l := range e.external {
-		if !slices.ContainsFunc(e.labels, func(have label) bool { return have.name == l.name }) {
+		if l.name != "__name__" && (l.name != "le" || le == "") {
 			e.labels = append(e.labels, l)
 		}
 	}
-	if le != "" {
-		e.labels = append(e.labels, label{"le", le})
+	for _, l := range m.GetLabel() {
+		// As in Tempo, an external label wins, so no span can choose the label that names its tenant.
+		if _, isExternal := e.s.Labels[l.GetName()]; !isExternal {
+			e.labels = append(e.labels, label{l.GetName(), l.GetValue()})
+		}
 	}
 	e.labels = applyRelabel(e.cfg.Relabel, e.labels)
 	if len(e.labels) == 0 {

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -33,7 +35,10 @@ type queued struct {
 	written time.Time
 }
 
-func openQueue(dir string, most int64) (*queue, error) {
+// queuedName matches the files of a queue, and those that a crash has left unfinished.
+var queuedName = regexp.MustCompile(`^([0-9a-f]{16})\.v[12](\.tmp-\d+)?$`)
+
+func openQueue(dir string, most int64, log *slog.Logger) (*queue, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -43,18 +48,17 @@ func openQueue(dir string, most int64) (*queue, error) {
 		return nil, err
 	}
 	for _, e := range entries {
+		path, parts := filepath.Join(dir, e.Name()), queuedName.FindStringSubmatch(e.Name())
 		info, err := e.Info()
-		if err != nil {
-			return nil, err
-		}
-		number, _, _ := strings.Cut(e.Name(), ".")
-		n, err := strconv.ParseUint(number, 16, 64)
-		if err != nil || strings.Contains(e.Name(), ".tmp-") { // left by a crash
-			if err := os.Remove(filepath.Join(dir, e.Name())); err != nil {
-				return nil, err
-			}
+		if err != nil || parts == nil || !info.Mode().IsRegular() {
+			log.Warn("remote write: an entry is not a part of the queue and is skipped", "path", path)
 			continue
 		}
+		if parts[2] != "" {
+			_ = os.Remove(path) // the next start tries again
+			continue
+		}
+		n, _ := strconv.ParseUint(parts[1], 16, 64) // 16 digits fit
 		q.files = append(q.files, queued{e.Name(), info.Size(), info.ModTime()})
 		q.bytes += info.Size()
 		q.next = n + 1

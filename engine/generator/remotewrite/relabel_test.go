@@ -40,17 +40,7 @@ func TestRelabel(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", rules, err)
 		}
-		var got []string
-		encode(s, &e, func(r *writev2.Request) {
-			for _, ts := range r.Timeseries {
-				var words []string
-				for _, ref := range ts.LabelsRefs {
-					words = append(words, r.Symbols[ref])
-				}
-				got = append(got, strings.Join(words, " "))
-			}
-		})
-		if !slices.Equal(got, want) {
+		if got := seriesOf(s, &e); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", rules, got, want)
 		}
 	}
@@ -67,4 +57,32 @@ func TestRelabelRefusesBadRules(t *testing.T) {
 			t.Errorf("%s: got %v, want an error with %q", rules, err, want)
 		}
 	}
+}
+
+func TestLabelsAreThoseOfTempo(t *testing.T) {
+	s, e := collection(1), DefaultEndpoint()
+	s.Labels = map[string]string{"team": "external"}
+	s.Families = []*dto.MetricFamily{{Name: new("h"), Type: dto.MetricType_HISTOGRAM.Enum(), Metric: []*dto.Metric{{
+		Label:     []*dto.LabelPair{{Name: new("team"), Value: new("own")}},
+		Histogram: &dto.Histogram{Bucket: []*dto.Bucket{{UpperBound: new(0.00001)}, {UpperBound: new(1e6)}}},
+	}}}}
+	want := []string{"__name__ h_bucket le 0.00001 team external", "__name__ h_bucket le 1000000 team external",
+		"__name__ h_sum team external", "__name__ h_count team external"}
+	if got := seriesOf(s, &e); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// seriesOf returns the names and values of the labels that an endpoint gets.
+func seriesOf(s *Samples, e *EndpointConfig) (all []string) {
+	encode(s, e, func(r *writev2.Request) {
+		for _, ts := range r.Timeseries {
+			var words []string
+			for _, ref := range ts.LabelsRefs {
+				words = append(words, r.Symbols[ref])
+			}
+			all = append(all, strings.Join(words, " "))
+		}
+	})
+	return all
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/klauspost/compress/s2"
 	"github.com/prometheus/client_golang/exp/api/remote"
+
+	"github.com/ringctl/ringctl/engine/internal/checksum"
 )
 
 // run sends files until ctx has ended and none is left, or sending ends.
@@ -67,6 +69,9 @@ func (s *sender) sendAll(ctx context.Context, collected time.Time, version strin
 // send retries a request until it is accepted or permanently rejected.
 func (s *sender) send(ctx context.Context, version string, packed []byte) {
 	request, err := s2.Decode(nil, packed)
+	if err == nil {
+		request, err = checksum.CutProto(request)
+	}
 	if err != nil {
 		s.w.metrics.dropped.WithLabelValues(s.tenant, "damaged").Inc()
 		s.w.log.Error("remote-write queue has an unreadable request, it is skipped", "dir", s.dir, "err", err)

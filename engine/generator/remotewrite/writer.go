@@ -27,6 +27,7 @@ import (
 	writev2 "github.com/prometheus/client_golang/exp/api/remote/genproto/v2"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/ringctl/ringctl/engine/internal/checksum"
 	"github.com/ringctl/ringctl/engine/tenant"
 )
 
@@ -85,10 +86,9 @@ func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Writer, err
 	}
 	for _, t := range tenants {
 		if !t.IsDir() || tenant.Valid(t.Name()) != nil {
-			continue
-		}
-		if err := w.open(t.Name()); err != nil {
-			return nil, err
+			log.Warn("remote write: an entry is not a tenant and is skipped", "path", filepath.Join(cfg.Dir, t.Name()))
+		} else if err := w.open(t.Name()); err != nil { // each collection of that tenant tries again
+			log.Error("remote write: a folder cannot be used and is skipped", "err", err)
 		}
 	}
 	return w, nil
@@ -105,7 +105,7 @@ func (w *Writer) open(tenantID string) error {
 			h.Write([]byte(e.URL))
 			name = fmt.Sprintf("%08x", h.Sum32())
 		}
-		q, err := openQueue(filepath.Join(w.cfg.Dir, tenantID, url.PathEscape(name)), w.cfg.QueueBytes)
+		q, err := openQueue(filepath.Join(w.cfg.Dir, tenantID, url.PathEscape(name)), w.cfg.QueueBytes, w.log)
 		if err != nil {
 			return fmt.Errorf("remote write: queue of tenant %s: %w", tenantID, err)
 		}
@@ -190,7 +190,7 @@ func (s *sender) append(samples *Samples) error {
 	var failed error
 	encode(samples, s.endpoint, func(r *writev2.Request) {
 		b, err := marshal(r)
-		packed, failed = append(packed, bytes.Clone(s2.EncodeSnappy(nil, b))), cmp.Or(failed, err)
+		packed, failed = append(packed, bytes.Clone(s2.EncodeSnappy(nil, checksum.AddToProto(b)))), cmp.Or(failed, err)
 	})
 	if len(packed) == 0 || failed != nil {
 		return failed

@@ -182,7 +182,7 @@ func TestRefusedSamplesDoNotBlock(t *testing.T) {
 }
 
 func TestFullQueueDropsTheOldest(t *testing.T) {
-	q, err := openQueue(t.TempDir(), 250)
+	q, err := openQueue(t.TempDir(), 250, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -79,7 +79,7 @@ keys:
             max_recv_msg_size_mib: number
             middlewares: is not supported; extensions of the Collector do not exist; authenticate senders with tenants.token_file or client certificates
             socket_buffer_size: number
-            tls: {ca_file: any, ca_pem: 'is not supported; use cert_file, key_file and client_ca_file', cert_file: any, cert_pem: 'is not supported; use cert_file, key_file and client_ca_file', cipher_suites: any, client_auth_type: any, client_ca_file: any, client_ca_file_reload: any, curve_preferences: is not supported; set min_version and cipher_suites, include_system_ca_certs_pool: 'is not supported; use cert_file, key_file and client_ca_file', key_file: any, key_pem: 'is not supported; use cert_file, key_file and client_ca_file', max_version: is not supported; set min_version and cipher_suites, min_version: any, server_name: any, tpm: 'is not supported; use cert_file, key_file and client_ca_file'}
+            tls: {ca_file: any, ca_pem: 'is not supported; use cert_file, key_file and client_ca_file', call_cert_file: any, call_key_file: any, cert_file: any, cert_pem: 'is not supported; use cert_file, key_file and client_ca_file', cipher_suites: any, client_auth_type: any, client_ca_file: any, client_ca_file_reload: any, component_names: any, curve_preferences: is not supported; set min_version and cipher_suites, include_system_ca_certs_pool: 'is not supported; use cert_file, key_file and client_ca_file', insecure_skip_verify: switch, key_file: any, key_pem: 'is not supported; use cert_file, key_file and client_ca_file', max_version: is not supported; set min_version and cipher_suites, min_version: any, server_name: any, tpm: 'is not supported; use cert_file, key_file and client_ca_file'}
             transport: any
             workers: number
           thrift_binary:
@@ -87,14 +87,14 @@ keys:
             max_concurrent_streams: number
             max_recv_msg_size_mib: number
             socket_buffer_size: number
-            tls: {ca_file: any, cert_file: any, cipher_suites: any, client_auth_type: any, client_ca_file: any, key_file: any, min_version: any, server_name: any}
+            tls: {ca_file: any, call_cert_file: any, call_key_file: any, cert_file: any, cipher_suites: any, client_auth_type: any, client_ca_file: any, component_names: any, insecure_skip_verify: switch, key_file: any, min_version: any, server_name: any}
             workers: number
           thrift_compact:
             endpoint: any
             max_concurrent_streams: number
             max_recv_msg_size_mib: number
             socket_buffer_size: number
-            tls: {ca_file: any, cert_file: any, cipher_suites: any, client_auth_type: any, client_ca_file: any, key_file: any, min_version: any, server_name: any}
+            tls: {ca_file: any, call_cert_file: any, call_key_file: any, cert_file: any, cipher_suites: any, client_auth_type: any, client_ca_file: any, component_names: any, insecure_skip_verify: switch, key_file: any, min_version: any, server_name: any}
             workers: number
           thrift_http:
             auth: is not supported; extensions of the Collector do not exist; authenticate senders with tenants.token_file or client certificates
@@ -114,7 +114,7 @@ keys:
             read_timeout: duration
             response_headers: any
             socket_buffer_size: number
-            tls: {ca_file: any, ca_pem: 'is not supported; use cert_file, key_file and client_ca_file', cert_file: any, cert_pem: 'is not supported; use cert_file, key_file and client_ca_file', cipher_suites: any, client_auth_type: any, client_ca_file: any, client_ca_file_reload: any, curve_preferences: is not supported; set min_version and cipher_suites, include_system_ca_certs_pool: 'is not supported; use cert_file, key_file and client_ca_file', key_file: any, key_pem: 'is not supported; use cert_file, key_file and client_ca_file', max_version: is not supported; set min_version and cipher_suites, min_version: any, server_name: any, tpm: 'is not supported; use cert_file, key_file and client_ca_file'}
+            tls: {ca_file: any, ca_pem: 'is not supported; use cert_file, key_file and client_ca_file', call_cert_file: any, call_key_file: any, cert_file: any, cert_pem: 'is not supported; use cert_file, key_file and client_ca_file', cipher_suites: any, client_auth_type: any, client_ca_file: any, client_ca_file_reload: any, component_names: any, curve_preferences: is not supported; set min_version and cipher_suites, include_system_ca_certs_pool: 'is not supported; use cert_file, key_file and client_ca_file', insecure_skip_verify: switch, key_file: any, key_pem: 'is not supported; use cert_file, key_file and client_ca_file', max_version: is not supported; set min_version and cipher_suites, min_version: any, server_name: any, tpm: 'is not supported; use cert_file, key_file and client_ca_file'}
             traces_url_path: any
             transport: any
             workers: number
@@ -173,7 +173,7 @@ keys:
             max_recv_msg_size_mib: number
             middlewares: is not supported; extensions of the Collector do not exist; authenticate senders with tenants.token_file or client certificates
             socket_buffer_size: number
-            tls: {ca_file: any, ca_pem: 'is not supported; use cert_file, key_file and client_ca_file', cert_file: any, cert_pem: 'is not supported; use cert_file, key_file and client_ca_file', cipher_suites: any, client_auth_type: any, client_ca_file: any, client_ca_file_reload: any, curve_preferences: is not supported; set min_version and cipher_suites, include_system_ca_certs_pool: 'is not supported; use cert_file, key_file and client_ca_file', key_file: any, key_pem: 'is not supported; use cert_file, key_file and client_ca_file', max_version: is not supported; set min_version and cipher_suites, min_version: any, server_name: any, tpm: 'is not supported; use cert_file, key_file and client_ca_file'}
+            tls: {ca_file: any, ca_pem: 'is not supported; use cert_file, key_file and client_ca_file', call_cert_file: any, call_key_file: any, cert_file: any, cert_pem: 'is not supported; use cert_file, key_file and client_ca_file', cipher_suites: any, client_auth_type: any, client_ca_file: any, client_ca_file_reload: any, component_names: any, curve_preferences: is not supported; set min_version and cipher_suites, include_system_ca_certs_pool: 'is not supported; use cert_file, key_file and client_ca_file', insecure_skip_verify: switch, key_file: any, key_pem: 'is not supported; use cert_file, key_file and client_ca_file', max_version: is not supported; set min_version and cipher_suites, min_version: any, server_name: any, tpm: 'is not supported; use cert_file, key_file and client_ca_file'}
             transport: any
             workers: number
           http:
@@ -194,7 +194,7 @@ keys:
             read_timeout: duration
             response_headers: any
             socket_buffer_size: number
-            tls: {ca_file: any, ca_pem: 'is not supported; use cert_file, key_file and client_ca_file', cert_file: any, cert_pem: 'is not supported; use cert_file, key_file and client_ca_file', cipher_suites: any, client_auth_type: any, client_ca_file: any, client_ca_file_reload: any, curve_preferences: is not supported; set min_version and cipher_suites, include_system_ca_certs_pool: 'is not supported; use cert_file, key_file and client_ca_file', key_file: any, key_pem: 'is not supported; use cert_file, key_file and client_ca_file', max_version: is not supported; set min_version and cipher_suites, min_version: any, server_name: any, tpm: 'is not supported; use cert_file, key_file and client_ca_file'}
+            tls: {ca_file: any, ca_pem: 'is not supported; use cert_file, key_file and client_ca_file', call_cert_file: any, call_key_file: any, cert_file: any, cert_pem: 'is not supported; use cert_file, key_file and client_ca_file', cipher_suites: any, client_auth_type: any, client_ca_file: any, client_ca_file_reload: any, component_names: any, curve_preferences: is not supported; set min_version and cipher_suites, include_system_ca_certs_pool: 'is not supported; use cert_file, key_file and client_ca_file', insecure_skip_verify: switch, key_file: any, key_pem: 'is not supported; use cert_file, key_file and client_ca_file', max_version: is not supported; set min_version and cipher_suites, min_version: any, server_name: any, tpm: 'is not supported; use cert_file, key_file and client_ca_file'}
             traces_url_path: any
             transport: any
             workers: number
@@ -217,7 +217,7 @@ keys:
         read_timeout: duration
         response_headers: any
         socket_buffer_size: number
-        tls: {ca_file: any, ca_pem: 'is not supported; use cert_file, key_file and client_ca_file', cert_file: any, cert_pem: 'is not supported; use cert_file, key_file and client_ca_file', cipher_suites: any, client_auth_type: any, client_ca_file: any, client_ca_file_reload: any, curve_preferences: is not supported; set min_version and cipher_suites, include_system_ca_certs_pool: 'is not supported; use cert_file, key_file and client_ca_file', key_file: any, key_pem: 'is not supported; use cert_file, key_file and client_ca_file', max_version: is not supported; set min_version and cipher_suites, min_version: any, server_name: any, tpm: 'is not supported; use cert_file, key_file and client_ca_file'}
+        tls: {ca_file: any, ca_pem: 'is not supported; use cert_file, key_file and client_ca_file', call_cert_file: any, call_key_file: any, cert_file: any, cert_pem: 'is not supported; use cert_file, key_file and client_ca_file', cipher_suites: any, client_auth_type: any, client_ca_file: any, client_ca_file_reload: any, component_names: any, curve_preferences: is not supported; set min_version and cipher_suites, include_system_ca_certs_pool: 'is not supported; use cert_file, key_file and client_ca_file', insecure_skip_verify: switch, key_file: any, key_pem: 'is not supported; use cert_file, key_file and client_ca_file', max_version: is not supported; set min_version and cipher_suites, min_version: any, server_name: any, tpm: 'is not supported; use cert_file, key_file and client_ca_file'}
         traces_url_path: any
         transport: any
         workers: number
@@ -448,7 +448,7 @@ keys:
         subprocessors: any
         target_info_excluded_dimensions: any
     query_timeout: any
-    registry: {collection_interval: duration, external_labels: any, inject_tenant_id_as: any, max_label_name_length: any, max_label_value_length: number, stale_duration: duration}
+    registry: {collection_interval: duration, external_labels: any, inject_tenant_id_as: any, max_label_name_length: number, max_label_value_length: number, stale_duration: duration}
     ring:
       auto_forget_unhealthy_periods: number
       heartbeat_period: duration
@@ -826,7 +826,7 @@ keys:
     grpc_server_recv_buffer_pools_enabled: any
     grpc_server_stats_tracking_enabled: any
     grpc_server_write_buffer_size: any
-    grpc_tls_config: {ca_file: any, cert: 'is not supported; use cert_file, key_file and client_ca_file', cert_file: any, cipher_suites: any, client_auth_type: any, client_ca: 'is not supported; use cert_file, key_file and client_ca_file', client_ca_file: any, key: 'is not supported; use cert_file, key_file and client_ca_file', key_file: any, min_version: any, server_name: any}
+    grpc_tls_config: {ca_file: any, call_cert_file: any, call_key_file: any, cert: 'is not supported; use cert_file, key_file and client_ca_file', cert_file: any, cipher_suites: any, client_auth_type: any, client_ca: 'is not supported; use cert_file, key_file and client_ca_file', client_ca_file: any, component_names: any, insecure_skip_verify: switch, key: 'is not supported; use cert_file, key_file and client_ca_file', key_file: any, min_version: any, server_name: any}
     http_listen_address: any
     http_listen_conn_limit: any
     http_listen_network: any
@@ -837,7 +837,7 @@ keys:
     http_server_read_header_timeout: any
     http_server_read_timeout: any
     http_server_write_timeout: any
-    http_tls_config: {ca_file: any, cert: 'is not supported; use cert_file, key_file and client_ca_file', cert_file: any, cipher_suites: any, client_auth_type: any, client_ca: 'is not supported; use cert_file, key_file and client_ca_file', client_ca_file: any, key: 'is not supported; use cert_file, key_file and client_ca_file', key_file: any, min_version: any, server_name: any}
+    http_tls_config: {ca_file: any, call_cert_file: any, call_key_file: any, cert: 'is not supported; use cert_file, key_file and client_ca_file', cert_file: any, cipher_suites: any, client_auth_type: any, client_ca: 'is not supported; use cert_file, key_file and client_ca_file', client_ca_file: any, component_names: any, insecure_skip_verify: switch, key: 'is not supported; use cert_file, key_file and client_ca_file', key_file: any, min_version: any, server_name: any}
     log_format: any
     log_level: any
     log_request_at_info_level_enabled: any

@@ -251,6 +251,7 @@ type GeneratorConfig struct {
 		StaleDuration       time.Duration     `yaml:"stale_duration"` // series without new spans end after it
 		ExternalLabels      map[string]string `yaml:"external_labels"`
 		MaxLabelValueLength int               `yaml:"max_label_value_length"`
+		MaxLabelNameLength  int               `yaml:"max_label_name_length"`
 	} `yaml:"registry"`
 	Storage struct {
 		Path          string                       `yaml:"path"` // counters, and samples that wait to be sent
@@ -262,6 +263,8 @@ type GeneratorConfig struct {
 	Slack         time.Duration `yaml:"metrics_ingestion_time_range_slack"` // older spans are left out; 0: none are
 	MaxQueueBytes int64         `yaml:"max_queue_bytes"`                    // spans that a distributor holds for generators
 	TenantLabel   string        `yaml:"inject_tenant_id_as"`                // the label that names the tenant in remote write; empty: none
+
+	Limiter string `yaml:"limiter_type"`
 }
 
 // BuilderConfig configures block-builders.

@@ -3,6 +3,8 @@ package config
 import (
 	"fmt"
 	"time"
+
+	"github.com/ringctl/ringctl/engine/generator"
 )
 
 // Values of metrics_generator.ring_mode.
@@ -16,6 +18,8 @@ func (p *problems) generator(c GeneratorConfig) {
 	p.check(c.Registry.CollectionInterval >= time.Second, key+"registry.collection_interval is %s; at least 1s", c.Registry.CollectionInterval)
 	p.check(c.Registry.StaleDuration > c.Registry.CollectionInterval, key+"registry.stale_duration (%s) must be longer than collection_interval (%s)", c.Registry.StaleDuration, c.Registry.CollectionInterval)
 	p.check(c.Registry.MaxLabelValueLength >= 0, key+"registry.max_label_value_length is %d; 0 for no limit, or more", c.Registry.MaxLabelValueLength)
+	p.check(c.Registry.MaxLabelNameLength >= 0, key+"registry.max_label_name_length is negative; 0 for no limit, or more")
+	p.oneOf(key+"limiter_type", c.Limiter, "", generator.LimitSeries, generator.LimitEntities)
 	p.oneOf(key+"ring_mode", c.RingMode, "", RingModePartition, RingModeGenerator)
 	p.check(c.Storage.Path != "", key+"storage.path is empty")
 	p.check(c.Storage.MaxQueueBytes >= 1<<20, key+"storage.remote_write_max_queue_bytes is %d; at least 1 MiB", c.Storage.MaxQueueBytes)

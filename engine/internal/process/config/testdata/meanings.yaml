@@ -21,6 +21,10 @@ security.ListenerConfig:
   min_version: &version The oldest accepted version, such as VersionTLS12 or VersionTLS13.
   ca_file: Authorities that verify other nodes; only for the gRPC port.
   server_name: A name in the certificates of other nodes; only for the gRPC port.
+  component_names: Names of which the certificates of replicas and generators have one, separated by commas. It replaces server_name, and other nodes need only a certificate of the authority; only for the gRPC port.
+  call_cert_file: Certificate for calls to other nodes, instead of cert_file; only for the gRPC port.
+  call_key_file: *key
+  insecure_skip_verify: Accept any certificate of a node that this one calls; only for the gRPC port.
 security.Config:
   cert_path: Certificate of this process, for HTTP, gRPC, receivers and gossip.
   key_path: *key
@@ -152,11 +156,13 @@ tenant.HostInfo:
   host_identifiers: Resource attributes that identify a host, by priority.
   metric_name: The name of the metric that lists hosts.
 config.GeneratorConfig:
-  metrics_ingestion_time_range_slack: Spans that ended longer ago are left out; 0 counts every span.
+  metrics_ingestion_time_range_slack: Spans that end further in the past or future are left out; 0 counts every span.
+  limiter_type: With series only max_active_series applies, with entity only max_active_entities; by default both do.
 config.GeneratorConfig.Registry:
   collection_interval: Time between two samples of a series.
   stale_duration: A series ends when no span has updated it for this long.
-  external_labels: Labels that remote write adds to every sample.
+  external_labels: Labels that remote write sets on every sample, also over a label of the same name.
+  max_label_name_length: Longer names of labels from attributes are truncated; 0 keeps them.
   max_label_value_length: Longer label values are truncated; 0 keeps them.
 config.GeneratorConfig.Storage:
   path: The directory for counters and for samples that wait to be sent.
@@ -355,8 +361,8 @@ tenant.MetricsGenerator:
   max_cardinality_per_label: The most values of one label on one generator; 0 is unlimited.
   native_histogram_bucket_factor: The largest ratio between the bounds of a native bucket.
   native_histogram_max_bucket_number: The most buckets of a native histogram.
-  native_histogram_min_reset_duration: *none
-  span_name_sanitization: *none
+  native_histogram_min_reset_duration: A native histogram that has lost resolution restarts from 0, at most once in this time; with 0 it never does.
+  span_name_sanitization: With enabled, words with digits that vary among span names become <_>; dry_run has no effect.
 tenant.MetricsGenerator.Forwarder:
   queue_size: *none
   workers: *none
