@@ -12,6 +12,7 @@ type Config struct {
 	CollectionInterval time.Duration
 	StaleDuration      time.Duration // a series without new spans ends after it
 	MaxLabelValue      int           // bytes
+	MaxSeriesBytes     int64         // memory for the series of all tenants; 0: unlimited
 	MaxLabelName       int           // bytes
 	Limiter            string        // [LimitSeries] or [LimitEntities] selects one of the two limits; empty: both apply
 	Slack              time.Duration // spans that end further from now are left out; 0: none are

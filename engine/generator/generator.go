@@ -22,9 +22,11 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/ringctl/ringctl/engine/generator/registry"
 	"github.com/ringctl/ringctl/engine/generator/remotewrite"
 	"github.com/ringctl/ringctl/engine/tenant"
 )
@@ -40,6 +42,7 @@ type Generator struct {
 	writer  Writer
 	log     *slog.Logger
 	metrics metrics
+	memory  *registry.Memory
 
 	committing sync.Mutex // held while offsets of the span log are saved and committed
 
@@ -53,6 +56,7 @@ type Generator struct {
 // Open restores the counters that an earlier process saved.
 func Open(cfg Config, w Writer, log *slog.Logger, reg prometheus.Registerer) (*Generator, error) {
 	g := &Generator{cfg: cfg, writer: w, log: log, tenants: map[string]*instance{}, read: positions{}, committed: positions{}}
+	g.memory = &registry.Memory{Limit: cfg.MaxSeriesBytes}
 	g.metrics = newMetrics(g, reg)
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("metrics-generator: %w", err)
@@ -154,7 +158,7 @@ func (g *Generator) run(ctx context.Context, saved func(context.Context)) error 
 		case <-tick.C:
 		}
 		for _, i := range g.instances() {
-			if now := time.Now(); i.due(now) {
+			if now := time.Now(); ctx.Err() == nil && i.due(now) { // stop collects the others
 				if err := i.collect(now, true); err != nil {
 					g.log.Error("collection of generated metrics failed", "tenant", i.tenant, "err", err)
 				}
@@ -169,12 +173,21 @@ func (g *Generator) stop() error {
 	g.mu.Lock()
 	g.stopped = true
 	g.mu.Unlock()
-	var all error
-	for _, i := range g.instances() {
-		i.mu.Lock()
-		i.stopped = true
-		i.mu.Unlock()
-		all = errors.Join(all, i.collect(time.Now(), true))
+	instances := g.instances()
+	errs := make([]error, len(instances))
+	var group errgroup.Group
+	group.SetLimit(lastCollections)
+	for n, i := range instances {
+		group.Go(func() error {
+			i.mu.Lock()
+			i.stopped = true
+			i.mu.Unlock()
+			errs[n] = i.collect(time.Now(), true)
+			return nil
+		})
 	}
-	return all
+	return errors.Join(append(errs, group.Wait())...)
 }
+
+// lastCollections is the number of tenants that a shutdown collects at once. Each mostly waits for the disk.
+const lastCollections = 8

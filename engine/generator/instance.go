@@ -49,8 +49,8 @@ type instance struct {
 	saving     positions // those of the collection that is being saved
 
 	collecting sync.Mutex // held by one collection at a time
-	families   []*dto.MetricFamily
 	collected  time.Time
+	disabled   bool      // disable_collection at that time
 	sent       time.Time // last collection that was given to the writer
 }
 
@@ -86,8 +86,8 @@ func (i *instance) configure(now time.Time) {
 	}
 	i.registry.Configure(registry.Config{
 		MaxSeries: l.MaxActiveSeries, MaxEntities: l.MaxActiveEntities, MaxLabelValues: l.MaxCardinalityPerLabel, MaxValueLength: c.MaxLabelValue,
-		MaxNameLength: c.MaxLabelName,
-		StaleAfter:    c.StaleDuration, ExemplarLabel: cmp.Or(l.TraceIDLabelName, "traceID"),
+		MaxNameLength: c.MaxLabelName, Memory: i.g.memory,
+		StaleAfter: c.StaleDuration, ExemplarLabel: cmp.Or(l.TraceIDLabelName, "traceID"),
 		Histograms: registry.HistogramConfig{Native: mode == "native" || mode == "both", NoClassic: mode == "native",
 			Factor: cmp.Or(l.NativeHistogramBucketFactor, 1.1), MaxBuckets: cmp.Or(l.NativeHistogramMaxBucketNumber, 100)},
 	})
@@ -288,7 +288,7 @@ func (i *instance) collectLocked(now time.Time, send bool) error {
 	if disabled {
 		families, gone = nil, nil
 	}
-	i.families, i.collected = families, now
+	i.collected, i.disabled = now, disabled
 	if !send {
 		return nil
 	}
@@ -346,6 +346,7 @@ func readFamilies(path string) ([]*dto.MetricFamily, error) {
 		} else if err != nil {
 			return nil, err
 		}
+		f.ProtoReflect().SetUnknown(nil) // the checksum
 		all = append(all, f)
 	}
 }

@@ -51,20 +51,25 @@ func (g *Generator) gather(only string) ([]*dto.MetricFamily, error) {
 	return out, nil
 }
 
-// recent returns the last collection, or a new one when that is too old.
+// recent returns the last collection, or a new one when that is too old. It reads the saved counters, because a copy in
+// memory would be several times as large as the series themselves.
 func (i *instance) recent() ([]*dto.MetricFamily, error) {
 	i.collecting.Lock()
-	families, age := i.families, time.Since(i.collected)
+	age := time.Since(i.collected)
 	i.collecting.Unlock()
-	if age < scrapeAge {
-		return families, nil
-	}
-	if err := i.collect(time.Now(), false); err != nil {
-		return nil, err
+	if age >= scrapeAge {
+		if err := i.collect(time.Now(), false); err != nil {
+			return nil, err
+		}
 	}
 	i.collecting.Lock()
 	defer i.collecting.Unlock()
-	return i.families, nil
+	if i.disabled {
+		return nil, nil
+	}
+	saved, err := readFamilies(i.g.savedPath(i.tenant))
+	_, families := takePositions(saved)
+	return families, err
 }
 
 // labelled returns a copy of f whose series name their tenant.

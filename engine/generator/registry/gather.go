@@ -75,16 +75,13 @@ func (g *Group) gatherHistograms(i int, series []*Series, metrics []dto.Metric) 
 // gatherExemplars puts exemplars into the classic buckets, and into the list that native histograms have.
 func (g *Group) gatherExemplars(h *histogram, out *dto.Histogram) {
 	h.fresh = 0
-	for b := range h.exemplars {
-		e := &h.exemplars[b]
-		if e.time == 0 {
-			continue
-		}
+	for n := range h.exemplars {
+		e := &h.exemplars[n]
 		e.old = true
 		x := &dto.Exemplar{Value: proto.Float64(e.value), Timestamp: timestamp(e.time),
 			Label: []*dto.LabelPair{{Name: proto.String(g.r.cfg.ExemplarLabel), Value: proto.String(e.trace.String())}}}
 		if h.counts != nil {
-			out.Bucket[b].Exemplar = x
+			out.Bucket[e.bucket].Exemplar = x
 		}
 		if h.native != nil {
 			out.Exemplars = append(out.Exemplars, x)

@@ -131,7 +131,7 @@ func (g *Group) add(key string) *Series {
 			return s
 		}
 	}
-	if g.r.full(g.weight()) {
+	if g.r.full(g.weight()) || g.r.cfg.Memory.isFull() {
 		g.r.limited++
 		if g.overflow == nil {
 			g.overflow = g.create("", []Label{{OverflowLabel, "true"}})
@@ -159,6 +159,7 @@ func (g *Group) create(key string, labels []Label) *Series {
 	g.r.entities++
 	g.r.added++
 	g.r.series += g.weight()
+	g.r.cfg.Memory.add(g.bytes())
 	return s
 }
 
@@ -236,4 +237,5 @@ func (g *Group) forget(n int) {
 	g.r.entities -= n
 	g.r.removed += n
 	g.r.series -= n * g.weight()
+	g.r.cfg.Memory.add(-n * g.bytes())
 }

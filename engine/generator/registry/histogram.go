@@ -35,21 +35,22 @@ func (c HistogramConfig) series(buckets int) int {
 type histogram struct {
 	sum       float64
 	counts    []float64  // by bucket; the last one is beyond all bounds
-	exemplars []exemplar // by bucket: the first of the present interval, or the last known
+	exemplars []exemplar // of the buckets that have one, ascending: the first of the present interval, or the last known
 	native    *native
 	reset     int64  // see Registry.ResetCoarse; Unix nanoseconds
-	fresh     uint64 // bit i: exemplars[i] is of the present interval; saves reading it
+	fresh     uint64 // bit i: the exemplar of bucket i is of the present interval; saves reading it
 }
 
 type exemplar struct {
-	trace trace.ID
-	value float64
-	time  int64 // Unix nanoseconds; 0: none
-	old   bool  // collected before: the next one replaces it
+	trace  trace.ID
+	value  float64
+	time   int64 // Unix nanoseconds
+	bucket int32
+	old    bool // collected before: the next one replaces it
 }
 
 func newHistogram(c HistogramConfig, buckets int) *histogram {
-	h := &histogram{exemplars: make([]exemplar, buckets+1)}
+	h := new(histogram)
 	if !c.NoClassic {
 		h.counts = make([]float64, buckets+1)
 	}
@@ -68,12 +69,23 @@ func (h *histogram) observe(bounds []float64, v, weight float64, id *trace.ID, n
 	if h.counts != nil {
 		h.counts[i] += weight
 	}
-	if e := &h.exemplars[i]; h.fresh&(1<<i) == 0 && (e.time == 0 || e.old) {
-		*e = exemplar{trace: *id, value: v, time: now}
+	if h.fresh&(1<<i) == 0 {
+		h.offer(exemplar{trace: *id, value: v, time: now, bucket: int32(i)})
 		h.fresh |= 1 << i
 	}
 	if h.native != nil {
 		h.native.observe(v, weight)
+	}
+}
+
+// offer keeps an exemplar unless its bucket has one of the present interval.
+func (h *histogram) offer(e exemplar) {
+	at, found := slices.BinarySearchFunc(h.exemplars, e, func(a, b exemplar) int { return int(a.bucket - b.bucket) })
+	switch {
+	case !found:
+		h.exemplars = slices.Insert(h.exemplars, at, e)
+	case h.exemplars[at].old:
+		h.exemplars[at] = e
 	}
 }
 

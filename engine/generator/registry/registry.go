@@ -34,6 +34,7 @@ type Config struct {
 	MaxLabelValues int // distinct values of one label
 	MaxValueLength int // bytes of a label value; longer ones are cut
 	MaxNameLength  int // likewise, see [Registry.CutName]
+	Memory         *Memory
 	StaleAfter     time.Duration
 	Histograms     HistogramConfig
 	ExemplarLabel  string // name of the exemplar label that holds the trace id

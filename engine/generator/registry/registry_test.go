@@ -205,3 +205,31 @@ func TestCoarseHistogramsRestartAfterAPeriod(t *testing.T) {
 		}
 	}
 }
+
+func TestTenantsShareMemory(t *testing.T) {
+	memory := &Memory{Limit: 20_000}
+	fill := func() *Registry {
+		r := New(Config{Memory: memory, StaleAfter: time.Minute})
+		r.SetTime(start)
+		g := requests(r)
+		for n := range 100 {
+			g.Series([][]byte{{'a' + byte(n%26), 'a' + byte(n/26)}, nil}).Add(0, 1)
+		}
+		if calls, _ := total(r.Gather()); calls != 100 {
+			t.Errorf("got %v calls, want 100", calls)
+		}
+		return r
+	}
+	first, second := fill(), fill()
+	room := first.Stats().Entities
+	if room < 10 || room > 30 || second.Stats().Entities != 1 {
+		t.Fatalf("got %d and %d label sets, want about 20 and only the overflow", room, second.Stats().Entities)
+	}
+	for _, r := range []*Registry{first, second} {
+		r.SetTime(start.Add(time.Hour))
+		r.Expire()
+	}
+	if got := fill().Stats().Entities; got != room {
+		t.Errorf("after the others have expired: got %d label sets, want %d", got, room)
+	}
+}

@@ -265,6 +265,8 @@ type GeneratorConfig struct {
 	TenantLabel   string        `yaml:"inject_tenant_id_as"`                // the label that names the tenant in remote write; empty: none
 
 	Limiter string `yaml:"limiter_type"`
+	// MaxSeriesBytes bounds the memory of the series of all tenants; further label sets are counted as overflow.
+	MaxSeriesBytes int64 `yaml:"max_series_bytes"`
 }
 
 // BuilderConfig configures block-builders.

@@ -15,14 +15,14 @@ type share struct {
 
 // shares divides the memory of a process. The settings count the bytes of spans and results, and the process holds
 // more: heads grow by doubling, and blocks are written and merged beside them. With the eighth of the cache, the shares
-// therefore add up to less than two thirds of the limit. A tenant uses the ingester or the live-store, not both.
+// therefore add up to less than three quarters of the limit. A tenant uses the ingester or the live-store, not both.
 func shares(c *Config) []share {
 	in, live, q := &c.Ingester.Recent, &c.LiveStore.Recent, &c.Querier
 	return []share{ // each after its parts
 		{&in.MaxTenantBytes, 6, nil}, {&in.MaxNodeBytes, 5, []*int64{&in.MaxTenantBytes}},
 		{&live.MaxTenantBytes, 6, nil}, {&live.MaxNodeBytes, 5, []*int64{&live.MaxTenantBytes}},
 		{&q.MaxQueryBytes, 5, nil}, {&q.MaxBytes, 4, []*int64{&q.MaxQueryBytes, &q.MaxTenantBytes}},
-		{&c.Generator.MaxQueueBytes, 16, nil},
+		{&c.Generator.MaxQueueBytes, 16, nil}, {&c.Generator.MaxSeriesBytes, 16, nil},
 	}
 }
 
