@@ -13,6 +13,7 @@ import (
 // NotFound creates an error that suggests the nearest known names.
 func NotFound(what, name string, known []string) error {
 	hint := "no names are known"
+	known = slices.DeleteFunc(slices.Clone(known), func(n string) bool { return n == "" })
 	if near := Nearest(name, known); len(near) > 0 {
 		hint = "did you mean " + strings.Join(near, ", ") + "?"
 	} else if len(known) > 0 {

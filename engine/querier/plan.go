@@ -25,6 +25,20 @@ type Plan struct {
 	Lacks    []gap.Gap         // the gaps that Missing describes
 	// Covered reports whether the other replicas have all spans without the excluded ones. Nil: they have not.
 	Covered func(Excluded) bool
+	// IfHeld are gaps on a write path that the tenant does not use. They count only if a replica of that path has
+	// spans of the tenant, which it got before the tenant moved.
+	IfHeld []gap.Gap
+	// Settling says that replicas are starting or stopping, so a gap may close in a moment.
+	Settling bool
+}
+
+// addUnreachable records spans of which no owner responds.
+func (p *Plan) addUnreachable(inUse bool, gaps ...gap.Gap) {
+	if inUse {
+		p.AddGaps(gaps...)
+	} else {
+		p.IfHeld = append(p.IfHeld, gaps...)
+	}
 }
 
 // AddGaps records spans that no replica can return.
@@ -39,6 +53,8 @@ type Replica struct {
 	Role     peer.Role
 	// Tokens and RecentBlockTokens select the traces that the replica counts, see [query.Request.WithTokens].
 	Tokens, RecentBlockTokens []dedup.TokenRange
+	// Former says that the tenant's spans go to replicas of the other role now.
+	Former bool
 	// ReadsRecentBlocks says that the replica reads the recent blocks of the request as well.
 	ReadsRecentBlocks bool
 	// Confirm requires that the replica has every span.
@@ -118,7 +134,19 @@ func (r *Rings) Plan(q *query.Request, excluded Excluded) Plan {
 	ingesters := r.planIngesters(&p, q, excluded, now)
 	liveStores := r.planLiveStores(&p, q, excluded, now)
 	p.Covered = func(x Excluded) bool { return ingesters(x) && liveStores(x) }
+	p.Settling = settling(r.Ingesters(""), now) || settling(r.LiveStores(), now)
 	return p
+}
+
+// settleTime is the time after its registration in which a replica and the others still compare their spans.
+const settleTime = 15 * time.Second
+
+// settling reports whether an instance is starting or stopping.
+func settling(r *ring.Ring, now time.Time) bool {
+	return slices.ContainsFunc(r.Instances(), func(i ring.Instance) bool {
+		changing := i.State != ring.Active || now.Sub(time.Unix(i.RegisteredTimestamp, 0)).Abs() < settleTime
+		return changing && i.IsHealthy(ring.Reporting, r.Config().HeartbeatTimeout, now)
+	})
 }
 
 func alwaysCovered(Excluded) bool { return true }
@@ -131,6 +159,7 @@ func (r *Rings) planIngesters(p *Plan, q *query.Request, excluded Excluded, now 
 	replica := Replica{Role: peer.RoleIngester, ReadsRecentBlocks: true, View: all.OwnersHash()}
 	if r.InPartitions(q.Tenant) { // live-stores count the recent blocks; ingesters may hold spans from before
 		replica.ReadsRecentBlocks, replica.RecentBlockTokens = countsSpans(q), []dedup.TokenRange{}
+		replica.Former = true
 	}
 	if q.CountOnce() {
 		r.divideTokens(p, q, replica, excluded, now)
@@ -139,7 +168,8 @@ func (r *Rings) planIngesters(p *Plan, q *query.Request, excluded Excluded, now 
 	all = all.Undrained()
 	needed, err := all.ReplicationSetForOperation(ring.Read, now)
 	if err != nil {
-		p.AddGaps(gap.New(gap.Unreachable, "recent spans of ring ingester: %v; see: ringctl status", err))
+		p.addUnreachable(!replica.Former,
+			gap.New(gap.Unreachable, "recent spans of ring ingester: %v; see: ringctl status", err))
 	}
 	healthy, err := all.AllHealthy(ring.Read, now)
 	if err != nil {
@@ -211,8 +241,8 @@ func (r *Rings) divideTokens(p *Plan, q *query.Request, template Replica, exclud
 			*share = append(*share, dedup.TokenRange(keys))
 		}
 	}
-	lost.addTo(p, gap.Unreachable)
-	unconfirmed.addTo(p, gap.Unconfirmed)
+	p.addUnreachable(!template.Former, lost.gaps(gap.Unreachable)...)
+	p.AddGaps(unconfirmed.gaps(gap.Unconfirmed)...)
 }
 
 // tokenGap describes tokens for which a response is incomplete.
@@ -228,16 +258,16 @@ func (g *tokenGap) add(keys ring.TokenRange, why string) {
 	}
 }
 
-func (g *tokenGap) addTo(p *Plan, code gap.Code) {
+func (g *tokenGap) gaps(code gap.Code) []gap.Gap {
 	if g.ranges == 0 {
-		return
+		return nil
 	}
 	more := ""
 	if g.ranges > 1 {
 		more = fmt.Sprintf(" and of %d more ranges", g.ranges-1)
 	}
-	p.AddGaps(gap.New(code, "recent spans of tokens %d to %d%s: %s; see: ringctl status",
-		g.first.First, g.first.Last, more, g.why))
+	return []gap.Gap{gap.New(code, "recent spans of tokens %d to %d%s: %s; see: ringctl status",
+		g.first.First, g.first.Last, more, g.why)}
 }
 
 // prefer returns the instance to query of several with the same spans: one that is not excluded, if possible in the zone of
@@ -350,7 +380,7 @@ func (r *Rings) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSe
 	partitions *partition.Ring, view uint64) {
 	to := r.prefer(set.Instances, peer.RoleLiveStore, excluded)
 	if to == nil {
-		p.AddGaps(gap.New(gap.Unreachable,
+		p.addUnreachable(r.InPartitions(q.Tenant), gap.New(gap.Unreachable,
 			"recent spans of partition %d: no owner answers; see: ringctl partitions",
 			set.Partition))
 		return
@@ -362,7 +392,7 @@ func (r *Rings) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSe
 			set.Partition, to.ID, x.Err))
 	}
 	replica := Replica{ID: to.ID, Addr: to.Addr, Role: peer.RoleLiveStore, Confirm: !incomplete, View: view,
-		Tokens: share, ReadsRecentBlocks: share != nil}
+		Tokens: share, ReadsRecentBlocks: share != nil, Former: !r.InPartitions(q.Tenant)}
 	if q.WholeTraces {
 		replica.ViewTime = partitions.LastChange()
 	}

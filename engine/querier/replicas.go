@@ -11,62 +11,80 @@ import (
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
-// viewWait bounds the time in which a query waits for this process and the replicas to know the same rings.
-const viewWait = time.Second
+const (
+	// settleWait bounds the time in which a query waits for a change of the rings to reach this process and the
+	// replicas. A routine restart then delays a few queries, and refuses none.
+	settleWait = 5 * time.Second
+	// firstPause doubles after each attempt, up to lastPause.
+	firstPause, lastPause = 100 * time.Millisecond, 800 * time.Millisecond
+)
 
 // queryReplicas queries the replicas of a plan and adds their responses to g. A request that counts each span once is planned
 // again without the replicas that failed or that could not confirm to have every span.
 func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
-	excluded := Excluded{}
-	for began := time.Now(); ; {
+	excluded, pause, began := Excluded{}, firstPause, time.Now()
+	for {
 		r := q.round(ctx, plan, g.q)
-		if r.otherView && time.Since(began) < viewWait { // gossip needs a moment to spread a change
-			select {
-			case <-ctx.Done():
-			case <-time.After(viewWait / 10):
-			}
+		goesOn := r.refused == nil && ctx.Err() == nil
+		mayWait := goesOn && time.Since(began) < settleWait
+		gaps := gap.Match(plan.Missing, plan.Lacks)
+		if r.formerHolds {
+			gaps = slices.Concat(gaps, plan.IfHeld)
+		}
+		covered := plan.Covered != nil && plan.Covered(r.excluded)
+		switch {
+		case mayWait && r.otherView: // gossip needs a moment to spread a change
+		case goesOn && g.q.CountOnce() && excluded.add(r.excluded):
 			plan = q.planner.Plan(g.q, excluded)
 			continue
-		}
-		if g.q.CountOnce() && excluded.add(r.excluded) && r.refused == nil && ctx.Err() == nil {
-			plan = q.planner.Plan(g.q, excluded)
-			continue
-		}
-		g.addAll(&r.merger)
-		g.miss(gap.Match(plan.Missing, plan.Lacks))
-		if len(plan.Replicas) == 0 {
-			g.mu.Lock()
-			for _, x := range excluded { // the request fails if nothing else answers it
-				g.errs = append(g.errs, x.Err)
+		case mayWait && plan.Settling && (len(gaps) > 0 || !covered):
+			excluded = Excluded{}
+		default:
+			r.finish(g, gaps, covered)
+			if len(plan.Replicas) == 0 {
+				for _, x := range excluded { // the request fails if nothing else answers it
+					g.miss(nil, x.Err)
+				}
 			}
-			g.mu.Unlock()
+			return
 		}
-		if r.refused != nil || plan.Covered == nil || !plan.Covered(r.excluded) {
-			for _, key := range slices.SortedFunc(maps.Keys(r.excluded), ReplicaKey.compare) {
-				g.fail(gap.Unreachable, "recent spans of "+key.ID, r.excluded[key].Err)
-			}
+		_ = clock.Sleep(ctx, pause) // the next round notices the end of ctx
+		pause = min(2*pause, lastPause)
+		plan = q.planner.Plan(g.q, excluded)
+	}
+}
+
+// finish adds the results of the last round to g. covered says that they are complete without the excluded replicas.
+func (r *round) finish(g *merger, gaps []gap.Gap, covered bool) {
+	g.addAll(&r.merger)
+	g.miss(gaps)
+	if r.refused != nil || !covered {
+		for _, key := range slices.SortedFunc(maps.Keys(r.excluded), ReplicaKey.compare) {
+			g.fail(gap.Unreachable, "recent spans of "+key.ID, r.excluded[key].Err)
 		}
-		return
 	}
 }
 
 // round collects the responses of the replicas of one plan.
 type round struct {
 	merger
-	querier   *Querier
-	excluded  Excluded
-	otherView bool  // a replica knows another ring
-	refused   error // the request is wrong or over a limit
+	querier     *Querier
+	excluded    Excluded
+	otherView   bool  // a replica knows another ring
+	formerHolds bool  // see [Plan.IfHeld]
+	refused     error // the request is wrong or over a limit
 }
 
 func (q *Querier) round(ctx context.Context, plan Plan, req *query.Request) *round {
 	r := &round{merger: merger{ctx: ctx, q: req}, querier: q, excluded: Excluded{}}
 	responses := r.queryAll(ctx, plan.Replicas, func(int) bool { return true })
 	r.joinSplitTraces(ctx, plan.Replicas, responses)
-	for _, response := range responses {
+	for i, response := range responses {
 		if response != nil {
+			r.formerHolds = r.formerHolds || (plan.Replicas[i].Former && response.Holds)
 			r.add(response)
 		}
 	}

@@ -125,6 +125,8 @@ type Response struct {
 	IncompleteCode gap.Code
 	// Split answers [Request.Split]. It is nil if the replica runs a release that ignores it.
 	Split *SplitReport
+	// Holds says that the replica has recent spans of the tenant, whether they match or not.
+	Holds bool
 }
 
 // EmptyResponse returns the response of a node without matching spans.

@@ -82,10 +82,12 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 		response.SetUnconfirmed(missing)
 		return response, ctx.Err()
 	}
-	response, err := evaluate(ctx, q, r.Sources(q), r.blocks, r.cfg.Threads)
+	held := r.Sources(q)
+	response, err := evaluate(ctx, q, held, r.blocks, r.cfg.Threads)
 	if err != nil {
 		return response, err
 	}
+	response.Holds = len(held) > 0
 	if missing != nil {
 		response.SetUnconfirmed(missing)
 	}
@@ -95,11 +97,14 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 
 // missing returns an error if acknowledged spans may be missing here.
 func (r *Replica) missing(ctx context.Context, q *query.Request) error {
-	if err := r.checkView(q); err != nil {
+	mayHold := r.mayHold(q.Tenant)
+	if err := r.checkView(q); err != nil && (mayHold || r.cfg.Follower != nil) {
 		return err
 	}
-	if err := r.check(ctx, q); err != nil && r.mayHold(q.Tenant) {
-		return err
+	if mayHold {
+		if err := r.check(ctx, q); err != nil {
+			return err
+		}
 	}
 	if q.Confirm && r.store.HasOutdated(q.Tenant) {
 		return recent.ErrOutdated

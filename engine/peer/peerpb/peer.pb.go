@@ -1307,6 +1307,7 @@ type QueryResponse struct {
 	Gaps            []*Gap       `protobuf:"bytes,8,rep,name=gaps,proto3" json:"gaps,omitempty"`
 	IncompleteCode  uint32       `protobuf:"varint,9,opt,name=incomplete_code,json=incompleteCode,proto3" json:"incomplete_code,omitempty"` // as the code of a Gap
 	Split           *SplitReport `protobuf:"bytes,10,opt,name=split,proto3" json:"split,omitempty"`
+	Holds           bool         `protobuf:"varint,11,opt,name=holds,proto3" json:"holds,omitempty"` // the replica has recent spans of the tenant
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -1402,6 +1403,13 @@ func (x *QueryResponse) GetSplit() *SplitReport {
 		return x.Split
 	}
 	return nil
+}
+
+func (x *QueryResponse) GetHolds() bool {
+	if x != nil {
+		return x.Holds
+	}
+	return false
 }
 
 // Gap adds to a text in "missing" or "partial". Older nodes send and read only the texts.
@@ -2773,7 +2781,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x04last\x18\x02 \x03(\rR\x04last\"4\n" +
 	"\bIDRanges\x12\x14\n" +
 	"\x05first\x18\x01 \x03(\fR\x05first\x12\x12\n" +
-	"\x04last\x18\x02 \x03(\fR\x04last\"\xe7\x02\n" +
+	"\x04last\x18\x02 \x03(\fR\x04last\"\xfd\x02\n" +
 	"\rQueryResponse\x12\x16\n" +
 	"\x06result\x18\x01 \x01(\fR\x06result\x12\x18\n" +
 	"\amissing\x18\x02 \x03(\tR\amissing\x12\x1e\n" +
@@ -2786,7 +2794,8 @@ const file_peer_proto_rawDesc = "" +
 	"\x04gaps\x18\b \x03(\v2\x14.ringctl.peer.v1.GapR\x04gaps\x12'\n" +
 	"\x0fincomplete_code\x18\t \x01(\rR\x0eincompleteCode\x122\n" +
 	"\x05split\x18\n" +
-	" \x01(\v2\x1c.ringctl.peer.v1.SplitReportR\x05splitJ\x04\b\x03\x10\x04\"C\n" +
+	" \x01(\v2\x1c.ringctl.peer.v1.SplitReportR\x05split\x12\x14\n" +
+	"\x05holds\x18\v \x01(\bR\x05holdsJ\x04\b\x03\x10\x04\"C\n" +
 	"\x03Gap\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\rR\x04code\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\rR\x04text\x12\x14\n" +
