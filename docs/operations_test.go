@@ -15,7 +15,8 @@ func TestEveryAlertHasARunbook(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, file := range append(files, "../deploy/helm/tempod/files/alerts.yaml") {
+	for _, file := range append(files, "../deploy/helm/tempod/files/alerts.yaml",
+		"../deploy/helm/ringctl/files/guard-alerts.yaml") {
 		rules, err := os.ReadFile(file)
 		alerts := regexp.MustCompile(`alert: (\w+)`).FindAllStringSubmatch(string(rules), -1)
 		if len(alerts) == 0 {

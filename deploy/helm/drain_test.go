@@ -153,6 +153,7 @@ func TestGuardedDrain(t *testing.T) {
 		t.Error("no request failed without the guard, so the test proves nothing")
 	}
 	run(t, "helm", "uninstall", "ringctl", "traces")
+	kubectl(t, "delete", "namespace", "guarded", "--wait=false")
 }
 
 // killGuard waits until an ingester has a lease, and kills a replica of the guard that has granted one.

@@ -13,6 +13,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/ringctl/ringctl/engine"
+	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/internal/script"
 )
 
@@ -126,6 +127,10 @@ func compact(keys tree, anywhere []string) *yaml.Node {
 func TestReferenceOfKeys(t *testing.T) {
 	names := keyNames(t)
 	keys := block{}.rule(names).(tree)
+	// Only the validation knows the processors, not the parser. Tempo's local-blocks is accepted without effect.
+	processors, overrides := "list of "+strings.Join(tenant.ProcessorNames(), " ")+" local-blocks", keys["overrides"].(tree)
+	overrides["metrics_generator_processors"] = processors
+	overrides["defaults"].(tree)["metrics_generator"].(tree)["processors"] = processors
 	var anywhere []string // the block instance has no keys of Tempo, so those without a type are tolerated everywhere
 	for name, rule := range keys["instance"].(tree) {
 		if rule == "any" && keys[name] != nil {

@@ -60,7 +60,8 @@ tls:
   extraNames: [] # further names in a certificate that the chart creates
 
 # Replicas and settings of a component. All accept: replicas, config, resources, extraArgs, extraEnv, extraEnvFrom, podAnnotations, podLabels,
-# nodeSelector, affinity, tolerations, topologySpreadConstraints, priorityClassName, terminationGracePeriodSeconds, autoscaling.
+# nodeSelector, affinity, tolerations, topologySpreadConstraints, priorityClassName, terminationGracePeriodSeconds, autoscaling,
+# maxUnavailable and podDisruptionBudget.enabled.
 # tempod limits the memory of the Go runtime to 80 % of limits.memory by itself, so GOMEMLIMIT is not needed.
 single:
   persistence: {enabled: true, size: 10Gi, storageClass: null}
@@ -148,7 +149,7 @@ containerSecurityContext:
   readOnlyRootFilesystem: true
   capabilities: {drop: [ALL]}
 
-# Only the pods of the release reach each other; clients reach the ports for spans and queries.
+# Only the pods of the release reach each other. The guard reaches the gossip port, clients those for spans and queries.
 networkPolicy:
   enabled: false
   # Peers that may send spans and queries. Empty: every pod of the cluster.

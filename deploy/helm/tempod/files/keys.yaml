@@ -598,7 +598,7 @@ keys:
             intrinsic_dimensions: {service: switch, span_kind: switch, span_name: switch, status_code: switch, status_message: switch}
             span_multiplier_key: any
             target_info_excluded_dimensions: any
-        processors: any
+        processors: list of span-metrics span-metrics-count span-metrics-latency span-metrics-size service-graphs service-graphs-request service-graphs-latency service-graphs-connection-info host-info local-blocks
         remote_write_headers: any
         ring_size: number
         span_name_sanitization: any
@@ -684,7 +684,7 @@ keys:
     metrics_generator_processor_span_metrics_intrinsic_dimensions: {service: switch, span_kind: switch, span_name: switch, status_code: switch, status_message: switch}
     metrics_generator_processor_span_metrics_span_multiplier_key: any
     metrics_generator_processor_span_metrics_target_info_excluded_dimensions: any
-    metrics_generator_processors: any
+    metrics_generator_processors: list of span-metrics span-metrics-count span-metrics-latency span-metrics-size service-graphs service-graphs-request service-graphs-latency service-graphs-connection-info host-info local-blocks
     metrics_generator_remote_write_headers: any
     metrics_generator_ring_size: number
     metrics_generator_span_name_sanitization: any

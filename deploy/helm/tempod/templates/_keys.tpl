@@ -49,6 +49,11 @@ Prints why a value breaks a rule of files/keys.yaml. Takes a list: rule, value. 
     {{- $nanoseconds := and (or $number (regexMatch "^[0-9]+$" $text)) (or (eq $text "0") (ge (float64 $value) 1e6)) -}}
     {{- if not (or $nanoseconds
         (regexMatch "^[-+]?([0-9.]+([nuµμm]?s|[mhdwy]))+$" $text)) }}must be a duration such as 90s or 48h{{ end -}}
+  {{- else if hasPrefix "list of " $rule -}}
+    {{- $names := trimPrefix "list of " $rule | splitList " " -}}
+    {{- $unknown := ternary $value (list) (kindIs "slice" $value) -}}
+    {{- range $names }}{{ $unknown = without $unknown . }}{{ end -}}
+    {{- with $unknown }}has {{ join ", " . }}, which is none of {{ join ", " $names }}{{ end -}}
   {{- else if and $value (not (regexMatch "^(false|0(s|m|h|ms|m0s)?)$" $text)) -}}
     {{- $rule -}}
   {{- end -}}
