@@ -49,8 +49,8 @@ func drainNode(ctx context.Context, t *testing.T, node string) (output string) {
 	ctx, cancel := context.WithTimeout(ctx, 2*patience)
 	defer cancel()
 	for again := true; again; {
-		out, err := exec.CommandContext(ctx, "kubectl", "drain", node, "--ignore-daemonsets", "--delete-emptydir-data").
-			CombinedOutput()
+		out, err := exec.CommandContext(ctx, "kubectl", "drain", node, "--ignore-daemonsets", "--delete-emptydir-data",
+			"--force").CombinedOutput() // other tests leave pods without a controller
 		output += string(out)
 		again = err != nil && ctx.Err() == nil && strings.Contains(string(out), "failed calling webhook")
 		if err != nil && !again {
