@@ -108,3 +108,18 @@ func TestSplitName(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestNoFlippedBitChangesAnIndex(t *testing.T) {
+	want := exampleIndex()
+	raw, err := want.Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for bit := range 8 * len(raw) {
+		raw[bit/8] ^= 1 << (bit % 8)
+		if got, err := ParseIndex(raw); err == nil && !reflect.DeepEqual(got, want) {
+			t.Errorf("bit %d: got %+v, want an error or %+v", bit, got, want)
+		}
+		raw[bit/8] ^= 1 << (bit % 8)
+	}
+}

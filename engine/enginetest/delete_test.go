@@ -227,7 +227,8 @@ func TestPinnedTraceOutlivesItsBlock(t *testing.T) {
 	}
 }
 
-// A live-store without its disk and a block-builder read deleted traces from Kafka. No query shows them, and no block gets them.
+// A live-store without its disk and a block-builder read deleted traces from Kafka. No query shows them, and no block
+// gets them.
 func TestKafkaDoesNotReturnDeletedTraces(t *testing.T) {
 	dir := t.TempDir()
 	c := newCluster(t)

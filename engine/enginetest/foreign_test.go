@@ -14,7 +14,8 @@ func TestForeignEntriesInEveryFolder(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	n := single(t, dir, "ingester: {flush_all_on_shutdown: true}\n"+
-		"metrics_generator: {storage: {remote_write_flush_deadline: 1ms, remote_write: [{url: 'http://127.0.0.1:1/write'}]}}\n")
+		"metrics_generator: {storage: {remote_write_flush_deadline: 1ms, "+
+		"remote_write: [{url: 'http://127.0.0.1:1/write'}]}}\n")
 	n.launch()
 	n.ready()
 	tr := newTraffic(t, func() string { return n.addr("otlp-http") }, "", "foreign")

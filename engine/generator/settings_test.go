@@ -97,7 +97,7 @@ func TestFlippedBitChangesNoSavedCounter(t *testing.T) {
 		if err != nil && at < len(data) {
 			continue
 		}
-		if len(got) != 2 || got[0].String() != families[0].String() || got[1].Metric[0].String() != families[1].Metric[0].String() {
+		if len(got) != 2 || got[0].String() != families[0].String() || got[1].String() != families[1].String() {
 			t.Fatalf("byte %d: got %v, %v; want an error or %v", at, got, err, families)
 		}
 	}

@@ -63,7 +63,7 @@ func (f *diskStore) push(tenantID string, n int) {
 	b.SetResource(&trace.Group{})
 	b.SetScope(&trace.Group{})
 	at := uint64(timeOfTrace(n))
-	b.AddSpan(&trace.Span{TraceID: numberedTrace(n), SpanID: trace.SpanID{1}, Name: []byte("work"), Start: at, End: at + 5})
+	b.AddSpan(&trace.Span{TraceID: numberedTrace(n), SpanID: trace.SpanID{1}, Name: []byte("a"), Start: at, End: at + 5})
 	f.check(f.Push(f.t.Context(), tenantID, b.Append(nil)))
 }
 
@@ -120,7 +120,7 @@ func TestFlippedBitIsRightRefusedOrMarked(t *testing.T) {
 				}
 			}
 			if f.CompleteSince().Before(sound.CompleteSince()) {
-				t.Errorf("byte %d of %s: complete since %v, want no earlier than %v", at, path, f.CompleteSince(), sound.CompleteSince())
+				t.Errorf("byte %d of %s: complete since %v, before %v", at, path, f.CompleteSince(), sound.CompleteSince())
 			}
 			if f.Loss() != nil {
 				losses++

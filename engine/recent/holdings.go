@@ -12,8 +12,8 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// Holds returns those of some traces of which the store has spans in memory or in any file. ids must ascend, and so does
-// the result.
+// Holds returns those of some traces of which the store has spans in memory or in any file. ids must ascend, and so
+// does the result.
 //
 // It need not read the log: the spans of a record are in a head, a cut or a block, and a block leaves the folder only
 // after the log has dropped them. Files that were set aside cannot be searched, so they may have every trace.

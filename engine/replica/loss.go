@@ -18,8 +18,8 @@ const (
 	recoveryImpossible                 // no other replica had the spans, or all have lost them too
 )
 
-// Lost returns the loss of the store if no other replica has its spans; nil if there is none. It ends a loss whose spans
-// were copied back.
+// Lost returns the loss of the store if no other replica has its spans; nil if there is none. It ends a loss whose
+// spans were copied back.
 func (r *Replica) Lost() *recent.Loss {
 	loss := r.store.Loss()
 	if loss == nil {
@@ -37,8 +37,8 @@ func (r *Replica) Lost() *recent.Loss {
 	return nil
 }
 
-// recoveryOf decides once this replica has caught up with every other one. The copies count only if one of those has kept
-// all of its spans since before the damaged files were written: a replica that joined later never had them.
+// recoveryOf decides once this replica has caught up with every other one. The copies count only if one of those has
+// kept all of its spans since before the damaged files were written: a replica that joined later never had them.
 func (r *Reconciler) recoveryOf(loss *recent.Loss) recovery {
 	all := r.cfg.Placement.Ring().Undrained()
 	if all.Config().ReplicationFactor < 2 {

@@ -49,7 +49,8 @@ func (c Calls) build(nodes *tls.Config, cert, key, ca []byte) (callConfigs, erro
 		conf.InsecureSkipVerify = true // TLS knows only one name; VerifyConnection does its work
 		queriers := conf.Clone()
 		queriers.VerifyConnection = verifyComponent(conf.RootCAs, nil)
-		conf.VerifyConnection = verifyComponent(conf.RootCAs, strings.Split(strings.ReplaceAll(c.ComponentNames, " ", ""), ","))
+		names := strings.Split(strings.ReplaceAll(c.ComponentNames, " ", ""), ",")
+		conf.VerifyConnection = verifyComponent(conf.RootCAs, names)
 		return callConfigs{queriers, conf}, nil
 	}
 	return callConfigs{conf, conf}, nil

@@ -50,10 +50,12 @@ func (l *ListenerConfig) Over(c Config) Config {
 		return c
 	}
 	required := clientAuthTypes[l.ClientAuth] || l.ClientAuth == "" && l.ClientCAFile != ""
-	own := Config{CertPath: l.CertFile, KeyPath: l.KeyFile, CAPath: cmp.Or(l.ClientCAFile, l.CAFile, c.CAPath), ServerName: cmp.Or(l.ServerName, c.ServerName),
+	own := Config{CertPath: l.CertFile, KeyPath: l.KeyFile, CAPath: cmp.Or(l.ClientCAFile, l.CAFile, c.CAPath),
+		ServerName: cmp.Or(l.ServerName, c.ServerName),
 		MinVersion: cmp.Or(l.MinVersion, c.MinVersion), CipherSuites: cmp.Or(string(l.CipherSuites), c.CipherSuites),
 		ClientAuth: required, Anonymous: !required}
-	own.Calls = Calls{CertPath: l.CallCertFile, KeyPath: l.CallKeyFile, ComponentNames: l.ComponentNames, SkipVerify: l.SkipVerify}
+	own.Calls = Calls{CertPath: l.CallCertFile, KeyPath: l.CallKeyFile, ComponentNames: l.ComponentNames,
+		SkipVerify: l.SkipVerify}
 	if l.CAFile != own.CAPath {
 		own.Calls.CAPath = l.CAFile
 	}

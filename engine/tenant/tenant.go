@@ -60,8 +60,8 @@ func allowed(c byte) bool {
 	return strings.IndexByte("!-_.*'()", c) >= 0
 }
 
-// WithoutMetadata returns the tenant of one entry of the header X-Scope-OrgID. Gateways of Grafana append metadata after a
-// colon, as in "team-a:product=k6", which Tempo ignores.
+// WithoutMetadata returns the tenant of one entry of the header X-Scope-OrgID. Gateways of Grafana append metadata
+// after a colon, as in "team-a:product=k6", which Tempo ignores.
 func WithoutMetadata(entry string) string {
 	id, _, _ := strings.Cut(entry, ":")
 	return id

@@ -361,7 +361,8 @@ func (l *Log) resized(id segmentID, size int64) {
 	}
 }
 
-// OtherFiles lists the paths in the folder that the log does not read: tails that a replay has cut off, and files of others.
+// OtherFiles lists the paths in the folder that the log does not read: tails that a replay has cut off, and files of
+// others.
 func (l *Log) OtherFiles() (torn, foreign []string, err error) {
 	names, err := l.opt.FS.ReadDir(l.dir)
 	for _, name := range names {

@@ -14,8 +14,8 @@ func newTracesLossesCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "losses",
 		Short: "List the spans that damaged disks of tempod have lost",
-		Long: `List the replicas that have lost spans which no other replica has. Queries about the time between FROM and TO fail
-or are marked as partial, for every tenant, until you accept the loss with 'ringctl traces accept-loss'.`,
+		Long: `List the replicas that have lost spans which no other replica has. Queries about the time between FROM and TO
+fail or are marked as partial, for every tenant, until you accept the loss with 'ringctl traces accept-loss'.`,
 		Example: "  ringctl traces losses",
 		RunE: func(c *cobra.Command, _ []string) error {
 			api, err := o.api(c.Context())
@@ -43,8 +43,8 @@ func newTracesAcceptLossCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "accept-loss INSTANCE",
 		Short: "Accept that a replica of tempod has lost spans",
-		Long: `Accept the loss that 'ringctl traces losses' shows for an instance. Queries about its time succeed again, without
-the lost spans and without a notice. This cannot be undone. --token-file must hold an admin token.`,
+		Long: `Accept the loss that 'ringctl traces losses' shows for an instance. Queries about its time succeed again,
+without the lost spans and without a notice. This cannot be undone. --token-file must hold an admin token.`,
 		Example: `  ringctl traces accept-loss tempod-0 --reason "disk replaced"`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if strings.TrimSpace(reason) == "" {

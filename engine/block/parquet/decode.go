@@ -182,7 +182,8 @@ const spare = 4
 
 // page reads the header of the page at the start of b. It returns the body,
 // decompressed into *buf if necessary, and the bytes after the page.
-func (d *Decoder) page(b []byte, want format.PageType, c *ChunkInfo, buf *[]byte) (h header, body, rest []byte, err error) {
+func (d *Decoder) page(b []byte, want format.PageType, c *ChunkInfo, buf *[]byte) (
+	h header, body, rest []byte, err error) {
 	r := compact{b: b}
 	h = r.header()
 	switch {

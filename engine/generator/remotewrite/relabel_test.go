@@ -23,8 +23,9 @@ func TestRelabel(t *testing.T) {
 	s := collection(1)
 	s.Labels = map[string]string{"source": "tempo"}
 	s.Families[0].Metric[0].Label = []*dto.LabelPair{{Name: new("service"), Value: new("shop")}}
+	both := &dto.Histogram{Schema: new(int32(3)), Bucket: []*dto.Bucket{{UpperBound: new(0.5)}}}
 	s.Families = append(s.Families, &dto.MetricFamily{Name: new("h"), Type: dto.MetricType_HISTOGRAM.Enum(),
-		Metric: []*dto.Metric{{Histogram: &dto.Histogram{Schema: new(int32(3)), Bucket: []*dto.Bucket{{UpperBound: new(0.5)}}}}}})
+		Metric: []*dto.Metric{{Histogram: both}}})
 	const onlyX = "{source_labels: [__name__], regex: x, action: keep}, "
 	for rules, want := range map[string][]string{
 		onlyX: {"__name__ x service shop source tempo"},

@@ -386,6 +386,7 @@ keys:
     leave_consumer_group_on_shutdown: any
     limiter_type: any
     max_queue_bytes: number
+    max_series_bytes: number
     metrics_ingestion_time_range_slack: duration
     partition_ring:
       activate_on_startup: switch

@@ -15,8 +15,8 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// Upload is [block.Upload] without some traces, whose IDs must ascend. dir is the folder <tenant>/<id> of a local bucket.
-// The block keeps its ID, by which queries tell that a replica and the bucket have the same spans.
+// Upload is [block.Upload] without some traces, whose IDs must ascend. dir is the folder <tenant>/<id> of a local
+// bucket. The block keeps its ID, by which queries tell that a replica and the bucket have the same spans.
 //
 // A block that is damaged is uploaded as it is, so that its sound pages are not lost. The backend worker then counts it
 // as pending.

@@ -54,7 +54,8 @@ func TestUpload(t *testing.T) {
 			return len(must(uploaded.Find(t.Context(), id))) == 0
 		})
 		data := must(os.ReadFile(filepath.Join(b.Root(), "t", id, block.DataName)))
-		if hasName := bytes.Contains(data, []byte("secret")); !slices.Equal(got, c.want) || hasName != slices.Contains(got, one) {
+		hasName := bytes.Contains(data, []byte("secret"))
+		if !slices.Equal(got, c.want) || hasName != slices.Contains(got, one) {
 			t.Errorf("%s: got the traces %v and the name of the first: %t; want %v", name, got, hasName, c.want)
 		}
 		if u := uploaded.Meta(); u.Level != 0 || len(u.Replaces) > 0 || !u.Received.Equal(m.Received) || !u.End.Equal(m.End) {

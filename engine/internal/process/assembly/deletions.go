@@ -24,8 +24,8 @@ import (
 // anyway needs no further listing.
 func (e *Engine) deletionDelay() time.Duration { return 2 * e.cfg.Storage.Trace.Poll }
 
-// uploadBlock uploads a block of a replica or block-builder without the deleted traces. A damaged deletion does not stop
-// it, because the disk would fill up; the queries of the tenant fail until that is repaired.
+// uploadBlock uploads a block of a replica or block-builder without the deleted traces. A damaged deletion does not
+// stop it, because the disk would fill up; the queries of the tenant fail until that is repaired.
 func (e *Engine) uploadBlock(ctx context.Context, tenantID, dir string, m *block.Meta) error {
 	marks, err := e.marks.Within(ctx, tenantID, e.deletionDelay())
 	if err != nil && (marks == nil || !errors.Is(err, tracemarks.ErrDamaged)) {

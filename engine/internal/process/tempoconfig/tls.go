@@ -10,7 +10,8 @@ import (
 	"github.com/ringctl/ringctl/internal/yamltree"
 )
 
-// calledClients configure the calls of Tempo that tempod makes too. The others go to components that tempod never calls.
+// calledClients configure the calls of Tempo that tempod makes too. The others go to components that tempod never
+// calls.
 var (
 	calledClients = []string{"live_store_client", "ingester_client", "metrics_generator_client"}
 	otherClients  = []string{"querier.frontend_worker", "backend_scheduler_client"}
@@ -20,8 +21,8 @@ var (
 var clientKeys = [][2]string{{"tls_ca_path", "ca_file"}, {"tls_cert_path", "call_cert_file"},
 	{"tls_key_path", "call_key_file"}, {"tls_insecure_skip_verify", "insecure_skip_verify"}}
 
-// readClientTLS moves the TLS settings of Tempo's clients to the gRPC port, if that has a certificate. Where the clients
-// expect different names, each component has a certificate of its own.
+// readClientTLS moves the TLS settings of Tempo's clients to the gRPC port, if that has a certificate. Where the
+// clients expect different names, each component has a certificate of its own.
 func readClientTLS(root *yaml.Node) (warnings []string) {
 	port := yamltree.Get(root, "server", "grpc_tls_config")
 	if cert := yamltree.Get(root, "server", "grpc_tls_config", "cert_file"); cert == nil || isZero(cert) {
@@ -72,8 +73,8 @@ func readClientTLS(root *yaml.Node) (warnings []string) {
 	return warnings
 }
 
-// readServerTLS gives the versions and cipher suites of Tempo's server to its two ports. In the tls block, they would also
-// apply to receivers. A file with that block, or without certificates for the ports, keeps them there.
+// readServerTLS gives the versions and cipher suites of Tempo's server to its two ports. In the tls block, they would
+// also apply to receivers. A file with that block, or without certificates for the ports, keeps them there.
 func readServerTLS(root *yaml.Node) (warnings []string) {
 	ports := slices.DeleteFunc([]string{"http_tls_config", "grpc_tls_config"}, func(port string) bool {
 		cert := yamltree.Get(root, "server", port, "cert_file")

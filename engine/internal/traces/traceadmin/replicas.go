@@ -74,7 +74,8 @@ func (a *API) inspect(ctx context.Context, replicas []Replica, req *peerpb.Inspe
 
 // heldTraces returns a test for the traces that a replica may still have, and names those replicas. One that cannot be
 // asked may have any trace.
-func (a *API) heldTraces(ctx context.Context, tenantID string, ids []trace.ID) (isHeld func(trace.ID) bool, by []string) {
+func (a *API) heldTraces(ctx context.Context, tenantID string, ids []trace.ID) (func(trace.ID) bool, []string) {
+	var by []string
 	req, held := &peerpb.InspectRequest{Tenant: tenantID}, map[string]bool{}
 	for _, id := range ids {
 		req.TraceIds = append(req.TraceIds, id[:]...)

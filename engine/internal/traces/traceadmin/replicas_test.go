@@ -99,7 +99,8 @@ func TestLosses(t *testing.T) {
 		{"GET", "", "", "", 200, `"losses":[]`},
 	} {
 		body := strings.NewReader(`{"reason":"` + step.reason + `"}`)
-		w, r := httptest.NewRecorder(), httptest.NewRequestWithContext(t.Context(), step.method, traceapi.Losses+step.path, body)
+		w := httptest.NewRecorder()
+		r := httptest.NewRequestWithContext(t.Context(), step.method, traceapi.Losses+step.path, body)
 		r.Header.Set("Authorization", step.token)
 		mux.ServeHTTP(w, r)
 		if w.Code != step.status || !strings.Contains(w.Body.String(), step.want) {

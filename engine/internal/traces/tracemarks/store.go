@@ -82,8 +82,8 @@ func (s *Store) Polled(ctx context.Context, tenantID string) (*Marks, error) {
 	return s.Within(ctx, tenantID, math.MaxInt64)
 }
 
-// Within returns marks of a tenant that are younger than an age. One listing serves all tenants. If a deletion cannot be
-// read, it returns the others together with the error.
+// Within returns marks of a tenant that are younger than an age. One listing serves all tenants. If a deletion cannot
+// be read, it returns the others together with the error.
 func (s *Store) Within(ctx context.Context, tenantID string, age time.Duration) (*Marks, error) {
 	oldest := time.Now().Add(-age)
 	isFresh := func() bool {
