@@ -198,3 +198,19 @@ func TestHoldsEveryTraceInItsFiles(t *testing.T) {
 	f.check(f.RemoveSetAside([]string{"t"}))
 	expect("without the tail", false)
 }
+
+func TestStoreWithoutALogLeavesOnlyForeignFiles(t *testing.T) {
+	f := &diskStore{t: t, dir: t.TempDir()}
+	id, err := block.NewID()
+	f.check(err)
+	notes := filepath.Join(f.dir, "blocks", "t", "notes")
+	f.check(errors.Join(os.MkdirAll(filepath.Dir(notes), 0o700), os.WriteFile(notes, []byte("text"), 0o600)))
+	cfg := Config{Dir: f.dir, BlockID: func(string) block.ID { return id }}
+	f.Store, err = Open(cfg, slog.New(slog.DiscardHandler), nil)
+	f.check(err)
+	f.push("t", 0)
+	f.check(errors.Join(f.Flush(t.Context()), f.Close()))
+	if left, err := os.ReadDir(filepath.Dir(notes)); err != nil || len(left) != 1 || left[0].Name() != "notes" {
+		t.Errorf("got %v, %v; want only the notes", left, err)
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 
@@ -110,4 +111,17 @@ func (s *Store) RemoveSetAside(tenants []string) error {
 		s.log.Info("recent spans: removed a file that was set aside, because it may have deleted traces", "path", path)
 	}
 	return errors.Join(errs...)
+}
+
+// removeBlocks removes the folders of all blocks, and leaves the entries of others.
+func (s *Store) removeBlocks() (err error) {
+	for _, t := range s.allTenants() {
+		t.mu.Lock()
+		blocks := t.blocks
+		t.mu.Unlock()
+		for _, b := range blocks {
+			err = errors.Join(err, os.RemoveAll(filepath.Join(s.blocksDir(), t.id, b.meta.ID)))
+		}
+	}
+	return err
 }

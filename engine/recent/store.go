@@ -497,8 +497,7 @@ func (s *Store) Close() error {
 	s.m.unregister()
 	err := errors.Join(s.wal.Close(), s.releaseWriters(math.MaxInt64))
 	if s.cfg.BlockID != nil { // no later store reads them, and they may have traces that will be deleted
-		_, failed := s.loadBlocks() // removes them
-		err = errors.Join(err, failed)
+		err = errors.Join(err, s.removeBlocks())
 	}
 	return err
 }

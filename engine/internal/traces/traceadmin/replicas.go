@@ -125,12 +125,12 @@ func (a *API) acceptLosses(r *http.Request, c caller) (any, error) {
 	if err := checkReason(req.Reason, true); err != nil {
 		return nil, err
 	}
-	id := r.PathValue("instance")
+	ctx, id := r.Context(), r.PathValue("instance")
 	replicas := slices.DeleteFunc(a.Replicas.All(), func(r Replica) bool { return r.ID != id })
 	record := ringapi.Audit{Actor: c.actor, Remote: c.remote, Action: "accept-loss", Subject: id, Reason: req.Reason}
 	var list traceapi.LossList
-	err := a.Guard.Audit(r.Context(), record, func(rec *ringapi.Audit) error {
-		list = lossesOf(a.inspect(r.Context(), replicas, &peerpb.InspectRequest{AcceptLoss: true}))
+	err := a.Guard.Audit(ctx, record, func(rec *ringapi.Audit) error {
+		list = lossesOf(a.inspect(ctx, replicas, &peerpb.InspectRequest{AcceptLoss: true}))
 		for _, l := range list.Losses {
 			rec.After += fmt.Sprintf("%s lost %d bytes from %s to %s; ", l.Ring, l.Bytes,
 				l.From.Format(time.RFC3339), l.To.Format(time.RFC3339))
