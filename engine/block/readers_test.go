@@ -1,6 +1,7 @@
 package block_test
 
 import (
+	"bytes"
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -38,6 +40,7 @@ type expected struct {
 	Overflow string         `json:"overflow"`
 	Keys     map[string]int `json:"keys"`
 	Children int            `json:"children"`
+	Prompts  int            `json:"prompts"` // number of the letter q in them
 	// Content of the array columns.
 	Tagged   int            `json:"tagged"`
 	Tags     map[string]int `json:"tags"`
@@ -227,6 +230,29 @@ func (e *example) finish() *expected {
 	return w
 }
 
+// addPrompts adds a column of long values that start alike, and returns how often they have the letter q.
+func addPrompts(c *block.Columns) (n int) {
+	rng := rand.New(rand.NewPCG(6, 6))
+	letters := func(size int) []byte {
+		b := make([]byte, size)
+		for i := range b {
+			b[i] = byte('a' + rng.IntN(26))
+		}
+		return b
+	}
+	column := block.AttrColumn{Attr: block.Attr{Key: "prompt", Type: columnar.String}}
+	column.Dict = new(parquet.Dict)
+	prompts := [][]byte{nil, letters(200), letters(1500)}
+	for row := 0; row < c.Rows; row += 20 {
+		value := slices.Concat(prompts[rng.IntN(len(prompts))], letters(1+rng.IntN(8000)))
+		column.Dict.Append(value)
+		column.Rows, column.Codes = append(column.Rows, uint32(row)), append(column.Codes, uint32(column.Dict.Len()))
+		n += bytes.Count(value, []byte("q"))
+	}
+	c.Attrs = append(c.Attrs, column)
+	return n
+}
+
 // seal writes columns as block id of tenant t below dir.
 func seal(t testing.TB, dir, id string, c *block.Columns, o block.WriterOptions) *block.Block {
 	t.Helper()
@@ -263,6 +289,7 @@ func TestOtherReaders(t *testing.T) {
 		t.Skip("RINGCTL_TEST_READERS names no folder")
 	}
 	c, want := exampleColumns(30000)
+	want.Prompts = addPrompts(c)
 	dir := t.TempDir()
 	one := seal(t, dir, "sealed", c, block.WriterOptions{GroupRows: 9000})
 	small, _ := exampleColumns(3000)

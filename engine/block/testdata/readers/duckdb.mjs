@@ -19,6 +19,7 @@ const scopes = await rows(`select r.scope_name as name, count(*) as n from ${dat
   join ${tables} r on r.kind = 'scope' and r.id = s.scope_id group by 1 order by 1`)
 const [attrs] = await rows(`select sum("span.http.status_code")::varchar as status, count("span.user") as users,
   count(*) filter ("span.user" like 'user-1%') as ones, count(*) filter ("span.hot") as hot, sum("span.score")::varchar as score,
+  sum(len("span.prompt") - len(replace("span.prompt", 'q', ''))) as prompts,
   sum(len(span_overflow))::varchar as overflow from ${data}`)
 const [children] = await rows(`select count(*) as n from ${data} p join ${data} c on c.trace_id = p.trace_id and c.nested_parent = p.nested_left`)
 const keys = await rows(`select o.key as name, count(*) as n from (select unnest(span_overflow) as o from ${data}) group by 1 order by 1`)
@@ -30,7 +31,7 @@ const list = (l) => Object.fromEntries(l.map((r) => [r.name, Number(r.n)]))
 console.log(JSON.stringify({
   spans: Number(all.spans), traces: Number(all.traces), duration: all.duration, perTrace: all.per_trace, roots: Number(all.roots), loose: Number(all.loose),
   services: list(services), scopes: list(scopes), status: attrs.status, users: Number(attrs.users), ones: Number(attrs.ones), hot: Number(attrs.hot),
-  score: Number(attrs.score), overflow: attrs.overflow, keys: list(keys), children: Number(children.n),
+  prompts: Number(attrs.prompts), score: Number(attrs.score), overflow: attrs.overflow, keys: list(keys), children: Number(children.n),
   tagged: Number(arrays.tagged), tags: list(await elements('span.tags')), userTags: list(await elements('span.user#string[]')),
   ports: arrays.ports, ratios: Number(arrays.ratios), turns: Number(arrays.turns), types,
 }))

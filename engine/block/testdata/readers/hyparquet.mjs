@@ -6,7 +6,12 @@ const { parquetMetadataAsync, parquetReadObjects, parquetSchema } = await import
 const { compressors } = await import(pathToFileURL(base + '/node_modules/hyparquet-compressors/src/index.js'))
 
 const dir = process.argv[2]
-const read = async (name) => parquetReadObjects({ file: await asyncBufferFromFile(`${dir}/${name}`), compressors, utf8: false })
+// Without a list of columns, hyparquet assumes that the chunks of a row group ascend, which column families do not.
+const read = async (name) => {
+  const file = await asyncBufferFromFile(`${dir}/${name}`)
+  const columns = parquetSchema(await parquetMetadataAsync(file)).children.map((c) => c.element.name)
+  return parquetReadObjects({ file, columns, compressors, utf8: false })
+}
 const spans = await read('data.parquet')
 const tables = await read('resources.parquet')
 const service = new Map(tables.filter((r) => r.kind === 'resource').map((r) => [r.id, r.service_name]))
@@ -30,6 +35,7 @@ console.log(JSON.stringify({
   perTrace: sum((s) => s.trace_span_count), roots: count((s) => s.root_name != null), loose: count((s) => s.parent_span_id != null),
   services: tally((s) => [service.get(s.resource_id)]), scopes: tally((s) => [scope.get(s.scope_id)]),
   status: sum((s) => s['span.http.status_code']), users: count((s) => s['span.user'] != null),
+  prompts: spans.reduce((n, s) => n + (text(s['span.prompt']) ?? '').split('q').length - 1, 0),
   ones: count((s) => (text(s['span.user']) ?? '').startsWith('user-1')), hot: count((s) => s['span.hot']),
   score: spans.reduce((n, s) => n + (s['span.score'] ?? 0), 0),
   overflow: String(spans.reduce((n, s) => n + (s.span_overflow?.length ?? 0), 0)),
