@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -11,7 +12,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"time"
+
+	"github.com/johannesboyne/gofakes3"
 )
 
 // product is a program that stores traces in a bucket.
@@ -19,8 +23,8 @@ type product interface {
 	name() string
 	// start adds a process to the server, and waits until it can query the blocks of the store.
 	start(ctx context.Context, c config, s *server, store *slowStore) error
-	// flush waits until all spans are in the store, and returns the CPU time and peak memory up to then.
-	flush(ctx context.Context, p *process, store *slowStore) (cpu time.Duration, peak int64, err error)
+	// flush waits until a number of traces are in the store, and returns the CPU time and peak memory up to then.
+	flush(ctx context.Context, p *process, store *slowStore, traces int) (cpu time.Duration, peak int64, err error)
 }
 
 // unlimited lets both products accept every shape whole.
@@ -45,7 +49,7 @@ func (tempod) start(ctx context.Context, c config, s *server, store *slowStore) 
 	return s.startTargets(ctx, c, oneProcess)
 }
 
-func (tempod) flush(_ context.Context, p *process, _ *slowStore) (time.Duration, int64, error) {
+func (tempod) flush(_ context.Context, p *process, _ *slowStore, _ int) (time.Duration, int64, error) {
 	peak, err := p.peak()
 	if err = errors.Join(err, p.stop()); err != nil {
 		return 0, 0, err
@@ -78,10 +82,11 @@ storage:
       {bucket: %s, endpoint: %q, region: us-east-1, access_key: k, secret_key: s, insecure: true, forcepathstyle: true}
 `
 
-// Tempo does not flush at shutdown. Its spans count as stored once it has written no block for tempoQuiet.
+// Tempo does not flush at shutdown. Its spans count as stored once its blocks have as many traces as were sent, and
+// it has written none for tempoQuiet: a trace in several blocks counts in each.
 const (
 	tempoPoll  = 5 * time.Second
-	tempoQuiet = 20 * time.Second
+	tempoQuiet = 15 * time.Second
 )
 
 func (tempo) name() string { return "Tempo" }
@@ -115,20 +120,47 @@ func (tempo) start(ctx context.Context, c config, s *server, store *slowStore) e
 	})
 }
 
-func (tempo) flush(ctx context.Context, p *process, store *slowStore) (cpu time.Duration, peak int64, err error) {
-	sent, seen := time.Now(), time.Time{}
+func (tempo) flush(
+	ctx context.Context, p *process, store *slowStore, traces int,
+) (cpu time.Duration, peak int64, err error) {
+	sent, seen, stored := time.Now(), time.Time{}, 0
 	err = new(server).await(ctx, "blocks of Tempo", func() (done bool, err error) {
 		if last := store.lastBlock(); last.After(seen) { // the quiet time does not count
 			seen = last
-			cpu, err = p.cpu()
+			if cpu, err = p.cpu(); err == nil {
+				stored, err = store.tracesOfTempo()
+			}
 		}
-		return !seen.IsZero() && min(time.Since(seen), time.Since(sent)) > tempoQuiet, err
+		return stored >= traces && min(time.Since(seen), time.Since(sent)) > tempoQuiet, err
 	})
 	if err != nil {
 		return 0, 0, err
 	}
 	peak, err = p.peak()
 	return cpu, peak, err
+}
+
+// tracesOfTempo sums the traces of all blocks that Tempo has written and not replaced.
+func (s *slowStore) tracesOfTempo() (traces int, err error) {
+	list, err := s.backend.ListBucket(storeBucket, nil, gofakes3.ListBucketPage{})
+	if err != nil {
+		return 0, err
+	}
+	for _, entry := range list.Contents {
+		if !strings.HasSuffix(entry.Key, "/meta.json") {
+			continue
+		}
+		object, err := s.backend.GetObject(storeBucket, entry.Key, nil)
+		if err != nil {
+			continue // replaced in the meantime
+		}
+		var m struct{ TotalObjects int }
+		if err := errors.Join(json.NewDecoder(object.Contents).Decode(&m), object.Contents.Close()); err != nil {
+			return 0, fmt.Errorf("%s: %w", entry.Key, err)
+		}
+		traces += m.TotalObjects
+	}
+	return traces, nil
 }
 
 func freePorts(n int) (ports []int, err error) {

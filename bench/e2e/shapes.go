@@ -86,7 +86,7 @@ func (r *shapeRun) measure(ctx context.Context, shape shapes.Shape, spans int) (
 			return err
 		}
 		p, began := s.processes[0], time.Now()
-		r.ingest, r.ingestPeak, err = r.product.flush(ctx, p, r.store)
+		r.ingest, r.ingestPeak, err = r.product.flush(ctx, p, r.store, r.truth.AllTraces)
 		r.shutdown = time.Since(began)
 		return err
 	})

@@ -63,6 +63,7 @@ func (b *Block) table(ctx context.Context, which int) (*columnar.Table, error) {
 	if size <= maxPinnedTable {
 		loaded.pinned = tables[0]
 	} else {
+		b.cache.remove(key) // of an earlier time that the block was open
 		b.cache.putUpTo(key, tables[0], size, b.cache.limit/2)
 	}
 	b.tables.loaded.Store(loaded)

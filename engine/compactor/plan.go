@@ -81,6 +81,10 @@ func (c Config) WithDefaults() Config {
 // in ten times as much memory. Only senders with new resources for each request reach the limit.
 const maxResourcesBytes = 8 << 20
 
+// usualReplicas is the number of blocks of level 0 that a job takes whatever their resources, because only a merge
+// removes the copies of replicas. The size of a head bounds their tables.
+const usualReplicas = 3
+
 // Job is one merge.
 type Job struct {
 	Tenant string
@@ -220,7 +224,8 @@ func selectInputs(now time.Time, g group, blocks []*block.Meta, cfg *Config) (ou
 		return cmp.Or(cmp.Compare(a.Bytes(), b.Bytes()), a.Start.Compare(b.Start), cmp.Compare(a.ID, b.ID))
 	})
 	left = slices.DeleteFunc(left, func(m *block.Meta) bool {
-		return !g.tempo && (2*m.Spans > cfg.MaxSpans || 2*m.Bytes() > cfg.MaxBytes || 2*m.ResourcesBytes > maxResourcesBytes)
+		manyResources := m.Level > 0 && 2*m.ResourcesBytes > maxResourcesBytes
+		return !g.tempo && (2*m.Spans > cfg.MaxSpans || 2*m.Bytes() > cfg.MaxBytes || manyResources)
 	})
 	for len(left) >= min(cfg.MinInputs, g.minInputs(cfg)) && len(out) < cfg.MaxJobs {
 		job := Job{Inputs: fillJob(left, cfg)}
@@ -245,8 +250,8 @@ func fillJob(left []*block.Meta, cfg *Config) []*block.Meta {
 		if len(inputs) == cfg.MaxInputs {
 			break
 		}
-		if spans+m.Spans <= cfg.MaxSpans && bytes+m.Bytes() <= cfg.MaxBytes &&
-			resources+m.ResourcesBytes <= maxResourcesBytes {
+		resourcesFit := resources+m.ResourcesBytes <= maxResourcesBytes || (m.Level == 0 && len(inputs) < usualReplicas)
+		if spans+m.Spans <= cfg.MaxSpans && bytes+m.Bytes() <= cfg.MaxBytes && resourcesFit {
 			inputs = append(inputs, m)
 			spans, bytes, resources = spans+m.Spans, bytes+m.Bytes(), resources+m.ResourcesBytes
 		}

@@ -24,6 +24,8 @@ type Truth struct {
 	Spans, Errors, Retries, Timeouts int
 	Traces                           int // with a span of the first service
 
+	AllTraces int // of all tenants
+
 	Trace      trace.ID // one of the traces
 	TraceSpans int
 	Request    string // a request.id that only this trace has
@@ -113,6 +115,7 @@ func (g *generator) addTrace() {
 		if g.truth.Trace.IsZero() && root.tenant == 0 && isJob == g.shape.continues {
 			g.truth.Trace = root.TraceID
 		}
+		g.truth.AllTraces++
 		g.addSpan(root)
 		tree = append(tree, root)
 	}

@@ -1,0 +1,35 @@
+package compactor
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/block"
+)
+
+// Merges do not grow a table of resources without bound, but still remove the copies of replicas.
+func TestPlanLimitsResources(t *testing.T) {
+	now := time.Date(2026, 1, 2, 12, 30, 0, 0, time.UTC)
+	for _, c := range []struct {
+		level     int
+		megabytes int64
+		want      []int // inputs of each job
+	}{{0, 0, []int{12}}, {0, 2, []int{4, 4, 4}}, {0, 9, []int{3, 3, 3, 3}}, {1, 1, []int{8, 4}}, {1, 5, nil}} {
+		var blocks []*block.Meta
+		at := now.Add(-20 * time.Minute)
+		for i := range 12 {
+			blocks = append(blocks, &block.Meta{
+				ID: fmt.Sprint(i), Level: c.level, Spans: 1, ResourcesBytes: c.megabytes << 20, Start: at, End: at, Created: at,
+			})
+		}
+		var got []int
+		for _, job := range Plan(now, blocks, Config{}) {
+			got = append(got, len(job.Inputs))
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("level %d with %d MiB of resources: got jobs of %v blocks, want %v", c.level, c.megabytes, got, c.want)
+		}
+	}
+}
