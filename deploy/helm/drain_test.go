@@ -85,7 +85,7 @@ func drainAll(t *testing.T, meanwhile func()) string {
 }
 
 // TestGuardedDrain drains all nodes at once under load, first with the guard and then without. The two ingesters of a
-// zone cannot return before their node is drained, so the drains end only if the guard lets a whole zone go in one step.
+// zone cannot return before their node is drained, so the drains end only if the guard lets a whole zone go at once.
 func TestGuardedDrain(t *testing.T) {
 	needsCluster(t)
 	startS3(t)

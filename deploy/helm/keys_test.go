@@ -128,7 +128,8 @@ func TestReferenceOfKeys(t *testing.T) {
 	names := keyNames(t)
 	keys := block{}.rule(names).(tree)
 	// Only the validation knows the processors, not the parser. Tempo's local-blocks is accepted without effect.
-	processors, overrides := "list of "+strings.Join(tenant.ProcessorNames(), " ")+" local-blocks", keys["overrides"].(tree)
+	processors := "list of " + strings.Join(tenant.ProcessorNames(), " ") + " local-blocks"
+	overrides := keys["overrides"].(tree)
 	overrides["metrics_generator_processors"] = processors
 	overrides["defaults"].(tree)["metrics_generator"].(tree)["processors"] = processors
 	var anywhere []string // the block instance has no keys of Tempo, so those without a type are tolerated everywhere
