@@ -216,10 +216,10 @@ type Ring struct {
 	knownProduct string        // reported by the processes or given
 	reported     reported
 	// draft is true if ownership and quorums are missing, see [Options.Draft].
-	draft bool
-	possible     possible
-	strategy     ring.Strategy // the shown one
-	electors     int
+	draft    bool
+	possible possible
+	strategy ring.Strategy // the shown one
+	electors int
 	// failures follow from the entries of the ring, observed from the reports of processes.
 	failures, observed []Reason
 }
