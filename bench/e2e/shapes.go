@@ -20,7 +20,7 @@ import (
 	"github.com/ringctl/ringctl/bench/internal/shapes"
 )
 
-// shapeCost is what one product needs for one shape.
+// shapeCost holds the measured values of one shape on one product.
 type shapeCost struct {
 	ingest, shutdown      time.Duration // CPU time until the spans are in the bucket; time for the last flush
 	queries, queryCPU     time.Duration

@@ -105,7 +105,7 @@ func (c *compressor) compress(s section, page []byte, levels int) ([]byte, error
 	return c.frame, c.err
 }
 
-// content is what a section holds.
+// content holds the bytes of a section.
 type content struct {
 	bytes []byte
 	texts int // so many bytes at the end are long strings, each after its length
