@@ -9,7 +9,7 @@ import (
 
 // TraceQL describes the query language.
 //
-//go:embed traceql.md
+//go:embed reference/traceql.md
 var TraceQL string
 
 // Configuration describes the settings of tempod.

@@ -17,7 +17,7 @@ var (
 // TestTraceQLCaseCounts checks that the table in traceql.md lists every test
 // script with its number of cases.
 func TestTraceQLCaseCounts(t *testing.T) {
-	text, err := os.ReadFile("traceql.md")
+	text, err := os.ReadFile("reference/traceql.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,7 +68,7 @@ func casesIn(t *testing.T, path string) int {
 // TestIntrinsicsAreTested checks that a script uses every intrinsic and alias in
 // traceql.md.
 func TestIntrinsicsAreTested(t *testing.T) {
-	text, err := os.ReadFile("traceql.md")
+	text, err := os.ReadFile("reference/traceql.md")
 	if err != nil {
 		t.Fatal(err)
 	}

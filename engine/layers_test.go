@@ -109,7 +109,7 @@ var layers = map[string]string{
 	"engine/ingester":                               domain + " engine/replica",
 	"engine/blockbuilder":                           "engine/metric" + domain + transport + storage,
 	"engine/livestore":                              domain + " internal/clock engine/replica engine/recent engine/block engine/spanlog",
-	"engine/querier":                                domain + transport + storage,
+	"engine/querier":                                domain + transport + storage + " internal/clock",
 	"engine/frontend":                               domain + transport + " engine/internal/traces/tracediff engine/internal/traces/tracepart engine/catalog engine/block engine/frontend/tempopb engine/internal/reads/querycost engine/internal/cluster/rendezvous",
 	"engine/frontend/tempopb":                       "", // Tempo's messages
 	"engine/backendworker":                          domain + transport + storage + " engine/internal/reads/readplan engine/internal/traces/tracemarks engine/panics internal/clock",

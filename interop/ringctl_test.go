@@ -220,7 +220,8 @@ func TestRingctlForgetsAtDskit(t *testing.T) {
 	}
 }
 
-// TestNightShift plays docs/night-shift.md on the ring of a Tempo cluster whose ingesters run dskit: a zone fails, one of its
+// TestNightShift plays docs/recipes/night-shift.md on the ring of a Tempo cluster whose ingesters run dskit: a zone
+// fails, one of its
 // two ingesters returns, and the other is forgotten.
 func TestNightShift(t *testing.T) {
 	names := []string{"ingester-0", "ingester-1", "ingester-2", "ingester-3", "ingester-4", "ingester-5"}

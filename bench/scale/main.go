@@ -1,4 +1,5 @@
-// Scale computes what large installations take from measured constants, and writes the tables of docs/scaling.md:
+// Scale computes what large installations take from measured constants, and writes the tables of
+// docs/explanations/scaling.md:
 //
 //	go run ./bench/scale
 //

@@ -76,7 +76,7 @@ type row struct {
 	value func(s size) string
 }
 
-// tables returns the tables of docs/scaling.md.
+// tables returns the tables of docs/explanations/scaling.md.
 func tables() string {
 	var b strings.Builder
 	write := func(title string, rows []row) {

@@ -9,13 +9,13 @@ import (
 )
 
 func TestDocumentHasTheTables(t *testing.T) {
-	text, err := os.ReadFile("../../docs/scaling.md")
+	text, err := os.ReadFile("../../docs/explanations/scaling.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for table := range strings.SplitSeq(tables(), "\n\n") {
 		if !strings.Contains(string(text), strings.TrimSpace(table)) {
-			t.Errorf("docs/scaling.md lacks this table of go run ./bench/scale:\n%s", table)
+			t.Errorf("docs/explanations/scaling.md lacks this table of go run ./bench/scale:\n%s", table)
 		}
 	}
 }
@@ -33,7 +33,7 @@ func TestConstantsAreTheMeasuredOnes(t *testing.T) {
 		fmt.Sprintf("of durations | 7.8 (%v) |", queryMillis),
 	} {
 		if !strings.Contains(string(text), want) {
-			t.Errorf("bench/RESULTS.md lacks %q: update model.go and docs/scaling.md", want)
+			t.Errorf("bench/RESULTS.md lacks %q: update model.go and docs/explanations/scaling.md", want)
 		}
 	}
 }

@@ -222,7 +222,8 @@ func acceptAutoscalers(t *testing.T, values []string) {
 	}
 }
 
-// TestMigrationStartsWithoutCompaction renders the first step of docs/migrate-from-tempo.md: a backend worker would replace blocks
+// TestMigrationStartsWithoutCompaction renders the first step of docs/recipes/migrate-from-tempo.md: a backend
+// worker would replace blocks
 // that Tempo still reads.
 func TestMigrationStartsWithoutCompaction(t *testing.T) {
 	needsCluster(t)

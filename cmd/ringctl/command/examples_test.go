@@ -104,7 +104,7 @@ func TestManualParses(t *testing.T) {
 		t.Fatal(err)
 	}
 	n := 0
-	for _, file := range append(files, "../../../docs/ringctl.md") {
+	for _, file := range append(files, "../../../docs/recipes/ringctl.md") {
 		raw, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

@@ -1,4 +1,4 @@
-# Install the chart in the namespace of the cluster that it guards. docs/guard.md explains it.
+# Install the chart in the namespace of the cluster that it guards. docs/recipes/guard.md explains it.
 
 # false only reports what the guard would refuse or forget.
 enforce: false
