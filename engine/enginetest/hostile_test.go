@@ -127,6 +127,7 @@ var commandArgs = map[string]string{
 	"ringctl-traces": "", "ringctl-traces-search": "traces search", "ringctl-traces-get": "traces get 0102030405060708090a0b0c0d0e0f10",
 	"ringctl-traces-export": "traces export {}", "ringctl-traces-import": "traces import " + os.DevNull,
 	"ringctl-traces-delete": "traces delete {} --dry-run", "ringctl-traces-deletions": "traces deletions",
+	"ringctl-traces-losses": "traces losses", "ringctl-traces-accept-loss": "traces accept-loss absent --reason test",
 	"ringctl-traces-pin": "traces pin 1", "ringctl-traces-unpin": "traces unpin 1", "ringctl-traces-pins": "traces pins",
 }
 

@@ -324,8 +324,8 @@ func (r *Rings) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now
 		if need, have := r.ownersNeeded(partitions, set.Partition, now), len(set.Instances); inUse && have < need {
 			p.AddGaps(gap.New(gap.Unreachable,
 				"recent spans of partition %d: %d of its owners are healthy, %d are needed to have "+
-					"them all; see: ringctl partitions",
-				set.Partition, have, need))
+					"them all; unhealthy: %s; see: ringctl partitions",
+				set.Partition, have, need, strings.Join(absentOwners(partitions, set), ", ")))
 		}
 		for _, i := range set.Instances {
 			if !asked[i.ID] {
@@ -348,6 +348,14 @@ func (r *Rings) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now
 		}
 		return true
 	}
+}
+
+// absentOwners returns the owners of a partition that cannot be queried.
+func absentOwners(partitions *partition.Ring, set partition.PartitionSet) []string {
+	return slices.DeleteFunc(slices.Clone(partitions.OwnersOf(set.Partition)), func(owner string) bool {
+		id, _, _ := partition.OwnerInstance(owner)
+		return slices.ContainsFunc(set.Instances, func(i *ring.Instance) bool { return i.ID == id })
+	})
 }
 
 // shard returns the partitions to which distributors send the spans of a tenant.

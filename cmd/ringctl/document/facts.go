@@ -1,6 +1,7 @@
 package document
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,10 +29,7 @@ func FactLines(facts []model.Fact) []string {
 
 // LeaseLine describes a lease.
 func LeaseLine(l model.Lease) string {
-	subject := model.JoinSome(l.Instances)
-	if subject == "" {
-		subject = l.Partition
-	}
+	subject := cmp.Or(model.JoinSome(l.Instances), l.Partition, "the ring")
 	line := fmt.Sprintf("lease on %s: held by %s until %s", subject, l.Holder, model.FormatTime(l.Expires))
 	if l.Reason != "" {
 		line += " (" + l.Reason + ")"

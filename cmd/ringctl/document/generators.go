@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // Generators lists the generated metrics of each tenant.
@@ -27,7 +28,7 @@ func Generators(tenants []client.GeneratorTenant) *render.Document {
 			}
 		}
 		if largest != "" {
-			largest = fmt.Sprintf("%s (%d values)", largest, g.Labels[largest])
+			largest = fmt.Sprintf("%s (%s)", largest, humanize.Count(int(g.Labels[largest]), "value"))
 		}
 		reasons := ""
 		for _, r := range slices.Sorted(maps.Keys(g.Dropped)) {
