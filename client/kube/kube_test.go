@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -90,14 +91,16 @@ func serveForward(conn net.Conn, target string) {
 	if err != nil {
 		return
 	}
-	var failures *spdystream.Stream
+	var requests sync.Map // several goroutines accept streams, so the two of a request meet in a channel
 	session.Serve(func(s *spdystream.Stream) {
 		_ = s.SendReply(http.Header{}, false)
+		meeting, _ := requests.LoadOrStore(s.Headers().Get("Requestid"), make(chan *spdystream.Stream, 1))
+		failures := meeting.(chan *spdystream.Stream)
 		if s.Headers().Get("Streamtype") == "error" {
-			failures = s
+			failures <- s
 			return
 		}
-		go copyStream(s, failures, target)
+		go func() { copyStream(s, <-failures, target) }()
 	})
 }
 
