@@ -26,7 +26,7 @@ func Upload(ctx context.Context, b bucket.Bucket, dir string, m *Meta) error {
 	return nil
 }
 
-// maxSkew is how far the clocks of a sender, a replica and the bucket may differ without a closer look.
+// maxSkew bounds the normal difference between the clocks of a sender, a replica and the bucket.
 const maxSkew = 10 * time.Minute
 
 // uploadMeta writes the last object of a block.

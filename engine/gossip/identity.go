@@ -22,7 +22,7 @@ type Identity struct {
 	Shared bool
 }
 
-// A mark is an ID as nodes publish it, behind a letter that says whether the storage is shared.
+// Nodes publish their ID as a mark: one of these letters, for shared or local storage, followed by the ID.
 const (
 	sharedMark = "s"
 	localMark  = "l"

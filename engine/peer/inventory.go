@@ -9,7 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
 )
 
-// Inspector is a [Replica] that tells what its disk holds and has lost.
+// Inspector reports the stored traces and the losses of a [Replica].
 type Inspector interface {
 	Inspect(ctx context.Context, r *peerpb.InspectRequest) (*peerpb.InspectResponse, error)
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/durable"
 )
 
-// syncedName is the file that says where the last durable group ends. Without it, damage to that group would look like
+// syncedName names the file with the end of the last durable group. Without it, damage to that group would look like
 // a write that a crash has interrupted, and its records would be dropped without a report.
 //
 // The file is written after the sync and before the acknowledgement, and is not synced itself. So it never claims too

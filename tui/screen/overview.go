@@ -194,7 +194,7 @@ func (o *Overview) headline(c widget.Canvas) {
 	c.In(0, 1, c.W, c.Theme.Dim, "  "+strings.Join(parts, " "+c.Theme.Glyph.Separator+" "))
 }
 
-// stops draws who holds leases and what the guard has last refused, and returns the number of lines.
+// stops draws the leases and the guard's last refusal, and returns the number of lines.
 func (o *Overview) stops(c widget.Canvas) (lines int) {
 	s := o.scene.Snap
 	var held []string

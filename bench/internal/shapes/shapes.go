@@ -16,7 +16,7 @@ import (
 // Shape is a kind of load.
 type Shape struct {
 	Name string
-	// Divisor is how many times fewer spans than others the shape sends, because its spans or exports are expensive.
+	// Divisor divides the number of spans to send, for a shape whose spans or exports are expensive.
 	Divisor int
 
 	services, tenants int

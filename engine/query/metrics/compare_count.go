@@ -17,7 +17,7 @@ import (
 // sizeCompared is the estimated memory of a row in compare().
 const sizeCompared = 48 + sizeTallied
 
-// extractPlace is where a unit keeps its extract. The zero value is a unit that keeps none.
+// extractPlace locates the cached extract of a unit. The zero value means that the unit caches none.
 type extractPlace struct {
 	seg columnar.Recaller
 	key string
