@@ -11,21 +11,21 @@ import (
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/internal/backoff"
 	"github.com/ringctl/ringctl/internal/clock"
 )
 
-const (
-	// settleWait bounds the time in which a query waits for a change of the rings to reach this process and the
-	// replicas. A routine restart then delays a few queries, and refuses none.
-	settleWait = 5 * time.Second
-	// firstPause doubles after each attempt, up to lastPause.
-	firstPause, lastPause = 100 * time.Millisecond, 800 * time.Millisecond
-)
+// settleWait bounds the time in which a query waits for a change of the rings to reach this process and the replicas.
+// A routine restart then delays a few queries instead of refusing them.
+const settleWait = 5 * time.Second
+
+// settlePauses separate the attempts within settleWait.
+var settlePauses = backoff.Policy{First: 100 * time.Millisecond, Max: 800 * time.Millisecond}
 
 // queryReplicas queries the replicas of a plan and adds their responses to g. A request that counts each span once is planned
 // again without the replicas that failed or that could not confirm to have every span.
 func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
-	excluded, pause, began := Excluded{}, firstPause, time.Now()
+	excluded, pauses, began := Excluded{}, 0, time.Now()
 	for {
 		r := q.round(ctx, plan, g.q)
 		goesOn := r.refused == nil && ctx.Err() == nil
@@ -51,8 +51,8 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 			}
 			return
 		}
-		_ = clock.Sleep(ctx, pause) // the next round notices the end of ctx
-		pause = min(2*pause, lastPause)
+		_ = clock.Sleep(ctx, settlePauses.Delay(pauses)) // the next round notices the end of ctx
+		pauses++
 		plan = q.planner.Plan(g.q, excluded)
 	}
 }
