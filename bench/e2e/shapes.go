@@ -107,7 +107,7 @@ func (r *shapeRun) with(ctx context.Context, f func(*server) error) (err error) 
 		return err
 	}
 	s := &server{client: &http.Client{Timeout: 2 * time.Minute}, tenant: shapes.Tenant}
-	s.client.Transport = &http.Transport{MaxIdleConnsPerHost: shapeSenders}
+	s.client.Transport = &http.Transport{MaxIdleConnsPerHost: tinySenders}
 	defer func() {
 		for _, p := range s.processes {
 			p.kill()
@@ -122,15 +122,23 @@ func (r *shapeRun) with(ctx context.Context, f func(*server) error) (err error) 
 	return f(s)
 }
 
-// shapeSenders is the number of exports that are under way at once.
-const shapeSenders = 8
+// The number of exports that are under way at once. Exports of one span come from applications without a collector,
+// which are many.
+const (
+	shapeSenders = 8
+	tinySenders  = 64
+)
 
 func (r *shapeRun) send(ctx context.Context, s *server, shape shapes.Shape, spans int) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	exports := make(chan shapes.Export, shapeSenders)
+	senders := shapeSenders
+	if shape.Name == "tiny" {
+		senders = tinySenders
+	}
+	exports := make(chan shapes.Export, senders)
 	var wg sync.WaitGroup
-	for range shapeSenders {
+	for range senders {
 		wg.Go(func() {
 			for e := range exports {
 				post := func(ctx context.Context, body []byte) (bool, error) { return s.postAs(ctx, e.Tenant, body) }
