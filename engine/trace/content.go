@@ -101,6 +101,11 @@ func hashArray(b []byte, h uint64) uint64 {
 	var f field
 	var element Value
 	for i := 0; i < len(b); i = f.end {
+		f.end = shortField(b, i, 1<<3|wireBytes)
+		if f.end > 0 && isDouble(b[i+2:f.end]) { // as hashValue, for embeddings
+			h = combine(binary.LittleEndian.Uint64(b[i+3:]), combine(uint64(KindDouble), h))
+			continue
+		}
 		if _, bad := f.next(b, i); bad != nil {
 			return hashBytes(b, h)
 		}

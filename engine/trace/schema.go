@@ -194,9 +194,12 @@ func check(b []byte, m msgID, depth int) (utf8ok bool, bad *MalformedError) {
 		}
 	}
 	utf8ok = true
-	attrs := 0
+	attrs, first := 0, 0
+	if m == msgArrayValue && depth < MaxDepth {
+		first = skipScalars(b)
+	}
 	var f field
-	for i := 0; i < len(b); {
+	for i := first; i < len(b); {
 		next, bad := f.next(b, i)
 		if bad != nil {
 			if info := lookup(m, f.num()); info != nil {

@@ -207,7 +207,14 @@ func plainAttr(b []byte) bool {
 	if k+3 >= len(b) || b[k] != 2<<3|wireBytes || b[k+1] >= 0x80 || k+2+int(b[k+1]) != len(b) {
 		return false
 	}
-	v := b[k+2:]
+	return isScalar(b[k+2:])
+}
+
+// isScalar reports whether v is an AnyValue with nothing but a number, a boolean or a short string.
+func isScalar(v []byte) bool {
+	if len(v) < 2 {
+		return false
+	}
 	switch v[0] {
 	case 1<<3 | wireBytes:
 		return v[1] < 0x80 && 2+int(v[1]) == len(v)
@@ -218,6 +225,24 @@ func plainAttr(b []byte) bool {
 		return len(v) == 9
 	}
 	return false
+}
+
+// isDouble reports whether v is an AnyValue with nothing but a double.
+func isDouble(v []byte) bool { return len(v) == 9 && v[0] == 4<<3|wireFixed64 }
+
+// skipScalars returns the end of the valid scalars with which an ArrayValue begins. Most arrays have nothing else.
+func skipScalars(b []byte) (end int) {
+	for {
+		next := shortField(b, end, 1<<3|wireBytes)
+		if next == 0 {
+			return end
+		}
+		v := b[end+2 : next]
+		if !isDouble(v) && (!isScalar(v) || (v[0] == 1<<3|wireBytes && !valid(v[2:]))) {
+			return end
+		}
+		end = next
+	}
 }
 
 // valid is utf8.Valid with a fast path for ASCII.
@@ -242,7 +267,11 @@ func ascii(b []byte) bool {
 // decodeAny merges an AnyValue message into v: the last member wins, a repeated array
 // or map is merged. It checks arrays and maps to their full depth.
 func decodeAny(b []byte, v *Value, depth int) (utf8ok bool, bad *MalformedError) {
-	// Fast path: a single string or int.
+	// Fast path: a single string or number.
+	if isDouble(b) {
+		*v = Value{Kind: KindDouble, Int: int64(binary.LittleEndian.Uint64(b[1:]))}
+		return true, nil
+	}
 	if len(b) > 1 && b[0] == 1<<3|wireBytes {
 		if from, to := payload(b, 1); to == len(b) {
 			*v = Value{Kind: KindString, Bytes: b[from:to]}
