@@ -98,6 +98,9 @@ func cutField1(b []byte) (v, rest []byte, ok bool) {
 	if b[0] != 1<<3|2 {
 		return nil, nil, false
 	}
+	if len(b) > 1 && b[1] < 0x80 && 2+int(b[1]) <= len(b) { // most elements
+		return b[2 : 2+int(b[1])], b[2+int(b[1]):], true
+	}
 	n, k := canonicalUvarint(b[1:])
 	if k <= 0 || n > uint64(len(b)-1-k) {
 		return nil, nil, false
@@ -206,32 +209,47 @@ func (g *listGatherer) addList(row uint32, l *List, words *parquet.Interner) {
 
 // finish returns the lists sorted by row. The result is valid until begin.
 func (g *listGatherer) finish() *Column {
-	if !g.sorted {
-		slices.SortFunc(g.items, func(a, b listItem) int { return cmp.Compare(a.row, b.row) })
-	}
+	return g.collect(&g.in, g.sorted)
+}
+
+// reorder returns the lists of one column in output order, like add and finish with one copy less.
+func (g *listGatherer) reorder(c *Column, rowMap []uint32) *Column {
+	g.begin()
+	c.eachList(func(row uint32, from, to int) {
+		if out := outputRow(rowMap, row); out != dropped {
+			g.items = append(g.items, listItem{out &^ joined, uint32(from), uint32(to - from)})
+		}
+	})
+	return g.collect(c, false)
+}
+
+// collect returns the items by row. in has their elements; inOrder says that it has no others, and in that order.
+func (g *listGatherer) collect(in *Column, inOrder bool) *Column {
 	o := &g.out
 	*o = Column{Rows: notNil(o.Rows[:0]), Lens: notNil(o.Lens[:0]), Codes: o.Codes[:0], Ints: o.Ints[:0]}
+	if !inOrder {
+		slices.SortFunc(g.items, func(a, b listItem) int { return cmp.Compare(a.row, b.row) })
+		o.Codes, o.Ints = sized(o.Codes, len(in.Codes))[:0], sized(o.Ints, len(in.Ints))[:0]
+	}
 	for _, it := range g.items {
 		o.Rows, o.Lens = append(o.Rows, it.row), append(o.Lens, it.n)
-		if g.sorted {
-			continue
-		}
-		if len(g.in.Ints) > 0 {
-			o.Ints = append(o.Ints, g.in.Ints[it.from:it.from+it.n]...)
-		} else {
-			o.Codes = append(o.Codes, g.in.Codes[it.from:it.from+it.n]...)
+		switch {
+		case inOrder:
+		case len(in.Ints) > 0:
+			o.Ints = append(o.Ints, in.Ints[it.from:it.from+it.n]...)
+		default:
+			o.Codes = append(o.Codes, in.Codes[it.from:it.from+it.n]...)
 		}
 	}
 	c := &Column{Rows: o.Rows, Lens: o.Lens, Codes: o.Codes, Ints: o.Ints}
-	if g.sorted {
-		c.Codes, c.Ints = g.in.Codes, g.in.Ints
+	if inOrder {
+		c.Codes, c.Ints = in.Codes, in.Ints
 	}
 	return c
 }
 
-// listColumn returns the gathered column of lists.
-func (w *Writer) listColumn(ints bool, d *parquet.Dict, plain bool) *Column {
-	c := w.lists.finish()
+// listColumn completes a gathered column of lists.
+func listColumn(c *Column, ints bool, d *parquet.Dict, plain bool) *Column {
 	if ints {
 		c.Codes = nil
 		return c
@@ -268,7 +286,7 @@ func (m *merger) lists(a Attr, number int, leaf func(*source) int) (*Column, err
 		}
 	}
 	w.addPromotedLists(m.promoter.values[number])
-	return w.listColumn(!text, &w.strings.Dict, unique), nil
+	return listColumn(w.lists.finish(), !text, &w.strings.Dict, unique), nil
 }
 
 // addPromotedLists adds promoted arrays to the column being gathered.

@@ -88,9 +88,7 @@ func (w *Writer) sealFixed(out *output, c *Columns, rows int, services *parquet.
 // gatherColumn brings one column of Columns into output order.
 func (w *Writer) gatherColumn(leaf *parquet.Leaf, c *Column, rowMap []uint32, rows int) *Column {
 	if c.Lens != nil {
-		w.lists.begin()
-		w.lists.add(c, rowMap, nil, nil)
-		return w.listColumn(leaf.Kind.IsInt(), c.Dict, c.Plain)
+		return listColumn(w.lists.reorder(c, rowMap), leaf.Kind.IsInt(), c.Dict, c.Plain)
 	}
 	w.gather.begin(rows, c.Len(), leaf.Kind.IsInt())
 	if leaf.Kind.IsInt() {
@@ -224,7 +222,7 @@ func (w *Writer) gatherWithPromoted(a Attr, c *Column, promoted []promotedValue,
 			w.lists.add(c, rowMap, nil, nil)
 		}
 		w.addPromotedLists(promoted)
-		return w.listColumn(!text, &w.strings.Dict, false)
+		return listColumn(w.lists.finish(), !text, &w.strings.Dict, false)
 	}
 	w.gather.begin(rows, c.Len()+len(promoted), !text)
 	if text {

@@ -451,6 +451,9 @@ func (e *Encoder) writePage(g *Group, ch *encoded, h *format.PageHeader, levelBy
 		return fmt.Errorf("page header: %w", err)
 	}
 	start := len(g.buf)
+	if need := start + 2*e.head.Len() + len(body); need > cap(g.buf) { // append would copy each byte five times
+		g.buf = append(make([]byte, 0, 2*need), g.buf...)
+	}
 	g.buf = appendHeader(g.buf, e.head.Bytes())
 	ch.uncompressed += int64(len(g.buf) - start + len(e.page))
 	g.buf = append(g.buf, body...)

@@ -52,7 +52,8 @@ type compressor struct {
 	huffman  huff0.Scratch
 	choices  map[section]choice
 	sample   int // bytes of a trial
-	least    int // smaller sections are not worth a trial, which would be most of the time of a small file
+	least    int // smaller sections are stored as they are
+	untried  int // smaller sections get Huffman codes without a trial, which would be most of the time of a small file
 	gain     int // a more expensive method must save 1/gain of the size
 	frame    []byte
 	trial    []byte
@@ -61,9 +62,9 @@ type compressor struct {
 }
 
 func newCompressor(level int) (*compressor, error) {
-	c := &compressor{choices: map[section]choice{}, sample: 2 << 10, least: 256, gain: 3}
+	c := &compressor{choices: map[section]choice{}, sample: 2 << 10, least: 256, untried: 2 << 10, gain: 3}
 	if level > 1 {
-		c.sample, c.least, c.gain = window, 0, 100
+		c.sample, c.least, c.untried, c.gain = window, 0, 0, 100
 	}
 	c.huffman.Reuse = huff0.ReusePolicyNone
 	for _, level := range slices.Compact([]int{1, level}) {
@@ -121,6 +122,9 @@ func (c content) first(n int) content {
 func (c *compressor) appendSection(dst []byte, s section, src content, last bool) ([]byte, method) {
 	if len(src.bytes) < c.least {
 		return c.appendBlocks(dst, stored, src.bytes, last), stored
+	}
+	if len(src.bytes) < c.untried {
+		return c.appendBlocks(dst, huffman, src.bytes, last), huffman
 	}
 	best, sample := c.choices[s], c.sample
 	if s.longText { // repetitions lie far apart

@@ -10,7 +10,7 @@ import (
 // concurrent use.
 type Interner struct {
 	Dict
-	slots []uint64 // tag<<32 | code, 0 = free
+	slots []uint64 // hash<<32 | code, 0 = free; the hash also gives the position, so that growing reads no string
 	seed  maphash.Seed
 	ready bool
 }
@@ -23,9 +23,8 @@ func (t *Interner) Code(v []byte) uint32 {
 	if len(t.Offsets) >= len(t.slots)/2 {
 		t.grow()
 	}
-	h := maphash.Bytes(t.seed, v)
-	tag, mask := h>>32, uint64(len(t.slots)-1)
-	at := h & mask
+	tag, mask := maphash.Bytes(t.seed, v)>>32, uint64(len(t.slots)-1)
+	at := tag & mask
 	for {
 		s := t.slots[at]
 		if s == 0 {
@@ -46,9 +45,8 @@ func (t *Interner) Find(v []byte) uint32 {
 	if len(t.slots) == 0 {
 		return 0
 	}
-	h := maphash.Bytes(t.seed, v)
-	tag, mask := h>>32, uint64(len(t.slots)-1)
-	for at := h & mask; t.slots[at] != 0; at = (at + 1) & mask {
+	tag, mask := maphash.Bytes(t.seed, v)>>32, uint64(len(t.slots)-1)
+	for at := tag & mask; t.slots[at] != 0; at = (at + 1) & mask {
 		s := t.slots[at]
 		if s>>32 == tag && string(t.Entry(int(uint32(s))-1)) == string(v) {
 			return uint32(s)
@@ -69,20 +67,17 @@ func (t *Interner) grow() {
 	for n/2 <= len(t.Offsets) {
 		n *= 2
 	}
-	if cap(t.slots) >= n {
-		t.slots = t.slots[:n]
-		clear(t.slots)
-	} else {
-		t.slots = make([]uint64, n)
-	}
-	mask := uint64(n - 1)
-	for i := range t.Len() {
-		h := maphash.Bytes(t.seed, t.Entry(i))
-		at := h & mask
+	old, mask := t.slots, uint64(n-1)
+	t.slots = make([]uint64, n)
+	for _, s := range old {
+		if s == 0 {
+			continue
+		}
+		at := s >> 32 & mask
 		for t.slots[at] != 0 {
 			at = (at + 1) & mask
 		}
-		t.slots[at] = h>>32<<32 | uint64(i+1)
+		t.slots[at] = s
 	}
 }
 

@@ -95,13 +95,22 @@ func (c *compressor) appendTexts(dst []byte, src content, last bool) []byte {
 		if len(matches) > 0 {
 			end = min(end, matches[0].at)
 		}
+		// The length of the next value has bytes that the Huffman codes of the text lack, so it gets a block of its own.
+		// Otherwise nearly every block would need new codes.
+		text := end
+		if len(matches) > 0 && matches[0].at == end && end-(at+m.length) > minHuffman {
+			text -= 4
+		}
 		header := len(dst)
-		dst = appendSequence(c.appendLiterals(append(dst, 0, 0, 0), src.bytes[at+m.length:end]), m)
+		dst = appendSequence(c.appendLiterals(append(dst, 0, 0, 0), src.bytes[at+m.length:text]), m)
 		fields := compressedBlock | (len(dst)-header-3)<<3
 		if last && end == len(src.bytes) {
 			fields |= lastBlock
 		}
 		dst[header], dst[header+1], dst[header+2] = byte(fields), byte(fields>>8), byte(fields>>16)
+		if text < end {
+			dst = c.appendBlock(dst, stored, src.bytes[text:end], false)
+		}
 		at = end
 	}
 	return dst

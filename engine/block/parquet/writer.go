@@ -190,8 +190,9 @@ func (f *Writer) fillMissing(w *writtenGroup) error {
 
 func (f *Writer) rowGroup(w *writtenGroup, ordinal int) format.RowGroup {
 	g := format.RowGroup{NumRows: int64(w.rows), FileOffset: w.at, TotalCompressedSize: w.bytes, Ordinal: int16(ordinal)}
+	g.Columns = make([]format.ColumnChunk, len(w.chunks))
 	for i := range w.chunks {
-		g.Columns = append(g.Columns, f.columnChunk(&w.chunks[i]))
+		g.Columns[i] = f.columnChunk(&w.chunks[i])
 		g.TotalByteSize += w.chunks[i].uncompressed
 	}
 	return g
