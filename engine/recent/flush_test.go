@@ -5,10 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
 )
@@ -60,4 +63,47 @@ func TestFlushUploadsTenantsConcurrently(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A writer has megabytes of buffers, so one for each block would be most of the cost of a small one.
+func TestWritersAreReused(t *testing.T) {
+	pool, used := newWriterPool(2), map[*block.Writer]bool{}
+	for range 3 {
+		err := pool.with(&Config{Now: time.Now}, func(w *block.Writer) error {
+			used[w] = true
+			return nil
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := pool.release(math.MaxInt64); err != nil || len(used) != 1 {
+		t.Errorf("got %d writers for three blocks in turn and the error %v, want one", len(used), err)
+	}
+}
+
+// One at a time, the round trips of 1,000 tenants would take longer than the period in which they get new blocks.
+func TestRunUploadsTenantsConcurrently(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var uploaded atomic.Int64
+		s := small(t, Config{FlushConcurrency: 4, Upload: func(context.Context, string, string, *block.Meta) error {
+			<-time.After(time.Minute)
+			uploaded.Add(1)
+			return nil
+		}})
+		for i := range 9 {
+			if err := s.Push(t.Context(), fmt.Sprint("t", i), spansWithKeys(0, 1, 1)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := s.CutAll(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		s.cutAndSeal(t.Context())
+		began := time.Now()
+		s.uploadAndTidy(t.Context())
+		if took := time.Since(began); uploaded.Load() != 9 || took != 3*time.Minute {
+			t.Errorf("got %d uploads of a minute each in %s, want 9 in three turns", uploaded.Load(), took)
+		}
+	})
 }

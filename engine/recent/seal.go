@@ -41,7 +41,8 @@ func (p *writerPool) with(cfg *Config, f func(*block.Writer) error) (err error) 
 	var w *block.Writer
 	p.mu.Lock()
 	if n := len(p.idle); n > 0 {
-		w, p.idle = p.idle[n-1], slices.Delete(p.idle, n-1, n)
+		w = p.idle[n-1]
+		p.idle = slices.Delete(p.idle, n-1, n)
 	}
 	p.mu.Unlock()
 	if w == nil {

@@ -47,8 +47,8 @@ type Config struct {
 	// Upload copies a finished block to the bucket; nil keeps blocks here for good. It
 	// may be called again for the same block after an error or a crash.
 	Upload func(ctx context.Context, tenantID, dir string, m *block.Meta) error
-	// FlushConcurrency is the number of tenants that Flush works on at once. Above 1, Upload is called concurrently for
-	// small blocks of different tenants. Default 1.
+	// FlushConcurrency is the number of tenants that Flush works on, and that Run uploads, at once. Above 1, Upload is
+	// called concurrently for small blocks of different tenants. Default 1.
 	FlushConcurrency int
 	// Tick is the period of all checks for age. Default 1s.
 	Tick time.Duration

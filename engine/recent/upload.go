@@ -9,6 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/durable"
 )
@@ -23,16 +25,36 @@ func (s *Store) uploadLoop(ctx context.Context) {
 		case <-s.uploadNow:
 		case <-tick.C:
 		}
-		for _, t := range s.allTenants() {
-			if ctx.Err() != nil {
-				return
-			}
+		s.uploadAndTidy(ctx)
+	}
+}
+
+// uploadAndTidy uploads the new blocks of all tenants, and removes those that are no longer needed.
+func (s *Store) uploadAndTidy(ctx context.Context) {
+	var group errgroup.Group
+	group.SetLimit(s.cfg.FlushConcurrency)
+	for _, t := range s.allTenants() {
+		if ctx.Err() != nil {
+			break
+		}
+		s.removeUploaded(t)
+		if s.cfg.Upload == nil || !t.hasNewBlock() {
+			continue
+		}
+		group.Go(func() error {
 			if err := s.uploadAll(ctx, t); err != nil && ctx.Err() == nil {
 				s.logFailure("upload", t.id, err)
 			}
-			s.removeUploaded(t)
-		}
+			return nil
+		})
 	}
+	_ = group.Wait() // the errors are logged
+}
+
+func (t *tenantState) hasNewBlock() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return slices.ContainsFunc(t.blocks, func(b *localBlock) bool { return b.uploaded.IsZero() })
 }
 
 // uploadedName is the file that marks an uploaded block. Earlier releases look for
