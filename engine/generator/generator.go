@@ -53,7 +53,7 @@ type Generator struct {
 	committed positions // as the consumer group has them
 }
 
-// Open restores the counters that an earlier process saved.
+// Open restores the counters that an earlier process saved. w is nil if the series are only scraped.
 func Open(cfg Config, w Writer, log *slog.Logger, reg prometheus.Registerer) (*Generator, error) {
 	g := &Generator{cfg: cfg, writer: w, log: log, tenants: map[string]*instance{}, read: positions{}, committed: positions{}}
 	g.memory = &registry.Memory{Limit: cfg.MaxSeriesBytes}

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"maps"
 	"net/http/httptest"
+	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -169,5 +170,37 @@ func TestReleaseCommitsAllCounts(t *testing.T) {
 	g.Release([]int32{1}, func(offsets map[int32]int64) { got = offsets })
 	if want := map[int32]int64{0: 7, 1: 7}; !maps.Equal(got, want) {
 		t.Fatalf("committed %v, want %v", got, want)
+	}
+}
+
+// The counters of a tenant are written when they change, and only then. Its samples are sent in any case.
+func TestIdleTenantIsNotSavedAgain(t *testing.T) {
+	sent := &samples{}
+	for _, w := range []Writer{nil, sent} {
+		g, now := open(t, t.TempDir(), w), time.Now()
+		push(t, g, export(0, 3))
+		i, path := g.instances()[0], g.savedPath("single-tenant")
+		var last os.FileInfo
+		step := func(name string, after time.Duration, wantWrite bool, wantCalls float64) {
+			t.Helper()
+			if err := i.collect(now.Add(after), true); err != nil {
+				t.Fatal(err)
+			}
+			info, _ := os.Stat(path) // missing without series
+			saved, err := readFamilies(path)
+			if written := !os.SameFile(last, info); err != nil || written != wantWrite || calls(saved) != wantCalls {
+				t.Errorf("%s: got a write %v, %v calls and the error %v, want %v and %v",
+					name, written, calls(saved), err, wantWrite, wantCalls)
+			}
+			last = info
+		}
+		step("first spans", 0, true, 3)
+		step("idle", time.Minute, false, 3)
+		push(t, g, export(3, 2))
+		step("more spans", 2*time.Minute, true, 5)
+		step("stale", time.Hour, true, -1)
+	}
+	if got := calls(sent.sent[1].Families); got != 3 {
+		t.Errorf("got %v calls in the samples of an idle tenant, want 3", got)
 	}
 }

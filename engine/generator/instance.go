@@ -50,6 +50,7 @@ type instance struct {
 
 	collecting sync.Mutex // held by one collection at a time
 	collected  time.Time
+	inFile     positions // counted at that time; nil unless the file has that collection
 	disabled   bool      // disable_collection at that time
 	sent       time.Time // last collection that was given to the writer
 }
@@ -265,7 +266,14 @@ func (i *instance) collectLocked(now time.Time, send bool) error {
 	if send {
 		gone = i.registry.Expire()
 	}
-	families, disabled := i.registry.Gather(), limits.DisableCollection
+	// A tenant without new spans costs no write, and no copy of its series unless they are sent.
+	save := i.inFile == nil || i.registry.Changed() || !maps.Equal(i.inFile, i.counted)
+	i.inFile = maps.Clone(i.counted)
+	disabled := limits.DisableCollection
+	var families []*dto.MetricFamily
+	if save || (send && i.g.writer != nil) {
+		families = i.registry.Gather()
+	}
 	if send {
 		i.registry.ResetCoarse(limits.NativeHistogramMinReset.Std())
 	}
@@ -275,10 +283,14 @@ func (i *instance) collectLocked(now time.Time, send bool) error {
 		saved = append([]*dto.MetricFamily{i.counted.family()}, families...)
 	}
 	i.mu.Unlock()
-	err := writeFamilies(i.g.savedPath(i.tenant), saved)
+	var err error
+	if save {
+		err = writeFamilies(i.g.savedPath(i.tenant), saved)
+	}
 	i.mu.Lock()
 	if err != nil {
 		maps.Copy(i.unsaved, i.saving)
+		i.inFile = nil
 	}
 	i.saving = nil
 	i.mu.Unlock()
@@ -292,6 +304,11 @@ func (i *instance) collectLocked(now time.Time, send bool) error {
 	if !send {
 		return nil
 	}
+	since := i.sent
+	i.sent = now
+	if i.g.writer == nil {
+		return nil
+	}
 	labels := maps.Clone(i.g.cfg.ExternalLabels)
 	if labels == nil {
 		labels = map[string]string{}
@@ -300,9 +317,8 @@ func (i *instance) collectLocked(now time.Time, send bool) error {
 		labels[name] = i.tenant
 	}
 	labels["__metrics_gen_instance"] = i.g.cfg.Instance
-	err = i.g.writer.Append(i.tenant, &remotewrite.Samples{Time: now, Since: i.sent, Families: families, Gone: gone, Labels: labels})
-	i.sent = now
-	return err
+	samples := &remotewrite.Samples{Time: now, Since: since, Families: families, Gone: gone, Labels: labels}
+	return i.g.writer.Append(i.tenant, samples)
 }
 
 // writeFamilies saves metrics in the protobuf form of Prometheus' exposition format.
@@ -319,8 +335,9 @@ func writeFamilies(path string, families []*dto.MetricFamily) error {
 		if i == len(families)-1 { // its last field is the checksum of the file
 			size += checksum.ProtoSize
 		}
+		data = binary.AppendUvarint(slices.Grow(data, size+binary.MaxVarintLen64), uint64(size))
 		var err error
-		if data, err = (proto.MarshalOptions{}).MarshalAppend(binary.AppendUvarint(data, uint64(size)), f); err != nil {
+		if data, err = (proto.MarshalOptions{UseCachedSize: true}).MarshalAppend(data, f); err != nil {
 			return err
 		}
 	}

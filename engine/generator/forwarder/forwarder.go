@@ -203,8 +203,12 @@ func (f *Forwarder) release(b *batch) {
 
 var resendDelays = backoff.Policy{First: 50 * time.Millisecond, Max: 2 * time.Second}
 
+// linger delays the first call to an idle generator. Otherwise each small export would get a call of its own.
+const linger = 10 * time.Millisecond
+
 // send empties the queue of one generator.
 func (f *Forwarder) send(addr string, q *queue) {
+	time.Sleep(linger)
 	retry := 0
 	for b := f.next(q); b != nil; b = f.next(q) {
 		ctx, cancel := context.WithTimeout(context.Background(), f.cfg.PushTimeout)

@@ -51,13 +51,14 @@ type Series struct {
 }
 
 // Add adds to a counter.
-func (s *Series) Add(metric int, v float64) { s.values[metric] += v }
+func (s *Series) Add(metric int, v float64) { s.Set(metric, s.values[metric]+v) }
 
 // Set sets a gauge.
-func (s *Series) Set(metric int, v float64) { s.values[metric] = v }
+func (s *Series) Set(metric int, v float64) { s.values[metric], s.g.r.changed = v, true }
 
 // Observe records a value in a histogram, weight times, with the trace that it comes from.
 func (s *Series) Observe(metric int, v, weight float64, id *trace.ID) {
+	s.g.r.changed = true
 	s.histograms[metric].observe(s.g.metrics[metric].Buckets, v, weight, id, s.updated)
 }
 
@@ -158,6 +159,7 @@ func (g *Group) create(key string, labels []Label) *Series {
 	g.all = append(g.all, s)
 	g.r.entities++
 	g.r.added++
+	g.r.changed = true
 	g.r.series += g.weight()
 	g.r.cfg.Memory.add(g.bytes())
 	return s
@@ -236,6 +238,7 @@ func (g *Group) clear() {
 func (g *Group) forget(n int) {
 	g.r.entities -= n
 	g.r.removed += n
+	g.r.changed = g.r.changed || n > 0
 	g.r.series -= n * g.weight()
 	g.r.cfg.Memory.add(-n * g.bytes())
 }

@@ -52,6 +52,7 @@ type Registry struct {
 	series, entities        int
 	added, removed, limited int
 	key                     []byte
+	changed                 bool // since the last Gather
 }
 
 // New returns an empty registry.
@@ -114,6 +115,7 @@ func (r *Registry) Remove(except ...string) {
 
 // Gather copies all series. The copy stays valid while the registry changes.
 func (r *Registry) Gather() []*dto.MetricFamily {
+	r.changed = false
 	var all []*dto.MetricFamily
 	for _, g := range r.groups {
 		if len(g.all) > 0 {
@@ -122,6 +124,9 @@ func (r *Registry) Gather() []*dto.MetricFamily {
 	}
 	return all
 }
+
+// Changed reports whether [Registry.Gather] may return other series or values than at its last call.
+func (r *Registry) Changed() bool { return r.changed }
 
 // Expire removes the series that were not updated for [Config.StaleAfter] and returns their last values.
 func (r *Registry) Expire() []*dto.MetricFamily {
@@ -159,7 +164,7 @@ func (r *Registry) ResetCoarse(period time.Duration) {
 			for i, h := range s.histograms {
 				if h != nil && h.native.schema < schema && now-max(s.created, h.reset) >= int64(period) {
 					s.histograms[i] = newHistogram(r.cfg.Histograms, len(g.metrics[i].Buckets))
-					s.histograms[i].reset = now
+					s.histograms[i].reset, r.changed = now, true
 				}
 			}
 		}

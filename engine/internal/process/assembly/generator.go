@@ -31,12 +31,16 @@ func (e *Engine) openGenerator() error {
 	if err != nil {
 		return err
 	}
+	var samples generator.Writer
+	if len(c.Storage.RemoteWrite) > 0 {
+		samples = w
+	}
 	e.generator, err = generator.Open(generator.Config{
 		Dir: filepath.Join(c.Storage.Path, "series"), CollectionInterval: c.Registry.CollectionInterval, StaleDuration: c.Registry.StaleDuration,
 		MaxLabelValue: c.Registry.MaxLabelValueLength, Slack: c.Slack, Processor: c.Processor, ExternalLabels: c.Registry.ExternalLabels,
 		MaxLabelName: c.Registry.MaxLabelNameLength, Limiter: c.Limiter, MaxSeriesBytes: c.MaxSeriesBytes,
 		Instance: e.cfg.Instance.ID, TenantLabel: c.TenantLabel, MultiTenant: e.cfg.MultiTenant, Limits: e.limits.limits,
-	}, w, log, e.reg)
+	}, samples, log, e.reg)
 	if err != nil {
 		return err
 	}
