@@ -54,6 +54,9 @@ func (r refusals) with(t int32, why peer.Reason) refusals {
 // OTLP senders do not repeat rejected spans; at the limit of live traces, an error
 // makes them repeat the export, unless it alone has more traces than the limit.
 func (d *Distributor) rejectOverLimit(tenantID string, l tenant.Limits, b *trace.Batch, over refusals, out *Outcome) error {
+	if len(over) == 0 {
+		return nil
+	}
 	byReason := map[peer.Reason]rejected{}
 	for t, why := range over {
 		r := byReason[why]

@@ -38,7 +38,13 @@ type slots struct {
 	mu       sync.Mutex
 	arriving []*grant // oldest first
 	// buffers are reused until the next garbage collection. As garbage, they would multiply the memory of the slots.
-	buffers []weak.Pointer[bytes.Buffer]
+	buffers []weak.Pointer[buffer]
+}
+
+// buffer is the memory of a slot.
+type buffer struct {
+	bytes.Buffer
+	self weak.Pointer[buffer] // making one takes a lock of the runtime
 }
 
 func newMemory(maxExport int) *memory {
@@ -51,7 +57,7 @@ func newMemory(maxExport int) *memory {
 }
 
 // buffer returns an empty buffer of the size of the slots.
-func (s *slots) buffer() *bytes.Buffer {
+func (s *slots) buffer() *buffer {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for n := len(s.buffers); n > 0; n = len(s.buffers) {
@@ -61,14 +67,16 @@ func (s *slots) buffer() *bytes.Buffer {
 			return buf
 		}
 	}
-	return bytes.NewBuffer(make([]byte, 0, s.size+bytes.MinRead)) // ReadFrom needs MinRead to notice the end
+	buf := &buffer{Buffer: *bytes.NewBuffer(make([]byte, 0, s.size+bytes.MinRead))} // ReadFrom needs MinRead at the end
+	buf.self = weak.Make(buf)
+	return buf
 }
 
-func (s *slots) recycle(buf *bytes.Buffer) {
+func (s *slots) recycle(buf *buffer) {
 	buf.Reset()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.buffers = append(s.buffers, weak.Make(buf))
+	s.buffers = append(s.buffers, buf.self)
 }
 
 // abortSlowest aborts the export that has been arriving for the longest time.
@@ -97,7 +105,7 @@ type grant struct {
 	abort func() // ends an export that is still arriving
 	held  *slots
 	since time.Time // when it got the slot
-	buf   *bytes.Buffer
+	buf   *buffer
 }
 
 // acquire replaces the slot by a larger one. The export keeps its slot while it waits, because it keeps its data. Slots are

@@ -96,7 +96,10 @@ func (h httpExport) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		http.Error(w, "send OTLP exports with POST", http.StatusMethodNotAllowed)
 		return
 	}
-	contentType, _, _ := mime.ParseMediaType(req.Header.Get("Content-Type"))
+	contentType := req.Header.Get("Content-Type")
+	if contentType != typeProtobuf {
+		contentType, _, _ = mime.ParseMediaType(contentType)
+	}
 	if contentType == "application/protobuf" {
 		contentType = typeProtobuf
 	}
@@ -115,7 +118,7 @@ func (h httpExport) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 }
 
 func (h httpExport) push(c *http.ResponseController, req *http.Request, contentType string) (Outcome, error) {
-	tenantID, err := h.r.tenantOf(req.Header.Get("X-Scope-OrgID"))
+	tenantID, err := h.r.tenantOf(req.Header.Get("X-Scope-Orgid"))
 	if err != nil {
 		return Outcome{}, status.Error(codes.InvalidArgument, err.Error())
 	}
