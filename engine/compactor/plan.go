@@ -32,6 +32,9 @@ type Config struct {
 	// Settle delays a job with fewer than MaxInputs blocks after its newest block was
 	// written, so that more blocks can join. Default 5m.
 	Settle time.Duration
+	// SettleSmall replaces a shorter Settle for inputs of less than a mebibyte in all. Merging them saves a query
+	// little, and costs as many requests as any other merge.
+	SettleSmall time.Duration
 	// MaxJobs limits the jobs of one plan. Default 256.
 	MaxJobs int
 	// Retention limits the age of spans; 0 means no limit.
@@ -270,13 +273,23 @@ func overlap(a, b *block.Meta) int64 {
 	return 1 + int64(9*float64(both)/float64(max(shorter, 1)))
 }
 
+// smallJob is the size of the inputs below which Config.SettleSmall applies.
+const smallJob = 1 << 20
+
 // ready reports whether the inputs are enough and need not wait for more.
 func ready(now time.Time, g group, inputs []*block.Meta, cfg *Config) bool {
 	least := g.minInputs(cfg)
 	if len(inputs) < least || len(inputs) == cfg.MaxInputs {
 		return len(inputs) >= least
 	}
-	return !slices.ContainsFunc(inputs, func(m *block.Meta) bool { return now.Sub(m.Created) < cfg.Settle })
+	settle, bytes := cfg.Settle, int64(0)
+	for _, m := range inputs {
+		bytes += m.Bytes()
+	}
+	if bytes < smallJob && !g.tempo {
+		settle = max(settle, cfg.SettleSmall)
+	}
+	return !slices.ContainsFunc(inputs, func(m *block.Meta) bool { return now.Sub(m.Created) < settle })
 }
 
 // countReferences counts how often each id occurs, as a block or in Replaces.

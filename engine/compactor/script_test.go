@@ -86,6 +86,8 @@ func configOf(t *testing.T, args []string) (c Config) {
 			c.Retention = duration(t, value)
 		case "delay":
 			c.Delay = duration(t, value)
+		case "small":
+			c.SettleSmall = duration(t, value)
 		case "inputs":
 			c.MaxInputs = number(t, value)
 		case "spans":

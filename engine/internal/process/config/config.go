@@ -228,7 +228,18 @@ type WorkerConfig struct {
 	// Tempo has marked as compacted, are then deleted before their retention ends.
 	MigrationFinished bool `yaml:"tempo_migration_finished"`
 
-	retentionInFile bool
+	retentionInFile, settleInFile bool
+}
+
+const defaultSettle = time.Minute
+
+// SettleSmall returns how long small blocks wait for more before they are merged: so long that the next block of an
+// active tenant joins them, unless compaction_settle was set.
+func SettleSmall(c *Config) time.Duration {
+	if c.Worker.settleInFile || c.Worker.Compaction.Settle != defaultSettle {
+		return c.Worker.Compaction.Settle
+	}
+	return 3 * max(c.Ingester.Recent.MaxBlockAge, c.LiveStore.Recent.MaxBlockAge)
 }
 
 const defaultRetention = 336 * time.Hour

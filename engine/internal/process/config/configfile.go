@@ -96,6 +96,9 @@ func Parse(cfg *Config, text []byte) error {
 	if n := yamltree.Get(root, "backend_worker", "compaction", "block_retention"); n != nil && n.ShortTag() != "!!null" {
 		cfg.Worker.retentionInFile = true
 	}
+	if n := yamltree.Get(root, "backend_worker", "compaction", "compaction_settle"); n != nil && n.ShortTag() != "!!null" {
+		cfg.Worker.settleInFile = true
+	}
 	if n := yamltree.Get(root, "ring_admin", "token_file"); n != nil {
 		cfg.RingAdmin.tokenLine = n.Line
 	}

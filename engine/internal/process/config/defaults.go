@@ -64,7 +64,7 @@ func Default(target, dataDir string) Config {
 	c.Frontend.SlowQuery = 5 * time.Second
 	c.Worker.Ring = defaultRing(2)
 	c.Worker.Compaction.Every = 10 * time.Second
-	c.Worker.Compaction.Settle = time.Minute
+	c.Worker.Compaction.Settle = defaultSettle
 	c.Worker.Compaction.BlockRetention = defaultRetention
 	c.Worker.Compaction.KeepCompacted = time.Hour
 	c.Worker.Compaction.Window = time.Hour
