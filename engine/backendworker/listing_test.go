@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -17,14 +18,14 @@ import (
 // largeBucket seems to have 100,000 further objects, and counts the requests of listings.
 type largeBucket struct {
 	catalogtest.Bucket
-	requests int
+	requests atomic.Int64
 }
 
 func (b *largeBucket) List(ctx context.Context, prefix string, f func(bucket.Object) error) error {
-	b.requests++
+	b.requests.Add(1)
 	err := b.Bucket.List(ctx, prefix, f)
 	if prefix == "" {
-		b.requests += 100
+		b.requests.Add(100)
 		for range 100_000 {
 			err = errors.Join(err, f(bucket.Object{Name: "~~other"}))
 		}
@@ -83,9 +84,9 @@ func TestIdleBucketIsRarelyListed(t *testing.T) {
 		l.upload(catalog.Announcing(&l.b), fmt.Sprint("t", i))
 	}
 	l.pass(time.Minute)
-	l.b.requests = 0
-	if l.pass(20 * time.Minute); l.b.requests > 20*20 {
-		t.Errorf("%d requests in 20 minutes, want at most 20 a minute", l.b.requests)
+	l.b.requests.Store(0)
+	if l.pass(20 * time.Minute); l.b.requests.Load() > 20*20 {
+		t.Errorf("%d requests in 20 minutes, want at most 20 a minute", l.b.requests.Load())
 	}
 	if i := slices.IndexFunc(l.b.Names(), func(name string) bool { return strings.Contains(name, "~new") }); i >= 0 {
 		t.Errorf("%s is left, want no announcement", l.b.Names()[i])

@@ -16,9 +16,14 @@ import (
 
 // writtenIndex is the index of a tenant as this worker last wrote it.
 type writtenIndex struct {
-	built  time.Time
-	blocks []*block.Meta
-	traces []string // ids of the trace indexes
+	built   time.Time
+	renewed time.Time // readers count its age from here; not before built
+	checked time.Time // the last cycle that found it right; not before renewed
+	blocks  []*block.Meta
+	traces  []string // ids of the trace indexes
+	digest  string
+
+	mustRewrite bool // see [Worker.prepareRemoval]
 }
 
 func (w *Worker) maintenanceLoop(ctx context.Context) {
@@ -53,6 +58,7 @@ func (w *Worker) Maintain(ctx context.Context) error {
 			errs = append(errs, fmt.Errorf("tenant %s: %w", t, err))
 		}
 	}
+	errs = append(errs, w.renewIndexes(ctx, now))
 	for _, t := range w.scanner.Indexes() { // tenants without blocks
 		if !slices.Contains(tenants, t) && w.ownsIndex(t) && !w.listedBefore(now) {
 			errs = append(errs, catalog.RemoveIndex(ctx, w.b, t), w.removeTraceIndexes(ctx, t, nil, 0))
@@ -107,6 +113,7 @@ func (w *Worker) maintainTenant(ctx context.Context, tenantID string, now time.T
 		return err
 	}
 	oversized := slices.DeleteFunc(compactor.Oversized(h.Metas(), rules), func(m *block.Meta) bool { return slices.Contains(over, m) })
+	w.prepareRemoval(tenantID, now, over, oversized, rules)
 	if err := w.writeIndex(ctx, tenantID, now, h, slices.Concat(over, oversized)); err != nil {
 		return err
 	}
@@ -136,8 +143,8 @@ func (w *Worker) logDamaged(tenantID string, h *catalog.TenantBlocks) {
 	}
 }
 
-// writeIndex writes the index if the blocks have changed or readers would soon
-// consider it stale.
+// writeIndex writes the index if the blocks have changed, or if readers would soon
+// consider it stale and it is not left to renewIndexes.
 func (w *Worker) writeIndex(ctx context.Context, tenantID string, now time.Time, h *catalog.TenantBlocks, over []*block.Meta) error {
 	blocks := w.indexedBlocks(tenantID, h, over)
 	groups, err := w.traceGroups(ctx, tenantID)
@@ -151,14 +158,17 @@ func (w *Worker) writeIndex(ctx context.Context, tenantID string, now time.Time,
 	}
 	last := w.indexes[tenantID]
 	same := last != nil && slices.EqualFunc(last.blocks, blocks, sameBlock) && slices.Equal(last.traces, names)
-	if same && now.Round(0).Sub(last.built.Round(0)).Abs() < w.cfg.Stale/3 { // by the wall clock, to notice its jumps
+	if same && !last.mustRewrite && (!w.isDue(last.renewed, now) || w.mayRenew(last, now)) {
+		last.checked = now
 		return nil
 	}
 	if err := catalog.WriteIndex(ctx, w.b, tenantID, now, blocks, traces); err != nil {
 		w.m.indexErrors.WithLabelValues(tenantID).Inc()
 		return err
 	}
-	w.indexes[tenantID] = &writtenIndex{now, blocks, names}
+	w.indexes[tenantID] = &writtenIndex{
+		built: now, renewed: now, checked: now, blocks: blocks, traces: names, digest: catalog.IndexDigest(blocks, traces),
+	}
 	w.checkClock(ctx, tenantID, now)
 	return nil
 }

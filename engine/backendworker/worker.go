@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ringctl/ringctl/engine/block"
@@ -73,6 +74,7 @@ func (c *Config) setDefaults() {
 
 // Worker maintains a bucket. Run it once.
 type Worker struct {
+	id    string // names its renewal
 	cfg   Config
 	b     bucket.Bucket
 	owner Owner
@@ -126,6 +128,7 @@ func New(cfg Config, b bucket.Bucket, owner Owner, log *slog.Logger, reg prometh
 		scanned: make(chan struct{}), scanner: catalog.NewScanner(b),
 		indexes: map[string]*writtenIndex{}, traces: map[string][]traceGroup{}, verified: map[block.ID]bool{}, damaged: map[block.ID]bool{}, unlisted: map[block.ID]time.Time{},
 		exempt: map[string]time.Time{}, dirty: map[string]map[block.ID]bool{}}
+	w.id = uuid.NewString()
 	w.announcements = catalog.NewAnnouncements(w.scanner)
 	var err error
 	if w.m, err = newMetrics(reg); err != nil {

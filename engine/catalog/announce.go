@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -83,13 +84,8 @@ func (a *Announcements) Scan(ctx context.Context, now time.Time) (map[string]*Te
 		return nil, fmt.Errorf("list announced blocks: %w", err)
 	}
 	a.current = current
-	for k, x := range current {
-		if !x.found {
-			if x.found, err = a.s.find(ctx, k); err != nil {
-				return nil, err
-			}
-			current[k] = x
-		}
+	if err := a.findAll(ctx); err != nil {
+		return nil, err
 	}
 	a.scanned = now
 	for tenantID, blocks := range a.s.known {
@@ -123,25 +119,46 @@ func (a *Announcements) Expire(ctx context.Context, now time.Time, owns func(ten
 	return group.Wait()
 }
 
-// find reports whether a block is complete. It lists the folder of a block that was not.
-func (s *Scanner) find(ctx context.Context, k blockKey) (bool, error) {
-	complete := func(r *record) bool {
-		return r != nil && !slices.ContainsFunc(r.objects[:], func(o bucket.Object) bool { return o.Name == "" })
+// findAll lists the folders of the announced blocks that the Scanner does not know to be complete.
+func (a *Announcements) findAll(ctx context.Context) error {
+	setFound := func(k blockKey, found bool) {
+		x := a.current[k]
+		x.found = found
+		a.current[k] = x
 	}
-	if complete(s.known[k.tenant][k.id]) {
-		return true, nil
+	var missing []blockKey
+	for k, x := range a.current {
+		if x.found || a.s.known[k.tenant][k.id].isComplete() {
+			setFound(k, true)
+		} else {
+			missing = append(missing, k)
+		}
 	}
-	found := map[string]map[block.ID]*record{}
-	if _, err := s.list(ctx, block.Path(k.tenant, k.id), found); err != nil {
-		return false, err
-	}
-	r := found[k.tenant][k.id]
-	if r == nil { // its other objects precede the announcement, so the block was deleted
-		return true, nil
-	}
-	if s.known[k.tenant] == nil {
-		s.known[k.tenant] = map[block.ID]*record{}
-	}
-	s.known[k.tenant][k.id] = r
-	return complete(r), nil
+	ctx, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	var mu sync.Mutex
+	concurrently(missing, func(k blockKey) {
+		found := map[string]map[block.ID]*record{}
+		if _, err := NewScanner(a.s.b).list(ctx, block.Path(k.tenant, k.id), found); err != nil {
+			fail(err)
+			return
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		r := found[k.tenant][k.id]
+		setFound(k, r == nil || r.isComplete()) // its other objects precede the announcement, so nil was deleted
+		if r == nil {
+			return
+		}
+		if a.s.known[k.tenant] == nil {
+			a.s.known[k.tenant] = map[block.ID]*record{}
+		}
+		a.s.known[k.tenant][k.id] = r
+	})
+	return context.Cause(ctx)
+}
+
+// isComplete reports whether all objects of a block were listed. r may be nil.
+func (r *record) isComplete() bool {
+	return r != nil && !slices.ContainsFunc(r.objects[:], func(o bucket.Object) bool { return o.Name == "" })
 }

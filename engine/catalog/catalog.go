@@ -106,6 +106,8 @@ type Catalog struct {
 	took    time.Duration // duration of that listing
 	polled  time.Time     // last listing of the indexes
 	damaged map[block.ID]bool
+
+	renewals map[objectVersion]*renewal
 }
 
 // snapshot holds the visible blocks by tenant, newest first.
@@ -124,7 +126,9 @@ type tenantState struct {
 	asOf     time.Time     // when the bucket had these blocks
 	complete time.Time     // the last asOf at which every block could be read
 	index    bucket.Object // the index object read last
-	built    time.Time     // its Built time
+	content  *Index        // of that object
+	digest   string        // of that content
+	built    time.Time     // its Built time, or that of its last renewal
 	unusable bool          // the index could not be used
 	traces   []tracesOf    // of the index read last
 }

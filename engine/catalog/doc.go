@@ -11,8 +11,9 @@
 // Listing every object in every process would be expensive. The backend worker
 // therefore writes an [Index] of the visible blocks for each tenant. A [Catalog]
 // polls these indexes: one listing of a small prefix, and one read for each index
-// that changed. If an index is missing, damaged or old, the catalog lists the
-// blocks themselves.
+// that changed. A worker with many tenants renews their unchanged indexes with one
+// object, see [RenewIndexes]. If an index is missing, damaged or old, the catalog
+// lists the blocks themselves.
 //
 // A catalog answers from a snapshot in memory, which each poll replaces, and keeps
 // recently used blocks open.

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
@@ -34,11 +36,14 @@ func (c *Catalog) poll(ctx context.Context) error {
 		return nil
 	}
 	indexes, announced := map[string]bucket.Object{}, map[string]bool{}
+	var renewals []bucket.Object
 	err := c.b.List(ctx, IndexPrefix, func(o bucket.Object) error {
 		if t, ok := indexTenant(o.Name); ok {
 			indexes[t] = o
 		} else if k, ok := parseAnnouncement(o.Name); ok {
 			announced[k.tenant] = true
+		} else if strings.HasPrefix(o.Name, renewalPrefix) {
+			renewals = append(renewals, o)
 		}
 		return nil
 	})
@@ -55,9 +60,8 @@ func (c *Catalog) poll(ctx context.Context) error {
 			s.asOf, s.index = time.Time{}, bucket.Object{}
 		}
 	}
-	for t, o := range indexes {
-		c.readIndex(ctx, t, o)
-	}
+	c.readRenewals(ctx, renewals)
+	c.readIndexes(ctx, indexes)
 	for t := range announced {
 		if c.tenants[t] == nil {
 			c.tenants[t] = new(tenantState)
@@ -75,27 +79,44 @@ func (c *Catalog) poll(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// readIndex reads an index unless it is unchanged or older than the known state.
-func (c *Catalog) readIndex(ctx context.Context, tenantID string, o bucket.Object) {
-	s := c.tenants[tenantID]
-	if s == nil {
-		s = new(tenantState)
-		c.tenants[tenantID] = s
-	}
-	if !s.unusable && s.index.Size == o.Size && s.index.Modified.Equal(o.Modified) {
-		return
-	}
-	x, err := ReadIndex(ctx, c.b, tenantID)
-	if s.unusable = err != nil; s.unusable {
-		if ctx.Err() == nil {
-			c.m.indexErrors.WithLabelValues(tenantID).Inc()
-			c.log.Warn("cannot use tenant index, listing blocks instead", "tenant", tenantID, "err", err)
+// readIndexes reads the indexes that have changed, and applies renewals to the others.
+func (c *Catalog) readIndexes(ctx context.Context, indexes map[string]bucket.Object) {
+	var changed []string
+	for t, o := range indexes {
+		if c.tenants[t] == nil {
+			c.tenants[t] = new(tenantState)
 		}
-		return
+		s := c.tenants[t]
+		if s.content == nil || s.unusable || s.index.Size != o.Size || !s.index.Modified.Equal(o.Modified) {
+			changed = append(changed, t)
+		} else if !c.lastRight(s).Equal(s.built) {
+			c.useIndex(s)
+		}
 	}
-	s.index, s.built, s.traces = o, x.Built, traceIndexes(c.cfg.Reads, x, s.traces)
-	if !x.Built.Before(s.asOf) {
-		s.blocks, s.asOf, s.complete = Visible(c.scanner.addMetas(tenantID, x.Blocks)), x.Built, x.Built
+	var mu sync.Mutex
+	concurrently(changed, func(t string) {
+		x, err := ReadIndex(ctx, c.b, t)
+		mu.Lock()
+		defer mu.Unlock()
+		s := c.tenants[t]
+		s.unusable = err != nil
+		if err == nil {
+			s.index, s.content, s.traces = indexes[t], x, traceIndexes(c.cfg.Reads, x, s.traces)
+			s.digest = IndexDigest(x.Blocks, x.Traces)
+			c.useIndex(s)
+		} else if ctx.Err() == nil {
+			c.m.indexErrors.WithLabelValues(t).Inc()
+			c.log.Warn("cannot use tenant index, listing blocks instead", "tenant", t, "err", err)
+		}
+	})
+}
+
+// useIndex takes the blocks of a tenant from its index, unless that is older than the known state.
+func (c *Catalog) useIndex(s *tenantState) {
+	s.built = c.lastRight(s)
+	if !s.built.Before(s.asOf) {
+		s.blocks = Visible(c.scanner.addMetas(s.content.Tenant, s.content.Blocks))
+		s.asOf, s.complete = s.built, s.built
 	}
 }
 

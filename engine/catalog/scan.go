@@ -19,8 +19,26 @@ import (
 	"github.com/ringctl/ringctl/engine/tenant"
 )
 
-// metaReaders is the number of meta.json objects that are read concurrently.
-const metaReaders = 8
+// metaReaders is the number of small requests that are sent concurrently.
+const metaReaders = 16
+
+// concurrently calls f for each item, metaReaders at a time.
+func concurrently[T any](items []T, f func(T)) {
+	next := make(chan T)
+	var wg sync.WaitGroup
+	for range min(metaReaders, len(items)) {
+		wg.Go(func() {
+			for item := range next {
+				f(item)
+			}
+		})
+	}
+	for _, item := range items {
+		next <- item
+	}
+	close(next)
+	wg.Wait()
+}
 
 // TenantBlocks lists the blocks of one tenant that are in the bucket.
 type TenantBlocks struct {
@@ -151,11 +169,14 @@ func (s *Scanner) LoadIndexes(ctx context.Context) error {
 		}
 		return nil
 	})
-	for _, t := range tenants {
+	var mu sync.Mutex
+	concurrently(tenants, func(t string) {
 		if x, err := ReadIndex(ctx, s.b, t); err == nil {
+			mu.Lock()
+			defer mu.Unlock()
 			s.addMetas(t, x.Blocks)
 		}
-	}
+	})
 	return err
 }
 
@@ -411,20 +432,7 @@ func (s *Scanner) readNew(ctx context.Context) error {
 		}
 	}
 	slices.SortFunc(jobs, func(a, b job) int { return cmp.Or(cmp.Compare(a.tenant, b.tenant), cmp.Compare(a.id, b.id)) })
-	next := make(chan job)
-	var wg sync.WaitGroup
-	for range min(metaReaders, len(jobs)) {
-		wg.Go(func() {
-			for j := range next {
-				j.r.read(ctx, s.b, j.tenant, j.id)
-			}
-		})
-	}
-	for _, j := range jobs {
-		next <- j
-	}
-	close(next)
-	wg.Wait()
+	concurrently(jobs, func(j job) { j.r.read(ctx, s.b, j.tenant, j.id) })
 	return ctx.Err()
 }
 
