@@ -32,7 +32,7 @@ func (d Dirs) AuditPath() string { return filepath.Join(d.State, "audit.jsonl") 
 
 // Audit appends entries to the audit log and syncs it.
 func (d Dirs) Audit(entries ...Entry) error {
-	if err := os.MkdirAll(d.State, 0o700); err != nil {
+	if err := makeDir(d.State, "XDG_STATE_HOME", ""); err != nil {
 		return fmt.Errorf("audit log: %w", err)
 	}
 	f, err := os.OpenFile(d.AuditPath(), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)

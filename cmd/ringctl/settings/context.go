@@ -2,6 +2,7 @@ package settings
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -101,21 +102,32 @@ type File struct {
 	Contexts map[string]Context `yaml:"contexts"`
 }
 
-// Dirs are the directories of one user.
+// Dirs are the directories of one user. Each is "" if the environment does not name it.
 type Dirs struct {
 	Config, State string
 }
 
-// FindDirs returns the directories that the XDG variables select.
+// FindDirs returns the directories that the XDG variables select, or else those in the home directory.
 func FindDirs(getenv func(string) string) Dirs {
-	home := getenv("HOME")
+	home := cmp.Or(getenv("HOME"), getenv("USERPROFILE")) // Windows has only the second
 	dir := func(name, fallback string) string {
 		if d := getenv(name); filepath.IsAbs(d) {
 			return filepath.Join(d, "ringctl")
 		}
+		if home == "" {
+			return ""
+		}
 		return filepath.Join(home, fallback, "ringctl")
 	}
 	return Dirs{Config: dir("XDG_CONFIG_HOME", ".config"), State: dir("XDG_STATE_HOME", ".local/state")}
+}
+
+// makeDir creates a directory below root, which is one of [Dirs]. variable names root in the environment.
+func makeDir(root, variable, below string) error {
+	if root == "" {
+		return fmt.Errorf("there is no directory for it: set HOME or %s", variable)
+	}
+	return os.MkdirAll(filepath.Join(root, below), 0o700)
 }
 
 // Path returns the path of the context file.
@@ -127,6 +139,9 @@ const maxFile = 1 << 20
 // Load reads the context file. It returns an empty file if there is none, and rejects unknown keys.
 func (d Dirs) Load() (*File, error) {
 	f := &File{Contexts: map[string]Context{}}
+	if d.Config == "" {
+		return f, nil
+	}
 	raw, err := os.ReadFile(d.Path())
 	if errors.Is(err, fs.ErrNotExist) {
 		return f, nil
@@ -154,7 +169,7 @@ func (d Dirs) Save(f *File) error {
 	if err != nil {
 		return fmt.Errorf("write contexts: %w", err)
 	}
-	if err := os.MkdirAll(d.Config, 0o700); err != nil {
+	if err := makeDir(d.Config, "XDG_CONFIG_HOME", ""); err != nil {
 		return fmt.Errorf("write contexts: %w", err)
 	}
 	if err := durable.WriteFile(d.Path(), raw); err != nil {

@@ -18,6 +18,9 @@ func (d Dirs) markPath(name string) string {
 
 // Mark returns the time that an earlier command has saved under a name; zero if there is none.
 func (d Dirs) Mark(name string) time.Time {
+	if d.State == "" {
+		return time.Time{}
+	}
 	text, _ := os.ReadFile(d.markPath(name)) // a lost mark only repeats a wait
 	t, _ := time.Parse(time.RFC3339Nano, string(text))
 	return t
@@ -25,15 +28,15 @@ func (d Dirs) Mark(name string) time.Time {
 
 // SetMark saves a time under a name. The zero time removes it.
 func (d Dirs) SetMark(name string, t time.Time) error {
+	if err := makeDir(d.State, "XDG_STATE_HOME", "marks"); err != nil {
+		return err
+	}
 	path := d.markPath(name)
 	if t.IsZero() {
 		if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 		return nil
-	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return err
 	}
 	return durable.WriteFile(path, []byte(t.Format(time.RFC3339Nano)))
 }

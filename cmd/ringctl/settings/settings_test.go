@@ -31,12 +31,37 @@ func TestFindDirs(t *testing.T) {
 		{map[string]string{"HOME": "/h"}, "/h/.config/ringctl", "/h/.local/state/ringctl"},
 		{map[string]string{"HOME": "/h", "XDG_CONFIG_HOME": "/c", "XDG_STATE_HOME": "/s"}, "/c/ringctl", "/s/ringctl"},
 		{map[string]string{"HOME": "/h", "XDG_CONFIG_HOME": "relative"}, "/h/.config/ringctl", "/h/.local/state/ringctl"},
+		{map[string]string{"USERPROFILE": "/u"}, "/u/.config/ringctl", "/u/.local/state/ringctl"},
+		{map[string]string{"XDG_STATE_HOME": "/s"}, "", "/s/ringctl"},
 	}
 	for _, c := range cases {
 		d := settings.FindDirs(func(k string) string { return c.env[k] })
 		if d.Config != c.config || d.State != c.state {
 			t.Errorf("%v: %+v", c.env, d)
 		}
+	}
+}
+
+// TestWithoutHome checks that the current directory never stands in for a missing home directory.
+func TestWithoutHome(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("config.yaml", []byte("current: other"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	d := settings.FindDirs(func(string) string { return "" })
+	f, err := d.Load()
+	if err != nil || f.Current != "" {
+		t.Fatalf("Load: got %+v, %v; want an empty file", f, err)
+	}
+	for name, err := range map[string]error{
+		"Save": d.Save(f), "Audit": d.Audit(settings.Entry{}), "SetMark": d.SetMark("drain", time.Now()),
+	} {
+		if err == nil || !strings.Contains(err.Error(), "set HOME or XDG_") {
+			t.Errorf("%s: got %v, want an error that names the variables", name, err)
+		}
+	}
+	if files, err := os.ReadDir("."); err != nil || len(files) != 1 {
+		t.Errorf("the current directory has %v, %v; want only config.yaml", files, err)
 	}
 }
 
