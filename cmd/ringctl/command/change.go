@@ -31,6 +31,14 @@ func (o *changeOptions) addFlags(c *cobra.Command) {
 	f.BoolVar(&o.noWait, "no-wait", false, "do not wait until all members agree")
 }
 
+// addDangerousFlags adds the flags of a command that always needs --confirm, whose value the usage describes. The help
+// leaves out --yes, which stays for the scripts that pass both.
+func (o *changeOptions) addDangerousFlags(c *cobra.Command, confirmUsage string) {
+	o.addFlags(c)
+	c.Flag("confirm").Usage = confirmUsage
+	c.Flag("yes").Hidden = true
+}
+
 // addPlanFlags adds the flags that jobs have as well.
 func (o *changeOptions) addPlanFlags(c *cobra.Command) {
 	f := c.Flags()

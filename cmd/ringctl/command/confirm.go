@@ -37,29 +37,43 @@ func (o *changeOptions) showPlan(p *client.Plan) {
 // askToConfirm requires the confirmation that the danger of the plan calls for, from a flag or at the terminal.
 func (o *changeOptions) askToConfirm(ctx context.Context, p *client.Plan) error {
 	op := string(p.Action) + " " + planSubject(p)
-	severe := p.Danger == client.Severe
 	switch {
-	case p.Danger == client.Harmless, !severe && (o.yes || o.confirm != "" && o.confirm == planSubject(p)), p.Confirm != "" && o.confirm == p.Confirm:
+	case p.Danger == client.Severe:
+		return o.askToType(ctx, op, p.Confirm)
+	case p.Danger == client.Harmless, o.yes, o.confirm != "" && o.confirm == planSubject(p):
 		return nil
-	case severe && o.confirm != "":
-		return &model.Error{Code: model.CodeConfirm, Op: op, Err: fmt.Errorf("--confirm=%s does not match the planned change", o.confirm),
-			Hint: "check the plan again, then confirm it with --confirm=" + p.Confirm}
 	}
-	flag, prompt, want := "--yes", op+"? [y/N] ", "y"
-	if severe {
-		flag, prompt, want = "--confirm="+p.Confirm, fmt.Sprintf("This change is dangerous. Type %s to continue: ", p.Confirm), p.Confirm
+	return o.askAtTerminal(ctx, op, "--yes", op+"? [y/N] ", func(typed string) bool {
+		return strings.EqualFold(typed, "y") || strings.EqualFold(typed, "yes")
+	})
+}
+
+// askToType confirms a dangerous change by a text, from --confirm or at the terminal.
+func (o *changeOptions) askToType(ctx context.Context, op, want string) error {
+	flag := "--confirm=" + want
+	switch {
+	case o.confirm == want:
+		return nil
+	case o.confirm != "":
+		return model.Fail(model.CodeConfirm, op, "check the plan again, then confirm it with "+flag,
+			"--confirm=%s does not match the planned change", o.confirm)
+	case o.yes:
+		o.out.message("--yes does not confirm a dangerous change")
 	}
+	prompt := fmt.Sprintf("This change is dangerous. Type %s to continue: ", want)
+	return o.askAtTerminal(ctx, op, flag, prompt, func(typed string) bool { return typed == want })
+}
+
+// askAtTerminal prompts for a confirmation. Without a terminal, its error names the flag that replaces the prompt.
+func (o *changeOptions) askAtTerminal(ctx context.Context, op, flag, prompt string, confirms func(string) bool) error {
 	refused := &model.Error{Code: model.CodeConfirm, Op: op, Err: errors.New("not confirmed, nothing was changed")}
 	if !o.env.StdinTerminal {
 		refused.Hint = "add " + flag + " (or --dry-run to run only the checks)"
 		return refused
 	}
 	typed, err := o.prompt(ctx, prompt)
-	if err != nil {
+	if err != nil || confirms(typed) {
 		return err
-	}
-	if typed == want || !severe && (strings.EqualFold(typed, "y") || strings.EqualFold(typed, "yes")) {
-		return nil
 	}
 	return refused
 }

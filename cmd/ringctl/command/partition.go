@@ -64,7 +64,11 @@ func newPartitionEditCommand(f *factory, action client.Action, verb, short strin
 	if action == client.Activate || action == client.Deactivate {
 		c.Flags().BoolVar(&o.AndLock, "lock", false, "also lock its state, in the same message")
 	}
-	o.addFlags(c)
+	if action == client.RemovePartition {
+		o.addDangerousFlags(c, "confirm the removal by the `number` of the partition")
+	} else {
+		o.addFlags(c)
+	}
 	return c
 }
 

@@ -223,6 +223,8 @@ func planFileDocument(f *planFile) *render.Document {
 	return d
 }
 
+const confirmPlanUsage = "confirm the plan by the `number` of its changes"
+
 // planApplyOptions are the flags of ringctl plan apply and undo.
 type planApplyOptions struct {
 	changeOptions
@@ -238,7 +240,7 @@ ringctl writes FILE.undo with the changes that can be reverted; removals cannot.
 		Example: "  ringctl plan apply night.plan --dry-run\n  ringctl plan apply night.plan --confirm=2 --reason 'CHG-7'",
 		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
 	}
-	o.addFlags(c)
+	o.addDangerousFlags(c, confirmPlanUsage)
 	return c
 }
 
@@ -250,7 +252,7 @@ func newPlanUndoCommand(f *factory) *cobra.Command {
 		Example: "  ringctl plan undo night.plan.undo --confirm=1",
 		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
 	}
-	o.addFlags(c)
+	o.addDangerousFlags(c, confirmPlanUsage)
 	return c
 }
 
@@ -268,6 +270,9 @@ func (o *planApplyOptions) run(ctx context.Context, path string) error {
 	}
 	count := strconv.Itoa(len(f.Changes))
 	if !o.dryRun && o.confirm != count {
+		if o.yes {
+			o.out.message("--yes does not confirm a plan")
+		}
 		return &model.Error{Code: model.CodeConfirm, Op: path, Err: fmt.Errorf("%s not confirmed, nothing was changed", model.Plural(len(f.Changes), "change")),
 			Hint: "add --confirm=" + count + " (or --dry-run to run only the checks)"}
 	}
