@@ -14,6 +14,8 @@ import (
 type Difference struct {
 	// Key is the ring's key, or "" for gossip nodes.
 	Key string `json:"key,omitempty"`
+	// Ring is the name of that ring.
+	Ring string `json:"ring,omitempty"`
 	// Kind is "member", "ring", "instance", "partition" or "owner".
 	Kind string `json:"kind"`
 	// ID is the name of the node, the id of the instance or owner, or the number of the partition.
@@ -36,7 +38,23 @@ func Compare(a, b *Snapshot, heartbeats bool, slack time.Duration) []Difference 
 	c.members(a.Nodes, b.Nodes)
 	forBoth(a.Rings, b.Rings, func(r *Ring) string { return r.Key }, c.ring)
 	forBoth(a.PartitionRings, b.PartitionRings, func(r *PartitionRing) string { return r.Key }, c.partitionRing)
+	for i := range c.out {
+		c.out[i].Ring = ringName(c.out[i].Key, a, b)
+	}
 	return c.out
+}
+
+// ringName returns the name of the ring under a key, from the first snapshot that has it; "" if none has.
+func ringName(key string, snapshots ...*Snapshot) string {
+	for _, s := range snapshots {
+		if i := slices.IndexFunc(s.Rings, func(r Ring) bool { return r.Key == key }); i >= 0 {
+			return s.Rings[i].Name
+		}
+		if i := slices.IndexFunc(s.PartitionRings, func(r PartitionRing) bool { return r.Key == key }); i >= 0 {
+			return s.PartitionRings[i].Name
+		}
+	}
+	return ""
 }
 
 type comparer struct {

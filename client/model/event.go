@@ -1,9 +1,11 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -15,6 +17,8 @@ type Event struct {
 	Kind EventKind `json:"kind"`
 	// Key is the ring's key; empty for gossip nodes.
 	Key string `json:"key,omitempty"`
+	// Ring is the name of that ring.
+	Ring string `json:"ring,omitempty"`
 	// ID is the node, instance, partition or owner.
 	ID string `json:"id,omitempty"`
 	// From and To are the old and the new value, if any.
@@ -55,12 +59,7 @@ const (
 
 // String describes the event in one line, without its time.
 func (e Event) String() string {
-	what := e.ID
-	if e.Key != "" && e.ID != "" {
-		what = e.Key + " " + e.ID
-	} else if e.ID == "" {
-		what = e.Key
-	}
+	what := strings.TrimSpace(cmp.Or(e.Ring, e.Key) + " " + e.ID)
 	switch {
 	case e.From != "" && e.To != "":
 		return fmt.Sprintf("%s %s: %s -> %s", e.Kind, what, e.From, e.To)
@@ -92,6 +91,9 @@ func (t *Timeline) Add(s *Snapshot) []Event {
 	forBoth(prev.Rings, s.Rings, func(r *Ring) string { return r.Key }, e.ring)
 	forBoth(prev.PartitionRings, s.PartitionRings, func(r *PartitionRing) string { return r.Key }, e.partitionRing)
 	forBoth(prev.Nodes, s.Nodes, func(m *Node) string { return m.Name }, e.member)
+	for i := range e.out {
+		e.out[i].Ring = ringName(e.out[i].Key, s, prev)
+	}
 	return e.out
 }
 

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"encoding/csv"
 	"fmt"
 	"io"
@@ -41,8 +42,8 @@ func writeCSV(w io.Writer, d *Document, l Layout) error {
 	for _, r := range d.Table.rows {
 		row := make([]string, len(r))
 		for i, c := range r {
-			if c.Text != "-" {
-				row[i] = asText(c.Text)
+			if text := cmp.Or(Clean(c.CSV), c.Text); text != "-" {
+				row[i] = asText(text)
 			}
 		}
 		if err := out.Write(row); err != nil {

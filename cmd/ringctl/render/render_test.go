@@ -11,9 +11,9 @@ import (
 
 func sample() *Document {
 	t := &Table{Columns: []Column{{Title: "ID"}, {Title: "STATE"}, {Title: "TOKENS", Right: true}, {Title: "NOTE", Wide: true}}}
-	t.Add("ingester-0", Cell{"ACTIVE", Good}, 512, "")
-	t.Add("ingester-十", Cell{"LEAVING", Warn}, 7, "two words")
-	t.Add("evil\x1b[2Jname", Cell{"ACTIVE", Good}, 0, "ACTIVE")
+	t.Add("ingester-0", Cell{Text: "ACTIVE", Tone: Good}, 512, "")
+	t.Add("ingester-十", Cell{Text: "LEAVING", Tone: Warn}, 7, "two words")
+	t.Add("evil\x1b[2Jname", Cell{Text: "ACTIVE", Tone: Good}, 0, "ACTIVE")
 	return &Document{
 		Kind: "InstanceList",
 		View: &View{From: "n-1", At: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Mode: "observe"},

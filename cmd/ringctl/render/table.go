@@ -52,6 +52,8 @@ type Column struct {
 type Cell struct {
 	Text string
 	Tone Tone
+	// CSV replaces Text in CSV if it is set, for a value that scripts know in another form.
+	CSV string
 }
 
 // Table is rows under titled columns. The zero value is empty; set Columns, then Add rows.
