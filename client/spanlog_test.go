@@ -30,6 +30,8 @@ func TestDrainWaitsForBlockBuilders(t *testing.T) {
 		must(t, json.NewEncoder(w).Encode(ringapi.SpanLog{Topic: "spans", Partitions: []ringapi.LogPartition{
 			{ID: 0, Consumers: []ringapi.LogConsumer{{Group: ringapi.BuilderGroup, Lag: 100}}},
 			{ID: 1, Consumers: []ringapi.LogConsumer{{Group: "live-store\x1b[2J", Lag: 50}, {Group: ringapi.BuilderGroup, Lag: unbuilt.Load()}}},
+			{ID: 7, Consumers: []ringapi.LogConsumer{{Group: ringapi.BuilderGroup}}}, // 7 and 8 are not in the ring
+			{ID: 8, Consumers: []ringapi.LogConsumer{{Group: ringapi.BuilderGroup, Lag: 1}}},
 		}}))
 	}))
 	defer builder.Close()
@@ -65,6 +67,9 @@ func TestDrainWaitsForBlockBuilders(t *testing.T) {
 	must(t, err)
 	l, err := dial(t, client.Config{Seeds: cluster.Seeds(), KafkaStatus: []string{builder.URL}}).SpanLog(t.Context(), s)
 	if err != nil || strings.Contains(l.Partitions[1].Consumers[0].Group, "\x1b") {
-		t.Errorf("%+v, %v; want printable names", l, err)
+		t.Fatalf("%+v, %v; want printable names", l, err)
+	}
+	if len(l.Partitions) != 3 || l.Partitions[2].ID != 8 {
+		t.Errorf("got %+v, want the partitions of the ring and 8, which has a record in no block", l.Partitions)
 	}
 }

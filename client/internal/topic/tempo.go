@@ -113,8 +113,7 @@ func readKafkaConfig(file string, cfg *spanlog.Config) error {
 	return nil
 }
 
-// describeTopic reads the offsets from the brokers. Tempo creates 1,000 partitions, so it leaves out those that are not
-// in the ring, unless they have records that are in no block.
+// describeTopic reads the offsets from the brokers.
 func (r *Reader) describeTopic(ctx context.Context, t tempoTopic, cfg spanlog.Config) (*ringapi.SpanLog, error) {
 	ctx, cancel := context.WithTimeout(ctx, r.Net.Timeout/2)
 	defer cancel()
@@ -130,10 +129,7 @@ func (r *Reader) describeTopic(ctx context.Context, t tempoTopic, cfg spanlog.Co
 	if len(l.Partitions)+len(l.Unavailable) == 0 {
 		return nil, errors.New("the brokers have no topic " + cfg.Topic)
 	}
-	l.Partitions = slices.DeleteFunc(l.Partitions, func(p ringapi.LogPartition) bool {
-		_, inRing := t.partitions.Partition(p.ID)
-		return !inRing && p.Consumers[0].Lag == 0
-	})
+	dropUnused(l, *t.partitions)
 	printableConsumers(l)
 	return l, nil
 }

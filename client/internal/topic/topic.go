@@ -38,12 +38,29 @@ func (r *Reader) Describe(ctx context.Context, s *model.Snapshot) (*ringapi.Span
 	for i, base := range r.spanLogURLs(s) {
 		l, err := r.spanLog(ctx, strings.TrimSuffix(base, "/"))
 		if err == nil {
+			dropUnused(l, s.PartitionRings...)
 			return l, nil
 		}
 		errs = append(errs[:i], err)
 	}
 	return nil, &model.Error{Code: model.CodeNoView, Op: "read the state of the Kafka topic", Err: errors.Join(errs...),
 		Hint: "set --http-port to the HTTP port of block-builders and live-stores, or name one with --http"}
+}
+
+// dropUnused removes the partitions that are in none of the rings, unless they have records that are in no block. A
+// topic is created with spare partitions, in Tempo with 1,000. Without a ring it is unknown which are in use.
+func dropUnused(l *ringapi.SpanLog, rings ...model.PartitionRing) {
+	if len(rings) == 0 {
+		return
+	}
+	l.Partitions = slices.DeleteFunc(l.Partitions, func(p ringapi.LogPartition) bool {
+		inRing := func(r model.PartitionRing) bool {
+			_, ok := r.Partition(p.ID)
+			return ok
+		}
+		unbuilt := func(c ringapi.LogConsumer) bool { return c.Group == ringapi.BuilderGroup && c.Lag > 0 }
+		return !slices.ContainsFunc(rings, inRing) && !slices.ContainsFunc(p.Consumers, unbuilt)
+	})
 }
 
 func (r *Reader) spanLog(ctx context.Context, base string) (*ringapi.SpanLog, error) {
