@@ -41,7 +41,8 @@ func unlabelled(p *diagnosis, r Rule, v *model.Snapshot) {
 func spansLost(p *diagnosis, r Rule) {
 	for _, process := range p.processes() {
 		if process.Report != nil && process.Report.LostSpans != "" {
-			p.add(r, nil, Finding{Subject: process.DisplayName(), Cause: model.Printable(process.Report.LostSpans)})
+			p.add(r, nil, Finding{Subject: process.DisplayName(), Cause: model.Printable(process.Report.LostSpans),
+				Fix: "ringctl traces losses"})
 		}
 	}
 }

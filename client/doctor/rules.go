@@ -151,8 +151,9 @@ func gossipRules() []Rule {
 		{ID: "spans-lost", Severity: model.Critical, Title: "A node has lost spans that it had accepted", views: spansLost,
 			Why: "Its log or a block was damaged on the disk, and no other replica has the spans. Queries about that " +
 				"time fail or are marked as partial, so that no count is too low without a notice.",
-			Cure: "Check the disk. Then end the marking with: ringctl traces accept-loss INSTANCE --reason TEXT. Without " +
-				"an admin token, run on the node: curl -X DELETE 127.0.0.1:3201/lost-spans."},
+			Cure: "Check the disk. Then accept the loss, so that these queries succeed without the lost spans: ringctl " +
+				"traces accept-loss INSTANCE --reason TEXT --token-file FILE. FILE has the token of ring_admin.token_file. " +
+				"If tempod has no such token, run on the node: curl -X DELETE 127.0.0.1:3201/lost-spans"},
 		{ID: "unauthenticated", Severity: model.Warning, Title: "Nodes accept every host as a node", view: unauthenticated,
 			Why:  "A host that reaches the gRPC or gossip port of tempod can read and write the spans of all tenants, and change rings.",
 			Cure: "Configure tls.cluster_secret_file or certificates on all nodes, or let only nodes reach these ports."},

@@ -38,7 +38,7 @@ func (s *Store) restore() error {
 		s.damaged = true
 		isNoted = s.noteLogDamage(damage.Damage, lastWrite) == nil
 		s.m.replayLost.Add(float64(len(damage.Damage)))
-		s.log.Error("recent spans: the log is damaged, what could be read was", "err", err)
+		s.log.Error("recent spans: the log is damaged; the rest of it was restored", "err", err)
 	} else if err != nil {
 		return err
 	}

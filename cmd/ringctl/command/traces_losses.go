@@ -44,8 +44,9 @@ func newTracesAcceptLossCommand(f *factory) *cobra.Command {
 		Use:   "accept-loss INSTANCE",
 		Short: "Accept that a replica of tempod has lost spans",
 		Long: `Accept the loss that 'ringctl traces losses' shows for an instance. Queries about its time succeed again,
-without the lost spans and without a notice. This cannot be undone. --token-file must hold an admin token.`,
-		Example: `  ringctl traces accept-loss tempod-0 --reason "disk replaced"`,
+without the lost spans and without a notice. This cannot be undone.
+--token-file must hold the token of tempod's ring_admin.token_file, or one with admin access to all tenants.`,
+		Example: `  ringctl traces accept-loss tempod-0 --reason "disk replaced" --token-file admin-token`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if strings.TrimSpace(reason) == "" {
 				return usageError("--reason is required")
@@ -63,6 +64,7 @@ without the lost spans and without a notice. This cannot be undone. --token-file
 			if err != nil {
 				return err
 			}
+			o.out.message("accepted this loss; queries about its time succeed again")
 			return o.out.print(document.Losses(list))
 		},
 	}
