@@ -3,6 +3,7 @@ package client_test
 import (
 	"log/slog"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
@@ -73,5 +74,20 @@ func TestPartitionsInConsul(t *testing.T) {
 	}
 	if got := viewsOf(t, c)[0].PartitionDesc(parts); len(got.Partitions) != 1 || len(got.Owners) != 1 {
 		t.Errorf("stored %d partitions and the owners %v, want one of each and no tombstones", len(got.Partitions), got.Owners)
+	}
+}
+
+func TestWrongPrefixNamesTheRightOne(t *testing.T) {
+	consul := startConsul(t, "tempo/ring", ring.EncodeValue(&ring.Desc{}))
+	const hint = "the state contains no ring; the store has rings under tempo/ (see --kv-prefix)"
+	for prefix, want := range map[string]string{"": hint, "temp0/": hint, "tempo/": ""} {
+		c := dial(t, client.Config{Consul: consul, KVPrefixes: strings.Fields(prefix)})
+		if got := viewsOf(t, c)[0].MissingRings(); got != want {
+			t.Errorf("prefix %q: got %q, want %q", prefix, got, want)
+		}
+		_, err := c.PlanForget(t.Context(), client.ForgetRequest{Ring: "ingester", IDs: []string{"ingester-0"}})
+		if want != "" && model.HintOf(err) != want {
+			t.Errorf("prefix %q: got %v with the hint %q, want %q", prefix, err, model.HintOf(err), want)
+		}
 	}
 }

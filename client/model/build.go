@@ -522,6 +522,14 @@ func spreadOf(shares []float64) Spread {
 // MissingRings describes why the snapshot cannot stand for the cluster: it has no ring, or lacks one that is in use.
 // Otherwise it returns "".
 func (s *Snapshot) MissingRings() string {
+	missing := s.missingRings()
+	if others := s.Probes().OtherPrefixes; missing != "" && len(others) > 0 {
+		return missing + "; the store has rings under " + JoinSome(others) + " (see --kv-prefix)"
+	}
+	return missing
+}
+
+func (s *Snapshot) missingRings() string {
 	if unread := s.Probes().Unread; len(unread) > 0 {
 		return "cannot read the ring " + JoinSome(unread)
 	}

@@ -253,6 +253,9 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 			for _, r := range checked {
 				known = append(known, r.idsWhere(func(*Instance) bool { return true })...)
 			}
+			if len(views) > 0 {
+				return nil, nil, views[0].NotFound("instance", id, known)
+			}
 			return nil, nil, NotFound("instance", id, known)
 		}
 	}

@@ -88,7 +88,7 @@ func (s *Snapshot) Lookup(req LookupRequest) ([]Placement, error) {
 		}
 	}
 	if len(out) == 0 && req.Ring != "" {
-		return nil, NotFound("ring", req.Ring, names)
+		return nil, s.NotFound("ring", req.Ring, names)
 	}
 	if len(out) == 0 {
 		return nil, Fail(CodeNotFound, "lookup", "", "no ring in this view places keys")

@@ -93,6 +93,9 @@ type Probes struct {
 	Stores map[string]string
 	// Unread describes the rings of other stores that are in use and could not be read.
 	Unread []string
+	// OtherPrefixes are those under which etcd or Consul has rings that were not read. They are set only if a ring is
+	// missing.
+	OtherPrefixes []string
 	// Departures are the instances that have left rings in etcd, by key. Other stores keep no earlier values.
 	Departures map[string]Departures
 	// Leases are sorted by expiry. LeaseStore names where they are kept; "" if the cluster has no such place.

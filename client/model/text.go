@@ -23,6 +23,14 @@ func NotFound(what, name string, known []string) error {
 	return Fail(CodeNotFound, what+" "+name, hint, "not found in any view")
 }
 
+// NotFound is like the function [NotFound]. If no name is known because the snapshot lacks rings, the hint says why.
+func (s *Snapshot) NotFound(what, name string, known []string) error {
+	if missing := s.MissingRings(); missing != "" && len(known) == 0 {
+		return Fail(CodeNotFound, what+" "+name, missing, "not found in any view")
+	}
+	return NotFound(what, name, known)
+}
+
 // Nearest returns up to three similar names, nearest first.
 func Nearest(name string, names []string) []string {
 	type near struct {

@@ -74,7 +74,7 @@ type LostPartition struct {
 func (s *Snapshot) Simulate(w WhatIf) (*Simulation, error) {
 	r, ok := s.Ring(w.Ring)
 	if !ok {
-		return nil, NotFound("ring", w.Ring, s.ringNames())
+		return nil, s.NotFound("ring", w.Ring, s.ringNames())
 	}
 	lose, err := r.resolve(w.Lose, w.LoseZones)
 	if err != nil {

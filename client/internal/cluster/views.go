@@ -47,7 +47,7 @@ func (r *Views) InstanceRing(name string) (*model.Ring, error) {
 			known = append(known, v.Rings[i].Name)
 		}
 	}
-	return nil, model.NotFound("ring", name, known)
+	return nil, r.All[0].NotFound("ring", name, known)
 }
 
 // PartitionRing finds a partition ring by key or name in any view; "" selects the only one.
@@ -66,7 +66,7 @@ func (r *Views) PartitionRing(name string) (*model.PartitionRing, error) {
 	}
 	switch {
 	case name != "":
-		return nil, model.NotFound("partition ring", name, names)
+		return nil, r.All[0].NotFound("partition ring", name, names)
 	case len(found) == 0:
 		return nil, model.Fail(model.CodeNotFound, "partition ring", "", "no node has a partition ring")
 	case len(found) > 1:
@@ -112,7 +112,7 @@ func (r *Views) Ingester(id string) (*model.Ring, *model.Instance, error) {
 			}
 		}
 	}
-	return nil, nil, model.NotFound("ingester", id, known)
+	return nil, nil, r.All[0].NotFound("ingester", id, known)
 }
 
 // NewestInstance returns the entry with the latest heartbeat of all views, preferring tombstones, and the number of

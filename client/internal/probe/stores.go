@@ -3,12 +3,14 @@ package probe
 import (
 	"cmp"
 	"context"
+	"path"
 	"slices"
 
 	"github.com/ringctl/ringctl/client/internal/source"
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/engine/kv"
 	"github.com/ringctl/ringctl/internal/product"
 )
 
@@ -82,6 +84,28 @@ func (r *round) probeStore(ctx context.Context) {
 			}
 		}
 	}
+	if len(r.Unread) > 0 || len(s.Rings)+len(s.PartitionRings) == 0 {
+		probeEach(ctx, r, r.views[:1], r.findOtherPrefixes)
+	}
+}
+
+// findOtherPrefixes lists the store for the keys of rings that a view lacks.
+func (r *round) findOtherPrefixes(ctx context.Context, s *model.Snapshot) {
+	var keys []string
+	_ = r.prober.Server.Use(ctx, func(store kv.Store) (err error) { // only a hint; the login may cover one prefix
+		keys, err = store.List(ctx, "")
+		return err
+	})
+	var prefixes []string
+	for _, key := range keys {
+		isRing := slices.ContainsFunc(product.All(), func(p *product.Product) bool { return p.OwnRing(key) != nil })
+		if key := model.Printable(key); isRing && s.Desc(key) == nil && s.PartitionDesc(key) == nil {
+			dir, _ := path.Split(key)
+			prefixes = append(prefixes, cmp.Or(dir, key))
+		}
+	}
+	slices.Sort(prefixes)
+	r.OtherPrefixes = slices.Compact(prefixes)
 }
 
 // missingRings returns the names of the rings in which a process takes writes, and which a view lacks.

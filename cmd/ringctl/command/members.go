@@ -211,5 +211,6 @@ func findRing(s *model.Snapshot, name string) (*model.Ring, error) {
 		e.Hint = "existing rings: " + strings.Join(names, ", ")
 		return nil, suggest(e, name, names)
 	}
+	e.Hint = s.MissingRings()
 	return nil, e
 }
