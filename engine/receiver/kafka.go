@@ -2,9 +2,12 @@ package receiver
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -40,12 +43,26 @@ func (r *Receiver) openKafka(cfg KafkaConfig) (server, error) {
 	if slices.ContainsFunc(cfg.Traces.Topics, func(t string) bool { return strings.HasPrefix(t, "^") }) {
 		options = append(options, kgo.ConsumeRegex())
 	}
+	options = append(options, kgo.WithHooks(connectionLog{r.refusals}))
 	client, err := kgo.NewClient(append(options, cfg.membership()...)...)
 	if err != nil {
 		return server{}, fmt.Errorf("kafka: %w", err)
 	}
 	k := &kafkaReader{r, cfg, client}
 	return server{protocol: "kafka", run: k.run, close: func() error { client.Close(); return nil }}, nil
+}
+
+// connectionLog logs failed connections and logins, as rarely as refusals. The client retries them without returning an
+// error from a poll, so a wrong address would otherwise look like an empty topic.
+type connectionLog struct{ *refusals }
+
+// OnBrokerConnect implements [kgo.HookBrokerConnect].
+func (l connectionLog) OnBrokerConnect(broker kgo.BrokerMetadata, _ time.Duration, _ net.Conn, err error) {
+	if err == nil || errors.Is(err, context.Canceled) || l.due(refusalKind{status: "no connection to Kafka"}) == 0 {
+		return
+	}
+	addr := net.JoinHostPort(broker.Host, strconv.Itoa(int(broker.Port)))
+	l.log.Warn("the receiver cannot connect to Kafka; retrying", "broker", addr, "error", err)
 }
 
 func (k *kafkaReader) run(ctx context.Context) error {
