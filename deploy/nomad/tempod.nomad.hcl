@@ -22,9 +22,10 @@ job "tempod" {
 
     # The new process needs the files of the old one.
     update {
-      max_parallel     = 1
-      health_check     = "checks"
-      healthy_deadline = "10m"
+      max_parallel      = 1
+      health_check      = "checks"
+      healthy_deadline  = "10m"
+      progress_deadline = "15m" # Nomad requires it to be the longer one
     }
 
     task "tempod" {

@@ -188,6 +188,7 @@ func TestNomadJob(t *testing.T) {
 	}
 	job := blockOf(t, file.Body.(*hclsyntax.Body), "job")
 	checkKeys(t, job, reflect.TypeFor[api.Job]())
+	checkDeadlines(t, blockOf(t, blockOf(t, job, "group"), "update"))
 	task := blockOf(t, blockOf(t, job, "group"), "task")
 	var args []string
 	v, diags := blockOf(t, task, "config").Attributes["args"].Expr.Value(nil)
@@ -209,6 +210,28 @@ func TestNomadJob(t *testing.T) {
 	}
 	if out, err := exec.CommandContext(t.Context(), tempod, append(args, "--config.verify")...).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
+	}
+}
+
+// checkDeadlines applies a rule of Nomad's servers, which its API does not check.
+func checkDeadlines(t *testing.T, update *hclsyntax.Body) {
+	t.Helper()
+	duration := func(key string, fallback *time.Duration) time.Duration {
+		a, ok := update.Attributes[key]
+		if !ok {
+			return *fallback
+		}
+		v, _ := a.Expr.Value(nil)
+		d, err := time.ParseDuration(v.AsString())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return d
+	}
+	defaults := api.DefaultUpdateStrategy()
+	healthy := duration("healthy_deadline", defaults.HealthyDeadline)
+	if progress := duration("progress_deadline", defaults.ProgressDeadline); progress <= healthy {
+		t.Errorf("got a progress_deadline of %v, want more than the healthy_deadline of %v", progress, healthy)
 	}
 }
 
