@@ -126,7 +126,7 @@ func (a *API) write(w http.ResponseWriter, r *http.Request, id string) error {
 	if err != nil {
 		return httpError{http.StatusBadRequest, err}
 	}
-	settings, version, err := a.store.change(r.Context(), id, func(old tenant.Settings, version string) (tenant.Settings, error) {
+	edit := func(old tenant.Settings, version string) (tenant.Settings, error) {
 		if expected != "" && expected != version {
 			return nil, errVersion
 		}
@@ -141,7 +141,8 @@ func (a *API) write(w http.ResponseWriter, r *http.Request, id string) error {
 			err = a.check(r, id, version, changed)
 		}
 		return changed, err
-	})
+	}
+	settings, version, err := a.store.change(r.Context(), id, r.Method == http.MethodPatch, edit)
 	if err != nil {
 		return err
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/checksum"
 	"github.com/ringctl/ringctl/engine/tenant"
 )
 
@@ -37,6 +38,9 @@ const noVersion = "0"
 
 // errVersion reports that the settings have changed since the client read them.
 var errVersion = errors.New("the version does not match; read the overrides again")
+
+// errInvalid reports a stored document that is not valid. It can be replaced or removed, but not read or patched.
+var errInvalid = errors.New("the stored overrides are not valid")
 
 // Store holds the settings of all tenants. Safe for concurrent use.
 type Store struct {
@@ -136,7 +140,14 @@ func (s *Store) get(ctx context.Context, id string) (tenant.Settings, string, er
 	if err != nil {
 		return nil, "", err
 	}
+	if checksum.CheckBlank(text) != nil { // people edit these documents, so their checksum cannot prove damage
+		s.log.Warn("the overrides of a tenant are not those that the API stored: they were edited, or are damaged; "+
+			"check them, and POST them again", "tenant", id, "version", versionOf(text))
+	}
 	settings, err := tenant.ParseSettings(text)
+	if err != nil {
+		err = fmt.Errorf("%w; replace or remove them with If-Match: %s: %w", errInvalid, versionOf(text), err)
+	}
 	return settings, versionOf(text), err
 }
 
@@ -145,16 +156,20 @@ func versionOf(text []byte) string {
 	return hex.EncodeToString(sum[:8])
 }
 
+// editFunc returns new settings, or nil to remove them.
+type editFunc func(old tenant.Settings, version string) (tenant.Settings, error)
+
 // change replaces the settings of a tenant by what edit returns, nil removes them. It returns the new settings and their
 // version. Two processes that change the settings of one tenant in the same moment do not notice each other.
-func (s *Store) change(ctx context.Context, id string, edit func(old tenant.Settings, version string) (tenant.Settings, error)) (tenant.Settings, string, error) {
+// With keepsOld, edit builds on the old settings, which must then be valid.
+func (s *Store) change(ctx context.Context, id string, keepsOld bool, edit editFunc) (tenant.Settings, string, error) {
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	old, version, err := s.get(ctx, id)
 	if errors.Is(err, bucket.ErrNotFound) {
 		version, err = noVersion, nil
 	}
-	if err != nil {
+	if err != nil && (keepsOld || !errors.Is(err, errInvalid)) {
 		return nil, "", err
 	}
 	settings, err := edit(old, version)
@@ -173,6 +188,7 @@ func (s *Store) change(ctx context.Context, id string, edit func(old tenant.Sett
 	if err != nil {
 		return nil, "", err
 	}
+	text = checksum.AddBlank(text)
 	if err := s.bucket.Put(ctx, name, bytes.NewReader(text), int64(len(text))); err != nil {
 		return nil, "", err
 	}

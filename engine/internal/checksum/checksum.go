@@ -47,6 +47,31 @@ func CheckJSON(object []byte) error {
 	return nil
 }
 
+// blankSize is the length of the line that [AddBlank] adds, with the line break before it.
+const blankSize = 1 + 32
+
+// AddBlank appends a line with the checksum of b in 32 spaces and tabs. It is for JSON whose readers refuse unknown keys.
+func AddBlank(b []byte) []byte {
+	sum := Of(b)
+	b = append(b, '\n')
+	for bit := range 32 {
+		b = append(b, " \t"[sum>>bit&1])
+	}
+	return b
+}
+
+// CheckBlank returns [ErrMismatch] if text from [AddBlank] has changed.
+func CheckBlank(text []byte) error {
+	end := len(text) - blankSize
+	if end < 0 || text[end] != '\n' || len(bytes.Trim(text[end+1:], " \t")) > 0 {
+		return nil
+	}
+	if !bytes.Equal(AddBlank(text[:end:end]), text) {
+		return ErrMismatch
+	}
+	return nil
+}
+
 // protoTag begins the field 536,870,911, the highest of protobuf, of the type fixed32.
 const protoTag = "\xfd\xff\xff\xff\x0f"
 
