@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/ringctl/ringctl/engine/block"
 )
 
 // TestManyTenantsDoNotFillTheStore pushes ten times the capacity, of which no tenant has enough for a head to be due.
@@ -27,6 +29,38 @@ func TestManyTenantsDoNotFillTheStore(t *testing.T) {
 		}
 		sent += len(otlp)
 		s.cutAndSeal(t.Context())
+	}
+}
+
+// A store that follows a log is cut when the next section begins. If it made its reader wait, that would never happen.
+func TestSectionLargerThanTheStore(t *testing.T) {
+	const capacity = 64 << 10
+	id, err := block.NewID()
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := Open(Config{Dir: t.TempDir(), NodeBytes: capacity, TenantBytes: capacity, PushWait: time.Nanosecond,
+		BlockID: func(string) block.ID { return id }}, slog.New(slog.DiscardHandler), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = s.Close() })
+	spans := newGen(1)
+	for n := 0; s.bytes.Load() < 4*capacity; n++ {
+		if err := s.Push(t.Context(), fmt.Sprint("t", n%2), spans.otlp(20)); err != nil {
+			t.Fatalf("with %d bytes of the section: got %v, want room", s.bytes.Load(), err)
+		}
+	}
+	if err := s.CutAll(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	var full *ExhaustedError
+	if err := s.Push(t.Context(), "t0", spans.otlp(20)); !errors.As(err, &full) {
+		t.Errorf("before the section is in blocks: got %v, want the next one to wait", err)
+	}
+	s.cutAndSeal(t.Context())
+	if err := s.Push(t.Context(), "t0", spans.otlp(20)); err != nil {
+		t.Errorf("after the section is in blocks: got %v, want room", err)
 	}
 }
 

@@ -62,6 +62,7 @@ type Config struct {
 	WAL wal.Options
 	// BlockID returns the ID of the block that the current spans of a tenant will become. Set it when the spans come from
 	// a log elsewhere that keeps them: the store then starts empty, logs nothing, and cuts heads only in CutAll and Flush.
+	// The spans between two such calls are accepted even above TenantBytes and NodeBytes, so the caller must bound them.
 	BlockID func(tenantID string) block.ID
 }
 
@@ -446,8 +447,23 @@ func (s *Store) reserve(ctx context.Context, t *tenantState, n int64) error {
 }
 
 // tryReserve takes room for n bytes if there is any. An empty store accepts a push
-// of any size.
+// of any size, and so does one that can free nothing before its caller cuts it.
 func (s *Store) tryReserve(t *tenantState, n int64) *ExhaustedError {
+	refused := s.reserveWithinLimits(t, n)
+	if refused != nil && s.cfg.BlockID != nil && !slices.ContainsFunc(s.allTenants(), (*tenantState).hasCuts) {
+		s.bytes.Add(n)
+		return nil
+	}
+	return refused
+}
+
+func (t *tenantState) hasCuts() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.cuts) > 0
+}
+
+func (s *Store) reserveWithinLimits(t *tenantState, n int64) *ExhaustedError {
 	if have := t.unsealedBytes(); have > 0 && have+n > s.cfg.TenantBytes {
 		return &ExhaustedError{t.id, "tenant", have, s.cfg.TenantBytes, time.Second}
 	}

@@ -53,7 +53,8 @@ func (c *Client) Join(cfg GroupConfig) (*Group, error) {
 		kgo.ConsumerGroup(cfg.Group), kgo.ConsumeTopics(c.cfg.Topic), kgo.InstanceID(cfg.Member), kgo.SessionTimeout(memberTimeout), kgo.Balancers(balancer{kgo.CooperativeStickyBalancer(), g}),
 		kgo.ConsumeResetOffset(g.since()), kgo.AdjustFetchOffsetsFn(g.startOffsets), kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(),
 		kgo.OnPartitionsAssigned(g.assigned), kgo.OnPartitionsRevoked(g.revoked), kgo.OnPartitionsLost(g.lost),
-		kgo.FetchMaxPartitionBytes(16<<20), kgo.FetchMaxBytes(32<<20), kgo.FetchMaxWait(time.Second), kgo.FetchIsolationLevel(kgo.ReadCommitted()))...)
+		kgo.FetchMaxPartitionBytes(fetchBytes), kgo.FetchMaxBytes(4*fetchBytes), kgo.FetchMaxWait(time.Second),
+		kgo.FetchIsolationLevel(kgo.ReadCommitted()))...)
 	if err != nil {
 		return nil, fmt.Errorf("kafka: join group %s: %w", cfg.Group, err)
 	}

@@ -22,6 +22,10 @@ type Entry struct {
 	Behind  int64  // records that follow in the partition; only a Group knows
 }
 
+// fetchBytes bounds what one request fetches of a partition, before decompression. A reader that is behind holds two
+// such responses, and spans are often ten times larger than their compressed form. A larger batch still arrives, alone.
+const fetchBytes = 1 << 20
+
 // Reader reads a partition in order. It is not safe for concurrent use.
 type Reader struct {
 	client    *Client
@@ -38,7 +42,8 @@ type Reader struct {
 func (c *Client) Read(partition int32, from int64) (*Reader, error) {
 	kafka, err := kgo.NewClient(append(c.options[:len(c.options):len(c.options)],
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{c.cfg.Topic: {partition: kgo.NewOffset().At(from)}}),
-		kgo.FetchMaxPartitionBytes(16<<20), kgo.FetchMaxWait(time.Second), kgo.FetchIsolationLevel(kgo.ReadCommitted()))...)
+		kgo.FetchMaxPartitionBytes(fetchBytes), kgo.FetchMaxWait(time.Second),
+		kgo.FetchIsolationLevel(kgo.ReadCommitted()))...)
 	if err != nil {
 		return nil, fmt.Errorf("kafka: read partition %d: %w", partition, err)
 	}

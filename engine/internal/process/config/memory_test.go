@@ -33,3 +33,28 @@ func TestSharesFollowTheLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestSharesOfTheKafkaPath(t *testing.T) {
+	for _, c := range []struct {
+		file  string
+		limit int64
+		want  [2]int // MiB of records that wait for Kafka, partitions that are built at once
+	}{
+		{"", math.MaxInt64, [2]int{256, 2}},
+		{"", 1600 << 20, [2]int{100, 2}},
+		{"", 400 << 20, [2]int{25, 1}},
+		{"", 100 << 20, [2]int{16, 1}},
+		{"block_builder: {concurrency: 2}", 400 << 20, [2]int{25, 2}},
+		{"ingest: {kafka: {producer_max_record_size_bytes: 41943040}}", 400 << 20, [2]int{40, 1}},
+	} {
+		cfg := Default(TargetAll, t.TempDir())
+		open, err := FindShares(&cfg, func() error { return Parse(&cfg, []byte(c.file)) })
+		if err != nil {
+			t.Fatal(err)
+		}
+		open.Fit(c.limit)
+		if got := [2]int{cfg.Ingest.Kafka.MaxBufferedBytes >> 20, cfg.Builder.Concurrency}; got != c.want {
+			t.Errorf("%q with %d MiB: got %v, want %v", c.file, c.limit>>20, got, c.want)
+		}
+	}
+}
