@@ -35,6 +35,8 @@ const (
 	Unlisted Code = 6
 	// Inconsistent says that parts of the result could not be combined.
 	Inconsistent Code = 7
+	// Copying says that a replica is still fetching many spans from others, as after it has joined. That ends by itself.
+	Copying Code = 8
 )
 
 var descriptions = map[Code]string{
@@ -45,6 +47,7 @@ var descriptions = map[Code]string{
 	Limit:        "limits were reached",
 	Unlisted:     "lists of blocks are out of date",
 	Inconsistent: "parts cannot be combined",
+	Copying:      "replicas are copying spans",
 }
 
 // String describes all gaps with the code.

@@ -19,6 +19,22 @@ import (
 // A routine restart then delays a few queries instead of refusing them.
 const settleWait = 5 * time.Second
 
+// copyWait bounds the time in which a query waits for replicas that are copying spans, if no other has them all. That
+// happens when all owners of some tokens are new.
+const copyWait = 30 * time.Second
+
+// mayAwaitCopies reports whether a query has time left to wait for excluded replicas that are copying spans. It keeps
+// as much time as it has used, so that it can still return a partial result.
+func mayAwaitCopies(ctx context.Context, excluded Excluded, waited time.Duration) bool {
+	if deadline, ok := ctx.Deadline(); waited >= copyWait || (ok && time.Until(deadline) < waited) {
+		return false
+	}
+	return slices.ContainsFunc(slices.Collect(maps.Values(excluded)), func(x Exclusion) bool {
+		why, ok := errors.AsType[gap.Gap](x.Err)
+		return ok && why.Code == gap.Copying
+	})
+}
+
 // settlePauses separate the attempts within settleWait.
 var settlePauses = backoff.Policy{First: 100 * time.Millisecond, Max: 800 * time.Millisecond}
 
@@ -40,7 +56,8 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 		case goesOn && g.q.CountOnce() && excluded.add(r.excluded):
 			plan = q.planner.Plan(g.q, excluded)
 			continue
-		case mayWait && plan.Settling && (len(gaps) > 0 || !covered):
+		case mayWait && plan.Settling && (len(gaps) > 0 || !covered),
+			goesOn && onlyUnconfirmed(gaps) && mayAwaitCopies(ctx, excluded, time.Since(began)):
 			excluded = Excluded{}
 		default:
 			r.finish(g, gaps, covered)
@@ -51,10 +68,16 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 			}
 			return
 		}
-		_ = clock.Sleep(ctx, settlePauses.Delay(pauses)) // the next round notices the end of ctx
+		// Each round evaluates the query again, which takes time from the copying. The next one notices the end of ctx.
+		_ = clock.Sleep(ctx, max(settlePauses.Delay(pauses), time.Since(began)/6))
 		pauses++
 		plan = q.planner.Plan(g.q, excluded)
 	}
+}
+
+// onlyUnconfirmed reports whether there are gaps, and each would close if replicas that respond had all spans.
+func onlyUnconfirmed(gaps []gap.Gap) bool {
+	return len(gaps) > 0 && !slices.ContainsFunc(gaps, func(g gap.Gap) bool { return g.Code != gap.Unconfirmed })
 }
 
 // finish adds the results of the last round to g. covered says that they are complete without the excluded replicas.

@@ -40,6 +40,59 @@ func TestGapThatClosesWhileReplicasSettle(t *testing.T) {
 	}
 }
 
+// unconfirming is a cluster whose replicas cannot confirm until a time.
+type unconfirming struct {
+	*cluster
+	until time.Time
+	why   gap.Code
+}
+
+func (u unconfirming) Query(
+	ctx context.Context, addr string, role peer.Role, q *query.Request,
+) (*query.Response, error) {
+	if !q.Confirm || !time.Now().Before(u.until) {
+		return u.cluster.Query(ctx, addr, role, q)
+	}
+	response := q.EmptyResponse()
+	response.SetUnconfirmed(gap.New(u.why, "not yet"))
+	return response, nil
+}
+
+func TestQueryWaitsForTheOnlyOwnerWhileItCopies(t *testing.T) {
+	for name, c := range map[string]struct {
+		why            gap.Code
+		lasts, timeout time.Duration
+		gaps           int
+		within         time.Duration
+	}{
+		"a copy":                    {gap.Copying, 20 * time.Second, time.Minute, 0, 25 * time.Second},
+		"a copy without an end":     {gap.Copying, time.Hour, time.Hour, 1, 40 * time.Second},
+		"a query with a short time": {gap.Copying, 20 * time.Second, 10 * time.Second, 1, 7 * time.Second},
+		"another reason":            {gap.Unconfirmed, 20 * time.Second, time.Minute, 1, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			nodes := &cluster{sources: map[string]columnar.Source{"a": spans(t, 5)}, plan: func(x Excluded) Plan {
+				p := Plan{Replicas: []Replica{replicaOf("a")}, Covered: alwaysCovered}
+				p.Replicas[0].Confirm = len(x) == 0
+				if len(x) > 0 {
+					p.AddGaps(gap.New(gap.Unconfirmed, "a may lack some"))
+				}
+				return p
+			}}
+			began, request := time.Now(), searchRequest()
+			request.WholeTraces = true
+			ctx, cancel := context.WithTimeout(t.Context(), c.timeout)
+			defer cancel()
+			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, nodes, nodes,
+				unconfirming{nodes, began.Add(c.lasts), c.why})
+			got, err := q.RunJob(ctx, &query.Job{Request: request, Recent: true})
+			if err != nil || len(got.Missing) != c.gaps || time.Since(began) > c.within {
+				t.Errorf("%s: got %+v and %v after %v, want %d gaps within %v", name, got, err, time.Since(began), c.gaps, c.within)
+			}
+		})
+	}
+}
+
 // holding is a cluster whose replicas say whether they have spans of the tenant.
 type holding struct {
 	*cluster

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -77,6 +78,8 @@ func (r *Reconciler) catchUp(ctx context.Context, l *link, since time.Time, tena
 	switch {
 	case err != nil && l.failed.Load():
 		return errUnreachable
+	case err != nil && ctx.Err() != nil && slices.Contains(r.Uncopied(), l.id):
+		return gap.New(gap.Copying, "%v", err)
 	case err == nil && l.disagree.Load():
 		return errOwners
 	}

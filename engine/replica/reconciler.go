@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/recent"
@@ -84,6 +85,8 @@ type Reconciler struct {
 	digests *digests
 	log     *slog.Logger
 	m       *counters
+	// bulk holds one value while many spans are copied. Several replicas have them, and one transfer is enough.
+	bulk chan struct{}
 
 	mu    sync.Mutex
 	links map[string]*link // by id of the replica
@@ -143,7 +146,7 @@ type link struct {
 
 func newReconciler(cfg Config, store Store, peers Peers, log *slog.Logger, reg prometheus.Registerer) *Reconciler {
 	r := &Reconciler{cfg: cfg, store: store, peers: peers, digests: newDigests(cfg.ID, cfg.Placement, cfg.Now), log: log, links: map[string]*link{}, left: store.CompleteSince()}
-	r.m = newMetrics(reg, r.peersAhead)
+	r.m, r.bulk = newMetrics(reg, r.peersAhead), make(chan struct{}, 1)
 	return r
 }
 
@@ -238,7 +241,7 @@ func lost(before, now *ring.Ring) bool {
 }
 
 // errCopying says that another replica has more spans than can be copied at once.
-var errCopying = errors.New("there are many")
+var errCopying error = gap.New(gap.Copying, "there are many")
 
 // refresh compares digests with another replica, unless that was done since a time, and copies missing spans, of one tenant
 // or of all (""). It leaves out spans younger than settle. It fails if some of the others are still missing.
@@ -346,135 +349,4 @@ func (r *Reconciler) noteLoss(l *link, complete int64) {
 	if ok && complete/int64(time.Second) > i.RegisteredTimestamp && l.keptSince.After(r.left) {
 		r.left = l.keptSince
 	}
-}
-
-// copyGained copies the spans of all tenants with tokens that this replica did not own before.
-func (r *Reconciler) copyGained(ctx context.Context, l *link) error {
-	r.mu.Lock()
-	gained, changes, uncopied := l.gained, l.changes, l.uncopied()
-	r.mu.Unlock()
-	if !uncopied {
-		return nil
-	}
-	d, err := call(ctx, l, digestTimeout, r.peers.Digest, &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID})
-	if err != nil {
-		return err
-	}
-	for _, t := range d.GetTenants() {
-		tokens := gained
-		if r.cfg.Placement.sharded(t.GetTenant()) {
-			tokens = ownedBy(r.cfg.ID, r.cfg.Placement.Of(t.GetTenant()))
-		}
-		if len(tokens) == 0 {
-			continue
-		}
-		if err := r.copyMissing(ctx, l, t.GetTenant(), 0, tokens); err != nil {
-			return fmt.Errorf("copy spans of tenant %s: %w", t.GetTenant(), err)
-		}
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	l.copied = changes        // not l.changes: a change during the copy needs another one (invariant 2)
-	if l.changes == changes { // otherwise tokens may have been lost and gained again
-		l.gained = nil
-	}
-	return nil
-}
-
-// copyMissing copies the spans of a tenant that another replica has had since a time and this one has not.
-func (r *Reconciler) copyMissing(ctx context.Context, l *link, tenantID string, since int64, tokens []ring.TokenRange) error {
-	defer l.copying.Store(false)
-	req := &peerpb.KeysRequest{Role: r.cfg.Role, Tenant: tenantID, Since: since, Parts: 1, ByContent: r.hasContentKeys()}
-	for _, t := range tokens {
-		req.Tokens = append(req.Tokens, t.First, t.Last)
-	}
-	for req.Part = 0; req.Part < req.Parts; req.Part++ {
-		reply, err := call(ctx, l, copyTimeout, r.peers.Keys, req)
-		if err != nil {
-			return err
-		}
-		if n := reply.GetParts(); n > maxParts {
-			return fmt.Errorf("replica %s has too many spans: %d parts", l.id, n)
-		} else if n > req.Parts {
-			req.Part, req.Parts = ^uint64(0), n // the loop starts again at 0
-			l.copying.Store(true)
-			continue
-		}
-		req.ByContent = reply.GetByContent()
-		missing := make(map[uint64]struct{}, len(reply.GetKeys()))
-		for _, key := range reply.GetKeys() {
-			missing[key] = struct{}{}
-		}
-		if err := r.removeHeld(ctx, l, req, missing); err != nil {
-			return err
-		}
-		l.copying.Store(l.copying.Load() || len(missing) > keysPerFetch)
-		copied, err := r.fetch(ctx, l, req, slices.Collect(maps.Keys(missing)))
-		if copied > 0 {
-			r.log.InfoContext(ctx, "copied spans that were missing here", "from", l.id, "tenant", tenantID, "spans", copied)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// removeHeld removes the keys of the spans that this replica holds, of those that another one has had since a time by its clock.
-// Spans that are on their way here arrive within arrivalWait.
-func (r *Reconciler) removeHeld(ctx context.Context, l *link, req *peerpb.KeysRequest, keys map[uint64]struct{}) error {
-	since := time.Unix(0, req.GetSince()-l.ahead)
-	if r.cfg.Now().Sub(since) < 2*settle {
-		for wait := time.Millisecond; wait < arrivalWait; wait *= 2 {
-			if err := r.keyed(req.GetByContent()).RemoveHeld(ctx, req.GetTenant(), since.Add(-settle), keys); err != nil || len(keys) == 0 {
-				return err
-			}
-			select {
-			case <-ctx.Done():
-				return ctx.Err()
-			case <-time.After(wait):
-			}
-		}
-	}
-	// A span that came here even earlier is copied again, and counts once all the same.
-	return r.keyed(req.GetByContent()).RemoveHeld(ctx, req.GetTenant(), since.Add(-time.Minute), keys)
-}
-
-// fetch copies spans by their keys and returns how many.
-func (r *Reconciler) fetch(ctx context.Context, l *link, req *peerpb.KeysRequest, keys []uint64) (copied int, err error) {
-	missing := len(keys)
-	r.m.missing.Add(float64(missing))
-	defer func() { r.m.missing.Sub(float64(missing)) }()
-	for len(keys) > 0 {
-		batch := keys[:min(len(keys), keysPerFetch)]
-		reply, err := call(ctx, l, copyTimeout, r.peers.Spans, &peerpb.SpansRequest{Role: req.GetRole(), Tenant: req.GetTenant(), Since: req.GetSince(), Keys: batch,
-			ByContent: req.GetByContent()})
-		if err != nil {
-			return copied, err
-		}
-		if len(reply.GetOtlp()) == 0 { // now in blocks of the bucket
-			keys = keys[len(batch):]
-			continue
-		}
-		began := r.cfg.Now()
-		arrivals, err := r.store.Repair(ctx, req.GetTenant(), reply.GetOtlp())
-		if err != nil {
-			return copied, err
-		}
-		r.digests.add(req.GetTenant(), r.cfg.Now(), arrivals)
-		left := make(map[uint64]struct{}, len(batch))
-		for _, key := range batch {
-			left[key] = struct{}{}
-		}
-		if err := r.keyed(req.GetByContent()).RemoveHeld(ctx, req.GetTenant(), began, left); err != nil {
-			return copied, err
-		}
-		if len(left) == len(batch) {
-			return copied, fmt.Errorf("replica %s sends other spans than requested", l.id)
-		}
-		copied += len(batch) - len(left)
-		r.m.repaired.Add(float64(len(batch) - len(left)))
-		keys = append(slices.Collect(maps.Keys(left)), keys[len(batch):]...)
-	}
-	return copied, nil
 }

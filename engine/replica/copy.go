@@ -1,0 +1,187 @@
+package replica
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/ring"
+)
+
+// copyGained copies the spans of all tenants with tokens that this replica did not own before.
+func (r *Reconciler) copyGained(ctx context.Context, l *link) error {
+	r.mu.Lock()
+	gained, changes, uncopied := l.gained, l.changes, l.uncopied()
+	r.mu.Unlock()
+	if !uncopied {
+		return nil
+	}
+	d, err := call(ctx, l, digestTimeout, r.peers.Digest, &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID})
+	if err != nil {
+		return err
+	}
+	for _, t := range d.GetTenants() {
+		tokens := gained
+		if r.cfg.Placement.sharded(t.GetTenant()) {
+			tokens = ownedBy(r.cfg.ID, r.cfg.Placement.Of(t.GetTenant()))
+		}
+		if len(tokens) == 0 {
+			continue
+		}
+		if err := r.copyMissing(ctx, l, t.GetTenant(), 0, tokens); err != nil {
+			return fmt.Errorf("copy spans of tenant %s: %w", t.GetTenant(), err)
+		}
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	l.copied = changes        // not l.changes: a change during the copy needs another one (invariant 2)
+	if l.changes == changes { // otherwise tokens may have been lost and gained again
+		l.gained = nil
+	}
+	return nil
+}
+
+// copyMissing copies the spans of a tenant that another replica has had since a time and this one has not.
+func (r *Reconciler) copyMissing(ctx context.Context, l *link, tenantID string, since int64, tokens []ring.TokenRange) error {
+	defer l.copying.Store(false)
+	req := &peerpb.KeysRequest{Role: r.cfg.Role, Tenant: tenantID, Since: since, Parts: 1, ByContent: r.hasContentKeys()}
+	for _, t := range tokens {
+		req.Tokens = append(req.Tokens, t.First, t.Last)
+	}
+	for req.Part = 0; req.Part < req.Parts; req.Part++ {
+		reply, err := call(ctx, l, copyTimeout, r.peers.Keys, req)
+		if err != nil {
+			return err
+		}
+		if n := reply.GetParts(); n > maxParts {
+			return fmt.Errorf("replica %s has too many spans: %d parts", l.id, n)
+		} else if n > req.Parts {
+			req.Part, req.Parts = ^uint64(0), n // the loop starts again at 0
+			l.copying.Store(true)
+			continue
+		}
+		req.ByContent = reply.GetByContent()
+		copied, err := r.copyAbsent(ctx, l, req, reply.GetKeys())
+		if copied > 0 {
+			r.log.InfoContext(ctx, "copied spans that were missing here", "from", l.id, "tenant", tenantID, "spans", copied)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// copyAbsent copies those spans of another replica that are not here, and returns how many.
+func (r *Reconciler) copyAbsent(ctx context.Context, l *link, req *peerpb.KeysRequest, keys []uint64) (int, error) {
+	missing := setOf(keys)
+	if err := r.removeHeld(ctx, l, req, missing); err != nil {
+		return 0, err
+	}
+	if len(missing) > keysPerFetch {
+		l.copying.Store(true)
+		began := r.cfg.Now()
+		select {
+		case r.bulk <- struct{}{}:
+			defer func() { <-r.bulk }()
+		case <-ctx.Done():
+			return 0, errCopying
+		}
+		// The copy that had the turn may have brought the same spans.
+		err := r.keyed(req.GetByContent()).RemoveHeld(ctx, req.GetTenant(), began.Add(-time.Minute), missing)
+		if err != nil {
+			return 0, err
+		}
+	}
+	return r.fetch(ctx, l, req, takeFrom(missing, keys))
+}
+
+func setOf(keys []uint64) map[uint64]struct{} {
+	set := make(map[uint64]struct{}, len(keys))
+	for _, key := range keys {
+		set[key] = struct{}{}
+	}
+	return set
+}
+
+// takeFrom empties a set into a list in the order of keys. That is the order in which the other replica stores the
+// spans, so it reads each row group for one or two batches instead of for all.
+func takeFrom(set map[uint64]struct{}, keys []uint64) []uint64 {
+	out := make([]uint64, 0, len(set))
+	for _, key := range keys {
+		if _, ok := set[key]; ok {
+			delete(set, key)
+			out = append(out, key)
+		}
+	}
+	return out
+}
+
+// scansPerCopy is about the number of held spans whose keys can be read in the time that copying one span takes.
+const scansPerCopy = 256
+
+// removeHeld removes the keys of the spans that this replica holds, of those that another one has had since a time by its clock.
+// Spans that are on their way here arrive within arrivalWait.
+func (r *Reconciler) removeHeld(ctx context.Context, l *link, req *peerpb.KeysRequest, keys map[uint64]struct{}) error {
+	since, held := time.Unix(0, req.GetSince()-l.ahead), r.keyed(req.GetByContent())
+	if r.cfg.Now().Sub(since) < 2*settle {
+		for wait := time.Millisecond; wait < arrivalWait; wait *= 2 {
+			if err := held.RemoveHeld(ctx, req.GetTenant(), since.Add(-settle), keys); err != nil || len(keys) == 0 {
+				return err
+			}
+			select {
+			case <-ctx.Done():
+				return ctx.Err()
+			case <-time.After(wait):
+			}
+		}
+	}
+	since = since.Add(-time.Minute)
+	if err := held.RemoveHeld(ctx, req.GetTenant(), since, keys); err != nil || since.Unix() <= 0 {
+		return err
+	}
+	// Old spans are new to a replica that has just copied them, perhaps from here. Copying them back would make them
+	// new here too, and so on. A few are copied all the same, because that is cheaper, and still count once.
+	if always := time.Unix(0, 0); r.store.SpansSince(req.GetTenant(), always) < scansPerCopy*len(keys) {
+		return held.RemoveHeld(ctx, req.GetTenant(), always, keys)
+	}
+	return nil
+}
+
+// fetch copies spans by their keys and returns how many.
+func (r *Reconciler) fetch(ctx context.Context, l *link, req *peerpb.KeysRequest, keys []uint64) (copied int, err error) {
+	missing := len(keys)
+	r.m.missing.Add(float64(missing))
+	defer func() { r.m.missing.Sub(float64(missing)) }()
+	for len(keys) > 0 {
+		batch := keys[:min(len(keys), keysPerFetch)]
+		reply, err := call(ctx, l, copyTimeout, r.peers.Spans, &peerpb.SpansRequest{Role: req.GetRole(), Tenant: req.GetTenant(), Since: req.GetSince(), Keys: batch,
+			ByContent: req.GetByContent()})
+		if err != nil {
+			return copied, err
+		}
+		if len(reply.GetOtlp()) == 0 { // now in blocks of the bucket
+			keys = keys[len(batch):]
+			continue
+		}
+		began := r.cfg.Now()
+		arrivals, err := r.store.Repair(ctx, req.GetTenant(), reply.GetOtlp())
+		if err != nil {
+			return copied, err
+		}
+		r.digests.add(req.GetTenant(), r.cfg.Now(), arrivals)
+		left := setOf(batch)
+		if err := r.keyed(req.GetByContent()).RemoveHeld(ctx, req.GetTenant(), began, left); err != nil {
+			return copied, err
+		}
+		if len(left) == len(batch) {
+			return copied, fmt.Errorf("replica %s sends other spans than requested", l.id)
+		}
+		copied += len(batch) - len(left)
+		r.m.repaired.Add(float64(len(batch) - len(left)))
+		keys = slices.Concat(takeFrom(left, batch), keys[len(batch):])
+	}
+	return copied, nil
+}

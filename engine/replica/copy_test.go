@@ -1,0 +1,88 @@
+package replica
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/recent"
+	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// growingRing is a ring in which every replica owns every token. It counts the spans that are copied.
+type growingRing struct {
+	directPeers
+	t       *testing.T
+	desc    *ring.Desc
+	current *ring.Ring
+	ahead   atomic.Int64 // of the real clock, ns
+	copied  atomic.Int64
+}
+
+func (g *growingRing) Spans(ctx context.Context, addr string, r *peerpb.SpansRequest) (*peerpb.SpansResponse, error) {
+	g.copied.Add(int64(len(r.GetKeys())))
+	return g.directPeers.Spans(ctx, addr, r)
+}
+
+func (g *growingRing) now() time.Time { return time.Now().Add(time.Duration(g.ahead.Load())) }
+
+func (g *growingRing) join(id string) {
+	g.desc.Instances[id] = ring.Instance{ID: id, Addr: id, Tokens: []uint32{uint32(id[0]) << 24}}
+	g.current = ring.New(g.desc, ring.Config{ReplicationFactor: 3})
+	log := slog.New(slog.DiscardHandler)
+	store, err := recent.Open(recent.Config{Dir: g.t.TempDir(), Now: g.now}, log, nil)
+	if err != nil {
+		g.t.Fatal(err)
+	}
+	g.t.Cleanup(func() { _ = store.Close() })
+	placement := NewPlacement(func() *ring.Ring { return g.current }, nil)
+	g.directPeers[id] = New(Config{ID: id, Placement: placement, BlocksAfter: time.Hour, Now: g.now}, store, nil, g, log, nil)
+}
+
+// exchange lets one replica after the other compare with all others at once.
+func (g *growingRing) exchange(ids ...string) {
+	for _, id := range ids {
+		r := g.directPeers[id]
+		var wg sync.WaitGroup
+		for _, l := range r.reachable() {
+			wg.Go(func() {
+				if err := r.refresh(g.t.Context(), l, g.now(), 0, ""); err != nil {
+					g.t.Errorf("%s compares with %s: %v", id, l.id, err)
+				}
+			})
+		}
+		wg.Wait()
+	}
+}
+
+func TestNewReplicaCopiesEachSpanOnceAndNoneIsCopiedBack(t *testing.T) {
+	const traces, spans = 100, 200 // more than one fetch
+	g := &growingRing{directPeers: directPeers{}, t: t, desc: ring.NewDesc()}
+	g.join("a")
+	g.join("b")
+	for n := range traces {
+		otlp, at := export(trace.ID{1, byte(n)}, spans), g.now()
+		for _, r := range g.directPeers {
+			if err := r.Push(t.Context(), "t", otlp, at); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	for _, r := range g.directPeers { // blocks know only when their last span arrived
+		if err := r.store.Flush(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	g.ahead.Store(int64(3 * time.Minute))
+	g.join("c")
+	g.exchange("a", "b", "c", "a", "b", "c")
+	if held, copied := g.directPeers["c"].store.SpansSince("t", time.Unix(0, 0)), g.copied.Load(); held != traces*spans ||
+		copied != traces*spans {
+		t.Errorf("the new replica has %d spans after %d copies, want %d of each", held, copied, traces*spans)
+	}
+}
