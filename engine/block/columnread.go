@@ -3,6 +3,7 @@ package block
 import (
 	"bytes"
 	"context"
+	"math"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
@@ -295,8 +296,7 @@ func (s *segment) readPages(ctx context.Context, n int, within columnar.Bitmap, 
 	ch, leaf := s.chunk(n), s.leaf(n)
 	r := rawColumn{rows: s.info.Rows, leaf: leaf, v: &sc.vals}
 	first, _, all := requestedPages(l.pages, within)
-	r.narrow = within != nil && leaf.List == "" && narrow(within, l.pages)
-	r.partial = !all || r.narrow
+	r.partial = !all || (within != nil && leaf.List == "" && narrow(within, l.pages))
 	r.sparse = r.partial || leaf.List != "" || leaf.Optional && ch.Nulls > 0
 	if first < 0 {
 		return use(&r)
@@ -326,6 +326,14 @@ func (s *segment) readPages(ctx context.Context, n int, within columnar.Bitmap, 
 		switch {
 		case d != nil:
 			r.dict, _ = d.(*columnar.Dict)
+		case from == ch.Start && s.passesDict(ctx, n, &r):
+			next := use
+			use = func(r *rawColumn) error {
+				if err := s.replaceCodes(sc, n, buf, r); err != nil {
+					return err
+				}
+				return next(r)
+			}
 		case from == ch.Start:
 			r.dict, err = s.decodeDict(ctx, n, buf)
 		default:
@@ -400,13 +408,11 @@ func (s *segment) decode(ctx context.Context, sc *scratch, r *rawColumn, n int, 
 	ch, entries := s.chunk(n), 0
 	if r.dict != nil {
 		entries = r.dict.Len()
+	} else if ch.HasDict() {
+		entries = math.MaxInt32 // see replaceCodes
 	}
 	if !r.partial {
 		r.v.Grow(r.leaf, ch)
-	}
-	var few columnar.Bitmap // the rows to keep, nil for all that are decoded
-	if r.narrow && 8*within.Count() < s.info.Rows {
-		few = within
 	}
 	var failed error
 	for i := range pages {
@@ -414,14 +420,14 @@ func (s *segment) decode(ctx context.Context, sc *scratch, r *rawColumn, n int, 
 		if within != nil && !overlaps(within, p) {
 			continue
 		}
-		from, to := p.First, p.First+p.Rows
-		if r.narrow {
-			from, to = window(within, p)
-		}
 		before := r.v.Mark()
 		b, err := body(i)
-		if err == nil {
-			err = sc.dec.DecodeRows(r.v, r.leaf, ch, *p, b, entries, from, to)
+		switch {
+		case err != nil:
+		case r.partial && r.leaf.List == "":
+			err = sc.dec.DecodeSelected(r.v, r.leaf, ch, *p, b, entries, within)
+		default:
+			err = sc.dec.Decode(r.v, r.leaf, ch, *p, b, entries)
 		}
 		if err != nil {
 			from, to := s.affectedRows(ctx, n, p)
@@ -430,13 +436,10 @@ func (s *segment) decode(ctx context.Context, sc *scratch, r *rawColumn, n int, 
 				failed = err // find all damaged pages at once
 			}
 			r.losePage(before, p.First)
-			continue
-		}
-		switch {
-		case r.sparse && r.leaf.List == "" && (!r.leaf.Optional || ch.Nulls == 0):
-			r.v.Pick(before, few, from, to)
-		case few != nil:
-			r.v.Keep(before, few)
+			if within == nil { // the values of the other pages need their rows now
+				within = columnar.NewBitmap(s.info.Rows)
+				within.Fill(s.info.Rows)
+			}
 		}
 	}
 	if failed != nil {

@@ -16,7 +16,6 @@ type rawColumn struct {
 	dict    *columnar.Dict
 	sparse  bool // v.Rows lists the rows with a value; otherwise all rows have one
 	partial bool // pages or rows are missing from v
-	narrow  bool // v has only a few rows of each page
 	lost    bool // values are missing because of damage
 }
 

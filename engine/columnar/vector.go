@@ -237,3 +237,38 @@ func find(rows []uint32, row uint32) (int, bool) {
 	}
 	return lo, lo < len(rows) && rows[lo] == row
 }
+
+// Cursor reads a vector faster than its own methods if the rows ascend: in a sparse one, it continues at the last row.
+type Cursor struct {
+	v    *Vector
+	next int // in v.Rows
+}
+
+// Cursor returns a cursor before the first row.
+func (v *Vector) Cursor() Cursor { return Cursor{v: v} }
+
+// Entry is [Vector.Entry].
+func (c *Cursor) Entry(row uint32) (uint32, bool) {
+	rows := c.v.Rows
+	if rows == nil {
+		return row, c.v.Has(row)
+	}
+	i := c.next
+	if i > 0 && rows[i-1] >= row {
+		i = 0
+	}
+	for i < len(rows) && rows[i] < row {
+		i++
+	}
+	c.next = i
+	return uint32(i), i < len(rows) && rows[i] == row
+}
+
+// Int is [Vector.Int].
+func (c *Cursor) Int(row uint32) int64 {
+	i, ok := c.Entry(row)
+	if !ok || (c.v.Dict != nil && c.v.Codes[i] == 0) {
+		return 0
+	}
+	return c.v.IntAt(i)
+}

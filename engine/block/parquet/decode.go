@@ -62,68 +62,12 @@ func (v *Values) Grow(l *Leaf, c *ChunkInfo) {
 	}
 }
 
-// Keep removes the numbers or codes after a position whose row is not in a bitmap. v must list its rows and hold no lists.
-func (v *Values) Keep(m Mark, bitmap []uint64) {
-	rows := v.Rows[m.rows:]
-	kept := len(rows)
-	switch kept {
-	case len(v.Ints) - m.ints:
-		kept = keep(rows, v.Ints[m.ints:], bitmap)
-		v.Ints = v.Ints[:m.ints+kept]
-	case len(v.Codes) - m.codes:
-		kept = keep(rows, v.Codes[m.codes:], bitmap)
-		v.Codes = v.Codes[:m.codes+kept]
-	}
-	v.Rows, v.Count = v.Rows[:m.rows+kept], m.count+kept
-}
-
-// Pick assigns the rows [from, to) to the values after a position. It drops the numbers or codes whose row is not in the
-// bitmap; a nil bitmap keeps all.
-func (v *Values) Pick(m Mark, bitmap []uint64, from, to int) {
-	if bitmap == nil || v.Plain.Len() > m.strings {
-		v.Rows = extend(v.Rows, to-from)
-		rows := v.Rows[m.rows:]
-		for i := range rows {
-			rows[i] = uint32(from + i)
-		}
-		return
-	}
-	for at := from &^ 63; at < to; at += 64 {
-		v.Rows = appendWord(v.Rows, bitmap[at>>6], at, from-at, to-at)
-	}
-	rows := v.Rows[m.rows:]
-	if len(v.Ints) > m.ints {
-		v.Ints = v.Ints[:m.ints+pick(v.Ints[m.ints:], rows, uint32(from))]
-	} else {
-		v.Codes = v.Codes[:m.codes+pick(v.Codes[m.codes:], rows, uint32(from))]
-	}
-	v.Count = m.count + len(rows)
-}
-
-// pick moves the values of some rows to the front, and returns their number.
-func pick[T any](values []T, rows []uint32, first uint32) int {
-	for i, row := range rows {
-		values[i] = values[row-first]
-	}
-	return len(rows)
-}
-
-// keep moves the rows of a bitmap and their values to the front, and returns their number.
-func keep[T any](rows []uint32, values []T, bitmap []uint64) (n int) {
-	for i, row := range rows {
-		if bitmap[row>>6]>>(row&63)&1 != 0 {
-			rows[n], values[n] = row, values[i]
-			n++
-		}
-	}
-	return n
-}
-
 // Decoder decodes pages. It is not safe for concurrent use and reuses its buffers.
 type Decoder struct {
 	z        *zstd.Decoder
 	buf      []byte
 	borrowed Body
+	places   []uint32 // see DecodeSelected
 }
 
 // NewDecoder returns a decoder.
@@ -177,8 +121,8 @@ func (r *compact) header() (h header) {
 	return h
 }
 
-// spare bytes follow a dictionary's arena, so that its last offset lies within it.
-const spare = 4
+// spare bytes follow a page in memory. The last offset of a dictionary lies within them, and zstd is faster with them.
+const spare = 16
 
 // page reads the header of the page at the start of b. It returns the body,
 // decompressed into *buf if necessary, and the bytes after the page.
@@ -218,40 +162,52 @@ func (d *Decoder) page(b []byte, want format.PageType, c *ChunkInfo, buf *[]byte
 
 // Dict decodes the string dictionary at the start of b. The result owns its memory.
 func (d *Decoder) Dict(k Kind, c *ChunkInfo, b []byte) (*Dict, error) {
-	h, body, err := d.dictBody(c, b)
+	return d.dictInto(new(Dict), k, c, b)
+}
+
+// BorrowDict is Dict without allocating: the result is valid until the decoder reads another page.
+func (d *Decoder) BorrowDict(k Kind, c *ChunkInfo, b []byte) (*Dict, error) {
+	out, err := d.dictInto(&Dict{Arena: d.buf, Offsets: d.places}, k, c, b)
+	if err == nil {
+		d.buf, d.places = out.Arena, out.Offsets
+	}
+	return out, err
+}
+
+// dictInto decodes a dictionary into the memory of out.
+func (d *Decoder) dictInto(out *Dict, k Kind, c *ChunkInfo, b []byte) (*Dict, error) {
+	h, body, err := d.dictBody(c, b, out.Arena)
 	if err != nil {
 		return nil, err
 	}
+	out.Arena, out.Offsets = body, slices.Grow(out.Offsets[:0], int(min(h.values, int64(len(body)/4)))+1)
 	if k == Fixed16 {
 		if int64(len(body)) != 16*h.values {
 			return nil, damaged("dictionary of %d ids in %d bytes", h.values, len(body))
 		}
-		out := &Dict{Arena: body, Offsets: make([]uint32, h.values+1)}
-		for i := range out.Offsets {
-			out.Offsets[i] = uint32(16 * i)
+		for at := 0; at <= len(body); at += 16 {
+			out.Offsets = append(out.Offsets, uint32(at))
 		}
 		return out, nil
 	}
-	out := &Dict{Arena: body, Gap: 4, Offsets: make([]uint32, 0, min(h.values, int64(len(body)/4))+1)}
 	rest, ok := splitPlain(out, body, 0, int(h.values))
 	if !ok || rest != len(body) {
 		return nil, damaged("dictionary of %d entries", h.values)
 	}
-	out.Arena = append(out.Arena, make([]byte, spare)...)
+	out.Arena, out.Gap = append(out.Arena, 0, 0, 0, 0), 4
 	return out, nil
 }
 
-func (d *Decoder) dictBody(c *ChunkInfo, b []byte) (header, []byte, error) {
+func (d *Decoder) dictBody(c *ChunkInfo, b, own []byte) (header, []byte, error) {
 	if !c.HasDict() || int64(len(b)) < c.Data-c.Start {
 		return header{}, nil, damaged("no dictionary page")
 	}
-	var own []byte
 	h, body, _, err := d.page(b[:c.Data-c.Start], format.DictionaryPage, c, &own)
 	if err != nil {
 		return h, nil, fmt.Errorf("dictionary: %w", err)
 	}
 	if !c.compressed {
-		body = append([]byte(nil), body...)
+		body = append(own[:0], body...)
 	}
 	return h, body, nil
 }
@@ -277,7 +233,7 @@ func splitPlain(d *Dict, body []byte, at, n int) (end int, ok bool) {
 
 // IntDict decodes the integer dictionary at the start of b.
 func (d *Decoder) IntDict(k Kind, c *ChunkInfo, b []byte) ([]int64, error) {
-	h, body, err := d.dictBody(c, b)
+	h, body, err := d.dictBody(c, b, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -366,11 +322,20 @@ func (d *Decoder) presence(v *Values, c *ChunkInfo, body []byte, p PageInfo) ([]
 	if c.Nulls == 0 {
 		return body, p.Rows, nil
 	}
-	var n int
-	if v.Rows, _, n, err = presenceIn(v.Rows, levels, p, 0, p.Rows); err != nil {
+	before := len(v.Rows)
+	err = eachPresentRun(levels, p, func(first, n int, present []byte) {
+		if present != nil {
+			v.Rows = appendBits(v.Rows, present, first, 0, n)
+			return
+		}
+		for row := range n {
+			v.Rows = append(v.Rows, uint32(first+row))
+		}
+	})
+	if err != nil {
 		return nil, 0, damaged("levels: %v", err)
 	}
-	return body, n, nil
+	return body, len(v.Rows) - before, nil
 }
 
 // prefixed splits a page's body into levels, which have a 4-byte length prefix, and
@@ -398,7 +363,7 @@ func extend[T any](s []T, n int) []T {
 func (d *Decoder) values(v *Values, k Kind, enc format.Encoding, body []byte, n, entries int) error {
 	switch {
 	case enc == format.RLEDictionary:
-		return someIndices(v, body, 0, n, entries)
+		return indices(v, body, n, entries)
 	case enc == format.DeltaBinaryPacked && k.IsInt() && k != Bool:
 		at := len(v.Ints)
 		if n > (len(body)+1)*deltaBlock {
@@ -444,19 +409,39 @@ func plainStrings(v *Values, k Kind, body []byte, n int) error {
 		v.Plain.grow(len(body))
 	}
 	for range n {
-		size := int64(16)
-		if k != Fixed16 {
-			if len(body) < 4 {
-				return damaged("strings are cut off")
-			}
-			size = int64(binary.LittleEndian.Uint32(body))
-			body = body[4:]
-		}
-		if size > int64(len(body)) {
+		text, rest, ok := nextString(k, body)
+		if !ok {
 			return damaged("strings are cut off")
 		}
-		v.Plain.Append(body[:size])
-		body = body[size:]
+		v.Plain.Append(text)
+		body = rest
+	}
+	return nil
+}
+
+// indices appends the n codes of a page.
+func indices(v *Values, body []byte, n, entries int) error {
+	if n == 0 {
+		return nil
+	}
+	if len(body) == 0 {
+		return damaged("indices are cut off")
+	}
+	v.Codes = extend(v.Codes, n)
+	out := v.Codes[len(v.Codes)-n:]
+	if _, err := decodeHybrid(out, body[1:], int(body[0])); err != nil {
+		return damaged("indices: %v", err)
+	}
+	return indicesToCodes(out, entries)
+}
+
+// indicesToCodes checks the indices in a dictionary, and adds 1 to each.
+func indicesToCodes(out []uint32, entries int) error {
+	for i, c := range out {
+		if c >= uint32(entries) {
+			return damaged("index %d of %d entries", c, entries)
+		}
+		out[i] = c + 1
 	}
 	return nil
 }

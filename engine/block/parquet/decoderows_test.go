@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/parquet-go/parquet-go/format"
@@ -73,6 +75,7 @@ func TestDecodeRows(t *testing.T) {
 				if err := d.Decode(&whole, l, c, p, &b, 1<<30); err != nil {
 					t.Fatal(err)
 				}
+				checkSelected(t, rng, l, c, p, &b, &whole)
 				for range 12 {
 					from := p.First + rng.IntN(p.Rows)
 					to := from + 1 + rng.IntN(min(p.Rows, 1+1<<rng.IntN(13)))
@@ -87,6 +90,29 @@ func TestDecodeRows(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+// checkSelected decodes a random set of rows of a page.
+func checkSelected(t *testing.T, rng *rand.Rand, l *Leaf, c *ChunkInfo, p PageInfo, b *Body, whole *Values) {
+	t.Helper()
+	rows, oneIn := make([]uint64, (p.First+p.Rows+63)/64), 1<<rng.IntN(8)
+	for row := range 64 * len(rows) {
+		if rng.IntN(oneIn) == 0 {
+			rows[row/64] |= 1 << (row % 64)
+		}
+	}
+	var some Values
+	if err := new(Decoder).DecodeSelected(&some, l, c, p, b, 1<<30, rows); err != nil {
+		t.Fatal(err)
+	}
+	want := slices.DeleteFunc(formatValues(whole, p.First, 0, p.First+p.Rows), func(value string) bool {
+		number, _, _ := strings.Cut(value, " ")
+		row, err := strconv.Atoi(number)
+		return err == nil && rows[row/64]>>(row%64)&1 == 0
+	})
+	if got := formatValues(&some, 0, 0, 1<<30); !slices.Equal(got, want) || some.Count != len(want) {
+		t.Fatalf("column %s, one row in %d: got %d values %.300q, want %.300q", l.Name, oneIn, some.Count, got, want)
 	}
 }
 

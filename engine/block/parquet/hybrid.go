@@ -112,39 +112,21 @@ var errHybrid = errors.New("damaged run-length data")
 // decodeHybrid fills out with values of the given width and returns the remaining
 // bytes. It does not limit the values.
 func decodeHybrid(out []uint32, src []byte, width int) ([]byte, error) {
-	if width > 32 {
-		return nil, errHybrid
-	}
 	for len(out) > 0 {
-		h, n := binary.Uvarint(src)
-		if n <= 0 || h>>1 == 0 || h>>1 > 1<<31 {
-			return nil, errHybrid
+		n, packed, run, rest, err := nextRun(src, width)
+		if err != nil {
+			return nil, err
 		}
-		src = src[n:]
-		if h&1 == 0 {
-			nb := (width + 7) / 8
-			if len(src) < nb {
-				return nil, errHybrid
-			}
-			var v uint32
-			for b := range nb {
-				v |= uint32(src[b]) << (8 * b)
-			}
-			src = src[nb:]
-			c := min(int(h>>1), len(out))
-			for i := range out[:c] {
+		n = min(n, len(out))
+		if packed {
+			unpack(out[:n], run, width)
+		} else {
+			v := uint32(loadWord(src, len(src)-len(rest)-len(run)) & (1<<(8*len(run)) - 1))
+			for i := range out[:n] {
 				out[i] = v
 			}
-			out = out[c:]
-			continue
 		}
-		c := min(int(h>>1)*8, len(out))
-		nb := int(h>>1) * width
-		if len(src) < nb {
-			return nil, errHybrid
-		}
-		unpack(out[:c], src[:nb], width)
-		src, out = src[nb:], out[c:]
+		src, out = rest, out[n:]
 	}
 	return src, nil
 }
@@ -236,9 +218,7 @@ func appendSparsePresence(dst []byte, present []uint32, from, to int) []byte {
 // appendBits appends base plus the position of each set bit in [from, to).
 func appendBits(rows []uint32, src []byte, base, from, to int) []uint32 {
 	for at := from &^ 63; at < to; at += 64 {
-		var word [8]byte
-		copy(word[:], src[at/8:])
-		rows = appendWord(rows, binary.LittleEndian.Uint64(word[:]), base+at, from-at, to-at)
+		rows = appendWord(rows, loadWord(src, at/8), base+at, from-at, to-at)
 	}
 	return rows
 }
