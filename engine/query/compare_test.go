@@ -35,6 +35,9 @@ func TestCompareAgainstReference(t *testing.T) {
 				Start: querytest.Epoch + 7e9, End: querytest.Epoch + 3400e9, Step: 600e9,
 				MaxSeries: []int{16 + r.Intn(100), 10_000}[r.Intn(2)],
 			}
+			if seed%3 == 1 && r.Intn(4) == 0 { // so many steps that the first pass has no room for all series
+				req.Step, req.MaxSeries = 1e9, 100
+			}
 			if _, err := traceql.Parse(req.Query); err != nil {
 				continue
 			}

@@ -2,6 +2,7 @@ package eval
 
 import (
 	"encoding/binary"
+	"math/bits"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -297,15 +298,22 @@ func (l *comparison) evalNested(s *Scan, within, out columnar.Bitmap) error {
 	if err != nil {
 		return err
 	}
+	m := l.matcher
+	lo, width := uint64(m.lo), uint64(m.hi)-uint64(m.lo)
 	for w, word := range within {
 		if word == 0 {
 			continue
 		}
 		var hits uint64
-		for i, n := range numbers[w*64 : min(w*64+64, len(numbers))] {
-			if l.matcher.int(int64(int32(n))) {
-				hits |= 1 << i
+		if m.lo <= m.hi {
+			hits = ^uint64(0)
+			for i, n := range numbers[w*64 : min(w*64+64, len(numbers))] {
+				_, outside := bits.Sub64(width, uint64(int32(n))-lo, 0) // a branch would be mispredicted at every root
+				hits ^= outside << (i & 63)
 			}
+		}
+		if m.invert {
+			hits = ^hits
 		}
 		out[w] |= hits & word
 	}

@@ -1,6 +1,8 @@
 package eval
 
 import (
+	"math"
+
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -26,51 +28,79 @@ func (s *Scan) NumberValues(
 		return err
 	}
 	get = s.Elements.Choose(s.Context, a, get)
-	v, codes, text, err := s.soleColumn(a, within)
+	c, err := s.soleColumn(a, within)
 	if err != nil {
 		return err
 	}
-	of := func(row uint32, entry int) uint32 {
-		if text && entry >= 0 && (v.Dict == nil || v.Codes[entry] != 0) {
-			return number(trace.StringValue(v.TextAt(uint32(entry))))
+	of := func(row, entry uint32) uint32 {
+		switch {
+		case c.typ == columnar.Nil || entry == noEntry || (c.Dict != nil && c.Codes[entry] == 0):
+		case c.typ == columnar.String:
+			return number(trace.StringValue(c.TextAt(entry)))
+		case c.typ == columnar.Int:
+			return number(trace.IntValue(c.IntAt(entry)))
 		}
 		if value := get(row); value.Set {
 			return number(value.Attribute())
 		}
 		return 0
 	}
-	s.numbers = append(s.numbers[:0], make([]uint32, codes+1)...)
-	known := s.numbers // number+1 by code; the last is for rows that v lacks
-	next := 0          // in v.Rows
-	for i, row := range rows {
-		entry, code := int(row), codes
-		if v.Rows != nil {
-			for next < len(v.Rows) && v.Rows[next] < row {
-				next++
-			}
-			if entry = next; next == len(v.Rows) || v.Rows[next] != row {
-				entry = -1
-			}
-		}
-		if entry >= 0 {
-			if codes == 0 {
-				dst[i] = of(row, entry)
+	s.numbers = append(s.numbers[:0], make([]uint32, c.codes+1)...)
+	known, codes := s.numbers, c.Codes // number+1 by code; the last is for rows without an entry
+	for i, entry := range c.entries(rows, dst) {
+		code := uint32(c.codes)
+		if entry != noEntry {
+			if c.codes == 0 {
+				dst[i] = of(rows[i], entry)
 				continue
 			}
-			code = int(v.Codes[entry])
+			code = codes[entry]
 		}
-		if known[code] == 0 {
-			known[code] = of(row, entry) + 1
+		n := known[code]
+		if n == 0 {
+			if n = of(rows[i], entry) + 1; code != 0 || c.traces == nil { // see TraceSummaries.RootService
+				known[code] = n
+			}
 		}
-		dst[i] = known[code] - 1
+		dst[i] = n - 1
 	}
 	return s.Context.Err()
 }
 
-// soleColumn returns the one column that determines an attribute, or an empty vector. codes is the
-// number of different codes if equal codes mean equal values, and otherwise 0. text reports that the values are the
-// strings of the column.
-func (s *Scan) soleColumn(a *traceql.Attr, within columnar.Bitmap) (v *columnar.Vector, codes int, text bool, _ error) {
+// soleColumn is the one column that determines an attribute. Its vector is empty if there is none.
+type soleColumn struct {
+	*columnar.Vector
+	codes  int              // number of different codes if equal codes mean equal values, and otherwise 0
+	typ    columnar.Type    // unless it is Nil, the values are those of the column
+	traces *columnar.Traces // unless it is nil, the column has an entry for each trace
+}
+
+const noEntry = math.MaxUint32
+
+// entries returns the entry of each of some ascending rows, or noEntry. It may use buf, which is as long as rows.
+func (c *soleColumn) entries(rows, buf []uint32) []uint32 {
+	switch {
+	case c.traces != nil:
+		at := 0
+		for i, row := range rows {
+			at = advance(c.traces.Offsets, at, row)
+			buf[i] = uint32(at)
+		}
+	case c.Rows == nil:
+		return rows
+	default:
+		cursor := c.Cursor()
+		for i, row := range rows {
+			entry, ok := cursor.Entry(row)
+			if buf[i] = entry; !ok {
+				buf[i] = noEntry
+			}
+		}
+	}
+	return buf
+}
+
+func (s *Scan) soleColumn(a *traceql.Attr, within columnar.Bitmap) (c soleColumn, err error) {
 	var set *ColumnSet
 	switch (&comparison{attr: a, matcher: new(matcher)}).strategy() {
 	case bySpan:
@@ -80,25 +110,51 @@ func (s *Scan) soleColumn(a *traceql.Attr, within columnar.Bitmap) (v *columnar.
 	case byTable:
 		t, err := s.Table(s.TableScope(a))
 		if err != nil {
-			return nil, 0, false, err
+			return c, err
 		}
-		v, err = s.Entries(s.TableScope(a), within)
-		return v, t.Len(), false, err
+		v, err := s.Entries(s.TableScope(a), within)
+		return soleColumn{Vector: v, codes: t.Len()}, err
+	case byTrace:
+		return s.rootColumn(a.Intrinsic)
 	default:
-		return new(columnar.Vector), 0, false, nil
+		return soleColumn{Vector: new(columnar.Vector)}, nil
 	}
 	switch len(set.Columns) {
 	case 0:
-		return &columnar.Vector{Rows: []uint32{}}, 0, false, nil
+		c.Vector = &columnar.Vector{Rows: []uint32{}}
 	case 1:
-		v, err := s.read(set, 0, within)
-		if err != nil || v.Lists != nil || v.Present != nil {
-			return v, 0, false, err
+		c.Vector, err = s.read(set, 0, within)
+		if err != nil || c.Lists != nil || c.Present != nil {
+			return c, err
 		}
-		if v.Dict != nil {
-			codes = v.Dict.Len() + 1
+		if c.Dict != nil {
+			c.codes = c.Dict.Len() + 1
 		}
-		return v, codes, set.Columns[0].Type() == columnar.String, nil
+		if typ := set.Columns[0].Type(); typ == columnar.String || a.Intrinsic == traceql.NotIntrinsic {
+			c.typ = typ // other intrinsics are stored as numbers, but shown as text
+		}
+	default:
+		c.Vector = new(columnar.Vector)
 	}
-	return new(columnar.Vector), 0, false, nil
+	return c, nil
+}
+
+// rootColumn is soleColumn for a property of traces.
+func (s *Scan) rootColumn(i traceql.Intrinsic) (soleColumn, error) {
+	none := soleColumn{Vector: new(columnar.Vector)}
+	if (i != traceql.TraceRootName && i != traceql.TraceRootService) || s.traces.Perm != nil {
+		return none, nil
+	}
+	sum, err := s.TraceSummaries(nil)
+	if err != nil {
+		return none, err
+	}
+	v := sum.Names
+	if i == traceql.TraceRootService {
+		v = sum.Services
+	}
+	if v == nil || v.Dict == nil || v.Rows != nil || v.Present != nil {
+		return none, nil
+	}
+	return soleColumn{Vector: v, codes: v.Dict.Len() + 1, traces: s.traces}, nil
 }

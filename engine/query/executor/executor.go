@@ -73,15 +73,18 @@ func runMetrics(ctx context.Context, req metrics.Request, sources []columnar.Sou
 	}
 	ctx, end := plan.ReadAhead(ctx, units)
 	defer end()
-	res := plan.Empty()
+	res := plan.NewSum(ctx)
 	err = runUnits(ctx, units, threads, steps[metrics.Result]{
-		run:    plan.Run,
-		merge:  func(part *metrics.Result) error { return res.Merge(ctx, part) },
+		run:    res.Run,
+		merge:  func(part *metrics.Result) error { return res.Add(ctx, part) },
 		size:   res.Size,
 		done:   func(*dedup.Unit) bool { return false },
 		failed: res.AddGaps,
 	})
-	return res, err
+	if err != nil {
+		return nil, err
+	}
+	return res.Result(), nil
 }
 
 // parallel returns a [query.Runner] with up to threads goroutines.

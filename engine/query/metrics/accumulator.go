@@ -18,35 +18,36 @@ type accumulator struct {
 	steps     int
 	n         int // number of series
 	mem       *budget.Budget
-	counts    [][]float64       // by series and step
-	values    [][]float64       // by series and step
-	spare     []float64         // memory for further series
-	dense     []uint32          // counts of a single series by step and bucket
-	buckets   map[uint64]uint64 // by series, step and bucket
-	remainder float64           // fraction of weights that is not yet in a bucket
+	counts    [][]float64 // by series and step
+	values    [][]float64 // by series and step
+	spare     []float64   // memory for further series
+	dense     []uint32    // counts of a single series by step and bucket
+	samples   *samples    // of histograms, unless they are in dense
+	remainder float64     // fraction of weights that is not yet in a bucket
 }
 
-// A single histogram of values from 1 to 2⁶⁴, such as durations in ns, uses an array instead of a map. maxDense bounds
-// its size; denseFrom is its first bucket.
+// A single histogram of values from 1 to 2⁶⁴, such as durations in ns, uses an array if there are many of them.
+// maxDense bounds its size; denseFrom is its first bucket.
 const (
 	denseFrom    = zeroBucket + 1 - minExp*subBuckets
 	denseBuckets = maxExp * subBuckets
 	maxDense     = 4 << 20
 )
 
-func newAccumulator(s *eval.Scan, m *traceql.MetricPipe, steps int, single bool) (*accumulator, error) {
+func newAccumulator(s *eval.Scan, m *traceql.MetricPipe, steps, rows int, single bool) (*accumulator, error) {
 	a := &accumulator{ctx: s.Context, fn: m.Func, steps: steps, mem: s.Memory}
 	if !a.histogram() {
 		return a, nil
 	}
-	a.buckets = make(map[uint64]uint64)
-	if single && steps*denseBuckets <= maxDense {
+	a.samples = samplesPool.Get().(*samples)
+	if single && steps*denseBuckets <= min(maxDense, 16*rows) {
 		if err := a.mem.Take(4 * denseBuckets * int64(steps)); err != nil {
 			return nil, err
 		}
 		a.dense, a.n = make([]uint32, steps*denseBuckets), 1
+		return a, nil
 	}
-	return a, nil
+	return a, a.mem.Take(3 * sizeBucket * int64(rows))
 }
 
 func (a *accumulator) histogram() bool {
@@ -129,18 +130,8 @@ func (a *accumulator) add(series uint32, step int, v, weight float64) error {
 			return err
 		}
 	}
-	if a.buckets != nil {
-		known := len(a.buckets)
-		a.buckets[(uint64(series)*uint64(a.steps)+uint64(step))*numBuckets+uint64(bucketOf(v))] += a.whole(weight)
-		if len(a.buckets) == known {
-			return nil
-		}
-		if err := a.mem.Take(3 * sizeBucket); err != nil {
-			return err
-		}
-		if len(a.buckets) > MaxValues {
-			return &budget.LimitError{What: "by() returns too many histograms; group by less or use a longer step"}
-		}
+	if a.samples != nil {
+		a.samples.add(int(series)*a.steps+step, bucketOf(v), a.whole(weight))
 		return nil
 	}
 	count, value := &a.counts[series][step], &a.values[series][step]
@@ -185,20 +176,11 @@ func (a *accumulator) finish(s *eval.Scan, out *FunctionResult, labels *eval.Gro
 			out.Series[0].Buckets = append(out.Series[0].Buckets, Bucket{uint32(i / denseBuckets), uint16(denseFrom + i%denseBuckets), uint64(n)})
 		}
 	}
-	for k, n := range a.buckets {
-		if err := s.Step(); err != nil {
+	if a.samples != nil {
+		if err := a.samples.moveTo(a.ctx, out.Series, a.steps); err != nil {
 			return err
 		}
-		cell := k / numBuckets
-		p := &out.Series[cell/uint64(a.steps)]
-		p.Buckets = append(p.Buckets, Bucket{uint32(cell % uint64(a.steps)), uint16(k % numBuckets), n})
-	}
-	if len(a.buckets) > 0 {
-		for i := range out.Series {
-			if err := eval.Sort(s.Context, out.Series[i].Buckets, Bucket.Compare); err != nil {
-				return err
-			}
-		}
+		samplesPool.Put(a.samples)
 	}
 	out.Series = slices.DeleteFunc(out.Series, func(p PartialSeries) bool { return p.empty() })
 	return s.Context.Err()

@@ -40,7 +40,7 @@ func (c *collector) run() error {
 			return err
 		}
 	}
-	acc, err := newAccumulator(c.s, c.fn.expr, c.p.v.n, len(c.fn.expr.By) == 0 && c.weight == nil)
+	acc, err := newAccumulator(c.s, c.fn.expr, c.p.v.n, c.rows.Count(), len(c.fn.expr.By) == 0 && c.weight == nil)
 	if err != nil {
 		return err
 	}
@@ -164,7 +164,7 @@ func (c *collector) bucketDurations(acc *accumulator, durations []int64) error {
 func (c *collector) add(acc *accumulator) error {
 	at := indexer{v: c.p.v, lo: math.MaxInt64}
 	single := len(c.fn.expr.By) == 0
-	plain := c.plainStart()
+	plain, starts := c.plainStart(), c.start.Cursor()
 	var series uint32
 	weight := 1.0
 	for w, word := range c.rows {
@@ -177,7 +177,7 @@ func (c *collector) add(acc *accumulator) error {
 			if plain {
 				t = c.start.Ints[row]
 			} else {
-				t = c.start.Int(row)
+				t = starts.Int(row)
 			}
 			step := at.of(t)
 			if step < 0 {
@@ -214,6 +214,8 @@ func numbersOf(s *eval.Scan, a *traceql.Attr, within columnar.Bitmap) (func(row 
 			ints := v.Ints
 			return func(row uint32) (float64, bool) { return float64(ints[row]), true }, nil
 		}
+		durations := v.Cursor()
+		return func(row uint32) (float64, bool) { return float64(durations.Int(row)), true }, nil
 	}
 	get, err := s.AttributeGetter(a, within)
 	if err != nil {

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strconv"
+	"sync"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/eval"
@@ -29,12 +31,27 @@ type comparison struct {
 	start, end int64 // select only spans that start in [start, end]; both 0: all
 	top        int
 	// recount holds the only groups and values that a second pass counts; nil in the first pass.
-	recount map[comparedGroup]*Tally
+	recount map[comparedGroup]*valueSet
+
+	extractKey, selectionKey string    // see extractPlace
+	units                    sync.Pool // of *comparedUnit
 }
 
 func newComparison(m *traceql.MetricPipe) (*comparison, error) {
 	p, err := eval.NewCondition(m.Selection.Expr)
-	return &comparison{selection: p, start: m.Start, end: m.End, top: m.TopN}, err
+	return &comparison{
+		selection: p, start: m.Start, end: m.End, top: m.TopN,
+		extractKey:   (&traceql.Query{Pipeline: m.Pipeline}).String(),
+		selectionKey: strconv.Quote(traceql.FieldString(m.Selection.Expr)),
+	}, err
+}
+
+// comparison returns the compare() of the query, or nil. It cannot be combined with other functions.
+func (p *Plan) comparison() *comparison {
+	if len(p.functions) != 1 {
+		return nil
+	}
+	return p.functions[0].comparison
 }
 
 // An attribute is tallied if it has more than maxUntallied values, or their series more than maxUntalliedPoints steps.
@@ -58,7 +75,7 @@ func (c *comparison) seriesPerGroup(p *Plan, attrs int) int {
 
 // setRecount restricts the comparison to some values.
 func (c *comparison) setRecount(tallies []*Tally) {
-	c.recount = map[comparedGroup]*Tally{}
+	c.recount = map[comparedGroup]*valueSet{}
 	for _, t := range tallies {
 		c.recount[t.group()] = newValueSet(t.Fingerprints, t.Dropped)
 	}
@@ -89,10 +106,13 @@ func (c *comparison) attrs(info *columnar.Info) (out []*traceql.Attr) {
 			out = append(out, &traceql.Attr{Scope: scope, Name: f.Key})
 		}
 	}
-	return slices.DeleteFunc(out, func(a *traceql.Attr) bool {
-		recounted := func(side string) bool { return c.recount[comparedGroup{side, a.String()}] != nil }
-		return c.recount != nil && !slices.ContainsFunc(sides[:], recounted)
-	})
+	return slices.DeleteFunc(out, func(a *traceql.Attr) bool { return c.recount != nil && !c.counts(a.String()) })
+}
+
+// counts reports whether this pass counts an attribute on some side.
+func (c *comparison) counts(attr string) bool {
+	recounted := func(side string) bool { return c.recount[comparedGroup{side, attr}] != nil }
+	return c.recount == nil || slices.ContainsFunc(sides[:], recounted)
 }
 
 // cutLabels marks an attribute with more values than shown.

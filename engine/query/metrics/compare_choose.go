@@ -76,13 +76,15 @@ func rankAttrs(l *FunctionResult) []*comparedAttr {
 	}
 	attrs := slices.Collect(maps.Values(byName))
 	var spans [len(sides)]float64 // every span has a status, so the largest total counts them all
+	var x settler
 	for _, a := range attrs {
 		for i := range spans {
+			a.sides[i].settle(&x)
 			spans[i] = max(spans[i], sum(a.sides[i].Counts))
 		}
 	}
 	for _, a := range attrs {
-		a.measure(spans)
+		a.measure(spans, &x)
 	}
 	slices.SortFunc(attrs, func(a, b *comparedAttr) int {
 		return cmp.Or(cmp.Compare(b.difference, a.difference), cmp.Compare(a.name, b.name))
@@ -92,16 +94,21 @@ func rankAttrs(l *FunctionResult) []*comparedAttr {
 
 // measure sets the largest difference between the sides in the share of spans with one value, or with any value.
 // Shares are of all spans of a side; otherwise a key that one span has would differ most.
-func (a *comparedAttr) measure(spans [len(sides)]float64) {
-	baseline, selection := a.sides[0], a.sides[1]
-	baseline.shorten(selection.Dropped)
-	selection.shorten(baseline.Dropped)
-	compare := func(inBaseline, inSelection float64) {
-		a.difference = max(a.difference, math.Abs(inBaseline/max(spans[0], 1)-inSelection/max(spans[1], 1)))
+func (a *comparedAttr) measure(spans [len(sides)]float64, x *settler) {
+	differences, ofAny := Tally{Dropped: max(a.sides[0].Dropped, a.sides[1].Dropped)}, 0.0
+	for i, sign := range [...]float64{1, -1} {
+		side := a.sides[i]
+		side.shorten(differences.Dropped)
+		side.settle(x)
+		for k, f := range side.Fingerprints {
+			differences.add(tallied{f, sign * (side.Counts[k] / max(spans[i], 1))})
+		}
+		ofAny += sign * (sum(side.Counts) / max(spans[i], 1))
 	}
-	compare(sum(baseline.Counts), sum(selection.Counts))
-	for _, f := range slices.Concat(baseline.Fingerprints, selection.Fingerprints) {
-		compare(baseline.count(f), selection.count(f))
+	differences.settle(x)
+	a.difference = math.Abs(ofAny)
+	for _, d := range differences.Counts {
+		a.difference = max(a.difference, math.Abs(d))
 	}
 }
 

@@ -1,298 +1,316 @@
 package metrics
 
 import (
-	"cmp"
-	"context"
-	"math"
+	"maps"
 	"slices"
+	"sync"
 
-	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
-	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// sizeCompared is the estimated memory of a row in compare().
-const sizeCompared = 48 + sizeTallied
-
-// extractPlace locates the cached extract of a unit. The zero value means that the unit caches none.
-type extractPlace struct {
-	seg columnar.Recaller
-	key string
-}
-
-func (p *Plan) extractPlace(u *dedup.Unit) extractPlace {
-	if len(p.functions) != 1 || p.functions[0].comparison == nil {
-		return extractPlace{}
-	}
-	seg, rows := u.Recaller()
-	return extractPlace{seg, "compare " + rows + " " + p.req.Query}
-}
-
-// recall returns the extract, or nil.
-func (k extractPlace) recall() *extract {
-	if k.seg == nil {
-		return nil
-	}
-	x, _ := k.seg.Recall(k.key).(*extract)
-	return x
-}
-
-// run evaluates compare() on the rows of a unit, and leaves their extract at a place if it is small.
-func (c *comparison) run(s *eval.Scan, p *Plan, rows columnar.Bitmap, place extractPlace, out *FunctionResult) error {
-	const leastPerRow = sizeExtractedRow + 4*len(comparedIntrinsics)
-	size := leastPerRow * rows.Count()
-	keep := place.seg != nil && c.recount == nil && 4*size <= maxExtract(s.Info)
-	x := &extractor{s: s}
-	if err := s.Take(sizeCompared * int64(rows.Count())); err != nil {
-		return err
-	}
-	if err := x.readRows(p, c, rows, !keep); err != nil || len(x.rows) == 0 {
-		return err
-	}
-	defer func(outer context.Context) { s.Context = outer }(s.Context)
-	s.Context = readplan.WithMemo(s.Context, s.Take)
-	counter := c.newCounter(s, p, &x.extract, out)
-	mark := s.Mark() // the memory of each attribute is reused for the next
-	for _, attr := range c.attrs(s.Info) {
-		a, err := x.read(attr)
-		if err == nil {
-			err = counter.attribute(a)
-		}
-		if err != nil {
-			return err
-		}
-		if keep && len(a.fingerprints) > 0 {
-			x.attrs, size = append(x.attrs, a.clone()), size+a.size()
-			keep = size <= maxExtract(s.Info)
-		}
-		s.Reset(mark)
-		s.Forget(attr)
-	}
-	if keep {
-		s.Remember(place.key, new(x.extract), size)
-	}
-	out.limitTallies()
-	return nil
-}
-
-// runExtract is run for a unit that has kept its extract.
-func (c *comparison) runExtract(s *eval.Scan, p *Plan, x *extract, out *FunctionResult) error {
-	if err := s.Take(sizeCompared * int64(len(x.rows))); err != nil {
-		return err
-	}
-	counter, mark := c.newCounter(s, p, x, out), s.Mark()
-	for _, a := range x.attrs {
-		if err := counter.attribute(a); err != nil {
-			return err
-		}
-		s.Reset(mark)
-	}
-	out.limitTallies()
-	return nil
-}
-
-// comparisonCounter counts the extract of one unit, one attribute after the other.
+// comparisonCounter adds up the extracts of units. A result for each unit would cost more than counting it: it has
+// hundreds of series, and most of its tallied values are new. Safe for concurrent use.
+//
+// Each group is either tallied or has series, and a group that gets too many series is tallied from then on. So which
+// groups are tallied does not depend on the order of the units.
 type comparisonCounter struct {
-	s       *eval.Scan
 	p       *Plan
-	x       *extract
-	out     *FunctionResult
-	recount map[comparedGroup]*Tally // see comparison
-	keep    int                      // values of a group that get a series
-	tallied int                      // values in the tallies of out
-	tallies *budget.Budget           // their memory
-	rows    []comparedRow            // parallel to those of x
+	recount map[comparedGroup]*valueSet // see comparison
+	keep    int                         // values of a group that get a series
+	memory  *budget.Budget
 
-	// Of the current attribute, by side and number of a value.
-	counts     [len(sides)][]float64
-	series     [len(sides)][]int32 // position in out.Series plus 1; 0: none; wantsSeries: none yet
-	unlabelled []unlabelledSeries
+	mu       sync.Mutex
+	attrs    map[string]*[len(sides)]groupCounts
+	tallies  []*Tally
+	tallied  int   // at least the values in tallies
+	series   int   // in attrs
+	labels   int64 // bytes of their labels
+	tallyAll bool  // there were too many series
+
+	// Memory for the current attribute.
+	chosen  [len(sides)][]uint32
+	counts  []float64 // by cell
+	values  []tallied
+	targets []int32     // positions in steps, by cell
+	steps   [][]float64 // counts of series
+	discard []float64
 }
 
-const wantsSeries = -1
+// groupCounts holds the counts of an attribute on one side.
+type groupCounts struct {
+	comparedGroup
+	skipped bool      // by a second pass
+	only    *valueSet // values that may get a series
+	tally   *Tally    // replaces the fields below
 
-// comparedRow is a span that compare() counts.
-type comparedRow struct {
-	step   int32 // -1: outside of the range
-	side   uint8
-	weight float64
+	series map[uint64]*valueSeries // by fingerprint
+	rest   []float64               // spans with other values, by step
+	cut    bool                    // values are left out without a tally
 }
 
-// unlabelledSeries is a series whose label is the value of a row.
+// valueSeries counts the spans with one value by step.
+type valueSeries struct {
+	counts []float64
+	label  *trace.Value // nil until it is read
+}
+
+// cell returns the position of a value and a side in the arrays of a counter.
+func cell(number, side uint32) uint32 { return number*(outside+1) + side }
+
+func cells(a *extractedAttr) uint32 { return cell(uint32(len(a.fingerprints)+1), 0) }
+
+// newCounter returns a counter for units with at most some attributes.
+func (c *comparison) newCounter(p *Plan, attrs int, memory *budget.Budget) *comparisonCounter {
+	return &comparisonCounter{
+		p: p, recount: c.recount, keep: c.seriesPerGroup(p, attrs), memory: memory.Part(),
+		attrs: map[string]*[len(sides)]groupCounts{}, discard: make([]float64, p.v.n),
+	}
+}
+
+// unlabelledSeries is a series whose label the extract lacks.
 type unlabelledSeries struct {
-	label *trace.Value
-	row   uint32
+	*valueSeries
+	number uint32
 }
 
-func (c *comparison) newCounter(s *eval.Scan, p *Plan, x *extract, out *FunctionResult) *comparisonCounter {
-	counter := &comparisonCounter{
-		s: s, p: p, x: x, out: out, recount: c.recount, tallies: s.Memory.Part(),
-		keep: c.seriesPerGroup(p, len(comparedIntrinsics)+len(s.Info.Fields)), rows: make([]comparedRow, len(x.rows)),
+// add counts rows with the numbers of their values. The caller reads the labels of the series that it returns, and
+// passes them to setLabel.
+func (c *comparisonCounter) add(a *extractedAttr, in countedRows) (unlabelled []unlabelledSeries, _ error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	groups := c.groupsOf(a.name)
+	c.counts = c.counts[:0]
+	for side := range groups {
+		c.chooseValues(&groups[side], a, in, uint32(side))
 	}
-	if p.req.Tally {
-		out.TallyAbove = counter.keep
+	if c.hasSeries(&groups[0]) || c.hasSeries(&groups[1]) {
+		unlabelled = c.addToSeries(groups, a, in)
 	}
-	at := indexer{v: p.v, lo: math.MaxInt64}
-	for i := range counter.rows {
-		row := comparedRow{step: int32(at.of(x.starts[i])), weight: 1}
-		if x.selected[i] {
-			row.side = 1
-		}
-		if x.weights != nil {
-			row.weight = x.weights[i]
-		}
-		counter.rows[i] = row
-	}
-	return counter
+	c.limit(groups)
+	series := int64(c.series) * (sizeSeries + 2*eval.SizeAttribute + 8*int64(c.p.v.n))
+	return unlabelled, c.memory.Set(series + c.labels + int64(2*sizeTally*len(c.attrs)+sizeTallied*c.tallied))
 }
 
-// attribute adds the series or the tallies of an attribute.
-func (c *comparisonCounter) attribute(a *extractedAttr) error {
-	counted := func(side string) bool { return c.recount == nil || c.recount[comparedGroup{side, a.name}] != nil }
-	if len(a.fingerprints) == 0 || !slices.ContainsFunc(sides[:], counted) {
-		return c.s.Context.Err()
+func (c *comparisonCounter) groupsOf(attr string) *[len(sides)]groupCounts {
+	groups := c.attrs[attr]
+	if groups != nil {
+		return groups
 	}
-	if c.p.req.Tally && c.recount == nil && len(c.out.Series) > c.p.comparedSeries() {
-		c.keep = 0 // too many attributes: tally the others
-	}
-	c.countValues(a)
-	var totals [len(sides)][]float64
+	groups = new([len(sides)]groupCounts)
 	for i, side := range sides {
-		if !counted(side) || !c.chooseValues(a, i) {
+		g := &groups[i]
+		g.comparedGroup = comparedGroup{side, attr}
+		g.only = c.recount[g.comparedGroup]
+		g.skipped = c.recount != nil && g.only == nil
+	}
+	c.attrs[attr] = groups
+	return groups
+}
+
+func (c *comparisonCounter) hasSeries(g *groupCounts) bool {
+	return !g.skipped && g.tally == nil && !c.tallyAll
+}
+
+// chooseValues sets the numbers that may get a series on a side, or adds its rows to the tally.
+func (c *comparisonCounter) chooseValues(g *groupCounts, a *extractedAttr, in countedRows, side uint32) {
+	if g.skipped {
+		return
+	}
+	c.chosen[side] = g.only.appendNumbers(c.chosen[side][:0], a.fingerprints)
+	if len(c.chosen[side]) <= c.keep && c.hasSeries(g) {
+		return
+	}
+	if len(c.counts) == 0 {
+		c.counts = append(c.counts, make([]float64, cells(a))...)
+		for i, counts := 0, c.counts; i < len(in.numbers); i++ {
+			counts[cell(in.numbers[i], in.rows[i].side)] += in.rows[i].weight
+		}
+	}
+	values := c.values[:0]
+	for _, number := range c.chosen[side] {
+		if count := c.counts[cell(number, side)]; count > 0 {
+			values = append(values, tallied{a.fingerprints[number-1], count})
+		}
+	}
+	c.values = values
+	switch {
+	case len(values) <= c.keep && c.hasSeries(g):
+	case len(values) == 0 && g.only == nil: // with candidates, only a tally tells that the total is missing
+	case c.p.req.Tally:
+		c.startTally(g)
+		c.tallied -= g.tally.pending
+		g.tally.add(values...)
+		c.tallied += g.tally.pending
+	default:
+		var t Tally
+		t.add(values...)
+		t.settle(new(settler))
+		c.chosen[side], g.cut = newValueSet(t.top(c.keep), 0).appendNumbers(nil, a.fingerprints), true
+	}
+}
+
+// addToSeries adds the rows of the sides that have series.
+func (c *comparisonCounter) addToSeries(
+	groups *[len(sides)]groupCounts, a *extractedAttr, in countedRows,
+) (unlabelled []unlabelledSeries) {
+	// The first targets are for the values of each side that are not chosen, and the next for rows without a value.
+	const discard, unknown = int32(outside), -1
+	steps := append(c.steps[:0], c.discard, c.discard, c.discard)
+	targets := append(c.targets[:0], make([]int32, cells(a))...)
+	for side := range outside {
+		targets[cell(0, side)] = discard
+		g := &groups[side]
+		if !c.hasSeries(g) {
 			continue
 		}
-		var err error
-		if totals[i], err = c.newSeries(side+"_total", a.name); err != nil {
-			return err
+		if g.rest == nil && len(c.chosen[side]) < len(a.fingerprints) {
+			g.rest = make([]float64, c.p.v.n)
+			c.series++
+		}
+		steps[side] = g.rest
+		for _, number := range c.chosen[side] {
+			targets[cell(number, side)] = unknown
 		}
 	}
-	if totals[0] != nil || totals[1] != nil {
-		if err := c.countSteps(a, totals); err != nil {
-			return err
-		}
-	}
-	if c.tallied > maxTallied {
-		c.out.limitTallies()
-		c.tallied = c.out.talliedValues()
-	}
-	return cmp.Or(c.label(a), c.tallies.Set(int64(sizeTally*len(c.out.Tallies)+sizeTallied*c.tallied)), c.s.Context.Err())
-}
-
-// countValues counts each value on each side.
-func (c *comparisonCounter) countValues(a *extractedAttr) {
-	for side := range sides {
-		c.counts[side] = append(c.counts[side][:0], make([]float64, len(a.fingerprints)+1)...)
-		c.series[side] = append(c.series[side][:0], make([]int32, len(a.fingerprints)+1)...)
-	}
-	for i, number := range a.numbers {
-		if row := &c.rows[a.place(i)]; row.step >= 0 {
-			c.counts[row.side][number] += row.weight
-		}
-	}
-}
-
-// chooseValues marks the values that get a series on a side, and reports whether the side gets any series. If there are
-// too many values, it adds the mark that some are left out, or their tally in the place of all series.
-func (c *comparisonCounter) chooseValues(a *extractedAttr, side int) (found bool) {
-	g, counts, series := comparedGroup{sides[side], a.name}, c.counts[side][1:], c.series[side][1:]
-	only, n := c.recount[g], 0
-	for i, count := range counts {
-		if found = found || count > 0; count > 0 && (only == nil || only.position(a.fingerprints[i]) > 0) {
-			series[i] = wantsSeries
-			n++
-		}
-	}
-	if n <= c.keep {
-		return found
-	}
-	t := &Tally{Side: g.side, Attr: g.attr, Fingerprints: make([]uint64, 0, n), Counts: make([]float64, 0, n)}
-	for i, f := range a.fingerprints {
-		if series[i] == wantsSeries {
-			t.Fingerprints, t.Counts = append(t.Fingerprints, f), append(t.Counts, counts[i])
-		}
-	}
-	if c.p.req.Tally {
-		c.out.Tallies, c.tallied = append(c.out.Tallies, t), c.tallied+n
-		return false
-	}
-	mark := PartialSeries{Labels: cutLabels(g.side, g.attr), Counts: make([]float64, c.p.v.n)}
-	c.out.Series = append(c.out.Series, mark)
-	top := newValueSet(t.top(c.keep), 0)
-	for i, f := range a.fingerprints {
-		if top.position(f) == 0 {
-			series[i] = 0
-		}
-	}
-	return true
-}
-
-// countSteps adds the rows to the totals of their sides, and to the series of their values. It skips sides without one.
-func (c *comparisonCounter) countSteps(a *extractedAttr, totals [len(sides)][]float64) error {
-	for i, number := range a.numbers {
-		row := &c.rows[a.place(i)]
-		total := totals[row.side]
-		if number == 0 || row.step < 0 || total == nil {
-			continue
-		}
-		total[row.step] += row.weight
-		at := &c.series[row.side][number]
-		if *at == wantsSeries {
-			if err := c.newValueSeries(a, i); err != nil {
-				return err
+	for i, number := range in.numbers {
+		row := &in.rows[i]
+		target := &targets[cell(number, row.side)]
+		if *target == unknown {
+			s := c.seriesOf(&groups[row.side], a, number)
+			if s.label == nil {
+				unlabelled = append(unlabelled, unlabelledSeries{s, number})
 			}
-			*at = int32(len(c.out.Series))
+			*target, steps = int32(len(steps)), append(steps, s.counts)
 		}
-		if *at > 0 {
-			c.out.Series[*at-1].Counts[row.step] += row.weight
-		}
+		steps[max(*target, int32(row.side))][row.step] += row.weight
 	}
-	return nil
+	c.steps, c.targets = steps, targets
+	return unlabelled
 }
 
-// newValueSeries adds the series for the value and the side of a.numbers[i].
-func (c *comparisonCounter) newValueSeries(a *extractedAttr, i int) error {
-	if _, err := c.newSeries(sides[c.rows[a.place(i)].side], a.name); err != nil {
-		return err
+// seriesOf returns the series of a value, with a label if it has one already or the extract has.
+func (c *comparisonCounter) seriesOf(g *groupCounts, a *extractedAttr, number uint32) *valueSeries {
+	s := g.series[a.fingerprints[number-1]]
+	if s == nil {
+		if g.series == nil {
+			g.series = map[uint64]*valueSeries{}
+		}
+		s = &valueSeries{counts: make([]float64, c.p.v.n)}
+		g.series[a.fingerprints[number-1]] = s
+		c.series++
 	}
-	label := &c.out.Series[len(c.out.Series)-1].Labels[1].Value
-	var known bool
-	if *label, known = a.label(a.numbers[i]); !known {
-		c.unlabelled = append(c.unlabelled, unlabelledSeries{label, c.x.rows[a.place(i)]})
+	if s.label == nil {
+		s.label = a.label(number)
+		if s.label != nil {
+			c.labels += int64(len(s.label.Bytes))
+		}
 	}
-	return c.s.Memory.Take(int64(len(label.Bytes)))
+	return s
 }
 
-// label reads the values of the new series that the extract lacks.
-func (c *comparisonCounter) label(a *extractedAttr) error {
-	if len(c.unlabelled) == 0 {
+// setLabel sets the label of a series that add has returned.
+func (c *comparisonCounter) setLabel(s *valueSeries, label trace.Value) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if s.label != nil || s.counts == nil { // another unit has set it, or has made the group a tally
 		return nil
 	}
-	defer c.s.Forget(a.attr)
-	rows := c.s.Bitmap()
-	for _, x := range c.unlabelled {
-		rows.Set(x.row)
-	}
-	get, err := c.s.AttributeGetter(a.attr, rows)
-	if err != nil {
-		return err
-	}
-	get = c.s.Elements.Choose(c.s.Context, a.attr, get)
-	size := 0
-	for _, x := range c.unlabelled {
-		*x.label = get(x.row).OwnedAttribute()
-		size += len(x.label.Bytes)
-	}
-	c.unlabelled = c.unlabelled[:0]
-	return c.s.Memory.Take(int64(size))
+	s.label = &label
+	c.labels += int64(len(label.Bytes))
+	return c.memory.Take(int64(len(label.Bytes)))
 }
 
-// newSeries adds a series without a value in its label to the result, and returns its counts.
-func (c *comparisonCounter) newSeries(kind, attr string) ([]float64, error) {
-	labels := []eval.Attribute{{Key: labelType, Value: trace.StringValue([]byte(kind))}, {Key: attr}}
-	series := PartialSeries{Labels: labels, Counts: make([]float64, c.p.v.n)}
-	c.out.Series = append(c.out.Series, series)
-	return series.Counts, c.s.Memory.Take(series.size())
+// limit keeps the series and the tallies within their limits, after some groups have grown.
+func (c *comparisonCounter) limit(groups *[len(sides)]groupCounts) {
+	if !c.p.req.Tally {
+		return // the counter has only one unit
+	}
+	for i := range groups {
+		if len(groups[i].series) > c.keep {
+			c.startTally(&groups[i])
+		}
+	}
+	most := maxComparedSeries(c.p.v.n)
+	if c.recount != nil {
+		most *= 3 // see mergeTallies
+	}
+	if c.series > most && !c.tallyAll {
+		c.tallyAll = true
+		for _, groups := range c.attrs {
+			for i := range groups {
+				if g := &groups[i]; g.series != nil || g.rest != nil {
+					c.startTally(g)
+				}
+			}
+		}
+	}
+	if c.tallied > 2*maxTallied {
+		limitTallies(c.tallies)
+		c.tallied = talliedValues(c.tallies)
+	}
+}
+
+// startTally replaces the series of a group by a tally, unless it has one.
+func (c *comparisonCounter) startTally(g *groupCounts) {
+	if g.tally != nil {
+		return
+	}
+	g.tally = &Tally{Side: g.side, Attr: g.attr}
+	for f, s := range g.series {
+		g.tally.add(tallied{f, sum(s.counts)})
+		s.counts = nil
+		if s.label != nil {
+			c.labels -= int64(len(s.label.Bytes))
+		}
+	}
+	c.tallies, c.tallied, c.series = append(c.tallies, g.tally), c.tallied+len(g.series), c.series-len(g.series)
+	if g.rest != nil {
+		c.series--
+	}
+	g.series, g.rest = nil, nil
+}
+
+// finish writes the series and the tallies to a result. The counter must not be used afterwards.
+func (c *comparisonCounter) finish(out *FunctionResult) {
+	if c.p.req.Tally {
+		out.TallyAbove = c.keep
+	}
+	limitTallies(c.tallies)
+	for _, name := range slices.Sorted(maps.Keys(c.attrs)) {
+		for i := range sides {
+			if g := &c.attrs[name][i]; g.tally != nil {
+				out.Tallies = append(out.Tallies, g.tally)
+			} else {
+				out.Series = g.appendSeries(out.Series, c.p.v.n)
+			}
+		}
+	}
+}
+
+// appendSeries appends the total, the values and the mark of further ones, if the group has spans.
+func (g *groupCounts) appendSeries(dst []PartialSeries, steps int) []PartialSeries {
+	if len(g.series) == 0 && sum(g.rest) == 0 {
+		return dst
+	}
+	labels := func(kind string, value trace.Value) []eval.Attribute {
+		return []eval.Attribute{{Key: labelType, Value: trace.StringValue([]byte(kind))}, {Key: g.attr, Value: value}}
+	}
+	total := make([]float64, steps)
+	copy(total, g.rest)
+	dst = append(dst, PartialSeries{Labels: labels(g.side+"_total", trace.Value{}), Counts: total})
+	for _, f := range slices.Sorted(maps.Keys(g.series)) {
+		s := g.series[f]
+		for step, n := range s.counts {
+			total[step] += n
+		}
+		if s.label != nil { // otherwise reading it has failed, and the result has a gap
+			dst = append(dst, PartialSeries{Labels: labels(g.side, *s.label), Counts: s.counts})
+		}
+	}
+	if g.cut {
+		dst = append(dst, PartialSeries{Labels: cutLabels(g.side, g.attr), Counts: make([]float64, steps)})
+	}
+	return dst
 }

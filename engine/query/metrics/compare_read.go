@@ -1,9 +1,11 @@
 package metrics
 
 import (
+	"bytes"
 	"encoding/binary"
 	"math"
 	"slices"
+	"sort"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/eval"
@@ -12,16 +14,16 @@ import (
 )
 
 // Most of the time of compare() goes into decoding all columns for a few rows, usually the root spans. So it first
-// reads an extract: the rows, and their values as numbers. An extract does not depend on the time range or the step,
-// and an immutable segment keeps it. The second pass, and the same query with another range, then read no column.
+// reads an extract: the rows, and their values as numbers. An extract does not depend on the time range, the step or
+// the selection, and an immutable segment keeps it. The second pass, and the query with another range, then read no
+// column.
 
 // extract holds what compare() counts of a unit. It is immutable once the segment keeps it.
 type extract struct {
-	rows     []uint32 // ascending
-	starts   []int64  // parallel to rows, as are the next two
-	selected []bool
-	weights  []float64 // nil: 1
-	attrs    []*extractedAttr
+	rows    []uint32  // ascending
+	starts  []int64   // parallel to rows, as are the weights
+	weights []float64 // nil: 1
+	attrs   []*extractedAttr
 }
 
 // extractedAttr holds the values of an attribute in the rows of an extract.
@@ -31,13 +33,26 @@ type extractedAttr struct {
 	// numbers has the position of each value in fingerprints plus 1, or 0 for none. It is parallel to places, which are
 	// positions in the rows of the extract; nil stands for all.
 	numbers, places []uint32
+	pattern         *pattern // replaces numbers and places if it is not nil
 	fingerprints    []uint64
 	labels          columnar.Dict // the first values, each as its kind, its number and its bytes
 }
 
+// pattern holds the numbers of an attribute with few values, for all rows. Values are numbered in the order of their
+// first row, so attributes that divide the rows alike have the same pattern: constants, or the name, the ID and the
+// node of a pod. It is stored and counted once.
+type pattern struct {
+	index   int // among those of the extract
+	values  int
+	numbers []uint8
+}
+
+// maxPatterns bounds the patterns of an extract, and so the memory of counting them.
+const maxPatterns = 64
+
 // Estimated memory.
 const (
-	sizeExtractedRow  = 4 + 8 + 1 + 8
+	sizeExtractedRow  = 4 + 8
 	sizeExtractedAttr = 320
 )
 
@@ -50,103 +65,132 @@ func maxExtract(info *columnar.Info) int { return 256<<10 + 64*info.Rows }
 
 func (a *extractedAttr) size() int {
 	numbers := len(a.numbers) + len(a.places) + len(a.labels.Offsets)
-	return sizeExtractedAttr + 2*len(a.name) + 4*numbers + 8*len(a.fingerprints) + len(a.labels.Arena)
+	bytes := 2*len(a.name) + len(a.labels.Arena)
+	return sizeExtractedAttr + bytes + 4*numbers + 8*len(a.fingerprints)
 }
 
 func (a *extractedAttr) clone() *extractedAttr {
 	return &extractedAttr{
-		attr: a.attr, name: a.name, numbers: slices.Clone(a.numbers), places: slices.Clone(a.places),
+		attr: a.attr, name: a.name, pattern: a.pattern, numbers: slices.Clone(a.numbers), places: slices.Clone(a.places),
 		fingerprints: slices.Clone(a.fingerprints),
 		labels:       columnar.Dict{Arena: slices.Clone(a.labels.Arena), Offsets: slices.Clone(a.labels.Offsets)},
 	}
 }
 
-// place returns the position in the rows of the extract that numbers[i] belongs to.
-func (a *extractedAttr) place(i int) int {
-	if a.places == nil {
-		return i
+// place returns the position in the rows of the extract at which a value first occurs.
+func (a *extractedAttr) place(number uint32) int {
+	if a.pattern != nil {
+		return slices.Index(a.pattern.numbers, uint8(number))
 	}
-	return int(a.places[i])
+	i := slices.Index(a.numbers, number)
+	if a.places != nil {
+		return int(a.places[i])
+	}
+	return i
 }
 
-// label returns a copy of the value with a number, or false if it must be read from the segment.
-func (a *extractedAttr) label(number uint32) (v trace.Value, ok bool) {
+// label returns a copy of the value with a number, or nil if it must be read from the segment.
+func (a *extractedAttr) label(number uint32) *trace.Value {
 	if int(number) > a.labels.Len() {
-		return v, false
+		return nil
 	}
 	entry := a.labels.Bytes(int(number - 1))
 	n, size := binary.Varint(entry[1:])
-	return trace.Value{Kind: trace.ValueKind(entry[0]), Int: n, Bytes: append([]byte(nil), entry[1+size:]...)}, true
+	return &trace.Value{Kind: trace.ValueKind(entry[0]), Int: n, Bytes: append([]byte(nil), entry[1+size:]...)}
 }
 
 // extractor reads an extract, one attribute after the other.
 type extractor struct {
-	s *eval.Scan
-	extract
-	within columnar.Bitmap // the rows
+	s        *eval.Scan
+	rows     []uint32
+	within   columnar.Bitmap // the rows
+	patterns []*pattern
 
 	// Of the current attribute.
 	current  extractedAttr
-	distinct Tally
+	distinct numbering
 	sparse   []uint32 // rows
 	places   []uint32
-	buf      []byte
+	numbers  []uint32
+	short    []uint8
 }
 
-// readRows reads the rows that the pipeline has found; with clip, only those within the range of the query.
-func (x *extractor) readRows(p *Plan, by *comparison, rows columnar.Bitmap, clip bool) error {
+// readRows returns an extract of some rows, without attributes. With clip, it has only those within the query's range.
+func (x *extractor) readRows(p *Plan, rows columnar.Bitmap, clip bool) (*extract, error) {
 	s := x.s
-	selected := s.Bitmap()
-	if err := by.selection.Eval(s, rows, selected); err != nil {
-		return err
-	}
 	start, err := s.Intrinsic(columnar.KeyStart, rows)
 	var weight func(uint32) float64
 	if err == nil && p.weighted {
 		weight, err = weights(s, rows)
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
 	at, n := indexer{v: p.v, lo: math.MaxInt64}, rows.Count()
-	x.rows, x.starts, x.selected = make([]uint32, 0, n), make([]int64, 0, n), make([]bool, 0, n)
+	out, starts := &extract{rows: make([]uint32, 0, n), starts: make([]int64, 0, n)}, start.Cursor()
 	x.within = s.Bitmap()
-	return s.EachRow(rows, x.within, func(row uint32) bool {
-		t := start.Int(row)
+	err = s.EachRow(rows, x.within, func(row uint32) bool {
+		t := starts.Int(row)
 		if clip && at.of(t) < 0 {
 			return false
 		}
-		x.rows, x.starts = append(x.rows, row), append(x.starts, t)
-		x.selected = append(x.selected, selected.Has(row) && (by.end == 0 || (t >= by.start && t <= by.end)))
+		out.rows, out.starts = append(out.rows, row), append(out.starts, t)
 		if weight != nil {
-			x.weights = append(x.weights, weight(row))
+			out.weights = append(out.weights, weight(row))
 		}
 		return true
 	})
+	x.rows, x.patterns = out.rows, x.patterns[:0]
+	return out, err
 }
 
 // read returns the values of an attribute. They are valid until the next call.
 func (x *extractor) read(attr *traceql.Attr) (*extractedAttr, error) {
 	a := &x.current
 	a.labels = columnar.Dict{Arena: a.labels.Arena[:0], Offsets: a.labels.Offsets[:0]}
-	x.distinct.reset()
 	rows, err := x.chooseRows(attr)
 	if err != nil {
 		return nil, err
 	}
-	a.numbers = slices.Grow(a.numbers[:0], len(rows))[:len(rows)]
+	x.distinct.reset(len(rows))
+	x.numbers = slices.Grow(x.numbers[:0], len(rows))[:len(rows)]
 	done := 0 // of rows
 	if len(rows) > 0 {
 		err = x.s.InBatches(x.within, []*traceql.Attr{attr}, func(part columnar.Bitmap) error {
 			from := done
-			for done < len(rows) && part.Has(rows[done]) {
-				done++
-			}
-			return x.s.NumberValues(attr, part, rows[from:done], a.numbers[from:done], x.number)
+			done += sort.Search(len(rows)-from, func(i int) bool { return !part.Has(rows[from+i]) })
+			return x.s.NumberValues(attr, part, rows[from:done], x.numbers[from:done], x.number)
 		})
 	}
-	a.attr, a.name, a.fingerprints = attr, attr.String(), x.distinct.Fingerprints
+	a.attr, a.name, a.fingerprints = attr, attr.String(), x.distinct.fingerprints
+	a.numbers, a.pattern = x.numbers, x.patternOf(a)
+	if a.pattern != nil {
+		a.numbers = nil
+	}
 	return a, err
+}
+
+// patternOf returns the pattern of the current attribute, or nil if it gets none.
+func (x *extractor) patternOf(a *extractedAttr) *pattern {
+	if a.places != nil || len(a.fingerprints) == 0 || len(a.fingerprints) > math.MaxUint8 {
+		return nil
+	}
+	short := slices.Grow(x.short[:0], len(x.numbers))[:len(x.numbers)]
+	for i, number := range x.numbers {
+		short[i] = uint8(number)
+	}
+	x.short = short
+	for _, p := range x.patterns {
+		if p.values == len(a.fingerprints) && bytes.Equal(p.numbers, short) {
+			return p
+		}
+	}
+	if len(x.patterns) == maxPatterns {
+		return nil
+	}
+	p := &pattern{index: len(x.patterns), values: len(a.fingerprints), numbers: slices.Clone(short)}
+	x.patterns = append(x.patterns, p)
+	return p
 }
 
 // chooseRows returns the rows to visit for an attribute: all, unless its columns list few with a value.
@@ -168,11 +212,11 @@ func (x *extractor) chooseRows(attr *traceql.Attr) (_ []uint32, err error) {
 
 // number returns the number of a value of the current attribute.
 func (x *extractor) number(v trace.Value) uint32 {
-	labels, known := &x.current.labels, len(x.distinct.Fingerprints)
-	n := x.distinct.add(eval.Fingerprint(&v), 0)
+	labels, known := &x.current.labels, len(x.distinct.fingerprints)
+	n := int(x.distinct.of(eval.Fingerprint(&v)))
 	if n > known && labels.Len() == known && len(labels.Arena)+len(v.Bytes) <= 16<<10+maxLabelBytes*n {
-		x.buf = append(binary.AppendVarint(append(x.buf[:0], byte(v.Kind)), v.Int), v.Bytes...)
-		labels.Append(x.buf)
+		labels.Arena = binary.AppendVarint(append(labels.Arena, byte(v.Kind)), v.Int)
+		labels.Append(v.Bytes)
 	}
 	return uint32(n)
 }

@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"context"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
@@ -12,16 +13,26 @@ import (
 // ReadAhead returns the context in which to run the units in order, so that storage can fetch
 // their columns in advance. Call end after the last unit.
 func (p *Plan) ReadAhead(ctx context.Context, units []*dedup.Unit) (_ context.Context, end func()) {
-	return readplan.Begin(ctx, readplan.All, p.needs(), func() []readplan.Step {
-		var unknown []*dedup.Unit
-		for _, u := range units {
-			seg := p.recallerOf(u)
-			if (seg == nil || seg.Recall(p.recallKey()) == nil) && p.extractPlace(u).recall() == nil {
-				unknown = append(unknown, u)
-			}
+	steps := func(reads func(*dedup.Unit) bool) func() []readplan.Step {
+		return func() []readplan.Step {
+			return dedup.Steps(slices.DeleteFunc(slices.Clone(units), func(u *dedup.Unit) bool { return !reads(u) }))
 		}
-		return dedup.Steps(unknown)
-	})
+	}
+	ctx, endAll := readplan.Begin(ctx, readplan.All, p.needs(), steps(func(u *dedup.Unit) bool {
+		seg := p.recallerOf(u)
+		x, _ := p.extractPlace(u).recall()
+		return (seg == nil || seg.Recall(p.recallKey()) == nil) && x == nil
+	}))
+	if p.comparison() == nil {
+		return ctx, endAll
+	}
+	var selection readplan.Needs
+	selection.AddExpr(p.functions[0].expr.Selection.Expr)
+	ctx, endSelection := readplan.Begin(ctx, readplan.All, selection, steps(func(u *dedup.Unit) bool {
+		x, selected := p.extractPlace(u).recall()
+		return x != nil && selected == nil
+	}))
+	return ctx, func() { endSelection(); endAll() }
 }
 
 func (p *Plan) needs() (n readplan.Needs) {

@@ -212,19 +212,20 @@ func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.R
 func (p *Plan) Run(ctx context.Context, u *dedup.Unit) (*Result, error) {
 	seg := p.recallerOf(u)
 	if seg == nil {
-		return p.evaluate(ctx, u)
+		return p.evaluate(ctx, u, nil)
 	}
 	if r, err := p.recall(ctx, seg); r != nil {
 		return r, cmp.Or(err, ctx.Err())
 	}
-	r, err := p.evaluate(ctx, u)
+	r, err := p.evaluate(ctx, u, nil)
 	if err == nil {
 		p.remember(ctx, seg, u.Info(), r)
 	}
 	return r, err
 }
 
-func (p *Plan) evaluate(ctx context.Context, u *dedup.Unit) (*Result, error) {
+// evaluate returns the result of a unit. compare() adds to the counter instead, unless that is nil.
+func (p *Plan) evaluate(ctx context.Context, u *dedup.Unit, counter *comparisonCounter) (*Result, error) {
 	meter, outer := &columnar.Meter{}, columnar.MeterFrom(ctx)
 	ctx = columnar.WithMeter(ctx, meter)
 	if err := ctx.Err(); err != nil {
@@ -248,7 +249,7 @@ func (p *Plan) evaluate(ctx context.Context, u *dedup.Unit) (*Result, error) {
 		}
 		res.Stats.Skipped = 0
 		mark := s.Mark()
-		if err := p.runFunction(s, l, p.extractPlace(u), &res.Functions[i]); err != nil {
+		if err := p.runFunction(s, u, l, counter, &res.Functions[i]); err != nil {
 			return nil, err
 		}
 		s.Reset(mark)
@@ -267,21 +268,28 @@ func (p *Plan) Empty() *Result {
 	return r
 }
 
-func (p *Plan) runFunction(s *eval.Scan, l *function, place extractPlace, out *FunctionResult) error {
+func (p *Plan) runFunction(
+	s *eval.Scan, u *dedup.Unit, l *function, counter *comparisonCounter, out *FunctionResult,
+) error {
 	s.Elements = l.elements
-	if x := place.recall(); x != nil {
-		return l.comparison.runExtract(s, p, x, out)
-	}
-	rows := s.Bitmap()
-	copy(rows, s.Rows())
-	st, err := l.pipe.Run(s, eval.Spansets{Rows: rows})
-	if err != nil || st.Rows.Empty() {
-		return err
+	find := func() (columnar.Bitmap, error) {
+		rows := s.Bitmap()
+		copy(rows, s.Rows())
+		st, err := l.pipe.Run(s, eval.Spansets{Rows: rows})
+		return st.Rows, err
 	}
 	if l.comparison != nil {
-		return l.comparison.run(s, p, st.Rows, place, out)
+		if counter == nil {
+			counter = l.comparison.newCounter(p, len(comparedIntrinsics)+len(s.Info.Fields), s.Memory)
+			defer counter.finish(out)
+		}
+		return l.comparison.run(s, counter, p.extractPlace(u), find)
 	}
-	c := &collector{s: s, p: p, fn: l, out: out, rows: st.Rows}
+	rows, err := find()
+	if err != nil || rows.Empty() {
+		return err
+	}
+	c := &collector{s: s, p: p, fn: l, out: out, rows: rows}
 	return c.run()
 }
 
@@ -312,11 +320,11 @@ func (p *Plan) runAll(ctx context.Context, sources []columnar.Source) (*Result, 
 	}
 	ctx, end := p.ReadAhead(ctx, units)
 	defer end()
-	res := p.Empty()
+	res := p.NewSum(ctx)
 	for _, u := range units {
-		part, err := p.Run(ctx, u)
+		part, err := res.Run(ctx, u)
 		if err == nil {
-			err = res.Merge(ctx, part)
+			err = res.Add(ctx, part)
 		}
 		switch {
 		case ctx.Err() != nil:
@@ -327,7 +335,7 @@ func (p *Plan) runAll(ctx context.Context, sources []columnar.Source) (*Result, 
 			res.AddGaps(u.Gap(err))
 		}
 	}
-	return res, nil
+	return res.Result(), nil
 }
 
 // SeriesSize estimates the memory of the series that [Plan.Series] computes from a result, in bytes.

@@ -12,7 +12,7 @@ import (
 // it calls run with further requests for the same sources, and replaces the tallies by their series.
 // Of more attributes than the limit of series allows, it keeps those that differ most, and adds a gap.
 func (p *Plan) Recount(ctx context.Context, r *Result, run func(Request) (*Result, error)) error {
-	if len(r.Functions) != 1 || p.functions[0].comparison == nil {
+	if len(r.Functions) != 1 || p.comparison() == nil {
 		return nil
 	}
 	pass := func(tally bool, values []*Tally) error {

@@ -18,7 +18,7 @@ func (r *Result) Size() int64 {
 	n := int64(0)
 	for i := range r.Functions {
 		l := &r.Functions[i]
-		n += l.size() + int64(sizeTally*len(l.Tallies)+sizeTallied*l.talliedValues())
+		n += l.size() + int64(sizeTally*len(l.Tallies)+sizeTallied*talliedValues(l.Tallies))
 	}
 	return n
 }

@@ -3,8 +3,6 @@ package metrics
 import (
 	"cmp"
 	"math/bits"
-	"math/rand/v2"
-	"runtime"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/query/eval"
@@ -21,7 +19,7 @@ const (
 	maxTallied = 1 << 20
 	// sizeTally and sizeTallied are the estimated memory of an empty tally and of a value in it.
 	sizeTally   = 200
-	sizeTallied = 40
+	sizeTallied = 20
 )
 
 // Tally counts the values of an attribute on one side of compare(), without labels and steps.
@@ -32,10 +30,12 @@ type Tally struct {
 	// Dropped is the number of low bits that are cleared in all fingerprints.
 	Dropped uint8
 
-	// slots is a hash table with linear probing that is at most half full. It is nil until add needs it. A slot holds
-	// 32 bits of a hash, whose first bits are its index, and a position plus 1. So a new value costs one miss of the
-	// processor's cache, and growing none.
-	slots []uint64
+	// Looking up each added value in a large table would wait for memory every time. So values are only appended, and
+	// settle combines many at once. The fields above lack them until then.
+	added   [][]tallied // in chunks, so that growing copies nothing
+	pending int         // values in added
+	// dense says that Fingerprints lists every prefix in ascending order, so that a value is counted in its place.
+	dense bool
 }
 
 // comparedGroup is an attribute on one side of compare().
@@ -43,106 +43,86 @@ type comparedGroup struct{ side, attr string }
 
 func (t *Tally) group() comparedGroup { return comparedGroup{t.Side, t.Attr} }
 
-// add counts a value, and returns its position plus 1.
-func (t *Tally) add(fingerprint uint64, count float64) int {
-	if 2*len(t.Fingerprints) >= len(t.slots) {
-		t.grow()
-	}
-	fingerprint = t.prefix(fingerprint)
-	slot, hash := t.slot(fingerprint)
-	if *slot == 0 {
-		t.Fingerprints, t.Counts = append(t.Fingerprints, fingerprint), append(t.Counts, count)
-		*slot = hash | uint64(len(t.Fingerprints))
-	} else {
-		t.Counts[uint32(*slot)-1] += count
-	}
-	return int(uint32(*slot))
-}
-
-func (t *Tally) grow() {
-	old, size := t.slots, max(8, 2<<bits.Len(uint(len(t.Fingerprints))))
-	t.slots = make([]uint64, size)
-	t.Fingerprints = slices.Grow(t.Fingerprints, size/2-len(t.Fingerprints))
-	t.Counts = slices.Grow(t.Counts, size/2-len(t.Counts))
-	if old == nil {
-		for i, f := range t.Fingerprints {
-			slot, hash := t.slot(f)
-			*slot = hash | uint64(i+1)
+// add counts values.
+func (t *Tally) add(values ...tallied) {
+	if t.dense {
+		for _, v := range values {
+			t.Counts[v.fingerprint>>t.Dropped] += v.count
 		}
+		return
 	}
-	for _, slot := range old {
-		if slot == 0 {
-			continue
+	for len(values) > 0 {
+		if n := len(t.added); n == 0 || len(t.added[n-1]) == cap(t.added[n-1]) {
+			t.added = append(t.added, make([]tallied, 0, max(len(values), min(t.pending, 1024))))
 		}
-		i := t.home(slot)
-		for t.slots[i] != 0 {
-			i = (i + 1) & (size - 1)
-		}
-		t.slots[i] = slot
+		last := &t.added[len(t.added)-1]
+		n := min(len(values), cap(*last)-len(*last))
+		*last, values, t.pending = append(*last, values[:n]...), values[n:], t.pending+n
 	}
 }
 
 // addSeries counts the value of a series.
 func (t *Tally) addSeries(s *PartialSeries) {
-	t.add(eval.Fingerprint(&s.Labels[1].Value), sum(s.Counts))
+	t.add(tallied{eval.Fingerprint(&s.Labels[1].Value), sum(s.Counts)})
 }
 
-// count returns the count of a value in a tally that add has filled.
-func (t *Tally) count(fingerprint uint64) float64 {
-	if i := t.position(fingerprint); i > 0 {
-		return t.Counts[i-1]
+// chunks returns the values, settled or not. The caller must not change them.
+func (t *Tally) chunks() [][]tallied {
+	settled := make([]tallied, len(t.Fingerprints))
+	for i := range settled {
+		settled[i] = t.at(i)
 	}
-	return 0
+	return append(slices.Clip(t.added), settled)
 }
 
-func (t *Tally) prefix(fingerprint uint64) uint64 { return fingerprint >> t.Dropped << t.Dropped }
+// settler holds the memory that settle reuses.
+type settler struct {
+	numbering
+	sorted []tallied
+}
 
-// position returns the position of a value plus 1, or 0, in a tally that add has filled.
-func (t *Tally) position(fingerprint uint64) int32 {
-	if t.slots == nil {
-		return 0
+// settle moves the added values to Fingerprints and Counts. It sorts all values into parts by their first bits, and
+// combines the equal ones of each part in a table that fits into the processor's cache.
+func (t *Tally) settle(x *settler) {
+	if t.pending == 0 {
+		return
 	}
-	slot, _ := t.slot(t.prefix(fingerprint))
-	return int32(*slot)
-}
-
-// newValueSet returns a tally in which to look up values.
-func newValueSet(fingerprints []uint64, dropped uint8) *Tally {
-	t := &Tally{Dropped: dropped}
-	for _, f := range fingerprints {
-		t.add(f, 0)
-	}
-	return t
-}
-
-// slotMultiplier is random, so that senders cannot choose values that collide.
-var slotMultiplier = rand.Uint64() | 1
-
-// slot returns the slot of a value, which holds 0 if the value is new, and the high bits of its hash.
-func (t *Tally) slot(fingerprint uint64) (slot *uint64, hash uint64) {
-	hash = slotHash(fingerprint)
-	for i := t.home(hash); ; i = (i + 1) & (len(t.slots) - 1) {
-		slot = &t.slots[i]
-		if *slot == 0 || (*slot>>32<<32 == hash && t.Fingerprints[uint32(*slot)-1] == fingerprint) {
-			return slot, hash
+	n, chunks := len(t.Fingerprints)+t.pending, t.chunks()
+	partBits := bits.Len(uint(n >> 11))
+	shift, mask := 64-partBits, ^uint64(0)<<t.Dropped
+	ends := make([]int, 1<<partBits+1) // first the starts
+	for _, chunk := range chunks {
+		for _, v := range chunk {
+			ends[v.fingerprint&mask>>shift+1]++
 		}
 	}
-}
-
-func slotHash(fingerprint uint64) uint64 {
-	high, low := bits.Mul64(fingerprint, slotMultiplier)
-	return (high ^ low) * slotMultiplier >> 32 << 32
-}
-
-// home returns the first slot to try for a hash.
-func (t *Tally) home(hash uint64) int { return int(hash >> 32 * uint64(len(t.slots)) >> 32) }
-
-func (t *Tally) reset() {
-	if len(t.slots) > 256+16*len(t.Fingerprints) { // clearing them would cost more than the values did
-		t.slots = nil
+	for i := range ends[1:] {
+		ends[i+1] += ends[i]
 	}
-	t.Fingerprints, t.Counts = t.Fingerprints[:0], t.Counts[:0]
-	clear(t.slots)
+	all := slices.Grow(x.sorted[:0], n)[:n]
+	for _, chunk := range chunks {
+		for _, v := range chunk {
+			at := &ends[v.fingerprint&mask>>shift]
+			all[*at] = tallied{v.fingerprint & mask, v.count}
+			*at++
+		}
+	}
+	from, kept := 0, 0
+	for _, end := range ends {
+		x.reset(end - from)
+		for base := kept - 1; from < end; from++ {
+			if at := base + int(x.of(all[from].fingerprint)); at < kept {
+				all[at].count += all[from].count
+			} else {
+				all[at], kept = all[from], kept+1
+			}
+		}
+	}
+	t.Fingerprints, t.Counts, t.added, t.pending = make([]uint64, kept), make([]float64, kept), nil, 0
+	for i, v := range all[:kept] {
+		t.Fingerprints[i], t.Counts[i] = v.fingerprint, v.count
+	}
+	x.sorted = all
 }
 
 // tallied is an entry of a tally.
@@ -163,7 +143,7 @@ func (a tallied) compare(b tallied) int {
 func (t *Tally) top(n int) []uint64 {
 	best := make([]tallied, 0, n+1)
 	for i := range t.Fingerprints {
-		if x := t.at(i); len(best) < n || x.compare(best[n-1]) < 0 {
+		if x := t.at(i); len(best) < n || (x.count >= best[n-1].count && x.compare(best[n-1]) < 0) {
 			at, _ := slices.BinarySearchFunc(best, x, tallied.compare)
 			best = slices.Insert(best, at, x)
 			best = best[:min(len(best), n)]
@@ -176,25 +156,12 @@ func (t *Tally) top(n int) []uint64 {
 	return out
 }
 
+// merge adds the values of another tally.
 func (t *Tally) merge(o *Tally) {
 	t.shorten(o.Dropped)
-	const batch = 64
-	for i, f := range o.Fingerprints {
-		if i%batch == 0 && len(t.slots) > 1<<14 {
-			t.touch(o.Fingerprints[i:min(i+batch, len(o.Fingerprints))])
-		}
-		t.add(f, o.Counts[i])
+	for _, chunk := range o.chunks() {
+		t.add(chunk...)
 	}
-}
-
-// touch loads the slots of some values into the processor's cache. It waits for all misses at once, and add for one
-// after the other.
-func (t *Tally) touch(fingerprints []uint64) {
-	var sum uint64
-	for _, f := range fingerprints {
-		sum += t.slots[t.home(slotHash(t.prefix(f)))]
-	}
-	runtime.KeepAlive(sum)
 }
 
 // shorten drops at least some bits of the fingerprints.
@@ -205,19 +172,37 @@ func (t *Tally) shorten(dropped uint8) {
 	}
 }
 
-func (l *FunctionResult) talliedValues() (n int) {
-	for _, t := range l.Tallies {
-		n += len(t.Fingerprints)
+// makeDense drops at least some bits of the fingerprints, and gives each prefix a place.
+func (t *Tally) makeDense(dropped uint8) {
+	long := *t
+	if long.dense && long.Dropped >= dropped {
+		return
+	}
+	*t = Tally{Side: t.Side, Attr: t.Attr, Dropped: min(max(dropped, long.Dropped), 64), dense: true}
+	t.Fingerprints, t.Counts = make([]uint64, 1<<(64-t.Dropped)), make([]float64, 1<<(64-t.Dropped))
+	for i := range t.Fingerprints {
+		t.Fingerprints[i] = uint64(i) << t.Dropped
+	}
+	t.merge(&long)
+}
+
+func talliedValues(tallies []*Tally) (n int) {
+	for _, t := range tallies {
+		n += len(t.Fingerprints) + t.pending
 	}
 	return n
 }
 
-// limitTallies finds the highest limit for each tally that keeps all within maxTallied, and shortens
-// those above it. That limit only falls as results are merged.
-func (l *FunctionResult) limitTallies() {
+// limitTallies settles tallies, finds the highest limit for each that keeps all within maxTallied, and shortens
+// those above it. That limit only falls as values are added, so it does not matter how often this is called.
+func limitTallies(tallies []*Tally) {
+	var x settler
+	for _, t := range tallies {
+		t.settle(&x)
+	}
 	exceeds := func(t *Tally, limit int) bool { return t.Dropped > 0 || len(t.Fingerprints) > limit }
 	total := func(limit int) (n int) {
-		for _, t := range l.Tallies {
+		for _, t := range tallies {
 			if exceeds(t, limit) {
 				n += limit
 			} else {
@@ -230,9 +215,9 @@ func (l *FunctionResult) limitTallies() {
 	for limit > 2 && total(limit) > maxTallied {
 		limit /= 2
 	}
-	for _, t := range l.Tallies {
+	for _, t := range tallies {
 		if exceeds(t, limit) {
-			t.shorten(uint8(bits.LeadingZeros64(uint64(limit - 1))))
+			t.makeDense(uint8(bits.LeadingZeros64(uint64(limit - 1))))
 		}
 	}
 }
@@ -275,7 +260,7 @@ func (l *FunctionResult) mergeTallies(o *FunctionResult, steps int) {
 		l.index = nil
 		return true
 	})
-	l.limitTallies()
+	limitTallies(l.Tallies)
 }
 
 // groupOf returns the group of a series of compare(), and whether the series counts one value.

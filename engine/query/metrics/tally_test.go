@@ -1,6 +1,8 @@
 package metrics
 
 import (
+	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -13,14 +15,14 @@ func tallyUnits(t *testing.T, units []int) (sum FunctionResult) {
 	for _, unit := range units {
 		random := rand.New(rand.NewPCG(uint64(unit), 0))
 		many, few := &Tally{Attr: "many"}, &Tally{Attr: "few"}
-		many.add(frequent, 2)
+		many.add(tallied{frequent, 2})
 		for range 50_000 {
-			many.add(random.Uint64(), 1)
+			many.add(tallied{random.Uint64(), 1})
 		}
-		few.add(uint64(unit), float64(unit))
+		few.add(tallied{uint64(unit), float64(unit)})
 		sum.mergeTallies(&FunctionResult{Tallies: []*Tally{many, few}, TallyAbove: 1}, 1)
-		if sum.talliedValues() > maxTallied {
-			t.Fatalf("%d values, want at most %d", sum.talliedValues(), maxTallied)
+		if n := talliedValues(sum.Tallies); n > maxTallied {
+			t.Fatalf("%d values, want at most %d", n, maxTallied)
 		}
 	}
 	return sum
@@ -35,10 +37,76 @@ func TestTalliesBeyondTheirLimit(t *testing.T) {
 	if got, want := first.Tallies[0].top(20), many.top(20); !slices.Equal(got, want) {
 		t.Errorf("in another order the top values are %x, want %x", got, want)
 	}
-	if got := many.top(1); many.Dropped == 0 || newValueSet(got, many.Dropped).position(frequent) == 0 {
+	if got := many.top(1); many.Dropped == 0 || got[0] != frequent>>many.Dropped<<many.Dropped {
 		t.Errorf("top value %x without %d bits, want a prefix of %x", got, many.Dropped, uint64(frequent))
 	}
 	if got, want := few.top(2), []uint64{25, 24}; !slices.Equal(got, want) {
 		t.Errorf("top values of the small tally %v, want %v", got, want)
+	}
+}
+
+// A tally counts like a map, whenever it is settled or shortened.
+func TestTallyAgainstMap(t *testing.T) {
+	for seed := range uint64(20) {
+		random := rand.New(rand.NewPCG(seed, 3))
+		var tally Tally
+		var memory settler
+		all, values := map[uint64]float64{}, uint64(1)<<random.IntN(15)
+		for range 8 {
+			for range random.IntN(3000) {
+				v := tallied{random.Uint64N(values) * 0x9E3779B97F4A7C15, float64(1 + random.IntN(3))}
+				tally.add(v)
+				all[v.fingerprint] += v.count
+			}
+			switch random.IntN(8) {
+			case 0:
+				tally.shorten(uint8(random.IntN(60)))
+			case 1:
+				tally.makeDense(uint8(50 + random.IntN(10)))
+			case 2, 3:
+				tally.settle(&memory)
+			}
+		}
+		tally.settle(&memory)
+		got, want := map[uint64]float64{}, map[uint64]float64{}
+		for f, count := range all {
+			want[f>>tally.Dropped<<tally.Dropped] += count
+		}
+		for i, f := range tally.Fingerprints {
+			if tally.Counts[i] > 0 {
+				got[f] = tally.Counts[i]
+			}
+		}
+		if !maps.Equal(got, want) {
+			t.Errorf("seed %d: got %.200s, want %.200s", seed, fmt.Sprint(got), fmt.Sprint(want))
+		}
+	}
+}
+
+// A counter shortens its tallies less often than a merge of results does, and ends with the same ones.
+func TestCounterBeyondItsLimit(t *testing.T) {
+	p, err := Prepare(Request{Query: "{ } | compare({ true })", End: 1, Instant: true, Tally: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	counter, random := p.comparison().newCounter(p, 0, nil), rand.New(rand.NewPCG(1, 2))
+	var merged, counted FunctionResult
+	for range 5 {
+		a, unit := &extractedAttr{name: "many"}, &Tally{Side: sides[0], Attr: "many"}
+		var in countedRows
+		for number := range uint32(maxTallied / 2) {
+			v := tallied{random.Uint64(), float64(1 + random.IntN(1000))}
+			a.fingerprints = append(a.fingerprints, v.fingerprint)
+			in.rows, in.numbers = append(in.rows, comparedRow{weight: v.count}), append(in.numbers, number+1)
+			unit.add(v)
+		}
+		merged.mergeTallies(&FunctionResult{Tallies: []*Tally{unit}, TallyAbove: 1}, 1)
+		if _, err := counter.add(a, in); err != nil || talliedValues(counter.tallies) > 2*maxTallied {
+			t.Fatalf("got %d values and %v, want at most %d", talliedValues(counter.tallies), err, 2*maxTallied)
+		}
+	}
+	counter.finish(&counted)
+	if got, want := counted.Tallies[0], merged.Tallies[0]; want.Dropped == 0 || !slices.Equal(got.Counts, want.Counts) {
+		t.Errorf("got the top values %x, want the prefixes %x and the same counts", got.top(3), want.top(3))
 	}
 }

@@ -80,7 +80,7 @@ func (t *Reference) compare(
 				continue
 			}
 			side := 0
-			if slices.ContainsFunc(selected, has) {
+			if slices.ContainsFunc(selected, has) && (m.End == 0 || (s.start >= m.Start && s.start <= m.End)) {
 				side = 1
 			}
 			spans[side]++

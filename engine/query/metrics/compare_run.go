@@ -1,0 +1,173 @@
+package metrics
+
+import (
+	"cmp"
+	"context"
+	"strconv"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/query/eval"
+)
+
+// sizeCompared is the estimated memory of a row in compare().
+const sizeCompared = 192
+
+// extractPlace locates what a unit caches for compare(). The zero value means that it caches nothing.
+//
+// The extract depends only on the pipeline. The selected rows have an entry of their own, because a user of Traces
+// Drilldown tries one selection after the other.
+type extractPlace struct {
+	seg          columnar.Recaller
+	key, ofSides string
+}
+
+func (p *Plan) extractPlace(u *dedup.Unit) extractPlace {
+	c := p.comparison()
+	if c == nil {
+		return extractPlace{}
+	}
+	seg, rows := u.Recaller()
+	key := "compare " + rows + " " + strconv.FormatBool(p.weighted) + " " + c.extractKey
+	return extractPlace{seg, key, "sides " + c.selectionKey + key}
+}
+
+// recall returns the extract and which of its rows are selected. Either may be nil.
+func (k extractPlace) recall() (x *extract, selected []bool) {
+	if k.seg != nil {
+		x, _ = k.seg.Recall(k.key).(*extract)
+		selected, _ = k.seg.Recall(k.ofSides).([]bool)
+	}
+	return x, selected
+}
+
+// comparedUnit evaluates compare() on one unit after the other, and reuses its memory.
+type comparedUnit struct {
+	extractor
+	counter  *comparisonCounter
+	compared comparedRows
+}
+
+// run adds a unit to a counter. find returns the rows of the pipeline, which are needed unless the extract is cached.
+func (c *comparison) run(
+	s *eval.Scan, counter *comparisonCounter, place extractPlace, find func() (columnar.Bitmap, error),
+) error {
+	u, ok := c.units.Get().(*comparedUnit)
+	if !ok {
+		u = new(comparedUnit)
+	}
+	defer c.units.Put(u)
+	u.s, u.counter = s, counter
+	x, selected := place.recall()
+	if x == nil {
+		rows, err := find()
+		if err != nil || rows.Empty() {
+			return err
+		}
+		return u.readAndCount(c, rows, place)
+	}
+	if err := u.divide(c, x, selected, place); err != nil {
+		return err
+	}
+	for _, a := range x.attrs {
+		if !c.counts(a.name) {
+			continue
+		}
+		if err := u.count(x, a); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// readAndCount reads and counts one attribute after the other, and leaves the extract at a place if it is small.
+func (u *comparedUnit) readAndCount(c *comparison, rows columnar.Bitmap, place extractPlace) error {
+	s, size := u.s, sizeExtractedRow*rows.Count()
+	keep := place.seg != nil && c.recount == nil && 10*size <= maxExtract(s.Info)
+	if !keep {
+		place = extractPlace{}
+	}
+	x, err := u.readRows(u.counter.p, rows, !keep)
+	if err != nil || len(x.rows) == 0 {
+		return err
+	}
+	if err := u.divide(c, x, nil, place); err != nil {
+		return err
+	}
+	defer func(outer context.Context) { s.Context = outer }(s.Context)
+	s.Context = readplan.WithMemo(s.Context, s.Take)
+	mark := s.Mark() // the memory of each attribute is reused for the next
+	for _, attr := range c.attrs(s.Info) {
+		a, err := u.read(attr)
+		if err == nil && len(a.fingerprints) > 0 {
+			err = u.count(x, a)
+			if keep {
+				x.attrs, size = append(x.attrs, a.clone()), size+a.size()
+				keep = size <= maxExtract(s.Info)
+			}
+		}
+		if err := cmp.Or(err, s.Context.Err()); err != nil {
+			return err
+		}
+		s.Reset(mark)
+		s.Forget(attr)
+	}
+	if keep {
+		s.Remember(place.key, x, size+len(u.patterns)*len(x.rows))
+	}
+	return nil
+}
+
+// divide finds the step and the side of each row. If selected is nil, it evaluates the selection and caches that.
+func (u *comparedUnit) divide(c *comparison, x *extract, selected []bool, place extractPlace) error {
+	s := u.s
+	if err := s.Take(sizeCompared * int64(len(x.rows))); err != nil {
+		return err
+	}
+	if selected == nil {
+		within, matches := s.Bitmap(), s.Bitmap()
+		for _, row := range x.rows {
+			within.Set(row)
+		}
+		if err := c.selection.Eval(s, within, matches); err != nil {
+			return err
+		}
+		selected = make([]bool, len(x.rows))
+		for i, row := range x.rows {
+			selected[i] = matches.Has(row)
+		}
+		if place.seg != nil {
+			s.Remember(place.ofSides, selected, len(selected))
+		}
+	}
+	u.compared.set(u.counter.p, x, selected)
+	return nil
+}
+
+// count adds an attribute to the counter, and reads the labels that are too long for the extract.
+func (u *comparedUnit) count(x *extract, a *extractedAttr) error {
+	s := u.s
+	unlabelled, err := u.counter.add(a, u.compared.of(a))
+	if err != nil || len(unlabelled) == 0 {
+		return cmp.Or(err, s.Context.Err())
+	}
+	defer s.Reset(s.Mark())
+	defer s.Forget(a.attr)
+	rows := s.Bitmap()
+	for _, series := range unlabelled {
+		rows.Set(x.rows[a.place(series.number)])
+	}
+	get, err := s.AttributeGetter(a.attr, rows)
+	if err != nil {
+		return err
+	}
+	get = s.Elements.Choose(s.Context, a.attr, get)
+	for _, series := range unlabelled {
+		label := get(x.rows[a.place(series.number)]).OwnedAttribute()
+		if err := u.counter.setLabel(series.valueSeries, label); err != nil {
+			return err
+		}
+	}
+	return nil
+}
