@@ -72,6 +72,9 @@ func (v *investigation) metrics(q string) string {
 }
 
 func (v *investigation) queries() []query {
+	const comparison = `{nestedSetParent<0} | compare({status=error})`
+	later := *v
+	later.from, later.to = v.from+60, v.to+60
 	return []query{
 		{name: "traces of a service", path: v.search(`{resource.service.name="cart"}`)},
 		{name: "a trace", path: "/api/v2/traces/" + v.traces[0]},
@@ -81,7 +84,8 @@ func (v *investigation) queries() []query {
 		{name: "errors by service", path: v.metrics(`{status=error} | rate() by (resource.service.name)`)},
 		{name: "99th percentile by service", path: v.metrics(`{kind=server} | quantile_over_time(duration,.99) by (resource.service.name)`)},
 		{name: "histogram of root spans", path: v.metrics(`{nestedSetParent<0} | histogram_over_time(duration)`)},
-		{name: "compare() of root spans", path: v.metrics(`{nestedSetParent<0} | compare({status=error})`)},
+		{name: "compare() of root spans", path: v.metrics(comparison)},
+		{name: "the same, a minute later", path: later.metrics(comparison)},
 		{name: "slow traces", path: v.search(`{duration>2s}`)},
 		{name: "an absent user", path: v.search(`{span.user.id="none"}`)},
 		{name: "an absent text", path: v.search(`{span.db.statement=~".*deadlock.*"}`)},
