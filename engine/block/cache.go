@@ -60,6 +60,13 @@ func NewCache(limit int64) *Cache {
 	return &Cache{limit: limit}
 }
 
+// Bytes returns about how much memory the cached values take.
+func (c *Cache) Bytes() int64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.values.Size()
+}
+
 func (c *Cache) get(k cacheKey) any {
 	c.mu.Lock()
 	defer c.mu.Unlock()

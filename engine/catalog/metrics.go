@@ -44,6 +44,9 @@ func newMetrics(c *Catalog, reg prometheus.Registerer) (*metrics, error) {
 	all := []prometheus.Collector{m.length, m.age, m.damaged, m.errors, m.indexErrors, m.duration,
 		open("open_blocks", "Open blocks in the cache.", func(n int, _ int64) float64 { return float64(n) }),
 		open("open_blocks_bytes", "Approximate memory used by metadata of open blocks.", func(_ int, size int64) float64 { return float64(size) })}
+	all = append(all, prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "tempod_block_cache_bytes",
+		Help: "Memory used by decoded columns and results of blocks. It grows up to its part of storage.trace.cache_bytes."},
+		func() float64 { return float64(c.cache.Bytes()) }))
 	for i, one := range all {
 		if err := reg.Register(one); err != nil {
 			for _, done := range all[:i] {
