@@ -5,13 +5,16 @@ package main
 import (
 	"bytes"
 	"cmp"
+	"io"
 	"io/fs"
 	"log/slog"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -85,9 +88,19 @@ func (s *slowStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusServiceUnavailable)
 		return
 	}
+	unchunk(r)
 	s.s3.ServeHTTP(&pacedWriter{ResponseWriter: w, total: &s.bytes, due: time.Now()}, r)
 	if r.Method == http.MethodPut && strings.HasSuffix(r.URL.Path, "/meta.json") {
 		s.wrote.Store(new(time.Now()))
+	}
+}
+
+// unchunk removes the signatures from a part of an upload, as Tempo sends it. The S3 server would store them.
+func unchunk(r *http.Request) {
+	size := r.Header.Get("X-Amz-Decoded-Content-Length")
+	if n, err := strconv.ParseInt(size, 10, 64); err == nil && r.URL.Query().Has("partNumber") {
+		r.Body, r.ContentLength = io.NopCloser(httputil.NewChunkedReader(r.Body)), n
+		r.Header.Set("Content-Length", size)
 	}
 }
 
