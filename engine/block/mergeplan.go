@@ -17,7 +17,7 @@ func (m *merger) plan() (int, error) {
 	m.sources, m.rowBytes = m.sources[:0], m.rowBytes[:0]
 	var joins []joinedTrace
 	rows, bytes := 0, int64(0)
-	for rows < m.o.StripeRows && bytes < m.o.StripeBytes {
+	for rows < m.o.StripeRows && bytes < m.stripeBytes(rows) {
 		id, ok := m.nextTrace()
 		if !ok {
 			break
@@ -54,6 +54,13 @@ func (m *merger) plan() (int, error) {
 		return rows, nil
 	}
 	return m.joinTraces(joins)
+}
+
+// stripeBytes returns the size at which a stripe of some rows is full. A stripe of several row groups saves decoding
+// dictionaries again. For long spans that is little of the work, so their stripes end with one row group.
+func (m *merger) stripeBytes(rows int) int64 {
+	const longSpan = 1 << 10
+	return min(m.o.StripeBytes, max(m.w.o.GroupBytes, int64(rows)*longSpan))
 }
 
 // nextTrace returns the lowest trace id at any cursor.

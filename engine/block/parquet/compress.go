@@ -44,6 +44,9 @@ const (
 	maxBlock = 128 << 10
 	// minHuffman is the size below which a table of codes costs more than it saves.
 	minHuffman = 64
+	// textGain bounds compressor.gain for long text. Such a column has most bytes of its block, and each method takes
+	// several times as long on prose as the one before.
+	textGain = 5
 )
 
 // compressor turns pages into zstd frames. It chooses a method for each section by trying all of them on some pages.
@@ -126,22 +129,24 @@ func (c *compressor) appendSection(dst []byte, s section, src content, last bool
 	if len(src.bytes) < c.untried {
 		return c.appendBlocks(dst, huffman, src.bytes, last), huffman
 	}
-	best, sample := c.choices[s], c.sample
-	if s.longText { // repetitions lie far apart
-		sample = max(sample, window/4)
+	best, sample, gain := c.choices[s], c.sample, c.gain
+	if s.longText {
+		sample = max(sample, window/4) // repetitions lie far apart
+		gain = min(gain, textGain)
 	}
 	best.left -= len(src.bytes)
 	if best.left <= 0 {
-		best = choice{c.bestMethod(src.first(sample)), trialPeriod * len(src.bytes)}
+		best = choice{c.bestMethod(src.first(sample), gain), trialPeriod * len(src.bytes)}
 	}
 	c.choices[s] = best
 	return c.appendContent(dst, best.method, src, last), best.method
 }
 
-func (c *compressor) bestMethod(sample content) method {
+// bestMethod returns the cheapest method, unless a more expensive one saves 1/gain of the size.
+func (c *compressor) bestMethod(sample content, gain int) method {
 	best, least := stored, c.size(stored, sample)
 	for m := huffman; int(m) < int(fastest)+len(c.encoders); m++ {
-		if size := c.size(m, sample); size < least-least/c.gain {
+		if size := c.size(m, sample); size < least-least/gain {
 			best, least = m, size
 		}
 	}

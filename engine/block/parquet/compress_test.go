@@ -100,8 +100,28 @@ func TestBestMethod(t *testing.T) {
 		huffman: randomBytes(r, 9000, 8, 9000),
 		fastest: randomBytes(r, 9000, 256, 16),
 	} {
-		if got := min(c.bestMethod(content{bytes: sample}), fastest); got != want {
+		if got := min(c.bestMethod(content{bytes: sample}, c.gain), fastest); got != want {
 			t.Errorf("method %d, want %d", got, want)
+		}
+	}
+}
+
+// A search for repetitions that saves a tenth is worth its time, except in long text.
+func TestLongTextNeedsALargeGain(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	var page []byte
+	ending := randomBytes(r, 600, 256, 1<<30)
+	for range 50 {
+		page = appendPlain(page, String, append(randomBytes(r, 5400, 256, 1<<30), ending...))
+	}
+	for s, want := range map[section]method{{}: fastest, {longText: true}: stored} {
+		c, err := newCompressor(3)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = c.compress(s, page, 0)
+		if got := min(c.choices[s].method, fastest); err != nil || got != want {
+			t.Errorf("%+v: got method %d and the error %v, want %d", s, got, err, want)
 		}
 	}
 }
