@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync/atomic"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
@@ -145,6 +144,7 @@ func (b *Block) indexColumns() error {
 			b.attrs[a] = i
 		}
 	}
+	listsKeys := b.hasManyResources() && listsAllKeys(b.overflow.Fields)
 	for g := range f.Groups {
 		m := &b.meta.Groups[g]
 		if f.Groups[g].Rows != m.Rows {
@@ -152,7 +152,7 @@ func (b *Block) indexColumns() error {
 		}
 		s := &segment{b: b, group: g, columns: make([]columnIndex, len(f.Leaves))}
 		s.info = columnar.Info{Rows: m.Rows, Traces: m.Traces, Start: m.Start, End: m.End, MinID: trace.ID(m.Min), MaxID: trace.ID(m.Max),
-			Unique: true, Bytes: m.Bytes, Fields: b.overflow.Fields}
+			Unique: true, Bytes: m.Bytes, Fields: b.overflow.Fields, ListsTableKeys: listsKeys}
 		b.segments = append(b.segments, s)
 	}
 	return nil
@@ -166,89 +166,6 @@ func (b *Block) Name() string { return b.meta.ID }
 
 // Segments implements columnar.Source.
 func (b *Block) Segments() []columnar.Segment { return b.segments }
-
-// readTables reads all of resources.parquet.
-func (b *Block) readTables(ctx context.Context) (out [2][]trace.Group, err error) {
-	size := b.meta.ResourcesBytes
-	if size > maxResources {
-		return out, fmt.Errorf("%w: %d bytes", parquet.ErrDamaged, size)
-	}
-	raw, err := b.fetch(ctx, b.tablesRange(), new([]byte))
-	if err == nil {
-		err = verify(raw, b.meta.ResourcesCRC)
-	}
-	if err != nil {
-		return out, err
-	}
-	f, _, err := parquet.ParseTail(raw, size)
-	if err != nil {
-		return out, err
-	}
-	want := resourceLeaves()
-	if len(f.Leaves) != len(want) {
-		return out, fmt.Errorf("%w: %d columns", parquet.ErrDamaged, len(f.Leaves))
-	}
-	var cols [4][][]byte
-	for g := range f.Groups {
-		for i, n := range []int{resKind, resSchemaURL, resRaw, resUnknown} {
-			if f.Leaves[n].Name != want[n].Name || f.Leaves[n].Kind != want[n].Kind || f.Leaves[n].Optional {
-				return out, fmt.Errorf("%w: column %s", parquet.ErrDamaged, f.Leaves[n].Name)
-			}
-			if cols[i], err = b.readStrings(f, raw, g, n); err != nil {
-				return out, err
-			}
-		}
-		out[0] = slices.Grow(out[0], len(cols[0]))
-		for r := range cols[0] {
-			k := 0
-			if string(cols[0][r]) == "scope" {
-				k = 1
-			}
-			out[k] = append(out[k], trace.Group{SchemaURL: cols[1][r], Raw: cols[2][r], Unknown: cols[3][r]})
-		}
-	}
-	return out, nil
-}
-
-// readStrings decodes a required text column of a file in memory.
-func (b *Block) readStrings(f *parquet.File, raw []byte, g, n int) ([][]byte, error) {
-	s, err := b.cache.getScratch()
-	if err != nil {
-		return nil, err
-	}
-	defer b.cache.putScratch(s)
-	c, leaf := &f.Groups[g].Chunks[n], &f.Leaves[n]
-	pages, err := f.Pages(g, n, raw, 0)
-	if err != nil {
-		return nil, err
-	}
-	dict := new(parquet.Dict)
-	if c.HasDict() {
-		if dict, err = s.dec.Dict(leaf.Kind, c, raw[c.Start:c.End]); err != nil {
-			return nil, err
-		}
-	}
-	var v parquet.Values
-	if !c.HasDict() {
-		v.Plain.Arena = make([]byte, 0, min(max(c.Uncompressed, 0), maxResources))
-	}
-	for _, p := range pages {
-		if err := s.dec.Page(&v, leaf, c, p, raw[p.At:p.At+int64(p.Size)], dict.Len()); err != nil {
-			return nil, err
-		}
-	}
-	out := make([][]byte, 0, v.Count)
-	for _, k := range v.Codes {
-		out = append(out, dict.Entry(int(k-1)))
-	}
-	for i := range v.Plain.Len() {
-		out = append(out, v.Plain.Entry(i))
-	}
-	if len(out) != f.Groups[g].Rows {
-		return nil, fmt.Errorf("%w: %d values in %d rows", parquet.ErrDamaged, len(out), f.Groups[g].Rows)
-	}
-	return out, nil
-}
 
 // CorruptError reports that the bytes of a block are not what was written.
 type CorruptError struct {

@@ -90,7 +90,8 @@ func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, rows
 	for _, p := range s.plannedLeaves(needs) {
 		switch {
 		case p.leaf == tablesLeaf:
-			if s.b.needsTables() {
+			onlyServices := !needs.Tables && !needs.Spans && s.b.hasManyResources()
+			if s.b.needsTable(scopeTable) || (!onlyServices && s.b.needsTable(resourceTable)) {
 				out = append(out, s.b.tablesRange())
 			}
 		case !needs.Spans && s.isDecoded(p.leaf):

@@ -67,11 +67,13 @@ func (s *segment) Recall(key string) any {
 
 // Table implements columnar.Segment.
 func (s *segment) Table(ctx context.Context, scope columnar.Scope) (*columnar.Table, error) {
-	which := 0
+	which := resourceTable
 	if scope == columnar.ScopeInstrumentation {
-		which = 1
+		which = scopeTable
+	} else if scope == columnar.ScopeService && s.b.hasManyResources() {
+		which = serviceTable
 	}
-	if s.b.needsTables() && s.b.tables.loaded.Load().get(which) == nil {
+	if s.b.needsTable(which) {
 		s.followPlans(ctx, tablesLeaf, s.b.tablesRange())
 	}
 	t, err := s.b.table(ctx, which)
@@ -158,6 +160,9 @@ func (s *segment) Columns(dst []columnar.Column, scope columnar.Scope, key strin
 		if n, ok := s.contentLeaf(); ok {
 			return append(dst, &columnReader{s: s, n: n, t: columnar.Int})
 		}
+	}
+	if scope == columnar.ScopeIntrinsic && key == columnar.KeyService && s.b.hasManyResources() {
+		return append(dst, &serviceReader{columnReader{s: s, n: ColResource, t: columnar.Int, form: directForm}})
 	}
 	if scope != columnar.ScopeSpan {
 		return dst

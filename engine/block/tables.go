@@ -15,93 +15,118 @@ import (
 // a query holds it, so that a query over millions of resources needs memory for few blocks.
 const maxPinnedTable = 2 << 20
 
+// The tables of a block.
+const (
+	resourceTable = iota
+	scopeTable
+	serviceTable // only if the block has many resources
+)
+
 // loadedTables holds the decoded resources.parquet.
 type loadedTables struct {
 	resources weak.Pointer[columnar.Table]
 	pinned    *columnar.Table // the same, unless it is large
 	scopes    *columnar.Table
+	services  services
 	sizes     [2]int // number of resources and scopes
+	size      int64  // memory of the resources
 }
 
-// get returns the resources (0) or scopes (1), or nil if they must be read. t may be nil.
+// get returns a table, or nil if it must be read. t may be nil.
 func (t *loadedTables) get(which int) *columnar.Table {
 	switch {
 	case t == nil:
 		return nil
-	case which == 1:
+	case which == scopeTable:
 		return t.scopes
+	case which == serviceTable:
+		return t.services.table
 	case t.pinned != nil:
 		return t.pinned
 	}
 	return t.resources.Value()
 }
 
-// table returns the resources (0) or scopes (1) of the block.
-func (b *Block) table(ctx context.Context, which int) (*columnar.Table, error) {
-	key := cacheKey{block: b.meta.ID, leaf: cacheResources}
-	if loaded := b.tables.loaded.Load(); loaded != nil && loaded.pinned == nil {
-		b.cache.get(key) // marks it as used
+// table returns a table of the block.
+func (b *Block) table(ctx context.Context, which int) (t *columnar.Table, err error) {
+	if t = b.tables.loaded.Load().get(which); t == nil {
+		if t, err = b.loadTable(ctx, which); err != nil {
+			return nil, err
+		}
 	}
-	if t := b.tables.loaded.Load().get(which); t != nil {
-		return t, nil
+	// A large table enters the cache only if it was read for its own sake.
+	if loaded := b.tables.loaded.Load(); which == resourceTable && loaded.pinned == nil {
+		if key := (cacheKey{block: b.meta.ID, leaf: cacheResources}); b.cache.get(key) != t {
+			b.cache.remove(key) // of an earlier time that the block was open
+			b.cache.putUpTo(key, t, loaded.size, b.cache.limit/2)
+		}
 	}
+	return t, nil
+}
+
+func (b *Block) loadTable(ctx context.Context, which int) (*columnar.Table, error) {
 	select {
 	case b.tables.lock <- struct{}{}:
 		defer func() { <-b.tables.lock }()
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	if t := b.tables.loaded.Load().get(which); t != nil {
+	before := b.tables.loaded.Load()
+	if t := before.get(which); t != nil {
 		return t, nil
 	}
 	tables, size, err := b.decodeTables(ctx)
 	if err != nil {
 		return nil, b.wrapError(ResourcesName, err)
 	}
-	loaded := &loadedTables{resources: weak.Make(tables[0]), scopes: tables[1]}
+	loaded := &loadedTables{resources: weak.Make(tables[0]), scopes: tables[1], size: size}
 	loaded.sizes = [2]int{tables[0].Len(), tables[1].Len()}
 	if size <= maxPinnedTable {
 		loaded.pinned = tables[0]
-	} else {
-		b.cache.remove(key) // of an earlier time that the block was open
-		b.cache.putUpTo(key, tables[0], size, b.cache.limit/2)
+	}
+	if before != nil {
+		loaded.services = before.services
+	} else if b.hasManyResources() {
+		loaded.services, err = servicesOf(tables[0])
+		if err != nil {
+			return nil, b.wrapError(ResourcesName, err)
+		}
 	}
 	b.tables.loaded.Store(loaded)
-	return tables[which], nil
+	return [...]*columnar.Table{tables[0], tables[1], loaded.services.table}[which], nil
 }
 
-// decodeTables returns both tables, and the memory of the resources.
+// decodeTables returns the resources and the scopes, and the memory of the resources.
 func (b *Block) decodeTables(ctx context.Context) (tables [2]*columnar.Table, size int64, err error) {
-	groups, err := b.readTables(ctx)
+	stored, err := b.readTables(ctx)
 	if err != nil {
 		return tables, 0, err
 	}
-	const sizeGroup = 72
-	for _, g := range groups[0] {
-		size += int64(sizeGroup + len(g.Raw))
+	scopes := make([]trace.Group, len(stored.rows[scopeTable]))
+	for i := range scopes { // scopes must not keep the bytes of the resources in memory
+		g := stored.entry(scopeTable, i)
+		scopes[i] = trace.Group{Raw: bytes.Clone(g.Raw), SchemaURL: bytes.Clone(g.SchemaURL), Unknown: bytes.Clone(g.Unknown)}
 	}
-	for i, g := range groups[1] { // scopes must not keep the bytes of the resources in memory
-		groups[1][i] = trace.Group{
-			Raw: bytes.Clone(g.Raw), SchemaURL: bytes.Clone(g.SchemaURL), Unknown: bytes.Clone(g.Unknown),
-		}
+	resource := func(i int) trace.Group { return stored.entry(resourceTable, i) }
+	tables[0], err = columnar.NewResourceTable(len(stored.rows[resourceTable]), resource)
+	if err == nil {
+		tables[1], err = columnar.NewTable(columnar.ScopeInstrumentation, scopes)
 	}
-	for k, scope := range []columnar.Scope{columnar.ScopeResource, columnar.ScopeInstrumentation} {
-		if tables[k], err = columnar.NewTable(scope, groups[k]); err != nil {
-			return tables, 0, fmt.Errorf("%w: %w", parquet.ErrDamaged, err)
-		}
+	if err != nil {
+		return tables, 0, fmt.Errorf("%w: %w", parquet.ErrDamaged, err)
 	}
-	return tables, size, nil
+	return tables, stored.size(), nil
 }
 
 // tableSizes returns the number of resources and scopes.
 func (b *Block) tableSizes(ctx context.Context) ([2]int, error) {
-	if _, err := b.table(ctx, 1); err != nil {
+	if _, err := b.table(ctx, scopeTable); err != nil {
 		return [2]int{}, err
 	}
 	return b.tables.loaded.Load().sizes, nil
 }
 
-// needsTables reports whether table would read resources.parquet for the resources.
-func (b *Block) needsTables() bool {
-	return b.tables.loaded.Load().get(0) == nil && b.meta.ResourcesBytes <= maxResources
+// needsTable reports whether table would read resources.parquet.
+func (b *Block) needsTable(which int) bool {
+	return b.tables.loaded.Load().get(which) == nil && b.meta.ResourcesBytes <= maxResources
 }

@@ -65,6 +65,9 @@ type Info struct {
 	Unique     bool     // no span occurs twice in the segment; true for merged blocks
 	Bytes      int64    // stored size, which estimates the cost of a read
 	Fields     []Field  // every attribute key with its scope and type, including event and link attributes; no intrinsics
+	// ListsTableKeys promises that Fields has every key of resources and scopes that is valid UTF-8. A segment sets it
+	// if that spares reading a large table.
+	ListsTableKeys bool
 }
 
 // Field names a typed column of an attribute.

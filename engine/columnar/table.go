@@ -11,9 +11,10 @@ import (
 
 // Table contains the decoded resources or scopes of a block. Immutable.
 type Table struct {
-	entries []trace.Group
-	attrs   [][]trace.Attr // by entry, in the order received; nil beyond maxDecoded
-	names   []scopeName    // of instrumentation scopes
+	n     int
+	entry func(i int) trace.Group
+	attrs [][]trace.Attr // by entry, in the order received; nil beyond maxDecoded
+	names []scopeName    // of instrumentation scopes
 
 	once     sync.Once
 	services Services
@@ -28,9 +29,23 @@ const maxDecoded = 4096
 // NewTable decodes the entries; scope is ScopeResource or ScopeInstrumentation. It keeps the bytes, which must not
 // change.
 func NewTable(scope Scope, entries []trace.Group) (*Table, error) {
-	t := &Table{entries: entries}
+	return newTable(scope, len(entries), func(i int) trace.Group { return entries[i] })
+}
+
+// NewResourceTable is [NewTable] for n resources that the caller keeps in a form of its own. It does not check those of
+// a large table: malformed ones lack attributes.
+func NewResourceTable(n int, entry func(i int) trace.Group) (*Table, error) {
+	if n > maxDecoded {
+		return &Table{n: n, entry: entry}, nil
+	}
+	return newTable(ScopeResource, n, entry)
+}
+
+func newTable(scope Scope, n int, entry func(i int) trace.Group) (*Table, error) {
+	t := &Table{n: n, entry: entry}
 	var r trace.Resource
-	for i, e := range entries {
+	for i := range n {
+		e := entry(i)
 		if scope == ScopeInstrumentation {
 			var s trace.Scope
 			if err := trace.DecodeScope(e.Raw, &s); err != nil {
@@ -42,7 +57,7 @@ func NewTable(scope Scope, entries []trace.Group) (*Table, error) {
 		if err := trace.DecodeResource(e.Raw, &r); err != nil {
 			return nil, fmt.Errorf("resource %d: %w", i, err)
 		}
-		if len(entries) <= maxDecoded {
+		if n <= maxDecoded {
 			t.attrs = append(t.attrs, slices.Clone(r.Attrs))
 		}
 	}
@@ -57,10 +72,11 @@ type TableEntry struct {
 
 // PickEntries returns a table of some entries of others.
 func PickEntries(entries []TableEntry) *Table {
-	t := &Table{entries: make([]trace.Group, len(entries))}
+	picked := make([]trace.Group, len(entries))
+	t := &Table{n: len(picked), entry: func(i int) trace.Group { return picked[i] }}
 	scopes := slices.ContainsFunc(entries, func(e TableEntry) bool { return e.Table.names != nil })
 	for i, e := range entries {
-		t.entries[i] = e.Table.entries[e.Index]
+		picked[i] = e.Table.entry(e.Index)
 		if scopes || len(entries) <= maxDecoded {
 			t.attrs = append(t.attrs, e.Table.Attrs(e.Index))
 		}
@@ -84,10 +100,10 @@ func JoinTables(tables ...*Table) *Table {
 }
 
 // Len returns the number of entries.
-func (t *Table) Len() int { return len(t.entries) }
+func (t *Table) Len() int { return t.n }
 
 // Entry returns entry i as received.
-func (t *Table) Entry(i int) trace.Group { return t.entries[i] }
+func (t *Table) Entry(i int) trace.Group { return t.entry(i) }
 
 // Attrs returns the attributes of entry i. They are read-only.
 func (t *Table) Attrs(i int) []trace.Attr {
@@ -95,7 +111,7 @@ func (t *Table) Attrs(i int) []trace.Attr {
 		return t.attrs[i]
 	}
 	var r trace.Resource
-	_ = trace.DecodeResource(t.entries[i].Raw, &r) // NewTable has checked it
+	_ = trace.DecodeResource(t.entry(i).Raw, &r) // see NewResourceTable
 	return r.Attrs
 }
 
@@ -114,7 +130,7 @@ func (t *Table) Find(i int, key string) *trace.Value {
 func (t *Table) Value(i int, key string) trace.Value {
 	var found [1]trace.Value
 	if t.attrs == nil {
-		trace.FindResourceAttrs(t.entries[i].Raw, []string{key}, found[:])
+		trace.FindResourceAttrs(t.entry(i).Raw, []string{key}, found[:])
 	} else if v := t.Find(i, key); v != nil {
 		return *v
 	}

@@ -2,33 +2,50 @@ package recent
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
-	"runtime"
-	"strings"
+	"math/rand"
+	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
+	"github.com/ringctl/ringctl/engine/query/search"
+	"github.com/ringctl/ringctl/engine/query/tags"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// A block with a resource for each span gives right results, and does not keep a table that its cache has no room for.
-func TestManyResources(t *testing.T) {
+// spansWithResources returns traces of two spans. Each span has a resource of its own.
+func spansWithResources(r *rand.Rand, spans int) []byte {
 	var b trace.Builder
-	for i := range 5000 {
-		b.SetResource(&trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: []trace.Attr{
-			{Key: []byte("service.name"), Value: trace.StringValue(fmt.Append(nil, "s", i%7))},
-			{Key: []byte("instance"), Value: trace.IntValue(int64(i))},
-			{Key: []byte("command"), Value: trace.StringValue([]byte(strings.Repeat("-v ", 200)))},
-		}})})
+	text := func(s string) trace.Value { return trace.StringValue([]byte(s)) }
+	names := []trace.Value{text("a"), text("b"), text(""), trace.IntValue(1), {}}
+	for i := range spans {
+		id := make([]byte, 32)
+		r.Read(id)
+		attrs := []trace.Attr{
+			{Key: []byte("instance"), Value: text(fmt.Sprintf("%x", id))},
+			{Key: []byte(columnar.ServiceAttr), Value: names[r.Intn(len(names))]},
+			{Key: fmt.Append(nil, "k", r.Intn(3)), Value: trace.IntValue(r.Int63n(3))},
+		}
+		b.SetResource(&trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: attrs})})
 		b.SetScope(&trace.Group{})
-		s := trace.Span{SpanID: trace.SpanID{1}, Start: uint64(querytest.Epoch + 1e9), End: uint64(querytest.Epoch + 1e9)}
-		binary.BigEndian.PutUint64(s.TraceID[:], uint64(i+1))
+		s := trace.Span{StatusCode: trace.StatusCode(r.Intn(3)), Start: uint64(querytest.Epoch + 1 + r.Int63n(60e9))}
+		binary.BigEndian.PutUint64(s.TraceID[:], uint64(i/2)+1)
+		s.SpanID[7], s.ParentID[7], s.End = byte(i%2+1), byte(i%2), s.Start
+		s.Attrs = []trace.Attr{{Key: fmt.Append(nil, "k", 2+r.Intn(2)), Value: trace.IntValue(r.Int63n(3))}}
 		b.AddSpan(&s)
 	}
-	otlp, dir := b.Append(nil), t.TempDir()
+	return b.Append(nil)
+}
+
+// A block with many resources answers from its list of keys and its table of services where it can. Its results are
+// those of the reference, and of a head with the same spans.
+func TestManyResources(t *testing.T) {
+	otlp := spansWithResources(rand.New(rand.NewSource(1)), 4400)
 	reference, err := querytest.NewReference([][]byte{otlp})
 	if err != nil {
 		t.Fatal(err)
@@ -37,25 +54,47 @@ func TestManyResources(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	id := sealed(t, dir, cols, block.WriterOptions{}).Name()
-	for cacheBytes, wantKept := range map[int64]bool{1 << 20: false, 64 << 20: true} {
-		open, err := block.Open(t.Context(), folder{dir: dir}, "t", id, block.OpenOptions{Cache: block.NewCache(cacheBytes)})
-		if err != nil {
-			t.Fatal(err)
-		}
-		var meter columnar.Meter
-		for range 2 {
-			_, err := open.Segments()[0].Table(columnar.WithMeter(t.Context(), &meter), columnar.ScopeResource)
-			if err != nil {
-				t.Fatal(err)
-			}
-			runtime.GC()
-		}
-		if _, reads := meter.Total(); (reads == 1) != wantKept {
-			t.Errorf("with a cache of %d bytes: got %d reads, want the table kept: %v", cacheBytes, reads, wantKept)
-		}
-		req := metrics.Request{Start: querytest.Epoch, End: querytest.Epoch + 60e9, Instant: true}
-		req.Query = `{ resource.instance > 4000 && resource.service.name = "s3" && resource.no = nil } | count_over_time()`
-		checkCount(t.Context(), t, reference, []columnar.Source{open}, req)
+	head, err := NewSource("head", otlp)
+	if err != nil {
+		t.Fatal(err)
 	}
+	stored := sealed(t, t.TempDir(), cols, block.WriterOptions{GroupRows: 1500})
+	if first := stored.Segments()[0]; first.Columns(nil, columnar.ScopeIntrinsic, columnar.KeyService) == nil {
+		t.Fatal("got a block without a table of services, want one with enough resources for it")
+	}
+	req := metrics.Request{Start: querytest.Epoch, End: querytest.Epoch + 60e9, Instant: true}
+	for _, spans := range []string{
+		`{ }`, `{ resource.service.name = "a" }`, `{ .service.name != "a" && status = error }`, `{ .service.name = 1 }`,
+		`{ .k1 = 1 }`, `{ .k2 = 1 }`, `{ .k3 = 1 }`, `{ .k3 != 1 }`, `{ .k3 = nil }`,
+		`{ .k3 != nil }`, `{ resource.k3 = nil }`, `{ resource.k3 != 1 }`, `{ .k3 > .k0 }`,
+	} {
+		req.Query = spans + " | count_over_time()"
+		checkCount(t.Context(), t, reference, []columnar.Source{stored}, req)
+		if got, want := resourceResults(t, stored, spans), resourceResults(t, head, spans); !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: got %.600s, want %.600s", spans, fmt.Sprint(got), fmt.Sprint(want))
+		}
+	}
+	req.Query = "{ nestedSetParent < 0 } | compare({ status = error })"
+	reference.CheckCompare(t, []columnar.Source{stored}, req, 10_000)
+}
+
+// resourceResults returns what several kinds of queries say about the resources of some spans.
+func resourceResults(t *testing.T, source columnar.Source, spans string) []any {
+	sources := []columnar.Source{source}
+	req := metrics.Request{
+		Query: spans + " | rate() by (resource.service.name, .k3)", Start: querytest.Epoch, End: querytest.Epoch + 60e9,
+	}
+	plan, err1 := metrics.Prepare(req)
+	counted, err2 := metrics.Run(t.Context(), sources, req)
+	found, err3 := search.Run(t.Context(), sources, search.Request{Query: spans, Limit: 10_000})
+	keys, err4 := tags.Keys(t.Context(), sources, tags.Request{Query: spans})
+	values, err5 := tags.Values(t.Context(), sources, tags.ValuesRequest{Tag: "resource.service.name", Query: spans})
+	if err := errors.Join(err1, err2, err3, err4, err5); err != nil {
+		t.Fatalf("%s: %v", spans, err)
+	}
+	services := map[trace.ID][]search.ServiceStats{}
+	for _, tr := range found.Traces {
+		services[tr.ID] = slices.Clone(tr.Services)
+	}
+	return []any{keys.Scopes, values.Values, querytest.Series(t, plan, counted), services}
 }

@@ -254,8 +254,20 @@ func (l *comparison) prepareRow(s *Scan, st *comparisonState) {
 
 // tableSet returns the matching entries of the resource or scope table.
 func (l *comparison) tableSet(s *Scan) (*codeSet, error) {
-	scope := s.TableScope(l.attr)
-	t, err := s.Table(scope)
+	matches := func(v Value) bool {
+		if l.matcher == nil {
+			return v.Set != l.absent
+		}
+		return l.matcher.value(v)
+	}
+	if s.lacksResourceKey(l.attr) { // one entry stands for all
+		set := newCodeSet(1)
+		if matches(Value{}) {
+			set.add(0)
+		}
+		return set, nil
+	}
+	t, err := s.Table(s.TableScope(l.attr))
 	if err != nil {
 		return nil, err
 	}
@@ -268,8 +280,7 @@ func (l *comparison) tableSet(s *Scan) (*codeSet, error) {
 		if i&1023 == 1023 && s.Context.Err() != nil {
 			return nil, s.Context.Err()
 		}
-		v := TableValue(t, i, l.attr)
-		if l.matcher == nil && v.Set != l.absent || l.matcher != nil && l.matcher.value(v) {
+		if matches(TableValue(t, i, l.attr)) {
 			set.add(uint32(i))
 		}
 	}

@@ -193,6 +193,9 @@ const maxTableValues = 4096
 
 // tableGetter evaluates the attribute once per entry of the table.
 func (s *Scan) tableGetter(a *traceql.Attr, within columnar.Bitmap) (Getter, error) {
+	if s.lacksResourceKey(a) {
+		return func(uint32) Value { return Value{} }, nil
+	}
 	scope := s.TableScope(a)
 	t, err := s.Table(scope)
 	if err != nil {

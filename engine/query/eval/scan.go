@@ -29,6 +29,7 @@ type Scan struct {
 	traces      *columnar.Traces
 	traceOfRow  []uint32 // trace by row, created on first use
 	tables      [3]*columnar.Table
+	lastTables  [3]*columnar.Table // of the last segment; the next probably has the same, which no cache may hold
 	cols        map[ColumnKey]*ColumnSet
 	comparisons map[*comparison]*comparisonState
 	nested      *nestedSet
@@ -102,7 +103,7 @@ func (s *Scan) Begin(ctx context.Context, seg columnar.Segment, live columnar.Bi
 	s.Context, s.seg, s.Info, s.Len = ctx, seg, seg.Info(), seg.Info().Rows
 	s.traces, s.nested, s.sum, s.bitmapsUsed = nil, nil, nil, 0
 	s.traceOfRow = s.traceOfRow[:0]
-	s.tables = [3]*columnar.Table{}
+	s.tables, s.lastTables = [3]*columnar.Table{}, s.tables
 	s.selected, s.live, s.nearHidden = live, nil, false
 }
 

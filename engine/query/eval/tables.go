@@ -1,6 +1,9 @@
 package eval
 
 import (
+	"slices"
+	"unicode/utf8"
+
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
@@ -22,6 +25,13 @@ func (s *Scan) TableScope(a *traceql.Attr) columnar.Scope {
 		return s.ServiceScope()
 	}
 	return columnar.ScopeResource
+}
+
+// lacksResourceKey reports whether the metadata shows that the table of an attribute does not have it.
+func (s *Scan) lacksResourceKey(a *traceql.Attr) bool {
+	isKey := func(f columnar.Field) bool { return f.Scope == columnar.ScopeResource && f.Key == a.Name }
+	return s.Info.ListsTableKeys && s.TableScope(a) == columnar.ScopeResource && utf8.ValidString(a.Name) &&
+		!slices.ContainsFunc(s.Info.Fields, isKey)
 }
 
 // Table returns the table of a scope, see [columnar.Segment].

@@ -88,7 +88,8 @@ func (c *keyCollector) complete(*eval.Scan) (bool, error) { return false, nil }
 // visit adds the keys of the rows (nil: all in the segment).
 func (c *keyCollector) visit(s *eval.Scan, rows columnar.Bitmap) (done bool, err error) {
 	for _, scope := range [...]columnar.Scope{columnar.ScopeResource, columnar.ScopeInstrumentation} {
-		if c.wants(scope) {
+		listed := rows == nil && s.Info.ListsTableKeys
+		if c.wants(scope) && !listed {
 			if err := c.tableKeys(s, scope, rows); err != nil {
 				return false, err
 			}
