@@ -81,34 +81,84 @@ type occurrence struct {
 	number uint32
 }
 
-// With one bit per bitsPerID ids, few different ids share a bit. maxIDBits limits the memory to two bitmaps of 16 MB;
-// with more ids, more are compared.
+// The ids are compared in ranges of about idsPerSample × samplesPerRange. With bitsPerID bits for each, few different
+// ids share a bit, and the bits of a range stay in the processor's cache.
 const (
-	bitsPerID = 32
-	maxIDBits = 27
+	idsPerSample    = 512
+	samplesPerRange = 32
+	bitsPerID       = 32
+	maxIDBits       = 27 // limits a bitmap to 16 MB; with more ids, more are compared
 )
 
-// numberSharedIDs numbers the traces that several of the segments have, starting from sharedTraces. A first pass marks
-// the bits that several ids have; a second one compares only the ids with such a bit.
+// numberSharedIDs numbers the traces that several of the segments have, starting from sharedTraces.
 func numberSharedIDs(ctx context.Context, segments []*segment, sharedTraces int) (int, error) {
-	n := 0
-	for _, p := range segments {
+	var samples []trace.ID
+	for order, p := range segments {
 		t, err := p.load(ctx)
 		if err != nil {
 			return 0, err
 		}
-		n += len(t.IDs)
+		for i := order * 197 % idsPerSample; i < len(t.IDs); i += idsPerSample { // small segments take turns
+			samples = append(samples, t.IDs[i])
+		}
 	}
-	shift := 64 - min(maxIDBits, bits.Len(uint(n*bitsPerID)))
-	if err := budget.FromContext(ctx).Take(1 << (64 - shift) / 4); err != nil { // two bitmaps
-		return 0, err
-	}
-	once, twice := columnar.NewBitmap(1<<(64-shift)), columnar.NewBitmap(1<<(64-shift))
-	for _, p := range segments {
-		for i := range p.traces.IDs {
-			if i&4095 == 0 && ctx.Err() != nil {
-				return 0, ctx.Err()
+	slices.SortFunc(samples, compareIDs)
+	r := idRange{segments: segments, from: make([]int, len(segments)), to: make([]int, len(segments))}
+	r.memory = budget.FromContext(ctx).Part()
+	for next := samplesPerRange; ; next += samplesPerRange {
+		last := next >= len(samples)
+		for i, p := range segments {
+			rest := p.traces.IDs[r.to[i]:]
+			n := len(rest)
+			if !last {
+				n = countBefore(rest, samples[next])
 			}
+			r.from[i], r.to[i] = r.to[i], r.to[i]+n
+		}
+		if err := cmp.Or(ctx.Err(), r.findRepeats()); err != nil {
+			return 0, err
+		}
+		var err error
+		if sharedTraces, err = numberShared(ctx, r.occurrences, sharedTraces); err != nil || last {
+			return sharedTraces, err
+		}
+	}
+}
+
+// countBefore returns how many of some ascending ids are lower than another.
+func countBefore(ids []trace.ID, end trace.ID) (n int) {
+	if len(ids) > 0 && compareIDs(ids[0], end) < 0 {
+		n, _ = slices.BinarySearchFunc(ids, end, compareIDs)
+	}
+	return n
+}
+
+// idRange is a range of trace ids in some segments.
+type idRange struct {
+	segments    []*segment
+	from, to    []int // numbers of the traces, by segment
+	bits        columnar.Bitmap
+	memory      *budget.Budget // of bits
+	occurrences []occurrence
+}
+
+// findRepeats lists the occurrences of the ids that may be repeated. A first pass marks the bits that several ids have;
+// a second one takes the ids with such a bit.
+func (r *idRange) findRepeats() error {
+	n := 2 // for at least one word
+	for i := range r.segments {
+		n += r.to[i] - r.from[i]
+	}
+	shift := 64 - min(maxIDBits, bits.Len(uint(n*bitsPerID-1)))
+	words := 1 << (64 - shift - 6)
+	if err := r.memory.Set(16 * int64(words)); err != nil {
+		return err
+	}
+	r.bits = append(r.bits[:0], make(columnar.Bitmap, 2*words)...)
+	r.occurrences = r.occurrences[:0]
+	once, twice := r.bits[:words], r.bits[words:]
+	for order, p := range r.segments {
+		for i := r.from[order]; i < r.to[order]; i++ {
 			bit := bitOf(&p.traces.IDs[i], shift)
 			if once.Has(bit) {
 				twice.Set(bit)
@@ -116,18 +166,14 @@ func numberSharedIDs(ctx context.Context, segments []*segment, sharedTraces int)
 			once.Set(bit)
 		}
 	}
-	var occurrences []occurrence
-	for order, p := range segments {
-		for i := range p.traces.IDs {
-			if i&4095 == 0 && ctx.Err() != nil {
-				return 0, ctx.Err()
-			}
+	for order, p := range r.segments {
+		for i := r.from[order]; i < r.to[order]; i++ {
 			if twice.Has(bitOf(&p.traces.IDs[i], shift)) {
-				occurrences = append(occurrences, occurrence{p.traces.IDs[i], p, order, uint32(i)})
+				r.occurrences = append(r.occurrences, occurrence{p.traces.IDs[i], p, order, uint32(i)})
 			}
 		}
 	}
-	return numberShared(ctx, occurrences, sharedTraces)
+	return nil
 }
 
 func bitOf(id *trace.ID, shift int) uint32 {
