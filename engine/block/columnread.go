@@ -356,6 +356,9 @@ func (s *segment) readPages(ctx context.Context, n int, within columnar.Bitmap, 
 		if known != nil && known[i].Size() > 0 {
 			return &known[i], nil
 		}
+		if keep == nil && r.partial && within != nil && sc.dec.LacksRows(leaf, ch, *p, buf[p.At-from:], within) {
+			return nil, nil
+		}
 		if keep == nil || borrow {
 			return sc.dec.BorrowBody(ch, *p, buf[p.At-from:])
 		}
@@ -403,7 +406,8 @@ func missingPages(pages []parquet.PageInfo, within columnar.Bitmap, known []parq
 func (s *segment) pagesKey(n int) cacheKey { return s.key(n + cachePages) }
 
 // decode decodes the pages with a row in within and passes the values to use. If
-// pages are missing, it also lists the rows of columns without nulls.
+// pages are missing, it also lists the rows of columns without nulls. body returns nil for a page in which no row
+// of within has a value.
 func (s *segment) decode(ctx context.Context, sc *scratch, r *rawColumn, n int, pages []parquet.PageInfo, within columnar.Bitmap, body func(i int) (*parquet.Body, error), use func(*rawColumn) error) error {
 	ch, entries := s.chunk(n), 0
 	if r.dict != nil {
@@ -423,7 +427,7 @@ func (s *segment) decode(ctx context.Context, sc *scratch, r *rawColumn, n int, 
 		before := r.v.Mark()
 		b, err := body(i)
 		switch {
-		case err != nil:
+		case err != nil || b == nil:
 		case r.partial && r.leaf.List == "":
 			err = sc.dec.DecodeSelected(r.v, r.leaf, ch, *p, b, entries, within)
 		default:

@@ -37,6 +37,12 @@ func formatValues(v *Values, first, from, to int) (out []string) {
 // TestDecodeRows checks that decoding some rows of a page equals those rows of the
 // whole page.
 func TestDecodeRows(t *testing.T) {
+	skipped := 0
+	defer func() {
+		if skipped == 0 {
+			t.Error("got no page that its levels ruled out, want some")
+		}
+	}()
 	for seed := range uint64(4) {
 		rng := rand.New(rand.NewPCG(seed, 2))
 		n := PageValues + rng.IntN(12000)
@@ -76,6 +82,7 @@ func TestDecodeRows(t *testing.T) {
 					t.Fatal(err)
 				}
 				checkSelected(t, rng, l, c, p, &b, &whole)
+				skipped += checkLacksRows(t, rng, d, l, c, p, file[p.At:], &whole)
 				for range 12 {
 					from := p.First + rng.IntN(p.Rows)
 					to := from + 1 + rng.IntN(min(p.Rows, 1+1<<rng.IntN(13)))
@@ -114,6 +121,31 @@ func checkSelected(t *testing.T, rng *rand.Rand, l *Leaf, c *ChunkInfo, p PageIn
 	if got := formatValues(&some, 0, 0, 1<<30); !slices.Equal(got, want) || some.Count != len(want) {
 		t.Fatalf("column %s, one row in %d: got %d values %.300q, want %.300q", l.Name, oneIn, some.Count, got, want)
 	}
+}
+
+// checkLacksRows tests the rows without a value, alone and with one that has one. It returns 1 if the page can tell.
+func checkLacksRows(
+	t *testing.T, rng *rand.Rand, d *Decoder, l *Leaf, c *ChunkInfo, p PageInfo, page []byte, whole *Values,
+) int {
+	t.Helper()
+	rows := slices.Repeat([]uint64{^uint64(0)}, (p.First+p.Rows+63)/64)
+	for _, row := range whole.Rows {
+		rows[row/64] &^= 1 << (row % 64)
+	}
+	if !d.LacksRows(l, c, p, page, rows) {
+		return 0
+	}
+	damaged := slices.Clone(page[:p.Size])
+	damaged[p.Size-1] ^= 1
+	if d.LacksRows(l, c, p, damaged, rows) {
+		t.Fatalf("column %s: a damaged page was ruled out, want it read", l.Name)
+	}
+	row := whole.Rows[rng.IntN(len(whole.Rows))]
+	rows[row/64] |= 1 << (row % 64)
+	if d.LacksRows(l, c, p, page, rows) {
+		t.Fatalf("column %s: a page was ruled out although row %d has a value", l.Name, row)
+	}
+	return 1
 }
 
 // FuzzDecodeRows checks that decoding some rows of any valid page equals those rows

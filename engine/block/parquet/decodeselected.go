@@ -48,10 +48,7 @@ type selection struct {
 func (s *selection) addRun(first, n int, present []byte) {
 	rows, places, values := s.rows, s.places, s.values
 	for at := 0; at < n; at += 64 {
-		has := ^uint64(0) >> max(at+64-n, 0)
-		if present != nil {
-			has &= loadWord(present, at/8)
-		}
+		has := presentWord(present, at, n)
 		for hits := has & bitsFrom(s.wanted, first+at); hits != 0; hits &= hits - 1 {
 			rows = append(rows, uint32(first+at+bits.TrailingZeros64(hits)))
 			places = append(places, uint32(values+bits.OnesCount64(has&(hits^(hits-1)))-1))
@@ -61,14 +58,24 @@ func (s *selection) addRun(first, n int, present []byte) {
 	s.rows, s.places, s.values = rows, places, values
 }
 
-// loadWord returns the 8 bytes at a position, with zeros for those beyond the end.
-func loadWord(b []byte, at int) uint64 {
-	if at+8 <= len(b) {
-		return binary.LittleEndian.Uint64(b[at:])
+// presentWord returns the rows with a value among the 64 from a position of a run on; see selection.addRun.
+func presentWord(present []byte, at, n int) uint64 {
+	has := ^uint64(0) >> max(at+64-n, 0)
+	if present != nil {
+		has &= loadWord(present, at>>3)
 	}
-	var word [8]byte
-	copy(word[:], b[at:])
-	return binary.LittleEndian.Uint64(word[:])
+	return has
+}
+
+// loadWord returns the 8 bytes at a position, with zeros for those beyond the end.
+func loadWord(b []byte, at int) (word uint64) {
+	if b = b[at:]; len(b) >= 8 {
+		return binary.LittleEndian.Uint64(b)
+	}
+	for i, x := range b {
+		word |= uint64(x) << (8 * i)
+	}
+	return word
 }
 
 // bitsFrom returns the 64 bits from a position on, with zeros for those beyond the end.

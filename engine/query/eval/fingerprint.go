@@ -2,6 +2,7 @@ package eval
 
 import (
 	"math"
+	"slices"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -13,8 +14,12 @@ import (
 // Fingerprint identifies the value of a label, alike on all nodes. It is never 0, and its high
 // bits are spread evenly.
 func Fingerprint(v *trace.Value) uint64 {
-	const odd = 0x9E3779B97F4A7C15
-	h := (xxhash.Sum64(v.Bytes)+uint64(v.Kind))*odd + uint64(v.Int)
+	const odd, hashOfNothing = 0x9E3779B97F4A7C15, 0xEF46DB3751D8E999
+	h := uint64(hashOfNothing)
+	if len(v.Bytes) > 0 {
+		h = xxhash.Sum64(v.Bytes)
+	}
+	h = (h+uint64(v.Kind))*odd + uint64(v.Int)
 	return max((h^h>>32)*odd, 1)
 }
 
@@ -23,15 +28,15 @@ func Fingerprint(v *trace.Value) uint64 {
 func (s *Scan) NumberValues(
 	a *traceql.Attr, within columnar.Bitmap, rows, dst []uint32, number func(trace.Value) uint32,
 ) error {
-	get, err := s.AttributeGetter(a, within)
+	c, err := s.soleColumn(a, within)
+	get := func(row uint32) Value { return TableValue(c.table, int(c.Codes[row]), a) }
+	if err == nil && c.table == nil {
+		get, err = s.AttributeGetter(a, within)
+	}
 	if err != nil {
 		return err
 	}
 	get = s.Elements.Choose(s.Context, a, get)
-	c, err := s.soleColumn(a, within)
-	if err != nil {
-		return err
-	}
 	of := func(row, entry uint32) uint32 {
 		switch {
 		case c.typ == columnar.Nil || entry == noEntry || (c.Dict != nil && c.Codes[entry] == 0):
@@ -47,7 +52,15 @@ func (s *Scan) NumberValues(
 	}
 	s.numbers = append(s.numbers[:0], make([]uint32, c.codes+1)...)
 	known, codes := s.numbers, c.Codes // number+1 by code; the last is for rows without an entry
-	for i, entry := range c.entries(rows, dst) {
+	entries := c.entries(rows, dst)
+	for i := 0; ; i++ {
+		if c.codes > 0 {
+			i += knownNumbers(dst[i:], entries[i:], codes, known)
+		}
+		if i == len(entries) {
+			return s.Context.Err()
+		}
+		entry := entries[i]
 		code := uint32(c.codes)
 		if entry != noEntry {
 			if c.codes == 0 {
@@ -64,7 +77,18 @@ func (s *Scan) NumberValues(
 		}
 		dst[i] = n - 1
 	}
-	return s.Context.Err()
+}
+
+// knownNumbers sets the numbers of entries up to the first whose code has none yet, and returns how many it set.
+func knownNumbers(dst, entries, codes, known []uint32) int {
+	dst = dst[:len(entries)]
+	for i, entry := range entries {
+		if uint(entry) >= uint(len(codes)) || known[codes[entry]] == 0 {
+			return i
+		}
+		dst[i] = known[codes[entry]] - 1
+	}
+	return len(entries)
 }
 
 // soleColumn is the one column that determines an attribute. Its vector is empty if there is none.
@@ -72,6 +96,7 @@ type soleColumn struct {
 	*columnar.Vector
 	codes  int              // number of different codes if equal codes mean equal values, and otherwise 0
 	typ    columnar.Type    // unless it is Nil, the values are those of the column
+	table  *columnar.Table  // unless it is nil, the codes are its entries
 	traces *columnar.Traces // unless it is nil, the column has an entry for each trace
 }
 
@@ -88,6 +113,10 @@ func (c *soleColumn) entries(rows, buf []uint32) []uint32 {
 		}
 	case c.Rows == nil:
 		return rows
+	case slices.Equal(c.Rows, rows):
+		for i := range buf {
+			buf[i] = uint32(i)
+		}
 	default:
 		cursor := c.Cursor()
 		for i, row := range rows {
@@ -113,7 +142,7 @@ func (s *Scan) soleColumn(a *traceql.Attr, within columnar.Bitmap) (c soleColumn
 			return c, err
 		}
 		v, err := s.Entries(s.TableScope(a), within)
-		return soleColumn{Vector: v, codes: t.Len()}, err
+		return soleColumn{Vector: v, codes: t.Len(), table: t}, err
 	case byTrace:
 		return s.rootColumn(a.Intrinsic)
 	default:
@@ -142,8 +171,9 @@ func (s *Scan) soleColumn(a *traceql.Attr, within columnar.Bitmap) (c soleColumn
 // rootColumn is soleColumn for a property of traces.
 func (s *Scan) rootColumn(i traceql.Intrinsic) (soleColumn, error) {
 	none := soleColumn{Vector: new(columnar.Vector)}
-	if (i != traceql.TraceRootName && i != traceql.TraceRootService) || s.traces.Perm != nil {
-		return none, nil
+	traces, err := s.Traces()
+	if err != nil || (i != traceql.TraceRootName && i != traceql.TraceRootService) || traces.Perm != nil {
+		return none, err
 	}
 	sum, err := s.TraceSummaries(nil)
 	if err != nil {
@@ -156,5 +186,5 @@ func (s *Scan) rootColumn(i traceql.Intrinsic) (soleColumn, error) {
 	if v == nil || v.Dict == nil || v.Rows != nil || v.Present != nil {
 		return none, nil
 	}
-	return soleColumn{Vector: v, codes: v.Dict.Len() + 1, traces: s.traces}, nil
+	return soleColumn{Vector: v, codes: v.Dict.Len() + 1, traces: traces}, nil
 }

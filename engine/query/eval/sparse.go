@@ -10,8 +10,10 @@ import (
 // The methods below let a loop over thousands of attributes cost what their values cost.
 
 // SparseRows appends, in ascending order, the rows of within that may have an attribute. It returns false if the
-// columns of the attribute do not list their rows, or are too large to read at once.
-func (s *Scan) SparseRows(dst []uint32, a *traceql.Attr, within columnar.Bitmap) (_ []uint32, sparse bool, _ error) {
+// columns of the attribute do not list their rows, list more than most of them, or are too large to read at once.
+func (s *Scan) SparseRows(
+	dst []uint32, a *traceql.Attr, within columnar.Bitmap, most int,
+) (_ []uint32, sparse bool, _ error) {
 	if (&comparison{attr: a}).strategy() != bySpan || s.textColumns(a).batches() != nil {
 		return dst, false, nil
 	}
@@ -24,6 +26,9 @@ func (s *Scan) SparseRows(dst []uint32, a *traceql.Attr, within columnar.Bitmap)
 		for _, row := range v.Rows {
 			if within.Has(row) {
 				dst = append(dst, row)
+			}
+			if len(dst)-first > most {
+				return dst[:first], false, nil
 			}
 		}
 	}

@@ -79,7 +79,7 @@ func rankAttrs(l *FunctionResult) []*comparedAttr {
 	var x settler
 	for _, a := range attrs {
 		for i := range spans {
-			a.sides[i].settle(&x)
+			x.settle(&a.sides[i])
 			spans[i] = max(spans[i], sum(a.sides[i].Counts))
 		}
 	}
@@ -99,13 +99,13 @@ func (a *comparedAttr) measure(spans [len(sides)]float64, x *settler) {
 	for i, sign := range [...]float64{1, -1} {
 		side := a.sides[i]
 		side.shorten(differences.Dropped)
-		side.settle(x)
+		x.settle(&side)
 		for k, f := range side.Fingerprints {
 			differences.add(tallied{f, sign * (side.Counts[k] / max(spans[i], 1))})
 		}
 		ofAny += sign * (sum(side.Counts) / max(spans[i], 1))
 	}
-	differences.settle(x)
+	x.settle(&differences)
 	a.difference = math.Abs(ofAny)
 	for _, d := range differences.Counts {
 		a.difference = max(a.difference, math.Abs(d))

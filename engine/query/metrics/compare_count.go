@@ -24,13 +24,16 @@ type comparisonCounter struct {
 	mu       sync.Mutex
 	attrs    map[string]*[len(sides)]groupCounts
 	tallies  []*Tally
+	settler  settler
 	tallied  int   // at least the values in tallies
 	series   int   // in attrs
 	labels   int64 // bytes of their labels
 	tallyAll bool  // there were too many series
 
 	// Memory for the current attribute.
-	chosen  [len(sides)][]uint32
+	chosen  [len(sides)][]uint32 // numbers; a part of all or some
+	some    [len(sides)][]uint32
+	all     []uint32  // 1, 2, 3, …
 	counts  []float64 // by cell
 	values  []tallied
 	targets []int32     // positions in steps, by cell
@@ -42,7 +45,7 @@ type comparisonCounter struct {
 type groupCounts struct {
 	comparedGroup
 	skipped bool      // by a second pass
-	only    *valueSet // values that may get a series
+	only    *valueSet // values that may get a series; nil: all
 	tally   *Tally    // replaces the fields below
 
 	series map[uint64]*valueSeries // by fingerprint
@@ -118,37 +121,48 @@ func (c *comparisonCounter) chooseValues(g *groupCounts, a *extractedAttr, in co
 	if g.skipped {
 		return
 	}
-	c.chosen[side] = g.only.appendNumbers(c.chosen[side][:0], a.fingerprints)
+	if g.only != nil {
+		c.some[side] = g.only.appendNumbers(c.some[side][:0], a.fingerprints)
+		c.chosen[side] = c.some[side]
+	} else {
+		for len(c.all) < len(a.fingerprints) {
+			c.all = append(c.all, uint32(len(c.all)+1))
+		}
+		c.chosen[side] = c.all[:len(a.fingerprints)]
+	}
 	if len(c.chosen[side]) <= c.keep && c.hasSeries(g) {
 		return
 	}
 	if len(c.counts) == 0 {
 		c.counts = append(c.counts, make([]float64, cells(a))...)
-		for i, counts := 0, c.counts; i < len(in.numbers); i++ {
-			counts[cell(in.numbers[i], in.rows[i].side)] += in.rows[i].weight
-		}
+		in.count(c.counts)
 	}
-	values := c.values[:0]
-	for _, number := range c.chosen[side] {
-		if count := c.counts[cell(number, side)]; count > 0 {
-			values = append(values, tallied{a.fingerprints[number-1], count})
-		}
-	}
-	c.values = values
+	c.values = appendCounted(c.values[:0], a.fingerprints, c.chosen[side], c.counts[side:])
+	values := c.values
 	switch {
 	case len(values) <= c.keep && c.hasSeries(g):
 	case len(values) == 0 && g.only == nil: // with candidates, only a tally tells that the total is missing
 	case c.p.req.Tally:
 		c.startTally(g)
 		c.tallied -= g.tally.pending
-		g.tally.add(values...)
+		g.tally.addAll(&c.settler, values)
 		c.tallied += g.tally.pending
 	default:
 		var t Tally
-		t.add(values...)
-		t.settle(new(settler))
+		t.addAll(&c.settler, values)
+		c.settler.settle(&t)
 		c.chosen[side], g.cut = newValueSet(t.top(c.keep), 0).appendNumbers(nil, a.fingerprints), true
 	}
+}
+
+// appendCounted appends the values with some numbers, unless their count is 0. counts starts at the cell of a side.
+func appendCounted(dst []tallied, fingerprints []uint64, numbers []uint32, counts []float64) []tallied {
+	for _, number := range numbers {
+		if count := counts[cell(number, 0)]; count > 0 {
+			dst = append(dst, tallied{fingerprints[number-1], count})
+		}
+	}
+	return dst
 }
 
 // addToSeries adds the rows of the sides that have series.
@@ -174,17 +188,13 @@ func (c *comparisonCounter) addToSeries(
 			targets[cell(number, side)] = unknown
 		}
 	}
-	for i, number := range in.numbers {
-		row := &in.rows[i]
-		target := &targets[cell(number, row.side)]
-		if *target == unknown {
-			s := c.seriesOf(&groups[row.side], a, number)
-			if s.label == nil {
-				unlabelled = append(unlabelled, unlabelledSeries{s, number})
-			}
-			*target, steps = int32(len(steps)), append(steps, s.counts)
+	for in = in.addTo(targets, steps); len(in.numbers) > 0; in = in.addTo(targets, steps) {
+		number, side := in.numbers[0], in.rows[0].side
+		s := c.seriesOf(&groups[side], a, number)
+		if s.label == nil {
+			unlabelled = append(unlabelled, unlabelledSeries{s, number})
 		}
-		steps[max(*target, int32(row.side))][row.step] += row.weight
+		targets[cell(number, side)], steps = int32(len(steps)), append(steps, s.counts)
 	}
 	c.steps, c.targets = steps, targets
 	return unlabelled
@@ -247,7 +257,7 @@ func (c *comparisonCounter) limit(groups *[len(sides)]groupCounts) {
 		}
 	}
 	if c.tallied > 2*maxTallied {
-		limitTallies(c.tallies)
+		limitTallies(&c.settler, c.tallies)
 		c.tallied = talliedValues(c.tallies)
 	}
 }
@@ -277,7 +287,7 @@ func (c *comparisonCounter) finish(out *FunctionResult) {
 	if c.p.req.Tally {
 		out.TallyAbove = c.keep
 	}
-	limitTallies(c.tallies)
+	limitTallies(&c.settler, c.tallies)
 	for _, name := range slices.Sorted(maps.Keys(c.attrs)) {
 		for i := range sides {
 			if g := &c.attrs[name][i]; g.tally != nil {

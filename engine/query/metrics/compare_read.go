@@ -197,8 +197,8 @@ func (x *extractor) patternOf(a *extractedAttr) *pattern {
 func (x *extractor) chooseRows(attr *traceql.Attr) (_ []uint32, err error) {
 	var sparse bool
 	x.current.places = nil
-	x.sparse, sparse, err = x.s.SparseRows(x.sparse[:0], attr, x.within)
-	if err != nil || !sparse || 4*len(x.sparse) > len(x.rows) {
+	x.sparse, sparse, err = x.s.SparseRows(x.sparse[:0], attr, x.within, len(x.rows)/4)
+	if err != nil || !sparse {
 		return x.rows, err
 	}
 	x.places = x.places[:0]

@@ -21,15 +21,39 @@ type countedRows struct {
 	numbers []uint32
 }
 
+// count adds the rows to the counts of their cells.
+func (c countedRows) count(counts []float64) {
+	rows := c.rows[:len(c.numbers)]
+	for i, number := range c.numbers {
+		counts[cell(number, rows[i].side)] += rows[i].weight
+	}
+}
+
+// addTo adds each row to the series that is the target of its cell, and returns the rows from the first one with a
+// negative target on. The target 0 stands for the number of the side.
+func (c countedRows) addTo(targets []int32, series [][]float64) countedRows {
+	rows := c.rows[:len(c.numbers)]
+	for i, number := range c.numbers {
+		row := &rows[i]
+		target := targets[cell(number, row.side)]
+		if target < 0 {
+			return countedRows{rows[i:], c.numbers[i:]}
+		}
+		series[max(target, int32(row.side))][row.step] += row.weight
+	}
+	return countedRows{}
+}
+
 // comparedRows places the rows of an extract in a query. It reuses its memory for the next extract.
 type comparedRows struct {
 	all         []comparedRow
-	first, last uint32 // steps of the rows within the range
+	first, last uint32   // steps of the rows within the range
+	places      []uint32 // of the side and the step of each row among the sums of a value; empty with weights
 
 	// combined holds the rows of each pattern. Those that are not computed yet have none.
 	combined []countedRows
 	some     countedRows
-	sums     []float64
+	sums     []uint32
 }
 
 // set finds the step and the side of each row.
@@ -49,6 +73,12 @@ func (r *comparedRows) set(p *Plan, x *extract, selected []bool) {
 			row.weight = x.weights[i]
 		}
 		r.all = append(r.all, row)
+	}
+	r.places = r.places[:0]
+	if x.weights == nil {
+		for _, row := range r.all {
+			r.places = append(r.places, row.side*(r.last-r.first+1)+max(row.step, r.first)-r.first)
+		}
 	}
 	for i := range r.combined {
 		r.combined[i].reset()
@@ -78,7 +108,7 @@ func (r *comparedRows) of(a *extractedAttr) countedRows {
 func (r *comparedRows) ofPattern(p *pattern) countedRows {
 	steps := int(r.last - r.first + 1)
 	size := int(cell(uint32(p.values+1), 0)) * steps
-	if size > 4*len(r.all) { // few rows would be combined
+	if size > 4*len(r.places) { // few rows would be combined, or they have weights
 		r.some.numbers = slices.Grow(r.some.numbers[:0], len(p.numbers))[:len(p.numbers)]
 		for i, number := range p.numbers {
 			r.some.numbers[i] = uint32(number)
@@ -92,16 +122,16 @@ func (r *comparedRows) ofPattern(p *pattern) countedRows {
 	if len(out.rows) > 0 {
 		return *out
 	}
-	r.sums = append(r.sums[:0], make([]float64, size)...)
-	for i, sums, rows := 0, r.sums, r.all[:len(p.numbers)]; i < len(rows); i++ {
-		row := &rows[i]
-		sums[int(cell(uint32(p.numbers[i]), row.side))*steps+int(max(row.step, r.first)-r.first)] += row.weight
+	r.sums = append(r.sums[:0], make([]uint32, size)...)
+	sums, places, ofValue := r.sums, r.places[:len(p.numbers)], cell(1, 0)*uint32(steps)
+	for i, number := range p.numbers {
+		sums[uint32(number)*ofValue+places[i]]++
 	}
 	for number := uint32(1); number <= uint32(p.values); number++ {
 		for side := range outside {
 			for step, sum := range r.sums[int(cell(number, side))*steps:][:steps] {
 				if sum > 0 {
-					out.rows = append(out.rows, comparedRow{sum, r.first + uint32(step), side})
+					out.rows = append(out.rows, comparedRow{float64(sum), r.first + uint32(step), side})
 					out.numbers = append(out.numbers, number)
 				}
 			}

@@ -16,6 +16,12 @@ type numbering struct {
 // slotMultiplier is random, so that senders cannot choose values that collide.
 var slotMultiplier = rand.Uint64() | 1
 
+// slotOf returns a hash whose low bits are the first slot to try.
+func slotOf(fingerprint uint64) int {
+	high, low := bits.Mul64(fingerprint, slotMultiplier)
+	return int((high ^ low) * slotMultiplier >> 33)
+}
+
 // reset forgets all values, and makes room for n.
 func (x *numbering) reset(n int) {
 	size := 2 << bits.Len(uint(n+n/2))
@@ -25,9 +31,8 @@ func (x *numbering) reset(n int) {
 
 // of returns the number of a value, and adds the value if it is new.
 func (x *numbering) of(fingerprint uint64) uint32 {
-	high, low := bits.Mul64(fingerprint, slotMultiplier)
-	for i := (high ^ low) * slotMultiplier >> 32; ; i++ {
-		slot := &x.slots[i&uint64(len(x.slots)-1)]
+	for i := slotOf(fingerprint); ; i++ {
+		slot := &x.slots[i&(len(x.slots)-1)]
 		if *slot == 0 {
 			x.fingerprints = append(x.fingerprints, fingerprint)
 			*slot = uint32(len(x.fingerprints))
@@ -38,7 +43,7 @@ func (x *numbering) of(fingerprint uint64) uint32 {
 	}
 }
 
-// valueSet holds the values that a second pass counts. The nil set has all values.
+// valueSet holds the values that a second pass counts.
 type valueSet struct {
 	prefixes []uint64 // ascending
 	dropped  uint8
@@ -58,12 +63,6 @@ func newValueSet(fingerprints []uint64, dropped uint8) *valueSet {
 
 // appendNumbers appends the position plus 1 of each fingerprint that is in the set.
 func (s *valueSet) appendNumbers(dst []uint32, fingerprints []uint64) []uint32 {
-	if s == nil {
-		for i := range fingerprints {
-			dst = append(dst, uint32(i+1))
-		}
-		return dst
-	}
 	mask := ^uint64(0) << s.dropped
 	for i, f := range fingerprints {
 		if f &= mask; s.first[f>>58]>>(f>>52&63)&1 == 0 {

@@ -31,7 +31,7 @@ type Tally struct {
 	Dropped uint8
 
 	// Looking up each added value in a large table would wait for memory every time. So values are only appended, and
-	// settle combines many at once. The fields above lack them until then.
+	// a settler combines many at once. The fields above lack them until then.
 	added   [][]tallied // in chunks, so that growing copies nothing
 	pending int         // values in added
 	// dense says that Fingerprints lists every prefix in ascending order, so that a value is counted in its place.
@@ -43,8 +43,11 @@ type comparedGroup struct{ side, attr string }
 
 func (t *Tally) group() comparedGroup { return comparedGroup{t.Side, t.Attr} }
 
-// add counts values.
-func (t *Tally) add(values ...tallied) {
+// add counts a value.
+func (t *Tally) add(v tallied) { t.addAll(nil, []tallied{v}) }
+
+// addAll counts values. It takes memory from x, which may be nil.
+func (t *Tally) addAll(x *settler, values []tallied) {
 	if t.dense {
 		for _, v := range values {
 			t.Counts[v.fingerprint>>t.Dropped] += v.count
@@ -53,7 +56,7 @@ func (t *Tally) add(values ...tallied) {
 	}
 	for len(values) > 0 {
 		if n := len(t.added); n == 0 || len(t.added[n-1]) == cap(t.added[n-1]) {
-			t.added = append(t.added, make([]tallied, 0, max(len(values), min(t.pending, 1024))))
+			t.added = append(t.added, x.newChunk(t.pending, len(values)))
 		}
 		last := &t.added[len(t.added)-1]
 		n := min(len(values), cap(*last)-len(*last))
@@ -66,63 +69,16 @@ func (t *Tally) addSeries(s *PartialSeries) {
 	t.add(tallied{eval.Fingerprint(&s.Labels[1].Value), sum(s.Counts)})
 }
 
-// chunks returns the values, settled or not. The caller must not change them.
-func (t *Tally) chunks() [][]tallied {
-	settled := make([]tallied, len(t.Fingerprints))
-	for i := range settled {
-		settled[i] = t.at(i)
-	}
-	return append(slices.Clip(t.added), settled)
-}
-
-// settler holds the memory that settle reuses.
-type settler struct {
-	numbering
-	sorted []tallied
-}
-
-// settle moves the added values to Fingerprints and Counts. It sorts all values into parts by their first bits, and
-// combines the equal ones of each part in a table that fits into the processor's cache.
-func (t *Tally) settle(x *settler) {
-	if t.pending == 0 {
-		return
-	}
-	n, chunks := len(t.Fingerprints)+t.pending, t.chunks()
-	partBits := bits.Len(uint(n >> 11))
-	shift, mask := 64-partBits, ^uint64(0)<<t.Dropped
-	ends := make([]int, 1<<partBits+1) // first the starts
-	for _, chunk := range chunks {
-		for _, v := range chunk {
-			ends[v.fingerprint&mask>>shift+1]++
+// addSettled counts the values that are settled in another tally, or in t itself. x may be nil.
+func (t *Tally) addSettled(x *settler, o *Tally) {
+	var batch [256]tallied
+	for from := 0; from < len(o.Fingerprints); from += len(batch) {
+		values := batch[:min(len(batch), len(o.Fingerprints)-from)]
+		for i := range values {
+			values[i] = o.at(from + i)
 		}
+		t.addAll(x, values)
 	}
-	for i := range ends[1:] {
-		ends[i+1] += ends[i]
-	}
-	all := slices.Grow(x.sorted[:0], n)[:n]
-	for _, chunk := range chunks {
-		for _, v := range chunk {
-			at := &ends[v.fingerprint&mask>>shift]
-			all[*at] = tallied{v.fingerprint & mask, v.count}
-			*at++
-		}
-	}
-	from, kept := 0, 0
-	for _, end := range ends {
-		x.reset(end - from)
-		for base := kept - 1; from < end; from++ {
-			if at := base + int(x.of(all[from].fingerprint)); at < kept {
-				all[at].count += all[from].count
-			} else {
-				all[at], kept = all[from], kept+1
-			}
-		}
-	}
-	t.Fingerprints, t.Counts, t.added, t.pending = make([]uint64, kept), make([]float64, kept), nil, 0
-	for i, v := range all[:kept] {
-		t.Fingerprints[i], t.Counts[i] = v.fingerprint, v.count
-	}
-	x.sorted = all
 }
 
 // tallied is an entry of a tally.
@@ -159,8 +115,9 @@ func (t *Tally) top(n int) []uint64 {
 // merge adds the values of another tally.
 func (t *Tally) merge(o *Tally) {
 	t.shorten(o.Dropped)
-	for _, chunk := range o.chunks() {
-		t.add(chunk...)
+	t.addSettled(nil, o)
+	for _, chunk := range o.added {
+		t.addAll(nil, chunk)
 	}
 }
 
@@ -195,10 +152,9 @@ func talliedValues(tallies []*Tally) (n int) {
 
 // limitTallies settles tallies, finds the highest limit for each that keeps all within maxTallied, and shortens
 // those above it. That limit only falls as values are added, so it does not matter how often this is called.
-func limitTallies(tallies []*Tally) {
-	var x settler
+func limitTallies(x *settler, tallies []*Tally) {
 	for _, t := range tallies {
-		t.settle(&x)
+		x.settle(t)
 	}
 	exceeds := func(t *Tally, limit int) bool { return t.Dropped > 0 || len(t.Fingerprints) > limit }
 	total := func(limit int) (n int) {
@@ -260,7 +216,7 @@ func (l *FunctionResult) mergeTallies(o *FunctionResult, steps int) {
 		l.index = nil
 		return true
 	})
-	limitTallies(l.Tallies)
+	limitTallies(new(settler), l.Tallies)
 }
 
 // groupOf returns the group of a series of compare(), and whether the series counts one value.
