@@ -53,7 +53,7 @@ func TestTallyAgainstMap(t *testing.T) {
 		var memory settler
 		all, values := map[uint64]float64{}, uint64(1)<<random.IntN(15)
 		for range 8 {
-			for range random.IntN(1+4<<(seed%14)) {
+			for range random.IntN(1 + 4<<(seed%14)) {
 				v := tallied{random.Uint64N(values) * 0x9E3779B97F4A7C15, float64(1 + random.IntN(3))}
 				tally.add(v)
 				all[v.fingerprint] += v.count
