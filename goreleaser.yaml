@@ -12,7 +12,7 @@ builds:
     env: [CGO_ENABLED=0]
     flags: [-trimpath]
     mod_timestamp: "{{ .CommitTimestamp }}"
-    ldflags: ["-s -w -buildid="]
+    ldflags: ["-s -w -buildid= -X github.com/ringctl/ringctl/cmd/ringctl/command.version={{ .Version }} -X github.com/ringctl/ringctl/cmd/ringctl/command.revision={{ .FullCommit }}"]
     goos: [linux, darwin, windows]
     goarch: [amd64, arm64]
   - id: tempod
@@ -37,7 +37,8 @@ archives:
       - LICENSE
       - README.md
       - CHANGELOG.md
-      - build/generated/THIRD_PARTY_NOTICES
+      - src: build/generated/THIRD_PARTY_NOTICES
+        strip_parent: true
       - src: build/generated/man/*
         dst: man
       - src: build/generated/completions/*

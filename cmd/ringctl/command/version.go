@@ -20,13 +20,16 @@ type buildInfo struct {
 	Platform string `json:"platform"`
 }
 
+// version and revision are set by the linker in a release, which is built without the information of git.
+var version, revision string
+
 func readBuild() buildInfo {
-	b := buildInfo{Version: "(devel)", Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
-		return b
+		info = &debug.BuildInfo{}
 	}
-	b.Version = cmp.Or(info.Main.Version, b.Version)
+	b := buildInfo{Version: cmp.Or(version, info.Main.Version, "(devel)"), Revision: revision,
+		Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
 	for _, s := range info.Settings {
 		switch s.Key {
 		case "vcs.revision":
