@@ -156,7 +156,7 @@ func TestWindow(t *testing.T) {
 			}
 		}
 		d.Update(tea.WindowSizeMsg{Width: 59, Height: 20})
-		if got := d.plain(); !strings.Contains(got, "The minimum is 60×20.") {
+		if got := d.plain(); !strings.Contains(got, "The minimum is 60x20.") {
 			t.Errorf("a small window shows %q", got)
 		}
 	})

@@ -81,6 +81,8 @@ func scriptSource(name string) *fake {
 			p.Checks = append(p.Checks, client.Check{Name: "alive", Level: client.Refuse, Text: "it sent a heartbeat 3s ago"})
 			return p, nil
 		}
+	case "unplanned":
+		f.plan = func(screen.Change) (*client.Plan, error) { return nil, errOutOfReach }
 	case "many":
 		f.plan = func(c screen.Change) (*client.Plan, error) {
 			p := samplePlan(c)

@@ -45,7 +45,8 @@ func (m *Model) draw() string {
 	m.canvas = m.canvas.Reuse(m.width, m.height, t)
 	c := m.canvas
 	if m.tooSmall() {
-		screen.Notice(c, t.Warn, fmt.Sprintf("Terminal too small: %d×%d", m.width, m.height), fmt.Sprintf("The minimum is %d×%d.", minWidth, minHeight))
+		screen.Notice(c, t.Warn, fmt.Sprintf("Terminal too small: %dx%d", m.width, m.height),
+			fmt.Sprintf("The minimum is %dx%d.", minWidth, minHeight))
 		return c.String()
 	}
 	s := m.session

@@ -164,7 +164,7 @@ func (d *Detail) missing(c widget.Canvas, ring *model.Ring) {
 	if ring != nil && slices.ContainsFunc(ring.Tombstones, func(t model.Tombstone) bool { return t.ID == d.id }) {
 		reason = "It has left the ring. Its tombstone still spreads, so that no member restores the entry."
 	}
-	Notice(c, c.Theme.Strong, d.id+" is not in "+zone(viewmodel.ShortKey(d.key)), reason, "Press Esc to go back.")
+	Notice(c, c.Theme.Strong, d.id+" is not in "+zone(d.scene.RingName(d.key)), reason, "Press Esc to go back.")
 }
 
 // fact is one line of the details.

@@ -33,7 +33,9 @@ const StopKey = "C"
 // Dialog guides a change from its checks through the confirmation to its result.
 type Dialog struct {
 	// Flags select the cluster in the equivalent command.
-	Flags    []string
+	Flags []string
+	// RingName is shown while there is no plan, which has the name too.
+	RingName string
 	Change   Change
 	phase    Phase
 	plan     *client.Plan
@@ -171,7 +173,7 @@ func (d *Dialog) ringName() string {
 	if d.plan != nil {
 		return d.plan.Ring
 	}
-	return d.Change.Ring
+	return cmp.Or(d.RingName, d.Change.Ring)
 }
 
 type line = []widget.Span

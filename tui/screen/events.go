@@ -138,7 +138,7 @@ func (e *Events) entry(c widget.Canvas, en *viewmodel.Entry) {
 		return
 	}
 	x = c.In(x, 0, 20, st, kindText(en.Kind))
-	x = c.In(x+1, 0, 20, t.Dim, e.ringName(en.Key))
+	x = c.In(x+1, 0, 20, t.Dim, e.scene.RingName(en.Key))
 	c.In(x+1, 0, c.W-x-1, t.Text, transition(t, en)+e.subject(en))
 }
 
@@ -146,7 +146,7 @@ func (e *Events) entry(c widget.Canvas, en *viewmodel.Entry) {
 const wideEvents = 110
 
 func (e *Events) subject(en *viewmodel.Entry) string {
-	text := ternary(len(en.IDs) == 0, e.ringName(en.Key), en.Subject())
+	text := ternary(len(en.IDs) == 0, e.scene.RingName(en.Key), en.Subject())
 	if en.Count > 1 {
 		text = count(en.Count, ternary(en.Flapping, "change", "time")) + ": " + text
 		if d := en.Last.Sub(en.First); d >= time.Second {
@@ -158,7 +158,7 @@ func (e *Events) subject(en *viewmodel.Entry) string {
 
 // origin names the kind of an event and its ring.
 func (e *Events) origin(en *viewmodel.Entry) string {
-	return kindText(en.Kind) + ternary(en.Key != "" && len(en.IDs) > 0, " in "+e.ringName(en.Key), "")
+	return kindText(en.Kind) + ternary(en.Key != "" && len(en.IDs) > 0, " in "+e.scene.RingName(en.Key), "")
 }
 
 // selectedInFull draws the selected event without cuts at the bottom, and returns the canvas above it.
@@ -174,19 +174,6 @@ func (e *Events) selectedInFull(c widget.Canvas) widget.Canvas {
 		c.Text(0, c.H-height+1+y, c.Theme.Strong, l)
 	}
 	return c.Top(c.H - height)
-}
-
-// ringName returns the short name of a ring.
-func (e *Events) ringName(key string) string {
-	if e.scene != nil {
-		if r, ok := e.scene.Snap.Ring(key); ok {
-			return r.Name
-		}
-		if r, ok := e.scene.Snap.PartitionRing(key); ok {
-			return r.Name
-		}
-	}
-	return viewmodel.ShortKey(key)
 }
 
 // transition returns the old and new value, followed by a space for the subject.

@@ -383,7 +383,7 @@ func (o *Overview) details(c widget.Canvas) {
 		in.Spans(0, y, widget.Span{Style: st, Text: sym + " "}, widget.Span{Style: in.Theme.Text, Text: "No action needed"})
 		y++
 	}
-	for _, l := range r.facts() {
+	for _, l := range r.facts(o.scene) {
 		in.In(0, y+1, in.W, in.Theme.Dim, l)
 		y++
 	}
@@ -403,7 +403,7 @@ func (r *ringRow) problems() []string {
 }
 
 // facts returns the settings behind a verdict.
-func (r *ringRow) facts() []string {
+func (r *ringRow) facts(scene *viewmodel.Scene) []string {
 	switch {
 	case r.ring != nil:
 		return []string{
@@ -412,7 +412,8 @@ func (r *ringRow) facts() []string {
 		}
 	case r.partitions != nil:
 		return []string{
-			fmt.Sprintf("%s, instances from %s", count(r.partitions.Owners, "owner"), zone(viewmodel.ShortKey(r.partitions.InstanceRing))),
+			fmt.Sprintf("%s, instances from %s", count(r.partitions.Owners, "owner"),
+				zone(scene.RingName(r.partitions.InstanceRing))),
 			"states: " + states(r.partitions.States) + tombstones(r.partitions.Tombstones),
 		}
 	}

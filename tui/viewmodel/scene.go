@@ -192,6 +192,19 @@ func (p *Poll) Disagreeing() int {
 	return n
 }
 
+// RingName returns the name of the ring under a key, or its [ShortKey] if the scene is nil or lacks the ring.
+func (s *Scene) RingName(key string) string {
+	if s != nil {
+		if r, ok := s.Snap.Ring(key); ok {
+			return r.Name
+		}
+		if r, ok := s.Snap.PartitionRing(key); ok {
+			return r.Name
+		}
+	}
+	return ShortKey(key)
+}
+
 // ShortKey returns a ring's key without its prefix.
 func ShortKey(key string) string {
 	return key[strings.LastIndexByte(key, '/')+1:]
