@@ -65,12 +65,11 @@ func newContextUseCommand(f *factory) *cobra.Command {
 		Use: "use NAME", Short: "Make a context the current one", ValidArgsFunction: f.completeContexts,
 		Example: "  ringctl context use prod",
 		RunE: func(_ *cobra.Command, args []string) error {
-			return f.editContexts(func(file *settings.File) error {
+			return f.editContexts("using context "+args[0], func(file *settings.File) error {
 				if err := contextExists(file, args[0]); err != nil {
 					return err
 				}
 				file.Current = args[0]
-				f.out.message("using context %s", args[0])
 				return nil
 			})
 		},
@@ -82,7 +81,7 @@ func newContextRemoveCommand(f *factory) *cobra.Command {
 		Use: "remove NAME", Short: "Remove a context", ValidArgsFunction: f.completeContexts,
 		Example: "  ringctl context remove old",
 		RunE: func(_ *cobra.Command, args []string) error {
-			return f.editContexts(func(file *settings.File) error {
+			return f.editContexts("", func(file *settings.File) error {
 				if err := contextExists(file, args[0]); err != nil {
 					return err
 				}
@@ -96,8 +95,8 @@ func newContextRemoveCommand(f *factory) *cobra.Command {
 	}, unused(clusterFlags), unused(formatFlags))
 }
 
-// editContexts loads the context file, changes it and saves it.
-func (f *factory) editContexts(edit func(*settings.File) error) error {
+// editContexts loads the context file, changes it and saves it. Only then does it print the message done, if any.
+func (f *factory) editContexts(done string, edit func(*settings.File) error) error {
 	file, err := f.dirs.Load()
 	if err != nil {
 		return err
@@ -105,7 +104,11 @@ func (f *factory) editContexts(edit func(*settings.File) error) error {
 	if err := edit(file); err != nil {
 		return err
 	}
-	return f.dirs.Save(file)
+	if err := f.dirs.Save(file); err != nil || done == "" {
+		return err
+	}
+	f.out.message("%s", done)
+	return nil
 }
 
 func contextExists(file *settings.File, name string) error {
@@ -129,7 +132,7 @@ func newContextSetCommand(f *factory) *cobra.Command {
 			if err := f.cluster.checkValues(); err != nil {
 				return err
 			}
-			return f.editContexts(func(file *settings.File) error {
+			return f.editContexts("context "+args[0]+" saved to "+f.dirs.Path(), func(file *settings.File) error {
 				x := file.Contexts[args[0]]
 				changed, err := updateTraces(c.Flags(), &x.Traces)
 				if err != nil {
@@ -144,7 +147,6 @@ func newContextSetCommand(f *factory) *cobra.Command {
 				}
 				file.Contexts[args[0]] = x
 				file.Current = cmp.Or(file.Current, args[0])
-				f.out.message("context %s saved to %s", args[0], f.dirs.Path())
 				return nil
 			})
 		},
