@@ -45,6 +45,9 @@ type Config struct {
 	Concurrent     int           // jobs that run at once; more wait
 	PerTenant      int           // of those, jobs of one tenant; 0 is all
 	ReplicaTimeout time.Duration // of a request to one replica
+	// MaxWait shortens the time in which a job waits for replicas that start, stop or copy; 0 does not. A job has a
+	// fixed list of blocks, so it must end before replicas drop a block that was uploaded after it began.
+	MaxWait time.Duration
 }
 
 // Querier runs jobs. Safe for concurrent use.

@@ -1,6 +1,7 @@
 package querier
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -45,7 +46,9 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 	for {
 		r := q.round(ctx, plan, g.q)
 		goesOn := r.refused == nil && ctx.Err() == nil
-		mayWait := goesOn && time.Since(began) < settleWait
+		waited := time.Since(began)
+		patient := goesOn && waited < cmp.Or(q.cfg.MaxWait, copyWait)
+		mayWait := patient && waited < settleWait
 		gaps := gap.Match(plan.Missing, plan.Lacks)
 		if r.formerHolds {
 			gaps = slices.Concat(gaps, plan.IfHeld)
@@ -57,7 +60,7 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 			plan = q.planner.Plan(g.q, excluded)
 			continue
 		case mayWait && plan.Settling && (len(gaps) > 0 || !covered),
-			goesOn && onlyUnconfirmed(gaps) && mayAwaitCopies(ctx, excluded, time.Since(began)):
+			patient && onlyUnconfirmed(gaps) && mayAwaitCopies(ctx, excluded, waited):
 			excluded = Excluded{}
 		default:
 			r.finish(g, gaps, covered)
@@ -69,7 +72,7 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 			return
 		}
 		// Each round evaluates the query again, which takes time from the copying. The next one notices the end of ctx.
-		_ = clock.Sleep(ctx, max(settlePauses.Delay(pauses), time.Since(began)/6))
+		_ = clock.Sleep(ctx, max(settlePauses.Delay(pauses), waited/6))
 		pauses++
 		plan = q.planner.Plan(g.q, excluded)
 	}

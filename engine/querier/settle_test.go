@@ -62,13 +62,15 @@ func TestQueryWaitsForTheOnlyOwnerWhileItCopies(t *testing.T) {
 	for name, c := range map[string]struct {
 		why            gap.Code
 		lasts, timeout time.Duration
+		maxWait        time.Duration
 		gaps           int
 		within         time.Duration
 	}{
-		"a copy":                    {gap.Copying, 20 * time.Second, time.Minute, 0, 25 * time.Second},
-		"a copy without an end":     {gap.Copying, time.Hour, time.Hour, 1, 40 * time.Second},
-		"a query with a short time": {gap.Copying, 20 * time.Second, 10 * time.Second, 1, 7 * time.Second},
-		"another reason":            {gap.Unconfirmed, 20 * time.Second, time.Minute, 1, 0},
+		"a copy":                    {gap.Copying, 20 * time.Second, time.Minute, 0, 0, 25 * time.Second},
+		"a copy without an end":     {gap.Copying, time.Hour, time.Hour, time.Hour, 1, 40 * time.Second},
+		"a query with a short time": {gap.Copying, 20 * time.Second, 10 * time.Second, 0, 1, 7 * time.Second},
+		"another reason":            {gap.Unconfirmed, 20 * time.Second, time.Minute, 0, 1, 0},
+		"blocks that leave soon":    {gap.Copying, 20 * time.Second, time.Minute, time.Second, 1, 2 * time.Second},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			nodes := &cluster{sources: map[string]columnar.Source{"a": spans(t, 5)}, plan: func(x Excluded) Plan {
@@ -83,7 +85,7 @@ func TestQueryWaitsForTheOnlyOwnerWhileItCopies(t *testing.T) {
 			request.WholeTraces = true
 			ctx, cancel := context.WithTimeout(t.Context(), c.timeout)
 			defer cancel()
-			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute}, nodes, nodes,
+			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: time.Minute, MaxWait: c.maxWait}, nodes, nodes,
 				unconfirming{nodes, began.Add(c.lasts), c.why})
 			got, err := q.RunJob(ctx, &query.Job{Request: request, Recent: true})
 			if err != nil || len(got.Missing) != c.gaps || time.Since(began) > c.within {

@@ -64,8 +64,11 @@ func (s *sim) query(v view, kind int, id trace.ID) {
 		job.Blocks = []string{blocks}
 	}
 	acked := s.copyOf(&s.acked)
-	q := querier.New(querier.Config{Threads: 1, Concurrent: 9, ReplicaTimeout: 5 * time.Second}, rings, s.bucket, simReplicas{s})
-	response, err := q.RunJob(s.ctx, &job)
+	// As with the defaults, a query ends before replicas rely on a block that it does not know.
+	ctx, cancel := context.WithTimeout(s.ctx, simPoll)
+	defer cancel()
+	cfg := querier.Config{Threads: 1, Concurrent: 9, ReplicaTimeout: 5 * time.Second, MaxWait: simPoll / 2}
+	response, err := querier.New(cfg, rings, s.bucket, simReplicas{s}).RunJob(ctx, &job)
 	s.mu.Lock()
 	if err != nil || len(response.Missing) > 0 {
 		s.partial++
@@ -103,8 +106,29 @@ func (s *sim) query(v view, kind int, id trace.ID) {
 	for id, n := range sent {
 		if (got[id] < acked[id] || got[id] > n) && s.ctx.Err() == nil {
 			s.t.Errorf("%s: %s: %d spans of trace %s, but %d were acknowledged before and %d sent", time.Now().Format("04:05.000"), what, got[id], id, acked[id], n)
+			s.logCopies(id)
 			return
 		}
+	}
+}
+
+// logCopies logs how many spans of a trace each node has, and whom it takes for the owners.
+func (s *sim) logCopies(id trace.ID) {
+	for _, n := range s.nodes {
+		count, owners := 0, []string{}
+		for _, x := range n.store.since(time.Time{}) {
+			if x.id == id {
+				count++
+			}
+		}
+		for keys, all := range n.now().ring.Ranges(ring.Write) {
+			if token := trace.Token(simTenant, id); keys.First <= token && token <= keys.Last {
+				for _, i := range all {
+					owners = append(owners, i.ID+" "+i.State.String())
+				}
+			}
+		}
+		s.logf("%s has %d spans that are in no block; its owners are %v", n.id, count, owners)
 	}
 }
 

@@ -57,7 +57,8 @@ func TestSimulatedClusters(t *testing.T) {
 					s := newSim(t, uint64(seed))
 					s.run()
 					if t.Failed() {
-						t.Logf("seed %d, partitions %v; the events:\n%s", seed, s.partitioned, strings.Join(s.log, "\n"))
+						t.Logf("seed %d, partitions %v, %+v; the events:\n%s", seed, s.partitioned, s.cfg,
+							strings.Join(s.log, "\n"))
 					}
 				})
 			}

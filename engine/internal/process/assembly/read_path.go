@@ -70,6 +70,7 @@ func (e *Engine) openQuerier() error {
 	}
 	e.querier = querier.New(querier.Config{
 		Threads: queryThreads(), Concurrent: e.cfg.Querier.MaxConcurrent, PerTenant: jobsPerTenant(&e.cfg), ReplicaTimeout: e.cfg.Querier.ReplicaTimeout,
+		MaxWait: min(e.cfg.Ingester.Recent.KeepBlocks, e.cfg.LiveStore.Recent.KeepBlocks) / 2,
 	}, informedPlanner{plans, e}, e.blocks(), e.peers)
 	return nil
 }
