@@ -24,11 +24,14 @@ func (r *Reconciler) checkView(q *query.Request) error {
 }
 
 // check returns an error if spans may be missing for a request: a replica confirms if the request requires it, and otherwise only
-// tells that it has lost its disk.
+// tells that it has lost its disk, or that the last copy of some spans may be out of reach.
 func (r *Reconciler) check(ctx context.Context, q *query.Request) error {
 	if q.Confirm {
 		tokens, _ := q.Tokens()
 		return r.Confirm(ctx, q.Tenant, tokens)
+	}
+	if err := r.checkDepartures(ctx); err != nil {
+		return err
 	}
 	self, ok := r.cfg.Placement.Ring().InstanceByID(r.cfg.ID)
 	if !ok || r.store.CompleteSince().Unix() <= self.RegisteredTimestamp {

@@ -96,7 +96,8 @@ type Reconciler struct {
 	left  time.Time         // when a replica last lost its tokens or its disk, and perhaps spans; or when quorums became larger
 	moved time.Time         // when keys last moved between replicas that stay in the ring
 	// changed holds the time of the last change of the owners. The start counts as one, because earlier changes are unknown.
-	changed time.Time
+	changed    time.Time
+	departures []departure
 }
 
 // link holds what this replica knows of the spans of another one.
@@ -221,6 +222,9 @@ func (r *Reconciler) follow(current *ring.Ring, now time.Time) {
 		l.changes++
 	}
 	r.owned = owned
+	if before != nil {
+		r.noteDepartures(before, current, now)
+	}
 	if before != nil && moved(before, current) {
 		r.left, r.moved = now, now
 		for _, l := range r.links {
@@ -281,6 +285,7 @@ func (r *Reconciler) refresh(ctx context.Context, l *link, since time.Time, sett
 		if tenantID != "" && id != tenantID {
 			continue
 		}
+		r.owners() // notes tokens that were lost since the comparison, so that they are copied whole if they come back
 		if err := r.copyMissing(ctx, l, id, l.missing[id], ownedBy(r.cfg.ID, r.cfg.Placement.Of(id))); err != nil {
 			errs = append(errs, fmt.Errorf("copy spans of tenant %s: %w", id, err))
 			continue

@@ -214,7 +214,7 @@ func sourceOf(spans []span) (columnar.Source, error) {
 	var b trace.Builder
 	b.SetResource(&trace.Group{})
 	b.SetScope(&trace.Group{})
-	now := uint64(time.Now().UnixNano())
+	now := uint64(time.Now().Truncate(time.Hour).UnixNano()) // the same in all copies of a span
 	for _, x := range spans {
 		s := trace.Span{TraceID: x.id, Name: []byte("a"), Start: now, End: now}
 		binary.BigEndian.PutUint64(s.SpanID[:], x.key)
