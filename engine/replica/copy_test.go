@@ -41,7 +41,8 @@ func (g *growingRing) join(id string) {
 	}
 	g.t.Cleanup(func() { _ = store.Close() })
 	placement := NewPlacement(func() *ring.Ring { return g.current }, nil)
-	g.directPeers[id] = New(Config{ID: id, Placement: placement, BlocksAfter: time.Hour, Now: g.now}, store, nil, g, log, nil)
+	cfg := Config{ID: id, Placement: placement, BlocksAfter: time.Hour, Now: g.now}
+	g.directPeers[id] = New(cfg, store, nil, g, log, nil)
 }
 
 // exchange lets one replica after the other compare with all others at once.

@@ -50,7 +50,7 @@ func CheckJSON(object []byte) error {
 // blankSize is the length of the line that [AddBlank] adds, with the line break before it.
 const blankSize = 1 + 32
 
-// AddBlank appends a line with the checksum of b in 32 spaces and tabs. It is for JSON whose readers refuse unknown keys.
+// AddBlank appends a line with the checksum of b in 32 spaces and tabs. It is for JSON that allows no further key.
 func AddBlank(b []byte) []byte {
 	sum := Of(b)
 	b = append(b, '\n')
