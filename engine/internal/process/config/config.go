@@ -221,7 +221,7 @@ type WorkerConfig struct {
 		Window         time.Duration `yaml:"compaction_window"`
 		MaxSpans       int64         `yaml:"max_compaction_spans"`
 		MaxInputs      int           `yaml:"max_input_blocks"`
-		Settle         time.Duration `yaml:"compaction_settle"` // a few blocks wait this long for more
+		Settle         time.Duration `yaml:"compaction_settle"`
 		ConvertTempo   bool          `yaml:"convert_tempo_blocks"`
 	} `yaml:"compaction"`
 	// MigrationFinished declares that Tempo will not use the bucket again. The originals of converted blocks, and blocks that

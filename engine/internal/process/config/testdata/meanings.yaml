@@ -109,6 +109,7 @@ config.FrontendConfig:
   max_outstanding_per_tenant: Queries of one tenant that a query-frontend accepts at once.
 config.WorkerConfig.Compaction:
   compaction_cycle: Time between two checks for blocks to merge or delete.
+  compaction_settle: A few blocks wait this long for more. Unless it is set, those of less than 1 MiB in all wait three times max_block_duration.
   block_retention: Traces are deleted after this time; 0 keeps them.
   compacted_block_retention: How long the inputs of a merge are kept for running queries.
   compaction_window: Blocks are merged if they end in the same window of this length.
