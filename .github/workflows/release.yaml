@@ -21,9 +21,10 @@ jobs:
       - uses: actions/setup-go@v5
         with: {go-version: 1.26.x, check-latest: true} # go.mod names the oldest version, which lacks the fixes
       - uses: mamba-org/setup-micromamba@v2
-      - name: check that the chart installs this version
+      - name: check that the charts install this version
         run: |
           grep -Fx "appVersion: ${GITHUB_REF_NAME#v}" deploy/helm/tempod/Chart.yaml
+          grep -Fx "appVersion: ${GITHUB_REF_NAME#v}" deploy/helm/ringctl/Chart.yaml
       - name: install tools
         run: |
           .ci/tools conda
@@ -46,11 +47,11 @@ jobs:
         run: .ci/reproducible dist "$RUNNER_TEMP/again"
         env:
           GOFLAGS: -buildvcs=false
-      - name: add the krew manifest, the chart and the public key
+      - name: add the krew manifest, the charts and the public key
         run: |
           go run ./deploy/packages dist
-          helm package deploy/helm/tempod --destination dist
-          gh release upload "$GITHUB_REF_NAME" dist/ring.yaml dist/tempod-*.tgz "$RUNNER_TEMP/release-key.asc"
+          helm package deploy/helm/tempod deploy/helm/ringctl --destination dist
+          gh release upload "$GITHUB_REF_NAME" dist/ring.yaml dist/{tempod,ringctl}-*.tgz "$RUNNER_TEMP/release-key.asc"
         env:
           GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}
       - name: publish the images, the Homebrew formula and the release
