@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
+	"strings"
 	"runtime"
 )
 
@@ -35,11 +37,23 @@ func Create(path string) (*os.File, error) {
 	return Open(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC)
 }
 
+const tempMark = ".tmp-"
+
+// Unfinished reports whether a file name is one that a crash in [WriteFile] leaves behind, and what it was to be.
+func Unfinished(name string) (final string, ok bool) {
+	at := strings.LastIndex(name, tempMark)
+	if at < 0 {
+		return "", false
+	}
+	_, err := strconv.ParseUint(name[at+len(tempMark):], 10, 64)
+	return name[:at], err == nil
+}
+
 // WriteFile replaces the file path, which only its owner may read. Readers and a
 // crash see the old content or the new one, never a part.
 func WriteFile(path string, data []byte) (err error) {
 	dir := filepath.Dir(path)
-	f, err := os.CreateTemp(dir, filepath.Base(path)+".tmp-*")
+	f, err := os.CreateTemp(dir, filepath.Base(path)+tempMark+"*")
 	if err != nil {
 		return err
 	}

@@ -26,6 +26,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/ringctl/ringctl/engine/durable"
 	"github.com/ringctl/ringctl/engine/generator/registry"
 	"github.com/ringctl/ringctl/engine/generator/remotewrite"
 	"github.com/ringctl/ringctl/engine/tenant"
@@ -66,6 +67,10 @@ func Open(cfg Config, w Writer, log *slog.Logger, reg prometheus.Registerer) (*G
 		return nil, fmt.Errorf("metrics-generator: %w", err)
 	}
 	for _, f := range files {
+		final, ok := durable.Unfinished(f.Name())
+		if ok && strings.HasSuffix(final, savedSuffix) && os.Remove(filepath.Join(cfg.Dir, f.Name())) == nil {
+			continue
+		}
 		id, ok := strings.CutSuffix(f.Name(), savedSuffix)
 		if !ok || tenant.Valid(id) != nil || !f.Type().IsRegular() {
 			log.Warn("an entry is not the counters of a tenant and is skipped", "path", filepath.Join(cfg.Dir, f.Name()))
