@@ -11,7 +11,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -265,9 +264,6 @@ func (l *Log) joinGroup(draft []byte) (g *group, leads bool, err error) {
 // whole group durable.
 func (l *Log) commitGroup(g *group) error {
 	l.flush.Lock()
-	// A sync takes as much CPU time as many small records. Callers that wait for a core may be about to append, so
-	// they go first. Without any, this costs nothing.
-	runtime.Gosched()
 	l.mu.Lock()
 	l.open = nil
 	closed := l.closed
