@@ -148,7 +148,7 @@ func (d *Decoder) page(b []byte, want format.PageType, c *ChunkInfo, buf *[]byte
 		return h, body, rest, nil
 	}
 	if n := int(h.uncompressed) + spare; cap(*buf) < n && n <= maxDict+spare {
-		*buf = make([]byte, 0, n)
+		*buf = make([]byte, 0, n+cap(*buf)/4) // a buffer that is reused must not grow for each slightly larger page
 	}
 	out, err := d.z.DecodeAll(body, (*buf)[:0])
 	if err != nil {
