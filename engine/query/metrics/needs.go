@@ -18,6 +18,14 @@ func (p *Plan) ReadAhead(ctx context.Context, units []*dedup.Unit) (_ context.Co
 			return dedup.Steps(slices.DeleteFunc(slices.Clone(units), func(u *dedup.Unit) bool { return !reads(u) }))
 		}
 	}
+	endEvicted := func() {}
+	if p.comparison() != nil {
+		// The cache may evict an extract before its unit has its turn. Without a plan, each column of the unit would
+		// then wait for a request of its own.
+		ctx, endEvicted = readplan.Begin(ctx, readplan.OnMatch, p.needs(), func() []readplan.Step {
+			return dedup.Steps(units)
+		})
+	}
 	ctx, endAll := readplan.Begin(ctx, readplan.All, p.needs(), steps(func(u *dedup.Unit) bool {
 		seg := p.recallerOf(u)
 		x, _ := p.extractPlace(u).recall()
@@ -32,7 +40,7 @@ func (p *Plan) ReadAhead(ctx context.Context, units []*dedup.Unit) (_ context.Co
 		x, selected := p.extractPlace(u).recall()
 		return x != nil && selected == nil
 	}))
-	return ctx, func() { endSelection(); endAll() }
+	return ctx, func() { endSelection(); endAll(); endEvicted() }
 }
 
 func (p *Plan) needs() (n readplan.Needs) {
