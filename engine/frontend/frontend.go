@@ -75,6 +75,8 @@ type Config struct {
 	SlowQuery time.Duration
 	// Marks is nil if no trace can be deleted or pinned.
 	Marks Marks
+	// Started is closed once the queriers and blocks are known. Requests wait for that, unless it is nil.
+	Started <-chan struct{}
 }
 
 // Frontend serves the query API. Safe for concurrent use.

@@ -69,6 +69,13 @@ func (f *Frontend) admit(ctx context.Context, op, orgID string, handle func(*ses
 		f.outstanding.release(tenants)
 	})
 	began := time.Now()
+	if f.cfg.Started != nil {
+		select {
+		case <-f.cfg.Started:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
 	err = handle(s)
 	s.logIfSlow(time.Since(began), err)
 	return err

@@ -18,21 +18,30 @@ func (e *Engine) readFirstView(watched *replicaRings) {
 	if e.firstView != nil {
 		return
 	}
-	e.firstView = make(chan struct{})
-	read := e.rings.afterJoin(func(ctx context.Context) error {
-		for ctx.Err() == nil && !e.rings.arrived(ctx, watched) {
-			_ = clock.Sleep(ctx, 20*time.Millisecond) // the loop checks ctx
+	e.firstView = e.closeWhen("first view of the rings", func(ctx context.Context) bool {
+		return e.rings.arrived(ctx, watched)
+	})
+}
+
+// closeWhen adds a service that closes a channel when this process has joined and a condition holds, or after
+// [awaitInCluster]. Requests wait for it instead of failing in the first moments of a process.
+func (e *Engine) closeWhen(name string, holds func(context.Context) bool) chan struct{} {
+	done := make(chan struct{})
+	await := e.rings.afterJoin(func(ctx context.Context) error {
+		for ctx.Err() == nil && !holds(ctx) {
+			_ = clock.Sleep(ctx, 5*time.Millisecond) // the loop checks ctx
 		}
 		return nil
 	})
-	e.services = append(e.services, service{"first view of the rings", func(ctx context.Context) error {
+	e.services = append(e.services, service{name, func(ctx context.Context) error {
 		limited, cancel := context.WithTimeout(ctx, awaitInCluster)
 		defer cancel()
-		err := read(limited)
-		close(e.firstView)
+		err := await(limited)
+		close(done)
 		<-ctx.Done()
 		return err
 	}})
+	return done
 }
 
 // informedPlanner plans queries only with rings that have arrived.

@@ -105,6 +105,9 @@ func (e *Engine) openFrontend() error {
 		return err
 	}
 	e.takeRingServices()
+	started := e.closeWhen("first view of queriers and blocks", func(context.Context) bool {
+		return len(queriers{w}.Healthy()) > 0 && e.catalog.Ready() == nil
+	})
 	c := e.cfg.Frontend
 	var runner frontend.JobRunner = e.peers
 	results := e.caches.ForRole(remotecache.RoleJobResults)
@@ -112,6 +115,7 @@ func (e *Engine) openFrontend() error {
 		runner = peer.CachedJobs{Client: e.peers, Cache: results, Release: VersionLine(e.process.Build)}
 	}
 	f := frontend.New(frontend.Config{MultiTenant: e.cfg.MultiTenant, SingleTenantQueries: !c.SeveralTenants, Timeout: c.Timeout, DefaultLimit: c.DefaultLimit, MaxLimit: c.MaxLimit,
+		Started:   started,
 		MaxSearch: c.MaxSearchTime, MaxMetrics: c.MaxMetricsTime, Limits: e.limits.limits,
 		Replicated: e.cfg.Clustered() || e.cfg.UsesKafka(), RecentAge: recentFor(&e.cfg), MaxOutstanding: c.MaxOutstanding, Memory: e.memory,
 		Results: &frontend.ResultLimits{DefaultSpansPerSet: c.DefaultSpansPerSet, MaxSpansPerSet: c.MaxSpansPerSet,
