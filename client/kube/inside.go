@@ -86,6 +86,8 @@ type PodState struct {
 	Running bool
 	// Terminating is true from its deletion on, while its process may still serve.
 	Terminating bool
+	// Unready is true while Kubernetes keeps it out of Services. That lasts until the first probe after it is ready.
+	Unready bool
 }
 
 // PodStates lists the pods anew.
@@ -104,7 +106,8 @@ func (c *Inside) PodStates(ctx context.Context) ([]PodState, error) {
 		}
 		out[i] = PodState{Name: p.Metadata.Name, UID: p.Metadata.UID, IP: p.Status.PodIP,
 			Annotations: p.Metadata.Annotations, Gossips: port > 0, Terminating: !p.Metadata.DeletionTimestamp.IsZero(),
-			Running: p.Status.Phase == "Running" && !slices.ContainsFunc(p.Status.ContainerStatuses, stopped)}
+			Running: p.Status.Phase == "Running" && !slices.ContainsFunc(p.Status.ContainerStatuses, stopped),
+			Unready: slices.Contains(p.Status.Conditions, podCondition{"Ready", "False"})}
 	}
 	return out, nil
 }

@@ -42,7 +42,8 @@ func TestPodStates(t *testing.T) {
 		fmt.Fprintf(w, `{"items": [
 			{"metadata": {"name": "crashing", "uid": "1"}, `+spec+`, `+waiting+`},
 			{"metadata": {"name": "sidecar", "uid": "2", "annotations": {"a": "b"}}, `+spec+`, `+waiting+`},
-			{"metadata": {"name": "pending", "uid": "3"}, "status": {"phase": "Pending"}},
+			{"metadata": {"name": "pending", "uid": "3"},
+				"status": {"phase": "Pending", "conditions": [{"type": "Ready", "status": "False"}]}},
 			{"metadata": {"name": "deleted", "uid": "4", "deletionTimestamp": "2026-01-01T00:00:00Z"},
 				"status": {"phase": "Running", "podIP": "10.0.0.1"}}]}`, "main", "side")
 	})
@@ -50,7 +51,7 @@ func TestPodStates(t *testing.T) {
 	want := []PodState{
 		{Name: "crashing", UID: "1", Gossips: true},
 		{Name: "sidecar", UID: "2", Annotations: map[string]string{"a": "b"}, Gossips: true, Running: true},
-		{Name: "pending", UID: "3"},
+		{Name: "pending", UID: "3", Unready: true},
 		{Name: "deleted", UID: "4", IP: "10.0.0.1", Running: true, Terminating: true},
 	}
 	if err != nil || fmt.Sprint(got) != fmt.Sprint(want) {

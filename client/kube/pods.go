@@ -30,8 +30,11 @@ type pod struct {
 	Status struct {
 		Phase, Reason, PodIP string
 		ContainerStatuses    []containerStatus
+		Conditions           []podCondition
 	}
 }
+
+type podCondition struct{ Type, Status string }
 
 type container struct {
 	Name  string

@@ -147,7 +147,7 @@ func (g *Guard) decideByRings(ctx context.Context, pod kube.PodState, pods podLi
 // budget has refused, and a pipeline may drain a node while it holds a lease on the instances there.
 func (g *Guard) judge(r *rings, pods podList, ids []string, leases []model.Lease) Decision {
 	result, err := model.CanStop(r.views, model.StopRequest{IDs: ids, Strict: g.cfg.Strict, NoBatch: true,
-		Leases: slices.Concat(leases, r.views[0].Probes().Leases, r.terminating(pods))})
+		Leases: slices.Concat(leases, r.views[0].Probes().Leases, r.outOfService(pods))})
 	switch {
 	case err != nil:
 		return undecided(err)

@@ -52,6 +52,17 @@ func TestLeaseLastsUntilTheInstanceServes(t *testing.T) {
 	w.evict(w.guard(enforce), "ingester-1", "allowed")
 }
 
+func TestPodCountsOnlyWhenKubernetesHasSeenItReady(t *testing.T) {
+	w := newWorld(t, 3)
+	g := w.guard(enforce)
+	w.editPod("ingester-0", func(p *kube.PodState) { p.Unready = true })
+	w.editPod("grafana", func(p *kube.PodState) { p.Unready = true })
+	w.evict(g, "ingester-1", "429", "Kubernetes has a lease on ingester-0")
+	w.equal("the pod itself", w.post(g, "5m", `"name": "ingester-0", "dryRun": true`), "allowed")
+	w.editPod("ingester-0", func(p *kube.PodState) { p.Unready = false })
+	w.evict(g, "ingester-1", "allowed")
+}
+
 // TestNextZoneWaitsForAnIngesterThatHasLeft has a ring that looks healthy, because the rest of the zone has taken over.
 func TestNextZoneWaitsForAnIngesterThatHasLeft(t *testing.T) {
 	w := newWorld(t, 6)

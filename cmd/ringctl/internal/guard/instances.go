@@ -103,15 +103,21 @@ func (r *rings) serves(pod kube.PodState, pods podList) bool {
 	return true
 }
 
-// terminating describes each pod that is being deleted as a lease. Its instances may look healthy, but are about to
-// stop. A rolling update, for example, deletes pods without an eviction.
-func (r *rings) terminating(pods podList) []model.Lease {
+// outOfService describes as leases the pods that look healthy in the rings, but that Services cannot rely on. One that
+// is being deleted is about to stop: a rolling update, for example, deletes pods without an eviction. And a new one
+// gets no requests until Kubernetes has probed it, so the last distributor must wait for that.
+func (r *rings) outOfService(pods podList) []model.Lease {
 	var out []model.Lease
 	for _, name := range slices.Sorted(maps.Keys(pods)) {
-		if pod := pods[name]; pod.Terminating {
-			out = append(out, model.Lease{ID: pod.UID, Holder: "Kubernetes", Reason: "pod " + name + " is terminating",
-				Instances: r.instancesOf(pod, pods)})
+		pod, state := pods[name], "terminating"
+		if !pod.Terminating {
+			if !pod.Unready || !r.serves(pod, pods) {
+				continue
+			}
+			state = "not ready in Kubernetes"
 		}
+		out = append(out, model.Lease{ID: pod.UID, Holder: "Kubernetes", Reason: "pod " + name + " is " + state,
+			Instances: r.instancesOf(pod, pods)})
 	}
 	return out
 }
