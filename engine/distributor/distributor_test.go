@@ -331,3 +331,30 @@ func TestInflightBound(t *testing.T) {
 		t.Error("released bytes must be free again")
 	}
 }
+
+// TestQuorumErrorNamesUnhealthyReplicas fails one push, which alone would be tolerated.
+func TestQuorumErrorNamesUnhealthyReplicas(t *testing.T) {
+	desc, parts := instances(3, 3), &partition.Desc{}
+	if _, err := partition.AddPartition(parts, 0, partition.Active, epoch); err != nil {
+		t.Fatal(err)
+	}
+	for id := range desc.Instances {
+		partition.AddOwner(parts, id, 0, partition.OwnerActive, epoch)
+	}
+	silent := desc.Instances["ingester-1"]
+	silent.Timestamp -= 3600
+	desc.Instances[silent.ID] = silent
+	r := ring.New(desc, ring.Config{ReplicationFactor: 3, HeartbeatTimeout: time.Minute})
+	for _, path := range []Path{Replicated, Partitions} {
+		k := &replicaStub{spans: map[string]map[trace.ID]int{}}
+		k.down = map[string]error{"ingester-2": status.Error(codes.Unavailable, "down")}
+		d := newDistributor(t, r, k, func(c *Config, deps *Deps) {
+			c.Path, deps.Partitions = path, fixedPartitions{partition.New(parts)}
+		})
+		otlp, _ := exportOf(rand.New(rand.NewPCG(1, 1)), 1, 1)
+		const want = "2 of 3 replicas must store the spans, but ingester-2 (zone zone-2): down; unhealthy: ingester-1;"
+		if _, err := d.Push(t.Context(), "t", otlp); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", path, err, want)
+		}
+	}
+}

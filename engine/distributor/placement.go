@@ -22,6 +22,8 @@ type placement struct {
 	tokens   []uint32
 	traces   []replicaSet // one per distinct trace of the batch
 	replicas []*ring.Instance
+	// unhealthy returns the owners of a token that get no push, for errors.
+	unhealthy func(token uint32) []string
 }
 
 // replicaSet names the replicas of one trace and how many of them may fail.
@@ -63,6 +65,7 @@ func (d *Distributor) placeInRing(p *placement, tenantID string, shardSize int) 
 	}
 	r = r.Writable()
 	now := d.deps.Now()
+	p.unhealthy = func(token uint32) []string { return r.Unhealthy(token, ring.Write, now) }
 	indexes := make([]int32, 0, 4*len(p.ids))
 	var buf [8]*ring.Instance
 	for t, id := range p.ids {
@@ -89,6 +92,10 @@ func (d *Distributor) placeInPartitions(p *placement, tenantID string, shardSize
 	if shardSize > 0 {
 		parts = parts.ShuffleShard(tenantID, shardSize)
 	}
+	p.unhealthy = func(token uint32) []string {
+		part, _ := parts.ActivePartitionForKey(token) // it has been placed
+		return parts.UnhealthyOwners(part, stores, ring.WriteNoExtend, p.received)
+	}
 	owners := map[int32]replicaSet{}
 	for t, id := range p.ids {
 		part, err := parts.ActivePartitionForKey(p.tokens[t])
@@ -110,7 +117,7 @@ func (d *Distributor) placeInPartitions(p *placement, tenantID string, shardSize
 // ownersOf returns the healthy owners of a partition. A quorum of all registered
 // owners must store the spans, so unhealthy owners reduce the errors allowed.
 func (d *Distributor) ownersOf(p *placement, part int32, parts *partition.Ring, stores *ring.Ring) (replicaSet, error) {
-	rs, err := parts.Writers(part, stores, d.deps.Now())
+	rs, err := parts.Writers(part, stores, p.received)
 	if err != nil {
 		return replicaSet{}, fmt.Errorf("partition ring livestore-partitions: %w; see: ringctl partitions", err)
 	}

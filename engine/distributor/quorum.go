@@ -132,6 +132,7 @@ type QuorumError struct {
 	Need      int // replicas that must store the trace
 	Replicas  int
 	Failed    []replicaError
+	Unhealthy []string // owners that got no push, and are not among Replicas
 }
 
 // quorumError describes the failure of trace t; failed may include replicas of
@@ -139,7 +140,7 @@ type QuorumError struct {
 func (p *placement) quorumError(t int, tenantID string, failed []replicaError) error {
 	set := p.traces[t]
 	e := &QuorumError{Ring: p.ring, Partition: set.partition, Tenant: tenantID, Trace: p.ids[t], Token: p.tokens[t],
-		Need: len(set.indexes) - set.maxErrors, Replicas: len(set.indexes)}
+		Need: len(set.indexes) - set.maxErrors, Replicas: len(set.indexes), Unhealthy: p.unhealthy(p.tokens[t])}
 	for _, f := range failed {
 		for _, k := range set.indexes {
 			if p.replicas[k] == f.replica {
@@ -150,7 +151,7 @@ func (p *placement) quorumError(t int, tenantID string, failed []replicaError) e
 	return e
 }
 
-// Error names the ring, the key, each failed replica with its reason, and the
+// Error names the ring, the key, each failed replica with its reason, the unhealthy ones, and the
 // command that shows the ring around the key.
 func (e *QuorumError) Error() string {
 	var b strings.Builder
@@ -158,7 +159,7 @@ func (e *QuorumError) Error() string {
 	if e.Partition != "" {
 		fmt.Fprintf(&b, ", %s", e.Partition)
 	}
-	fmt.Fprintf(&b, ": %d of %d replicas must store the spans, but", e.Need, e.Replicas)
+	fmt.Fprintf(&b, ": %d of %d replicas must store the spans, but", e.Need, e.Replicas+len(e.Unhealthy))
 	for i, f := range e.Failed {
 		if i > 0 {
 			b.WriteString(";")
@@ -168,6 +169,9 @@ func (e *QuorumError) Error() string {
 			fmt.Fprintf(&b, " (zone %s)", f.replica.Zone)
 		}
 		fmt.Fprintf(&b, ": %v", status.Convert(f.err).Message())
+	}
+	if len(e.Unhealthy) > 0 {
+		fmt.Fprintf(&b, "; unhealthy: %s", strings.Join(e.Unhealthy, ", "))
 	}
 	fmt.Fprintf(&b, "; see: ringctl lookup %s --tenant %s", e.Trace, e.Tenant)
 	return b.String()

@@ -35,6 +35,12 @@ func (r *Ring) healthyOwners(id int32, instances *ring.Ring, op ring.Operation, 
 	return healthy, unhealthy
 }
 
+// UnhealthyOwners returns the instance ids of the owners of a partition that are missing or not healthy for op.
+func (r *Ring) UnhealthyOwners(id int32, instances *ring.Ring, op ring.Operation, now time.Time) []string {
+	_, unhealthy := r.healthyOwners(id, instances, op, now)
+	return unhealthy
+}
+
 // InstanceOf returns the instance id of an owner of a partition.
 func InstanceOf(owner string, partition int32) string {
 	if name, id, ok := OwnerInstance(owner); ok && id == partition {

@@ -25,6 +25,8 @@ type Plan struct {
 	Lacks    []gap.Gap         // the gaps that Missing describes
 	// Covered reports whether the other replicas have all spans without the excluded ones. Nil: they have not.
 	Covered func(Excluded) bool
+	// Unhealthy are the replicas that are left out. They are why the others may not cover one that fails.
+	Unhealthy []string
 	// IfHeld are gaps on a write path that the tenant does not use. They count only if a replica of that path has
 	// spans of the tenant, which it got before the tenant moved.
 	IfHeld []gap.Gap
@@ -179,6 +181,11 @@ func (r *Rings) planIngesters(p *Plan, q *query.Request, excluded Excluded, now 
 		replica.ID, replica.Addr = i.ID, i.Addr
 		p.Replicas = append(p.Replicas, replica)
 	}
+	for _, i := range all.Instances() {
+		if !i.IsHealthy(ring.Read, all.Config().HeartbeatTimeout, now) && !replica.Former {
+			p.Unhealthy = append(p.Unhealthy, i.ID)
+		}
+	}
 	return func(x Excluded) bool { return tolerates(needed, x) }
 }
 
@@ -321,11 +328,15 @@ func (r *Rings) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now
 	}
 	asked := map[string]bool{}
 	for _, set := range plan.Sets {
+		absent := partitions.UnhealthyOwners(set.Partition, liveStores, ring.Read, now)
+		if inUse {
+			p.Unhealthy = append(p.Unhealthy, absent...)
+		}
 		if need, have := r.ownersNeeded(partitions, set.Partition, now), len(set.Instances); inUse && have < need {
 			p.AddGaps(gap.New(gap.Unreachable,
 				"recent spans of partition %d: %d of its owners are healthy, %d are needed to have "+
 					"them all; unhealthy: %s; see: ringctl partitions",
-				set.Partition, have, need, strings.Join(absentOwners(partitions, set), ", ")))
+				set.Partition, have, need, strings.Join(absent, ", ")))
 		}
 		for _, i := range set.Instances {
 			if !asked[i.ID] {
@@ -348,14 +359,6 @@ func (r *Rings) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now
 		}
 		return true
 	}
-}
-
-// absentOwners returns the owners of a partition that cannot be queried.
-func absentOwners(partitions *partition.Ring, set partition.PartitionSet) []string {
-	return slices.DeleteFunc(slices.Clone(partitions.OwnersOf(set.Partition)), func(owner string) bool {
-		id, _, _ := partition.OwnerInstance(owner)
-		return slices.ContainsFunc(set.Instances, func(i *ring.Instance) bool { return i.ID == id })
-	})
 }
 
 // shard returns the partitions to which distributors send the spans of a tenant.

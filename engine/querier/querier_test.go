@@ -325,3 +325,49 @@ func TestSlowReplicaIsLeftOut(t *testing.T) {
 		}
 	})
 }
+
+// TestGapNamesUnhealthyReplicas fails one replica, which alone would be tolerated.
+func TestGapNamesUnhealthyReplicas(t *testing.T) {
+	now := time.Unix(1_800_000_000, 0)
+	d, parts := ring.NewDesc(), &partition.Desc{}
+	if _, err := partition.AddPartition(parts, 0, partition.Active, now); err != nil {
+		t.Fatal(err)
+	}
+	for id, age := range map[string]int64{"k1": 0, "k2": 3600, "k3": 0} {
+		d.Instances[id] = ring.Instance{
+			ID: id, Addr: id, Zone: id, State: ring.Active, Timestamp: now.Unix() - age, Tokens: []uint32{uint32(id[1])},
+		}
+		partition.AddOwner(parts, id, 0, partition.OwnerActive, now)
+	}
+	three := ring.New(d, ring.Config{ReplicationFactor: 3, HeartbeatTimeout: time.Minute})
+	none := ring.New(ring.NewDesc(), ring.Config{})
+	for _, inPartitions := range []bool{false, true} {
+		ingesters, liveStores, partitions := three, none, partition.New(&partition.Desc{})
+		if inPartitions {
+			ingesters, liveStores, partitions = none, three, partition.New(parts)
+		}
+		rings := &Rings{
+			Ingesters: func(string) *ring.Ring { return ingesters }, LiveStores: func() *ring.Ring { return liveStores },
+			Partitions: func() *partition.Ring { return partitions }, Now: func() time.Time { return now },
+			InPartitions: func(string) bool { return inPartitions },
+			Sources:      func(peer.Role, *query.Request) ([]columnar.Source, bool) { return nil, false },
+		}
+		for want, errs := range map[string]map[string]error{
+			"": nil,
+			"recent spans of k3: connection refused; recent spans of unhealthy replicas: k2; see: ringctl status": {
+				"k3": errDown,
+			},
+		} {
+			c := &cluster{sources: map[string]columnar.Source{"k1": spans(t, 5), "k3": spans(t, 5)}, errs: errs}
+			req := query.Request{Tags: &tags.Request{}}
+			c.plan = func(x Excluded) Plan { return rings.Plan(&req, x) }
+			a, err := c.querier().RunJob(t.Context(), &query.Job{Request: req, Recent: true})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := strings.Join(a.Missing, "; "); got != want {
+				t.Errorf("in partitions: %v: got the gaps %q, want %q", inPartitions, got, want)
+			}
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -63,7 +64,7 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 			patient && onlyUnconfirmed(gaps) && mayAwaitCopies(ctx, excluded, waited):
 			excluded = Excluded{}
 		default:
-			r.finish(g, gaps, covered)
+			r.finish(g, gaps, covered, plan.Unhealthy)
 			if len(plan.Replicas) == 0 {
 				for _, x := range excluded { // the request fails if nothing else answers it
 					g.miss(nil, x.Err)
@@ -84,13 +85,17 @@ func onlyUnconfirmed(gaps []gap.Gap) bool {
 }
 
 // finish adds the results of the last round to g. covered says that they are complete without the excluded replicas.
-func (r *round) finish(g *merger, gaps []gap.Gap, covered bool) {
+func (r *round) finish(g *merger, gaps []gap.Gap, covered bool, unhealthy []string) {
 	g.addAll(&r.merger)
 	g.miss(gaps)
 	if r.refused != nil || !covered {
 		for _, key := range slices.SortedFunc(maps.Keys(r.excluded), ReplicaKey.compare) {
 			g.fail(gap.Unreachable, "recent spans of "+key.ID, r.excluded[key].Err)
 		}
+	}
+	if !covered && len(r.excluded) > 0 && len(unhealthy) > 0 {
+		g.miss([]gap.Gap{gap.New(gap.Unreachable, "recent spans of unhealthy replicas: %s; see: ringctl status",
+			strings.Join(unhealthy, ", "))})
 	}
 }
 

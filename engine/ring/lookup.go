@@ -46,13 +46,14 @@ func (r *Ring) GetRF(key uint32, op Operation, now time.Time, rf int, buf []*Ins
 	oldest := oldestHealthy(r.cfg.HeartbeatTimeout, now)
 	set := ReplicationSet{Instances: buf[:0]}
 	for _, o := range owners {
-		if v := &r.liveness[o]; v.state&op != 0 && v.timestamp >= oldest {
+		if r.serves(o, op, oldest) {
 			set.Instances = append(set.Instances, &r.instances[o])
 		}
 	}
 	need := r.need(rf, len(owners))
 	if len(set.Instances) < need {
-		return ReplicationSet{}, r.notEnough(key, need, owners, set.Instances)
+		unhealthy := r.unhealthyOf(owners, op, oldest)
+		return ReplicationSet{}, &NotEnoughError{Key: key, Need: need, Live: len(set.Instances), Unhealthy: unhealthy}
 	}
 	set.MaxErrors = len(set.Instances) - need
 	return set, nil
@@ -74,16 +75,28 @@ func (s Strategy) Need(rf, replicas int, zoneAware bool) int {
 	return max(rf, replicas)/2 + 1
 }
 
-func (r *Ring) notEnough(key uint32, need int, owners []uint32, healthy []*Instance) error {
-	e := &NotEnoughError{Key: key, Need: need, Live: len(healthy)}
-	for _, o := range owners {
-		if len(healthy) > 0 && healthy[0] == &r.instances[o] {
-			healthy = healthy[1:]
-			continue
-		}
-		e.Unhealthy = append(e.Unhealthy, r.instances[o].ID)
+// Unhealthy returns the ids of the owners of key that [Ring.Get] leaves out, in ring order.
+func (r *Ring) Unhealthy(key uint32, op Operation, now time.Time) []string {
+	if r.topo.index.Len() == 0 {
+		return nil
 	}
-	return e
+	owners := r.walk(r.topo.index.Search(key), op, r.cfg.ReplicationFactor, math.MaxInt, nil)
+	return r.unhealthyOf(owners, op, oldestHealthy(r.cfg.HeartbeatTimeout, now))
+}
+
+func (r *Ring) unhealthyOf(owners []uint32, op Operation, oldest int64) (ids []string) {
+	for _, o := range owners {
+		if !r.serves(o, op, oldest) {
+			ids = append(ids, r.instances[o].ID)
+		}
+	}
+	return ids
+}
+
+// serves reports whether an instance is in a state for op and has a heartbeat from oldest on.
+func (r *Ring) serves(owner uint32, op Operation, oldest int64) bool {
+	v := &r.liveness[owner]
+	return v.state&op != 0 && v.timestamp >= oldest
 }
 
 // The sizes of replica sets and numbers of zones up to which a walk allocates
