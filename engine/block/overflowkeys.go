@@ -22,33 +22,88 @@ type OverflowColumn struct {
 // and the others only visit their own values.
 func (c OverflowColumn) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
 	dst.Reset()
-	memo := readplan.MemoFrom(ctx)
-	if memo == nil || within == nil {
+	if readplan.MemoFrom(ctx) == nil || within == nil {
 		list, err := c.List(ctx)
 		if err != nil {
 			return err
 		}
 		return list.Extract([]byte(c.Key), c.Type, dst)
 	}
-	known, ok := memo.Values[c.Segment].(*groupedOverflow)
-	if ok && known.rows.Contains(within) {
-		return known.extract(c.Key, c.Type, dst)
+	grouped, err := c.grouped(ctx, within)
+	if err != nil {
+		return err
+	}
+	return grouped.extract(c.Key, c.Type, dst)
+}
+
+// Each is the EachOverflow of a columnar.Overflower. It visits all keys and types.
+func (c OverflowColumn) Each(
+	ctx context.Context, within columnar.Bitmap, visit func(row uint32, key string, v *trace.Value),
+) error {
+	g, err := c.grouped(ctx, within)
+	if err != nil {
+		return err
+	}
+	var value trace.Value
+	for key, list := range g.byKey {
+		for i, v := range *list {
+			if !within.Has(v.row) || (i > 0 && (*list)[i-1].row == v.row) { // the first value of a row counts
+				continue
+			}
+			if err := g.decoder.decode(g.values.Entry(int(v.entry)), &value); err != nil {
+				return fmt.Errorf("overflow value of %q: %w", key, err)
+			}
+			if value.Kind != trace.KindEmpty {
+				visit(v.row, key, &value)
+			}
+		}
+	}
+	return ctx.Err()
+}
+
+// grouped returns the list of at least some rows by key, and keeps it in the memo of ctx if there is one.
+func (c OverflowColumn) grouped(ctx context.Context, within columnar.Bitmap) (*groupedOverflow, error) {
+	memo := readplan.MemoFrom(ctx)
+	var known *groupedOverflow
+	if memo != nil {
+		known, _ = memo.Values[c.Segment].(*groupedOverflow)
+	}
+	if known != nil && known.rows.Contains(within) {
+		return known, nil
 	}
 	rows, taken := within.Clone(), int64(0)
-	if ok {
+	if known != nil {
 		rows.Or(known.rows)
 		taken = known.size()
 	}
 	list, err := c.List(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	grouped := list.group(rows)
-	if err := memo.Take(grouped.size() - taken); err != nil {
-		return err
+	if memo == nil {
+		return grouped, nil
 	}
 	memo.Values[c.Segment] = grouped
-	return grouped.extract(c.Key, c.Type, dst)
+	return grouped, memo.Take(grouped.size() - taken)
+}
+
+// ColumnKeys implements columnar.Overflower.
+func (s *segment) ColumnKeys(dst []string) ([]string, bool) {
+	for a := range s.b.attrs {
+		dst = append(dst, a.Key)
+	}
+	return dst, (&overflowReader{s: s}).Batches() == nil
+}
+
+// EachOverflow implements columnar.Overflower.
+func (s *segment) EachOverflow(
+	ctx context.Context, within columnar.Bitmap, visit func(row uint32, key string, v *trace.Value),
+) error {
+	if c := s.chunk(ColOverflowKey); c.Nulls == c.Values {
+		return nil
+	}
+	return OverflowColumn{Segment: s, List: s.overflow}.Each(ctx, within, visit)
 }
 
 // groupedOverflow holds the overflow list of some rows by key.

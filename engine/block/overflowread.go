@@ -9,6 +9,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -162,7 +163,9 @@ func (s *segment) overflowOf(ctx context.Context, within columnar.Bitmap) (*Over
 	if len(l.Key.Codes) != len(l.Value.Codes) {
 		return nil, s.b.wrapError(s.location(ColOverflowValue), fmt.Errorf("%w: %d keys, %d values", parquet.ErrDamaged, len(l.Key.Codes), len(l.Value.Codes)))
 	}
-	s.b.cache.put(cached, &l, l.size())
+	if !readplan.IsWide(ctx) {
+		s.b.cache.put(cached, &l, l.size())
+	}
 	return &l, nil
 }
 

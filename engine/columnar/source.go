@@ -190,6 +190,17 @@ type Recaller interface {
 	Remember(key string, value any, size int64)
 }
 
+// Overflower is a [Segment] that keeps the span attributes without a column in one list. A loop over all attributes
+// takes them from one pass over that list, which also has the keys that [Info.Fields] has no room for.
+type Overflower interface {
+	// ColumnKeys appends the keys of the span attributes with a column, in any order and perhaps repeatedly. Only
+	// Columns has all values of these. It returns false if the list is too large to read at once. No I/O.
+	ColumnKeys(dst []string) (_ []string, ok bool)
+	// EachOverflow calls visit with the values of some rows in the list. The rows of each key ascend. The value is
+	// valid until visit returns.
+	EachOverflow(ctx context.Context, within Bitmap, visit func(row uint32, key string, v *trace.Value)) error
+}
+
 // Excluder is a [Column] that can rule out a value without reading its pages, for example by a bloom filter.
 type Excluder interface {
 	// Excludes reports whether no row has the string; false if that is unknown.

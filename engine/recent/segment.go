@@ -373,9 +373,25 @@ func (o *overflow) Dict(context.Context) (*columnar.Dict, error) { return nil, n
 
 // Read implements columnar.Column.
 func (o *overflow) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
-	list := func(context.Context) (*block.OverflowList, error) {
-		f := &o.s.cols.Fixed
-		return &block.OverflowList{Key: f[block.ColOverflowKey], Value: f[block.ColOverflowValue]}, nil
+	return block.OverflowColumn{Segment: o.s, List: o.s.overflowList, Key: o.key, Type: o.t}.Read(ctx, within, dst)
+}
+
+func (s *segment) overflowList(context.Context) (*block.OverflowList, error) {
+	f := &s.cols.Fixed
+	return &block.OverflowList{Key: f[block.ColOverflowKey], Value: f[block.ColOverflowValue]}, nil
+}
+
+// ColumnKeys implements columnar.Overflower.
+func (s *segment) ColumnKeys(dst []string) ([]string, bool) {
+	for i := range s.cols.Attrs {
+		dst = append(dst, s.cols.Attrs[i].Key)
 	}
-	return block.OverflowColumn{Segment: o.s, List: list, Key: o.key, Type: o.t}.Read(ctx, within, dst)
+	return dst, true
+}
+
+// EachOverflow implements columnar.Overflower.
+func (s *segment) EachOverflow(
+	ctx context.Context, within columnar.Bitmap, visit func(row uint32, key string, v *trace.Value),
+) error {
+	return block.OverflowColumn{Segment: s, List: s.overflowList}.Each(ctx, within, visit)
 }

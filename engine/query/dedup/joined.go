@@ -248,8 +248,14 @@ func (p *joinedPart) rowsIn(within columnar.Bitmap) columnar.Bitmap {
 
 func (j *joinedSegment) listFields() {
 	seen := make(map[columnar.Field]struct{})
+	lists := map[*columnar.Field]bool{} // the segments of a block share theirs
 	for _, p := range j.parts {
-		for _, f := range p.seg.Info().Fields {
+		fields := p.seg.Info().Fields
+		if len(fields) == 0 || lists[&fields[0]] {
+			continue
+		}
+		lists[&fields[0]] = true
+		for _, f := range fields {
 			if _, ok := seen[f]; !ok {
 				seen[f] = struct{}{}
 				j.info.Fields = append(j.info.Fields, f)

@@ -2,11 +2,13 @@ package dedup
 
 import (
 	"context"
+	"errors"
 	"hash/maphash"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // joinedColumn is a column of a joined segment.
@@ -218,4 +220,42 @@ func (t *texts) code(text []byte) uint32 {
 			return code
 		}
 	}
+}
+
+// ColumnKeys implements [columnar.Overflower] if all parts do.
+func (j *joinedSegment) ColumnKeys(dst []string) (_ []string, ok bool) {
+	for _, p := range j.parts {
+		list, ok := p.seg.(columnar.Overflower)
+		if ok {
+			dst, ok = list.ColumnKeys(dst)
+		}
+		if !ok {
+			return dst, false
+		}
+	}
+	return dst, true
+}
+
+// EachOverflow implements [columnar.Overflower].
+func (j *joinedSegment) EachOverflow(
+	ctx context.Context, within columnar.Bitmap, visit func(row uint32, key string, v *trace.Value),
+) error {
+	for _, p := range j.parts {
+		rows := p.rowsIn(within)
+		if rows.Empty() {
+			continue
+		}
+		list, ok := p.seg.(columnar.Overflower)
+		if !ok {
+			return errors.New("segment has no overflow list")
+		}
+		err := list.EachOverflow(ctx, rows, func(row uint32, key string, v *trace.Value) {
+			k, _ := slices.BinarySearch(p.rows, row)
+			visit(p.base+uint32(k), key, v)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -9,6 +9,20 @@ import (
 
 // The methods below let a loop over thousands of attributes cost what their values cost.
 
+// Overflow returns the overflow list of the segment and the sorted keys that have a column, or nil if each attribute
+// must be read by itself.
+func (s *Scan) Overflow() (list columnar.Overflower, columnKeys []string) {
+	list, ok := s.seg.(columnar.Overflower)
+	if ok {
+		columnKeys, ok = list.ColumnKeys(nil)
+	}
+	if !ok {
+		return nil, nil
+	}
+	slices.Sort(columnKeys)
+	return list, slices.Compact(columnKeys)
+}
+
 // SparseRows appends, in ascending order, the rows of within that may have an attribute. It returns false if the
 // columns of the attribute do not list their rows, list more than most of them, or are too large to read at once.
 func (s *Scan) SparseRows(

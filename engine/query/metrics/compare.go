@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -93,13 +94,20 @@ var (
 	}
 )
 
-// attrs lists the attributes and intrinsics to count in a segment.
-func (c *comparison) attrs(info *columnar.Info) (out []*traceql.Attr) {
+// attrs lists the attributes and intrinsics to count in a segment. With an overflow list, those of spans are only the
+// ones with some keys.
+func (c *comparison) attrs(info *columnar.Info, overflow bool, keys []string) (out []*traceql.Attr) {
 	for _, i := range comparedIntrinsics {
 		out = append(out, &traceql.Attr{Intrinsic: i})
 	}
 	seen := map[eval.ColumnKey]bool{}
+	for _, key := range keys {
+		out = append(out, &traceql.Attr{Scope: traceql.ScopeSpan, Name: key})
+	}
 	for _, f := range info.Fields {
+		if overflow && f.Scope == columnar.ScopeSpan {
+			continue
+		}
 		k := eval.ColumnKey{Scope: f.Scope, Key: f.Key}
 		if scope, ok := comparedScopes[f.Scope]; ok && !seen[k] {
 			seen[k] = true
@@ -113,6 +121,21 @@ func (c *comparison) attrs(info *columnar.Info) (out []*traceql.Attr) {
 func (c *comparison) counts(attr string) bool {
 	recounted := func(side string) bool { return c.recount[comparedGroup{side, attr}] != nil }
 	return c.recount == nil || slices.ContainsFunc(sides[:], recounted)
+}
+
+// countsOthers reports whether this pass counts span attributes beside some, which are among those that it counts.
+// Otherwise the overflow list has not been read ahead.
+func (c *comparison) countsOthers(attrs []*traceql.Attr) bool {
+	names := map[string]bool{}
+	for g := range c.recount {
+		if strings.HasPrefix(g.attr, "span.") {
+			names[g.attr] = true
+		}
+	}
+	for i := 0; i < len(attrs) && len(names) > 0; i++ {
+		delete(names, attrs[i].String())
+	}
+	return c.recount == nil || len(names) > 0
 }
 
 // cutLabels marks an attribute with more values than shown.

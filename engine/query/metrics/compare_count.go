@@ -29,6 +29,7 @@ type comparisonCounter struct {
 	series   int   // in attrs
 	labels   int64 // bytes of their labels
 	tallyAll bool  // there were too many series
+	omitted  bool  // there were too many attributes
 
 	// Memory for the current attribute.
 	chosen  [len(sides)][]uint32 // numbers; a part of all or some
@@ -40,6 +41,10 @@ type comparisonCounter struct {
 	steps   [][]float64 // counts of series
 	discard []float64
 }
+
+// maxComparedAttrs bounds the memory of a counter if the keys of spans contain IDs. Beyond it, only attributes that are
+// frequent enough for a column are added.
+const maxComparedAttrs = 50_000
 
 // groupCounts holds the counts of an attribute on one side.
 type groupCounts struct {
@@ -83,6 +88,10 @@ type unlabelledSeries struct {
 func (c *comparisonCounter) add(a *extractedAttr, in countedRows) (unlabelled []unlabelledSeries, _ error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if a.overflowed && c.p.req.Tally && len(c.attrs) >= maxComparedAttrs && c.attrs[a.name] == nil {
+		c.omitted = true
+		return nil, nil
+	}
 	groups := c.groupsOf(a.name)
 	c.counts = c.counts[:0]
 	for side := range groups {

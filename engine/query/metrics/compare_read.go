@@ -24,6 +24,8 @@ type extract struct {
 	starts  []int64   // parallel to rows, as are the weights
 	weights []float64 // nil: 1
 	attrs   []*extractedAttr
+	// overflow has further attributes; it may be nil.
+	overflow *overflowExtract
 }
 
 // extractedAttr holds the values of an attribute in the rows of an extract.
@@ -36,6 +38,9 @@ type extractedAttr struct {
 	pattern         *pattern // replaces numbers and places if it is not nil
 	fingerprints    []uint64
 	labels          columnar.Dict // the first values, each as its kind, its number and its bytes
+
+	overflowed bool     // it is a part of an overflowExtract
+	entries    []uint32 // of the values in labels, if it is
 }
 
 // pattern holds the numbers of an attribute with few values, for all rows. Values are numbered in the order of their
@@ -91,10 +96,14 @@ func (a *extractedAttr) place(number uint32) int {
 
 // label returns a copy of the value with a number, or nil if it must be read from the segment.
 func (a *extractedAttr) label(number uint32) *trace.Value {
-	if int(number) > a.labels.Len() {
+	at := int(number - 1)
+	if a.overflowed {
+		at = int(a.entries[at])
+	}
+	if at >= a.labels.Len() || len(a.labels.Bytes(at)) == 0 {
 		return nil
 	}
-	entry := a.labels.Bytes(int(number - 1))
+	entry := a.labels.Bytes(at)
 	n, size := binary.Varint(entry[1:])
 	return &trace.Value{Kind: trace.ValueKind(entry[0]), Int: n, Bytes: append([]byte(nil), entry[1+size:]...)}
 }
@@ -215,8 +224,12 @@ func (x *extractor) number(v trace.Value) uint32 {
 	labels, known := &x.current.labels, len(x.distinct.fingerprints)
 	n := int(x.distinct.of(eval.Fingerprint(&v)))
 	if n > known && labels.Len() == known && len(labels.Arena)+len(v.Bytes) <= 16<<10+maxLabelBytes*n {
-		labels.Arena = binary.AppendVarint(append(labels.Arena, byte(v.Kind)), v.Int)
-		labels.Append(v.Bytes)
+		appendLabel(labels, &v)
 	}
 	return uint32(n)
+}
+
+func appendLabel(labels *columnar.Dict, v *trace.Value) {
+	labels.Arena = binary.AppendVarint(append(labels.Arena, byte(v.Kind)), v.Int)
+	labels.Append(v.Bytes)
 }

@@ -2,13 +2,13 @@ package metrics
 
 import (
 	"cmp"
-	"context"
 	"strconv"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/traceql"
 )
 
 // sizeCompared is the estimated memory of a row in compare().
@@ -45,6 +45,7 @@ func (k extractPlace) recall() (x *extract, selected []bool) {
 // comparedUnit evaluates compare() on one unit after the other, and reuses its memory.
 type comparedUnit struct {
 	extractor
+	overflow overflowReader
 	counter  *comparisonCounter
 	compared comparedRows
 }
@@ -70,11 +71,31 @@ func (c *comparison) run(
 	if err := u.divide(c, x, selected, place); err != nil {
 		return err
 	}
+	defer u.memoize()()
 	for _, a := range x.attrs {
 		if !c.counts(a.name) {
 			continue
 		}
 		if err := u.count(x, a); err != nil {
+			return err
+		}
+	}
+	return u.countOverflow(c, x)
+}
+
+// memoize lets the segment keep its overflow list by key, until end is called.
+func (u *comparedUnit) memoize() (end func()) {
+	outer := u.s.Context
+	u.s.Context = readplan.WithMemo(outer, u.s.Take)
+	return func() { u.s.Context = outer }
+}
+
+func (u *comparedUnit) countOverflow(c *comparison, x *extract) error {
+	for i := 0; x.overflow != nil && i < len(x.overflow.attrs); i++ {
+		if !c.counts(x.overflow.attrs[i].name) {
+			continue
+		}
+		if err := u.count(x, u.overflow.attr(x.overflow, i)); err != nil {
 			return err
 		}
 	}
@@ -95,10 +116,20 @@ func (u *comparedUnit) readAndCount(c *comparison, rows columnar.Bitmap, place e
 	if err := u.divide(c, x, nil, place); err != nil {
 		return err
 	}
-	defer func(outer context.Context) { s.Context = outer }(s.Context)
-	s.Context = readplan.WithMemo(s.Context, s.Take)
+	defer u.memoize()()
+	list, keys := s.Overflow()
+	attrs := c.attrs(s.Info, list != nil, keys)
+	if list != nil && c.countsOthers(attrs) {
+		var others []*traceql.Attr
+		x.overflow, others, err = u.overflow.read(&u.extractor, c, list, keys)
+		if err != nil {
+			return err
+		}
+		attrs, size = append(attrs, others...), size+x.overflow.size()
+		keep = keep && size <= maxExtract(s.Info)
+	}
 	mark := s.Mark() // the memory of each attribute is reused for the next
-	for _, attr := range c.attrs(s.Info) {
+	for _, attr := range attrs {
 		a, err := u.read(attr)
 		if err == nil && len(a.fingerprints) > 0 {
 			err = u.count(x, a)
@@ -116,7 +147,7 @@ func (u *comparedUnit) readAndCount(c *comparison, rows columnar.Bitmap, place e
 	if keep {
 		s.Remember(place.key, x, size+len(u.patterns)*len(x.rows))
 	}
-	return nil
+	return u.countOverflow(c, x)
 }
 
 // divide finds the step and the side of each row. If selected is nil, it evaluates the selection and caches that.

@@ -47,6 +47,10 @@ func (s *Sum) Size() int64 { return s.merged.Size() }
 func (s *Sum) Result() *Result {
 	if s.counter != nil {
 		s.counter.finish(&s.merged.Functions[0])
+		if s.counter.omitted {
+			s.AddGaps(gap.New(gap.Limit, "compare() leaves out rare attributes, because the spans have more than %d keys",
+				maxComparedAttrs))
+		}
 	}
 	return s.merged
 }
