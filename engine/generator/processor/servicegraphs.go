@@ -31,9 +31,9 @@ type ServiceGraphs struct {
 	multiplier multiplier
 	pairs      pairs
 	resource   *Resource
-	service    []byte // of the resource, in memory of its own
+	source     *source // of the resource
 	now        int64
-	sources    map[string]int64 // services that send spans, and when they last did
+	sources    map[string]*source // by name
 	stats      ServiceGraphStats
 }
 
@@ -75,7 +75,7 @@ var databaseNames = []string{"peer.service", "server.address", "network.peer.add
 // NewServiceGraphs declares the selected metrics in r. Spans that wait in old, which may be nil, are taken over.
 func NewServiceGraphs(r *registry.Registry, c tenant.ServiceGraphs, sub Subprocessors, old *ServiceGraphs) *ServiceGraphs {
 	p := &ServiceGraphs{cfg: c, filter: newFilter(c.FilterPolicies), multiplier: newMultiplier(c.TraceStateMultiplier == tenant.On, c.SpanMultiplierKey),
-		pairs: pairs{waiting: map[requestKey]endpoint{}, servers: map[requestKey][]requestKey{}}, sources: map[string]int64{}}
+		pairs: pairs{servers: map[requestKey][]requestKey{}}, sources: map[string]*source{}}
 	if old != nil && slices.Equal(old.cfg.Dimensions, c.Dimensions) {
 		p.pairs, p.sources, p.stats = old.pairs, old.sources, old.stats
 	}
@@ -141,17 +141,17 @@ func (p *ServiceGraphs) Resource(r *Resource) {
 	p.resource = r
 	p.dimensions.readResource(r)
 	p.peers.readResource(r)
-	if !bytes.Equal(p.service, r.Service) {
-		p.service = bytes.Clone(r.Service)
+	p.source = p.sources[string(r.Service)]
+	if p.source == nil {
+		p.source = &source{name: bytes.Clone(r.Service)}
+		p.sources[string(r.Service)] = p.source
 	}
-	if last, ok := p.sources[string(p.service)]; !ok || p.now-last > int64(time.Minute) {
-		p.sources[string(p.service)] = p.now
-	}
+	p.source.last = p.now
 }
 
 // Span implements [Processor].
 func (p *ServiceGraphs) Span(s *Span) {
-	e := endpoint{service: p.service}
+	e := endpoint{source: p.source, service: p.source.name}
 	key := requestKey{trace: s.TraceID, span: s.SpanID}
 	switch s.Kind {
 	case trace.SpanKindClient:
@@ -164,7 +164,7 @@ func (p *ServiceGraphs) Span(s *Span) {
 	default:
 		return
 	}
-	if len(p.service) == 0 {
+	if len(e.service) == 0 {
 		return
 	}
 	// A span that the filter excludes still meets its counterpart, which would otherwise count as a virtual node.
@@ -257,7 +257,7 @@ func (p *ServiceGraphs) match(key requestKey, e endpoint) {
 	if e.side == clientSide && len(p.pairs.servers) > 0 && p.matchServers(key, e) {
 		return
 	}
-	other, ok := p.pairs.match(key, e)
+	other, ok := p.pairs.match(key, &e)
 	if !ok {
 		p.limitWaiting()
 		return
@@ -279,10 +279,10 @@ func (p *ServiceGraphs) recordPair(client, server *endpoint) {
 
 // limitWaiting gives up the oldest span if too many wait.
 func (p *ServiceGraphs) limitWaiting() {
-	if p.cfg.MaxItems <= 0 || len(p.pairs.waiting) <= p.cfg.MaxItems {
+	if p.cfg.MaxItems <= 0 || p.pairs.waiting.n <= p.cfg.MaxItems {
 		return
 	}
-	for _, q := range []*fifo{&p.pairs.second, &p.pairs.first} {
+	for _, q := range []queue{secondPeriod, firstPeriod} {
 		if _, e, ok := p.pairs.next(q, math.MaxInt64); ok {
 			if !e.answered && !e.excluded {
 				p.stats.Dropped++
@@ -375,7 +375,7 @@ func (p *ServiceGraphs) Tick(now time.Time) {
 	p.now = now.UnixNano()
 	short, long := p.now-int64(p.cfg.Wait), p.now-int64(p.cfg.MaxWait)
 	for {
-		key, e, ok := p.pairs.next(&p.pairs.first, short)
+		key, e, ok := p.pairs.next(firstPeriod, short)
 		if !ok {
 			break
 		}
@@ -383,10 +383,10 @@ func (p *ServiceGraphs) Tick(now time.Time) {
 			p.recordAlone(&e, virtualNode)
 			continue
 		}
-		p.pairs.keep(key, e)
+		p.pairs.put(secondPeriod, key, &e)
 	}
 	for {
-		_, e, ok := p.pairs.next(&p.pairs.second, long)
+		_, e, ok := p.pairs.next(secondPeriod, long)
 		if !ok {
 			break
 		}
@@ -400,8 +400,8 @@ func (p *ServiceGraphs) Tick(now time.Time) {
 		p.stats.Expired++
 		p.countAlone(p.unpaired, &e)
 	}
-	for name, last := range p.sources {
-		if p.now-last > int64(time.Hour) {
+	for name, s := range p.sources {
+		if p.now-s.last > int64(time.Hour) {
 			delete(p.sources, name)
 		}
 	}
@@ -410,6 +410,6 @@ func (p *ServiceGraphs) Tick(now time.Time) {
 // Stats returns counts since the start.
 func (p *ServiceGraphs) Stats() ServiceGraphStats {
 	s := p.stats
-	s.Waiting = len(p.pairs.waiting)
+	s.Waiting = p.pairs.waiting.n
 	return s
 }

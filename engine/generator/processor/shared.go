@@ -20,8 +20,7 @@ func (p *ServiceGraphs) matchShared(s *Span, e endpoint) bool {
 	own := requestKey{trace: s.TraceID, span: s.SpanID}
 	if client, ok := p.pairs.client(own); ok {
 		p.recordPair(&client, &e)
-		client.answered = true
-		p.pairs.waiting[own] = client
+		p.pairs.waiting.get(own).traits.answered = true
 		return true
 	}
 	if s.Flags&trace.FlagSharedID == 0 {
@@ -35,8 +34,7 @@ func (p *ServiceGraphs) matchShared(s *Span, e endpoint) bool {
 	}
 	p.pairs.serial = max(1, p.pairs.serial+1)
 	own.serial = p.pairs.serial
-	p.pairs.first.push(waiter{own, e.waits})
-	p.pairs.put(own, &e)
+	p.pairs.put(firstPeriod, own, &e)
 	p.limitWaiting()
 	return true
 }
@@ -47,22 +45,24 @@ func (p *ServiceGraphs) matchServers(key requestKey, client endpoint) bool {
 	waiting := slices.Clone(p.pairs.servers[key])
 	shared := slices.ContainsFunc(waiting, func(k requestKey) bool { return k.span == key.span })
 	for _, k := range waiting {
-		if server := p.pairs.waiting[k]; !shared || k.span == key.span {
+		if server := p.pairs.waiting.get(k).endpoint(); !shared || k.span == key.span {
 			p.pairs.remove(k, &server)
 			p.recordPair(&client, &server)
 		}
 	}
-	if _, taken := p.pairs.waiting[key]; shared && !taken {
+	if shared && p.pairs.waiting.get(key) == nil {
 		client.answered = true
-		p.pairs.match(key, client)
+		p.pairs.match(key, &client)
 	}
 	return len(waiting) > 0
 }
 
 // client returns the client that waits under a key.
 func (p *pairs) client(key requestKey) (endpoint, bool) {
-	e, ok := p.waiting[key]
-	return e, ok && e.side == clientSide
+	if w := p.waiting.get(key); w != nil && w.traits.side == clientSide {
+		return w.endpoint(), true
+	}
+	return endpoint{}, false
 }
 
 // maxServers bounds the servers that are listed for one client. Further ones stay unpaired.
@@ -79,8 +79,8 @@ func clientKeys(key requestKey, e *endpoint) []requestKey {
 	return []requestKey{{trace: key.trace, span: key.span}, {trace: key.trace, span: e.parent}}
 }
 
-func (p *pairs) put(key requestKey, e *endpoint) {
-	p.waiting[key] = *e
+func (p *pairs) put(q queue, key requestKey, e *endpoint) {
+	p.waiting.push(q, key, e)
 	for _, client := range clientKeys(key, e) {
 		if list := p.servers[client]; len(list) < maxServers {
 			p.servers[client] = append(list, key)
@@ -89,7 +89,7 @@ func (p *pairs) put(key requestKey, e *endpoint) {
 }
 
 func (p *pairs) remove(key requestKey, e *endpoint) {
-	delete(p.waiting, key)
+	p.waiting.delete(key)
 	for _, client := range clientKeys(key, e) {
 		if list := slices.DeleteFunc(p.servers[client], func(k requestKey) bool { return k == key }); len(list) > 0 {
 			p.servers[client] = list

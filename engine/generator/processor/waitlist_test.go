@@ -1,0 +1,41 @@
+package processor
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+)
+
+// TestWaitlist compares random changes with those of two slices.
+func TestWaitlist(t *testing.T) {
+	for seed := range uint64(20) {
+		r := rand.New(rand.NewPCG(seed, 0))
+		var l waitlist
+		var want [queues][]uint32
+		most := 0
+		for range 5000 {
+			key, q := requestKey{serial: r.Uint32N(uint32(10 + 20*seed))}, queue(r.UintN(uint(queues)))
+			waits := slices.Contains(want[0], key.serial) || slices.Contains(want[1], key.serial)
+			if w := l.get(key); (w != nil) != waits || (waits && w.endpoint().start != int64(key.serial)) {
+				t.Fatalf("seed %d, key %d: got %+v, want an entry: %v", seed, key.serial, w, waits)
+			}
+			if w := l.oldest(q); (w == nil) != (len(want[q]) == 0) || (w != nil && w.key.serial != want[q][0]) {
+				t.Fatalf("seed %d: got the oldest entry %+v, want the first of %v", seed, w, want[q])
+			} else if w != nil && r.IntN(4) == 0 {
+				key, waits = w.key, true
+			}
+			if !waits {
+				l.push(q, key, &endpoint{source: new(source), start: int64(key.serial)})
+				want[q], most = append(want[q], key.serial), max(most, l.n)
+				continue
+			}
+			l.delete(key)
+			for q := range want {
+				want[q] = slices.DeleteFunc(want[q], func(serial uint32) bool { return serial == key.serial })
+			}
+		}
+		if got := len(l.entries) - int(queues); got != most || l.n != len(want[0])+len(want[1]) {
+			t.Errorf("seed %d: got %d entries with %d in use, want %d with those of %v", seed, got, l.n, most, want)
+		}
+	}
+}
