@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"math/rand"
 	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/traceql"
@@ -100,5 +102,51 @@ func TestCompareTalliesChosenAttributesAgain(t *testing.T) {
 	}
 	if len(want) != 10 || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want the 10 series %v", got, want)
+	}
+}
+
+// compare() of root spans joins the parts of a trace only if it must find the first of several roots.
+func TestCompareRootsOfSplitTraces(t *testing.T) {
+	const root, child, earlierRoot = "1 web GET 5ms+9ms\n", "orphan=1 2 db query 6ms+1ms\n", "3 cron job 1ms+1ms\n"
+	const roots = "{ nestedSetParent < 0 && true } | compare({ name = \"GET\" })"
+	for _, c := range []struct {
+		name, query string
+		parts       [2]string
+		joined      bool
+	}{
+		{"a root and its child", roots, [2]string{root, child}, false},
+		{"copies of the root", roots, [2]string{root, root + child}, false},
+		{"the first root comes later", roots, [2]string{root, earlierRoot}, true},
+		{"a copy of the root beside the first", roots, [2]string{root, earlierRoot + root}, true},
+		{"children show their root", "{ } | compare({ name = \"GET\" })", [2]string{root, child}, true},
+		{"or is no restriction", "{ nestedSetParent < 0 || true } | compare({ })", [2]string{root, child}, true},
+		{"selected by children", "{ nestedSetParent < 0 } | compare({ span:childCount > 0 })", [2]string{root, child}, true},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			var all [][]byte
+			var sources []columnar.Source
+			for _, part := range c.parts {
+				otlp, err := querytest.ParseSpans("trace 1\n" + part)
+				if err != nil {
+					t.Fatal(err)
+				}
+				all, sources = append(all, otlp...), append(sources, memory(t, otlp...))
+			}
+			reference, err := querytest.NewReference(all)
+			if err != nil {
+				t.Fatal(err)
+			}
+			req := metrics.Request{Query: c.query, Start: querytest.Epoch, End: querytest.Epoch + 60e9, Step: 60e9}
+			reference.CheckCompare(t, sources, req, 10_000)
+			p, err := metrics.Prepare(req)
+			if err != nil {
+				t.Fatal(err)
+			}
+			units, err := p.Units(t.Context(), sources, nil)
+			joined := slices.ContainsFunc(units, func(u *dedup.Unit) bool { return u.Source != sources[0].Name() })
+			if err != nil || joined != c.joined {
+				t.Errorf("got a joined unit: %v, %v; want %v", joined, err, c.joined)
+			}
+		})
 	}
 }

@@ -239,6 +239,43 @@ func (all spanIdentities) pairsShareIDs(segments []*segment) bool {
 	return false
 }
 
+// rootsApart reports whether a trace has different root spans in several segments. Only then can a root span be the
+// first in its part of a trace, and not in the whole.
+func (all spanIdentities) rootsApart(ctx context.Context, segments []*segment) (bool, error) {
+	type root struct {
+		segment int
+		key     spanKey
+	}
+	first := map[int]root{}
+	var scan eval.Scan
+	defer scan.End()
+	for i, part := range sharedParts(segments) {
+		if len(part.traces) == 0 {
+			continue
+		}
+		scan.Begin(ctx, part.seg.seg, nil)
+		rows := scan.Bitmap()
+		for _, x := range part.spans(all[i]) {
+			rows.Set(x.row)
+		}
+		parent, err := scan.Intrinsic(columnar.KeyParentID, rows)
+		if err != nil {
+			return false, err
+		}
+		for index, x := range part.spans(all[i]) {
+			if parent.Int(x.row) != 0 {
+				continue
+			}
+			if r, ok := first[index]; !ok {
+				first[index] = root{i, x.key(index)}
+			} else if r.segment != i && r.key != x.key(index) {
+				return true, nil
+			}
+		}
+	}
+	return false, nil
+}
+
 // retain keeps the shared traces of segment i for which keep returns true.
 func (all spanIdentities) retain(p *segment, i int, keep func(t sharedTrace, spans []spanIdentity) bool) {
 	n := 0

@@ -5,6 +5,7 @@ import (
 	"sort"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/query/internal/planner"
@@ -125,6 +126,13 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 	if d.shared == 0 {
 		return nil
 	}
+	if c.OnlyRoots && c.RootNames { // spares rootsApart a round trip
+		needs := identities()
+		needs.Add(columnar.ScopeIntrinsic, columnar.KeyParentID)
+		var end func()
+		ctx, end = planParts(ctx, readplan.All, needs, sharedParts(d.segments))
+		defer end()
+	}
 	all, err := identify(ctx, d.segments, c.Run)
 	if err != nil {
 		return err
@@ -132,7 +140,13 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 	if err := dropEqual(ctx, d.segments, all, d.shared); err != nil {
 		return err
 	}
-	if c.JoinTraces && (!c.OnlyRoots || all.pairsShareIDs(d.segments)) {
+	join := c.JoinTraces && (!c.OnlyRoots || all.pairsShareIDs(d.segments))
+	if c.JoinTraces && c.RootNames && !join {
+		if join, err = all.rootsApart(ctx, d.segments); err != nil {
+			return err
+		}
+	}
+	if join {
 		d.joined, err = c.joinShared(ctx, d.segments, d.shared)
 		return err
 	}

@@ -126,6 +126,7 @@ type Options struct {
 
 	JoinTraces  bool        // evaluate the parts of a trace together; otherwise only count each span once
 	OnlyRoots   bool        // JoinTraces serves only to tell root spans from others
+	RootNames   bool        // with OnlyRoots: only root spans count, and they need the first root of their trace
 	Candidates  *Candidates // which traces can be in the result; nil: unknown
 	NewestFirst bool        // the result needs the newest traces
 	RareShare   float64     // find the candidates first if their estimated share of the spans is lower

@@ -198,6 +198,9 @@ func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.R
 	for _, l := range p.functions {
 		o.JoinTraces, o.OnlyRoots = o.JoinTraces || l.whole, o.OnlyRoots && needsOnlyRoots(l.expr)
 	}
+	if p.comparison() != nil && comparesRoots(p.functions[0].expr) {
+		o.OnlyRoots, o.RootNames = true, true
+	}
 	if len(p.functions) == 1 {
 		cand, err := dedup.NewCandidates(p.functions[0].expr.Pipeline)
 		if err != nil {

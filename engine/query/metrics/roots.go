@@ -15,6 +15,28 @@ func needsOnlyRoots(m *traceql.MetricPipe) bool {
 	return !rest.NeedsWholeTraces()
 }
 
+// comparesRoots reports whether compare() counts only root spans, and depends on other spans only through the name
+// and the service of the first root, which it always shows.
+func comparesRoots(m *traceql.MetricPipe) bool {
+	roots := false
+	for _, stage := range m.Pipeline.Stages {
+		f, ok := stage.(*traceql.Filter)
+		if !ok || !testsOnlyRoots(f.Expr) {
+			return false
+		}
+		roots = roots || requiresRoot(f.Expr)
+	}
+	return roots && testsOnlyRoots(m.Selection.Expr)
+}
+
+func requiresRoot(f traceql.Field) bool {
+	b, ok := f.(*traceql.Binary)
+	if ok && b.Op == traceql.OpAnd {
+		return requiresRoot(b.Left) || requiresRoot(b.Right)
+	}
+	return ok && isRootTest(b) && b.Op == traceql.OpLt
+}
+
 func testsOnlyRoots(f traceql.Field) bool {
 	b, ok := f.(*traceql.Binary)
 	if ok && b.Op.Boolean() {
