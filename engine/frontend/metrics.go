@@ -154,11 +154,15 @@ func (s *session) finishMetrics(plan *metrics.Plan, r *result) (*metricsResult, 
 // appendRange appends a tempopb.QueryRangeResponse. Steps without a value are omitted.
 func (m *metricsResult) appendRange(b []byte, memory responseMemory) ([]byte, error) {
 	b = append(b, `{"series":[`...)
+	var stamps [][]byte // the start of the sample of each step
 	for i := range m.Series {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = m.appendSeries(b, &m.Series[i])
+		for step := len(stamps); step < len(m.Series[i].Values); step++ {
+			stamps = append(stamps, append(appendMillis([]byte{'{'}, m.Stamp(step)), `,"value":`...))
+		}
+		b = appendSeries(b, &m.Series[i], stamps)
 		if err := memory.reserve(len(b)); err != nil {
 			return nil, err
 		}
@@ -167,7 +171,7 @@ func (m *metricsResult) appendRange(b []byte, memory responseMemory) ([]byte, er
 	return append(appendPartial(b, m.missing), '}'), nil
 }
 
-func (m *metricsResult) appendSeries(b []byte, series *metrics.Series) []byte {
+func appendSeries(b []byte, series *metrics.Series, stamps [][]byte) []byte {
 	b = append(appendKeyValues(append(b, `{"labels":`...), series.Labels), `,"samples":[`...)
 	first := true
 	for i, v := range series.Values {
@@ -178,8 +182,7 @@ func (m *metricsResult) appendSeries(b []byte, series *metrics.Series) []byte {
 			b = append(b, ',')
 		}
 		first = false
-		b = appendMillis(append(b, '{'), m.Stamp(i))
-		b = append(appendFloat(append(b, `,"value":`...), v), '}')
+		b = append(appendFloat(append(b, stamps[i]...), v), '}')
 	}
 	b = append(b, ']')
 	if len(series.Exemplars) > 0 {
