@@ -3,7 +3,6 @@ package recent
 import (
 	"bytes"
 	"encoding/binary"
-	"slices"
 	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/engine/block"
@@ -11,40 +10,57 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
+// attrKey is what a head knows about a key of span attributes.
+type attrKey struct {
+	column     *column // the first of its types; nil: none
+	nextRow    uint32  // the row after the last one with the key
+	follower   uint32  // code of the key after this one in that row
+	overflowed uint32  // values in the overflow list
+}
+
 // attributes appends the attributes of a span. The first of several with one key
 // counts; the others are stored beside the columns, where no query finds them.
 func (h *head) attributes(row uint32, attrs []trace.Attr) {
-	prev, overflowing := &h.first, len(h.over.rows)
+	prev := uint32(0)
 	for i := range attrs {
 		a := &attrs[i]
-		t := h.columnType(&a.Value)
-		var c *column
-		if t != columnar.Nil {
-			if c = prev.follower; c == nil || c.Type != t || c.Key != string(a.Key) {
-				c = h.column(t, a.Key)
-			}
+		code := h.keys[prev].follower
+		if code == 0 || string(h.over.key.Entry(int(code-1))) != string(a.Key) {
+			code = h.keyCode(a.Key)
+			h.keys[prev].follower = code
 		}
-		switch {
-		case c != nil && !c.has(row) && len(c.others) == 0 && len(h.over.rows) == overflowing: // saves the call below
-		case h.hasKey(row, c, a.Key):
+		k := &h.keys[code]
+		if k.nextRow > row {
 			h.repeated = trace.AppendAttr(h.repeated, fieldAttributes, a)
 			continue
-		case c == nil:
-			h.overflow(row, a)
+		}
+		prev, k.nextRow = code, row+1
+		c := h.column(k, h.columnType(&a.Value), a.Key)
+		if c == nil {
+			k.overflowed++
+			h.overflow(row, code, &a.Value)
 			continue
 		}
-		prev.follower, prev = c, c
 		c.rows = append(c.rows, row)
 		switch {
-		case t&columnar.Array != 0:
+		case c.Type&columnar.Array != 0:
 			c.addList(&h.list)
-		case t == columnar.String:
+		case c.Type == columnar.String:
 			c.addString(a.Value.Bytes)
 		default:
 			c.ints = append(c.ints, a.Value.Int)
 		}
 		h.longest = max(h.longest, len(c.dict.Arena)+8*len(c.ints))
 	}
+}
+
+// keyCode returns the position of a key in h.keys, and adds the key if it is new.
+func (h *head) keyCode(key []byte) uint32 {
+	code := h.over.key.Code(key)
+	if int(code) == len(h.keys) {
+		h.keys = append(h.keys, attrKey{})
+	}
+	return code
 }
 
 // columnType returns the type of the column for a value, Nil for none, and reads an
@@ -64,39 +80,6 @@ func (h *head) columnType(v *trace.Value) columnar.Type {
 	}
 	return columnar.Nil
 }
-
-// slot numbers the types of columns.
-func slot(t columnar.Type) int {
-	if t&columnar.Array != 0 {
-		return int(t.Elem()) + 4
-	}
-	return int(t)
-}
-
-// hasKey reports whether the row has an attribute with this key. c is the key's
-// column, nil if it has none.
-func (h *head) hasKey(row uint32, c *column, key []byte) bool {
-	if c != nil {
-		if c.has(row) || slices.ContainsFunc(c.others, func(o *column) bool { return o.has(row) }) {
-			return true
-		}
-	} else {
-		for t := range h.attrs {
-			if o := h.attrs[t][string(key)]; o != nil && o.has(row) {
-				return true
-			}
-		}
-	}
-	o := &h.over
-	n := len(o.rows)
-	if n == 0 || o.rows[n-1] != row {
-		return false
-	}
-	code := o.key.Find(key)
-	return code != 0 && slices.Contains(o.keys[len(o.keys)-int(o.lens[n-1]):], code)
-}
-
-func (c *column) has(row uint32) bool { return len(c.rows) > 0 && c.rows[len(c.rows)-1] == row }
 
 func (c *column) addString(v []byte) {
 	if c.unique {
@@ -121,26 +104,20 @@ func (c *column) addList(l *block.List) {
 	}
 }
 
-// column returns the column of a key, or nil if there are too many.
-func (h *head) column(t columnar.Type, key []byte) *column {
-	c := h.attrs[slot(t)][string(key)]
-	if c == nil && (len(h.order) < maxKeys || h.frequent(key)) {
-		c = &column{Attr: block.Attr{Key: string(key), Type: t}}
-		for o := range h.attrs {
-			if other := h.attrs[o][c.Key]; other != nil {
-				c.others, other.others = append(c.others, other), append(other.others, c)
-			}
+// column returns the column of a key for a type, or nil if the type has none or there are too many.
+func (h *head) column(k *attrKey, t columnar.Type, key []byte) *column {
+	for c := k.column; c != nil; c = c.other {
+		if c.Type == t {
+			return c
 		}
-		h.attrs[slot(t)][c.Key] = c
-		h.order = append(h.order, c)
 	}
-	return c
-}
-
-// frequent reports whether a key has many values in the overflow list.
-func (h *head) frequent(key []byte) bool {
-	code := h.over.key.Find(key)
-	return code != 0 && int(h.over.counts[code-1]) >= max(64, h.rows/columnShare)
+	frequent := int(k.overflowed) >= max(64, h.rows/columnShare)
+	if t == columnar.Nil || (h.overLimit() && !frequent) {
+		return nil
+	}
+	k.column = &column{Attr: block.Attr{Key: string(key), Type: t}, other: k.column}
+	h.order = append(h.order, k.column)
+	return k.column
 }
 
 // overLimit reports whether the head has more attributes than columns.
@@ -148,19 +125,14 @@ func (h *head) overLimit() bool { return len(h.order) >= maxKeys }
 
 // overflow appends an attribute without a column: a map, bytes, an unusual array or
 // an empty value.
-func (h *head) overflow(row uint32, a *trace.Attr) {
+func (h *head) overflow(row, key uint32, v *trace.Value) {
 	o := &h.over
 	if n := len(o.rows); n == 0 || o.rows[n-1] != row {
 		o.rows, o.lens = append(o.rows, row), append(o.lens, 0)
 	}
 	o.lens[len(o.lens)-1]++
-	code := o.key.Code(a.Key)
-	if int(code) > len(o.counts) {
-		o.counts = append(o.counts, 0)
-	}
-	o.counts[code-1]++
-	o.keys = append(o.keys, code)
-	o.buf = trace.AppendValue(o.buf[:0], &a.Value)
+	o.keys = append(o.keys, key)
+	o.buf = trace.AppendValue(o.buf[:0], v)
 	o.values = append(o.values, o.value.Code(o.buf))
 }
 

@@ -48,15 +48,14 @@ type head struct {
 	droppedL                      column
 	events, links, extra          column
 
-	attrs    [9]map[string]*column // by slot
+	keys     []attrKey // by code in over.key; the first predicts the first attribute of a span
 	order    []*column
-	first    column // predicts the first attribute of a span
 	list     block.List
 	repeated []byte // attributes whose key the span had before
 	over     struct {
 		rows, lens, keys, values []uint32
-		counts                   []uint32 // values by key code
-		key, value               parquet.Interner
+		key                      parquet.Interner // all keys, also those with a column
+		value                    parquet.Interner
 		buf                      []byte
 	}
 
@@ -100,8 +99,7 @@ type column struct {
 	dict        parquet.Interner
 	unique      bool
 	uniqueKnown bool
-	follower    *column   // the column after this one in the last span
-	others      []*column // of the same key and another type
+	other       *column // of the same key and another type
 }
 
 // groups numbers distinct resources or scopes.
@@ -112,10 +110,7 @@ type groups struct {
 }
 
 func newHead() *head {
-	h := &head{seed: rand.Uint64()}
-	for t := range h.attrs {
-		h.attrs[t] = map[string]*column{}
-	}
+	h := &head{seed: rand.Uint64(), keys: make([]attrKey, 1)}
 	h.walker.h = h
 	h.message.Type, h.state.Type = columnar.String, columnar.String
 	return h
@@ -131,7 +126,8 @@ func (h *head) reset() {
 	for _, s := range []*[]int64{&h.start, &h.duration, &h.span, &h.parent} {
 		*s = (*s)[:0]
 	}
-	for _, s := range []*[]uint32{&h.content, &h.kind, &h.status, &h.resource, &h.scope, &h.over.rows, &h.over.lens, &h.over.keys, &h.over.values, &h.over.counts} {
+	for _, s := range []*[]uint32{&h.content, &h.kind, &h.status, &h.resource, &h.scope,
+		&h.over.rows, &h.over.lens, &h.over.keys, &h.over.values} {
 		*s = (*s)[:0]
 	}
 	for _, c := range []*column{&h.name, &h.message, &h.state, &h.flags, &h.droppedA, &h.droppedE, &h.droppedL, &h.events, &h.links, &h.extra} {
@@ -139,22 +135,14 @@ func (h *head) reset() {
 	}
 	h.over.key.Reset()
 	h.over.value.Reset()
-	kept := h.order[:0]
+	clear(h.keys)
+	h.keys = h.keys[:1]
+	h.order = slices.DeleteFunc(h.order, func(c *column) bool { return len(c.rows) == 0 })
 	for _, c := range h.order {
-		if len(c.rows) == 0 {
-			delete(h.attrs[slot(c.Type)], c.Key)
-			continue
-		}
 		c.reset()
-		kept = append(kept, c)
+		k := &h.keys[h.keyCode([]byte(c.Key))]
+		c.other, k.column = k.column, c
 	}
-	clear(h.order[len(kept):])
-	h.order = kept
-	for _, c := range h.order {
-		c.follower = nil
-		c.others = slices.DeleteFunc(c.others, func(o *column) bool { return h.attrs[slot(o.Type)][o.Key] != o })
-	}
-	h.first.follower = nil
 	h.resources.reset()
 	h.origins = h.origins[:0]
 	h.scopes.reset()
