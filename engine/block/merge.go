@@ -478,7 +478,7 @@ func (m *merger) overflow() error {
 			if err != nil {
 				return err
 			}
-			w.overflow.addList(&l.Key, &l.Value, p.rowMap, m.promoter.promote)
+			w.overflow.addList(&l.Key, &l.Value, p.rowMap, &m.promoter)
 		}
 		for a, n := range p.seg.b.attrs {
 			if _, ok := m.out.attrs[a]; ok || p.seg.chunk(n).Nulls == p.seg.chunk(n).Values {

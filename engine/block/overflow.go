@@ -30,6 +30,7 @@ type promoter struct {
 	fields  *FieldSet               // counts the values that stay in the overflow list
 	values  map[int][]promotedValue // moved values by column number
 	moved   map[[2]uint32]bool      // column number and row of moved values
+	keys    map[string]bool         // of columns
 	dec     anyDecoder
 	list    List
 }
@@ -39,6 +40,17 @@ type promotedValue struct {
 	row    uint32
 	number int64
 	text   []byte // ArrayValue message for arrays
+}
+
+// hasColumn reports whether a key has a column of any type.
+func (p *promoter) hasColumn(key []byte) bool {
+	if p.keys == nil {
+		p.keys = map[string]bool{}
+		for a := range p.columns {
+			p.keys[a.Key] = true
+		}
+	}
+	return p.keys[string(key)]
 }
 
 // promote moves a value to its column and returns true, if there is one that can store
@@ -85,13 +97,14 @@ func (w *Writer) finishPromoted(promoted []promotedValue, text, unique bool) *Co
 // overflow gathers the attributes without a column of their own: for each row a
 // list of keys and encoded AnyValue messages.
 type overflow struct {
-	items     []overflowItem
-	spare     []overflowItem
-	keyDict   parquet.Interner
-	valueDict parquet.Interner
-	buf       []byte
-	key       Column
-	value     Column
+	items        []overflowItem
+	spare        []overflowItem
+	keyDict      parquet.Interner
+	valueDict    parquet.Interner
+	keys, values recoder
+	buf          []byte
+	key          Column
+	value        Column
 }
 
 type overflowItem struct {
@@ -104,9 +117,15 @@ func (o *overflow) begin() {
 	o.valueDict.Reset()
 }
 
-// addList adds the overflow list of a source. promote, if set, returns true for a
-// value that it moves to a column.
-func (o *overflow) addList(key, value *Column, rowMap []uint32, promote func(row uint32, k, v []byte) bool) {
+// addList adds the overflow list of a source, except for the values that p moves to a column.
+func (o *overflow) addList(key, value *Column, rowMap []uint32, p *promoter) {
+	if len(key.Codes) == 0 {
+		return
+	}
+	o.keys.begin(key.Dict, &o.keyDict)
+	o.values.begin(value.Dict, &o.valueDict)
+	defer func() { o.keys.from, o.values.from = nil, nil }() // they would keep the source in memory
+	promotable := make([]int8, key.Dict.Len()+1)             // by code; 1: yes, -1: no, 0: not looked up yet
 	e := 0
 	for i, r := range key.Rows {
 		to := outputRow(rowMap, r)
@@ -117,13 +136,36 @@ func (o *overflow) addList(key, value *Column, rowMap []uint32, promote func(row
 				continue
 			}
 			to &^= joined
-			kb, vb := key.Dict.Entry(int(k-1)), value.Dict.Entry(int(v-1))
-			if promote != nil && promote(to, kb, vb) {
-				continue
+			if promotable[k] == 0 {
+				promotable[k] = -1
+				if p.hasColumn(key.Dict.Entry(int(k - 1))) {
+					promotable[k] = 1
+				}
 			}
-			o.items = append(o.items, overflowItem{to, o.keyDict.Code(kb), o.valueDict.Code(vb)})
+			if promotable[k] < 0 || !p.promote(to, key.Dict.Entry(int(k-1)), value.Dict.Entry(int(v-1))) {
+				o.items = append(o.items, overflowItem{to, o.keys.code(k), o.values.code(v)})
+			}
 		}
 	}
+}
+
+// recoder translates the codes of a dictionary to those of another, and looks each entry up once.
+type recoder struct {
+	from  *parquet.Dict
+	to    *parquet.Interner
+	codes []uint32 // 0: not yet
+}
+
+func (r *recoder) begin(from *parquet.Dict, to *parquet.Interner) {
+	r.from, r.to, r.codes = from, to, sized(r.codes, from.Len()+1)
+	clear(r.codes)
+}
+
+func (r *recoder) code(code uint32) uint32 {
+	if r.codes[code] == 0 {
+		r.codes[code] = r.to.Code(r.from.Entry(int(code - 1)))
+	}
+	return r.codes[code]
 }
 
 // addColumn adds the values of an attribute column. dict holds the numbers that

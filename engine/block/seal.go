@@ -180,7 +180,7 @@ func (w *Writer) sealAttrs(out *output, c *Columns, rows int) error {
 	}
 	p := promoter{columns: out.attrs, fields: &w.fields}
 	w.overflow.begin()
-	w.overflow.addList(&c.Fixed[ColOverflowKey], &c.Fixed[ColOverflowValue], w.sorter.rowMap, p.promote)
+	w.overflow.addList(&c.Fixed[ColOverflowKey], &c.Fixed[ColOverflowValue], w.sorter.rowMap, &p)
 	for i := range c.Attrs {
 		if _, ok := out.attrs[c.Attrs[i].Attr]; !ok {
 			w.overflow.addColumn(c.Attrs[i].Attr, &c.Attrs[i].Column, w.sorter.rowMap, nil)
