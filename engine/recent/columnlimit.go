@@ -16,7 +16,7 @@ func (s *Store) OverColumnLimit() []string {
 	var out []string
 	for _, t := range s.allTenants() {
 		t.mu.Lock()
-		if t.head.overLimit() || slices.ContainsFunc(t.blocks, func(b *localBlock) bool { return manyKeys(b.meta) }) {
+		if t.head.overLimit() || slices.ContainsFunc(t.blocks, func(b *localBlock) bool { return b.manyKeys }) {
 			out = append(out, t.id)
 		}
 		t.mu.Unlock()

@@ -152,9 +152,9 @@ func (s *Store) loadBlock(tenantID, name string, done map[block.ID]*localBlock) 
 		s.setAside.add(dir+damagedSuffix, tenantID)
 		return nil
 	}
-	lb := &localBlock{meta: b.Meta(), open: b, newest: b.Meta().Created.UnixNano()}
+	lb := newLocalBlock(b, b.Meta().Created.UnixNano())
 	if st, err := os.Stat(filepath.Join(dir, uploadedName)); err == nil {
-		lb.uploaded = st.ModTime()
+		lb.uploaded, lb.toUpload = st.ModTime(), nil
 	}
 	t.blocks = append(t.blocks, lb)
 	done[name] = lb

@@ -146,7 +146,17 @@ func (s *Store) seal(tenantID string, c *cutHead) (*localBlock, error) {
 		return nil, err
 	}
 	s.m.sealed.Inc()
-	return &localBlock{meta: m, open: open, after: c.after, newest: c.head.newest}, nil
+	b := newLocalBlock(open, c.head.newest)
+	b.after = c.after
+	return b, nil
+}
+
+// newLocalBlock takes over a block that nothing else uses yet.
+func newLocalBlock(open *block.Block, newest int64) *localBlock {
+	b := &localBlock{meta: open.Meta(), manyKeys: manyKeys(open.Meta()), open: open, newest: newest}
+	b.toUpload = new(*b.meta)
+	b.meta.Fields = nil
+	return b
 }
 
 // replaceCut replaces a cut with its block.

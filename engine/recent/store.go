@@ -192,7 +192,9 @@ type cutHead struct {
 
 // localBlock is a finished block in the store's folder.
 type localBlock struct {
-	meta     *block.Meta
+	meta     *block.Meta // without Fields, which open has too, and which take a megabyte if the spans have many keys
+	toUpload *block.Meta // with them; nil after the upload
+	manyKeys bool
 	open     *block.Block
 	after    uint64
 	newest   int64 // arrival of a span, Unix ns; not before the last one's

@@ -76,14 +76,14 @@ func (s *Store) uploadAll(ctx context.Context, t *tenantState) error {
 			continue
 		}
 		dir, began := filepath.Join(s.blocksDir(), t.id, b.meta.ID), s.cfg.Now()
-		if err := s.upload(ctx, t.id, dir, b.meta); err != nil {
+		if err := s.upload(ctx, t.id, dir, b.toUpload); err != nil {
 			return fmt.Errorf("upload block %s: %w", b.meta.ID, err)
 		}
 		if err := markUploaded(dir); err != nil {
 			return err
 		}
 		t.mu.Lock()
-		b.uploaded = s.cfg.Now()
+		b.uploaded, b.toUpload = s.cfg.Now(), nil
 		t.mu.Unlock()
 		s.m.uploaded.Inc()
 		s.log.Info("uploaded block", "tenant", t.id, "block", b.meta.ID, "spans", b.meta.Spans, "bytes", b.meta.Bytes(),
