@@ -1,6 +1,8 @@
 package block
 
 import (
+	"runtime"
+	"slices"
 	"sync"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
@@ -16,6 +18,7 @@ type Cache struct {
 
 	mu     sync.Mutex
 	values lru.Map[cacheKey, any]
+	brief  []cacheKey // see expireSoon; the oldest first
 
 	scratch sync.Pool // of *scratch
 }
@@ -34,6 +37,8 @@ const (
 	cacheEnds
 	cacheOverflow
 	cacheResources
+	cacheOverflowKey
+	cacheOverflowReads
 )
 
 // Offsets added to a column number for its decompressed pages, its values and its bloom filter.
@@ -93,6 +98,17 @@ func (c *Cache) putUpTo(k cacheKey, v any, size, most int64) bool {
 		c.values.Remove(c.values.Oldest())
 	}
 	return true
+}
+
+// expireSoon removes the value of k once a few more have been passed here: as many as the threads of a query use.
+func (c *Cache) expireSoon(k cacheKey) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.brief = append(c.brief, k)
+	if len(c.brief) > runtime.GOMAXPROCS(0)+1 {
+		c.values.Remove(c.brief[0])
+		c.brief = slices.Delete(c.brief, 0, 1)
+	}
 }
 
 // remove deletes the value of k.

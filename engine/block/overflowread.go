@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"sync/atomic"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -38,7 +39,7 @@ func (c *overflowReader) Read(ctx context.Context, within columnar.Bitmap, dst *
 	if starts := c.Batches(); starts != nil && within != nil {
 		return c.readBatches(ctx, starts, within, dst)
 	}
-	return OverflowColumn{Segment: c.s, List: c.s.overflow, Key: c.key, Type: c.t}.Read(ctx, within, dst)
+	return OverflowColumn{Segment: c.s, List: c.list, Key: c.key, Type: c.t}.Read(ctx, within, dst)
 }
 
 // Batches implements columnar.Batcher. A list that fits into a row group of today has none, because one pass for all
@@ -128,9 +129,15 @@ func (s *segment) overflow(ctx context.Context) (*OverflowList, error) { return 
 
 // overflowOf decodes the overflow list of at least some rows, nil for all.
 func (s *segment) overflowOf(ctx context.Context, within columnar.Bitmap) (*OverflowList, error) {
+	l, _, err := s.readOverflow(ctx, within)
+	return l, err
+}
+
+// readOverflow is overflowOf, and reports whether no row is left out or damaged.
+func (s *segment) readOverflow(ctx context.Context, within columnar.Bitmap) (_ *OverflowList, whole bool, _ error) {
 	cached := s.key(cacheOverflow)
 	if l, ok := s.b.cache.get(cached).(*OverflowList); ok {
-		return l, nil
+		return l, true, nil
 	}
 	var l OverflowList
 	partial := false
@@ -153,25 +160,109 @@ func (s *segment) overflowOf(ctx context.Context, within columnar.Bitmap) (*Over
 			return nil
 		})
 		if err != nil {
-			return nil, err
+			return nil, false, err
 		}
 	}
 	if partial {
 		l.align()
-		return &l, nil
+		return &l, false, nil
 	}
 	if len(l.Key.Codes) != len(l.Value.Codes) {
-		return nil, s.b.wrapError(s.location(ColOverflowValue), fmt.Errorf("%w: %d keys, %d values", parquet.ErrDamaged, len(l.Key.Codes), len(l.Value.Codes)))
+		err := fmt.Errorf("%w: %d keys, %d values", parquet.ErrDamaged, len(l.Key.Codes), len(l.Value.Codes))
+		return nil, false, s.b.wrapError(s.location(ColOverflowValue), err)
 	}
-	if !readplan.IsWide(ctx) {
+	if !readplan.IsWide(ctx) && (!s.hasBulkOverflow() || s.countOverflowRead() > maxOverflowReads) {
 		s.b.cache.put(cached, &l, l.size())
 	}
-	return &l, nil
+	return &l, true, nil
+}
+
+// maxOverflowReads is how often a large list is decoded before it is cached. Until then the cache has only the values
+// of the keys that were read, because most queries repeat a few keys.
+const maxOverflowReads = 3
+
+// hasBulkOverflow reports whether the decoded overflow list takes a megabyte or more.
+func (s *segment) hasBulkOverflow() bool {
+	c := s.chunk(ColOverflowValue)
+	return 8*(c.Values-c.Nulls)+c.Uncompressed >= 1<<20
+}
+
+func (s *segment) countOverflowRead() int32 {
+	key := s.key(cacheOverflowReads)
+	s.b.cache.put(key, new(atomic.Int32), 256)
+	if n, ok := s.b.cache.get(key).(*atomic.Int32); ok {
+		return n.Add(1)
+	}
+	return 0
+}
+
+func (s *segment) overflowKey(key string) cacheKey {
+	return cacheKey{block: s.b.meta.ID, group: s.group, leaf: cacheOverflowKey, text: key}
+}
+
+// list returns an overflow list with all values of the key.
+func (c *overflowReader) list(ctx context.Context) (*OverflowList, error) {
+	cache, key := c.s.b.cache, c.s.overflowKey(c.key)
+	if readplan.MemoFrom(ctx) != nil || !c.s.hasBulkOverflow() {
+		return c.s.overflow(ctx)
+	}
+	if l, ok := cache.get(key).(*OverflowList); ok {
+		return l, nil
+	}
+	l, whole, err := c.s.readOverflow(ctx, nil)
+	if !whole {
+		return l, err
+	}
+	l = l.only(c.key)
+	cache.put(key, l, 512+l.size())
+	return l, nil
 }
 
 // OverflowList holds the span attributes that have no column of their own.
 type OverflowList struct {
 	Key, Value Column
+}
+
+// only returns a copy with the values of one key.
+func (l *OverflowList) only(key string) *OverflowList {
+	out := &OverflowList{Key: Column{Rows: []uint32{}, Dict: new(parquet.Dict)}}
+	out.Key.Dict.Append([]byte(key))
+	var values parquet.Interner
+	l.each([]byte(key), func(row uint32, value []byte) bool {
+		if n := len(out.Key.Rows); n == 0 || out.Key.Rows[n-1] != row {
+			out.Key.Rows, out.Key.Lens = append(out.Key.Rows, row), append(out.Key.Lens, 0)
+		}
+		out.Key.Lens[len(out.Key.Lens)-1]++
+		out.Key.Codes, out.Value.Codes = append(out.Key.Codes, 1), append(out.Value.Codes, values.Code(value))
+		return true
+	})
+	out.Value.Rows, out.Value.Lens, out.Value.Dict = out.Key.Rows, out.Key.Lens, new(values.Dict)
+	return out
+}
+
+// each calls visit with the encoded values of a key, by ascending row, while it returns true.
+func (l *OverflowList) each(key []byte, visit func(row uint32, value []byte) bool) {
+	isKey, found := make([]bool, l.Key.Dict.Len()+1), false // by code
+	for i := range l.Key.Dict.Len() {
+		isKey[i+1] = string(l.Key.Dict.Entry(i)) == string(key)
+		found = found || isKey[i+1]
+	}
+	if !found {
+		return
+	}
+	at, end := -1, 0 // the row of the last value, and the end of its list
+	for e, code := range l.Key.Codes {
+		if !isKey[code] {
+			continue
+		}
+		for end <= e {
+			at++
+			end += int(l.Key.Lens[at])
+		}
+		if !visit(l.Key.Rows[at], l.Value.Dict.Entry(int(l.Value.Codes[e]-1))) {
+			return
+		}
+	}
 }
 
 // align removes the rows that are missing in one of the two columns, because of damage or because their pages end
@@ -213,36 +304,21 @@ func (l *OverflowList) Extract(key []byte, t columnar.Type, dst *columnar.Vector
 }
 
 // extract adds the values of some rows, nil for all, to x.
-func (l *OverflowList) extract(key []byte, t columnar.Type, rows columnar.Bitmap, x *extractor) error {
-	isKey, found := make([]bool, l.Key.Dict.Len()), false
-	for i := range isKey {
-		isKey[i] = string(l.Key.Dict.Entry(i)) == string(key)
-		found = found || isKey[i]
-	}
-	if !found {
-		return nil
-	}
+func (l *OverflowList) extract(key []byte, t columnar.Type, rows columnar.Bitmap, x *extractor) (err error) {
 	var dec anyDecoder
-	e := 0
-	for i, row := range l.Key.Rows {
-		taken := rows != nil && !rows.Has(row)
-		for range l.Key.Lens[i] {
-			k, v := l.Key.Codes[e], l.Value.Codes[e]
-			e++
-			if taken || !isKey[k-1] {
-				continue
-			}
-			var val trace.Value
-			if err := dec.decode(l.Value.Dict.Entry(int(v-1)), &val); err != nil {
-				return fmt.Errorf("overflow value of %q: %w", key, err)
-			}
-			if TypeOf(&val) == t {
-				taken = true
-				x.add(row, t, &val, l.Value.Dict.Entry(int(v-1)))
-			}
+	var value trace.Value
+	l.each(key, func(row uint32, raw []byte) bool {
+		if n := len(x.rows); (rows != nil && !rows.Has(row)) || (n > 0 && x.rows[n-1] == row) {
+			return true
 		}
-	}
-	return nil
+		if err = dec.decode(raw, &value); err != nil {
+			err = fmt.Errorf("overflow value of %q: %w", key, err)
+		} else if TypeOf(&value) == t {
+			x.add(row, t, &value, raw)
+		}
+		return err == nil
+	})
+	return err
 }
 
 // extractor builds a sparse vector. Its strings have a dictionary, because a long one may occur in every row.

@@ -41,7 +41,9 @@ func (s *segment) plannedLeaves(needs *readplan.Needs) (out []plannedLeaf) {
 	for _, want := range needs.Columns {
 		for _, column := range s.Columns(nil, want.Scope, want.Key) {
 			if c, ok := column.(*columnReader); !ok {
-				add(ColOverflowKey, ColOverflowValue)
+				if s.b.cache.get(s.overflowKey(want.Key)) == nil {
+					add(ColOverflowKey, ColOverflowValue)
+				}
 			} else if want.Equals == nil || c.t.Elem() == columnar.String {
 				out = append(out, plannedLeaf{c.n, want.Equals})
 				add(c.derivedFrom()...)
@@ -97,6 +99,9 @@ func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, rows
 		case !needs.Spans && s.isDecoded(p.leaf):
 		case p.equals == nil || !s.excludes(ctx, p.leaf, p.equals):
 			chunk := s.appendChunk(nil, p.leaf, rows)
+			for i := range chunk {
+				chunk[i].Bulk = s.isBulk(p.leaf, needs.Wide)
+			}
 			if needs.Spans || !s.isFetchedInBatches(p.leaf, chunk) {
 				out = append(out, chunk...)
 			}
@@ -136,7 +141,10 @@ func (s *segment) appendChunk(dst []rangecache.Range, leaf int, rows columnar.Bi
 	if c.Nulls == c.Values && !isDerived(leaf) {
 		return dst
 	}
-	if rows == nil || c.End-c.Start <= smallChunk || isReadWhole(leaf) {
+	if c.End-c.Start <= smallChunk {
+		return append(dst, s.around(leaf))
+	}
+	if rows == nil || isReadWhole(leaf) {
 		return append(dst, s.b.dataRange(c.Start, c.End))
 	}
 	index, err := s.index(leaf)

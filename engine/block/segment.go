@@ -10,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -19,6 +20,10 @@ type segment struct {
 	group   int
 	info    columnar.Info
 	columns []columnIndex
+	runs    struct { // see around
+		once sync.Once
+		list []rangecache.Range
+	}
 }
 
 // columnIndex holds the pages of a column, parsed on first use.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -58,7 +59,9 @@ func (b *Block) table(ctx context.Context, which int) (t *columnar.Table, err er
 	if loaded := b.tables.loaded.Load(); which == resourceTable && loaded.pinned == nil {
 		if key := (cacheKey{block: b.meta.ID, leaf: cacheResources}); b.cache.get(key) != t {
 			b.cache.remove(key) // of an earlier time that the block was open
-			b.cache.putUpTo(key, t, loaded.size, b.cache.limit/2)
+			if b.cache.putUpTo(key, t, loaded.size, b.cache.limit/2) && readplan.IsWide(ctx) {
+				b.cache.expireSoon(key)
+			}
 		}
 	}
 	return t, nil

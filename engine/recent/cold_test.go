@@ -21,6 +21,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
+	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -336,5 +337,24 @@ func TestColdBloomFilters(t *testing.T) {
 	}
 	if want := 2 + len(m.Groups); len(b.reads) != want { // metadata, filters, dictionaries
 		t.Errorf("%d reads, want %d", len(b.reads), want)
+	}
+}
+
+// The small columns of a small row group come with one request.
+func TestColdSmallBlock(t *testing.T) {
+	dir, m, _ := shop(t, 2000)
+	c := &counted{folder: folder{dir: dir}}
+	b, err := c.open(t, m)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.reads = nil
+	for _, spans := range []string{"{ }", "{ status = error }", "{ duration > 1ms && name != \"\" }"} {
+		req := metrics.Request{Query: spans + " | count_over_time()", Instant: true}
+		req.Start, req.End = m.Start.UnixNano()-1, m.End.UnixNano()
+		r, err := metrics.Run(t.Context(), []columnar.Source{b}, req)
+		if err != nil || len(r.Functions[0].Series) != 1 || len(c.reads) != 1 {
+			t.Fatalf("%s: got %v, %v and the reads %v, want a series and one read in all", spans, r, err, c.reads)
+		}
 	}
 }

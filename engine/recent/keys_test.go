@@ -1,9 +1,11 @@
 package recent
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/block"
@@ -202,5 +204,67 @@ func TestCompareReadsOverflowOnce(t *testing.T) {
 	}
 	if few, many := reads(10), reads(40); many > few {
 		t.Errorf("got %d reads for 4,000 keys, want no more than the %d for 1,000", many, few)
+	}
+}
+
+// compare() counts the keys that no list of fields has room for, and says when it stops at even more.
+func TestCompareUnlistedKeys(t *testing.T) {
+	req := metrics.Request{
+		Query: "{ } | compare({ span.late != nil })", Start: 1e18 - 1, End: 1e18 + 1, Instant: true, MaxSeries: 4,
+	}
+	inBlock := func(otlp []byte) []columnar.Source {
+		cols, err := NewColumns(otlp)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return []columnar.Source{sealed(t, t.TempDir(), cols, block.WriterOptions{})}
+	}
+	otlp := spansWithKeys(0, 1000, 30)
+	reference, err := querytest.NewReference([][]byte{otlp})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if left := reference.CheckCompare(t, inBlock(otlp), req, req.MaxSeries); left < 30_000 {
+		t.Errorf("got %d attributes left out, want more than the 30,000 keys", left)
+	}
+	r, err := metrics.Run(t.Context(), inBlock(spansWithKeys(0, 1000, 51)), req)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := strings.Join(r.Partial, "; "), "the spans have more than 50000 keys"; !strings.Contains(got, want) {
+		t.Errorf("got the gaps %q, want %q", got, want)
+	}
+}
+
+// A query for one key of a large overflow list leaves only that key in the cache. Further keys cache the list.
+func TestLargeOverflowListsAreCachedByKey(t *testing.T) {
+	const spans, keysPerSpan = 1000, 100
+	cols, err := NewColumns(spansWithKeys(0, spans, keysPerSpan))
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir, cache := t.TempDir(), block.NewCache(1<<30)
+	id := sealed(t, dir, cols, block.WriterOptions{}).Meta().ID
+	b, err := block.Open(t.Context(), folder{dir: dir}, "t", id, block.OpenOptions{Cache: cache})
+	if err != nil {
+		t.Fatal(err)
+	}
+	const wholeList = 8 * spans * keysPerSpan // at least
+	var dictionaries int64                    // and one key
+	for _, step := range []struct {
+		key         string
+		values      int
+		cachesWhole bool
+	}{
+		{"key-70000", 1, false}, {"key-70000", 1, false}, {"absent", 0, false}, {"key-70000", 1, false},
+		{"key-99999", 1, false}, {"key-5", 1, true}, {"key-6", 1, true},
+	} {
+		if got := countValues(t, b.Segments()[0], step.key, columnar.Int); got != step.values {
+			t.Errorf("%s: got %d values, want %d", step.key, got, step.values)
+		}
+		dictionaries = cmp.Or(dictionaries, cache.Bytes())
+		if got := cache.Bytes() - dictionaries; (got > wholeList) != step.cachesWhole {
+			t.Errorf("after %s: got %d more bytes in the cache, want the whole list: %v", step.key, got, step.cachesWhole)
+		}
 	}
 }

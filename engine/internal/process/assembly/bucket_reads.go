@@ -3,6 +3,7 @@ package assembly
 import (
 	"cmp"
 	"path/filepath"
+	"runtime"
 
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/internal/process/config"
@@ -11,11 +12,12 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/reads/remotecache"
 )
 
-// Queries may read ahead by half the size of the cache, within these bounds.
-const (
-	minReadAhead = 32 << 20
-	maxReadAhead = 256 << 20
-)
+// defaultReadAhead returns what queries may fetch in advance. A core evaluates its part in about ten round trips, so
+// more would only wait in memory.
+func defaultReadAhead(cacheBytes int64) int64 {
+	const least, perCore, most = 32 << 20, 48 << 20, 256 << 20
+	return max(least, min(cacheBytes/2, perCore*int64(runtime.GOMAXPROCS(0)), most))
+}
 
 // openBucketReads opens the caches, puts the scheduler in front of object storage, and tells the catalog to read through them.
 func (e *Engine) openBucketReads(c *catalog.Config) (err error) {
@@ -29,7 +31,7 @@ func (e *Engine) openBucketReads(c *catalog.Config) (err error) {
 	storage := &e.cfg.Storage.Trace
 	ranges := rangecache.Config{
 		MemoryBytes: c.CacheBytes / 3,
-		AheadBytes:  cmp.Or(storage.ReadAheadBytes, min(max(c.CacheBytes/2, minReadAhead), maxReadAhead)),
+		AheadBytes:  cmp.Or(storage.ReadAheadBytes, defaultReadAhead(c.CacheBytes)),
 		Remote:      remoteRanges(e.caches),
 	}
 	if storage.Backend == "local" {

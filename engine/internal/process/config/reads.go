@@ -8,7 +8,8 @@ import (
 type ReadsConfig struct {
 	// MaxConcurrentReads bounds the reads from object storage that a process has in progress; 0: 128.
 	MaxConcurrentReads int `yaml:"max_concurrent_reads"`
-	// ReadAheadBytes bounds what all queries of a process have fetched in advance; 0: half of cache_bytes, 32 to 256 MiB.
+	// ReadAheadBytes bounds what all queries of a process have fetched in advance; 0: 48 MiB for each core, up to half
+	// of cache_bytes, and between 32 and 256 MiB.
 	ReadAheadBytes int64           `yaml:"read_ahead_bytes"`
 	DiskCache      DiskCacheConfig `yaml:"disk_cache"`
 }

@@ -66,6 +66,7 @@ func (q *request) absorb(x Planned) bool {
 	if x.Name != q.Name || x.Role != q.Role || !near && x.End > q.End {
 		return false
 	}
+	q.Bulk = q.Bulk || x.Bulk
 	q.End, q.first, q.last = max(q.End, x.End), min(q.first, x.Step), max(q.last, x.Step)
 	return true
 }

@@ -44,6 +44,9 @@ type Range struct {
 	Name       string
 	Start, End int64
 	Role       Role
+	// Bulk marks large data that few queries read, such as long text. It gets only a part of the memory, because one
+	// scan of it would otherwise fill the cache, and displace what most queries use.
+	Bulk bool
 }
 
 func (r Range) size() int64 { return r.End - r.Start }
@@ -65,6 +68,7 @@ type Reader struct {
 	mu      sync.Mutex
 	extents rangeSet[*extent]
 	idle    lru.Map[*extent, struct{}] // the listed extents without users; all are loaded
+	bulk    lru.Map[*extent, struct{}] // the same for those with Range.Bulk
 	damaged map[string]time.Time       // folders that Forget was called for
 }
 
@@ -94,6 +98,10 @@ func (e *extent) finished() bool {
 
 // extentOverhead is the approximate memory of an extent without its data.
 const extentOverhead = 512
+
+// bulkBytes returns the part of the memory for bulk: an eighth, or more of a small cache, so that it has room for
+// the chunks that are being evaluated.
+func (c *Config) bulkBytes() int64 { return max(c.MemoryBytes/8, min(c.MemoryBytes*3/4, 32<<20)) }
 
 // New returns a reader.
 func New(store Store, cfg Config) *Reader {
@@ -128,7 +136,7 @@ func (r *Reader) Has(want Range) bool {
 	r.mu.Lock()
 	e, ok := r.extents.find(want)
 	if ok {
-		r.idle.Use(e)
+		r.queueOf(e).Use(e)
 	}
 	r.mu.Unlock()
 	return ok || r.cfg.Disk.has(want)
@@ -136,7 +144,7 @@ func (r *Reader) Has(want Range) bool {
 
 // ReadAt implements bucket.Bucket. Lookups in trace indexes use it.
 func (r *Reader) ReadAt(ctx context.Context, name string, p []byte, off int64) (int, error) {
-	data, err := r.Read(ctx, Range{name, off, off + int64(len(p)), TraceIndex})
+	data, err := r.Read(ctx, Range{Name: name, Start: off, End: off + int64(len(p)), Role: TraceIndex})
 	if err == nil && len(data) < len(p) {
 		err = io.EOF
 	}
@@ -175,7 +183,7 @@ func (r *Reader) acquire(ctx context.Context, want Range) *extent {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if e, ok := r.extents.find(want); ok {
-		r.idle.Remove(e)
+		r.queueOf(e).Remove(e)
 		e.users++
 		return e
 	}
@@ -207,11 +215,21 @@ func (r *Reader) release(e *extent) {
 		e.cancel = nil // it refers to the context of a query
 	}
 	if e.listed {
-		r.idle.Put(e, struct{}{}, e.size()+extentOverhead)
+		r.queueOf(e).Put(e, struct{}{}, e.size()+extentOverhead)
 	}
-	for r.idle.Size() > r.cfg.MemoryBytes {
+	for r.bulk.Size() > r.cfg.bulkBytes() {
+		r.drop(r.bulk.Oldest())
+	}
+	for r.idle.Size()+r.bulk.Size() > r.cfg.MemoryBytes {
 		r.drop(r.idle.Oldest())
 	}
+}
+
+func (r *Reader) queueOf(e *extent) *lru.Map[*extent, struct{}] {
+	if e.Bulk {
+		return &r.bulk
+	}
+	return &r.idle
 }
 
 // drop hides an extent from later reads. Its users keep it.
@@ -224,5 +242,5 @@ func (r *Reader) drop(e *extent) {
 
 func (r *Reader) unlisted(e *extent) {
 	e.listed = false
-	r.idle.Remove(e)
+	r.queueOf(e).Remove(e)
 }

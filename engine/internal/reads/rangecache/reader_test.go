@@ -246,3 +246,26 @@ func TestPlan(t *testing.T) {
 		})
 	}
 }
+
+func TestBulkDisplacesOnlyBulk(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const size = 100 << 10
+		s := newStore(20 * size)
+		r := New(s, Config{MemoryBytes: 8 * size})
+		readBulk := func(n int64) {
+			if _, err := r.Read(t.Context(), Range{Name: object, Start: n * size, End: (n + 1) * size, Bulk: true}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		s.check(t, r, 0, size)
+		for n := range int64(19) {
+			readBulk(n + 1)
+		}
+		s.wantRequests(t, 20)
+		s.check(t, r, 0, size)
+		readBulk(19)
+		s.wantRequests(t, 0)
+		readBulk(13) // the whole cache would have room for it
+		s.wantRequests(t, 1)
+	})
+}
