@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
+	"github.com/ringctl/ringctl/engine/query/tags"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/internal/testsize"
 )
@@ -182,9 +183,9 @@ func TestCompareManyKeys(t *testing.T) {
 	}
 }
 
-// compare() reads the overflow list once, even if no cache keeps it.
-func TestCompareReadsOverflowOnce(t *testing.T) {
-	reads := func(keysPerSpan int) int64 {
+// compare() and the keys of some spans read the overflow list once, even if no cache keeps it.
+func TestAllKeysReadOverflowOnce(t *testing.T) {
+	reads := func(keysPerSpan int) [2]int64 {
 		cols, err := NewColumns(spansWithKeys(0, 100, keysPerSpan))
 		if err != nil {
 			t.Fatal(err)
@@ -200,9 +201,16 @@ func TestCompareReadsOverflowOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return r.Stats.Reads
+		keys, err := tags.Keys(t.Context(), []columnar.Source{b}, tags.Request{Query: "{ span.late != nil }"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, want := len(keys.Scopes[0].Tags), 50*keysPerSpan+1; got != want {
+			t.Errorf("got %d keys of spans, want %d", got, want)
+		}
+		return [2]int64{r.Stats.Reads, keys.Stats.Reads}
 	}
-	if few, many := reads(10), reads(40); many > few {
+	if few, many := reads(10), reads(40); many[0] > few[0] || many[1] > few[1]+400 { // a read for each column
 		t.Errorf("got %d reads for 4,000 keys, want no more than the %d for 1,000", many, few)
 	}
 }

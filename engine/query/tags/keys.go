@@ -3,9 +3,12 @@ package tags
 import (
 	"bytes"
 	"context"
+	"slices"
+	"sync"
 	"weak"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -178,8 +181,15 @@ func usedEntries(s *eval.Scan, t *columnar.Table, scope columnar.Scope, rows col
 	return used, nil
 }
 
-// spanKeys reads the columns of unknown keys until one of the rows has a value.
+// spanKeys adds the unknown keys for which one of the rows has a value. It reads each column of such a key, and the
+// overflow list once.
 func (c *keyCollector) spanKeys(s *eval.Scan, rows columnar.Bitmap) error {
+	ctx := readplan.WithMemo(s.Context, s.Take)
+	list, columnKeys := s.Overflow()
+	overflowing := sync.OnceValues(func() (map[string]bool, error) {
+		keys := map[string]bool{}
+		return keys, list.EachOverflow(ctx, rows, func(_ uint32, key string, _ *trace.Value) { keys[key] = true })
+	})
 	for i := range s.Info.Fields {
 		f := &s.Info.Fields[i]
 		if f.Scope != columnar.ScopeSpan || f.Type == columnar.Nil {
@@ -188,22 +198,37 @@ func (c *keyCollector) spanKeys(s *eval.Scan, rows columnar.Bitmap) error {
 		if _, known := c.seen[eval.ColumnKey{Scope: columnar.ScopeSpan, Key: f.Key}]; known {
 			continue
 		}
-		for _, col := range s.Columns(columnar.ScopeSpan, f.Key).Columns {
-			found := col.Stats().Values == s.Len
-			if !found {
-				c.vec.Reset()
-				if err := col.Read(s.Context, rows, &c.vec); err != nil {
-					return err
-				}
-				found = c.vec.AnyOf(rows)
-			}
-			if found {
-				c.add(columnar.ScopeSpan, []byte(f.Key))
-				break
-			}
+		var found bool
+		var err error
+		if _, hasColumn := slices.BinarySearch(columnKeys, f.Key); hasColumn || list == nil {
+			found, err = c.inColumns(ctx, s, f.Key, rows)
+		} else {
+			var keys map[string]bool
+			keys, err = overflowing()
+			found = keys[f.Key]
+		}
+		if err != nil {
+			return err
+		}
+		if found {
+			c.add(columnar.ScopeSpan, []byte(f.Key))
 		}
 	}
 	return nil
+}
+
+// inColumns reports whether one of the rows has a value for a key.
+func (c *keyCollector) inColumns(ctx context.Context, s *eval.Scan, key string, rows columnar.Bitmap) (bool, error) {
+	for _, col := range s.Columns(columnar.ScopeSpan, key).Columns {
+		if col.Stats().Values == s.Len {
+			return true, nil
+		}
+		c.vec.Reset()
+		if err := col.Read(ctx, rows, &c.vec); err != nil || c.vec.AnyOf(rows) {
+			return err == nil, err
+		}
+	}
+	return false, ctx.Err()
 }
 
 // nestedKeys decodes events or links of the rows until all keys of the segment are known.
