@@ -177,6 +177,12 @@ func (a *assembler) setAttrs(cols [][]spanAttr) {
 	}
 }
 
+// countLists returns the number of requested rows that have a list.
+func (a *assembler) countLists(c *Column) (n int) {
+	a.each(&Column{Rows: notNil(c.Rows)}, func(int, int) { n++ })
+	return n
+}
+
 // addOverflow adds the attributes of the overflow list.
 func (a *assembler) addOverflow(l *OverflowList) error {
 	first := listOffsets(l.Key.Lens)
@@ -313,11 +319,11 @@ func (s *segment) assemble(ctx, essential context.Context, a *assembler, traces 
 		return err
 	}
 	a.setAttrs(cols)
-	if columnar.DamageFrom(ctx).Lost(s) != nil {
-		list.align()
-	}
-	if len(list.Key.Codes) != len(list.Value.Codes) {
-		return s.b.wrapError(s.location(ColOverflowValue), fmt.Errorf("%w: %d keys, %d values", parquet.ErrDamaged, len(list.Key.Codes), len(list.Value.Codes)))
+	keys := a.countLists(&list.Key)
+	list.align() // the pages of long values have fewer rows than those of their keys
+	if values := a.countLists(&list.Value); keys != values && columnar.DamageFrom(ctx).Lost(s) == nil {
+		err := fmt.Errorf("%w: %d rows with keys, %d with their values", parquet.ErrDamaged, keys, values)
+		return s.b.wrapError(s.location(ColOverflowValue), err)
 	}
 	if err := a.addOverflow(&list); err != nil {
 		return s.b.wrapError(s.location(ColOverflowValue), fmt.Errorf("%w: %w", parquet.ErrDamaged, err))

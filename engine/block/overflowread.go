@@ -269,6 +269,9 @@ func (l *OverflowList) each(key []byte, visit func(row uint32, value []byte) boo
 // at different rows.
 func (l *OverflowList) align() {
 	keys, values := l.Key, l.Value
+	if slices.Equal(keys.Rows, values.Rows) && slices.Equal(keys.Lens, values.Lens) {
+		return
+	}
 	keyAt, valueAt := listOffsets(keys.Lens), listOffsets(values.Lens)
 	l.Key, l.Value = Column{Rows: []uint32{}, Dict: keys.Dict}, Column{Rows: []uint32{}, Dict: values.Dict}
 	j := 0
