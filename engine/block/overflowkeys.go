@@ -22,70 +22,58 @@ type OverflowColumn struct {
 // and the others only visit their own values.
 func (c OverflowColumn) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
 	dst.Reset()
-	if readplan.MemoFrom(ctx) == nil || within == nil {
+	memo := readplan.MemoFrom(ctx)
+	if memo == nil || within == nil {
 		list, err := c.List(ctx)
 		if err != nil {
 			return err
 		}
 		return list.Extract([]byte(c.Key), c.Type, dst)
 	}
-	grouped, err := c.grouped(ctx, within)
-	if err != nil {
-		return err
-	}
-	return grouped.extract(c.Key, c.Type, dst)
-}
-
-// Each is the EachOverflow of a columnar.Overflower. It visits all keys and types.
-func (c OverflowColumn) Each(
-	ctx context.Context, within columnar.Bitmap, visit func(row uint32, key string, v *trace.Value),
-) error {
-	g, err := c.grouped(ctx, within)
-	if err != nil {
-		return err
-	}
-	var value trace.Value
-	for key, list := range g.byKey {
-		for i, v := range *list {
-			if !within.Has(v.row) || (i > 0 && (*list)[i-1].row == v.row) { // the first value of a row counts
-				continue
-			}
-			if err := g.decoder.decode(g.values.Entry(int(v.entry)), &value); err != nil {
-				return fmt.Errorf("overflow value of %q: %w", key, err)
-			}
-			if value.Kind != trace.KindEmpty {
-				visit(v.row, key, &value)
-			}
-		}
-	}
-	return ctx.Err()
-}
-
-// grouped returns the list of at least some rows by key, and keeps it in the memo of ctx if there is one.
-func (c OverflowColumn) grouped(ctx context.Context, within columnar.Bitmap) (*groupedOverflow, error) {
-	memo := readplan.MemoFrom(ctx)
-	var known *groupedOverflow
-	if memo != nil {
-		known, _ = memo.Values[c.Segment].(*groupedOverflow)
-	}
-	if known != nil && known.rows.Contains(within) {
-		return known, nil
+	known, ok := memo.Values[c.Segment].(*groupedOverflow)
+	if ok && known.rows.Contains(within) {
+		return known.extract(c.Key, c.Type, dst)
 	}
 	rows, taken := within.Clone(), int64(0)
-	if known != nil {
+	if ok {
 		rows.Or(known.rows)
 		taken = known.size()
 	}
 	list, err := c.List(ctx)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	grouped := list.group(rows)
-	if memo == nil {
-		return grouped, nil
+	if err := memo.Take(grouped.size() - taken); err != nil {
+		return err
 	}
 	memo.Values[c.Segment] = grouped
-	return grouped, memo.Take(grouped.size() - taken)
+	return grouped.extract(c.Key, c.Type, dst)
+}
+
+// Each is the EachOverflow of a columnar.Overflower. It visits all keys and types.
+func (c OverflowColumn) Each(
+	ctx context.Context, within columnar.Bitmap, visit func(row uint32, key []byte, v *trace.Value),
+) error {
+	l, err := c.List(ctx)
+	if err != nil {
+		return err
+	}
+	var dec anyDecoder
+	var value trace.Value
+	end := uint32(0)
+	for i, row := range l.Key.Rows {
+		end += l.Key.Lens[i]
+		for e := int(end - l.Key.Lens[i]); e < int(end) && within.Has(row); e++ {
+			if err := dec.decode(text(&l.Value, e), &value); err != nil {
+				return fmt.Errorf("overflow value of %q: %w", text(&l.Key, e), err)
+			}
+			if value.Kind != trace.KindEmpty {
+				visit(row, text(&l.Key, e), &value)
+			}
+		}
+	}
+	return ctx.Err()
 }
 
 // ColumnKeys implements columnar.Overflower.
@@ -98,7 +86,7 @@ func (s *segment) ColumnKeys(dst []string) ([]string, bool) {
 
 // EachOverflow implements columnar.Overflower.
 func (s *segment) EachOverflow(
-	ctx context.Context, within columnar.Bitmap, visit func(row uint32, key string, v *trace.Value),
+	ctx context.Context, within columnar.Bitmap, visit func(row uint32, key []byte, v *trace.Value),
 ) error {
 	if c := s.chunk(ColOverflowKey); c.Nulls == c.Values {
 		return nil

@@ -196,9 +196,9 @@ type Overflower interface {
 	// ColumnKeys appends the keys of the span attributes with a column, in any order and perhaps repeatedly. Only
 	// Columns has all values of these. It returns false if the list is too large to read at once. No I/O.
 	ColumnKeys(dst []string) (_ []string, ok bool)
-	// EachOverflow calls visit with the values of some rows in the list. The rows of each key ascend. The value is
+	// EachOverflow calls visit with the values of some rows in the list. The rows ascend. The key and the value are
 	// valid until visit returns.
-	EachOverflow(ctx context.Context, within Bitmap, visit func(row uint32, key string, v *trace.Value)) error
+	EachOverflow(ctx context.Context, within Bitmap, visit func(row uint32, key []byte, v *trace.Value)) error
 }
 
 // Excluder is a [Column] that can rule out a value without reading its pages, for example by a bloom filter.

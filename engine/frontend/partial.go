@@ -1,11 +1,14 @@
 package frontend
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/ringctl/ringctl/engine/gap"
 )
 
 // Grafana's data source reads the status of /api/v2/traces only. It would show any other partial
@@ -35,7 +38,7 @@ func (s *session) showsPartial() { s.refusePartial = s.refusePartial && s.choseP
 // checkComplete returns an error for a partial result that the client must not get.
 func (s *session) checkComplete(r *result) error {
 	missing := r.missing()
-	if !s.refusePartial || len(missing) == 0 {
+	if !s.refusePartial || !slices.ContainsFunc(r.AllGaps(), func(g gap.Gap) bool { return g.Code != gap.Rare }) {
 		return nil
 	}
 	s.countPartial(missing)

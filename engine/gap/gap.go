@@ -37,6 +37,9 @@ const (
 	Inconsistent Code = 7
 	// Copying says that a replica is still fetching many spans from others, as after it has joined. That ends by itself.
 	Copying Code = 8
+	// Rare says that compare() has left out rare attributes. It shows only a choice of attributes anyway, so that is no
+	// reason to refuse the result.
+	Rare Code = 9
 )
 
 var descriptions = map[Code]string{
@@ -48,6 +51,7 @@ var descriptions = map[Code]string{
 	Unlisted:     "lists of blocks are out of date",
 	Inconsistent: "parts cannot be combined",
 	Copying:      "replicas are copying spans",
+	Rare:         "rare attributes are left out",
 }
 
 // String describes all gaps with the code.

@@ -1,6 +1,7 @@
 package recent
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"fmt"
@@ -274,5 +275,57 @@ func TestLargeOverflowListsAreCachedByKey(t *testing.T) {
 		if got := cache.Bytes() - dictionaries; (got > wholeList) != step.cachesWhole {
 			t.Errorf("after %s: got %d more bytes in the cache, want the whole list: %v", step.key, got, step.cachesWhole)
 		}
+	}
+}
+
+// Long values end the pages of the overflow list earlier than those of its keys.
+func TestLongValuesWithoutAColumn(t *testing.T) {
+	var b trace.Builder
+	b.SetResource(&trace.Group{})
+	b.SetScope(&trace.Group{})
+	const spans = 1500
+	for i := range spans {
+		s := trace.Span{Name: []byte("span"), Start: 1e18, End: 1e18 + 1, SpanID: trace.SpanID{1}}
+		binary.BigEndian.PutUint64(s.TraceID[:], uint64(i+1))
+		value := bytes.Repeat(fmt.Appendf(nil, "<%d>", i), 300)
+		s.Attrs = []trace.Attr{{Key: []byte("body"), Value: trace.Value{Kind: trace.KindBytes, Bytes: value}}}
+		b.AddSpan(&s)
+	}
+	cols, err := NewColumns(b.Append(nil))
+	if err != nil {
+		t.Fatal(err)
+	}
+	stored := sealed(t, t.TempDir(), cols, block.WriterOptions{})
+	for _, i := range []int{0, spans / 2, spans - 1} {
+		var id trace.ID
+		binary.BigEndian.PutUint64(id[:], uint64(i+1))
+		got, err := stored.Find(t.Context(), id)
+		if n := bytes.Count(got, fmt.Appendf(nil, "<%d>", i)); err != nil || n != 300 {
+			t.Errorf("trace %d: got %d parts of its value and %v, want 300", i, n, err)
+		}
+	}
+}
+
+// compare() agrees with the slow evaluator when services have keys of their own, and when keys need quotes.
+func TestCompareKeysOfServices(t *testing.T) {
+	var b trace.Builder
+	for i := range 600 {
+		own := trace.Attr{Key: fmt.Append(nil, "label.", i%150), Value: trace.IntValue(int64(i % 4))}
+		b.SetResource(&trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: []trace.Attr{own}})})
+		b.SetScope(&trace.Group{})
+		s := trace.Span{Name: []byte("span"), Start: 1e18, End: 1e18 + 1, SpanID: trace.SpanID{1}}
+		s.StatusCode = trace.StatusCode(i % 7 % 3)
+		binary.BigEndian.PutUint64(s.TraceID[:], uint64(i+1))
+		s.Attrs = []trace.Attr{{Key: []byte("a \"b\" \\\n"), Value: trace.IntValue(int64(i * i % 401))}}
+		b.AddSpan(&s)
+	}
+	otlp := [][]byte{spansWithKeys(1000, 1, maxKeys), b.Append(nil)} // the first uses up the columns of a head
+	reference, err := querytest.NewReference(otlp)
+	if err != nil {
+		t.Fatal(err)
+	}
+	req := metrics.Request{Query: "{ } | compare({ status = error })", Start: 1e18 - 1, End: 1e18 + 1, Instant: true}
+	for place, sources := range placesOf(t, otlp) {
+		t.Run(place, func(t *testing.T) { reference.CheckCompare(t, sources, req, 10_000) })
 	}
 }

@@ -391,7 +391,7 @@ func (s *segment) ColumnKeys(dst []string) ([]string, bool) {
 
 // EachOverflow implements columnar.Overflower.
 func (s *segment) EachOverflow(
-	ctx context.Context, within columnar.Bitmap, visit func(row uint32, key string, v *trace.Value),
+	ctx context.Context, within columnar.Bitmap, visit func(row uint32, key []byte, v *trace.Value),
 ) error {
 	return block.OverflowColumn{Segment: s, List: s.overflowList}.Each(ctx, within, visit)
 }

@@ -238,7 +238,7 @@ func (j *joinedSegment) ColumnKeys(dst []string) (_ []string, ok bool) {
 
 // EachOverflow implements [columnar.Overflower].
 func (j *joinedSegment) EachOverflow(
-	ctx context.Context, within columnar.Bitmap, visit func(row uint32, key string, v *trace.Value),
+	ctx context.Context, within columnar.Bitmap, visit func(row uint32, key []byte, v *trace.Value),
 ) error {
 	for _, p := range j.parts {
 		rows := p.rowsIn(within)
@@ -249,7 +249,7 @@ func (j *joinedSegment) EachOverflow(
 		if !ok {
 			return errors.New("segment has no overflow list")
 		}
-		err := list.EachOverflow(ctx, rows, func(row uint32, key string, v *trace.Value) {
+		err := list.EachOverflow(ctx, rows, func(row uint32, key []byte, v *trace.Value) {
 			k, _ := slices.BinarySearch(p.rows, row)
 			visit(p.base+uint32(k), key, v)
 		})

@@ -32,7 +32,8 @@ type comparison struct {
 	start, end int64 // select only spans that start in [start, end]; both 0: all
 	top        int
 	// recount holds the only groups and values that a second pass counts; nil in the first pass.
-	recount map[comparedGroup]*valueSet
+	recount       map[comparedGroup]*valueSet
+	recountedKeys map[string]bool // of the span attributes among them
 
 	extractKey, selectionKey string    // see extractPlace
 	units                    sync.Pool // of *comparedUnit
@@ -74,11 +75,24 @@ func (c *comparison) seriesPerGroup(p *Plan, attrs int) int {
 	return min(maxCompared, max(c.top, MaxValues/(2*p.v.n*attrs+1)))
 }
 
+var keyEscapes = strings.NewReplacer(`\\`, `\`, `\"`, `"`)
+
+// unquoteKey returns a key from its form in the name of an attribute. The parser refuses some keys that spans can have.
+func unquoteKey(name string) string {
+	if len(name) < 2 || name[0] != '"' {
+		return name
+	}
+	return keyEscapes.Replace(name[1 : len(name)-1])
+}
+
 // setRecount restricts the comparison to some values.
 func (c *comparison) setRecount(tallies []*Tally) {
-	c.recount = map[comparedGroup]*valueSet{}
+	c.recount, c.recountedKeys = map[comparedGroup]*valueSet{}, map[string]bool{}
 	for _, t := range tallies {
 		c.recount[t.group()] = newValueSet(t.Fingerprints, t.Dropped)
+		if key, ok := strings.CutPrefix(t.Attr, traceql.ScopeSpan.String()+"."); ok {
+			c.recountedKeys[unquoteKey(key)] = true
+		}
 	}
 }
 
@@ -123,19 +137,14 @@ func (c *comparison) counts(attr string) bool {
 	return c.recount == nil || slices.ContainsFunc(sides[:], recounted)
 }
 
-// countsOthers reports whether this pass counts span attributes beside some, which are among those that it counts.
-// Otherwise the overflow list has not been read ahead.
-func (c *comparison) countsOthers(attrs []*traceql.Attr) bool {
-	names := map[string]bool{}
-	for g := range c.recount {
-		if strings.HasPrefix(g.attr, "span.") {
-			names[g.attr] = true
+// countsOthers reports whether this pass counts span attributes without one of some sorted keys.
+func (c *comparison) countsOthers(keys []string) bool {
+	for key := range c.recountedKeys {
+		if _, found := slices.BinarySearch(keys, key); !found {
+			return true
 		}
 	}
-	for i := 0; i < len(attrs) && len(names) > 0; i++ {
-		delete(names, attrs[i].String())
-	}
-	return c.recount == nil || len(names) > 0
+	return c.recount == nil
 }
 
 // cutLabels marks an attribute with more values than shown.

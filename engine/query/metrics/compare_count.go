@@ -4,7 +4,9 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -20,6 +22,7 @@ type comparisonCounter struct {
 	recount map[comparedGroup]*valueSet // see comparison
 	keep    int                         // values of a group that get a series
 	memory  *budget.Budget
+	omitted atomic.Bool // there were more than maxComparedAttrs attributes
 
 	mu       sync.Mutex
 	attrs    map[string]*[len(sides)]groupCounts
@@ -29,7 +32,6 @@ type comparisonCounter struct {
 	series   int   // in attrs
 	labels   int64 // bytes of their labels
 	tallyAll bool  // there were too many series
-	omitted  bool  // there were too many attributes
 
 	// Memory for the current attribute.
 	chosen  [len(sides)][]uint32 // numbers; a part of all or some
@@ -88,8 +90,8 @@ type unlabelledSeries struct {
 func (c *comparisonCounter) add(a *extractedAttr, in countedRows) (unlabelled []unlabelledSeries, _ error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if a.overflowed && c.p.req.Tally && len(c.attrs) >= maxComparedAttrs && c.attrs[a.name] == nil {
-		c.omitted = true
+	if a.overflowed && len(c.attrs) >= maxComparedAttrs && c.attrs[a.name] == nil {
+		c.omitted.Store(true)
 		return nil, nil
 	}
 	groups := c.groupsOf(a.name)
@@ -292,7 +294,12 @@ func (c *comparisonCounter) startTally(g *groupCounts) {
 }
 
 // finish writes the series and the tallies to a result. The counter must not be used afterwards.
-func (c *comparisonCounter) finish(out *FunctionResult) {
+func (c *comparisonCounter) finish(r *Result) {
+	if c.omitted.Load() {
+		r.AddGaps(gap.New(gap.Rare,
+			"compare() leaves out rare attributes, because the spans have more than %d keys", maxComparedAttrs))
+	}
+	out := &r.Functions[0]
 	if c.p.req.Tally {
 		out.TallyAbove = c.keep
 	}

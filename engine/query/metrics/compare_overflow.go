@@ -1,8 +1,6 @@
 package metrics
 
 import (
-	"slices"
-
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -17,6 +15,8 @@ type overflowExtract struct {
 	attrs []*namedAttr
 	ends  []uint32 // of each attribute in cells
 	cells []overflowCell
+	// omitted says that the rows have more than maxComparedAttrs attributes, and the others are missing.
+	omitted bool
 
 	// By value. The label of a long one is empty.
 	fingerprints []uint64
@@ -38,8 +38,8 @@ func (o *overflowExtract) size() int {
 
 // overflowReader reads overflow extracts, and reuses its memory.
 type overflowReader struct {
-	named  map[string]*namedAttr // by key
-	keys   map[string]*overflowKey
+	named  map[string]*namedAttr   // by key
+	keys   map[string]*overflowKey // nil for one that is not wanted
 	order  []*overflowKey
 	values map[uint64]uint32 // by fingerprint
 	found  []keyedCell
@@ -50,9 +50,10 @@ type overflowReader struct {
 
 // overflowKey is a key while a list is read.
 type overflowKey struct {
-	attr    *namedAttr // nil: it is not wanted
-	cells   uint32     // their number; later the position of the next one
-	complex bool       // it has an array, a map or bytes
+	attr      *namedAttr
+	nextPlace uint32 // after that of its last cell
+	cells     uint32 // their number; later the position of the next one
+	complex   bool   // it has an array, a map or bytes
 }
 
 type keyedCell struct {
@@ -60,63 +61,63 @@ type keyedCell struct {
 	overflowCell
 }
 
-// read returns the attributes in the overflow list of the extractor's rows, except those with some sorted keys. Of
-// those with other than basic values it returns only the names, because the evaluator must convert these.
+// read returns the attributes in the overflow list of the extractor's rows, except those with some keys. Of those
+// with other than basic values it returns only the names, because the evaluator must convert these.
 func (r *overflowReader) read(
 	x *extractor, c *comparison, list columnar.Overflower, except []string,
 ) (_ *overflowExtract, others []*traceql.Attr, _ error) {
-	if r.named == nil {
+	if r.named == nil || len(r.named) > maxComparedAttrs {
 		r.named, r.keys, r.values = map[string]*namedAttr{}, map[string]*overflowKey{}, map[uint64]uint32{}
 	}
 	clear(r.keys)
 	clear(r.values)
 	r.order, r.found = r.order[:0], r.found[:0]
-	out := new(overflowExtract)
-	var k *overflowKey
-	var last string
-	err := list.EachOverflow(x.s.Context, x.within, func(row uint32, key string, v *trace.Value) {
-		if k == nil || key != last {
-			k, last = r.keyOf(key, c, except), key
+	for _, key := range except {
+		r.keys[key] = nil
+	}
+	out, place := new(overflowExtract), uint32(0)
+	err := list.EachOverflow(x.s.Context, x.within, func(row uint32, key []byte, v *trace.Value) {
+		for x.rows[place] < row {
+			place++
+		}
+		k, known := r.keys[string(key)]
+		if !known && (c.recount == nil || c.recountedKeys[string(key)]) {
+			k = r.addKey(out, key)
 		}
 		switch {
-		case k.attr == nil:
+		case k == nil || k.nextPlace > place: // the first value of a row counts
 		case !isBasic(v):
 			k.complex = true
 		default:
-			place, _ := slices.BinarySearch(x.rows, row)
-			r.found = append(r.found, keyedCell{k, overflowCell{uint32(place), r.valueOf(out, v)}})
-			k.cells++
+			r.found = append(r.found, keyedCell{k, overflowCell{place, r.valueOf(out, v)}})
+			k.cells, k.nextPlace = k.cells+1, place+1
 		}
 	})
 	if err != nil {
 		return nil, nil, err
 	}
 	others = r.sortCells(out)
-	return out, others, x.s.Take(int64(3 * out.size()))
+	const sizeKey, sizeValue = 240, 24 // in the maps
+	return out, others, x.s.Take(int64(out.size() + sizeKey*len(r.order) + 16*len(r.found) + sizeValue*len(r.values)))
 }
 
 func isBasic(v *trace.Value) bool {
 	return v.Kind == trace.KindString || v.Kind == trace.KindInt || v.Kind == trace.KindDouble || v.Kind == trace.KindBool
 }
 
-func (r *overflowReader) keyOf(key string, c *comparison, except []string) *overflowKey {
-	k := r.keys[key]
-	if k != nil {
-		return k
+// addKey returns nil if the extract has too many keys.
+func (r *overflowReader) addKey(o *overflowExtract, key []byte) *overflowKey {
+	if len(r.order) == maxComparedAttrs {
+		o.omitted = true
+		return nil
 	}
-	a := r.named[key]
+	a := r.named[string(key)]
 	if a == nil {
-		if len(r.named) == maxComparedAttrs {
-			clear(r.named)
-		}
-		a = &namedAttr{Attr: traceql.Attr{Scope: traceql.ScopeSpan, Name: key}}
-		a.name, r.named[key] = a.String(), a
+		a = &namedAttr{Attr: traceql.Attr{Scope: traceql.ScopeSpan, Name: string(key)}}
+		a.name, r.named[a.Name] = a.String(), a
 	}
-	k = new(overflowKey)
-	if _, excepted := slices.BinarySearch(except, key); !excepted && c.counts(a.name) {
-		k.attr, r.order = a, append(r.order, k)
-	}
-	r.keys[key] = k
+	k := &overflowKey{attr: a}
+	r.keys[a.Name], r.order = k, append(r.order, k)
 	return k
 }
 

@@ -110,10 +110,11 @@ func (a *extractedAttr) label(number uint32) *trace.Value {
 
 // extractor reads an extract, one attribute after the other.
 type extractor struct {
-	s        *eval.Scan
-	rows     []uint32
-	within   columnar.Bitmap // the rows
-	patterns []*pattern
+	s                 *eval.Scan
+	rows              []uint32
+	within            columnar.Bitmap // the rows
+	patterns          []*pattern
+	resources, scopes tableIndex
 
 	// Of the current attribute.
 	current  extractedAttr
@@ -149,7 +150,7 @@ func (x *extractor) readRows(p *Plan, rows columnar.Bitmap, clip bool) (*extract
 		}
 		return true
 	})
-	x.rows, x.patterns = out.rows, x.patterns[:0]
+	x.rows, x.patterns, x.resources, x.scopes = out.rows, x.patterns[:0], tableIndex{}, tableIndex{}
 	return out, err
 }
 
@@ -202,18 +203,28 @@ func (x *extractor) patternOf(a *extractedAttr) *pattern {
 	return p
 }
 
-// chooseRows returns the rows to visit for an attribute: all, unless its columns list few with a value.
+// chooseRows returns the rows to visit for an attribute: all, unless few are known to have a value.
 func (x *extractor) chooseRows(attr *traceql.Attr) (_ []uint32, err error) {
 	var sparse bool
-	x.current.places = nil
-	x.sparse, sparse, err = x.s.SparseRows(x.sparse[:0], attr, x.within, len(x.rows)/4)
+	most := len(x.rows) / 4
+	x.current.places, x.sparse, x.places = nil, x.sparse[:0], x.places[:0]
+	switch attr.Scope {
+	case traceql.ScopeResource:
+		x.places, sparse, err = x.resources.appendPlaces(x.places, x, columnar.ScopeResource, attr.Name, most)
+	case traceql.ScopeInstrumentation:
+		x.places, sparse, err = x.scopes.appendPlaces(x.places, x, columnar.ScopeInstrumentation, attr.Name, most)
+	default:
+		x.sparse, sparse, err = x.s.SparseRows(x.sparse, attr, x.within, most)
+		for _, row := range x.sparse {
+			at, _ := slices.BinarySearch(x.rows, row)
+			x.places = append(x.places, uint32(at))
+		}
+	}
 	if err != nil || !sparse {
 		return x.rows, err
 	}
-	x.places = x.places[:0]
-	for _, row := range x.sparse {
-		at, _ := slices.BinarySearch(x.rows, row)
-		x.places = append(x.places, uint32(at))
+	for _, place := range x.places[len(x.sparse):] {
+		x.sparse = append(x.sparse, x.rows[place])
 	}
 	x.current.places = x.places
 	return x.sparse, nil

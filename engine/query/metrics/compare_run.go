@@ -119,14 +119,17 @@ func (u *comparedUnit) readAndCount(c *comparison, rows columnar.Bitmap, place e
 	defer u.memoize()()
 	list, keys := s.Overflow()
 	attrs := c.attrs(s.Info, list != nil, keys)
-	if list != nil && c.countsOthers(attrs) {
+	if list != nil && c.countsOthers(keys) {
 		var others []*traceql.Attr
 		x.overflow, others, err = u.overflow.read(&u.extractor, c, list, keys)
 		if err != nil {
 			return err
 		}
 		attrs, size = append(attrs, others...), size+x.overflow.size()
-		keep = keep && size <= maxExtract(s.Info)
+		keep = keep && size <= maxExtract(s.Info) && !x.overflow.omitted
+		if x.overflow.omitted {
+			u.counter.omitted.Store(true)
+		}
 	}
 	mark := s.Mark() // the memory of each attribute is reused for the next
 	for _, attr := range attrs {
@@ -188,6 +191,11 @@ func (u *comparedUnit) count(x *extract, a *extractedAttr) error {
 	rows := s.Bitmap()
 	for _, series := range unlabelled {
 		rows.Set(x.rows[a.place(series.number)])
+	}
+	if a.overflowed { // the list is then decoded once for the labels of all its keys
+		for _, row := range x.rows {
+			rows.Set(row)
+		}
 	}
 	get, err := s.AttributeGetter(a.attr, rows)
 	if err != nil {

@@ -252,7 +252,7 @@ func (p *Plan) evaluate(ctx context.Context, u *dedup.Unit, counter *comparisonC
 		}
 		res.Stats.Skipped = 0
 		mark := s.Mark()
-		if err := p.runFunction(s, u, l, counter, &res.Functions[i]); err != nil {
+		if err := p.runFunction(s, u, i, counter, res); err != nil {
 			return nil, err
 		}
 		s.Reset(mark)
@@ -271,9 +271,8 @@ func (p *Plan) Empty() *Result {
 	return r
 }
 
-func (p *Plan) runFunction(
-	s *eval.Scan, u *dedup.Unit, l *function, counter *comparisonCounter, out *FunctionResult,
-) error {
+func (p *Plan) runFunction(s *eval.Scan, u *dedup.Unit, i int, counter *comparisonCounter, res *Result) error {
+	l := p.functions[i]
 	s.Elements = l.elements
 	find := func() (columnar.Bitmap, error) {
 		rows := s.Bitmap()
@@ -284,7 +283,7 @@ func (p *Plan) runFunction(
 	if l.comparison != nil {
 		if counter == nil {
 			counter = l.comparison.newCounter(p, len(comparedIntrinsics)+len(s.Info.Fields), s.Memory)
-			defer counter.finish(out)
+			defer counter.finish(res)
 		}
 		return l.comparison.run(s, counter, p.extractPlace(u), find)
 	}
@@ -292,7 +291,7 @@ func (p *Plan) runFunction(
 	if err != nil || rows.Empty() {
 		return err
 	}
-	c := &collector{s: s, p: p, fn: l, out: out, rows: rows}
+	c := &collector{s: s, p: p, fn: l, out: &res.Functions[i], rows: rows}
 	return c.run()
 }
 

@@ -46,11 +46,7 @@ func (s *Sum) Size() int64 { return s.merged.Size() }
 // Result returns the sum. Call it once, after the last unit.
 func (s *Sum) Result() *Result {
 	if s.counter != nil {
-		s.counter.finish(&s.merged.Functions[0])
-		if s.counter.omitted {
-			s.AddGaps(gap.New(gap.Limit, "compare() leaves out rare attributes, because the spans have more than %d keys",
-				maxComparedAttrs))
-		}
+		s.counter.finish(s.merged)
 	}
 	return s.merged
 }

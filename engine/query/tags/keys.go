@@ -188,7 +188,11 @@ func (c *keyCollector) spanKeys(s *eval.Scan, rows columnar.Bitmap) error {
 	list, columnKeys := s.Overflow()
 	overflowing := sync.OnceValues(func() (map[string]bool, error) {
 		keys := map[string]bool{}
-		return keys, list.EachOverflow(ctx, rows, func(_ uint32, key string, _ *trace.Value) { keys[key] = true })
+		return keys, list.EachOverflow(ctx, rows, func(_ uint32, key []byte, _ *trace.Value) {
+			if !keys[string(key)] { // spares the allocation
+				keys[string(key)] = true
+			}
+		})
 	})
 	for i := range s.Info.Fields {
 		f := &s.Info.Fields[i]
