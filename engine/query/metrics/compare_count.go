@@ -293,13 +293,17 @@ func (c *comparisonCounter) startTally(g *groupCounts) {
 	g.series, g.rest = nil, nil
 }
 
-// finish writes the series and the tallies to a result. The counter must not be used afterwards.
-func (c *comparisonCounter) finish(r *Result) {
+// finishResult is finish for the result of a query, which also gets the gaps.
+func (c *comparisonCounter) finishResult(r *Result) {
+	c.finish(&r.Functions[0])
 	if c.omitted.Load() {
 		r.AddGaps(gap.New(gap.Rare,
 			"compare() leaves out rare attributes, because the spans have more than %d keys", maxComparedAttrs))
 	}
-	out := &r.Functions[0]
+}
+
+// finish writes the series and the tallies to a result. The counter must not be used afterwards.
+func (c *comparisonCounter) finish(out *FunctionResult) {
 	if c.p.req.Tally {
 		out.TallyAbove = c.keep
 	}

@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"cmp"
+	"context"
 	"strconv"
 
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -61,17 +62,21 @@ func (c *comparison) run(
 	defer c.units.Put(u)
 	u.s, u.counter = s, counter
 	x, selected := place.recall()
+	var rows columnar.Bitmap
 	if x == nil {
-		rows, err := find()
-		if err != nil || rows.Empty() {
+		var err error
+		if rows, err = find(); err != nil || rows.Empty() {
 			return err
 		}
+	}
+	defer func(outer context.Context) { s.Context = outer }(s.Context)
+	s.Context = readplan.WithMemo(s.Context, s.Take)
+	if x == nil {
 		return u.readAndCount(c, rows, place)
 	}
 	if err := u.divide(c, x, selected, place); err != nil {
 		return err
 	}
-	defer u.memoize()()
 	for _, a := range x.attrs {
 		if !c.counts(a.name) {
 			continue
@@ -81,13 +86,6 @@ func (c *comparison) run(
 		}
 	}
 	return u.countOverflow(c, x)
-}
-
-// memoize lets the segment keep its overflow list by key, until end is called.
-func (u *comparedUnit) memoize() (end func()) {
-	outer := u.s.Context
-	u.s.Context = readplan.WithMemo(outer, u.s.Take)
-	return func() { u.s.Context = outer }
 }
 
 func (u *comparedUnit) countOverflow(c *comparison, x *extract) error {
@@ -116,7 +114,6 @@ func (u *comparedUnit) readAndCount(c *comparison, rows columnar.Bitmap, place e
 	if err := u.divide(c, x, nil, place); err != nil {
 		return err
 	}
-	defer u.memoize()()
 	list, keys := s.Overflow()
 	attrs := c.attrs(s.Info, list != nil, keys)
 	if list != nil && c.countsOthers(keys) {

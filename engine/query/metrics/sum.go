@@ -46,7 +46,7 @@ func (s *Sum) Size() int64 { return s.merged.Size() }
 // Result returns the sum. Call it once, after the last unit.
 func (s *Sum) Result() *Result {
 	if s.counter != nil {
-		s.counter.finish(s.merged)
+		s.counter.finishResult(s.merged)
 	}
 	return s.merged
 }
