@@ -10,7 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// attrKey is what a head knows about a key of span attributes.
+// attrKey holds the columns and the last use of a key of span attributes.
 type attrKey struct {
 	column     *column // the first of its types; nil: none
 	nextRow    uint32  // the row after the last one with the key
