@@ -177,8 +177,8 @@ func (s *segment) readOverflow(ctx context.Context, within columnar.Bitmap) (_ *
 	return &l, true, nil
 }
 
-// maxOverflowReads is how often a large list is decoded before it is cached. Until then the cache has only the values
-// of the keys that were read, because most queries repeat a few keys.
+// maxOverflowReads bounds the reads that decode a large list without caching it. They cache only the values of their
+// key, because most queries repeat a few keys.
 const maxOverflowReads = 3
 
 // hasBulkOverflow reports whether the decoded overflow list takes a megabyte or more.

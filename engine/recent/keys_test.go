@@ -216,7 +216,7 @@ func TestAllKeysReadOverflowOnce(t *testing.T) {
 	}
 }
 
-// compare() counts the keys that no list of fields has room for, and says when it stops at even more.
+// compare() counts keys beyond the 20,000 that a block lists, and reports a gap beyond 50,000.
 func TestCompareUnlistedKeys(t *testing.T) {
 	req := metrics.Request{
 		Query: "{ } | compare({ span.late != nil })", Start: 1e18 - 1, End: 1e18 + 1, Instant: true, MaxSeries: 4,

@@ -12,8 +12,8 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/reads/remotecache"
 )
 
-// defaultReadAhead returns what queries may fetch in advance. A core evaluates its part in about ten round trips, so
-// more would only wait in memory.
+// defaultReadAhead returns what queries may fetch in advance. It follows the cores, because bytes that no core is ready
+// to evaluate only wait in memory.
 func defaultReadAhead(cacheBytes int64) int64 {
 	const least, perCore, most = 32 << 20, 48 << 20, 256 << 20
 	return max(least, min(cacheBytes/2, perCore*int64(runtime.GOMAXPROCS(0)), most))
