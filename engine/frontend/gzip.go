@@ -2,7 +2,9 @@ package frontend
 
 import (
 	"bytes"
+	"context"
 	"encoding/binary"
+	"errors"
 	"hash/crc32"
 	"net/http"
 	"runtime"
@@ -175,6 +177,10 @@ type textStream struct {
 	current     *chunk // whose buffer is in use
 }
 
+func (s *session) jsonStream(w *response) *textStream {
+	return &textStream{response: w, contentType: typeJSON, memory: s.responseMemory()}
+}
+
 // begin returns the memory for the first chunk.
 func (t *textStream) begin() []byte {
 	t.current = newChunk()
@@ -187,9 +193,18 @@ func (t *textStream) flush(b []byte) ([]byte, error) {
 	case len(b) >= chunkSize:
 		return t.sendChunk(b)
 	case t.response.started:
-		return b, t.memory.ctx.Err()
+		return b, t.cancelled()
 	}
 	return b, t.memory.reserve(len(b))
+}
+
+// cancelled returns an error if the client is gone. The timeout of the query does not end a response that has started,
+// because the client has readTimeout to read it.
+func (t *textStream) cancelled() error {
+	if err := t.memory.ctx.Err(); !errors.Is(err, context.DeadlineExceeded) {
+		return err
+	}
+	return nil
 }
 
 // sendChunk sends a chunk. With the first one it reserves the memory of those that follow.
@@ -199,7 +214,7 @@ func (t *textStream) sendChunk(b []byte) ([]byte, error) {
 			return nil, err
 		}
 		t.response.start(t.contentType, t.response.acceptsGzip)
-	} else if err := t.memory.ctx.Err(); err != nil {
+	} else if err := t.cancelled(); err != nil {
 		return nil, err
 	}
 	if !t.response.acceptsGzip {

@@ -40,11 +40,7 @@ func (s *session) serveQueryRange(w *response, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	b, err := m.appendRange(nil, s.responseMemory())
-	if err != nil {
-		return err
-	}
-	return w.send(typeJSON, b)
+	return m.encodeRange(s.jsonStream(w))
 }
 
 // serveQueryInstant serves /api/metrics/query.
@@ -57,11 +53,7 @@ func (s *session) serveQueryInstant(w *response, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	b, err := m.appendInstant(nil, s.responseMemory())
-	if err != nil {
-		return err
-	}
-	return w.send(typeJSON, b)
+	return m.encodeInstant(s.jsonStream(w))
 }
 
 // metricsResult holds the final series of a metrics query.
@@ -151,9 +143,9 @@ func (s *session) finishMetrics(plan *metrics.Plan, r *result) (*metricsResult, 
 	return &metricsResult{result: r, SeriesSet: answer, missing: gap.Summary(append(r.AllGaps(), answer.Lacks...))}, nil
 }
 
-// appendRange appends a tempopb.QueryRangeResponse. Steps without a value are omitted.
-func (m *metricsResult) appendRange(b []byte, memory responseMemory) ([]byte, error) {
-	b = append(b, `{"series":[`...)
+// encodeRange sends a tempopb.QueryRangeResponse. Steps without a value are omitted.
+func (m *metricsResult) encodeRange(out *textStream) (err error) {
+	b := append(out.begin(), `{"series":[`...)
 	var stamps [][]byte // the start of the sample of each step
 	for i := range m.Series {
 		if i > 0 {
@@ -163,12 +155,12 @@ func (m *metricsResult) appendRange(b []byte, memory responseMemory) ([]byte, er
 			stamps = append(stamps, append(appendMillis([]byte{'{'}, m.Stamp(step)), `,"value":`...))
 		}
 		b = appendSeries(b, &m.Series[i], stamps)
-		if err := memory.reserve(len(b)); err != nil {
-			return nil, err
+		if b, err = out.flush(b); err != nil {
+			return err
 		}
 	}
 	b = appendSearchMetrics(append(b, ']'), m.result, &m.SeriesSet.Stats)
-	return append(appendPartial(b, m.missing), '}'), nil
+	return out.end(append(appendPartial(b, m.missing), '}'))
 }
 
 func appendSeries(b []byte, series *metrics.Series, stamps [][]byte) []byte {
@@ -209,9 +201,9 @@ func appendMillis(b []byte, ns int64) []byte {
 	return appendNumber(b, `"timestampMs":"`, ns/1e6)
 }
 
-// appendInstant appends a tempopb.QueryInstantResponse.
-func (m *metricsResult) appendInstant(b []byte, memory responseMemory) ([]byte, error) {
-	b = append(b, `{"series":[`...)
+// encodeInstant sends a tempopb.QueryInstantResponse.
+func (m *metricsResult) encodeInstant(out *textStream) (err error) {
+	b := append(out.begin(), `{"series":[`...)
 	first := true
 	for i := range m.Series {
 		series := &m.Series[i]
@@ -227,10 +219,10 @@ func (m *metricsResult) appendInstant(b []byte, memory responseMemory) ([]byte, 
 			b = appendFloat(append(b, `,"value":`...), v)
 		}
 		b = append(b, '}')
-		if err := memory.reserve(len(b)); err != nil {
-			return nil, err
+		if b, err = out.flush(b); err != nil {
+			return err
 		}
 	}
 	b = appendSearchMetrics(append(b, ']'), m.result, &m.SeriesSet.Stats)
-	return append(appendPartial(b, m.missing), '}'), nil
+	return out.end(append(appendPartial(b, m.missing), '}'))
 }

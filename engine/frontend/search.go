@@ -41,7 +41,7 @@ func (s *session) serveSearch(w *response, r *http.Request) error {
 		found.nextCursor = ""
 	}
 	s.warn(w, found.missing())
-	return encodeSearch(&textStream{response: w, contentType: typeJSON, memory: s.responseMemory()}, found, s.limits.padTraceIDs)
+	return encodeSearch(s.jsonStream(w), found, s.limits.padTraceIDs)
 }
 
 // search runs a search. The response includes the partial results of its sources in Missing.

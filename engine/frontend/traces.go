@@ -27,7 +27,8 @@ func (s *session) findTrace(r *http.Request, p *params) (*result, error) {
 
 // completeTrace separates spans that share an ID, selects a part, and adds the empty messages that strict clients expect.
 func (s *session) completeTrace(otlp []byte, part tracePart) (_ []byte, omitted []string, err error) {
-	if err := s.responseMemory().reserve(2 * len(otlp)); err != nil {
+	// Each step copies the trace and drops the previous copy.
+	if err := s.responseMemory().reserve(len(otlp) + len(otlp)/4); err != nil {
 		return nil, nil, err
 	}
 	if otlp, err = separateSharedIDs(otlp); err != nil {
@@ -65,11 +66,7 @@ func (s *session) serveTraceV1(w *response, r *http.Request) error {
 	if wantsProtobuf(r) {
 		return w.send(typeProtobuf, otlp)
 	}
-	b, err := s.appendTrace(nil, otlp, trace.JSONOptions{Base64IDs: true, EnumNames: true, Batches: true})
-	if err != nil {
-		return err
-	}
-	return w.send(typeJSON, b)
+	return encodeTrace(s.jsonStream(w), "", otlp, trace.JSONOptions{Base64IDs: true, EnumNames: true, Batches: true}, nil)
 }
 
 // serveTraceV2 serves /api/v2/traces/{id}: the trace with a status. As in Tempo, an unknown trace is empty and a trace
@@ -107,19 +104,17 @@ func (s *session) serveTraceV2(w *response, r *http.Request) error {
 		}
 		return w.send(typeOutline+"+json", b)
 	}
-	b, err := s.appendTrace([]byte(`{"trace":`), otlp, trace.JSONOptions{Base64IDs: true, EnumNames: true})
+	rest := append(appendPartial([]byte(`,"metrics":{}`), missing), '}')
+	return encodeTrace(s.jsonStream(w), `{"trace":`, otlp, trace.JSONOptions{Base64IDs: true, EnumNames: true}, rest)
+}
+
+// encodeTrace sends a trace as JSON between two texts.
+func encodeTrace(out *textStream, before string, otlp []byte, o trace.JSONOptions, after []byte) error {
+	b, err := trace.StreamJSON(append(out.begin(), before...), otlp, o, out.flush)
 	if err != nil {
 		return err
 	}
-	b = append(b, `,"metrics":{}`...)
-	return w.send(typeJSON, append(appendPartial(b, missing), '}'))
-}
-
-func (s *session) appendTrace(dst, otlp []byte, o trace.JSONOptions) ([]byte, error) {
-	if err := s.responseMemory().reserve(jsonPerByte * len(otlp)); err != nil {
-		return nil, err
-	}
-	return trace.AppendJSON(dst, otlp, o)
+	return out.end(append(b, after...))
 }
 
 // traceByIDResponse encodes a tempopb.TraceByIDResponse around an encoded trace.

@@ -25,16 +25,36 @@ type JSONOptions struct {
 // and default values. Invalid UTF-8 becomes replacement characters. The error is a
 // [*MalformedError].
 func AppendJSON(dst, otlp []byte, o JSONOptions) ([]byte, error) {
-	w := jsonWriter{out: dst, o: o}
-	if bad := w.message(otlp, msgTracesData, 0); bad != nil {
+	return StreamJSON(dst, otlp, o, nil)
+}
+
+// StreamJSON is [AppendJSON] in bounded memory. Between the elements of lists it passes the text so far to flush, which
+// may be nil, and appends to the slice that flush returns. It also returns the errors of flush.
+func StreamJSON(dst, otlp []byte, o JSONOptions, flush func([]byte) ([]byte, error)) ([]byte, error) {
+	w := jsonWriter{out: dst, o: o, flush: flush}
+	switch bad := w.message(otlp, msgTracesData, 0); {
+	case w.flushErr != nil:
+		return dst, w.flushErr
+	case bad != nil:
 		return dst, bad
 	}
 	return w.out, nil
 }
 
 type jsonWriter struct {
-	out []byte
-	o   JSONOptions
+	out      []byte
+	o        JSONOptions
+	flush    func([]byte) ([]byte, error)
+	flushErr error
+}
+
+// separate writes the comma between two elements, and reports whether to go on.
+func (w *jsonWriter) separate() bool {
+	w.out = append(w.out, ',')
+	if w.flush != nil {
+		w.out, w.flushErr = w.flush(w.out)
+	}
+	return w.flushErr == nil
 }
 
 // maxFields is the largest number of fields of a message in the schema.
@@ -67,13 +87,12 @@ func (w *jsonWriter) message(b []byte, m msgID, depth int) *MalformedError {
 		i = next
 	}
 	w.out = append(w.out, '{')
-	empty := len(w.out)
 	for k := range schema[m] {
 		if places[k].count == 0 {
 			continue
 		}
 		info := &schema[m][k]
-		if bad := w.field(b, info, places[k], empty, depth); bad != nil {
+		if bad := w.field(b, info, places[k], depth); bad != nil {
 			return bad.within(info.name, 0)
 		}
 	}
@@ -90,9 +109,8 @@ func fieldIndex(m msgID, num int) int {
 	return -1
 }
 
-// field writes the key and value of one field. empty is the length of the output
-// before the first key.
-func (w *jsonWriter) field(b []byte, info *fieldInfo, p place, empty, depth int) *MalformedError {
+// field writes the key and value of one field.
+func (w *jsonWriter) field(b []byte, info *fieldInfo, p place, depth int) *MalformedError {
 	var f field
 	if !info.repeated {
 		if _, bad := f.next(b, p.last); bad != nil {
@@ -100,15 +118,15 @@ func (w *jsonWriter) field(b []byte, info *fieldInfo, p place, empty, depth int)
 		}
 		if info.typ != typeMessage {
 			if f.v != 0 || len(f.b) > 0 {
-				w.key(info, empty)
+				w.key(info)
 				w.scalar(info.typ, &f)
 			}
 			return nil
 		}
-		w.key(info, empty)
+		w.key(info)
 		return w.message(w.merged(b, info, p, &f), info.sub, depth)
 	}
-	w.key(info, empty)
+	w.key(info)
 	w.out = append(w.out, '[')
 	for i := p.first; i <= p.last; {
 		next, bad := f.next(b, i)
@@ -119,8 +137,8 @@ func (w *jsonWriter) field(b []byte, info *fieldInfo, p place, empty, depth int)
 		if f.num() != info.num || f.b == nil {
 			continue
 		}
-		if f.start != p.first {
-			w.out = append(w.out, ',')
+		if f.start != p.first && !w.separate() {
+			return new(MalformedError) // only ends the recursion
 		}
 		if info.typ == typeString {
 			w.text(f.b)
@@ -153,16 +171,16 @@ func (w *jsonWriter) merged(b []byte, info *fieldInfo, p place, f *field) []byte
 	return all
 }
 
-func (w *jsonWriter) key(info *fieldInfo, empty int) {
+func (w *jsonWriter) key(info *fieldInfo) {
 	name := info.json
 	if w.o.Batches && info.sub == msgResourceSpans {
 		name = "batches"
 	}
-	w.name(name, empty)
+	w.name(name)
 }
 
-func (w *jsonWriter) name(name string, empty int) {
-	if len(w.out) > empty {
+func (w *jsonWriter) name(name string) {
+	if w.out[len(w.out)-1] != '{' {
 		w.out = append(w.out, ',')
 	}
 	w.out = append(w.out, '"')
@@ -181,27 +199,27 @@ func (w *jsonWriter) value(b []byte, depth int) *MalformedError {
 	var bad *MalformedError
 	switch v.Kind {
 	case KindString:
-		w.name("stringValue", empty)
+		w.name("stringValue")
 		w.text(v.Bytes)
 	case KindBool:
-		w.name("boolValue", empty)
+		w.name("boolValue")
 		w.out = strconv.AppendBool(w.out, v.Bool())
 	case KindInt:
-		w.name("intValue", empty)
+		w.name("intValue")
 		w.out = append(w.out, '"')
 		w.out = strconv.AppendInt(w.out, v.Int, 10)
 		w.out = append(w.out, '"')
 	case KindDouble:
-		w.name("doubleValue", empty)
+		w.name("doubleValue")
 		w.double(v.Float())
 	case KindBytes:
-		w.name("bytesValue", empty)
+		w.name("bytesValue")
 		w.base64(v.Bytes)
 	case KindArray:
-		w.name("arrayValue", empty)
+		w.name("arrayValue")
 		bad = w.message(v.Bytes, msgArrayValue, depth)
 	case KindMap:
-		w.name("kvlistValue", empty)
+		w.name("kvlistValue")
 		bad = w.message(v.Bytes, msgKeyValueList, depth)
 	case KindUnknown:
 		w.unknownValue(v.Bytes, empty)
@@ -223,7 +241,7 @@ func (w *jsonWriter) unknownValue(b []byte, empty int) {
 		i = next
 		if f.tag == index<<3|wireVarint {
 			w.out = w.out[:empty]
-			w.name("stringValueStrindex", empty)
+			w.name("stringValueStrindex")
 			w.out = strconv.AppendInt(w.out, int64(int32(f.v)), 10)
 		}
 	}

@@ -346,7 +346,8 @@ func (p *Plan) SeriesSize(r *Result) int64 {
 	for i := range min(len(r.Functions), len(p.functions)) {
 		for k := range r.Functions[i].Series {
 			ps := &r.Functions[i].Series[k]
-			n += int64(p.functions[i].maxSeries(ps)) * (sizeSeries + eval.SizeAttribute + eval.AttributesSize(ps.Labels) + int64(8*p.v.n))
+			labels := int64(len(ps.Labels)+1) * eval.SizeAttribute // they share their text with the result
+			n += int64(p.functions[i].maxSeries(ps)) * (sizeSeries + labels + int64(8*p.v.n))
 		}
 	}
 	return n
