@@ -258,7 +258,9 @@ func (s *segment) Spans(ctx context.Context, rows []uint32, visit func(columnar.
 		}
 		a.spans[i].TraceID = traces.IDs[t]
 		sel.Set(r)
-		family.SetRange(traces.Offsets[t], traces.Offsets[t+1])
+		if !family.Has(r) { // once for each trace, which may have all rows
+			family.SetRange(traces.Offsets[t], traces.Offsets[t+1])
+		}
 	}
 	within := func(leaf int) columnar.Bitmap {
 		switch leaf {
