@@ -53,7 +53,7 @@ func (c *divider) findShared(ctx context.Context, segments, byID []*segment) (sh
 	}
 	err = c.loadTraces(ctx, segments, groups)
 	for i := 0; i < len(groups) && err == nil; i++ {
-		sharedTraces, err = numberSharedIDs(ctx, groups[i], sharedTraces)
+		sharedTraces, err = recallSharedIDs(ctx, groups[i], sharedTraces)
 	}
 	return sharedTraces, err
 }

@@ -51,3 +51,58 @@ func TestNumberSharedIDs(t *testing.T) {
 		}
 	}
 }
+
+// forgetful is a segment whose memory loses entries at random.
+type forgetful struct {
+	columnar.Segment
+	known  map[string]any
+	random *rand.Rand
+	hits   *int
+}
+
+func (f *forgetful) Remember(key string, value any, _ int64) { f.known[key] = value }
+
+func (f *forgetful) Recall(key string) any {
+	if f.random.IntN(20) == 0 {
+		delete(f.known, key)
+	}
+	if _, ok := f.known[key].(*sharing); ok {
+		*f.hits++
+	}
+	return f.known[key]
+}
+
+// A recalled result is that of the same segments in the same order, whatever was done to the lists of an earlier query.
+func TestRecallSharedIDs(t *testing.T) {
+	r, hits := rand.New(rand.NewPCG(1, 0)), 0
+	all := make([]segment, 4)
+	for i := range all {
+		all[i].traces = new(columnar.Traces)
+		all[i].seg.Segment = &forgetful{known: map[string]any{}, random: r, hits: &hits}
+		for id := range byte(30) {
+			if r.IntN(2) == 0 {
+				all[i].traces.IDs = append(all[i].traces.IDs, trace.ID{id})
+			}
+		}
+	}
+	for range 500 {
+		var got, want []*segment
+		for _, i := range r.Perm(len(all))[:2+r.IntN(2)] {
+			got, want = append(got, new(all[i])), append(want, new(all[i]))
+		}
+		first := r.IntN(10)
+		end, err := recallSharedIDs(t.Context(), got, first)
+		if wantEnd, _ := numberSharedIDs(t.Context(), want, first); end != wantEnd || err != nil {
+			t.Fatalf("got %d shared traces and %v, want %d", end, err, wantEnd)
+		}
+		for i, p := range got {
+			if !slices.Equal(p.shared, want[i].shared) {
+				t.Fatalf("got %v, want %v", p.shared, want[i].shared)
+			}
+			clear(p.shared)
+		}
+	}
+	if hits < 100 {
+		t.Errorf("got %d recalled results, want at least 100", hits)
+	}
+}

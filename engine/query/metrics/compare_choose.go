@@ -97,7 +97,7 @@ func rankAttrs(l *FunctionResult) []*comparedAttr {
 func (a *comparedAttr) measure(spans [len(sides)]float64, x *settler) {
 	differences, ofAny := Tally{Dropped: max(a.sides[0].Dropped, a.sides[1].Dropped)}, 0.0
 	for i, sign := range [...]float64{1, -1} {
-		side := a.sides[i]
+		side := a.sides[i] // settled, so the copy shares no chunk
 		side.shorten(differences.Dropped)
 		x.settle(&side)
 		for k, f := range side.Fingerprints {

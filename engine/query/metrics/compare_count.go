@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"maps"
+	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -156,11 +157,11 @@ func (c *comparisonCounter) chooseValues(g *groupCounts, a *extractedAttr, in co
 	case c.p.req.Tally:
 		c.startTally(g)
 		c.tallied -= g.tally.pending
-		g.tally.addAll(&c.settler, values)
+		g.tally.addAll(values)
 		c.tallied += g.tally.pending
 	default:
 		var t Tally
-		t.addAll(&c.settler, values)
+		t.addAll(values)
 		c.settler.settle(&t)
 		c.chosen[side], g.cut = newValueSet(t.top(c.keep), 0).appendNumbers(nil, a.fingerprints), true
 	}
@@ -168,12 +169,14 @@ func (c *comparisonCounter) chooseValues(g *groupCounts, a *extractedAttr, in co
 
 // appendCounted appends the values with some numbers, unless their count is 0. counts starts at the cell of a side.
 func appendCounted(dst []tallied, fingerprints []uint64, numbers []uint32, counts []float64) []tallied {
+	n := len(dst)
+	dst = slices.Grow(dst, len(numbers))[:n+len(numbers)]
 	for _, number := range numbers {
-		if count := counts[cell(number, 0)]; count > 0 {
-			dst = append(dst, tallied{fingerprints[number-1], count})
-		}
+		count := counts[cell(number, 0)]
+		dst[n] = tallied{fingerprints[number-1], count}
+		n += int(min(math.Float64bits(count), 1)) // a branch could not be predicted
 	}
-	return dst
+	return dst[:n]
 }
 
 // addToSeries adds the rows of the sides that have series.

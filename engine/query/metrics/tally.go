@@ -44,10 +44,10 @@ type comparedGroup struct{ side, attr string }
 func (t *Tally) group() comparedGroup { return comparedGroup{t.Side, t.Attr} }
 
 // add counts a value.
-func (t *Tally) add(v tallied) { t.addAll(nil, []tallied{v}) }
+func (t *Tally) add(v tallied) { t.addAll([]tallied{v}) }
 
-// addAll counts values. It takes memory from x, which may be nil.
-func (t *Tally) addAll(x *settler, values []tallied) {
+// addAll counts values.
+func (t *Tally) addAll(values []tallied) {
 	if t.dense {
 		for _, v := range values {
 			t.Counts[v.fingerprint>>t.Dropped] += v.count
@@ -56,7 +56,7 @@ func (t *Tally) addAll(x *settler, values []tallied) {
 	}
 	for len(values) > 0 {
 		if n := len(t.added); n == 0 || len(t.added[n-1]) == cap(t.added[n-1]) {
-			t.added = append(t.added, x.newChunk(t.pending, len(values)))
+			t.added = append(t.added, newChunk(t.pending, len(values)))
 		}
 		last := &t.added[len(t.added)-1]
 		n := min(len(values), cap(*last)-len(*last))
@@ -69,15 +69,15 @@ func (t *Tally) addSeries(s *PartialSeries) {
 	t.add(tallied{eval.Fingerprint(&s.Labels[1].Value), sum(s.Counts)})
 }
 
-// addSettled counts the values that are settled in another tally, or in t itself. x may be nil.
-func (t *Tally) addSettled(x *settler, o *Tally) {
+// addSettled counts the values that are settled in another tally, or in t itself.
+func (t *Tally) addSettled(o *Tally) {
 	var batch [256]tallied
 	for from := 0; from < len(o.Fingerprints); from += len(batch) {
 		values := batch[:min(len(batch), len(o.Fingerprints)-from)]
 		for i := range values {
 			values[i] = o.at(from + i)
 		}
-		t.addAll(x, values)
+		t.addAll(values)
 	}
 }
 
@@ -115,9 +115,9 @@ func (t *Tally) top(n int) []uint64 {
 // merge adds the values of another tally.
 func (t *Tally) merge(o *Tally) {
 	t.shorten(o.Dropped)
-	t.addSettled(nil, o)
+	t.addSettled(o)
 	for _, chunk := range o.added {
-		t.addAll(nil, chunk)
+		t.addAll(chunk)
 	}
 }
 

@@ -3,6 +3,7 @@ package metrics
 import (
 	"math/bits"
 	"slices"
+	"sync"
 )
 
 // chunkValues is the capacity of all chunks of a tally but its first few.
@@ -11,24 +12,21 @@ const chunkValues = 1024
 // partValues is about the most values that are combined at once. Smaller parts cost more to sort into than they save.
 const partValues = 16 << 10
 
-// settler combines the equal values of tallies. It reuses its memory, and that of their chunks.
+// settler combines the equal values of tallies. It reuses its memory.
 type settler struct {
 	sorted []tallied
 	table  []tallied // open addressing; see combine
-	free   [][]tallied
 }
 
-// newChunk returns an empty chunk for a tally that has some values pending, and gets more. x may be nil.
-func (x *settler) newChunk(pending, more int) []tallied {
-	if n := pending + more; n < chunkValues {
+// fullChunks keeps chunks for the next query, for which new memory would cost a tenth of a repeated compare().
+var fullChunks = sync.Pool{New: func() any { return new([chunkValues]tallied) }}
+
+// newChunk returns an empty chunk for a tally that has some values pending, and gets more.
+func newChunk(pending, more int) []tallied {
+	if pending+more < chunkValues {
 		return make([]tallied, 0, max(pending, more))
 	}
-	if x == nil || len(x.free) == 0 {
-		return make([]tallied, 0, chunkValues)
-	}
-	chunk := x.free[len(x.free)-1]
-	x.free = x.free[:len(x.free)-1]
-	return chunk[:0]
+	return fullChunks.Get().(*[chunkValues]tallied)[:0]
 }
 
 // settle moves the added values of a tally to its Fingerprints and Counts. It sorts all values into parts by their
@@ -37,7 +35,7 @@ func (x *settler) settle(t *Tally) {
 	if t.pending == 0 {
 		return
 	}
-	t.addSettled(x, t)
+	t.addSettled(t)
 	partBits := bits.Len(uint(t.pending / partValues))
 	shift, mask := 64-partBits, ^uint64(0)<<t.Dropped
 	ends := make([]int, 1<<partBits+1) // first the starts
@@ -57,7 +55,7 @@ func (x *settler) settle(t *Tally) {
 			*at++
 		}
 		if cap(chunk) == chunkValues {
-			x.free = append(x.free, chunk)
+			fullChunks.Put((*[chunkValues]tallied)(chunk[:chunkValues]))
 		}
 	}
 	from, kept := 0, 0
