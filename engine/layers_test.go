@@ -77,9 +77,9 @@ var layers = map[string]string{
 	"engine/bucket/gcs":          "engine/bucket engine/bucket/rest",
 	"engine/bucket/azure":        "engine/internal/cloud/azureauth engine/bucket engine/bucket/rest engine/secret engine/internal/reads/bucketio",
 	"engine/bucket/buckettest":   "engine/bucket",
-	"engine/block":               "engine/panics engine/trace engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable engine/internal/reads/readplan engine/internal/reads/rangecache engine/internal/reads/readahead",
+	"engine/block":               "engine/internal/traces/groupset engine/panics engine/trace engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable engine/internal/reads/readplan engine/internal/reads/rangecache engine/internal/reads/readahead",
 	"engine/block/parquet":       "", // Parquet pages and footers, no spans
-	"engine/recent":              "engine/metric engine/trace engine/tenant engine/columnar engine/wal engine/block engine/block/parquet engine/bucket engine/bucket/local engine/durable",
+	"engine/recent":              "engine/internal/traces/groupset engine/metric engine/trace engine/tenant engine/columnar engine/wal engine/block engine/block/parquet engine/bucket engine/bucket/local engine/durable",
 	"engine/traceindex":          "engine/bucket engine/trace", // which blocks may contain a trace
 	"engine/catalog":             "internal/clock engine/traceindex engine/panics engine/metric engine/tenant engine/bucket engine/block engine/bucket/local engine/columnar engine/trace engine/tempoblock engine/internal/reads/rangecache engine/internal/reads/readplan",
 	"engine/catalog/catalogtest": "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/recent engine/trace" + queries, // buckets that fail on purpose
@@ -92,6 +92,7 @@ var layers = map[string]string{
 	"engine/internal/blocks/migration":    "engine/bucket engine/block engine/catalog engine/compactor engine/internal/blocks/sharedbucket",
 	"engine/tempoblock/tempotest":         "engine/trace engine/bucket engine/block",
 
+	"engine/internal/traces/groupset":    "engine/trace",                                // distinct resources
 	"engine/internal/reads/querycost":    "",                                            // requests of one query
 	"engine/internal/cluster/rendezvous": "",                                            // owners without a ring
 	"engine/internal/reads/readplan":     "engine/columnar engine/trace engine/traceql", // what a query is going to read

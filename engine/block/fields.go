@@ -99,11 +99,20 @@ func (s *FieldSet) addBytes(scope columnar.Scope, key []byte, t columnar.Type) {
 // first counts.
 func (s *FieldSet) addAttrs(scope columnar.Scope, attrs []trace.Attr) {
 	for i := range attrs {
-		if slices.ContainsFunc(attrs[:i], func(a trace.Attr) bool { return bytes.Equal(a.Key, attrs[i].Key) }) {
-			continue
+		key, t := attrs[i].Key, TypeOf(&attrs[i].Value)
+		if _, known := s.fields[columnar.Field{Scope: scope, Key: string(key), Type: t}]; !known && !hasKey(attrs[:i], key) {
+			s.addBytes(scope, key, t)
 		}
-		s.addBytes(scope, attrs[i].Key, TypeOf(&attrs[i].Value))
 	}
+}
+
+func hasKey(attrs []trace.Attr, key []byte) bool {
+	for i := range attrs {
+		if bytes.Equal(attrs[i].Key, key) {
+			return true
+		}
+	}
+	return false
 }
 
 // addTables adds the attributes of resources and scopes.

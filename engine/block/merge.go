@@ -11,6 +11,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -163,8 +164,7 @@ func (in *mergeInput) nextGroup(ctx context.Context) (err error) {
 func (m *merger) mergeTables() error {
 	var lists [2][]trace.Group
 	for which := range lists {
-		var seen parquet.Interner
-		var key []byte
+		var distinct groupset.Set
 		for _, in := range m.inputs {
 			table, err := in.b.table(m.ctx, which)
 			if err != nil {
@@ -173,26 +173,14 @@ func (m *merger) mergeTables() error {
 			in.tables[which], in.remap[which] = table, make([]uint32, table.Len())
 			for i := range table.Len() {
 				group := table.Entry(i)
-				key = groupKey(key[:0], &group)
-				c := seen.Code(key)
-				if int(c) > len(lists[which]) {
-					lists[which] = append(lists[which], group)
-				}
-				in.remap[which][i] = c - 1
+				in.remap[which][i], _ = distinct.Add(&group)
 			}
 		}
+		lists[which] = distinct.List
 	}
 	m.tables = newTables(lists[0], lists[1])
 	m.services, m.serviceDict = m.tables.services()
 	return nil
-}
-
-// groupKey returns a key that is equal for equal resources or scopes.
-func groupKey(dst []byte, g *trace.Group) []byte {
-	dst = appendUvarint(dst, len(g.Raw))
-	dst = append(dst, g.Raw...)
-	dst = appendUvarint(dst, len(g.SchemaURL))
-	return append(append(dst, g.SchemaURL...), g.Unknown...)
 }
 
 // chooseAttrs returns the attributes that get a column: those with a column in an

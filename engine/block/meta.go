@@ -71,6 +71,9 @@ type Meta struct {
 	DataBytes      int64 `json:"data_bytes"`
 	DataIndex      int64 `json:"data_index"`
 	ResourcesBytes int64 `json:"resources_bytes"`
+	// ResourcesRaw is the size of the resources and scopes before compression, 0 in blocks of earlier releases. A
+	// reader holds them all in memory.
+	ResourcesRaw int64 `json:"resources_raw_bytes,omitempty"`
 	// DataIndexCRC is the CRC-32C of the metadata of data.parquet, and ResourcesCRC that of resources.parquet. They are 0
 	// in blocks of earlier releases.
 	DataIndexCRC uint32 `json:"data_index_crc32c,omitempty"`

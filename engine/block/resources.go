@@ -2,13 +2,12 @@ package block
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
-	"slices"
 	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/internal/checksum"
+	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -90,11 +89,12 @@ func (t *tables) services() ([]uint32, *parquet.Dict) {
 	return codes, &names.Dict
 }
 
-// write writes resources.parquet, and sets its size and checksum in m.
+// write writes resources.parquet, and sets its sizes and checksum in m.
 func (t *tables) write(path string, enc *parquet.Encoder, m *Meta) error {
 	var b bytes.Buffer
 	w := parquet.NewWriter(&b, enc)
-	err := t.encode(w, enc)
+	var err error
+	m.ResourcesRaw, err = t.encode(w, enc)
 	if err == nil {
 		_, err = w.Close()
 	}
@@ -105,43 +105,82 @@ func (t *tables) write(path string, enc *parquet.Encoder, m *Meta) error {
 	return writeSynced(path, b.Bytes())
 }
 
-func (t *tables) encode(w *parquet.Writer, enc *parquet.Encoder) error {
-	var g parquet.Group
-	n := len(t.groups[0]) + len(t.groups[1])
-	g.Reset(n)
-	for i, leaf := range resourceLeaves() {
+// tableGroupBytes ends a row group of resources.parquet, because its columns are encoded in memory.
+const tableGroupBytes = 4 << 20
+
+// tableEntry is entry j of table k.
+type tableEntry struct{ k, j int }
+
+// encode writes the row groups, and returns the bytes of the entries.
+func (t *tables) encode(w *parquet.Writer, enc *parquet.Encoder) (total int64, _ error) {
+	for _, leaf := range resourceLeaves() {
 		w.AddLeaf(leaf)
-		var ids parquet.Interner
-		ch := parquet.Chunk{Dict: &ids.Dict}
-		if leaf.Optional {
-			ch.Rows = []uint32{}
-		}
-		code := ids.Code
-		if i == resRaw || i == resAttributes { // distinct anyway
-			code, ch.Plain = ids.Add, true
-		}
-		row := uint32(0)
-		for k := range t.groups {
-			for j := range t.groups[k] {
-				if i == resID {
-					ch.Ints = append(ch.Ints, int64(j))
-				} else if v := t.cell(i, k, j); v != nil || !leaf.Optional {
-					if leaf.Optional {
-						ch.Rows = append(ch.Rows, row)
-					}
-					if leaf.Kind == parquet.String {
-						v = validText(v)
-					}
-					ch.Codes = append(ch.Codes, code(v))
+	}
+	x := tableEncoder{t: t, w: w, enc: enc}
+	size := 0
+	for k := range t.groups {
+		for j := range t.groups[k] {
+			if size >= tableGroupBytes {
+				if err := x.writeGroup(); err != nil {
+					return 0, err
 				}
-				row++
+				total, size = total+int64(size), 0
 			}
+			x.entries, size = append(x.entries, tableEntry{k, j}), size+groupset.Size(&t.groups[k][j])
 		}
-		if err := enc.Encode(&g, i, w.Leaf(i), ch); err != nil {
+	}
+	return total + int64(size), x.writeGroup()
+}
+
+// tableEncoder writes the row groups of resources.parquet, and reuses its memory.
+type tableEncoder struct {
+	t       *tables
+	w       *parquet.Writer
+	enc     *parquet.Encoder
+	entries []tableEntry // of the next row group
+	group   parquet.Group
+	texts   parquet.Interner
+}
+
+func (x *tableEncoder) writeGroup() error {
+	x.group.Reset(len(x.entries))
+	for i, leaf := range resourceLeaves() {
+		if err := x.enc.Encode(&x.group, i, x.w.Leaf(i), x.chunk(i, &leaf)); err != nil {
 			return err
 		}
 	}
-	return w.AddGroup(&g)
+	x.entries = x.entries[:0]
+	return x.w.AddGroup(&x.group)
+}
+
+// chunk returns the values of a column. They are valid until the next call.
+func (x *tableEncoder) chunk(col int, leaf *parquet.Leaf) parquet.Chunk {
+	x.texts.Reset()
+	ch, code := parquet.Chunk{Dict: &x.texts.Dict}, x.texts.Code
+	if leaf.Optional {
+		ch.Rows = []uint32{}
+	}
+	if col == resRaw || col == resAttributes { // distinct anyway
+		code, ch.Plain = x.texts.Add, true
+	}
+	for row, e := range x.entries {
+		if col == resID {
+			ch.Ints = append(ch.Ints, int64(e.j))
+			continue
+		}
+		v := x.t.cell(col, e.k, e.j)
+		if v == nil && leaf.Optional {
+			continue
+		}
+		if leaf.Optional {
+			ch.Rows = append(ch.Rows, uint32(row))
+		}
+		if leaf.Kind == parquet.String {
+			v = validText(v)
+		}
+		ch.Codes = append(ch.Codes, code(v))
+	}
+	return ch
 }
 
 // cell returns the value of a text or blob column for entry j of table k.
@@ -170,42 +209,6 @@ func (t *tables) cell(col, k, j int) []byte {
 		return g.Unknown
 	}
 	return nil
-}
-
-// attrsJSON returns the attributes as a JSON object for other tools to read. The
-// raw column holds the exact message. The result is valid until the next call.
-func (t *tables) attrsJSON(attrs []trace.Attr) []byte {
-	var simple bool
-	t.json, simple = appendSimpleJSON(t.json[:0], attrs)
-	if simple {
-		return t.json
-	}
-	b, err := json.Marshal(trace.PlainAttrs(attrs))
-	if err != nil {
-		return []byte("{}")
-	}
-	return b
-}
-
-// appendSimpleJSON appends distinct attributes that are all text without characters to escape, and reports whether
-// they are. It spares a map for each of the many resources of short-lived processes.
-func appendSimpleJSON(dst []byte, attrs []trace.Attr) (_ []byte, simple bool) {
-	const most = 32 // keys are compared in pairs
-	escaped := func(c byte) bool { return c < ' ' || c > '~' || c == '"' || c == '\\' }
-	dst = append(dst, '{')
-	for i, a := range attrs {
-		repeated := slices.ContainsFunc(attrs[:i], func(b trace.Attr) bool { return bytes.Equal(a.Key, b.Key) })
-		if i == most || repeated || a.Value.Kind != trace.KindString ||
-			slices.ContainsFunc(a.Key, escaped) || slices.ContainsFunc(a.Value.Bytes, escaped) {
-			return dst, false
-		}
-		if i > 0 {
-			dst = append(dst, ',')
-		}
-		dst = append(append(append(dst, '"'), a.Key...), `":"`...)
-		dst = append(append(dst, a.Value.Bytes...), '"')
-	}
-	return append(dst, '}'), true
 }
 
 func validText(b []byte) []byte {

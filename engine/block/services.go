@@ -15,7 +15,9 @@ import (
 // manyResources is the size of resources.parquet from which a block does so. That is about 10,000 resources.
 const manyResources = 128 << 10
 
-func (b *Block) hasManyResources() bool { return b.meta.ResourcesBytes >= manyResources }
+func (b *Block) hasManyResources() bool {
+	return b.meta.ResourcesBytes >= manyResources || b.meta.ResourcesRaw > maxPinnedTable
+}
 
 // services holds the distinct values of service.name.
 type services struct {

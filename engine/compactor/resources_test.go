@@ -17,19 +17,23 @@ func TestPlanLimitsResources(t *testing.T) {
 		megabytes int64
 		want      []int // inputs of each job
 	}{{0, 0, []int{12}}, {0, 2, []int{4, 4, 4}}, {0, 9, []int{3, 3, 3, 3}}, {1, 1, []int{8, 4}}, {1, 5, nil}} {
-		var blocks []*block.Meta
-		at := now.Add(-20 * time.Minute)
-		for i := range 12 {
-			blocks = append(blocks, &block.Meta{
-				ID: fmt.Sprint(i), Level: c.level, Spans: 1, ResourcesBytes: c.megabytes << 20, Start: at, End: at, Created: at,
-			})
-		}
-		var got []int
-		for _, job := range Plan(now, blocks, Config{}) {
-			got = append(got, len(job.Inputs))
-		}
-		if !slices.Equal(got, c.want) {
-			t.Errorf("level %d with %d MiB of resources: got jobs of %v blocks, want %v", c.level, c.megabytes, got, c.want)
+		for _, size := range []block.Meta{{ResourcesBytes: c.megabytes << 20}, {ResourcesRaw: 10 * c.megabytes << 20}} {
+			var blocks []*block.Meta
+			at := now.Add(-20 * time.Minute)
+			for i := range 12 {
+				blocks = append(blocks, &block.Meta{
+					ID: fmt.Sprint(i), Level: c.level, Spans: 1, Start: at, End: at, Created: at,
+					ResourcesBytes: size.ResourcesBytes, ResourcesRaw: size.ResourcesRaw,
+				})
+			}
+			var got []int
+			for _, job := range Plan(now, blocks, Config{}) {
+				got = append(got, len(job.Inputs))
+			}
+			if !slices.Equal(got, c.want) {
+				t.Errorf("level %d with resources of %d bytes, %d before compression: got jobs of %v blocks, want %v",
+					c.level, size.ResourcesBytes, size.ResourcesRaw, got, c.want)
+			}
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -59,12 +60,12 @@ type head struct {
 		buf                      []byte
 	}
 
-	resources, scopes groups
+	resources, scopes groupset.Set
 	origins           []trace.Origin // by resource, without a scope
 
 	walker  walker
 	bytes   int // of values, about
-	longest int // bytes of the largest column
+	longest int // bytes of the largest column or table
 	oldest  int64
 	newest  int64
 	marks   []arrivalMark
@@ -102,13 +103,6 @@ type column struct {
 	other       *column // of the same key and another type
 }
 
-// groups numbers distinct resources or scopes.
-type groups struct {
-	list []trace.Group
-	dict parquet.Interner
-	key  []byte
-}
-
 func newHead() *head {
 	h := &head{seed: rand.Uint64(), keys: make([]attrKey, 1)}
 	h.walker.h = h
@@ -130,7 +124,7 @@ func (h *head) reset() {
 		&h.over.rows, &h.over.lens, &h.over.keys, &h.over.values} {
 		*s = (*s)[:0]
 	}
-	for _, c := range []*column{&h.name, &h.message, &h.state, &h.flags, &h.droppedA, &h.droppedE, &h.droppedL, &h.events, &h.links, &h.extra} {
+	for _, c := range h.fixedColumns() {
 		c.reset()
 	}
 	h.over.key.Reset()
@@ -143,32 +137,20 @@ func (h *head) reset() {
 		k := &h.keys[h.keyCode([]byte(c.Key))]
 		c.other, k.column = k.column, c
 	}
-	h.resources.reset()
+	h.resources.Reset()
 	h.origins = h.origins[:0]
-	h.scopes.reset()
+	h.scopes.Reset()
+}
+
+func (h *head) fixedColumns() [10]*column {
+	return [...]*column{
+		&h.name, &h.message, &h.state, &h.flags, &h.droppedA, &h.droppedE, &h.droppedL, &h.events, &h.links, &h.extra,
+	}
 }
 
 func (c *column) reset() {
 	c.rows, c.lens, c.codes, c.ints = c.rows[:0], c.lens[:0], c.codes[:0], c.ints[:0]
 	c.dict.Reset()
-}
-
-func (g *groups) reset() {
-	g.list = nil // snapshots keep the old one
-	g.dict.Reset()
-}
-
-// code returns the number of a resource or scope. Equal bytes have equal numbers.
-func (g *groups) code(in *trace.Group) uint32 {
-	g.key = binary.AppendUvarint(g.key[:0], uint64(len(in.Raw)))
-	g.key = append(g.key, in.Raw...)
-	g.key = binary.AppendUvarint(g.key, uint64(len(in.SchemaURL)))
-	g.key = append(append(g.key, in.SchemaURL...), in.Unknown...)
-	c := g.dict.Code(g.key) - 1
-	if int(c) == len(g.list) {
-		g.list = append(g.list, trace.Group{Raw: append([]byte{}, in.Raw...), SchemaURL: append([]byte{}, in.SchemaURL...), Unknown: append([]byte{}, in.Unknown...)})
-	}
-	return c
 }
 
 // walker appends the spans that it visits to the head.
@@ -186,7 +168,7 @@ type walker struct {
 
 // Resource implements trace.Visitor.
 func (w *walker) Resource(g *trace.Group) error {
-	w.resource = w.h.resources.code(g)
+	w.resource = w.h.resources.AddCopy(g)
 	if int(w.resource) == len(w.h.origins) {
 		var o trace.Origin
 		o.SetResource(g.Raw)
@@ -198,7 +180,7 @@ func (w *walker) Resource(g *trace.Group) error {
 
 // Scope implements trace.Visitor.
 func (w *walker) Scope(g *trace.Group) error {
-	w.scope = w.h.scopes.code(g)
+	w.scope = w.h.scopes.AddCopy(g)
 	w.origin.SetScope(g.Raw)
 	return nil
 }
@@ -233,7 +215,10 @@ func (h *head) add(otlp []byte, now int64) (spans, rejected int, err error) {
 	}
 	h.newest = now
 	h.bytes += len(otlp)
-	h.longest = max(h.longest, len(h.events.dict.Arena), len(h.links.dict.Arena), len(h.over.value.Arena))
+	h.longest = max(h.longest, len(h.over.key.Arena), len(h.over.value.Arena), h.resources.Bytes, h.scopes.Bytes)
+	for _, c := range h.fixedColumns() {
+		h.longest = max(h.longest, len(c.dict.Arena))
+	}
 	return h.rows - before, h.walker.rejected, err
 }
 
@@ -348,7 +333,7 @@ func (h *head) growTraces() {
 // until reset.
 func (h *head) snapshot() *block.Columns {
 	c := &block.Columns{Rows: h.rows, Trace: capped(h.trace), IDs: capped(h.ids), Start: capped(h.start), Content: capped(h.content),
-		Resources: capped(h.resources.list), Scopes: capped(h.scopes.list)}
+		Resources: capped(h.resources.List), Scopes: capped(h.scopes.List)}
 	f := &c.Fixed
 	f[block.ColSpanID].Ints, f[block.ColParentID].Ints = capped(h.span), capped(h.parent)
 	f[block.ColDuration].Ints = capped(h.duration)

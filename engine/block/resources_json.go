@@ -1,0 +1,60 @@
+package block
+
+import (
+	"encoding/json"
+	"strconv"
+
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// attrsJSON returns the attributes as a JSON object for other tools to read. The
+// raw column holds the exact message. The result is valid until the next call.
+//
+// Short-lived processes have a resource for each request, so plain text and integers do without package json.
+func (t *tables) attrsJSON(attrs []trace.Attr) []byte {
+	const most = 128 // keys are compared in pairs
+	if len(attrs) > most {
+		return marshalAttrs(attrs)
+	}
+	b := append(t.json[:0], '{')
+	for i := range attrs {
+		if hasKey(attrs[:i], attrs[i].Key) {
+			continue
+		}
+		if i > 0 {
+			b = append(b, ',')
+		}
+		b = appendMember(b, attrs[i:i+1])
+	}
+	t.json = append(b, '}')
+	return t.json
+}
+
+// appendMember appends the key and the value of the one attribute in a list.
+func appendMember(b []byte, one []trace.Attr) []byte {
+	key, v := one[0].Key, &one[0].Value
+	if isText := v.Kind == trace.KindString && isVerbatim(v.Bytes); isVerbatim(key) && (isText || v.Kind == trace.KindInt) {
+		b = append(append(append(b, '"'), key...), '"', ':')
+		if isText {
+			return append(append(append(b, '"'), v.Bytes...), '"')
+		}
+		return strconv.AppendInt(b, v.Int, 10)
+	}
+	object := marshalAttrs(one)
+	return append(b, object[1:len(object)-1]...)
+}
+
+// isVerbatim reports whether a text is ASCII that JSON does not escape.
+func isVerbatim(text []byte) bool {
+	for _, c := range text {
+		if c-' ' > '~'-' ' || c == '"' || c == '\\' {
+			return false
+		}
+	}
+	return true
+}
+
+func marshalAttrs(attrs []trace.Attr) []byte {
+	b, _ := json.Marshal(trace.PlainAttrs(attrs)) // plain values cannot fail
+	return b
+}

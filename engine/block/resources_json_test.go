@@ -1,0 +1,38 @@
+package block
+
+import (
+	"encoding/json"
+	"math"
+	"math/rand/v2"
+	"reflect"
+	"testing"
+
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// The column of attributes holds the object that package json writes.
+func TestAttrsJSON(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 0))
+	texts := []string{"", "a", "b c", `"`, `\`, "\n", "\x7f", "ä", "<~>"}
+	text := func() []byte { return []byte(texts[r.IntN(len(texts))] + texts[r.IntN(3)]) }
+	var x tables
+	for range 500 {
+		attrs := make([]trace.Attr, r.IntN(1<<r.IntN(9)))
+		for i := range attrs {
+			values := []trace.Value{
+				trace.StringValue(text()), trace.IntValue(r.Int64N(9) - 4), trace.BoolValue(true),
+				trace.DoubleValue(math.Inf(1)), {Kind: trace.KindBytes, Bytes: text()}, {},
+			}
+			attrs[i] = trace.Attr{Key: text(), Value: values[r.IntN(len(values))]}
+		}
+		reference, err := json.Marshal(trace.PlainAttrs(attrs))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got, want map[string]any
+		written := x.attrsJSON(attrs)
+		if json.Unmarshal(written, &got) != nil || json.Unmarshal(reference, &want) != nil || !reflect.DeepEqual(got, want) {
+			t.Fatalf("got %s, want %s", written, reference)
+		}
+	}
+}
