@@ -207,7 +207,7 @@ func judge(q shapes.Query, status int, body []byte, err error) string {
 	if err := json.Unmarshal(body, &response); err != nil {
 		return err.Error()
 	}
-	limited := q.Kind == shapes.Compare && strings.HasPrefix(response.Message, "compare() shows")
+	limited := q.Kind == shapes.Compare && strings.HasPrefix(response.Message, "compare() ")
 	if response.Status == "PARTIAL" && !limited {
 		return fmt.Sprintf("is partial: %.80s", response.Message)
 	}

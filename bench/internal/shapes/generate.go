@@ -36,6 +36,7 @@ type span struct {
 	trace.Span
 	tenant, service   int
 	instance, message string
+	resource          []trace.Attr // beside the usual attributes
 }
 
 func (s *span) add(key string, v trace.Value) { s.Attrs = append(s.Attrs, attr(key, v)) }
@@ -203,7 +204,7 @@ func (g *generator) flush(tenant int) {
 			attr("service.name", text(fmt.Sprint("s", s.service))), attr("service.instance.id", text(s.instance)),
 			attr("cloud.region", text("north")),
 		}
-		b.SetResource(&trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: attrs})})
+		b.SetResource(&trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: append(attrs, s.resource...)})})
 		b.SetScope(&trace.Group{})
 		b.AddSpan(&s.Span)
 	}

@@ -38,6 +38,9 @@ var All = []Shape{
 	{Name: "events", Divisor: 5, services: 20, tenants: 1, export: 200, vary: addEventsAndLinks},
 	{Name: "arrays", Divisor: 10, services: 20, tenants: 1, export: 100, vary: addArrays},
 	{Name: "late", Divisor: 1, services: 20, tenants: 1, export: 500, late: true},
+	{Name: "functions", Divisor: 5, services: 20, tenants: 1, export: 100, vary: describeNewProcess},
+	{Name: "chats", Divisor: 10, services: 20, tenants: 1, export: 40, vary: addChat},
+	{Name: "ids", Divisor: 1, services: 20, tenants: 1, export: 500, vary: addIDs},
 }
 
 // Select returns the shapes of a list of names with commas, or all of them for "all".
@@ -78,6 +81,43 @@ func addPrompt(g *generator, s *span) {
 // runInNewProcess gives each trace new resources, as functions do that start for a request.
 func runInNewProcess(_ *generator, s *span) {
 	s.instance = fmt.Sprintf("%x/%d", s.TraceID[:10], s.service)
+}
+
+// describeNewProcess is runInNewProcess with all that detectors of resources find, about 4 kB.
+func describeNewProcess(g *generator, s *span) {
+	runInNewProcess(g, s)
+	s.resource = []trace.Attr{
+		attr("process.pid", trace.IntValue(int64(s.TraceID[0]))),
+		attr("process.command_line", text(strings.Join(g.words[s.service*100:][:450], ":"))),
+	}
+	for k := range 30 {
+		s.resource = append(s.resource, attr("label."+g.words[k], text(g.words[k+s.service])))
+	}
+}
+
+// addChat puts the text of addPrompt where it gets no column of text: into an event, a map, the status, or one of a
+// thousand keys.
+func addChat(g *generator, s *span) {
+	short := s.message
+	addPrompt(g, s)
+	content := attr("content", text(s.message))
+	s.message = short
+	switch g.IntN(4) {
+	case 0:
+		s.Events = trace.AppendEvent(nil, &trace.Event{Time: s.Start, Name: []byte("chat"), Attrs: []trace.Attr{content}})
+	case 1:
+		s.add("messages", trace.Value{Kind: trace.KindMap, Bytes: trace.AppendAttr(nil, 1, &content)})
+	case 2:
+		s.StatusMessage = content.Value.Bytes
+	default:
+		s.add(fmt.Sprintf("prompt.%d.content", g.IntN(1000)), content.Value)
+	}
+}
+
+// addIDs puts an ID into the name and into a key of every span.
+func addIDs(_ *generator, s *span) {
+	s.Name = fmt.Appendf(s.Name, "/%s", s.SpanID)
+	s.add("item."+s.SpanID.String(), trace.IntValue(1))
 }
 
 // addEventsAndLinks adds a dozen events, as bridges from logging do. One span in ten consumes a batch of messages, and

@@ -31,6 +31,8 @@ var (
 		`{span.team0.field3!=nil && status=error}`,
 		`{event.log.sequence=23 && link.messaging.offset>50}`,
 		`{span.document.ids="doc-40" && span.embedding>3.5}`,
+		`{event.content=~".*ta ta.*" || statusMessage=~".*ta ta.*" || span.prompt.7.content!=nil}`,
+		`{resource.process.pid<20 && resource.process.command_line=~".*:ta:.*"}`,
 	}
 	moreCounts = []string{
 		`{status=error} | count_over_time() by (span.message)`,
@@ -52,7 +54,7 @@ func TestShapesAgainstReference(t *testing.T) {
 		t.Run(shape.Name, func(t *testing.T) {
 			t.Parallel()
 			spans := 6000 / shape.Divisor
-			if shape.Name == "wide" { // the reference is slow with many keys
+			if shape.Name == "wide" || shape.Name == "ids" { // the reference is slow with many keys
 				spans = 2000
 			}
 			var otlp [][]byte
