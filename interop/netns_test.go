@@ -238,7 +238,7 @@ func TestKillAndSuspend(t *testing.T) {
 	all(t, n.nodes, "dead")
 
 	suspended := n.nodes[1]
-	suspended.proc.signal(t, syscall.SIGSTOP)
+	suspended.proc.suspend(t)
 	waitSecond(t)
 	n.nodes[0].forget(t, "dead")
 	n.nodes[3].set(t, "a")

@@ -161,7 +161,15 @@ func (p *peer) try(req request) (answer, error) {
 	return ans, err
 }
 
-// signal suspends, continues or kills the process.
+// suspend returns when the process no longer responds.
+func (p *peer) suspend(t testing.TB) {
+	t.Helper()
+	if err := await.Suspend(p.cmd.Process); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// signal continues or kills the process.
 func (p *peer) signal(t testing.TB, s syscall.Signal) {
 	t.Helper()
 	p.killed = p.killed || s == syscall.SIGKILL

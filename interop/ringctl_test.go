@@ -267,12 +267,15 @@ func TestForgetNamesLaggards(t *testing.T) {
 		t.Skip("needs script(1) for a terminal to ask on")
 	}
 	f := startFleet(t, request{}, "d1", "d2", "d3")
-	for i, id := range []string{"alive-0", "alive-1", "alive-2"} {
-		f.tell(t, gossip.Dialer{}, id, 0, uint32(i+1)<<28)
+	o := newOperator(t, append(f.seeds(), "--heartbeat-timeout", "10m", "--timeout", "3s")...)
+	beat := func() { // ringctl refuses changes if no heartbeat is recent
+		for i, id := range []string{"alive-0", "alive-1", "alive-2"} {
+			f.tell(t, gossip.Dialer{}, id, 0, uint32(i+1)<<28)
+		}
 	}
+	beat()
 	f.tell(t, gossip.Dialer{}, "dead", time.Hour, 1<<31)
 	f.shows(t, "alive-0", "alive-1", "alive-2", "dead")
-	o := newOperator(t, append(f.seeds(), "--heartbeat-timeout", "10m", "--timeout", "3s")...)
 
 	inner := o.command("forget", "ingester", "dead", "--wait", "10s")
 	cmd := exec.Command(script, "-qec", strings.Join(inner.Args, " "), "/dev/null")
@@ -287,7 +290,7 @@ func TestForgetNamesLaggards(t *testing.T) {
 		t.Fatal(err)
 	}
 	eventually(t, "it asks", func() bool { return strings.Contains(said.String(), "[y/N]") })
-	f.procs[2].signal(t, syscall.SIGSTOP)
+	f.procs[2].suspend(t)
 	if _, err := in.Write([]byte("y\n")); err != nil {
 		t.Fatal(err)
 	}
@@ -302,6 +305,7 @@ func TestForgetNamesLaggards(t *testing.T) {
 			t.Errorf("it does not say %q:\n%s", want, said.String())
 		}
 	}
+	beat()
 	o.expect(0, []string{"forget", "ingester", "dead", "--yes"})
 	f.shows(t, "alive-0", "alive-1", "alive-2")
 }
@@ -340,7 +344,7 @@ func TestGuardSeesResurrection(t *testing.T) {
 	f.shows(t, append(ids, "dead")...)
 
 	stopped := f.procs[2]
-	stopped.signal(t, syscall.SIGSTOP)
+	stopped.suspend(t)
 	f.procs[2] = nil
 	o := newOperator(t, append(f.seeds(), "--label", "prod", "--heartbeat-timeout", "10m", "--timeout", "3s")...)
 	var said transcript

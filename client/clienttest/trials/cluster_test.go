@@ -19,6 +19,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/internal/consultest"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/await"
 )
 
 // fault is the state of a process.
@@ -140,7 +141,9 @@ func (c *cluster) inject(p *process, f fault) {
 	case killed:
 		c.end(p, syscall.SIGKILL)
 	case paused:
-		c.signal(p, syscall.SIGSTOP)
+		if err := await.Suspend(p.cmd.Process); err != nil {
+			c.t.Errorf("suspend %s: %v", p.Name, err)
+		}
 	case dropped:
 		p.gossip.drop(true)
 		p.data.drop(true)
