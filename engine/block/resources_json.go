@@ -33,7 +33,8 @@ func (t *tables) attrsJSON(attrs []trace.Attr) []byte {
 // appendMember appends the key and the value of the one attribute in a list.
 func appendMember(b []byte, one []trace.Attr) []byte {
 	key, v := one[0].Key, &one[0].Value
-	if isText := v.Kind == trace.KindString && isVerbatim(v.Bytes); isVerbatim(key) && (isText || v.Kind == trace.KindInt) {
+	isText := v.Kind == trace.KindString && isVerbatim(v.Bytes)
+	if isVerbatim(key) && (isText || v.Kind == trace.KindInt) {
 		b = append(append(append(b, '"'), key...), '"', ':')
 		if isText {
 			return append(append(append(b, '"'), v.Bytes...), '"')

@@ -82,7 +82,8 @@ func TestRareAttributesAreNoError(t *testing.T) {
 	for code, want := range map[gap.Code]int{gap.Rare: http.StatusOK, gap.Unreadable: http.StatusServiceUnavailable} {
 		found := query.Response{Metrics: manySeries(1)}
 		found.Metrics.AddGaps(gap.New(code, "the reason"))
-		w := call(mux(respond(&found, nil), Config{}), http.MethodGet, "/api/metrics/query?q={}|rate()&"+partialParam+"=false")
+		target := "/api/metrics/query?q={}|rate()&" + partialParam + "=false"
+		w := call(mux(respond(&found, nil), Config{}), http.MethodGet, target)
 		if w.Code != want || !strings.Contains(w.Body.String(), "the reason") {
 			t.Errorf("gap %d: got %d %s, want %d with the reason", code, w.Code, w.Body, want)
 		}
