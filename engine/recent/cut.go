@@ -13,20 +13,23 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// isDue reports whether the head should be cut, and whether only because of its
-// age.
-func (s *Store) isDue(t *tenantState) (due, aged bool) {
+// isDue reports whether the head should be cut, and whether growing traces are then held back. That is so after the
+// usual time: a full head needs the room, and the traces of an extended one would keep the log for as long again.
+func (s *Store) isDue(t *tenantState, mayExtend bool) (due, holdBack bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	h := t.head
+	h, now := t.head, s.cfg.Now()
 	switch {
 	case h.rows == 0 || s.cfg.BlockID != nil:
 		return false, false
 	case s.isFull(h):
 		return true, false
 	}
-	aged = time.Duration(s.cfg.Now().UnixNano()-h.oldest).Abs() >= s.cfg.MaxAge // also after the clock went back
-	return aged, aged
+	aged := time.Duration(now.UnixNano()-h.oldest).Abs() >= s.cfg.MaxAge // also after the clock went back
+	if !aged || mayExtend && s.extend(h, now) {
+		return false, false
+	}
+	return true, h.extended == 0
 }
 
 // maxColumnBytes cuts a head of long text early. A column is one piece of memory that grows by doubling, so a larger

@@ -70,6 +70,9 @@ type head struct {
 	newest  int64
 	marks   []arrivalMark
 	summary headSummary
+
+	extended time.Duration // by how much; see [Store.extend]
+	restored bool          // it has spans from the log, whose age is unknown
 }
 
 // arrivalMark tells that the rows from first on arrived at a time or later.
@@ -114,7 +117,7 @@ func newHead() *head {
 // reset.
 func (h *head) reset() {
 	h.rows, h.bytes, h.summary, h.largest, h.marks = 0, 0, headSummary{}, 0, h.marks[:0]
-	h.longest = 0
+	h.longest, h.extended, h.restored = 0, 0, false
 	h.trace, h.ids, h.came, h.touched, h.sizes = h.trace[:0], h.ids[:0], h.came[:0], h.touched[:0], h.sizes[:0]
 	clear(h.slots)
 	for _, s := range []*[]int64{&h.start, &h.duration, &h.span, &h.parent} {

@@ -63,7 +63,8 @@ func (s *Store) restore() error {
 	}
 	s.findOtherFiles()
 	for _, t := range s.tenants {
-		if t.head.rows > 0 && !lastWrite.IsZero() && s.isOutdated(lastWrite.UnixNano(), s.cfg.Now().Add(s.cfg.MaxAge)) {
+		t.head.restored = t.head.rows > 0
+		if t.head.restored && !lastWrite.IsZero() && s.isOutdated(lastWrite.UnixNano(), s.cfg.Now().Add(s.cfg.MaxAge)) {
 			t.head.oldest = lastWrite.UnixNano()
 			signal(s.work) // cut them before new spans arrive
 		}

@@ -36,11 +36,13 @@ func (s *Store) Run(ctx context.Context) error {
 // cutAndSeal cuts the heads that are due and seals what is cut.
 func (s *Store) cutAndSeal(ctx context.Context) {
 	s.relieve(ctx)
-	for tenants := range slices.Chunk(s.allTenants(), maxCutTogether) {
+	all := s.allTenants()
+	mayExtend := s.mayExtend(len(all))
+	for tenants := range slices.Chunk(all, maxCutTogether) {
 		if ctx.Err() != nil {
 			return
 		}
-		s.cutDue(ctx, tenants)
+		s.cutDue(ctx, tenants, mayExtend)
 		for _, t := range tenants {
 			if err := s.sealAll(t); err != nil {
 				s.logFailure("seal", t.id, err)
@@ -58,20 +60,21 @@ func (s *Store) cutAndSeal(ctx context.Context) {
 }
 
 // cutDue cuts those heads of some tenants that are full or old.
-func (s *Store) cutDue(ctx context.Context, tenants []*tenantState) {
-	byAge := map[bool][]*tenantState{}
+func (s *Store) cutDue(ctx context.Context, tenants []*tenantState, mayExtend bool) {
+	byHoldBack := map[bool][]*tenantState{}
 	for _, t := range tenants {
-		if due, aged := s.isDue(t); due {
-			byAge[aged] = append(byAge[aged], t)
+		if due, holdBack := s.isDue(t, mayExtend); due {
+			byHoldBack[holdBack] = append(byHoldBack[holdBack], t)
 		}
 	}
-	for _, aged := range []bool{false, true} {
-		if len(byAge[aged]) == 0 {
+	for _, holdBack := range []bool{false, true} {
+		due := byHoldBack[holdBack]
+		if len(due) == 0 {
 			continue
 		}
-		for i, err := range s.cutTogether(ctx, byAge[aged], aged) {
+		for i, err := range s.cutTogether(ctx, due, holdBack) {
 			if err != nil {
-				s.logFailure("cut", byAge[aged][i].id, err)
+				s.logFailure("cut", due[i].id, err)
 			}
 		}
 	}

@@ -30,6 +30,9 @@ type Config struct {
 	MaxRows int
 	// MaxAge cuts a head when its oldest span is this old. Default 5m.
 	MaxAge time.Duration
+	// MaxSmallAge replaces a shorter MaxAge for small heads, while the store has many tenants and a small log. Set it
+	// only if no other store has copies of the spans: they would be in old blocks by then, and count twice.
+	MaxSmallAge time.Duration
 	// HoldBack keeps traces that got a span this recently out of a cut by age, so that
 	// few traces are split. Default 5s.
 	HoldBack time.Duration

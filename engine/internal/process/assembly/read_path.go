@@ -134,7 +134,9 @@ func (e *Engine) openFrontend() error {
 // recentFor returns how long after its end a replica may hold the spans of a block, in memory or in a block of its own that is
 // not yet merged with the others.
 func recentFor(c *config.Config) time.Duration {
-	of := func(r config.RecentConfig) time.Duration { return r.KeepBlocks + 2*r.MaxBlockAge }
+	of := func(r config.RecentConfig) time.Duration {
+		return r.KeepBlocks + r.MaxBlockAge + config.MaxSmallAge(c, r)
+	}
 	return max(of(c.Ingester.Recent), of(c.LiveStore.Recent))
 }
 

@@ -126,7 +126,7 @@ func (e *Engine) openStore(name string, c config.RecentConfig, among func() (rep
 	store, err := recent.Open(recent.Config{
 		Dir: filepath.Join(e.cfg.Storage.Trace.WAL.Path, name), MaxRows: c.MaxBlockSpans, MaxAge: c.MaxBlockAge, HoldBack: c.TraceIdle,
 		TenantBytes: c.MaxTenantBytes, NodeBytes: c.MaxNodeBytes, KeepLocal: c.KeepBlocks, Upload: e.uploader(name), Limits: limits,
-		FlushConcurrency: flushConcurrency,
+		FlushConcurrency: flushConcurrency, MaxSmallAge: config.MaxSmallAge(&e.cfg, c),
 	}, e.log.With("component", name), e.componentMetrics(name))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)

@@ -93,12 +93,14 @@ func Parse(cfg *Config, text []byte) error {
 		cfg.Distributor.WritePath = PathKafka
 		cfg.warnings = append(cfg.warnings, "spans are written to Kafka, because ingest.kafka.address is set; distributor.write_path selects another write path")
 	}
-	if n := yamltree.Get(root, "backend_worker", "compaction", "block_retention"); n != nil && n.ShortTag() != "!!null" {
-		cfg.Worker.retentionInFile = true
+	note := func(inFile *bool, path ...string) {
+		n := yamltree.Get(root, path...)
+		*inFile = *inFile || n != nil && n.ShortTag() != "!!null"
 	}
-	if n := yamltree.Get(root, "backend_worker", "compaction", "compaction_settle"); n != nil && n.ShortTag() != "!!null" {
-		cfg.Worker.settleInFile = true
-	}
+	note(&cfg.Worker.retentionInFile, "backend_worker", "compaction", "block_retention")
+	note(&cfg.Worker.settleInFile, "backend_worker", "compaction", "compaction_settle")
+	note(&cfg.Ingester.Recent.ageInFile, "ingester", "max_block_duration")
+	note(&cfg.LiveStore.Recent.ageInFile, "live_store", "max_block_duration")
 	if n := yamltree.Get(root, "ring_admin", "token_file"); n != nil {
 		cfg.RingAdmin.tokenLine = n.Line
 	}

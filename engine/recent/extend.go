@@ -1,0 +1,30 @@
+package recent
+
+import "time"
+
+// A block is four objects, however few spans it has. With many tenants, a small head is therefore not cut at
+// Config.MaxAge but extended by that time, up to Config.MaxSmallAge.
+const (
+	// manyTenants is the number above which the objects matter more than how soon spans are in the bucket.
+	manyTenants = 100
+	// smallHead bounds the bytes of a head that is extended, and so the memory of a thousand of them.
+	smallHead = 256 << 10
+)
+
+// mayExtend reports whether the store as a whole gains by extending heads, and can afford it: a head keeps the whole log
+// from its first span on, with the spans of busy tenants.
+func (s *Store) mayExtend(tenants int) bool {
+	return s.cfg.MaxSmallAge > s.cfg.MaxAge && tenants > manyTenants && !s.walFailing.Load() &&
+		s.wal.Stats().Bytes <= s.cfg.NodeBytes/4
+}
+
+// extend makes an old head count as new, if it is small and has time left. Its spans then seem to have arrived just
+// now, as after a replay, so they are not [ErrOutdated]. The caller holds the lock of its tenant.
+func (s *Store) extend(h *head, now time.Time) bool {
+	if h.bytes > smallHead || h.restored || h.extended+2*s.cfg.MaxAge > s.cfg.MaxSmallAge {
+		return false
+	}
+	h.extended += s.cfg.MaxAge
+	h.oldest, h.newest = now.UnixNano(), now.UnixNano()
+	return true
+}
