@@ -11,8 +11,8 @@ const (
 	smallHead = 256 << 10
 )
 
-// mayExtend reports whether the store as a whole gains by extending heads, and can afford it: a head keeps the whole log
-// from its first span on, with the spans of busy tenants.
+// mayExtend reports whether the store as a whole gains by extending heads, and can afford it: a head keeps the
+// whole log from its first span on, with the spans of busy tenants.
 func (s *Store) mayExtend(tenants int) bool {
 	return s.cfg.MaxSmallAge > s.cfg.MaxAge && tenants > manyTenants && !s.walFailing.Load() &&
 		s.wal.Stats().Bytes <= s.cfg.NodeBytes/4

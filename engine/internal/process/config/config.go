@@ -152,7 +152,7 @@ type LifecyclerConfig struct {
 // RecentConfig bounds the recent data of a replica.
 type RecentConfig struct {
 	TraceIdle       time.Duration `yaml:"trace_idle_period"`      // a trace without new spans for this long may be cut
-	MaxBlockAge     time.Duration `yaml:"max_block_duration"`     // a head is cut after this long; unless it is set, small ones may wait 30m
+	MaxBlockAge     time.Duration `yaml:"max_block_duration"`     // a head is cut after this long; unset, small ones may wait 30m
 	MaxBlockSpans   int           `yaml:"max_block_spans"`        // a head is cut at this many spans
 	KeepBlocks      time.Duration `yaml:"complete_block_timeout"` // an uploaded block is kept this long for queries, at least 12 times blocklist_poll
 	MaxTenantBytes  int64         `yaml:"max_bytes_per_tenant"`   // memory of one tenant's heads
