@@ -10,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/await"
 )
 
 // damage gives a replica a store whose log has lost an export, which it had written at a time.
@@ -34,11 +35,12 @@ func damage(t *testing.T, peers directPeers, id string, otlp []byte, written tim
 
 func waitUntil(t *testing.T, what string, done func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(2 * time.Minute); !done(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting until %s", what)
+	await.Until(t, what, func() error {
+		if !done() {
+			return errors.New("it did not happen in time")
 		}
-	}
+		return nil
+	})
 }
 
 func TestLostSpansAreCopiedAndTheMarkGoes(t *testing.T) {
