@@ -124,11 +124,13 @@ func TestKubernetes(t *testing.T) {
 
 	// An ingester does not return: it stays in the ring until it is forgotten.
 	kubectl(t, nil, "scale", "statefulset/ingester", "--replicas=2", "--namespace=tracing")
+	kubectl(t, nil, "wait", "pod/ingester-2", "--for=delete", "--namespace=tracing", "--timeout=2m")
 	until(false, []string{"members", "ingester"}, "ingester-2 LEAVING unhealthy")
 	if code, out := run(false, "can-stop", "ingester-0"); code != 1 {
 		t.Errorf("one more can stop: exit code %d\n%s", code, out)
 	}
-	until(false, []string{"forget", "ingester", "ingester-2", "--yes"}, "2 of 2 members agree")
+	// The table counts the nodes that agree also after a run that made the change and did not see it confirmed.
+	until(false, []string{"forget", "ingester", "ingester-2", "--yes"}, "forget ingester ingester-2", " 2/2")
 	until(false, []string{"wait", "--for=gone=ingester-2", "--for=converged", "--max", "1m"}, "true in 2 views")
 
 	if code, out := run(false, "--kube", "empty", "status"); code != 3 || !strings.Contains(out, "no running pod in namespace empty") {
