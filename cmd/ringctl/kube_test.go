@@ -129,7 +129,7 @@ func TestKubernetes(t *testing.T) {
 	if code, out := run(false, "can-stop", "ingester-0"); code != 1 {
 		t.Errorf("one more can stop: exit code %d\n%s", code, out)
 	}
-	// The table counts the nodes that agree also after a run that made the change and did not see it confirmed.
+	// Look at the table: unlike the progress line, it is also printed if an earlier attempt has made the change.
 	until(false, []string{"forget", "ingester", "ingester-2", "--yes"}, "forget ingester ingester-2", " 2/2")
 	until(false, []string{"wait", "--for=gone=ingester-2", "--for=converged", "--max", "1m"}, "true in 2 views")
 

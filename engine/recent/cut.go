@@ -13,8 +13,8 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// isDue reports whether the head should be cut, and whether growing traces are then held back. That is so after the
-// usual time: a full head needs the room, and the traces of an extended one would keep the log for as long again.
+// isDue reports whether the head should be cut now, after extending it if possible. Growing traces are held back only
+// in a cut at the usual age: a full head needs the room, and an extended one has kept the log for long enough.
 func (s *Store) isDue(t *tenantState, mayExtend bool) (due, holdBack bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
