@@ -5,10 +5,13 @@ import (
 	"runtime/debug"
 )
 
+// The garbage between two collections pays for one. A collection takes time for memory with pointers, and most of a
+// large heap has none: it is columns and fetched bytes. Garbage in proportion to all of it would only raise the peak.
 const (
-	// minGCPercent saves memory at little CPU cost: heads and merges reuse their buffers, so there is little garbage, and the
-	// peak falls by a fifth.
-	minGCPercent = 50
+	// garbagePerScan is the garbage for each byte that a collection scans.
+	garbagePerScan = 2
+	// The garbage stays within these percentages of the live heap.
+	minGCPercent, maxGCPercent = 10, 50
 	// minGarbage is the least that a process allocates between collections. With a small heap, each query would otherwise
 	// cause one and take twice as long.
 	minGarbage = 32 << 20
@@ -16,13 +19,17 @@ const (
 	minLive = 8 << 20
 )
 
-// gcPercent returns the value of GOGC for a heap with some live bytes.
-func gcPercent(live uint64) int { return max(minGCPercent, int(100*minGarbage/max(live, minLive))) }
+// gcPercent returns the value of GOGC for a heap.
+func gcPercent(m memoryUse) int {
+	live := max(m.live, minLive)
+	byScan := min(max(100*garbagePerScan*m.scanned/live, minGCPercent), maxGCPercent)
+	return int(max(byScan, 100*minGarbage/live))
+}
 
 // TuneGC changes GOGC from its current value, now and after each collection. Near the memory limit the runtime still collects
 // more often.
 func TuneGC(current int) {
-	percent := gcPercent(readMemory().live)
+	percent := gcPercent(readMemory())
 	if percent != current { // a change stops the world
 		debug.SetGCPercent(percent)
 	}

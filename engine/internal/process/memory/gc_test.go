@@ -3,9 +3,16 @@ package memory
 import "testing"
 
 func TestGCPercent(t *testing.T) {
-	for live, want := range map[uint64]int{0: 400, 16 << 20: 200, 64 << 20: 50, 8 << 30: 50} {
-		if got := gcPercent(live); got != want {
-			t.Errorf("%d live bytes: GOGC %d, want %d", live, got, want)
+	for heap, want := range map[memoryUse]int{
+		{}:                                  400,
+		{live: 16 << 20, scanned: 16 << 20}: 200,
+		{live: 128 << 20, scanned: 1 << 20}: 25,
+		{live: 1 << 30, scanned: 1 << 20}:   10,
+		{live: 1 << 30, scanned: 128 << 20}: 25,
+		{live: 8 << 30, scanned: 8 << 30}:   50,
+	} {
+		if got := gcPercent(heap); got != want {
+			t.Errorf("%+v: got GOGC %d, want %d", heap, got, want)
 		}
 	}
 }

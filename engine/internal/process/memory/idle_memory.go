@@ -22,6 +22,7 @@ type memoryUse struct {
 	objects   uint64 // live ones and garbage
 	live      uint64 // at the last collection
 	free      uint64 // kept by the runtime
+	scanned   uint64 // by a collection: objects with pointers, stacks and globals
 }
 
 // shouldRelease reports whether a process that has been idle since before keeps much memory that it does not need.
@@ -31,7 +32,10 @@ func shouldRelease(before, now memoryUse) bool {
 }
 
 func readMemory() memoryUse {
-	s := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/memory/classes/heap/objects:bytes"}, {Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/heap/free:bytes"}}
+	s := []metrics.Sample{
+		{Name: "/gc/heap/allocs:bytes"}, {Name: "/memory/classes/heap/objects:bytes"}, {Name: "/gc/heap/live:bytes"},
+		{Name: "/memory/classes/heap/free:bytes"}, {Name: "/gc/scan/total:bytes"},
+	}
 	metrics.Read(s)
 	value := func(i int) uint64 {
 		if s[i].Value.Kind() != metrics.KindUint64 {
@@ -39,7 +43,7 @@ func readMemory() memoryUse {
 		}
 		return s[i].Value.Uint64()
 	}
-	return memoryUse{value(0), value(1), value(2), value(3)}
+	return memoryUse{value(0), value(1), value(2), value(3), value(4)}
 }
 
 // ReleaseIdle returns memory to the system when the process is idle. The runtime by itself keeps half as much as is live.
