@@ -111,10 +111,14 @@ type overflowItem struct {
 	row, key, value uint32
 }
 
-func (o *overflow) begin() {
+// begin starts a list whose values have about so many bytes; 0 if that is unknown.
+func (o *overflow) begin(size int) {
 	o.items = o.items[:0]
 	o.keyDict.Reset()
 	o.valueDict.Reset()
+	if size > cap(o.valueDict.Arena) { // growing would copy long values, and touch twice their memory
+		o.valueDict.Arena = make([]byte, 0, size+size/8)
+	}
 }
 
 // addList adds the overflow list of a source, except for the values that p moves to a column.

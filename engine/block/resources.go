@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/checksum"
 	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -44,6 +45,9 @@ type tables struct {
 	scopes   []trace.Scope
 	resource trace.Resource // the last one that attrs decoded
 	json     []byte
+
+	serviceCodes []uint32 // see services
+	serviceNames parquet.Interner
 }
 
 // newTables decodes the scopes. Malformed messages keep their bytes but have no attributes.
@@ -65,28 +69,21 @@ func (t *tables) attrs(i int) []trace.Attr {
 	return t.resource.Attrs
 }
 
-// service returns the service.name of resource i, or nil if it is missing or not a
-// string.
-func (t *tables) service(i int) []byte {
-	for _, a := range t.attrs(i) {
-		if string(a.Key) == "service.name" && a.Value.Kind == trace.KindString {
-			return a.Value.Bytes
-		}
-	}
-	return nil
-}
 
-// services returns the service name of each resource as a code of the returned
-// dictionary, 0 for none.
+// services returns the service.name of each resource as a code of the returned dictionary, 0 if it is missing or not a
+// string.
 func (t *tables) services() ([]uint32, *parquet.Dict) {
-	var names parquet.Interner
-	codes := make([]uint32, len(t.groups[0]))
-	for i := range codes {
-		if s := t.service(i); s != nil {
-			codes[i] = names.Code(validText(s))
+	for i := len(t.serviceCodes); i < len(t.groups[0]); i++ {
+		code := uint32(0)
+		for _, a := range t.attrs(i) {
+			if string(a.Key) == columnar.ServiceAttr && a.Value.Kind == trace.KindString {
+				code = t.serviceNames.Code(validText(a.Value.Bytes))
+				break
+			}
 		}
+		t.serviceCodes = append(t.serviceCodes, code)
 	}
-	return codes, &names.Dict
+	return t.serviceCodes, &t.serviceNames.Dict
 }
 
 // write writes resources.parquet, and sets its sizes and checksum in m.
@@ -192,7 +189,9 @@ func (t *tables) cell(col, k, j int) []byte {
 	case col == resKind:
 		return []byte("scope")
 	case col == resService && k == 0:
-		return t.service(j)
+		if codes, names := t.services(); codes[j] != 0 {
+			return append([]byte{}, names.Entry(int(codes[j]-1))...) // an empty name is not nil
+		}
 	case col == resName && k == 1:
 		return t.scopes[j].Name
 	case col == resVersion && k == 1:

@@ -1,6 +1,7 @@
 package block
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"strconv"
 
@@ -47,6 +48,14 @@ func appendMember(b []byte, one []trace.Attr) []byte {
 
 // isVerbatim reports whether a text is ASCII that JSON does not escape.
 func isVerbatim(text []byte) bool {
+	const ones = 0x0101010101010101
+	for ; len(text) >= 8; text = text[8:] {
+		// Each term sets the highest bit of some byte if one is too low, a quote, a backslash or too high.
+		w := binary.LittleEndian.Uint64(text)
+		if ((w-' '*ones)|((w^'"'*ones)-ones)|((w^'\\'*ones)-ones)|(w+ones)|w)&(0x80*ones) != 0 {
+			return false
+		}
+	}
 	for _, c := range text {
 		if c-' ' > '~'-' ' || c == '"' || c == '\\' {
 			return false

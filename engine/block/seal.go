@@ -179,12 +179,17 @@ func (w *Writer) sealAttrs(out *output, c *Columns, rows int) error {
 		out.column(a)
 	}
 	p := promoter{columns: out.attrs, fields: &w.fields}
-	w.overflow.begin()
-	w.overflow.addList(&c.Fixed[ColOverflowKey], &c.Fixed[ColOverflowValue], w.sorter.rowMap, &p)
+	var rare []*AttrColumn
+	size := c.Fixed[ColOverflowValue].size()
 	for i := range c.Attrs {
 		if _, ok := out.attrs[c.Attrs[i].Attr]; !ok {
-			w.overflow.addColumn(c.Attrs[i].Attr, &c.Attrs[i].Column, w.sorter.rowMap, nil)
+			rare, size = append(rare, &c.Attrs[i]), size+c.Attrs[i].size()
 		}
+	}
+	w.overflow.begin(size)
+	w.overflow.addList(&c.Fixed[ColOverflowKey], &c.Fixed[ColOverflowValue], w.sorter.rowMap, &p)
+	for _, a := range rare {
+		w.overflow.addColumn(a.Attr, &a.Column, w.sorter.rowMap, nil)
 	}
 	if err := w.overflow.write(&w.stripe, out.pq); err != nil {
 		return err

@@ -245,8 +245,8 @@ func skipScalars(b []byte) (end int) {
 	}
 }
 
-// valid is utf8.Valid with a fast path for ASCII.
-func valid(b []byte) bool { return ascii(b) || utf8.Valid(b) }
+// valid is utf8.Valid with a fast path for short ASCII. That of package utf8 is faster on longer text.
+func valid(b []byte) bool { return len(b) < 128 && ascii(b) || utf8.Valid(b) }
 
 func ascii(b []byte) bool {
 	const high = 0x8080808080808080
