@@ -9,7 +9,7 @@ import (
 // large heap has none: it is columns and fetched bytes. Garbage in proportion to all of it would only raise the peak.
 const (
 	// garbagePerScan is the garbage for each byte that a collection scans.
-	garbagePerScan = 2
+	garbagePerScan = 4
 	// The garbage stays within these percentages of the live heap.
 	minGCPercent, maxGCPercent = 10, 50
 	// minGarbage is the least that a process allocates between collections. With a small heap, each query would otherwise
