@@ -45,6 +45,10 @@ type comparisonCounter struct {
 	discard []float64
 }
 
+// maxUnsettled bounds the values in the tallies of a counter, with repeats. Settling sorts up to maxTallied earlier
+// values again, so the lower this is, the more often each is sorted.
+const maxUnsettled = 3 * maxTallied
+
 // maxComparedAttrs bounds the memory of a counter if the keys of spans contain IDs. Beyond it, only attributes that are
 // frequent enough for a column are added.
 const maxComparedAttrs = 50_000
@@ -270,7 +274,7 @@ func (c *comparisonCounter) limit(groups *[len(sides)]groupCounts) {
 			}
 		}
 	}
-	if c.tallied > 2*maxTallied {
+	if c.tallied > maxUnsettled {
 		limitTallies(&c.settler, c.tallies)
 		c.tallied = talliedValues(c.tallies)
 	}

@@ -69,7 +69,7 @@ func (t *Tally) addSeries(s *PartialSeries) {
 	t.add(tallied{eval.Fingerprint(&s.Labels[1].Value), sum(s.Counts)})
 }
 
-// addSettled counts the values that are settled in another tally, or in t itself.
+// addSettled counts the values that are settled in another tally.
 func (t *Tally) addSettled(o *Tally) {
 	var batch [256]tallied
 	for from := 0; from < len(o.Fingerprints); from += len(batch) {

@@ -35,8 +35,8 @@ func (x *settler) settle(t *Tally) {
 	if t.pending == 0 {
 		return
 	}
-	t.addSettled(t)
-	partBits := bits.Len(uint(t.pending / partValues))
+	total := t.pending + len(t.Fingerprints)
+	partBits := bits.Len(uint(total / partValues))
 	shift, mask := 64-partBits, ^uint64(0)<<t.Dropped
 	ends := make([]int, 1<<partBits+1) // first the starts
 	for _, chunk := range t.added {
@@ -44,10 +44,18 @@ func (x *settler) settle(t *Tally) {
 			ends[v.fingerprint&mask>>shift+1]++
 		}
 	}
+	for _, f := range t.Fingerprints {
+		ends[f&mask>>shift+1]++
+	}
 	for i := range ends[1:] {
 		ends[i+1] += ends[i]
 	}
-	all := slices.Grow(x.sorted[:0], t.pending)[:t.pending]
+	all := slices.Grow(x.sorted[:0], total)[:total]
+	for i, f := range t.Fingerprints {
+		at := &ends[f&mask>>shift]
+		all[*at] = tallied{f & mask, t.Counts[i]}
+		*at++
+	}
 	for _, chunk := range t.added {
 		for _, v := range chunk {
 			at := &ends[v.fingerprint&mask>>shift]

@@ -91,7 +91,7 @@ func TestCounterBeyondItsLimit(t *testing.T) {
 	}
 	counter, random := p.comparison().newCounter(p, 0, nil), rand.New(rand.NewPCG(1, 2))
 	var merged, counted FunctionResult
-	for range 5 {
+	for range 7 {
 		a, unit := &extractedAttr{name: "many"}, &Tally{Side: sides[0], Attr: "many"}
 		var in countedRows
 		for number := range uint32(maxTallied / 2) {
@@ -101,8 +101,8 @@ func TestCounterBeyondItsLimit(t *testing.T) {
 			unit.add(v)
 		}
 		merged.mergeTallies(&FunctionResult{Tallies: []*Tally{unit}, TallyAbove: 1}, 1)
-		if _, err := counter.add(a, in); err != nil || talliedValues(counter.tallies) > 2*maxTallied {
-			t.Fatalf("got %d values and %v, want at most %d", talliedValues(counter.tallies), err, 2*maxTallied)
+		if _, err := counter.add(a, in); err != nil || talliedValues(counter.tallies) > maxUnsettled {
+			t.Fatalf("got %d values and %v, want at most %d", talliedValues(counter.tallies), err, maxUnsettled)
 		}
 	}
 	counter.finish(&counted)
