@@ -110,7 +110,8 @@ type overflowValue struct{ row, entry uint32 }
 func (l *OverflowList) group(rows columnar.Bitmap) *groupedOverflow {
 	g := &groupedOverflow{rows: rows, byKey: map[string]*[]overflowValue{}}
 	copied := make([]uint32, l.Value.Dict.Len()) // code in g.values by entry of the list; 0: not yet
-	end := uint32(0)
+	var entries []int                            // to copy
+	end, size := uint32(0), 0
 	for i, row := range l.Key.Rows {
 		end += l.Key.Lens[i]
 		if !rows.Has(row) {
@@ -119,8 +120,8 @@ func (l *OverflowList) group(rows columnar.Bitmap) *groupedOverflow {
 		for e := end - l.Key.Lens[i]; e < end; e++ {
 			key, value := l.Key.Dict.Entry(int(l.Key.Codes[e]-1)), int(l.Value.Codes[e]-1)
 			if copied[value] == 0 {
-				g.values.Append(l.Value.Dict.Entry(value))
-				copied[value] = uint32(g.values.Len())
+				entries, size = append(entries, value), size+len(l.Value.Dict.Entry(value))
+				copied[value] = uint32(len(entries))
 			}
 			list := g.byKey[string(key)]
 			if list == nil {
@@ -129,6 +130,10 @@ func (l *OverflowList) group(rows columnar.Bitmap) *groupedOverflow {
 			}
 			*list = append(*list, overflowValue{row, copied[value] - 1})
 		}
+	}
+	g.values.Arena = make([]byte, 0, size) // doubling would count up to twice against the memory of the query
+	for _, entry := range entries {
+		g.values.Append(l.Value.Dict.Entry(entry))
 	}
 	return g
 }

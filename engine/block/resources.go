@@ -69,7 +69,6 @@ func (t *tables) attrs(i int) []trace.Attr {
 	return t.resource.Attrs
 }
 
-
 // services returns the service.name of each resource as a code of the returned dictionary, 0 if it is missing or not a
 // string.
 func (t *tables) services() ([]uint32, *parquet.Dict) {

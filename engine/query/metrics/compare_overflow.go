@@ -38,11 +38,12 @@ func (o *overflowExtract) size() int {
 
 // overflowReader reads overflow extracts, and reuses its memory.
 type overflowReader struct {
-	named  map[string]*namedAttr   // by key
-	keys   map[string]*overflowKey // nil for one that is not wanted
-	order  []*overflowKey
-	values map[uint64]uint32 // by fingerprint
-	found  []keyedCell
+	named   map[string]*namedAttr   // by key
+	keys    map[string]*overflowKey // nil for one that is not wanted
+	order   []*overflowKey
+	values  map[uint64]uint32 // by fingerprint
+	found   []keyedCell
+	encoded []byte
 
 	current extractedAttr
 	numbers []uint32 // in current, by value; 0: none
@@ -53,7 +54,7 @@ type overflowKey struct {
 	attr      *namedAttr
 	nextPlace uint32 // after that of its last cell
 	cells     uint32 // their number; later the position of the next one
-	complex   bool   // it has an array, a map or bytes
+	complex   bool   // it has an array, or a value of an unknown kind
 }
 
 type keyedCell struct {
@@ -62,7 +63,7 @@ type keyedCell struct {
 }
 
 // read returns the attributes in the overflow list of the extractor's rows, except those with some keys. Of those
-// with other than basic values it returns only the names, because the evaluator must convert these.
+// with arrays it returns only the names, because the evaluator must choose an element.
 func (r *overflowReader) read(
 	x *extractor, c *comparison, list columnar.Overflower, except []string,
 ) (_ *overflowExtract, others []*traceql.Attr, _ error) {
@@ -86,10 +87,10 @@ func (r *overflowReader) read(
 		}
 		switch {
 		case k == nil || k.nextPlace > place: // the first value of a row counts
-		case !isBasic(v):
+		case v.Kind == trace.KindArray || v.Kind == trace.KindUnknown:
 			k.complex = true
 		default:
-			r.found = append(r.found, keyedCell{k, overflowCell{place, r.valueOf(out, v)}})
+			r.found = append(r.found, keyedCell{k, overflowCell{place, r.valueOf(out, *v)}})
 			k.cells, k.nextPlace = k.cells+1, place+1
 		}
 	})
@@ -99,10 +100,6 @@ func (r *overflowReader) read(
 	others = r.sortCells(out)
 	const sizeKey, sizeValue = 240, 24 // in the maps
 	return out, others, x.s.Take(int64(out.size() + sizeKey*len(r.order) + 16*len(r.found) + sizeValue*len(r.values)))
-}
-
-func isBasic(v *trace.Value) bool {
-	return v.Kind == trace.KindString || v.Kind == trace.KindInt || v.Kind == trace.KindDouble || v.Kind == trace.KindBool
 }
 
 // addKey returns nil if the extract has too many keys.
@@ -122,14 +119,19 @@ func (r *overflowReader) addKey(o *overflowExtract, key []byte) *overflowKey {
 }
 
 // valueOf returns the position of a value in an extract, and adds the value if it is new.
-func (r *overflowReader) valueOf(o *overflowExtract, v *trace.Value) uint32 {
-	f := eval.Fingerprint(v)
+func (r *overflowReader) valueOf(o *overflowExtract, v trace.Value) uint32 {
+	if v.Kind == trace.KindMap || v.Kind == trace.KindBytes { // as [eval.Value.Attribute] returns them
+		r.encoded = trace.AppendValue(r.encoded[:0], &v)
+		v = trace.Value{Kind: trace.KindUnknown, Bytes: r.encoded}
+	}
+	v = comparedValue(v)
+	f := eval.Fingerprint(&v)
 	value, known := r.values[f]
 	if !known {
 		value = uint32(len(o.fingerprints))
 		r.values[f], o.fingerprints = value, append(o.fingerprints, f)
 		if len(v.Bytes) <= maxLabelBytes {
-			appendLabel(&o.labels, v)
+			appendLabel(&o.labels, &v)
 		} else {
 			o.labels.Append(nil)
 		}

@@ -232,6 +232,9 @@ func (x *extractor) chooseRows(attr *traceql.Attr) (_ []uint32, err error) {
 
 // number returns the number of a value of the current attribute.
 func (x *extractor) number(v trace.Value) uint32 {
+	if len(v.Bytes) > maxComparedValue { // spares the call for each value
+		v = comparedValue(v)
+	}
 	labels, known := &x.current.labels, len(x.distinct.fingerprints)
 	n := int(x.distinct.of(eval.Fingerprint(&v)))
 	if n > known && labels.Len() == known && len(labels.Arena)+len(v.Bytes) <= 16<<10+maxLabelBytes*n {

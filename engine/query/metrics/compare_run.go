@@ -200,7 +200,7 @@ func (u *comparedUnit) count(x *extract, a *extractedAttr) error {
 	}
 	get = s.Elements.Choose(s.Context, a.attr, get)
 	for _, series := range unlabelled {
-		label := get(x.rows[a.place(series.number)]).OwnedAttribute()
+		label := comparedValue(get(x.rows[a.place(series.number)]).OwnedAttribute())
 		if err := u.counter.setLabel(series.valueSeries, label); err != nil {
 			return err
 		}
