@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/gap"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/budget"
@@ -156,6 +157,7 @@ func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s st
 		return s.run(ctx, u)
 	}
 	work := func() {
+		ctx := readplan.WithThread(ctx)
 		for u := take(); u != nil; u = take() {
 			mem := budget.FromContext(ctx).Part()
 			part, err := run(budget.NewContext(ctx, mem), u)

@@ -27,7 +27,8 @@ type Plan struct {
 	r       *Reader
 	waiting []request // by first step
 	held    []request
-	bytes   int64 // of held
+	bytes   int64       // of held
+	at      map[any]int // the step of each thread
 }
 
 // request is a joined range.
@@ -38,7 +39,7 @@ type request struct {
 }
 
 // NewPlan returns an empty plan. The caller closes it.
-func (r *Reader) NewPlan() *Plan { return &Plan{r: r} }
+func (r *Reader) NewPlan() *Plan { return &Plan{r: r, at: map[any]int{}} }
 
 // Add joins the ranges that are not cached and adds them to the plan. It reorders the slice.
 func (p *Plan) Add(ranges []Planned) {
@@ -71,10 +72,15 @@ func (q *request) absorb(x Planned) bool {
 	return true
 }
 
+// Move notes the step that a thread is at. Its ranges stay until the thread moves on.
+func (p *Plan) Move(thread any, step int) { p.at[thread] = step }
+
 // Reach releases the ranges of earlier steps, and requests as many of the next ones as fit.
 func (p *Plan) Reach(ctx context.Context, step int) {
-	oldest := step - 2*runtime.GOMAXPROCS(0) // other threads may be at the steps since then
-	p.releaseIf(func(q *request) bool { return q.last < oldest || q.last < step && q.extent.finished() })
+	oldest := step - 2*runtime.GOMAXPROCS(0) // other threads may be about to read the steps since then
+	p.releaseIf(func(q *request) bool {
+		return (q.last < oldest || q.last < step && q.extent.finished()) && !p.inUse(q)
+	})
 	for ; len(p.waiting) > 0; p.waiting = p.waiting[1:] {
 		q := p.waiting[0]
 		switch {
@@ -92,10 +98,21 @@ func (p *Plan) Reach(ctx context.Context, step int) {
 	}
 }
 
+// inUse reports whether a thread is at a step that needs a request. If the cache had to hold its bytes, a step with more
+// than the cache would be fetched again for each of its columns.
+func (p *Plan) inUse(q *request) bool {
+	for _, step := range p.at {
+		if q.first <= step && step <= q.last {
+			return true
+		}
+	}
+	return false
+}
+
 // makeRoom leaves ranges that were used, and will be again, to the cache if they take more than half
 // of the plan's memory. It reports whether n bytes fit then.
 func (p *Plan) makeRoom(n int64, step int) bool {
-	used := func(q *request) bool { return q.first < step && q.extent.finished() }
+	used := func(q *request) bool { return q.first < step && q.extent.finished() && (q.last >= step || !p.inUse(q)) }
 	excess := -p.r.cfg.AheadBytes / 4
 	for i := range p.held {
 		if used(&p.held[i]) {

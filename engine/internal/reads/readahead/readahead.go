@@ -59,7 +59,7 @@ func Follow(ctx context.Context, s Segment, r rangecache.Range, includes func(*r
 			fetcher = start(p)
 		}
 		if a, ok := fetcher.(*readAhead); ok {
-			a.at(s, func(step int) { a.advance(ctx, step) })
+			a.at(ctx, s, func(step int) { a.advance(ctx, step) })
 		}
 	}
 	// For a range that is still missing, the innermost plan risks the fewest bytes.
@@ -71,7 +71,7 @@ func Follow(ctx context.Context, s Segment, r rangecache.Range, includes func(*r
 			continue
 		}
 		if a, ok := start(p).(*readAhead); ok {
-			a.at(s, func(step int) { a.miss(ctx, s, step) })
+			a.at(ctx, s, func(step int) { a.miss(ctx, s, step) })
 		}
 	}
 	return ranges.Has(r)
@@ -107,7 +107,7 @@ func newReadAhead(ranges *rangecache.Reader, plan *readplan.Plan, steps []readpl
 func (a *readAhead) Close() { a.requests.Close() }
 
 // at calls f under the lock with the step of a segment, if it has one.
-func (a *readAhead) at(s Segment, f func(step int)) {
+func (a *readAhead) at(ctx context.Context, s Segment, f func(step int)) {
 	steps := a.stepOf[s]
 	if len(steps) == 0 {
 		return
@@ -117,6 +117,7 @@ func (a *readAhead) at(s Segment, f func(step int)) {
 	// A segment occurs again if it has parts of joined traces.
 	distance := func(step int) int { return max(step-a.current, a.current-step) }
 	a.current = slices.MinFunc(steps, func(x, y int) int { return distance(x) - distance(y) })
+	a.requests.Move(readplan.ThreadFrom(ctx), a.current)
 	f(a.current)
 }
 

@@ -127,3 +127,33 @@ func TestRoundTripsAndRequests(t *testing.T) {
 		})
 	}
 }
+
+// Without a cache, only the plan can keep the bytes for the slow thread.
+func TestSlowThreadKeepsItsSegment(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const segments, size = 100, 1 << 10
+		store := new(slowStore)
+		ranges := rangecache.New(store, rangecache.Config{AheadBytes: 8 * size})
+		steps := make([]readplan.Step, segments)
+		for i := range steps {
+			steps[i].Segment = &oneColumn{ranges: ranges, column: rangecache.Range{Name: fmt.Sprint(i), End: size}}
+		}
+		ctx, end := readplan.Begin(t.Context(), readplan.All, readplan.Needs{}, func() []readplan.Step { return steps })
+		defer end()
+		read := func(ctx context.Context, step int) {
+			s := steps[step].Segment.(*oneColumn)
+			Follow(ctx, s, s.column, func(*readplan.Needs) bool { return true })
+			if _, err := ranges.Read(ctx, s.column); err != nil {
+				t.Fatal(err)
+			}
+		}
+		slow, fast := readplan.WithThread(ctx), readplan.WithThread(ctx)
+		for step := 1; step < segments; step++ {
+			read(slow, 0)
+			read(fast, step)
+		}
+		if got := store.requests.Load(); got != segments {
+			t.Errorf("got %d requests, want one for each of %d segments", got, segments)
+		}
+	})
+}

@@ -75,6 +75,23 @@ func IsWide(ctx context.Context) bool {
 // Without returns a context without plans.
 func Without(ctx context.Context) context.Context { return context.WithValue(ctx, planKey{}, nil) }
 
+// Thread identifies one of the goroutines that share the steps of a loop.
+type Thread *byte
+
+type threadKey struct{}
+
+// WithThread returns a context for the reads of one goroutine. Storage keeps the bytes of the step that it is at, however
+// far the others are ahead.
+func WithThread(ctx context.Context) context.Context {
+	return context.WithValue(ctx, threadKey{}, Thread(new(byte)))
+}
+
+// ThreadFrom returns the thread of ctx. All contexts without one share nil.
+func ThreadFrom(ctx context.Context) Thread {
+	t, _ := ctx.Value(threadKey{}).(Thread)
+	return t
+}
+
 // Start returns the fetcher of the plan, creating it on first use.
 func (p *Plan) Start(create func([]Step) Fetcher) Fetcher {
 	p.mu.Lock()
