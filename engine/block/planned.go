@@ -31,6 +31,9 @@ func (s *segment) plannedLeaves(needs *readplan.Needs) (out []plannedLeaf) {
 	if needs.Traces {
 		add(ColTraceID)
 	}
+	if needs.Overflow {
+		add(ColOverflowKey, ColOverflowValue)
+	}
 	if needs.Spans || needs.Attributes {
 		for leaf := range s.b.file.Leaves {
 			if _, isAttr := attrOf(s.leaf(leaf)); isAttr || leaf < FixedColumns && (needs.Spans || leaf >= ColOverflowKey) {

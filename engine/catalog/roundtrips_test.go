@@ -150,3 +150,32 @@ func TestQueriesTakeFewRoundTrips(t *testing.T) {
 		}
 	}
 }
+
+// The three blocks have a part of every trace, and more bytes than the cache.
+func TestCompareReadsJoinedTracesInFewRoundTrips(t *testing.T) {
+	const attrs, most = 200, 40
+	b, r := new(catalogtest.Bucket), rand.New(rand.NewSource(1))
+	for part := range byte(3) {
+		var spans trace.Builder
+		spans.SetResource(querytest.Service("meter"))
+		spans.SetScope(&trace.Group{})
+		for i := range 400 {
+			s := trace.Span{TraceID: trace.ID{1, byte(i >> 8), byte(i)}, SpanID: trace.SpanID{7: part + 1}}
+			s.Start, s.End = uint64(querytest.Epoch+1), uint64(querytest.Epoch+1)
+			for k := range attrs {
+				s.Attrs = append(s.Attrs, trace.Attr{Key: fmt.Append(nil, "m", k), Value: trace.DoubleValue(r.Float64())})
+			}
+			spans.AddSpan(&s)
+		}
+		catalogtest.UploadOTLP(t, b, "t", time.Unix(0, querytest.Epoch), spans.Append(nil))
+	}
+	req := query.Request{Metrics: &metrics.Request{
+		Query: "{ } | compare({ status = error })", Start: querytest.Epoch, End: querytest.Epoch + 60e9, Instant: true,
+		Tally: true,
+	}}
+	want, _ := firstRun(t, b, &req, nil)
+	got, roundTrips := firstRun(t, b, &req, &rangecache.Config{MemoryBytes: 768 << 10, AheadBytes: 1 << 20})
+	if got != want || roundTrips > most {
+		t.Errorf("%d round trips, want at most %d\ngot  %.300s\nwant %.300s", roundTrips, most, got, want)
+	}
+}

@@ -31,6 +31,9 @@ func Steps(units []*Unit) (steps []readplan.Step) {
 	return steps
 }
 
+// IsJoined reports whether the unit reads from several segments, one column after the other.
+func (u *Unit) IsJoined() bool { return u.seg == nil }
+
 // Chosen reports whether the unit is known to have a trace that can be in the result.
 func (u *Unit) Chosen() bool { return u.chosen }
 

@@ -44,6 +44,8 @@ func (s *Scan) NumberValues(
 			return number(trace.StringValue(c.TextAt(entry)))
 		case c.typ == columnar.Int:
 			return number(trace.IntValue(c.IntAt(entry)))
+		case c.typ == columnar.Float:
+			return number(trace.DoubleValue(c.FloatAt(entry)))
 		}
 		if value := get(row); value.Set {
 			return number(value.Attribute())

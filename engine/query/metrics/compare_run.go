@@ -46,6 +46,7 @@ func (k extractPlace) recall() (x *extract, selected []bool) {
 // comparedUnit evaluates compare() on one unit after the other, and reuses its memory.
 type comparedUnit struct {
 	extractor
+	unit     *dedup.Unit
 	overflow overflowReader
 	counter  *comparisonCounter
 	compared comparedRows
@@ -53,14 +54,15 @@ type comparedUnit struct {
 
 // run adds a unit to a counter. find returns the rows of the pipeline, which are needed unless the extract is cached.
 func (c *comparison) run(
-	s *eval.Scan, counter *comparisonCounter, place extractPlace, find func() (columnar.Bitmap, error),
+	s *eval.Scan, counter *comparisonCounter, unit *dedup.Unit, find func() (columnar.Bitmap, error),
 ) error {
 	u, ok := c.units.Get().(*comparedUnit)
 	if !ok {
 		u = new(comparedUnit)
 	}
 	defer c.units.Put(u)
-	u.s, u.counter = s, counter
+	u.s, u.counter, u.unit = s, counter, unit
+	place := counter.p.extractPlace(unit)
 	x, selected := place.recall()
 	var rows columnar.Bitmap
 	if x == nil {
@@ -129,7 +131,7 @@ func (u *comparedUnit) readAndCount(c *comparison, rows columnar.Bitmap, place e
 		}
 	}
 	mark := s.Mark() // the memory of each attribute is reused for the next
-	for _, attr := range attrs {
+	for attr := range u.readingAhead(attrs) {
 		a, err := u.read(attr)
 		if err == nil && len(a.fingerprints) > 0 {
 			err = u.count(x, a)

@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"context"
+	"iter"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -15,16 +16,15 @@ import (
 func (p *Plan) ReadAhead(ctx context.Context, units []*dedup.Unit) (_ context.Context, end func()) {
 	steps := func(reads func(*dedup.Unit) bool) func() []readplan.Step {
 		return func() []readplan.Step {
-			return dedup.Steps(slices.DeleteFunc(slices.Clone(units), func(u *dedup.Unit) bool { return !reads(u) }))
+			skipped := func(u *dedup.Unit) bool { return p.plansItself(u) || !reads(u) }
+			return dedup.Steps(slices.DeleteFunc(slices.Clone(units), skipped))
 		}
 	}
 	endEvicted := func() {}
 	if p.comparison() != nil {
 		// The cache may evict an extract before its unit has its turn. Without a plan, each column of the unit would
 		// then wait for a request of its own.
-		ctx, endEvicted = readplan.Begin(ctx, readplan.OnMatch, p.needs(), func() []readplan.Step {
-			return dedup.Steps(units)
-		})
+		ctx, endEvicted = readplan.Begin(ctx, readplan.OnMatch, p.needs(), steps(func(*dedup.Unit) bool { return true }))
 	}
 	ctx, endAll := readplan.Begin(ctx, readplan.All, p.needs(), steps(func(u *dedup.Unit) bool {
 		seg := p.recallerOf(u)
@@ -43,7 +43,58 @@ func (p *Plan) ReadAhead(ctx context.Context, units []*dedup.Unit) (_ context.Co
 	return ctx, func() { endSelection(); endAll(); endEvicted() }
 }
 
-func (p *Plan) needs() (n readplan.Needs) {
+// plansItself reports whether a unit stays out of the plans of the query. compare() reads a joined unit from all its
+// segments for each attribute. A plan that follows it from segment to segment would have to hold all their columns, or
+// fetch them again and again.
+func (p *Plan) plansItself(u *dedup.Unit) bool { return p.comparison() != nil && u.IsJoined() }
+
+func stepsOf(u *dedup.Unit) func() []readplan.Step {
+	return func() []readplan.Step { return dedup.Steps([]*dedup.Unit{u}) }
+}
+
+// readUnitAhead is ReadAhead for a unit that plans itself. Attributes with a column are left to readingAhead.
+func (p *Plan) readUnitAhead(ctx context.Context, u *dedup.Unit) (_ context.Context, end func()) {
+	needs := p.rowNeeds()
+	needs.Wide, needs.Overflow = true, true
+	return readplan.Begin(readplan.Without(ctx), readplan.All, needs, stepsOf(u))
+}
+
+// attrsAhead is the number of attributes that compare() requests at once if no other plan has them.
+const attrsAhead = 32
+
+// readingAhead visits attributes while a plan announces the next few.
+func (u *comparedUnit) readingAhead(attrs []*traceql.Attr) iter.Seq[*traceql.Attr] {
+	visit := func(some []*traceql.Attr, yield func(*traceql.Attr) bool) bool {
+		var needs readplan.Needs
+		for _, a := range some {
+			needs.AddAttr(a)
+		}
+		outer := u.s.Context
+		ctx, end := readplan.Begin(outer, readplan.All, needs, stepsOf(u.unit))
+		defer end()
+		u.s.Context = ctx
+		defer func() { u.s.Context = outer }()
+		return !slices.ContainsFunc(some, func(a *traceql.Attr) bool { return !yield(a) })
+	}
+	return func(yield func(*traceql.Attr) bool) {
+		for some := range slices.Chunk(attrs, attrsAhead) {
+			if !visit(some, yield) {
+				return
+			}
+		}
+	}
+}
+
+func (p *Plan) needs() readplan.Needs {
+	n := p.rowNeeds()
+	if c := p.comparison(); c != nil {
+		c.addNeeds(&n)
+	}
+	return n
+}
+
+// rowNeeds is needs without the attributes that compare() counts.
+func (p *Plan) rowNeeds() (n readplan.Needs) {
 	n.Add(columnar.ScopeIntrinsic, columnar.KeyStart)
 	if p.weighted {
 		n.Add(columnar.ScopeIntrinsic, columnar.KeyTraceState)
@@ -58,7 +109,6 @@ func (p *Plan) needs() (n readplan.Needs) {
 		}
 		if f.comparison != nil {
 			n.AddExpr(f.expr.Selection.Expr)
-			f.comparison.addNeeds(&n)
 		}
 	}
 	return n

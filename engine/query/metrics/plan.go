@@ -234,6 +234,11 @@ func (p *Plan) evaluate(ctx context.Context, u *dedup.Unit, counter *comparisonC
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+	if p.plansItself(u) {
+		var end func()
+		ctx, end = p.readUnitAhead(ctx, u)
+		defer end()
+	}
 	s := p.scans.Get().(*eval.Scan)
 	defer p.scans.Put(s)
 	defer s.End()
@@ -285,7 +290,7 @@ func (p *Plan) runFunction(s *eval.Scan, u *dedup.Unit, i int, counter *comparis
 			counter = l.comparison.newCounter(p, len(comparedIntrinsics)+len(s.Info.Fields), s.Memory)
 			defer counter.finishResult(res)
 		}
-		return l.comparison.run(s, counter, p.extractPlace(u), find)
+		return l.comparison.run(s, counter, u, find)
 	}
 	rows, err := find()
 	if err != nil || rows.Empty() {

@@ -15,6 +15,7 @@ type Needs struct {
 	Tables     bool // Segment.Table
 	Services   bool // Segment.Table, only for service.name
 	Attributes bool // all attributes of spans
+	Overflow   bool // the attributes of spans that have no column
 	Spans      bool // Segment.Spans
 	Keys       bool // Info.Fields, where the metadata does not have them
 	// Wide marks a loop over so many attributes that their values would displace all others from a cache.
