@@ -46,7 +46,7 @@ func (s *FieldSet) Update(c *Columns) {
 	}
 	for i := range c.Attrs {
 		if c.Attrs[i].Len() > 0 { // columns are limited, so list all of them
-			s.fields[columnar.Field{Scope: columnar.ScopeSpan, Key: c.Attrs[i].Key, Type: c.Attrs[i].Type}] = struct{}{}
+			s.addColumnKey(c.Attrs[i].Attr)
 		}
 	}
 	s.addOverflow(&c.Fixed[ColOverflowKey], &c.Fixed[ColOverflowValue])
@@ -86,6 +86,14 @@ func (s *FieldSet) add(scope columnar.Scope, key string, t columnar.Type) {
 	}
 	n.fields, n.bytes = n.fields+1, n.bytes+len(key)
 	s.fields[f] = struct{}{}
+}
+
+// addColumnKey adds a span attribute whose key has a column, even beyond the limits. A query for such a key then need not
+// read the overflow list, however many other keys that has.
+func (s *FieldSet) addColumnKey(a Attr) {
+	if a.Type != columnar.Nil {
+		s.fields[columnar.Field{Scope: columnar.ScopeSpan, Key: a.Key, Type: a.Type}] = struct{}{}
+	}
 }
 
 // addBytes is add for a key in a reused buffer. It allocates only for new keys.

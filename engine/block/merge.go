@@ -472,6 +472,9 @@ func (m *merger) overflow() error {
 			if _, ok := m.out.attrs[a]; ok || p.seg.chunk(n).Nulls == p.seg.chunk(n).Values {
 				continue
 			}
+			if m.promoter.hasColumn([]byte(a.Key)) {
+				m.fields.addColumnKey(a)
+			}
 			err := p.seg.read(m.ctx, n, p.within, func(r *rawColumn) error {
 				c, dict := r.column()
 				w.overflow.addColumn(a, c, p.rowMap, dict)

@@ -88,6 +88,8 @@ type Meta struct {
 	// FieldsTruncated reports that span attributes are missing in Fields because there
 	// are too many. They are in the overflow list.
 	FieldsTruncated bool `json:"fields_truncated,omitempty"`
+	// ColumnKeysListed reports that truncated Fields still have every type of each key with a column.
+	ColumnKeysListed bool `json:"column_keys_listed,omitempty"`
 	// Replaces lists the blocks whose spans this one contains. Readers skip those
 	// blocks while they still exist.
 	Replaces []ID `json:"replaces,omitempty"`
@@ -218,6 +220,7 @@ func (m *Meta) Bytes() int64 { return m.DataBytes + m.ResourcesBytes }
 func (m *Meta) overflowIndex() *OverflowIndex {
 	// Earlier versions truncated Fields at maxFields without saying so.
 	x := &OverflowIndex{Fields: m.fields(), Truncated: m.FieldsTruncated || len(m.Fields) == maxFields, Split: map[Attr]bool{}}
+	x.columnKeysListed = m.ColumnKeysListed
 	for _, f := range m.Fields {
 		if f.Overflow && parseScope(f.Scope) == columnar.ScopeSpan {
 			x.Split[Attr{f.Key, parseType(f.Type)}] = true

@@ -63,6 +63,7 @@ func (p *promoter) promote(row uint32, key, raw []byte) bool {
 	a := Attr{Key: string(key), Type: TypeOf(&v)}
 	n, ok := p.columns[a]
 	if !ok {
+		p.fields.addColumnKey(a)
 		return false
 	}
 	cell, storable := [2]uint32{uint32(n), row}, p.list.storable(&v)

@@ -95,13 +95,15 @@ type OverflowIndex struct {
 	// Truncated reports that Fields lacks span attributes, so that any attribute may be in
 	// the overflow list.
 	Truncated bool
+
+	columnKeysListed bool // see Meta.ColumnKeysListed
 }
 
 // Types returns the types of the values that the overflow list may have for a span
 // attribute. hasColumn reports whether the segment has a column of a type.
 func (x *OverflowIndex) Types(key string, hasColumn func(columnar.Type) bool) iter.Seq[columnar.Type] {
 	return func(yield func(columnar.Type) bool) {
-		if x.Truncated {
+		if x.Truncated && (!x.columnKeysListed || !slices.ContainsFunc(columnTypes[:], hasColumn)) {
 			for _, t := range columnTypes {
 				if !yield(t) {
 					return

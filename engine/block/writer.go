@@ -147,7 +147,10 @@ func (o *output) finish(w *Writer, tables *tables, fields *FieldSet) (*Meta, err
 	m := new(o.meta) // a pointer into o would keep its buffers for as long as the block is known
 	m.Version, m.DataBytes, m.DataIndex = o.version(), tail.Size, tail.Index
 	m.DataIndexCRC = tail.Checksum
-	m.Fields, m.FieldsTruncated = fields.list(o.attrs), fields.truncated
+	for a := range o.attrs {
+		fields.addColumnKey(a)
+	}
+	m.Fields, m.FieldsTruncated, m.ColumnKeysListed = fields.list(o.attrs), fields.truncated, fields.truncated
 	m.sumGroups()
 	if err = tables.write(filepath.Join(o.dir, ResourcesName), w.enc, m); err != nil {
 		return nil, err

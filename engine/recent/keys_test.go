@@ -329,3 +329,49 @@ func TestCompareKeysOfServices(t *testing.T) {
 		t.Run(place, func(t *testing.T) { reference.CheckCompare(t, sources, req, 10_000) })
 	}
 }
+
+// Beyond the keys that a block lists, a key with a column is still read without the overflow list, unless that has
+// values of it.
+func TestColumnKeysSpareTheOverflowList(t *testing.T) {
+	var b trace.Builder
+	b.SetResource(&trace.Group{})
+	b.SetScope(&trace.Group{})
+	others := []trace.Value{trace.IntValue(1), trace.BytesValue([]byte("x")), trace.StringValue([]byte("\xff"))}
+	for i, v := range others {
+		s := trace.Span{TraceID: trace.ID{9, byte(i)}, SpanID: trace.SpanID{1}, Start: 1e18, End: 1e18 + 1}
+		s.Attrs = []trace.Attr{{Key: []byte("late"), Value: v}}
+		b.AddSpan(&s)
+	}
+	dir := t.TempDir()
+	seal := func(otlp ...[]byte) *block.Block {
+		cols, err := NewColumns(bytes.Join(otlp, nil))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return sealed(t, dir, cols, block.WriterOptions{})
+	}
+	plain, mixed := seal(spansWithKeys(0, 1000, 30)), seal(spansWithKeys(30_000, 1000, 30), b.Append(nil))
+	if got := plain.Segments()[0].Columns(nil, columnar.ScopeSpan, "late"); len(got) != 1 {
+		t.Errorf("got %d columns for a key of strings, want 1", len(got))
+	}
+	w, err := block.NewWriter(block.WriterOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer w.Close()
+	options, inputs := block.MergeOptions{Tenant: "t", ID: "merged"}, []*block.Block{plain, mixed}
+	if _, err := w.Merge(t.Context(), filepath.Join(dir, "t", "merged"), inputs, options); err != nil {
+		t.Fatal(err)
+	}
+	merged, err := block.Open(t.Context(), folder{dir: dir}, "t", "merged", block.OpenOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for in, texts := range map[*block.Block]int{mixed: 501, merged: 1001} {
+		for typ, want := range map[columnar.Type]int{columnar.String: texts, columnar.Int: 1, columnar.Other: 1} {
+			if got := countValues(t, in.Segments()[0], "late", typ); got != want || !in.Meta().FieldsTruncated {
+				t.Errorf("block %s: got %d values of type %v, want %d, and truncated fields", in.Name(), got, typ, want)
+			}
+		}
+	}
+}
