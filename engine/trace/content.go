@@ -16,10 +16,10 @@ type Content = uint32
 type Origin struct{ resource, scope uint64 }
 
 // SetResource sets the encoded Resource message.
-func (o *Origin) SetResource(raw []byte) { o.resource = hashMessage(raw, msgResource) }
+func (o *Origin) SetResource(raw []byte) { o.resource = hashMessage(raw, msgResource, 1) }
 
 // SetScope sets the encoded InstrumentationScope message.
-func (o *Origin) SetScope(raw []byte) { o.scope = hashMessage(raw, msgScope) }
+func (o *Origin) SetScope(raw []byte) { o.scope = hashMessage(raw, msgScope, 1) }
 
 // Content returns the hash of a span from this origin.
 func (o *Origin) Content(s *Span) Content {
@@ -37,7 +37,7 @@ func (o *Origin) Content(s *Span) Content {
 		h = hashBytes(s.StatusMessage, hashBytes(s.TraceState, h))
 	}
 	if len(s.Events)+len(s.Links) > 0 {
-		h = combine(h, hashMessage(s.Events, msgSpan)+hashMessage(s.Links, msgSpan))
+		h = combine(h, hashMessage(s.Events, msgSpan, 1)+hashMessage(s.Links, msgSpan, 1))
 	}
 	return max(1, Content(h^h>>32))
 }
@@ -89,7 +89,7 @@ func hashValue(v *Value, h uint64) uint64 {
 	case KindBool, KindInt, KindDouble:
 		return combine(uint64(v.Int), h)
 	case KindMap:
-		return combine(hashMessage(v.Bytes, msgKeyValueList), h)
+		return combine(hashMessage(v.Bytes, msgKeyValueList, checked), h)
 	case KindArray:
 		return hashArray(v.Bytes, h)
 	}
@@ -110,7 +110,7 @@ func hashArray(b []byte, h uint64) uint64 {
 			return hashBytes(b, h)
 		}
 		element = Value{}
-		if _, bad := decodeAny(f.b, &element, 1); bad == nil && f.tag == 1<<3|wireBytes {
+		if _, bad := decodeAny(f.b, &element, checked); bad == nil && f.tag == 1<<3|wireBytes {
 			h = hashValue(&element, h)
 		}
 	}
@@ -118,7 +118,7 @@ func hashArray(b []byte, h uint64) uint64 {
 }
 
 // hashMessage hashes the known fields of a message in any order. Zero values count as absent.
-func hashMessage(b []byte, m msgID) (sum uint64) {
+func hashMessage(b []byte, m msgID, depth int) (sum uint64) {
 	var f field
 	var attr Attr
 	for i := 0; i < len(b); i = f.end {
@@ -129,11 +129,11 @@ func hashMessage(b []byte, m msgID) (sum uint64) {
 		case info == nil || info.typ == typeFixed32 || info.sub == msgEntityRef: // fixed32: the flags of a link
 		case info.sub == msgKeyValue:
 			attr = Attr{}
-			if _, bad := decodeAttr(f.b, &attr, 1); bad == nil {
+			if _, bad := decodeAttr(f.b, &attr, depth); bad == nil {
 				sum += hashAttr(&attr)
 			}
 		case info.typ == typeMessage:
-			sum += combine(hashMessage(f.b, info.sub), f.tag)
+			sum += combine(hashMessage(f.b, info.sub, depth), f.tag)
 		case f.v != 0 || len(f.b) > 0:
 			sum += combine(hashBytes(f.b, combine(f.v, f.tag)), 0)
 		}

@@ -185,9 +185,16 @@ func lookup(m msgID, num int) *fieldInfo {
 	return nil
 }
 
+// checked is the depth for the parts of a decoded value, which are not validated again. Otherwise a walk through nested
+// maps would validate each once for every map around it.
+const checked = -1
+
 // check validates message m and all nested messages. depth is the number of
 // AnyValues around it. utf8ok is false when a string is not UTF-8.
 func check(b []byte, m msgID, depth int) (utf8ok bool, bad *MalformedError) {
+	if depth < 0 {
+		return true, nil
+	}
 	if m == msgAnyValue {
 		if depth++; depth > MaxDepth {
 			return false, &MalformedError{Problem: problemDepth}
