@@ -3,6 +3,7 @@ package block
 import (
 	"bytes"
 	"cmp"
+	"maps"
 	"slices"
 	"unicode/utf8"
 
@@ -36,6 +37,15 @@ type keyCount struct{ fields, bytes int }
 
 func (s *FieldSet) reset() {
 	*s = FieldSet{fields: make(map[columnar.Field]struct{}, 128), overflow: map[Attr]int{}}
+}
+
+// clone returns a copy, which is empty if s is nil.
+func (s *FieldSet) clone() (c FieldSet) {
+	if s != nil {
+		c = *s
+		c.fields, c.overflow = maps.Clone(s.fields), maps.Clone(s.overflow)
+	}
+	return c
 }
 
 // Update adds the fields that c gained since the previous call with the same

@@ -11,6 +11,9 @@ import (
 type SealOptions struct {
 	Tenant, ID        string
 	Created, Received time.Time // see [Meta]
+	// Fields spares collecting the keys again if the caller has a set that is up to date with the columns. Seal does not
+	// change it.
+	Fields *FieldSet
 }
 
 // Seal sorts the columns and writes them as a block to dir, a folder that must not
@@ -21,7 +24,7 @@ func (w *Writer) Seal(dir string, c *Columns, o SealOptions) (*Meta, error) {
 	if err != nil {
 		return nil, err
 	}
-	m, err := w.seal(out, c)
+	m, err := w.seal(out, c, o.Fields)
 	if err != nil {
 		out.abort()
 		return nil, err
@@ -29,7 +32,7 @@ func (w *Writer) Seal(dir string, c *Columns, o SealOptions) (*Meta, error) {
 	return m, nil
 }
 
-func (w *Writer) seal(out *output, c *Columns) (*Meta, error) {
+func (w *Writer) seal(out *output, c *Columns, known *FieldSet) (*Meta, error) {
 	c, err := c.withContent()
 	if err != nil {
 		return nil, err
@@ -47,7 +50,7 @@ func (w *Writer) seal(out *output, c *Columns) (*Meta, error) {
 	if err := w.sealFixed(out, c, rows, serviceDict); err != nil {
 		return nil, err
 	}
-	w.fields.reset()
+	w.fields = known.clone()
 	w.fields.Update(c)
 	if err := w.sealAttrs(out, c, rows); err != nil {
 		return nil, err

@@ -120,6 +120,7 @@ func (s *Store) seal(tenantID string, c *cutHead) (*localBlock, error) {
 	var m *block.Meta
 	err := writers.with(&s.cfg, func(w *block.Writer) (err error) {
 		o := block.SealOptions{Tenant: tenantID, ID: c.id, Created: s.cfg.Now(), Received: time.Unix(0, received)}
+		o.Fields = &c.head.summary.set
 		m, err = w.Seal(tmp, c.cols, o)
 		return err
 	})
