@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/query/budget"
@@ -72,5 +73,24 @@ func TestCompareShortensHugeLabels(t *testing.T) {
 				t.Errorf("kind %d in %s: got the counts %v, want 1, 3 and 5", kind, place, counts)
 			}
 		}
+	}
+}
+
+func TestCompareBoundsLongKeys(t *testing.T) {
+	var b trace.Builder
+	b.SetResource(querytest.Service("db"))
+	b.SetScope(&trace.Group{})
+	for i := range 5000 {
+		s := trace.Span{TraceID: trace.ID{1, byte(i >> 8), byte(i)}, SpanID: trace.SpanID{1}, Start: 1e18, End: 1e18}
+		s.Attrs = []trace.Attr{{Key: fmt.Appendf(nil, "query.%02000d", i), Value: trace.IntValue(1)}}
+		b.AddSpan(&s)
+	}
+	req := metrics.Request{Query: "{ } | compare({ status = error })", Start: 1e18 - 1, End: 1e18 + 1, Instant: true}
+	r, err := metrics.Run(t.Context(), placesOfText(t, [][]byte{b.Append(nil), nil})["block"], req)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := strings.Join(r.Partial, "; "), "8 MiB of keys"; !strings.Contains(got, want) {
+		t.Errorf("got the gaps %q, want %q", got, want)
 	}
 }

@@ -40,6 +40,8 @@ func (a *Attr) String() string {
 	return "parent." + quoteName(a.Name)
 }
 
+var nameEscapes = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
+
 // quoteName quotes names that would not parse unquoted.
 func quoteName(name string) string {
 	bare := name != "" && attrRun(name) == name && !(name[0] >= '0' && name[0] <= '9')
@@ -49,7 +51,7 @@ func quoteName(name string) string {
 	if bare {
 		return name
 	}
-	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(name) + `"`
+	return `"` + nameEscapes.Replace(name) + `"`
 }
 
 // FieldString returns the canonical text of an expression.

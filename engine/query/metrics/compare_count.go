@@ -23,10 +23,11 @@ type comparisonCounter struct {
 	recount map[comparedGroup]*valueSet // see comparison
 	keep    int                         // values of a group that get a series
 	memory  *budget.Budget
-	omitted atomic.Bool // there were more than maxComparedAttrs attributes
+	omitted atomic.Bool // there were too many attributes
 
 	mu       sync.Mutex
 	attrs    map[string]*[len(sides)]groupCounts
+	names    keyCount // of attrs
 	tallies  []*Tally
 	settler  settler
 	tallied  int   // at least the values in tallies
@@ -49,9 +50,19 @@ type comparisonCounter struct {
 // values again, so the lower this is, the more often each is sorted.
 const maxUnsettled = 3 * maxTallied
 
-// maxComparedAttrs bounds the memory of a counter if the keys of spans contain IDs. Beyond it, only attributes that are
-// frequent enough for a column are added.
-const maxComparedAttrs = 50_000
+// These limits bound the memory of compare() if the keys of spans contain IDs or text. Beyond them, only attributes that
+// are frequent enough for a column are added.
+const (
+	maxComparedAttrs    = 50_000
+	maxComparedKeyBytes = 8 << 20
+)
+
+// keyCount counts distinct keys.
+type keyCount struct{ keys, bytes int }
+
+func (n *keyCount) add(key string) { n.keys, n.bytes = n.keys+1, n.bytes+len(key) }
+
+func (n keyCount) isFull() bool { return n.keys >= maxComparedAttrs || n.bytes >= maxComparedKeyBytes }
 
 // groupCounts holds the counts of an attribute on one side.
 type groupCounts struct {
@@ -95,7 +106,7 @@ type unlabelledSeries struct {
 func (c *comparisonCounter) add(a *extractedAttr, in countedRows) (unlabelled []unlabelledSeries, _ error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if a.overflowed && len(c.attrs) >= maxComparedAttrs && c.attrs[a.name] == nil {
+	if a.overflowed && c.names.isFull() && c.attrs[a.name] == nil {
 		c.omitted.Store(true)
 		return nil, nil
 	}
@@ -109,7 +120,8 @@ func (c *comparisonCounter) add(a *extractedAttr, in countedRows) (unlabelled []
 	}
 	c.limit(groups)
 	series := int64(c.series) * (sizeSeries + 2*eval.SizeAttribute + 8*int64(c.p.v.n))
-	return unlabelled, c.memory.Set(series + c.labels + int64(2*sizeTally*len(c.attrs)+sizeTallied*c.tallied))
+	attrs := 2*sizeTally*c.names.keys + c.names.bytes
+	return unlabelled, c.memory.Set(series + c.labels + int64(attrs+sizeTallied*c.tallied))
 }
 
 func (c *comparisonCounter) groupsOf(attr string) *[len(sides)]groupCounts {
@@ -125,6 +137,7 @@ func (c *comparisonCounter) groupsOf(attr string) *[len(sides)]groupCounts {
 		g.skipped = c.recount != nil && g.only == nil
 	}
 	c.attrs[attr] = groups
+	c.names.add(attr)
 	return groups
 }
 
@@ -305,7 +318,8 @@ func (c *comparisonCounter) finishResult(r *Result) {
 	c.finish(&r.Functions[0])
 	if c.omitted.Load() {
 		r.AddGaps(gap.New(gap.Rare,
-			"compare() leaves out rare attributes, because the spans have more than %d keys", maxComparedAttrs))
+			"compare() leaves out rare attributes, because the spans have more than %d keys, or %d MiB of keys",
+			maxComparedAttrs, maxComparedKeyBytes>>20))
 	}
 }
 

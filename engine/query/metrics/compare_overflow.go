@@ -15,7 +15,8 @@ type overflowExtract struct {
 	attrs []*namedAttr
 	ends  []uint32 // of each attribute in cells
 	cells []overflowCell
-	// omitted says that the rows have more than maxComparedAttrs attributes, and the others are missing.
+	keys  keyCount
+	// omitted says that the rows have too many attributes, and the others are missing.
 	omitted bool
 
 	// By value. The label of a long one is empty.
@@ -32,12 +33,14 @@ type namedAttr struct {
 type overflowCell struct{ place, value uint32 }
 
 func (o *overflowExtract) size() int {
-	const sizeAttr = 32 // the extracts of one query share the names
-	return sizeAttr*len(o.attrs) + 8*len(o.cells) + 12*len(o.fingerprints) + len(o.labels.Arena)
+	const sizeAttr, usualKey = 32, 64 // the extracts of one query share most names, but long ones hardly repeat
+	names := 2 * max(0, o.keys.bytes-usualKey*o.keys.keys)
+	return sizeAttr*len(o.attrs) + names + 8*len(o.cells) + 12*len(o.fingerprints) + len(o.labels.Arena)
 }
 
 // overflowReader reads overflow extracts, and reuses its memory.
 type overflowReader struct {
+	names   keyCount                // of named
 	named   map[string]*namedAttr   // by key
 	keys    map[string]*overflowKey // nil for one that is not wanted
 	order   []*overflowKey
@@ -67,7 +70,8 @@ type keyedCell struct {
 func (r *overflowReader) read(
 	x *extractor, c *comparison, list columnar.Overflower, except []string,
 ) (_ *overflowExtract, others []*traceql.Attr, _ error) {
-	if r.named == nil || len(r.named) > maxComparedAttrs {
+	if r.named == nil || r.names.isFull() {
+		r.names = keyCount{}
 		r.named, r.keys, r.values = map[string]*namedAttr{}, map[string]*overflowKey{}, map[uint64]uint32{}
 	}
 	clear(r.keys)
@@ -104,7 +108,7 @@ func (r *overflowReader) read(
 
 // addKey returns nil if the extract has too many keys.
 func (r *overflowReader) addKey(o *overflowExtract, key []byte) *overflowKey {
-	if len(r.order) == maxComparedAttrs {
+	if o.keys.isFull() {
 		o.omitted = true
 		return nil
 	}
@@ -112,7 +116,9 @@ func (r *overflowReader) addKey(o *overflowExtract, key []byte) *overflowKey {
 	if a == nil {
 		a = &namedAttr{Attr: traceql.Attr{Scope: traceql.ScopeSpan, Name: string(key)}}
 		a.name, r.named[a.Name] = a.String(), a
+		r.names.add(a.Name)
 	}
+	o.keys.add(a.Name)
 	k := &overflowKey{attr: a}
 	r.keys[a.Name], r.order = k, append(r.order, k)
 	return k
