@@ -98,8 +98,8 @@ func (s *FieldSet) add(scope columnar.Scope, key string, t columnar.Type) {
 	s.fields[f] = struct{}{}
 }
 
-// addColumnKey adds a span attribute whose key has a column, even beyond the limits. A query for such a key then need not
-// read the overflow list, however many other keys that has.
+// addColumnKey adds a span attribute whose key has a column, even beyond the limits. A query for such a key then
+// need not read the overflow list, however many other keys that has.
 func (s *FieldSet) addColumnKey(a Attr) {
 	if a.Type != columnar.Nil {
 		s.fields[columnar.Field{Scope: columnar.ScopeSpan, Key: a.Key, Type: a.Type}] = struct{}{}

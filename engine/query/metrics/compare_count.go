@@ -50,8 +50,8 @@ type comparisonCounter struct {
 // values again, so the lower this is, the more often each is sorted.
 const maxUnsettled = 3 * maxTallied
 
-// These limits bound the memory of compare() if the keys of spans contain IDs or text. Beyond them, only attributes that
-// are frequent enough for a column are added.
+// These limits bound the memory of compare() if the keys of spans contain IDs or text. Beyond them, only attributes
+// that are frequent enough for a column are added.
 const (
 	maxComparedAttrs    = 50_000
 	maxComparedKeyBytes = 8 << 20

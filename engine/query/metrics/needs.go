@@ -69,11 +69,10 @@ func (u *comparedUnit) readingAhead(attrs []*traceql.Attr) iter.Seq[*traceql.Att
 		for _, a := range some {
 			needs.AddAttr(a)
 		}
-		outer := u.s.Context
-		ctx, end := readplan.Begin(outer, readplan.All, needs, stepsOf(u.unit))
+		defer func(outer context.Context) { u.s.Context = outer }(u.s.Context)
+		var end func()
+		u.s.Context, end = readplan.Begin(u.s.Context, readplan.All, needs, stepsOf(u.unit))
 		defer end()
-		u.s.Context = ctx
-		defer func() { u.s.Context = outer }()
 		return !slices.ContainsFunc(some, func(a *traceql.Attr) bool { return !yield(a) })
 	}
 	return func(yield func(*traceql.Attr) bool) {

@@ -98,8 +98,8 @@ func (p *Plan) Reach(ctx context.Context, step int) {
 	}
 }
 
-// inUse reports whether a thread is at a step that needs a request. If the cache had to hold its bytes, a step with more
-// than the cache would be fetched again for each of its columns.
+// inUse reports whether a thread is at a step that needs a request. If the cache had to hold its bytes, a step with
+// more than the cache would be fetched again for each of its columns.
 func (p *Plan) inUse(q *request) bool {
 	for _, step := range p.at {
 		if q.first <= step && step <= q.last {

@@ -80,8 +80,8 @@ type Thread *byte
 
 type threadKey struct{}
 
-// WithThread returns a context for the reads of one goroutine. Storage keeps the bytes of the step that it is at, however
-// far the others are ahead.
+// WithThread returns a context for the reads of one goroutine. Storage keeps the bytes of the step that it is at,
+// however far the others are ahead.
 func WithThread(ctx context.Context) context.Context {
 	return context.WithValue(ctx, threadKey{}, Thread(new(byte)))
 }
