@@ -24,7 +24,8 @@ const inputCache = 8 << 20
 // stripeBytes returns the size of a stripe with which a merge takes about a tenth of the memory limit of the process.
 func stripeBytes(memoryLimit int64) int64 {
 	const least = 8 << 20 // smaller stripes would end the row groups of ordinary spans early
-	return min(max(memoryLimit/32, least), block.StripeBytes)
+	const most = 32 << 20 // larger ones take more memory and no less time
+	return min(max(memoryLimit/32, least), most)
 }
 
 // Merge writes the output of a job to the folder
