@@ -3,6 +3,7 @@ package budget
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync/atomic"
 )
 
@@ -106,6 +107,17 @@ func (b *Budget) Limit() int64 {
 		return 0
 	}
 	return b.max.Load()
+}
+
+// HasRoom reports whether Take would grant n bytes now.
+func (b *Budget) HasRoom(n int64) bool {
+	if b == nil {
+		return true
+	}
+	if limit := b.max.Load(); limit > 0 && b.used.Load()+n > limit {
+		return false
+	}
+	return !slices.ContainsFunc(b.parents, func(parent *Budget) bool { return !parent.HasRoom(n) })
 }
 
 // Refused returns how often the limit was exceeded. Only budgets created by [New] count this.

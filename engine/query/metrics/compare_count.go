@@ -47,7 +47,7 @@ type comparisonCounter struct {
 }
 
 // maxUnsettled bounds the values in the tallies of a counter, with repeats. Settling sorts up to maxTallied earlier
-// values again, so the lower this is, the more often each is sorted.
+// values again, so the lower this is, the more often each is sorted. A query that is short of memory settles earlier.
 const maxUnsettled = 3 * maxTallied
 
 // These limits bound the memory of compare() if the keys of spans contain IDs or text. Beyond them, only attributes
@@ -287,7 +287,7 @@ func (c *comparisonCounter) limit(groups *[len(sides)]groupCounts) {
 			}
 		}
 	}
-	if c.tallied > maxUnsettled {
+	if c.tallied > maxUnsettled || c.tallied > 2*maxTallied && !c.memory.HasRoom(sizeTallied*maxUnsettled) {
 		limitTallies(&c.settler, c.tallies)
 		c.tallied = talliedValues(c.tallies)
 	}

@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/ringctl/ringctl/engine/query/budget"
 )
 
 const frequent = 0xABCDEF0123456789
@@ -83,13 +85,15 @@ func TestTallyAgainstMap(t *testing.T) {
 	}
 }
 
-// A counter shortens its tallies less often than a merge of results does, and ends with the same ones.
+// A counter shortens its tallies less often than a merge of results does, stays within its memory, and
+// ends with the same ones.
 func TestCounterBeyondItsLimit(t *testing.T) {
 	p, err := Prepare(Request{Query: "{ } | compare({ true })", End: 1, Instant: true, Tally: true})
 	if err != nil {
 		t.Fatal(err)
 	}
-	counter, random := p.comparison().newCounter(p, 0, nil), rand.New(rand.NewPCG(1, 2))
+	little := budget.New(0, "").Query(sizeTallied*maxUnsettled, "limit")
+	counter, random := p.comparison().newCounter(p, 0, little), rand.New(rand.NewPCG(1, 2))
 	var merged, counted FunctionResult
 	for range 7 {
 		a, unit := &extractedAttr{name: "many"}, &Tally{Side: sides[0], Attr: "many"}
