@@ -62,7 +62,7 @@ func (p *Plan) readUnitAhead(ctx context.Context, u *dedup.Unit) (_ context.Cont
 // attrsAhead is the number of attributes that compare() requests at once if no other plan has them.
 const attrsAhead = 32
 
-// readingAhead visits attributes while a plan announces the next few.
+// readingAhead yields each attribute. The first missing column fetches those of attrsAhead attributes together.
 func (u *comparedUnit) readingAhead(attrs []*traceql.Attr) iter.Seq[*traceql.Attr] {
 	visit := func(some []*traceql.Attr, yield func(*traceql.Attr) bool) bool {
 		var needs readplan.Needs
