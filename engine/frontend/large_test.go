@@ -77,9 +77,12 @@ func TestSlowClientReadsBeyondTheTimeout(t *testing.T) {
 	}
 }
 
-// compare() shows a choice of attributes anyway, so leaving out rare ones needs no permission for partial results.
-func TestRareAttributesAreNoError(t *testing.T) {
-	for code, want := range map[gap.Code]int{gap.Rare: http.StatusOK, gap.Unreadable: http.StatusServiceUnavailable} {
+func TestStatusOfRefusedGaps(t *testing.T) {
+	for code, want := range map[gap.Code]int{
+		gap.Rare:       http.StatusOK,                  // compare() shows a choice of attributes anyway
+		gap.Limit:      http.StatusUnprocessableEntity, // clients retry a 503
+		gap.Unreadable: http.StatusServiceUnavailable,
+	} {
 		found := query.Response{Metrics: manySeries(1)}
 		found.Metrics.AddGaps(gap.New(code, "the reason"))
 		target := "/api/metrics/query?q={}|rate()&" + partialParam + "=false"

@@ -37,14 +37,18 @@ func (s *session) showsPartial() { s.refusePartial = s.refusePartial && s.choseP
 
 // checkComplete returns an error for a partial result that the client must not get.
 func (s *session) checkComplete(r *result) error {
-	missing := r.missing()
-	if !s.refusePartial || !slices.ContainsFunc(r.AllGaps(), func(g gap.Gap) bool { return g.Code != gap.Rare }) {
+	missing, gaps := r.missing(), r.AllGaps()
+	if !s.refusePartial || !slices.ContainsFunc(gaps, func(g gap.Gap) bool { return g.Code != gap.Rare }) {
 		return nil
 	}
 	s.countPartial(missing)
-	return status.Errorf(codes.Unavailable,
-		"the result would be partial; retry, or accept that with %s=true or the override read.allow_partial_results. Missing: %s",
-		partialParam, joinMissing(missing))
+	code, advice := codes.Unavailable, "retry"
+	if slices.ContainsFunc(gaps, func(g gap.Gap) bool { return g.Code == gap.Limit }) { // a retry would reach it again
+		code, advice = codes.ResourceExhausted, "narrow the query"
+	}
+	return status.Errorf(code,
+		"the result would be partial; %s, or accept that with %s=true or the override read.allow_partial_results. "+
+			"Missing: %s", advice, partialParam, joinMissing(missing))
 }
 
 // maxMissing bounds the text that names missing data in a header or an error.
