@@ -28,6 +28,7 @@ type Plan struct {
 	waiting []request // by first step
 	held    []request
 	bytes   int64       // of held
+	bulk    int64       // bytes of all requests with Range.Bulk so far
 	at      map[any]int // the step of each thread
 }
 
@@ -44,7 +45,11 @@ func (r *Reader) NewPlan() *Plan { return &Plan{r: r, at: map[any]int{}} }
 // Add joins the ranges that are not cached and adds them to the plan. It reorders the slice.
 func (p *Plan) Add(ranges []Planned) {
 	ranges = slices.DeleteFunc(ranges, func(x Planned) bool { return x.size() <= 0 || p.r.Has(x.Range) })
-	p.waiting = append(p.waiting, join(ranges)...)
+	for _, q := range join(ranges) {
+		if p.waiting = append(p.waiting, q); q.Bulk {
+			p.bulk += q.size()
+		}
+	}
 	slices.SortStableFunc(p.waiting, func(a, b request) int { return cmp.Compare(a.first, b.first) })
 }
 
@@ -93,6 +98,9 @@ func (p *Plan) Reach(ctx context.Context, step int) {
 			q.last = step
 		}
 		q.extent = p.r.acquire(ctx, q.Range)
+		if p.bulk > p.r.cfg.bulkBytes() {
+			p.r.pass(q.extent)
+		}
 		p.held = append(p.held, q)
 		p.account(q.size())
 	}

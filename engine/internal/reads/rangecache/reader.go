@@ -69,6 +69,7 @@ type Reader struct {
 	extents rangeSet[*extent]
 	idle    lru.Map[*extent, struct{}] // the listed extents without users; all are loaded
 	bulk    lru.Map[*extent, struct{}] // the same for those with Range.Bulk
+	passing lru.Map[*extent, struct{}] // the same for bulk of a scan that is larger than the room for it
 	damaged map[string]time.Time       // folders that Forget was called for
 }
 
@@ -81,8 +82,9 @@ type extent struct {
 	err    error
 
 	// Guarded by Reader.mu.
-	users  int
-	listed bool // in Reader.extents
+	users   int
+	listed  bool // in Reader.extents
+	passing bool // see Reader.passing
 }
 
 func (e *extent) bounds() Range { return e.Range }
@@ -101,7 +103,11 @@ const extentOverhead = 512
 
 // bulkBytes returns the part of the memory for bulk: an eighth, or more of a small cache, so that it has room for
 // the chunks that are being evaluated.
-func (c *Config) bulkBytes() int64 { return max(c.MemoryBytes/8, min(c.MemoryBytes*3/4, 32<<20)) }
+func (c *Config) bulkBytes() int64 { return max(c.MemoryBytes/8, c.passingBytes()) }
+
+// passingBytes returns the part of bulkBytes for a scan that does not fit. The next scan would find nothing of it
+// anyway: its end displaces its start. So it keeps only the chunks that threads may be about to evaluate.
+func (c *Config) passingBytes() int64 { return min(c.MemoryBytes*3/4, 32<<20) }
 
 // New returns a reader.
 func New(store Store, cfg Config) *Reader {
@@ -217,19 +223,41 @@ func (r *Reader) release(e *extent) {
 	if e.listed {
 		r.queueOf(e).Put(e, struct{}{}, e.size()+extentOverhead)
 	}
-	for r.bulk.Size() > r.cfg.bulkBytes() {
-		r.drop(r.bulk.Oldest())
+	r.evict(e.passing)
+}
+
+// evict keeps the extents without users within their limits. Bulk gives way to a scan only while that passes.
+func (r *Reader) evict(scanning bool) {
+	for r.passing.Size() > r.cfg.passingBytes() {
+		r.drop(r.passing.Oldest())
 	}
-	for r.idle.Size()+r.bulk.Size() > r.cfg.MemoryBytes {
+	for r.bulk.Size()+r.passing.Size() > r.cfg.bulkBytes() {
+		if scanning || r.passing.Len() == 0 {
+			r.drop(r.bulk.Oldest())
+		} else {
+			r.drop(r.passing.Oldest())
+		}
+	}
+	for r.idle.Size()+r.bulk.Size()+r.passing.Size() > r.cfg.MemoryBytes {
 		r.drop(r.idle.Oldest())
 	}
 }
 
 func (r *Reader) queueOf(e *extent) *lru.Map[*extent, struct{}] {
-	if e.Bulk {
+	switch {
+	case e.passing:
+		return &r.passing
+	case e.Bulk:
 		return &r.bulk
 	}
 	return &r.idle
+}
+
+// pass marks an extent that the caller holds as one of a scan that does not fit.
+func (r *Reader) pass(e *extent) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	e.passing = e.Bulk
 }
 
 // drop hides an extent from later reads. Its users keep it.

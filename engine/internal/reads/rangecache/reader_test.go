@@ -269,3 +269,32 @@ func TestBulkDisplacesOnlyBulk(t *testing.T) {
 		s.wantRequests(t, 1)
 	})
 }
+
+func TestLargeScanPassesTheCache(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const size = 4 << 20
+		s := newStore(40 * size)
+		r := New(s, Config{MemoryBytes: 8 * 25 * size, AheadBytes: 8 * size})
+		scan := func(from, to int64) {
+			var ranges []Planned
+			for n := from; n < to; n++ {
+				ranges = append(ranges, Planned{Range{Name: object, Start: n * size, End: (n + 1) * size, Bulk: true}, int(n)})
+			}
+			p := r.NewPlan()
+			defer p.Close()
+			p.Add(ranges)
+			for n := from; n < to; n++ {
+				p.Reach(t.Context(), int(n))
+				s.check(t, r, n*size, (n+1)*size)
+			}
+		}
+		scan(0, 10)
+		scan(10, 40)
+		s.wantRequests(t, 40)
+		if got := r.bulk.Size() + r.passing.Size(); got > 18*size {
+			t.Errorf("got %d MiB in the cache, want at most 40 of the small scan and 32 of the large one", got>>20)
+		}
+		scan(0, 10)
+		s.wantRequests(t, 0)
+	})
+}
