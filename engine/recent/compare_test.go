@@ -12,6 +12,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/executor"
 	"github.com/ringctl/ringctl/engine/query/metrics"
@@ -134,4 +135,37 @@ func compareOn(t *testing.T, sources []columnar.Source, req metrics.Request, thr
 		t.Fatal(err)
 	}
 	return querytest.Series(t, plan, result)
+}
+
+// The second pass needs the text of a few values. It reads their pages, and not the column again.
+func TestCompareReadsLongLabelsFromTheirPages(t *testing.T) {
+	r, dir := rand.New(rand.NewSource(1)), t.TempDir()
+	cols, err := NewColumns(slices.Concat(spansWithText(30_000, func(s *trace.Span, _ trace.Value) {
+		text := make([]byte, 1000)
+		for i := range text {
+			text[i] = byte('a' + r.Intn(26))
+		}
+		s.Attrs = []trace.Attr{{Key: []byte("note"), Value: trace.StringValue(text)}}
+	})...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	m := sealed(t, dir, cols, block.WriterOptions{GroupBytes: 4 << 20}).Meta()
+	bucket := &counted{folder: folder{dir: dir}}
+	ranges := rangecache.New(rangecache.StoreOf(bucket), rangecache.Config{MemoryBytes: 4 << 20, AheadBytes: 32 << 20})
+	b, err := block.Open(t.Context(), ranges, "t", m.ID, block.OpenOptions{Meta: m, Cache: block.NewCache(64 << 20)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	req := metrics.Request{Start: querytest.Epoch, End: querytest.Epoch + 60e9, Instant: true}
+	req.Query = `{ nestedSetParent < 0 } | compare({ span.note > "m" }, 2)`
+	for range 2 { // the second run has only the labels to read
+		bucket.reads = nil
+		if got, err := metrics.Run(t.Context(), []columnar.Source{b}, req); err != nil || len(got.Partial) > 0 {
+			t.Fatalf("got %.50v, %v, want a complete result", got, err)
+		}
+	}
+	if got, most := bucket.bytes(), m.DataBytes/3; got == 0 || got > most {
+		t.Errorf("got %d bytes read of %d, want 1 to %d", got, m.DataBytes, most)
+	}
 }

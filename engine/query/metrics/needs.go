@@ -40,7 +40,63 @@ func (p *Plan) ReadAhead(ctx context.Context, units []*dedup.Unit) (_ context.Co
 		x, selected := p.extractPlace(u).recall()
 		return x != nil && selected == nil
 	}))
-	return ctx, func() { endSelection(); endAll(); endEvicted() }
+	ctx, endLabels := p.readLabelsAhead(ctx, units)
+	return ctx, func() { endLabels(); endSelection(); endAll(); endEvicted() }
+}
+
+// readLabelsAhead plans the reads of a second pass for labels that are too long for the extracts. They are in a few
+// pages, and the other plans would fetch their whole columns.
+func (p *Plan) readLabelsAhead(ctx context.Context, units []*dedup.Unit) (_ context.Context, end func()) {
+	c := p.comparison()
+	if c.recount == nil {
+		return ctx, func() {}
+	}
+	needs := readplan.Needs{Wide: true}
+	var steps []readplan.Step
+	planned := map[string]map[uint64]bool{} // fingerprints by attribute; a label is read once
+	for _, u := range units {
+		x, _ := p.extractPlace(u).recall()
+		if x == nil {
+			continue
+		}
+		rows := columnar.NewBitmap(u.Info().Rows)
+		for a, number := range c.unlabelled(x) {
+			if planned[a.name] == nil {
+				planned[a.name] = map[uint64]bool{}
+				needs.AddAttr(a.attr)
+			}
+			if f := a.fingerprints[number-1]; !planned[a.name][f] {
+				planned[a.name][f] = true
+				rows.Set(x.rows[a.place(number)])
+			}
+		}
+		if !rows.Empty() {
+			for _, step := range stepsOf(u)() {
+				steps = append(steps, readplan.Step{Segment: step.Segment, Rows: rows})
+			}
+		}
+	}
+	return readplan.Begin(ctx, readplan.All, needs, func() []readplan.Step { return steps })
+}
+
+// unlabelled yields the values of a second pass that an extract has without a label.
+func (c *comparison) unlabelled(x *extract) iter.Seq2[*extractedAttr, uint32] {
+	return func(yield func(*extractedAttr, uint32) bool) {
+		for _, a := range x.attrs {
+			labelled := a.labels.Len()
+			for _, side := range sides {
+				candidates := c.recount[comparedGroup{side, a.name}]
+				if candidates == nil {
+					continue
+				}
+				for _, number := range candidates.appendNumbers(nil, a.fingerprints[labelled:]) {
+					if !yield(a, uint32(labelled)+number) {
+						return
+					}
+				}
+			}
+		}
+	}
 }
 
 // plansItself reports whether a unit stays out of the plans of the query. compare() reads a joined unit from all its
