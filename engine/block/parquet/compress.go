@@ -131,7 +131,7 @@ func (c *compressor) appendSection(dst []byte, s section, src content, last bool
 	}
 	best, sample, gain := c.choices[s], c.sample, c.gain
 	if s.longText {
-		sample = max(sample, window/4) // repetitions lie far apart
+		sample = window / 4 // repetitions lie far apart
 		gain = min(gain, textGain)
 	}
 	best.left -= len(src.bytes)
