@@ -37,6 +37,7 @@ var layers = map[string]string{
 	"engine/query/internal/planner": evaluation,
 	"engine/internal/reads/lru":     "",
 	"engine/internal/checksum":      "",
+	"engine/internal/pause":         "internal/clock",
 	"engine/query/budget":           "", // memory of queries
 	"engine/query/eval":             "engine/trace engine/traceql engine/columnar engine/query/budget",
 	"engine/query/dedup":            evaluation + " engine/query/internal/planner",
@@ -205,8 +206,8 @@ var layers = map[string]string{
 }
 
 const (
-	// anywhere lists small packages without imports from this module, which every package may import.
-	anywhere = " engine/gap engine/internal/checksum engine/internal/reads/lru internal/backoff"
+	// anywhere lists small packages that know nothing of spans or rings, which every package may import.
+	anywhere = " engine/gap engine/internal/checksum engine/internal/reads/lru internal/backoff engine/internal/pause"
 
 	evaluation = "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval" +
 		" engine/internal/reads/readplan"

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/pause"
 	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -218,7 +219,7 @@ func (m *merger) writeStripe(rows int) error {
 	cuts := w.derived.cut(&w.o, m.rowBytes)
 	w.stripe.begin(w.enc, cuts)
 	for n := range ColOverflowKey {
-		if err := m.ctx.Err(); err != nil {
+		if err := pause.Point(m.ctx); err != nil {
 			return err
 		}
 		c, err := m.fixedColumn(n, rows)
@@ -237,7 +238,7 @@ func (m *merger) writeStripe(rows int) error {
 		order[n-FixedColumns] = a
 	}
 	for i, a := range order {
-		if err := m.ctx.Err(); err != nil {
+		if err := pause.Point(m.ctx); err != nil {
 			return err
 		}
 		c, err := m.attrColumn(a, FixedColumns+i, rows)

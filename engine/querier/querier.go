@@ -82,6 +82,9 @@ func (q *Querier) RunJob(ctx context.Context, job *query.Job) (*query.Response, 
 	return g.response(ctx)
 }
 
+// Busy reports whether a job runs or has just ended. Clients usually send the next one at once.
+func (q *Querier) Busy() bool { return q.slots.usedWithin(250 * time.Millisecond) }
+
 // open opens the sources that are evaluated here: local replicas, the blocks of the job, and the recent blocks if no other
 // replica reads them. Whole traces in boundary blocks are evaluated with the recent blocks.
 func (q *Querier) open(ctx context.Context, job *query.Job, plan *Plan) *executor.Query {

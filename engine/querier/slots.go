@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 )
 
 // slots bounds the jobs that run at once. Waiting tenants take turns, so that one with many jobs does not delay the others.
@@ -15,6 +16,7 @@ type slots struct {
 	used      map[string]int             // by tenant
 	waiting   map[string][]chan struct{} // by tenant, oldest first; each is closed when its slot is granted
 	order     []string                   // of the waiting tenants, next first
+	released  time.Time                  // when the last job ended
 }
 
 func newSlots(all, perTenant int) *slots {
@@ -60,7 +62,15 @@ func (s *slots) request(tenantID string) chan struct{} {
 func (s *slots) release(tenantID string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.released = time.Now()
 	s.put(tenantID)
+}
+
+// usedWithin reports whether a job runs, or has ended less than some time ago.
+func (s *slots) usedWithin(d time.Duration) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.used) > 0 || time.Since(s.released) < d
 }
 
 func (s *slots) put(tenantID string) {

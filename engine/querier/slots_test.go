@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 func granted(slot chan struct{}) bool {
@@ -103,4 +105,23 @@ func TestSlotsAreNeverExceeded(t *testing.T) {
 	if s.free != 3 || len(s.used)+len(s.waiting)+len(s.order) != 0 {
 		t.Errorf("at the end: %d free, %v, %v, %v", s.free, s.used, s.waiting, s.order)
 	}
+}
+
+func TestBusyLastsUntilTheNextQuery(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := New(Config{}, nil, nil, nil)
+		check := func(when string, want bool) {
+			if got := q.Busy(); got != want {
+				t.Errorf("%s: got busy %v, want %v", when, got, want)
+			}
+		}
+		check("before any job", false)
+		q.slots.request("t")
+		time.Sleep(time.Minute) // of the bubble
+		check("during a job", true)
+		q.slots.release("t")
+		check("right after it", true)
+		time.Sleep(time.Second)
+		check("a second later", false)
+	})
 }

@@ -9,9 +9,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/pause"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
@@ -156,8 +158,13 @@ func TestLongTextInOverflowAndMerges(t *testing.T) {
 	}
 	defer w.Close()
 	options := block.MergeOptions{Tenant: "t", ID: "merged", StripeBytes: 8 << 20}
-	if _, err := w.Merge(t.Context(), filepath.Join(dir, "t", options.ID), []*block.Block{whole}, options); err != nil {
+	chances := 0 // to give way to queries
+	ctx := pause.NewContext(t.Context(), func() bool { chances++; return false }, time.Minute)
+	if _, err := w.Merge(ctx, filepath.Join(dir, "t", options.ID), []*block.Block{whole}, options); err != nil {
 		t.Fatal(err)
+	}
+	if least := 5 * block.ColOverflowKey; chances < least {
+		t.Errorf("got %d chances to pause the merge, want one for each column of each stripe, at least %d", chances, least)
 	}
 	merged, err := block.Open(t.Context(), folder{dir: dir}, "t", options.ID, block.OpenOptions{})
 	if err != nil {

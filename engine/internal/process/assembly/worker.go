@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/backendworker"
 	"github.com/ringctl/ringctl/engine/compactor"
 	"github.com/ringctl/ringctl/engine/folderlock"
+	"github.com/ringctl/ringctl/engine/internal/pause"
 	"github.com/ringctl/ringctl/engine/internal/process/config"
 	"github.com/ringctl/ringctl/engine/membership"
 	"github.com/ringctl/ringctl/engine/ring"
@@ -64,9 +66,13 @@ func (e *Engine) openWorker() error {
 	if err != nil {
 		return err
 	}
-	e.services = append(e.services, service{config.TargetWorker, w.Run})
+	run := func(ctx context.Context) error { return w.Run(pause.NewContext(ctx, e.queriesNeedCores, c.Settle/2)) }
+	e.services = append(e.services, service{config.TargetWorker, run})
 	return nil
 }
+
+// queriesNeedCores reports whether merges should give way. With more cores, the one of a merge matters little.
+func (e *Engine) queriesNeedCores() bool { return e.querier != nil && queryThreads() <= 4 && e.querier.Busy() }
 
 // compactionRules returns the settings for all tenants.
 func compactionRules(cfg *config.Config) compactor.Config {
