@@ -116,12 +116,10 @@ func (l *loader) Span(raw []byte) error {
 
 func attrMap(attrs []trace.Attr) map[string]any {
 	m := map[string]any{}
-	for i := range attrs {
+	for i := len(attrs) - 1; i >= 0; i-- { // the first with a key counts, even if it is empty
 		k := string(attrs[i].Key)
-		if _, ok := m[k]; !ok {
-			if v := plain(&attrs[i].Value); v != nil {
-				m[k] = v
-			}
+		if m[k] = plain(&attrs[i].Value); m[k] == nil {
+			delete(m, k)
 		}
 	}
 	return m
