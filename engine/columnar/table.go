@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -134,6 +136,46 @@ func (t *Table) Value(i int, key string) trace.Value {
 	} else if v := t.Find(i, key); v != nil {
 		return *v
 	}
+	return found[0]
+}
+
+// Keys visits the attributes of some entries in order. i is the position in entries, and at tells [Table.ValueAt] where
+// the value is.
+func (t *Table) Keys(entries []uint32, visit func(i int, key []byte, at uint32)) {
+	var r trace.Resource
+	for i, entry := range entries {
+		if t.attrs != nil {
+			for at, a := range t.attrs[entry] {
+				visit(i, a.Key, uint32(at))
+			}
+			continue
+		}
+		raw, n := t.entry(int(entry)).Raw, 0
+		_ = trace.DecodeResource(raw, &r) // see NewResourceTable
+		for at := 0; n < len(r.Attrs); {
+			field, kind, size := protowire.ConsumeField(raw[at:])
+			if size < 0 {
+				break
+			}
+			if field == fieldAttributes && kind == protowire.BytesType {
+				visit(i, r.Attrs[n].Key, uint32(at))
+				n++
+			}
+			at += size
+		}
+	}
+}
+
+// fieldAttributes is the field of a Resource message with its attributes.
+const fieldAttributes = 1
+
+// ValueAt is Value without a search, for a key and a position from [Table.Keys].
+func (t *Table) ValueAt(entry, at uint32, key string) trace.Value {
+	if t.attrs != nil {
+		return t.attrs[entry][at].Value
+	}
+	var found [1]trace.Value
+	trace.FindResourceAttrs(t.entry(int(entry)).Raw[at:], []string{key}, found[:])
 	return found[0]
 }
 

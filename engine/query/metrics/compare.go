@@ -102,33 +102,52 @@ var (
 		traceql.TraceRootName, traceql.TraceRootService, traceql.InstrumentationName, traceql.InstrumentationVersion,
 	}
 	comparedScopes = map[columnar.Scope]traceql.Scope{
-		columnar.ScopeSpan:            traceql.ScopeSpan,
 		columnar.ScopeResource:        traceql.ScopeResource,
 		columnar.ScopeInstrumentation: traceql.ScopeInstrumentation,
 	}
 )
 
-// attrs lists the attributes and intrinsics to count in a segment. With an overflow list, those of spans are only the
-// ones with some keys.
-func (c *comparison) attrs(info *columnar.Info, overflow bool, keys []string) (out []*traceql.Attr) {
+// attrs lists the attributes and intrinsics to count in the rows of an extractor, and indexes its tables. With an
+// overflow list, those of spans are only the ones with some keys.
+func (c *comparison) attrs(x *extractor, overflow bool, keys []string) (out []*traceql.Attr, _ error) {
 	for _, i := range comparedIntrinsics {
 		out = append(out, &traceql.Attr{Intrinsic: i})
 	}
-	seen := map[eval.ColumnKey]bool{}
-	for _, key := range keys {
+	if !overflow {
+		for _, f := range x.s.Info.Fields {
+			if f.Scope == columnar.ScopeSpan {
+				keys = append(keys, f.Key)
+			}
+		}
+		slices.Sort(keys)
+	}
+	for _, key := range slices.Compact(keys) {
 		out = append(out, &traceql.Attr{Scope: traceql.ScopeSpan, Name: key})
 	}
-	for _, f := range info.Fields {
-		if overflow && f.Scope == columnar.ScopeSpan {
+	for _, table := range [...]struct {
+		scope columnar.Scope
+		index *tableIndex
+	}{{columnar.ScopeResource, &x.resources}, {columnar.ScopeInstrumentation, &x.scopes}} {
+		if !c.countsScope(comparedScopes[table.scope]) {
 			continue
 		}
-		k := eval.ColumnKey{Scope: f.Scope, Key: f.Key}
-		if scope, ok := comparedScopes[f.Scope]; ok && !seen[k] {
-			seen[k] = true
-			out = append(out, &traceql.Attr{Scope: scope, Name: f.Key})
+		attrs, err := table.index.build(x, table.scope)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, attrs...)
+	}
+	return slices.DeleteFunc(out, func(a *traceql.Attr) bool { return c.recount != nil && !c.counts(a.String()) }), nil
+}
+
+// countsScope reports whether this pass counts attributes of a scope.
+func (c *comparison) countsScope(scope traceql.Scope) bool {
+	for g := range c.recount {
+		if strings.HasPrefix(g.attr, scope.String()+".") {
+			return true
 		}
 	}
-	return slices.DeleteFunc(out, func(a *traceql.Attr) bool { return c.recount != nil && !c.counts(a.String()) })
+	return c.recount == nil
 }
 
 // counts reports whether this pass counts an attribute on some side.

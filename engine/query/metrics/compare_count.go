@@ -47,7 +47,8 @@ type comparisonCounter struct {
 }
 
 // maxUnsettled bounds the values in the tallies of a counter, with repeats. Settling sorts up to maxTallied earlier
-// values again, so the lower this is, the more often each is sorted. A query that is short of memory settles earlier.
+// values again, so the lower this is, the more often each is sorted. A query settles earlier if its tallies take more
+// memory than it has left.
 const maxUnsettled = 3 * maxTallied
 
 // These limits bound the memory of compare() if the keys of spans contain IDs or text. Beyond them, only attributes
@@ -106,7 +107,7 @@ type unlabelledSeries struct {
 func (c *comparisonCounter) add(a *extractedAttr, in countedRows) (unlabelled []unlabelledSeries, _ error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if a.overflowed && c.names.isFull() && c.attrs[a.name] == nil {
+	if (a.overflowed || a.rare) && c.names.isFull() && c.attrs[a.name] == nil {
 		c.omitted.Store(true)
 		return nil, nil
 	}
@@ -287,7 +288,7 @@ func (c *comparisonCounter) limit(groups *[len(sides)]groupCounts) {
 			}
 		}
 	}
-	if c.tallied > maxUnsettled || c.tallied > 2*maxTallied && !c.memory.HasRoom(sizeTallied*maxUnsettled) {
+	if c.tallied > maxUnsettled || c.tallied > maxTallied*5/4 && !c.memory.HasRoom(int64(sizeTallied*c.tallied)) {
 		limitTallies(&c.settler, c.tallies)
 		c.tallied = talliedValues(c.tallies)
 	}

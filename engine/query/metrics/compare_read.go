@@ -39,6 +39,7 @@ type extractedAttr struct {
 	fingerprints    []uint64
 	labels          columnar.Dict // the first values, each as its kind, its number and its bytes
 
+	rare       bool     // it is left out if there are too many attributes
 	overflowed bool     // it is a part of an overflowExtract
 	entries    []uint32 // of the values in labels, if it is
 }
@@ -77,8 +78,8 @@ func (a *extractedAttr) size() int {
 func (a *extractedAttr) clone() *extractedAttr {
 	return &extractedAttr{
 		attr: a.attr, name: a.name, pattern: a.pattern, numbers: slices.Clone(a.numbers), places: slices.Clone(a.places),
-		fingerprints: slices.Clone(a.fingerprints),
-		labels:       columnar.Dict{Arena: slices.Clone(a.labels.Arena), Offsets: slices.Clone(a.labels.Offsets)},
+		fingerprints: slices.Clone(a.fingerprints), rare: a.rare,
+		labels: columnar.Dict{Arena: slices.Clone(a.labels.Arena), Offsets: slices.Clone(a.labels.Offsets)},
 	}
 }
 
@@ -150,27 +151,21 @@ func (x *extractor) readRows(p *Plan, rows columnar.Bitmap, clip bool) (*extract
 		}
 		return true
 	})
-	x.rows, x.patterns, x.resources, x.scopes = out.rows, x.patterns[:0], tableIndex{}, tableIndex{}
+	x.rows, x.patterns = out.rows, x.patterns[:0]
 	return out, err
 }
 
 // read returns the values of an attribute. They are valid until the next call.
-func (x *extractor) read(attr *traceql.Attr) (*extractedAttr, error) {
+func (x *extractor) read(attr *traceql.Attr) (_ *extractedAttr, err error) {
 	a := &x.current
-	a.labels = columnar.Dict{Arena: a.labels.Arena[:0], Offsets: a.labels.Offsets[:0]}
-	rows, err := x.chooseRows(attr)
-	if err != nil {
-		return nil, err
-	}
-	x.distinct.reset(len(rows))
-	x.numbers = slices.Grow(x.numbers[:0], len(rows))[:len(rows)]
-	done := 0 // of rows
-	if len(rows) > 0 {
-		err = x.s.InBatches(x.within, []*traceql.Attr{attr}, func(part columnar.Bitmap) error {
-			from := done
-			done += sort.Search(len(rows)-from, func(i int) bool { return !part.Has(rows[from+i]) })
-			return x.s.NumberValues(attr, part, rows[from:done], x.numbers[from:done], x.number)
-		})
+	a.labels, a.rare = columnar.Dict{Arena: a.labels.Arena[:0], Offsets: a.labels.Offsets[:0]}, false
+	switch attr.Scope {
+	case traceql.ScopeResource:
+		x.resources.read(x, attr)
+	case traceql.ScopeInstrumentation:
+		x.scopes.read(x, attr)
+	default:
+		err = x.readColumns(attr)
 	}
 	a.attr, a.name, a.fingerprints = attr, attr.String(), x.distinct.fingerprints
 	a.numbers, a.pattern = x.numbers, x.patternOf(a)
@@ -178,6 +173,22 @@ func (x *extractor) read(attr *traceql.Attr) (*extractedAttr, error) {
 		a.numbers = nil
 	}
 	return a, err
+}
+
+// readColumns sets the numbers of an attribute of spans, or of an intrinsic.
+func (x *extractor) readColumns(attr *traceql.Attr) error {
+	rows, err := x.chooseRows(attr)
+	x.distinct.reset(len(rows))
+	x.numbers = slices.Grow(x.numbers[:0], len(rows))[:len(rows)]
+	if err != nil || len(rows) == 0 {
+		return err
+	}
+	done := 0 // of rows
+	return x.s.InBatches(x.within, []*traceql.Attr{attr}, func(part columnar.Bitmap) error {
+		from := done
+		done += sort.Search(len(rows)-from, func(i int) bool { return !part.Has(rows[from+i]) })
+		return x.s.NumberValues(attr, part, rows[from:done], x.numbers[from:done], x.number)
+	})
 }
 
 // patternOf returns the pattern of the current attribute, or nil if it gets none.
@@ -203,28 +214,20 @@ func (x *extractor) patternOf(a *extractedAttr) *pattern {
 	return p
 }
 
+// mostSparse returns the number of rows up to which an attribute lists its places.
+func (x *extractor) mostSparse() int { return len(x.rows) / 4 }
+
 // chooseRows returns the rows to visit for an attribute: all, unless few are known to have a value.
 func (x *extractor) chooseRows(attr *traceql.Attr) (_ []uint32, err error) {
 	var sparse bool
-	most := len(x.rows) / 4
-	x.current.places, x.sparse, x.places = nil, x.sparse[:0], x.places[:0]
-	switch attr.Scope {
-	case traceql.ScopeResource:
-		x.places, sparse, err = x.resources.appendPlaces(x.places, x, columnar.ScopeResource, attr.Name, most)
-	case traceql.ScopeInstrumentation:
-		x.places, sparse, err = x.scopes.appendPlaces(x.places, x, columnar.ScopeInstrumentation, attr.Name, most)
-	default:
-		x.sparse, sparse, err = x.s.SparseRows(x.sparse, attr, x.within, most)
-		for _, row := range x.sparse {
-			at, _ := slices.BinarySearch(x.rows, row)
-			x.places = append(x.places, uint32(at))
-		}
-	}
+	x.current.places, x.places = nil, x.places[:0]
+	x.sparse, sparse, err = x.s.SparseRows(x.sparse[:0], attr, x.within, x.mostSparse())
 	if err != nil || !sparse {
 		return x.rows, err
 	}
-	for _, place := range x.places[len(x.sparse):] {
-		x.sparse = append(x.sparse, x.rows[place])
+	for _, row := range x.sparse {
+		at, _ := slices.BinarySearch(x.rows, row)
+		x.places = append(x.places, uint32(at))
 	}
 	x.current.places = x.places
 	return x.sparse, nil

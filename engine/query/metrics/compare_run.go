@@ -60,7 +60,10 @@ func (c *comparison) run(
 	if !ok {
 		u = new(comparedUnit)
 	}
-	defer c.units.Put(u)
+	defer func() {
+		u.resources, u.scopes = tableIndex{}, tableIndex{} // they would keep their tables in memory
+		c.units.Put(u)
+	}()
 	u.s, u.counter, u.unit = s, counter, unit
 	place := counter.p.extractPlace(unit)
 	x, selected := place.recall()
@@ -117,19 +120,23 @@ func (u *comparedUnit) readAndCount(c *comparison, rows columnar.Bitmap, place e
 		return err
 	}
 	list, keys := s.Overflow()
-	attrs := c.attrs(s.Info, list != nil, keys)
+	attrs, err := c.attrs(&u.extractor, list != nil, keys)
+	if err != nil {
+		return err
+	}
+	omitted := u.resources.omitted || u.scopes.omitted
 	if list != nil && c.countsOthers(keys) {
 		var others []*traceql.Attr
 		x.overflow, others, err = u.overflow.read(&u.extractor, c, list, keys)
 		if err != nil {
 			return err
 		}
-		attrs, size = append(attrs, others...), size+x.overflow.size()
-		keep = keep && size <= maxExtract(s.Info) && !x.overflow.omitted
-		if x.overflow.omitted {
-			u.counter.omitted.Store(true)
-		}
+		attrs, size, omitted = append(attrs, others...), size+x.overflow.size(), omitted || x.overflow.omitted
 	}
+	if omitted {
+		u.counter.omitted.Store(true)
+	}
+	keep = keep && size <= maxExtract(s.Info) && !omitted
 	mark := s.Mark() // the memory of each attribute is reused for the next
 	for attr := range u.readingAhead(attrs) {
 		a, err := u.read(attr)

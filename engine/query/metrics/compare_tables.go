@@ -1,66 +1,134 @@
 package metrics
 
 import (
+	"maps"
 	"slices"
+	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/traceql"
 )
 
-// manyTableKeys is the number of attributes of resources, or of scopes, that an extractor reads for all rows. If each
-// service has keys of its own, there are thousands, and it visits only the rows that have each further one.
-const manyTableKeys = 64
+// A table may have a resource for each trace, with dozens of attributes, and tens of thousands of keys. Searching each
+// resource for each key would multiply these, and the segment may not even list all keys. So compare() takes keys and
+// places of the values from one pass over the resources of its rows, and likewise over their scopes.
 
-// tableIndex finds the rows of an extract that have a key of resources, or one of scopes.
+// tableIndex holds the attributes of the entries of a table that the rows of an extract refer to. These entries are
+// numbered, as slots, in the order of their first row.
 type tableIndex struct {
-	reads   int                 // attributes so far
-	entries map[string][]uint32 // of the table, by key; nil until it is needed
-	places  map[uint32][]uint32 // positions in the rows of the extract, by entry
+	table   *columnar.Table
+	entries []uint32   // by slot
+	places  [][]uint32 // positions in the rows of the extract, by slot
+	slots   []uint32   // by position
+	cells   map[string]*[]tableCell
+	omitted bool // there are too many keys, and the others are missing
+
+	numbers []uint32 // of the current attribute, by slot; 0 between attributes
 }
 
-// appendPlaces appends the ascending positions of the rows that have a key. It returns false if it is not worth finding
-// them, or if they are more than most.
-func (t *tableIndex) appendPlaces(
-	dst []uint32, x *extractor, scope columnar.Scope, key string, most int,
-) (_ []uint32, sparse bool, _ error) {
-	t.reads++
-	if t.reads <= manyTableKeys {
-		return dst, false, nil
+// tableCell is a value of an entry; see [columnar.Table.Keys] for its position.
+type tableCell struct{ slot, at uint32 }
+
+// A key of a table counts as rare if fewer than 1 in rareShare rows have it.
+const rareShare = 64
+
+// build indexes the table of a scope, and returns its attributes.
+func (t *tableIndex) build(x *extractor, scope columnar.Scope) (attrs []*traceql.Attr, err error) {
+	*t = tableIndex{cells: map[string]*[]tableCell{}}
+	if t.table, err = x.s.Table(scope); err != nil {
+		return nil, err
 	}
-	if t.entries == nil {
-		if err := t.build(x, scope); err != nil {
-			return dst, false, err
-		}
+	entries, err := x.s.Entries(scope, x.within)
+	if err != nil {
+		return nil, err
 	}
-	for _, entry := range t.entries[key] {
-		if dst = append(dst, t.places[entry]...); len(dst) > most {
-			return dst, false, nil
-		}
+	t.assignSlots(x.rows, entries.Codes)
+	keys, values := t.findCells()
+	for _, key := range slices.Sorted(maps.Keys(t.cells)) {
+		attrs = append(attrs, &traceql.Attr{Scope: comparedScopes[scope], Name: key})
 	}
-	slices.Sort(dst)
-	return slices.Compact(dst), true, nil // a resource may repeat a key
+	const sizeKey, sizeSlot, sizeCell, sizeRow = 160, 32, 10, 8 // slices have room to grow
+	size := sizeKey*keys.keys + keys.bytes + sizeSlot*len(t.entries) + sizeCell*values + sizeRow*len(x.rows)
+	return attrs, x.s.Take(int64(size))
 }
 
-func (t *tableIndex) build(x *extractor, scope columnar.Scope) error {
-	table, err := x.s.Table(scope)
-	if err != nil {
-		return err
+func (t *tableIndex) assignSlots(rows, entries []uint32) {
+	slotOf := make([]uint32, t.table.Len()) // plus 1
+	t.slots = make([]uint32, len(rows))
+	for place, row := range rows {
+		slot := &slotOf[entries[row]]
+		if *slot == 0 {
+			t.entries = append(t.entries, entries[row])
+			*slot = uint32(len(t.entries))
+		}
+		t.slots[place] = *slot - 1
 	}
-	v, err := x.s.Entries(scope, x.within)
-	if err != nil {
-		return err
+	t.numbers, t.places = make([]uint32, len(t.entries)), make([][]uint32, len(t.entries))
+	for _, slot := range t.slots {
+		t.numbers[slot]++
 	}
-	t.entries, t.places = map[string][]uint32{}, map[uint32][]uint32{}
-	values := 0
-	for place, row := range x.rows {
-		entry := v.Codes[row]
-		if t.places[entry] == nil {
-			for _, a := range table.Attrs(int(entry)) {
-				t.entries[string(a.Key)] = append(t.entries[string(a.Key)], entry)
-				values++
+	free := make([]uint32, len(rows))
+	for slot, n := range t.numbers {
+		t.places[slot], free = free[:0:n], free[n:]
+	}
+	clear(t.numbers)
+	for place, slot := range t.slots {
+		t.places[slot] = append(t.places[slot], uint32(place))
+	}
+}
+
+func (t *tableIndex) findCells() (keys keyCount, values int) {
+	t.table.Keys(t.entries, func(slot int, key []byte, at uint32) {
+		cells := t.cells[string(key)]
+		switch {
+		case cells != nil && (*cells)[len(*cells)-1].slot == uint32(slot): // the first value of a key counts
+			return
+		case cells != nil:
+		case !utf8.Valid(key):
+			return
+		case keys.isFull():
+			t.omitted = true
+			return
+		default:
+			cells = new([]tableCell)
+			t.cells[string(key)] = cells
+			keys.add(string(key))
+		}
+		*cells, values = append(*cells, tableCell{uint32(slot), at}), values+1
+	})
+	return keys, values
+}
+
+// read sets the numbers of the extractor's current attribute, and its places if few rows have it.
+func (t *tableIndex) read(x *extractor, attr *traceql.Attr) {
+	cells, rows := *t.cells[attr.Name], 0
+	get := x.s.Elements.Choose(x.s.Context, attr, func(i uint32) eval.Value {
+		return eval.ValueOf(t.table.ValueAt(t.entries[cells[i].slot], cells[i].at, attr.Name))
+	})
+	x.distinct.reset(len(cells))
+	for i, cell := range cells {
+		if v := get(uint32(i)); v.Set {
+			t.numbers[cell.slot] = x.number(v.Attribute())
+		}
+		rows += len(t.places[cell.slot])
+	}
+	x.current.places, x.current.rare = nil, rareShare*rows < len(x.rows)
+	if rows > x.mostSparse() {
+		x.numbers = slices.Grow(x.numbers[:0], len(t.slots))[:len(t.slots)]
+		for place, slot := range t.slots {
+			x.numbers[place] = t.numbers[slot]
+		}
+	} else {
+		x.places, x.numbers = x.places[:0], x.numbers[:0]
+		for _, cell := range cells {
+			for _, place := range t.places[cell.slot] {
+				x.places, x.numbers = append(x.places, place), append(x.numbers, t.numbers[cell.slot])
 			}
 		}
-		t.places[entry] = append(t.places[entry], uint32(place))
+		x.current.places = x.places
 	}
-	const sizeEntry = 96 // of a map
-	return x.s.Take(int64(sizeEntry*(len(t.entries)+len(t.places)) + 8*(values+len(x.rows))))
+	for _, cell := range cells {
+		t.numbers[cell.slot] = 0
+	}
 }
