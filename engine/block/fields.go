@@ -11,14 +11,6 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// Limits for the attribute keys that are listed, each for span attributes and for all
-// others. More keys usually mean that values are part of the keys. Such attributes are
-// stored and can be searched, but no list contains them.
-const (
-	maxFields     = 20000
-	maxFieldBytes = 4 << 20
-)
-
 // FieldSet collects the attribute keys of spans, incrementally for Columns that
 // grow. The zero value is empty.
 type FieldSet struct {
@@ -90,7 +82,7 @@ func (s *FieldSet) add(scope columnar.Scope, key string, t columnar.Type) {
 	if scope == columnar.ScopeSpan {
 		n = &s.spanKeys
 	}
-	if n.fields == maxFields || n.bytes+len(key) > maxFieldBytes {
+	if n.fields == columnar.MaxFields || n.bytes+len(key) > columnar.MaxFieldBytes {
 		s.truncated = s.truncated || scope == columnar.ScopeSpan
 		return
 	}

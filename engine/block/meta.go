@@ -218,8 +218,8 @@ func (m *Meta) Bytes() int64 { return m.DataBytes + m.ResourcesBytes }
 
 // overflowIndex returns the index of the overflow lists of the block.
 func (m *Meta) overflowIndex() *OverflowIndex {
-	// Earlier versions truncated Fields at maxFields without saying so.
-	x := &OverflowIndex{Fields: m.fields(), Truncated: m.FieldsTruncated || len(m.Fields) == maxFields, Split: map[Attr]bool{}}
+	truncated := m.FieldsTruncated || len(m.Fields) == columnar.MaxFields // earlier versions did not say so
+	x := &OverflowIndex{Fields: m.fields(), Truncated: truncated, Split: map[Attr]bool{}}
 	x.columnKeysListed = m.ColumnKeysListed
 	for _, f := range m.Fields {
 		if f.Overflow && parseScope(f.Scope) == columnar.ScopeSpan {

@@ -82,12 +82,3 @@ func (c *serviceReader) Read(ctx context.Context, within columnar.Bitmap, dst *c
 	}
 	return nil
 }
-
-// listsAllKeys reports whether a list of fields is far enough from its limits to be complete.
-func listsAllKeys(fields []columnar.Field) bool {
-	size := 0
-	for i := range fields {
-		size += len(fields[i].Key)
-	}
-	return len(fields) < maxFields && size < maxFieldBytes/2
-}

@@ -64,10 +64,27 @@ type Info struct {
 	MaxID      trace.ID // upper bound of the trace ids; segments of a sorted block have disjoint ranges
 	Unique     bool     // no span occurs twice in the segment; true for merged blocks
 	Bytes      int64    // stored size, which estimates the cost of a read
-	Fields     []Field  // every attribute key with its scope and type, including event and link attributes; no intrinsics
+	Fields     []Field  // attribute keys of all scopes with their types; no intrinsics. See ListsAllKeys
 	// ListsTableKeys promises that Fields has every key of resources and scopes that is valid UTF-8. A segment sets it
 	// if that spares reading a large table.
 	ListsTableKeys bool
+}
+
+// Limits of [Info.Fields], each for the attributes of spans and for all others. More keys usually mean that values are
+// part of the keys. Such attributes are stored and can be searched.
+const (
+	MaxFields     = 20000
+	MaxFieldBytes = 4 << 20
+)
+
+// ListsAllKeys reports whether Fields is far enough from its limits to be complete. Only then is a key that it lacks
+// known to be absent.
+func (i *Info) ListsAllKeys() bool {
+	size := 0
+	for k := range i.Fields {
+		size += len(i.Fields[k].Key)
+	}
+	return len(i.Fields) < MaxFields && size < MaxFieldBytes/2
 }
 
 // Field names a typed column of an attribute.

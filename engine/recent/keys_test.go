@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket/local"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/query/tags"
@@ -373,5 +374,86 @@ func TestColumnKeysSpareTheOverflowList(t *testing.T) {
 				t.Errorf("block %s: got %d values of type %v, want %d, and truncated fields", in.Name(), got, typ, want)
 			}
 		}
+	}
+}
+
+// spansWithUnlistedKeys returns spans whose events use up the keys that a block lists. Each has a resource of its own,
+// with a repeated key, an array and an empty value. Only the last spans have keys that start with "last".
+func spansWithUnlistedKeys(spans int) []byte {
+	attr := func(key string, v trace.Value) trace.Attr { return trace.Attr{Key: []byte(key), Value: v} }
+	var b trace.Builder
+	for i := range spans {
+		n := trace.IntValue(int64(i % 3))
+		list := trace.Value{Kind: trace.KindArray, Bytes: trace.AppendElement(nil, &n)}
+		resource := []trace.Attr{
+			attr("instance", trace.IntValue(int64(i))), attr("twice", n), attr("empty", trace.Value{}), attr("list", list),
+			attr("twice", trace.IntValue(7)), attr("empty", n), attr(fmt.Sprint("label.", i%20), n),
+		}
+		s := trace.Span{Name: []byte("span"), Start: 1e18, End: 1e18 + 1, SpanID: trace.SpanID{1}}
+		s.StatusCode = trace.StatusCode(i % 7 % 3)
+		binary.BigEndian.PutUint64(s.TraceID[:], uint64(i+1))
+		var event trace.Event
+		for k := range 21_000/spans + 1 {
+			event.Attrs = append(event.Attrs, attr(fmt.Sprint("event-", i, "-", k), n))
+			s.Attrs = append(s.Attrs, attr(fmt.Sprint("span-", i, "-", k), n))
+		}
+		if i >= spans-3 {
+			s.Name, s.Attrs = []byte("last"), append(s.Attrs, attr("last.span", n))
+			resource, event.Attrs = append(resource, attr("last.resource", n)), append(event.Attrs, attr("last.event", n))
+		}
+		s.Events = trace.AppendEvent(nil, &event)
+		b.SetResource(&trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: resource})})
+		b.SetScope(&trace.Group{})
+		b.AddSpan(&s)
+	}
+	return b.Append(nil)
+}
+
+// A key that a segment has no room to list is still found, or the result says that keys are missing.
+func TestUnlistedKeysOfAllScopes(t *testing.T) {
+	for _, spans := range []int{300, 4200} { // a table keeps up to 4,096 resources decoded
+		otlp := [][]byte{spansWithUnlistedKeys(spans)}
+		reference, err := querytest.NewReference(otlp)
+		if err != nil {
+			t.Fatal(err)
+		}
+		cols, err := NewColumns(otlp[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		head, err := NewSource("head", otlp[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		stored := sealed(t, t.TempDir(), cols, block.WriterOptions{})
+		for place, source := range map[string]columnar.Source{"head": head, "block": stored} {
+			t.Run(fmt.Sprint(spans, place), func(t *testing.T) {
+				sources := []columnar.Source{source}
+				req := metrics.Request{Start: 1e18 - 1, End: 1e18 + 1, Instant: true}
+				for _, spans := range []string{`{ name = "last" }`, "{ resource.instance < 200 }"} {
+					req.Query = spans + " | compare({ status = error })"
+					reference.CheckCompare(t, sources, req, 10_000)
+				}
+				checkUnlistedTags(t, sources)
+			})
+		}
+	}
+}
+
+func checkUnlistedTags(t *testing.T, sources []columnar.Source) {
+	some, err := tags.Keys(t.Context(), sources, tags.Request{Query: `{ name = "last" }`})
+	if err != nil || len(some.Partial) > 0 {
+		t.Fatalf("keys of some spans: got %.50v, %v, want a complete result", some, err)
+	}
+	if got := strings.Count(fmt.Sprint(some.Scopes), "last."); got != 3 {
+		t.Errorf("got %d keys that start with last, want those of span, resource and event", got)
+	}
+	all, err := tags.Keys(t.Context(), sources, tags.Request{})
+	if err != nil || len(all.Lacks) != 1 || all.Lacks[0].Code != gap.Rare {
+		t.Errorf("all keys: got the gaps %v, %v, want one for rare keys", all.Lacks, err)
+	}
+	values, err := tags.Values(t.Context(), sources, tags.ValuesRequest{Tag: "event.last.event"})
+	if err != nil || len(values.Values) != 3 {
+		t.Errorf("values of an unlisted key: got %v, %v, want 3", values, err)
 	}
 }

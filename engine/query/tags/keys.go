@@ -3,11 +3,13 @@ package tags
 import (
 	"bytes"
 	"context"
+	"math"
 	"slices"
-	"sync"
+	"unicode/utf8"
 	"weak"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
@@ -39,6 +41,10 @@ func Keys(ctx context.Context, sources []columnar.Source, req Request) (*Result,
 			return nil, err
 		}
 		res.AddGaps(gaps...)
+		if c.unlisted {
+			res.AddGaps(gap.New(gap.Rare, "keys may be missing, because a block lists only %d; a filter finds all keys of its spans",
+				columnar.MaxFields))
+		}
 	}
 	if c.wants(columnar.ScopeIntrinsic) {
 		for _, name := range Intrinsics() {
@@ -61,6 +67,8 @@ type keyCollector struct {
 	stale  int // number of known keys since the last new one
 	mem    *budget.Budget
 	err    error // from mem
+
+	unlisted bool // a segment may have had further keys
 }
 
 func (c *keyCollector) wants(scope columnar.Scope) bool {
@@ -99,6 +107,8 @@ func (c *keyCollector) visit(s *eval.Scan, rows columnar.Bitmap) (done bool, err
 		}
 	}
 	if rows == nil {
+		onlyTables := c.req.Scope == columnar.ScopeResource || c.req.Scope == columnar.ScopeInstrumentation
+		c.unlisted = c.unlisted || !onlyTables && !s.Info.ListsAllKeys()
 		for i := range s.Info.Fields {
 			f := &s.Info.Fields[i]
 			if f.Type != columnar.Nil && c.wants(f.Scope) && !c.done() {
@@ -186,14 +196,7 @@ func usedEntries(s *eval.Scan, t *columnar.Table, scope columnar.Scope, rows col
 func (c *keyCollector) spanKeys(s *eval.Scan, rows columnar.Bitmap) error {
 	ctx := readplan.WithMemo(s.Context, s.Take)
 	list, columnKeys := s.Overflow()
-	overflowing := sync.OnceValues(func() (map[string]bool, error) {
-		keys := map[string]bool{}
-		return keys, list.EachOverflow(ctx, rows, func(_ uint32, key []byte, _ *trace.Value) {
-			if !keys[string(key)] { // spares the allocation
-				keys[string(key)] = true
-			}
-		})
-	})
+	inList := !s.Info.ListsAllKeys() // an unknown key may be
 	for i := range s.Info.Fields {
 		f := &s.Info.Fields[i]
 		if f.Scope != columnar.ScopeSpan || f.Type == columnar.Nil {
@@ -202,15 +205,11 @@ func (c *keyCollector) spanKeys(s *eval.Scan, rows columnar.Bitmap) error {
 		if _, known := c.seen[eval.ColumnKey{Scope: columnar.ScopeSpan, Key: f.Key}]; known {
 			continue
 		}
-		var found bool
-		var err error
-		if _, hasColumn := slices.BinarySearch(columnKeys, f.Key); hasColumn || list == nil {
-			found, err = c.inColumns(ctx, s, f.Key, rows)
-		} else {
-			var keys map[string]bool
-			keys, err = overflowing()
-			found = keys[f.Key]
+		if _, hasColumn := slices.BinarySearch(columnKeys, f.Key); !hasColumn && list != nil {
+			inList = true
+			continue
 		}
+		found, err := c.inColumns(ctx, s, f.Key, rows)
 		if err != nil {
 			return err
 		}
@@ -218,7 +217,15 @@ func (c *keyCollector) spanKeys(s *eval.Scan, rows columnar.Bitmap) error {
 			c.add(columnar.ScopeSpan, []byte(f.Key))
 		}
 	}
-	return nil
+	if !inList || list == nil {
+		c.unlisted = c.unlisted || inList
+		return nil
+	}
+	return list.EachOverflow(ctx, rows, func(_ uint32, key []byte, _ *trace.Value) {
+		if _, known := c.seen[eval.ColumnKey{Scope: columnar.ScopeSpan, Key: string(key)}]; !known && utf8.Valid(key) {
+			c.add(columnar.ScopeSpan, key)
+		}
+	})
 }
 
 // inColumns reports whether one of the rows has a value for a key.
@@ -247,14 +254,17 @@ func (c *keyCollector) nestedKeys(s *eval.Scan, scope columnar.Scope, column str
 			unknown[f.Key] = struct{}{}
 		}
 	}
-	if len(unknown) == 0 {
+	left := len(unknown)
+	if !s.Info.ListsAllKeys() {
+		left = math.MaxInt
+	}
+	if left == 0 {
 		return nil
 	}
 	v, err := s.Optional(column, rows)
 	if err != nil || v == nil {
 		return err
 	}
-	left := len(unknown)
 	for row, ok := rows.Next(0); ok && left > 0 && !c.done(); row, ok = rows.Next(row + 1) {
 		if err := s.Step(); err != nil {
 			return err
