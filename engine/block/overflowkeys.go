@@ -81,7 +81,7 @@ func (s *segment) ColumnKeys(dst []string) ([]string, bool) {
 	for a := range s.b.attrs {
 		dst = append(dst, a.Key)
 	}
-	return dst, (&overflowReader{s: s}).Batches() == nil
+	return dst, true
 }
 
 // EachOverflow implements columnar.Overflower.
@@ -91,7 +91,17 @@ func (s *segment) EachOverflow(
 	if c := s.chunk(ColOverflowKey); c.Nulls == c.Values {
 		return nil
 	}
-	return OverflowColumn{Segment: s, List: s.overflow}.Each(ctx, within, visit)
+	starts := s.batchStarts(ColOverflowValue)
+	if starts == nil {
+		return OverflowColumn{Segment: s, List: s.overflow}.Each(ctx, within, visit)
+	}
+	for batch := range within.Split(starts) {
+		list := func(ctx context.Context) (*OverflowList, error) { return s.overflowOf(ctx, batch) }
+		if err := (OverflowColumn{Segment: s, List: list}).Each(ctx, batch, visit); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // groupedOverflow holds the overflow list of some rows by key.

@@ -36,14 +36,18 @@ func (c *overflowReader) Dict(context.Context) (*columnar.Dict, error) { return 
 
 // Read implements columnar.Column.
 func (c *overflowReader) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
-	if starts := c.Batches(); starts != nil && within != nil {
+	starts := c.s.batchStarts(ColOverflowValue)
+	if starts != nil && within != nil && (c.Batches() != nil || within.Count() <= fewRows) {
 		return c.readBatches(ctx, starts, within, dst)
 	}
 	return OverflowColumn{Segment: c.s, List: c.list, Key: c.key, Type: c.t}.Read(ctx, within, dst)
 }
 
-// Batches implements columnar.Batcher. A list that fits into a row group of today has none, because one pass for all
-// keys needs it whole.
+// fewRows is the number of rows up to which long values are read from their pages, and not from the whole list.
+const fewRows = 128
+
+// Batches implements columnar.Batcher. A list that fits into a row group of today has none, because the reads for
+// many keys then share one pass over it.
 func (c *overflowReader) Batches() []uint32 {
 	if c.s.chunk(ColOverflowValue).Uncompressed <= 2*groupBytes {
 		return nil
@@ -150,6 +154,7 @@ func (s *segment) readOverflow(ctx context.Context, within columnar.Bitmap) (_ *
 			if r.dict != nil {
 				*col.Dict = parquet.Dict{Arena: r.dict.Arena, Offsets: r.dict.Offsets, Gap: r.dict.Gap}
 			}
+			col.Dict.Arena = slices.Grow(col.Dict.Arena, len(r.v.Plain.Arena))
 			for k := range r.v.Plain.Len() {
 				col.Dict.Append(r.v.Plain.Entry(k))
 				col.Codes = append(col.Codes, uint32(k+1))

@@ -233,3 +233,33 @@ func TestRepeatedTextIsStoredAboutOnce(t *testing.T) {
 		t.Errorf("got %d bytes with a prompt and %d without, want at most %d", got, sizes[false], most)
 	}
 }
+
+// Long values without a column, such as bodies as bytes, are counted page by page. Their labels cost a page each.
+func TestCompareLongValuesWithoutAColumn(t *testing.T) {
+	r := rand.New(rand.NewSource(4))
+	otlp := spansWithText(5000, func(s *trace.Span, text trace.Value) {
+		s.Attrs = []trace.Attr{{Key: []byte("body"), Value: trace.BytesValue(text.Bytes)}}
+		if r.Intn(100) == 0 {
+			s.Attrs = append(s.Attrs, trace.Attr{Key: fmt.Append(nil, "rare", r.Intn(3000)), Value: s.Attrs[0].Value})
+		}
+	})
+	reference, err := querytest.NewReference(otlp)
+	if err != nil {
+		t.Fatal(err)
+	}
+	places := placesOfText(t, otlp)
+	cols, err := NewColumns(slices.Concat(otlp...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	places["row groups"] = []columnar.Source{sealed(t, t.TempDir(), cols, block.WriterOptions{})}
+	req := metrics.Request{Start: querytest.Epoch, End: querytest.Epoch + 60e9, Instant: true}
+	for place, sources := range places {
+		t.Run(place, func(t *testing.T) {
+			for _, spans := range []string{"{ }", "{ nestedSetParent < 0 }", "{ status = error }"} {
+				req.Query = spans + " | compare({ status = error }, 2)"
+				reference.CheckCompare(t, sources, req, 10_000)
+			}
+		})
+	}
+}

@@ -3,6 +3,7 @@ package metrics
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strconv"
 
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -50,6 +51,8 @@ type comparedUnit struct {
 	overflow overflowReader
 	counter  *comparisonCounter
 	compared comparedRows
+
+	labelReads int // attributes of the unit so far
 }
 
 // run adds a unit to a counter. find returns the rows of the pipeline, which are needed unless the extract is cached.
@@ -64,7 +67,7 @@ func (c *comparison) run(
 		u.resources, u.scopes = tableIndex{}, tableIndex{} // they would keep their tables in memory
 		c.units.Put(u)
 	}()
-	u.s, u.counter, u.unit = s, counter, unit
+	u.s, u.counter, u.unit, u.labelReads = s, counter, unit, 0
 	place := counter.p.extractPlace(unit)
 	x, selected := place.recall()
 	var rows columnar.Bitmap
@@ -194,25 +197,34 @@ func (u *comparedUnit) count(x *extract, a *extractedAttr) error {
 	}
 	defer s.Reset(s.Mark())
 	defer s.Forget(a.attr)
-	rows := s.Bitmap()
-	for _, series := range unlabelled {
-		rows.Set(x.rows[a.place(series.number)])
+	within, rows := s.Bitmap(), make([]uint32, len(unlabelled))
+	for i, series := range unlabelled {
+		rows[i] = x.rows[a.place(series.number)]
+		within.Set(rows[i])
 	}
-	if a.overflowed { // the list is then decoded once for the labels of all its keys
+	if u.labelReads++; a.overflowed && u.labelReads > fewLabelReads {
 		for _, row := range x.rows {
-			rows.Set(row)
+			within.Set(row)
 		}
 	}
-	get, err := s.AttributeGetter(a.attr, rows)
-	if err != nil {
-		return err
-	}
-	get = s.Elements.Choose(s.Context, a.attr, get)
-	for _, series := range unlabelled {
-		label := comparedValue(get(x.rows[a.place(series.number)]).OwnedAttribute())
-		if err := u.counter.setLabel(series.valueSeries, label); err != nil {
+	return s.InBatches(within, []*traceql.Attr{a.attr}, func(part columnar.Bitmap) error {
+		if !slices.ContainsFunc(rows, part.Has) {
+			return nil
+		}
+		get, err := s.AttributeGetter(a.attr, part)
+		if err != nil {
 			return err
 		}
-	}
-	return nil
+		get = s.Elements.Choose(s.Context, a.attr, get)
+		for i := 0; i < len(rows) && err == nil; i++ {
+			if part.Has(rows[i]) {
+				err = u.counter.setLabel(unlabelled[i].valueSeries, comparedValue(get(rows[i]).OwnedAttribute()))
+			}
+		}
+		return err
+	})
 }
+
+// fewLabelReads is the number of attributes of a unit whose labels are read from their rows alone. Further ones ask
+// for all rows, so that the overflow list is decoded once for the labels of all its keys.
+const fewLabelReads = 4
