@@ -42,8 +42,8 @@ func Keys(ctx context.Context, sources []columnar.Source, req Request) (*Result,
 		}
 		res.AddGaps(gaps...)
 		if c.unlisted {
-			res.AddGaps(gap.New(gap.Rare, "keys may be missing, because a block lists only %d; a filter finds all keys of its spans",
-				columnar.MaxFields))
+			res.AddGaps(gap.New(gap.Rare, "keys may be missing, because a block lists only %d, or %d MiB of them",
+				columnar.MaxFields, columnar.MaxFieldBytes>>20))
 		}
 	}
 	if c.wants(columnar.ScopeIntrinsic) {
