@@ -202,7 +202,8 @@ func (u *comparedUnit) count(x *extract, a *extractedAttr) error {
 		rows[i] = x.rows[a.place(series.number)]
 		within.Set(rows[i])
 	}
-	if u.labelReads++; a.overflowed && u.labelReads > fewLabelReads {
+	u.labelReads++
+	if a.overflowed && u.labelReads > fewLabelReads {
 		for _, row := range x.rows {
 			within.Set(row)
 		}

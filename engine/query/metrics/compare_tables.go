@@ -36,7 +36,8 @@ const rareShare = 64
 // build indexes the table of a scope, and returns its attributes.
 func (t *tableIndex) build(x *extractor, scope columnar.Scope) (attrs []*traceql.Attr, err error) {
 	*t = tableIndex{cells: map[string]*[]tableCell{}}
-	if t.table, err = x.s.Table(scope); err != nil {
+	t.table, err = x.s.Table(scope)
+	if err != nil {
 		return nil, err
 	}
 	entries, err := x.s.Entries(scope, x.within)

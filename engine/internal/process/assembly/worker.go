@@ -72,7 +72,9 @@ func (e *Engine) openWorker() error {
 }
 
 // queriesNeedCores reports whether merges should give way. With more cores, the one of a merge matters little.
-func (e *Engine) queriesNeedCores() bool { return e.querier != nil && queryThreads() <= 4 && e.querier.Busy() }
+func (e *Engine) queriesNeedCores() bool {
+	return e.querier != nil && queryThreads() <= 4 && e.querier.Busy()
+}
 
 // compactionRules returns the settings for all tenants.
 func compactionRules(cfg *config.Config) compactor.Config {

@@ -46,7 +46,8 @@ func (r *Reader) NewPlan() *Plan { return &Plan{r: r, at: map[any]int{}} }
 func (p *Plan) Add(ranges []Planned) {
 	ranges = slices.DeleteFunc(ranges, func(x Planned) bool { return x.size() <= 0 || p.r.Has(x.Range) })
 	for _, q := range join(ranges) {
-		if p.waiting = append(p.waiting, q); q.Bulk {
+		p.waiting = append(p.waiting, q)
+		if q.Bulk {
 			p.bulk += q.size()
 		}
 	}
