@@ -91,7 +91,7 @@ func (s *segment) EachOverflow(
 	if c := s.chunk(ColOverflowKey); c.Nulls == c.Values {
 		return nil
 	}
-	starts := s.batchStarts(ColOverflowValue)
+	starts := s.overflowBatches()
 	if starts == nil {
 		return OverflowColumn{Segment: s, List: s.overflow}.Each(ctx, within, visit)
 	}

@@ -36,11 +36,20 @@ func (c *overflowReader) Dict(context.Context) (*columnar.Dict, error) { return 
 
 // Read implements columnar.Column.
 func (c *overflowReader) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
-	starts := c.s.batchStarts(ColOverflowValue)
+	starts := c.s.overflowBatches()
 	if starts != nil && within != nil && (c.Batches() != nil || within.Count() <= fewRows) {
 		return c.readBatches(ctx, starts, within, dst)
 	}
 	return OverflowColumn{Segment: c.s, List: c.list, Key: c.key, Type: c.t}.Read(ctx, within, dst)
+}
+
+// overflowBatches is batchStarts for the overflow list. Values with a dictionary have batches only if they must,
+// because each batch would decode it again.
+func (s *segment) overflowBatches() []uint32 {
+	if s.isPlainText(ColOverflowValue) {
+		return s.batchStarts(ColOverflowValue)
+	}
+	return (&overflowReader{s: s}).Batches()
 }
 
 // fewRows is the number of rows up to which long values are read from their pages, and not from the whole list.
