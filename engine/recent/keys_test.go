@@ -448,9 +448,14 @@ func checkUnlistedTags(t *testing.T, sources []columnar.Source) {
 	if got := strings.Count(fmt.Sprint(some.Scopes), "last."); got != 3 {
 		t.Errorf("got %d keys that start with last, want those of span, resource and event", got)
 	}
-	all, err := tags.Keys(t.Context(), sources, tags.Request{})
-	if err != nil || len(all.Lacks) != 1 || all.Lacks[0].Code != gap.Rare {
-		t.Errorf("all keys: got the gaps %v, %v, want one for rare keys", all.Lacks, err)
+	for _, filter := range []string{"", `{ name != "" }`} {
+		all, err := tags.Keys(t.Context(), sources, tags.Request{Query: filter})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(all.Lacks) != 1 || all.Lacks[0].Code != gap.Rare {
+			t.Errorf("keys of %q: got the gaps %v, want one for rare keys", filter, all.Lacks)
+		}
 	}
 	values, err := tags.Values(t.Context(), sources, tags.ValuesRequest{Tag: "event.last.event"})
 	if err != nil || len(values.Values) != 3 {

@@ -3,7 +3,6 @@ package tags
 import (
 	"bytes"
 	"context"
-	"math"
 	"slices"
 	"unicode/utf8"
 	"weak"
@@ -42,7 +41,7 @@ func Keys(ctx context.Context, sources []columnar.Source, req Request) (*Result,
 		}
 		res.AddGaps(gaps...)
 		if c.unlisted {
-			res.AddGaps(gap.New(gap.Rare, "keys may be missing, because a block lists only %d, or %d MiB of them",
+			res.AddGaps(gap.New(gap.Rare, "keys may be missing, because there are more than %d, or %d MiB of them",
 				columnar.MaxFields, columnar.MaxFieldBytes>>20))
 		}
 	}
@@ -68,6 +67,7 @@ type keyCollector struct {
 	mem    *budget.Budget
 	err    error // from mem
 
+	bytes    int  // of the keys in seen
 	unlisted bool // a segment may have had further keys
 }
 
@@ -85,8 +85,16 @@ func (c *keyCollector) add(scope columnar.Scope, key []byte) (fresh bool) {
 		return false
 	}
 	c.seen[eval.ColumnKey{Scope: scope, Key: string(key)}] = struct{}{}
-	c.stale = 0
+	c.stale, c.bytes = 0, c.bytes+len(key)
 	return true
+}
+
+// takesUnlisted reports whether there is room for keys that a segment does not list, and otherwise notes that they are
+// missing. Each span may have some of its own, so they get the limits of such a list.
+func (c *keyCollector) takesUnlisted() bool {
+	room := len(c.seen) < columnar.MaxFields && c.bytes < columnar.MaxFieldBytes
+	c.unlisted = c.unlisted || !room
+	return room
 }
 
 func (c *keyCollector) done() bool {
@@ -196,7 +204,7 @@ func usedEntries(s *eval.Scan, t *columnar.Table, scope columnar.Scope, rows col
 func (c *keyCollector) spanKeys(s *eval.Scan, rows columnar.Bitmap) error {
 	ctx := readplan.WithMemo(s.Context, s.Take)
 	list, columnKeys := s.Overflow()
-	inList := !s.Info.ListsAllKeys() // an unknown key may be
+	listsAll, inList := s.Info.ListsAllKeys(), false // inList: an unknown key may be in the overflow list
 	for i := range s.Info.Fields {
 		f := &s.Info.Fields[i]
 		if f.Scope != columnar.ScopeSpan || f.Type == columnar.Nil {
@@ -217,12 +225,16 @@ func (c *keyCollector) spanKeys(s *eval.Scan, rows columnar.Bitmap) error {
 			c.add(columnar.ScopeSpan, []byte(f.Key))
 		}
 	}
-	if !inList || list == nil {
-		c.unlisted = c.unlisted || inList
+	if !listsAll {
+		c.unlisted = c.unlisted || list == nil
+		inList = list != nil && c.takesUnlisted()
+	}
+	if !inList {
 		return nil
 	}
 	return list.EachOverflow(ctx, rows, func(_ uint32, key []byte, _ *trace.Value) {
-		if _, known := c.seen[eval.ColumnKey{Scope: columnar.ScopeSpan, Key: string(key)}]; !known && utf8.Valid(key) {
+		_, known := c.seen[eval.ColumnKey{Scope: columnar.ScopeSpan, Key: string(key)}]
+		if !known && utf8.Valid(key) && (listsAll || c.takesUnlisted()) {
 			c.add(columnar.ScopeSpan, key)
 		}
 	})
@@ -254,18 +266,16 @@ func (c *keyCollector) nestedKeys(s *eval.Scan, scope columnar.Scope, column str
 			unknown[f.Key] = struct{}{}
 		}
 	}
-	left := len(unknown)
-	if !s.Info.ListsAllKeys() {
-		left = math.MaxInt
-	}
-	if left == 0 {
+	left, listsAll := len(unknown), s.Info.ListsAllKeys()
+	more := func() bool { return (listsAll && left > 0) || (!listsAll && c.takesUnlisted()) }
+	if !more() {
 		return nil
 	}
 	v, err := s.Optional(column, rows)
 	if err != nil || v == nil {
 		return err
 	}
-	for row, ok := rows.Next(0); ok && left > 0 && !c.done(); row, ok = rows.Next(row + 1) {
+	for row, ok := rows.Next(0); ok && more() && !c.done(); row, ok = rows.Next(row + 1) {
 		if err := s.Step(); err != nil {
 			return err
 		}
