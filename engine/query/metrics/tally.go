@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"cmp"
+	"math"
 	"math/bits"
 	"slices"
 
@@ -141,6 +142,7 @@ func (t *Tally) makeDense(dropped uint8) {
 		t.Fingerprints[i] = uint64(i) << t.Dropped
 	}
 	t.merge(&long)
+	long.freeAdded()
 }
 
 func talliedValues(tallies []*Tally) (n int) {
@@ -153,17 +155,29 @@ func talliedValues(tallies []*Tally) (n int) {
 // limitTallies settles tallies, finds the highest limit for each that keeps all within maxTallied, and shortens
 // those above it. That limit only falls as values are added, so it does not matter how often this is called.
 func limitTallies(x *settler, tallies []*Tally) {
-	for _, t := range tallies {
-		x.settle(t)
+	// Settling costs most for the tallies that are then shortened anyway. A lower bound of their values finds those:
+	// the limit that it gives is no lower than the true one.
+	if talliedValues(tallies) > maxTallied {
+		shortenLargest(tallies, x.leastDistinct)
 	}
-	exceeds := func(t *Tally, limit int) bool { return t.Dropped > 0 || len(t.Fingerprints) > limit }
+	shortenLargest(tallies, func(t *Tally) int {
+		x.settle(t)
+		return len(t.Fingerprints)
+	})
+}
+
+// shortenLargest is limitTallies with a function that counts the distinct values of a tally.
+func shortenLargest(tallies []*Tally, distinct func(*Tally) int) {
+	sizes := make([]int, len(tallies))
+	for i, t := range tallies {
+		sizes[i] = math.MaxInt // a tally that is short already exceeds any limit
+		if t.Dropped == 0 {
+			sizes[i] = distinct(t)
+		}
+	}
 	total := func(limit int) (n int) {
-		for _, t := range tallies {
-			if exceeds(t, limit) {
-				n += limit
-			} else {
-				n += len(t.Fingerprints)
-			}
+		for _, size := range sizes {
+			n += min(size, limit)
 		}
 		return n
 	}
@@ -171,8 +185,8 @@ func limitTallies(x *settler, tallies []*Tally) {
 	for limit > 2 && total(limit) > maxTallied {
 		limit /= 2
 	}
-	for _, t := range tallies {
-		if exceeds(t, limit) {
+	for i, t := range tallies {
+		if sizes[i] > limit {
 			t.makeDense(uint8(bits.LeadingZeros64(uint64(limit - 1))))
 		}
 	}
