@@ -258,12 +258,12 @@ func (all spanIdentities) rootsApart(ctx context.Context, segments []*segment) (
 		for _, x := range part.spans(all[i]) {
 			rows.Set(x.row)
 		}
-		parent, err := scan.Intrinsic(columnar.KeyParentID, rows)
+		isRoot, err := part.seg.rootTest(&scan, rows)
 		if err != nil {
 			return false, err
 		}
 		for index, x := range part.spans(all[i]) {
-			if parent.Int(x.row) != 0 {
+			if !isRoot(x.row) {
 				continue
 			}
 			if r, ok := first[index]; !ok {
@@ -274,6 +274,23 @@ func (all spanIdentities) rootsApart(ctx context.Context, segments []*segment) (
 		}
 	}
 	return false, nil
+}
+
+// rootTest returns a function that reports whether one of some rows has no parent id. The rows are whole traces in
+// which no client and server share an id.
+//
+// A block computes parent ids from three columns, the largest of all among them. Its nested sets tell the same with
+// one, unless they were numbered with a span that is now left out: that may be the client of a server without a
+// parent id.
+func (p *segment) rootTest(scan *eval.Scan, rows columnar.Bitmap) (func(row uint32) bool, error) {
+	if p.lost == nil {
+		nested, err := scan.Optional(columnar.KeyNestedParent, rows)
+		if nested != nil || err != nil {
+			return func(row uint32) bool { return int32(nested.Codes[row]) < 0 }, err
+		}
+	}
+	parent, err := scan.Intrinsic(columnar.KeyParentID, rows)
+	return func(row uint32) bool { return parent.Int(row) == 0 }, err
 }
 
 // retain keeps the shared traces of segment i for which keep returns true.

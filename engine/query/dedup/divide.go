@@ -128,7 +128,7 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 	}
 	if c.OnlyRoots && c.RootNames { // spares rootsApart a round trip
 		needs := identities()
-		needs.Add(columnar.ScopeIntrinsic, columnar.KeyParentID)
+		needs.Add(columnar.ScopeIntrinsic, columnar.KeyNestedParent)
 		var end func()
 		ctx, end = planParts(ctx, readplan.All, needs, sharedParts(d.segments))
 		defer end()
