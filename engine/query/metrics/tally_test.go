@@ -47,6 +47,35 @@ func TestTalliesBeyondTheirLimit(t *testing.T) {
 	}
 }
 
+// Only the distinct values decide which tallies are shortened, however many repeats are pending.
+func TestTalliesAtTheirLimit(t *testing.T) {
+	const half, quarter = maxTallied / 2, maxTallied / 4
+	for _, c := range []struct{ distinct, want []int }{
+		{[]int{half, half}, []int{half, half}},
+		{[]int{half + 1, half}, []int{half, half}},
+		{[]int{half + 1, half, 1}, []int{quarter, quarter, 1}},
+		{[]int{maxTallied, quarter, quarter}, []int{half, quarter, quarter}},
+	} {
+		random := rand.New(rand.NewPCG(1, 2))
+		tallies := make([]*Tally, len(c.distinct))
+		for i, n := range c.distinct {
+			tallies[i] = new(Tally)
+			for range n {
+				v := tallied{random.Uint64(), 1}
+				tallies[i].addAll([]tallied{v, v})
+			}
+		}
+		limitTallies(new(settler), tallies)
+		for i, got := range tallies {
+			short, spans := c.want[i] < c.distinct[i], float64(2*c.distinct[i])
+			if len(got.Fingerprints) != c.want[i] || (got.Dropped > 0) != short || sum(got.Counts) != spans {
+				t.Errorf("tally %d of %v: got %d values without %d bits and %v spans, want %d values (shortened: %v) and %v",
+					i, c.distinct, len(got.Fingerprints), got.Dropped, sum(got.Counts), c.want[i], short, spans)
+			}
+		}
+	}
+}
+
 // A tally counts like a map, whenever it is settled or shortened.
 func TestTallyAgainstMap(t *testing.T) {
 	for seed := range uint64(20) {
