@@ -276,12 +276,12 @@ func (all spanIdentities) rootsApart(ctx context.Context, segments []*segment) (
 	return false, nil
 }
 
-// rootTest returns a function that reports whether one of some rows has no parent id. The rows are whole traces in
-// which no client and server share an id.
+// rootTest returns a function that reports whether a row has no parent id. It applies to the given rows, which are
+// whole traces in which no client and server share an id.
 //
-// A block computes parent ids from three columns, the largest of all among them. Its nested sets tell the same with
-// one, unless they were numbered with a span that is now left out: that may be the client of a server without a
-// parent id.
+// A block computes parent ids from three columns, including the large one of span ids, so its nested parents are
+// cheaper. They are not used if rows are damaged or hidden: such a row may be a client that shares its id with a
+// server, which then has a nested parent even without a parent id.
 func (p *segment) rootTest(scan *eval.Scan, rows columnar.Bitmap) (func(row uint32) bool, error) {
 	if p.lost == nil {
 		nested, err := scan.Optional(columnar.KeyNestedParent, rows)
