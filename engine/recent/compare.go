@@ -68,15 +68,16 @@ type Arrival struct {
 	Trace       trace.ID
 	Keys        uint64 // the sum of the spans' keys
 	ContentKeys uint64 // the sum of the keys that cover their content
+	At          int64  // when the store got them, in Unix ns; [Keys.SpanKeys] selects by this time
 }
 
-// appendArrivals appends the arrivals of the rows from first on.
+// appendArrivals appends the arrivals of the last push, whose rows begin at first.
 func (h *head) appendArrivals(dst []Arrival, first int) []Arrival {
 	last, key := uint32(0), uint64(0)
 	for row := first; row < h.rows; row++ {
 		if no := h.trace[row]; row == first || no != last {
 			last, key = no, traceKey(h.ids[no])
-			dst = append(dst, Arrival{Trace: h.ids[no]})
+			dst = append(dst, Arrival{Trace: h.ids[no], At: h.newest})
 		}
 		a, span := &dst[len(dst)-1], mix(key^mix(uint64(h.span[row])+uint64(h.kind[row])*0x9E3779B97F4A7C15))
 		a.Keys += span

@@ -26,6 +26,7 @@ type digests struct {
 	placement *Placement
 	self      string
 	now       func() time.Time
+	started   int64
 
 	mu       sync.Mutex
 	from     int64    // complete since then
@@ -41,6 +42,7 @@ type tenantDigest struct {
 type cell struct {
 	period         int64
 	first, changed int64
+	lag            int64     // the longest that one of its spans was in the store before it was counted here
 	sums           []keySums // by replica
 }
 
@@ -52,7 +54,9 @@ type owners struct {
 }
 
 func newDigests(self string, placement *Placement, now func() time.Time) *digests {
-	return &digests{placement: placement, self: self, now: now, from: now().UnixNano(), tenants: map[string]*tenantDigest{}}
+	started := now().UnixNano()
+	return &digests{placement: placement, self: self, now: now, started: started, from: started,
+		tenants: map[string]*tenantDigest{}}
 }
 
 // add counts the arrivals of a push that a distributor received at a time.
@@ -64,6 +68,7 @@ func (d *digests) add(tenantID string, received time.Time, arrivals []recent.Arr
 	t := d.tenant(tenantID, r, now)
 	c := t.cell(received.UnixNano()/int64(period), now)
 	for _, a := range arrivals {
+		c.lag = max(c.lag, now-a.At)
 		for _, n := range t.owners.of(trace.Token(tenantID, a.Trace)) {
 			for int(n) >= len(c.sums) {
 				c.sums = append(c.sums, keySums{})
@@ -72,6 +77,26 @@ func (d *digests) add(tenantID string, received time.Time, arrivals []recent.Arr
 			c.sums[n].contents += a.ContentKeys
 		}
 	}
+}
+
+// storedSince converts a time of the digests, which is all that other replicas know, to one of the store: each span
+// that was counted since the first was stored since the second. A push is counted after it is stored, and may be
+// overtaken in between. Without cells for that time, a push is taken to have lasted less than retention.
+func (d *digests) storedSince(tenantID string, counted int64) time.Time {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	lag := int64(0)
+	if counted < max(d.started, d.now().Add(-retention).UnixNano()) {
+		lag = int64(retention)
+	}
+	if t := d.tenants[tenantID]; t != nil {
+		for _, c := range t.cells {
+			if c.changed >= counted {
+				lag = max(lag, c.lag)
+			}
+		}
+	}
+	return time.Unix(0, max(counted, lag)-lag)
 }
 
 // tenant returns the digest of a tenant with its owners brought up to date. Spans that came before their owners changed are

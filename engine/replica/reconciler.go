@@ -115,8 +115,8 @@ type Reconciler struct {
 //     only compares them again. Between exchanges, lacking implies that missing is not empty.
 //  5. synced is not in the future, and complete is at most synced + settle. It may exceed synced, because a periodic
 //     exchange leaves out the last moments and so sets synced back.
-//  6. If the owners have not changed since, every span that the other replica had at complete, and that this one
-//     owns, is here or in a block. Confirmations rest on this.
+//  6. If the owners have not changed since, every span that the other replica had counted at complete, and that
+//     this one owns, is here or in a block. A span is counted before it is acknowledged. Confirmations rest on this.
 type link struct {
 	id    string
 	addr  atomic.Pointer[string]

@@ -36,7 +36,7 @@ func (r *Reconciler) owners() uint64 {
 
 // Keys implements peer.Reconciler.
 func (r *Reconciler) Keys(ctx context.Context, req *peerpb.KeysRequest) (*peerpb.KeysResponse, error) {
-	since := time.Unix(0, req.GetSince())
+	since := r.digests.storedSince(req.GetTenant(), req.GetSince())
 	if parts := uint64(r.store.SpansSince(req.GetTenant(), since))/keysPerReply + 1; parts > req.GetParts() {
 		return &peerpb.KeysResponse{Parts: parts}, nil
 	}
@@ -61,7 +61,8 @@ func (r *Reconciler) Spans(ctx context.Context, req *peerpb.SpansRequest) (*peer
 	for _, key := range req.GetKeys() {
 		keys[key] = struct{}{}
 	}
-	otlp, err := r.keyed(req.GetByContent()).SpansWithKeys(ctx, req.GetTenant(), time.Unix(0, req.GetSince()), keys, bytesPerFetch)
+	since := r.digests.storedSince(req.GetTenant(), req.GetSince())
+	otlp, err := r.keyed(req.GetByContent()).SpansWithKeys(ctx, req.GetTenant(), since, keys, bytesPerFetch)
 	return &peerpb.SpansResponse{Otlp: otlp}, err
 }
 

@@ -32,6 +32,7 @@ type simStore struct {
 type held struct {
 	span
 	arrived time.Time
+	counted time.Time // in the digests, after which it may be acknowledged; zero until then
 }
 
 func (m *simStore) add(spans ...span) ([]recent.Arrival, error) {
@@ -42,10 +43,21 @@ func (m *simStore) add(spans ...span) ([]recent.Arrival, error) {
 	}
 	var out []recent.Arrival
 	for _, x := range spans {
-		m.spans[x.key] = held{x, time.Now()}
-		out = append(out, recent.Arrival{Trace: x.id, Keys: x.key})
+		m.spans[x.key] = held{span: x, arrived: time.Now()}
+		out = append(out, recent.Arrival{Trace: x.id, Keys: x.key, At: time.Now().UnixNano()})
 	}
 	return out, nil
+}
+
+func (m *simStore) noteCounted(spans []span) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, x := range spans {
+		if h, ok := m.spans[x.key]; ok {
+			h.counted = time.Now()
+			m.spans[x.key] = h
+		}
+	}
 }
 
 // CompleteSince implements replica.Store.
@@ -64,6 +76,7 @@ func (m *simStore) Repair(_ context.Context, _ string, otlp []byte) ([]recent.Ar
 	for ; len(otlp) > 0; otlp = otlp[24:] {
 		spans = append(spans, span{trace.ID(otlp[:16]), binary.BigEndian.Uint64(otlp[16:])})
 	}
+	defer m.noteCounted(spans)
 	return m.add(spans...)
 }
 

@@ -19,7 +19,6 @@ import (
 	"github.com/ringctl/ringctl/engine/livestore"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
-	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/replica"
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -288,10 +287,7 @@ func (s *sim) write(v view, spans []span, delays []time.Duration) {
 				err = errors.New("it has shut down")
 			}
 			if err == nil {
-				var arrivals []recent.Arrival
-				if arrivals, err = node.store.add(spans...); err == nil {
-					rec.Received(simTenant, received, arrivals)
-				}
+				err = s.push(node, rec, spans, received, delays[(n+1)%len(delays)]/8)
 			}
 			replies <- err
 		})
@@ -313,6 +309,23 @@ func (s *sim) registered(n *node) bool {
 	defer s.mu.Unlock()
 	_, ok := s.instances.Instances[n.id]
 	return ok
+}
+
+// push stores spans and counts them a little later, as Replica.Push does.
+func (s *sim) push(n *node, rec *replica.Reconciler, spans []span, received time.Time, lag time.Duration) error {
+	arrivals, err := n.store.add(spans...)
+	if err != nil {
+		return err
+	}
+	time.Sleep(lag)
+	rec.Received(simTenant, received, arrivals)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !n.up || n.rec != rec {
+		return errors.New("it stopped before it replied")
+	}
+	n.store.noteCounted(spans)
+	return nil
 }
 
 // place returns the replicas for the spans of a token.
@@ -401,13 +414,14 @@ func (s *sim) checkInvariants() {
 func (s *sim) checkPromise(n *node, p replica.Promise) error {
 	peer := s.nodes[slices.IndexFunc(s.nodes, func(m *node) bool { return m.id == p.Peer })]
 	for key, x := range peer.store.spans {
-		if _, here := n.store.spans[key]; here || !x.arrived.Before(p.Before) || s.bucket.has(key, -1) {
+		_, here := n.store.spans[key]
+		if here || x.counted.IsZero() || !x.counted.Before(p.Before) || s.bucket.has(key, -1) {
 			continue
 		}
 		token := trace.Token(simTenant, x.id)
 		if slices.ContainsFunc(p.Tokens, func(r ring.TokenRange) bool { return r.First <= token && token <= r.Last }) {
 			return fmt.Errorf("invariant 6: complete at %s, but lacks a span that %s has had since %s",
-				p.Before.Format("04:05.000"), p.Peer, x.arrived.Format("04:05.000"))
+				p.Before.Format("04:05.000"), p.Peer, x.counted.Format("04:05.000"))
 		}
 	}
 	return nil
