@@ -133,7 +133,7 @@ func (s *Store) segmentsSince(tenantID string, since time.Time) []arrived {
 	}
 	for i := len(t.cuts) - 1; i >= 0; i-- {
 		c := t.cuts[i]
-		if c.head.newest < since.UnixNano() {
+		if c.head.latest < since.UnixNano() {
 			continue
 		}
 		c.shared = true

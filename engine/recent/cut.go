@@ -158,7 +158,7 @@ func (s *Store) moveHead(t *tenantState, id block.ID, held []trace.ID, after uin
 			return err
 		}
 		t.floor, t.pushFloor = t.pushFloor, after // a trace is held back only once
-		if _, _, err := t.head.add(otlp, old.newest); err != nil {
+		if _, _, err := t.head.add(otlp, old.latest); err != nil {
 			return fmt.Errorf("hold back traces: %w", err)
 		}
 		s.bytes.Add(int64(len(otlp)))

@@ -69,6 +69,7 @@ type head struct {
 	oldest  int64
 	newest  int64
 	marks   []arrivalMark
+	latest  int64 // the greatest time of an arrival; after newest if the clock went back
 	summary headSummary
 
 	extended time.Duration // by how much; see [Store.extend]
@@ -116,7 +117,7 @@ func newHead() *head {
 // reset empties the head. It drops the columns that had no value since the last
 // reset.
 func (h *head) reset() {
-	h.rows, h.bytes, h.summary, h.largest, h.marks = 0, 0, headSummary{}, 0, h.marks[:0]
+	h.rows, h.bytes, h.summary, h.largest, h.marks, h.latest = 0, 0, headSummary{}, 0, h.marks[:0], 0
 	h.longest, h.extended, h.restored = 0, 0, false
 	h.trace, h.ids, h.came, h.touched, h.sizes = h.trace[:0], h.ids[:0], h.came[:0], h.touched[:0], h.sizes[:0]
 	clear(h.slots)
@@ -216,7 +217,7 @@ func (h *head) add(otlp []byte, now int64) (spans, rejected int, err error) {
 	if before == 0 && h.rows > 0 {
 		h.oldest = now
 	}
-	h.newest = now
+	h.newest, h.latest = now, max(h.latest, now)
 	h.bytes += len(otlp)
 	h.longest = max(h.longest, len(h.over.key.Arena), len(h.over.value.Arena), h.resources.Bytes, h.scopes.Bytes)
 	for _, c := range h.fixedColumns() {

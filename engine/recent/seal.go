@@ -147,7 +147,7 @@ func (s *Store) seal(tenantID string, c *cutHead) (*localBlock, error) {
 		return nil, err
 	}
 	s.m.sealed.Inc()
-	b := newLocalBlock(open, c.head.newest)
+	b := newLocalBlock(open, c.head.latest)
 	b.after = c.after
 	return b, nil
 }

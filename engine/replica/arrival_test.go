@@ -2,6 +2,7 @@ package replica
 
 import (
 	"log/slog"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -17,9 +18,8 @@ type slowPush struct {
 	a, b     *Replica
 	clock    atomic.Int64
 	arrivals []recent.Arrival
+	traces   []trace.ID // of this push and of later ones
 }
-
-var slowTrace = trace.ID{1}
 
 // now never returns the same time twice, like a real clock.
 func (p *slowPush) now() time.Time { return time.Unix(0, p.clock.Add(1)) }
@@ -34,7 +34,7 @@ func (p *slowPush) must(err error) {
 }
 
 func newSlowPush(t *testing.T) *slowPush {
-	p := &slowPush{t: t}
+	p := &slowPush{t: t, traces: []trace.ID{{1}}}
 	p.clock.Store(time.Now().UnixNano())
 	desc, peers, log := ring.NewDesc(), directPeers{}, slog.New(slog.DiscardHandler)
 	for n, id := range []string{"a", "b"} {
@@ -50,16 +50,38 @@ func newSlowPush(t *testing.T) *slowPush {
 		peers[id] = New(cfg, store, nil, peers, log, nil)
 	}
 	p.a, p.b = peers["a"], peers["b"]
+	p.pass(10 * time.Minute)
 	p.compare()
-	var err error
-	p.arrivals, err = p.b.store.PushArrivals(t.Context(), "t", export(slowTrace, 1), nil)
-	p.must(err)
+	p.arrivals = p.store(p.traces[0])
 	return p
+}
+
+// store is the first step of a push.
+func (p *slowPush) store(id trace.ID) []recent.Arrival {
+	p.t.Helper()
+	arrivals, err := p.b.store.PushArrivals(p.t.Context(), "t", export(id, 1), nil)
+	p.must(err)
+	return arrivals
 }
 
 func (p *slowPush) compare()     { p.t.Helper(); p.must(p.a.Confirm(p.t.Context(), "t", nil)) }
 func (p *slowPush) cut()         { p.t.Helper(); p.must(p.b.store.CutAll(p.t.Context())) }
 func (p *slowPush) acknowledge() { p.b.digests.add("t", p.now(), p.arrivals) }
+
+func (p *slowPush) push(id trace.ID) {
+	p.t.Helper()
+	p.must(p.b.Push(p.t.Context(), "t", export(id, 1), p.now()))
+	p.traces = append(p.traces, id)
+}
+
+func (p *slowPush) wantCopied() {
+	p.t.Helper()
+	p.compare()
+	held, err := p.a.store.Holds(p.t.Context(), "t", p.traces)
+	if err != nil || !slices.Equal(held, p.traces) {
+		p.t.Errorf("after a confirmation, replica a holds %v (%v), want %v", held, err, p.traces)
+	}
+}
 
 // A push stores its spans and then counts them, so the store dates them earlier than the digests do. Other replicas
 // ask for keys by the times of the digests.
@@ -75,7 +97,7 @@ func TestASpanIsCopiedHoweverLateItsDigestIs(t *testing.T) {
 		},
 		"a later push overtakes it": func(p *slowPush) {
 			p.pass(time.Second)
-			p.must(p.b.Push(p.t.Context(), "t", export(trace.ID{2}, 1), p.now()))
+			p.push(trace.ID{2})
 			p.acknowledge()
 		},
 		"a comparison overtakes it, and its digest expires before the next": func(p *slowPush) {
@@ -95,11 +117,88 @@ func TestASpanIsCopiedHoweverLateItsDigestIs(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := newSlowPush(t)
 			events(p)
-			p.compare()
-			held, err := p.a.store.Holds(t.Context(), "t", []trace.ID{slowTrace})
-			if err != nil || len(held) != 1 {
-				t.Errorf("after a confirmation, replica a holds %v (%v), want the acknowledged trace", held, err)
-			}
+			p.wantCopied()
 		})
+	}
+}
+
+func TestASpanIsCopiedWhenTheClockGoesBack(t *testing.T) {
+	for name, events := range map[string]func(p *slowPush, stepBack func()){
+		"before it is counted": func(p *slowPush, stepBack func()) {
+			p.compare()
+			stepBack()
+			p.acknowledge()
+		},
+		"after it is counted": func(p *slowPush, stepBack func()) {
+			p.acknowledge()
+			stepBack()
+		},
+		"before the last span of its cut": func(p *slowPush, stepBack func()) {
+			p.acknowledge()
+			stepBack()
+			p.store(trace.ID{2})
+			p.cut()
+		},
+		"before the last span of its block": func(p *slowPush, stepBack func()) {
+			p.acknowledge()
+			stepBack()
+			p.store(trace.ID{2})
+			p.must(p.b.store.Flush(p.t.Context()))
+		},
+		"before another is stored": func(p *slowPush, stepBack func()) {
+			p.acknowledge()
+			p.compare()
+			stepBack()
+			p.push(trace.ID{2})
+			p.cut()
+		},
+		"before another is stored, and is past the comparison again": func(p *slowPush, stepBack func()) {
+			p.acknowledge()
+			p.pass(time.Second)
+			p.compare()
+			before := p.now()
+			stepBack()
+			p.push(trace.ID{2})
+			p.pass(before.Sub(p.now()))
+		},
+		"before another is stored, whose digest expires": func(p *slowPush, stepBack func()) {
+			p.acknowledge()
+			p.cut()
+			p.compare()
+			stepBack()
+			p.push(trace.ID{2})
+			p.cut()
+			p.pass(10 * retention)
+			p.b.digests.expire()
+		},
+		"during a restart": func(p *slowPush, stepBack func()) {
+			p.compare()
+			p.acknowledge()
+			p.cut()
+			stepBack()
+			p.b.digests = newDigests("b", p.b.cfg.Placement, p.now)
+			p.store(trace.ID{2})
+			p.cut()
+			p.traces = append(p.traces, trace.ID{2}) // as a replay dates the spans of the log
+		},
+	} {
+		for _, step := range []time.Duration{100 * time.Millisecond, 10 * time.Second, 3 * time.Minute} {
+			t.Run(name+" by "+step.String(), func(t *testing.T) {
+				p := newSlowPush(t)
+				events(p, func() { p.pass(-step) })
+				p.pass(time.Millisecond)
+				p.wantCopied()
+			})
+		}
+	}
+}
+
+func TestForwardClockCatchesUp(t *testing.T) {
+	var wall int64
+	c := forwardClock{wall: func() time.Time { return time.Unix(0, wall) }}
+	for _, step := range []struct{ wall, want int64 }{{100, 100}, {60, 100}, {80, 110}, {140, 140}, {150, 150}} {
+		if wall = step.wall; c.now() != step.want {
+			t.Errorf("at %d: got %d, want %d", wall, c.last, step.want)
+		}
 	}
 }

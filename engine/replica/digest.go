@@ -25,10 +25,10 @@ const (
 type digests struct {
 	placement *Placement
 	self      string
-	now       func() time.Time
 	started   int64
 
 	mu       sync.Mutex
+	clock    forwardClock
 	from     int64    // complete since then
 	replicas []string // the number of a replica is its index
 	tenants  map[string]*tenantDigest
@@ -54,8 +54,9 @@ type owners struct {
 }
 
 func newDigests(self string, placement *Placement, now func() time.Time) *digests {
-	started := now().UnixNano()
-	return &digests{placement: placement, self: self, now: now, started: started, from: started,
+	clock := forwardClock{wall: now}
+	started := clock.now()
+	return &digests{placement: placement, self: self, clock: clock, started: started, from: started,
 		tenants: map[string]*tenantDigest{}}
 }
 
@@ -64,7 +65,7 @@ func (d *digests) add(tenantID string, received time.Time, arrivals []recent.Arr
 	r := d.placement.Of(tenantID)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	now := d.now().UnixNano()
+	now := d.clock.now()
 	t := d.tenant(tenantID, r, now)
 	c := t.cell(received.UnixNano()/int64(period), now)
 	for _, a := range arrivals {
@@ -85,9 +86,12 @@ func (d *digests) add(tenantID string, received time.Time, arrivals []recent.Arr
 func (d *digests) storedSince(tenantID string, counted int64) time.Time {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	lag := int64(0)
-	if counted < max(d.started, d.now().Add(-retention).UnixNano()) {
-		lag = int64(retention)
+	now, lag := d.clock.now(), int64(0)
+	switch {
+	case counted > now: // a time of an earlier process, whose clock was ahead
+		return time.Unix(0, 0)
+	case counted < max(d.started, now-int64(retention)):
+		lag = int64(retention) + d.clock.maxAhead
 	}
 	if t := d.tenants[tenantID]; t != nil {
 		for _, c := range t.cells {
@@ -160,11 +164,14 @@ func (t *tenantDigest) cell(number, now int64) *cell {
 func (d *digests) reply(replica string, since int64, byContent bool, recentTenants func() []string) *peerpb.DigestResponse {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	now := d.now().UnixNano()
+	now := d.clock.now()
 	for id := range d.tenants {
 		d.tenant(id, d.placement.Of(id), now)
 	}
 	out := &peerpb.DigestResponse{ByContent: byContent, Now: now, From: max(d.from, now-int64(retention))}
+	if since > now { // an earlier process gave it, so these digests do not cover what followed
+		out.From = since + 1
+	}
 	if since < out.From {
 		for _, id := range recentTenants() {
 			out.Tenants = append(out.Tenants, &peerpb.TenantDigest{Tenant: id})
@@ -218,7 +225,7 @@ func (t *tenantDigest) sum(number int64, replica int) keySums {
 func (d *digests) expire() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	oldest := d.now().Add(-2 * retention).UnixNano()
+	oldest := d.clock.now() - int64(2*retention)
 	maps.DeleteFunc(d.tenants, func(_ string, t *tenantDigest) bool {
 		return !slices.ContainsFunc(t.cells, func(c *cell) bool { return c.changed > oldest })
 	})

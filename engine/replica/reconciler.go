@@ -112,7 +112,8 @@ type Reconciler struct {
 //  2. gained is empty if copied == changes: no range is forgotten before its spans are copied.
 //  3. Nothing is known before the first comparison: if verified is 0, so are synced and complete, and missing is empty.
 //  4. Each time in missing is at most verified + settle: verified steps back before spans that have not settled, which
-//     only compares them again. Between exchanges, lacking implies that missing is not empty.
+//     only compares them again. A restart of the other replica with an earlier clock is the exception: it lists all
+//     keys for a time that it has not reached. Between exchanges, lacking implies that missing is not empty.
 //  5. synced is not in the future, and complete is at most synced + settle. It may exceed synced, because a periodic
 //     exchange leaves out the last moments and so sets synced back.
 //  6. If the owners have not changed since, every span that the other replica had counted at complete, and that
