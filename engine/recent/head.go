@@ -69,7 +69,7 @@ type head struct {
 	oldest  int64
 	newest  int64
 	marks   []arrivalMark
-	latest  int64 // the greatest time of an arrival; after newest if the clock went back
+	latest  int64 // the greatest arrival time; it differs from newest, the last one, if the clock went back
 	summary headSummary
 
 	extended time.Duration // by how much; see [Store.extend]

@@ -80,9 +80,9 @@ func (d *digests) add(tenantID string, received time.Time, arrivals []recent.Arr
 	}
 }
 
-// storedSince converts a time of the digests, which is all that other replicas know, to one of the store: each span
-// that was counted since the first was stored since the second. A push is counted after it is stored, and may be
-// overtaken in between. Without cells for that time, a push is taken to have lasted less than retention.
+// storedSince returns the time from which the store must list spans to include all that were counted since a time.
+// Other replicas know only the times of the digests, and those are later, because a push is stored first and counted
+// afterwards. If the cells of that time are gone, it assumes that the two steps were less than retention apart.
 func (d *digests) storedSince(tenantID string, counted int64) time.Time {
 	d.mu.Lock()
 	defer d.mu.Unlock()
