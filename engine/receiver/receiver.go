@@ -27,6 +27,7 @@ import (
 	"github.com/ringctl/ringctl/engine/metric"
 	"github.com/ringctl/ringctl/engine/receiver/translator"
 	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/internal/httpserve"
 )
 
 // Outcome reports how many spans of an export were stored.
@@ -282,29 +283,11 @@ func serveGRPC(ctx context.Context, srv *grpc.Server, l net.Listener) error {
 }
 
 func (r *Receiver) serveHTTP(ctx context.Context, srv *http.Server, l net.Listener) error {
-	stopped := make(chan struct{})
-	done := make(chan error, 1)
-	go func() {
-		select {
-		case <-stopped:
-			done <- nil
-		case <-ctx.Done():
-			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
-			defer cancel()
-			done <- srv.Shutdown(ctx)
-		}
-	}()
-	err := srv.Serve(l)
-	close(stopped)
-	shutdown := <-done
-	if err != nil && !errors.Is(err, http.ErrServerClosed) {
-		return err
-	}
-	if errors.Is(shutdown, context.DeadlineExceeded) {
+	cutOff, err := httpserve.Run(ctx, srv, l, shutdownTimeout)
+	if cutOff {
 		r.log.Warn("shutdown interrupted exports in progress", "address", l.Addr(), "after", shutdownTimeout)
-		shutdown = srv.Close()
 	}
-	return shutdown
+	return err
 }
 
 // tenantOf returns the tenant of an export with the given X-Scope-OrgID.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/httpserve"
 )
 
 // Cluster reads the views of all members. *client.Client implements it.
@@ -54,15 +55,7 @@ func (e *Exporter) Serve(ctx context.Context, l net.Listener) error {
 	defer wg.Wait()
 	defer cancel()
 	wg.Go(func() { e.run(ctx) })
-	wg.Go(func() {
-		<-ctx.Done()
-		limit, done := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
-		defer done()
-		if server.Shutdown(limit) != nil {
-			_ = server.Close()
-		}
-	})
-	if err := server.Serve(l); err != nil && !errors.Is(err, http.ErrServerClosed) {
+	if _, err := httpserve.Run(ctx, server, l, 2*time.Second); err != nil {
 		return fmt.Errorf("serve: %w", err)
 	}
 	return nil

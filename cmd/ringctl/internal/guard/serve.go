@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/ringctl/ringctl/internal/httpserve"
 )
 
 // shutdownTimeout lets running decisions finish.
@@ -56,16 +58,11 @@ func (g *Guard) Serve(ctx context.Context, webhook, status net.Listener, exporte
 		server := &http.Server{Handler: handler, ReadTimeout: defaultTimeout, IdleTimeout: 2 * time.Minute,
 			ErrorLog: slog.NewLogLogger(g.cfg.Log.Handler(), slog.LevelWarn)}
 		group.Go(func() error {
-			if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
-				return err
+			cutOff, err := httpserve.Run(ctx, server, l, shutdownTimeout)
+			if cutOff {
+				return errors.New("the shutdown cut off requests in progress")
 			}
-			return nil
-		})
-		group.Go(func() error {
-			<-ctx.Done()
-			limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
-			defer cancel()
-			return server.Shutdown(limited)
+			return err
 		})
 	}
 	return group.Wait()

@@ -25,6 +25,7 @@ import (
 	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/internal/httpserve"
 )
 
 // listen binds a port. Its error names the setting to change.
@@ -138,22 +139,9 @@ func newHTTPService(name string, l net.Listener, h http.Handler, log *slog.Logge
 		srv.Protocols.SetHTTP1(true)
 		srv.Protocols.SetHTTP2(true)
 		srv.Protocols.SetUnencryptedHTTP2(true) // for gRPC
-		failed := make(chan error, 1)
-		go func() { failed <- srv.Serve(l) }()
-		select {
-		case err := <-failed:
-			return err
-		case <-ctx.Done():
-		}
-		grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownGrace)
-		defer cancel()
-		err := srv.Shutdown(grace)
-		if errors.Is(err, context.DeadlineExceeded) {
+		cutOff, err := httpserve.Run(ctx, srv, l, shutdownGrace)
+		if cutOff {
 			log.Warn("requests under way are cut off", "server", name, "after", shutdownGrace)
-			err = srv.Close()
-		}
-		if e := <-failed; !errors.Is(e, http.ErrServerClosed) { // also of one that was stopped before it began
-			err = errors.Join(err, e)
 		}
 		return err
 	}}
