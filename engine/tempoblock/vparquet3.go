@@ -32,13 +32,10 @@ func appendField(dst []byte, num protowire.Number, message []byte) []byte {
 	return protowire.AppendBytes(protowire.AppendTag(dst, num, protowire.BytesType), message)
 }
 
-// parseProto decodes an AnyValue, as the only attribute of a resource.
-func parseProto(raw []byte) (trace.Value, error) {
-	var r trace.Resource
-	if err := trace.DecodeResource(appendField(nil, 1, appendField(nil, 2, raw)), &r); err != nil {
-		return trace.Value{}, err
-	}
-	return r.Attrs[0].Value, nil
+// parseProto decodes an AnyValue.
+func parseProto(raw []byte) (v trace.Value, err error) {
+	err = trace.DecodeValue(raw, &v)
+	return v, err
 }
 
 // appendLinks appends the fields of a message that only lists links, as those of a span.

@@ -121,15 +121,20 @@ func hashArray(b []byte, h uint64) uint64 {
 func hashMessage(b []byte, m msgID, depth int) (sum uint64) {
 	var f field
 	var attr Attr
+	tag := attrTags[m]
 	for i := 0; i < len(b); i = f.end {
+		f.end = shortField(b, i, tag)
+		if f.end > 0 && tag != 0 && attr.readSimple(b[i+2:f.end]) {
+			sum += hashAttr(&attr)
+			continue
+		}
 		if _, bad := f.next(b, i); bad != nil {
 			return hashBytes(b, sum)
 		}
 		switch info := lookup(m, f.num()); {
 		case info == nil || info.typ == typeFixed32 || info.sub == msgEntityRef: // fixed32: the flags of a link
 		case info.sub == msgKeyValue:
-			attr = Attr{}
-			if _, bad := decodeAttr(f.b, &attr, depth); bad == nil {
+			if readAttr(f.b, &attr, depth) == nil {
 				sum += hashAttr(&attr)
 			}
 		case info.typ == typeMessage:

@@ -19,16 +19,13 @@ type Scope struct {
 // is a [*MalformedError].
 func DecodeResource(raw []byte, r *Resource) error {
 	*r = Resource{Attrs: r.Attrs[:0], Unknown: r.Unknown[:0]}
-	bad := decodeFields(raw, &r.Attrs, func(f *field) bool {
+	bad := decodeFields(raw, msgResource, &r.Attrs, func(f field) {
 		switch f.tag {
-		case 1<<3 | wireBytes:
-			return true
 		case 2 << 3:
 			r.DroppedAttributes = uint32(f.v)
 		default:
 			r.Unknown = append(r.Unknown, raw[f.start:f.end]...)
 		}
-		return false
 	})
 	if bad != nil {
 		return bad.within("resource", 0)
@@ -40,20 +37,17 @@ func DecodeResource(raw []byte, r *Resource) error {
 // The error is a [*MalformedError].
 func DecodeScope(raw []byte, s *Scope) error {
 	*s = Scope{Attrs: s.Attrs[:0], Unknown: s.Unknown[:0]}
-	bad := decodeFields(raw, &s.Attrs, func(f *field) bool {
+	bad := decodeFields(raw, msgScope, &s.Attrs, func(f field) {
 		switch f.tag {
 		case 1<<3 | wireBytes:
 			s.Name = f.b
 		case 2<<3 | wireBytes:
 			s.Version = f.b
-		case 3<<3 | wireBytes:
-			return true
 		case 4 << 3:
 			s.DroppedAttributes = uint32(f.v)
 		default:
 			s.Unknown = append(s.Unknown, raw[f.start:f.end]...)
 		}
-		return false
 	})
 	if bad != nil {
 		return bad.within("scope", 0)

@@ -171,6 +171,19 @@ var schema = [...][]fieldInfo{
 	},
 }
 
+// attrTags has the tag of the attributes of each message, or 0. Most fields are attributes, and loops test for this tag
+// before they consult the schema.
+var attrTags = func() (tags [len(schema)]byte) {
+	for m, fields := range schema {
+		for _, f := range fields {
+			if f.sub == msgKeyValue {
+				tags[m] = byte(f.num<<3 | wireBytes)
+			}
+		}
+	}
+	return tags
+}()
+
 // lookup finds the field with that number in m, nil when it is unknown.
 func lookup(m msgID, num int) *fieldInfo {
 	fields := schema[m]
@@ -206,7 +219,15 @@ func check(b []byte, m msgID, depth int) (utf8ok bool, bad *MalformedError) {
 		first = skipScalars(b)
 	}
 	var f field
+	var a Attr
+	tag := attrTags[m]
 	for i := first; i < len(b); {
+		end := shortField(b, i, tag)
+		if end > 0 && tag != 0 && attrs < MaxAttributes && depth < MaxDepth && a.readSimple(b[i+2:end]) {
+			utf8ok = utf8ok && (ascii(b[i:end]) || (valid(a.Key) && valid(a.Value.Bytes)))
+			i, attrs = end, attrs+1
+			continue
+		}
 		next, bad := f.next(b, i)
 		if bad != nil {
 			if info := lookup(m, f.num()); info != nil {

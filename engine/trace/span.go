@@ -5,6 +5,7 @@ import (
 	"errors"
 	"iter"
 	"math"
+	"slices"
 )
 
 // SpanKind is OTLP's Span.SpanKind. Other numbers may occur and are kept.
@@ -449,7 +450,7 @@ func eachRaw(b []byte, num int, f func([]byte, *MalformedError) bool) {
 
 func (e *Event) decode(b []byte) *MalformedError {
 	*e = Event{Attrs: e.Attrs[:0], Unknown: e.Unknown[:0]}
-	return decodeFields(b, &e.Attrs, func(f *field) bool {
+	return decodeFields(b, msgEvent, &e.Attrs, func(f field) {
 		switch f.tag {
 		case 1<<3 | wireFixed64:
 			e.Time = f.v
@@ -458,18 +459,14 @@ func (e *Event) decode(b []byte) *MalformedError {
 		case 4 << 3:
 			e.DroppedAttributes = uint32(f.v)
 		default:
-			if f.tag == 3<<3|wireBytes {
-				return true
-			}
 			e.Unknown = append(e.Unknown, b[f.start:f.end]...)
 		}
-		return false
 	})
 }
 
 func (l *Link) decode(b []byte) *MalformedError {
 	*l = Link{Attrs: l.Attrs[:0], Unknown: l.Unknown[:0]}
-	return decodeFields(b, &l.Attrs, func(f *field) bool {
+	return decodeFields(b, msgLink, &l.Attrs, func(f field) {
 		switch f.tag {
 		case 1<<3 | wireBytes:
 			l.TraceID = ID{}
@@ -479,8 +476,6 @@ func (l *Link) decode(b []byte) *MalformedError {
 			copy(l.SpanID[:], f.b)
 		case 3<<3 | wireBytes:
 			l.TraceState = f.b
-		case 4<<3 | wireBytes:
-			return true
 		case 5 << 3:
 			l.DroppedAttributes = uint32(f.v)
 		case 6<<3 | wireFixed32:
@@ -488,34 +483,36 @@ func (l *Link) decode(b []byte) *MalformedError {
 		default:
 			l.Unknown = append(l.Unknown, b[f.start:f.end]...)
 		}
-		return false
 	})
 }
 
 // typicalAttr is about the size of an encoded attribute.
 const typicalAttr = 32
 
-// decodeFields passes each field of b to set and decodes those for which it returns
-// true as attributes.
-func decodeFields(b []byte, attrs *[]Attr, set func(f *field) (isAttr bool)) *MalformedError {
+// decodeFields decodes the attributes of the message m, and passes each of its other fields to set.
+func decodeFields(b []byte, m msgID, attrs *[]Attr, set func(f field)) *MalformedError {
 	var f field
-	for i := 0; i < len(b); {
-		next, bad := f.next(b, i)
-		if bad != nil {
-			return bad
+	tag := attrTags[m]
+	for i := 0; i < len(b); i = f.end {
+		f.from, f.end = i+2, shortField(b, i, tag)
+		if f.end == 0 {
+			if _, bad := f.next(b, i); bad != nil {
+				return bad
+			}
+			if f.tag != uint64(tag) {
+				set(f)
+				continue
+			}
 		}
-		i = next
-		if !set(&f) {
-			continue
+		n := len(*attrs)
+		if n == MaxAttributes {
+			return &MalformedError{Offset: i, Path: "attributes", Problem: problemCount}
 		}
-		if len(*attrs) == MaxAttributes {
-			return &MalformedError{Offset: f.start, Path: "attributes", Problem: problemCount}
+		if n == cap(*attrs) {
+			*attrs = slices.Grow(*attrs, min((len(b)-i)/typicalAttr, 64)+1)
 		}
-		if cap(*attrs) == 0 {
-			*attrs = make([]Attr, 0, min(len(b)/typicalAttr, 64)+1)
-		}
-		*attrs = append(*attrs, Attr{})
-		if _, bad := decodeAttr(f.b, &(*attrs)[len(*attrs)-1], 1); bad != nil {
+		*attrs = (*attrs)[:n+1]
+		if bad := readAttr(b[f.from:f.end], &(*attrs)[n], 1); bad != nil {
 			return bad.within("attributes", f.from)
 		}
 	}

@@ -175,7 +175,7 @@ func matchAttr(kv []byte, keys []string, found []Value) int {
 
 func matchAttrSlow(kv []byte, keys []string, found []Value) int {
 	var a Attr
-	if _, bad := decodeAttr(kv, &a, 1); bad != nil {
+	if readAttr(kv, &a, 1) != nil {
 		return 0
 	}
 	for k, want := range keys {

@@ -142,22 +142,53 @@ func (v *Value) Entries() iter.Seq2[Attr, error] {
 	}
 }
 
+// readSimple reads a KeyValue message if it has the form of nearly all: a short key, then nothing but a string or an
+// integer. It does not check that text is UTF-8.
+func (a *Attr) readSimple(b []byte) bool {
+	key := shortField(b, 0, 1<<3|wireBytes)
+	if key == 0 || key+3 >= len(b) || b[key] != 2<<3|wireBytes {
+		return false
+	}
+	v := b[key+2:]
+	if len(v) >= 0x80 || int(b[key+1]) != len(v) {
+		from, to := payloadSlow(b, key+1)
+		if to != len(b) || to-from < 2 {
+			return false
+		}
+		v = b[from:]
+	}
+	n, end := uint64(v[1]), 2
+	if n >= 0x80 {
+		n, end = varintSlow(v, 1)
+	}
+	switch {
+	case v[0] == 1<<3|wireBytes && end > 0 && n == uint64(len(v)-end):
+		a.Value.Kind, a.Value.Bytes, a.Value.Int = KindString, v[end:], 0
+	case v[0] == 3<<3 && end == len(v):
+		a.Value.Kind, a.Value.Bytes, a.Value.Int = KindInt, nil, int64(n)
+	default:
+		return false
+	}
+	a.Key = b[2:key]
+	return true
+}
+
 // decodeAttr reads a KeyValue message. a must be zero. utf8ok is false when the
 // key or a string value (at any depth) is not valid UTF-8.
 func decodeAttr(b []byte, a *Attr, depth int) (utf8ok bool, bad *MalformedError) {
-	// Fast path: a short key, then a short value that ends the message.
-	if len(b) > 3 && b[0] == 1<<3|wireBytes && b[1] < 0x80 {
-		k := 2 + int(b[1])
-		if k+1 < len(b) && b[k] == 2<<3|wireBytes && b[k+1] < 0x80 && k+2+int(b[k+1]) == len(b) {
-			a.Key = b[2:k]
-			utf8ok, bad = decodeAny(b[k+2:], &a.Value, depth)
-			if bad != nil {
-				return false, bad.within("value", k+2)
-			}
-			return utf8ok && valid(a.Key), nil
-		}
+	if a.readSimple(b) {
+		return valid(a.Key) && valid(a.Value.Bytes), nil
 	}
 	return decodeAttrSlow(b, a, depth)
+}
+
+// readAttr is decodeAttr for callers that accept any text, and for any a.
+func readAttr(b []byte, a *Attr, depth int) (bad *MalformedError) {
+	if !a.readSimple(b) {
+		*a = Attr{}
+		_, bad = decodeAttrSlow(b, a, depth)
+	}
+	return bad
 }
 
 func decodeAttrSlow(b []byte, a *Attr, depth int) (utf8ok bool, bad *MalformedError) {
@@ -262,6 +293,21 @@ func ascii(b []byte) bool {
 		all |= binary.LittleEndian.Uint64(b[i:])
 	}
 	return all&high == 0
+}
+
+// DecodeValue decodes an AnyValue message into v, which aliases it. The error is a [*MalformedError].
+func DecodeValue(raw []byte, v *Value) error {
+	if len(raw) > 1 && raw[0] == 1<<3|wireBytes { // decodeAny would read all of a string to check it
+		if from, to := payload(raw, 1); to == len(raw) {
+			*v = StringValue(raw[from:])
+			return nil
+		}
+	}
+	*v = Value{}
+	if _, bad := decodeAny(raw, v, 1); bad != nil {
+		return bad
+	}
+	return nil
 }
 
 // decodeAny merges an AnyValue message into v: the last member wins, a repeated array

@@ -182,6 +182,10 @@ func (f *field) next(b []byte, i int) (int, *MalformedError) {
 			return to, nil
 		}
 	}
+	if i+9 <= len(b) && b[i]&0x87 == wireFixed64 && b[i] >= 1<<3 { // the time of each event
+		f.tag, f.start, f.from, f.end, f.b, f.v = uint64(b[i]), i, i+1, i+9, nil, binary.LittleEndian.Uint64(b[i+1:])
+		return f.end, nil
+	}
 	tag, at := varint(b, i)
 	if at < 0 {
 		return 0, &MalformedError{Offset: i, Problem: problemVarint}

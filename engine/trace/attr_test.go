@@ -1,0 +1,44 @@
+package trace
+
+import (
+	"bytes"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+)
+
+// Simple attributes take shortcuts. Behind an unknown field, the same attributes take the general way. Blocks store
+// the hashes, so both must agree, also on damaged input.
+func TestShortcutsOfAttributesChangeNothing(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	text := func() []byte {
+		length := []int{0, 1, 7, 120 + r.IntN(12), 254, 20_000}[r.IntN(6)]
+		return append(bytes.Repeat([]byte("x"), length), []string{"", "", "ö", "\xff"}[r.IntN(4)]...)
+	}
+	read := func(keyValue []byte) string {
+		message := appendBytes(nil, 1, keyValue)
+		var resource Resource
+		isUTF8, bad := check(message, msgResource, 0)
+		if err := DecodeResource(message, &resource); err != nil || bad != nil {
+			return fmt.Sprint("malformed: ", err != nil, bad != nil)
+		}
+		a := &resource.Attrs[0]
+		return fmt.Sprintf("UTF-8 %v, hash %x, %v %d, %s = %s",
+			isUTF8, hashMessage(message, msgResource, 1), a.Value.Kind, a.Value.Int, a.Key, a.Value.Bytes)
+	}
+	for range 20_000 {
+		values := []Value{StringValue(text()), IntValue(int64(r.Uint64()) >> r.IntN(64)), BoolValue(true), {}}
+		key := appendBytes(nil, 1, text())
+		simple := appendBytes(key, 2, AppendValue(nil, &values[r.IntN(len(values))]))
+		switch at := min(len(key)+r.IntN(7), len(simple)-1); r.IntN(4) {
+		case 0:
+			simple[at] ^= 1 << r.IntN(8)
+		case 1:
+			simple = slices.Insert(simple, at, byte(r.Uint32()))
+		}
+		if got, want := read(simple), read(append([]byte{15 << 3, 0}, simple...)); got != want {
+			t.Fatalf("%.300x: got %.300q, want %.300q", simple, got, want)
+		}
+	}
+}
