@@ -11,13 +11,16 @@ import (
 func (e *Encoder) listPages(g *Group, ch *encoded, leaf *Leaf, c Chunk, rows []uint32, n int, body func(from, to int) format.Encoding) error {
 	row, at, from := 0, 0, 0
 	for {
-		i, to := at, from
+		i, to, most := at, from, n
+		if e.cut != nil {
+			most = e.cut(from, n)
+		}
 		for i < len(rows) && to-from < PageValues {
 			if leaf.List == Element && c.Lens[i] > MaxElements {
 				return fmt.Errorf("list of %d values in row %d, %d at most", c.Lens[i], rows[i], MaxElements)
 			}
 			next := to + int(c.Lens[i])
-			if e.cut != nil && i > at && e.cut(from, next) < next {
+			if i > at && next > most {
 				break
 			}
 			to = next
