@@ -52,7 +52,7 @@ func TestFrames(t *testing.T) {
 	}
 }
 
-// Long values come back whole, and the start that they share is stored once.
+// Long values come back whole, and the start that they share is stored once, also behind a header of their own.
 func TestSharedPrefixes(t *testing.T) {
 	c, err := newCompressor(1)
 	if err != nil {
@@ -71,10 +71,14 @@ func TestSharedPrefixes(t *testing.T) {
 		c.choices[s] = choice{huffman, 1 << 30}
 		prompt := text(oneOf(minPrefix-1, minPrefix, 258, 259, 5000, maxPrefix+1, maxBlock+500))
 		page := text(oneOf(0, 10, 300))
-		levels, own := len(page), 0
+		levels, own, header := len(page), 0, oneOf(0, 0, 3, 40)
+		if len(prompt) >= 5000 {
+			header = oneOf(header, maxLead, 1000)
+		}
 		for range oneOf(1, 2, 12) {
 			rest := text(oneOf(0, 1, minHuffman, 3000, 3000, maxBlock+1))
-			page, own = appendPlain(page, String, slices.Concat(prompt, rest)), own+len(rest)+minPrefix+100
+			page = appendPlain(page, String, slices.Concat(randomBytes(r, header, 256, 1<<30), prompt, rest))
+			own += header + len(rest) + minPrefix + 100
 		}
 		frame, err := c.compress(s, page, levels)
 		if err != nil {

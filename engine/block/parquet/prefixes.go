@@ -13,20 +13,30 @@ import (
 // prose, in which a search for repetitions takes five times as long as Huffman coding and gains little. So the method
 // huffman also matches the start of each long value against earlier ones. Each match begins a zstd block, which is the
 // one sequence of the block; the bytes up to the next match are its literals.
+//
+// The shared text need not be the very start. In an event, a map or the overflow list it follows a time and some
+// lengths, which differ from value to value.
 
 const (
 	// minPrefix is the shortest match. From this length on, codes of match lengths follow one rule.
 	minPrefix = 131
 	// maxPrefix is the longest match of one block.
 	maxPrefix = maxBlock / 2
+	// probeBytes is the length of the texts by which similar values are found.
+	probeBytes = 64
+	// maxLead is the most bytes before a match that are taken for a header instead of prose.
+	maxLead = 128
 )
 
 // match says that some bytes repeat those at an offset before them.
-type match struct{ at, length, offset int }
+type match struct {
+	at, length, offset int
+	lead               int // bytes of its value before the match, with the length of the value
+}
 
 // prefixFinder finds the values that start like an earlier one.
 type prefixFinder struct {
-	latest  map[uint64]int // position of a value by the hash of its first bytes
+	latest  map[uint64]int // position of a probe by its hash
 	matches []match
 }
 
@@ -42,29 +52,41 @@ func (f *prefixFinder) find(src content) []match {
 		end := at + min(int(binary.LittleEndian.Uint32(b[at-4:])), len(b)-at)
 		for m := f.longest(b, at, end); m.length >= minPrefix; {
 			n := min(m.length, maxPrefix)
-			f.matches = append(f.matches, match{m.at, n, m.offset})
-			m.at, m.length = m.at+n, m.length-n
+			f.matches = append(f.matches, match{m.at, n, m.offset, m.lead})
+			m.at, m.length, m.lead = m.at+n, m.length-n, 0
 		}
 		at = end + 4
 	}
 	return f.matches
 }
 
-// longest notes the value b[at:end] and returns its best match. Several lengths tell similar prompts apart.
+// longest notes the value b[at:end] and returns its best match. Probes at several depths tell similar prompts apart.
 func (f *prefixFinder) longest(b []byte, at, end int) (best match) {
-	for _, n := range [...]int{minPrefix, 512, 2048} {
-		if at+n > end {
+	for _, depth := range [...]int{minPrefix, 512, 2048} {
+		if at+depth > end {
 			break
 		}
-		key := xxhash.Sum64(b[at : at+n])
-		if from, ok := f.latest[key]; ok && at-from <= window && at-from != best.offset {
-			if length := commonPrefix(b[from:at], b[at:end]); length > best.length {
-				best = match{at, length, at - from}
-			}
+		probe := at + depth - probeBytes
+		key := xxhash.Sum64(b[probe:][:probeBytes]) + uint64(depth)
+		from, found := f.latest[key]
+		f.latest[key] = probe
+		offset := probe - from
+		if !found || offset > window || (offset == best.offset && probe < best.at+best.length) {
+			continue
 		}
-		f.latest[key] = at
+		start := probe - commonSuffix(b[:from], b[at:probe])
+		if length := probe - start + commonPrefix(b[from:probe], b[probe:end]); length > best.length {
+			best = match{start, length, offset, start - at + 4}
+		}
 	}
 	return best
+}
+
+func commonSuffix(a, b []byte) (n int) {
+	for n < min(len(a), len(b)) && a[len(a)-1-n] == b[len(b)-1-n] {
+		n++
+	}
+	return n
 }
 
 func commonPrefix(a, b []byte) (n int) {
@@ -95,11 +117,13 @@ func (c *compressor) appendTexts(dst []byte, src content, last bool) []byte {
 		if len(matches) > 0 {
 			end = min(end, matches[0].at)
 		}
-		// The length of the next value has bytes that the Huffman codes of the text lack, so it gets a block of its own.
+		// The header of the next value has bytes that the Huffman codes of the text lack, so it gets a block of its own.
 		// Otherwise nearly every block would need new codes.
 		text := end
-		if len(matches) > 0 && matches[0].at == end && end-(at+m.length) > minHuffman {
-			text -= 4
+		if len(matches) > 0 && matches[0].at == end {
+			if lead := matches[0].lead; lead <= maxLead && end-lead-(at+m.length) >= minHuffman {
+				text -= lead
+			}
 		}
 		header := len(dst)
 		dst = appendSequence(c.appendLiterals(append(dst, 0, 0, 0), src.bytes[at+m.length:text]), m)
