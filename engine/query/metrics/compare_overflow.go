@@ -124,13 +124,18 @@ func (r *overflowReader) addKey(o *overflowExtract, key []byte) *overflowKey {
 	return k
 }
 
-// valueOf returns the position of a value in an extract, and adds the value if it is new.
-func (r *overflowReader) valueOf(o *overflowExtract, v trace.Value) uint32 {
+// compared returns what is counted for a value of the list. It is valid until the next call.
+func (r *overflowReader) compared(v trace.Value) trace.Value {
 	if v.Kind == trace.KindMap || v.Kind == trace.KindBytes { // as [eval.Value.Attribute] returns them
 		r.encoded = trace.AppendValue(r.encoded[:0], &v)
 		v = trace.Value{Kind: trace.KindUnknown, Bytes: r.encoded}
 	}
-	v = comparedValue(v)
+	return comparedValue(v)
+}
+
+// valueOf returns the position of a value in an extract, and adds the value if it is new.
+func (r *overflowReader) valueOf(o *overflowExtract, v trace.Value) uint32 {
+	v = r.compared(v)
 	f := eval.Fingerprint(&v)
 	value, known := r.values[f]
 	if !known {

@@ -1,6 +1,7 @@
 package metrics
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
@@ -51,8 +53,6 @@ type comparedUnit struct {
 	overflow overflowReader
 	counter  *comparisonCounter
 	compared comparedRows
-
-	labelReads int // attributes of the unit so far
 }
 
 // run adds a unit to a counter. find returns the rows of the pipeline, which are needed unless the extract is cached.
@@ -67,7 +67,7 @@ func (c *comparison) run(
 		u.resources, u.scopes = tableIndex{}, tableIndex{} // they would keep their tables in memory
 		c.units.Put(u)
 	}()
-	u.s, u.counter, u.unit, u.labelReads = s, counter, unit, 0
+	u.s, u.counter, u.unit = s, counter, unit
 	place := counter.p.extractPlace(unit)
 	x, selected := place.recall()
 	var rows columnar.Bitmap
@@ -96,16 +96,54 @@ func (c *comparison) run(
 	return u.countOverflow(c, x)
 }
 
+// countOverflow adds the attributes without a column to the counter. It reads the labels that are too long for the
+// extract afterwards, in one pass for all keys.
 func (u *comparedUnit) countOverflow(c *comparison, x *extract) error {
-	for i := 0; x.overflow != nil && i < len(x.overflow.attrs); i++ {
-		if !c.counts(x.overflow.attrs[i].name) {
+	if x.overflow == nil {
+		return nil
+	}
+	s := u.s
+	wanted, rows := map[uint64][]*valueSeries{}, s.Bitmap() // by fingerprint
+	for i, named := range x.overflow.attrs {
+		if !c.counts(named.name) {
 			continue
 		}
-		if err := u.count(x, u.overflow.attr(x.overflow, i)); err != nil {
+		a := u.overflow.attr(x.overflow, i)
+		unlabelled, err := u.counter.add(a, u.compared.of(a))
+		if err := cmp.Or(err, s.Context.Err()); err != nil {
 			return err
 		}
+		for _, series := range unlabelled {
+			f := a.fingerprints[series.number-1]
+			if wanted[f] == nil {
+				rows.Set(x.rows[a.place(series.number)])
+			}
+			wanted[f] = append(wanted[f], series.valueSeries)
+		}
 	}
-	return nil
+	if len(wanted) == 0 {
+		return nil
+	}
+	return u.readOverflowLabels(rows, wanted)
+}
+
+// readOverflowLabels sets the labels of series whose values are in the overflow list of some rows.
+func (u *comparedUnit) readOverflowLabels(rows columnar.Bitmap, wanted map[uint64][]*valueSeries) error {
+	list, _ := u.s.Overflow()
+	var refused error
+	err := list.EachOverflow(u.s.Context, rows, func(_ uint32, _ []byte, v *trace.Value) {
+		label := u.overflow.compared(*v)
+		f := eval.Fingerprint(&label)
+		if wanted[f] == nil || refused != nil {
+			return
+		}
+		label.Bytes = bytes.Clone(label.Bytes)
+		for _, series := range wanted[f] {
+			refused = cmp.Or(refused, u.counter.setLabel(series, label))
+		}
+		delete(wanted, f)
+	})
+	return cmp.Or(refused, err)
 }
 
 // readAndCount reads and counts one attribute after the other, and leaves the extract at a place if it is small.
@@ -202,12 +240,6 @@ func (u *comparedUnit) count(x *extract, a *extractedAttr) error {
 		rows[i] = x.rows[a.place(series.number)]
 		within.Set(rows[i])
 	}
-	u.labelReads++
-	if a.overflowed && u.labelReads > fewLabelReads {
-		for _, row := range x.rows {
-			within.Set(row)
-		}
-	}
 	return s.InBatches(within, []*traceql.Attr{a.attr}, func(part columnar.Bitmap) error {
 		if !slices.ContainsFunc(rows, part.Has) {
 			return nil
@@ -225,7 +257,3 @@ func (u *comparedUnit) count(x *extract, a *extractedAttr) error {
 		return err
 	})
 }
-
-// fewLabelReads is the number of attributes of a unit whose labels are read from their rows alone. Further ones ask
-// for all rows, so that the overflow list is decoded once for the labels of all its keys.
-const fewLabelReads = 4
