@@ -9,6 +9,7 @@ import (
 	"errors"
 	"io"
 	"maps"
+	"os"
 	"time"
 
 	"github.com/minio/minio-go/v7"
@@ -51,17 +52,20 @@ func (b *Bucket) Put(ctx context.Context, name string, r io.Reader, size int64) 
 	if err != nil {
 		return err
 	}
-	if err := b.upload(ctx, key, bucket.ExactReader(ctx, r, size), size); err != nil {
+	if err := b.upload(ctx, key, r, size); err != nil {
 		return b.wrapError(ctx, "put", name, err)
 	}
 	return nil
 }
 
-func (b *Bucket) upload(ctx context.Context, key string, r io.Reader, size int64) error {
-	o := *b.put
+func (b *Bucket) upload(ctx context.Context, key string, source io.Reader, size int64) error {
+	r, o := bucket.ExactReader(ctx, source, size), *b.put
 	o.UserMetadata = maps.Clone(o.UserMetadata) // the client may add to it
-	switch {
-	case size >= 0 && size <= int64(o.PartSize):
+	onePart := size >= 0 && size <= int64(o.PartSize)
+	switch file, _ := source.(*os.File); {
+	case onePart && file != nil && isWhole(file, size):
+		r = io.NewSectionReader(file, 0, size) // a retry reads the file again
+	case onePart:
 		// Buffer the object, so that the request can be retried.
 		buf := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
 		if _, err := buf.ReadFrom(r); err != nil {
@@ -73,6 +77,16 @@ func (b *Bucket) upload(ctx context.Context, key string, r io.Reader, size int64
 	}
 	_, err := b.core.Client.PutObject(ctx, b.name, key, r, size, o)
 	return err
+}
+
+// isWhole reports whether f is a regular file of a size, of which nothing was read.
+func isWhole(f *os.File, size int64) bool {
+	info, err := f.Stat()
+	if err != nil || !info.Mode().IsRegular() || info.Size() != size {
+		return false
+	}
+	at, err := f.Seek(0, io.SeekCurrent)
+	return err == nil && at == 0
 }
 
 // putParts uploads an object in parts to Google's endpoint, for which the client would hold all of it in memory.

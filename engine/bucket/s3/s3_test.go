@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -158,6 +159,45 @@ func TestRetries(t *testing.T) {
 	cut.Store(3)
 	if n, err := b.ReadAt(t.Context(), "a", p, 5); err == nil || n != 300 || errors.Is(err, bucket.ErrNotFound) {
 		t.Fatalf("%d bytes, %v", n, err)
+	}
+}
+
+// A file is sent from its current position, and again after a failure. It must have the announced size.
+func TestPutOfFiles(t *testing.T) {
+	var puts atomic.Int32
+	b := open(t, newServer(t, func(next http.Handler) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.Method == http.MethodPut && puts.Add(1) == 1 {
+				_, _ = io.Copy(io.Discard, r.Body)
+				w.WriteHeader(http.StatusServiceUnavailable)
+				return
+			}
+			next.ServeHTTP(w, r)
+		})
+	}))
+	const content = "0123456789"
+	f, err := os.CreateTemp(t.TempDir(), "")
+	if err == nil {
+		_, err = f.WriteString(content)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	for _, c := range []struct {
+		from, size int64
+		want       error
+	}{{0, 10, nil}, {3, 7, nil}, {3, 10, bucket.ErrSize}, {0, 9, bucket.ErrSize}, {0, 11, bucket.ErrSize}} {
+		if _, err := f.Seek(c.from, io.SeekStart); err != nil {
+			t.Fatal(err)
+		}
+		if err := b.Put(t.Context(), "a", f, c.size); !errors.Is(err, c.want) {
+			t.Fatalf("%d bytes from %d: got %v, want %v", c.size, c.from, err, c.want)
+		}
+		got := make([]byte, c.size)
+		if _, err := b.ReadAt(t.Context(), "a", got, 0); c.want == nil && string(got) != content[c.from:] {
+			t.Errorf("got %q and the error %v, want %q", got, err, content[c.from:])
+		}
 	}
 }
 
