@@ -107,11 +107,17 @@ func (l *waitlist) push(q queue, key requestKey, e *endpoint) {
 	l.n++
 }
 
+// manyWaiters is the length from which append no longer doubles a slice.
+const manyWaiters = 256
+
 func (l *waitlist) grow() {
 	for q := uint32(len(l.entries)); q < uint32(queues); q++ {
 		l.entries = append(l.entries, waiter{prev: q, next: q})
 	}
 	l.buckets = make([]uint32, max(16, 2*len(l.buckets)))
+	if len(l.entries) > manyWaiters { // append would copy each entry five times
+		l.entries = append(make([]waiter, 0, int(queues)+len(l.buckets)/2), l.entries...)
+	}
 	for at := int(queues); at < len(l.entries); at++ {
 		if w := &l.entries[at]; w.source != nil {
 			bucket := l.bucket(w.key)
