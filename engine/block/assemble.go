@@ -20,7 +20,6 @@ type assembler struct {
 	spans    []trace.Span
 	resource []uint32
 	scope    []uint32
-	dec      anyDecoder
 }
 
 func newAssembler(rows []uint32) *assembler {
@@ -191,7 +190,7 @@ func (a *assembler) addOverflow(l *OverflowList) error {
 	a.each(&list, func(i, at int) {
 		for e := int(first[at]); e < int(first[at+1]); e++ {
 			attr := trace.Attr{Key: text(&l.Key, e)}
-			if err := a.dec.decode(text(&l.Value, e), &attr.Value); err != nil {
+			if err := trace.DecodeValue(text(&l.Value, e), &attr.Value); err != nil {
 				bad = fmt.Errorf("overflow value of %q: %w", attr.Key, err)
 			}
 			a.spans[i].Attrs = append(a.spans[i].Attrs, attr)

@@ -2,9 +2,9 @@ package block
 
 import (
 	"bytes"
-	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -15,27 +15,29 @@ import (
 // grow. The zero value is empty.
 type FieldSet struct {
 	fields map[columnar.Field]struct{}
-	// overflow holds the span attributes with values in the overflow list whose type could
-	// have a column, and how many of these values the column could store.
-	overflow  map[Attr]int
-	truncated bool // span attributes are missing in fields
+	// split marks the span attributes that have values in the overflow list, of those whose key has a column.
+	split     map[Attr]bool
+	overflow  overflowCounts
+	sorted    []columnar.Field // the last result of sortedFields; it is current if it has as many as fields
+	truncated bool             // span attributes are missing in fields
 	spanKeys  keyCount
 	otherKeys keyCount
 	// Entries that earlier calls of Update have processed.
-	overflowSeen, eventsSeen, linksSeen, resourcesSeen, scopesSeen int
+	eventsSeen, linksSeen, resourcesSeen, scopesSeen int
 }
 
 type keyCount struct{ fields, bytes int }
 
 func (s *FieldSet) reset() {
-	*s = FieldSet{fields: make(map[columnar.Field]struct{}, 128), overflow: map[Attr]int{}}
+	*s = FieldSet{fields: make(map[columnar.Field]struct{}, 128), split: map[Attr]bool{}}
 }
 
 // clone returns a copy, which is empty if s is nil.
 func (s *FieldSet) clone() (c FieldSet) {
 	if s != nil {
 		c = *s
-		c.fields, c.overflow = maps.Clone(s.fields), maps.Clone(s.overflow)
+		c.fields, c.split = maps.Clone(s.fields), maps.Clone(s.split)
+		c.overflow.first, c.overflow.entries = slices.Clone(s.overflow.first), slices.Clone(s.overflow.entries)
 	}
 	return c
 }
@@ -51,7 +53,7 @@ func (s *FieldSet) Update(c *Columns) {
 			s.addColumnKey(c.Attrs[i].Attr)
 		}
 	}
-	s.addOverflow(&c.Fixed[ColOverflowKey], &c.Fixed[ColOverflowValue])
+	s.addOverflow(c)
 	s.addRaw(&c.Fixed[ColEvents], &c.Fixed[ColLinks])
 	t := newTables(c.Resources[s.resourcesSeen:], c.Scopes[s.scopesSeen:])
 	s.resourcesSeen, s.scopesSeen = len(c.Resources), len(c.Scopes)
@@ -60,17 +62,31 @@ func (s *FieldSet) Update(c *Columns) {
 
 // OverflowIndex returns the index of the overflow list of the Columns.
 func (s *FieldSet) OverflowIndex() *OverflowIndex {
-	x := &OverflowIndex{Fields: s.Fields(), Truncated: s.truncated, Split: make(map[Attr]bool, len(s.overflow))}
-	for a := range s.overflow {
-		x.Split[a] = true
-	}
-	return x
+	return &OverflowIndex{Fields: s.sortedFields(), Truncated: s.truncated, Split: maps.Clone(s.split),
+		columnKeysListed: true}
 }
 
 // Fields returns the fields sorted by scope, key and type.
-func (s *FieldSet) Fields() []columnar.Field {
-	m := Meta{Fields: s.list(nil)}
-	return m.fields()
+func (s *FieldSet) Fields() []columnar.Field { return slices.Clone(s.sortedFields()) }
+
+// sortedFields is Fields for callers that do not change the result.
+func (s *FieldSet) sortedFields() []columnar.Field {
+	if len(s.sorted) != len(s.fields) {
+		s.sorted = slices.AppendSeq(make([]columnar.Field, 0, len(s.fields)), maps.Keys(s.fields))
+		slices.SortFunc(s.sorted, compareFields)
+	}
+	return s.sorted
+}
+
+// compareFields orders fields by the names that they have in meta.json.
+func compareFields(a, b columnar.Field) int {
+	if a.Scope != b.Scope {
+		return strings.Compare(a.Scope.String(), b.Scope.String())
+	}
+	if order := strings.Compare(a.Key, b.Key); order != 0 {
+		return order
+	}
+	return strings.Compare(typeName(a.Type), typeName(b.Type))
 }
 
 func (s *FieldSet) add(scope columnar.Scope, key string, t columnar.Type) {
@@ -105,14 +121,33 @@ func (s *FieldSet) addBytes(scope columnar.Scope, key []byte, t columnar.Type) {
 	}
 }
 
-// addAttrs adds the attributes of a list. Of several with the same key only the
-// first counts.
-func (s *FieldSet) addAttrs(scope columnar.Scope, attrs []trace.Attr) {
+// listAdder adds lists of attributes of one scope to a set. Consecutive lists mostly have the same keys, so it looks up
+// only those that differ from the last key at their position.
+type listAdder struct {
+	set   *FieldSet
+	scope columnar.Scope
+	last  [64]typedKey // all were added, or refused by a limit
+}
+
+type typedKey struct {
+	key []byte
+	t   columnar.Type
+}
+
+// add adds a list, whose keys must not change afterwards. Of several attributes with one key only the first counts.
+func (l *listAdder) add(attrs []trace.Attr) {
 	for i := range attrs {
-		key, t := attrs[i].Key, TypeOf(&attrs[i].Value)
-		if _, known := s.fields[columnar.Field{Scope: scope, Key: string(key), Type: t}]; !known && !hasKey(attrs[:i], key) {
-			s.addBytes(scope, key, t)
+		key, t, last := attrs[i].Key, TypeOf(&attrs[i].Value), &l.last[i%len(l.last)]
+		if last.t == t && bytes.Equal(last.key, key) {
+			continue
 		}
+		if _, known := l.set.fields[columnar.Field{Scope: l.scope, Key: string(key), Type: t}]; !known {
+			if hasKey(attrs[:i], key) {
+				continue
+			}
+			l.set.addBytes(l.scope, key, t)
+		}
+		*last = typedKey{key, t}
 	}
 }
 
@@ -127,92 +162,68 @@ func hasKey(attrs []trace.Attr, key []byte) bool {
 
 // addTables adds the attributes of resources and scopes.
 func (s *FieldSet) addTables(t *tables) {
+	resources := listAdder{set: s, scope: columnar.ScopeResource}
 	for i := range t.groups[0] {
-		s.addAttrs(columnar.ScopeResource, t.attrs(i))
+		resources.add(t.attrs(i))
 	}
+	scopes := listAdder{set: s, scope: columnar.ScopeInstrumentation}
 	for i := range t.scopes {
-		s.addAttrs(columnar.ScopeInstrumentation, t.scopes[i].Attrs)
+		scopes.add(t.scopes[i].Attrs)
 	}
 }
 
 // addRaw adds the attributes of events and links. Malformed messages are skipped.
 func (s *FieldSet) addRaw(events, links *Column) {
 	if d := events.Dict; d != nil {
+		lists := listAdder{set: s, scope: columnar.ScopeEvent}
 		for ; s.eventsSeen < d.Len(); s.eventsSeen++ {
 			for e, err := range trace.EachEvent(d.Entry(s.eventsSeen)) {
 				if err != nil {
 					break
 				}
-				s.addAttrs(columnar.ScopeEvent, e.Attrs)
+				lists.add(e.Attrs)
 			}
 		}
 	}
 	if d := links.Dict; d != nil {
+		lists := listAdder{set: s, scope: columnar.ScopeLink}
 		for ; s.linksSeen < d.Len(); s.linksSeen++ {
 			for l, err := range trace.EachLink(d.Entry(s.linksSeen)) {
 				if err != nil {
 					break
 				}
-				s.addAttrs(columnar.ScopeLink, l.Attrs)
+				lists.add(l.Attrs)
 			}
 		}
 	}
 }
 
-// addOverflow adds the attributes of an overflow list.
-func (s *FieldSet) addOverflow(key, value *Column) {
-	var dec anyDecoder
-	var list List
-	type typedKey struct {
-		code uint32
-		t    columnar.Type
-	}
-	counts := map[typedKey]int{} // of storable values; spares looking up the text of a key for each value
-	for ; s.overflowSeen < len(key.Codes); s.overflowSeen++ {
-		e := s.overflowSeen
-		var v trace.Value
-		if err := dec.decode(value.Dict.Entry(int(value.Codes[e]-1)), &v); err != nil {
-			continue
+// addOverflow adds the attributes of the overflow list.
+func (s *FieldSet) addOverflow(c *Columns) {
+	keys := &c.Fixed[ColOverflowKey]
+	for _, e := range s.overflow.update(keys, &c.Fixed[ColOverflowValue]) {
+		if s.truncated && s.spanKeys.fields == columnar.MaxFields {
+			break
 		}
-		k := typedKey{key.Codes[e], TypeOf(&v)}
-		n, known := counts[k]
-		if !known {
-			s.addBytes(columnar.ScopeSpan, text(key, e), k.t)
-		}
-		if list.storable(&v) {
-			n++
-		}
-		counts[k] = n
+		s.addBytes(columnar.ScopeSpan, keys.Dict.Entry(int(e.key-1)), e.t)
 	}
-	for k, n := range counts {
-		if k.t != columnar.Nil && k.t.Elem() != columnar.Other {
-			s.overflow[Attr{string(key.Dict.Entry(int(k.code - 1))), k.t}] += n
-		}
+	// All entries, because a key may get its column long after its first values.
+	for a := range s.overflow.matching(c, func(int) bool { return false }) {
+		s.addColumnKey(a)
+		s.split[a] = true
 	}
-}
-
-// countOverflow records a value in the overflow list.
-func (s *FieldSet) countOverflow(a Attr, storable bool) {
-	n := s.overflow[a]
-	if storable {
-		n++
-	}
-	s.overflow[a] = n
 }
 
 // list returns the fields for meta.json, sorted by scope, key and type. columns
-// holds the attributes that have a column; nil if that is not decided yet.
+// holds the attributes that have a column.
 func (s *FieldSet) list(columns map[Attr]int) []Field {
 	out := make([]Field, 0, len(s.fields))
-	for f := range s.fields {
+	for _, f := range s.sortedFields() {
 		a := Attr{f.Key, f.Type}
 		_, own := columns[a]
-		_, over := s.overflow[a]
-		out = append(out, Field{f.Scope.String(), f.Key, typeName(f.Type), own && over && f.Scope == columnar.ScopeSpan})
+		split := own && s.split[a] && f.Scope == columnar.ScopeSpan
+		out = append(out, Field{f.Scope.String(), f.Key, typeName(f.Type), split})
 	}
-	slices.SortFunc(out, func(a, b Field) int {
-		return cmp.Or(cmp.Compare(a.Scope, b.Scope), cmp.Compare(a.Key, b.Key), cmp.Compare(a.Type, b.Type))
-	})
 	return out
 }
 
@@ -253,46 +264,4 @@ func arrayType(v *trace.Value) columnar.Type {
 		return columnar.Other
 	}
 	return t | columnar.Array
-}
-
-// anyDecoder decodes AnyValue messages. It wraps each one in a resource with a
-// single attribute, which package trace can decode.
-type anyDecoder struct {
-	buf []byte
-	res trace.Resource
-}
-
-// decode sets v, which may alias raw.
-func (d *anyDecoder) decode(raw []byte, v *trace.Value) error {
-	if len(raw) > 0 {
-		if text, rest, ok := cutField1(raw); ok && len(rest) == 0 { // most values are strings
-			*v = trace.StringValue(text)
-			return nil
-		}
-	}
-	n := 1 + sizeVarint(len(raw)) + len(raw)
-	d.buf = appendUvarint(append(d.buf[:0], 1<<3|2), n)
-	d.buf = appendUvarint(append(d.buf, 2<<3|2), len(raw))
-	d.buf = append(d.buf, raw...)
-	if err := trace.DecodeResource(d.buf, &d.res); err != nil {
-		return err
-	}
-	*v = d.res.Attrs[0].Value
-	v.Bytes = bytes.Clone(v.Bytes)
-	return nil
-}
-
-func sizeVarint(n int) int {
-	k := 1
-	for ; n >= 0x80; n >>= 7 {
-		k++
-	}
-	return k
-}
-
-func appendUvarint(dst []byte, n int) []byte {
-	for ; n >= 0x80; n >>= 7 {
-		dst = append(dst, byte(n)|0x80)
-	}
-	return append(dst, byte(n))
 }

@@ -27,8 +27,11 @@ func (l *List) Read(v *trace.Value) columnar.Type {
 	if v.Kind != trace.KindArray {
 		return columnar.Nil
 	}
-	t, n := columnar.Nil, 0
-	for b := v.Bytes; len(b) > 0; n++ {
+	t, b := columnar.Nil, l.readDoubles(v.Bytes)
+	if len(l.Ints) > 0 {
+		t = columnar.Float
+	}
+	for n := len(l.Ints); len(b) > 0; n++ {
 		elem, rest, ok := cutField1(b)
 		if !ok || n == parquet.MaxElements {
 			return columnar.Nil
@@ -43,6 +46,17 @@ func (l *List) Read(v *trace.Value) columnar.Type {
 		return columnar.Nil
 	}
 	return t | columnar.Array
+}
+
+// readDoubles appends the doubles with which an array begins, such as an embedding, and returns the rest.
+func (l *List) readDoubles(b []byte) []byte {
+	const header, size = "\x0a\x09\x21", 11 // field 1 with 9 bytes, which are field 4
+	ints := l.Ints
+	for ; len(b) >= size && string(b[:len(header)]) == header && len(ints) < parquet.MaxElements; b = b[size:] {
+		ints = append(ints, int64(binary.LittleEndian.Uint64(b[len(header):])))
+	}
+	l.Ints = ints
+	return b
 }
 
 // storable reports whether a column of the value's type reproduces it exactly.

@@ -27,11 +27,10 @@ func chooseColumns(counts map[Attr]int, rows int) []Attr {
 // promoter moves values from overflow lists to the columns of their attributes.
 type promoter struct {
 	columns map[Attr]int            // column number of each attribute in the output
-	fields  *FieldSet               // counts the values that stay in the overflow list
+	fields  *FieldSet               // notes the values that stay in the overflow list
 	values  map[int][]promotedValue // moved values by column number
 	moved   map[[2]uint32]bool      // column number and row of moved values
 	keys    map[string]bool         // of columns
-	dec     anyDecoder
 	list    List
 }
 
@@ -57,7 +56,7 @@ func (p *promoter) hasColumn(key []byte) bool {
 // it.
 func (p *promoter) promote(row uint32, key, raw []byte) bool {
 	var v trace.Value
-	if p.dec.decode(raw, &v) != nil {
+	if trace.DecodeValue(raw, &v) != nil {
 		return false
 	}
 	a := Attr{Key: string(key), Type: TypeOf(&v)}
@@ -66,9 +65,9 @@ func (p *promoter) promote(row uint32, key, raw []byte) bool {
 		p.fields.addColumnKey(a)
 		return false
 	}
-	cell, storable := [2]uint32{uint32(n), row}, p.list.storable(&v)
-	if !storable || p.moved[cell] {
-		p.fields.countOverflow(a, storable)
+	cell := [2]uint32{uint32(n), row}
+	if !p.list.storable(&v) || p.moved[cell] {
+		p.fields.split[a] = true
 		return false
 	}
 	if p.moved == nil {

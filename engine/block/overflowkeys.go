@@ -1,6 +1,7 @@
 package block
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -59,13 +60,17 @@ func (c OverflowColumn) Each(
 	if err != nil {
 		return err
 	}
-	var dec anyDecoder
+	return cmp.Or(l.visit(within, visit), ctx.Err())
+}
+
+// visit calls visit with the attributes of some rows that are not empty.
+func (l *OverflowList) visit(within columnar.Bitmap, visit func(row uint32, key []byte, v *trace.Value)) error {
 	var value trace.Value
 	end := uint32(0)
 	for i, row := range l.Key.Rows {
 		end += l.Key.Lens[i]
 		for e := int(end - l.Key.Lens[i]); e < int(end) && within.Has(row); e++ {
-			if err := dec.decode(text(&l.Value, e), &value); err != nil {
+			if err := trace.DecodeValue(text(&l.Value, e), &value); err != nil {
 				return fmt.Errorf("overflow value of %q: %w", text(&l.Key, e), err)
 			}
 			if value.Kind != trace.KindEmpty {
@@ -73,7 +78,7 @@ func (c OverflowColumn) Each(
 			}
 		}
 	}
-	return ctx.Err()
+	return nil
 }
 
 // ColumnKeys implements columnar.Overflower.
@@ -92,12 +97,12 @@ func (s *segment) EachOverflow(
 		return nil
 	}
 	starts := s.overflowBatches()
-	if starts == nil {
+	if starts == nil || s.b.cache.get(s.key(cacheOverflow)) != nil {
 		return OverflowColumn{Segment: s, List: s.overflow}.Each(ctx, within, visit)
 	}
 	for batch := range within.Split(starts) {
-		list := func(ctx context.Context) (*OverflowList, error) { return s.overflowOf(ctx, batch) }
-		if err := (OverflowColumn{Segment: s, List: list}).Each(ctx, batch, visit); err != nil {
+		use := func(l *OverflowList, _ bool) error { return l.visit(batch, visit) }
+		if err := cmp.Or(s.decodeOverflow(ctx, batch, (*rawColumn).list, use), ctx.Err()); err != nil {
 			return err
 		}
 	}
@@ -111,7 +116,6 @@ type groupedOverflow struct {
 	values parquet.Dict                // encoded AnyValue messages
 
 	extractor extractor
-	decoder   anyDecoder
 }
 
 type overflowValue struct{ row, entry uint32 }
@@ -160,7 +164,7 @@ func (g *groupedOverflow) size() int64 {
 
 // extract is [OverflowList.Extract] for the rows of g.
 func (g *groupedOverflow) extract(key string, t columnar.Type, dst *columnar.Vector) error {
-	x, dec := &g.extractor, &g.decoder
+	x := &g.extractor
 	x.reset()
 	var list []overflowValue
 	if found := g.byKey[key]; found != nil {
@@ -172,7 +176,7 @@ func (g *groupedOverflow) extract(key string, t columnar.Type, dst *columnar.Vec
 		}
 		var val trace.Value
 		raw := g.values.Entry(int(v.entry))
-		if err := dec.decode(raw, &val); err != nil {
+		if err := trace.DecodeValue(raw, &val); err != nil {
 			return fmt.Errorf("overflow value of %q: %w", key, err)
 		}
 		if TypeOf(&val) == t {

@@ -154,43 +154,49 @@ func (s *segment) readOverflow(ctx context.Context, within columnar.Bitmap) (_ *
 	if l, ok := s.b.cache.get(cached).(*OverflowList); ok {
 		return l, true, nil
 	}
+	var l *OverflowList
+	err := s.decodeOverflow(ctx, within, (*rawColumn).copyList, func(list *OverflowList, complete bool) error {
+		l, whole = list, complete
+		return nil
+	})
+	if err != nil {
+		return nil, false, err
+	}
+	if whole && !readplan.IsWide(ctx) && (!s.hasBulkOverflow() || s.countOverflowRead() > maxOverflowReads) {
+		s.b.cache.put(cached, l, l.size())
+	}
+	return l, whole, nil
+}
+
+// decodeOverflow is readOverflow without the cache. Unless values makes a copy, the list is valid only during use.
+func (s *segment) decodeOverflow(
+	ctx context.Context, within columnar.Bitmap, values func(*rawColumn) Column,
+	use func(l *OverflowList, whole bool) error,
+) error {
 	var l OverflowList
-	partial := false
-	for i, n := range []int{ColOverflowKey, ColOverflowValue} {
-		err := s.read(ctx, n, within, func(r *rawColumn) error {
-			partial = partial || r.partial || r.lost
-			col := Column{Rows: append([]uint32{}, r.v.Rows...), Lens: append([]uint32{}, r.v.Lens...), Codes: append([]uint32{}, r.v.Codes...), Dict: new(parquet.Dict)}
-			if r.dict != nil {
-				*col.Dict = parquet.Dict{Arena: r.dict.Arena, Offsets: r.dict.Offsets, Gap: r.dict.Gap}
-			}
-			col.Dict.Arena = slices.Grow(col.Dict.Arena, len(r.v.Plain.Arena))
-			for k := range r.v.Plain.Len() {
-				col.Dict.Append(r.v.Plain.Entry(k))
-				col.Codes = append(col.Codes, uint32(k+1))
-			}
-			if i == 0 {
-				l.Key = col
-			} else {
-				l.Value = col
-			}
-			return nil
-		})
-		if err != nil {
-			return nil, false, err
+	var whole bool
+	err := s.read(ctx, ColOverflowKey, within, func(r *rawColumn) error {
+		l.Key, whole = r.copyList(), !r.partial && !r.lost
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	var failed error // read would take it for damage of the column, and call again
+	err = s.read(ctx, ColOverflowValue, within, func(r *rawColumn) error {
+		l.Value, whole = values(r), whole && !r.partial && !r.lost
+		if !whole {
+			l.align()
 		}
-	}
-	if partial {
-		l.align()
-		return &l, false, nil
-	}
-	if len(l.Key.Codes) != len(l.Value.Codes) {
-		err := fmt.Errorf("%w: %d keys, %d values", parquet.ErrDamaged, len(l.Key.Codes), len(l.Value.Codes))
-		return nil, false, s.b.wrapError(s.location(ColOverflowValue), err)
-	}
-	if !readplan.IsWide(ctx) && (!s.hasBulkOverflow() || s.countOverflowRead() > maxOverflowReads) {
-		s.b.cache.put(cached, &l, l.size())
-	}
-	return &l, true, nil
+		if keys, found := len(l.Key.Codes), len(l.Value.Codes); keys != found {
+			failed = fmt.Errorf("%w: %d keys, %d values", parquet.ErrDamaged, keys, found)
+			failed = s.b.wrapError(s.location(ColOverflowValue), failed)
+		} else {
+			failed = use(&l, whole)
+		}
+		return nil
+	})
+	return cmp.Or(err, failed)
 }
 
 // maxOverflowReads bounds the reads that decode a large list without caching it. They cache only the values of their
@@ -324,13 +330,12 @@ func (l *OverflowList) Extract(key []byte, t columnar.Type, dst *columnar.Vector
 
 // extract adds the values of some rows, nil for all, to x.
 func (l *OverflowList) extract(key []byte, t columnar.Type, rows columnar.Bitmap, x *extractor) (err error) {
-	var dec anyDecoder
 	var value trace.Value
 	l.each(key, func(row uint32, raw []byte) bool {
 		if n := len(x.rows); (rows != nil && !rows.Has(row)) || (n > 0 && x.rows[n-1] == row) {
 			return true
 		}
-		if err = dec.decode(raw, &value); err != nil {
+		if err = trace.DecodeValue(raw, &value); err != nil {
 			err = fmt.Errorf("overflow value of %q: %w", key, err)
 		} else if TypeOf(&value) == t {
 			x.add(row, t, &value, raw)

@@ -3,6 +3,7 @@ package block
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -118,6 +119,22 @@ func (r *rawColumn) direct(dst *columnar.Vector) error {
 		}
 	}
 	return nil
+}
+
+// list returns a column of lists of strings. It is valid for as long as r.
+func (r *rawColumn) list() Column {
+	c, _ := r.column()
+	return Column{Rows: c.Rows, Lens: notNil(c.Lens), Codes: notNil(c.Codes), Dict: c.Dict}
+}
+
+// copyList is list for a caller that keeps the column.
+func (r *rawColumn) copyList() Column {
+	c := r.list()
+	c.Rows, c.Lens, c.Codes = slices.Clone(c.Rows), slices.Clone(c.Lens), slices.Clone(c.Codes)
+	if r.dict == nil { // a dictionary is immutable
+		c.Dict = &parquet.Dict{Arena: slices.Clone(c.Dict.Arena), Offsets: slices.Clone(c.Dict.Offsets)}
+	}
+	return c
 }
 
 // floatBits is the inverse of parquet.Float for a dictionary.

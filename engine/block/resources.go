@@ -74,11 +74,10 @@ func (t *tables) attrs(i int) []trace.Attr {
 func (t *tables) services() ([]uint32, *parquet.Dict) {
 	for i := len(t.serviceCodes); i < len(t.groups[0]); i++ {
 		code := uint32(0)
-		for _, a := range t.attrs(i) {
-			if string(a.Key) == columnar.ServiceAttr && a.Value.Kind == trace.KindString {
-				code = t.serviceNames.Code(validText(a.Value.Bytes))
-				break
-			}
+		var name [1]trace.Value
+		trace.FindResourceAttrs(t.groups[0][i].Raw, []string{columnar.ServiceAttr}, name[:])
+		if name[0].Kind == trace.KindString {
+			code = t.serviceNames.Code(validText(name[0].Bytes))
 		}
 		t.serviceCodes = append(t.serviceCodes, code)
 	}
@@ -136,10 +135,12 @@ type tableEncoder struct {
 	entries []tableEntry // of the next row group
 	group   parquet.Group
 	texts   parquet.Interner
+	codes   []uint32
 }
 
 func (x *tableEncoder) writeGroup() error {
 	x.group.Reset(len(x.entries))
+	x.codes = sized(x.codes, len(x.entries))
 	for i, leaf := range resourceLeaves() {
 		if err := x.enc.Encode(&x.group, i, x.w.Leaf(i), x.chunk(i, &leaf)); err != nil {
 			return err
@@ -152,7 +153,7 @@ func (x *tableEncoder) writeGroup() error {
 // chunk returns the values of a column. They are valid until the next call.
 func (x *tableEncoder) chunk(col int, leaf *parquet.Leaf) parquet.Chunk {
 	x.texts.Reset()
-	ch, code := parquet.Chunk{Dict: &x.texts.Dict}, x.texts.Code
+	ch, code := parquet.Chunk{Dict: &x.texts.Dict, Codes: x.codes[:0]}, x.texts.Code
 	if leaf.Optional {
 		ch.Rows = []uint32{}
 	}
@@ -171,7 +172,7 @@ func (x *tableEncoder) chunk(col int, leaf *parquet.Leaf) parquet.Chunk {
 		if leaf.Optional {
 			ch.Rows = append(ch.Rows, uint32(row))
 		}
-		if leaf.Kind == parquet.String {
+		if leaf.Kind == parquet.String && col != resAttributes {
 			v = validText(v)
 		}
 		ch.Codes = append(ch.Codes, code(v))
@@ -179,17 +180,20 @@ func (x *tableEncoder) chunk(col int, leaf *parquet.Leaf) parquet.Chunk {
 	return ch
 }
 
+var tableKinds = [2][]byte{[]byte("resource"), []byte("scope")}
+
 // cell returns the value of a text or blob column for entry j of table k.
 func (t *tables) cell(col, k, j int) []byte {
 	g := &t.groups[k][j]
 	switch {
-	case col == resKind && k == 0:
-		return []byte("resource")
 	case col == resKind:
-		return []byte("scope")
+		return tableKinds[k]
 	case col == resService && k == 0:
 		if codes, names := t.services(); codes[j] != 0 {
-			return append([]byte{}, names.Entry(int(codes[j]-1))...) // an empty name is not nil
+			if name := names.Entry(int(codes[j] - 1)); name != nil {
+				return name
+			}
+			return []byte{} // an empty name is not null
 		}
 	case col == resName && k == 1:
 		return t.scopes[j].Name

@@ -3,25 +3,31 @@ package block
 import (
 	"encoding/binary"
 	"encoding/json"
+	"hash/maphash"
 	"strconv"
 
 	"github.com/ringctl/ringctl/engine/trace"
 )
+
+var keySeed = maphash.MakeSeed()
 
 // attrsJSON returns the attributes as a JSON object for other tools to read. The
 // raw column holds the exact message. The result is valid until the next call.
 //
 // Short-lived processes have a resource for each request, so plain text and integers do without package json.
 func (t *tables) attrsJSON(attrs []trace.Attr) []byte {
-	const most = 128 // keys are compared in pairs
+	const most = 512 // keys with the same hash are compared with all earlier ones
 	if len(attrs) > most {
 		return marshalAttrs(attrs)
 	}
 	b := append(t.json[:0], '{')
+	var seen [1 << 10]bool // by the hash of a key
 	for i := range attrs {
-		if hasKey(attrs[:i], attrs[i].Key) {
+		similar := &seen[maphash.Bytes(keySeed, attrs[i].Key)%uint64(len(seen))]
+		if *similar && hasKey(attrs[:i], attrs[i].Key) {
 			continue
 		}
+		*similar = true
 		if i > 0 {
 			b = append(b, ',')
 		}

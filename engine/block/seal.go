@@ -169,8 +169,13 @@ func (w *Writer) int32Column(v []int32) *Column {
 
 // sealAttrs writes the overflow list and then the attribute columns.
 func (w *Writer) sealAttrs(out *output, c *Columns, rows int) error {
-	counts := w.fields.overflow
-	w.fields.overflow = map[Attr]int{} // what remains there is counted again
+	counts := make(map[Attr]int, len(c.Attrs))
+	for a, n := range w.fields.overflow.matching(c, func(n int) bool { return worthColumn(n, rows) }) {
+		if fitsColumn(a.Type) {
+			counts[a] = n
+		}
+	}
+	clear(w.fields.split) // the promoter marks what remains in the overflow list
 	columns := make(map[Attr]*Column, len(c.Attrs))
 	for i := range c.Attrs {
 		a := &c.Attrs[i]

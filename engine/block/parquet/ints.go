@@ -77,7 +77,10 @@ func (t *intTable) any(codes []uint32, vals []int64, limit int) []uint32 {
 
 // ints64 encodes a chunk of integers.
 func (e *Encoder) ints64(g *Group, ch *encoded, leaf *Leaf, c Chunk) error {
-	low, high := bounds(c.Ints)
+	var low, high int64
+	if leaf.Kind != Double && leaf.Kind != Fixed8 { // see intStats
+		low, high = bounds(c.Ints)
+	}
 	e.intStats(ch, leaf, low, high, len(c.Ints))
 	all := e.intDict(leaf, c.Ints, low, high)
 	delta := all == nil && e.prefersDelta(leaf, c.Ints)
