@@ -44,13 +44,13 @@ func (h *head) attributes(row uint32, attrs []trace.Attr) {
 		c.rows = append(c.rows, row)
 		switch {
 		case c.Type&columnar.Array != 0:
-			c.addList(&h.list)
+			h.addList(c, &h.list)
 		case c.Type == columnar.String:
-			c.addString(a.Value.Bytes)
+			h.addString(c, a.Value.Bytes)
 		default:
 			c.ints = append(c.ints, a.Value.Int)
+			h.longest = max(h.longest, 8*len(c.ints))
 		}
-		h.longest = max(h.longest, len(c.dict.Arena)+8*len(c.ints))
 	}
 }
 
@@ -81,26 +81,15 @@ func (h *head) columnType(v *trace.Value) columnar.Type {
 	return columnar.Nil
 }
 
-func (c *column) addString(v []byte) {
-	if c.unique {
-		c.codes = append(c.codes, c.dict.Add(v))
-		return
-	}
-	c.codes = append(c.codes, c.dict.Code(v))
-	if len(c.codes) == uniqueSample && !c.uniqueKnown {
-		c.uniqueKnown = true
-		c.unique = c.dict.Len()*5 > uniqueSample*3
-	}
-}
-
-func (c *column) addList(l *block.List) {
+func (h *head) addList(c *column, l *block.List) {
 	c.lens = append(c.lens, uint32(len(l.Ints)+len(l.Texts)))
 	if len(l.Ints) > cap(c.ints)-len(c.ints) { // doubling copies a large column less often than append does
 		c.ints = append(make([]int64, 0, 2*len(c.ints)+len(l.Ints)), c.ints...)
 	}
 	c.ints = append(c.ints, l.Ints...)
+	h.longest = max(h.longest, 8*len(c.ints))
 	for _, v := range l.Texts {
-		c.addString(v)
+		h.addString(c, v)
 	}
 }
 

@@ -52,7 +52,8 @@ type head struct {
 	keys     []attrKey // by code in over.key; the first predicts the first attribute of a span
 	order    []*column
 	list     block.List
-	repeated []byte // attributes whose key the span had before
+	strings  *stringQueue // only during add
+	repeated []byte       // attributes whose key the span had before
 	over     struct {
 		rows, lens, keys, values []uint32
 		key                      parquet.Interner // all keys, also those with a column
@@ -97,14 +98,14 @@ func (h *head) rowsSince(since int64) int {
 // column holds the values of one sparse column, or of a dense one without rows.
 type column struct {
 	block.Attr
-	rows        []uint32
-	lens        []uint32 // of a column of arrays: elements of each row's
-	codes       []uint32
-	ints        []int64
-	dict        parquet.Interner
 	unique      bool
 	uniqueKnown bool
 	other       *column // of the same key and another type
+	rows        []uint32
+	codes       []uint32
+	dict        parquet.Interner
+	lens        []uint32 // of a column of arrays: elements of each row's
+	ints        []int64
 }
 
 func newHead() *head {
@@ -213,7 +214,11 @@ func (h *head) add(otlp []byte, now int64) (spans, rejected int, err error) {
 		h.marks = append(h.marks, arrivalMark{now, before})
 	}
 	h.walker.now, h.walker.rejected, h.walker.last = now, 0, trace.ID{}
+	h.strings = stringQueues.Get().(*stringQueue)
 	err = trace.Walk(otlp, &h.walker)
+	h.flushStrings()
+	stringQueues.Put(h.strings)
+	h.strings = nil
 	if before == 0 && h.rows > 0 {
 		h.oldest = now
 	}

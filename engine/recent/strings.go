@@ -1,0 +1,57 @@
+package recent
+
+import (
+	"sync"
+
+	"github.com/ringctl/ringctl/engine/block/parquet"
+)
+
+// queuedStrings is more than a processor loads at once, and less than fits into its first cache.
+const queuedStrings = 64
+
+// stringQueue holds values of attributes until they get their codes together; see [parquet.Prepare]. They refer to the
+// bytes of the push, so the queue is empty between pushes.
+//
+// The values of a column keep their order: it becomes unique only in flushStrings, so no value of a unique column
+// waits here while a later one passes the queue.
+type stringQueue struct {
+	n       int
+	columns [queuedStrings]*column
+	lookups [queuedStrings]parquet.Lookup
+}
+
+// stringQueues spares idle tenants a queue of their own.
+var stringQueues = sync.Pool{New: func() any { return new(stringQueue) }}
+
+// addString appends a value to a column, at the latest in the next flushStrings.
+func (h *head) addString(c *column, v []byte) {
+	if c.unique {
+		h.addCode(c, c.dict.Add(v))
+		return
+	}
+	q := h.strings
+	q.columns[q.n], q.lookups[q.n] = c, parquet.Lookup{In: &c.dict, Value: v}
+	q.n++
+	if q.n == queuedStrings {
+		h.flushStrings()
+	}
+}
+
+func (h *head) flushStrings() {
+	q := h.strings
+	parquet.Prepare(q.lookups[:q.n])
+	for i, c := range q.columns[:q.n] {
+		h.addCode(c, q.lookups[i].Code())
+		if len(c.codes) == uniqueSample && !c.uniqueKnown {
+			c.uniqueKnown = true
+			c.unique = c.dict.Len()*5 > uniqueSample*3
+		}
+	}
+	clear(q.columns[:q.n])
+	clear(q.lookups[:q.n])
+	q.n = 0
+}
+
+func (h *head) addCode(c *column, code uint32) {
+	c.codes, h.longest = append(c.codes, code), max(h.longest, len(c.dict.Arena))
+}
