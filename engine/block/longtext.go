@@ -22,10 +22,15 @@ func (s *segment) isPlainText(n int) bool {
 }
 
 // batchStarts returns the rows at which the second and later batches start, or nil if the column is read at once.
-func (s *segment) batchStarts(n int) (starts []uint32) {
+func (s *segment) batchStarts(n int) []uint32 {
 	if !s.isLong(n) {
 		return nil
 	}
+	return s.divide(n)
+}
+
+// divide is batchStarts for a column of any size above 0.
+func (s *segment) divide(n int) (starts []uint32) {
 	index, err := s.index(n)
 	if err != nil {
 		return nil // reading the column reports it

@@ -47,10 +47,16 @@ type overflowReader struct {
 	values  map[uint64]uint32 // by fingerprint
 	found   []keyedCell
 	encoded []byte
+	// labels replaces those of the last extract while that is counted. It also has long ones, up to maxReadLabels.
+	labels columnar.Dict
+	last   *overflowExtract
 
 	current extractedAttr
 	numbers []uint32 // in current, by value; 0: none
 }
+
+// maxReadLabels bounds the bytes of the labels that are kept while a list is read, to spare a second pass over it.
+const maxReadLabels = 2 << 20
 
 // overflowKey is a key while a list is read.
 type overflowKey struct {
@@ -81,6 +87,7 @@ func (r *overflowReader) read(
 		r.keys[key] = nil
 	}
 	out, place := new(overflowExtract), uint32(0)
+	r.last, r.labels = out, columnar.Dict{Arena: r.labels.Arena[:0], Offsets: r.labels.Offsets[:0]}
 	err := list.EachOverflow(x.s.Context, x.within, func(row uint32, key []byte, v *trace.Value) {
 		for x.rows[place] < row {
 			place++
@@ -103,7 +110,8 @@ func (r *overflowReader) read(
 	}
 	others = r.sortCells(out)
 	const sizeKey, sizeValue = 240, 24 // in the maps
-	return out, others, x.s.Take(int64(out.size() + sizeKey*len(r.order) + 16*len(r.found) + sizeValue*len(r.values)))
+	size := out.size() + len(r.labels.Arena) + sizeKey*len(r.order) + 16*len(r.found) + sizeValue*len(r.values)
+	return out, others, x.s.Take(int64(size))
 }
 
 // addKey returns nil if the extract has too many keys.
@@ -141,13 +149,19 @@ func (r *overflowReader) valueOf(o *overflowExtract, v trace.Value) uint32 {
 	if !known {
 		value = uint32(len(o.fingerprints))
 		r.values[f], o.fingerprints = value, append(o.fingerprints, f)
-		if len(v.Bytes) <= maxLabelBytes {
-			appendLabel(&o.labels, &v)
-		} else {
-			o.labels.Append(nil)
-		}
+		appendLabelUpTo(&o.labels, &v, maxLabelBytes)
+		appendLabelUpTo(&r.labels, &v, max(maxLabelBytes, maxReadLabels-len(r.labels.Arena)))
 	}
 	return value
+}
+
+// appendLabelUpTo appends an empty label for a value of more than some bytes.
+func appendLabelUpTo(labels *columnar.Dict, v *trace.Value, most int) {
+	if len(v.Bytes) <= most {
+		appendLabel(labels, v)
+	} else {
+		labels.Append(nil)
+	}
 }
 
 // sortCells moves the cells to an extract by key, and returns the attributes that it leaves out.
@@ -184,6 +198,9 @@ func (r *overflowReader) attr(o *overflowExtract, i int) *extractedAttr {
 	*a = extractedAttr{
 		attr: &o.attrs[i].Attr, name: o.attrs[i].name, labels: o.labels, overflowed: true,
 		numbers: a.numbers[:0], places: a.places[:0], fingerprints: a.fingerprints[:0], entries: a.entries[:0],
+	}
+	if o == r.last {
+		a.labels = r.labels
 	}
 	for _, cell := range cells {
 		if r.numbers[cell.value] == 0 {

@@ -65,6 +65,7 @@ func (c *comparison) run(
 	}
 	defer func() {
 		u.resources, u.scopes = tableIndex{}, tableIndex{} // they would keep their tables in memory
+		u.overflow.last = nil
 		c.units.Put(u)
 	}()
 	u.s, u.counter, u.unit = s, counter, unit
