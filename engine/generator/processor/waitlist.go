@@ -10,9 +10,10 @@ import (
 // may wait. So it is a hash table whose entries also form the queues: an endpoint takes no allocation, and leaves
 // nothing behind when its counterpart comes. The zero value is empty.
 type waitlist struct {
-	entries []waiter // the first are the ends of the queues, so that position 0 can stand for none
-	buckets []uint32 // position of the first entry; their number is a power of two
-	free    uint32   // first of the unused entries, which are linked by chain
+	chunks  [][]waiter // of entries, so that growing copies none of them
+	size    uint32     // of entries; the first are the ends of the queues, so that position 0 can stand for none
+	buckets []uint32   // position of the first entry; their number is a power of two
+	free    uint32     // first of the unused entries, which are linked by chain
 	n       int
 }
 
@@ -58,6 +59,24 @@ type requestKey struct {
 	serial uint32 // not 0 for a server that waits under its own ID, see shared.go
 }
 
+// chunkWaiters is the length of a full chunk. The first one grows to it, because most tenants need few entries.
+const chunkWaiters = 1024
+
+func (l *waitlist) at(position uint32) *waiter {
+	return &l.chunks[position/chunkWaiters][position%chunkWaiters]
+}
+
+// add returns the position of a new entry.
+func (l *waitlist) add() uint32 {
+	if l.size%chunkWaiters == 0 {
+		l.chunks = append(l.chunks, make([]waiter, 0, min(l.size, chunkWaiters)))
+	}
+	last := &l.chunks[len(l.chunks)-1]
+	*last = append(*last, waiter{})
+	l.size++
+	return l.size - 1
+}
+
 var waitSeed = maphash.MakeSeed()
 
 func (l *waitlist) bucket(key requestKey) *uint32 {
@@ -69,8 +88,8 @@ func (l *waitlist) find(key requestKey) *uint32 {
 	if l.n == 0 {
 		return nil
 	}
-	for link := l.bucket(key); *link != 0; link = &l.entries[*link].chain {
-		if l.entries[*link].key == key {
+	for link := l.bucket(key); *link != 0; link = &l.at(*link).chain {
+		if l.at(*link).key == key {
 			return link
 		}
 	}
@@ -80,7 +99,7 @@ func (l *waitlist) find(key requestKey) *uint32 {
 // get returns the entry with a key, or nil. It is valid until the next change.
 func (l *waitlist) get(key requestKey) *waiter {
 	if link := l.find(key); link != nil {
-		return &l.entries[*link]
+		return l.at(*link)
 	}
 	return nil
 }
@@ -92,9 +111,9 @@ func (l *waitlist) push(q queue, key requestKey, e *endpoint) {
 	}
 	at := l.free
 	if at == 0 {
-		at, l.entries = uint32(len(l.entries)), append(l.entries, waiter{})
+		at = l.add()
 	}
-	bucket, w, last := l.bucket(key), &l.entries[at], l.entries[q].prev
+	bucket, w, last := l.bucket(key), l.at(at), l.at(uint32(q)).prev
 	l.free = w.chain
 	*w = waiter{
 		key: key, chain: *bucket, prev: last, next: uint32(q), traits: e.traits,
@@ -103,25 +122,20 @@ func (l *waitlist) push(q queue, key requestKey, e *endpoint) {
 	if e.peer != nil || e.dims != nil {
 		w.details = new(e.details)
 	}
-	*bucket, l.entries[last].next, l.entries[q].prev = at, at, at
+	*bucket, l.at(last).next, l.at(uint32(q)).prev = at, at, at
 	l.n++
 }
 
-// manyWaiters is the length from which append no longer doubles a slice.
-const manyWaiters = 256
-
 func (l *waitlist) grow() {
-	for q := uint32(len(l.entries)); q < uint32(queues); q++ {
-		l.entries = append(l.entries, waiter{prev: q, next: q})
+	for l.size < uint32(queues) {
+		q := l.add()
+		*l.at(q) = waiter{prev: q, next: q}
 	}
 	l.buckets = make([]uint32, max(16, 2*len(l.buckets)))
-	if len(l.entries) > manyWaiters { // append would copy each entry five times
-		l.entries = append(make([]waiter, 0, int(queues)+len(l.buckets)/2), l.entries...)
-	}
-	for at := int(queues); at < len(l.entries); at++ {
-		if w := &l.entries[at]; w.source != nil {
+	for at := uint32(queues); at < l.size; at++ {
+		if w := l.at(at); w.source != nil {
 			bucket := l.bucket(w.key)
-			w.chain, *bucket = *bucket, uint32(at)
+			w.chain, *bucket = *bucket, at
 		}
 	}
 }
@@ -132,16 +146,16 @@ func (l *waitlist) delete(key requestKey) {
 	if link == nil {
 		return
 	}
-	at, w := *link, &l.entries[*link]
-	*link, l.entries[w.prev].next, l.entries[w.next].prev = w.chain, w.next, w.prev
+	at, w := *link, l.at(*link)
+	*link, l.at(w.prev).next, l.at(w.next).prev = w.chain, w.next, w.prev
 	*w, l.free = waiter{chain: l.free}, at
 	l.n--
 }
 
 // oldest returns the first entry of a queue, or nil. It is valid until the next change.
 func (l *waitlist) oldest(q queue) *waiter {
-	if l.n == 0 || l.entries[q].next == uint32(q) {
+	if l.n == 0 || l.at(uint32(q)).next == uint32(q) {
 		return nil
 	}
-	return &l.entries[l.entries[q].next]
+	return l.at(l.at(uint32(q)).next)
 }

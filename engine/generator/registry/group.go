@@ -124,7 +124,8 @@ func appendValue(dst, v []byte, most int) []byte {
 
 // add creates the series of a key, or returns the overflow series that takes its place.
 func (g *Group) add(key string) *Series {
-	labels := g.parse(key)
+	var few [16]Label // above a limit, each span comes here
+	labels := g.parse(few[:0], key)
 	g.r.demand.add(g.name + key)
 	if g.r.limitLabels(labels) {
 		key = g.format(labels)
@@ -178,21 +179,19 @@ func (g *Group) weight() int {
 	return n
 }
 
-// parse returns the labels of a key.
-func (g *Group) parse(key string) []Label {
-	parts := strings.Split(strings.TrimSuffix(key, "\xff"), "\xff")
-	if g.names == nil {
-		labels := make([]Label, len(parts)/2)
-		for i := range labels {
-			labels[i] = Label{parts[2*i], parts[2*i+1]}
+// parse appends the labels of a key to dst.
+func (g *Group) parse(dst []Label, key string) []Label {
+	for i := 0; key != "" && (g.names == nil || i < len(g.names)); i++ {
+		var l Label
+		if g.names == nil {
+			l.Name, key, _ = strings.Cut(key, "\xff")
+		} else {
+			l.Name = g.names[i]
 		}
-		return labels
+		l.Value, key, _ = strings.Cut(key, "\xff")
+		dst = append(dst, l)
 	}
-	labels := make([]Label, len(g.names))
-	for i, name := range g.names {
-		labels[i] = Label{name, parts[i]}
-	}
-	return labels
+	return dst
 }
 
 // format returns the key of labels.
