@@ -179,8 +179,7 @@ func (r *Reconciler) notSyncedSinceLoss() map[string]bool {
 		return out
 	}
 	for _, i := range r.ring.Undrained().Instances() {
-		l := r.links[i.ID]
-		out[i.ID] = i.ID != r.cfg.ID && (l == nil || l.complete.Load() < r.left.UnixNano())
+		out[i.ID] = i.ID != r.cfg.ID && !r.links[i.ID].isCompleteAfter(r.left, r.leftEpoch)
 	}
 	return out
 }

@@ -16,6 +16,7 @@ import (
 type departure struct {
 	id, zone string
 	at       time.Time
+	epoch    int64 // of the Reconciler
 	// complete is a time until which this replica has its spans. It is zero if they had no third owner.
 	complete time.Time
 }
@@ -30,7 +31,7 @@ func (r *Reconciler) noteDepartures(before, current *ring.Ring, now time.Time) {
 		if _, stays := current.InstanceByID(i.ID); stays {
 			continue
 		}
-		d := departure{id: i.ID, zone: i.Zone, at: now}
+		d := departure{id: i.ID, zone: i.Zone, at: now, epoch: r.epoch.Load()}
 		if l := r.links[i.ID]; l != nil && before.Config().ReplicationFactor > 2 {
 			d.complete = time.Unix(0, l.complete.Load())
 		}
@@ -58,8 +59,7 @@ func (r *Reconciler) soleHolders() map[string]string {
 			continue
 		}
 		for _, i := range r.ring.Undrained().Instances() {
-			l := r.links[i.ID]
-			if i.ID != r.cfg.ID && (l == nil || l.complete.Load() < d.at.UnixNano()) && d.sharedWith(&i, r.ring.Config()) {
+			if i.ID != r.cfg.ID && !r.links[i.ID].isCompleteAfter(d.at, d.epoch) && d.sharedWith(&i, r.ring.Config()) {
 				holders[i.ID] = d.id
 			}
 		}

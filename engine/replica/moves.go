@@ -71,7 +71,7 @@ func (r *Reconciler) Uncopied() []string {
 	var out []string
 	for _, i := range r.ring.Undrained().Instances() {
 		l := r.links[i.ID]
-		if i.ID != r.cfg.ID && (l == nil || l.uncopied() || l.disagree.Load() || l.complete.Load() < r.left.UnixNano()) {
+		if i.ID != r.cfg.ID && (!l.isCompleteAfter(r.left, r.leftEpoch) || l.uncopied() || l.disagree.Load()) {
 			out = append(out, i.ID)
 		}
 	}

@@ -98,6 +98,9 @@ type Reconciler struct {
 	// changed holds the time of the last change of the owners. The start counts as one, because earlier changes are unknown.
 	changed    time.Time
 	departures []departure
+	// epoch counts the changes of the owners. leftEpoch is its value after the last one that has set left.
+	epoch     atomic.Int64
+	leftEpoch int64
 }
 
 // link holds what this replica knows of the spans of another one.
@@ -139,11 +142,20 @@ type link struct {
 	copying  atomic.Bool  // an exchange copies many spans
 	lacking  atomic.Bool  // spans could not be copied
 	disagree atomic.Bool  // the replica knows other owners of tokens than this one
+	// The values of Reconciler.epoch when the comparisons of synced and complete began.
+	syncedEpoch, completeEpoch atomic.Int64
 
 	// The holder of busy may use these.
 	ahead    int64            // its clock of this one's, ns
 	verified int64            // everything that the other replica had received until then, by its clock, is here or in missing
 	missing  map[string]int64 // tenants with spans that are not here, and since when the other replica has them
+}
+
+// isCompleteAfter reports whether this replica has all that the other one had after an event. The time alone cannot tell:
+// if the clock went back in between, a comparison before the event has the later date. Nor can the epoch alone, because
+// a periodic comparison leaves out the last moments.
+func (l *link) isCompleteAfter(at time.Time, epoch int64) bool {
+	return l != nil && l.completeEpoch.Load() >= epoch && l.complete.Load() >= at.UnixNano()
 }
 
 func newReconciler(cfg Config, store Store, peers Peers, log *slog.Logger, reg prometheus.Registerer) *Reconciler {
@@ -216,6 +228,7 @@ func (r *Reconciler) follow(current *ring.Ring, now time.Time) {
 		return
 	}
 	r.hash, r.changed = current.OwnersHash(), now
+	epoch := r.epoch.Add(1)
 	owned := ownedBy(r.cfg.ID, current.Writable())
 	gained := subtract(owned, r.owned)
 	for _, l := range r.links {
@@ -227,13 +240,13 @@ func (r *Reconciler) follow(current *ring.Ring, now time.Time) {
 		r.noteDepartures(before, current, now)
 	}
 	if before != nil && moved(before, current) {
-		r.left, r.moved = now, now
+		r.left, r.leftEpoch, r.moved = now, epoch, now
 		for _, l := range r.links {
 			l.lastMove = l.changes
 		}
 	}
 	if before != nil && (lost(before, current) || before.Config().ReplicationFactor < current.Config().ReplicationFactor) {
-		r.left = now
+		r.left, r.leftEpoch = now, epoch
 	}
 }
 
@@ -267,14 +280,16 @@ func (r *Reconciler) refresh(ctx context.Context, l *link, since time.Time, sett
 	defer func() {
 		if complete {
 			l.complete.Store(l.synced.Load())
+			l.completeEpoch.Store(l.syncedEpoch.Load()) // last, so that no reader pairs it with an earlier time
 		}
 	}()
-	began := r.cfg.Now() // before the call: what the other replica has now is in its reply
+	began, epoch := r.cfg.Now(), r.epoch.Load() // before the call: what the other replica has now is in its reply
 	// A comparison that is dated after now was made while the clock was ahead, and is not a recent one.
 	if synced := l.synced.Load(); synced <= since.UnixNano() || synced > began.UnixNano() {
 		if err := r.compare(ctx, l, settle); err != nil {
 			return err
 		}
+		l.syncedEpoch.Store(epoch)
 		defer l.synced.Store(began.Add(-settle).UnixNano())
 	}
 	if err := r.copyGained(ctx, l); err != nil {
