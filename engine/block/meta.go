@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	fastjson "github.com/segmentio/encoding/json"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/checksum"
@@ -174,7 +175,7 @@ func ParseMeta(b []byte) (*Meta, error) {
 		return nil, fmt.Errorf("parse %s: %w", MetaName, err)
 	}
 	m := new(Meta)
-	if err := json.Unmarshal(b, m); err != nil {
+	if err := unmarshalMeta(b, m); err != nil {
 		return nil, fmt.Errorf("parse %s: %w", MetaName, err)
 	}
 	if m.Format != "" {
@@ -184,6 +185,15 @@ func ParseMeta(b []byte) (*Meta, error) {
 		return nil, &ForeignError{Format: fmt.Sprint("version ", m.Version), Start: m.Start, End: m.End}
 	}
 	return m, m.Check()
+}
+
+// unmarshalMeta is json.Unmarshal, which would take longer for the 20,000 keys of a block than fetching them does. The
+// faster library has no limit for nesting, so it gets only what package json accepts.
+func unmarshalMeta(b []byte, m *Meta) error {
+	if !json.Valid(b) {
+		return json.Unmarshal(b, m) // for the error
+	}
+	return fastjson.Unmarshal(b, m)
 }
 
 // Check validates the values that the rest of the package relies on.
