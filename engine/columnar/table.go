@@ -90,6 +90,22 @@ func PickEntries(entries []TableEntry) *Table {
 	return t
 }
 
+// Subset returns a table of some entries, for several passes over them. Unlike [PickEntries] it decodes nothing.
+func (t *Table) Subset(entries []uint32) *Table {
+	picked := make([]trace.Group, len(entries))
+	out := &Table{n: len(picked), entry: func(i int) trace.Group { return picked[i] }}
+	for i, entry := range entries {
+		picked[i] = t.entry(int(entry))
+		if t.attrs != nil {
+			out.attrs = append(out.attrs, t.attrs[entry])
+		}
+		if t.names != nil {
+			out.names = append(out.names, t.names[entry])
+		}
+	}
+	return out
+}
+
 // JoinTables concatenates tables.
 func JoinTables(tables ...*Table) *Table {
 	var all []TableEntry

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/traceql"
@@ -87,7 +88,10 @@ func rankAttrs(l *FunctionResult) []*comparedAttr {
 		a.measure(spans, &x)
 	}
 	slices.SortFunc(attrs, func(a, b *comparedAttr) int {
-		return cmp.Or(cmp.Compare(b.difference, a.difference), cmp.Compare(a.name, b.name))
+		if a.difference != b.difference {
+			return cmp.Compare(b.difference, a.difference)
+		}
+		return strings.Compare(a.name, b.name)
 	})
 	return attrs
 }

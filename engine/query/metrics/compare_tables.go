@@ -17,10 +17,10 @@ import (
 // tableIndex holds the attributes of the entries of a table that the rows of an extract refer to. These entries are
 // numbered, as slots, in the order of their first row.
 type tableIndex struct {
-	table   *columnar.Table
-	entries []uint32   // by slot
-	places  [][]uint32 // positions in the rows of the extract, by slot
-	slots   []uint32   // by position
+	table   *columnar.Table // by slot, once the index is built
+	entries []uint32        // by slot
+	places  [][]uint32      // positions in the rows of the extract, by slot
+	slots   []uint32        // by position
 	cells   map[string]*[]tableCell
 	omitted bool // there are too many keys, and the others are missing
 
@@ -46,10 +46,11 @@ func (t *tableIndex) build(x *extractor, scope columnar.Scope) (attrs []*traceql
 	}
 	t.assignSlots(x.rows, entries.Codes)
 	keys, values := t.findCells()
+	t.table = t.table.Subset(t.entries) // in a large table, each attribute would wait for memory to find each entry
 	for _, key := range slices.Sorted(maps.Keys(t.cells)) {
 		attrs = append(attrs, &traceql.Attr{Scope: comparedScopes[scope], Name: key})
 	}
-	const sizeKey, sizeSlot, sizeCell, sizeRow = 160, 32, 10, 8 // slices have room to grow
+	const sizeKey, sizeSlot, sizeCell, sizeRow = 160, 104, 10, 8 // slices have room to grow
 	size := sizeKey*keys.keys + keys.bytes + sizeSlot*len(t.entries) + sizeCell*values + sizeRow*len(x.rows)
 	return attrs, x.s.Take(int64(size))
 }
@@ -105,7 +106,7 @@ func (t *tableIndex) findCells() (keys keyCount, values int) {
 func (t *tableIndex) read(x *extractor, attr *traceql.Attr) {
 	cells, rows := *t.cells[attr.Name], 0
 	get := x.s.Elements.Choose(x.s.Context, attr, func(i uint32) eval.Value {
-		return eval.ValueOf(t.table.ValueAt(t.entries[cells[i].slot], cells[i].at, attr.Name))
+		return eval.ValueOf(t.table.ValueAt(cells[i].slot, cells[i].at, attr.Name))
 	})
 	x.distinct.reset(len(cells))
 	for i, cell := range cells {
