@@ -24,8 +24,9 @@ func (f *derivedColumns) cut(o *WriterOptions, rowBytes []int64) []int {
 // sizeElement is the memory of a decoded element of a list.
 const sizeElement = 8
 
-// rowBytes returns the average size of a row in each trace of the output.
-func (w *Writer) rowBytes(c *Columns) []int64 {
+// rowBytes returns the average size of a row in each trace of the output. Each value of a rare column becomes an
+// element of both columns of the overflow list, so hundreds of numbers make that list as large as long text does.
+func (w *Writer) rowBytes(c *Columns, rare []*AttrColumn) []int64 {
 	out := make([]int64, len(w.derived.traces))
 	var columns []*Column
 	total := 0
@@ -40,12 +41,22 @@ func (w *Writer) rowBytes(c *Columns) []int64 {
 	for i := range c.Attrs {
 		add(&c.Attrs[i].Column)
 	}
+	for _, a := range rare {
+		total += 2 * sizeElement * a.rowCount()
+	}
 	if int64(total) < w.o.GroupBytes {
 		return out // the number of rows decides
 	}
 	byRow := make([]int64, c.Rows)
 	for _, column := range columns {
 		column.addSizes(byRow, w.sorter.rowMap)
+	}
+	for _, a := range rare {
+		for _, row := range a.Rows {
+			if to := outputRow(w.sorter.rowMap, row); to != dropped {
+				byRow[to] += 2 * sizeElement
+			}
+		}
 	}
 	for i := range out {
 		t := &w.derived.traces[i]

@@ -459,7 +459,7 @@ func (m *merger) attrColumn(a Attr, number, rows int) (*Column, error) {
 // output move there; values of input columns that the output lacks are added.
 func (m *merger) overflow() error {
 	w := m.w
-	w.overflow.begin(0)
+	w.overflow.begin(0, 0)
 	m.promoter = promoter{columns: m.out.attrs, fields: &m.fields}
 	for _, p := range m.sources {
 		if c := p.seg.chunk(ColOverflowKey); c.Nulls < c.Values {

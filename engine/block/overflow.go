@@ -111,9 +111,9 @@ type overflowItem struct {
 	row, key, value uint32
 }
 
-// begin starts a list whose values have about so many bytes; 0 if that is unknown.
-func (o *overflow) begin(size int) {
-	o.items = o.items[:0]
+// begin starts a list of about so many values and bytes; 0 if that is unknown.
+func (o *overflow) begin(values, size int) {
+	o.items = sized(o.items, values)[:0]
 	o.keyDict.Reset()
 	o.valueDict.Reset()
 	if size > cap(o.valueDict.Arena) { // growing would copy long values, and touch twice their memory
@@ -256,7 +256,7 @@ func (o *overflow) sortByRow(rows int) {
 func (o *overflow) write(s *stripe, w *parquet.Writer) error {
 	o.sortByRow(s.rows)
 	rows, lens := o.key.Rows[:0], o.key.Lens[:0]
-	keys, values := o.key.Codes[:0], o.value.Codes[:0]
+	keys, values := sized(o.key.Codes, len(o.items))[:0], sized(o.value.Codes, len(o.items))[:0]
 	for _, it := range o.items {
 		if n := len(rows); n > 0 && rows[n-1] == it.row {
 			lens[n-1]++

@@ -44,15 +44,16 @@ func (w *Writer) seal(out *output, c *Columns, known *FieldSet) (*Meta, error) {
 	if rows == 0 {
 		return out.finish(w, tables, &FieldSet{})
 	}
-	cuts := w.derived.cut(&w.o, w.rowBytes(c))
+	w.fields = known.clone()
+	w.fields.Update(c)
+	chosen, rare := w.chooseAttrs(out, c, rows)
+	cuts := w.derived.cut(&w.o, w.rowBytes(c, rare))
 	w.stripe.begin(w.enc, cuts)
 	w.derived.countErrors(&out.meta)
 	if err := w.sealFixed(out, c, rows, serviceDict); err != nil {
 		return nil, err
 	}
-	w.fields = known.clone()
-	w.fields.Update(c)
-	if err := w.sealAttrs(out, c, rows); err != nil {
+	if err := w.sealAttrs(out, c, rows, chosen, rare); err != nil {
 		return nil, err
 	}
 	if err := w.sealContent(out, c, rows); err != nil {
@@ -167,40 +168,48 @@ func (w *Writer) int32Column(v []int32) *Column {
 	return &Column{Ints: w.gather.ints}
 }
 
-// sealAttrs writes the overflow list and then the attribute columns.
-func (w *Writer) sealAttrs(out *output, c *Columns, rows int) error {
+// chooseAttrs adds the attributes that get a column to the output. rare are the columns of c that get none.
+func (w *Writer) chooseAttrs(out *output, c *Columns, rows int) (chosen []Attr, rare []*AttrColumn) {
 	counts := make(map[Attr]int, len(c.Attrs))
 	for a, n := range w.fields.overflow.matching(c, func(n int) bool { return worthColumn(n, rows) }) {
 		if fitsColumn(a.Type) {
 			counts[a] = n
 		}
 	}
-	clear(w.fields.split) // the promoter marks what remains in the overflow list
-	columns := make(map[Attr]*Column, len(c.Attrs))
 	for i := range c.Attrs {
-		a := &c.Attrs[i]
-		columns[a.Attr] = &a.Column
-		counts[a.Attr] += a.rowCount()
+		counts[c.Attrs[i].Attr] += c.Attrs[i].rowCount()
 	}
-	chosen := chooseColumns(counts, rows)
+	chosen = chooseColumns(counts, rows)
 	for _, a := range chosen {
 		out.column(a)
 	}
-	p := promoter{columns: out.attrs, fields: &w.fields}
-	var rare []*AttrColumn
-	size := c.Fixed[ColOverflowValue].size()
 	for i := range c.Attrs {
 		if _, ok := out.attrs[c.Attrs[i].Attr]; !ok {
-			rare, size = append(rare, &c.Attrs[i]), size+c.Attrs[i].size()
+			rare = append(rare, &c.Attrs[i])
 		}
 	}
-	w.overflow.begin(size)
+	return chosen, rare
+}
+
+// sealAttrs writes the overflow list and then the attribute columns.
+func (w *Writer) sealAttrs(out *output, c *Columns, rows int, chosen []Attr, rare []*AttrColumn) error {
+	clear(w.fields.split) // the promoter marks what remains in the overflow list
+	p := promoter{columns: out.attrs, fields: &w.fields}
+	values, size := c.Fixed[ColOverflowValue].Len(), c.Fixed[ColOverflowValue].size()
+	for _, a := range rare {
+		values, size = values+a.rowCount(), size+a.size()
+	}
+	w.overflow.begin(values, size)
 	w.overflow.addList(&c.Fixed[ColOverflowKey], &c.Fixed[ColOverflowValue], w.sorter.rowMap, &p)
 	for _, a := range rare {
 		w.overflow.addColumn(a.Attr, &a.Column, w.sorter.rowMap, nil)
 	}
 	if err := w.overflow.write(&w.stripe, out.pq); err != nil {
 		return err
+	}
+	columns := make(map[Attr]*Column, len(c.Attrs))
+	for i := range c.Attrs {
+		columns[c.Attrs[i].Attr] = &c.Attrs[i].Column
 	}
 	for i, a := range chosen {
 		n := FixedColumns + i

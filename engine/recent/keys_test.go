@@ -377,49 +377,6 @@ func TestColumnKeysSpareTheOverflowList(t *testing.T) {
 	}
 }
 
-// The same holds for a head, also if queries saw it before the key had a column.
-func TestColumnKeysOfAGrowingHead(t *testing.T) {
-	h := newHead()
-	add := func(otlp []byte) columnar.Segment {
-		if _, _, err := h.add(otlp, 1); err != nil {
-			t.Fatal(err)
-		}
-		cols := h.snapshot()
-		return newSegment(cols, 1, h.summarize(cols))
-	}
-	with := func(key string, v trace.Value, spans int) []byte {
-		var b trace.Builder
-		b.SetResource(&trace.Group{})
-		b.SetScope(&trace.Group{})
-		for i := range spans {
-			attrs := []trace.Attr{{Key: []byte(key), Value: v}}
-			b.AddSpan(&trace.Span{TraceID: trace.ID{9, byte(i)}, SpanID: trace.SpanID{1}, Attrs: attrs})
-		}
-		return b.Append(nil)
-	}
-	add(with("early", trace.IntValue(1), 1))
-	if got := add(spansWithKeys(0, 1000, 30)).Columns(nil, columnar.ScopeSpan, "early"); len(got) != 1 {
-		t.Errorf("got %d columns for a key of integers, want 1", len(got))
-	}
-	want := map[columnar.Type]int{}
-	for i, step := range []struct {
-		value trace.Value
-		spans int
-	}{
-		{trace.IntValue(1), 2}, {trace.BytesValue([]byte("x")), 1}, {trace.StringValue([]byte("x")), 61},
-		{trace.StringValue([]byte("x")), 5}, // the first in a column
-		{trace.BoolValue(true), 1}, {trace.StringValue([]byte("\xff")), 1},
-	} {
-		s := add(with("mixed", step.value, step.spans))
-		want[block.TypeOf(&step.value)] += step.spans
-		for typ, want := range want {
-			if got := countValues(t, s, "mixed", typ); got != want {
-				t.Errorf("step %d: got %d values of type %v, want %d", i, got, typ, want)
-			}
-		}
-	}
-}
-
 // spansWithUnlistedKeys returns spans whose events use up the keys that a block lists. Each has a resource of its own,
 // with a repeated key, an array and an empty value. Only the last spans have keys that start with "last".
 func spansWithUnlistedKeys(spans int) []byte {

@@ -357,7 +357,9 @@ func extend[T any](s []T, n int) []T {
 	if cap(s)-len(s) >= n {
 		return s[:len(s)+n]
 	}
-	return append(s, make([]T, n)...)
+	grown := make([]T, len(s)+n, max(len(s)+n, 2*cap(s))) // append would copy each entry of a long list five times
+	copy(grown, s)
+	return grown
 }
 
 // values appends n values of body.
