@@ -10,8 +10,8 @@ import (
 	"github.com/ringctl/ringctl/engine/ring"
 )
 
-// The clock of a goes back, c leaves, and b fails. Only a comparison with b that began after c had left shows that a has
-// the spans which those two shared, whatever its date.
+// The clock of a goes back, c leaves, and b fails. Only a comparison with b that began after c had left shows that
+// a has the spans which those two shared, whatever its date.
 func TestDepartureAfterAStepBack(t *testing.T) {
 	for _, compared := range []string{"before", "meanwhile", "afterwards"} {
 		m, ahead := newTripleRing(t), 10*time.Second

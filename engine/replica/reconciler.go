@@ -151,9 +151,9 @@ type link struct {
 	missing  map[string]int64 // tenants with spans that are not here, and since when the other replica has them
 }
 
-// isCompleteAfter reports whether this replica has all that the other one had after an event. The time alone cannot tell:
-// if the clock went back in between, a comparison before the event has the later date. Nor can the epoch alone, because
-// a periodic comparison leaves out the last moments.
+// isCompleteAfter reports whether this replica has all that the other one had after an event. The time alone cannot
+// tell: if the clock went back in between, a comparison before the event has the later date. Nor can the epoch alone,
+// because a periodic comparison leaves out the last moments.
 func (l *link) isCompleteAfter(at time.Time, epoch int64) bool {
 	return l != nil && l.completeEpoch.Load() >= epoch && l.complete.Load() >= at.UnixNano()
 }
