@@ -1,9 +1,7 @@
 package dedup
 
 import (
-	"cmp"
 	"context"
-	"iter"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -11,90 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/query/internal/planner"
-	"github.com/ringctl/ringctl/engine/trace"
 )
-
-// fingerprint identifies the spans that a segment has of a trace, in any order, by their number and a hash.
-type fingerprint struct {
-	spans int
-	hash  uint64
-}
-
-func (f *fingerprint) add(x spanIdentity) {
-	h := x.id ^ (uint64(x.kind)<<32|uint64(x.content))*0x9E3779B97F4A7C15
-	h = (h ^ h>>30) * 0xBF58476D1CE4E5B9
-	h = (h ^ h>>27) * 0x94D049BB133111EB
-	f.spans++
-	f.hash += h ^ h>>31
-}
-
-// spanReader reads which spans a segment has of some of its traces.
-type spanReader struct {
-	scan     eval.Scan
-	id, kind *columnar.Vector
-	content  *columnar.Vector // nil if the segment does not store it
-	within   columnar.Bitmap  // the rows of the traces
-	list     []uint32
-	found    []spanIdentity
-}
-
-// spanReader returns a reader for traces by number. The caller ends its scan.
-func (p *segment) spanReader(ctx context.Context, traces iter.Seq[uint32]) (_ *spanReader, err error) {
-	m := &spanReader{}
-	m.scan.Begin(ctx, p.seg, p.live)
-	defer func() {
-		if err != nil {
-			m.scan.End()
-		}
-	}()
-	all, err := m.scan.Traces()
-	if err != nil {
-		return nil, err
-	}
-	asked := columnar.NewBitmap(len(all.IDs))
-	for t := range traces {
-		asked.Set(t)
-	}
-	if m.within, err = m.scan.RowsOf(asked); err != nil {
-		return nil, err
-	}
-	if m.id, err = m.scan.Intrinsic(columnar.KeySpanID, m.within); err != nil {
-		return nil, err
-	}
-	if m.content, err = m.scan.Optional(columnar.KeyContent, m.within); err != nil {
-		return nil, err
-	}
-	m.kind, err = m.scan.Intrinsic(columnar.KeyKind, m.within)
-	return m, err
-}
-
-// numbers yields the numbers of shared traces.
-func numbers(list []sharedTrace) iter.Seq[uint32] {
-	return func(yield func(uint32) bool) {
-		for _, t := range list {
-			if !yield(t.Number) {
-				return
-			}
-		}
-	}
-}
-
-// of lists the live spans of a trace by row. The list is valid until the next call.
-func (m *spanReader) of(number uint32) ([]spanIdentity, error) {
-	if err := m.scan.Step(); err != nil {
-		return nil, err
-	}
-	m.list = m.scan.TraceRows(number, m.within, m.list[:0])
-	m.found = m.found[:0]
-	for _, row := range m.list {
-		x := spanIdentity{id: uint64(m.id.Int(row)), kind: m.kind.Int(row), row: row}
-		if m.content != nil {
-			x.content = trace.Content(m.content.Int(row))
-		}
-		m.found = append(m.found, x)
-	}
-	return m.found, nil
-}
 
 // dropRepeated masks the repeated spans of all segments that may have some: recent data, and blocks of Tempo.
 func (c *divider) dropRepeated(ctx context.Context, d *division) error {
@@ -123,154 +38,117 @@ func (p *segment) dropRepeated(ctx context.Context, only planner.IDs) error {
 		return err
 	}
 	p.ensureLive()
-	asked := func(yield func(uint32) bool) {
-		for i, id := range t.IDs {
-			if _, ok := only[id]; (ok || only == nil) && !yield(uint32(i)) {
-				return
-			}
+	asked := segmentTraces{seg: p}
+	for i, id := range t.IDs {
+		if _, ok := only[id]; (ok || only == nil) && t.Offsets[i+1]-t.Offsets[i] > 1 {
+			asked.traces = append(asked.traces, sharedTrace{Number: uint32(i), Index: i})
 		}
 	}
-	m, err := p.spanReader(ctx, asked)
-	if err != nil {
-		return err
-	}
-	defer m.scan.End()
-	for i := range asked {
-		spans, err := m.of(i)
-		if err != nil {
-			return err
-		}
-		slices.SortFunc(spans, spanIdentity.compare)
-		if m.content == nil && hasEqualNeighbours(spans) {
-			if err := completeContents(ctx, []segmentTraces{{p, []sharedTrace{{}}}}, spanIdentities{{spans}}, Sequential); err != nil {
-				return err
-			}
-			slices.SortFunc(spans, spanIdentity.compare)
-		}
-		for k := 1; k < len(spans); k++ {
-			if spans[k].key(0) == spans[k-1].key(0) {
-				p.live.Unset(spans[k].row) // keep the first received
+	c := comparer{run: Sequential, memory: budget.FromContext(ctx)}
+	return c.each(ctx, []segmentTraces{asked}, func(t *comparedTrace) {
+		for i, isCopy := range t.isCopy {
+			if isCopy {
+				p.live.Unset(t.spans[i].row)
 			}
 		}
-	}
-	return nil
-}
-
-func hasEqualNeighbours(spans []spanIdentity) bool {
-	for k := 1; k < len(spans); k++ {
-		if spans[k].id == spans[k-1].id {
-			return true
-		}
-	}
-	return false
-}
-
-// spanIdentity is equal for copies of a span, apart from the row.
-type spanIdentity struct {
-	id      uint64
-	kind    int64
-	content trace.Content // may be 0 if no other span of the trace has this id and kind
-	row     uint32
-}
-
-// key returns what the copies of a span of a shared trace have in common.
-func (a spanIdentity) key(index int) spanKey { return spanKey{index, a.id, int32(a.kind), a.content} }
-
-func (a spanIdentity) compare(b spanIdentity) int {
-	return cmp.Or(cmp.Compare(a.id, b.id), cmp.Compare(a.kind, b.kind), cmp.Compare(a.content, b.content), cmp.Compare(a.row, b.row))
-}
-
-// spanIdentities holds the spans of shared traces: per segment, in the order of its shared traces.
-type spanIdentities [][][]spanIdentity
-
-// identify reads the identities of all shared traces.
-func identify(ctx context.Context, segments []*segment, run Runner) (spanIdentities, error) {
-	parts := sharedParts(segments)
-	ctx, end := planParts(ctx, readplan.All, identities(), parts)
-	defer end()
-	all := make(spanIdentities, len(segments))
-	err := run(len(segments), func(i int) error {
-		p := segments[i]
-		if len(p.shared) == 0 {
-			return nil
-		}
-		p.ensureLive()
-		m, err := p.spanReader(ctx, numbers(p.shared))
-		if err != nil {
-			return err
-		}
-		defer m.scan.End()
-		all[i] = make([][]spanIdentity, len(p.shared))
-		for k, t := range p.shared {
-			spans, err := m.of(t.Number)
-			if err != nil {
-				return err
-			}
-			if err := budget.FromContext(ctx).Take(sizeShared * int64(len(spans))); err != nil {
-				return err
-			}
-			all[i][k] = slices.Clone(spans)
-		}
-		return nil
 	})
-	if err != nil {
-		return nil, err
-	}
-	return all, completeContents(ctx, parts, all, run)
 }
 
-// pairsShareIDs reports whether a client and a server span of a trace have the same id, as in Zipkin. Only then can a span
-// be a root in its part of a trace, and not in the whole.
-func (all spanIdentities) pairsShareIDs(segments []*segment) bool {
-	parts := sharedParts(segments)
-	kinds, repeated := map[spanKey]trace.SpanKind{}, findRepeatedIDs(parts, all)
-	for i, part := range parts {
-		for index, x := range part.spans(all[i]) {
-			key, kind := spanKey{trace: index, span: x.id}, trace.SpanKind(x.kind)
-			if (kind != trace.SpanKindClient && kind != trace.SpanKindServer) || !repeated.mayRepeat(index, x) {
-				continue
+// overlap is what the parts of shared traces have in common. It is immutable.
+type overlap struct {
+	parts []partOverlap
+	// pairs says that a client and a server span of a split trace have the same id. Only then can a span be a root in
+	// its part of a trace, and not in the whole.
+	pairs bool
+}
+
+// partOverlap is the share of one segment in an overlap. A bitmap is nil if it has no rows.
+type partOverlap struct {
+	redundant columnar.Bitmap // the parts of traces that have only copies, which is what replication leaves behind
+	copies    columnar.Bitmap // the spans that an earlier segment has too, in the other parts
+	split     []sharedTrace   // the traces of which this segment and another have a part that is not redundant
+}
+
+// findOverlap compares the live spans of the parts. It announces the needs, which include identities.
+func findOverlap(ctx context.Context, parts []segmentTraces, needs readplan.Needs, run Runner) (*overlap, error) {
+	o := &overlap{parts: make([]partOverlap, len(parts))}
+	left := slices.Clone(parts)
+	var needed []uint32
+	err := comparer{run, &needs, budget.FromContext(ctx)}.each(ctx, parts, func(t *comparedTrace) {
+		needed = needed[:0]
+		for from, to := 0, 0; from < len(t.spans); from = to {
+			part := t.spans[from].part
+			for to < len(t.spans) && t.spans[to].part == part {
+				to++
 			}
-			if other, ok := kinds[key]; ok && other != kind {
-				return true
+			if o.parts[part].add(t.spans[from:to], t.isCopy[from:to], parts[part].seg.info.Rows) {
+				needed = append(needed, part)
 			}
-			kinds[key] = kind
 		}
+		if len(needed) < 2 {
+			return
+		}
+		o.pairs = o.pairs || t.hasPair()
+		for _, part := range needed {
+			x := &left[part]
+			for x.traces[0].Index != t.index {
+				x.traces = x.traces[1:]
+			}
+			o.parts[part].split = append(o.parts[part].split, x.traces[0])
+		}
+	})
+	return o, err
+}
+
+// add notes the copies in a part of a trace, and reports whether it has other spans.
+func (o *partOverlap) add(spans []placedSpan, isCopy []bool, rows int) (needed bool) {
+	set := &o.redundant
+	if needed = slices.Contains(isCopy, false); needed {
+		set = &o.copies
 	}
-	return false
+	for i := range spans {
+		if !isCopy[i] {
+			continue
+		}
+		if *set == nil {
+			*set = columnar.NewBitmap(rows)
+		}
+		set.Set(spans[i].row)
+	}
+	return needed
 }
 
 // rootsApart reports whether a trace has different root spans in several segments. Only then can a root span be the
-// first in its part of a trace, and not in the whole.
-func (all spanIdentities) rootsApart(ctx context.Context, segments []*segment) (bool, error) {
-	type root struct {
-		segment int
-		key     spanKey
-	}
-	first := map[int]root{}
-	var scan eval.Scan
+// first in its part of a trace, and not in the whole. The segments list the split traces as shared.
+func (o *overlap) rootsApart(ctx context.Context, segments []*segment, sharedTraces int) (bool, error) {
+	parts, rooted := sharedParts(segments), columnar.NewBitmap(sharedTraces)
+	var needs readplan.Needs
+	needs.Add(columnar.ScopeIntrinsic, columnar.KeyNestedParent)
+	ctx, end := planParts(ctx, readplan.All, needs, parts)
+	defer end()
+	var (
+		scan eval.Scan
+		rows []uint32
+	)
 	defer scan.End()
-	for i, part := range sharedParts(segments) {
+	for i, part := range parts {
 		if len(part.traces) == 0 {
 			continue
 		}
-		scan.Begin(ctx, part.seg.seg, nil)
-		rows := scan.Bitmap()
-		for _, x := range part.spans(all[i]) {
-			rows.Set(x.row)
-		}
-		isRoot, err := part.seg.rootTest(&scan, rows)
+		isRoot, err := part.seg.rootTest(&scan, part.begin(ctx, &scan))
 		if err != nil {
 			return false, err
 		}
-		for index, x := range part.spans(all[i]) {
-			if !isRoot(x.row) {
+		copies := o.parts[i].copies
+		isOwnRoot := func(row uint32) bool { return isRoot(row) && (copies == nil || !copies.Has(row)) }
+		for _, t := range part.traces {
+			if rows = part.seg.appendRows(t.Number, rows[:0]); !slices.ContainsFunc(rows, isOwnRoot) {
 				continue
 			}
-			if r, ok := first[index]; !ok {
-				first[index] = root{i, x.key(index)}
-			} else if r.segment != i && r.key != x.key(index) {
+			if rooted.Has(uint32(t.Index)) {
 				return true, nil
 			}
+			rooted.Set(uint32(t.Index))
 		}
 	}
 	return false, nil
@@ -291,78 +169,4 @@ func (p *segment) rootTest(scan *eval.Scan, rows columnar.Bitmap) (func(row uint
 	}
 	parent, err := scan.Intrinsic(columnar.KeyParentID, rows)
 	return func(row uint32) bool { return parent.Int(row) == 0 }, err
-}
-
-// retain keeps the shared traces of segment i for which keep returns true.
-func (all spanIdentities) retain(p *segment, i int, keep func(t sharedTrace, spans []spanIdentity) bool) {
-	n := 0
-	for k, t := range p.shared {
-		if keep(t, all[i][k]) {
-			p.shared[n], all[i][n] = t, all[i][k]
-			n++
-		}
-	}
-	p.shared, all[i] = p.shared[:n], all[i][:n]
-}
-
-// dropEqual masks the parts of shared traces that equal another part, which is what replication leaves behind.
-// Afterwards only traces whose parts differ are shared.
-func dropEqual(ctx context.Context, segments []*segment, all spanIdentities, sharedTraces int) error {
-	kept := make([][]fingerprint, sharedTraces)
-	for i, p := range segments {
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		all.retain(p, i, func(t sharedTrace, spans []spanIdentity) bool {
-			var f fingerprint
-			for _, x := range spans {
-				f.add(x)
-			}
-			if f.spans == 0 {
-				return false
-			}
-			if slices.Contains(kept[t.Index], f) {
-				for _, x := range spans {
-					p.live.Unset(x.row)
-				}
-				return false
-			}
-			kept[t.Index] = append(kept[t.Index], f)
-			return true
-		})
-	}
-	for i, p := range segments {
-		all.retain(p, i, func(t sharedTrace, _ []spanIdentity) bool { return len(kept[t.Index]) > 1 })
-	}
-	return nil
-}
-
-type spanKey struct {
-	trace   int
-	span    uint64
-	kind    int32
-	content trace.Content
-}
-
-// dropCopies masks the spans of shared traces that an earlier segment has too.
-func dropCopies(ctx context.Context, segments []*segment, all spanIdentities) error {
-	seen, repeated := make(map[spanKey]struct{}), findRepeatedIDs(sharedParts(segments), all)
-	for i, p := range segments {
-		for k, t := range p.shared {
-			if k&255 == 0 && ctx.Err() != nil {
-				return ctx.Err()
-			}
-			for _, x := range all[i][k] {
-				if !repeated.mayRepeat(t.Index, &x) {
-					continue
-				}
-				key := x.key(t.Index)
-				if _, dup := seen[key]; dup {
-					p.live.Unset(x.row)
-				}
-				seen[key] = struct{}{}
-			}
-		}
-	}
-	return nil
 }

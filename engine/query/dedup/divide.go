@@ -2,10 +2,10 @@ package dedup
 
 import (
 	"context"
+	"slices"
 	"sort"
 
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/query/internal/planner"
@@ -76,7 +76,7 @@ func (c *divider) divide(
 		// Ranking must not see the traces of other places, which would displace those of this one. It comes before the
 		// copies are removed because they do not affect it, and removing them from a few traces is cheaper.
 		{"rank", func() error { return c.keepBest(ctx, d) }},
-		// Parts of a trace are compared by the sum of their spans, so each must be free of repeats first.
+		// Only shared traces are compared across segments, so the repeats within a segment are a step of their own.
 		{"repeats", func() error { return c.dropRepeated(ctx, d) }},
 		{"copies", func() error { return c.countOnce(ctx, d) }},
 		// A span of a recent block with another token is counted by another replica. Its copies here must be dropped
@@ -123,34 +123,37 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 	for _, p := range d.segments {
 		p.seg.Freeze() // from here on, several goroutines may scan a segment
 	}
-	if d.shared == 0 {
+	segments := slices.DeleteFunc(slices.Clone(d.segments), func(p *segment) bool { return len(p.shared) == 0 })
+	if len(segments) == 0 {
 		return nil
 	}
+	needs := identities()
 	if c.OnlyRoots && c.RootNames { // spares rootsApart a round trip
-		needs := identities()
 		needs.Add(columnar.ScopeIntrinsic, columnar.KeyNestedParent)
-		var end func()
-		ctx, end = planParts(ctx, readplan.All, needs, sharedParts(d.segments))
-		defer end()
 	}
-	all, err := identify(ctx, d.segments, c.Run)
+	o, err := recallOverlap(ctx, segments, needs, c.Run)
 	if err != nil {
 		return err
 	}
-	if err := dropEqual(ctx, d.segments, all, d.shared); err != nil {
-		return err
+	for i, p := range segments {
+		p.ensureLive()
+		p.drop(o.parts[i].redundant)
+		p.shared = slices.Clone(o.parts[i].split)
 	}
-	join := c.JoinTraces && (!c.OnlyRoots || all.pairsShareIDs(d.segments))
+	join := c.JoinTraces && (!c.OnlyRoots || o.pairs)
 	if c.JoinTraces && c.RootNames && !join {
-		if join, err = all.rootsApart(ctx, d.segments); err != nil {
+		if join, err = o.rootsApart(ctx, segments, d.shared); err != nil {
 			return err
 		}
 	}
 	if join {
-		d.joined, err = c.joinShared(ctx, d.segments, d.shared)
+		d.joined, err = c.joinShared(ctx, segments, d.shared)
 		return err
 	}
-	return dropCopies(ctx, d.segments, all)
+	for i, p := range segments {
+		p.drop(o.parts[i].copies)
+	}
+	return nil
 }
 
 // units returns the joined units and one for each segment with live rows, newest first.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -88,62 +89,31 @@ func newJoined(ctx context.Context, parts []segmentTraces) (*joinedSegment, erro
 }
 
 // uniqueRows lists the live rows of each part in ascending order, without the spans that an earlier part has.
-func uniqueRows(ctx context.Context, parts []segmentTraces) (_ [][]joinedRow, err error) {
-	spans, starts := make(spanIdentities, len(parts)), make([][]int64, len(parts))
-	for i := range parts {
-		if spans[i], starts[i], err = parts[i].read(ctx); err != nil {
-			return nil, fmt.Errorf("%s: %w", parts[i].seg.source, err)
+func uniqueRows(ctx context.Context, parts []segmentTraces) ([][]joinedRow, error) {
+	rows := make([][]joinedRow, len(parts))
+	err := comparer{run: Sequential}.each(ctx, parts, func(t *comparedTrace) {
+		for i, x := range t.spans {
+			if !t.isCopy[i] {
+				rows[x.part] = append(rows[x.part], joinedRow{row: x.row, trace: t.index})
+			}
 		}
-	}
-	if err := completeContents(ctx, parts, spans, Sequential); err != nil {
+	})
+	if err != nil {
 		return nil, err
 	}
-	seen, rows := make(map[spanKey]struct{}), make([][]joinedRow, len(parts))
-	repeated := findRepeatedIDs(parts, spans)
-	for i := range parts {
-		n := 0
-		rows[i] = make([]joinedRow, 0, len(starts[i]))
-		for index, x := range parts[i].spans(spans[i]) {
-			isCopy := false
-			if repeated.mayRepeat(index, x) {
-				_, isCopy = seen[x.key(index)]
-				seen[x.key(index)] = struct{}{}
-			}
-			if !isCopy {
-				rows[i] = append(rows[i], joinedRow{x.row, index, starts[i][n]})
-			}
-			n++
+	var scan eval.Scan
+	defer scan.End()
+	for i, part := range parts {
+		start, err := scan.Intrinsic(columnar.KeyStart, part.begin(ctx, &scan))
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", part.seg.source, err)
+		}
+		for k := range rows[i] {
+			rows[i][k].start = start.Int(rows[i][k].row)
 		}
 		slices.SortFunc(rows[i], func(a, b joinedRow) int { return cmp.Compare(a.row, b.row) })
 	}
 	return rows, nil
-}
-
-// read returns the live spans of each trace, and the starts of all of them in the same order.
-func (x *segmentTraces) read(ctx context.Context) (byTrace [][]spanIdentity, starts []int64, err error) {
-	m, err := x.seg.spanReader(ctx, numbers(x.traces))
-	if err != nil {
-		return nil, nil, err
-	}
-	defer m.scan.End()
-	start, err := m.scan.Intrinsic(columnar.KeyStart, m.within)
-	if err != nil {
-		return nil, nil, err
-	}
-	all := make([]spanIdentity, 0, m.within.Count())
-	byTrace, starts = make([][]spanIdentity, len(x.traces)), make([]int64, 0, cap(all))
-	for k, t := range x.traces {
-		spans, err := m.of(t.Number)
-		if err != nil {
-			return nil, nil, err
-		}
-		all = append(all, spans...)
-		byTrace[k] = all[len(all)-len(spans):]
-		for _, y := range spans {
-			starts = append(starts, start.Int(y.row))
-		}
-	}
-	return byTrace, starts, nil
 }
 
 // addInfo adds the metadata of a part.

@@ -27,10 +27,7 @@ func (c *divider) maskAll(ctx context.Context, segments []*segment, ranges []IDR
 				return err
 			}
 		}
-		if p.lost != nil {
-			p.ensureLive()
-			p.live.AndNot(p.lost)
-		}
+		p.drop(p.lost)
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ func (u *Unit) Chosen() bool { return u.chosen }
 
 var traceIDs = readplan.Needs{Traces: true}
 
-// identities returns the needs of a spanReader.
+// identities returns the needs of a comparer.
 func identities() readplan.Needs {
 	needs := traceIDs
 	needs.Add(columnar.ScopeIntrinsic, columnar.KeySpanID, columnar.KeyKind, columnar.KeyContent)

@@ -60,6 +60,14 @@ func (p *segment) ensureLive() {
 	}
 }
 
+// drop masks some rows; nil: none.
+func (p *segment) drop(rows columnar.Bitmap) {
+	if rows != nil {
+		p.ensureLive()
+		p.live.AndNot(rows)
+	}
+}
+
 func (p *segment) appendRows(t uint32, dst []uint32) []uint32 {
 	for k := p.traces.Offsets[t]; k < p.traces.Offsets[t+1]; k++ {
 		row := k

@@ -3,13 +3,18 @@ package dedup
 import (
 	"context"
 	"encoding/binary"
+	"slices"
 	"sync/atomic"
 
+	"github.com/cespare/xxhash/v2"
+
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 )
 
-// Which traces some segments share depends only on the segments. The queries of an investigation and the two passes of
-// compare() meet the same ones again, so the first segment of a group keeps the result.
+// Which traces some segments share depends only on the segments, and which spans only on their live rows. The queries
+// of an investigation and the two passes of compare() meet the same ones again, so the first segment of a group keeps
+// the results.
 
 // sharing lists the shared traces of each segment of a group, numbered from 0. It is immutable.
 type sharing struct {
@@ -17,14 +22,17 @@ type sharing struct {
 	traces    int
 }
 
+// The memory of a list, and of a shared trace in it.
+const sizeList, sizeListed = 24, 16
+
 // lastSerial is the latest number that identifies a segment. A segment that forgets its number gets a new one, so a
 // number never stands for two.
 var lastSerial atomic.Uint64
 
 // groupKey returns the key for the result of a group, and where it is kept; nil if a segment may still change.
-func groupKey(group []*segment) (first columnar.Recaller, key string) {
+func groupKey(prefix string, group []*segment) (first columnar.Recaller, key string) {
 	const serialKey, sizeSerial = "serial", 128
-	text := []byte("shared ")
+	text := []byte(prefix)
 	for _, p := range group {
 		seg, immutable := p.seg.Segment.(columnar.Recaller)
 		if !immutable {
@@ -45,7 +53,7 @@ func groupKey(group []*segment) (first columnar.Recaller, key string) {
 
 // recallSharedIDs is numberSharedIDs for segments that have no shared traces yet. It reuses an earlier result.
 func recallSharedIDs(ctx context.Context, group []*segment, sharedTraces int) (int, error) {
-	place, key := groupKey(group)
+	place, key := groupKey("shared ", group)
 	if place == nil {
 		return numberSharedIDs(ctx, group, sharedTraces)
 	}
@@ -59,21 +67,65 @@ func recallSharedIDs(ctx context.Context, group []*segment, sharedTraces int) (i
 	if err != nil {
 		return 0, err
 	}
-	const sizeList, sizeShared = 24, 16
 	found, size := &sharing{traces: end - sharedTraces}, 0
 	for _, p := range group {
 		found.bySegment = append(found.bySegment, renumbered(p.shared, -sharedTraces))
-		size += sizeList + sizeShared*len(p.shared)
+		size += sizeList + sizeListed*len(p.shared)
 	}
 	place.Remember(key, found, int64(size))
 	return end, nil
 }
 
 // renumbered returns a copy with an offset added to each index.
-func renumbered(shared []sharedTrace, offset int) (out []sharedTrace) {
-	for _, t := range shared {
-		t.Index += offset
-		out = append(out, t)
+func renumbered(shared []sharedTrace, offset int) []sharedTrace {
+	out := slices.Clone(shared)
+	for i := range out {
+		out[i].Index += offset
 	}
 	return out
+}
+
+// recallOverlap is findOverlap for the shared traces of some segments. It reuses an earlier result.
+func recallOverlap(ctx context.Context, group []*segment, needs readplan.Needs, run Runner) (*overlap, error) {
+	place, key := groupKey("overlap ", group)
+	if place == nil {
+		return findOverlap(ctx, sharedParts(group), needs, run)
+	}
+	key += selectionKey(group)
+	if known, ok := place.Recall(key).(*overlap); ok {
+		return known, nil
+	}
+	o, err := findOverlap(ctx, sharedParts(group), needs, run)
+	if err != nil {
+		return nil, err
+	}
+	size := 0
+	for _, p := range o.parts {
+		size += 3*sizeList + 8*(len(p.redundant)+len(p.copies)) + sizeListed*cap(p.split)
+	}
+	place.Remember(key, o, int64(size))
+	return o, nil
+}
+
+// selectionKey returns a hash of the live rows and the shared traces of some segments.
+func selectionKey(group []*segment) string {
+	hash := xxhash.New()
+	var text []byte
+	for _, p := range group {
+		text = appendWords(text[:0], []uint64{uint64(len(p.live)), uint64(len(p.shared))})
+		text = appendWords(text, p.live)
+		for _, t := range p.shared {
+			text = binary.LittleEndian.AppendUint64(text, uint64(t.Index)<<32|uint64(t.Number))
+		}
+		_, _ = hash.Write(text) // cannot fail
+	}
+	return string(hash.Sum(nil))
+}
+
+func appendWords(dst []byte, words []uint64) []byte {
+	dst = slices.Grow(dst, 8*len(words))
+	for _, word := range words {
+		dst = binary.LittleEndian.AppendUint64(dst, word)
+	}
+	return dst
 }

@@ -2,7 +2,6 @@ package dedup
 
 import (
 	"context"
-	"encoding/binary"
 	"slices"
 	"sort"
 	"strconv"
@@ -70,11 +69,7 @@ func (u *Unit) Recaller() (_ columnar.Recaller, rows string) {
 	if r == nil || u.Whole() != nil {
 		return r, ""
 	}
-	words := make([]byte, 0, 8*len(u.live))
-	for _, word := range u.live {
-		words = binary.LittleEndian.AppendUint64(words, word)
-	}
-	return r, strconv.FormatUint(xxhash.Sum64(words), 16)
+	return r, strconv.FormatUint(xxhash.Sum64(appendWords(nil, u.live)), 16)
 }
 
 // Begin starts a scan of the unit. The caller ends the scan.
