@@ -3,11 +3,12 @@ package wal
 // AppendGroup appends records as one group, which otherwise needs callers that
 // arrive while the disk is busy.
 func (l *Log) AppendGroup(recs [][]byte) error {
-	var drafts []byte
+	var g *group
 	for _, rec := range recs {
-		drafts = append(drafts, *l.draft(rec)...)
+		var err error
+		if g, _, err = l.joinGroup(*l.draft(rec)); err != nil {
+			return err
+		}
 	}
-	l.flush.Lock()
-	defer l.flush.Unlock()
-	return l.commit(drafts)
+	return l.commitGroup(g)
 }

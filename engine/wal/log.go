@@ -41,6 +41,8 @@ type Options struct {
 	MaxRecord int
 	// Raw stores records uncompressed.
 	Raw bool
+	// MaxPause is the longest that concurrent small records wait for others to share their sync. Default none.
+	MaxPause time.Duration
 	// FS is the file system. Default Disk.
 	FS FS
 	// Rand makes the markers of segments. Default crypto/rand.
@@ -83,6 +85,8 @@ type Log struct {
 	// mu guards the group that collects records. It is never held during I/O.
 	mu     sync.Mutex
 	open   *group
+	due    time.Time // of the next group, see pauseAfter
+	free   [][]byte  // buffers of finished groups; one is written while the next fills
 	closed bool
 
 	// flush is held while writing: one group, a rotation or a removal. Lock order:
@@ -92,14 +96,15 @@ type Log struct {
 	current  *segment      // nil until the next group needs one
 	next     uint64        // number of the next segment
 	stamped  []byte
-	free     *group // a finished group's buffer
 }
 
 // group is a set of records that become durable together.
 type group struct {
-	drafts []byte
-	done   chan struct{}
-	err    error // set before done is closed
+	drafts  []byte
+	records int
+	due     time.Time
+	done    chan struct{}
+	err     error // set before done is closed
 }
 
 type segment struct {
@@ -249,23 +254,26 @@ func (l *Log) joinGroup(draft []byte) (g *group, leads bool, err error) {
 		return nil, false, ErrClosed
 	}
 	if l.open == nil {
-		l.open = &group{done: make(chan struct{})}
-		if l.free != nil {
-			l.open.drafts, l.free = l.free.drafts[:0], nil
+		l.open = &group{due: l.due, done: make(chan struct{})}
+		if n := len(l.free) - 1; n >= 0 {
+			l.open.drafts, l.free = l.free[n], slices.Delete(l.free, n, n+1)
 		}
 		leads = true
 	}
 	g = l.open
 	g.drafts = append(g.drafts, draft...)
+	g.records++
 	return g, leads, nil
 }
 
 // commitGroup waits for the disk, while other records join, and then makes the
 // whole group durable.
 func (l *Log) commitGroup(g *group) error {
+	time.Sleep(time.Until(g.due))
 	l.flush.Lock()
+	defer l.flush.Unlock()
 	l.mu.Lock()
-	l.open = nil
+	l.open, l.due = nil, time.Now().Add(l.pauseAfter(g))
 	closed := l.closed
 	l.mu.Unlock()
 	if closed {
@@ -273,16 +281,13 @@ func (l *Log) commitGroup(g *group) error {
 	} else {
 		g.err = l.commit(g.drafts)
 	}
-	err := g.err
 	close(g.done)
-	l.flush.Unlock()
-
 	if cap(g.drafts) <= keptBuffer {
 		l.mu.Lock()
-		l.free = &group{drafts: g.drafts}
+		l.free = append(l.free, g.drafts[:0])
 		l.mu.Unlock()
 	}
-	return err
+	return g.err
 }
 
 // commit makes drafts durable, if need be in a fresh segment. The caller holds

@@ -23,6 +23,7 @@ import (
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/wal"
 )
 
 // longestPoll bounds storage.trace.blocklist_poll. Tempo lists all blocks and polls every 5 minutes; a poll here reads one small
@@ -120,13 +121,17 @@ const flushConcurrency = 32
 
 func (e *Engine) openStore(name string, c config.RecentConfig, among func() (replicas, copies int)) (*recent.Store, error) {
 	limits := func(tenantID string) recent.Limits {
-		replicas, copies := among()
-		return replica.Limits(e.limits.limits(tenantID), replicas, copies)
+		l, replicas, copies := e.limits.limits(tenantID), 0, 0
+		if l.Ingestion.MaxGlobalTracesPerUser != 0 { // counting visits every instance, for each export
+			replicas, copies = among()
+		}
+		return replica.Limits(l, replicas, copies)
 	}
 	store, err := recent.Open(recent.Config{
 		Dir: filepath.Join(e.cfg.Storage.Trace.WAL.Path, name), MaxRows: c.MaxBlockSpans, MaxAge: c.MaxBlockAge, HoldBack: c.TraceIdle,
 		TenantBytes: c.MaxTenantBytes, NodeBytes: c.MaxNodeBytes, KeepLocal: c.KeepBlocks, Upload: e.uploader(name), Limits: limits,
 		FlushConcurrency: flushConcurrency, MaxSmallAge: config.MaxSmallAge(&e.cfg, c),
+		WAL: wal.Options{MaxPause: maxWALPause},
 	}, e.log.With("component", name), e.componentMetrics(name))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
@@ -193,6 +198,9 @@ func (e *Engine) uploader(name string) func(ctx context.Context, tenantID, dir s
 func (e *Engine) shardSize(tenantID string) int {
 	return e.limits.limits(tenantID).Ingestion.TenantShardSize
 }
+
+// maxWALPause is about the time of a sync on a network disk.
+const maxWALPause = 4 * time.Millisecond
 
 // healthy counts the healthy instances of the ring that i is in.
 func healthy(i *membership.Instance) int {
