@@ -215,7 +215,11 @@ func (d *Distributor) admit(tenantID string, l tenant.Limits, otlp []byte) error
 		d.metrics.refused.WithLabelValues(tenantID, "inflight").Inc()
 		return d.busy(l, fmt.Sprintf("distributor is busy: it processes at most %d bytes of exports at once", d.cfg.MaxInflight))
 	}
-	if err := d.rate.allow(d.deps.Now(), tenantID, l, size, max(1, d.deps.Peers())); err != nil {
+	peers := 1
+	if l.Ingestion.RateStrategy == tenant.RateGlobal { // counting visits every instance
+		peers = max(1, d.deps.Peers())
+	}
+	if err := d.rate.allow(d.deps.Now(), tenantID, l, size, peers); err != nil {
 		d.inflight.release(int64(size))
 		d.metrics.refused.WithLabelValues(tenantID, "rate_limited").Inc()
 		d.metrics.discarded.WithLabelValues(tenantID, "rate_limited").Add(float64(countSpans(otlp)))

@@ -17,8 +17,11 @@ const addresseeKey = "tempod-instance-bin"
 
 // To returns a context for calls to the replica with an ID. Any other replica refuses them as unavailable.
 func To(ctx context.Context, id string) context.Context {
-	return metadata.AppendToOutgoingContext(ctx, addresseeKey, id)
+	return context.WithValue(metadata.AppendToOutgoingContext(ctx, addresseeKey, id), localAddressee{}, id)
 }
+
+// localAddressee is the key of the ID in a context. Reading it from the headers would copy them all.
+type localAddressee struct{}
 
 // SetInstance sets the ID of this process in the rings. Call it before [Client.Serve].
 func (c *Client) SetInstance(id string) { c.instance = id }
@@ -34,6 +37,8 @@ func (c *Client) checkAddressee(ids []string) error {
 
 // checkLocalCall is checkAddressee for a call that stays in this process.
 func (c *Client) checkLocalCall(ctx context.Context) error {
-	md, _ := metadata.FromOutgoingContext(ctx)
-	return c.checkAddressee(md.Get(addresseeKey))
+	if id, ok := ctx.Value(localAddressee{}).(string); ok {
+		return c.checkAddressee([]string{id})
+	}
+	return nil
 }
