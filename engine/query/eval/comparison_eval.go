@@ -139,11 +139,11 @@ func (l *comparison) evalColumn(s *Scan, st *comparisonState, i int, within, out
 		selectInts(v.Ints, l.matcher, within, out)
 		return nil
 	}
-	if v.Ints != nil {
-		return s.EachRow(within, out, func(row uint32) bool { return v.Present.Has(row) && l.matcher.int(v.Ints[row]) })
+	test := l.elementTest(v, set, c.Type())
+	if v.Present == nil {
+		return s.EachRow(within, out, test)
 	}
-	typ := c.Type()
-	return s.EachRow(within, out, func(row uint32) bool { return l.test(rowValue(v, row, typ)) })
+	return s.EachRow(within, out, func(row uint32) bool { return v.Present.Has(row) && test(row) })
 }
 
 // test matches a value of a column. Kind and status are stored as numbers.
@@ -155,7 +155,6 @@ func (l *comparison) test(v Value) bool {
 }
 
 func (l *comparison) evalSparse(s *Scan, v *columnar.Vector, set *codeSet, typ columnar.Type, within, out columnar.Bitmap) error {
-	byCode := set != nil && v.Dict != nil
 	if v.Ints != nil {
 		for i, row := range v.Rows {
 			if l.matcher.int(v.Ints[i]) && within.Has(row) {
@@ -164,14 +163,12 @@ func (l *comparison) evalSparse(s *Scan, v *columnar.Vector, set *codeSet, typ c
 		}
 		return s.Context.Err()
 	}
+	test := l.elementTest(v, set, typ)
 	for i, row := range v.Rows {
 		if err := s.Step(); err != nil {
 			return err
 		}
-		if !within.Has(row) {
-			continue
-		}
-		if byCode && set.bits.Has(v.Codes[i]) || !byCode && l.test(entryValue(v, uint32(i), typ)) {
+		if within.Has(row) && test(uint32(i)) {
 			out.Set(row)
 		}
 	}
@@ -205,7 +202,7 @@ func (l *comparison) evalLists(s *Scan, v *columnar.Vector, set *codeSet, typ co
 	return nil
 }
 
-// elementTest returns a test for value k of an array column.
+// elementTest returns a test for value k of a column, or for element k of its arrays.
 func (l *comparison) elementTest(v *columnar.Vector, set *codeSet, typ columnar.Type) func(k uint32) bool {
 	switch {
 	case v.Dict != nil && set != nil && set.n == 1:
@@ -214,6 +211,8 @@ func (l *comparison) elementTest(v *columnar.Vector, set *codeSet, typ columnar.
 		return func(k uint32) bool { return set.bits.Has(v.Codes[k]) }
 	case v.Ints != nil:
 		return func(k uint32) bool { return l.matcher.int(v.Ints[k]) }
+	case v.Dict == nil && typ == columnar.String && l.matcher.accepts(typ):
+		return func(k uint32) bool { return l.matcher.str(v.TextAt(k)) }
 	}
 	return func(k uint32) bool { return l.test(ValueAt(v, k, typ)) }
 }

@@ -229,7 +229,7 @@ func (p perRow) Eval(s *Scan, within, out columnar.Bitmap) error {
 
 // EachRow adds the rows of within for which test is true to out.
 func (s *Scan) EachRow(within, out columnar.Bitmap, test func(row uint32) bool) error {
-	for row, ok := within.Next(0); ok; row, ok = within.Next(row + 1) {
+	for row := range within.All {
 		if err := s.Step(); err != nil {
 			return err
 		}

@@ -5,6 +5,8 @@ import (
 	"math"
 	"regexp"
 	"regexp/syntax"
+	"slices"
+	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/traceql"
@@ -198,7 +200,8 @@ func requiredLiteral(expr string) []byte {
 func literalOf(re *syntax.Regexp) []byte {
 	switch re.Op {
 	case syntax.OpLiteral:
-		if re.Flags&syntax.FoldCase == 0 {
+		// U+FFFD also matches bytes that are not UTF-8.
+		if re.Flags&syntax.FoldCase == 0 && !slices.Contains(re.Rune, utf8.RuneError) {
 			return []byte(string(re.Rune))
 		}
 	case syntax.OpCapture, syntax.OpPlus:

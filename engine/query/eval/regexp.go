@@ -5,6 +5,7 @@ import (
 	"io"
 	"regexp"
 	"regexp/syntax"
+	"sync"
 	"sync/atomic"
 	"unicode/utf8"
 )
@@ -18,6 +19,11 @@ type cancelableRegexp struct {
 	spent atomic.Int64
 	over  atomic.Bool
 	ctx   atomic.Pointer[context.Context] // of the query
+
+	prog      *syntax.Prog // nil if it is unknown
+	tried     atomic.Int64 // bytes, until there are automatonAfter
+	build     sync.Once
+	automaton *automaton // nil if it would be too large
 }
 
 // Work is measured in instructions times bytes, up to about 10 ns each. Matches below littleWork are not counted,
@@ -31,7 +37,7 @@ func newCancelableRegexp(re *regexp.Regexp) *cancelableRegexp {
 	w := &cancelableRegexp{re: re, size: 1}
 	if tree, err := syntax.Parse(re.String(), syntax.Perl); err == nil {
 		if prog, err := syntax.Compile(tree.Simplify()); err == nil {
-			w.size = len(prog.Inst)
+			w.size, w.prog = len(prog.Inst), prog
 		}
 	}
 	return w
@@ -44,8 +50,27 @@ func (w *cancelableRegexp) bind(ctx context.Context) {
 	}
 }
 
+// automatonAfter is the amount of text from which building an automaton pays. The names of a few services have less.
+const automatonAfter = 32 << 10
+
+// automatonFor counts the bytes of a text, and returns the automaton for it or nil.
+func (w *cancelableRegexp) automatonFor(bytes int) *automaton {
+	if w.tried.Load() < automatonAfter && w.tried.Add(int64(bytes)) < automatonAfter {
+		return nil
+	}
+	w.build.Do(func() {
+		if w.prog != nil && !w.stop(muchWork) {
+			w.automaton = newAutomaton(w.prog)
+		}
+	})
+	return w.automaton
+}
+
 // match reports whether the text matches. It returns false when the query is canceled.
 func (w *cancelableRegexp) match(text []byte) bool {
+	if a := w.automatonFor(len(text)); a != nil {
+		return (len(text) < littleWork || !w.stop(int64(len(text)))) && a.match(text)
+	}
 	work := int64(w.size) * int64(len(text))
 	switch {
 	case work < littleWork:
