@@ -3,6 +3,7 @@ package parquet
 import (
 	"encoding/binary"
 	"fmt"
+	"math/bits"
 
 	"github.com/parquet-go/parquet-go/format"
 )
@@ -130,15 +131,15 @@ func (l *levelWriter) end() []byte {
 	return appendPacked(l.out, l.loose, l.width)
 }
 
-// levelReader reads levels as runs, or one by one if they are bit-packed.
+// levelReader reads levels as runs, or a word at a time.
 type levelReader struct {
 	src    []byte
 	width  int
 	left   int // in the run
 	run    bool
 	v      uint32 // value of the run
-	packed []byte
-	at     int // index of the next value in packed
+	packed []byte // the run and what follows it
+	at     int    // index of the next value in packed
 }
 
 // fill reads the next run header if necessary.
@@ -163,19 +164,22 @@ func (l *levelReader) fill() error {
 		return errHybrid
 	}
 	l.left, l.at = 8*n, 0
-	l.packed, l.src = l.src[:n*l.width], l.src[n*l.width:]
+	l.packed, l.src = l.src, l.src[n*l.width:]
 	return nil
 }
 
-// next returns the next level. fill must be called first.
-func (l *levelReader) next() uint32 {
-	l.left--
+// wordLevels is the most levels that take returns: at 2 bits each they fit into a word from any bit of a byte on.
+const wordLevels = 28
+
+// take returns the next n levels of the run, packed from the lowest bit on. The higher bits are undefined.
+func (l *levelReader) take(n int) uint64 {
+	l.left -= n
 	if l.run {
-		return l.v
+		return uint64(l.v) * [...]uint64{1: 1<<64 - 1, 2: 0x5555555555555555}[l.width]
 	}
 	bit := l.at * l.width
-	l.at++
-	return uint32(l.packed[bit>>3]>>(bit&7)) & (1<<l.width - 1)
+	l.at += n
+	return loadWord(l.packed, bit>>3) >> (bit & 7)
 }
 
 // listLevels reads the n levels of a LIST page into v.Rows and v.Lens. It returns
@@ -200,20 +204,18 @@ func listLevels(v *Values, l *Leaf, c *ChunkInfo, body []byte, n int, p PageInfo
 		if err := def.fill(); err != nil {
 			return nil, 0, damaged("definition levels: %v", err)
 		}
-		k := min(rep.left, def.left, n)
-		n -= k
+		k, valid := min(rep.left, def.left, n), false
 		if rep.run && def.run {
 			rep.left, def.left = rep.left-k, def.left-k
-			if !rows.add(rep.v, def.v, k) {
-				return nil, 0, damaged("levels of a list")
-			}
-			continue
+			valid = rows.add(rep.v, def.v, k)
+		} else {
+			k = min(k, wordLevels)
+			valid = rows.addWord(rep.take(k), def.take(k), k)
 		}
-		for range k {
-			if !rows.add(rep.next(), def.next(), 1) {
-				return nil, 0, damaged("levels of a list")
-			}
+		if !valid {
+			return nil, 0, damaged("levels of a list")
 		}
+		n -= k
 	}
 	if rows.row != p.First+p.Rows-1 {
 		return nil, 0, damaged("page of %d rows instead of %d", rows.row-p.First+1, p.Rows)
@@ -249,4 +251,39 @@ func (l *listRows) add(rep, def uint32, n int) bool {
 		l.values += n * int(def-1)
 	}
 	return true
+}
+
+// addWord is add for n packed levels of each kind. It visits only the starts of lists.
+func (l *listRows) addWord(rep, def uint64, n int) bool {
+	all := uint64(1)<<n - 1
+	rep, empty, value := rep&all, evenBits(def)&all, evenBits(def>>1)&all
+	afterValue := value << 1
+	if l.open {
+		afterValue |= 1
+	}
+	if empty&value != 0 || rep&^(value&afterValue) != 0 {
+		return false
+	}
+	rows, lens, starts := l.v.Rows, l.v.Lens, all&^rep
+	if rep&1 != 0 {
+		lens[len(lens)-1] += uint32(bits.TrailingZeros64(^rep))
+	}
+	for lists := starts & (empty | value); lists != 0; lists &= lists - 1 {
+		at := bits.TrailingZeros64(lists)
+		rows = append(rows, uint32(l.row+bits.OnesCount64(starts&(lists^(lists-1)))))
+		lens = append(lens, uint32(value>>at&1)+uint32(bits.TrailingZeros64(^(rep>>at>>1))))
+	}
+	l.v.Rows, l.v.Lens, l.open = rows, lens, value>>(n-1) != 0
+	l.row, l.values = l.row+bits.OnesCount64(starts), l.values+bits.OnesCount64(value)
+	return true
+}
+
+// evenBits moves bit 2i of a word to bit i, and drops the others.
+func evenBits(x uint64) uint64 {
+	x &= 0x5555555555555555
+	x = (x | x>>1) & 0x3333333333333333
+	x = (x | x>>2) & 0x0F0F0F0F0F0F0F0F
+	x = (x | x>>4) & 0x00FF00FF00FF00FF
+	x = (x | x>>8) & 0x0000FFFF0000FFFF
+	return (x | x>>16) & 0xFFFFFFFF
 }

@@ -61,7 +61,7 @@ func TestLevels(t *testing.T) {
 			if err := r.fill(); err != nil {
 				t.Fatal(err)
 			}
-			if x := r.next(); x != v {
+			if x := uint32(r.take(1)) & (1<<r.width - 1); x != v {
 				t.Fatalf("seed %d: level %d is %d, want %d", seed, i, x, v)
 			}
 		}
