@@ -258,7 +258,9 @@ func (s *segment) decodeDict(ctx context.Context, n int, buf []byte) (*columnar.
 		d.Sorted = n == ColTraceID
 		size = len(p.Arena) + 4*len(p.Offsets)
 	}
-	if size <= maxWideDict || !readplan.IsWide(ctx) {
+	// The traces of the row group replace its dictionary of ids, and the values of a key those of many rare keys.
+	passing := readplan.IsWide(ctx) || n == ColTraceID || (n == ColOverflowKey && s.hasBulkOverflow())
+	if size <= maxWideDict || !passing {
 		s.b.cache.put(s.key(n), d, int64(size))
 	}
 	return d, nil

@@ -143,60 +143,45 @@ func compareSpanField(f columnar.Field, key string) int {
 func (s *segment) overflow(ctx context.Context) (*OverflowList, error) { return s.overflowOf(ctx, nil) }
 
 // overflowOf decodes the overflow list of at least some rows, nil for all.
-func (s *segment) overflowOf(ctx context.Context, within columnar.Bitmap) (*OverflowList, error) {
-	l, _, err := s.readOverflow(ctx, within)
+func (s *segment) overflowOf(ctx context.Context, within columnar.Bitmap) (l *OverflowList, err error) {
+	if l, ok := s.b.cache.get(s.key(cacheOverflow)).(*OverflowList); ok {
+		return l, nil
+	}
+	err = s.decodeOverflow(ctx, within, (*rawColumn).copyList, func(list *OverflowList, whole bool) error {
+		l = list
+		if whole && !readplan.IsWide(ctx) && (!s.hasBulkOverflow() || s.countOverflowRead() > maxOverflowReads) {
+			s.b.cache.put(s.key(cacheOverflow), l, l.size())
+		}
+		return nil
+	})
 	return l, err
 }
 
-// readOverflow is overflowOf, and reports whether no row is left out or damaged.
-func (s *segment) readOverflow(ctx context.Context, within columnar.Bitmap) (_ *OverflowList, whole bool, _ error) {
-	cached := s.key(cacheOverflow)
-	if l, ok := s.b.cache.get(cached).(*OverflowList); ok {
-		return l, true, nil
-	}
-	var l *OverflowList
-	err := s.decodeOverflow(ctx, within, (*rawColumn).copyList, func(list *OverflowList, complete bool) error {
-		l, whole = list, complete
-		return nil
-	})
-	if err != nil {
-		return nil, false, err
-	}
-	if whole && !readplan.IsWide(ctx) && (!s.hasBulkOverflow() || s.countOverflowRead() > maxOverflowReads) {
-		s.b.cache.put(cached, l, l.size())
-	}
-	return l, whole, nil
-}
-
-// decodeOverflow is readOverflow without the cache. Unless values makes a copy, the list is valid only during use.
+// decodeOverflow is overflowOf without the cache. Unless column makes a copy, the list is valid only during use. whole
+// says that no row is left out or damaged.
 func (s *segment) decodeOverflow(
-	ctx context.Context, within columnar.Bitmap, values func(*rawColumn) Column,
+	ctx context.Context, within columnar.Bitmap, column func(*rawColumn) Column,
 	use func(l *OverflowList, whole bool) error,
 ) error {
-	var l OverflowList
-	var whole bool
-	err := s.read(ctx, ColOverflowKey, within, func(r *rawColumn) error {
-		l.Key, whole = r.copyList(), !r.partial && !r.lost
+	var ofValues, ofUse error // read would take them for damage of its column, and call again
+	ofKeys := s.read(ctx, ColOverflowKey, within, func(keys *rawColumn) error {
+		ofValues = s.read(ctx, ColOverflowValue, within, func(values *rawColumn) error {
+			l := &OverflowList{column(keys), column(values)}
+			whole := !keys.partial && !keys.lost && !values.partial && !values.lost
+			if !whole {
+				l.align()
+			}
+			if want, found := len(l.Key.Codes), len(l.Value.Codes); want != found {
+				ofUse = fmt.Errorf("%w: %d keys, %d values", parquet.ErrDamaged, want, found)
+				ofUse = s.b.wrapError(s.location(ColOverflowValue), ofUse)
+			} else {
+				ofUse = use(l, whole)
+			}
+			return nil
+		})
 		return nil
 	})
-	if err != nil {
-		return err
-	}
-	var failed error // read would take it for damage of the column, and call again
-	err = s.read(ctx, ColOverflowValue, within, func(r *rawColumn) error {
-		l.Value, whole = values(r), whole && !r.partial && !r.lost
-		if !whole {
-			l.align()
-		}
-		if keys, found := len(l.Key.Codes), len(l.Value.Codes); keys != found {
-			failed = fmt.Errorf("%w: %d keys, %d values", parquet.ErrDamaged, keys, found)
-			failed = s.b.wrapError(s.location(ColOverflowValue), failed)
-		} else {
-			failed = use(&l, whole)
-		}
-		return nil
-	})
-	return cmp.Or(err, failed)
+	return cmp.Or(ofKeys, ofValues, ofUse)
 }
 
 // maxOverflowReads bounds the reads that decode a large list without caching it. They cache only the values of their
@@ -231,13 +216,22 @@ func (c *overflowReader) list(ctx context.Context) (*OverflowList, error) {
 	if l, ok := cache.get(key).(*OverflowList); ok {
 		return l, nil
 	}
-	l, whole, err := c.s.readOverflow(ctx, nil)
-	if !whole {
+	var l *OverflowList
+	keep := func(all *OverflowList, whole bool) error {
+		if l = all.only(c.key); whole {
+			cache.put(key, l, 512+l.size())
+		}
+		return nil
+	}
+	if all, ok := cache.get(c.s.key(cacheOverflow)).(*OverflowList); ok {
+		err := keep(all, true)
 		return l, err
 	}
-	l = l.only(c.key)
-	cache.put(key, l, 512+l.size())
-	return l, nil
+	if c.s.countOverflowRead() > maxOverflowReads {
+		return c.s.overflow(ctx)
+	}
+	err := c.s.decodeOverflow(ctx, nil, (*rawColumn).list, keep)
+	return l, err
 }
 
 // OverflowList holds the span attributes that have no column of their own.
