@@ -1,6 +1,7 @@
 package block
 
 import (
+	"bytes"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -75,6 +76,9 @@ type Meta struct {
 	// ResourcesRaw is the size of the resources and scopes before compression, 0 in blocks of earlier releases. A
 	// reader holds them all in memory.
 	ResourcesRaw int64 `json:"resources_raw_bytes,omitempty"`
+	// ServicesListed reports that the column service_name of resources.parquet has exactly the service.name of each
+	// resource, so that readers need not decode the resources for it. Only blocks with many resources say so.
+	ServicesListed bool `json:"services_listed,omitempty"`
 	// DataIndexCRC is the CRC-32C of the metadata of data.parquet, and ResourcesCRC that of resources.parquet. They are 0
 	// in blocks of earlier releases.
 	DataIndexCRC uint32 `json:"data_index_crc32c,omitempty"`
@@ -188,12 +192,17 @@ func ParseMeta(b []byte) (*Meta, error) {
 }
 
 // unmarshalMeta is json.Unmarshal, which would take longer for the 20,000 keys of a block than fetching them does. The
-// faster library has no limit for nesting, so it gets only what package json accepts.
+// faster library has no limit for nesting, so it gets no text that could be nested deeply.
 func unmarshalMeta(b []byte, m *Meta) error {
-	if !json.Valid(b) {
-		return json.Unmarshal(b, m) // for the error
+	const harmlessDepth = 3 * columnar.MaxFields
+	if fields := bytes.Count(b, []byte(`{"scope":`)); fields > 0 {
+		m.Fields = make([]Field, 0, fields)
 	}
-	return fastjson.Unmarshal(b, m)
+	if bytes.Count(b, []byte("{"))+bytes.Count(b, []byte("[")) <= harmlessDepth && fastjson.Unmarshal(b, m) == nil {
+		return nil
+	}
+	*m = Meta{}
+	return json.Unmarshal(b, m) // its errors are clearer too
 }
 
 // Check validates the values that the rest of the package relies on.

@@ -95,8 +95,11 @@ func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, rows
 	for _, p := range s.plannedLeaves(needs) {
 		switch {
 		case p.leaf == tablesLeaf:
-			onlyServices := !needs.Tables && !needs.Spans && s.b.hasManyResources()
-			if s.b.needsTable(scopeTable) || (!onlyServices && s.b.needsTable(resourceTable)) {
+			which := resourceTable
+			if !needs.Tables && !needs.Spans && s.b.meta.hasManyResources() {
+				which = serviceTable
+			}
+			if s.b.needsTable(which) {
 				out = append(out, s.b.tablesRange())
 			}
 		case !needs.Spans && s.isDecoded(p.leaf):

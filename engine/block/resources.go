@@ -48,6 +48,7 @@ type tables struct {
 
 	serviceCodes []uint32 // see services
 	serviceNames parquet.Interner
+	oddServices  bool // a service.name is not a string of valid UTF-8
 }
 
 // newTables decodes the scopes. Malformed messages keep their bytes but have no attributes.
@@ -79,6 +80,9 @@ func (t *tables) services() ([]uint32, *parquet.Dict) {
 		if name[0].Kind == trace.KindString {
 			code = t.serviceNames.Code(validText(name[0].Bytes))
 		}
+		if name[0].Kind != trace.KindEmpty && (code == 0 || !utf8.Valid(name[0].Bytes)) {
+			t.oddServices = true
+		}
 		t.serviceCodes = append(t.serviceCodes, code)
 	}
 	return t.serviceCodes, &t.serviceNames.Dict
@@ -97,6 +101,7 @@ func (t *tables) write(path string, enc *parquet.Encoder, m *Meta) error {
 		return fmt.Errorf("write %s: %w", ResourcesName, err)
 	}
 	m.ResourcesBytes, m.ResourcesCRC = int64(b.Len()), checksum.Of(b.Bytes())
+	m.ServicesListed = m.hasManyResources() && !t.oddServices
 	return writeSynced(path, b.Bytes())
 }
 

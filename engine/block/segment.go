@@ -75,7 +75,7 @@ func (s *segment) Table(ctx context.Context, scope columnar.Scope) (*columnar.Ta
 	which := resourceTable
 	if scope == columnar.ScopeInstrumentation {
 		which = scopeTable
-	} else if scope == columnar.ScopeService && s.b.hasManyResources() {
+	} else if scope == columnar.ScopeService && s.b.meta.hasManyResources() {
 		which = serviceTable
 	}
 	if s.b.needsTable(which) {
@@ -166,7 +166,7 @@ func (s *segment) Columns(dst []columnar.Column, scope columnar.Scope, key strin
 			return append(dst, &columnReader{s: s, n: n, t: columnar.Int})
 		}
 	}
-	if scope == columnar.ScopeIntrinsic && key == columnar.KeyService && s.b.hasManyResources() {
+	if scope == columnar.ScopeIntrinsic && key == columnar.KeyService && s.b.meta.hasManyResources() {
 		return append(dst, &serviceReader{columnReader{s: s, n: ColResource, t: columnar.Int, form: directForm}})
 	}
 	if scope != columnar.ScopeSpan {

@@ -3,6 +3,7 @@ package block
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -15,8 +16,8 @@ import (
 // manyResources is the size of resources.parquet from which a block does so. That is about 10,000 resources.
 const manyResources = 128 << 10
 
-func (b *Block) hasManyResources() bool {
-	return b.meta.ResourcesBytes >= manyResources || b.meta.ResourcesRaw > maxPinnedTable
+func (m *Meta) hasManyResources() bool {
+	return m.ResourcesBytes >= manyResources || m.ResourcesRaw > maxPinnedTable
 }
 
 // services holds the distinct values of service.name.
@@ -25,22 +26,67 @@ type services struct {
 	of    []uint32 // entry of table by resource
 }
 
-func servicesOf(resources *columnar.Table) (s services, err error) {
-	s.of = make([]uint32, resources.Len())
-	var seen parquet.Interner
-	var entries []trace.Group
-	var key []byte
-	for i := range s.of {
-		name := resources.Value(i, columnar.ServiceAttr)
-		key = trace.AppendValue(key[:0], &name)
-		s.of[i] = seen.Code(key) - 1
-		if int(s.of[i]) == len(entries) {
-			only := trace.Resource{Attrs: []trace.Attr{{Key: []byte(columnar.ServiceAttr), Value: name}}}
-			entries = append(entries, trace.Group{Raw: trace.AppendResource(nil, &only)})
+// serviceSet numbers the distinct values of service.name.
+type serviceSet struct {
+	seen    parquet.Interner
+	entries []trace.Group
+	key     []byte
+}
+
+func (s *serviceSet) entryOf(name trace.Value) uint32 {
+	s.key = trace.AppendValue(s.key[:0], &name)
+	entry := s.seen.Code(s.key) - 1
+	if int(entry) == len(s.entries) {
+		only := trace.Resource{Attrs: []trace.Attr{{Key: []byte(columnar.ServiceAttr), Value: name}}}
+		s.entries = append(s.entries, trace.Group{Raw: trace.AppendResource(nil, &only)})
+	}
+	return entry
+}
+
+func (s *serviceSet) finish(of []uint32) (services, error) {
+	table, err := columnar.NewTable(columnar.ScopeResource, s.entries)
+	return services{table, of}, err
+}
+
+// servicesOf finds the services in the resources.
+func servicesOf(resources *columnar.Table) (services, error) {
+	var set serviceSet
+	of := make([]uint32, resources.Len())
+	for i := range of {
+		of[i] = set.entryOf(resources.Value(i, columnar.ServiceAttr))
+	}
+	return set.finish(of)
+}
+
+// services reads the services from their column; see [Meta.ServicesListed].
+func (f *tablesFile) services() (services, error) {
+	var set serviceSet
+	var of []uint32
+	for g := range f.Groups {
+		names, err := f.texts(g, resService)
+		if err != nil {
+			return services{}, err
+		}
+		entries := make([]uint32, names.texts.Len()+1) // plus 1, by code
+		err = f.eachRow(g, func(which int, row uint32) {
+			if which != resourceTable {
+				return
+			}
+			code := names.code(row)
+			if entries[code] == 0 {
+				var name trace.Value
+				if code != 0 {
+					name = trace.StringValue(names.at(row))
+				}
+				entries[code] = set.entryOf(name) + 1
+			}
+			of = append(of, entries[code]-1)
+		})
+		if err != nil {
+			return services{}, err
 		}
 	}
-	s.table, err = columnar.NewTable(columnar.ScopeResource, entries)
-	return s, err
+	return set.finish(slices.Clone(of))
 }
 
 // serviceReader is the column [columnar.KeyService].

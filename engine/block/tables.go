@@ -78,30 +78,47 @@ func (b *Block) loadTable(ctx context.Context, which int) (*columnar.Table, erro
 	if t := before.get(which); t != nil {
 		return t, nil
 	}
-	tables, size, err := b.decodeTables(ctx)
+	loaded := new(loadedTables)
+	if before != nil {
+		*loaded = *before
+	}
+	resources, err := b.readTable(ctx, which, loaded)
 	if err != nil {
 		return nil, b.wrapError(ResourcesName, err)
 	}
-	loaded := &loadedTables{resources: weak.Make(tables[0]), scopes: tables[1], size: size}
-	loaded.sizes = [2]int{tables[0].Len(), tables[1].Len()}
-	if size <= maxPinnedTable {
-		loaded.pinned = tables[0]
-	}
-	if before != nil {
-		loaded.services = before.services
-	} else if b.hasManyResources() {
-		loaded.services, err = servicesOf(tables[0])
-		if err != nil {
-			return nil, b.wrapError(ResourcesName, err)
-		}
-	}
 	b.tables.loaded.Store(loaded)
-	return [...]*columnar.Table{tables[0], tables[1], loaded.services.table}[which], nil
+	return [...]*columnar.Table{resources, loaded.scopes, loaded.services.table}[which], nil
 }
 
-// decodeTables returns the resources and the scopes, and the memory of the resources.
-func (b *Block) decodeTables(ctx context.Context) (tables [2]*columnar.Table, size int64, err error) {
-	stored, err := b.readTables(ctx)
+// readTable adds a table to t, along with those that cost little more. It returns the resources if it has decoded them.
+func (b *Block) readTable(ctx context.Context, which int, t *loadedTables) (*columnar.Table, error) {
+	f, err := b.fetchTables(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if t.services.table == nil && b.meta.ServicesListed {
+		if t.services, err = f.services(); err != nil || which == serviceTable {
+			return nil, err
+		}
+	}
+	tables, size, err := f.tables()
+	if err != nil {
+		return nil, err
+	}
+	t.resources, t.scopes, t.size = weak.Make(tables[0]), tables[1], size
+	t.sizes = [2]int{tables[0].Len(), tables[1].Len()}
+	if size <= maxPinnedTable {
+		t.pinned = tables[0]
+	}
+	if t.services.table == nil && b.meta.hasManyResources() {
+		t.services, err = servicesOf(tables[0])
+	}
+	return tables[0], err
+}
+
+// tables returns the resources and the scopes, and the memory of the resources.
+func (f *tablesFile) tables() (tables [2]*columnar.Table, size int64, err error) {
+	stored, err := f.entries()
 	if err != nil {
 		return tables, 0, err
 	}

@@ -1,6 +1,7 @@
 package block
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -20,18 +21,22 @@ type tableColumns struct{ schemaURL, raw, unknown textColumn }
 
 type tableRow struct{ group, row uint32 }
 
-// textColumn is a decoded text column without nulls.
+// textColumn is a decoded text column.
 type textColumn struct {
 	texts *parquet.Dict
 	codes []uint32 // nil: texts has an entry for each row
 }
 
-func (c *textColumn) at(row uint32) []byte {
+// code returns the entry of a row in texts plus 1, or 0 for null.
+func (c *textColumn) code(row uint32) uint32 {
 	if c.codes != nil {
-		row = c.codes[row] - 1
+		return c.codes[row]
 	}
-	return c.texts.Entry(int(row))
+	return row + 1
 }
+
+// at returns the value of a row that is not null.
+func (c *textColumn) at(row uint32) []byte { return c.texts.Entry(int(c.code(row) - 1)) }
 
 // entry returns a resource (0) or a scope (1).
 func (t *storedTables) entry(which, i int) trace.Group {
@@ -51,8 +56,15 @@ func (t *storedTables) size() int64 {
 	return int64(n)
 }
 
-// readTables reads all of resources.parquet.
-func (b *Block) readTables(ctx context.Context) (*storedTables, error) {
+// tablesFile is resources.parquet in memory.
+type tablesFile struct {
+	*parquet.File
+	raw   []byte
+	cache *Cache // for decoders
+}
+
+// fetchTables reads resources.parquet, and checks its schema.
+func (b *Block) fetchTables(ctx context.Context) (*tablesFile, error) {
 	size := b.meta.ResourcesBytes
 	if size > maxResources {
 		return nil, fmt.Errorf("%w: %d bytes", parquet.ErrDamaged, size)
@@ -72,37 +84,58 @@ func (b *Block) readTables(ctx context.Context) (*storedTables, error) {
 	if len(f.Leaves) != len(want) {
 		return nil, fmt.Errorf("%w: %d columns", parquet.ErrDamaged, len(f.Leaves))
 	}
+	for n := range want {
+		if l := &f.Leaves[n]; l.Name != want[n].Name || l.Kind != want[n].Kind || l.Optional != want[n].Optional {
+			return nil, fmt.Errorf("%w: column %s", parquet.ErrDamaged, l.Name)
+		}
+	}
+	return &tablesFile{f, raw, b.cache}, nil
+}
+
+// entries decodes all resources and scopes.
+func (f *tablesFile) entries() (_ *storedTables, err error) {
 	t := new(storedTables)
 	for g := range f.Groups {
-		var cols [4]textColumn
-		for i, n := range []int{resKind, resSchemaURL, resRaw, resUnknown} {
-			if f.Leaves[n].Name != want[n].Name || f.Leaves[n].Kind != want[n].Kind || f.Leaves[n].Optional {
-				return nil, fmt.Errorf("%w: column %s", parquet.ErrDamaged, f.Leaves[n].Name)
-			}
-			if cols[i], err = b.readTexts(f, raw, g, n); err != nil {
+		var cols [3]textColumn
+		for i, n := range [...]int{resSchemaURL, resRaw, resUnknown} {
+			if cols[i], err = f.texts(g, n); err != nil {
 				return nil, err
 			}
 		}
-		t.groups = append(t.groups, tableColumns{cols[1], cols[2], cols[3]})
+		t.groups = append(t.groups, tableColumns{cols[0], cols[1], cols[2]})
 		t.rows[0] = slices.Grow(t.rows[0], f.Groups[g].Rows)
-		for row := range uint32(f.Groups[g].Rows) {
-			k := 0
-			if string(cols[0].at(row)) == "scope" {
-				k = 1
-			}
-			t.rows[k] = append(t.rows[k], tableRow{uint32(g), row})
+		add := func(which int, row uint32) { t.rows[which] = append(t.rows[which], tableRow{uint32(g), row}) }
+		if err := f.eachRow(g, add); err != nil {
+			return nil, err
 		}
 	}
 	return t, nil
 }
 
-// readTexts decodes a required text column of a file in memory.
-func (b *Block) readTexts(f *parquet.File, raw []byte, g, n int) (out textColumn, err error) {
-	s, err := b.cache.getScratch()
+// eachRow calls visit with the rows of a row group, each with resourceTable or scopeTable.
+func (f *tablesFile) eachRow(g int, visit func(which int, row uint32)) error {
+	kinds, err := f.texts(g, resKind)
+	if err != nil {
+		return err
+	}
+	for row := range uint32(f.Groups[g].Rows) {
+		if string(kinds.at(row)) == "scope" {
+			visit(scopeTable, row)
+		} else {
+			visit(resourceTable, row)
+		}
+	}
+	return nil
+}
+
+// texts decodes a text column of a row group.
+func (f *tablesFile) texts(g, n int) (out textColumn, err error) {
+	s, err := f.cache.getScratch()
 	if err != nil {
 		return out, err
 	}
-	defer b.cache.putScratch(s)
+	defer f.cache.putScratch(s)
+	raw := f.raw
 	c, leaf, rows := &f.Groups[g].Chunks[n], &f.Leaves[n], f.Groups[g].Rows
 	pages, err := f.Pages(g, n, raw, 0)
 	if err != nil {
@@ -124,11 +157,19 @@ func (b *Block) readTexts(f *parquet.File, raw []byte, g, n int) (out textColumn
 			return out, err
 		}
 	}
-	switch rows {
-	case v.Plain.Len():
-		return textColumn{texts: &v.Plain}, nil
-	case len(v.Codes):
-		return textColumn{dict, v.Codes}, nil
+	out = textColumn{texts: &v.Plain}
+	if len(v.Codes) > 0 {
+		out = textColumn{dict, v.Codes}
+	}
+	switch values := cmp.Or(len(v.Codes), v.Plain.Len()); {
+	case values == rows:
+		return out, nil
+	case values == len(v.Rows) && leaf.Optional:
+		codes := make([]uint32, rows)
+		for i, row := range v.Rows {
+			codes[row] = out.code(uint32(i))
+		}
+		return textColumn{out.texts, codes}, nil
 	}
 	return out, fmt.Errorf("%w: %d values in %d rows", parquet.ErrDamaged, v.Count, rows)
 }

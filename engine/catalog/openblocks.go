@@ -100,10 +100,12 @@ func (s *openBlocks) getSource(ctx context.Context, k blockKey, open func() (ope
 	return b, nil
 }
 
-// memoryOf estimates the memory of an open block: parsed metadata, resources and
-// meta.
+// memoryOf estimates the memory of an open block: parsed metadata, resources and meta. Of many resources it keeps only
+// the services, which take less than half of their stored size.
 func memoryOf(m *block.Meta) int64 {
-	return 3*(m.DataBytes-m.DataIndex) + 8*m.ResourcesBytes + int64(128*(len(m.Groups)+len(m.Fields))+48*len(m.Replaces)) + 4096
+	const keptResources = 2 << 20
+	resources := min(8*m.ResourcesBytes, keptResources+m.ResourcesBytes/2)
+	return 3*(m.DataBytes-m.DataIndex) + resources + int64(128*(len(m.Groups)+len(m.Fields))+48*len(m.Replaces)) + 4096
 }
 
 // maxMissedPolls is the number of polls after which an open block that was neither

@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -18,11 +19,11 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// spansWithResources returns traces of two spans. Each span has a resource of its own.
-func spansWithResources(r *rand.Rand, spans int) []byte {
+// spansWithResources returns traces of two spans. Each span has a resource of its own, and some have the service.
+func spansWithResources(r *rand.Rand, spans int, service trace.Value) []byte {
 	var b trace.Builder
 	text := func(s string) trace.Value { return trace.StringValue([]byte(s)) }
-	names := []trace.Value{text("a"), text("b"), text(""), trace.IntValue(1), {}}
+	names := []trace.Value{text("a"), text("b"), text(""), service, {}}
 	for i := range spans {
 		id := make([]byte, 32)
 		r.Read(id)
@@ -30,6 +31,7 @@ func spansWithResources(r *rand.Rand, spans int) []byte {
 			{Key: []byte("instance"), Value: text(fmt.Sprintf("%x", id))},
 			{Key: []byte(columnar.ServiceAttr), Value: names[r.Intn(len(names))]},
 			{Key: fmt.Append(nil, "k", r.Intn(3)), Value: trace.IntValue(r.Int63n(3))},
+			{Key: []byte(columnar.ServiceAttr), Value: text("a repeated key")},
 		}
 		b.SetResource(&trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: attrs})})
 		b.SetScope(&trace.Group{})
@@ -45,7 +47,13 @@ func spansWithResources(r *rand.Rand, spans int) []byte {
 // A block with many resources answers from its list of keys and its table of services where it can. Its results are
 // those of the reference, and of a head with the same spans.
 func TestManyResources(t *testing.T) {
-	otlp := spansWithResources(rand.New(rand.NewSource(1)), 4400)
+	t.Run("services in their column", func(t *testing.T) { checkManyResources(t, trace.StringValue([]byte("é")), true) })
+	t.Run("a number", func(t *testing.T) { checkManyResources(t, trace.IntValue(1), false) })
+	t.Run("invalid text", func(t *testing.T) { checkManyResources(t, trace.StringValue([]byte("\xff")), false) })
+}
+
+func checkManyResources(t *testing.T, service trace.Value, listed bool) {
+	otlp := spansWithResources(rand.New(rand.NewSource(1)), 4400, service)
 	reference, err := querytest.NewReference([][]byte{otlp})
 	if err != nil {
 		t.Fatal(err)
@@ -62,6 +70,9 @@ func TestManyResources(t *testing.T) {
 	if first := stored.Segments()[0]; first.Columns(nil, columnar.ScopeIntrinsic, columnar.KeyService) == nil {
 		t.Fatal("got a block without a table of services, want one with enough resources for it")
 	}
+	if got := stored.Meta().ServicesListed; got != listed {
+		t.Fatalf("services_listed: got %v, want %v", got, listed)
+	}
 	req := metrics.Request{Start: querytest.Epoch, End: querytest.Epoch + 60e9, Instant: true}
 	for _, spans := range []string{
 		`{ }`, `{ resource.service.name = "a" }`, `{ .service.name != "a" && status = error }`, `{ .service.name = 1 }`,
@@ -75,7 +86,9 @@ func TestManyResources(t *testing.T) {
 		}
 	}
 	req.Query = "{ nestedSetParent < 0 } | compare({ status = error })"
-	reference.CheckCompare(t, []columnar.Source{stored}, req, 10_000)
+	if utf8.Valid(service.Bytes) { // rootServiceName is a text column, which replaces other bytes
+		reference.CheckCompare(t, []columnar.Source{stored}, req, 10_000)
+	}
 }
 
 // resourceResults returns what several kinds of queries say about the resources of some spans.
