@@ -49,9 +49,17 @@ func (p *Plan) recall(ctx context.Context, seg columnar.Recaller) (*Result, erro
 	return r, budget.FromContext(ctx).Take(r.Size())
 }
 
-// remember keeps a result unless values are missing because of damage.
+// A result with a series for every few spans, as by a user ID, takes more memory than the columns from which it is
+// computed, and about as long to copy.
+const (
+	minSpansPerSeries = 16
+	fewSeries         = 256
+)
+
+// remember keeps a result unless it is too large, or values are missing because of damage.
 func (p *Plan) remember(ctx context.Context, seg columnar.Recaller, info *columnar.Info, r *Result) {
-	if len(columnar.DamageFrom(ctx).Missing()) > 0 {
+	large := func(f FunctionResult) bool { return len(f.Series) > max(fewSeries, info.Rows/minSpansPerSeries) }
+	if len(columnar.DamageFrom(ctx).Missing()) > 0 || slices.ContainsFunc(r.Functions, large) {
 		return
 	}
 	at := indexer{v: p.v}

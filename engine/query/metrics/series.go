@@ -316,23 +316,29 @@ func (f *seriesBuilder) topK(in []Series, n int, largest bool) error {
 	if largest {
 		better = func(a, b ranked) int { return cmp.Or(cmp.Compare(b.value, a.value), cmp.Compare(a.series, b.series)) }
 	}
-	list := make([]ranked, 0, len(in))
+	var best []ranked // of a step; sorted whenever it is twice as long as needed
+	trim := func(step int) error {
+		err := eval.Sort(f.ctx, best, better)
+		for _, x := range best[min(n, len(best)):] {
+			in[x.series].Values[step] = math.NaN()
+		}
+		best = best[:min(n, len(best))]
+		return cmp.Or(err, f.ctx.Err())
+	}
 	for step := range f.p.v.n {
-		list = list[:0]
-		for i := range in {
-			if v := in[i].Values[step]; !math.IsNaN(v) {
-				list = append(list, ranked{v, i})
+		best = best[:0]
+		for i, trimmed := 0, false; i < len(in); i++ {
+			x := ranked{in[i].Values[step], i}
+			if math.IsNaN(x.value) || (trimmed && better(best[n-1], x) < 0) {
+				in[i].Values[step] = math.NaN()
+			} else if best = append(best, x); len(best) == 2*n {
+				if err := trim(step); err != nil {
+					return err
+				}
+				trimmed = true
 			}
 		}
-		if len(list) > n {
-			if err := eval.Sort(f.ctx, list, better); err != nil {
-				return err
-			}
-			for _, x := range list[n:] {
-				in[x.series].Values[step] = math.NaN()
-			}
-		}
-		if err := f.ctx.Err(); err != nil {
+		if err := trim(step); err != nil {
 			return err
 		}
 	}

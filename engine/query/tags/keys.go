@@ -69,6 +69,8 @@ type keyCollector struct {
 
 	bytes    int  // of the keys in seen
 	unlisted bool // a segment may have had further keys
+	// lastField identifies the last list of keys that was added. The row groups of a block share theirs.
+	lastField *columnar.Field
 }
 
 func (c *keyCollector) wants(scope columnar.Scope) bool {
@@ -115,6 +117,12 @@ func (c *keyCollector) visit(s *eval.Scan, rows columnar.Bitmap) (done bool, err
 		}
 	}
 	if rows == nil {
+		if fields := s.Info.Fields; len(fields) > 0 {
+			if &fields[len(fields)-1] == c.lastField && c.req.MaxStale == 0 {
+				return c.done(), c.err
+			}
+			c.lastField = &fields[len(fields)-1]
+		}
 		onlyTables := c.req.Scope == columnar.ScopeResource || c.req.Scope == columnar.ScopeInstrumentation
 		c.unlisted = c.unlisted || !onlyTables && !s.Info.ListsAllKeys()
 		for i := range s.Info.Fields {
