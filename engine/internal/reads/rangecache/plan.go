@@ -42,9 +42,20 @@ type request struct {
 // NewPlan returns an empty plan. The caller closes it.
 func (r *Reader) NewPlan() *Plan { return &Plan{r: r, at: map[any]int{}} }
 
-// Add joins the ranges that are not cached and adds them to the plan. It reorders the slice.
+// Add joins the ranges that are not cached and adds them to the plan. It reorders the slice. Large ranges of bulk are
+// added even if they are cached, because the steps before them may displace them.
 func (p *Plan) Add(ranges []Planned) {
-	ranges = slices.DeleteFunc(ranges, func(x Planned) bool { return x.size() <= 0 || p.r.Has(x.Range) })
+	cached := map[Range]bool{}
+	ranges = slices.DeleteFunc(ranges, func(x Planned) bool {
+		if x.size() <= 0 || !p.r.Has(x.Range) {
+			return x.size() <= 0
+		}
+		if x.Bulk && x.size() >= joinGap && !cached[x.Range] {
+			p.waiting = append(p.waiting, request{Range: x.Range, first: x.Step, last: x.Step})
+			cached[x.Range], p.bulk = true, p.bulk+x.size()
+		}
+		return true
+	})
 	for _, q := range join(ranges) {
 		p.waiting = append(p.waiting, q)
 		if q.Bulk {
@@ -98,8 +109,8 @@ func (p *Plan) Reach(ctx context.Context, step int) {
 		default:
 			q.last = step
 		}
-		q.extent = p.r.acquire(ctx, q.Range)
-		if p.bulk > p.r.cfg.bulkBytes() {
+		passes := p.bulk > p.r.cfg.bulkBytes() && !p.r.Has(q.Range)
+		if q.extent = p.r.acquire(ctx, q.Range); passes {
 			p.r.pass(q.extent)
 		}
 		p.held = append(p.held, q)

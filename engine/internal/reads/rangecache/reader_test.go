@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -296,5 +297,32 @@ func TestLargeScanPassesTheCache(t *testing.T) {
 		}
 		scan(0, 10)
 		s.wantRequests(t, 0)
+	})
+}
+
+func TestScanReadsAheadWhatItHasDisplaced(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const size, steps, cached = joinGap, 48, 6
+		s := newStore(3 * size * steps)
+		r := New(s, Config{MemoryBytes: 10 * size, AheadBytes: 16 * size})
+		var ranges []Planned
+		for n := range int64(steps) { // too far apart to be joined
+			bulk := Range{Name: object, Start: 3 * n * size, End: (3*n + 1) * size, Bulk: true}
+			ranges = append(ranges, Planned{bulk, int(n)})
+		}
+		for _, x := range ranges[steps-cached:] {
+			if _, err := r.Read(t.Context(), x.Range); err != nil {
+				t.Fatal(err)
+			}
+		}
+		p := r.NewPlan()
+		defer p.Close()
+		p.Add(slices.Clone(ranges))
+		for _, x := range ranges {
+			if p.Reach(t.Context(), x.Step); !r.Has(x.Range) {
+				t.Errorf("step %d: got a read with a request of its own, want none", x.Step)
+			}
+			s.check(t, r, x.Start, x.End)
+		}
 	})
 }
