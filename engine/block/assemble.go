@@ -268,6 +268,9 @@ func (s *segment) Spans(ctx context.Context, rows []uint32, visit func(columnar.
 		case ColSpanID, ColNestedLeft, ColNestedParent:
 			return family
 		}
+		if content, stored := s.contentLeaf(); stored && leaf == content {
+			return nil
+		}
 		return sel
 	}
 	fetched, err := s.prefetch(ctx, within)

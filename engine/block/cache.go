@@ -79,6 +79,9 @@ func (c *Cache) get(k cacheKey) any {
 	return v
 }
 
+// sizeEntry is the memory of an entry without the data of its value. With hundreds of columns, most values are smaller.
+const sizeEntry = 320
+
 // put adds v and reports whether it did. It refuses values larger than an eighth of
 // the cache and keys that are present.
 func (c *Cache) put(k cacheKey, v any, size int64) bool { return c.putUpTo(k, v, size, c.limit/8) }
@@ -93,7 +96,7 @@ func (c *Cache) putUpTo(k cacheKey, v any, size, most int64) bool {
 	if c.values.Has(k) {
 		return false
 	}
-	c.values.Put(k, v, size)
+	c.values.Put(k, v, size+sizeEntry)
 	for c.values.Size() > c.limit {
 		c.values.Remove(c.values.Oldest())
 	}

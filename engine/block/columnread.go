@@ -222,9 +222,6 @@ func (s *segment) readDict(ctx context.Context, n int, fetched *byteRanges) (*co
 	return s.decodeDict(ctx, n, buf)
 }
 
-// maxWideDict is the largest dictionary that a query over all attributes leaves in the cache.
-const maxWideDict = 16 << 10
-
 // decodeDict decodes the dictionary page in buf and caches it.
 func (s *segment) decodeDict(ctx context.Context, n int, buf []byte) (*columnar.Dict, error) {
 	sc, err := s.b.cache.getScratch()
@@ -258,9 +255,7 @@ func (s *segment) decodeDict(ctx context.Context, n int, buf []byte) (*columnar.
 		d.Sorted = n == ColTraceID
 		size = len(p.Arena) + 4*len(p.Offsets)
 	}
-	// The traces of the row group replace its dictionary of ids, and the values of a key those of many rare keys.
-	passing := readplan.IsWide(ctx) || n == ColTraceID || (n == ColOverflowKey && s.hasBulkOverflow())
-	if size <= maxWideDict || !passing {
+	if s.keepsDict(ctx, n, size) {
 		s.b.cache.put(s.key(n), d, int64(size))
 	}
 	return d, nil

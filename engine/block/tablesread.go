@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
+	"runtime"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -92,18 +95,28 @@ func (b *Block) fetchTables(ctx context.Context) (*tablesFile, error) {
 	return &tablesFile{f, raw, b.cache}, nil
 }
 
-// entries decodes all resources and scopes.
-func (f *tablesFile) entries() (_ *storedTables, err error) {
-	t := new(storedTables)
+// entries decodes all resources and scopes. It uses several threads, because the other threads of a query usually
+// wait for the same block.
+func (f *tablesFile) entries() (*storedTables, error) {
+	t, rows := &storedTables{groups: make([]tableColumns, len(f.Groups))}, 0
+	var group errgroup.Group
+	group.SetLimit(runtime.GOMAXPROCS(0))
 	for g := range f.Groups {
-		var cols [3]textColumn
-		for i, n := range [...]int{resSchemaURL, resRaw, resUnknown} {
-			if cols[i], err = f.texts(g, n); err != nil {
-				return nil, err
-			}
-		}
-		t.groups = append(t.groups, tableColumns{cols[0], cols[1], cols[2]})
-		t.rows[0] = slices.Grow(t.rows[0], f.Groups[g].Rows)
+		rows += f.Groups[g].Rows
+		group.Go(func() (err error) {
+			defer panics.Recover(&err)
+			var errs [3]error
+			t.groups[g].schemaURL, errs[0] = f.texts(g, resSchemaURL)
+			t.groups[g].raw, errs[1] = f.texts(g, resRaw)
+			t.groups[g].unknown, errs[2] = f.texts(g, resUnknown)
+			return cmp.Or(errs[:]...)
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	t.rows[resourceTable] = make([]tableRow, 0, rows)
+	for g := range f.Groups {
 		add := func(which int, row uint32) { t.rows[which] = append(t.rows[which], tableRow{uint32(g), row}) }
 		if err := f.eachRow(g, add); err != nil {
 			return nil, err

@@ -13,6 +13,23 @@ import (
 // A query over all attributes does not cache large dictionaries, and usually needs few of their entries: those of root
 // spans. So it decodes the codes first, the dictionary only if there are any, and keeps only the strings that it needs.
 
+// Such a query leaves a dictionary in the cache up to this size, in a block with up to so many columns.
+const (
+	maxWideDict    = 16 << 10
+	maxWideColumns = 192
+)
+
+// keepsDict reports whether a decoded dictionary of some bytes goes into the cache.
+func (s *segment) keepsDict(ctx context.Context, n, size int) bool {
+	switch {
+	case readplan.IsWide(ctx):
+		return size <= maxWideDict && (n < FixedColumns || len(s.b.file.Leaves) <= maxWideColumns)
+	case n == ColTraceID, n == ColOverflowKey && s.hasBulkOverflow():
+		return size <= maxWideDict // the cache gets what is derived from these: the traces, or the values of one key
+	}
+	return true
+}
+
 // minPassingDict is the stored size from which such a query does not keep a dictionary.
 const minPassingDict = 4 << 10
 
