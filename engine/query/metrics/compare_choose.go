@@ -2,7 +2,6 @@ package metrics
 
 import (
 	"cmp"
-	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -60,22 +59,27 @@ func (p *Plan) chooseAttrs(r *Result) bool {
 
 // rankAttrs returns the attributes of a result, those that differ most first.
 func rankAttrs(l *FunctionResult) []*comparedAttr {
-	byName := map[string]*comparedAttr{}
+	byName, attrs := make(map[string]*comparedAttr, len(l.Tallies)), []*comparedAttr(nil)
 	tallyOf := func(g comparedGroup) *Tally {
-		if byName[g.attr] == nil {
-			byName[g.attr] = &comparedAttr{name: g.attr}
+		a := byName[g.attr]
+		if a == nil {
+			a = &comparedAttr{name: g.attr}
+			byName[g.attr], attrs = a, append(attrs, a)
 		}
-		return &byName[g.attr].sides[max(0, slices.Index(sides[:], g.side))]
-	}
-	for _, t := range l.Tallies {
-		tallyOf(t.group()).merge(t)
+		return &a.sides[max(0, slices.Index(sides[:], g.side))]
 	}
 	for i := range l.Series {
 		if g, isValue := groupOf(&l.Series[i]); isValue {
 			tallyOf(g).addSeries(&l.Series[i])
 		}
 	}
-	attrs := slices.Collect(maps.Values(byName))
+	for _, t := range l.Tallies { // one for each group
+		if own := tallyOf(t.group()); own.pending+t.pending == 0 {
+			*own = *t // it is only read
+		} else {
+			own.merge(t)
+		}
+	}
 	var spans [len(sides)]float64 // every span has a status, so the largest total counts them all
 	var x settler
 	for _, a := range attrs {
@@ -99,6 +103,12 @@ func rankAttrs(l *FunctionResult) []*comparedAttr {
 // measure sets the largest difference between the sides in the share of spans with one value, or with any value.
 // Shares are of all spans of a side; otherwise a key that one span has would differ most.
 func (a *comparedAttr) measure(spans [len(sides)]float64, x *settler) {
+	for i := range a.sides {
+		if len(a.sides[1-i].Counts) == 0 { // as for most keys with an ID; no value has a larger share than all
+			a.difference = sum(a.sides[i].Counts) / max(spans[i], 1)
+			return
+		}
+	}
 	differences, ofAny := Tally{Dropped: max(a.sides[0].Dropped, a.sides[1].Dropped)}, 0.0
 	for i, sign := range [...]float64{1, -1} {
 		side := a.sides[i] // settled, so the copy shares no chunk
