@@ -151,6 +151,41 @@ func TestQueriesTakeFewRoundTrips(t *testing.T) {
 	}
 }
 
+// The columns of these blocks are too large to come with their neighbours. Opening them takes the first round trip.
+func TestRoundTripsOfSmallQueries(t *testing.T) {
+	b, r := new(catalogtest.Bucket), rand.New(rand.NewSource(1))
+	s := trace.Span{Name: []byte("a")}
+	for range 2 {
+		var spans trace.Builder
+		spans.SetResource(querytest.Service("shop"))
+		spans.SetScope(&trace.Group{})
+		for range 40_000 {
+			r.Read(s.TraceID[:])
+			r.Read(s.SpanID[:])
+			s.Start, s.StatusCode = uint64(querytest.Epoch+1+r.Int63n(50e9)), trace.StatusCode(r.Intn(3))
+			s.End = s.Start + uint64(r.Int63n(1e9))
+			s.Attrs = []trace.Attr{{Key: []byte("id"), Value: trace.StringValue(fmt.Append(nil, r.Int63()))}}
+			spans.AddSpan(&s)
+		}
+		catalogtest.UploadOTLP(t, b, "t", time.Unix(0, querytest.Epoch), spans.Append(nil))
+	}
+	rate := &metrics.Request{Query: "{ status = error } | rate()", Start: querytest.Epoch, End: querytest.Epoch + 60e9}
+	for name, c := range map[string]struct {
+		req  query.Request
+		want int
+	}{
+		"trace":   {query.Request{TraceID: &s.TraceID}, 3},
+		"search":  {query.Request{Search: &search.Request{Query: "{ status = error }", Limit: 3}}, 2},
+		"metrics": {query.Request{Metrics: rate}, 2},
+	} {
+		want, _ := firstRun(t, b, &c.req, nil)
+		got, roundTrips := firstRun(t, b, &c.req, &rangecache.Config{MemoryBytes: 64 << 20, AheadBytes: 64 << 20})
+		if got != want || roundTrips != c.want {
+			t.Errorf("%s: %d round trips, want %d\ngot  %.300s\nwant %.300s", name, roundTrips, c.want, got, want)
+		}
+	}
+}
+
 // The three blocks have a part of every trace, and more bytes than the cache.
 func TestCompareReadsJoinedTracesInFewRoundTrips(t *testing.T) {
 	const attrs, most = 200, 40

@@ -2,6 +2,7 @@ package dedup
 
 import (
 	"context"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
@@ -90,3 +91,24 @@ func (j *joinedSegment) steps() (steps []readplan.Step) {
 }
 
 func isRecentBlock(p *segment) bool { return p.use == UseRecentBlock }
+
+// Dividing a request takes several passes over its segments, and evaluating it another. Each waits for the bucket,
+// which for a few segments takes longer than their bytes do.
+
+// ReadEarly returns a context in which the first missing column also requests the needs of the newest segments within
+// the times and ids of o, up to a number. Call end after the last unit.
+//
+// Not for use outside this module.
+func ReadEarly(
+	ctx context.Context, sources []columnar.Source, o Options, needs readplan.Needs, most int,
+) (_ context.Context, end func()) {
+	return readplan.Begin(ctx, readplan.AtOnce, needs, func() []readplan.Step {
+		own := slices.DeleteFunc(slices.Clone(sources), func(s columnar.Source) bool {
+			return useOf(s) == UseToExclude || useOf(s) == UseToComplete
+		})
+		units := slices.DeleteFunc(SegmentUnits(ctx, own, o.Start, o.End), func(u *Unit) bool {
+			return outside(o.IDs, &u.info)
+		})
+		return Steps(units[:min(most, len(units))])
+	})
+}

@@ -68,6 +68,8 @@ func runMetrics(ctx context.Context, req metrics.Request, sources []columnar.Sou
 	if err != nil {
 		return nil, err
 	}
+	ctx, endEarly := plan.ReadEarly(ctx, sources)
+	defer endEarly()
 	units, err := plan.Units(ctx, sources, parallel(threads))
 	if err != nil {
 		return nil, err

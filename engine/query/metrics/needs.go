@@ -11,6 +11,16 @@ import (
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
+// earlySegments is the most segments that ReadEarly requests: a million spans, and a few megabytes for most queries.
+const earlySegments = 16
+
+// ReadEarly returns the context in which to call [Plan.Units] and run the units, so that storage can fetch the columns
+// of a small query together with those that dividing it takes. Call end after the last unit.
+func (p *Plan) ReadEarly(ctx context.Context, sources []columnar.Source) (_ context.Context, end func()) {
+	o := dedup.Options{Start: p.v.start, End: p.v.stamp(p.v.n - 1), IDs: p.req.IDs}
+	return dedup.ReadEarly(ctx, sources, o, p.rowNeeds(), earlySegments)
+}
+
 // ReadAhead returns the context in which to run the units in order, so that storage can fetch
 // their columns in advance. Call end after the last unit.
 func (p *Plan) ReadAhead(ctx context.Context, units []*dedup.Unit) (_ context.Context, end func()) {

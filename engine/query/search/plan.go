@@ -89,7 +89,10 @@ func (p *Plan) Search(ctx context.Context, sources []columnar.Source, run dedup.
 	if p.req.Order != "" {
 		return p.searchInOrder(ctx, sources, run, evaluate)
 	}
-	units, limited, err := dedup.NewestUnits(ctx, sources, p.options(run), p.req.Limit)
+	o := p.options(run)
+	ctx, done := dedup.ReadEarly(ctx, sources, o, p.resultNeeds(), 1) // most searches end in the first
+	defer done()
+	units, limited, err := dedup.NewestUnits(ctx, sources, o, p.req.Limit)
 	if err != nil {
 		return nil, err
 	}

@@ -47,7 +47,11 @@ func Follow(ctx context.Context, s Segment, r rangecache.Range, includes func(*r
 	}
 	plans := make([]*readplan.Plan, 0, 4) // innermost first
 	for p := readplan.From(ctx); p != nil; p = p.Outer {
-		plans = append(plans, p)
+		if p.Pace != readplan.AtOnce {
+			plans = append(plans, p)
+		} else if p.Started() == nil && !ranges.Has(r) {
+			defer requestAtOnce(ctx, ranges, p) // after the certain reads
+		}
 	}
 	start := func(p *readplan.Plan) readplan.Fetcher {
 		return p.Start(func(steps []readplan.Step) readplan.Fetcher { return newReadAhead(ranges, p, steps) })
@@ -75,6 +79,34 @@ func Follow(ctx context.Context, s Segment, r rangecache.Range, includes func(*r
 		}
 	}
 	return ranges.Has(r)
+}
+
+// What [readplan.AtOnce] requests may never be read, so it must not delay what is: it leaves out long text.
+const (
+	maxAtOnce      = 6 << 20
+	maxRangeAtOnce = 1 << 20
+)
+
+// requestAtOnce carries out a plan with [readplan.AtOnce].
+func requestAtOnce(ctx context.Context, ranges *rangecache.Reader, p *readplan.Plan) {
+	p.Start(func(steps []readplan.Step) readplan.Fetcher {
+		a, ctx := newReadAhead(ranges, p, steps), readplan.Without(ctx)
+		room := int64(maxAtOnce)
+		a.requests.Add(a.collect(0, len(a.steps), func(_ int, s Segment) []rangecache.Range {
+			if len(s.PlannedFilters(&p.Needs)) > 0 { // a search for a rare value, which most segments lack
+				return nil
+			}
+			return slices.DeleteFunc(s.PlannedRanges(ctx, &p.Needs, nil), func(r rangecache.Range) bool {
+				if size := r.End - r.Start; size <= min(room, maxRangeAtOnce) && !ranges.Has(r) {
+					room -= size
+					return false
+				}
+				return true
+			})
+		}))
+		a.requests.Reach(ctx, -1) // no step is so urgent that it may exceed the memory
+		return a
+	})
 }
 
 // readAhead carries out a plan on the blocks of one bucket.

@@ -24,6 +24,9 @@ const (
 	UntilDone
 	// OnMatch reads only the segments in which a filter finds something.
 	OnMatch
+	// AtOnce probably reads a few segments, in several loops. Up to a few megabytes of them are requested with the first
+	// missing column, and held until the plan ends.
+	AtOnce
 )
 
 // Step is a segment that a loop reads.
