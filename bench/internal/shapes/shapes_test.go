@@ -27,6 +27,7 @@ var start = time.Unix(0, querytest.Epoch)
 var (
 	moreSearches = []string{
 		`{parent.span.message=~"Timeout.*"}`,
+		`{span.message=~"(?i).*(timeout|ta ta ta).*" || event.content=~"(?i).*TA TA.*"}`,
 		`{span.retry=true} << {status=error}`,
 		`{span.team0.field3!=nil && status=error}`,
 		`{event.log.sequence=23 && link.messaging.offset>50}`,

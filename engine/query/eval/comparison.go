@@ -246,8 +246,8 @@ func (l *comparison) matchesNull() bool {
 
 // prepareRow rules out segments without events or links.
 func (l *comparison) prepareRow(s *Scan, st *comparisonState) {
-	if key := eventsKey(l.attr); key != "" && !l.absent && !l.attr.Parent {
-		st.zero = len(s.Columns(columnar.ScopeIntrinsic, key).Columns) == 0
+	if l.readsOwnEvents() && !l.absent {
+		st.zero = len(s.Columns(columnar.ScopeIntrinsic, eventsKey(l.attr)).Columns) == 0
 		st.share = 0.3
 	}
 }

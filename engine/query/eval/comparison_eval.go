@@ -43,7 +43,14 @@ func (l *comparison) eval(s *Scan, st *comparisonState, within, out columnar.Bit
 	if err != nil {
 		return err
 	}
+	mayMatch, err := l.eventsFilter(s, within)
+	if err != nil {
+		return err
+	}
 	return s.EachRow(within, out, func(row uint32) bool {
+		if !mayMatch(row) {
+			return false
+		}
 		v := get(row)
 		if l.matcher == nil {
 			return v.Set != l.absent

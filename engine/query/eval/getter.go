@@ -3,6 +3,7 @@ package eval
 import (
 	"bytes"
 	"encoding/hex"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -344,26 +345,25 @@ func (s *Scan) eventGetter(a *traceql.Attr, within columnar.Bitmap) (Getter, err
 			return nil, err
 		}
 	}
+	var elem []Value // growing a list for each span would take longer than decoding it
 	return func(row uint32) Value {
 		blob := v.Text(row)
 		if len(blob) == 0 {
 			return Value{}
 		}
-		var elem []Value
 		if key == columnar.KeyLinks {
-			elem = linkValues(blob, a)
+			elem = appendLinkValues(elem[:0], blob, a)
 		} else {
-			elem = eventValues(blob, a, start, row)
+			elem = appendEventValues(elem[:0], blob, a, start, row)
 		}
 		if len(elem) == 0 {
 			return Value{}
 		}
-		return listValue(elem)
+		return listValue(slices.Clone(elem))
 	}, nil
 }
 
-func eventValues(blob []byte, a *traceql.Attr, start *columnar.Vector, row uint32) []Value {
-	var elem []Value
+func appendEventValues(elem []Value, blob []byte, a *traceql.Attr, start *columnar.Vector, row uint32) []Value {
 	for e, err := range trace.EachEvent(blob) {
 		if err != nil {
 			break
@@ -380,8 +380,7 @@ func eventValues(blob []byte, a *traceql.Attr, start *columnar.Vector, row uint3
 	return elem
 }
 
-func linkValues(blob []byte, a *traceql.Attr) []Value {
-	var elem []Value
+func appendLinkValues(elem []Value, blob []byte, a *traceql.Attr) []Value {
 	for l, err := range trace.EachLink(blob) {
 		if err != nil {
 			break

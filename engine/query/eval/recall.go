@@ -24,10 +24,12 @@ type matchingRows struct {
 func withRecall(c *comparison) Condition {
 	switch c.strategy() {
 	case bySpan, byTable, bySpanOrResource, byIntrinsic:
-		return &recalled{c, "rows " + c.matcher.lit.Type.String() + " " + c.text}
 	case byRow, byID, byTrace, byTraceID, byNested:
+		if !c.readsOwnEvents() {
+			return c
+		}
 	}
-	return c
+	return &recalled{c, "rows " + c.matcher.lit.Type.String() + " " + c.text}
 }
 
 // withJointRecall caches the result of && or || if every operand can be cached.

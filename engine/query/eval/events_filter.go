@@ -1,0 +1,55 @@
+package eval
+
+import (
+	"bytes"
+	"encoding/hex"
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/traceql"
+)
+
+// The events of a span are stored as they were received, and so are its links. Searching their bytes takes a small part
+// of the time of decoding them, and rules out most spans for a rare key, text or id.
+
+// readsOwnEvents reports whether a comparison is about the events or links of the span itself.
+func (l *comparison) readsOwnEvents() bool { return eventsKey(l.attr) != "" && !l.attr.Parent }
+
+// requiredBytes returns parts that the encoded events or links of every matching span contain.
+func (l *comparison) requiredBytes() (parts [][]byte) {
+	m, isID := l.matcher, l.attr.Intrinsic == traceql.LinkTraceID || l.attr.Intrinsic == traceql.LinkSpanID
+	switch {
+	case l.absent:
+		return nil
+	case m == nil || m.lit.Type != traceql.TypeString:
+	case m.op == traceql.OpEq && isID:
+		digits := m.lit.Text[len(m.lit.Text)%2:]
+		id, _ := hex.AppendDecode(nil, digits)        // other text matches no id anyway
+		parts = append(parts, bytes.Trim(id, "\x00")) // a missing or short id is filled with zeros
+	case m.op == traceql.OpEq:
+		parts = append(parts, m.lit.Text)
+	case m.op == traceql.OpMatch && !isID:
+		parts = append(parts, m.literal)
+	}
+	if l.attr.Intrinsic == traceql.NotIntrinsic {
+		parts = append(parts, []byte(l.attr.Name))
+	}
+	return parts
+}
+
+// eventsFilter returns a test that is false only for rows of within that cannot match.
+func (l *comparison) eventsFilter(s *Scan, within columnar.Bitmap) (func(row uint32) bool, error) {
+	all := func(uint32) bool { return true }
+	if !l.readsOwnEvents() {
+		return all, nil
+	}
+	v, err := s.Optional(eventsKey(l.attr), within)
+	if v == nil {
+		return all, err
+	}
+	required := l.requiredBytes()
+	return func(row uint32) bool {
+		encoded := v.Text(row)
+		return !slices.ContainsFunc(required, func(part []byte) bool { return !bytes.Contains(encoded, part) })
+	}, nil
+}
