@@ -49,7 +49,6 @@ func (h *head) attributes(row uint32, attrs []trace.Attr) {
 			h.addString(c, a.Value.Bytes)
 		default:
 			c.ints = append(c.ints, a.Value.Int)
-			h.longest = max(h.longest, 8*len(c.ints))
 		}
 	}
 }
@@ -87,7 +86,6 @@ func (h *head) addList(c *column, l *block.List) {
 		c.ints = append(make([]int64, 0, 2*len(c.ints)+len(l.Ints)), c.ints...)
 	}
 	c.ints = append(c.ints, l.Ints...)
-	h.longest = max(h.longest, 8*len(c.ints))
 	for _, v := range l.Texts {
 		h.addString(c, v)
 	}

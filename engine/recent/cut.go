@@ -32,13 +32,9 @@ func (s *Store) isDue(t *tenantState, mayExtend bool) (due, holdBack bool) {
 	return true, h.extended == 0
 }
 
-// maxColumnBytes cuts a head of long text early. A column is one piece of memory that grows by doubling, so a larger
-// one would take several times the bytes that it counts for.
-const maxColumnBytes = 24 << 20
-
 // isFull reports whether a head has reached the size of a block, in spans or in bytes.
 func (s *Store) isFull(h *head) bool {
-	return h.rows >= s.cfg.MaxRows || int64(h.bytes) >= s.cfg.TenantBytes/2 || h.longest >= maxColumnBytes
+	return h.rows >= s.cfg.MaxRows || int64(h.bytes) >= s.cfg.TenantBytes/2 || h.columnBytes.isFull()
 }
 
 // cut replaces the head with a new one. With holdBack, traces that still grow move

@@ -62,6 +62,22 @@ func TestLongTextFillsAHead(t *testing.T) {
 	}
 }
 
+func TestLongTextInManyColumnsFillsAHead(t *testing.T) {
+	const want = 24
+	s, h := &Store{cfg: Config{MaxRows: math.MaxInt, TenantBytes: math.MaxInt64}}, newHead()
+	put := func(s *spanParts, text []byte) {
+		s.Attrs = []trace.Attr{{Key: fmt.Append(nil, "prompt.", h.rows%8), Value: trace.StringValue(text)}}
+	}
+	for !s.isFull(h) && h.rows <= want {
+		if n, _, err := h.add(withLongText(h.rows, maxColumnsBytes/want, put), 1); n != 1 || err != nil {
+			t.Fatalf("got %d spans and %v, want one span", n, err)
+		}
+	}
+	if h.rows != want {
+		t.Errorf("got a head of %d spans, want %d", h.rows, want)
+	}
+}
+
 // Tables that take several row groups of resources.parquet keep their entries and their order.
 func TestLargeTables(t *testing.T) {
 	var otlp []byte

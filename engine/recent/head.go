@@ -64,14 +64,14 @@ type head struct {
 	resources, scopes groupset.Set
 	origins           []trace.Origin // by resource, without a scope
 
-	walker  walker
-	bytes   int // of values, about
-	longest int // bytes of the largest column or table
-	oldest  int64
-	newest  int64
-	marks   []arrivalMark
-	latest  int64 // the greatest arrival time; it differs from newest, the last one, if the clock went back
-	summary headSummary
+	walker      walker
+	bytes       int // of values, about
+	columnBytes columnBytes
+	oldest      int64
+	newest      int64
+	marks       []arrivalMark
+	latest      int64 // the greatest arrival time; it differs from newest, the last one, if the clock went back
+	summary     headSummary
 
 	extended time.Duration // by how much; see [Store.extend]
 	restored bool          // it has spans from the log, whose age is unknown
@@ -119,7 +119,7 @@ func newHead() *head {
 // reset.
 func (h *head) reset() {
 	h.rows, h.bytes, h.summary, h.largest, h.marks, h.latest = 0, 0, headSummary{}, 0, h.marks[:0], 0
-	h.longest, h.extended, h.restored = 0, 0, false
+	h.columnBytes, h.extended, h.restored = columnBytes{}, 0, false
 	h.trace, h.ids, h.came, h.touched, h.sizes = h.trace[:0], h.ids[:0], h.came[:0], h.touched[:0], h.sizes[:0]
 	clear(h.slots)
 	for _, s := range []*[]int64{&h.start, &h.duration, &h.span, &h.parent} {
@@ -224,10 +224,7 @@ func (h *head) add(otlp []byte, now int64) (spans, rejected int, err error) {
 	}
 	h.newest, h.latest = now, max(h.latest, now)
 	h.bytes += len(otlp)
-	h.longest = max(h.longest, len(h.over.key.Arena), len(h.over.value.Arena), h.resources.Bytes, h.scopes.Bytes)
-	for _, c := range h.fixedColumns() {
-		h.longest = max(h.longest, len(c.dict.Arena))
-	}
+	h.measure()
 	return h.rows - before, h.walker.rejected, err
 }
 

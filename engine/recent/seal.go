@@ -169,7 +169,7 @@ func (s *Store) replaceCut(t *tenantState, c *cutHead, b *localBlock) {
 	}
 	// Only a tenant that fills its heads soon needs the memory again.
 	// A spare head is not counted, so a store that is short of memory keeps none.
-	large := 4*c.cols.Rows >= s.cfg.MaxRows || c.head.longest >= maxColumnBytes
+	large := 4*c.cols.Rows >= s.cfg.MaxRows || c.head.columnBytes.isFull()
 	if !c.shared && t.spareHead == nil && large && s.bytes.Load()-c.bytes <= s.cfg.NodeBytes/2 {
 		c.head.reset()
 		t.spareHead = c.head

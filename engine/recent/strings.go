@@ -26,7 +26,7 @@ var stringQueues = sync.Pool{New: func() any { return new(stringQueue) }}
 // addString appends a value to a column, at the latest in the next flushStrings.
 func (h *head) addString(c *column, v []byte) {
 	if c.unique {
-		h.addCode(c, c.dict.Add(v))
+		c.codes = append(c.codes, c.dict.Add(v))
 		return
 	}
 	q := h.strings
@@ -41,7 +41,7 @@ func (h *head) flushStrings() {
 	q := h.strings
 	parquet.Prepare(q.lookups[:q.n])
 	for i, c := range q.columns[:q.n] {
-		h.addCode(c, q.lookups[i].Code())
+		c.codes = append(c.codes, q.lookups[i].Code())
 		if len(c.codes) == uniqueSample && !c.uniqueKnown {
 			c.uniqueKnown = true
 			c.unique = c.dict.Len()*5 > uniqueSample*3
@@ -50,8 +50,4 @@ func (h *head) flushStrings() {
 	clear(q.columns[:q.n])
 	clear(q.lookups[:q.n])
 	q.n = 0
-}
-
-func (h *head) addCode(c *column, code uint32) {
-	c.codes, h.longest = append(c.codes, code), max(h.longest, len(c.dict.Arena))
 }
