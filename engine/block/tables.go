@@ -97,7 +97,8 @@ func (b *Block) readTable(ctx context.Context, which int, t *loadedTables) (*col
 		return nil, err
 	}
 	if t.services.table == nil && b.meta.ServicesListed {
-		if t.services, err = f.services(); err != nil || which == serviceTable {
+		t.services, err = f.services()
+		if err != nil || which == serviceTable {
 			return nil, err
 		}
 	}

@@ -54,7 +54,7 @@ func (p *segment) dropRepeated(ctx context.Context, only planner.IDs) error {
 	})
 }
 
-// overlap is what the parts of shared traces have in common. It is immutable.
+// overlap records the spans that the parts of shared traces have in common. It is immutable.
 type overlap struct {
 	parts []partOverlap
 	// pairs says that a client and a server span of a split trace have the same id. Only then can a span be a root in

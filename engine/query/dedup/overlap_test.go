@@ -26,7 +26,7 @@ func (r *recalling) Segments() []columnar.Segment            { return []columnar
 func (r *recalling) Remember(key string, value any, _ int64) { r.known[key] = value }
 func (r *recalling) Recall(key string) any                   { return r.known[key] }
 
-// sentSpan is what tells the spans of sendToSources apart.
+// sentSpan identifies a span of sendToSources.
 type sentSpan struct {
 	trace trace.ID
 	id    trace.SpanID

@@ -9,9 +9,8 @@ import (
 	"unicode/utf8"
 )
 
-// automaton tells whether a regular expression matches, with one lookup for each character. Package regexp follows
-// all alternatives at each position, which takes more than ten times as long for "(?i).*refund.*" on prose. It is
-// immutable.
+// automaton matches a regular expression with one lookup for each character. Package regexp follows all alternatives
+// at each position, which takes more than ten times as long for "(?i).*refund.*" on prose. An automaton is immutable.
 //
 // Characters that the expression treats alike form a class. A state is the offset of its row in next, which has an
 // entry for each class, and a last one for the end of the text.
@@ -113,7 +112,8 @@ func (b *automatonBuilder) classify() bool {
 	}
 	slices.Sort(b.starts)
 	b.starts = slices.Compact(b.starts)
-	if b.work = len(b.starts) * len(readers); b.work > maxAutomatonWork {
+	b.work = len(b.starts) * len(readers)
+	if b.work > maxAutomatonWork {
 		return false
 	}
 	known := map[string]uint16{}

@@ -68,7 +68,8 @@ func BenchmarkRegexpOnProse(b *testing.B) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	var text []byte
 	for len(text) < 64<<10 {
-		text = append(text, pickText(rng, "the ", "order ", "was ", "returned ", "to ", "a ", "Customer ", "in ", "time. ")...)
+		word := pickText(rng, "the ", "order ", "was ", "returned ", "to ", "a ", "Customer ", "in ", "time. ")
+		text = append(text, word...)
 	}
 	for _, expr := range []string{"(?i).*refund.*", ".*(timeout|refused).*", `.*\d{3}-\d{4}.*`, ".*order.*late"} {
 		re, err := compile(expr)

@@ -110,7 +110,8 @@ func (p *Plan) Reach(ctx context.Context, step int) {
 			q.last = step
 		}
 		passes := p.bulk > p.r.cfg.bulkBytes() && !p.r.Has(q.Range)
-		if q.extent = p.r.acquire(ctx, q.Range); passes {
+		q.extent = p.r.acquire(ctx, q.Range)
+		if passes {
 			p.r.pass(q.extent)
 		}
 		p.held = append(p.held, q)
