@@ -151,6 +151,7 @@ var layers = map[string]string{
 	"deploy/helm":             "",                // tests only
 	"internal/await":          "",                // waits for processes in tests
 	"internal/httpserve":      "",                // shutdown of HTTP servers
+	"internal/grpcserve":      "",                // and of gRPC servers
 	"internal/backoff":        "",                // delays between retries
 	"internal/testbin":        "",                // the programs, for tests
 	"internal/testsize":       "",                // quick and long tests
@@ -209,7 +210,7 @@ var layers = map[string]string{
 const (
 	// anywhere lists small packages that know nothing of spans or rings, which every package may import.
 	anywhere = " engine/gap engine/internal/checksum engine/internal/reads/lru internal/backoff engine/internal/pause" +
-		" internal/httpserve"
+		" internal/httpserve internal/grpcserve"
 
 	evaluation = "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval" +
 		" engine/internal/reads/readplan"

@@ -17,6 +17,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/auth"
 	"github.com/ringctl/ringctl/engine/receiver/translator"
+	"github.com/ringctl/ringctl/internal/grpcserve"
 )
 
 const traceService = "opentelemetry.proto.collector.trace.v1.TraceService"
@@ -66,12 +67,11 @@ func accessOf(method string) auth.Access {
 	return auth.Write
 }
 
-func (r *Receiver) grpcServer(e Endpoint, desc *grpc.ServiceDesc, exports grpcExports) *grpc.Server {
+func (r *Receiver) grpcServer(e Endpoint, desc *grpc.ServiceDesc, exports grpcExports) *grpcserve.Server {
 	opts := []grpc.ServerOption{
 		grpc.InitialWindowSize(streamWindow),
 		grpc.InitialConnWindowSize(connWindow),
 		grpc.ReadBufferSize(readBuffer),
-		grpc.ConnectionTimeout(shutdownTimeout),
 		grpc.MaxConcurrentStreams(cmp.Or(e.Options.MaxStreams, maxStreams)),
 		grpc.KeepaliveParams(keepalive.ServerParameters(e.Options.Keepalive.Server)),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy(e.Options.Keepalive.Policy)),
@@ -82,7 +82,7 @@ func (r *Receiver) grpcServer(e Endpoint, desc *grpc.ServiceDesc, exports grpcEx
 	if e.TLS != nil {
 		opts = append(opts, grpc.Creds(credentials.NewTLS(e.TLS)))
 	}
-	srv := grpc.NewServer(opts...)
+	srv := grpcserve.New(shutdownTimeout, opts...)
 	exports.from, exports.limit = e.source(), r.cfg.limit(e)
 	srv.RegisterService(desc, exports)
 	healthpb.RegisterHealthServer(srv, health.NewServer())

@@ -20,7 +20,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"google.golang.org/grpc"
 
 	"github.com/ringctl/ringctl/engine/auth"
 	"github.com/ringctl/ringctl/engine/connlimit"
@@ -186,11 +185,11 @@ func (r *Receiver) serverOn(l net.Listener, e Endpoint) server {
 	switch e.Protocol {
 	case OTLPGRPC:
 		s.run = func(ctx context.Context) error {
-			return serveGRPC(ctx, r.grpcServer(e, &traceServiceDesc, r.otlpExports()), l)
+			return r.grpcServer(e, &traceServiceDesc, r.otlpExports()).Run(ctx, l)
 		}
 	case JaegerGRPC:
 		s.run = func(ctx context.Context) error {
-			return serveGRPC(ctx, r.grpcServer(e, &jaegerServiceDesc, r.jaegerExports()), l)
+			return r.grpcServer(e, &jaegerServiceDesc, r.jaegerExports()).Run(ctx, l)
 		}
 	case OTLPHTTP:
 		s.run = func(ctx context.Context) error {
@@ -227,8 +226,7 @@ func (r *Receiver) EachAddr(f func(protocol string, addr net.Addr)) {
 	}
 }
 
-// shutdownTimeout bounds the wait for exports in progress at shutdown, and for the
-// first bytes of a new gRPC connection, which delay a shutdown too.
+// shutdownTimeout bounds the wait for exports in progress at shutdown, and for the handshake of a gRPC connection.
 const shutdownTimeout = 10 * time.Second
 
 // Run serves until ctx ends, then refuses new exports and waits for those in
@@ -258,28 +256,6 @@ func wrapServer(protocol string, err error) error {
 		return nil
 	}
 	return fmt.Errorf("receiver: %s server: %w", protocol, err)
-}
-
-func serveGRPC(ctx context.Context, srv *grpc.Server, l net.Listener) error {
-	stopped := make(chan struct{})
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		select {
-		case <-stopped:
-		case <-ctx.Done():
-			t := time.AfterFunc(shutdownTimeout, srv.Stop)
-			srv.GracefulStop()
-			t.Stop()
-		}
-	}()
-	err := srv.Serve(l)
-	close(stopped)
-	<-done
-	if err != nil && !errors.Is(err, grpc.ErrServerStopped) {
-		return err
-	}
-	return nil
 }
 
 func (r *Receiver) serveHTTP(ctx context.Context, srv *http.Server, l net.Listener) error {

@@ -285,7 +285,7 @@ func (e *Engine) openPages() error {
 	e.peers.SetInstance(e.cfg.Instance.ID)
 	e.peers.Serve(e.rings.addr, e.components, jobs)
 	nodes := newGRPCServer(e.nodeTLS, e.tokens, e.peers, e.frontend)
-	if err := e.serveTraceAdmin(pages, nodes); err != nil {
+	if err := e.serveTraceAdmin(pages, nodes.Server); err != nil {
 		return err
 	}
 	if e.admin != nil {

@@ -25,6 +25,7 @@ import (
 	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/security"
+	"github.com/ringctl/ringctl/internal/grpcserve"
 	"github.com/ringctl/ringctl/internal/httpserve"
 )
 
@@ -185,13 +186,15 @@ func withGRPC(h http.Handler, srv *grpc.Server) http.Handler {
 }
 
 // newGRPCServer returns the server for calls of other nodes and of clients that stream results.
-func newGRPCServer(certs *security.Source, tokens *auth.Tokens, c *peer.Client, f *frontend.Frontend) *grpc.Server {
+func newGRPCServer(
+	certs *security.Source, tokens *auth.Tokens, c *peer.Client, f *frontend.Frontend,
+) *grpcserve.Server {
 	creds := peer.Credentials(certs.Nodes)
 	if certs.AcceptsPlain() {
 		creds = peer.OrPlain(creds, security.StartsTLS)
 	}
-	// A server that stops waits for connections that have said nothing yet, but not longer than this.
-	srv := grpc.NewServer(append(peer.ServerOptions(), grpc.Creds(creds), grpc.ConnectionTimeout(shutdownGrace), grpc.InTapHandle(tokens.Tap(accessOfMethod)))...)
+	options := append(peer.ServerOptions(), grpc.Creds(creds), grpc.InTapHandle(tokens.Tap(accessOfMethod)))
+	srv := grpcserve.New(shutdownGrace, options...)
 	peer.Register(srv, c)
 	if f != nil {
 		f.RegisterStreaming(srv)
@@ -201,21 +204,6 @@ func newGRPCServer(certs *security.Source, tokens *auth.Tokens, c *peer.Client, 
 }
 
 // newGRPCService returns the service of a gRPC server.
-func newGRPCService(l net.Listener, srv *grpc.Server) service {
-	return service{"grpc server", func(ctx context.Context) error {
-		failed := make(chan error, 1)
-		go func() { failed <- srv.Serve(l) }()
-		select {
-		case err := <-failed:
-			return err
-		case <-ctx.Done():
-		}
-		t := time.AfterFunc(shutdownGrace, srv.Stop)
-		defer t.Stop()
-		srv.GracefulStop()
-		if err := <-failed; !errors.Is(err, grpc.ErrServerStopped) { // stopped before it began
-			return err
-		}
-		return nil
-	}}
+func newGRPCService(l net.Listener, srv *grpcserve.Server) service {
+	return service{"grpc server", func(ctx context.Context) error { return srv.Run(ctx, l) }}
 }
