@@ -8,9 +8,12 @@ const (
 	maxColumnsBytes = 2 * maxColumnBytes
 )
 
-// measureEvery is the bytes of spans after which the columns are measured again. A head may have a thousand, and an
-// export one span.
-const measureEvery = 64 << 10
+// The columns are measured again after so many bytes of spans, and so many more for each column. A head may have a
+// thousand, and an export one span.
+const (
+	measureEvery     = 64 << 10
+	measurePerColumn = 1 << 10
+)
 
 // columnBytes describes the strings and numbers in the columns and tables of a head.
 type columnBytes struct {
@@ -31,7 +34,7 @@ func (h *head) measure() {
 	if h.bytes < h.columnBytes.next {
 		return
 	}
-	b := columnBytes{next: h.bytes + measureEvery}
+	b := columnBytes{next: h.bytes + measureEvery + measurePerColumn*len(h.order)}
 	b.add(len(h.over.key.Arena), len(h.over.value.Arena), h.resources.Bytes, h.scopes.Bytes)
 	for _, c := range h.fixedColumns() {
 		b.add(len(c.dict.Arena))
