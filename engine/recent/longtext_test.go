@@ -56,6 +56,9 @@ func spansWithText(traces int, put func(s *trace.Span, text trace.Value)) (otlp 
 
 // Queries over 36 MB of text agree with the slow evaluator, within a budget of half as much.
 func TestLongTextStreams(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too much text for the race detector")
+	}
 	for _, c := range []struct {
 		name, attr string
 		put        func(s *trace.Span, text trace.Value)
@@ -138,6 +141,9 @@ func checkLongText(t *testing.T, reference *querytest.Reference, sources []colum
 
 // Long text of an attribute without a column streams too, and merges end their row groups at a number of bytes.
 func TestLongTextInOverflowAndMerges(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too much text for the race detector")
+	}
 	r := rand.New(rand.NewSource(2))
 	otlp := spansWithText(5000, func(s *trace.Span, text trace.Value) {
 		s.Attrs = []trace.Attr{{Key: fmt.Append(nil, "note", r.Intn(3000)), Value: text}}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // TestManyTenantsDoNotFillTheStore pushes ten times the capacity, of which no tenant has enough for a head to be due.
@@ -66,7 +67,7 @@ func TestSectionLargerThanTheStore(t *testing.T) {
 
 // TestReplayWithLessMemory restarts with a log that is many times the capacity, and crashes between the parts of a cut.
 func TestReplayWithLessMemory(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range testsize.Of(uint64(4)) {
 		w := newWorld(t, seed)
 		w.upload = func() error { return errors.New("the bucket is down") }
 		for n := range 120 {
