@@ -8,8 +8,8 @@ const (
 	maxColumnsBytes = 2 * maxColumnBytes
 )
 
-// The columns are measured again after so many bytes of spans, and so many more for each column. A head may have a
-// thousand, and an export one span.
+// Measuring visits every column, which costs too much for each push of a single span. So it waits for measureEvery
+// bytes of spans, plus measurePerColumn for each column.
 const (
 	measureEvery     = 64 << 10
 	measurePerColumn = 1 << 10
