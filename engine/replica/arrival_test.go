@@ -181,6 +181,23 @@ func TestASpanIsCopiedWhenTheClockGoesBack(t *testing.T) {
 			p.cut()
 			p.traces = append(p.traces, trace.ID{2}) // as a replay dates the spans of the log
 		},
+		"during a restart, and is past the comparison again": func(p *slowPush, stepBack func()) {
+			p.acknowledge()
+			p.compare()
+			before := p.now()
+			stepBack()
+			p.b.digests = newDigests("b", p.b.cfg.Placement, p.now)
+			p.push(trace.ID{2})
+			p.pass(before.Sub(p.now()))
+		},
+		"during a restart that loses a digest, and is past the comparison again": func(p *slowPush, stepBack func()) {
+			p.compare()
+			p.acknowledge()
+			before := p.now()
+			stepBack()
+			p.b.digests = newDigests("b", p.b.cfg.Placement, p.now)
+			p.pass(before.Sub(p.now()))
+		},
 	} {
 		for _, step := range []time.Duration{100 * time.Millisecond, 10 * time.Second, 3 * time.Minute} {
 			t.Run(name+" by "+step.String(), func(t *testing.T) {

@@ -169,7 +169,8 @@ func (d *digests) reply(replica string, since int64, byContent bool, recentTenan
 		d.tenant(id, d.placement.Of(id), now)
 	}
 	out := &peerpb.DigestResponse{ByContent: byContent, Now: now, From: max(d.from, now-int64(retention))}
-	if since > now { // an earlier process gave it, so these digests do not cover what followed
+	out.Started = d.started
+	if since > now { // an earlier process gave it, which a caller that ignores Started cannot tell
 		out.From = since + 1
 	}
 	if since < out.From {

@@ -115,8 +115,8 @@ type Reconciler struct {
 //  2. gained is empty if copied == changes: no range is forgotten before its spans are copied.
 //  3. Nothing is known before the first comparison: if verified is 0, so are synced and complete, and missing is empty.
 //  4. Each time in missing is at most verified + settle: verified steps back before spans that have not settled, which
-//     only compares them again. A restart of the other replica with an earlier clock is the exception: it lists all
-//     keys for a time that it has not reached. Between exchanges, lacking implies that missing is not empty.
+//     only compares them again. A restart of the other replica with an earlier clock empties missing and counts as a
+//     change. Between exchanges, lacking implies that missing is not empty.
 //  5. synced is not in the future, and complete is at most synced + settle. It may exceed synced, because a periodic
 //     exchange leaves out the last moments and so sets synced back.
 //  6. If the owners have not changed since, every span that the other replica had counted at complete, and that
@@ -147,6 +147,7 @@ type link struct {
 
 	// The holder of busy may use these.
 	ahead    int64            // its clock of this one's, ns
+	started  int64            // when its process began, by its clock
 	verified int64            // everything that the other replica had received until then, by its clock, is here or in missing
 	missing  map[string]int64 // tenants with spans that are not here, and since when the other replica has them
 }
@@ -334,6 +335,7 @@ func (r *Reconciler) compare(ctx context.Context, l *link, settle time.Duration)
 	l.ahead = d.GetNow() - r.cfg.Now().UnixNano()
 	l.disagree.Store(d.GetOwners() != req.GetOwners())
 	r.noteLoss(l, d.GetComplete())
+	r.noteRestart(l, d.GetStarted())
 	if l.verified == 0 { // all that came before is copied with the gained ranges
 		l.verified = d.GetNow()
 		return nil
@@ -359,6 +361,22 @@ func (r *Reconciler) compare(ctx context.Context, l *link, settle time.Duration)
 	}
 	l.verified = next
 	return nil
+}
+
+// noteRestart begins anew with a replica whose process has started with an earlier clock than its predecessor had.
+// It dates new spans before verified, so only a comparison of all keys finds them. Other restarts need none, which
+// matters in a rollout: a replica does not confirm while it compares many keys.
+func (r *Reconciler) noteRestart(l *link, started int64) {
+	isNew := started != 0 && started != l.started
+	l.started = started
+	if !isNew || started > l.verified+int64(settle) {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	l.gained, l.verified = r.owned, 0
+	l.changes++
+	clear(l.missing)
 }
 
 // noteLoss notes since when another replica has kept its spans, by its clock. One that joins with an empty disk has lost none.

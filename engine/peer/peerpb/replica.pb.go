@@ -109,6 +109,7 @@ type DigestResponse struct {
 	Tenants       []*TenantDigest `protobuf:"bytes,3,rep,name=tenants,proto3" json:"tenants,omitempty"`
 	Complete      int64           `protobuf:"varint,5,opt,name=complete,proto3" json:"complete,omitempty"`                    // the replica has kept every span that it accepted since then; it may have lost earlier ones with a disk
 	ByContent     bool            `protobuf:"varint,6,opt,name=by_content,json=byContent,proto3" json:"by_content,omitempty"` // the sums are of such keys
+	Started       int64           `protobuf:"varint,7,opt,name=started,proto3" json:"started,omitempty"`                      // when this process began its digests; 0 from a build that does not tell
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -183,6 +184,13 @@ func (x *DigestResponse) GetByContent() bool {
 		return x.ByContent
 	}
 	return false
+}
+
+func (x *DigestResponse) GetStarted() int64 {
+	if x != nil {
+		return x.Started
+	}
+	return 0
 }
 
 // TenantDigest has one entry per cell in each list. A cell is the spans that distributors received in a quarter of a second.
@@ -538,7 +546,7 @@ const file_replica_proto_rawDesc = "" +
 	"\x05since\x18\x03 \x01(\x03R\x05since\x12\x16\n" +
 	"\x06owners\x18\x04 \x01(\x06R\x06owners\x12\x1d\n" +
 	"\n" +
-	"by_content\x18\x05 \x01(\bR\tbyContent\"\xc2\x01\n" +
+	"by_content\x18\x05 \x01(\bR\tbyContent\"\xdc\x01\n" +
 	"\x0eDigestResponse\x12\x10\n" +
 	"\x03now\x18\x01 \x01(\x03R\x03now\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\x03R\x04from\x12\x16\n" +
@@ -546,7 +554,8 @@ const file_replica_proto_rawDesc = "" +
 	"\atenants\x18\x03 \x03(\v2\x1d.ringctl.peer.v1.TenantDigestR\atenants\x12\x1a\n" +
 	"\bcomplete\x18\x05 \x01(\x03R\bcomplete\x12\x1d\n" +
 	"\n" +
-	"by_content\x18\x06 \x01(\bR\tbyContent\"f\n" +
+	"by_content\x18\x06 \x01(\bR\tbyContent\x12\x18\n" +
+	"\astarted\x18\a \x01(\x03R\astarted\"f\n" +
 	"\fTenantDigest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x16\n" +
 	"\x06period\x18\x02 \x03(\x03R\x06period\x12\x14\n" +
