@@ -1,8 +1,11 @@
 package block
 
 import (
+	"slices"
+
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/traces/namesakes"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -27,16 +30,50 @@ func (c *Columns) withContent() (*Columns, error) {
 	for i := range rows {
 		rows[i] = uint32(i)
 	}
+	return &out, c.eachHash(rows, func(row uint32, hash uint64) { out.Content[row] = trace.ContentOf(hash) })
+}
+
+// hashBatch bounds the whole spans that eachHash holds in memory.
+const hashBatch = 8192
+
+// eachHash is [columnar.EachHash] for columns in memory.
+func (c *Columns) eachHash(rows []uint32, visit func(row uint32, hash uint64)) error {
 	var span trace.Span
 	var origin trace.Origin
-	return &out, c.EachSpan(rows, func(r columnar.RawSpan) error {
-		origin.SetResource(c.Resources[r.Resource].Raw)
-		origin.SetScope(c.Scopes[r.Scope].Raw)
-		if trace.DecodeSpan(r.Span, &span) == nil {
-			out.Content[r.Row] = origin.Content(&span)
+	for batch := range slices.Chunk(rows, hashBatch) {
+		err := c.EachSpan(batch, func(r columnar.RawSpan) error {
+			origin.SetResource(c.Resources[r.Resource].Raw)
+			origin.SetScope(c.Scopes[r.Scope].Raw)
+			if trace.DecodeSpan(r.Span, &span) == nil {
+				visit(r.Row, origin.Hash(&span))
+			}
+			return nil
+		})
+		if err != nil {
+			return err
 		}
-		return nil
-	})
+	}
+	return nil
+}
+
+// contents returns for each row what tells it from others with its ID: c.Content, except in crowded traces. The rows
+// must be sorted.
+func (s *sorter) contents(c *Columns) ([]trace.Content, error) {
+	var crowded []uint32
+	ids := c.Fixed[ColSpanID].Ints
+	for place := range s.byRank {
+		rows := s.order[s.from[place]:s.from[place+1]]
+		if namesakes.Crowded(len(rows), func(i int) uint64 { return uint64(ids[rows[i]]) }) {
+			crowded = append(crowded, rows...)
+		}
+	}
+	if len(crowded) == 0 {
+		return c.Content, nil
+	}
+	slices.Sort(crowded)
+	var numbers namesakes.Numbers
+	out := slices.Clone(c.Content)
+	return out, c.eachHash(crowded, func(row uint32, hash uint64) { out[row] = numbers.Of(hash) })
 }
 
 func (w *Writer) sealContent(out *output, c *Columns, rows int) error {
@@ -70,10 +107,21 @@ func (m *merger) mergeContent(rows int) error {
 
 // readContents sets the content of the spans of the joined traces in which an id and kind occur twice.
 func (m *merger) readContents(joins []joinedTrace, members map[*source]*joinedSpans) error {
-	wanted := map[*source][]uint32{}
+	repeating, crowded := map[*source][]uint32{}, map[*source][]uint32{}
+	var ids []uint64
 	for _, j := range joins {
 		if !m.repeatsID(j, members) {
 			continue
+		}
+		ids = ids[:0]
+		for _, part := range j.parts {
+			for _, s := range members[part.source].of(part) {
+				ids = append(ids, s.id)
+			}
+		}
+		wanted := repeating
+		if namesakes.Crowded(len(ids), func(i int) uint64 { return ids[i] }) {
+			wanted = crowded
 		}
 		for _, part := range j.parts {
 			rows := wanted[part.source]
@@ -83,8 +131,17 @@ func (m *merger) readContents(joins []joinedTrace, members map[*source]*joinedSp
 			wanted[part.source] = rows
 		}
 	}
+	if err := m.setContents(repeating, members, columnar.Contents); err != nil {
+		return err
+	}
+	return m.setContents(crowded, members, new(namesakes.Numbers).Contents)
+}
+
+func (m *merger) setContents(
+	wanted map[*source][]uint32, members map[*source]*joinedSpans, read namesakes.Reader,
+) error {
 	for p, rows := range wanted {
-		contents, err := columnar.Contents(m.ctx, p.seg, rows)
+		contents, err := read(m.ctx, p.seg, rows)
 		if err != nil {
 			return err
 		}
@@ -100,7 +157,7 @@ func (m *merger) repeatsID(j joinedTrace, members map[*source]*joinedSpans) bool
 	seen := &m.w.sorter.seen
 	seen.begin(j.n)
 	for _, part := range j.parts {
-		for _, s := range members[part.source].from(part.from)[:part.to-part.from] {
+		for _, s := range members[part.source].of(part) {
 			if !seen.add(s.id, s.kind, 0) {
 				return true
 			}

@@ -188,7 +188,7 @@ func (m *merger) assignRows(joins []joinedTrace, members map[*source]*joinedSpan
 		spans, where = spans[:0], where[:0]
 		tw.begin(joins[0].n)
 		for _, c := range joins[0].parts {
-			list := members[c.source].from(c.from)
+			list := members[c.source].of(c)
 			for r := c.from; r < c.to; r++ {
 				s := &list[r-c.from]
 				if !tw.add(s.id, s.kind, s.content) {
@@ -245,10 +245,10 @@ type joinedSpans struct {
 	spans []spanInfo
 }
 
-// from returns the spans from a row on.
-func (m *joinedSpans) from(row uint32) []spanInfo {
-	i, _ := slices.BinarySearch(m.rows, row)
-	return m.spans[i:]
+// of returns the spans of one part of a trace.
+func (m *joinedSpans) of(part traceRows) []spanInfo {
+	i, _ := slices.BinarySearch(m.rows, part.from)
+	return m.spans[i:][:part.to-part.from]
 }
 
 // set calls f with the span of a row, if there is one. Rows must ascend; at keeps

@@ -40,7 +40,11 @@ func (w *Writer) seal(out *output, c *Columns, known *FieldSet) (*Meta, error) {
 	tables := newTables(c.Resources, c.Scopes)
 	services, serviceDict := tables.services()
 	w.sorter.sort(c)
-	rows := w.sorter.layout(c, &w.derived, services)
+	contents, err := w.sorter.contents(c)
+	if err != nil {
+		return nil, err
+	}
+	rows := w.sorter.layout(c, &w.derived, services, contents)
 	if rows == 0 {
 		return out.finish(w, tables, &FieldSet{})
 	}

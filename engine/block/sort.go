@@ -72,7 +72,7 @@ func SortByStart(rows []uint32, start []int64) {
 
 // layout assigns output rows and computes the derived columns. service holds the
 // code of each resource's service name. It returns the number of output rows.
-func (s *sorter) layout(c *Columns, f *derivedColumns, service []uint32) int {
+func (s *sorter) layout(c *Columns, f *derivedColumns, service []uint32, content []trace.Content) int {
 	f.begin(c.Rows)
 	span, parent, duration := c.Fixed[ColSpanID].Ints, c.Fixed[ColParentID].Ints, c.Fixed[ColDuration].Ints
 	kind, status := c.Fixed[ColKind].Codes, c.Fixed[ColStatus].Codes
@@ -93,7 +93,7 @@ func (s *sorter) layout(c *Columns, f *derivedColumns, service []uint32) int {
 		s.seen.begin(len(rows))
 		first := out
 		for _, r := range rows {
-			if !s.seen.add(uint64(span[r]), kind[r], c.Content[r]) {
+			if !s.seen.add(uint64(span[r]), kind[r], content[r]) {
 				s.rowMap[r] = dropped
 				continue
 			}

@@ -7,7 +7,7 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// contentBatch bounds the spans that [Contents] holds in memory.
+// contentBatch bounds the spans that [EachHash] holds in memory.
 const contentBatch = 8192
 
 // Contents returns the [trace.Content] of rows, which must ascend. Where the segment does not store it, this reads the
@@ -26,16 +26,10 @@ func Contents(ctx context.Context, seg Segment, rows []uint32) ([]trace.Content,
 			missing = append(missing, row)
 		}
 	}
-	for batch := range slices.Chunk(missing, contentBatch) {
-		err := computeContents(ctx, seg, batch, func(row uint32, c trace.Content) {
-			i, _ := slices.BinarySearch(rows, row)
-			out[i] = c
-		})
-		if err != nil {
-			return nil, err
-		}
-	}
-	return out, nil
+	return out, EachHash(ctx, seg, missing, func(row uint32, hash uint64) {
+		i, _ := slices.BinarySearch(rows, row)
+		out[i] = trace.ContentOf(hash)
+	})
 }
 
 func storedContents(ctx context.Context, seg Segment, rows []uint32) ([]trace.Content, error) {
@@ -56,7 +50,18 @@ func storedContents(ctx context.Context, seg Segment, rows []uint32) ([]trace.Co
 	return out, nil
 }
 
-func computeContents(ctx context.Context, seg Segment, rows []uint32, set func(uint32, trace.Content)) error {
+// EachHash reads the whole spans of rows, which must ascend, and visits their [trace.Origin.Hash]. It skips damaged
+// rows.
+func EachHash(ctx context.Context, seg Segment, rows []uint32, visit func(row uint32, hash uint64)) error {
+	for batch := range slices.Chunk(rows, contentBatch) {
+		if err := hashBatch(ctx, seg, batch, visit); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func hashBatch(ctx context.Context, seg Segment, rows []uint32, visit func(row uint32, hash uint64)) error {
 	resources, err := seg.Table(ctx, ScopeResource)
 	if err != nil {
 		return err
@@ -76,7 +81,7 @@ func computeContents(ctx context.Context, seg Segment, rows []uint32, set func(u
 			origins[key] = origin
 		}
 		if trace.DecodeSpan(r.Span, &span) == nil {
-			set(r.Row, origin.Content(&span))
+			visit(r.Row, origin.Hash(&span))
 		}
 		return nil
 	})

@@ -68,10 +68,56 @@ func headOf(t *testing.T, exports [][]byte) *segment {
 	return newSegment(cols, 1, h.summarize(cols))
 }
 
-// TestOnlyCopiesAreMerged divides different spans with one ID into two places, which have some of them in common.
+// crowd returns exports of one span each, which differ only in an attribute. The first two have the same
+// [trace.Content].
+func crowd(n int) (exports [][]byte) {
+	span := func(i int) *trace.Span {
+		attrs := []trace.Attr{{Key: []byte("n"), Value: trace.IntValue(int64(i))}}
+		return &trace.Span{TraceID: trace.ID{1}, SpanID: trace.SpanID{1}, Start: 1e9, End: 2e9, Attrs: attrs}
+	}
+	add := func(i int) {
+		var b trace.Builder
+		b.AddSpan(span(i))
+		exports = append(exports, b.Append(nil))
+	}
+	var origin trace.Origin
+	seen := map[trace.Content]int{}
+	for i := n; len(exports) == 0; i++ {
+		content := origin.Content(span(i))
+		if twin, ok := seen[content]; ok {
+			add(twin)
+			add(i)
+		}
+		seen[content] = i
+	}
+	for i := range n - 2 {
+		add(i)
+	}
+	return exports
+}
+
+// TestOnlyCopiesAreMerged divides different spans with one ID into two places, which may have some of them in common.
 func TestOnlyCopiesAreMerged(t *testing.T) {
-	dir, want := t.TempDir(), len(namesakes(false))
-	first, second := namesakes(false)[:12], namesakes(true)[5:]
+	few, many := namesakes(false), crowd(100)
+	for name, d := range map[string]division{
+		"a few spans":                 {first: few[:12], second: namesakes(true)[5:], spans: len(few)},
+		"equal hashes in one place":   {first: many[:60], second: many[40:], spans: len(many)},
+		"equal hashes in both places": {first: many[:60], second: many, spans: len(many)},
+		"equal hashes apart":          {first: many[:1], second: many[1:], spans: len(many), oneJob: true},
+	} {
+		t.Run(name, d.check)
+	}
+}
+
+// division has the exports of two places.
+type division struct {
+	first, second [][]byte
+	spans         int  // different ones
+	oneJob        bool // two jobs cannot tell the spans apart, because they exchange only stored hashes
+}
+
+func (d division) check(t *testing.T) {
+	dir, first, second, want := t.TempDir(), d.first, d.second, d.spans
 	a, b, both := headOf(t, first), headOf(t, second), headOf(t, slices.Concat(first, second))
 	seal := func(s *segment) *block.Block { return sealed(t, dir, s.cols, block.WriterOptions{}) }
 	merge := func(inputs ...*block.Block) *block.Block { return mergeAll(t, dir, inputs, 0) }
@@ -98,6 +144,9 @@ func TestOnlyCopiesAreMerged(t *testing.T) {
 		if got := searchAll(t, sources...).Traces[0].Sets[0].Matched; got != want || found.Spans() != want {
 			t.Errorf("%s: a search matches %d spans and a lookup finds %d, want %d", name, got, found.Spans(), want)
 		}
+	}
+	if d.oneJob {
+		return
 	}
 	for name, jobs := range map[string][2]columnar.Source{"with hashes": {one{a}, seal(b)}, "without hashes": {plainA, one{both}}} {
 		sum := searchAll(t, jobs[0])

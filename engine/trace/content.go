@@ -21,8 +21,14 @@ func (o *Origin) SetResource(raw []byte) { o.resource = hashMessage(raw, msgReso
 // SetScope sets the encoded InstrumentationScope message.
 func (o *Origin) SetScope(raw []byte) { o.scope = hashMessage(raw, msgScope, 1) }
 
-// Content returns the hash of a span from this origin.
-func (o *Origin) Content(s *Span) Content {
+// Content returns the hash of a span from this origin, as blocks store it.
+func (o *Origin) Content(s *Span) Content { return ContentOf(o.Hash(s)) }
+
+// ContentOf shortens a result of [Origin.Hash].
+func ContentOf(hash uint64) Content { return max(1, Content(hash^hash>>32)) }
+
+// Hash is [Origin.Content] with 64 bits, for comparing many spans that have one ID.
+func (o *Origin) Hash(s *Span) uint64 {
 	var attrs uint64
 	for i := range s.Attrs {
 		attrs += hashAttr(&s.Attrs[i])
@@ -39,7 +45,7 @@ func (o *Origin) Content(s *Span) Content {
 	if len(s.Events)+len(s.Links) > 0 {
 		h = combine(h, hashMessage(s.Events, msgSpan, 1)+hashMessage(s.Links, msgSpan, 1))
 	}
-	return max(1, Content(h^h>>32))
+	return h
 }
 
 // combine hashes two numbers by folding their 128-bit product.

@@ -7,7 +7,7 @@ import (
 
 // Builder merges the spans of several sources into one TracesData message. It groups
 // spans with equal resources and scopes and drops duplicates: spans with the same
-// trace id, span id, kind and [Content]. The zero Builder is empty. Not for concurrent use.
+// trace id, span id, kind and [Origin.Hash]. The zero Builder is empty. Not for concurrent use.
 type Builder struct {
 	resources []buildResource
 	byKey     map[string]int // key of resource → index, and of scope within it
@@ -32,10 +32,10 @@ type buildScope struct {
 }
 
 type spanKey struct {
-	trace   ID
-	span    SpanID
-	kind    SpanKind
-	content Content
+	trace ID
+	span  SpanID
+	kind  SpanKind
+	hash  uint64
 }
 
 // SetResource selects the resource of the spans that follow. It copies the bytes.
@@ -89,7 +89,7 @@ func (b *Builder) Add(raw []byte) (added bool, err error) {
 		return false, bad
 	}
 	if DecodeSpan(raw, &b.span) == nil {
-		k.content = b.origin.Content(&b.span)
+		k.hash = b.origin.Hash(&b.span)
 	}
 	if _, dup := b.seen[k]; dup {
 		return false, nil
@@ -106,7 +106,7 @@ func (b *Builder) AddSpan(s *Span) (added bool) {
 	if b.current == nil {
 		b.SetScope(&Group{})
 	}
-	k := spanKey{s.TraceID, s.SpanID, s.Kind, b.origin.Content(s)}
+	k := spanKey{s.TraceID, s.SpanID, s.Kind, b.origin.Hash(s)}
 	if _, dup := b.seen[k]; dup {
 		return false
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/internal/traces/namesakes"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -145,6 +146,9 @@ func (c comparer) read(ctx context.Context, b *spanBatch) error {
 	if err != nil {
 		return err
 	}
+	if err := b.numberCrowded(ctx, c.run); err != nil {
+		return err
+	}
 	return b.completeContents(ctx, c.run)
 }
 
@@ -196,11 +200,26 @@ func (x segmentTraces) begin(ctx context.Context, scan *eval.Scan) columnar.Bitm
 	return rows
 }
 
+// numberCrowded replaces the contents in the traces that have too many spans with one id for their hashes.
+func (b *spanBatch) numberCrowded(ctx context.Context, run Runner) error {
+	wanted := make([][]*placedSpan, len(b.parts))
+	for i := range b.indexes {
+		spans := b.trace(i)
+		if !namesakes.Crowded(len(spans), func(k int) uint64 { return spans[k].id }) {
+			continue
+		}
+		for k, x := range spans {
+			wanted[x.part] = append(wanted[x.part], &spans[k])
+		}
+	}
+	return b.setContents(ctx, run, wanted, new(namesakes.Numbers).Contents)
+}
+
 // completeContents computes the contents that their segments do not store, of the spans whose id and kind occur twice
 // in a trace. The parts of a split trace usually have none, so that nothing is read.
 func (b *spanBatch) completeContents(ctx context.Context, run Runner) error {
 	var table spanTable
-	wanted, needed := make([][]*placedSpan, len(b.parts)), false
+	wanted := make([][]*placedSpan, len(b.parts))
 	for i := range b.indexes {
 		spans := b.trace(i)
 		if !slices.ContainsFunc(spans, func(x placedSpan) bool { return x.content == 0 }) {
@@ -210,26 +229,31 @@ func (b *spanBatch) completeContents(ctx context.Context, run Runner) error {
 			for _, x := range [...]*placedSpan{&spans[first], &spans[again]} {
 				if x.content == 0 {
 					x.content = 1 // for now, so that it is listed once
-					wanted[x.part], needed = append(wanted[x.part], x), true
+					wanted[x.part] = append(wanted[x.part], x)
 				}
 			}
 		}
 	}
-	if !needed {
+	return b.setContents(ctx, run, wanted, columnar.Contents)
+}
+
+// setContents reads the contents of some spans of each part.
+func (b *spanBatch) setContents(ctx context.Context, run Runner, wanted [][]*placedSpan, read namesakes.Reader) error {
+	if !slices.ContainsFunc(wanted, func(spans []*placedSpan) bool { return len(spans) > 0 }) {
 		return nil
 	}
 	ctx, end := planParts(ctx, readplan.OnMatch, readplan.Needs{Spans: true}, b.parts)
 	defer end()
-	return run(len(b.parts), func(i int) error { return b.parts[i].seg.setContents(ctx, wanted[i]) })
+	return run(len(b.parts), func(i int) error { return b.parts[i].seg.setContents(ctx, wanted[i], read) })
 }
 
-func (p *segment) setContents(ctx context.Context, spans []*placedSpan) error {
+func (p *segment) setContents(ctx context.Context, spans []*placedSpan, read namesakes.Reader) error {
 	slices.SortFunc(spans, func(a, b *placedSpan) int { return cmp.Compare(a.row, b.row) })
 	rows := make([]uint32, len(spans))
 	for i, x := range spans {
 		rows[i] = x.row
 	}
-	contents, err := columnar.Contents(ctx, p.seg.Segment, rows)
+	contents, err := read(ctx, p.seg.Segment, rows)
 	for i, c := range contents {
 		spans[i].content = c
 	}

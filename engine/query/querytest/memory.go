@@ -51,10 +51,10 @@ type MemoryBuilder struct {
 }
 
 type spanKey struct {
-	id      trace.ID
-	span    uint64
-	kind    trace.SpanKind
-	content trace.Content
+	id   trace.ID
+	span uint64
+	kind trace.SpanKind
+	hash uint64
 }
 
 // Resource sets the resource of the following spans.
@@ -94,7 +94,7 @@ func (b *MemoryBuilder) Span(raw []byte) error {
 	if err := trace.DecodeSpan(raw, &s); err != nil {
 		return err
 	}
-	key := spanKey{s.TraceID, binary.BigEndian.Uint64(s.SpanID[:]), s.Kind, b.origin.Content(&s)}
+	key := spanKey{s.TraceID, binary.BigEndian.Uint64(s.SpanID[:]), s.Kind, b.origin.Hash(&s)}
 	if _, dup := b.seen[key]; dup {
 		return nil
 	}
@@ -110,7 +110,7 @@ func (b *MemoryBuilder) Span(raw []byte) error {
 	b.bytes += len(raw) + 150
 	b.spans = append(b.spans, memorySpan{
 		id: s.TraceID, span: key.span, parent: binary.BigEndian.Uint64(s.ParentID[:]), start: clampTime(s.Start), kind: s.Kind,
-		resource: b.at[0], scope: b.at[1], content: key.content, raw: bytes.Clone(raw),
+		resource: b.at[0], scope: b.at[1], content: trace.ContentOf(key.hash), raw: bytes.Clone(raw),
 	})
 	return nil
 }

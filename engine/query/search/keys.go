@@ -90,13 +90,20 @@ func union(a, b spanKeys) (keys []uint64, contents []trace.Content) {
 		return cmp.Or(cmp.Compare(x.key, y.key), cmp.Compare(y.content, x.content))
 	})
 	keys, contents = make([]uint64, 0, len(all)), make([]trace.Content, 0, len(all))
-	var seen [2]int // spans with the current key, by list
-	kept := 0
+	// The spans of one list are all different, even if their hashes are equal. So the union has as many of a kind as
+	// the list that has more.
+	var withKey, withContent [2]int // by list
+	kept := 0                       // with the current key
 	for i, s := range all {
 		if i > 0 && all[i-1].key != s.key {
-			seen, kept = [2]int{}, 0
+			withKey, kept = [2]int{}, 0
 		}
-		if seen[s.list]++; seen[s.list] > kept || s.content != 0 && s.content != all[i-1].content {
+		if kept == 0 || all[i-1].content != s.content {
+			withContent = [2]int{}
+		}
+		withKey[s.list]++
+		withContent[s.list]++
+		if withKey[s.list] > kept || s.content != 0 && withContent[s.list] > withContent[1-s.list] {
 			keys, contents = append(keys, s.key), append(contents, s.content)
 			kept++
 		}

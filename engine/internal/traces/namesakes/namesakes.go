@@ -1,0 +1,71 @@
+// Package namesakes tells spans apart when a faulty sender has given one ID to many of a trace.
+//
+// The stored [trace.Content] has 32 bits. That is enough for a few spans with one ID, but the chance of a collision
+// grows with the number of pairs: among 75,000 it is one half. Seals, merges and queries therefore ask [Crowded], and
+// compare such a trace by [Numbers], which come from the whole spans.
+package namesakes
+
+import (
+	"context"
+	"math/bits"
+	"slices"
+	"sync"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// Few is the most spans with one ID that are compared by their stored hashes. It is well above the copies that
+// replication and retries make, which must not cost a read of all columns.
+const Few = 32
+
+// Crowded reports whether more than [Few] of the n spans of a trace have one ID. It counts by a hash of the IDs, so
+// in rare cases it is true although they differ, which only costs time.
+func Crowded(n int, id func(i int) uint64) bool {
+	if n <= Few {
+		return false
+	}
+	size := bits.Len(uint(n))
+	counts := make([]uint8, 1<<size)
+	for i := range n {
+		count := &counts[id(i)*0x9E3779B97F4A7C15>>(64-size)]
+		if *count++; *count > Few {
+			return true
+		}
+	}
+	return false
+}
+
+// Numbers gives equal numbers to equal results of [trace.Origin.Hash], and to no others. They take the place of
+// [trace.Content] in one comparison, and are never stored. The zero value is ready. Safe for concurrent use.
+type Numbers struct {
+	mu     sync.Mutex
+	byHash map[uint64]trace.Content
+}
+
+// Of returns the number of a hash. It is never 0.
+func (n *Numbers) Of(hash uint64) trace.Content {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.byHash == nil {
+		n.byHash = map[uint64]trace.Content{}
+	}
+	number, ok := n.byHash[hash]
+	if !ok {
+		number = trace.Content(len(n.byHash) + 1)
+		n.byHash[hash] = number
+	}
+	return number
+}
+
+// Reader is [columnar.Contents] or [Numbers.Contents].
+type Reader func(ctx context.Context, seg columnar.Segment, rows []uint32) ([]trace.Content, error)
+
+// Contents is [columnar.Contents] with numbers instead of hashes.
+func (n *Numbers) Contents(ctx context.Context, seg columnar.Segment, rows []uint32) ([]trace.Content, error) {
+	out := make([]trace.Content, len(rows))
+	return out, columnar.EachHash(ctx, seg, rows, func(row uint32, hash uint64) {
+		i, _ := slices.BinarySearch(rows, row)
+		out[i] = n.Of(hash)
+	})
+}
