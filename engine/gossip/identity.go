@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/gossip/wire"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // Identity tells a cluster from others that have the same label. Its source is the storage that the nodes share.
@@ -48,16 +49,18 @@ type kin struct {
 
 	mu      sync.Mutex
 	marks   map[string]bool
-	shared  bool      // one of the marks is of shared storage
-	settled bool      // another node with a mark has been a member
-	reread  time.Time // when Reread last began
+	shared  bool // one of the marks is of shared storage
+	settled bool // another node with a mark has been a member
+
+	reread chan time.Time // holds when Reread last began; empty while a call runs or waits
 }
 
 func newKin(identity *Identity) *kin {
 	if identity == nil || len(identity.IDs) == 0 {
 		return nil
 	}
-	k := &kin{Identity: *identity, marks: map[string]bool{}}
+	k := &kin{Identity: *identity, marks: map[string]bool{}, reread: make(chan time.Time, 1)}
+	k.reread <- time.Time{}
 	k.own = k.markOf(identity.IDs[0])
 	k.addIDs(identity.IDs)
 	return k
@@ -102,25 +105,51 @@ func isShared(mark string) bool { return strings.HasPrefix(mark, sharedMark) }
 // rereadPeriod limits the requests to the storage that the messages of another cluster cause.
 const rereadPeriod = time.Second
 
-// knows reports whether one of the marks belongs to this cluster. If none does, it reads the storage again.
+// has reports whether one of the marks is known to belong to this cluster.
+func (k *kin) has(marks []string) bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return slices.ContainsFunc(marks, func(m string) bool { return k.marks[m] })
+}
+
+// knows is has, but first reads the storage again for unknown marks, if that is due.
 func (k *kin) knows(ctx context.Context, marks ...string) bool {
-	lookUp := func() (known, stale bool) {
-		k.mu.Lock()
-		defer k.mu.Unlock()
-		known = slices.ContainsFunc(marks, func(m string) bool { return k.marks[m] })
-		stale = !known && k.Reread != nil && time.Since(k.reread) >= rereadPeriod
-		if stale {
-			k.reread = time.Now()
-		}
-		return known, stale
+	if k.has(marks) {
+		return true
 	}
-	known, stale := lookUp()
-	if stale {
+	select {
+	case last := <-k.reread:
+		if time.Since(last) >= rereadPeriod {
+			last = k.read(ctx)
+		}
+		k.reread <- last
+	default:
+	}
+	return k.has(marks)
+}
+
+// knowsSince is knows, but waits for a read of the storage that began after the marks were received. An earlier
+// one may lack the ID of a node that has only just started.
+func (k *kin) knowsSince(ctx context.Context, received time.Time, marks []string) bool {
+	select {
+	case last := <-k.reread:
+		if !k.has(marks) && last.Before(received) && clock.Sleep(ctx, rereadPeriod-time.Since(last)) == nil {
+			last = k.read(ctx)
+		}
+		k.reread <- last
+	case <-ctx.Done():
+	}
+	return k.has(marks)
+}
+
+// read adds the IDs of the storage, and returns when it began.
+func (k *kin) read(ctx context.Context) (began time.Time) {
+	began = time.Now()
+	if k.Reread != nil {
 		ids, _ := k.Reread(ctx) // without the storage the sender is refused, and tries again
 		k.addIDs(ids)
-		known, _ = lookUp()
 	}
-	return known
+	return began
 }
 
 // admitPacket takes the sender's address as a packet has it, and returns it without the mark.
@@ -151,7 +180,7 @@ func (c *Cluster) admitExchange(ctx context.Context, request []byte) error {
 		return nil
 	}
 	nodes, joins := wire.ExchangedNodes(request)
-	marks := marksOf(nodes)
+	marks, received := marksOf(nodes), time.Now()
 	if len(marks) == 0 || c.kin.knows(ctx, marks...) {
 		return nil
 	}
@@ -159,6 +188,9 @@ func (c *Cluster) admitExchange(ctx context.Context, request []byte) error {
 	bothShared := c.kin.shared && slices.ContainsFunc(marks, isShared)
 	c.kin.mu.Unlock()
 	if joins && !bothShared && (len(nodes) == 1 || c.hasSeedAmong(ctx, nodes)) {
+		return nil
+	}
+	if c.kin.knowsSince(ctx, received, marks) {
 		return nil
 	}
 	c.log.Warn("gossip: refused a node of another cluster, which has the same label and another bucket",

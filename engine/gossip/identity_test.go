@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -59,6 +60,25 @@ func TestIdentity(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Each node has found the bucket empty and added an ID. The first one lists the bucket when the second joins, and
+// must do so again for the third, although that comes within rereadPeriod.
+func TestNodesOfANewBucketJoinAtTheFirstAttempt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		nw := simLAN(t)
+		var added atomic.Int32
+		for i, name := range []string{"a", "b", "c"} {
+			address := fmt.Sprint("10.0.0.", added.Add(1))
+			cfg := identityConfig(name, address, fmt.Sprint("X", i+1), []string{"1"})
+			cfg.Identity.Reread = func(ctx context.Context) ([]string, error) {
+				return []string{"X1", "X2", "X3"}[:added.Load()], clock.Sleep(ctx, 30*time.Millisecond)
+			}
+			if got := len(start(t, cfg, host{nw, address}).Members()); got != i+1 {
+				t.Errorf("%s has %d members after its first attempt, want %d", name, got, i+1)
+			}
+		}
+	})
 }
 
 func playIdentity(t *testing.T, steps []string) string {
