@@ -454,7 +454,7 @@ func (s *segment) readIDs(ctx context.Context, a *assembler, traces *columnar.Tr
 		}
 	}
 	ids, left, parent := cols[0], cols[1], cols[2]
-	at := map[int64]int{} // left number to entry, within the trace
+	var at []int32 // by left number within the trace: its entry plus 1
 	t, first := 0, 0
 	var from, to uint32 // rows of the trace; first is the entry of row from
 	for i, r := range a.rows {
@@ -464,17 +464,18 @@ func (s *segment) readIDs(ctx context.Context, a *assembler, traces *columnar.Tr
 			}
 			from, to = traces.Offsets[t], traces.Offsets[t+1]
 			first, _ = slices.BinarySearch(rows, from)
+			at = sized(at, 2*int(to-from)+1)
 			clear(at)
 			for e := first; e < first+int(to-from); e++ {
-				at[left[e]] = e
+				if uint64(left[e]) < uint64(len(at)) { // unless it is damaged
+					at[left[e]] = int32(e + 1)
+				}
 			}
 		}
 		k := first + int(r-from)
 		binary.BigEndian.PutUint64(a.spans[i].SpanID[:], uint64(ids[k]))
-		if p := parent[k]; p > 0 {
-			if e, ok := at[p]; ok {
-				binary.BigEndian.PutUint64(a.spans[i].ParentID[:], uint64(ids[e]))
-			}
+		if p := parent[k]; p > 0 && p < int64(len(at)) && at[p] > 0 {
+			binary.BigEndian.PutUint64(a.spans[i].ParentID[:], uint64(ids[at[p]-1]))
 		}
 	}
 	return nil

@@ -56,14 +56,20 @@ func (c *Columns) eachHash(rows []uint32, visit func(row uint32, hash uint64)) e
 	return nil
 }
 
-// contents returns for each row what tells it from others with its ID: c.Content, except in crowded traces. The rows
+// key returns the [namesakes.Key] of a row.
+func (c *Columns) key(row uint32) uint64 {
+	return namesakes.Key(uint64(c.Fixed[ColSpanID].Ints[row]), c.Start[row])
+}
+
+func (s *spanInfo) key() uint64 { return namesakes.Key(s.id, s.start) }
+
+// contents returns for each row what tells it from others with its key: c.Content, except in crowded traces. The rows
 // must be sorted.
 func (s *sorter) contents(c *Columns) ([]trace.Content, error) {
 	var crowded []uint32
-	ids := c.Fixed[ColSpanID].Ints
 	for place := range s.byRank {
 		rows := s.order[s.from[place]:s.from[place+1]]
-		if namesakes.Crowded(len(rows), func(i int) uint64 { return uint64(ids[rows[i]]) }) {
+		if namesakes.Crowded(len(rows), func(i int) uint64 { return c.key(rows[i]) }) {
 			crowded = append(crowded, rows...)
 		}
 	}
@@ -105,22 +111,22 @@ func (m *merger) mergeContent(rows int) error {
 	return m.w.stripe.put(m.contentLeaf, m.out.pq.Leaf(m.contentLeaf), m.w.gather.finishInts())
 }
 
-// readContents sets the content of the spans of the joined traces in which an id and kind occur twice.
+// readContents sets the content of the spans of the joined traces in which a key and kind occur twice.
 func (m *merger) readContents(joins []joinedTrace, members map[*source]*joinedSpans) error {
 	repeating, crowded := map[*source][]uint32{}, map[*source][]uint32{}
-	var ids []uint64
+	var keys []uint64
 	for _, j := range joins {
-		if !m.repeatsID(j, members) {
+		if !m.repeatsKey(j, members) {
 			continue
 		}
-		ids = ids[:0]
+		keys = keys[:0]
 		for _, part := range j.parts {
 			for _, s := range members[part.source].of(part) {
-				ids = append(ids, s.id)
+				keys = append(keys, s.key())
 			}
 		}
 		wanted := repeating
-		if namesakes.Crowded(len(ids), func(i int) uint64 { return ids[i] }) {
+		if namesakes.Crowded(len(keys), func(i int) uint64 { return keys[i] }) {
 			wanted = crowded
 		}
 		for _, part := range j.parts {
@@ -153,12 +159,12 @@ func (m *merger) setContents(
 	return nil
 }
 
-func (m *merger) repeatsID(j joinedTrace, members map[*source]*joinedSpans) bool {
+func (m *merger) repeatsKey(j joinedTrace, members map[*source]*joinedSpans) bool {
 	seen := &m.w.sorter.seen
 	seen.begin(j.n)
 	for _, part := range j.parts {
 		for _, s := range members[part.source].of(part) {
-			if !seen.add(s.id, s.kind, 0) {
+			if !seen.add(s.key(), s.kind, 0) {
 				return true
 			}
 		}

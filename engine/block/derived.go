@@ -52,7 +52,7 @@ type spanInfo struct {
 	start, duration int64
 	kind, status    uint32
 	name, service   uint32
-	content         trace.Content // in a merge, of spans whose id and kind occur twice
+	content         trace.Content // in a merge, of spans whose key and kind occur twice
 }
 
 // add computes the next trace. Its spans are sorted by start and become the output

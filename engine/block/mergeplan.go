@@ -191,7 +191,7 @@ func (m *merger) assignRows(joins []joinedTrace, members map[*source]*joinedSpan
 			list := members[c.source].of(c)
 			for r := c.from; r < c.to; r++ {
 				s := &list[r-c.from]
-				if !tw.add(s.id, s.kind, s.content) {
+				if !tw.add(s.key(), s.kind, s.content) {
 					m.copies++
 					c.source.rowMap[r] = dropped
 					continue

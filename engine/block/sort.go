@@ -93,7 +93,7 @@ func (s *sorter) layout(c *Columns, f *derivedColumns, service []uint32, content
 		s.seen.begin(len(rows))
 		first := out
 		for _, r := range rows {
-			if !s.seen.add(uint64(span[r]), kind[r], content[r]) {
+			if !s.seen.add(c.key(r), kind[r], content[r]) {
 				s.rowMap[r] = dropped
 				continue
 			}

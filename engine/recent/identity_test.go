@@ -68,12 +68,13 @@ func headOf(t *testing.T, exports [][]byte) *segment {
 	return newSegment(cols, 1, h.summarize(cols))
 }
 
-// crowd returns exports of one span each, which differ only in an attribute. The first two have the same
-// [trace.Content].
-func crowd(n int) (exports [][]byte) {
+// crowd returns exports of one span each, which differ in an attribute and start a step apart. The first two have the
+// same [trace.Content].
+func crowd(n int, step uint64) (exports [][]byte) {
 	span := func(i int) *trace.Span {
 		attrs := []trace.Attr{{Key: []byte("n"), Value: trace.IntValue(int64(i))}}
-		return &trace.Span{TraceID: trace.ID{1}, SpanID: trace.SpanID{1}, Start: 1e9, End: 2e9, Attrs: attrs}
+		start := 1e9 + uint64(i)*step
+		return &trace.Span{TraceID: trace.ID{1}, SpanID: trace.SpanID{1}, Start: start, End: 2e9, Attrs: attrs}
 	}
 	add := func(i int) {
 		var b trace.Builder
@@ -98,12 +99,14 @@ func crowd(n int) (exports [][]byte) {
 
 // TestOnlyCopiesAreMerged divides different spans with one ID into two places, which may have some of them in common.
 func TestOnlyCopiesAreMerged(t *testing.T) {
-	few, many := namesakes(false), crowd(100)
+	few, many, later := namesakes(false), crowd(100, 0), crowd(100, 1)
 	for name, d := range map[string]division{
 		"a few spans":                 {first: few[:12], second: namesakes(true)[5:], spans: len(few)},
 		"equal hashes in one place":   {first: many[:60], second: many[40:], spans: len(many)},
 		"equal hashes in both places": {first: many[:60], second: many, spans: len(many)},
 		"equal hashes apart":          {first: many[:1], second: many[1:], spans: len(many), oneJob: true},
+		"equal hashes, other starts":  {first: later[:60], second: later, spans: len(later)},
+		"other starts and places":     {first: later[:1], second: later[1:], spans: len(later), oneJob: true},
 	} {
 		t.Run(name, d.check)
 	}

@@ -41,6 +41,8 @@ type spanBatch struct {
 	indexes []int   // of the traces
 	bounds  []int   // the spans of trace i are bounds[i] to bounds[i+1]-1
 	spans   []placedSpan
+
+	changedIDs bool // some spans have a [namesakes.Key] instead of their id
 }
 
 func (b *spanBatch) trace(i int) []placedSpan { return b.spans[b.bounds[i]:b.bounds[i+1]] }
@@ -76,6 +78,7 @@ func (c comparer) each(ctx context.Context, parts []segmentTraces, visit func(*c
 		if err := c.read(ctx, b); err != nil {
 			return err
 		}
+		t.changedIDs = b.changedIDs
 		for i, index := range b.indexes {
 			if i&255 == 0 && ctx.Err() != nil {
 				return ctx.Err()
@@ -146,7 +149,7 @@ func (c comparer) read(ctx context.Context, b *spanBatch) error {
 	if err != nil {
 		return err
 	}
-	if err := b.numberCrowded(ctx, c.run); err != nil {
+	if err := b.separateCrowded(ctx, c.run); err != nil {
 		return err
 	}
 	return b.completeContents(ctx, c.run)
@@ -200,26 +203,11 @@ func (x segmentTraces) begin(ctx context.Context, scan *eval.Scan) columnar.Bitm
 	return rows
 }
 
-// numberCrowded replaces the contents in the traces that have too many spans with one id for their hashes.
-func (b *spanBatch) numberCrowded(ctx context.Context, run Runner) error {
-	wanted := make([][]*placedSpan, len(b.parts))
-	for i := range b.indexes {
-		spans := b.trace(i)
-		if !namesakes.Crowded(len(spans), func(k int) uint64 { return spans[k].id }) {
-			continue
-		}
-		for k, x := range spans {
-			wanted[x.part] = append(wanted[x.part], &spans[k])
-		}
-	}
-	return b.setContents(ctx, run, wanted, new(namesakes.Numbers).Contents)
-}
-
 // completeContents computes the contents that their segments do not store, of the spans whose id and kind occur twice
 // in a trace. The parts of a split trace usually have none, so that nothing is read.
 func (b *spanBatch) completeContents(ctx context.Context, run Runner) error {
 	var table spanTable
-	wanted := make([][]*placedSpan, len(b.parts))
+	wanted := make(spansByPart, len(b.parts))
 	for i := range b.indexes {
 		spans := b.trace(i)
 		if !slices.ContainsFunc(spans, func(x placedSpan) bool { return x.content == 0 }) {
@@ -238,8 +226,8 @@ func (b *spanBatch) completeContents(ctx context.Context, run Runner) error {
 }
 
 // setContents reads the contents of some spans of each part.
-func (b *spanBatch) setContents(ctx context.Context, run Runner, wanted [][]*placedSpan, read namesakes.Reader) error {
-	if !slices.ContainsFunc(wanted, func(spans []*placedSpan) bool { return len(spans) > 0 }) {
+func (b *spanBatch) setContents(ctx context.Context, run Runner, wanted spansByPart, read namesakes.Reader) error {
+	if wanted.isEmpty() {
 		return nil
 	}
 	ctx, end := planParts(ctx, readplan.OnMatch, readplan.Needs{Spans: true}, b.parts)

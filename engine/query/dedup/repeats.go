@@ -15,6 +15,8 @@ type comparedTrace struct {
 	isCopy    []bool       // by span: an earlier one has its key
 	repeatsID bool         // false: no span is a copy
 	table     spanTable
+
+	changedIDs bool // as in [spanBatch]
 }
 
 func (t *comparedTrace) compare(index int, spans []placedSpan) {
@@ -31,10 +33,10 @@ func (t *comparedTrace) compare(index int, spans []placedSpan) {
 	}
 }
 
-// hasPair reports whether a client and a server span have the same id, as in Zipkin.
+// hasPair reports whether a client and a server span may have the same id, as in Zipkin.
 func (t *comparedTrace) hasPair() bool {
-	if !t.repeatsID {
-		return false
+	if t.changedIDs || !t.repeatsID {
+		return t.changedIDs
 	}
 	var calls []placedSpan
 	for i, x := range t.spans {

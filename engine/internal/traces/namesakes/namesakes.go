@@ -1,8 +1,8 @@
 // Package namesakes tells spans apart when a faulty sender has given one ID to many of a trace.
 //
 // The stored [trace.Content] has 32 bits. That is enough for a few spans with one ID, but the chance of a collision
-// grows with the number of pairs: among 75,000 it is one half. Seals, merges and queries therefore ask [Crowded], and
-// compare such a trace by [Numbers], which come from the whole spans.
+// grows with the number of pairs: among 75,000 it is one half. Their starts usually differ, so a [Key] separates them.
+// A trace that is still [Crowded] is compared by [Numbers], which come from its whole spans.
 package namesakes
 
 import (
@@ -19,7 +19,13 @@ import (
 // replication and retries make, which must not cost a read of all columns.
 const Few = 32
 
-// Crowded reports whether more than [Few] of the n spans of a trace have one ID. It counts by a hash of the IDs, so
+// spread is odd, so that multiplying by it loses no bits.
+const spread = 0x9E3779B97F4A7C15
+
+// Key combines the ID and the start of a span, in both of which its copies agree.
+func Key(id uint64, start int64) uint64 { return id + uint64(start)*spread }
+
+// Crowded reports whether more than [Few] of the n spans of a trace have one ID or [Key]. It counts by a hash, so
 // in rare cases it is true although they differ, which only costs time.
 func Crowded(n int, id func(i int) uint64) bool {
 	if n <= Few {
@@ -28,7 +34,7 @@ func Crowded(n int, id func(i int) uint64) bool {
 	size := bits.Len(uint(n))
 	counts := make([]uint8, 1<<size)
 	for i := range n {
-		count := &counts[id(i)*0x9E3779B97F4A7C15>>(64-size)]
+		count := &counts[id(i)*spread>>(64-size)]
 		if *count++; *count > Few {
 			return true
 		}

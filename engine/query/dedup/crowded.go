@@ -1,0 +1,65 @@
+package dedup
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/traces/namesakes"
+	"github.com/ringctl/ringctl/engine/query/eval"
+)
+
+// spansByPart lists some spans of a batch for each of its parts.
+type spansByPart [][]*placedSpan
+
+func (s spansByPart) isEmpty() bool {
+	return !slices.ContainsFunc(s, func(spans []*placedSpan) bool { return len(spans) > 0 })
+}
+
+// separateCrowded handles the traces with too many spans of one id for their stored hashes. It first adds the starts
+// to their ids, which reads one more column, and reads whole spans only where that is not enough.
+func (b *spanBatch) separateCrowded(ctx context.Context, run Runner) error {
+	crowded := b.crowdedSpans()
+	if crowded.isEmpty() {
+		return nil
+	}
+	b.changedIDs = true
+	if err := run(len(b.parts), func(i int) error { return b.parts[i].addStarts(ctx, crowded[i]) }); err != nil {
+		return err
+	}
+	return b.setContents(ctx, run, b.crowdedSpans(), new(namesakes.Numbers).Contents)
+}
+
+// crowdedSpans returns all spans of the crowded traces.
+func (b *spanBatch) crowdedSpans() spansByPart {
+	out := make(spansByPart, len(b.parts))
+	for i := range b.indexes {
+		spans := b.trace(i)
+		if !namesakes.Crowded(len(spans), func(k int) uint64 { return spans[k].id }) {
+			continue
+		}
+		for k, x := range spans {
+			out[x.part] = append(out[x.part], &spans[k])
+		}
+	}
+	return out
+}
+
+// addStarts replaces the ids of spans by their [namesakes.Key].
+func (x segmentTraces) addStarts(ctx context.Context, spans []*placedSpan) error {
+	if len(spans) == 0 {
+		return nil
+	}
+	var scan eval.Scan
+	within := x.begin(ctx, &scan)
+	defer scan.End()
+	start, err := scan.Intrinsic(columnar.KeyStart, within)
+	if err != nil {
+		return fmt.Errorf("%s: %w", x.seg.source, err)
+	}
+	for _, s := range spans {
+		s.id = namesakes.Key(s.id, start.Int(s.row))
+	}
+	return nil
+}
