@@ -1,16 +1,11 @@
 package block
 
 import (
-	"bytes"
-	"context"
 	"encoding/binary"
 	"fmt"
 	"slices"
-	"sync/atomic"
 
-	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -20,6 +15,20 @@ type assembler struct {
 	spans    []trace.Span
 	resource []uint32
 	scope    []uint32
+}
+
+// An assembled span takes about ten times its encoded size, so many rows are assembled in batches. Otherwise a few
+// lookups of a long trace would take more memory than the process has, before their budget sees the first span.
+const (
+	assemblyBytes = 8 << 20
+	sizeSpan      = 300 // a [trace.Span]
+	sizeAttr      = 170 // a [trace.Attr], and its [spanAttr]
+)
+
+// batchRows returns how many rows to assemble at once, of so many that have attributes and other bytes in all.
+func batchRows(rows int, attrs, bytes int64) int {
+	perRow := sizeSpan + (sizeAttr*attrs+bytes)/int64(max(rows, 1))
+	return int(max(1, assemblyBytes/perRow))
 }
 
 func newAssembler(rows []uint32) *assembler {
@@ -37,12 +46,18 @@ func (a *assembler) each(c *Column, f func(span, entry int)) {
 		}
 		return
 	}
-	from := 0
-	for i, r := range a.rows {
-		e, ok := slices.BinarySearch(c.Rows[from:], r)
-		from += e
-		if ok {
-			f(i, from)
+	// Either list may be much longer than the other, so each skips to the next row of the other.
+	for i, e := 0, 0; i < len(a.rows) && e < len(c.Rows); {
+		switch want, has := a.rows[i], c.Rows[e]; {
+		case want == has:
+			f(i, e)
+			i, e = i+1, e+1
+		case want < has:
+			skip, _ := slices.BinarySearch(a.rows[i:], has)
+			i += skip
+		default:
+			skip, _ := slices.BinarySearch(c.Rows[e:], want)
+			e += skip
 		}
 	}
 }
@@ -134,11 +149,18 @@ func (a *assembler) attrs(at Attr, c *Column, dict []int64) (out []spanAttr) {
 	if at.Type&columnar.Array != 0 {
 		return a.arrays(key, at.Type, c, dict)
 	}
-	a.each(c, func(i, e int) {
-		if c.Codes != nil && c.Codes[e] == 0 {
-			return
+	hasValue := func(e int) bool { return c.Codes == nil || c.Codes[e] != 0 }
+	values := 0 // counted first: for a long trace, growing the list takes longer than reading the column
+	a.each(c, func(_, e int) {
+		if hasValue(e) {
+			values++
 		}
-		out = append(out, spanAttr{i, trace.Attr{Key: key, Value: valueAt(at.Type, c, e, dict)}})
+	})
+	out = make([]spanAttr, 0, values)
+	a.each(c, func(i, e int) {
+		if hasValue(e) {
+			out = append(out, spanAttr{i, trace.Attr{Key: key, Value: valueAt(at.Type, c, e, dict)}})
+		}
 	})
 	return out
 }
@@ -217,6 +239,22 @@ func (a *assembler) visit(lost columnar.Bitmap, f func(columnar.RawSpan) error) 
 // EachSpan reconstructs the spans of rows, which must ascend, as OTLP Span
 // messages. See columnar.Segment.Spans.
 func (c *Columns) EachSpan(rows []uint32, visit func(columnar.RawSpan) error) error {
+	attrs, elements := c.Fixed[ColOverflowKey].Len(), 0 // strings are not copied, but arrays are encoded
+	for i := range c.Attrs {
+		attrs += c.Attrs[i].rowCount()
+		if c.Attrs[i].Lens != nil {
+			elements += c.Attrs[i].Len()
+		}
+	}
+	for batch := range slices.Chunk(rows, batchRows(c.Rows, int64(attrs), sizeElement*int64(elements))) {
+		if err := c.visitBatch(batch, visit); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *Columns) visitBatch(rows []uint32, visit func(columnar.RawSpan) error) error {
 	a := newAssembler(rows)
 	for i, r := range rows {
 		a.spans[i].TraceID = c.IDs[c.Trace[r]]
@@ -234,282 +272,4 @@ func (c *Columns) EachSpan(rows []uint32, visit func(columnar.RawSpan) error) er
 		return err
 	}
 	return a.visit(nil, visit)
-}
-
-// Spans implements columnar.Segment.
-func (s *segment) Spans(ctx context.Context, rows []uint32, visit func(columnar.RawSpan) error) error {
-	if len(rows) == 0 {
-		return nil
-	}
-	if int(rows[len(rows)-1]) >= s.info.Rows {
-		return fmt.Errorf("block %s: row %d of %d", s.b.meta.ID, rows[len(rows)-1], s.info.Rows)
-	}
-	traces, err := s.Traces(ctx)
-	if err != nil {
-		return err
-	}
-	a := newAssembler(rows)
-	sel, family := columnar.NewBitmap(s.info.Rows), columnar.NewBitmap(s.info.Rows)
-	t := 0
-	for i, r := range rows {
-		for traces.Offsets[t+1] <= r {
-			t++
-		}
-		a.spans[i].TraceID = traces.IDs[t]
-		sel.Set(r)
-		if !family.Has(r) { // once for each trace, which may have all rows
-			family.SetRange(traces.Offsets[t], traces.Offsets[t+1])
-		}
-	}
-	within := func(leaf int) columnar.Bitmap {
-		switch leaf {
-		case ColTraceID, ColNestedRight, ColTraceDuration, ColRootName, ColRootService, ColTraceSpans, ColTraceErrors:
-			return nil
-		case ColSpanID, ColNestedLeft, ColNestedParent:
-			return family
-		}
-		if content, stored := s.contentLeaf(); stored && leaf == content {
-			return nil
-		}
-		return sel
-	}
-	fetched, err := s.prefetch(ctx, within)
-	if err != nil {
-		return err
-	}
-	defer fetched.release()
-	// Damage of most columns leaves a span incomplete. Without the essential ones it is lost.
-	essential := columnar.DamageFrom(ctx).Tolerant()
-	if err := s.assemble(ctx, columnar.WithDamage(ctx, essential), a, traces, within, fetched); err != nil {
-		return err
-	}
-	return a.visit(essential.Lost(s), visit)
-}
-
-// assemble reads all columns of the spans. Two goroutines share the work: one reads
-// attributes, the other reads the fixed columns, which fill different fields, and
-// then attributes too.
-func (s *segment) assemble(ctx, essential context.Context, a *assembler, traces *columnar.Traces, within func(int) columnar.Bitmap, fetched *byteRanges) error {
-	ctx = columnar.WithDamage(ctx, columnar.DamageFrom(ctx).Tolerant())
-	cols := make([][]spanAttr, len(s.b.file.Leaves))
-	var next atomic.Int64
-	next.Store(FixedColumns)
-	attrs := func() (err error) {
-		defer panics.Recover(&err)
-		for n := int(next.Add(1)) - 1; n < len(cols); n = int(next.Add(1)) - 1 {
-			attr, ok := attrOf(s.leaf(n))
-			if !ok {
-				continue
-			}
-			if err := s.readColumn(ctx, n, within, fetched, func(c *Column, ints []int64) { cols[n] = a.attrs(attr, c, ints) }); err != nil {
-				next.Store(int64(len(cols)))
-				return err
-			}
-		}
-		return nil
-	}
-	other := make(chan error, 1)
-	go func() { other <- attrs() }()
-	var list OverflowList
-	err := s.assembleFixed(ctx, essential, a, &list, traces, within, fetched)
-	if err == nil {
-		err = attrs()
-	}
-	next.Store(int64(len(cols)))
-	if also := <-other; err == nil {
-		err = also
-	}
-	if err != nil {
-		return err
-	}
-	a.setAttrs(cols)
-	keys := a.countLists(&list.Key)
-	list.align() // the pages of long values have fewer rows than those of their keys
-	if values := a.countLists(&list.Value); keys != values && columnar.DamageFrom(ctx).Lost(s) == nil {
-		err := fmt.Errorf("%w: %d rows with keys, %d with their values", parquet.ErrDamaged, keys, values)
-		return s.b.wrapError(s.location(ColOverflowValue), err)
-	}
-	if err := a.addOverflow(&list); err != nil {
-		return s.b.wrapError(s.location(ColOverflowValue), fmt.Errorf("%w: %w", parquet.ErrDamaged, err))
-	}
-	return s.checkReferences(ctx, a)
-}
-
-// assembleFixed reads the fixed columns, and the overflow list into list.
-func (s *segment) assembleFixed(ctx, essential context.Context, a *assembler, list *OverflowList, traces *columnar.Traces, within func(int) columnar.Bitmap, fetched *byteRanges) error {
-	if err := s.readIDs(essential, a, traces, within(ColSpanID), fetched); err != nil {
-		return err
-	}
-	for n := range FixedColumns {
-		if n == ColSpanID || n == ColNestedLeft || n == ColNestedParent {
-			continue // readIDs has read them
-		}
-		ctx := ctx
-		if n == ColTraceStart || n == ColStartOffset || n == ColResource || n == ColScope {
-			ctx = essential
-		}
-		err := s.readColumn(ctx, n, within, fetched, func(c *Column, ints []int64) {
-			switch n {
-			case ColOverflowKey:
-				list.Key = cloneColumn(c)
-			case ColOverflowValue:
-				list.Value = cloneColumn(c)
-			default:
-				a.setFixed(n, c, ints)
-			}
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// readColumn passes a column to use, unless it is empty or not requested.
-func (s *segment) readColumn(ctx context.Context, n int, within func(int) columnar.Bitmap, fetched *byteRanges, use func(*Column, []int64)) error {
-	c, sel := s.chunk(n), within(n)
-	if sel == nil || c.Nulls == c.Values {
-		return nil
-	}
-	return s.readPrefetched(ctx, n, sel, fetched, func(r *rawColumn) error {
-		use(r.ownedColumn())
-		return nil
-	})
-}
-
-// checkReferences verifies that every span refers to an existing resource and
-// scope.
-func (s *segment) checkReferences(ctx context.Context, a *assembler) error {
-	sizes, err := s.b.tableSizes(ctx)
-	if err != nil {
-		return err
-	}
-	resources, scopes := sizes[0], sizes[1]
-	for i := range a.rows {
-		if int(a.resource[i]) >= resources || int(a.scope[i]) >= scopes {
-			return s.b.wrapError(ResourcesName, fmt.Errorf("%w: resource %d of %d, scope %d of %d",
-				parquet.ErrDamaged, a.resource[i], resources, a.scope[i], scopes))
-		}
-	}
-	return nil
-}
-
-// ownedColumn is column with strings that remain valid after the read.
-func (r *rawColumn) ownedColumn() (*Column, []int64) {
-	c, ints := r.column()
-	if r.dict == nil && c.Dict != nil {
-		c.Dict = &parquet.Dict{Arena: bytes.Clone(c.Dict.Arena), Offsets: slices.Clone(c.Dict.Offsets)}
-	}
-	return c, ints
-}
-
-// column converts the raw column to a Column, plus the numbers that its codes stand
-// for, if any. The result is valid during the read.
-func (r *rawColumn) column() (*Column, []int64) {
-	c := &Column{Ints: r.v.Ints, Codes: r.v.Codes, Lens: r.v.Lens}
-	if r.sparse {
-		c.Rows = notNil(r.v.Rows)
-	}
-	if r.leaf.Kind.IsInt() {
-		if r.dict == nil {
-			c.Codes = nil
-			return c, nil
-		}
-		ints := r.dict.Ints
-		if r.dict.Floats != nil {
-			ints = floatBits(r.dict.Floats)
-		}
-		return c, ints
-	}
-	if r.dict != nil {
-		c.Dict = &parquet.Dict{Arena: r.dict.Arena, Offsets: r.dict.Offsets, Gap: r.dict.Gap}
-		return c, nil
-	}
-	c.Dict = &r.v.Plain
-	r.v.Codes = sized(r.v.Codes, c.Dict.Len())
-	for i := range r.v.Codes {
-		r.v.Codes[i] = uint32(i + 1)
-	}
-	c.Codes = r.v.Codes
-	return c, nil
-}
-
-// cloneColumn copies the slices of a column that belong to the read.
-func cloneColumn(c *Column) Column {
-	return Column{Rows: slices.Clone(c.Rows), Lens: slices.Clone(c.Lens), Codes: slices.Clone(c.Codes), Ints: slices.Clone(c.Ints), Dict: c.Dict}
-}
-
-// readIDs sets the span ids, and the parent ids that follow from the nested sets.
-func (s *segment) readIDs(ctx context.Context, a *assembler, traces *columnar.Traces, family columnar.Bitmap, fetched *byteRanges) error {
-	rows := make([]uint32, 0, family.Count())
-	for r, ok := family.Next(0); ok; r, ok = family.Next(r + 1) {
-		rows = append(rows, r)
-	}
-	var cols [3][]int64 // id, left and parent of each row
-	for i, n := range [...]int{ColSpanID, ColNestedLeft, ColNestedParent} {
-		cols[i] = make([]int64, len(rows))
-		err := s.readPrefetched(ctx, n, family, fetched, func(r *rawColumn) error { return s.b.wrapError(s.location(n), r.pick(rows, cols[i])) })
-		if err != nil {
-			return err
-		}
-	}
-	ids, left, parent := cols[0], cols[1], cols[2]
-	var at []int32 // by left number within the trace: its entry plus 1
-	t, first := 0, 0
-	var from, to uint32 // rows of the trace; first is the entry of row from
-	for i, r := range a.rows {
-		if r >= to {
-			for traces.Offsets[t+1] <= r {
-				t++
-			}
-			from, to = traces.Offsets[t], traces.Offsets[t+1]
-			first, _ = slices.BinarySearch(rows, from)
-			at = sized(at, 2*int(to-from)+1)
-			clear(at)
-			for e := first; e < first+int(to-from); e++ {
-				if uint64(left[e]) < uint64(len(at)) { // unless it is damaged
-					at[left[e]] = int32(e + 1)
-				}
-			}
-		}
-		k := first + int(r-from)
-		binary.BigEndian.PutUint64(a.spans[i].SpanID[:], uint64(ids[k]))
-		if p := parent[k]; p > 0 && p < int64(len(at)) && at[p] > 0 {
-			binary.BigEndian.PutUint64(a.spans[i].ParentID[:], uint64(ids[at[p]-1]))
-		}
-	}
-	return nil
-}
-
-// pick copies the integers of some rows, which must ascend, to out. Rows without a
-// value are left unchanged.
-func (r *rawColumn) pick(rows []uint32, out []int64) error {
-	if r.dict != nil && r.dict.Ints == nil {
-		return fmt.Errorf("%w: column %s", parquet.ErrDamaged, r.leaf.Name)
-	}
-	value := func(i int) int64 {
-		if r.dict != nil {
-			return r.dict.Ints[r.v.Codes[i]-1]
-		}
-		return r.v.Ints[i]
-	}
-	if !r.sparse {
-		for k, row := range rows {
-			out[k] = value(int(row))
-		}
-		return nil
-	}
-	k := 0
-	for i, row := range r.v.Rows {
-		for k < len(rows) && rows[k] < row {
-			k++
-		}
-		if k == len(rows) {
-			break
-		}
-		if rows[k] == row {
-			out[k] = value(i)
-		}
-	}
-	return nil
 }

@@ -33,27 +33,18 @@ func (c *Columns) withContent() (*Columns, error) {
 	return &out, c.eachHash(rows, func(row uint32, hash uint64) { out.Content[row] = trace.ContentOf(hash) })
 }
 
-// hashBatch bounds the whole spans that eachHash holds in memory.
-const hashBatch = 8192
-
 // eachHash is [columnar.EachHash] for columns in memory.
 func (c *Columns) eachHash(rows []uint32, visit func(row uint32, hash uint64)) error {
 	var span trace.Span
 	var origin trace.Origin
-	for batch := range slices.Chunk(rows, hashBatch) {
-		err := c.EachSpan(batch, func(r columnar.RawSpan) error {
-			origin.SetResource(c.Resources[r.Resource].Raw)
-			origin.SetScope(c.Scopes[r.Scope].Raw)
-			if trace.DecodeSpan(r.Span, &span) == nil {
-				visit(r.Row, origin.Hash(&span))
-			}
-			return nil
-		})
-		if err != nil {
-			return err
+	return c.EachSpan(rows, func(r columnar.RawSpan) error {
+		origin.SetResource(c.Resources[r.Resource].Raw)
+		origin.SetScope(c.Scopes[r.Scope].Raw)
+		if trace.DecodeSpan(r.Span, &span) == nil {
+			visit(r.Row, origin.Hash(&span))
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // key returns the [namesakes.Key] of a row.

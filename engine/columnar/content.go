@@ -7,9 +7,6 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// contentBatch bounds the spans that [EachHash] holds in memory.
-const contentBatch = 8192
-
 // Contents returns the [trace.Content] of rows, which must ascend. Where the segment does not store it, this reads the
 // whole span, so callers name only spans whose ID and kind occur twice. Damaged rows have the content 0.
 func Contents(ctx context.Context, seg Segment, rows []uint32) ([]trace.Content, error) {
@@ -53,15 +50,9 @@ func storedContents(ctx context.Context, seg Segment, rows []uint32) ([]trace.Co
 // EachHash reads the whole spans of rows, which must ascend, and visits their [trace.Origin.Hash]. It skips damaged
 // rows.
 func EachHash(ctx context.Context, seg Segment, rows []uint32, visit func(row uint32, hash uint64)) error {
-	for batch := range slices.Chunk(rows, contentBatch) {
-		if err := hashBatch(ctx, seg, batch, visit); err != nil {
-			return err
-		}
+	if len(rows) == 0 {
+		return nil
 	}
-	return nil
-}
-
-func hashBatch(ctx context.Context, seg Segment, rows []uint32, visit func(row uint32, hash uint64)) error {
 	resources, err := seg.Table(ctx, ScopeResource)
 	if err != nil {
 		return err

@@ -146,6 +146,39 @@ func TestNothingIsLost(t *testing.T) {
 	}
 }
 
+// The spans of a long trace are assembled in several batches, and a parent may be in another than its child.
+func TestALongTraceIsWhole(t *testing.T) {
+	g, id, want := newGen(1), trace.ID{7}, facts{}
+	request := g.request(2000)
+	var ids [][]byte
+	for _, rs := range request.ResourceSpans {
+		for _, ss := range rs.ScopeSpans {
+			for _, s := range ss.Spans {
+				ids = append(ids, s.SpanId)
+				s.TraceId, s.ParentSpanId = id[:], ids[g.IntN(len(ids))]
+				for range 5 {
+					s.Attributes = append(s.Attributes, g.attrs(40, 0)...)
+				}
+			}
+		}
+	}
+	otlp, err := proto.Marshal(request)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want.add(t, otlp)
+	head := headOf(t, [][]byte{otlp})
+	inBlock, err := sealed(t, t.TempDir(), head.cols, block.WriterOptions{}).Find(t.Context(), id)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, found := range [][]byte{traceOf(t, head, id), inBlock} {
+		got := facts{}
+		got.add(t, found)
+		want.compare(t, got)
+	}
+}
+
 // sealed writes the columns as a block and opens it.
 func sealed(t testing.TB, dir string, cols *block.Columns, o block.WriterOptions) *block.Block {
 	t.Helper()

@@ -3,6 +3,7 @@ package trace
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 )
 
 // Builder merges the spans of several sources into one TracesData message. It groups
@@ -136,6 +137,9 @@ func (b *Builder) Reset() { *b = Builder{key: b.key[:0]} }
 // Append appends the TracesData message. Groups are in the order of their selection,
 // spans in the order of their addition. Empty groups are omitted.
 func (b *Builder) Append(dst []byte) []byte {
+	if b.Spans() > 0 {
+		dst = slices.Grow(dst, b.bytes)
+	}
 	for i := range b.resources {
 		r := &b.resources[i]
 		n := 0
