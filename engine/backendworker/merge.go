@@ -148,6 +148,17 @@ func (w *Worker) replace(ctx context.Context, job compactor.Job, owned func() bo
 	return m, w.scan(ctx, job.Tenant)
 }
 
+// postpone keeps some inputs of a job out of merges for as long again as they exist. They are then tried with each
+// other, and those that never fit cost only a few attempts in their life. The caller holds mu.
+func (w *Worker) postpone(job compactor.Job, ids []block.ID) {
+	now := w.cfg.Now()
+	for _, m := range job.Inputs {
+		if slices.Contains(ids, m.ID) {
+			w.unreadable[m.ID] = now.Add(max(now.Sub(m.Created), minBackoff))
+		}
+	}
+}
+
 // finish updates metrics and state after a job.
 func (w *Worker) finish(ctx context.Context, job compactor.Job, m *block.Meta, err error, took time.Duration) {
 	w.mu.Lock()
@@ -172,6 +183,13 @@ func (w *Worker) finish(ctx context.Context, job compactor.Job, m *block.Meta, e
 	}
 	w.m.jobs.WithLabelValues("failed").Inc()
 	w.m.errors.Inc()
+	var tooLarge *block.TraceSizeError
+	if errors.As(err, &tooLarge) {
+		w.postpone(job, tooLarge.Blocks)
+		log.Warn("a trace is too large to merge at once, merging without some of its blocks", "err", err,
+			"blocks", len(tooLarge.Blocks), "hint", "set max_bytes_per_trace, or give the backend worker more memory")
+		return
+	}
 	var damage *block.CorruptError
 	if errors.As(err, &damage) {
 		w.unreadable[damage.Block] = w.cfg.Now().Add(maxBackoff)

@@ -85,7 +85,7 @@ type Worker struct {
 	blocks     map[string]*catalog.TenantBlocks
 	running    map[uint32]bool        // hashes of jobs in progress
 	failed     map[uint32]*failedJob  // jobs that failed, by hash
-	unreadable map[block.ID]time.Time // blocks that a merge could not read, until they are tried again
+	unreadable map[block.ID]time.Time // blocks that a merge could not read or hold, until they are tried again
 	last       string                 // tenant of the last merge
 	scanned    chan struct{}          // closed and replaced after each scan
 

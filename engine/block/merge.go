@@ -34,6 +34,8 @@ type MergeOptions struct {
 	StripeRows int
 	// StripeBytes replaces the constant of that name; 0 means the constant.
 	StripeBytes int64
+	// TraceMemory limits the bytes that one trace may take, see [TraceSizeError]; 0 is unlimited.
+	TraceMemory int64
 }
 
 // Merge merges blocks of one tenant into a block in the new local folder dir. On

@@ -37,6 +37,9 @@ func (m *merger) plan() (int, error) {
 				}
 			}
 		}
+		if err := m.checkSize(&j); err != nil {
+			return 0, err
+		}
 		size := j.bytes()
 		bytes, m.rowBytes = bytes+size, append(m.rowBytes, size/int64(j.n))
 		f.traces = append(f.traces, traceInfo{id: id, row: uint32(rows), n: uint32(j.n), copied: true})

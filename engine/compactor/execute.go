@@ -51,7 +51,11 @@ func Merge(ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir s
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, w.Close()) }()
-	options := block.MergeOptions{Tenant: tenantID, ID: id, StripeBytes: stripeBytes(debug.SetMemoryLimit(-1))}
+	limit := debug.SetMemoryLimit(-1)
+	options := block.MergeOptions{Tenant: tenantID, ID: id, StripeBytes: stripeBytes(limit)}
+	if len(inputs) > 1 { // the conversion of one block has no smaller alternative
+		options.TraceMemory = limit / 2
+	}
 	m, err = w.Merge(ctx, filepath.Join(dir, tenantID, id), inputs, options)
 	if err != nil {
 		return nil, err

@@ -56,7 +56,7 @@ type Config struct {
 	KeepConverted bool
 	// KeepExpiredTempo exempts blocks that Tempo wrote from Retention. Those beyond it are not converted.
 	KeepExpiredTempo bool
-	// Exclude lists blocks that must not be merged because they cannot be read.
+	// Exclude lists blocks that must not be merged, because they cannot be read or do not fit into memory.
 	Exclude map[block.ID]bool
 }
 
