@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -157,6 +158,30 @@ func (d division) check(t *testing.T) {
 		if tr := sum.Traces[0]; tr.Sets[0].Matched != want || tr.Services[0].Spans != want {
 			t.Errorf("two jobs %s match %d of %d spans, want %d", name, tr.Sets[0].Matched, tr.Services[0].Spans, want)
 		}
+	}
+}
+
+// A server span without a parent is a root only if no client has its ID. The client lies in another head here, and
+// the trace is crowded, so that the comparison of the heads does not see equal IDs.
+func TestAServerFindsItsClientInACrowdedTrace(t *testing.T) {
+	call := func(kind trace.SpanKind, start uint64) []byte {
+		var b trace.Builder
+		b.AddSpan(&trace.Span{TraceID: trace.ID{1}, SpanID: trace.SpanID{2}, Kind: kind, Start: start, End: 2e9})
+		return b.Append(nil)
+	}
+	client := headOf(t, append(crowd(100, 1), call(trace.SpanKindClient, 1e9)))
+	server := headOf(t, [][]byte{call(trace.SpanKindServer, 1e9+5)})
+	req := metrics.Request{Query: "{ nestedSetParent < 0 } | count_over_time()", Start: 1, End: 4e9, Step: 4e9}
+	r, err := metrics.Run(t.Context(), []columnar.Source{one{client}, one{server}}, req)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := 0.0
+	for _, n := range r.Functions[0].Series[0].Counts {
+		got += n
+	}
+	if got != 101 {
+		t.Errorf("got %v roots, want 101: the crowd and the client", got)
 	}
 }
 
