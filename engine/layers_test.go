@@ -40,7 +40,7 @@ var layers = map[string]string{
 	"engine/internal/pause":         "internal/clock",
 	"engine/query/budget":           "", // memory of queries
 	"engine/query/eval":             "engine/trace engine/traceql engine/columnar engine/query/budget",
-	"engine/query/dedup":            evaluation + " engine/query/internal/planner",
+	"engine/query/dedup":            evaluation + " engine/query/internal/planner engine/internal/traces/namesakes",
 	"engine/query/search":           "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
 	"engine/query/metrics":          "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
 	"engine/query/tags":             "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
@@ -78,7 +78,7 @@ var layers = map[string]string{
 	"engine/bucket/gcs":          "engine/bucket engine/bucket/rest",
 	"engine/bucket/azure":        "engine/internal/cloud/azureauth engine/bucket engine/bucket/rest engine/secret engine/internal/reads/bucketio",
 	"engine/bucket/buckettest":   "engine/bucket",
-	"engine/block":               "engine/internal/traces/groupset engine/panics engine/trace engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable engine/internal/reads/readplan engine/internal/reads/rangecache engine/internal/reads/readahead",
+	"engine/block":               blockImports,
 	"engine/block/parquet":       "", // Parquet pages and footers, no spans
 	"engine/recent":              "engine/internal/traces/groupset engine/metric engine/trace engine/tenant engine/columnar engine/wal engine/block engine/block/parquet engine/bucket engine/bucket/local engine/durable",
 	"engine/traceindex":          "engine/bucket engine/trace", // which blocks may contain a trace
@@ -92,6 +92,8 @@ var layers = map[string]string{
 	"engine/internal/blocks/sharedbucket": "engine/bucket engine/block",
 	"engine/internal/blocks/migration":    "engine/bucket engine/block engine/catalog engine/compactor engine/internal/blocks/sharedbucket",
 	"engine/tempoblock/tempotest":         "engine/trace engine/bucket engine/block",
+
+	"engine/internal/traces/namesakes": "engine/columnar engine/trace", // many spans with one ID
 
 	"engine/internal/traces/groupset":    "engine/trace",                                // distinct resources
 	"engine/internal/reads/querycost":    "",                                            // requests of one query
@@ -211,6 +213,10 @@ const (
 	// anywhere lists small packages that know nothing of spans or rings, which every package may import.
 	anywhere = " engine/gap engine/internal/checksum engine/internal/reads/lru internal/backoff engine/internal/pause" +
 		" internal/httpserve internal/grpcserve"
+
+	blockImports = "engine/internal/traces/groupset engine/panics engine/trace engine/internal/traces/namesakes" +
+		" engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable" +
+		" engine/internal/reads/readplan engine/internal/reads/rangecache engine/internal/reads/readahead"
 
 	evaluation = "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval" +
 		" engine/internal/reads/readplan"
