@@ -115,7 +115,7 @@ type Reconciler struct {
 //  2. gained is empty if copied == changes: no range is forgotten before its spans are copied.
 //  3. Nothing is known before the first comparison: if verified is 0, so are synced and complete, and missing is empty.
 //  4. Each time in missing is at most verified + settle: verified steps back before spans that have not settled, which
-//     only compares them again. A restart of the other replica with an earlier clock empties missing and counts as a
+//     only compares them again. A restart of the other replica with an earlier clock sets them to 0 and counts as a
 //     change. Between exchanges, lacking implies that missing is not empty.
 //  5. synced is not in the future, and complete is at most synced + settle. It may exceed synced, because a periodic
 //     exchange leaves out the last moments and so sets synced back.
@@ -376,7 +376,9 @@ func (r *Reconciler) noteRestart(l *link, started int64) {
 	defer r.mu.Unlock()
 	l.gained, l.verified = r.owned, 0
 	l.changes++
-	clear(l.missing)
+	for id := range l.missing {
+		l.missing[id] = 0
+	}
 }
 
 // noteLoss notes since when another replica has kept its spans, by its clock. One that joins with an empty disk has lost none.
