@@ -148,8 +148,8 @@ func (w *Worker) replace(ctx context.Context, job compactor.Job, owned func() bo
 	return m, w.scan(ctx, job.Tenant)
 }
 
-// postpone keeps some inputs of a job out of merges for as long again as they exist. They are then tried with each
-// other, and those that never fit cost only a few attempts in their life. The caller holds mu.
+// postpone keeps some inputs of a job out of merges until they are twice as old. They are then tried with each other,
+// and a block that never fits is tried only a few times before it expires. The caller holds mu.
 func (w *Worker) postpone(job compactor.Job, ids []block.ID) {
 	now := w.cfg.Now()
 	for _, m := range job.Inputs {

@@ -17,7 +17,7 @@ type assembler struct {
 	scope    []uint32
 }
 
-// An assembled span takes about ten times its encoded size, so many rows are assembled in batches. Otherwise a few
+// An assembled span takes several times its encoded size, so many rows are assembled in batches. Otherwise a few
 // lookups of a long trace would take more memory than the process has, before their budget sees the first span.
 const (
 	assemblyBytes = 8 << 20
