@@ -102,14 +102,15 @@ func (s *Store) isOutdated(arrival int64, upload time.Time) bool {
 
 // HasOutdated reports whether [ErrOutdated] applies to spans of a tenant.
 func (s *Store) HasOutdated(tenantID string) bool {
-	return slices.ContainsFunc(s.segmentsSince(tenantID, time.Unix(0, 0)), func(a arrived) bool { return a.outdated })
+	return slices.ContainsFunc(s.arrivedSince(tenantID, time.Unix(0, 0)), func(a arrived) bool { return a.outdated })
 }
 
 // arrived is a segment with the first row that may have arrived since a time.
 type arrived struct {
 	columnar.Segment
 	first    int
-	outdated bool // see [ErrOutdated]
+	outdated bool        // see [ErrOutdated]
+	block    *localBlock // in place of Segment, until it is opened
 }
 
 // rows returns how many rows may have arrived since then.
@@ -117,7 +118,21 @@ func (a arrived) rows() int { return a.Info().Rows - a.first }
 
 // segmentsSince lists the segments that may hold spans which arrived since a time and are not yet read from the bucket, the
 // newest first.
-func (s *Store) segmentsSince(tenantID string, since time.Time) []arrived {
+func (s *Store) segmentsSince(tenantID string, since time.Time) (out []arrived) {
+	for _, a := range s.arrivedSince(tenantID, since) {
+		if a.block == nil {
+			out = append(out, a)
+			continue
+		}
+		for _, seg := range s.openBlock(a.block).Segments() {
+			out = append(out, arrived{Segment: seg, outdated: a.outdated})
+		}
+	}
+	return out
+}
+
+// arrivedSince is segmentsSince without opening blocks.
+func (s *Store) arrivedSince(tenantID string, since time.Time) []arrived {
 	s.mu.Lock()
 	t := s.tenants[tenantID]
 	s.mu.Unlock()
@@ -128,8 +143,11 @@ func (s *Store) segmentsSince(tenantID string, since time.Time) []arrived {
 	defer t.mu.Unlock()
 	var out []arrived
 	now := s.cfg.Now()
+	ofHead := func(seg *segment, h *head) arrived {
+		return arrived{Segment: seg, first: h.rowsSince(since.UnixNano()), outdated: s.isOutdated(h.oldest, now)}
+	}
 	if t.head.rows > 0 {
-		out = append(out, arrived{t.headSnapshot(), t.head.rowsSince(since.UnixNano()), s.isOutdated(t.head.oldest, now)})
+		out = append(out, ofHead(t.headSnapshot(), t.head))
 	}
 	for i := len(t.cuts) - 1; i >= 0; i-- {
 		c := t.cuts[i]
@@ -137,7 +155,7 @@ func (s *Store) segmentsSince(tenantID string, since time.Time) []arrived {
 			continue
 		}
 		c.shared = true
-		out = append(out, arrived{c.seg, c.head.rowsSince(since.UnixNano()), s.isOutdated(c.head.oldest, now)})
+		out = append(out, ofHead(c.seg, c.head))
 	}
 	visible := now.Add(-min(visibleAfter, s.cfg.KeepLocal))
 	for i := len(t.blocks) - 1; i >= 0; i-- {
@@ -146,9 +164,7 @@ func (s *Store) segmentsSince(tenantID string, since time.Time) []arrived {
 			continue
 		}
 		outdated := s.isOutdated(cmp.Or(b.meta.Received, b.meta.Created).UnixNano(), cmp.Or(b.uploaded, now))
-		for _, seg := range b.open.Segments() {
-			out = append(out, arrived{seg, 0, outdated})
-		}
+		out = append(out, arrived{block: b, outdated: outdated})
 	}
 	return out
 }

@@ -23,7 +23,7 @@ func (s *Store) Holds(ctx context.Context, tenantID string, ids []trace.ID) (hel
 		return ids, nil
 	}
 	// In this order, a block that is hidden between the two calls is found twice instead of never.
-	for _, source := range append(s.Sources(tenantID, nil), s.hiddenBlocks(tenantID)...) {
+	for _, source := range s.openBlocks(s.Sources(tenantID, nil), s.hiddenBlocks(tenantID)) {
 		for _, segment := range source.Segments() {
 			err := columnar.EachTrace(ctx, segment, ids, func(id trace.ID, _ []uint32) { held = append(held, id) })
 			if err != nil {
@@ -36,7 +36,7 @@ func (s *Store) Holds(ctx context.Context, tenantID string, ids []trace.ID) (hel
 }
 
 // hiddenBlocks returns the blocks that queries no longer read, but that are still in the folder.
-func (s *Store) hiddenBlocks(tenantID string) (out []columnar.Source) {
+func (s *Store) hiddenBlocks(tenantID string) (out []*localBlock) {
 	s.mu.Lock()
 	t := s.tenants[tenantID]
 	s.mu.Unlock()
@@ -47,7 +47,7 @@ func (s *Store) hiddenBlocks(tenantID string) (out []columnar.Source) {
 	defer t.mu.Unlock()
 	for _, b := range t.blocks {
 		if !b.hidden.IsZero() {
-			out = append(out, b.open)
+			out = append(out, b)
 		}
 	}
 	return out

@@ -153,7 +153,7 @@ func (s *Store) loadBlock(tenantID, name string, done map[block.ID]*localBlock) 
 		s.setAside.add(dir+damagedSuffix, tenantID)
 		return nil
 	}
-	lb := newLocalBlock(b, b.Meta().Created.UnixNano())
+	lb := s.newLocalBlock(b, b.Meta().Created.UnixNano())
 	if st, err := os.Stat(filepath.Join(dir, uploadedName)); err == nil {
 		lb.uploaded, lb.toUpload = st.ModTime(), nil
 	}

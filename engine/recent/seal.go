@@ -147,17 +147,9 @@ func (s *Store) seal(tenantID string, c *cutHead) (*localBlock, error) {
 		return nil, err
 	}
 	s.m.sealed.Inc()
-	b := newLocalBlock(open, c.head.latest)
+	b := s.newLocalBlock(open, c.head.latest)
 	b.after = c.after
 	return b, nil
-}
-
-// newLocalBlock takes over a block that nothing else uses yet.
-func newLocalBlock(open *block.Block, newest int64) *localBlock {
-	b := &localBlock{meta: open.Meta(), manyKeys: manyKeys(open.Meta()), open: open, newest: newest}
-	b.toUpload = new(*b.meta)
-	b.meta.Fields = nil
-	return b
 }
 
 // replaceCut replaces a cut with its block.

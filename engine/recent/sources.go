@@ -20,17 +20,22 @@ func (s *headSource) Segments() []columnar.Segment { return s.list }
 // Sources returns all recent spans of a tenant as they are now: its head, cuts, and
 // local blocks except those that excluded names. Sources never change and need no
 // closing. For a moment two of them may have the same span, when a cut has held
-// back its trace.
+// back its trace. A block that can no longer be read is a [*columnar.Unopened].
 func (s *Store) Sources(tenantID string, excluded func(block.ID) bool) []columnar.Source {
+	return s.openBlocks(s.headsAndBlocks(tenantID, excluded))
+}
+
+func (s *Store) headsAndBlocks(
+	tenantID string, excluded func(block.ID) bool,
+) (out []columnar.Source, blocks []*localBlock) {
 	s.mu.Lock()
 	t := s.tenants[tenantID]
 	s.mu.Unlock()
 	if t == nil {
-		return nil
+		return nil, nil
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	var out []columnar.Source
 	if t.head.rows > 0 && (s.cfg.BlockID == nil || excluded == nil || !excluded(s.cfg.BlockID(tenantID))) {
 		out = append(out, &headSource{"recent spans", []columnar.Segment{t.headSnapshot()}})
 	}
@@ -43,10 +48,10 @@ func (s *Store) Sources(tenantID string, excluded func(block.ID) bool) []columna
 	}
 	for _, b := range t.blocks {
 		if b.hidden.IsZero() && (excluded == nil || !excluded(b.meta.ID)) {
-			out = append(out, b.open)
+			blocks = append(blocks, b)
 		}
 	}
-	return out
+	return out, blocks
 }
 
 // headSnapshot returns the head as it is now, and the same segment while nothing

@@ -193,18 +193,6 @@ type cutHead struct {
 	partOf block.ID // see [partName]
 }
 
-// localBlock is a finished block in the store's folder.
-type localBlock struct {
-	meta     *block.Meta // without Fields, which open has too, and which take a megabyte if the spans have many keys
-	toUpload *block.Meta // with them; nil after the upload
-	manyKeys bool
-	open     *block.Block
-	after    uint64
-	newest   int64 // arrival of a span, Unix ns; not before the last one's
-	uploaded time.Time
-	hidden   time.Time // left out of queries since then
-}
-
 // Open opens the folder and replays the log, so that every acknowledged span can be
 // queried. Heads become blocks only while [Store.Run] runs.
 func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Store, error) {

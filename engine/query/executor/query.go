@@ -50,7 +50,19 @@ type Query struct {
 // NewQuery returns the handle of a request, with the sources that are open already, such as recent data. If the request
 // names deletions, blocks must be a [DeletionSource].
 func NewQuery(req *query.Request, blocks BlockOpener, open []columnar.Source) *Query {
-	return &Query{req: req, blocks: blocks, sources: slices.Clip(open)}
+	q := &Query{req: req, blocks: blocks}
+	for _, source := range open {
+		if u, ok := source.(*columnar.Unopened); ok {
+			q.addUnopened(u.ID, u.Err)
+		} else {
+			q.sources = append(q.sources, source)
+		}
+	}
+	return q
+}
+
+func (q *Query) addUnopened(id string, err error) {
+	q.gaps, q.errs = append(q.gaps, gap.FromError(gap.Unreadable, "block "+id, err)), append(q.errs, err)
 }
 
 // concurrentOpens is the number of blocks that a request opens at once. Each takes two requests to the bucket.
@@ -69,8 +81,7 @@ func (q *Query) openWith(ctx context.Context, ids []string, use dedup.Use, field
 	})
 	for i, err := range errs {
 		if err != nil {
-			q.gaps = append(q.gaps, gap.FromError(gap.Unreadable, "block "+ids[i], err))
-			q.errs = append(q.errs, err)
+			q.addUnopened(ids[i], err)
 			continue
 		}
 		q.sources = append(q.sources, dedup.WithUse(blocks[i], use))

@@ -1,0 +1,64 @@
+package recent
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/executor"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// closedBlock returns a store whose only block, with three spans of tenant a, was closed for lack of use.
+func closedBlock(t *testing.T) (s *Store, dir string) {
+	t.Helper()
+	now := time.Unix(1_700_000_000, 0)
+	s = small(t, Config{Now: func() time.Time { return now }})
+	if err := errors.Join(s.Push(t.Context(), "a", spansWithKeys(0, 3, 1)), s.Flush(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	b := s.tenants["a"].blocks[0]
+	for _, wantOpen := range []bool{true, false} {
+		now = now.Add(openFor / 2)
+		if s.uploadAndTidy(t.Context()); b.open != nil != wantOpen {
+			t.Fatalf("at %s: got open %v, want %v", now.Sub(b.used), b.open != nil, wantOpen)
+		}
+	}
+	return s, filepath.Join(s.blocksDir(), "a", b.meta.ID)
+}
+
+func TestAClosedBlockIsOpenedAgain(t *testing.T) {
+	s, _ := closedBlock(t)
+	keys, err := s.Keys(true).SpanKeys(t.Context(), "a", time.Unix(0, 0), nil, 0, 1)
+	if err != nil || len(keys) != 3 {
+		t.Errorf("got %d keys and the error %v, want 3", len(keys), err)
+	}
+	sources := s.Sources("a", nil)
+	if info := sources[0].Segments()[0].Info(); len(sources) != 1 || info.Rows != 3 || len(info.Fields) == 0 {
+		t.Errorf("got %d sources, the first with %+v; want one with 3 rows and their keys", len(sources), info)
+	}
+}
+
+func TestAClosedBlockThatCannotBeOpenedIsAGap(t *testing.T) {
+	s, dir := closedBlock(t)
+	if err := os.Truncate(filepath.Join(dir, block.DataName), 10); err != nil {
+		t.Fatal(err)
+	}
+	r, err := executor.Run(t.Context(), &query.Request{Tenant: "a", TraceID: &trace.ID{1}}, s.Sources("a", nil), 1)
+	if err != nil || len(r.Gaps()) != 1 || !strings.Contains(r.Gaps()[0], filepath.Base(dir)) {
+		t.Errorf("got the response %+v and the error %v, want one gap that names the block", r, err)
+	}
+	if held, err := s.Holds(t.Context(), "a", []trace.ID{{0xff, 1}}); err == nil {
+		t.Errorf("got the held traces %v, want an error", held)
+	}
+	for _, byContent := range []bool{false, true} {
+		if keys, err := s.Keys(byContent).SpanKeys(t.Context(), "a", time.Unix(0, 0), nil, 0, 1); err == nil {
+			t.Errorf("by content %v: got the keys %v, want an error", byContent, keys)
+		}
+	}
+}
