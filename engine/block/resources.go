@@ -89,11 +89,11 @@ func (t *tables) services() ([]uint32, *parquet.Dict) {
 }
 
 // write writes resources.parquet, and sets its sizes and checksum in m.
-func (t *tables) write(path string, enc *parquet.Encoder, m *Meta) error {
+func (t *tables) write(path string, to *Writer, m *Meta) error {
 	var b bytes.Buffer
-	w := parquet.NewWriter(&b, enc)
+	w := parquet.NewWriter(&b, to.enc)
 	var err error
-	m.ResourcesRaw, err = t.encode(w, enc)
+	m.ResourcesRaw, err = t.encode(w, to.enc)
 	if err == nil {
 		_, err = w.Close()
 	}
@@ -102,7 +102,7 @@ func (t *tables) write(path string, enc *parquet.Encoder, m *Meta) error {
 	}
 	m.ResourcesBytes, m.ResourcesCRC = int64(b.Len()), checksum.Of(b.Bytes())
 	m.ServicesListed = m.hasManyResources() && !t.oddServices
-	return writeSynced(path, b.Bytes())
+	return to.writeFile(path, b.Bytes())
 }
 
 // tableGroupBytes ends a row group of resources.parquet, because its columns are encoded in memory.

@@ -35,6 +35,8 @@ type WriterOptions struct {
 	Blooms bool
 	// Clustered stores the columns that most queries read together across row groups.
 	Clustered bool
+	// Scratch is for blocks that are discarded after a crash. The writer does not wait for the disk then.
+	Scratch bool
 }
 
 // Writer writes blocks. It is not safe for concurrent use. It keeps a few tens of
@@ -129,19 +131,13 @@ func (o *output) addGroups(s *stripe, groups []Group) error {
 	return nil
 }
 
-// finish closes the files, writes meta.json last and makes everything durable.
+// finish closes the files, writes meta.json last and makes everything durable, unless it is scratch.
 func (o *output) finish(w *Writer, tables *tables, fields *FieldSet) (*Meta, error) {
 	tail, err := o.pq.Close()
 	if err == nil {
 		err = o.buf.Flush()
 	}
-	if err == nil {
-		err = o.data.Sync()
-	}
-	if err2 := o.data.Close(); err == nil {
-		err = err2
-	}
-	if err != nil {
+	if err = cmp.Or(err, w.closeFile(o.data)); err != nil {
 		return nil, fmt.Errorf("write %s: %w", DataName, err)
 	}
 	m := new(o.meta) // a pointer into o would keep its buffers for as long as the block is known
@@ -152,15 +148,18 @@ func (o *output) finish(w *Writer, tables *tables, fields *FieldSet) (*Meta, err
 	}
 	m.Fields, m.FieldsTruncated, m.ColumnKeysListed = fields.list(o.attrs), fields.truncated, fields.truncated
 	m.sumGroups()
-	if err = tables.write(filepath.Join(o.dir, ResourcesName), w.enc, m); err != nil {
+	if err = tables.write(filepath.Join(o.dir, ResourcesName), w, m); err != nil {
 		return nil, err
 	}
 	b, err := m.Encode()
 	if err != nil {
 		return nil, err
 	}
-	if err := writeSynced(filepath.Join(o.dir, MetaName), b); err != nil {
+	if err := w.writeFile(filepath.Join(o.dir, MetaName), b); err != nil {
 		return nil, err
+	}
+	if w.o.Scratch {
+		return m, nil
 	}
 	return m, durable.SyncDir(o.dir)
 }
@@ -190,22 +189,24 @@ func (m *Meta) sumGroups() {
 	m.Start, m.End = time.Unix(0, start).UTC(), time.Unix(0, end).UTC()
 }
 
-func writeSynced(path string, b []byte) error {
+func (w *Writer) writeFile(path string, b []byte) error {
 	f, err := durable.Create(path)
-	if err != nil {
-		return fmt.Errorf("write block: %w", err)
-	}
-	_, err = f.Write(b)
 	if err == nil {
-		err = f.Sync()
-	}
-	if err2 := f.Close(); err == nil {
-		err = err2
+		_, err = f.Write(b)
+		err = cmp.Or(err, w.closeFile(f))
 	}
 	if err != nil {
 		return fmt.Errorf("write block: %w", err)
 	}
 	return nil
+}
+
+// closeFile closes a file of a block, once it is durable if it has to be.
+func (w *Writer) closeFile(f *os.File) (err error) {
+	if !w.o.Scratch {
+		err = f.Sync()
+	}
+	return cmp.Or(err, f.Close())
 }
 
 // codeColumn returns the gathered column of codes. Values that rarely repeat are

@@ -29,7 +29,7 @@ func stripeBytes(memoryLimit int64) int64 {
 }
 
 // Merge writes the output of a job to the folder
-// dir/<tenant>/<id> and uploads nothing. It removes its copies of the inputs.
+// dir/<tenant>/<id> and uploads nothing. It removes its copies of the inputs. The output may not survive a crash.
 func Merge(ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir string) (m *block.Meta, err error) {
 	defer func() {
 		if err != nil {
@@ -89,7 +89,7 @@ func openInputs(ctx context.Context, b bucket.Bucket, tenantID string, metas []*
 }
 
 func newOutputWriter() (*block.Writer, error) {
-	return block.NewWriter(block.WriterOptions{Level: outputLevel, Blooms: true, Clustered: true})
+	return block.NewWriter(block.WriterOptions{Level: outputLevel, Blooms: true, Clustered: true, Scratch: true})
 }
 
 // Publish uploads the output of [Merge] from its folder. A job may be repeated on

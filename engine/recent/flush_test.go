@@ -13,6 +13,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/ringctl/ringctl/engine/block"
 )
 
@@ -104,6 +106,27 @@ func TestRunUploadsTenantsConcurrently(t *testing.T) {
 		s.uploadAndTidy(t.Context())
 		if took := time.Since(began); uploaded.Load() != 9 || took != 3*time.Minute {
 			t.Errorf("got %d uploads of a minute each in %s, want 9 in three turns", uploaded.Load(), took)
+		}
+	})
+}
+
+// The cuts of a backlog would otherwise fill the memory before their few bytes fill the store.
+func TestPushesWaitWhileTheCutsOfTheCallerPileUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := small(t, Config{BlockID: func(string) block.ID { return uuid.NewString() }})
+		for range maxWaitingCuts + 1 {
+			if err := errors.Join(s.Push(t.Context(), "a", spansWithKeys(0, 1, 1)), s.CutAll(t.Context())); err != nil {
+				t.Fatal(err)
+			}
+		}
+		done := make(chan error, 1)
+		go func() { done <- s.Push(t.Context(), "a", spansWithKeys(0, 1, 1)) }()
+		if synctest.Wait(); len(done) > 0 {
+			t.Fatalf("got the result %v, want the push to wait", <-done)
+		}
+		s.cutAndSeal(t.Context())
+		if err := <-done; err != nil {
+			t.Errorf("got %v, want the push to go on once the cuts are blocks", err)
 		}
 	})
 }

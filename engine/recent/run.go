@@ -43,10 +43,8 @@ func (s *Store) cutAndSeal(ctx context.Context) {
 			return
 		}
 		s.cutDue(ctx, tenants, mayExtend)
+		s.sealTogether(tenants)
 		for _, t := range tenants {
-			if err := s.sealAll(t); err != nil {
-				s.logFailure("seal", t.id, err)
-			}
 			now := s.cfg.Now().UnixNano()
 			t.releaseIdleMemory(now, s.liveSince())
 			if t.isUnused(now) {
@@ -57,6 +55,23 @@ func (s *Store) cutAndSeal(ctx context.Context) {
 	if err := s.releaseWriters(s.cfg.Now().UnixNano() - idleAfter); err != nil {
 		s.logFailure("release", "", err)
 	}
+}
+
+// sealTogether turns the cuts of some tenants into blocks. One after the other, their waits for the disk would add up.
+func (s *Store) sealTogether(tenants []*tenantState) {
+	var group errgroup.Group
+	group.SetLimit(s.cfg.FlushConcurrency)
+	for _, t := range tenants {
+		if t.hasCuts() {
+			group.Go(func() error {
+				if err := s.sealAll(t); err != nil {
+					s.logFailure("seal", t.id, err)
+				}
+				return nil
+			})
+		}
+	}
+	_ = group.Wait() // the errors are logged
 }
 
 // cutDue cuts those heads of some tenants that are full or old.

@@ -1,6 +1,7 @@
 package recent
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,7 +47,7 @@ func (p *writerPool) with(cfg *Config, f func(*block.Writer) error) (err error) 
 	}
 	p.mu.Unlock()
 	if w == nil {
-		if w, err = block.NewWriter(block.WriterOptions{Level: cfg.Level}); err != nil {
+		if w, err = block.NewWriter(block.WriterOptions{Level: cfg.Level, Scratch: cfg.isScratch()}); err != nil {
 			return fmt.Errorf("seal block: %w", err)
 		}
 	}
@@ -136,11 +137,10 @@ func (s *Store) seal(tenantID string, c *cutHead) (*localBlock, error) {
 	if err := os.Rename(tmp, final); err != nil {
 		return nil, fmt.Errorf("seal block: %w", err)
 	}
-	if err := durable.SyncDir(filepath.Dir(final)); err != nil {
-		return nil, err
-	}
-	if err := durable.SyncDir(s.blocksDir()); err != nil {
-		return nil, err
+	if !s.cfg.isScratch() {
+		if err := cmp.Or(durable.SyncDir(filepath.Dir(final)), durable.SyncDir(s.blocksDir())); err != nil {
+			return nil, err
+		}
 	}
 	open, err := block.Open(context.Background(), s.bucket, tenantID, c.id, block.OpenOptions{Meta: m, Cache: s.cache})
 	if err != nil {

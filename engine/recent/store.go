@@ -50,8 +50,8 @@ type Config struct {
 	// Upload copies a finished block to the bucket; nil keeps blocks here for good. It
 	// may be called again for the same block after an error or a crash.
 	Upload func(ctx context.Context, tenantID, dir string, m *block.Meta) error
-	// FlushConcurrency is the number of tenants that Flush works on, and that Run uploads, at once. Above 1, Upload is
-	// called concurrently for small blocks of different tenants. Default 1.
+	// FlushConcurrency is the number of tenants that Flush and Run work on at once. Above 1, Upload is called
+	// concurrently for small blocks of different tenants. Default 1.
 	FlushConcurrency int
 	// Tick is the period of all checks for age. Default 1s.
 	Tick time.Duration
@@ -68,6 +68,9 @@ type Config struct {
 	// The spans between two such calls are accepted even above TenantBytes and NodeBytes, so the caller must bound them.
 	BlockID func(tenantID string) block.ID
 }
+
+// isScratch reports whether the next start discards the folder, so that nothing needs to wait for the disk.
+func (c *Config) isScratch() bool { return c.BlockID != nil }
 
 func (c *Config) setDefaults() {
 	def := func(v *int64, d int64) {
@@ -450,14 +453,21 @@ func (s *Store) tryReserve(t *tenantState, n int64) *ExhaustedError {
 	return refused
 }
 
-func (t *tenantState) hasCuts() bool {
+func (t *tenantState) hasCuts() bool { return t.countCuts() > 0 }
+
+func (t *tenantState) countCuts() int {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return len(t.cuts) > 0
+	return len(t.cuts)
 }
 
+// maxWaitingCuts bounds the cuts of a tenant in a store that its caller cuts. A cut takes tens of kilobytes besides the
+// bytes of its spans, and a caller that reads a backlog cuts far faster than small blocks are sealed.
+const maxWaitingCuts = 2
+
 func (s *Store) reserveWithinLimits(t *tenantState, n int64) *ExhaustedError {
-	if have := t.unsealedBytes(); have > 0 && have+n > s.cfg.TenantBytes {
+	backlog := s.cfg.BlockID != nil && t.countCuts() > maxWaitingCuts
+	if have := t.unsealedBytes(); backlog || have > 0 && have+n > s.cfg.TenantBytes {
 		return &ExhaustedError{t.id, "tenant", have, s.cfg.TenantBytes, time.Second}
 	}
 	for {

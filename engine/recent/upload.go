@@ -79,7 +79,7 @@ func (s *Store) uploadAll(ctx context.Context, t *tenantState) error {
 		if err := s.upload(ctx, t.id, dir, b.toUpload); err != nil {
 			return fmt.Errorf("upload block %s: %w", b.meta.ID, err)
 		}
-		if err := markUploaded(dir); err != nil {
+		if err := s.markUploaded(dir); err != nil {
 			return err
 		}
 		t.mu.Lock()
@@ -110,7 +110,10 @@ func (b *localBlock) uploadedAt(t *tenantState) time.Time {
 	return b.uploaded
 }
 
-func markUploaded(dir string) error {
+func (s *Store) markUploaded(dir string) error {
+	if s.cfg.isScratch() {
+		return nil
+	}
 	f, err := durable.Create(filepath.Join(dir, uploadedName))
 	if err != nil {
 		return fmt.Errorf("record uploaded block: %w", err)

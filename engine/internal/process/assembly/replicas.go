@@ -116,7 +116,8 @@ func (e *Engine) partitionsUnused(store *recent.Store) bool {
 	return !slices.ContainsFunc(tenants, func(id string) bool { return e.writePath(id) != config.PathReplicated })
 }
 
-// flushConcurrency lets a shutdown upload the blocks of 1,000 tenants, with four requests of 100 ms each, in 13 s.
+// flushConcurrency lets a store upload the blocks of 1,000 tenants, with four requests of 100 ms each, in 13 s. That is
+// within the time of a shutdown, and of a section of the span log.
 const flushConcurrency = 32
 
 func (e *Engine) openStore(name string, c config.RecentConfig, among func() (replicas, copies int)) (*recent.Store, error) {
