@@ -14,24 +14,41 @@ import (
 // maxClockAhead is how far the clock of a worker may be ahead of that of the bucket.
 const maxClockAhead = 10 * time.Minute
 
+// clockCheck is a comparison of the worker's clock with that of the bucket.
+type clockCheck struct {
+	cycle time.Time // start of the cycle that made it
+	err   error
+}
+
+func (c clockCheck) passedIn(cycle time.Time) bool { return c.err == nil && c.cycle.Equal(cycle) }
+
+// lastCheck returns the last comparison. It waits for one in progress.
+func (w *Worker) lastCheck() clockCheck {
+	w.clockMu.Lock()
+	defer w.clockMu.Unlock()
+	return w.clock
+}
+
 // checkClock compares the start of a cycle with the time that the bucket has given to an index of that cycle. A worker
-// whose clock is ahead would delete blocks before their retention ends, so it deletes nothing while w.clockError is
-// set. Every jump of the clock makes the indexes due, so a comparison comes before the next removal.
-func (w *Worker) checkClock(ctx context.Context, tenantID string, began time.Time) {
-	if w.clockChecked.Equal(began) && w.clockError == nil {
+// whose clock is ahead would delete blocks before their retention ends, so it deletes nothing after a failed
+// comparison. Every jump of the clock makes the indexes due, so a comparison comes before the next removal.
+func (w *Worker) checkClock(ctx context.Context, t *ownedTenant, began time.Time) {
+	w.clockMu.Lock()
+	defer w.clockMu.Unlock()
+	if w.clock.passedIn(began) {
 		return
 	}
-	index, err := w.b.Stat(ctx, catalog.IndexName(tenantID))
-	w.clockChecked, w.clockError = began, nil
+	index, err := w.b.Stat(ctx, catalog.IndexName(t.id))
+	w.clock = clockCheck{cycle: began}
 	if err != nil {
-		delete(w.indexes, tenantID) // the next cycle compares again
-		w.clockError = fmt.Errorf("compare the clock with that of the bucket: %w", err)
+		t.index = nil // the next cycle compares again
+		w.clock.err = fmt.Errorf("compare the clock with that of the bucket: %w", err)
 		return
 	}
 	ahead := began.Sub(index.Modified)
 	w.clockAhead.Store(ahead > maxClockAhead)
 	if ahead > maxClockAhead {
-		w.clockError = fmt.Errorf("the clock of this worker is %s ahead of that of the bucket, so it deletes nothing; "+
+		w.clock.err = fmt.Errorf("the clock of this worker is %s ahead of that of the bucket, so it deletes nothing; "+
 			"correct the clock", ahead.Round(time.Minute))
 	}
 }
@@ -40,19 +57,20 @@ func (w *Worker) checkClock(ctx context.Context, tenantID string, began time.Tim
 // all queries without a notice. So a clock that is new or has jumped is checked first, with an index that lacks only
 // the blocks which had left it before.
 func (w *Worker) expired(
-	ctx context.Context, tenantID string, now time.Time, h *catalog.TenantBlocks, rules compactor.Config,
+	ctx context.Context, t *ownedTenant, now time.Time, h *catalog.TenantBlocks, rules compactor.Config,
 ) ([]*block.Meta, error) {
 	over := compactor.Expired(now, h.Metas(), rules)
-	before := slices.DeleteFunc(slices.Clone(over), func(m *block.Meta) bool { return w.unlisted[m.ID].IsZero() })
-	checked := w.clockError == nil && now.Round(0).Sub(w.clockChecked.Round(0)).Abs() <= maxClockAhead
+	before := slices.DeleteFunc(slices.Clone(over), func(m *block.Meta) bool { return t.unlisted[m.ID].IsZero() })
+	last := w.lastCheck()
+	checked := last.err == nil && now.Round(0).Sub(last.cycle.Round(0)).Abs() <= maxClockAhead
 	if checked || len(before) == len(over) {
 		return over, nil
 	}
-	if w.clockError == nil {
-		delete(w.indexes, tenantID) // makes the index due
+	if last.err == nil {
+		t.index = nil // makes the index due
 	}
-	err := w.writeIndex(ctx, tenantID, now, h, slices.Concat(before, compactor.Oversized(h.Metas(), rules)))
-	if err != nil || w.clockError != nil {
+	err := w.writeIndex(ctx, t, now, h, slices.Concat(before, compactor.Oversized(h.Metas(), rules)))
+	if err != nil || w.lastCheck().err != nil {
 		return before, err
 	}
 	return over, nil

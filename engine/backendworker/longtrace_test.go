@@ -45,8 +45,11 @@ func mergeInParts(t *testing.T) {
 			}
 		}
 	}
-	if got := testutil.ToFloat64(w.m.jobs.WithLabelValues("failed")); got > 12 {
-		t.Errorf("got %v refused merges in 48 hours, want ever longer pauses and at most 12", got)
+	if got := testutil.ToFloat64(w.m.jobs.WithLabelValues("postponed")); got == 0 || got > 12 {
+		t.Errorf("got %v postponed merges in 48 hours, want ever longer pauses and 1 to 12", got)
+	}
+	if got := testutil.ToFloat64(w.m.errors); got > 0 {
+		t.Errorf("got %v errors, want none", got)
 	}
 	reader, err := catalog.Open(b, catalog.Config{}, quiet, nil)
 	if err != nil {

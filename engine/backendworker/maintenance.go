@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -48,23 +47,12 @@ func (w *Worker) Maintain(ctx context.Context) error {
 	if err := w.scan(ctx, ""); err != nil {
 		return err
 	}
-	var errs []error
 	tenants := w.tenants()
-	for _, t := range tenants {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		if err := w.maintainTenant(ctx, t, now); err != nil {
-			errs = append(errs, fmt.Errorf("tenant %s: %w", t, err))
-		}
+	errs := []error{w.maintainAll(ctx, w.claim(tenants, now), now)}
+	if err := ctx.Err(); err != nil {
+		return err
 	}
-	errs = append(errs, w.renewIndexes(ctx, now))
-	for _, t := range w.scanner.Indexes() { // tenants without blocks
-		if !slices.Contains(tenants, t) && w.ownsIndex(t) && !w.listedBefore(now) {
-			errs = append(errs, catalog.RemoveIndex(ctx, w.b, t), w.removeTraceIndexes(ctx, t, nil, 0))
-			w.forget(t)
-		}
-	}
+	errs = append(errs, w.renewIndexes(ctx, now), w.removeEmptyTenants(ctx, tenants, now))
 	if w.cfg.Announced {
 		errs = append(errs, w.expireAnnouncements(ctx))
 	}
@@ -72,82 +60,62 @@ func (w *Worker) Maintain(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// ownsIndex reports whether this worker maintains a tenant.
-func (w *Worker) ownsIndex(tenantID string) bool {
-	return w.owner.Owns(compactor.Hash("build-tenant-index-0-" + tenantID))
-}
-
-func (w *Worker) forget(tenantID string) {
-	delete(w.exempt, tenantID)
-	delete(w.indexes, tenantID)
-	w.forgetTraces(tenantID)
-	w.m.builder.DeleteLabelValues(tenantID)
-	w.m.damaged.DeleteLabelValues(tenantID)
-	w.m.outstanding.DeleteLabelValues(tenantID)
-}
-
 // maintainTenant runs maintenance for one tenant.
-func (w *Worker) maintainTenant(ctx context.Context, tenantID string, now time.Time) error {
-	w.m.outstanding.WithLabelValues(tenantID).Set(w.outstanding(tenantID, now))
-	if !w.ownsIndex(tenantID) {
-		delete(w.indexes, tenantID)
-		w.forgetTraces(tenantID)
-		w.m.builder.WithLabelValues(tenantID).Set(0)
-		return nil
-	}
-	w.m.builder.WithLabelValues(tenantID).Set(1)
-	if w.indexes[tenantID] == nil && w.listedBefore(now) { // the previous owner may have deleted blocks
-		if err := w.scan(ctx, tenantID); err != nil {
+func (w *Worker) maintainTenant(ctx context.Context, t *ownedTenant, now time.Time) error {
+	if t.index == nil && w.listedBefore(now) { // the previous owner may have deleted blocks
+		if err := w.scan(ctx, t.id); err != nil {
 			return err
 		}
 	}
-	h := w.tenantBlocks(tenantID)
-	w.logDamaged(tenantID, h)
+	h := w.tenantBlocks(t.id)
+	w.logDamaged(t, h)
 	if h.ReadError != nil {
 		return h.ReadError // with a block missing, other blocks could seem visible
 	}
-	rules, _ := w.tenantConfig(tenantID)
-	w.logExempt(tenantID, now, h, rules)
-	over, err := w.expired(ctx, tenantID, now, h, rules)
+	rules, _ := w.tenantConfig(t.id)
+	w.logExempt(t, now, h, rules)
+	over, err := w.expired(ctx, t, now, h, rules)
 	if err != nil {
 		return err
 	}
 	oversized := slices.DeleteFunc(compactor.Oversized(h.Metas(), rules), func(m *block.Meta) bool { return slices.Contains(over, m) })
-	w.prepareRemoval(tenantID, now, over, oversized, rules)
-	if err := w.writeIndex(ctx, tenantID, now, h, slices.Concat(over, oversized)); err != nil {
+	w.prepareRemoval(t, now, over, oversized, rules)
+	if err := w.writeIndex(ctx, t, now, h, slices.Concat(over, oversized)); err != nil {
 		return err
 	}
-	if w.clockError != nil {
-		return w.clockError
+	if err := w.lastCheck().err; err != nil {
+		return err
 	}
-	w.forgetRelisted(h, slices.Concat(over, oversized))
+	t.forgetRelisted(h, slices.Concat(over, oversized))
 	if exceedsSizeLimit(h, rules) {
 		rules.Delay = w.readerDelay()
 	}
 	return errors.Join(
-		w.removeReplaced(ctx, tenantID, now, h, rules),
-		w.removeExpired(ctx, tenantID, now, h, over, rules),
-		w.removeOversized(ctx, tenantID, now, oversized),
-		w.removeCompacted(ctx, tenantID, now, h, rules),
-		w.removeAbandoned(ctx, tenantID, now, h, rules))
+		w.removeReplaced(ctx, t, now, h, rules),
+		w.removeExpired(ctx, t, now, h, over, rules),
+		w.removeOversized(ctx, t, now, oversized),
+		w.removeCompacted(ctx, t.id, now, h, rules),
+		w.removeAbandoned(ctx, t.id, now, h, rules))
 }
 
 // logDamaged logs damaged blocks, each once.
-func (w *Worker) logDamaged(tenantID string, h *catalog.TenantBlocks) {
-	w.m.damaged.WithLabelValues(tenantID).Set(float64(len(h.Damaged)))
+func (w *Worker) logDamaged(t *ownedTenant, h *catalog.TenantBlocks) {
+	w.m.damaged.WithLabelValues(t.id).Set(float64(len(h.Damaged)))
 	for _, d := range h.Damaged {
-		if !w.damaged[d.ID] {
-			w.log.Error("block is damaged", "tenant", tenantID, "block", d.ID, "err", d.Err)
+		if !t.damaged[d.ID] {
+			w.log.Error("block is damaged", "tenant", t.id, "block", d.ID, "err", d.Err)
 		}
-		w.damaged[d.ID] = true
+		t.damaged[d.ID] = true
 	}
 }
 
 // writeIndex writes the index if the blocks have changed, or if readers would soon
 // consider it stale and it is not left to renewIndexes.
-func (w *Worker) writeIndex(ctx context.Context, tenantID string, now time.Time, h *catalog.TenantBlocks, over []*block.Meta) error {
-	blocks := w.indexedBlocks(tenantID, h, over)
-	groups, err := w.traceGroups(ctx, tenantID)
+func (w *Worker) writeIndex(
+	ctx context.Context, t *ownedTenant, now time.Time, h *catalog.TenantBlocks, over []*block.Meta,
+) error {
+	blocks := w.indexedBlocks(t.id, h, over)
+	groups, err := w.traceGroups(ctx, t.id)
 	if err != nil {
 		return err
 	}
@@ -156,20 +124,20 @@ func (w *Worker) writeIndex(ctx context.Context, tenantID string, now time.Time,
 	for _, g := range groups {
 		traces, names = append(traces, catalog.NewTraceIndex(g.id, g.blocks, blocks)), append(names, g.id)
 	}
-	last := w.indexes[tenantID]
+	last := t.index
 	same := last != nil && slices.EqualFunc(last.blocks, blocks, sameBlock) && slices.Equal(last.traces, names)
 	if same && !last.mustRewrite && (!w.isDue(last.renewed, now) || w.mayRenew(last, now)) {
 		last.checked = now
 		return nil
 	}
-	if err := catalog.WriteIndex(ctx, w.b, tenantID, now, blocks, traces); err != nil {
-		w.m.indexErrors.WithLabelValues(tenantID).Inc()
+	if err := catalog.WriteIndex(ctx, w.b, t.id, now, blocks, traces); err != nil {
+		w.m.indexErrors.WithLabelValues(t.id).Inc()
 		return err
 	}
-	w.indexes[tenantID] = &writtenIndex{
+	t.index = &writtenIndex{
 		built: now, renewed: now, checked: now, blocks: blocks, traces: names, digest: catalog.IndexDigest(blocks, traces),
 	}
-	w.checkClock(ctx, tenantID, now)
+	w.checkClock(ctx, t, now)
 	return nil
 }
 
@@ -177,13 +145,15 @@ func (w *Worker) writeIndex(ctx context.Context, tenantID string, now time.Time,
 func sameBlock(a, b *block.Meta) bool { return a == b || a.ID == b.ID && a.DataBytes == b.DataBytes }
 
 // removeReplaced removes blocks that were replaced long enough ago.
-func (w *Worker) removeReplaced(ctx context.Context, tenantID string, now time.Time, h *catalog.TenantBlocks, rules compactor.Config) error {
+func (w *Worker) removeReplaced(
+	ctx context.Context, t *ownedTenant, now time.Time, h *catalog.TenantBlocks, rules compactor.Config,
+) error {
 	var errs []error
 	for _, list := range compactor.Replaced(now, h.Blocks, rules) {
 		for _, r := range list {
-			ok, err := w.verify(ctx, tenantID, r.By, h)
+			ok, err := w.verify(ctx, t, r.By, h)
 			if ok && err == nil {
-				err = w.remove(ctx, tenantID, r.ID, "replaced", "by", r.By)
+				err = w.remove(ctx, t.id, r.ID, "replaced", "by", r.By)
 			}
 			if err != nil {
 				errs = append(errs, err)
@@ -199,44 +169,46 @@ func (w *Worker) removeReplaced(ctx context.Context, tenantID string, now time.T
 // verify reports whether a merged block can be read, before the blocks that it
 // replaced are removed. If it cannot and its inputs still exist, verify removes it,
 // which makes the inputs visible again.
-func (w *Worker) verify(ctx context.Context, tenantID string, id block.ID, h *catalog.TenantBlocks) (bool, error) {
-	if w.verified[id] {
+func (w *Worker) verify(ctx context.Context, t *ownedTenant, id block.ID, h *catalog.TenantBlocks) (bool, error) {
+	if t.verified[id] {
 		return true, nil
 	}
-	_, err := block.Open(ctx, w.b, tenantID, id, block.OpenOptions{})
+	_, err := block.Open(ctx, w.b, t.id, id, block.OpenOptions{})
 	var damage *block.CorruptError
 	switch {
 	case err == nil:
-		w.verified[id] = true
+		t.verified[id] = true
 		return true, nil
 	case !errors.As(err, &damage) && !errors.Is(err, bucket.ErrNotFound):
 		return false, err
 	case !catalog.Replaceable(h.Metas(), id):
 		return false, fmt.Errorf("merged block is damaged and some of its inputs no longer exist; restore it from a backup: %w", err)
 	}
-	w.log.Error("merged block is damaged, using its inputs again", "tenant", tenantID, "block", id, "err", err)
-	return false, w.remove(ctx, tenantID, id, "damaged")
+	w.log.Error("merged block is damaged, using its inputs again", "tenant", t.id, "block", id, "err", err)
+	return false, w.remove(ctx, t.id, id, "damaged")
 }
 
 // removeExpired removes blocks that are older than the retention, once they have
 // been out of the index long enough. It also removes damaged blocks of that age.
-func (w *Worker) removeExpired(ctx context.Context, tenantID string, now time.Time, h *catalog.TenantBlocks, over []*block.Meta, rules compactor.Config) error {
+func (w *Worker) removeExpired(
+	ctx context.Context, t *ownedTenant, now time.Time, h *catalog.TenantBlocks, over []*block.Meta, rules compactor.Config,
+) error {
 	start := time.Now()
 	defer func() { w.m.retention.Observe(time.Since(start).Seconds()) }()
 	for _, m := range over {
-		if w.unlisted[m.ID].IsZero() {
-			w.unlisted[m.ID] = now
+		if t.unlisted[m.ID].IsZero() {
+			t.unlisted[m.ID] = now
 		}
-		if now.Sub(w.unlisted[m.ID]) < w.readerDelay() || !compactor.Removable(now, m, rules) {
+		if now.Sub(t.unlisted[m.ID]) < w.readerDelay() || !compactor.Removable(now, m, rules) {
 			continue
 		}
-		if err := w.remove(ctx, tenantID, m.ID, "retention", "end", m.End); err != nil {
+		if err := w.remove(ctx, t.id, m.ID, "retention", "end", m.End); err != nil {
 			return err
 		}
 	}
 	for _, d := range h.Damaged {
 		if rules.Retention > 0 && now.Sub(d.Modified) > rules.Retention+rules.Delay && !rules.Exempts(d.Meta) {
-			if err := w.remove(ctx, tenantID, d.ID, "retention", "damage", d.Err); err != nil {
+			if err := w.remove(ctx, t.id, d.ID, "retention", "damage", d.Err); err != nil {
 				return err
 			}
 		}
@@ -278,30 +250,4 @@ func (w *Worker) remove(ctx context.Context, tenantID string, id block.ID, why s
 	w.m.deleted.WithLabelValues(why).Inc()
 	w.log.Info("deleted block", append([]any{"tenant", tenantID, "block", id, "reason", why}, more...)...)
 	return nil
-}
-
-// prune drops the state of blocks that no longer exist.
-func (w *Worker) prune() {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	there := map[block.ID]bool{}
-	for _, h := range w.blocks {
-		for i := range h.Blocks {
-			there[h.Blocks[i].Meta.ID] = true
-		}
-		for _, d := range h.Damaged {
-			there[d.ID] = true
-		}
-	}
-	for _, known := range []map[block.ID]bool{w.verified, w.damaged} {
-		maps.DeleteFunc(known, func(id block.ID, _ bool) bool { return !there[id] })
-	}
-	maps.DeleteFunc(w.unreadable, func(id block.ID, _ time.Time) bool { return !there[id] })
-	maps.DeleteFunc(w.unlisted, func(id block.ID, _ time.Time) bool { return !there[id] })
-	now := w.cfg.Now()
-	for hash, b := range w.failed {
-		if now.Sub(b.until) > maxBackoff {
-			delete(w.failed, hash)
-		}
-	}
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/compactor"
@@ -20,20 +22,34 @@ const (
 	maxBackoff = time.Hour
 )
 
+// smallMerges is the number of small jobs that run beside the others. They mostly wait for a dozen round trips, and
+// many tenants make more of them than could run in turn.
+const smallMerges = 4
+
 // mergeLoop runs merges until ctx ends.
 func (w *Worker) mergeLoop(ctx context.Context) {
+	var small errgroup.Group
+	small.SetLimit(smallMerges)
 	for ctx.Err() == nil {
 		w.mu.Lock()
-		fresh := w.scanned
+		changed := w.changed
 		w.mu.Unlock()
-		if w.MergeOne(ctx) {
-			continue
-		}
-		select {
-		case <-ctx.Done():
-		case <-fresh:
+		switch job, ok := w.next(); {
+		case !ok:
+			select {
+			case <-ctx.Done():
+			case <-changed:
+			}
+		case job.IsSmall():
+			small.Go(func() error {
+				w.run(ctx, job)
+				return nil
+			})
+		default:
+			w.run(ctx, job)
 		}
 	}
+	_ = small.Wait() // run logs the errors
 }
 
 // MergeOne runs the next merge that this worker owns. It returns false if there is
@@ -43,13 +59,17 @@ func (w *Worker) MergeOne(ctx context.Context) bool {
 		return false
 	}
 	job, ok := w.next()
-	if !ok {
-		return false
+	if ok {
+		w.run(ctx, job)
 	}
+	return ok
+}
+
+// run runs a job that is reserved.
+func (w *Worker) run(ctx context.Context, job compactor.Job) {
 	start := time.Now()
 	m, err := w.merge(ctx, job)
 	w.finish(ctx, job, m, err, time.Since(start))
-	return true
 }
 
 // next selects a job, alternating between tenants, and reserves it.
@@ -165,6 +185,7 @@ func (w *Worker) finish(ctx context.Context, job compactor.Job, m *block.Meta, e
 	defer w.mu.Unlock()
 	hash := job.Hash()
 	delete(w.running, hash)
+	w.wakeMerges() // the next job of its window has the same hash
 	log := w.log.With("tenant", job.Tenant, "job", job.String())
 	if m != nil {
 		w.m.countMerge(&job, m)
@@ -181,15 +202,16 @@ func (w *Worker) finish(ctx context.Context, job compactor.Job, m *block.Meta, e
 	case ctx.Err() != nil:
 		return
 	}
-	w.m.jobs.WithLabelValues("failed").Inc()
-	w.m.errors.Inc()
 	var tooLarge *block.TraceSizeError
-	if errors.As(err, &tooLarge) {
+	if errors.As(err, &tooLarge) { // no failure: the spans stay readable, and the other blocks are merged
+		w.m.jobs.WithLabelValues("postponed").Inc()
 		w.postpone(job, tooLarge.Blocks)
 		log.Warn("a trace is too large to merge at once, merging without some of its blocks", "err", err,
 			"blocks", len(tooLarge.Blocks), "hint", "set max_bytes_per_trace, or give the backend worker more memory")
 		return
 	}
+	w.m.jobs.WithLabelValues("failed").Inc()
+	w.m.errors.Inc()
 	var damage *block.CorruptError
 	if errors.As(err, &damage) {
 		w.unreadable[damage.Block] = w.cfg.Now().Add(maxBackoff)

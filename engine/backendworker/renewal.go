@@ -26,9 +26,9 @@ func (w *Worker) isDue(written, now time.Time) bool {
 
 // prepareRemoval makes a cycle rewrite an old index if blocks that it leaves out will soon be removed. A reader that
 // knows no renewals would otherwise find these blocks by listing, and miss them in a query.
-func (w *Worker) prepareRemoval(tenantID string, now time.Time, over, oversized []*block.Meta, rules compactor.Config) {
+func (w *Worker) prepareRemoval(t *ownedTenant, now time.Time, over, oversized []*block.Meta, rules compactor.Config) {
 	soon := func(m *block.Meta) bool { return compactor.Removable(now.Add(w.readerDelay()), m, rules) }
-	if x := w.indexes[tenantID]; x != nil {
+	if x := t.index; x != nil {
 		x.mustRewrite = w.isDue(x.built, now) && (len(oversized) > 0 || slices.ContainsFunc(over, soon))
 	}
 }
@@ -36,15 +36,15 @@ func (w *Worker) prepareRemoval(tenantID string, now time.Time, over, oversized 
 // mayRenew reports whether a renewal may stand for rewriting an index that is due. The first index of a cycle is always
 // rewritten, because [Worker.checkClock] needs its time before anything is removed.
 func (w *Worker) mayRenew(x *writtenIndex, now time.Time) bool {
-	return len(w.indexes) > fewTenants && w.clockChecked.Equal(now) && w.clockError == nil &&
+	return len(w.owned) > fewTenants && w.lastCheck().passedIn(now) &&
 		now.Round(0).Sub(x.built.Round(0)).Abs() < rewriteAfter
 }
 
 // renewIndexes renews the indexes that this cycle has found unchanged, if any of them is due.
 func (w *Worker) renewIndexes(ctx context.Context, now time.Time) error {
 	digests, due := map[string]string{}, false
-	for tenantID, x := range w.indexes {
-		if x.checked.Equal(now) {
+	for tenantID, t := range w.owned {
+		if x := t.index; x != nil && x.checked.Equal(now) {
 			digests[tenantID], due = x.digest, due || w.isDue(x.renewed, now)
 		}
 	}
@@ -55,7 +55,7 @@ func (w *Worker) renewIndexes(ctx context.Context, now time.Time) error {
 		return err
 	}
 	for tenantID := range digests {
-		w.indexes[tenantID].renewed = now
+		w.owned[tenantID].index.renewed = now
 	}
 	return catalog.RemoveRenewals(ctx, w.b, now.Add(-rewriteAfter-w.cfg.Stale))
 }

@@ -20,15 +20,15 @@ func exceedsSizeLimit(h *catalog.TenantBlocks, rules compactor.Config) bool {
 }
 
 // removeOversized removes the blocks beyond the size limit, in order, once they have been out of the index long enough.
-func (w *Worker) removeOversized(ctx context.Context, tenantID string, now time.Time, oversized []*block.Meta) error {
+func (w *Worker) removeOversized(ctx context.Context, t *ownedTenant, now time.Time, oversized []*block.Meta) error {
 	for _, m := range oversized {
-		if w.unlisted[m.ID].IsZero() {
-			w.unlisted[m.ID] = now
+		if t.unlisted[m.ID].IsZero() {
+			t.unlisted[m.ID] = now
 		}
-		if now.Sub(w.unlisted[m.ID]) < w.readerDelay() {
+		if now.Sub(t.unlisted[m.ID]) < w.readerDelay() {
 			continue
 		}
-		if err := w.remove(ctx, tenantID, m.ID, "size", "end", m.End); err != nil {
+		if err := w.remove(ctx, t.id, m.ID, "size", "end", m.End); err != nil {
 			return err
 		}
 	}
@@ -36,10 +36,10 @@ func (w *Worker) removeOversized(ctx context.Context, tenantID string, now time.
 }
 
 // forgetRelisted restarts the delay of blocks that are in the index again, because a limit was raised or a merge made room.
-func (w *Worker) forgetRelisted(h *catalog.TenantBlocks, unlisted []*block.Meta) {
+func (t *ownedTenant) forgetRelisted(h *catalog.TenantBlocks, unlisted []*block.Meta) {
 	for _, b := range h.Blocks {
-		if _, waits := w.unlisted[b.Meta.ID]; waits && !slices.Contains(unlisted, b.Meta) {
-			delete(w.unlisted, b.Meta.ID)
+		if _, waits := t.unlisted[b.Meta.ID]; waits && !slices.Contains(unlisted, b.Meta) {
+			delete(t.unlisted, b.Meta.ID)
 		}
 	}
 }

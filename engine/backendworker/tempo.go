@@ -11,8 +11,8 @@ import (
 )
 
 // logExempt warns once a day about blocks of Tempo that are kept because no retention is configured.
-func (w *Worker) logExempt(tenantID string, now time.Time, h *catalog.TenantBlocks, rules compactor.Config) {
-	if rules.Retention <= 0 || now.Sub(w.exempt[tenantID]) < 24*time.Hour {
+func (w *Worker) logExempt(t *ownedTenant, now time.Time, h *catalog.TenantBlocks, rules compactor.Config) {
+	if rules.Retention <= 0 || now.Sub(t.exempt) < 24*time.Hour {
 		return
 	}
 	kept := 0
@@ -22,9 +22,9 @@ func (w *Worker) logExempt(tenantID string, now time.Time, h *catalog.TenantBloc
 		}
 	}
 	if kept > 0 {
-		w.exempt[tenantID] = now
+		t.exempt = now
 		w.log.Warn("keeping blocks of Tempo that are older than the default retention; set backend_worker.compaction.block_retention",
-			"tenant", tenantID, "blocks", kept, "default", rules.Retention)
+			"tenant", t.id, "blocks", kept, "default", rules.Retention)
 	}
 }
 

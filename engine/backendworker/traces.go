@@ -39,22 +39,27 @@ const (
 // traceGroups returns the trace indexes of a tenant, at first those that an earlier owner of the tenant has built.
 func (w *Worker) traceGroups(ctx context.Context, tenantID string) ([]traceGroup, error) {
 	w.tracesMu.Lock()
-	defer w.tracesMu.Unlock()
-	if groups, ok := w.traces[tenantID]; ok {
+	groups, ok := w.traces[tenantID]
+	w.tracesMu.Unlock()
+	if ok {
 		return groups, nil
 	}
 	x, err := catalog.ReadIndex(ctx, w.b, tenantID)
 	if err != nil && !errors.Is(err, bucket.ErrNotFound) && !errors.Is(err, catalog.ErrUnusable) {
 		return nil, err
 	}
-	groups := []traceGroup{} // also without a usable index: trace indexes are built anew then
+	groups = []traceGroup{} // also without a usable index: trace indexes are built anew then
 	if err == nil {
 		for i := range x.Traces {
 			groups = append(groups, traceGroup{x.Traces[i].ID, x.Indexed(&x.Traces[i])})
 		}
 	}
-	w.traces[tenantID] = groups
-	return groups, nil
+	w.tracesMu.Lock()
+	defer w.tracesMu.Unlock()
+	if _, ok := w.traces[tenantID]; !ok { // otherwise another caller was faster
+		w.traces[tenantID] = groups
+	}
+	return w.traces[tenantID], nil
 }
 
 func (w *Worker) forgetTraces(tenantID string) {

@@ -37,7 +37,7 @@ type Config struct {
 	// only removed after every reader had time to notice that it is no longer needed.
 	// Defaults as in package catalog.
 	Poll, Stale time.Duration
-	// Merges is the number of concurrent merges. Default 1.
+	// Merges is the number of concurrent merges, apart from a few small ones. Default 1.
 	Merges int
 	// Compaction configures all tenants.
 	Compaction compactor.Config
@@ -87,7 +87,7 @@ type Worker struct {
 	failed     map[uint32]*failedJob  // jobs that failed, by hash
 	unreadable map[block.ID]time.Time // blocks that a merge could not read or hold, until they are tried again
 	last       string                 // tenant of the last merge
-	scanned    chan struct{}          // closed and replaced after each scan
+	changed    chan struct{}          // closed and replaced after each scan and job
 
 	tracesMu sync.Mutex
 	traces   map[string][]traceGroup // by tenant, once its index was read
@@ -103,15 +103,10 @@ type Worker struct {
 	dirty map[string]map[block.ID]bool
 
 	clockAhead atomic.Bool // see checkClock
+	clockMu    sync.Mutex  // held during a comparison
+	clock      clockCheck
 
-	// The fields below belong to the maintenance loop.
-	clockChecked time.Time // start of the cycle with the last comparison
-	clockError   error     // its result
-	indexes      map[string]*writtenIndex
-	verified     map[block.ID]bool
-	damaged      map[block.ID]bool      // damaged blocks that were logged
-	unlisted     map[block.ID]time.Time // expired blocks, with the time they left the index
-	exempt       map[string]time.Time   // when the blocks of a tenant that outlive the retention were last logged
+	owned map[string]*ownedTenant // belongs to the maintenance loop
 }
 
 // failedJob delays the next attempt of a failed job.
@@ -125,9 +120,8 @@ func New(cfg Config, b bucket.Bucket, owner Owner, log *slog.Logger, reg prometh
 	cfg.setDefaults()
 	w := &Worker{cfg: cfg, b: b, owner: owner, log: log, blocks: map[string]*catalog.TenantBlocks{}, running: map[uint32]bool{},
 		failed: map[uint32]*failedJob{}, unreadable: map[block.ID]time.Time{},
-		scanned: make(chan struct{}), scanner: catalog.NewScanner(b),
-		indexes: map[string]*writtenIndex{}, traces: map[string][]traceGroup{}, verified: map[block.ID]bool{}, damaged: map[block.ID]bool{}, unlisted: map[block.ID]time.Time{},
-		exempt: map[string]time.Time{}, dirty: map[string]map[block.ID]bool{}}
+		changed: make(chan struct{}), scanner: catalog.NewScanner(b), owned: map[string]*ownedTenant{},
+		traces: map[string][]traceGroup{}, dirty: map[string]map[block.ID]bool{}}
 	w.id = uuid.NewString()
 	w.announcements = catalog.NewAnnouncements(w.scanner)
 	var err error
@@ -209,9 +203,14 @@ func (w *Worker) scan(ctx context.Context, tenantID string) error {
 	} else {
 		delete(w.blocks, tenantID)
 	}
-	close(w.scanned)
-	w.scanned = make(chan struct{})
+	w.wakeMerges()
 	return nil
+}
+
+// wakeMerges makes idle merge loops look for jobs again. The caller holds mu.
+func (w *Worker) wakeMerges() {
+	close(w.changed)
+	w.changed = make(chan struct{})
 }
 
 // tenants returns the tenants of the last scan, sorted.

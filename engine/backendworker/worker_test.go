@@ -135,10 +135,10 @@ func TestWorkersDivideJobs(t *testing.T) {
 		if err := w.Maintain(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if len(w.indexes) == 0 {
+		if len(w.owned) == 0 {
 			t.Fatal("a worker builds no index at all")
 		}
-		indexes += len(w.indexes)
+		indexes += len(w.owned)
 		for w.MergeOne(t.Context()) {
 			merges++
 		}

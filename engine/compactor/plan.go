@@ -277,8 +277,19 @@ func overlap(a, b *block.Meta) int64 {
 	return 1 + int64(9*float64(both)/float64(max(shorter, 1)))
 }
 
-// smallJob is the size of the inputs below which Config.SettleSmall applies.
+// smallJob is the size of the inputs below which a job is small.
 const smallJob = 1 << 20
+
+// IsSmall reports whether the job takes more requests than memory or CPU time. Config.SettleSmall applies to it.
+func (j *Job) IsSmall() bool {
+	bytes := int64(0)
+	for _, m := range j.Inputs {
+		if bytes += m.Bytes(); m.Format != "" {
+			return false
+		}
+	}
+	return bytes < smallJob
+}
 
 // ready reports whether the inputs are enough and need not wait for more.
 func ready(now time.Time, g group, inputs []*block.Meta, cfg *Config) bool {
@@ -286,11 +297,8 @@ func ready(now time.Time, g group, inputs []*block.Meta, cfg *Config) bool {
 	if len(inputs) < least || len(inputs) == cfg.MaxInputs {
 		return len(inputs) >= least
 	}
-	settle, bytes := cfg.Settle, int64(0)
-	for _, m := range inputs {
-		bytes += m.Bytes()
-	}
-	if bytes < smallJob && !g.tempo {
+	settle := cfg.Settle
+	if (&Job{Inputs: inputs}).IsSmall() {
 		settle = max(settle, cfg.SettleSmall)
 	}
 	return !slices.ContainsFunc(inputs, func(m *block.Meta) bool { return now.Sub(m.Created) < settle })

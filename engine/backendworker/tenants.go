@@ -1,0 +1,123 @@
+package backendworker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/catalog"
+	"github.com/ringctl/ringctl/engine/compactor"
+)
+
+// ownedTenant is what the maintenance remembers of a tenant while this worker owns it. A new owner starts without
+// it, which at most delays a removal.
+type ownedTenant struct {
+	id       string
+	index    *writtenIndex          // nil if it has to be written
+	verified map[block.ID]bool      // merged blocks that could be opened
+	damaged  map[block.ID]bool      // damaged blocks that were logged
+	unlisted map[block.ID]time.Time // expired blocks, with the time they left the index
+	exempt   time.Time              // when its blocks that outlive the retention were last logged
+}
+
+// ownsIndex reports whether this worker maintains a tenant.
+func (w *Worker) ownsIndex(tenantID string) bool {
+	return w.owner.Owns(compactor.Hash("build-tenant-index-0-" + tenantID))
+}
+
+// claim returns those of some tenants that this worker owns now, and forgets the others.
+func (w *Worker) claim(tenants []string, now time.Time) (owned []*ownedTenant) {
+	for _, id := range tenants {
+		w.m.outstanding.WithLabelValues(id).Set(w.outstanding(id, now))
+		if !w.ownsIndex(id) {
+			delete(w.owned, id)
+			w.forgetTraces(id)
+			w.m.builder.WithLabelValues(id).Set(0)
+			continue
+		}
+		w.m.builder.WithLabelValues(id).Set(1)
+		if w.owned[id] == nil {
+			w.owned[id] = &ownedTenant{
+				id: id, verified: map[block.ID]bool{}, damaged: map[block.ID]bool{}, unlisted: map[block.ID]time.Time{},
+			}
+		}
+		owned = append(owned, w.owned[id])
+	}
+	return owned
+}
+
+// concurrentTenants is the number of tenants that are maintained at once. An index takes one request and the removal
+// of a block five, so one at a time, a worker would fall behind with a few hundred active tenants.
+const concurrentTenants = 32
+
+// maintainAll maintains some tenants and returns the joined errors.
+func (w *Worker) maintainAll(ctx context.Context, tenants []*ownedTenant, now time.Time) error {
+	errs := make([]error, len(tenants))
+	var group errgroup.Group
+	group.SetLimit(concurrentTenants)
+	for i, t := range tenants {
+		maintain := func() error {
+			if err := w.maintainTenant(ctx, t, now); err != nil {
+				errs[i] = fmt.Errorf("tenant %s: %w", t.id, err)
+			}
+			return nil
+		}
+		if i == 0 { // its index lets the others be renewed instead of written, see mayRenew
+			_ = maintain()
+		} else if ctx.Err() == nil {
+			group.Go(maintain)
+		}
+	}
+	_ = group.Wait() // the errors are in errs
+	return errors.Join(errs...)
+}
+
+// removeEmptyTenants removes the indexes of the tenants that had no blocks in a listing of this cycle.
+func (w *Worker) removeEmptyTenants(ctx context.Context, withBlocks []string, now time.Time) error {
+	var errs []error
+	for _, id := range w.scanner.Indexes() {
+		if _, found := slices.BinarySearch(withBlocks, id); found || !w.ownsIndex(id) || w.listedBefore(now) {
+			continue
+		}
+		errs = append(errs, catalog.RemoveIndex(ctx, w.b, id), w.removeTraceIndexes(ctx, id, nil, 0))
+		delete(w.owned, id)
+		w.forgetTraces(id)
+		w.m.builder.DeleteLabelValues(id)
+		w.m.damaged.DeleteLabelValues(id)
+		w.m.outstanding.DeleteLabelValues(id)
+	}
+	return errors.Join(errs...)
+}
+
+// prune drops the state of blocks that no longer exist.
+func (w *Worker) prune() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	there := map[block.ID]bool{}
+	for _, h := range w.blocks {
+		for i := range h.Blocks {
+			there[h.Blocks[i].Meta.ID] = true
+		}
+		for _, d := range h.Damaged {
+			there[d.ID] = true
+		}
+	}
+	for _, t := range w.owned {
+		keepOnly(t.verified, there)
+		keepOnly(t.damaged, there)
+		keepOnly(t.unlisted, there)
+	}
+	keepOnly(w.unreadable, there)
+	now := w.cfg.Now()
+	maps.DeleteFunc(w.failed, func(_ uint32, b *failedJob) bool { return now.Sub(b.until) > maxBackoff })
+}
+
+func keepOnly[V any](of map[block.ID]V, keep map[block.ID]bool) {
+	maps.DeleteFunc(of, func(id block.ID, _ V) bool { return !keep[id] })
+}

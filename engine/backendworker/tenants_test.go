@@ -1,0 +1,73 @@
+package backendworker
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
+	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
+	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/internal/clock"
+)
+
+// slowWrites returns a worker for some tenants with blocks of one span. Each later write or deletion takes a second.
+func slowWrites(t *testing.T, tenants, blocks int, rules compactor.Config) (*Worker, *catalogtest.Bucket) {
+	t.Helper()
+	b, now := new(catalogtest.Bucket), time.Now()
+	for i := range tenants * blocks {
+		catalogtest.UploadBlock(t, b, fmt.Sprint("t", i%tenants), now, now, []catalogtest.Span{{Trace: 1, Number: 1 + i}})
+	}
+	b.Before = func(op, _ string) error {
+		if op == "put" || op == "delete" {
+			<-time.After(time.Second)
+		}
+		return nil
+	}
+	w, err := New(Config{Dir: t.TempDir(), Compaction: rules}, b, ownsAll{}, quiet, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return w, b
+}
+
+func TestTenantsAreMaintainedConcurrently(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, b := slowWrites(t, 20, 1, compactor.Config{Retention: time.Minute, Delay: time.Minute})
+		// The first tenant takes a turn alone. A block is three deletions.
+		for _, step := range []struct {
+			what string
+			want time.Duration
+		}{{"writing the indexes", 2 * 2 * time.Second}, {"removing the blocks", 2 * (2 + 3) * time.Second}} {
+			if err := clock.Sleep(t.Context(), time.Hour); err != nil {
+				t.Fatal(err)
+			}
+			began := time.Now()
+			if err := w.Maintain(t.Context()); err != nil || time.Since(began) > step.want {
+				t.Errorf("%s took %s with the error %v, want at most %s", step.what, time.Since(began), err, step.want)
+			}
+		}
+		if left := slices.DeleteFunc(b.Names(), func(name string) bool { return name[0] == '~' }); len(left) > 0 {
+			t.Errorf("got the objects %v, want no block", left)
+		}
+	})
+}
+
+// A merge is three writes. The jobs of one window take turns, and none waits for the next cycle.
+func TestSmallMergesRunConcurrently(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, _ := slowWrites(t, smallMerges, 4, compactor.Config{MaxInputs: 2, MinMerged: 2})
+		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+		defer cancel()
+		if err := w.Run(ctx); err != nil {
+			t.Fatal(err)
+		}
+		if got := testutil.ToFloat64(w.m.jobs.WithLabelValues("done")); got != 3*smallMerges {
+			t.Errorf("got %v merges in 10 s, want three in a row for each of %d tenants", got, smallMerges)
+		}
+	})
+}
