@@ -84,7 +84,12 @@ const sizeEntry = 320
 
 // put adds v and reports whether it did. It refuses values larger than an eighth of
 // the cache and keys that are present.
-func (c *Cache) put(k cacheKey, v any, size int64) bool { return c.putUpTo(k, v, size, c.limit/8) }
+func (c *Cache) put(k cacheKey, v any, size int64) bool {
+	return c.putUpTo(k, v, size, c.limit/largestShare)
+}
+
+// largestShare is the number of the largest values that fill a cache.
+const largestShare = 8
 
 // putUpTo is put with another limit for the size.
 func (c *Cache) putUpTo(k cacheKey, v any, size, most int64) bool {

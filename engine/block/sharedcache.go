@@ -8,6 +8,9 @@ func (c *Cache) Remember(block ID, group int, key string, value any, size int64)
 	c.put(cacheKey{block, group, cacheOtherFormat, key}, value, size+int64(len(key)))
 }
 
+// CanRemember returns false for a size that Remember never keeps.
+func (c *Cache) CanRemember(size int64) bool { return size <= c.limit/largestShare }
+
 // Recall returns the value that Remember kept, or nil.
 func (c *Cache) Recall(block ID, group int, key string) any {
 	return c.get(cacheKey{block, group, cacheOtherFormat, key})

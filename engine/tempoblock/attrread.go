@@ -22,7 +22,7 @@ type attrReader struct {
 	builders []*attrBuilder
 	byKey    map[string]uint32 // index in builders
 	found    []foundAttr       // by entry
-	known    []knownText       // by entry of the dictionary of the current leaf
+	stored   storedTexts       // of the current leaf
 }
 
 // foundAttr is an element of an attribute list with a selected key.
@@ -31,16 +31,11 @@ type foundAttr struct {
 	array, hasValue     bool
 }
 
-// knownText is the code that a stored string had when it was last used.
-type knownText struct {
-	builder *attrBuilder
-	code    uint32
-}
-
 // attrBuilder collects the values of one key.
 type attrBuilder struct {
 	key            string
 	texts          parquet.Interner
+	entries        []uint32 // see storedTexts
 	scalars, lists attrValues
 	named          columnar.Bitmap // rows with a value in a named leaf, which hides others; may be nil
 	last           uint32          // row+1 of the last element with this key; only the first of a span counts
@@ -74,6 +69,7 @@ func (s *segment) readAttrs(ctx context.Context, key attrKey, kind columnar.Type
 		if err != nil {
 			return nil, 0, err
 		}
+		r.stored.handOut(!s.b.cache.CanRemember(int64(len(r.stored.dict.Arena)))) // otherwise other reads may have it
 	}
 	for _, b := range r.builders {
 		dict := dictOf(&b.texts)
@@ -112,14 +108,7 @@ func (r *attrReader) add(b *attrBuilder, row uint32, inList bool, p *parquet.Nes
 	case !p.Coded:
 		b.add(row, inList, int64(b.texts.Code(p.Text(i))))
 	default:
-		if r.known == nil {
-			r.known = make([]knownText, p.Strings.Len())
-		}
-		k := &r.known[p.Codes[i]]
-		if k.builder != b {
-			*k = knownText{b, b.texts.Code(p.Text(i))}
-		}
-		b.add(row, inList, int64(k.code))
+		b.add(row, inList, r.stored.use(b, &p.Strings, p.Codes[i]))
 	}
 }
 
@@ -135,7 +124,7 @@ func (b *attrBuilder) add(row uint32, inList bool, value int64) {
 func (r *attrReader) readNamed(ctx context.Context, l *leaf) error {
 	b := r.builders[r.builder([]byte(l.key))]
 	earlier := b.named
-	b.named, r.known = columnar.NewBitmap(r.s.rows), nil
+	b.named = columnar.NewBitmap(r.s.rows)
 	copy(b.named, earlier)
 	return r.s.eachValue(ctx, l, depthSpan, r.s.rows, func(p *parquet.NestedPage, owners []uint32) error {
 		for i, span := range owners {
@@ -170,7 +159,6 @@ func (r *attrReader) readLists(ctx context.Context) error {
 	if r.kind == columnar.Other {
 		return r.findEmptyArrays(ctx)
 	}
-	r.known = nil
 	return r.eachFound(ctx, r.s.leaf(nodeSpan+valueLeaves[r.kind]), func(a *foundAttr, p *parquet.NestedPage, i int) {
 		if !a.hasValue {
 			r.add(r.builders[a.builder], a.row, a.array, p, i)

@@ -145,18 +145,32 @@ func (s *segment) excludes(ctx context.Context, key string, value []byte) bool {
 	return s.leaf(nodeSpan+"Attrs.ValueArray") == nil && (l == nil || s.lacks(ctx, l, value))
 }
 
+// maxFilter is the stored size up to which a dictionary is read just to rule out a string. A larger one, as with long
+// text, is most of its column and too large for caches. Reading the column once is cheaper then, and is remembered.
+const maxFilter = 4 << 20
+
+// isFilter reports whether the dictionary of a leaf is used to rule out strings.
+func (s *segment) isFilter(l *leaf) bool {
+	c := s.chunk(l)
+	return c.AllCoded() && c.Data-c.Start <= max(maxFilter, c.End-c.Data)
+}
+
 // lacks reports whether the dictionary of a leaf rules out a string.
 func (s *segment) lacks(ctx context.Context, l *leaf, value []byte) bool {
-	if !s.chunk(l).AllCoded() {
+	if !s.isFilter(l) {
 		return false
 	}
-	d, err := s.dictionary(ctx, l)
-	for i := 0; err == nil && i < d.Strings.Len(); i++ {
-		if string(d.Strings.Entry(i)) == string(value) {
-			return false
+	// A query asks several times, and the dictionary may not stay in the cache.
+	lacks, _ := decoded(s, dictName(l)+" lacks "+string(value), func() (bool, int, error) {
+		d, err := s.dictionary(ctx, l)
+		for i := 0; err == nil && i < d.Strings.Len(); i++ {
+			if string(d.Strings.Entry(i)) == string(value) {
+				return false, 0, nil
+			}
 		}
-	}
-	return err == nil // reading the column reports an error
+		return err == nil, 0, err // reading the column reports an error
+	})
+	return lacks
 }
 
 // mayList reports whether the attribute lists of spans may have a key. It reads at most a dictionary.

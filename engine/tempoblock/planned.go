@@ -182,7 +182,9 @@ func (s *segment) PlannedFilters(needs *readplan.Needs) []rangecache.Range {
 			leaves = append(leaves, s.leaf(nodeSpan+valueLeaves[columnar.String]))
 		}
 		for _, l := range leaves {
-			out = s.appendDictionary(out, l)
+			if l != nil && s.isFilter(l) {
+				out = s.appendDictionary(out, l)
+			}
 		}
 	}
 	return rangesOf(out)
