@@ -3,6 +3,7 @@ package membership
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -17,9 +18,12 @@ func TestInstancesThatStartTogether(t *testing.T) {
 		shared := ring.NewDesc()
 		var all []instanceState
 		beat := func(m *instanceState, d *ring.Desc) {
-			var err error
-			if *m, _, err = m.step(tick{}, d, now, rng); err != nil {
+			next, e, err := m.step(tick{}, d, now, rng)
+			if *m = next; err != nil {
 				t.Fatal(err)
+			}
+			if slices.ContainsFunc(e.events, func(e Event) bool { return e.Kind == EventTokensChanged }) {
+				t.Fatalf("seed %d: got the events %v, want no warning about tokens that are chosen again", seed, e.events)
 			}
 		}
 		for range 3 { // a new cluster, and two steps of growth

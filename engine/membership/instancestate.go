@@ -270,7 +270,7 @@ func (m *instanceState) adoptChanges(cur ring.Instance, found bool, e *effect) {
 		if len(cur.Tokens) == len(m.tokens) && cur.Addr == m.cfg.Addr {
 			m.choice = choice{}
 			e.record(EventTokensMoved, m.cfg.ID)
-		} else if m.phase != phaseObserving {
+		} else if m.phase != phaseObserving && m.choice.order == 0 { // conflicts are expected until the tokens are final
 			e.record(EventTokensChanged, m.cfg.ID, "had", len(m.tokens), "has", len(cur.Tokens))
 		}
 		m.tokens, e.save = cur.Tokens, true
