@@ -99,7 +99,7 @@ func (r *Reconciler) confirm(ctx context.Context, tenantID string, tokens []dedu
 		switch {
 		case l.failed.Load():
 			errs[n] = errUnreachable
-		case l.copying.Load():
+		case r.isCopying(l):
 			errs[n] = errCopying
 		default:
 			wg.Go(func() { errs[n] = r.catchUp(ctx, l, since, tenantID) })

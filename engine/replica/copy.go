@@ -18,6 +18,8 @@ func (r *Reconciler) copyGained(ctx context.Context, l *link) error {
 	if !uncopied {
 		return nil
 	}
+	l.copyBegan.Store(new(r.cfg.Now()))
+	defer l.copyBegan.Store(nil)
 	d, err := call(ctx, l, digestTimeout, r.peers.Digest, &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID})
 	if err != nil {
 		return err
@@ -41,6 +43,16 @@ func (r *Reconciler) copyGained(ctx context.Context, l *link) error {
 		l.gained = nil
 	}
 	return nil
+}
+
+// longCopy is the time after which a copy is not expected to end soon. Few spans can take long too, if they are large
+// or belong to many tenants.
+const longCopy = 250 * time.Millisecond
+
+// isCopying reports whether a query should rather go to another replica than wait for the current exchange.
+func (r *Reconciler) isCopying(l *link) bool {
+	began := l.copyBegan.Load()
+	return l.copying.Load() || began != nil && r.cfg.Now().Sub(*began) > longCopy
 }
 
 // copyMissing copies the spans of a tenant that another replica has had since a time and this one has not.

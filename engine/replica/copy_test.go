@@ -2,6 +2,7 @@ package replica
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -22,10 +23,15 @@ type growingRing struct {
 	current *ring.Ring
 	ahead   atomic.Int64 // of the real clock, ns
 	copied  atomic.Int64
+
+	fetching func() // called during each copy, if set
 }
 
 func (g *growingRing) Spans(ctx context.Context, addr string, r *peerpb.SpansRequest) (*peerpb.SpansResponse, error) {
 	g.copied.Add(int64(len(r.GetKeys())))
+	if g.fetching != nil {
+		g.fetching()
+	}
 	return g.directPeers.Spans(ctx, addr, r)
 }
 
@@ -85,5 +91,28 @@ func TestNewReplicaCopiesEachSpanOnceAndNoneIsCopiedBack(t *testing.T) {
 	if held, copied := g.directPeers["c"].store.SpansSince("t", time.Unix(0, 0)), g.copied.Load(); held != traces*spans ||
 		copied != traces*spans {
 		t.Errorf("the new replica has %d spans after %d copies, want %d of each", held, copied, traces*spans)
+	}
+}
+
+// A copy of few spans can be slow too. A query that waited for it would lose a second and a half on this replica.
+func TestAQueryDoesNotWaitForALongCopy(t *testing.T) {
+	g := &growingRing{directPeers: directPeers{}, t: t, desc: ring.NewDesc()}
+	g.join("a")
+	if err := g.directPeers["a"].Push(t.Context(), "t", export(trace.ID{1}, 1), g.now()); err != nil {
+		t.Fatal(err)
+	}
+	g.join("b")
+	b := g.directPeers["b"]
+	var during error
+	g.fetching = func() {
+		g.ahead.Store(int64(2 * longCopy))
+		during = b.Confirm(t.Context(), "t", nil)
+	}
+	g.exchange("b")
+	if !errors.Is(during, errCopying) {
+		t.Errorf("during the copy: got %v, want %v", during, errCopying)
+	}
+	if err := b.Confirm(t.Context(), "t", nil); err != nil {
+		t.Errorf("after the copy: got %v, want a confirmation", err)
 	}
 }

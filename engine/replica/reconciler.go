@@ -142,6 +142,8 @@ type link struct {
 	copying  atomic.Bool  // an exchange copies many spans
 	lacking  atomic.Bool  // spans could not be copied
 	disagree atomic.Bool  // the replica knows other owners of tokens than this one
+	// copyBegan is set while the spans of gained tokens are copied.
+	copyBegan atomic.Pointer[time.Time]
 	// The values of Reconciler.epoch when the comparisons of synced and complete began.
 	syncedEpoch, completeEpoch atomic.Int64
 
