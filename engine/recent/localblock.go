@@ -60,7 +60,15 @@ func (s *Store) openBlocks(dst []columnar.Source, blocks []*localBlock) []column
 	return dst
 }
 
-// closeIfUnused frees the memory of an open block. Queries that still read it keep theirs.
+// closeUnusedBlocks frees the memory of open blocks. Queries that still read one keep theirs.
+func (t *tenantState) closeUnusedBlocks(now time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, b := range t.blocks {
+		b.closeIfUnused(now)
+	}
+}
+
 func (b *localBlock) closeIfUnused(now time.Time) {
 	if b.meta.Bytes() > smallBlock || !b.mu.TryLock() { // the lock is held while it is opened
 		return

@@ -25,7 +25,7 @@ func closedBlock(t *testing.T) (s *Store, dir string) {
 	b := s.tenants["a"].blocks[0]
 	for _, wantOpen := range []bool{true, false} {
 		now = now.Add(openFor / 2)
-		if s.uploadAndTidy(t.Context()); b.open != nil != wantOpen {
+		if s.cutAndSeal(t.Context()); b.open != nil != wantOpen {
 			t.Fatalf("at %s: got open %v, want %v", now.Sub(b.used), b.open != nil, wantOpen)
 		}
 	}

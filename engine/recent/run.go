@@ -47,6 +47,7 @@ func (s *Store) cutAndSeal(ctx context.Context) {
 		for _, t := range tenants {
 			now := s.cfg.Now().UnixNano()
 			t.releaseIdleMemory(now, s.liveSince())
+			t.closeUnusedBlocks(time.Unix(0, now)) // not with the uploads, which may wait for hours
 			if t.isUnused(now) {
 				s.forgetTenant(t, now)
 			}

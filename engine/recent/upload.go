@@ -145,7 +145,6 @@ func (s *Store) removeUploaded(t *tenantState) {
 	t.mu.Lock()
 	var keep, drop []*localBlock
 	for _, b := range t.blocks {
-		b.closeIfUnused(now)
 		switch {
 		case b.uploaded.IsZero() || now.Sub(b.uploaded) < s.cfg.KeepLocal:
 		case b.hidden.IsZero():
