@@ -32,11 +32,12 @@ type digests struct {
 	from     int64    // complete since then
 	replicas []string // the number of a replica is its index
 	tenants  map[string]*tenantDigest
+	shared   *owners // of the tenants that use all replicas; a copy for each would grow with tenants times tokens
 }
 
 type tenantDigest struct {
 	cells  []*cell // by period, ascending
-	owners owners
+	owners *owners
 }
 
 type cell struct {
@@ -111,23 +112,43 @@ func (d *digests) tenant(id string, r *ring.Ring, now int64) *tenantDigest {
 		t = &tenantDigest{}
 		d.tenants[id] = t
 	}
-	if old := t.owners.ring; old == nil || old != r && !r.SameRanges(old) {
-		if old != nil {
+	if !t.owners.follow(r) {
+		if t.owners != nil {
 			d.from = now
 		}
-		t.owners = owners{}
-		for keys, replicas := range r.Ranges(ring.Write) {
-			var set []int32
-			for _, i := range replicas {
-				if i.ID != d.self {
-					set = append(set, d.number(i.ID))
-				}
-			}
-			t.owners.last, t.owners.sets = append(t.owners.last, keys.Last), append(t.owners.sets, set)
-		}
+		t.owners = d.ownersOf(id, r)
 	}
-	t.owners.ring = r
 	return t
+}
+
+// ownersOf returns the owners of the tokens of a tenant in its ring.
+func (d *digests) ownersOf(tenantID string, r *ring.Ring) *owners {
+	if d.shared.follow(r) {
+		return d.shared
+	}
+	o := &owners{ring: r}
+	for keys, replicas := range r.Ranges(ring.Write) {
+		var set []int32
+		for _, i := range replicas {
+			if i.ID != d.self {
+				set = append(set, d.number(i.ID))
+			}
+		}
+		o.last, o.sets = append(o.last, keys.Last), append(o.sets, set)
+	}
+	if !d.placement.sharded(tenantID) {
+		d.shared = o
+	}
+	return o
+}
+
+// follow moves on to another snapshot of the ring and returns true, if the owners are the same in it. o may be nil.
+func (o *owners) follow(r *ring.Ring) bool {
+	if o == nil || o.ring != r && !r.SameRanges(o.ring) {
+		return false
+	}
+	o.ring = r
+	return true
 }
 
 func (d *digests) number(replica string) int32 {
