@@ -191,7 +191,8 @@ func (w *Worker) verify(ctx context.Context, t *ownedTenant, id block.ID, h *cat
 // removeExpired removes blocks that are older than the retention, once they have
 // been out of the index long enough. It also removes damaged blocks of that age.
 func (w *Worker) removeExpired(
-	ctx context.Context, t *ownedTenant, now time.Time, h *catalog.TenantBlocks, over []*block.Meta, rules compactor.Config,
+	ctx context.Context, t *ownedTenant, now time.Time,
+	h *catalog.TenantBlocks, over []*block.Meta, rules compactor.Config,
 ) error {
 	start := time.Now()
 	defer func() { w.m.retention.Observe(time.Since(start).Seconds()) }()

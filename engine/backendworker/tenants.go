@@ -15,7 +15,7 @@ import (
 	"github.com/ringctl/ringctl/engine/compactor"
 )
 
-// ownedTenant is what the maintenance remembers of a tenant while this worker owns it. A new owner starts without
+// ownedTenant holds the state of the maintenance for a tenant while this worker owns it. A new owner starts without
 // it, which at most delays a removal.
 type ownedTenant struct {
 	id       string
