@@ -204,6 +204,9 @@ func (b *Builder) build(ctx context.Context, partition int32, s spanlog.Partitio
 	lost := s.Lost()
 	for progress := s.Built; b.cfg.Owns(partition); lost = 0 {
 		next, end, err := b.buildSection(ctx, r, first)
+		if errors.Is(err, errNotDue) {
+			return first.Section.DueAt(time.Now()), nil
+		}
 		if err != nil {
 			return due, err
 		}
@@ -239,10 +242,17 @@ func (b *Builder) buildSection(ctx context.Context, r *spanlog.Reader, first spa
 	return next, end, store.Flush(ctx)
 }
 
+// errNotDue reports that a section has turned out to last longer. It is read again then, because waiting for it would
+// keep other partitions from being built.
+var errNotDue = errors.New("the section has not ended")
+
 // readSection stores the spans of the section that begins with first. It returns the first record of the next section, nil
 // if that was not read, and its offset.
 func (b *Builder) readSection(ctx context.Context, r *spanlog.Reader, store Store, first spanlog.Entry) (next *spanlog.Entry, end int64, err error) {
 	for e := first; ; {
+		if now := time.Now(); now.Before(e.Section.DueAt(now)) {
+			return nil, 0, errNotDue
+		}
 		if err := b.store(ctx, store, e); err != nil {
 			return nil, 0, err
 		}

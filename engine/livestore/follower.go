@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -69,14 +70,14 @@ type Follower struct {
 
 	mu       sync.Mutex
 	section  spanlog.Section
-	starts   map[block.ID]int64 // offsets of the sections whose blocks are expected
+	ends     map[block.ID]int64 // offsets behind the spans of the blocks that builders have yet to write
 	built    int64              // everything before this offset is in blocks
 	progress chan struct{}      // closed and replaced when position or built change
 }
 
 // NewFollower opens the store of a follower.
 func NewFollower(cfg FollowerConfig, spans Log, log *slog.Logger, reg prometheus.Registerer) (*Follower, error) {
-	f := &Follower{cfg: cfg, spans: spans, log: log, starts: map[block.ID]int64{}, progress: make(chan struct{})}
+	f := &Follower{cfg: cfg, spans: spans, log: log, ends: map[block.ID]int64{}, progress: make(chan struct{})}
 	cfg.Store.BlockID, cfg.Store.Upload = f.blockID, f.awaitBuilder
 	var err error
 	if f.store, err = recent.Open(cfg.Store, log, reg); err != nil {
@@ -148,7 +149,7 @@ func (f *Follower) forgetOffsets(ctx context.Context) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.section, f.built = spanlog.Section{}, 0
-	clear(f.starts)
+	clear(f.ends)
 	return err
 }
 
@@ -219,19 +220,14 @@ func (f *Follower) blockID(tenantID string) block.ID {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	id := f.section.BlockID(tenantID)
-	f.starts[id] = f.section.Start
+	f.ends[id] = f.position.Load()
 	return id
 }
 
-// awaitBuilder is called in the place of an upload. It returns when a block-builder has uploaded the block.
+// awaitBuilder is called in the place of an upload. It returns when block-builders have uploaded all spans of the
+// block, in whatever sections.
 func (f *Follower) awaitBuilder(ctx context.Context, _, _ string, m *block.Meta) error {
-	return f.until(ctx, func() bool {
-		if f.built <= f.starts[m.ID] {
-			return false
-		}
-		delete(f.starts, m.ID)
-		return true
-	})
+	return f.until(ctx, func() bool { return f.built > 0 && f.built >= f.ends[m.ID] })
 }
 
 // watchBuilders follows the progress of the block-builders, and publishes that of this follower.
@@ -243,6 +239,7 @@ func (f *Follower) watchBuilders(ctx context.Context) {
 		if err == nil && ok {
 			f.mu.Lock()
 			f.built = s.Next()
+			maps.DeleteFunc(f.ends, func(_ block.ID, end int64) bool { return end <= f.built })
 			f.signal()
 			f.mu.Unlock()
 			position := f.position.Load()

@@ -67,6 +67,8 @@ type Config struct {
 
 	// SectionDuration is the time range of a block, the same in all processes of a cluster.
 	SectionDuration time.Duration `yaml:"section_duration"`
+	// CrowdedDuration replaces a shorter section_duration once more than 100 tenants have spans in a section.
+	CrowdedDuration time.Duration `yaml:"crowded_section_duration"`
 
 	CreateTopic      bool  `yaml:"auto_create_topic_enabled"`
 	Partitions       int32 `yaml:"auto_create_topic_default_partitions"`
@@ -77,7 +79,8 @@ type Config struct {
 // DefaultConfig returns Tempo's defaults where they apply.
 func DefaultConfig() Config {
 	return Config{Topic: "tempo-traces", ClientID: "tempod", DialTimeout: 2 * time.Second, WriteTimeout: 10 * time.Second, Compression: "snappy",
-		SectionDuration: 30 * time.Second, CreateTopic: true, Partitions: 100, MaxRecordBytes: 15_983_616, MaxBufferedBytes: 256 << 20}
+		SectionDuration: 30 * time.Second, CrowdedDuration: 4 * time.Minute,
+		CreateTopic: true, Partitions: 100, MaxRecordBytes: 15_983_616, MaxBufferedBytes: 256 << 20}
 }
 
 // Validate reports every mistake.
@@ -96,6 +99,9 @@ func (c *Config) Validate() error {
 	}
 	if c.SectionDuration <= 0 {
 		errs = append(errs, fmt.Errorf("ingest.kafka.section_duration: %s is not positive", c.SectionDuration))
+	}
+	if c.CrowdedDuration < 0 {
+		errs = append(errs, fmt.Errorf("ingest.kafka.crowded_section_duration: %s is negative", c.CrowdedDuration))
 	}
 	if _, err := c.codec(); err != nil {
 		errs = append(errs, err)

@@ -89,11 +89,12 @@ func (r *Reader) Next(ctx context.Context) (Entry, error) {
 	}
 	r.next = record.Offset + 1
 	closes := bytes.Equal(record.Value, closing)
-	if size := len(record.Value) + 1; r.section.bytes == 0 || r.closed || !closes && r.section.endsBefore(record.Timestamp, size) {
-		r.section = Section{Partition: r.partition, Start: record.Offset, Began: record.Timestamp, length: r.client.cfg.SectionDuration, bytes: size}
-	} else {
-		r.section.bytes += size
+	tenantID, size := string(record.Key), len(record.Value)+1
+	if r.section.bytes == 0 || r.closed || !closes && r.section.endsBefore(record.Timestamp, size) {
+		r.section = newSection(&r.client.cfg, r.partition, record.Offset, record.Timestamp)
 	}
+	r.section.add(tenantID, size)
 	r.closed = closes
-	return Entry{Section: r.section, Offset: record.Offset, Time: record.Timestamp, Tenant: string(record.Key), Value: record.Value, Closes: closes, Missing: missing}, nil
+	return Entry{Section: r.section, Offset: record.Offset, Time: record.Timestamp, Tenant: tenantID, Value: record.Value,
+		Closes: closes, Missing: missing}, nil
 }

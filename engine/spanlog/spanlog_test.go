@@ -205,17 +205,20 @@ func TestCloseSection(t *testing.T) {
 // TestSectionsDependOnRecordsOnly reads generated records from each boundary and compares the boundaries that follow.
 func TestSectionsDependOnRecordsOnly(t *testing.T) {
 	type record struct {
-		at   time.Time
-		size int
+		at     time.Time
+		size   int
+		tenant string
 	}
+	cfg := DefaultConfig()
 	sections := func(records []record, from int) (starts []int, ids []string) {
 		var s Section
 		for i := from; i < len(records); i++ {
 			if s.bytes == 0 || s.endsBefore(records[i].at, records[i].size) {
-				s = Section{Partition: 7, Start: int64(i), Began: records[i].at, length: 30 * time.Second}
-				starts, ids = append(starts, i), append(ids, s.BlockID("t"))
+				s = newSection(&cfg, 7, int64(i), records[i].at)
+				starts, ids = append(starts, i), append(ids, "")
 			}
-			s.bytes += records[i].size
+			s.add(records[i].tenant, records[i].size)
+			ids[len(ids)-1] = s.BlockID("t")
 		}
 		return starts, ids
 	}
@@ -224,12 +227,13 @@ func TestSectionsDependOnRecordsOnly(t *testing.T) {
 		now := time.Unix(1_800_000_000, 0)
 		records := make([]record, 300)
 		for i := range records {
-			now = now.Add(time.Duration(r.IntN(4000)) * time.Millisecond)
+			often := 1 + int(seed%2)*50 // such logs have crowded sections
+			now = now.Add(time.Duration(r.IntN(4000/often)) * time.Millisecond)
 			at := now.Add(time.Duration(r.IntN(200)-100) * time.Millisecond)
 			if r.IntN(100) == 0 {
 				at = now.AddDate(r.IntN(20)-10, 0, 0) // a wrong clock
 			}
-			records[i] = record{at, 1 + r.IntN(SectionBytes/10)}
+			records[i] = record{at, 1 + r.IntN(SectionBytes/10/often), fmt.Sprint(r.IntN(1000))}
 		}
 		starts, ids := sections(records, 0)
 		for i := range starts {
@@ -237,6 +241,33 @@ func TestSectionsDependOnRecordsOnly(t *testing.T) {
 			if fmt.Sprint(again) != fmt.Sprint(starts[i:]) || fmt.Sprint(againIDs) != fmt.Sprint(ids[i:]) {
 				t.Fatalf("seed %d: sections from %d are %v, want %v", seed, starts[i], again, starts[i:])
 			}
+		}
+	}
+}
+
+func TestCrowdedSectionsLastLongerAndHaveOtherBlocks(t *testing.T) {
+	began := time.Unix(1_800_000_000, 0)
+	released := Section{Partition: 7, Start: 5, Began: began}
+	for _, tt := range []struct {
+		tenants       int
+		setting, want time.Duration
+	}{
+		{maxTenants, 4 * time.Minute, 30 * time.Second},
+		{maxTenants + 1, 4 * time.Minute, 4 * time.Minute},
+		{maxTenants + 1, time.Second, 30 * time.Second},
+		{maxTenants + 1, 0, 30 * time.Second},
+	} {
+		s := newSection(&Config{SectionDuration: 30 * time.Second, CrowdedDuration: tt.setting}, 7, 5, began)
+		first := s // as a block-builder holds it
+		for i := range 3 * tt.tenants {
+			s.add(fmt.Sprint(i%tt.tenants), 1)
+		}
+		end := began.Add(tt.want)
+		if due := first.DueAt(began); !due.Equal(end) || s.endsBefore(end.Add(-1), 1) || !s.endsBefore(end, 1) {
+			t.Errorf("%+v: got a section that is due after %s, want one that ends then", tt, due.Sub(began))
+		}
+		if same := first.BlockID("t") == released.BlockID("t"); same != (tt.want == 30*time.Second) {
+			t.Errorf("%+v: got the ID of an ordinary section: %v, want it only for one of the same length", tt, same)
 		}
 	}
 }
