@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -114,5 +115,37 @@ func TestAQueryDoesNotWaitForALongCopy(t *testing.T) {
 	}
 	if err := b.Confirm(t.Context(), "t", nil); err != nil {
 		t.Errorf("after the copy: got %v, want a confirmation", err)
+	}
+}
+
+func TestAnExchangeOfManyTenantsGivesWayToAQuery(t *testing.T) {
+	g := &growingRing{directPeers: directPeers{}, t: t, desc: ring.NewDesc()}
+	g.join("a")
+	g.join("b")
+	g.exchange("b")
+	b, tenants := g.directPeers["b"], []string{"t1", "t2", "t3"}
+	for _, id := range tenants {
+		if err := g.directPeers["a"].Push(t.Context(), id, export(trace.ID{1}, 1), g.now()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	g.ahead.Store(int64(2 * settle))
+	l := b.reachable()[0]
+	g.fetching = func() { // a query arrives during the first copy, which is slow
+		l.waiting.Store(1)
+		g.ahead.Add(int64(2 * longCopy))
+	}
+	err := b.refresh(t.Context(), l, g.now(), settle, "")
+	if got := b.store.Tenants(); !errors.Is(err, errCopying) || !slices.Equal(got, tenants[:1]) {
+		t.Fatalf("got the tenants %v and the error %v, want only the first and %v", got, err, errCopying)
+	}
+	g.fetching = nil
+	l.waiting.Store(0)
+	err = b.Confirm(t.Context(), "t3", nil)
+	if got := b.store.Tenants(); err != nil || !slices.Equal(got, []string{"t1", "t3"}) {
+		t.Errorf("after a query of t3: got the tenants %v and the error %v, want t1 and t3", got, err)
+	}
+	if g.exchange("b"); !slices.Equal(b.store.Tenants(), tenants) {
+		t.Errorf("after the next exchange: got the tenants %v, want all", b.store.Tenants())
 	}
 }

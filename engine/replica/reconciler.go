@@ -126,6 +126,8 @@ type link struct {
 	addr  atomic.Pointer[string]
 	bytes prometheus.Counter
 	busy  chan struct{} // holds one value while an exchange runs
+	// waiting counts the exchanges that wait for busy.
+	waiting atomic.Int32
 
 	// Reconciler.mu guards these.
 	seen   time.Time         // in the ring
@@ -264,18 +266,28 @@ func lost(before, now *ring.Ring) bool {
 // errCopying says that another replica has more spans than can be copied at once.
 var errCopying error = gap.New(gap.Copying, "there are many")
 
-// refresh compares digests with another replica, unless that was done since a time, and copies missing spans, of one tenant
-// or of all (""). It leaves out spans younger than settle. It fails if some of the others are still missing.
-func (r *Reconciler) refresh(ctx context.Context, l *link, since time.Time, settle time.Duration, tenantID string) error {
+// acquire waits until no other exchange runs, and takes busy.
+func (l *link) acquire(ctx context.Context) error {
+	l.waiting.Add(1)
+	defer l.waiting.Add(-1)
 	select {
 	case l.busy <- struct{}{}:
-		defer func() { <-l.busy }()
+		return nil
 	case <-ctx.Done():
 		if l.copying.Load() {
 			return errCopying
 		}
 		return errors.New("an earlier comparison has not ended in time")
 	}
+}
+
+// refresh compares digests with another replica, unless that was done since a time, and copies missing spans, of one tenant
+// or of all (""). It leaves out spans younger than settle. It fails if some of the others are still missing.
+func (r *Reconciler) refresh(ctx context.Context, l *link, since time.Time, settle time.Duration, tenantID string) error {
+	if err := l.acquire(ctx); err != nil {
+		return err
+	}
+	defer func() { <-l.busy }()
 	// The order is compare, copyGained, copyMissing. The first comparison only sets verified, so the copy of all earlier
 	// spans must come after it, or spans that arrive in between would be in neither. synced and then complete are
 	// published on return, so that no reader sees a time for which the copying still runs (invariant 6).
@@ -300,9 +312,15 @@ func (r *Reconciler) refresh(ctx context.Context, l *link, since time.Time, sett
 	}
 	defer func() { l.lacking.Store(len(l.missing) > 0) }()
 	var errs []error
+	copyBegan := r.cfg.Now()
 	for _, id := range slices.Sorted(maps.Keys(l.missing)) {
 		if tenantID != "" && id != tenantID {
 			continue
+		}
+		// After a change of the ring every tenant is in the list, at all replicas at once. A query needs only its own,
+		// so it goes first, and the next exchange takes the rest.
+		if tenantID == "" && l.waiting.Load() > 0 && r.cfg.Now().Sub(copyBegan) > longCopy {
+			return errCopying
 		}
 		r.owners() // notes tokens that were lost since the comparison, so that they are copied whole if they come back
 		if err := r.copyMissing(ctx, l, id, l.missing[id], ownedBy(r.cfg.ID, r.cfg.Placement.Of(id))); err != nil {
