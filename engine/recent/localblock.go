@@ -37,7 +37,10 @@ func (s *Store) newLocalBlock(open *block.Block, newest int64) *localBlock {
 }
 
 // openBlock returns a block for reading, or a [*columnar.Unopened]. It may read the disk, so pushes would wait for a
-// caller that holds the lock of the tenant.
+// caller that holds the lock of the tenant. It takes no context, because it reads two small local files and other
+// queries share the result.
+//
+//nolint:contextcheck,nolintlint // contextcheck reads this directive itself, and exempts the callers
 func (s *Store) openBlock(b *localBlock) columnar.Source {
 	b.mu.Lock()
 	defer b.mu.Unlock()
