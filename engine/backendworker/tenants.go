@@ -63,7 +63,9 @@ func (w *Worker) maintainAll(ctx context.Context, tenants []*ownedTenant, now ti
 	group.SetLimit(concurrentTenants)
 	for i, t := range tenants {
 		maintain := func() error {
-			if err := w.maintainTenant(ctx, t, now); err != nil {
+			if !w.ownsIndex(t.id) { // the ring has changed during the cycle
+				t.index = nil
+			} else if err := w.maintainTenant(ctx, t, now); err != nil {
 				errs[i] = fmt.Errorf("tenant %s: %w", t.id, err)
 			}
 			return nil
