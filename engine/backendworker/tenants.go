@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/pause"
 )
 
 // ownedTenant holds the state of the maintenance for a tenant while this worker owns it. A new owner starts without
@@ -62,18 +63,20 @@ func (w *Worker) maintainAll(ctx context.Context, tenants []*ownedTenant, now ti
 	var group errgroup.Group
 	group.SetLimit(concurrentTenants)
 	for i, t := range tenants {
-		maintain := func() error {
+		maintain := func() {
 			if !w.ownsIndex(t.id) { // the ring has changed during the cycle
 				t.index = nil
 			} else if err := w.maintainTenant(ctx, t, now); err != nil {
 				errs[i] = fmt.Errorf("tenant %s: %w", t.id, err)
 			}
-			return nil
 		}
 		if i == 0 { // its index lets the others be renewed instead of written, see mayRenew
-			_ = maintain()
-		} else if ctx.Err() == nil {
-			group.Go(maintain)
+			maintain()
+		} else if ctx.Err() == nil && !pause.InTurn(ctx, maintain) {
+			group.Go(func() error {
+				maintain()
+				return nil
+			})
 		}
 	}
 	_ = group.Wait() // the errors are in errs

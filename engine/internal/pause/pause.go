@@ -48,6 +48,21 @@ func Point(ctx context.Context) error {
 	return ctx.Err()
 }
 
+// InTurn is for work that must not stop, and usually runs many steps at once. Where [Point] would wait, it runs the
+// step and returns true, so that the steps take turns. Their time counts as a pause.
+func InTurn(ctx context.Context, step func()) bool {
+	a, _ := ctx.Value(allowanceKey{}).(*allowance)
+	if a == nil || !a.busy() || !a.take(0) {
+		return false
+	}
+	began := time.Now()
+	step()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.left -= time.Since(began)
+	return true
+}
+
 // take reports whether a pause is allowed, and counts it.
 func (a *allowance) take(pause time.Duration) bool {
 	a.mu.Lock()

@@ -46,3 +46,24 @@ func TestPauseEndsWithItsContext(t *testing.T) {
 		}
 	})
 }
+
+func TestStepsTakeTurnsOnlyWithinTheAllowance(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		busy, steps := false, 0
+		ctx := NewContext(t.Context(), func() bool { return busy }, 3*time.Second)
+		step := func() {
+			<-time.After(time.Second)
+			steps++
+		}
+		if InTurn(ctx, step) || InTurn(t.Context(), step) || steps > 0 {
+			t.Errorf("without queries: got %d steps in turn, want none", steps)
+		}
+		busy = true
+		for steps < 100 && InTurn(ctx, step) {
+			continue
+		}
+		if steps != 5 { // the allowance grows by a quarter of their time
+			t.Errorf("with an allowance of 3 s: got %d steps of a second in turn, want 5", steps)
+		}
+	})
+}
