@@ -209,7 +209,7 @@ func TestSectionsDependOnRecordsOnly(t *testing.T) {
 		size   int
 		tenant string
 	}
-	cfg := DefaultConfig()
+	cfg, extended := DefaultConfig(), false
 	sections := func(records []record, from int) (starts []int, ids []string) {
 		var s Section
 		for i := from; i < len(records); i++ {
@@ -218,6 +218,7 @@ func TestSectionsDependOnRecordsOnly(t *testing.T) {
 				starts, ids = append(starts, i), append(ids, "")
 			}
 			s.add(records[i].tenant, records[i].size)
+			extended = extended || s.elapsed(records[i].at) >= cfg.SectionDuration
 			ids[len(ids)-1] = s.BlockID("t")
 		}
 		return starts, ids
@@ -227,7 +228,7 @@ func TestSectionsDependOnRecordsOnly(t *testing.T) {
 		now := time.Unix(1_800_000_000, 0)
 		records := make([]record, 300)
 		for i := range records {
-			often := 1 + int(seed%2)*50 // such logs have crowded sections
+			often := 1 + int(seed%2)*9 // ten times the records make crowded sections of more than 30 s
 			now = now.Add(time.Duration(r.IntN(4000/often)) * time.Millisecond)
 			at := now.Add(time.Duration(r.IntN(200)-100) * time.Millisecond)
 			if r.IntN(100) == 0 {
@@ -242,6 +243,9 @@ func TestSectionsDependOnRecordsOnly(t *testing.T) {
 				t.Fatalf("seed %d: sections from %d are %v, want %v", seed, starts[i], again, starts[i:])
 			}
 		}
+	}
+	if !extended {
+		t.Error("got no section that is longer than section_duration, want some")
 	}
 }
 
