@@ -53,8 +53,8 @@ func (w *Worker) claim(tenants []string, now time.Time) (owned []*ownedTenant) {
 	return owned
 }
 
-// concurrentTenants is the number of tenants that are maintained at once. An index takes one request and the removal
-// of a block five, so one at a time, a worker would fall behind with a few hundred active tenants.
+// concurrentTenants is the number of tenants that are maintained at once. Writing an index takes one request and
+// removing a block five. Sent in a row, those of many active tenants would take longer than the blocks take to arrive.
 const concurrentTenants = 32
 
 // maintainAll maintains some tenants and returns the joined errors.

@@ -7,7 +7,7 @@ import (
 )
 
 // Unopened stands for a source that could not be opened, so that a list of sources need not leave it out silently.
-// A query names it as a gap. It is its own only segment, which may have any trace and fails to read it.
+// A query names it as a gap. Other readers see one segment that may have any trace, and whose reads fail.
 type Unopened struct {
 	ID  string
 	Err error

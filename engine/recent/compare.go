@@ -131,7 +131,7 @@ func (s *Store) segmentsSince(tenantID string, since time.Time) (out []arrived) 
 	return out
 }
 
-// arrivedSince is segmentsSince without opening blocks.
+// arrivedSince lists the heads and blocks for segmentsSince. It leaves the blocks closed.
 func (s *Store) arrivedSince(tenantID string, since time.Time) []arrived {
 	s.mu.Lock()
 	t := s.tenants[tenantID]

@@ -55,7 +55,7 @@ func (s *Store) openBlock(b *localBlock) columnar.Source {
 	return b.open
 }
 
-// openBlocks is openBlock for several, which it appends to dst.
+// openBlocks opens some blocks and appends them to dst.
 func (s *Store) openBlocks(dst []columnar.Source, blocks []*localBlock) []columnar.Source {
 	for _, b := range blocks {
 		dst = append(dst, s.openBlock(b))
