@@ -111,11 +111,18 @@ func TestRunUploadsTenantsConcurrently(t *testing.T) {
 }
 
 // The cuts of a backlog would otherwise fill the memory before their few bytes fill the store.
+// A few tenants must not stop the caller for a backlog that takes little memory, as while the disk is full.
 func TestPushesWaitWhileTheCutsOfTheCallerPileUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := small(t, Config{BlockID: func(string) block.ID { return uuid.NewString() }})
-		for range maxWaitingCuts + 1 {
+		const cuts = 5
+		for range cuts {
 			if err := errors.Join(s.Push(t.Context(), "a", spansWithKeys(0, 1, 1)), s.CutAll(t.Context())); err != nil {
+				t.Fatalf("got %v, want a single tenant to have room", err)
+			}
+		}
+		for i := range maxWaitingCuts / cuts {
+			if _, err := s.tenant(fmt.Sprint("t", i)); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -461,12 +461,20 @@ func (t *tenantState) countCuts() int {
 	return len(t.cuts)
 }
 
-// maxWaitingCuts bounds the cuts of a tenant in a store that its caller cuts. A cut takes tens of kilobytes besides the
-// bytes of its spans, and a caller that reads a backlog cuts far faster than small blocks are sealed.
-const maxWaitingCuts = 2
+// maxWaitingCuts bounds the cuts in a store that its caller cuts. A cut takes tens of kilobytes besides the bytes of
+// its spans, and a caller that reads a backlog of many tenants cuts far faster than small blocks are sealed.
+const maxWaitingCuts = 2000
+
+// hasBacklog reports whether a tenant has more than its share of maxWaitingCuts, and more than two.
+func (s *Store) hasBacklog(t *tenantState) bool {
+	cuts := t.countCuts()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return cuts > 2 && cuts*len(s.tenants) > maxWaitingCuts
+}
 
 func (s *Store) reserveWithinLimits(t *tenantState, n int64) *ExhaustedError {
-	backlog := s.cfg.BlockID != nil && t.countCuts() > maxWaitingCuts
+	backlog := s.cfg.BlockID != nil && s.hasBacklog(t)
 	if have := t.unsealedBytes(); backlog || have > 0 && have+n > s.cfg.TenantBytes {
 		return &ExhaustedError{t.id, "tenant", have, s.cfg.TenantBytes, time.Second}
 	}
