@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"sync/atomic"
 )
 
@@ -17,6 +18,11 @@ type Budget struct {
 	refused   *atomic.Int64           // counts these errors; may be nil
 	onRelease func()                  // called once by Release
 	used      atomic.Int64
+	room      *room // only in the budget of a process
+
+	step      *Budget // of the outermost [Step] that this one is part of; may be nil
+	mu        sync.Mutex
+	afterStep []func()
 }
 
 func newBudget(limit int64, over func(limit int64) error, parents ...*Budget) *Budget {
@@ -31,6 +37,9 @@ func New(limit int64, key string) *Budget {
 		return &BusyError{fmt.Sprintf("all queries together need more than %s (%s); retry later or narrow the query", mebibytes(limit), key)}
 	})
 	b.refused = new(atomic.Int64)
+	if limit > 0 {
+		b.room = &room{limit: limit, unbuilt: map[any]*largeValue{}}
+	}
 	return b
 }
 
@@ -44,7 +53,13 @@ func tooLarge(limit int64, whose string) error {
 }
 
 // Part returns a budget without a limit of its own, whose memory can be released at once.
-func (b *Budget) Part() *Budget { return newBudget(0, nil, b) }
+func (b *Budget) Part() *Budget {
+	part := newBudget(0, nil, b)
+	if b != nil {
+		part.step = b.step
+	}
+	return part
+}
 
 func mebibytes(n int64) string {
 	if n >= 1<<20 {
@@ -141,6 +156,10 @@ func (b *Budget) Release() {
 		b.onRelease()
 		b.onRelease = nil
 	}
+	for _, f := range b.afterStep {
+		f()
+	}
+	b.afterStep = nil
 }
 
 func (b *Budget) Return(n int64) {

@@ -73,15 +73,10 @@ func (s *Scan) Take(n int64) error {
 	return err
 }
 
-// End returns the memory to the budget. The scan keeps it for the next segment.
+// End returns the memory to the budget. The scan keeps its own for the next segment, and drops that of the columns.
 func (s *Scan) End() {
 	s.Memory.Return(s.taken)
 	s.taken = 0
-}
-
-// Begin starts the scan of a segment. live selects the rows that count; nil selects all.
-func (s *Scan) Begin(ctx context.Context, seg columnar.Segment, live columnar.Bitmap) {
-	s.End()
 	for _, c := range s.cols {
 		for _, r := range c.reads {
 			if r.vec != nil {
@@ -92,6 +87,11 @@ func (s *Scan) Begin(ctx context.Context, seg columnar.Segment, live columnar.Bi
 	}
 	clear(s.cols)
 	clear(s.comparisons)
+}
+
+// Begin starts the scan of a segment. live selects the rows that count; nil selects all.
+func (s *Scan) Begin(ctx context.Context, seg columnar.Segment, live columnar.Bitmap) {
+	s.End()
 	if s.cols == nil {
 		s.cols, s.comparisons = make(map[ColumnKey]*ColumnSet), make(map[*comparison]*comparisonState)
 		s.tableSets = make(map[tableKey]*codeSet)

@@ -161,10 +161,10 @@ func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s st
 	work := func() {
 		ctx := readplan.WithThread(ctx)
 		for u := take(); u != nil; u = take() {
-			mem := budget.FromContext(ctx).Part()
-			part, err := run(budget.NewContext(ctx, mem), u)
+			step, end := budget.Step(ctx)
+			part, err := run(step, u)
 			add(u, part, err)
-			mem.Release()
+			end()
 		}
 	}
 	var wg sync.WaitGroup

@@ -107,9 +107,9 @@ func (r *ranking) rankAll(ctx context.Context, units []*dedup.Unit, run dedup.Ru
 		if first, _ := p.keyRange(u); first > r.worst() {
 			return nil
 		}
-		memory := budget.FromContext(ctx).Part()
-		defer memory.Release()
-		res, err := p.scan(budget.NewContext(ctx, memory), u, func(s *eval.Scan, matches eval.Spansets, _ *Result) error {
+		step, end := budget.Step(ctx)
+		defer end()
+		res, err := p.scan(step, u, func(s *eval.Scan, matches eval.Spansets, _ *Result) error {
 			return r.rank(s, matches.Rows, u)
 		})
 		r.mu.Lock()

@@ -92,9 +92,7 @@ func (f *filter) each(
 	defer end()
 	var s eval.Scan
 	for _, u := range units {
-		own := budget.FromContext(ctx).Part()
-		done, err := f.run(budget.NewContext(ctx, own), u, &s, st, c)
-		own.Release()
+		done, err := f.run(ctx, u, &s, st, c)
 		switch {
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
@@ -119,6 +117,8 @@ func (f *filter) units(ctx context.Context, sources []columnar.Source) ([]*dedup
 }
 
 func (f *filter) run(ctx context.Context, u *dedup.Unit, s *eval.Scan, st *eval.Stats, c collector) (done bool, err error) {
+	ctx, end := budget.Step(ctx)
+	defer end()
 	defer s.End()
 	if err := u.Begin(ctx, s); err != nil {
 		return false, err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"weak"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/budget"
@@ -49,7 +50,8 @@ func Values(ctx context.Context, sources []columnar.Source, req ValuesRequest) (
 	res := &ValuesResult{Limit: req.Limit, MaxBytes: req.MaxBytes}
 	c := valueCollector{
 		attr: attr, maxStale: req.MaxStale, seen: valueSet{limit: req.Limit, maxBytes: req.MaxBytes},
-		tables: make(tableSet), dicts: make(map[*columnar.Dict]struct{}), ctx: ctx, mem: budget.FromContext(ctx).Part(),
+		tables: make(tableSet), dicts: make(map[weak.Pointer[columnar.Dict]]bool),
+		ctx: ctx, mem: budget.FromContext(ctx).Part(),
 	}
 	if !f.traces {
 		c.recallKey = fmt.Sprintf("values %q %q ", req.Tag, req.Query)

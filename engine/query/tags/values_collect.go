@@ -19,8 +19,8 @@ type valueCollector struct {
 	// recallKey identifies the values of a segment for later requests; it is empty if they depend on other segments.
 	recallKey string
 	seen      valueSet
-	tables    tableSet // whose entries were all read
-	dicts     map[*columnar.Dict]struct{}
+	tables    tableSet                             // whose entries were all read
+	dicts     map[weak.Pointer[columnar.Dict]]bool // that were read; one may have hundreds of megabytes
 	vec       columnar.Vector
 	maxStale  int
 	stale     int // number of known values since the last new one
@@ -280,10 +280,10 @@ func (c *valueCollector) listed(s *eval.Scan, col columnar.Column, rows columnar
 	if err != nil || d == nil || d.Shared {
 		return false, err
 	}
-	if _, ok := c.dicts[d]; ok {
+	if c.dicts[weak.Make(d)] {
 		return true, nil
 	}
-	c.dicts[d] = struct{}{}
+	c.dicts[weak.Make(d)] = true
 	for i := range d.Len() {
 		if err := s.Step(); err != nil || c.done() {
 			return true, err

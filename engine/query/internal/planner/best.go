@@ -60,8 +60,7 @@ func Best[T Timed](
 		t.matches = t.matches || matches
 	}
 	read = make([]*columnar.Traces, len(segments))
-	err = scanEach(segments, run, all, func(i int, s *eval.Scan) (err error) {
-		s.Begin(ctx, segments[i].Data, segments[i].Live)
+	err = scanEach(ctx, segments, run, all, func(i int, s *eval.Scan) (err error) {
 		read[i], err = offerSegment(s, c, segments[i].Shared, r, addPart)
 		return err
 	})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
@@ -99,6 +100,8 @@ func (c *Filter) MatchShared(ctx context.Context, segments []Segment, sharedTrac
 		return steps
 	})
 	defer end()
+	ctx, endStep := budget.Step(ctx)
+	defer endStep()
 	var s eval.Scan
 	defer s.End()
 	for _, p := range segments {

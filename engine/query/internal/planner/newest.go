@@ -9,6 +9,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 )
 
@@ -48,6 +49,8 @@ func (c *Filter) Newest(ctx context.Context, segments []Segment, limit int, w Wi
 	ctx, end := c.announceNewest(ctx, segments)
 	defer end()
 	out, ids := Sample{RuledOut: make([]bool, len(segments))}, IDs{}
+	ctx, endStep := budget.Step(ctx)
+	defer endStep()
 	var s eval.Scan
 	defer s.End()
 	left, scanned := len(segments), 0

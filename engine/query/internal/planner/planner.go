@@ -12,6 +12,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -36,16 +37,21 @@ type IDs map[trace.ID]struct{}
 // Runner calls f with 0 to n-1, possibly concurrently, and returns an error of one of the calls.
 type Runner = func(n int, f func(i int) error) error
 
-// scanEach calls f with the index of each segment for which wanted returns true, and with a scan to begin.
-func scanEach(segments []Segment, run Runner, wanted func(i int) bool, f func(i int, s *eval.Scan) error) error {
+// scanEach calls f with the index of each segment for which wanted returns true, and with a scan of its live rows.
+func scanEach(
+	ctx context.Context, segments []Segment, run Runner, wanted func(i int) bool, f func(i int, s *eval.Scan) error,
+) error {
 	scans := sync.Pool{New: func() any { return new(eval.Scan) }}
 	return run(len(segments), func(i int) error {
 		if !wanted(i) {
 			return nil
 		}
+		step, end := budget.Step(ctx)
+		defer end()
 		s := scans.Get().(*eval.Scan)
 		defer scans.Put(s)
 		defer s.End()
+		s.Begin(step, segments[i].Data, segments[i].Live)
 		return f(i, s)
 	})
 }

@@ -66,8 +66,7 @@ func (c *Filter) Share(
 	ctx, end := announce(ctx, c.needs(), segments, wanted)
 	defer end()
 	shares := make([]float64, len(segments))
-	err := scanEach(segments, run, wanted, func(i int, s *eval.Scan) (err error) {
-		s.Begin(ctx, segments[i].Data, nil)
+	err := scanEach(ctx, segments, run, wanted, func(i int, s *eval.Scan) (err error) {
 		shares[i], err = c.condition.Share(s)
 		return err
 	})
@@ -97,8 +96,7 @@ func (c *Filter) ids(ctx context.Context, segments []Segment, mayMatch []bool, r
 	found := make([][]trace.ID, len(segments))
 	var count atomic.Int64
 	wanted := func(i int) bool { return mayMatch[i] && count.Load() <= maxRare }
-	err := scanEach(segments, run, wanted, func(i int, s *eval.Scan) (err error) {
-		s.Begin(ctx, segments[i].Data, segments[i].Live)
+	err := scanEach(ctx, segments, run, wanted, func(i int, s *eval.Scan) (err error) {
 		found[i], err = c.segmentIDs(s)
 		count.Add(int64(len(found[i])))
 		return err

@@ -1,0 +1,198 @@
+package budget
+
+import (
+	"cmp"
+	"context"
+	"runtime"
+	"slices"
+	"sync"
+)
+
+// Step returns the context for one step of a query, such as the evaluation of a segment. The step has a [Budget.Part]
+// of its own, which end releases.
+func Step(ctx context.Context) (_ context.Context, end func()) {
+	part := FromContext(ctx).Part()
+	part.step = cmp.Or(part.step, part)
+	return NewContext(ctx, part), part.Release
+}
+
+// AfterStep calls f when the [Step] of ctx ends, or at once if there is none.
+func AfterStep(ctx context.Context, f func()) {
+	b := FromContext(ctx)
+	if b == nil || b.step == nil {
+		f()
+		return
+	}
+	b.step.mu.Lock()
+	defer b.step.mu.Unlock()
+	b.step.afterStep = append(b.step.afterStep, f)
+}
+
+// Decoder builds a value and returns its size in bytes.
+type Decoder func(context.Context) (value any, size int64, err error)
+
+// Decode returns a large value that can only be built whole, in about peak bytes, and counts it until release is
+// called. Callers that ask for the same key before the value is built share it, so they must not change it.
+//
+// No query could be made to need less of such a value. So it is never refused, and takes nothing from the budget.
+// Instead, the values of a process have as much room again as its budget, and Decode waits for that room. A value
+// that does not fit is built once nothing else uses the room, or once all of its users wait for more.
+func Decode(ctx context.Context, key any, peak int64, decode Decoder) (value any, release func(), err error) {
+	user := FromContext(ctx)
+	r := user.findRoom()
+	if r == nil {
+		value, _, err = decode(ctx)
+		return value, func() {}, err
+	}
+	user = cmp.Or(user.step, user)
+	v := r.claim(user, key, peak)
+	defer func() {
+		if r.received(v); release == nil { // also after a panic
+			r.release(user, v)
+		}
+	}()
+	if value, err = r.await(ctx, v, decode); err != nil {
+		return nil, nil, err
+	}
+	return value, func() { r.release(user, v) }, nil
+}
+
+// IsRoomAwaited reports whether a caller of [Decode] is waiting for room.
+func IsRoomAwaited(ctx context.Context) bool {
+	r := FromContext(ctx).findRoom()
+	if r == nil {
+		return false
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.queue) > 0
+}
+
+// Background returns an unlimited budget for work beside the queries of b. It shares only their room, see [Decode].
+func (b *Budget) Background() *Budget { return &Budget{room: b.findRoom()} }
+
+// findRoom returns the room of the process, or nil if it has no limit.
+func (b *Budget) findRoom() *room {
+	if b == nil {
+		return nil
+	}
+	found := b.room
+	for i := 0; found == nil && i < len(b.parents); i++ {
+		found = b.parents[i].findRoom()
+	}
+	return found
+}
+
+// room holds the values of [Decode].
+type room struct {
+	limit int64
+
+	mu       sync.Mutex
+	queue    []*largeValue
+	admitted []*largeValue
+	unbuilt  map[any]*largeValue
+}
+
+// largeValue is a value of [Decode].
+type largeValue struct {
+	key  any
+	turn chan struct{} // once it is admitted, has a token for the caller that builds or reads it
+
+	// Guarded by room.mu.
+	size    int64
+	users   []*Budget
+	pending int // users that have yet to receive it
+
+	built bool // guarded by turn, like value while a user is pending
+	value any
+}
+
+// claim adds a user to the value of a key, and queues it if it is new.
+func (r *room) claim(user *Budget, key any, peak int64) *largeValue {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	v := r.unbuilt[key]
+	if v == nil {
+		v = &largeValue{key: key, size: peak, turn: make(chan struct{}, 1)}
+		r.unbuilt[key], r.queue = v, append(r.queue, v)
+	}
+	// A user that has room goes first, because it returns none until it can go on.
+	if i := slices.Index(r.queue, v); i > 0 && usesAny(user, r.admitted) {
+		r.queue = slices.Insert(slices.Delete(r.queue, i, i+1), 0, v)
+	}
+	v.users, v.pending = append(v.users, user), v.pending+1
+	r.admit()
+	return v
+}
+
+func usesAny(user *Budget, values []*largeValue) bool {
+	return slices.ContainsFunc(values, func(v *largeValue) bool { return slices.Contains(v.users, user) })
+}
+
+// admit gives room to the values of the queue, in order. The caller holds mu.
+func (r *room) admit() {
+	for len(r.queue) > 0 {
+		next := r.queue[0]
+		need, returning := next.size, false
+		for _, v := range r.admitted {
+			need += v.size
+			returning = returning || slices.ContainsFunc(v.users, func(user *Budget) bool { return !usesAny(user, r.queue) })
+		}
+		if need > r.limit && returning {
+			return
+		}
+		r.queue, r.admitted = slices.Delete(r.queue, 0, 1), append(r.admitted, next)
+		next.turn <- struct{}{}
+	}
+}
+
+// await returns a value once it is admitted and built. After a failure the next user tries, because the cause may be
+// the end of a query.
+func (r *room) await(ctx context.Context, v *largeValue, decode Decoder) (any, error) {
+	select {
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	case <-v.turn:
+		defer func() { v.turn <- struct{}{} }()
+	}
+	if v.built {
+		return v.value, nil
+	}
+	if v.size > r.limit/2 {
+		runtime.GC() // the value that had the room is garbage, and the collector would only start beside this one
+	}
+	value, size, err := decode(NewContext(ctx, nil)) // its size includes what it decodes on the way
+	if err != nil {
+		return nil, err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	v.built, v.value, v.size = true, value, size
+	delete(r.unbuilt, v.key)
+	r.admit()
+	return value, nil
+}
+
+// received leaves a value to its users once all of them have it. They may drop it long before they release it.
+func (r *room) received(v *largeValue) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if v.pending--; v.pending == 0 {
+		v.value = nil
+	}
+}
+
+// release removes a user from a value, and the value with its last user.
+func (r *room) release(user *Budget, v *largeValue) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	i := slices.Index(v.users, user)
+	if v.users = slices.Delete(v.users, i, i+1); len(v.users) == 0 {
+		is := func(other *largeValue) bool { return other == v }
+		r.queue, r.admitted = slices.DeleteFunc(r.queue, is), slices.DeleteFunc(r.admitted, is)
+		if r.unbuilt[v.key] == v {
+			delete(r.unbuilt, v.key)
+		}
+	}
+	r.admit()
+}
