@@ -86,12 +86,13 @@ var layers = map[string]string{
 	"engine/catalog/catalogtest": "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/recent engine/trace" + queries, // buckets that fail on purpose
 	"engine/compactor":           "engine/columnar engine/trace engine/internal/blocks/blockparts engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock",
 
-	"engine/tempoblock":                   "engine/internal/blocks/blockparts engine/durable engine/trace engine/bucket engine/bucket/local engine/block engine/columnar engine/recent engine/block/parquet engine/internal/reads/readplan engine/internal/reads/rangecache engine/internal/reads/readahead", // blocks of Grafana Tempo
-	"engine/internal/blocks/blockparts":   "engine/block engine/bucket/local engine/recent",                                                                                                                                                                                                                  // writes a large block span by span
-	"engine/internal/traces/tracemarks":   "internal/clock engine/block engine/bucket engine/tenant engine/trace",                                                                                                                                                                                            // deletions and pins
+	"engine/internal/blocks/blockparts":   "engine/block engine/bucket/local engine/recent",                       // writes a large block span by span
+	"engine/internal/traces/tracemarks":   "internal/clock engine/block engine/bucket engine/tenant engine/trace", // deletions and pins
 	"engine/internal/blocks/sharedbucket": "engine/bucket engine/block",
 	"engine/internal/blocks/migration":    "engine/bucket engine/block engine/catalog engine/compactor engine/internal/blocks/sharedbucket",
 	"engine/tempoblock/tempotest":         "engine/trace engine/bucket engine/block",
+
+	"engine/tempoblock": tempoImports, // blocks of Grafana Tempo
 
 	"engine/internal/traces/namesakes": "engine/columnar engine/trace", // many spans with one ID
 
@@ -216,6 +217,11 @@ const (
 
 	blockImports = "engine/internal/traces/groupset engine/panics engine/trace engine/internal/traces/namesakes" +
 		" engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable" +
+		" engine/internal/reads/readplan engine/internal/reads/rangecache engine/internal/reads/readahead"
+
+	// The budget has the room for large dictionaries.
+	tempoImports = "engine/internal/blocks/blockparts engine/durable engine/trace engine/bucket engine/bucket/local" +
+		" engine/block engine/columnar engine/recent engine/block/parquet engine/query/budget" +
 		" engine/internal/reads/readplan engine/internal/reads/rangecache engine/internal/reads/readahead"
 
 	evaluation = "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval" +

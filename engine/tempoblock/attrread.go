@@ -3,6 +3,7 @@ package tempoblock
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"math"
 	"slices"
 
@@ -49,8 +50,16 @@ type attrValues struct {
 
 // readAttrs returns the values of a kind, and their size.
 func (s *segment) readAttrs(ctx context.Context, key attrKey, kind columnar.Type) (*attrSet, int, error) {
-	set, size := &attrSet{map[columnar.Field]*columnar.Vector{}}, 0
 	leaves := s.attrLeaves(ctx, key, kind)
+	return forStep(ctx, s, fmt.Sprint(key, kind), leaves, func(ctx context.Context) (*attrSet, int, error) {
+		return s.decodeAttrs(ctx, leaves, key, kind)
+	})
+}
+
+func (s *segment) decodeAttrs(
+	ctx context.Context, leaves []*leaf, key attrKey, kind columnar.Type,
+) (*attrSet, int, error) {
+	set, size := &attrSet{map[columnar.Field]*columnar.Vector{}}, 0
 	if len(leaves) == 0 {
 		return set, 0, ctx.Err()
 	}

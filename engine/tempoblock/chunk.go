@@ -3,11 +3,13 @@ package tempoblock
 import (
 	"context"
 	"fmt"
+	"runtime/debug"
 	"strconv"
 	"sync"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
+	"github.com/ringctl/ringctl/engine/query/budget"
 )
 
 // scratch is the memory for reading one leaf.
@@ -51,29 +53,46 @@ func (l *leaf) wrapError(err error) error {
 	return fmt.Errorf("column %s: %w", l.path, err)
 }
 
-// dictionary returns the dictionary of a leaf, or nil if it has none.
+// dictionary returns the dictionary of a leaf, or nil if it has none. It does not wait for room.
 func (s *segment) dictionary(ctx context.Context, l *leaf) (*parquet.NestedPage, error) {
+	d, release, err := s.holdDictionary(budget.NewContext(ctx, nil), l)
+	release()
+	return d, err
+}
+
+// holdDictionary returns the dictionary of a leaf, or nil if it has none. Call release in any case.
+func (s *segment) holdDictionary(ctx context.Context, l *leaf) (_ *parquet.NestedPage, release func(), _ error) {
+	release = func() {}
 	if !s.chunk(l).HasDict() {
-		return nil, nil
+		return nil, release, nil
 	}
-	d, err := decoded(s, dictName(l), func() (*parquet.NestedPage, int, error) {
-		s.follow(ctx, l, s.dictRange(l))
-		data, err := s.b.fetch(ctx, s.dictRange(l))
-		if err != nil {
-			return nil, 0, err
-		}
-		m, err := s.b.newScratch()
-		if err != nil {
-			return nil, 0, err
-		}
-		defer s.b.release(m)
-		d, err := m.NestedDict(l.NestedLeaf, s.chunk(l), data)
-		if err != nil {
-			return nil, 0, err
-		}
-		return d, int(d.Size()), nil
+	read := func(ctx context.Context) (*parquet.NestedPage, int, error) { return s.readDictionary(ctx, l) }
+	d, err := decoded(s, dictName(l), func() (d *parquet.NestedPage, size int, err error) {
+		d, size, release, err = inRoom(ctx, s, dictName(l), []*leaf{l}, read)
+		return d, size, err
 	})
-	return d, l.wrapError(err)
+	return d, release, l.wrapError(err)
+}
+
+func (s *segment) readDictionary(ctx context.Context, l *leaf) (*parquet.NestedPage, int, error) {
+	if err := s.checkDictionary(l, debug.SetMemoryLimit(-1)); err != nil {
+		return nil, 0, err
+	}
+	s.follow(ctx, l, s.dictRange(l))
+	data, err := s.b.fetch(ctx, s.dictRange(l))
+	if err != nil {
+		return nil, 0, err
+	}
+	m, err := s.b.newScratch()
+	if err != nil {
+		return nil, 0, err
+	}
+	defer s.b.release(m)
+	d, err := m.NestedDict(l.NestedLeaf, s.chunk(l), data)
+	if err != nil {
+		return nil, 0, err
+	}
+	return d, int(d.Size()), nil
 }
 
 // eachPage decodes a leaf. The page is valid until visit returns.
@@ -82,7 +101,8 @@ func (s *segment) eachPage(ctx context.Context, l *leaf, visit func(*parquet.Nes
 }
 
 func (s *segment) eachScratch(ctx context.Context, l *leaf, visit func(*scratch) error) error {
-	dict, err := s.dictionary(ctx, l)
+	dict, release, err := s.holdDictionary(ctx, l)
+	defer release()
 	if err != nil {
 		return err
 	}

@@ -10,10 +10,13 @@ import (
 	"path/filepath"
 
 	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/bucket/local"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/durable"
 	"github.com/ringctl/ringctl/engine/internal/blocks/blockparts"
+	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -29,19 +32,89 @@ func Convert(ctx context.Context, b bucket.Bucket, tenantID, id, dir string) (m 
 	if err := os.MkdirAll(scratch, 0o700); err != nil {
 		return nil, err
 	}
-	f, err := download(ctx, b, tenantID, id, filepath.Join(scratch, block.DataName))
+	dedicated, err := readDedicated(ctx, b, tenantID, id)
 	if err != nil {
 		return nil, err
 	}
-	defer f.file.Close() //nolint:errcheck // only read
+	c := localCopy{meta: &block.Meta{Tenant: tenantID, ID: id}, dedicated: dedicated, dir: scratch}
+	if err := c.download(ctx, b); err != nil {
+		return nil, err
+	}
+	m, err = c.write(ctx, dir, c.decode)
+	if errors.Is(err, parquet.ErrDamaged) { // or written anew by another program, with codecs that Tempo does not use
+		return c.write(ctx, dir, c.decodeAnyParquet)
+	}
+	return m, err
+}
+
+// localCopy is the data.parquet of a block in a folder.
+type localCopy struct {
+	meta      *block.Meta
+	dedicated []DedicatedColumn
+	dir       string
+}
+
+func (c *localCopy) download(ctx context.Context, b bucket.Bucket) error {
+	r, err := b.Get(ctx, block.Path(c.meta.Tenant, c.meta.ID)+block.DataName)
+	if err != nil {
+		return err
+	}
+	defer r.Close() //nolint:errcheck // only read
+	file, err := durable.Create(filepath.Join(c.dir, block.DataName))
+	if err != nil {
+		return err
+	}
+	c.meta.DataBytes, err = io.Copy(file, r)
+	return errors.Join(err, file.Close())
+}
+
+// copyCache is the size of the cache for a conversion. Dictionaries that fit into it need no room.
+const copyCache = 8 << 20
+
+// decode visits the traces in little memory.
+func (c *localCopy) decode(ctx context.Context, visit traceVisitor) error {
+	folder, err := local.Open(c.dir)
+	if err != nil {
+		return err
+	}
+	b := &Block{meta: c.meta, name: block.DataName, cache: block.NewCache(copyCache), streams: true}
+	b.fetcher = rangecache.For(folder, false)
+	if err := b.open(ctx, c.dedicated); err != nil {
+		return err
+	}
+	return b.each(ctx, visit)
+}
+
+// decodeAnyParquet visits the traces with parquet-go, which holds each dictionary twice.
+func (c *localCopy) decodeAnyParquet(ctx context.Context, visit traceVisitor) error {
+	file, err := os.Open(filepath.Join(c.dir, block.DataName))
+	if err != nil {
+		return err
+	}
+	defer file.Close() //nolint:errcheck // only read
+	f, err := Open(file, c.meta.DataBytes, c.dedicated)
+	if err != nil {
+		return err
+	}
+	return f.Each(ctx, visit)
+}
+
+// write writes the traces of a decoder as a block to the new folder dir.
+func (c *localCopy) write(
+	ctx context.Context, dir string, decode func(context.Context, traceVisitor) error,
+) (*block.Meta, error) {
+	parts, err := os.MkdirTemp(c.dir, "parts")
+	if err != nil {
+		return nil, err
+	}
 	w, err := block.NewWriter(block.WriterOptions{})
 	if err != nil {
 		return nil, err
 	}
 	defer w.Close() //nolint:errcheck // frees memory
-	out, spans := blockparts.New(w, tenantID, scratch), 0
+	out, spans := blockparts.New(w, c.meta.Tenant, parts), 0
 	var otlp []byte
-	err = f.Each(ctx, func(_ trace.ID, one *trace.Builder) error {
+	err = decode(ctx, func(_ trace.ID, one *trace.Builder) error {
 		otlp, spans = one.Append(otlp[:0]), spans+one.Spans()
 		return out.Add(otlp, one.Spans())
 	})
@@ -51,38 +124,7 @@ func Convert(ctx context.Context, b bucket.Bucket, tenantID, id, dir string) (m 
 	if spans == 0 {
 		return nil, errors.New("it has no spans")
 	}
-	return out.Finish(ctx, dir, id)
-}
-
-// localFile is a File with the open file that it reads.
-type localFile struct {
-	*File
-	file *os.File
-}
-
-// download copies the data.parquet of a block to path and opens it.
-func download(ctx context.Context, b bucket.Bucket, tenantID, id, path string) (*localFile, error) {
-	dedicated, err := readDedicated(ctx, b, tenantID, id)
-	if err != nil {
-		return nil, err
-	}
-	r, err := b.Get(ctx, block.Path(tenantID, id)+block.DataName)
-	if err != nil {
-		return nil, err
-	}
-	defer r.Close()
-	file, err := durable.Create(path)
-	if err != nil {
-		return nil, err
-	}
-	size, err := io.Copy(file, r)
-	if err == nil {
-		var f *File
-		if f, err = Open(file, size, dedicated); err == nil {
-			return &localFile{f, file}, nil
-		}
-	}
-	return nil, errors.Join(err, file.Close())
+	return out.Finish(ctx, dir, c.meta.ID)
 }
 
 // CompactedName replaces meta.json in blocks that Tempo has marked for deletion.

@@ -49,7 +49,10 @@ func (s *segment) eachTrace(ctx context.Context, leaves []*leaf, traces []uint32
 	for i, l := range leaves {
 		c := &cursors[i]
 		c.s, c.leaf, c.runs = s, l, runs[i]
-		if c.dict, err = s.dictionary(ctx, l); err != nil {
+		var release func()
+		c.dict, release, err = s.holdDictionary(ctx, l)
+		defer release()
+		if err != nil {
 			return err
 		}
 		if c.scratch, err = s.b.newScratch(); err != nil {
@@ -84,7 +87,7 @@ func (s *segment) pageRuns(ctx context.Context, leaves []*leaf, traces []uint32)
 		runs[i] = []pageRun{{Range: all}}
 		from, to := s.chunk(l).OffsetIndex()
 		few := len(traces) < s.b.file.Groups[s.group].Rows/64
-		if few && from < to && all.End-all.Start > smallChunk && !s.b.fetcher.Has(all) {
+		if (s.b.streams || few && all.End-all.Start > smallChunk) && from < to && !s.b.fetcher.Has(all) {
 			indexed, index.Start, index.End = append(indexed, i), min(index.Start, from), max(index.End, to)
 		}
 	}

@@ -132,7 +132,7 @@ func sizeOf(v *columnar.Vector) int {
 func (s *segment) vector(
 	ctx context.Context, key string, read func(context.Context, *segment, string, *order) (*columnar.Vector, error),
 ) (*columnar.Vector, error) {
-	return decoded(s, key, func() (*columnar.Vector, int, error) {
+	build := func(ctx context.Context) (*columnar.Vector, int, error) {
 		defer s.request(ctx, s.missing(nil, key))()
 		o, err := s.order(ctx)
 		if err != nil {
@@ -143,7 +143,8 @@ func (s *segment) vector(
 			return nil, 0, err
 		}
 		return v, sizeOf(v), nil
-	})
+	}
+	return decoded(s, key, func() (*columnar.Vector, int, error) { return forStep(ctx, s, key, s.ownLeaves(key), build) })
 }
 
 func readStart(_ context.Context, _ *segment, _ string, o *order) (*columnar.Vector, error) {
@@ -300,10 +301,7 @@ func readRoots(ctx context.Context, s *segment, key string, o *order) (*columnar
 
 // readMessages encodes the events or the links of each row.
 func readMessages(ctx context.Context, s *segment, key string, o *order) (*columnar.Vector, error) {
-	traces := make([]uint32, o.count(0))
-	for t := range traces {
-		traces[t] = uint32(t)
-	}
+	traces := firstNumbers(o.count(0))
 	v := &columnar.Vector{Arena: []byte{}, Offsets: make([]uint32, 1, s.rows+1), Present: columnar.NewBitmap(s.rows)}
 	var byRow [][]byte // of a trace
 	return v, s.eachTrace(ctx, s.under(messageNodes[key]), traces, func(t uint32, row *traceRow) error {

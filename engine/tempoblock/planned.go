@@ -106,10 +106,11 @@ func (s *segment) request(ctx context.Context, ranges []leafRange) (release func
 	if s.Ranges() == nil {
 		return func() {}
 	}
-	planned := make([]rangecache.Planned, len(ranges))
-	for i, r := range ranges {
-		s.follow(ctx, r.leaf, r.Range)
-		planned[i].Range = r.Range
+	planned := make([]rangecache.Planned, 0, len(ranges))
+	for _, r := range ranges {
+		if s.follow(ctx, r.leaf, r.Range); s.isReadAhead(r) {
+			planned = append(planned, rangecache.Planned{Range: r.Range})
+		}
 	}
 	plan := s.Ranges().NewPlan()
 	plan.Add(planned)
@@ -187,7 +188,7 @@ func (s *segment) PlannedFilters(needs *readplan.Needs) []rangecache.Range {
 			}
 		}
 	}
-	return rangesOf(out)
+	return s.rangesOf(out)
 }
 
 // comparedKinds holds the kinds that are read for readplan.Column.Compared.
@@ -215,13 +216,16 @@ func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, _ co
 	if len(leaves) > 0 {
 		out = s.appendLeaves(s.missing(out, partOrder), leaves...)
 	}
-	return rangesOf(out)
+	return s.rangesOf(out)
 }
 
-func rangesOf(list []leafRange) []rangecache.Range {
-	out := make([]rangecache.Range, len(list))
-	for i := range list {
-		out[i] = list[i].Range
+// rangesOf returns the ranges of a list that may be read ahead.
+func (s *segment) rangesOf(list []leafRange) []rangecache.Range {
+	out := make([]rangecache.Range, 0, len(list))
+	for _, r := range list {
+		if s.isReadAhead(r) {
+			out = append(out, r.Range)
+		}
 	}
 	return out
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -139,7 +140,7 @@ func (s *segment) report(ctx context.Context, err *error) {
 	if p := recover(); p != nil { // columns that contradict each other
 		*err = damaged("%v", p)
 	}
-	if *err == nil || errors.As(*err, new(lostError)) {
+	if *err == nil || errors.As(*err, new(lostError)) || budget.IsExceeded(*err) {
 		return
 	}
 	if *err = s.b.wrapError(fmt.Sprintf("%s, row group %d", block.DataName, s.group), *err); ctx.Err() == nil {

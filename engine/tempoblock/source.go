@@ -25,7 +25,8 @@ type Block struct {
 	name    string // of data.parquet
 	cache   *block.Cache
 	file    *parquet.NestedFile
-	footer  int // its bytes
+	footer  int  // its bytes
+	streams bool // it is read once from a folder, so whole traces are read page by page
 	schema
 
 	segments []columnar.Segment // each is a *segment
@@ -38,25 +39,36 @@ type Block struct {
 func OpenBlock(ctx context.Context, b bucket.Bucket, m *block.Meta, cache *block.Cache) (*Block, error) {
 	bl := &Block{meta: m, name: block.Path(m.Tenant, m.ID) + block.DataName, cache: cache}
 	bl.fetcher = rangecache.For(b, false)
-	// The footer takes about a thousandth of the file.
-	tail := bl.tailRange(min(m.DataBytes, 64<<10+m.DataBytes/1000, 4<<20))
-	defer bl.fetcher.Prefetch(ctx, tail)()
+	defer bl.fetcher.Prefetch(ctx, bl.likelyFooter())()
 	dedicated, err := readDedicated(ctx, b, m.Tenant, m.ID)
 	if err == nil {
-		err = bl.readFooter(ctx, tail)
-	}
-	if err == nil {
-		bl.schema, err = newSchema(bl.file, dedicated)
+		err = bl.open(ctx, dedicated)
 	}
 	if err != nil {
 		return nil, bl.wrapError(block.DataName, err)
 	}
-	for g := range bl.file.Groups {
-		if s := newSegment(bl, g); s.rows > 0 {
-			bl.segments = append(bl.segments, s)
+	return bl, nil
+}
+
+// open reads the footer and creates the segments.
+func (b *Block) open(ctx context.Context, dedicated []DedicatedColumn) (err error) {
+	if err := b.readFooter(ctx, b.likelyFooter()); err != nil {
+		return err
+	}
+	if b.schema, err = newSchema(b.file, dedicated); err != nil {
+		return err
+	}
+	for g := range b.file.Groups {
+		if s := newSegment(b, g); s.rows > 0 {
+			b.segments = append(b.segments, s)
 		}
 	}
-	return bl, nil
+	return nil
+}
+
+// likelyFooter returns the end of the file. The footer takes about a thousandth of it.
+func (b *Block) likelyFooter() rangecache.Range {
+	return b.tailRange(min(b.meta.DataBytes, 64<<10+b.meta.DataBytes/1000, 4<<20))
 }
 
 func (b *Block) tailRange(n int64) rangecache.Range {

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -178,6 +179,8 @@ func (c contentColumn) Read(ctx context.Context, within columnar.Bitmap, dst *co
 // OpenTrace returns a source with the spans of one trace. It reads the trace ids of one row group, and then one page
 // of each column.
 func (b *Block) OpenTrace(ctx context.Context, id trace.ID) (columnar.Source, error) {
+	ctx, end := budget.Step(ctx) // blocks are opened concurrently, and each waits for room by itself
+	defer end()
 	var found trace.Builder
 	for _, s := range b.segments {
 		if s, ok := s.(*segment); ok && s.MayHaveAny([]trace.ID{id}) {

@@ -28,6 +28,8 @@ type Layout struct {
 	PageVersion int
 	// Text and Number are the attributes of spans with a dedicated column. Text has one in resources too.
 	Text, Number string
+	// Gzip compresses the columns that Tempo does not compress, as another program might.
+	Gzip bool
 }
 
 // UploadOTLP uploads a block with the spans of some messages, including copies, and returns its metadata.
@@ -48,7 +50,12 @@ func UploadOTLP(t testing.TB, b bucket.Bucket, l Layout, tenantID, id string, me
 	}
 	var data bytes.Buffer
 	schema := parquet.NewSchema("Trace", e.schema())
-	w := parquet.NewWriter(&data, schema, parquet.PageBufferSize(l.PageBytes), parquet.DataPageVersion(l.PageVersion),
+	codec := parquet.Compression(&parquet.Uncompressed)
+	if l.Gzip {
+		codec = parquet.Compression(&parquet.Gzip)
+	}
+	w := parquet.NewWriter(&data, schema, codec,
+		parquet.PageBufferSize(l.PageBytes), parquet.DataPageVersion(l.PageVersion),
 		parquet.MaxRowsPerRowGroup(int64(l.GroupTraces)))
 	for _, id := range slices.Sorted(maps.Keys(traces)) {
 		columns := make([][]parquet.Value, len(schema.Columns()))

@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/pause"
 	"github.com/ringctl/ringctl/engine/internal/process/config"
 	"github.com/ringctl/ringctl/engine/membership"
+	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/ring"
 )
 
@@ -66,7 +67,10 @@ func (e *Engine) openWorker() error {
 	if err != nil {
 		return err
 	}
-	run := func(ctx context.Context) error { return w.Run(pause.NewContext(ctx, e.queriesNeedCores, c.Settle/2)) }
+	run := func(ctx context.Context) error {
+		ctx = budget.NewContext(ctx, e.memory.All.Background())
+		return w.Run(pause.NewContext(ctx, e.queriesNeedCores, c.Settle/2))
+	}
 	e.services = append(e.services, service{config.TargetWorker, run})
 	return nil
 }

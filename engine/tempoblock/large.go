@@ -1,0 +1,88 @@
+package tempoblock
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/ringctl/ringctl/engine/query/budget"
+)
+
+// Tempo limits neither a dictionary nor a column of a row group, so with long text one has hundreds of megabytes.
+// Queries share what they decode from such leaves, and take turns if it does not fit.
+
+// largeKey names a value for [budget.Decode].
+type largeKey struct {
+	block string
+	group int
+	name  string
+}
+
+// textBytes returns the decompressed size of the leaves with text.
+func (s *segment) textBytes(leaves ...*leaf) (n int64) {
+	for _, l := range leaves {
+		if l != nil && l.IsText() {
+			n += s.chunk(l).Uncompressed
+		}
+	}
+	return n
+}
+
+// inRoom builds a value from some leaves. If they are too large for the cache, it waits for room, which the value
+// takes until release is called.
+func inRoom[T any](
+	ctx context.Context, s *segment, name string, leaves []*leaf, build func(context.Context) (T, int, error),
+) (_ T, size int, release func(), _ error) {
+	peak := s.textBytes(leaves...)
+	if s.b.cache.CanRemember(peak) {
+		value, size, err := build(ctx)
+		return value, size, func() {}, err
+	}
+	type sized struct {
+		value T
+		size  int
+	}
+	decode := func(ctx context.Context) (any, int64, error) {
+		value, size, err := build(ctx)
+		return sized{value, size}, int64(size), err
+	}
+	shared, release, err := budget.Decode(ctx, largeKey{s.b.name, s.group, name}, peak, decode)
+	if err != nil {
+		release = func() {}
+	}
+	result, _ := shared.(sized)
+	return result.value, result.size, release, err
+}
+
+// forStep is inRoom for the values of a column, which a query uses until its step ends.
+func forStep[T any](
+	ctx context.Context, s *segment, name string, leaves []*leaf, build func(context.Context) (T, int, error),
+) (T, int, error) {
+	value, size, release, err := inRoom(ctx, s, name, leaves, build)
+	if s.b.cache.CanRemember(int64(size)) { // it counts for the cache
+		release()
+	} else {
+		budget.AfterStep(ctx, release)
+	}
+	return value, size, err
+}
+
+// checkDictionary refuses the dictionary of a leaf if decoding it would exhaust a memory limit. The other quarter of
+// the limit is for caches and recent spans.
+func (s *segment) checkDictionary(l *leaf, limit int64) error {
+	c := s.chunk(l)
+	if need := c.Uncompressed + c.Data - c.Start; c.AllCoded() && need > limit/4*3 {
+		const text = "block %s of Tempo has a dictionary that takes %d MiB to decode, and the process may use %d MiB " +
+			"in all; give it more memory"
+		return &budget.LimitError{What: fmt.Sprintf(text, s.b.meta.ID, need>>20, limit>>20)}
+	}
+	return nil
+}
+
+// maxAhead is the stored size up to which a range of a large leaf is requested before it is decoded. Queries that
+// wait for room would otherwise each hold one.
+const maxAhead = 16 << 20
+
+// isReadAhead reports whether a range may be requested before it is decoded.
+func (s *segment) isReadAhead(r leafRange) bool {
+	return r.End-r.Start <= maxAhead || s.b.cache.CanRemember(s.textBytes(r.leaf))
+}

@@ -1,0 +1,60 @@
+package tempoblock_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"math/rand"
+	"sync"
+	"testing"
+	"testing/synctest"
+
+	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/bucket/local"
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/query/querytest"
+	"github.com/ringctl/ringctl/engine/tempoblock/tempotest"
+	"github.com/ringctl/ringctl/internal/testsize"
+)
+
+// TestConcurrentQueriesTakeTurns has a cache for no dictionary, and room for a few. A deadlock ends the bubble.
+func TestConcurrentQueriesTakeTurns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, b, all := rand.New(rand.NewSource(1)), must(local.Open(t.TempDir())), querytest.Random(1, 30)
+		var cached, large []columnar.Source
+		for i := range 2 { // they share traces
+			l := tempotest.Layout{Version: 4 + i, GroupTraces: 20, PageBytes: 1 << 10, PageVersion: 2, Text: "a"}
+			m := tempotest.UploadOTLP(t, b, l, "t", fmt.Sprint(i), all[i*len(all)/3:][:2*len(all)/3])
+			cached = append(cached, inPlace(t, b, m, block.NewCache(64<<20), true))
+			large = append(large, inPlace(t, withRanges(b), m, block.NewCache(0), true))
+		}
+		ids, process := traceIDs(t, cached), budget.New(200, "key")
+		query := func() context.Context { return budget.NewContext(t.Context(), process.Background()) }
+		takeAll := func() (release func()) {
+			_, release, err := budget.Decode(query(), "all", 200, func(context.Context) (any, int64, error) {
+				return nil, 200, nil
+			})
+			return must(release, err)
+		}
+		release := takeAll()
+		var wg sync.WaitGroup
+		for range testsize.Of(40) {
+			req, _ := randomRequest(r, querytest.Epoch, ids)
+			want := resultOf(t.Context(), req, cached)
+			for range 2 {
+				wg.Go(func() {
+					if got := resultOf(query(), req, large); got != want {
+						t.Errorf("%s: got\n%s", must(json.Marshal(req)), difference(got, want))
+					}
+				})
+			}
+		}
+		if synctest.Wait(); !budget.IsRoomAwaited(query()) {
+			t.Error("got no query that waits while there is no room, want some")
+		}
+		release()
+		wg.Wait()
+		takeAll()() // it waits for good if a query has kept room
+	})
+}
