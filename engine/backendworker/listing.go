@@ -16,13 +16,10 @@ const (
 	maxListInterval = time.Hour
 )
 
-// list lists the blocks of one tenant, or of all. Most of the time it reads only the announcements.
-func (w *Worker) list(ctx context.Context, tenantID string) (map[string]*catalog.TenantBlocks, error) {
+// list lists the blocks of all tenants. Most of the time it reads only the announcements.
+func (w *Worker) list(ctx context.Context) (map[string]*catalog.TenantBlocks, error) {
 	now := w.cfg.Now()
-	switch {
-	case tenantID != "":
-		return w.scanner.Scan(ctx, tenantID)
-	case !w.cfg.Announced:
+	if !w.cfg.Announced {
 		return w.search(ctx, now)
 	}
 	due := now.Sub(w.listed) >= max(min(time.Duration(w.scanner.Pages()-1)*pageInterval, maxListInterval), listShare*w.took)

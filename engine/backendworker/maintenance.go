@@ -44,7 +44,7 @@ func (w *Worker) maintenanceLoop(ctx context.Context) {
 // tries each tenant and returns the joined errors.
 func (w *Worker) Maintain(ctx context.Context) error {
 	now := w.cfg.Now()
-	if err := w.scan(ctx, ""); err != nil {
+	if err := w.scan(ctx); err != nil {
 		return err
 	}
 	tenants := w.tenants()
@@ -62,11 +62,6 @@ func (w *Worker) Maintain(ctx context.Context) error {
 
 // maintainTenant runs maintenance for one tenant.
 func (w *Worker) maintainTenant(ctx context.Context, t *ownedTenant, now time.Time) error {
-	if t.index == nil && w.listedBefore(now) { // the previous owner may have deleted blocks
-		if err := w.scan(ctx, t.id); err != nil {
-			return err
-		}
-	}
 	h := w.tenantBlocks(t.id)
 	w.logDamaged(t, h)
 	if h.ReadError != nil {

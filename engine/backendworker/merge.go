@@ -154,7 +154,7 @@ func (w *Worker) replace(ctx context.Context, job compactor.Job, owned func() bo
 	if m, err = write(dir); err != nil {
 		return nil, err
 	}
-	if err := w.scan(ctx, job.Tenant); err != nil {
+	if err := w.scanTenants(ctx, job.Tenant)[job.Tenant]; err != nil {
 		return nil, err
 	}
 	if h := w.tenantBlocks(job.Tenant); h.ReadError != nil {
@@ -165,7 +165,7 @@ func (w *Worker) replace(ctx context.Context, job compactor.Job, owned func() bo
 	if err := compactor.Publish(ctx, w.b, filepath.Join(dir, job.Tenant, m.ID), m, w.cfg.Now()); err != nil {
 		return nil, err
 	}
-	return m, w.scan(ctx, job.Tenant)
+	return m, w.scanTenants(ctx, job.Tenant)[job.Tenant]
 }
 
 // postpone keeps some inputs of a job out of merges until they are twice as old. They are then tried with each other,

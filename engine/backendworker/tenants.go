@@ -59,14 +59,20 @@ const concurrentTenants = 32
 
 // maintainAll maintains some tenants and returns the joined errors.
 func (w *Worker) maintainAll(ctx context.Context, tenants []*ownedTenant, now time.Time) error {
-	errs := make([]error, len(tenants))
+	errs, unlisted := make([]error, len(tenants)), w.scanGained(ctx, tenants, now)
 	var group errgroup.Group
 	group.SetLimit(concurrentTenants)
 	for i, t := range tenants {
 		maintain := func() {
 			if !w.ownsIndex(t.id) { // the ring has changed during the cycle
 				t.index = nil
-			} else if err := w.maintainTenant(ctx, t, now); err != nil {
+				return
+			}
+			err := unlisted[t.id]
+			if err == nil {
+				err = w.maintainTenant(ctx, t, now)
+			}
+			if err != nil {
 				errs[i] = fmt.Errorf("tenant %s: %w", t.id, err)
 			}
 		}
@@ -83,20 +89,42 @@ func (w *Worker) maintainAll(ctx context.Context, tenants []*ownedTenant, now ti
 	return errors.Join(errs...)
 }
 
+// scanGained lists the tenants whose index this worker has yet to write, unless the cycle has listed all blocks: the
+// previous owner may have deleted some. It returns the errors by tenant.
+func (w *Worker) scanGained(ctx context.Context, tenants []*ownedTenant, now time.Time) map[string]error {
+	var ids []string
+	for _, t := range tenants {
+		if t.index == nil {
+			ids = append(ids, t.id)
+		}
+	}
+	if len(ids) == 0 || !w.listedBefore(now) {
+		return nil
+	}
+	return w.scanTenants(ctx, ids...)
+}
+
 // removeEmptyTenants removes the indexes of the tenants that had no blocks in a listing of this cycle.
 func (w *Worker) removeEmptyTenants(ctx context.Context, withBlocks []string, now time.Time) error {
-	var errs []error
-	for _, id := range w.scanner.Indexes() {
+	indexes := w.scanner.Indexes()
+	errs := make([]error, len(indexes))
+	var group errgroup.Group
+	group.SetLimit(concurrentTenants)
+	for i, id := range indexes {
 		if _, found := slices.BinarySearch(withBlocks, id); found || !w.ownsIndex(id) || w.listedBefore(now) {
 			continue
 		}
-		errs = append(errs, catalog.RemoveIndex(ctx, w.b, id), w.removeTraceIndexes(ctx, id, nil, 0))
+		group.Go(func() error {
+			errs[i] = errors.Join(catalog.RemoveIndex(ctx, w.b, id), w.removeTraceIndexes(ctx, id, nil, 0))
+			return nil
+		})
 		delete(w.owned, id)
 		w.forgetTraces(id)
 		w.m.builder.DeleteLabelValues(id)
 		w.m.damaged.DeleteLabelValues(id)
 		w.m.outstanding.DeleteLabelValues(id)
 	}
+	_ = group.Wait() // the errors are in errs
 	return errors.Join(errs...)
 }
 

@@ -71,3 +71,32 @@ func TestSmallMergesRunConcurrently(t *testing.T) {
 		}
 	})
 }
+
+// A worker gains all tenants of another one when that stops. Between its listings of all blocks, it lists each of them.
+func TestGainedAndEmptyTenantsAreHandledConcurrently(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const tenants = 48
+		w, b := slowWrites(t, tenants, 1, compactor.Config{})
+		b.Before = func(string, string) error { <-time.After(time.Second); return nil }
+		w.cfg.Announced = true
+		maintain := func(what string, want time.Duration) {
+			began := time.Now()
+			if err := w.Maintain(t.Context()); err != nil || time.Since(began) > want {
+				t.Errorf("%s took %s with the error %v, want at most %s", what, time.Since(began), err, want)
+			}
+		}
+		maintain("the first cycle", time.Minute)
+		clear(w.owned)
+		maintain("gaining all tenants", tenants/2*time.Second)
+		for _, name := range b.Names() {
+			if name[0] != '~' && b.Delete(t.Context(), name) != nil {
+				t.Fatalf("cannot delete %s", name)
+			}
+		}
+		w.listed = time.Time{}
+		maintain("removing all indexes", tenants/2*time.Second)
+		if left := b.Names(); len(left) > 0 {
+			t.Errorf("got the objects %v, want none", left)
+		}
+	})
+}

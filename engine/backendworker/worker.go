@@ -186,25 +186,37 @@ func (w *Worker) clearScratch() error {
 	return err
 }
 
-// scan lists the blocks of one tenant, or of all if tenantID is empty.
-func (w *Worker) scan(ctx context.Context, tenantID string) error {
+// scan lists the blocks of all tenants.
+func (w *Worker) scan(ctx context.Context) error {
 	w.scanMu.Lock()
 	defer w.scanMu.Unlock()
-	held, err := w.list(ctx, tenantID)
+	held, err := w.list(ctx)
 	if err != nil {
 		return err
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if tenantID == "" {
-		w.blocks = held
-	} else if h := held[tenantID]; h != nil {
-		w.blocks[tenantID] = h
-	} else {
-		delete(w.blocks, tenantID)
-	}
+	w.blocks = held
 	w.wakeMerges()
 	return nil
+}
+
+// scanTenants lists the blocks of some tenants, and returns the errors by tenant.
+func (w *Worker) scanTenants(ctx context.Context, tenants ...string) map[string]error {
+	w.scanMu.Lock()
+	defer w.scanMu.Unlock()
+	held, failed := w.scanner.ScanTenants(ctx, tenants)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, id := range tenants {
+		if held[id] != nil {
+			w.blocks[id] = held[id]
+		} else if failed[id] == nil {
+			delete(w.blocks, id)
+		}
+	}
+	w.wakeMerges()
+	return failed
 }
 
 // wakeMerges makes idle merge loops look for jobs again. The caller holds mu.

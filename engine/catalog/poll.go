@@ -70,13 +70,16 @@ func (c *Catalog) poll(ctx context.Context) error {
 	now := c.cfg.Now()
 	stale := c.stale(indexes, now)
 	if now.Sub(c.listed).Abs() >= c.listInterval() || len(stale) > len(c.tenants)/2 || len(indexes) == 0 {
-		return c.list(ctx, "", stale)
+		return c.listAll(ctx, stale)
 	}
+	held, failed := c.scanner.ScanTenants(ctx, stale)
 	var errs []error
-	for _, t := range stale {
-		errs = append(errs, c.list(ctx, t, stale))
+	for t, err := range failed {
+		c.m.errors.WithLabelValues(t).Inc()
+		errs = append(errs, err)
 	}
-	return errors.Join(errs...)
+	listed := slices.DeleteFunc(stale, func(t string) bool { return failed[t] != nil })
+	return errors.Join(append(errs, c.useListing(held, listed, now))...)
 }
 
 // readIndexes reads the indexes that have changed, and applies renewals to the others.
@@ -161,15 +164,22 @@ func (c *Catalog) stale(indexes map[string]bucket.Object, now time.Time) []strin
 	return out
 }
 
-// list lists the blocks of one tenant, or of all if tenantID is empty. It only
-// updates stale tenants: a valid index omits blocks that are about to be removed.
-func (c *Catalog) list(ctx context.Context, tenantID string, stale []string) error {
+// listAll lists the blocks of all tenants.
+func (c *Catalog) listAll(ctx context.Context, stale []string) error {
 	now, began := c.cfg.Now(), time.Now()
-	held, err := c.scanner.Scan(ctx, tenantID)
+	held, err := c.scanner.Scan(ctx, "")
 	if err != nil {
-		c.m.errors.WithLabelValues(tenantID).Inc()
+		c.m.errors.WithLabelValues("").Inc()
 		return err
 	}
+	err = c.useListing(held, stale, now)
+	c.listed, c.took = now, time.Since(began)
+	return err
+}
+
+// useListing applies a listing that began at a time. It only updates the stale tenants that it covers, and new ones:
+// a valid index omits blocks that are about to be removed.
+func (c *Catalog) useListing(held map[string]*TenantBlocks, stale []string, now time.Time) error {
 	var errs []error
 	for t, h := range held {
 		c.logDamaged(t, h)
@@ -192,11 +202,8 @@ func (c *Catalog) list(ctx context.Context, tenantID string, stale []string) err
 			s.complete = now
 		}
 	}
-	if tenantID == "" {
-		c.listed, c.took = now, time.Since(began)
-	}
-	for t := range c.tenants {
-		if held[t] == nil && (tenantID == "" || tenantID == t) && slices.Contains(stale, t) {
+	for _, t := range stale {
+		if held[t] == nil {
 			delete(c.tenants, t)
 		}
 	}

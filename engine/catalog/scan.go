@@ -334,14 +334,16 @@ const recentRange = 1 << 20 * time.Millisecond
 // returns all blocks. Its cost does not grow with their number.
 func (s *Scanner) ScanRecent(ctx context.Context, now time.Time) (map[string]*TenantBlocks, error) {
 	prefixes := []string{recentPrefix(now.Add(-recentRange)), recentPrefix(now)}
-	for t, known := range s.known {
-		found := map[string]map[block.ID]*record{t: {}}
-		for _, p := range prefixes {
-			if _, err := s.list(ctx, t+"/"+p, found); err != nil {
-				return nil, err
-			}
+	listing, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	tenants := slices.Collect(maps.Keys(s.known))
+	s.listEach(listing, tenants, prefixes, func(t string, found map[block.ID]*record, err error) {
+		if err != nil {
+			fail(err)
+			return
 		}
-		for id, r := range found[t] {
+		known := s.known[t]
+		for id, r := range found {
 			if old := known[id]; old != nil && old.unchanged(r) {
 				r.meta, r.err = old.meta, old.err
 			}
@@ -349,7 +351,10 @@ func (s *Scanner) ScanRecent(ctx context.Context, now time.Time) (map[string]*Te
 		maps.DeleteFunc(known, func(id block.ID, _ *record) bool {
 			return strings.HasPrefix(id, prefixes[0]) || strings.HasPrefix(id, prefixes[1])
 		})
-		maps.Copy(known, found[t])
+		maps.Copy(known, found)
+	})
+	if err := context.Cause(listing); err != nil {
+		return nil, err
 	}
 	return s.all(ctx)
 }
