@@ -51,9 +51,8 @@ type attrValues struct {
 // readAttrs returns the values of a kind, and their size.
 func (s *segment) readAttrs(ctx context.Context, key attrKey, kind columnar.Type) (*attrSet, int, error) {
 	leaves := s.attrLeaves(ctx, key, kind)
-	return forStep(ctx, s, fmt.Sprint(key, kind), leaves, func(ctx context.Context) (*attrSet, int, error) {
-		return s.decodeAttrs(ctx, leaves, key, kind)
-	})
+	decode := func(ctx context.Context) (*attrSet, int, error) { return s.decodeAttrs(ctx, leaves, key, kind) }
+	return forStep(ctx, s, fmt.Sprint(key, kind), s.attrBytes(leaves, key), decode)
 }
 
 func (s *segment) decodeAttrs(

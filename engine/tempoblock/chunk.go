@@ -68,7 +68,7 @@ func (s *segment) holdDictionary(ctx context.Context, l *leaf) (_ *parquet.Neste
 	}
 	read := func(ctx context.Context) (*parquet.NestedPage, int, error) { return s.readDictionary(ctx, l) }
 	d, err := decoded(s, dictName(l), func() (d *parquet.NestedPage, size int, err error) {
-		d, size, release, err = inRoom(ctx, s, dictName(l), []*leaf{l}, read)
+		d, size, release, err = inRoom(ctx, s, dictName(l), s.textBytes(l), read)
 		return d, size, err
 	})
 	return d, release, l.wrapError(err)

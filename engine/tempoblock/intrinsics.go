@@ -144,7 +144,9 @@ func (s *segment) vector(
 		}
 		return v, sizeOf(v), nil
 	}
-	return decoded(s, key, func() (*columnar.Vector, int, error) { return forStep(ctx, s, key, s.ownLeaves(key), build) })
+	return decoded(s, key, func() (*columnar.Vector, int, error) {
+		return forStep(ctx, s, key, s.textBytes(s.ownLeaves(key)...), build)
+	})
 }
 
 func readStart(_ context.Context, _ *segment, _ string, o *order) (*columnar.Vector, error) {

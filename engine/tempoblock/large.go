@@ -7,8 +7,8 @@ import (
 	"github.com/ringctl/ringctl/engine/query/budget"
 )
 
-// Tempo limits neither a dictionary nor a column of a row group, so with long text one has hundreds of megabytes.
-// Queries share what they decode from such leaves, and take turns if it does not fit.
+// Tempo limits neither a dictionary nor a column of a row group, so with long text or arrays one decodes to hundreds
+// of megabytes. Queries share what they decode from such leaves, and take turns if it does not fit.
 
 // largeKey names a value for [budget.Decode].
 type largeKey struct {
@@ -27,12 +27,28 @@ func (s *segment) textBytes(leaves ...*leaf) (n int64) {
 	return n
 }
 
-// inRoom builds a value from some leaves. If they are too large for the cache, it waits for room, which the value
+// sizeValue is the memory that a value of an attribute takes while it is sorted into its vector.
+const sizeValue = 40
+
+// attrBytes estimates the memory for reading attributes from their leaves. For one key it counts only the further
+// elements of arrays, which may all belong to that key: the other values are at most one for each span.
+func (s *segment) attrBytes(leaves []*leaf, key attrKey) int64 {
+	n, lists := s.textBytes(leaves...), s.chunk(s.b.spanKey).Values
+	for _, l := range leaves {
+		if !key.all {
+			n += sizeValue * max(s.chunk(l).Values-lists, 0)
+		} else if l != s.b.spanKey {
+			n += sizeValue * int64(s.values(l))
+		}
+	}
+	return n
+}
+
+// inRoom builds a value in about peak bytes. If that is too large for the cache, it waits for room, which the value
 // takes until release is called.
 func inRoom[T any](
-	ctx context.Context, s *segment, name string, leaves []*leaf, build func(context.Context) (T, int, error),
+	ctx context.Context, s *segment, name string, peak int64, build func(context.Context) (T, int, error),
 ) (_ T, size int, release func(), _ error) {
-	peak := s.textBytes(leaves...)
 	if s.b.cache.CanRemember(peak) {
 		value, size, err := build(ctx)
 		return value, size, func() {}, err
@@ -55,9 +71,9 @@ func inRoom[T any](
 
 // forStep is inRoom for the values of a column, which a query uses until its step ends.
 func forStep[T any](
-	ctx context.Context, s *segment, name string, leaves []*leaf, build func(context.Context) (T, int, error),
+	ctx context.Context, s *segment, name string, peak int64, build func(context.Context) (T, int, error),
 ) (T, int, error) {
-	value, size, release, err := inRoom(ctx, s, name, leaves, build)
+	value, size, release, err := inRoom(ctx, s, name, peak, build)
 	if s.b.cache.CanRemember(int64(size)) { // it counts for the cache
 		release()
 	} else {

@@ -29,7 +29,7 @@ func TestConcurrentQueriesTakeTurns(t *testing.T) {
 			cached = append(cached, inPlace(t, b, m, block.NewCache(64<<20), true))
 			large = append(large, inPlace(t, withRanges(b), m, block.NewCache(0), true))
 		}
-		ids, process := traceIDs(t, cached), budget.New(200, "key")
+		ids, process := traceIDs(t, cached), budget.New(0, "key").WithRoom(200)
 		query := func() context.Context { return budget.NewContext(t.Context(), process.Background()) }
 		takeAll := func() (release func()) {
 			_, release, err := budget.Decode(query(), "all", 200, func(context.Context) (any, int64, error) {

@@ -18,7 +18,7 @@ type Budget struct {
 	refused   *atomic.Int64           // counts these errors; may be nil
 	onRelease func()                  // called once by Release
 	used      atomic.Int64
-	room      *room // only in the budget of a process
+	room      *room // see [Budget.WithRoom]
 
 	step      *Budget // of the outermost [Step] that this one is part of; may be nil
 	mu        sync.Mutex
@@ -37,9 +37,6 @@ func New(limit int64, key string) *Budget {
 		return &BusyError{fmt.Sprintf("all queries together need more than %s (%s); retry later or narrow the query", mebibytes(limit), key)}
 	})
 	b.refused = new(atomic.Int64)
-	if limit > 0 {
-		b.room = &room{limit: limit, unbuilt: map[any]*largeValue{}}
-	}
 	return b
 }
 

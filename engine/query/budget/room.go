@@ -35,8 +35,8 @@ type Decoder func(context.Context) (value any, size int64, err error)
 // called. Callers that ask for the same key before the value is built share it, so they must not change it.
 //
 // No query could be made to need less of such a value. So it is never refused, and takes nothing from the budget.
-// Instead, the values of a process have as much room again as its budget, and Decode waits for that room. A value
-// that does not fit is built once nothing else uses the room, or once all of its users wait for more.
+// Instead, Decode waits for room, see [Budget.WithRoom]. A value that does not fit is built once nothing else uses
+// the room, or once all of its users wait for more.
 func Decode(ctx context.Context, key any, peak int64, decode Decoder) (value any, release func(), err error) {
 	user := FromContext(ctx)
 	r := user.findRoom()
@@ -57,6 +57,19 @@ func Decode(ctx context.Context, key any, peak int64, decode Decoder) (value any
 	return value, func() { r.release(user, v) }, nil
 }
 
+// Reserve waits until the step of ctx has n bytes of room, for working memory that the layout of a block causes. It
+// returns false if there is no room of that size, so that the memory must come from the budget.
+func Reserve(ctx context.Context, n int64) (ok bool, err error) {
+	if r := FromContext(ctx).findRoom(); r == nil || n > r.limit {
+		return false, nil
+	}
+	_, release, err := Decode(ctx, new(byte), n, func(context.Context) (any, int64, error) { return nil, n, nil })
+	if err == nil {
+		AfterStep(ctx, release)
+	}
+	return err == nil, err
+}
+
 // IsRoomAwaited reports whether a caller of [Decode] is waiting for room.
 func IsRoomAwaited(ctx context.Context) bool {
 	r := FromContext(ctx).findRoom()
@@ -68,10 +81,16 @@ func IsRoomAwaited(ctx context.Context) bool {
 	return len(r.queue) > 0
 }
 
+// WithRoom gives a new budget n bytes for the values of [Decode], which all budgets below it share. It returns b.
+func (b *Budget) WithRoom(n int64) *Budget {
+	b.room = &room{limit: n, unbuilt: map[any]*largeValue{}}
+	return b
+}
+
 // Background returns an unlimited budget for work beside the queries of b. It shares only their room, see [Decode].
 func (b *Budget) Background() *Budget { return &Budget{room: b.findRoom()} }
 
-// findRoom returns the room of the process, or nil if it has no limit.
+// findRoom returns the room of the process, or nil if it has none.
 func (b *Budget) findRoom() *room {
 	if b == nil {
 		return nil

@@ -23,7 +23,7 @@ type process struct {
 
 func inProcess(t *testing.T, f func(p *process)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) { f(&process{T: t, all: budget.New(100, "key")}) })
+	synctest.Test(t, func(t *testing.T) { f(&process{T: t, all: budget.New(0, "key").WithRoom(100)}) })
 }
 
 // step is a step of a query of its own.

@@ -73,6 +73,24 @@ func (s *Scan) Take(n int64) error {
 	return err
 }
 
+// usualRows is the most rows of a segment of tempod, by default. A row group of Tempo has up to ten times as many.
+const usualRows = 1 << 17
+
+// TakeRows is Take for some bytes of each of some rows. Those beyond a usual segment wait for room instead, so that
+// a query does not exceed its limit only because of the program that wrote a block.
+func (s *Scan) TakeRows(each int64, rows int) error {
+	if rows > usualRows {
+		ok, err := budget.Reserve(s.Context, each*int64(rows-usualRows))
+		if err != nil {
+			return err
+		}
+		if ok {
+			rows = usualRows
+		}
+	}
+	return s.Take(each * int64(rows))
+}
+
 // End returns the memory to the budget. The scan keeps its own for the next segment, and drops that of the columns.
 func (s *Scan) End() {
 	s.Memory.Return(s.taken)

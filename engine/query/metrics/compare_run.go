@@ -204,7 +204,7 @@ func (u *comparedUnit) readAndCount(c *comparison, rows columnar.Bitmap, place e
 // divide finds the step and the side of each row. If selected is nil, it evaluates the selection and caches that.
 func (u *comparedUnit) divide(c *comparison, x *extract, selected []bool, place extractPlace) error {
 	s := u.s
-	if err := s.Take(sizeCompared * int64(len(x.rows))); err != nil {
+	if err := s.TakeRows(sizeCompared, len(x.rows)); err != nil {
 		return err
 	}
 	if selected == nil {
