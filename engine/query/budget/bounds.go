@@ -22,7 +22,7 @@ type Bounds struct {
 // the query has ended.
 func (b Bounds) Begin(ctx context.Context, tenants ...string) (context.Context, *Budget) {
 	own := newBudget(b.Query, func(limit int64) error { return tooLarge(limit, b.Key) })
-	own.refused = b.Refused
+	own.refused, own.isQuery, own.canceled = b.Refused, true, ctx.Done()
 	if b.Tenants != nil {
 		b.Tenants.begin(own, tenants)
 	}

@@ -23,6 +23,11 @@ type Budget struct {
 	step      *Budget // of the outermost [Step] that this one is part of; may be nil
 	mu        sync.Mutex
 	afterStep []func()
+
+	waiter       waiter          // of a budget that queries share
+	isQuery      bool            // it is the budget of one query, which the following fields describe
+	canceled     <-chan struct{} // may be nil
+	waitedInVain atomic.Bool
 }
 
 func newBudget(limit int64, over func(limit int64) error, parents ...*Budget) *Budget {
@@ -66,13 +71,16 @@ func mebibytes(n int64) string {
 }
 
 // Take takes n bytes, or returns them if n is negative. After an error, a *LimitError or a *BusyError, nothing was
-// taken.
+// taken. It may wait up to two seconds before a BusyError.
 func (b *Budget) Take(n int64) error {
 	if b == nil {
 		return nil
 	}
 	if err := b.takeHere(n); err != nil {
 		return err
+	}
+	if b.isQuery && n > 0 {
+		b.awaitShared(n)
 	}
 	for i, parent := range b.parents {
 		if err := parent.Take(n); err != nil {

@@ -103,6 +103,7 @@ func parallel(threads int) dedup.Runner {
 			for i := int(next.Add(1)) - 1; i < n && errs[g] == nil; i = int(next.Add(1)) - 1 {
 				errs[g] = call(i)
 			}
+			next.Store(int64(n)) // after an error the others stop too
 		}
 		var wg sync.WaitGroup
 		for g := 1; g < len(errs); g++ {
@@ -125,14 +126,16 @@ type steps[R any] struct {
 
 // runUnits evaluates the units in order on up to threads goroutines, until all are evaluated or the result is certain.
 func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s steps[R]) error {
+	ctx, fail := context.WithCancel(ctx) // a refused query returns its memory at once, for those that compete for it
+	defer fail()
 	var mu sync.Mutex // guards all variables below, and the merged result
 	var fatal error
-	next, stopped := 0, false
+	next := 0
 	merged := budget.FromContext(ctx).Part()
 	take := func() *dedup.Unit {
 		mu.Lock()
 		defer mu.Unlock()
-		if stopped || next == len(units) || s.done(units[next]) {
+		if fatal != nil || next == len(units) || s.done(units[next]) {
 			return nil
 		}
 		next++
@@ -145,11 +148,12 @@ func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s st
 			err = cmp.Or(s.merge(part), merged.Set(s.size()))
 		}
 		switch {
-		case err == nil:
+		case err == nil || fatal != nil:
 		case ctx.Err() != nil:
-			fatal, stopped = ctx.Err(), true
+			fatal = ctx.Err()
 		case budget.IsExceeded(err):
-			fatal, stopped = err, true
+			fatal = err
+			fail()
 		default:
 			s.failed(u.Gap(err))
 		}

@@ -131,20 +131,23 @@ func (u *comparedUnit) countOverflow(c *comparison, x *extract) error {
 // readOverflowLabels sets the labels of series whose values are in the overflow list of some rows.
 func (u *comparedUnit) readOverflowLabels(rows columnar.Bitmap, wanted map[uint64][]*valueSeries) error {
 	list, _ := u.s.Overflow()
-	var refused error
-	err := list.EachOverflow(u.s.Context, rows, func(_ uint32, _ []byte, v *trace.Value) {
+	ctx, refuse := context.WithCancelCause(u.s.Context) // the rest of the pass may take seconds
+	defer refuse(nil)
+	err := list.EachOverflow(ctx, rows, func(_ uint32, _ []byte, v *trace.Value) {
 		label := u.overflow.compared(*v)
 		f := eval.Fingerprint(&label)
-		if wanted[f] == nil || refused != nil {
+		if wanted[f] == nil || ctx.Err() != nil {
 			return
 		}
 		label.Bytes = bytes.Clone(label.Bytes)
 		for _, series := range wanted[f] {
-			refused = cmp.Or(refused, u.counter.setLabel(series, label))
+			if err := u.counter.setLabel(series, label); err != nil {
+				refuse(err)
+			}
 		}
 		delete(wanted, f)
 	})
-	return cmp.Or(refused, err)
+	return cmp.Or(context.Cause(ctx), err)
 }
 
 // readAndCount reads and counts one attribute after the other, and leaves the extract at a place if it is small.
