@@ -84,7 +84,6 @@ func tighter(a, b int) int {
 // trim sorts the keys, removes duplicates and applies the limits.
 func (r *Result) trim() {
 	slices.SortFunc(r.Scopes, func(a, b ScopeTags) int { return cmp.Compare(rank(a.Scope), rank(b.Scope)) })
-	left := r.MaxBytes
 	for i := range r.Scopes {
 		tags := r.Scopes[i].Tags
 		slices.Sort(tags)
@@ -92,19 +91,32 @@ func (r *Result) trim() {
 		if r.Limit > 0 && len(tags) > r.Limit {
 			tags = tags[:r.Limit]
 		}
-		if r.MaxBytes > 0 {
-			n := 0
-			for n < len(tags) && left >= len(tags[n]) {
-				left -= len(tags[n])
-				n++
-			}
-			if n < len(tags) {
-				r.Cut, tags, left = true, tags[:n], -1
-			}
-		}
 		r.Scopes[i].Tags = tags
 	}
+	if r.MaxBytes > 0 {
+		r.cutByBytes()
+	}
 	r.Scopes = slices.DeleteFunc(r.Scopes, func(s ScopeTags) bool { return len(s.Tags) == 0 })
+}
+
+// cutByBytes takes keys from the scopes in turn until one exceeds MaxBytes. Span keys with IDs in them would otherwise
+// leave no room for service.name and the intrinsics.
+func (r *Result) cutByBytes() {
+	left, kept := r.MaxBytes, make([]int, len(r.Scopes))
+	for more := true; more && left >= 0; {
+		more = false
+		for i, s := range r.Scopes {
+			if kept[i] < len(s.Tags) {
+				if left -= len(s.Tags[kept[i]]); left >= 0 {
+					kept[i], more = kept[i]+1, true
+				}
+			}
+		}
+	}
+	r.Cut = r.Cut || left < 0
+	for i := range r.Scopes {
+		r.Scopes[i].Tags = r.Scopes[i].Tags[:kept[i]]
+	}
 }
 
 // AddGaps records what the result lacks.
