@@ -13,10 +13,19 @@ import (
 	"github.com/ringctl/ringctl/engine/durable"
 )
 
+// capacity returns the bytes that may wait for a block now. Of all that a process holds, recent spans are the largest
+// part and the one that gives way without a loss: they become blocks sooner, and at worst senders retry.
+func (s *Store) capacity() int64 {
+	if s.cfg.Scarce() {
+		return s.cfg.NodeBytes / 4
+	}
+	return s.cfg.NodeBytes
+}
+
 // relieve turns the largest heads into blocks while the store is more than half full. Many tenants can fill it although
 // no head is due, and pushes would be refused until the heads are old.
 func (s *Store) relieve(ctx context.Context) {
-	if s.cfg.BlockID != nil || s.bytes.Load() <= s.cfg.NodeBytes/2 {
+	if s.cfg.BlockID != nil || s.bytes.Load() <= s.capacity()/2 {
 		return
 	}
 	tenants, sizes := s.allTenants(), map[*tenantState]int64{}
@@ -25,7 +34,7 @@ func (s *Store) relieve(ctx context.Context) {
 	}
 	slices.SortFunc(tenants, func(a, b *tenantState) int { return cmp.Compare(sizes[b], sizes[a]) })
 	for _, t := range tenants {
-		if ctx.Err() != nil || s.bytes.Load() <= s.cfg.NodeBytes/2 {
+		if ctx.Err() != nil || s.bytes.Load() <= s.capacity()/2 {
 			return
 		}
 		step, err := "seal", s.sealAll(t) // earlier cuts first: while they fail, further ones free nothing

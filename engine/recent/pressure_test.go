@@ -117,3 +117,29 @@ func TestUnfinishedPartsAndForeignEntries(t *testing.T) {
 		}
 	}
 }
+
+func TestTheStoreShrinksWhileMemoryIsScarce(t *testing.T) {
+	const capacity = 256 << 10
+	scarce, spans := false, newGen(1)
+	s := small(t, Config{NodeBytes: capacity, PushWait: time.Nanosecond, Scarce: func() bool { return scarce }})
+	push := func() error { return s.Push(t.Context(), "a", spans.otlp(20)) }
+	for s.bytes.Load() < capacity/3 {
+		if err := push(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if s.cutAndSeal(t.Context()); s.bytes.Load() < capacity/3 {
+		t.Fatalf("got %d bytes with enough memory, want that the head stays", s.bytes.Load())
+	}
+	scarce = true
+	if err := push(); !errors.As(err, new(*ExhaustedError)) {
+		t.Errorf("got %v, want a refusal with a time to retry", err)
+	}
+	s.cutAndSeal(t.Context())
+	if idle := len(s.smallWriters.idle); s.bytes.Load() != 0 || idle != 0 {
+		t.Errorf("got %d bytes and %d idle writers, want a block and no writer", s.bytes.Load(), idle)
+	}
+	if err := push(); err != nil {
+		t.Errorf("got %v, want room again although memory is still scarce", err)
+	}
+}

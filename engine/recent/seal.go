@@ -52,6 +52,9 @@ func (p *writerPool) with(cfg *Config, f func(*block.Writer) error) (err error) 
 		}
 	}
 	err = f(w)
+	if cfg.Scarce() { // its buffers have the size of the largest column so far
+		return errors.Join(err, w.Close())
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.idle, p.used = append(p.idle, w), cfg.Now().UnixNano()
@@ -161,8 +164,9 @@ func (s *Store) replaceCut(t *tenantState, c *cutHead, b *localBlock) {
 	}
 	// Only a tenant that fills its heads soon needs the memory again.
 	// A spare head is not counted, so a store that is short of memory keeps none.
+	room := s.bytes.Load()-c.bytes <= s.cfg.NodeBytes/2 && !s.cfg.Scarce()
 	large := 4*c.cols.Rows >= s.cfg.MaxRows || c.head.columnBytes.isFull()
-	if !c.shared && t.spareHead == nil && large && s.bytes.Load()-c.bytes <= s.cfg.NodeBytes/2 {
+	if !c.shared && t.spareHead == nil && large && room {
 		c.head.reset()
 		t.spareHead = c.head
 	}

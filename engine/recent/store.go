@@ -39,6 +39,9 @@ type Config struct {
 	// TenantBytes and NodeBytes bound the spans, in OTLP bytes, that are not yet in a
 	// block. Defaults 128 MiB and 256 MiB.
 	TenantBytes, NodeBytes int64
+	// Scarce reports whether the process is close to its memory limit. The store then makes do with a quarter of
+	// NodeBytes, and keeps no memory for later use. It may be nil.
+	Scarce func() bool
 	// Limits returns the limits of a tenant and is called for each push; nil means no
 	// limits.
 	Limits func(tenantID string) Limits
@@ -100,6 +103,9 @@ func (c *Config) setDefaults() {
 	}
 	if c.Limits == nil {
 		c.Limits = func(string) Limits { return Limits{} }
+	}
+	if c.Scarce == nil {
+		c.Scarce = func() bool { return false }
 	}
 	if c.Now == nil {
 		c.Now = time.Now
@@ -478,10 +484,10 @@ func (s *Store) reserveWithinLimits(t *tenantState, n int64) *ExhaustedError {
 	if have := t.unsealedBytes(); backlog || have > 0 && have+n > s.cfg.TenantBytes {
 		return &ExhaustedError{t.id, "tenant", have, s.cfg.TenantBytes, time.Second}
 	}
-	for {
+	for capacity := s.capacity(); ; {
 		have := s.bytes.Load()
-		if have > 0 && have+n > s.cfg.NodeBytes {
-			return &ExhaustedError{t.id, "node", have, s.cfg.NodeBytes, time.Second}
+		if have > 0 && have+n > capacity {
+			return &ExhaustedError{t.id, "node", have, capacity, time.Second}
 		}
 		if s.bytes.CompareAndSwap(have, have+n) {
 			return nil

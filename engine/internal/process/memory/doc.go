@@ -1,2 +1,3 @@
-// Package memory tunes the garbage collector and returns the memory of an idle process to the system.
+// Package memory tunes the garbage collector, tells when memory is scarce, and returns that of an idle process to the
+// system.
 package memory
