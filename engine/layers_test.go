@@ -216,7 +216,7 @@ const (
 		" internal/httpserve internal/grpcserve"
 
 	blockImports = "engine/internal/traces/groupset engine/panics engine/trace engine/internal/traces/namesakes" +
-		" engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable" +
+		" engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable engine/query/budget" +
 		" engine/internal/reads/readplan engine/internal/reads/rangecache engine/internal/reads/readahead"
 
 	// The budget has the room for large dictionaries.

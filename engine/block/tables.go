@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -50,6 +51,13 @@ func (t *loadedTables) get(which int) *columnar.Table {
 
 // table returns a table of the block.
 func (b *Block) table(ctx context.Context, which int) (t *columnar.Table, err error) {
+	if b.takesRoom(which) {
+		release, err := budget.Hold(ctx, b, b.meta.ResourcesMemory())
+		if err != nil {
+			return nil, err
+		}
+		defer budget.AfterStep(ctx, release)
+	}
 	if t = b.tables.loaded.Load().get(which); t == nil {
 		if t, err = b.loadTable(ctx, which); err != nil {
 			return nil, err
@@ -66,6 +74,23 @@ func (b *Block) table(ctx context.Context, which int) (t *columnar.Table, err er
 	}
 	return t, nil
 }
+
+// takesRoom reports whether a table needs many decoded resources that the cache does not hold. Queries at different
+// blocks would otherwise each have up to a hundred megabytes of them.
+func (b *Block) takesRoom(which int) bool {
+	switch {
+	case b.meta.ResourcesMemory() <= 4*maxPinnedTable || which == serviceTable && b.meta.ServicesListed:
+		return false
+	case which == resourceTable:
+		loaded := b.tables.loaded.Load()
+		return (loaded == nil || loaded.pinned == nil) && b.cache.get(cacheKey{block: b.meta.ID, leaf: cacheResources}) == nil
+	}
+	return b.needsTable(which)
+}
+
+// ResourcesMemory estimates the memory of the decoded resources. Small ones take about ten times their stored size,
+// with the lists that index them. Large ones that differ in an ID compress far better.
+func (m *Meta) ResourcesMemory() int64 { return max(10*m.ResourcesBytes, m.ResourcesRaw) }
 
 func (b *Block) loadTable(ctx context.Context, which int) (*columnar.Table, error) {
 	select {

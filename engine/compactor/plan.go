@@ -84,10 +84,6 @@ func (c Config) WithDefaults() Config {
 // table whole. Only senders with new resources for each request reach the limit.
 const maxResourcesBytes = 80 << 20
 
-// resourcesBytes estimates the memory of the resources of a block. Small ones take about ten times their stored size,
-// with the lists that index them. Large ones that differ in an ID compress far better.
-func resourcesBytes(m *block.Meta) int64 { return max(10*m.ResourcesBytes, m.ResourcesRaw) }
-
 // usualReplicas is the number of blocks of level 0 that a job takes whatever their resources, because only a merge
 // removes the copies of replicas. The size of a head bounds their tables.
 const usualReplicas = 3
@@ -231,7 +227,7 @@ func selectInputs(now time.Time, g group, blocks []*block.Meta, cfg *Config) (ou
 		return cmp.Or(cmp.Compare(a.Bytes(), b.Bytes()), a.Start.Compare(b.Start), cmp.Compare(a.ID, b.ID))
 	})
 	left = slices.DeleteFunc(left, func(m *block.Meta) bool {
-		manyResources := m.Level > 0 && 2*resourcesBytes(m) > maxResourcesBytes
+		manyResources := m.Level > 0 && 2*m.ResourcesMemory() > maxResourcesBytes
 		return !g.tempo && (2*m.Spans > cfg.MaxSpans || 2*m.Bytes() > cfg.MaxBytes || manyResources)
 	})
 	for len(left) >= min(cfg.MinInputs, g.minInputs(cfg)) && len(out) < cfg.MaxJobs {
@@ -252,15 +248,15 @@ func fillJob(left []*block.Meta, cfg *Config) []*block.Meta {
 	rest := slices.Clone(left[1:])
 	slices.SortStableFunc(rest, func(a, b *block.Meta) int { return cmp.Compare(overlap(seed, b), overlap(seed, a)) })
 	inputs := []*block.Meta{seed}
-	spans, bytes, resources := seed.Spans, seed.Bytes(), resourcesBytes(seed)
+	spans, bytes, resources := seed.Spans, seed.Bytes(), seed.ResourcesMemory()
 	for _, m := range rest {
 		if len(inputs) == cfg.MaxInputs {
 			break
 		}
-		resourcesFit := resources+resourcesBytes(m) <= maxResourcesBytes || (m.Level == 0 && len(inputs) < usualReplicas)
+		resourcesFit := resources+m.ResourcesMemory() <= maxResourcesBytes || (m.Level == 0 && len(inputs) < usualReplicas)
 		if spans+m.Spans <= cfg.MaxSpans && bytes+m.Bytes() <= cfg.MaxBytes && resourcesFit {
 			inputs = append(inputs, m)
-			spans, bytes, resources = spans+m.Spans, bytes+m.Bytes(), resources+resourcesBytes(m)
+			spans, bytes, resources = spans+m.Spans, bytes+m.Bytes(), resources+m.ResourcesMemory()
 		}
 	}
 	return inputs

@@ -59,7 +59,7 @@ func (c *localCopy) download(ctx context.Context, b bucket.Bucket) error {
 	if err != nil {
 		return err
 	}
-	defer r.Close() //nolint:errcheck // only read
+	defer r.Close()
 	file, err := durable.Create(filepath.Join(c.dir, block.DataName))
 	if err != nil {
 		return err

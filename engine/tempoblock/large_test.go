@@ -50,7 +50,7 @@ func TestConcurrentQueriesTakeTurns(t *testing.T) {
 				})
 			}
 		}
-		if synctest.Wait(); !budget.IsRoomAwaited(query()) {
+		if synctest.Wait(); process.WaitingValues() == 0 {
 			t.Error("got no query that waits while there is no room, want some")
 		}
 		release()

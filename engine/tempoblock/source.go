@@ -55,7 +55,8 @@ func (b *Block) open(ctx context.Context, dedicated []DedicatedColumn) (err erro
 	if err := b.readFooter(ctx, b.likelyFooter()); err != nil {
 		return err
 	}
-	if b.schema, err = newSchema(b.file, dedicated); err != nil {
+	b.schema, err = newSchema(b.file, dedicated)
+	if err != nil {
 		return err
 	}
 	for g := range b.file.Groups {

@@ -75,7 +75,7 @@ func (s *segment) takeTurn(ctx context.Context, traces []uint32, visit func(uint
 	err := s.eachTrace(ctx, s.under("rs."), traces, func(t uint32, row *traceRow) error {
 		if until.IsZero() {
 			until = time.Now().Add(minTurn)
-		} else if time.Now().After(until) && budget.IsRoomAwaited(ctx) {
+		} else if time.Now().After(until) && budget.FromContext(ctx).WaitingValues() > 0 {
 			return errTurnOver
 		}
 		return visit(t, row)

@@ -35,7 +35,8 @@ func randomCopy(t *testing.T, seed int64) (*localCopy, *Block) {
 	}
 	m := tempotest.UploadOTLP(t, folder, l, "t", "b", querytest.Random(seed, traces))
 	c := &localCopy{meta: m, dir: filepath.Join(dir, "t", "b")}
-	if c.dedicated, err = readDedicated(t.Context(), folder, "t", "b"); err != nil {
+	c.dedicated, err = readDedicated(t.Context(), folder, "t", "b")
+	if err != nil {
 		t.Fatal(err)
 	}
 	b := &Block{meta: m, name: "t/b/" + block.DataName, cache: block.NewCache(0), streams: true}

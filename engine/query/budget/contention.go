@@ -35,7 +35,8 @@ func (w *waiter) enter(query *Budget) bool {
 func (w *waiter) leave() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.threads--; w.threads == 0 {
+	w.threads--
+	if w.threads == 0 {
 		w.query = nil
 	}
 }

@@ -44,17 +44,17 @@ func Decode(ctx context.Context, key any, peak int64, decode Decoder) (value any
 		value, _, err = decode(ctx)
 		return value, func() {}, err
 	}
-	user = cmp.Or(user.step, user)
-	v := r.claim(user, key, peak)
-	defer func() {
-		if r.received(v); release == nil { // also after a panic
-			r.release(user, v)
-		}
-	}()
-	if value, err = r.await(ctx, v, decode); err != nil {
-		return nil, nil, err
+	return r.use(ctx, cmp.Or(user.step, user), key, peak, decode)
+}
+
+// Hold is [Decode] for a value of n bytes that the caller builds and shares by itself. It counts once for all who
+// hold its key.
+func Hold(ctx context.Context, key any, n int64) (release func(), err error) {
+	if user, r := FromContext(ctx), FromContext(ctx).findRoom(); r != nil {
+		_, release, err = r.use(ctx, cmp.Or(user.step, user), key, n, nil)
+		return release, err
 	}
-	return value, func() { r.release(user, v) }, nil
+	return func() {}, nil
 }
 
 // Reserve waits until the step of ctx has n bytes of room, for working memory that the layout of a block causes. It
@@ -63,27 +63,27 @@ func Reserve(ctx context.Context, n int64) (ok bool, err error) {
 	if r := FromContext(ctx).findRoom(); r == nil || n > r.limit {
 		return false, nil
 	}
-	_, release, err := Decode(ctx, new(byte), n, func(context.Context) (any, int64, error) { return nil, n, nil })
+	release, err := Hold(ctx, new(byte), n)
 	if err == nil {
 		AfterStep(ctx, release)
 	}
 	return err == nil, err
 }
 
-// IsRoomAwaited reports whether a caller of [Decode] is waiting for room.
-func IsRoomAwaited(ctx context.Context) bool {
-	r := FromContext(ctx).findRoom()
+// WaitingValues returns the number of values that wait for the room of b.
+func (b *Budget) WaitingValues() int {
+	r := b.findRoom()
 	if r == nil {
-		return false
+		return 0
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return len(r.queue) > 0
+	return len(r.queue)
 }
 
 // WithRoom gives a new budget n bytes for the values of [Decode], which all budgets below it share. It returns b.
 func (b *Budget) WithRoom(n int64) *Budget {
-	b.room = &room{limit: n, unbuilt: map[any]*largeValue{}}
+	b.room = &room{limit: n, open: map[any]*largeValue{}}
 	return b
 }
 
@@ -109,7 +109,7 @@ type room struct {
 	mu       sync.Mutex
 	queue    []*largeValue
 	admitted []*largeValue
-	unbuilt  map[any]*largeValue
+	open     map[any]*largeValue // those that further users may join
 }
 
 // largeValue is a value of [Decode].
@@ -126,14 +126,31 @@ type largeValue struct {
 	value any
 }
 
+// use carries out [Decode], or [Hold] if decode is nil.
+func (r *room) use(
+	ctx context.Context, user *Budget, key any, peak int64, decode Decoder,
+) (value any, release func(), err error) {
+	v := r.claim(user, key, peak, decode == nil)
+	defer func() {
+		if r.received(v); release == nil { // also after a panic
+			r.release(user, v)
+		}
+	}()
+	if value, err = r.await(ctx, v, decode); err != nil {
+		return nil, nil, err
+	}
+	return value, func() { r.release(user, v) }, nil
+}
+
 // claim adds a user to the value of a key, and queues it if it is new.
-func (r *room) claim(user *Budget, key any, peak int64) *largeValue {
+func (r *room) claim(user *Budget, key any, peak int64, holds bool) *largeValue {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	v := r.unbuilt[key]
-	if v == nil {
+	v := r.open[key]
+	// A held value stays open to new users, but they must not keep it from those that wait forever.
+	if v == nil || holds && len(r.queue) > 0 && slices.Contains(r.admitted, v) && !slices.Contains(v.users, user) {
 		v = &largeValue{key: key, size: peak, turn: make(chan struct{}, 1)}
-		r.unbuilt[key], r.queue = v, append(r.queue, v)
+		r.open[key], r.queue = v, append(r.queue, v)
 	}
 	// A user that has room goes first, because it returns none until it can go on.
 	if i := slices.Index(r.queue, v); i > 0 && usesAny(user, r.admitted) {
@@ -174,7 +191,7 @@ func (r *room) await(ctx context.Context, v *largeValue, decode Decoder) (any, e
 	case <-v.turn:
 		defer func() { v.turn <- struct{}{} }()
 	}
-	if v.built {
+	if v.built || decode == nil {
 		return v.value, nil
 	}
 	if v.size > r.limit/2 {
@@ -187,7 +204,7 @@ func (r *room) await(ctx context.Context, v *largeValue, decode Decoder) (any, e
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	v.built, v.value, v.size = true, value, size
-	delete(r.unbuilt, v.key)
+	delete(r.open, v.key)
 	r.admit()
 	return value, nil
 }
@@ -196,7 +213,8 @@ func (r *room) await(ctx context.Context, v *largeValue, decode Decoder) (any, e
 func (r *room) received(v *largeValue) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if v.pending--; v.pending == 0 {
+	v.pending--
+	if v.pending == 0 {
 		v.value = nil
 	}
 }
@@ -206,11 +224,12 @@ func (r *room) release(user *Budget, v *largeValue) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	i := slices.Index(v.users, user)
-	if v.users = slices.Delete(v.users, i, i+1); len(v.users) == 0 {
+	v.users = slices.Delete(v.users, i, i+1)
+	if len(v.users) == 0 {
 		is := func(other *largeValue) bool { return other == v }
 		r.queue, r.admitted = slices.DeleteFunc(r.queue, is), slices.DeleteFunc(r.admitted, is)
-		if r.unbuilt[v.key] == v {
-			delete(r.unbuilt, v.key)
+		if r.open[v.key] == v {
+			delete(r.open, v.key)
 		}
 	}
 	r.admit()

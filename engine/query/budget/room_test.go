@@ -132,8 +132,8 @@ func TestACanceledStepLeavesTheQueue(t *testing.T) {
 		p.step().need("a", 50, 50)
 		b := p.step().need("b", 300, 300)
 		p.step().need("c", 50, 50)
-		if !budget.IsRoomAwaited(budget.NewContext(p.Context(), p.all.Background())) {
-			p.Error("got that no one waits, want that b and c do")
+		if got := p.all.WaitingValues(); got != 2 {
+			p.Errorf("got %d values that wait, want b and c", got)
 		}
 		b.cancel()
 		p.wantDecoded("a c")
@@ -165,4 +165,30 @@ func TestTheFailureOfOneStepDoesNotReachAnother(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAHeldValueCountsOnceAndStarvesNoOther(t *testing.T) {
+	inProcess(t, func(p *process) {
+		hold := func() chan func() {
+			held := make(chan func(), 1)
+			go func() {
+				release, _ := budget.Hold(budget.NewContext(p.Context(), p.all.Background()), "held", 100)
+				held <- release
+			}()
+			synctest.Wait()
+			return held
+		}
+		first, second := hold(), hold()
+		a := p.step().need("a", 1, 1)
+		third := hold()
+		if len(first) != 1 || len(second) != 1 || len(third) != 0 {
+			p.Fatalf("got %d, %d and %d holders with room, want the two before a", len(first), len(second), len(third))
+		}
+		(<-first)()
+		p.wantDecoded("")
+		(<-second)()
+		p.wantDecoded("a")
+		a.end()
+		<-third
+	})
 }

@@ -38,6 +38,7 @@ func (s *Scan) lacksResourceKey(a *traceql.Attr) bool {
 func (s *Scan) Table(scope columnar.Scope) (*columnar.Table, error) {
 	i, _ := tableOf(scope)
 	if s.tables[i] == nil {
+		s.lastTables[i] = nil // the segment finds it if it is the same, and may wait for room otherwise
 		t, err := s.seg.Table(s.Context, scope)
 		if err != nil {
 			return nil, err

@@ -257,7 +257,7 @@ func (p *Plan) evaluate(ctx context.Context, u *dedup.Unit, counter *comparisonC
 		}
 		res.Stats.Skipped = 0
 		mark := s.Mark()
-		if err := p.runFunction(s, u, i, counter, res); err != nil {
+		if err := p.runFunction(s, u, i, counter, res); err != nil { //nolint:contextcheck // the scan has the context
 			return nil, err
 		}
 		s.Reset(mark)

@@ -37,6 +37,7 @@ func newQueryMemory(cfg *config.Config, limits *overrides, reg prometheus.Regist
 type queryMemoryMetrics struct {
 	m                                      budget.Bounds
 	held, most, tenant, queries, refusedBy *prometheus.Desc
+	waiting                                *prometheus.Desc
 }
 
 func newQueryMemoryMetrics(m budget.Bounds) *queryMemoryMetrics {
@@ -48,13 +49,14 @@ func newQueryMemoryMetrics(m budget.Bounds) *queryMemoryMetrics {
 		most:      desc("limit_bytes", "Memory that all queries together may hold."),
 		tenant:    desc("tenant_bytes", "Memory that the queries of a tenant hold, by estimate.", "tenant"),
 		queries:   desc("tenant_queries", "Running queries of a tenant, jobs for other nodes included.", "tenant"),
+		waiting:   desc("waiting_values", "Large columns and tables that wait for room to be decoded."),
 		refusedBy: desc("refused_total", "Refusals of memory, by the bound that was reached: query, tenant or process.", "bound"),
 	}
 }
 
 // Describe implements prometheus.Collector.
 func (c *queryMemoryMetrics) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{c.held, c.most, c.tenant, c.queries, c.refusedBy} {
+	for _, d := range []*prometheus.Desc{c.held, c.most, c.tenant, c.queries, c.refusedBy, c.waiting} {
 		ch <- d
 	}
 }
@@ -66,6 +68,7 @@ func (c *queryMemoryMetrics) Collect(ch chan<- prometheus.Metric) {
 	}
 	gauge(c.held, c.m.All.Used())
 	gauge(c.most, c.m.All.Limit())
+	gauge(c.waiting, int64(c.m.All.WaitingValues()))
 	for _, u := range c.m.Tenants.Use() {
 		gauge(c.tenant, u.Bytes, u.Tenant)
 		gauge(c.queries, int64(u.Queries), u.Tenant)
