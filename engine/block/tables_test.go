@@ -15,7 +15,7 @@ func TestManyResourcesWaitForRoom(t *testing.T) {
 	const room = 100 << 20
 	for raw, waits := range map[int64]bool{1 << 20: false, room: true} {
 		synctest.Test(t, func(t *testing.T) {
-			b, all := new(catalogtest.Bucket), budget.New(0, "key").WithRoom(room)
+			b, all := new(catalogtest.Bucket), budget.New(0, "key").WithRoom(room, nil)
 			read := func() (done chan error, end func()) {
 				m := catalogtest.UploadBlock(t, b, "t", time.Now(), time.Now(), []catalogtest.Span{{Trace: 1, Number: 1}})
 				m.ResourcesRaw = raw

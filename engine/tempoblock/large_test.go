@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 
@@ -22,6 +23,7 @@ import (
 func TestConcurrentQueriesTakeTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, b, all := rand.New(rand.NewSource(1)), must(local.Open(t.TempDir())), querytest.Random(1, 30)
+		var steps atomic.Int32
 		var cached, large []columnar.Source
 		for i := range 2 { // they share traces
 			l := tempotest.Layout{Version: 4 + i, GroupTraces: 20, PageBytes: 1 << 10, PageVersion: 2, Text: "a"}
@@ -29,7 +31,8 @@ func TestConcurrentQueriesTakeTurns(t *testing.T) {
 			cached = append(cached, inPlace(t, b, m, block.NewCache(64<<20), true))
 			large = append(large, inPlace(t, withRanges(b), m, block.NewCache(0), true))
 		}
-		ids, process := traceIDs(t, cached), budget.New(0, "key").WithRoom(200)
+		scarce := func() bool { return steps.Add(1)%3 == 0 }
+		ids, process := traceIDs(t, cached), budget.New(0, "key").WithRoom(200, scarce)
 		query := func() context.Context { return budget.NewContext(t.Context(), process.Background()) }
 		takeAll := func() (release func()) {
 			_, release, err := budget.Decode(query(), "all", 200, func(context.Context) (any, int64, error) {

@@ -15,8 +15,7 @@ type traceVisitor = func(trace.ID, *trace.Builder) error
 // each is [File.Each] with the decoder of queries. It holds the dictionaries of one row group, in the room that
 // queries use for theirs, and one page of each column.
 func (b *Block) each(ctx context.Context, visit traceVisitor) error {
-	ctx, end := budget.Step(ctx)
-	defer end()
+	ctx = budget.NewContext(ctx, budget.FromContext(ctx).Part()) // it waits for room apart from other conversions
 	for _, s := range b.segments {
 		if s, ok := s.(*segment); ok {
 			if err := s.each(ctx, visit); err != nil {

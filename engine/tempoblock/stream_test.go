@@ -82,7 +82,7 @@ func TestAConversionGivesWayToQueries(t *testing.T) {
 		c, b := randomCopy(t, seed)
 		want := tracesOf(t.Context(), t, c.decodeAnyParquet, func() {})
 		synctest.Test(t, func(t *testing.T) {
-			ctx := budget.NewContext(t.Context(), budget.New(0, "key").WithRoom(1))
+			ctx := budget.NewContext(t.Context(), budget.New(0, "key").WithRoom(1, nil))
 			query := func() {
 				began := time.Now()
 				_, release, err := budget.Decode(ctx, "key", 1, func(context.Context) (any, int64, error) { return nil, 1, nil })

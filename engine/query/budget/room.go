@@ -8,12 +8,22 @@ import (
 	"sync"
 )
 
+// scarceStep is the room that a step takes while memory is scarce. The buffers for reading its columns count against
+// no limit, and those of all threads of all queries can exceed what is left.
+const scarceStep = 48 << 20
+
 // Step returns the context for one step of a query, such as the evaluation of a segment. The step has a [Budget.Part]
-// of its own, which end releases.
+// of its own, which end releases. While memory is scarce, Step waits until few others run, or ctx ends.
 func Step(ctx context.Context) (_ context.Context, end func()) {
 	part := FromContext(ctx).Part()
-	part.step = cmp.Or(part.step, part)
-	return NewContext(ctx, part), part.Release
+	ctx = NewContext(ctx, part)
+	if part.step == nil {
+		part.step = part
+		if r := part.findRoom(); r != nil && r.scarce != nil && r.scarce() {
+			_, _ = Reserve(ctx, min(scarceStep, r.limit)) // the step notices the end of ctx
+		}
+	}
+	return ctx, part.Release
 }
 
 // AfterStep calls f when the [Step] of ctx ends, or at once if there is none.
@@ -82,8 +92,9 @@ func (b *Budget) WaitingValues() int {
 }
 
 // WithRoom gives a new budget n bytes for the values of [Decode], which all budgets below it share. It returns b.
-func (b *Budget) WithRoom(n int64) *Budget {
-	b.room = &room{limit: n, open: map[any]*largeValue{}}
+// scarce reports whether the process is close to its memory limit, and may be nil.
+func (b *Budget) WithRoom(n int64, scarce func() bool) *Budget {
+	b.room = &room{limit: n, scarce: scarce, open: map[any]*largeValue{}}
 	return b
 }
 
@@ -104,7 +115,8 @@ func (b *Budget) findRoom() *room {
 
 // room holds the values of [Decode].
 type room struct {
-	limit int64
+	limit  int64
+	scarce func() bool
 
 	mu       sync.Mutex
 	queue    []*largeValue

@@ -23,7 +23,7 @@ type process struct {
 
 func inProcess(t *testing.T, f func(p *process)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) { f(&process{T: t, all: budget.New(0, "key").WithRoom(100)}) })
+	synctest.Test(t, func(t *testing.T) { f(&process{T: t, all: budget.New(0, "key").WithRoom(100, nil)}) })
 }
 
 // step is a step of a query of its own.
@@ -191,4 +191,26 @@ func TestAHeldValueCountsOnceAndStarvesNoOther(t *testing.T) {
 		a.end()
 		<-third
 	})
+}
+
+func TestFewStepsRunWhileMemoryIsScarce(t *testing.T) {
+	for scarce, want := range map[bool]int{false: 10, true: 4} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx := budget.NewContext(t.Context(), budget.New(0, "key").WithRoom(200<<20, func() bool { return scarce }))
+			running := make(chan func(), 10)
+			for range cap(running) {
+				go func() {
+					step, end := budget.Step(ctx)
+					budget.Step(step) // one within another does not wait for that
+					running <- end
+				}()
+			}
+			if synctest.Wait(); len(running) != want {
+				t.Errorf("scarce is %t: got %d steps at once, want %d", scarce, len(running), want)
+			}
+			for range cap(running) {
+				(<-running)()
+			}
+		})
+	}
 }

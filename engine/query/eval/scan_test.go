@@ -18,7 +18,7 @@ func TestRowsBeyondAUsualSegmentTakeRoom(t *testing.T) {
 	} {
 		all := budget.New(0, "key")
 		if c.room > 0 {
-			all.WithRoom(int64(c.room))
+			all.WithRoom(int64(c.room), nil)
 		}
 		ctx, end := budget.Step(budget.NewContext(t.Context(), all))
 		s := Scan{Context: ctx, Memory: budget.FromContext(ctx)}

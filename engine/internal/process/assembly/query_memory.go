@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ringctl/ringctl/engine/internal/process/config"
+	"github.com/ringctl/ringctl/engine/internal/process/memory"
 	"github.com/ringctl/ringctl/engine/metric"
 	"github.com/ringctl/ringctl/engine/query/budget"
 )
@@ -24,7 +25,7 @@ func newQueryMemory(cfg *config.Config, limits *overrides, reg prometheus.Regist
 	most := func(tenantID string) int64 { return cmp.Or(limits.limits(tenantID).Read.MaxQueryBytes, usual) }
 	room := 2 * cacheBytes(0, debug.SetMemoryLimit(-1), memlimit.FromSystem) // a quarter of the memory
 	m := budget.Bounds{
-		All:     budget.New(c.MaxBytes, "querier.max_bytes").WithRoom(room),
+		All:     budget.New(c.MaxBytes, "querier.max_bytes").WithRoom(room, memory.IsScarce),
 		Tenants: budget.NewTenants(most, "querier.max_bytes_per_tenant, or read.max_query_bytes in the tenant's overrides"),
 		Query:   c.MaxQueryBytes, Key: "querier.max_bytes_per_query", Refused: new(atomic.Int64),
 	}
@@ -49,7 +50,7 @@ func newQueryMemoryMetrics(m budget.Bounds) *queryMemoryMetrics {
 		most:      desc("limit_bytes", "Memory that all queries together may hold."),
 		tenant:    desc("tenant_bytes", "Memory that the queries of a tenant hold, by estimate.", "tenant"),
 		queries:   desc("tenant_queries", "Running queries of a tenant, jobs for other nodes included.", "tenant"),
-		waiting:   desc("waiting_values", "Large columns and tables that wait for room to be decoded."),
+		waiting:   desc("waiting_values", "Large columns, tables and steps of queries that wait for memory."),
 		refusedBy: desc("refused_total", "Refusals of memory, by the bound that was reached: query, tenant or process.", "bound"),
 	}
 }
