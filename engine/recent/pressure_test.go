@@ -119,10 +119,10 @@ func TestUnfinishedPartsAndForeignEntries(t *testing.T) {
 }
 
 func TestTheStoreShrinksWhileMemoryIsScarce(t *testing.T) {
-	const capacity = 256 << 10
+	const capacity = 4 * smallCut
 	scarce, spans := false, newGen(1)
 	s := small(t, Config{NodeBytes: capacity, PushWait: time.Nanosecond, Scarce: func() bool { return scarce }})
-	push := func() error { return s.Push(t.Context(), "a", spans.otlp(20)) }
+	push := func() error { return s.Push(t.Context(), "a", spans.otlp(200)) }
 	for s.bytes.Load() < capacity/3 {
 		if err := push(); err != nil {
 			t.Fatal(err)
@@ -136,7 +136,7 @@ func TestTheStoreShrinksWhileMemoryIsScarce(t *testing.T) {
 		t.Errorf("got %v, want a refusal with a time to retry", err)
 	}
 	s.cutAndSeal(t.Context())
-	if idle := len(s.smallWriters.idle); s.bytes.Load() != 0 || idle != 0 {
+	if idle := len(s.largeWriter.idle); s.bytes.Load() != 0 || idle != 0 {
 		t.Errorf("got %d bytes and %d idle writers, want a block and no writer", s.bytes.Load(), idle)
 	}
 	if err := push(); err != nil {

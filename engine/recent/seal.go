@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -52,9 +53,6 @@ func (p *writerPool) with(cfg *Config, f func(*block.Writer) error) (err error) 
 		}
 	}
 	err = f(w)
-	if cfg.Scarce() { // its buffers have the size of the largest column so far
-		return errors.Join(err, w.Close())
-	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.idle, p.used = append(p.idle, w), cfg.Now().UnixNano()
@@ -128,6 +126,9 @@ func (s *Store) seal(tenantID string, c *cutHead) (*localBlock, error) {
 		m, err = w.Seal(tmp, c.cols, o)
 		return err
 	})
+	if s.cfg.Scarce() { // its buffers have the size of the largest column so far
+		err = errors.Join(err, s.largeWriter.release(math.MaxInt64))
+	}
 	if err != nil {
 		return nil, err
 	}
