@@ -3,6 +3,7 @@ package tempoblock
 import (
 	"bytes"
 	"context"
+	"errors"
 	"math/rand"
 	"os"
 	"path/filepath"
@@ -131,4 +132,15 @@ func TestADictionaryBeyondTheMemoryLimitIsRefused(t *testing.T) {
 			t.Errorf("%d bytes with a limit of %d: got %v, want a refusal: %t", c.Uncompressed, limit, err, want)
 		}
 	}
+}
+
+// Apache Arrow wrote this file, without indexes of pages.
+func TestAConversionReadsTheFileOfAnotherWriter(t *testing.T) {
+	data, err := os.ReadFile("testdata/arrow.parquet")
+	c := &localCopy{meta: &block.Meta{DataBytes: int64(len(data))}, dir: t.TempDir()}
+	if err := errors.Join(err, os.WriteFile(filepath.Join(c.dir, block.DataName), data, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	c.dedicated = []DedicatedColumn{{Scope: "resource", Name: "cpu.arch"}, {Name: "http.route"}}
+	wantTraces(t, tracesOf(t.Context(), t, c.decode, func() {}), tracesOf(t.Context(), t, c.decodeAnyParquet, func() {}))
 }
