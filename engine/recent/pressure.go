@@ -13,8 +13,8 @@ import (
 	"github.com/ringctl/ringctl/engine/durable"
 )
 
-// capacity returns the bytes that may wait for a block now. Of all that a process holds, recent spans are the largest
-// part and the one that gives way without a loss: they become blocks sooner, and at worst senders retry.
+// capacity returns the current limit for spans that are not in a block. Lowering it frees much memory and loses
+// nothing: blocks are written sooner, and at worst senders retry.
 func (s *Store) capacity() int64 {
 	if s.cfg.Scarce() {
 		return s.cfg.NodeBytes / 4

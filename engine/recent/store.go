@@ -40,7 +40,7 @@ type Config struct {
 	// block. Defaults 128 MiB and 256 MiB.
 	TenantBytes, NodeBytes int64
 	// Scarce reports whether the process is close to its memory limit. The store then makes do with a quarter of
-	// NodeBytes, and keeps no memory for later use. It may be nil.
+	// NodeBytes, and frees large buffers instead of reusing them. It may be nil.
 	Scarce func() bool
 	// Limits returns the limits of a tenant and is called for each push; nil means no
 	// limits.

@@ -67,8 +67,8 @@ var errTurnOver = errors.New("others wait for room")
 // minTurn is the time for which a conversion keeps its dictionaries in any case. Decoding large ones takes a second.
 const minTurn = 2 * time.Second
 
-// takeTurn visits the first of some traces, and the others unless queries wait for the room of the dictionaries: a
-// whole row group can take longer than a query may.
+// takeTurn visits traces in order, at least one. After minTurn it stops early if a query waits for room, because
+// converting a whole row group can take longer than the timeout of that query.
 func (s *segment) takeTurn(ctx context.Context, traces []uint32, visit func(uint32, *traceRow) error) error {
 	var until time.Time
 	err := s.eachTrace(ctx, s.under("rs."), traces, func(t uint32, row *traceRow) error {

@@ -9,7 +9,7 @@ import (
 // Similar queries run out of shared memory at the same moment. If each were refused then, none would end, however
 // often they are retried. So the first one waits for the memory of the others, which are refused as usual or end.
 const (
-	// maxWait is the time after which the others are taken to need no more, and the waiting query is refused too.
+	// maxWait bounds the wait. If the others keep their memory for longer, the waiting query is refused too.
 	maxWait  = 2 * time.Second
 	waitPoll = 10 * time.Millisecond
 )

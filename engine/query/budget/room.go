@@ -44,9 +44,9 @@ type Decoder func(context.Context) (value any, size int64, err error)
 // Decode returns a large value that can only be built whole, in about peak bytes, and counts it until release is
 // called. Callers that ask for the same key before the value is built share it, so they must not change it.
 //
-// No query could be made to need less of such a value. So it is never refused, and takes nothing from the budget.
-// Instead, Decode waits for room, see [Budget.WithRoom]. A value that does not fit is built once nothing else uses
-// the room, or once all of its users wait for more.
+// The size depends on the block, not on the query, so the value does not count against the budget. Instead, Decode
+// waits for room, see [Budget.WithRoom]. It exceeds the room only if that is empty, or if everyone in it is waiting
+// for more, which would be a deadlock.
 func Decode(ctx context.Context, key any, peak int64, decode Decoder) (value any, release func(), err error) {
 	user := FromContext(ctx)
 	r := user.findRoom()
@@ -159,7 +159,7 @@ func (r *room) claim(user *Budget, key any, peak int64, holds bool) *largeValue 
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	v := r.open[key]
-	// A held value stays open to new users, but they must not keep it from those that wait forever.
+	// While others wait, a new holder queues behind them. A steady stream of holders would starve them otherwise.
 	if v == nil || holds && len(r.queue) > 0 && slices.Contains(r.admitted, v) && !slices.Contains(v.users, user) {
 		v = &largeValue{key: key, size: peak, turn: make(chan struct{}, 1)}
 		r.open[key], r.queue = v, append(r.queue, v)

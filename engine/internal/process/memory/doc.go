@@ -1,3 +1,3 @@
-// Package memory tunes the garbage collector, tells when memory is scarce, and returns that of an idle process to the
-// system.
+// Package memory tunes the garbage collector, compares the heap with the memory limit, and returns unused memory to
+// the system.
 package memory

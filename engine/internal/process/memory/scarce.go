@@ -4,8 +4,8 @@ import "runtime/metrics"
 
 // IsScarce reports whether the live heap was above three quarters of the soft limit at the last collection.
 //
-// Each part of a process has a share of the limit, but counts estimates, and the sum of their errors depends on the
-// spans. This is the real sum. The last quarter is for what is in progress until the parts have reacted.
+// Ingest, queries and caches each limit their memory by estimates, so together they can exceed the limit. This check
+// uses the measured heap. The remaining quarter absorbs the work that has already started.
 func IsScarce() bool {
 	s := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/gomemlimit:bytes"}}
 	metrics.Read(s)
