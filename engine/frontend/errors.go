@@ -1,7 +1,6 @@
 package frontend
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -9,6 +8,8 @@ import (
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/ringctl/ringctl/engine/peer"
 )
 
 // clientError is an error in the request of the client.
@@ -48,10 +49,8 @@ func codeOf(err error) codes.Code {
 		return codes.Aborted
 	case errors.Is(err, errTraceTooLarge):
 		return codes.ResourceExhausted
-	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
-		return status.FromContextError(err).Code()
 	}
-	return status.Code(err)
+	return status.Code(peer.StatusOf(err))
 }
 
 // endsRequest reports whether an error concerns the request itself, and not only some of its data.
@@ -94,7 +93,7 @@ func message(err error) string {
 	if codeOf(err) == codes.DeadlineExceeded {
 		return "the query exceeded query_frontend.api_timeout; query a shorter time range or raise the timeout"
 	}
-	if s, ok := status.FromError(err); ok && s.Code() != codes.OK {
+	if s, ok := status.FromError(peer.StatusOf(err)); ok && s.Code() != codes.OK {
 		return s.Message()
 	}
 	return err.Error()

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/engine/internal/traces/tracepart"
-	"github.com/ringctl/ringctl/engine/peer"
 )
 
 // tracePart selects the part of a trace that a lookup returns. The zero value selects all.
@@ -43,7 +42,7 @@ func (p *params) tracePart() (part tracePart) {
 			ancestors = p.integer("ancestor_depth", tracepart.All, tracepart.All, math.MaxInt32)
 		}
 		if part.filter, err = tracepart.NewFilter(q, ancestors, p.integer("match_depth", 0, tracepart.All, math.MaxInt32)); err != nil {
-			p.fail(peer.StatusOf(err))
+			p.fail(err)
 		}
 	}
 	if p.boolean("span_pruning") {
@@ -82,7 +81,7 @@ func (s *session) selectPart(part tracePart, otlp []byte) (_ []byte, omitted []s
 	dropped := 0
 	if part.filter != nil {
 		if otlp, dropped, err = part.filter.Apply(s.ctx, otlp); err != nil {
-			return nil, nil, peer.StatusOf(err)
+			return nil, nil, err
 		} else if dropped > 0 {
 			omitted = append(omitted, fmt.Sprintf("%d spans that the parameter q does not select", dropped))
 		}

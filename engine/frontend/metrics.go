@@ -8,7 +8,6 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/gap"
-	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/metrics"
 )
@@ -83,7 +82,7 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 	req.Exemplars, req.MaxSeries = min(req.Exemplars, limits.MaxExemplars), stricter(req.MaxSeries, limits.MaxSeries)
 	plan, err := metrics.Prepare(req)
 	if err != nil {
-		return nil, peer.StatusOf(err)
+		return nil, err
 	}
 	if onPartial != nil {
 		s.onPartial = func(r *result) error {
@@ -138,7 +137,7 @@ func (s *session) finishMetrics(plan *metrics.Plan, r *result) (*metricsResult, 
 	}
 	answer, err := plan.Series(s.ctx, r.Metrics)
 	if err != nil {
-		return nil, peer.StatusOf(err)
+		return nil, err
 	}
 	return &metricsResult{result: r, SeriesSet: answer, missing: gap.Summary(append(r.AllGaps(), answer.Lacks...))}, nil
 }

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"strconv"
 
-	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/query/search"
@@ -60,7 +59,7 @@ func (s *session) searchPage(req search.Request, w timeRange, cursor string) (*r
 	req.Start, req.End = w.start, w.end
 	plan, err := search.Prepare(req) // reports an invalid query even without queriers
 	if err != nil {
-		return nil, peer.StatusOf(err)
+		return nil, err
 	}
 	req.Order = plan.Order()
 	if req.After, err = s.parseCursor(cursor, &req); err != nil {

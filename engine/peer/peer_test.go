@@ -18,6 +18,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -183,6 +184,19 @@ func TestErrorsKeepTheirCodes(t *testing.T) {
 	}
 	if PushError(nil) != nil {
 		t.Error("PushError(nil) is an error")
+	}
+}
+
+// A replica returns the errors of package query without a status.
+func TestErrorsOfQueriesGetTheirCodes(t *testing.T) {
+	for want, err := range map[codes.Code]error{
+		codes.ResourceExhausted: &budget.LimitError{What: "itself"}, codes.Aborted: &budget.BusyError{What: "others"},
+	} {
+		c, addr := serve(t, map[Role]Replica{RoleIngester: &replicaStub{err: err}}, nil)
+		_, got := c.Query(t.Context(), addr, RoleIngester, &query.Request{TraceID: &trace.ID{1}})
+		if status.Code(got) != want {
+			t.Errorf("%v: got %v, want the code %v", err, got, want)
+		}
 	}
 }
 

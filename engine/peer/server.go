@@ -127,7 +127,7 @@ func (c *Client) serveQuery(ctx context.Context, r *peerpb.QueryRequest, run fun
 	ctx, counter := querycost.Begin(ctx)
 	response, err := run(ctx, q)
 	if err != nil {
-		return nil, err
+		return nil, StatusOf(err)
 	}
 	out, err := encodeResponse(response, mem)
 	if err != nil {

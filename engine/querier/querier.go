@@ -41,10 +41,11 @@ type Replicas interface {
 
 // Config bounds the work.
 type Config struct {
-	Threads        int           // goroutines that evaluate one job
-	Concurrent     int           // jobs that run at once; more wait
-	PerTenant      int           // of those, jobs of one tenant; 0 is all
-	ReplicaTimeout time.Duration // of a request to one replica
+	Threads    int // goroutines that evaluate one job
+	Concurrent int // jobs that run at once; more wait
+	PerTenant  int // of those, jobs of one tenant; 0 is all
+	// ReplicaTimeout is the time after which a replica is left out, if others have its spans or the job has no deadline.
+	ReplicaTimeout time.Duration
 	// MaxWait shortens the time in which a job waits for replicas that start, stop or copy; 0 does not. A job has a
 	// fixed list of blocks, so it must end before replicas drop a block that was uploaded after it began.
 	MaxWait time.Duration
@@ -153,7 +154,7 @@ func (g *merger) add(response *query.Response) {
 	if g.sum == nil {
 		g.sum = response
 	} else if err := g.q.Merge(g.ctx, g.sum, response); err != nil {
-		g.errs = append(g.errs, peer.StatusOf(err))
+		g.errs = append(g.errs, err)
 	}
 }
 
@@ -175,7 +176,7 @@ func (g *merger) miss(gaps []gap.Gap, errs ...error) {
 
 // final reports whether an error ends the request: it is wrong, over a limit, or there is no memory for it now.
 func final(err error) bool {
-	code := status.Code(err)
+	code := status.Code(peer.StatusOf(err))
 	return code == codes.InvalidArgument || code == codes.ResourceExhausted || code == codes.Aborted
 }
 
@@ -186,7 +187,7 @@ func (g *merger) response(ctx context.Context) (*query.Response, error) {
 	}
 	for _, err := range g.errs {
 		if final(err) {
-			return nil, err
+			return nil, peer.StatusOf(err)
 		}
 	}
 	if g.sum == nil {

@@ -94,7 +94,7 @@ func (c *cluster) Query(ctx context.Context, addr string, _ peer.Role, q *query.
 		return &query.Response{Incomplete: why}, nil
 	}
 	response, err := executor.Run(ctx, q, []columnar.Source{c.sources[addr]}, 1)
-	return response, peer.StatusOf(err)
+	return response, err
 }
 
 func (c *cluster) querier() *Querier {

@@ -7,8 +7,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/peer"
@@ -45,7 +47,7 @@ var settlePauses = backoff.Policy{First: 100 * time.Millisecond, Max: 800 * time
 func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 	excluded, pauses, began := Excluded{}, 0, time.Now()
 	for {
-		r := q.round(ctx, plan, g.q)
+		r := q.round(ctx, plan, excluded, g.q)
 		goesOn := r.refused == nil && ctx.Err() == nil
 		waited := time.Since(began)
 		patient := goesOn && waited < cmp.Or(q.cfg.MaxWait, copyWait)
@@ -65,8 +67,8 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 			excluded = Excluded{}
 		default:
 			r.finish(g, gaps, covered, plan.Unhealthy)
-			if len(plan.Replicas) == 0 {
-				for _, x := range excluded { // the request fails if nothing else answers it
+			if len(plan.Replicas) == 0 || len(gaps) > 0 {
+				for _, x := range excluded { // the request fails if nothing else answers it, or if they were busy
 					g.miss(nil, x.Err)
 				}
 			}
@@ -103,14 +105,16 @@ func (r *round) finish(g *merger, gaps []gap.Gap, covered bool, unhealthy []stri
 type round struct {
 	merger
 	querier     *Querier
+	plan        Plan
+	earlier     Excluded // by the rounds before
 	excluded    Excluded
 	otherView   bool  // a replica knows another ring
 	formerHolds bool  // see [Plan.IfHeld]
 	refused     error // the request is wrong or over a limit
 }
 
-func (q *Querier) round(ctx context.Context, plan Plan, req *query.Request) *round {
-	r := &round{merger: merger{ctx: ctx, q: req}, querier: q, excluded: Excluded{}}
+func (q *Querier) round(ctx context.Context, plan Plan, earlier Excluded, req *query.Request) *round {
+	r := &round{merger: merger{ctx: ctx, q: req}, querier: q, plan: plan, earlier: earlier, excluded: Excluded{}}
 	responses := r.queryAll(ctx, plan.Replicas, func(int) bool { return true })
 	r.joinSplitTraces(ctx, plan.Replicas, responses)
 	for i, response := range responses {
@@ -126,15 +130,22 @@ func (q *Querier) round(ctx context.Context, plan Plan, req *query.Request) *rou
 // each that has no result.
 func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(index int) bool) []*query.Response {
 	responses := make([]*query.Response, len(replicas))
-	var wg sync.WaitGroup
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	pending, ended := map[int]ReplicaKey{}, make(chan int)
 	for i, to := range replicas {
 		if !selected(i) {
 			continue
 		}
-		wg.Go(func() {
+		pending[i] = to.key()
+		go func() {
+			defer func() { ended <- i }()
 			response, err := r.querier.queryReplica(ctx, to, r.q)
+			if isRefusal(err) {
+				cancel(err) // the results of the others would be dropped
+			}
 			if err != nil {
-				r.exclude(to, Exclusion{Err: err, Failed: true})
+				r.exclude(to, Exclusion{Err: cmp.Or(context.Cause(ctx), err), Failed: true})
 				return
 			}
 			why, unconfirmed := response.Unconfirmed()
@@ -144,9 +155,9 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 			if !unconfirmed || !to.Confirm { // otherwise it has no result
 				responses[i] = response
 			}
-		})
+		}()
 	}
-	wg.Wait()
+	r.await(ctx, pending, ended, cancel)
 	return responses
 }
 
@@ -157,10 +168,14 @@ func (r *round) exclude(replica Replica, x Exclusion) {
 	if why, ok := errors.AsType[gap.Gap](x.Err); ok && why.Code == gap.OtherView {
 		r.otherView = true
 	}
-	if final(x.Err) {
+	if isRefusal(x.Err) {
 		r.refused = x.Err
 	}
 }
+
+// isRefusal reports whether the error of a replica would be that of all others too. A busy replica is not refusing:
+// another one may have memory.
+func isRefusal(err error) bool { return final(err) && status.Code(peer.StatusOf(err)) != codes.Aborted }
 
 // addAll adds what a complete merger has.
 func (g *merger) addAll(other *merger) {
@@ -174,8 +189,6 @@ func (g *merger) addAll(other *merger) {
 
 // queryReplica queries one replica for its part of a request.
 func (q *Querier) queryReplica(ctx context.Context, to Replica, req *query.Request) (*query.Response, error) {
-	ctx, cancel := context.WithTimeout(ctx, q.cfg.ReplicaTimeout)
-	defer cancel()
 	part := *req
 	if req.CountOnce() {
 		part = *req.WithTokens(to.Tokens, to.RecentBlockTokens)

@@ -193,7 +193,7 @@ type PartitionRingConfig struct {
 type QuerierConfig struct {
 	Ring           RingConfig    `yaml:"ring"`
 	MaxConcurrent  int           `yaml:"max_concurrent_queries"`
-	ReplicaTimeout time.Duration `yaml:"ask_timeout"`         // one request to one replica
+	ReplicaTimeout time.Duration `yaml:"ask_timeout"`         // until a replica is left out
 	MaxQueryBytes  int64         `yaml:"max_bytes_per_query"` // memory of one query in one process
 	// MaxTenantBytes bounds the memory of a tenant's queries in one process; read.max_query_bytes in the overrides of the tenant
 	// wins. 0: half of MaxBytes with several tenants, all of it with one.

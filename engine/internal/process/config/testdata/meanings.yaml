@@ -98,7 +98,7 @@ config.LiveStoreConfig:
   remove_owner_on_shutdown: Remove this live-store from the owners of its partition when it shuts down.
 config.QuerierConfig:
   max_concurrent_queries: Jobs that a querier runs at once.
-  ask_timeout: Timeout of one request to one replica.
+  ask_timeout: A replica is left out after it, if others have its spans.
   max_bytes_per_tenant: Memory of a tenant's queries in one process; 0 is half of max_bytes with several tenants, otherwise all of it.
 config.FrontendConfig:
   api_timeout: The longest duration of a query.

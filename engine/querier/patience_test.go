@@ -1,0 +1,139 @@
+package querier
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/query/metrics"
+	"github.com/ringctl/ringctl/internal/clock"
+)
+
+// slow delays the responses of a cluster by address.
+type slow struct {
+	*cluster
+	takes map[string]time.Duration
+}
+
+func (s slow) Query(ctx context.Context, addr string, role peer.Role, q *query.Request) (*query.Response, error) {
+	if err := clock.Sleep(ctx, s.takes[addr]); err != nil {
+		return nil, err
+	}
+	return s.cluster.Query(ctx, addr, role, q)
+}
+
+// owners plans to ask the first owner of each share that is not excluded.
+func owners(shares ...[]string) func(Excluded) Plan {
+	return func(x Excluded) (p Plan) {
+	next:
+		for _, share := range shares {
+			for _, id := range share {
+				if !x[ReplicaKey{ID: id}].Failed {
+					p.Replicas = append(p.Replicas, replicaOf(id))
+					continue next
+				}
+			}
+			p.Missing = append(p.Missing, "no owner answers")
+		}
+		return p
+	}
+}
+
+// outcome is how a job has ended.
+type outcome struct {
+	after   time.Duration
+	code    codes.Code
+	partial bool
+}
+
+// runSlowly runs a job with a deadline of a minute and an ask_timeout of 10 s in virtual time.
+func runSlowly(t *testing.T, s slow, req query.Request) (got outcome, detail string) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		s.sources = map[string]columnar.Source{}
+		for _, id := range []string{"a", "b", "c", "block"} {
+			s.sources[id] = spans(t, 5)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		q, began := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: 10 * time.Second}, s, s, s), time.Now()
+		response, err := q.RunJob(ctx, &query.Job{Request: req, Recent: true, Blocks: []string{"block"}})
+		if got = (outcome{after: time.Since(began), code: status.Code(err)}); err != nil {
+			detail = err.Error()
+			return
+		}
+		got.partial, detail = len(response.Missing) > 0, strings.Join(response.Missing, "; ")
+	})
+	return got, detail
+}
+
+func countRequest() query.Request {
+	return query.Request{Metrics: &metrics.Request{Query: `{ } | count_over_time()`, Start: 1, End: 20e9, Instant: true}}
+}
+
+func TestSlowReplicas(t *testing.T) {
+	const s, stuck = time.Second, time.Hour
+	type takes = map[string]time.Duration
+	anyTwo := always(Plan{
+		Replicas: []Replica{replicaOf("a"), replicaOf("b"), replicaOf("c")},
+		Covered:  func(x Excluded) bool { return len(x) <= 1 },
+	})
+	abc := []string{"a", "b", "c"}
+	for name, c := range map[string]struct {
+		req   query.Request
+		plan  func(Excluded) Plan
+		takes takes
+		want  outcome
+	}{
+		"a stuck owner is replaced": {countRequest(), owners(abc), takes{"a": stuck, "b": s}, outcome{after: 11 * s}},
+		"the only owner may take long": {
+			countRequest(), owners(abc[:1]), takes{"a": 40 * s}, outcome{after: 40 * s},
+		},
+		"the only owner is stuck": {
+			countRequest(), owners(abc[:1]), takes{"a": stuck}, outcome{after: 54 * s, partial: true},
+		},
+		"a heavy query changes its replica once": {
+			countRequest(), owners(abc), takes{"a": 15 * s, "b": 15 * s, "c": 15 * s}, outcome{after: 25 * s},
+		},
+		"a replica may take a little longer than the others": {
+			countRequest(), owners([]string{"a", "c"}, []string{"b", "c"}), takes{"a": 9 * s, "b": 12 * s, "c": 12 * s},
+			outcome{after: 12 * s},
+		},
+		"a search does without one of three": {searchRequest(), anyTwo, takes{"c": stuck}, outcome{after: 10 * s}},
+		"a search waits for two of three": {
+			searchRequest(), anyTwo, takes{"a": 15 * s, "b": 20 * s, "c": stuck}, outcome{after: 40 * s},
+		},
+	} {
+		if got, detail := runSlowly(t, slow{&cluster{plan: c.plan}, c.takes}, c.req); got != c.want {
+			t.Errorf("%s: got %+v (%s), want %+v", name, got, detail, c.want)
+		}
+	}
+}
+
+// TestReplicasWithoutMemory gives the errors as a replica of the same process does, without a gRPC status.
+func TestReplicasWithoutMemory(t *testing.T) {
+	busy, large := &budget.BusyError{What: "others"}, &budget.LimitError{What: "itself"}
+	twoShares := owners([]string{"a", "b"}, []string{"c"})
+	for name, c := range map[string]struct {
+		errs map[string]error
+		want outcome
+	}{
+		"another owner has memory":      {map[string]error{"a": busy}, outcome{after: 2 * time.Second}},
+		"all owners are busy":           {map[string]error{"a": busy, "b": busy}, outcome{3 * time.Second, codes.Aborted, false}},
+		"too large, which ends at once": {map[string]error{"a": large}, outcome{code: codes.ResourceExhausted}},
+	} {
+		nodes := slow{&cluster{plan: twoShares, errs: c.errs}, map[string]time.Duration{"c": time.Second}}
+		if got, detail := runSlowly(t, nodes, countRequest()); got != c.want {
+			t.Errorf("%s: got %+v (%s), want %+v", name, got, detail, c.want)
+		}
+	}
+}
