@@ -48,6 +48,11 @@ func answer(t testing.TB, sources []columnar.Source, req metrics.Request) (*metr
 	return p.Series(t.Context(), res)
 }
 
+// onEvents makes the aggregates and metrics of a random query use fields of events and links.
+var onEvents = strings.NewReplacer(
+	"(duration", "(event:timeSinceStart", "(.a)", "(event.a)", "(.c)", "(event.a)", "(span.b)", "(link.a)",
+)
+
 // TestMetricsAgainstReference compares random metrics queries with the slow evaluator.
 func TestMetricsAgainstReference(t *testing.T) {
 	points := 0
@@ -59,8 +64,11 @@ func TestMetricsAgainstReference(t *testing.T) {
 			t.Fatal(err)
 		}
 		sources := spread(t, r, otlp)
-		for range 40 {
+		for i := range 50 {
 			text := querytest.RandomMetrics(r)
+			if i >= 40 {
+				text = onEvents.Replace(text)
+			}
 			q, err := traceql.Parse(text)
 			if err != nil {
 				continue

@@ -192,8 +192,11 @@ func TestSearchAgainstReference(t *testing.T) {
 			t.Fatal(err)
 		}
 		sources := spread(t, r, otlp)
-		for range 40 {
+		for i := range 50 {
 			text := querytest.RandomQuery(r)
+			if i >= 40 {
+				text = onEvents.Replace(text)
+			}
 			q, err := traceql.Parse(text)
 			if err != nil {
 				continue

@@ -18,6 +18,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/query/search"
+	"github.com/ringctl/ringctl/engine/query/tags"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
@@ -121,6 +122,12 @@ func checkLongText(t *testing.T, reference *querytest.Reference, sources []colum
 	}
 	reference.CheckCompare(t, sources, req, 10_000)
 
+	req.Query = fmt.Sprintf("{ } | sum_over_time(%s)", attr)
+	if r, err := metrics.Run(limited(), sources, req); err != nil || len(r.Partial) > 0 {
+		t.Fatalf("%s: got %.50v, %v, want a complete result", req.Query, r, err)
+	}
+	checkTagsOfLongText(limited, t, sources, attr)
+
 	grouped := search.Request{Query: fmt.Sprintf(`{ } | by(%s > "5")`, attr), Limit: 10}
 	found, err := search.Run(limited(), sources, grouped)
 	if err != nil || len(found.Traces) != grouped.Limit {
@@ -136,6 +143,18 @@ func checkLongText(t *testing.T, reference *querytest.Reference, sources []colum
 		if shown := x.Sets[0].Spans[0].Attrs; len(shown) != 1 || !strings.HasPrefix(string(shown[0].Value.Bytes), "QUOTA ") {
 			t.Fatalf("%s: got the attributes %.50v, want the matching text", query, shown)
 		}
+	}
+}
+
+func checkTagsOfLongText(limited func() context.Context, t *testing.T, sources []columnar.Source, attr string) {
+	const filter = `{ status != error }`
+	values, err := tags.Values(limited(), sources, tags.ValuesRequest{Tag: attr, Query: filter, Limit: 10})
+	if err != nil || len(values.Values) != 10 {
+		t.Fatalf("values of %s: got %.50v, %v, want 10", attr, values, err)
+	}
+	keys, err := tags.Keys(limited(), sources, tags.Request{Query: filter})
+	if err != nil || !strings.Contains(fmt.Sprint(keys), "note") {
+		t.Fatalf("tags: got %v, %v, want the key note", keys, err)
 	}
 }
 

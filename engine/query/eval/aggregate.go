@@ -240,7 +240,7 @@ func (a *aggregate) prepare(s *Scan, in Spansets) (func(uint32, []uint32) Value,
 	if a.fn == traceql.Count {
 		return func(_ uint32, rows []uint32) Value { return IntValue(traceql.TypeInt, int64(len(rows))) }, nil
 	}
-	get, err := s.getter(a.expr, in.Rows)
+	get, err := s.NumberGetter(a.expr, in.Rows)
 	if err != nil {
 		return nil, err
 	}

@@ -3,6 +3,9 @@ package eval
 import (
 	"context"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
@@ -33,16 +36,89 @@ func (e ElementChooser) Choose(ctx context.Context, a *traceql.Attr, get Getter)
 	return func(row uint32) Value { return chooseElement(get(row), conditions) }
 }
 
+// ElementGetter is AttributeGetter with one element of each list. A field of events or links comes from the one that
+// the query asks for, so `{ event:name = "retry" } | select(event.delay)` shows the delay of a retry.
+func (s *Scan) ElementGetter(a *traceql.Attr, within columnar.Bitmap) (get Getter, err error) {
+	if asked := s.Elements.askedFields(s.Context, a); asked != nil {
+		get, err = s.eventGetter(a, within, asked)
+	} else {
+		get, err = s.AttributeGetter(a, within)
+	}
+	return s.Elements.Choose(s.Context, a, get), err
+}
+
+// askedField is a field of events or links with the conditions of the query on it.
+type askedField struct {
+	attr       *traceql.Attr
+	conditions []*matcher
+	weight     int
+}
+
+// askedFields returns the fields of the same events or links as a that have conditions, or nil if only a has any. The
+// conditions on a itself outweigh all others.
+func (e ElementChooser) askedFields(ctx context.Context, a *traceql.Attr) (asked []askedField) {
+	if eventsKey(a) == "" || a.Parent {
+		return nil
+	}
+	for attr, conditions := range e {
+		if eventsKey(&attr) != eventsKey(a) || attr.Parent || attr == a.WithoutPos() {
+			continue
+		}
+		for _, m := range conditions {
+			m.re.bind(ctx)
+		}
+		asked = append(asked, askedField{&attr, conditions, 1})
+	}
+	if own := e[a.WithoutPos()]; own != nil && asked != nil {
+		asked = append(asked, askedField{a, own, len(asked) + 1})
+	}
+	return asked
+}
+
+// bestEvent returns the part of encoded events or links that holds the first of those with the most weight, among those
+// that have a value of a.
+func bestEvent(all []byte, a *traceql.Attr, asked []askedField, valuesOf func([]byte, *traceql.Attr) []Value) []byte {
+	var best []byte
+	for most := -1; len(all) > 0; {
+		_, _, n := protowire.ConsumeField(all)
+		if n < 0 {
+			break
+		}
+		one := all[:n]
+		if all = all[n:]; len(valuesOf(one, a)) == 0 {
+			continue
+		}
+		weight := 0
+		for _, f := range asked {
+			if _, ok := firstMatch(valuesOf(one, f.attr), f.conditions); ok {
+				weight += f.weight
+			}
+		}
+		if weight > most {
+			best, most = one, weight
+		}
+	}
+	return best
+}
+
+// firstMatch returns the first value that meets one of the conditions.
+func firstMatch(values []Value, conditions []*matcher) (Value, bool) {
+	for _, x := range values {
+		for _, m := range conditions {
+			if m.value(x) {
+				return x, true
+			}
+		}
+	}
+	return Value{}, false
+}
+
 func chooseElement(v Value, conditions []*matcher) Value {
 	if !v.List {
 		return v
 	}
-	for _, x := range v.Elements {
-		for _, m := range conditions {
-			if m.value(x) {
-				return x
-			}
-		}
+	if x, ok := firstMatch(v.Elements, conditions); ok {
+		return x
 	}
 	if len(v.Elements) == 0 {
 		return Value{}

@@ -150,7 +150,7 @@ func (s *Scan) AttributeGetter(a *traceql.Attr, within columnar.Bitmap) (Getter,
 	case traceql.ScopeResource, traceql.ScopeInstrumentation:
 		return s.tableGetter(a, within)
 	case traceql.ScopeEvent, traceql.ScopeLink:
-		return s.eventGetter(a, within)
+		return s.eventGetter(a, within, nil)
 	}
 	span, err := s.spanGetter(a.Name, within)
 	if err != nil {
@@ -228,7 +228,7 @@ func (s *Scan) intrinsicGetter(a *traceql.Attr, within columnar.Bitmap) (Getter,
 	case traceql.InstrumentationName, traceql.InstrumentationVersion:
 		return s.tableGetter(a, within)
 	case traceql.EventName, traceql.EventTimeSinceStart, traceql.LinkTraceID, traceql.LinkSpanID:
-		return s.eventGetter(a, within)
+		return s.eventGetter(a, within, nil)
 	case traceql.TraceDuration, traceql.TraceRootName, traceql.TraceRootService, traceql.TraceID:
 		return s.traceRowGetter(a.Intrinsic)
 	case traceql.ChildCount, traceql.NestedSetLeft, traceql.NestedSetRight, traceql.NestedSetParent:
@@ -329,8 +329,9 @@ func eventsKey(a *traceql.Attr) string {
 	return ""
 }
 
-// eventGetter returns a getter for the attribute's values in all events or links of a span.
-func (s *Scan) eventGetter(a *traceql.Attr, within columnar.Bitmap) (Getter, error) {
+// eventGetter returns a getter for the attribute's values in all events or links of a span. With conditions, it returns
+// the values of the event or link that meets them best.
+func (s *Scan) eventGetter(a *traceql.Attr, within columnar.Bitmap, asked []askedField) (Getter, error) {
 	key := eventsKey(a)
 	v, err := s.Optional(key, within)
 	if err != nil {
@@ -340,23 +341,27 @@ func (s *Scan) eventGetter(a *traceql.Attr, within columnar.Bitmap) (Getter, err
 		return func(uint32) Value { return Value{} }, nil
 	}
 	var start *columnar.Vector
-	if a.Intrinsic == traceql.EventTimeSinceStart {
+	isTime := func(f askedField) bool { return f.attr.Intrinsic == traceql.EventTimeSinceStart }
+	if isTime(askedField{attr: a}) || slices.ContainsFunc(asked, isTime) {
 		if start, err = s.Intrinsic(columnar.KeyStart, within); err != nil {
 			return nil, err
 		}
 	}
 	var elem []Value // growing a list for each span would take longer than decoding it
 	return func(row uint32) Value {
+		valuesOf := func(blob []byte, field *traceql.Attr) []Value {
+			if key == columnar.KeyLinks {
+				elem = appendLinkValues(elem[:0], blob, field)
+			} else {
+				elem = appendEventValues(elem[:0], blob, field, start, row)
+			}
+			return elem
+		}
 		blob := v.Text(row)
-		if len(blob) == 0 {
-			return Value{}
+		if asked != nil {
+			blob = bestEvent(blob, a, asked, valuesOf)
 		}
-		if key == columnar.KeyLinks {
-			elem = appendLinkValues(elem[:0], blob, a)
-		} else {
-			elem = appendEventValues(elem[:0], blob, a, start, row)
-		}
-		if len(elem) == 0 {
+		if len(blob) == 0 || len(valuesOf(blob, a)) == 0 {
 			return Value{}
 		}
 		return listValue(slices.Clone(elem))

@@ -145,10 +145,7 @@ func (s *Scan) GroupColumn(a *traceql.Attr, rows columnar.Bitmap) (GroupColumn, 
 			return dictLabels(v, cols.Columns[0].Type(), a.Intrinsic == traceql.Name), nil
 		}
 	}
-	return s.numberRows(a, rows, func(part columnar.Bitmap) (Getter, error) {
-		get, err := s.AttributeGetter(a, part)
-		return s.Elements.Choose(s.Context, a, get), err
-	})
+	return s.numberRows(a, rows, func(part columnar.Bitmap) (Getter, error) { return s.ElementGetter(a, part) })
 }
 
 func (s *Scan) resourceLabels(a *traceql.Attr, rows columnar.Bitmap) (GroupColumn, error) {

@@ -217,7 +217,7 @@ func numbersOf(s *eval.Scan, a *traceql.Attr, within columnar.Bitmap) (func(row 
 		durations := v.Cursor()
 		return func(row uint32) (float64, bool) { return float64(durations.Int(row)), true }, nil
 	}
-	get, err := s.AttributeGetter(a, within)
+	get, err := s.NumberGetter(a, within)
 	if err != nil {
 		return nil, err
 	}

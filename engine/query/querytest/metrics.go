@@ -46,7 +46,7 @@ func (e *evaluation) addSpan(cells map[string]map[int][]float64, m *traceql.Metr
 	i := int((s.start - start - 1) / step)
 	v := 1.0
 	if m.Attr != nil {
-		x := attr(m.Attr, s)
+		x := e.number(m.Attr, s)
 		if !isNumber(x) || math.IsInf(toFloat(x), 0) || math.IsNaN(toFloat(x)) {
 			return
 		}
@@ -54,7 +54,7 @@ func (e *evaluation) addSpan(cells map[string]map[int][]float64, m *traceql.Metr
 	}
 	var parts []string
 	for _, a := range m.By {
-		x := e.element(a, attr(a, s))
+		x := e.chosen(a, s)
 		parts = append(parts, fmt.Sprintf("%s=%s", a, Show(x)))
 	}
 	labels := strings.Join(parts, " ")

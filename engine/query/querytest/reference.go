@@ -85,16 +85,24 @@ func (e *evaluation) element(f traceql.Field, v any) any {
 		return v
 	}
 	for _, x := range list {
-		for _, c := range e.comparisons {
-			l, isLeft := c.Left.(*traceql.Lit)
-			r, isRight := c.Right.(*traceql.Lit)
-			if isRight && traceql.FieldString(c.Left) == traceql.FieldString(f) && compare(c.Op, x, literal(r.Value)) ||
-				isLeft && traceql.FieldString(c.Right) == traceql.FieldString(f) && compare(c.Op, literal(l.Value), x) {
-				return x
-			}
+		if e.asksFor(f, x) {
+			return x
 		}
 	}
 	return list[0]
+}
+
+// asksFor reports whether a comparison of the query matches one value of an expression.
+func (e *evaluation) asksFor(f traceql.Field, x any) bool {
+	for _, c := range e.comparisons {
+		l, isLeft := c.Left.(*traceql.Lit)
+		r, isRight := c.Right.(*traceql.Lit)
+		if (isRight && traceql.FieldString(c.Left) == traceql.FieldString(f) && compare(c.Op, x, literal(r.Value))) ||
+			(isLeft && traceql.FieldString(c.Right) == traceql.FieldString(f) && compare(c.Op, literal(l.Value), x)) {
+			return true
+		}
+	}
+	return false
 }
 
 func (e *evaluation) pipeline(p *traceql.Pipeline, in []set) ([]set, error) {
@@ -179,7 +187,7 @@ func (e *evaluation) group(g *traceql.Group, in set) []set {
 	var out []set
 	at := map[string]int{}
 	for _, s := range in.spans {
-		v := e.element(g.Expr, eval(g.Expr, s))
+		v := e.chosen(g.Expr, s)
 		if v == nil {
 			v = "nil"
 		}
@@ -287,7 +295,7 @@ func (e *evaluation) scalar(x traceql.Scalar, spans []*span, shown *[]string) (a
 	case *traceql.Number:
 		return literal(x.Value), nil
 	case *traceql.Aggregate:
-		v := aggregate(x, spans)
+		v := e.aggregate(x, spans)
 		if shown != nil {
 			label := x.Func.String() + "()"
 			if x.Expr != nil {
@@ -311,18 +319,18 @@ func (e *evaluation) scalar(x traceql.Scalar, spans []*span, shown *[]string) (a
 		if len(sets) == 0 {
 			sets = []set{{}}
 		}
-		return aggregate(x.Aggregate, sets[0].spans), nil
+		return e.aggregate(x.Aggregate, sets[0].spans), nil
 	}
 	return nil, fmt.Errorf("scalar %T", x)
 }
 
-func aggregate(a *traceql.Aggregate, spans []*span) any {
+func (e *evaluation) aggregate(a *traceql.Aggregate, spans []*span) any {
 	if a.Func == traceql.Count {
 		return int64(len(spans))
 	}
 	var nums []any
 	for _, s := range spans {
-		if v := eval(a.Expr, s); isNumber(v) {
+		if v := e.number(a.Expr, s); isNumber(v) {
 			nums = append(nums, v)
 		}
 	}

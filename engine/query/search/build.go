@@ -229,11 +229,11 @@ func (p *Plan) buildResult(s *eval.Scan, found []foundTrace, sum *eval.TraceSumm
 // the same columns, which would invalidate the cursors.
 func (d *resultBuilder) open(shown []*traceql.Attr, show columnar.Bitmap) error {
 	for _, a := range shown {
-		get, err := d.s.AttributeGetter(a, show)
+		get, err := d.s.ElementGetter(a, show)
 		if err != nil {
 			return err
 		}
-		d.attrs = append(d.attrs, d.s.Elements.Choose(d.s.Context, a, get))
+		d.attrs = append(d.attrs, get)
 		d.keys = append(d.keys, shownName(a))
 	}
 	for _, part := range [...]struct {

@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/traceql"
 )
 
 // Intrinsics returns the names of all intrinsics except nested-set numbers, sorted.
@@ -276,20 +277,21 @@ func (c *keyCollector) nestedKeys(s *eval.Scan, scope columnar.Scope, column str
 	}
 	left, listsAll := len(unknown), s.Info.ListsAllKeys()
 	more := func() bool { return (listsAll && left > 0) || (!listsAll && c.takesUnlisted()) }
-	if !more() {
-		return nil
+	field := &traceql.Attr{Scope: traceql.ScopeEvent}
+	if scope == columnar.ScopeLink {
+		field.Scope = traceql.ScopeLink
 	}
-	v, err := s.Optional(column, rows)
-	if err != nil || v == nil {
-		return err
-	}
-	for row, ok := rows.Next(0); ok && more() && !c.done(); row, ok = rows.Next(row + 1) {
-		if err := s.Step(); err != nil {
-			return err
+	return s.InBatches(rows, []*traceql.Attr{field}, func(part columnar.Bitmap) error {
+		if !more() || c.done() {
+			return nil
 		}
-		left -= c.nested(scope, v.Text(row))
-	}
-	return nil
+		v, err := s.Optional(column, part)
+		for row, ok := part.Next(0); ok && v != nil && err == nil && more() && !c.done(); row, ok = part.Next(row + 1) {
+			left -= c.nested(scope, v.Text(row))
+			err = s.Step()
+		}
+		return err
+	})
 }
 
 // nested adds the keys of one span's events or links. They were validated on receipt, so it ignores malformed ones.

@@ -436,20 +436,20 @@ func (c *valueCollector) nested(s *eval.Scan, scope columnar.Scope, rows columna
 
 // byRow evaluates the attribute for each row.
 func (c *valueCollector) byRow(s *eval.Scan, rows columnar.Bitmap) error {
-	get, err := s.AttributeGetter(c.attr, rows)
-	if err != nil {
-		return err
-	}
 	if rows == nil {
 		rows = s.Rows()
 	}
-	for row, ok := rows.Next(0); ok && !c.done(); row, ok = rows.Next(row + 1) {
-		if err := s.Step(); err != nil {
-			return err
+	return s.InBatches(rows, []*traceql.Attr{c.attr}, func(part columnar.Bitmap) error {
+		if c.done() {
+			return nil
 		}
-		c.add(get(row))
-	}
-	return nil
+		get, err := s.AttributeGetter(c.attr, part)
+		for row, ok := part.Next(0); ok && err == nil && !c.done(); row, ok = part.Next(row + 1) {
+			c.add(get(row))
+			err = s.Step()
+		}
+		return err
+	})
 }
 
 // traceLevel adds a property of the rows' traces.
