@@ -128,6 +128,17 @@ func (m *merger) readContents(joins []joinedTrace, members map[*source]*joinedSp
 			wanted[part.source] = rows
 		}
 	}
+	for _, p := range m.sources {
+		if _, stored := p.seg.contentLeaf(); crowded[p] == nil && (stored || repeating[p] == nil) {
+			continue
+		}
+		// Whole spans include their resources, which each stripe would decode again.
+		resources, err := p.in.b.table(m.ctx, resourceTable)
+		if err != nil {
+			return err
+		}
+		p.in.resources = resources
+	}
 	if err := m.setContents(repeating, members, columnar.Contents); err != nil {
 		return err
 	}

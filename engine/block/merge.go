@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/pause"
 	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
+	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -80,7 +81,6 @@ type merger struct {
 	o       MergeOptions
 	ctx     context.Context // context of Merge
 	inputs  []*mergeInput
-	tables  *tables
 	sources []*source // row groups with rows in the stripe
 	// services holds the code of each resource's service name in serviceDict.
 	services    []uint32
@@ -98,11 +98,12 @@ type merger struct {
 type mergeInput struct {
 	b      *Block
 	group  int
-	traces *columnar.Traces   // traces of the row group, nil at the end
-	next   int                // index of the next trace in traces
-	source *source            // rows of the row group in this stripe, if any
-	tables [2]*columnar.Table // keeps them in memory
-	remap  [2][]uint32        // output index of each resource and scope
+	traces *columnar.Traces // traces of the row group, nil at the end
+	next   int              // index of the next trace in traces
+	source *source          // rows of the row group in this stripe, if any
+	remap  [2][]uint32      // output index of each resource and scope
+	// resources keeps that table in memory, once whole spans had to be compared.
+	resources *columnar.Table
 }
 
 // source is the part of one input row group that goes into the stripe.
@@ -145,7 +146,7 @@ func (m *merger) run(inputs []*Block) (*Meta, error) {
 			if err != nil {
 				return nil, err
 			}
-			return m.out.finish(m.w, m.tables, fields)
+			return m.out.finish(m.w, fields)
 		}
 		if err := m.writeStripe(rows); err != nil {
 			return nil, err
@@ -163,17 +164,20 @@ func (in *mergeInput) nextGroup(ctx context.Context) (err error) {
 	return err
 }
 
-// mergeTables merges the tables of resources and scopes.
-func (m *merger) mergeTables() error {
+// mergeTables merges and writes the tables of resources and scopes. They can be the largest part of a merge, so they
+// share the room of queries and are dropped before the first span is read.
+func (m *merger) mergeTables() (err error) {
+	ctx, end := budget.Step(m.ctx)
+	defer end()
 	var lists [2][]trace.Group
 	for which := range lists {
 		var distinct groupset.Set
 		for _, in := range m.inputs {
-			table, err := in.b.table(m.ctx, which)
+			table, err := in.b.table(ctx, which)
 			if err != nil {
 				return err
 			}
-			in.tables[which], in.remap[which] = table, make([]uint32, table.Len())
+			in.remap[which] = make([]uint32, table.Len())
 			for i := range table.Len() {
 				group := table.Entry(i)
 				in.remap[which][i], _ = distinct.Add(&group)
@@ -181,9 +185,8 @@ func (m *merger) mergeTables() error {
 		}
 		lists[which] = distinct.List
 	}
-	m.tables = newTables(lists[0], lists[1])
-	m.services, m.serviceDict = m.tables.services()
-	return nil
+	m.services, m.serviceDict, err = m.out.writeTables(m.w, lists[0], lists[1])
+	return err
 }
 
 // chooseAttrs returns the attributes that get a column: those with a column in an

@@ -3,6 +3,7 @@ package block
 import (
 	"bytes"
 	"fmt"
+	"path/filepath"
 	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
@@ -86,6 +87,13 @@ func (t *tables) services() ([]uint32, *parquet.Dict) {
 		t.serviceCodes = append(t.serviceCodes, code)
 	}
 	return t.serviceCodes, &t.serviceNames.Dict
+}
+
+// writeTables writes resources.parquet. It returns the result of [tables.services], and keeps none of the entries.
+func (o *output) writeTables(w *Writer, resources, scopes []trace.Group) ([]uint32, *parquet.Dict, error) {
+	t := newTables(resources, scopes)
+	codes, names := t.services()
+	return codes, new(*names), t.write(filepath.Join(o.dir, ResourcesName), w, &o.meta)
 }
 
 // write writes resources.parquet, and sets its sizes and checksum in m.

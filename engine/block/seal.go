@@ -37,8 +37,10 @@ func (w *Writer) seal(out *output, c *Columns, known *FieldSet) (*Meta, error) {
 	if err != nil {
 		return nil, err
 	}
-	tables := newTables(c.Resources, c.Scopes)
-	services, serviceDict := tables.services()
+	services, serviceDict, err := out.writeTables(w, c.Resources, c.Scopes)
+	if err != nil {
+		return nil, err
+	}
 	w.sorter.sort(c)
 	contents, err := w.sorter.contents(c)
 	if err != nil {
@@ -46,7 +48,7 @@ func (w *Writer) seal(out *output, c *Columns, known *FieldSet) (*Meta, error) {
 	}
 	rows := w.sorter.layout(c, &w.derived, services, contents)
 	if rows == 0 {
-		return out.finish(w, tables, &FieldSet{})
+		return out.finish(w, &FieldSet{})
 	}
 	w.fields = known.clone()
 	w.fields.Update(c)
@@ -67,7 +69,7 @@ func (w *Writer) seal(out *output, c *Columns, known *FieldSet) (*Meta, error) {
 	if err := out.addGroups(&w.stripe, w.derived.groups(cuts)); err != nil {
 		return nil, err
 	}
-	return out.finish(w, tables, &w.fields)
+	return out.finish(w, &w.fields)
 }
 
 // countErrors adds the number of error spans to the meta.

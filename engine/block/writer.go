@@ -132,7 +132,7 @@ func (o *output) addGroups(s *stripe, groups []Group) error {
 }
 
 // finish closes the files, writes meta.json last and makes everything durable, unless it is scratch.
-func (o *output) finish(w *Writer, tables *tables, fields *FieldSet) (*Meta, error) {
+func (o *output) finish(w *Writer, fields *FieldSet) (*Meta, error) {
 	tail, err := o.pq.Close()
 	if err == nil {
 		err = o.buf.Flush()
@@ -148,9 +148,6 @@ func (o *output) finish(w *Writer, tables *tables, fields *FieldSet) (*Meta, err
 	}
 	m.Fields, m.FieldsTruncated, m.ColumnKeysListed = fields.list(o.attrs), fields.truncated, fields.truncated
 	m.sumGroups()
-	if err = tables.write(filepath.Join(o.dir, ResourcesName), w, m); err != nil {
-		return nil, err
-	}
 	b, err := m.Encode()
 	if err != nil {
 		return nil, err

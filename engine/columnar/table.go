@@ -106,6 +106,17 @@ func (t *Table) Subset(entries []uint32) *Table {
 	return out
 }
 
+// CopyResources returns a table of some resources that does not keep the others in memory.
+func (t *Table) CopyResources(entries []uint32) *Table {
+	copies := make([]trace.Group, len(entries))
+	for i, entry := range entries {
+		g := t.entry(int(entry))
+		g.Raw, g.SchemaURL, g.Unknown = slices.Clone(g.Raw), slices.Clone(g.SchemaURL), slices.Clone(g.Unknown)
+		copies[i] = g
+	}
+	return &Table{n: len(copies), entry: func(i int) trace.Group { return copies[i] }}
+}
+
 // JoinTables concatenates tables.
 func JoinTables(tables ...*Table) *Table {
 	var all []TableEntry

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"hash/fnv"
 	"maps"
+	"runtime/debug"
 	"slices"
 	"time"
 
@@ -29,6 +30,9 @@ type Config struct {
 	// MaxSpans and MaxBytes limit the total size of the inputs. Defaults 20 million and
 	// 100 GiB.
 	MaxSpans, MaxBytes int64
+	// MaxResources limits the memory of the resources of the inputs, because a merge and each query hold that table
+	// whole. Only senders with new resources for each request reach it. Default 80 MiB, or a tenth of the memory limit.
+	MaxResources int64
 	// Settle delays a job with fewer than MaxInputs blocks after its newest block was
 	// written, so that more blocks can join. Default 5m.
 	Settle time.Duration
@@ -72,6 +76,7 @@ func (c Config) WithDefaults() Config {
 	if c.MaxStored > 0 {
 		c.MaxBytes = min(c.MaxBytes, max(c.MaxStored/blocksPerSizeLimit, 1))
 	}
+	c.MaxResources = cmp.Or(max(c.MaxResources, 0), min(debug.SetMemoryLimit(-1)/10, maxResourcesBytes))
 	c.Settle = cmp.Or(max(c.Settle, 0), 5*time.Minute)
 	c.MaxJobs = cmp.Or(max(c.MaxJobs, 0), 256)
 	c.Delay = cmp.Or(max(c.Delay, 0), time.Hour)
@@ -80,8 +85,7 @@ func (c Config) WithDefaults() Config {
 	return c
 }
 
-// maxResourcesBytes limits the memory of the resources of the inputs of a job, because a merge and each query hold that
-// table whole. Only senders with new resources for each request reach the limit.
+// maxResourcesBytes limits the default of Config.MaxResources.
 const maxResourcesBytes = 80 << 20
 
 // usualReplicas is the number of blocks of level 0 that a job takes whatever their resources, because only a merge
@@ -227,7 +231,7 @@ func selectInputs(now time.Time, g group, blocks []*block.Meta, cfg *Config) (ou
 		return cmp.Or(cmp.Compare(a.Bytes(), b.Bytes()), a.Start.Compare(b.Start), cmp.Compare(a.ID, b.ID))
 	})
 	left = slices.DeleteFunc(left, func(m *block.Meta) bool {
-		manyResources := m.Level > 0 && 2*m.ResourcesMemory() > maxResourcesBytes
+		manyResources := m.Level > 0 && 2*m.ResourcesMemory() > cfg.MaxResources
 		return !g.tempo && (2*m.Spans > cfg.MaxSpans || 2*m.Bytes() > cfg.MaxBytes || manyResources)
 	})
 	for len(left) >= min(cfg.MinInputs, g.minInputs(cfg)) && len(out) < cfg.MaxJobs {
@@ -253,7 +257,7 @@ func fillJob(left []*block.Meta, cfg *Config) []*block.Meta {
 		if len(inputs) == cfg.MaxInputs {
 			break
 		}
-		resourcesFit := resources+m.ResourcesMemory() <= maxResourcesBytes || (m.Level == 0 && len(inputs) < usualReplicas)
+		resourcesFit := resources+m.ResourcesMemory() <= cfg.MaxResources || (m.Level == 0 && len(inputs) < usualReplicas)
 		if spans+m.Spans <= cfg.MaxSpans && bytes+m.Bytes() <= cfg.MaxBytes && resourcesFit {
 			inputs = append(inputs, m)
 			spans, bytes, resources = spans+m.Spans, bytes+m.Bytes(), resources+m.ResourcesMemory()

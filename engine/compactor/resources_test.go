@@ -2,6 +2,7 @@ package compactor
 
 import (
 	"fmt"
+	"runtime/debug"
 	"slices"
 	"testing"
 	"time"
@@ -35,5 +36,12 @@ func TestPlanLimitsResources(t *testing.T) {
 					c.level, size.ResourcesBytes, size.ResourcesRaw, got, c.want)
 			}
 		}
+	}
+}
+
+func TestResourcesFollowTheMemoryLimit(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(400 << 20))
+	if got := (Config{}).WithDefaults().MaxResources; got != 40<<20 {
+		t.Errorf("got %d bytes under a limit of 400 MiB, want 40 MiB", got)
 	}
 }

@@ -24,10 +24,11 @@ type joinedSegment struct {
 }
 
 type joinedPart struct {
-	seg  columnar.Segment
-	rows []uint32 // of seg, ascending; they become rows base, base+1, … of the joined segment
-	base uint32   // row of the first of them
-	n    int      // rows of seg
+	source string
+	seg    columnar.Segment
+	rows   []uint32 // of seg, ascending; they become rows base, base+1, … of the joined segment
+	base   uint32   // row of the first of them
+	n      int      // rows of seg
 }
 
 // joinedTable holds the resources or scopes that the rows of a joined segment refer to.
@@ -70,7 +71,8 @@ func newJoined(ctx context.Context, parts []segmentTraces) (*joinedSegment, erro
 		if len(rows) == 0 {
 			continue
 		}
-		p := joinedPart{seg: x.seg.seg.Segment, base: uint32(len(all)), n: x.seg.info.Rows, rows: make([]uint32, len(rows))}
+		p := joinedPart{source: x.seg.source, seg: x.seg.seg.Segment, base: uint32(len(all)), n: x.seg.info.Rows}
+		p.rows = make([]uint32, len(rows))
 		for i, r := range rows {
 			p.rows[i] = r.row
 			all = append(all, joinedRow{p.base + uint32(i), r.trace, r.start})
@@ -165,18 +167,16 @@ var (
 
 // joinTables makes a table of the entries that the rows use. Those of the parts may have far more.
 func (j *joinedSegment) joinTables(ctx context.Context, kind int) error {
-	var used []columnar.TableEntry
-	numbers := map[*columnar.Table][]uint32{} // position in used plus 1, by entry
-	entries := make([]uint32, 0, j.info.Rows)
+	var picker entryPicker
+	entries := make([]uint32, j.info.Rows)
 	var v columnar.Vector
-	for _, p := range j.parts {
+	bySource := func(a, b joinedPart) int { return cmp.Compare(a.source, b.source) } // so each table is decoded once
+	for _, p := range slices.SortedStableFunc(slices.Values(j.parts), bySource) {
 		t, err := p.seg.Table(ctx, tableScopes[kind])
 		if err != nil {
 			return err
 		}
-		if numbers[t] == nil {
-			numbers[t] = make([]uint32, t.Len())
-		}
+		picker.use(t, tableScopes[kind])
 		column := p.seg.Columns(nil, columnar.ScopeIntrinsic, tableKeys[kind])
 		if len(column) == 0 {
 			return fmt.Errorf("segment has no column %s", tableKeys[kind])
@@ -185,20 +185,16 @@ func (j *joinedSegment) joinTables(ctx context.Context, kind int) error {
 		if err := column[0].Read(ctx, p.rowsIn(nil), &v); err != nil {
 			return err
 		}
-		number := numbers[t]
-		for _, row := range p.rows {
-			entry := int(v.Int(row))
-			if entry < 0 || entry >= len(number) {
-				return fmt.Errorf("%s %d of a table of %d", tableKeys[kind], entry, len(number))
+		for i, row := range p.rows {
+			entry := v.Int(row)
+			if entry < 0 || entry >= int64(t.Len()) {
+				return fmt.Errorf("%s %d of a table of %d", tableKeys[kind], entry, t.Len())
 			}
-			if number[entry] == 0 {
-				used = append(used, columnar.TableEntry{Table: t, Index: entry})
-				number[entry] = uint32(len(used))
-			}
-			entries = append(entries, number[entry]-1)
+			entries[int(p.base)+i] = picker.pick(uint32(entry))
 		}
 	}
-	j.tables[kind] = joinedTable{columnar.PickEntries(used), entries}
+	picker.use(nil, tableScopes[kind])
+	j.tables[kind] = joinedTable{columnar.PickEntries(picker.done), entries}
 	return nil
 }
 
