@@ -103,6 +103,8 @@ func (s *Scan) End() {
 			}
 		}
 	}
+	// Between segments, the memory counts against no limit.
+	s.free = slices.DeleteFunc(s.free, func(r columnRead) bool { return r.vec.Size() > 2*columnar.BatchBytes })
 	clear(s.cols)
 	clear(s.comparisons)
 }
