@@ -36,13 +36,21 @@ func (e ElementChooser) Choose(ctx context.Context, a *traceql.Attr, get Getter)
 	return func(row uint32) Value { return chooseElement(get(row), conditions) }
 }
 
+// needed returns how many elements of an array Choose looks at. An embedding has a thousand.
+func (e ElementChooser) needed(a *traceql.Attr) uint32 {
+	if len(e[a.WithoutPos()]) == 0 {
+		return 1
+	}
+	return allElements
+}
+
 // ElementGetter is AttributeGetter with one element of each list. A field of events or links comes from the one that
 // the query asks for, so `{ event:name = "retry" } | select(event.delay)` shows the delay of a retry.
 func (s *Scan) ElementGetter(a *traceql.Attr, within columnar.Bitmap) (get Getter, err error) {
 	if asked := s.Elements.askedFields(s.Context, a); asked != nil {
 		get, err = s.eventGetter(a, within, asked)
 	} else {
-		get, err = s.AttributeGetter(a, within)
+		get, err = s.attributeGetter(a, within, s.Elements.needed(a))
 	}
 	return s.Elements.Choose(s.Context, a, get), err
 }

@@ -31,7 +31,7 @@ func (s *Scan) NumberValues(
 	c, err := s.soleColumn(a, within)
 	get := func(row uint32) Value { return TableValue(c.table, int(c.Codes[row]), a) }
 	if err == nil && c.table == nil {
-		get, err = s.AttributeGetter(a, within)
+		get, err = s.attributeGetter(a, within, s.Elements.needed(a))
 	}
 	if err != nil {
 		return err

@@ -3,6 +3,7 @@ package eval
 import (
 	"bytes"
 	"encoding/hex"
+	"math"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -13,22 +14,25 @@ import (
 // Getter returns the value of an expression for a row.
 type Getter func(row uint32) Value
 
-// rowValue returns the value of a row.
-func rowValue(v *columnar.Vector, row uint32, typ columnar.Type) Value {
+// allElements is a limit of elements that no list reaches.
+const allElements = math.MaxUint32
+
+// rowValue returns the value of a row, with at most some elements.
+func rowValue(v *columnar.Vector, row uint32, typ columnar.Type, elements uint32) Value {
 	if i, ok := v.Entry(row); ok {
-		return entryValue(v, i, typ)
+		return entryValue(v, i, typ, elements)
 	}
 	return Value{}
 }
 
 // entryValue returns entry i of the vector; in array columns that is a list.
-func entryValue(v *columnar.Vector, i uint32, typ columnar.Type) Value {
+func entryValue(v *columnar.Vector, i uint32, typ columnar.Type, elements uint32) Value {
 	if v.Lists == nil {
 		return ValueAt(v, i, typ.Elem())
 	}
-	elem := make([]Value, 0, v.Lists[i+1]-v.Lists[i])
-	for k := v.Lists[i]; k < v.Lists[i+1]; k++ {
-		elem = append(elem, ValueAt(v, k, typ.Elem()))
+	elem := make([]Value, min(v.Lists[i+1]-v.Lists[i], elements))
+	for k := range elem {
+		elem[k] = ValueAt(v, v.Lists[i]+uint32(k), typ.Elem())
 	}
 	return listValue(elem)
 }
@@ -138,6 +142,11 @@ func isNil(f traceql.Field) bool {
 
 // AttributeGetter returns a getter for an attribute or an intrinsic.
 func (s *Scan) AttributeGetter(a *traceql.Attr, within columnar.Bitmap) (Getter, error) {
+	return s.attributeGetter(a, within, allElements)
+}
+
+// attributeGetter is AttributeGetter for a caller that needs only the first elements of an array.
+func (s *Scan) attributeGetter(a *traceql.Attr, within columnar.Bitmap, elements uint32) (Getter, error) {
 	if a.Parent || a.Intrinsic == traceql.ParentSpan {
 		return s.parentGetter(a, within)
 	}
@@ -146,13 +155,13 @@ func (s *Scan) AttributeGetter(a *traceql.Attr, within columnar.Bitmap) (Getter,
 	}
 	switch a.Scope {
 	case traceql.ScopeSpan:
-		return s.spanGetter(a.Name, within)
+		return s.spanGetter(a.Name, within, elements)
 	case traceql.ScopeResource, traceql.ScopeInstrumentation:
 		return s.tableGetter(a, within)
 	case traceql.ScopeEvent, traceql.ScopeLink:
 		return s.eventGetter(a, within, nil)
 	}
-	span, err := s.spanGetter(a.Name, within)
+	span, err := s.spanGetter(a.Name, within, elements)
 	if err != nil {
 		return nil, err
 	}
@@ -168,7 +177,7 @@ func (s *Scan) AttributeGetter(a *traceql.Attr, within columnar.Bitmap) (Getter,
 	}, nil
 }
 
-func (s *Scan) spanGetter(key string, within columnar.Bitmap) (Getter, error) {
+func (s *Scan) spanGetter(key string, within columnar.Bitmap, elements uint32) (Getter, error) {
 	c := s.Columns(columnar.ScopeSpan, key)
 	for i := range c.Columns {
 		if _, err := s.read(c, i, within); err != nil {
@@ -177,11 +186,11 @@ func (s *Scan) spanGetter(key string, within columnar.Bitmap) (Getter, error) {
 	}
 	if len(c.Columns) == 1 {
 		v, typ := c.reads[0].vec, c.Columns[0].Type()
-		return func(row uint32) Value { return rowValue(v, row, typ) }, nil
+		return func(row uint32) Value { return rowValue(v, row, typ, elements) }, nil
 	}
 	return func(row uint32) Value {
 		for i := range c.Columns {
-			if v := rowValue(c.reads[i].vec, row, c.Columns[i].Type()); v.Set {
+			if v := rowValue(c.reads[i].vec, row, c.Columns[i].Type(), elements); v.Set {
 				return v
 			}
 		}

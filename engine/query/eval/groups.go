@@ -186,7 +186,7 @@ func dictLabels(v *columnar.Vector, typ columnar.Type, nullIsEmpty bool) GroupCo
 	one := columnar.Vector{Dict: v.Dict, Codes: []uint32{0}}
 	for i := range c.Number {
 		one.Codes[0] = uint32(i)
-		c.Number[i], c.Values[i] = uint32(i), entryValue(&one, 0, typ)
+		c.Number[i], c.Values[i] = uint32(i), ValueAt(&one, 0, typ)
 		if i == 0 && nullIsEmpty {
 			c.Values[i] = StringValue(nil)
 		}

@@ -45,7 +45,7 @@ func (s *Scan) NumberGetter(f traceql.Field, within columnar.Bitmap) (Getter, er
 	if err := s.TakeRows(sizeKeptNumber, s.Len); err != nil {
 		return nil, err
 	}
-	getter := s.AttributeGetter
+	getter := func(a *traceql.Attr, part columnar.Bitmap) (Getter, error) { return s.attributeGetter(a, part, 0) }
 	if eventsKey(a) != "" {
 		getter = s.ElementGetter
 	}
