@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/block/parquet"
@@ -85,7 +86,7 @@ func (c *localCopy) decode(ctx context.Context, visit traceVisitor) error {
 	return b.each(ctx, visit)
 }
 
-// decodeAnyParquet visits the traces with parquet-go, which holds each dictionary twice.
+// decodeAnyParquet visits the traces with parquet-go, which takes far more memory.
 func (c *localCopy) decodeAnyParquet(ctx context.Context, visit traceVisitor) error {
 	file, err := os.Open(filepath.Join(c.dir, block.DataName))
 	if err != nil {
@@ -93,6 +94,9 @@ func (c *localCopy) decodeAnyParquet(ctx context.Context, visit traceVisitor) er
 	}
 	defer file.Close() //nolint:errcheck // only read
 	f, err := Open(file, c.meta.DataBytes, c.dedicated)
+	if err == nil {
+		err = f.checkDictionaries(c.meta.ID, debug.SetMemoryLimit(-1))
+	}
 	if err != nil {
 		return err
 	}

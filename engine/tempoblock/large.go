@@ -82,16 +82,37 @@ func forStep[T any](
 	return value, size, err
 }
 
-// checkDictionary refuses the dictionary of a leaf if decoding it would exhaust a memory limit. The other quarter of
-// the limit is for caches and recent spans.
+// checkDictionary refuses the dictionary of a leaf if decoding it would exhaust a memory limit.
 func (s *segment) checkDictionary(l *leaf, limit int64) error {
-	c := s.chunk(l)
-	if need := c.Uncompressed + c.Data - c.Start; c.AllCoded() && need > limit/4*3 {
-		const text = "block %s of Tempo has a dictionary that takes %d MiB to decode, and the process may use %d MiB " +
-			"in all; give it more memory"
-		return &budget.LimitError{What: fmt.Sprintf(text, s.b.meta.ID, need>>20, limit>>20)}
+	if c := s.chunk(l); c.AllCoded() {
+		return checkFit(s.b.meta.ID, c.Uncompressed+c.Data-c.Start, limit)
 	}
 	return nil
+}
+
+// checkDictionaries is checkDictionary for parquet-go, which holds those of all columns of a row group, each twice.
+func (f *File) checkDictionaries(id string, limit int64) error {
+	var most int64
+	for _, g := range f.f.Metadata().RowGroups {
+		var all int64
+		for _, c := range g.Columns {
+			if c.MetaData.DictionaryPageOffset != 0 {
+				all += c.MetaData.TotalUncompressedSize
+			}
+		}
+		most = max(most, all)
+	}
+	return checkFit(id, 2*most, limit)
+}
+
+// checkFit refuses dictionaries above three quarters of a memory limit. The rest is for caches and recent spans.
+func checkFit(id string, need, limit int64) error {
+	if need <= limit/4*3 {
+		return nil
+	}
+	const text = "block %s of Tempo has a dictionary that takes %d MiB to decode, and the process may use %d MiB " +
+		"in all; give it more memory"
+	return &budget.LimitError{What: fmt.Sprintf(text, id, need>>20, limit>>20)}
 }
 
 // maxAhead is the stored size up to which a range of a large leaf is requested before it is decoded. Queries that

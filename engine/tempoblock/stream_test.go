@@ -7,6 +7,7 @@ import (
 	"math/rand"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -131,6 +132,15 @@ func TestADictionaryBeyondTheMemoryLimitIsRefused(t *testing.T) {
 		if err := s.checkDictionary(b.spanKey, limit); budget.IsExceeded(err) != want {
 			t.Errorf("%d bytes with a limit of %d: got %v, want a refusal: %t", c.Uncompressed, limit, err, want)
 		}
+	}
+}
+
+func TestParquetGoRefusesDictionariesBeyondTheMemoryLimit(t *testing.T) {
+	c, _ := randomCopy(t, 1)
+	before := debug.SetMemoryLimit(100)
+	err := c.decodeAnyParquet(t.Context(), func(trace.ID, *trace.Builder) error { return errors.New("it was read") })
+	if debug.SetMemoryLimit(before); !budget.IsExceeded(err) {
+		t.Errorf("got %v under a limit of 100 bytes, want a refusal", err)
 	}
 }
 
