@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -132,8 +133,8 @@ func TestTheStoreShrinksWhileMemoryIsScarce(t *testing.T) {
 		t.Fatalf("got %d bytes with enough memory, want that the head stays", s.bytes.Load())
 	}
 	scarce = true
-	if err := push(); !errors.As(err, new(*ExhaustedError)) {
-		t.Errorf("got %v, want a refusal with a time to retry", err)
+	if err := push(); !errors.As(err, new(*ExhaustedError)) || !strings.Contains(err.Error(), "memory limit") {
+		t.Errorf("got %v, want a refusal with its reason and a time to retry", err)
 	}
 	s.cutAndSeal(t.Context())
 	if idle := len(s.largeWriter.idle); s.bytes.Load() != 0 || idle != 0 {

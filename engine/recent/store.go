@@ -119,11 +119,17 @@ type ExhaustedError struct {
 	What       string // "tenant" or "node"
 	Bytes, Max int64
 	RetryAfter time.Duration
+	Scarce     bool // Max is lower than configured, see [Config.Scarce]
 }
 
 // Error implements error.
 func (e *ExhaustedError) Error() string {
-	return fmt.Sprintf("recent spans of tenant %s: the %s holds %d bytes of at most %d; retry in %s", e.Tenant, e.What, e.Bytes, e.Max, e.RetryAfter)
+	why := ""
+	if e.Scarce {
+		why = ", a quarter of max_bytes while the process is close to its memory limit"
+	}
+	return fmt.Sprintf("recent spans of tenant %s: the %s holds %d bytes of at most %d%s; retry in %s",
+		e.Tenant, e.What, e.Bytes, e.Max, why, e.RetryAfter)
 }
 
 // RetryIn returns the time after which a retry may succeed.
@@ -482,12 +488,12 @@ func (s *Store) hasBacklog(t *tenantState) bool {
 func (s *Store) reserveWithinLimits(t *tenantState, n int64) *ExhaustedError {
 	backlog := s.cfg.BlockID != nil && s.hasBacklog(t)
 	if have := t.unsealedBytes(); backlog || have > 0 && have+n > s.cfg.TenantBytes {
-		return &ExhaustedError{t.id, "tenant", have, s.cfg.TenantBytes, time.Second}
+		return &ExhaustedError{t.id, "tenant", have, s.cfg.TenantBytes, time.Second, false}
 	}
 	for capacity := s.capacity(); ; {
 		have := s.bytes.Load()
 		if have > 0 && have+n > capacity {
-			return &ExhaustedError{t.id, "node", have, capacity, time.Second}
+			return &ExhaustedError{t.id, "node", have, capacity, time.Second, capacity < s.cfg.NodeBytes}
 		}
 		if s.bytes.CompareAndSwap(have, have+n) {
 			return nil
