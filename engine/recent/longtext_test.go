@@ -152,6 +152,13 @@ func checkTagsOfLongText(limited func() context.Context, t *testing.T, sources [
 	if err != nil || len(values.Values) != 10 {
 		t.Fatalf("values of %s: got %.50v, %v, want 10", attr, values, err)
 	}
+	for maxBytes, stops := range map[int]bool{100 << 10: true, 4 << 20: false} {
+		values, err = tags.Values(t.Context(), sources, tags.ValuesRequest{Tag: attr, MaxBytes: maxBytes})
+		if err != nil || !values.Cut || len(values.Values) == 0 || (len(values.Lacks) == 1) != stops {
+			t.Fatalf("values of %s within %d bytes: got %.50v, %v, want a cut list that ends early: %t",
+				attr, maxBytes, values, err, stops)
+		}
+	}
 	keys, err := tags.Keys(limited(), sources, tags.Request{Query: filter})
 	if err != nil || !strings.Contains(fmt.Sprint(keys), "note") {
 		t.Fatalf("tags: got %v, %v, want the key note", keys, err)

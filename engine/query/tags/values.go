@@ -7,6 +7,7 @@ import (
 	"weak"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/traceql"
@@ -65,6 +66,9 @@ func Values(ctx context.Context, sources []columnar.Source, req ValuesRequest) (
 		gaps, err := f.each(ctx, sources, &res.Stats, &c)
 		if err != nil {
 			return nil, err
+		}
+		if c.hasEnoughText() {
+			gaps = append(gaps, gap.New(gap.Rare, "long values of older spans, because newer ones fill the result"))
 		}
 		res.AddGaps(gaps...)
 	}

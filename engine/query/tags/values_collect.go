@@ -25,6 +25,7 @@ type valueCollector struct {
 	maxStale  int
 	stale     int // number of known values since the last new one
 	mem       *budget.Budget
+	longBytes int // of the long values that were read
 	fresh     int // number of new values since the last update of mem
 	ctx       context.Context
 	err       error // from mem or ctx
@@ -52,6 +53,9 @@ func (c *valueCollector) addString(b []byte) {
 	if len(b) == 0 && c.attr.Intrinsic != traceql.NotIntrinsic {
 		return
 	}
+	if len(b) >= longValue {
+		c.longBytes += len(b)
+	}
 	if c.seen.knows(b) {
 		c.stale++
 		return
@@ -74,7 +78,17 @@ func (c *valueCollector) put(t Value) {
 	}
 }
 
-func (c *valueCollector) done() bool { return c.err != nil || c.maxStale > 0 && c.stale >= c.maxStale }
+func (c *valueCollector) done() bool {
+	return c.err != nil || (c.maxStale > 0 && c.stale >= c.maxStale) || c.hasEnoughText()
+}
+
+// An editor asks for the values of a prompt as for any other attribute. A few hundred fill the result, and gigabytes
+// more would only change which ones it shows. So a request ends after mostText times its limit in long values.
+const longValue, mostText = 512, 16
+
+func (c *valueCollector) hasEnoughText() bool {
+	return c.longBytes > mostText*c.seen.maxBytes && c.seen.maxBytes > 0 && c.seen.cutByBytes()
+}
 
 // complete implements collector: all values of most attributes are known after a few segments.
 func (c *valueCollector) complete(s *eval.Scan) (bool, error) {

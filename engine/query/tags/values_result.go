@@ -29,7 +29,7 @@ type ValuesRequest struct {
 }
 
 // ValuesResult is a complete or partial result. If there are more values than the limits allow, it contains the first
-// in their order.
+// in their order. Of long text it may contain others, and Partial then says so.
 type ValuesResult struct {
 	Values  []Value // in the order of Compare
 	Next    *Value  // the first value beyond Limit or MaxBytes; nil: there is none
