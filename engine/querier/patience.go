@@ -25,10 +25,7 @@ func (r *round) await(
 	ctx context.Context, pending map[int]ReplicaKey, ended <-chan int, cancel context.CancelCauseFunc,
 ) {
 	began, timeout := time.Now(), r.querier.cfg.ReplicaTimeout
-	limit, why := timeout, errOverdue
-	if deadline, ok := ctx.Deadline(); ok { // the last tenth is left to return a partial result
-		limit, why = max(timeout, deadline.Sub(began)/10*9), errTooLate
-	}
+	limit, why := r.querier.cfg.longestCall(ctx)
 	overdue, tooLate := time.NewTimer(timeout), time.NewTimer(limit)
 	defer overdue.Stop()
 	defer tooLate.Stop()
@@ -46,6 +43,19 @@ func (r *round) await(
 			cancel(why)
 		}
 	}
+}
+
+// longestCall returns how long a replica may take if no other can replace it, and the error after that.
+func (c *Config) longestCall(ctx context.Context) (limit time.Duration, why error) {
+	deadline, ok := ctx.Deadline()
+	limit = time.Until(deadline) / 10 * 9 // the rest is left to return a partial result
+	switch {
+	case !ok || limit <= c.ReplicaTimeout:
+		return c.ReplicaTimeout, errOverdue
+	case c.MaxWait > 0 && limit > c.MaxWait: // another replica may be asked afterwards
+		return max(c.ReplicaTimeout, c.MaxWait), errOverdue
+	}
+	return limit, errTooLate
 }
 
 // canSpare reports whether other replicas have the spans of the pending ones, and none was left out as overdue before.

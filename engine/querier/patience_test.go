@@ -137,3 +137,17 @@ func TestReplicasWithoutMemory(t *testing.T) {
 		}
 	}
 }
+
+// Replicas may drop blocks that an old job does not know, so a short Config.MaxWait also shortens a call.
+func TestLongestCall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		for maxWait, want := range map[time.Duration]time.Duration{0: 54, 6: 10, 30: 30, 450: 54} {
+			c := Config{ReplicaTimeout: 10 * time.Second, MaxWait: maxWait * time.Second}
+			if got, _ := c.longestCall(ctx); got != want*time.Second {
+				t.Errorf("MaxWait %v: got %v, want %v", c.MaxWait, got, want*time.Second)
+			}
+		}
+	})
+}
