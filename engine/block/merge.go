@@ -134,7 +134,7 @@ func (m *merger) run(inputs []*Block) (*Meta, error) {
 			return nil, err
 		}
 	}
-	if err := m.mergeTables(); err != nil {
+	if err := m.mergeTables(m.ctx); err != nil {
 		return nil, err
 	}
 	for _, a := range m.chooseAttrs() {
@@ -166,8 +166,8 @@ func (in *mergeInput) nextGroup(ctx context.Context) (err error) {
 
 // mergeTables merges and writes the tables of resources and scopes. They can be the largest part of a merge, so they
 // share the room of queries and are dropped before the first span is read.
-func (m *merger) mergeTables() (err error) {
-	ctx, end := budget.Step(m.ctx)
+func (m *merger) mergeTables(ctx context.Context) (err error) {
+	ctx, end := budget.Step(ctx)
 	defer end()
 	var lists [2][]trace.Group
 	for which := range lists {
