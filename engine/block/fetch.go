@@ -92,5 +92,6 @@ func (s *segment) fetchColumn(ctx context.Context, leaf int, from, to int64, buf
 	if c := s.chunk(leaf); !s.followPlans(ctx, leaf, r) && c.End-c.Start <= smallChunk {
 		defer s.b.fetcher.Prefetch(ctx, s.around(leaf))()
 	}
+	s.requestBatchesAfter(ctx, leaf, r)
 	return s.b.fetch(ctx, r, buf)
 }

@@ -82,9 +82,10 @@ type extent struct {
 	err    error
 
 	// Guarded by Reader.mu.
-	users   int
-	listed  bool // in Reader.extents
-	passing bool // see Reader.passing
+	users    int
+	listed   bool     // in Reader.extents
+	passing  bool     // see Reader.passing
+	expected []func() // see Reader.Expect
 }
 
 func (e *extent) bounds() Range { return e.Range }
@@ -118,6 +119,7 @@ func New(store Store, cfg Config) *Reader {
 func (r *Reader) Read(ctx context.Context, want Range) ([]byte, error) {
 	e := r.acquire(ctx, want)
 	defer r.release(e)
+	r.fulfil(e)
 	select {
 	case <-e.done:
 	case <-ctx.Done():
