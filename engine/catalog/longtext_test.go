@@ -55,7 +55,8 @@ func TestBatchesOfLongTextAreReadAhead(t *testing.T) {
 	}
 	b := blockOfText(t)
 	req := &query.Request{Metrics: &metrics.Request{
-		Query: `{ span.note =~ "A.*" } | count_over_time()`, Start: querytest.Epoch, End: querytest.Epoch + 1e9, Instant: true,
+		Query: `{ span.note =~ "A.*" } | count_over_time()`,
+		Start: querytest.Epoch, End: querytest.Epoch + 1e9, Instant: true,
 	}}
 	want, _ := firstRun(t, b, req, nil)
 	got, roundTrips := firstRun(t, b, req, &rangecache.Config{MemoryBytes: 1 << 20, AheadBytes: 32 << 20})

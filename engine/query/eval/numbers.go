@@ -1,38 +1,45 @@
 package eval
 
 import (
+	"cmp"
 	"math"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
-// keptNumber is a numeric [Value] in little memory. The zero value is nil.
-type keptNumber struct {
+// rowNumber is the numeric [Value] of a row in little memory.
+type rowNumber struct {
+	row  uint32
 	typ  traceql.Type
 	bits int64
 }
 
-const sizeKeptNumber = 16
+const sizeRowNumber = 16
 
-func keepNumber(v Value) keptNumber {
-	switch _, ok := v.Number(); {
-	case !ok:
-		return keptNumber{}
-	case v.Type == traceql.TypeFloat:
-		return keptNumber{v.Type, int64(math.Float64bits(v.Float))}
+// rowNumbers ascend by row.
+type rowNumbers []rowNumber
+
+// add appends a value if it is a number.
+func (list *rowNumbers) add(row uint32, v Value) {
+	if v.Type == traceql.TypeFloat {
+		v.Int = int64(math.Float64bits(v.Float))
 	}
-	return keptNumber{v.Type, v.Int}
+	if _, ok := v.Number(); ok {
+		*list = append(*list, rowNumber{row, v.Type, v.Int})
+	}
 }
 
-func (n keptNumber) value() Value {
-	switch n.typ {
-	case traceql.TypeNil:
+func (list *rowNumbers) get(row uint32) Value {
+	i, ok := slices.BinarySearchFunc(*list, row, func(n rowNumber, row uint32) int { return cmp.Compare(n.row, row) })
+	switch {
+	case !ok:
 		return Value{}
-	case traceql.TypeFloat:
-		return FloatValue(math.Float64frombits(uint64(n.bits)))
+	case (*list)[i].typ == traceql.TypeFloat:
+		return FloatValue(math.Float64frombits(uint64((*list)[i].bits)))
 	}
-	return IntValue(n.typ, n.bits)
+	return IntValue((*list)[i].typ, (*list)[i].bits)
 }
 
 // NumberGetter returns a getter for aggregates and metrics, which ignore all values but numbers. Of a field of events
@@ -42,20 +49,22 @@ func (s *Scan) NumberGetter(f traceql.Field, within columnar.Bitmap) (Getter, er
 	if !ok || (eventsKey(a) == "" && s.textColumns(a).batches() == nil) {
 		return s.getter(f, within)
 	}
-	if err := s.TakeRows(sizeKeptNumber, s.Len); err != nil {
+	rows := within.Count()
+	if err := s.TakeRows(sizeRowNumber, rows); err != nil {
 		return nil, err
 	}
 	getter := func(a *traceql.Attr, part columnar.Bitmap) (Getter, error) { return s.attributeGetter(a, part, 0) }
 	if eventsKey(a) != "" {
 		getter = s.ElementGetter
 	}
-	numbers := make([]keptNumber, s.Len)
+	numbers := make(rowNumbers, 0, rows)
 	err := s.InBatches(within, []*traceql.Attr{a}, func(part columnar.Bitmap) error {
 		get, err := getter(a, part)
 		for row, ok := part.Next(0); ok && err == nil; row, ok = part.Next(row + 1) {
-			numbers[row], err = keepNumber(get(row)), s.Step()
+			numbers.add(row, get(row))
+			err = s.Step()
 		}
 		return err
 	})
-	return func(row uint32) Value { return numbers[row].value() }, err
+	return numbers.get, err
 }
