@@ -165,7 +165,7 @@ func (in *mergeInput) nextGroup(ctx context.Context) (err error) {
 }
 
 // mergeTables merges and writes the tables of resources and scopes. They can be the largest part of a merge, so they
-// share the room of queries and are dropped before the first span is read.
+// share the room of queries and are dropped before the first span is read. Only readContents may load one again.
 func (m *merger) mergeTables(ctx context.Context) (err error) {
 	ctx, end := budget.Step(ctx)
 	defer end()

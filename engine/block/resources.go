@@ -93,7 +93,8 @@ func (t *tables) services() ([]uint32, *parquet.Dict) {
 func (o *output) writeTables(w *Writer, resources, scopes []trace.Group) ([]uint32, *parquet.Dict, error) {
 	t := newTables(resources, scopes)
 	codes, names := t.services()
-	return codes, new(*names), t.write(filepath.Join(o.dir, ResourcesName), w, &o.meta)
+	names = new(*names) // a pointer into t would keep the entries
+	return codes, names, t.write(filepath.Join(o.dir, ResourcesName), w, &o.meta)
 }
 
 // write writes resources.parquet, and sets its sizes and checksum in m.

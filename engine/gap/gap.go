@@ -37,8 +37,8 @@ const (
 	Inconsistent Code = 7
 	// Copying says that a replica is still fetching many spans from others, as after it has joined. That ends by itself.
 	Copying Code = 8
-	// Rare says that compare() or a list of keys has left out attributes, among tens of thousands, or a list of values
-	// long text. These show only a choice anyway, so that is no reason to refuse the result.
+	// Rare says that compare() or a list of keys has left out some of tens of thousands of attributes, or that a list of
+	// values has left out long text. These results show only a choice anyway, so that is no reason to refuse them.
 	Rare Code = 9
 )
 

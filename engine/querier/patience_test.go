@@ -48,7 +48,7 @@ func owners(shares ...[]string) func(Excluded) Plan {
 	}
 }
 
-// outcome is how a job has ended.
+// outcome holds the duration and the result of a job.
 type outcome struct {
 	after   time.Duration
 	code    codes.Code

@@ -83,8 +83,8 @@ func (e ElementChooser) askedFields(ctx context.Context, a *traceql.Attr) (asked
 	return asked
 }
 
-// bestEvent returns the part of encoded events or links that holds the first of those with the most weight, among those
-// that have a value of a.
+// bestEvent returns one of the encoded events or links that have a value of a: the one whose matching fields weigh
+// most. Of equal ones it returns the first.
 func bestEvent(all []byte, a *traceql.Attr, asked []askedField, valuesOf func([]byte, *traceql.Attr) []Value) []byte {
 	var best []byte
 	for most := -1; len(all) > 0; {

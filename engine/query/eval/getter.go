@@ -17,7 +17,7 @@ type Getter func(row uint32) Value
 // allElements is a limit of elements that no list reaches.
 const allElements = math.MaxUint32
 
-// rowValue returns the value of a row, with at most some elements.
+// rowValue returns the value of a row. It cuts an array after the given number of elements.
 func rowValue(v *columnar.Vector, row uint32, typ columnar.Type, elements uint32) Value {
 	if i, ok := v.Entry(row); ok {
 		return entryValue(v, i, typ, elements)

@@ -68,7 +68,7 @@ func Values(ctx context.Context, sources []columnar.Source, req ValuesRequest) (
 			return nil, err
 		}
 		if c.hasEnoughText() {
-			gaps = append(gaps, gap.New(gap.Rare, "long values of older spans, because newer ones fill the result"))
+			gaps = append(gaps, gap.New(gap.Rare, "further long values, because those that were read already fill the result"))
 		}
 		res.AddGaps(gaps...)
 	}

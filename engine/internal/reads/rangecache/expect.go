@@ -6,8 +6,8 @@ import (
 )
 
 // Expect requests a range that no plan can name in advance, and holds it until it is read or ctx ends. It counts like
-// the ranges of a plan. Without room it does nothing: in the cache alone, other scans would displace the range before
-// its use, and it would be fetched twice.
+// the ranges of a plan. Without room it does nothing, because other scans could displace the range from the cache
+// before its use.
 func (r *Reader) Expect(ctx context.Context, want Range) {
 	if ctx.Done() == nil || r.ahead.Load()+want.size() > r.cfg.AheadBytes/2 || r.Has(want) {
 		return
