@@ -51,6 +51,7 @@ func answer(t testing.TB, sources []columnar.Source, req metrics.Request) (*metr
 // onEvents makes the aggregates and metrics of a random query use fields of events and links.
 var onEvents = strings.NewReplacer(
 	"(duration", "(event:timeSinceStart", "(.a)", "(event.a)", "(.c)", "(event.a)", "(span.b)", "(link.a)",
+	"(.a * 2)", "(event.a * 2)", "(span.b + 1)", "(event:timeSinceStart - event.a)",
 )
 
 // TestMetricsAgainstReference compares random metrics queries with the slow evaluator.

@@ -128,6 +128,11 @@ func checkLongText(t *testing.T, reference *querytest.Reference, sources []colum
 	}
 	checkTagsOfLongText(limited, t, sources, attr)
 
+	summed := search.Request{Query: fmt.Sprintf(`{ } | max(%s * 2) > 0`, attr), Limit: 10}
+	if found, err := search.Run(limited(), sources, summed); err != nil || len(found.Traces) != 0 {
+		t.Fatalf("%s: got %.50v, %v, want no traces", summed.Query, found, err)
+	}
+
 	grouped := search.Request{Query: fmt.Sprintf(`{ } | by(%s > "5")`, attr), Limit: 10}
 	found, err := search.Run(limited(), sources, grouped)
 	if err != nil || len(found.Traces) != grouped.Limit {
@@ -158,6 +163,10 @@ func checkTagsOfLongText(limited func() context.Context, t *testing.T, sources [
 			t.Fatalf("values of %s within %d bytes: got %.50v, %v, want a cut list that ends early: %t",
 				attr, maxBytes, values, err, stops)
 		}
+	}
+	values, err = tags.Values(t.Context(), sources, tags.ValuesRequest{Tag: attr, Limit: 2, MaxBytes: 100 << 10})
+	if err != nil || len(values.Values) != 2 || len(values.Lacks) != 1 {
+		t.Fatalf("two values of %s: got %.50v, %v, want a list that ends early", attr, values, err)
 	}
 	keys, err := tags.Keys(limited(), sources, tags.Request{Query: filter})
 	if err != nil || !strings.Contains(fmt.Sprint(keys), "note") {

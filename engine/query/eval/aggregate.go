@@ -24,7 +24,7 @@ type (
 		left, right scalar
 	}
 	pipeScalar struct {
-		pipe Pipeline
+		pipe stages
 		agg  *aggregate
 	}
 	aggregate struct {
@@ -55,7 +55,7 @@ func newScalar(x traceql.Scalar) (scalar, error) {
 				return nil, &UnsupportedError{"by() before an aggregate in parentheses: merge the groups with coalesce() first"}
 			}
 		}
-		p, err := NewPipeline(x.Pipeline)
+		p, err := newStages(x.Pipeline)
 		return pipeScalar{p, newAggregate(x.Aggregate)}, err
 	case *traceql.ScalarOp:
 		l, err := newScalar(x.Left)

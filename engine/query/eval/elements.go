@@ -3,8 +3,6 @@ package eval
 import (
 	"context"
 
-	"google.golang.org/protobuf/encoding/protowire"
-
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
@@ -16,7 +14,11 @@ type ElementChooser map[traceql.Attr][]*matcher // conditions by attribute
 func NewElementChooser(p *traceql.Pipeline) (ElementChooser, error) {
 	e := ElementChooser{}
 	var failed error
-	walkComparisons(p, func(a *traceql.Attr, op traceql.Op, lit traceql.Static) {
+	walkComparisons(p, func(x traceql.Field, op traceql.Op, lit traceql.Static) {
+		a, ok := x.(*traceql.Attr)
+		if !ok || lit.Type == traceql.TypeNil {
+			return
+		}
 		m, err := newAttrMatcher(a, op, lit)
 		if err != nil {
 			failed = err
@@ -47,66 +49,24 @@ func (e ElementChooser) needed(a *traceql.Attr) uint32 {
 // ElementGetter is AttributeGetter with one element of each list. A field of events or links comes from the one that
 // the query asks for, so `{ event:name = "retry" } | select(event.delay)` shows the delay of a retry.
 func (s *Scan) ElementGetter(a *traceql.Attr, within columnar.Bitmap) (get Getter, err error) {
-	if asked := s.Elements.askedFields(s.Context, a); asked != nil {
-		get, err = s.eventGetter(a, within, asked)
+	if perEventKey(a) != "" {
+		get, err = s.eventGetter(a, within, s.asked)
 	} else {
 		get, err = s.attributeGetter(a, within, s.Elements.needed(a))
 	}
 	return s.Elements.Choose(s.Context, a, get), err
 }
 
-// askedField is a field of events or links with the conditions of the query on it.
-type askedField struct {
-	attr       *traceql.Attr
-	conditions []*matcher
-	weight     int
-}
-
-// askedFields returns the fields of the same events or links as a that have conditions, or nil if only a has any. The
-// conditions on a itself outweigh all others.
-func (e ElementChooser) askedFields(ctx context.Context, a *traceql.Attr) (asked []askedField) {
-	if eventsKey(a) == "" || a.Parent {
-		return nil
+// elementGetter is ElementGetter for any expression.
+func (s *Scan) elementGetter(f traceql.Field, within columnar.Bitmap) (Getter, error) {
+	if a, ok := f.(*traceql.Attr); ok {
+		return s.ElementGetter(a, within)
 	}
-	for attr, conditions := range e {
-		if eventsKey(&attr) != eventsKey(a) || attr.Parent || attr == a.WithoutPos() {
-			continue
-		}
-		for _, m := range conditions {
-			m.re.bind(ctx)
-		}
-		asked = append(asked, askedField{&attr, conditions, 1})
+	if perEventKey(f) == "" {
+		return s.getter(f, within)
 	}
-	if own := e[a.WithoutPos()]; own != nil && asked != nil {
-		asked = append(asked, askedField{a, own, len(asked) + 1})
-	}
-	return asked
-}
-
-// bestEvent returns one of the encoded events or links that have a value of a: the one whose matching fields weigh
-// most. Of equal ones it returns the first.
-func bestEvent(all []byte, a *traceql.Attr, asked []askedField, valuesOf func([]byte, *traceql.Attr) []Value) []byte {
-	var best []byte
-	for most := -1; len(all) > 0; {
-		_, _, n := protowire.ConsumeField(all)
-		if n < 0 {
-			break
-		}
-		one := all[:n]
-		if all = all[n:]; len(valuesOf(one, a)) == 0 {
-			continue
-		}
-		weight := 0
-		for _, f := range asked {
-			if _, ok := firstMatch(valuesOf(one, f.attr), f.conditions); ok {
-				weight += f.weight
-			}
-		}
-		if weight > most {
-			best, most = one, weight
-		}
-	}
-	return best
+	get, err := s.eventGetter(f, within, s.asked)
+	return func(row uint32) Value { return chooseElement(get(row), nil) }, err
 }
 
 // firstMatch returns the first value that meets one of the conditions.
@@ -134,21 +94,17 @@ func chooseElement(v Value, conditions []*matcher) Value {
 	return v.Elements[0]
 }
 
-// walkComparisons calls f for every comparison of an attribute with a literal.
-func walkComparisons(p *traceql.Pipeline, f func(a *traceql.Attr, op traceql.Op, lit traceql.Static)) {
+// walkComparisons calls f for every comparison with a literal, which it moves to the right.
+func walkComparisons(p *traceql.Pipeline, f func(x traceql.Field, op traceql.Op, lit traceql.Static)) {
 	traceql.WalkFields(p, func(x traceql.Field) {
 		b, ok := x.(*traceql.Binary)
 		if !ok || !b.Op.Comparison() && !b.Op.Regex() {
 			return
 		}
-		op, attr, lit := b.Op, b.Left, b.Right
-		if _, ok := lit.(*traceql.Attr); ok {
-			op, attr, lit = flip(op), lit, attr
-		}
-		a, isAttr := attr.(*traceql.Attr)
-		value, isLit := literal(lit)
-		if isAttr && isLit && value.Type != traceql.TypeNil {
-			f(a, op, value)
+		if value, ok := literal(b.Right); ok {
+			f(b.Left, b.Op, value)
+		} else if value, ok := literal(b.Left); ok {
+			f(b.Right, flip(b.Op), value)
 		}
 	})
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/hex"
 	"math"
-	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -71,14 +70,31 @@ func ValueAt(v *columnar.Vector, i uint32, typ columnar.Type) Value {
 
 // getter compiles an expression for the rows of within (nil: all).
 func (s *Scan) getter(f traceql.Field, within columnar.Bitmap) (Getter, error) {
+	if perEventKey(f) != "" {
+		return s.eventGetter(f, within, nil)
+	}
+	return s.compile(f, within, nil)
+}
+
+// compile is getter. Within arithmetic on events or links, their fields come from the current one of a reader.
+func (s *Scan) compile(f traceql.Field, within columnar.Bitmap, events *eventReader) (Getter, error) {
+	operand := func(x traceql.Field) (Getter, error) {
+		if events == nil {
+			return s.getter(x, within)
+		}
+		return s.compile(x, within, events)
+	}
 	switch f := f.(type) {
 	case *traceql.Lit:
 		v := staticValue(f.Value)
 		return func(uint32) Value { return v }, nil
 	case *traceql.Attr:
+		if events != nil && perEventKey(f) == events.key {
+			return events.operand(f)
+		}
 		return s.AttributeGetter(f, within)
 	case *traceql.Unary:
-		x, err := s.getter(f.Expr, within)
+		x, err := operand(f.Expr)
 		if err != nil {
 			return nil, err
 		}
@@ -87,7 +103,7 @@ func (s *Scan) getter(f traceql.Field, within columnar.Bitmap) (Getter, error) {
 		}
 		return func(row uint32) Value { return arithmetic(traceql.OpSub, IntValue(traceql.TypeInt, 0), x(row)) }, nil
 	case *traceql.Binary:
-		return s.binaryGetter(f, within)
+		return s.binaryGetter(f, operand)
 	}
 	return func(uint32) Value { return Value{} }, nil
 }
@@ -103,12 +119,12 @@ func not(v Value) Value {
 	return Value{}
 }
 
-func (s *Scan) binaryGetter(f *traceql.Binary, within columnar.Bitmap) (Getter, error) {
-	l, err := s.getter(f.Left, within)
+func (s *Scan) binaryGetter(f *traceql.Binary, operand func(traceql.Field) (Getter, error)) (Getter, error) {
+	l, err := operand(f.Left)
 	if err != nil {
 		return nil, err
 	}
-	r, err := s.getter(f.Right, within)
+	r, err := operand(f.Right)
 	if err != nil {
 		return nil, err
 	}
@@ -318,115 +334,6 @@ func rootValue(b []byte) Value {
 // trimmedHex formats a trace id as TraceQL does: without leading zeros.
 func trimmedHex(id []byte) []byte {
 	return bytes.TrimLeft(hex.AppendEncode(nil, id), "0")
-}
-
-// eventsKey returns the column that contains the attribute's events or links, or an empty string.
-func eventsKey(a *traceql.Attr) string {
-	switch a.Intrinsic {
-	case traceql.NotIntrinsic:
-		switch a.Scope {
-		case traceql.ScopeEvent:
-			return columnar.KeyEvents
-		case traceql.ScopeLink:
-			return columnar.KeyLinks
-		}
-	case traceql.EventName, traceql.EventTimeSinceStart:
-		return columnar.KeyEvents
-	case traceql.LinkTraceID, traceql.LinkSpanID:
-		return columnar.KeyLinks
-	}
-	return ""
-}
-
-// eventGetter returns a getter for the attribute's values in all events or links of a span. With conditions, it returns
-// the values of the event or link that meets them best.
-func (s *Scan) eventGetter(a *traceql.Attr, within columnar.Bitmap, asked []askedField) (Getter, error) {
-	key := eventsKey(a)
-	v, err := s.Optional(key, within)
-	if err != nil {
-		return nil, err
-	}
-	if v == nil {
-		return func(uint32) Value { return Value{} }, nil
-	}
-	var start *columnar.Vector
-	isTime := func(f askedField) bool { return f.attr.Intrinsic == traceql.EventTimeSinceStart }
-	if isTime(askedField{attr: a}) || slices.ContainsFunc(asked, isTime) {
-		if start, err = s.Intrinsic(columnar.KeyStart, within); err != nil {
-			return nil, err
-		}
-	}
-	var elem []Value // growing a list for each span would take longer than decoding it
-	return func(row uint32) Value {
-		valuesOf := func(blob []byte, field *traceql.Attr) []Value {
-			if key == columnar.KeyLinks {
-				elem = appendLinkValues(elem[:0], blob, field)
-			} else {
-				elem = appendEventValues(elem[:0], blob, field, start, row)
-			}
-			return elem
-		}
-		blob := v.Text(row)
-		if asked != nil {
-			blob = bestEvent(blob, a, asked, valuesOf)
-		}
-		if len(blob) == 0 || len(valuesOf(blob, a)) == 0 {
-			return Value{}
-		}
-		return listValue(slices.Clone(elem))
-	}, nil
-}
-
-func appendEventValues(elem []Value, blob []byte, a *traceql.Attr, start *columnar.Vector, row uint32) []Value {
-	for e, err := range trace.EachEvent(blob) {
-		if err != nil {
-			break
-		}
-		switch a.Intrinsic {
-		case traceql.EventName:
-			elem = append(elem, StringValue(e.Name))
-		case traceql.EventTimeSinceStart:
-			elem = append(elem, IntValue(traceql.TypeDuration, int64(e.Time)-start.Int(row)))
-		default:
-			elem = appendAttr(elem, e.Attrs, a.Name)
-		}
-	}
-	return elem
-}
-
-func appendLinkValues(elem []Value, blob []byte, a *traceql.Attr) []Value {
-	for l, err := range trace.EachLink(blob) {
-		if err != nil {
-			break
-		}
-		switch a.Intrinsic {
-		case traceql.LinkTraceID:
-			elem = append(elem, StringValue(trimmedHex(l.TraceID[:])))
-		case traceql.LinkSpanID:
-			elem = append(elem, StringValue(hex.AppendEncode(nil, l.SpanID[:])))
-		default:
-			elem = appendAttr(elem, l.Attrs, a.Name)
-		}
-	}
-	return elem
-}
-
-// appendAttr appends the attribute of one event; arrays are flattened.
-func appendAttr(elem []Value, attrs []trace.Attr, key string) []Value {
-	for i := range attrs {
-		if string(attrs[i].Key) != key {
-			continue
-		}
-		v := valueOf(&attrs[i].Value)
-		if v.List {
-			return append(elem, v.Elements...)
-		}
-		if v.Set {
-			return append(elem, v)
-		}
-		return elem
-	}
-	return elem
 }
 
 // TraceIDGetter returns a getter for the trace id of a row.

@@ -42,24 +42,25 @@ func (list *rowNumbers) get(row uint32) Value {
 	return IntValue((*list)[i].typ, (*list)[i].bits)
 }
 
-// NumberGetter returns a getter for aggregates and metrics, which ignore all values but numbers. Of a field of events
-// or links, it returns that of [Scan.ElementGetter]. Long text beside the numbers is read in batches.
+// NumberGetter returns a getter for aggregates and metrics, which ignore all values but numbers. Of events and
+// links, it returns the value of [Scan.ElementGetter]. Long text beside the numbers is read in batches.
 func (s *Scan) NumberGetter(f traceql.Field, within columnar.Bitmap) (Getter, error) {
-	a, ok := f.(*traceql.Attr)
-	if !ok || (eventsKey(a) == "" && s.textColumns(a).batches() == nil) {
+	attrs := attrsOf(f)
+	isLong := func(a *traceql.Attr) bool { return s.textColumns(a).batches() != nil }
+	if perEventKey(f) == "" && !slices.ContainsFunc(attrs, isLong) {
 		return s.getter(f, within)
 	}
 	rows := within.Count()
 	if err := s.TakeRows(sizeRowNumber, rows); err != nil {
 		return nil, err
 	}
-	getter := func(a *traceql.Attr, part columnar.Bitmap) (Getter, error) { return s.attributeGetter(a, part, 0) }
-	if eventsKey(a) != "" {
-		getter = s.ElementGetter
+	getter := s.elementGetter
+	if a, ok := f.(*traceql.Attr); ok && perEventKey(a) == "" { // an array is no number
+		getter = func(_ traceql.Field, part columnar.Bitmap) (Getter, error) { return s.attributeGetter(a, part, 0) }
 	}
 	numbers := make(rowNumbers, 0, rows)
-	err := s.InBatches(within, []*traceql.Attr{a}, func(part columnar.Bitmap) error {
-		get, err := getter(a, part)
+	err := s.InBatches(within, attrs, func(part columnar.Bitmap) error {
+		get, err := getter(f, part)
 		for row, ok := part.Next(0); ok && err == nil; row, ok = part.Next(row + 1) {
 			numbers.add(row, get(row))
 			err = s.Step()

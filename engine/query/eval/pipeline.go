@@ -36,21 +36,50 @@ type (
 	filterStage   struct{ p Condition }
 	coalesceStage struct{}
 	selectStage   struct{}
-	Pipeline      struct{ list []stage }
+	stages        []stage // of a pipeline, or of a part of it in parentheses
 	groupStage    struct {
 		expr  traceql.Field
 		label string
 	}
 )
 
-func NewPipeline(p *traceql.Pipeline) (Pipeline, error) {
-	var out Pipeline
+// Pipeline is the compiled pipeline of a query.
+type Pipeline struct {
+	list     stages
+	elements ElementChooser
+	asked    []askedField
+}
+
+func NewPipeline(p *traceql.Pipeline) (out Pipeline, err error) {
+	if out.list, err = newStages(p); err != nil {
+		return out, err
+	}
+	if out.elements, err = NewElementChooser(p); err != nil {
+		return out, err
+	}
+	out.asked, err = askedFields(p)
+	return out, err
+}
+
+// Bind makes a scan choose the elements of lists, and the events, that the pipeline asks for. Run does so too.
+func (p Pipeline) Bind(s *Scan) { s.Elements, s.asked = p.elements, p.asked }
+
+// Run evaluates the stages on the spansets of a scan.
+func (p Pipeline) Run(s *Scan, in Spansets) (Spansets, error) {
+	p.Bind(s)
+	return p.list.Run(s, in)
+}
+
+// Share estimates the share of rows in the result; 0 means none.
+func (p Pipeline) Share(s *Scan) (float64, error) { return p.list.Share(s) }
+
+func newStages(p *traceql.Pipeline) (out stages, _ error) {
 	for _, x := range p.Stages {
 		st, err := newStage(x)
 		if err != nil {
-			return out, err
+			return nil, err
 		}
-		out.list = append(out.list, st)
+		out = append(out, st)
 	}
 	return out, nil
 }
@@ -61,7 +90,7 @@ func newStage(x traceql.Stage) (stage, error) {
 		p, err := NewCondition(x.Expr)
 		return filterStage{p}, err
 	case *traceql.Pipeline:
-		return NewPipeline(x)
+		return newStages(x)
 	case *traceql.SpansetOp:
 		return newOp(x)
 	case *traceql.ScalarFilter:
@@ -76,8 +105,8 @@ func newStage(x traceql.Stage) (stage, error) {
 	return nil, fmt.Errorf("unknown stage %T", x)
 }
 
-func (p Pipeline) Run(s *Scan, in Spansets) (Spansets, error) {
-	for _, st := range p.list {
+func (p stages) Run(s *Scan, in Spansets) (Spansets, error) {
+	for _, st := range p {
 		if in.Rows.Empty() {
 			return Spansets{Rows: in.Rows}, nil
 		}
@@ -93,9 +122,9 @@ func (p Pipeline) Run(s *Scan, in Spansets) (Spansets, error) {
 }
 
 // Share returns the lowest share of all stages, because every stage only removes spans.
-func (p Pipeline) Share(s *Scan) (float64, error) {
+func (p stages) Share(s *Scan) (float64, error) {
 	lowest := 1.0
-	for _, st := range p.list {
+	for _, st := range p {
 		f, err := st.Share(s)
 		if err != nil || f == 0 {
 			return 0, err
@@ -192,7 +221,7 @@ func (s *Scan) groupColumn(f traceql.Field, rows columnar.Bitmap) (GroupColumn, 
 	if a, ok := f.(*traceql.Attr); ok {
 		return s.GroupColumn(a, rows)
 	}
-	return s.numberRows(f, rows, func(part columnar.Bitmap) (Getter, error) { return s.getter(f, part) })
+	return s.numberRows(f, rows, func(part columnar.Bitmap) (Getter, error) { return s.elementGetter(f, part) })
 }
 
 // inRounds applies f to grouped spansets as if each were the only one of its trace: first to the first spanset of every

@@ -21,7 +21,8 @@ type Scan struct {
 	Len     int
 	cache   *matchCache // of the segment; may be nil
 
-	Elements ElementChooser  // of the pipeline in evaluation
+	Elements ElementChooser // of the pipeline in evaluation, as is asked; see [Pipeline.Bind]
+	asked    []askedField
 	selected columnar.Bitmap // rows that count; nil: all
 	live     columnar.Bitmap // the same, created on first use
 	own      columnar.Bitmap // memory of live

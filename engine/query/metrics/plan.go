@@ -99,7 +99,6 @@ type Plan struct {
 type function struct {
 	pipe       eval.Pipeline
 	expr       *traceql.MetricPipe
-	elements   eval.ElementChooser
 	whole      bool // needs whole traces
 	comparison *comparison
 }
@@ -156,9 +155,6 @@ func functionsOf(dst []*function, m traceql.MetricExpr) ([]*function, error) {
 			return nil, err
 		}
 		l := &function{pipe: pipe, expr: m, whole: m.NeedsWholeTraces()}
-		if l.elements, err = eval.NewElementChooser(m.Pipeline); err != nil {
-			return nil, err
-		}
 		if m.Func == traceql.Compare {
 			if l.comparison, err = newComparison(m); err != nil {
 				return nil, err
@@ -278,7 +274,7 @@ func (p *Plan) Empty() *Result {
 
 func (p *Plan) runFunction(s *eval.Scan, u *dedup.Unit, i int, counter *comparisonCounter, res *Result) error {
 	l := p.functions[i]
-	s.Elements = l.elements
+	l.pipe.Bind(s)
 	find := func() (columnar.Bitmap, error) {
 		rows := s.Bitmap()
 		copy(rows, s.Rows())

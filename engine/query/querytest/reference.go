@@ -65,13 +65,18 @@ func Line(traceID string, attrs []string, spans []uint64) string {
 }
 
 // evaluation evaluates one pipeline.
-type evaluation struct{ comparisons []*traceql.Binary } // of an attribute with a literal
+type evaluation struct {
+	comparisons []*traceql.Binary // of an attribute with a literal
+	required    []traceql.Field   // by != nil
+}
 
 func newEvaluation(p *traceql.Pipeline) *evaluation {
 	e := &evaluation{}
 	traceql.WalkFields(p, func(f traceql.Field) {
 		if b, ok := f.(*traceql.Binary); ok && (b.Op.Comparison() || b.Op.Regex()) && !isNilLit(b.Left) && !isNilLit(b.Right) {
 			e.comparisons = append(e.comparisons, b)
+		} else if ok && b.Op == traceql.OpNe {
+			e.required = append(e.required, b.Left, b.Right)
 		}
 	})
 	return e
@@ -358,6 +363,9 @@ func (e *evaluation) aggregate(a *traceql.Aggregate, spans []*span) any {
 // eval returns the value of an expression for a span: nil, bool, int64, float64, string, duration, status, kind, []any
 // or opaque.
 func eval(f traceql.Field, s *span) any {
+	if _, isField := f.(*traceql.Attr); !isField && nestedScope(f) != traceql.ScopeNone {
+		return gather(nestedOf(f, s), func(e nestedModel) any { return calculateOn(f, nestedScope(f), alone(s, e)) })
+	}
 	switch f := f.(type) {
 	case *traceql.Lit:
 		return literal(f.Value)

@@ -1,13 +1,21 @@
 package querytest
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
-// nestedScope returns the scope of a field of events or links, and ScopeNone for anything else.
+// nestedScope returns the scope of a field of events or links, or of arithmetic with one, and ScopeNone for anything
+// else.
 func nestedScope(f traceql.Field) traceql.Scope {
+	if u, ok := f.(*traceql.Unary); ok && u.Op == traceql.OpSub {
+		return nestedScope(u.Expr)
+	}
+	if b, ok := f.(*traceql.Binary); ok && b.Op.Arithmetic() {
+		return cmp.Or(nestedScope(b.Left), nestedScope(b.Right))
+	}
 	switch a, ok := f.(*traceql.Attr); {
 	case !ok || a.Parent:
 	case a.Scope == traceql.ScopeEvent, a.Intrinsic == traceql.EventName, a.Intrinsic == traceql.EventTimeSinceStart:
@@ -16,6 +24,33 @@ func nestedScope(f traceql.Field) traceql.Scope {
 		return traceql.ScopeLink
 	}
 	return traceql.ScopeNone
+}
+
+// nestedOf returns the events or links in which an expression has its values.
+func nestedOf(f traceql.Field, s *span) []nestedModel {
+	return map[traceql.Scope][]nestedModel{traceql.ScopeEvent: s.events, traceql.ScopeLink: s.links}[nestedScope(f)]
+}
+
+// alone returns a copy of a span that has only one event or link.
+func alone(s *span, e nestedModel) *span {
+	only := *s
+	only.events, only.links = []nestedModel{e}, []nestedModel{e}
+	return &only
+}
+
+// calculateOn evaluates arithmetic on the only event or link of a span.
+func calculateOn(f traceql.Field, scope traceql.Scope, s *span) any {
+	switch f := f.(type) {
+	case *traceql.Unary:
+		return calculate(f.Op, int64(0), calculateOn(f.Expr, scope, s))
+	case *traceql.Binary:
+		return calculate(f.Op, calculateOn(f.Left, scope, s), calculateOn(f.Right, scope, s))
+	}
+	v := eval(f, s)
+	if list, _ := v.([]any); len(list) == 1 && nestedScope(f) == scope {
+		return list[0]
+	}
+	return v
 }
 
 // number returns the value of an expression for aggregates and metrics: of events and links, one element.
@@ -28,19 +63,11 @@ func (e *evaluation) number(f traceql.Field, s *span) any {
 
 // chosen returns one value of an expression. Of events or links, it takes the first with the highest rank.
 func (e *evaluation) chosen(f traceql.Field, s *span) any {
-	var candidates []nestedModel
-	switch nestedScope(f) {
-	case traceql.ScopeEvent:
-		candidates = s.events
-	case traceql.ScopeLink:
-		candidates = s.links
-	}
 	best, highest := s, -1
-	for i := range candidates {
-		only := *s
-		only.events, only.links = candidates[i:i+1], candidates[i:i+1]
-		if rank := e.rank(f, &only); eval(f, &only) != nil && rank > highest {
-			best, highest = &only, rank
+	for _, candidate := range nestedOf(f, s) {
+		only := alone(s, candidate)
+		if rank := e.rank(f, only); eval(f, only) != nil && rank > highest {
+			best, highest = only, rank
 		}
 	}
 	return e.element(f, eval(f, best))
@@ -49,6 +76,11 @@ func (e *evaluation) chosen(f traceql.Field, s *span) any {
 // rank counts the fields of the only event or link of a span that the query asks for. f counts more than all others.
 func (e *evaluation) rank(f traceql.Field, s *span) (rank int) {
 	matched := map[string]bool{}
+	for _, field := range e.required {
+		if nestedScope(field) == nestedScope(f) && eval(field, s) != nil && !e.compares(field) {
+			matched[traceql.FieldString(field)] = true
+		}
+	}
 	for _, c := range e.comparisons {
 		for _, field := range []traceql.Field{c.Left, c.Right} {
 			values, _ := eval(field, s).([]any)
@@ -62,4 +94,15 @@ func (e *evaluation) rank(f traceql.Field, s *span) (rank int) {
 		rank = 1000
 	}
 	return rank + len(matched)
+}
+
+// compares reports whether the query compares an expression with a value.
+func (e *evaluation) compares(f traceql.Field) bool {
+	is := func(x, other traceql.Field) bool {
+		_, isLit := other.(*traceql.Lit)
+		return isLit && traceql.FieldString(x) == traceql.FieldString(f)
+	}
+	return slices.ContainsFunc(e.comparisons, func(c *traceql.Binary) bool {
+		return is(c.Left, c.Right) || is(c.Right, c.Left)
+	})
 }

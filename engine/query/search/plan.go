@@ -24,7 +24,6 @@ type Plan struct {
 	pipe        eval.Pipeline
 	cand        *dedup.Candidates
 	shown       []*traceql.Attr
-	elements    eval.ElementChooser
 	filterNeeds readplan.Needs // of pipe
 	mostRecent  bool
 	scans       sync.Pool
@@ -60,9 +59,6 @@ func Prepare(req Request) (*Plan, error) {
 	}
 	p.filterNeeds.AddStage(q.Pipeline)
 	p.shown = shownAttrs(q.Pipeline)
-	if p.elements, err = eval.NewElementChooser(q.Pipeline); err != nil {
-		return nil, err
-	}
 	p.scans.New = func() any { return new(eval.Scan) }
 	return p, nil
 }
@@ -151,7 +147,7 @@ func (p *Plan) scan(ctx context.Context, u *dedup.Unit, use func(*eval.Scan, eva
 }
 
 func (p *Plan) evaluate(s *eval.Scan, res *Result, use func(*eval.Scan, eval.Spansets, *Result) error) error {
-	s.Elements = p.elements
+	p.pipe.Bind(s)
 	rows := s.Bitmap()
 	copy(rows, s.Rows())
 	out, err := p.pipe.Run(s, eval.Spansets{Rows: rows})

@@ -87,7 +87,7 @@ func (c *valueCollector) done() bool {
 const longValue, mostText = 512, 16
 
 func (c *valueCollector) hasEnoughText() bool {
-	return c.longBytes > mostText*c.seen.maxBytes && c.seen.maxBytes > 0 && c.seen.cutByBytes()
+	return c.longBytes > mostText*c.seen.maxBytes && c.seen.maxBytes > 0 && c.seen.over != nil
 }
 
 // complete implements collector: all values of most attributes are known after a few segments.
