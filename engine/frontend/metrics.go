@@ -84,9 +84,10 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 	if err != nil {
 		return nil, err
 	}
+	memory := s.responseMemory() // each result replaces the partial one before it
 	if onPartial != nil {
 		s.onPartial = func(r *result) error {
-			m, err := s.finishMetrics(plan, r)
+			m, err := s.finishMetrics(plan, r, memory)
 			if err != nil {
 				return err
 			}
@@ -107,7 +108,7 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 	if err != nil {
 		return nil, err
 	}
-	m, err := s.finishMetrics(plan, found)
+	m, err := s.finishMetrics(plan, found, memory)
 	if err == nil {
 		s.countPartial(m.missing)
 	}
@@ -117,7 +118,10 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 // recount runs the second pass of compare(), if the result needs one.
 func (s *session) recount(plan *metrics.Plan, w timeRange, found *result) error {
 	defer s.pauseStreaming()()
+	trim := func() { s.results.Trim(found.Metrics.Size()) } // each pass drops most of the one before
+	defer trim()
 	return plan.Recount(s.ctx, found.Metrics, func(req metrics.Request) (*metrics.Result, error) {
+		trim()
 		second, err := s.run(query.Request{Metrics: &req}, w)
 		if err != nil {
 			return nil, err
@@ -128,11 +132,11 @@ func (s *session) recount(plan *metrics.Plan, w timeRange, found *result) error 
 }
 
 // finishMetrics computes the series of a merged result.
-func (s *session) finishMetrics(plan *metrics.Plan, r *result) (*metricsResult, error) {
+func (s *session) finishMetrics(plan *metrics.Plan, r *result, memory responseMemory) (*metricsResult, error) {
 	if r.Metrics == nil {
 		return nil, status.Error(codes.Internal, "a querier sent a response without metrics")
 	}
-	if err := s.responseMemory().reserve(int(plan.SeriesSize(r.Metrics))); err != nil {
+	if err := memory.reserve(int(plan.SeriesSize(r.Metrics))); err != nil {
 		return nil, err
 	}
 	answer, err := plan.Series(s.ctx, r.Metrics)

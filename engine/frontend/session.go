@@ -30,6 +30,7 @@ type session struct {
 	text   string // of the query, for the log
 	window timeRange
 
+	results *budget.Budget // part of the memory that jobs and their responses take
 	jobs    sync.WaitGroup
 	running atomic.Int32 // jobs
 }
@@ -63,7 +64,7 @@ func (f *Frontend) admit(ctx context.Context, op, orgID string, handle func(*ses
 	}
 	ctx, memory := f.cfg.Memory.Begin(ctx, tenants...)
 	ctx, _ = querycost.Begin(ctx)
-	s := &session{f: f, op: op, ctx: ctx, tenants: tenants, limits: f.limitsOf(tenants)}
+	s := &session{f: f, op: op, ctx: ctx, tenants: tenants, limits: f.limitsOf(tenants), results: memory.Part()}
 	defer s.release(func() {
 		memory.Release()
 		f.outstanding.release(tenants)

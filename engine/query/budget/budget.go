@@ -18,6 +18,7 @@ type Budget struct {
 	refused   *atomic.Int64           // counts these errors; may be nil
 	onRelease func()                  // called once by Release
 	used      atomic.Int64
+	peak      atomic.Int64
 	room      *room // see [Budget.WithRoom]
 
 	step      *Budget // of the outermost [Step] that this one is part of; may be nil
@@ -105,6 +106,9 @@ func (b *Budget) takeHere(n int64) error {
 			return b.exceeded(limit)
 		}
 		if b.used.CompareAndSwap(used, used+n) {
+			for peak := b.peak.Load(); used+n > peak && !b.peak.CompareAndSwap(peak, used+n); {
+				peak = b.peak.Load()
+			}
 			return nil
 		}
 	}
@@ -112,6 +116,17 @@ func (b *Budget) takeHere(n int64) error {
 
 // Set takes or returns memory until n bytes are taken. Not for concurrent use.
 func (b *Budget) Set(n int64) error { return b.Take(n - b.Used()) }
+
+// Trim returns the memory beyond n bytes, also that of parts. These must no longer be used.
+func (b *Budget) Trim(n int64) { b.Return(max(b.Used()-n, 0)) }
+
+// Peak returns the most bytes that were taken at a time, including those that a parent then refused.
+func (b *Budget) Peak() int64 {
+	if b == nil {
+		return 0
+	}
+	return b.peak.Load()
+}
 
 // Used returns the bytes taken.
 func (b *Budget) Used() int64 {

@@ -144,7 +144,7 @@ func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s st
 	add := func(u *dedup.Unit, part *R, err error) {
 		mu.Lock()
 		defer mu.Unlock()
-		if err == nil {
+		if err == nil && fatal == nil {
 			err = cmp.Or(s.merge(part), merged.Set(s.size()))
 		}
 		switch {
@@ -172,10 +172,11 @@ func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s st
 		}
 	}
 	var wg sync.WaitGroup
-	for range min(threads, len(units)) - 1 {
+	threads = min(threads, len(units))
+	for range threads - 1 {
 		wg.Go(work)
 	}
 	work()
 	wg.Wait()
-	return fatal
+	return markCrowded(fatal, budget.FromContext(ctx), threads)
 }

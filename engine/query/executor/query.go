@@ -133,7 +133,9 @@ func (q *Query) Run(ctx context.Context, threads int) (_ *query.Response, err er
 		unreadable = append(unreadable, gaps...)
 	}
 	r, err := withoutDamage(ctx, func(ctx context.Context) (*query.Response, error) {
-		return evaluate(ctx, q.req, sources, threads)
+		return withinMemory(ctx, threads, func(ctx context.Context, threads int) (*query.Response, error) {
+			return evaluate(ctx, q.req, sources, threads)
+		})
 	})
 	if err != nil {
 		return nil, err

@@ -1,0 +1,128 @@
+package frontend
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"google.golang.org/grpc/codes"
+
+	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/query/metrics"
+	"github.com/ringctl/ringctl/engine/query/querytest"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// slowJobs returns a querier with 16 blocks. Job n takes some memory for n seconds, and counts 1 in each of 500 series.
+func slowJobs(take func(ctx context.Context) error) *stub {
+	s := respond(nil, nil)
+	for i := range int64(16) {
+		s.blocks = append(s.blocks, Block{ID: fmt.Sprint(i), Start: 100 - 2*i, End: 101 - 2*i, Bytes: 1})
+	}
+	var started atomic.Int64
+	s.run = func(ctx context.Context, _ string, job *query.Job) (*query.Response, error) {
+		plan, err := metrics.Prepare(*job.Metrics)
+		if err == nil {
+			err = take(ctx)
+		}
+		if err != nil {
+			return nil, peer.StatusOf(err)
+		}
+		select {
+		case <-time.After(time.Duration(started.Add(1)) * time.Second):
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+		r := plan.Empty()
+		for i := range int64(500) {
+			labels := []eval.Attribute{{Key: "name", Value: trace.IntValue(i)}}
+			r.Functions[0].Series = append(r.Functions[0].Series, metrics.PartialSeries{Labels: labels, Counts: []float64{1}})
+		}
+		return &query.Response{Metrics: r}, nil
+	}
+	return s
+}
+
+// streamCounts runs a streaming query with a limit of 1 MB, and returns its last result.
+func streamCounts(t *testing.T, queriers *stub) (last *metricsResult, err error) {
+	all := budget.New(0, "")
+	f := frontendOf(queriers, Config{Timeout: time.Hour, Memory: budget.Bounds{All: all, Query: 1e6}})
+	err = f.admit(t.Context(), "metrics", "", func(s *session) (err error) {
+		req := metrics.Request{Query: "{ } | count_over_time() by (name)", Instant: true}
+		last, err = s.queryMetrics(req, timeRange{1, 200}, func(*metricsResult) error { return nil })
+		return err
+	})
+	time.Sleep(time.Minute) // virtual; the jobs of a refused query end after it
+	if all.Used() != 0 {
+		t.Errorf("got %d bytes in use after the query, want 0", all.Used())
+	}
+	return last, err
+}
+
+func TestAQueryFitsHoweverItIsDivided(t *testing.T) {
+	for _, each := range []int64{10e3, 200e3, 500e3} { // all nine jobs fit at once, some, or only one
+		synctest.Test(t, func(t *testing.T) {
+			m, err := streamCounts(t, slowJobs(func(ctx context.Context) error { return budget.FromContext(ctx).Take(each) }))
+			if err != nil {
+				t.Fatalf("jobs of %d bytes: %v", each, err)
+			}
+			if m.jobs != 9 || m.completedJobs != 9 || len(m.Series) != 500 || m.Series[0].Values[0] != 9 {
+				t.Errorf("jobs of %d bytes: got %d of %d jobs and %d series, the first with %v; want 9 of 9, 500 and 9",
+					each, m.completedJobs, m.jobs, len(m.Series), m.Series[0].Values)
+			}
+		})
+	}
+}
+
+func TestAJobThatIsTooLargeEndsTheQuery(t *testing.T) {
+	for name, c := range map[string]struct {
+		take func(ctx context.Context) error
+		runs int
+	}{
+		"in this process":    {func(ctx context.Context) error { return budget.FromContext(ctx).Take(2e6) }, 9 + 1},
+		"in another process": {func(context.Context) error { return &budget.LimitError{} }, 9},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			queriers := slowJobs(c.take)
+			if _, err := streamCounts(t, queriers); codeOf(err) != codes.ResourceExhausted || len(queriers.started) != c.runs {
+				t.Errorf("%s: got %v after %d jobs, want a refusal after %d", name, err, len(queriers.started), c.runs)
+			}
+		})
+	}
+}
+
+// Each pass of compare() takes more than half of the memory, and leaves a result of nearly a third.
+func TestPassesOfCompareReturnTheirMemory(t *testing.T) {
+	passes := 0
+	queriers := respond(nil, nil)
+	queriers.run = func(ctx context.Context, _ string, job *query.Job) (*query.Response, error) {
+		plan, err := metrics.Prepare(*job.Metrics)
+		if err != nil {
+			return nil, err
+		}
+		r := plan.Empty()
+		if passes++; passes < 3 {
+			values := &metrics.Tally{Side: "baseline", Attr: "span.user"}
+			for i := range uint64(15_000) {
+				values.Fingerprints, values.Counts = append(values.Fingerprints, i), append(values.Counts, 1)
+			}
+			r.Functions[0].Tallies, r.Functions[0].TallyAbove = []*metrics.Tally{values}, 64
+		}
+		return &query.Response{Metrics: r}, peer.StatusOf(budget.FromContext(ctx).Take(600e3))
+	}
+	f := frontendOf(queriers, Config{Memory: budget.Bounds{Query: 1e6}})
+	err := f.admit(t.Context(), "metrics", "", func(s *session) error {
+		req := metrics.Request{Query: "{ } | compare({ status = error })", Step: 10e9}
+		_, err := s.queryMetrics(req, timeRange{querytest.Epoch, querytest.Epoch + 60e9}, nil)
+		return err
+	})
+	if err != nil || passes != 3 {
+		t.Errorf("got %v after %d passes, want a result after 3", err, passes)
+	}
+}
