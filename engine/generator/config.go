@@ -12,6 +12,7 @@ type Config struct {
 	CollectionInterval time.Duration
 	StaleDuration      time.Duration // a series without new spans ends after it
 	MaxLabelValue      int           // bytes
+	MaxPendingBytes    int64         // memory for the spans that all tenants remember or let wait; 0: unlimited
 	MaxSeriesBytes     int64         // memory for the series of all tenants; 0: unlimited
 	MaxLabelName       int           // bytes
 	Limiter            string        // [LimitSeries] or [LimitEntities] selects one of the two limits; empty: both apply

@@ -19,6 +19,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -44,6 +45,8 @@ type Generator struct {
 	log     *slog.Logger
 	metrics metrics
 	memory  *registry.Memory
+
+	mostSeen, mostWaiting atomic.Int64 // spans of a tenant, 0 for any number; see divideMemory
 
 	committing sync.Mutex // held while offsets of the span log are saved and committed
 
@@ -162,7 +165,9 @@ func (g *Generator) run(ctx context.Context, saved func(context.Context)) error 
 			return g.stop()
 		case <-tick.C:
 		}
-		for _, i := range g.instances() {
+		instances := g.instances()
+		g.divideMemory(instances)
+		for _, i := range instances {
 			if now := time.Now(); ctx.Err() == nil && i.due(now) { // stop collects the others
 				if err := i.collect(now, true); err != nil {
 					g.log.Error("collection of generated metrics failed", "tenant", i.tenant, "err", err)

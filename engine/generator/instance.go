@@ -177,9 +177,12 @@ func (i *instance) tick(now time.Time) {
 		return
 	}
 	i.ticked = now
-	i.seen.renew(now)
+	i.seen.renew(now, int(i.g.mostSeen.Load()))
 	for _, p := range i.processors {
 		p.Tick(now)
+	}
+	if i.graphs != nil {
+		i.graphs.LimitWaiting(int(i.g.mostWaiting.Load()))
 	}
 }
 

@@ -37,9 +37,9 @@ func (s *spanSet) add(resource, end uint64, span []byte) bool {
 	return true
 }
 
-// renew forgets the oldest spans when it is time.
-func (s *spanSet) renew(now time.Time) {
-	if now.Sub(s.since) < rememberFor && s.n < maxRemembered {
+// renew forgets the oldest spans when it is time, or when the newer ones exceed a number other than 0.
+func (s *spanSet) renew(now time.Time, most int) {
+	if now.Sub(s.since) < rememberFor && s.n < maxRemembered && (most == 0 || s.n <= most) {
 		return
 	}
 	*s = spanSet{before: s.now, since: now}

@@ -35,6 +35,8 @@ type ServiceGraphs struct {
 	now        int64
 	sources    map[string]*source // by name
 	stats      ServiceGraphStats
+
+	mostWaiting int // see LimitWaiting
 }
 
 // ServiceGraphStats counts the outcomes of the spans that [ServiceGraphs] processed.
@@ -277,18 +279,26 @@ func (p *ServiceGraphs) recordPair(client, server *endpoint) {
 	p.record(client, server, connection, nil)
 }
 
-// limitWaiting gives up the oldest span if too many wait.
+// LimitWaiting lets at most n spans wait, if that is fewer than configured; 0 leaves it at those.
+func (p *ServiceGraphs) LimitWaiting(n int) {
+	p.mostWaiting = n
+	p.limitWaiting()
+	p.pairs.waiting.shrink()
+}
+
+// limitWaiting gives up the oldest spans while too many wait.
 func (p *ServiceGraphs) limitWaiting() {
-	if p.cfg.MaxItems <= 0 || p.pairs.waiting.n <= p.cfg.MaxItems {
-		return
-	}
-	for _, q := range []queue{secondPeriod, firstPeriod} {
-		if _, e, ok := p.pairs.next(q, math.MaxInt64); ok {
+	exceeds := func(most int) bool { return most > 0 && p.pairs.waiting.n > most }
+	for _, q := range [...]queue{secondPeriod, firstPeriod} {
+		for exceeds(p.cfg.MaxItems) || exceeds(p.mostWaiting) {
+			_, e, ok := p.pairs.next(q, math.MaxInt64)
+			if !ok {
+				break
+			}
 			if !e.answered && !e.excluded {
 				p.stats.Dropped++
 				p.countAlone(p.dropped, &e)
 			}
-			return
 		}
 	}
 }

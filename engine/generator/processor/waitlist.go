@@ -140,6 +140,20 @@ func (l *waitlist) grow() {
 	}
 }
 
+// shrink frees the unused entries if they are the majority.
+func (l *waitlist) shrink() {
+	if int(l.size) <= max(2*l.n, chunkWaiters) {
+		return
+	}
+	var small waitlist
+	for q := range queues {
+		for at := l.at(uint32(q)).next; at != uint32(q); at = l.at(at).next {
+			small.push(q, l.at(at).key, new(l.at(at).endpoint()))
+		}
+	}
+	*l = small
+}
+
 // delete removes the entry with a key, if there is one.
 func (l *waitlist) delete(key requestKey) {
 	link := l.find(key)

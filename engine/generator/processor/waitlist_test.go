@@ -39,3 +39,24 @@ func TestWaitlist(t *testing.T) {
 		}
 	}
 }
+
+func TestWaitlistShrinksAndKeepsItsOrder(t *testing.T) {
+	var l waitlist
+	for serial := range uint32(5000) {
+		l.push(queue(serial%2), requestKey{serial: serial}, &endpoint{source: new(source), start: int64(serial)})
+	}
+	for serial := range uint32(4000) {
+		l.delete(requestKey{serial: serial})
+	}
+	l.shrink()
+	if got := int(l.size) - int(queues); got != 1000 {
+		t.Errorf("got %d entries, want 1000", got)
+	}
+	for serial := uint32(4000); serial < 5000; serial++ {
+		key := requestKey{serial: serial}
+		if w := l.oldest(queue(serial % 2)); w == nil || w != l.get(key) || w.start != int64(serial) {
+			t.Fatalf("got the oldest entry %+v, want that of %d", w, serial)
+		}
+		l.delete(key)
+	}
+}

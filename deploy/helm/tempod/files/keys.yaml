@@ -385,6 +385,7 @@ keys:
     inject_tenant_id_as: any
     leave_consumer_group_on_shutdown: any
     limiter_type: any
+    max_pending_bytes: number
     max_queue_bytes: number
     max_series_bytes: number
     metrics_ingestion_time_range_slack: duration

@@ -39,7 +39,8 @@ func (e *Engine) openGenerator() error {
 		Dir: filepath.Join(c.Storage.Path, "series"), CollectionInterval: c.Registry.CollectionInterval, StaleDuration: c.Registry.StaleDuration,
 		MaxLabelValue: c.Registry.MaxLabelValueLength, Slack: c.Slack, Processor: c.Processor, ExternalLabels: c.Registry.ExternalLabels,
 		MaxLabelName: c.Registry.MaxLabelNameLength, Limiter: c.Limiter, MaxSeriesBytes: c.MaxSeriesBytes,
-		Instance: e.cfg.Instance.ID, TenantLabel: c.TenantLabel, MultiTenant: e.cfg.MultiTenant, Limits: e.limits.limits,
+		MaxPendingBytes: c.MaxPendingBytes,
+		Instance:        e.cfg.Instance.ID, TenantLabel: c.TenantLabel, MultiTenant: e.cfg.MultiTenant, Limits: e.limits.limits,
 	}, samples, log, e.reg)
 	if err != nil {
 		return err

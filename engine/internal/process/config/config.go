@@ -289,6 +289,9 @@ type GeneratorConfig struct {
 	Limiter string `yaml:"limiter_type"`
 	// MaxSeriesBytes bounds the memory of the series of all tenants; further label sets are counted as overflow.
 	MaxSeriesBytes int64 `yaml:"max_series_bytes"`
+	// MaxPendingBytes bounds the memory of the spans that wait for their counterpart, or are remembered so that they
+	// count once. Beyond it, the tenants with the most spans give up their oldest.
+	MaxPendingBytes int64 `yaml:"max_pending_bytes"`
 }
 
 // BuilderConfig configures block-builders.

@@ -100,7 +100,7 @@ func defaultLimits() tenant.Limits {
 
 func defaultGenerator(dataDir string) GeneratorConfig {
 	g := GeneratorConfig{Ring: defaultRing(2), PartitionRing: defaultPartitionRing(), Processor: generator.DefaultProcessors(), MaxQueueBytes: 128 << 20}
-	g.Registry.MaxLabelNameLength, g.MaxSeriesBytes = 1024, 64<<30
+	g.Registry.MaxLabelNameLength, g.MaxSeriesBytes, g.MaxPendingBytes = 1024, 64<<30, 64<<30
 	g.Registry.CollectionInterval, g.Registry.StaleDuration, g.Registry.MaxLabelValueLength = 15*time.Second, 15*time.Minute, 2048
 	g.Storage.Path = filepath.Join(dataDir, "generator")
 	g.Storage.FlushDeadline, g.Storage.AddOrgID, g.Storage.MaxQueueBytes = 10*time.Second, true, 512<<20

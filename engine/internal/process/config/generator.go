@@ -19,6 +19,7 @@ func (p *problems) generator(c GeneratorConfig) {
 	p.check(c.Registry.StaleDuration > c.Registry.CollectionInterval, key+"registry.stale_duration (%s) must be longer than collection_interval (%s)", c.Registry.StaleDuration, c.Registry.CollectionInterval)
 	p.check(c.Registry.MaxLabelValueLength >= 0, key+"registry.max_label_value_length is %d; 0 for no limit, or more", c.Registry.MaxLabelValueLength)
 	p.check(c.Registry.MaxLabelNameLength >= 0, key+"registry.max_label_name_length is negative; 0 for no limit, or more")
+	p.check(c.MaxPendingBytes >= 0, key+"max_pending_bytes is %d; 0 for no limit, or more", c.MaxPendingBytes)
 	p.check(c.MaxSeriesBytes >= 0, key+"max_series_bytes is %d; 0 for no limit, or more", c.MaxSeriesBytes)
 	p.oneOf(key+"limiter_type", c.Limiter, "", generator.LimitSeries, generator.LimitEntities)
 	p.oneOf(key+"ring_mode", c.RingMode, "", RingModePartition, RingModeGenerator)

@@ -36,6 +36,7 @@ func shares(c *Config) []share {
 		bytes(&live.MaxTenantBytes, 6), bytes(&live.MaxNodeBytes, 5, &live.MaxTenantBytes),
 		bytes(&q.MaxQueryBytes, 5), bytes(&q.MaxBytes, 4, &q.MaxQueryBytes, &q.MaxTenantBytes),
 		bytes(&c.Generator.MaxQueueBytes, 16), bytes(&c.Generator.MaxSeriesBytes, 16),
+		bytes(&c.Generator.MaxPendingBytes, 16),
 		bytes(&kafka.MaxBufferedBytes, 16, &kafka.MaxRecordBytes),
 		{setting: &c.Builder.Concurrency, oneIn: builderBytes, least: 1},
 	}
