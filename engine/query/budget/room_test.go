@@ -194,7 +194,7 @@ func TestAHeldValueCountsOnceAndStarvesNoOther(t *testing.T) {
 }
 
 func TestFewStepsRunWhileMemoryIsScarce(t *testing.T) {
-	for scarce, want := range map[bool]int{false: 10, true: 4} {
+	for scarce, want := range map[bool]int{false: 10, true: 2} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx := budget.NewContext(t.Context(), budget.New(0, "key").WithRoom(200<<20, func() bool { return scarce }))
 			running := make(chan func(), 10)

@@ -3,7 +3,6 @@ package assembly
 import (
 	"cmp"
 	"path/filepath"
-	"runtime"
 
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/internal/process/config"
@@ -11,13 +10,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
 	"github.com/ringctl/ringctl/engine/internal/reads/remotecache"
 )
-
-// defaultReadAhead returns what queries may fetch in advance. It follows the cores, because bytes that no core is ready
-// to evaluate only wait in memory.
-func defaultReadAhead(cacheBytes int64) int64 {
-	const least, perCore, most = 32 << 20, 48 << 20, 256 << 20
-	return max(least, min(cacheBytes/2, perCore*int64(runtime.GOMAXPROCS(0)), most))
-}
 
 // openBucketReads opens the caches, puts the scheduler in front of object storage, and tells the catalog to read through them.
 func (e *Engine) openBucketReads(c *catalog.Config) (err error) {
@@ -31,7 +23,7 @@ func (e *Engine) openBucketReads(c *catalog.Config) (err error) {
 	storage := &e.cfg.Storage.Trace
 	ranges := rangecache.Config{
 		MemoryBytes: c.CacheBytes / 3,
-		AheadBytes:  cmp.Or(storage.ReadAheadBytes, defaultReadAhead(c.CacheBytes)),
+		AheadBytes:  readMemoryOf(&e.cfg).readAhead,
 		Remote:      remoteRanges(e.caches),
 	}
 	if storage.Backend == "local" {

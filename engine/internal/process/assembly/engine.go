@@ -11,12 +11,10 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/KimMachineGun/automemlimit/memlimit"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
@@ -178,8 +176,8 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 	cfg := e.cfg.Storage.Trace
 	e.nameForeignEntries(&cfg.BucketConfig)
 	e.bucket = sharedbucket.Wrap(e.bucket, cfg.SharedWithTempo)
-	cache := cacheBytes(cfg.CacheBytes, debug.SetMemoryLimit(-1), memlimit.FromSystem)
-	catalogConfig := catalog.Config{Poll: cfg.Poll, CacheBytes: cache}
+	shares := readMemoryOf(&e.cfg)
+	catalogConfig := catalog.Config{Poll: cfg.Poll, CacheBytes: shares.cache, OpenBytes: shares.openBlocks}
 	if err := os.RemoveAll(filepath.Join(cfg.WAL.Path, "tempo-blocks")); err != nil { // of releases that converted them for queries
 		e.log.Warn("cannot remove local copies of Tempo's blocks", "err", err)
 	}

@@ -2,10 +2,8 @@ package assembly
 
 import (
 	"cmp"
-	"runtime/debug"
 	"sync/atomic"
 
-	"github.com/KimMachineGun/automemlimit/memlimit"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ringctl/ringctl/engine/internal/process/config"
@@ -23,9 +21,8 @@ func newQueryMemory(cfg *config.Config, limits *overrides, reg prometheus.Regist
 		usual = c.MaxBytes / 2
 	}
 	most := func(tenantID string) int64 { return cmp.Or(limits.limits(tenantID).Read.MaxQueryBytes, usual) }
-	room := 2 * cacheBytes(0, debug.SetMemoryLimit(-1), memlimit.FromSystem) // a quarter of the memory
 	m := budget.Bounds{
-		All:     budget.New(c.MaxBytes, "querier.max_bytes").WithRoom(room, memory.IsScarce),
+		All:     budget.New(c.MaxBytes, "querier.max_bytes").WithRoom(readMemoryOf(cfg).room, memory.IsScarce),
 		Tenants: budget.NewTenants(most, "querier.max_bytes_per_tenant, or read.max_query_bytes in the tenant's overrides"),
 		Query:   c.MaxQueryBytes, Key: "querier.max_bytes_per_query", Refused: new(atomic.Int64),
 	}

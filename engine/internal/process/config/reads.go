@@ -9,7 +9,7 @@ type ReadsConfig struct {
 	// MaxConcurrentReads bounds the reads from object storage that a process has in progress; 0: 128.
 	MaxConcurrentReads int `yaml:"max_concurrent_reads"`
 	// ReadAheadBytes bounds what all queries of a process have fetched in advance; 0: 48 MiB for each core, up to half
-	// of cache_bytes, and between 32 and 256 MiB.
+	// of cache_bytes, and between 32 and 256 MiB; down to 16 MiB under a small memory limit.
 	ReadAheadBytes int64           `yaml:"read_ahead_bytes"`
 	DiskCache      DiskCacheConfig `yaml:"disk_cache"`
 }
