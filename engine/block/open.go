@@ -34,7 +34,7 @@ type OpenOptions struct {
 // Block is an open block. It implements columnar.Source with its row groups as
 // segments. It is safe for concurrent use and needs no Close.
 type Block struct {
-	meta     *Meta
+	meta     *Meta // lacks the fields if hasSlimMeta
 	fetcher  rangecache.Fetcher
 	prefix   string
 	dataName string
@@ -46,6 +46,8 @@ type Block struct {
 	overflow *OverflowIndex
 	segments []columnar.Segment
 	failed   atomic.Bool // see Damaged
+
+	hasSlimMeta bool
 
 	tables struct {
 		lock   chan struct{} // held while they are read
@@ -103,6 +105,10 @@ func Open(ctx context.Context, b bucket.Bucket, tenantID, id string, o OpenOptio
 		meta: m, fetcher: rangecache.For(b, o.FewReads), prefix: Path(tenantID, id), cache: o.Cache,
 		overflow: m.overflowIndex(), tailAt: m.DataIndex,
 	}
+	if len(m.Fields) > manyFields && len(m.Fields) == len(bl.overflow.Fields) {
+		bl.meta, bl.hasSlimMeta = new(*m), true
+		bl.meta.Fields = nil
+	}
 	bl.dataName, bl.tables.lock = bl.prefix+DataName, make(chan struct{}, 1)
 	if m.DataBytes-m.DataIndex > parquet.MaxFooter {
 		return nil, bl.wrapError(DataName, fmt.Errorf("%w: metadata of %d bytes", parquet.ErrDamaged, m.DataBytes-m.DataIndex))
@@ -158,8 +164,33 @@ func (b *Block) indexColumns() error {
 	return nil
 }
 
+// Beyond manyFields, a block keeps its fields only in the form that queries use, which takes half of the memory. A query
+// holds all blocks of its range, and 20,000 fields are most of each.
+const manyFields = 1000
+
 // Meta returns the block's metadata, which is read-only.
-func (b *Block) Meta() *Meta { return b.meta }
+func (b *Block) Meta() *Meta {
+	if !b.hasSlimMeta {
+		return b.meta
+	}
+	m := *b.meta
+	m.Fields = make([]Field, len(b.overflow.Fields))
+	for i, f := range b.overflow.Fields {
+		split := f.Scope == columnar.ScopeSpan && b.overflow.Split[Attr{f.Key, f.Type}]
+		m.Fields[i] = Field{Scope: f.Scope.String(), Key: f.Key, Type: typeName(f.Type), Overflow: split}
+	}
+	return &m
+}
+
+// Size estimates the memory of the open block in bytes: parsed metadata, resources and meta. Of many resources it keeps
+// only the services, which take less than half of their stored size.
+func (b *Block) Size() int64 {
+	const keptResources = 2 << 20
+	m := b.meta
+	resources := min(8*m.ResourcesBytes, keptResources+m.ResourcesBytes/2)
+	lists := 128*len(m.Groups) + 64*(len(m.Fields)+len(b.overflow.Fields)) + 48*len(m.Replaces)
+	return 3*(m.DataBytes-m.DataIndex) + resources + int64(lists) + 4096
+}
 
 // Name implements columnar.Source. It returns the block's id.
 func (b *Block) Name() string { return b.meta.ID }

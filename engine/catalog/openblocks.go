@@ -2,12 +2,13 @@ package catalog
 
 import (
 	"context"
+	"maps"
 	"sync"
+	"weak"
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/lru"
-	"github.com/ringctl/ringctl/engine/tempoblock"
 )
 
 // openBlocks caches open blocks, bounded by their size in memory. Evicted blocks
@@ -19,6 +20,9 @@ type openBlocks struct {
 	mu      sync.Mutex
 	blocks  lru.Map[blockKey, *openBlock]
 	opening map[blockKey]chan struct{} // closed when the block is open
+	// held also finds the evicted blocks that a query still uses. Otherwise each query over more blocks than fit here
+	// would hold a copy of them all.
+	held map[blockKey]weak.Pointer[block.Block]
 }
 
 type blockKey struct {
@@ -35,10 +39,14 @@ type openBlock struct {
 type openSource interface {
 	columnar.Source
 	Damaged() bool
+	Size() int64
 }
 
 func newOpenBlocks(limit int64, forget func(block.ID)) *openBlocks {
-	return &openBlocks{limit: limit, onRemove: forget, opening: map[blockKey]chan struct{}{}}
+	return &openBlocks{
+		limit: limit, onRemove: forget,
+		opening: map[blockKey]chan struct{}{}, held: map[blockKey]weak.Pointer[block.Block]{},
+	}
 }
 
 // get is getSource for a block in the format of package block.
@@ -64,6 +72,11 @@ func (s *openBlocks) getSource(ctx context.Context, k blockKey, open func() (ope
 			s.blocks.Remove(k)
 			s.onRemove(k.id)
 		}
+		if b := s.held[k].Value(); b != nil && !b.Damaged() {
+			s.put(k, b)
+			s.mu.Unlock()
+			return b, nil
+		}
 		wait := s.opening[k]
 		if wait == nil {
 			break
@@ -86,26 +99,19 @@ func (s *openBlocks) getSource(ctx context.Context, k blockKey, open func() (ope
 	if err != nil {
 		return nil, err
 	}
-	var size int64
-	switch b := b.(type) {
-	case *block.Block:
-		size = memoryOf(b.Meta())
-	case *tempoblock.Block:
-		size = b.Size()
-	}
-	s.blocks.Put(k, &openBlock{b: b}, size)
-	for s.blocks.Size() > s.limit && s.blocks.Len() > 1 {
-		s.blocks.Remove(s.blocks.Oldest())
-	}
+	s.put(k, b)
 	return b, nil
 }
 
-// memoryOf estimates the memory of an open block: parsed metadata, resources and meta. Of many resources it keeps only
-// the services, which take less than half of their stored size.
-func memoryOf(m *block.Meta) int64 {
-	const keptResources = 2 << 20
-	resources := min(8*m.ResourcesBytes, keptResources+m.ResourcesBytes/2)
-	return 3*(m.DataBytes-m.DataIndex) + resources + int64(128*(len(m.Groups)+len(m.Fields))+48*len(m.Replaces)) + 4096
+// put adds a block and evicts others. The caller holds mu.
+func (s *openBlocks) put(k blockKey, b openSource) {
+	s.blocks.Put(k, &openBlock{b: b}, b.Size())
+	if own, ok := b.(*block.Block); ok {
+		s.held[k] = weak.Make(own)
+	}
+	for s.blocks.Size() > s.limit && s.blocks.Len() > 1 {
+		s.blocks.Remove(s.blocks.Oldest())
+	}
 }
 
 // maxMissedPolls is the number of polls after which an open block that was neither
@@ -125,6 +131,7 @@ func (s *openBlocks) removeDeleted(alive map[blockKey]bool) {
 			gone = append(gone, k.id)
 		}
 	}
+	maps.DeleteFunc(s.held, func(k blockKey, b weak.Pointer[block.Block]) bool { return !alive[k] || b.Value() == nil })
 	s.mu.Unlock()
 	for _, id := range gone {
 		s.onRemove(id)

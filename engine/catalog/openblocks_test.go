@@ -109,6 +109,9 @@ func TestOpenIsBounded(t *testing.T) {
 	if otlp, err := first.Find(t.Context(), catalogtest.TraceID(1)); err != nil || len(otlp) == 0 {
 		t.Fatal("an evicted block does not work", err)
 	}
+	if again, err := c.Open(t.Context(), "t", metas[0].ID); again != first {
+		t.Fatalf("got %p, %v, want the evicted block that is still in use, %p", again, err, first)
+	}
 	for _, m := range metas {
 		if err := block.Delete(t.Context(), b, "t", m.ID); err != nil {
 			t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -369,6 +370,11 @@ func TestColumnKeysSpareTheOverflowList(t *testing.T) {
 		t.Fatal(err)
 	}
 	for in, texts := range map[*block.Block]int{mixed: 501, merged: 1001} {
+		stored, err := block.ReadMeta(t.Context(), folder{dir: dir}, "t", in.Name())
+		if err != nil || !reflect.DeepEqual(in.Meta(), stored) {
+			t.Errorf("block %s: got metadata with %d fields, and %v, want that of its file",
+				in.Name(), len(in.Meta().Fields), err)
+		}
 		for typ, want := range map[columnar.Type]int{columnar.String: texts, columnar.Int: 1, columnar.Other: 1} {
 			if got := countValues(t, in.Segments()[0], "late", typ); got != want || !in.Meta().FieldsTruncated {
 				t.Errorf("block %s: got %d values of type %v, want %d, and truncated fields", in.Name(), got, typ, want)
