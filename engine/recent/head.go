@@ -132,8 +132,8 @@ func (h *head) reset() {
 	for _, c := range h.fixedColumns() {
 		c.reset()
 	}
-	h.over.key.Reset()
-	h.over.value.Reset()
+	recycle(&h.over.key)
+	recycle(&h.over.value)
 	clear(h.keys)
 	h.keys = h.keys[:1]
 	h.order = slices.DeleteFunc(h.order, func(c *column) bool { return len(c.rows) == 0 })
@@ -155,7 +155,16 @@ func (h *head) fixedColumns() [10]*column {
 
 func (c *column) reset() {
 	c.rows, c.lens, c.codes, c.ints = c.rows[:0], c.lens[:0], c.codes[:0], c.ints[:0]
-	c.dict.Reset()
+	recycle(&c.dict)
+}
+
+// recycle empties a dictionary, and keeps its memory unless most of that was unused. If the shape of the spans changes,
+// a head would otherwise keep the largest size that each of its columns ever had, which no limit counts.
+func recycle(d *parquet.Interner) {
+	if cap(d.Arena) > 256<<10+4*len(d.Arena) {
+		*d = parquet.Interner{}
+	}
+	d.Reset()
 }
 
 // walker appends the spans that it visits to the head.

@@ -304,3 +304,21 @@ func TestCompareLongValuesWithoutAColumn(t *testing.T) {
 		})
 	}
 }
+
+func TestAHeadKeepsOnlyTheMemoryThatItUses(t *testing.T) {
+	long := spansWithText(500, func(s *trace.Span, text trace.Value) { s.Name = text.Bytes })
+	short := spansWithText(500, func(*trace.Span, trace.Value) {})
+	h := newHead()
+	for i, c := range []struct {
+		otlp  []byte
+		keeps bool
+	}{{long[0], true}, {long[1], true}, {short[0], false}} {
+		if _, _, err := h.add(c.otlp, 1); err != nil {
+			t.Fatal(err)
+		}
+		h.reset()
+		if kept := cap(h.name.dict.Arena); (kept > 500e3) != c.keeps {
+			t.Errorf("after export %d: got %d bytes for names, want those of long ones: %t", i, kept, c.keeps)
+		}
+	}
+}
