@@ -72,6 +72,7 @@ type head struct {
 	marks       []arrivalMark
 	latest      int64 // the greatest arrival time; it differs from newest, the last one, if the clock went back
 	summary     headSummary
+	lent        snapshots
 
 	extended time.Duration // by how much; see [Store.extend]
 	restored bool          // it has spans from the log, whose age is unknown

@@ -7,11 +7,13 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/internal/testsize"
 )
 
@@ -143,4 +145,43 @@ func TestTheStoreShrinksWhileMemoryIsScarce(t *testing.T) {
 	if err := push(); err != nil {
 		t.Errorf("got %v, want room again although memory is still scarce", err)
 	}
+}
+
+func TestHeadsThatQueriesHoldCountWhileMemoryIsScarce(t *testing.T) {
+	const capacity = 8 * smallCut
+	scarce, spans, now := false, newGen(1), time.Now()
+	s := small(t, Config{
+		NodeBytes: capacity, PushWait: time.Nanosecond,
+		Scarce: func() bool { return scarce }, Now: func() time.Time { return now },
+	})
+	// holdHeads starts three queries, each with a head of a quarter of the capacity, which then gets its block.
+	holdHeads := func() (queries [][]columnar.Source) {
+		for range 3 {
+			for s.bytes.Load() < capacity/4 {
+				if err := s.Push(t.Context(), "a", spans.otlp(200)); err != nil {
+					t.Fatal(err)
+				}
+			}
+			queries = append(queries, s.Sources("a", nil))
+			if err := errors.Join(s.CutAll(t.Context()), s.sealAll(s.tenants["a"])); err != nil {
+				t.Fatal(err)
+			}
+		}
+		return queries
+	}
+	check := func(after time.Duration, refused bool, when string) {
+		t.Helper()
+		scarce, now = true, now.Add(after)
+		if err := s.Push(t.Context(), "a", spans.otlp(1)); errors.As(err, new(*ExhaustedError)) != refused {
+			t.Errorf("%s: got %v, want a refusal: %t", when, err, refused)
+		}
+		scarce = false
+	}
+	queries := holdHeads()
+	check(time.Second, true, "during the queries")
+	runtime.KeepAlive(queries)
+	check(time.Second, false, "after the queries")
+	queries = holdHeads()
+	check(2*maxLent, false, "during queries without an end")
+	runtime.KeepAlive(queries)
 }

@@ -60,6 +60,7 @@ func (t *tenantState) headSnapshot() *segment {
 	if t.snapshotted == nil || t.snapshotRows != t.head.rows {
 		cols := t.head.snapshot()
 		t.snapshotted, t.snapshotRows, t.headShared = newSegment(cols, int64(t.head.bytes), t.head.summarize(cols)), t.head.rows, true
+		t.head.lent = t.head.lent.with(t.snapshotted)
 	}
 	return t.snapshotted
 }

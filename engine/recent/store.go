@@ -172,6 +172,8 @@ type Store struct {
 
 	uploadMu  sync.Mutex // one upload of a large block at a time
 	uploadNow chan struct{}
+
+	lent lentHeads
 }
 
 // tenantState holds the spans of one tenant.
@@ -490,7 +492,13 @@ func (s *Store) reserveWithinLimits(t *tenantState, n int64) *ExhaustedError {
 	if have := t.unsealedBytes(); backlog || have > 0 && have+n > s.cfg.TenantBytes {
 		return &ExhaustedError{t.id, "tenant", have, s.cfg.TenantBytes, time.Second, false}
 	}
-	for capacity := s.capacity(); ; {
+	capacity := s.capacity()
+	if capacity < s.cfg.NodeBytes {
+		if lent := s.lent.above(s.cfg.NodeBytes/2, s.cfg.Now()); lent > 0 {
+			return &ExhaustedError{t.id, "node", lent + s.bytes.Load(), capacity, time.Second, true}
+		}
+	}
+	for {
 		have := s.bytes.Load()
 		if have > 0 && have+n > capacity {
 			return &ExhaustedError{t.id, "node", have, capacity, time.Second, capacity < s.cfg.NodeBytes}

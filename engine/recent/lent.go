@@ -1,0 +1,74 @@
+package recent
+
+import (
+	"runtime"
+	"slices"
+	"sync"
+	"time"
+	"weak"
+)
+
+// A query keeps the heads that it began with in memory, although they have long become blocks. Under load, a dozen slow
+// queries hold a dozen generations of heads, and more than the store itself. So while memory is scarce, the store takes
+// no spans as long as these exceed half of its limit. Queries do not say when they end, but the collector does.
+
+// maxLent bounds the time for which a head counts, so that a query without an end cannot stop ingest.
+const maxLent = time.Minute
+
+// snapshots lists the segments of a head that may be in use.
+type snapshots []weak.Pointer[segment]
+
+func isGone(p weak.Pointer[segment]) bool { return p.Value() == nil }
+
+func (l snapshots) with(s *segment) snapshots {
+	return append(slices.DeleteFunc(l, isGone), weak.Make(s))
+}
+
+// lentHeads lists the heads that have a block, and that queries may still hold. It is safe for concurrent use.
+type lentHeads struct {
+	mu        sync.Mutex
+	heads     []lentHead
+	collected time.Time
+}
+
+type lentHead struct {
+	snapshots
+	bytes int64
+	since time.Time
+}
+
+// add records a cut that has been replaced with its block.
+func (l *lentHeads) add(c *cutHead, now time.Time) {
+	if !c.shared || c.bytes <= smallCut {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.sum(now) // forgets those that are gone
+	l.heads = append(l.heads, lentHead{c.head.lent.with(c.seg), c.bytes, now})
+}
+
+// above returns the bytes of the heads if they exceed a limit, and 0 otherwise.
+func (l *lentHeads) above(limit int64, now time.Time) int64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.sum(now) > limit && now.Sub(l.collected).Abs() >= time.Second {
+		runtime.GC() // without new spans, the next collection may be far away
+		l.collected = now
+	}
+	if bytes := l.sum(now); bytes > limit {
+		return bytes
+	}
+	return 0
+}
+
+func (l *lentHeads) sum(now time.Time) (bytes int64) {
+	inUse := func(p weak.Pointer[segment]) bool { return !isGone(p) }
+	l.heads = slices.DeleteFunc(l.heads, func(h lentHead) bool {
+		return now.Sub(h.since).Abs() > maxLent || !slices.ContainsFunc(h.snapshots, inUse)
+	})
+	for _, h := range l.heads {
+		bytes += h.bytes
+	}
+	return bytes
+}
