@@ -226,7 +226,7 @@ func (s *Scan) numberOf(n *valueNumbers, c *GroupColumn, v Value) (uint32, error
 	if len(c.Values) == known {
 		return i, nil
 	}
-	return i, s.Memory.Take(sizeValue + 2*int64(len(n.key)))
+	return i, s.takeSmall(sizeValue + 2*int64(len(n.key)))
 }
 
 // numberer assigns the same number to equal values.

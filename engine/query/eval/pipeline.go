@@ -196,7 +196,7 @@ func (g groupStage) Run(s *Scan, in Spansets) (Spansets, error) {
 					shown[n] = Attribute{g.label, col.Values[n].OwnedAttribute()}
 				}
 				out.Sets = append(out.Sets, Spanset{Trace: t, Attrs: WithAttributes(attrs, shown[n])})
-				if err := s.Memory.Take(sizeSpanset + SizeAttribute*int64(len(attrs)+1)); err != nil {
+				if err := s.takeSmall(sizeSpanset + SizeAttribute*int64(len(attrs)+1)); err != nil {
 					return err
 				}
 			}

@@ -15,6 +15,7 @@ import (
 type Scan struct {
 	Context context.Context
 	Memory  *budget.Budget
+	owed    int64 // to Memory; see takeSmall
 	taken   int64 // taken from Memory
 	seg     columnar.Segment
 	Info    *columnar.Info
@@ -74,6 +75,17 @@ func (s *Scan) Take(n int64) error {
 	return err
 }
 
+// takeSmall takes the memory of a group or a value from the budget, for as long as that lasts. It collects small
+// amounts, because each call of the budget changes counters that all threads share.
+func (s *Scan) takeSmall(n int64) error {
+	s.owed += n
+	if s.owed < 16<<10 {
+		return nil
+	}
+	n, s.owed = s.owed, 0
+	return s.Memory.Take(n)
+}
+
 // usualRows is the most rows of a segment of tempod, by default. A row group of Tempo has up to ten times as many.
 const usualRows = 1 << 17
 
@@ -117,7 +129,7 @@ func (s *Scan) Begin(ctx context.Context, seg columnar.Segment, live columnar.Bi
 		s.cols, s.comparisons = make(map[ColumnKey]*ColumnSet), make(map[*comparison]*comparisonState)
 		s.tableSets = make(map[tableKey]*codeSet)
 	}
-	s.Memory, s.cache = budget.FromContext(ctx), nil
+	s.Memory, s.owed, s.cache = budget.FromContext(ctx), 0, nil
 	if r, ok := seg.(CachedSegment); ok {
 		seg, s.cache = r.Segment, r.cache
 	}
