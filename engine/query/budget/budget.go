@@ -155,6 +155,15 @@ func (b *Budget) HasRoom(n int64) bool {
 	return !slices.ContainsFunc(b.parents, func(parent *Budget) bool { return !parent.HasRoom(n) })
 }
 
+// IsHalfFull reports whether more than half of this limit, or of one above it, is taken.
+func (b *Budget) IsHalfFull() bool {
+	if b == nil {
+		return false
+	}
+	limit := b.max.Load()
+	return (limit > 0 && b.used.Load() > limit/2) || slices.ContainsFunc(b.parents, (*Budget).IsHalfFull)
+}
+
 // Refused returns how often the limit was exceeded. Only budgets created by [New] count this.
 func (b *Budget) Refused() int64 {
 	if b == nil || b.refused == nil {

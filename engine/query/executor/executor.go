@@ -162,9 +162,17 @@ func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s st
 		defer panics.Recover(&err)
 		return s.run(ctx, u)
 	}
-	work := func() {
+	noneLeft := make(chan struct{})
+	work := func(thread int) {
 		ctx := readplan.WithThread(ctx)
-		for u := take(); u != nil; u = take() {
+		for {
+			if thread >= baseThreads {
+				awaitSpareMemory(merged, noneLeft)
+			}
+			u := take()
+			if u == nil {
+				return
+			}
 			step, end := budget.Step(ctx)
 			part, err := run(step, u)
 			add(u, part, err)
@@ -173,10 +181,11 @@ func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s st
 	}
 	var wg sync.WaitGroup
 	threads = min(threads, len(units))
-	for range threads - 1 {
-		wg.Go(work)
+	for thread := 1; thread < threads; thread++ {
+		wg.Go(func() { work(thread) })
 	}
-	work()
+	work(0)
+	close(noneLeft)
 	wg.Wait()
 	return markCrowded(fatal, budget.FromContext(ctx), threads)
 }

@@ -3,13 +3,29 @@ package executor
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/budget"
 )
 
-// Each thread holds the columns and groups of its unit, up to tens of megabytes. A query that fits its memory on two
-// cores must not fail on a machine with thirty, so after a refusal it is evaluated again on fewer threads.
+// Each thread holds the columns and groups of its unit, up to tens of megabytes. Queries that fit their memory on two
+// cores must not fail on a machine with thirty. So further threads use only spare memory, and because that is a guess,
+// a query that is refused is evaluated again on fewer.
+
+// baseThreads of a query begin their units whatever memory is left.
+const baseThreads = 2
+
+// awaitSpareMemory waits until a further thread may begin a unit, or until no unit is left.
+func awaitSpareMemory(memory *budget.Budget, noneLeft <-chan struct{}) {
+	for memory.IsHalfFull() {
+		select {
+		case <-noneLeft:
+			return
+		case <-time.After(10 * time.Millisecond):
+		}
+	}
+}
 
 // crowdedError is a refusal of memory that fewer threads may avoid.
 type crowdedError struct {

@@ -32,8 +32,9 @@ func TestAQueryGetsAsManyThreadsAsFitItsMemory(t *testing.T) {
 				attempts, merged = append(attempts, threads), 0
 				return nil, runUnits(ctx, slices.Repeat([]*dedup.Unit{{}}, 64), threads, steps[int]{
 					run: func(ctx context.Context, _ *dedup.Unit) (*int, error) {
-						err := budget.FromContext(ctx).Take(c.unit)
 						time.Sleep(time.Second) // virtual; the other threads begin their units
+						err := budget.FromContext(ctx).Take(c.unit)
+						time.Sleep(time.Second)
 						return nil, err
 					},
 					merge: func(*int) error { merged++; return nil },
@@ -49,6 +50,27 @@ func TestAQueryGetsAsManyThreadsAsFitItsMemory(t *testing.T) {
 			}
 			if want := 64 * c.result; err == nil && memory.Used() != want {
 				t.Errorf("%s: got %d bytes in use, want the %d of one result", c.name, memory.Used(), want)
+			}
+		})
+	}
+}
+
+func TestFurtherThreadsUseOnlySpareMemory(t *testing.T) {
+	for others, want := range map[int64]time.Duration{500: 2 * time.Second, 501: 8 * time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			all, began := budget.New(1000, "limit"), time.Now()
+			if err := all.Take(others); err != nil {
+				t.Fatal(err)
+			}
+			ctx := budget.NewContext(t.Context(), all.Query(0, ""))
+			err := runUnits(ctx, slices.Repeat([]*dedup.Unit{{}}, 16), 8, steps[int]{
+				run:   func(context.Context, *dedup.Unit) (*int, error) { time.Sleep(time.Second); return nil, nil },
+				merge: func(*int) error { return nil },
+				size:  func() int64 { return 0 },
+				done:  func(*dedup.Unit) bool { return false },
+			})
+			if got := time.Since(began); err != nil || got != want { // virtual time
+				t.Errorf("with %d bytes of others: got %v after %v, want 16 units of 1s in %v", others, err, got, want)
 			}
 		})
 	}
