@@ -13,17 +13,19 @@ import (
 	"github.com/ringctl/ringctl/engine/query/budget"
 )
 
-// partialInterval is the time between two partial results.
-const partialInterval = 500 * time.Millisecond
+// Partial results are at least partialInterval apart. Large ones take at most 1/partialShare of the time in between.
+const (
+	partialInterval = 500 * time.Millisecond
+	partialShare    = 4
+)
 
 // runJobs runs the jobs of a plan and merges their responses. It sends partial results in the meantime if the client
 // wants them.
 func (s *session) runJobs(plan *jobPlan, m *merger, queriers []string) error {
-	var ticks <-chan time.Time
-	if s.onPartial != nil && len(plan.jobs) > 1 {
-		t := time.NewTicker(partialInterval)
-		defer t.Stop()
-		ticks = t.C
+	ticker := time.NewTicker(partialInterval)
+	defer ticker.Stop()
+	if s.onPartial == nil || len(plan.jobs) == 1 {
+		ticker.Stop()
 	}
 	d := &dispatcher{s: s, plan: plan, m: m, queriers: queriers, width: len(plan.jobs)}
 	d.done = make(chan int, len(plan.jobs))
@@ -38,12 +40,14 @@ func (s *session) runJobs(plan *jobPlan, m *merger, queriers []string) error {
 			if err := d.end(i); err != nil {
 				return err
 			}
-		case <-ticks:
+		case <-ticker.C:
 			if m.completed > sent && m.sum != nil && (!plan.byID || m.req.Search == nil) {
-				sent = m.completed
+				began := time.Now()
 				if err := s.onPartial(plan.result(m)); err != nil {
 					return err
 				}
+				sent = m.completed
+				ticker.Reset(max(partialInterval, partialShare*time.Since(began)))
 			}
 		case <-s.ctx.Done():
 			return s.ctx.Err()

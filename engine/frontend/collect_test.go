@@ -3,13 +3,16 @@ package frontend
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc/codes"
+	"google.golang.org/protobuf/proto"
 
+	"github.com/ringctl/ringctl/engine/frontend/tempopb"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/budget"
@@ -124,5 +127,43 @@ func TestPassesOfCompareReturnTheirMemory(t *testing.T) {
 	})
 	if err != nil || passes != 3 {
 		t.Errorf("got %v after %d passes, want a result after 3", err, passes)
+	}
+}
+
+func TestSlowPartialResultsAreRare(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, partials := frontendOf(slowJobs(func(context.Context) error { return nil }), Config{}), 0
+		err := f.admit(t.Context(), "metrics", "", func(s *session) error {
+			_, err := s.queryMetrics(metrics.Request{Query: "{ } | rate()", Instant: true}, timeRange{1, 200},
+				func(*metricsResult) error { partials++; time.Sleep(time.Second); return nil })
+			return err
+		})
+		if err != nil || partials > 2 {
+			t.Errorf("got %v and %d partial results of 1s in 9s, want at most 2", err, partials)
+		}
+	})
+}
+
+func TestLargeRangesAreSentInPackets(t *testing.T) {
+	m := &metricsResult{result: &result{Response: &query.Response{}}, SeriesSet: &metrics.SeriesSet{Step: 1e9}}
+	for i := range 3000 {
+		m.Series = append(m.Series, metrics.Series{Values: slices.Repeat([]float64{float64(i + 1)}, 100)})
+	}
+	messages, next := 0, 1.0
+	err := m.sendRange(func(r *tempopb.QueryRangeResponse) error {
+		messages++
+		if proto.Size(r) > maxPacket+100 {
+			t.Errorf("got a message of %d bytes, want about %d at most", proto.Size(r), maxPacket)
+		}
+		for _, series := range r.GetSeries() {
+			if got := series.GetSamples(); len(got) != 100 || got[0].GetValue() != next {
+				t.Fatalf("got %v, want 100 samples of %v", got, next)
+			}
+			next++
+		}
+		return nil
+	})
+	if err != nil || messages != 5 || next != 3001 {
+		t.Errorf("got %v series in %d messages, and %v, want 3000 in 5", next-1, messages, err)
 	}
 }

@@ -6,9 +6,12 @@ import (
 	"strings"
 
 	commonpb "go.opentelemetry.io/proto/otlp/common/v1"
+	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/ringctl/ringctl/engine/frontend/tempopb"
 	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -91,24 +94,42 @@ func (m *metricsResult) status() (tempopb.PartialStatus, string) {
 	return tempopb.PartialStatus_PARTIAL, validText(strings.Join(m.missing, "; "))
 }
 
-func (m *metricsResult) rangeMessage() *tempopb.QueryRangeResponse {
-	out := &tempopb.QueryRangeResponse{Metrics: m.searchMetrics(&m.SeriesSet.Stats)}
-	out.Status, out.Message = m.status()
-	for i := range m.Series {
-		series := &m.Series[i]
-		to := &tempopb.TimeSeries{Labels: keyValues(series.Labels)}
-		for step, v := range series.Values {
-			if !math.IsNaN(v) {
-				to.Samples = append(to.Samples, &tempopb.Sample{TimestampMs: m.Stamp(step) / 1e6, Value: v})
-			}
-		}
-		for _, e := range series.Exemplars {
-			id := trace.StringValue(appendShortHex(nil, e.Trace[:]))
-			to.Exemplars = append(to.Exemplars, &tempopb.Exemplar{Labels: keyValues([]eval.Attribute{{Key: "trace:id", Value: id}}), Value: e.Value, TimestampMs: e.Time / 1e6})
-		}
-		out.Series = append(out.Series, to)
+// sendRange sends the series in messages of up to maxPacket, or of one series. It builds one message after the other,
+// because a sample takes ten times as much memory there as in the result.
+func (m *metricsResult) sendRange(send func(*tempopb.QueryRangeResponse) error) error {
+	newMessage := func() *tempopb.QueryRangeResponse {
+		out := &tempopb.QueryRangeResponse{Metrics: m.searchMetrics(&m.SeriesSet.Stats)}
+		out.Status, out.Message = m.status()
+		return out
 	}
-	return out
+	out, size := newMessage(), 0
+	for i := range m.Series {
+		series := m.seriesMessage(&m.Series[i])
+		n := 1 + protowire.SizeBytes(proto.Size(series))
+		if size+n > maxPacket && size > 0 {
+			if err := send(out); err != nil {
+				return err
+			}
+			out, size = newMessage(), 0
+		}
+		out.Series, size = append(out.Series, series), size+n
+	}
+	return send(out)
+}
+
+func (m *metricsResult) seriesMessage(series *metrics.Series) *tempopb.TimeSeries {
+	to := &tempopb.TimeSeries{Labels: keyValues(series.Labels)}
+	for step, v := range series.Values {
+		if !math.IsNaN(v) {
+			to.Samples = append(to.Samples, &tempopb.Sample{TimestampMs: m.Stamp(step) / 1e6, Value: v})
+		}
+	}
+	for _, e := range series.Exemplars {
+		id := []eval.Attribute{{Key: "trace:id", Value: trace.StringValue(appendShortHex(nil, e.Trace[:]))}}
+		exemplar := &tempopb.Exemplar{Labels: keyValues(id), Value: e.Value, TimestampMs: e.Time / 1e6}
+		to.Exemplars = append(to.Exemplars, exemplar)
+	}
+	return to
 }
 
 func (m *metricsResult) instantMessage() *tempopb.QueryInstantResponse {

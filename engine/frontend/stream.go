@@ -246,16 +246,7 @@ func (n newStrings) filter(list []string) []string {
 func (q streamingQuerier) MetricsQueryRange(r *tempopb.QueryRangeRequest, stream grpc.ServerStreamingServer[tempopb.QueryRangeResponse]) error {
 	req := metrics.Request{Query: r.GetQuery(), Step: int64(r.GetStep()), Exemplars: min(int(r.GetExemplars()), metrics.MaxExemplars), MaxSeries: int(r.GetMaxSeries())}
 	return q.metrics(stream.Context(), req, r.GetStart(), r.GetEnd(), func(m *metricsResult) error {
-		response := m.rangeMessage()
-		for size := proto.Size(response); size > maxPacket && len(response.Series) > 1; size = proto.Size(response) {
-			n := max(1, len(response.Series)*maxPacket/size)
-			part := &tempopb.QueryRangeResponse{Series: response.Series[:n], Metrics: response.Metrics, Status: response.Status, Message: response.Message}
-			if err := stream.Send(part); err != nil {
-				return err
-			}
-			response.Series = response.Series[n:]
-		}
-		return stream.Send(response)
+		return m.sendRange(stream.Send)
 	})
 }
 
