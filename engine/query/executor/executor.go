@@ -132,6 +132,7 @@ func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s st
 	var fatal error
 	next := 0
 	merged := budget.FromContext(ctx).Part()
+	gate := &threadGate{memory: merged, noneLeft: make(chan struct{})}
 	take := func() *dedup.Unit {
 		mu.Lock()
 		defer mu.Unlock()
@@ -141,9 +142,10 @@ func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s st
 		next++
 		return units[next-1]
 	}
-	add := func(u *dedup.Unit, part *R, err error) {
+	add := func(u *dedup.Unit, part *R, err error, memory int64) {
 		mu.Lock()
 		defer mu.Unlock()
+		gate.largest.Store(max(gate.largest.Load(), memory))
 		if err == nil && fatal == nil {
 			err = cmp.Or(s.merge(part), merged.Set(s.size()))
 		}
@@ -162,20 +164,17 @@ func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s st
 		defer panics.Recover(&err)
 		return s.run(ctx, u)
 	}
-	noneLeft := make(chan struct{})
 	work := func(thread int) {
 		ctx := readplan.WithThread(ctx)
 		for {
-			if thread >= baseThreads {
-				awaitSpareMemory(merged, noneLeft)
-			}
+			gate.await(thread)
 			u := take()
 			if u == nil {
 				return
 			}
 			step, end := budget.Step(ctx)
 			part, err := run(step, u)
-			add(u, part, err)
+			add(u, part, err, budget.FromContext(step).Peak())
 			end()
 		}
 	}
@@ -185,7 +184,7 @@ func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s st
 		wg.Go(func() { work(thread) })
 	}
 	work(0)
-	close(noneLeft)
+	close(gate.noneLeft)
 	wg.Wait()
 	return markCrowded(fatal, budget.FromContext(ctx), threads)
 }

@@ -3,6 +3,7 @@ package executor
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/query"
@@ -13,14 +14,24 @@ import (
 // cores must not fail on a machine with thirty. So further threads use only spare memory, and because that is a guess,
 // a query that is refused is evaluated again on fewer.
 
-// baseThreads of a query begin their units whatever memory is left.
-const baseThreads = 2
+// threadGate decides when the threads of a job, numbered from 0, may begin a unit. The first always may.
+type threadGate struct {
+	memory   *budget.Budget
+	largest  atomic.Int64 // memory of a unit so far
+	noneLeft chan struct{}
+}
 
-// awaitSpareMemory waits until a further thread may begin a unit, or until no unit is left.
-func awaitSpareMemory(memory *budget.Budget, noneLeft <-chan struct{}) {
-	for memory.IsHalfFull() {
+// isOpen leaves room for the thread's unit, for one that has just begun, and for the result to grow. The first units
+// have no such measure, and all threads begin them at once, so beyond two threads it also leaves half of each limit.
+func (g *threadGate) isOpen(thread int) bool {
+	return thread == 0 || (g.memory.HasRoom(g.largest.Load()*5/2) && (thread == 1 || !g.memory.IsHalfFull()))
+}
+
+// await waits until a thread may begin a unit, or until no unit is left.
+func (g *threadGate) await(thread int) {
+	for !g.isOpen(thread) {
 		select {
-		case <-noneLeft:
+		case <-g.noneLeft:
 			return
 		case <-time.After(10 * time.Millisecond):
 		}

@@ -23,6 +23,7 @@ func TestAQueryGetsAsManyThreadsAsFitItsMemory(t *testing.T) {
 		{"eight units fit", 100, 1, []int{32, 8}, false},
 		{"one unit fits", 900, 1, []int{32, 8, 2, 1}, false},
 		{"no unit fits", 1001, 1, []int{32, 8, 2, 1}, true},
+		{"two units fit, but not beside the result", 400, 5, []int{32, 8, 2}, false},
 		{"the result is too large", 1, 20, []int{32}, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
