@@ -30,7 +30,8 @@ const openFor = time.Minute
 
 // newLocalBlock takes over a block that nothing else uses yet.
 func (s *Store) newLocalBlock(open *block.Block, newest int64) *localBlock {
-	b := &localBlock{meta: open.Meta(), manyKeys: manyKeys(open.Meta()), newest: newest, open: open, used: s.cfg.Now()}
+	m := open.Meta()
+	b := &localBlock{meta: m, manyKeys: manyKeys(m), newest: newest, open: open, used: s.cfg.Now()}
 	b.toUpload = new(*b.meta)
 	b.meta.Fields = nil
 	return b
