@@ -164,8 +164,8 @@ func (b *Block) indexColumns() error {
 	return nil
 }
 
-// Beyond manyFields, a block keeps its fields only in the form that queries use, which takes half of the memory. A query
-// holds all blocks of its range, and 20,000 fields are most of each.
+// Beyond manyFields, a block keeps its fields only in the form that queries use, which takes half of the memory.
+// A query holds all blocks of its range, and 20,000 fields are most of each.
 const manyFields = 1000
 
 // Meta returns the block's metadata, which is read-only.
@@ -182,8 +182,8 @@ func (b *Block) Meta() *Meta {
 	return &m
 }
 
-// Size estimates the memory of the open block in bytes: parsed metadata, resources and meta. Of many resources it keeps
-// only the services, which take less than half of their stored size.
+// Size estimates the memory of the open block in bytes: parsed metadata, resources and meta. Of many resources it
+// keeps only the services, which take less than half of their stored size.
 func (b *Block) Size() int64 {
 	const keptResources = 2 << 20
 	m := b.meta

@@ -21,7 +21,7 @@ const (
 
 // runJobs runs the jobs of a plan and merges their responses. It sends partial results in the meantime if the client
 // wants them.
-func (s *session) runJobs(plan *jobPlan, m *merger, queriers []string) error {
+func (s *session) runJobs(ctx context.Context, plan *jobPlan, m *merger, queriers []string) error {
 	ticker := time.NewTicker(partialInterval)
 	defer ticker.Stop()
 	if s.onPartial == nil || len(plan.jobs) == 1 {
@@ -29,12 +29,11 @@ func (s *session) runJobs(plan *jobPlan, m *merger, queriers []string) error {
 	}
 	d := &dispatcher{s: s, plan: plan, m: m, queriers: queriers, width: len(plan.jobs)}
 	d.done = make(chan int, len(plan.jobs))
-	ctx, cancel := context.WithCancel(s.ctx)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	d.ctx, d.cancel = ctx, cancel
 	sent := 0 // jobs in the last partial result
 	for m.completed < len(plan.jobs) {
-		d.start()
+		d.start(ctx)
 		select {
 		case i := <-d.done:
 			if err := d.end(i); err != nil {
@@ -49,8 +48,8 @@ func (s *session) runJobs(plan *jobPlan, m *merger, queriers []string) error {
 				sent = m.completed
 				ticker.Reset(max(partialInterval, partialShare*time.Since(began)))
 			}
-		case <-s.ctx.Done():
-			return s.ctx.Err()
+		case <-ctx.Done():
+			return ctx.Err()
 		}
 	}
 	return nil
@@ -66,17 +65,18 @@ type dispatcher struct {
 	queriers []string
 	done     chan int
 
-	ctx           context.Context // of the jobs
-	cancel        context.CancelFunc
+	cancels       []context.CancelFunc // of the jobs that were started
 	next, running int
 	width         int // jobs that may run at once; 0 while they are being stopped
 }
 
-func (d *dispatcher) start() {
+func (d *dispatcher) start(ctx context.Context) {
 	for ; d.next < len(d.plan.jobs) && d.running < d.width; d.next, d.running = d.next+1, d.running+1 {
 		i, job := d.next, &d.m.jobs[d.next]
 		job.memory = d.s.results.Part()
-		ctx, preferred := budget.NewContext(d.ctx, job.memory), d.plan.querierOf(i, d.queriers)
+		ctx, cancel := context.WithCancel(budget.NewContext(ctx, job.memory))
+		d.cancels = append(d.cancels, cancel)
+		preferred := d.plan.querierOf(i, d.queriers)
 		d.s.startJob(
 			func() { job.response, job.err = d.s.f.runJob(ctx, d.queriers, preferred, d.plan.jobs[i]) },
 			func() { d.done <- i })
@@ -87,7 +87,9 @@ func (d *dispatcher) start() {
 func (d *dispatcher) end(i int) error {
 	d.running--
 	if d.width > 1 && d.m.jobs[i].lackedMemory() {
-		d.cancel()
+		for _, cancel := range d.cancels {
+			cancel()
+		}
 		d.width = 0
 	}
 	if d.width > 0 {
@@ -95,7 +97,7 @@ func (d *dispatcher) end(i int) error {
 	}
 	if d.running == 0 {
 		d.m.discardUnmerged()
-		d.ctx, d.next, d.width = d.s.ctx, d.m.merged, 1
+		d.next, d.width = d.m.merged, 1
 	}
 	return nil
 }

@@ -84,7 +84,7 @@ func (s *session) runTenant(req query.Request, w timeRange) (*result, error) {
 	}
 	plan := s.plan(req, w, queriers)
 	m := &merger{ctx: s.ctx, req: &req, jobs: make([]jobResult, len(plan.jobs))}
-	if err := s.runJobs(&plan, m, queriers); err != nil {
+	if err := s.runJobs(s.ctx, &plan, m, queriers); err != nil {
 		return nil, err
 	}
 	if req.TraceID != nil && plan.blocks > 0 && (m.failure != nil || len(m.sum.Missing) > 0) {

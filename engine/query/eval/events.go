@@ -209,7 +209,7 @@ func (r *eventReader) ranks(f traceql.Field, asked []askedField) (ranks []eventR
 	return ranks, nil
 }
 
-// keepBest leaves one of the current events that have values: the one with the highest rank, and of equal ones the first.
+// keepBest leaves one of the current events that have values: the first with the highest rank.
 func (r *eventReader) keepBest(row uint32, values eventValues, ranks []eventRank) {
 	var best []byte
 	most := -1

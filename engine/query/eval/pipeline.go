@@ -50,15 +50,17 @@ type Pipeline struct {
 	asked    []askedField
 }
 
-func NewPipeline(p *traceql.Pipeline) (out Pipeline, err error) {
-	if out.list, err = newStages(p); err != nil {
-		return out, err
+func NewPipeline(p *traceql.Pipeline) (Pipeline, error) {
+	list, err := newStages(p)
+	if err != nil {
+		return Pipeline{}, err
 	}
-	if out.elements, err = NewElementChooser(p); err != nil {
-		return out, err
+	elements, err := NewElementChooser(p)
+	if err != nil {
+		return Pipeline{}, err
 	}
-	out.asked, err = askedFields(p)
-	return out, err
+	asked, err := askedFields(p)
+	return Pipeline{list, elements, asked}, err
 }
 
 // Bind makes a scan choose the elements of lists, and the events, that the pipeline asks for. Run does so too.

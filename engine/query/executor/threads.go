@@ -46,8 +46,8 @@ type crowdedError struct {
 
 func (e *crowdedError) Unwrap() error { return e.error }
 
-// markCrowded wraps a refusal if the threads, which have ended, held a notable share of the memory. Otherwise the result
-// is too large, and a slower attempt would only delay the error.
+// markCrowded wraps a refusal if the threads, which have ended, held a notable share of the memory. Otherwise the
+// result is too large, and a slower attempt would only delay the error.
 func markCrowded(refusal error, memory *budget.Budget, threads int) error {
 	if threads > 1 && budget.IsExceeded(refusal) && memory.Peak()-memory.Used() > memory.Peak()/8 {
 		return &crowdedError{refusal, threads}
