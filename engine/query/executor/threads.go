@@ -3,16 +3,21 @@ package executor
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"sync/atomic"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // Each thread holds the columns and groups of its unit, up to tens of megabytes. Queries that fit their memory on two
 // cores must not fail on a machine with thirty. So further threads use only spare memory, and because that is a guess,
 // a query that is refused is evaluated again on fewer.
+
+// gatePoll is the time between two looks at the memory.
+const gatePoll = 10 * time.Millisecond
 
 // threadGate decides when the threads of a job, numbered from 0, may begin a unit. The first always may.
 type threadGate struct {
@@ -33,7 +38,7 @@ func (g *threadGate) await(thread int) {
 		select {
 		case <-g.noneLeft:
 			return
-		case <-time.After(10 * time.Millisecond):
+		case <-time.After(gatePoll):
 		}
 	}
 }
@@ -55,7 +60,20 @@ func markCrowded(refusal error, memory *budget.Budget, threads int) error {
 	return refusal
 }
 
-// withinMemory calls evaluate, and again with a quarter of the threads as long as these lack memory.
+// awaitOthers waits a little while other queries leave less than half of the memory. If all that were refused began
+// again at once, they would be refused again.
+func awaitOthers(ctx context.Context) {
+	const longest = 2 * time.Second
+	ctx, cancel := context.WithTimeout(ctx, longest)
+	defer cancel()
+	for budget.FromContext(ctx).IsHalfFull() {
+		if clock.Sleep(ctx, rand.N(10*gatePoll)) != nil {
+			return
+		}
+	}
+}
+
+// withinMemory calls evaluate, and again with fewer threads as long as these lack memory: a quarter, two, and one.
 func withinMemory(
 	ctx context.Context, threads int, evaluate func(ctx context.Context, threads int) (*query.Response, error),
 ) (*query.Response, error) {
@@ -67,6 +85,7 @@ func withinMemory(
 			return r, err
 		}
 		memory.Release()
-		threads = max(crowded.threads/4, 1)
+		threads = max(crowded.threads/4, min(crowded.threads-1, 2))
+		awaitOthers(ctx)
 	}
 }

@@ -17,6 +17,9 @@ type readMemory struct {
 	openBlocks int64 // their metadata
 	readAhead  int64
 	room       int64 // values that can only be decoded whole
+	// threads evaluate one job. Each has buffers that no limit counts, and a container with little memory and no limit
+	// of CPU sees all cores of its host.
+	threads int
 }
 
 // processMemory returns the soft limit (math.MaxInt64 for none), or the memory of the machine, or a guess.
@@ -34,7 +37,7 @@ func processMemory(softLimit int64, machine memlimit.Provider) int64 {
 // divideReadMemory divides the memory of a process. The shares shrink with it down to 16 MiB, because a floor that
 // suits a gigabyte ends a process with half of that.
 func divideReadMemory(c *config.StorageConfig, memory int64, cores int) readMemory {
-	const least = 16 << 20
+	const least, threadBytes = 16 << 20, 128 << 20
 	eighth := min(max(memory/8, least), 4<<30)
 	cache := cmp.Or(c.Trace.CacheBytes, eighth)
 	useful := min(cache/2, 48<<20*int64(cores), 256<<20) // bytes that no core is ready to evaluate only wait in memory
@@ -43,6 +46,7 @@ func divideReadMemory(c *config.StorageConfig, memory int64, cores int) readMemo
 		openBlocks: max(cache/2, min(eighth, 128<<20)),
 		readAhead:  cmp.Or(c.Trace.ReadAheadBytes, max(useful, min(eighth/2, 32<<20), least)),
 		room:       2 * eighth,
+		threads:    int(min(int64(cores), max(memory/threadBytes, 2))),
 	}
 }
 

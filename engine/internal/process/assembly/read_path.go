@@ -69,7 +69,8 @@ func (e *Engine) openQuerier() error {
 		Sources:      e.localSources, Addr: e.rings.addr, Zone: e.cfg.Instance.Zone, Lookback: e.cfg.LiveStore.Recent.KeepBlocks, Now: time.Now,
 	}
 	e.querier = querier.New(querier.Config{
-		Threads: queryThreads(), Concurrent: e.cfg.Querier.MaxConcurrent, PerTenant: jobsPerTenant(&e.cfg), ReplicaTimeout: e.cfg.Querier.ReplicaTimeout,
+		Threads: readMemoryOf(&e.cfg).threads, Concurrent: e.cfg.Querier.MaxConcurrent,
+		PerTenant: jobsPerTenant(&e.cfg), ReplicaTimeout: e.cfg.Querier.ReplicaTimeout,
 		MaxWait: min(e.cfg.Ingester.Recent.KeepBlocks, e.cfg.LiveStore.Recent.KeepBlocks) / 2,
 	}, informedPlanner{plans, e}, e.blocks(), e.peers)
 	return nil

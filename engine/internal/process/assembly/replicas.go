@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"time"
 
@@ -40,9 +39,6 @@ func keepPolledBlocks(c *config.Config) {
 		r.KeepBlocks = max(r.KeepBlocks, listedAfter(*poll))
 	}
 }
-
-// queryThreads returns how many goroutines evaluate one request.
-func queryThreads() int { return max(1, runtime.GOMAXPROCS(0)) }
 
 // openIngester replays the log of the ingester, if this process runs one, and joins its ring.
 func (e *Engine) openIngester() error {
@@ -149,7 +145,8 @@ func (e *Engine) newReplica(name string, role peer.Role, c config.RecentConfig, 
 	view func() uint64, viewTime func() int64, follower replica.Follower) *replica.Replica {
 	return replica.New(replica.Config{
 		ID: e.cfg.Instance.ID, Role: role, Placement: placement, BlocksAfter: 2 * (c.MaxBlockAge + e.cfg.Storage.Trace.Poll),
-		FlushOnShutdown: c.FlushOnShutdown, Threads: queryThreads(), Now: time.Now, View: view, ViewTime: viewTime, Follower: follower,
+		FlushOnShutdown: c.FlushOnShutdown, Threads: readMemoryOf(&e.cfg).threads,
+		Now: time.Now, View: view, ViewTime: viewTime, Follower: follower,
 		Receives: func(tenantID string) bool {
 			return e.writePath(tenantID) == map[peer.Role]string{peer.RoleIngester: config.PathReplicated, peer.RoleLiveStore: config.PathPartitions}[role]
 		},

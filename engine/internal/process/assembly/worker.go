@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/backendworker"
@@ -77,7 +78,7 @@ func (e *Engine) openWorker() error {
 
 // queriesNeedCores reports whether merges should give way. With more cores, the one of a merge matters little.
 func (e *Engine) queriesNeedCores() bool {
-	return e.querier != nil && queryThreads() <= 4 && e.querier.Busy()
+	return e.querier != nil && runtime.GOMAXPROCS(0) <= 4 && e.querier.Busy()
 }
 
 // compactionRules returns the settings for all tenants.
