@@ -9,7 +9,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/budget"
-	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // Each thread holds the columns and groups of its unit, up to tens of megabytes. Queries that fit their memory on two
@@ -67,8 +66,10 @@ func awaitOthers(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, longest)
 	defer cancel()
 	for budget.FromContext(ctx).IsHalfFull() {
-		if clock.Sleep(ctx, rand.N(10*gatePoll)) != nil {
+		select {
+		case <-ctx.Done():
 			return
+		case <-time.After(rand.N(10 * gatePoll)):
 		}
 	}
 }
