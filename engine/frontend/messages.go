@@ -95,7 +95,7 @@ func (m *metricsResult) status() (tempopb.PartialStatus, string) {
 }
 
 // sendRange sends the series in messages of up to maxPacket, or of one series. It builds one message after the other,
-// because a sample takes ten times as much memory there as in the result.
+// because a sample takes several times as much memory there as in the result.
 func (m *metricsResult) sendRange(send func(*tempopb.QueryRangeResponse) error) error {
 	newMessage := func() *tempopb.QueryRangeResponse {
 		out := &tempopb.QueryRangeResponse{Metrics: m.searchMetrics(&m.SeriesSet.Stats)}

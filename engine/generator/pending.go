@@ -2,8 +2,8 @@ package generator
 
 import "slices"
 
-// Each tenant remembers its last spans, and lets some wait for their counterpart. Its own limits allow 80 MB for that,
-// which a few dozen busy tenants would multiply beyond any machine. So all share [Config.MaxPendingBytes].
+// Each tenant remembers its last spans, and lets some wait for their counterpart. Its own limits allow about 80 MB for
+// that, so a few dozen busy tenants would take gigabytes. All of them share [Config.MaxPendingBytes].
 
 // Estimated memory of a span.
 const (

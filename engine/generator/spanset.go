@@ -37,7 +37,7 @@ func (s *spanSet) add(resource, end uint64, span []byte) bool {
 	return true
 }
 
-// renew forgets the oldest spans when it is time, or when the newer ones exceed a number other than 0.
+// renew forgets the oldest spans when it is time, or when there are more than most newer ones; 0 is no limit.
 func (s *spanSet) renew(now time.Time, most int) {
 	if now.Sub(s.since) < rememberFor && s.n < maxRemembered && (most == 0 || s.n <= most) {
 		return

@@ -10,7 +10,7 @@ import (
 
 // A query keeps the heads that it began with in memory, although they have long become blocks. Under load, a dozen slow
 // queries hold a dozen generations of heads, and more than the store itself. So while memory is scarce, the store takes
-// no spans as long as these exceed half of its limit. Queries do not say when they end, but the collector does.
+// no spans as long as these exceed half of its limit. Sources are never closed, so weak pointers track them.
 
 // maxLent bounds the time for which a head counts, so that a query without an end cannot stop ingest.
 const maxLent = time.Minute

@@ -279,7 +279,7 @@ func (p *ServiceGraphs) recordPair(client, server *endpoint) {
 	p.record(client, server, connection, nil)
 }
 
-// LimitWaiting lets at most n spans wait, if that is fewer than configured; 0 leaves it at those.
+// LimitWaiting sets a second limit, beside max_items, for the spans that wait; 0 is none.
 func (p *ServiceGraphs) LimitWaiting(n int) {
 	p.mostWaiting = n
 	p.limitWaiting()

@@ -25,8 +25,8 @@ type threadGate struct {
 	noneLeft chan struct{}
 }
 
-// isOpen leaves room for the thread's unit, for one that has just begun, and for the result to grow. The first units
-// have no such measure, and all threads begin them at once, so beyond two threads it also leaves half of each limit.
+// isOpen requires room for the thread's unit, for one that has just begun, and for the result to grow. The size of a
+// unit is unknown until the first one ends, so from the third thread on, half of each limit must also be free.
 func (g *threadGate) isOpen(thread int) bool {
 	return thread == 0 || (g.memory.HasRoom(g.largest.Load()*5/2) && (thread == 1 || !g.memory.IsHalfFull()))
 }

@@ -34,8 +34,8 @@ func processMemory(softLimit int64, machine memlimit.Provider) int64 {
 	return int64(min(memory, math.MaxInt64))
 }
 
-// divideReadMemory divides the memory of a process. The shares shrink with it down to 16 MiB, because a floor that
-// suits a gigabyte ends a process with half of that.
+// divideReadMemory divides the memory of a process. The shares shrink with it down to 16 MiB, because higher
+// floors would together fill a small container.
 func divideReadMemory(c *config.StorageConfig, memory int64, cores int) readMemory {
 	const least, threadBytes = 16 << 20, 128 << 20
 	eighth := min(max(memory/8, least), 4<<30)
