@@ -3,6 +3,7 @@ package block
 import (
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -138,6 +139,16 @@ type Columns struct {
 	// Resources and Scopes are the tables that the resource and scope columns index,
 	// from 0.
 	Resources, Scopes []trace.Group
+	// Tables replaces Resources and Scopes if both are nil. Recent data has them in this form.
+	Tables [2]groupset.List
+}
+
+// tables returns the resources and the scopes.
+func (c *Columns) tables() tables {
+	if c.Resources == nil && c.Scopes == nil {
+		return tablesOf(c.Tables)
+	}
+	return tablesOf([2]groupset.List{groupset.Of(c.Resources), groupset.Of(c.Scopes)})
 }
 
 // AttrColumn is an attribute column.

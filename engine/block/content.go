@@ -37,9 +37,13 @@ func (c *Columns) withContent() (*Columns, error) {
 func (c *Columns) eachHash(rows []uint32, visit func(row uint32, hash uint64)) error {
 	var span trace.Span
 	var origin trace.Origin
+	var raw []byte
+	t := c.tables()
 	return c.EachSpan(rows, func(r columnar.RawSpan) error {
-		origin.SetResource(c.Resources[r.Resource].Raw)
-		origin.SetScope(c.Scopes[r.Scope].Raw)
+		raw = t[resourceTable].List().AppendRaw(raw[:0], int(r.Resource))
+		origin.SetResource(raw)
+		raw = t[scopeTable].List().AppendRaw(raw[:0], int(r.Scope))
+		origin.SetScope(raw)
 		if trace.DecodeSpan(r.Span, &span) == nil {
 			visit(r.Row, origin.Hash(&span))
 		}

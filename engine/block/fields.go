@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -55,9 +56,10 @@ func (s *FieldSet) Update(c *Columns) {
 	}
 	s.addOverflow(c)
 	s.addRaw(&c.Fixed[ColEvents], &c.Fixed[ColLinks])
-	t := newTables(c.Resources[s.resourcesSeen:], c.Scopes[s.scopesSeen:])
-	s.resourcesSeen, s.scopesSeen = len(c.Resources), len(c.Scopes)
-	s.addTables(t)
+	t := c.tables()
+	s.addTable(columnar.ScopeResource, t[resourceTable], s.resourcesSeen)
+	s.addTable(columnar.ScopeInstrumentation, t[scopeTable], s.scopesSeen)
+	s.resourcesSeen, s.scopesSeen = t[resourceTable].Len(), t[scopeTable].Len()
 }
 
 // OverflowIndex returns the index of the overflow list of the Columns.
@@ -160,15 +162,28 @@ func hasKey(attrs []trace.Attr, key []byte) bool {
 	return false
 }
 
-// addTables adds the attributes of resources and scopes.
-func (s *FieldSet) addTables(t *tables) {
-	resources := listAdder{set: s, scope: columnar.ScopeResource}
-	for i := range t.groups[0] {
-		resources.add(t.attrs(i))
+// addTable adds the attributes of resources or scopes, from one entry on. Of several with one key only the first counts.
+func (s *FieldSet) addTable(scope columnar.Scope, t *columnar.Table, from int) {
+	if from == t.Len() {
+		return
 	}
-	scopes := listAdder{set: s, scope: columnar.ScopeInstrumentation}
-	for i := range t.scopes {
-		scopes.add(t.scopes[i].Attrs)
+	var a trace.Attr
+	added := groupset.NewMemo[bool](t.List())
+	for i := from; i < t.Len(); i++ {
+		for _, part := range t.List().Parts(i) {
+			done, _ := added.Of(part)
+			if *done || !t.PartAttr(part, &a) {
+				continue
+			}
+			typ := TypeOf(&a.Value)
+			if _, known := s.fields[columnar.Field{Scope: scope, Key: string(a.Key), Type: typ}]; !known {
+				if TypeOf(new(t.Value(i, string(a.Key)))) != typ {
+					continue
+				}
+				s.addBytes(scope, a.Key, typ)
+			}
+			*done = true
+		}
 	}
 }
 

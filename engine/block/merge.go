@@ -14,7 +14,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/pause"
 	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
 	"github.com/ringctl/ringctl/engine/query/budget"
-	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // StripeRows is the number of output rows that a merge processes at a time. It
@@ -169,7 +168,7 @@ func (in *mergeInput) nextGroup(ctx context.Context) (err error) {
 func (m *merger) mergeTables(ctx context.Context) (err error) {
 	ctx, end := budget.Step(ctx)
 	defer end()
-	var lists [2][]trace.Group
+	var lists [2]groupset.List
 	for which := range lists {
 		var distinct groupset.Set
 		for _, in := range m.inputs {
@@ -179,13 +178,12 @@ func (m *merger) mergeTables(ctx context.Context) (err error) {
 			}
 			in.remap[which] = make([]uint32, table.Len())
 			for i := range table.Len() {
-				group := table.Entry(i)
-				in.remap[which][i], _ = distinct.Add(&group)
+				in.remap[which][i] = distinct.AddFrom(table.List(), i)
 			}
 		}
-		lists[which] = distinct.List
+		lists[which] = distinct.List()
 	}
-	m.services, m.serviceDict, err = m.out.writeTables(m.w, lists[0], lists[1])
+	m.services, m.serviceDict, err = m.out.writeTables(m.w, tablesOf(lists))
 	return err
 }
 

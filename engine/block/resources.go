@@ -41,77 +41,30 @@ func resourceLeaves() []parquet.Leaf {
 }
 
 // tables holds the distinct resources and scopes of a block.
-type tables struct {
-	groups   [2][]trace.Group
-	scopes   []trace.Scope
-	resource trace.Resource // the last one that attrs decoded
-	json     []byte
+type tables [2]*columnar.Table
 
-	serviceCodes []uint32 // see services
-	serviceNames parquet.Interner
-	oddServices  bool // a service.name is not a string of valid UTF-8
-}
-
-// newTables decodes the scopes. Malformed messages keep their bytes but have no attributes.
-func newTables(resources, scopes []trace.Group) *tables {
-	t := &tables{groups: [2][]trace.Group{resources, scopes}, scopes: make([]trace.Scope, len(scopes))}
-	for i := range scopes {
-		if trace.DecodeScope(scopes[i].Raw, &t.scopes[i]) != nil {
-			t.scopes[i] = trace.Scope{}
-		}
+func tablesOf(lists [2]groupset.List) tables {
+	return tables{
+		resourceTable: columnar.TableOf(columnar.ScopeResource, lists[resourceTable]),
+		scopeTable:    columnar.TableOf(columnar.ScopeInstrumentation, lists[scopeTable]),
 	}
-	return t
 }
 
-// attrs returns the attributes of resource i. They are valid until the next call.
-func (t *tables) attrs(i int) []trace.Attr {
-	if trace.DecodeResource(t.groups[0][i].Raw, &t.resource) != nil {
-		return nil
-	}
-	return t.resource.Attrs
-}
-
-// services returns the service.name of each resource as a code of the returned dictionary, 0 if it is missing or not a
-// string.
-func (t *tables) services() ([]uint32, *parquet.Dict) {
-	for i := len(t.serviceCodes); i < len(t.groups[0]); i++ {
-		code := uint32(0)
-		var name [1]trace.Value
-		trace.FindResourceAttrs(t.groups[0][i].Raw, []string{columnar.ServiceAttr}, name[:])
-		if name[0].Kind == trace.KindString {
-			code = t.serviceNames.Code(validText(name[0].Bytes))
-		}
-		if name[0].Kind != trace.KindEmpty && (code == 0 || !utf8.Valid(name[0].Bytes)) {
-			t.oddServices = true
-		}
-		t.serviceCodes = append(t.serviceCodes, code)
-	}
-	return t.serviceCodes, &t.serviceNames.Dict
-}
-
-// writeTables writes resources.parquet. It returns the result of [tables.services], and keeps none of the entries.
-func (o *output) writeTables(w *Writer, resources, scopes []trace.Group) ([]uint32, *parquet.Dict, error) {
-	t := newTables(resources, scopes)
-	codes, names := t.services()
-	names = new(*names) // a pointer into t would keep the entries
-	return codes, names, t.write(filepath.Join(o.dir, ResourcesName), w, &o.meta)
-}
-
-// write writes resources.parquet, and sets its sizes and checksum in m.
-func (t *tables) write(path string, to *Writer, m *Meta) error {
+// writeTables writes resources.parquet, and sets its sizes and checksum in the meta. It returns the service.name of each
+// resource as a code of the returned dictionary, 0 if it is missing or not a string.
+func (o *output) writeTables(w *Writer, t tables) ([]uint32, *parquet.Dict, error) {
 	var b bytes.Buffer
-	w := parquet.NewWriter(&b, to.enc)
-	var err error
-	m.ResourcesRaw, err = t.encode(w, to.enc)
-	if err == nil {
-		_, err = w.Close()
+	x := tableEncoder{t: t, w: parquet.NewWriter(&b, w.enc), enc: w.enc, texts: &w.strings}
+	exact := x.findServices()
+	if err := x.encode(); err != nil {
+		return nil, nil, fmt.Errorf("write %s: %w", ResourcesName, err)
 	}
-	if err != nil {
-		return fmt.Errorf("write %s: %w", ResourcesName, err)
-	}
+	m := &o.meta
+	m.ResourcesRaw = int64(t[resourceTable].List().Bytes() + t[scopeTable].List().Bytes())
 	m.ResourcesBytes, m.ResourcesCRC = int64(b.Len()), checksum.Of(b.Bytes())
-	m.ServicesListed = m.hasManyResources() && !t.oddServices
-	return to.writeFile(path, b.Bytes())
+	m.ServicesListed = m.hasManyResources() && exact
+	names := x.serviceNames.Dict // a pointer into x would keep the entries
+	return x.services, &names, w.writeFile(filepath.Join(o.dir, ResourcesName), b.Bytes())
 }
 
 // tableGroupBytes ends a row group of resources.parquet, because its columns are encoded in memory.
@@ -120,41 +73,64 @@ const tableGroupBytes = 4 << 20
 // tableEntry is entry j of table k.
 type tableEntry struct{ k, j int }
 
-// encode writes the row groups, and returns the bytes of the entries.
-func (t *tables) encode(w *parquet.Writer, enc *parquet.Encoder) (total int64, _ error) {
-	for _, leaf := range resourceLeaves() {
-		w.AddLeaf(leaf)
-	}
-	x := tableEncoder{t: t, w: w, enc: enc}
-	size := 0
-	for k := range t.groups {
-		for j := range t.groups[k] {
-			if size >= tableGroupBytes {
-				if err := x.writeGroup(); err != nil {
-					return 0, err
-				}
-				total, size = total+int64(size), 0
-			}
-			x.entries, size = append(x.entries, tableEntry{k, j}), size+groupset.Size(&t.groups[k][j])
-		}
-	}
-	return total + int64(size), x.writeGroup()
-}
-
 // tableEncoder writes the row groups of resources.parquet, and reuses its memory.
 type tableEncoder struct {
-	t       *tables
+	t            tables
+	services     []uint32 // code in serviceNames, by resource
+	serviceNames parquet.Interner
+
 	w       *parquet.Writer
 	enc     *parquet.Encoder
 	entries []tableEntry // of the next row group
 	group   parquet.Group
-	texts   parquet.Interner
+	json    [2]jsonWriter // by table
+	texts   *parquet.Interner
 	codes   []uint32
+	value   []byte
+}
+
+// findServices sets the services, and reports whether every service.name is a string of valid UTF-8.
+func (x *tableEncoder) findServices() (exact bool) {
+	x.services, exact = make([]uint32, x.t[resourceTable].Len()), true
+	for i := range x.services {
+		name := x.t[resourceTable].Value(i, columnar.ServiceAttr)
+		if name.Kind == trace.KindString {
+			x.services[i] = x.serviceNames.Code(validText(name.Bytes))
+		}
+		exact = exact && (name.Kind == trace.KindEmpty || name.Kind == trace.KindString && utf8.Valid(name.Bytes))
+	}
+	return exact
+}
+
+func (x *tableEncoder) encode() error {
+	for _, leaf := range resourceLeaves() {
+		x.w.AddLeaf(leaf)
+	}
+	size := 0
+	for k, t := range x.t {
+		for j := range t.Len() {
+			if size >= tableGroupBytes {
+				if err := x.writeGroup(); err != nil {
+					return err
+				}
+				size = 0
+			}
+			x.entries, size = append(x.entries, tableEntry{k, j}), size+t.List().Size(j)
+		}
+	}
+	if err := x.writeGroup(); err != nil {
+		return err
+	}
+	_, err := x.w.Close()
+	return err
 }
 
 func (x *tableEncoder) writeGroup() error {
 	x.group.Reset(len(x.entries))
 	x.codes = sized(x.codes, len(x.entries))
+	for k, t := range x.t {
+		x.json[k].begin(t)
+	}
 	for i, leaf := range resourceLeaves() {
 		if err := x.enc.Encode(&x.group, i, x.w.Leaf(i), x.chunk(i, &leaf)); err != nil {
 			return err
@@ -179,7 +155,7 @@ func (x *tableEncoder) chunk(col int, leaf *parquet.Leaf) parquet.Chunk {
 			ch.Ints = append(ch.Ints, int64(e.j))
 			continue
 		}
-		v := x.t.cell(col, e.k, e.j)
+		v := x.cell(col, e.k, e.j)
 		if v == nil && leaf.Optional {
 			continue
 		}
@@ -196,35 +172,34 @@ func (x *tableEncoder) chunk(col int, leaf *parquet.Leaf) parquet.Chunk {
 
 var tableKinds = [2][]byte{[]byte("resource"), []byte("scope")}
 
-// cell returns the value of a text or blob column for entry j of table k.
-func (t *tables) cell(col, k, j int) []byte {
-	g := &t.groups[k][j]
-	switch {
-	case col == resKind:
+// cell returns the value of a text or blob column for entry j of table k. It is valid until the next call.
+func (x *tableEncoder) cell(col, k, j int) (v []byte) {
+	switch t := x.t[k]; col {
+	case resKind:
 		return tableKinds[k]
-	case col == resService && k == 0:
-		if codes, names := t.services(); codes[j] != 0 {
-			if name := names.Entry(int(codes[j] - 1)); name != nil {
-				return name
-			}
+	case resService:
+		if k != resourceTable || x.services[j] == 0 {
+			return nil
+		}
+		if v = x.serviceNames.Entry(int(x.services[j] - 1)); v == nil {
 			return []byte{} // an empty name is not null
 		}
-	case col == resName && k == 1:
-		return t.scopes[j].Name
-	case col == resVersion && k == 1:
-		return t.scopes[j].Version
-	case col == resAttributes && k == 0:
-		return t.attrsJSON(t.attrs(j))
-	case col == resAttributes:
-		return t.attrsJSON(t.scopes[j].Attrs)
-	case col == resSchemaURL:
-		return g.SchemaURL
-	case col == resRaw:
-		return g.Raw
-	case col == resUnknown:
-		return g.Unknown
+	case resName:
+		v, _ = t.ScopeName(j)
+	case resVersion:
+		_, v = t.ScopeName(j)
+	case resAttributes:
+		x.value = x.json[k].appendEntry(x.value[:0], j)
+		return x.value
+	case resSchemaURL:
+		return t.List().Envelope(j).SchemaURL
+	case resRaw:
+		x.value = t.List().AppendRaw(x.value[:0], j)
+		return x.value
+	case resUnknown:
+		return t.List().Envelope(j).Unknown
 	}
-	return nil
+	return v
 }
 
 func validText(b []byte) []byte {

@@ -3,38 +3,66 @@ package block
 import (
 	"encoding/binary"
 	"encoding/json"
-	"hash/maphash"
 	"strconv"
 
+	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-var keySeed = maphash.MakeSeed()
-
-// attrsJSON returns the attributes as a JSON object for other tools to read. The
-// raw column holds the exact message. The result is valid until the next call.
+// jsonWriter writes the attributes of a table's entries as JSON objects for other tools to read. The raw column holds
+// the exact message.
 //
-// Short-lived processes have a resource for each request, so plain text and integers do without package json.
-func (t *tables) attrsJSON(attrs []trace.Attr) []byte {
-	const most = 512 // keys with the same hash are compared with all earlier ones
-	if len(attrs) > most {
-		return marshalAttrs(attrs)
-	}
-	b := append(t.json[:0], '{')
-	var seen [1 << 10]bool // by the hash of a key
-	for i := range attrs {
-		similar := &seen[maphash.Bytes(keySeed, attrs[i].Key)%uint64(len(seen))]
-		if *similar && hasKey(attrs[:i], attrs[i].Key) {
-			continue
+// Short-lived processes have a resource for each request, so an attribute that recurs is encoded once, and plain text
+// and integers do without package json.
+type jsonWriter struct {
+	table   *columnar.Table
+	members groupset.Memo[jsonMember]
+	texts   []byte
+	keys    parquet.Interner
+	lastIn  []int // by key: the last entry that had it
+}
+
+// jsonMember locates an attribute in texts. Its key is a code of keys, or 0 for a part that is no attribute.
+type jsonMember struct{ key, from, to uint32 }
+
+// begin drops the members of earlier entries, so that memory follows the size of a row group.
+func (w *jsonWriter) begin(t *columnar.Table) {
+	w.table, w.members, w.texts, w.lastIn = t, groupset.NewMemo[jsonMember](t.List()), w.texts[:0], w.lastIn[:0]
+	w.keys.Reset()
+}
+
+// appendEntry appends the object of an entry. Of several attributes with one key only the first counts.
+func (w *jsonWriter) appendEntry(b []byte, entry int) []byte {
+	separator := byte('{')
+	for _, part := range w.table.List().Parts(entry) {
+		m, known := w.members.Of(part)
+		if !known {
+			*m = w.encode(part)
 		}
-		*similar = true
-		if i > 0 {
-			b = append(b, ',')
+		if m.key != 0 && w.lastIn[m.key-1] != entry {
+			w.lastIn[m.key-1] = entry
+			b, separator = append(append(b, separator), w.texts[m.from:m.to]...), ','
 		}
-		b = appendMember(b, attrs[i:i+1])
 	}
-	t.json = append(b, '}')
-	return t.json
+	if separator == '{' {
+		b = append(b, separator)
+	}
+	return append(b, '}')
+}
+
+func (w *jsonWriter) encode(part uint32) jsonMember {
+	var one [1]trace.Attr
+	if !w.table.PartAttr(part, &one[0]) {
+		return jsonMember{}
+	}
+	key, from := w.keys.Code(one[0].Key), len(w.texts)
+	if int(key) > len(w.lastIn) {
+		w.lastIn = append(w.lastIn, -1)
+	}
+	w.texts = appendMember(w.texts, one[:])
+	return jsonMember{key, uint32(from), uint32(len(w.texts))}
 }
 
 // appendMember appends the key and the value of the one attribute in a list.
@@ -48,7 +76,7 @@ func appendMember(b []byte, one []trace.Attr) []byte {
 		}
 		return strconv.AppendInt(b, v.Int, 10)
 	}
-	object := marshalAttrs(one)
+	object, _ := json.Marshal(trace.PlainAttrs(one)) // plain values cannot fail
 	return append(b, object[1:len(object)-1]...)
 }
 
@@ -68,9 +96,4 @@ func isVerbatim(text []byte) bool {
 		}
 	}
 	return true
-}
-
-func marshalAttrs(attrs []trace.Attr) []byte {
-	b, _ := json.Marshal(trace.PlainAttrs(attrs)) // plain values cannot fail
-	return b
 }

@@ -1,12 +1,15 @@
 package block
 
 import (
+	"bytes"
 	"encoding/json"
 	"math"
 	"math/rand/v2"
 	"reflect"
 	"testing"
 
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -15,7 +18,6 @@ func TestAttrsJSON(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 0))
 	texts := []string{"", "a", "b c", `"`, `\`, "\n", "\x7f", "ä", "<~>"}
 	text := func() []byte { return []byte(texts[r.IntN(len(texts))] + texts[r.IntN(3)]) }
-	var x tables
 	for range 500 {
 		attrs := make([]trace.Attr, r.IntN(1<<r.IntN(9)))
 		for i := range attrs {
@@ -30,7 +32,13 @@ func TestAttrsJSON(t *testing.T) {
 			t.Fatal(err)
 		}
 		var got, want map[string]any
-		written := x.attrsJSON(attrs)
+		resource := trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: attrs, DroppedAttributes: 1})}
+		var w jsonWriter
+		w.begin(columnar.TableOf(columnar.ScopeResource, groupset.Of([]trace.Group{resource, resource})))
+		written := w.appendEntry(nil, 0)
+		if again := w.appendEntry(nil, 1); !bytes.Equal(again, written) {
+			t.Fatalf("the same attributes again: got %s, want %s", again, written)
+		}
 		if json.Unmarshal(written, &got) != nil || json.Unmarshal(reference, &want) != nil || !reflect.DeepEqual(got, want) {
 			t.Fatalf("got %s, want %s", written, reference)
 		}

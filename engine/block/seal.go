@@ -37,7 +37,7 @@ func (w *Writer) seal(out *output, c *Columns, known *FieldSet) (*Meta, error) {
 	if err != nil {
 		return nil, err
 	}
-	services, serviceDict, err := out.writeTables(w, c.Resources, c.Scopes)
+	services, serviceDict, err := out.writeTables(w, c.tables())
 	if err != nil {
 		return nil, err
 	}

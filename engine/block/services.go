@@ -72,7 +72,7 @@ func (f *tablesFile) services() (services, error) {
 			if which != resourceTable {
 				return
 			}
-			code := names.code(row)
+			code := names.codes[row]
 			if entries[code] == 0 {
 				var name trace.Value
 				if code != 0 {

@@ -1,19 +1,15 @@
 package block
 
 import (
-	"bytes"
 	"context"
-	"fmt"
 	"weak"
 
-	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
-	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// maxPinnedTable is the most memory of resources that an open block keeps. A larger table stays only while the cache or
+// maxPinnedTable is the most bytes of resources that an open block keeps. A larger table stays only while the cache or
 // a query holds it, so that a query over millions of resources needs memory for few blocks.
 const maxPinnedTable = 2 << 20
 
@@ -88,8 +84,8 @@ func (b *Block) takesRoom(which int) bool {
 	return b.needsTable(which)
 }
 
-// ResourcesMemory estimates the memory of the decoded resources. Small ones take about ten times their stored size,
-// with the lists that index them. Large ones that differ in an ID compress far better.
+// ResourcesMemory estimates the most memory that decoding the resources takes: about ten times their stored size, or
+// all their bytes. Attributes that they share take less, but the metadata does not show those.
 func (m *Meta) ResourcesMemory() int64 { return max(10*m.ResourcesBytes, m.ResourcesRaw) }
 
 func (b *Block) loadTable(ctx context.Context, which int) (*columnar.Table, error) {
@@ -127,41 +123,19 @@ func (b *Block) readTable(ctx context.Context, which int, t *loadedTables) (*col
 			return nil, err
 		}
 	}
-	tables, size, err := f.tables()
+	tables, err := f.tables()
 	if err != nil {
 		return nil, err
 	}
-	t.resources, t.scopes, t.size = weak.Make(tables[0]), tables[1], size
+	t.resources, t.scopes, t.size = weak.Make(tables[0]), tables[1], int64(tables[0].List().Memory())
 	t.sizes = [2]int{tables[0].Len(), tables[1].Len()}
-	if size <= maxPinnedTable {
+	if tables[0].List().Bytes() <= maxPinnedTable {
 		t.pinned = tables[0]
 	}
 	if t.services.table == nil && b.meta.hasManyResources() {
 		t.services, err = servicesOf(tables[0])
 	}
 	return tables[0], err
-}
-
-// tables returns the resources and the scopes, and the memory of the resources.
-func (f *tablesFile) tables() (tables [2]*columnar.Table, size int64, err error) {
-	stored, err := f.entries()
-	if err != nil {
-		return tables, 0, err
-	}
-	scopes := make([]trace.Group, len(stored.rows[scopeTable]))
-	for i := range scopes { // scopes must not keep the bytes of the resources in memory
-		g := stored.entry(scopeTable, i)
-		scopes[i] = trace.Group{Raw: bytes.Clone(g.Raw), SchemaURL: bytes.Clone(g.SchemaURL), Unknown: bytes.Clone(g.Unknown)}
-	}
-	resource := func(i int) trace.Group { return stored.entry(resourceTable, i) }
-	tables[0], err = columnar.NewResourceTable(len(stored.rows[resourceTable]), resource)
-	if err == nil {
-		tables[1], err = columnar.NewTable(columnar.ScopeInstrumentation, scopes)
-	}
-	if err != nil {
-		return tables, 0, fmt.Errorf("%w: %w", parquet.ErrDamaged, err)
-	}
-	return tables, stored.size(), nil
 }
 
 // tableSizes returns the number of resources and scopes.

@@ -1,63 +1,29 @@
 package block
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
 	"runtime"
+	"sync"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
 	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// storedTables holds the decoded columns of resources.parquet. It has no pointers for each entry, which would take as
-// much memory as the entries, and time in each garbage collection.
-type storedTables struct {
-	groups []tableColumns
-	rows   [2][]tableRow // of resources and scopes
-}
-
-type tableColumns struct{ schemaURL, raw, unknown textColumn }
-
-type tableRow struct{ group, row uint32 }
-
 // textColumn is a decoded text column.
 type textColumn struct {
 	texts *parquet.Dict
-	codes []uint32 // nil: texts has an entry for each row
-}
-
-// code returns the entry of a row in texts plus 1, or 0 for null.
-func (c *textColumn) code(row uint32) uint32 {
-	if c.codes != nil {
-		return c.codes[row]
-	}
-	return row + 1
+	codes []uint32 // by row: the entry in texts plus 1, or 0 for null
 }
 
 // at returns the value of a row that is not null.
-func (c *textColumn) at(row uint32) []byte { return c.texts.Entry(int(c.code(row) - 1)) }
-
-// entry returns a resource (0) or a scope (1).
-func (t *storedTables) entry(which, i int) trace.Group {
-	at := t.rows[which][i]
-	g := &t.groups[at.group]
-	return trace.Group{SchemaURL: g.schemaURL.at(at.row), Raw: g.raw.at(at.row), Unknown: g.unknown.at(at.row)}
-}
-
-// size returns the memory in bytes.
-func (t *storedTables) size() int64 {
-	n := 8 * (len(t.rows[0]) + len(t.rows[1]))
-	for _, g := range t.groups {
-		for _, c := range [...]textColumn{g.schemaURL, g.raw, g.unknown} {
-			n += cap(c.texts.Arena) + 4*(cap(c.texts.Offsets)+cap(c.codes))
-		}
-	}
-	return int64(n)
-}
+func (c *textColumn) at(row uint32) []byte { return c.texts.Entry(int(c.codes[row] - 1)) }
 
 // tablesFile is resources.parquet in memory.
 type tablesFile struct {
@@ -95,34 +61,51 @@ func (b *Block) fetchTables(ctx context.Context) (*tablesFile, error) {
 	return &tablesFile{f, raw, b.cache}, nil
 }
 
-// entries decodes all resources and scopes. It uses several threads, because the other threads of a query usually
+// tables decodes all resources and scopes. It uses several threads, because the other threads of a query usually
 // wait for the same block.
-func (f *tablesFile) entries() (*storedTables, error) {
-	t, rows := &storedTables{groups: make([]tableColumns, len(f.Groups))}, 0
+func (f *tablesFile) tables() (tables, error) {
+	lists := [2][]groupset.List{make([]groupset.List, len(f.Groups)), make([]groupset.List, len(f.Groups))}
 	var group errgroup.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
 	for g := range f.Groups {
-		rows += f.Groups[g].Rows
 		group.Go(func() (err error) {
 			defer panics.Recover(&err)
-			var errs [3]error
-			t.groups[g].schemaURL, errs[0] = f.texts(g, resSchemaURL)
-			t.groups[g].raw, errs[1] = f.texts(g, resRaw)
-			t.groups[g].unknown, errs[2] = f.texts(g, resUnknown)
-			return cmp.Or(errs[:]...)
+			lists[resourceTable][g], lists[scopeTable][g], err = f.entries(g)
+			return err
 		})
 	}
 	if err := group.Wait(); err != nil {
-		return nil, err
+		return tables{}, err
 	}
-	t.rows[resourceTable] = make([]tableRow, 0, rows)
-	for g := range f.Groups {
-		add := func(which int, row uint32) { t.rows[which] = append(t.rows[which], tableRow{uint32(g), row}) }
-		if err := f.eachRow(g, add); err != nil {
-			return nil, err
+	return tablesOf([2]groupset.List{groupset.Concat(lists[0]...), groupset.Concat(lists[1]...)}), nil
+}
+
+// tableSets reuses the memory for finding the parts of a row group.
+var tableSets = sync.Pool{New: func() any { return new([2]groupset.Set) }}
+
+// entries decodes a row group. It holds one page of the messages at a time, since they mostly repeat their attributes.
+func (f *tablesFile) entries(g int) (resources, scopes groupset.List, err error) {
+	var columns [resUnknown + 1]textColumn
+	for _, n := range [...]int{resKind, resSchemaURL, resUnknown} {
+		if columns[n], err = f.texts(g, n); err != nil {
+			return resources, scopes, err
 		}
 	}
-	return t, nil
+	sets, _ := tableSets.Get().(*[2]groupset.Set)
+	err = f.eachText(g, resRaw, func(row uint32, raw []byte) {
+		entry := trace.Group{Raw: raw, SchemaURL: columns[resSchemaURL].at(row), Unknown: columns[resUnknown].at(row)}
+		sets[tableOfKind(columns[resKind].at(row))].Append(&entry)
+	})
+	resources, scopes = sets[resourceTable].Take(), sets[scopeTable].Take()
+	tableSets.Put(sets)
+	return resources, scopes, err
+}
+
+func tableOfKind(kind []byte) int {
+	if bytes.Equal(kind, tableKinds[scopeTable]) {
+		return scopeTable
+	}
+	return resourceTable
 }
 
 // eachRow calls visit with the rows of a row group, each with resourceTable or scopeTable.
@@ -132,57 +115,66 @@ func (f *tablesFile) eachRow(g int, visit func(which int, row uint32)) error {
 		return err
 	}
 	for row := range uint32(f.Groups[g].Rows) {
-		if string(kinds.at(row)) == "scope" {
-			visit(scopeTable, row)
-		} else {
-			visit(resourceTable, row)
-		}
+		visit(tableOfKind(kinds.at(row)), row)
 	}
 	return nil
 }
 
 // texts decodes a text column of a row group.
 func (f *tablesFile) texts(g, n int) (out textColumn, err error) {
+	var texts parquet.Interner
+	out = textColumn{&texts.Dict, make([]uint32, f.Groups[g].Rows)}
+	var last uint32
+	err = f.eachText(g, n, func(row uint32, text []byte) {
+		if last == 0 || !bytes.Equal(text, texts.Entry(int(last-1))) {
+			last = texts.Code(text)
+		}
+		out.codes[row] = last
+	})
+	return out, err
+}
+
+// eachText visits the values of a text column of a row group. Each is valid during its visit.
+func (f *tablesFile) eachText(g, n int, visit func(row uint32, text []byte)) error {
 	s, err := f.cache.getScratch()
 	if err != nil {
-		return out, err
+		return err
 	}
 	defer f.cache.putScratch(s)
-	raw := f.raw
 	c, leaf, rows := &f.Groups[g].Chunks[n], &f.Leaves[n], f.Groups[g].Rows
-	pages, err := f.Pages(g, n, raw, 0)
+	pages, err := f.Pages(g, n, f.raw, 0)
 	if err != nil {
-		return out, err
+		return err
 	}
-	var v parquet.Values
 	dict := new(parquet.Dict)
 	if c.HasDict() {
-		if dict, err = s.dec.Dict(leaf.Kind, c, raw[c.Start:c.End]); err != nil {
-			return out, err
+		if dict, err = s.dec.Dict(leaf.Kind, c, f.raw[c.Start:c.End]); err != nil {
+			return err
 		}
-		v.Grow(leaf, c)
-	} else {
-		size := min(max(c.Uncompressed, 0), maxResources)
-		v.Plain.Arena, v.Plain.Offsets = make([]byte, 0, size), make([]uint32, 0, min(int64(rows), size/4)+1)
 	}
+	v, seen := &s.vals, 0
 	for _, p := range pages {
-		if err := s.dec.Page(&v, leaf, c, p, raw[p.At:p.At+int64(p.Size)], dict.Len()); err != nil {
-			return out, err
+		v.Reset()
+		if err := s.dec.Page(v, leaf, c, p, f.raw[p.At:p.At+int64(p.Size)], dict.Len()); err != nil {
+			return err
+		}
+		for i := range cmp.Or(len(v.Codes), v.Plain.Len()) {
+			row := uint32(p.First + i)
+			if len(v.Rows) > 0 {
+				row = v.Rows[i]
+			}
+			switch seen++; {
+			case int(row) >= rows || !leaf.Optional && int(row) != seen-1:
+				return fmt.Errorf("%w: value %d in row %d of %d", parquet.ErrDamaged, seen, row, rows)
+			case len(v.Codes) > 0:
+				visit(row, dict.Entry(int(v.Codes[i]-1)))
+			default:
+				visit(row, v.Plain.Entry(i))
+			}
 		}
 	}
-	out = textColumn{texts: &v.Plain}
-	if len(v.Codes) > 0 {
-		out = textColumn{dict, v.Codes}
+	if seen != rows && !leaf.Optional {
+		return fmt.Errorf("%w: %d values in %d rows", parquet.ErrDamaged, seen, rows)
 	}
-	switch values := cmp.Or(len(v.Codes), v.Plain.Len()); {
-	case values == rows:
-		return out, nil
-	case values == len(v.Rows) && leaf.Optional:
-		codes := make([]uint32, rows)
-		for i, row := range v.Rows {
-			codes[row] = out.code(uint32(i))
-		}
-		return textColumn{out.texts, codes}, nil
-	}
-	return out, fmt.Errorf("%w: %d values in %d rows", parquet.ErrDamaged, v.Count, rows)
+	return nil
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
 )
 
 // NewColumns decodes spans in OTLP encoding as columns, which block.Writer.Seal writes as a
@@ -14,7 +15,9 @@ func NewColumns(otlp []byte) (*block.Columns, error) {
 	if err != nil {
 		return nil, err
 	}
-	return h.snapshot(), nil
+	c := h.snapshot()
+	c.Resources, c.Scopes, c.Tables = c.Tables[0].Groups(), c.Tables[1].Groups(), [2]groupset.List{}
+	return c, nil
 }
 
 // NewSource returns spans in OTLP encoding as a source for queries.

@@ -181,9 +181,13 @@ func (c *cutHead) holdBack(held []trace.ID) ([]byte, error) {
 		}
 	}
 	var out trace.Builder
+	last := [2]int{-1, -1}
 	err := c.cols.EachSpan(rows, func(r columnar.RawSpan) error {
-		out.SetResource(&c.cols.Resources[r.Resource])
-		out.SetScope(&c.cols.Scopes[r.Scope])
+		if entries := [2]int{int(r.Resource), int(r.Scope)}; entries != last {
+			out.SetResource(new(c.cols.Tables[0].Group(entries[0])))
+			out.SetScope(new(c.cols.Tables[1].Group(entries[1])))
+			last = entries
+		}
 		_, err := out.Add(r.Span)
 		return err
 	})

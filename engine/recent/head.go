@@ -183,8 +183,9 @@ type walker struct {
 
 // Resource implements trace.Visitor.
 func (w *walker) Resource(g *trace.Group) error {
-	w.resource = w.h.resources.AddCopy(g)
-	if int(w.resource) == len(w.h.origins) {
+	number, isNew := w.h.resources.Add(g)
+	w.resource = number
+	if isNew {
 		var o trace.Origin
 		o.SetResource(g.Raw)
 		w.h.origins = append(w.h.origins, o)
@@ -195,7 +196,7 @@ func (w *walker) Resource(g *trace.Group) error {
 
 // Scope implements trace.Visitor.
 func (w *walker) Scope(g *trace.Group) error {
-	w.scope = w.h.scopes.AddCopy(g)
+	w.scope, _ = w.h.scopes.Add(g)
 	w.origin.SetScope(g.Raw)
 	return nil
 }
@@ -349,7 +350,7 @@ func (h *head) growTraces() {
 // until reset.
 func (h *head) snapshot() *block.Columns {
 	c := &block.Columns{Rows: h.rows, Trace: capped(h.trace), IDs: capped(h.ids), Start: capped(h.start), Content: capped(h.content),
-		Resources: capped(h.resources.List), Scopes: capped(h.scopes.List)}
+		Tables: [2]groupset.List{h.resources.List(), h.scopes.List()}}
 	f := &c.Fixed
 	f[block.ColSpanID].Ints, f[block.ColParentID].Ints = capped(h.span), capped(h.parent)
 	f[block.ColDuration].Ints = capped(h.duration)

@@ -3,7 +3,6 @@ package recent
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"math"
 	"slices"
 	"sync"
@@ -23,14 +22,14 @@ type segment struct {
 	once   sync.Once
 	traces *columnar.Traces
 
-	tables sync.Once
-	table  [2]*columnar.Table
-	err    error
+	table [2]*columnar.Table
 }
 
 // newSegment returns the segment of a snapshot.
 func newSegment(cols *block.Columns, bytes int64, k *headSummary) *segment {
 	s := &segment{cols: cols, overflow: k.overflow}
+	s.table[0] = columnar.TableOf(columnar.ScopeResource, cols.Tables[0])
+	s.table[1] = columnar.TableOf(columnar.ScopeInstrumentation, cols.Tables[1])
 	s.info = columnar.Info{Rows: cols.Rows, Traces: len(cols.IDs), Bytes: bytes, Fields: k.overflow.Fields, Start: k.start, End: k.end, MinID: k.low, MaxID: k.high}
 	return s
 }
@@ -146,15 +145,6 @@ func (s *segment) intrinsic(key string) (*block.Column, columnar.Type) {
 
 // Table implements columnar.Segment.
 func (s *segment) Table(_ context.Context, scope columnar.Scope) (*columnar.Table, error) {
-	s.tables.Do(func() {
-		s.table[0], s.err = columnar.NewTable(columnar.ScopeResource, s.cols.Resources)
-		if s.err == nil {
-			s.table[1], s.err = columnar.NewTable(columnar.ScopeInstrumentation, s.cols.Scopes)
-		}
-	})
-	if s.err != nil {
-		return nil, fmt.Errorf("recent spans: %w", s.err)
-	}
 	if scope == columnar.ScopeInstrumentation {
 		return s.table[1], nil
 	}

@@ -187,6 +187,26 @@ func matchAttrSlow(kv []byte, keys []string, found []Value) int {
 	return 0
 }
 
+// ReadAttrField decodes a field with its tag into a. It reports whether the field has the number and is an attribute.
+func ReadAttrField(field []byte, number uint64, a *Attr) bool {
+	tag, next := varint(field, 0)
+	if next < 0 || tag != number<<3|wireBytes {
+		return false
+	}
+	from, to := payload(field, next)
+	return to == len(field) && readAttr(field[from:to], a, 1) == nil
+}
+
+// MayHaveKey reports whether a field with its tag is worth [ReadAttrField] in a search for a key. It rules out short
+// attributes that consist of a key of another length and a value.
+func MayHaveKey(field []byte, key string) bool {
+	if len(field) >= 0x80 || len(field) < 2 || field[0]|field[1] >= 0x80 {
+		return true
+	}
+	value := shortField(field, 2, 1<<3|wireBytes)
+	return value == 0 || value-4 == len(key) || shortField(field, value, 2<<3|wireBytes) != len(field)
+}
+
 // EachResourceAttr calls f for every attribute of an encoded Resource message, up to the first malformed one.
 func EachResourceAttr(resource []byte, f func(a *Attr)) {
 	eachRaw(resource, 1, func(kv []byte, bad *MalformedError) bool {

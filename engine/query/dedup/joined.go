@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -167,7 +168,9 @@ var (
 
 // joinTables makes a table of the entries that the rows use. Those of the parts may have far more.
 func (j *joinedSegment) joinTables(ctx context.Context, kind int) error {
-	var picker entryPicker
+	var picked groupset.Set
+	var last *columnar.Table
+	var numbers []uint32 // in picked plus 1, by entry of the last table
 	entries := make([]uint32, j.info.Rows)
 	var v columnar.Vector
 	bySource := func(a, b joinedPart) int { return cmp.Compare(a.source, b.source) } // so each table is decoded once
@@ -176,7 +179,9 @@ func (j *joinedSegment) joinTables(ctx context.Context, kind int) error {
 		if err != nil {
 			return err
 		}
-		picker.use(t, tableScopes[kind])
+		if t != last {
+			last, numbers = t, make([]uint32, t.Len())
+		}
 		column := p.seg.Columns(nil, columnar.ScopeIntrinsic, tableKeys[kind])
 		if len(column) == 0 {
 			return fmt.Errorf("segment has no column %s", tableKeys[kind])
@@ -190,11 +195,13 @@ func (j *joinedSegment) joinTables(ctx context.Context, kind int) error {
 			if entry < 0 || entry >= int64(t.Len()) {
 				return fmt.Errorf("%s %d of a table of %d", tableKeys[kind], entry, t.Len())
 			}
-			entries[int(p.base)+i] = picker.pick(uint32(entry))
+			if numbers[entry] == 0 {
+				numbers[entry] = picked.AddFrom(t.List(), int(entry)) + 1
+			}
+			entries[int(p.base)+i] = numbers[entry] - 1
 		}
 	}
-	picker.use(nil, tableScopes[kind])
-	j.tables[kind] = joinedTable{columnar.PickEntries(picker.done), entries}
+	j.tables[kind] = joinedTable{columnar.TableOf(tableScopes[kind], picked.List()), entries}
 	return nil
 }
 

@@ -6,7 +6,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
 	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
@@ -17,7 +19,7 @@ import (
 // tableIndex holds the attributes of the entries of a table that the rows of an extract refer to. These entries are
 // numbered, as slots, in the order of their first row.
 type tableIndex struct {
-	table   *columnar.Table // by slot, once the index is built
+	table   *columnar.Table
 	entries []uint32        // by slot
 	places  [][]uint32      // positions in the rows of the extract, by slot
 	slots   []uint32        // by position
@@ -25,10 +27,12 @@ type tableIndex struct {
 	omitted bool // there are too many keys, and the others are missing
 
 	numbers []uint32 // of the current attribute, by slot; 0 between attributes
+	// known has the numbers of parts. A part has one key, so those of earlier attributes are never asked for.
+	known groupset.Memo[uint32]
 }
 
-// tableCell is a value of an entry; see [columnar.Table.Keys] for its position.
-type tableCell struct{ slot, at uint32 }
+// tableCell is an attribute of an entry, as a part of [columnar.Table.List].
+type tableCell struct{ slot, part uint32 }
 
 // A key of a table counts as rare if fewer than 1 in rareShare rows have it.
 const rareShare = 64
@@ -46,11 +50,11 @@ func (t *tableIndex) build(x *extractor, scope columnar.Scope) (attrs []*traceql
 	}
 	t.assignSlots(x.rows, entries.Codes)
 	keys, values := t.findCells()
-	t.table = t.table.Subset(t.entries) // in a large table, each attribute would wait for memory to find each entry
+	t.known = groupset.NewMemo[uint32](t.table.List())
 	for _, key := range slices.Sorted(maps.Keys(t.cells)) {
 		attrs = append(attrs, &traceql.Attr{Scope: comparedScopes[scope], Name: key})
 	}
-	const sizeKey, sizeSlot, sizeCell, sizeRow = 160, 104, 10, 8 // slices have room to grow
+	const sizeKey, sizeSlot, sizeCell, sizeRow = 160, 32, 10, 8 // slices have room to grow
 	size := sizeKey*keys.keys + keys.bytes + sizeSlot*len(t.entries) + sizeCell*values + sizeRow*len(x.rows)
 	return attrs, x.s.Take(int64(size))
 }
@@ -81,38 +85,59 @@ func (t *tableIndex) assignSlots(rows, entries []uint32) {
 }
 
 func (t *tableIndex) findCells() (keys keyCount, values int) {
-	t.table.Keys(t.entries, func(slot int, key []byte, at uint32) {
-		cells := t.cells[string(key)]
-		switch {
-		case cells != nil && (*cells)[len(*cells)-1].slot == uint32(slot): // the first value of a key counts
-			return
-		case cells != nil:
-		case !utf8.Valid(key):
-			return
-		case keys.isFull():
-			t.omitted = true
-			return
-		default:
-			cells = new([]tableCell)
-			t.cells[string(key)] = cells
-			keys.add(string(key))
+	list := t.table.List()
+	cellsOf := groupset.NewMemo[*[]tableCell](list)
+	for slot, entry := range t.entries {
+		for _, part := range list.Parts(int(entry)) {
+			place, known := cellsOf.Of(part)
+			if !known {
+				*place = t.cellsOf(part, &keys)
+			}
+			cells := *place
+			if cells != nil && (len(*cells) == 0 || (*cells)[len(*cells)-1].slot != uint32(slot)) { // the first counts
+				*cells, values = append(*cells, tableCell{uint32(slot), part}), values+1
+			}
 		}
-		*cells, values = append(*cells, tableCell{uint32(slot), at}), values+1
-	})
+	}
 	return keys, values
+}
+
+// cellsOf returns the cells of a part's key, or nil if the part is not compared.
+func (t *tableIndex) cellsOf(part uint32, keys *keyCount) *[]tableCell {
+	var a trace.Attr
+	if !t.table.PartAttr(part, &a) {
+		return nil
+	}
+	cells := t.cells[string(a.Key)]
+	switch {
+	case cells != nil || !utf8.Valid(a.Key):
+	case keys.isFull():
+		t.omitted = true
+	default:
+		cells = new([]tableCell)
+		t.cells[string(a.Key)] = cells
+		keys.add(string(a.Key))
+	}
+	return cells
 }
 
 // read sets the numbers of the extractor's current attribute, and its places if few rows have it.
 func (t *tableIndex) read(x *extractor, attr *traceql.Attr) {
 	cells, rows := *t.cells[attr.Name], 0
-	get := x.s.Elements.Choose(x.s.Context, attr, func(i uint32) eval.Value {
-		return eval.ValueOf(t.table.ValueAt(cells[i].slot, cells[i].at, attr.Name))
+	get := x.s.Elements.Choose(x.s.Context, attr, func(part uint32) eval.Value {
+		var a trace.Attr
+		t.table.PartAttr(part, &a)
+		return eval.ValueOf(a.Value)
 	})
 	x.distinct.reset(len(cells))
-	for i, cell := range cells {
-		if v := get(uint32(i)); v.Set {
-			t.numbers[cell.slot] = x.number(v.Attribute())
+	for _, cell := range cells {
+		number, known := t.known.Of(cell.part)
+		if !known {
+			if v := get(cell.part); v.Set {
+				*number = x.number(v.Attribute())
+			}
 		}
+		t.numbers[cell.slot] = *number
 		rows += len(t.places[cell.slot])
 	}
 	x.current.places, x.current.rare = nil, rareShare*rows < len(x.rows)

@@ -1,100 +1,130 @@
-// Package groupset numbers distinct resources or scopes.
+// Package groupset holds resources or scopes, with each attribute that they share stored once.
+//
+// Short-lived processes send a resource for each request: kilobytes of attributes that differ in one ID. So a group is
+// kept as the numbers of its parts, the fields of its message. Joining the parts gives the bytes that were received.
 package groupset
 
 import (
 	"bytes"
-	"hash/maphash"
+	"encoding/binary"
 	"slices"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// Set numbers groups from 0, in the order of their arrival. Equal bytes have equal numbers. The zero value is empty. It
-// is not safe for concurrent use.
+// Set builds a [List]. It numbers groups from 0, in the order of their arrival, and copies their bytes. The zero value
+// is empty. It is not safe for concurrent use.
 type Set struct {
-	List  []trace.Group // only grows, so readers may keep a part of it
-	Bytes int           // of the groups in List
+	parts       parquet.Interner
+	uses        []partUse // by part
+	codes, ends []uint32  // see List
+	bytes       int
 
-	slots  []uint64 // open addressing: 32 bits of the hash, then the number plus 1; 0 is free
-	copies []byte   // the chunk that AddCopy fills
+	// A group that has brought a part is found by that part. The others are found by all their codes.
+	others       parquet.Interner
+	otherNumbers []uint32
+
+	key, raw []byte
 }
 
-// maxChunk bounds the chunks of copies, and so the memory that a set leaves unused.
-const maxChunk = 256 << 10
+type partUse struct {
+	first uint32 // the group that brought the part
+	next  uint32 // the field that followed it last time, plus 1
+}
 
-// seed is random, so that senders cannot choose groups that collide.
-var seed = maphash.MakeSeed()
+// List returns the groups so far. Later changes of the set do not affect it.
+func (s *Set) List() List {
+	parts := parquet.Dict{Arena: slices.Clip(s.parts.Arena), Offsets: slices.Clip(s.parts.Offsets)}
+	return List{parts, slices.Clip(s.codes), slices.Clip(s.ends), s.bytes}
+}
 
-// Add returns the number of a group. If the group is new, the set refers to its bytes.
+// Bytes is [List.Bytes].
+func (s *Set) Bytes() int { return s.bytes }
+
+// Append adds a group, even if the set has it. After Append, Add may overlook that.
+func (s *Set) Append(g *trace.Group) {
+	s.key = appendEnvelope(s.key[:0], g)
+	last := s.appendPart(s.key)
+	for rest := g.Raw; len(rest) > 0; {
+		if next := s.uses[last].next; next != 0 { // spares parsing and hashing most fields
+			if part := s.parts.Entry(int(next - 1)); bytes.HasPrefix(rest, part) {
+				s.codes, last, rest = append(s.codes, next-1), next-1, rest[len(part):]
+				continue
+			}
+		}
+		_, _, size := protowire.ConsumeField(rest)
+		if size < 0 {
+			s.appendPart(rest)
+			break
+		}
+		part := s.appendPart(rest[:size])
+		s.uses[last].next = part + 1
+		last, rest = part, rest[size:]
+	}
+	s.ends, s.bytes = append(s.ends, uint32(len(s.codes))), s.bytes+len(g.Raw)+len(g.SchemaURL)+len(g.Unknown)
+}
+
+func (s *Set) appendPart(b []byte) uint32 {
+	part := s.parts.Code(b) - 1
+	if int(part) == len(s.uses) {
+		s.uses = append(s.uses, partUse{first: uint32(len(s.ends))})
+	}
+	s.codes = append(s.codes, part)
+	return part
+}
+
+// Add returns the number of a group, and adds it if it is new. Equal bytes have equal numbers.
 func (s *Set) Add(g *trace.Group) (number uint32, isNew bool) {
-	if 2*len(s.List) >= len(s.slots) {
-		s.grow()
+	groups, start, parts, size := len(s.ends), len(s.codes), len(s.uses), s.bytes
+	s.Append(g)
+	if len(s.uses) > parts {
+		return uint32(groups), true
 	}
-	hash := maphash.Bytes(seed, g.Raw)
-	if len(g.SchemaURL)+len(g.Unknown) > 0 {
-		hash += 3*maphash.Bytes(seed, g.SchemaURL) + 5*maphash.Bytes(seed, g.Unknown)
-	}
-	tag, mask := hash>>32, uint64(len(s.slots)-1)
-	at := tag & mask
-	for ; s.slots[at] != 0; at = (at + 1) & mask {
-		if number = uint32(s.slots[at]) - 1; s.slots[at]>>32 == tag && equal(&s.List[number], g) {
-			return number, false
+	codes, all := s.codes[start:], List{codes: s.codes, ends: s.ends}
+	number = s.uses[slices.Max(codes)].first // the newest part of a group is one that it brought, if any is
+	if !slices.Equal(codes, all.codesOf(int(number))) {
+		s.key = s.key[:0]
+		for _, code := range codes {
+			s.key = binary.AppendUvarint(s.key, uint64(code))
 		}
+		other := int(s.others.Code(s.key))
+		if other > len(s.otherNumbers) {
+			s.otherNumbers = append(s.otherNumbers, uint32(groups))
+			return uint32(groups), true
+		}
+		number = s.otherNumbers[other-1]
 	}
-	if len(s.List) == cap(s.List) { // append would copy each group five times
-		s.List = append(make([]trace.Group, 0, len(s.slots)/2), s.List...)
-	}
-	s.List, s.Bytes = append(s.List, *g), s.Bytes+Size(g)
-	s.slots[at] = tag<<32 | uint64(len(s.List))
-	return uint32(len(s.List) - 1), true
+	s.ends, s.codes, s.bytes = s.ends[:groups], s.codes[:start], size
+	return number, false
 }
 
-func (s *Set) grow() {
-	old := s.slots
-	s.slots = make([]uint64, max(2*len(old), 4))
-	mask := uint64(len(s.slots) - 1)
-	for _, slot := range old {
-		if slot == 0 {
-			continue
-		}
-		at := slot >> 32 & mask
-		for s.slots[at] != 0 {
-			at = (at + 1) & mask
-		}
-		s.slots[at] = slot
-	}
-}
-
-// AddCopy is Add for a group in a buffer that will be reused.
-func (s *Set) AddCopy(g *trace.Group) uint32 {
-	number, isNew := s.Add(g)
-	if isNew {
-		s.List[number] = trace.Group{Raw: s.clone(g.Raw), SchemaURL: s.clone(g.SchemaURL), Unknown: s.clone(g.Unknown)}
-	}
+// AddFrom is Add for group i of a list.
+func (s *Set) AddFrom(l *List, i int) uint32 {
+	g := l.Envelope(i)
+	s.raw = l.AppendRaw(s.raw[:0], i)
+	g.Raw = s.raw
+	number, _ := s.Add(&g)
 	return number
 }
 
-// clone copies b into a chunk, so that the collector has few objects to visit.
-func (s *Set) clone(b []byte) []byte {
-	if len(b) == 0 || len(b) > maxChunk/16 {
-		return append([]byte{}, b...)
-	}
-	if len(b) > cap(s.copies)-len(s.copies) {
-		s.copies = make([]byte, 0, min(s.Bytes, maxChunk))
-	}
-	s.copies = append(s.copies, b...)
-	return slices.Clip(s.copies[len(s.copies)-len(b):])
-}
-
-// Reset empties the set. Readers may keep the old list.
+// Reset empties the set. Readers may keep its lists.
 func (s *Set) Reset() {
-	clear(s.slots)
-	*s = Set{slots: s.slots}
+	s.parts.Dict, s.codes, s.ends = parquet.Dict{}, nil, nil
+	s.empty()
 }
 
-// Size returns the bytes of a group.
-func Size(g *trace.Group) int { return len(g.Raw) + len(g.SchemaURL) + len(g.Unknown) }
+// Take returns a copy of the groups without spare memory, and empties the set. The set reuses its memory, so earlier
+// lists become invalid.
+func (s *Set) Take() List {
+	defer s.empty()
+	parts := parquet.Dict{Arena: slices.Clone(s.parts.Arena), Offsets: slices.Clone(s.parts.Offsets)}
+	return List{parts, slices.Clone(s.codes), slices.Clone(s.ends), s.bytes}
+}
 
-func equal(a, b *trace.Group) bool {
-	return bytes.Equal(a.Raw, b.Raw) && bytes.Equal(a.SchemaURL, b.SchemaURL) && bytes.Equal(a.Unknown, b.Unknown)
+func (s *Set) empty() {
+	s.parts.Reset()
+	*s = Set{parts: s.parts, uses: s.uses[:0], codes: s.codes[:0], ends: s.ends[:0]}
 }

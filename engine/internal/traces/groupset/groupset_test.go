@@ -6,42 +6,127 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// A set numbers groups as a map does, and its lists outlive the buffers of the caller and a reset.
+func describe(g trace.Group) string { return fmt.Sprintf("%q %q %q", g.Raw, g.SchemaURL, g.Unknown) }
+
+func textField(b []byte, text string) []byte {
+	return protowire.AppendString(protowire.AppendTag(b, 1, protowire.BytesType), text)
+}
+
+// randomGroup has few distinct fields, so that groups and parts recur. Some end within a field, or in no field at all.
+func randomGroup(r *rand.Rand) trace.Group {
+	text := func(distinct int) []byte {
+		return bytes.Repeat(fmt.Append(nil, r.IntN(distinct)), []int{0, 0, 1, 1, 1, 200}[r.IntN(6)])
+	}
+	g := trace.Group{SchemaURL: text(1), Unknown: text(1)}
+	for range r.IntN(4) {
+		g.Raw = textField(g.Raw, string(text(1+r.IntN(5))))
+	}
+	switch r.IntN(8) {
+	case 0:
+		g.Raw = g.Raw[:r.IntN(len(g.Raw)+1)]
+	case 1:
+		g.Raw = append(g.Raw, 0, 0)
+	}
+	return g
+}
+
+func checkList(t *testing.T, l List, want []string) {
+	t.Helper()
+	if l.Len() != len(want) {
+		t.Fatalf("got %d groups, want %d", l.Len(), len(want))
+	}
+	total := 0
+	for i, g := range l.Groups() {
+		size := len(g.Raw) + len(g.SchemaURL) + len(g.Unknown)
+		if got := describe(g); got != want[i] || l.Size(i) != size {
+			t.Fatalf("group %d: got %s of %d bytes, want %s of %d", i, got, l.Size(i), want[i], size)
+		}
+		total += size
+	}
+	if l.Bytes() != total {
+		t.Errorf("got %d bytes, want %d", l.Bytes(), total)
+	}
+}
+
+// A set numbers groups as a map does, and its lists outlive the buffers of the caller and all its changes.
 func TestSetAgreesWithAMap(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	describe := func(g *trace.Group) string { return fmt.Sprintf("%s|%s|%s", g.Raw, g.SchemaURL, g.Unknown) }
-	text := func(distinct int) []byte {
-		return bytes.Repeat(fmt.Append(nil, r.IntN(distinct)), []int{0, 0, 1, 1, 1, 50, 50, 6000}[r.IntN(8)])
-	}
 	var s Set
-	var lists [2][]trace.Group
-	numbers := [2]map[string]uint32{{}, {}}
-	for round, known := range numbers {
-		for range 3000 {
-			g := trace.Group{Raw: text(200), SchemaURL: text(1), Unknown: text(1)}
-			want, found := known[describe(&g)]
+	var lists []List
+	var wanted [][]string
+	for round := range 4 {
+		numbers, order := map[string]uint32{}, []string(nil)
+		for i := range 5000 {
+			g := randomGroup(r)
+			want, found := numbers[describe(g)]
 			if !found {
-				want = uint32(len(known))
-				known[describe(&g)] = want
+				want = uint32(len(order))
+				numbers[describe(g)], order = want, append(order, describe(g))
 			}
-			if got := s.AddCopy(&g); got != want {
-				t.Fatalf("%.50s: got the number %d, want %d", describe(&g), got, want)
+			if got, isNew := s.Add(&g); got != want || isNew == found {
+				t.Fatalf("%s: got the number %d, new: %t; want %d, %t", describe(g), got, isNew, want, !found)
 			}
 			clear(g.Raw)
 			clear(g.SchemaURL)
 			clear(g.Unknown)
-		}
-		lists[round] = s.List
-		s.Reset()
-	}
-	for round, known := range numbers {
-		for want, number := range known {
-			if got := describe(&lists[round][number]); got != want {
-				t.Fatalf("group %d: got %.50q, want %.50q", number, got, want)
+			if round%2 == 0 && i%1000 == 0 {
+				lists, wanted = append(lists, s.List()), append(wanted, order)
 			}
 		}
+		if round%2 == 0 {
+			s.Reset()
+		} else {
+			lists, wanted = append(lists, s.Take()), append(wanted, order)
+		}
+	}
+	var all []string
+	for i, l := range lists {
+		checkList(t, l, wanted[i])
+		all = append(all, wanted[i]...)
+	}
+	checkList(t, Concat(lists...), all)
+}
+
+func TestSharedAttributesAreStoredOnce(t *testing.T) {
+	const lists, groups, most = 10, 100, 50
+	shared := textField(nil, string(bytes.Repeat([]byte("a command line "), 300)))
+	var all []List
+	for i := range lists {
+		var s Set
+		for j := range groups {
+			s.Append(&trace.Group{Raw: append(textField(nil, fmt.Sprint("instance ", i, j)), shared...)})
+		}
+		all = append(all, s.Take())
+	}
+	l := Concat(all...)
+	if got, want := l.Memory(), len(shared)+lists*groups*most; got > want {
+		t.Errorf("got %d bytes of memory for %d bytes of groups, want at most %d", got, l.Bytes(), want)
+	}
+}
+
+func TestMemoNeverConfusesParts(t *testing.T) {
+	var s Set
+	for i := range 3 * maxMemoSlots {
+		s.Append(&trace.Group{Raw: textField(nil, fmt.Sprint(i))})
+	}
+	r, memo, hits := rand.New(rand.NewPCG(1, 2)), NewMemo[uint32](new(s.List())), 0
+	for range 10 * maxMemoSlots {
+		part, want := r.Uint32N(3*maxMemoSlots), uint32(0)
+		value, known := memo.Of(part)
+		if known {
+			want, hits = part+1, hits+1
+		}
+		if *value != want {
+			t.Fatalf("part %d, known: %t: got %d, want %d", part, known, *value, want)
+		}
+		*value = part + 1
+	}
+	if hits < maxMemoSlots {
+		t.Errorf("got %d known parts, want at least %d", hits, maxMemoSlots)
 	}
 }
