@@ -23,6 +23,7 @@ type ServiceGraphs struct {
 	dropped    *registry.Group
 	metrics    struct{ total, failed, server, client, messaging, info int }
 	peers      attributes
+	peersDue   bool // peers lacks the values of the resource
 	dimensions attributes
 	values     [][]byte
 	slots      []int // the label of each value: of several with one name, the last one counts
@@ -142,7 +143,7 @@ func (p *ServiceGraphs) labels(r *registry.Registry) []string {
 func (p *ServiceGraphs) Resource(r *Resource) {
 	p.resource = r
 	p.dimensions.readResource(r)
-	p.peers.readResource(r)
+	p.peersDue = true
 	p.source = p.sources[string(r.Service)]
 	if p.source == nil {
 		p.source = &source{name: bytes.Clone(r.Service)}
@@ -220,6 +221,10 @@ func (p *ServiceGraphs) peerName() []byte {
 
 // peerAttribute returns an attribute that describes a database, of the resource or else of the span.
 func (p *ServiceGraphs) peerAttribute(key string) []byte {
+	if p.peersDue { // many resources have no client spans
+		p.peers.readResource(p.resource)
+		p.peersDue = false
+	}
 	i := slices.Index(p.peers.keys, key)
 	if v := text(&p.peers.resource[i]); len(v) > 0 {
 		return v
