@@ -205,8 +205,8 @@ func TestCompareReadsJoinedTracesInFewRoundTrips(t *testing.T) {
 		catalogtest.UploadOTLP(t, b, "t", time.Unix(0, querytest.Epoch), spans.Append(nil))
 	}
 	req := query.Request{Metrics: &metrics.Request{
-		Query: "{ } | compare({ status = error })", Start: querytest.Epoch, End: querytest.Epoch + 60e9, Instant: true,
-		Tally: true,
+		Query: "{ trace:duration >= 0 } | compare({ status = error })", Start: querytest.Epoch, End: querytest.Epoch + 60e9,
+		Instant: true, Tally: true,
 	}}
 	want, _ := firstRun(t, b, &req, nil)
 	got, roundTrips := firstRun(t, b, &req, &rangecache.Config{MemoryBytes: 768 << 10, AheadBytes: 1 << 20})

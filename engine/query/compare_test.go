@@ -105,7 +105,7 @@ func TestCompareTalliesChosenAttributesAgain(t *testing.T) {
 	}
 }
 
-// compare() of root spans joins the parts of a trace only if it must find the first of several roots.
+// compare() shows the first root of a trace without joining its parts.
 func TestCompareRootsOfSplitTraces(t *testing.T) {
 	const root, child, earlierRoot = "1 web GET 5ms+9ms\n", "orphan=1 2 db query 6ms+1ms\n", "3 cron job 1ms+1ms\n"
 	const roots = "{ nestedSetParent < 0 && true } | compare({ name = \"GET\" })"
@@ -116,10 +116,10 @@ func TestCompareRootsOfSplitTraces(t *testing.T) {
 	}{
 		{"a root and its child", roots, [2]string{root, child}, false},
 		{"copies of the root", roots, [2]string{root, root + child}, false},
-		{"the first root comes later", roots, [2]string{root, earlierRoot}, true},
-		{"a copy of the root beside the first", roots, [2]string{root, earlierRoot + root}, true},
-		{"children show their root", "{ } | compare({ name = \"GET\" })", [2]string{root, child}, true},
-		{"or is no restriction", "{ nestedSetParent < 0 || true } | compare({ })", [2]string{root, child}, true},
+		{"the first root comes later", roots, [2]string{root, earlierRoot}, false},
+		{"a copy of the root beside the first", roots, [2]string{root, earlierRoot + root}, false},
+		{"children show their root", "{ } | compare({ name = \"GET\" })", [2]string{root, child}, false},
+		{"or is no restriction", "{ nestedSetParent < 0 || true } | compare({ })", [2]string{root, child}, false},
 		{"selected by children", "{ nestedSetParent < 0 } | compare({ span:childCount > 0 })", [2]string{root, child}, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {

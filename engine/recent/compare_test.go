@@ -14,7 +14,6 @@ import (
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
 	"github.com/ringctl/ringctl/engine/query"
-	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/executor"
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
@@ -50,49 +49,6 @@ func TestCompareReusesBlocks(t *testing.T) {
 				t.Fatalf("seed %d, run %d: got %+v, %v, want reads only in the first run", seed, run, r.Stats, err)
 			}
 			reference.CheckCompare(t, sources, req, 10_000)
-		}
-	}
-}
-
-// compare() of root spans joins the parts of a trace only if its blocks have different roots.
-func TestCompareRootsInSeveralBlocks(t *testing.T) {
-	const root, orphan, earlierRoot = "1 web GET 5ms+9ms\n", "orphan=1 2 db query 6ms+1ms\n", "3 cron job 1ms+1ms\n"
-	req := metrics.Request{
-		Query: `{ nestedSetParent < 0 } | compare({ name = "GET" })`,
-		Start: querytest.Epoch, End: querytest.Epoch + 60e9, Step: 60e9,
-	}
-	plan, err := metrics.Prepare(req)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for second, wantJoined := range map[string]bool{
-		orphan: false, root + orphan: false, root + "  4 db query 7ms+1ms\n": false,
-		earlierRoot: true, earlierRoot + root: true,
-	} {
-		var all [][]byte
-		var sources []columnar.Source
-		for _, part := range []string{root, second} {
-			otlp, err := querytest.ParseSpans("trace 1\n" + part)
-			if err != nil {
-				t.Fatal(err)
-			}
-			cols, err := NewColumns(otlp[0])
-			if err != nil {
-				t.Fatal(err)
-			}
-			all, sources = append(all, otlp[0]), append(sources, sealed(t, t.TempDir(), cols, block.WriterOptions{}))
-		}
-		reference, err := querytest.NewReference(all)
-		if err != nil {
-			t.Fatal(err)
-		}
-		reference.CheckCompare(t, sources, req, 10_000)
-		units, err := plan.Units(t.Context(), sources, nil)
-		joined := slices.ContainsFunc(units, func(u *dedup.Unit) bool {
-			return u.Source != sources[0].Name() && u.Source != sources[1].Name()
-		})
-		if err != nil || joined != wantJoined {
-			t.Errorf("with %q in the second block: joined %v, %v; want %v", second, joined, err, wantJoined)
 		}
 	}
 }

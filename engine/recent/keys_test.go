@@ -171,6 +171,7 @@ func TestCompareManyKeys(t *testing.T) {
 					cut              bool
 				}{
 					{"{ } | compare({ status = error })", 600e9, 0, 10_000, false},
+					{"{ trace:duration != 1ns } | compare({ status = error })", 600e9, 0, 10_000, false}, // joins traces
 					{"{ nestedSetParent < 0 } | compare({ span.k3 != nil }, 2)", 600e9, 150, 150, true},
 					{"{ } | compare({ status = error }, 3)", 1e9, 0, metrics.MaxValues / 4 / 3601, true},
 				} {
@@ -417,7 +418,7 @@ func spansWithUnlistedKeys(spans int) []byte {
 
 // A key that a segment has no room to list is still found, or the result says that keys are missing.
 func TestUnlistedKeysOfAllScopes(t *testing.T) {
-	for _, spans := range []int{300, 4200} { // a table keeps up to 4,096 resources decoded
+	for _, spans := range []int{300, 4200} { // a memo of parts has 4,096 places
 		otlp := [][]byte{spansWithUnlistedKeys(spans)}
 		reference, err := querytest.NewReference(otlp)
 		if err != nil {

@@ -297,7 +297,7 @@ func TestCompareLongValuesWithoutAColumn(t *testing.T) {
 	req := metrics.Request{Start: querytest.Epoch, End: querytest.Epoch + 60e9, Instant: true}
 	for place, sources := range places {
 		t.Run(place, func(t *testing.T) {
-			for _, spans := range []string{"{ }", "{ nestedSetParent < 0 }", "{ status = error }"} {
+			for _, spans := range []string{"{ }", "{ nestedSetParent < 0 }", "{ status = error }", "{ trace:duration >= 0 }"} {
 				req.Query = spans + " | compare({ status = error }, 2)"
 				reference.CheckCompare(t, sources, req, 10_000)
 			}

@@ -7,7 +7,6 @@ import (
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
-	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/query/internal/planner"
 )
 
@@ -57,9 +56,9 @@ func (p *segment) dropRepeated(ctx context.Context, only planner.IDs) error {
 // overlap records the spans that the parts of shared traces have in common. It is immutable.
 type overlap struct {
 	parts []partOverlap
-	// pairs says that a client and a server span of a split trace have the same id. Only then can a span be a root in
-	// its part of a trace, and not in the whole.
-	pairs bool
+	// paired lists the split traces in which a client and a server span have the same id, by ascending index. Only then
+	// can a span be a root in its part of a trace, and not in the whole.
+	paired []int
 }
 
 // partOverlap is the share of one segment in an overlap. A bitmap is nil if it has no rows.
@@ -88,7 +87,9 @@ func findOverlap(ctx context.Context, parts []segmentTraces, needs readplan.Need
 		if len(needed) < 2 {
 			return
 		}
-		o.pairs = o.pairs || t.hasPair()
+		if t.hasPair() {
+			o.paired = append(o.paired, t.index)
+		}
 		for _, part := range needed {
 			x := &left[part]
 			for x.traces[0].Index != t.index {
@@ -116,57 +117,4 @@ func (o *partOverlap) add(spans []placedSpan, isCopy []bool, rows int) (needed b
 		set.Set(spans[i].row)
 	}
 	return needed
-}
-
-// rootsApart reports whether a trace has different root spans in several segments. Only then can a root span be the
-// first in its part of a trace, and not in the whole. The segments list the split traces as shared.
-func (o *overlap) rootsApart(ctx context.Context, segments []*segment, sharedTraces int) (bool, error) {
-	parts, rooted := sharedParts(segments), columnar.NewBitmap(sharedTraces)
-	var needs readplan.Needs
-	needs.Add(columnar.ScopeIntrinsic, columnar.KeyNestedParent)
-	ctx, end := planParts(ctx, readplan.All, needs, parts)
-	defer end()
-	var (
-		scan eval.Scan
-		rows []uint32
-	)
-	defer scan.End()
-	for i, part := range parts {
-		if len(part.traces) == 0 {
-			continue
-		}
-		isRoot, err := part.seg.rootTest(&scan, part.begin(ctx, &scan))
-		if err != nil {
-			return false, err
-		}
-		copies := o.parts[i].copies
-		isOwnRoot := func(row uint32) bool { return isRoot(row) && (copies == nil || !copies.Has(row)) }
-		for _, t := range part.traces {
-			if rows = part.seg.appendRows(t.Number, rows[:0]); !slices.ContainsFunc(rows, isOwnRoot) {
-				continue
-			}
-			if rooted.Has(uint32(t.Index)) {
-				return true, nil
-			}
-			rooted.Set(uint32(t.Index))
-		}
-	}
-	return false, nil
-}
-
-// rootTest returns a function that reports whether a row has no parent id. It applies to the given rows, which are
-// whole traces in which no client and server share an id.
-//
-// A block computes parent ids from three columns, including the large one of span ids, so its nested parents are
-// cheaper. They are not used if rows are damaged or hidden: such a row may be a client that shares its id with a
-// server, which then has a nested parent even without a parent id.
-func (p *segment) rootTest(scan *eval.Scan, rows columnar.Bitmap) (func(row uint32) bool, error) {
-	if p.lost == nil {
-		nested, err := scan.Optional(columnar.KeyNestedParent, rows)
-		if nested != nil || err != nil {
-			return func(row uint32) bool { return int32(nested.Codes[row]) < 0 }, err
-		}
-	}
-	parent, err := scan.Intrinsic(columnar.KeyParentID, rows)
-	return func(row uint32) bool { return parent.Int(row) == 0 }, err
 }

@@ -38,6 +38,7 @@ func newDivider(o Options) *divider {
 //  3. A span of a wanted trace is masked only if a copy stays live or goes into a joined unit, or if [Use] assigns it
 //     to another place. So no span is lost.
 //  4. At the end, no span of a wanted trace is in the units twice, and with JoinTraces each such trace is in one unit.
+//     With OnlyRoots, its parts may stay apart if each shows the roots as the whole does.
 //
 // Other traces may keep their copies, because they cannot be in the result.
 type division struct {
@@ -128,8 +129,8 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 		return nil
 	}
 	needs := identities()
-	if c.OnlyRoots && c.RootNames { // spares rootsApart a round trip
-		needs.Add(columnar.ScopeIntrinsic, columnar.KeyNestedParent)
+	if c.OnlyRoots && c.RootNames { // spares shareRoots a round trip
+		needs.AddSummaries()
 	}
 	o, err := recallOverlap(ctx, segments, needs, c.Run)
 	if err != nil {
@@ -140,18 +141,20 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 		p.drop(o.parts[i].redundant)
 		p.shared = slices.Clone(o.parts[i].split)
 	}
-	join := c.JoinTraces && (!c.OnlyRoots || o.pairs)
-	if c.JoinTraces && c.RootNames && !join {
-		if join, err = o.rootsApart(ctx, segments, d.shared); err != nil {
-			return err
-		}
-	}
-	if join {
+	if c.JoinTraces && !c.OnlyRoots {
 		d.joined, err = c.joinShared(ctx, segments, d.shared)
 		return err
 	}
 	for i, p := range segments {
 		p.drop(o.parts[i].copies)
+	}
+	if c.JoinTraces && !c.NoRootTest && len(o.paired) > 0 {
+		if d.joined, err = c.joinSome(ctx, segments, d.shared, o.paired); err != nil {
+			return err
+		}
+	}
+	if c.JoinTraces && c.RootNames {
+		return c.shareRoots(ctx, segments, d.shared)
 	}
 	return nil
 }
@@ -163,6 +166,7 @@ func (c *divider) units(d *division) []*Unit {
 		if !p.isEmpty() {
 			units = append(units, &Unit{
 				Source: p.source, info: *p.info, seg: p.seg, live: p.live, noMatch: p.noMatch, nearHidden: p.nearHidden,
+				roots: p.roots,
 			})
 		}
 	}

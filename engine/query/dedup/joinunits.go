@@ -117,6 +117,27 @@ func (c *divider) joinShared(ctx context.Context, segments []*segment, sharedTra
 	return joinedUnits(ctx, whole, wanted, sharedTraces)
 }
 
+// joinSome is joinShared for the traces with some ascending indexes. The segments keep the others as shared.
+func (c *divider) joinSome(ctx context.Context, segments []*segment, sharedTraces int, indexes []int) ([]*Unit, error) {
+	others := make([][]sharedTrace, len(segments))
+	for i, p := range segments {
+		var some []sharedTrace
+		for _, t := range p.shared {
+			if _, found := slices.BinarySearch(indexes, t.Index); found {
+				some = append(some, t)
+			} else {
+				others[i] = append(others[i], t)
+			}
+		}
+		p.shared = some
+	}
+	units, err := c.joinShared(ctx, segments, sharedTraces)
+	for i, p := range segments {
+		p.shared = others[i]
+	}
+	return units, err
+}
+
 // withShared copies the segments that have shared traces.
 func withShared(segments []*segment) []*segment {
 	var out []*segment

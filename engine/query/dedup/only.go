@@ -20,7 +20,9 @@ func (u *Unit) Only(ctx context.Context, ids []trace.ID) (*Unit, error) {
 	}
 	p := segment{info: &u.info, traces: traces, live: u.live}
 	p.keep(numbersOf(traces, ids))
-	return &Unit{Source: u.Source, info: u.info, seg: u.seg, live: p.live, chosen: true, nearHidden: u.nearHidden}, nil
+	only := *u
+	only.live, only.chosen, only.noMatch = p.live, true, false
+	return &only, nil
 }
 
 func (u *Unit) onlyJoined(sorted []trace.ID) *Unit {

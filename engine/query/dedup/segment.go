@@ -22,7 +22,9 @@ type segment struct {
 	lost   columnar.Bitmap  // damaged and hidden rows; nil: none
 	shared []sharedTrace    // traces that other segments have parts of, by trace number
 
-	noMatch, nearHidden bool // for its unit
+	// For its unit.
+	noMatch, nearHidden bool
+	roots               *sharedRoots
 }
 
 type sharedTrace = planner.Shared

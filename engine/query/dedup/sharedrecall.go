@@ -99,7 +99,7 @@ func recallOverlap(ctx context.Context, group []*segment, needs readplan.Needs, 
 	if err != nil {
 		return nil, err
 	}
-	size := 0
+	size := 8 * cap(o.paired)
 	for _, p := range o.parts {
 		size += 3*sizeList + 8*(len(p.redundant)+len(p.copies)) + sizeListed*cap(p.split)
 	}

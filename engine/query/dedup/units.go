@@ -33,6 +33,7 @@ type Unit struct {
 	chosen   bool // see Chosen
 	// nearHidden says that the dictionaries of the segment may have values of hidden rows.
 	nearHidden bool
+	roots      *sharedRoots // of its traces, in other segments; may be nil
 }
 
 // deferredJoin finds the parts of a joined unit when it is evaluated.
@@ -48,9 +49,9 @@ func (u *Unit) Info() *columnar.Info { return &u.info }
 // Gap returns the gap that the unit leaves if its evaluation fails.
 func (u *Unit) Gap(err error) gap.Gap { return gap.FromError(gap.Unreadable, u.Source, err) }
 
-// Whole returns the segment of the unit if all of its rows count, else nil.
+// Whole returns the segment of the unit if all of its rows count and no other segment adds to them, else nil.
 func (u *Unit) Whole() columnar.Segment {
-	if u.live != nil && u.live.Count() < u.info.Rows {
+	if u.roots != nil || u.live != nil && u.live.Count() < u.info.Rows {
 		return nil
 	}
 	if c, ok := u.seg.(eval.CachedSegment); ok {
@@ -59,7 +60,8 @@ func (u *Unit) Whole() columnar.Segment {
 	return u.seg
 }
 
-// Recaller returns the segment of the unit if it can keep results, and a text that identifies the rows that count.
+// Recaller returns the segment of the unit if it can keep results, and a text that identifies the rows that count and
+// their roots.
 func (u *Unit) Recaller() (_ columnar.Recaller, rows string) {
 	seg := u.seg
 	if c, ok := seg.(eval.CachedSegment); ok {
@@ -69,7 +71,11 @@ func (u *Unit) Recaller() (_ columnar.Recaller, rows string) {
 	if r == nil || u.Whole() != nil {
 		return r, ""
 	}
-	return r, strconv.FormatUint(xxhash.Sum64(appendWords(nil, u.live)), 16)
+	key := appendWords(nil, u.live)
+	if u.roots != nil {
+		key = appendWords(key, []uint64{u.roots.hash})
+	}
+	return r, strconv.FormatUint(xxhash.Sum64(key), 16)
 }
 
 // Begin starts a scan of the unit. The caller ends the scan.
@@ -81,6 +87,9 @@ func (u *Unit) Begin(ctx context.Context, s *eval.Scan) error {
 	s.Begin(ctx, seg, u.live)
 	if u.nearHidden {
 		s.SetNearHidden()
+	}
+	if u.roots != nil {
+		s.SetRoots(&u.roots.Roots)
 	}
 	return s.Take(sizeRow * int64(s.Len))
 }
@@ -120,13 +129,17 @@ type Options struct {
 	RecentBlockTokens []TokenRange
 
 	JoinTraces  bool        // evaluate the parts of a trace together; otherwise only count each span once
-	OnlyRoots   bool        // JoinTraces serves only to tell root spans from others
-	RootNames   bool        // with OnlyRoots: only root spans count, and they need the first root of their trace
+	OnlyRoots   bool        // JoinTraces serves only to tell root spans from others, and for RootNames
 	Candidates  *Candidates // which traces can be in the result; nil: unknown
 	NewestFirst bool        // the result needs the newest traces
 	RareShare   float64     // find the candidates first if their estimated share of the spans is lower
 	Ranker      Ranker      // the result needs only the traces that it selects; nil: all
 	Run         Runner
+
+	// These apply with OnlyRoots.
+	RootNames     bool // the result shows the name or the service of each trace's first root, but no condition tests them
+	SkipsChildren bool // only root spans count
+	NoRootTest    bool // the request does not tell root spans from others
 }
 
 // SegmentUnits returns one unit per segment with a span in [start, end], newest first. Spans that several segments have

@@ -177,6 +177,13 @@ func (s *Scan) rootColumn(i traceql.Intrinsic) (soleColumn, error) {
 	if err != nil || (i != traceql.TraceRootName && i != traceql.TraceRootService) || traces.Perm != nil {
 		return none, err
 	}
+	if s.roots != nil { // the stored codes miss these, so each trace gets its own
+		v := &columnar.Vector{Codes: make([]uint32, len(traces.IDs))}
+		for t := range v.Codes {
+			v.Codes[t] = uint32(t + 1)
+		}
+		return soleColumn{Vector: v, codes: len(v.Codes) + 1, traces: traces}, nil
+	}
 	sum, err := s.TraceSummaries(nil)
 	if err != nil {
 		return none, err

@@ -36,6 +36,7 @@ type Scan struct {
 	comparisons map[*comparison]*comparisonState
 	nested      *nestedSet
 	sum         *TraceSummaries
+	roots       *Roots
 	numbers     []uint32 // memory of NumberValues
 	// tableSets is kept between segments, because the segments of a block share their tables.
 	tableSets map[tableKey]*codeSet
@@ -134,7 +135,7 @@ func (s *Scan) Begin(ctx context.Context, seg columnar.Segment, live columnar.Bi
 		seg, s.cache = r.Segment, r.cache
 	}
 	s.Context, s.seg, s.Info, s.Len = ctx, seg, seg.Info(), seg.Info().Rows
-	s.traces, s.nested, s.sum, s.bitmapsUsed = nil, nil, nil, 0
+	s.traces, s.nested, s.sum, s.roots, s.bitmapsUsed = nil, nil, nil, nil, 0
 	s.traceOfRow = s.traceOfRow[:0]
 	s.tables, s.lastTables = [3]*columnar.Table{}, s.tables
 	s.selected, s.live, s.nearHidden = live, nil, false

@@ -11,6 +11,7 @@ type TraceSummaries struct {
 	spanNames                         *columnar.Vector
 	resources                         *columnar.Table
 	resource                          *columnar.Vector
+	elsewhere                         *Roots // these come first
 }
 
 // TraceTimes is TraceSummaries without the roots, if these are stored.
@@ -32,14 +33,14 @@ func (s *Scan) TraceSummaries(traces columnar.Bitmap) (*TraceSummaries, error) {
 	if s.sum != nil {
 		return s.sum, nil
 	}
-	sum := &TraceSummaries{}
+	sum := &TraceSummaries{elsewhere: s.roots}
 	for _, part := range [...]struct {
 		key string
 		dst **columnar.Vector
 	}{{columnar.KeyTraceStart, &sum.startCol}, {columnar.KeyTraceEnd, &sum.endCol}, {columnar.KeyTraceRootName, &sum.Names}, {columnar.KeyTraceRootService, &sum.Services}} {
 		c := s.Columns(columnar.ScopeTrace, part.key)
 		if len(c.Columns) == 0 || s.lacksStarts() {
-			sum = &TraceSummaries{}
+			sum = &TraceSummaries{elsewhere: s.roots}
 			break
 		}
 		v, err := s.read(c, 0, traces)
@@ -145,6 +146,9 @@ func (m *TraceSummaries) End(t uint32) int64 {
 
 // RootName returns nil if the trace has no root here.
 func (m *TraceSummaries) RootName(t uint32) []byte {
+	if name, _, ok := m.elsewhere.find(t); ok {
+		return name
+	}
 	if m.Names != nil {
 		return m.Names.Text(t)
 	}
@@ -156,6 +160,9 @@ func (m *TraceSummaries) RootName(t uint32) []byte {
 
 // RootService returns nil if the trace has no root here, and the empty name for a root without one.
 func (m *TraceSummaries) RootService(t uint32) []byte {
+	if _, service, ok := m.elsewhere.find(t); ok {
+		return service
+	}
 	if m.Services != nil {
 		if name := m.Services.Text(t); name != nil || m.RootName(t) == nil {
 			return name

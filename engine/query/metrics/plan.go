@@ -190,12 +190,11 @@ func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.R
 		Start: p.v.start, End: p.v.stamp(p.v.n - 1), RareShare: dedup.RareShare, Run: run,
 		NewestFirst: true, // joined traces are read together with the rest of their blocks
 	}
-	o.OnlyRoots = true
+	o.OnlyRoots, o.SkipsChildren, o.NoRootTest = true, true, true
 	for _, l := range p.functions {
-		o.JoinTraces, o.OnlyRoots = o.JoinTraces || l.whole, o.OnlyRoots && needsOnlyRoots(l.expr)
-	}
-	if p.comparison() != nil && comparesRoots(p.functions[0].expr) {
-		o.OnlyRoots, o.RootNames = true, true
+		use := rootUseOf(l.expr)
+		o.JoinTraces, o.OnlyRoots, o.RootNames = o.JoinTraces || l.whole, o.OnlyRoots && use.only, o.RootNames || use.names
+		o.SkipsChildren, o.NoRootTest = o.SkipsChildren && use.required, o.NoRootTest && !use.tested
 	}
 	if len(p.functions) == 1 {
 		cand, err := dedup.NewCandidates(p.functions[0].expr.Pipeline)

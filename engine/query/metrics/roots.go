@@ -1,32 +1,42 @@
 package metrics
 
-import "github.com/ringctl/ringctl/engine/traceql"
+import (
+	"slices"
 
-// needsOnlyRoots reports whether a function depends on other spans of a trace at most through
-// nestedSetParent < 0, with which Traces Drilldown selects root spans.
-func needsOnlyRoots(m *traceql.MetricPipe) bool {
-	rest := *m
-	rest.Pipeline = new(traceql.Pipeline)
-	for _, stage := range m.Pipeline.Stages {
-		if f, ok := stage.(*traceql.Filter); !ok || !testsOnlyRoots(f.Expr) {
+	"github.com/ringctl/ringctl/engine/traceql"
+)
+
+// rootUse describes how a function depends on the root spans of traces.
+type rootUse struct {
+	only     bool // it depends on other spans of a trace in no other way than these:
+	tested   bool // through nestedSetParent < 0, with which Traces Drilldown selects root spans
+	names    bool // it shows the name or the service of the first root, as compare() always does
+	required bool // no other spans count
+}
+
+func rootUseOf(m *traceql.MetricPipe) (use rootUse) {
+	rest := traceql.MetricPipe{Func: traceql.Rate, Attr: m.Attr, Pipeline: new(traceql.Pipeline)}
+	rest.By = slices.DeleteFunc(slices.Clone(m.By), func(a *traceql.Attr) bool {
+		return !a.Parent && (a.Intrinsic == traceql.TraceRootName || a.Intrinsic == traceql.TraceRootService)
+	})
+	use.names = m.Func == traceql.Compare || len(rest.By) < len(m.By)
+	add := func(stage traceql.Stage) {
+		if f, ok := stage.(*traceql.Filter); ok && testsOnlyRoots(f.Expr) {
+			use.tested = use.tested || traceql.DependsOnOtherSpans(f.Expr)
+		} else {
 			rest.Pipeline.Stages = append(rest.Pipeline.Stages, stage)
 		}
 	}
-	return !rest.NeedsWholeTraces()
-}
-
-// comparesRoots reports whether compare() counts only root spans, and depends on other spans only through the name
-// and the service of the first root, which it always shows.
-func comparesRoots(m *traceql.MetricPipe) bool {
-	roots := false
 	for _, stage := range m.Pipeline.Stages {
+		add(stage)
 		f, ok := stage.(*traceql.Filter)
-		if !ok || !testsOnlyRoots(f.Expr) {
-			return false
-		}
-		roots = roots || requiresRoot(f.Expr)
+		use.required = use.required || ok && requiresRoot(f.Expr)
 	}
-	return roots && testsOnlyRoots(m.Selection.Expr)
+	if m.Func == traceql.Compare {
+		add(m.Selection)
+	}
+	use.only = !rest.NeedsWholeTraces()
+	return use
 }
 
 func requiresRoot(f traceql.Field) bool {
