@@ -32,7 +32,7 @@ var layers = map[string]string{
 	"engine/ring":                   "internal/humanize engine/naming",
 	"engine/partition":              "engine/ring engine/naming",
 	"engine/traceql":                "internal/humanize engine/trace",
-	"engine/columnar":               "engine/trace" + parts,
+	"engine/columnar":               "engine/trace" + groupParts,
 	"engine/gap":                    "", // what a result lacks
 	"engine/query/internal/planner": evaluation,
 	"engine/internal/reads/lru":     "",
@@ -40,9 +40,9 @@ var layers = map[string]string{
 	"engine/internal/pause":         "internal/clock",
 	"engine/query/budget":           "", // memory of queries
 	"engine/query/eval":             "engine/trace engine/traceql engine/columnar engine/query/budget",
-	"engine/query/dedup":            evaluation + " engine/query/internal/planner engine/internal/traces/namesakes" + parts,
+	"engine/query/dedup":            evaluation + " engine/query/internal/planner engine/internal/traces/namesakes" + groupParts,
 	"engine/query/search":           "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
-	"engine/query/metrics":          evaluation + " engine/query/dedup" + parts,
+	"engine/query/metrics":          evaluation + " engine/query/dedup" + groupParts,
 	"engine/query/tags":             "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
 	"engine/query":                  "engine/trace engine/traceql engine/query/dedup engine/query/search engine/query/metrics engine/query/tags",
 	"engine/query/executor":         "engine/trace engine/panics engine/columnar engine/internal/reads/readplan" + queries, // runs a request on several goroutines
@@ -227,11 +227,11 @@ const (
 	evaluation = "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval" +
 		" engine/internal/reads/readplan"
 
-	parts     = " engine/internal/traces/groupset"
-	queries   = " engine/query engine/query/budget engine/query/dedup engine/query/eval engine/query/executor engine/query/metrics engine/query/search engine/query/tags"
-	domain    = " engine/trace engine/tenant engine/ring engine/partition engine/traceql engine/columnar" + queries + " engine/ringapi"
-	transport = " engine/metric engine/kv engine/gossip engine/membership engine/peer engine/peer/peerpb engine/spanlog"
-	storage   = " engine/wal engine/bucket engine/block engine/recent engine/catalog engine/compactor engine/traceindex"
+	groupParts = " engine/internal/traces/groupset"
+	queries    = " engine/query engine/query/budget engine/query/dedup engine/query/eval engine/query/executor engine/query/metrics engine/query/search engine/query/tags"
+	domain     = " engine/trace engine/tenant engine/ring engine/partition engine/traceql engine/columnar" + queries + " engine/ringapi"
+	transport  = " engine/metric engine/kv engine/gossip engine/membership engine/peer engine/peer/peerpb engine/spanlog"
+	storage    = " engine/wal engine/bucket engine/block engine/recent engine/catalog engine/compactor engine/traceindex"
 )
 
 const (
