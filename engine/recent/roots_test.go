@@ -110,8 +110,10 @@ func TestRootsOfScatteredTraces(t *testing.T) {
 	}
 }
 
-// Only a test for roots joins traces, and only those in which a client and a server share an ID.
+// Only a test for roots joins traces, and only those in which a client and a server share an ID. A trace with too
+// many spans of one ID counts as such.
 func TestRootsJoinFewTraces(t *testing.T) {
+	const crowd, first, all = 100, 2 + 2*100, 20 + 2*100
 	var sources []columnar.Source
 	for part, kind := range []trace.SpanKind{trace.SpanKindClient, trace.SpanKindServer} {
 		var b trace.Builder
@@ -122,16 +124,20 @@ func TestRootsJoinFewTraces(t *testing.T) {
 			s.Name, s.Start, s.End = fmt.Append(nil, part), uint64(querytest.Epoch+1), uint64(querytest.Epoch+1)
 			b.AddSpan(&s)
 		}
+		for i := range uint64(crowd) {
+			start := uint64(querytest.Epoch) + 1 + 2*i + uint64(part)
+			b.AddSpan(&trace.Span{TraceID: trace.ID{1, 0}, SpanID: trace.SpanID{2}, Start: start, End: start})
+		}
 		sources = append(sources, blockOf(t, b.Append(nil)))
 	}
 	for query, want := range map[string]int{
 		"{ } | compare({ status = error })":                     0,
 		"{ } | rate() by (trace:rootService)":                   0,
-		"{ nestedSetParent < 0 } | rate()":                      2,
-		"{ nestedSetParent < 0 } | compare({ status = error })": 2,
-		"{ } | compare({ nestedSetParent < 0 })":                2,
-		`{ } | compare({ trace:rootName = "0" })`:               20,
-		`{ trace:rootService = "web" } | rate()`:                20,
+		"{ nestedSetParent < 0 } | rate()":                      first,
+		"{ nestedSetParent < 0 } | compare({ status = error })": first,
+		"{ } | compare({ nestedSetParent < 0 })":                first,
+		`{ } | compare({ trace:rootName = "0" })`:               all,
+		`{ trace:rootService = "web" } | rate()`:                all,
 	} {
 		plan, err := metrics.Prepare(metrics.Request{Query: query, Start: querytest.Epoch, End: querytest.Epoch + 60e9})
 		if err != nil {

@@ -20,30 +20,32 @@ func (s spansByPart) isEmpty() bool {
 // separateCrowded handles the traces with too many spans of one id for their stored hashes. It first adds the starts
 // to their ids, which reads one more column, and reads whole spans only where that is not enough.
 func (b *spanBatch) separateCrowded(ctx context.Context, run Runner) error {
-	crowded := b.crowdedSpans()
+	crowded, indexes := b.crowdedSpans()
 	if crowded.isEmpty() {
 		return nil
 	}
-	b.changedIDs = true
+	b.changedIDs = indexes
 	if err := run(len(b.parts), func(i int) error { return b.parts[i].addStarts(ctx, crowded[i]) }); err != nil {
 		return err
 	}
-	return b.setContents(ctx, run, b.crowdedSpans(), new(namesakes.Numbers).Contents)
+	crowded, _ = b.crowdedSpans()
+	return b.setContents(ctx, run, crowded, new(namesakes.Numbers).Contents)
 }
 
-// crowdedSpans returns all spans of the crowded traces.
-func (b *spanBatch) crowdedSpans() spansByPart {
-	out := make(spansByPart, len(b.parts))
-	for i := range b.indexes {
+// crowdedSpans returns all spans of the crowded traces, and the ascending indexes of these.
+func (b *spanBatch) crowdedSpans() (out spansByPart, indexes []int) {
+	out = make(spansByPart, len(b.parts))
+	for i, index := range b.indexes {
 		spans := b.trace(i)
 		if !namesakes.Crowded(len(spans), func(k int) uint64 { return spans[k].id }) {
 			continue
 		}
+		indexes = append(indexes, index)
 		for k, x := range spans {
 			out[x.part] = append(out[x.part], &spans[k])
 		}
 	}
-	return out
+	return out, indexes
 }
 
 // addStarts replaces the ids of spans by their [namesakes.Key].

@@ -42,7 +42,7 @@ type spanBatch struct {
 	bounds  []int   // the spans of trace i are bounds[i] to bounds[i+1]-1
 	spans   []placedSpan
 
-	changedIDs bool // some spans have a [namesakes.Key] instead of their id
+	changedIDs []int // ascending indexes of the traces whose spans have a [namesakes.Key] instead of their id
 }
 
 func (b *spanBatch) trace(i int) []placedSpan { return b.spans[b.bounds[i]:b.bounds[i+1]] }
@@ -78,11 +78,11 @@ func (c comparer) each(ctx context.Context, parts []segmentTraces, visit func(*c
 		if err := c.read(ctx, b); err != nil {
 			return err
 		}
-		t.changedIDs = b.changedIDs
 		for i, index := range b.indexes {
 			if i&255 == 0 && ctx.Err() != nil {
 				return ctx.Err()
 			}
+			_, t.changedIDs = slices.BinarySearch(b.changedIDs, index)
 			t.compare(index, b.trace(i))
 			visit(&t)
 		}

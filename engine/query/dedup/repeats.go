@@ -16,7 +16,7 @@ type comparedTrace struct {
 	repeatsID bool         // false: no span is a copy
 	table     spanTable
 
-	changedIDs bool // as in [spanBatch]
+	changedIDs bool // see [spanBatch]
 }
 
 func (t *comparedTrace) compare(index int, spans []placedSpan) {
