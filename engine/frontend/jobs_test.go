@@ -405,6 +405,32 @@ func TestSpansCountOnce(t *testing.T) {
 	}
 }
 
+// Jobs that leave the parts of a trace apart show the same roots as one evaluation that joins them.
+func TestRootsAcrossJobs(t *testing.T) {
+	for seed := range testsize.Of(int64(10)) {
+		r := rand.New(rand.NewSource(seed))
+		s := scatter(t, r, querytest.Random(seed, 40))
+		s.local, s.cached = seed%5 == 4, seed%3 == 1
+		for _, spans := range []string{"{ }", "{ status = error }", "{ nestedSetParent >= 0 }"} {
+			const function = " | count_over_time() by (trace:rootName, trace:rootService)"
+			req := metrics.Request{Query: spans + function, Start: querytest.Epoch, End: querytest.Epoch + 3600e9, Step: 600e9}
+			joined := req
+			joined.Query = spans + " | { span:childCount >= 0 }" + function
+			want, err := executor.Run(t.Context(), &query.Request{Metrics: &joined}, s.sources(), 1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			got, err := s.run(t, query.Request{Metrics: &req}, r.Intn(2) == 0)
+			if err != nil || len(got.Missing) > 0 {
+				t.Fatalf("seed %d: %s: got %v, %v; want a complete result", seed, spans, got, err)
+			}
+			if g, w := seriesOf(t, req, got.Metrics), seriesOf(t, joined, want.Metrics); g != w || w == "" {
+				t.Fatalf("seed %d: %s\ngot\n%s\nwant\n%s", seed, spans, g, w)
+			}
+		}
+	}
+}
+
 // A job compares its blocks only with those of earlier jobs that overlap them in time.
 func TestJobsNameOverlappingBlocks(t *testing.T) {
 	var blocks []Block

@@ -65,12 +65,12 @@ func (s *segment) table(ctx context.Context, kind *tableKind) (*table, error) {
 		if err != nil {
 			return nil, 0, err
 		}
-		size := 4 * len(hashes)
-		for _, g := range groups {
-			size += 4*len(g.Raw) + 128
-		}
 		t.Table, err = columnar.NewTable(kind.scope, groups)
-		return t, size, err
+		if err != nil {
+			return nil, 0, err
+		}
+		// Lists grow by doubling, and [columnar.Table.Services] numbers each entry.
+		return t, 4*len(hashes) + 2*t.List().Memory() + 4*t.Len(), nil
 	})
 }
 
