@@ -24,8 +24,9 @@ type localBlock struct {
 	used time.Time
 }
 
-// openFor is the time after its last use for which a small block stays open. That takes about 20 kB however few spans
-// it has, and a store with many tenants has tens of thousands. Large blocks are few, and take long to open again.
+// openFor is the time after its last use for which a block stays open. Queries read a listed block from the bucket, so
+// most are never used again. An open one takes about 20 kB however few spans it has, and a megabyte with thousands of
+// keys, and no limit counts that.
 const openFor = time.Minute
 
 // newLocalBlock takes over a block that nothing else uses yet.
@@ -74,7 +75,7 @@ func (t *tenantState) closeUnusedBlocks(now time.Time) {
 }
 
 func (b *localBlock) closeIfUnused(now time.Time) {
-	if b.meta.Bytes() > smallBlock || !b.mu.TryLock() { // the lock is held while it is opened
+	if !b.mu.TryLock() { // the lock is held while it is opened
 		return
 	}
 	defer b.mu.Unlock()

@@ -2,6 +2,7 @@ package recent
 
 import (
 	"errors"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,12 +15,12 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// closedBlock returns a store whose only block, with three spans of tenant a, was closed for lack of use.
-func closedBlock(t *testing.T) (s *Store, dir string) {
+// closedBlock returns a store whose only block, with some spans of tenant a, was closed for lack of use.
+func closedBlock(t *testing.T, otlp []byte) (s *Store, dir string) {
 	t.Helper()
 	now := time.Unix(1_700_000_000, 0)
 	s = small(t, Config{Now: func() time.Time { return now }})
-	if err := errors.Join(s.Push(t.Context(), "a", spansWithKeys(0, 3, 1)), s.Flush(t.Context())); err != nil {
+	if err := errors.Join(s.Push(t.Context(), "a", otlp), s.Flush(t.Context())); err != nil {
 		t.Fatal(err)
 	}
 	b := s.tenants["a"].blocks[0]
@@ -32,8 +33,22 @@ func closedBlock(t *testing.T) (s *Store, dir string) {
 	return s, filepath.Join(s.blocksDir(), "a", b.meta.ID)
 }
 
+func TestALargeBlockIsClosedToo(t *testing.T) {
+	noise := make([]byte, 2*smallBlock)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(noise) // cannot fail
+	var b trace.Builder
+	b.SetResource(&trace.Group{})
+	b.SetScope(&trace.Group{})
+	attrs := []trace.Attr{{Key: []byte("noise"), Value: trace.BytesValue(noise)}}
+	b.AddSpan(&trace.Span{TraceID: trace.ID{1}, SpanID: trace.SpanID{1}, Start: 1e18, End: 1e18, Attrs: attrs})
+	s, _ := closedBlock(t, b.Append(nil))
+	if got := s.tenants["a"].blocks[0].meta.Bytes(); got <= smallBlock {
+		t.Errorf("got a block of %d bytes, want more than %d", got, smallBlock)
+	}
+}
+
 func TestAClosedBlockIsOpenedAgain(t *testing.T) {
-	s, _ := closedBlock(t)
+	s, _ := closedBlock(t, spansWithKeys(0, 3, 1))
 	keys, err := s.Keys(true).SpanKeys(t.Context(), "a", time.Unix(0, 0), nil, 0, 1)
 	if err != nil || len(keys) != 3 {
 		t.Errorf("got %d keys and the error %v, want 3", len(keys), err)
@@ -45,7 +60,7 @@ func TestAClosedBlockIsOpenedAgain(t *testing.T) {
 }
 
 func TestAClosedBlockThatCannotBeOpenedIsAGap(t *testing.T) {
-	s, dir := closedBlock(t)
+	s, dir := closedBlock(t, spansWithKeys(0, 3, 1))
 	if err := os.Truncate(filepath.Join(dir, block.DataName), 10); err != nil {
 		t.Fatal(err)
 	}
