@@ -162,7 +162,7 @@ func hasKey(attrs []trace.Attr, key []byte) bool {
 	return false
 }
 
-// addTable adds the attributes of resources or scopes, from one entry on. Of several with one key only the first counts.
+// addTable adds the attributes of resources or scopes, from one entry on. Of several with one key, the first counts.
 func (s *FieldSet) addTable(scope columnar.Scope, t *columnar.Table, from int) {
 	if from == t.Len() {
 		return

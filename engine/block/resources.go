@@ -50,8 +50,8 @@ func tablesOf(lists [2]groupset.List) tables {
 	}
 }
 
-// writeTables writes resources.parquet, and sets its sizes and checksum in the meta. It returns the service.name of each
-// resource as a code of the returned dictionary, 0 if it is missing or not a string.
+// writeTables writes resources.parquet, and sets its sizes and checksum in the meta. It returns the service.name of
+// each resource as a code of the returned dictionary, 0 if it is missing or not a string.
 func (o *output) writeTables(w *Writer, t tables) ([]uint32, *parquet.Dict, error) {
 	var b bytes.Buffer
 	x := tableEncoder{t: t, w: parquet.NewWriter(&b, w.enc), enc: w.enc, texts: &w.strings}

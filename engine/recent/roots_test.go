@@ -15,8 +15,8 @@ import (
 	"github.com/ringctl/ringctl/internal/testsize"
 )
 
-// scatteredTraces gives the spans of some traces to parts, a third of them twice. A trace has any number of roots, which
-// may lack a name or a service. In one of five, clients and servers share IDs.
+// scatteredTraces gives the spans of some traces to parts, a third of them twice. A trace has any number of roots,
+// which may lack a name or a service. In one of five, clients and servers share IDs.
 func scatteredTraces(r *rand.Rand, parts int) (otlp [][]byte) {
 	builders := make([]trace.Builder, parts)
 	for id := range byte(60) {

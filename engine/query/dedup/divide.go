@@ -149,7 +149,8 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 		p.drop(o.parts[i].copies)
 	}
 	if c.JoinTraces && !c.NoRootTest && len(o.paired) > 0 {
-		if d.joined, err = c.joinSome(ctx, segments, d.shared, o.paired); err != nil {
+		d.joined, err = c.joinSome(ctx, segments, d.shared, o.paired)
+		if err != nil {
 			return err
 		}
 	}

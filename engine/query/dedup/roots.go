@@ -16,8 +16,8 @@ import (
 )
 
 // A joined unit reads each column from all its segments once more, and nothing caches its results. That is too much
-// for a query that needs only the name and the service of each trace's root, as compare() does with hundreds of columns.
-// So the parts of a trace stay in their segments, and those that lack its first root are told about it.
+// for a query that needs only the name and the service of each trace's root, as compare() does with hundreds of
+// columns. So the parts of a trace stay in their segments, and those that lack its first root are told about it.
 
 // rootFinder finds the first root of each split trace.
 type rootFinder struct {
@@ -149,7 +149,7 @@ type sharedRoots struct {
 	hash uint64 // of all that they say, for the keys of cached results
 }
 
-// lacking returns the roots that a part does not show by itself, or nil. It can skip the traces of which it has no root.
+// lacking returns the roots that a part does not show by itself, or nil. It can skip traces without a root there.
 func (f *rootFinder) lacking(part int, skipChildren bool) *sharedRoots {
 	out, hash := &sharedRoots{Roots: eval.Roots{Texts: &f.texts.Dict}}, xxhash.New()
 	var key []byte

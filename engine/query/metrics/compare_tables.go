@@ -20,9 +20,9 @@ import (
 // numbered, as slots, in the order of their first row.
 type tableIndex struct {
 	table   *columnar.Table
-	entries []uint32        // by slot
-	places  [][]uint32      // positions in the rows of the extract, by slot
-	slots   []uint32        // by position
+	entries []uint32   // by slot
+	places  [][]uint32 // positions in the rows of the extract, by slot
+	slots   []uint32   // by position
 	cells   map[string]*[]tableCell
 	omitted bool // there are too many keys, and the others are missing
 
