@@ -30,7 +30,7 @@ type Config struct {
 	// MaxSpans and MaxBytes limit the total size of the inputs. Defaults 20 million and
 	// 100 GiB.
 	MaxSpans, MaxBytes int64
-	// MaxResources limits the memory of the resources of the inputs, because a merge and each query hold that table
+	// MaxResources limits the size of the resources of the inputs, because a merge and each query decode that table
 	// whole. Only senders with new resources for each request reach it. Default 80 MiB, or a tenth of the memory limit.
 	MaxResources int64
 	// Settle delays a job with fewer than MaxInputs blocks after its newest block was
