@@ -22,6 +22,7 @@ type Set struct {
 	uses        []partUse // by part
 	codes, ends []uint32  // see List
 	bytes       int
+	envelope    uint32 // part of the last group
 
 	// A group that has brought a part is found by that part. The others are found by all their codes.
 	others       parquet.Interner
@@ -32,7 +33,7 @@ type Set struct {
 
 type partUse struct {
 	first uint32 // the group that brought the part
-	next  uint32 // the field that followed it last time, plus 1
+	next  uint32 // the field that is expected to follow it, plus 1
 }
 
 // List returns the groups so far. Later changes of the set do not affect it.
@@ -47,9 +48,14 @@ func (s *Set) Bytes() int { return s.bytes }
 // Append adds a group, even if the set has it. After Append, Add may overlook that.
 func (s *Set) Append(g *trace.Group) {
 	s.key = appendEnvelope(s.key[:0], g)
-	last := s.appendPart(s.key)
-	for rest := g.Raw; len(rest) > 0; {
-		if next := s.uses[last].next; next != 0 { // spares parsing and hashing most fields
+	if len(s.ends) > 0 && bytes.Equal(s.key, s.parts.Entry(int(s.envelope))) {
+		s.codes = append(s.codes, s.envelope)
+	} else {
+		s.envelope = s.appendPart(s.key)
+	}
+	for last, rest := s.envelope, g.Raw; len(rest) > 0; {
+		next := s.uses[last].next
+		if next != 0 { // spares parsing and hashing most fields
 			if part := s.parts.Entry(int(next - 1)); bytes.HasPrefix(rest, part) {
 				s.codes, last, rest = append(s.codes, next-1), next-1, rest[len(part):]
 				continue
@@ -61,6 +67,9 @@ func (s *Set) Append(g *trace.Group) {
 			break
 		}
 		part := s.appendPart(rest[:size])
+		if next != 0 && s.uses[part].next == 0 { // a new ID is followed by what followed the last one
+			s.uses[part].next = s.uses[next-1].next
+		}
 		s.uses[last].next = part + 1
 		last, rest = part, rest[size:]
 	}
