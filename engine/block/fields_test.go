@@ -1,0 +1,34 @@
+package block
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// An attribute that an earlier one with its key hides is listed only once a resource has it first.
+func TestFieldsOfResourcesWithARepeatedKey(t *testing.T) {
+	number := trace.Attr{Key: []byte("k"), Value: trace.IntValue(1)}
+	text := trace.Attr{Key: []byte("k"), Value: trace.StringValue([]byte("a"))}
+	hiding := trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: []trace.Attr{number, text}})}
+	showing := trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: []trace.Attr{text}})}
+	for _, c := range []struct {
+		resources []trace.Group
+		want      []columnar.Type
+	}{
+		{[]trace.Group{hiding}, []columnar.Type{columnar.Int}},
+		{[]trace.Group{hiding, showing}, []columnar.Type{columnar.Int, columnar.String}},
+	} {
+		var set FieldSet
+		set.Update(&Columns{Resources: c.resources})
+		var got []columnar.Type
+		for _, f := range set.Fields() {
+			got = append(got, f.Type)
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%d resources: got the types %v, want %v", len(c.resources), got, c.want)
+		}
+	}
+}
