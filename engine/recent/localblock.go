@@ -25,8 +25,8 @@ type localBlock struct {
 }
 
 // openFor is the time after its last use for which a block stays open. Queries read a listed block from the bucket, so
-// most are never used again. An open one takes about 20 kB however few spans it has, and a megabyte with thousands of
-// keys, and no limit counts that.
+// most are never used again. An open one takes about 20 kB however few spans it has, and half a megabyte or more with
+// thousands of keys. No limit counts that memory.
 const openFor = time.Minute
 
 // newLocalBlock takes over a block that nothing else uses yet.

@@ -18,6 +18,11 @@ import (
 // A joined unit reads each column from all its segments once more, and nothing caches its results. That is too much
 // for a query that needs only the name and the service of each trace's root, as compare() does with hundreds of
 // columns. So the parts of a trace stay in their segments, and those that lack its first root are told about it.
+//
+// Each part must then show the root that a join would choose: the earliest span without a parent id, and among equals
+// that of the first part. That span is also the first root of its own part, so only the parts' own roots compete, and
+// their starts are read only if their names or services differ. Copies are masked before this step, because a segment
+// without stored roots computes them from its live rows, and must show the same ones here as in its unit.
 
 // rootFinder finds the first root of each split trace.
 type rootFinder struct {

@@ -177,7 +177,7 @@ func (s *Scan) rootColumn(i traceql.Intrinsic) (soleColumn, error) {
 	if err != nil || (i != traceql.TraceRootName && i != traceql.TraceRootService) || traces.Perm != nil {
 		return none, err
 	}
-	if s.roots != nil { // the stored codes miss these, so each trace gets its own
+	if s.roots != nil { // the stored dictionary lacks roots of other segments, so each trace gets a code of its own
 		v := &columnar.Vector{Codes: make([]uint32, len(traces.IDs))}
 		for t := range v.Codes {
 			v.Codes[t] = uint32(t + 1)

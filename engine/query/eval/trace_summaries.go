@@ -11,7 +11,7 @@ type TraceSummaries struct {
 	spanNames                         *columnar.Vector
 	resources                         *columnar.Table
 	resource                          *columnar.Vector
-	elsewhere                         *Roots // these come first
+	elsewhere                         *Roots // roots in other segments, which replace those of this one
 }
 
 // TraceTimes is TraceSummaries without the roots, if these are stored.

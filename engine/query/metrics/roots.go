@@ -8,10 +8,10 @@ import (
 
 // rootUse describes how a function depends on the root spans of traces.
 type rootUse struct {
-	only     bool // it depends on other spans of a trace in no other way than these:
-	tested   bool // through nestedSetParent < 0, with which Traces Drilldown selects root spans
+	only     bool // the function needs nothing of a trace's other spans except what tested and names describe
+	tested   bool // it tests nestedSetParent < 0, with which Traces Drilldown selects root spans
 	names    bool // it shows the name or the service of the first root, as compare() always does
-	required bool // no other spans count
+	required bool // it counts only root spans
 }
 
 func rootUseOf(m *traceql.MetricPipe) (use rootUse) {

@@ -24,7 +24,8 @@ type Set struct {
 	bytes       int
 	envelope    uint32 // part of the last group
 
-	// A group that has brought a part is found by that part. The others are found by all their codes.
+	// Parts are numbered as they arrive. So if a group added any part, it added its highest one, and Add finds the group
+	// through that part without another hash table. Groups that only combine known parts are found by all their codes.
 	others       parquet.Interner
 	otherNumbers []uint32
 
@@ -32,11 +33,11 @@ type Set struct {
 }
 
 type partUse struct {
-	first uint32 // the group that brought the part
+	first uint32 // the group that added the part
 	next  uint32 // the field that is expected to follow it, plus 1
 }
 
-// List returns the groups so far. Later changes of the set do not affect it.
+// List returns the groups so far. The list stays valid while the set grows or is reset, but not after Take.
 func (s *Set) List() List {
 	parts := parquet.Dict{Arena: slices.Clip(s.parts.Arena), Offsets: slices.Clip(s.parts.Offsets)}
 	return List{parts, slices.Clip(s.codes), slices.Clip(s.ends), s.bytes}
@@ -45,7 +46,7 @@ func (s *Set) List() List {
 // Bytes is [List.Bytes].
 func (s *Set) Bytes() int { return s.bytes }
 
-// Append adds a group, even if the set has it. After Append, Add may overlook that.
+// Append adds a group without looking for an equal one. Do not mix it with Add, which would not find all such groups.
 func (s *Set) Append(g *trace.Group) {
 	s.key = appendEnvelope(s.key[:0], g)
 	if len(s.ends) > 0 && bytes.Equal(s.key, s.parts.Entry(int(s.envelope))) {
@@ -93,7 +94,7 @@ func (s *Set) Add(g *trace.Group) (number uint32, isNew bool) {
 		return uint32(groups), true
 	}
 	codes, all := s.codes[start:], List{codes: s.codes, ends: s.ends}
-	number = s.uses[slices.Max(codes)].first // the newest part of a group is one that it brought, if any is
+	number = s.uses[slices.Max(codes)].first
 	if !slices.Equal(codes, all.codesOf(int(number))) {
 		s.key = s.key[:0]
 		for _, code := range codes {
