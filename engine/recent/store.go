@@ -147,7 +147,6 @@ type Store struct {
 	bucket     *local.Bucket
 	cache      *block.Cache
 	bytes      atomic.Int64  // in heads and cuts
-	records    sync.Pool     // *[]byte
 	batches    sync.Pool     // *trace.Batch
 	segment    atomic.Uint64 // no later record is in an earlier log segment
 	walFailing atomic.Bool   // the last write to the log failed
@@ -338,9 +337,6 @@ func (s *Store) store(ctx context.Context, t *tenantState, otlp []byte, dst []Ar
 	return s.addToHead(t, otlp, s.segment.Load(), dst)
 }
 
-// maxRecord is the largest record buffer that is kept for the next push.
-const maxRecord = 1 << 20
-
 // appendToWAL makes a push durable.
 func (s *Store) appendToWAL(ctx context.Context, tenantID string, otlp []byte) error {
 	if s.isClosed() {
@@ -349,16 +345,8 @@ func (s *Store) appendToWAL(ctx context.Context, tenantID string, otlp []byte) e
 	if s.cfg.BlockID != nil {
 		return ctx.Err()
 	}
-	buf, ok := s.records.Get().(*[]byte)
-	if !ok {
-		buf = new([]byte)
-	}
-	*buf = appendPush((*buf)[:0], tenantID, otlp)
-	err := s.wal.Append(ctx, *buf) // does not keep it
+	err := s.wal.AppendParts(ctx, appendPush(make([]byte, 0, 64), tenantID, nil), otlp)
 	s.logWALState(ctx, err)
-	if cap(*buf) <= maxRecord {
-		s.records.Put(buf)
-	}
 	return err
 }
 

@@ -6,7 +6,7 @@ func (l *Log) AppendGroup(recs [][]byte) error {
 	var g *group
 	for _, rec := range recs {
 		var err error
-		if g, _, err = l.joinGroup(*l.draft(rec)); err != nil {
+		if g, _, err = l.joinGroup(l.draft([][]byte{rec}, len(rec))); err != nil {
 			return err
 		}
 	}

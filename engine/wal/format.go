@@ -98,32 +98,22 @@ func recordSum(marker [markerSize]byte, length uint32, flags byte, payload uint3
 	return crc32.Checksum(b[:], castagnoli)
 }
 
-// appendDraft appends a record that has no segment yet: the marker is empty and
-// the checksum is that of the payload alone.
-func appendDraft(dst, stored []byte, flags byte) []byte {
-	dst = append(dst, 0, 0, 0, 0)
-	dst = binary.LittleEndian.AppendUint32(dst, uint32(len(stored)))
-	dst = binary.LittleEndian.AppendUint32(dst, payloadSum(stored))
-	dst = append(dst, flags)
-	return append(dst, stored...)
+// finishDraft sets the length and the flags of a record that has no segment yet. It returns the payload's checksum.
+func finishDraft(draft []byte, flags byte) uint32 {
+	binary.LittleEndian.PutUint32(draft[4:], uint32(len(draft)-recordSize))
+	draft[12] = flags
+	return payloadSum(draft[recordSize:])
 }
 
-// stamp turns the drafts in from, one group, into records of the segment, in to. Both hold
-// whole records and have the same length; from stays a draft, so that it can be
-// stamped again for another segment.
-func (id segmentID) stamp(to, from []byte) {
-	copy(to, from)
-	for i := 0; i < len(from); {
-		length := binary.LittleEndian.Uint32(from[i+4:])
-		sum := binary.LittleEndian.Uint32(from[i+8:])
-		flags := from[i+12]
-		if i == 0 {
-			flags |= flagFirst
-		}
-		copy(to[i:], id.marker[:])
-		binary.LittleEndian.PutUint32(to[i+8:], recordSum(id.marker, length, flags, sum))
-		to[i+12] = flags
-		i += recordSize + int(length)
+// stamp turns the drafts of one group into records of the segment. sums has the checksums of their payloads. It reads
+// nothing that depends on a segment, so the records can be stamped again for another one.
+func (id segmentID) stamp(drafts []byte, sums []uint32) {
+	drafts[12] |= flagFirst
+	for _, sum := range sums {
+		length := binary.LittleEndian.Uint32(drafts[4:])
+		copy(drafts, id.marker[:])
+		binary.LittleEndian.PutUint32(drafts[8:], recordSum(id.marker, length, drafts[12], sum))
+		drafts = drafts[recordSize+int(length):]
 	}
 }
 

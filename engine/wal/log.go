@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -41,6 +40,9 @@ type Options struct {
 	MaxRecord int
 	// Raw stores records uncompressed.
 	Raw bool
+	// SpareBytes is the size up to which the log may trade space for CPU time, by not compressing large records that
+	// compress poorly. Default none.
+	SpareBytes int64
 	// MaxPause is the longest that concurrent small records wait for others to share their sync. Default none.
 	MaxPause time.Duration
 	// FS is the file system. Default Disk.
@@ -77,7 +79,9 @@ type Log struct {
 	lock  io.Closer
 	opt   Options
 	found []segmentID // segments found by Open, for Replay
-	stage sync.Pool   // *[]byte for compression outside the locks
+	stage sync.Pool   // *[]byte for drafts, which are made outside the locks
+
+	compression compression
 
 	synced     segmentInfo // what the file [syncedName] said at Open
 	syncedFile *os.File    // nil if there is none
@@ -86,7 +90,6 @@ type Log struct {
 	mu     sync.Mutex
 	open   *group
 	due    time.Time // of the next group, see pauseAfter
-	free   [][]byte  // buffers of finished groups; one is written while the next fills
 	closed bool
 
 	// flush is held while writing: one group, a rotation or a removal. Lock order:
@@ -95,16 +98,15 @@ type Log struct {
 	segments []segmentInfo // on disk, oldest first; the current one last
 	current  *segment      // nil until the next group needs one
 	next     uint64        // number of the next segment
-	stamped  []byte
 }
 
 // group is a set of records that become durable together.
 type group struct {
-	drafts  []byte
-	records int
-	due     time.Time
-	done    chan struct{}
-	err     error // set before done is closed
+	drafts *[]byte  // the buffer of the first record, to which the others are added
+	sums   []uint32 // of the payload of each record
+	due    time.Time
+	done   chan struct{}
+	err    error // set before done is closed
 }
 
 type segment struct {
@@ -192,16 +194,21 @@ func (l *Log) sizeOf(id segmentID) (int64, error) {
 // Append returns nil when rec is durable. rec is not kept. When ctx ends first,
 // its error is returned and the record may or may not be in the log. Errors wrap
 // ErrFull, ErrTooLarge, ErrClosed or what the disk said.
-func (l *Log) Append(ctx context.Context, rec []byte) error {
+func (l *Log) Append(ctx context.Context, rec []byte) error { return l.AppendParts(ctx, rec) }
+
+// AppendParts is Append for a record that consists of several parts. It spares the caller a copy.
+func (l *Log) AppendParts(ctx context.Context, parts ...[]byte) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if len(rec) > l.opt.MaxRecord {
-		return fmt.Errorf("wal: %w: %d bytes, the limit is %d", ErrTooLarge, len(rec), l.opt.MaxRecord)
+	size := 0
+	for _, part := range parts {
+		size += len(part)
 	}
-	draft := l.draft(rec)
-	g, leads, err := l.joinGroup(*draft)
-	l.stage.Put(draft)
+	if size > l.opt.MaxRecord {
+		return fmt.Errorf("wal: %w: %d bytes, the limit is %d", ErrTooLarge, size, l.opt.MaxRecord)
+	}
+	g, leads, err := l.joinGroup(l.draft(parts, size))
 	if err != nil {
 		return err
 	}
@@ -216,54 +223,59 @@ func (l *Log) Append(ctx context.Context, rec []byte) error {
 	}
 }
 
-// draft compresses rec and sums it up, outside of any lock.
-func (l *Log) draft(rec []byte) *[]byte {
-	buf, _ := l.stage.Get().(*[]byte)
-	if buf == nil || cap(*buf) > keptBuffer {
+// buffer returns room for the header of a record, with capacity for a payload of a size.
+func (l *Log) buffer(size int) *[]byte {
+	buf, ok := l.stage.Get().(*[]byte)
+	if !ok {
 		buf = new([]byte)
 	}
-	if l.opt.Raw || len(rec) < minCompress {
-		*buf = appendDraft((*buf)[:0], rec, 0)
-		return buf
-	}
-	// The compressed bytes are made in place behind the room for the header.
-	need := recordSize + s2.MaxEncodedLen(len(rec))
-	if cap(*buf) < need {
-		*buf = make([]byte, need)
-	}
-	b := (*buf)[:need]
-	stored := s2.Encode(b[recordSize:], rec)
-	if len(stored) >= len(rec) {
-		*buf = appendDraft(b[:0], rec, 0)
-		return buf
-	}
-	binary.LittleEndian.PutUint32(b, 0)
-	binary.LittleEndian.PutUint32(b[4:], uint32(len(stored)))
-	binary.LittleEndian.PutUint32(b[8:], payloadSum(stored))
-	b[12] = flagS2
-	*buf = b[:recordSize+len(stored)]
+	*buf = slices.Grow((*buf)[:0], recordSize+size)[:recordSize]
 	return buf
 }
 
-// joinGroup adds a draft to the group that collects records. The first one to join
-// must commit it.
-func (l *Log) joinGroup(draft []byte) (g *group, leads bool, err error) {
+func (l *Log) recycle(buf *[]byte) {
+	if cap(*buf) <= keptBuffer {
+		l.stage.Put(buf)
+	}
+}
+
+// draft returns a record that has no segment yet, and the checksum of its payload. It takes no lock of the log.
+func (l *Log) draft(parts [][]byte, size int) (_ *[]byte, sum uint32) {
+	raw := l.buffer(size)
+	for _, part := range parts {
+		*raw = append(*raw, part...)
+	}
+	if l.opt.Raw || !l.compression.isDue(size) {
+		return raw, finishDraft(*raw, 0)
+	}
+	packed := l.buffer(s2.MaxEncodedLen(size))
+	stored := len(s2.Encode((*packed)[recordSize:cap(*packed)], (*raw)[recordSize:]))
+	l.compression.compressed(size, stored)
+	if stored >= size {
+		l.recycle(packed)
+		return raw, finishDraft(*raw, 0)
+	}
+	l.recycle(raw)
+	*packed = (*packed)[:recordSize+stored]
+	return packed, finishDraft(*packed, flagS2)
+}
+
+// joinGroup adds a draft to the group that collects records, and takes over its buffer. The first one to join must
+// commit the group.
+func (l *Log) joinGroup(draft *[]byte, sum uint32) (g *group, leads bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.closed {
 		return nil, false, ErrClosed
 	}
-	if l.open == nil {
-		l.open = &group{due: l.due, done: make(chan struct{})}
-		if n := len(l.free) - 1; n >= 0 {
-			l.open.drafts, l.free = l.free[n], slices.Delete(l.free, n, n+1)
-		}
-		leads = true
+	if leads = l.open == nil; leads {
+		l.open = &group{drafts: draft, due: l.due, done: make(chan struct{})}
+	} else {
+		*l.open.drafts = append(*l.open.drafts, *draft...)
+		l.recycle(draft)
 	}
-	g = l.open
-	g.drafts = append(g.drafts, draft...)
-	g.records++
-	return g, leads, nil
+	l.open.sums = append(l.open.sums, sum)
+	return l.open, leads, nil
 }
 
 // commitGroup waits for the disk, while other records join, and then makes the
@@ -279,29 +291,27 @@ func (l *Log) commitGroup(g *group) error {
 	if closed {
 		g.err = ErrClosed
 	} else {
-		g.err = l.commit(g.drafts)
+		g.err = l.commit(g)
 	}
 	close(g.done)
-	if cap(g.drafts) <= keptBuffer {
-		l.mu.Lock()
-		l.free = append(l.free, g.drafts[:0])
-		l.mu.Unlock()
-	}
+	l.recycle(g.drafts)
 	return g.err
 }
 
-// commit makes drafts durable, if need be in a fresh segment. The caller holds
+// commit makes a group durable, if need be in a fresh segment. The caller holds
 // flush.
-func (l *Log) commit(drafts []byte) error {
+func (l *Log) commit(g *group) error {
 	if l.current != nil && l.current.size >= l.opt.SegmentBytes {
 		// All of it is durable, so an error of close changes nothing.
 		_ = l.closeCurrent()
 	}
-	err := l.write(drafts)
+	began := time.Now()
+	err := l.write(g)
 	var lost *syncError
 	if errors.As(err, &lost) {
-		err = l.write(drafts) // the segment is given up; this goes to a new one
+		err = l.write(g) // the segment is given up; this goes to a new one
 	}
+	l.compression.wrote(began, err == nil && l.size() < l.opt.SpareBytes)
 	return err
 }
 
@@ -311,27 +321,19 @@ type syncError struct{ err error }
 func (e *syncError) Error() string { return e.err.Error() }
 func (e *syncError) Unwrap() error { return e.err }
 
-func (l *Log) write(drafts []byte) error {
+func (l *Log) write(g *group) error {
 	fresh := l.current == nil
 	if fresh {
 		if err := l.create(); err != nil {
 			return err
 		}
 	}
-	s := l.current
-	l.stamped = l.stamped[:0]
+	s, records := l.current, *g.drafts
+	s.id.stamp(records, g.sums)
 	if fresh {
-		l.stamped = s.id.appendHeader(l.stamped)
+		records = append(s.id.appendHeader(nil), records...)
 	}
-	head := len(l.stamped)
-	l.stamped = slices.Grow(l.stamped, len(drafts))[:head+len(drafts)]
-	s.id.stamp(l.stamped[head:], drafts)
-	n := len(l.stamped)
-	_, err := s.file.WriteAt(l.stamped, s.size)
-	if cap(l.stamped) > keptBuffer {
-		l.stamped = nil
-	}
-	if err != nil {
+	if _, err := s.file.WriteAt(records, s.size); err != nil {
 		return l.undo(explain("write", s.path, err), fresh)
 	}
 	if err := s.file.Sync(); err != nil {
@@ -345,7 +347,7 @@ func (l *Log) write(drafts []byte) error {
 		}
 		l.segments = append(l.segments, segmentInfo{id: s.id})
 	}
-	s.size += int64(n)
+	s.size += int64(len(records))
 	l.segments[len(l.segments)-1].size = s.size
 	l.noteSynced(s)
 	return nil
@@ -459,14 +461,19 @@ type Stats struct {
 func (l *Log) Stats() Stats {
 	l.flush.Lock()
 	defer l.flush.Unlock()
-	s := Stats{Segments: len(l.segments), Next: l.next}
-	for _, seg := range l.segments {
-		s.Bytes += seg.size
-	}
+	s := Stats{Segments: len(l.segments), Bytes: l.size(), Next: l.next}
 	if len(l.segments) > 0 {
 		s.Oldest = l.segments[0].id.num
 	}
 	return s
+}
+
+// size returns the bytes of all segments. The caller holds flush.
+func (l *Log) size() (n int64) {
+	for _, seg := range l.segments {
+		n += seg.size
+	}
+	return n
 }
 
 // LastWrite returns when the segments that Open found were last written, or the zero time if that is unknown.

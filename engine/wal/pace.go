@@ -15,8 +15,8 @@ const (
 // pauseAfter returns the least time from the start of a group's write to that of the next one. On a slow disk, it has
 // passed when the sync returns.
 func (l *Log) pauseAfter(g *group) time.Duration {
-	if g.records < 2 || len(g.drafts) >= largeGroup {
+	if len(g.sums) < 2 || len(*g.drafts) >= largeGroup {
 		return 0
 	}
-	return min(time.Duration(g.records)*pausePerRecord, l.opt.MaxPause)
+	return min(time.Duration(len(g.sums))*pausePerRecord, l.opt.MaxPause)
 }
