@@ -42,3 +42,38 @@ func TestShortcutsOfAttributesChangeNothing(t *testing.T) {
 		}
 	}
 }
+
+// Fields with a tag of one byte take shortcuts. With a needless second byte, the same fields take the general way.
+func TestShortcutsOfFieldsChangeNothing(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	text := func() []byte {
+		start := bytes.Repeat([]byte("x"), []int{0, 8, 16, 126, 300}[r.IntN(5)])
+		return append(start, []string{"", "", "ö", "\xff"}[r.IntN(4)]...)
+	}
+	read := func(b []byte, m msgID) string {
+		isUTF8, bad := check(b, m, 0)
+		if other := checkStructure(b, m); (other == nil) != (bad == nil) {
+			t.Fatalf("%x: got the error %v without its text, want %v", b, other, bad)
+		}
+		if bad != nil {
+			return "malformed"
+		}
+		return fmt.Sprintf("UTF-8 %v, hash %x", isUTF8, hashMessage(b, m, 1))
+	}
+	for range 50_000 {
+		var short, long []byte
+		for range 1 + r.IntN(3) {
+			num, values := 1+r.IntN(6), []Value{StringValue(text()), IntValue(300), DoubleValue(-1), BoolValue(true)}
+			f := [][]byte{
+				appendBytes(nil, num, text()), appendVarint(nil, num, 7), appendFixed64(nil, num, r.Uint64()|1),
+				append(appendTag(nil, num, wireFixed64), make([]byte, 8)...),
+				AppendAttr(nil, num, &Attr{Key: text(), Value: values[r.IntN(len(values))]}),
+			}[r.IntN(5)]
+			short, long = append(short, f...), append(append(long, f[0]|0x80, 0), f[1:]...)
+		}
+		cut, m := r.IntN(5)/4, []msgID{msgEvent, msgLink, msgScope, msgResource}[r.IntN(4)]
+		if got, want := read(short[:len(short)-cut], m), read(long[:len(long)-cut], m); got != want {
+			t.Fatalf("message %d, %x less %d: got %q, want %q", m, short, cut, got, want)
+		}
+	}
+}

@@ -327,7 +327,7 @@ func (b *Batch) inspect(f *field, num uint64, m msgID, name string) *MalformedEr
 	if !b.deep || f.tag != num<<3|wireBytes {
 		return nil
 	}
-	if _, bad := check(f.b, m, 0); bad != nil {
+	if bad := checkStructure(f.b, m); bad != nil {
 		return bad.within(name, f.from)
 	}
 	return nil
@@ -335,7 +335,7 @@ func (b *Batch) inspect(f *field, num uint64, m msgID, name string) *MalformedEr
 
 func (b *Batch) inspectSpan(raw []byte, tag uint64, begin, end int) *MalformedError {
 	info := lookup(msgSpan, int(tag>>3))
-	if _, bad := check(raw[begin:end], info.sub, 0); bad != nil {
+	if bad := checkStructure(raw[begin:end], info.sub); bad != nil {
 		return b.within(bad.within(info.name, begin), 3)
 	}
 	return nil

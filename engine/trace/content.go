@@ -107,9 +107,8 @@ func hashArray(b []byte, h uint64) uint64 {
 	var f field
 	var element Value
 	for i := 0; i < len(b); i = f.end {
-		f.end = shortField(b, i, 1<<3|wireBytes)
-		if f.end > 0 && isDouble(b[i+2:f.end]) { // as hashValue, for embeddings
-			h = combine(binary.LittleEndian.Uint64(b[i+3:]), combine(uint64(KindDouble), h))
+		if startsWithDouble(b[i:]) { // as hashValue
+			h, f.end = combine(binary.LittleEndian.Uint64(b[i+3:]), combine(uint64(KindDouble), h)), i+doubleElement
 			continue
 		}
 		if _, bad := f.next(b, i); bad != nil {
@@ -127,11 +126,18 @@ func hashArray(b []byte, h uint64) uint64 {
 func hashMessage(b []byte, m msgID, depth int) (sum uint64) {
 	var f field
 	var attr Attr
-	tag := attrTags[m]
 	for i := 0; i < len(b); i = f.end {
-		f.end = shortField(b, i, tag)
-		if f.end > 0 && tag != 0 && attr.readSimple(b[i+2:f.end]) {
+		form, end := formAt(b, i, m)
+		f.end = end
+		switch {
+		case form == formAttr && attr.readSimple(b[i+2:end]):
 			sum += hashAttr(&attr)
+			continue
+		case form == formText || form == formID:
+			sum += hashField(uint64(b[i]), 0, b[i+2:end])
+			continue
+		case form == formTime:
+			sum += hashField(uint64(b[i]), binary.LittleEndian.Uint64(b[i+1:]), nil)
 			continue
 		}
 		if _, bad := f.next(b, i); bad != nil {
@@ -145,9 +151,17 @@ func hashMessage(b []byte, m msgID, depth int) (sum uint64) {
 			}
 		case info.typ == typeMessage:
 			sum += combine(hashMessage(f.b, info.sub, depth), f.tag)
-		case f.v != 0 || len(f.b) > 0:
-			sum += combine(hashBytes(f.b, combine(f.v, f.tag)), 0)
+		default:
+			sum += hashField(f.tag, f.v, f.b)
 		}
 	}
 	return sum
+}
+
+// hashField hashes a field that is a number or a string, or returns 0 if it has the zero value.
+func hashField(tag, number uint64, text []byte) uint64 {
+	if number == 0 && len(text) == 0 {
+		return 0
+	}
+	return combine(hashBytes(text, combine(number, tag)), 0)
 }

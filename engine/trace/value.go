@@ -258,18 +258,28 @@ func isScalar(v []byte) bool {
 	return false
 }
 
-// isDouble reports whether v is an AnyValue with nothing but a double.
-func isDouble(v []byte) bool { return len(v) == 9 && v[0] == 4<<3|wireFixed64 }
+// doubleElement is the size of a double in an ArrayValue, with its tags and its length.
+const doubleElement = 11
+
+// startsWithDouble reports whether the next element of an ArrayValue is nothing but a double. Embeddings have hundreds.
+// A loop that advances by doubleElement need not wait for the length of each.
+func startsWithDouble(b []byte) bool {
+	const head = 1<<3 | wireBytes | 9<<8 | (4<<3|wireFixed64)<<16
+	return len(b) >= doubleElement && binary.LittleEndian.Uint32(b)&0xffffff == head
+}
 
 // skipScalars returns the end of the valid scalars with which an ArrayValue begins. Most arrays have nothing else.
 func skipScalars(b []byte) (end int) {
 	for {
+		for startsWithDouble(b[end:]) {
+			end += doubleElement
+		}
 		next := shortField(b, end, 1<<3|wireBytes)
 		if next == 0 {
 			return end
 		}
 		v := b[end+2 : next]
-		if !isDouble(v) && (!isScalar(v) || (v[0] == 1<<3|wireBytes && !valid(v[2:]))) {
+		if !isScalar(v) || (v[0] == 1<<3|wireBytes && !valid(v[2:])) {
 			return end
 		}
 		end = next
@@ -314,7 +324,7 @@ func DecodeValue(raw []byte, v *Value) error {
 // or map is merged. It checks arrays and maps to their full depth.
 func decodeAny(b []byte, v *Value, depth int) (utf8ok bool, bad *MalformedError) {
 	// Fast path: a single string or number.
-	if isDouble(b) {
+	if len(b) == 9 && b[0] == 4<<3|wireFixed64 {
 		*v = Value{Kind: KindDouble, Int: int64(binary.LittleEndian.Uint64(b[1:]))}
 		return true, nil
 	}
