@@ -128,7 +128,7 @@ func (g *Group) restored(pairs []*dto.LabelPair) *Series {
 		}
 		labels[i].Value = p.GetValue()
 	}
-	key := g.format(labels)
+	key := string(g.appendKey(nil, labels))
 	s := g.series[key]
 	if s == nil {
 		g.r.limitLabels(labels)

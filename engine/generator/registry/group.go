@@ -2,6 +2,7 @@ package registry
 
 import (
 	"bytes"
+	"hash/maphash"
 	"strings"
 	"unicode/utf8"
 
@@ -111,10 +112,11 @@ func (g *Group) get(key []byte) *Series {
 // appendValue appends v as valid UTF-8, cut to most bytes.
 func appendValue(dst, v []byte, most int) []byte {
 	if most > 0 && len(v) > most {
-		v = v[:most]
-		for len(v) > 0 && !utf8.Valid(v[max(0, len(v)-utf8.UTFMax):]) && len(v) > most-utf8.UTFMax {
-			v = v[:len(v)-1]
+		end := most
+		for end > max(most-utf8.UTFMax+1, 0) && !utf8.RuneStart(v[end]) {
+			end--
 		}
+		v = v[:end]
 	}
 	if utf8.Valid(v) {
 		return append(dst, v...)
@@ -126,12 +128,13 @@ func appendValue(dst, v []byte, most int) []byte {
 func (g *Group) add(key string) *Series {
 	var few [16]Label // above a limit, each span comes here
 	labels := g.parse(few[:0], key)
-	g.r.demand.add(g.name + key)
+	g.r.demand.addHash(g.hash(key))
 	if g.r.limitLabels(labels) {
-		key = g.format(labels)
-		if s := g.series[key]; s != nil {
+		g.r.key = g.appendKey(g.r.key[:0], labels)
+		if s := g.series[string(g.r.key)]; s != nil {
 			return s
 		}
+		key = string(g.r.key)
 	}
 	if g.r.full(g.weight()) || g.r.cfg.Memory.isFull() {
 		g.r.limited++
@@ -194,19 +197,19 @@ func (g *Group) parse(dst []Label, key string) []Label {
 	return dst
 }
 
-// format returns the key of labels.
-func (g *Group) format(labels []Label) string {
-	var b strings.Builder
+// appendKey appends the key of labels.
+func (g *Group) appendKey(key []byte, labels []Label) []byte {
 	for _, l := range labels {
 		if g.names == nil {
-			b.WriteString(l.Name)
-			b.WriteByte(separator)
+			key = append(append(key, l.Name...), separator)
 		}
-		b.WriteString(l.Value)
-		b.WriteByte(separator)
+		key = append(append(key, l.Value...), separator)
 	}
-	return b.String()
+	return key
 }
+
+// hash identifies a key among those of all groups.
+func (g *Group) hash(key string) uint64 { return maphash.Comparable(seed, [2]string{g.name, key}) }
 
 // expire removes the series that were last updated before oldest, and returns them.
 func (g *Group) expire(oldest int64) (gone []*Series) {

@@ -68,7 +68,7 @@ func (r *Registry) renewDemand(changed bool) {
 	for _, g := range r.groups {
 		for _, s := range g.all {
 			if old {
-				r.demand.add(g.name + s.key)
+				r.demand.addHash(g.hash(s.key))
 			}
 			for _, l := range s.labels {
 				use := r.labels[l.GetName()]
@@ -98,8 +98,9 @@ const smallest = 256
 
 var seed = maphash.MakeSeed()
 
-func (d *demand) add(v string) {
-	h := maphash.String(seed, v)
+func (d *demand) add(v string) { d.addHash(maphash.String(seed, v)) }
+
+func (d *demand) addHash(h uint64) {
 	if len(d.hashes) == smallest && h >= d.hashes[smallest-1] {
 		return
 	}

@@ -233,3 +233,20 @@ func TestTenantsShareMemory(t *testing.T) {
 		t.Errorf("after the others have expired: got %d label sets, want %d", got, room)
 	}
 }
+
+func TestLongValuesAreCutBetweenCharacters(t *testing.T) {
+	for value, want := range map[string]string{
+		"/abcdefg":       "/abcdefg",
+		"/abcdefgh":      "/abcdefg",
+		"/äöüß":          "/äöü",
+		"注文履歴":           "注文",
+		"/a注文履歴":         "/a注文",
+		"/🙂🙂":            "/🙂",
+		"/\xffabcdefghi": "/\uFFFDabcdef",
+	} {
+		_, g := newRegistry(Config{MaxValueLength: 8})
+		if got := g.Series([][]byte{[]byte(value), nil}).labels[0].GetValue(); got != want {
+			t.Errorf("%q: got %q, want %q", value, got, want)
+		}
+	}
+}
