@@ -2,8 +2,8 @@
 //
 // A [Scheduler] wraps a bucket. Its reads share a limited number of slots, in turn by query
 // (slots.go), are retried and hedged (race.go, hedge.go), and fail at once during an outage
-// (outage.go). Backends send their requests through [Transport], which shows the scheduler
-// each response.
+// (outage.go). Large ones are divided (parts.go). Backends send their requests through
+// [Transport], which shows the scheduler each response.
 package bucketio
 
 import (
@@ -62,18 +62,6 @@ func New(store bucket.Bucket, cfg Config, log *slog.Logger, reg prometheus.Regis
 func (s *Scheduler) Close() error {
 	s.outages.close()
 	return nil
-}
-
-// ReadRange returns n bytes from an offset, or fewer if the object ends before.
-func (s *Scheduler) ReadRange(ctx context.Context, name string, off, n int64) ([]byte, error) {
-	return s.read(ctx, name, func(ctx context.Context) ([]byte, error) {
-		buf := make([]byte, n)
-		got, err := s.store.ReadAt(ctx, name, buf, off)
-		if err == io.EOF { //nolint:errorlint // a wrapped one is a response that broke off
-			err = nil
-		}
-		return buf[:got], err
-	})
 }
 
 // ReadAt implements bucket.Bucket.
