@@ -150,6 +150,7 @@ func (x *tableEncoder) chunk(col int, leaf *parquet.Leaf) parquet.Chunk {
 	if col == resRaw || col == resAttributes { // distinct anyway
 		code, ch.Plain = x.texts.Add, true
 	}
+	ch.OnePage = col == resAttributes // only other tools read it
 	for row, e := range x.entries {
 		if col == resID {
 			ch.Ints = append(ch.Ints, int64(e.j))

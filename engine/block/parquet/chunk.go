@@ -82,6 +82,9 @@ type Chunk struct {
 	Dict  *Dict
 	// Plain disables the dictionary, for values that rarely repeat.
 	Plain bool
+	// OnePage keeps plain, long strings in one page, up to 16 MiB, so that the text that they share is compressed and
+	// stored once. A reader then needs memory for all of them.
+	OnePage bool
 }
 
 // Group collects the encoded chunks of one row group. Reset allows reusing it.
@@ -197,7 +200,10 @@ func (e *Encoder) strings(g *Group, ch *encoded, leaf *Leaf, c Chunk) error {
 		ch.encodings = []format.Encoding{format.Plain, format.RLE}
 		ch.data = len(g.buf)
 		limit := PageBytes
-		if e.longText {
+		switch {
+		case e.longText && c.OnePage:
+			limit = maxDict
+		case e.longText:
 			limit = longPageBytes
 		}
 		e.cut = func(from, to int) int { return cutBytes(c.Dict, codes, from, to, limit) }
