@@ -58,6 +58,7 @@ type scratch struct {
 	dec  *parquet.Decoder
 	vals parquet.Values
 	buf  []byte
+	run  byteRanges // see fetchRuns
 }
 
 // NewCache returns a cache of at most limit bytes.
@@ -160,5 +161,6 @@ func (c *Cache) putScratch(s *scratch) {
 		s.vals = parquet.Values{}
 	}
 	s.vals.Reset()
+	clear(s.run.parts) // its bytes may belong to another cache
 	c.scratch.Put(s)
 }

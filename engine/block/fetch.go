@@ -95,3 +95,53 @@ func (s *segment) fetchColumn(ctx context.Context, leaf int, from, to int64, buf
 	s.requestBatchesAfter(ctx, leaf, r)
 	return s.b.fetch(ctx, r, buf)
 }
+
+// runGap is the most bytes of unwanted pages that are read along with their neighbours. A few rows of long text may lie
+// at both ends of a chunk, which has up to 16 MiB, or hundreds in blocks of earlier releases.
+const runGap = 1 << 20
+
+// appendRuns appends the ranges of the pages that have a row in within (nil: all), unless they are known.
+//
+// Plans and reads both get their ranges here. The runs of fewer rows lie within those of more rows, so a read finds its
+// bytes in one range of a plan that has its rows.
+func (s *segment) appendRuns(
+	dst []rangecache.Range, pages []parquet.PageInfo, within columnar.Bitmap, known []parquet.Body,
+) []rangecache.Range {
+	first := len(dst)
+	for i := range pages {
+		p, last := &pages[i], len(dst)-1
+		switch {
+		case within != nil && !overlaps(within, p), known != nil && known[i].Size() > 0:
+		case last >= first && p.At-dst[last].End <= runGap:
+			dst[last].End = p.At + int64(p.Size)
+		default:
+			dst = append(dst, s.b.dataRange(p.At, p.At+int64(p.Size)))
+		}
+	}
+	return dst
+}
+
+func sizeOf(ranges []rangecache.Range) (size int64) {
+	for _, r := range ranges {
+		size += r.End - r.Start
+	}
+	return size
+}
+
+// fetchRuns reads some ranges of a column chunk at once. The result may use the scratch.
+func (s *segment) fetchRuns(ctx context.Context, sc *scratch, leaf int, runs []rangecache.Range) (*byteRanges, error) {
+	if len(runs) > 1 {
+		want := slices.Clone(runs) // so that the usual, single run needs no allocation
+		for i := range want {
+			want[i].Bulk = true // the chunk is larger than runGap
+			s.followPlans(ctx, leaf, want[i])
+		}
+		return s.fetchAll(ctx, want)
+	}
+	data, err := s.fetchColumn(ctx, leaf, runs[0].Start, runs[0].End, &sc.buf)
+	if err != nil {
+		return nil, s.b.wrapError(s.location(leaf), err)
+	}
+	sc.run = byteRanges{append(sc.run.parts[:0], rangecache.Part{Range: runs[0], Data: data}), func() {}}
+	return &sc.run, nil
+}

@@ -104,7 +104,11 @@ func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, rows
 			}
 		case !needs.Spans && s.isDecoded(p.leaf):
 		case p.equals == nil || !s.excludes(ctx, p.leaf, p.equals):
-			chunk := s.appendChunk(nil, p.leaf, rows)
+			wanted := rows
+			if isReadWhole(p.leaf, needs) {
+				wanted = nil
+			}
+			chunk := s.appendChunk(nil, p.leaf, wanted)
 			for i := range chunk {
 				chunk[i].Bulk = s.isBulk(p.leaf, needs.Wide)
 			}
@@ -118,8 +122,7 @@ func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, rows
 
 // isFetchedInBatches reports whether ranges of a column of long text are too large to hold in advance.
 func (s *segment) isFetchedInBatches(leaf int, ranges []rangecache.Range) bool {
-	large := func(r rangecache.Range) bool { return r.End-r.Start > 2*groupBytes }
-	return slices.ContainsFunc(ranges, large) && s.batchStarts(leaf) != nil
+	return sizeOf(ranges) > 2*groupBytes && s.batchStarts(leaf) != nil
 }
 
 func (s *segment) isDecoded(leaf int) bool {
@@ -150,27 +153,32 @@ func (s *segment) appendChunk(dst []rangecache.Range, leaf int, rows columnar.Bi
 	if c.End-c.Start <= smallChunk {
 		return append(dst, s.around(leaf))
 	}
-	if rows == nil || isReadWhole(leaf) {
+	if rows == nil {
 		return append(dst, s.b.dataRange(c.Start, c.End))
 	}
 	index, err := s.index(leaf)
 	if err != nil {
 		return dst // reading the column reports it
 	}
-	first, last, _ := requestedPages(index.pages, rows)
-	if first < 0 {
-		return dst
+	runs := s.appendRuns(nil, index.pages, rows, nil)
+	switch {
+	case len(runs) == 0:
+	case runs[0].Start == c.Data:
+		runs[0].Start = c.Start
+	default:
+		dst = append(dst, s.b.dataRange(c.Start, c.Data))
 	}
-	from, to := index.pages[first].At, index.pages[last].At+int64(index.pages[last].Size)
-	if first == 0 {
-		return append(dst, s.b.dataRange(c.Start, to))
-	}
-	return append(dst, s.b.dataRange(c.Start, c.Data), s.b.dataRange(from, to))
+	return append(dst, runs...)
 }
 
-// isReadWhole reports whether queries decode all rows of a column, whichever they need.
-func isReadWhole(leaf int) bool {
-	return leaf == ColTraceID || leaf == ColParentID || leaf == ColTraceStart || leaf >= ColTraceDuration && leaf < FixedColumns
+// isReadWhole reports whether a loop decodes all rows of a column, whichever it needs. The values of one key come from
+// the whole overflow list, which is then cached. A loop over all attributes of some spans reads only their pages.
+func isReadWhole(leaf int, needs *readplan.Needs) bool {
+	if leaf == ColOverflowKey || leaf == ColOverflowValue {
+		return !needs.Spans && !needs.Wide
+	}
+	perTrace := leaf >= ColTraceDuration && leaf < ColOverflowKey
+	return perTrace || leaf == ColTraceID || leaf == ColParentID || leaf == ColTraceStart
 }
 
 // MayHaveAny reports whether the segment may have one of the traces, which ascend; nil means any.

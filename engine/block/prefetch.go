@@ -2,6 +2,7 @@ package block
 
 import (
 	"context"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
@@ -27,6 +28,11 @@ func (r *byteRanges) bytes(at, end int64) []byte {
 	return nil
 }
 
+// hasAll reports whether the bytes of all ranges are in memory.
+func (r *byteRanges) hasAll(want []rangecache.Range) bool {
+	return !slices.ContainsFunc(want, func(w rangecache.Range) bool { return r.bytes(w.Start, w.End) == nil })
+}
+
 // prefetch reads the pages that within(leaf) requests, for all columns, in few
 // reads.
 func (s *segment) prefetch(ctx context.Context, within func(leaf int) columnar.Bitmap) (*byteRanges, error) {
@@ -43,12 +49,16 @@ func (s *segment) prefetch(ctx context.Context, within func(leaf int) columnar.B
 		if c.HasDict() && s.b.cache.get(s.key(n)) == nil {
 			want = append(want, s.b.dataRange(c.Start, c.Data))
 		}
-		if first, last, _ := requestedPages(l.pages, sel); first >= 0 {
-			pages := s.b.dataRange(l.pages[first].At, l.pages[last].At+int64(l.pages[last].Size))
-			s.followPlans(ctx, n, pages)
-			want = append(want, pages)
+		for _, run := range s.appendRuns(nil, l.pages, sel, nil) {
+			s.followPlans(ctx, n, run)
+			want = append(want, run)
 		}
 	}
+	return s.fetchAll(ctx, want)
+}
+
+// fetchAll reads ranges of the data file at once.
+func (s *segment) fetchAll(ctx context.Context, want []rangecache.Range) (*byteRanges, error) {
 	parts, release, err := s.b.fetcher.FetchAll(ctx, want)
 	for i := 0; i < len(parts) && err == nil; i++ {
 		err = received(ctx, parts[i])

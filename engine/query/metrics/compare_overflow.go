@@ -22,6 +22,7 @@ type overflowExtract struct {
 	// By value. The label of a long one is empty.
 	fingerprints []uint64
 	labels       columnar.Dict
+	lacksLabels  bool
 }
 
 type namedAttr struct {
@@ -150,6 +151,7 @@ func (r *overflowReader) valueOf(o *overflowExtract, v trace.Value) uint32 {
 		value = uint32(len(o.fingerprints))
 		r.values[f], o.fingerprints = value, append(o.fingerprints, f)
 		appendLabelUpTo(&o.labels, &v, maxLabelBytes)
+		o.lacksLabels = o.lacksLabels || len(v.Bytes) > maxLabelBytes
 		appendLabelUpTo(&r.labels, &v, max(maxLabelBytes, maxReadLabels-len(r.labels.Arena)))
 	}
 	return value

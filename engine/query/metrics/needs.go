@@ -63,6 +63,7 @@ func (p *Plan) readLabelsAhead(ctx context.Context, units []*dedup.Unit) (_ cont
 	}
 	needs := readplan.Needs{Wide: true}
 	var steps []readplan.Step
+	var overflow overflowReader
 	planned := map[string]map[uint64]bool{} // fingerprints by attribute; a label is read once
 	for _, u := range units {
 		x, _ := p.extractPlace(u).recall()
@@ -70,10 +71,14 @@ func (p *Plan) readLabelsAhead(ctx context.Context, units []*dedup.Unit) (_ cont
 			continue
 		}
 		rows := columnar.NewBitmap(u.Info().Rows)
-		for a, number := range c.unlabelled(x) {
+		for a, number := range c.unlabelled(x, &overflow) {
 			if planned[a.name] == nil {
 				planned[a.name] = map[uint64]bool{}
-				needs.AddAttr(a.attr)
+				if a.overflowed {
+					needs.Overflow = true
+				} else {
+					needs.AddAttr(a.attr)
+				}
 			}
 			if f := a.fingerprints[number-1]; !planned[a.name][f] {
 				planned[a.name][f] = true
@@ -90,20 +95,37 @@ func (p *Plan) readLabelsAhead(ctx context.Context, units []*dedup.Unit) (_ cont
 }
 
 // unlabelled yields the values of a second pass that an extract has without a label.
-func (c *comparison) unlabelled(x *extract) iter.Seq2[*extractedAttr, uint32] {
+func (c *comparison) unlabelled(x *extract, r *overflowReader) iter.Seq2[*extractedAttr, uint32] {
 	return func(yield func(*extractedAttr, uint32) bool) {
-		for _, a := range x.attrs {
+		visit := func(a *extractedAttr) bool {
 			labelled := a.labels.Len()
+			if a.overflowed { // any of its labels may be missing
+				labelled = 0
+			}
 			for _, side := range sides {
 				candidates := c.recount[comparedGroup{side, a.name}]
 				if candidates == nil {
 					continue
 				}
 				for _, number := range candidates.appendNumbers(nil, a.fingerprints[labelled:]) {
-					if !yield(a, uint32(labelled)+number) {
-						return
+					if number += uint32(labelled); a.label(number) == nil && !yield(a, number) {
+						return false
 					}
 				}
+			}
+			return true
+		}
+		for _, a := range x.attrs {
+			if !visit(a) {
+				return
+			}
+		}
+		if x.overflow == nil || !x.overflow.lacksLabels {
+			return
+		}
+		for i, named := range x.overflow.attrs {
+			if c.counts(named.name) && !visit(r.attr(x.overflow, i)) {
+				return
 			}
 		}
 	}
