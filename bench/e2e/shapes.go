@@ -161,11 +161,12 @@ func (r *shapeRun) query(ctx context.Context, s *server) error {
 		return err
 	}
 	for _, q := range r.truth.Queries() {
-		began := time.Now()
+		began, gets, read := time.Now(), r.store.gets.Load(), r.store.bytes.Load()
 		status, body, err := s.get(ctx, r.path(q), "application/json")
 		took := time.Since(began)
 		r.queries += took
-		fmt.Fprintf(r.progress, " %s %d ms,", q.Name, took.Milliseconds())
+		fmt.Fprintf(r.progress, " %s %d ms (%d requests, %.1f MB),", q.Name, took.Milliseconds(),
+			r.store.gets.Load()-gets, float64(r.store.bytes.Load()-read)/1e6)
 		if problem := judge(q, status, body, err); problem != "" {
 			r.problems = append(r.problems, q.Name+" "+problem)
 		}
