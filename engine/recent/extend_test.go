@@ -3,6 +3,7 @@ package recent
 import (
 	"context"
 	"fmt"
+	"math/rand"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -77,6 +78,33 @@ func TestSmallHeadsOfManyTenantsWait(t *testing.T) {
 					t.Errorf("the busy tenant: got blocks after %v, want them within %v", got, usual)
 				}
 			})
+		})
+	}
+}
+
+func TestTheLogStaysCompressedWhileHeadsMayBeExtended(t *testing.T) {
+	const pushes = 20
+	otlp := spansWithKeys(0, 1, 1)
+	noise := make([]byte, 32<<10)
+	rand.New(rand.NewSource(1)).Read(noise[:len(noise)/2])
+	otlp = appendField(otlp, 9, noise) // compression halves it
+	for tenants, wantCompressed := range map[int]bool{1: false, manyTenants + 1: true} {
+		synctest.Test(t, func(t *testing.T) { // the disk takes no virtual time
+			s := small(t, Config{Dir: t.TempDir(), MaxSmallAge: time.Hour})
+			for i := range tenants + pushes {
+				tenantID, body := "t0", otlp
+				if i < tenants {
+					tenantID, body = fmt.Sprint("t", i), spansWithKeys(0, 1, 1)
+				}
+				if err := s.Push(t.Context(), tenantID, body); err != nil {
+					t.Fatal(err)
+				}
+				s.cutAndSeal(t.Context())
+			}
+			share := float64(s.wal.Stats().Bytes) / float64(pushes*len(otlp))
+			if (share < 0.7) != wantCompressed {
+				t.Errorf("%d tenants: got a log of %.2f times the spans, want it compressed: %t", tenants, share, wantCompressed)
+			}
 		})
 	}
 }

@@ -37,6 +37,7 @@ func (s *Store) Run(ctx context.Context) error {
 func (s *Store) cutAndSeal(ctx context.Context) {
 	s.relieve(ctx)
 	all := s.allTenants()
+	s.setSpareLog(len(all))
 	mayExtend := s.mayExtend(len(all))
 	for tenants := range slices.Chunk(all, maxCutTogether) {
 		if ctx.Err() != nil {

@@ -231,6 +231,7 @@ func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Store, erro
 		return nil, fmt.Errorf("open recent store: %w", err)
 	}
 	s.loadComplete()
+	s.setSpareLog(len(s.allTenants()))
 	return s, nil
 }
 

@@ -8,10 +8,10 @@ import (
 // S2 takes its time for each match. The repeated keys of ordinary spans give it few, long matches, so it is fast and
 // leaves a fraction of them. Prose and arrays of floats give it a short match every few bytes: it only halves them, and
 // takes several times the CPU time of writing the other half. That pays only if the disk is short of time or space.
-// While it has both, [Options.SpareBytes] lets such records go to the log as they are.
+// While it has both, [Log.SetSpareBytes] lets such records go to the log as they are.
 const (
 	// minSkipped is the size below which records are always compressed, since their syncs cost more.
-	minSkipped = 64 << 10
+	minSkipped = 16 << 10
 	// poorShare calls a result poor if more than 1/poorShare of the record remains. It bounds how much more the disk has
 	// to write for a load of one kind.
 	poorShare = 3
@@ -20,6 +20,10 @@ const (
 	// maxDebt lets a disk that is mostly idle have a slow write now and then.
 	maxDebt = 250 * time.Millisecond
 )
+
+// SetSpareBytes sets the size up to which the log may trade space for CPU time, by not compressing large records that
+// compress poorly. The default is 0.
+func (l *Log) SetSpareBytes(n int64) { l.spare.Store(n) }
 
 // compression decides which records are compressed. Safe for concurrent use.
 type compression struct {

@@ -38,7 +38,7 @@ func TestPoorCompressionIsSkippedWhileTheDiskHasRoom(t *testing.T) {
 		"good":            {[][]byte{good}, 1 << 30, ms, 0, 0},
 		"both in turn":    {[][]byte{poor, good}, 1 << 30, ms, 0, 0},
 		"good after poor": {changing, 1 << 30, ms, 6, 20},
-		"small":           {[][]byte{poor[:size/2]}, 1 << 30, ms, 0, 0},
+		"small":           {[][]byte{poor[:size/8]}, 1 << 30, ms, 0, 0},
 		"busy disk":       {[][]byte{poor}, 1 << 30, 90 * ms, 0, 3},
 		"large log":       {[][]byte{poor}, 20 * size, ms, 15, 20},
 		"disabled":        {[][]byte{poor}, 0, ms, 0, 0},
@@ -51,7 +51,8 @@ func TestPoorCompressionIsSkippedWhileTheDiskHasRoom(t *testing.T) {
 				}
 				return nil
 			})
-			l, skipped := open(t, disk, wal.Options{SpareBytes: c.spare}), 0
+			l, skipped := open(t, disk, wal.Options{}), 0
+			l.SetSpareBytes(c.spare)
 			var want []string
 			for i := range records {
 				rec, before := c.load[i%len(c.load)], l.Stats().Bytes

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/klauspost/compress/s2"
@@ -40,9 +41,6 @@ type Options struct {
 	MaxRecord int
 	// Raw stores records uncompressed.
 	Raw bool
-	// SpareBytes is the size up to which the log may trade space for CPU time, by not compressing large records that
-	// compress poorly. Default none.
-	SpareBytes int64
 	// MaxPause is the longest that concurrent small records wait for others to share their sync. Default none.
 	MaxPause time.Duration
 	// FS is the file system. Default Disk.
@@ -82,6 +80,7 @@ type Log struct {
 	stage sync.Pool   // *[]byte for drafts, which are made outside the locks
 
 	compression compression
+	spare       atomic.Int64 // see SetSpareBytes
 
 	synced     segmentInfo // what the file [syncedName] said at Open
 	syncedFile *os.File    // nil if there is none
@@ -311,7 +310,7 @@ func (l *Log) commit(g *group) error {
 	if errors.As(err, &lost) {
 		err = l.write(g) // the segment is given up; this goes to a new one
 	}
-	l.compression.wrote(began, err == nil && l.size() < l.opt.SpareBytes)
+	l.compression.wrote(began, err == nil && l.size() < l.spare.Load())
 	return err
 }
 

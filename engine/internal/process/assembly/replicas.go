@@ -129,8 +129,7 @@ func (e *Engine) openStore(name string, c config.RecentConfig, among func() (rep
 		Dir: filepath.Join(e.cfg.Storage.Trace.WAL.Path, name), MaxRows: c.MaxBlockSpans, MaxAge: c.MaxBlockAge, HoldBack: c.TraceIdle,
 		TenantBytes: c.MaxTenantBytes, NodeBytes: c.MaxNodeBytes, KeepLocal: c.KeepBlocks, Upload: e.uploader(name), Limits: limits,
 		FlushConcurrency: flushConcurrency, MaxSmallAge: config.MaxSmallAge(&e.cfg, c),
-		WAL:    wal.Options{MaxPause: maxWALPause, SpareBytes: min(c.MaxNodeBytes/2, maxWALSpare)},
-		Scarce: memory.IsScarce,
+		WAL: wal.Options{MaxPause: maxWALPause}, Scarce: memory.IsScarce,
 	}, e.log.With("component", name), e.componentMetrics(name))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
@@ -201,9 +200,6 @@ func (e *Engine) shardSize(tenantID string) int {
 
 // maxWALPause is about the time of a sync on a network disk.
 const maxWALPause = 4 * time.Millisecond
-
-// maxWALSpare is enough for the log of a head of long text and of the one before it, which is being sealed.
-const maxWALSpare = 128 << 20
 
 // healthy counts the healthy instances of the ring that i is in.
 func healthy(i *membership.Instance) int {
