@@ -212,7 +212,9 @@ func (b *Bucket) open(ctx context.Context, op, name string) (*os.File, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, b.wrapError(op, name, err)
 	}
-	f, err := durable.Open(path, os.O_RDONLY)
+	// Regular files ignore O_NONBLOCK. Without it, Go sets and clears it in four further system calls, and opening a
+	// named pipe waits for a writer.
+	f, err := durable.Open(path, os.O_RDONLY|syscall.O_NONBLOCK)
 	if err != nil {
 		return nil, b.wrapError(op, name, err)
 	}
