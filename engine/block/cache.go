@@ -37,6 +37,7 @@ const (
 	cacheEnds
 	cacheOverflow
 	cacheResources
+	cacheResourceGroup
 	cacheOverflowKey
 	cacheOverflowReads
 )

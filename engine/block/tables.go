@@ -28,6 +28,8 @@ type loadedTables struct {
 	services  services
 	sizes     [2]int // number of resources and scopes
 	size      int64  // memory of the resources
+	// groupStarts has the first row of each row group. The row of a resource is its number.
+	groupStarts []int
 }
 
 // get returns a table, or nil if it must be read. t may be nil.
@@ -116,6 +118,19 @@ func (b *Block) readTable(ctx context.Context, which int, t *loadedTables) (*col
 	f, err := b.fetchTables(ctx)
 	if err != nil {
 		return nil, err
+	}
+	t.groupStarts = f.groupStarts()
+	if last := len(f.Groups) - 1; which == scopeTable && b.meta.hasGroupedResources() && last > 0 {
+		// The scopes follow the resources, so the last row group has all of them if it has a resource.
+		resources, scopes, err := f.entries(last)
+		if err != nil {
+			return nil, err
+		}
+		if resources.Len() > 0 {
+			t.scopes = columnar.TableOf(columnar.ScopeInstrumentation, scopes)
+			t.sizes = [2]int{t.groupStarts[last] + resources.Len(), scopes.Len()}
+			return nil, nil
+		}
 	}
 	if t.services.table == nil && b.meta.ServicesListed {
 		t.services, err = f.services()

@@ -61,6 +61,14 @@ func (b *Block) fetchTables(ctx context.Context) (*tablesFile, error) {
 	return &tablesFile{f, raw, b.cache}, nil
 }
 
+func (f *tablesFile) groupStarts() []int {
+	starts := make([]int, len(f.Groups))
+	for g := 1; g < len(starts); g++ {
+		starts[g] = starts[g-1] + f.Groups[g-1].Rows
+	}
+	return starts
+}
+
 // tables decodes all resources and scopes. It uses several threads, because the other threads of a query usually
 // wait for the same block.
 func (f *tablesFile) tables() (tables, error) {
