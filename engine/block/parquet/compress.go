@@ -71,8 +71,9 @@ func newCompressor(level int) (*compressor, error) {
 	}
 	c.huffman.Reuse = huff0.ReusePolicyNone
 	for _, level := range slices.Compact([]int{1, level}) {
+		// With WithLowerEncoderMem, a page that exceeds the window would move the whole window for each block.
 		z, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.EncoderLevel(level)), zstd.WithEncoderConcurrency(1),
-			zstd.WithEncoderCRC(false), zstd.WithWindowSize(window), zstd.WithLowerEncoderMem(true), zstd.WithAllLitEntropyCompression(true))
+			zstd.WithEncoderCRC(false), zstd.WithWindowSize(window), zstd.WithAllLitEntropyCompression(true))
 		if err != nil {
 			return nil, fmt.Errorf("make zstd encoder: %w", err)
 		}
