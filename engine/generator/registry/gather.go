@@ -11,27 +11,36 @@ import (
 )
 
 // gather copies the given series of the group, one family per metric.
+//
+// A message has a pointer for each field, and every active tenant is copied at each collection. So messages of one kind
+// are allocated together, along with the values that they point to.
 func (g *Group) gather(series []*Series) []*dto.MetricFamily {
-	out := make([]*dto.MetricFamily, len(g.metrics))
+	out, labels := make([]*dto.MetricFamily, len(g.metrics)), g.gatherLabels(series)
+	created := make([]timestamppb.Timestamp, len(series))
+	for k, s := range series {
+		setTime(&created[k], s.created)
+	}
 	for i := range g.metrics {
 		m := &g.metrics[i]
 		f := &dto.MetricFamily{Name: proto.String(m.Name), Help: proto.String(m.Help), Type: m.Kind.dto().Enum(), Metric: make([]*dto.Metric, len(series))}
 		metrics := make([]dto.Metric, len(series))
-		for k, s := range series {
-			metrics[k].Label = s.labels
+		for k := range series {
+			metrics[k].Label = labels[k]
 			f.Metric[k] = &metrics[k]
 		}
 		switch m.Kind {
 		case Counter:
+			counters, values := make([]dto.Counter, len(series)), make([]float64, len(series))
 			for k, s := range series {
-				metrics[k].Counter = &dto.Counter{Value: proto.Float64(s.values[i]), CreatedTimestamp: timestamp(s.created)}
+				values[k], metrics[k].Counter = s.values[i], &counters[k]
+				counters[k].Value, counters[k].CreatedTimestamp = &values[k], &created[k]
 			}
 		case Gauge:
 			for k, s := range series {
 				metrics[k].Gauge = &dto.Gauge{Value: proto.Float64(s.values[i])}
 			}
 		case Histogram:
-			g.gatherHistograms(i, series, metrics)
+			g.gatherHistograms(i, series, created, metrics)
 		}
 		out[i] = f
 	}
@@ -42,17 +51,38 @@ func (k Kind) dto() dto.MetricType {
 	return [...]dto.MetricType{dto.MetricType_COUNTER, dto.MetricType_GAUGE, dto.MetricType_HISTOGRAM}[k]
 }
 
-func timestamp(nanos int64) *timestamppb.Timestamp { return timestamppb.New(time.Unix(0, nanos)) }
+func setTime(t *timestamppb.Timestamp, nanos int64) {
+	at := time.Unix(0, nanos)
+	t.Seconds, t.Nanos = at.Unix(), int32(at.Nanosecond())
+}
 
-// gatherHistograms copies metric i. Buckets and their counts are allocated together: there are many.
-func (g *Group) gatherHistograms(i int, series []*Series, metrics []dto.Metric) {
+// gatherLabels returns the labels of each series.
+func (g *Group) gatherLabels(series []*Series) [][]*dto.LabelPair {
+	labels, starts := make([]Label, 0, len(series)*len(g.names)), make([]int, len(series)+1)
+	for k, s := range series {
+		labels = s.appendLabels(labels)
+		starts[k+1] = len(labels)
+	}
+	pairs, refs := make([]dto.LabelPair, len(labels)), make([]*dto.LabelPair, len(labels))
+	for i := range labels {
+		pairs[i].Name, pairs[i].Value, refs[i] = &labels[i].Name, &labels[i].Value, &pairs[i]
+	}
+	out := make([][]*dto.LabelPair, len(series))
+	for k := range out {
+		out[k] = slices.Clip(refs[starts[k]:starts[k+1]])
+	}
+	return out
+}
+
+// gatherHistograms copies metric i.
+func (g *Group) gatherHistograms(i int, series []*Series, created []timestamppb.Timestamp, metrics []dto.Metric) {
 	bounds := append(slices.Clone(g.metrics[i].Buckets), math.Inf(1))
 	buckets := make([]dto.Bucket, len(series)*len(bounds))
 	counts := make([]uint64, len(buckets))
 	refs := make([]*dto.Bucket, len(buckets))
 	for k, s := range series {
 		h := s.histograms[i]
-		out := &dto.Histogram{SampleSum: proto.Float64(h.sum), CreatedTimestamp: timestamp(s.created)}
+		out := &dto.Histogram{SampleSum: proto.Float64(h.sum), CreatedTimestamp: &created[k]}
 		metrics[k].Histogram = out
 		from, total := k*len(bounds), 0.0
 		if h.counts != nil {
@@ -75,11 +105,22 @@ func (g *Group) gatherHistograms(i int, series []*Series, metrics []dto.Metric) 
 // gatherExemplars puts exemplars into the classic buckets, and into the list that native histograms have.
 func (g *Group) gatherExemplars(h *histogram, out *dto.Histogram) {
 	h.fresh = 0
+	copies := make([]struct {
+		message dto.Exemplar
+		pair    dto.LabelPair
+		pairs   [1]*dto.LabelPair
+		time    timestamppb.Timestamp
+		label   Label
+		value   float64
+	}, len(h.exemplars))
 	for n := range h.exemplars {
 		e := &h.exemplars[n]
 		e.old = true
-		x := &dto.Exemplar{Value: proto.Float64(e.value), Timestamp: timestamp(e.time),
-			Label: []*dto.LabelPair{{Name: proto.String(g.r.cfg.ExemplarLabel), Value: proto.String(e.trace.String())}}}
+		c, x := &copies[n], &copies[n].message
+		c.label, c.value = Label{g.r.cfg.ExemplarLabel, e.trace.String()}, e.value
+		setTime(&c.time, e.time)
+		c.pair.Name, c.pair.Value, c.pairs[0] = &c.label.Name, &c.label.Value, &c.pair
+		x.Value, x.Timestamp, x.Label = &c.value, &c.time, c.pairs[:]
 		if h.counts != nil {
 			out.Bucket[e.bucket].Exemplar = x
 		}
@@ -113,10 +154,7 @@ func (g *Group) restored(pairs []*dto.LabelPair) *Series {
 	}
 	for _, p := range pairs {
 		if p.GetName() == OverflowLabel && len(pairs) == 1 {
-			if g.overflow == nil {
-				g.overflow = g.create("", []Label{{OverflowLabel, "true"}})
-			}
-			return g.overflow
+			return g.overflowSeries()
 		}
 		if g.names == nil {
 			labels = append(labels, Label{p.GetName(), p.GetValue()})
@@ -132,7 +170,7 @@ func (g *Group) restored(pairs []*dto.LabelPair) *Series {
 	s := g.series[key]
 	if s == nil {
 		g.r.limitLabels(labels)
-		s = g.create(key, labels)
+		s = g.create(key)
 		g.series[key] = s
 	}
 	s.updated = g.r.now.UnixNano()

@@ -3,11 +3,9 @@ package registry
 import (
 	"bytes"
 	"hash/maphash"
+	"slices"
 	"strings"
 	"unicode/utf8"
-
-	dto "github.com/prometheus/client_model/go"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -43,8 +41,8 @@ type Group struct {
 // Series holds the values of a group's metrics for one set of labels.
 type Series struct {
 	g          *Group
-	key        string
-	labels     []*dto.LabelPair
+	key        string       // has the labels; as objects, they would be most of the work of a garbage collection
+	overflow   bool         // it has only the OverflowLabel
 	values     []float64    // of counters and gauges, by metric
 	histograms []*histogram // by metric
 	created    int64        // Unix nanoseconds
@@ -138,23 +136,33 @@ func (g *Group) add(key string) *Series {
 	}
 	if g.r.full(g.weight()) || g.r.cfg.Memory.isFull() {
 		g.r.limited++
-		if g.overflow == nil {
-			g.overflow = g.create("", []Label{{OverflowLabel, "true"}})
-		}
-		return g.overflow
+		return g.overflowSeries()
 	}
-	s := g.create(key, labels)
+	s := g.create(key)
 	g.series[key] = s
 	return s
 }
 
-func (g *Group) create(key string, labels []Label) *Series {
-	s := &Series{g: g, key: key, values: make([]float64, len(g.metrics)), histograms: make([]*histogram, len(g.metrics)), created: g.r.now.UnixNano()}
-	for _, l := range labels {
-		if l.Value != "" {
-			s.labels = append(s.labels, &dto.LabelPair{Name: proto.String(l.Name), Value: proto.String(l.Value)})
-		}
+func (g *Group) overflowSeries() *Series {
+	if g.overflow == nil {
+		g.overflow = g.create("")
+		g.overflow.overflow = true
 	}
+	return g.overflow
+}
+
+// appendLabels appends the labels of the series that have a value.
+func (s *Series) appendLabels(dst []Label) []Label {
+	if s.overflow {
+		return append(dst, Label{OverflowLabel, "true"})
+	}
+	all := s.g.parse(dst, s.key)
+	own := slices.DeleteFunc(all[len(dst):], func(l Label) bool { return l.Value == "" })
+	return all[:len(dst)+len(own)]
+}
+
+func (g *Group) create(key string) *Series {
+	s := &Series{g: g, key: key, values: make([]float64, len(g.metrics)), histograms: make([]*histogram, len(g.metrics)), created: g.r.now.UnixNano()}
 	for i, m := range g.metrics {
 		if m.Kind == Histogram {
 			s.histograms[i] = newHistogram(g.r.cfg.Histograms, len(m.Buckets))

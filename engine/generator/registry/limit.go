@@ -70,16 +70,16 @@ func (r *Registry) renewDemand(changed bool) {
 			if old {
 				r.demand.addHash(g.hash(s.key))
 			}
-			for _, l := range s.labels {
-				use := r.labels[l.GetName()]
-				if use == nil || l.GetValue() == OverflowValue {
+			for _, l := range s.appendLabels(make([]Label, 0, 16)) {
+				use := r.labels[l.Name]
+				if use == nil || l.Value == OverflowValue {
 					continue
 				}
 				if old {
-					use.demand.add(l.GetValue())
+					use.demand.add(l.Value)
 				}
 				if r.cfg.MaxLabelValues > 0 {
-					use.values[l.GetValue()] = struct{}{}
+					use.values[l.Value] = struct{}{}
 				}
 			}
 		}

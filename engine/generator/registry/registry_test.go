@@ -245,8 +245,22 @@ func TestLongValuesAreCutBetweenCharacters(t *testing.T) {
 		"/\xffabcdefghi": "/\uFFFDabcdef",
 	} {
 		_, g := newRegistry(Config{MaxValueLength: 8})
-		if got := g.Series([][]byte{[]byte(value), nil}).labels[0].GetValue(); got != want {
+		if got := g.Series([][]byte{[]byte(value), nil}).appendLabels(nil)[0].Value; got != want {
 			t.Errorf("%q: got %q, want %q", value, got, want)
 		}
+	}
+}
+
+// Two series with the same labels would make Prometheus refuse the samples.
+func TestRestoredSeriesKeepTheirLabelsUnderALowerLimit(t *testing.T) {
+	r, g := newRegistry(Config{})
+	for _, path := range []string{"/a", "/b", "/c"} {
+		g.Series([][]byte{[]byte(path), nil}).Add(0, 1)
+	}
+	limited, want := New(Config{MaxLabelValues: 1}), r.Gather()
+	limited.Restore(want)
+	requests(limited)
+	if got := limited.Gather()[0]; !proto.Equal(got, want[0]) {
+		t.Errorf("got %v, want %v", got, want[0])
 	}
 }
