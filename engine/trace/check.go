@@ -4,8 +4,8 @@ package trace
 // maps would validate each once for every map around it.
 const checked = -1
 
-// form says how a field that begins with some byte can be read without the schema. A span may have hundreds of events
-// and links, whose few kinds of fields are visited several times on their way into a block.
+// form classifies a field by its first byte, so that it can be read without the schema. A span may have hundreds of
+// events and links, whose few kinds of fields are visited several times on their way into a block.
 type form uint8
 
 const (
@@ -20,7 +20,7 @@ var forms = func() (forms [len(schema)][256]form) {
 	byType := map[fieldType]form{typeString: formText, typeTraceID: formID, typeSpanID: formID, typeFixed64: formTime}
 	for m, fields := range schema {
 		for _, f := range fields {
-			switch tag := f.num<<3 | int(f.typ.wire()); {
+			switch tag := f.num<<3 | f.typ.wire(); {
 			case tag >= 0x80:
 			case f.sub == msgKeyValue:
 				forms[m][tag] = formAttr

@@ -49,7 +49,7 @@ func (s *Scheduler) ReadRange(ctx context.Context, name string, off, n int64) ([
 	return buf, nil
 }
 
-// readPart fills p, or less of it if the object ends before. Nothing writes to p after it has returned without an error.
+// readPart fills p, or less of it if the object ends before. Nothing writes to p after a successful return.
 //
 // Attempts may overlap, so only the first one reads into p, which nearly always spares a copy. If another one wins, the
 // first has been cancelled but may still be writing, so the copy waits for its end.
