@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// S2 takes its time for each match. The repeated keys of ordinary spans give it few, long matches, so it is fast and
-// leaves a fraction of them. Prose and arrays of floats give it a short match every few bytes: it only halves them, and
+// S2 takes its time for each match. Spans that mostly repeat their attributes give it few, long matches, so it is fast
+// and leaves a fraction of them. Prose, floats and IDs give it a short match every few bytes: it only halves them, and
 // takes several times the CPU time of writing the other half. That pays only if the disk is short of time or space.
 // While it has both, [Log.SetSpareBytes] lets such records go to the log as they are.
 const (
