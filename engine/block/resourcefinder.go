@@ -12,8 +12,8 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// A merged block may have a million resources, of which a trace has a few. They are numbered as they arrived, so those
-// of one trace mostly lie in one row group of resources.parquet, and a lookup decodes only that.
+// A merged block may have hundreds of thousands of resources, of which a trace has a few. They are numbered as they
+// arrived, so those of one trace mostly lie in one row group of resources.parquet, and a lookup decodes only that.
 
 // maxFoundGroups is the most row groups that a finder decodes. Beyond that it takes the whole table, for which it waits
 // for room in memory.
@@ -31,8 +31,8 @@ func (s *segment) FindResources(ctx context.Context) func(entry uint32) (trace.G
 	return func(entry uint32) (trace.Group, error) { return f.find(ctx, int(entry)) }
 }
 
-// resourceFinder finds the resources of the spans that [segment.Spans] visits. That has checked their numbers, and has
-// loaded the starts of the row groups for it.
+// resourceFinder finds the resources of the spans that [segment.Spans] visits. It relies on checkReferences, which
+// runs before each visit: that call rejects numbers beyond the table, and loads groupStarts.
 type resourceFinder struct {
 	s      *segment
 	file   *tablesFile

@@ -54,7 +54,7 @@ func check(b []byte, m msgID, depth int) (utf8ok bool, bad *MalformedError) {
 	return checkFields(b, m, depth, true)
 }
 
-// checkStructure is check for callers that accept any text. It skips strings instead of reading them.
+// checkStructure is check for callers that accept any text. It skips strings, except short ones in arrays.
 func checkStructure(b []byte, m msgID) *MalformedError {
 	_, bad := checkFields(b, m, 0, false)
 	return bad

@@ -5,12 +5,12 @@ import (
 	"time"
 )
 
-// S2 takes its time for each match. Spans that mostly repeat their attributes give it few, long matches, so it is fast
-// and leaves a fraction of them. Prose, floats and IDs give it a short match every few bytes: it only halves them, and
-// takes several times the CPU time of writing the other half. That pays only if the disk is short of time or space.
-// While it has both, [Log.SetSpareBytes] lets such records go to the log as they are.
+// The CPU time of S2 grows with the number of matches. Spans that mostly repeat their attributes have few, long ones,
+// and shrink to a fraction. Prose, floats and IDs have a short match every few bytes: S2 only halves them, and takes
+// several times the CPU time of writing the other half. That pays only if the disk is short of time or space. While
+// it has both, [Log.SetSpareBytes] lets such records go to the log as they are.
 const (
-	// minSkipped is the size below which records are always compressed, since their syncs cost more.
+	// minSkipped is the size below which this rule does not apply, because a sync costs far more than S2 then.
 	minSkipped = 16 << 10
 	// poorShare calls a result poor if more than 1/poorShare of the record remains. It bounds how much more the disk has
 	// to write for a load of one kind.

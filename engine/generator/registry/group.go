@@ -41,7 +41,7 @@ type Group struct {
 // Series holds the values of a group's metrics for one set of labels.
 type Series struct {
 	g          *Group
-	key        string       // has the labels; as objects, they would be most of the work of a garbage collection
+	key        string       // encodes the labels, which spares the garbage collector three objects for each
 	overflow   bool         // it has only the OverflowLabel
 	values     []float64    // of counters and gauges, by metric
 	histograms []*histogram // by metric

@@ -8,9 +8,9 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// One response of object storage brings less than 100 MB a second, however fast the network is. A column of long text
-// has up to 16 MiB, and only a few of these fit into the memory for reading ahead. As single requests, they would keep
-// the threads of a query waiting most of the time. So a large range is read in parts, all at once.
+// Object storage limits the speed of each response; the sizes below assume 80 MB/s. A column of long text has up to
+// 16 MiB, and only a few of these fit into the memory for reading ahead. As single requests, they would keep the
+// threads of a query waiting most of the time. So a large range is read in concurrent parts.
 const (
 	// maxUndivided is the size whose transfer takes about as long as a round trip.
 	maxUndivided = 3 << 20
