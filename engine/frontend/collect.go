@@ -3,6 +3,7 @@ package frontend
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -67,8 +68,13 @@ type dispatcher struct {
 
 	cancels       []context.CancelFunc // of the jobs that were started
 	next, running int
-	width         int // jobs that may run at once; 0 while they are being stopped
+	width         int   // jobs that may run at once; 0 while they are being stopped
+	stopped       error // ends the plan once they have stopped
 }
+
+// errWaited ends a plan whose recent blocks do not reach back far enough; see [query.Waits]. The first job reports it,
+// so no partial result was sent before.
+var errWaited = errors.New("replicas hold spans that have waited")
 
 func (d *dispatcher) start(ctx context.Context) {
 	for ; d.next < len(d.plan.jobs) && d.running < d.width; d.next, d.running = d.next+1, d.running+1 {
@@ -86,7 +92,10 @@ func (d *dispatcher) start(ctx context.Context) {
 // end passes a job that has ended to the merger, unless it will run again.
 func (d *dispatcher) end(i int) error {
 	d.running--
-	if d.width > 1 && d.m.jobs[i].lackedMemory() {
+	if d.plan.jobs[i].Waits == query.WaitsUncovered && d.m.jobs[i].hasWaited() {
+		d.stopped = errWaited
+	}
+	if d.stopped != nil || d.width > 1 && d.m.jobs[i].lackedMemory() {
 		for _, cancel := range d.cancels {
 			cancel()
 		}
@@ -98,6 +107,7 @@ func (d *dispatcher) end(i int) error {
 	if d.running == 0 {
 		d.m.discardUnmerged()
 		d.next, d.width = d.m.merged, 1
+		return d.stopped
 	}
 	return nil
 }
@@ -127,6 +137,10 @@ type jobResult struct {
 func (j *jobResult) lackedMemory() bool {
 	code := codeOf(j.err)
 	return (code == codes.ResourceExhausted || code == codes.Aborted) && j.memory.Peak() > 0
+}
+
+func (j *jobResult) hasWaited() bool {
+	return j.err == nil && slices.ContainsFunc(j.response.Lacks, func(g gap.Gap) bool { return g.Code == gap.Waited })
 }
 
 // discardUnmerged forgets the jobs that wait for their turn. None may be running.

@@ -31,6 +31,7 @@ const (
 //     Blocks, or all other jobs, whose ranges of ids then divide all ids.
 //  3. If several places evaluate a request that counts once, a block that may share spans with replicas is a recent
 //     block. The replica that counts a token reads its recent data and those blocks together, and so sees the copies.
+//     A replica whose spans are older than the plan assumes says so, and the request is divided again.
 //  4. For metrics of single spans, a block that overlaps a block with an earlier reader in time may share spans with
 //     it. Its job names that block in RecentBlocks without tokens, which leaves the shared spans to the earlier reader.
 //  5. For whole traces, the older blocks are in one job or divided by id, never by time, and every job names the same
@@ -62,12 +63,17 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string) jobPla
 		req.Search = new(*req.Search)
 		req.Search.SpanKeys = true
 	}
+	waits := query.WaitsCovered // one place sees all copies
 	var recent []Block
 	if severalPlaces && req.CountOnce() { // invariant 3; it comes before the jobs, which copy the request (5)
-		recent, blocks = f.takeRecent(&req, blocks)
+		var since time.Time
+		since, waits = f.recentSince(req.Waits, blocks)
+		recent, blocks = f.takeRecent(&req, blocks, since)
 	}
 
+	req.Waits = query.WaitsUnknown // jobs of blocks have the same cached results for any value
 	first := &query.Job{Request: req, Recent: true}
+	first.Waits = waits
 	for _, b := range listed { // invariant 1: also blocks that are not read, whose spans the request does not want
 		first.ExcludedBlocks = append(append(first.ExcludedBlocks, b.ID), b.Replaces...)
 	}
@@ -125,10 +131,24 @@ func needsWholeTraces(req *query.Request) bool {
 	return req.Search != nil && query.NeedsWholeTraces(req.Search.Query)
 }
 
+// maxWaitedBytes bounds the blocks that are made recent on suspicion. Replicas evaluate recent blocks, and no cache
+// keeps their results, so a busy tenant would pay for waits that only small ones have.
+const maxWaitedBytes = 8 << 20
+
+// recentSince returns the time from which blocks are recent. It covers waits if that is required or cheap.
+func (f *Frontend) recentSince(required query.Waits, blocks []Block) (time.Time, query.Waits) {
+	usual := f.now().Add(-f.cfg.RecentAge)
+	_, old := splitByAge(blocks, usual)
+	added, _ := splitByAge(old, usual.Add(-query.MaxWait))
+	if required == query.WaitsCovered || f.cfg.TenantsWait && sizeOf(added) <= maxWaitedBytes {
+		return usual.Add(-query.MaxWait), query.WaitsCovered
+	}
+	return usual, query.WaitsUncovered
+}
+
 // takeRecent names the recent and the boundary blocks in a request. Boundary blocks are among the old ones, because
 // replicas read them only for traces that continue in recent data or recent blocks.
-func (f *Frontend) takeRecent(req *query.Request, blocks []Block) (recent, old []Block) {
-	since := f.now().Add(-f.cfg.RecentAge)
+func (f *Frontend) takeRecent(req *query.Request, blocks []Block, since time.Time) (recent, old []Block) {
 	recent, old = splitByAge(blocks, since)
 	req.RecentBlocks = blockIDs(recent)
 	if req.WholeTraces {

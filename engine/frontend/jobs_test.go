@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/querier"
@@ -50,6 +51,7 @@ type scattered struct {
 	local  bool // the querier runs in the process of the only replica
 	down   string
 	empty  string         // a replica that lost its spans, so it cannot confirm that it has all
+	waited string         // a replica that reports spans which have waited
 	rings  *querier.Rings // plans queries; nil: Plan does
 
 	queriers int
@@ -102,7 +104,11 @@ func (s *scattered) Query(ctx context.Context, addr string, _ peer.Role, q *quer
 		response.Incomplete = "it is still copying spans"
 		return response, nil
 	}
-	return executor.RunRecent(ctx, q, []columnar.Source{s.heads[addr[0]-'0']}, s, 2)
+	response, err := executor.RunRecent(ctx, q, []columnar.Source{s.heads[addr[0]-'0']}, s, 2)
+	if err == nil && addr == s.waited && q.CountOnce() && q.Waits != query.WaitsCovered {
+		response.AddGaps(gap.New(gap.Waited, "spans may count twice"))
+	}
+	return response, err
 }
 
 func (s *scattered) RunJob(ctx context.Context, _ string, p *query.Job) (*query.Response, error) {

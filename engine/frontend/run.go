@@ -2,6 +2,7 @@ package frontend
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -84,7 +85,11 @@ func (s *session) runTenant(req query.Request, w timeRange) (*result, error) {
 	}
 	plan := s.plan(req, w, queriers)
 	m := &merger{ctx: s.ctx, req: &req, jobs: make([]jobResult, len(plan.jobs))}
-	if err := s.runJobs(s.ctx, &plan, m, queriers); err != nil {
+	switch err := s.runJobs(s.ctx, &plan, m, queriers); {
+	case errors.Is(err, errWaited):
+		req.Waits = query.WaitsCovered
+		return s.runTenant(req, w)
+	case err != nil:
 		return nil, err
 	}
 	if req.TraceID != nil && plan.blocks > 0 && (m.failure != nil || len(m.sum.Missing) > 0) {

@@ -40,6 +40,8 @@ const (
 	// Rare says that compare() or a list of keys has left out some of tens of thousands of attributes, or that a list of
 	// values has left out long text. These results show only a choice anyway, so that is no reason to refuse them.
 	Rare Code = 9
+	// Waited says that a replica has kept spans for so long that older blocks may have copies, which would count twice.
+	Waited Code = 10
 )
 
 var descriptions = map[Code]string{
@@ -52,6 +54,7 @@ var descriptions = map[Code]string{
 	Inconsistent: "parts cannot be combined",
 	Copying:      "replicas are copying spans",
 	Rare:         "rare attributes are left out",
+	Waited:       "spans may count twice",
 }
 
 // String describes all gaps with the code.

@@ -48,7 +48,7 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 	r := &peerpb.QueryRequest{
 		Version: versionOf(q), Role: role, Tenant: q.Tenant, Deletions: q.Deletions,
 		ExcludedBlocks: q.ExcludedBlocks, RecentBlocks: q.RecentBlocks, BoundaryBlocks: q.BoundaryBlocks, WholeTraces: q.WholeTraces, Confirm: q.Confirm, View: q.View,
-		ViewTime: q.ViewTime, Split: encodeSplit(q.Split),
+		ViewTime: q.ViewTime, Split: encodeSplit(q.Split), Waits: uint32(q.Waits),
 	}
 	switch {
 	case q.TraceID != nil:
@@ -89,7 +89,7 @@ func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 	q := &query.Request{
 		Tenant: r.GetTenant(), ExcludedBlocks: r.GetExcludedBlocks(), RecentBlocks: r.GetRecentBlocks(),
 		BoundaryBlocks: r.GetBoundaryBlocks(), WholeTraces: r.GetWholeTraces(), Confirm: r.GetConfirm(), View: r.GetView(),
-		ViewTime: r.GetViewTime(), Deletions: r.GetDeletions(),
+		ViewTime: r.GetViewTime(), Deletions: r.GetDeletions(), Waits: query.Waits(r.GetWaits()),
 	}
 	var err error
 	q.Split, err = decodeSplit(r.GetSplit())

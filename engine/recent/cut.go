@@ -14,7 +14,7 @@ import (
 )
 
 // isDue reports whether the head should be cut now, after extending it if possible. Growing traces are held back only
-// in a cut at the usual age: a full head needs the room, and an extended one has kept the log for long enough.
+// in a cut at the usual age: a full head needs the room, and spans that have waited must not do so again.
 func (s *Store) isDue(t *tenantState, mayExtend bool) (due, holdBack bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -26,10 +26,11 @@ func (s *Store) isDue(t *tenantState, mayExtend bool) (due, holdBack bool) {
 		return true, false
 	}
 	aged := time.Duration(now.UnixNano()-h.oldest).Abs() >= s.cfg.MaxAge // also after the clock went back
-	if !aged || mayExtend && s.extend(h, now) {
+	if !aged || mayExtend && s.extend(t, now) {
 		return false, false
 	}
-	return true, h.extended == 0
+	_, waited := s.Waited(t.id)
+	return true, !waited
 }
 
 // isFull reports whether a head has reached the size of a block, in spans or in bytes.

@@ -33,12 +33,36 @@ func (s *Store) setSpareLog(tenants int) {
 	}
 }
 
+// EndWaits makes the heads with spans that arrive until a time end at Config.MaxAge. Those that wait already are cut
+// within that age too.
+func (s *Store) EndWaits(until time.Time) {
+	for old := s.waitsFrom.Load(); old < until.UnixNano(); old = s.waitsFrom.Load() {
+		s.waitsFrom.CompareAndSwap(old, until.UnixNano())
+	}
+}
+
+// endWaitOfCopies keeps spans that have waited on another replica from waiting again.
+func (s *Store) endWaitOfCopies(tenantID string) {
+	if _, waited := s.Waited(tenantID); !waited {
+		return
+	}
+	if t, err := s.tenant(tenantID); err == nil {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.head.restored = t.head.rows > 0
+	}
+}
+
 // extend makes an old head count as new, if it is small and has time left. Its spans then seem to have arrived just
-// now, as after a replay, so they are not [ErrOutdated]. The caller holds the lock of its tenant.
-func (s *Store) extend(h *head, now time.Time) bool {
-	if h.bytes > smallHead || h.restored || h.extended+2*s.cfg.MaxAge > s.cfg.MaxSmallAge {
+// now, as after a replay, so they are not [ErrOutdated]. The caller holds the lock of the tenant.
+func (s *Store) extend(t *tenantState, now time.Time) bool {
+	h := t.head
+	overdue := time.Duration(now.UnixNano()-h.oldest) > s.cfg.MaxAge+s.cfg.MaxAge/10 // as after a suspension
+	hasTime := h.extended+2*s.cfg.MaxAge <= s.cfg.MaxSmallAge && h.oldest > s.waitsFrom.Load()
+	if h.bytes > smallHead || h.restored || overdue || !hasTime {
 		return false
 	}
+	s.NoteWaited(t.id, now)
 	h.extended += s.cfg.MaxAge
 	h.oldest, h.newest = now.UnixNano(), now.UnixNano()
 	return true

@@ -108,3 +108,46 @@ func TestTheLogStaysCompressedWhileHeadsMayBeExtended(t *testing.T) {
 		})
 	}
 }
+
+func TestCopiesDoNotWaitASecondTime(t *testing.T) {
+	for _, waited := range []bool{false, true} {
+		now := time.Now()
+		s := small(t, Config{Dir: t.TempDir(), MaxSmallAge: time.Hour, Now: func() time.Time { return now }})
+		if waited {
+			s.NoteWaited("t", now)
+		}
+		if _, err := s.Repair(t.Context(), "t", spansWithKeys(0, 1, 1)); err != nil {
+			t.Fatal(err)
+		}
+		now = now.Add(s.cfg.MaxAge)
+		if due, holdBack := s.isDue(s.tenants["t"], true); due != waited || holdBack {
+			t.Errorf("got a cut: %t, that holds traces back: %t; want %t and false", due, holdBack, waited)
+		}
+	}
+}
+
+func TestAWaitIsKnownAcrossARestartAndThenForgotten(t *testing.T) {
+	now := time.Now()
+	cfg := Config{Dir: t.TempDir(), MaxSmallAge: time.Hour, Now: func() time.Time { return now }}
+	cfg.Upload = func(context.Context, string, string, *block.Meta) error { return nil }
+	s := small(t, cfg)
+	if err := s.Push(t.Context(), "t", spansWithKeys(0, 1, 1)); err != nil {
+		t.Fatal(err)
+	}
+	for range 4 {
+		now = now.Add(s.cfg.MaxAge)
+		s.isDue(s.tenants["t"], true)
+		s.saveWaited()
+	}
+	_ = s.Close()
+	if s = small(t, cfg); s.HasOutdated("t") {
+		t.Error("got outdated spans, want the last extension to count as their arrival")
+	}
+	for _, want := range []bool{true, false} {
+		now = now.Add(20 * time.Minute)
+		s.saveWaited()
+		if at, got := s.Waited("t"); got != want {
+			t.Errorf("at %v: got %v, %t; want %t", now, at, got, want)
+		}
+	}
+}

@@ -75,7 +75,7 @@ type head struct {
 	lent        snapshots
 
 	extended time.Duration // by how much; see [Store.extend]
-	restored bool          // it has spans from the log, whose age is unknown
+	restored bool          // it has spans of unknown age: from the log, or copies that may have waited
 }
 
 // arrivalMark tells that the rows from first on arrived at a time or later.

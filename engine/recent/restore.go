@@ -62,10 +62,12 @@ func (s *Store) restore() error {
 		s.times.segments = map[uint64]timeRange{segment - 1: s.times.stored}
 	}
 	s.findOtherFiles()
+	s.loadWaited(lastWrite)
 	for _, t := range s.tenants {
 		t.head.restored = t.head.rows > 0
-		if t.head.restored && !lastWrite.IsZero() && s.isOutdated(lastWrite.UnixNano(), s.cfg.Now().Add(s.cfg.MaxAge)) {
-			t.head.oldest = lastWrite.UnixNano()
+		arrival := max(lastWrite.UnixNano(), s.waited.last[t.id])
+		if t.head.restored && !lastWrite.IsZero() && s.isOutdated(arrival, s.cfg.Now().Add(s.cfg.MaxAge)) {
+			t.head.oldest = arrival
 			signal(s.work) // cut them before new spans arrive
 		}
 		for _, b := range t.blocks {

@@ -30,8 +30,8 @@ type Config struct {
 	MaxRows int
 	// MaxAge cuts a head when its oldest span is this old. Default 5m.
 	MaxAge time.Duration
-	// MaxSmallAge replaces a shorter MaxAge for small heads, while the store has many tenants and a small log. Set it
-	// only if no other store has copies of the spans: they would be in old blocks by then, and count twice.
+	// MaxSmallAge replaces a shorter MaxAge for small heads, while the store has many tenants and a small log. Copies
+	// in other stores may be in old blocks by then; see [Store.Waited] and [Store.EndWaits].
 	MaxSmallAge time.Duration
 	// HoldBack keeps traces that got a span this recently out of a cut by age, so that
 	// few traces are split. Default 5s.
@@ -156,6 +156,8 @@ type Store struct {
 	loss       atomic.Pointer[Loss]
 	times      logTimes
 	setAside   setAside
+	waited     waitedTenants
+	waitsFrom  atomic.Int64 // see EndWaits; Unix ns
 
 	// cutting excludes cuts while a push is in the log but not yet in the head. Lock
 	// order: cutting, mu, tenantState.mu.
@@ -215,6 +217,7 @@ func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Store, erro
 	cfg.setDefaults()
 	s := &Store{cfg: cfg, log: log, tenants: map[string]*tenantState{}, room: make(chan struct{}), cache: block.NewCache(cfg.CacheBytes),
 		work: make(chan struct{}, 1), uploadNow: make(chan struct{}, 1)}
+	s.waited.last = map[string]int64{}
 	s.smallWriters, s.largeWriter = newWriterPool(maxSmallSeals), newWriterPool(1)
 	var err error
 	if s.m, err = newMetrics(s, reg); err != nil {
@@ -304,7 +307,9 @@ func (s *Store) Repair(ctx context.Context, tenantID string, otlp []byte) ([]Arr
 	if err != nil {
 		return nil, err
 	}
-	return s.store(ctx, t, otlp, nil)
+	arrivals, err := s.store(ctx, t, otlp, nil)
+	s.endWaitOfCopies(tenantID)
+	return arrivals, err
 }
 
 // validate returns the state of a valid tenant if otlp is well-formed.

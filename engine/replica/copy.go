@@ -75,6 +75,7 @@ func (r *Reconciler) copyMissing(ctx context.Context, l *link, tenantID string, 
 			continue
 		}
 		req.ByContent = reply.GetByContent()
+		r.noteWaited(l, tenantID, reply.GetWaited())
 		copied, err := r.copyAbsent(ctx, l, req, reply.GetKeys())
 		if copied > 0 {
 			r.log.InfoContext(ctx, "copied spans that were missing here", "from", l.id, "tenant", tenantID, "spans", copied)

@@ -54,6 +54,8 @@ type Config struct {
 	Follower        Follower      // nil without a span log
 	View            func() uint64 // identifies the ring that queriers use to find the replicas, see [query.Request]
 	ViewTime        func() int64  // see [query.Request]; nil without partitions
+	// Alone says that the process is in no cluster, so that the owners of spans never change.
+	Alone bool
 	// Receives reports whether distributors send the spans of a tenant to replicas of this role; nil: of every tenant.
 	Receives func(tenantID string) bool
 }
@@ -144,6 +146,8 @@ type link struct {
 	copying  atomic.Bool  // an exchange copies many spans
 	lacking  atomic.Bool  // spans could not be copied
 	disagree atomic.Bool  // the replica knows other owners of tokens than this one
+	// knowsWaits is false for a release that would copy spans without noting that they have waited.
+	knowsWaits atomic.Bool
 	// copyBegan is set while the spans of gained tokens are copied.
 	copyBegan atomic.Pointer[time.Time]
 	// The values of Reconciler.epoch when the comparisons of synced and complete began.
@@ -354,6 +358,7 @@ func (r *Reconciler) compare(ctx context.Context, l *link, settle time.Duration)
 	}
 	l.ahead = d.GetNow() - r.cfg.Now().UnixNano()
 	l.disagree.Store(d.GetOwners() != req.GetOwners())
+	l.knowsWaits.Store(d.GetKnowsWaits())
 	r.noteLoss(l, d.GetComplete())
 	r.noteRestart(l, d.GetStarted())
 	if l.verified == 0 { // all that came before is copied with the gained ranges

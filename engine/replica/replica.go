@@ -87,7 +87,9 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 	if err != nil {
 		return response, err
 	}
-	response.Holds = len(held) > 0
+	if response.Holds = len(held) > 0; response.Holds {
+		response.AddGaps(r.WaitGaps(q)...)
+	}
 	if missing != nil {
 		response.SetUnconfirmed(missing)
 	}
@@ -139,6 +141,9 @@ func (r *Replica) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	wg.Go(func() { r.reconcile(ctx) })
 	wg.Go(func() { r.followLoss(ctx) })
+	if !r.cfg.Alone {
+		wg.Go(func() { r.followWaits(ctx) })
+	}
 	err := r.store.Run(ctx)
 	wg.Wait()
 	if r.cfg.FlushOnShutdown {

@@ -20,6 +20,7 @@ func (r *Reconciler) Digest(_ context.Context, req *peerpb.DigestRequest) (*peer
 	}
 	reply := r.digests.reply(req.GetReplica(), since, req.GetByContent() && r.hasContentKeys(), r.store.Tenants)
 	reply.Complete = r.store.CompleteSince().UnixNano()
+	_, reply.KnowsWaits = r.store.(waitingStore)
 	if reply.Owners = owners; since == 0 {
 		reply.From = reply.GetNow()
 	}
@@ -49,7 +50,9 @@ func (r *Reconciler) Keys(ctx context.Context, req *peerpb.KeysRequest) (*peerpb
 	}
 	wanted := func(id trace.ID) bool { return has(tokens, trace.Token(req.GetTenant(), id)) }
 	keys, err := r.keyed(req.GetByContent()).SpanKeys(ctx, req.GetTenant(), since, wanted, req.GetPart(), req.GetParts())
-	return &peerpb.KeysResponse{Keys: keys, ByContent: req.GetByContent() && r.hasContentKeys()}, err
+	return &peerpb.KeysResponse{
+		Keys: keys, ByContent: req.GetByContent() && r.hasContentKeys(), Waited: r.waited(req.GetTenant()),
+	}, err
 }
 
 // Spans implements peer.Reconciler.

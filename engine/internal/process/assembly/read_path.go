@@ -82,7 +82,7 @@ func (e *Engine) localSources(role peer.Role, q *query.Request) ([]columnar.Sour
 	if r == nil || role == peer.RoleLiveStore && e.writePath(q.Tenant) == config.PathKafka { // which reads the span log before it answers
 		return nil, false
 	}
-	if r.Lost() != nil { // the replica marks its response
+	if r.Lost() != nil || r.WaitGaps(q) != nil { // the replica marks its response
 		return nil, false
 	}
 	return r.Sources(q), true
@@ -116,7 +116,7 @@ func (e *Engine) openFrontend() error {
 		runner = peer.CachedJobs{Client: e.peers, Cache: results, Release: VersionLine(e.process.Build)}
 	}
 	f := frontend.New(frontend.Config{MultiTenant: e.cfg.MultiTenant, SingleTenantQueries: !c.SeveralTenants, Timeout: c.Timeout, DefaultLimit: c.DefaultLimit, MaxLimit: c.MaxLimit,
-		Started:   started,
+		Started: started, TenantsWait: tenantsWait(&e.cfg),
 		MaxSearch: c.MaxSearchTime, MaxMetrics: c.MaxMetricsTime, Limits: e.limits.limits,
 		Replicated: e.cfg.Clustered() || e.cfg.UsesKafka(), RecentAge: recentFor(&e.cfg), MaxOutstanding: c.MaxOutstanding, Memory: e.memory,
 		Results: &frontend.ResultLimits{DefaultSpansPerSet: c.DefaultSpansPerSet, MaxSpansPerSet: c.MaxSpansPerSet,
@@ -135,10 +135,14 @@ func (e *Engine) openFrontend() error {
 // recentFor returns how long after its end a replica may hold the spans of a block, in memory or in a block of its own that is
 // not yet merged with the others.
 func recentFor(c *config.Config) time.Duration {
-	of := func(r config.RecentConfig) time.Duration {
-		return r.KeepBlocks + r.MaxBlockAge + config.MaxSmallAge(c, r)
-	}
+	of := func(r config.RecentConfig) time.Duration { return r.KeepBlocks + 2*r.MaxBlockAge }
 	return max(of(c.Ingester.Recent), of(c.LiveStore.Recent))
+}
+
+// tenantsWait reports whether replicas with this configuration may let small tenants wait for their blocks.
+func tenantsWait(c *config.Config) bool {
+	waits := func(r config.RecentConfig) bool { return config.MaxSmallAge(c, r) > r.MaxBlockAge }
+	return waits(c.Ingester.Recent) || waits(c.LiveStore.Recent)
 }
 
 // queriers lists the queriers for the frontend.

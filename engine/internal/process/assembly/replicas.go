@@ -146,7 +146,7 @@ func (e *Engine) newReplica(name string, role peer.Role, c config.RecentConfig, 
 	return replica.New(replica.Config{
 		ID: e.cfg.Instance.ID, Role: role, Placement: placement, BlocksAfter: 2 * (c.MaxBlockAge + e.cfg.Storage.Trace.Poll),
 		FlushOnShutdown: c.FlushOnShutdown, Threads: readMemoryOf(&e.cfg).threads,
-		Now: time.Now, View: view, ViewTime: viewTime, Follower: follower,
+		Now: time.Now, View: view, ViewTime: viewTime, Follower: follower, Alone: !e.cfg.Clustered(),
 		Receives: func(tenantID string) bool {
 			return e.writePath(tenantID) == map[peer.Role]string{peer.RoleIngester: config.PathReplicated, peer.RoleLiveStore: config.PathPartitions}[role]
 		},

@@ -8,6 +8,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/reads/remotecache"
 	"github.com/ringctl/ringctl/engine/internal/writes/forwarders"
 	"github.com/ringctl/ringctl/engine/internal/writes/usage"
+	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/secret"
 	"github.com/ringctl/ringctl/engine/security"
 	"github.com/ringctl/ringctl/engine/spanlog"
@@ -163,12 +164,12 @@ type RecentConfig struct {
 }
 
 // MaxSmallAge returns how long the head of a small tenant may wait for more spans. It exceeds max_block_duration only
-// if that was not set, and in a process that is alone: replicas rely on each other to upload their copies in time.
+// if that was not set.
 func MaxSmallAge(c *Config, r RecentConfig) time.Duration {
-	if r.ageInFile || r.MaxBlockAge != defaultRecent().MaxBlockAge || !c.MultiTenant || c.Clustered() || c.UsesKafka() {
+	if r.ageInFile || r.MaxBlockAge != defaultRecent().MaxBlockAge || !c.MultiTenant {
 		return r.MaxBlockAge
 	}
-	return 30 * time.Minute
+	return r.MaxBlockAge + query.MaxWait
 }
 
 // LiveStoreConfig configures the replica of the partitions write path.

@@ -41,8 +41,8 @@ func TestMaxSmallAge(t *testing.T) {
 		"live_store: {max_block_duration: 1m}":     longer,
 		"ingester: {max_block_duration: 5m}":       usual,
 		"ingester: {max_block_duration: 1h}":       time.Hour,
-		"target: ingester":                         usual,
-		"memberlist: {join_members: [other:7946]}": usual,
+		"target: ingester":                         longer,
+		"memberlist: {join_members: [other:7946]}": longer,
 	} {
 		cfg := Default(TargetAll, t.TempDir())
 		err := Parse(&cfg, []byte("multitenancy_enabled: true\n"+text))

@@ -1,0 +1,83 @@
+package recent
+
+import (
+	"errors"
+	"io/fs"
+	"maps"
+	"sync"
+	"time"
+)
+
+const (
+	// waitedName is the file with [waitedTenants.last]. Records of the log do not tell how old they are.
+	waitedName = "waited"
+	// waitedPeriod separates the writes of that file. If a crash loses a first extension, its spans are only this much
+	// older than usual.
+	waitedPeriod = 10 * time.Second
+)
+
+// waitedTenants knows whose spans are older than they seem, because a head was extended here or on the replica from
+// which they were copied.
+type waitedTenants struct {
+	mu      sync.Mutex
+	last    map[string]int64 // the last extension, in Unix ns
+	changed bool
+	saved   time.Time
+}
+
+type waitedFile struct {
+	Tenants map[string]int64 `json:"tenants"`
+}
+
+// Waited returns when spans of a tenant were last kept beyond Config.MaxAge, or false if no such spans can be left that
+// queriers do not read from the bucket.
+func (s *Store) Waited(tenantID string) (time.Time, bool) {
+	s.waited.mu.Lock()
+	defer s.waited.mu.Unlock()
+	at, ok := s.waited.last[tenantID]
+	return time.Unix(0, at), ok
+}
+
+// NoteWaited records what [Store.Waited] of another replica has returned. Call it before copying spans from there.
+func (s *Store) NoteWaited(tenantID string, at time.Time) {
+	w := &s.waited
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if at.UnixNano() > w.last[tenantID] {
+		w.last[tenantID], w.changed = at.UnixNano(), true
+	}
+}
+
+// loadWaited reads the file after the replay. If it is damaged, any tenant may have waited until the last write.
+func (s *Store) loadWaited(lastWrite time.Time) {
+	var file waitedFile
+	switch err := s.readJSON(waitedName, &file); {
+	case err == nil:
+		maps.Copy(s.waited.last, file.Tenants)
+	case !errors.Is(err, fs.ErrNotExist):
+		for id := range s.tenants {
+			s.NoteWaited(id, lastWrite)
+		}
+	}
+}
+
+// saveWaited forgets old extensions and writes the others. An extension counts as an arrival, so its spans are read
+// from the bucket, or are [ErrOutdated], after the same time as any others.
+func (s *Store) saveWaited() {
+	w, now := &s.waited, s.cfg.Now()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if now.Sub(w.saved).Abs() < waitedPeriod {
+		return
+	}
+	count, expired := len(w.last), now.Add(-2*s.cfg.MaxAge-s.cfg.KeepLocal).UnixNano()
+	maps.DeleteFunc(w.last, func(_ string, at int64) bool { return at < expired })
+	if !w.changed && len(w.last) == count {
+		return
+	}
+	err := s.writeJSON(waitedName, waitedFile{w.last})
+	if w.changed, w.saved = err != nil, now; err != nil {
+		s.EndWaits(now.Add(waitedPeriod))
+		s.logFailure("tidy", "", err)
+	}
+}
