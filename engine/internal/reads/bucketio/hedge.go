@@ -15,6 +15,8 @@ const (
 	// load on a store that is slow for every request.
 	hedgeShare     = 0.1
 	maxHedgeCredit = 64
+	// queuedResponses is the number of slow responses in a row that are no chance.
+	queuedResponses = 3
 )
 
 // hedges decides when a request is sent a second time.
@@ -59,7 +61,18 @@ func (h *hedges) delay() time.Duration {
 	if h.fixed > 0 {
 		return h.fixed
 	}
-	return max(h.latency()*5/4, minHedgeDelay)
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	// If the last responses were all slow, requests are queueing, here or at the store. More of them would make that
+	// worse, and the percentile follows too slowly for one burst.
+	queued := maxSilence
+	for back := 1; back <= queuedResponses; back++ {
+		queued = min(queued, h.recent[(h.samples+len(h.recent)-back)%len(h.recent)])
+	}
+	if queued > h.p90 {
+		return max(2*queued, minHedgeDelay)
+	}
+	return max(h.p90*5/4, minHedgeDelay)
 }
 
 // take reports whether a hedge may be sent. A configured delay always applies.

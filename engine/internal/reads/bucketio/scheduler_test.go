@@ -233,3 +233,25 @@ func TestOneBadObjectIsNoOutage(t *testing.T) {
 		}
 	})
 }
+
+// The store answers one request of a burst every 2 ms, and loses one.
+func TestRequestsInAQueueAreNotHedged(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const before, burst = 128, 40
+		s := schedule(t, Config{}, func(n int, _ string) reply {
+			switch n -= before; {
+			case n == burst:
+				return reply{after: time.Hour}
+			case n > 0 && n < burst:
+				return reply{after: roundTrip + time.Duration(n)*2*time.Millisecond, status: http.StatusOK}
+			}
+			return healthy
+		})
+		_, _, _ = query(t, s, "a", before)
+		took, cost, err := query(t, s, "a", burst)
+		synctest.Wait()
+		if got := cost.Total().Requests; err != nil || got != burst+1 || took > 10*roundTrip {
+			t.Errorf("got %d requests in %v and the error %v, want %d within %v", got, took, err, burst+1, 10*roundTrip)
+		}
+	})
+}
