@@ -150,7 +150,7 @@ func (b *Block) indexColumns() error {
 			b.attrs[a] = i
 		}
 	}
-	listsKeys := b.meta.hasManyResources() && (&columnar.Info{Fields: b.overflow.Fields}).ListsAllKeys()
+	listsKeys := (&columnar.Info{Fields: b.overflow.Fields}).ListsAllKeys()
 	for g := range f.Groups {
 		m := &b.meta.Groups[g]
 		if f.Groups[g].Rows != m.Rows {

@@ -177,6 +177,7 @@ func TestRoundTripsOfSmallQueries(t *testing.T) {
 		"trace":   {query.Request{TraceID: &s.TraceID}, 3},
 		"search":  {query.Request{Search: &search.Request{Query: "{ status = error }", Limit: 3}}, 2},
 		"metrics": {query.Request{Metrics: rate}, 2},
+		"tags":    {query.Request{Tags: &tags.Request{}}, 1},
 	} {
 		want, _ := firstRun(t, b, &c.req, nil)
 		got, roundTrips := firstRun(t, b, &c.req, &rangecache.Config{MemoryBytes: 64 << 20, AheadBytes: 64 << 20})

@@ -65,8 +65,8 @@ type Info struct {
 	Unique     bool     // no span occurs twice in the segment; true for merged blocks
 	Bytes      int64    // stored size, which estimates the cost of a read
 	Fields     []Field  // attribute keys of all scopes with their types; no intrinsics. See ListsAllKeys
-	// ListsTableKeys promises that Fields has every key of resources and scopes that is valid UTF-8. A segment sets it
-	// if that spares reading a large table.
+	// ListsTableKeys promises that Fields has every key of resources and scopes that is valid UTF-8. That spares a
+	// request for the tables, and decoding them.
 	ListsTableKeys bool
 }
 
