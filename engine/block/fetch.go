@@ -25,31 +25,43 @@ func (b *Block) dataRange(from, to int64) rangecache.Range {
 // longer than one of them, and the next column of the query is probably among them.
 const smallRun = 256 << 10
 
-// around returns the range to request for a small chunk: in a small row group, also its small neighbours.
-func (s *segment) around(leaf int) rangecache.Range {
+// chunkRun is a range of adjacent small chunks.
+type chunkRun struct {
+	start, end int64
+	isPiece    bool // of a longer one
+}
+
+// around returns the range to request for a small chunk: in a small row group, also its small neighbours. If these
+// exceed smallRun, they are less likely to be used, and come in pieces or not at all.
+func (s *segment) around(leaf int, inPieces bool) rangecache.Range {
 	own := s.b.dataRange(s.chunk(leaf).Start, s.chunk(leaf).End)
 	if s.info.Rows > smallRun/8 { // the span IDs alone are larger
 		return own
 	}
-	s.runs.once.Do(func() {
-		for n := range s.b.file.Leaves {
-			c, last := s.chunk(n), len(s.runs.list)-1
-			switch {
-			case c.End-c.Start > smallChunk:
-			case last >= 0 && s.runs.list[last].End == c.Start:
-				s.runs.list[last].End = c.End
-			case c.Nulls < c.Values: // the others may lie at the end of the file
-				s.runs.list = append(s.runs.list, s.b.dataRange(c.Start, c.End))
-			}
-		}
-		s.runs.list = slices.DeleteFunc(s.runs.list, func(r rangecache.Range) bool { return r.End-r.Start > smallRun })
-	})
+	s.runs.once.Do(func() { s.runs.list = s.findRuns() })
 	for _, run := range s.runs.list {
-		if run.Start <= own.Start && own.End <= run.End {
-			return run
+		if run.start <= own.Start && own.End <= run.end && (inPieces || !run.isPiece) {
+			return s.b.dataRange(run.start, run.end)
 		}
 	}
 	return own
+}
+
+func (s *segment) findRuns() (runs []chunkRun) {
+	for n := range s.b.file.Leaves {
+		c, last := s.chunk(n), len(runs)-1
+		switch follows := last >= 0 && runs[last].end == c.Start; {
+		case c.End-c.Start > smallChunk:
+		case follows && c.End-runs[last].start <= smallRun:
+			runs[last].end = c.End
+		case follows:
+			runs[last].isPiece = true
+			runs = append(runs, chunkRun{c.Start, c.End, true})
+		case c.Nulls < c.Values: // the others may lie at the end of the file
+			runs = append(runs, chunkRun{c.Start, c.End, false})
+		}
+	}
+	return runs
 }
 
 // bulkBytes is the size from which a column chunk, or the resources of a block, count as [rangecache.Range.Bulk]. In a
@@ -90,7 +102,7 @@ func (s *segment) fetchColumn(ctx context.Context, leaf int, from, to int64, buf
 	r := s.b.dataRange(from, to)
 	r.Bulk = s.isBulk(leaf, readplan.IsWide(ctx))
 	if c := s.chunk(leaf); !s.followPlans(ctx, leaf, r) && c.End-c.Start <= smallChunk {
-		defer s.b.fetcher.Prefetch(ctx, s.around(leaf))()
+		defer s.b.fetcher.Prefetch(ctx, s.around(leaf, false))()
 	}
 	s.requestBatchesAfter(ctx, leaf, r)
 	return s.b.fetch(ctx, r, buf)

@@ -108,7 +108,7 @@ func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, rows
 			if isReadWhole(p.leaf, needs) {
 				wanted = nil
 			}
-			chunk := s.appendChunk(nil, p.leaf, wanted)
+			chunk := s.chunkRanges(p.leaf, wanted, needs.FewSteps && !needs.Wide)
 			for i := range chunk {
 				chunk[i].Bulk = s.isBulk(p.leaf, needs.Wide)
 			}
@@ -144,14 +144,14 @@ func (s *segment) isDecoded(leaf int) bool {
 	return s.b.cache.get(s.key(key)) != nil
 }
 
-// appendChunk appends the dictionary of a column and its pages with some rows (nil: all).
-func (s *segment) appendChunk(dst []rangecache.Range, leaf int, rows columnar.Bitmap) []rangecache.Range {
+// chunkRanges returns the dictionary of a column and its pages with some rows (nil: all). inPieces is for around.
+func (s *segment) chunkRanges(leaf int, rows columnar.Bitmap, inPieces bool) (dst []rangecache.Range) {
 	c := s.chunk(leaf)
 	if c.Nulls == c.Values && !isDerived(leaf) {
 		return dst
 	}
 	if c.End-c.Start <= smallChunk {
-		return append(dst, s.around(leaf))
+		return append(dst, s.around(leaf, inPieces))
 	}
 	if rows == nil {
 		return append(dst, s.b.dataRange(c.Start, c.End))

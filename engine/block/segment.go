@@ -10,7 +10,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -22,7 +21,7 @@ type segment struct {
 	columns []columnIndex
 	runs    struct { // see around
 		once sync.Once
-		list []rangecache.Range
+		list []chunkRun
 	}
 }
 

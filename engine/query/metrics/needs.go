@@ -11,8 +11,8 @@ import (
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
-// earlySegments is the most segments that ReadEarly requests: a million spans, and a few megabytes for most queries.
-const earlySegments = 16
+// earlySegments is the most segments that ReadEarly requests: two million spans, and ten megabytes for most queries.
+const earlySegments = 32
 
 // ReadEarly returns the context in which to call [Plan.Units] and run the units, so that storage can fetch the columns
 // of a small query together with those that dividing it takes. Call end after the last unit.

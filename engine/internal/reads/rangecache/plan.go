@@ -35,8 +35,9 @@ type Plan struct {
 // request is a joined range.
 type request struct {
 	Range
-	first, last int     // steps that need it
-	extent      *extent // set while it is held
+	first, last int             // steps that need it
+	extent      *extent         // set while it is held
+	cancelled   <-chan struct{} // of the read that has requested it
 }
 
 // NewPlan returns an empty plan. The caller closes it.
@@ -110,7 +111,7 @@ func (p *Plan) Reach(ctx context.Context, step int) {
 			q.last = step
 		}
 		passes := p.bulk > p.r.cfg.bulkBytes() && !p.r.Has(q.Range)
-		q.extent = p.r.acquire(ctx, q.Range)
+		q.extent, q.cancelled = p.r.acquire(ctx, q.Range), ctx.Done()
 		if passes {
 			p.r.pass(q.extent)
 		}
@@ -153,10 +154,22 @@ func (p *Plan) makeRoom(n int64, step int) bool {
 // DropWaiting removes the ranges that were not requested yet.
 func (p *Plan) DropWaiting() { p.waiting = nil }
 
-// Close releases all ranges, and cancels the requests that no other query waits for.
+// Close releases all ranges. Requests that are under way go on until their query ends, because a loop that has given
+// up early is often followed by one over the same columns.
 func (p *Plan) Close() {
 	p.DropWaiting()
-	p.releaseIf(func(*request) bool { return true })
+	p.releaseIf(func(q *request) bool { return q.cancelled == nil || q.extent.finished() })
+	for _, q := range p.held {
+		go func() {
+			select {
+			case <-q.extent.done:
+			case <-q.cancelled:
+			}
+			p.r.release(q.extent)
+			p.r.ahead.Add(-q.size())
+		}()
+	}
+	p.held, p.bytes = nil, 0
 }
 
 func (p *Plan) fits(n int64) bool {

@@ -139,6 +139,9 @@ func (r *Reader) Prefetch(ctx context.Context, want Range) (release func()) {
 	return func() { r.release(e) }
 }
 
+// AheadBytes returns [Config.AheadBytes].
+func (r *Reader) AheadBytes() int64 { return r.cfg.AheadBytes }
+
 // Has reports whether a read of the range would send no request of its own.
 func (r *Reader) Has(want Range) bool {
 	r.mu.Lock()

@@ -326,3 +326,19 @@ func TestScanReadsAheadWhatItHasDisplaced(t *testing.T) {
 		}
 	})
 }
+
+func TestRequestsOfAClosedPlanEndWithTheirQuery(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, want := New(newStore(100), Config{AheadBytes: 1 << 20}), Range{Name: object, End: 100}
+		ctx, cancel := context.WithCancel(t.Context())
+		p := r.NewPlan()
+		p.Add([]Planned{{Range: want}})
+		p.Reach(ctx, 0)
+		p.Close()
+		cancel()
+		synctest.Wait()
+		if r.Has(want) || r.ahead.Load() != 0 {
+			t.Errorf("got a request: %t, and %d bytes held; want neither", r.Has(want), r.ahead.Load())
+		}
+	})
+}

@@ -19,11 +19,17 @@ const (
 	maxStage = 1024
 	// A loop that may end early begins with one segment. Each stage is this many times the last.
 	untilDoneGrowth = 24
+	// It requests the filters of this many segments with the first. Only columns of IDs have filters, and a search for
+	// an ID seldom ends early.
+	firstFilters = 64
 	// Stages of a loop that reads only on a match grow while the next match is at most
 	// denseMatches segments behind the last stage, and shrink otherwise.
 	onMatchGrowth = 4
 	denseMatches  = 4
 )
+
+// fewSteps is the most segments of a loop with [readplan.Needs.FewSteps].
+const fewSteps = 24
 
 // Segment is a columnar.Segment in a bucket.
 type Segment interface {
@@ -46,10 +52,14 @@ func Follow(ctx context.Context, s Segment, r rangecache.Range, includes func(*r
 		return true
 	}
 	plans := make([]*readplan.Plan, 0, 4) // innermost first
+	hasMissed := false                    // in an earlier loop, whose early reads would now delay the first miss of this one
 	for p := readplan.From(ctx); p != nil; p = p.Outer {
-		if p.Pace != readplan.AtOnce {
+		switch {
+		case p.Pace != readplan.AtOnce:
 			plans = append(plans, p)
-		} else if p.Started() == nil && !ranges.Has(r) {
+		case p.Started() != nil:
+			hasMissed = true
+		case !ranges.Has(r):
 			defer requestAtOnce(ctx, ranges, p) // after the certain reads
 		}
 	}
@@ -59,7 +69,7 @@ func Follow(ctx context.Context, s Segment, r rangecache.Range, includes func(*r
 	// Of the plans with certain reads, the outermost joins the most ranges.
 	for _, p := range slices.Backward(plans) {
 		fetcher := p.Started()
-		if fetcher == nil && p.Pace == readplan.All && !ranges.Has(r) && includes(&p.Needs) {
+		if fetcher == nil && p.Pace == readplan.All && (hasMissed || !ranges.Has(r)) && includes(&p.Needs) {
 			fetcher = start(p)
 		}
 		if a, ok := fetcher.(*readAhead); ok {
@@ -83,7 +93,7 @@ func Follow(ctx context.Context, s Segment, r rangecache.Range, includes func(*r
 
 // What [readplan.AtOnce] requests may never be read, so it must not delay what is: it leaves out long text.
 const (
-	maxAtOnce      = 6 << 20
+	maxAtOnce      = 12 << 20
 	maxRangeAtOnce = 1 << 20
 )
 
@@ -91,14 +101,15 @@ const (
 func requestAtOnce(ctx context.Context, ranges *rangecache.Reader, p *readplan.Plan) {
 	p.Start(func(steps []readplan.Step) readplan.Fetcher {
 		a, ctx := newReadAhead(ranges, p, steps), readplan.Without(ctx)
-		room := int64(maxAtOnce)
+		room := min(maxAtOnce, ranges.AheadBytes()/4)
 		a.requests.Add(a.collect(0, len(a.steps), func(_ int, s Segment) []rangecache.Range {
 			if len(s.PlannedFilters(&p.Needs)) > 0 { // a search for a rare value, which most segments lack
 				return nil
 			}
-			return slices.DeleteFunc(s.PlannedRanges(ctx, &p.Needs, nil), func(r rangecache.Range) bool {
-				if size := r.End - r.Start; size <= min(room, maxRangeAtOnce) && !ranges.Has(r) {
-					room -= size
+			taken := map[rangecache.Range]bool{} // small columns share a range
+			return slices.DeleteFunc(s.PlannedRanges(ctx, &a.needs, nil), func(r rangecache.Range) bool {
+				if size := r.End - r.Start; size <= min(room, maxRangeAtOnce) && !taken[r] && !ranges.Has(r) {
+					room, taken[r] = room-size, true
 					return false
 				}
 				return true
@@ -112,6 +123,7 @@ func requestAtOnce(ctx context.Context, ranges *rangecache.Reader, p *readplan.P
 // readAhead carries out a plan on the blocks of one bucket.
 type readAhead struct {
 	plan   *readplan.Plan
+	needs  readplan.Needs // of plan
 	ranges *rangecache.Reader
 	steps  []readplan.Step   // each has a Segment
 	stepOf map[Segment][]int // ascending
@@ -132,6 +144,8 @@ func newReadAhead(ranges *rangecache.Reader, plan *readplan.Plan, steps []readpl
 			a.steps = append(a.steps, step)
 		}
 	}
+	a.needs = plan.Needs
+	a.needs.FewSteps = len(a.steps) <= fewSteps
 	return a
 }
 
@@ -167,7 +181,7 @@ func (a *readAhead) miss(ctx context.Context, s Segment, step int) {
 	switch {
 	case step >= a.planned:
 		a.addStage(ctx, step)
-	case slices.ContainsFunc(s.PlannedRanges(readplan.Without(ctx), &a.plan.Needs, a.steps[step].Rows), missing):
+	case slices.ContainsFunc(s.PlannedRanges(readplan.Without(ctx), &a.needs, a.steps[step].Rows), missing):
 		// A cache has evicted what the plan relied on, probably for later steps too.
 		a.requests.DropWaiting()
 		a.add(ctx, step, a.planned)
@@ -205,10 +219,16 @@ func (a *readAhead) add(ctx context.Context, from, to int) {
 	ctx = readplan.Without(ctx)
 	filters := a.ranges.NewPlan()
 	defer filters.Close()
-	filters.Add(a.collect(from, to, func(_ int, s Segment) []rangecache.Range { return s.PlannedFilters(&a.plan.Needs) }))
+	filtered := to
+	if a.plan.Pace == readplan.UntilDone {
+		filtered = min(max(to, firstFilters), len(a.steps))
+	}
+	filters.Add(a.collect(from, filtered, func(_ int, s Segment) []rangecache.Range {
+		return s.PlannedFilters(&a.needs)
+	}))
 	a.requests.Add(a.collect(from, to, func(i int, s Segment) []rangecache.Range {
 		filters.Reach(ctx, i)
-		return s.PlannedRanges(ctx, &a.plan.Needs, a.steps[i].Rows)
+		return s.PlannedRanges(ctx, &a.needs, a.steps[i].Rows)
 	}))
 }
 

@@ -36,14 +36,19 @@ type oneColumn struct {
 	ranges *rangecache.Reader
 	column rangecache.Range
 	id     trace.ID
+	filter []rangecache.Range // if set, it rules out the column
 }
 
 func (s *oneColumn) Ranges() *rangecache.Reader                        { return s.ranges }
-func (s *oneColumn) PlannedFilters(*readplan.Needs) []rangecache.Range { return nil }
+func (s *oneColumn) PlannedFilters(*readplan.Needs) []rangecache.Range { return s.filter }
 
 func (s *oneColumn) MayHaveAny(ids []trace.ID) bool { return ids == nil || slices.Contains(ids, s.id) }
 
-func (s *oneColumn) PlannedRanges(context.Context, *readplan.Needs, columnar.Bitmap) []rangecache.Range {
+func (s *oneColumn) PlannedRanges(ctx context.Context, _ *readplan.Needs, _ columnar.Bitmap) []rangecache.Range {
+	if s.filter != nil {
+		_, _ = s.ranges.Read(ctx, s.filter[0])
+		return nil
+	}
 	return []rangecache.Range{s.column}
 }
 
@@ -156,4 +161,70 @@ func TestSlowThreadKeepsItsSegment(t *testing.T) {
 			t.Errorf("got %d requests, want one for each of %d segments", got, segments)
 		}
 	})
+}
+
+// loops runs the loops of a query over 20 segments.
+type loops struct {
+	t     *testing.T
+	steps []readplan.Step
+}
+
+func (l *loops) begin(ctx context.Context, pace readplan.Pace, segments int) (context.Context, func()) {
+	return readplan.Begin(ctx, pace, readplan.Needs{}, func() []readplan.Step { return l.steps[:segments] })
+}
+
+// request announces the read of a segment, and returns the function that waits for it.
+func (l *loops) request(ctx context.Context, i int) (wait func()) {
+	s := l.steps[i].Segment.(*oneColumn)
+	r := append(slices.Clip(s.filter), s.column)[0]
+	Follow(ctx, s, r, func(*readplan.Needs) bool { return true })
+	return func() {
+		if _, err := s.ranges.Read(ctx, r); err != nil {
+			l.t.Fatal(err)
+		}
+	}
+}
+
+func (l *loops) readAll(ctx context.Context, pace readplan.Pace) {
+	ctx, end := l.begin(ctx, pace, len(l.steps))
+	defer end()
+	for i := range l.steps {
+		l.request(ctx, i)()
+	}
+}
+
+func TestLoopsOfAQueryShareARoundTrip(t *testing.T) {
+	for name, query := range map[string]func(ctx context.Context, l *loops){
+		"the first gives up while its requests are under way": func(ctx context.Context, l *loops) {
+			first, end := l.begin(ctx, readplan.All, len(l.steps))
+			l.request(first, 0)
+			synctest.Wait()
+			end()
+			l.readAll(ctx, readplan.All)
+		},
+		"the first segments were requested early": func(ctx context.Context, l *loops) {
+			ctx, end := l.begin(ctx, readplan.AtOnce, 3)
+			defer end()
+			l.request(ctx, 0)
+			l.readAll(ctx, readplan.All)
+		},
+		"filters rule out every segment": func(ctx context.Context, l *loops) {
+			for i, step := range l.steps {
+				step.Segment.(*oneColumn).filter = []rangecache.Range{{Name: fmt.Sprint("filter", i), End: 10}}
+			}
+			l.readAll(ctx, readplan.UntilDone)
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			store, l, began := new(slowStore), &loops{t, make([]readplan.Step, 20)}, time.Now()
+			ranges := rangecache.New(store, rangecache.Config{MemoryBytes: 1 << 20, AheadBytes: 1 << 20})
+			for i := range l.steps {
+				l.steps[i].Segment = &oneColumn{ranges: ranges, column: rangecache.Range{Name: fmt.Sprint(i), End: 100}}
+			}
+			query(t.Context(), l)
+			if took, requests := time.Since(began), store.requests.Load(); took != roundTrip || requests != 20 {
+				t.Errorf("%s: got %d requests in %v, want 20 in %v", name, requests, took, roundTrip)
+			}
+		})
+	}
 }
