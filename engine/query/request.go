@@ -27,7 +27,7 @@ type Request struct {
 	// each span counts once. A job that queries no replicas lists the blocks of other jobs here, and leaves out their spans
 	// or, with WholeTraces, their traces.
 	RecentBlocks []string
-	// Waits says how far RecentBlocks reaches back.
+	// Waits tells replicas whether RecentBlocks covers spans that have waited.
 	Waits Waits
 	// WholeTraces requires that every trace is evaluated in one place, with all of its spans.
 	WholeTraces bool

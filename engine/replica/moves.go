@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ringctl/ringctl/engine/ring"
 )
@@ -16,6 +17,37 @@ func moved(before, now *ring.Ring) bool {
 		return ok && (i.ReadOnly != old.ReadOnly || len(old.Tokens) > 0 && !slices.Equal(i.Tokens, old.Tokens) ||
 			before.Config().ZoneAwareness != now.Config().ZoneAwareness)
 	})
+}
+
+// followShards treats a new size of any shard as a move of all keys, because the ring does not show which have new
+// owners. The caller holds mu.
+func (r *Reconciler) followShards(now time.Time) {
+	before := r.shards
+	if r.shards = r.shardSizes(); before == 0 || before == r.shards {
+		return
+	}
+	r.changed = now
+	for _, l := range r.links {
+		l.gained = r.owned
+		l.changes++
+	}
+	r.noteMove(now, r.epoch.Add(1))
+}
+
+// shardSizes returns the value of Config.Shards, or 0.
+func (r *Reconciler) shardSizes() uint64 {
+	if r.cfg.Shards == nil {
+		return 0
+	}
+	return r.cfg.Shards()
+}
+
+// noteMove records that the last change has moved keys. The caller holds mu.
+func (r *Reconciler) noteMove(now time.Time, epoch int64) {
+	r.left, r.leftEpoch, r.moved = now, epoch, now
+	for _, l := range r.links {
+		l.lastMove = l.changes
+	}
 }
 
 // checkFormerOwners returns an error if spans of moved keys may be only on a replica that cannot be reached.

@@ -35,18 +35,6 @@ func (p *Placement) sharded(tenantID string) bool {
 	return p.shardSize != nil && p.shardSize(tenantID) > 0
 }
 
-// shardSizes returns the sizes of the shards of some tenants.
-func (p *Placement) shardSizes(tenants []string) map[string]int {
-	if p.shardSize == nil {
-		return nil
-	}
-	sizes := make(map[string]int, len(tenants))
-	for _, id := range tenants {
-		sizes[id] = p.shardSize(id)
-	}
-	return sizes
-}
-
 // Of returns the ring of the replicas that own the spans of a tenant, which are not read-only. For "" it returns all.
 func (p *Placement) Of(tenantID string) *ring.Ring {
 	base := p.ring()

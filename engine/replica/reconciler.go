@@ -54,6 +54,8 @@ type Config struct {
 	Follower        Follower      // nil without a span log
 	View            func() uint64 // identifies the ring that queriers use to find the replicas, see [query.Request]
 	ViewTime        func() int64  // see [query.Request]; nil without partitions
+	// Shards identifies the sizes of all tenants' shards by a number other than 0; nil if they never change.
+	Shards func() uint64
 	// Alone says that the process is in no cluster, so that the owners of spans never change.
 	Alone bool
 	// Receives reports whether distributors send the spans of a tenant to replicas of this role; nil: of every tenant.
@@ -90,13 +92,14 @@ type Reconciler struct {
 	// bulk holds one value while many spans are copied. Several replicas have them, and one transfer is enough.
 	bulk chan struct{}
 
-	mu    sync.Mutex
-	links map[string]*link // by id of the replica
-	ring  *ring.Ring
-	owned []ring.TokenRange // by this replica
-	hash  uint64            // of the owners
-	left  time.Time         // when a replica last lost its tokens or its disk, and perhaps spans; or when quorums became larger
-	moved time.Time         // when keys last moved between replicas that stay in the ring
+	mu     sync.Mutex
+	links  map[string]*link // by id of the replica
+	ring   *ring.Ring
+	owned  []ring.TokenRange // by this replica
+	hash   uint64            // of the owners
+	shards uint64            // the last value of Config.Shards
+	left   time.Time         // when a replica last lost its tokens or its disk, and perhaps spans; or when quorums became larger
+	moved  time.Time         // when keys last moved between replicas that stay in the ring
 	// changed holds the time of the last change of the owners. The start counts as one, because earlier changes are unknown.
 	changed    time.Time
 	departures []departure
@@ -228,6 +231,7 @@ func (r *Reconciler) reachable() []*link {
 
 // follow notes what a new snapshot of the ring changes. The caller holds mu.
 func (r *Reconciler) follow(current *ring.Ring, now time.Time) {
+	r.followShards(now)
 	before := r.ring
 	if before == current {
 		return
@@ -249,10 +253,7 @@ func (r *Reconciler) follow(current *ring.Ring, now time.Time) {
 		r.noteDepartures(before, current, now)
 	}
 	if before != nil && moved(before, current) {
-		r.left, r.leftEpoch, r.moved = now, epoch, now
-		for _, l := range r.links {
-			l.lastMove = l.changes
-		}
+		r.noteMove(now, epoch)
 	}
 	if before != nil && (lost(before, current) || before.Config().ReplicationFactor < current.Config().ReplicationFactor) {
 		r.left, r.leftEpoch = now, epoch
@@ -352,6 +353,7 @@ func call[Request, Reply proto.Message](ctx context.Context, l *link, timeout ti
 // compare notes the tenants of which another replica has had spans for longer than settle that are not here.
 func (r *Reconciler) compare(ctx context.Context, l *link, settle time.Duration) error {
 	req := &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID, Since: l.verified, Owners: r.owners(), ByContent: r.hasContentKeys()}
+	req.Shards = r.shardSizes()
 	d, err := call(ctx, l, digestTimeout, r.peers.Digest, req)
 	if err != nil {
 		return err

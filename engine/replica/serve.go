@@ -15,7 +15,7 @@ import (
 // Digest implements peer.Reconciler.
 func (r *Reconciler) Digest(_ context.Context, req *peerpb.DigestRequest) (*peerpb.DigestResponse, error) {
 	since, owners := req.GetSince(), r.owners()
-	if req.GetOwners() != owners {
+	if req.GetOwners() != owners || req.GetShards() != 0 && req.GetShards() != r.shardSizes() {
 		since = 0
 	}
 	reply := r.digests.reply(req.GetReplica(), since, req.GetByContent() && r.hasContentKeys(), r.store.Tenants)

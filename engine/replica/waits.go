@@ -35,17 +35,9 @@ type waitingStore interface {
 func (r *Replica) followWaits(ctx context.Context) {
 	tick := time.NewTicker(maxSilence / 6)
 	defer tick.Stop()
-	var shardSizes map[string]int
 	for {
-		disturbed, before := r.lastDisturbance(), shardSizes
-		shardSizes = r.cfg.Placement.shardSizes(r.store.Tenants())
-		for id, size := range shardSizes {
-			if old, ok := before[id]; ok && old != size {
-				disturbed = r.cfg.Now()
-			}
-		}
 		// Distributors use an old ring until its heartbeats expire.
-		r.store.EndWaits(disturbed.Add(max(r.cfg.Placement.Ring().Config().HeartbeatTimeout, maxSilence)))
+		r.store.EndWaits(r.lastDisturbance().Add(max(r.cfg.Placement.Ring().Config().HeartbeatTimeout, maxSilence)))
 		select {
 		case <-ctx.Done():
 			return

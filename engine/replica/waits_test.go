@@ -29,7 +29,7 @@ type crowd struct {
 	dir        string
 	began      time.Time
 	ring       atomic.Pointer[ring.Ring]
-	shardSize  atomic.Int64
+	shards     atomic.Uint64
 	viewTime   atomic.Int64
 	oldRelease atomic.Bool
 	replicas   sync.Map // *Replica by id
@@ -73,7 +73,7 @@ func (c *crowd) start(id string) {
 		c.t.Fatal(err)
 	}
 	r := New(Config{
-		ID: id, Placement: NewPlacement(c.ring.Load, func(string) int { return int(c.shardSize.Load()) }),
+		ID: id, Placement: NewPlacement(c.ring.Load, nil), Shards: func() uint64 { return c.shards.Load() + 1 },
 		BlocksAfter: 11 * time.Minute, Threads: 1, Now: time.Now, ViewTime: c.viewTime.Load,
 	}, store, nil, c, log, nil)
 	c.replicas.Store(id, r)
@@ -139,7 +139,7 @@ func TestSpansWaitOnlyInACalmCluster(t *testing.T) {
 		"a replica has joined":  func(c *crowd) { c.setRing("a", "b", "c"); c.start("c") },
 		"a disk is lost":        func(c *crowd) { c.stops["b"](); c.dir = c.t.TempDir(); c.start("b") },
 		"a partition changes":   func(c *crowd) { c.viewTime.Store(time.Now().Unix()) },
-		"the shard changes":     func(c *crowd) { c.shardSize.Store(2) },
+		"the shard changes":     func(c *crowd) { c.shards.Add(1) },
 		"an old replica":        func(c *crowd) { c.oldRelease.Store(true) },
 		"an old query-frontend": func(c *crowd) { c.reportsWait("a", query.WaitsUnknown) },
 	} {

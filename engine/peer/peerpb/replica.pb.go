@@ -31,6 +31,7 @@ type DigestRequest struct {
 	Since         int64                  `protobuf:"varint,3,opt,name=since,proto3" json:"since,omitempty"`                          // only cells that changed later
 	Owners        uint64                 `protobuf:"fixed64,4,opt,name=owners,proto3" json:"owners,omitempty"`                       // a hash of what the caller knows of the owners of tokens
 	ByContent     bool                   `protobuf:"varint,5,opt,name=by_content,json=byContent,proto3" json:"by_content,omitempty"` // the caller prefers keys that cover the content of spans to those of IDs and kind
+	Shards        uint64                 `protobuf:"fixed64,6,opt,name=shards,proto3" json:"shards,omitempty"`                       // a hash of the sizes of shards, which must be equal too for digests to compare; 0 for unknown
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -98,6 +99,13 @@ func (x *DigestRequest) GetByContent() bool {
 		return x.ByContent
 	}
 	return false
+}
+
+func (x *DigestRequest) GetShards() uint64 {
+	if x != nil {
+		return x.Shards
+	}
+	return 0
 }
 
 type DigestResponse struct {
@@ -555,14 +563,15 @@ var File_replica_proto protoreflect.FileDescriptor
 const file_replica_proto_rawDesc = "" +
 	"\n" +
 	"\rreplica.proto\x12\x0fringctl.peer.v1\x1a\n" +
-	"peer.proto\"\xa1\x01\n" +
+	"peer.proto\"\xb9\x01\n" +
 	"\rDigestRequest\x12)\n" +
 	"\x04role\x18\x01 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x18\n" +
 	"\areplica\x18\x02 \x01(\tR\areplica\x12\x14\n" +
 	"\x05since\x18\x03 \x01(\x03R\x05since\x12\x16\n" +
 	"\x06owners\x18\x04 \x01(\x06R\x06owners\x12\x1d\n" +
 	"\n" +
-	"by_content\x18\x05 \x01(\bR\tbyContent\"\xfd\x01\n" +
+	"by_content\x18\x05 \x01(\bR\tbyContent\x12\x16\n" +
+	"\x06shards\x18\x06 \x01(\x06R\x06shards\"\xfd\x01\n" +
 	"\x0eDigestResponse\x12\x10\n" +
 	"\x03now\x18\x01 \x01(\x03R\x03now\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\x03R\x04from\x12\x16\n" +

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cespare/xxhash/v2"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ringctl/ringctl/engine/internal/process/config"
@@ -30,6 +31,7 @@ type overrides struct {
 	text    []byte
 	good    prometheus.Gauge
 	current atomic.Pointer[tenant.Overrides] // with the settings of tenants
+	shards  atomic.Uint64                    // see shardsOf
 
 	distributor *config.DistributorConfig // nil if this process has none; set before run
 
@@ -88,6 +90,20 @@ func (o *overrides) setOperator(limits *tenant.Overrides) {
 	defer o.mu.Unlock()
 	o.operator = limits
 	o.combine()
+	o.shards.Store(shardsOf(limits)) // last, so that replicas copy by the new sizes
+}
+
+// shardsOf identifies the sizes of all shards by a number other than 0. Other limits must not change it, because
+// ingesters then compare all their spans.
+func shardsOf(limits *tenant.Overrides) uint64 {
+	usual := limits.For(tenant.Wildcard).Ingestion.TenantShardSize
+	sizes := fmt.Appendln(nil, usual)
+	for _, id := range limits.Tenants() {
+		if size := limits.For(id).Ingestion.TenantShardSize; size != usual {
+			sizes = fmt.Appendln(sizes, id, size)
+		}
+	}
+	return xxhash.Sum64(sizes) | 1
 }
 
 // setSettings replaces the limits that tenants have set themselves.

@@ -143,10 +143,14 @@ func (e *Engine) openStore(name string, c config.RecentConfig, among func() (rep
 
 func (e *Engine) newReplica(name string, role peer.Role, c config.RecentConfig, store *recent.Store, placement *replica.Placement,
 	view func() uint64, viewTime func() int64, follower replica.Follower) *replica.Replica {
+	var shards func() uint64
+	if role == peer.RoleIngester { // the owners of a partition share all its tenants
+		shards = e.limits.shards.Load
+	}
 	return replica.New(replica.Config{
 		ID: e.cfg.Instance.ID, Role: role, Placement: placement, BlocksAfter: 2 * (c.MaxBlockAge + e.cfg.Storage.Trace.Poll),
 		FlushOnShutdown: c.FlushOnShutdown, Threads: readMemoryOf(&e.cfg).threads,
-		Now: time.Now, View: view, ViewTime: viewTime, Follower: follower, Alone: !e.cfg.Clustered(),
+		Now: time.Now, View: view, ViewTime: viewTime, Follower: follower, Alone: !e.cfg.Clustered(), Shards: shards,
 		Receives: func(tenantID string) bool {
 			return e.writePath(tenantID) == map[peer.Role]string{peer.RoleIngester: config.PathReplicated, peer.RoleLiveStore: config.PathPartitions}[role]
 		},

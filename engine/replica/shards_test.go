@@ -1,0 +1,53 @@
+package replica
+
+import (
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// The shard grows from one replica to both. The former owner and a distributor learn of that later than the new one.
+func TestNewOwnersOfAShardCountEarlierSpans(t *testing.T) {
+	for _, size := range []int64{2, 0} {
+		peers, sizes := open(t, 1, "a", "b"), map[*Replica]*atomic.Int64{}
+		for _, r := range peers {
+			own := new(atomic.Int64)
+			own.Store(1)
+			sizes[r] = own
+			r.cfg.Placement.shardSize = func(string) int { return int(own.Load()) }
+			r.Reconciler.cfg.Shards = func() uint64 { return uint64(own.Load()) + 1 }
+		}
+		former, next := peers["a"], peers["b"]
+		if _, ok := next.cfg.Placement.Of("t").InstanceByID("b"); ok {
+			former, next = next, former
+		}
+		gained, want := ownedBy(next.cfg.ID, next.cfg.Placement.Ring()), 0.0
+		push := func(round byte) {
+			for i := range byte(100) {
+				id := trace.ID{round, i}
+				if err := former.Push(t.Context(), "t", export(id, 1), time.Now()); err != nil {
+					t.Fatal(err)
+				}
+				if has(gained, trace.Token("t", id)) {
+					want++
+				}
+			}
+		}
+		check := func(when string) {
+			if got := count(t, next); got != want || want == 0 {
+				t.Errorf("size %d, %s: got %v spans, want %v and some", size, when, got, want)
+			}
+		}
+		push(1)
+		_ = next.Confirm(t.Context(), "t", nil) // the first comparison copies what it owns so far
+		sizes[next].Store(size)
+		check("after the change")
+		push(2)
+		check("while the sizes differ")
+		push(3)
+		sizes[former].Store(size)
+		check("once they agree")
+	}
+}
