@@ -59,7 +59,7 @@ ingester:
 live_store:
   ring: %[3]s
   partition_ring: {min_partition_owners_duration: 1s}
-  max_block_duration: 30s
+  max_block_duration: 25s
   complete_block_timeout: 1m
 querier: {ring: %[3]s}
 backend_worker: {ring: %[3]s}

@@ -43,7 +43,7 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 		Product: "tempod", Instances: []string{e.cfg.Instance.ID}, HTTPS: e.https,
 		Roles:    strings.Split(strings.ReplaceAll(e.cfg.Target, " ", ""), ","),
 		Settings: settings, WritePaths: e.writePaths(), Leases: leases, Ingesters: e.describeIngesters(), Phases: e.describePhases(),
-		Lookback: e.cfg.LiveStore.Recent.KeepBlocks.Seconds(), BlockDelay: e.cfg.Storage.Trace.Poll.Seconds(),
+		Lookback: lookback(&e.cfg).Seconds(), BlockDelay: e.cfg.Storage.Trace.Poll.Seconds(),
 	}
 	if err := e.ready.err(); err != nil {
 		n.NotReady = err.Error()

@@ -66,7 +66,7 @@ func (e *Engine) openQuerier() error {
 		Ingesters: replica.NewPlacement(watched.ingesters.Ring, e.shardSize).Of, LiveStores: watched.liveStores.Ring, Partitions: watched.partitions.Ring,
 		ShardSize:    e.shardSize,
 		InPartitions: func(tenantID string) bool { return e.writePath(tenantID) != config.PathReplicated },
-		Sources:      e.localSources, Addr: e.rings.addr, Zone: e.cfg.Instance.Zone, Lookback: e.cfg.LiveStore.Recent.KeepBlocks, Now: time.Now,
+		Sources:      e.localSources, Addr: e.rings.addr, Zone: e.cfg.Instance.Zone, Lookback: lookback(&e.cfg), Now: time.Now,
 	}
 	e.querier = querier.New(querier.Config{
 		Threads: readMemoryOf(&e.cfg).threads, Concurrent: e.cfg.Querier.MaxConcurrent,
@@ -130,19 +130,6 @@ func (e *Engine) openFrontend() error {
 		e.mux.Handle("/api/mcp", mcpserver.New(e.mux, e.process.Build.Version, defaults.String(), e.log, e.reg))
 	}
 	return nil
-}
-
-// recentFor returns how long after its end a replica may hold the spans of a block, in memory or in a block of its own that is
-// not yet merged with the others.
-func recentFor(c *config.Config) time.Duration {
-	of := func(r config.RecentConfig) time.Duration { return r.KeepBlocks + 2*r.MaxBlockAge }
-	return max(of(c.Ingester.Recent), of(c.LiveStore.Recent))
-}
-
-// tenantsWait reports whether replicas with this configuration may let small tenants wait for their blocks.
-func tenantsWait(c *config.Config) bool {
-	waits := func(r config.RecentConfig) bool { return config.MaxSmallAge(c, r) > r.MaxBlockAge }
-	return waits(c.Ingester.Recent) || waits(c.LiveStore.Recent)
 }
 
 // queriers lists the queriers for the frontend.

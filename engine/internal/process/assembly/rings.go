@@ -270,7 +270,7 @@ func (r *rings) pages() ringadmin.Config {
 	admin := r.cfg.RingAdmin
 	pages := ringadmin.Config{Cluster: r.cfg.Memberlist.ClusterLabel, Server: r.cfg.Instance.ID, TokenFile: admin.TokenFile,
 		ClientCertificates: admin.ClientCertificates, DownscaleWithoutCredential: admin.OpenDownscale, AuditFile: admin.AuditFile,
-		QueryHorizon: r.cfg.LiveStore.Recent.KeepBlocks, Downscaler: r.downscaler}
+		QueryHorizon: lookback(r.cfg), Downscaler: r.downscaler}
 	if r.cluster != nil {
 		pages.Gossip = r.cluster
 	}

@@ -1,0 +1,44 @@
+package assembly
+
+import (
+	"time"
+
+	"github.com/ringctl/ringctl/engine/internal/process/config"
+)
+
+// Queries rely on bounds of the time that a span takes to reach a block. They follow from several settings, and all
+// are derived here.
+
+// untilCut returns how long a span may stay in a head, if its trace is held back once and its tenant does not wait.
+func untilCut(r config.RecentConfig) time.Duration { return 2 * r.MaxBlockAge }
+
+// untilPartitionBlock is untilCut for partitions, whose blocks come from live-stores or from sections of the span log.
+func untilPartitionBlock(c *config.Config) time.Duration {
+	longest := untilCut(c.LiveStore.Recent)
+	if c.UsesKafka() {
+		longest = max(longest, c.Ingest.Kafka.SectionDuration)
+	}
+	if c.UsesKafka() && c.MultiTenant {
+		longest = max(longest, c.Ingest.Kafka.CrowdedDuration)
+	}
+	return longest
+}
+
+// recentFor returns how long after its end a replica may hold the spans of a block, in memory or in a block of its own
+// that is not yet merged with the others.
+func recentFor(c *config.Config) time.Duration {
+	ofIngesters := c.Ingester.Recent.KeepBlocks + untilCut(c.Ingester.Recent)
+	return max(ofIngesters, c.LiveStore.Recent.KeepBlocks+untilPartitionBlock(c))
+}
+
+// lookback returns how long queries need the owners of an INACTIVE partition: until its last spans are in listed
+// blocks. Waits of small tenants end with the change of its state.
+func lookback(c *config.Config) time.Duration {
+	return max(c.LiveStore.Recent.KeepBlocks, untilPartitionBlock(c)+2*c.Storage.Trace.Poll)
+}
+
+// tenantsWait reports whether replicas with this configuration may let small tenants wait for their blocks.
+func tenantsWait(c *config.Config) bool {
+	waits := func(r config.RecentConfig) bool { return config.MaxSmallAge(c, r) > r.MaxBlockAge }
+	return waits(c.Ingester.Recent) || waits(c.LiveStore.Recent)
+}
