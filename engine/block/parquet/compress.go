@@ -62,6 +62,8 @@ type compressor struct {
 	trial    []byte
 	err      error
 	prefixes prefixFinder
+
+	codesLeft int // bytes of long text until new Huffman codes are due
 }
 
 func newCompressor(level int) (*compressor, error) {

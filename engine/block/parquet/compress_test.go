@@ -146,3 +146,21 @@ func TestDeltaWidths(t *testing.T) {
 		}
 	}
 }
+
+// The first codes of the page cover all its bytes, but suit only the prompt.
+func TestCodesOfAPromptDoNotStay(t *testing.T) {
+	c, err := newCompressor(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := rand.New(rand.NewPCG(1, 2))
+	const values, own = 300, 1000
+	prompt, page := randomBytes(r, 2000, 128, 1<<30), []byte(nil)
+	for range values {
+		page = appendPlain(page, String, slices.Concat(prompt, randomBytes(r, own, 16, 1<<30)))
+	}
+	// Each byte has 4 bits of information.
+	if got, most := c.size(huffman, content{page, len(page)}), values*own*46/80; got > most {
+		t.Errorf("got %d bytes, want at most %d", got, most)
+	}
+}
