@@ -175,26 +175,32 @@ func (c *cutHead) holdBack(held []trace.ID) ([]byte, error) {
 			mark[no] = true
 		}
 	}
+	otlp, err := encodeTraces(c.cols, mark)
+	if err != nil {
+		return nil, fmt.Errorf("hold back traces: %w", err)
+	}
+	c.cols.Excluded = mark
+	return otlp, nil
+}
+
+// encodeTraces returns the spans of the marked traces as OTLP bytes.
+func encodeTraces(cols *block.Columns, mark []bool) ([]byte, error) {
 	var rows []uint32
-	for row, no := range c.cols.Trace {
+	for row, no := range cols.Trace {
 		if mark[no] {
 			rows = append(rows, uint32(row))
 		}
 	}
 	var out trace.Builder
 	last := [2]int{-1, -1}
-	err := c.cols.EachSpan(rows, func(r columnar.RawSpan) error {
+	err := cols.EachSpan(rows, func(r columnar.RawSpan) error {
 		if entries := [2]int{int(r.Resource), int(r.Scope)}; entries != last {
-			out.SetResource(new(c.cols.Tables[0].Group(entries[0])))
-			out.SetScope(new(c.cols.Tables[1].Group(entries[1])))
+			out.SetResource(new(cols.Tables[0].Group(entries[0])))
+			out.SetScope(new(cols.Tables[1].Group(entries[1])))
 			last = entries
 		}
 		_, err := out.Add(r.Span)
 		return err
 	})
-	if err != nil {
-		return nil, fmt.Errorf("hold back traces: %w", err)
-	}
-	c.cols.Excluded = mark
-	return out.Append(nil), nil
+	return out.Append(nil), err
 }

@@ -11,26 +11,9 @@ const (
 	smallHead = 256 << 10
 )
 
-// mayExtend reports whether the store as a whole gains by extending heads, and can afford it: a head keeps the
-// whole log from its first span on, with the spans of busy tenants.
+// mayExtend reports whether the store as a whole gains by extending heads. On a full disk, blocks free the log.
 func (s *Store) mayExtend(tenants int) bool {
-	return s.gainsByExtending(tenants) && !s.walFailing.Load() && s.wal.Stats().Bytes <= s.cfg.NodeBytes/4
-}
-
-func (s *Store) gainsByExtending(tenants int) bool {
-	return s.cfg.MaxSmallAge > s.cfg.MaxAge && tenants > manyTenants
-}
-
-// maxSpareLog is enough for the log of a head of long text and of the one before it, which is being sealed.
-const maxSpareLog = 128 << 20
-
-// setSpareLog lets the log take more space to save CPU time, unless that would end the extension of heads sooner.
-func (s *Store) setSpareLog(tenants int) {
-	if s.gainsByExtending(tenants) {
-		s.wal.SetSpareBytes(0)
-	} else {
-		s.wal.SetSpareBytes(min(s.cfg.NodeBytes/2, maxSpareLog))
-	}
+	return s.cfg.MaxSmallAge > s.cfg.MaxAge && tenants > manyTenants && !s.walFailing.Load()
 }
 
 // EndWaits makes the heads with spans that arrive until a time end at Config.MaxAge. Those that wait already are cut

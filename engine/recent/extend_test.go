@@ -3,7 +3,6 @@ package recent
 import (
 	"context"
 	"fmt"
-	"math/rand"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -25,7 +24,7 @@ func TestSmallHeadsOfManyTenantsWait(t *testing.T) {
 		"few tenants":      {Config{MaxSmallAge: longer}, manyTenants - 1, 1, false, usual},
 		"copies elsewhere": {Config{}, manyTenants, 1, false, usual},
 		"a restart":        {Config{MaxSmallAge: longer}, manyTenants, 1, true, usual},
-		"a large log":      {Config{MaxSmallAge: longer, NodeBytes: 2 << 20}, manyTenants, 12, false, usual},
+		"a large log":      {Config{MaxSmallAge: longer, NodeBytes: 2 << 20}, manyTenants + 1, 12, false, longer},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -78,33 +77,6 @@ func TestSmallHeadsOfManyTenantsWait(t *testing.T) {
 					t.Errorf("the busy tenant: got blocks after %v, want them within %v", got, usual)
 				}
 			})
-		})
-	}
-}
-
-func TestTheLogStaysCompressedWhileHeadsMayBeExtended(t *testing.T) {
-	const pushes = 20
-	otlp := spansWithKeys(0, 1, 1)
-	noise := make([]byte, 32<<10)
-	rand.New(rand.NewSource(1)).Read(noise[:len(noise)/2])
-	otlp = appendField(otlp, 9, noise) // compression halves it
-	for tenants, wantCompressed := range map[int]bool{1: false, manyTenants + 1: true} {
-		synctest.Test(t, func(t *testing.T) { // the disk takes no virtual time
-			s := small(t, Config{Dir: t.TempDir(), MaxSmallAge: time.Hour})
-			for i := range tenants + pushes {
-				tenantID, body := "t0", otlp
-				if i < tenants {
-					tenantID, body = fmt.Sprint("t", i), spansWithKeys(0, 1, 1)
-				}
-				if err := s.Push(t.Context(), tenantID, body); err != nil {
-					t.Fatal(err)
-				}
-				s.cutAndSeal(t.Context())
-			}
-			share := float64(s.wal.Stats().Bytes) / float64(pushes*len(otlp))
-			if (share < 0.7) != wantCompressed {
-				t.Errorf("%d tenants: got a log of %.2f times the spans, want it compressed: %t", tenants, share, wantCompressed)
-			}
 		})
 	}
 }

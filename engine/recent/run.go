@@ -37,7 +37,6 @@ func (s *Store) Run(ctx context.Context) error {
 func (s *Store) cutAndSeal(ctx context.Context) {
 	s.relieve(ctx)
 	all := s.allTenants()
-	s.setSpareLog(len(all))
 	mayExtend := s.mayExtend(len(all))
 	for tenants := range slices.Chunk(all, maxCutTogether) {
 		if ctx.Err() != nil {
@@ -54,6 +53,7 @@ func (s *Store) cutAndSeal(ctx context.Context) {
 			}
 		}
 	}
+	s.carryAll(ctx, all)
 	s.saveWaited()
 	if err := s.releaseWriters(s.cfg.Now().UnixNano() - idleAfter); err != nil {
 		s.logFailure("release", "", err)

@@ -30,8 +30,8 @@ type Config struct {
 	MaxRows int
 	// MaxAge cuts a head when its oldest span is this old. Default 5m.
 	MaxAge time.Duration
-	// MaxSmallAge replaces a shorter MaxAge for small heads, while the store has many tenants and a small log. Copies
-	// in other stores may be in old blocks by then; see [Store.Waited] and [Store.EndWaits].
+	// MaxSmallAge replaces a shorter MaxAge for small heads, while the store has many tenants. Copies in other stores
+	// may be in old blocks by then; see [Store.Waited] and [Store.EndWaits].
 	MaxSmallAge time.Duration
 	// HoldBack keeps traces that got a span this recently out of a cut by age, so that
 	// few traces are split. Default 5s.
@@ -211,6 +211,9 @@ type cutHead struct {
 	partOf block.ID // see [partName]
 }
 
+// maxSpareLog is enough for the log of a head of long text and of the one before it, which is being sealed.
+const maxSpareLog = 128 << 20
+
 // Open opens the folder and replays the log, so that every acknowledged span can be
 // queried. Heads become blocks only while [Store.Run] runs.
 func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Store, error) {
@@ -234,7 +237,7 @@ func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Store, erro
 		return nil, fmt.Errorf("open recent store: %w", err)
 	}
 	s.loadComplete()
-	s.setSpareLog(len(s.allTenants()))
+	s.wal.SetSpareBytes(min(cfg.NodeBytes/2, maxSpareLog))
 	return s, nil
 }
 
