@@ -106,7 +106,7 @@ func (c *divider) chooseNewest(ctx context.Context, d *division, limit int) (sam
 // chooseRare restricts a division to the segments with candidates, if these are few.
 func (c *divider) chooseRare(ctx context.Context, d *division, sample planner.Sample) error {
 	maxShare := c.RareShare
-	if sample.Barren && maxShare > 0 {
+	if sample.Sparse && maxShare > 0 {
 		maxShare = 1
 	}
 	ids, mayMatch, err := c.Candidates.filter.Rare(ctx, views(d.segments), sample.RuledOut, maxShare, c.Run)
@@ -116,7 +116,11 @@ func (c *divider) chooseRare(ctx context.Context, d *division, sample planner.Sa
 	for i, p := range d.segments {
 		p.noMatch = !mayMatch[i]
 	}
-	if ids != nil {
+	switch {
+	case ids == nil:
+	case sample.Sparse: // the results then fetch a few pages instead of whole columns
+		err = d.keepOnly(ctx, ids)
+	default:
 		_, err = d.lookUp(ctx, ids)
 	}
 	return err
@@ -167,7 +171,7 @@ func (c *divider) keepBest(ctx context.Context, d *division) error {
 	}
 	d.segments = nil
 	for i, p := range segments {
-		if read[i] == nil { // it has no match and no shared trace
+		if read[i] == nil { // it has none of the best traces
 			continue
 		}
 		p.traces = read[i]

@@ -86,6 +86,9 @@ func (p *Plan) Search(ctx context.Context, sources []columnar.Source, run dedup.
 		return p.searchInOrder(ctx, sources, run, evaluate)
 	}
 	o := p.options(run)
+	if p.mostRecent {
+		o.Ranker = &ranking{p: p}
+	}
 	ctx, done := dedup.ReadEarly(ctx, sources, o, p.resultNeeds(), 1) // most searches end in the first
 	defer done()
 	units, limited, err := dedup.NewestUnits(ctx, sources, o, p.req.Limit)

@@ -157,6 +157,12 @@ func (r *ranking) rank(s *eval.Scan, rows columnar.Bitmap, u *dedup.Unit) error 
 // Offer implements dedup.Ranker.
 func (r *ranking) Offer(traces []dedup.TimedTrace) { r.add(traces, nil) }
 
+// order is that of the search, or Newest for the hint most_recent.
+func (r *ranking) order() Order { return cmp.Or(r.p.req.Order, Newest) }
+
+// EarliestStart lets the planner skip old segments.
+func (r *ranking) EarliestStart() (int64, bool) { return -r.worst(), r.order() == Newest }
+
 // Best implements dedup.Ranker.
 func (r *ranking) Best() (ids []trace.ID) {
 	for _, t := range r.best {
@@ -169,7 +175,7 @@ func (r *ranking) add(traces []dedup.TimedTrace, u *dedup.Unit) {
 	req, worst := &r.p.req, r.worst()
 	var found []ranked
 	for _, t := range traces {
-		at := Position{req.Order.key(t.Start, t.End), t.ID}
+		at := Position{r.order().key(t.Start, t.End), t.ID}
 		if at.Key <= worst && r.p.inRange(t.Start, t.End) && (req.After == nil || at.compare(*req.After) > 0) {
 			found = append(found, ranked{at, u})
 		}

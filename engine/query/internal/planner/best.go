@@ -2,9 +2,11 @@ package planner
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -24,6 +26,12 @@ type Ranker[T Timed] interface {
 	Best() []trace.ID
 }
 
+// newestRanker is a [Ranker] that may prefer late starts.
+type newestRanker interface {
+	// EarliestStart returns the start below which a trace can no longer be among the best, or false if there is none.
+	EarliestStart() (int64, bool)
+}
+
 // sizeTimes is the memory of a sharedTimes.
 const sizeTimes = 40
 
@@ -31,6 +39,7 @@ const sizeTimes = 40
 type sharedTimes struct {
 	timed
 	matches bool
+	tooOld  bool // a part lies in a segment that was skipped
 }
 
 // Best offers every matching trace to a ranker once, and returns the best ones. The filter must be exact.
@@ -38,17 +47,26 @@ type sharedTimes struct {
 // That spares joining the parts of all other shared traces, which reads their spans. It leaves out no trace of the
 // result: copies of spans do not change the times of a trace, and an exact filter can be tested on each part alone.
 //
-// read holds the traces of each segment that has a match or a shared trace, and nil for the others.
+// A ranker that prefers late starts gets the newest segments first, and none that ends before its earliest start: a
+// trace with a part there starts even earlier.
+//
+// read holds the traces of each scanned segment that has a match or a shared trace, and nil for the others.
 func Best[T Timed](
 	ctx context.Context, c *Filter, segments []Segment, sharedTraces int, r Ranker[T], run Runner,
 ) (best []trace.ID, read []*columnar.Traces, err error) {
 	if err := budget.FromContext(ctx).Take(sizeTimes * int64(sharedTraces)); err != nil {
 		return nil, nil, err
 	}
-	needs, all := c.needs(), func(int) bool { return true }
+	order, pace, isTooOld := rankingOrder(segments, r)
+	needs := c.needs()
 	needs.Traces = true
 	needs.Add(columnar.ScopeTrace, columnar.KeyTraceStart, columnar.KeyTraceEnd)
-	ctx, end := announce(ctx, needs, segments, all)
+	ctx, end := readplan.Begin(ctx, pace, needs, func() (steps []readplan.Step) {
+		for _, i := range order {
+			steps = append(steps, readplan.Step{Segment: segments[i].Data.Segment})
+		}
+		return steps
+	})
 	defer end()
 	var mu sync.Mutex
 	shared := make([]sharedTimes, sharedTraces)
@@ -60,7 +78,19 @@ func Best[T Timed](
 		t.matches = t.matches || matches
 	}
 	read = make([]*columnar.Traces, len(segments))
-	err = scanEach(ctx, segments, run, all, func(i int, s *eval.Scan) (err error) {
+	wanted := func(i int) bool {
+		if !isTooOld(segments[i].Data.Info()) {
+			return true
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		for _, t := range segments[i].Shared {
+			shared[t.Index].tooOld = shared[t.Index].tooOld || segments[i].isLive(t.Number)
+		}
+		return false
+	}
+	inOrder := func(n int, f func(int) error) error { return run(n, func(k int) error { return f(order[k]) }) }
+	err = scanEach(ctx, segments, inOrder, wanted, func(i int, s *eval.Scan) (err error) {
 		read[i], err = offerSegment(s, c, segments[i].Shared, r, addPart)
 		return err
 	})
@@ -69,12 +99,42 @@ func Best[T Timed](
 	}
 	var whole []T
 	for _, t := range shared {
-		if t.matches {
+		if t.matches && !t.tooOld {
 			whole = append(whole, T(t.timed))
 		}
 	}
 	r.Offer(whole)
 	return r.Best(), read, nil
+}
+
+// rankingOrder returns the indexes of the segments in the order for a ranker, and a test for those that it can skip.
+func rankingOrder(segments []Segment, ranker any) (order []int, _ readplan.Pace, isTooOld func(*columnar.Info) bool) {
+	r, ok := ranker.(newestRanker)
+	if ok {
+		_, ok = r.EarliestStart()
+	}
+	if ok {
+		return slices.Collect(newestFirst(segments)), readplan.UntilDone, func(info *columnar.Info) bool {
+			earliest, _ := r.EarliestStart()
+			return info.Start > 0 && info.End < earliest // a span without a start does not make its trace older
+		}
+	}
+	for i := range segments { // the stored order joins the most reads
+		order = append(order, i)
+	}
+	return order, readplan.All, func(*columnar.Info) bool { return false }
+}
+
+// isLive reports whether a shared trace has a row that counts.
+func (p Segment) isLive(number uint32) bool {
+	from, to := p.Traces.Offsets[number], p.Traces.Offsets[number+1]
+	switch {
+	case p.Live == nil:
+		return true
+	case p.Traces.Perm == nil:
+		return p.Live.AnyIn(from, to)
+	}
+	return slices.ContainsFunc(p.Traces.Perm[from:to], p.Live.Has)
 }
 
 // offerSegment offers the matching traces that only this segment has, and passes its parts of shared ones to addPart.

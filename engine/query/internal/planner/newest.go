@@ -34,8 +34,9 @@ type Sample struct {
 	IDs IDs // nil if there are probably fewer candidates than needed
 	// RuledOut marks the segments in which no span passes the filter, by index.
 	RuledOut []bool
-	// Barren reports that no scanned segment had a candidate, whatever the dictionaries suggest.
-	Barren bool
+	// Sparse reports that the scanned segments had few candidates, whatever the dictionaries suggest. A search then reads
+	// most segments to reach its limit.
+	Sparse bool
 }
 
 // Newest chooses candidates from the newest segments, for a search that needs any limit traces. Matching traces are
@@ -77,7 +78,7 @@ func (c *Filter) Newest(ctx context.Context, segments []Segment, limit int, w Wi
 			break
 		}
 	}
-	out.Barren = len(ids) == 0
+	out.Sparse = len(ids)+len(ids)*left/max(scanned, 1) < min(2*limit, maxRare)
 	return out, nil
 }
 
