@@ -1,6 +1,7 @@
 package compactor
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/pause"
 )
 
 // Inputs are downloaded in parts, several at once. A part that is slow or fails is requested again
@@ -24,6 +26,7 @@ const (
 // download copies the inputs that are in tempod's format to their folders below root. It leaves
 // objects that end early for block.Open to report.
 func download(ctx context.Context, b bucket.Bucket, tenantID string, inputs []*block.Meta, root string) error {
+	outer := ctx
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(concurrentParts)
 	for _, m := range inputs {
@@ -39,12 +42,12 @@ func download(ctx context.Context, b bucket.Bucket, tenantID string, inputs []*b
 			return writePart(filepath.Join(root, folder, block.MetaName), raw, 0)
 		})
 		for name, size := range map[string]int64{block.DataName: m.DataBytes, block.ResourcesName: m.ResourcesBytes} {
-			for off := int64(0); off < size && ctx.Err() == nil; off += partSize {
+			for off := int64(0); off < size && pause.Point(ctx) == nil; off += partSize {
 				group.Go(func() error { return downloadPart(ctx, b, folder+name, off, min(partSize, size-off), root) })
 			}
 		}
 	}
-	if err := group.Wait(); err != nil {
+	if err := cmp.Or(group.Wait(), outer.Err()); err != nil { // a pause may have ended with no request under way
 		return fmt.Errorf("download blocks: %w", err)
 	}
 	return nil
