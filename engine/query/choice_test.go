@@ -59,12 +59,20 @@ func chosenRows(t *testing.T, sources []columnar.Source, req search.Request) (ro
 	p, err := search.Prepare(req)
 	if err == nil {
 		_, err = p.Search(t.Context(), sources, nil, func(units []*dedup.Unit) (*search.Result, error) {
+			sum := p.Collect()
+			for _, u := range units {
+				part, err := p.Run(t.Context(), u)
+				if err != nil {
+					return nil, err
+				}
+				sum.Add(part)
+			}
 			for _, step := range dedup.Steps(units) {
 				if rows += step.Rows.Count(); step.Rows == nil {
 					rows += step.Segment.Info().Rows
 				}
 			}
-			return new(search.Result), nil
+			return sum.Result(), nil
 		})
 	}
 	if err != nil {
@@ -75,8 +83,12 @@ func chosenRows(t *testing.T, sources []columnar.Source, req search.Request) (ro
 
 func TestSearchesReadTheRowsOfFewTraces(t *testing.T) {
 	sources := minutes(t, rand.New(rand.NewSource(1)), false)
-	for _, text := range []string{"{ duration > 1s }", "{ status = error } with (most_recent = true)"} {
-		if got := chosenRows(t, sources, search.Request{Query: text, Limit: 20}); got == 0 || got > 60 {
+	for text, limit := range map[string]int{
+		"{ duration > 1s }":                               20,
+		"{ status = error } with (most_recent = true)":    20,
+		"{ trace:duration > 1s && trace:duration < 10s }": 2,
+	} {
+		if got := chosenRows(t, sources, search.Request{Query: text, Limit: limit}); got == 0 || got > 60 {
 			t.Errorf("%s: got %d of 2,000 rows, want those of at most 20 short traces", text, got)
 		}
 	}

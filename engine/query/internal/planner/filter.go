@@ -19,6 +19,7 @@ type Filter struct {
 	and       bool           // combines list
 	list      []*Filter      // nil: a single condition
 	exact     bool           // the condition is also sufficient
+	likely    *Filter        // the whole pipeline if that is one filter with summaries of traces; see likely.go
 }
 
 // NewFilter derives the condition from a pipeline.
@@ -29,6 +30,10 @@ func NewFilter(p *traceql.Pipeline) (*Filter, error) {
 	c, err := filterOf(p.Stages[0])
 	if f, ok := p.Stages[0].(*traceql.Filter); ok && err == nil {
 		c.exact = len(p.Stages) == 1 && (f.Expr == nil || !traceql.DependsOnOtherSpans(f.Expr))
+		if len(p.Stages) == 1 && !c.exact && needsOnlySummaries(p) {
+			c.likely = &Filter{expr: f.Expr}
+			c.likely.condition, err = eval.NewCondition(f.Expr)
+		}
 	}
 	return c, err
 }

@@ -44,7 +44,10 @@ type Sample struct {
 // set.
 func (c *Filter) Newest(ctx context.Context, segments []Segment, limit int, w Window) (Sample, error) {
 	want := limit
-	if !c.exact {
+	switch {
+	case c.likely != nil:
+		want = min(want+want/2+1, MaxNewest)
+	case !c.exact:
 		want = min(want*oversample, MaxNewest)
 	}
 	ctx, end := c.announceNewest(ctx, segments)
@@ -54,11 +57,15 @@ func (c *Filter) Newest(ctx context.Context, segments []Segment, limit int, w Wi
 	defer endStep()
 	var s eval.Scan
 	defer s.End()
-	left, scanned := len(segments), 0
+	left, scanned, candidates := len(segments), 0, 0
 	for i := range newestFirst(segments) {
 		left--
 		s.Begin(ctx, segments[i].Data, segments[i].Live)
 		traces, read, err := c.traces(&s)
+		candidates += traces.Count()
+		if err == nil && traces != nil && c.likely != nil {
+			traces, err = c.likelyOf(&s, traces)
+		}
 		if err == nil && traces != nil {
 			err = addNewest(&s, traces, w, ids, want)
 		}
@@ -78,7 +85,7 @@ func (c *Filter) Newest(ctx context.Context, segments []Segment, limit int, w Wi
 			break
 		}
 	}
-	out.Sparse = len(ids)+len(ids)*left/max(scanned, 1) < min(2*limit, maxRare)
+	out.Sparse = candidates+candidates*left/max(scanned, 1) < min(2*limit, maxRare)
 	return out, nil
 }
 
@@ -90,6 +97,9 @@ func (c *Filter) announceNewest(ctx context.Context, segments []Segment) (_ cont
 		return steps
 	}
 	var summaries readplan.Needs
+	if c.likely != nil {
+		summaries = c.likely.needs()
+	}
 	summaries.AddSummaries()
 	ctx, endSummaries := readplan.Begin(ctx, readplan.OnMatch, summaries, steps)
 	ctx, endFilter := readplan.Begin(ctx, readplan.UntilDone, c.needs(), steps)
