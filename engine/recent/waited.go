@@ -19,10 +19,12 @@ const (
 // waitedTenants knows whose spans are older than they seem, because a head was extended here or on the replica from
 // which they were copied.
 type waitedTenants struct {
-	mu      sync.Mutex
-	last    map[string]int64 // the last extension, in Unix ns
-	changed bool
-	saved   time.Time
+	mu   sync.Mutex
+	last map[string]int64 // the last extension, in Unix ns
+
+	// Only Open and Run use these, so that no query waits for the disk.
+	inFile  map[string]int64
+	checked time.Time
 }
 
 type waitedFile struct {
@@ -40,12 +42,9 @@ func (s *Store) Waited(tenantID string) (time.Time, bool) {
 
 // NoteWaited records what [Store.Waited] of another replica has returned. Call it before copying spans from there.
 func (s *Store) NoteWaited(tenantID string, at time.Time) {
-	w := &s.waited
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if at.UnixNano() > w.last[tenantID] {
-		w.last[tenantID], w.changed = at.UnixNano(), true
-	}
+	s.waited.mu.Lock()
+	defer s.waited.mu.Unlock()
+	s.waited.last[tenantID] = max(s.waited.last[tenantID], at.UnixNano())
 }
 
 // loadWaited reads the file after the replay. If it is damaged, any tenant may have waited until the last write.
@@ -54,6 +53,7 @@ func (s *Store) loadWaited(lastWrite time.Time) {
 	switch err := s.readJSON(waitedName, &file); {
 	case err == nil:
 		maps.Copy(s.waited.last, file.Tenants)
+		s.waited.inFile = file.Tenants
 	case !errors.Is(err, fs.ErrNotExist):
 		for id := range s.tenants {
 			s.NoteWaited(id, lastWrite)
@@ -65,19 +65,22 @@ func (s *Store) loadWaited(lastWrite time.Time) {
 // from the bucket, or are [ErrOutdated], after the same time as any others.
 func (s *Store) saveWaited() {
 	w, now := &s.waited, s.cfg.Now()
+	if now.Sub(w.checked).Abs() < waitedPeriod {
+		return
+	}
+	w.checked = now
+	expired := now.Add(-2*s.cfg.MaxAge - s.cfg.KeepLocal).UnixNano()
 	w.mu.Lock()
-	defer w.mu.Unlock()
-	if now.Sub(w.saved).Abs() < waitedPeriod {
-		return
-	}
-	count, expired := len(w.last), now.Add(-2*s.cfg.MaxAge-s.cfg.KeepLocal).UnixNano()
 	maps.DeleteFunc(w.last, func(_ string, at int64) bool { return at < expired })
-	if !w.changed && len(w.last) == count {
+	last := maps.Clone(w.last)
+	w.mu.Unlock()
+	if maps.Equal(last, w.inFile) {
 		return
 	}
-	err := s.writeJSON(waitedName, waitedFile{w.last})
-	if w.changed, w.saved = err != nil, now; err != nil {
+	if err := s.writeJSON(waitedName, waitedFile{last}); err != nil {
 		s.EndWaits(now.Add(waitedPeriod))
 		s.logFailure("tidy", "", err)
+		return
 	}
+	w.inFile = last
 }

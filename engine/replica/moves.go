@@ -23,7 +23,8 @@ func moved(before, now *ring.Ring) bool {
 // owners. The caller holds mu.
 func (r *Reconciler) followShards(now time.Time) {
 	before := r.shards
-	if r.shards = r.shardSizes(); before == 0 || before == r.shards {
+	r.shards = r.shardSizes()
+	if before == 0 || before == r.shards {
 		return
 	}
 	r.changed = now

@@ -87,7 +87,8 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 	if err != nil {
 		return response, err
 	}
-	if response.Holds = len(held) > 0; response.Holds {
+	response.Holds = len(held) > 0
+	if response.Holds {
 		response.AddGaps(r.WaitGaps(q)...)
 	}
 	if missing != nil {

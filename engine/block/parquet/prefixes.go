@@ -148,8 +148,8 @@ const (
 	matchLengthCodes = 36          // plus n is the code of lengths from 2ⁿ+3 on, for n ≥ 7
 )
 
-// codeLife bounds the use of Huffman codes to a multiple of the bytes that they were made for. Those may be unusual: the
-// first block of a page has the system prompt, which is often in another language than the rest.
+// codeLife bounds the use of Huffman codes to a multiple of the bytes that they were made for. Those may be unusual:
+// the first block of a page has the system prompt, which is often in another language than the rest.
 const codeLife = 16
 
 // appendLiterals appends the literals of a block, with the Huffman codes of an earlier block if these suffice.
@@ -163,7 +163,8 @@ func (c *compressor) appendLiterals(dst, src []byte) []byte {
 			} else {
 				c.codesLeft = codeLife * len(src)
 			}
-			if c.huffman.Reuse = huff0.ReusePolicyPrefer; c.codesLeft < 0 {
+			c.huffman.Reuse = huff0.ReusePolicyPrefer
+			if c.codesLeft < 0 {
 				c.huffman.Reuse = huff0.ReusePolicyNone
 			}
 			dst = appendLittleEndian(dst, kind|uint64(len(src))<<4|uint64(len(coded))<<22, literalsHeader)
