@@ -29,6 +29,7 @@ import (
 	"github.com/ringctl/ringctl/engine/tempoblock"
 	"github.com/ringctl/ringctl/engine/tempoblock/tempotest"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/clock"
 	"github.com/ringctl/ringctl/internal/testsize"
 )
 
@@ -233,7 +234,9 @@ func TestServicesAreReadWithoutResources(t *testing.T) {
 type slowStore struct{ store }
 
 func (s slowStore) ReadRange(ctx context.Context, name string, off, n int64) ([]byte, error) {
-	time.Sleep(time.Second)
+	if err := clock.Sleep(ctx, time.Second); err != nil { // a query may end before what it has read ahead arrives
+		return nil, err
+	}
 	return s.store.ReadRange(ctx, name, off, n)
 }
 
