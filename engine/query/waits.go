@@ -2,8 +2,8 @@ package query
 
 import "time"
 
-// MaxWait is how much longer than usual replicas may keep the spans of a small tenant out of blocks. Query-frontends
-// and replicas rely on each other's value, so it must not change.
+// MaxWait bounds the extra time for which replicas keep the spans of a small tenant out of blocks. Query-frontends and
+// replicas rely on each other's value, so it must not change.
 const MaxWait = 25 * time.Minute
 
 // Waits tells a replica whether the recent blocks of a request reach back far enough for spans that have waited.

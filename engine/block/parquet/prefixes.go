@@ -149,7 +149,7 @@ const (
 )
 
 // codeLife bounds the use of Huffman codes to a multiple of the bytes that they were made for. Those may be unusual:
-// the first block of a page has the system prompt, which is often in another language than the rest.
+// the first block of a page has the system prompt, which may be in another language than the rest.
 const codeLife = 16
 
 // appendLiterals appends the literals of a block, with the Huffman codes of an earlier block if these suffice.

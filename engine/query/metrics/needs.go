@@ -11,7 +11,7 @@ import (
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
-// earlySegments is the most segments that ReadEarly requests: two million spans, and ten megabytes for most queries.
+// earlySegments is the most segments that ReadEarly requests: about two million spans.
 const earlySegments = 32
 
 // ReadEarly returns the context in which to call [Plan.Units] and run the units, so that storage can fetch the columns

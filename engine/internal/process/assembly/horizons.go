@@ -6,8 +6,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/process/config"
 )
 
-// Queries rely on bounds of the time that a span takes to reach a block. They follow from several settings, and all
-// are derived here.
+// Queries rely on bounds of the time that a span takes to reach a block. These follow from several settings.
 
 // untilCut returns how long a span may stay in a head, if its trace is held back once and its tenant does not wait.
 func untilCut(r config.RecentConfig) time.Duration { return 2 * r.MaxBlockAge }

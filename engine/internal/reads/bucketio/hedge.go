@@ -15,7 +15,7 @@ const (
 	// load on a store that is slow for every request.
 	hedgeShare     = 0.1
 	maxHedgeCredit = 64
-	// queuedResponses is the number of slow responses in a row that are no chance.
+	// queuedResponses is the number of slow responses in a row that are taken for a queue.
 	queuedResponses = 3
 )
 

@@ -19,8 +19,8 @@ const (
 	maxStage = 1024
 	// A loop that may end early begins with one segment. Each stage is this many times the last.
 	untilDoneGrowth = 24
-	// It requests the filters of this many segments with the first. Only columns of IDs have filters, and a search for
-	// an ID seldom ends early.
+	// It requests the filters of this many segments with the first. Only columns with many distinct values have
+	// filters, and a search for one of those seldom ends early.
 	firstFilters = 64
 	// Stages of a loop that reads only on a match grow while the next match is at most
 	// denseMatches segments behind the last stage, and shrink otherwise.

@@ -20,7 +20,7 @@ type Needs struct {
 	Keys       bool // Info.Fields, where the metadata does not have them
 	// Wide marks a loop over so many attributes that their values would displace all others from a cache.
 	Wide bool
-	// FewSteps is set by storage for a loop whose time is that of its round trips, so that spare bytes cost nothing.
+	// FewSteps is set by storage for a loop whose time is that of its round trips, so that spare bytes cost little.
 	FewSteps bool
 	// IDs restricts the plan to the segments that may have one of these traces, in ascending order.
 	IDs []trace.ID
