@@ -407,9 +407,10 @@ func (r *Rings) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSe
 	if q.WholeTraces {
 		replica.ViewTime = partitions.LastChange()
 	}
-	// Metrics of single spans need a split only for an export that was repeated just when its tokens moved.
 	replica.Moved = lastMove(partitions) > r.Now().Add(-r.Lookback).Unix()
-	if r.InPartitions(q.Tenant) && (q.WholeTraces || replica.Moved) {
+	// Even metrics of single spans need a split, for an export that was repeated just when its tokens moved. Only the
+	// live-stores can tell, because the ring does not show a change of the tenant's shard.
+	if r.InPartitions(q.Tenant) && (q.WholeTraces || len(partitions.Partitions()) > 1) {
 		replica.Split = &query.Split{Share: share}
 	}
 	if countsSpans(q) {

@@ -24,7 +24,7 @@ import (
 	"github.com/ringctl/ringctl/internal/testsize"
 )
 
-// splitPlaces are the live-stores of an INACTIVE and two ACTIVE partitions, and a recent block.
+// splitPlaces are the live-stores of three partitions, and a recent block.
 var splitPlaces = []string{"live-0", "live-1", "live-2", "block"}
 
 // splitCluster has the spans of each trace in any of the places, some of them twice.
@@ -90,6 +90,9 @@ func newSplitCluster(t *testing.T, seed int64) *splitCluster {
 	now, instances, partitions := time.Now(), ring.NewDesc(), partition.NewDesc()
 	for id, state := range []partition.State{partition.Inactive, partition.Active, partition.Active} {
 		name, since := splitPlaces[id], now.Add(-time.Duration(id)*time.Minute)
+		if seed%3 == 1 { // the ring shows no move, as after a change of the tenant's shard
+			state, since = partition.Active, now.Add(-24*time.Hour)
+		}
 		instances.Instances[name] = ring.Instance{ID: name, Addr: name, State: ring.Active, Timestamp: now.Unix()}
 		if _, err := partition.AddPartition(partitions, int32(id), state, since); err != nil {
 			t.Fatal(err)
