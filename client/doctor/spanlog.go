@@ -10,8 +10,8 @@ import (
 	"github.com/ringctl/ringctl/engine/ringapi"
 )
 
-// Limits of the consumers of the Kafka topic. Blocks appear within a minute, or a little over four with many
-// tenants, and live-stores read within a second; the limits leave time for a restart.
+// Limits of the consumers of the Kafka topic. Blocks appear within a minute after their section has ended,
+// and live-stores read within a second; the limits leave time for a restart.
 const (
 	builderBehind   = 5 * time.Minute
 	liveStoreBehind = time.Minute

@@ -12,6 +12,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -120,7 +121,8 @@ func (b *Builder) assign(ctx context.Context) error {
 			b.metrics.lag.Forget(spanlog.BuilderGroup, partition)
 			continue
 		}
-		b.metrics.lag.Set(spanlog.BuilderGroup, partition, s.End-s.Next(), b.next[partition])
+		since := slices.MaxFunc([]time.Time{b.next[partition], s.Built.Idle()}, time.Time.Compare)
+		b.metrics.lag.Set(spanlog.BuilderGroup, partition, s.End-s.Next(), since)
 		b.keepOffset(ctx, partition, s, now)
 		if s.Next() == s.End || b.busy[partition] || now.Before(b.due[partition]) {
 			continue
@@ -175,7 +177,7 @@ func (b *Builder) reads(s spanlog.Section) {
 	b.next[s.Partition] = s.Began
 }
 
-// build writes the finished sections of a partition. It returns when the next one can be read to its end.
+// build writes the finished sections of a partition. It returns when to try the next one.
 func (b *Builder) build(ctx context.Context, partition int32, s spanlog.PartitionStatus) (due time.Time, err error) {
 	if s.Next() > s.End {
 		if s, err = b.truncated(ctx, partition, s); err != nil || s.Next() >= s.End {
@@ -191,21 +193,14 @@ func (b *Builder) build(ctx context.Context, partition int32, s spanlog.Partitio
 	if err != nil {
 		return due, err
 	}
-	b.reads(first.Section)
-	if due = first.Section.DueAt(time.Now()); time.Now().Before(due) {
-		return due, nil
-	}
-	select {
-	case b.slots <- struct{}{}:
-		defer func() { <-b.slots }()
-	case <-ctx.Done():
-		return due, ctx.Err()
-	}
-	lost := s.Lost()
-	for progress := s.Built; b.cfg.Owns(partition); lost = 0 {
-		next, end, err := b.buildSection(ctx, r, first)
+	for progress, lost := s.Built, s.Lost(); b.cfg.Owns(partition); lost = 0 {
+		b.reads(first.Section)
+		if wait := untilDue(first.Section); wait > 0 && wait <= shortWait && !first.Closes {
+			return time.Now().Add(wait), nil
+		}
+		next, end, err := b.buildSection(ctx, r, first, s.End)
 		if errors.Is(err, errNotDue) {
-			return first.Section.DueAt(time.Now()), nil
+			return time.Time{}, b.await(ctx, r, first.Section, progress)
 		}
 		if err != nil {
 			return due, err
@@ -219,45 +214,53 @@ func (b *Builder) build(ctx context.Context, partition int32, s spanlog.Partitio
 			b.log.Error("Kafka deleted records before they were in a block; the retention of the topic is too short", "partition", partition, "records", lost)
 		}
 		if next == nil {
-			return time.Time{}, nil
-		}
-		b.reads(next.Section)
-		if first, due = *next, next.Section.DueAt(time.Now()); time.Now().Before(due) {
 			break
 		}
+		first = *next
 	}
-	return due, nil
+	return time.Time{}, nil
 }
 
 // buildSection writes and uploads the blocks of the section that begins with first.
-func (b *Builder) buildSection(ctx context.Context, r *spanlog.Reader, first spanlog.Entry) (next *spanlog.Entry, end int64, err error) {
+func (b *Builder) buildSection(
+	ctx context.Context, r *spanlog.Reader, first spanlog.Entry, logEnd int64,
+) (next *spanlog.Entry, end int64, err error) {
+	select {
+	case b.slots <- struct{}{}:
+		defer func() { <-b.slots }()
+	case <-ctx.Done():
+		return nil, 0, ctx.Err()
+	}
 	store, err := b.cfg.Open(first.Section)
 	if err != nil {
 		return nil, 0, err
 	}
 	defer func() { err = errors.Join(err, store.Close()) }()
-	if next, end, err = b.readSection(ctx, r, store, first); err != nil {
+	next, end, err = b.readSection(ctx, r, store, first, logEnd)
+	if err != nil {
 		return nil, 0, err
 	}
 	return next, end, store.Flush(ctx)
 }
 
-// errNotDue reports that a section has turned out to last longer. It is read again then, because waiting for it would
+// errNotDue reports that a section is still open. It is read again when it has ended, because keeping its spans would
 // keep other partitions from being built.
 var errNotDue = errors.New("the section has not ended")
 
 // readSection stores the spans of the section that begins with first. It returns the first record of the next section, nil
-// if that was not read, and its offset.
-func (b *Builder) readSection(ctx context.Context, r *spanlog.Reader, store Store, first spanlog.Entry) (next *spanlog.Entry, end int64, err error) {
+// if that was not read, and its offset. Unless the section is due, it must end before logEnd.
+func (b *Builder) readSection(
+	ctx context.Context, r *spanlog.Reader, store Store, first spanlog.Entry, logEnd int64,
+) (next *spanlog.Entry, end int64, err error) {
 	for e := first; ; {
-		if now := time.Now(); now.Before(e.Section.DueAt(now)) {
-			return nil, 0, errNotDue
-		}
 		if err := b.store(ctx, store, e); err != nil {
 			return nil, 0, err
 		}
 		if e.Closes {
 			return nil, e.Offset + 1, nil
+		}
+		if r.Position() >= logEnd && untilDue(e.Section) > 0 {
+			return nil, 0, errNotDue
 		}
 		if !r.Buffered() {
 			if err := b.closeIdle(ctx, r, e); err != nil {

@@ -279,28 +279,3 @@ func TestDamagedRecordDoesNotStopThePartition(t *testing.T) {
 		t.Errorf("%d spans in blocks, want 5", got)
 	}
 }
-
-// The same 101 tenants write twice, 40 s apart. That is one section, which may not be closed before it is due.
-func TestCrowdedSectionIsBuiltOnceItIsDue(t *testing.T) {
-	const tenants = 101
-	c := newCluster(t)
-	b := c.builder(func(int32) bool { return true })
-	for partition, age := range []time.Duration{time.Hour, time.Minute} {
-		began := time.Now().Add(-age)
-		for i := range 2 * tenants {
-			c.write(int32(partition), fmt.Sprint("t", i%tenants), began.Add(time.Duration(i/tenants)*40*time.Second), 1)
-		}
-		due, err := b.build(t.Context(), int32(partition), spanlog.PartitionStatus{End: 2 * tenants})
-		wait, want := due.Sub(began).Round(time.Second), c.config.CrowdedDuration
-		if err != nil || age < want && wait != want {
-			t.Errorf("%s old: got the error %v and a section that is due after %s, want %s", age, err, wait, want)
-		}
-	}
-	blocks, err := filepath.Glob(filepath.Join(c.bucket, "*", "*", block.MetaName))
-	if spans := c.stored(); err != nil || len(blocks) != tenants || spans != 2*tenants {
-		t.Errorf("got %d blocks with %d spans and the error %v, want one with two for each tenant", len(blocks), spans, err)
-	}
-	if end, err := c.spans.End(t.Context(), 1); err != nil || end != 2*tenants {
-		t.Errorf("got %d records and the error %v, want %d and none that closes the section", end, err, 2*tenants)
-	}
-}

@@ -40,6 +40,7 @@ type LogConsumer struct {
 	// LagUnknown is true if no consumer reports the lag.
 	LagUnknown bool `json:"lagUnknown,omitempty"`
 	// Behind is the minimum age of the oldest record that was not read, in seconds; 0 below ten seconds.
+	// For a block-builder of tempod, the wait for the end of a long section does not count.
 	Behind float64 `json:"behindSeconds"`
 	// Committed is the time of the last commit. It is missing if the group belongs to Tempo.
 	Committed time.Time `json:"committed,omitzero"`

@@ -79,7 +79,7 @@ type Config struct {
 // DefaultConfig returns Tempo's defaults where they apply.
 func DefaultConfig() Config {
 	return Config{Topic: "tempo-traces", ClientID: "tempod", DialTimeout: 2 * time.Second, WriteTimeout: 10 * time.Second, Compression: "snappy",
-		SectionDuration: 30 * time.Second, CrowdedDuration: 4 * time.Minute,
+		SectionDuration: 30 * time.Second, CrowdedDuration: 10 * time.Minute,
 		CreateTopic: true, Partitions: 100, MaxRecordBytes: 15_983_616, MaxBufferedBytes: 256 << 20}
 }
 

@@ -66,7 +66,8 @@ func (c *Client) Describe(ctx context.Context, consumers func(partition int32) [
 			consumer.Offset, consumer.Committed = progress.Position(b.Offset)
 			consumer.Lag = max(0, e.Offset-consumer.Offset)
 			for _, age := range ages {
-				if consumer.Lag > 0 && consumer.Offset < since.first(c.cfg.Topic, id, age, e.Offset) {
+				unread := consumer.Lag > 0 && consumer.Offset < since.first(c.cfg.Topic, id, age, e.Offset)
+				if unread && now.Sub(progress.Idle()) >= age {
 					consumer.Behind = age.Seconds()
 				}
 			}

@@ -37,6 +37,15 @@ func (p Progress) Next() (int64, bool) {
 	return p[len(p)-1].Offset, true
 }
 
+// Idle returns when a builder last found nothing to build at the committed offset, or the zero time. It says so by
+// committing that offset again. Records count as late only from then, because their section may last for minutes.
+func (p Progress) Idle() time.Time {
+	if n := len(p); n > 1 && p[n-1].Offset == p[n-2].Offset {
+		return time.Unix(p[n-1].Unix, 0)
+	}
+	return time.Time{}
+}
+
 // Until returns the progress up to an offset. Its end is a boundary, so that sections are found again.
 func (p Progress) Until(offset int64) Progress {
 	for len(p) > 0 && p[len(p)-1].Offset > offset {
@@ -99,6 +108,9 @@ func (c *Client) progress(ctx context.Context, group string) (map[int32]Progress
 
 // Commit records that everything before offset is in blocks.
 func (c *Client) Commit(ctx context.Context, partition int32, p Progress, offset int64, now time.Time) (Progress, error) {
+	if !p.Idle().IsZero() { // repeats would displace the boundaries from which live-stores start
+		p = p[:len(p)-1]
+	}
 	p = append(p[max(0, len(p)-maxBoundaries+1):len(p):len(p)], Boundary{offset, now.Unix()})
 	return p, c.commit(ctx, BuilderGroup, partition, p)
 }

@@ -72,10 +72,10 @@ func (r *Reader) Next(ctx context.Context) (Entry, error) {
 		if r.recreated != r.client.recreated.Load() {
 			return Entry{}, ErrNewTopic
 		}
+		r.pending = fetches.Records() // a later call returns them if ctx has ended
 		if err := ctx.Err(); err != nil {
 			return Entry{}, err
 		}
-		r.pending = fetches.Records()
 		if err := fetches.Err(); err != nil && len(r.pending) == 0 && !idle {
 			return Entry{}, fmt.Errorf("kafka: read partition %d at offset %d: %w", r.partition, r.next, err)
 		}
