@@ -28,6 +28,7 @@ var (
 	moreSearches = []string{
 		`{parent.span.message=~"Timeout.*"}`,
 		`{span.message=~"(?i).*(timeout|ta ta ta).*" || event.content=~"(?i).*TA TA.*"}`,
+		`{trace:duration>1s && rootServiceName="s0" && span.message!=nil}`,
 		`{span.retry=true} << {status=error}`,
 		`{span.team0.field3!=nil && status=error}`,
 		`{event.log.sequence=23 && link.messaging.offset>50}`,

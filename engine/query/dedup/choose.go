@@ -14,8 +14,11 @@ import (
 // RareShare is the usual value of [Options.RareShare].
 const RareShare = 0.002
 
-// Candidates is a necessary condition for a trace to be in the result. It can be tested on each part of a trace alone.
-type Candidates struct{ filter planner.Filter }
+// Candidates is a necessary condition for a trace to be in the result. It can be tested without joining its parts.
+type Candidates struct {
+	filter planner.Filter
+	screen *planner.Screen // may be nil
+}
 
 // NewCandidates derives the condition from a pipeline.
 func NewCandidates(p *traceql.Pipeline) (*Candidates, error) {
@@ -23,7 +26,8 @@ func NewCandidates(p *traceql.Pipeline) (*Candidates, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Candidates{*filter}, nil
+	screen, err := planner.NewScreen(p)
+	return &Candidates{*filter, screen}, err
 }
 
 // TimedTrace is a matching trace with its first start and its last end, in Unix ns.
@@ -179,6 +183,21 @@ func (c *divider) keepBest(ctx context.Context, d *division) error {
 			p.keep(kept)
 			d.segments = append(d.segments, p)
 		}
+	}
+	return nil
+}
+
+// screenShared masks the shared traces that fail the screen. All parts go, because one may match without the others.
+func (c *divider) screenShared(ctx context.Context, d *division) error {
+	if !c.JoinTraces || c.Candidates == nil || c.Candidates.screen == nil || d.shared == 0 || d.sampled {
+		return nil
+	}
+	passed, err := c.Candidates.screen.MatchShared(ctx, views(d.segments), d.shared, c.Run)
+	if err != nil {
+		return fatal(ctx, err)
+	}
+	for _, p := range d.segments {
+		p.dropShared(func(index uint32) bool { return !passed.Has(index) })
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/query/internal/planner"
@@ -77,6 +78,8 @@ func (c *divider) divide(
 		// Ranking must not see the traces of other places, which would displace those of this one. It comes before the
 		// copies are removed because they do not affect it, and removing them from a few traces is cheaper.
 		{"rank", func() error { return c.keepBest(ctx, d) }},
+		// Screening needs all parts that this place evaluates, and spares comparing the spans of the traces that fail.
+		{"screen", func() error { return c.screenShared(ctx, d) }},
 		// Only shared traces are compared across segments, so the repeats within a segment are a step of their own.
 		{"repeats", func() error { return c.dropRepeated(ctx, d) }},
 		{"copies", func() error { return c.countOnce(ctx, d) }},
@@ -129,6 +132,9 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 		return nil
 	}
 	needs := identities()
+	if d.sampled && hasUnequalParts(segments) { // spares their join a round trip
+		needs = joinNeeds(readplan.From(ctx))
+	}
 	if c.OnlyRoots && c.RootNames { // spares shareRoots a round trip
 		needs.AddSummaries()
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
+	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -16,7 +17,7 @@ import (
 // joinedSegment is a [columnar.Segment] of traces whose parts lie in several segments, so that these traces can be
 // evaluated as a whole. It stores no spans: its columns read the rows they need from the columns of the parts. Copies
 // of a span are left out, except for the first. Its rows are those of the first part, then those of the second, and so
-// on.
+// on. It belongs to one scan.
 type joinedSegment struct {
 	info   columnar.Info
 	traces columnar.Traces
@@ -55,13 +56,8 @@ type joinedRow struct {
 // counts.
 func newJoined(ctx context.Context, parts []segmentTraces) (*joinedSegment, error) {
 	j := &joinedSegment{}
-	needs := identities()
-	needs.Tables = true
-	for _, key := range append(tableKeys[:], columnar.KeyStart) {
-		needs.Add(columnar.ScopeIntrinsic, key)
-	}
-	ctx, end := planParts(ctx, readplan.All, needs, parts)
-	defer end()
+	ctx, end := planParts(ctx, readplan.All, joinNeeds(readplan.From(ctx)), parts)
+	defer budget.AfterStep(ctx, end) // the evaluation reads some of these columns
 	unique, err := uniqueRows(ctx, parts)
 	if err != nil {
 		return nil, err
@@ -82,11 +78,6 @@ func newJoined(ctx context.Context, parts []segmentTraces) (*joinedSegment, erro
 		j.addInfo(x.seg.info, len(rows))
 	}
 	j.group(parts, all)
-	for kind := range j.tables {
-		if err := j.joinTables(ctx, kind); err != nil {
-			return nil, err
-		}
-	}
 	j.listFields()
 	return j, nil
 }
@@ -137,24 +128,33 @@ func (j *joinedSegment) group(parts []segmentTraces, all []joinedRow) {
 			ids[t.Index] = x.seg.traces.IDs[t.Number]
 		}
 	}
-	slices.SortFunc(all, func(a, b joinedRow) int {
-		switch {
-		case a.trace != b.trace:
-			return a.trace - b.trace
-		case a.start != b.start:
-			return cmp.Compare(a.start, b.start)
-		}
-		return cmp.Compare(a.row, b.row)
-	})
-	j.traces.Perm = make([]uint32, len(all))
+	// The rows of a trace are adjacent in most parts, so sorting these runs takes far fewer steps than sorting the rows.
+	var runs [][]joinedRow
 	for i, r := range all {
-		j.traces.Perm[i] = r.row
-		if i == 0 || all[i-1].trace != r.trace {
-			j.traces.IDs = append(j.traces.IDs, ids[r.trace])
-			j.traces.Offsets = append(j.traces.Offsets, uint32(i))
+		if last := len(runs) - 1; i > 0 && all[i-1].trace == r.trace {
+			runs[last] = runs[last][:len(runs[last])+1]
+		} else {
+			runs = append(runs, all[i:i+1])
 		}
 	}
-	j.traces.Offsets = append(j.traces.Offsets, uint32(len(all)))
+	slices.SortFunc(runs, func(a, b []joinedRow) int { return a[0].trace - b[0].trace })
+	t := &j.traces
+	t.Perm, t.Offsets = make([]uint32, 0, len(all)), []uint32{0}
+	for i, run := range runs {
+		for _, r := range run {
+			t.Perm = append(t.Perm, r.row)
+		}
+		if i+1 < len(runs) && runs[i+1][0].trace == run[0].trace {
+			continue
+		}
+		slices.SortFunc(t.Perm[t.Offsets[len(t.IDs)]:], func(a, b uint32) int {
+			if all[a].start != all[b].start {
+				return cmp.Compare(all[a].start, all[b].start)
+			}
+			return cmp.Compare(a, b)
+		})
+		t.IDs, t.Offsets = append(t.IDs, ids[run[0].trace]), append(t.Offsets, uint32(len(t.Perm)))
+	}
 	j.info.Unique, j.info.Traces = true, len(j.traces.IDs)
 	if n := len(j.traces.IDs); n > 0 {
 		j.info.MinID, j.info.MaxID = j.traces.IDs[0], j.traces.IDs[n-1]
@@ -166,15 +166,21 @@ var (
 	tableKeys   = [2]string{columnar.KeyResource, columnar.KeyScope}
 )
 
-// joinTables makes a table of the entries that the rows use. Those of the parts may have far more.
+// joinTables makes a table of the entries that the rows use, on its first call. Those of the parts may have far more.
 func (j *joinedSegment) joinTables(ctx context.Context, kind int) error {
+	if j.tables[kind].Table != nil {
+		return nil
+	}
+	needs := readplan.Needs{Tables: true}
+	needs.Add(columnar.ScopeIntrinsic, tableKeys[kind])
+	ctx, end := readplan.Begin(ctx, readplan.All, needs, j.steps)
+	defer end()
 	var picked groupset.Set
 	var last *columnar.Table
 	var numbers []uint32 // in picked plus 1, by entry of the last table
 	entries := make([]uint32, j.info.Rows)
 	var v columnar.Vector
-	bySource := func(a, b joinedPart) int { return cmp.Compare(a.source, b.source) } // so each table is decoded once
-	for _, p := range slices.SortedStableFunc(slices.Values(j.parts), bySource) {
+	for _, p := range j.parts { // those of a source are adjacent, so each table is decoded once
 		t, err := p.seg.Table(ctx, tableScopes[kind])
 		if err != nil {
 			return err
@@ -241,11 +247,10 @@ func (j *joinedSegment) listFields() {
 func (j *joinedSegment) Info() *columnar.Info { return &j.info }
 
 // Table implements [columnar.Segment].
-func (j *joinedSegment) Table(_ context.Context, scope columnar.Scope) (*columnar.Table, error) {
-	if scope == columnar.ScopeInstrumentation {
-		return j.tables[1].Table, nil
-	}
-	return j.tables[0].Table, nil
+func (j *joinedSegment) Table(ctx context.Context, scope columnar.Scope) (*columnar.Table, error) {
+	kind := max(0, slices.Index(tableScopes[:], scope))
+	err := j.joinTables(ctx, kind)
+	return j.tables[kind].Table, err
 }
 
 // Traces implements [columnar.Segment].
@@ -261,6 +266,9 @@ func (j *joinedSegment) Find(_ context.Context, id trace.ID, dst []uint32) ([]ui
 
 // Spans implements [columnar.Segment].
 func (j *joinedSegment) Spans(ctx context.Context, rows []uint32, visit func(columnar.RawSpan) error) error {
+	if err := cmp.Or(j.joinTables(ctx, 0), j.joinTables(ctx, 1)); err != nil {
+		return err
+	}
 	for _, p := range j.parts {
 		n, _ := slices.BinarySearch(rows, p.base+uint32(len(p.rows)))
 		if n == 0 {

@@ -54,8 +54,9 @@ func (c *joinedColumn) Batches() (starts []uint32) {
 // Read implements [columnar.Column].
 func (c *joinedColumn) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
 	if c.table >= 0 {
+		err := c.j.joinTables(ctx, c.table)
 		dst.Codes = c.j.tables[c.table].entries
-		return nil
+		return err
 	}
 	ctx, end := readplan.Begin(ctx, readplan.All, readplan.Needs{Columns: []readplan.Column{c.key}}, c.j.steps)
 	defer end()

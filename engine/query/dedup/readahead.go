@@ -47,6 +47,38 @@ func identities() readplan.Needs {
 	return needs
 }
 
+// joinNeeds returns what joining reads. A joined segment computes the trees and summaries that others have stored, so
+// this includes their sources if the plan of the query, which may be nil, needs them.
+func joinNeeds(query *readplan.Plan) readplan.Needs {
+	needs := identities()
+	needs.Add(columnar.ScopeIntrinsic, columnar.KeyStart)
+	for i := 0; query != nil && i < len(query.Columns); i++ {
+		switch c := query.Columns[i]; {
+		case c.Scope == columnar.ScopeTrace && c.Key == columnar.KeyTraceStart:
+			needs.Tables = true
+			needs.Add(columnar.ScopeIntrinsic,
+				columnar.KeyParentID, columnar.KeyDuration, columnar.KeyName, columnar.KeyResource)
+		case c.Scope == columnar.ScopeIntrinsic && c.Key == columnar.KeyNestedParent:
+			needs.Add(columnar.ScopeIntrinsic, columnar.KeyParentID)
+		}
+	}
+	return needs
+}
+
+// hasUnequalParts reports whether the parts of a shared trace differ in size, which copies of replicas seldom do.
+func hasUnequalParts(segments []*segment) bool {
+	sizes := map[int]int{}
+	for _, p := range segments {
+		for _, t := range p.shared {
+			if size, ok := sizes[t.Index]; ok && size != p.rowsOf(t) {
+				return true
+			}
+			sizes[t.Index] = p.rowsOf(t)
+		}
+	}
+	return false
+}
+
 // planSegments announces a loop that reads the segments for which read (nil: all) returns true.
 func planSegments(ctx context.Context, needs readplan.Needs, segments []*segment, read func(*segment) bool) (context.Context, func()) {
 	return readplan.Begin(ctx, readplan.All, needs, func() (steps []readplan.Step) {

@@ -63,15 +63,21 @@ func filterOf(x traceql.Stage) (*Filter, error) {
 // ownConditions returns the operands of && that depend on the span alone, such as the status in
 // { nestedSetParent < 0 && status = error }, or nil.
 func ownConditions(f traceql.Field) traceql.Field {
+	return operands(f, func(x traceql.Field) bool { return !traceql.DependsOnOtherSpans(x) })
+}
+
+// operands returns a chain of && with only some of its operands, or nil.
+func operands(f traceql.Field, keep func(traceql.Field) bool) traceql.Field {
 	and, ok := f.(*traceql.Binary)
 	if !ok || and.Op != traceql.OpAnd {
-		if traceql.DependsOnOtherSpans(f) {
+		if !keep(f) {
 			return nil
 		}
 		return f
 	}
 	own := *and
-	if own.Left, own.Right = ownConditions(and.Left), ownConditions(and.Right); own.Left == nil || own.Right == nil {
+	own.Left, own.Right = operands(and.Left, keep), operands(and.Right, keep)
+	if own.Left == nil || own.Right == nil {
 		return cmp.Or(own.Left, own.Right)
 	}
 	return &own
@@ -98,12 +104,7 @@ func (c *Filter) MatchShared(ctx context.Context, segments []Segment, sharedTrac
 		out.Fill(sharedTraces)
 		return out, nil
 	}
-	ctx, end := readplan.Begin(ctx, readplan.All, c.needs(), func() (steps []readplan.Step) {
-		for _, p := range segments {
-			steps = p.AppendSharedStep(steps)
-		}
-		return steps
-	})
+	ctx, end := announceShared(ctx, c.needs(), segments)
 	defer end()
 	ctx, endStep := budget.Step(ctx)
 	defer endStep()
@@ -114,23 +115,15 @@ func (c *Filter) MatchShared(ctx context.Context, segments []Segment, sharedTrac
 			continue
 		}
 		s.Begin(ctx, p.Data, p.Live)
-		all, err := s.Traces()
+		rows, err := p.sharedRows(&s)
+		if err == nil {
+			rows, err = passing(&s, c.condition, rows)
+		}
 		if err != nil {
 			return nil, err
 		}
-		traces := s.BitmapOf(len(all.IDs))
-		for _, t := range p.Shared {
-			traces.Set(t.Number)
-		}
-		rows, err := s.RowsOf(traces)
+		traces, err := s.TracesOf(rows)
 		if err != nil {
-			return nil, err
-		}
-		hit := s.Bitmap()
-		if err := eval.Select(&s, c.condition, rows, hit); err != nil {
-			return nil, err
-		}
-		if traces, err = s.TracesOf(hit); err != nil {
 			return nil, err
 		}
 		for _, t := range p.Shared {

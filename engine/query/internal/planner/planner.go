@@ -70,6 +70,34 @@ func announce(
 	})
 }
 
+// announceShared begins the read plan of a loop over the shared traces.
+func announceShared(ctx context.Context, needs readplan.Needs, segments []Segment) (_ context.Context, end func()) {
+	return readplan.Begin(ctx, readplan.All, needs, func() (steps []readplan.Step) {
+		for _, p := range segments {
+			steps = p.AppendSharedStep(steps)
+		}
+		return steps
+	})
+}
+
+// sharedRows returns the live rows of the shared traces, given a scan of the segment.
+func (p Segment) sharedRows(s *eval.Scan) (columnar.Bitmap, error) {
+	traces := s.BitmapOf(len(p.Traces.IDs))
+	for _, t := range p.Shared {
+		traces.Set(t.Number)
+	}
+	return s.RowsOf(traces)
+}
+
+// passing returns those of some rows that match a condition; all for nil.
+func passing(s *eval.Scan, c eval.Condition, rows columnar.Bitmap) (columnar.Bitmap, error) {
+	if c == nil {
+		return rows, nil
+	}
+	hit := s.Bitmap()
+	return hit, eval.Select(s, c, rows, hit)
+}
+
 // AppendSharedStep appends the step that reads the shared traces of the segment. A segment that is not sorted by trace
 // is in memory, and needs none.
 func (p Segment) AppendSharedStep(steps []readplan.Step) []readplan.Step {

@@ -1,0 +1,77 @@
+package query_test
+
+import (
+	"fmt"
+	"math/rand"
+	"slices"
+	"testing"
+
+	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/query/querytest"
+	"github.com/ringctl/ringctl/engine/query/search"
+	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/testsize"
+)
+
+// conditionsAround returns searches whose operands are the values of a trace, so that it lies on their edges.
+func conditionsAround(x *search.Trace) (texts []string) {
+	for _, op := range []string{"<", "<=", "=", "!=", ">=", ">"} {
+		texts = append(texts,
+			fmt.Sprintf("{ trace:duration %s %dns }", op, x.End-x.Start),
+			fmt.Sprintf("{ trace:duration %s %dns || kind = server }", op, x.End-x.Start),
+			fmt.Sprintf("{ kind = client && rootName %s %q }", op, x.RootName),
+			fmt.Sprintf("{ rootServiceName %s %q && trace:duration > 0 }", op, x.RootService),
+			fmt.Sprintf("{ } | count() %s %d", op, x.Sets[0].Matched),
+			fmt.Sprintf("{ status != error } | by(kind) | count() %s 2", op),
+			fmt.Sprintf("{ kind = server } &>> { } | count() %s 3", op),
+		)
+	}
+	return texts
+}
+
+func TestConditionsOnSplitTracesAgainstReference(t *testing.T) {
+	for seed := range testsize.Of(int64(30)) {
+		r, otlp := rand.New(rand.NewSource(seed)), querytest.Random(seed, 15)
+		sources := spread(t, r, otlp)
+		reference, err := querytest.NewReference(otlp)
+		all, failed := search.Run(t.Context(), sources, search.Request{Query: "{ }"})
+		if err != nil || failed != nil {
+			t.Fatal(err, failed)
+		}
+		for _, text := range slices.Concat(conditionsAround(&all.Traces[0]), conditionsAround(&all.Traces[1])) {
+			q, err := traceql.Parse(text)
+			if err != nil {
+				t.Fatal(err)
+			}
+			want, err := reference.Search(q)
+			found, failed := searchUnits(t, sources, search.Request{Query: text, Limit: 1000}, r.Intn(2) == 0)
+			if err != nil || failed != nil {
+				t.Fatal(text, err, failed)
+			}
+			if got := canonical(found); got != want {
+				t.Fatalf("seed %d: %s: got\n%s\nwant\n%s", seed, text, got, want)
+			}
+		}
+	}
+}
+
+func TestTracesThatFailByTheirPartsAreNotJoined(t *testing.T) {
+	sources := minutes(t, rand.New(rand.NewSource(1)), true)
+	for text, want := range map[string]bool{
+		"{ trace:duration > 10m }":          false,
+		"{ trace:duration > 5m }":           true,
+		`{ rootName = "b" }`:                false,
+		`{ rootServiceName = "shop" }`:      true,
+		"{ duration > 1s } | count() > 2":   false,
+		"{ status = error } | count() >= 2": true,
+	} {
+		p, err := search.Prepare(search.Request{Query: text})
+		if err != nil {
+			t.Fatal(err)
+		}
+		units, err := p.Units(t.Context(), sources, nil)
+		if got := slices.ContainsFunc(units, (*dedup.Unit).IsJoined); got != want || err != nil {
+			t.Errorf("%s: got a join: %t, and the error %v; want %t", text, got, err, want)
+		}
+	}
+}
