@@ -23,11 +23,20 @@ type segment struct {
 	traces *columnar.Traces
 
 	table [2]*columnar.Table
+	// byKey returns the attribute columns of each key. compare() asks for every key, and there may be thousands.
+	byKey func() map[string][]*block.AttrColumn
 }
 
 // newSegment returns the segment of a snapshot.
 func newSegment(cols *block.Columns, bytes int64, k *headSummary) *segment {
 	s := &segment{cols: cols, overflow: k.overflow}
+	s.byKey = sync.OnceValue(func() map[string][]*block.AttrColumn {
+		byKey := make(map[string][]*block.AttrColumn, len(cols.Attrs))
+		for i := range cols.Attrs {
+			byKey[cols.Attrs[i].Key] = append(byKey[cols.Attrs[i].Key], &cols.Attrs[i])
+		}
+		return byKey
+	})
 	s.table[0] = columnar.TableOf(columnar.ScopeResource, cols.Tables[0])
 	s.table[1] = columnar.TableOf(columnar.ScopeInstrumentation, cols.Tables[1])
 	s.info = columnar.Info{Rows: cols.Rows, Traces: len(cols.IDs), Bytes: bytes, Fields: k.overflow.Fields, Start: k.start, End: k.end, MinID: k.low, MaxID: k.high}
@@ -93,11 +102,9 @@ func (s *segment) Columns(dst []columnar.Column, scope columnar.Scope, key strin
 
 func (s *segment) attributes(dst []columnar.Column, key string) []columnar.Column {
 	found := map[columnar.Type]bool{}
-	for i := range s.cols.Attrs {
-		if a := &s.cols.Attrs[i]; a.Key == key {
-			found[a.Type] = true
-			dst = append(dst, &vector{col: &a.Column, t: a.Type, rows: s.cols.Rows})
-		}
+	for _, a := range s.byKey()[key] {
+		found[a.Type] = true
+		dst = append(dst, &vector{col: &a.Column, t: a.Type, rows: s.cols.Rows})
 	}
 	if len(s.cols.Fixed[block.ColOverflowKey].Codes) == 0 {
 		return dst
