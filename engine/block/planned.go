@@ -47,13 +47,43 @@ func (s *segment) plannedLeaves(needs *readplan.Needs) (out []plannedLeaf) {
 				if s.b.cache.get(s.overflowKey(want.Key)) == nil {
 					add(ColOverflowKey, ColOverflowValue)
 				}
-			} else if want.Equals == nil || c.t.Elem() == columnar.String {
+			} else if c.isRead(&want) {
 				out = append(out, plannedLeaf{c.n, want.Equals})
 				add(c.derivedFrom()...)
 			}
 		}
 	}
+	if needs.Known != nil {
+		out = slices.DeleteFunc(out, func(p plannedLeaf) bool { return s.hasOnlyKnownKeys(p.leaf, needs) })
+	}
 	return out
+}
+
+// isRead reports whether a use of the column needs more than its metadata.
+func (c *columnReader) isRead(use *readplan.Column) bool {
+	if use.Exists {
+		return c.s.chunk(c.n).Nulls > 0
+	}
+	return use.Equals == nil || c.t.Elem() == columnar.String
+}
+
+// listScopes has the scopes of the columns with many keys.
+var listScopes = map[int][]columnar.Scope{
+	ColEvents: {columnar.ScopeEvent}, ColLinks: {columnar.ScopeLink},
+	ColOverflowKey: {columnar.ScopeSpan}, ColOverflowValue: {columnar.ScopeSpan},
+	ColResource: {columnar.ScopeResource}, ColScope: {columnar.ScopeInstrumentation},
+	tablesLeaf: {columnar.ScopeResource, columnar.ScopeInstrumentation},
+}
+
+// hasOnlyKnownKeys reports whether a loop that looks for keys can do without a column.
+func (s *segment) hasOnlyKnownKeys(leaf int, needs *readplan.Needs) bool {
+	if leaf >= FixedColumns {
+		a, _ := attrOf(s.leaf(leaf))
+		return s.chunk(leaf).Nulls == 0 || needs.Known(columnar.ScopeSpan, a.Key)
+	}
+	scopes, isList := listScopes[leaf]
+	isNew := func(f columnar.Field) bool { return slices.Contains(scopes, f.Scope) && !needs.Known(f.Scope, f.Key) }
+	return isList && s.info.ListsTableKeys && !slices.ContainsFunc(s.info.Fields, isNew)
 }
 
 // derivedFrom returns the other columns that Read needs.

@@ -38,11 +38,11 @@ func newComparison(a *traceql.Attr, op traceql.Op, lit traceql.Static) (Conditio
 	if err != nil {
 		return nil, err
 	}
-	return withRecall(&comparison{attr: a, matcher: m, text: a.String() + op.String() + lit.String()}), nil
+	return withRecall(&comparison{attr: a, matcher: m, text: a.String() + op.String() + lit.String()}, lit.Type), nil
 }
 
 func newExists(a *traceql.Attr, op traceql.Op) Condition {
-	return &comparison{attr: a, absent: op == traceql.OpEq}
+	return withRecall(&comparison{attr: a, absent: op == traceql.OpEq, text: a.String() + op.String()}, traceql.TypeNil)
 }
 
 // strategy is a way to evaluate a comparison.

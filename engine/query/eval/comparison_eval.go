@@ -3,6 +3,7 @@ package eval
 import (
 	"encoding/binary"
 	"math/bits"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -77,11 +78,11 @@ func (l *comparison) evalSpan(s *Scan, st *comparisonState, within, out columnar
 
 func (l *comparison) evalExists(s *Scan, st *comparisonState, within, out columnar.Bitmap) error {
 	if !l.absent {
-		return s.present(st.span, within, out)
+		return s.hasAttr(st.span, within, out)
 	}
 	defer s.Reset(s.Mark())
 	there := s.Bitmap()
-	if err := s.present(st.span, within, there); err != nil {
+	if err := s.hasAttr(st.span, within, there); err != nil {
 		return err
 	}
 	for i := range within {
@@ -105,7 +106,7 @@ func (l *comparison) evalBoth(s *Scan, st *comparisonState, within, out columnar
 	}
 	defer s.Reset(s.Mark())
 	there := s.Bitmap()
-	if err := s.present(st.span, within, there); err != nil {
+	if err := s.hasAttr(st.span, within, there); err != nil {
 		return err
 	}
 	rest := s.Bitmap()
@@ -265,6 +266,15 @@ func (s *Scan) selectTable(scope columnar.Scope, set *codeSet, within, out colum
 	}
 	selectCodes(v.Codes, set, within, out)
 	return nil
+}
+
+// hasAttr is present for an attribute. It reads nothing if every row has one.
+func (s *Scan) hasAttr(c *ColumnSet, within, out columnar.Bitmap) error {
+	if slices.ContainsFunc(c.Columns, func(x columnar.Column) bool { return x.Stats().Values == s.Len }) {
+		out.Or(within)
+		return nil
+	}
+	return s.present(c, within, out)
 }
 
 // present adds the rows with a value in one of the columns.

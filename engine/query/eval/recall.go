@@ -21,7 +21,7 @@ type matchingRows struct {
 }
 
 // withRecall lets segments keep the result of a comparison if it depends only on the span and its resource.
-func withRecall(c *comparison) Condition {
+func withRecall(c *comparison, operand traceql.Type) Condition {
 	switch c.strategy() {
 	case bySpan, byTable, bySpanOrResource, byIntrinsic:
 	case byRow, byID, byTrace, byTraceID, byNested:
@@ -29,7 +29,7 @@ func withRecall(c *comparison) Condition {
 			return c
 		}
 	}
-	return &recalled{c, "rows " + c.matcher.lit.Type.String() + " " + c.text}
+	return &recalled{c, "rows " + operand.String() + " " + c.text}
 }
 
 // withJointRecall caches the result of && or || if every operand can be cached.

@@ -78,6 +78,11 @@ func (c *keyCollector) wants(scope columnar.Scope) bool {
 	return c.req.Scope == columnar.ScopeNone || c.req.Scope == scope
 }
 
+func (c *keyCollector) knows(scope columnar.Scope, key string) bool {
+	_, known := c.seen[eval.ColumnKey{Scope: scope, Key: key}]
+	return known
+}
+
 func (c *keyCollector) add(scope columnar.Scope, key []byte) (fresh bool) {
 	if _, ok := c.seen[eval.ColumnKey{Scope: scope, Key: string(key)}]; ok {
 		c.stale++
@@ -110,7 +115,9 @@ func (c *keyCollector) complete(*eval.Scan) (bool, error) { return false, nil }
 // visit adds the keys of the rows (nil: all in the segment).
 func (c *keyCollector) visit(s *eval.Scan, rows columnar.Bitmap) (done bool, err error) {
 	for _, scope := range [...]columnar.Scope{columnar.ScopeResource, columnar.ScopeInstrumentation} {
-		listed := rows == nil && s.Info.ListsTableKeys
+		isNew := func(f columnar.Field) bool { return f.Scope == scope && !c.knows(scope, f.Key) }
+		// The known keys of a table count towards MaxStale.
+		listed := s.Info.ListsTableKeys && (rows == nil || c.req.MaxStale == 0 && !slices.ContainsFunc(s.Info.Fields, isNew))
 		if c.wants(scope) && !listed {
 			if err := c.tableKeys(s, scope, rows); err != nil {
 				return false, err
@@ -216,10 +223,7 @@ func (c *keyCollector) spanKeys(s *eval.Scan, rows columnar.Bitmap) error {
 	listsAll, inList := s.Info.ListsAllKeys(), false // inList: an unknown key may be in the overflow list
 	for i := range s.Info.Fields {
 		f := &s.Info.Fields[i]
-		if f.Scope != columnar.ScopeSpan || f.Type == columnar.Nil {
-			continue
-		}
-		if _, known := c.seen[eval.ColumnKey{Scope: columnar.ScopeSpan, Key: f.Key}]; known {
+		if f.Scope != columnar.ScopeSpan || f.Type == columnar.Nil || c.knows(f.Scope, f.Key) {
 			continue
 		}
 		if _, hasColumn := slices.BinarySearch(columnKeys, f.Key); !hasColumn && list != nil {
@@ -255,9 +259,15 @@ func (c *keyCollector) inColumns(ctx context.Context, s *eval.Scan, key string, 
 		if col.Stats().Values == s.Len {
 			return true, nil
 		}
-		c.vec.Reset()
-		if err := col.Read(ctx, rows, &c.vec); err != nil || c.vec.AnyOf(rows) {
-			return err == nil, err
+		var starts []uint32
+		if long, ok := col.(columnar.Batcher); ok {
+			starts = long.Batches()
+		}
+		for part := range rows.Split(starts) {
+			c.vec.Reset()
+			if err := col.Read(ctx, part, &c.vec); err != nil || c.vec.AnyOf(part) {
+				return err == nil, err
+			}
 		}
 	}
 	return false, ctx.Err()
@@ -268,10 +278,7 @@ func (c *keyCollector) nestedKeys(s *eval.Scan, scope columnar.Scope, column str
 	unknown := map[string]struct{}{}
 	for i := range s.Info.Fields {
 		f := &s.Info.Fields[i]
-		if f.Scope != scope || f.Type == columnar.Nil {
-			continue
-		}
-		if _, known := c.seen[eval.ColumnKey{Scope: scope, Key: f.Key}]; !known {
+		if f.Scope == scope && f.Type != columnar.Nil && !c.knows(scope, f.Key) {
 			unknown[f.Key] = struct{}{}
 		}
 	}

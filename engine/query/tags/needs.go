@@ -24,12 +24,14 @@ func (c *valueCollector) readAhead(ctx context.Context, f *filter, units []*dedu
 // readAhead implements collector. With a filter, the columns of the keys that no matching span has
 // had so far are read in each segment with a match.
 func (c *keyCollector) readAhead(ctx context.Context, f *filter, units []*dedup.Unit) (context.Context, func()) {
-	needs := f.needs.Clone()
-	needs.Tables = needs.Tables || c.wants(columnar.ScopeResource) || c.wants(columnar.ScopeInstrumentation)
+	keys := readplan.Needs{Tables: c.wants(columnar.ScopeResource) || c.wants(columnar.ScopeInstrumentation)}
 	if f.pipe == nil {
-		return planUnits(ctx, paceOf(c.req.MaxStale), needs, units)
+		return planUnits(ctx, paceOf(c.req.MaxStale), keys, units)
 	}
-	keys := readplan.Needs{Attributes: c.wants(columnar.ScopeSpan)}
+	keys.Attributes = c.wants(columnar.ScopeSpan)
+	if c.req.MaxStale == 0 {
+		keys.Known = c.knows
+	}
 	for scope, column := range map[columnar.Scope]string{
 		columnar.ScopeResource: columnar.KeyResource, columnar.ScopeInstrumentation: columnar.KeyScope,
 		columnar.ScopeEvent: columnar.KeyEvents, columnar.ScopeLink: columnar.KeyLinks,
@@ -39,7 +41,7 @@ func (c *keyCollector) readAhead(ctx context.Context, f *filter, units []*dedup.
 		}
 	}
 	ctx, endKeys := planUnits(ctx, readplan.OnMatch, keys, units)
-	ctx, endFilter := planUnits(ctx, paceOf(c.req.MaxStale), needs, units)
+	ctx, endFilter := planUnits(ctx, paceOf(c.req.MaxStale), f.needs, units)
 	return ctx, func() { endFilter(); endKeys() }
 }
 

@@ -22,6 +22,9 @@ type Needs struct {
 	Wide bool
 	// FewSteps is set by storage for a loop whose time is that of its round trips, so that spare bytes cost little.
 	FewSteps bool
+	// Known is set by a loop that looks for keys. It needs no column of which it has found all keys. Only the goroutine
+	// of a read calls it.
+	Known func(scope columnar.Scope, key string) bool
 	// IDs restricts the plan to the segments that may have one of these traces, in ascending order.
 	IDs []trace.ID
 }
@@ -34,6 +37,8 @@ type Column struct {
 	Equals []byte
 	// Compared is String or Float if the attribute is only compared with a string or a number, else Nil.
 	Compared columnar.Type
+	// Exists is set if the attribute is only compared with nil.
+	Exists bool
 	// ForService is set if KeyResource is only read for service.name.
 	ForService bool
 }
@@ -111,6 +116,8 @@ func comparedWith(op traceql.Op, lit *traceql.Lit) (c Column) {
 		}
 	case traceql.TypeInt, traceql.TypeFloat, traceql.TypeDuration:
 		c.Compared = columnar.Float
+	case traceql.TypeNil:
+		c.Exists = true
 	}
 	return c
 }
