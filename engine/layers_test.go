@@ -42,8 +42,8 @@ var layers = map[string]string{
 	"engine/query/eval":             "engine/trace engine/traceql engine/columnar engine/query/budget",
 	"engine/query/dedup":            evaluation + " engine/query/internal/planner engine/internal/traces/namesakes" + groupParts,
 	"engine/query/search":           "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
-	"engine/query/metrics":          evaluation + " engine/query/dedup" + groupParts,
-	"engine/query/tags":             "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
+	"engine/query/metrics":          evaluation + " engine/query/dedup engine/query/internal/planner" + groupParts,
+	"engine/query/tags":             evaluation + " engine/query/dedup engine/query/internal/planner",
 	"engine/query":                  "engine/trace engine/traceql engine/query/dedup engine/query/search engine/query/metrics engine/query/tags",
 	"engine/query/executor":         "engine/trace engine/panics engine/columnar engine/internal/reads/readplan" + queries, // runs a request on several goroutines
 	"engine/query/querytest":        "engine/columnar engine/trace engine/traceql" + queries,                               // reference implementation

@@ -16,20 +16,25 @@ import (
 )
 
 // minutes returns a segment for each of ten minutes. One span in 200 is slow. A third of the spans continue any earlier
-// trace, and with zeros a few have no start.
+// trace, half of these as the server of a
+// client span with the same ID, which makes them roots only in their part. With zeros, a few spans have no start.
 func minutes(t *testing.T, r *rand.Rand, zeros bool) (sources []columnar.Source) {
 	t.Helper()
-	var ids []trace.ID
+	var earlier []trace.Span
 	for minute := range int64(10) {
 		var spans trace.Builder
 		spans.SetResource(querytest.Service("shop"))
 		spans.SetScope(&trace.Group{})
 		for i := range 200 {
-			s := trace.Span{Name: []byte("a"), StatusCode: trace.StatusCode(r.Intn(3))}
+			s := trace.Span{Name: []byte("a"), Kind: trace.SpanKindClient, StatusCode: trace.StatusCode(r.Intn(3))}
 			r.Read(s.SpanID[:])
 			r.Read(s.TraceID[:])
-			if ids = append(ids, s.TraceID); r.Intn(3) == 0 {
-				s.TraceID = ids[r.Intn(len(ids))]
+			if earlier = append(earlier, s); r.Intn(3) == 0 {
+				other := earlier[r.Intn(len(earlier))]
+				s.TraceID = other.TraceID
+				if i%2 == 1 {
+					s.SpanID, s.Kind = other.SpanID, trace.SpanKindServer
+				}
 			}
 			s.Start = uint64(querytest.Epoch + minute*int64(time.Minute) + r.Int63n(int64(time.Minute)))
 			switch s.End = s.Start + 5; {
@@ -84,9 +89,11 @@ func chosenRows(t *testing.T, sources []columnar.Source, req search.Request) (ro
 func TestSearchesReadTheRowsOfFewTraces(t *testing.T) {
 	sources := minutes(t, rand.New(rand.NewSource(1)), false)
 	for text, limit := range map[string]int{
-		"{ duration > 1s }":                               20,
-		"{ status = error } with (most_recent = true)":    20,
-		"{ trace:duration > 1s && trace:duration < 10s }": 2,
+		"{ duration > 1s }":                                           20,
+		"{ status = error } with (most_recent = true)":                20,
+		"{ status = error } | select(name) with (most_recent = true)": 20,
+		"{ nestedSetParent < 0 } with (most_recent = true)":           20,
+		"{ trace:duration > 1s && trace:duration < 10s }":             2,
 	} {
 		if got := chosenRows(t, sources, search.Request{Query: text, Limit: limit}); got == 0 || got > 60 {
 			t.Errorf("%s: got %d of 2,000 rows, want those of at most 20 short traces", text, got)
@@ -95,11 +102,15 @@ func TestSearchesReadTheRowsOfFewTraces(t *testing.T) {
 }
 
 func TestTheNewestTracesAreTheFirstOfAll(t *testing.T) {
-	for seed := range int64(20) {
+	for seed := range int64(28) {
 		r := rand.New(rand.NewSource(seed))
 		sources := minutes(t, r, seed%2 == 1)
 		req := search.Request{Limit: 10_000}
-		req.Query = []string{"{ }", "{ status = error }", "{ duration > 1s }"}[r.Intn(3)]
+		req.Query = []string{
+			"{ }", "{ status = error } | select(name)", "{ duration > 1s }", "{ nestedSetParent < 0 && kind = server }",
+			"{ nestedSetParent < 0 && status = error }", "({ } | select(name)) | count() > 1",
+			"{ } !>> ({ kind = server } | select(name))",
+		}[seed%7]
 		run := func(req search.Request) (lines []string) {
 			found, err := search.Run(t.Context(), sources, req)
 			if err != nil {
@@ -112,7 +123,7 @@ func TestTheNewestTracesAreTheFirstOfAll(t *testing.T) {
 		}
 		all := run(req)
 		for _, hint := range []string{"most_recent = true", `order = "newest"`} {
-			limited := search.Request{Query: req.Query + " with (" + hint + ")", Limit: 1 + r.Intn(80)}
+			limited := search.Request{Query: req.Query + " with (" + hint + ")", Limit: 1 + r.Intn(160)}
 			if got, want := run(limited), all[:min(len(all), limited.Limit)]; !slices.Equal(got, want) {
 				t.Errorf("seed %d, %s:\ngot  %v\nwant %v", seed, limited.Query, got, want)
 			}

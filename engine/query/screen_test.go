@@ -23,6 +23,7 @@ func conditionsAround(x *search.Trace) (texts []string) {
 			fmt.Sprintf("{ rootServiceName %s %q && trace:duration > 0 }", op, x.RootService),
 			fmt.Sprintf("{ } | count() %s %d", op, x.Sets[0].Matched),
 			fmt.Sprintf("{ status != error } | by(kind) | count() %s 2", op),
+			fmt.Sprintf("{ nestedSetParent %s 0 && status != error } && { kind = client }", op),
 			fmt.Sprintf("{ kind = server } &>> { } | count() %s 3", op),
 		)
 	}

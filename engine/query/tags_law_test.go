@@ -47,9 +47,11 @@ var tagsOfRandom = []string{
 
 // randomSpanset returns a filter, sometimes one that needs whole traces, or an empty text.
 func randomSpanset(r *rand.Rand) string {
-	switch r.Intn(5) {
+	switch r.Intn(6) {
 	case 0:
 		return ""
+	case 2:
+		return "{ nestedSetParent < 0 && (" + querytest.RandomFilter(r, 0) + ") }"
 	case 1:
 		return querytest.RandomQuery(r)
 	}

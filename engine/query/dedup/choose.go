@@ -159,16 +159,22 @@ func (d *division) keepOnly(ctx context.Context, ids planner.IDs) error {
 	return err
 }
 
-// keepBest masks all traces except those that c.Ranker selects. It does nothing if the candidates are not exact.
-func (c *divider) keepBest(ctx context.Context, d *division) error {
-	if c.Ranker == nil || c.Candidates == nil || !c.Candidates.filter.Exact() {
+// keepBest masks all traces except those that c.Ranker selects. Unless the candidates are exact, the choice is a
+// sample, which only a limit above 0 allows.
+func (c *divider) keepBest(ctx context.Context, d *division, limit int) error {
+	if c.Ranker == nil || c.Candidates == nil {
+		return nil
+	}
+	filter := &c.Candidates.filter
+	if !filter.Exact() && (limit == 0 || !filter.MostlyExact()) {
 		return nil
 	}
 	segments := slices.DeleteFunc(slices.Clone(d.segments), (*segment).isEmpty)
-	best, read, err := planner.Best[TimedTrace](ctx, &c.Candidates.filter, views(segments), d.shared, c.Ranker, c.Run)
+	best, read, err := planner.Best[TimedTrace](ctx, filter, views(segments), d.shared, c.Ranker, c.Run)
 	if err != nil {
 		return fatal(ctx, err)
 	}
+	d.sampled = d.sampled || !filter.Exact() && len(best) >= limit
 	d.chosen = make(planner.IDs, len(best))
 	for _, id := range best {
 		d.chosen[id] = struct{}{}

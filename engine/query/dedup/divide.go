@@ -77,7 +77,7 @@ func (c *divider) divide(
 		{"uses", func() error { return c.applyUses(ctx, d) }},
 		// Ranking must not see the traces of other places, which would displace those of this one. It comes before the
 		// copies are removed because they do not affect it, and removing them from a few traces is cheaper.
-		{"rank", func() error { return c.keepBest(ctx, d) }},
+		{"rank", func() error { return c.keepBest(ctx, d, limit) }},
 		// Screening needs all parts that this place evaluates, and spares comparing the spans of the traces that fail.
 		{"screen", func() error { return c.screenShared(ctx, d) }},
 		// Only shared traces are compared across segments, so the repeats within a segment are a step of their own.
@@ -132,7 +132,7 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 		return nil
 	}
 	needs := identities()
-	if d.sampled && hasUnequalParts(segments) { // spares their join a round trip
+	if d.chosen != nil && c.JoinTraces && !c.OnlyRoots && hasUnequalParts(segments) { // spares their join a round trip
 		needs = joinNeeds(readplan.From(ctx))
 	}
 	if c.OnlyRoots && c.RootNames { // spares shareRoots a round trip

@@ -3,6 +3,7 @@ package metrics
 import (
 	"slices"
 
+	"github.com/ringctl/ringctl/engine/query/internal/planner"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
@@ -21,7 +22,7 @@ func rootUseOf(m *traceql.MetricPipe) (use rootUse) {
 	})
 	use.names = m.Func == traceql.Compare || len(rest.By) < len(m.By)
 	add := func(stage traceql.Stage) {
-		if f, ok := stage.(*traceql.Filter); ok && testsOnlyRoots(f.Expr) {
+		if f, ok := stage.(*traceql.Filter); ok && planner.TestsOnlyRoots(f.Expr) {
 			use.tested = use.tested || traceql.DependsOnOtherSpans(f.Expr)
 		} else {
 			rest.Pipeline.Stages = append(rest.Pipeline.Stages, stage)
@@ -30,35 +31,11 @@ func rootUseOf(m *traceql.MetricPipe) (use rootUse) {
 	for _, stage := range m.Pipeline.Stages {
 		add(stage)
 		f, ok := stage.(*traceql.Filter)
-		use.required = use.required || ok && requiresRoot(f.Expr)
+		use.required = use.required || ok && planner.RequiresRoot(f.Expr)
 	}
 	if m.Func == traceql.Compare {
 		add(m.Selection)
 	}
 	use.only = !rest.NeedsWholeTraces()
 	return use
-}
-
-func requiresRoot(f traceql.Field) bool {
-	b, ok := f.(*traceql.Binary)
-	if ok && b.Op == traceql.OpAnd {
-		return requiresRoot(b.Left) || requiresRoot(b.Right)
-	}
-	return ok && isRootTest(b) && b.Op == traceql.OpLt
-}
-
-func testsOnlyRoots(f traceql.Field) bool {
-	b, ok := f.(*traceql.Binary)
-	if ok && b.Op.Boolean() {
-		return testsOnlyRoots(b.Left) && testsOnlyRoots(b.Right)
-	}
-	return ok && isRootTest(b) || !traceql.DependsOnOtherSpans(f)
-}
-
-func isRootTest(b *traceql.Binary) bool {
-	a, isAttr := b.Left.(*traceql.Attr)
-	lit, isLit := b.Right.(*traceql.Lit)
-	return isAttr && a.Intrinsic == traceql.NestedSetParent && !a.Parent &&
-		(b.Op == traceql.OpLt || b.Op == traceql.OpGe) &&
-		isLit && lit.Value.Type == traceql.TypeInt && lit.Value.Int == 0
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/query/internal/planner"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
@@ -19,6 +20,7 @@ type filter struct {
 	needs      readplan.Needs // of pipe
 	candidates *dedup.Candidates
 	traces     bool // the filter needs whole traces
+	onlyRoots  bool // it needs them only to tell root spans from others
 	start, end int64
 }
 
@@ -48,6 +50,7 @@ func newFilter(ctx context.Context, text string, start, end int64) (*filter, err
 	f.needs.AddStage(q.Pipeline)
 	filter, single := q.Pipeline.Stages[0].(*traceql.Filter)
 	f.traces = !single || len(q.Pipeline.Stages) > 1 || traceql.DependsOnOtherSpans(filter.Expr)
+	f.onlyRoots = single && len(q.Pipeline.Stages) == 1 && planner.TestsOnlyRoots(filter.Expr)
 	return f, nil
 }
 
@@ -111,7 +114,9 @@ func (f *filter) each(
 // traces require joined traces.
 func (f *filter) units(ctx context.Context, sources []columnar.Source) ([]*dedup.Unit, error) {
 	if f.traces {
-		return dedup.Units(ctx, sources, dedup.Options{Start: f.start, End: f.end, JoinTraces: true, Candidates: f.candidates})
+		return dedup.Units(ctx, sources, dedup.Options{
+			Start: f.start, End: f.end, JoinTraces: true, OnlyRoots: f.onlyRoots, Candidates: f.candidates,
+		})
 	}
 	return dedup.SegmentUnits(ctx, sources, f.start, f.end), nil
 }

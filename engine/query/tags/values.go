@@ -48,6 +48,7 @@ func Values(ctx context.Context, sources []columnar.Source, req ValuesRequest) (
 		return nil, err
 	}
 	f.traces = f.traces || attr.Intrinsic == traceql.TraceDuration || attr.Intrinsic == traceql.ChildCount
+	f.onlyRoots = f.onlyRoots && !traceql.DependsOnOtherSpans(attr)
 	res := &ValuesResult{Limit: req.Limit, MaxBytes: req.MaxBytes}
 	c := valueCollector{
 		attr: attr, maxStale: req.MaxStale, seen: valueSet{limit: req.Limit, maxBytes: req.MaxBytes},

@@ -42,10 +42,11 @@ type sharedTimes struct {
 	tooOld  bool // a part lies in a segment that was skipped
 }
 
-// Best offers every matching trace to a ranker once, and returns the best ones. The filter must be exact.
+// Best offers every trace that passes the filter to a ranker once, and returns the best ones. The filter must be at
+// least mostly exact.
 //
-// That spares joining the parts of all other shared traces, which reads their spans. It leaves out no trace of the
-// result: copies of spans do not change the times of a trace, and an exact filter can be tested on each part alone.
+// That spares joining the parts of all other shared traces, which reads their spans. If all of the best match, no
+// better trace does: copies of spans do not change the times of a trace, and the filter can be tested on each part.
 //
 // A ranker that prefers late starts gets the newest segments first, and none that ends before its earliest start: a
 // trace with a part there starts even earlier.

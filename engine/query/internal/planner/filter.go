@@ -3,6 +3,7 @@ package planner
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
@@ -19,21 +20,26 @@ type Filter struct {
 	and       bool           // combines list
 	list      []*Filter      // nil: a single condition
 	exact     bool           // the condition is also sufficient
+	mostly    bool           // it is sufficient unless spans share an id; see roots.go
 	likely    *Filter        // the whole pipeline if that is one filter with summaries of traces; see likely.go
 }
 
 // NewFilter derives the condition from a pipeline.
 func NewFilter(p *traceql.Pipeline) (*Filter, error) {
 	if len(p.Stages) == 0 {
-		return &Filter{exact: true}, nil
+		return &Filter{exact: true, mostly: true}, nil
 	}
 	c, err := filterOf(p.Stages[0])
-	if f, ok := p.Stages[0].(*traceql.Filter); ok && err == nil {
-		c.exact = len(p.Stages) == 1 && (f.Expr == nil || !traceql.DependsOnOtherSpans(f.Expr))
-		if len(p.Stages) == 1 && !c.exact && needsOnlySummaries(p) {
-			c.likely = &Filter{expr: f.Expr}
-			c.likely.condition, err = eval.NewCondition(f.Expr)
-		}
+	f, isFilter := p.Stages[0].(*traceql.Filter)
+	rejects := func(x traceql.Stage) bool { _, selects := x.(*traceql.Select); return !selects }
+	if err != nil || !isFilter || slices.ContainsFunc(p.Stages[1:], rejects) {
+		return c, err
+	}
+	c.exact = !traceql.DependsOnOtherSpans(f.Expr)
+	c.mostly = operands(f.Expr, func(x traceql.Field) bool { return !holdsInPart(x) }) == nil
+	if !c.mostly && needsOnlySummaries(p) {
+		c.likely = &Filter{expr: f.Expr}
+		c.likely.condition, err = eval.NewCondition(f.Expr)
 	}
 	return c, err
 }
@@ -41,7 +47,9 @@ func NewFilter(p *traceql.Pipeline) (*Filter, error) {
 func filterOf(x traceql.Stage) (*Filter, error) {
 	switch x := x.(type) {
 	case *traceql.Pipeline:
-		return NewFilter(x)
+		if len(x.Stages) > 0 {
+			return filterOf(x.Stages[0])
+		}
 	case *traceql.Filter:
 		expr := ownConditions(x.Expr)
 		if expr == nil {
@@ -60,11 +68,12 @@ func filterOf(x traceql.Stage) (*Filter, error) {
 	return &Filter{}, nil
 }
 
-// ownConditions returns the operands of && that depend on the span alone, such as the status in
-// { nestedSetParent < 0 && status = error }, or nil.
-func ownConditions(f traceql.Field) traceql.Field {
-	return operands(f, func(x traceql.Field) bool { return !traceql.DependsOnOtherSpans(x) })
-}
+// ownConditions returns the operands of && that can be tested in a part of a trace, such as the status in
+// { span:childCount > 9 && status = error }, or nil.
+func ownConditions(f traceql.Field) traceql.Field { return operands(f, holdsInPart) }
+
+// holdsInPart reports whether a span that matches an operand of && in its whole trace does so in any part that has it.
+func holdsInPart(f traceql.Field) bool { return !traceql.DependsOnOtherSpans(f) || RequiresRoot(f) }
 
 // operands returns a chain of && with only some of its operands, or nil.
 func operands(f traceql.Field, keep func(traceql.Field) bool) traceql.Field {
@@ -173,6 +182,9 @@ func (c *Filter) traces(s *eval.Scan) (out columnar.Bitmap, read bool, err error
 
 // Exact reports whether every trace that passes the filter is in the result.
 func (c *Filter) Exact() bool { return c.exact }
+
+// MostlyExact is [Filter.Exact] apart from rare traces.
+func (c *Filter) MostlyExact() bool { return c.mostly }
 
 // needs returns what the conditions read.
 func (c *Filter) needs() (n readplan.Needs) {

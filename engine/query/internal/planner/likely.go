@@ -10,14 +10,15 @@ import (
 // although the whole passes. But most traces lie in one segment, so it predicts well which candidates will match. A
 // sample may use it: a wrong choice only gives too few results, after which the caller searches all traces.
 
-// needsOnlySummaries reports whether a pipeline depends on other spans only through the summaries of traces. A sample
-// reads those anyway.
+// needsOnlySummaries reports whether a pipeline depends on other spans only through the summaries of traces, which
+// a sample reads anyway, and the number that marks roots.
 func needsOnlySummaries(p *traceql.Pipeline) bool {
 	only := true
 	traceql.WalkFields(p, func(f traceql.Field) {
 		if a, ok := f.(*traceql.Attr); ok && traceql.DependsOnOtherSpans(a) {
 			i := a.Intrinsic
-			only = only && (i == traceql.TraceDuration || i == traceql.TraceRootName || i == traceql.TraceRootService)
+			only = only && (i == traceql.TraceDuration || i == traceql.TraceRootName || i == traceql.TraceRootService ||
+				i == traceql.NestedSetParent)
 		}
 	})
 	return only

@@ -45,9 +45,10 @@ type Sample struct {
 func (c *Filter) Newest(ctx context.Context, segments []Segment, limit int, w Window) (Sample, error) {
 	want := limit
 	switch {
-	case c.likely != nil:
+	case c.exact:
+	case c.mostly || c.likely != nil:
 		want = min(want+want/2+1, MaxNewest)
-	case !c.exact:
+	default:
 		want = min(want*oversample, MaxNewest)
 	}
 	ctx, end := c.announceNewest(ctx, segments)
