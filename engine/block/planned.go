@@ -25,7 +25,7 @@ func (s *segment) plannedLeaves(needs *readplan.Needs) (out []plannedLeaf) {
 			out = append(out, plannedLeaf{leaf: leaf})
 		}
 	}
-	if needs.Tables || needs.Services || needs.Spans {
+	if needs.Services || s.readsTables(needs) {
 		add(tablesLeaf)
 	}
 	if needs.Traces {
@@ -59,8 +59,30 @@ func (s *segment) plannedLeaves(needs *readplan.Needs) (out []plannedLeaf) {
 	return out
 }
 
+// readsTables reports whether a loop needs more of the tables than services. An attribute without a scope, as in
+// { .user = "a" }, seldom belongs to resources.
+func (s *segment) readsTables(needs *readplan.Needs) bool {
+	absent, others := false, needs.Wide
+	for i := range needs.Columns {
+		switch c := &needs.Columns[i]; {
+		case s.lacksKeyOf(c):
+			absent = true
+		case c.Key == columnar.KeyScope, c.Key == columnar.KeyResource && !c.ForService:
+			others = true
+		}
+	}
+	return needs.Spans || needs.Tables && (others || !absent)
+}
+
+func (s *segment) lacksKeyOf(use *readplan.Column) bool {
+	return use.ForKey != "" && s.info.LacksKey(columnar.ScopeResource, use.ForKey)
+}
+
 // isRead reports whether a use of the column needs more than its metadata.
 func (c *columnReader) isRead(use *readplan.Column) bool {
+	if c.s.lacksKeyOf(use) {
+		return false
+	}
 	if use.Exists {
 		return c.s.chunk(c.n).Nulls > 0
 	}
@@ -126,7 +148,7 @@ func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, rows
 		switch {
 		case p.leaf == tablesLeaf:
 			which := resourceTable
-			if !needs.Tables && !needs.Spans && s.b.meta.hasManyResources() {
+			if !s.readsTables(needs) && s.b.meta.hasManyResources() {
 				which = serviceTable
 			}
 			if s.b.needsTable(which) {

@@ -2,6 +2,8 @@ package columnar
 
 import (
 	"context"
+	"slices"
+	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -65,8 +67,8 @@ type Info struct {
 	Unique     bool     // no span occurs twice in the segment; true for merged blocks
 	Bytes      int64    // stored size, which estimates the cost of a read
 	Fields     []Field  // attribute keys of all scopes with their types; no intrinsics. See ListsAllKeys
-	// ListsTableKeys promises that Fields has every key of resources and scopes that is valid UTF-8. That spares a
-	// request for the tables, and decoding them.
+	// ListsTableKeys promises that Fields has every key that is valid UTF-8, also those of resources and scopes. That
+	// spares a request for the tables, and decoding them.
 	ListsTableKeys bool
 }
 
@@ -85,6 +87,12 @@ func (i *Info) ListsAllKeys() bool {
 		size += len(i.Fields[k].Key)
 	}
 	return len(i.Fields) < MaxFields && size < MaxFieldBytes/2
+}
+
+// LacksKey reports whether Fields shows that no attribute of a scope has a key.
+func (i *Info) LacksKey(scope Scope, key string) bool {
+	isKey := func(f Field) bool { return f.Scope == scope && f.Key == key }
+	return i.ListsTableKeys && utf8.ValidString(key) && !slices.ContainsFunc(i.Fields, isKey)
 }
 
 // Field names a typed column of an attribute.

@@ -91,6 +91,33 @@ func checkManyResources(t *testing.T, service trace.Value, listed bool) {
 	}
 }
 
+// The traces continue in another block with a table of services, and in a small one without.
+func TestJoinOfBlocksWithManyResources(t *testing.T) {
+	r := rand.New(rand.NewSource(1))
+	var otlp [][]byte
+	var sources []columnar.Source
+	for i, spans := range []int{4400, 300, 4400} {
+		otlp = append(otlp, spansWithResources(r, spans, trace.StringValue(fmt.Append(nil, "s", i))))
+		cols, err := NewColumns(otlp[i])
+		if err != nil {
+			t.Fatal(err)
+		}
+		sources = append(sources, sealed(t, t.TempDir(), cols, block.WriterOptions{GroupRows: 1500}))
+	}
+	reference, err := querytest.NewReference(otlp)
+	if err != nil {
+		t.Fatal(err)
+	}
+	req := metrics.Request{Start: querytest.Epoch, End: querytest.Epoch + 60e9, Instant: true}
+	for _, spans := range []string{
+		`{ resource.service.name = "s0" } && { resource.service.name = "s1" }`, `{ rootServiceName = "s2" && .k1 = 1 }`,
+		`{ } | by(resource.service.name) | count() > 2`,
+	} {
+		req.Query = spans + " | count_over_time()"
+		checkCount(t.Context(), t, reference, sources, req)
+	}
+}
+
 // resourceResults returns what several kinds of queries say about the resources of some spans.
 func resourceResults(t *testing.T, source columnar.Source, spans string) []any {
 	sources := []columnar.Source{source}

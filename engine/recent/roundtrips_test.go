@@ -52,8 +52,9 @@ func conversations(t *testing.T, dir string) (metas []*block.Meta) {
 		for i := range byte(200) {
 			start := uint64(querytest.Epoch) + uint64(n)*1e9
 			attrs := []trace.Attr{noise("prompt", 6000), noise("reply", 12_000)}[:1+i%2]
+			events := trace.AppendEvent(nil, &trace.Event{Attrs: []trace.Attr{noise("token", 4)}})
 			b.AddSpan(&trace.Span{TraceID: trace.ID{i, 1}, SpanID: trace.SpanID{n, 1}, Name: []byte("ask"),
-				Start: start, End: start + uint64(i), Attrs: attrs})
+				Start: start, End: start + uint64(i), Attrs: attrs, Events: events})
 		}
 		columns, err := NewColumns(b.Append(nil))
 		if err != nil {
@@ -77,6 +78,7 @@ func TestRoundTripsAndBytesOfFirstQueries(t *testing.T) {
 	}{
 		"joined results":       {query.Request{Search: &search.Request{Query: "{ }"}}, 4, 0},
 		"a join with services": {count(`{ duration > 5ns } && { resource.service.name = "chat" }`), 2, 0},
+		"a key of no event":    {count("{ event.reply != nil }"), 0, 0},
 		"a key of all spans":   {count("{ span.prompt != nil }"), 2, 0},
 		"keys of some spans":   {query.Request{Tags: &tags.Request{Query: "{ duration > 5ns }"}}, 2, 1},
 	} {

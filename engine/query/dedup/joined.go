@@ -8,7 +8,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
-	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -22,7 +21,7 @@ type joinedSegment struct {
 	info   columnar.Info
 	traces columnar.Traces
 	parts  []joinedPart
-	tables [2]joinedTable
+	tables [len(tableKeys)]joinedTable
 }
 
 type joinedPart struct {
@@ -31,12 +30,6 @@ type joinedPart struct {
 	rows   []uint32 // of seg, ascending; they become rows base, base+1, … of the joined segment
 	base   uint32   // row of the first of them
 	n      int      // rows of seg
-}
-
-// joinedTable holds the resources or scopes that the rows of a joined segment refer to.
-type joinedTable struct {
-	*columnar.Table
-	entries []uint32 // by row
 }
 
 // segmentTraces is a subset of the traces of a segment.
@@ -161,56 +154,6 @@ func (j *joinedSegment) group(parts []segmentTraces, all []joinedRow) {
 	}
 }
 
-var (
-	tableScopes = [2]columnar.Scope{columnar.ScopeResource, columnar.ScopeInstrumentation}
-	tableKeys   = [2]string{columnar.KeyResource, columnar.KeyScope}
-)
-
-// joinTables makes a table of the entries that the rows use, on its first call. Those of the parts may have far more.
-func (j *joinedSegment) joinTables(ctx context.Context, kind int) error {
-	if j.tables[kind].Table != nil {
-		return nil
-	}
-	needs := readplan.Needs{Tables: true}
-	needs.Add(columnar.ScopeIntrinsic, tableKeys[kind])
-	ctx, end := readplan.Begin(ctx, readplan.All, needs, j.steps)
-	defer end()
-	var picked groupset.Set
-	var last *columnar.Table
-	var numbers []uint32 // in picked plus 1, by entry of the last table
-	entries := make([]uint32, j.info.Rows)
-	var v columnar.Vector
-	for _, p := range j.parts { // those of a source are adjacent, so each table is decoded once
-		t, err := p.seg.Table(ctx, tableScopes[kind])
-		if err != nil {
-			return err
-		}
-		if t != last {
-			last, numbers = t, make([]uint32, t.Len())
-		}
-		column := p.seg.Columns(nil, columnar.ScopeIntrinsic, tableKeys[kind])
-		if len(column) == 0 {
-			return fmt.Errorf("segment has no column %s", tableKeys[kind])
-		}
-		v.Reset()
-		if err := column[0].Read(ctx, p.rowsIn(nil), &v); err != nil {
-			return err
-		}
-		for i, row := range p.rows {
-			entry := v.Int(row)
-			if entry < 0 || entry >= int64(t.Len()) {
-				return fmt.Errorf("%s %d of a table of %d", tableKeys[kind], entry, t.Len())
-			}
-			if numbers[entry] == 0 {
-				numbers[entry] = picked.AddFrom(t.List(), int(entry)) + 1
-			}
-			entries[int(p.base)+i] = numbers[entry] - 1
-		}
-	}
-	j.tables[kind] = joinedTable{columnar.TableOf(tableScopes[kind], picked.List()), entries}
-	return nil
-}
-
 // rowsIn returns the rows of the part's segment that are among some rows of the joined one, nil for all.
 func (p *joinedPart) rowsIn(within columnar.Bitmap) columnar.Bitmap {
 	rows := columnar.NewBitmap(p.n)
@@ -246,13 +189,6 @@ func (j *joinedSegment) listFields() {
 // Info implements [columnar.Segment].
 func (j *joinedSegment) Info() *columnar.Info { return &j.info }
 
-// Table implements [columnar.Segment].
-func (j *joinedSegment) Table(ctx context.Context, scope columnar.Scope) (*columnar.Table, error) {
-	kind := max(0, slices.Index(tableScopes[:], scope))
-	err := j.joinTables(ctx, kind)
-	return j.tables[kind].Table, err
-}
-
 // Traces implements [columnar.Segment].
 func (j *joinedSegment) Traces(context.Context) (*columnar.Traces, error) { return &j.traces, nil }
 
@@ -266,7 +202,7 @@ func (j *joinedSegment) Find(_ context.Context, id trace.ID, dst []uint32) ([]ui
 
 // Spans implements [columnar.Segment].
 func (j *joinedSegment) Spans(ctx context.Context, rows []uint32, visit func(columnar.RawSpan) error) error {
-	if err := cmp.Or(j.joinTables(ctx, 0), j.joinTables(ctx, 1)); err != nil {
+	if err := cmp.Or(j.joinTables(ctx, resourceTable), j.joinTables(ctx, scopeTable)); err != nil {
 		return err
 	}
 	for _, p := range j.parts {
@@ -299,7 +235,8 @@ func (j *joinedSegment) Columns(dst []columnar.Column, scope columnar.Scope, key
 	switch {
 	case scope == columnar.ScopeTrace || scope == columnar.ScopeEvent || scope == columnar.ScopeLink:
 		return dst
-	case key == columnar.KeyNestedLeft || key == columnar.KeyNestedRight || key == columnar.KeyNestedParent || key == columnar.KeyService:
+	case key == columnar.KeyNestedLeft || key == columnar.KeyNestedRight || key == columnar.KeyNestedParent,
+		key == columnar.KeyService && !slices.ContainsFunc(j.parts, hasServices):
 		if scope == columnar.ScopeIntrinsic {
 			return dst
 		}

@@ -16,7 +16,7 @@ type joinedColumn struct {
 	j     *joinedSegment
 	key   readplan.Column
 	typ   columnar.Type
-	table int               // 0, 1: the values are entries of that table; -1: they are not
+	table int               // the kind of table whose entries the values are, or -1
 	cols  []columnar.Column // by part; nil: no values
 }
 

@@ -55,9 +55,8 @@ func joinNeeds(query *readplan.Plan) readplan.Needs {
 	for i := 0; query != nil && i < len(query.Columns); i++ {
 		switch c := query.Columns[i]; {
 		case c.Scope == columnar.ScopeTrace && c.Key == columnar.KeyTraceStart:
-			needs.Tables = true
-			needs.Add(columnar.ScopeIntrinsic,
-				columnar.KeyParentID, columnar.KeyDuration, columnar.KeyName, columnar.KeyResource)
+			needs.AddServices()
+			needs.Add(columnar.ScopeIntrinsic, columnar.KeyParentID, columnar.KeyDuration, columnar.KeyName)
 		case c.Scope == columnar.ScopeIntrinsic && c.Key == columnar.KeyNestedParent:
 			needs.Add(columnar.ScopeIntrinsic, columnar.KeyParentID)
 		}

@@ -244,10 +244,15 @@ func (l *comparison) matchesNull() bool {
 	return l.matcher.int(0)
 }
 
-// prepareRow rules out segments without events or links.
+// prepareRow rules out segments without events or links, or without their key.
 func (l *comparison) prepareRow(s *Scan, st *comparisonState) {
 	if l.readsOwnEvents() && !l.absent {
 		st.zero = len(s.Columns(columnar.ScopeIntrinsic, eventsKey(l.attr)).Columns) == 0
+		scope := columnar.ScopeEvent
+		if eventsKey(l.attr) == columnar.KeyLinks {
+			scope = columnar.ScopeLink
+		}
+		st.zero = st.zero || l.attr.Intrinsic == traceql.NotIntrinsic && s.Info.LacksKey(scope, l.attr.Name)
 		st.share = 0.3
 	}
 }

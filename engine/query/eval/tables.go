@@ -1,9 +1,6 @@
 package eval
 
 import (
-	"slices"
-	"unicode/utf8"
-
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
@@ -29,9 +26,7 @@ func (s *Scan) TableScope(a *traceql.Attr) columnar.Scope {
 
 // lacksResourceKey reports whether the metadata shows that the table of an attribute does not have it.
 func (s *Scan) lacksResourceKey(a *traceql.Attr) bool {
-	isKey := func(f columnar.Field) bool { return f.Scope == columnar.ScopeResource && f.Key == a.Name }
-	return s.Info.ListsTableKeys && s.TableScope(a) == columnar.ScopeResource && utf8.ValidString(a.Name) &&
-		!slices.ContainsFunc(s.Info.Fields, isKey)
+	return s.TableScope(a) == columnar.ScopeResource && s.Info.LacksKey(columnar.ScopeResource, a.Name)
 }
 
 // Table returns the table of a scope, see [columnar.Segment].

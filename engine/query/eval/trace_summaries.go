@@ -83,16 +83,20 @@ func (s *Scan) computeSummaries(sum *TraceSummaries, traces columnar.Bitmap) err
 			return err
 		}
 	}
+	_, entries := tableOf(s.ServiceScope())
 	var start, duration, parent *columnar.Vector
 	for _, part := range [...]struct {
 		key string
 		dst **columnar.Vector
-	}{{columnar.KeyStart, &start}, {columnar.KeyDuration, &duration}, {columnar.KeyParentID, &parent}, {columnar.KeyName, &sum.spanNames}, {columnar.KeyResource, &sum.resource}} {
+	}{
+		{columnar.KeyStart, &start}, {columnar.KeyDuration, &duration}, {columnar.KeyParentID, &parent},
+		{columnar.KeyName, &sum.spanNames}, {entries, &sum.resource},
+	} {
 		if *part.dst, err = s.Intrinsic(part.key, rows); err != nil {
 			return err
 		}
 	}
-	sum.resources, err = s.Table(columnar.ScopeResource)
+	sum.resources, err = s.Table(s.ServiceScope())
 	if err != nil {
 		return err
 	}

@@ -397,6 +397,9 @@ func eachValue(s *eval.Scan, v *columnar.Vector, rows columnar.Bitmap, one func(
 // table adds the values in resources or instrumentation scopes.
 func (c *valueCollector) table(s *eval.Scan, scope columnar.Scope, rows columnar.Bitmap) error {
 	if scope == columnar.ScopeResource {
+		if s.Info.LacksKey(scope, c.attr.Name) {
+			return nil
+		}
 		scope = s.TableScope(c.attr)
 	}
 	t, err := s.Table(scope)

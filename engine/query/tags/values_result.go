@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query/eval"
@@ -88,7 +89,7 @@ func (v Value) Compare(o Value) int {
 			return c
 		}
 	}
-	return cmp.Or(cmp.Compare(v.Num, o.Num), cmp.Compare(v.Str, o.Str))
+	return cmp.Or(cmp.Compare(v.Num, o.Num), strings.Compare(v.Str, o.Str))
 }
 
 // Size estimates the memory of the result in bytes.

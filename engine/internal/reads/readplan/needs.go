@@ -39,6 +39,8 @@ type Column struct {
 	Compared columnar.Type
 	// Exists is set if the attribute is only compared with nil.
 	Exists bool
+	// ForKey is set if KeyResource, with its table, is only read for this attribute.
+	ForKey string
 	// ForService is set if KeyResource is only read for service.name.
 	ForService bool
 }
@@ -143,6 +145,7 @@ func (n *Needs) addAttr(a *traceql.Attr, use Column) {
 			n.AddServices()
 		} else {
 			n.addTable(columnar.KeyResource)
+			n.Columns[len(n.Columns)-1].ForKey = a.Name
 		}
 	case traceql.ScopeInstrumentation:
 		n.addTable(columnar.KeyScope)
