@@ -310,6 +310,14 @@ func (s *Scan) present(c *ColumnSet, within, out columnar.Bitmap) error {
 
 // evalNested compares one number of the nested set, such as nestedSetParent < 0 for root spans.
 func (l *comparison) evalNested(s *Scan, within, out columnar.Bitmap) error {
+	if l.computesRoots(s) {
+		defer s.Reset(s.Mark())
+		doubtful, err := s.addPlainRoots(within, out)
+		if err != nil || doubtful.Empty() {
+			return err
+		}
+		within = doubtful
+	}
 	numbers, err := s.nestedNumbers(l.attr.Intrinsic, within)
 	if err != nil {
 		return err
