@@ -41,13 +41,29 @@ func newDecompressor(maxExport int) *decompressor {
 	return &decompressor{memory: newMemory(maxExport), decoders: semaphore.NewWeighted(maxDecoders)}
 }
 
+// gzipReader is reused because its window and tables take tens of kilobytes, even for an export of one span.
+type gzipReader struct {
+	gzip.Reader
+	input *bufio.Reader
+}
+
+var gzipReaders = sync.Pool{New: func() any { return &gzipReader{input: bufio.NewReaderSize(nil, streamWindow/4)} }}
+
+func (z *gzipReader) release() {
+	z.input.Reset(nil) // the pool must not keep the request
+	gzipReaders.Put(z)
+}
+
 // read reads an export of at most limit bytes into the memory of g. declared is its encoded size, if that is known.
 func (d *decompressor) read(ctx context.Context, g *grant, encoding string, r io.Reader, declared, limit int) (_ []byte, err error) {
 	switch encoding {
 	case "", "identity":
 		return g.read(ctx, r, declared, limit)
 	case "gzip":
-		r, err = gzip.NewReader(bufio.NewReaderSize(r, streamWindow/4))
+		z, _ := gzipReaders.Get().(*gzipReader)
+		defer z.release()
+		z.input.Reset(r)
+		r, err = &z.Reader, z.Reset(z.input)
 	case "deflate", "zlib": // "deflate" is the zlib format (RFC 9110, 8.4.1.2)
 		r, err = zlib.NewReader(r)
 	case "zstd", "snappy", "x-snappy-framed", "lz4":

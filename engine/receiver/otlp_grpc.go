@@ -56,8 +56,8 @@ const (
 const maxStreams = 256
 
 // streamWorkers is the number of goroutines that are reused for exports; a new one would have to grow its stack each time.
-// Further exports get their own.
-const streamWorkers = 8
+// Further exports get their own. With exports of single spans, dozens wait for one sync of the log.
+const streamWorkers = 64
 
 // accessOf returns the access that a gRPC method needs. Everyone may check the health.
 func accessOf(method string) auth.Access {
