@@ -50,8 +50,8 @@ type PartitionRing interface{ Ring() *partition.Ring }
 // Pusher stores spans on a replica.
 type Pusher interface {
 	// Push returns when the replica has stored the spans durably. It does not use
-	// otlp afterwards. All replicas get the same time at which the export was
-	// received. Errors carry gRPC codes.
+	// otlp afterwards. It may get several exports at once. The time of their receipt lies in the same
+	// [peer.DigestPeriod] for all replicas. Errors carry gRPC codes.
 	Push(ctx context.Context, path Path, to *ring.Instance, tenantID string, otlp []byte, received time.Time) error
 	// Local reports whether the replica runs in this process, so that a push needs
 	// no copy of the spans.
@@ -108,7 +108,7 @@ type Distributor struct {
 	rate       rateLimiter
 	inflight   inflightLimit
 	batches    sync.Pool // *trace.Batch
-	pushes     sync.WaitGroup
+	lanes      lanes
 	skipDelays chan struct{} // closed by SkipDelays
 	skipOnce   sync.Once
 	metrics    metrics
@@ -130,7 +130,7 @@ func New(cfg Config, deps Deps) *Distributor {
 func (d *Distributor) SkipDelays() { d.skipOnce.Do(func() { close(d.skipDelays) }) }
 
 // Close waits for pushes that are still in progress after their export returned.
-func (d *Distributor) Close() { d.pushes.Wait() }
+func (d *Distributor) Close() { d.lanes.running.Wait() }
 
 // Push stores the spans of an OTLP export and returns when a quorum of the
 // replicas of each trace has them. The caller may reuse otlp afterwards.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"sync"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -19,23 +18,23 @@ import (
 // returns the traces that have no quorum because they exceed a limit.
 func (d *Distributor) pushAll(ctx context.Context, tenantID string, p *placement, b *trace.Batch, otlp []byte) (refusals, error) {
 	parts := p.split(b, otlp)
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), d.cfg.PushTimeout)
 	results := make(chan int32, len(p.replicas)) // indexes of replicas that responded
 	errs := make([]error, len(p.replicas))
-	var pushes sync.WaitGroup
+	period := p.received.UnixNano() / int64(peer.DigestPeriod)
 	for k, to := range p.replicas {
-		pushes.Go(func() {
-			errs[k] = d.push(ctx, p, to, tenantID, parts[k])
+		call := func(otlp []byte) error {
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), d.cfg.PushTimeout)
+			defer cancel()
+			return d.push(ctx, p, to, tenantID, otlp)
+		}
+		d.lanes.push(laneKey{p.path, to.ID, to.Addr, tenantID, period}, parts[k], call, func(err error) {
+			errs[k] = err
 			if errs[k] != nil && peer.RefusedTraces(errs[k]) == nil {
 				d.metrics.pushFailures.WithLabelValues(to.ID).Inc()
 			}
 			results <- int32(k)
 		})
 	}
-	d.pushes.Go(func() {
-		pushes.Wait()
-		cancel()
-	})
 	return newQuorumTracker(p).wait(results, errs, tenantID)
 }
 

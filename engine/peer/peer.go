@@ -133,6 +133,10 @@ func (c *Client) dial(addr string) (*conn, error) {
 	return opened, nil
 }
 
+// DigestPeriod is the precision of the time of a push. Replicas compare sums of the spans that distributors received in
+// each such period, so all must get a span with a time in the same one.
+const DigestPeriod = 250 * time.Millisecond
+
 // Push stores spans at a replica.
 func (c *Client) Push(ctx context.Context, addr string, role Role, tenantID string, otlp []byte, received time.Time) (err error) {
 	defer panics.Recover(&err)

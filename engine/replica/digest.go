@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/ring"
@@ -15,7 +16,7 @@ import (
 
 const (
 	// period is the time of reception, by the clock of the distributor, that one cell sums up.
-	period = 250 * time.Millisecond
+	period = peer.DigestPeriod
 	// retention drops a cell so long after its last change.
 	retention = time.Minute
 )

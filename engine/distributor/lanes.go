@@ -1,0 +1,110 @@
+package distributor
+
+import (
+	"sync"
+	"time"
+)
+
+// Applications without a collector export a span or two at a time, and a call to a replica costs much more than storing
+// those. So small pushes that arrive while another is under way to the same replica leave together, when that returns.
+// OTLP messages concatenate, and a replica names the traces that it refuses, so each export still gets its own result.
+
+const (
+	// smallPush is the size up to which a push waits for others.
+	smallPush = 8 << 10
+	// fullBundle is the size at which they leave at once. A replica can still name all their traces.
+	fullBundle = 64 << 10
+	// maxHold bounds the wait, so that a slow replica does not take twice as long.
+	maxHold = 5 * time.Millisecond
+)
+
+// laneKey identifies the pushes that may share a call.
+type laneKey struct {
+	path                  Path
+	replica, addr, tenant string
+	period                int64 // of their receipt, see [peer.DigestPeriod]
+}
+
+// bundle holds the pushes of one call.
+type bundle struct {
+	otlp  []byte
+	call  func(otlp []byte) error
+	done  []func(error)
+	timer *time.Timer // set if it has waited
+}
+
+// lane exists while calls of its key are under way.
+type lane struct {
+	calls   int
+	waiting *bundle // may be nil
+}
+
+// lanes runs the pushes of a distributor. The zero value is ready, and safe for concurrent use.
+type lanes struct {
+	running sync.WaitGroup // a bundle waits only while a call runs
+
+	mu    sync.Mutex
+	byKey map[laneKey]*lane
+}
+
+// push passes spans to call, or to the call of another push with the key, and then its error to done. It returns at
+// once, and does not change otlp.
+func (l *lanes) push(key laneKey, otlp []byte, call func(otlp []byte) error, done func(error)) {
+	if len(otlp) > smallPush {
+		l.running.Go(func() { done(call(otlp)) })
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.byKey == nil {
+		l.byKey = map[laneKey]*lane{}
+	}
+	own := l.byKey[key]
+	if own == nil {
+		own = &lane{waiting: &bundle{otlp: otlp, call: call, done: []func(error){done}}}
+		l.byKey[key] = own
+		l.start(key, own)
+		return
+	}
+	if own.waiting == nil {
+		own.waiting = &bundle{call: call, timer: time.AfterFunc(maxHold, func() {
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			l.start(key, own)
+		})}
+	}
+	b := own.waiting
+	b.otlp, b.done = append(b.otlp, otlp...), append(b.done, done)
+	if len(b.otlp) >= fullBundle {
+		l.start(key, own)
+	}
+}
+
+// start makes the call of the waiting bundle, if there is one. The caller holds mu.
+func (l *lanes) start(key laneKey, own *lane) {
+	b := own.waiting
+	if b == nil {
+		return
+	}
+	if b.timer != nil {
+		b.timer.Stop()
+	}
+	own.waiting, own.calls = nil, own.calls+1
+	l.running.Go(func() {
+		err := b.call(b.otlp)
+		l.finish(key, own)
+		for _, done := range b.done {
+			done(err)
+		}
+	})
+}
+
+func (l *lanes) finish(key laneKey, own *lane) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.start(key, own)
+	own.calls--
+	if own.calls == 0 {
+		delete(l.byKey, key)
+	}
+}

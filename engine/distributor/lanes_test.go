@@ -1,0 +1,127 @@
+package distributor
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/clock"
+)
+
+func TestSmallPushesShareCalls(t *testing.T) {
+	const small = smallPush
+	for _, c := range []struct {
+		name  string
+		takes time.Duration // of a call
+		sizes []int
+		want  string // the sizes of the calls by their start
+	}{
+		{"alone", time.Millisecond, []int{1}, "map[0s:1]"},
+		{"behind a call", time.Millisecond, []int{1, 2, 4}, "map[0s:1 1ms:6]"},
+		{"behind a slow call", time.Second, []int{1, 2, 4}, "map[0s:1 5ms:6]"},
+		{"large", time.Millisecond, []int{1, 9000, 2}, "map[0s:9001 1ms:2]"},
+		{"full", time.Second, []int{1, small, small, small, small, small, small, small, small, 2}, "map[0s:65537 5ms:2]"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var l lanes
+			var mu sync.Mutex
+			began, calls, done := time.Now(), map[time.Duration]int{}, make(chan error, len(c.sizes))
+			call := func(otlp []byte) error {
+				mu.Lock()
+				calls[time.Since(began)] += len(otlp)
+				mu.Unlock()
+				return clock.Sleep(t.Context(), c.takes)
+			}
+			for _, size := range c.sizes {
+				l.push(laneKey{}, make([]byte, size), call, func(err error) { done <- err })
+			}
+			l.running.Wait()
+			if got := fmt.Sprint(calls); got != c.want || len(done) != len(c.sizes) || len(l.byKey) > 0 {
+				t.Errorf("%s: got %s, %d results and %d lanes, want %s, %d and none",
+					c.name, got, len(done), len(l.byKey), c.want, len(c.sizes))
+			}
+		})
+	}
+}
+
+// receipt describes a trace as a replica got it.
+type receipt struct {
+	id     trace.ID
+	tenant string
+	period time.Time
+}
+
+// pickyReplicas refuse the traces for which isRefused holds, and count the copies of the others.
+type pickyReplicas struct {
+	replicaStub
+	calls  int
+	copies map[receipt]int
+}
+
+func isRefused(id trace.ID) bool { return id[0] < 32 }
+
+func (k *pickyReplicas) Push(
+	ctx context.Context, _ Path, _ *ring.Instance, tenantID string, otlp []byte, received time.Time,
+) error {
+	var b trace.Batch
+	if err := cmp.Or(b.Reset(otlp), clock.Sleep(ctx, 4*time.Millisecond)); err != nil {
+		return err
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.calls++
+	refused := map[trace.ID]peer.Reason{}
+	for t := range b.Traces() {
+		if id := b.TraceID(t); isRefused(id) {
+			refused[id] = peer.TraceTooLarge
+		} else {
+			k.copies[receipt{id, tenantID, received.Truncate(peer.DigestPeriod)}] += b.TraceSpans(t)
+		}
+	}
+	if len(refused) > 0 {
+		return &peer.RefusedError{Traces: refused}
+	}
+	return nil
+}
+
+func TestBundledExportsKeepTheirTenantsPeriodsAndResults(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const exports = 3000
+		k, want := &pickyReplicas{copies: map[receipt]int{}}, map[receipt]int{}
+		r := ring.New(instances(4, 1), ring.Config{ReplicationFactor: 3, HeartbeatTimeout: time.Minute})
+		began := time.Now()
+		now := func() time.Time { return epoch.Add(time.Since(began)) }
+		d := newDistributor(t, r, nil, func(_ *Config, deps *Deps) { deps.Pusher, deps.Now = k, now })
+		random, tick := rand.New(rand.NewPCG(1, 1)), time.Tick(200*time.Microsecond)
+		var senders sync.WaitGroup
+		for range exports {
+			<-tick
+			otlp, ids := exportOf(random, 1, 1)
+			sent, rejected := receipt{ids[0], fmt.Sprint("t", random.IntN(2)), now().Truncate(peer.DigestPeriod)}, 1
+			if !isRefused(sent.id) {
+				want[sent], rejected = 3, 0
+			}
+			senders.Go(func() {
+				out, err := d.Push(t.Context(), sent.tenant, otlp)
+				if out.Rejected != rejected || rejected == 0 && err != nil {
+					t.Errorf("got %+v and the error %v, want %d rejected spans", out, err, rejected)
+				}
+			})
+		}
+		senders.Wait()
+		d.Close()
+		if !maps.Equal(k.copies, want) || k.calls > exports/2 {
+			t.Errorf("got %d traces in %d calls, want three copies of each of %d, as sent, in at most %d",
+				len(k.copies), k.calls, len(want), exports/2)
+		}
+	})
+}
