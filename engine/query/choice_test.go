@@ -16,8 +16,8 @@ import (
 )
 
 // minutes returns a segment for each of ten minutes. One span in 200 is slow. A third of the spans continue any earlier
-// trace, half of these as the server of a
-// client span with the same ID, which makes them roots only in their part. With zeros, a few spans have no start.
+// trace, half of these as the server of a client span with the same ID, which makes them roots only in their part.
+// With zeros, a few spans have no start.
 func minutes(t *testing.T, r *rand.Rand, zeros bool) (sources []columnar.Source) {
 	t.Helper()
 	var earlier []trace.Span

@@ -30,7 +30,9 @@ func NewLag(reg prometheus.Registerer) *Lag {
 		return g
 	}
 	return &Lag{gauge("tempo_ingest_group_partition_lag", "Records of a partition that a consumer group has not processed."),
-		gauge("tempo_ingest_group_partition_lag_seconds", "Age of the records that a consumer group processes now, 0 if it has processed all.")}
+		gauge("tempo_ingest_group_partition_lag_seconds",
+			"Age of the records that a consumer group processes now, 0 if it has processed all. "+
+				"The wait of a block-builder for a long section does not count.")}
 }
 
 // Set reports the lag of a group in records, and the timestamp of the record that it processes now. Zero: unknown.

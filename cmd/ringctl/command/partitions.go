@@ -28,7 +28,8 @@ func newPartitionsCommand(f *factory) *cobra.Command {
 with the owners. The health of an owner is shown if it is not healthy.
 
 With --lag, list the partitions of the Kafka topic instead: records per second, end offset, and for each consumer its offset and lag.
-BEHIND is the age of the oldest unread record. tempod reports these itself. For Tempo, ringctl reads the brokers in its configuration
+BEHIND is the age of the oldest unread record, without the wait of tempod's block-builders for a long section.
+tempod reports these itself. For Tempo, ringctl reads the brokers in its configuration
 or in --kafka-config, and otherwise the metrics of the consumers. Partitions that are not in the ring are listed only
 while they have records that are in no block.`,
 		Example:           "  ringctl partitions\n  ringctl partitions livestore-partitions -o wide\n  ringctl partitions --owners\n  ringctl partitions --lag",
