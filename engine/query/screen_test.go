@@ -6,9 +6,12 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/query/search"
+	"github.com/ringctl/ringctl/engine/query/tags"
+	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceql"
 	"github.com/ringctl/ringctl/internal/testsize"
 )
@@ -52,6 +55,24 @@ func TestConditionsOnSplitTracesAgainstReference(t *testing.T) {
 			if got := canonical(found); got != want {
 				t.Fatalf("seed %d: %s: got\n%s\nwant\n%s", seed, text, got, want)
 			}
+		}
+	}
+}
+
+func TestRootsOfMatchingSpansMayLieInAnotherSegment(t *testing.T) {
+	var sources []columnar.Source
+	for i, name := range []string{"checkout", "pay"} {
+		var b trace.Builder
+		b.SetResource(querytest.Service(name))
+		b.SetScope(&trace.Group{})
+		b.AddSpan(&trace.Span{TraceID: trace.ID{1}, SpanID: trace.SpanID{byte(i + 1)}, ParentID: trace.SpanID{byte(i)},
+			Name: []byte(name), Start: 1, End: 2})
+		sources = append(sources, memory(t, b.Append(nil)))
+	}
+	for _, tag := range []string{"rootName", "rootServiceName"} {
+		got, err := tags.Values(t.Context(), sources, tags.ValuesRequest{Tag: tag, Query: `{ name = "pay" }`})
+		if err != nil || len(got.Values) != 1 || got.Values[0].Str != "checkout" {
+			t.Errorf("%s: got %+v and the error %v, want checkout", tag, got, err)
 		}
 	}
 }

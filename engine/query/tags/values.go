@@ -48,7 +48,9 @@ func Values(ctx context.Context, sources []columnar.Source, req ValuesRequest) (
 		return nil, err
 	}
 	f.traces = f.traces || attr.Intrinsic == traceql.TraceDuration || attr.Intrinsic == traceql.ChildCount
-	f.onlyRoots = f.onlyRoots && !traceql.DependsOnOtherSpans(attr)
+	if f.pipe != nil && traceql.DependsOnOtherSpans(attr) { // the root of a matching span may lie in another segment
+		f.traces, f.onlyRoots = true, false
+	}
 	res := &ValuesResult{Limit: req.Limit, MaxBytes: req.MaxBytes}
 	c := valueCollector{
 		attr: attr, maxStale: req.MaxStale, seen: valueSet{limit: req.Limit, maxBytes: req.MaxBytes},
