@@ -71,7 +71,7 @@ func (s *segment) readsTables(needs *readplan.Needs) bool {
 			others = true
 		}
 	}
-	return needs.Spans || needs.Tables && (others || !absent)
+	return needs.Spans || (needs.Tables && (others || !absent))
 }
 
 func (s *segment) lacksKeyOf(use *readplan.Column) bool {

@@ -174,7 +174,7 @@ func (c *divider) keepBest(ctx context.Context, d *division, limit int) error {
 	if err != nil {
 		return fatal(ctx, err)
 	}
-	d.sampled = d.sampled || !filter.Exact() && len(best) >= limit
+	d.sampled = d.sampled || (!filter.Exact() && len(best) >= limit)
 	d.chosen = make(planner.IDs, len(best))
 	for _, id := range best {
 		d.chosen[id] = struct{}{}

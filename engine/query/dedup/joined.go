@@ -219,7 +219,8 @@ func (j *joinedSegment) Spans(ctx context.Context, rows []uint32, visit func(col
 			for of[at] != r.Row { // damaged rows are left out
 				at++
 			}
-			r.Row, r.Resource, r.Scope = rows[at], j.tables[0].entries[rows[at]], j.tables[1].entries[rows[at]]
+			r.Row = rows[at]
+			r.Resource, r.Scope = j.tables[resourceTable].entries[rows[at]], j.tables[scopeTable].entries[rows[at]]
 			return visit(r)
 		})
 		if err != nil {

@@ -252,7 +252,7 @@ func (l *comparison) prepareRow(s *Scan, st *comparisonState) {
 		if eventsKey(l.attr) == columnar.KeyLinks {
 			scope = columnar.ScopeLink
 		}
-		st.zero = st.zero || l.attr.Intrinsic == traceql.NotIntrinsic && s.Info.LacksKey(scope, l.attr.Name)
+		st.zero = st.zero || (l.attr.Intrinsic == traceql.NotIntrinsic && s.Info.LacksKey(scope, l.attr.Name))
 		st.share = 0.3
 	}
 }

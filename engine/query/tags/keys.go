@@ -115,10 +115,7 @@ func (c *keyCollector) complete(*eval.Scan) (bool, error) { return false, nil }
 // visit adds the keys of the rows (nil: all in the segment).
 func (c *keyCollector) visit(s *eval.Scan, rows columnar.Bitmap) (done bool, err error) {
 	for _, scope := range [...]columnar.Scope{columnar.ScopeResource, columnar.ScopeInstrumentation} {
-		isNew := func(f columnar.Field) bool { return f.Scope == scope && !c.knows(scope, f.Key) }
-		// The known keys of a table count towards MaxStale.
-		listed := s.Info.ListsTableKeys && (rows == nil || c.req.MaxStale == 0 && !slices.ContainsFunc(s.Info.Fields, isNew))
-		if c.wants(scope) && !listed {
+		if c.wants(scope) && c.needsTable(s.Info, scope, rows) {
 			if err := c.tableKeys(s, scope, rows); err != nil {
 				return false, err
 			}
@@ -157,6 +154,21 @@ func (c *keyCollector) visit(s *eval.Scan, rows columnar.Bitmap) (done bool, err
 		}
 	}
 	return c.done(), c.err
+}
+
+// needsTable reports whether the table of a scope must be read for the keys of the rows (nil: all in the segment).
+func (c *keyCollector) needsTable(info *columnar.Info, scope columnar.Scope, rows columnar.Bitmap) bool {
+	switch {
+	case !info.ListsTableKeys:
+		return true
+	case rows == nil:
+		return false
+	case c.req.MaxStale != 0: // known keys count towards that limit
+		return true
+	}
+	return slices.ContainsFunc(info.Fields, func(f columnar.Field) bool {
+		return f.Scope == scope && !c.knows(scope, f.Key)
+	})
 }
 
 // tableKeys adds the keys of resources or instrumentation scopes.
