@@ -5,9 +5,10 @@ import (
 	"time"
 )
 
-// Applications without a collector export a span or two at a time, and a call to a replica costs much more than storing
-// those. So small pushes that arrive while another is under way to the same replica leave together, when that returns.
-// OTLP messages concatenate, and a replica names the traces that it refuses, so each export still gets its own result.
+// Applications without a collector often export a span or two at a time, and a call to a replica costs more than
+// storing those. So small pushes that arrive during a call to the same replica leave together when that call returns.
+// OTLP messages concatenate, and a replica names the traces that it refuses, so a refusal affects only the exports
+// with spans of those traces. Any other error counts as a failure of that replica for each export of the call.
 
 const (
 	// smallPush is the size up to which a push waits for others.

@@ -268,7 +268,7 @@ func (s *Scan) selectTable(scope columnar.Scope, set *codeSet, within, out colum
 	return nil
 }
 
-// hasAttr is present for an attribute. It reads nothing if every row has one.
+// hasAttr adds the rows that have a span attribute. It reads nothing if a column has a value in every row.
 func (s *Scan) hasAttr(c *ColumnSet, within, out columnar.Bitmap) error {
 	if slices.ContainsFunc(c.Columns, func(x columnar.Column) bool { return x.Stats().Values == s.Len }) {
 		out.Or(within)

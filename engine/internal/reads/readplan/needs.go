@@ -22,8 +22,8 @@ type Needs struct {
 	Wide bool
 	// FewSteps is set by storage for a loop whose time is that of its round trips, so that spare bytes cost little.
 	FewSteps bool
-	// Known is set by a loop that looks for keys. It needs no column of which it has found all keys. Only the goroutine
-	// of a read calls it.
+	// Known reports the keys that a list of tags has found so far; their columns are not read ahead. It may be nil.
+	// Storage calls it only on the goroutine of a read.
 	Known func(scope columnar.Scope, key string) bool
 	// IDs restricts the plan to the segments that may have one of these traces, in ascending order.
 	IDs []trace.ID

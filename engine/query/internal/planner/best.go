@@ -45,8 +45,9 @@ type sharedTimes struct {
 // Best offers every trace that passes the filter to a ranker once, and returns the best ones. The filter must be at
 // least mostly exact.
 //
-// That spares joining the parts of all other shared traces, which reads their spans. If all of the best match, no
-// better trace does: copies of spans do not change the times of a trace, and the filter can be tested on each part.
+// That spares joining the parts of all other shared traces, which reads their spans. No better trace of the result is
+// left out: copies of spans do not change the times of a trace, and the filter can be tested on each part. Unless the
+// filter is exact, some of the best may not match, and the caller must then search again.
 //
 // A ranker that prefers late starts gets the newest segments first, and none that ends before its earliest start: a
 // trace with a part there starts even earlier.

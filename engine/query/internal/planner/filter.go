@@ -183,7 +183,7 @@ func (c *Filter) traces(s *eval.Scan) (out columnar.Bitmap, read bool, err error
 // Exact reports whether every trace that passes the filter is in the result.
 func (c *Filter) Exact() bool { return c.exact }
 
-// MostlyExact is [Filter.Exact] apart from rare traces.
+// MostlyExact reports whether the filter is exact for all traces whose spans have distinct ids.
 func (c *Filter) MostlyExact() bool { return c.mostly }
 
 // needs returns what the conditions read.

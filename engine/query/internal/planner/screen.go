@@ -49,7 +49,7 @@ func (b *bounds) narrow(op traceql.Op, operand traceql.Static) {
 	}
 }
 
-// NewScreen derives the condition from a pipeline. It returns nil if a [Filter] says as much.
+// NewScreen derives the condition from a pipeline. It returns nil if it finds none of the three kinds.
 func NewScreen(p *traceql.Pipeline) (*Screen, error) {
 	c := &Screen{duration: unbounded, count: unbounded}
 	var first traceql.Field
@@ -102,7 +102,7 @@ func (c *Screen) compile(dst *eval.Condition, f traceql.Field) (err error) {
 // screened sums up the parts of a trace.
 type screened struct {
 	start, end, spans int64
-	hasRoot           bool // that passes
+	hasRoot           bool // some part passes the condition on the root
 }
 
 const sizeScreened = 32
