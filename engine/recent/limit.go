@@ -64,14 +64,11 @@ func (e *tooManyRefusedError) Error() string {
 // RetryIn returns the time after which a retry may succeed.
 func (e *tooManyRefusedError) RetryIn() time.Duration { return time.Second }
 
-// minSpan is smaller than any span with its ids in an export.
-const minSpan = 28
-
 // applyLimits drops the traces of an export that exceed the tenant's limits. Most exports are so small that it need not
 // look inside.
-func (s *Store) applyLimits(t *tenantState, otlp []byte) ([]byte, *RefusedError, error) {
+func (s *Store) applyLimits(t *tenantState, otlp []byte, spans int) ([]byte, *RefusedError, error) {
 	l := s.cfg.Limits(t.id)
-	if l == (Limits{}) || t.fitsLimits(l, len(otlp)) {
+	if l == (Limits{}) || t.fitsLimits(l, len(otlp), spans, s.liveSince()) {
 		return otlp, nil, nil
 	}
 	b, ok := s.batches.Get().(*trace.Batch)
@@ -96,12 +93,12 @@ func (s *Store) applyLimits(t *tenantState, otlp []byte) ([]byte, *RefusedError,
 // liveSince returns the time since which a live trace must have got a span.
 func (s *Store) liveSince() int64 { return s.cfg.Now().Add(-s.cfg.HoldBack).UnixNano() }
 
-// fitsLimits reports whether no export of n bytes can exceed a limit.
-func (t *tenantState) fitsLimits(l Limits, n int) bool {
+// fitsLimits reports whether no export of so many bytes and spans can exceed a limit.
+func (t *tenantState) fitsLimits(l Limits, bytes, spans int, since int64) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return (l.TraceBytes == 0 || t.head.largest+t.earlier.largest+int64(n) <= l.TraceBytes) &&
-		(l.Traces == 0 || len(t.head.ids)+len(t.earlier.traces)+n/minSpan <= l.Traces)
+	return (l.TraceBytes == 0 || t.head.largest+t.earlier.largest+int64(bytes) <= l.TraceBytes) &&
+		(l.Traces == 0 || t.mostLiveTraces(since)+spans <= l.Traces)
 }
 
 // checkLimits checks each trace of an export. It returns those refused, nil for
@@ -111,7 +108,7 @@ func (t *tenantState) checkLimits(l Limits, b *trace.Batch, since, hold int64) (
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	live := 0
-	if l.Traces > 0 {
+	if l.Traces > 0 && t.mostLiveTraces(since)+b.Traces() > l.Traces {
 		live = t.liveTraces(since)
 	}
 	var e RefusedError
@@ -145,6 +142,13 @@ func (t *tenantState) sizeOf(id trace.ID, since, hold int64) (size, last int64) 
 	return t.earlier.bytesOf(id, since), t.earlier.traces[id].last
 }
 
+// mostLiveTraces returns an upper bound of liveTraces without visiting the traces. A head has those of minutes, which
+// are often more than the limit, although few of them are live.
+func (t *tenantState) mostLiveTraces(since int64) int {
+	h := t.head
+	return min(len(h.ids), h.rows-h.rowsSince(since)) + len(t.earlier.unlessIdle(since))
+}
+
 // liveTraces counts the traces that got a span since a time.
 func (t *tenantState) liveTraces(since int64) int {
 	n := 0
@@ -153,7 +157,7 @@ func (t *tenantState) liveTraces(since int64) int {
 			n++
 		}
 	}
-	for id, p := range t.earlier.traces {
+	for id, p := range t.earlier.unlessIdle(since) {
 		if _, again := t.head.findTrace(id); p.last > since && !again {
 			n++
 		}
@@ -165,6 +169,15 @@ func (t *tenantState) liveTraces(since int64) int {
 type liveTraces struct {
 	traces  map[trace.ID]liveTrace
 	largest int64
+	last    int64 // the latest of all traces
+}
+
+// unlessIdle returns all traces, or nil if none of them got a span since a time.
+func (m liveTraces) unlessIdle(since int64) map[trace.ID]liveTrace {
+	if m.last <= since {
+		return nil
+	}
+	return m.traces
 }
 
 type liveTrace struct{ bytes, last int64 }
@@ -189,7 +202,7 @@ func (m liveTraces) after(h *head, held []trace.ID, all bool, since, hold int64)
 	out := liveTraces{traces: map[trace.ID]liveTrace{}}
 	note := func(id trace.ID, p liveTrace) {
 		if p.last > since && (all || p.bytes >= notable) {
-			out.traces[id], out.largest = p, max(out.largest, p.bytes)
+			out.traces[id], out.largest, out.last = p, max(out.largest, p.bytes), max(out.last, p.last)
 		}
 	}
 	for id, p := range m.traces {

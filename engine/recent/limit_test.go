@@ -272,6 +272,25 @@ func TestLimitsProperties(t *testing.T) {
 	}
 }
 
+// The traces of a head are visited only near the limit, however many idle ones it has.
+func TestIdleTracesLeaveTheBoundOfLiveOnes(t *testing.T) {
+	w := newLimited(t, Limits{Traces: 3})
+	defer w.close()
+	state, err := w.s.tenant("t")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range []string{"push a*1 b*1 c*1", "cut", "push d*1 e*1 f*1", "push g*1", "push h*1"} {
+		if step != "cut" {
+			w.now = w.now.Add(6 * time.Second)
+		}
+		w.do(strings.Fields(step))
+	}
+	if got := state.mostLiveTraces(w.s.liveSince()); got < 1 || got > 2 {
+		t.Errorf("got a bound of %d for one live trace, want 1 or 2", got)
+	}
+}
+
 // TestTooManyRefusals pushes more traces over a limit than an error can name: the whole push is refused.
 func TestTooManyRefusals(t *testing.T) {
 	s := small(t, Config{Limits: func(string) Limits { return Limits{Traces: 10} }})

@@ -287,11 +287,11 @@ func (s *Store) Push(ctx context.Context, tenantID string, otlp []byte) error {
 
 // PushArrivals is Push that also appends what it stored to dst.
 func (s *Store) PushArrivals(ctx context.Context, tenantID string, otlp []byte, dst []Arrival) ([]Arrival, error) {
-	t, err := s.validate(tenantID, otlp)
+	t, spans, err := s.validate(tenantID, otlp)
 	if err != nil {
 		return dst, err
 	}
-	otlp, refused, err := s.applyLimits(t, otlp)
+	otlp, refused, err := s.applyLimits(t, otlp, spans)
 	if err != nil {
 		return dst, fmt.Errorf("push: %w", err)
 	}
@@ -306,7 +306,7 @@ func (s *Store) PushArrivals(ctx context.Context, tenantID string, otlp []byte, 
 
 // Repair stores spans that another replica has accepted. Only the bounds of memory apply to them.
 func (s *Store) Repair(ctx context.Context, tenantID string, otlp []byte) ([]Arrival, error) {
-	t, err := s.validate(tenantID, otlp)
+	t, _, err := s.validate(tenantID, otlp)
 	if err != nil {
 		return nil, err
 	}
@@ -315,16 +315,17 @@ func (s *Store) Repair(ctx context.Context, tenantID string, otlp []byte) ([]Arr
 	return arrivals, err
 }
 
-// validate returns the state of a valid tenant if otlp is well-formed.
-func (s *Store) validate(tenantID string, otlp []byte) (*tenantState, error) {
+// validate returns the state of a valid tenant and the number of spans, if otlp is well-formed.
+func (s *Store) validate(tenantID string, otlp []byte) (_ *tenantState, spans int, err error) {
+	var f framing
 	t, err := s.tenant(tenantID)
 	if err == nil {
-		err = trace.Walk(otlp, framing{})
+		err = trace.Walk(otlp, &f)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("push: %w", err)
+		return nil, 0, fmt.Errorf("push: %w", err)
 	}
-	return t, nil
+	return t, f.spans, nil
 }
 
 // store makes spans durable and visible, and appends their arrivals to dst.
@@ -374,17 +375,20 @@ func (s *Store) logWALState(ctx context.Context, err error) {
 	}
 }
 
-// framing accepts everything, so that only the frame of a message is checked.
-type framing struct{}
+// framing counts spans and accepts everything, so that only the frame of a message is checked.
+type framing struct{ spans int }
 
 // Resource implements trace.Visitor.
-func (framing) Resource(*trace.Group) error { return nil }
+func (*framing) Resource(*trace.Group) error { return nil }
 
 // Scope implements trace.Visitor.
-func (framing) Scope(*trace.Group) error { return nil }
+func (*framing) Scope(*trace.Group) error { return nil }
 
 // Span implements trace.Visitor.
-func (framing) Span([]byte) error { return nil }
+func (f *framing) Span([]byte) error {
+	f.spans++
+	return nil
+}
 
 // addToHead adds spans that are in the log to the head, and their arrivals to dst.
 func (s *Store) addToHead(t *tenantState, otlp []byte, floor uint64, dst []Arrival) ([]Arrival, error) {
