@@ -47,8 +47,12 @@ func (c CORS) wrap(h http.Handler) http.Handler {
 func (r *Receiver) httpServer(e Endpoint, path string, h http.Handler) *http.Server {
 	mux := http.NewServeMux()
 	mux.Handle(path, h)
+	own := path
+	if e.Protocol == OTLPHTTP && e.HTTP.TracesPath != "" {
+		own = "/" + strings.TrimPrefix(e.HTTP.TracesPath, "/")
+	}
 	routes := http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-		if own := e.HTTP.TracesPath; e.Protocol == OTLPHTTP && own != "" && req.URL.Path == "/"+strings.TrimPrefix(own, "/") {
+		if req.URL.Path == own {
 			h.ServeHTTP(w, req)
 		} else {
 			mux.ServeHTTP(w, req)
@@ -170,7 +174,9 @@ func writeResponse(w http.ResponseWriter, code int, contentType string, out Outc
 		}
 	}
 	w.Header().Set("Content-Type", contentType)
-	w.Header().Set("Content-Length", strconv.Itoa(len(body)))
+	if len(body) > 0 { // the server adds the length of an empty body with less work
+		w.Header().Set("Content-Length", strconv.Itoa(len(body)))
+	}
 	w.WriteHeader(code)
 	w.Write(body) //nolint:errcheck // the sender has left and will repeat the export
 }

@@ -41,8 +41,7 @@ func (r *Receiver) pushConverted(ctx context.Context, tenantID string, otlp []by
 			err = status.Error(codes.InvalidArgument, message)
 		}
 	}
-	r.metrics.accepted.WithLabelValues(from.receiver, from.transport).Add(float64(out.Accepted))
-	r.metrics.refused.WithLabelValues(from.receiver, from.transport).Add(float64(out.Rejected))
+	r.metrics.count(from, out)
 	if err == nil && out.Rejected > 0 {
 		r.refusals.add(from, partial, tenantID, out.Message)
 	}
@@ -83,7 +82,7 @@ func (r *Receiver) translate(ctx context.Context, tenantID string, f translator.
 	case len(otlp) == 0 && skipped.Spans == 0:
 		return Outcome{}, nil
 	case len(otlp) == 0:
-		r.metrics.refused.WithLabelValues(from.receiver, from.transport).Add(float64(skipped.Spans))
+		r.metrics.count(from, Outcome{Rejected: skipped.Spans})
 		return Outcome{}, status.Error(codes.InvalidArgument, skipped.First.Error())
 	}
 	out, err = r.pushConverted(ctx, tenantID, otlp, skipped, from)

@@ -23,7 +23,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/auth"
 	"github.com/ringctl/ringctl/engine/connlimit"
-	"github.com/ringctl/ringctl/engine/metric"
 	"github.com/ringctl/ringctl/engine/receiver/translator"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/internal/httpserve"
@@ -83,7 +82,7 @@ type Receiver struct {
 	cfg          Config
 	sink         Sink
 	log          *slog.Logger
-	metrics      metrics
+	metrics      *metrics
 	memory       *memory // of exports as they arrived
 	translated   *memory // of exports translated to OTLP
 	translator   *translator.Translator
@@ -98,20 +97,6 @@ type server struct {
 	addr     net.Addr // nil without a listener
 	run      func(context.Context) error
 	close    func() error // before run
-}
-
-type metrics struct {
-	accepted, refused *prometheus.CounterVec // receiver, transport
-}
-
-func newMetrics(reg prometheus.Registerer) metrics {
-	labels := []string{"receiver", "transport"}
-	m := metrics{
-		accepted: metric.NewCounterVec(prometheus.CounterOpts{Name: "tempo_receiver_accepted_spans", Help: "Spans accepted."}, labels),
-		refused:  metric.NewCounterVec(prometheus.CounterOpts{Name: "tempo_receiver_refused_spans", Help: "Spans rejected."}, labels),
-	}
-	reg.MustRegister(m.accepted, m.refused)
-	return m
 }
 
 // Open binds the listeners. Run serves and closes them.
