@@ -262,7 +262,7 @@ func (d *Distributor) store(ctx context.Context, tenantID string, l tenant.Limit
 	if to == nil || !d.deps.Pusher.Local(to) {
 		return d.pushAll(ctx, tenantID, p, b, otlp)
 	}
-	err = d.push(ctx, p, to, tenantID, otlp)
+	err = d.pushLocal(ctx, tenantID, p, otlp)
 	if refused := peer.RefusedTraces(err); refused != nil {
 		return p.refusals(refused), nil
 	}

@@ -17,6 +17,10 @@ const (
 	fullBundle = 64 << 10
 	// maxHold bounds the wait, so that a slow replica does not take twice as long.
 	maxHold = 5 * time.Millisecond
+	// A shared call occupies its lane for at least holdPerPush for each of its pushes, up to maxPace. A fast replica
+	// would otherwise get many calls of a few pushes, and sync its log for each.
+	holdPerPush = 250 * time.Microsecond
+	maxPace     = 4 * time.Millisecond
 )
 
 // laneKey identifies the pushes that may share a call.
@@ -42,7 +46,7 @@ type lane struct {
 
 // lanes runs the pushes of a distributor. The zero value is ready, and safe for concurrent use.
 type lanes struct {
-	running sync.WaitGroup // a bundle waits only while a call runs
+	running sync.WaitGroup // a bundle waits only while a call occupies its lane
 
 	mu    sync.Mutex
 	byKey map[laneKey]*lane
@@ -92,11 +96,18 @@ func (l *lanes) start(key laneKey, own *lane) {
 	}
 	own.waiting, own.calls = nil, own.calls+1
 	l.running.Go(func() {
+		began := time.Now()
 		err := b.call(b.otlp)
-		l.finish(key, own)
+		if len(b.done) == 1 { // the next push of a single sender must find the lane free
+			l.finish(key, own)
+			b.done[0](err)
+			return
+		}
 		for _, done := range b.done {
 			done(err)
 		}
+		time.Sleep(min(time.Duration(len(b.done))*holdPerPush, maxPace) - time.Since(began))
+		l.finish(key, own)
 	})
 }
 

@@ -53,6 +53,35 @@ func TestSmallPushesShareCalls(t *testing.T) {
 	}
 }
 
+func TestSharedCallsSetThePaceOfTheirLane(t *testing.T) {
+	const takes = 100 * time.Microsecond
+	for senders, want := range map[int]time.Duration{1: takes, 8: 8 * holdPerPush, 60: maxPace} {
+		synctest.Test(t, func(t *testing.T) {
+			var l lanes
+			var starts []time.Time
+			call := func([]byte) error {
+				starts = append(starts, time.Now())
+				return clock.Sleep(t.Context(), takes)
+			}
+			var all sync.WaitGroup
+			for range senders {
+				all.Go(func() {
+					done := make(chan error, 1)
+					for range 10 {
+						l.push(laneKey{}, []byte{1}, call, func(err error) { done <- err })
+						<-done
+					}
+				})
+			}
+			all.Wait()
+			l.running.Wait()
+			if got := starts[5].Sub(starts[4]); got != want {
+				t.Errorf("%d senders: got %s between calls, want %s", senders, got, want)
+			}
+		})
+	}
+}
+
 // receipt describes a trace as a replica got it.
 type receipt struct {
 	id     trace.ID
@@ -63,8 +92,9 @@ type receipt struct {
 // pickyReplicas refuse the traces for which isRefused holds, and count the copies of the others.
 type pickyReplicas struct {
 	replicaStub
-	calls  int
-	copies map[receipt]int
+	inProcess bool
+	calls     int
+	copies    map[receipt]int
 }
 
 func isRefused(id trace.ID) bool { return id[0] < 32 }
@@ -93,11 +123,19 @@ func (k *pickyReplicas) Push(
 	return nil
 }
 
+func (k *pickyReplicas) Local(*ring.Instance) bool { return k.inProcess }
+
 func TestBundledExportsKeepTheirTenantsPeriodsAndResults(t *testing.T) {
+	t.Run("cluster", func(t *testing.T) { checkBundledExports(t, 4, 3) })
+	t.Run("one process", func(t *testing.T) { checkBundledExports(t, 1, 1) })
+}
+
+func checkBundledExports(t *testing.T, ingesters, copies int) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		const exports = 3000
-		k, want := &pickyReplicas{copies: map[receipt]int{}}, map[receipt]int{}
-		r := ring.New(instances(4, 1), ring.Config{ReplicationFactor: 3, HeartbeatTimeout: time.Minute})
+		k, want := &pickyReplicas{copies: map[receipt]int{}, inProcess: ingesters == 1}, map[receipt]int{}
+		r := ring.New(instances(ingesters, 1), ring.Config{ReplicationFactor: copies, HeartbeatTimeout: time.Minute})
 		began := time.Now()
 		now := func() time.Time { return epoch.Add(time.Since(began)) }
 		d := newDistributor(t, r, nil, func(_ *Config, deps *Deps) { deps.Pusher, deps.Now = k, now })
@@ -108,7 +146,7 @@ func TestBundledExportsKeepTheirTenantsPeriodsAndResults(t *testing.T) {
 			otlp, ids := exportOf(random, 1, 1)
 			sent, rejected := receipt{ids[0], fmt.Sprint("t", random.IntN(2)), now().Truncate(peer.DigestPeriod)}, 1
 			if !isRefused(sent.id) {
-				want[sent], rejected = 3, 0
+				want[sent], rejected = copies, 0
 			}
 			senders.Go(func() {
 				out, err := d.Push(t.Context(), sent.tenant, otlp)
@@ -120,8 +158,8 @@ func TestBundledExportsKeepTheirTenantsPeriodsAndResults(t *testing.T) {
 		senders.Wait()
 		d.Close()
 		if !maps.Equal(k.copies, want) || k.calls > exports/2 {
-			t.Errorf("got %d traces in %d calls, want three copies of each of %d, as sent, in at most %d",
-				len(k.copies), k.calls, len(want), exports/2)
+			t.Errorf("got %d traces in %d calls, want %d copies of each of %d, as sent, in at most %d",
+				len(k.copies), k.calls, copies, len(want), exports/2)
 		}
 	})
 }

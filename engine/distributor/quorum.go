@@ -1,6 +1,7 @@
 package distributor
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"strings"
@@ -20,14 +21,8 @@ func (d *Distributor) pushAll(ctx context.Context, tenantID string, p *placement
 	parts := p.split(b, otlp)
 	results := make(chan int32, len(p.replicas)) // indexes of replicas that responded
 	errs := make([]error, len(p.replicas))
-	period := p.received.UnixNano() / int64(peer.DigestPeriod)
 	for k, to := range p.replicas {
-		call := func(otlp []byte) error {
-			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), d.cfg.PushTimeout)
-			defer cancel()
-			return d.push(ctx, p, to, tenantID, otlp)
-		}
-		d.lanes.push(laneKey{p.path, to.ID, to.Addr, tenantID, period}, parts[k], call, func(err error) {
+		d.startPush(ctx, p, to, tenantID, parts[k], func(err error) {
 			errs[k] = err
 			if errs[k] != nil && peer.RefusedTraces(errs[k]) == nil {
 				d.metrics.pushFailures.WithLabelValues(to.ID).Inc()
@@ -36,6 +31,35 @@ func (d *Distributor) pushAll(ctx context.Context, tenantID string, p *placement
 		})
 	}
 	return newQuorumTracker(p).wait(results, errs, tenantID)
+}
+
+// startPush starts a push that may outlive its export, and passes its error to done. It keeps otlp.
+func (d *Distributor) startPush(
+	ctx context.Context, p *placement, to *ring.Instance, tenantID string, otlp []byte, done func(error),
+) {
+	call := func(otlp []byte) error {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), d.cfg.PushTimeout)
+		defer cancel()
+		return d.push(ctx, p, to, tenantID, otlp)
+	}
+	period := p.received.UnixNano() / int64(peer.DigestPeriod)
+	d.lanes.push(laneKey{p.path, to.ID, to.Addr, tenantID, period}, otlp, call, done)
+}
+
+// pushLocal stores an export whose only replica runs in this process. A large one is not copied.
+func (d *Distributor) pushLocal(ctx context.Context, tenantID string, p *placement, otlp []byte) error {
+	to := p.replicas[0]
+	if len(otlp) > smallPush {
+		return d.push(ctx, p, to, tenantID, otlp)
+	}
+	result := make(chan error, 1)
+	d.startPush(ctx, p, to, tenantID, bytes.Clone(otlp), func(err error) { result <- err })
+	select {
+	case err := <-result:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }
 
 // quorumTracker counts, for each trace, the replicas that stored it.
