@@ -6,18 +6,17 @@ import (
 	"sync"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
-	"github.com/ringctl/ringctl/engine/internal/reads/lru"
 )
 
 // Cache holds what readers of blocks would decode again, such as dictionaries and
-// trace tables, up to a number of bytes. The least recently used entries are
+// trace tables, up to a number of bytes. cachevalues.go says which are
 // evicted first. It also pools decoders. Many blocks share one Cache. It is safe
 // for concurrent use.
 type Cache struct {
 	limit int64
 
 	mu     sync.Mutex
-	values lru.Map[cacheKey, any]
+	values cacheValues
 	brief  []cacheKey // see expireSoon; the oldest first
 
 	scratch sync.Pool // of *scratch
@@ -40,6 +39,7 @@ const (
 	cacheResourceGroup
 	cacheOverflowKey
 	cacheOverflowReads
+	cacheResult // of a query
 )
 
 // Offsets added to a column number for its decompressed pages, its values and its bloom filter.
@@ -71,14 +71,13 @@ func NewCache(limit int64) *Cache {
 func (c *Cache) Bytes() int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.values.Size()
+	return c.values.size()
 }
 
 func (c *Cache) get(k cacheKey) any {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	v, _ := c.values.Use(k)
-	return v
+	return c.values.use(k)
 }
 
 // sizeEntry is the memory of an entry without the data of its value. With hundreds of columns, most values are smaller.
@@ -100,14 +99,7 @@ func (c *Cache) putUpTo(k cacheKey, v any, size, most int64) bool {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.values.Has(k) {
-		return false
-	}
-	c.values.Put(k, v, size+sizeEntry)
-	for c.values.Size() > c.limit {
-		c.values.Remove(c.values.Oldest())
-	}
-	return true
+	return c.values.add(k, v, size+sizeEntry, c.limit)
 }
 
 // expireSoon removes the value of k once a few more have been passed here: as many as the threads of a query use.
@@ -116,7 +108,7 @@ func (c *Cache) expireSoon(k cacheKey) {
 	defer c.mu.Unlock()
 	c.brief = append(c.brief, k)
 	if len(c.brief) > runtime.GOMAXPROCS(0)+1 {
-		c.values.Remove(c.brief[0])
+		c.values.remove(c.brief[0])
 		c.brief = slices.Delete(c.brief, 0, 1)
 	}
 }
@@ -125,18 +117,14 @@ func (c *Cache) expireSoon(k cacheKey) {
 func (c *Cache) remove(k cacheKey) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.values.Remove(k)
+	c.values.remove(k)
 }
 
 // Forget removes everything that belongs to a block.
 func (c *Cache) Forget(block string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for k := range c.values.All() {
-		if k.block == block {
-			c.values.Remove(k)
-		}
-	}
+	c.values.removeBlock(block)
 }
 
 // getScratch returns a scratch from the pool. Return it with putScratch.

@@ -61,12 +61,12 @@ func (s *segment) key(leaf int) cacheKey {
 // Remember keeps a value that was derived from the row group, such as the result of a
 // query, as long as the cache has space.
 func (s *segment) Remember(key string, value any, size int64) {
-	s.b.cache.put(cacheKey{block: s.b.meta.ID, group: s.group, text: key}, value, size+int64(len(key)))
+	s.b.cache.RememberResult(s.b.meta.ID, s.group, key, value, size)
 }
 
 // Recall returns the value that Remember kept for the key, or nil.
 func (s *segment) Recall(key string) any {
-	return s.b.cache.get(cacheKey{block: s.b.meta.ID, group: s.group, text: key})
+	return s.b.cache.RecallResult(s.b.meta.ID, s.group, key)
 }
 
 // Table implements columnar.Segment.

@@ -15,3 +15,13 @@ func (c *Cache) CanRemember(size int64) bool { return size <= c.limit/largestSha
 func (c *Cache) Recall(block ID, group int, key string) any {
 	return c.get(cacheKey{block, group, cacheOtherFormat, key})
 }
+
+// RememberResult is Remember for the result of a query, which stays longer than decoded values.
+func (c *Cache) RememberResult(block ID, group int, key string, value any, size int64) {
+	c.put(cacheKey{block, group, cacheResult, key}, value, size+int64(len(key)))
+}
+
+// RecallResult returns the value that RememberResult kept, or nil.
+func (c *Cache) RecallResult(block ID, group int, key string) any {
+	return c.get(cacheKey{block, group, cacheResult, key})
+}

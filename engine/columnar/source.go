@@ -215,6 +215,10 @@ type Recaller interface {
 	Remember(key string, value any, size int64)
 }
 
+// RecallSeparator divides a key of a [Recaller] that has a part for just one segment. That part comes last, so that a
+// cache can tell by the rest which results belong to one query.
+const RecallSeparator = "\x00"
+
 // Overflower is a [Segment] that keeps the span attributes without a column in one list. A loop over all attributes
 // takes them from one pass over that list, which also has the keys that [Info.Fields] has no room for.
 type Overflower interface {

@@ -62,7 +62,7 @@ func (s *segment) namedLeaves(key attrKey) (out []*leaf) {
 func (s *segment) attrColumns(dst []columnar.Column, key string) []columnar.Column {
 	named := s.namedLeaves(attrKey{name: key})
 	listed := s.values(s.b.spanKey) > 0
-	if keys, ok := s.Recall(decodedKey(keysName(nodeSpan))).(keySet); ok {
+	if keys, ok := s.cached(keysName(nodeSpan)).(keySet); ok {
 		listed = keys[key]
 	}
 	json, arrays := listed && len(s.jsonLeaves(nodeSpan)) > 0, listed && s.leaf(nodeSpan+"Attrs.IsArray") != nil

@@ -106,25 +106,25 @@ func (s *segment) under(prefix string) (out []*leaf) {
 
 // Remember implements columnar.Recaller.
 func (s *segment) Remember(key string, value any, size int64) {
-	s.b.cache.Remember(s.b.meta.ID, s.group, key, value, size)
+	s.b.cache.RememberResult(s.b.meta.ID, s.group, key, value, size)
 }
 
 // Recall implements columnar.Recaller.
-func (s *segment) Recall(key string) any { return s.b.cache.Recall(s.b.meta.ID, s.group, key) }
+func (s *segment) Recall(key string) any { return s.b.cache.RecallResult(s.b.meta.ID, s.group, key) }
 
-// decodedKey returns the cache key of something that was decoded. No key of a query starts like it.
-func decodedKey(name string) string { return "\x00" + name }
+// cached returns the value that decoded has kept, or nil.
+func (s *segment) cached(name string) any { return s.b.cache.Recall(s.b.meta.ID, s.group, name) }
 
-func (s *segment) isDecoded(name string) bool { return s.Recall(decodedKey(name)) != nil }
+func (s *segment) isDecoded(name string) bool { return s.cached(name) != nil }
 
 // decoded returns a cached value, or builds it and caches it with its size. Building it again gives an equal value.
 func decoded[T any](s *segment, name string, build func() (T, int, error)) (T, error) {
-	if v, ok := s.Recall(decodedKey(name)).(T); ok {
+	if v, ok := s.cached(name).(T); ok {
 		return v, nil
 	}
 	v, size, err := build()
 	if err == nil {
-		s.Remember(decodedKey(name), v, int64(size)+256)
+		s.b.cache.Remember(s.b.meta.ID, s.group, name, v, int64(size)+256)
 	}
 	return v, err
 }

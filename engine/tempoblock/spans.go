@@ -158,7 +158,7 @@ func (c contentColumn) Read(ctx context.Context, within columnar.Bitmap, dst *co
 	}
 	dst.Reset()
 	out, present := dst.UseInts(c.s.rows), dst.UsePresent(c.s.rows)
-	contents, _ := c.s.Recall(decodedKey("contents")).([]atomic.Uint32)
+	contents, _ := c.s.cached("contents").([]atomic.Uint32)
 	for row := range contents {
 		if x := contents[row].Load(); x != 0 {
 			out[row] = int64(int32(x))

@@ -33,7 +33,7 @@ func (p *Plan) extractPlace(u *dedup.Unit) extractPlace {
 		return extractPlace{}
 	}
 	seg, rows := u.Recaller()
-	key := "compare " + rows + " " + strconv.FormatBool(p.weighted) + " " + c.extractKey
+	key := "compare " + strconv.FormatBool(p.weighted) + " " + c.extractKey + columnar.RecallSeparator + rows
 	return extractPlace{seg, key, "sides " + c.selectionKey + key}
 }
 

@@ -62,6 +62,12 @@ func (m *Map[K, V]) Remove(key K) {
 // Oldest returns the key of the least recently used value. The map must not be empty.
 func (m *Map[K, V]) Oldest() K { return m.order.Back().Value.(*entry[K, V]).key }
 
+// Newest returns the key of the most recently used value. The map must not be empty.
+func (m *Map[K, V]) Newest() K { return m.order.Front().Value.(*entry[K, V]).key }
+
+// Peek returns the value of a key that is present, without counting that as a use.
+func (m *Map[K, V]) Peek(key K) V { return m.byKey[key].Value.(*entry[K, V]).value }
+
 // All yields the values, most recently used first. The caller may remove the value that it was given.
 func (m *Map[K, V]) All() iter.Seq2[K, V] {
 	return func(yield func(K, V) bool) {
