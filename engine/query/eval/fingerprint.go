@@ -52,15 +52,25 @@ func (s *Scan) NumberValues(
 		}
 		return 0
 	}
+	s.numberByCode(c, rows, dst, of)
+	return s.Context.Err()
+}
+
+// numberByCode sets dst[i] to what of returns for rows[i] and its entry in a column. It calls of once for each code, or
+// for each entry if the column has no codes.
+func (s *Scan) numberByCode(c soleColumn, rows, dst []uint32, of func(row, entry uint32) uint32) {
+	entries := c.entries(rows, dst)
+	if c.isDirect {
+		c.codes = countSmallCodes(c.Codes, entries)
+	}
 	s.numbers = append(s.numbers[:0], make([]uint32, c.codes+1)...)
 	known, codes := s.numbers, c.Codes // number+1 by code; the last is for rows without an entry
-	entries := c.entries(rows, dst)
 	for i := 0; ; i++ {
 		if c.codes > 0 {
 			i += knownNumbers(dst[i:], entries[i:], codes, known)
 		}
 		if i == len(entries) {
-			return s.Context.Err()
+			return
 		}
 		entry := entries[i]
 		code := uint32(c.codes)
@@ -79,6 +89,21 @@ func (s *Scan) NumberValues(
 		}
 		dst[i] = n - 1
 	}
+}
+
+// countSmallCodes returns the greatest code of some entries plus 1, or 0 if a table of that size would be large.
+// Senders may choose any number for a status or a kind.
+func countSmallCodes(codes, entries []uint32) int {
+	var greatest uint32
+	for _, entry := range entries {
+		if entry != noEntry {
+			greatest = max(greatest, codes[entry])
+		}
+	}
+	if greatest > math.MaxUint8 {
+		return 0
+	}
+	return int(greatest) + 1
 }
 
 // knownNumbers sets the numbers of entries up to the first whose code has none yet, and returns how many it set.
@@ -100,6 +125,8 @@ type soleColumn struct {
 	typ    columnar.Type    // unless it is Nil, the values are those of the column
 	table  *columnar.Table  // unless it is nil, the codes are its entries
 	traces *columnar.Traces // unless it is nil, the column has an entry for each trace
+	// isDirect says that the codes are the values themselves, so that their number is not known in advance.
+	isDirect bool
 }
 
 const noEntry = math.MaxUint32
@@ -133,7 +160,11 @@ func (c *soleColumn) entries(rows, buf []uint32) []uint32 {
 
 func (s *Scan) soleColumn(a *traceql.Attr, within columnar.Bitmap) (c soleColumn, err error) {
 	var set *ColumnSet
-	switch (&comparison{attr: a, matcher: new(matcher)}).strategy() {
+	how := (&comparison{attr: a, matcher: new(matcher)}).strategy()
+	if how == bySpanOrResource && s.lacksResourceKey(a) {
+		how = bySpan
+	}
+	switch how {
 	case bySpan:
 		set = s.Columns(columnar.ScopeSpan, a.Name)
 	case byIntrinsic:
@@ -148,6 +179,9 @@ func (s *Scan) soleColumn(a *traceql.Attr, within columnar.Bitmap) (c soleColumn
 	case byTrace:
 		return s.rootColumn(a.Intrinsic)
 	default:
+		if key := perEventKey(a); key != "" && len(s.Columns(columnar.ScopeIntrinsic, key).Columns) == 0 {
+			return soleColumn{Vector: &columnar.Vector{Rows: []uint32{}}}, nil
+		}
 		return soleColumn{Vector: new(columnar.Vector)}, nil
 	}
 	switch len(set.Columns) {
@@ -161,6 +195,7 @@ func (s *Scan) soleColumn(a *traceql.Attr, within columnar.Bitmap) (c soleColumn
 		if c.Dict != nil {
 			c.codes = c.Dict.Len() + 1
 		}
+		c.isDirect = c.Dict == nil && c.Ints == nil && c.Codes != nil
 		if typ := set.Columns[0].Type(); typ == columnar.String || a.Intrinsic == traceql.NotIntrinsic {
 			c.typ = typ // other intrinsics are stored as numbers, but shown as text
 		}

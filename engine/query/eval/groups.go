@@ -145,10 +145,13 @@ func (s *Scan) GroupColumn(a *traceql.Attr, rows columnar.Bitmap) (GroupColumn, 
 			return dictLabels(v, cols.Columns[0].Type(), a.Intrinsic == traceql.Name), nil
 		}
 	}
-	return s.numberRows(a, rows, func(part columnar.Bitmap) (Getter, error) { return s.ElementGetter(a, part) })
+	return s.numberRows(a, rows)
 }
 
 func (s *Scan) resourceLabels(a *traceql.Attr, rows columnar.Bitmap) (GroupColumn, error) {
+	if s.lacksResourceKey(a) {
+		return GroupColumn{Codes: make([]uint32, s.Len), Number: []uint32{0}, Values: []Value{{}}}, nil
+	}
 	scope := s.TableScope(a)
 	t, err := s.Table(scope)
 	if err != nil {
@@ -194,18 +197,32 @@ func dictLabels(v *columnar.Vector, typ columnar.Type, nullIsEmpty bool) GroupCo
 	return c
 }
 
-// numberRows numbers the values of an expression row by row. getter compiles it for a batch of the rows.
-func (s *Scan) numberRows(
-	f traceql.Field, rows columnar.Bitmap, getter func(part columnar.Bitmap) (Getter, error),
-) (GroupColumn, error) {
+// numberRows numbers the values of an expression, in the order of their first rows.
+func (s *Scan) numberRows(f traceql.Field, rows columnar.Bitmap) (GroupColumn, error) {
 	c := GroupColumn{Codes: make([]uint32, s.Len)}
 	n := valueNumbers{}
 	err := s.InBatches(rows, attrsOf(f), func(part columnar.Bitmap) error {
-		get, err := getter(part)
-		for row, ok := part.Next(0); ok && err == nil; row, ok = part.Next(row + 1) {
-			if err = s.Step(); err == nil {
-				c.Codes[row], err = s.numberOf(&n, &c, chooseElement(get(row), nil))
+		get, err := s.elementGetter(f, part)
+		column := soleColumn{Vector: new(columnar.Vector)}
+		if a, ok := f.(*traceql.Attr); ok && err == nil {
+			column, err = s.soleColumn(a, part)
+		}
+		if err != nil {
+			return err
+		}
+		list := part.Append(make([]uint32, 0, part.Count()))
+		numbers := make([]uint32, len(list))
+		s.numberByCode(column, list, numbers, func(row, _ uint32) (number uint32) {
+			if err == nil {
+				err = s.Step()
 			}
+			if err == nil {
+				number, err = s.numberOf(&n, &c, chooseElement(get(row), nil))
+			}
+			return number
+		})
+		for i, row := range list {
+			c.Codes[row] = numbers[i]
 		}
 		return err
 	})
@@ -229,7 +246,7 @@ func (s *Scan) numberOf(n *valueNumbers, c *GroupColumn, v Value) (uint32, error
 	return i, s.takeSmall(sizeValue + 2*int64(len(n.key)))
 }
 
-// numberer assigns the same number to equal values.
+// valueNumbers assigns the same number to equal values.
 type valueNumbers struct {
 	seen map[string]uint32
 	key  []byte

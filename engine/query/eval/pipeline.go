@@ -2,6 +2,7 @@ package eval
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/traceql"
@@ -180,29 +181,37 @@ func (g groupStage) Run(s *Scan, in Spansets) (Spansets, error) {
 		return in, err
 	}
 	col.showMissing()
-	shown := make([]Attribute, len(col.Values)) // by number, created on first use
+	shown := make([][]Attribute, len(col.Values)) // one by number, created on first use; spansets share them
 	out := Spansets{Rows: in.Rows, Grouped: true}
-	at := map[uint32]int{}
+	counts, at := make([]int, len(col.Values)), make([]int, len(col.Values)) // rows and position in out.Sets, by number
 	split := func(t uint32, rows []uint32, attrs []Attribute) error {
-		clear(at)
+		for _, row := range rows {
+			counts[col.Number[col.Codes[row]]]++
+		}
+		free := make([]uint32, len(rows)) // most spansets have few rows, which are not worth an allocation each
 		for _, row := range rows {
 			if err := s.Step(); err != nil {
 				return err
 			}
 			n := col.Number[col.Codes[row]]
-			i, ok := at[n]
-			if !ok {
-				i = len(out.Sets)
-				at[n] = i
-				if shown[n].Key == "" {
-					shown[n] = Attribute{g.label, col.Values[n].OwnedAttribute()}
+			if size := counts[n]; size > 0 {
+				if shown[n] == nil {
+					shown[n] = []Attribute{{g.label, col.Values[n].OwnedAttribute()}}
 				}
-				out.Sets = append(out.Sets, Spanset{Trace: t, Attrs: WithAttributes(attrs, shown[n])})
+				set := Spanset{Trace: t, Rows: free[:0:size], Attrs: shown[n]}
+				if len(attrs) > 0 {
+					set.Attrs = WithAttributes(attrs, shown[n]...)
+				}
+				counts[n], at[n], free = 0, len(out.Sets), free[size:]
+				if len(out.Sets) == cap(out.Sets) { // append would copy each spanset five times
+					out.Sets = slices.Grow(out.Sets, len(out.Sets))
+				}
+				out.Sets = append(out.Sets, set)
 				if err := s.takeSmall(sizeSpanset + SizeAttribute*int64(len(attrs)+1)); err != nil {
 					return err
 				}
 			}
-			out.Sets[i].Rows = append(out.Sets[i].Rows, row)
+			out.Sets[at[n]].Rows = append(out.Sets[at[n]].Rows, row)
 		}
 		return nil
 	}
@@ -223,7 +232,7 @@ func (s *Scan) groupColumn(f traceql.Field, rows columnar.Bitmap) (GroupColumn, 
 	if a, ok := f.(*traceql.Attr); ok {
 		return s.GroupColumn(a, rows)
 	}
-	return s.numberRows(f, rows, func(part columnar.Bitmap) (Getter, error) { return s.elementGetter(f, part) })
+	return s.numberRows(f, rows)
 }
 
 // inRounds applies f to grouped spansets as if each were the only one of its trace: first to the first spanset of every
