@@ -108,7 +108,9 @@ func requestAtOnce(ctx context.Context, ranges *rangecache.Reader, p *readplan.P
 			}
 			taken := map[rangecache.Range]bool{} // small columns share a range
 			return slices.DeleteFunc(s.PlannedRanges(ctx, &a.needs, nil), func(r rangecache.Range) bool {
-				if size := r.End - r.Start; size <= min(room, maxRangeAtOnce) && !taken[r] && !ranges.Has(r) {
+				size := r.End - r.Start
+				isLong := size > maxRangeAtOnce && r.Role == rangecache.Page
+				if size <= room && !isLong && !taken[r] && !ranges.Has(r) {
 					room, taken[r] = room-size, true
 					return false
 				}
