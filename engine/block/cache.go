@@ -36,7 +36,7 @@ const (
 	cacheEnds
 	cacheOverflow
 	cacheResources
-	cacheResourceGroup
+	cacheResourceRun
 	cacheOverflowKey
 	cacheOverflowReads
 	cacheResult // of a query

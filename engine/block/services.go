@@ -61,18 +61,18 @@ func servicesOf(resources *columnar.Table) (services, error) {
 // services reads the services from their column; see [Meta.ServicesListed].
 func (f *tablesFile) services() (services, error) {
 	var set serviceSet
-	var of []uint32
+	var of [][]uint32 // by row group
 	for g := range f.Groups {
-		names, err := f.texts(g, resService)
+		resources, err := f.countResources(f.rowsOf(g))
+		if err != nil {
+			return services{}, err
+		}
+		names, err := f.texts(tableRows{g, 0, resources}, resService)
 		if err != nil {
 			return services{}, err
 		}
 		entries := make([]uint32, names.texts.Len()+1) // plus 1, by code
-		err = f.eachRow(g, func(which int, row uint32) {
-			if which != resourceTable {
-				return
-			}
-			code := names.codes[row]
+		for row, code := range names.codes {
 			if entries[code] == 0 {
 				var name trace.Value
 				if code != 0 {
@@ -80,13 +80,11 @@ func (f *tablesFile) services() (services, error) {
 				}
 				entries[code] = set.entryOf(name) + 1
 			}
-			of = append(of, entries[code]-1)
-		})
-		if err != nil {
-			return services{}, err
+			names.codes[row] = entries[code] - 1
 		}
+		of = append(of, names.codes)
 	}
-	return set.finish(slices.Clone(of))
+	return set.finish(slices.Concat(of...))
 }
 
 // serviceReader is the column [columnar.KeyService].

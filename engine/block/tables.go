@@ -90,13 +90,22 @@ func (b *Block) takesRoom(which int) bool {
 // all their bytes. Attributes that they share take less, but the metadata does not show those.
 func (m *Meta) ResourcesMemory() int64 { return max(10*m.ResourcesBytes, m.ResourcesRaw) }
 
-func (b *Block) loadTable(ctx context.Context, which int) (*columnar.Table, error) {
+// lockTables waits until no other query reads resources.parquet.
+func (b *Block) lockTables(ctx context.Context) (unlock func(), _ error) {
 	select {
 	case b.tables.lock <- struct{}{}:
-		defer func() { <-b.tables.lock }()
+		return func() { <-b.tables.lock }, nil
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
+}
+
+func (b *Block) loadTable(ctx context.Context, which int) (*columnar.Table, error) {
+	unlock, err := b.lockTables(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
 	before := b.tables.loaded.Load()
 	if t := before.get(which); t != nil {
 		return t, nil
@@ -120,17 +129,10 @@ func (b *Block) readTable(ctx context.Context, which int, t *loadedTables) (*col
 		return nil, err
 	}
 	t.groupStarts = f.groupStarts()
-	if last := len(f.Groups) - 1; which == scopeTable && b.meta.hasGroupedResources() && last > 0 {
-		// The scopes follow the resources, so the last row group has all of them if it has a resource.
-		resources, scopes, err := f.entries(last)
-		if err != nil {
-			return nil, err
-		}
-		if resources.Len() > 0 {
-			t.scopes = columnar.TableOf(columnar.ScopeInstrumentation, scopes)
-			t.sizes = [2]int{t.groupStarts[last] + resources.Len(), scopes.Len()}
-			return nil, nil
-		}
+	if which == scopeTable && b.meta.hasManyResources() {
+		scopes, resources, err := f.scopes()
+		t.scopes, t.sizes = columnar.TableOf(columnar.ScopeInstrumentation, scopes), [2]int{resources, scopes.Len()}
+		return nil, err
 	}
 	if t.services.table == nil && b.meta.ServicesListed {
 		t.services, err = f.services()

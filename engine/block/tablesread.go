@@ -16,14 +16,17 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// textColumn is a decoded text column.
+// tableRows are the rows [from, to) of a row group of resources.parquet.
+type tableRows struct{ group, from, to int }
+
+// textColumn holds a text column of some [tableRows].
 type textColumn struct {
 	texts *parquet.Dict
-	codes []uint32 // by row: the entry in texts plus 1, or 0 for null
+	codes []uint32 // by position: the entry in texts plus 1, or 0 for null
 }
 
-// at returns the value of a row that is not null.
-func (c *textColumn) at(row uint32) []byte { return c.texts.Entry(int(c.codes[row] - 1)) }
+// at returns a value that is not null.
+func (c *textColumn) at(i int) []byte { return c.texts.Entry(int(c.codes[i] - 1)) }
 
 // tablesFile is resources.parquet in memory.
 type tablesFile struct {
@@ -69,88 +72,113 @@ func (f *tablesFile) groupStarts() []int {
 	return starts
 }
 
-// tables decodes all resources and scopes. It uses several threads, because the other threads of a query usually
-// wait for the same block.
-func (f *tablesFile) tables() (tables, error) {
-	lists := [2][]groupset.List{make([]groupset.List, len(f.Groups)), make([]groupset.List, len(f.Groups))}
+func (f *tablesFile) rowsOf(g int) tableRows { return tableRows{g, 0, f.Groups[g].Rows} }
+
+// eachGroup visits the row groups. It uses several threads, because the other threads of a query usually wait for the
+// same block.
+func (f *tablesFile) eachGroup(visit func(g int) error) error {
 	var group errgroup.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
 	for g := range f.Groups {
 		group.Go(func() (err error) {
 			defer panics.Recover(&err)
-			lists[resourceTable][g], lists[scopeTable][g], err = f.entries(g)
-			return err
+			return visit(g)
 		})
 	}
-	if err := group.Wait(); err != nil {
+	return group.Wait()
+}
+
+// tables decodes all resources and scopes.
+func (f *tablesFile) tables() (tables, error) {
+	lists := [2][]groupset.List{make([]groupset.List, len(f.Groups)), make([]groupset.List, len(f.Groups))}
+	err := f.eachGroup(func(g int) (err error) {
+		lists[resourceTable][g], lists[scopeTable][g], err = f.entries(f.rowsOf(g))
+		return err
+	})
+	if err != nil {
 		return tables{}, err
 	}
 	return tablesOf([2]groupset.List{groupset.Concat(lists[0]...), groupset.Concat(lists[1]...)}), nil
 }
 
+// scopes decodes only the scopes, which follow the resources, and counts those.
+func (f *tablesFile) scopes() (_ groupset.List, resources int, err error) {
+	lists, starts := make([]groupset.List, len(f.Groups)), f.groupStarts()
+	for g, first := len(f.Groups)-1, 0; g >= 0 && first == 0 && err == nil; g-- {
+		first, err = f.countResources(f.rowsOf(g))
+		if err == nil {
+			_, lists[g], err = f.entries(tableRows{g, first, f.Groups[g].Rows})
+		}
+		resources = starts[g] + first
+	}
+	return groupset.Concat(lists...), resources, err
+}
+
 // tableSets reuses the memory for finding the parts of a row group.
 var tableSets = sync.Pool{New: func() any { return new([2]groupset.Set) }}
 
-// entries decodes a row group. It holds one page of the messages at a time, since they mostly repeat their attributes.
-func (f *tablesFile) entries(g int) (resources, scopes groupset.List, err error) {
-	var columns [resUnknown + 1]textColumn
-	for _, n := range [...]int{resKind, resSchemaURL, resUnknown} {
-		if columns[n], err = f.texts(g, n); err != nil {
-			return resources, scopes, err
-		}
+// entries decodes some rows. It holds one page of the messages at a time, since they mostly repeat their attributes.
+func (f *tablesFile) entries(rows tableRows) (resources, scopes groupset.List, err error) {
+	firstScope, ofKinds := f.countResources(rows)
+	urls, ofURLs := f.texts(rows, resSchemaURL)
+	unknown, ofUnknown := f.texts(rows, resUnknown)
+	if err := cmp.Or(ofKinds, ofURLs, ofUnknown); err != nil {
+		return resources, scopes, err
 	}
 	sets, _ := tableSets.Get().(*[2]groupset.Set)
-	err = f.eachText(g, resRaw, func(row uint32, raw []byte) {
-		entry := trace.Group{Raw: raw, SchemaURL: columns[resSchemaURL].at(row), Unknown: columns[resUnknown].at(row)}
-		sets[tableOfKind(columns[resKind].at(row))].Append(&entry)
+	set := &sets[resourceTable]
+	err = f.eachText(rows, resRaw, func(i int, _ uint32, raw []byte) {
+		if i == firstScope {
+			set = &sets[scopeTable]
+		}
+		set.Append(&trace.Group{Raw: raw, SchemaURL: urls.at(i), Unknown: unknown.at(i)})
 	})
 	resources, scopes = sets[resourceTable].Take(), sets[scopeTable].Take()
 	tableSets.Put(sets)
 	return resources, scopes, err
 }
 
-func tableOfKind(kind []byte) int {
-	if bytes.Equal(kind, tableKinds[scopeTable]) {
-		return scopeTable
-	}
-	return resourceTable
-}
-
-// eachRow calls visit with the rows of a row group, each with resourceTable or scopeTable.
-func (f *tablesFile) eachRow(g int, visit func(which int, row uint32)) error {
-	kinds, err := f.texts(g, resKind)
-	if err != nil {
-		return err
-	}
-	for row := range uint32(f.Groups[g].Rows) {
-		visit(tableOfKind(kinds.at(row)), row)
-	}
-	return nil
-}
-
-// texts decodes a text column of a row group.
-func (f *tablesFile) texts(g, n int) (out textColumn, err error) {
-	var texts parquet.Interner
-	out = textColumn{&texts.Dict, make([]uint32, f.Groups[g].Rows)}
-	var last uint32
-	err = f.eachText(g, n, func(row uint32, text []byte) {
-		if last == 0 || !bytes.Equal(text, texts.Entry(int(last-1))) {
-			last = texts.Code(text)
+// countResources returns how many of some rows are resources. These come before the scopes.
+func (f *tablesFile) countResources(rows tableRows) (n int, err error) {
+	last := tableRows{rows.group, max(rows.from, rows.to-parquet.PageValues), rows.to}
+	err = f.eachText(last, resKind, func(_ int, _ uint32, kind []byte) {
+		if !bytes.Equal(kind, tableKinds[scopeTable]) {
+			n++
 		}
-		out.codes[row] = last
+	})
+	if n == 0 && last.from > rows.from && err == nil {
+		return f.countResources(tableRows{rows.group, rows.from, last.from})
+	}
+	return last.from - rows.from + n, err
+}
+
+// texts decodes a text column of some rows.
+func (f *tablesFile) texts(rows tableRows, n int) (out textColumn, err error) {
+	var texts parquet.Interner
+	out = textColumn{&texts.Dict, make([]uint32, rows.to-rows.from)}
+	var known []uint32 // code in texts by that in the file; without a dictionary, that of the last value
+	err = f.eachText(rows, n, func(i int, code uint32, text []byte) {
+		if int(code) >= len(known) {
+			known = append(known, make([]uint32, int(code)+1-len(known))...)
+		}
+		if last := known[code]; last == 0 || (code == 0 && !bytes.Equal(text, texts.Entry(int(last-1)))) {
+			known[code] = texts.Code(text)
+		}
+		out.codes[i] = known[code]
 	})
 	return out, err
 }
 
-// eachText visits the values of a text column of a row group. Each is valid during its visit.
-func (f *tablesFile) eachText(g, n int, visit func(row uint32, text []byte)) error {
+// eachText visits the values of a text column, each with its position among some rows and with its code in the
+// dictionary, or 0. A value is valid during its visit. Pages of other rows are not decoded.
+func (f *tablesFile) eachText(rows tableRows, n int, visit func(i int, code uint32, text []byte)) error {
 	s, err := f.cache.getScratch()
 	if err != nil {
 		return err
 	}
 	defer f.cache.putScratch(s)
-	c, leaf, rows := &f.Groups[g].Chunks[n], &f.Leaves[n], f.Groups[g].Rows
-	pages, err := f.Pages(g, n, f.raw, 0)
+	c, leaf := &f.Groups[rows.group].Chunks[n], &f.Leaves[n]
+	pages, err := f.Pages(rows.group, n, f.raw, 0)
 	if err != nil {
 		return err
 	}
@@ -160,29 +188,35 @@ func (f *tablesFile) eachText(g, n int, visit func(row uint32, text []byte)) err
 			return err
 		}
 	}
-	v, seen := &s.vals, 0
+	v, next := &s.vals, rows.from
 	for _, p := range pages {
+		if p.First+p.Rows <= rows.from || p.First >= rows.to {
+			continue
+		}
 		v.Reset()
 		if err := s.dec.Page(v, leaf, c, p, f.raw[p.At:p.At+int64(p.Size)], dict.Len()); err != nil {
 			return err
 		}
 		for i := range cmp.Or(len(v.Codes), v.Plain.Len()) {
-			row := uint32(p.First + i)
+			row := p.First + i
 			if len(v.Rows) > 0 {
-				row = v.Rows[i]
+				row = int(v.Rows[i])
 			}
-			switch seen++; {
-			case int(row) >= rows || !leaf.Optional && int(row) != seen-1:
-				return fmt.Errorf("%w: value %d in row %d of %d", parquet.ErrDamaged, seen, row, rows)
+			switch {
+			case row < rows.from || row >= rows.to:
+				continue
+			case !leaf.Optional && row != next:
+				return fmt.Errorf("%w: value %d in row %d", parquet.ErrDamaged, next, row)
 			case len(v.Codes) > 0:
-				visit(row, dict.Entry(int(v.Codes[i]-1)))
+				visit(row-rows.from, v.Codes[i], dict.Entry(int(v.Codes[i]-1)))
 			default:
-				visit(row, v.Plain.Entry(i))
+				visit(row-rows.from, 0, v.Plain.Entry(i))
 			}
+			next++
 		}
 	}
-	if seen != rows && !leaf.Optional {
-		return fmt.Errorf("%w: %d values in %d rows", parquet.ErrDamaged, seen, rows)
+	if next != rows.to && !leaf.Optional {
+		return fmt.Errorf("%w: %d values in %d rows", parquet.ErrDamaged, next, rows.to)
 	}
 	return nil
 }

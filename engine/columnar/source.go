@@ -236,6 +236,12 @@ type Excluder interface {
 	Excludes(ctx context.Context, value []byte) bool
 }
 
+// ResourceExcluder is a [Segment] that may rule out a text in its resources with less work than its table takes.
+type ResourceExcluder interface {
+	// ResourcesLack reports whether no encoded resource contains a text; false if that is unknown.
+	ResourcesLack(ctx context.Context, text []byte) bool
+}
+
 // Batcher is a [Column] whose values may be too large to read at once. Its Read takes memory only for the rows in
 // within.
 type Batcher interface {

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"math/rand"
 	"reflect"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"unicode/utf8"
 
@@ -34,7 +36,7 @@ func spansWithResources(r *rand.Rand, spans int, service trace.Value) []byte {
 			{Key: []byte(columnar.ServiceAttr), Value: text("a repeated key")},
 		}
 		b.SetResource(&trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: attrs})})
-		b.SetScope(&trace.Group{})
+		b.SetScope(&trace.Group{Raw: trace.AppendScope(nil, &trace.Scope{Name: fmt.Append(nil, "lib", i%3)})})
 		s := trace.Span{StatusCode: trace.StatusCode(r.Intn(3)), Start: uint64(querytest.Epoch + 1 + r.Int63n(60e9))}
 		binary.BigEndian.PutUint64(s.TraceID[:], uint64(i/2)+1)
 		s.SpanID[7], s.ParentID[7], s.End = byte(i%2+1), byte(i%2), s.Start
@@ -88,6 +90,48 @@ func checkManyResources(t *testing.T, service trace.Value, listed bool) {
 	req.Query = "{ nestedSetParent < 0 } | compare({ status = error })"
 	if utf8.Valid(service.Bytes) { // rootServiceName is a text column, which replaces other bytes
 		reference.CheckCompare(t, []columnar.Source{stored}, req, 10_000)
+	}
+}
+
+// A table that was decoded shows in the cache of its block.
+func TestQueriesThatSpareTheTableOfResources(t *testing.T) {
+	otlp := spansWithResources(rand.New(rand.NewSource(1)), 36_000, trace.Value{}) // two row groups of resources
+	reference, err := querytest.NewReference([][]byte{otlp})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ids := regexp.MustCompile("[0-9a-f]{64}").FindAllString(string(otlp), -1)
+	first, last := ids[0], ids[len(ids)-1]
+	cols, err := NewColumns(otlp)
+	if err != nil {
+		t.Fatal(err)
+	}
+	store := folder{dir: t.TempDir()}
+	id := sealed(t, store.dir, cols, block.WriterOptions{GroupRows: 20_000}).Meta().ID
+	for spans, wantTable := range map[string]bool{
+		`{ resource.instance = "unknown" }`:                    false,
+		`{ .instance =~ ".*unknown.*" || status = error }`:     false,
+		`{ instrumentation:name = "lib1" }`:                    false,
+		`{ } | by(resource.unknown) | count() > 1`:             false,
+		`{ resource.instance = "` + first + `" }`:              true,
+		`{ .instance =~ "` + last[:20] + `.*" }`:               true,
+		`{ .instance =~ "(?i)` + strings.ToUpper(last) + `" }`: true,
+		`{ resource.instance != "unknown" }`:                   true,
+		`{ resource.instance !~ "unknown" }`:                   true,
+		`{ resource.instance < "unknown" }`:                    true,
+	} {
+		cache := block.NewCache(64 << 20)
+		b, err := block.Open(t.Context(), store, "t", id, block.OpenOptions{Cache: cache})
+		if err != nil {
+			t.Fatal(err)
+		}
+		req := metrics.Request{
+			Query: spans + " | count_over_time()", Start: querytest.Epoch, End: querytest.Epoch + 60e9, Instant: true,
+		}
+		checkCount(t.Context(), t, reference, []columnar.Source{b}, req)
+		if got := cache.Bytes(); (got > int64(len(ids)*len(first))) != wantTable {
+			t.Errorf("%s: got %d bytes in the cache, want the table among them: %t", spans, got, wantTable)
+		}
 	}
 }
 

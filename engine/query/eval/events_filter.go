@@ -26,10 +26,8 @@ func (l *comparison) requiredBytes() (parts [][]byte) {
 		digits := m.lit.Text[len(m.lit.Text)%2:]
 		id, _ := hex.AppendDecode(nil, digits)        // other text matches no id anyway
 		parts = append(parts, bytes.Trim(id, "\x00")) // a missing or short id is filled with zeros
-	case m.op == traceql.OpEq:
-		parts = append(parts, m.lit.Text)
-	case m.op == traceql.OpMatch && !isID:
-		parts = append(parts, m.literal)
+	case !isID:
+		parts = append(parts, m.requiredText())
 	}
 	if l.attr.Intrinsic == traceql.NotIntrinsic {
 		parts = append(parts, []byte(l.attr.Name))

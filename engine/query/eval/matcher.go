@@ -80,6 +80,18 @@ func flip(op traceql.Op) traceql.Op {
 	return op
 }
 
+// requiredText returns a part of every string that matches, if only strings can. m may be nil.
+func (m *matcher) requiredText() []byte {
+	switch {
+	case m == nil || m.lit.Type != traceql.TypeString:
+	case m.op == traceql.OpEq:
+		return m.lit.Text
+	case m.op == traceql.OpMatch:
+		return m.literal
+	}
+	return nil
+}
+
 // negative reports whether all elements of a list have to match.
 func (m *matcher) negative() bool { return m.op == traceql.OpNe || m.op == traceql.OpNotMatch }
 
