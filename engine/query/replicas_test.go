@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -218,7 +219,7 @@ func TestReplicasCountTheirSpans(t *testing.T) {
 			heads[i], blocks[i] = buildAll(t, d.heads[i]), buildAll(t, d.blocks[i])
 		}
 		for range 40 {
-			text := querytest.RandomMetrics(r)
+			text := sumOfAttribute.ReplaceAllString(querytest.RandomMetrics(r), "${1}duration)")
 			if _, err := traceql.Parse(text); err != nil || query.NeedsWholeTraces(text) {
 				continue
 			}
@@ -282,3 +283,6 @@ func valuesText(series []metrics.Series) string {
 	slices.Sort(lines)
 	return strings.Join(lines, "")
 }
+
+// Random attributes have numbers so large that their sum depends on the order of the spans.
+var sumOfAttribute = regexp.MustCompile(`((?:sum|avg)_over_time\()[^)]*\)`)

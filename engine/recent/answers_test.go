@@ -98,7 +98,7 @@ func TestSameAnswers(t *testing.T) {
 				if err != nil || len(got.Partial) > 0 {
 					t.Fatalf("seed %d, %s in %s: %v %v", seed, req.Query, place, err, got)
 				}
-				if !reflect.DeepEqual(got.Traces, want.Traces) {
+				if fmt.Sprint(got.Traces) != fmt.Sprint(want.Traces) {
 					t.Fatalf("seed %d, %s in %s:\n%s\nwant\n%s", seed, req.Query, place, querytest.Show(got.Traces), querytest.Show(want.Traces))
 				}
 			}

@@ -210,6 +210,9 @@ func (s *Scan) Columns(scope columnar.Scope, key string) *ColumnSet {
 }
 
 // read returns column i with the values for at least the rows in within (nil: all).
+//
+// A read of further rows leaves the earlier vector as it is. Callers keep its codes and texts, and a column may number
+// its values anew in each read.
 func (s *Scan) read(c *ColumnSet, i int, within columnar.Bitmap) (*columnar.Vector, error) {
 	r := &c.reads[i]
 	if r.vec != nil && (r.all || within != nil && r.have.Contains(within)) {
@@ -220,8 +223,11 @@ func (s *Scan) read(c *ColumnSet, i int, within columnar.Bitmap) (*columnar.Vect
 	}
 	if r.vec == nil {
 		*r = s.newRead()
-	} else if within != nil {
-		within = union(within, r.have)
+	} else {
+		r.vec = s.newRead().vec
+		if within != nil {
+			within = union(within, r.have)
+		}
 	}
 	r.vec.Reset()
 	if err := c.Columns[i].Read(s.Context, within, r.vec); err != nil {

@@ -65,6 +65,9 @@ func (s *Scan) release(reads []columnRead) {
 		if r.vec == nil {
 			continue
 		}
+		if s.sum != nil && s.sum.spanNames == r.vec { // the summaries were computed within a batch of names
+			s.sum = nil
+		}
 		s.Memory.Return(r.taken)
 		s.taken -= r.taken
 		r.vec.Reset()

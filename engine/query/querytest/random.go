@@ -122,6 +122,26 @@ func randomValue(r *rand.Rand) trace.Value {
 	return trace.BytesValue([]byte("raw"))
 }
 
+// The fields of each type. A query may have any of them wherever it has one, and each takes another way through the
+// evaluator.
+var (
+	textFields = strings.Fields(`name statusMessage rootName rootServiceName resource.service.name .service.name
+		event:name instrumentation:name instrumentation:version span:id span:parentID link:spanID parent.name`)
+	numberFields = strings.Fields(`duration trace:duration span:childCount nestedSetParent event:timeSinceStart
+		parent.duration`)
+	untypedFields = strings.Fields(`.a span.a resource.a span.b .c .rare span.svc resource.region resource.none event.a
+		link.a instrumentation.a parent.a parent.resource.a`)
+)
+
+// randomField returns one of some fields, or an attribute.
+func randomField(r *rand.Rand, typed []string) string {
+	return pick(r, pick(r, typed...), pick(r, typed...), pick(r, untypedFields...))
+}
+
+func randomGroup(r *rand.Rand) string {
+	return pick(r, randomField(r, textFields), randomField(r, numberFields), pick(r, "status", "kind", "name", ".a"))
+}
+
 // RandomFilter returns a random condition on spans.
 func RandomFilter(r *rand.Rand, depth int) string {
 	if depth > 0 && r.Intn(3) > 0 {
@@ -137,7 +157,7 @@ func RandomFilter(r *rand.Rand, depth int) string {
 	str := pick(r, `""`, `"x"`, `"y"`, `"xy"`, `"nil"`, `"error"`)
 	op := pick(r, "=", "!=", "<", "<=", ">", ">=")
 	eq := pick(r, "=", "!=")
-	switch r.Intn(20) {
+	switch r.Intn(25) {
 	case 0, 1, 2:
 		return at + " " + op + " " + num
 	case 3, 4:
@@ -170,6 +190,14 @@ func RandomFilter(r *rand.Rand, depth int) string {
 		return pick(r, "span:id", "span:parentID", "link:spanID") + " " + eq + " " + pick(r, `"0000000000000001"`, `"0000000000000003"`, `""`, `"zz"`)
 	case 18:
 		return pick(r, "trace:id", "link:traceID") + " " + pick(r, "=", "!=", "=~") + " " + pick(r, `"1"`, `"0001ef0"`, `"1ef0"`, `"2"`)
+	case 19, 20:
+		return randomField(r, textFields) + " " + op + " " + randomField(r, textFields)
+	case 21:
+		return randomField(r, numberFields) + pick(r, " ", " + 1 ") + op + " " + randomField(r, numberFields)
+	case 22:
+		return randomField(r, textFields) + pick(r, " =~ ", " !~ ", " < ", " >= ") + pick(r, `".*r.*"`, `"cart"`, `""`)
+	case 23:
+		return randomGroup(r) + " != nil"
 	}
 	return "parent " + eq + " nil"
 }
@@ -191,13 +219,13 @@ func RandomQuery(r *rand.Rand) string {
 	for r.Intn(2) == 0 {
 		switch r.Intn(6) {
 		case 0:
-			q += " | by(" + pick(r, ".a", "name", "resource.service.name", "span.b + 1", "status = error", "parent.a") + ")"
+			q += " | by(" + pick(r, randomGroup(r), pick(r, ".a", "span.b + 1", "status = error", "name = rootName")) + ")"
 		case 1:
 			q += " | coalesce()"
 		case 2:
 			q += " | " + spanset() + " " + ops[r.Intn(len(ops))] + " " + spanset()
 		case 3:
-			q += " | select(.a)"
+			q += " | select(" + randomGroup(r) + ")"
 		case 4:
 			q += " | " + spanset()
 		default:
@@ -212,7 +240,7 @@ func randomScalar(r *rand.Rand) string {
 		if r.Intn(3) == 0 {
 			return "count()"
 		}
-		return pick(r, "min", "max", "sum", "avg") + "(" + pick(r, "duration", ".a", "span.b", ".a * 2", "span:childCount") + ")"
+		return pick(r, "min", "max", "sum", "avg") + "(" + pick(r, ".a", ".a * 2", randomField(r, numberFields)) + ")"
 	}
 	op := pick(r, " = ", " != ", " < ", " <= ", " > ", " >= ")
 	switch r.Intn(6) {
@@ -235,7 +263,7 @@ func RandomMetrics(r *rand.Rand) string {
 	case 1:
 		q += pick(r, " && ", " >> ", " || ") + "{ }"
 	}
-	at := pick(r, "duration", ".a", "span.b", ".c", "trace:duration")
+	at := pick(r, "duration", ".a", "span.b", ".c", randomField(r, numberFields))
 	switch r.Intn(8) {
 	case 0, 1:
 		q += " | rate()"
@@ -249,9 +277,9 @@ func RandomMetrics(r *rand.Rand) string {
 		q += " | " + pick(r, "min", "max", "sum", "avg") + "_over_time(" + at + ")"
 	}
 	if r.Intn(2) == 0 {
-		by := []string{pick(r, "resource.service.name", "name", ".a", "span.b", "status", "kind", "rootName", "event.a", "parent.a", "parent.name", "resource.region")}
+		by := []string{randomGroup(r)}
 		if r.Intn(3) == 0 {
-			by = append(by, pick(r, "span.svc", "resource.a", "instrumentation:name"))
+			by = append(by, randomGroup(r))
 		}
 		q += " by (" + strings.Join(by, ", ") + ")"
 	}
