@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/query/tags"
@@ -55,6 +56,54 @@ func TestConditionsOnSplitTracesAgainstReference(t *testing.T) {
 			if got := canonical(found); got != want {
 				t.Fatalf("seed %d: %s: got\n%s\nwant\n%s", seed, text, got, want)
 			}
+		}
+	}
+}
+
+func TestMetricsThatTestTheRootAgainstReference(t *testing.T) {
+	for seed := range testsize.Of(int64(30)) {
+		otlp := querytest.Random(seed, 15)
+		sources := spread(t, rand.New(rand.NewSource(seed)), otlp)
+		reference, err := querytest.NewReference(otlp)
+		all, failed := search.Run(t.Context(), sources, search.Request{Query: "{ }"})
+		if err != nil || failed != nil {
+			t.Fatal(err, failed)
+		}
+		for _, spans := range []string{
+			fmt.Sprintf("rootName = %q", all.Traces[0].RootName), "rootName = name || kind = client",
+			fmt.Sprintf("rootServiceName != %q && nestedSetParent < 0", all.Traces[0].RootService),
+			"rootName != nil", "rootServiceName != nil && span:childCount = 1", "rootName = parent.name",
+		} {
+			req := metrics.Request{
+				Query: "{ " + spans + " } | rate() by (kind)", Start: querytest.Epoch, End: querytest.Epoch + 3600e9, Step: 600e9,
+			}
+			q, err := traceql.Parse(req.Query)
+			got, failed := answer(t, sources, req)
+			if err != nil || failed != nil {
+				t.Fatal(err, failed)
+			}
+			pipe, _ := q.Metric.(*traceql.MetricPipe)
+			want, err := reference.Metrics(pipe, got.Start, got.Step, int((req.End+req.Step-1)/req.Step-req.Start/req.Step)+1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			compareSeries(t, fmt.Sprintf("seed %d: %s", seed, req.Query), pipe.Func, want, got)
+		}
+	}
+}
+
+func TestMetricsThatTestTheRootNeedNoJoin(t *testing.T) {
+	sources := minutes(t, rand.New(rand.NewSource(1)), true)
+	for spans, want := range map[string]bool{`{ rootServiceName = "shop" }`: false, "{ rootName = parent.name }": true} {
+		p, err := metrics.Prepare(metrics.Request{
+			Query: spans + " | rate()", Start: querytest.Epoch, End: querytest.Epoch + 3600e9,
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		units, err := p.Units(t.Context(), sources, nil)
+		if got := slices.ContainsFunc(units, (*dedup.Unit).IsJoined); got != want || err != nil {
+			t.Errorf("%s: got a join: %t, and the error %v; want %t", spans, got, err, want)
 		}
 	}
 }

@@ -16,8 +16,7 @@ type Roots struct {
 // Root holds the name and the service of a root span, each as an entry of [Roots.Texts] plus 1.
 type Root struct{ Name, Service uint32 }
 
-// SetRoots replaces the roots that [TraceSummaries] and getters show, until the next Begin. Conditions do not see them,
-// because they skip segments by their stored columns.
+// SetRoots replaces the roots that [TraceSummaries], getters and conditions see, until the next Begin.
 func (s *Scan) SetRoots(r *Roots) { s.roots = r }
 
 // find returns the root of a trace if r has it. r may be nil.
