@@ -72,7 +72,7 @@ func mebibytes(n int64) string {
 }
 
 // Take takes n bytes, or returns them if n is negative. After an error, a *LimitError or a *BusyError, nothing was
-// taken. It may wait up to two seconds before a BusyError.
+// taken. It may wait a few seconds before a BusyError.
 func (b *Budget) Take(n int64) error {
 	if b == nil {
 		return nil

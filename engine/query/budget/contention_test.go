@@ -2,6 +2,8 @@ package budget_test
 
 import (
 	"errors"
+	"slices"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -45,6 +47,33 @@ func TestOneOfTheQueriesThatFillABudgetTogetherEnds(t *testing.T) {
 			}
 			if succeeded != 1 {
 				t.Errorf("%s: got %d queries that succeeded, want 1", name, succeeded)
+			}
+		})
+	}
+}
+
+// The large query lacks memory first, and would need that of the small ones.
+func TestSmallQueriesOutlastALargeOne(t *testing.T) {
+	for name, bounds := range sharedBounds() {
+		synctest.Test(t, func(t *testing.T) {
+			sizes := []int64{88, 4, 4, 4}
+			got := make([]bool, len(sizes))
+			var all sync.WaitGroup
+			for i, size := range sizes {
+				_, own := bounds.Begin(t.Context(), "t")
+				if err := own.Take(size); err != nil {
+					t.Fatal(err)
+				}
+				all.Go(func() {
+					<-time.After(time.Duration(i+1) * time.Millisecond)
+					got[i] = own.Take(6) == nil
+					<-time.After(100 * time.Millisecond) // until its other work has stopped
+					own.Release()
+				})
+			}
+			all.Wait()
+			if want := []bool{false, true, true, false}; !slices.Equal(got, want) { // a quarter has room for two
+				t.Errorf("%s: got the successes %v, want %v", name, got, want)
 			}
 		})
 	}
