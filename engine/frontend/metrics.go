@@ -74,7 +74,7 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 	if err := s.limits.metrics.check(w, true); err != nil {
 		return nil, err
 	}
-	req.Start, req.End, req.Tally = w.start, w.end, true
+	req.Start, req.End, req.Tally, req.StopAtLimit = w.start, w.end, true, s.refusePartial
 	if req.Exemplars == 0 && !req.Instant {
 		req.Exemplars = metrics.MaxExemplars
 	}

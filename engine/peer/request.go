@@ -65,7 +65,7 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 		r.Query = &peerpb.QueryRequest_Metrics{Metrics: &peerpb.MetricsQuery{
 			Query: validText(m.Query), Start: m.Start, End: m.End, Step: m.Step, Instant: m.Instant, Exemplars: int64(m.Exemplars), MaxSeries: int64(m.MaxSeries),
 			Tokens: encodeTokens(m.Tokens), Ids: encodeIDs(m.IDs), RecentBlockTokens: encodeTokens(m.RecentBlockTokens),
-			Tally: m.Tally, Recount: encodeTallies(m.Recount),
+			Tally: m.Tally, Recount: encodeTallies(m.Recount), StopAtLimit: m.StopAtLimit,
 		}}
 	case q.Tags != nil:
 		t := q.Tags
@@ -148,6 +148,7 @@ func decodeMetrics(m *peerpb.MetricsQuery, tenantID string) (*metrics.Request, e
 	out := &metrics.Request{
 		Query: m.GetQuery(), Start: m.GetStart(), End: m.GetEnd(), Step: m.GetStep(), Instant: m.GetInstant(), Exemplars: int(m.GetExemplars()),
 		MaxSeries: int(m.GetMaxSeries()), Tenant: tenantID, Tally: m.GetTally(), Recount: decodeTallies(m.GetRecount()),
+		StopAtLimit: m.GetStopAtLimit(),
 	}
 	var err error
 	if out.Tokens, err = decodeTokens(m.GetTokens()); err != nil {

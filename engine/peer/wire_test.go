@@ -44,6 +44,7 @@ func requests() map[string]*query.Request {
 		}),
 		"metrics": with(query.Request{Metrics: &metrics.Request{
 			Query: "{} | rate()", Start: -1, End: 1<<62 + 1, Step: 15e9, Instant: true, Exemplars: 4, MaxSeries: 9, Tenant: "team-a", Tokens: tokens, RecentBlockTokens: tokens[1:],
+			StopAtLimit: true,
 		}}),
 		"tags":   with(query.Request{Tags: &tags.Request{Scope: columnar.ScopeSpan, Query: "{}", Start: 1, End: 2, Limit: 3, MaxStale: 4, MaxBytes: 5}}),
 		"values": with(query.Request{TagValues: &tags.ValuesRequest{Tag: "span.a", Query: "{}", Start: 1, End: 2, Limit: 3, MaxStale: 4, MaxBytes: 5}}),

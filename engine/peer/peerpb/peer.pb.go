@@ -816,8 +816,9 @@ type MetricsQuery struct {
 	Tokens            *TokenRanges           `protobuf:"bytes,8,opt,name=tokens,proto3" json:"tokens,omitempty"` // absent: all
 	Ids               *IDRanges              `protobuf:"bytes,9,opt,name=ids,proto3" json:"ids,omitempty"`       // absent: all
 	RecentBlockTokens *TokenRanges           `protobuf:"bytes,10,opt,name=recent_block_tokens,json=recentBlockTokens,proto3" json:"recent_block_tokens,omitempty"`
-	Tally             bool                   `protobuf:"varint,11,opt,name=tally,proto3" json:"tally,omitempty"`    // compare() may return tallies
-	Recount           []*Tally               `protobuf:"bytes,12,rep,name=recount,proto3" json:"recount,omitempty"` // compare() counts only these values
+	Tally             bool                   `protobuf:"varint,11,opt,name=tally,proto3" json:"tally,omitempty"`                                  // compare() may return tallies
+	Recount           []*Tally               `protobuf:"bytes,12,rep,name=recount,proto3" json:"recount,omitempty"`                               // compare() counts only these values
+	StopAtLimit       bool                   `protobuf:"varint,13,opt,name=stop_at_limit,json=stopAtLimit,proto3" json:"stop_at_limit,omitempty"` // a result with too many series is refused anyway
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -934,6 +935,13 @@ func (x *MetricsQuery) GetRecount() []*Tally {
 		return x.Recount
 	}
 	return nil
+}
+
+func (x *MetricsQuery) GetStopAtLimit() bool {
+	if x != nil {
+		return x.StopAtLimit
+	}
+	return false
 }
 
 // Tally counts the values of an attribute on one side of compare().
@@ -2747,7 +2755,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x05after\x18\f \x01(\v2\x19.ringctl.peer.v1.PositionR\x05after\"7\n" +
 	"\bPosition\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\x12R\x03key\x12\x19\n" +
-	"\btrace_id\x18\x02 \x01(\fR\atraceId\"\xb0\x03\n" +
+	"\btrace_id\x18\x02 \x01(\fR\atraceId\"\xd4\x03\n" +
 	"\fMetricsQuery\x12\x14\n" +
 	"\x05query\x18\x01 \x01(\tR\x05query\x12\x14\n" +
 	"\x05start\x18\x02 \x01(\x03R\x05start\x12\x10\n" +
@@ -2762,7 +2770,8 @@ const file_peer_proto_rawDesc = "" +
 	"\x13recent_block_tokens\x18\n" +
 	" \x01(\v2\x1c.ringctl.peer.v1.TokenRangesR\x11recentBlockTokens\x12\x14\n" +
 	"\x05tally\x18\v \x01(\bR\x05tally\x120\n" +
-	"\arecount\x18\f \x03(\v2\x16.ringctl.peer.v1.TallyR\arecount\"\x8f\x01\n" +
+	"\arecount\x18\f \x03(\v2\x16.ringctl.peer.v1.TallyR\arecount\x12\"\n" +
+	"\rstop_at_limit\x18\r \x01(\bR\vstopAtLimit\"\x8f\x01\n" +
 	"\x05Tally\x12\x12\n" +
 	"\x04side\x18\x01 \x01(\tR\x04side\x12\x1c\n" +
 	"\tattribute\x18\x02 \x01(\fR\tattribute\x12\"\n" +

@@ -81,7 +81,7 @@ func runMetrics(ctx context.Context, req metrics.Request, sources []columnar.Sou
 		run:    res.Run,
 		merge:  func(part *metrics.Result) error { return res.Add(ctx, part) },
 		size:   res.Size,
-		done:   func(*dedup.Unit) bool { return false },
+		done:   func(*dedup.Unit) bool { return res.Done() },
 		failed: res.AddGaps,
 	})
 	if err != nil {

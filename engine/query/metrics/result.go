@@ -44,6 +44,9 @@ type Request struct {
 	Tally bool
 	// Recount restricts compare() to these values. [Plan.Recount] sets it.
 	Recount []*Tally
+	// StopAtLimit says that the caller refuses a result with more series than the built-in limit. A grouping by an ID
+	// then need not read the remaining spans, and hold its memory meanwhile; see [Sum.Done].
+	StopAtLimit bool
 }
 
 // Limits of metrics queries.
@@ -133,7 +136,7 @@ func (r *Result) Merge(ctx context.Context, o *Result) error {
 		}
 		r.Functions[i].mergeTallies(&o.Functions[i], r.Steps)
 		if !complete {
-			r.AddGaps(gap.New(gap.Limit, "more than %d series: some are left out", maxSeries))
+			r.AddGaps(gap.New(gap.Limit, "more than %d series: some are left out", len(r.Functions[i].Series)))
 		}
 	}
 	return nil

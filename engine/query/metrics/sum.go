@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"context"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query/budget"
@@ -36,6 +37,11 @@ func (s *Sum) Run(ctx context.Context, u *dedup.Unit) (*Result, error) {
 
 // Add merges what Run has returned. The error is that of ctx.
 func (s *Sum) Add(ctx context.Context, part *Result) error { return s.merged.Merge(ctx, part) }
+
+// Done reports whether the remaining units can be left out, because of [Request.StopAtLimit].
+func (s *Sum) Done() bool {
+	return s.p.req.StopAtLimit && slices.ContainsFunc(s.merged.Lacks, func(g gap.Gap) bool { return g.Code == gap.Limit })
+}
 
 // AddGaps records what the result lacks.
 func (s *Sum) AddGaps(gaps ...gap.Gap) { s.merged.AddGaps(gaps...) }
