@@ -20,7 +20,8 @@ type Request struct {
 	Tenant     string
 }
 
-// Result is a complete or partial result. If a scope has more keys than Limit, it contains the first by name.
+// Result is a complete or partial result. If a scope has more keys than the limits allow, it contains those least
+// likely to have an ID in them, and among equals the first by name.
 type Result struct {
 	Scopes  []ScopeTags // scopes with keys; intrinsics come last
 	Cut     bool        // keys are missing because of MaxBytes
@@ -87,7 +88,7 @@ func (r *Result) trim() {
 	for i := range r.Scopes {
 		tags := r.Scopes[i].Tags
 		slices.Sort(tags)
-		tags = slices.Compact(tags)
+		tags = idsLast(slices.Compact(tags))
 		if r.Limit > 0 && len(tags) > r.Limit {
 			tags = tags[:r.Limit]
 		}
@@ -97,6 +98,28 @@ func (r *Result) trim() {
 		r.cutByBytes()
 	}
 	r.Scopes = slices.DeleteFunc(r.Scopes, func(s ScopeTags) bool { return len(s.Tags) == 0 })
+	for _, s := range r.Scopes {
+		slices.Sort(s.Tags)
+	}
+}
+
+// idsLast orders keys by their digits, and otherwise keeps their order. Some senders put an ID into a key of each span,
+// and those keys must not displace the ones that users query. The rank of a key depends on nothing else, so the
+// result is the same however a request is divided.
+func idsLast(keys []string) []string {
+	const usualDigits, ranks = 2, 16 // as in k8s.pod.name or base64
+	var byRank [ranks][]string
+	for _, key := range keys {
+		digits := 0
+		for _, c := range []byte(key) {
+			if '0' <= c && c <= '9' {
+				digits++
+			}
+		}
+		rank := min(max(digits-usualDigits, 0), ranks-1)
+		byRank[rank] = append(byRank[rank], key)
+	}
+	return slices.Concat(byRank[:]...)
 }
 
 // cutByBytes takes keys from the scopes in turn until one exceeds MaxBytes. Span keys with IDs in them would otherwise

@@ -2,6 +2,7 @@ package tags
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -21,6 +22,29 @@ func TestManyKeysOfOneScopeLeaveRoomForTheOthers(t *testing.T) {
 		}})
 		if got := fmt.Sprint(r.Scopes, r.Cut); got != want {
 			t.Errorf("%d bytes: got %s, want %s", maxBytes, got, want)
+		}
+	}
+}
+
+func TestKeysWithIDsAreLeftOutFirst(t *testing.T) {
+	parts := [][]string{
+		{"cart.item.8f31c2d9", "user.id", "a.123456.total"}, {"file.sha256", "k8s.pod.name", "user.id"}, {"http.route"},
+	}
+	for _, c := range []struct {
+		limit, maxBytes int
+		want            string
+	}{
+		{2, 0, "[http.route k8s.pod.name]"},
+		{4, 0, "[file.sha256 http.route k8s.pod.name user.id]"},
+		{0, 30, "[http.route k8s.pod.name user.id]"},
+		{0, 60, "[cart.item.8f31c2d9 file.sha256 http.route k8s.pod.name user.id]"},
+	} {
+		r := Result{Limit: c.limit, MaxBytes: c.maxBytes}
+		for _, keys := range parts {
+			r.Merge(&Result{Scopes: []ScopeTags{{columnar.ScopeSpan, slices.Clone(keys)}}})
+		}
+		if got := fmt.Sprint(r.Scopes[0].Tags); got != c.want {
+			t.Errorf("%d keys, %d bytes: got %s, want %s", c.limit, c.maxBytes, got, c.want)
 		}
 	}
 }
