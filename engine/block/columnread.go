@@ -37,6 +37,7 @@ func (c *columnReader) Type() columnar.Type { return c.t }
 func (c *columnReader) Stats() columnar.ColumnStats {
 	ch, leaf := c.s.chunk(c.n), c.s.leaf(c.n)
 	st := columnar.ColumnStats{Values: c.s.info.Rows - int(ch.Nulls), Bytes: ch.End - ch.Start}
+	st.OnlyChildren = c.s.onlyChildren.has(c.n)
 	switch c.form {
 	case asIs, durationForm, directForm:
 		if ch.HasDict() {

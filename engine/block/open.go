@@ -150,13 +150,17 @@ func (b *Block) indexColumns() error {
 			b.attrs[a] = i
 		}
 	}
+	children, err := onlyChildren(f)
+	if err != nil {
+		return err
+	}
 	listsKeys := (&columnar.Info{Fields: b.overflow.Fields}).ListsAllKeys()
 	for g := range f.Groups {
 		m := &b.meta.Groups[g]
 		if f.Groups[g].Rows != m.Rows {
 			return fmt.Errorf("%w: row group %d has %d rows, %s says %d", parquet.ErrDamaged, g, f.Groups[g].Rows, MetaName, m.Rows)
 		}
-		s := &segment{b: b, group: g, columns: make([]columnIndex, len(f.Leaves))}
+		s := &segment{b: b, group: g, columns: make([]columnIndex, len(f.Leaves)), onlyChildren: children[g]}
 		s.info = columnar.Info{Rows: m.Rows, Traces: m.Traces, Start: m.Start, End: m.End, MinID: trace.ID(m.Min), MaxID: trace.ID(m.Max),
 			Unique: true, Bytes: m.Bytes, Fields: b.overflow.Fields, ListsTableKeys: listsKeys}
 		b.segments = append(b.segments, s)

@@ -53,6 +53,9 @@ func (s *segment) plannedLeaves(needs *readplan.Needs) (out []plannedLeaf) {
 			}
 		}
 	}
+	if needs.OnlyRoots {
+		out = slices.DeleteFunc(out, func(p plannedLeaf) bool { return p.leaf >= FixedColumns && s.onlyChildren.has(p.leaf) })
+	}
 	if needs.Known != nil {
 		out = slices.DeleteFunc(out, func(p plannedLeaf) bool { return s.hasOnlyKnownKeys(p.leaf, needs) })
 	}

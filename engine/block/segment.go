@@ -23,6 +23,7 @@ type segment struct {
 		once sync.Once
 		list []chunkRun
 	}
+	onlyChildren leafSet
 }
 
 // columnIndex holds the pages of a column, parsed on first use.

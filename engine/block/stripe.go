@@ -14,11 +14,14 @@ type stripe struct {
 	cuts         []int // row group g holds the rows [cuts[g], cuts[g+1])
 	groups       []parquet.Group
 	relativeRows []uint32
+	isRoot       []bool    // by row
+	onlyChildren []leafSet // by row group; see children.go
 }
 
 // begin starts a stripe whose row groups end at cuts.
 func (s *stripe) begin(enc *parquet.Encoder, cuts []int) {
 	s.enc, s.cuts, s.rows = enc, cuts, cuts[len(cuts)-1]
+	s.onlyChildren = make([]leafSet, len(cuts)-1)
 	for len(s.groups) < len(cuts)-1 {
 		s.groups = append(s.groups, parquet.Group{})
 	}
@@ -29,6 +32,9 @@ func (s *stripe) begin(enc *parquet.Encoder, cuts []int) {
 
 // put encodes one column into all row groups. Columns must come in ascending order.
 func (s *stripe) put(number int, leaf *parquet.Leaf, c *Column) error {
+	if number == ColNestedParent {
+		s.noteRoots(c)
+	}
 	lo, elem := 0, 0
 	for g := range len(s.cuts) - 1 {
 		from, to := s.cuts[g], s.cuts[g+1]
@@ -52,6 +58,9 @@ func (s *stripe) put(number int, leaf *parquet.Leaf, c *Column) error {
 			ch.Ints = c.Ints[a:b]
 		} else {
 			ch.Codes = c.Codes[a:b]
+		}
+		if number >= FixedColumns && !hasRootValue(&ch, s.isRoot[from:to]) {
+			s.onlyChildren[g] = s.onlyChildren[g].with(number)
 		}
 		if err := s.enc.Encode(&s.groups[g], number, leaf, ch); err != nil {
 			return err

@@ -89,6 +89,8 @@ type output struct {
 	pq   *parquet.Writer
 	schema
 	meta Meta
+
+	onlyChildren []leafSet // by row group
 }
 
 // create starts a block in dir, which must not exist yet.
@@ -127,13 +129,13 @@ func (o *output) addGroups(s *stripe, groups []Group) error {
 			return err
 		}
 	}
-	o.meta.Groups = append(o.meta.Groups, groups...)
+	o.meta.Groups, o.onlyChildren = append(o.meta.Groups, groups...), append(o.onlyChildren, s.onlyChildren...)
 	return nil
 }
 
 // finish closes the files, writes meta.json last and makes everything durable, unless it is scratch.
 func (o *output) finish(w *Writer, fields *FieldSet) (*Meta, error) {
-	tail, err := o.pq.Close()
+	tail, err := o.pq.Close(childrenEntry(o.onlyChildren))
 	if err == nil {
 		err = o.buf.Flush()
 	}

@@ -207,6 +207,8 @@ type ColumnStats struct {
 	Min, Max int64 // of Int columns, when Bounded
 	Bounded  bool
 	Bytes    int64 // stored size
+	// OnlyChildren says that no row whose KeyNestedParent is negative has a value.
+	OnlyChildren bool
 }
 
 // Recaller is a [Segment] that never changes and has memory for results of queries. A value may disappear at any time.

@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"slices"
 	"sort"
 
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -26,7 +27,10 @@ func Select(s *Scan, p Condition, within, out columnar.Bitmap) error {
 
 type (
 	constant bool
-	allOf    struct{ list []Condition } // &&
+	allOf    struct { // &&
+		list     []Condition
+		rootKeys []string
+	}
 	anyOf    struct{ list []Condition } // ||
 	negation struct{ x Condition }
 	// perRow evaluates expressions without a faster way row by row.
@@ -109,7 +113,7 @@ func newBoolean(f *traceql.Binary) (Condition, error) {
 		list = append(list, p)
 	}
 	if f.Op == traceql.OpAnd {
-		return withJointRecall(&allOf{list}, f.Op, list), nil
+		return withJointRecall(&allOf{list, rootKeys(list)}, f.Op, list), nil
 	}
 	return withJointRecall(&anyOf{list}, f.Op, list), nil
 }
@@ -129,6 +133,9 @@ func (p constant) Eval(_ *Scan, within, out columnar.Bitmap) error {
 }
 
 func (p *allOf) Share(s *Scan) (float64, error) {
+	if slices.ContainsFunc(p.rootKeys, s.RootsLack) {
+		return 0, nil
+	}
 	lowest := 1.0
 	for _, x := range p.list {
 		f, err := x.Share(s)

@@ -31,6 +31,7 @@ type comparison struct {
 	selection  eval.Condition
 	start, end int64 // select only spans that start in [start, end]; both 0: all
 	top        int
+	onlyRoots  bool // it counts no other spans
 	// recount holds the only groups and values that a second pass counts; nil in the first pass.
 	recount       map[comparedGroup]*valueSet
 	recountedKeys map[string]bool // of the span attributes among them
@@ -42,7 +43,7 @@ type comparison struct {
 func newComparison(m *traceql.MetricPipe) (*comparison, error) {
 	p, err := eval.NewCondition(m.Selection.Expr)
 	return &comparison{
-		selection: p, start: m.Start, end: m.End, top: m.TopN,
+		selection: p, start: m.Start, end: m.End, top: m.TopN, onlyRoots: rootUseOf(m).required,
 		extractKey:   (&traceql.Query{Pipeline: m.Pipeline}).String(),
 		selectionKey: strconv.Quote(traceql.FieldString(m.Selection.Expr)),
 	}, err
@@ -122,7 +123,9 @@ func (c *comparison) attrs(x *extractor, overflow bool, keys []string) (out []*t
 		slices.Sort(keys)
 	}
 	for _, key := range slices.Compact(keys) {
-		out = append(out, &traceql.Attr{Scope: traceql.ScopeSpan, Name: key})
+		if !c.onlyRoots || !x.s.RootsLack(key) {
+			out = append(out, &traceql.Attr{Scope: traceql.ScopeSpan, Name: key})
+		}
 	}
 	for _, table := range [...]struct {
 		scope columnar.Scope

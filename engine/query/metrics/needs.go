@@ -202,7 +202,7 @@ func (p *Plan) rowNeeds() (n readplan.Needs) {
 }
 
 func (c *comparison) addNeeds(n *readplan.Needs) {
-	n.Wide = true
+	n.Wide, n.OnlyRoots = true, c.onlyRoots
 	for g := range c.recount {
 		if a, err := traceql.ParseAttr(g.attr); err == nil {
 			n.AddAttr(a)

@@ -21,6 +21,7 @@ type filter struct {
 	candidates *dedup.Candidates
 	traces     bool // the filter needs whole traces
 	onlyRoots  bool // it needs them only to tell root spans from others
+	noChildren bool // it matches only root spans
 	start, end int64
 }
 
@@ -51,6 +52,7 @@ func newFilter(ctx context.Context, text string, start, end int64) (*filter, err
 	filter, single := q.Pipeline.Stages[0].(*traceql.Filter)
 	f.traces = !single || len(q.Pipeline.Stages) > 1 || traceql.DependsOnOtherSpans(filter.Expr)
 	f.onlyRoots = single && len(q.Pipeline.Stages) == 1 && planner.TestsOnlyRoots(filter.Expr)
+	f.noChildren = single && planner.RequiresRoot(filter.Expr)
 	return f, nil
 }
 

@@ -35,6 +35,7 @@ func Keys(ctx context.Context, sources []columnar.Source, req Request) (*Result,
 	}
 	res := &Result{Limit: req.Limit, MaxBytes: req.MaxBytes}
 	c := keyCollector{req: &req, seen: map[eval.ColumnKey]struct{}{}, tables: tableSet{}, mem: budget.FromContext(ctx)}
+	c.noChildren = f.noChildren
 	if req.Scope != columnar.ScopeIntrinsic {
 		gaps, err := f.each(ctx, sources, &res.Stats, &c)
 		if err != nil {
@@ -67,6 +68,8 @@ type keyCollector struct {
 	stale  int // number of known keys since the last new one
 	mem    *budget.Budget
 	err    error // from mem
+
+	noChildren bool // the rows are root spans
 
 	bytes    int  // of the keys in seen
 	unlisted bool // a segment may have had further keys
@@ -267,6 +270,9 @@ func (c *keyCollector) spanKeys(s *eval.Scan, rows columnar.Bitmap) error {
 
 // inColumns reports whether one of the rows has a value for a key.
 func (c *keyCollector) inColumns(ctx context.Context, s *eval.Scan, key string, rows columnar.Bitmap) (bool, error) {
+	if c.noChildren && s.RootsLack(key) {
+		return false, ctx.Err()
+	}
 	for _, col := range s.Columns(columnar.ScopeSpan, key).Columns {
 		if col.Stats().Values == s.Len {
 			return true, nil

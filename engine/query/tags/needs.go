@@ -28,7 +28,7 @@ func (c *keyCollector) readAhead(ctx context.Context, f *filter, units []*dedup.
 	if f.pipe == nil {
 		return planUnits(ctx, paceOf(c.req.MaxStale), keys, units)
 	}
-	keys.Attributes = c.wants(columnar.ScopeSpan)
+	keys.Attributes, keys.OnlyRoots = c.wants(columnar.ScopeSpan), f.noChildren
 	if c.req.MaxStale == 0 {
 		keys.Known = c.knows
 	}

@@ -20,6 +20,8 @@ type Needs struct {
 	Keys       bool // Info.Fields, where the metadata does not have them
 	// Wide marks a loop over so many attributes that their values would displace all others from a cache.
 	Wide bool
+	// OnlyRoots marks a loop that skips the columns with [columnar.ColumnStats.OnlyChildren].
+	OnlyRoots bool
 	// FewSteps is set by storage for a loop whose time is that of its round trips, so that spare bytes cost little.
 	FewSteps bool
 	// Known reports the keys that a list of tags has found so far; their columns are not read ahead. It may be nil.

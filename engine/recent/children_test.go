@@ -1,0 +1,84 @@
+package recent
+
+import (
+	"fmt"
+	"math/rand"
+	"testing"
+
+	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/executor"
+	"github.com/ringctl/ringctl/engine/query/querytest"
+	"github.com/ringctl/ringctl/engine/query/tags"
+	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
+)
+
+// The row groups are so small that many columns have no root, in each type and encoding.
+func TestQueriesOnRootsWithColumnsOfChildren(t *testing.T) {
+	for seed := range testsize.Of(int64(10)) {
+		otlp := querytest.Random(seed, 40)
+		at := newSplitPlaces(t, rand.New(rand.NewSource(seed)), otlp)
+		reference, err := querytest.NewReference(otlp)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, spans := range []string{
+			"nestedSetParent < 0", "nestedSetParent < 0 && span.rare != nil", "nestedSetParent < 0 && span.rare = nil",
+			"nestedSetParent = -1 && span.rare != 1", "nestedSetParent <= 0 && span.rare != nil",
+			"nestedSetParent != -1 && span.rare != nil", "nestedSetParent < 0 || span.rare != nil",
+		} {
+			at.check(t, "{ "+spans+" }")
+			at.compare(t, "keys of "+spans, func(sources []columnar.Source) (any, error) {
+				found, err := tags.Keys(t.Context(), sources, tags.Request{Query: "{ " + spans + " }"})
+				if err != nil {
+					return nil, err
+				}
+				return found.Scopes, nil
+			})
+			for _, sources := range at.split {
+				reference.CheckCompare(t, sources, hourOf("{ "+spans+" } | compare({ span.rare != nil })"), 10_000)
+			}
+		}
+	}
+}
+
+func TestQueriesOnRootsFetchNoPromptOfAChild(t *testing.T) {
+	const traces, promptBytes = 200, 10_000
+	var b trace.Builder
+	b.SetResource(querytest.Service("agent"))
+	b.SetScope(&trace.Group{})
+	r, noise, dir := rand.New(rand.NewSource(1)), make([]byte, promptBytes), t.TempDir()
+	for i := range byte(traces) {
+		s := trace.Span{TraceID: trace.ID{i, 1}, SpanID: trace.SpanID{1}, Start: uint64(querytest.Epoch + 60e9)}
+		b.AddSpan(&s)
+		r.Read(noise)
+		s.SpanID, s.ParentID = trace.SpanID{2}, s.SpanID
+		s.Attrs = []trace.Attr{{Key: []byte("prompt"), Value: trace.StringValue(fmt.Appendf(nil, "%x", noise))}}
+		b.AddSpan(&s)
+	}
+	columns, err := NewColumns(b.Append(nil))
+	if err != nil {
+		t.Fatal(err)
+	}
+	first := sealed(t, dir, columns, block.WriterOptions{})
+	for _, m := range []*block.Meta{first.Meta(), mergeAll(t, dir, []*block.Block{first}, 300).Meta()} {
+		for name, request := range map[string]query.Request{
+			"comparison": {Metrics: new(hourOf("{ nestedSetParent < 0 } | compare({ status = error })"))},
+			"breakdown":  {Metrics: new(hourOf("{ nestedSetParent < 0 && span.prompt != nil } | rate() by (span.prompt)"))},
+			"keys":       {Tags: &tags.Request{Query: "{ nestedSetParent < 0 }"}},
+		} {
+			store := &counted{folder: folder{dir: dir}}
+			ranges := rangecache.New(rangecache.StoreOf(store), rangecache.Config{MemoryBytes: 64 << 20, AheadBytes: 64 << 20})
+			open, err := block.Open(t.Context(), ranges, "t", m.ID, block.OpenOptions{Meta: m})
+			if err == nil {
+				_, err = executor.Run(t.Context(), &request, []columnar.Source{open}, 1)
+			}
+			if got, most := int(store.bytes()), traces*promptBytes/5; got > most || err != nil {
+				t.Errorf("%s, level %d: got %d bytes and the error %v, want at most %d", name, m.Level, got, err, most)
+			}
+		}
+	}
+}
