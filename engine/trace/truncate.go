@@ -1,6 +1,9 @@
 package trace
 
-import "unicode/utf8"
+import (
+	"math"
+	"unicode/utf8"
+)
 
 // Truncate appends OTLP bytes to dst and shortens all attribute keys and string
 // values to at most limit bytes without splitting characters. The error is a
@@ -39,8 +42,13 @@ func (t *truncater) message(b []byte, m msgID, n *int, depth int) *MalformedErro
 			return &MalformedError{Problem: problemDepth}
 		}
 	}
+	first := 0
+	if m == msgArrayValue && t.limit >= math.MaxInt8 { // skipScalars passes no longer element
+		first = skipScalars(b)
+		t.out = append(t.out, b[:first]...)
+	}
 	var f field
-	for i := 0; i < len(b); {
+	for i := first; i < len(b); {
 		next, bad := f.next(b, i)
 		if bad != nil {
 			return bad

@@ -77,6 +77,26 @@ func cutAll(m protoreflect.Message, limit int, n *int) {
 	})
 }
 
+func TestTruncateFindsTextBehindScalars(t *testing.T) {
+	export := func(limit int) []byte {
+		list := Value{Kind: KindArray}
+		for _, size := range []int{0, 100, 125, 126, 127, 128, 300, 5} {
+			list.Bytes = AppendElement(list.Bytes, new(DoubleValue(0.5)))
+			list.Bytes = AppendElement(list.Bytes, new(StringValue(bytes.Repeat([]byte("x"), min(size, limit)))))
+		}
+		var b Builder
+		b.SetResource(&Group{})
+		b.SetScope(&Group{})
+		b.AddSpan(&Span{TraceID: ID{1}, SpanID: SpanID{1}, Attrs: []Attr{{Key: []byte("a"), Value: list}}})
+		return b.Append(nil)
+	}
+	for limit := 99; limit < 131; limit++ {
+		if got, _, err := Truncate(nil, export(1000), limit); err != nil || !bytes.Equal(got, export(limit)) {
+			t.Errorf("limit %d: got %d bytes and the error %v, want %d", limit, len(got), err, len(export(limit)))
+		}
+	}
+}
+
 func FuzzTruncate(f *testing.F) {
 	f.Add(newGen(1).request(3), 5)
 	f.Add([]byte{0x0a, 0x02, 0x12, 0x00}, 0)
