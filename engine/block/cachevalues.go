@@ -13,7 +13,8 @@ import (
 //
 //   - Results of queries take far more work for each byte than decoded columns, so those in use keep a share of the
 //     cache. Small ones, as of dashboards, have a part of that share that the large ones of compare() cannot take.
-//   - A scan does not displace its own first results. It gives up its latest one instead.
+//   - A scan does not displace its own first results. It gives up the columns that it has passed, and then its latest
+//     result.
 const (
 	// Results keep 1/resultShare of the cache, and the small ones among them 1/smallShare.
 	resultShare, smallShare = 2, 8
@@ -22,6 +23,8 @@ const (
 	resultLife = 10 * time.Minute
 	// scanLife is how long a result counts as one of the current scan. Older ones may be of another time range.
 	scanLife = 30 * time.Second
+	// stepLife is about how long a scan stays at a row group.
+	stepLife = 500 * time.Millisecond
 )
 
 type cacheEntry struct {
@@ -91,10 +94,13 @@ func (c *cacheValues) victim(now time.Time, limit int64) cacheKey {
 	consider(&c.large, allFit)
 	consider(&c.small, allFit || c.small.Size() <= limit/smallShare)
 	oldest, newest := from.Oldest(), from.Newest()
-	if from != &c.decoded && now.Sub(from.lastUse()) < scanLife && queryOf(oldest) == queryOf(newest) {
-		return newest
+	switch {
+	case from == &c.decoded || now.Sub(from.lastUse()) >= scanLife || queryOf(oldest) != queryOf(newest):
+		return oldest
+	case c.decoded.Len() > 0 && from.Peek(newest).used.Sub(c.decoded.lastUse()) > stepLife:
+		return c.decoded.Oldest()
 	}
-	return oldest
+	return newest
 }
 
 // queryOf returns the part of a result's key that is the same for all row groups.

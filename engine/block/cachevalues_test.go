@@ -43,6 +43,7 @@ func TestWhatScansLeaveInTheCache(t *testing.T) {
 	compare := func(n int) cachedScan { return cachedScan{query: "compare", groups: n, size: mb} }
 	otherFilter := cachedScan{query: "other", groups: 90, size: mb}
 	otherRange := cachedScan{block: "other", query: "compare", groups: 90, size: mb, after: scanLife}
+	goesOn := cachedScan{block: "next", query: "compare", groups: 40, size: mb, after: 2 * stepLife}
 	muchLater := cachedScan{groups: 100, size: mb, after: resultLife}
 	for _, c := range []struct {
 		name  string
@@ -55,6 +56,7 @@ func TestWhatScansLeaveInTheCache(t *testing.T) {
 		{"columns get the other half", []cachedScan{compare(500), columns(50), columns(50)}, 50},
 		{"columns get all once results are unused", []cachedScan{panel, compare(50), muchLater, columns(100)}, 100},
 		{"a scan keeps its start", []cachedScan{compare(150), compare(150)}, 100},
+		{"it gives up columns that it has passed", []cachedScan{compare(60), columns(40), goesOn, goesOn}, 40},
 		{"another query displaces it", []cachedScan{compare(150), otherFilter, otherFilter}, 90},
 		{"so does a later range", []cachedScan{compare(150), otherRange, otherRange}, 90},
 	} {
