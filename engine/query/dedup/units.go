@@ -137,7 +137,7 @@ type Options struct {
 	Run         Runner
 
 	// These apply with OnlyRoots.
-	RootNames     bool // the result shows the name or the service of each trace's first root, but no condition tests them
+	RootNames     bool // the request shows or tests the name or the service of each trace's first root
 	SkipsChildren bool // only root spans count
 	NoRootTest    bool // the request does not tell root spans from others
 }

@@ -188,7 +188,6 @@ func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.R
 	o := dedup.Options{
 		Tenant: p.req.Tenant, Tokens: p.req.Tokens, RecentBlockTokens: p.req.RecentBlockTokens, IDs: p.req.IDs,
 		Start: p.v.start, End: p.v.stamp(p.v.n - 1), RareShare: dedup.RareShare, Run: run,
-		NewestFirst: true, // joined traces are read together with the rest of their blocks
 	}
 	o.OnlyRoots, o.SkipsChildren, o.NoRootTest = true, true, true
 	for _, l := range p.functions {
@@ -203,7 +202,9 @@ func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.R
 		}
 		o.Candidates = cand
 	}
-	return dedup.Units(ctx, sources, o)
+	units, err := dedup.Units(ctx, sources, o)
+	dedup.SortByBlock(units) // joined traces, too, are then read near the rest of their blocks
+	return units, err
 }
 
 // Run evaluates a unit, or recalls its result.

@@ -78,8 +78,8 @@ type collector interface {
 	readAhead(ctx context.Context, f *filter, units []*dedup.Unit) (_ context.Context, end func())
 }
 
-// each visits every segment, newest first, with the matching rows (nil: all), until the collector is done. The scan is
-// only valid during the call. Segments that fail leave gaps.
+// each visits every segment, newest block first, with the matching rows (nil: all), until the collector is done. The
+// scan is only valid during the call. Segments that fail leave gaps.
 func (f *filter) each(
 	ctx context.Context, sources []columnar.Source, st *eval.Stats, c collector,
 ) (gaps []gap.Gap, err error) {
@@ -93,6 +93,7 @@ func (f *filter) each(
 	if err != nil {
 		return nil, err
 	}
+	dedup.SortByBlock(units)
 	ctx, end := c.readAhead(ctx, f, units)
 	defer end()
 	var s eval.Scan

@@ -1,0 +1,29 @@
+package dedup
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+func TestRowGroupsOfABlockStayTogetherAndInOrder(t *testing.T) {
+	group := func(block string, id byte, end int64) *Unit {
+		return &Unit{Source: block, seg: eval.CachedSegment{}, info: columnar.Info{MinID: trace.ID{id}, End: end}}
+	}
+	joined := func(end int64) *Unit { return &Unit{Source: joinedSource, info: columnar.Info{End: end}} }
+	units := []*Unit{
+		joined(99), group("b", 2, 90), group("c", 2, 90), group("c", 1, 89), group("b", 3, 88), group("b", 1, 87),
+		joined(60), group("a", 1, 50),
+	}
+	SortByBlock(units)
+	var ends []int64
+	for _, u := range units {
+		ends = append(ends, u.info.End)
+	}
+	if got, want := fmt.Sprint(ends), "[99 87 90 88 89 90 60 50]"; got != want {
+		t.Errorf("got the ends %s, want %s", got, want)
+	}
+}
