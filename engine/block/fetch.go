@@ -74,9 +74,15 @@ func (s *segment) isBulk(leaf int, wide bool) bool {
 	return wide || c.End-c.Start >= bulkBytes
 }
 
-func (b *Block) tablesRange() rangecache.Range {
-	size := b.meta.ResourcesBytes
-	return rangecache.Range{Name: b.prefix + ResourcesName, End: size, Role: rangecache.Footer, Bulk: size >= bulkBytes}
+// tablesRange returns the bytes of resources.parquet that reading a table takes.
+func (b *Block) tablesRange(which int) rangecache.Range {
+	m := b.meta
+	r := rangecache.Range{Name: b.prefix + ResourcesName, End: m.ResourcesBytes, Role: rangecache.Footer}
+	if which == serviceTable && m.ServicesListed && 0 < m.ServicesAt && m.ServicesAt < r.End {
+		r.Start = m.ServicesAt
+	}
+	r.Bulk = r.End-r.Start >= bulkBytes
+	return r
 }
 
 // fetch returns the read-only bytes of a range. It may use *buf for them, and grow it.

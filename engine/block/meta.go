@@ -79,6 +79,10 @@ type Meta struct {
 	// ServicesListed reports that the column service_name of resources.parquet has exactly the service.name of each
 	// resource, so that readers need not decode the resources for it. Only blocks with many resources say so.
 	ServicesListed bool `json:"services_listed,omitempty"`
+	// ServicesAt is an offset in resources.parquet from which on it has all that reading the listed services takes, and
+	// ServicesCRC the CRC-32C of those bytes. With 0, readers fetch the whole file.
+	ServicesAt  int64  `json:"services_at,omitempty"`
+	ServicesCRC uint32 `json:"services_crc32c,omitempty"`
 	// DataIndexCRC is the CRC-32C of the metadata of data.parquet, and ResourcesCRC that of resources.parquet. They are 0
 	// in blocks of earlier releases.
 	DataIndexCRC uint32 `json:"data_index_crc32c,omitempty"`

@@ -155,7 +155,7 @@ func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, rows
 				which = serviceTable
 			}
 			if s.b.needsTable(which) {
-				out = append(out, s.b.tablesRange())
+				out = append(out, s.b.tablesRange(which))
 			}
 		case !needs.Spans && s.isDecoded(p.leaf):
 		case p.equals == nil || !s.excludes(ctx, p.leaf, p.equals):

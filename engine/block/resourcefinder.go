@@ -83,7 +83,7 @@ func (f *resourceFinder) decode(ctx context.Context, first, g, row int) (*groups
 	}
 	defer release()
 	if f.file == nil {
-		f.file, err = b.fetchTables(ctx)
+		f.file, err = b.fetchTables(ctx, resourceTable)
 		if err != nil {
 			return nil, err
 		}

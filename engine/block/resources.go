@@ -56,6 +56,10 @@ func (o *output) writeTables(w *Writer, t tables) ([]uint32, *parquet.Dict, erro
 	var b bytes.Buffer
 	x := tableEncoder{t: t, w: parquet.NewWriter(&b, w.enc), enc: w.enc, texts: &w.strings}
 	exact := x.findServices()
+	apart := exact && len(x.services) >= minServicesApart
+	if apart {
+		x.w.Cluster(familyOfServices)
+	}
 	if err := x.encode(); err != nil {
 		return nil, nil, fmt.Errorf("write %s: %w", ResourcesName, err)
 	}
@@ -63,6 +67,11 @@ func (o *output) writeTables(w *Writer, t tables) ([]uint32, *parquet.Dict, erro
 	m.ResourcesRaw = int64(t[resourceTable].List().Bytes() + t[scopeTable].List().Bytes())
 	m.ResourcesBytes, m.ResourcesCRC = int64(b.Len()), checksum.Of(b.Bytes())
 	m.ServicesListed = m.hasManyResources() && exact
+	if apart && m.ServicesListed {
+		if err := m.locateServices(b.Bytes()); err != nil {
+			return nil, nil, fmt.Errorf("write %s: %w", ResourcesName, err)
+		}
+	}
 	names := x.serviceNames.Dict // a pointer into x would keep the entries
 	return x.services, &names, w.writeFile(filepath.Join(o.dir, ResourcesName), b.Bytes())
 }

@@ -19,7 +19,7 @@ func (s *segment) ResourcesLack(ctx context.Context, text []byte) bool {
 	if lack, known := b.cache.get(key).(bool); known || !b.needsTable(resourceTable) {
 		return lack
 	}
-	s.followPlans(ctx, tablesLeaf, b.tablesRange())
+	s.followPlans(ctx, tablesLeaf, b.tablesRange(resourceTable))
 	unlock, err := b.lockTables(ctx)
 	if err != nil {
 		return false
@@ -37,7 +37,7 @@ func (s *segment) ResourcesLack(ctx context.Context, text []byte) bool {
 
 // searchResources reports whether a message in resources.parquet contains a text.
 func (b *Block) searchResources(ctx context.Context, text []byte) (bool, error) {
-	f, err := b.fetchTables(ctx)
+	f, err := b.fetchTables(ctx, resourceTable)
 	if err != nil {
 		return false, err
 	}

@@ -79,7 +79,7 @@ func (s *segment) Table(ctx context.Context, scope columnar.Scope) (*columnar.Ta
 		which = serviceTable
 	}
 	if s.b.needsTable(which) {
-		s.followPlans(ctx, tablesLeaf, s.b.tablesRange())
+		s.followPlans(ctx, tablesLeaf, s.b.tablesRange(which))
 	}
 	t, err := s.b.table(ctx, which)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/checksum"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -18,6 +19,27 @@ const manyResources = 128 << 10
 
 func (m *Meta) hasManyResources() bool {
 	return m.ResourcesBytes >= manyResources || m.ResourcesRaw > maxPinnedTable
+}
+
+// minServicesApart is the number of resources from which their services are stored at the end of the file, where one
+// small request finds them together with the footer. With fewer, fetching the whole file takes about as long.
+const minServicesApart = 20_000
+
+func familyOfServices(leaf, _ int) int {
+	if leaf == resKind || leaf == resService {
+		return 1
+	}
+	return noFamily
+}
+
+// locateServices sets ServicesAt and ServicesCRC for the bytes of resources.parquet.
+func (m *Meta) locateServices(file []byte) error {
+	f, _, err := parquet.ParseTail(file, int64(len(file)))
+	if err == nil {
+		m.ServicesAt = f.Groups[0].Chunks[resKind].Start
+		m.ServicesCRC = checksum.Of(file[m.ServicesAt:])
+	}
+	return err
 }
 
 // services holds the distinct values of service.name.

@@ -124,7 +124,7 @@ func (b *Block) loadTable(ctx context.Context, which int) (*columnar.Table, erro
 
 // readTable adds a table to t, along with those that cost little more. It returns the resources if it has decoded them.
 func (b *Block) readTable(ctx context.Context, which int, t *loadedTables) (*columnar.Table, error) {
-	f, err := b.fetchTables(ctx)
+	f, err := b.fetchTables(ctx, which)
 	if err != nil {
 		return nil, err
 	}

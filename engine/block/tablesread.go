@@ -28,27 +28,35 @@ type textColumn struct {
 // at returns a value that is not null.
 func (c *textColumn) at(i int) []byte { return c.texts.Entry(int(c.codes[i] - 1)) }
 
-// tablesFile is resources.parquet in memory.
+// tablesFile is resources.parquet in memory, or the end of it.
 type tablesFile struct {
 	*parquet.File
 	raw   []byte
+	at    int64  // of raw in the file
 	cache *Cache // for decoders
 }
 
-// fetchTables reads resources.parquet, and checks its schema.
-func (b *Block) fetchTables(ctx context.Context) (*tablesFile, error) {
+// fetchTables reads what a table needs of resources.parquet, and checks its schema.
+func (b *Block) fetchTables(ctx context.Context, which int) (*tablesFile, error) {
 	size := b.meta.ResourcesBytes
 	if size > maxResources {
 		return nil, fmt.Errorf("%w: %d bytes", parquet.ErrDamaged, size)
 	}
-	raw, err := b.fetch(ctx, b.tablesRange(), new([]byte))
+	part, sum := b.tablesRange(which), b.meta.ResourcesCRC
+	if part.Start > 0 {
+		sum = b.meta.ServicesCRC
+	}
+	raw, err := b.fetch(ctx, part, new([]byte))
 	if err == nil {
-		err = verify(raw, b.meta.ResourcesCRC)
+		err = verify(raw, sum)
 	}
 	if err != nil {
 		return nil, err
 	}
-	f, _, err := parquet.ParseTail(raw, size)
+	f, need, err := parquet.ParseTail(raw, size)
+	if need > 0 {
+		err = fmt.Errorf("%w: the footer starts before the services", parquet.ErrDamaged)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +69,7 @@ func (b *Block) fetchTables(ctx context.Context) (*tablesFile, error) {
 			return nil, fmt.Errorf("%w: column %s", parquet.ErrDamaged, l.Name)
 		}
 	}
-	return &tablesFile{f, raw, b.cache}, nil
+	return &tablesFile{f, raw, part.Start, b.cache}, nil
 }
 
 func (f *tablesFile) groupStarts() []int {
@@ -178,13 +186,16 @@ func (f *tablesFile) eachText(rows tableRows, n int, visit func(i int, code uint
 	}
 	defer f.cache.putScratch(s)
 	c, leaf := &f.Groups[rows.group].Chunks[n], &f.Leaves[n]
-	pages, err := f.Pages(rows.group, n, f.raw, 0)
+	if c.Start < f.at {
+		return fmt.Errorf("%w: column %s starts before the services", parquet.ErrDamaged, leaf.Name)
+	}
+	pages, err := f.Pages(rows.group, n, f.raw, f.at)
 	if err != nil {
 		return err
 	}
 	dict := new(parquet.Dict)
 	if c.HasDict() {
-		if dict, err = s.dec.Dict(leaf.Kind, c, f.raw[c.Start:c.End]); err != nil {
+		if dict, err = s.dec.Dict(leaf.Kind, c, f.raw[c.Start-f.at:c.End-f.at]); err != nil {
 			return err
 		}
 	}
@@ -194,7 +205,7 @@ func (f *tablesFile) eachText(rows tableRows, n int, visit func(i int, code uint
 			continue
 		}
 		v.Reset()
-		if err := s.dec.Page(v, leaf, c, p, f.raw[p.At:p.At+int64(p.Size)], dict.Len()); err != nil {
+		if err := s.dec.Page(v, leaf, c, p, f.raw[p.At-f.at:][:p.Size], dict.Len()); err != nil {
 			return err
 		}
 		for i := range cmp.Or(len(v.Codes), v.Plain.Len()) {

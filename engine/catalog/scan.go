@@ -456,7 +456,7 @@ func (r *record) read(ctx context.Context, b bucket.Bucket, tenantID string, id 
 // stripDetails removes what only an open block needs.
 func stripDetails(m *block.Meta) *block.Meta {
 	m.Groups, m.Fields = nil, nil
-	m.DataIndexCRC, m.ResourcesCRC = 0, 0 // random numbers would make the index larger
+	m.DataIndexCRC, m.ResourcesCRC, m.ServicesCRC, m.ServicesAt = 0, 0, 0, 0 // random numbers would make the index larger
 	return m
 }
 

@@ -135,6 +135,41 @@ func TestQueriesThatSpareTheTableOfResources(t *testing.T) {
 	}
 }
 
+func TestServicesOfManyResourcesAreFetchedAlone(t *testing.T) {
+	otlp := spansWithResources(rand.New(rand.NewSource(1)), 36_000, trace.Value{})
+	reference, err := querytest.NewReference([][]byte{otlp})
+	cols, failed := NewColumns(otlp)
+	if err != nil || failed != nil {
+		t.Fatal(err, failed)
+	}
+	store := &counted{folder: folder{dir: t.TempDir()}}
+	m := *sealed(t, store.dir, cols, block.WriterOptions{}).Meta()
+	open := func(m block.Meta) *block.Block {
+		b, err := block.Open(t.Context(), store, "t", m.ID, block.OpenOptions{Meta: &m})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return b
+	}
+	checkCount(t.Context(), t, reference, []columnar.Source{open(m)}, metrics.Request{
+		Query: `{ .service.name = "a" } | count_over_time()`, Start: querytest.Epoch, End: querytest.Epoch + 60e9,
+		Instant: true,
+	})
+	if got, most := store.bytes(), m.ResourcesBytes/2; got > most {
+		t.Errorf("got %d bytes, want at most %d", got, most)
+	}
+	for _, wrong := range []struct {
+		at  int64
+		sum uint32
+	}{{m.ServicesAt, m.ServicesCRC + 1}, {m.ServicesAt + 1, 0}, {m.ResourcesBytes - 20, 0}} {
+		m.ServicesAt, m.ServicesCRC = wrong.at, wrong.sum
+		_, err := open(m).Segments()[0].Table(t.Context(), columnar.ScopeService)
+		if !errors.As(err, new(*block.CorruptError)) {
+			t.Errorf("%+v: got the error %v, want a damaged block", wrong, err)
+		}
+	}
+}
+
 // The traces continue in another block with a table of services, and in a small one without.
 func TestJoinOfBlocksWithManyResources(t *testing.T) {
 	r := rand.New(rand.NewSource(1))
