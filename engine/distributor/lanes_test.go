@@ -163,3 +163,30 @@ func checkBundledExports(t *testing.T, ingesters, copies int) {
 		}
 	})
 }
+
+// The first sender leaves while its call is under way, and the second while it waits for the next one.
+func TestLocalCallsOutliveTheirSendersAndTheRemoteTimeout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k := &pickyReplicas{copies: map[receipt]int{}, inProcess: true}
+		r := ring.New(instances(1, 1), ring.Config{ReplicationFactor: 1, HeartbeatTimeout: time.Minute})
+		d := newDistributor(t, r, nil, func(c *Config, deps *Deps) { c.PushTimeout, deps.Pusher = time.Nanosecond, k })
+		random := rand.New(rand.NewPCG(1, 1))
+		for _, patience := range []time.Duration{time.Millisecond, time.Millisecond, time.Second} {
+			otlp, ids := exportOf(random, 1, 1)
+			for isRefused(ids[0]) {
+				otlp, ids = exportOf(random, 1, 1)
+			}
+			ctx, cancel := context.WithTimeout(t.Context(), patience)
+			_, err := d.Push(ctx, "t", otlp)
+			cancel()
+			clear(otlp) // the receiver reuses it
+			if want := patience < time.Second; (err != nil) != want {
+				t.Errorf("within %s: got the error %v, want one: %t", patience, err, want)
+			}
+		}
+		d.Close()
+		if len(k.copies) != 3 {
+			t.Errorf("got %d stored traces, want 3", len(k.copies))
+		}
+	})
+}

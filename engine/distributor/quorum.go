@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -22,7 +23,7 @@ func (d *Distributor) pushAll(ctx context.Context, tenantID string, p *placement
 	results := make(chan int32, len(p.replicas)) // indexes of replicas that responded
 	errs := make([]error, len(p.replicas))
 	for k, to := range p.replicas {
-		d.startPush(ctx, p, to, tenantID, parts[k], func(err error) {
+		d.startPush(ctx, p, to, tenantID, parts[k], d.cfg.PushTimeout, func(err error) {
 			errs[k] = err
 			if errs[k] != nil && peer.RefusedTraces(errs[k]) == nil {
 				d.metrics.pushFailures.WithLabelValues(to.ID).Inc()
@@ -35,16 +36,21 @@ func (d *Distributor) pushAll(ctx context.Context, tenantID string, p *placement
 
 // startPush starts a push that may outlive its export, and passes its error to done. It keeps otlp.
 func (d *Distributor) startPush(
-	ctx context.Context, p *placement, to *ring.Instance, tenantID string, otlp []byte, done func(error),
+	ctx context.Context, p *placement, to *ring.Instance, tenantID string, otlp []byte,
+	timeout time.Duration, done func(error),
 ) {
 	call := func(otlp []byte) error {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), d.cfg.PushTimeout)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 		defer cancel()
 		return d.push(ctx, p, to, tenantID, otlp)
 	}
 	period := p.received.UnixNano() / int64(peer.DigestPeriod)
 	d.lanes.push(laneKey{p.path, to.ID, to.Addr, tenantID, period}, otlp, call, done)
 }
+
+// localTimeout keeps calls from piling up behind a stuck disk after their senders have left. It is longer than
+// [Config.PushTimeout] usually is, because no other replica could store the spans.
+const localTimeout = time.Minute
 
 // pushLocal stores an export whose only replica runs in this process. A large one is not copied.
 func (d *Distributor) pushLocal(ctx context.Context, tenantID string, p *placement, otlp []byte) error {
@@ -53,7 +59,7 @@ func (d *Distributor) pushLocal(ctx context.Context, tenantID string, p *placeme
 		return d.push(ctx, p, to, tenantID, otlp)
 	}
 	result := make(chan error, 1)
-	d.startPush(ctx, p, to, tenantID, bytes.Clone(otlp), func(err error) { result <- err })
+	d.startPush(ctx, p, to, tenantID, bytes.Clone(otlp), localTimeout, func(err error) { result <- err })
 	select {
 	case err := <-result:
 		return err
