@@ -103,7 +103,7 @@ func (k *pickyReplicas) Push(
 	ctx context.Context, _ Path, _ *ring.Instance, tenantID string, otlp []byte, received time.Time,
 ) error {
 	var b trace.Batch
-	if err := cmp.Or(b.Reset(otlp), clock.Sleep(ctx, 4*time.Millisecond)); err != nil {
+	if err := cmp.Or(clock.Sleep(ctx, 4*time.Millisecond), b.Reset(otlp)); err != nil {
 		return err
 	}
 	k.mu.Lock()

@@ -16,10 +16,35 @@ import (
 	"github.com/ringctl/ringctl/internal/testsize"
 )
 
-// The row groups are so small that many columns have no root, in each type and encoding.
+// spansWithRareKeys returns traces of a root, a child and an orphan. Each key has one type, and roots seldom have it.
+func spansWithRareKeys(r *rand.Rand) []byte {
+	list := trace.Value{Kind: trace.KindArray, Bytes: trace.AppendElement(nil, new(trace.IntValue(1)))}
+	attrs := []trace.Attr{
+		{Key: []byte("rare"), Value: trace.IntValue(2)}, {Key: []byte("text"), Value: trace.StringValue([]byte("x"))},
+		{Key: []byte("list"), Value: list},
+	}
+	var b trace.Builder
+	b.SetResource(querytest.Service("shop"))
+	b.SetScope(&trace.Group{})
+	for id := range byte(150) {
+		for i, parent := range []byte{0, 1, 9}[:1+r.Intn(3)] {
+			s := trace.Span{TraceID: trace.ID{id, 1}, SpanID: trace.SpanID{byte(i + 1)}, ParentID: trace.SpanID{parent}}
+			s.Start = uint64(querytest.Epoch + 60e9 + int64(i))
+			for _, a := range attrs {
+				if r.Intn([]int{60, 10, 30}[i]) == 0 {
+					s.Attrs = append(s.Attrs, a)
+				}
+			}
+			b.AddSpan(&s)
+		}
+	}
+	return b.Append(nil)
+}
+
+// The row groups are so small that a column has a root in some of them, and in others none.
 func TestQueriesOnRootsWithColumnsOfChildren(t *testing.T) {
-	for seed := range testsize.Of(int64(10)) {
-		otlp := querytest.Random(seed, 40)
+	for seed := range testsize.Of(int64(20)) {
+		otlp := [][]byte{spansWithRareKeys(rand.New(rand.NewSource(seed)))}
 		at := newSplitPlaces(t, rand.New(rand.NewSource(seed)), otlp)
 		reference, err := querytest.NewReference(otlp)
 		if err != nil {
