@@ -39,6 +39,8 @@ func (s cachedScan) run(c *Cache) (hits int) {
 func TestWhatScansLeaveInTheCache(t *testing.T) {
 	const mb = 1 << 20
 	panel := cachedScan{query: "rate", groups: 100, size: 8 << 10}
+	single := cachedScan{query: "count", groups: 100, size: 1 << 10}
+	manyPanels := cachedScan{query: "by service", groups: 5000, size: 50 << 10}
 	columns := func(n int) cachedScan { return cachedScan{groups: n, size: mb} }
 	compare := func(n int) cachedScan { return cachedScan{query: "compare", groups: n, size: mb} }
 	otherFilter := cachedScan{query: "other", groups: 90, size: mb}
@@ -52,6 +54,7 @@ func TestWhatScansLeaveInTheCache(t *testing.T) {
 	}{
 		{"a panel outlasts columns", []cachedScan{panel, columns(500), panel}, 100},
 		{"a panel outlasts large results", []cachedScan{panel, compare(500), otherFilter, panel}, 100},
+		{"a single series outlasts panels", []cachedScan{single, manyPanels, single}, 100},
 		{"large results keep half", []cachedScan{compare(80), columns(500), compare(80)}, 50},
 		{"columns get the other half", []cachedScan{compare(500), columns(50), columns(50)}, 50},
 		{"columns get all once results are unused", []cachedScan{panel, compare(50), muchLater, columns(100)}, 100},
