@@ -22,7 +22,7 @@ func (m *Meta) hasManyResources() bool {
 }
 
 // minServicesApart is the number of resources from which their services are stored at the end of the file, where one
-// small request finds them together with the footer. With fewer, fetching the whole file takes about as long.
+// small request finds them together with the footer. With fewer, the whole file is usually small.
 const minServicesApart = 20_000
 
 func familyOfServices(leaf, _ int) int {

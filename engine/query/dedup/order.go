@@ -8,9 +8,9 @@ import (
 
 // SortByBlock orders units for a loop over all of them: the newest block first, and its row groups as they are stored.
 //
-// The row groups of a block divide its trace IDs, so they cover the same time, and their order by time is random. But
-// one request fetches the small columns of several neighbours. In a random order, a loop would have to hold those of
-// the whole block, or fetch them again.
+// The row groups of a block divide its trace IDs, so they usually cover the same time, and their order by time is
+// random. But one request fetches the small columns of several neighbours. In a random order, a loop would have to hold
+// those of the whole block, or fetch them again.
 func SortByBlock(units []*Unit) {
 	ends := map[string]int64{}
 	for _, u := range units {
