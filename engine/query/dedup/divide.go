@@ -100,7 +100,7 @@ func (c *divider) divide(
 func (c *divider) listSegments(
 	ctx context.Context, sources []columnar.Source, ranges []IDRange, mem *budget.Budget,
 ) (segments []*segment) {
-	for _, src := range sources {
+	for origin, src := range sources {
 		for _, seg := range src.Segments() {
 			info, lost := seg.Info(), excluded(ctx, src, seg)
 			if outsideTime(info, c.Start, c.End) || outside(ranges, info) || lost.Count() == info.Rows {
@@ -108,7 +108,7 @@ func (c *divider) listSegments(
 			}
 			p := &segment{
 				source: src.Name(), use: useOf(src), seg: eval.NewCachedSegment(seg, mem), info: info, lost: lost,
-				nearHidden: hiddenOf(src)[seg] != nil,
+				nearHidden: hiddenOf(src)[seg] != nil, origin: origin,
 			}
 			if p.use == UseToExclude {
 				p.live = columnar.NewBitmap(info.Rows)
@@ -173,7 +173,7 @@ func (c *divider) units(d *division) []*Unit {
 		if !p.isEmpty() {
 			units = append(units, &Unit{
 				Source: p.source, info: *p.info, seg: p.seg, live: p.live, noMatch: p.noMatch, nearHidden: p.nearHidden,
-				roots: p.roots,
+				roots: p.roots, origin: p.origin,
 			})
 		}
 	}

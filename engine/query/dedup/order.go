@@ -12,16 +12,21 @@ import (
 // random. But one request fetches the small columns of several neighbours. In a random order, a loop would have to hold
 // those of the whole block, or fetch them again.
 func SortByBlock(units []*Unit) {
-	ends := map[string]int64{}
+	ends := map[int]int64{}
 	for _, u := range units {
 		if !u.IsJoined() {
-			ends[u.Source] = max(ends[u.Source], u.info.End)
+			ends[u.origin] = max(ends[u.origin], u.info.End)
 		}
 	}
-	endOf := func(u *Unit) int64 { return max(ends[u.Source], u.info.End) }
+	endOf := func(u *Unit) int64 {
+		if u.IsJoined() {
+			return u.info.End
+		}
+		return ends[u.origin]
+	}
 	slices.SortStableFunc(units, func(a, b *Unit) int {
 		return cmp.Or(
-			cmp.Compare(endOf(b), endOf(a)), cmp.Compare(a.Source, b.Source), bytes.Compare(a.info.MinID[:], b.info.MinID[:]),
+			cmp.Compare(endOf(b), endOf(a)), cmp.Compare(a.origin, b.origin), bytes.Compare(a.info.MinID[:], b.info.MinID[:]),
 		)
 	})
 }

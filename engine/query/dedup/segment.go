@@ -14,6 +14,7 @@ import (
 // segment is a segment of a source while the request is divided.
 type segment struct {
 	source string
+	origin int // the index of its source
 	use    Use
 	seg    eval.CachedSegment
 	info   *columnar.Info

@@ -24,6 +24,7 @@ const (
 // Unit is a part of a request that can be evaluated independently: a segment and the rows that count.
 type Unit struct {
 	Source   string // for messages
+	origin   int    // the index of its source, unless it is joined
 	info     columnar.Info
 	seg      columnar.Segment
 	live     columnar.Bitmap // nil: all rows
@@ -146,13 +147,13 @@ type Options struct {
 // are in several units.
 func SegmentUnits(ctx context.Context, sources []columnar.Source, start, end int64) []*Unit {
 	var units []*Unit
-	for _, src := range sources {
+	for origin, src := range sources {
 		for _, seg := range src.Segments() {
 			info, lost := seg.Info(), excluded(ctx, src, seg)
 			if outsideTime(info, start, end) || lost.Count() == info.Rows {
 				continue
 			}
-			u := &Unit{Source: src.Name(), info: *info, seg: seg, nearHidden: hiddenOf(src)[seg] != nil}
+			u := &Unit{Source: src.Name(), origin: origin, info: *info, seg: seg, nearHidden: hiddenOf(src)[seg] != nil}
 			if lost != nil {
 				u.live = columnar.NewBitmap(info.Rows)
 				u.live.Fill(info.Rows)
