@@ -136,8 +136,9 @@ func TestRootsJoinFewTraces(t *testing.T) {
 		"{ nestedSetParent < 0 } | rate()":                      first,
 		"{ nestedSetParent < 0 } | compare({ status = error })": first,
 		"{ } | compare({ nestedSetParent < 0 })":                first,
-		`{ } | compare({ trace:rootName = "0" })`:               all,
-		`{ trace:rootService = "web" } | rate()`:                all,
+		`{ } | compare({ trace:rootName = "0" })`:               0,
+		`{ trace:rootService = "web" } | rate()`:                0,
+		"{ trace:rootName = parent.name } | rate()":             all,
 	} {
 		plan, err := metrics.Prepare(metrics.Request{Query: query, Start: querytest.Epoch, End: querytest.Epoch + 60e9})
 		if err != nil {
