@@ -11,7 +11,8 @@ import (
 
 func TestRowGroupsOfABlockStayTogetherAndInOrder(t *testing.T) {
 	group := func(block string, id byte, end int64) *Unit {
-		return &Unit{origin: int(block[0] - 'a'), seg: eval.CachedSegment{}, info: columnar.Info{MinID: trace.ID{id}, End: end}}
+		info := columnar.Info{MinID: trace.ID{id}, End: end}
+		return &Unit{origin: int(block[0] - 'a'), seg: eval.CachedSegment{}, info: info}
 	}
 	joined := func(end int64) *Unit { return &Unit{Source: joinedSource, info: columnar.Info{End: end}} }
 	units := []*Unit{
