@@ -47,6 +47,8 @@ const (
 	// textGain bounds compressor.gain for long text. Such a column has most bytes of its block, and each method takes
 	// several times as long on prose as the one before.
 	textGain = 5
+	// strongGain bounds compressor.gain for the method strong, which takes three times as long as the one before.
+	strongGain = 16
 )
 
 // compressor turns pages into zstd frames. It chooses a method for each section by trying all of them on some pages.
@@ -99,16 +101,16 @@ func (c *compressor) compress(s section, page []byte, levels int) ([]byte, error
 	if levels >= minHuffman && levels < len(page) {
 		// Blocks with matches depend on earlier ones, so only one section of a frame may have them.
 		levelSection := section{leaf: s.leaf, page: s.page, encoding: format.RLE}
-		frame, m := c.appendSection(c.frame, levelSection, content{bytes: page[:levels]}, false)
-		if m < fastest {
-			c.frame, page, levels = frame, page[levels:], 0
+		if m := c.methodOf(levelSection, content{bytes: page[:levels]}); m < fastest {
+			c.frame = c.appendBlocks(c.frame, m, page[:levels], false)
+			page, levels = page[levels:], 0
 		}
 	}
 	values := content{bytes: page}
-	if s.longText {
+	if s.longText && len(page) >= c.untried {
 		values.texts = len(page) - levels
 	}
-	c.frame, _ = c.appendSection(c.frame, s, values, true)
+	c.frame = c.appendContent(c.frame, c.methodOf(s, values), values, true)
 	return c.frame, c.err
 }
 
@@ -124,13 +126,13 @@ func (c content) first(n int) content {
 	return content{c.bytes[:len(c.bytes)-cut], max(c.texts-cut, 0)}
 }
 
-// appendSection appends the blocks of a section, after a trial if one is due.
-func (c *compressor) appendSection(dst []byte, s section, src content, last bool) ([]byte, method) {
+// methodOf returns the method for a section, after a trial if one is due.
+func (c *compressor) methodOf(s section, src content) method {
 	if len(src.bytes) < c.least {
-		return c.appendBlocks(dst, stored, src.bytes, last), stored
+		return stored
 	}
 	if len(src.bytes) < c.untried {
-		return c.appendBlocks(dst, huffman, src.bytes, last), huffman
+		return huffman
 	}
 	best, sample, gain := c.choices[s], c.sample, c.gain
 	if s.longText {
@@ -142,13 +144,16 @@ func (c *compressor) appendSection(dst []byte, s section, src content, last bool
 		best = choice{c.bestMethod(src.first(sample), gain), trialPeriod * len(src.bytes)}
 	}
 	c.choices[s] = best
-	return c.appendContent(dst, best.method, src, last), best.method
+	return best.method
 }
 
 // bestMethod returns the cheapest method, unless a more expensive one saves 1/gain of the size.
 func (c *compressor) bestMethod(sample content, gain int) method {
 	best, least := stored, c.size(stored, sample)
 	for m := huffman; int(m) < int(fastest)+len(c.encoders); m++ {
+		if m == strong {
+			gain = min(gain, strongGain)
+		}
 		if size := c.size(m, sample); size < least-least/gain {
 			best, least = m, size
 		}
