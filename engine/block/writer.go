@@ -108,6 +108,7 @@ func (w *Writer) create(dir string, m Meta) (*output, error) {
 	o := &output{dir: dir, data: f, buf: w.buf, meta: m}
 	o.buf.Reset(f)
 	o.pq = parquet.NewWriter(o.buf, w.enc)
+	o.pq.SpoolIn(dir)
 	if w.o.Clustered {
 		o.pq.Cluster(familyOf)
 	}
@@ -118,6 +119,7 @@ func (w *Writer) create(dir string, m Meta) (*output, error) {
 // abort removes the unfinished block.
 func (o *output) abort() {
 	_ = o.data.Close()
+	_ = o.pq.Discard()
 	_ = os.RemoveAll(o.dir)
 }
 

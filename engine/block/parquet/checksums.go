@@ -36,8 +36,8 @@ func (f *Writer) checksums() KeyValue {
 	var sums []byte
 	for n := range f.leaves {
 		for i := range f.groups {
-			if c := &f.groups[i].chunks[n]; len(c.bloom) > 0 && f.leaves[n].Kind == String {
-				sums = binary.BigEndian.AppendUint32(sums, checksum.Of(c.bloom))
+			if c := &f.groups[i].chunks[n]; c.bloom != nil && f.leaves[n].Kind == String {
+				sums = binary.BigEndian.AppendUint32(sums, c.bloom.sum)
 			}
 		}
 	}

@@ -116,8 +116,15 @@ type encoded struct {
 	pageNulls            []int64
 	bounded, pageBounded bool
 	distinct             int64
-	bloom                []byte // header and bits
-	bloomAt              int64
+	bloom                *filter // nil: none
+}
+
+// filter is the bloom filter of a chunk.
+type filter struct {
+	bytes []byte // header and bits, until a Writer has put them aside
+	at    int64  // then their position in its spool, and later in the file
+	size  int
+	sum   uint32
 }
 
 // Encoder encodes chunks as pages. It is not safe for concurrent use and reuses its
@@ -410,7 +417,7 @@ const (
 
 // bloomOf returns the split-block filter of the used entries, or nil if it is not
 // worth its size.
-func (e *Encoder) bloomOf(leaf *Leaf, d *Dict) ([]byte, error) {
+func (e *Encoder) bloomOf(leaf *Leaf, d *Dict) (*filter, error) {
 	if len(e.order) < bloomMin && leaf.Kind != Fixed16 || len(e.order) == 0 {
 		return nil, nil
 	}
@@ -426,7 +433,8 @@ func (e *Encoder) bloomOf(leaf *Leaf, d *Dict) ([]byte, error) {
 	}
 	f := make(bloom.SplitBlockFilter, bloom.NumSplitBlocksOf(int64(len(e.order)), bloomBits))
 	f.InsertBulk(e.hashes)
-	return e.bloomBytes(f.Bytes())
+	b, err := e.bloomBytes(f.Bytes())
+	return &filter{bytes: b}, err
 }
 
 // dictPage writes e.page as a dictionary of n values.

@@ -1,13 +1,10 @@
 package parquet
 
-// maxDeferred bounds the memory of the chunks that wait for the rest of their family.
+// maxDeferred bounds the bytes of the chunks that wait for the rest of their family.
 const maxDeferred = 16 << 20
 
-// family holds chunks of several row groups that are written together.
-type family struct {
-	buf    []byte
-	chunks []*encoded // with offsets relative to buf
-}
+// family holds chunks of several row groups that are written together. Their offsets refer to Writer.deferred.
+type family []*encoded
 
 // Cluster makes the chunks of each family adjacent across row groups, which Parquet allows. familyOf
 // returns a small number for a chunk of some bytes, or 0 to leave the chunk in its row group.
@@ -27,19 +24,18 @@ func (f *Writer) place(c *encoded, group []byte) {
 	for len(f.families) < n {
 		f.families = append(f.families, family{})
 	}
-	to := &f.families[n-1]
-	c.shift(int64(len(to.buf) - c.start))
-	to.buf, to.chunks = append(to.buf, data...), append(to.chunks, c)
-	f.deferred += len(data)
+	c.shift(int64(f.putAside(&f.deferred, data) - c.start))
+	f.families[n-1] = append(f.families[n-1], c)
 }
 
 func (f *Writer) writeFamilies() {
-	for i, x := range f.families {
-		for _, c := range x.chunks {
-			c.shift(f.off)
+	for _, chunks := range f.families {
+		for _, c := range chunks {
+			at := c.start
+			c.shift(f.off - int64(at))
+			f.writeFrom(&f.deferred, at, c.end-c.start)
 		}
-		f.write(x.buf)
-		f.families[i] = family{buf: x.buf[:0]}
 	}
-	f.deferred = 0
+	f.families = nil
+	f.deferred.reset()
 }

@@ -1,7 +1,7 @@
 package parquet
 
 import (
-	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -29,7 +29,8 @@ type Writer struct {
 
 	familyOf func(leaf, size int) int // nil unless Cluster was called
 	families []family
-	deferred int // bytes in families
+	deferred spool // the chunks of families
+	filters  spool
 }
 
 type writtenGroup struct {
@@ -56,7 +57,12 @@ func (f *Writer) write(b []byte) {
 	if f.inTail {
 		f.sum = checksum.Update(f.sum, b)
 	}
-	if err != nil {
+	f.fail(err)
+}
+
+// fail notes the first error. Nothing is written after it.
+func (f *Writer) fail(err error) {
+	if err != nil && f.err == nil {
 		f.err = fmt.Errorf("write Parquet file: %w", err)
 	}
 }
@@ -76,10 +82,15 @@ func (f *Writer) Leaf(n int) *Leaf { return &f.leaves[n] }
 func (f *Writer) AddGroup(g *Group) error {
 	w := writtenGroup{rows: g.Rows, at: f.off, bytes: int64(len(g.buf)), chunks: slices.Clone(g.chunks)}
 	for i := range w.chunks {
-		f.place(&w.chunks[i], g.buf)
+		c := &w.chunks[i]
+		f.place(c, g.buf)
+		if c.bloom != nil {
+			b := c.bloom.bytes
+			c.bloom = &filter{at: int64(f.putAside(&f.filters, b)), size: len(b), sum: checksum.Of(b)}
+		}
 	}
 	f.groups = append(f.groups, w)
-	if f.deferred >= maxDeferred {
+	if f.deferred.size() >= maxDeferred {
 		f.writeFamilies()
 	}
 	return f.err
@@ -109,7 +120,8 @@ type KeyValue = format.KeyValue
 
 // Close writes null chunks for late columns, the bloom filters, the page indexes
 // and the footer with the given metadata.
-func (f *Writer) Close(kv ...KeyValue) (Tail, error) {
+func (f *Writer) Close(kv ...KeyValue) (_ Tail, err error) {
+	defer func() { err = errors.Join(err, f.Discard()) }()
 	f.writeFamilies()
 	for i := range f.groups {
 		if err := f.fillMissing(&f.groups[i]); err != nil {
@@ -120,42 +132,12 @@ func (f *Writer) Close(kv ...KeyValue) (Tail, error) {
 	t := Tail{Index: f.off}
 	f.inTail = true
 	f.blooms(Fixed16)
-	b, err := f.footer(append(slices.Clip(kv), f.checksums()))
-	if err != nil {
-		return Tail{}, err
+	t.Footer = f.writeFooter(append(slices.Clip(kv), f.checksums()))
+	t.Size, t.Checksum = f.off, f.sum
+	if size := t.Size - t.Index; size > MaxFooter {
+		f.fail(fmt.Errorf("metadata of %d bytes; readers accept %d", size, MaxFooter))
 	}
-	f.write(b)
-	t.Size, t.Footer, t.Checksum = f.off, len(b), f.sum
 	return t, f.err
-}
-
-// footer writes the page indexes and returns the footer.
-func (f *Writer) footer(kv []KeyValue) ([]byte, error) {
-	meta := format.FileMetaData{Version: 2, Schema: schema(f.leaves), CreatedBy: "ringctl", KeyValueMetadata: kv}
-	for range f.leaves {
-		meta.ColumnOrders = append(meta.ColumnOrders, format.ColumnOrder{Value: new(format.TypeDefinedOrder)})
-	}
-	for i := range f.groups {
-		g := f.rowGroup(&f.groups[i], i)
-		meta.RowGroups = append(meta.RowGroups, g)
-		meta.NumRows += g.NumRows
-	}
-	// Readers fetch all column indexes at once, then all offset indexes.
-	for _, write := range []func(*encoded, *format.ColumnChunk) error{f.columnIndex, f.offsetIndex} {
-		for i := range f.groups {
-			for j := range f.groups[i].chunks {
-				if err := write(&f.groups[i].chunks[j], &meta.RowGroups[i].Columns[j]); err != nil {
-					return nil, err
-				}
-			}
-		}
-	}
-	b, err := thrift.Marshal(&f.enc.proto, &meta)
-	if err != nil {
-		return nil, fmt.Errorf("encode Parquet footer: %w", err)
-	}
-	b = binary.LittleEndian.AppendUint32(b, uint32(len(b)))
-	return append(b, magic...), nil
 }
 
 // fillMissing adds the chunks that a group lacks at the end of the file.
@@ -211,51 +193,28 @@ func (f *Writer) columnChunk(c *encoded) format.ColumnChunk {
 	if c.bounded {
 		m.Statistics.MinValue, m.Statistics.MaxValue = c.minV, c.maxV
 	}
-	m.BloomFilterOffset, m.BloomFilterLength = c.bloomAt, int32(len(c.bloom))
+	if c.bloom != nil {
+		m.BloomFilterOffset, m.BloomFilterLength = c.bloom.at, int32(c.bloom.size)
+	}
 	return out
-}
-
-// columnIndex writes the bounds of a chunk's pages, if it has any.
-func (f *Writer) columnIndex(c *encoded, out *format.ColumnChunk) error {
-	if !c.pageBounded || len(c.pages) < 2 {
-		return nil
-	}
-	ci := format.ColumnIndex{NullPages: make([]bool, len(c.pages)), MinValues: c.pageMin, MaxValues: c.pageMax, NullCounts: c.pageNulls}
-	b, err := thrift.Marshal(&f.enc.proto, &ci)
-	if err != nil {
-		return fmt.Errorf("encode column index: %w", err)
-	}
-	out.ColumnIndexOffset, out.ColumnIndexLength = f.off, int32(len(b))
-	f.write(b)
-	return f.err
-}
-
-// offsetIndex writes the offsets of a chunk's pages.
-func (f *Writer) offsetIndex(c *encoded, out *format.ColumnChunk) error {
-	b, err := thrift.Marshal(&f.enc.proto, &format.OffsetIndex{PageLocations: c.pages})
-	if err != nil {
-		return fmt.Errorf("encode offset index: %w", err)
-	}
-	out.OffsetIndexOffset, out.OffsetIndexLength = f.off, int32(len(b))
-	f.write(b)
-	return f.err
 }
 
 // blooms writes the bloom filters of the columns of a kind. Those of one column are adjacent, because a search needs all of them.
 func (f *Writer) blooms(k Kind) {
 	for n := range f.leaves {
 		for i := range f.groups {
-			if c := &f.groups[i].chunks[n]; len(c.bloom) > 0 && f.leaves[n].Kind == k {
-				c.bloomAt = f.off
-				f.write(c.bloom)
+			if b := f.groups[i].chunks[n].bloom; b != nil && f.leaves[n].Kind == k {
+				at := f.off
+				f.writeFrom(&f.filters, int(b.at), b.size)
+				b.at = at
 			}
 		}
 	}
 }
 
 // bloomBytes returns a filter with its header.
-func (e *Encoder) bloomBytes(filter []byte) ([]byte, error) {
-	h := format.BloomFilterHeader{NumBytes: int32(len(filter)),
+func (e *Encoder) bloomBytes(bits []byte) ([]byte, error) {
+	h := format.BloomFilterHeader{NumBytes: int32(len(bits)),
 		Algorithm:   format.BloomFilterAlgorithm{Value: new(format.SplitBlockAlgorithm)},
 		Hash:        format.BloomFilterHash{Value: new(format.XxHash)},
 		Compression: format.BloomFilterCompression{Value: new(format.BloomFilterUncompressed)}}
@@ -263,5 +222,5 @@ func (e *Encoder) bloomBytes(filter []byte) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode bloom filter header: %w", err)
 	}
-	return append(b, filter...), nil
+	return append(b, bits...), nil
 }
