@@ -31,9 +31,6 @@ func (s *segment) plannedLeaves(needs *readplan.Needs) (out []plannedLeaf) {
 	if needs.Traces {
 		add(ColTraceID)
 	}
-	if needs.Overflow {
-		add(ColOverflowKey, ColOverflowValue)
-	}
 	if needs.Spans || needs.Attributes {
 		for leaf := range s.b.file.Leaves {
 			if _, isAttr := attrOf(s.leaf(leaf)); isAttr || leaf < FixedColumns && (needs.Spans || leaf >= ColOverflowKey) {
@@ -41,17 +38,19 @@ func (s *segment) plannedLeaves(needs *readplan.Needs) (out []plannedLeaf) {
 			}
 		}
 	}
+	overflow := needs.Overflow // thousands of keys may need it
 	for _, want := range needs.Columns {
 		for _, column := range s.Columns(nil, want.Scope, want.Key) {
 			if c, ok := column.(*columnReader); !ok {
-				if s.b.cache.get(s.overflowKey(want.Key)) == nil {
-					add(ColOverflowKey, ColOverflowValue)
-				}
+				overflow = overflow || s.b.cache.get(s.overflowKey(want.Key)) == nil
 			} else if c.isRead(&want) {
 				out = append(out, plannedLeaf{c.n, want.Equals})
 				add(c.derivedFrom()...)
 			}
 		}
+	}
+	if overflow {
+		add(ColOverflowKey, ColOverflowValue)
 	}
 	if needs.OnlyRoots {
 		out = slices.DeleteFunc(out, func(p plannedLeaf) bool { return p.leaf >= FixedColumns && s.onlyChildren.has(p.leaf) })

@@ -113,7 +113,7 @@ func (s *segment) request(ctx context.Context, ranges []leafRange) (release func
 		}
 	}
 	plan := s.Ranges().NewPlan()
-	plan.Add(planned)
+	plan.Add(slices.Values(planned))
 	plan.Reach(ctx, 0)
 	return plan.Close
 }

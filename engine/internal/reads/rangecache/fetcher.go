@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/bucket"
 )
@@ -77,7 +78,7 @@ func (r *Reader) FetchAll(ctx context.Context, want []Range) (parts []Part, rele
 	}
 	plan := r.NewPlan()
 	defer plan.Close()
-	plan.Add(planned)
+	plan.Add(slices.Values(planned))
 	plan.Reach(ctx, 0)
 	parts = make([]Part, len(want))
 	for i, w := range want {

@@ -3,6 +3,7 @@ package rangecache
 import (
 	"cmp"
 	"context"
+	"iter"
 	"runtime"
 	"slices"
 )
@@ -43,27 +44,43 @@ type request struct {
 // NewPlan returns an empty plan. The caller closes it.
 func (r *Reader) NewPlan() *Plan { return &Plan{r: r, at: map[any]int{}} }
 
-// Add joins the ranges that are not cached and adds them to the plan. It reorders the slice. Large ranges of bulk are
-// added even if they are cached, because the steps before them may displace them.
-func (p *Plan) Add(ranges []Planned) {
+// Add joins the ranges that are not cached and adds them to the plan. Large ranges of bulk are added even if they are
+// cached, because the steps before them may displace them.
+func (p *Plan) Add(ranges iter.Seq[Planned]) {
+	var missing []Planned
 	cached := map[Range]bool{}
-	ranges = slices.DeleteFunc(ranges, func(x Planned) bool {
-		if x.size() <= 0 || !p.r.Has(x.Range) {
-			return x.size() <= 0
-		}
-		if x.Bulk && x.size() >= joinGap && !cached[x.Range] {
+	for x := range ranges {
+		switch {
+		case x.size() <= 0:
+		case !p.r.Has(x.Range):
+			missing = appendNear(missing, x)
+		case x.Bulk && x.size() >= joinGap && !cached[x.Range]:
 			p.waiting = append(p.waiting, request{Range: x.Range, first: x.Step, last: x.Step})
 			cached[x.Range], p.bulk = true, p.bulk+x.size()
 		}
-		return true
-	})
-	for _, q := range join(ranges) {
+	}
+	for _, q := range join(missing) {
 		p.waiting = append(p.waiting, q)
 		if q.Bulk {
 			p.bulk += q.size()
 		}
 	}
 	slices.SortStableFunc(p.waiting, func(a, b request) int { return cmp.Compare(a.first, b.first) })
+}
+
+// appendNear appends a range, or extends the last one if both lie within joinGap bytes. Hundreds of columns in
+// a thousand steps would otherwise take more memory as a list than the plan holds as data.
+func appendNear(list []Planned, x Planned) []Planned {
+	if len(list) == 0 || x.Role != Page {
+		return append(list, x)
+	}
+	last := &list[len(list)-1]
+	alike := x.Step == last.Step && x.Name == last.Name && x.Role == last.Role && x.Bulk == last.Bulk
+	if !alike || x.Start < last.Start || x.End-last.Start > joinGap {
+		return append(list, x)
+	}
+	last.End = max(last.End, x.End)
+	return list
 }
 
 func join(ranges []Planned) (out []request) {

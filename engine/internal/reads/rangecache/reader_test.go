@@ -233,7 +233,7 @@ func TestPlan(t *testing.T) {
 					ranges = append(ranges, Planned{Range{Name: object, Start: i * c.stride, End: i*c.stride + size}, int(i)})
 				}
 				p, began := r.NewPlan(), time.Now()
-				p.Add(ranges)
+				p.Add(slices.Values(ranges))
 				for i := range int64(steps) {
 					p.Reach(t.Context(), int(i))
 					s.check(t, r, i*c.stride, i*c.stride+size)
@@ -283,7 +283,7 @@ func TestLargeScanPassesTheCache(t *testing.T) {
 			}
 			p := r.NewPlan()
 			defer p.Close()
-			p.Add(ranges)
+			p.Add(slices.Values(ranges))
 			for n := from; n < to; n++ {
 				p.Reach(t.Context(), int(n))
 				s.check(t, r, n*size, (n+1)*size)
@@ -317,7 +317,7 @@ func TestScanReadsAheadWhatItHasDisplaced(t *testing.T) {
 		}
 		p := r.NewPlan()
 		defer p.Close()
-		p.Add(slices.Clone(ranges))
+		p.Add(slices.Values(ranges))
 		for _, x := range ranges {
 			if p.Reach(t.Context(), x.Step); !r.Has(x.Range) {
 				t.Errorf("step %d: got a read with a request of its own, want none", x.Step)
@@ -332,7 +332,7 @@ func TestRequestsOfAClosedPlanEndWithTheirQuery(t *testing.T) {
 		r, want := New(newStore(100), Config{AheadBytes: 1 << 20}), Range{Name: object, End: 100}
 		ctx, cancel := context.WithCancel(t.Context())
 		p := r.NewPlan()
-		p.Add([]Planned{{Range: want}})
+		p.Add(slices.Values([]Planned{{Range: want}}))
 		p.Reach(ctx, 0)
 		p.Close()
 		cancel()
@@ -341,4 +341,29 @@ func TestRequestsOfAClosedPlanEndWithTheirQuery(t *testing.T) {
 			t.Errorf("got a request: %t, and %d bytes held; want neither", r.Has(want), r.ahead.Load())
 		}
 	})
+}
+
+func TestManySmallRangesMakeAShortList(t *testing.T) {
+	const steps, columns, size = 4, 512, 1 << 10
+	var all, list []Planned
+	for i := range int64(steps * columns) {
+		all = append(all, Planned{Range{Name: object, Start: i * size, End: (i + 1) * size}, int(i+7) / columns})
+	}
+	all[9].Name, all[20].Role, all[30].Bulk, all[40], all[41] = "other", Bloom, true, all[0], all[0]
+	for _, x := range all {
+		list = appendNear(list, x)
+	}
+	if most := len(all) / 100; len(list) > most {
+		t.Errorf("got %d ranges, want at most %d", len(list), most)
+	}
+	for _, x := range all {
+		covers := func(l Planned) bool {
+			within := l.Start <= x.Start && x.End <= l.End && l.size() <= joinGap
+			l.Start, l.End = x.Start, x.End
+			return within && l == x
+		}
+		if !slices.ContainsFunc(list, covers) {
+			t.Fatalf("got %v, want a small range around %v", list, x)
+		}
+	}
 }

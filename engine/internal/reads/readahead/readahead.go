@@ -3,7 +3,9 @@
 package readahead
 
 import (
+	"cmp"
 	"context"
+	"iter"
 	"runtime"
 	"slices"
 
@@ -234,11 +236,16 @@ func (a *readAhead) add(ctx context.Context, from, to int) {
 	}))
 }
 
-func (a *readAhead) collect(from, to int, of func(int, Segment) []rangecache.Range) (out []rangecache.Planned) {
-	for i := from; i < to; i++ {
-		for _, r := range of(i, a.steps[i].Segment.(Segment)) {
-			out = append(out, rangecache.Planned{Range: r, Step: i})
+func (a *readAhead) collect(from, to int, of func(int, Segment) []rangecache.Range) iter.Seq[rangecache.Planned] {
+	return func(yield func(rangecache.Planned) bool) {
+		for i := from; i < to; i++ {
+			ranges := of(i, a.steps[i].Segment.(Segment))
+			slices.SortFunc(ranges, func(x, y rangecache.Range) int { return cmp.Compare(x.Start, y.Start) })
+			for _, r := range ranges {
+				if !yield(rangecache.Planned{Range: r, Step: i}) {
+					return
+				}
+			}
 		}
 	}
-	return out
 }
