@@ -276,10 +276,10 @@ func listColumn(c *Column, ints bool, d *parquet.Dict, plain bool) *Column {
 // lists merges one column of arrays, including values that were in overflow lists.
 func (m *merger) lists(a Attr, number int, leaf func(*source) int) (*Column, error) {
 	w := m.w
-	w.strings.Reset()
 	w.lists.begin()
 	text := a.Type.Elem() == columnar.String
-	unique := text && m.mostlyUnique(leaf)
+	unique, size := m.plainText(leaf)
+	resetFor(&w.strings, size)
 	for _, p := range m.sources {
 		n := leaf(p)
 		if n < 0 || p.seg.chunk(n).Nulls == p.seg.chunk(n).Values {

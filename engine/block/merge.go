@@ -12,8 +12,6 @@ import (
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/pause"
-	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
-	"github.com/ringctl/ringctl/engine/query/budget"
 )
 
 // StripeRows is the number of output rows that a merge processes at a time. It
@@ -84,7 +82,7 @@ type merger struct {
 	// services holds the code of each resource's service name in serviceDict.
 	services    []uint32
 	serviceDict *parquet.Dict
-	names       parquet.Interner // names of root spans of joined traces
+	names       parquet.Interner // names of root spans of the joined traces in the stripe
 	promoter    promoter
 	fields      FieldSet
 	vector      columnar.Vector
@@ -97,6 +95,7 @@ type merger struct {
 type mergeInput struct {
 	b      *Block
 	group  int
+	seg    *segment         // a copy of that row group, so that its parsed indexes do not stay in memory
 	traces *columnar.Traces // traces of the row group, nil at the end
 	next   int              // index of the next trace in traces
 	source *source          // rows of the row group in this stripe, if any
@@ -133,7 +132,7 @@ func (m *merger) run(inputs []*Block) (*Meta, error) {
 			return nil, err
 		}
 	}
-	if err := m.mergeTables(m.ctx); err != nil {
+	if err := m.mergeTables(); err != nil {
 		return nil, err
 	}
 	for _, a := range m.chooseAttrs() {
@@ -158,32 +157,10 @@ func (in *mergeInput) nextGroup(ctx context.Context) (err error) {
 	in.group++
 	in.next, in.traces, in.source = 0, nil, nil
 	if in.group < len(in.b.segments) {
-		in.traces, err = in.b.segments[in.group].Traces(ctx)
+		in.seg = &segment{b: in.b, group: in.group, info: *in.b.segments[in.group].Info()}
+		in.seg.columns = make([]columnIndex, len(in.b.file.Leaves))
+		in.traces, err = in.seg.Traces(ctx)
 	}
-	return err
-}
-
-// mergeTables merges and writes the tables of resources and scopes. They can be the largest part of a merge, so they
-// share the room of queries and are dropped before the first span is read. Only readContents may load one again.
-func (m *merger) mergeTables(ctx context.Context) (err error) {
-	ctx, end := budget.Step(ctx)
-	defer end()
-	var lists [2]groupset.List
-	for which := range lists {
-		var distinct groupset.Set
-		for _, in := range m.inputs {
-			table, err := in.b.table(ctx, which)
-			if err != nil {
-				return err
-			}
-			in.remap[which] = make([]uint32, table.Len())
-			for i := range table.Len() {
-				in.remap[which][i] = distinct.AddFrom(table.List(), i)
-			}
-		}
-		lists[which] = distinct.List()
-	}
-	m.services, m.serviceDict, err = m.out.writeTables(m.w, tablesOf(lists))
 	return err
 }
 
@@ -214,6 +191,14 @@ func (p *source) estimate(leaf int) int {
 	c := p.seg.chunk(leaf)
 	n := c.Values - c.Nulls
 	return int(math.Ceil(float64(n) * float64(p.rows) / float64(p.seg.info.Rows)))
+}
+
+// estimate returns about how many values of a fixed column are in the stripe.
+func (m *merger) estimate(leaf int) (values int) {
+	for _, p := range m.sources {
+		values += p.estimate(leaf)
+	}
+	return values
 }
 
 // writeStripe writes the planned rows as row groups.
@@ -266,11 +251,7 @@ func (m *merger) fixedColumn(n, rows int) (*Column, error) {
 	if n == ColTraceID {
 		return w.traceIDs(rows), nil
 	}
-	total := 0
-	for _, p := range m.sources {
-		total += p.estimate(n)
-	}
-	w.gather.begin(rows, total, leaf.Kind.IsInt())
+	w.gather.begin(rows, m.estimate(n), leaf.Kind.IsInt())
 	w.gather.skipJoined = isDerived(n)
 	defer func() { w.gather.skipJoined = false }()
 	if !leaf.Kind.IsInt() {
@@ -352,8 +333,8 @@ func renumber(c *Column, dict []int64, to []uint32) (*Column, []int64, error) {
 // unique columns are not deduplicated.
 func (m *merger) gatherStrings(leaf func(*source) int) (*Column, error) {
 	w := m.w
-	w.strings.Reset()
-	unique := m.mostlyUnique(leaf)
+	unique, size := m.plainText(leaf)
+	resetFor(&w.strings, size)
 	for _, p := range m.sources {
 		n := leaf(p)
 		if n < 0 || p.seg.chunk(n).Nulls == p.seg.chunk(n).Values {
@@ -371,20 +352,21 @@ func (m *merger) gatherStrings(leaf func(*source) int) (*Column, error) {
 	return w.codeColumn(&w.strings.Dict, unique), nil
 }
 
-// mostlyUnique reports whether most of a column's values are stored without a
-// dictionary.
-func (m *merger) mostlyUnique(leaf func(*source) int) bool {
+// plainText reports whether most of a column's values are stored without a dictionary, and about how many bytes of
+// such values are in the stripe.
+func (m *merger) plainText(leaf func(*source) int) (most bool, size int) {
 	plain, values := 0, 0
 	for _, p := range m.sources {
 		if n := leaf(p); n >= 0 {
 			c := p.seg.chunk(n)
 			values += int(c.Values - c.Nulls)
-			if !c.HasDict() {
+			if p.seg.isPlainText(n) {
 				plain += int(c.Values - c.Nulls)
+				size += int(c.Uncompressed * int64(p.rows) / int64(p.seg.info.Rows))
 			}
 		}
 	}
-	return 2*plain > values
+	return 2*plain > values, min(max(size, 0), StripeBytes) // the metadata may be damaged
 }
 
 // gatherCodes gathers a column of strings from one source with new codes.
@@ -462,7 +444,8 @@ func (m *merger) attrColumn(a Attr, number, rows int) (*Column, error) {
 // output move there; values of input columns that the output lacks are added.
 func (m *merger) overflow() error {
 	w := m.w
-	w.overflow.begin(0, 0)
+	_, size := m.plainText(func(*source) int { return ColOverflowValue })
+	w.overflow.begin(m.estimate(ColOverflowKey), size)
 	m.promoter = promoter{columns: m.out.attrs, fields: &m.fields}
 	for _, p := range m.sources {
 		if c := p.seg.chunk(ColOverflowKey); c.Nulls < c.Values {

@@ -14,6 +14,7 @@ import (
 func (m *merger) plan() (int, error) {
 	f := &m.w.derived
 	f.begin(0)
+	m.names.Reset()
 	m.sources, m.rowBytes = m.sources[:0], m.rowBytes[:0]
 	var joins []joinedTrace
 	rows, bytes := 0, int64(0)
@@ -82,7 +83,7 @@ func (m *merger) nextTrace() (id trace.ID, ok bool) {
 // sourceOf returns the part of the input's current row group in the stripe.
 func (m *merger) sourceOf(in *mergeInput) *source {
 	if in.source == nil || len(m.sources) == 0 || !slices.Contains(m.sources, in.source) {
-		seg, _ := in.b.segments[in.group].(*segment)
+		seg := in.seg
 		p := &source{in: in, seg: seg, rowMap: make([]uint32, seg.info.Rows), rowBytes: seg.rowBytes()}
 		for i := range p.rowMap {
 			p.rowMap[i] = dropped

@@ -98,7 +98,6 @@ func (w *Writer) finishPromoted(promoted []promotedValue, text, unique bool) *Co
 // list of keys and encoded AnyValue messages.
 type overflow struct {
 	items        []overflowItem
-	spare        []overflowItem
 	keyDict      parquet.Interner
 	valueDict    parquet.Interner
 	keys, values recoder
@@ -115,10 +114,14 @@ type overflowItem struct {
 func (o *overflow) begin(values, size int) {
 	o.items = sized(o.items, values)[:0]
 	o.keyDict.Reset()
-	o.valueDict.Reset()
-	if size > cap(o.valueDict.Arena) { // growing would copy long values, and touch twice their memory
-		o.valueDict.Arena = make([]byte, 0, size+size/8)
-	}
+	resetFor(&o.valueDict, size)
+}
+
+// resetFor empties an interner, and makes room for about size bytes. Growing would copy long values, and touch twice
+// their memory.
+func resetFor(t *parquet.Interner, size int) {
+	t.Reset()
+	t.Arena = sized(t.Arena, size)[:0]
 }
 
 // addList adds the overflow list of a source, except for the values that p moves to a column.
@@ -232,38 +235,26 @@ func valueAt(t columnar.Type, c *Column, i int, dict []int64) trace.Value {
 	return trace.Value{Kind: trace.KindDouble, Int: v}
 }
 
-// sortByRow sorts the items by counting, which keeps their order within each row.
-func (o *overflow) sortByRow(rows int) {
-	if len(o.items) < 2 {
-		return
+// write encodes both overflow columns. It sorts the items by counting, which keeps their order within each row.
+func (o *overflow) write(s *stripe, w *parquet.Writer) error {
+	var next []uint32 // by row: at first the number of its items, then the place of the next one
+	if len(o.items) > 0 {
+		next = make([]uint32, s.rows)
 	}
-	next := make([]uint32, rows+1)
 	for _, it := range o.items {
-		next[it.row+1]++
-	}
-	for row := range rows {
-		next[row+1] += next[row]
-	}
-	sorted := sized(o.spare, len(o.items))
-	for _, it := range o.items {
-		sorted[next[it.row]] = it
 		next[it.row]++
 	}
-	o.items, o.spare = sorted, o.items
-}
-
-// write encodes both overflow columns.
-func (o *overflow) write(s *stripe, w *parquet.Writer) error {
-	o.sortByRow(s.rows)
-	rows, lens := o.key.Rows[:0], o.key.Lens[:0]
-	keys, values := sized(o.key.Codes, len(o.items))[:0], sized(o.value.Codes, len(o.items))[:0]
-	for _, it := range o.items {
-		if n := len(rows); n > 0 && rows[n-1] == it.row {
-			lens[n-1]++
-		} else {
-			rows, lens = append(rows, it.row), append(lens, 1)
+	rows, lens, end := o.key.Rows[:0], o.key.Lens[:0], uint32(0)
+	for row, n := range next {
+		if n > 0 {
+			rows, lens = append(rows, uint32(row)), append(lens, n)
 		}
-		keys, values = append(keys, it.key), append(values, it.value)
+		next[row], end = end, end+n
+	}
+	keys, values := sized(o.key.Codes, len(o.items)), sized(o.value.Codes, len(o.items))
+	for _, it := range o.items {
+		keys[next[it.row]], values[next[it.row]] = it.key, it.value
+		next[it.row]++
 	}
 	o.key = Column{Rows: notNil(rows), Lens: notNil(lens), Codes: keys, Dict: &o.keyDict.Dict}
 	o.value = Column{Rows: o.key.Rows, Lens: o.key.Lens, Codes: values, Dict: &o.valueDict.Dict}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
@@ -29,7 +30,7 @@ const (
 func resourceLeaves() []parquet.Leaf {
 	return []parquet.Leaf{
 		resKind:       {Name: "kind", Kind: parquet.String},
-		resID:         {Name: "id", Kind: parquet.Int32},
+		resID:         {Name: "id", Kind: parquet.Int32, Hint: parquet.Delta},
 		resService:    {Name: "service_name", Kind: parquet.String, Optional: true},
 		resName:       {Name: "scope_name", Kind: parquet.String, Optional: true},
 		resVersion:    {Name: "scope_version", Kind: parquet.String, Optional: true},
@@ -50,44 +51,22 @@ func tablesOf(lists [2]groupset.List) tables {
 	}
 }
 
-// writeTables writes resources.parquet, and sets its sizes and checksum in the meta. It returns the service.name of
-// each resource as a code of the returned dictionary, 0 if it is missing or not a string.
-func (o *output) writeTables(w *Writer, t tables) ([]uint32, *parquet.Dict, error) {
-	var b bytes.Buffer
-	x := tableEncoder{t: t, w: parquet.NewWriter(&b, w.enc), enc: w.enc, texts: &w.strings}
-	exact := x.findServices()
-	apart := exact && len(x.services) >= minServicesApart
-	if apart {
-		x.w.Cluster(familyOfServices)
-	}
-	if err := x.encode(); err != nil {
-		return nil, nil, fmt.Errorf("write %s: %w", ResourcesName, err)
-	}
-	m := &o.meta
-	m.ResourcesRaw = int64(t[resourceTable].List().Bytes() + t[scopeTable].List().Bytes())
-	m.ResourcesBytes, m.ResourcesCRC = int64(b.Len()), checksum.Of(b.Bytes())
-	m.ServicesListed = m.hasManyResources() && exact
-	if apart && m.ServicesListed {
-		if err := m.locateServices(b.Bytes()); err != nil {
-			return nil, nil, fmt.Errorf("write %s: %w", ResourcesName, err)
-		}
-	}
-	names := x.serviceNames.Dict // a pointer into x would keep the entries
-	return x.services, &names, w.writeFile(filepath.Join(o.dir, ResourcesName), b.Bytes())
-}
-
 // tableGroupBytes ends a row group of resources.parquet, because its columns are encoded in memory.
 const tableGroupBytes = 4 << 20
 
 // tableEntry is entry j of table k.
 type tableEntry struct{ k, j int }
 
-// tableEncoder writes the row groups of resources.parquet, and reuses its memory.
+// tableEncoder writes resources.parquet from one or more batches of entries, and reuses its memory.
 type tableEncoder struct {
-	t            tables
+	t            tables   // the current batch
+	before       [2]int   // entries of earlier batches, by table
+	rawBytes     int      // of all batches
 	services     []uint32 // code in serviceNames, by resource
 	serviceNames parquet.Interner
+	oddService   bool // some service.name is not a string of valid UTF-8
 
+	file    bytes.Buffer
 	w       *parquet.Writer
 	enc     *parquet.Encoder
 	entries []tableEntry // of the next row group
@@ -98,25 +77,63 @@ type tableEncoder struct {
 	value   []byte
 }
 
-// findServices sets the services, and reports whether every service.name is a string of valid UTF-8.
-func (x *tableEncoder) findServices() (exact bool) {
-	x.services, exact = make([]uint32, x.t[resourceTable].Len()), true
-	for i := range x.services {
-		name := x.t[resourceTable].Value(i, columnar.ServiceAttr)
-		if name.Kind == trace.KindString {
-			x.services[i] = x.serviceNames.Code(validText(name.Bytes))
-		}
-		exact = exact && (name.Kind == trace.KindEmpty || name.Kind == trace.KindString && utf8.Valid(name.Bytes))
-	}
-	return exact
-}
-
-func (x *tableEncoder) encode() error {
+func newTableEncoder(w *Writer) *tableEncoder {
+	x := &tableEncoder{enc: w.enc, texts: &w.strings}
+	x.w = parquet.NewWriter(&x.file, w.enc)
 	for _, leaf := range resourceLeaves() {
 		x.w.AddLeaf(leaf)
 	}
+	return x
+}
+
+// addResources encodes a batch that is not the last.
+func (x *tableEncoder) addResources(resources groupset.List) error {
+	x.w.Cluster(familyOfServices) // they may turn out to be many
+	return x.encode(tablesOf([2]groupset.List{resourceTable: resources}))
+}
+
+// finish encodes the last batch, which has all scopes, writes the file, and sets its sizes and checksum in the meta. It
+// returns the service.name of each resource as a code of the returned dictionary, 0 if it is missing or not a string.
+func (x *tableEncoder) finish(w *Writer, o *output, last tables) ([]uint32, *parquet.Dict, error) {
+	apart := len(x.services)+last[resourceTable].Len() >= minServicesApart
+	if apart {
+		x.w.Cluster(familyOfServices)
+	}
+	err := x.encode(last)
+	if err == nil {
+		_, err = x.w.Close()
+	}
+	m, file := &o.meta, x.file.Bytes()
+	m.ResourcesRaw, m.ResourcesBytes, m.ResourcesCRC = int64(x.rawBytes), int64(len(file)), checksum.Of(file)
+	m.ServicesListed = m.hasManyResources() && !x.oddService
+	if err == nil && apart && m.ServicesListed {
+		err = m.locateServices(file)
+	}
+	if err != nil {
+		return nil, nil, fmt.Errorf("write %s: %w", ResourcesName, err)
+	}
+	names := x.serviceNames.Dict // a pointer into x would keep the entries
+	return x.services, &names, w.writeFile(filepath.Join(o.dir, ResourcesName), file)
+}
+
+func (x *tableEncoder) addServices(resources *columnar.Table) {
+	x.services = slices.Grow(x.services, resources.Len())
+	for i := range resources.Len() {
+		name, code := resources.Value(i, columnar.ServiceAttr), uint32(0)
+		if name.Kind == trace.KindString {
+			code = x.serviceNames.Code(validText(name.Bytes))
+		}
+		isText := code != 0 && utf8.Valid(name.Bytes)
+		x.services, x.oddService = append(x.services, code), x.oddService || (!isText && name.Kind != trace.KindEmpty)
+	}
+}
+
+func (x *tableEncoder) encode(batch tables) error {
+	x.t, x.before[resourceTable] = batch, len(x.services)
+	x.addServices(batch[resourceTable])
 	size := 0
-	for k, t := range x.t {
+	for k, t := range batch {
+		x.rawBytes += t.List().Bytes()
 		for j := range t.Len() {
 			if size >= tableGroupBytes {
 				if err := x.writeGroup(); err != nil {
@@ -127,11 +144,7 @@ func (x *tableEncoder) encode() error {
 			x.entries, size = append(x.entries, tableEntry{k, j}), size+t.List().Size(j)
 		}
 	}
-	if err := x.writeGroup(); err != nil {
-		return err
-	}
-	_, err := x.w.Close()
-	return err
+	return x.writeGroup()
 }
 
 func (x *tableEncoder) writeGroup() error {
@@ -162,7 +175,7 @@ func (x *tableEncoder) chunk(col int, leaf *parquet.Leaf) parquet.Chunk {
 	ch.OnePage = col == resAttributes // only other tools read it
 	for row, e := range x.entries {
 		if col == resID {
-			ch.Ints = append(ch.Ints, int64(e.j))
+			ch.Ints = append(ch.Ints, int64(x.before[e.k]+e.j))
 			continue
 		}
 		v := x.cell(col, e.k, e.j)
@@ -188,10 +201,10 @@ func (x *tableEncoder) cell(col, k, j int) (v []byte) {
 	case resKind:
 		return tableKinds[k]
 	case resService:
-		if k != resourceTable || x.services[j] == 0 {
+		if k != resourceTable || x.services[x.before[k]+j] == 0 {
 			return nil
 		}
-		if v = x.serviceNames.Entry(int(x.services[j] - 1)); v == nil {
+		if v = x.serviceNames.Entry(int(x.services[x.before[k]+j] - 1)); v == nil {
 			return []byte{} // an empty name is not null
 		}
 	case resName:

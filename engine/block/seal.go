@@ -37,7 +37,7 @@ func (w *Writer) seal(out *output, c *Columns, known *FieldSet) (*Meta, error) {
 	if err != nil {
 		return nil, err
 	}
-	services, serviceDict, err := out.writeTables(w, c.tables())
+	services, serviceDict, err := newTableEncoder(w).finish(w, out, c.tables())
 	if err != nil {
 		return nil, err
 	}

@@ -125,25 +125,31 @@ func (f *tablesFile) scopes() (_ groupset.List, resources int, err error) {
 // tableSets reuses the memory for finding the parts of a row group.
 var tableSets = sync.Pool{New: func() any { return new([2]groupset.Set) }}
 
-// entries decodes some rows. It holds one page of the messages at a time, since they mostly repeat their attributes.
+// entries decodes some rows.
 func (f *tablesFile) entries(rows tableRows) (resources, scopes groupset.List, err error) {
+	sets, _ := tableSets.Get().(*[2]groupset.Set)
+	err = f.eachEntry(rows, func(table int, g trace.Group) { sets[table].Append(&g) })
+	resources, scopes = sets[resourceTable].Take(), sets[scopeTable].Take()
+	tableSets.Put(sets)
+	return resources, scopes, err
+}
+
+// eachEntry visits some rows. It holds one page of the messages at a time, since they mostly repeat their attributes.
+// So an entry is valid only during its visit.
+func (f *tablesFile) eachEntry(rows tableRows, visit func(table int, g trace.Group)) error {
 	firstScope, ofKinds := f.countResources(rows)
 	urls, ofURLs := f.texts(rows, resSchemaURL)
 	unknown, ofUnknown := f.texts(rows, resUnknown)
 	if err := cmp.Or(ofKinds, ofURLs, ofUnknown); err != nil {
-		return resources, scopes, err
+		return err
 	}
-	sets, _ := tableSets.Get().(*[2]groupset.Set)
-	set := &sets[resourceTable]
-	err = f.eachText(rows, resRaw, func(i int, _ uint32, raw []byte) {
+	table := resourceTable
+	return f.eachText(rows, resRaw, func(i int, _ uint32, raw []byte) {
 		if i == firstScope {
-			set = &sets[scopeTable]
+			table = scopeTable
 		}
-		set.Append(&trace.Group{Raw: raw, SchemaURL: urls.at(i), Unknown: unknown.at(i)})
+		visit(table, trace.Group{Raw: raw, SchemaURL: urls.at(i), Unknown: unknown.at(i)})
 	})
-	resources, scopes = sets[resourceTable].Take(), sets[scopeTable].Take()
-	tableSets.Put(sets)
-	return resources, scopes, err
 }
 
 // countResources returns how many of some rows are resources. These come before the scopes.

@@ -130,3 +130,21 @@ func TestMemoNeverConfusesParts(t *testing.T) {
 		t.Errorf("got %d known parts, want at least %d", hits, maxMemoSlots)
 	}
 }
+
+func TestNumberingAgreesWithASet(t *testing.T) {
+	groups := []trace.Group{ // each pair would be equal without the lengths
+		{Raw: []byte{0, 0}}, {Unknown: []byte{0, 0}}, {SchemaURL: []byte("a")}, {Unknown: []byte("a")},
+	}
+	r := rand.New(rand.NewPCG(1, 1))
+	for range 2000 {
+		groups = append(groups, randomGroup(r), groups[r.IntN(len(groups))])
+	}
+	var numbering Numbering
+	var set Set
+	for _, g := range groups {
+		got, gotNew := numbering.Of(&g)
+		if want, wantNew := set.Add(&g); got != want || gotNew != wantNew {
+			t.Fatalf("%s: got %d, new: %t; want %d, %t", describe(g), got, gotNew, want, wantNew)
+		}
+	}
+}
