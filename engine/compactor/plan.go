@@ -30,7 +30,7 @@ type Config struct {
 	// MaxSpans and MaxBytes limit the total size of the inputs. Defaults 20 million and
 	// 100 GiB.
 	MaxSpans, MaxBytes int64
-	// MaxResources limits the size of the resources of the inputs, because a merge and each query decode that table
+	// MaxResources limits the size of the resources of the inputs, because a query may decode that table
 	// whole. Only senders with new resources for each request reach it. Default 80 MiB, or a tenth of the memory limit.
 	MaxResources int64
 	// Settle delays a job with fewer than MaxInputs blocks after its newest block was
@@ -88,8 +88,30 @@ func (c Config) WithDefaults() Config {
 // maxResourcesBytes limits the default of Config.MaxResources.
 const maxResourcesBytes = 80 << 20
 
-// usualReplicas is the number of blocks of level 0 that a job takes whatever their resources, because only a merge
-// removes the copies of replicas. The size of a head bounds their tables.
+// heldBytes measures the parts of blocks that are held in memory whole, however few of their rows are read.
+type heldBytes struct{ resources, metadata int64 }
+
+func (h heldBytes) plus(m *block.Meta) heldBytes {
+	h.resources += m.ResourcesMemory()
+	if m.Format == "" && m.DataIndex > 0 {
+		h.metadata += m.DataBytes - m.DataIndex
+	}
+	return h
+}
+
+func (h heldBytes) within(limit heldBytes) bool {
+	return h.resources <= limit.resources && h.metadata <= limit.metadata
+}
+
+// maxHeld returns the limit for the inputs of a job. Metadata grows with row groups times columns, so only blocks with
+// hundreds of columns or with long text reach it. A merge takes about seven times its size, a query three times.
+func (c *Config) maxHeld() heldBytes {
+	const maxMetadata = 16 << 20
+	return heldBytes{c.MaxResources, min(debug.SetMemoryLimit(-1)/64, maxMetadata)}
+}
+
+// usualReplicas is the number of blocks of level 0 that a job takes whatever their [heldBytes], because only a merge
+// removes the copies of replicas. The size of a head bounds those.
 const usualReplicas = 3
 
 // Job is one merge.
@@ -226,16 +248,16 @@ func (g group) minInputs(cfg *Config) int {
 // smallest block, followed by the blocks that share most of its time range, then
 // the next smallest ones. Blocks larger than half the limits stay as they are.
 func selectInputs(now time.Time, g group, blocks []*block.Meta, cfg *Config) (out [][]*block.Meta) {
-	left := slices.Clone(blocks)
+	left, maxHeld := slices.Clone(blocks), cfg.maxHeld()
 	slices.SortFunc(left, func(a, b *block.Meta) int {
 		return cmp.Or(cmp.Compare(a.Bytes(), b.Bytes()), a.Start.Compare(b.Start), cmp.Compare(a.ID, b.ID))
 	})
 	left = slices.DeleteFunc(left, func(m *block.Meta) bool {
-		manyResources := m.Level > 0 && 2*m.ResourcesMemory() > cfg.MaxResources
-		return !g.tempo && (2*m.Spans > cfg.MaxSpans || 2*m.Bytes() > cfg.MaxBytes || manyResources)
+		holdsMuch := m.Level > 0 && !heldBytes{}.plus(m).plus(m).within(maxHeld)
+		return !g.tempo && (2*m.Spans > cfg.MaxSpans || 2*m.Bytes() > cfg.MaxBytes || holdsMuch)
 	})
 	for len(left) >= min(cfg.MinInputs, g.minInputs(cfg)) && len(out) < cfg.MaxJobs {
-		job := Job{Inputs: fillJob(left, cfg)}
+		job := Job{Inputs: fillJob(left, cfg, maxHeld)}
 		left = slices.DeleteFunc(left, func(m *block.Meta) bool { return slices.Contains(job.Inputs, m) })
 		if ready(now, g, job.Inputs, cfg) {
 			slices.SortFunc(job.Inputs, func(a, b *block.Meta) int { return cmp.Or(a.Start.Compare(b.Start), cmp.Compare(a.ID, b.ID)) })
@@ -247,20 +269,20 @@ func selectInputs(now time.Time, g group, blocks []*block.Meta, cfg *Config) (ou
 
 // fillJob selects the inputs of a job: the first block and others. The blocks must
 // be sorted by size.
-func fillJob(left []*block.Meta, cfg *Config) []*block.Meta {
+func fillJob(left []*block.Meta, cfg *Config, maxHeld heldBytes) []*block.Meta {
 	seed := left[0]
 	rest := slices.Clone(left[1:])
 	slices.SortStableFunc(rest, func(a, b *block.Meta) int { return cmp.Compare(overlap(seed, b), overlap(seed, a)) })
 	inputs := []*block.Meta{seed}
-	spans, bytes, resources := seed.Spans, seed.Bytes(), seed.ResourcesMemory()
+	spans, bytes, held := seed.Spans, seed.Bytes(), heldBytes{}.plus(seed)
 	for _, m := range rest {
 		if len(inputs) == cfg.MaxInputs {
 			break
 		}
-		resourcesFit := resources+m.ResourcesMemory() <= cfg.MaxResources || (m.Level == 0 && len(inputs) < usualReplicas)
-		if spans+m.Spans <= cfg.MaxSpans && bytes+m.Bytes() <= cfg.MaxBytes && resourcesFit {
+		fitsMemory := held.plus(m).within(maxHeld) || (m.Level == 0 && len(inputs) < usualReplicas)
+		if spans+m.Spans <= cfg.MaxSpans && bytes+m.Bytes() <= cfg.MaxBytes && fitsMemory {
 			inputs = append(inputs, m)
-			spans, bytes, resources = spans+m.Spans, bytes+m.Bytes(), resources+m.ResourcesMemory()
+			spans, bytes, held = spans+m.Spans, bytes+m.Bytes(), held.plus(m)
 		}
 	}
 	return inputs

@@ -45,3 +45,33 @@ func TestResourcesFollowTheMemoryLimit(t *testing.T) {
 		t.Errorf("got %d bytes under a limit of 400 MiB, want 40 MiB", got)
 	}
 }
+
+func TestPlanLimitsMetadata(t *testing.T) {
+	now := time.Date(2026, 1, 2, 12, 30, 0, 0, time.UTC)
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
+	for _, c := range []struct {
+		level            int
+		metadata, memory int64 // MiB
+		want             []int // inputs of each job
+	}{
+		{1, 1, 8192, []int{12}}, {1, 2, 8192, []int{8, 4}}, {1, 2, 512, []int{4, 4, 4}}, {1, 9, 8192, nil},
+		{0, 9, 512, []int{3, 3, 3, 3}},
+	} {
+		debug.SetMemoryLimit(c.memory << 20)
+		var blocks []*block.Meta
+		at := now.Add(-20 * time.Minute)
+		for i := range 12 {
+			blocks = append(blocks, &block.Meta{
+				ID: fmt.Sprint(i), Level: c.level, Spans: 1, Start: at, End: at, Created: at,
+				DataIndex: 100 << 20, DataBytes: (100 + c.metadata) << 20,
+			})
+		}
+		var got []int
+		for _, job := range Plan(now, blocks, Config{}) {
+			got = append(got, len(job.Inputs))
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%+v: got jobs of %v blocks", c, got)
+		}
+	}
+}
