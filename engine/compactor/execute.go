@@ -11,8 +11,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/bucket/local"
-	"github.com/ringctl/ringctl/engine/tempoblock"
 )
 
 // outputLevel is the zstd level of merged blocks, which stay.
@@ -36,9 +34,9 @@ func Merge(ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir s
 			err = fmt.Errorf("merge blocks of tenant %s: %w", tenantID, err)
 		}
 	}()
-	scratch := filepath.Join(dir, "inputs")
-	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
-	inputs, err := openInputs(ctx, b, tenantID, job.Inputs, scratch)
+	scratch := copies{dir: filepath.Join(dir, "inputs")}
+	defer func() { err = errors.Join(err, scratch.remove()) }()
+	inputs, err := scratch.open(ctx, b, tenantID, job.Inputs)
 	if err != nil {
 		return nil, err
 	}
@@ -62,30 +60,6 @@ func Merge(ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir s
 	}
 	m.Replaces = job.Replaces
 	return m, nil
-}
-
-// openInputs copies blocks to the folder scratch and opens them there.
-func openInputs(ctx context.Context, b bucket.Bucket, tenantID string, metas []*block.Meta, scratch string) ([]*block.Block, error) {
-	copies, err := local.Open(scratch)
-	if err != nil {
-		return nil, err
-	}
-	if err := download(ctx, b, tenantID, metas, copies.Root()); err != nil {
-		return nil, err
-	}
-	cache := block.NewCache(inputCache)
-	inputs := make([]*block.Block, len(metas))
-	for i, in := range metas {
-		if in.Format != "" {
-			if _, err := tempoblock.Convert(ctx, b, tenantID, in.ID, filepath.Join(copies.Root(), tenantID, in.ID)); err != nil {
-				return nil, err
-			}
-		}
-		if inputs[i], err = block.Open(ctx, copies, tenantID, in.ID, block.OpenOptions{Cache: cache}); err != nil {
-			return nil, err
-		}
-	}
-	return inputs, nil
 }
 
 func newOutputWriter() (*block.Writer, error) {

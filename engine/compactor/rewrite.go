@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -29,13 +28,13 @@ func RewriteJob(now time.Time, all []*block.Meta, m *block.Meta, cfg Config) Job
 // Rewrite is [Merge] for a [RewriteJob]. The output lacks some traces, whose ids must ascend. It is written span by span, so
 // that no resource, dictionary entry or attribute name of these traces remains.
 func Rewrite(ctx context.Context, b bucket.Bucket, job Job, without []trace.ID, dir string) (m *block.Meta, err error) {
-	in, scratch := job.Inputs[0], filepath.Join(dir, "inputs")
+	in, scratch := job.Inputs[0], copies{dir: filepath.Join(dir, "inputs")}
 	defer func() {
-		if err = errors.Join(err, os.RemoveAll(scratch)); err != nil {
+		if err = errors.Join(err, scratch.remove()); err != nil {
 			err = fmt.Errorf("rewrite block %s of tenant %s: %w", in.ID, job.Tenant, err)
 		}
 	}()
-	inputs, err := openInputs(ctx, b, job.Tenant, job.Inputs, scratch)
+	inputs, err := scratch.open(ctx, b, job.Tenant, job.Inputs)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +47,7 @@ func Rewrite(ctx context.Context, b bucket.Bucket, job Job, without []trace.ID, 
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, w.Close()) }()
-	out := blockparts.New(w, job.Tenant, filepath.Join(scratch, "~parts"))
+	out := blockparts.New(w, job.Tenant, filepath.Join(scratch.dir, "~parts"))
 	for _, segment := range inputs[0].Segments() {
 		if err := copySpans(ctx, segment, without, out); err != nil {
 			return nil, err
