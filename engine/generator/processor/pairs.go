@@ -55,7 +55,7 @@ func (p *pairs) match(key requestKey, e *endpoint) (other endpoint, ok bool) {
 	case w == nil:
 		p.waiting.push(firstPeriod, key, e)
 	case w.traits.side != e.side && !w.traits.answered:
-		other, ok = w.endpoint(), true
+		other, ok = p.waiting.endpoint(w), true
 		p.waiting.delete(key)
 	}
 	return other, ok
@@ -67,7 +67,7 @@ func (p *pairs) next(q queue, before int64) (requestKey, endpoint, bool) {
 	if w == nil || w.waits >= before {
 		return requestKey{}, endpoint{}, false
 	}
-	key, e := w.key, w.endpoint()
+	key, e := w.key, p.waiting.endpoint(w)
 	p.remove(key, &e)
 	return key, e, true
 }

@@ -45,7 +45,7 @@ func (p *ServiceGraphs) matchServers(key requestKey, client endpoint) bool {
 	waiting := slices.Clone(p.pairs.servers[key])
 	shared := slices.ContainsFunc(waiting, func(k requestKey) bool { return k.span == key.span })
 	for _, k := range waiting {
-		if server := p.pairs.waiting.get(k).endpoint(); !shared || k.span == key.span {
+		if server := p.pairs.waiting.endpoint(p.pairs.waiting.get(k)); !shared || k.span == key.span {
 			p.pairs.remove(k, &server)
 			p.recordPair(&client, &server)
 		}
@@ -60,7 +60,7 @@ func (p *ServiceGraphs) matchServers(key requestKey, client endpoint) bool {
 // client returns the client that waits under a key.
 func (p *pairs) client(key requestKey) (endpoint, bool) {
 	if w := p.waiting.get(key); w != nil && w.traits.side == clientSide {
-		return w.endpoint(), true
+		return p.waiting.endpoint(w), true
 	}
 	return endpoint{}, false
 }

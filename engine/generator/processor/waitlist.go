@@ -10,10 +10,11 @@ import (
 // may wait. So it is a hash table whose entries also form the queues: an endpoint takes no allocation, and leaves
 // nothing behind when its counterpart comes. The zero value is empty.
 type waitlist struct {
-	chunks  [][]waiter // of entries, so that growing copies none of them
-	size    uint32     // of entries; the first are the ends of the queues, so that position 0 can stand for none
-	buckets []uint32   // position of the first entry; their number is a power of two
-	free    uint32     // first of the unused entries, which are linked by chain
+	chunks  [][]waiter     // of entries, so that growing copies none of them
+	refs    [][]waiterRefs // parallel to chunks
+	size    uint32         // of entries; the first are the ends of the queues, so that position 0 can stand for none
+	buckets []uint32       // position of the first entry; their number is a power of two
+	free    uint32         // first of the unused entries, which are linked by chain
 	n       int
 }
 
@@ -34,8 +35,13 @@ type waiter struct {
 	traits            traits
 	start, end, waits int64
 	weight            float64
-	source            *source
-	details           *details // nil: none
+}
+
+// waiterRefs holds the pointers of a waiter. They are apart, because the garbage collector scans all of a chunk with
+// pointers, and the process allows garbage in proportion to what is scanned.
+type waiterRefs struct {
+	source  *source
+	details *details // nil: none
 }
 
 type details struct {
@@ -43,11 +49,16 @@ type details struct {
 	dims [][]byte
 }
 
-func (w *waiter) endpoint() endpoint {
-	e := endpoint{traits: w.traits, source: w.source, service: w.source.name, trace: w.key.trace}
+func (l *waitlist) refsAt(position uint32) *waiterRefs {
+	return &l.refs[position/chunkWaiters][position%chunkWaiters]
+}
+
+func (l *waitlist) endpoint(w *waiter) endpoint {
+	refs := l.refsAt(l.at(w.next).prev) // the position of w
+	e := endpoint{traits: w.traits, source: refs.source, service: refs.source.name, trace: w.key.trace}
 	e.start, e.end, e.waits, e.weight = w.start, w.end, w.waits, w.weight
-	if w.details != nil {
-		e.details = *w.details
+	if refs.details != nil {
+		e.details = *refs.details
 	}
 	return e
 }
@@ -70,9 +81,10 @@ func (l *waitlist) at(position uint32) *waiter {
 func (l *waitlist) add() uint32 {
 	if l.size%chunkWaiters == 0 {
 		l.chunks = append(l.chunks, make([]waiter, 0, min(l.size, chunkWaiters)))
+		l.refs = append(l.refs, make([]waiterRefs, 0, min(l.size, chunkWaiters)))
 	}
-	last := &l.chunks[len(l.chunks)-1]
-	*last = append(*last, waiter{})
+	last := len(l.chunks) - 1
+	l.chunks[last], l.refs[last] = append(l.chunks[last], waiter{}), append(l.refs[last], waiterRefs{})
 	l.size++
 	return l.size - 1
 }
@@ -117,10 +129,12 @@ func (l *waitlist) push(q queue, key requestKey, e *endpoint) {
 	l.free = w.chain
 	*w = waiter{
 		key: key, chain: *bucket, prev: last, next: uint32(q), traits: e.traits,
-		start: e.start, end: e.end, waits: e.waits, weight: e.weight, source: e.source,
+		start: e.start, end: e.end, waits: e.waits, weight: e.weight,
 	}
+	refs := l.refsAt(at)
+	refs.source = e.source
 	if e.peer != nil || e.dims != nil {
-		w.details = new(e.details)
+		refs.details = new(e.details)
 	}
 	*bucket, l.at(last).next, l.at(uint32(q)).prev = at, at, at
 	l.n++
@@ -133,7 +147,7 @@ func (l *waitlist) grow() {
 	}
 	l.buckets = make([]uint32, max(16, 2*len(l.buckets)))
 	for at := uint32(queues); at < l.size; at++ {
-		if w := l.at(at); w.source != nil {
+		if w := l.at(at); l.refsAt(at).source != nil {
 			bucket := l.bucket(w.key)
 			w.chain, *bucket = *bucket, at
 		}
@@ -148,7 +162,7 @@ func (l *waitlist) shrink() {
 	var small waitlist
 	for q := range queues {
 		for at := l.at(uint32(q)).next; at != uint32(q); at = l.at(at).next {
-			small.push(q, l.at(at).key, new(l.at(at).endpoint()))
+			small.push(q, l.at(at).key, new(l.endpoint(l.at(at))))
 		}
 	}
 	*l = small
@@ -162,6 +176,7 @@ func (l *waitlist) delete(key requestKey) {
 	}
 	at, w := *link, l.at(*link)
 	*link, l.at(w.prev).next, l.at(w.next).prev = w.chain, w.next, w.prev
+	*l.refsAt(at) = waiterRefs{}
 	*w, l.free = waiter{chain: l.free}, at
 	l.n--
 }

@@ -16,7 +16,7 @@ func TestWaitlist(t *testing.T) {
 		for range 5000 {
 			key, q := requestKey{serial: r.Uint32N(uint32(10 + 20*seed*seed))}, queue(r.UintN(uint(queues)))
 			waits := slices.Contains(want[0], key.serial) || slices.Contains(want[1], key.serial)
-			if w := l.get(key); (w != nil) != waits || (waits && w.endpoint().start != int64(key.serial)) {
+			if w := l.get(key); (w != nil) != waits || (waits && l.endpoint(w).start != int64(key.serial)) {
 				t.Fatalf("seed %d, key %d: got %+v, want an entry: %v", seed, key.serial, w, waits)
 			}
 			if w := l.oldest(q); (w == nil) != (len(want[q]) == 0) || (w != nil && w.key.serial != want[q][0]) {
