@@ -47,8 +47,8 @@ const (
 	// textGain bounds compressor.gain for long text. Such a column has most bytes of its block, and each method takes
 	// several times as long on prose as the one before.
 	textGain = 5
-	// strongGain bounds compressor.gain for the method strong, which takes three times as long as the one before.
-	strongGain = 16
+	// strongGain bounds compressor.gain for the method strong, which takes three or four times as long as fastest.
+	strongGain = 10
 )
 
 // compressor turns pages into zstd frames. It chooses a method for each section by trying all of them on some pages.
