@@ -449,11 +449,13 @@ func (m *merger) overflow() error {
 	m.promoter = promoter{columns: m.out.attrs, fields: &m.fields}
 	for _, p := range m.sources {
 		if c := p.seg.chunk(ColOverflowKey); c.Nulls < c.Values {
-			l, err := p.seg.overflowOf(m.ctx, p.within)
+			err := p.seg.decodeOverflow(m.ctx, p.within, (*rawColumn).list, func(l *OverflowList, _ bool) error {
+				w.overflow.addList(&l.Key, &l.Value, p.rowMap, &m.promoter)
+				return nil
+			})
 			if err != nil {
 				return err
 			}
-			w.overflow.addList(&l.Key, &l.Value, p.rowMap, &m.promoter)
 		}
 		for a, n := range p.seg.b.attrs {
 			if _, ok := m.out.attrs[a]; ok || p.seg.chunk(n).Nulls == p.seg.chunk(n).Values {

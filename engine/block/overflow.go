@@ -31,6 +31,7 @@ type promoter struct {
 	values  map[int][]promotedValue // moved values by column number
 	moved   map[[2]uint32]bool      // column number and row of moved values
 	keys    map[string]bool         // of columns
+	texts   parquet.Interner        // of values, which outlive their lists
 	list    List
 }
 
@@ -75,7 +76,8 @@ func (p *promoter) promote(row uint32, key, raw []byte) bool {
 	} else {
 		p.moved[cell] = true
 	}
-	p.values[n] = append(p.values[n], promotedValue{row, v.Int, v.Bytes})
+	text := p.texts.Entry(int(p.texts.Code(v.Bytes) - 1))
+	p.values[n] = append(p.values[n], promotedValue{row, v.Int, text})
 	return true
 }
 
