@@ -51,7 +51,7 @@ func (s *segment) readBlooms(ctx context.Context, leaf int) (own parquet.Bloom) 
 	first, groups := s.bloomGroups()
 	key := s.key(leaf + cacheBloom)
 	for g := range groups {
-		if c := &groups[g].Chunks[leaf]; c.BloomLen > 0 {
+		if c := groups[g].Chunk(leaf); c.BloomLen > 0 {
 			filter := parquet.Bloom(slices.Clone(buf[c.Bloom-r.Start:][:c.BloomLen]))
 			if !c.IsSoundBloom(filter) {
 				filter = nil // rules out nothing
@@ -65,14 +65,24 @@ func (s *segment) readBlooms(ctx context.Context, leaf int) (own parquet.Bloom) 
 	return own
 }
 
+// endOfBlooms returns the position after the last bloom filter of a file.
+func endOfBlooms(f *parquet.File) (end int64) {
+	for _, g := range f.Groups {
+		for n := range g.Chunks {
+			end = max(end, g.Chunks[n].Bloom+int64(g.Chunks[n].BloomLen))
+		}
+	}
+	return end
+}
+
 func (b *Block) bloomInTail(c *parquet.ChunkInfo) parquet.Bloom {
 	return b.tail[c.Bloom-b.tailAt:][:c.BloomLen]
 }
 
 // bloomGroups returns the row groups whose bloom filters are read together with this one's.
-func (s *segment) bloomGroups() (first int, groups []parquet.GroupInfo) {
+func (s *segment) bloomGroups() (first int, groups []parquet.PackedGroup) {
 	first = s.group - s.group%bloomBatch
-	return first, s.b.file.Groups[first:min(first+bloomBatch, len(s.b.file.Groups))]
+	return first, s.b.groups[first:min(first+bloomBatch, len(s.b.groups))]
 }
 
 // bloomRange returns the bytes that readBlooms reads, if the row group has a filter outside of the tail.
@@ -83,7 +93,7 @@ func (s *segment) bloomRange(leaf int) (r rangecache.Range, ok bool) {
 	r = rangecache.Range{Name: s.b.dataName, Start: math.MaxInt64, Role: rangecache.Bloom}
 	_, groups := s.bloomGroups()
 	for g := range groups {
-		if c := &groups[g].Chunks[leaf]; c.BloomLen > 0 {
+		if c := groups[g].Chunk(leaf); c.BloomLen > 0 {
 			r.Start, r.End = min(r.Start, c.Bloom), max(r.End, c.Bloom+int64(c.BloomLen))
 		}
 	}

@@ -15,7 +15,7 @@ var contentColumn = parquet.Leaf{Name: "content_hash", Kind: parquet.Int32, Opti
 
 // contentLeaf returns the number of the content column, if it has values in this row group.
 func (s *segment) contentLeaf() (int, bool) {
-	n := len(s.b.file.Leaves) - 1
+	n := len(s.b.leaves) - 1
 	l, c := s.leaf(n), s.chunk(n)
 	return n, l.Name == contentColumn.Name && l.Kind == contentColumn.Kind && l.List == "" && c.Nulls < c.Values
 }

@@ -48,7 +48,7 @@ func (s *segment) around(leaf int, inPieces bool) rangecache.Range {
 }
 
 func (s *segment) findRuns() (runs []chunkRun) {
-	for n := range s.b.file.Leaves {
+	for n := range s.b.leaves {
 		c, last := s.chunk(n), len(runs)-1
 		switch follows := last >= 0 && runs[last].end == c.Start; {
 		case c.End-c.Start > smallChunk:

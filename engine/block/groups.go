@@ -106,7 +106,7 @@ func (c *Column) addSizes(byRow []int64, rowMap []uint32) {
 // rowBytes returns the average size of a row.
 func (s *segment) rowBytes() int64 {
 	size := int64(0)
-	for n := range s.b.file.Leaves {
+	for n := range s.b.leaves {
 		size += s.decodedBytes(n)
 	}
 	return size / int64(s.info.Rows)

@@ -157,8 +157,8 @@ func (in *mergeInput) nextGroup(ctx context.Context) (err error) {
 	in.group++
 	in.next, in.traces, in.source = 0, nil, nil
 	if in.group < len(in.b.segments) {
-		in.seg = &segment{b: in.b, group: in.group, info: *in.b.segments[in.group].Info()}
-		in.seg.columns = make([]columnIndex, len(in.b.file.Leaves))
+		in.seg = in.b.newSegment(in.group)
+		in.seg.info = *in.b.segments[in.group].Info()
 		in.traces, err = in.seg.Traces(ctx)
 	}
 	return err
@@ -170,9 +170,8 @@ func (m *merger) chooseAttrs() []Attr {
 	count := map[Attr]int64{}
 	for _, in := range m.inputs {
 		for a, leaf := range in.b.attrs {
-			for g := range in.b.file.Groups { // lists have several values, but rows without one count as one null
-				info := &in.b.file.Groups[g]
-				count[a] += int64(info.Rows) - info.Chunks[leaf].Nulls
+			for g, s := range in.b.segments { // lists have several values, but rows without one count as one null
+				count[a] += int64(s.Info().Rows) - in.b.groups[g].Chunk(leaf).Nulls
 			}
 		}
 	}

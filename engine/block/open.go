@@ -39,8 +39,9 @@ type Block struct {
 	prefix   string
 	dataName string
 	cache    *Cache
-	file     *parquet.File
-	tail     []byte
+	leaves   []parquet.Leaf
+	groups   []parquet.PackedGroup
+	tail     []byte // up to its last bloom filter
 	tailAt   int64
 	attrs    map[Attr]int
 	overflow *OverflowIndex
@@ -128,13 +129,13 @@ func Open(ctx context.Context, b bucket.Bucket, tenantID, id string, o OpenOptio
 	if err != nil {
 		return nil, bl.wrapError(DataName, err)
 	}
-	bl.file = f
-	return bl, bl.wrapError(DataName, bl.indexColumns())
+	bl.leaves, bl.groups = f.Leaves, f.Pack(bl.tail, bl.tailAt)
+	bl.tail = append([]byte{}, bl.tail[:max(endOfBlooms(f)-bl.tailAt, 0)]...)
+	return bl, bl.wrapError(DataName, bl.indexColumns(f))
 }
 
 // indexColumns checks the schema and creates the segments.
-func (b *Block) indexColumns() error {
-	f := b.file
+func (b *Block) indexColumns(f *parquet.File) error {
 	fixed := fixedLeaves()
 	if len(f.Groups) != len(b.meta.Groups) || len(f.Leaves) < len(fixed) && len(f.Groups) > 0 {
 		return fmt.Errorf("%w: %d row groups and %d columns, %s says %d groups", parquet.ErrDamaged, len(f.Groups), len(f.Leaves), MetaName, len(b.meta.Groups))
@@ -160,7 +161,8 @@ func (b *Block) indexColumns() error {
 		if f.Groups[g].Rows != m.Rows {
 			return fmt.Errorf("%w: row group %d has %d rows, %s says %d", parquet.ErrDamaged, g, f.Groups[g].Rows, MetaName, m.Rows)
 		}
-		s := &segment{b: b, group: g, columns: make([]columnIndex, len(f.Leaves)), onlyChildren: children[g]}
+		s := b.newSegment(g)
+		s.onlyChildren = children[g]
 		s.info = columnar.Info{Rows: m.Rows, Traces: m.Traces, Start: m.Start, End: m.End, MinID: trace.ID(m.Min), MaxID: trace.ID(m.Max),
 			Unique: true, Bytes: m.Bytes, Fields: b.overflow.Fields, ListsTableKeys: listsKeys}
 		b.segments = append(b.segments, s)
@@ -193,7 +195,11 @@ func (b *Block) Size() int64 {
 	m := b.meta
 	resources := min(8*m.ResourcesBytes, keptResources+m.ResourcesBytes/2)
 	lists := 128*len(m.Groups) + 64*(len(m.Fields)+len(b.overflow.Fields)) + 48*len(m.Replaces)
-	return 3*(m.DataBytes-m.DataIndex) + resources + int64(lists) + 4096
+	columns := len(b.tail) + 160*len(b.leaves)
+	for g := range b.groups {
+		columns += b.groups[g].Size() + sizeSlot*b.slots()
+	}
+	return resources + int64(columns+lists) + 4096
 }
 
 // Name implements columnar.Source. It returns the block's id.

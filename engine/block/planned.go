@@ -32,7 +32,7 @@ func (s *segment) plannedLeaves(needs *readplan.Needs) (out []plannedLeaf) {
 		add(ColTraceID)
 	}
 	if needs.Spans || needs.Attributes {
-		for leaf := range s.b.file.Leaves {
+		for leaf := range s.b.leaves {
 			if _, isAttr := attrOf(s.leaf(leaf)); isAttr || leaf < FixedColumns && (needs.Spans || leaf >= ColOverflowKey) {
 				add(leaf)
 			}

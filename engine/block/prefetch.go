@@ -37,7 +37,7 @@ func (r *byteRanges) hasAll(want []rangecache.Range) bool {
 // reads.
 func (s *segment) prefetch(ctx context.Context, within func(leaf int) columnar.Bitmap) (*byteRanges, error) {
 	var want []rangecache.Range
-	for n := range s.b.file.Leaves {
+	for n := range s.b.leaves {
 		c, sel := s.chunk(n), within(n)
 		if sel == nil || c.Nulls == c.Values {
 			continue

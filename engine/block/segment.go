@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -18,40 +19,22 @@ type segment struct {
 	b       *Block
 	group   int
 	info    columnar.Info
-	columns []columnIndex
-	runs    struct { // see around
+	columns []atomic.Pointer[columnIndex] // see unpacked
+	runs    struct {                      // see around
 		once sync.Once
 		list []chunkRun
 	}
 	onlyChildren leafSet
 }
 
-// columnIndex holds the pages of a column, parsed on first use.
-type columnIndex struct {
-	once  sync.Once
-	pages []parquet.PageInfo
-	err   error
-}
-
 // Info implements columnar.Segment.
 func (s *segment) Info() *columnar.Info { return &s.info }
 
-func (s *segment) chunk(leaf int) *parquet.ChunkInfo { return &s.b.file.Groups[s.group].Chunks[leaf] }
-func (s *segment) leaf(leaf int) *parquet.Leaf       { return &s.b.file.Leaves[leaf] }
+func (s *segment) leaf(leaf int) *parquet.Leaf { return &s.b.leaves[leaf] }
 
 // location names a column for error messages.
 func (s *segment) location(leaf int) string {
 	return fmt.Sprintf("%s, row group %d, column %s", DataName, s.group, s.leaf(leaf).Name)
-}
-
-// index returns the pages of a column.
-func (s *segment) index(leaf int) (*columnIndex, error) {
-	l := &s.columns[leaf]
-	l.once.Do(func() {
-		l.pages, l.err = s.b.file.Pages(s.group, leaf, s.b.tail, s.b.tailAt)
-		l.err = s.b.wrapError(s.location(leaf), l.err)
-	})
-	return l, l.err
 }
 
 // key returns the cache key of a column or of another value of the row group.

@@ -37,7 +37,7 @@ func (s *segment) Spans(ctx context.Context, rows []uint32, visit func(columnar.
 // batchRows returns how many rows to assemble at once.
 func (s *segment) batchRows() int {
 	var attrs int64
-	for n := ColOverflowValue; n < len(s.b.file.Leaves); n++ {
+	for n := ColOverflowValue; n < len(s.b.leaves); n++ {
 		values := s.chunk(n).Values - s.chunk(n).Nulls
 		if n != ColOverflowValue {
 			values = min(values, int64(s.info.Rows)) // an array is one attribute
@@ -136,7 +136,7 @@ func (s *segment) assemble(
 	ctx, essential context.Context, a *assembler, within func(int) columnar.Bitmap, fetched *byteRanges,
 ) error {
 	ctx = columnar.WithDamage(ctx, columnar.DamageFrom(ctx).Tolerant())
-	cols := make([][]spanAttr, len(s.b.file.Leaves))
+	cols := make([][]spanAttr, len(s.b.leaves))
 	var next atomic.Int64
 	next.Store(FixedColumns)
 	attrs := func() (err error) {

@@ -23,7 +23,7 @@ const (
 func (s *segment) keepsDict(ctx context.Context, n, size int) bool {
 	switch {
 	case readplan.IsWide(ctx):
-		return size <= maxWideDict && (n < FixedColumns || len(s.b.file.Leaves) <= maxWideColumns)
+		return size <= maxWideDict && (n < FixedColumns || len(s.b.leaves) <= maxWideColumns)
 	case n == ColTraceID, n == ColOverflowKey && s.hasBulkOverflow():
 		return size <= maxWideDict // the cache gets what is derived from these: the traces, or the values of one key
 	}

@@ -104,7 +104,7 @@ func (h heldBytes) within(limit heldBytes) bool {
 }
 
 // maxHeld returns the limit for the inputs of a job. Metadata grows with row groups times columns, so only blocks with
-// hundreds of columns or with long text reach it. A merge takes about seven times its size, a query three times.
+// hundreds of columns or with long text reach it. Merging or opening a block takes a few times its size.
 func (c *Config) maxHeld() heldBytes {
 	const maxMetadata = 16 << 20
 	return heldBytes{c.MaxResources, min(debug.SetMemoryLimit(-1)/64, maxMetadata)}

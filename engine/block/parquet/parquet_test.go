@@ -229,6 +229,7 @@ func TestRoundTrip(t *testing.T) {
 				}
 			}
 		}
+		checkPacked(t, file, f)
 		checkParquetGo(t, file, groups)
 	}
 }

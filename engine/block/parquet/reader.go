@@ -417,10 +417,14 @@ type PageInfo struct {
 // Pages returns the pages of a chunk. index holds the bytes of the file from offset
 // at on.
 func (f *File) Pages(group, leaf int, index []byte, at int64) ([]PageInfo, error) {
-	g, c := &f.Groups[group], &f.Groups[group].Chunks[leaf]
+	g := &f.Groups[group]
+	return g.Chunks[leaf].pages(&f.Leaves[leaf], g.Rows, index, at)
+}
+
+func (c *ChunkInfo) pages(l *Leaf, rows int, index []byte, at int64) ([]PageInfo, error) {
 	b, ok := indexBytes(index, at, c.offsets)
 	if !ok {
-		return nil, damaged("column %s has no offset index", f.Leaves[leaf].Name)
+		return nil, damaged("column %s has no offset index", l.Name)
 	}
 	r := compact{b: b}
 	var out []PageInfo
@@ -437,22 +441,22 @@ func (f *File) Pages(group, leaf int, index []byte, at int64) ([]PageInfo, error
 	end := c.Data
 	for i := range out {
 		p := &out[i]
-		next := g.Rows
+		next := rows
 		if i+1 < len(out) {
 			next = out[i+1].First
 		}
 		p.Rows = next - p.First
-		if p.At != end || p.Size <= 0 || p.Rows < 0 || p.First > g.Rows || i == 0 && p.First != 0 {
+		if p.At != end || p.Size <= 0 || p.Rows < 0 || p.First > rows || i == 0 && p.First != 0 {
 			r.bad = true
 			break
 		}
 		end += int64(p.Size)
 	}
 	if r.bad || len(out) == 0 || end != c.End {
-		return nil, damaged("offset index of column %s", f.Leaves[leaf].Name)
+		return nil, damaged("offset index of column %s", l.Name)
 	}
 	if b, ok := indexBytes(index, at, c.columns); ok {
-		pageBounds(out, b, f.Leaves[leaf].Kind)
+		pageBounds(out, b, l.Kind)
 	}
 	return out, nil
 }

@@ -67,6 +67,7 @@ func TestSpooledChunksAndFiltersReachTheirPlaces(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	checkPacked(t, file.Bytes(), f)
 	for i, want := range first {
 		g, n := i/idColumns, i%idColumns
 		if v, _, _ := readColumn(t, file.Bytes(), f, g, n); !bytes.Equal(v.Plain.Entry(0), want) {
