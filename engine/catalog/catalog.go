@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
@@ -96,6 +97,8 @@ type Catalog struct {
 	open  *openBlocks
 	tempo *tempoCopies
 
+	parsing *semaphore.Weighted // see parsingBytes
+
 	snapshot atomic.Pointer[snapshot]
 	failed   atomic.Pointer[error] // error of the last poll
 
@@ -148,6 +151,7 @@ func Open(b bucket.Bucket, cfg Config, log *slog.Logger, reg prometheus.Register
 	c := &Catalog{cfg: cfg, b: b, log: log, cache: block.NewCache(cfg.CacheBytes), scanner: NewScanner(b),
 		tenants: map[string]*tenantState{}, damaged: map[block.ID]bool{}}
 	c.open = newOpenBlocks(cfg.OpenBytes, c.cache.Forget)
+	c.parsing = semaphore.NewWeighted(cfg.maxParsing())
 	c.tempo = newTempoCopies(b, cfg.TempoDir, cfg.TempoBytes)
 	c.snapshot.Store(&snapshot{})
 	var err error
@@ -228,26 +232,10 @@ func (c *Catalog) Overlapping(tenantID string, start, end int64) []*block.Meta {
 // too. Errors are those of [block.Open].
 func (c *Catalog) Open(ctx context.Context, tenantID string, id block.ID) (*block.Block, error) {
 	return c.open.get(ctx, blockKey{tenantID, id}, func() (*block.Block, error) {
-		defer c.prefetchTail(ctx, blockKey{tenantID, id})()
-		m, err := block.ReadMeta(ctx, c.cfg.Reads, tenantID, id)
-		if err != nil {
-			return nil, err
+		b, foreign, err := c.openOwn(ctx, blockKey{tenantID, id})
+		if foreign != nil {
+			return c.tempo.open(ctx, foreign, c.cache)
 		}
-		if m.Format != "" {
-			return c.tempo.open(ctx, m, c.cache)
-		}
-		return block.Open(ctx, c.cfg.Reads, tenantID, id, block.OpenOptions{Meta: m, Cache: c.cache})
+		return b, err
 	})
-}
-
-// prefetchTail requests the metadata of a listed block's data file, so that it arrives together with meta.json.
-func (c *Catalog) prefetchTail(ctx context.Context, k blockKey) (release func()) {
-	const maxTail = 32 << 20
-	m := c.snapshot.Load().listed[k]
-	if m == nil || m.DataIndex <= 0 || m.DataIndex == m.DataBytes || m.DataBytes-m.DataIndex > maxTail {
-		return func() {}
-	}
-	name := block.Path(k.tenant, k.id) + block.DataName
-	tail := rangecache.Range{Name: name, Start: m.DataIndex, End: m.DataBytes, Role: rangecache.Footer}
-	return rangecache.For(c.cfg.Reads, false).Prefetch(ctx, tail)
 }

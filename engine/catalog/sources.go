@@ -29,17 +29,15 @@ func (c *Catalog) OpenWithoutFields(ctx context.Context, tenantID string, id blo
 
 func (c *Catalog) openSource(ctx context.Context, k blockKey) (openSource, error) {
 	return c.open.getSource(ctx, k, func() (_ openSource, err error) {
-		m := c.snapshot.Load().tempo[k]
-		if m == nil {
-			defer c.prefetchTail(ctx, k)()
-			if m, err = block.ReadMeta(ctx, c.cfg.Reads, k.tenant, k.id); err != nil {
-				return nil, err
-			}
+		var own *block.Block
+		foreign := c.snapshot.Load().tempo[k]
+		if foreign == nil {
+			own, foreign, err = c.openOwn(ctx, k)
 		}
-		if m.Format != "" {
-			return tempoblock.OpenBlock(ctx, c.cfg.Reads, m, c.cache)
+		if foreign != nil {
+			return tempoblock.OpenBlock(ctx, c.cfg.Reads, foreign, c.cache)
 		}
-		return block.Open(ctx, c.cfg.Reads, k.tenant, k.id, block.OpenOptions{Meta: m, Cache: c.cache})
+		return own, err
 	})
 }
 
