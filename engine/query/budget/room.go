@@ -80,6 +80,17 @@ func Reserve(ctx context.Context, n int64) (ok bool, err error) {
 	return err == nil, err
 }
 
+// CheckBlocks returns a *LimitError if a job whose open blocks take about n bytes must open no further ones. Jobs share
+// their blocks, so these count against no budget. They are refused only if they exceed the room while memory is scarce.
+func CheckBlocks(ctx context.Context, n int64) error {
+	r := FromContext(ctx).findRoom()
+	if r == nil || n <= r.limit || r.scarce == nil || !r.scarce() {
+		return nil
+	}
+	return &LimitError{"the metadata of its blocks needs more than " + mebibytes(r.limit) +
+		", and the process is short of memory; use a shorter range, or give queriers more memory"}
+}
+
 // WaitingValues returns the number of values that wait for the room of b.
 func (b *Budget) WaitingValues() int {
 	r := b.findRoom()

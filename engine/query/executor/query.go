@@ -4,11 +4,13 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -45,6 +47,9 @@ type Query struct {
 	gaps    []gap.Gap // one for each block that could not be opened
 	errs    []error   // of gaps
 	wanted  func(trace.ID) bool
+
+	held    atomic.Int64          // memory of the open blocks
+	refused atomic.Pointer[error] // they take too much
 }
 
 // NewQuery returns the handle of a request, with the sources that are open already, such as recent data. If the request
@@ -76,7 +81,12 @@ func (q *Query) Open(ctx context.Context, ids []string, use dedup.Use) {
 func (q *Query) openWith(ctx context.Context, ids []string, use dedup.Use, fields bool) {
 	blocks, errs := make([]columnar.Source, len(ids)), make([]error, len(ids))
 	_ = parallel(concurrentOpens)(len(ids), func(i int) error { // an error does not stop the others
-		blocks[i], errs[i] = q.openBlock(ctx, ids[i], fields)
+		if errs[i] = q.checkHeld(ctx); errs[i] == nil {
+			blocks[i], errs[i] = q.openBlock(ctx, ids[i], fields)
+		}
+		if b, ok := blocks[i].(interface{ Size() int64 }); ok && errs[i] == nil {
+			q.held.Add(b.Size())
+		}
 		return nil
 	})
 	for i, err := range errs {
@@ -86,6 +96,18 @@ func (q *Query) openWith(ctx context.Context, ids []string, use dedup.Use, field
 		}
 		q.sources = append(q.sources, dedup.WithUse(blocks[i], use))
 	}
+}
+
+// checkHeld returns an error from the moment on at which the open blocks take too much memory. Run then fails with it.
+func (q *Query) checkHeld(ctx context.Context) error {
+	if refused := q.refused.Load(); refused != nil {
+		return *refused
+	}
+	err := budget.CheckBlocks(ctx, q.held.Load())
+	if err != nil {
+		q.refused.Store(&err)
+	}
+	return err
 }
 
 func (q *Query) openBlock(ctx context.Context, id string, fields bool) (_ columnar.Source, err error) {
@@ -121,6 +143,9 @@ func (q *Query) Unopened() ([]gap.Gap, []error) { return q.gaps, q.errs }
 // taken until the caller releases the budget.
 func (q *Query) Run(ctx context.Context, threads int) (_ *query.Response, err error) {
 	defer panics.Recover(&err)
+	if refused := q.refused.Load(); refused != nil {
+		return nil, *refused
+	}
 	sources, unreadable, err := q.withoutDeleted(ctx)
 	if err != nil {
 		return nil, err

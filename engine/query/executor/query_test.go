@@ -2,14 +2,17 @@ package executor_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
+	"sync/atomic"
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/executor"
 	"github.com/ringctl/ringctl/engine/query/querytest"
@@ -67,5 +70,36 @@ func TestQueryHidesDeletedTracesAndNamesUnopenedBlocks(t *testing.T) {
 	}
 	if r, err := executor.Run(t.Context(), req, []columnar.Source{memory}, 1); err == nil {
 		t.Errorf("got %d traces without the list of deletions, want an error", len(r.Search.Traces))
+	}
+}
+
+// megabyteBlocks opens blocks without spans that take a mebibyte each.
+type megabyteBlocks struct{ opened atomic.Int64 }
+
+func (b *megabyteBlocks) Open(context.Context, string, string) (columnar.Source, error) {
+	b.opened.Add(1)
+	return b, nil
+}
+
+func (*megabyteBlocks) Name() string                 { return "b" }
+func (*megabyteBlocks) Segments() []columnar.Segment { return nil }
+func (*megabyteBlocks) Size() int64                  { return 1 << 20 }
+
+func TestTooManyOpenBlocksAreRefusedWhileMemoryIsScarce(t *testing.T) {
+	for _, c := range []struct {
+		blocks          int64
+		scarce, refused bool
+	}{{1000, true, true}, {1000, false, false}, {100, true, false}} {
+		ctx := budget.NewContext(t.Context(), budget.New(0, "key").WithRoom(100<<20, func() bool { return c.scarce }))
+		blocks := new(megabyteBlocks)
+		q := executor.NewQuery(&query.Request{Search: &search.Request{Query: "{}", Limit: 1}}, blocks, nil)
+		q.Open(ctx, make([]string, c.blocks), dedup.UseAll)
+		_, err := q.Run(ctx, 1)
+		if (err != nil) != c.refused || errors.As(err, new(*budget.LimitError)) != c.refused {
+			t.Errorf("%+v: got the error %v", c, err)
+		}
+		if got := blocks.opened.Load(); (got < c.blocks/2) != c.refused {
+			t.Errorf("%+v: got %d open blocks, want few only after a refusal", c, got)
+		}
 	}
 }
