@@ -194,12 +194,17 @@ func (b *Block) Size() int64 {
 	const keptResources = 2 << 20
 	m := b.meta
 	resources := min(8*m.ResourcesBytes, keptResources+m.ResourcesBytes/2)
-	lists := 128*len(m.Groups) + 64*(len(m.Fields)+len(b.overflow.Fields)) + 48*len(m.Replaces)
-	columns := len(b.tail) + 160*len(b.leaves)
+	return resources + b.MetadataSize() + int64(sizeSlot*b.slots()*len(b.groups))
+}
+
+// MetadataSize is the part of Size that a block takes before any of it is read.
+func (b *Block) MetadataSize() int64 {
+	m := b.meta
+	size := 4096 + len(b.tail) + 160*len(b.leaves) + 56*(len(m.Fields)+len(b.overflow.Fields)) + 48*len(m.Replaces)
 	for g := range b.groups {
-		columns += b.groups[g].Size() + sizeSlot*b.slots()
+		size += 400 + b.groups[g].Size() + 8*b.slots()
 	}
-	return resources + int64(columns+lists) + 4096
+	return int64(size)
 }
 
 // Name implements columnar.Source. It returns the block's id.

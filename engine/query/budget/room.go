@@ -80,15 +80,18 @@ func Reserve(ctx context.Context, n int64) (ok bool, err error) {
 	return err == nil, err
 }
 
-// CheckBlocks returns a *LimitError if a job whose open blocks take about n bytes must open no further ones. Jobs share
-// their blocks, so these count against no budget. They are refused only if they exceed the room while memory is scarce.
+// CheckBlocks returns a *LimitError if the process cannot hold n bytes of metadata for the blocks of one job. Jobs share
+// their blocks, so these count against no budget. The room is a quarter of the memory; blocks may take five eighths.
 func CheckBlocks(ctx context.Context, n int64) error {
 	r := FromContext(ctx).findRoom()
-	if r == nil || n <= r.limit || r.scarce == nil || !r.scarce() {
+	if r == nil {
 		return nil
 	}
-	return &LimitError{"the metadata of its blocks needs more than " + mebibytes(r.limit) +
-		", and the process is short of memory; use a shorter range, or give queriers more memory"}
+	if most := r.limit * 5 / 2; n > most {
+		return &LimitError{"the metadata of its blocks needs more than " + mebibytes(most) +
+			"; use a shorter range, or give queriers more memory"}
+	}
+	return nil
 }
 
 // WaitingValues returns the number of values that wait for the room of b.

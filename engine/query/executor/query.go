@@ -48,8 +48,7 @@ type Query struct {
 	errs    []error   // of gaps
 	wanted  func(trace.ID) bool
 
-	held    atomic.Int64          // memory of the open blocks
-	refused atomic.Pointer[error] // they take too much
+	held atomic.Int64 // bytes of the metadata of the blocks
 }
 
 // NewQuery returns the handle of a request, with the sources that are open already, such as recent data. If the request
@@ -79,13 +78,13 @@ func (q *Query) Open(ctx context.Context, ids []string, use dedup.Use) {
 }
 
 func (q *Query) openWith(ctx context.Context, ids []string, use dedup.Use, fields bool) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
 	blocks, errs := make([]columnar.Source, len(ids)), make([]error, len(ids))
 	_ = parallel(concurrentOpens)(len(ids), func(i int) error { // an error does not stop the others
-		if errs[i] = q.checkHeld(ctx); errs[i] == nil {
-			blocks[i], errs[i] = q.openBlock(ctx, ids[i], fields)
-		}
-		if b, ok := blocks[i].(interface{ Size() int64 }); ok && errs[i] == nil {
-			q.held.Add(b.Size())
+		blocks[i], errs[i] = q.openBlock(ctx, ids[i], fields)
+		if errs[i] == nil && q.hold(ctx, blocks[i]) != nil {
+			stop() // Run reports it
 		}
 		return nil
 	})
@@ -98,16 +97,12 @@ func (q *Query) openWith(ctx context.Context, ids []string, use dedup.Use, field
 	}
 }
 
-// checkHeld returns an error from the moment on at which the open blocks take too much memory. Run then fails with it.
-func (q *Query) checkHeld(ctx context.Context) error {
-	if refused := q.refused.Load(); refused != nil {
-		return *refused
+// hold counts the metadata of a block, and returns an error if that of all blocks is too large.
+func (q *Query) hold(ctx context.Context, source columnar.Source) error {
+	if b, ok := source.(interface{ MetadataSize() int64 }); ok {
+		return budget.CheckBlocks(ctx, q.held.Add(b.MetadataSize()))
 	}
-	err := budget.CheckBlocks(ctx, q.held.Load())
-	if err != nil {
-		q.refused.Store(&err)
-	}
-	return err
+	return nil
 }
 
 func (q *Query) openBlock(ctx context.Context, id string, fields bool) (_ columnar.Source, err error) {
@@ -143,8 +138,8 @@ func (q *Query) Unopened() ([]gap.Gap, []error) { return q.gaps, q.errs }
 // taken until the caller releases the budget.
 func (q *Query) Run(ctx context.Context, threads int) (_ *query.Response, err error) {
 	defer panics.Recover(&err)
-	if refused := q.refused.Load(); refused != nil {
-		return nil, *refused
+	if err := budget.CheckBlocks(ctx, q.held.Load()); err != nil {
+		return nil, err
 	}
 	sources, unreadable, err := q.withoutDeleted(ctx)
 	if err != nil {

@@ -76,30 +76,29 @@ func TestQueryHidesDeletedTracesAndNamesUnopenedBlocks(t *testing.T) {
 // megabyteBlocks opens blocks without spans that take a mebibyte each.
 type megabyteBlocks struct{ opened atomic.Int64 }
 
-func (b *megabyteBlocks) Open(context.Context, string, string) (columnar.Source, error) {
+func (b *megabyteBlocks) Open(ctx context.Context, _, _ string) (columnar.Source, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	b.opened.Add(1)
 	return b, nil
 }
 
 func (*megabyteBlocks) Name() string                 { return "b" }
 func (*megabyteBlocks) Segments() []columnar.Segment { return nil }
-func (*megabyteBlocks) Size() int64                  { return 1 << 20 }
+func (*megabyteBlocks) MetadataSize() int64          { return 1 << 20 }
 
-func TestTooManyOpenBlocksAreRefusedWhileMemoryIsScarce(t *testing.T) {
-	for _, c := range []struct {
-		blocks          int64
-		scarce, refused bool
-	}{{1000, true, true}, {1000, false, false}, {100, true, false}} {
-		ctx := budget.NewContext(t.Context(), budget.New(0, "key").WithRoom(100<<20, func() bool { return c.scarce }))
-		blocks := new(megabyteBlocks)
+func TestBlocksThatDoNotFitIntoMemoryAreRefused(t *testing.T) {
+	for n, refused := range map[int]bool{250: false, 251: true, 1000: true} {
+		ctx, blocks := budget.NewContext(t.Context(), budget.New(0, "key").WithRoom(100<<20, nil)), new(megabyteBlocks)
 		q := executor.NewQuery(&query.Request{Search: &search.Request{Query: "{}", Limit: 1}}, blocks, nil)
-		q.Open(ctx, make([]string, c.blocks), dedup.UseAll)
+		q.Open(ctx, make([]string, n), dedup.UseAll)
 		_, err := q.Run(ctx, 1)
-		if (err != nil) != c.refused || errors.As(err, new(*budget.LimitError)) != c.refused {
-			t.Errorf("%+v: got the error %v", c, err)
+		if (err != nil) != refused || errors.As(err, new(*budget.LimitError)) != refused {
+			t.Errorf("%d blocks: got the error %v, want a refusal: %t", n, err, refused)
 		}
-		if got := blocks.opened.Load(); (got < c.blocks/2) != c.refused {
-			t.Errorf("%+v: got %d open blocks, want few only after a refusal", c, got)
+		if got, most := blocks.opened.Load(), int64(250+64); got > most { // 64 are opened at once
+			t.Errorf("%d blocks: got %d open ones, want at most %d", n, got, most)
 		}
 	}
 }
