@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"strconv"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
@@ -23,9 +24,31 @@ func (s *segment) excludes(ctx context.Context, leaf int, value []byte) bool {
 	}
 	filter, ok := b.cache.get(s.key(leaf + cacheBloom)).(parquet.Bloom)
 	if !ok {
+		if excluded, known := s.Recall(verdictKey(leaf, value)).(bool); known {
+			return excluded
+		}
 		filter = s.readBlooms(ctx, leaf)
 	}
 	return filter.Excludes(value)
+}
+
+// excludesAhead is excludes for a plan. The filters of the row groups that it looks ahead may exceed the cache, and the
+// query would then wait for each of them again. So the verdict is kept as a result, which stays longer.
+func (s *segment) excludesAhead(ctx context.Context, leaf int, value []byte) bool {
+	excluded := s.excludes(ctx, leaf, value)
+	if c := s.chunk(leaf); c.BloomLen > 0 && c.Bloom < s.b.tailAt && ctx.Err() == nil {
+		s.Remember(verdictKey(leaf, value), excluded, 0)
+	}
+	return excluded
+}
+
+// needsFilter reports whether the cache lacks what excludes needs.
+func (s *segment) needsFilter(leaf int, value []byte) bool {
+	return s.b.cache.get(s.key(leaf+cacheBloom)) == nil && s.Recall(verdictKey(leaf, value)) == nil
+}
+
+func verdictKey(leaf int, value []byte) string {
+	return "excludes " + strconv.Itoa(leaf) + " " + string(value)
 }
 
 // readBlooms caches the bloom filters of a column in this row group and its neighbours. It returns that of this row group, nil

@@ -133,7 +133,7 @@ func (s *segment) PlannedFilters(needs *readplan.Needs) (out []rangecache.Range)
 		return nil
 	}
 	for _, p := range s.plannedLeaves(needs) {
-		if p.equals == nil || s.b.cache.get(s.key(p.leaf+cacheBloom)) != nil {
+		if p.equals == nil || !s.needsFilter(p.leaf, p.equals) {
 			continue
 		}
 		if r, ok := s.bloomRange(p.leaf); ok {
@@ -157,7 +157,7 @@ func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, rows
 				out = append(out, s.b.tablesRange(which))
 			}
 		case !needs.Spans && s.isDecoded(p.leaf):
-		case p.equals == nil || !s.excludes(ctx, p.leaf, p.equals):
+		case p.equals == nil || !s.excludesAhead(ctx, p.leaf, p.equals):
 			wanted := rows
 			if isReadWhole(p.leaf, needs) {
 				wanted = nil
