@@ -108,6 +108,20 @@ func (s *FieldSet) add(scope columnar.Scope, key string, t columnar.Type) {
 	s.fields[f] = struct{}{}
 }
 
+// otherFields returns [columnar.Info.OtherFields]. All releases have limited them apart from the keys of spans.
+func otherFields(all []columnar.Field) []columnar.Field {
+	others := columnar.Info{Fields: []columnar.Field{}}
+	for _, f := range all {
+		if f.Scope != columnar.ScopeSpan {
+			others.Fields = append(others.Fields, f)
+		}
+	}
+	if !others.ListsAllKeys() {
+		return nil
+	}
+	return others.Fields
+}
+
 // addColumnKey adds a span attribute whose key has a column, even beyond the limits. A query for such a key then
 // need not read the overflow list, however many other keys that has.
 func (s *FieldSet) addColumnKey(a Attr) {

@@ -156,6 +156,7 @@ func (b *Block) indexColumns(f *parquet.File) error {
 		return err
 	}
 	listsKeys := (&columnar.Info{Fields: b.overflow.Fields}).ListsAllKeys()
+	others := otherFields(b.overflow.Fields)
 	for g := range f.Groups {
 		m := &b.meta.Groups[g]
 		if f.Groups[g].Rows != m.Rows {
@@ -164,7 +165,7 @@ func (b *Block) indexColumns(f *parquet.File) error {
 		s := b.newSegment(g)
 		s.onlyChildren = children[g]
 		s.info = columnar.Info{Rows: m.Rows, Traces: m.Traces, Start: m.Start, End: m.End, MinID: trace.ID(m.Min), MaxID: trace.ID(m.Max),
-			Unique: true, Bytes: m.Bytes, Fields: b.overflow.Fields, ListsTableKeys: listsKeys}
+			Unique: true, Bytes: m.Bytes, Fields: b.overflow.Fields, ListsTableKeys: listsKeys, OtherFields: others}
 		b.segments = append(b.segments, s)
 	}
 	return nil

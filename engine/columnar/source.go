@@ -70,6 +70,9 @@ type Info struct {
 	// ListsTableKeys promises that Fields has every key that is valid UTF-8, also those of resources and scopes. That
 	// spares a request for the tables, and decoding them.
 	ListsTableKeys bool
+	// OtherFields has the Fields of all scopes but spans, if that promise holds for them; otherwise it is nil. They have
+	// a limit of their own, so they are usually complete even if the keys of spans contain IDs.
+	OtherFields []Field
 }
 
 // Limits of [Info.Fields], each for the attributes of spans and for all others. More keys usually mean that values are
@@ -92,7 +95,11 @@ func (i *Info) ListsAllKeys() bool {
 // LacksKey reports whether Fields shows that no attribute of a scope has a key.
 func (i *Info) LacksKey(scope Scope, key string) bool {
 	isKey := func(f Field) bool { return f.Scope == scope && f.Key == key }
-	return i.ListsTableKeys && utf8.ValidString(key) && !slices.ContainsFunc(i.Fields, isKey)
+	fields, complete := i.Fields, i.ListsTableKeys
+	if scope != ScopeSpan && i.OtherFields != nil {
+		fields, complete = i.OtherFields, true
+	}
+	return complete && utf8.ValidString(key) && !slices.ContainsFunc(fields, isKey)
 }
 
 // Field names a typed column of an attribute.

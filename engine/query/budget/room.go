@@ -80,7 +80,7 @@ func Reserve(ctx context.Context, n int64) (ok bool, err error) {
 	return err == nil, err
 }
 
-// CheckBlocks returns a *LimitError if the process cannot hold n bytes of metadata for the blocks of one job. Jobs share
+// CheckBlocks returns a *LimitError if the process cannot hold n bytes of metadata for the blocks of a job. Jobs share
 // their blocks, so these count against no budget. The room is a quarter of the memory; blocks may take five eighths.
 func CheckBlocks(ctx context.Context, n int64) error {
 	r := FromContext(ctx).findRoom()
