@@ -83,15 +83,19 @@ func Reserve(ctx context.Context, n int64) (ok bool, err error) {
 // CheckBlocks returns a *LimitError if the process cannot hold n bytes of metadata for the blocks of a job. Jobs share
 // their blocks, so these count against no budget. The room is a quarter of the memory; blocks may take five eighths.
 func CheckBlocks(ctx context.Context, n int64) error {
-	r := FromContext(ctx).findRoom()
-	if r == nil {
-		return nil
-	}
-	if most := r.limit * 5 / 2; n > most {
+	if most := FromContext(ctx).RoomSize() * 5 / 2; most > 0 && n > most {
 		return &LimitError{"the metadata of its blocks needs more than " + mebibytes(most) +
 			"; use a shorter range, or give queriers more memory"}
 	}
 	return nil
+}
+
+// RoomSize returns the bytes that [Budget.WithRoom] has given to b or a budget above it, or 0.
+func (b *Budget) RoomSize() int64 {
+	if r := b.findRoom(); r != nil {
+		return r.limit
+	}
+	return 0
 }
 
 // WaitingValues returns the number of values that wait for the room of b.

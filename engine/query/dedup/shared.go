@@ -51,6 +51,9 @@ func (c *divider) findShared(ctx context.Context, segments, byID []*segment) (sh
 		}
 		i = end
 	}
+	if err := checkShares(ctx, slices.Concat(groups...)); err != nil {
+		return 0, err
+	}
 	err = c.loadTraces(ctx, segments, groups)
 	for i := 0; i < len(groups) && err == nil; i++ {
 		sharedTraces, err = recallSharedIDs(ctx, groups[i], sharedTraces)

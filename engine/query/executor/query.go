@@ -154,7 +154,7 @@ func (q *Query) Run(ctx context.Context, threads int) (_ *query.Response, err er
 	}
 	r, err := withoutDamage(ctx, func(ctx context.Context) (*query.Response, error) {
 		return withinMemory(ctx, threads, func(ctx context.Context, threads int) (*query.Response, error) {
-			return evaluate(ctx, q.req, sources, threads)
+			return evaluateInShares(ctx, q.req, sources, threads)
 		})
 	})
 	if err != nil {

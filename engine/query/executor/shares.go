@@ -1,0 +1,57 @@
+package executor
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/query/search"
+)
+
+// evaluateInShares is evaluate, for one share of the trace ids after the other if all would take too much memory.
+func evaluateInShares(
+	ctx context.Context, req *query.Request, sources []columnar.Source, threads int,
+) (*query.Response, error) {
+	var ids []dedup.IDRange
+	switch {
+	case req.Search != nil:
+		ids = req.Search.IDs
+	case req.Metrics != nil:
+		ids = req.Metrics.IDs
+	default:
+		return evaluate(ctx, req, sources, threads)
+	}
+	memory := budget.FromContext(ctx).Part()
+	ctx = budget.NewContext(ctx, memory)
+	sum, err := evaluate(dedup.AllowShares(ctx), req, sources, threads)
+	tooMany, ok := errors.AsType[*dedup.SharesError](err)
+	if !ok {
+		return sum, err
+	}
+	memory.Trim(0)
+	if req.Search != nil { // Merge takes the order and the limit from the request, in which both are optional
+		plan, err := search.Prepare(*req.Search)
+		if err != nil {
+			return nil, err
+		}
+		req = req.WithIDs(ids) // a copy
+		req.Search.Order, req.Search.Limit = plan.Order(), cmp.Or(req.Search.Limit, search.DefaultLimit)
+	}
+	for _, share := range tooMany.Shares(ids) {
+		part, err := evaluate(ctx, req.WithIDs(share), sources, threads)
+		if sum == nil {
+			sum = part
+		} else if err == nil {
+			err = req.Merge(ctx, sum, part)
+		}
+		if err != nil {
+			return nil, err
+		}
+		memory.Trim(sum.Size())
+	}
+	return cmp.Or(sum, req.EmptyResponse()), nil
+}
