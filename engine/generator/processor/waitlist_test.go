@@ -60,3 +60,14 @@ func TestWaitlistShrinksAndKeepsItsOrder(t *testing.T) {
 		l.delete(key)
 	}
 }
+
+func TestAReusedEntryHasNoDetailsOfTheLastOne(t *testing.T) {
+	var l waitlist
+	for _, peer := range [][]byte{[]byte("db"), nil} {
+		l.push(firstPeriod, requestKey{}, &endpoint{source: new(source), details: details{peer: peer}})
+		if got := l.endpoint(l.get(requestKey{})).peer; string(got) != string(peer) {
+			t.Errorf("got the peer %q, want %q", got, peer)
+		}
+		l.delete(requestKey{})
+	}
+}
