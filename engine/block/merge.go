@@ -445,7 +445,7 @@ func (m *merger) overflow() error {
 	w := m.w
 	_, size := m.plainText(func(*source) int { return ColOverflowValue })
 	w.overflow.begin(m.estimate(ColOverflowKey), size)
-	m.promoter = promoter{columns: m.out.attrs, fields: &m.fields}
+	m.promoter = promoter{columns: m.out.attrs, fields: &m.fields, texts: new(parquet.Interner)}
 	for _, p := range m.sources {
 		if c := p.seg.chunk(ColOverflowKey); c.Nulls < c.Values {
 			err := p.seg.decodeOverflow(m.ctx, p.within, (*rawColumn).list, func(l *OverflowList, _ bool) error {

@@ -45,8 +45,9 @@ func mergeExports(t *testing.T, exports ...[]byte) (out *block.Block, dir string
 	if err := errors.Join(err, ofID, ofWriter); err != nil {
 		t.Fatal(err)
 	}
+	shared := block.OpenOptions{Cache: block.NewCache(8 << 20)}
 	open := func(id block.ID) *block.Block {
-		opened, err := block.Open(t.Context(), b, "t", id, block.OpenOptions{})
+		opened, err := block.Open(t.Context(), b, "t", id, shared)
 		if err != nil {
 			t.Fatal(err)
 		}

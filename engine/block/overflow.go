@@ -31,7 +31,7 @@ type promoter struct {
 	values  map[int][]promotedValue // moved values by column number
 	moved   map[[2]uint32]bool      // column number and row of moved values
 	keys    map[string]bool         // of columns
-	texts   parquet.Interner        // of values, which outlive their lists
+	texts   *parquet.Interner       // copies of the values; nil if their lists stay valid
 	list    List
 }
 
@@ -76,8 +76,10 @@ func (p *promoter) promote(row uint32, key, raw []byte) bool {
 	} else {
 		p.moved[cell] = true
 	}
-	text := p.texts.Entry(int(p.texts.Code(v.Bytes) - 1))
-	p.values[n] = append(p.values[n], promotedValue{row, v.Int, text})
+	if p.texts != nil {
+		v.Bytes = p.texts.Entry(int(p.texts.Code(v.Bytes) - 1))
+	}
+	p.values[n] = append(p.values[n], promotedValue{row, v.Int, v.Bytes})
 	return true
 }
 

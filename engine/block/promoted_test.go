@@ -7,10 +7,13 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// In two inputs, one span has the attribute, so it is in their overflow lists, too long for a dictionary. The merge
-// reads both through one buffer, and moves them to the column that the third input has.
+// In four inputs, one span has the attribute, so it is in their overflow lists, too long for a dictionary. The merge
+// reads them through reused buffers, and moves them to the column that the first input has.
 func TestLongValuesMoveFromOverflowListsToAColumn(t *testing.T) {
-	values := [][]byte{bytes.Repeat([]byte("a"), 2<<20), bytes.Repeat([]byte("b"), 2<<20), []byte("short")}
+	values := [][]byte{[]byte("short")}
+	for _, letter := range []byte("abcd") {
+		values = append(values, bytes.Repeat([]byte{letter}, 2<<20))
+	}
 	var exports [][]byte
 	for input, value := range values {
 		var b trace.Builder
@@ -18,7 +21,7 @@ func TestLongValuesMoveFromOverflowListsToAColumn(t *testing.T) {
 		b.SetScope(&trace.Group{})
 		for i := range 5000 {
 			s := trace.Span{TraceID: trace.ID{1, byte(input), byte(i >> 8), byte(i)}, SpanID: trace.SpanID{1}, Start: 1, End: 1}
-			if i == 0 || input == 2 {
+			if i == 0 || input == 0 {
 				s.Attrs = []trace.Attr{{Key: []byte("text"), Value: trace.StringValue(value)}}
 			}
 			b.AddSpan(&s)
