@@ -8,7 +8,7 @@ import (
 
 // Measured constants. Those of a span are in bench/RESULTS.md, those of a block come from -check.
 const (
-	bytesPerSpan   = 37.5
+	bytesPerSpan   = 37.9
 	wireBytes      = 489 // of a span in an export
 	spansPerTrace  = 15
 	microsPerYard  = 26 // processor time of a yardstick per span, on a busy machine
