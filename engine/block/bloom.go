@@ -32,7 +32,7 @@ func (s *segment) excludes(ctx context.Context, leaf int, value []byte) bool {
 	return filter.Excludes(value)
 }
 
-// excludesAhead is excludes for a plan. The filters of the row groups that it looks ahead may exceed the cache, and the
+// excludesAhead is excludes for a plan. The filters of the row groups ahead of the query may exceed the cache, and the
 // query would then wait for each of them again. So the verdict is kept as a result, which stays longer.
 func (s *segment) excludesAhead(ctx context.Context, leaf int, value []byte) bool {
 	excluded := s.excludes(ctx, leaf, value)

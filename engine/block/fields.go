@@ -108,7 +108,7 @@ func (s *FieldSet) add(scope columnar.Scope, key string, t columnar.Type) {
 	s.fields[f] = struct{}{}
 }
 
-// otherFields returns [columnar.Info.OtherFields]. All releases have limited them apart from the keys of spans.
+// otherFields returns [columnar.Info.OtherFields]. In all releases, span keys do not count against their limit.
 func otherFields(all []columnar.Field) []columnar.Field {
 	others := columnar.Info{Fields: []columnar.Field{}}
 	for _, f := range all {

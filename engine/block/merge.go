@@ -15,7 +15,7 @@ import (
 )
 
 // StripeRows is the number of output rows that a merge processes at a time. It
-// bounds the memory of a merge, however large the blocks: about 40 bytes a row of
+// bounds the memory of a merge, apart from the metadata of its blocks: about 40 bytes a row of
 // encoded pages and one column as values. Larger stripes decode the dictionaries of
 // unsorted inputs fewer times.
 const StripeRows = 1 << 18

@@ -70,7 +70,7 @@ type Info struct {
 	// ListsTableKeys promises that Fields has every key that is valid UTF-8, also those of resources and scopes. That
 	// spares a request for the tables, and decoding them.
 	ListsTableKeys bool
-	// OtherFields has the Fields of all scopes but spans, if that promise holds for them; otherwise it is nil. They have
+	// OtherFields has the Fields of all scopes but spans, if none of them is missing; otherwise it is nil. They have
 	// a limit of their own, so they are usually complete even if the keys of spans contain IDs.
 	OtherFields []Field
 }

@@ -103,8 +103,8 @@ func (h heldBytes) within(limit heldBytes) bool {
 	return h.resources <= limit.resources && h.metadata <= limit.metadata
 }
 
-// maxHeld returns the limit for the inputs of a job. Metadata grows with row groups times columns, so only blocks with
-// hundreds of columns or with long text reach it. Merging or opening a block takes a few times its size.
+// maxHeld returns the limit for the inputs of a job. Metadata grows with row groups times columns, and with traces.
+// Merging or opening a block takes a few times its size.
 func (c *Config) maxHeld() heldBytes {
 	const maxMetadata = 16 << 20
 	return heldBytes{c.MaxResources, min(debug.SetMemoryLimit(-1)/64, maxMetadata)}
