@@ -2,6 +2,7 @@ package recent
 
 import (
 	"context"
+	"hash/crc32"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -23,11 +24,16 @@ import (
 
 const roundTrip = 30 * time.Millisecond // on the virtual clock of synctest
 
-// distant is a bucket whose reads take a round trip.
-type distant struct{ counted }
+// distant is a bucket whose reads take a round trip. A seed decides the order of the answers to parallel reads, which
+// the scheduler would otherwise change only now and then.
+type distant struct {
+	counted
+	seed uint32
+}
 
 func (d *distant) ReadAt(ctx context.Context, name string, p []byte, off int64) (int, error) {
-	if err := clock.Sleep(ctx, roundTrip); err != nil {
+	random := rand.NewPCG(uint64(d.seed), uint64(crc32.ChecksumIEEE([]byte(name)))+uint64(off))
+	if err := clock.Sleep(ctx, roundTrip+time.Duration(random.Uint64()%1000)); err != nil {
 		return 0, err
 	}
 	return d.counted.ReadAt(ctx, name, p, off)
@@ -82,8 +88,8 @@ func TestRoundTripsAndBytesOfFirstQueries(t *testing.T) {
 		"a key of all spans":   {count("{ span.prompt != nil }"), 2, 0},
 		"keys of some spans":   {query.Request{Tags: &tags.Request{Query: "{ duration > 5ns }"}}, 2, 1},
 	} {
-		run := func(t *testing.T) {
-			b := &distant{counted{folder: folder{dir: dir}}}
+		run := func(t *testing.T, seed uint32) {
+			b := &distant{counted{folder: folder{dir: dir}}, seed}
 			ranges := rangecache.New(rangecache.StoreOf(b), rangecache.Config{MemoryBytes: 64 << 20, AheadBytes: 64 << 20})
 			var sources []columnar.Source
 			for _, m := range metas {
@@ -100,9 +106,13 @@ func TestRoundTripsAndBytesOfFirstQueries(t *testing.T) {
 			}
 			synctest.Wait()
 			if trips, size := int(time.Since(began)/roundTrip), int(b.bytes()/1e6); trips > c.roundTrips || size > c.megabytes {
-				t.Errorf("got %d round trips and %d MB, want at most %d and %d", trips, size, c.roundTrips, c.megabytes)
+				t.Fatalf("got %d round trips and %d MB, want at most %d and %d", trips, size, c.roundTrips, c.megabytes)
 			}
 		}
-		t.Run(name, func(t *testing.T) { synctest.Test(t, run) })
+		t.Run(name, func(t *testing.T) {
+			for seed := range uint32(30) {
+				synctest.Test(t, func(t *testing.T) { run(t, seed) })
+			}
+		})
 	}
 }

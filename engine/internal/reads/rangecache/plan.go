@@ -110,11 +110,12 @@ func (q *request) absorb(x Planned) bool {
 // Move notes the step that a thread is at. Its ranges stay until the thread moves on.
 func (p *Plan) Move(thread any, step int) { p.at[thread] = step }
 
-// Reach releases the ranges of earlier steps, and requests as many of the next ones as fit.
+// Reach releases the ranges of earlier steps, and requests as many of the next ones as fit. A request that its step has
+// not waited for goes on, as in [Plan.Close], unless it is bulk, whose transfer would delay the coming steps.
 func (p *Plan) Reach(ctx context.Context, step int) {
 	oldest := step - 2*runtime.GOMAXPROCS(0) // other threads may be about to read the steps since then
 	p.releaseIf(func(q *request) bool {
-		return (q.last < oldest || q.last < step && q.extent.finished()) && !p.inUse(q)
+		return (q.last < oldest && q.Bulk || q.last < step && q.extent.finished()) && !p.inUse(q)
 	})
 	for ; len(p.waiting) > 0; p.waiting = p.waiting[1:] {
 		q := p.waiting[0]

@@ -343,6 +343,22 @@ func TestRequestsOfAClosedPlanEndWithTheirQuery(t *testing.T) {
 	})
 }
 
+func TestOfPassedStepsOnlyBulkIsCancelled(t *testing.T) {
+	for bulk, requests := range map[bool]int64{false: 1, true: 2} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newStore(100)
+			r := New(s, Config{MemoryBytes: 1 << 20, AheadBytes: 1 << 20})
+			p := r.NewPlan()
+			p.Add(slices.Values([]Planned{{Range: Range{Name: object, End: 100, Bulk: bulk}}}))
+			p.Reach(t.Context(), 0)
+			p.Reach(t.Context(), 10_000)
+			p.Close()
+			s.check(t, r, 0, 100)
+			s.wantRequests(t, requests)
+		})
+	}
+}
+
 func TestManySmallRangesMakeAShortList(t *testing.T) {
 	const steps, columns, size = 4, 512, 1 << 10
 	var all, list []Planned
