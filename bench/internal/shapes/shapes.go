@@ -41,6 +41,7 @@ var All = []Shape{
 	{Name: "functions", Divisor: 5, services: 20, tenants: 1, export: 100, vary: describeNewProcess},
 	{Name: "chats", Divisor: 10, services: 20, tenants: 1, export: 40, vary: addChat},
 	{Name: "ids", Divisor: 1, services: 20, tenants: 1, export: 500, vary: addIDs},
+	{Name: "mixed", Divisor: 1, services: 300, tenants: 1, export: 200, vary: varyByService, continues: true, late: true},
 }
 
 // Select returns the shapes of a list of names with commas, or all of them for "all".
@@ -60,6 +61,15 @@ func Select(names string) (out []Shape, err error) {
 		out = append(out, s)
 	}
 	return out, nil
+}
+
+// varyByService gives each of the busiest services another shape, and the others their own keys. So the shapes meet in
+// the same traces, blocks and columns, as they do in a company with one tenant.
+func varyByService(g *generator, s *span) {
+	habits := [...]func(*generator, *span){
+		addIDs, runInNewProcess, addEventsAndLinks, describeNewProcess, addPrompt, addChat, addArrays, addOwnKeys,
+	}
+	habits[min(s.service, len(habits)-1)](g, s)
 }
 
 // addOwnKeys gives each service 30 keys that no other has. One span in 80 has a key that contains an ID.

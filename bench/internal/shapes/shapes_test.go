@@ -56,7 +56,7 @@ func TestShapesAgainstReference(t *testing.T) {
 		t.Run(shape.Name, func(t *testing.T) {
 			t.Parallel()
 			spans := 6000 / shape.Divisor
-			if shape.Name == "wide" || shape.Name == "ids" { // the reference is slow with many keys
+			if shape.Name == "wide" || shape.Name == "ids" || shape.Name == "mixed" { // the reference is slow with many keys
 				spans = 2000
 			}
 			var otlp [][]byte
