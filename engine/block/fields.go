@@ -2,6 +2,7 @@ package block
 
 import (
 	"bytes"
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -15,22 +16,32 @@ import (
 // FieldSet collects the attribute keys of spans, incrementally for Columns that
 // grow. The zero value is empty.
 type FieldSet struct {
-	fields map[columnar.Field]struct{}
+	fields map[columnar.Field]bool // true if the key has a column
 	// split marks the span attributes that have values in the overflow list, of those whose key has a column.
-	split     map[Attr]bool
-	overflow  overflowCounts
-	sorted    []columnar.Field // the last result of sortedFields; it is current if it has as many as fields
-	truncated bool             // span attributes are missing in fields
-	spanKeys  keyCount
-	otherKeys keyCount
+	split      map[Attr]bool
+	overflow   overflowCounts
+	sorted     []columnar.Field // the last result of sortedFields; it is current if it has as many as fields
+	truncated  bool             // span attributes are missing in fields
+	lacksPlain bool             // also some whose key has no ID
+	spanKeys   keyCount
+	otherKeys  keyCount
 	// Entries that earlier calls of Update have processed.
 	eventsSeen, linksSeen, resourcesSeen, scopesSeen int
 }
 
 type keyCount struct{ fields, bytes int }
 
+// take counts a key, unless that exceeds a limit.
+func (n *keyCount) take(key string) bool {
+	if n.fields == columnar.MaxFields || n.bytes+len(key) > columnar.MaxFieldBytes {
+		return false
+	}
+	n.fields, n.bytes = n.fields+1, n.bytes+len(key)
+	return true
+}
+
 func (s *FieldSet) reset() {
-	*s = FieldSet{fields: make(map[columnar.Field]struct{}, 128), split: map[Attr]bool{}}
+	*s = FieldSet{fields: make(map[columnar.Field]bool, 128), split: map[Attr]bool{}}
 }
 
 // clone returns a copy, which is empty if s is nil.
@@ -65,7 +76,7 @@ func (s *FieldSet) Update(c *Columns) {
 // OverflowIndex returns the index of the overflow list of the Columns.
 func (s *FieldSet) OverflowIndex() *OverflowIndex {
 	return &OverflowIndex{Fields: s.sortedFields(), Truncated: s.truncated, Split: maps.Clone(s.split),
-		columnKeysListed: true}
+		columnKeysListed: true, plainKeysListed: !s.lacksPlain}
 }
 
 // Fields returns the fields sorted by scope, key and type.
@@ -96,16 +107,60 @@ func (s *FieldSet) add(scope columnar.Scope, key string, t columnar.Type) {
 	if _, ok := s.fields[f]; ok || t == columnar.Nil {
 		return
 	}
-	n := &s.otherKeys
-	if scope == columnar.ScopeSpan {
-		n = &s.spanKeys
+	switch {
+	case scope != columnar.ScopeSpan:
+		if s.otherKeys.take(key) {
+			s.fields[f] = false
+		}
+	case s.truncated && columnar.KeyHasID(key):
+	case s.spanKeys.take(key):
+		s.fields[f] = false
+	case s.truncated:
+		s.lacksPlain = true
+	default:
+		s.truncate()
+		s.add(scope, key, t)
 	}
-	if n.fields == columnar.MaxFields || n.bytes+len(key) > columnar.MaxFieldBytes {
-		s.truncated = s.truncated || scope == columnar.ScopeSpan
+}
+
+// exampleKeys is the number of span keys with an ID that a truncated list keeps, so that users can see the cause.
+const exampleKeys = 500
+
+// truncate drops the span keys with an ID, except for the shortest and those with a column. Once some are missing, the
+// others rule nothing out. They would only displace ordinary keys, and take a megabyte in each block of each query.
+func (s *FieldSet) truncate() {
+	if s.truncated {
 		return
 	}
-	n.fields, n.bytes = n.fields+1, n.bytes+len(key)
-	s.fields[f] = struct{}{}
+	var withID []columnar.Field
+	for f, hasColumn := range s.fields {
+		if !hasColumn && f.Scope == columnar.ScopeSpan && columnar.KeyHasID(f.Key) {
+			withID = append(withID, f)
+		}
+	}
+	slices.SortFunc(withID, func(a, b columnar.Field) int { return cmp.Or(len(a.Key)-len(b.Key), compareFields(a, b)) })
+	for _, f := range withID[min(exampleKeys, len(withID)):] {
+		delete(s.fields, f)
+		s.spanKeys = keyCount{s.spanKeys.fields - 1, s.spanKeys.bytes - len(f.Key)}
+	}
+	s.truncated, s.sorted = true, nil
+}
+
+// addIndex adds the keys of a block.
+func (s *FieldSet) addIndex(x *OverflowIndex) {
+	for _, f := range x.Fields {
+		s.add(f.Scope, f.Key, f.Type)
+	}
+	if x.Truncated {
+		s.truncate()
+		s.lacksPlain = s.lacksPlain || !x.plainKeysListed
+	}
+}
+
+// Describe sets the keys in the metadata of a segment.
+func (x *OverflowIndex) Describe(info *columnar.Info) {
+	info.Fields, info.OtherFields, info.Truncated = x.Fields, otherFields(x.Fields), x.Truncated
+	info.ListsTableKeys = info.ListsAllKeys()
 }
 
 // otherFields returns [columnar.Info.OtherFields]. In all releases, span keys do not count against their limit.
@@ -126,7 +181,7 @@ func otherFields(all []columnar.Field) []columnar.Field {
 // need not read the overflow list, however many other keys that has.
 func (s *FieldSet) addColumnKey(a Attr) {
 	if a.Type != columnar.Nil {
-		s.fields[columnar.Field{Scope: columnar.ScopeSpan, Key: a.Key, Type: a.Type}] = struct{}{}
+		s.fields[columnar.Field{Scope: columnar.ScopeSpan, Key: a.Key, Type: a.Type}] = true
 	}
 }
 
@@ -231,10 +286,12 @@ func (s *FieldSet) addRaw(events, links *Column) {
 func (s *FieldSet) addOverflow(c *Columns) {
 	keys := &c.Fixed[ColOverflowKey]
 	for _, e := range s.overflow.update(keys, &c.Fixed[ColOverflowValue]) {
-		if s.truncated && s.spanKeys.fields == columnar.MaxFields {
+		if s.lacksPlain && s.spanKeys.fields == columnar.MaxFields {
 			break
 		}
-		s.addBytes(columnar.ScopeSpan, keys.Dict.Entry(int(e.key-1)), e.t)
+		if key := keys.Dict.Entry(int(e.key - 1)); !s.truncated || !columnar.KeyHasID(key) { // spares a copy
+			s.addBytes(columnar.ScopeSpan, key, e.t)
+		}
 	}
 	// All entries, because a key may get its column long after its first values.
 	for a := range s.overflow.matching(c, func(int) bool { return false }) {

@@ -124,10 +124,7 @@ func (m *merger) run(inputs []*Block) (*Meta, error) {
 	for _, b := range inputs {
 		in := &mergeInput{b: b, group: -1}
 		m.inputs = append(m.inputs, in)
-		for _, f := range b.overflow.Fields {
-			fields.add(f.Scope, f.Key, f.Type)
-		}
-		fields.truncated = fields.truncated || b.overflow.Truncated
+		fields.addIndex(b.overflow)
 		if err := in.nextGroup(m.ctx); err != nil {
 			return nil, err
 		}

@@ -99,6 +99,8 @@ type Meta struct {
 	FieldsTruncated bool `json:"fields_truncated,omitempty"`
 	// ColumnKeysListed reports that truncated Fields still have every type of each key with a column.
 	ColumnKeysListed bool `json:"column_keys_listed,omitempty"`
+	// PlainKeysListed reports the same of each key without an ID, see [columnar.KeyHasID].
+	PlainKeysListed bool `json:"plain_keys_listed,omitempty"`
 	// Replaces lists the blocks whose spans this one contains. Readers skip those
 	// blocks while they still exist.
 	Replaces []ID `json:"replaces,omitempty"`
@@ -243,7 +245,7 @@ func (m *Meta) Bytes() int64 { return m.DataBytes + m.ResourcesBytes }
 func (m *Meta) overflowIndex() *OverflowIndex {
 	truncated := m.FieldsTruncated || len(m.Fields) == columnar.MaxFields // earlier versions did not say so
 	x := &OverflowIndex{Fields: m.fields(), Truncated: truncated, Split: map[Attr]bool{}}
-	x.columnKeysListed = m.ColumnKeysListed
+	x.columnKeysListed, x.plainKeysListed = m.ColumnKeysListed, m.PlainKeysListed
 	for _, f := range m.Fields {
 		if f.Overflow && parseScope(f.Scope) == columnar.ScopeSpan {
 			x.Split[Attr{f.Key, parseType(f.Type)}] = true

@@ -155,17 +155,17 @@ func (b *Block) indexColumns(f *parquet.File) error {
 	if err != nil {
 		return err
 	}
-	listsKeys := (&columnar.Info{Fields: b.overflow.Fields}).ListsAllKeys()
-	others := otherFields(b.overflow.Fields)
+	info := columnar.Info{Unique: true}
+	b.overflow.Describe(&info)
 	for g := range f.Groups {
 		m := &b.meta.Groups[g]
 		if f.Groups[g].Rows != m.Rows {
 			return fmt.Errorf("%w: row group %d has %d rows, %s says %d", parquet.ErrDamaged, g, f.Groups[g].Rows, MetaName, m.Rows)
 		}
 		s := b.newSegment(g)
-		s.onlyChildren = children[g]
-		s.info = columnar.Info{Rows: m.Rows, Traces: m.Traces, Start: m.Start, End: m.End, MinID: trace.ID(m.Min), MaxID: trace.ID(m.Max),
-			Unique: true, Bytes: m.Bytes, Fields: b.overflow.Fields, ListsTableKeys: listsKeys, OtherFields: others}
+		info.Rows, info.Traces, info.Bytes = m.Rows, m.Traces, m.Bytes
+		info.Start, info.End, info.MinID, info.MaxID = m.Start, m.End, trace.ID(m.Min), trace.ID(m.Max)
+		s.info, s.onlyChildren = info, children[g]
 		b.segments = append(b.segments, s)
 	}
 	return nil

@@ -110,13 +110,16 @@ type OverflowIndex struct {
 	Truncated bool
 
 	columnKeysListed bool // see Meta.ColumnKeysListed
+	plainKeysListed  bool // see Meta.PlainKeysListed
 }
 
 // Types returns the types of the values that the overflow list may have for a span
 // attribute. hasColumn reports whether the segment has a column of a type.
 func (x *OverflowIndex) Types(key string, hasColumn func(columnar.Type) bool) iter.Seq[columnar.Type] {
 	return func(yield func(columnar.Type) bool) {
-		if x.Truncated && (!x.columnKeysListed || !slices.ContainsFunc(columnTypes[:], hasColumn)) {
+		listed := !x.Truncated || (x.plainKeysListed && !columnar.KeyHasID(key)) ||
+			(x.columnKeysListed && slices.ContainsFunc(columnTypes[:], hasColumn))
+		if !listed {
 			for _, t := range columnTypes {
 				if !yield(t) {
 					return

@@ -106,8 +106,9 @@ func (s *segment) hasOnlyKnownKeys(leaf int, needs *readplan.Needs) bool {
 		return s.chunk(leaf).Nulls == 0 || needs.Known(columnar.ScopeSpan, a.Key)
 	}
 	scopes, isList := listScopes[leaf]
-	isNew := func(f columnar.Field) bool { return slices.Contains(scopes, f.Scope) && !needs.Known(f.Scope, f.Key) }
-	return isList && s.info.ListsTableKeys && !slices.ContainsFunc(s.info.Fields, isNew)
+	return isList && !slices.ContainsFunc(scopes, func(scope columnar.Scope) bool {
+		return s.info.MayHaveNewKey(scope, needs.Known)
+	})
 }
 
 // derivedFrom returns the other columns that Read needs.

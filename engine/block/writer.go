@@ -151,6 +151,7 @@ func (o *output) finish(w *Writer, fields *FieldSet) (*Meta, error) {
 		fields.addColumnKey(a)
 	}
 	m.Fields, m.FieldsTruncated, m.ColumnKeysListed = fields.list(o.attrs), fields.truncated, fields.truncated
+	m.PlainKeysListed = fields.truncated && !fields.lacksPlain
 	m.sumGroups()
 	b, err := m.Encode()
 	if err != nil {

@@ -2,8 +2,6 @@ package columnar
 
 import (
 	"context"
-	"slices"
-	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -73,33 +71,8 @@ type Info struct {
 	// OtherFields has the Fields of all scopes but spans, if none of them is missing; otherwise it is nil. They have
 	// a limit of their own, so they are usually complete even if the keys of spans contain IDs.
 	OtherFields []Field
-}
-
-// Limits of [Info.Fields], each for the attributes of spans and for all others. More keys usually mean that values are
-// part of the keys. Such attributes are stored and can be searched.
-const (
-	MaxFields     = 20000
-	MaxFieldBytes = 4 << 20
-)
-
-// ListsAllKeys reports whether Fields is far enough from its limits to be complete. Only then is a key that it lacks
-// known to be absent.
-func (i *Info) ListsAllKeys() bool {
-	size := 0
-	for k := range i.Fields {
-		size += len(i.Fields[k].Key)
-	}
-	return len(i.Fields) < MaxFields && size < MaxFieldBytes/2
-}
-
-// LacksKey reports whether Fields shows that no attribute of a scope has a key.
-func (i *Info) LacksKey(scope Scope, key string) bool {
-	isKey := func(f Field) bool { return f.Scope == scope && f.Key == key }
-	fields, complete := i.Fields, i.ListsTableKeys
-	if scope != ScopeSpan && i.OtherFields != nil {
-		fields, complete = i.OtherFields, true
-	}
-	return complete && utf8.ValidString(key) && !slices.ContainsFunc(fields, isKey)
+	// Truncated reports that Fields lacks keys, however short it is.
+	Truncated bool
 }
 
 // Field names a typed column of an attribute.

@@ -357,19 +357,7 @@ func TestColumnKeysSpareTheOverflowList(t *testing.T) {
 	if got := plain.Segments()[0].Columns(nil, columnar.ScopeSpan, "late"); len(got) != 1 {
 		t.Errorf("got %d columns for a key of strings, want 1", len(got))
 	}
-	w, err := block.NewWriter(block.WriterOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer w.Close()
-	options, inputs := block.MergeOptions{Tenant: "t", ID: "merged"}, []*block.Block{plain, mixed}
-	if _, err := w.Merge(t.Context(), filepath.Join(dir, "t", "merged"), inputs, options); err != nil {
-		t.Fatal(err)
-	}
-	merged, err := block.Open(t.Context(), folder{dir: dir}, "t", "merged", block.OpenOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	merged := mergeOf(t, dir, plain, mixed)
 	for in, texts := range map[*block.Block]int{mixed: 501, merged: 1001} {
 		stored, err := block.ReadMeta(t.Context(), folder{dir: dir}, "t", in.Name())
 		if err != nil || !reflect.DeepEqual(in.Meta(), stored) {

@@ -39,7 +39,10 @@ func newSegment(cols *block.Columns, bytes int64, k *headSummary) *segment {
 	})
 	s.table[0] = columnar.TableOf(columnar.ScopeResource, cols.Tables[0])
 	s.table[1] = columnar.TableOf(columnar.ScopeInstrumentation, cols.Tables[1])
-	s.info = columnar.Info{Rows: cols.Rows, Traces: len(cols.IDs), Bytes: bytes, Fields: k.overflow.Fields, Start: k.start, End: k.end, MinID: k.low, MaxID: k.high}
+	s.info = columnar.Info{
+		Rows: cols.Rows, Traces: len(cols.IDs), Bytes: bytes, Start: k.start, End: k.end, MinID: k.low, MaxID: k.high,
+	}
+	k.overflow.Describe(&s.info)
 	return s
 }
 

@@ -22,6 +22,8 @@ type joinedSegment struct {
 	traces columnar.Traces
 	parts  []joinedPart
 	tables [len(tableKeys)]joinedTable
+
+	hasFields bool
 }
 
 type joinedPart struct {
@@ -48,7 +50,7 @@ type joinedRow struct {
 // newJoined joins parts. Of the copies of a span, the first in the order of the parts
 // counts.
 func newJoined(ctx context.Context, parts []segmentTraces) (*joinedSegment, error) {
-	j := &joinedSegment{}
+	j := &joinedSegment{info: columnar.Info{Truncated: true}} // until ListFields
 	ctx, end := planParts(ctx, readplan.All, joinNeeds(readplan.From(ctx)), parts)
 	defer budget.AfterStep(ctx, end) // the evaluation reads some of these columns
 	unique, err := uniqueRows(ctx, parts)
@@ -71,7 +73,6 @@ func newJoined(ctx context.Context, parts []segmentTraces) (*joinedSegment, erro
 		j.addInfo(x.seg.info, len(rows))
 	}
 	j.group(parts, all)
-	j.listFields()
 	return j, nil
 }
 
@@ -168,7 +169,14 @@ func (p *joinedPart) rowsIn(within columnar.Bitmap) columnar.Bitmap {
 	return rows
 }
 
-func (j *joinedSegment) listFields() {
+// ListFields sets [columnar.Info.Fields]. With thousands of keys in each part, that takes longer than the join, and few
+// queries need them.
+func (j *joinedSegment) ListFields() {
+	if j.hasFields {
+		return
+	}
+	j.hasFields = true
+	j.info.Truncated = slices.ContainsFunc(j.parts, func(p joinedPart) bool { return p.seg.Info().Truncated })
 	seen := make(map[columnar.Field]struct{})
 	lists := map[*columnar.Field]bool{} // the segments of a block share theirs
 	for _, p := range j.parts {

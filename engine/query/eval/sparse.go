@@ -9,6 +9,14 @@ import (
 
 // The methods below let a loop over thousands of attributes cost what their values cost.
 
+// Fields returns [columnar.Info.Fields], which a segment of joined traces has only after this call.
+func (s *Scan) Fields() []columnar.Field {
+	if joined, ok := s.seg.(interface{ ListFields() }); ok {
+		joined.ListFields()
+	}
+	return s.Info.Fields
+}
+
 // Overflow returns the overflow list of the segment and the sorted keys that have a column, or nil if each attribute
 // must be read by itself.
 func (s *Scan) Overflow() (list columnar.Overflower, columnKeys []string) {

@@ -115,7 +115,7 @@ func (c *comparison) attrs(x *extractor, overflow bool, keys []string) (out []*t
 		out = append(out, &traceql.Attr{Intrinsic: i})
 	}
 	if !overflow {
-		for _, f := range x.s.Info.Fields {
+		for _, f := range x.s.Fields() {
 			if f.Scope == columnar.ScopeSpan {
 				keys = append(keys, f.Key)
 			}

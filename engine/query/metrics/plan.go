@@ -283,7 +283,7 @@ func (p *Plan) runFunction(s *eval.Scan, u *dedup.Unit, i int, counter *comparis
 	}
 	if l.comparison != nil {
 		if counter == nil {
-			counter = l.comparison.newCounter(p, len(comparedIntrinsics)+len(s.Info.Fields), s.Memory)
+			counter = l.comparison.newCounter(p, len(comparedIntrinsics)+len(s.Fields()), s.Memory)
 			defer counter.finishResult(res)
 		}
 		return l.comparison.run(s, counter, u, find)

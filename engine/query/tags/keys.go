@@ -2,6 +2,7 @@ package tags
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
 	"unicode/utf8"
@@ -34,8 +35,11 @@ func Keys(ctx context.Context, sources []columnar.Source, req Request) (*Result,
 		return nil, err
 	}
 	res := &Result{Limit: req.Limit, MaxBytes: req.MaxBytes}
-	c := keyCollector{req: &req, seen: map[eval.ColumnKey]struct{}{}, tables: tableSet{}, mem: budget.FromContext(ctx)}
-	c.noChildren = f.noChildren
+	c := keyCollector{req: &req, tables: tableSet{}, noChildren: f.noChildren}
+	c.keySet = keySet{seen: map[eval.ColumnKey]struct{}{}, mem: budget.FromContext(ctx)}
+	if req.MaxStale == 0 { // that limit must know all keys
+		c.maxBytes = req.MaxBytes
+	}
 	if req.Scope != columnar.ScopeIntrinsic {
 		gaps, err := f.each(ctx, sources, &res.Stats, &c)
 		if err != nil {
@@ -61,17 +65,15 @@ func Keys(ctx context.Context, sources []columnar.Source, req Request) (*Result,
 
 // keyCollector collects distinct keys.
 type keyCollector struct {
+	keySet
 	req    *Request
-	seen   map[eval.ColumnKey]struct{}
 	tables tableSet // whose entries were all read
 	vec    columnar.Vector
-	stale  int // number of known keys since the last new one
-	mem    *budget.Budget
-	err    error // from mem
+	stale  int   // number of known keys since the last new one
+	err    error // from the budget
 
 	noChildren bool // the rows are root spans
 
-	bytes    int  // of the keys in seen
 	unlisted bool // a segment may have had further keys
 	// lastField identifies the last list of keys that was added. The row groups of a block share theirs.
 	lastField *columnar.Field
@@ -81,32 +83,29 @@ func (c *keyCollector) wants(scope columnar.Scope) bool {
 	return c.req.Scope == columnar.ScopeNone || c.req.Scope == scope
 }
 
-func (c *keyCollector) knows(scope columnar.Scope, key string) bool {
-	_, known := c.seen[eval.ColumnKey{Scope: scope, Key: key}]
-	return known
-}
-
 func (c *keyCollector) add(scope columnar.Scope, key []byte) (fresh bool) {
-	if _, ok := c.seen[eval.ColumnKey{Scope: scope, Key: string(key)}]; ok {
+	if c.knows(scope, string(key)) {
 		c.stale++
 		return false
 	}
-	if err := c.mem.Take(3*sizeTagValue + int64(len(key))); err != nil {
+	if err := c.put(scope, string(key)); err != nil {
 		c.err = err
 		return false
 	}
-	c.seen[eval.ColumnKey{Scope: scope, Key: string(key)}] = struct{}{}
-	c.stale, c.bytes = 0, c.bytes+len(key)
+	c.stale = 0
 	return true
 }
 
 // takesUnlisted reports whether there is room for keys that a segment does not list, and otherwise notes that they are
 // missing. Each span may have some of its own, so they get the limits of such a list.
 func (c *keyCollector) takesUnlisted() bool {
-	room := len(c.seen) < columnar.MaxFields && c.bytes < columnar.MaxFieldBytes
+	room := c.hasRoom(1)
 	c.unlisted = c.unlisted || !room
 	return room
 }
+
+// plainLists is the room for span keys without an ID. It is larger, so that those with one cannot displace them.
+const plainLists = 2
 
 func (c *keyCollector) done() bool {
 	return c.err != nil || c.req.MaxStale > 0 && c.stale >= c.req.MaxStale
@@ -125,14 +124,15 @@ func (c *keyCollector) visit(s *eval.Scan, rows columnar.Bitmap) (done bool, err
 		}
 	}
 	if rows == nil {
-		if fields := s.Info.Fields; len(fields) > 0 {
+		if fields := s.Fields(); len(fields) > 0 {
 			if &fields[len(fields)-1] == c.lastField && c.req.MaxStale == 0 {
 				return c.done(), c.err
 			}
 			c.lastField = &fields[len(fields)-1]
 		}
 		onlyTables := c.req.Scope == columnar.ScopeResource || c.req.Scope == columnar.ScopeInstrumentation
-		c.unlisted = c.unlisted || !onlyTables && !s.Info.ListsAllKeys()
+		_, listsAll := listedFields(s, cmp.Or(c.req.Scope, columnar.ScopeSpan))
+		c.unlisted = c.unlisted || !onlyTables && !listsAll
 		for i := range s.Info.Fields {
 			f := &s.Info.Fields[i]
 			if f.Type != columnar.Nil && c.wants(f.Scope) && !c.done() {
@@ -161,17 +161,18 @@ func (c *keyCollector) visit(s *eval.Scan, rows columnar.Bitmap) (done bool, err
 
 // needsTable reports whether the table of a scope must be read for the keys of the rows (nil: all in the segment).
 func (c *keyCollector) needsTable(info *columnar.Info, scope columnar.Scope, rows columnar.Bitmap) bool {
-	switch {
-	case !info.ListsTableKeys:
-		return true
-	case rows == nil:
-		return false
-	case c.req.MaxStale != 0: // known keys count towards that limit
-		return true
+	if rows == nil {
+		_, promised := info.FieldsWith(scope)
+		return !promised
 	}
-	return slices.ContainsFunc(info.Fields, func(f columnar.Field) bool {
-		return f.Scope == scope && !c.knows(scope, f.Key)
-	})
+	return c.req.MaxStale != 0 || info.MayHaveNewKey(scope, c.knows) // known keys count towards that limit
+}
+
+// listedFields returns a list that includes the fields of spans, events or links, and whether it has all of them.
+func listedFields(s *eval.Scan, scope columnar.Scope) (_ []columnar.Field, all bool) {
+	s.Fields()
+	fields, promised := s.Info.FieldsWith(scope)
+	return fields, promised || s.Info.ListsAllKeys()
 }
 
 // tableKeys adds the keys of resources or instrumentation scopes.
@@ -235,14 +236,14 @@ func usedEntries(s *eval.Scan, t *columnar.Table, scope columnar.Scope, rows col
 func (c *keyCollector) spanKeys(s *eval.Scan, rows columnar.Bitmap) error {
 	ctx := readplan.WithMemo(s.Context, s.Take)
 	list, columnKeys := s.Overflow()
-	listsAll, inList := s.Info.ListsAllKeys(), false // inList: an unknown key may be in the overflow list
-	for i := range s.Info.Fields {
-		f := &s.Info.Fields[i]
+	fields, listsAll := listedFields(s, columnar.ScopeSpan)
+	inList := false // an unknown key that is worth a read may be in the overflow list
+	for _, f := range fields {
 		if f.Scope != columnar.ScopeSpan || f.Type == columnar.Nil || c.knows(f.Scope, f.Key) {
 			continue
 		}
 		if _, hasColumn := slices.BinarySearch(columnKeys, f.Key); !hasColumn && list != nil {
-			inList = true
+			inList = inList || listsAll || (!columnar.KeyHasID(f.Key) && c.hasRoom(plainLists))
 			continue
 		}
 		found, err := c.inColumns(ctx, s, f.Key, rows)
@@ -253,16 +254,18 @@ func (c *keyCollector) spanKeys(s *eval.Scan, rows columnar.Bitmap) error {
 			c.add(columnar.ScopeSpan, []byte(f.Key))
 		}
 	}
-	if !listsAll {
-		c.unlisted = c.unlisted || list == nil
-		inList = list != nil && c.takesUnlisted()
+	if list == nil {
+		c.unlisted = c.unlisted || !listsAll
+		return nil
 	}
-	if !inList {
+	if (listsAll || !c.takesUnlisted()) && !inList {
 		return nil
 	}
 	return list.EachOverflow(ctx, rows, func(_ uint32, key []byte, _ *trace.Value) {
-		_, known := c.seen[eval.ColumnKey{Scope: columnar.ScopeSpan, Key: string(key)}]
-		if !known && utf8.Valid(key) && (listsAll || c.takesUnlisted()) {
+		if c.knows(columnar.ScopeSpan, string(key)) || !utf8.Valid(key) {
+			return
+		}
+		if listsAll || c.takesUnlisted() || (!columnar.KeyHasID(key) && c.hasRoom(plainLists)) {
 			c.add(columnar.ScopeSpan, key)
 		}
 	})
@@ -294,13 +297,13 @@ func (c *keyCollector) inColumns(ctx context.Context, s *eval.Scan, key string, 
 // nestedKeys decodes events or links of the rows until all keys of the segment are known.
 func (c *keyCollector) nestedKeys(s *eval.Scan, scope columnar.Scope, column string, rows columnar.Bitmap) error {
 	unknown := map[string]struct{}{}
-	for i := range s.Info.Fields {
-		f := &s.Info.Fields[i]
+	fields, listsAll := listedFields(s, scope)
+	for _, f := range fields {
 		if f.Scope == scope && f.Type != columnar.Nil && !c.knows(scope, f.Key) {
 			unknown[f.Key] = struct{}{}
 		}
 	}
-	left, listsAll := len(unknown), s.Info.ListsAllKeys()
+	left := len(unknown)
 	more := func() bool { return (listsAll && left > 0) || (!listsAll && c.takesUnlisted()) }
 	field := &traceql.Attr{Scope: traceql.ScopeEvent}
 	if scope == columnar.ScopeLink {

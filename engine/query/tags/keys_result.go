@@ -107,19 +107,26 @@ func (r *Result) trim() {
 // and those keys must not displace the ones that users query. The rank of a key depends on nothing else, so the
 // result is the same however a request is divided.
 func idsLast(keys []string) []string {
-	const usualDigits, ranks = 2, 16 // as in k8s.pod.name or base64
-	var byRank [ranks][]string
+	var byRank [idRanks][]string
 	for _, key := range keys {
-		digits := 0
-		for _, c := range []byte(key) {
-			if '0' <= c && c <= '9' {
-				digits++
-			}
-		}
-		rank := min(max(digits-usualDigits, 0), ranks-1)
+		rank := idRank(key)
 		byRank[rank] = append(byRank[rank], key)
 	}
 	return slices.Concat(byRank[:]...)
+}
+
+const idRanks = 16
+
+// idRank is higher the more likely a key has an ID.
+func idRank(key string) int {
+	const usualDigits = 2 // as in k8s.pod.name or base64
+	digits := 0
+	for _, c := range []byte(key) {
+		if '0' <= c && c <= '9' {
+			digits++
+		}
+	}
+	return min(max(digits-usualDigits, 0), idRanks-1)
 }
 
 // cutByBytes takes keys from the scopes in turn until one exceeds MaxBytes. Span keys with IDs in them would otherwise

@@ -429,9 +429,9 @@ func (c *valueCollector) table(s *eval.Scan, scope columnar.Scope, rows columnar
 
 // nested adds the values in events or links: from their own columns, or decoded if the segment has the key.
 func (c *valueCollector) nested(s *eval.Scan, scope columnar.Scope, rows columnar.Bitmap) error {
-	known := !s.Info.ListsAllKeys()
-	for i := range s.Info.Fields {
-		f := &s.Info.Fields[i]
+	fields, listsAll := listedFields(s, scope)
+	known := !listsAll
+	for _, f := range fields {
 		known = known || f.Scope == scope && f.Key == c.attr.Name
 	}
 	cols := s.Columns(scope, c.attr.Name).Columns

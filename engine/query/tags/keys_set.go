@@ -1,0 +1,77 @@
+package tags
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/query/eval"
+)
+
+// keySet holds distinct keys. Each block may bring thousands of new span keys with IDs, so it forgets those that
+// [Result.trim] would cut anyway, and its memory does not grow with the range of the query.
+type keySet struct {
+	seen     map[eval.ColumnKey]struct{}
+	mem      *budget.Budget
+	maxBytes int // of the result; 0: unlimited
+
+	added, addedBytes int     // of all keys so far
+	spanBytes         int     // of the span keys in seen
+	last              *string // the last span key that can matter; nil: unknown
+}
+
+func sizeOfKey(key string) int64 { return 3*sizeTagValue + int64(len(key)) }
+
+// knows reports whether a key would not change the result.
+func (s *keySet) knows(scope columnar.Scope, key string) bool {
+	if scope == columnar.ScopeSpan && s.last != nil {
+		if cmp.Or(idRank(key)-idRank(*s.last), cmp.Compare(key, *s.last)) > 0 {
+			return true
+		}
+	}
+	_, known := s.seen[eval.ColumnKey{Scope: scope, Key: key}]
+	return known
+}
+
+// hasRoom reports whether the keys so far are fewer than some blocks can list.
+func (s *keySet) hasRoom(lists int) bool {
+	return s.added < lists*columnar.MaxFields && s.addedBytes < lists*columnar.MaxFieldBytes
+}
+
+// put adds an unknown key.
+func (s *keySet) put(scope columnar.Scope, key string) error {
+	if err := s.mem.Take(sizeOfKey(key)); err != nil {
+		return err
+	}
+	s.seen[eval.ColumnKey{Scope: scope, Key: key}] = struct{}{}
+	s.added, s.addedBytes = s.added+1, s.addedBytes+len(key)
+	if scope == columnar.ScopeSpan && s.maxBytes > 0 {
+		s.spanBytes += len(key)
+		if s.spanBytes/2 > s.maxBytes {
+			s.prune()
+		}
+	}
+	return nil
+}
+
+// prune keeps the span keys that fit into the result, and one more, by which the result knows that it is cut.
+func (s *keySet) prune() {
+	var keys []string
+	for k := range s.seen {
+		if k.Scope == columnar.ScopeSpan {
+			keys = append(keys, k.Key)
+		}
+	}
+	slices.Sort(keys)
+	keys, s.spanBytes = idsLast(keys), 0
+	kept := 0
+	for ; s.spanBytes <= s.maxBytes; kept++ {
+		s.spanBytes += len(keys[kept])
+	}
+	s.last = new(keys[kept-1])
+	for _, key := range keys[kept:] {
+		delete(s.seen, eval.ColumnKey{Scope: columnar.ScopeSpan, Key: key})
+		s.mem.Return(sizeOfKey(key))
+	}
+}
