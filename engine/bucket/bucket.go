@@ -9,6 +9,7 @@
 package bucket
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -115,7 +116,12 @@ func ReadAll(ctx context.Context, b Bucket, name string, limit int64) ([]byte, e
 		return nil, err
 	}
 	defer rc.Close()
-	data, err := io.ReadAll(io.LimitReader(rc, limit+1))
+	var data []byte
+	if buffered, ok := rc.(inMemory); ok {
+		data = buffered.Bytes()
+	} else {
+		data, err = io.ReadAll(io.LimitReader(rc, limit+1))
+	}
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
@@ -124,6 +130,14 @@ func ReadAll(ctx context.Context, b Bucket, name string, limit int64) ([]byte, e
 	}
 	return data, nil
 }
+
+// Buffered returns the body of an object that is in memory, for [Bucket.Get]. [ReadAll] takes over its bytes, so that
+// layers of buckets do not each copy them.
+func Buffered(data []byte) io.ReadCloser { return inMemory{bytes.NewBuffer(data)} }
+
+type inMemory struct{ *bytes.Buffer }
+
+func (inMemory) Close() error { return nil }
 
 // DeletePrefix removes all objects whose names start with prefix and returns how
 // many it removed. On error some may remain.

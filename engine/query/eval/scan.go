@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"weak"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/budget"
@@ -43,6 +44,7 @@ type Scan struct {
 	steps     int
 
 	free        []columnRead
+	large       weak.Pointer[columnar.Vector] // the last one that was too large for free
 	bitmaps     []columnar.Bitmap
 	bitmapsUsed int // number of bitmaps in use
 
@@ -117,8 +119,12 @@ func (s *Scan) End() {
 			}
 		}
 	}
-	// Between segments, the memory counts against no limit.
-	s.free = slices.DeleteFunc(s.free, func(r columnRead) bool { return r.vec.Size() > 2*columnar.BatchBytes })
+	// Between segments, the memory counts against no limit. So the garbage collector may take a large vector.
+	isLarge := func(r columnRead) bool { return r.vec.Size() > 2*columnar.BatchBytes }
+	if i := slices.IndexFunc(s.free, isLarge); i >= 0 {
+		s.large = weak.Make(s.free[i].vec)
+	}
+	s.free = slices.DeleteFunc(s.free, isLarge)
 	clear(s.cols)
 	clear(s.comparisons)
 }
@@ -222,9 +228,9 @@ func (s *Scan) read(c *ColumnSet, i int, within columnar.Bitmap) (*columnar.Vect
 		return nil, err
 	}
 	if r.vec == nil {
-		*r = s.newRead()
+		*r = s.newRead(c.Columns[i])
 	} else {
-		r.vec = s.newRead().vec
+		r.vec = s.newRead(c.Columns[i]).vec
 		if within != nil {
 			within = union(within, r.have)
 		}
@@ -241,7 +247,11 @@ func (s *Scan) read(c *ColumnSet, i int, within columnar.Bitmap) (*columnar.Vect
 	return r.vec, nil
 }
 
-func (s *Scan) newRead() columnRead {
+func (s *Scan) newRead(c columnar.Column) columnRead {
+	if v := s.large.Value(); v != nil && c.Stats().Bytes > columnar.BatchBytes/4 {
+		s.large = weak.Pointer[columnar.Vector]{}
+		return columnRead{vec: v}
+	}
 	if n := len(s.free); n > 0 {
 		v := s.free[n-1]
 		s.free = s.free[:n-1]

@@ -7,7 +7,6 @@
 package bucketio
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -92,7 +91,7 @@ func (s *Scheduler) Get(ctx context.Context, name string) (io.ReadCloser, error)
 	case len(data) > maxBuffered:
 		return s.store.Get(s.observe(ctx, ""), name)
 	}
-	return io.NopCloser(bytes.NewReader(data)), nil
+	return bucket.Buffered(data), nil
 }
 
 // Put implements bucket.Bucket.

@@ -168,7 +168,7 @@ func (r *Reader) Get(ctx context.Context, name string) (io.ReadCloser, error) {
 	if err != nil {
 		return nil, err
 	}
-	return io.NopCloser(bytes.NewReader(data)), nil
+	return bucket.Buffered(bytes.Clone(data)), nil // the caches may still be writing data
 }
 
 // Forget removes the objects of a folder from the caches. Call it when their bytes turn out to be
