@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/query/search"
@@ -73,6 +74,9 @@ func TestMetricsThatTestTheRootAgainstReference(t *testing.T) {
 			fmt.Sprintf("rootName = %q", all.Traces[0].RootName), "rootName = name || kind = client",
 			fmt.Sprintf("rootServiceName != %q && nestedSetParent < 0", all.Traces[0].RootService),
 			"rootName != nil", "rootServiceName != nil && span:childCount = 1", "rootName = parent.name",
+			fmt.Sprintf("trace:duration = %dns", all.Traces[0].End-all.Traces[0].Start),
+			fmt.Sprintf("!(%dns < trace:duration) || rootName = name", all.Traces[1].End-all.Traces[1].Start),
+			"trace:duration < 3 * duration", "!(nestedSetParent < 0) && trace:duration > duration",
 		} {
 			req := metrics.Request{
 				Query: "{ " + spans + " } | rate() by (kind)", Start: querytest.Epoch, End: querytest.Epoch + 3600e9, Step: 600e9,
@@ -94,7 +98,9 @@ func TestMetricsThatTestTheRootAgainstReference(t *testing.T) {
 
 func TestMetricsThatTestTheRootNeedNoJoin(t *testing.T) {
 	sources := minutes(t, rand.New(rand.NewSource(1)), true)
-	for spans, want := range map[string]bool{`{ rootServiceName = "shop" }`: false, "{ rootName = parent.name }": true} {
+	for spans, want := range map[string]bool{
+		`{ rootServiceName = "shop" }`: false, "{ 2 * duration < trace:duration }": false, "{ rootName = parent.name }": true,
+	} {
 		p, err := metrics.Prepare(metrics.Request{
 			Query: spans + " | rate()", Start: querytest.Epoch, End: querytest.Epoch + 3600e9,
 		})
@@ -143,6 +149,26 @@ func TestTracesThatFailByTheirPartsAreNotJoined(t *testing.T) {
 		units, err := p.Units(t.Context(), sources, nil)
 		if got := slices.ContainsFunc(units, (*dedup.Unit).IsJoined); got != want || err != nil {
 			t.Errorf("%s: got a join: %t, and the error %v; want %t", text, got, err, want)
+		}
+	}
+}
+
+func TestJoinedTracesListTheirKeysOnDemand(t *testing.T) {
+	sources := spread(t, rand.New(rand.NewSource(1)), querytest.Random(1, 15))
+	for _, lazy := range []bool{false, true} {
+		units, err := dedup.Units(t.Context(), sources, dedup.Options{JoinTraces: true, LazyFields: lazy})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var s eval.Scan
+		if err := units[slices.IndexFunc(units, (*dedup.Unit).IsJoined)].Begin(t.Context(), &s); err != nil {
+			t.Fatal(err)
+		}
+		if got := s.Info.ListsAllKeys(); got == lazy {
+			t.Errorf("lazy %t: got a complete list at once: %t, want %t", lazy, got, !lazy)
+		}
+		if got := s.Fields(); len(got) == 0 || !s.Info.ListsAllKeys() {
+			t.Errorf("lazy %t: got the keys %v on demand, want a complete list", lazy, got)
 		}
 	}
 }

@@ -184,3 +184,50 @@ func (p splitPlaces) checkValues(t *testing.T, spans, tag string) {
 		return found.Values, nil
 	})
 }
+
+func TestTagsOfWholeTracesOnSplitTraces(t *testing.T) {
+	for seed := range testsize.Of(int64(5)) {
+		at := newSplitPlaces(t, rand.New(rand.NewSource(seed)), querytest.Random(seed, 40))
+		at.checkValues(t, "", "trace:duration")
+		for _, spans := range []string{
+			"{ status = error }", "{ rootName = name }", "{ trace:duration < 2 * duration }", "{ nestedSetParent < 0 }",
+			"{ kind = client } || { status = error }", "{ kind = client } >> { }", "{ } | count() > 9",
+		} {
+			for _, tag := range strings.Fields("rootName rootServiceName trace:duration span:childCount event.a") {
+				at.checkValues(t, spans, tag)
+			}
+			at.compare(t, "keys of "+spans, func(sources []columnar.Source) (any, error) {
+				found, err := tags.Keys(t.Context(), sources, tags.Request{Query: spans})
+				if err != nil {
+					t.Fatal(err)
+				}
+				return found.Scopes, nil
+			})
+		}
+	}
+}
+
+// A block keeps what it has counted, but a later part of a trace changes the duration.
+func TestLaterPartsChangeTheDurationOfATrace(t *testing.T) {
+	var sources []columnar.Source
+	dir := t.TempDir()
+	var otlp [][]byte
+	for i := range 3 {
+		var b trace.Builder
+		b.SetResource(querytest.Service("shop"))
+		b.SetScope(&trace.Group{})
+		start := uint64(querytest.Epoch) + uint64(10+i)*1e9
+		b.AddSpan(&trace.Span{TraceID: trace.ID{1}, SpanID: trace.SpanID{byte(i + 1)}, Start: start, End: start + 1})
+		columns, err := NewColumns(b.Append(nil))
+		if err != nil {
+			t.Fatal(err)
+		}
+		sources = append(sources, sealed(t, dir, columns, block.WriterOptions{}))
+		otlp = append(otlp, b.Append(nil))
+		reference, err := querytest.NewReference(otlp)
+		if err != nil {
+			t.Fatal(err)
+		}
+		reference.CheckCompare(t, sources, hourOf("{ } | compare({ trace:duration > 2s })"), 10_000)
+	}
+}

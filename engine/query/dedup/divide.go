@@ -39,7 +39,7 @@ func newDivider(o Options) *divider {
 //  3. A span of a wanted trace is masked only if a copy stays live or goes into a joined unit, or if [Use] assigns it
 //     to another place. So no span is lost.
 //  4. At the end, no span of a wanted trace is in the units twice, and with JoinTraces each such trace is in one unit.
-//     With OnlyRoots, its parts may stay apart if each shows the roots as the whole does.
+//     With OnlyRoots, its parts may stay apart if each shows the roots and times as the whole does.
 //
 // Other traces may keep their copies, because they cannot be in the result.
 type division struct {
@@ -135,7 +135,7 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 	if d.chosen != nil && c.JoinTraces && !c.OnlyRoots && hasUnequalParts(segments) { // spares their join a round trip
 		needs = joinNeeds(readplan.From(ctx))
 	}
-	if c.OnlyRoots && c.RootNames { // spares shareRoots a round trip
+	if c.OnlyRoots && (c.RootNames || c.TraceTimes) { // spares sharing them a round trip
 		needs.AddSummaries()
 	}
 	o, err := recallOverlap(ctx, segments, needs, c.Run)
@@ -161,9 +161,12 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 		}
 	}
 	if c.JoinTraces && c.RootNames {
-		return c.shareRoots(ctx, segments, d.shared)
+		err = c.shareRoots(ctx, segments, d.shared)
 	}
-	return nil
+	if err == nil && c.JoinTraces && c.TraceTimes {
+		err = shareTimes(ctx, segments, d.shared)
+	}
+	return err
 }
 
 // units returns the joined units and one for each segment with live rows, newest first.
@@ -178,7 +181,7 @@ func (c *divider) units(d *division) []*Unit {
 		}
 	}
 	for _, u := range units {
-		u.chosen = d.chosen != nil
+		u.chosen, u.lazyFields = d.chosen != nil, c.LazyFields
 	}
 	sort.SliceStable(units, func(i, j int) bool {
 		if a, b := units[i].seg == nil, units[j].seg == nil; a != b && !c.NewestFirst {

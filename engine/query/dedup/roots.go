@@ -84,14 +84,19 @@ func eachPart(
 	return nil
 }
 
-// readRoots notes the roots that a part has by itself.
-func (f *rootFinder) readRoots(part int, scan *eval.Scan, _ columnar.Bitmap) error {
-	x, before := f.parts[part], len(f.texts.Arena)
+// numbers returns the traces as a set, which is valid during the scan of their segment.
+func (x segmentTraces) numbers(scan *eval.Scan) columnar.Bitmap {
 	numbers := scan.BitmapOf(len(x.seg.traces.IDs))
 	for _, t := range x.traces {
 		numbers.Set(t.Number)
 	}
-	sum, err := scan.TraceSummaries(numbers)
+	return numbers
+}
+
+// readRoots notes the roots that a part has by itself.
+func (f *rootFinder) readRoots(part int, scan *eval.Scan, _ columnar.Bitmap) error {
+	x, before := f.parts[part], len(f.texts.Arena)
+	sum, err := scan.TraceSummaries(x.numbers(scan))
 	if err != nil {
 		return err
 	}
@@ -148,7 +153,7 @@ func (f *rootFinder) compareStarts(part int, scan *eval.Scan, within columnar.Bi
 	return nil
 }
 
-// sharedRoots holds the roots that a segment lacks.
+// sharedRoots holds the roots and times that a segment lacks.
 type sharedRoots struct {
 	eval.Roots
 	hash uint64 // of all that they say, for the keys of cached results

@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/query/internal/planner"
 )
 
 // Estimated memory, per span.
@@ -35,6 +36,7 @@ type Unit struct {
 	// nearHidden says that the dictionaries of the segment may have values of hidden rows.
 	nearHidden bool
 	roots      *sharedRoots // of its traces, in other segments; may be nil
+	lazyFields bool         // see Options.LazyFields
 }
 
 // deferredJoin finds the parts of a joined unit when it is evaluated.
@@ -62,7 +64,7 @@ func (u *Unit) Whole() columnar.Segment {
 }
 
 // Recaller returns the segment of the unit if it can keep results, and a text that identifies the rows that count and
-// their roots.
+// what they show of other segments.
 func (u *Unit) Recaller() (_ columnar.Recaller, rows string) {
 	seg := u.seg
 	if c, ok := seg.(eval.CachedSegment); ok {
@@ -86,6 +88,9 @@ func (u *Unit) Begin(ctx context.Context, s *eval.Scan) error {
 		return err
 	}
 	s.Begin(ctx, seg, u.live)
+	if !u.lazyFields {
+		s.Fields()
+	}
 	if u.nearHidden {
 		s.SetNearHidden()
 	}
@@ -130,17 +135,27 @@ type Options struct {
 	RecentBlockTokens []TokenRange
 
 	JoinTraces  bool        // evaluate the parts of a trace together; otherwise only count each span once
-	OnlyRoots   bool        // JoinTraces serves only to tell root spans from others, and for RootNames
+	OnlyRoots   bool        // JoinTraces serves only to tell root spans from others, for RootNames and for TraceTimes
 	Candidates  *Candidates // which traces can be in the result; nil: unknown
 	NewestFirst bool        // the result needs the newest traces
 	RareShare   float64     // find the candidates first if their estimated share of the spans is lower
 	Ranker      Ranker      // the result needs only the traces that it selects; nil: all
 	Run         Runner
+	LazyFields  bool // joined units get [columnar.Info.Fields] only from [eval.Scan.Fields]
 
 	// These apply with OnlyRoots.
 	RootNames     bool // the request shows or tests the name or the service of each trace's first root
 	SkipsChildren bool // only root spans count
 	NoRootTest    bool // the request does not tell root spans from others
+	TraceTimes    bool // the request shows or tests the duration of each trace
+}
+
+// SetUse sets the options that follow from what a request needs of whole traces.
+//
+// Not for use outside this module.
+func (o *Options) SetUse(u planner.TraceUse) {
+	o.JoinTraces, o.OnlyRoots = u != planner.TraceUse{}, !u.Joined
+	o.RootNames, o.TraceTimes, o.NoRootTest = u.RootNames, u.Times, !u.RootTest
 }
 
 // SegmentUnits returns one unit per segment with a span in [start, end], newest first. Spans that several segments have

@@ -9,7 +9,7 @@ import (
 
 // The methods below let a loop over thousands of attributes cost what their values cost.
 
-// Fields returns [columnar.Info.Fields], which a segment of joined traces has only after this call.
+// Fields returns [columnar.Info.Fields], which a segment of joined traces may have only after this call.
 func (s *Scan) Fields() []columnar.Field {
 	if joined, ok := s.seg.(interface{ ListFields() }); ok {
 		joined.ListFields()

@@ -11,7 +11,7 @@ type TraceSummaries struct {
 	spanNames                         *columnar.Vector
 	resources                         *columnar.Table
 	resource                          *columnar.Vector
-	elsewhere                         *Roots // roots in other segments, which replace those of this one
+	elsewhere                         *Roots // replaces the values of this segment
 }
 
 // TraceTimes is TraceSummaries without the roots, if these are stored.
@@ -19,7 +19,7 @@ func (s *Scan) TraceTimes(traces columnar.Bitmap) (*TraceSummaries, error) {
 	if s.sum != nil || s.lacksStarts() || len(s.Columns(columnar.ScopeTrace, columnar.KeyTraceEnd).Columns) == 0 {
 		return s.TraceSummaries(traces)
 	}
-	sum := &TraceSummaries{}
+	sum := &TraceSummaries{elsewhere: s.roots}
 	var err error
 	if sum.startCol, err = s.read(s.Columns(columnar.ScopeTrace, columnar.KeyTraceStart), 0, traces); err != nil {
 		return nil, err
@@ -135,6 +135,9 @@ func (s *Scan) computeSummaries(sum *TraceSummaries, traces columnar.Bitmap) err
 }
 
 func (m *TraceSummaries) Start(t uint32) int64 {
+	if whole := m.elsewhere.times(t); whole != nil {
+		return whole.Start
+	}
 	if m.startCol != nil {
 		return m.startCol.Int(t)
 	}
@@ -142,6 +145,9 @@ func (m *TraceSummaries) Start(t uint32) int64 {
 }
 
 func (m *TraceSummaries) End(t uint32) int64 {
+	if whole := m.elsewhere.times(t); whole != nil {
+		return whole.End
+	}
 	if m.endCol != nil {
 		return m.endCol.Int(t)
 	}

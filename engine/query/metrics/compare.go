@@ -10,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/query/internal/planner"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
@@ -43,7 +44,7 @@ type comparison struct {
 func newComparison(m *traceql.MetricPipe) (*comparison, error) {
 	p, err := eval.NewCondition(m.Selection.Expr)
 	return &comparison{
-		selection: p, start: m.Start, end: m.End, top: m.TopN, onlyRoots: rootUseOf(m).required,
+		selection: p, start: m.Start, end: m.End, top: m.TopN, onlyRoots: addTraceUse(new(planner.TraceUse), m),
 		extractKey:   (&traceql.Query{Pipeline: m.Pipeline}).String(),
 		selectionKey: strconv.Quote(traceql.FieldString(m.Selection.Expr)),
 	}, err

@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/query/internal/planner"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
@@ -99,7 +100,6 @@ type Plan struct {
 type function struct {
 	pipe       eval.Pipeline
 	expr       *traceql.MetricPipe
-	whole      bool // needs whole traces
 	comparison *comparison
 }
 
@@ -154,7 +154,7 @@ func functionsOf(dst []*function, m traceql.MetricExpr) ([]*function, error) {
 		if err != nil {
 			return nil, err
 		}
-		l := &function{pipe: pipe, expr: m, whole: m.NeedsWholeTraces()}
+		l := &function{pipe: pipe, expr: m}
 		if m.Func == traceql.Compare {
 			if l.comparison, err = newComparison(m); err != nil {
 				return nil, err
@@ -187,14 +187,14 @@ func (p *Plan) Range() (start, end int64) { return p.v.start, p.v.stamp(p.v.n - 
 func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.Runner) ([]*dedup.Unit, error) {
 	o := dedup.Options{
 		Tenant: p.req.Tenant, Tokens: p.req.Tokens, RecentBlockTokens: p.req.RecentBlockTokens, IDs: p.req.IDs,
-		Start: p.v.start, End: p.v.stamp(p.v.n - 1), RareShare: dedup.RareShare, Run: run,
+		Start: p.v.start, End: p.v.stamp(p.v.n - 1), RareShare: dedup.RareShare, Run: run, LazyFields: true,
 	}
-	o.OnlyRoots, o.SkipsChildren, o.NoRootTest = true, true, true
+	var use planner.TraceUse
+	o.SkipsChildren = true
 	for _, l := range p.functions {
-		use := rootUseOf(l.expr)
-		o.JoinTraces, o.OnlyRoots, o.RootNames = o.JoinTraces || l.whole, o.OnlyRoots && use.only, o.RootNames || use.names
-		o.SkipsChildren, o.NoRootTest = o.SkipsChildren && use.required, o.NoRootTest && !use.tested
+		o.SkipsChildren = addTraceUse(&use, l.expr) && o.SkipsChildren
 	}
+	o.SetUse(use)
 	if len(p.functions) == 1 {
 		cand, err := dedup.NewCandidates(p.functions[0].expr.Pipeline)
 		if err != nil {

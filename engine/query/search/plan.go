@@ -76,6 +76,7 @@ func (p *Plan) options(run dedup.Runner) dedup.Options {
 	return dedup.Options{
 		Tenant: p.req.Tenant, Tokens: p.req.Tokens, IDs: p.req.IDs, RecentBlockTokens: p.req.RecentBlockTokens, Start: start, End: end,
 		JoinTraces: true, Candidates: p.cand, RareShare: dedup.RareShare, NewestFirst: p.mostRecent, Run: run,
+		LazyFields: true,
 	}
 }
 

@@ -19,8 +19,7 @@ type filter struct {
 	pipe       *eval.Pipeline // nil: every span
 	needs      readplan.Needs // of pipe
 	candidates *dedup.Candidates
-	traces     bool // the filter needs whole traces
-	onlyRoots  bool // it needs them only to tell root spans from others
+	use        planner.TraceUse
 	noChildren bool // it matches only root spans
 	start, end int64
 }
@@ -49,10 +48,7 @@ func newFilter(ctx context.Context, text string, start, end int64) (*filter, err
 	}
 	f.pipe = &pipe
 	f.needs.AddStage(q.Pipeline)
-	filter, single := q.Pipeline.Stages[0].(*traceql.Filter)
-	f.traces = !single || len(q.Pipeline.Stages) > 1 || traceql.DependsOnOtherSpans(filter.Expr)
-	f.onlyRoots = single && len(q.Pipeline.Stages) == 1 && planner.TestsOnlyRoots(filter.Expr)
-	f.noChildren = single && planner.RequiresRoot(filter.Expr)
+	f.noChildren = f.use.AddStages(q.Pipeline.Stages...)
 	return f, nil
 }
 
@@ -113,13 +109,15 @@ func (f *filter) each(
 	return gaps, nil
 }
 
+func (f *filter) needsTraces() bool { return f.use != planner.TraceUse{} }
+
 // units returns every segment as a unit, because copies of a span have the same tags. Only filters that need whole
 // traces require joined traces.
 func (f *filter) units(ctx context.Context, sources []columnar.Source) ([]*dedup.Unit, error) {
-	if f.traces {
-		return dedup.Units(ctx, sources, dedup.Options{
-			Start: f.start, End: f.end, JoinTraces: true, OnlyRoots: f.onlyRoots, Candidates: f.candidates,
-		})
+	if f.needsTraces() {
+		o := dedup.Options{Start: f.start, End: f.end, Candidates: f.candidates, LazyFields: true}
+		o.SetUse(f.use)
+		return dedup.Units(ctx, sources, o)
 	}
 	return dedup.SegmentUnits(ctx, sources, f.start, f.end), nil
 }

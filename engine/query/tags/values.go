@@ -47,9 +47,9 @@ func Values(ctx context.Context, sources []columnar.Source, req ValuesRequest) (
 	if err != nil {
 		return nil, err
 	}
-	f.traces = f.traces || attr.Intrinsic == traceql.TraceDuration || attr.Intrinsic == traceql.ChildCount
-	if f.pipe != nil && traceql.DependsOnOtherSpans(attr) { // the root of a matching span may lie in another segment
-		f.traces, f.onlyRoots = true, false
+	// Without a filter, each root is listed by its own segment.
+	if f.pipe != nil || attr.Intrinsic == traceql.TraceDuration || attr.Intrinsic == traceql.ChildCount {
+		f.use.AddField(attr)
 	}
 	res := &ValuesResult{Limit: req.Limit, MaxBytes: req.MaxBytes}
 	c := valueCollector{
@@ -57,7 +57,7 @@ func Values(ctx context.Context, sources []columnar.Source, req ValuesRequest) (
 		tables: make(tableSet), dicts: make(map[weak.Pointer[columnar.Dict]]bool),
 		ctx: ctx, mem: budget.FromContext(ctx).Part(),
 	}
-	if !f.traces {
+	if !f.needsTraces() {
 		c.recallKey = fmt.Sprintf("values %q %q ", req.Tag, req.Query)
 	}
 	for _, name := range keywords(attr) {

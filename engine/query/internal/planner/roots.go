@@ -14,13 +14,52 @@ func RequiresRoot(f traceql.Field) bool {
 	return ok && isRootTest(b) && b.Op == traceql.OpLt
 }
 
-// TestsOnlyRoots reports whether a condition needs other spans only to tell roots from the rest.
-func TestsOnlyRoots(f traceql.Field) bool {
-	b, ok := f.(*traceql.Binary)
-	if ok && b.Op.Boolean() {
-		return TestsOnlyRoots(b.Left) && TestsOnlyRoots(b.Right)
+// TraceUse says what a request needs to know about the other spans of a span's trace. Unless Joined is set, the parts of
+// a trace can stay in their segments.
+type TraceUse struct {
+	RootTest  bool // whether the span is a root
+	RootNames bool // the name or the service of the first root
+	Times     bool // the duration of the trace
+	Joined    bool // anything else
+}
+
+// AddField adds the needs of an expression.
+func (u *TraceUse) AddField(f traceql.Field) {
+	switch f := f.(type) {
+	case *traceql.Unary:
+		u.AddField(f.Expr)
+	case *traceql.Binary:
+		if isRootTest(f) {
+			u.RootTest = true
+			return
+		}
+		u.AddField(f.Left)
+		u.AddField(f.Right)
+	case *traceql.Attr:
+		switch {
+		case f.Parent:
+			u.Joined = true
+		case f.Intrinsic == traceql.TraceRootName, f.Intrinsic == traceql.TraceRootService:
+			u.RootNames = true
+		case f.Intrinsic == traceql.TraceDuration:
+			u.Times = true
+		case traceql.DependsOnOtherSpans(f):
+			u.Joined = true
+		}
 	}
-	return ok && isRootTest(b) || !traceql.DependsOnOtherSpans(f)
+}
+
+// AddStages adds the needs of the stages of a pipeline, and reports whether only root spans pass them.
+func (u *TraceUse) AddStages(stages ...traceql.Stage) (onlyRoots bool) {
+	for i, stage := range stages {
+		if f, ok := stage.(*traceql.Filter); ok {
+			u.AddField(f.Expr)
+			onlyRoots = onlyRoots || RequiresRoot(f.Expr)
+		} else if (&traceql.Pipeline{Stages: stages[i : i+1]}).NeedsWholeTraces() {
+			u.Joined = true
+		}
+	}
+	return onlyRoots
 }
 
 func isRootTest(b *traceql.Binary) bool {
