@@ -37,7 +37,6 @@ const (
 	cacheOverflow
 	cacheResources
 	cacheResourceRun
-	cacheOverflowKey
 	cacheOverflowReads
 	cacheResult // of a query
 )

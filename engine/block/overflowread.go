@@ -206,8 +206,10 @@ func (s *segment) countOverflowRead() int32 {
 	return 0
 }
 
+// overflowKey is where the cache has the values of one key. They count as a result: they are few, and decoding the
+// lists of the next row groups would displace them before joined traces come back for them.
 func (s *segment) overflowKey(key string) cacheKey {
-	return cacheKey{block: s.b.meta.ID, group: s.group, leaf: cacheOverflowKey, text: key}
+	return cacheKey{block: s.b.meta.ID, group: s.group, leaf: cacheResult, text: "overflow " + key}
 }
 
 // list returns an overflow list with all values of the key.
@@ -230,10 +232,16 @@ func (c *overflowReader) list(ctx context.Context) (*OverflowList, error) {
 		err := keep(all, true)
 		return l, err
 	}
-	if c.s.countOverflowRead() > maxOverflowReads {
-		return c.s.overflow(ctx)
+	column, isPopular := (*rawColumn).list, c.s.countOverflowRead() > maxOverflowReads
+	if isPopular {
+		column = (*rawColumn).copyList
 	}
-	err := c.s.decodeOverflow(ctx, nil, (*rawColumn).list, keep)
+	err := c.s.decodeOverflow(ctx, nil, column, func(all *OverflowList, whole bool) error {
+		if isPopular && whole {
+			cache.put(c.s.key(cacheOverflow), all, all.size())
+		}
+		return keep(all, whole)
+	})
 	return l, err
 }
 
