@@ -133,7 +133,7 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 	}
 	needs := identities()
 	if d.chosen != nil && c.JoinTraces && !c.OnlyRoots && hasUnequalParts(segments) { // spares their join a round trip
-		needs = joinNeeds(readplan.From(ctx))
+		needs = joinNeeds(needs, readplan.From(ctx))
 	}
 	if c.OnlyRoots && (c.RootNames || c.TraceTimes) { // spares sharing them a round trip
 		needs.AddSummaries()
@@ -145,14 +145,12 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 	for i, p := range segments {
 		p.ensureLive()
 		p.drop(o.parts[i].redundant)
+		p.drop(o.parts[i].copies)
 		p.shared = slices.Clone(o.parts[i].split)
 	}
 	if c.JoinTraces && !c.OnlyRoots {
 		d.joined, err = c.joinShared(ctx, segments, d.shared)
 		return err
-	}
-	for i, p := range segments {
-		p.drop(o.parts[i].copies)
 	}
 	if c.JoinTraces && !c.NoRootTest && len(o.paired) > 0 {
 		d.joined, err = c.joinSome(ctx, segments, d.shared, o.paired)

@@ -51,7 +51,7 @@ func (b *spanBatch) trace(i int) []placedSpan { return b.spans[b.bounds[i]:b.bou
 type comparer struct {
 	run    Runner
 	needs  *readplan.Needs // to announce for each batch; nil if the caller has announced the reads
-	memory *budget.Budget  // for the batches; nil if the caller has taken their memory
+	memory *budget.Budget  // for the batches
 }
 
 // each calls visit with every trace of the parts, by ascending index. The trace is valid until visit returns, which
@@ -195,6 +195,7 @@ func (b *spanBatch) readPart(ctx context.Context, part int) error {
 // begin starts a scan of the segment, and returns the live rows of the traces. The caller ends the scan.
 func (x segmentTraces) begin(ctx context.Context, scan *eval.Scan) columnar.Bitmap {
 	scan.Begin(ctx, x.seg.seg, x.seg.live)
+	scan.SetTraces(x.seg.traces)
 	rows := scan.Bitmap()
 	for _, t := range x.traces {
 		x.seg.traces.SetRows(rows, int(t.Number))

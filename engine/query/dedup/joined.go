@@ -47,19 +47,19 @@ type joinedRow struct {
 	start int64
 }
 
-// newJoined joins parts. Of the copies of a span, the first in the order of the parts
-// counts.
+// newJoined joins parts whose copies are masked.
 func newJoined(ctx context.Context, parts []segmentTraces) (*joinedSegment, error) {
 	j := &joinedSegment{info: columnar.Info{Truncated: true}} // until ListFields
-	ctx, end := planParts(ctx, readplan.All, joinNeeds(readplan.From(ctx)), parts)
+	ctx, end := planParts(ctx, readplan.All, joinNeeds(traceIDs, readplan.From(ctx)), parts)
 	defer budget.AfterStep(ctx, end) // the evaluation reads some of these columns
-	unique, err := uniqueRows(ctx, parts)
-	if err != nil {
-		return nil, err
-	}
+	var scan eval.Scan
+	defer scan.End()
 	var all []joinedRow // of the joined segment
-	for n, x := range parts {
-		rows := unique[n]
+	for _, x := range parts {
+		rows, err := x.liveRows(ctx, &scan)
+		if err != nil {
+			return nil, err
+		}
 		if len(rows) == 0 {
 			continue
 		}
@@ -76,32 +76,23 @@ func newJoined(ctx context.Context, parts []segmentTraces) (*joinedSegment, erro
 	return j, nil
 }
 
-// uniqueRows lists the live rows of each part in ascending order, without the spans that an earlier part has.
-func uniqueRows(ctx context.Context, parts []segmentTraces) ([][]joinedRow, error) {
-	rows := make([][]joinedRow, len(parts))
-	err := comparer{run: Sequential}.each(ctx, parts, func(t *comparedTrace) {
-		for i, x := range t.spans {
-			if !t.isCopy[i] {
-				rows[x.part] = append(rows[x.part], joinedRow{row: x.row, trace: t.index})
-			}
-		}
-	})
+// liveRows lists the live rows of a part in ascending order.
+func (x segmentTraces) liveRows(ctx context.Context, scan *eval.Scan) ([]joinedRow, error) {
+	within := x.begin(ctx, scan)
+	start, err := scan.Intrinsic(columnar.KeyStart, within)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%s: %w", x.seg.source, err)
 	}
-	var scan eval.Scan
-	defer scan.End()
-	for i, part := range parts {
-		start, err := scan.Intrinsic(columnar.KeyStart, part.begin(ctx, &scan))
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", part.seg.source, err)
+	out := make([]joinedRow, 0, within.Count())
+	var rows []uint32
+	for _, t := range x.traces {
+		rows = x.seg.appendRows(t.Number, rows[:0])
+		for _, row := range rows {
+			out = append(out, joinedRow{row, t.Index, start.Int(row)})
 		}
-		for k := range rows[i] {
-			rows[i][k].start = start.Int(rows[i][k].row)
-		}
-		slices.SortFunc(rows[i], func(a, b joinedRow) int { return cmp.Compare(a.row, b.row) })
 	}
-	return rows, nil
+	slices.SortFunc(out, func(a, b joinedRow) int { return cmp.Compare(a.row, b.row) })
+	return out, nil
 }
 
 // addInfo adds the metadata of a part.

@@ -47,10 +47,9 @@ func identities() readplan.Needs {
 	return needs
 }
 
-// joinNeeds returns what joining reads. A joined segment computes the trees and summaries that others have stored, so
+// joinNeeds adds what joining reads. A joined segment computes the trees and summaries that others have stored, so
 // this includes their sources if the plan of the query, which may be nil, needs them.
-func joinNeeds(query *readplan.Plan) readplan.Needs {
-	needs := identities()
+func joinNeeds(needs readplan.Needs, query *readplan.Plan) readplan.Needs {
 	needs.Add(columnar.ScopeIntrinsic, columnar.KeyStart)
 	for i := 0; query != nil && i < len(query.Columns); i++ {
 		switch c := query.Columns[i]; {
@@ -58,7 +57,7 @@ func joinNeeds(query *readplan.Plan) readplan.Needs {
 			needs.AddServices()
 			needs.Add(columnar.ScopeIntrinsic, columnar.KeyParentID, columnar.KeyDuration, columnar.KeyName)
 		case c.Scope == columnar.ScopeIntrinsic && c.Key == columnar.KeyNestedParent:
-			needs.Add(columnar.ScopeIntrinsic, columnar.KeyParentID)
+			needs.Add(columnar.ScopeIntrinsic, columnar.KeyParentID, columnar.KeySpanID, columnar.KeyKind)
 		}
 	}
 	return needs

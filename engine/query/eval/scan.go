@@ -297,6 +297,10 @@ func (s *Scan) Traces() (*columnar.Traces, error) {
 	return s.traces, nil
 }
 
+// SetTraces gives the scan the traces of its segment, if the caller holds them. The cache may have dropped them, and
+// fetching them again would take a round trip for each segment.
+func (s *Scan) SetTraces(t *columnar.Traces) { s.traces = t }
+
 // traceOf returns the trace number of every row. It is needed where traces are permuted.
 func (s *Scan) traceOf(t *columnar.Traces) []uint32 {
 	if len(s.traceOfRow) == s.Len {

@@ -90,7 +90,7 @@ func (s *Scan) computeSummaries(sum *TraceSummaries, traces columnar.Bitmap) err
 		dst **columnar.Vector
 	}{
 		{columnar.KeyStart, &start}, {columnar.KeyDuration, &duration}, {columnar.KeyParentID, &parent},
-		{columnar.KeyName, &sum.spanNames}, {entries, &sum.resource},
+		{entries, &sum.resource},
 	} {
 		if *part.dst, err = s.Intrinsic(part.key, rows); err != nil {
 			return err
@@ -100,7 +100,7 @@ func (s *Scan) computeSummaries(sum *TraceSummaries, traces columnar.Bitmap) err
 	if err != nil {
 		return err
 	}
-	n := len(t.IDs)
+	n, roots := len(t.IDs), s.Bitmap()
 	sum.starts, sum.ends, sum.roots = make([]int64, n), make([]int64, n), make([]int32, n)
 	for i := range n {
 		if traces != nil && !traces.Has(uint32(i)) {
@@ -130,8 +130,12 @@ func (s *Scan) computeSummaries(sum *TraceSummaries, traces columnar.Bitmap) err
 				sum.roots[i], rootStart = int32(row), from
 			}
 		}
+		if sum.roots[i] >= 0 {
+			roots.Set(uint32(sum.roots[i]))
+		}
 	}
-	return nil
+	sum.spanNames, err = s.Intrinsic(columnar.KeyName, roots)
+	return err
 }
 
 func (m *TraceSummaries) Start(t uint32) int64 {

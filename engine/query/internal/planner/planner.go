@@ -82,6 +82,7 @@ func announceShared(ctx context.Context, needs readplan.Needs, segments []Segmen
 
 // sharedRows returns the live rows of the shared traces, given a scan of the segment.
 func (p Segment) sharedRows(s *eval.Scan) (columnar.Bitmap, error) {
+	s.SetTraces(p.Traces)
 	traces := s.BitmapOf(len(p.Traces.IDs))
 	for _, t := range p.Shared {
 		traces.Set(t.Number)
