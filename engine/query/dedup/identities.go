@@ -237,6 +237,11 @@ func (b *spanBatch) setContents(ctx context.Context, run Runner, wanted spansByP
 }
 
 func (p *segment) setContents(ctx context.Context, spans []*placedSpan, read namesakes.Reader) error {
+	if len(spans) == 0 {
+		return nil
+	}
+	ctx, end := budget.Step(ctx) // whole spans take as much memory as the evaluation of a unit
+	defer end()
 	slices.SortFunc(spans, func(a, b *placedSpan) int { return cmp.Compare(a.row, b.row) })
 	rows := make([]uint32, len(spans))
 	for i, x := range spans {
