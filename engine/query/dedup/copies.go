@@ -61,11 +61,11 @@ type overlap struct {
 	paired []int
 }
 
-// partOverlap is the share of one segment in an overlap. A bitmap is nil if it has no rows.
+// partOverlap is the share of one segment in an overlap.
 type partOverlap struct {
-	redundant columnar.Bitmap // the parts of traces that have only copies, which is what replication leaves behind
-	copies    columnar.Bitmap // the spans that an earlier segment has too, in the other parts
-	split     []sharedTrace   // the traces of which this segment and another have a part that is not redundant
+	copies columnar.Bitmap // the spans that an earlier segment has too; nil: none
+	// split has the traces of which this segment and another have more than copies. Replication leaves none.
+	split []sharedTrace
 }
 
 // findOverlap compares the live spans of the parts. It announces the needs, which include identities.
@@ -101,20 +101,25 @@ func findOverlap(ctx context.Context, parts []segmentTraces, needs readplan.Need
 	return o, err
 }
 
+// mask masks the copies in the parts that o describes.
+func (o *overlap) mask(parts []segmentTraces) {
+	for i, x := range parts {
+		x.seg.ensureLive()
+		x.seg.drop(o.parts[i].copies)
+	}
+}
+
 // add notes the copies in a part of a trace, and reports whether it has other spans.
 func (o *partOverlap) add(spans []placedSpan, isCopy []bool, rows int) (needed bool) {
-	set := &o.redundant
-	if needed = slices.Contains(isCopy, false); needed {
-		set = &o.copies
-	}
 	for i := range spans {
 		if !isCopy[i] {
+			needed = true
 			continue
 		}
-		if *set == nil {
-			*set = columnar.NewBitmap(rows)
+		if o.copies == nil {
+			o.copies = columnar.NewBitmap(rows)
 		}
-		set.Set(spans[i].row)
+		o.copies.Set(spans[i].row)
 	}
 	return needed
 }

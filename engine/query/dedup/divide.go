@@ -131,37 +131,38 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 	if len(segments) == 0 {
 		return nil
 	}
-	needs := identities()
-	if d.chosen != nil && c.JoinTraces && !c.OnlyRoots && hasUnequalParts(segments) { // spares their join a round trip
+	if !c.JoinTraces {
+		return c.dropCopies(ctx, segments, d.shared)
+	}
+	needs, parts := identities(), sharedParts(segments)
+	if d.chosen != nil && !c.OnlyRoots && hasUnequalParts(segments) { // spares their join a round trip
 		needs = joinNeeds(needs, readplan.From(ctx))
 	}
 	if c.OnlyRoots && (c.RootNames || c.TraceTimes) { // spares sharing them a round trip
 		needs.AddSummaries()
 	}
-	o, err := recallOverlap(ctx, segments, needs, c.Run)
+	o, err := recallOverlap(ctx, parts, needs, c.Run)
 	if err != nil {
 		return err
 	}
+	o.mask(parts)
 	for i, p := range segments {
-		p.ensureLive()
-		p.drop(o.parts[i].redundant)
-		p.drop(o.parts[i].copies)
 		p.shared = slices.Clone(o.parts[i].split)
 	}
-	if c.JoinTraces && !c.OnlyRoots {
+	if !c.OnlyRoots {
 		d.joined, err = c.joinShared(ctx, segments, d.shared)
 		return err
 	}
-	if c.JoinTraces && !c.NoRootTest && len(o.paired) > 0 {
+	if !c.NoRootTest && len(o.paired) > 0 {
 		d.joined, err = c.joinSome(ctx, segments, d.shared, o.paired)
 		if err != nil {
 			return err
 		}
 	}
-	if c.JoinTraces && c.RootNames {
+	if c.RootNames {
 		err = c.shareRoots(ctx, segments, d.shared)
 	}
-	if err == nil && c.JoinTraces && c.TraceTimes {
+	if err == nil && c.TraceTimes {
 		err = shareTimes(ctx, segments, d.shared)
 	}
 	return err

@@ -85,36 +85,40 @@ func renumbered(shared []sharedTrace, offset int) []sharedTrace {
 	return out
 }
 
-// recallOverlap is findOverlap for the shared traces of some segments. It reuses an earlier result.
-func recallOverlap(ctx context.Context, group []*segment, needs readplan.Needs, run Runner) (*overlap, error) {
+// recallOverlap is findOverlap that reuses an earlier result.
+func recallOverlap(ctx context.Context, parts []segmentTraces, needs readplan.Needs, run Runner) (*overlap, error) {
+	group := make([]*segment, len(parts))
+	for i, x := range parts {
+		group[i] = x.seg
+	}
 	place, key := groupKey("overlap ", group)
 	if place == nil {
-		return findOverlap(ctx, sharedParts(group), needs, run)
+		return findOverlap(ctx, parts, needs, run)
 	}
-	key += selectionKey(group)
+	key += selectionKey(parts)
 	if known, ok := place.Recall(key).(*overlap); ok {
 		return known, nil
 	}
-	o, err := findOverlap(ctx, sharedParts(group), needs, run)
+	o, err := findOverlap(ctx, parts, needs, run)
 	if err != nil {
 		return nil, err
 	}
 	size := 8 * cap(o.paired)
 	for _, p := range o.parts {
-		size += 3*sizeList + 8*(len(p.redundant)+len(p.copies)) + sizeListed*cap(p.split)
+		size += 2*sizeList + 8*len(p.copies) + sizeListed*cap(p.split)
 	}
 	place.Remember(key, o, int64(size))
 	return o, nil
 }
 
-// selectionKey returns a hash of the live rows and the shared traces of some segments.
-func selectionKey(group []*segment) string {
+// selectionKey returns a hash of the live rows and the traces of some parts.
+func selectionKey(parts []segmentTraces) string {
 	hash := xxhash.New()
 	var text []byte
-	for _, p := range group {
-		text = appendWords(text[:0], []uint64{uint64(len(p.live)), uint64(len(p.shared))})
-		text = appendWords(text, p.live)
-		for _, t := range p.shared {
+	for _, x := range parts {
+		text = appendWords(text[:0], []uint64{uint64(len(x.seg.live)), uint64(len(x.traces))})
+		text = appendWords(text, x.seg.live)
+		for _, t := range x.traces {
 			text = binary.LittleEndian.AppendUint64(text, uint64(t.Index)<<32|uint64(t.Number))
 		}
 		_, _ = hash.Write(text) // cannot fail

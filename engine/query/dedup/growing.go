@@ -1,0 +1,80 @@
+package dedup
+
+import (
+	"context"
+	"slices"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+)
+
+// No cache keeps the copies in a group with a segment that still grows. If long traces reach into it, each query would
+// compare all their spans again. So the finished segments are compared among themselves, which is cached, and the
+// growing ones only with those of the same time: the copies of a span have the same start.
+
+// dropCopies masks all but the first copy of the spans of shared traces, for a request that needs no whole traces.
+func (c *divider) dropCopies(ctx context.Context, segments []*segment, sharedTraces int) error {
+	var finished, growing []*segment
+	for _, p := range segments {
+		if _, ok := p.seg.Segment.(columnar.Recaller); ok {
+			finished = append(finished, p)
+		} else {
+			growing = append(growing, p)
+		}
+	}
+	near := slices.DeleteFunc(slices.Clone(segments), func(p *segment) bool {
+		return !slices.ContainsFunc(growing, func(g *segment) bool { return mayShareTime(p.info, g.info) })
+	})
+	groups := [][]segmentTraces{sharedWithin(finished, finished, sharedTraces), sharedWithin(near, growing, sharedTraces)}
+	for _, parts := range groups {
+		if len(parts) == 0 {
+			continue
+		}
+		o, err := recallOverlap(ctx, parts, identities(), c.Run)
+		if err != nil {
+			return err
+		}
+		o.mask(parts)
+	}
+	return nil
+}
+
+// mayShareTime reports whether two segments may have spans with the same start. The bounds of a segment with impossible
+// times may have overflowed.
+func mayShareTime(a, b *columnar.Info) bool {
+	return min(a.Start, b.Start) <= 0 || a.End < a.Start || b.End < b.Start || (a.Start <= b.End && b.Start <= a.End)
+}
+
+// sharedWithin returns the parts of the traces that lie in several segments of a group, and in one of some. It numbers
+// them from 0, so that the result does not depend on other segments.
+func sharedWithin(group, some []*segment, sharedTraces int) (parts []segmentTraces) {
+	wanted, counts := columnar.NewBitmap(sharedTraces), make([]int32, sharedTraces)
+	for _, p := range some {
+		for _, t := range p.shared {
+			wanted.Set(uint32(t.Index))
+		}
+	}
+	for _, p := range group {
+		for _, t := range p.shared {
+			counts[t.Index]++
+		}
+	}
+	indexes, next := counts, int32(0) // -1: left out
+	for i, count := range counts {
+		indexes[i] = -1
+		if count > 1 && wanted.Has(uint32(i)) {
+			indexes[i], next = next, next+1
+		}
+	}
+	for _, p := range group {
+		x := segmentTraces{seg: p}
+		for _, t := range p.shared {
+			if indexes[t.Index] >= 0 {
+				x.traces = append(x.traces, sharedTrace{Number: t.Number, Index: int(indexes[t.Index])})
+			}
+		}
+		if len(x.traces) > 0 {
+			parts = append(parts, x)
+		}
+	}
+	return parts
+}
