@@ -66,7 +66,7 @@ func (f *derivedColumns) add(id trace.ID, row int, spans []spanInfo) {
 		f.ids[base+i], f.parents[base+i] = s.id, s.parent
 		f.kinds[i] = uint8(min(s.kind, 255))
 		f.offset[base+i], f.start[base+i] = s.start-t.start, t.start
-		t.end = max(t.end, s.start+max(s.duration, 0))
+		t.end = max(t.end, columnar.SpanEnd(s.start, s.duration))
 		if s.status == uint32(trace.StatusError) {
 			t.errors++
 		}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/ringctl/ringctl/engine/columnar"
 )
 
 // TimeRange is a closed range of Unix nanoseconds.
@@ -78,7 +80,7 @@ func spanRanges(c *Columns, rowMap []uint32) []TimeRange {
 			continue
 		}
 		start := c.Start[row]
-		end := max(start, start+max(duration, 0)) // the sum may overflow
+		end := columnar.SpanEnd(start, duration)
 		if duration > maxDuration {
 			list, start = appendRange(list, TimeRange{start, start}), end
 		}

@@ -75,6 +75,10 @@ type Info struct {
 	Truncated bool
 }
 
+// SpanEnd returns the end of a span for the bounds of its trace and segment. It is the start if the duration is
+// negative or the sum overflows, because queries for that time would otherwise skip the segment.
+func SpanEnd(start, duration int64) int64 { return max(start, start+max(duration, 0)) }
+
 // Field names a typed column of an attribute.
 type Field struct {
 	Scope Scope

@@ -61,7 +61,7 @@ func (h *head) summarize(cols *block.Columns) *headSummary {
 	duration := cols.Fixed[block.ColDuration].Ints
 	for ; k.rows < cols.Rows; k.rows++ {
 		start := cols.Start[k.rows]
-		end := start + max(duration[k.rows], 0)
+		end := columnar.SpanEnd(start, duration[k.rows])
 		if k.rows == 0 {
 			k.start, k.end = start, end
 		}

@@ -231,3 +231,22 @@ func TestLaterPartsChangeTheDurationOfATrace(t *testing.T) {
 		reference.CheckCompare(t, sources, hourOf("{ } | compare({ trace:duration > 2s })"), 10_000)
 	}
 }
+
+func TestSpanWhoseEndOverflowsIsFoundAtItsStart(t *testing.T) {
+	var b trace.Builder
+	b.SetResource(querytest.Service("shop"))
+	b.SetScope(&trace.Group{})
+	b.AddSpan(&trace.Span{TraceID: trace.ID{1}, SpanID: trace.SpanID{1}, Start: 1e18, End: 1e18 + 1})
+	b.AddSpan(&trace.Span{TraceID: trace.ID{1}, SpanID: trace.SpanID{2}, Start: 2e18, End: 1<<63 + 5})
+	columns, ofColumns := NewColumns(b.Append(nil))
+	head, err := NewSource("head", b.Append(nil))
+	if err != nil || ofColumns != nil {
+		t.Fatal(err, ofColumns)
+	}
+	for _, source := range []columnar.Source{head, sealed(t, t.TempDir(), columns, block.WriterOptions{})} {
+		req := search.Request{Query: "{ }", Start: 2e18 - 1, End: 2e18 + 1}
+		if found, err := search.Run(t.Context(), []columnar.Source{source}, req); err != nil || len(found.Traces) != 1 {
+			t.Errorf("%T: got %+v and the error %v, want one trace", source, found, err)
+		}
+	}
+}

@@ -120,7 +120,7 @@ func (s *Scan) computeSummaries(sum *TraceSummaries, traces columnar.Bitmap) err
 				continue
 			}
 			from := start.Int(row)
-			to := from + duration.Int(row)
+			to := columnar.SpanEnd(from, duration.Int(row))
 			sum.starts[i] = EarlierStart(sum.starts[i], from)
 			if first || to > sum.ends[i] {
 				sum.ends[i] = to
