@@ -252,7 +252,7 @@ func readTraceTimes(ctx context.Context, s *segment, key string, o *order) (*col
 		}
 		at := o.start.Ints[from]
 		for row := from; row < to && durations != nil; row++ {
-			at = max(at, o.start.Ints[row]+durations.Ints[row])
+			at = max(at, columnar.SpanEnd(o.start.Ints[row], durations.Ints[row]))
 		}
 		out = append(out, at)
 	}

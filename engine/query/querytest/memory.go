@@ -272,7 +272,7 @@ func (w *memoryWriter) write() error {
 		if i == 0 || x.start < m.info.Start {
 			m.info.Start = x.start
 		}
-		m.info.End = max(m.info.End, x.start+durations[i])
+		m.info.End = max(m.info.End, columnar.SpanEnd(x.start, durations[i]))
 		w.span(&s)
 	}
 	fixed := func(key string, c *memoryColumn) {
