@@ -68,10 +68,15 @@ func (p *jobPlan) sharesAllIDs(jobs []int) bool {
 	var ranges []dedup.IDRange
 	for _, i := range jobs {
 		var ids []dedup.IDRange
-		if job := p.jobs[i]; job.Search != nil {
+		switch job := p.jobs[i]; {
+		case job.Search != nil:
 			ids = job.Search.IDs
-		} else if job.Metrics != nil {
+		case job.Metrics != nil:
 			ids = job.Metrics.IDs
+		case job.Tags != nil && job.Tags.Traces != nil:
+			ids = job.Tags.Traces.IDs
+		case job.TagValues != nil && job.TagValues.Traces != nil:
+			ids = job.TagValues.Traces.IDs
 		}
 		if ids == nil {
 			ids = []dedup.IDRange{{Last: last}}

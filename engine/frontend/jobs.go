@@ -58,7 +58,7 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string) jobPla
 	cached := f.cfg.CachedJobs && req.TraceID == nil && len(blocks) > 0
 	blocksApart := cached || s.onPartial != nil                           // from the job for the replicas
 	severalPlaces := f.cfg.Replicated || blocksApart || len(queriers) > 1 // may evaluate copies of a span
-	req.WholeTraces = needsWholeTraces(&req)
+	req.WholeTraces = s.needsWholeTraces(&req)
 	if severalPlaces && req.Search != nil { // invariant 6
 		req.Search = new(*req.Search)
 		req.Search.SpanKeys = true
@@ -124,9 +124,14 @@ func (s *session) selectBlocks(req *query.Request, blocks []Block, p *jobPlan) [
 	return blocks
 }
 
-func needsWholeTraces(req *query.Request) bool {
-	if req.Metrics != nil {
+func (s *session) needsWholeTraces(req *query.Request) bool {
+	switch {
+	case req.Metrics != nil:
 		return query.NeedsWholeTraces(req.Metrics.Query)
+	case req.Tags != nil:
+		return req.Tags.NeedsWholeTraces(s.ctx)
+	case req.TagValues != nil:
+		return req.TagValues.NeedsWholeTraces(s.ctx)
 	}
 	return req.Search != nil && query.NeedsWholeTraces(req.Search.Query)
 }

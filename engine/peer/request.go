@@ -1,6 +1,7 @@
 package peer
 
 import (
+	"cmp"
 	"strings"
 
 	"google.golang.org/grpc/codes"
@@ -71,11 +72,13 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 		t := q.Tags
 		r.Query = &peerpb.QueryRequest_Tags{Tags: &peerpb.TagsQuery{
 			Scope: uint32(t.Scope), Query: validText(t.Query), Start: t.Start, End: t.End, Limit: int64(t.Limit), MaxStale: int64(t.MaxStale), MaxBytes: int64(t.MaxBytes),
+			Traces: encodeTagTraces(t.Traces),
 		}}
 	case q.TagValues != nil:
 		v := q.TagValues
 		r.Query = &peerpb.QueryRequest_TagValues{TagValues: &peerpb.TagValuesQuery{
 			Tag: validText(v.Tag), Query: validText(v.Query), Start: v.Start, End: v.End, Limit: int64(v.Limit), MaxStale: int64(v.MaxStale), MaxBytes: int64(v.MaxBytes),
+			Traces: encodeTagTraces(v.Traces),
 		}}
 	}
 	return r
@@ -113,12 +116,14 @@ func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 			Scope: columnar.Scope(t.GetScope()), Query: t.GetQuery(), Start: t.GetStart(), End: t.GetEnd(),
 			Limit: int(t.GetLimit()), MaxStale: int(t.GetMaxStale()), MaxBytes: int(t.GetMaxBytes()),
 		}
+		q.Tags.Traces, err = decodeTagTraces(t.GetTraces(), q.Tenant)
 	case *peerpb.QueryRequest_TagValues:
 		v := x.TagValues
 		q.TagValues = &tags.ValuesRequest{
 			Tag: v.GetTag(), Query: v.GetQuery(), Start: v.GetStart(), End: v.GetEnd(),
 			Limit: int(v.GetLimit()), MaxStale: int(v.GetMaxStale()), MaxBytes: int(v.GetMaxBytes()),
 		}
+		q.TagValues.Traces, err = decodeTagTraces(v.GetTraces(), q.Tenant)
 	default:
 		err = status.Error(codes.InvalidArgument, "the request has no query")
 	}
@@ -159,6 +164,26 @@ func decodeMetrics(m *peerpb.MetricsQuery, tenantID string) (*metrics.Request, e
 	}
 	out.IDs, err = decodeIDs(m.GetIds())
 	return out, err
+}
+
+func encodeTagTraces(t *tags.Traces) *peerpb.TagTraces {
+	if t == nil {
+		return nil
+	}
+	return &peerpb.TagTraces{
+		Tokens: encodeTokens(t.Tokens), RecentBlockTokens: encodeTokens(t.RecentBlockTokens), Ids: encodeIDs(t.IDs),
+	}
+}
+
+func decodeTagTraces(t *peerpb.TagTraces, tenantID string) (*tags.Traces, error) {
+	if t == nil {
+		return nil, nil
+	}
+	tokens, ofTokens := decodeTokens(t.GetTokens())
+	recent, ofRecent := decodeTokens(t.GetRecentBlockTokens())
+	ids, ofIDs := decodeIDs(t.GetIds())
+	out := &tags.Traces{Tenant: tenantID, Tokens: tokens, RecentBlockTokens: recent, IDs: ids}
+	return out, cmp.Or(ofTokens, ofRecent, ofIDs)
 }
 
 func encodePosition(p *search.Position) *peerpb.Position {

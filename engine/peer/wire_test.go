@@ -33,7 +33,11 @@ func requests() map[string]*query.Request {
 		return &q
 	}
 	tokens := []dedup.TokenRange{{First: 0, Last: 5}, {First: 9, Last: ^uint32(0)}}
+	traces := &tags.Traces{Tenant: "team-a", Tokens: tokens, RecentBlockTokens: tokens[1:], IDs: dedup.DivideIDs(3)[1]}
 	return map[string]*query.Request{
+		"tags of traces":   with(query.Request{Tags: &tags.Request{Traces: traces}}),
+		"values of traces": with(query.Request{TagValues: &tags.ValuesRequest{Tag: "rootName", Traces: traces}}),
+
 		"trace": with(query.Request{TraceID: &id}),
 		"search": with(query.Request{Search: &search.Request{
 			Query: `{ .a = "ü" }`, Start: 1, End: 1 << 60, Limit: 7, SpansPerSet: 3, Tenant: "team-a", Tokens: tokens, IDs: dedup.DivideIDs(3)[1], SkipServices: true, SpanKeys: true,

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -68,6 +69,9 @@ func (q *Request) WithTokens(tokens, recentBlocks []dedup.TokenRange) *Request {
 		s := *q.Search
 		s.Tokens, s.RecentBlockTokens, part.Search = tokens, recentBlocks, &s
 	}
+	if t := part.ownTagTraces(); t != nil {
+		t.Tokens, t.RecentBlockTokens = tokens, recentBlocks
+	}
 	return &part
 }
 
@@ -78,6 +82,10 @@ func (q *Request) Tokens() (tokens, recentBlocks []dedup.TokenRange) {
 		return q.Metrics.Tokens, q.Metrics.RecentBlockTokens
 	case q.Search != nil:
 		return q.Search.Tokens, q.Search.RecentBlockTokens
+	case q.Tags != nil && q.Tags.Traces != nil:
+		return q.Tags.Traces.Tokens, q.Tags.Traces.RecentBlockTokens
+	case q.TagValues != nil && q.TagValues.Traces != nil:
+		return q.TagValues.Traces.Tokens, q.TagValues.Traces.RecentBlockTokens
 	}
 	return nil, nil
 }
@@ -93,7 +101,27 @@ func (q *Request) WithIDs(ids []dedup.IDRange) *Request {
 		s := *q.Search
 		s.IDs, part.Search = ids, &s
 	}
+	if t := part.ownTagTraces(); t != nil {
+		t.IDs = ids
+	}
 	return &part
+}
+
+// ownTagTraces gives a copy of a request for tags its own selection of traces. It returns nil for other requests.
+func (q *Request) ownTagTraces() *tags.Traces {
+	var traces **tags.Traces
+	switch {
+	case q.Tags != nil:
+		q.Tags = new(*q.Tags)
+		traces = &q.Tags.Traces
+	case q.TagValues != nil:
+		q.TagValues = new(*q.TagValues)
+		traces = &q.TagValues.Traces
+	default:
+		return nil
+	}
+	*traces = new(*cmp.Or(*traces, &tags.Traces{Tenant: q.Tenant}))
+	return *traces
 }
 
 // IsExcluded returns a test for membership in ExcludedBlocks.

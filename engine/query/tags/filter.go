@@ -22,6 +22,7 @@ type filter struct {
 	use        planner.TraceUse
 	noChildren bool // it matches only root spans
 	start, end int64
+	share      *Traces // nil: all
 }
 
 // newFilter compiles the filter of a request and ignores what is incomplete. It fails only for queries that are too
@@ -117,6 +118,9 @@ func (f *filter) units(ctx context.Context, sources []columnar.Source) ([]*dedup
 	if f.needsTraces() {
 		o := dedup.Options{Start: f.start, End: f.end, Candidates: f.candidates, LazyFields: true}
 		o.SetUse(f.use)
+		if t := f.share; t != nil {
+			o.Tenant, o.Tokens, o.RecentBlockTokens, o.IDs = t.Tenant, t.Tokens, t.RecentBlockTokens, t.IDs
+		}
 		return dedup.Units(ctx, sources, o)
 	}
 	return dedup.SegmentUnits(ctx, sources, f.start, f.end), nil

@@ -34,6 +34,7 @@ func Keys(ctx context.Context, sources []columnar.Source, req Request) (*Result,
 	if err != nil {
 		return nil, err
 	}
+	f.share = req.Traces
 	res := &Result{Limit: req.Limit, MaxBytes: req.MaxBytes}
 	c := keyCollector{req: &req, tables: tableSet{}, noChildren: f.noChildren}
 	c.keySet = keySet{seen: map[eval.ColumnKey]struct{}{}, mem: budget.FromContext(ctx)}

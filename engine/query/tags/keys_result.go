@@ -18,6 +18,7 @@ type Request struct {
 	MaxStale   int            // stop after so many known keys in a row; 0: never
 	MaxBytes   int            // most bytes of all keys; 0: unlimited
 	Tenant     string
+	Traces     *Traces // nil: all
 }
 
 // Result is a complete or partial result. If a scope has more keys than the limits allow, it contains those least

@@ -39,17 +39,9 @@ func valueOf(v eval.Value) (out Value, ok bool) {
 // numbers have no values. A source that fails makes the result partial. A malformed tag returns a *traceql.Error or an
 // *eval.UnsupportedError.
 func Values(ctx context.Context, sources []columnar.Source, req ValuesRequest) (*ValuesResult, error) {
-	attr, err := parseTag(req.Tag)
+	attr, f, err := req.compile(ctx)
 	if err != nil {
 		return nil, err
-	}
-	f, err := newFilter(ctx, req.Query, req.Start, req.End)
-	if err != nil {
-		return nil, err
-	}
-	// Without a filter, each root is listed by its own segment.
-	if f.pipe != nil || attr.Intrinsic == traceql.TraceDuration || attr.Intrinsic == traceql.ChildCount {
-		f.use.AddField(attr)
 	}
 	res := &ValuesResult{Limit: req.Limit, MaxBytes: req.MaxBytes}
 	c := valueCollector{
@@ -116,4 +108,21 @@ func identifies(i traceql.Intrinsic) bool {
 		return true
 	}
 	return false
+}
+
+func (r *ValuesRequest) compile(ctx context.Context) (*traceql.Attr, *filter, error) {
+	attr, err := parseTag(r.Tag)
+	if err != nil {
+		return nil, nil, err
+	}
+	f, err := newFilter(ctx, r.Query, r.Start, r.End)
+	if err != nil {
+		return nil, nil, err
+	}
+	// Without a filter, each root is listed by its own segment.
+	if f.pipe != nil || attr.Intrinsic == traceql.TraceDuration || attr.Intrinsic == traceql.ChildCount {
+		f.use.AddField(attr)
+	}
+	f.share = r.Traces
+	return attr, f, nil
 }

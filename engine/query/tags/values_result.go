@@ -27,6 +27,7 @@ type ValuesRequest struct {
 	MaxStale   int   // stop after so many known values in a row; 0: never
 	MaxBytes   int   // most bytes of all values; 0: unlimited
 	Tenant     string
+	Traces     *Traces // nil: all
 }
 
 // ValuesResult is a complete or partial result. If there are more values than the limits allow, it contains the first

@@ -1,0 +1,30 @@
+package tags
+
+import (
+	"context"
+
+	"github.com/ringctl/ringctl/engine/query/dedup"
+)
+
+// Traces selects the traces that one place evaluates of a request that needs them whole; see [dedup.Options].
+type Traces struct {
+	Tenant                    string
+	Tokens, RecentBlockTokens []dedup.TokenRange
+	IDs                       []dedup.IDRange
+}
+
+// NeedsWholeTraces reports whether the parts of a trace cannot be evaluated apart. It is false for malformed requests.
+func (r *Request) NeedsWholeTraces(ctx context.Context) bool {
+	f, err := newFilter(ctx, r.Query, 0, 0)
+	return err == nil && f.needsOnePlace()
+}
+
+// NeedsWholeTraces is [Request.NeedsWholeTraces] for values.
+func (r *ValuesRequest) NeedsWholeTraces(ctx context.Context) bool {
+	_, f, err := r.compile(ctx)
+	return err == nil && f.needsOnePlace()
+}
+
+// needsOnePlace ignores tests for root spans, which Traces Drilldown sends with every request. In a part of a trace
+// they miss no root, and add one only for a server span without a parent that has the ID of a client span elsewhere.
+func (f *filter) needsOnePlace() bool { return f.use.Joined || f.use.RootNames || f.use.Times }
