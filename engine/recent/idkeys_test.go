@@ -98,6 +98,17 @@ func checkShortList(t *testing.T, b *block.Block) {
 	}
 }
 
+func TestTruncatedListKeepsTheKeysOfColumns(t *testing.T) {
+	var set block.FieldSet
+	columns := floodOfKeys(t, 'x', 26_000, "item.%c.%08d")
+	set.Update(columns)
+	last := columns.Attrs[len(columns.Attrs)-1]
+	want := columnar.Field{Scope: columnar.ScopeSpan, Key: last.Key, Type: last.Type}
+	if got := set.Fields(); !slices.Contains(got, want) {
+		t.Errorf("got %d keys without %s, want those of all %d columns", len(got), last.Key, len(columns.Attrs))
+	}
+}
+
 // A short list that promises nothing stands for a block of an earlier release, which may lack any key.
 func TestMergePromisesNoKeysThatAnInputMayLack(t *testing.T) {
 	dir := t.TempDir()
@@ -112,13 +123,13 @@ func TestMergePromisesNoKeysThatAnInputMayLack(t *testing.T) {
 	}
 }
 
-// The decoded lists of 16 blocks exceed the cache. From the fourth key on, a scan tries to keep them.
+// The dictionaries of 16 blocks exceed the cache. From the fourth key on, a scan also tries to keep the whole lists.
 func TestValuesOfARareKeyOutlastTheScanThatReadsThem(t *testing.T) {
 	columns, err := NewColumns(spansWithKeys(0, 600, 100))
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir, options := t.TempDir(), block.OpenOptions{Cache: block.NewCache(24 << 20)}
+	dir, options := t.TempDir(), block.OpenOptions{Cache: block.NewCache(6 << 20)}
 	bucket := &counted{folder: folder{dir: dir}}
 	blocks := make([]*block.Block, 16)
 	for i := range blocks {

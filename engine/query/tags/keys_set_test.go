@@ -22,6 +22,9 @@ func TestForgettingKeysKeepsTheResultAndBoundsTheMemory(t *testing.T) {
 			if seed%2 == 0 && i%300 == 0 {
 				scope = columnar.ScopeResource
 			}
+			if seed%3 == 0 { // ascending keys, which can fill a result exactly
+				key = fmt.Sprintf("%04d", i)
+			}
 			want.put(scope, key)
 			if s.knows(scope, key) {
 				continue
