@@ -14,7 +14,7 @@ func RequiresRoot(f traceql.Field) bool {
 	return ok && isRootTest(b) && b.Op == traceql.OpLt
 }
 
-// TraceUse says what a request needs to know about the other spans of a span's trace. Unless Joined is set, the parts
+// TraceUse lists what a request needs to know of the other spans of a span's trace. Unless Joined is set, the parts
 // of a trace can stay in their segments.
 type TraceUse struct {
 	RootTest  bool // whether the span is a root
