@@ -206,7 +206,7 @@ func (s *segment) countOverflowRead() int32 {
 	return 0
 }
 
-// overflowKey is where the cache has the values of one key. They count as a result: they are few, and decoding the
+// overflowKey returns the cache key for the values of a key. They count as a result: they are few, and decoding the
 // lists of the next row groups would displace them before joined traces come back for them.
 func (s *segment) overflowKey(key string) cacheKey {
 	return cacheKey{block: s.b.meta.ID, group: s.group, leaf: cacheResult, text: "overflow " + key}
