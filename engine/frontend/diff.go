@@ -108,16 +108,16 @@ func (s *session) findDiffSide(name string, side diffSide) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %w", name, p.err)
 	}
 	s.refusePartial = false // its message offers to allow the gap
-	found, err := s.run(query.Request{TraceID: &id}, window)
+	found, err := s.run(query.Request{TraceID: &id, MaxTraceBytes: s.limits.traceBytes}, window)
 	switch {
+	case errors.Is(err, errTraceTooLarge):
+		return nil, fmt.Errorf("%s: %w", name, err)
 	case err != nil:
 		return nil, err
 	case len(found.Missing) > 0:
 		return nil, errUnreadable(found.missing())
 	case len(found.Trace) == 0:
 		return nil, fmt.Errorf("%s: %w", name, errNotFound)
-	case s.limits.traceBytes > 0 && len(found.Trace) > s.limits.traceBytes:
-		return nil, fmt.Errorf("%s: %w", name, errTraceTooLarge)
 	}
 	return separateSharedIDs(found.Trace)
 }

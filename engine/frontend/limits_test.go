@@ -110,7 +110,9 @@ func TestLargeTraceIsTruncated(t *testing.T) {
 		if w.Code != 200 || partial != cut {
 			t.Errorf("%d bytes: %d %.300s", most, w.Code, w.Body)
 		}
-		kept, was, err := truncateTrace(otlp, most)
+		found := query.Response{Trace: otlp}
+		err := found.CutTrace(most)
+		kept, was := found.Trace, found.TraceExceeds(most)
 		var got trace.Batch
 		if resetErr := got.Reset(kept); err != nil || resetErr != nil || was != cut {
 			t.Fatal(err, resetErr, was)

@@ -53,6 +53,12 @@ func (s *session) run(req query.Request, w timeRange) (*result, error) {
 		sum.blockBytes += part.blockBytes
 		sum.skipped = append(sum.skipped, part.skipped...)
 	}
+	if sum.TraceExceeds(req.MaxTraceBytes) && !s.cutsTrace {
+		return nil, errTraceTooLarge
+	}
+	if err := sum.CutTrace(req.MaxTraceBytes); err != nil {
+		return nil, err
+	}
 	if err := s.checkComplete(sum); err != nil {
 		return nil, err
 	}

@@ -6,7 +6,6 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -22,7 +21,7 @@ func (s *session) findTrace(r *http.Request, p *params) (*result, error) {
 	if p.err != nil {
 		return nil, p.err
 	}
-	return s.run(query.Request{TraceID: &id}, w)
+	return s.run(query.Request{TraceID: &id, MaxTraceBytes: s.limits.traceBytes}, w)
 }
 
 // completeTrace separates spans that share an ID, selects a part, and adds the empty messages that strict clients expect.
@@ -55,8 +54,6 @@ func (s *session) serveTraceV1(w *response, r *http.Request) error {
 		return errUnreadable(found.missing())
 	case len(found.Trace) == 0:
 		return errNotFound
-	case s.limits.traceBytes > 0 && len(found.Trace) > s.limits.traceBytes:
-		return errTraceTooLarge
 	}
 	s.warn(w, found.missing())
 	otlp, _, err := s.completeTrace(found.Trace, tracePart{})
@@ -73,23 +70,15 @@ func (s *session) serveTraceV1(w *response, r *http.Request) error {
 // over the size limit is truncated.
 func (s *session) serveTraceV2(w *response, r *http.Request) error {
 	s.showsPartial()
+	s.cutsTrace = !s.refusePartial
 	p := params{Values: r.URL.Query()}
 	part := p.tracePart()
 	found, err := s.findTrace(r, &p)
 	if err != nil {
 		return err
 	}
-	otlp, truncated, err := truncateTrace(found.Trace, s.limits.traceBytes)
-	if err != nil {
-		return err
-	}
-	if truncated {
-		found.AddGaps(gap.New(gap.Limit,
-			"spans of a trace of %d bytes that exceed %d bytes (global.max_bytes_per_trace)",
-			len(found.Trace), s.limits.traceBytes))
-	}
 	s.countPartial(found.missing())
-	otlp, omitted, err := s.completeTrace(otlp, part)
+	otlp, omitted, err := s.completeTrace(found.Trace, part)
 	if err != nil {
 		return err
 	}
@@ -130,45 +119,4 @@ func traceByIDResponse(otlp []byte, missing []string) []byte {
 		b = protowire.AppendString(b, strings.Join(missing, "; "))
 	}
 	return b
-}
-
-// truncateTrace returns the first spans of a trace, up to a size, and whether some are missing.
-func truncateTrace(otlp []byte, limit int) ([]byte, bool, error) {
-	if limit == 0 || len(otlp) <= limit {
-		return otlp, false, nil
-	}
-	t := truncater{left: limit}
-	if err := trace.Walk(otlp, &t); err != nil {
-		return nil, false, err
-	}
-	return t.out.Append(make([]byte, 0, limit)), true, nil
-}
-
-// truncater copies spans until the limit is reached.
-type truncater struct {
-	out  trace.Builder
-	left int
-}
-
-// Resource implements trace.Visitor.
-func (t *truncater) Resource(g *trace.Group) error {
-	t.left -= len(g.Raw)
-	t.out.SetResource(g)
-	return nil
-}
-
-// Scope implements trace.Visitor.
-func (t *truncater) Scope(g *trace.Group) error {
-	t.left -= len(g.Raw)
-	t.out.SetScope(g)
-	return nil
-}
-
-// Span implements trace.Visitor.
-func (t *truncater) Span(raw []byte) error {
-	if t.left -= len(raw) + 8; t.left < 0 { // with tag and length
-		return nil
-	}
-	_, err := t.out.Add(raw)
-	return err
 }

@@ -49,7 +49,7 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 	r := &peerpb.QueryRequest{
 		Version: versionOf(q), Role: role, Tenant: q.Tenant, Deletions: q.Deletions,
 		ExcludedBlocks: q.ExcludedBlocks, RecentBlocks: q.RecentBlocks, BoundaryBlocks: q.BoundaryBlocks, WholeTraces: q.WholeTraces, Confirm: q.Confirm, View: q.View,
-		ViewTime: q.ViewTime, Split: encodeSplit(q.Split), Waits: uint32(q.Waits),
+		ViewTime: q.ViewTime, Split: encodeSplit(q.Split), Waits: uint32(q.Waits), MaxTraceBytes: int64(q.MaxTraceBytes),
 	}
 	switch {
 	case q.TraceID != nil:
@@ -93,6 +93,7 @@ func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 		Tenant: r.GetTenant(), ExcludedBlocks: r.GetExcludedBlocks(), RecentBlocks: r.GetRecentBlocks(),
 		BoundaryBlocks: r.GetBoundaryBlocks(), WholeTraces: r.GetWholeTraces(), Confirm: r.GetConfirm(), View: r.GetView(),
 		ViewTime: r.GetViewTime(), Deletions: r.GetDeletions(), Waits: query.Waits(r.GetWaits()),
+		MaxTraceBytes: int(r.GetMaxTraceBytes()),
 	}
 	var err error
 	q.Split, err = decodeSplit(r.GetSplit())

@@ -29,7 +29,7 @@ func requests() map[string]*query.Request {
 	id := trace.ID{1, 2, 3}
 	with := func(q query.Request) *query.Request {
 		q.Tenant, q.ExcludedBlocks, q.View, q.ViewTime = "team-a", []string{"b1", "b2"}, 1<<63, 1<<40
-		q.Waits = query.WaitsCovered
+		q.Waits, q.MaxTraceBytes = query.WaitsCovered, 5_000_000
 		return &q
 	}
 	tokens := []dedup.TokenRange{{First: 0, Last: 5}, {First: 9, Last: ^uint32(0)}}

@@ -47,6 +47,9 @@ type Request struct {
 	Deletions string
 	// Split is set for a live-store that may share traces with other partitions.
 	Split *Split
+	// MaxTraceBytes allows a lookup to leave out spans of a larger trace; 0 is no limit. The response may still be
+	// larger, as those of earlier releases are, until [Response.CutTrace] is called.
+	MaxTraceBytes int
 }
 
 // OtherView is the text of a gap with the code [gap.OtherView]. Older nodes know that gap only by this text, so it
@@ -179,7 +182,7 @@ func (q *Request) Merge(ctx context.Context, sum, part *Response) error {
 	sum.AddGaps(gap.Match(part.Missing, part.Lacks)...)
 	switch {
 	case q.TraceID != nil:
-		return sum.mergeTrace(part)
+		return sum.mergeTrace(part, q.MaxTraceBytes)
 	case q.Search != nil:
 		q.Search.Order.Merge(sum.Search, part.Search, q.Search.Limit, q.Search.SpansPerSet)
 	case q.Metrics != nil:
@@ -192,7 +195,7 @@ func (q *Request) Merge(ctx context.Context, sum, part *Response) error {
 	return nil
 }
 
-func (r *Response) mergeTrace(part *Response) error {
+func (r *Response) mergeTrace(part *Response, limit int) error {
 	if len(part.Trace) == 0 {
 		return nil
 	}
@@ -205,7 +208,7 @@ func (r *Response) mergeTrace(part *Response) error {
 		return fmt.Errorf("merge the parts of a trace: %w", err)
 	}
 	r.Trace = merged
-	return nil
+	return r.CutTrace(limit)
 }
 
 // Size estimates the memory of the parts that grow with the data, in bytes.

@@ -208,7 +208,8 @@ type QueryRequest struct {
 	Deletions      string               `protobuf:"bytes,15,opt,name=deletions,proto3" json:"deletions,omitempty"`                // identifies the deletions of the tenant that the caller knows; needs version 2
 	ViewTime       int64                `protobuf:"varint,16,opt,name=view_time,json=viewTime,proto3" json:"view_time,omitempty"` // the last change of a partition's state that the caller knows, in Unix seconds; 0 for unknown
 	Split          *Split               `protobuf:"bytes,17,opt,name=split,proto3" json:"split,omitempty"`
-	Waits          uint32               `protobuf:"varint,18,opt,name=waits,proto3" json:"waits,omitempty"` // query.Waits
+	Waits          uint32               `protobuf:"varint,18,opt,name=waits,proto3" json:"waits,omitempty"`                                        // query.Waits
+	MaxTraceBytes  int64                `protobuf:"varint,19,opt,name=max_trace_bytes,json=maxTraceBytes,proto3" json:"max_trace_bytes,omitempty"` // with trace_id: a larger trace may be cut, with a gap; 0 for no limit
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -382,6 +383,13 @@ func (x *QueryRequest) GetSplit() *Split {
 func (x *QueryRequest) GetWaits() uint32 {
 	if x != nil {
 		return x.Waits
+	}
+	return 0
+}
+
+func (x *QueryRequest) GetMaxTraceBytes() int64 {
+	if x != nil {
+		return x.MaxTraceBytes
 	}
 	return 0
 }
@@ -2778,7 +2786,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x04otlp\x18\x03 \x01(\fR\x04otlp\x12\x18\n" +
 	"\aversion\x18\x04 \x01(\rR\aversion\x12\x1a\n" +
 	"\breceived\x18\x05 \x01(\x03R\breceived\"\x0e\n" +
-	"\fPushResponse\"\xbf\x05\n" +
+	"\fPushResponse\"\xe7\x05\n" +
 	"\fQueryRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12)\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x16\n" +
@@ -2799,7 +2807,8 @@ const file_peer_proto_rawDesc = "" +
 	"\tdeletions\x18\x0f \x01(\tR\tdeletions\x12\x1b\n" +
 	"\tview_time\x18\x10 \x01(\x03R\bviewTime\x12,\n" +
 	"\x05split\x18\x11 \x01(\v2\x16.ringctl.peer.v1.SplitR\x05split\x12\x14\n" +
-	"\x05waits\x18\x12 \x01(\rR\x05waitsB\a\n" +
+	"\x05waits\x18\x12 \x01(\rR\x05waits\x12&\n" +
+	"\x0fmax_trace_bytes\x18\x13 \x01(\x03R\rmaxTraceBytesB\a\n" +
 	"\x05query\"\x93\x01\n" +
 	"\x05Split\x12\x12\n" +
 	"\x04step\x18\x01 \x01(\rR\x04step\x122\n" +

@@ -24,7 +24,7 @@ func evaluate(ctx context.Context, req *query.Request, sources []columnar.Source
 	switch {
 	case req.TraceID != nil:
 		var gaps []gap.Gap
-		r.Trace, gaps, err = search.LookUp(ctx, sources, *req.TraceID)
+		r.Trace, gaps, err = search.LookUpTo(ctx, sources, *req.TraceID, req.MaxTraceBytes)
 		r.AddGaps(gaps...)
 	case req.Search != nil:
 		r.Search, err = runSearch(ctx, *req.Search, sources, threads)

@@ -1,7 +1,11 @@
 package search
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"math"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/gap"
@@ -19,26 +23,36 @@ func FindTrace(ctx context.Context, sources []columnar.Source, id trace.ID) (otl
 
 // LookUp is [FindTrace] with gaps instead of their texts.
 func LookUp(ctx context.Context, sources []columnar.Source, id trace.ID) (otlp []byte, gaps []gap.Gap, err error) {
+	return LookUpTo(ctx, sources, id, 0)
+}
+
+// TraceLimitGap returns the gap of a trace that exceeds a limit of bytes.
+func TraceLimitGap(limit int) gap.Gap {
+	return gap.New(gap.Limit, "spans of the trace that exceed %d bytes (global.max_bytes_per_trace)", limit)
+}
+
+// LookUpTo is [LookUp] for a caller that shows at most limit bytes; 0 means all. Of a larger trace it returns about
+// twice as many bytes, with the earliest spans among them, and a [TraceLimitGap].
+func LookUpTo(
+	ctx context.Context, sources []columnar.Source, id trace.ID, limit int,
+) (otlp []byte, gaps []gap.Gap, err error) {
 	parts := locate(ctx, sources, id)
-	ctx, end := readplan.Begin(ctx, readplan.All, readplan.Needs{Spans: true}, parts.steps)
-	defer end()
 	f := traceBuilder{ctx: ctx, mem: budget.FromContext(ctx)}
-	for _, part := range parts {
-		if err = part.err; err == nil {
-			err = columnar.VisitSpans(ctx, part.segment, part.rows, &f)
-		}
-		switch {
-		case err == nil:
-		case ctx.Err() != nil:
-			return nil, nil, ctx.Err()
-		case budget.IsExceeded(err):
-			return nil, nil, err
-		default:
-			gaps = append(gaps, gap.FromError(gap.Unreadable, part.source, err))
-		}
+	err = f.add(parts, limit)
+	if errors.Is(err, errTraceLimit) {
+		// The root of a long trace ends last, so it may lie in any part. Looking for it in advance would add a round
+		// trip to the lookup of every trace.
+		gaps = append(gaps, TraceLimitGap(limit))
+		parts.keepEarliest(ctx, f.visited)
+		err = f.add(parts, limit)
 	}
-	if f.b.Spans() == 0 {
-		return nil, gaps, nil
+	if err != nil && !errors.Is(err, errTraceLimit) {
+		return nil, nil, err
+	}
+	for _, part := range parts {
+		if part.err != nil {
+			gaps = append(gaps, gap.FromError(gap.Unreadable, part.source, part.err))
+		}
 	}
 	return f.b.Append(nil), gaps, nil
 }
@@ -48,6 +62,7 @@ type tracePart struct {
 	source  string
 	segment columnar.Segment
 	rows    []uint32
+	start   int64 // of its earliest row; set by keepEarliest
 	err     error
 }
 
@@ -60,32 +75,103 @@ func locate(ctx context.Context, sources []columnar.Source, id trace.ID) (parts 
 	for _, source := range sources {
 		for _, segment := range source.Segments() {
 			if rows, err := segment.Find(ctx, id, nil); err != nil || len(rows) > 0 {
-				parts = append(parts, tracePart{source.Name(), segment, rows, err})
+				parts = append(parts, tracePart{source: source.Name(), segment: segment, rows: rows, err: err})
 			}
 		}
 	}
 	return parts
 }
 
+func (p *tracePart) bitmap() columnar.Bitmap {
+	rows := columnar.NewBitmap(p.segment.Info().Rows)
+	for _, row := range p.rows {
+		rows.Set(row)
+	}
+	return rows
+}
+
 func (parts traceParts) steps() (steps []readplan.Step) {
 	for _, part := range parts {
-		if part.err != nil {
-			continue
+		if part.err == nil && len(part.rows) > 0 {
+			steps = append(steps, readplan.Step{Segment: part.segment, Rows: part.bitmap()})
 		}
-		rows := columnar.NewBitmap(part.segment.Info().Rows)
-		for _, row := range part.rows {
-			rows.Set(row)
-		}
-		steps = append(steps, readplan.Step{Segment: part.segment, Rows: rows})
 	}
 	return steps
 }
 
+// keepEarliest leaves the n rows that start first, and sorts the parts by their first start.
+func (parts traceParts) keepEarliest(ctx context.Context, n int) {
+	var needs readplan.Needs
+	needs.Add(columnar.ScopeIntrinsic, columnar.KeyStart)
+	ctx, end := readplan.Begin(ctx, readplan.All, needs, parts.steps)
+	type timedRow struct {
+		start int64
+		part  *tracePart
+		row   uint32
+	}
+	var earliest []timedRow
+	var starts columnar.Vector
+	for i := range parts {
+		p := &parts[i]
+		if p.err == nil {
+			p.err = p.segment.Columns(nil, columnar.ScopeIntrinsic, columnar.KeyStart)[0].Read(ctx, p.bitmap(), &starts)
+		}
+		if p.err != nil {
+			continue
+		}
+		for _, row := range p.rows {
+			earliest = append(earliest, timedRow{starts.Int(row), p, row})
+		}
+		slices.SortFunc(earliest, func(a, b timedRow) int { return cmp.Compare(a.start, b.start) })
+		earliest = earliest[:min(n, len(earliest))]
+	}
+	end()
+	for i := range parts {
+		parts[i].rows = nil
+	}
+	for _, r := range slices.Backward(earliest) {
+		r.part.rows, r.part.start = append(r.part.rows, r.row), r.start
+	}
+	for i := range parts {
+		slices.Sort(parts[i].rows)
+	}
+	slices.SortStableFunc(parts, func(a, b tracePart) int { return cmp.Compare(a.start, b.start) })
+}
+
 // traceBuilder collects the spans of a trace.
 type traceBuilder struct {
-	ctx context.Context
-	mem *budget.Budget
-	b   trace.Builder
+	ctx     context.Context
+	mem     *budget.Budget
+	b       trace.Builder
+	visited int // spans, with copies
+	counted int // bytes of b that are taken from mem
+	room    int // bytes until errTraceLimit
+}
+
+var errTraceLimit = errors.New("the trace exceeds its limit")
+
+// add adds the spans of parts, until the trace has grown by more than a limit of bytes. A part that cannot be read
+// keeps its error.
+func (f *traceBuilder) add(parts traceParts, limit int) error {
+	f.room = cmp.Or(limit, math.MaxInt)
+	ctx, end := readplan.Begin(f.ctx, readplan.All, readplan.Needs{Spans: true}, parts.steps)
+	defer end()
+	for i := range parts {
+		err := parts[i].err
+		if err == nil && len(parts[i].rows) > 0 {
+			err = columnar.VisitSpans(ctx, parts[i].segment, parts[i].rows, f)
+		}
+		switch {
+		case err == nil:
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case budget.IsExceeded(err), errors.Is(err, errTraceLimit):
+			return err
+		default:
+			parts[i].err = err
+		}
+	}
+	return nil
 }
 
 // Resource implements trace.Visitor.
@@ -105,9 +191,15 @@ func (f *traceBuilder) Span(raw []byte) error {
 	if err := f.ctx.Err(); err != nil {
 		return err
 	}
-	if err := f.mem.Take(2 * int64(len(raw))); err != nil { // here and in the result
-		return err
+	if f.room < 0 {
+		return errTraceLimit
 	}
-	_, err := f.b.Add(raw)
-	return err
+	added, err := f.b.Add(raw)
+	grown := f.b.Bytes() - f.counted // by the span and its resource, unless they are copies
+	f.visited, f.counted = f.visited+1, f.b.Bytes()
+	if added {
+		const estimatedHeaders = 16 // of the resource and the scope; a trace within the limit must stay whole
+		f.room -= max(grown-estimatedHeaders, len(raw))
+	}
+	return cmp.Or(err, f.mem.Take(2*int64(grown))) // here and in the result
 }

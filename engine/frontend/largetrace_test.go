@@ -1,0 +1,79 @@
+package frontend
+
+import (
+	"bytes"
+	"errors"
+	"math/rand"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/query/querytest"
+	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// jobTrace returns a trace of spans with a kilobyte each, in the order of their ends: the root comes last.
+func jobTrace(spans int) []byte {
+	var b trace.Builder
+	b.SetResource(&trace.Group{})
+	b.SetScope(&trace.Group{})
+	for i := 1; i <= spans; i++ {
+		s := trace.Span{
+			TraceID: trace.ID{7}, SpanID: trace.SpanID{1, byte(i >> 8), byte(i)}, Name: bytes.Repeat([]byte("x"), 1000),
+			Start: uint64(querytest.Epoch) + uint64(i%spans), End: uint64(querytest.Epoch) + uint64(i),
+		}
+		if i == spans {
+			copy(s.Name, "the root")
+		}
+		b.AddSpan(&s)
+	}
+	return b.Append(nil)
+}
+
+func TestLookupOfATraceOverItsLimit(t *testing.T) {
+	otlp := jobTrace(3000)
+	for seed := range int64(12) {
+		cluster := scatter(t, rand.New(rand.NewSource(seed)), [][]byte{otlp})
+		cluster.local = seed%3 == 0
+		lookUp := func(limit int, memory int64, cuts bool) (*result, error) {
+			req := query.Request{TraceID: &trace.ID{7}, MaxTraceBytes: limit}
+			s := cluster.session(t, req, false)
+			s.tenants, s.cutsTrace, s.results = []string{""}, cuts, budget.New(0, "").Query(memory, "the test")
+			return s.run(req, timeRange{})
+		}
+		if _, err := lookUp(0, 1<<20, true); httpStatus(err) != http.StatusUnprocessableEntity {
+			t.Fatalf("seed %d: without a limit got %v, want a lack of memory", seed, err)
+		}
+		if _, err := lookUp(20_000, 1<<20, false); !errors.Is(err, errTraceTooLarge) {
+			t.Errorf("seed %d: got %v, want %v", seed, err, errTraceTooLarge)
+		}
+		cut, err := lookUp(20_000, 1<<20, true)
+		if err != nil {
+			t.Fatalf("seed %d: got %v, want a part of the trace", seed, err)
+		}
+		size, hasRoot := len(cut.Trace), bytes.Contains(cut.Trace, []byte("the root"))
+		if size < 18_000 || size > 20_000 || !hasRoot || len(cut.missing()) != 1 {
+			t.Errorf("seed %d: got %d bytes, root: %t, gaps %q; want just under 20,000, the root and one gap",
+				seed, size, hasRoot, cut.missing())
+		}
+		whole, err := lookUp(0, 0, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := lookUp(len(whole.Trace), 0, false); err != nil || len(got.Trace) != len(whole.Trace) {
+			t.Errorf("seed %d: exactly at the limit got %v, want the whole trace", seed, err)
+		}
+	}
+}
+
+func TestClientCanRefuseACutTrace(t *testing.T) {
+	limits := func(string) tenant.Limits { return tenant.Limits{Global: tenant.Global{MaxBytesPerTrace: 5000}} }
+	api := mux(respond(&query.Response{Trace: jobTrace(10)}, nil), Config{Limits: limits})
+	w := call(api, http.MethodGet, "/api/v2/traces/7?partial=false")
+	if w.Code != http.StatusUnprocessableEntity || !strings.Contains(w.Body.String(), "trace is too large") {
+		t.Errorf("got %d %.100s, want 422 for the size", w.Code, w.Body)
+	}
+}
