@@ -85,7 +85,10 @@ func (c *divider) choose(ctx context.Context, d *division, named planner.IDs, li
 			return err
 		}
 	}
-	d.shared, err = c.findShared(ctx, d.segments, byID)
+	d.unnumbered = !c.JoinTraces && c.onlyDropsCopies(d.segments)
+	if !d.unnumbered {
+		d.shared, err = c.findShared(ctx, d.segments, byID)
+	}
 	return err
 }
 
@@ -193,9 +196,13 @@ func (c *divider) keepBest(ctx context.Context, d *division, limit int) error {
 	return nil
 }
 
+func (c *divider) screens() bool {
+	return c.JoinTraces && c.Candidates != nil && c.Candidates.screen != nil
+}
+
 // screenShared masks the shared traces that fail the screen. All parts go, because one may match without the others.
 func (c *divider) screenShared(ctx context.Context, d *division) error {
-	if !c.JoinTraces || c.Candidates == nil || c.Candidates.screen == nil || d.shared == 0 || d.sampled {
+	if !c.screens() || d.shared == 0 || d.sampled {
 		return nil
 	}
 	passed, err := c.Candidates.screen.MatchShared(ctx, views(d.segments), d.shared, c.Run)

@@ -48,6 +48,8 @@ type division struct {
 	chosen   planner.IDs // the only traces that the result needs; nil: unknown
 	sampled  bool        // chosen lacks matching traces, see [NewestUnits]
 	joined   []*Unit     // of shared traces, which were masked in the segments
+	// unnumbered suspends invariant 2: only the step copies needs shared traces, and it finds them by itself.
+	unnumbered bool
 }
 
 // divide returns the units, newest first. A limit above 0 allows a sample of that many traces.
@@ -127,12 +129,15 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 	for _, p := range d.segments {
 		p.seg.Freeze() // from here on, several goroutines may scan a segment
 	}
-	segments := slices.DeleteFunc(slices.Clone(d.segments), func(p *segment) bool { return len(p.shared) == 0 })
+	if d.unnumbered {
+		return c.dropCopies(ctx, d, d.segments)
+	}
+	segments := slices.DeleteFunc(slices.Clone(d.segments), (*segment).sharesNone)
 	if len(segments) == 0 {
 		return nil
 	}
 	if !c.JoinTraces {
-		return c.dropCopies(ctx, segments, d.shared)
+		return c.dropCopies(ctx, d, segments)
 	}
 	needs, parts := identities(), sharedParts(segments)
 	if d.chosen != nil && !c.OnlyRoots && hasUnequalParts(segments) { // spares their join a round trip
@@ -141,7 +146,7 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 	if c.OnlyRoots && (c.RootNames || c.TraceTimes) { // spares sharing them a round trip
 		needs.AddSummaries()
 	}
-	o, err := recallOverlap(ctx, parts, needs, c.Run)
+	o, err := c.recallOverlap(ctx, parts, needs)
 	if err != nil {
 		return err
 	}
@@ -180,7 +185,7 @@ func (c *divider) units(d *division) []*Unit {
 		}
 	}
 	for _, u := range units {
-		u.chosen, u.lazyFields = d.chosen != nil, c.LazyFields
+		u.chosen, u.lazyFields, u.oneOf = d.chosen != nil, c.LazyFields, len(units)
 	}
 	sort.SliceStable(units, func(i, j int) bool {
 		if a, b := units[i].seg == nil, units[j].seg == nil; a != b && !c.NewestFirst {

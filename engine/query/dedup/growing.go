@@ -7,12 +7,12 @@ import (
 	"github.com/ringctl/ringctl/engine/columnar"
 )
 
-// No cache keeps the copies in a group with a segment that still grows. If long traces reach into it, each query would
-// compare all their spans again. So the finished segments are compared among themselves, which is cached, and the
+// No cache keeps the copies in a group with a segment that still grows. Each query would compare all trace ids again,
+// and all spans of long traces. So the finished segments are compared among themselves, which is cached, and the
 // growing ones only with those of the same time: the copies of a span have the same start.
 
 // dropCopies masks all but the first copy of the spans of shared traces, for a request that needs no whole traces.
-func (c *divider) dropCopies(ctx context.Context, segments []*segment, sharedTraces int) error {
+func (c *divider) dropCopies(ctx context.Context, d *division, segments []*segment) error {
 	var finished, growing []*segment
 	for _, p := range segments {
 		if _, ok := p.seg.Segment.(columnar.Recaller); ok {
@@ -24,18 +24,37 @@ func (c *divider) dropCopies(ctx context.Context, segments []*segment, sharedTra
 	near := slices.DeleteFunc(slices.Clone(segments), func(p *segment) bool {
 		return !slices.ContainsFunc(growing, func(g *segment) bool { return mayShareTime(p.info, g.info) })
 	})
-	groups := [][]segmentTraces{sharedWithin(finished, finished, sharedTraces), sharedWithin(near, growing, sharedTraces)}
-	for _, parts := range groups {
+	for _, group := range [...]struct{ all, some []*segment }{{finished, finished}, {near, growing}} {
+		parts, err := c.partsToCompare(ctx, d, group.all, group.some)
+		if err != nil {
+			return err
+		}
 		if len(parts) == 0 {
 			continue
 		}
-		o, err := recallOverlap(ctx, parts, identities(), c.Run)
+		o, err := c.recallOverlap(ctx, parts, identities())
 		if err != nil {
 			return err
 		}
 		o.mask(parts)
 	}
 	return nil
+}
+
+// partsToCompare is sharedWithin. It first finds the shared traces of the group if the division has not.
+func (c *divider) partsToCompare(ctx context.Context, d *division, group, some []*segment) ([]segmentTraces, error) {
+	if !d.unnumbered {
+		return sharedWithin(group, some, d.shared), nil
+	}
+	sharedTraces, err := c.findShared(ctx, group, sortedByID(group))
+	if err != nil {
+		return nil, err
+	}
+	parts := sharedWithin(group, some, sharedTraces)
+	for _, p := range group {
+		p.shared = nil
+	}
+	return parts, nil
 }
 
 // mayShareTime reports whether two segments may have spans with the same start. The bounds of a segment with impossible

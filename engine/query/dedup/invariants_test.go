@@ -114,6 +114,9 @@ func (k *checker) checkStep(step string, d *division) error {
 			return fmt.Errorf("invariant 3: a span of trace %s is lost", s.trace)
 		}
 	}
+	if d.unnumbered {
+		return nil
+	}
 	return k.checkShared(d, holders)
 }
 

@@ -18,7 +18,7 @@ type segment struct {
 	use    Use
 	seg    eval.CachedSegment
 	info   *columnar.Info
-	traces *columnar.Traces // nil until load; never nil with shared traces
+	traces *columnar.Traces // nil until load; with shared traces, nil only if [divider.onlyDropsCopies]
 	live   columnar.Bitmap  // the rows that count; nil: all
 	lost   columnar.Bitmap  // damaged and hidden rows; nil: none
 	shared []sharedTrace    // traces that other segments have parts of, by trace number
@@ -44,6 +44,8 @@ func views(segments []*segment) []planner.Segment {
 }
 
 func (p *segment) isEmpty() bool { return p.live != nil && p.live.Empty() }
+
+func (p *segment) sharesNone() bool { return len(p.shared) == 0 }
 
 func (p *segment) load(ctx context.Context) (*columnar.Traces, error) {
 	if p.traces == nil {

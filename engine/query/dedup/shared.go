@@ -54,17 +54,33 @@ func (c *divider) findShared(ctx context.Context, segments, byID []*segment) (sh
 	if err := checkShares(ctx, slices.Concat(groups...)); err != nil {
 		return 0, err
 	}
-	err = c.loadTraces(ctx, segments, groups)
+	// Comparing takes all ids, which a large range has more of than the cache holds. A known result spares reading them.
+	err = c.loadTraces(ctx, segments, slices.Concat(slices.DeleteFunc(slices.Clone(groups), isSharingKnown)...))
 	for i := 0; i < len(groups) && err == nil; i++ {
 		sharedTraces, err = recallSharedIDs(ctx, groups[i], sharedTraces)
+	}
+	if err == nil && !c.onlyDropsCopies(segments) {
+		err = c.loadShared(ctx, segments)
 	}
 	return sharedTraces, err
 }
 
-// loadTraces reads the trace ids of the segments in the groups, in the order in which they are stored.
-func (c *divider) loadTraces(ctx context.Context, segments []*segment, groups [][]*segment) error {
+// onlyDropsCopies reports whether no step needs the rows of shared traces, unless it has to compare or join them.
+func (c *divider) onlyDropsCopies(segments []*segment) bool {
+	hasUses := !c.blocksFirst() && slices.ContainsFunc(segments, func(p *segment) bool { return p.use != UseAll })
+	needsWholes := c.JoinTraces && (!c.OnlyRoots || c.RootNames || c.TraceTimes)
+	return !hasUses && !needsWholes && !c.screens() && c.Ranker == nil
+}
+
+// loadShared reads the trace ids of the segments that have shared traces.
+func (c *divider) loadShared(ctx context.Context, segments []*segment) error {
+	return c.loadTraces(ctx, segments, slices.DeleteFunc(slices.Clone(segments), (*segment).sharesNone))
+}
+
+// loadTraces reads the trace ids of some of the segments, in the order in which they are stored.
+func (c *divider) loadTraces(ctx context.Context, segments, some []*segment) error {
 	wanted := map[*segment]bool{}
-	for _, p := range slices.Concat(groups...) {
+	for _, p := range some {
 		wanted[p] = p.traces == nil
 	}
 	segments = slices.DeleteFunc(slices.Clone(segments), func(p *segment) bool { return !wanted[p] })

@@ -51,9 +51,16 @@ func groupKey(prefix string, group []*segment) (first columnar.Recaller, key str
 	return first, string(text)
 }
 
+const sharingPrefix = "shared "
+
+func isSharingKnown(group []*segment) bool {
+	place, key := groupKey(sharingPrefix, group)
+	return place != nil && place.Recall(key) != nil
+}
+
 // recallSharedIDs is numberSharedIDs for segments that have no shared traces yet. It reuses an earlier result.
 func recallSharedIDs(ctx context.Context, group []*segment, sharedTraces int) (int, error) {
-	place, key := groupKey("shared ", group)
+	place, key := groupKey(sharingPrefix, group)
 	if place == nil {
 		return numberSharedIDs(ctx, group, sharedTraces)
 	}
@@ -86,22 +93,24 @@ func renumbered(shared []sharedTrace, offset int) []sharedTrace {
 }
 
 // recallOverlap is findOverlap that reuses an earlier result.
-func recallOverlap(ctx context.Context, parts []segmentTraces, needs readplan.Needs, run Runner) (*overlap, error) {
+func (c *divider) recallOverlap(ctx context.Context, parts []segmentTraces, needs readplan.Needs) (*overlap, error) {
 	group := make([]*segment, len(parts))
 	for i, x := range parts {
 		group[i] = x.seg
 	}
 	place, key := groupKey("overlap ", group)
-	if place == nil {
-		return findOverlap(ctx, parts, needs, run)
+	if place != nil {
+		key += selectionKey(parts)
+		if known, ok := place.Recall(key).(*overlap); ok {
+			return known, nil
+		}
 	}
-	key += selectionKey(parts)
-	if known, ok := place.Recall(key).(*overlap); ok {
-		return known, nil
-	}
-	o, err := findOverlap(ctx, parts, needs, run)
-	if err != nil {
+	if err := c.loadTraces(ctx, group, group); err != nil {
 		return nil, err
+	}
+	o, err := findOverlap(ctx, parts, needs, c.Run)
+	if err != nil || place == nil {
+		return o, err
 	}
 	size := 8 * cap(o.paired)
 	for _, p := range o.parts {

@@ -37,6 +37,7 @@ type Unit struct {
 	nearHidden bool
 	roots      *sharedRoots // of its traces, in other segments; may be nil
 	lazyFields bool         // see Options.LazyFields
+	oneOf      int
 }
 
 // deferredJoin finds the parts of a joined unit when it is evaluated.
@@ -48,6 +49,9 @@ type deferredJoin struct {
 
 // Info returns the size and the time range of the unit, for scheduling.
 func (u *Unit) Info() *columnar.Info { return &u.info }
+
+// OneOf returns the number of units that [Units] has returned with this one.
+func (u *Unit) OneOf() int { return u.oneOf }
 
 // Gap returns the gap that the unit leaves if its evaluation fails.
 func (u *Unit) Gap(err error) gap.Gap { return gap.FromError(gap.Unreadable, u.Source, err) }
