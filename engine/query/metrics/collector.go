@@ -57,10 +57,7 @@ func (c *collector) run() error {
 	if err != nil {
 		return err
 	}
-	if err := acc.finish(c.s, c.out, &c.labels); err != nil {
-		return err
-	}
-	return c.pickExemplars()
+	return acc.finish(c.s, c.out, &c.labels)
 }
 
 func (c *collector) plainStart() bool {
@@ -225,41 +222,4 @@ func numbersOf(s *eval.Scan, a *traceql.Attr, within columnar.Bitmap) (func(row 
 		f, ok := get(row).Number()
 		return f, ok && !math.IsNaN(f) && !math.IsInf(f, 0)
 	}, nil
-}
-
-// pickExemplars chooses some of the rows, spread over the unit.
-func (c *collector) pickExemplars() error {
-	want := c.p.exemplars
-	if want == 0 {
-		return nil
-	}
-	total := c.rows.Count()
-	stride := max(1, total/want)
-	get, err := c.s.TraceIDGetter()
-	if err != nil {
-		return err
-	}
-	at := indexer{v: c.p.v, lo: math.MaxInt64}
-	for row := range c.rows.Every(stride) {
-		if len(c.out.Exemplars) == want {
-			break
-		}
-		t := c.start.Int(row)
-		if at.of(t) < 0 {
-			continue
-		}
-		e := Exemplar{Trace: get(row), Time: t, Value: math.NaN()}
-		if len(c.fn.expr.By) > 0 {
-			e.Labels = c.labels.Labels(c.labels.Of(row))
-		}
-		if c.number != nil {
-			v, ok := c.number(row)
-			if !ok {
-				continue
-			}
-			e.Value = v
-		}
-		c.out.Exemplars = append(c.out.Exemplars, e)
-	}
-	return nil
 }

@@ -37,9 +37,9 @@ func (p *Plan) ReadAhead(ctx context.Context, units []*dedup.Unit) (_ context.Co
 		ctx, endEvicted = readplan.Begin(ctx, readplan.OnMatch, p.needs(), steps(func(*dedup.Unit) bool { return true }))
 	}
 	ctx, endAll := readplan.Begin(ctx, readplan.All, p.needs(), steps(func(u *dedup.Unit) bool {
-		seg := p.recallerOf(u)
+		seg, key := p.recallerOf(u)
 		x, _ := p.extractPlace(u).recall()
-		return (seg == nil || seg.Recall(p.recallKey()) == nil) && x == nil
+		return (seg == nil || seg.Recall(key) == nil) && x == nil
 	}))
 	if p.comparison() == nil {
 		return ctx, endAll

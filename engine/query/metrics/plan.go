@@ -209,16 +209,16 @@ func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.R
 
 // Run evaluates a unit, or recalls its result.
 func (p *Plan) Run(ctx context.Context, u *dedup.Unit) (*Result, error) {
-	seg := p.recallerOf(u)
+	seg, key := p.recallerOf(u)
 	if seg == nil {
 		return p.evaluate(ctx, u, nil)
 	}
-	if r, err := p.recall(ctx, seg); r != nil {
+	if r, err := p.recall(ctx, seg, key); r != nil {
 		return r, cmp.Or(err, ctx.Err())
 	}
 	r, err := p.evaluate(ctx, u, nil)
 	if err == nil {
-		p.remember(ctx, seg, u.Info(), r)
+		p.remember(ctx, seg, key, u.Info(), r)
 	}
 	return r, err
 }
@@ -293,7 +293,10 @@ func (p *Plan) runFunction(s *eval.Scan, u *dedup.Unit, i int, counter *comparis
 		return err
 	}
 	c := &collector{s: s, p: p, fn: l, out: &res.Functions[i], rows: rows}
-	return c.run()
+	if err := c.run(); err != nil {
+		return err
+	}
+	return c.pickExemplars(p.exemplarsOf(u))
 }
 
 // Run evaluates a query on the calling goroutine. A source that fails makes the result partial.

@@ -21,26 +21,24 @@ type recalled struct {
 	stats     eval.Stats
 }
 
-// recallerOf returns the segment of a unit if all of its spans count and are within the range, else nil.
-func (p *Plan) recallerOf(u *dedup.Unit) columnar.Recaller {
+// recallerOf returns the segment of a unit and the key of its result if all of its spans are within the range, else nil.
+func (p *Plan) recallerOf(u *dedup.Unit) (_ columnar.Recaller, key string) {
 	info := u.Info()
 	if p.req.Instant || info.Start <= p.v.start || info.End > p.v.stamp(p.v.n-1) {
-		return nil
+		return nil, ""
 	}
 	for _, l := range p.functions {
 		if l.comparison != nil { // keeps an extract instead
-			return nil
+			return nil, ""
 		}
 	}
-	seg, _ := u.Whole().(columnar.Recaller)
-	return seg
+	seg, rows := u.Recaller()
+	return seg, fmt.Sprintf("%d %d %s", p.v.step, p.exemplarsOf(u), p.req.Query) + columnar.RecallSeparator + rows
 }
 
-func (p *Plan) recallKey() string { return fmt.Sprintf("%d %d %s", p.v.step, p.exemplars, p.req.Query) }
-
 // recall returns the result that remember kept, or nil.
-func (p *Plan) recall(ctx context.Context, seg columnar.Recaller) (*Result, error) {
-	known, ok := seg.Recall(p.recallKey()).(*recalled)
+func (p *Plan) recall(ctx context.Context, seg columnar.Recaller, key string) (*Result, error) {
+	known, ok := seg.Recall(key).(*recalled)
 	if !ok {
 		return nil, nil
 	}
@@ -57,7 +55,7 @@ const (
 )
 
 // remember keeps a result unless it is too large, or values are missing because of damage.
-func (p *Plan) remember(ctx context.Context, seg columnar.Recaller, info *columnar.Info, r *Result) {
+func (p *Plan) remember(ctx context.Context, seg columnar.Recaller, key string, info *columnar.Info, r *Result) {
 	large := func(f FunctionResult) bool { return len(f.Series) > max(fewSeries, info.Rows/minSpansPerSeries) }
 	if len(columnar.DamageFrom(ctx).Missing()) > 0 || slices.ContainsFunc(r.Functions, large) {
 		return
@@ -68,9 +66,9 @@ func (p *Plan) remember(ctx context.Context, seg columnar.Recaller, info *column
 	known.stats.Bytes, known.stats.Reads = 0, 0
 	size := int64(0)
 	for i := range known.functions {
-		size += known.functions[i].size()
+		size += known.functions[i].size() + sizeOfExemplars(known.functions[i].Exemplars)
 	}
-	seg.Remember(p.recallKey(), known, size)
+	seg.Remember(key, known, size)
 }
 
 // moved copies results to other steps: those of step i go to step i+by.

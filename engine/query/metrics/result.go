@@ -130,10 +130,11 @@ func (r *Result) Merge(ctx context.Context, o *Result) error {
 		return ctx.Err()
 	}
 	for i := range r.Functions {
-		complete, err := r.Functions[i].merge(ctx, &o.Functions[i], r.Steps, r.Exemplars)
+		complete, err := r.Functions[i].merge(ctx, &o.Functions[i], r.Steps)
 		if err != nil {
 			return err
 		}
+		r.Functions[i].Exemplars = r.spread(append(r.Functions[i].Exemplars, o.Functions[i].Exemplars...))
 		r.Functions[i].mergeTallies(&o.Functions[i], r.Steps)
 		if !complete {
 			r.AddGaps(gap.New(gap.Limit, "more than %d series: some are left out", len(r.Functions[i].Series)))
@@ -180,7 +181,7 @@ func (l *FunctionResult) size() int64 {
 }
 
 // merge returns complete=false if it left out series.
-func (l *FunctionResult) merge(ctx context.Context, o *FunctionResult, steps, exemplars int) (complete bool, err error) {
+func (l *FunctionResult) merge(ctx context.Context, o *FunctionResult, steps int) (complete bool, err error) {
 	x, err := l.indexed(ctx)
 	if err != nil {
 		return false, err
@@ -209,14 +210,6 @@ func (l *FunctionResult) merge(ctx context.Context, o *FunctionResult, steps, ex
 		x.at[string(key)] = len(l.Series)
 		x.size += o.Series[i].size()
 		l.Series = append(l.Series, o.Series[i])
-	}
-	l.Exemplars = append(l.Exemplars, o.Exemplars...)
-	if len(l.Exemplars) > exemplars { // keep some of all parts
-		kept := make([]Exemplar, exemplars)
-		for i := range kept {
-			kept[i] = l.Exemplars[i*len(l.Exemplars)/exemplars]
-		}
-		l.Exemplars = kept
 	}
 	return complete, nil
 }
