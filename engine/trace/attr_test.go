@@ -29,6 +29,7 @@ func TestShortcutsOfAttributesChangeNothing(t *testing.T) {
 	}
 	for range 20_000 {
 		values := []Value{StringValue(text()), IntValue(int64(r.Uint64()) >> r.IntN(64)), BoolValue(true), {}}
+		values = append(values, BoolValue(false), DoubleValue(r.NormFloat64()))
 		key := appendBytes(nil, 1, text())
 		simple := appendBytes(key, 2, AppendValue(nil, &values[r.IntN(len(values))]))
 		switch at := min(len(key)+r.IntN(7), len(simple)-1); r.IntN(4) {

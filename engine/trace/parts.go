@@ -19,7 +19,7 @@ type Scope struct {
 // is a [*MalformedError].
 func DecodeResource(raw []byte, r *Resource) error {
 	*r = Resource{Attrs: r.Attrs[:0], Unknown: r.Unknown[:0]}
-	bad := decodeFields(raw, msgResource, &r.Attrs, func(f field) {
+	bad := decodeFields(raw, 0, msgResource, &r.Attrs, func(f field) {
 		switch f.tag {
 		case 2 << 3:
 			r.DroppedAttributes = uint32(f.v)
@@ -37,7 +37,7 @@ func DecodeResource(raw []byte, r *Resource) error {
 // The error is a [*MalformedError].
 func DecodeScope(raw []byte, s *Scope) error {
 	*s = Scope{Attrs: s.Attrs[:0], Unknown: s.Unknown[:0]}
-	bad := decodeFields(raw, msgScope, &s.Attrs, func(f field) {
+	bad := decodeFields(raw, 0, msgScope, &s.Attrs, func(f field) {
 		switch f.tag {
 		case 1<<3 | wireBytes:
 			s.Name = f.b

@@ -165,7 +165,7 @@ func malformedSpan(raw []byte, at int) *MalformedError {
 	return bad
 }
 
-// addPlainAttrs adds the attributes at raw[i:] as long as they are short ASCII strings or integers, and returns their end.
+// addPlainAttrs adds the attributes at raw[i:] while they are scalars with short ASCII text, and returns their end.
 func (s *Span) addPlainAttrs(raw []byte, i int) int {
 	n, attrs := len(s.Attrs), s.Attrs[:min(cap(s.Attrs), MaxAttributes)]
 	for ; n < len(attrs); n++ {
@@ -180,7 +180,7 @@ func (s *Span) addPlainAttrs(raw []byte, i int) int {
 			a.Value.Kind, a.Value.Bytes, a.Value.Int = KindString, b[key+4:], 0
 		} else if v, size := binary.Uvarint(b[key+3:]); b[key+2] == 3<<3 && key+3+size == end {
 			a.Value.Kind, a.Value.Bytes, a.Value.Int, text = KindInt, nil, int64(v), b[i:key+3]
-		} else {
+		} else if text = b[i : key+3]; !a.Value.readFixed(b[key+2:]) {
 			break
 		}
 		if !ascii(text) { // tags and lengths are ASCII too
@@ -449,8 +449,12 @@ func eachRaw(b []byte, num int, f func([]byte, *MalformedError) bool) {
 }
 
 func (e *Event) decode(b []byte) *MalformedError {
-	*e = Event{Attrs: e.Attrs[:0], Unknown: e.Unknown[:0]}
-	return decodeFields(b, msgEvent, &e.Attrs, func(f field) {
+	e.Time, e.Name, e.Attrs, e.DroppedAttributes, e.Unknown = 0, nil, e.Attrs[:0], 0, e.Unknown[:0]
+	rest := 0
+	if end := shortField(b, 9, 2<<3|wireBytes); end > 0 && b[0] == 1<<3|wireFixed64 { // as SDKs begin an event
+		e.Time, e.Name, rest = binary.LittleEndian.Uint64(b[1:]), b[11:end], end
+	}
+	return decodeFields(b, rest, msgEvent, &e.Attrs, func(f field) {
 		switch f.tag {
 		case 1<<3 | wireFixed64:
 			e.Time = f.v
@@ -466,7 +470,7 @@ func (e *Event) decode(b []byte) *MalformedError {
 
 func (l *Link) decode(b []byte) *MalformedError {
 	*l = Link{Attrs: l.Attrs[:0], Unknown: l.Unknown[:0]}
-	return decodeFields(b, msgLink, &l.Attrs, func(f field) {
+	return decodeFields(b, 0, msgLink, &l.Attrs, func(f field) {
 		switch f.tag {
 		case 1<<3 | wireBytes:
 			l.TraceID = ID{}
@@ -489,11 +493,11 @@ func (l *Link) decode(b []byte) *MalformedError {
 // typicalAttr is about the size of an encoded attribute.
 const typicalAttr = 32
 
-// decodeFields decodes the attributes of the message m, and passes each of its other fields to set.
-func decodeFields(b []byte, m msgID, attrs *[]Attr, set func(f field)) *MalformedError {
+// decodeFields decodes the attributes of the message m in b[from:], and passes each other field to set.
+func decodeFields(b []byte, from int, m msgID, attrs *[]Attr, set func(f field)) *MalformedError {
 	var f field
 	tag := attrTags[m]
-	for i := 0; i < len(b); i = f.end {
+	for i := from; i < len(b); i = f.end {
 		f.from, f.end = i+2, shortField(b, i, tag)
 		if f.end == 0 {
 			if _, bad := f.next(b, i); bad != nil {

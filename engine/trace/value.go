@@ -142,8 +142,8 @@ func (v *Value) Entries() iter.Seq2[Attr, error] {
 	}
 }
 
-// readSimple reads a KeyValue message if it has the form of nearly all: a short key, then nothing but a string or an
-// integer. It does not check that text is UTF-8.
+// readSimple reads a KeyValue message if it has the form of nearly all: a short key, then nothing but a string, a
+// number or a boolean. It does not check that text is UTF-8.
 func (a *Attr) readSimple(b []byte) bool {
 	key := shortField(b, 0, 1<<3|wireBytes)
 	if key == 0 || key+3 >= len(b) || b[key] != 2<<3|wireBytes {
@@ -166,10 +166,24 @@ func (a *Attr) readSimple(b []byte) bool {
 		a.Value.Kind, a.Value.Bytes, a.Value.Int = KindString, v[end:], 0
 	case v[0] == 3<<3 && end == len(v):
 		a.Value.Kind, a.Value.Bytes, a.Value.Int = KindInt, nil, int64(n)
-	default:
+	case !a.Value.readFixed(v):
 		return false
 	}
 	a.Key = b[2:key]
+	return true
+}
+
+// readFixed reads an AnyValue message if it is nothing but a double or a boolean of one byte.
+func (v *Value) readFixed(b []byte) bool {
+	switch {
+	case len(b) == 2 && b[0] == 2<<3 && b[1] <= 1:
+		v.Kind, v.Int = KindBool, int64(b[1])
+	case len(b) == 9 && b[0] == 4<<3|wireFixed64:
+		v.Kind, v.Int = KindDouble, int64(binary.LittleEndian.Uint64(b[1:]))
+	default:
+		return false
+	}
+	v.Bytes = nil
 	return true
 }
 
@@ -323,9 +337,8 @@ func DecodeValue(raw []byte, v *Value) error {
 // decodeAny merges an AnyValue message into v: the last member wins, a repeated array
 // or map is merged. It checks arrays and maps to their full depth.
 func decodeAny(b []byte, v *Value, depth int) (utf8ok bool, bad *MalformedError) {
-	// Fast path: a single string or number.
-	if len(b) == 9 && b[0] == 4<<3|wireFixed64 {
-		*v = Value{Kind: KindDouble, Int: int64(binary.LittleEndian.Uint64(b[1:]))}
+	// Fast path: a single string, number or boolean.
+	if v.readFixed(b) {
 		return true, nil
 	}
 	if len(b) > 1 && b[0] == 1<<3|wireBytes {
