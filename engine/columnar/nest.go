@@ -75,6 +75,9 @@ func (n *Nester) index(ids []uint64, kinds []uint8) {
 	}
 	n.slots = sized(n.slots, size)
 	clear(n.slots)
+	if len(n.shared)+len(n.servers) > 64 { // each later trace would pay for clearing maps of this size
+		n.shared, n.servers = nil, nil
+	}
 	clear(n.shared)
 	clear(n.servers)
 	for i, id := range ids {

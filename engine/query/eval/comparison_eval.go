@@ -39,19 +39,15 @@ func (l *comparison) eval(s *Scan, st *comparisonState, within, out columnar.Bit
 	case byNested:
 		return l.evalNested(s, within, out)
 	case byRow:
+		if l.readsOwnEvents() {
+			return l.evalEvents(s, within, out)
+		}
 	}
 	get, err := s.AttributeGetter(l.attr, within)
 	if err != nil {
 		return err
 	}
-	mayMatch, err := l.eventsFilter(s, within)
-	if err != nil {
-		return err
-	}
 	return s.EachRow(within, out, func(row uint32) bool {
-		if !mayMatch(row) {
-			return false
-		}
 		v := get(row)
 		if l.matcher == nil {
 			return v.Set != l.absent

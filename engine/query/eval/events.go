@@ -2,13 +2,11 @@ package eval
 
 import (
 	"cmp"
-	"encoding/hex"
 	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
@@ -106,18 +104,15 @@ func (r *eventReader) values(f traceql.Field) (eventValues, error) {
 	}, err
 }
 
-func (r *eventReader) fieldValues(a *traceql.Attr) (_ eventValues, err error) {
-	var start *columnar.Vector
-	if a.Intrinsic == traceql.EventTimeSinceStart {
-		start, err = r.s.Intrinsic(columnar.KeyStart, r.within)
-	}
+func (r *eventReader) fieldValues(a *traceql.Attr) (eventValues, error) {
+	field, err := r.s.eventField(a, r.within)
 	var found []Value
 	return func(row uint32) []Value {
-		if r.key == columnar.KeyLinks {
-			found = appendLinkValues(found[:0], r.current, a)
-		} else {
-			found = appendEventValues(found[:0], r.current, a, start, row)
-		}
+		found = found[:0]
+		field.each(r.current, row, func(v *Value) bool {
+			found = append(found, *v)
+			return true
+		})
 		return found
 	}, err
 }
@@ -229,56 +224,4 @@ func (r *eventReader) keepBest(row uint32, values eventValues, ranks []eventRank
 		}
 	}
 	r.current = best
-}
-
-func appendEventValues(elem []Value, blob []byte, a *traceql.Attr, start *columnar.Vector, row uint32) []Value {
-	for e, err := range trace.EachEvent(blob) {
-		if err != nil {
-			break
-		}
-		switch a.Intrinsic {
-		case traceql.EventName:
-			elem = append(elem, StringValue(e.Name))
-		case traceql.EventTimeSinceStart:
-			elem = append(elem, IntValue(traceql.TypeDuration, int64(e.Time)-start.Int(row)))
-		default:
-			elem = appendAttr(elem, e.Attrs, a.Name)
-		}
-	}
-	return elem
-}
-
-func appendLinkValues(elem []Value, blob []byte, a *traceql.Attr) []Value {
-	for l, err := range trace.EachLink(blob) {
-		if err != nil {
-			break
-		}
-		switch a.Intrinsic {
-		case traceql.LinkTraceID:
-			elem = append(elem, StringValue(trimmedHex(l.TraceID[:])))
-		case traceql.LinkSpanID:
-			elem = append(elem, StringValue(hex.AppendEncode(nil, l.SpanID[:])))
-		default:
-			elem = appendAttr(elem, l.Attrs, a.Name)
-		}
-	}
-	return elem
-}
-
-// appendAttr appends the attribute of one event; arrays are flattened.
-func appendAttr(elem []Value, attrs []trace.Attr, key string) []Value {
-	for i := range attrs {
-		if string(attrs[i].Key) != key {
-			continue
-		}
-		v := valueOf(&attrs[i].Value)
-		if v.List {
-			return append(elem, v.Elements...)
-		}
-		if v.Set {
-			return append(elem, v)
-		}
-		return elem
-	}
-	return elem
 }

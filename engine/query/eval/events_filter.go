@@ -35,19 +35,33 @@ func (l *comparison) requiredBytes() (parts [][]byte) {
 	return parts
 }
 
-// eventsFilter returns a test that is false only for rows of within that cannot match.
-func (l *comparison) eventsFilter(s *Scan, within columnar.Bitmap) (func(row uint32) bool, error) {
-	all := func(uint32) bool { return true }
-	if !l.readsOwnEvents() {
-		return all, nil
+// evalEvents tests the events or links of each span, up to the first that decides.
+func (l *comparison) evalEvents(s *Scan, within, out columnar.Bitmap) error {
+	column, err := s.Optional(eventsKey(l.attr), within)
+	if err != nil {
+		return err
 	}
-	v, err := s.Optional(eventsKey(l.attr), within)
-	if v == nil {
-		return all, err
+	if column == nil {
+		return s.EachRow(within, out, func(uint32) bool { return l.absent })
 	}
-	required := l.requiredBytes()
-	return func(row uint32) bool {
-		encoded := v.Text(row)
-		return !slices.ContainsFunc(required, func(part []byte) bool { return !bytes.Contains(encoded, part) })
-	}, nil
+	field, err := s.eventField(l.attr, within)
+	if err != nil {
+		return err
+	}
+	required, m := l.requiredBytes(), l.matcher
+	return s.EachRow(within, out, func(row uint32) bool {
+		encoded, matches := column.Text(row), l.absent
+		if len(encoded) == 0 || slices.ContainsFunc(required, func(p []byte) bool { return !bytes.Contains(encoded, p) }) {
+			return matches
+		}
+		field.each(encoded, row, func(v *Value) bool {
+			if m == nil {
+				matches = !l.absent
+				return false
+			}
+			matches = m.single(v)
+			return matches == m.negative()
+		})
+		return matches
+	})
 }

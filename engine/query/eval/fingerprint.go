@@ -59,6 +59,9 @@ func (s *Scan) NumberValues(
 // numberByCode sets dst[i] to what of returns for rows[i] and its entry in a column. It calls of once for each code, or
 // for each entry if the column has no codes.
 func (s *Scan) numberByCode(c soleColumn, rows, dst []uint32, of func(row, entry uint32) uint32) {
+	if c.several != nil {
+		c = unite(c.several, rows)
+	}
 	entries := c.entries(rows, dst)
 	if c.isDirect {
 		c.codes = countSmallCodes(c.Codes, entries)
@@ -127,6 +130,29 @@ type soleColumn struct {
 	traces *columnar.Traces // unless it is nil, the column has an entry for each trace
 	// isDirect says that the codes are the values themselves, so that their number is not known in advance.
 	isDirect bool
+	several  []*columnar.Vector // the columns of a key with several types
+}
+
+// unite returns a column for some ascending rows, in which each code of several columns has one of its own. SDKs
+// disagree about types, so even a status code may have two columns.
+func unite(several []*columnar.Vector, rows []uint32) soleColumn {
+	codes, next := make([]uint32, len(rows)), uint32(1)
+	for _, v := range several {
+		cursor, hasCodes := v.Cursor(), v.Dict != nil && v.Lists == nil
+		for i, row := range rows {
+			switch entry, ok := cursor.Entry(row); {
+			case !ok || codes[i] != 0:
+			case !hasCodes:
+				codes[i], next = next, next+1
+			case v.Codes[entry] != 0:
+				codes[i] = next + v.Codes[entry] - 1
+			}
+		}
+		if hasCodes {
+			next += uint32(v.Dict.Len())
+		}
+	}
+	return soleColumn{Vector: &columnar.Vector{Rows: rows, Codes: codes}, codes: int(next)}
 }
 
 const noEntry = math.MaxUint32
@@ -200,9 +226,12 @@ func (s *Scan) soleColumn(a *traceql.Attr, within columnar.Bitmap) (c soleColumn
 			c.typ = typ // other intrinsics are stored as numbers, but shown as text
 		}
 	default:
-		c.Vector = new(columnar.Vector)
+		c.Vector, c.several = new(columnar.Vector), make([]*columnar.Vector, len(set.Columns))
+		for i := 0; i < len(c.several) && err == nil; i++ {
+			c.several[i], err = s.read(set, i, within)
+		}
 	}
-	return c, nil
+	return c, err
 }
 
 // rootColumn is soleColumn for a property of traces.

@@ -132,6 +132,17 @@ func (m *matcher) float(f float64) bool {
 	return holds(m.op, order(FloatValue(f), m.lit))
 }
 
+// single is value for one that is no list. It copies nothing for the usual types.
+func (m *matcher) single(v *Value) bool {
+	switch {
+	case v.Type == traceql.TypeString && m.lit.Type == traceql.TypeString:
+		return m.str(v.Text)
+	case (v.Type == traceql.TypeInt || v.Type == traceql.TypeDuration) && m.lit.Type.Numeric():
+		return m.int(v.Int)
+	}
+	return m.value(*v)
+}
+
 // value matches any value.
 func (m *matcher) value(v Value) bool {
 	if !m.op.Regex() {

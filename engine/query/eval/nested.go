@@ -144,24 +144,24 @@ func (s *Scan) withTree() (*nestedSet, error) {
 		return nil, err
 	}
 	n.up, n.children = make([]int32, s.Len), make([]uint32, s.Len)
-	at := map[uint32]uint32{}
+	var at []int32 // row plus 1, by left number
 	var rows []uint32
 	for i := range t.IDs {
 		if err := s.Step(); err != nil {
 			return nil, err
 		}
 		rows = s.TraceRows(uint32(i), s.Rows(), rows[:0])
-		clear(at)
+		at = append(at[:0], make([]int32, 2*(t.Offsets[i+1]-t.Offsets[i])+1)...)
 		for _, row := range rows {
-			if n.left[row] > 0 {
-				at[n.left[row]] = row
+			if left := n.left[row]; left > 0 && left < uint32(len(at)) {
+				at[left] = int32(row) + 1
 			}
 		}
 		for _, row := range rows {
 			n.up[row] = -1
-			if up, ok := at[n.parent[row]]; ok {
-				n.up[row] = int32(up)
-				n.children[up]++
+			if parent := n.parent[row]; parent < uint32(len(at)) && at[parent] > 0 {
+				n.up[row] = at[parent] - 1
+				n.children[n.up[row]]++
 			}
 		}
 	}

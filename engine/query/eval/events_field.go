@@ -1,0 +1,87 @@
+package eval
+
+import (
+	"encoding/hex"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/traceql"
+)
+
+// eventField decodes one field of events or links. A span may have thousands, such as one for each token of a
+// response, so the values are passed on one by one.
+type eventField struct {
+	attr    *traceql.Attr
+	start   *columnar.Vector // of spans, if the field needs it
+	current Value
+}
+
+func (s *Scan) eventField(a *traceql.Attr, within columnar.Bitmap) (f *eventField, err error) {
+	f = &eventField{attr: a}
+	if a.Intrinsic == traceql.EventTimeSinceStart {
+		f.start, err = s.Intrinsic(columnar.KeyStart, within)
+	}
+	return f, err
+}
+
+// each yields the values in some encoded events or links of a row, up to a malformed one. It reuses the Value.
+func (f *eventField) each(encoded []byte, row uint32, yield func(*Value) bool) {
+	if eventsKey(f.attr) == columnar.KeyLinks {
+		for l, err := range trace.EachLink(encoded) {
+			if err != nil || !f.yieldLink(l, yield) {
+				return
+			}
+		}
+		return
+	}
+	var start int64
+	if f.start != nil {
+		start = f.start.Int(row)
+	}
+	for e, err := range trace.EachEvent(encoded) {
+		if err != nil || !f.yieldEvent(e, start, yield) {
+			return
+		}
+	}
+}
+
+func (f *eventField) yieldEvent(e *trace.Event, start int64, yield func(*Value) bool) bool {
+	switch f.attr.Intrinsic {
+	case traceql.EventName:
+		f.current = StringValue(e.Name)
+	case traceql.EventTimeSinceStart:
+		f.current = IntValue(traceql.TypeDuration, int64(e.Time)-start)
+	default:
+		return f.yieldAttr(e.Attrs, yield)
+	}
+	return yield(&f.current)
+}
+
+func (f *eventField) yieldLink(l *trace.Link, yield func(*Value) bool) bool {
+	switch f.attr.Intrinsic {
+	case traceql.LinkTraceID:
+		f.current = StringValue(trimmedHex(l.TraceID[:]))
+	case traceql.LinkSpanID:
+		f.current = StringValue(hex.AppendEncode(nil, l.SpanID[:]))
+	default:
+		return f.yieldAttr(l.Attrs, yield)
+	}
+	return yield(&f.current)
+}
+
+// yieldAttr yields the first attribute with the key, or each element if it is an array.
+func (f *eventField) yieldAttr(attrs []trace.Attr, yield func(*Value) bool) bool {
+	for i := range attrs {
+		if string(attrs[i].Key) != f.attr.Name {
+			continue
+		}
+		f.current = valueOf(&attrs[i].Value)
+		for k := range f.current.Elements {
+			if !yield(&f.current.Elements[k]) {
+				return false
+			}
+		}
+		return !f.current.Set || f.current.List || yield(&f.current)
+	}
+	return true
+}
