@@ -174,6 +174,7 @@ func otherFields(all []columnar.Field) []columnar.Field {
 	if !others.ListsAllKeys() {
 		return nil
 	}
+	slices.SortFunc(others.Fields, columnar.CompareKeys)
 	return others.Fields
 }
 

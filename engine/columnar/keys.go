@@ -1,6 +1,7 @@
 package columnar
 
 import (
+	"cmp"
 	"slices"
 	"unicode/utf8"
 )
@@ -36,9 +37,20 @@ func (i *Info) FieldsWith(scope Scope) (fields []Field, promised bool) {
 
 // LacksKey reports whether Fields shows that no attribute of a scope has a key.
 func (i *Info) LacksKey(scope Scope, key string) bool {
-	isKey := func(f Field) bool { return f.Scope == scope && f.Key == key }
 	fields, promised := i.FieldsWith(scope)
-	return promised && utf8.ValidString(key) && !slices.ContainsFunc(fields, isKey)
+	if !promised || !utf8.ValidString(key) {
+		return false
+	}
+	if scope != ScopeSpan && i.OtherFields != nil { // compare() may ask for thousands of keys, in as many
+		_, found := slices.BinarySearchFunc(fields, Field{Scope: scope, Key: key}, CompareKeys)
+		return !found
+	}
+	return !slices.ContainsFunc(fields, func(f Field) bool { return f.Scope == scope && f.Key == key })
+}
+
+// CompareKeys orders fields by scope and key.
+func CompareKeys(a, b Field) int {
+	return cmp.Or(cmp.Compare(a.Scope, b.Scope), cmp.Compare(a.Key, b.Key))
 }
 
 // MayHaveNewKey reports whether a scope may have a key for which known returns false.

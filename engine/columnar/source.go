@@ -69,7 +69,8 @@ type Info struct {
 	// spares a request for the tables, and decoding them.
 	ListsTableKeys bool
 	// OtherFields has the Fields of all scopes but spans, if none of them is missing; otherwise it is nil. They have
-	// a limit of their own, so they are usually complete even if the keys of spans contain IDs.
+	// a limit of their own, so they are usually complete even if the keys of spans contain IDs. They are sorted by
+	// [CompareKeys].
 	OtherFields []Field
 	// Truncated reports that Fields lacks keys, however short it is.
 	Truncated bool
