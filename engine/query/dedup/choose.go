@@ -85,7 +85,7 @@ func (c *divider) choose(ctx context.Context, d *division, named planner.IDs, li
 			return err
 		}
 	}
-	d.unnumbered = !c.JoinTraces && c.onlyDropsCopies(d.segments)
+	d.unnumbered = c.onlyDropsCopies(d.segments)
 	if !d.unnumbered {
 		d.shared, err = c.findShared(ctx, d.segments, byID)
 	}

@@ -48,8 +48,9 @@ type division struct {
 	chosen   planner.IDs // the only traces that the result needs; nil: unknown
 	sampled  bool        // chosen lacks matching traces, see [NewestUnits]
 	joined   []*Unit     // of shared traces, which were masked in the segments
-	// unnumbered suspends invariant 2: only the step copies needs shared traces, and it finds them by itself.
+	// unnumbered suspends invariant 2: shared traces are listed only within [divider.compareOrRecall].
 	unnumbered bool
+	paired     bool // traces were masked to be joined, see overlap.paired
 }
 
 // divide returns the units, newest first. A limit above 0 allows a sample of that many traces.
@@ -129,15 +130,17 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 	for _, p := range d.segments {
 		p.seg.Freeze() // from here on, several goroutines may scan a segment
 	}
-	if d.unnumbered {
-		return c.dropCopies(ctx, d, d.segments)
+	if !c.JoinTraces {
+		return c.dropCopies(ctx, d)
 	}
+	return c.compareOrRecall(ctx, d, d.segments, func() error { return c.completeTraces(ctx, d) })
+}
+
+// completeTraces is countOnce for a request with JoinTraces.
+func (c *divider) completeTraces(ctx context.Context, d *division) error {
 	segments := slices.DeleteFunc(slices.Clone(d.segments), (*segment).sharesNone)
 	if len(segments) == 0 {
 		return nil
-	}
-	if !c.JoinTraces {
-		return c.dropCopies(ctx, d, segments)
 	}
 	needs, parts := identities(), sharedParts(segments)
 	if d.chosen != nil && !c.OnlyRoots && hasUnequalParts(segments) { // spares their join a round trip
@@ -158,7 +161,8 @@ func (c *divider) countOnce(ctx context.Context, d *division) error {
 		d.joined, err = c.joinShared(ctx, segments, d.shared)
 		return err
 	}
-	if !c.NoRootTest && len(o.paired) > 0 {
+	d.paired = !c.NoRootTest && len(o.paired) > 0
+	if d.paired {
 		d.joined, err = c.joinSome(ctx, segments, d.shared, o.paired)
 		if err != nil {
 			return err

@@ -12,7 +12,8 @@ import (
 // growing ones only with those of the same time: the copies of a span have the same start.
 
 // dropCopies masks all but the first copy of the spans of shared traces, for a request that needs no whole traces.
-func (c *divider) dropCopies(ctx context.Context, d *division, segments []*segment) error {
+func (c *divider) dropCopies(ctx context.Context, d *division) error {
+	segments := d.segments
 	var finished, growing []*segment
 	for _, p := range segments {
 		if _, ok := p.seg.Segment.(columnar.Recaller); ok {
@@ -25,36 +26,22 @@ func (c *divider) dropCopies(ctx context.Context, d *division, segments []*segme
 		return !slices.ContainsFunc(growing, func(g *segment) bool { return mayShareTime(p.info, g.info) })
 	})
 	for _, group := range [...]struct{ all, some []*segment }{{finished, finished}, {near, growing}} {
-		parts, err := c.partsToCompare(ctx, d, group.all, group.some)
+		err := c.compareOrRecall(ctx, d, group.all, func() error {
+			parts := sharedWithin(group.all, group.some, d.shared)
+			if len(parts) == 0 {
+				return nil
+			}
+			o, err := c.recallOverlap(ctx, parts, identities())
+			if err == nil {
+				o.mask(parts)
+			}
+			return err
+		})
 		if err != nil {
 			return err
 		}
-		if len(parts) == 0 {
-			continue
-		}
-		o, err := c.recallOverlap(ctx, parts, identities())
-		if err != nil {
-			return err
-		}
-		o.mask(parts)
 	}
 	return nil
-}
-
-// partsToCompare is sharedWithin. It first finds the shared traces of the group if the division has not.
-func (c *divider) partsToCompare(ctx context.Context, d *division, group, some []*segment) ([]segmentTraces, error) {
-	if !d.unnumbered {
-		return sharedWithin(group, some, d.shared), nil
-	}
-	sharedTraces, err := c.findShared(ctx, group, sortedByID(group))
-	if err != nil {
-		return nil, err
-	}
-	parts := sharedWithin(group, some, sharedTraces)
-	for _, p := range group {
-		p.shared = nil
-	}
-	return parts, nil
 }
 
 // mayShareTime reports whether two segments may have spans with the same start. The bounds of a segment with impossible

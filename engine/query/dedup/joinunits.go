@@ -100,9 +100,6 @@ const maxJoined = 1 << 16
 
 // joinShared removes the shared traces from their segments and returns joined units of those that can be in the result.
 func (c *divider) joinShared(ctx context.Context, segments []*segment, sharedTraces int) ([]*Unit, error) {
-	if err := c.loadShared(ctx, segments); err != nil {
-		return nil, err
-	}
 	whole := withShared(segments)
 	wanted := columnar.NewBitmap(sharedTraces)
 	wanted.Fill(sharedTraces)

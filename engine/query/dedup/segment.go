@@ -18,7 +18,7 @@ type segment struct {
 	use    Use
 	seg    eval.CachedSegment
 	info   *columnar.Info
-	traces *columnar.Traces // nil until load; with shared traces, nil only if [divider.onlyDropsCopies]
+	traces *columnar.Traces // nil until load; never nil with shared traces
 	live   columnar.Bitmap  // the rows that count; nil: all
 	lost   columnar.Bitmap  // damaged and hidden rows; nil: none
 	shared []sharedTrace    // traces that other segments have parts of, by trace number

@@ -54,27 +54,14 @@ func (c *divider) findShared(ctx context.Context, segments, byID []*segment) (sh
 	if err := checkShares(ctx, slices.Concat(groups...)); err != nil {
 		return 0, err
 	}
-	// Comparing takes all ids, which a large range has more of than the cache holds. A known result spares reading them.
 	err = c.loadTraces(ctx, segments, slices.Concat(slices.DeleteFunc(slices.Clone(groups), isSharingKnown)...))
 	for i := 0; i < len(groups) && err == nil; i++ {
 		sharedTraces, err = recallSharedIDs(ctx, groups[i], sharedTraces)
 	}
-	if err == nil && !c.onlyDropsCopies(segments) {
-		err = c.loadShared(ctx, segments)
+	if err == nil {
+		err = c.loadTraces(ctx, segments, slices.DeleteFunc(slices.Clone(segments), (*segment).sharesNone))
 	}
 	return sharedTraces, err
-}
-
-// onlyDropsCopies reports whether no step needs the rows of shared traces, unless it has to compare or join them.
-func (c *divider) onlyDropsCopies(segments []*segment) bool {
-	hasUses := !c.blocksFirst() && slices.ContainsFunc(segments, func(p *segment) bool { return p.use != UseAll })
-	needsWholes := c.JoinTraces && (!c.OnlyRoots || c.RootNames || c.TraceTimes)
-	return !hasUses && !needsWholes && !c.screens() && c.Ranker == nil
-}
-
-// loadShared reads the trace ids of the segments that have shared traces.
-func (c *divider) loadShared(ctx context.Context, segments []*segment) error {
-	return c.loadTraces(ctx, segments, slices.DeleteFunc(slices.Clone(segments), (*segment).sharesNone))
 }
 
 // loadTraces reads the trace ids of some of the segments, in the order in which they are stored.

@@ -105,9 +105,6 @@ func (c *divider) recallOverlap(ctx context.Context, parts []segmentTraces, need
 			return known, nil
 		}
 	}
-	if err := c.loadTraces(ctx, group, group); err != nil {
-		return nil, err
-	}
 	o, err := findOverlap(ctx, parts, needs, c.Run)
 	if err != nil || place == nil {
 		return o, err
