@@ -1,6 +1,8 @@
 package metrics
 
 import (
+	"slices"
+
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -62,13 +64,14 @@ const maxReadLabels = 2 << 20
 // overflowKey is a key while a list is read.
 type overflowKey struct {
 	attr      *namedAttr
+	index     uint32 // in overflowReader.order
 	nextPlace uint32 // after that of its last cell
 	cells     uint32 // their number; later the position of the next one
 	complex   bool   // it has an array, or a value of an unknown kind
 }
 
 type keyedCell struct {
-	key *overflowKey
+	key uint32 // position in overflowReader.order; the collector would scan millions of pointers
 	overflowCell
 }
 
@@ -102,7 +105,10 @@ func (r *overflowReader) read(
 		case v.Kind == trace.KindArray || v.Kind == trace.KindUnknown:
 			k.complex = true
 		default:
-			r.found = append(r.found, keyedCell{k, overflowCell{place, r.valueOf(out, *v)}})
+			if len(r.found) == cap(r.found) { // append would copy each cell five times
+				r.found = slices.Grow(r.found, len(r.found))
+			}
+			r.found = append(r.found, keyedCell{k.index, overflowCell{place, r.valueOf(out, *v)}})
 			k.cells, k.nextPlace = k.cells+1, place+1
 		}
 	})
@@ -128,7 +134,7 @@ func (r *overflowReader) addKey(o *overflowExtract, key []byte) *overflowKey {
 		r.names.add(a.Name)
 	}
 	o.keys.add(a.Name)
-	k := &overflowKey{attr: a}
+	k := &overflowKey{attr: a, index: uint32(len(r.order))}
 	r.keys[a.Name], r.order = k, append(r.order, k)
 	return k
 }
@@ -179,9 +185,9 @@ func (r *overflowReader) sortCells(o *overflowExtract) (others []*traceql.Attr) 
 	}
 	o.cells = make([]overflowCell, end)
 	for _, f := range r.found {
-		if !f.key.complex {
-			o.cells[f.key.cells] = f.overflowCell
-			f.key.cells++
+		if k := r.order[f.key]; !k.complex {
+			o.cells[k.cells] = f.overflowCell
+			k.cells++
 		}
 	}
 	return others

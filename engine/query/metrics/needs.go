@@ -150,8 +150,12 @@ func (p *Plan) readUnitAhead(ctx context.Context, u *dedup.Unit) (_ context.Cont
 // attrsAhead is the number of attributes that compare() requests at once if no other plan has them.
 const attrsAhead = 32
 
-// readingAhead yields each attribute. The first missing column fetches those of attrsAhead attributes together.
+// readingAhead yields each attribute. In a joined unit, the first missing column fetches those of attrsAhead attributes
+// together. Other units leave a miss to the plan of the query, which then requests all that it has lost.
 func (u *comparedUnit) readingAhead(attrs []*traceql.Attr) iter.Seq[*traceql.Attr] {
+	if !u.unit.IsJoined() && readplan.IsWide(u.s.Context) {
+		return slices.Values(attrs)
+	}
 	visit := func(some []*traceql.Attr, yield func(*traceql.Attr) bool) bool {
 		var needs readplan.Needs
 		for _, a := range some {

@@ -21,7 +21,7 @@ type recalled struct {
 	stats     eval.Stats
 }
 
-// recallerOf returns the segment of a unit and the key of its result if all of its spans are within the range, else nil.
+// recallerOf returns the segment of a unit and the key of its result if all its spans are within the range, else nil.
 func (p *Plan) recallerOf(u *dedup.Unit) (_ columnar.Recaller, key string) {
 	info := u.Info()
 	if p.req.Instant || info.Start <= p.v.start || info.End > p.v.stamp(p.v.n-1) {
