@@ -17,6 +17,7 @@ import (
 	"github.com/ringctl/ringctl/engine/metric"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -28,6 +29,7 @@ type Block struct {
 	Start, End int64    // Unix ns
 	Received   int64    // when its last span arrived, Unix ns; 0 if unknown
 	Bytes      int64
+	Traces     dedup.IDRange // zero if unknown; it only balances jobs
 }
 
 // Blocks lists the blocks of a tenant with spans in [start, end] (Unix ns; an end

@@ -264,8 +264,11 @@ func overlapping(blocks, group []Block) (out []Block) {
 // divideByID returns n jobs with all blocks and a share of the trace ids each, so that one querier sees all spans of a trace;
 // see docs/decisions/0004.
 func divideByID(req query.Request, blocks []Block, n int) (jobs []*query.Job) {
-	all := blockIDs(blocks)
-	for _, ids := range dedup.DivideIDs(n) {
+	all, stored := blockIDs(blocks), make([]dedup.StoredIDs, len(blocks))
+	for i, b := range blocks {
+		stored[i] = dedup.StoredIDs{IDRange: b.Traces, Bytes: b.Bytes}
+	}
+	for _, ids := range dedup.DivideStoredIDs(n, stored) {
 		jobs = append(jobs, &query.Job{Request: *req.WithIDs(ids), Blocks: all})
 	}
 	return jobs

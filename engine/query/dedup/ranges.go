@@ -2,7 +2,10 @@ package dedup
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
+	"math"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -16,16 +19,30 @@ func (r IDRange) has(id trace.ID) bool {
 
 // DivideIDs divides all trace ids into n shares of similar size. Ids of 64 bits, whose upper half is zero, are divided
 // by their lower half.
-func DivideIDs(n int) [][]IDRange {
+func DivideIDs(n int) [][]IDRange { return DivideStoredIDs(n, nil) }
+
+// StoredIDs describes a block. The zero range stands for an unknown one.
+type StoredIDs struct {
+	IDRange
+	Bytes int64
+}
+
+// DivideStoredIDs is [DivideIDs] for the ids of some blocks. Those of AWS X-Ray and Datadog begin with the time, so
+// they would all lie in one share.
+func DivideStoredIDs(n int, blocks []StoredIDs) [][]IDRange {
 	bound := func(i int) uint64 { return uint64(i) * (^uint64(0) / uint64(n)) }
+	upperBound := bound
+	if bounds := narrowBounds(n, blocks); bounds != nil {
+		upperBound = func(i int) uint64 { return bounds[i] }
+	}
 	out := make([][]IDRange, n)
 	for i := range out {
 		var short, long IDRange
 		first, next := bound(i), bound(i+1)
 		binary.BigEndian.PutUint64(short.First[8:], first)
-		binary.BigEndian.PutUint64(long.First[:8], max(first, 1))
+		binary.BigEndian.PutUint64(long.First[:8], max(upperBound(i), 1))
 		binary.BigEndian.PutUint64(short.Last[8:], next-1)
-		binary.BigEndian.PutUint64(long.Last[:8], next-1)
+		binary.BigEndian.PutUint64(long.Last[:8], upperBound(i+1)-1)
 		if i == n-1 {
 			binary.BigEndian.PutUint64(short.Last[8:], ^uint64(0))
 			binary.BigEndian.PutUint64(long.Last[:8], ^uint64(0))
@@ -34,6 +51,40 @@ func DivideIDs(n int) [][]IDRange {
 		out[i] = []IDRange{short, long}
 	}
 	return out
+}
+
+// narrowBounds returns n+1 ascending upper halves that divide the bytes of blocks with a narrow range of ids evenly. It
+// returns nil unless these have most bytes: fixed bounds let each querier keep its row groups in its cache.
+func narrowBounds(n int, blocks []StoredIDs) []uint64 {
+	const narrow, piecesPerBlock = 1 << 60, 32
+	type piece struct {
+		end   uint64
+		bytes int64 // of its block
+	}
+	var pieces []piece
+	var ofNarrow, ofAll int64
+	for _, b := range blocks {
+		first, last := binary.BigEndian.Uint64(b.First[:]), binary.BigEndian.Uint64(b.Last[:])
+		ofAll += b.Bytes
+		if last == 0 || last-first >= narrow {
+			continue
+		}
+		ofNarrow += b.Bytes
+		for i := range uint64(piecesPerBlock) {
+			pieces = append(pieces, piece{first + (last-first)/piecesPerBlock*(i+1), b.Bytes})
+		}
+	}
+	if 2*ofNarrow <= ofAll {
+		return nil
+	}
+	slices.SortFunc(pieces, func(a, b piece) int { return cmp.Compare(a.end, b.end) })
+	bounds, passed, perShare := []uint64{1}, int64(0), ofNarrow*piecesPerBlock/int64(n)
+	for _, p := range pieces {
+		for passed += p.bytes; len(bounds) <= n && passed >= perShare*int64(len(bounds)); {
+			bounds = append(bounds, max(min(p.end, math.MaxUint64-uint64(n)), bounds[len(bounds)-1]+1))
+		}
+	}
+	return bounds
 }
 
 func compareIDs(a, b trace.ID) int { return bytes.Compare(a[:], b[:]) }

@@ -16,6 +16,7 @@ import (
 	"github.com/ringctl/ringctl/engine/querier"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/replica"
+	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // catalogBlocks adapts the catalog to what queriers, replicas and frontends need.
@@ -41,6 +42,7 @@ func (b catalogBlocks) Overlapping(tenantID string, start, end int64) ([]fronten
 	out := make([]frontend.Block, len(metas))
 	for i, m := range metas {
 		out[i] = frontend.Block{ID: m.ID, Replaces: m.Replaces, Start: m.Start.UnixNano(), End: m.End.UnixNano(), Bytes: m.DataBytes}
+		out[i].Traces.First, out[i].Traces.Last = trace.ID(m.MinTrace), trace.ID(m.MaxTrace)
 		if !m.Received.IsZero() {
 			out[i].Received = m.Received.UnixNano()
 		}
