@@ -71,6 +71,9 @@ func (o opStage) Share(s *Scan) (float64, error) {
 }
 
 func (o opStage) Run(s *Scan, in Spansets) (Spansets, error) {
+	if in.Grouped && hasOnlyFilters(o) {
+		return o.runOnGroups(s, in)
+	}
 	if in.Grouped {
 		return s.inRounds(in, func(x Spansets) (Spansets, error) { return o.Run(s, x) })
 	}
@@ -188,18 +191,26 @@ func relationParts(op traceql.Op) int {
 // relate adds to out the right rows that are related to a left row, or not related for negated operators. Union
 // operators add both sides of every related pair.
 func (o opStage) relate(s *Scan, l, r, out columnar.Bitmap) error {
+	related, err := o.relater(s, l, r)
+	if err != nil {
+		return err
+	}
+	var left []uint32
+	return s.eachTrace(r, func(t uint32, right []uint32) error {
+		left = s.TraceRows(t, l, left[:0])
+		return related(left, right, out)
+	})
+}
+
+// relater returns relate for the left and right rows of one spanset, which are among l and r.
+func (o opStage) relater(s *Scan, l, r columnar.Bitmap) (combine, error) {
 	both := s.Bitmap()
 	both.Or(l)
 	both.Or(r)
 	rel := o.op.Relation()
 	n, err := s.nestedSets(both, relationParts(rel)|partLeft)
-	if err != nil {
-		return err
-	}
 	x, back := relation{op: rel, n: n}, relation{op: inverse(rel), n: n}
-	var left []uint32
-	return s.eachTrace(r, func(t uint32, right []uint32) error {
-		left = s.TraceRows(t, l, left[:0])
+	return func(left, right []uint32, out columnar.Bitmap) error {
 		x.prepare(left)
 		for _, row := range right {
 			if err := s.Step(); err != nil {
@@ -219,7 +230,7 @@ func (o opStage) relate(s *Scan, l, r, out columnar.Bitmap) error {
 			}
 		}
 		return nil
-	})
+	}, err
 }
 
 func inverse(op traceql.Op) traceql.Op {
