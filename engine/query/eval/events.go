@@ -207,7 +207,10 @@ func (r *eventReader) ranks(f traceql.Field, asked []askedField) (ranks []eventR
 // keepBest leaves one of the current events that have values: the first with the highest rank.
 func (r *eventReader) keepBest(row uint32, values eventValues, ranks []eventRank) {
 	var best []byte
-	most := -1
+	most, possible := -1, 0
+	for _, rank := range ranks {
+		possible += rank.weight
+	}
 	for range r.each {
 		if len(values(row)) == 0 {
 			continue
@@ -221,6 +224,9 @@ func (r *eventReader) keepBest(row uint32, values eventValues, ranks []eventRank
 		}
 		if weight > most {
 			best, most = r.current, weight
+		}
+		if most == possible {
+			break
 		}
 	}
 	r.current = best

@@ -85,3 +85,27 @@ func (f *eventField) yieldAttr(attrs []trace.Attr, yield func(*Value) bool) bool
 	}
 	return true
 }
+
+// EachValue calls visit with the values of an attribute in some rows, until done returns true after a row. Unlike a
+// [Getter], it makes no list of those in events or links.
+func (s *Scan) EachValue(a *traceql.Attr, rows columnar.Bitmap, visit func(Value), done func() bool) error {
+	of, err := s.rowVisitor(a, rows, visit)
+	for row, ok := rows.Next(0); ok && err == nil && !done(); row, ok = rows.Next(row + 1) {
+		of(row)
+		err = s.Step()
+	}
+	return err
+}
+
+func (s *Scan) rowVisitor(a *traceql.Attr, rows columnar.Bitmap, visit func(Value)) (func(row uint32), error) {
+	if perEventKey(a) == "" {
+		get, err := s.AttributeGetter(a, rows)
+		return func(row uint32) { visit(get(row)) }, err
+	}
+	column, err := s.Optional(eventsKey(a), rows)
+	if column == nil || err != nil {
+		return func(uint32) {}, err
+	}
+	field, err := s.eventField(a, rows)
+	return func(row uint32) { field.each(column.Text(row), row, func(v *Value) bool { visit(*v); return true }) }, err
+}

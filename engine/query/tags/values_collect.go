@@ -460,12 +460,7 @@ func (c *valueCollector) byRow(s *eval.Scan, rows columnar.Bitmap) error {
 		if c.done() {
 			return nil
 		}
-		get, err := s.AttributeGetter(c.attr, part)
-		for row, ok := part.Next(0); ok && err == nil && !c.done(); row, ok = part.Next(row + 1) {
-			c.add(get(row))
-			err = s.Step()
-		}
-		return err
+		return s.EachValue(c.attr, part, c.add, c.done)
 	})
 }
 
