@@ -25,6 +25,7 @@ type FieldSet struct {
 	lacksPlain bool             // also some whose key has no ID
 	spanKeys   keyCount
 	otherKeys  keyCount
+	spareKeys  keyCount // see takeSpare
 	// Entries that earlier calls of Update have processed.
 	eventsSeen, linksSeen, resourcesSeen, scopesSeen int
 }
@@ -109,7 +110,7 @@ func (s *FieldSet) add(scope columnar.Scope, key string, t columnar.Type) {
 	}
 	switch {
 	case scope != columnar.ScopeSpan:
-		if s.otherKeys.take(key) {
+		if s.otherKeys.take(key) || s.takeSpare(key) {
 			s.fields[f] = false
 		}
 	case s.truncated && columnar.KeyHasID(key):
@@ -121,6 +122,13 @@ func (s *FieldSet) add(scope columnar.Scope, key string, t columnar.Type) {
 		s.truncate()
 		s.add(scope, key, t)
 	}
+}
+
+// takeSpare counts a key of another scope than spans beyond their limit, unless it has an ID. Keys with IDs would
+// otherwise displace exception.type. They must stay, because readers know an incomplete list only by its size.
+func (s *FieldSet) takeSpare(key string) bool {
+	const most = 2000
+	return s.spareKeys.fields < most && !columnar.KeyHasID(key) && s.spareKeys.take(key)
 }
 
 // exampleKeys is the number of span keys with an ID that a truncated list keeps, so that users can see the cause.

@@ -1,6 +1,7 @@
 package block
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -30,5 +31,21 @@ func TestFieldsOfResourcesWithARepeatedKey(t *testing.T) {
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%d resources: got the types %v, want %v", len(c.resources), got, c.want)
 		}
+	}
+}
+
+func TestKeysOfResourcesWithIDsDisplaceNoOthers(t *testing.T) {
+	var c Columns
+	for i := range columnar.MaxFields + 3000 {
+		attrs := []trace.Attr{{Key: fmt.Appendf(nil, "pod.%06d", i), Value: trace.IntValue(1)}}
+		if i == columnar.MaxFields+2999 {
+			attrs[0].Key = []byte("region")
+		}
+		c.Resources = append(c.Resources, trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: attrs})})
+	}
+	var set FieldSet
+	set.Update(&c)
+	if got := set.Fields(); len(got) != columnar.MaxFields+1 || got[len(got)-1].Key != "region" {
+		t.Errorf("got %d keys up to %v, want %d up to region", len(got), got[len(got)-1], columnar.MaxFields+1)
 	}
 }

@@ -9,26 +9,29 @@ import (
 	"github.com/ringctl/ringctl/engine/query/eval"
 )
 
-// keySet holds distinct keys. Each block may bring thousands of new span keys with IDs, so it forgets those that
+// keySet holds distinct keys. Each block may bring thousands of new keys with IDs, so it forgets those that
 // [Result.trim] would cut anyway, and its memory does not grow with the range of the query.
 type keySet struct {
 	seen     map[eval.ColumnKey]struct{}
 	mem      *budget.Budget
 	maxBytes int // of the result; 0: unlimited
 
-	added, addedBytes int     // of all keys so far
-	spanBytes         int     // of the span keys in seen
-	last              *string // the last span key that can matter; nil: unknown
+	added, addedBytes int // of all keys so far
+	scopes            [columnar.ScopeInstrumentation + 1]scopeKeys
+}
+
+// scopeKeys describes the keys of one scope in a keySet.
+type scopeKeys struct {
+	bytes int
+	last  *string // the last key that can matter; nil: unknown
 }
 
 func sizeOfKey(key string) int64 { return 3*sizeTagValue + int64(len(key)) }
 
 // knows reports whether a key would not change the result.
 func (s *keySet) knows(scope columnar.Scope, key string) bool {
-	if scope == columnar.ScopeSpan && s.last != nil {
-		if cmp.Or(idRank(key)-idRank(*s.last), cmp.Compare(key, *s.last)) > 0 {
-			return true
-		}
+	if last := s.scopes[scope].last; last != nil && cmp.Or(idRank(key)-idRank(*last), cmp.Compare(key, *last)) > 0 {
+		return true
 	}
 	_, known := s.seen[eval.ColumnKey{Scope: scope, Key: key}]
 	return known
@@ -46,32 +49,30 @@ func (s *keySet) put(scope columnar.Scope, key string) error {
 	}
 	s.seen[eval.ColumnKey{Scope: scope, Key: key}] = struct{}{}
 	s.added, s.addedBytes = s.added+1, s.addedBytes+len(key)
-	if scope == columnar.ScopeSpan && s.maxBytes > 0 {
-		s.spanBytes += len(key)
-		if s.spanBytes/2 > s.maxBytes {
-			s.prune()
-		}
+	s.scopes[scope].bytes += len(key)
+	if s.maxBytes > 0 && s.scopes[scope].bytes/2 > s.maxBytes {
+		s.prune(scope)
 	}
 	return nil
 }
 
-// prune keeps the span keys that fit into the result, and one more, by which the result knows that it is cut.
-func (s *keySet) prune() {
+// prune keeps the keys of a scope that fit into the result, and one more, by which the result knows that it is cut.
+func (s *keySet) prune(scope columnar.Scope) {
 	var keys []string
 	for k := range s.seen {
-		if k.Scope == columnar.ScopeSpan {
+		if k.Scope == scope {
 			keys = append(keys, k.Key)
 		}
 	}
 	slices.Sort(keys)
-	keys, s.spanBytes = idsLast(keys), 0
-	kept := 0
-	for ; s.spanBytes <= s.maxBytes; kept++ {
-		s.spanBytes += len(keys[kept])
+	keys = idsLast(keys)
+	kept, size := 0, 0
+	for ; size <= s.maxBytes; kept++ {
+		size += len(keys[kept])
 	}
-	s.last = new(keys[kept-1])
+	s.scopes[scope] = scopeKeys{size, new(keys[kept-1])}
 	for _, key := range keys[kept:] {
-		delete(s.seen, eval.ColumnKey{Scope: columnar.ScopeSpan, Key: key})
+		delete(s.seen, eval.ColumnKey{Scope: scope, Key: key})
 		s.mem.Return(sizeOfKey(key))
 	}
 }

@@ -17,8 +17,9 @@ func TestForgettingKeysKeepsTheResultAndBoundsTheMemory(t *testing.T) {
 		want := Result{MaxBytes: 1 + random.IntN(300), Limit: random.IntN(2) * random.IntN(60)}
 		got := want
 		s := keySet{seen: map[eval.ColumnKey]struct{}{}, maxBytes: want.MaxBytes, mem: budget.New(30_000, "limit")}
+		withIDs := []columnar.Scope{columnar.ScopeSpan, columnar.ScopeEvent, columnar.ScopeResource}[random.IntN(3)]
 		for i := range 3000 {
-			scope, key := columnar.ScopeSpan, fmt.Sprintf("key.%x", random.Uint64()>>random.IntN(56))
+			scope, key := withIDs, fmt.Sprintf("key.%x", random.Uint64()>>random.IntN(56))
 			if seed%2 == 0 && i%300 == 0 {
 				scope = columnar.ScopeResource
 			}
