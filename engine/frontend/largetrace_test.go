@@ -44,8 +44,8 @@ func TestLookupOfATraceOverItsLimit(t *testing.T) {
 			s.tenants, s.cutsTrace, s.results = []string{""}, cuts, budget.New(0, "").Query(memory, "the test")
 			return s.run(req, timeRange{})
 		}
-		if _, err := lookUp(0, 1<<20, true); httpStatus(err) != http.StatusUnprocessableEntity {
-			t.Fatalf("seed %d: without a limit got %v, want a lack of memory", seed, err)
+		if _, err := lookUp(0, 1<<20, true); err == nil || !strings.Contains(err.Error(), "lower global.max_bytes") {
+			t.Fatalf("seed %d: without a limit got %v, want a lack of memory with advice for a lookup", seed, err)
 		}
 		if _, err := lookUp(20_000, 1<<20, false); !errors.Is(err, errTraceTooLarge) {
 			t.Errorf("seed %d: got %v, want %v", seed, err, errTraceTooLarge)

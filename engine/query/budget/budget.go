@@ -52,7 +52,7 @@ func (b *Budget) Query(limit int64, key string) *Budget {
 }
 
 func tooLarge(limit int64, whose string) error {
-	return &LimitError{fmt.Sprintf("it needs more than %s of memory (%s); lower the limit, filter more, group by less, use a longer step or a shorter range", mebibytes(limit), whose)}
+	return &LimitError{fmt.Sprintf("it needs more than %s of memory (%s); %s", mebibytes(limit), whose, usualAdvice)}
 }
 
 // Part returns a budget without a limit of its own, whose memory can be released at once.

@@ -47,7 +47,7 @@ func LookUpTo(
 		err = f.add(parts, limit)
 	}
 	if err != nil && !errors.Is(err, errTraceLimit) {
-		return nil, nil, err
+		return nil, nil, budget.WithAdvice(err, "raise that, or lower global.max_bytes_per_trace to see a part")
 	}
 	for _, part := range parts {
 		if part.err != nil {
