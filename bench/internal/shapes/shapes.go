@@ -41,6 +41,8 @@ var All = []Shape{
 	{Name: "functions", Divisor: 5, services: 20, tenants: 1, export: 100, vary: describeNewProcess},
 	{Name: "chats", Divisor: 10, services: 20, tenants: 1, export: 40, vary: addChat},
 	{Name: "ids", Divisor: 1, services: 20, tenants: 1, export: 500, vary: addIDs},
+	{Name: "flags", Divisor: 20, services: 20, tenants: 1, export: 100, vary: addFlags},
+	{Name: "tokens", Divisor: 10, services: 20, tenants: 1, export: 40, vary: addTokens},
 	{Name: "mixed", Divisor: 1, services: 300, tenants: 1, export: 200, vary: varyByService, continues: true, late: true},
 }
 
@@ -128,6 +130,29 @@ func addChat(g *generator, s *span) {
 func addIDs(_ *generator, s *span) {
 	s.Name = fmt.Appendf(s.Name, "/%s", s.SpanID)
 	s.add("item."+s.SpanID.String(), trace.IntValue(1))
+}
+
+// addFlags adds the state of 500 feature flags, which are more than a block has columns. Services disagree about the
+// type of every tenth.
+func addFlags(g *generator, s *span) {
+	for k := range 500 {
+		state := trace.BoolValue(g.IntN(9) == 0)
+		if k%10 == 0 && s.service%2 == 0 {
+			state = text(g.word(4))
+		}
+		s.add(fmt.Sprint("flag.", k), state)
+	}
+}
+
+// addTokens lets one span in twenty stream a response, with an event for each of up to 2,000 tokens.
+func addTokens(g *generator, s *span) {
+	if g.IntN(20) > 0 {
+		return
+	}
+	for i := range 1 + g.Uint64N(2000) {
+		attrs := []trace.Attr{attr("token", text(g.word(3000)))}
+		s.Events = trace.AppendEvent(s.Events, &trace.Event{Time: s.Start + 1000*i, Name: []byte("token"), Attrs: attrs})
+	}
 }
 
 // addEventsAndLinks adds a dozen events, as bridges from logging do. One span in ten consumes a batch of messages, and

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -35,11 +36,13 @@ var (
 		`{span.document.ids="doc-40" && span.embedding>3.5}`,
 		`{event.content=~".*ta ta.*" || statusMessage=~".*ta ta.*" || span.prompt.7.content!=nil}`,
 		`{resource.process.pid<20 && resource.process.command_line=~".*:ta:.*"}`,
+		`{event.token!="ta" && event:timeSinceStart>100us || span.flag.490=true && span.flag.499=true}`,
 	}
 	moreCounts = []string{
 		`{status=error} | count_over_time() by (span.message)`,
 		`{span.retry=true} | count_over_time() by (resource.service.instance.id, rootServiceName)`,
 		`{status=error} | count_over_time() by (span.team0.field3, event:name, span.document.ids)`,
+		`{} | count_over_time() by (span.flag.10, span.flag.490)`,
 	}
 )
 
@@ -194,6 +197,9 @@ func (c *checker) count(t *testing.T, sources []columnar.Source, text string) (s
 	for _, s := range querytest.Series(t, plan, result) {
 		var labels []string
 		for _, l := range s.Labels {
+			if l.Value.Kind == trace.KindBool {
+				l.Value.Bytes = strconv.AppendBool(nil, l.Value.Bool())
+			}
 			labels = append(labels, l.Key+"="+string(l.Value.Bytes))
 		}
 		got[strings.Join(labels, " ")] = s.Values
