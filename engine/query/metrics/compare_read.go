@@ -124,6 +124,9 @@ type extractor struct {
 	places   []uint32
 	numbers  []uint32
 	short    []uint8
+	// A second pass counts all values but its candidates together, so these others share the number of their first.
+	candidates [len(sides)]*valueSet
+	others     uint32
 }
 
 // readRows returns an extract of some rows, without attributes. With clip, it has only those within the query's range.
@@ -156,8 +159,12 @@ func (x *extractor) readRows(p *Plan, rows columnar.Bitmap, clip bool) (*extract
 }
 
 // read returns the values of an attribute. They are valid until the next call.
-func (x *extractor) read(attr *traceql.Attr) (_ *extractedAttr, err error) {
+func (x *extractor) read(c *comparison, attr *traceql.Attr) (_ *extractedAttr, err error) {
 	a := &x.current
+	a.attr, a.name, x.others = attr, attr.String(), 0
+	for i, side := range sides {
+		x.candidates[i] = c.recount[comparedGroup{side, a.name}]
+	}
 	a.labels, a.rare = columnar.Dict{Arena: a.labels.Arena[:0], Offsets: a.labels.Offsets[:0]}, false
 	switch attr.Scope {
 	case traceql.ScopeResource:
@@ -167,7 +174,7 @@ func (x *extractor) read(attr *traceql.Attr) (_ *extractedAttr, err error) {
 	default:
 		err = x.readColumns(attr)
 	}
-	a.attr, a.name, a.fingerprints = attr, attr.String(), x.distinct.fingerprints
+	a.fingerprints = x.distinct.fingerprints
 	a.numbers, a.pattern = x.numbers, x.patternOf(a)
 	if a.pattern != nil {
 		a.numbers = nil
@@ -239,7 +246,15 @@ func (x *extractor) number(v trace.Value) uint32 {
 		v = comparedValue(v)
 	}
 	labels, known := &x.current.labels, len(x.distinct.fingerprints)
-	n := int(x.distinct.of(eval.Fingerprint(&v)))
+	f, c := eval.Fingerprint(&v), &x.candidates
+	isOther := (c[0] != nil || c[1] != nil) && !c[0].has(f) && !c[1].has(f)
+	if isOther && x.others != 0 {
+		return x.others
+	}
+	n := int(x.distinct.of(f))
+	if isOther {
+		x.others = uint32(n)
+	}
 	if n > known && labels.Len() == known && len(labels.Arena)+len(v.Bytes) <= 16<<10+maxLabelBytes*n {
 		appendLabel(labels, &v)
 	}

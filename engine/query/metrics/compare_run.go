@@ -184,7 +184,7 @@ func (u *comparedUnit) readAndCount(c *comparison, rows columnar.Bitmap, place e
 	keep = keep && size <= maxExtract(s.Info) && !omitted
 	mark := s.Mark() // the memory of each attribute is reused for the next
 	for attr := range u.readingAhead(attrs) {
-		a, err := u.read(attr)
+		a, err := u.read(c, attr)
 		if err == nil && len(a.fingerprints) > 0 {
 			err = u.count(x, a)
 			if keep {

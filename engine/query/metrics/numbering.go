@@ -63,14 +63,24 @@ func newValueSet(fingerprints []uint64, dropped uint8) *valueSet {
 
 // appendNumbers appends the position plus 1 of each fingerprint that is in the set.
 func (s *valueSet) appendNumbers(dst []uint32, fingerprints []uint64) []uint32 {
-	mask := ^uint64(0) << s.dropped
 	for i, f := range fingerprints {
-		if f &= mask; s.first[f>>58]>>(f>>52&63)&1 == 0 {
-			continue
-		}
-		if _, found := slices.BinarySearch(s.prefixes, f); found {
+		if s.mayHave(f) && s.has(f) {
 			dst = append(dst, uint32(i+1))
 		}
 	}
 	return dst
+}
+
+// mayHave is a quick test that is inlined.
+func (s *valueSet) mayHave(f uint64) bool {
+	f &= ^uint64(0) << s.dropped
+	return s.first[f>>58]>>(f>>52&63)&1 != 0
+}
+
+// has is false for a nil set.
+func (s *valueSet) has(f uint64) (found bool) {
+	if s != nil && s.mayHave(f) {
+		_, found = slices.BinarySearch(s.prefixes, f>>s.dropped<<s.dropped)
+	}
+	return found
 }
