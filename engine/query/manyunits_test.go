@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
+	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // minuteSources returns a source for each minute. Each has a trace every half second, and a copy of the last trace of
@@ -78,14 +80,7 @@ func TestRepeatedMetricsReadNoOldTraceIDs(t *testing.T) {
 			watched, sources[i] = append(watched, s), &recallingSource{source, []columnar.Segment{s}}
 		}
 		for _, repeated := range []bool{false, true} {
-			got, err := answer(t, sources, overMinutes(c.spans+" | count_over_time()", minutes))
-			if err != nil {
-				t.Fatal(err)
-			}
-			count := 0.0
-			for _, v := range got.Series[0].Values {
-				count += v
-			}
+			count := countSpans(t, sources, overMinutes(c.spans+" | count_over_time()", minutes))
 			if count != 120*minutes {
 				t.Errorf("%+v: got %g spans, want %d", c, count, 120*minutes)
 			}
@@ -97,4 +92,43 @@ func TestRepeatedMetricsReadNoOldTraceIDs(t *testing.T) {
 			}
 		}
 	}
+}
+
+// Queries share what segments recall, but differ in the traces that they count, and in whether they join parts.
+func TestRecalledCopiesServeOnlyTheirOwnQueries(t *testing.T) {
+	var plain []columnar.Source
+	for _, part := range []string{ // the client and the server of trace 1 share an ID, so only the client is a root
+		"trace 1\n1 a call 1s+9ms client\ntrace 2\n1 a x 2s+1ms\ntrace 3\n1 a x 3s+1ms\n",
+		"trace 1\n1 b serve 1001ms+1ms server\ntrace 2\n1 a x 2s+1ms\ntrace 3\n1 a x 3s+1ms\n",
+	} {
+		otlp, err := querytest.ParseSpans(part)
+		if err != nil {
+			t.Fatal(err)
+		}
+		plain = append(plain, memory(t, otlp...))
+	}
+	sources, firstTwo := withRecall(plain, new(int)), []dedup.IDRange{{Last: trace.ID{15: 2}}}
+	for i, c := range slices.Repeat([]struct {
+		spans string
+		ids   []dedup.IDRange
+		want  float64
+	}{{"{ }", firstTwo, 3}, {"{ }", nil, 4}, {"{ nestedSetParent < 0 }", nil, 3}}, 2) {
+		req := overMinutes(c.spans+" | count_over_time()", 1)
+		req.IDs = c.ids
+		if got := countSpans(t, sources, req); got != c.want {
+			t.Errorf("query %d, %s: got %g spans, want %g", i, c.spans, got, c.want)
+		}
+	}
+}
+
+func countSpans(t *testing.T, sources []columnar.Source, req metrics.Request) (count float64) {
+	t.Helper()
+	got, err := answer(t, sources, req)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, v := range got.Series[0].Values {
+		count += v
+	}
+	return count
 }
