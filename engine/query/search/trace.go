@@ -38,13 +38,13 @@ func LookUpTo(
 ) (otlp []byte, gaps []gap.Gap, err error) {
 	parts := locate(ctx, sources, id)
 	f := traceBuilder{ctx: ctx, mem: budget.FromContext(ctx)}
-	err = f.add(parts, limit)
+	err = f.add(ctx, parts, limit)
 	if errors.Is(err, errTraceLimit) {
 		// The root of a long trace ends last, so it may lie in any part. Looking for it in advance would add a round
 		// trip to the lookup of every trace.
 		gaps = append(gaps, TraceLimitGap(limit))
 		parts.keepEarliest(ctx, f.visited)
-		err = f.add(parts, limit)
+		err = f.add(ctx, parts, limit)
 	}
 	if err != nil && !errors.Is(err, errTraceLimit) {
 		return nil, nil, budget.WithAdvice(err, "raise that, or lower global.max_bytes_per_trace to see a part")
@@ -152,9 +152,9 @@ var errTraceLimit = errors.New("the trace exceeds its limit")
 
 // add adds the spans of parts, until the trace has grown by more than a limit of bytes. A part that cannot be read
 // keeps its error.
-func (f *traceBuilder) add(parts traceParts, limit int) error {
+func (f *traceBuilder) add(ctx context.Context, parts traceParts, limit int) error {
 	f.room = cmp.Or(limit, math.MaxInt)
-	ctx, end := readplan.Begin(f.ctx, readplan.All, readplan.Needs{Spans: true}, parts.steps)
+	ctx, end := readplan.Begin(ctx, readplan.All, readplan.Needs{Spans: true}, parts.steps)
 	defer end()
 	for i := range parts {
 		err := parts[i].err
