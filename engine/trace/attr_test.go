@@ -78,3 +78,13 @@ func TestShortcutsOfFieldsChangeNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestEveryNumberButZeroIsTrue(t *testing.T) {
+	for n := range 256 {
+		var v Value
+		err := DecodeValue([]byte{2 << 3, byte(n)}, &v)
+		if isCut := n >= 0x80; (err != nil) != isCut || (!isCut && v.Int != int64(min(n, 1))) {
+			t.Errorf("byte %d: got %d and %v, want %d, or an error from 128 on", n, v.Int, err, min(n, 1))
+		}
+	}
+}
