@@ -14,7 +14,7 @@ func (r *Response) TraceExceeds(limit int) bool {
 }
 
 // CutTrace leaves at most limit bytes of the trace, and adds a gap if that drops spans; 0 is no limit. It keeps the
-// earliest spans: parents start before their children, so these still form a tree.
+// earliest spans: parents usually start before their children, so few of them lose their parent.
 func (r *Response) CutTrace(limit int) error {
 	if limit <= 0 || len(r.Trace) <= limit {
 		return nil

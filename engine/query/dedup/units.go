@@ -37,7 +37,7 @@ type Unit struct {
 	nearHidden bool
 	roots      *sharedRoots // of its traces, in other segments; may be nil
 	lazyFields bool         // see Options.LazyFields
-	oneOf      int
+	oneOf      int          // see OneOf
 }
 
 // deferredJoin finds the parts of a joined unit when it is evaluated.
