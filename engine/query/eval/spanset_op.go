@@ -202,7 +202,7 @@ func (o opStage) relate(s *Scan, l, r, out columnar.Bitmap) error {
 	})
 }
 
-// relater returns relate for the left and right rows of one spanset, which are among l and r.
+// relater reads the tree for the rows in l and r, and returns a function that applies the operator to one spanset.
 func (o opStage) relater(s *Scan, l, r columnar.Bitmap) (combine, error) {
 	both := s.Bitmap()
 	both.Or(l)

@@ -71,7 +71,7 @@ func (s *valueSet) appendNumbers(dst []uint32, fingerprints []uint64) []uint32 {
 	return dst
 }
 
-// mayHave is a quick test that is inlined.
+// mayHave rules out most values that are not in the set, without a search.
 func (s *valueSet) mayHave(f uint64) bool {
 	f &= ^uint64(0) << s.dropped
 	return s.first[f>>58]>>(f>>52&63)&1 != 0
