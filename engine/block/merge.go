@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
@@ -132,7 +131,11 @@ func (m *merger) run(inputs []*Block) (*Meta, error) {
 	if err := m.mergeTables(); err != nil {
 		return nil, err
 	}
-	for _, a := range m.chooseAttrs() {
+	attrs, err := m.chooseAttrs()
+	if err != nil {
+		return nil, err
+	}
+	for _, a := range attrs {
 		m.out.column(a)
 	}
 	for {
@@ -159,27 +162,6 @@ func (in *mergeInput) nextGroup(ctx context.Context) (err error) {
 		in.traces, err = in.seg.Traces(ctx)
 	}
 	return err
-}
-
-// chooseAttrs returns the attributes that get a column: those with a column in an
-// input, the most frequent first if there are too many.
-func (m *merger) chooseAttrs() []Attr {
-	count := map[Attr]int64{}
-	for _, in := range m.inputs {
-		for a, leaf := range in.b.attrs {
-			for g, s := range in.b.segments { // lists have several values, but rows without one count as one null
-				count[a] += int64(s.Info().Rows) - in.b.groups[g].Chunk(leaf).Nulls
-			}
-		}
-	}
-	list := make([]Attr, 0, len(count))
-	for a := range count {
-		list = append(list, a)
-	}
-	slices.SortFunc(list, func(a, b Attr) int {
-		return cmp.Or(cmp.Compare(count[b], count[a]), cmp.Compare(a.Key, b.Key), cmp.Compare(a.Type, b.Type))
-	})
-	return list[:min(len(list), maxColumns)]
 }
 
 // estimate returns about how many of a chunk's values are in the stripe.

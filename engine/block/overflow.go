@@ -1,28 +1,10 @@
 package block
 
 import (
-	"cmp"
-	"slices"
-
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/trace"
 )
-
-// chooseColumns returns the attributes that get a column of their own, given the number
-// of values of each: the most frequent ones that are worth it.
-func chooseColumns(counts map[Attr]int, rows int) []Attr {
-	var worth []Attr
-	for a, n := range counts {
-		if worthColumn(n, rows) {
-			worth = append(worth, a)
-		}
-	}
-	slices.SortFunc(worth, func(a, b Attr) int {
-		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a.Key, b.Key), cmp.Compare(a.Type, b.Type))
-	})
-	return worth[:min(len(worth), maxColumns)]
-}
 
 // promoter moves values from overflow lists to the columns of their attributes.
 type promoter struct {

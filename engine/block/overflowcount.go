@@ -74,6 +74,3 @@ func (o *overflowCounts) matching(c *Columns, enough func(storable int) bool) it
 		}
 	}
 }
-
-// fitsColumn reports whether there are columns of a type.
-func fitsColumn(t columnar.Type) bool { return t != columnar.Nil && t.Elem() != columnar.Other }

@@ -192,10 +192,7 @@ func (s *segment) decodeOverflow(
 const maxOverflowReads = 3
 
 // hasBulkOverflow reports whether the decoded overflow list takes a megabyte or more.
-func (s *segment) hasBulkOverflow() bool {
-	c := s.chunk(ColOverflowValue)
-	return 8*(c.Values-c.Nulls)+c.Uncompressed >= 1<<20
-}
+func (s *segment) hasBulkOverflow() bool { return s.valueBytes(ColOverflowValue) >= 1<<20 }
 
 func (s *segment) countOverflowRead() int32 {
 	key := s.key(cacheOverflowReads)

@@ -10,19 +10,6 @@ import (
 // spanPrefix starts the names of attribute columns.
 const spanPrefix = "span."
 
-// Limits for attribute columns. A column costs about 250 bytes of metadata in each
-// row group, so below 1 value in 2048 rows (64 in a row group of 131 k) the
-// overflow column is smaller. With 5000 columns, opening a file takes 16 ms instead
-// of 0.3 ms, so only the maxColumns most frequent attributes get one.
-const (
-	columnShare = 2048
-	maxColumns  = 400
-)
-
-// worthColumn reports whether an attribute with n values in rows rows gets its own
-// column.
-func worthColumn(n, rows int) bool { return n > 0 && n*columnShare >= rows }
-
 // schema lists the columns of a block being written.
 type schema struct {
 	w     *parquet.Writer

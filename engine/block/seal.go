@@ -174,29 +174,6 @@ func (w *Writer) int32Column(v []int32) *Column {
 	return &Column{Ints: w.gather.ints}
 }
 
-// chooseAttrs adds the attributes that get a column to the output. rare are the columns of c that get none.
-func (w *Writer) chooseAttrs(out *output, c *Columns, rows int) (chosen []Attr, rare []*AttrColumn) {
-	counts := make(map[Attr]int, len(c.Attrs))
-	for a, n := range w.fields.overflow.matching(c, func(n int) bool { return worthColumn(n, rows) }) {
-		if fitsColumn(a.Type) {
-			counts[a] = n
-		}
-	}
-	for i := range c.Attrs {
-		counts[c.Attrs[i].Attr] += c.Attrs[i].rowCount()
-	}
-	chosen = chooseColumns(counts, rows)
-	for _, a := range chosen {
-		out.column(a)
-	}
-	for i := range c.Attrs {
-		if _, ok := out.attrs[c.Attrs[i].Attr]; !ok {
-			rare = append(rare, &c.Attrs[i])
-		}
-	}
-	return chosen, rare
-}
-
 // sealAttrs writes the overflow list and then the attribute columns.
 func (w *Writer) sealAttrs(out *output, c *Columns, rows int, chosen []Attr, rare []*AttrColumn) error {
 	clear(w.fields.split) // the promoter marks what remains in the overflow list

@@ -46,12 +46,13 @@ func places(t *testing.T, seed int64) map[string][]columnar.Source {
 func placesOf(t *testing.T, otlp [][]byte) map[string][]columnar.Source {
 	t.Helper()
 	var b querytest.MemoryBuilder
-	h, parts := newHead(), []*head{newHead(), newHead(), newHead()}
+	h, crowded, parts := newHead(), newHead(), []*head{newHead(), newHead(), newHead()}
+	crowded.spare, parts[0].spare = 1, 1 // most attributes begin in the overflow list, and some get a column later
 	for i, m := range otlp {
 		if err := trace.Walk(m, &b); err != nil {
 			t.Fatal(err)
 		}
-		for _, to := range []*head{h, parts[i%3]} {
+		for _, to := range []*head{h, crowded, parts[i%3]} {
 			if _, _, err := to.add(m, 1); err != nil {
 				t.Fatal(err)
 			}
@@ -75,6 +76,7 @@ func placesOf(t *testing.T, otlp [][]byte) map[string][]columnar.Source {
 	return map[string][]columnar.Source{
 		"memory":   {mem},
 		"head":     {one{newSegment(cols, 1, h.summarize(cols))}},
+		"crowded":  {one{newSegment(crowded.snapshot(), 1, crowded.summarize(crowded.snapshot()))}},
 		"block":    {whole},
 		"uncached": {uncached(t, dir, whole)},
 		"several":  several,

@@ -98,17 +98,13 @@ func (h *head) column(k *attrKey, t columnar.Type, key []byte) *column {
 			return c
 		}
 	}
-	frequent := int(k.overflowed) >= max(64, h.rows/columnShare)
-	if t == columnar.Nil || (h.overLimit() && !frequent) {
+	if t == columnar.Nil || !h.mayAddColumn(k) {
 		return nil
 	}
 	k.column = &column{Attr: block.Attr{Key: string(key), Type: t}, other: k.column}
 	h.order = append(h.order, k.column)
 	return k.column
 }
-
-// overLimit reports whether the head has more attributes than columns.
-func (h *head) overLimit() bool { return len(h.order) >= maxKeys }
 
 // overflow appends an attribute without a column: a map, bytes, an unusual array or
 // an empty value.

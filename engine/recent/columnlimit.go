@@ -10,6 +10,35 @@ import (
 	"github.com/ringctl/ringctl/engine/metric"
 )
 
+// A column of a head takes about a kilobyte however few values it has, which Config.NodeBytes does not count. So the
+// heads of a store share spareColumns, and each earns further ones with its spans. Attributes without a column are in
+// the overflow list, where queries find them too.
+const (
+	maxKeys         = 4096
+	spareColumns    = 4 * maxKeys
+	minSpareColumns = 32
+	bytesPerColumn  = 4 << 10
+	// columnShare lets an attribute exceed these limits once 1 in so many rows, and at least 64, have it in the list.
+	columnShare = 512
+)
+
+// spareOfHead returns the columns that each head may have however few its spans are. Cuts count too, because thousands
+// may wait in a store that reads a backlog.
+func (s *Store) spareOfHead() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return max(spareColumns/max(len(s.tenants)+int(s.cuts.Load()), 1), minSpareColumns)
+}
+
+// mayAddColumn reports whether a key may get another column.
+func (h *head) mayAddColumn(k *attrKey) bool {
+	frequent := int(k.overflowed) >= max(64, h.rows/columnShare)
+	return frequent || len(h.order) < min(h.spare+h.bytes/bytesPerColumn, maxKeys)
+}
+
+// overLimit reports whether the head has more attributes than any head has columns.
+func (h *head) overLimit() bool { return len(h.order) >= maxKeys || h.over.key.Len() > maxKeys }
+
 // OverColumnLimit returns the tenants whose recent spans have more attribute keys than
 // columns. Searching for their rare attributes takes longer.
 func (s *Store) OverColumnLimit() []string {

@@ -164,6 +164,7 @@ func (s *Store) moveHead(t *tenantState, id block.ID, held []trace.ID, after uin
 		}
 	}
 	t.cuts = append(t.cuts, c)
+	s.cuts.Add(1)
 	return nil
 }
 

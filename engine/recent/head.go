@@ -16,10 +16,6 @@ import (
 )
 
 const (
-	maxKeys = 4096
-	// columnShare is the share of the rows that need a value in the overflow list before
-	// an attribute beyond maxKeys gets a column: 1 in columnShare, and at least 64.
-	columnShare = 512
 	// A column is nearly unique when more than 3 in 5 of its first uniqueSample
 	// values are distinct. Its values are then only appended: looking up what is
 	// never found is a third of the cost of decoding.
@@ -51,6 +47,7 @@ type head struct {
 
 	keys     []attrKey // by code in over.key; the first predicts the first attribute of a span
 	order    []*column
+	spare    int // columns that the head may have however few its spans are; see [head.mayAddColumn]
 	list     block.List
 	strings  *stringQueue // only during add
 	repeated []byte       // attributes whose key the span had before
@@ -111,7 +108,7 @@ type column struct {
 }
 
 func newHead() *head {
-	h := &head{seed: rand.Uint64(), keys: make([]attrKey, 1)}
+	h := &head{seed: rand.Uint64(), keys: make([]attrKey, 1), spare: maxKeys}
 	h.walker.h = h
 	h.message.Type, h.state.Type = columnar.String, columnar.String
 	return h
@@ -222,6 +219,7 @@ func framed(n int) int64 { return int64(n + 1 + (bits.Len(uint(n)|1)+6)/7) }
 // how many could not be decoded.
 func (h *head) add(otlp []byte, now int64) (spans, rejected int, err error) {
 	before := h.rows
+	h.bytes += len(otlp)
 	if n := len(h.marks); n == 0 || now-h.marks[n-1].at >= markPeriod {
 		h.marks = append(h.marks, arrivalMark{now, before})
 	}
@@ -235,7 +233,6 @@ func (h *head) add(otlp []byte, now int64) (spans, rejected int, err error) {
 		h.oldest = now
 	}
 	h.newest, h.latest = now, max(h.latest, now)
-	h.bytes += len(otlp)
 	h.measure()
 	return h.rows - before, h.walker.rejected, err
 }

@@ -214,8 +214,9 @@ func TestAllKeysReadOverflowOnce(t *testing.T) {
 		}
 		return [2]int64{r.Stats.Reads, keys.Stats.Reads}
 	}
-	if few, many := reads(10), reads(40); many[0] > few[0] || many[1] > few[1]+400 { // a read for each column
-		t.Errorf("got %d reads for 4,000 keys, want no more than the %d for 1,000", many, few)
+	const furtherColumns = 20 // the larger block has some more, and each takes a read
+	if few, many := reads(10), reads(40); many[0] > few[0]+furtherColumns || many[1] > few[1]+furtherColumns {
+		t.Errorf("got %d reads for 4,000 keys, want about the %d for 1,000", many, few)
 	}
 }
 

@@ -107,9 +107,27 @@ func compareBlocks(t *testing.T, a, b *block.Block) {
 			t.Fatalf("trace %s: nested sets %v %v, want %v %v", id, g.left, g.right, w.left, w.right)
 		}
 	}
-	if am, bm := a.Meta(), b.Meta(); am.Spans != bm.Spans || am.Traces != bm.Traces || am.Errors != bm.Errors || !am.Start.Equal(bm.Start) || !am.End.Equal(bm.End) || !slices.Equal(am.Fields, bm.Fields) {
+	am, bm := a.Meta(), b.Meta()
+	sameKey := func(x, y block.Field) bool { return x.Scope == y.Scope && x.Key == y.Key && x.Type == y.Type }
+	sameCounts := am.Spans == bm.Spans && am.Traces == bm.Traces && am.Errors == bm.Errors
+	sameTimes := am.Start.Equal(bm.Start) && am.End.Equal(bm.End)
+	if !sameCounts || !sameTimes || !slices.EqualFunc(am.Fields, bm.Fields, sameKey) {
 		t.Fatalf("meta %+v\nwant %+v", bm, am)
 	}
+	for _, f := range a.Segments()[0].Info().Fields { // the blocks may differ in which attributes have a column
+		if got, want := valuesIn(t, b, f), valuesIn(t, a, f); got != want {
+			t.Fatalf("%+v: got %d values, want %d", f, got, want)
+		}
+	}
+}
+
+// valuesIn returns the number of spans with a value of a span attribute.
+func valuesIn(t *testing.T, source columnar.Source, f columnar.Field) (n int) {
+	t.Helper()
+	for _, s := range source.Segments() {
+		n += countValues(t, s, f.Key, f.Type)
+	}
+	return n
 }
 
 // summaries reads the per-trace and nested-set columns of a block.

@@ -32,7 +32,7 @@ func spansWith(spans int, attrs func(i int) []trace.Attr) []byte {
 // Numbers count towards the size of a row group if they are in its overflow list, which readers hold whole.
 func TestManyNumbersEndARowGroup(t *testing.T) {
 	for keys, want := range map[int]int{400: 1, 600: 4} {
-		cols, err := NewColumns(spansWith(100, func(i int) (attrs []trace.Attr) {
+		cols, err := NewColumns(spansWith(500, func(i int) (attrs []trace.Attr) {
 			for k := range keys {
 				attrs = append(attrs, trace.Attr{Key: fmt.Append(nil, k), Value: trace.IntValue(int64(i))})
 			}
@@ -41,7 +41,7 @@ func TestManyNumbersEndARowGroup(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := len(sealed(t, t.TempDir(), cols, block.WriterOptions{GroupBytes: 80_000}).Segments()); got != want {
+		if got := len(sealed(t, t.TempDir(), cols, block.WriterOptions{GroupBytes: 400_000}).Segments()); got != want {
 			t.Errorf("%d keys: got %d row groups, want %d", keys, got, want)
 		}
 	}

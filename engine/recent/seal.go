@@ -172,6 +172,7 @@ func (s *Store) replaceCut(t *tenantState, c *cutHead, b *localBlock) {
 		t.spareHead = c.head
 	}
 	t.mu.Unlock()
+	s.cuts.Add(-1)
 	s.lent.add(c, s.cfg.Now())
 	s.release(c.bytes)
 	signal(s.uploadNow)

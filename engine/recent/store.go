@@ -147,6 +147,7 @@ type Store struct {
 	bucket     *local.Bucket
 	cache      *block.Cache
 	bytes      atomic.Int64  // in heads and cuts
+	cuts       atomic.Int64  // of all tenants
 	batches    sync.Pool     // *trace.Batch
 	segment    atomic.Uint64 // no later record is in an earlier log segment
 	walFailing atomic.Bool   // the last write to the log failed
@@ -392,7 +393,9 @@ func (f *framing) Span([]byte) error {
 
 // addToHead adds spans that are in the log to the head, and their arrivals to dst.
 func (s *Store) addToHead(t *tenantState, otlp []byte, floor uint64, dst []Arrival) ([]Arrival, error) {
+	spare := s.spareOfHead()
 	t.mu.Lock()
+	t.head.spare = spare
 	if t.head.rows == 0 {
 		t.floor, t.pushFloor = floor, floor
 	}

@@ -1,0 +1,119 @@
+package recent
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+func intField(key any) columnar.Field {
+	return columnar.Field{Key: fmt.Sprint(key), Type: columnar.Int}
+}
+
+// The heads of a store share their spare columns, with those of other tenants and with cuts that wait.
+func TestHeadsShareTheirSpareColumns(t *testing.T) {
+	const keys = 1000
+	for name, c := range map[string]struct {
+		tenants, cuts int
+		sealed        bool
+		want          int
+	}{
+		"alone":        {want: keys + 1},
+		"many tenants": {tenants: 1000, want: minSpareColumns + 4},
+		"many cuts":    {cuts: 1000, want: minSpareColumns + 4},
+		"sealed cuts":  {cuts: 20, sealed: true, want: keys + 1},
+	} {
+		blocks := 0
+		s := small(t, Config{BlockID: func(string) block.ID { blocks++; return fmt.Sprint("block", blocks) }})
+		check := func(err error) {
+			t.Helper()
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		for i := range c.tenants {
+			check(s.Push(t.Context(), fmt.Sprint("other", i), spansWithKeys(0, 1, 1)))
+		}
+		for range c.cuts {
+			check(s.Push(t.Context(), "t", spansWithKeys(0, 1, 1)))
+			check(s.CutAll(t.Context()))
+		}
+		if c.sealed {
+			check(s.Flush(t.Context()))
+		}
+		check(s.Push(t.Context(), "t", spansWithKeys(0, 10, keys/10))) // its bytes earn 4 columns
+		if got := len(s.tenants["t"].head.order); got != c.want {
+			t.Errorf("%s: got %d columns, want %d", name, got, c.want)
+		}
+		head := s.Sources("t", nil)[0]
+		for key := range keys {
+			if got := valuesIn(t, head, intField(fmt.Sprint("key-", key))); got != 1 {
+				t.Fatalf("%s: got %d values of key-%d, want 1", name, got, key)
+			}
+		}
+	}
+}
+
+func TestHeadEarnsColumnsWithItsSpans(t *testing.T) {
+	h, otlp := newHead(), spansWithKeys(0, 500, 8)
+	h.spare = 0
+	if _, _, err := h.add(otlp, 1); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := len(h.order), len(otlp)/bytesPerColumn+1; got != want { // and one for "late", which is frequent
+		t.Errorf("got %d columns for %d bytes, want %d", got, len(otlp), want)
+	}
+}
+
+// attrColumns returns the number of attribute columns of a block, among the keys from 0 to keys.
+func attrColumns(b *block.Block, keys int) (n int) {
+	for key := range keys {
+		if b.Segments()[0].Columns(nil, columnar.ScopeSpan, fmt.Sprint(key))[0].Stats().Values > 0 {
+			n++
+		}
+	}
+	return n
+}
+
+// A small block has few columns. Attributes that lose theirs in every such block get one when enough are merged.
+func TestColumnsFollowTheSizeOfABlock(t *testing.T) {
+	const keys, spans, blocks = 100, 20, 30
+	dir := t.TempDir()
+	var inputs []*block.Block
+	for n := range blocks {
+		var b trace.Builder
+		for i := range spans {
+			s := trace.Span{TraceID: trace.ID{1, byte(n), byte(i)}, SpanID: trace.SpanID{1}, Start: 1e18, End: 1e18}
+			for key := range keys {
+				s.Attrs = append(s.Attrs, trace.Attr{Key: fmt.Append(nil, key), Value: trace.IntValue(int64(i))})
+			}
+			b.AddSpan(&s)
+		}
+		cols, err := NewColumns(b.Append(nil))
+		if err != nil {
+			t.Fatal(err)
+		}
+		inputs = append(inputs, sealed(t, dir, cols, block.WriterOptions{}))
+	}
+	for _, c := range []struct {
+		name               string
+		block              *block.Block
+		spans, least, most int
+	}{
+		{"one block", inputs[0], spans, 32, 40},
+		{"two merged", mergeAll(t, dir, inputs[:2], 0), 2 * spans, 40, 55},
+		{"all merged", mergeAll(t, dir, inputs, 0), blocks * spans, keys, keys},
+	} {
+		if got := attrColumns(c.block, keys); got < c.least || got > c.most {
+			t.Errorf("%s: got %d columns, want %d to %d", c.name, got, c.least, c.most)
+		}
+		for key := range keys {
+			if got := valuesIn(t, c.block, intField(key)); got != c.spans {
+				t.Fatalf("%s: got %d values of the key %d, want %d", c.name, got, key, c.spans)
+			}
+		}
+	}
+}
