@@ -34,6 +34,7 @@ var All = []Shape{
 	{Name: "long", Divisor: 1, services: 20, tenants: 1, export: 500, continues: true},
 	{Name: "serverless", Divisor: 1, services: 20, tenants: 1, export: 100, vary: runInNewProcess},
 	{Name: "tenants", Divisor: 1, services: 20, tenants: 1000, export: 100},
+	{Name: "teams", Divisor: 1, services: 300, tenants: 1000, export: 100, vary: addOwnKeys},
 	{Name: "tiny", Divisor: 5, services: 20, tenants: 1, export: 1},
 	{Name: "events", Divisor: 5, services: 20, tenants: 1, export: 200, vary: addEventsAndLinks},
 	{Name: "arrays", Divisor: 10, services: 20, tenants: 1, export: 100, vary: addArrays},
