@@ -10,7 +10,6 @@ import (
 	"text/template"
 	"time"
 
-	"go.yaml.in/yaml/v3"
 	"k8s.io/client-go/util/jsonpath"
 )
 
@@ -171,52 +170,14 @@ func writeJSON(w io.Writer, d *Document, stream bool) error {
 	return err
 }
 
-// writeYAML converts the JSON form, so that names, order and omissions are the same in both.
-func writeYAML(w io.Writer, d *Document, stream bool) error {
-	b, err := json.Marshal(d)
-	if err != nil {
-		return fmt.Errorf("encode %s: %w", d.Kind, err)
-	}
-	var node yaml.Node
-	if err := yaml.Unmarshal(b, &node); err != nil {
-		return fmt.Errorf("encode %s: %w", d.Kind, err)
-	}
-	blockStyle(&node)
-	if stream {
-		if _, err := io.WriteString(w, "---\n"); err != nil {
-			return err
-		}
-	}
-	enc := yaml.NewEncoder(w)
-	enc.SetIndent(2)
-	if err := enc.Encode(&node); err != nil {
-		return fmt.Errorf("encode %s: %w", d.Kind, err)
-	}
-	return enc.Close()
-}
-
-func blockStyle(n *yaml.Node) {
-	n.Style &^= yaml.FlowStyle
-	if n.Kind == yaml.ScalarNode && n.Tag == "!!str" {
-		var guess yaml.Node
-		n.Style = 0
-		if yaml.Unmarshal([]byte(n.Value), &guess) != nil || len(guess.Content) != 1 || guess.Content[0].Tag != "!!str" {
-			n.Style = yaml.DoubleQuotedStyle
-		}
-	}
-	for _, c := range n.Content {
-		blockStyle(c)
-	}
-}
-
 // query applies the template or path to the JSON form, which has the documented names.
 func (f Format) query(w io.Writer, d *Document) error {
-	b, err := json.Marshal(d)
+	node, err := yamlOf(d)
 	if err != nil {
-		return fmt.Errorf("encode %s: %w", d.Kind, err)
+		return err
 	}
 	var v map[string]any
-	if err := yaml.Unmarshal(b, &v); err != nil { // unlike package json, it keeps integers
+	if err := node.Decode(&v); err != nil { // unlike package json, it keeps integers
 		return fmt.Errorf("encode %s: %w", d.Kind, err)
 	}
 	if f.template != nil {
