@@ -31,6 +31,10 @@ func TraceLimitGap(limit int) gap.Gap {
 	return gap.New(gap.Limit, "spans of the trace that exceed %d bytes (global.max_bytes_per_trace)", limit)
 }
 
+// traceAdvice has to suit all callers: a pin, and a query of a trace in several partitions, need all of its spans.
+const traceAdvice = "raise that to read this whole trace; with a lower global.max_bytes_per_trace, " +
+	"/api/v2/traces returns a part"
+
 // LookUpTo is [LookUp] for a caller that shows at most limit bytes; 0 means all. Of a larger trace it returns about
 // twice as many bytes, with the earliest spans among them, and a [TraceLimitGap].
 func LookUpTo(
@@ -47,7 +51,7 @@ func LookUpTo(
 		err = f.add(ctx, parts, limit)
 	}
 	if err != nil && !errors.Is(err, errTraceLimit) {
-		return nil, nil, budget.WithAdvice(err, "raise that, or lower global.max_bytes_per_trace to see a part")
+		return nil, nil, budget.WithAdvice(err, traceAdvice)
 	}
 	for _, part := range parts {
 		if part.err != nil {
