@@ -549,7 +549,7 @@ func intrinsic(i traceql.Intrinsic, s *span) any {
 	case traceql.TraceDuration:
 		lo, hi := int64(math.MaxInt64), int64(math.MinInt64)
 		for _, x := range s.trace.spans {
-			lo, hi = min(lo, x.start), max(hi, x.start+x.dur)
+			lo, hi = min(lo, x.start), max(hi, x.start, x.start+x.dur) // the sum may overflow
 		}
 		return duration(hi - lo)
 	case traceql.TraceRootName, traceql.TraceRootService:
