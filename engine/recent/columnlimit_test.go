@@ -57,6 +57,21 @@ func TestHeadsShareTheirSpareColumns(t *testing.T) {
 	}
 }
 
+func TestHeldBackTracesGetNoMoreColumns(t *testing.T) {
+	s := small(t, Config{})
+	s.cuts.Store(1000)
+	if err := s.Push(t.Context(), "t", spansWithKeys(0, 2, 100)); err != nil {
+		t.Fatal(err)
+	}
+	own := s.tenants["t"]
+	if err := s.moveHead(own, "block", own.head.ids[:1], 1); err != nil {
+		t.Fatal(err)
+	}
+	if got := len(own.head.order); got != minSpareColumns {
+		t.Errorf("got %d columns for a trace with 100 keys, want %d", got, minSpareColumns)
+	}
+}
+
 func TestHeadEarnsColumnsWithItsSpans(t *testing.T) {
 	h, otlp := newHead(), spansWithKeys(0, 500, 8)
 	h.spare = 0

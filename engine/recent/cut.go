@@ -147,6 +147,7 @@ func (s *Store) moveHead(t *tenantState, id block.ID, held []trace.ID, after uin
 	if t.head == nil {
 		t.head = newHead()
 	}
+	t.head.spare = old.spare // for the traces that are held back
 	t.earlier = t.earlier.after(old, held, s.cfg.Limits(t.id).Traces > 0, s.liveSince(), int64(s.cfg.HoldBack))
 	clear(t.heldBack)
 	if len(held) > 0 {
