@@ -1,6 +1,7 @@
 package recent
 
 import (
+	"bytes"
 	"fmt"
 	"testing"
 
@@ -93,6 +94,46 @@ func attrColumns(b *block.Block, keys int) (n int) {
 	return n
 }
 
+// withIntKeys appends the keys from 0 to keys.
+func withIntKeys(keys int, attrs ...trace.Attr) []trace.Attr {
+	for key := range keys {
+		attrs = append(attrs, trace.Attr{Key: fmt.Append(nil, key), Value: trace.IntValue(1)})
+	}
+	return attrs
+}
+
+func blockWith(t *testing.T, dir string, otlp []byte) *block.Block {
+	t.Helper()
+	cols, err := NewColumns(otlp)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return sealed(t, dir, cols, block.WriterOptions{})
+}
+
+// Few spans with long text are no small block. Their rare keys would otherwise share the overflow list with that text.
+func TestLongTextEarnsColumns(t *testing.T) {
+	const keys = 100
+	b := blockWith(t, t.TempDir(), spansWith(20, func(i int) []trace.Attr {
+		text := bytes.Repeat(fmt.Append(nil, "word", i), 4000)
+		return withIntKeys(keys, trace.Attr{Key: []byte("prompt"), Value: trace.StringValue(text)})
+	}))
+	if got := attrColumns(b, keys); got != keys {
+		t.Errorf("got %d columns, want %d", got, keys)
+	}
+}
+
+func TestMergeGivesRareKeysNoColumn(t *testing.T) {
+	const common, spans = 40, 2100
+	dir := t.TempDir()
+	b := blockWith(t, dir, spansWith(spans, func(i int) []trace.Attr {
+		return withIntKeys(common, trace.Attr{Key: fmt.Append(nil, common+i), Value: trace.IntValue(1)})
+	}))
+	if got := attrColumns(mergeOf(t, dir, b), common+spans); got != common {
+		t.Errorf("got %d columns, want %d", got, common)
+	}
+}
+
 // A small block has few columns. Attributes that lose theirs in every such block get one when enough are merged.
 func TestColumnsFollowTheSizeOfABlock(t *testing.T) {
 	const keys, spans, blocks = 100, 20, 30
@@ -102,16 +143,10 @@ func TestColumnsFollowTheSizeOfABlock(t *testing.T) {
 		var b trace.Builder
 		for i := range spans {
 			s := trace.Span{TraceID: trace.ID{1, byte(n), byte(i)}, SpanID: trace.SpanID{1}, Start: 1e18, End: 1e18}
-			for key := range keys {
-				s.Attrs = append(s.Attrs, trace.Attr{Key: fmt.Append(nil, key), Value: trace.IntValue(int64(i))})
-			}
+			s.Attrs = withIntKeys(keys)
 			b.AddSpan(&s)
 		}
-		cols, err := NewColumns(b.Append(nil))
-		if err != nil {
-			t.Fatal(err)
-		}
-		inputs = append(inputs, sealed(t, dir, cols, block.WriterOptions{}))
+		inputs = append(inputs, blockWith(t, dir, b.Append(nil)))
 	}
 	for _, c := range []struct {
 		name               string
