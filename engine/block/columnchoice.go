@@ -8,7 +8,7 @@ import (
 )
 
 // Limits for attribute columns. However few values a column has, it costs about 250 bytes of metadata in each row
-// group, and as much time as writing 4 KiB of values.
+// group, and the time to encode that and its pages.
 const (
 	// columnShare keeps attributes with less than 1 value in so many rows in the overflow list, which is smaller then.
 	columnShare = 2048
