@@ -40,7 +40,7 @@ func (h *head) mayAddColumn(k *attrKey) bool {
 func (h *head) overLimit() bool { return len(h.order) >= maxKeys || h.over.key.Len() > maxKeys }
 
 // OverColumnLimit returns the tenants whose recent spans have more attribute keys than
-// columns. Searching for their rare attributes takes longer.
+// any head has columns. Searching for their rare attributes takes longer.
 func (s *Store) OverColumnLimit() []string {
 	var out []string
 	for _, t := range s.allTenants() {
@@ -72,7 +72,8 @@ type columnLimitCollector struct {
 
 func newColumnLimitCollector(s *Store) *columnLimitCollector {
 	return &columnLimitCollector{s, prometheus.NewDesc("tempod_recent_over_column_limit",
-		"1 if the recent spans of the tenant have more attribute keys than columns, which makes searches for rare attributes slower.", []string{"tenant"}, nil)}
+		"1 if the recent spans of the tenant have more than about 4,000 attribute keys, "+
+			"which makes searches for rare attributes slower.", []string{"tenant"}, nil)}
 }
 
 // Describe implements prometheus.Collector.
