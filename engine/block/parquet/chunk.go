@@ -201,6 +201,7 @@ func (e *Encoder) strings(g *Group, ch *encoded, leaf *Leaf, c Chunk) error {
 	size := e.dictBytes(c.Dict)
 	e.longText = size >= longValue*max(len(e.order), 1)
 	defer func() { e.longText = false }()
+	e.z.text.forgetAlphabet()
 	// A dictionary is read whole, even for one value, so long values get one only if they repeat.
 	rarelyRepeats := e.longText && size > window && 5*len(e.order) > 3*len(codes)
 	if c.Plain || leaf.Hint == Plain || size > maxDict || rarelyRepeats {

@@ -64,8 +64,7 @@ type compressor struct {
 	trial    []byte
 	err      error
 	prefixes prefixFinder
-
-	codesLeft int // bytes of long text until new Huffman codes are due
+	text     textCoder
 }
 
 func newCompressor(level int) (*compressor, error) {

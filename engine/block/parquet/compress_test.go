@@ -147,7 +147,7 @@ func TestDeltaWidths(t *testing.T) {
 	}
 }
 
-// The first codes of the page cover all its bytes, but suit only the prompt.
+// Codes for the prompt would cover all bytes of the page, but not suit them.
 func TestCodesOfAPromptDoNotStay(t *testing.T) {
 	c, err := newCompressor(1)
 	if err != nil {

@@ -3,10 +3,10 @@ package parquet
 import (
 	"bytes"
 	"encoding/binary"
+	"iter"
 	"math/bits"
 
 	"github.com/cespare/xxhash/v2"
-	"github.com/klauspost/compress/huff0"
 )
 
 // Long values often start alike: with a system prompt, or with the earlier messages of a conversation. The rest is
@@ -26,6 +26,8 @@ const (
 	probeBytes = 64
 	// maxLead is the most bytes before a match that are taken for a header instead of prose.
 	maxLead = 128
+	// usualLead is taken for the header of a value without a match.
+	usualLead = 48
 )
 
 // match says that some bytes repeat those at an offset before them.
@@ -40,22 +42,31 @@ type prefixFinder struct {
 	matches []match
 }
 
-// find returns the matches of a section in ascending order. They are valid until the next call.
+// find returns the matches of a section in ascending order, or nil if no values start alike. A long value without a
+// match has one of length 0 behind its header. The matches are valid until the next call.
 func (f *prefixFinder) find(src content) []match {
 	if f.latest == nil {
 		f.latest = map[uint64]int{}
 	}
 	clear(f.latest)
 	f.matches = f.matches[:0]
-	b := src.bytes
+	b, found := src.bytes, false
 	for at := len(b) - src.texts + 4; at < len(b); {
 		end := at + min(int(binary.LittleEndian.Uint32(b[at-4:])), len(b)-at)
-		for m := f.longest(b, at, end); m.length >= minPrefix; {
+		m := f.longest(b, at, end)
+		if m.length < minPrefix && end-at >= longValue {
+			f.matches = append(f.matches, match{at: at + usualLead - 4, lead: usualLead})
+		}
+		for m.length >= minPrefix {
+			found = true
 			n := min(m.length, maxPrefix)
 			f.matches = append(f.matches, match{m.at, n, m.offset, m.lead})
 			m.at, m.length, m.lead = m.at+n, m.length-n, 0
 		}
 		at = end + 4
+	}
+	if !found {
+		return nil
 	}
 	return f.matches
 }
@@ -101,78 +112,72 @@ func commonPrefix(a, b []byte) (n int) {
 	return n
 }
 
-// appendTexts appends a section of long strings as blocks.
+// textPart is a match, which may be empty, and the bytes up to the next part.
+type textPart struct {
+	match
+	text []byte
+	// header is that of the next value. It gets a block of its own, because codes for its arbitrary bytes would lengthen
+	// those of the text.
+	header []byte
+	last   bool
+}
+
+// textParts divides a section at its matches, and where a block is full.
+func textParts(section []byte, matches []match) iter.Seq[textPart] {
+	return func(yield func(textPart) bool) {
+		for at, matches := 0, matches; at < len(section); {
+			var m match
+			if len(matches) > 0 && matches[0].at == at {
+				m, matches = matches[0], matches[1:]
+			}
+			at += m.length
+			end, header := min(at+maxBlock/2, len(section)), 0
+			if len(matches) > 0 && matches[0].at <= end {
+				end = matches[0].at
+				if lead := matches[0].lead; lead <= maxLead && end-lead > at {
+					header = lead
+				}
+			}
+			if !yield(textPart{m, section[at : end-header], section[end-header : end], end == len(section)}) {
+				return
+			}
+			at = end
+		}
+	}
+}
+
+// appendTexts appends a section of long strings as blocks. They share one set of Huffman codes, made for the bytes that
+// no match covers. A system prompt, which may be in another language than the rest, thus counts only once.
 func (c *compressor) appendTexts(dst []byte, src content, last bool) []byte {
 	matches := c.prefixes.find(src)
 	if len(matches) == 0 {
 		return c.appendBlocks(dst, huffman, src.bytes, last)
 	}
-	defer func() { c.huffman.Reuse = huff0.ReusePolicyNone }()
-	for at := 0; at < len(src.bytes); {
-		var m match
-		if len(matches) > 0 && matches[0].at == at {
-			m, matches = matches[0], matches[1:]
-		}
-		end := min(at+maxBlock/2+m.length, len(src.bytes))
-		if len(matches) > 0 {
-			end = min(end, matches[0].at)
-		}
-		// The header of the next value has bytes that the Huffman codes of the text lack, so it gets a block of its own.
-		// Otherwise nearly every block would need new codes.
-		text := end
-		if len(matches) > 0 && matches[0].at == end {
-			if lead := matches[0].lead; lead <= maxLead && end-lead-(at+m.length) >= minHuffman {
-				text -= lead
-			}
-		}
+	c.text.begin(len(src.bytes))
+	for part := range textParts(src.bytes, matches) {
+		c.text.count(part.text)
+	}
+	c.text.chooseCodes()
+	for part := range textParts(src.bytes, matches) {
 		header := len(dst)
-		dst = appendSequence(c.appendLiterals(append(dst, 0, 0, 0), src.bytes[at+m.length:text]), m)
-		fields := compressedBlock | (len(dst)-header-3)<<3
-		if last && end == len(src.bytes) {
+		dst = appendSequence(c.text.appendLiterals(append(dst, 0, 0, 0), part.text), part.match)
+		fields := compressedBlock | uint64(len(dst)-header-3)<<3
+		if last && part.last {
 			fields |= lastBlock
 		}
-		dst[header], dst[header+1], dst[header+2] = byte(fields), byte(fields>>8), byte(fields>>16)
-		if text < end {
-			dst = c.appendBlock(dst, stored, src.bytes[text:end], false)
+		putLittleEndian(dst[header:][:3], fields)
+		if len(part.header) > 0 {
+			dst = c.appendBlock(dst, stored, part.header, false)
 		}
-		at = end
 	}
 	return dst
 }
 
-// Fields of literals and sequences, see sections 3.1.1.3.1.1 and 3.1.1.3.2 of the RFC.
+// Fields of sequences, see section 3.1.1.3.2 of the RFC.
 const (
-	rawLiterals      = 3 << 2      // a size of 20 bits
-	treelessLiterals = 3 | 3<<2    // huffmanLiterals with the codes of the last block
 	singleCodes      = 0b010101_00 // literal lengths, offsets and match lengths have one code each
 	matchLengthCodes = 36          // plus n is the code of lengths from 2ⁿ+3 on, for n ≥ 7
 )
-
-// codeLife bounds the use of Huffman codes to a multiple of the bytes that they were made for. Those may be unusual:
-// the first block of a page has the system prompt, which may be in another language than the rest.
-const codeLife = 16
-
-// appendLiterals appends the literals of a block, with the Huffman codes of an earlier block if these suffice.
-func (c *compressor) appendLiterals(dst, src []byte) []byte {
-	if len(src) >= minHuffman {
-		coded, reused, err := huff0.Compress4X(src, &c.huffman) // fails if there is no gain
-		if err == nil {
-			kind := uint64(huffmanLiterals)
-			if reused {
-				kind, c.codesLeft = treelessLiterals, c.codesLeft-len(src)
-			} else {
-				c.codesLeft = codeLife * len(src)
-			}
-			c.huffman.Reuse = huff0.ReusePolicyPrefer
-			if c.codesLeft < 0 {
-				c.huffman.Reuse = huff0.ReusePolicyNone
-			}
-			dst = appendLittleEndian(dst, kind|uint64(len(src))<<4|uint64(len(coded))<<22, literalsHeader)
-			return append(dst, coded...)
-		}
-	}
-	return append(appendLittleEndian(dst, rawLiterals|uint64(len(src))<<4, 3), src...)
-}
 
 // appendSequence appends the sequences of a block that starts with a match, or has none.
 func appendSequence(dst []byte, m match) []byte {
