@@ -2,6 +2,7 @@ package block
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -22,54 +23,71 @@ const (
 	smallOverflow = 2 * maxColumns * bytesPerColumn
 )
 
-// worthColumn reports whether an attribute with n values in rows rows is frequent enough for a column.
-func worthColumn(n, rows int) bool { return n > 0 && n*columnShare >= rows }
+// A query for one key of the overflow list reads the values of all keys there. So up to maxBulkyColumns further
+// attributes get a column however rare they are, if their values are long and add up to minBulk bytes: the prompts or
+// response bodies of one service would otherwise slow down the rare keys of all others.
+const (
+	maxBulkyColumns = 100
+	minBulk         = 64 << 10
+	minBulkyValue   = 128
+)
+
+// attrUse measures the values of an attribute. An array is one value.
+type attrUse struct{ values, bytes int64 }
+
+func (u attrUse) plus(o attrUse) attrUse { return attrUse{u.values + o.values, u.bytes + o.bytes} }
+
+func (u attrUse) isBulky() bool { return u.bytes >= max(minBulk, minBulkyValue*u.values) }
+
+// worthColumn reports whether the attribute is frequent or bulky enough for a column in a block of so many rows.
+func (u attrUse) worthColumn(rows int) bool {
+	return u.values > 0 && (u.values*columnShare >= int64(rows) || u.isBulky())
+}
 
 // chooseColumns returns the attributes that get a column in a block with so many bytes of values: those with the most
-// values, in that order.
-func chooseColumns(counts map[Attr]int, bytes int64) []Attr {
-	type counted struct {
+// values, in that order, and then the bulkiest of the others.
+func chooseColumns(uses map[Attr]attrUse, bytes int64) (chosen []Attr) {
+	type candidate struct {
 		Attr
-		values int
+		attrUse
 	}
-	all := make([]counted, 0, len(counts))
-	for a, n := range counts {
-		all = append(all, counted{a, n})
+	all := make([]candidate, 0, len(uses))
+	for a, use := range uses {
+		all = append(all, candidate{a, use})
 	}
-	slices.SortFunc(all, func(a, b counted) int {
+	slices.SortFunc(all, func(a, b candidate) int {
 		if a.values != b.values {
-			return b.values - a.values
+			return cmp.Compare(b.values, a.values)
 		}
 		return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.Type, b.Type))
 	})
-	chosen := make([]Attr, min(int64(len(all)), maxColumns, minColumns+max(bytes, 0)/bytesPerColumn))
-	for i := range chosen {
-		chosen[i] = all[i].Attr
+	frequent := min(int64(len(all)), maxColumns, minColumns+max(bytes, 0)/bytesPerColumn)
+	bulky := slices.DeleteFunc(all[frequent:], func(c candidate) bool { return !c.isBulky() })
+	slices.SortStableFunc(bulky, func(a, b candidate) int { return cmp.Compare(b.bytes, a.bytes) })
+	for _, c := range slices.Concat(all[:frequent], bulky[:min(len(bulky), maxBulkyColumns)]) {
+		chosen = append(chosen, c.Attr)
 	}
 	return chosen
 }
 
 // chooseAttrs adds the attributes that get a column to the output. rare are the columns of c that get none.
 func (w *Writer) chooseAttrs(out *output, c *Columns, rows int) (chosen []Attr, rare []*AttrColumn) {
-	counts, bytes := make(map[Attr]int, len(c.Attrs)), 0
-	for a, n := range w.fields.overflow.matching(c, func(n int) bool { return worthColumn(n, rows) }) {
+	uses, bytes := make(map[Attr]attrUse, len(c.Attrs)), 0
+	for a, use := range w.fields.overflow.matching(c, func(u attrUse) bool { return u.worthColumn(rows) }) {
 		if fitsColumn(a.Type) {
-			counts[a] = n
+			uses[a] = use
 		}
 	}
 	for i := range c.Attrs {
-		counts[c.Attrs[i].Attr] += c.Attrs[i].rowCount()
-		bytes += c.Attrs[i].valueBytes()
+		a := &c.Attrs[i]
+		uses[a.Attr] = uses[a.Attr].plus(attrUse{int64(a.rowCount()), int64(a.valueBytes())})
+		bytes += a.valueBytes()
 	}
 	for i := range c.Fixed {
 		bytes += c.Fixed[i].valueBytes()
 	}
-	for a, n := range counts {
-		if !worthColumn(n, rows) {
-			delete(counts, a)
-		}
-	}
-	chosen = chooseColumns(counts, int64(bytes))
+	maps.DeleteFunc(uses, func(_ Attr, u attrUse) bool { return !u.worthColumn(rows) })
+	chosen = chooseColumns(uses, int64(bytes))
 	for _, a := range chosen {
 		out.column(a)
 	}
@@ -98,7 +116,7 @@ func (s *segment) valueBytes(n int) int64 {
 // chooseAttrs returns the attributes that get a column: those that have one in an input, and those that are frequent
 // in inputs that were too small for all their columns. The latter would otherwise never get one.
 func (m *merger) chooseAttrs() ([]Attr, error) {
-	counts, listed := map[Attr]int{}, map[Attr]int{}
+	uses, listed := map[Attr]attrUse{}, map[Attr]attrUse{}
 	rows, bytes := 0, int64(0)
 	for _, in := range m.inputs {
 		b, overflow := in.b, int64(0)
@@ -109,7 +127,7 @@ func (m *merger) chooseAttrs() ([]Attr, error) {
 				bytes += s.valueBytes(n)
 			}
 			for a, n := range b.attrs { // lists have several values, but rows without one count as one null
-				counts[a] += b.meta.Groups[g].Rows - int(s.chunk(n).Nulls)
+				uses[a] = uses[a].plus(attrUse{int64(b.meta.Groups[g].Rows) - s.chunk(n).Nulls, s.valueBytes(n)})
 			}
 		}
 		if len(b.attrs) >= minColumns && len(b.attrs) < maxColumns && overflow <= smallOverflow {
@@ -118,20 +136,21 @@ func (m *merger) chooseAttrs() ([]Attr, error) {
 			}
 		}
 	}
-	for a, n := range listed {
-		if _, hasColumn := counts[a]; hasColumn || worthColumn(n, rows) {
-			counts[a] += n
+	for a, use := range listed {
+		if _, hasColumn := uses[a]; hasColumn || use.worthColumn(rows) {
+			uses[a] = uses[a].plus(use)
 		}
 	}
-	return chooseColumns(counts, bytes), nil
+	return chooseColumns(uses, bytes), nil
 }
 
 // countOverflow adds the values in the overflow lists of a block that a column could store.
-func (m *merger) countOverflow(b *Block, counts map[Attr]int) error {
+func (m *merger) countOverflow(b *Block, uses map[Attr]attrUse) error {
 	add := func(l *OverflowList, _ bool) error {
 		for _, e := range new(overflowCounts).update(&l.Key, &l.Value) {
 			if fitsColumn(e.t) && e.storable > 0 {
-				counts[Attr{string(l.Key.Dict.Entry(int(e.key - 1))), e.t}] += int(e.storable)
+				a := Attr{string(l.Key.Dict.Entry(int(e.key - 1))), e.t}
+				uses[a] = uses[a].plus(e.use())
 			}
 		}
 		return nil

@@ -303,7 +303,7 @@ func (s *FieldSet) addOverflow(c *Columns) {
 		}
 	}
 	// All entries, because a key may get its column long after its first values.
-	for a := range s.overflow.matching(c, func(int) bool { return false }) {
+	for a := range s.overflow.matching(c, func(attrUse) bool { return false }) {
 		s.addColumnKey(a)
 		s.split[a] = true
 	}

@@ -20,8 +20,11 @@ type overflowCount struct {
 	key      uint32 // code
 	next     uint32 // position plus 1 of another type of the key
 	storable uint32 // values that a column could store
+	bytes    uint32 // of those values
 	t        columnar.Type
 }
+
+func (e *overflowCount) use() attrUse { return attrUse{int64(e.storable), int64(e.bytes)} }
 
 // update counts the values that the list has gained, and returns the entries that are new.
 func (o *overflowCounts) update(key, value *Column) []overflowCount {
@@ -39,6 +42,7 @@ func (o *overflowCounts) update(key, value *Column) []overflowCount {
 		entry := o.entry(key.Codes[o.seen], TypeOf(&v))
 		if list.storable(&v) {
 			entry.storable++
+			entry.bytes += uint32(len(v.Bytes))
 		}
 	}
 	return o.entries[known:]
@@ -55,10 +59,10 @@ func (o *overflowCounts) entry(key uint32, t columnar.Type) *overflowCount {
 	return &o.entries[len(o.entries)-1]
 }
 
-// matching yields the attributes in the overflow list of c whose key also has a column there, or whose number of
-// storable values is enough, each with that number.
-func (o *overflowCounts) matching(c *Columns, enough func(storable int) bool) iter.Seq2[Attr, int] {
-	return func(yield func(Attr, int) bool) {
+// matching yields the attributes in the overflow list of c whose key also has a column there, or whose storable values
+// are enough, each with the measure of those values.
+func (o *overflowCounts) matching(c *Columns, enough func(attrUse) bool) iter.Seq2[Attr, attrUse] {
+	return func(yield func(Attr, attrUse) bool) {
 		if len(o.entries) == 0 {
 			return
 		}
@@ -67,8 +71,8 @@ func (o *overflowCounts) matching(c *Columns, enough func(storable int) bool) it
 			hasColumn[c.Attrs[i].Key] = true
 		}
 		for _, e := range o.entries {
-			key, n := c.Fixed[ColOverflowKey].Dict.Entry(int(e.key-1)), int(e.storable)
-			if (enough(n) || hasColumn[string(key)]) && !yield(Attr{string(key), e.t}, n) {
+			key := c.Fixed[ColOverflowKey].Dict.Entry(int(e.key - 1))
+			if (enough(e.use()) || hasColumn[string(key)]) && !yield(Attr{string(key), e.t}, e.use()) {
 				return
 			}
 		}

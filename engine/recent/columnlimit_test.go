@@ -167,3 +167,44 @@ func TestColumnsFollowTheSizeOfABlock(t *testing.T) {
 		}
 	}
 }
+
+// Long values of rare keys stay out of the overflow list, which queries for all other rare keys read.
+func TestBulkyAttributesGetAColumn(t *testing.T) {
+	const spans = 2100
+	for name, c := range map[string]struct {
+		frequent, rare, size int // keys in every tenth span; keys in one span each, and the least size of their text
+		headColumns, want    int
+	}{
+		"rare":                 {rare: 3, size: 70_000, headColumns: maxKeys, want: 3},
+		"too short":            {rare: 3, size: 60_000, headColumns: maxKeys},
+		"behind frequent keys": {frequent: 450, rare: 3, size: 70_000, headColumns: maxKeys, want: 3},
+		"overflow of the head": {frequent: 450, rare: 3, size: 70_000, headColumns: -maxKeys, want: 3},
+		"only the bulkiest":    {frequent: 450, rare: 103, size: 70_000, headColumns: maxKeys, want: 100},
+	} {
+		h, dir := newHead(), t.TempDir()
+		h.spare = c.headColumns
+		_, _, err := h.add(spansWith(spans, func(i int) (attrs []trace.Attr) {
+			if i%10 == 0 {
+				attrs = withIntKeys(c.frequent)
+			}
+			if i < c.rare {
+				text := bytes.Repeat([]byte{'a'}, c.size+100*i)
+				attrs = append(attrs, trace.Attr{Key: fmt.Append(nil, "body", i), Value: trace.StringValue(text)})
+			}
+			return attrs
+		}), 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		first := sealed(t, dir, h.snapshot(), block.WriterOptions{})
+		for place, b := range map[string]*block.Block{"sealed": first, "merged": mergeOf(t, dir, first)} {
+			for i := range c.rare {
+				f := columnar.Field{Key: fmt.Sprint("body", i), Type: columnar.String}
+				hasColumn := b.Segments()[0].Columns(nil, columnar.ScopeSpan, f.Key)[0].Stats().Values > 0
+				if values, want := valuesIn(t, b, f), i >= c.rare-c.want; values != 1 || hasColumn != want {
+					t.Errorf("%s, %s, %s: got %d values and column = %t, want 1 and %t", name, place, f.Key, values, hasColumn, want)
+				}
+			}
+		}
+	}
+}

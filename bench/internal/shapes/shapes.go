@@ -44,6 +44,7 @@ var All = []Shape{
 	{Name: "ids", Divisor: 1, services: 20, tenants: 1, export: 500, vary: addIDs},
 	{Name: "flags", Divisor: 20, services: 20, tenants: 1, export: 100, vary: addFlags},
 	{Name: "tokens", Divisor: 10, services: 20, tenants: 1, export: 40, vary: addTokens},
+	{Name: "agents", Divisor: 1, services: 300, tenants: 1, export: 500, vary: addRareMessages},
 	{Name: "mixed", Divisor: 1, services: 300, tenants: 1, export: 200, vary: varyByService, continues: true, late: true},
 }
 
@@ -89,6 +90,18 @@ func addOwnKeys(g *generator, s *span) {
 // addPrompt replaces the message by the system prompt of the service and a conversation, 6 kB on average.
 func addPrompt(g *generator, s *span) {
 	s.message = strings.Join(g.words[s.service*250:][:350], " ") + g.prose(min(int(550*g.ExpFloat64()), 10_000))
+}
+
+// addRareMessages is addOwnKeys with one span in 400 that calls a language model. It has a key for each of up to 24
+// messages, and each of these keys is rarer than hundreds of others.
+func addRareMessages(g *generator, s *span) {
+	addOwnKeys(g, s)
+	if g.IntN(400) > 0 || s.ParentID.IsZero() {
+		return
+	}
+	for i := range 1 + g.IntN(24) {
+		s.add(fmt.Sprintf("prompt.%d.content", i), text(g.prose(min(int(1000*g.ExpFloat64()), 10_000))))
+	}
 }
 
 // runInNewProcess gives each trace new resources, as functions do that start for a request.

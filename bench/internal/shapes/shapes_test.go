@@ -59,8 +59,8 @@ func TestShapesAgainstReference(t *testing.T) {
 		t.Run(shape.Name, func(t *testing.T) {
 			t.Parallel()
 			spans := 6000 / shape.Divisor
-			if shape.Name == "wide" || shape.Name == "ids" || shape.Name == "mixed" { // the reference is slow with many keys
-				spans = 2000
+			if slices.Contains([]string{"wide", "ids", "agents", "mixed"}, shape.Name) {
+				spans = 2000 // the reference is slow with many keys
 			}
 			var otlp [][]byte
 			truth := shape.Generate(spans, 1, start, func(e Export) {
