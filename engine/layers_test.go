@@ -206,7 +206,7 @@ var layers = map[string]string{
 	"cmd/ringctl/command": "internal/product internal/traceapi internal/traceclient internal/tracefile internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace" +
 		" cmd/ringctl/internal/guard",
 	"cmd/ringctl/internal/guard": "client client/model client/kube engine/naming internal/clock",
-	"cmd/ringctl/render":         "client engine/ring engine/partition engine/ringapi",
+	"cmd/ringctl/render":         "client engine/ring engine/partition engine/ringapi internal/yamltree",
 	"cmd/ringctl/demo":           "client/model engine/folderlock client tui engine/trace engine/ring engine/partition engine/ringapi engine/gossip",
 }
 

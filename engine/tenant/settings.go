@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/ringctl/ringctl/internal/yamltree"
 )
 
 // Settings are the limits that a tenant changes itself, as a JSON document in the structure of [Limits].
@@ -93,16 +95,13 @@ func (s Settings) leaves() map[string]any {
 
 // Over returns the limits l changed by the settings.
 func (s Settings) Over(l Limits) (Limits, error) {
-	text, err := json.Marshal(s)
+	node, err := yamltree.OfJSON(s)
 	if err != nil {
 		return l, err
 	}
-	var doc yaml.Node // JSON is YAML
-	if err := yaml.Unmarshal(text, &doc); err != nil {
-		return l, err
-	}
-	adapt(doc.Content[0])
-	out, err := merged(l, doc.Content[0])
+	node.Style = yaml.FlowStyle // so that errors name no lines that the document does not have
+	adapt(node)
+	out, err := merged(l, node)
 	return out, errors.Join(err, out.Validate())
 }
 
