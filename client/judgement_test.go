@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/testsize"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
 
@@ -21,6 +22,7 @@ var worlds = flag.Uint64("worlds", 3000, "number of random clusters in TestOneJu
 // TestOneJudgement runs all commands on random clusters. The results must agree with each other, and
 // with what happens to requests in the [world]: never a wrong yes, and no needless no while all facts can be read.
 func TestOneJudgement(t *testing.T) {
+	testsize.NotShort(t)
 	t.Parallel()
 	reached := map[string]bool{}
 	for seed := range *worlds {

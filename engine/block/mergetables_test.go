@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // largeResources returns the traces [from, to). Each has one span, and a resource of 100 kB with its number as the
@@ -66,6 +67,7 @@ func mergeExports(t *testing.T, exports ...[]byte) (out *block.Block, dir string
 
 // 42 resources fill a row group. Later inputs repeat some that are already encoded, and some that are not.
 func TestMergeOfResourcesInSeveralRowGroups(t *testing.T) {
+	testsize.NotShort(t)
 	const resources, scopes = 100, 3
 	for listed, first := range map[bool]trace.Value{true: trace.StringValue([]byte("0")), false: trace.IntValue(0)} {
 		out, dir := mergeExports(t, largeResources(0, 50, first), largeResources(31, resources, first))

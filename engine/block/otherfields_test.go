@@ -6,9 +6,11 @@ import (
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 func TestOnlyACompleteListShowsThatAKeyIsAbsent(t *testing.T) {
+	testsize.NotShort(t)
 	const tooMany = columnar.MaxFields + 1
 	for _, c := range []struct{ spanKeys, resourceKeys int }{{1, 1}, {tooMany, 1}, {1, tooMany}} {
 		var b trace.Builder

@@ -16,6 +16,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // blockOfText returns a bucket with 64 MB of random text in one row group, as earlier releases wrote it.
@@ -50,9 +51,7 @@ func blockOfText(t *testing.T) *catalogtest.Bucket {
 
 // A column that is too large to request at once is read in about 30 batches, which must not each take a round trip.
 func TestBatchesOfLongTextAreReadAhead(t *testing.T) {
-	if testing.Short() {
-		t.Skip("too much text for the race detector")
-	}
+	testsize.NotShort(t)
 	b := blockOfText(t)
 	req := &query.Request{Metrics: &metrics.Request{
 		Query: `{ span.note =~ "A.*" } | count_over_time()`,

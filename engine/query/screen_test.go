@@ -36,6 +36,7 @@ func conditionsAround(x *search.Trace) (texts []string) {
 }
 
 func TestConditionsOnSplitTracesAgainstReference(t *testing.T) {
+	testsize.NotShort(t)
 	for seed := range testsize.Of(int64(30)) {
 		r, otlp := rand.New(rand.NewSource(seed)), querytest.Random(seed, 15)
 		sources := spread(t, r, otlp)

@@ -18,6 +18,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // compare() on blocks agrees with the reference for any range and step, and only its first run reads the blocks.
@@ -139,6 +140,7 @@ func compareOn(t *testing.T, sources []columnar.Source, req metrics.Request, thr
 
 // The second pass needs the text of a few values. It reads their pages, and not the column again.
 func TestCompareReadsLongLabelsFromTheirPages(t *testing.T) {
+	testsize.NotShort(t)
 	r, dir := rand.New(rand.NewSource(1)), t.TempDir()
 	cols, err := NewColumns(slices.Concat(spansWithText(30_000, func(s *trace.Span, _ trace.Value) {
 		text := make([]byte, 1000)

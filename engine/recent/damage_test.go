@@ -86,6 +86,7 @@ func (f *diskStore) read(path string) []byte {
 
 // TestFlippedBitIsRightRefusedOrMarked flips bits in every file of a store that has a block and a log.
 func TestFlippedBitIsRightRefusedOrMarked(t *testing.T) {
+	testsize.NotShort(t)
 	const traces = 6
 	sound := openOnDisk(t, t.TempDir())
 	var want [traces][]byte

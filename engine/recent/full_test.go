@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // spanParts is a span with its resource and scope.
@@ -35,6 +36,7 @@ func textAttrs(text []byte) []trace.Attr {
 
 // Wherever a span has long text, the head is full once that part has its share of memory.
 func TestLongTextFillsAHead(t *testing.T) {
+	testsize.NotShort(t)
 	s := &Store{cfg: Config{MaxRows: math.MaxInt, TenantBytes: math.MaxInt64}}
 	for place, put := range map[string]func(*spanParts, []byte){
 		"name":        func(s *spanParts, text []byte) { s.Name = text },

@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // spansWithImages returns two export requests. They have 50 values of 300 kB that differ only at their end. Value 0 is
@@ -39,6 +40,7 @@ func spansWithImages(kind trace.ValueKind) (otlp [][]byte) {
 }
 
 func TestCompareShortensHugeLabels(t *testing.T) {
+	testsize.NotShort(t)
 	for kind, label := range map[trace.ValueKind]*regexp.Regexp{
 		trace.KindString: regexp.MustCompile(`^(aäb€){10}a… \(301002 bytes, hash [0-9a-f]{16}\)$`),
 		trace.KindBytes:  regexp.MustCompile(`^… \(301006 bytes, hash [0-9a-f]{16}\)$`),
@@ -77,6 +79,7 @@ func TestCompareShortensHugeLabels(t *testing.T) {
 }
 
 func TestCompareBoundsLongKeys(t *testing.T) {
+	testsize.NotShort(t)
 	var b trace.Builder
 	b.SetResource(querytest.Service("db"))
 	b.SetScope(&trace.Group{})

@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/query/tags"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // floodOfKeys returns spans that each have a key of their own. Only the last has an ordinary key too.
@@ -52,6 +53,7 @@ func mergeOf(t *testing.T, dir string, inputs ...*block.Block) *block.Block {
 }
 
 func TestKeysWithIDsDisplaceNoOthers(t *testing.T) {
+	testsize.NotShort(t)
 	const withID, withoutID = "item.%c.%08d", "item.%c.%d"
 	for name, c := range map[string]struct {
 		spans   int
@@ -125,6 +127,7 @@ func TestMergePromisesNoKeysThatAnInputMayLack(t *testing.T) {
 
 // The dictionaries of 16 blocks exceed the cache. From the fourth key on, a scan also tries to keep the whole lists.
 func TestValuesOfARareKeyOutlastTheScanThatReadsThem(t *testing.T) {
+	testsize.NotShort(t)
 	columns, err := NewColumns(spansWithKeys(0, 600, 100))
 	if err != nil {
 		t.Fatal(err)

@@ -66,6 +66,7 @@ func countValues(t *testing.T, s columnar.Segment, key string, typ columnar.Type
 // TestManyAttributeKeys checks that every attribute can be searched, in recent data and
 // in blocks, when there are more keys than columns and than listed fields.
 func TestManyAttributeKeys(t *testing.T) {
+	testsize.NotShort(t)
 	const spans, keysPerSpan = 1500, 16
 	dir := t.TempDir()
 	b, err := local.Open(dir)
@@ -222,6 +223,7 @@ func TestAllKeysReadOverflowOnce(t *testing.T) {
 
 // compare() counts keys beyond the 20,000 that a block lists, and reports a gap beyond 50,000.
 func TestCompareUnlistedKeys(t *testing.T) {
+	testsize.NotShort(t)
 	req := metrics.Request{
 		Query: "{ } | compare({ span.late != nil })", Start: 1e18 - 1, End: 1e18 + 1, Instant: true, MaxSeries: 4,
 	}
@@ -312,6 +314,7 @@ func TestLongValuesWithoutAColumn(t *testing.T) {
 
 // compare() agrees with the slow evaluator when services have keys of their own, and when keys need quotes.
 func TestCompareKeysOfServices(t *testing.T) {
+	testsize.NotShort(t)
 	var b trace.Builder
 	for i := range 600 {
 		own := trace.Attr{Key: fmt.Append(nil, "label.", i%150), Value: trace.IntValue(int64(i % 4))}
@@ -407,6 +410,7 @@ func spansWithUnlistedKeys(spans int) []byte {
 
 // A key that a segment has no room to list is still found, or the result says that keys are missing.
 func TestUnlistedKeysOfAllScopes(t *testing.T) {
+	testsize.NotShort(t)
 	for _, spans := range []int{300, 4200} { // a memo of parts has 4,096 places
 		otlp := [][]byte{spansWithUnlistedKeys(spans)}
 		reference, err := querytest.NewReference(otlp)

@@ -21,6 +21,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/tags"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // spansWithText returns two export requests with a root or a child of each trace. Nine in ten spans have a text of
@@ -57,9 +58,7 @@ func spansWithText(traces int, put func(s *trace.Span, text trace.Value)) (otlp 
 
 // Queries over 36 MB of text agree with the slow evaluator, within a budget of half as much.
 func TestLongTextStreams(t *testing.T) {
-	if testing.Short() {
-		t.Skip("too much text for the race detector")
-	}
+	testsize.NotShort(t)
 	for _, c := range []struct {
 		name, attr string
 		put        func(s *trace.Span, text trace.Value)
@@ -176,9 +175,7 @@ func checkTagsOfLongText(limited func() context.Context, t *testing.T, sources [
 
 // Long text of an attribute without a column streams too, and merges end their row groups at a number of bytes.
 func TestLongTextInOverflowAndMerges(t *testing.T) {
-	if testing.Short() {
-		t.Skip("too much text for the race detector")
-	}
+	testsize.NotShort(t)
 	r := rand.New(rand.NewSource(2))
 	otlp := spansWithText(5000, func(s *trace.Span, text trace.Value) {
 		s.Attrs = []trace.Attr{{Key: fmt.Append(nil, "note", r.Intn(3000)), Value: text}}
@@ -277,6 +274,7 @@ func TestRepeatedTextIsStoredAboutOnce(t *testing.T) {
 
 // Long values without a column, such as bodies as bytes, are counted page by page. Their labels cost a page each.
 func TestCompareLongValuesWithoutAColumn(t *testing.T) {
+	testsize.NotShort(t)
 	r := rand.New(rand.NewSource(4))
 	otlp := spansWithText(5000, func(s *trace.Span, text trace.Value) {
 		s.Attrs = []trace.Attr{{Key: []byte("body"), Value: trace.BytesValue(text.Bytes)}}

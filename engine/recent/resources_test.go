@@ -19,6 +19,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/query/tags"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // spansWithResources returns traces of two spans. Each span has a resource of its own, and some have the service.
@@ -95,6 +96,7 @@ func checkManyResources(t *testing.T, service trace.Value, listed bool) {
 
 // A table that was decoded shows in the cache of its block.
 func TestQueriesThatSpareTheTableOfResources(t *testing.T) {
+	testsize.NotShort(t)
 	otlp := spansWithResources(rand.New(rand.NewSource(1)), 36_000, trace.Value{}) // two row groups of resources
 	reference, err := querytest.NewReference([][]byte{otlp})
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/ring/ringtest"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // reference is a simple reference for lookups: one sorted list and a linear search.
@@ -154,6 +155,7 @@ var operations = []ring.Operation{
 }
 
 func TestGetLikeReference(t *testing.T) {
+	testsize.NotShort(t)
 	for seed := range uint64(400) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		d, cfg, now := randomSetup(rng)

@@ -29,3 +29,12 @@ func OnlyLong(t testing.TB) {
 		t.Skip("a long scenario; run make test-long, or set RINGCTL_TEST_LONG=1")
 	}
 }
+
+// NotShort skips a test under -short, with which CI runs the race detector. It is for tests that are slow only for the
+// amount of their data, which the detector slows down tenfold. Smaller tests must run the same goroutines.
+func NotShort(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("too much data for the race detector")
+	}
+}

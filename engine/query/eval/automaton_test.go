@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 func pickText(rng *rand.Rand, list ...string) string { return list[rng.IntN(len(list))] }
@@ -22,6 +23,7 @@ func randomExpression(rng *rand.Rand, depth int) string {
 }
 
 func TestAutomatonMatchesLikePackageRegexp(t *testing.T) {
+	testsize.NotShort(t)
 	rng, matches := rand.New(rand.NewPCG(1, 2)), 0
 	for range 3000 {
 		expr := randomExpression(rng, 1+rng.IntN(4))
