@@ -422,15 +422,12 @@ func (e *Encoder) bloomOf(leaf *Leaf, d *Dict) (*filter, error) {
 	if len(e.order) < bloomMin && leaf.Kind != Fixed16 || len(e.order) == 0 {
 		return nil, nil
 	}
-	total := 0
+	if e.dictBytes(d) > bloomMaxLen*len(e.order) {
+		return nil, nil
+	}
 	e.hashes = e.hashes[:0]
 	for _, k := range e.order {
-		v := d.Entry(int(k))
-		total += len(v)
-		e.hashes = append(e.hashes, xxhash.Sum64(v))
-	}
-	if total > bloomMaxLen*len(e.order) {
-		return nil, nil
+		e.hashes = append(e.hashes, xxhash.Sum64(d.Entry(int(k))))
 	}
 	f := make(bloom.SplitBlockFilter, bloom.NumSplitBlocksOf(int64(len(e.order)), bloomBits))
 	f.InsertBulk(e.hashes)
