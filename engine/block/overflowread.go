@@ -68,18 +68,7 @@ func (c *overflowReader) Batches() []uint32 {
 func (c *overflowReader) readBatches(
 	ctx context.Context, starts []uint32, within columnar.Bitmap, dst *columnar.Vector,
 ) error {
-	rows := columnar.NewBitmap(c.s.info.Rows)
-	err := c.s.read(ctx, ColOverflowKey, within, func(r *rawColumn) error {
-		keys, _ := r.column()
-		keys.eachList(func(row uint32, from, to int) {
-			for e := from; e < to && within.Has(row); e++ {
-				if string(text(keys, e)) == c.key {
-					rows.Set(row)
-				}
-			}
-		})
-		return nil
-	})
+	rows, err := c.s.rowsWithKey(ctx, c.key, within)
 	if err != nil {
 		return err
 	}
@@ -228,6 +217,15 @@ func (c *overflowReader) list(ctx context.Context) (*OverflowList, error) {
 	if all, ok := cache.get(c.s.key(cacheOverflow)).(*OverflowList); ok {
 		err := keep(all, true)
 		return l, err
+	}
+	if c.s.readsKeysFirst() {
+		if rows := c.s.rowsOfRareKey(ctx, c.key); rows != nil {
+			err := c.s.decodeOverflow(ctx, rows, (*rawColumn).list, func(some *OverflowList, _ bool) error {
+				some = some.only(c.key)
+				return keep(some, len(some.Key.Rows) == rows.Count()) // damaged rows are missing
+			})
+			return l, err
+		}
 	}
 	column, isPopular := (*rawColumn).list, c.s.countOverflowRead() > maxOverflowReads
 	if isPopular {

@@ -16,6 +16,8 @@ import (
 type plannedLeaf struct {
 	leaf   int
 	equals []byte // see readplan.Column
+	// keys is set for the columns of an overflow list that is only read where it has one of them; see overflowrare.go.
+	keys []string
 }
 
 // plannedLeaves translates needs to stored columns. A column may occur twice.
@@ -39,18 +41,25 @@ func (s *segment) plannedLeaves(needs *readplan.Needs) (out []plannedLeaf) {
 		}
 	}
 	overflow := needs.Overflow // thousands of keys may need it
+	var keys []string
 	for _, want := range needs.Columns {
 		for _, column := range s.Columns(nil, want.Scope, want.Key) {
-			if c, ok := column.(*columnReader); !ok {
-				overflow = overflow || s.b.cache.get(s.overflowKey(want.Key)) == nil
-			} else if c.isRead(&want) {
-				out = append(out, plannedLeaf{c.n, want.Equals})
+			switch c, hasColumn := column.(*columnReader); {
+			case hasColumn && c.isRead(&want):
+				out = append(out, plannedLeaf{leaf: c.n, equals: want.Equals})
 				add(c.derivedFrom()...)
+			case hasColumn, overflow, s.b.cache.get(s.overflowKey(want.Key)) != nil:
+			case s.plansKeysFirst(needs):
+				keys = append(keys, want.Key)
+			default:
+				overflow = true
 			}
 		}
 	}
 	if overflow {
 		add(ColOverflowKey, ColOverflowValue)
+	} else if keys != nil {
+		out = append(out, plannedLeaf{leaf: ColOverflowKey, keys: keys}, plannedLeaf{leaf: ColOverflowValue, keys: keys})
 	}
 	if needs.OnlyRoots {
 		out = slices.DeleteFunc(out, func(p plannedLeaf) bool { return p.leaf >= FixedColumns && s.onlyChildren.has(p.leaf) })
@@ -128,12 +137,16 @@ func (s *segment) plansLeaf(needs *readplan.Needs, leaf int) bool {
 	return slices.ContainsFunc(s.plannedLeaves(needs), func(p plannedLeaf) bool { return p.leaf == leaf })
 }
 
-// PlannedFilters returns the ranges of the bloom filters that PlannedRanges reads.
+// PlannedFilters returns the ranges of the bloom filters and the keys that PlannedRanges reads.
 func (s *segment) PlannedFilters(needs *readplan.Needs) (out []rangecache.Range) {
-	if !slices.ContainsFunc(needs.Columns, func(c readplan.Column) bool { return c.Equals != nil }) {
+	hasEquals := slices.ContainsFunc(needs.Columns, func(c readplan.Column) bool { return c.Equals != nil })
+	if !hasEquals && !s.plansKeysFirst(needs) {
 		return nil
 	}
 	for _, p := range s.plannedLeaves(needs) {
+		if p.leaf == ColOverflowKey && s.needsKeys(p.keys) {
+			out = append(out, s.chunkRanges(p.leaf, nil, false)...)
+		}
 		if p.equals == nil || !s.needsFilter(p.leaf, p.equals) {
 			continue
 		}
@@ -161,7 +174,7 @@ func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, rows
 		case p.equals == nil || !s.excludesAhead(ctx, p.leaf, p.equals):
 			wanted := rows
 			if isReadWhole(p.leaf, needs) {
-				wanted = nil
+				wanted = s.rowsOfRareKeys(ctx, p.keys)
 			}
 			chunk := s.chunkRanges(p.leaf, wanted, needs.FewSteps && !needs.Wide)
 			for i := range chunk {
@@ -227,7 +240,8 @@ func (s *segment) chunkRanges(leaf int, rows columnar.Bitmap, inPieces bool) (ds
 }
 
 // isReadWhole reports whether a loop decodes all rows of a column, whichever it needs. The values of one key come from
-// the whole overflow list, which is then cached. A loop over all attributes of some spans reads only their pages.
+// all rows of the overflow list that have it, and are then cached. A loop over all attributes of some spans reads only
+// their pages.
 func isReadWhole(leaf int, needs *readplan.Needs) bool {
 	if leaf == ColOverflowKey || leaf == ColOverflowValue {
 		return !needs.Spans && !needs.Wide
