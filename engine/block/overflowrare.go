@@ -12,7 +12,7 @@ import (
 // and there. The keys of such a list are small beside its values, and serve as a filter: plans and reads both look at
 // them first, and then take only the pages with the key.
 
-// minValuesPerKeys is how many times larger than its keys the values of a list must be to pay for that round trip.
+// minValuesPerKeys limits that further round trip to lists whose values take so many times the bytes of their keys.
 const minValuesPerKeys = 16
 
 // readsKeysFirst reports whether the keys of the overflow list serve as a filter.
