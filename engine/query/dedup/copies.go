@@ -21,7 +21,7 @@ func (c *divider) dropRepeated(ctx context.Context, d *division) error {
 	if len(repeating) == 0 {
 		return nil
 	}
-	ctx, end := planSegments(ctx, identities(), repeating, nil)
+	ctx, end := planSegments(ctx, withContents(identities()), repeating, nil)
 	defer end()
 	return c.Run(len(repeating), func(i int) error { return repeating[i].dropRepeated(ctx, d.chosen) })
 }
@@ -43,7 +43,7 @@ func (p *segment) dropRepeated(ctx context.Context, only planner.IDs) error {
 			asked.traces = append(asked.traces, sharedTrace{Number: uint32(i), Index: i})
 		}
 	}
-	c := comparer{run: Sequential, memory: budget.FromContext(ctx)}
+	c := comparer{run: Sequential, memory: budget.FromContext(ctx), expectsCopies: true}
 	return c.each(ctx, []segmentTraces{asked}, func(t *comparedTrace) {
 		for i, isCopy := range t.isCopy {
 			if isCopy {
@@ -73,7 +73,11 @@ func findOverlap(ctx context.Context, parts []segmentTraces, needs readplan.Need
 	o := &overlap{parts: make([]partOverlap, len(parts))}
 	left := slices.Clone(parts)
 	var needed []uint32
-	err := comparer{run, &needs, budget.FromContext(ctx)}.each(ctx, parts, func(t *comparedTrace) {
+	c := comparer{run, &needs, budget.FromContext(ctx), compareSizes(parts).suggestCopies()}
+	if c.expectsCopies {
+		needs = withContents(needs)
+	}
+	err := c.each(ctx, parts, func(t *comparedTrace) {
 		needed = needed[:0]
 		for from, to := 0, 0; from < len(t.spans); from = to {
 			part := t.spans[from].part

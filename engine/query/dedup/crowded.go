@@ -2,12 +2,10 @@ package dedup
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/traces/namesakes"
-	"github.com/ringctl/ringctl/engine/query/eval"
 )
 
 // spansByPart lists some spans of a batch for each of its parts.
@@ -50,18 +48,7 @@ func (b *spanBatch) crowdedSpans() (out spansByPart, indexes []int) {
 
 // addStarts replaces the ids of spans by their [namesakes.Key].
 func (x segmentTraces) addStarts(ctx context.Context, spans []*placedSpan) error {
-	if len(spans) == 0 {
-		return nil
-	}
-	var scan eval.Scan
-	within := x.begin(ctx, &scan)
-	defer scan.End()
-	start, err := scan.Intrinsic(columnar.KeyStart, within)
-	if err != nil {
-		return fmt.Errorf("%s: %w", x.seg.source, err)
-	}
-	for _, s := range spans {
-		s.id = namesakes.Key(s.id, start.Int(s.row))
-	}
-	return nil
+	return x.readInts(ctx, columnar.KeyStart, spans, func(s *placedSpan, start int64) {
+		s.id = namesakes.Key(s.id, start)
+	})
 }

@@ -143,7 +143,7 @@ func (c *divider) completeTraces(ctx context.Context, d *division) error {
 		return nil
 	}
 	needs, parts := identities(), sharedParts(segments)
-	if d.chosen != nil && !c.OnlyRoots && hasUnequalParts(segments) { // spares their join a round trip
+	if d.chosen != nil && !c.OnlyRoots && compareSizes(parts).unequal > 0 { // spares their join a round trip
 		needs = joinNeeds(needs, readplan.From(ctx))
 	}
 	if c.OnlyRoots && (c.RootNames || c.TraceTimes) { // spares sharing them a round trip

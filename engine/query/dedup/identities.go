@@ -1,14 +1,12 @@
 package dedup
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
-	"github.com/ringctl/ringctl/engine/internal/traces/namesakes"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -52,6 +50,9 @@ type comparer struct {
 	run    Runner
 	needs  *readplan.Needs // to announce for each batch; nil if the caller has announced the reads
 	memory *budget.Budget  // for the batches
+	// expectsCopies reads the stored contents together with the ids. Otherwise they are read only for repeated ids, which
+	// a trace that is merely split does not have. They lie far from the ids, so they take a request of their own.
+	expectsCopies bool
 }
 
 // each calls visit with every trace of the parts, by ascending index. The trace is valid until visit returns, which
@@ -141,7 +142,7 @@ func (c comparer) read(ctx context.Context, b *spanBatch) error {
 		defer end()
 	}
 	err := c.run(len(b.parts), func(i int) error {
-		if err := b.readPart(ctx, i); err != nil {
+		if err := b.readPart(ctx, i, c.expectsCopies); err != nil {
 			return fmt.Errorf("%s: %w", b.parts[i].seg.source, err)
 		}
 		return nil
@@ -152,10 +153,16 @@ func (c comparer) read(ctx context.Context, b *spanBatch) error {
 	if err := b.separateCrowded(ctx, c.run); err != nil {
 		return err
 	}
-	return b.completeContents(ctx, c.run)
+	lacking := b.repeatsWithoutContent()
+	if !c.expectsCopies {
+		if err := b.takeStoredContents(ctx, c.run, lacking); err != nil {
+			return err
+		}
+	}
+	return b.setContents(ctx, c.run, lacking, columnar.Contents)
 }
 
-func (b *spanBatch) readPart(ctx context.Context, part int) error {
+func (b *spanBatch) readPart(ctx context.Context, part int, readsContents bool) error {
 	x := b.parts[part]
 	if len(x.traces) == 0 {
 		return nil
@@ -167,11 +174,11 @@ func (b *spanBatch) readPart(ctx context.Context, part int) error {
 	if err != nil {
 		return err
 	}
-	content, err := scan.Optional(columnar.KeyContent, within)
-	if err != nil {
-		return err
-	}
+	var content *columnar.Vector
 	kind, err := scan.Intrinsic(columnar.KeyKind, within)
+	if err == nil && readsContents {
+		content, err = scan.Optional(columnar.KeyContent, within)
+	}
 	if err != nil {
 		return err
 	}
@@ -202,54 +209,4 @@ func (x segmentTraces) begin(ctx context.Context, scan *eval.Scan) columnar.Bitm
 	}
 	rows.And(scan.Rows())
 	return rows
-}
-
-// completeContents computes the contents that their segments do not store, of the spans whose id and kind occur twice
-// in a trace. The parts of a split trace usually have none, so that nothing is read.
-func (b *spanBatch) completeContents(ctx context.Context, run Runner) error {
-	var table spanTable
-	wanted := make(spansByPart, len(b.parts))
-	for i := range b.indexes {
-		spans := b.trace(i)
-		if !slices.ContainsFunc(spans, func(x placedSpan) bool { return x.content == 0 }) {
-			continue
-		}
-		for first, again := range table.repeats(spans, byIDAndKind) {
-			for _, x := range [...]*placedSpan{&spans[first], &spans[again]} {
-				if x.content == 0 {
-					x.content = 1 // for now, so that it is listed once
-					wanted[x.part] = append(wanted[x.part], x)
-				}
-			}
-		}
-	}
-	return b.setContents(ctx, run, wanted, columnar.Contents)
-}
-
-// setContents reads the contents of some spans of each part.
-func (b *spanBatch) setContents(ctx context.Context, run Runner, wanted spansByPart, read namesakes.Reader) error {
-	if wanted.isEmpty() {
-		return nil
-	}
-	ctx, end := planParts(ctx, readplan.OnMatch, readplan.Needs{Spans: true}, b.parts)
-	defer end()
-	return run(len(b.parts), func(i int) error { return b.parts[i].seg.setContents(ctx, wanted[i], read) })
-}
-
-func (p *segment) setContents(ctx context.Context, spans []*placedSpan, read namesakes.Reader) error {
-	if len(spans) == 0 {
-		return nil
-	}
-	ctx, end := budget.Step(ctx) // whole spans take as much memory as the evaluation of a unit
-	defer end()
-	slices.SortFunc(spans, func(a, b *placedSpan) int { return cmp.Compare(a.row, b.row) })
-	rows := make([]uint32, len(spans))
-	for i, x := range spans {
-		rows[i] = x.row
-	}
-	contents, err := read(ctx, p.seg.Segment, rows)
-	for i, c := range contents {
-		spans[i].content = c
-	}
-	return err
 }

@@ -40,10 +40,17 @@ func (u *Unit) Chosen() bool { return u.chosen }
 
 var traceIDs = readplan.Needs{Traces: true}
 
-// identities returns the needs of a comparer.
+// identities returns what a comparer reads of every span.
 func identities() readplan.Needs {
 	needs := traceIDs
-	needs.Add(columnar.ScopeIntrinsic, columnar.KeySpanID, columnar.KeyKind, columnar.KeyContent)
+	needs.Add(columnar.ScopeIntrinsic, columnar.KeySpanID, columnar.KeyKind)
+	return needs
+}
+
+// withContents adds the stored contents of spans.
+func withContents(needs readplan.Needs) readplan.Needs {
+	needs = needs.Clone()
+	needs.Add(columnar.ScopeIntrinsic, columnar.KeyContent)
 	return needs
 }
 
@@ -63,19 +70,31 @@ func joinNeeds(needs readplan.Needs, query *readplan.Plan) readplan.Needs {
 	return needs
 }
 
-// hasUnequalParts reports whether the parts of a shared trace differ in size, which copies of replicas seldom do.
-func hasUnequalParts(segments []*segment) bool {
-	sizes := map[int]int{}
-	for _, p := range segments {
-		for _, t := range p.shared {
-			if size, ok := sizes[t.Index]; ok && size != p.rowsOf(t) {
-				return true
+// partSizes counts the parts of traces that are as large as the first part of their trace, and those that are not.
+// Copies of replicas seldom differ in size, and the parts of a split trace seldom agree. That only guides which columns
+// are requested together: a wrong guess costs a round trip or some bytes.
+type partSizes struct{ equal, unequal int }
+
+func compareSizes(parts []segmentTraces) (sizes partSizes) {
+	var first []int // by index of the trace
+	for _, x := range parts {
+		for _, t := range x.traces {
+			first = append(first, make([]int, max(t.Index+1-len(first), 0))...)
+			switch size := x.seg.rowsOf(t); first[t.Index] {
+			case 0:
+				first[t.Index] = size
+			case size:
+				sizes.equal++
+			default:
+				sizes.unequal++
 			}
-			sizes[t.Index] = p.rowsOf(t)
 		}
 	}
-	return false
+	return sizes
 }
+
+// suggestCopies reports whether too many parts agree in size for chance.
+func (s partSizes) suggestCopies() bool { return 2*s.equal >= s.unequal }
 
 // planSegments announces a loop that reads the segments for which read (nil: all) returns true.
 func planSegments(ctx context.Context, needs readplan.Needs, segments []*segment, read func(*segment) bool) (context.Context, func()) {
