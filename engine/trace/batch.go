@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"hash/maphash"
 	"math"
+	"slices"
 )
 
 // Reason is the reason why a span is rejected.
@@ -88,6 +89,7 @@ type Batch struct {
 	path   [3]int   // resource, scope and span being read, for errors
 	deep   bool     // check contents too
 	former bool     // see Upgraded
+	extras bool     // raw has empty groups or other fields, which no subset has
 
 	largest int // the largest field of a span, resource or scope message
 }
@@ -148,7 +150,7 @@ func (b *Batch) clear() {
 	b.resources, b.scopes, b.spans = b.resources[:0], b.scopes[:0], b.spans[:0]
 	b.traces, b.bad = b.traces[:0], b.bad[:0]
 	b.rejected = [reasons]int{}
-	b.largest, b.former = 0, false
+	b.largest, b.former, b.extras = 0, false, false
 	if b.table == nil {
 		b.seed = maphash.MakeSeed()
 		b.table = make([]uint32, firstTable)
@@ -167,6 +169,7 @@ func (b *Batch) readExport() *MalformedError {
 		}
 		i = next
 		if f.tag != 1<<3|wireBytes {
+			b.extras = true
 			continue
 		}
 		b.path[0]++
@@ -203,6 +206,8 @@ func (b *Batch) readResource(from, to int) *MalformedError {
 	}
 	if g.last = uint32(len(b.scopes)); g.last > g.first {
 		b.resources = append(b.resources, g)
+	} else {
+		b.extras = true
 	}
 	return nil
 }
@@ -236,6 +241,8 @@ func (b *Batch) readScope(from, to int) *MalformedError {
 	}
 	if g.last = uint32(len(b.spans)); g.last > g.first {
 		b.scopes = append(b.scopes, g)
+	} else {
+		b.extras = true
 	}
 	return nil
 }
@@ -477,6 +484,9 @@ func (b *Batch) AppendSubset(dst []byte, keep func(t int) bool) []byte {
 	}
 	for t := range b.traces {
 		kept = append(kept, keep(t))
+	}
+	if !b.extras && b.Rejected() == 0 && !slices.Contains(kept, false) {
+		return append(dst, b.raw...)
 	}
 	for r := range b.resources {
 		dst = b.appendResource(dst, &b.resources[r], kept)
