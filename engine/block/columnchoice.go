@@ -53,7 +53,9 @@ func chooseColumns(uses map[Attr]attrUse, bytes int64) (chosen []Attr) {
 	}
 	all := make([]candidate, 0, len(uses))
 	for a, use := range uses {
-		all = append(all, candidate{a, use})
+		if len(a.Key) <= columnar.LongKey {
+			all = append(all, candidate{a, use})
+		}
 	}
 	slices.SortFunc(all, func(a, b candidate) int {
 		if a.values != b.values {

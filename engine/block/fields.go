@@ -26,6 +26,9 @@ type FieldSet struct {
 	spanKeys   keyCount
 	otherKeys  keyCount
 	spareKeys  keyCount // see takeSpare
+	// lacksOthers is set by a block that says so. Otherwise only the size of the list shows that it lacks keys of other
+	// scopes.
+	lacksOthers bool
 	// Entries that earlier calls of Update have processed.
 	eventsSeen, linksSeen, resourcesSeen, scopesSeen int
 }
@@ -131,8 +134,8 @@ func (s *FieldSet) takeSpare(key string) bool {
 	return s.spareKeys.fields < most && !columnar.KeyHasID(key) && s.spareKeys.take(key)
 }
 
-// exampleKeys is the number of span keys with an ID that a truncated list keeps, so that users can see the cause.
-const exampleKeys = 500
+// A truncated list keeps a few span keys with an ID, so that users can see the cause.
+const exampleKeys, exampleBytes = 500, 64 << 10
 
 // truncate drops the span keys with an ID, except for the shortest and those with a column. Once some are missing, the
 // others rule nothing out. They would only displace ordinary keys, and take a megabyte in each block of each query.
@@ -147,9 +150,13 @@ func (s *FieldSet) truncate() {
 		}
 	}
 	slices.SortFunc(withID, func(a, b columnar.Field) int { return cmp.Or(len(a.Key)-len(b.Key), compareFields(a, b)) })
-	for _, f := range withID[min(exampleKeys, len(withID)):] {
-		delete(s.fields, f)
-		s.spanKeys = keyCount{s.spanKeys.fields - 1, s.spanKeys.bytes - len(f.Key)}
+	size := 0
+	for i, f := range withID {
+		size += len(f.Key)
+		if i >= exampleKeys || size > exampleBytes {
+			delete(s.fields, f)
+			s.spanKeys = keyCount{s.spanKeys.fields - 1, s.spanKeys.bytes - len(f.Key)}
+		}
 	}
 	s.truncated, s.sorted = true, nil
 }
@@ -163,12 +170,16 @@ func (s *FieldSet) addIndex(x *OverflowIndex) {
 		s.truncate()
 		s.lacksPlain = s.lacksPlain || !x.plainKeysListed
 	}
+	s.lacksOthers = s.lacksOthers || x.lacksOthers
 }
 
 // Describe sets the keys in the metadata of a segment.
 func (x *OverflowIndex) Describe(info *columnar.Info) {
 	info.Fields, info.OtherFields, info.Truncated = x.Fields, otherFields(x.Fields), x.Truncated
 	info.ListsTableKeys = info.ListsAllKeys()
+	if x.lacksOthers {
+		info.OtherFields = nil
+	}
 }
 
 // otherFields returns [columnar.Info.OtherFields]. In all releases, span keys do not count against their limit.

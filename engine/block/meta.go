@@ -29,9 +29,6 @@ const (
 	versionNoArrays = 1
 )
 
-// MaxMeta is the maximum size of meta.json.
-const MaxMeta = 16 << 20
-
 // ID is a block id: a version 7 UUID, so that ids sort by time.
 type ID = string
 
@@ -101,6 +98,8 @@ type Meta struct {
 	ColumnKeysListed bool `json:"column_keys_listed,omitempty"`
 	// PlainKeysListed reports the same of each key without an ID, see [columnar.KeyHasID].
 	PlainKeysListed bool `json:"plain_keys_listed,omitempty"`
+	// OtherFieldsTruncated reports that keys of other scopes than spans may be missing, however short the list is.
+	OtherFieldsTruncated bool `json:"other_fields_truncated,omitempty"`
 	// Replaces lists the blocks whose spans this one contains. Readers skip those
 	// blocks while they still exist.
 	Replaces []ID `json:"replaces,omitempty"`
@@ -178,8 +177,8 @@ func parseScope(s string) columnar.Scope {
 
 // ParseMeta decodes and checks a meta.json.
 func ParseMeta(b []byte) (*Meta, error) {
-	if len(b) > MaxMeta {
-		return nil, fmt.Errorf("parse %s: larger than %d bytes", MetaName, MaxMeta)
+	if len(b) > MaxStoredMeta {
+		return nil, fmt.Errorf("parse %s: larger than %d bytes", MetaName, MaxStoredMeta)
 	}
 	if err := checksum.CheckJSON(b); err != nil {
 		return nil, fmt.Errorf("parse %s: %w", MetaName, err)
@@ -229,15 +228,6 @@ func (m *Meta) Check() error {
 	return nil
 }
 
-// Encode returns the content of meta.json.
-func (m *Meta) Encode() ([]byte, error) {
-	b, err := json.Marshal(m)
-	if err != nil {
-		return nil, fmt.Errorf("encode %s: %w", MetaName, err)
-	}
-	return append(checksum.AddToJSON(b), '\n'), nil
-}
-
 // Bytes returns the stored size of the block without meta.json.
 func (m *Meta) Bytes() int64 { return m.DataBytes + m.ResourcesBytes }
 
@@ -246,6 +236,7 @@ func (m *Meta) overflowIndex() *OverflowIndex {
 	truncated := m.FieldsTruncated || len(m.Fields) == columnar.MaxFields // earlier versions did not say so
 	x := &OverflowIndex{Fields: m.fields(), Truncated: truncated, Split: map[Attr]bool{}}
 	x.columnKeysListed, x.plainKeysListed = m.ColumnKeysListed, m.PlainKeysListed
+	x.lacksOthers = m.OtherFieldsTruncated
 	for _, f := range m.Fields {
 		if f.Overflow && parseScope(f.Scope) == columnar.ScopeSpan {
 			x.Split[Attr{f.Key, parseType(f.Type)}] = true

@@ -49,6 +49,7 @@ type Block struct {
 	failed   atomic.Bool // see Damaged
 
 	hasSlimMeta bool
+	keyBytes    int // of the fields
 
 	tables struct {
 		lock   chan struct{} // held while they are read
@@ -61,11 +62,14 @@ func Path(tenantID, id string) string { return tenantID + "/" + id + "/" }
 
 // ReadMeta reads the meta.json of a block.
 func ReadMeta(ctx context.Context, b bucket.Bucket, tenantID, id string) (*Meta, error) {
-	raw, err := bucket.ReadAll(ctx, b, Path(tenantID, id)+MetaName, MaxMeta)
-	if err != nil {
+	raw, err := bucket.ReadAll(ctx, b, Path(tenantID, id)+MetaName, MaxStoredMeta)
+	var m *Meta
+	switch {
+	case err == nil:
+		m, err = ParseMeta(raw)
+	case !errors.Is(err, bucket.ErrTooLarge): // that is damage; a retry would hold up all blocks of the tenant for good
 		return nil, fmt.Errorf("open block %s: %w", id, err)
 	}
-	m, err := ParseMeta(raw)
 	var foreign *ForeignError
 	if errors.As(err, &foreign) {
 		foreign.Tenant, foreign.Block = tenantID, id
@@ -109,6 +113,9 @@ func Open(ctx context.Context, b bucket.Bucket, tenantID, id string, o OpenOptio
 	if len(m.Fields) > manyFields && len(m.Fields) == len(bl.overflow.Fields) {
 		bl.meta, bl.hasSlimMeta = new(*m), true
 		bl.meta.Fields = nil
+	}
+	for i := range m.Fields {
+		bl.keyBytes += len(m.Fields[i].Key)
 	}
 	bl.dataName, bl.tables.lock = bl.prefix+DataName, make(chan struct{}, 1)
 	if m.DataBytes-m.DataIndex > parquet.MaxFooter {
@@ -202,6 +209,7 @@ func (b *Block) Size() int64 {
 func (b *Block) MetadataSize() int64 {
 	m := b.meta
 	size := 4096 + len(b.tail) + 160*len(b.leaves) + 56*(len(m.Fields)+len(b.overflow.Fields)) + 48*len(m.Replaces)
+	size += b.keyBytes
 	for g := range b.groups {
 		size += 400 + b.groups[g].Size() + 8*b.slots()
 	}

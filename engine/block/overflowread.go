@@ -100,6 +100,7 @@ type OverflowIndex struct {
 
 	columnKeysListed bool // see Meta.ColumnKeysListed
 	plainKeysListed  bool // see Meta.PlainKeysListed
+	lacksOthers      bool // see Meta.OtherFieldsTruncated
 }
 
 // Types returns the types of the values that the overflow list may have for a span

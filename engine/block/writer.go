@@ -152,6 +152,7 @@ func (o *output) finish(w *Writer, fields *FieldSet) (*Meta, error) {
 	}
 	m.Fields, m.FieldsTruncated, m.ColumnKeysListed = fields.list(o.attrs), fields.truncated, fields.truncated
 	m.PlainKeysListed = fields.truncated && !fields.lacksPlain
+	m.OtherFieldsTruncated = fields.lacksOthers
 	m.sumGroups()
 	b, err := m.Encode()
 	if err != nil {

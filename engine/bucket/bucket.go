@@ -67,6 +67,8 @@ var (
 	ErrDown = errors.New("the store is unavailable")
 	// ErrName is wrapped if a name is not a valid object name.
 	ErrName = errors.New("bad object name")
+	// ErrTooLarge is wrapped if an object exceeds the limit of [ReadAll]. A retry does not help.
+	ErrTooLarge = errors.New("object is too large")
 )
 
 // MaxName is the maximum length of an object name in bytes: S3's limit minus room
@@ -108,7 +110,7 @@ func CheckName(name string) error {
 	return nil
 }
 
-// ReadAll returns the content of an object. It fails if the object is larger than
+// ReadAll returns the content of an object. It fails with [ErrTooLarge] if the object is larger than
 // limit bytes.
 func ReadAll(ctx context.Context, b Bucket, name string, limit int64) ([]byte, error) {
 	rc, err := b.Get(ctx, name)
@@ -126,7 +128,7 @@ func ReadAll(ctx context.Context, b Bucket, name string, limit int64) ([]byte, e
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
 	if int64(len(data)) > limit {
-		return nil, fmt.Errorf("read %s: larger than %d bytes", name, limit)
+		return nil, fmt.Errorf("read %s: %w: it has more than %d bytes", name, ErrTooLarge, limit)
 	}
 	return data, nil
 }

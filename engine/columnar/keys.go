@@ -59,10 +59,18 @@ func (i *Info) MayHaveNewKey(scope Scope, known func(Scope, string) bool) bool {
 	return !promised || slices.ContainsFunc(fields, func(f Field) bool { return f.Scope == scope && !known(scope, f.Key) })
 }
 
+// LongKey is the length beyond which a key is taken for data, such as a statement or a URL. Such a key gets no column,
+// because the metadata repeats the name of a column for each row group, and every query reads that.
+const LongKey = 256
+
 // KeyHasID reports whether a key seems to contain an ID, as cart.item.8f31c207 does: it has 6 decimal digits, or
-// 12 hexadecimal ones in a row. Blocks promise to list all other keys, so the rule is part of their format.
+// 12 hexadecimal ones in a row, or is longer than LongKey. Blocks promise to list all other keys, so the rule is part
+// of their format.
 func KeyHasID[T string | []byte](key T) bool {
 	const manyDigits, longRun = 6, 12
+	if len(key) > LongKey {
+		return true
+	}
 	digits, run := 0, 0
 	for i := 0; i < len(key) && digits < manyDigits && run < longRun; i++ {
 		switch c := key[i]; {

@@ -35,7 +35,7 @@ func download(ctx context.Context, b bucket.Bucket, tenantID string, inputs []*b
 		}
 		folder := block.Path(tenantID, m.ID)
 		group.Go(func() error {
-			raw, err := bucket.ReadAll(ctx, b, folder+block.MetaName, block.MaxMeta)
+			raw, err := bucket.ReadAll(ctx, b, folder+block.MetaName, block.MaxStoredMeta)
 			if err != nil {
 				return err
 			}

@@ -98,7 +98,7 @@ func (h *head) column(k *attrKey, t columnar.Type, key []byte) *column {
 			return c
 		}
 	}
-	if t == columnar.Nil || !h.mayAddColumn(k) {
+	if t == columnar.Nil || len(key) > columnar.LongKey || !h.mayAddColumn(k) {
 		return nil
 	}
 	k.column = &column{Attr: block.Attr{Key: string(key), Type: t}, other: k.column}

@@ -68,7 +68,7 @@ func rename(ctx context.Context, b bucket.Bucket, from, to string) (int, error) 
 }
 
 func copyMeta(ctx context.Context, b bucket.Bucket, folder, from, to string) error {
-	raw, err := bucket.ReadAll(ctx, b, folder+from, block.MaxMeta)
+	raw, err := bucket.ReadAll(ctx, b, folder+from, block.MaxStoredMeta)
 	if errors.Is(err, bucket.ErrNotFound) {
 		return nil
 	} else if err != nil {
