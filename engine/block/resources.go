@@ -109,6 +109,9 @@ func (x *tableEncoder) finish(w *Writer, o *output, last tables) ([]uint32, *par
 	if err == nil && apart && m.ServicesListed {
 		err = m.locateServices(file)
 	}
+	if err == nil && len(file) > maxResources {
+		err = fmt.Errorf("it has %d bytes, and readers accept %d", len(file), maxResources)
+	}
 	if err != nil {
 		return nil, nil, fmt.Errorf("write %s: %w", ResourcesName, err)
 	}

@@ -17,6 +17,8 @@ const (
 	maxPageSize  = 1 << 30
 	maxGroupRows = 1 << 24
 	maxLeaves    = 1 << 16
+
+	maxChunkValues = 16 * maxGroupRows
 )
 
 // ErrDamaged is wrapped by all errors about bytes that this package did not write.
@@ -397,7 +399,7 @@ func (f *File) checkChunk(c *ChunkInfo, rows int64) error {
 		return damaged("pages at [%d, %d)", c.Start, c.End)
 	case !inside(c.offsets.at, c.offsets.n) || !inside(c.columns.at, c.columns.n) || !inside(c.Bloom, c.BloomLen):
 		return damaged("an index lies outside of the file")
-	case c.Values < rows || c.Values > maxGroupRows*16 || c.Nulls < 0 || c.Nulls > c.Values:
+	case c.Values < rows || c.Values > maxChunkValues || c.Nulls < 0 || c.Nulls > c.Values:
 		return damaged("%d values, %d nulls", c.Values, c.Nulls)
 	}
 	return nil

@@ -80,6 +80,10 @@ func (f *Writer) Leaf(n int) *Leaf { return &f.leaves[n] }
 // AddGroup writes the pages of a row group contiguously, so that one read can fetch
 // it, apart from those that [Writer.Cluster] moves.
 func (f *Writer) AddGroup(g *Group) error {
+	if g.Rows > maxGroupRows || slices.ContainsFunc(g.chunks, func(c encoded) bool { return c.values > maxChunkValues }) {
+		f.fail(fmt.Errorf("row group of %d rows is too large; readers accept %d, and %d values in a column",
+			g.Rows, maxGroupRows, maxChunkValues))
+	}
 	w := writtenGroup{rows: g.Rows, at: f.off, bytes: int64(len(g.buf)), chunks: slices.Clone(g.chunks)}
 	for i := range w.chunks {
 		c := &w.chunks[i]
