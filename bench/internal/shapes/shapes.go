@@ -45,6 +45,7 @@ var All = []Shape{
 	{Name: "flags", Divisor: 20, services: 20, tenants: 1, export: 100, vary: addFlags},
 	{Name: "tokens", Divisor: 10, services: 20, tenants: 1, export: 40, vary: addTokens},
 	{Name: "agents", Divisor: 1, services: 300, tenants: 1, export: 500, vary: addRareMessages},
+	{Name: "markup", Divisor: 10, services: 20, tenants: 1, export: 100, vary: addLongKeys},
 	{Name: "mixed", Divisor: 1, services: 300, tenants: 1, export: 200, vary: varyByService, continues: true, late: true},
 }
 
@@ -144,6 +145,17 @@ func addChat(g *generator, s *span) {
 func addIDs(_ *generator, s *span) {
 	s.Name = fmt.Appendf(s.Name, "/%s", s.SpanID)
 	s.add("item."+s.SpanID.String(), trace.IntValue(1))
+}
+
+// addLongKeys puts a document of about a kilobyte into a key of every span, and gives every fourth an event with
+// such a key. Bridges from logging do that with a message that has no field name.
+func addLongKeys(g *generator, s *span) {
+	document := func() string { return "<" + strings.ReplaceAll(g.prose(1+g.IntN(300)), " ", "/><") + "/>" }
+	s.add(document(), trace.BoolValue(true))
+	if g.IntN(4) == 0 {
+		attrs := []trace.Attr{attr(document(), trace.BoolValue(true))}
+		s.Events = trace.AppendEvent(nil, &trace.Event{Time: s.Start, Name: []byte("log"), Attrs: attrs})
+	}
 }
 
 // addFlags adds the state of 500 feature flags, which are more than a block has columns. Services disagree about the
