@@ -18,22 +18,20 @@ import (
 type FieldSet struct {
 	fields map[columnar.Field]bool // true if the key has a column
 	// split marks the span attributes that have values in the overflow list, of those whose key has a column.
-	split      map[Attr]bool
-	overflow   overflowCounts
-	sorted     []columnar.Field // the last result of sortedFields; it is current if it has as many as fields
-	truncated  bool             // span attributes are missing in fields
-	lacksPlain bool             // also some whose key has no ID
-	spanKeys   keyCount
-	otherKeys  keyCount
-	spareKeys  keyCount // see takeSpare
-	// lacksOthers is set by a block that says so. Otherwise only the size of the list shows that it lacks keys of other
-	// scopes.
-	lacksOthers bool
+	split    map[Attr]bool
+	overflow overflowCounts
+	sorted   []columnar.Field // the last result of sortedFields; it is current if it has as many as fields
+	// The keys of spans, and those of all other scopes, each have the limits of a list.
+	spanKeys, otherKeys keyCount
+	lacksPlain          bool // a span key without an ID is missing
 	// Entries that earlier calls of Update have processed.
 	eventsSeen, linksSeen, resourcesSeen, scopesSeen int
 }
 
-type keyCount struct{ fields, bytes int }
+type keyCount struct {
+	fields, bytes int
+	truncated     bool // some are missing in the list
+}
 
 // take counts a key, unless that exceeds a limit.
 func (n *keyCount) take(key string) bool {
@@ -79,8 +77,8 @@ func (s *FieldSet) Update(c *Columns) {
 
 // OverflowIndex returns the index of the overflow list of the Columns.
 func (s *FieldSet) OverflowIndex() *OverflowIndex {
-	return &OverflowIndex{Fields: s.sortedFields(), Truncated: s.truncated, Split: maps.Clone(s.split),
-		columnKeysListed: true, plainKeysListed: !s.lacksPlain}
+	return &OverflowIndex{Fields: s.sortedFields(), Truncated: s.spanKeys.truncated, Split: maps.Clone(s.split),
+		columnKeysListed: true, plainKeysListed: !s.lacksPlain, lacksOthers: s.otherKeys.truncated}
 }
 
 // Fields returns the fields sorted by scope, key and type.
@@ -111,41 +109,41 @@ func (s *FieldSet) add(scope columnar.Scope, key string, t columnar.Type) {
 	if _, ok := s.fields[f]; ok || t == columnar.Nil {
 		return
 	}
-	switch {
-	case scope != columnar.ScopeSpan:
-		if s.otherKeys.take(key) || s.takeSpare(key) {
-			s.fields[f] = false
-		}
-	case s.truncated && columnar.KeyHasID(key):
-	case s.spanKeys.take(key):
+	switch keys := s.countOf(scope); {
+	case keys.truncated && columnar.KeyHasID(key):
+	case keys.take(key):
 		s.fields[f] = false
-	case s.truncated:
-		s.lacksPlain = true
+	case keys.truncated:
+		s.lacksPlain = s.lacksPlain || scope == columnar.ScopeSpan
 	default:
-		s.truncate()
+		s.truncate(keys)
 		s.add(scope, key, t)
 	}
 }
 
-// takeSpare counts a key of another scope than spans beyond their limit, unless it has an ID. Keys with IDs would
-// otherwise displace exception.type. They must stay, because readers know an incomplete list only by its size.
-func (s *FieldSet) takeSpare(key string) bool {
-	const most = 2000
-	return s.spareKeys.fields < most && !columnar.KeyHasID(key) && s.spareKeys.take(key)
+func (s *FieldSet) countOf(scope columnar.Scope) *keyCount {
+	if scope == columnar.ScopeSpan {
+		return &s.spanKeys
+	}
+	return &s.otherKeys
 }
 
-// A truncated list keeps a few span keys with an ID, so that users can see the cause.
+// A truncated list keeps a few keys with an ID, so that users can see the cause.
 const exampleKeys, exampleBytes = 500, 64 << 10
 
-// truncate drops the span keys with an ID, except for the shortest and those with a column. Once some are missing, the
-// others rule nothing out. They would only displace ordinary keys, and take a megabyte in each block of each query.
-func (s *FieldSet) truncate() {
-	if s.truncated {
+// truncate drops the keys with an ID from a list, except for the shortest and those with a column. Once some are
+// missing, the others rule nothing out. They would only displace ordinary keys, and take megabytes in each block of
+// each query.
+func (s *FieldSet) truncate(keys *keyCount) {
+	if keys.truncated {
 		return
+	}
+	if keys == &s.otherKeys { // [columnar.Info.Truncated] stands for both
+		s.truncate(&s.spanKeys)
 	}
 	var withID []columnar.Field
 	for f, hasColumn := range s.fields {
-		if !hasColumn && f.Scope == columnar.ScopeSpan && columnar.KeyHasID(f.Key) {
+		if !hasColumn && s.countOf(f.Scope) == keys && columnar.KeyHasID(f.Key) {
 			withID = append(withID, f)
 		}
 	}
@@ -155,10 +153,10 @@ func (s *FieldSet) truncate() {
 		size += len(f.Key)
 		if i >= exampleKeys || size > exampleBytes {
 			delete(s.fields, f)
-			s.spanKeys = keyCount{s.spanKeys.fields - 1, s.spanKeys.bytes - len(f.Key)}
+			keys.fields, keys.bytes = keys.fields-1, keys.bytes-len(f.Key)
 		}
 	}
-	s.truncated, s.sorted = true, nil
+	keys.truncated, s.sorted = true, nil
 }
 
 // addIndex adds the keys of a block.
@@ -167,25 +165,25 @@ func (s *FieldSet) addIndex(x *OverflowIndex) {
 		s.add(f.Scope, f.Key, f.Type)
 	}
 	if x.Truncated {
-		s.truncate()
+		s.truncate(&s.spanKeys)
 		s.lacksPlain = s.lacksPlain || !x.plainKeysListed
 	}
-	s.lacksOthers = s.lacksOthers || x.lacksOthers
+	if x.otherFields() == nil {
+		s.truncate(&s.otherKeys)
+	}
 }
 
 // Describe sets the keys in the metadata of a segment.
 func (x *OverflowIndex) Describe(info *columnar.Info) {
-	info.Fields, info.OtherFields, info.Truncated = x.Fields, otherFields(x.Fields), x.Truncated
+	info.Fields, info.OtherFields, info.Truncated = x.Fields, x.otherFields(), x.Truncated
 	info.ListsTableKeys = info.ListsAllKeys()
-	if x.lacksOthers {
-		info.OtherFields = nil
-	}
 }
 
-// otherFields returns [columnar.Info.OtherFields]. In all releases, span keys do not count against their limit.
-func otherFields(all []columnar.Field) []columnar.Field {
-	others := columnar.Info{Fields: []columnar.Field{}}
-	for _, f := range all {
+// otherFields returns [columnar.Info.OtherFields]. In all releases, span keys do not count against their limit. In
+// blocks of earlier releases, only the size of the list shows that it is incomplete.
+func (x *OverflowIndex) otherFields() []columnar.Field {
+	others := columnar.Info{Fields: []columnar.Field{}, Truncated: x.lacksOthers}
+	for _, f := range x.Fields {
 		if f.Scope != columnar.ScopeSpan {
 			others.Fields = append(others.Fields, f)
 		}
@@ -309,7 +307,8 @@ func (s *FieldSet) addOverflow(c *Columns) {
 		if s.lacksPlain && s.spanKeys.fields == columnar.MaxFields {
 			break
 		}
-		if key := keys.Dict.Entry(int(e.key - 1)); !s.truncated || !columnar.KeyHasID(key) { // spares a copy
+		key := keys.Dict.Entry(int(e.key - 1))
+		if !s.spanKeys.truncated || !columnar.KeyHasID(key) { // spares a copy
 			s.addBytes(columnar.ScopeSpan, key, e.t)
 		}
 	}

@@ -45,7 +45,28 @@ func TestKeysOfResourcesWithIDsDisplaceNoOthers(t *testing.T) {
 	}
 	var set FieldSet
 	set.Update(&c)
-	if got := set.Fields(); len(got) != columnar.MaxFields+1 || got[len(got)-1].Key != "region" {
-		t.Errorf("got %d keys up to %v, want %d up to region", len(got), got[len(got)-1], columnar.MaxFields+1)
+	if got := set.Fields(); len(got) != exampleKeys+1 || got[len(got)-1].Key != "region" {
+		t.Errorf("got %d keys up to %v, want %d up to region", len(got), got[len(got)-1], exampleKeys+1)
+	}
+	var info columnar.Info
+	set.OverflowIndex().Describe(&info)
+	if dropped := fmt.Sprintf("pod.%06d", exampleKeys); info.LacksKey(columnar.ScopeResource, dropped) {
+		t.Errorf("got %s as absent, want it to be searched", dropped)
+	}
+}
+
+// Earlier releases filled the list up to its limit, and did not say that it lacks keys of other scopes than spans.
+func TestMergeKnowsAFullListOfAnEarlierReleaseAsIncomplete(t *testing.T) {
+	var stored Meta
+	for i := range columnar.MaxFields {
+		stored.Fields = append(stored.Fields, Field{Scope: "event", Key: fmt.Sprintf("pod.%06d", i), Type: "int"})
+	}
+	var merged FieldSet
+	merged.reset()
+	merged.addIndex(stored.overflowIndex())
+	var info columnar.Info
+	merged.OverflowIndex().Describe(&info)
+	if lacks := info.LacksKey(columnar.ScopeEvent, "region"); lacks || len(info.Fields) != exampleKeys {
+		t.Errorf("got %d keys, and an unlisted one as absent: %t; want %d and false", len(info.Fields), lacks, exampleKeys)
 	}
 }

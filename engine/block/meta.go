@@ -99,6 +99,7 @@ type Meta struct {
 	// PlainKeysListed reports the same of each key without an ID, see [columnar.KeyHasID].
 	PlainKeysListed bool `json:"plain_keys_listed,omitempty"`
 	// OtherFieldsTruncated reports that keys of other scopes than spans may be missing, however short the list is.
+	// FieldsTruncated is then set too.
 	OtherFieldsTruncated bool `json:"other_fields_truncated,omitempty"`
 	// Replaces lists the blocks whose spans this one contains. Readers skip those
 	// blocks while they still exist.

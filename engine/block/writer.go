@@ -150,9 +150,9 @@ func (o *output) finish(w *Writer, fields *FieldSet) (*Meta, error) {
 	for a := range o.attrs {
 		fields.addColumnKey(a)
 	}
-	m.Fields, m.FieldsTruncated, m.ColumnKeysListed = fields.list(o.attrs), fields.truncated, fields.truncated
-	m.PlainKeysListed = fields.truncated && !fields.lacksPlain
-	m.OtherFieldsTruncated = fields.lacksOthers
+	truncated := fields.spanKeys.truncated
+	m.Fields, m.FieldsTruncated, m.OtherFieldsTruncated = fields.list(o.attrs), truncated, fields.otherKeys.truncated
+	m.ColumnKeysListed, m.PlainKeysListed = truncated, truncated && !fields.lacksPlain
 	m.sumGroups()
 	b, err := m.Encode()
 	if err != nil {
