@@ -95,7 +95,7 @@ func (x *tableEncoder) addResources(resources groupset.List) error {
 // finish encodes the last batch, which has all scopes, writes the file, and sets its sizes and checksum in the meta. It
 // returns the service.name of each resource as a code of the returned dictionary, 0 if it is missing or not a string.
 func (x *tableEncoder) finish(w *Writer, o *output, last tables) ([]uint32, *parquet.Dict, error) {
-	apart := len(x.services)+last[resourceTable].Len() >= minServicesApart
+	apart := x.rawBytes+last[resourceTable].List().Bytes()+last[scopeTable].List().Bytes() > maxPinnedTable
 	if apart {
 		x.w.Cluster(familyOfServices)
 	}
@@ -106,7 +106,7 @@ func (x *tableEncoder) finish(w *Writer, o *output, last tables) ([]uint32, *par
 	m, file := &o.meta, x.file.Bytes()
 	m.ResourcesRaw, m.ResourcesBytes, m.ResourcesCRC = int64(x.rawBytes), int64(len(file)), checksum.Of(file)
 	m.ServicesListed = m.hasManyResources() && !x.oddService
-	if err == nil && apart && m.ServicesListed {
+	if err == nil && apart && m.ServicesListed && len(file) >= minServicesApart {
 		err = m.locateServices(file)
 	}
 	if err == nil && len(file) > maxResources {

@@ -172,6 +172,45 @@ func TestServicesOfManyResourcesAreFetchedAlone(t *testing.T) {
 	}
 }
 
+func TestServicesOfFewLargeResourcesOrScopesAreFetchedAlone(t *testing.T) {
+	for _, large := range []string{"resources", "scopes"} {
+		var b trace.Builder
+		r, text := rand.New(rand.NewSource(1)), make([]byte, 16<<10)
+		for i := range byte(150) {
+			_, _ = r.Read(text) // it cannot fail
+			resource, scope := querytest.Service(fmt.Sprint("s", i%3)), &trace.Group{}
+			padded := resource
+			if large == "scopes" {
+				padded = scope
+			}
+			padded.SchemaURL = fmt.Appendf(nil, "%x", text)
+			b.SetResource(resource)
+			b.SetScope(scope)
+			at := uint64(querytest.Epoch + 1)
+			b.AddSpan(&trace.Span{TraceID: trace.ID{1, i}, SpanID: trace.SpanID{1}, Start: at, End: at})
+		}
+		otlp := b.Append(nil)
+		reference, err := querytest.NewReference([][]byte{otlp})
+		cols, failed := NewColumns(otlp)
+		store := &counted{folder: folder{dir: t.TempDir()}}
+		if err != nil || failed != nil {
+			t.Fatal(err, failed)
+		}
+		m := sealed(t, store.dir, cols, block.WriterOptions{}).Meta()
+		opened, err := block.Open(t.Context(), store, "t", m.ID, block.OpenOptions{Meta: m})
+		if err != nil {
+			t.Fatal(err)
+		}
+		checkCount(t.Context(), t, reference, []columnar.Source{opened}, metrics.Request{
+			Query: `{ resource.service.name = "s1" } | count_over_time()`, Start: querytest.Epoch, End: querytest.Epoch + 60e9,
+			Instant: true,
+		})
+		if got, most := store.bytes(), m.ResourcesBytes/10; got > most {
+			t.Errorf("large %s: got %d bytes, want at most %d", large, got, most)
+		}
+	}
+}
+
 // The traces continue in another block with a table of services, and in a small one without.
 func TestJoinOfBlocksWithManyResources(t *testing.T) {
 	r := rand.New(rand.NewSource(1))
