@@ -21,9 +21,9 @@ func (m *Meta) hasManyResources() bool {
 	return m.ResourcesBytes >= manyResources || m.ResourcesRaw > maxPinnedTable
 }
 
-// The services of many or large resources are stored at the end of the file, where one small request finds them together
-// with the footer. minServicesApart is the size of the file from which readers ask for only that end: about 20,000
-// ordinary resources, or a few hundred with kilobytes of their own.
+// The services of many or large resources are stored at the end of the file, where one small request finds them
+// together with the footer. minServicesApart is the size of the file from which readers ask for only that end: about
+// 20,000 ordinary resources, or a few hundred with kilobytes of their own.
 const minServicesApart = 2 * manyResources
 
 func familyOfServices(leaf, _ int) int {

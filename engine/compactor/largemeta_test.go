@@ -67,7 +67,8 @@ func TestAMetaBeyondAllLimitsHoldsUpNoOtherBlock(t *testing.T) {
 		t.Fatal(err)
 	}
 	h := found["t"]
-	if h.ReadError != nil || len(h.Blocks) != 1 || len(h.Damaged) != 1 || !errors.Is(h.Damaged[0].Err, bucket.ErrTooLarge) {
+	tooLarge := len(h.Damaged) == 1 && errors.Is(h.Damaged[0].Err, bucket.ErrTooLarge)
+	if h.ReadError != nil || len(h.Blocks) != 1 || !tooLarge {
 		t.Errorf("got %+v, want one block, one that is too large, and no error to retry", h)
 	}
 }
