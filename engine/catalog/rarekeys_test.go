@@ -7,6 +7,7 @@ import (
 	"math/rand"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
@@ -130,19 +131,24 @@ func (b *flippingBucket) ReadAt(ctx context.Context, name string, p []byte, off 
 func TestDamageOfARareKeyStaysVisible(t *testing.T) {
 	b := &flippingBucket{Bucket: new(catalogtest.Bucket)}
 	m := uploadBodies(t, b, 1, 2000)
+	damage := func(text []byte) {
+		synctest.Wait() // a read ahead may outlive its query
+		b.text = text
+	}
 	for part, text := range map[string]string{"value": "is late", "key": "\x04\x00\x00\x00late"} {
-		b.text = nil
-		count := spanCounter(t, b, m)
-		b.text = []byte(text)
-		filters := []string{`{ span.both != nil }`, `{ span.both =~ "is.*" }`}
-		for _, filter := range slices.Repeat(filters, 2) {
-			if got, partial := count(filter); !partial {
-				t.Errorf("damaged %s, %s: got %g spans without a gap, want a partial result", part, filter, got)
+		synctest.Test(t, func(t *testing.T) {
+			count := spanCounter(t, b, m)
+			damage([]byte(text))
+			filters := []string{`{ span.both != nil }`, `{ span.both =~ "is.*" }`}
+			for _, filter := range slices.Repeat(filters, 2) {
+				if got, partial := count(filter); !partial {
+					t.Errorf("damaged %s, %s: got %g spans without a gap, want a partial result", part, filter, got)
+				}
 			}
-		}
-		b.text = nil
-		if got, partial := count(filters[0]); got != 2 || partial {
-			t.Errorf("repaired %s: got %g spans, partial = %t; want exactly 2", part, got, partial)
-		}
+			damage(nil)
+			if got, partial := count(filters[0]); got != 2 || partial {
+				t.Errorf("repaired %s: got %g spans, partial = %t; want exactly 2", part, got, partial)
+			}
+		})
 	}
 }
