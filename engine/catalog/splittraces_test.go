@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // blocksOfSpans returns a bucket with a block for each range of spans, [from, to), of some traces. So much text lies
@@ -38,6 +39,7 @@ func blocksOfSpans(t *testing.T, traces int, ranges ...[2]byte) *catalogtest.Buc
 }
 
 func TestOnlyRepeatedSpansCostARoundTripForTheirHashes(t *testing.T) {
+	testsize.NotShort(t)
 	count := query.Request{Metrics: &metrics.Request{
 		Query: "{} | count_over_time()", Start: querytest.Epoch, End: querytest.Epoch + 60e9, Instant: true,
 	}}
