@@ -64,6 +64,7 @@ func TestSmall(t *testing.T) {
 func TestShapes(t *testing.T) {
 	var out, progress bytes.Buffer
 	c := config{tempod: os.Args[0], env: []string{asTempod + "=1"}, spans: 3000, transport: "http", shapes: "events"}
+	c.alike = true
 	if err := run(t.Context(), c, &out, &progress); err != nil || !strings.Contains(out.String(), "| events | 600 |") {
 		t.Fatalf("got %v and\n%s%s\nwant a row for the shape", err, &progress, &out)
 	}

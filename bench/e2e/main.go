@@ -37,6 +37,7 @@ type config struct {
 	blocks    string // existing blocks to query
 	shapes    string // names of the shapes to measure instead
 	tempo     string // program to measure beside tempod, with shapes
+	alike     bool   // with shapes: no merges, and a small cache
 	faults    int    // queries on a faulty store
 }
 
@@ -61,6 +62,8 @@ func main() {
 	flag.IntVar(&c.faults, "faults", 0, "also run `N` queries while 1 % of the requests take 2 s and 1 % fail")
 	flag.StringVar(&c.shapes, "shapes", "", "measure only the loads with these `NAMES`, such as wide,prompts or all")
 	flag.StringVar(&c.tempo, "tempo", "", "with -shapes, also measure Grafana Tempo 3 at the absolute `PATH`")
+	flag.BoolVar(&c.alike, "alike", false,
+		"with -shapes, run tempod without merges and with a cache of 64 MiB, so that loads of all sizes do the same work")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	err := run(ctx, c, os.Stdout, os.Stderr)
@@ -90,8 +93,8 @@ func run(ctx context.Context, c config, out, progress io.Writer) (err error) {
 	if c.shapes != "" {
 		return measureShapes(ctx, c, out, progress)
 	}
-	if c.tempo != "" {
-		return errors.New("-tempo requires -shapes")
+	if c.tempo != "" || c.alike {
+		return errors.New("-tempo and -alike require -shapes")
 	}
 	if c.blocks != "" {
 		return investigate(ctx, c, c.blocks, out)

@@ -41,7 +41,11 @@ func (tempod) name() string { return "tempod" }
 
 func (tempod) start(ctx context.Context, c config, s *server, store *slowStore) error {
 	const own = "distributor: {max_attribute_bytes: 0}\ningester: {flush_all_on_shutdown: true}\n"
-	text := fmt.Appendf([]byte(unlimited+own), bucketSettings, 0, storeBucket, store.Listener.Addr())
+	settings, cacheBytes := unlimited, 0
+	if c.alike { // a small load ends before the first merge, and does not fill the usual cache
+		settings, cacheBytes = unlimited+"    compaction: {compaction_disabled: true}\n", 64<<20
+	}
+	text := fmt.Appendf([]byte(settings+own), bucketSettings, cacheBytes, storeBucket, store.Listener.Addr())
 	if err := os.WriteFile(filepath.Join(c.dir, "tempod.yaml"), text, 0o600); err != nil {
 		return err
 	}
