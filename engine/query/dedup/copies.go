@@ -73,10 +73,11 @@ func findOverlap(ctx context.Context, parts []segmentTraces, needs readplan.Need
 	o := &overlap{parts: make([]partOverlap, len(parts))}
 	left := slices.Clone(parts)
 	var needed []uint32
-	c := comparer{run, &needs, budget.FromContext(ctx), compareSizes(parts).suggestCopies()}
-	if c.expectsCopies {
+	expectsCopies := compareSizes(parts).suggestCopies()
+	if expectsCopies {
 		needs = withContents(needs)
 	}
+	c := comparer{run, &needs, budget.FromContext(ctx), expectsCopies}
 	err := c.each(ctx, parts, func(t *comparedTrace) {
 		needed = needed[:0]
 		for from, to := 0, 0; from < len(t.spans); from = to {
