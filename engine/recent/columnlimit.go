@@ -72,7 +72,7 @@ type columnLimitCollector struct {
 
 func newColumnLimitCollector(s *Store) *columnLimitCollector {
 	return &columnLimitCollector{s, prometheus.NewDesc("tempod_recent_over_column_limit",
-		"1 if the recent spans of the tenant have more than about 4,000 attribute keys, "+
+		"1 if the recent spans of the tenant have more than about 4,000 attribute keys, or 4 MiB of them, "+
 			"which makes searches for rare attributes slower.", []string{"tenant"}, nil)}
 }
 
