@@ -10,31 +10,17 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// attrKey holds the columns and the last use of a key of span attributes.
-type attrKey struct {
-	column     *column // the first of its types; nil: none
-	nextRow    uint32  // the row after the last one with the key
-	follower   uint32  // code of the key after this one in that row
-	overflowed uint32  // values in the overflow list
-}
-
 // attributes appends the attributes of a span. The first of several with one key
 // counts; the others are stored beside the columns, where no query finds them.
 func (h *head) attributes(row uint32, attrs []trace.Attr) {
-	prev := uint32(0)
-	for i := range attrs {
+	for i, code := range h.keyCodes(attrs) {
 		a := &attrs[i]
-		code := h.keys[prev].follower
-		if code == 0 || string(h.over.key.Entry(int(code-1))) != string(a.Key) {
-			code = h.keyCode(a.Key)
-			h.keys[prev].follower = code
-		}
 		k := &h.keys[code]
 		if k.nextRow > row {
 			h.repeated = trace.AppendAttr(h.repeated, fieldAttributes, a)
 			continue
 		}
-		prev, k.nextRow = code, row+1
+		k.nextRow = row + 1
 		c := h.column(k, h.columnType(&a.Value), a.Key)
 		if c == nil {
 			k.overflowed++
@@ -51,15 +37,6 @@ func (h *head) attributes(row uint32, attrs []trace.Attr) {
 			c.ints = append(c.ints, a.Value.Int)
 		}
 	}
-}
-
-// keyCode returns the position of a key in h.keys, and adds the key if it is new.
-func (h *head) keyCode(key []byte) uint32 {
-	code := h.over.key.Code(key)
-	if int(code) == len(h.keys) {
-		h.keys = append(h.keys, attrKey{})
-	}
-	return code
 }
 
 // columnType returns the type of the column for a value, Nil for none, and reads an
@@ -106,7 +83,7 @@ func (h *head) column(k *attrKey, t columnar.Type, key []byte) *column {
 	return k.column
 }
 
-// overflow appends an attribute without a column: a map, bytes, an unusual array or
+// overflow appends an attribute without a column: a rare key, a map, bytes, an unusual array or
 // an empty value.
 func (h *head) overflow(row, key uint32, v *trace.Value) {
 	o := &h.over
@@ -115,8 +92,7 @@ func (h *head) overflow(row, key uint32, v *trace.Value) {
 	}
 	o.lens[len(o.lens)-1]++
 	o.keys = append(o.keys, key)
-	o.buf = trace.AppendValue(o.buf[:0], v)
-	o.values = append(o.values, o.value.Code(o.buf))
+	h.addMessage(&o.value, v)
 }
 
 // repair replaces text that is not UTF-8, so that it fits into columns of text. The

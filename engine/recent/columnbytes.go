@@ -35,7 +35,7 @@ func (h *head) measure() {
 		return
 	}
 	b := columnBytes{next: h.bytes + measureEvery + measurePerColumn*len(h.order)}
-	b.add(len(h.over.key.Arena), len(h.over.value.Arena), h.resources.Bytes(), h.scopes.Bytes())
+	b.add(len(h.over.key.Arena), len(h.over.value.dict.Arena), h.resources.Bytes(), h.scopes.Bytes())
 	for _, c := range h.fixedColumns() {
 		b.add(len(c.dict.Arena))
 	}

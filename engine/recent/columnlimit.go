@@ -14,8 +14,10 @@ import (
 // heads of a store share spareColumns, and each earns further ones with its spans. Attributes without a column are in
 // the overflow list, where queries find them too.
 const (
-	maxKeys         = 4096
-	spareColumns    = 4 * maxKeys
+	// maxColumns is a little more than a block has. The values of further columns would be looked up twice: in thousands
+	// of dictionaries that no processor cache holds, and again when the block moves them to its overflow list.
+	maxColumns      = 512
+	spareColumns    = 32 * maxColumns
 	minSpareColumns = 32
 	bytesPerColumn  = 4 << 10
 	// columnShare lets an attribute exceed these limits once 1 in so many rows, and at least 64, have it in the list.
@@ -33,14 +35,17 @@ func (s *Store) spareOfHead() int {
 // mayAddColumn reports whether a key may get another column.
 func (h *head) mayAddColumn(k *attrKey) bool {
 	frequent := int(k.overflowed) >= max(64, h.rows/columnShare)
-	return frequent || len(h.order) < min(h.spare+h.bytes/bytesPerColumn, maxKeys)
+	return frequent || len(h.order) < min(h.spare+h.bytes/bytesPerColumn, maxColumns)
 }
 
-// overLimit reports whether the head has more attributes than any head has columns.
+// maxKeys is the number of attribute keys from which a tenant is reported, because most of them lack a column.
+const maxKeys = 4096
+
+// overLimit reports whether the head has more attributes than maxKeys.
 func (h *head) overLimit() bool { return len(h.order) >= maxKeys || h.over.key.Len() > maxKeys }
 
-// OverColumnLimit returns the tenants whose recent spans have more attribute keys than
-// any head has columns. Searching for their rare attributes takes longer.
+// OverColumnLimit returns the tenants whose recent spans have far more attribute keys than
+// a block has columns. Searching for their rare attributes takes longer.
 func (s *Store) OverColumnLimit() []string {
 	var out []string
 	for _, t := range s.allTenants() {
@@ -53,7 +58,7 @@ func (s *Store) OverColumnLimit() []string {
 	return out
 }
 
-// manyKeys reports whether the head of a block had more attribute keys than columns.
+// manyKeys reports whether the head of a block had more attribute keys than maxKeys.
 func manyKeys(m *block.Meta) bool {
 	n := 0
 	for i := range m.Fields {

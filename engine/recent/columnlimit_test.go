@@ -23,10 +23,10 @@ func TestHeadsShareTheirSpareColumns(t *testing.T) {
 		sealed        bool
 		want          int
 	}{
-		"alone":        {want: keys + 1},
+		"alone":        {want: maxColumns},
 		"many tenants": {tenants: 1000, want: minSpareColumns + 4},
 		"many cuts":    {cuts: 1000, want: minSpareColumns + 4},
-		"sealed cuts":  {cuts: 20, sealed: true, want: keys + 1},
+		"sealed cuts":  {cuts: 40, sealed: true, want: maxColumns},
 	} {
 		blocks := 0
 		s := small(t, Config{BlockID: func(string) block.ID { blocks++; return fmt.Sprint("block", blocks) }})

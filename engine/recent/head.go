@@ -46,16 +46,17 @@ type head struct {
 	events, links, extra          column
 
 	keys     []attrKey // by code in over.key; the first predicts the first attribute of a span
+	codes    []uint32  // see keyCodes
+	loaded   int       // keeps the compiler from dropping the loads of appendKeyCodes
 	order    []*column
 	spare    int // columns that the head may have however few its spans are; see [head.mayAddColumn]
 	list     block.List
 	strings  *stringQueue // only during add
 	repeated []byte       // attributes whose key the span had before
 	over     struct {
-		rows, lens, keys, values []uint32
-		key                      parquet.Interner // all keys, also those with a column
-		value                    parquet.Interner
-		buf                      []byte
+		rows, lens, keys []uint32
+		key              parquet.Interner // all keys, also those with a column
+		value            column           // AnyValue messages, parallel to keys
 	}
 
 	resources, scopes groupset.Set
@@ -108,8 +109,9 @@ type column struct {
 }
 
 func newHead() *head {
-	h := &head{seed: rand.Uint64(), keys: make([]attrKey, 1), spare: maxKeys}
+	h := &head{seed: rand.Uint64(), keys: make([]attrKey, 1), spare: maxColumns}
 	h.walker.h = h
+	h.over.value.uniqueKnown = true // the values of some keys repeat, even if those of most do not
 	h.message.Type, h.state.Type = columnar.String, columnar.String
 	return h
 }
@@ -125,14 +127,14 @@ func (h *head) reset() {
 		*s = (*s)[:0]
 	}
 	for _, s := range []*[]uint32{&h.content, &h.kind, &h.status, &h.resource, &h.scope,
-		&h.over.rows, &h.over.lens, &h.over.keys, &h.over.values} {
+		&h.over.rows, &h.over.lens, &h.over.keys} {
 		*s = (*s)[:0]
 	}
 	for _, c := range h.fixedColumns() {
 		c.reset()
 	}
 	recycle(&h.over.key)
-	recycle(&h.over.value)
+	h.over.value.reset()
 	clear(h.keys)
 	h.keys = h.keys[:1]
 	h.order = slices.DeleteFunc(h.order, func(c *column) bool { return len(c.rows) == 0 })
@@ -362,9 +364,11 @@ func (h *head) snapshot() *block.Columns {
 		f[n] = col.view()
 	}
 	o := &h.over
-	keys, values := view(&o.key), view(&o.value)
+	keys, values := view(&o.key), view(&o.value.dict)
 	f[block.ColOverflowKey] = block.Column{Rows: capped(o.rows), Lens: capped(o.lens), Codes: capped(o.keys), Dict: &keys}
-	f[block.ColOverflowValue] = block.Column{Rows: capped(o.rows), Lens: capped(o.lens), Codes: capped(o.values), Dict: &values}
+	f[block.ColOverflowValue] = block.Column{
+		Rows: capped(o.rows), Lens: capped(o.lens), Codes: capped(o.value.codes), Dict: &values,
+	}
 	c.Attrs = make([]block.AttrColumn, 0, len(h.order))
 	for _, col := range h.order {
 		if len(col.rows) > 0 {

@@ -80,7 +80,7 @@ func TestManyAttributeKeys(t *testing.T) {
 	defer w.Close()
 	check := func(where string, segments []columnar.Segment, keys, late int) {
 		t.Helper()
-		for _, key := range []int{0, 1, 4095, 4096, 19999, 20000, 20001, keys - 1} {
+		for _, key := range []int{0, 1, maxColumns - 1, maxColumns, 19999, 20000, 20001, keys - 1} {
 			n := 0
 			for _, s := range segments {
 				n += countValues(t, s, fmt.Sprintf("key-%d", key), columnar.Int)
@@ -103,7 +103,7 @@ func TestManyAttributeKeys(t *testing.T) {
 		if _, _, err := h.add(spansWithKeys(i*spans*keysPerSpan, spans, keysPerSpan), 1); err != nil {
 			t.Fatal(err)
 		}
-		if !h.overLimit() || len(h.order) > maxKeys+1 {
+		if !h.overLimit() || len(h.order) > maxColumns+1 {
 			t.Errorf("%d columns", len(h.order))
 		}
 		cols := h.snapshot()

@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // queuedStrings is more than a processor loads at once, and less than fits into its first cache.
@@ -18,6 +19,7 @@ type stringQueue struct {
 	n       int
 	columns [queuedStrings]*column
 	lookups [queuedStrings]parquet.Lookup
+	encoded []byte // the values of addMessage
 }
 
 // stringQueues spares idle tenants a queue of their own.
@@ -37,6 +39,20 @@ func (h *head) addString(c *column, v []byte) {
 	}
 }
 
+// maxEncoded bounds stringQueue.encoded, so that long values are still in the processor's cache at their lookup.
+const maxEncoded = 16 << 10
+
+// addMessage is addString for a value as an AnyValue message.
+func (h *head) addMessage(c *column, v *trace.Value) {
+	q := h.strings
+	start := len(q.encoded)
+	q.encoded = trace.AppendValue(q.encoded, v)
+	h.addString(c, q.encoded[start:])
+	if len(q.encoded) > maxEncoded {
+		h.flushStrings()
+	}
+}
+
 func (h *head) flushStrings() {
 	q := h.strings
 	parquet.Prepare(q.lookups[:q.n])
@@ -49,5 +65,5 @@ func (h *head) flushStrings() {
 	}
 	clear(q.columns[:q.n])
 	clear(q.lookups[:q.n])
-	q.n = 0
+	q.n, q.encoded = 0, q.encoded[:0]
 }
