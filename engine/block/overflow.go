@@ -11,7 +11,6 @@ type promoter struct {
 	columns map[Attr]int            // column number of each attribute in the output
 	fields  *FieldSet               // notes the values that stay in the overflow list
 	values  map[int][]promotedValue // moved values by column number
-	moved   map[[2]uint32]bool      // column number and row of moved values
 	keys    map[string]bool         // of columns
 	texts   *parquet.Interner       // copies of the values; nil if their lists stay valid
 	list    List
@@ -48,20 +47,19 @@ func (p *promoter) promote(row uint32, key, raw []byte) bool {
 		p.fields.addColumnKey(a)
 		return false
 	}
-	cell := [2]uint32{uint32(n), row}
-	if !p.list.storable(&v) || p.moved[cell] {
+	moved := p.values[n]
+	isRepeat := len(moved) > 0 && moved[len(moved)-1].row == row // the values of a row are adjacent in one list
+	if isRepeat || !p.list.storable(&v) {
 		p.fields.split[a] = true
 		return false
 	}
-	if p.moved == nil {
-		p.moved, p.values = map[[2]uint32]bool{cell: true}, map[int][]promotedValue{}
-	} else {
-		p.moved[cell] = true
+	if p.values == nil {
+		p.values = map[int][]promotedValue{}
 	}
 	if p.texts != nil {
 		v.Bytes = p.texts.Entry(int(p.texts.Code(v.Bytes) - 1))
 	}
-	p.values[n] = append(p.values[n], promotedValue{row, v.Int, v.Bytes})
+	p.values[n] = append(moved, promotedValue{row, v.Int, v.Bytes})
 	return true
 }
 
@@ -244,8 +242,5 @@ func (o *overflow) write(s *stripe, w *parquet.Writer) error {
 	}
 	o.key = Column{Rows: notNil(rows), Lens: notNil(lens), Codes: keys, Dict: &o.keyDict.Dict}
 	o.value = Column{Rows: o.key.Rows, Lens: o.key.Lens, Codes: values, Dict: &o.valueDict.Dict}
-	if err := s.put(ColOverflowKey, w.Leaf(ColOverflowKey), &o.key); err != nil {
-		return err
-	}
-	return s.put(ColOverflowValue, w.Leaf(ColOverflowValue), &o.value)
+	return s.putOverflow(w, &o.key, &o.value)
 }

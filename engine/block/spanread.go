@@ -169,7 +169,7 @@ func (s *segment) assemble(
 	}
 	a.setAttrs(cols)
 	keys := a.countLists(&list.Key)
-	list.align() // the pages of long values have fewer rows than those of their keys
+	list.align() // in released blocks, the pages of long values have fewer rows than those of their keys
 	if values := a.countLists(&list.Value); keys != values && columnar.DamageFrom(ctx).Lost(s) == nil {
 		err := fmt.Errorf("%w: %d rows with keys, %d with their values", parquet.ErrDamaged, keys, values)
 		return s.b.wrapError(s.location(ColOverflowValue), err)

@@ -35,6 +35,26 @@ func (s *stripe) put(number int, leaf *parquet.Leaf, c *Column) error {
 	if number == ColNestedParent {
 		s.noteRoots(c)
 	}
+	return s.eachChunk(leaf, c, func(g int, ch parquet.Chunk) error {
+		if number >= FixedColumns && !hasRootValue(&ch, s.isRoot[s.cuts[g]:s.cuts[g+1]]) {
+			s.onlyChildren[g] = s.onlyChildren[g].with(number)
+		}
+		return s.enc.Encode(&s.groups[g], number, leaf, ch)
+	})
+}
+
+// putOverflow is put for both columns of the overflow list, which have the same rows and lengths.
+func (s *stripe) putOverflow(w *parquet.Writer, key, value *Column) error {
+	leaves, codes := [2]*parquet.Leaf{w.Leaf(ColOverflowKey), w.Leaf(ColOverflowValue)}, value.Codes
+	return s.eachChunk(leaves[0], key, func(g int, keys parquet.Chunk) error {
+		values := parquet.Chunk{Rows: keys.Rows, Lens: keys.Lens, Dict: value.Dict, Codes: codes[:len(keys.Codes)]}
+		codes = codes[len(keys.Codes):]
+		return s.enc.EncodePair(&s.groups[g], ColOverflowKey, leaves, [2]parquet.Chunk{keys, values})
+	})
+}
+
+// eachChunk visits the part of a column in each row group. A chunk is valid during its visit.
+func (s *stripe) eachChunk(leaf *parquet.Leaf, c *Column, visit func(g int, ch parquet.Chunk) error) error {
 	lo, elem := 0, 0
 	for g := range len(s.cuts) - 1 {
 		from, to := s.cuts[g], s.cuts[g+1]
@@ -59,10 +79,7 @@ func (s *stripe) put(number int, leaf *parquet.Leaf, c *Column) error {
 		} else {
 			ch.Codes = c.Codes[a:b]
 		}
-		if number >= FixedColumns && !hasRootValue(&ch, s.isRoot[from:to]) {
-			s.onlyChildren[g] = s.onlyChildren[g].with(number)
-		}
-		if err := s.enc.Encode(&s.groups[g], number, leaf, ch); err != nil {
+		if err := visit(g, ch); err != nil {
 			return err
 		}
 	}

@@ -198,24 +198,17 @@ func (e *Encoder) strings(g *Group, ch *encoded, leaf *Leaf, c Chunk) error {
 		}
 	}
 	ch.distinct = int64(len(e.order))
-	size := e.dictBytes(c.Dict)
-	e.longText = size >= longValue*max(len(e.order), 1)
+	var limit int
+	limit, e.longText = e.plainPageBytes(leaf, &c, len(codes))
 	defer func() { e.longText = false }()
 	e.z.text.forgetAlphabet()
-	// A dictionary is read whole, even for one value, so long values get one only if they repeat.
-	rarelyRepeats := e.longText && size > window && 5*len(e.order) > 3*len(codes)
-	if c.Plain || leaf.Hint == Plain || size > maxDict || rarelyRepeats {
+	if limit > 0 {
 		ch.encodings = []format.Encoding{format.Plain, format.RLE}
 		ch.data = len(g.buf)
-		limit := PageBytes
-		switch {
-		case e.longText && c.OnePage:
-			limit = maxDict
-		case e.longText:
-			limit = longPageBytes
+		if e.cut == nil { // that of a pair has this limit too
+			e.cut = func(from, to int) int { return cutBytes(c.Dict, codes, from, to, limit) }
+			defer func() { e.cut = nil }()
 		}
-		e.cut = func(from, to int) int { return cutBytes(c.Dict, codes, from, to, limit) }
-		defer func() { e.cut = nil }()
 		return e.pages(g, ch, leaf, c, rows, len(codes), func(from, to int) format.Encoding {
 			for _, k := range codes[from:to] {
 				e.page = appendPlain(e.page, leaf.Kind, c.Dict.Entry(int(k-1)))
@@ -248,40 +241,6 @@ func (e *Encoder) strings(g *Group, ch *encoded, leaf *Leaf, c Chunk) error {
 		e.page = appendHybrid(append(e.page, byte(width)), e.codes, width)
 		return format.RLEDictionary
 	})
-}
-
-// Size limits for strings. A page ends after PageBytes, because reading one trace
-// decompresses a page of each column. A dictionary larger than maxDict is not
-// written, because readers hold it in memory completely.
-const (
-	PageBytes = 128 << 10
-	maxDict   = 16 << 20
-)
-
-// Values of longValue bytes or more on average get larger pages. Text that they share, such as a system prompt, is
-// stored once in each page.
-const (
-	longValue     = 512
-	longPageBytes = window - window/16 // leaves room for the levels
-)
-
-// dictBytes returns the size of the used entries.
-func (e *Encoder) dictBytes(d *Dict) (n int) {
-	for _, k := range e.order {
-		n += len(d.Entry(int(k)))
-	}
-	return n
-}
-
-// cutBytes returns the end of a page of strings that starts at from, at most to.
-func cutBytes(d *Dict, codes []uint32, from, to, limit int) int {
-	n := 0
-	for i, k := range codes[from:to] {
-		if n += len(d.Entry(int(k-1))) + 4; n > limit && i > 0 {
-			return from + i
-		}
-	}
-	return to
 }
 
 // present returns the rows whose code is not 0, and their codes.
