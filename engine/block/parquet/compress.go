@@ -146,16 +146,28 @@ func (c *compressor) methodOf(s section, src content) method {
 	return best.method
 }
 
-// bestMethod returns the cheapest method, unless a more expensive one saves 1/gain of the size.
+// bestMethod tries all methods on a sample; see cheapestMethod.
 func (c *compressor) bestMethod(sample content, gain int) method {
-	best, least := stored, c.size(stored, sample)
-	for m := huffman; int(m) < int(fastest)+len(c.encoders); m++ {
+	sizes := make([]int, int(fastest)+len(c.encoders))
+	for m := range sizes {
+		sizes[m] = c.size(method(m), sample)
+	}
+	return cheapestMethod(sizes, gain)
+}
+
+// cheapestMethod returns the cheapest method, unless a more expensive one saves 1/gain of the size.
+func cheapestMethod(sizes []int, gain int) (best method) {
+	saves := func(m, instead method) bool { return sizes[m] < sizes[instead]-sizes[instead]/gain }
+	for m := huffman; int(m) < len(sizes); m++ {
 		if m == strong {
 			gain = min(gain, strongGain)
 		}
-		if size := c.size(m, sample); size < least-least/gain {
-			best, least = m, size
+		if saves(m, best) {
+			best = m
 		}
+	}
+	if best == strong && !saves(strong, fastest) { // fastest has just missed the gain, as it often does on prose
+		return fastest
 	}
 	return best
 }

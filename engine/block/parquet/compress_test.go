@@ -164,3 +164,17 @@ func TestCodesOfAPromptDoNotStay(t *testing.T) {
 		t.Errorf("got %d bytes, want at most %d", got, most)
 	}
 }
+
+func TestStrongMustBeatFastestToo(t *testing.T) {
+	for sizes, want := range map[[4]int]method{
+		{200, 100, 90, 85}: huffman,
+		{200, 100, 78, 72}: fastest,
+		{200, 100, 82, 76}: fastest,
+		{200, 100, 82, 60}: strong,
+		{200, 100, 70, 50}: strong,
+	} {
+		if got := cheapestMethod(sizes[:], textGain); got != want {
+			t.Errorf("sizes %v: got method %d, want %d", sizes, got, want)
+		}
+	}
+}
