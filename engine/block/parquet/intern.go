@@ -93,8 +93,7 @@ func (t *Interner) Find(v []byte) uint32 {
 	return 0
 }
 
-// Add appends v without checking for duplicates. After Add, Code must not be called
-// until Reset.
+// Add appends v without checking for duplicates. Code and Find do not find it, so Code may add it again.
 func (t *Interner) Add(v []byte) uint32 {
 	t.Append(v)
 	return uint32(t.Len())

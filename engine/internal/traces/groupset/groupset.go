@@ -7,6 +7,7 @@ package groupset
 import (
 	"bytes"
 	"encoding/binary"
+	"hash/maphash"
 	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -29,6 +30,7 @@ type Set struct {
 	others       parquet.Interner
 	otherNumbers []uint32
 
+	recent   *[recentParts]recentPart // by hash; nil unless Append has added that many parts
 	key, raw []byte
 }
 
@@ -48,6 +50,13 @@ func (s *Set) Bytes() int { return s.bytes }
 
 // Append adds a group without looking for an equal one. Do not mix it with Add, which would not find all such groups.
 func (s *Set) Append(g *trace.Group) {
+	if len(s.uses) >= recentParts && s.recent == nil {
+		s.recent = new([recentParts]recentPart)
+	}
+	s.append(g)
+}
+
+func (s *Set) append(g *trace.Group) {
 	s.key = appendEnvelope(s.key[:0], g)
 	if len(s.ends) > 0 && bytes.Equal(s.key, s.parts.Entry(int(s.envelope))) {
 		s.codes = append(s.codes, s.envelope)
@@ -78,7 +87,7 @@ func (s *Set) Append(g *trace.Group) {
 }
 
 func (s *Set) appendPart(b []byte) uint32 {
-	part := s.parts.Code(b) - 1
+	part := s.codeOf(b) - 1
 	if int(part) == len(s.uses) {
 		s.uses = append(s.uses, partUse{first: uint32(len(s.ends))})
 	}
@@ -86,10 +95,31 @@ func (s *Set) appendPart(b []byte) uint32 {
 	return part
 }
 
+// recentParts is the size of a table of parts that fits into the processor's cache.
+const recentParts = 1 << 13
+
+type recentPart struct{ hash, code uint32 }
+
+// codeOf returns the number of a part plus 1, and adds the part unless it finds it.
+//
+// The short parts of a large list are mostly IDs. Looking for each among all earlier ones would wait for memory, and
+// find nothing. So Append looks only among recent ones then, and stores a rare short part more than once.
+func (s *Set) codeOf(b []byte) uint32 {
+	if s.recent == nil || len(b) >= longPart {
+		return s.parts.Code(b)
+	}
+	hash := maphash.Bytes(seed, b)
+	p, high := &s.recent[hash%recentParts], uint32(hash>>32)
+	if p.hash != high || p.code == 0 || !bytes.Equal(b, s.parts.Entry(int(p.code-1))) {
+		*p = recentPart{high, s.parts.Add(b)}
+	}
+	return p.code
+}
+
 // Add returns the number of a group, and adds it if it is new. Equal bytes have equal numbers.
 func (s *Set) Add(g *trace.Group) (number uint32, isNew bool) {
 	groups, start, parts, size := len(s.ends), len(s.codes), len(s.uses), s.bytes
-	s.Append(g)
+	s.append(g)
 	if len(s.uses) > parts {
 		return uint32(groups), true
 	}

@@ -148,3 +148,29 @@ func TestNumberingAgreesWithASet(t *testing.T) {
 		}
 	}
 }
+
+// Among many IDs, a list stays exact and still shares its frequent parts, and its long ones however rare they are.
+func TestAppendAmongManyIDs(t *testing.T) {
+	const groups = 8 * recentParts
+	r := rand.New(rand.NewPCG(1, 2))
+	var s Set
+	for range 2 { // the second list reuses the set
+		var want []string
+		for i := range groups {
+			g := trace.Group{Raw: textField(textField(nil, fmt.Sprint("id", i)), fmt.Sprint("service", r.IntN(20)))}
+			if i%(groups/3) == 0 {
+				g.Raw = textField(g.Raw, string(bytes.Repeat([]byte("long"), longPart)))
+			}
+			s.Append(&g)
+			want = append(want, describe(g))
+		}
+		l := s.Take()
+		checkList(t, l, want)
+		if got, most := l.parts.Len(), groups+groups/5; got > most {
+			t.Errorf("got %d parts, want at most %d", got, most)
+		}
+		if got := bytes.Count(l.parts.Arena, []byte("long")) / longPart; got != 1 {
+			t.Errorf("got the long part %d times, want once", got)
+		}
+	}
+}
