@@ -1,30 +1,20 @@
 package generator
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/binary"
-	"errors"
 	"fmt"
 	"hash/maphash"
-	"io"
-	"io/fs"
 	"maps"
-	"os"
 	"reflect"
 	"slices"
 	"sync"
 	"time"
 
 	dto "github.com/prometheus/client_model/go"
-	"github.com/prometheus/common/expfmt"
-	"google.golang.org/protobuf/proto"
 
-	"github.com/ringctl/ringctl/engine/durable"
 	"github.com/ringctl/ringctl/engine/generator/processor"
 	"github.com/ringctl/ringctl/engine/generator/registry"
 	"github.com/ringctl/ringctl/engine/generator/remotewrite"
-	"github.com/ringctl/ringctl/engine/internal/checksum"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -273,22 +263,25 @@ func (i *instance) collectLocked(now time.Time, send bool) error {
 	save := i.inFile == nil || i.registry.Changed() || !maps.Equal(i.inFile, i.counted)
 	i.inFile = maps.Clone(i.counted)
 	disabled := limits.DisableCollection
+	var file savedFamilies
+	if save && len(i.counted) > 0 {
+		file.add(i.counted.family())
+	}
 	var families []*dto.MetricFamily
-	if save || (send && i.g.writer != nil) {
+	if send && i.g.writer != nil {
 		families = i.registry.Gather()
+	} else if save {
+		i.registry.GatherInParts(file.add)
 	}
 	if send {
 		i.registry.ResetCoarse(limits.NativeHistogramMinReset.Std())
 	}
 	i.saving, i.unsaved = i.unsaved, positions{}
-	saved := families
-	if len(i.counted) > 0 {
-		saved = append([]*dto.MetricFamily{i.counted.family()}, families...)
-	}
 	i.mu.Unlock()
 	var err error
 	if save {
-		err = writeFamilies(i.g.savedPath(i.tenant), saved)
+		file.add(families...)
+		err = file.write(i.g.savedPath(i.tenant))
 	}
 	i.mu.Lock()
 	if err != nil {
@@ -322,51 +315,4 @@ func (i *instance) collectLocked(now time.Time, send bool) error {
 	labels["__metrics_gen_instance"] = i.g.cfg.Instance
 	samples := &remotewrite.Samples{Time: now, Since: since, Families: families, Gone: gone, Labels: labels}
 	return i.g.writer.Append(i.tenant, samples)
-}
-
-// writeFamilies saves metrics in the protobuf form of Prometheus' exposition format.
-func writeFamilies(path string, families []*dto.MetricFamily) error {
-	if len(families) == 0 {
-		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-		return nil
-	}
-	var data []byte
-	for i, f := range families {
-		size := proto.Size(f)
-		if i == len(families)-1 { // its last field is the checksum of the file
-			size += checksum.ProtoSize
-		}
-		data = binary.AppendUvarint(slices.Grow(data, size+binary.MaxVarintLen64), uint64(size))
-		var err error
-		if data, err = (proto.MarshalOptions{UseCachedSize: true}).MarshalAppend(data, f); err != nil {
-			return err
-		}
-	}
-	return durable.WriteFile(path, checksum.AddToProto(data))
-}
-
-func readFamilies(path string) ([]*dto.MetricFamily, error) {
-	data, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err == nil {
-		_, err = checksum.CutProto(data)
-	}
-	if err != nil {
-		return nil, err
-	}
-	var all []*dto.MetricFamily
-	for d := expfmt.NewDecoder(bytes.NewReader(data), expfmt.NewFormat(expfmt.TypeProtoDelim)); ; {
-		f := &dto.MetricFamily{}
-		if err := d.Decode(f); errors.Is(err, io.EOF) {
-			return all, nil
-		} else if err != nil {
-			return nil, err
-		}
-		f.ProtoReflect().SetUnknown(nil) // the checksum
-		all = append(all, f)
-	}
 }

@@ -78,7 +78,9 @@ func TestFlippedBitChangesNoSavedCounter(t *testing.T) {
 	g := open(t, t.TempDir(), new(samples))
 	push(t, g, export(0, 5))
 	families, path := g.tenants[tenant.Default].registry.Gather()[:2], filepath.Join(t.TempDir(), "saved")
-	if err := writeFamilies(path, families); err != nil {
+	var file savedFamilies
+	file.add(families...)
+	if err := file.write(path); err != nil {
 		t.Fatal(err)
 	}
 	sound, err := os.ReadFile(path)

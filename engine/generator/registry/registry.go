@@ -125,6 +125,18 @@ func (r *Registry) Gather() []*dto.MetricFamily {
 	return all
 }
 
+// GatherInParts passes the series of [Registry.Gather] to visit, a few at a time, so a family may occur in several
+// calls. Their messages take several times the memory of the series themselves.
+func (r *Registry) GatherInParts(visit func(...*dto.MetricFamily)) {
+	const seriesPerPart = 128
+	r.changed = false
+	for _, g := range r.groups {
+		for series := range slices.Chunk(g.all, seriesPerPart) {
+			visit(g.gather(series)...)
+		}
+	}
+}
+
 // Changed reports whether [Registry.Gather] may return other series or values than at its last call.
 func (r *Registry) Changed() bool { return r.changed }
 
