@@ -104,7 +104,7 @@ func (r *Result) trim() {
 	}
 }
 
-// idsLast orders keys by their digits, and otherwise keeps their order. Some senders put an ID into a key of each span,
+// idsLast orders keys by [idRank], and otherwise keeps their order. Some senders put an ID into a key of each span,
 // and those keys must not displace the ones that users query. The rank of a key depends on nothing else, so the
 // result is the same however a request is divided.
 func idsLast(keys []string) []string {
@@ -116,9 +116,10 @@ func idsLast(keys []string) []string {
 	return slices.Concat(byRank[:]...)
 }
 
-const idRanks = 16
+const idRanks = 32
 
-// idRank is higher the more likely a key has an ID.
+// idRank is higher the more likely a key has an ID. Those that blocks count as having one come after all others,
+// even without digits, such as a statement that serves as a key.
 func idRank(key string) int {
 	const usualDigits = 2 // as in k8s.pod.name or base64
 	digits := 0
@@ -127,7 +128,11 @@ func idRank(key string) int {
 			digits++
 		}
 	}
-	return min(max(digits-usualDigits, 0), idRanks-1)
+	rank := min(max(digits-usualDigits, 0), idRanks/2-1)
+	if columnar.KeyHasID(key) {
+		rank += idRanks / 2
+	}
+	return rank
 }
 
 // cutByBytes takes keys from the scopes in turn until one exceeds MaxBytes. Span keys with IDs in them would otherwise

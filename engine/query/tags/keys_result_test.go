@@ -3,6 +3,7 @@ package tags
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -45,6 +46,16 @@ func TestKeysWithIDsAreLeftOutFirst(t *testing.T) {
 		}
 		if got := fmt.Sprint(r.Scopes[0].Tags); got != c.want {
 			t.Errorf("%d keys, %d bytes: got %s, want %s", c.limit, c.maxBytes, got, c.want)
+		}
+	}
+}
+
+func TestKeysOfDataWithoutDigitsAreLeftOutFirst(t *testing.T) {
+	for _, data := range []string{strings.Repeat("SELECT name FROM users; ", 12), "cart.deadbeefcafe"} {
+		r := Result{Limit: 2}
+		r.Merge(&Result{Scopes: []ScopeTags{{columnar.ScopeSpan, []string{data, "file.sha256", "http.route"}}}})
+		if got, want := fmt.Sprint(r.Scopes[0].Tags), "[file.sha256 http.route]"; got != want {
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }
