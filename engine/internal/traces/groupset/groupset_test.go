@@ -158,8 +158,8 @@ func TestAppendAmongManyIDs(t *testing.T) {
 		var want []string
 		for i := range groups {
 			g := trace.Group{Raw: textField(textField(nil, fmt.Sprint("id", i)), fmt.Sprint("service", r.IntN(20)))}
-			if i%(groups/3) == 0 {
-				g.Raw = textField(g.Raw, string(bytes.Repeat([]byte("long"), longPart)))
+			if i%(groups/3) == 0 { // in front, where the set does not expect it
+				g.Raw = append(textField(nil, string(bytes.Repeat([]byte("long"), longPart))), g.Raw...)
 			}
 			s.Append(&g)
 			want = append(want, describe(g))
