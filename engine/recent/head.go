@@ -111,7 +111,7 @@ type column struct {
 func newHead() *head {
 	h := &head{seed: rand.Uint64(), keys: make([]attrKey, 1), spare: maxColumns}
 	h.walker.h = h
-	h.over.value.uniqueKnown = true // the values of some keys repeat, even if those of most do not
+	h.over.value.uniqueKnown = true // never unique: one key may repeat a long value among the IDs of others
 	h.message.Type, h.state.Type = columnar.String, columnar.String
 	return h
 }

@@ -14,7 +14,7 @@ type attrKey struct {
 }
 
 // Up to cachedKeys, the keys of a head and their columns stay in the processor's cache. With more, each attribute would
-// wait for memory six times in a row. So an unexpected key is then looked up with those behind it, keysAtOnce in all.
+// wait for memory several times in a row. So an unexpected key starts a batch of up to keysAtOnce lookups.
 const (
 	cachedKeys = 1024
 	keysAtOnce = 16
@@ -68,7 +68,7 @@ func (h *head) appendKeyCodes(codes []uint32, attrs []trace.Attr) []uint32 {
 // keyCode returns the position of a key in h.keys, and adds the key if it is new.
 func (h *head) keyCode(key []byte) uint32 { return h.withKey(h.over.key.Code(key)) }
 
-// withKey returns a code of h.over.key, once h.keys has that position too.
+// withKey adds an entry to h.keys if a code of h.over.key is new, and returns the code.
 func (h *head) withKey(code uint32) uint32 {
 	if int(code) == len(h.keys) {
 		h.keys = append(h.keys, attrKey{})

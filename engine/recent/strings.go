@@ -11,7 +11,7 @@ import (
 const queuedStrings = 64
 
 // stringQueue holds values of attributes until they get their codes together; see [parquet.Prepare]. They refer to the
-// bytes of the push, so the queue is empty between pushes.
+// bytes of the push or to encoded, so the queue is empty between pushes.
 //
 // The values of a column keep their order: it becomes unique only in flushStrings, so no value of a unique column
 // waits here while a later one passes the queue.

@@ -205,7 +205,7 @@ func (e *Encoder) strings(g *Group, ch *encoded, leaf *Leaf, c Chunk) error {
 	if limit > 0 {
 		ch.encodings = []format.Encoding{format.Plain, format.RLE}
 		ch.data = len(g.buf)
-		if e.cut == nil { // that of a pair has this limit too
+		if e.cut == nil { // otherwise EncodePair has set a cut for both of its columns
 			e.cut = func(from, to int) int { return cutBytes(c.Dict, codes, from, to, limit) }
 			defer func() { e.cut = nil }()
 		}

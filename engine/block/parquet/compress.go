@@ -166,7 +166,7 @@ func cheapestMethod(sizes []int, gain int) (best method) {
 			best = m
 		}
 	}
-	if best == strong && !saves(strong, fastest) { // fastest has just missed the gain, as it often does on prose
+	if best == strong && !saves(strong, fastest) { // fastest is nearly as small, which is common on prose
 		return fastest
 	}
 	return best

@@ -1,4 +1,4 @@
-// Package groupset holds resources or scopes, with each attribute that they share stored once.
+// Package groupset holds resources or scopes, with each attribute that they share stored about once.
 //
 // Short-lived processes send a resource for each request: kilobytes of attributes that differ in one ID. So a group is
 // kept as the numbers of its parts, the fields of its message. Joining the parts gives the bytes that were received.
