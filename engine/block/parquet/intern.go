@@ -118,9 +118,16 @@ func (t *Interner) grow() {
 	}
 }
 
-// Reset empties the interner and keeps its memory. It invalidates all copies of
-// Dict.
+// Reset empties the interner and keeps its memory, except for a large table that was hardly used. It invalidates all
+// copies of Dict.
+//
+// A merge passes all columns through one interner. Each of hundreds of small ones would otherwise clear the table of
+// the largest, and spread its few values over more of it than the processor caches.
 func (t *Interner) Reset() {
+	const largeTable, leastUse = 8 << 10, 64
+	if len(t.slots) > largeTable && len(t.slots) > leastUse*t.Len() {
+		t.slots = nil
+	}
 	t.Dict.Reset()
 	clear(t.slots)
 }
