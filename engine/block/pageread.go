@@ -33,6 +33,7 @@ func (s *segment) readPrefetched(
 	return use(&none)
 }
 
+// readPages is readPrefetched that returns all damage as an error.
 func (s *segment) readPages(
 	ctx context.Context, n int, within columnar.Bitmap, fetched *byteRanges, use func(*rawColumn) error,
 ) error {
@@ -53,68 +54,91 @@ func (s *segment) readPages(
 	if requested == 0 {
 		return use(&r)
 	}
-	var known []parquet.Body
-	if fetched == nil {
-		known = s.cachedPages(n)
+	read := pageRead{s: s, sc: sc, n: n, ch: ch, pages: l.pages, within: within, r: &r, data: fetched}
+	return read.run(ctx, use)
+}
+
+// pageRead is one read of some pages of a column chunk.
+type pageRead struct {
+	s      *segment
+	sc     *scratch
+	n      int
+	ch     *parquet.ChunkInfo
+	pages  []parquet.PageInfo
+	within columnar.Bitmap
+	r      *rawColumn
+
+	data  *byteRanges    // stored bytes; may be nil at first
+	known []parquet.Body // the pages that the cache has; may be nil
+	keep  []parquet.Body // those that it will get; nil: no entry
+}
+
+// run fetches what is missing, decodes the pages and passes the values to use. With prefetched bytes, it neither takes
+// pages from the cache nor adds any.
+func (read *pageRead) run(ctx context.Context, use func(*rawColumn) error) (err error) {
+	s, n, ch, r, usesCache := read.s, read.n, read.ch, read.r, read.data == nil
+	if usesCache {
+		read.known = s.cachedPages(n)
 	}
-	runs := s.appendRuns(make([]rangecache.Range, 0, 1), l.pages, within, known)
 	if ch.HasDict() {
 		r.dict, _ = s.b.cache.get(s.key(n)).(*columnar.Dict)
 	}
-	lacksDict, data := ch.HasDict() && r.dict == nil, fetched
-	if lacksDict && fetched == nil && len(runs) > 0 && runs[0].Start == ch.Data {
+	runs := s.appendRuns(make([]rangecache.Range, 0, 1), read.pages, read.within, read.known)
+	lacksDict := ch.HasDict() && r.dict == nil
+	if lacksDict && usesCache && len(runs) > 0 && runs[0].Start == ch.Data {
 		runs[0].Start = ch.Start // read dictionary and pages at once
 	}
-	if !fetched.hasAll(runs) {
-		if data, err = s.fetchRuns(ctx, sc, n, runs); err != nil {
+	if !read.data.hasAll(runs) {
+		read.data, err = s.fetchRuns(ctx, read.sc, n, runs)
+		if err != nil {
 			return err
 		}
-		defer data.release()
+		defer read.data.release()
 	}
-	switch stored := data.bytes(ch.Start, ch.Data); {
-	case !lacksDict:
-	case stored != nil && fetched == nil && s.passesDict(ctx, n, &r):
-		next := use
-		use = func(r *rawColumn) error {
-			if err := s.replaceCodes(sc, n, stored, r); err != nil {
-				return err
-			}
-			return next(r)
-		}
-	default:
-		r.dict, err = s.readDict(ctx, n, data)
+	storedDict := read.data.bytes(ch.Start, ch.Data)
+	passesDict := lacksDict && storedDict != nil && usesCache && s.passesDict(ctx, n, r)
+	if lacksDict && !passesDict {
+		r.dict, err = s.readDict(ctx, n, read.data)
 		if err != nil {
 			return err
 		}
 	}
-	// Local and cached ranges are cheap to read again, so their pages are cached only on a repeated partial read. Whole
-	// columns are cached as values.
-	borrow := known == nil || !r.partial
-	var keep []parquet.Body
-	if len(runs) > 0 && fetched == nil && s.b.cache.keepsPages(sizeOf(runs)) && !readplan.IsWide(ctx) && !s.isLong(n) {
-		keep = make([]parquet.Body, len(l.pages))
-		copy(keep, known)
+	if len(runs) > 0 && usesCache && s.b.cache.keepsPages(sizeOf(runs)) && !readplan.IsWide(ctx) && !s.isLong(n) {
+		read.keep = make([]parquet.Body, len(read.pages))
+		copy(read.keep, read.known)
 	}
-	err = s.decode(ctx, sc, &r, n, l.pages, within, func(i int) (*parquet.Body, error) {
-		p := &l.pages[i]
-		if known != nil && known[i].Size() > 0 {
-			return &known[i], nil
-		}
-		page := data.bytes(p.At, p.At+int64(p.Size))
-		if keep == nil && r.partial && within != nil && sc.dec.LacksRows(leaf, ch, *p, page, within) {
-			return nil, nil
-		}
-		if keep == nil || borrow {
-			return sc.dec.BorrowBody(ch, *p, page)
-		}
-		var err error
-		keep[i], err = sc.dec.Body(ch, *p, page)
-		return &keep[i], err
-	}, use)
-	if err == nil && keep != nil && !r.lost {
-		s.cachePages(n, keep)
+	err = read.decode(ctx)
+	if err == nil && passesDict {
+		err = s.replaceCodes(read.sc, n, storedDict, r)
+	}
+	if err == nil {
+		err = use(r)
+	}
+	if err == nil && read.keep != nil && !r.lost {
+		s.cachePages(n, read.keep)
 	}
 	return err
+}
+
+// body returns page i decompressed, or nil if none of the requested rows has a value in it.
+//
+// Local and cached ranges are cheap to read again, so a page is kept only on a repeated partial read. The first read
+// leaves an entry without pages, and whole columns are cached as values.
+func (read *pageRead) body(i int) (_ *parquet.Body, err error) {
+	if read.known != nil && read.known[i].Size() > 0 {
+		return &read.known[i], nil
+	}
+	info, dec := read.pages[i], read.sc.dec
+	stored := read.data.bytes(info.At, info.At+int64(info.Size))
+	maySkip := read.keep == nil && read.r.partial && read.within != nil
+	if maySkip && dec.LacksRows(read.r.leaf, read.ch, info, stored, read.within) {
+		return nil, nil
+	}
+	if read.keep == nil || read.known == nil || !read.r.partial {
+		return dec.BorrowBody(read.ch, info, stored)
+	}
+	read.keep[i], err = dec.Body(read.ch, info, stored)
+	return &read.keep[i], err
 }
 
 // cachedPages returns the decompressed pages of a column in the cache, nil for none. Pages that were not read have no
@@ -135,14 +159,10 @@ func (s *segment) cachePages(n int, bodies []parquet.Body) {
 
 func (s *segment) pagesKey(n int) cacheKey { return s.key(n + cachePages) }
 
-// decode decodes the pages with a row in within and passes the values to use. If
-// pages are missing, it also lists the rows of columns without nulls. body returns nil for a page in which no row
-// of within has a value.
-func (s *segment) decode(
-	ctx context.Context, sc *scratch, r *rawColumn, n int, pages []parquet.PageInfo, within columnar.Bitmap,
-	body func(i int) (*parquet.Body, error), use func(*rawColumn) error,
-) error {
-	ch, entries := s.chunk(n), 0
+// decode decodes the pages with a requested row. If pages are missing, it also lists the rows of columns without nulls.
+func (read *pageRead) decode(ctx context.Context) error {
+	s, sc, r, n, ch, pages, within := read.s, read.sc, read.r, read.n, read.ch, read.pages, read.within
+	entries := 0
 	if r.dict != nil {
 		entries = r.dict.Len()
 	} else if ch.HasDict() {
@@ -158,7 +178,7 @@ func (s *segment) decode(
 			continue
 		}
 		before := r.v.Mark()
-		b, err := body(i)
+		b, err := read.body(i)
 		switch {
 		case err != nil || b == nil:
 		case r.partial && r.leaf.List == "":
@@ -179,10 +199,7 @@ func (s *segment) decode(
 			}
 		}
 	}
-	if failed != nil {
-		return failed
-	}
-	return use(r)
+	return failed
 }
 
 // affectedRows returns the rows that a damaged page concerns. Values that are derived from
