@@ -23,6 +23,11 @@ func untilPartitionBlock(c *config.Config) time.Duration {
 	return longest
 }
 
+// untilListed adds the time until all queriers know a block to that until it is written.
+func untilListed(c *config.Config, untilBlock time.Duration) time.Duration {
+	return untilBlock + 2*c.Storage.Trace.Poll
+}
+
 // recentFor returns how long after its end a replica may hold the spans of a block, in memory or in a block of its own
 // that is not yet merged with the others.
 func recentFor(c *config.Config) time.Duration {
@@ -33,7 +38,7 @@ func recentFor(c *config.Config) time.Duration {
 // lookback returns how long queries need the owners of an INACTIVE partition: until its last spans are in listed
 // blocks. Waits of small tenants end with the change of its state.
 func lookback(c *config.Config) time.Duration {
-	return max(c.LiveStore.Recent.KeepBlocks, untilPartitionBlock(c)+2*c.Storage.Trace.Poll)
+	return max(c.LiveStore.Recent.KeepBlocks, untilListed(c, untilPartitionBlock(c)))
 }
 
 // tenantsWait reports whether replicas with this configuration may let small tenants wait for their blocks.

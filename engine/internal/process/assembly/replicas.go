@@ -148,7 +148,7 @@ func (e *Engine) newReplica(name string, role peer.Role, c config.RecentConfig, 
 		shards = e.limits.shards.Load
 	}
 	return replica.New(replica.Config{
-		ID: e.cfg.Instance.ID, Role: role, Placement: placement, BlocksAfter: 2 * (c.MaxBlockAge + e.cfg.Storage.Trace.Poll),
+		ID: e.cfg.Instance.ID, Role: role, Placement: placement, BlocksAfter: untilListed(&e.cfg, untilCut(c)),
 		FlushOnShutdown: c.FlushOnShutdown, Threads: readMemoryOf(&e.cfg).threads,
 		Now: time.Now, View: view, ViewTime: viewTime, Follower: follower, Alone: !e.cfg.Clustered(), Shards: shards,
 		Receives: func(tenantID string) bool {
