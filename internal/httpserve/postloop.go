@@ -30,6 +30,9 @@ type postLoop struct {
 	req                       *http.Request
 	beforeLength, afterLength []byte
 
+	// The handler gets a copy of req, so that what it changes, such as the tenant of a token, stays with one request.
+	served   http.Request
+	header   http.Header
 	body     requestBody
 	response response
 }
@@ -37,7 +40,7 @@ type postLoop struct {
 func newPostLoop(s *smallPosts, c *conn, accepted *http.Request) *postLoop {
 	l := &postLoop{smallPosts: s, conn: c, accepted: accepted, buf: make([]byte, max(maxPost, len(c.unread)))}
 	c.unread = l.buf[:copy(l.buf, c.unread)]
-	l.response.header = http.Header{}
+	l.header, l.response.header = http.Header{}, http.Header{}
 	return l
 }
 
@@ -59,7 +62,7 @@ func (l *postLoop) run() (open bool) {
 			return l.conn.SetDeadline(time.Time{}) == nil
 		}
 		l.response.reset(deadline(l.srv.WriteTimeout))
-		l.next.ServeHTTP(&l.response, l.req)
+		l.next.ServeHTTP(&l.response, &l.served)
 		isLast := l.running.Err() != nil
 		if isLast {
 			l.response.header.Set("Connection", "close")
@@ -108,7 +111,7 @@ func (l *postLoop) readMore() bool {
 	return n > 0
 }
 
-// readRequest sets req to the next request. If the loop cannot serve it, it consumes nothing and returns false.
+// readRequest sets served to the next request. If the loop cannot serve it, it consumes nothing and returns false.
 func (l *postLoop) readRequest(ctx context.Context) bool {
 	waits := false
 	readRest := func() bool {
@@ -133,7 +136,10 @@ func (l *postLoop) readRequest(ctx context.Context) bool {
 		}
 	}
 	l.body.Reset(l.conn.unread[head:end])
-	l.req.Body, l.conn.unread = &l.body, l.conn.unread[end:]
+	clear(l.header)
+	maps.Copy(l.header, l.req.Header)
+	l.served, l.conn.unread = *l.req, l.conn.unread[end:]
+	l.served.Header, l.served.Body = l.header, &l.body
 	return true
 }
 

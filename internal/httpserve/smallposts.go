@@ -32,8 +32,8 @@ const (
 // RunForSmallPosts is [Run] for clients that post many small bodies over HTTP/1.1. It also sets srv.Handler and
 // srv.ConnContext.
 //
-// The handler must respond to posts with a status that allows a body, and set the type of that body. It must not change
-// or keep a request, or rely on its field TLS. The context of a small post may go on after its client has left.
+// The handler must respond to posts with a status that allows a body, and set the type of that body. It must not keep a
+// request, change its URL, or rely on its field TLS. The context of a small post may go on after its client has left.
 func RunForSmallPosts(ctx context.Context, srv *http.Server, l net.Listener, grace time.Duration) (bool, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()

@@ -57,6 +57,8 @@ func (e *echo) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	}
 	header := req.Header.Clone()
 	header.Del("Content-Length")
+	req.Header.Add("X-Do", "seen") // a handler may change the header, as that for tokens does
+	req.Header.Set("X-Seen", "yes")
 	fmt.Fprintf(w, "%s %s %s from %s %v %d %q, broken: %v",
 		req.Method, req.Host, req.URL, req.RemoteAddr, header, req.ContentLength, body, err != nil)
 }
