@@ -17,7 +17,7 @@ import (
 
 // A plan is turned into byte ranges in stages of some segments each.
 const (
-	// maxStage bounds the segments of a stage, and so the memory of its ranges.
+	// maxStage bounds the segments of a stage, and so the memory of its ranges. The last one may be half as large again.
 	maxStage = 1024
 	// A loop that may end early begins with one segment. Each stage is this many times the last.
 	untilDoneGrowth = 24
@@ -198,7 +198,10 @@ func (a *readAhead) addStage(ctx context.Context, step int) {
 	if a.stage = a.nextStage(step); step >= from+runtime.GOMAXPROCS(0) || a.plan.Pace != readplan.All {
 		from = max(step, from) // the steps before are done, and not with another thread
 	}
-	a.planned = min(from+a.stage, len(a.steps))
+	a.planned = from + a.stage
+	if len(a.steps)-a.planned <= a.stage/2 { // so few remaining segments are not worth another round trip
+		a.planned = len(a.steps)
+	}
 	a.add(ctx, from, a.planned)
 }
 

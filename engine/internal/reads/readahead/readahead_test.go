@@ -1,6 +1,7 @@
 package readahead
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -65,6 +66,7 @@ func TestRoundTripsAndRequests(t *testing.T) {
 		ids       []trace.ID
 		unplanned bool  // the plan lacks the column
 		reads     []int // segments
+		segments  int   // of the plan; 0: all
 
 		roundTrips, requests int
 	}{
@@ -92,6 +94,10 @@ func TestRoundTripsAndRequests(t *testing.T) {
 			pace: readplan.UntilDone, reads: first(segments),
 			roundTrips: 3, requests: segments,
 		},
+		"a short last stage": {
+			pace: readplan.UntilDone, segments: 1 + untilDoneGrowth*3/2, reads: first(1 + untilDoneGrowth*3/2),
+			roundTrips: 2, requests: 1 + untilDoneGrowth*3/2,
+		},
 		"rare matches": {
 			pace: readplan.OnMatch, reads: []int{10, 40, 90},
 			roundTrips: 3, requests: 3,
@@ -104,7 +110,7 @@ func TestRoundTripsAndRequests(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			store := new(slowStore)
 			ranges := rangecache.New(store, rangecache.Config{AheadBytes: 4 * segments * size})
-			steps := make([]readplan.Step, segments)
+			steps := make([]readplan.Step, cmp.Or(c.segments, segments))
 			for i := range steps {
 				column := rangecache.Range{Name: fmt.Sprint(i), End: size}
 				steps[i].Segment = &oneColumn{ranges: ranges, column: column, id: trace.ID{byte(i)}}
