@@ -2,6 +2,7 @@ package httpserve_test
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -322,5 +324,36 @@ func TestSmallPostsOverTLS(t *testing.T) {
 	if err := <-done; err != nil || len(addresses) != 1 || handler.byLoop.Load() < 3 {
 		t.Errorf("got %v, the clients %v and %d posts in loops; want no error, one client and posts in three loops",
 			err, addresses, handler.byLoop.Load())
+	}
+}
+
+// BenchmarkSmallPosts posts 300 bytes at a time on loopback. The time includes that of the client.
+func BenchmarkSmallPosts(b *testing.B) {
+	request := []byte(post("Content-Type: application/x-protobuf\r\nX-Scope-OrgID: a\r\n", strings.Repeat("x", 300)))
+	discard := http.HandlerFunc(func(_ http.ResponseWriter, req *http.Request) { _, _ = io.Copy(io.Discard, req.Body) })
+	for name, run := range map[string]runFunc{"server": httpserve.Run, "loop": httpserve.RunForSmallPosts} {
+		b.Run(name, func(b *testing.B) {
+			l, err := net.Listen("tcp", "127.0.0.1:0")
+			if err != nil {
+				b.Fatal(err)
+			}
+			srv := &http.Server{Handler: discard, ReadTimeout: readTimeout, WriteTimeout: writeTimeout}
+			var running sync.WaitGroup
+			b.Cleanup(running.Wait)
+			running.Go(func() { _, _ = run(b.Context(), srv, l, postGrace) })
+			conn, err := net.Dial("tcp", l.Addr().String())
+			if err != nil {
+				b.Fatal(err)
+			}
+			defer conn.Close()
+			response := make([]byte, 1024)
+			b.ReportAllocs()
+			for b.Loop() {
+				_, _ = conn.Write(request) // the read fails too
+				if n, err := conn.Read(response); !bytes.HasPrefix(response[:n], []byte("HTTP/1.1 200")) {
+					b.Fatalf("got %q and %v, want status 200", response[:n], err)
+				}
+			}
+		})
 	}
 }
