@@ -23,7 +23,7 @@ type postLoop struct {
 	conn     *conn
 	buf      []byte        // conn.unread lies in it
 	accepted *http.Request // by the server
-	isIdle   atomic.Bool   // whoever clears it decides whether the next request is served
+	isIdle   atomic.Bool   // a request or a shutdown clears it, and only the first of them takes effect
 
 	// req is the last request that was parsed. Its header is these bytes around the digits of its length, so a header
 	// with the same bytes needs no parser. They are nil if the header has no such form.
@@ -45,8 +45,10 @@ func newPostLoop(s *smallPosts, c *conn, accepted *http.Request) *postLoop {
 }
 
 // run serves requests. It returns true if the server must go on, and false if the connection is over.
-func (l *postLoop) run() (open bool) {
-	ctx, cancel := context.WithCancel(l.accepted.Context())
+//
+//nolint:contextcheck // the contexts of a shutdown do not derive from that of a request
+func (l *postLoop) run(ctx context.Context) (open bool) {
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(l.running, func() {
 		if l.isIdle.CompareAndSwap(true, false) {

@@ -12,9 +12,9 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// Applications without a collector post each span in a request of its own. For each request, an [http.Server] parses the
-// same header again, starts a goroutine that watches the connection, and moves its deadlines ten times. That takes
-// longer than storing the span.
+// Applications without a collector post each span in a request of its own. For each request, an [http.Server] parses
+// the same header again, starts a goroutine that watches the connection, and moves its deadlines about ten times. That
+// takes longer than storing the span.
 //
 // So after some small posts in a row, a connection moves from the server to a [postLoop]. One rule keeps that safe: the
 // loop serves only complete requests that are like one that the server has accepted. With anything else, it returns the
@@ -24,8 +24,8 @@ import (
 const (
 	// maxPost is the size of the largest request, with its header, that a loop serves.
 	maxPost = 16 << 10
-	// postsInARow is the number of small posts after which a connection moves. Moving it there and back costs about as
-	// much as one request, so a client whose requests the loop cannot serve loses little.
+	// postsInARow is the number of small posts after which a connection moves. So a client whose requests the loop
+	// cannot serve pays for a move there and back at most once in so many requests.
 	postsInARow = 16
 )
 
@@ -121,7 +121,7 @@ func (s *smallPosts) runLoop(w http.ResponseWriter, req *http.Request) bool {
 			_ = c.Close()
 		}
 	}()
-	if newPostLoop(s, c, req).run() {
+	if newPostLoop(s, c, req).run(req.Context()) {
 		l := &oneConn{conn: c}
 		_ = s.srv.Serve(l) // it returns at once, and takes no connection during a shutdown
 		returned = l.accepted
