@@ -17,6 +17,10 @@ import (
 // timeouts of the server begin after it.
 const restWait = 50 * time.Millisecond
 
+// minBuffer is the size with which the buffer of a loop starts. It grows on demand, because thousands of applications
+// may each keep a connection.
+const minBuffer = 2 << 10
+
 // postLoop serves the small posts of one connection; see smallposts.go.
 type postLoop struct {
 	*smallPosts
@@ -38,7 +42,7 @@ type postLoop struct {
 }
 
 func newPostLoop(s *smallPosts, c *conn, accepted *http.Request) *postLoop {
-	l := &postLoop{smallPosts: s, conn: c, accepted: accepted, buf: make([]byte, max(maxPost, len(c.unread)))}
+	l := &postLoop{smallPosts: s, conn: c, accepted: accepted, buf: make([]byte, max(minBuffer, len(c.unread)))}
 	c.unread = l.buf[:copy(l.buf, c.unread)]
 	l.header, l.response.header = http.Header{}, http.Header{}
 	return l
@@ -107,6 +111,9 @@ func (l *postLoop) awaitRequest() bool {
 
 // readMore adds to the unread bytes, if there is room and the client sends some in time.
 func (l *postLoop) readMore() bool {
+	if size := len(l.buf); len(l.conn.unread) == size && size < maxPost {
+		l.buf = make([]byte, min(2*size, maxPost))
+	}
 	have := copy(l.buf, l.conn.unread)
 	n, _ := l.conn.Conn.Read(l.buf[have:]) // an error occurs again in the next read
 	l.conn.unread = l.buf[:have+n]
@@ -133,7 +140,7 @@ func (l *postLoop) readRequest(ctx context.Context) bool {
 	}
 	end := head + int(l.req.ContentLength)
 	for len(l.conn.unread) < end {
-		if end > len(l.buf) || !readRest() {
+		if end > maxPost || !readRest() {
 			return false
 		}
 	}

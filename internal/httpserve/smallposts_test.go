@@ -231,6 +231,20 @@ func sendInParts(w io.Writer, stream string, r *rand.Rand, pauses ...time.Durati
 	}
 }
 
+func TestLoopServesPostsUpToItsLimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newWarmClient(t)
+		for _, size := range []int{1, 3000, 10, 16_000, 9000, 17_000} {
+			before := c.handler.byLoop.Load()
+			go fmt.Fprint(c, post("X-Do: nothing\r\n", strings.Repeat("x", size)))
+			got := c.next()
+			if byLoop := c.handler.byLoop.Load() > before; !strings.HasPrefix(got, "200") || byLoop != (size <= 16_000) {
+				t.Errorf("%d bytes: got %.20s, by the loop: %v; want 200, by the loop up to 16 KiB", size, got, byLoop)
+			}
+		}
+	})
+}
+
 func TestTimeoutsOfSmallPosts(t *testing.T) {
 	whole := post("X-Do: nothing\r\n", "span")
 	for name, c := range map[string]struct {
