@@ -18,8 +18,8 @@ import (
 //
 // So after some small posts in a row, a connection moves from the server to a [postLoop]. One rule keeps that safe: the
 // loop serves only complete requests that are like one that the server has accepted. With anything else, it returns the
-// connection to the server, together with all bytes that it has not served. So only the server refuses requests, and
-// waits for slow ones.
+// connection to the server, together with all bytes that it has not served. So malformed and slow requests remain the
+// job of the server.
 
 const (
 	// maxPost is the size of the largest request, with its header, that a loop serves.
@@ -52,6 +52,7 @@ func RunForSmallPosts(ctx context.Context, srv *http.Server, l net.Listener, gra
 	return cutOff || !allEnded, err
 }
 
+// anyNumber is the size of smallPosts.loops, which counts loops without limiting them.
 const anyNumber = math.MaxInt64
 
 // postCountKey is the key of a connection's number of small posts in a row.
@@ -83,7 +84,7 @@ func (s *smallPosts) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 
 // isDue counts a request, and reports whether its connection should move.
 func isDue(req *http.Request) bool {
-	if req.ProtoMajor != 1 { // requests share their connection
+	if req.ProtoMajor != 1 { // in HTTP/2, concurrent requests would share the count
 		return false
 	}
 	count := req.Context().Value(postCountKey{}).(*int)

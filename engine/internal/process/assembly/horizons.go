@@ -23,7 +23,7 @@ func untilPartitionBlock(c *config.Config) time.Duration {
 	return longest
 }
 
-// untilListed adds the time until all queriers know a block to that until it is written.
+// untilListed returns how long it may take until all queriers know a block that is written within untilBlock.
 func untilListed(c *config.Config, untilBlock time.Duration) time.Duration {
 	return untilBlock + 2*c.Storage.Trace.Poll
 }

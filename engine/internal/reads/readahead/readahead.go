@@ -17,7 +17,7 @@ import (
 
 // A plan is turned into byte ranges in stages of some segments each.
 const (
-	// maxStage bounds the segments of a stage, and so the memory of its ranges. The last one may be half as large again.
+	// maxStage bounds the segments of a stage, and so the memory of its ranges. The last stage may have 50 % more.
 	maxStage = 1024
 	// A loop that may end early begins with one segment. Each stage is this many times the last.
 	untilDoneGrowth = 24
@@ -199,7 +199,7 @@ func (a *readAhead) addStage(ctx context.Context, step int) {
 		from = max(step, from) // the steps before are done, and not with another thread
 	}
 	a.planned = from + a.stage
-	if len(a.steps)-a.planned <= a.stage/2 { // so few remaining segments are not worth another round trip
+	if len(a.steps)-a.planned <= a.stage/2 { // the remaining segments are too few for a round trip of their own
 		a.planned = len(a.steps)
 	}
 	a.add(ctx, from, a.planned)
