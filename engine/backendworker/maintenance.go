@@ -63,7 +63,7 @@ func (w *Worker) Maintain(ctx context.Context) error {
 // maintainTenant runs maintenance for one tenant.
 func (w *Worker) maintainTenant(ctx context.Context, t *ownedTenant, now time.Time) error {
 	h := w.tenantBlocks(t.id)
-	w.logDamaged(t, h)
+	w.m.damaged.WithLabelValues(t.id).Set(float64(h.LogDamaged(w.log, t.damaged)))
 	if h.ReadError != nil {
 		return h.ReadError // with a block missing, other blocks could seem visible
 	}
@@ -91,17 +91,6 @@ func (w *Worker) maintainTenant(ctx context.Context, t *ownedTenant, now time.Ti
 		w.removeOversized(ctx, t, now, oversized),
 		w.removeCompacted(ctx, t.id, now, h, rules),
 		w.removeAbandoned(ctx, t.id, now, h, rules))
-}
-
-// logDamaged logs damaged blocks, each once.
-func (w *Worker) logDamaged(t *ownedTenant, h *catalog.TenantBlocks) {
-	w.m.damaged.WithLabelValues(t.id).Set(float64(len(h.Damaged)))
-	for _, d := range h.Damaged {
-		if !t.damaged[d.ID] {
-			w.log.Error("block is damaged", "tenant", t.id, "block", d.ID, "err", d.Err)
-		}
-		t.damaged[d.ID] = true
-	}
 }
 
 // writeIndex writes the index if the blocks have changed, or if readers would soon
@@ -203,6 +192,9 @@ func (w *Worker) removeExpired(
 		}
 	}
 	for _, d := range h.Damaged {
+		if d.Denied() {
+			continue
+		}
 		if rules.Retention > 0 && now.Sub(d.Modified) > rules.Retention+rules.Delay && !rules.Exempts(d.Meta) {
 			if err := w.remove(ctx, t.id, d.ID, "retention", "damage", d.Err); err != nil {
 				return err

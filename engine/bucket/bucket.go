@@ -173,6 +173,7 @@ func Outage(err error, status int) error {
 	return fmt.Errorf("%w (%w)", err, ErrDown)
 }
 
-// Unreadable is the name that the listing of a local bucket gives to the content of a folder that it may not read, so
-// that such a folder hides no other. A listing of that folder itself fails, and so does one below a name with "~".
+// Unreadable is the name that the listing of a local bucket gives to the content of a symbolic link, or of a folder
+// that it may not read, so that such a folder hides no other. A listing of that folder itself fails, and so does one
+// below a name with "~".
 const Unreadable = "~unreadable"

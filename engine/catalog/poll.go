@@ -212,7 +212,6 @@ func (c *Catalog) useListing(held map[string]*TenantBlocks, stale []string, now 
 
 // logDamaged logs damaged and foreign blocks, each once until it is readable.
 func (c *Catalog) logDamaged(tenantID string, h *TenantBlocks) {
-	c.m.damaged.WithLabelValues(tenantID).Set(float64(len(h.Damaged)))
 	if len(c.damaged) > 0 {
 		for _, b := range h.Blocks {
 			delete(c.damaged, b.Meta.ID)
@@ -224,12 +223,7 @@ func (c *Catalog) logDamaged(tenantID string, h *TenantBlocks) {
 		}
 		c.damaged[f.Block] = true
 	}
-	for _, d := range h.Damaged {
-		if !c.damaged[d.ID] {
-			c.log.Error("block is damaged", "tenant", tenantID, "block", d.ID, "err", d.Err)
-		}
-		c.damaged[d.ID] = true
-	}
+	c.m.damaged.WithLabelValues(tenantID).Set(float64(h.LogDamaged(c.log, c.damaged)))
 }
 
 // publish replaces the snapshot after a poll and closes deleted blocks.

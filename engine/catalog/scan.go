@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -92,13 +93,34 @@ type StoredBlock struct {
 }
 
 // DamagedBlock is a block whose meta.json is invalid or contradicts the other
-// objects.
+// objects, or one that is only out of reach, see [DamagedBlock.Denied].
 type DamagedBlock struct {
 	Tenant   string
 	ID       block.ID
 	Modified time.Time
 	Meta     *block.Meta // nil if meta.json is damaged
 	Err      error
+}
+
+// Denied reports whether the block could not be examined. It may well be sound, so nothing may call it damaged or
+// delete it.
+func (d *DamagedBlock) Denied() bool { return errors.Is(d.Err, bucket.ErrDenied) }
+
+// LogDamaged logs the entries of Damaged that are not in logged, and adds them. It returns the number of those that are
+// known to be damaged.
+func (h *TenantBlocks) LogDamaged(log *slog.Logger, logged map[block.ID]bool) (damaged int) {
+	for _, d := range h.Damaged {
+		message := "block cannot be reached; queries over its time fail or are partial. Do not delete it"
+		if !d.Denied() {
+			message = "block is damaged"
+			damaged++
+		}
+		if !logged[d.ID] {
+			log.Error(message, "tenant", d.Tenant, "block", d.ID, "err", d.Err)
+		}
+		logged[d.ID] = true
+	}
+	return damaged
 }
 
 // covered reports whether other blocks contain the spans of a damaged one.
@@ -289,12 +311,9 @@ func (s *Scanner) list(ctx context.Context, prefix string, found map[string]map[
 		if t, ok := indexTenant(o.Name); ok {
 			indexes = append(indexes, t)
 		}
-		folder, isUnreadable := strings.CutSuffix(o.Name, "/"+bucket.Unreadable)
-		if isUnreadable { // it counts as a damaged block, which marks the results of its tenant and of no other
-			if !strings.Contains(folder, "/") {
-				folder += "/" + uuid.Nil.String()
-			}
-			o.Name, o.Size = folder+"/"+block.MetaName, -1
+		path, isUnreadable := strings.CutSuffix(o.Name, "/"+bucket.Unreadable)
+		if isUnreadable { // it stands for a block, which marks the results of its tenant and of no other
+			o.Name, o.Size = metaOf(path), -1
 		}
 		t, id, n, ok := splitName(o.Name)
 		if !ok {
@@ -309,7 +328,8 @@ func (s *Scanner) list(ctx context.Context, prefix string, found map[string]map[
 			found[t][id] = r
 		}
 		if isUnreadable {
-			r.err = fmt.Errorf("its folder or that of its tenant cannot be listed: %w", bucket.ErrDenied)
+			r.err = fmt.Errorf("%w: %s in the bucket is a symbolic link, or its owner or mode keeps tempod out",
+				bucket.ErrDenied, path)
 		}
 		if n < 0 {
 			r.others = true
@@ -325,6 +345,17 @@ func (s *Scanner) list(ctx context.Context, prefix string, found map[string]map[
 		return nil, fmt.Errorf("list blocks: %w", err)
 	}
 	return indexes, nil
+}
+
+// metaOf returns the name of the meta.json that stands for a tenant, a block or an object of a block.
+func metaOf(path string) string {
+	switch parts := strings.Split(path, "/"); {
+	case len(parts) == 1:
+		return block.Path(path, uuid.Nil.String()) + block.MetaName
+	case len(parts) == 2, slices.Contains(objectNames[:], parts[2]):
+		return block.Path(parts[0], parts[1]) + block.MetaName
+	}
+	return path
 }
 
 // recentRange is the range of creation times that share a prefix of their block ids, 7 hexadecimal digits of Unix ms.
@@ -415,6 +446,9 @@ func (s *Scanner) update(found map[string]map[block.ID]*record, tenantID string)
 // unchanged reports whether a block that was read need not be read again.
 func (r *record) unchanged(now *record) bool {
 	a, b := &r.objects[metaObject], &now.objects[metaObject]
+	if errors.Is(r.err, bucket.ErrDenied) || now.err != nil { // access can change while the objects stay the same
+		return false
+	}
 	if r.fromIndex {
 		return b.Name != "" && !isPlaceholder(r.meta)
 	}

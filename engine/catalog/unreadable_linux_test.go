@@ -2,6 +2,7 @@ package catalog_test
 
 import (
 	"errors"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -10,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket/local"
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
@@ -49,7 +51,39 @@ func TestUnreadableFoldersConcernOnlyTheirTenant(t *testing.T) {
 	}
 	for id, want := range map[string][2]int{"sound": {1, 0}, "locked": {0, 1}, "partly": {1, 1}} {
 		if h := got[id]; [2]int{len(h.Blocks), len(h.Damaged)} != want || h.ReadError != nil {
-			t.Errorf("%s: got %+v, want %v sound and damaged blocks", id, h, want)
+			t.Errorf("%s: got %+v, want %v sound and unreadable blocks", id, h, want)
+		}
+		if n := got[id].LogDamaged(slog.New(slog.DiscardHandler), map[string]bool{}); n != 0 {
+			t.Errorf("%s: got %d blocks that are called damaged, want none", id, n)
+		}
+	}
+}
+
+// TestLinksAreOutOfReach replaces a tenant, a block or a file by a link after the index was read, and puts it back.
+func TestLinksAreOutOfReach(t *testing.T) {
+	for depth := range 3 {
+		b, err := local.Open(t.TempDir())
+		if err != nil {
+			t.Fatal(err)
+		}
+		m := catalogtest.UploadBlock(t, b, "a", time.Now(), time.Now(), []catalogtest.Span{{Trace: 1, Number: 1}})
+		path := filepath.Join([]string{b.Root(), "a", m.ID, block.DataName}[:2+depth]...)
+		elsewhere, s := filepath.Join(t.TempDir(), "moved"), catalog.NewScanner(b)
+		err = errors.Join(catalog.WriteIndex(t.Context(), b, "a", time.Now(), []*block.Meta{m}, nil),
+			s.LoadIndexes(t.Context()), os.Rename(path, elsewhere), os.Symlink(elsewhere, path))
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, err := s.Scan(t.Context(), "")
+		if h := got["a"]; h == nil || len(h.Damaged) != 1 || !h.Damaged[0].Denied() || len(h.Visible()) != 1 {
+			t.Errorf("%s is a link: got %+v, %v; want one block that is out of reach", path, h, err)
+		}
+		if err := errors.Join(os.Remove(path), os.Rename(elsewhere, path)); err != nil {
+			t.Fatal(err)
+		}
+		got, err = s.Scan(t.Context(), "")
+		if h := got["a"]; h == nil || len(h.Blocks) != 1 || len(h.Damaged) != 0 {
+			t.Errorf("%s is back: got %+v, %v; want one sound block", path, h, err)
 		}
 	}
 }

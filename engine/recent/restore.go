@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/google/uuid"
 
@@ -104,14 +106,13 @@ func (s *Store) loadBlocks() (map[block.ID]*localBlock, error) {
 		return nil, fmt.Errorf("list tenants: %w", err)
 	}
 	for _, d := range tenants {
-		if !d.IsDir() || tenant.Valid(d.Name()) != nil {
+		if d.Type().IsRegular() || tenant.Valid(d.Name()) != nil {
 			s.log.Warn("recent spans: an entry is not a tenant and is skipped", "path", filepath.Join(s.blocksDir(), d.Name()))
 			continue
 		}
 		names, err := os.ReadDir(filepath.Join(s.blocksDir(), d.Name()))
-		if err != nil { // such as a folder of another user
-			s.log.Error("recent spans: a folder cannot be read and is skipped", "tenant", d.Name(), "err", err)
-			continue
+		if err != nil { // without its blocks, queries would lack acknowledged spans and not say so
+			return nil, fmt.Errorf("list the blocks of tenant %s: %w", d.Name(), err)
 		}
 		for _, n := range names {
 			if err := s.loadBlock(d.Name(), n.Name(), done); err != nil {
@@ -142,6 +143,9 @@ func (s *Store) loadBlock(tenantID, name string, done map[block.ID]*localBlock) 
 		return err
 	}
 	b, err := block.Open(context.Background(), s.bucket, tenantID, name, block.OpenOptions{Cache: s.cache})
+	if isOutOfReach(err) {
+		return fmt.Errorf("a local block is out of reach, and may have spans that are not in the bucket: %w", err)
+	}
 	if err != nil {
 		s.damaged = true
 		s.log.Error("recent spans: a local block cannot be opened and is set aside", "block", name, "tenant", tenantID, "err", err)
@@ -164,11 +168,19 @@ func (s *Store) loadBlock(tenantID, name string, done map[block.ID]*localBlock) 
 	return nil
 }
 
-// isBlockFolder reports whether a path has the name that a store gives to the folder of a block.
+// isOutOfReach reports whether an error says nothing about the content of a file: it is about its owner, a link in its
+// place, or the limits of the process.
+func isOutOfReach(err error) bool {
+	causes := []error{os.ErrPermission, syscall.ELOOP, syscall.EMFILE, syscall.ENFILE, syscall.ENOMEM}
+	return slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
+}
+
+// isBlockFolder reports whether a path has the name that a store gives to the folder of a block. One that cannot be
+// examined counts, so that opening it tells why.
 func isBlockFolder(path string) bool {
 	id, _, _ := strings.Cut(filepath.Base(path), ".")
 	info, err := os.Stat(path)
-	return err == nil && info.IsDir() && uuid.Validate(id) == nil
+	return (err != nil || info.IsDir()) && uuid.Validate(id) == nil
 }
 
 // replay applies one record of the log.

@@ -131,8 +131,8 @@ func (b *Bucket) Put(ctx context.Context, name string, r io.Reader, size int64) 
 
 // prune removes a folder and its parents as long as they are empty.
 func (b *Bucket) prune(dir string) {
-	// Remove refuses folders that are not empty, which ends the loop.
-	for dir != b.root && os.Remove(dir) == nil {
+	// Rmdir refuses a folder that is not empty, which ends the loop. os.Remove would also take a link to a full one.
+	for dir != b.root && syscall.Rmdir(dir) == nil {
 		dir = filepath.Dir(dir)
 	}
 }
@@ -313,8 +313,13 @@ func (b *Bucket) walk(ctx context.Context, folder, prefix string, f func(bucket.
 	if errors.Is(err, fs.ErrNotExist) || isNotDir(err) {
 		return nil
 	}
-	if errors.Is(err, fs.ErrPermission) && !strings.HasPrefix(prefix, "~") && folder != "" && folder != prefix {
-		return b.listUnreadable(folder, prefix, f)
+	if err == nil && len(entries) > 0 { // a folder may permit listing its entries, but not reaching them
+		if _, unreachable := entries[0].Info(); errors.Is(unreachable, fs.ErrPermission) {
+			err = unreachable
+		}
+	}
+	if errors.Is(err, fs.ErrPermission) {
+		return b.listUnreadable(folder, prefix, err, f)
 	}
 	if err != nil {
 		return b.wrapError("list", prefix, err)
@@ -322,11 +327,17 @@ func (b *Bucket) walk(ctx context.Context, folder, prefix string, f func(bucket.
 	slices.SortFunc(entries, func(x, y fs.DirEntry) int { return cmp.Compare(sortName(x), sortName(y)) })
 	for _, e := range entries {
 		name := folder + sortName(e)
-		if e.IsDir() {
-			if strings.HasPrefix(name, prefix) || strings.HasPrefix(prefix, name) {
-				if err := b.walk(ctx, name, prefix, f); err != nil {
-					return err
-				}
+		if strings.HasSuffix(name, "/") {
+			switch {
+			case !strings.HasPrefix(name, prefix):
+				continue
+			case e.IsDir():
+				err = b.walk(ctx, name, prefix, f)
+			default:
+				err = b.listUnreadable(name, prefix, errLink, f)
+			}
+			if err != nil {
+				return err
 			}
 			continue
 		}
@@ -347,10 +358,15 @@ func (b *Bucket) walk(ctx context.Context, folder, prefix string, f func(bucket.
 	return nil
 }
 
-// listUnreadable lists [bucket.Unreadable] for a folder that belongs to another user, such as lost+found.
-func (b *Bucket) listUnreadable(folder, prefix string, f func(bucket.Object) error) error {
-	if !strings.HasPrefix(folder, prefix) {
-		return nil
+// errLink is the reason for which a listing does not enter a symbolic link. What is listed is merged and deleted in
+// time, and a link may lead to the data of someone else.
+var errLink = errors.New("it is a symbolic link; put the file or folder in its place, or mount it there")
+
+// listUnreadable lists [bucket.Unreadable] for a link, or for a folder that belongs to another user, such as
+// lost+found. Leaving it out would turn the objects in it into objects that do not exist.
+func (b *Bucket) listUnreadable(folder, prefix string, cause error, f func(bucket.Object) error) error {
+	if strings.HasPrefix(prefix, "~") || folder == "" || folder == prefix {
+		return b.wrapError("list", folder, cause)
 	}
 	o := bucket.Object{Name: folder + bucket.Unreadable, Modified: time.Now()}
 	if info, err := os.Stat(filepath.Join(b.root, filepath.FromSlash(folder))); err == nil {
@@ -360,7 +376,7 @@ func (b *Bucket) listUnreadable(folder, prefix string, f func(bucket.Object) err
 }
 
 func sortName(e fs.DirEntry) string {
-	if e.IsDir() {
+	if e.IsDir() || e.Type() == fs.ModeSymlink {
 		return e.Name() + "/"
 	}
 	return e.Name()
