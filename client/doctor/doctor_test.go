@@ -196,6 +196,7 @@ var cases = map[string]struct {
 		c.report("tempod", func(*model.Process) {})
 		c.options.Probes.Processes[0].Report = &ringapi.Node{LostSpans: "a damaged log has lost spans"}
 	}},
+	"disk-filling": {"ingester-0", func(c *cluster) { c.reportDisks(ringapi.Disk{Holds: "wal", SizeBytes: 100}) }},
 	"calls-failing": {"", func(c *cluster) {
 		c.report("tempo", func(p *model.Process) {
 			p.Traffic = &ringapi.Traffic{Calls: []ringapi.Outcomes{{Total: 9, Failed: 3}}}

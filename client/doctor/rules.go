@@ -8,7 +8,8 @@ import (
 
 // table returns all rules in the order in which they are applied. Their texts are the pages in docs/doctor.
 func table() []Rule {
-	return slices.Concat(availabilityRules(), lifecycleRules(), layoutRules(), gossipRules(), partitionRules(), kafkaRules(), changeRules())
+	return slices.Concat(availabilityRules(), lifecycleRules(), layoutRules(), gossipRules(), partitionRules(),
+		kafkaRules(), changeRules(), diskRules())
 }
 
 // availabilityRules returns the rules that check quorums and the health of instances.

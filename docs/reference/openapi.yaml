@@ -2232,6 +2232,29 @@ components:
           additionalProperties:
             type: string
           type: object
+        fillingDisks:
+          items:
+            additionalProperties: false
+            properties:
+              freeBytes:
+                type: integer
+              holds:
+                type: string
+              secondsLeft:
+                type: number
+              setting:
+                type: string
+              sizeBytes:
+                type: integer
+            required:
+              - holds
+              - sizeBytes
+              - freeBytes
+              - secondsLeft
+            type: object
+          type:
+            - "null"
+            - array
         https:
           type: boolean
         ingesters:

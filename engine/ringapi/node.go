@@ -40,6 +40,8 @@ type Node struct {
 	CannotStore map[string]string `json:"cannotStore,omitempty"`
 	// LostSpans describes acknowledged spans that it has lost and no replica has, until an operator accepts that.
 	LostSpans string `json:"lostSpans,omitempty"`
+	// FillingDisks are those of its disks that are full, or will be within three days.
+	FillingDisks []Disk `json:"fillingDisks,omitempty"`
 	// Traffic is set while writes or calls of its distributor fail.
 	Traffic *Traffic `json:"traffic,omitempty"`
 }
