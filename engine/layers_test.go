@@ -151,14 +151,15 @@ var layers = map[string]string{
 	"bench/shift":             "engine/block engine/block/parquet",                    // copies of a block
 	"docs":                    "",                                                     // documents that tempod serves
 	"deploy/packages":         "",
-	"deploy/helm":             "",                // tests only
-	"internal/await":          "",                // waits for processes in tests
-	"internal/httpserve":      "",                // shutdown of HTTP servers
-	"internal/grpcserve":      "",                // and of gRPC servers
-	"internal/backoff":        "",                // delays between retries
-	"internal/testbin":        "",                // the programs, for tests
-	"internal/testsize":       "",                // quick and long tests
-	"internal/clock":          "",                // sleeps that end with a context
+	"deploy/helm":             "", // tests only
+	"internal/await":          "", // waits for processes in tests
+	"internal/httpserve":      "", // shutdown of HTTP servers
+	"internal/grpcserve":      "", // and of gRPC servers
+	"internal/backoff":        "", // delays between retries
+	"internal/testbin":        "", // the programs, for tests
+	"internal/testsize":       "", // quick and long tests
+	"internal/clock":          "", // sleeps that end with a context
+	"internal/resolve":        "client/model internal/humanize",
 	"internal/humanize":       "",                // text of messages
 	"internal/lease":          "engine/ringapi",  // leases on instances, for tempod and the client
 	"internal/traceapi":       "",                // deletions and pins over HTTP, for tempod and ringctl
@@ -193,18 +194,20 @@ var layers = map[string]string{
 	"client/clienttest/trials":    "client client/model engine/gossip engine/kv/gossipkv engine/ring", // can-stop on real processes
 	"client/doctor":               "internal/product internal/shell client/model client engine/ring engine/partition engine/ringapi engine/gossip",
 	"client/history":              "client/model client engine/ring engine/partition engine/gossip",
-	"tui":                         "internal/product internal/humanize internal/traceclient internal/tracetree client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
 	"tui/viewmodel":               "client/model client client/doctor tui/widget" + domain,                                                                                        // what is shown
 	"tui/screen":                  "internal/traceclient internal/tracetree internal/humanize client/model client internal/shell client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
 	"tui/widget":                  domain,
 	"tui/terminal":                "internal/clock", // a real terminal, for tests
 	"tui/pictures":                "tui/terminal",
 	"cmd/ringctl":                 "*",
-	"cmd/ringctl/settings":        "engine/durable client engine/security",                                                                                             // the cluster secret
 	"cmd/ringctl/document":        "internal/traceapi internal/traceclient internal/tracetree internal/humanize client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
 	"cmd/ringctl/monitor":         "client/model client cmd/ringctl/document cmd/ringctl/render",
 	"cmd/ringctl/command": "internal/product internal/traceapi internal/traceclient internal/tracefile internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace" +
-		" cmd/ringctl/internal/guard",
+		" cmd/ringctl/internal/guard internal/resolve",
+	"tui": "internal/product internal/humanize internal/resolve internal/traceclient internal/tracetree" +
+		" client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
+	"cmd/ringctl/settings": "engine/durable client engine/security internal/humanize", // the cluster secret
+
 	"cmd/ringctl/internal/guard": "client client/model client/kube engine/naming internal/clock",
 	"cmd/ringctl/render":         "client engine/ring engine/partition engine/ringapi internal/yamltree",
 	"cmd/ringctl/demo":           "client/model engine/folderlock client tui engine/trace engine/ring engine/partition engine/ringapi engine/gossip",

@@ -1,0 +1,85 @@
+package humanize
+
+import (
+	"errors"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+)
+
+var daysOrWeeks = regexp.MustCompile(`[0-9.]+[dw]`)
+
+// ParseDuration is [time.ParseDuration] with days of 24 hours and weeks: "1w2d", "1.5d", "9d4h".
+func ParseDuration(text string) (time.Duration, error) {
+	d, err := time.ParseDuration(daysOrWeeks.ReplaceAllStringFunc(text, func(part string) string {
+		n, err := strconv.ParseFloat(part[:len(part)-1], 64)
+		if err != nil {
+			return part
+		}
+		if strings.HasSuffix(part, "w") {
+			n *= 7
+		}
+		return strconv.FormatFloat(n*24, 'f', -1, 64) + "h"
+	}))
+	if err != nil {
+		return 0, errors.New("use a duration with a unit, such as 90s, 1h30m, 7d or 2w")
+	}
+	return d, nil
+}
+
+// ParseTime reads a time in every form that ringctl prints, a Unix time, or an age such as "2h", "3m ago" or "now-7d".
+// A time without a zone is in the zone of now. One without a year or a date is the latest that is not after now.
+func ParseTime(text string, now time.Time) (time.Time, error) {
+	text = strings.TrimSpace(text)
+	if text == "now" {
+		return now, nil
+	}
+	if age, err := ParseDuration(strings.TrimSuffix(strings.TrimPrefix(text, "now-"), " ago")); err == nil {
+		return now.Add(-age), nil
+	}
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n > 0 {
+		switch len(text) {
+		case 10:
+			return time.Unix(n, 0), nil
+		case 13:
+			return time.UnixMilli(n), nil
+		case 16:
+			return time.UnixMicro(n), nil
+		case 19:
+			return time.Unix(0, n), nil
+		}
+	}
+	if t, ok := parseDate(text, now.Location()); ok {
+		return t, nil
+	}
+	for back := range 9 { // a leap day returns within eight years
+		t, ok := parseDate(strconv.Itoa(now.Year()-back)+"-"+text, now.Location())
+		if !ok {
+			t, ok = parseDate(now.AddDate(0, 0, -back).Format("2006-01-02 ")+text, now.Location())
+		}
+		if ok && !t.After(now) {
+			return t, nil
+		}
+	}
+	return time.Time{}, errors.New("use a time such as 2026-01-02T15:04:05Z or 15:04, or an age such as 2h or 7d")
+}
+
+// parseDate reads a date, with or without a time of day and a zone.
+func parseDate(text string, local *time.Location) (time.Time, bool) {
+	layouts := []string{time.DateOnly}
+	for _, clock := range []string{"T15:04:05", " 15:04:05", "T15:04", " 15:04"} {
+		for _, zone := range []string{"", "Z07:00", "Z0700", " Z07:00", " Z0700"} {
+			layouts = append(layouts, time.DateOnly+clock+zone)
+		}
+	}
+	if rest, ok := strings.CutSuffix(text, " UTC"); ok {
+		text, local = rest, time.UTC
+	}
+	for _, layout := range layouts {
+		if t, err := time.ParseInLocation(layout, text, local); err == nil {
+			return t, true
+		}
+	}
+	return time.Time{}, false
+}
