@@ -30,6 +30,8 @@ const (
 	CodeNotConverged
 	// CodeInterrupted means that the user interrupted the command.
 	CodeInterrupted
+	// CodeOutput means that the result could not be written. A change may have been made.
+	CodeOutput
 )
 
 // codeInfo describes a code.
@@ -52,6 +54,7 @@ func codes() []codeInfo {
 		CodeTimeout:      {"timeout", 7, "timeout"},
 		CodeNotConverged: {"not-converged", 8, "changed, but not every node has the change yet"},
 		CodeInterrupted:  {"interrupted", 130, "interrupted"},
+		CodeOutput:       {"output", 9, "the output could not be written"},
 	}
 }
 

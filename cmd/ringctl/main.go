@@ -38,6 +38,9 @@ func interruptible() (context.Context, context.CancelFunc) {
 }
 
 func environment() command.Env {
+	// A write to a pipe without a reader then fails, instead of ending the process while it holds a lease. Unlike an
+	// ignored signal, this is not inherited by the command of a rollout.
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 	terminal := func(f *os.File) bool { return term.IsTerminal(int(f.Fd())) }
 	return command.Env{
 		Args: os.Args[1:], Plugin: strings.HasPrefix(filepath.Base(os.Args[0]), "kubectl-"), Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, Getenv: os.Getenv, Now: time.Now,

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/internal/resolve"
 )
 
 // canStopOptions are the flags of ringctl can-stop.
@@ -22,7 +24,7 @@ type canStopOptions struct {
 func newCanStopCommand(f *factory) *cobra.Command {
 	o := canStopOptions{factory: f}
 	c := &cobra.Command{
-		Use:   "can-stop [MEMBER...]",
+		Use:   "can-stop [RING] [MEMBER...]",
 		Short: "Check whether instances can stop together now",
 		Long: `Check whether these instances can stop at the same time without any key losing its write or read quorum, and without any partition
 losing the owners it needs. All members are read, and every ring with one of the instances is checked. If they cannot, ringctl
@@ -55,7 +57,9 @@ it expires or is released, so two pipelines cannot both get a yes. If no lease c
 		unused("from"),
 		requires("reason", "hold"),
 		requires("holder", "hold release"),
-		unusedWith("hold max", "release"))
+		unusedWith("hold max", "release"),
+		warn(unusedWith("strict", "release")),
+		warn(unused("kafka-config")))
 }
 
 func addStrictFlag(c *cobra.Command, strict *bool) {
@@ -67,12 +71,12 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 	switch {
 	case len(args) == 0 && len(o.Zones) == 0:
 		return usageError("missing instances: name them, or use --ring and --zone")
-	case len(o.Zones) > 0 && o.Ring == "":
-		return usageError("--zone requires --ring")
 	case o.Max < 0:
 		return usageError("invalid --max %d: it is a number of instances", o.Max)
 	}
-	o.IDs = args
+	if err := o.resolveNames(ctx, args); err != nil {
+		return err
+	}
 	if o.release {
 		return o.releaseLeases(ctx)
 	}
@@ -95,6 +99,41 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 	}
 	if !result.OK {
 		return &model.Error{Code: model.CodeNo, Err: errors.New(document.StopSummary(result))}
+	}
+	return nil
+}
+
+// resolveNames fills the request with exact names. A ring before the instances only says where to find them, so that
+// their other rings are still checked.
+func (o *canStopOptions) resolveNames(ctx context.Context, args []string) error {
+	_, names, err := o.clientAndNames(ctx)
+	if err != nil {
+		return err
+	}
+	named, words := names.cutRing(args)
+	o.Ring = names.ring(o.Ring)
+	ring := cmp.Or(o.Ring, named)
+	switch {
+	case named != "" && named != ring:
+		return usageError("two rings are named: %s and %s", named, ring)
+	case len(words) == 0 && len(o.Zones) == 0:
+		return usageError("%s is a ring; name instances after it, or use --zone", ring)
+	case len(o.Zones) > 0 && ring == "" && len(names.view.Rings) != 1:
+		return usageError("--zone requires --ring")
+	case len(o.Zones) > 0:
+		o.Ring = ring
+	}
+	if ring != "" && len(resolve.Rings(names.view, ring)) == 0 {
+		names.warnUnknown("instance ring", ring, ringNames(names.view))
+	}
+	o.Zones = names.zones(ring, o.Zones)
+	if o.IDs, err = names.instances(ring, words...); err != nil {
+		return err
+	}
+	for _, id := range o.IDs {
+		if o.release && len(resolve.Find(names.view, "", id)) == 0 { // it may have left since it was leased
+			names.warnUnknown("instance", id, resolve.IDs(names.view, ring))
+		}
 	}
 	return nil
 }

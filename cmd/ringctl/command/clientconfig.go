@@ -5,6 +5,8 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"net"
+	"net/url"
 	"slices"
 	"time"
 
@@ -31,6 +33,9 @@ func (c *connection) config(ctx context.Context) (client.Config, error) {
 	if len(c.selected()) == 0 {
 		cfg.Seeds, cfg.HTTP, cfg.Etcd, cfg.Consul = c.context.Seeds, c.context.HTTP, c.context.Etcd, c.context.Consul
 	}
+	if err := moveURLs(&cfg); err != nil {
+		return cfg, err
+	}
 	if len(cfg.KVPrefixes) == 0 {
 		cfg.KVPrefixes = c.context.KVPrefixes
 	}
@@ -44,6 +49,27 @@ func (c *connection) config(ctx context.Context) (client.Config, error) {
 		return cfg, usageError("%w", err)
 	}
 	return cfg, c.addFacts(&cfg)
+}
+
+// moveURLs reads seeds that are URLs as --http does, unless they have the port of gossip.
+func moveURLs(cfg *client.Config) error {
+	var seeds, urls []string
+	_, gossipPort, _ := net.SplitHostPort(client.DefaultSeed) // a constant
+	for _, seed := range cfg.Seeds {
+		switch u, err := url.Parse(seed); {
+		case err != nil || u.Host == "" || !among("http https", u.Scheme):
+			seeds = append(seeds, seed)
+		case u.Port() == gossipPort:
+			seeds = append(seeds, u.Host)
+		default:
+			urls = append(urls, seed)
+		}
+	}
+	if len(seeds) > 0 && len(urls) > 0 {
+		return usageError("--seeds has both gossip addresses and URLs; use one kind")
+	}
+	cfg.Seeds, cfg.HTTP = seeds, slices.Concat(cfg.HTTP, urls)
+	return nil
 }
 
 // addFacts adds what the user states about the cluster. A flag also overrides the context's settings of single rings.

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/resolve"
 )
 
 // bashWords replaces the package bash-completion where it is not installed: it splits the line at spaces.
@@ -140,7 +141,7 @@ func partitionRingNames(s *model.Snapshot) []string {
 // instanceNames returns the instances of the named ring, or of all rings, without those already given.
 func instanceNames(s *model.Snapshot, ring string, given []string) []string {
 	var out []string
-	for _, r := range matchingRings(s, ring) {
+	for _, r := range resolve.Rings(s, ring) {
 		for _, i := range r.Instances {
 			if !slices.Contains(given, i.ID) && !slices.Contains(out, i.ID) {
 				out = append(out, i.ID)
@@ -199,7 +200,7 @@ func first(args []string) string {
 func (f *factory) completeZones(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	return f.namesFromCluster(c, func(s *model.Snapshot) []string {
 		var out []string
-		for _, r := range matchingRings(s, first(args)) {
+		for _, r := range resolve.Rings(s, first(args)) {
 			for _, z := range r.Zones {
 				if z.Name != "" && !slices.Contains(out, z.Name) {
 					out = append(out, z.Name)

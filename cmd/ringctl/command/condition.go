@@ -8,12 +8,14 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/internal/resolve"
 )
 
 // condition reports whether views meet a condition, and otherwise what is missing.
 type condition func(views []*model.Snapshot) (ok bool, missing string)
 
-func parseCondition(s, ring, allow string) (condition, error) {
+func (o *waitOptions) parseCondition(s string) (condition, error) {
+	ring, allow := o.ring, o.allow
 	name, arg, _ := strings.Cut(s, "=")
 	switch {
 	case name == "healthy" && arg == "":
@@ -21,19 +23,19 @@ func parseCondition(s, ring, allow string) (condition, error) {
 		if !ok {
 			return nil, usageError("invalid --allow %q: use ok or warning", allow)
 		}
-		return inEveryView(func(s *model.Snapshot) (bool, string) { return healthy(s, limit, ring) }), nil
+		return o.inRing(func(s *model.Snapshot, ring string) (bool, string) { return healthy(s, limit, ring) }), nil
 	case name == "converged" && arg == "":
 		return converged, nil
 	case name == "joined" && arg != "":
-		return inEveryView(func(s *model.Snapshot) (bool, string) { return joined(s, ring, arg) }), nil
+		return o.forInstances(arg, joined, false), nil
 	case name == "gone" && arg != "":
-		return inEveryView(func(s *model.Snapshot) (bool, string) { return gone(s, ring, arg) }), nil
+		return o.forInstances(arg, gone, true), nil
 	case name == "members":
 		n, err := strconv.Atoi(arg)
 		if err != nil || n < 0 || ring == "" {
 			return nil, usageError("members=N requires a number and --ring")
 		}
-		return inEveryView(func(s *model.Snapshot) (bool, string) { return hasMembers(s, ring, n) }), nil
+		return o.inRing(func(s *model.Snapshot, ring string) (bool, string) { return hasMembers(s, ring, n) }), nil
 	case strings.HasPrefix(name, "partition/") && arg != "":
 		id, err := parsePartition(strings.TrimPrefix(name, "partition/"))
 		if err != nil {
@@ -42,9 +44,68 @@ func parseCondition(s, ring, allow string) (condition, error) {
 		if states := []string{"PENDING", "ACTIVE", "INACTIVE", "GONE"}; !slices.Contains(states, strings.ToUpper(arg)) {
 			return nil, usageError("unknown partition state %q: use %s", arg, strings.Join(states, ", "))
 		}
-		return inEveryView(func(s *model.Snapshot) (bool, string) { return partitionIs(s, ring, id, arg) }), nil
+		return o.forPartition(id, arg), nil
 	}
 	return nil, usageError("unknown condition %q: use healthy, converged, joined=MEMBER, gone=MEMBER, members=N or partition/ID=STATE", s)
+}
+
+// inRing is inEveryView with the exact name of --ring. A ring that does not exist may still appear.
+func (o *waitOptions) inRing(holds func(s *model.Snapshot, ring string) (bool, string)) condition {
+	return inEveryView(func(s *model.Snapshot) (bool, string) {
+		ring, known := resolve.Ring(s, o.ring)
+		if ring != "" && !known {
+			o.namesIn(s).warnUnknown("ring", ring, resolve.RingNames(s))
+		}
+		return holds(s, ring)
+	})
+}
+
+// forInstances returns the condition that holds for each instance in a list of names. A name keeps the instances that
+// it has stood for first, because the address of one that has left may pass to another. mustExist warns about a name
+// that stands for nothing, for a condition that a typo would meet.
+func (o *waitOptions) forInstances(list string, holds func(s *model.Snapshot, ring, id string) (bool, string),
+	mustExist bool) condition {
+	meant := map[string][]string{}
+	return func(views []*model.Snapshot) (bool, string) {
+		var ids []string
+		names := o.namesIn(views[0])
+		ring := names.ring(o.ring)
+		for _, name := range resolve.Split(views[0], list) {
+			for i := 0; i < len(views) && len(meant[name]) == 0; i++ {
+				meant[name] = slices.DeleteFunc(resolve.Find(views[i], ring, name), func(id string) bool {
+					has := func(r *model.Ring) bool { return resolve.HasEntry(r, id) }
+					return !slices.ContainsFunc(resolve.Rings(views[i], ring), has)
+				})
+			}
+			if ids = append(ids, meant[name]...); len(meant[name]) > 0 {
+				continue
+			}
+			if ids = append(ids, name); mustExist {
+				names.warnUnknown("instance", name, resolve.IDs(views[0], ring))
+			}
+		}
+		return o.inRing(func(s *model.Snapshot, ring string) (bool, string) {
+			for _, id := range ids {
+				if ok, missing := holds(s, ring, id); !ok {
+					return false, missing
+				}
+			}
+			return true, ""
+		})(views)
+	}
+}
+
+// forPartition returns the condition that a partition has a state. It warns if one that was never seen is gone.
+func (o *waitOptions) forPartition(id int32, state string) condition {
+	seen := false
+	holds := o.inRing(func(s *model.Snapshot, ring string) (bool, string) { return partitionIs(s, ring, id, state) })
+	return func(views []*model.Snapshot) (bool, string) {
+		ok, missing := holds(views)
+		if seen = seen || !ok; !seen && strings.EqualFold(state, "gone") {
+			o.out.once("warning: no such partition: %d; it was gone before the wait began, or never existed", id)
+		}
+		return ok, missing
+	}
 }
 
 // inEveryView returns a condition that each view must meet.
@@ -84,7 +145,7 @@ func healthy(s *model.Snapshot, limit model.Verdict, ring string) (bool, string)
 	if verdict.Rank() > limit.Rank() {
 		return false, problem
 	}
-	for _, r := range matchingRings(s, ring) {
+	for _, r := range resolve.Rings(s, ring) {
 		if ids := r.Unconfirmed(); len(ids) > 0 && !r.Unused {
 			return false, unknownReadiness(ids...)
 		}
@@ -99,20 +160,9 @@ func unknownReadiness(ids ...string) string {
 	return fmt.Sprintf("the readiness of %s is unknown: %s", model.JoinSome(ids), model.ReadinessHint)
 }
 
-// matchingRings returns the instance rings with this name, or all without a name.
-func matchingRings(s *model.Snapshot, name string) []*model.Ring {
-	var out []*model.Ring
-	for i := range s.Rings {
-		if r := &s.Rings[i]; name == "" || r.Name == name || r.Key == name {
-			out = append(out, r)
-		}
-	}
-	return out
-}
-
 func joined(s *model.Snapshot, ring, id string) (bool, string) {
 	missing := id + " is in no ring"
-	for _, r := range matchingRings(s, ring) {
+	for _, r := range resolve.Rings(s, ring) {
 		if i, ok := r.Instance(id); ok {
 			if i.State == "ACTIVE" && i.Health == model.Healthy {
 				return i.Confirmed(), unknownReadiness(id)
@@ -124,10 +174,10 @@ func joined(s *model.Snapshot, ring, id string) (bool, string) {
 }
 
 func gone(s *model.Snapshot, ring, id string) (bool, string) {
-	if ring != "" && len(matchingRings(s, ring)) == 0 {
+	if ring != "" && len(resolve.Rings(s, ring)) == 0 {
 		return false, "ring " + ring + " does not exist"
 	}
-	for _, r := range matchingRings(s, ring) {
+	for _, r := range resolve.Rings(s, ring) {
 		if i, ok := r.Instance(id); ok {
 			return false, fmt.Sprintf("%s is still %s in %s", id, i.State, r.Name)
 		}
@@ -136,7 +186,7 @@ func gone(s *model.Snapshot, ring, id string) (bool, string) {
 }
 
 func hasMembers(s *model.Snapshot, ring string, n int) (bool, string) {
-	found := matchingRings(s, ring)
+	found := resolve.Rings(s, ring)
 	if len(found) == 0 {
 		return n == 0, "ring " + ring + " does not exist yet"
 	}

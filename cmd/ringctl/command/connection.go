@@ -240,7 +240,7 @@ func (c *connection) snapshot(ctx context.Context) (*model.Snapshot, error) {
 
 func (c *connection) snapshotOf(ctx context.Context, cl *client.Client) (*model.Snapshot, error) {
 	if c.from != "" {
-		return cl.SnapshotFrom(ctx, c.from)
+		return snapshotFrom(ctx, cl, c.from)
 	}
 	return cl.Snapshot(ctx)
 }

@@ -67,6 +67,11 @@ func (o *drainOptions) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if o.Ring != "" {
+		if s, err := cl.Snapshot(ctx); err == nil { // --follow outlasts a cluster that cannot be read
+			o.Ring = o.namesIn(s).ring(o.Ring)
+		}
+	}
 	o.Force, o.BuiltAt = o.force, o.dirs.Mark(o.markName())
 	if o.follow > 0 && !o.dryRun {
 		return o.followDrain(ctx, cl)

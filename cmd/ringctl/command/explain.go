@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/resolve"
 )
 
 func newExplainCommand(f *factory) *cobra.Command {
@@ -20,14 +21,16 @@ func newExplainCommand(f *factory) *cobra.Command {
 	}
 	c.AddCommand(
 		&cobra.Command{
-			Use: "quorum RING", Short: "Explain how many replicas a key has, needs, and can lose", ValidArgsFunction: f.completeRings,
-			Example: "  ringctl explain quorum ingester\n  ringctl explain quorum ingester --rf 3 --zone-aware=true",
-			RunE:    func(c *cobra.Command, args []string) error { return f.explain(c.Context(), args, explainQuorum) },
+			Use: "quorum [RING]", Short: "Explain how many replicas a key has, needs, and can lose",
+			ValidArgsFunction: f.completeRings,
+			Example:           "  ringctl explain quorum ingester\n  ringctl explain quorum ingester --rf 3 --zone-aware=true",
+			RunE:              func(c *cobra.Command, args []string) error { return f.explain(c.Context(), args, explainQuorum) },
 		},
 		&cobra.Command{
-			Use: "member RING MEMBER", Short: "Explain whether an instance counts for reads and writes", ValidArgsFunction: f.completeRingMembers,
-			Example: "  ringctl explain member ingester ingester-3",
-			RunE:    func(c *cobra.Command, args []string) error { return f.explain(c.Context(), args, explainMember) },
+			Use: "member [RING] MEMBER", Short: "Explain whether an instance counts for reads and writes",
+			ValidArgsFunction: f.completeRingMembers,
+			Example:           "  ringctl explain member ingester ingester-3",
+			RunE:              func(c *cobra.Command, args []string) error { return f.explain(c.Context(), args, explainMember) },
 		},
 		&cobra.Command{
 			Use: "partition PARTITION [RING]", Short: "Explain what the state of a partition means for reads and writes", ValidArgsFunction: f.completePartitions,
@@ -39,10 +42,11 @@ func newExplainCommand(f *factory) *cobra.Command {
 }
 
 // explain prints the explanation that build makes of a snapshot and the arguments.
-func (f *factory) explain(ctx context.Context, args []string, build func(*model.Snapshot, []string) (*document.Explanation, error)) error {
+func (f *factory) explain(ctx context.Context, args []string,
+	build func(namer, []string) (*document.Explanation, error)) error {
 	o := showOptions{factory: f}
 	return o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
-		e, err := build(s, args)
+		e, err := build(f.namesIn(s), args)
 		if err != nil {
 			return nil, err
 		}
@@ -50,30 +54,36 @@ func (f *factory) explain(ctx context.Context, args []string, build func(*model.
 	})
 }
 
-func explainQuorum(s *model.Snapshot, args []string) (*document.Explanation, error) {
-	r, err := findRing(s, args[0])
+func explainQuorum(names namer, args []string) (*document.Explanation, error) {
+	r, err := names.optionalRing(mainRing, first(args))
 	if err != nil {
 		return nil, err
 	}
 	return document.ExplainQuorum(r), nil
 }
 
-func explainMember(s *model.Snapshot, args []string) (*document.Explanation, error) {
-	r, err := findRing(s, args[0])
+func explainMember(names namer, args []string) (*document.Explanation, error) {
+	ring, ids, err := names.ringAndInstances(mainRing, args)
 	if err != nil {
 		return nil, err
 	}
-	if i, ok := r.Instance(args[1]); ok {
-		return document.ExplainMember(s, r, i), nil
+	r, err := findRing(names.view, ring)
+	if err != nil {
+		return nil, err
 	}
-	var names []string
-	for _, i := range r.Instances {
-		names = append(names, i.ID)
+	id, err := names.instance(ring, ids...)
+	if err != nil {
+		return nil, err
 	}
-	return nil, suggest(&model.Error{Code: model.CodeNotFound, Op: "member " + args[1], Err: errors.New("not in ring " + r.Name)}, args[1], names)
+	if i, ok := r.Instance(id); ok {
+		return document.ExplainMember(names.view, r, i), nil
+	}
+	e := &model.Error{Code: model.CodeNotFound, Op: "member " + id, Err: errors.New("not in ring " + r.Name)}
+	return nil, suggest(e, id, resolve.IDs(names.view, ring))
 }
 
-func explainPartition(s *model.Snapshot, args []string) (*document.Explanation, error) {
+func explainPartition(names namer, args []string) (*document.Explanation, error) {
+	s := names.view
 	id, err := parsePartition(args[0])
 	if err != nil {
 		return nil, err

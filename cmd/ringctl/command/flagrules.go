@@ -16,6 +16,8 @@ const (
 	clusterFlags = reachFlags + " context product rf zone-aware extend-writes heartbeat-timeout"
 	formatFlags  = "output no-headers"
 	filterFlags  = "state zone match older-than sort"
+	// quorumFlags matter only to commands that judge what may fail.
+	quorumFlags = "rf zone-aware extend-writes"
 	// discoveryFlags only find the servers of traces.
 	discoveryFlags = "seeds http kube namespace kube-selector label product from http-port etcd consul kv-prefix"
 )
@@ -23,11 +25,20 @@ const (
 // flagRule names flags that have no effect in a command and its subcommands: always, with one of the flags in With, or
 // without all of those in Without. Rules keep a flag from being dropped silently. They apply to the command line only,
 // because variables and contexts serve many commands. TestFlagRulesNameFlags refuses a name that is no flag.
-type flagRule struct{ Flags, With, Without string }
+type flagRule struct {
+	Flags, With, Without string
+	// Warn keeps the command running, for flags that a release has accepted and that scripts may therefore pass.
+	Warn bool
+}
 
 func unused(flags string) flagRule             { return flagRule{Flags: flags} }
 func unusedWith(flags, others string) flagRule { return flagRule{Flags: flags, With: others} }
 func requires(flags, oneOf string) flagRule    { return flagRule{Flags: flags, Without: oneOf} }
+
+func warn(r flagRule) flagRule {
+	r.Warn = true
+	return r
+}
 
 // rulesAnnotation is the annotation of a command that holds its rules.
 const rulesAnnotation = "ringctl flag rules"
@@ -52,26 +63,50 @@ func rulesOf(c *cobra.Command) (rules []flagRule) {
 	return rules
 }
 
-// checkFlagUse refuses flags that the command would ignore.
-func checkFlagUse(c *cobra.Command) (err error) {
+// idleFlags describes the flags that the command would ignore, by its rules that warn or by those that refuse.
+func idleFlags(c *cobra.Command, warnings bool) []string {
 	var rules []flagRule
 	for outer := c; outer != nil; outer = outer.Parent() {
 		rules = append(rulesOf(outer), rules...)
 	}
-	for _, r := range rules { // first, because no other flag would help
-		if flag := firstGiven(c, r.Flags); flag != "" && r.With == "" && r.Without == "" {
-			return usageError("--%s has no effect on %s", flag, c.CommandPath())
+	var always, others []string // the former come first, because no other flag would help
+	for _, r := range rules {
+		for name := range strings.FieldsSeq(r.Flags) {
+			switch with := firstGiven(c, r.With); {
+			case r.Warn != warnings || firstGiven(c, name) == "":
+			case r.With == "" && r.Without == "":
+				always = append(always, "--"+name+" has no effect on "+c.CommandPath())
+			case with != "":
+				others = append(others, "--"+name+" has no effect with --"+with)
+			case r.Without != "" && firstGiven(c, r.Without) == "":
+				others = append(others, "--"+name+" requires --"+strings.ReplaceAll(r.Without, " ", " or --"))
+			}
 		}
 	}
-	for _, r := range rules {
-		flag, with := firstGiven(c, r.Flags), firstGiven(c, r.With)
-		switch {
-		case flag == "":
-		case with != "":
-			return usageError("--%s has no effect with --%s", flag, with)
-		case r.Without != "" && firstGiven(c, r.Without) == "":
-			return usageError("--%s requires --%s", flag, strings.ReplaceAll(r.Without, " ", " or --"))
+	return append(always, others...)
+}
+
+// flagWarnings describes the flags that the command accepts, but that do not do what their names promise there.
+func flagWarnings(c *cobra.Command) []string {
+	out := idleFlags(c, true)
+	format, _, _ := strings.Cut(c.Flag("output").Value.String(), "=")
+	if firstGiven(c, "no-headers") != "" && !among("table wide csv", format) {
+		out = append(out, "--no-headers has no effect with -o "+format)
+	}
+	for limit := range strings.FieldsSeq("max follow for") {
+		f := c.Flags().Lookup(limit)
+		if firstGiven(c, "timeout") != "" && f != nil && f.Value.Type() == "duration" && !f.Changed {
+			out = append(out, "--timeout limits one exchange with a member; --"+limit+" limits how long "+
+				c.CommandPath()+" runs")
 		}
+	}
+	return out
+}
+
+// checkFlagUse refuses flags that the command would ignore.
+func checkFlagUse(c *cobra.Command) (err error) {
+	if idle := idleFlags(c, false); len(idle) > 0 {
+		return usageError("%s", idle[0])
 	}
 	c.Flags().Visit(func(f *pflag.Flag) {
 		if f.Value.Type() == "duration" && strings.HasPrefix(f.Value.String(), "-") && f.Name != "wait" { // which means --no-wait

@@ -26,9 +26,10 @@ type forgetOptions struct {
 func newForgetCommand(f *factory) *cobra.Command {
 	o := forgetOptions{changeOptions: changeOptions{factory: f}}
 	c := &cobra.Command{
-		Use:   "forget RING [MEMBER...]",
+		Use:   "forget [RING] [MEMBER...]",
 		Short: "Remove dead instances from a ring and verify that they are gone",
 		Long: `Remove instances that are gone for good. Name them, or select them with --state, --zone, --older-than and --match.
+The ring can be left out if only one ring has the instances.
 
 ringctl reads the entry from several members and uses the newest one. It refuses to remove an instance that is alive, the last
 owner of an ACTIVE partition, or one whose removal costs a key its quorum. It also refuses if clocks disagree, if more than
@@ -40,7 +41,7 @@ It then sends the removal to every reachable member and reads all of them until 
 One dead instance needs --yes. A live instance, or several, need --confirm with the name that the error message shows.`,
 		Example:           "  ringctl forget ingester ingester-3 --dry-run\n  ringctl forget ingester ingester-3 --yes --reason 'node lost, INC-42'\n  ringctl forget distributor --state unhealthy --older-than 15m --confirm=distributor:4\n  ringctl forget ingester ingester-3 --yes --guard 10m",
 		ValidArgsFunction: f.completeRingMembers,
-		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0], args[1:]) },
+		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },
 	}
 	o.selector.addFlags(c)
 	o.changeOptions.addFlags(c)
@@ -49,20 +50,20 @@ One dead instance needs --yes. A live instance, or several, need --confirm with 
 	return withRules(c, unused("from"))
 }
 
-func (o *forgetOptions) run(ctx context.Context, ring string, ids []string) error {
+func (o *forgetOptions) run(ctx context.Context, args []string) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
-	if (len(ids) > 0) == !o.empty() {
+	if (o.empty() && len(args) == 0) || (!o.empty() && len(args) > 1) {
 		return usageError("name instances, or select them with --state, --zone, --older-than or --match")
 	}
-	cl, err := o.cluster.client(ctx)
+	cl, names, err := o.clientAndNames(ctx)
 	if err != nil {
 		return err
 	}
-	req := client.ForgetRequest{Ring: ring, IDs: ids, MaxChanges: o.maxChanges}
-	if len(ids) == 0 {
-		req.IDs, req.Select = nil, o.selects
+	req, err := o.request(names, args)
+	if err != nil {
+		return err
 	}
 	p, err := cl.PlanForget(ctx, req)
 	if err != nil {
@@ -73,6 +74,24 @@ func (o *forgetOptions) run(ctx context.Context, ring string, ids []string) erro
 		return err
 	}
 	return o.watchForReturn(ctx, cl, p)
+}
+
+func (o *forgetOptions) request(names namer, args []string) (req client.ForgetRequest, err error) {
+	req.MaxChanges = o.maxChanges
+	if o.empty() {
+		req.Ring, req.IDs, err = names.ringAndInstances(onlyRing, args)
+		return req, err
+	}
+	req.Ring, req.Select = names.ring(first(args)), o.selects
+	if len(args) == 0 {
+		r, err := names.ringOf(onlyRing)
+		if err != nil {
+			return req, err
+		}
+		req.Ring = r.Name
+	}
+	o.resolveNames(names, req.Ring)
+	return req, nil
 }
 
 // watchForReturn removes entries that members bring back, and reports which member did.

@@ -59,6 +59,7 @@ func (o formerCommand) build(f *factory) *cobra.Command {
 		f.out.message("%s is now ringctl %s", c.CommandPath(), o.successor)
 		return run(c, args)
 	}
+	acceptDays(c)
 	if o.adapt != nil {
 		o.adapt(c)
 	}

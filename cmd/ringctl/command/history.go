@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/client/history"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 func newHistoryCommand(f *factory) *cobra.Command {
@@ -117,7 +118,7 @@ at that time, or at the end.`,
 }
 
 func (o *replayOptions) run(ctx context.Context, path string) error {
-	at, err := o.parseTime("--at", o.at)
+	at, err := parseTime("at", o.at, o.env.Now())
 	if err != nil {
 		return err
 	}
@@ -172,13 +173,16 @@ that returned after its removal, without having registered again, is reported as
 }
 
 func (o *eventsOptions) run(ctx context.Context, path string) error {
-	since, err := o.parseTime("--since", o.since)
+	since, err := parseTime("since", o.since, o.env.Now())
 	if err != nil {
 		return err
 	}
-	until, err := o.parseTime("--until", o.until)
+	until, err := parseTime("until", o.until, o.env.Now())
 	if err != nil {
 		return err
+	}
+	if !until.IsZero() && since.After(until) {
+		o.out.message("warning: --since is after --until, so no event can match")
 	}
 	snapshots, file, err := o.openHistory(ctx, path)
 	if err != nil {
@@ -200,17 +204,14 @@ func (o *eventsOptions) run(ctx context.Context, path string) error {
 	return o.out.print(document.Events(found))
 }
 
-// parseTime reads a time or an age; the zero time is returned for "".
-func (f *factory) parseTime(flag, s string) (time.Time, error) {
-	if s == "" {
+// parseTime reads the time or the age in a flag; the zero time is returned for "".
+func parseTime(flag, text string, now time.Time) (time.Time, error) {
+	if text == "" {
 		return time.Time{}, nil
 	}
-	if d, err := time.ParseDuration(s); err == nil {
-		return f.env.Now().Add(-d), nil
-	}
-	t, err := time.Parse(time.RFC3339, s)
+	t, err := humanize.ParseTime(text, now)
 	if err != nil {
-		return t, usageError("invalid %s %q: use a time like 2026-05-01T12:00:00Z or an age like 2h", flag, s)
+		return t, usageError("invalid --%s %q: %w", flag, text, err)
 	}
 	return t, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/resolve"
 )
 
 // jobOptions belong to commands that run a job of package client.
@@ -34,7 +35,7 @@ func newDrainInstanceCommand(f *factory) *cobra.Command {
 	o := jobOptions{changeOptions: changeOptions{factory: f}}
 	var undo bool
 	c := &cobra.Command{
-		Use:   "drain INSTANCE",
+		Use:   "drain [RING] INSTANCE",
 		Short: "Prepare an ingester for its removal",
 		Long: `Make an ingester read-only, and wait until it can stop for good: other ingesters own its keys, blocks hold its spans, and queries
 read these blocks. The progress is stored in the ring, so the command can be interrupted and repeated. --undo lets the ingester
@@ -47,8 +48,13 @@ The exit code is 0 when the ingester can stop, and 1 if it is drained but its pr
 		Example:           "  ringctl drain ingester-zone-a-3 --dry-run\n  ringctl drain ingester-zone-a-3 --yes --reason 'scale down'\n  ringctl drain ingester-zone-a-3 --undo --yes",
 		ValidArgsFunction: f.completeInstances,
 		RunE: func(c *cobra.Command, args []string) error {
-			s, err := o.run(c.Context(), func(cl *client.Client) (*client.Plan, error) {
-				return cl.PlanInstanceDrain(c.Context(), client.InstanceDrainRequest{ID: args[0], Undo: undo, Lease: o.lease()})
+			s, err := o.run(c.Context(), func(cl *client.Client, names namer) (*client.Plan, error) {
+				id, err := drainedInstance(names, args)
+				if err != nil {
+					return nil, err
+				}
+				req := client.InstanceDrainRequest{ID: id, Undo: undo, Lease: o.lease()}
+				return cl.PlanInstanceDrain(c.Context(), req)
 			})
 			if s != nil && !undo && !s.CanStop {
 				return &model.Error{Code: model.CodeNo, Op: "drain " + s.ID, Err: errors.New(s.Next)}
@@ -59,6 +65,24 @@ The exit code is 0 when the ingester can stop, and 1 if it is drained but its pr
 	c.Flags().BoolVar(&undo, "undo", false, "let the ingester receive writes again")
 	o.addFlags(c)
 	return withRules(c, unused("from"), unusedWith("max", "dry-run"))
+}
+
+// drainedInstance reads the arguments of ringctl drain.
+func drainedInstance(names namer, args []string) (string, error) {
+	if len(args) == 1 {
+		return names.instance("", args[0])
+	}
+	if names.isInstance(args[0]) && len(resolve.Rings(names.view, args[0])) == 0 {
+		return "", usageError("this command takes one instance, not 2")
+	}
+	r, err := findRing(names.view, args[0])
+	if err != nil {
+		return "", err
+	}
+	if r.Kind != model.KindQuorum { // the process may be an ingester too, which the user has not named
+		return "", usageError("ring %s has no ingesters; for live-stores, use ringctl partition drain", r.Name)
+	}
+	return names.instance(r.Name, args[1])
 }
 
 func newRebalanceCommand(f *factory) *cobra.Command {
@@ -78,10 +102,10 @@ The exit code is 1 if the ingesters have too few tokens to reach the goal.`,
 			if req.Spread == 0 || req.Step == 0 {
 				return usageError("invalid --spread or --step 0: use 0.1 to 100")
 			}
-			if req.Lease = o.lease(); len(args) > 0 {
-				req.Ring = args[0]
-			}
-			s, err := o.run(c.Context(), func(cl *client.Client) (*client.Plan, error) { return cl.PlanRebalance(c.Context(), req) })
+			s, err := o.run(c.Context(), func(cl *client.Client, names namer) (*client.Plan, error) {
+				req.Ring, req.Lease = names.ring(first(args)), o.lease()
+				return cl.PlanRebalance(c.Context(), req)
+			})
 			if s != nil && s.Spread > req.Spread {
 				return model.Fail(model.CodeNo, "rebalance", "raise ingester.lifecycler.num_tokens", "the spread stays at %.1f%%", s.Spread)
 			}
@@ -95,12 +119,13 @@ The exit code is 1 if the ingesters have too few tokens to reach the goal.`,
 }
 
 // run plans, confirms and follows a job, and prints its outcome. The status is nil with --dry-run and after an error.
-func (o *jobOptions) run(ctx context.Context, plan func(*client.Client) (*client.Plan, error)) (*client.JobStatus, error) {
-	cl, err := o.cluster.client(ctx)
+func (o *jobOptions) run(ctx context.Context,
+	plan func(*client.Client, namer) (*client.Plan, error)) (*client.JobStatus, error) {
+	cl, names, err := o.clientAndNames(ctx)
 	if err != nil {
 		return nil, err
 	}
-	p, err := plan(cl)
+	p, err := plan(cl, names)
 	if err != nil {
 		return nil, err
 	}

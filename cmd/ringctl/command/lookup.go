@@ -56,7 +56,8 @@ only in blocks are not listed.`,
 	c.Flags().BoolVar(&o.find, "find", false, "list the tempod instances that store recent spans of the trace")
 	c.Flags().StringVar(&o.tokenFile, "token-file", "", "with --find: `file` with the tenant's token, if the cluster has tokens")
 	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
-	return withRules(c, requires("token-file", "find"), unusedWith("ring shard-size", "find"))
+	return withRules(c, requires("token-file", "find"), unusedWith("ring shard-size", "find"),
+		warn(unusedWith(quorumFlags, "find")), warn(unused("kafka-config")))
 }
 
 func (o *lookupOptions) run(ctx context.Context, args []string) error {
@@ -73,7 +74,8 @@ func (o *lookupOptions) run(ctx context.Context, args []string) error {
 	problem := ""
 	err = o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
 		size, _ := s.ResolveShardSize(o.tenant, o.shardSize) // unknown: the whole ring
-		places, err := s.Lookup(model.LookupRequest{Key: token, Ring: o.ring, Tenant: o.tenant, ShardSize: size})
+		ring := o.namesIn(s).ring(o.ring)
+		places, err := s.Lookup(model.LookupRequest{Key: token, Ring: ring, Tenant: o.tenant, ShardSize: size})
 		if err != nil {
 			return nil, err
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/resolve"
 	"github.com/ringctl/ringctl/internal/shell"
 )
 
@@ -50,6 +51,21 @@ func (s *selector) validate() error {
 		}
 	}
 	return nil
+}
+
+// resolveNames corrects the spelling of zones, and warns about zones and patterns that fit no instance.
+func (s *selector) resolveNames(names namer, ring string) {
+	s.zones = names.zones(ring, s.zones)
+	ids := resolve.IDs(names.view, ring)
+	for _, pattern := range s.match {
+		matches := func(id string) bool {
+			ok, _ := path.Match(pattern, id) // validate has checked it
+			return ok
+		}
+		if !slices.ContainsFunc(ids, matches) {
+			names.warnUnknown("instance for --match", pattern, ids)
+		}
+	}
 }
 
 func (s *selector) selects(i *model.Instance) bool {
@@ -113,7 +129,9 @@ pass --shard-size.`,
 		requires("join observe interval", "watch"),
 		requires("advertise", "join"),
 		unusedWith(filterFlags+" tenant", "gossip tokens ring-map"),
-		requires("shard-size", "tenant"))
+		requires("shard-size", "tenant"),
+		warn(unusedWith(quorumFlags+" heartbeat-timeout", "gossip")),
+		warn(unused("kafka-config")))
 }
 
 func (o *membersOptions) run(ctx context.Context, args []string) error {
@@ -123,15 +141,12 @@ func (o *membersOptions) run(ctx context.Context, args []string) error {
 	if o.gossip && len(args) > 0 {
 		return usageError("--gossip lists nodes and takes no ring")
 	}
-	if (o.tokens || o.ringMap) && len(args) == 0 {
-		return usageError("--tokens and --ring-map need a ring")
-	}
 	return o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
 		if o.gossip {
 			return document.GossipMembers(s), nil
 		}
 		if o.tokens || o.ringMap {
-			r, err := findRing(s, args[0])
+			r, err := o.namesIn(s).optionalRing(mainRing, first(args))
 			if err != nil {
 				return nil, err
 			}
@@ -159,6 +174,7 @@ func (o *membersOptions) instances(s *model.Snapshot, args []string) ([]document
 		}
 		rings = []model.Ring{*r}
 	}
+	o.resolveNames(o.namesIn(s), o.namesIn(s).ring(first(args)))
 	items := []document.Member{}
 	for i := range rings {
 		var shard []string
@@ -199,12 +215,17 @@ func givenShardSize(c *cobra.Command) (*int, error) {
 
 // findRing finds an instance ring by name, or returns an error that suggests one.
 func findRing(s *model.Snapshot, name string) (*model.Ring, error) {
+	name, _ = resolve.Ring(s, name)
 	if r, ok := s.Ring(name); ok {
 		return r, nil
 	}
 	e := &model.Error{Code: model.CodeNotFound, Op: "ring " + name, Err: errors.New("not found")}
 	if pr, ok := s.PartitionRing(name); ok {
 		e.Err, e.Hint = errors.New("this is a partition ring"), shell.Join("ringctl", "partitions", pr.Name)
+		return nil, e
+	}
+	if ids := resolve.Find(s, "", name); len(ids) == 1 && resolve.IsID(s, ids[0]) {
+		e.Err, e.Hint = errors.New("this is an instance"), shell.Join("ringctl", "explain", "member", ids[0])
 		return nil, e
 	}
 	if names := ringNames(s); len(names) > 0 {

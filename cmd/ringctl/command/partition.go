@@ -96,8 +96,12 @@ of a running one could not be read until it restarts.`,
 }
 
 func (o *partitionOptions) run(ctx context.Context) error {
-	cl, err := o.cluster.client(ctx)
+	cl, names, err := o.clientAndNames(ctx)
 	if err != nil {
+		return err
+	}
+	o.Ring = names.ring(o.Ring)
+	if o.Owner, err = names.instance("", o.Owner); err != nil { // "" stays
 		return err
 	}
 	p, err := cl.PlanPartition(ctx, o.PartitionRequest)

@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/resolve"
 )
 
 // partitionsOptions are the flags of ringctl partitions.
@@ -41,7 +42,8 @@ while they have records that are in no block.`,
 	o.addFlags(c)
 	c.MarkFlagsMutuallyExclusive("owners", "lag")
 	c.MarkFlagsMutuallyExclusive("watch", "lag")
-	return withRules(c, requires("join observe interval", "watch"), requires("advertise", "join"))
+	return withRules(c, requires("join observe interval", "watch"), requires("advertise", "join"),
+		warn(requires("kafka-config", "lag")))
 }
 
 func (o *partitionsOptions) run(ctx context.Context, args []string) error {
@@ -88,8 +90,9 @@ func (o *partitionsOptions) printLag(ctx context.Context) error {
 // findPartitionRings returns the named partition ring, or all of them.
 func findPartitionRings(s *model.Snapshot, args []string) ([]*model.PartitionRing, error) {
 	var out []*model.PartitionRing
+	name, _ := resolve.Ring(s, first(args))
 	for i := range s.PartitionRings {
-		if r := &s.PartitionRings[i]; len(args) == 0 || r.Name == args[0] || r.Key == args[0] {
+		if r := &s.PartitionRings[i]; len(args) == 0 || r.Name == name || r.Key == name {
 			out = append(out, r)
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/resolve"
 	"github.com/ringctl/ringctl/internal/shell"
 )
 
@@ -156,12 +157,12 @@ type planCreateOptions struct {
 func newPlanCreateCommand(f *factory) *cobra.Command {
 	o := planCreateOptions{changeOptions: changeOptions{factory: f}}
 	c := &cobra.Command{
-		Use:   "create ACTION RING ID...",
+		Use:   "create ACTION [RING] ID...",
 		Short: "Check a change and add it to a plan file",
 		Long: `Check a change and append it to a plan file. Nothing is changed. Actions: forget, activate, deactivate, lock, unlock,
 remove-partition, remove-owner.`,
 		Example: "  ringctl plan create forget ingester ingester-3 --file night.plan\n  ringctl plan create deactivate livestore-partitions 3 --lock --file night.plan",
-		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0], args[1], args[2:]) },
+		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0], args[1:]) },
 		ValidArgsFunction: func(c *cobra.Command, args []string, partial string) ([]string, cobra.ShellCompDirective) {
 			switch len(args) {
 			case 0:
@@ -178,11 +179,31 @@ remove-partition, remove-owner.`,
 	return c
 }
 
-func (o *planCreateOptions) run(ctx context.Context, action, ring string, ids []string) error {
+// plannedEntries reads the ring and the instances, partitions or owners of an action.
+func plannedEntries(names namer, action client.Action, words []string) (ring string, ids []string, err error) {
+	if action == client.Forget {
+		return names.ringAndInstances(onlyRing, words)
+	}
+	_, notNumber := parsePartition(resolve.Split(names.view, words[0])[0])
+	if len(words) > 1 && notNumber != nil && !names.isInstance(words[0]) {
+		ring, words = names.ring(words[0]), words[1:]
+	}
+	if action == client.RemoveOwner {
+		ids, err = names.instances("", words...)
+		return ring, ids, err
+	}
+	return ring, resolve.Split(names.view, words...), nil
+}
+
+func (o *planCreateOptions) run(ctx context.Context, action string, words []string) error {
 	if a := client.Action(action); o.lock && a != client.Activate && a != client.Deactivate {
 		return usageError("--lock applies only to activate and deactivate")
 	}
-	cl, err := o.cluster.client(ctx)
+	cl, names, err := o.clientAndNames(ctx)
+	if err != nil {
+		return err
+	}
+	ring, ids, err := plannedEntries(names, client.Action(action), words)
 	if err != nil {
 		return err
 	}

@@ -17,6 +17,7 @@ type printer struct {
 	output, color    string
 	noHeaders, quiet bool
 	format           render.Format // parsed from output
+	said             []string      // by once
 }
 
 func (p *printer) addFlags(f *pflag.FlagSet) {
@@ -68,6 +69,15 @@ func (p *printer) message(format string, args ...any) {
 		}
 	}
 	fmt.Fprintf(p.env.Stderr, format+"\n", args...)
+}
+
+// once is message for a line that a watch or a wait would repeat.
+func (p *printer) once(format string, args ...any) {
+	text := render.Clean(fmt.Sprintf(format, args...))
+	if !slices.Contains(p.said, text) {
+		p.said = append(p.said, text)
+		p.message("%s", text)
+	}
 }
 
 // notes prints lines that explain a table. Other formats have them as fields.

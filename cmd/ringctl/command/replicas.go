@@ -31,7 +31,7 @@ metrics of these processes instead.`,
 		Example: "  ringctl replicas\n  ringctl replicas --http http://ingester-0:3200,http://ingester-1:3200",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}
-	return c
+	return withRules(c, warn(unused(quorumFlags+" kafka-config")))
 }
 
 func (o *replicasOptions) run(ctx context.Context) error {

@@ -37,7 +37,7 @@ type rolloutOptions struct {
 func newRolloutCommand(f *factory) *cobra.Command {
 	o := rolloutOptions{factory: f}
 	c := &cobra.Command{
-		Use:   "rollout RING",
+		Use:   "rollout [RING]",
 		Short: "Restart a ring zone by zone, each step only when it is safe",
 		Long: `Restart the instances of a ring in batches: one zone at a time, or one instance at a time in rings that do not tolerate that. For each
 batch, ringctl
@@ -51,7 +51,7 @@ It stops at the first batch that does not become healthy within --max. Without -
 first one can stop; the exit code is 1 if it cannot.`,
 		Example:           "  ringctl rollout ingester\n  ringctl rollout ingester --run 'kubectl rollout restart sts/ingester-$RINGCTL_BATCH && kubectl rollout status sts/ingester-$RINGCTL_BATCH'",
 		ValidArgsFunction: f.completeRings,
-		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
+		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), first(args)) },
 	}
 	flags := c.Flags()
 	flags.StringVar(&o.by, "by", "auto", "batch size: zone, member, or auto (a zone if the ring tolerates that)")
@@ -61,7 +61,7 @@ first one can stop; the exit code is 1 if it cannot.`,
 	flags.StringVar(&o.lease.Reason, "reason", "", "reason for the leases, which other callers see")
 	addStrictFlag(c, &o.strict)
 	addHolderFlag(c, &o.lease.Holder)
-	return c
+	return withRules(c, warn(requires("stable-for max reason holder", "run")), warn(unused("kafka-config")))
 }
 
 func (o *rolloutOptions) run(ctx context.Context, name string) error {
@@ -69,10 +69,11 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	ring, err := findRing(s, name)
+	ring, err := o.namesIn(s).optionalRing(onlyRing, name)
 	if err != nil {
 		return err
 	}
+	name = ring.Name
 	steps, err := rolloutSteps(s, ring, o.by)
 	if err != nil {
 		return err
@@ -149,7 +150,7 @@ func (o *rolloutOptions) restart(ctx context.Context, ring string, s *rolloutSte
 	o.out.message("%s: restarting %s", s.Name, strings.Join(s.Members, " "))
 	cmd := exec.CommandContext(ctx, "sh", "-c", o.command)
 	cmd.Env = append(cmd.Environ(), "RINGCTL_BATCH="+s.Name, "RINGCTL_MEMBERS="+strings.Join(s.Members, " "))
-	cmd.Stdout, cmd.Stderr = o.env.Stderr, o.env.Stderr
+	cmd.Stdout, cmd.Stderr = direct(o.env.Stderr), direct(o.env.Stderr)
 	if err := cmd.Run(); err != nil {
 		return &model.Error{Code: model.CodeNo, Op: "rollout " + s.Name, Err: fmt.Errorf("the command failed: %w", err)}
 	}

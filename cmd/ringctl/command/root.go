@@ -2,10 +2,10 @@ package command
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/ringctl/ringctl/client/model"
 )
@@ -46,9 +46,7 @@ func newRootCommand(f *factory) *cobra.Command {
 		root.Long = strings.Replace(root.Long, "  the current context (ringctl context use NAME)\n  127.0.0.1:7946", "  the current namespace of kubectl", 1)
 		root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl ring"}
 	}
-	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
-		return &model.Error{Code: model.CodeUsage, Err: suggestFlag(c, err), Hint: c.CommandPath() + " --help lists the flags"}
-	})
+	root.SetFlagErrorFunc(flagError)
 	root.SetHelpTemplate(helpTemplate)
 	root.SetUsageTemplate(usageTemplate)
 	f.cluster.addFlags(root.PersistentFlags())
@@ -80,6 +78,7 @@ func newRootCommand(f *factory) *cobra.Command {
 		unusedWith("from join advertise label assume-ready", "etcd consul"),
 		unusedWith("wait", "no-wait"),
 		unusedWith("tls-ca tls-cert tls-key", "tls-cluster-secret tls-kube-secret"))
+	acceptDays(root)
 	addTopics(root)
 	return root
 }
@@ -103,7 +102,7 @@ func (f *factory) parseFlags(c *cobra.Command) error {
 	if err := checkFlagUse(c); err != nil {
 		return err
 	}
-	all := c.Root().PersistentFlags()
+	all, idle := c.Root().PersistentFlags(), flagWarnings(c) // before variables count as flags
 	f.cluster.given = f.cluster.selectingFlags()
 	if err := flagsFromEnvironment(all, f.env.Getenv); err != nil {
 		return err
@@ -111,50 +110,19 @@ func (f *factory) parseFlags(c *cobra.Command) error {
 	if err := f.out.parseFlags(); err != nil {
 		return err
 	}
+	for _, text := range idle {
+		f.out.once("warning: %s", text)
+	}
 	return f.cluster.parseFlags(all)
-}
-
-// unknownCommand rejects a word that is not a subcommand of c and suggests the nearest ones.
-func unknownCommand(c *cobra.Command, args []string) error {
-	if len(args) == 0 {
-		return nil
-	}
-	var names []string
-	for _, sub := range c.Commands() {
-		if !sub.Hidden {
-			names = append(names, sub.Name())
-		}
-	}
-	return suggest(&model.Error{Code: model.CodeUsage, Err: fmt.Errorf("unknown command %q", args[0]), Hint: c.CommandPath() + " --help lists the commands"}, args[0], names)
-}
-
-// suggest replaces the hint of an error about an unknown name when similar names exist.
-func suggest(e *model.Error, name string, names []string) error {
-	if near := model.Nearest(name, names); len(near) > 0 {
-		e.Hint = "did you mean " + strings.Join(near, ", ") + "?"
-	}
-	return e
-}
-
-// suggestFlag adds the nearest flag to an error about an unknown one.
-func suggestFlag(c *cobra.Command, err error) error {
-	_, name, found := strings.Cut(err.Error(), "unknown flag: --")
-	if !found {
-		return err
-	}
-	var names []string
-	c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
-	if near := model.Nearest(name, names); len(near) > 0 {
-		return fmt.Errorf("%w; did you mean --%s?", err, near[0])
-	}
-	return err
 }
 
 // exitCodes returns the table of exit codes for the help.
 func exitCodes() string {
 	var b strings.Builder
 	b.WriteString("Exit codes:\n")
-	for _, c := range model.Codes() {
+	codes := model.Codes()
+	slices.SortFunc(codes, func(a, b model.Code) int { return a.Exit() - b.Exit() })
+	for _, c := range codes {
 		fmt.Fprintf(&b, "  %-4d %s\n", c.Exit(), c.Meaning())
 	}
 	return strings.TrimSuffix(b.String(), "\n")
@@ -172,22 +140,22 @@ func checkArguments(c *cobra.Command) {
 
 // matchUsage checks the number of arguments against the usage line: brackets mark optional arguments, dots repeated ones.
 func matchUsage(c *cobra.Command, args []string) error {
-	var names []string
-	required, optional, repeated := 0, false, false
+	var names, required []string
+	repeated := false
 	for _, w := range strings.Fields(c.Use)[1:] {
 		name := strings.Trim(w, "[]")
 		if strings.HasSuffix(name, "...") {
 			name, repeated = strings.TrimSuffix(name, "..."), true
 		}
-		if optional = optional || strings.HasPrefix(w, "["); !optional {
-			required++
+		if w == strings.Trim(w, "[]") {
+			required = append(required, name)
 		}
 		names = append(names, name)
 	}
 	e := &model.Error{Code: model.CodeUsage, Hint: "usage: " + strings.TrimSuffix(c.UseLine(), " [flags]")}
 	switch {
-	case len(args) < required:
-		e.Err = fmt.Errorf("missing argument: %s", strings.Join(names[len(args):required], " "))
+	case len(args) < len(required):
+		e.Err = fmt.Errorf("missing argument: %s", strings.Join(required[len(args):], " "))
 	case !repeated && len(args) > len(names):
 		e.Err = fmt.Errorf("unexpected argument %q", args[len(names)])
 	default:

@@ -13,6 +13,7 @@ import (
 	"net"
 	"os"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -45,10 +46,17 @@ type Env struct {
 	kubectl *kube.Kubectl // shared by all connections of a run
 }
 
+// exitBrokenPipe is what a shell reports for a process that SIGPIPE has ended.
+const exitBrokenPipe = 141
+
 // Run executes a command line and returns the exit code.
 func Run(ctx context.Context, env Env) int {
 	env.kubectl = &kube.Kubectl{}
 	defer env.kubectl.Close()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	stdout, stderr := &stream{to: env.Stdout, cancel: cancel}, &stream{to: env.Stderr, cancel: cancel}
+	env.Stdout, env.Stderr = stdout, stderr
 	f := newFactory(env)
 	if env.Plugin {
 		f.out.env.Stdout, f.out.env.Stderr = pluginWriter{env.Stdout}, pluginWriter{env.Stderr}
@@ -59,7 +67,14 @@ func Run(ctx context.Context, env Env) int {
 	root.SetIn(env.Stdin)
 	root.SetOut(f.out.env.Stdout)
 	root.SetErr(f.out.env.Stderr)
-	return f.out.exitCode(ctx, f.cluster.suggestContexts(root.ExecuteContext(ctx)))
+	err := f.cluster.suggestContexts(root.ExecuteContext(ctx))
+	if errors.Is(stdout.err(), syscall.EPIPE) || errors.Is(stderr.err(), syscall.EPIPE) {
+		return exitBrokenPipe
+	}
+	if _, nagios := errors.AsType[monitor.State](err); stdout.err() != nil && !nagios {
+		err = model.Fail(model.CodeOutput, "", "", "the output is incomplete: %w", stdout.err())
+	}
+	return f.out.exitCode(ctx, err)
 }
 
 // pluginWriter names the plugin of kubectl in the commands that examples and hints suggest.

@@ -3,12 +3,14 @@ package command
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/resolve"
 )
 
 // simulateOptions are the flags of ringctl simulate.
@@ -21,7 +23,7 @@ type simulateOptions struct {
 func newSimulateCommand(f *factory) *cobra.Command {
 	o := simulateOptions{showOptions: showOptions{factory: f}}
 	c := &cobra.Command{
-		Use:   "simulate RING",
+		Use:   "simulate [RING]",
 		Short: "Simulate losing or adding instances, or other settings",
 		Long: `Compute what would happen to a ring: which quorum is lost, which partitions lose their last healthy owner, how much data moves, and
 how evenly keys are distributed afterwards. Nothing is changed. The exit code is 1 if requests would fail; for
@@ -39,7 +41,7 @@ With shuffle sharding it also names the tenants whose shards lose instances: tho
 					return usageError("invalid --%s %d: use a number from 1 to %d", flag, n, limit)
 				}
 			}
-			o.Ring = args[0]
+			o.Ring = first(args)
 			return o.run(c.Context())
 		},
 	}
@@ -53,7 +55,27 @@ With shuffle sharding it also names the tenants whose shards lose instances: tho
 	flags.StringSliceVar(&o.Tenants, "tenant", nil, "judge the shards of these `tenants`")
 	addShardSizeFlag(c)
 	flags.BoolVar(&o.loads, "loads", false, "show the share of each instance before and after")
-	return withRules(c, requires("shard-size", "tenant"))
+	return withRules(c, requires("shard-size", "tenant"), warn(unused("kafka-config")),
+		warn(requires("loads", "remove add replication-factor tokens")))
+}
+
+func (o *simulateOptions) resolveNames(names namer) (err error) {
+	o.Ring = names.ring(o.Ring)
+	if o.Lose, err = names.instances(o.Ring, o.Lose...); err != nil {
+		return err
+	}
+	if o.Remove, err = names.instances(o.Ring, o.Remove...); err != nil {
+		return err
+	}
+	r, err := names.optionalRing(mainRing, o.Ring, slices.Concat(o.Lose, o.Remove)...)
+	if err != nil {
+		return err
+	}
+	o.Ring = r.Name
+	for i, zone := range o.LoseZones {
+		o.LoseZones[i], _ = resolve.Zone(names.view, o.Ring, zone) // the simulation refuses an unknown one
+	}
+	return nil
 }
 
 func (o *simulateOptions) run(ctx context.Context) error {
@@ -62,7 +84,10 @@ func (o *simulateOptions) run(ctx context.Context) error {
 	}
 	var sim *model.Simulation
 	err := o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
-		var err error
+		err := o.resolveNames(o.namesIn(s))
+		if err != nil {
+			return nil, err
+		}
 		if sim, err = s.Simulate(o.WhatIf); err != nil {
 			return nil, err
 		}

@@ -138,5 +138,6 @@ func (o *topOptions) connect(ctx context.Context, name string) (Cluster, error) 
 
 // dashboard returns the settings that every dashboard shares.
 func (f *factory) dashboard() Top {
-	return Top{Color: f.out.colorStdout(), ASCII: f.env.Getenv("RINGCTL_ASCII") != "", Mouse: true, In: f.env.Stdin, Out: f.env.Stdout}
+	return Top{Color: f.out.colorStdout(), ASCII: f.env.Getenv("RINGCTL_ASCII") != "", Mouse: true, In: f.env.Stdin,
+		Out: direct(f.env.Stdout)}
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/internal/traceclient"
 )
 
@@ -20,9 +22,33 @@ type searchOptions struct {
 }
 
 func (o *searchOptions) addFlags(c *cobra.Command) {
-	c.Flags().DurationVar(&o.since, "since", defaultSince, "length of the time range")
+	o.since = defaultSince
+	c.Flags().Var(sinceValue{o}, "since", "length of the time range, such as 90m or 7d, or its start")
 	c.Flags().StringVar(&o.start, "start", "", "start of the range, a `time` such as 2026-01-02T15:04:05Z (default: --since before its end)")
 	c.Flags().StringVar(&o.end, "end", "", "end of the range, a `time` (default: now)")
+}
+
+// sinceValue is the value of --since: a duration, or a time that stands for --start.
+type sinceValue struct{ *searchOptions }
+
+// Type implements pflag.Value.
+func (sinceValue) Type() string { return "duration" }
+
+// String implements pflag.Value.
+func (v sinceValue) String() string { return v.since.String() }
+
+// Set implements pflag.Value.
+func (v sinceValue) Set(text string) error {
+	d, err := humanize.ParseDuration(text)
+	if err == nil {
+		v.since = d
+		return nil
+	}
+	if _, notTime := humanize.ParseTime(text, time.Now()); notTime != nil {
+		return err
+	}
+	v.start = text
+	return nil
 }
 
 // search returns the search of a query in the chosen range.
@@ -31,11 +57,7 @@ func (o *searchOptions) search(query string, now time.Time) (s traceclient.Searc
 		if text == "" {
 			return fallback, nil
 		}
-		t, err := time.Parse(time.RFC3339, text)
-		if err != nil {
-			return t, usageError("invalid --%s %q: use a time such as 2026-01-02T15:04:05Z", flag, text)
-		}
-		return t, nil
+		return parseTime(flag, text, now)
 	}
 	if s.Query = query; strings.TrimSpace(query) == "" {
 		return s, usageError("the query is empty; {} selects all traces")
@@ -69,9 +91,9 @@ type tracesSearchOptions struct {
 func newTracesSearchCommand(f *factory) *cobra.Command {
 	o := tracesSearchOptions{traceOptions: traceOptions{factory: f}}
 	c := &cobra.Command{
-		Use:   "search [QUERY]",
+		Use:   "search [QUERY|TRACE_ID]",
 		Short: "List the traces that match a TraceQL query",
-		Long: `List the traces that match a TraceQL query, or any traces without one.
+		Long: `List the traces that match a TraceQL query, or any traces without one. A trace ID shows that trace.
 
 Without --order, the server returns the first matches that it finds. With it, tempod returns the slowest, newest or oldest traces
 of the whole range, and a cursor if more follow. The same command with --cursor lists the next page of the same range.`,
@@ -79,7 +101,14 @@ of the whole range, and a cursor if more follow. The same command with --cursor 
   ringctl traces search '{ span.http.route = "/cart" }' --since 24h --order slowest
   ringctl traces search --api http://localhost:3200 --tenant team-a -o json`,
 		RunE: func(c *cobra.Command, args []string) error {
-			return o.run(c.Context(), append(args, "{}")[0], c.Flags().Changed("since"))
+			if id, err := trace.ParseID(first(args)); err == nil {
+				o.out.message("this is a trace ID, so the result is that of ringctl traces get %s", id)
+				if flag := firstGiven(c, "since start end limit order cursor"); flag != "" {
+					o.out.message("warning: --%s has no effect with a trace ID", flag)
+				}
+				return (&tracesGetOptions{o.traceOptions}).run(c.Context(), args[0])
+			}
+			return o.run(c.Context(), append(args, "{}")[0], c.Flags().Changed("since") && o.within.start == "")
 		},
 	}
 	o.addFlags(c.Flags())

@@ -51,7 +51,8 @@ The exit code is 1 if members disagree, cannot be reached, or do not know each o
 	}
 	c.Flags().BoolVar(&o.heartbeats, "heartbeats", false, "with two members: compare heartbeats too")
 	c.Flags().DurationVar(&o.tolerance, "tolerance", 30*time.Second, "ignore smaller differences between heartbeats")
-	return withRules(c, unused("from"), requires("tolerance", "heartbeats"))
+	return withRules(c, unused("from"), requires("tolerance", "heartbeats"),
+		warn(unused(quorumFlags+" kafka-config")))
 }
 
 // all compares the views of all members.
@@ -76,11 +77,11 @@ func (o *viewsOptions) compare(ctx context.Context, a, b string) error {
 	if err != nil {
 		return err
 	}
-	first, err := cl.SnapshotFrom(ctx, a)
+	first, err := snapshotFrom(ctx, cl, a)
 	if err != nil {
 		return err
 	}
-	second, err := cl.SnapshotFrom(ctx, b)
+	second, err := snapshotFrom(ctx, cl, b)
 	if err != nil {
 		return err
 	}

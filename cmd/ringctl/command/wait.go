@@ -52,7 +52,7 @@ Conditions (all of several --for must hold):
 	flags.BoolVar(&o.reachedOnly, "reached-only", false, "ignore members that cannot be reached, for example through a tunnel; implies --assume-ready")
 	flags.DurationVar(&o.interval, "interval", 5*time.Second, "poll interval")
 	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
-	return withRules(c, unused("from"))
+	return withRules(c, unused("from"), warn(unused("kafka-config")))
 }
 
 func (o *waitOptions) run(ctx context.Context) error {
@@ -66,8 +66,11 @@ func (o *waitOptions) run(ctx context.Context) error {
 		return usageError("--stable-for %s must be shorter than --max %s", o.stableFor, o.max)
 	}
 	w := waiter{out: o.out, stableFor: o.stableFor, max: o.max, interval: o.interval, reachedOnly: o.reachedOnly}
+	if o.ring != "" && !slices.ContainsFunc(o.conditions, func(s string) bool { return s != "converged" }) {
+		o.out.message("warning: --ring has no effect with --for=converged, which compares all rings")
+	}
 	for _, s := range o.conditions {
-		cond, err := parseCondition(s, o.ring, o.allow)
+		cond, err := o.parseCondition(s)
 		if err != nil {
 			return err
 		}

@@ -16,6 +16,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/ringctl/ringctl/engine/durable"
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // Duration is a time.Duration written as text like "1m30s" in YAML and JSON.
@@ -26,7 +27,7 @@ func (d Duration) MarshalText() ([]byte, error) { return []byte(time.Duration(d)
 
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (d *Duration) UnmarshalText(b []byte) error {
-	v, err := time.ParseDuration(string(b))
+	v, err := humanize.ParseDuration(string(b))
 	*d = Duration(v)
 	return err
 }

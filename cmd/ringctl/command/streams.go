@@ -1,0 +1,46 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"io"
+	"sync/atomic"
+	"syscall"
+)
+
+// stream is standard output or standard error. It keeps the first write that failed, because help, monitoring formats
+// and messages do not report theirs.
+//
+// When the reader of a pipe has left, it cancels the command, which then releases its leases as it does after Ctrl-C.
+type stream struct {
+	to     io.Writer
+	cancel context.CancelFunc
+	failed atomic.Pointer[error]
+}
+
+// Write implements io.Writer.
+func (s *stream) Write(p []byte) (int, error) {
+	n, err := s.to.Write(p)
+	if err != nil {
+		s.failed.CompareAndSwap(nil, &err)
+	}
+	if errors.Is(err, syscall.EPIPE) {
+		s.cancel()
+	}
+	return n, err
+}
+
+func (s *stream) err() error {
+	if err := s.failed.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+// direct returns the writer behind a stream, for a terminal program or another process, which need the file itself.
+func direct(w io.Writer) io.Writer {
+	if s, ok := w.(*stream); ok {
+		return s.to
+	}
+	return w
+}

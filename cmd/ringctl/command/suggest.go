@@ -1,0 +1,199 @@
+package command
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/resolve"
+	"github.com/ringctl/ringctl/internal/shell"
+)
+
+// Words of kubectl and other tools, separated by spaces.
+const (
+	listWords     = "get ls list ps show"
+	describeWords = "describe inspect"
+	deleteWords   = "delete del rm remove"
+	podWords      = "po pod pods member members instance instances"
+)
+
+func among(words, word string) bool { return slices.Contains(strings.Fields(words), word) }
+
+// meaning returns the command for what a verb of another tool means, or "". A change is suggested as a dry run.
+func meaning(verb string, objects []string) string {
+	kind, name, _ := strings.Cut(first(objects), "/")
+	names := objects
+	if among(podWords+" trace traces partition partitions ring rings context contexts", kind) {
+		names = append(strings.Fields(name), objects[1:]...)
+	}
+	with := func(command, placeholder, flags string) string {
+		return command + " " + cmp.Or(shell.Join(names...), placeholder) + flags
+	}
+	shows := among(listWords+" "+describeWords, verb)
+	switch traces, partitions := among("trace traces", kind), among("partition partitions", kind); {
+	case shows && traces && len(names) == 0:
+		return "traces search"
+	case shows && traces:
+		return with("traces get", "", "")
+	case shows && partitions && len(names) == 0:
+		return "partitions"
+	case shows && partitions:
+		return with("explain partition", "", "")
+	case shows && among("no node nodes", kind):
+		return "members --gossip"
+	case shows && among("context contexts", kind):
+		return "context list"
+	case shows && kind == "events":
+		return "watch"
+	case shows && among("all ring rings", kind) && (len(names) == 0 || kind == "all"):
+		return "status"
+	case among(describeWords, verb) && among("ring rings", kind):
+		return with("explain quorum", "", "")
+	case among(describeWords, verb), shows && among(podWords, kind) && len(names) > 0:
+		return with("explain member", "MEMBER", "")
+	case shows:
+		return strings.TrimSpace(with("members", "", ""))
+	case among(deleteWords, verb) && traces:
+		return with("traces delete", "TRACE_ID", " --dry-run")
+	case among(deleteWords, verb) && partitions:
+		return with("partition remove", "PARTITION", " --dry-run")
+	case among(deleteWords, verb) && among("context contexts", kind):
+		return with("context remove", "NAME", "")
+	case among(deleteWords, verb):
+		return with("forget", "MEMBER", " --dry-run")
+	case among("cordon scale decommission", verb):
+		return "drain INSTANCE --dry-run"
+	case verb == "uncordon":
+		return with("drain", "INSTANCE", " --undo --dry-run")
+	case among("stop kill evict", verb):
+		return with("can-stop", "MEMBER", "")
+	}
+	return ""
+}
+
+// synonyms maps words to the commands that they mean, by the command before them.
+var synonyms = map[string]map[string]string{
+	"": {"health cluster-info info": "status", "logs log tail follow": "watch", "config ctx use-context": "context",
+		"search query find": "traces search", "restart": "rollout RING", "ui tui dashboard": "top",
+		"diagnose debug": "doctor", "nodes": "members --gossip", "pods instances": "members"},
+	"traces": {"ls list find query": "traces search", "show describe view cat": "traces get TRACE_ID",
+		"del rm remove": "traces delete TRACE_ID --dry-run"},
+	"context": {"ls get show current get-contexts current-context": "context list",
+		"switch use-context": "context use NAME", "add create set-context": "context set NAME",
+		"delete del rm delete-context": "context remove NAME"},
+	"partition": {listWords: "partitions", describeWords: "explain partition PARTITION",
+		"delete del rm": "partition remove PARTITION --dry-run"},
+	"history": {"ls list get events": "history show FILE"},
+}
+
+// destructive reports whether a command changes or deletes something.
+func destructive(c *cobra.Command) bool {
+	return c.Flags().Lookup("dry-run") != nil || among("rollout remove unpin accept-loss import guard", c.Name())
+}
+
+// unknownCommand rejects a word that is not a subcommand of c. It suggests the command that the word means, or else
+// those with a similar spelling that destroy nothing.
+func unknownCommand(c *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	hint, word := c.CommandPath()+" --help lists the commands", strings.ToLower(args[0])
+	var harmless []string
+	for _, sub := range c.Commands() {
+		if !sub.Hidden && !destructive(sub) {
+			harmless = append(harmless, sub.Name())
+		}
+	}
+	if near := resolve.Misspelt(word, harmless); len(near) > 0 {
+		hint = "did you mean " + strings.Join(near, ", ") + "?"
+	}
+	meant, group := "", c.Name()
+	if !c.HasParent() {
+		meant, group = meaning(word, args[1:]), ""
+	}
+	for words, command := range synonyms[group] {
+		if among(words, word) {
+			meant = command
+		}
+	}
+	if meant != "" {
+		hint = "did you mean ringctl " + meant + "?"
+	}
+	if meant == "watch" && among("logs log", word) {
+		hint = "ringctl watch prints what happens in the rings; ringctl top shows the log of an instance's pod"
+	}
+	return model.Fail(model.CodeUsage, "", hint, "unknown command %q", args[0])
+}
+
+// suggest replaces the hint of an error about an unknown name when similar names exist.
+func suggest(e *model.Error, name string, names []string) error {
+	if near := model.Nearest(name, names); len(near) > 0 {
+		e.Hint = "did you mean " + strings.Join(near, ", ") + "?"
+	}
+	return e
+}
+
+// flagSynonyms lists, for flags of other tools, ours with that meaning. The first one that a command has is suggested.
+var flagSynonyms = map[string]string{
+	"n": "kube", "namespace": "kube", "l": "kube-selector", "selector": "kube-selector", "f": "file watch follow",
+	"follow": "watch", "filename": "file", "sort-by": "sort", "format": "output", "from-time": "start", "to": "end",
+	"until": "end", "start": "since", "end": "until", "server": "api seeds", "url": "api http", "host": "api seeds",
+	"address": "api seeds", "addr": "api seeds", "endpoint": "api seeds", "request-timeout": "timeout",
+	"cluster": "context", "org-id": "tenant", "zones": "zone lose-zone", "zone": "lose-zone",
+	"replication-factor": "rf",
+}
+
+// flagError explains a flag that could not be parsed.
+func flagError(c *cobra.Command, err error) error {
+	if words := c.Flags().Args(); len(words) > 0 && c.HasSubCommands() { // the first mistake is the command
+		if err := c.ValidateArgs(words); err != nil {
+			return err
+		}
+	}
+	hint := c.CommandPath() + " --help lists the flags"
+	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {
+		if advice := flagAdvice(c, unknown.GetSpecifiedName()); advice != "" {
+			err = fmt.Errorf("%w; %s", err, advice)
+		}
+	}
+	return &model.Error{Code: model.CodeUsage, Err: err, Hint: hint}
+}
+
+// flagAdvice says what to do instead of an unknown flag, or returns "".
+func flagAdvice(c *cobra.Command, name string) string {
+	for ours := range strings.FieldsSeq(flagSynonyms[name]) {
+		if c.Flags().Lookup(ours) != nil {
+			return "did you mean --" + ours + "?"
+		}
+	}
+	switch {
+	case among("y yes force dry-run confirm", name) && !destructive(c):
+		return c.CommandPath() + " needs no confirmation"
+	case among("json yaml wide csv", name):
+		return "did you mean -o " + name + "?"
+	case among("A all-namespaces", name):
+		return "ringctl reads one namespace, which --kube names"
+	case name == "kubeconfig":
+		return "set KUBECONFIG, and select the cluster with --kube [CONTEXT/]NAMESPACE"
+	case name == "ring" && strings.Contains(c.Use, "RING"):
+		return "the ring is an argument here: " + strings.TrimSuffix(c.UseLine(), " [flags]")
+	case len(name) == 1:
+		return ""
+	}
+	var harmless []string
+	c.Flags().VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden && !among("yes force confirm remove enforce tls-insecure-skip-verify", f.Name) {
+			harmless = append(harmless, f.Name)
+		}
+	})
+	if near := resolve.Misspelt(name, harmless); len(near) > 0 {
+		return "did you mean --" + near[0] + "?"
+	}
+	return ""
+}
