@@ -5,12 +5,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/resolve"
 	"github.com/ringctl/ringctl/tui/screen"
 )
 
@@ -38,13 +39,16 @@ type command struct {
 	run   func(m *Model, args []string) tea.Cmd
 }
 
+// changes reports whether the command opens the dialog of a change, as the ellipsis in its description shows.
+func (c *command) changes() bool { return strings.HasSuffix(c.does, "…") }
+
 // commands returns all commands. Changes open the same dialogs as the keys.
 func commands() []command {
 	list := []command{
 		{[]string{"ctx", "context"}, contextNames, "switch to another cluster", runContext},
-		{[]string{"ring", "members"}, ringNames, "show a ring", runRing},
+		{[]string{"ring", "members", "get", "ls", "pods"}, ringNames, "show a ring", runRing},
 		{[]string{"partitions"}, partitionRings, "show a partition ring", runPartitions},
-		{[]string{"instance", "member"}, instanceIDs, "show an instance", runInstance},
+		{[]string{"instance", "member", "describe"}, instanceIDs, "show an instance", runInstance},
 		{[]string{"partition"}, partitionIDs, "show a partition", runPartition},
 		{[]string{"whatif", "simulate"}, instanceIDs, "simulate stopping instances", runWhatIf},
 		{[]string{"trace"}, noArguments, "show the trace with an ID", runTrace},
@@ -111,12 +115,22 @@ func (m *Model) runCommand(text string) tea.Cmd {
 	if len(near) == 1 {
 		return findCommand(near[0]).run(m, words[1:])
 	}
+	if c := m.commandFor(words[0]); c != nil && len(words) == 1 {
+		return c.run(m, words)
+	}
 	if len(near) == 0 {
-		var names []string
-		for _, c := range commands() {
-			names = append(names, c.names...)
+		names := resolve.RingNames(m.shownView())
+		for _, c := range m.offeredCommands() {
+			if !c.changes() {
+				names = append(names, c.names...)
+			}
 		}
-		near = model.Nearest(words[0], names)
+		near = resolve.Misspelt(words[0], names)
+	}
+	if slices.Contains([]string{"delete", "del", "rm"}, words[0]) {
+		near = []string{"forget"}
+	} else if words[0] == "logs" {
+		near = []string{"events"}
 	}
 	hint := "press ? for the commands"
 	if len(near) > 0 {
@@ -226,37 +240,44 @@ func runContext(m *Model, args []string) tea.Cmd {
 
 func runRing(m *Model, args []string) tea.Cmd {
 	s := &m.session.screens
-	switch {
-	case len(args) == 0:
+	if len(args) == 0 {
 		s.enter("ring")
-	case s.hasRing(args[0]) || s.hasPartitionRing(args[0]):
-		s.open(screen.Open{Screen: "ring", Ring: args[0]})
-	default:
-		m.notify("unknown ring " + args[0])
+		return nil
 	}
+	name, ok := resolve.Ring(m.shownView(), args[0])
+	if !ok {
+		return m.notifyError(model.NotFound("ring", name, resolve.RingNames(m.shownView())))
+	}
+	s.open(screen.Open{Screen: "ring", Ring: name})
 	return nil
 }
 
 func runPartitions(m *Model, args []string) tea.Cmd {
 	s := &m.session.screens
-	switch {
-	case len(args) == 0:
+	if len(args) == 0 {
 		s.enter("partitions")
-	case s.hasPartitionRing(args[0]):
-		s.open(screen.Open{Screen: "partitions", Ring: args[0]})
-	default:
-		m.notify("unknown partition ring " + args[0])
+		return nil
 	}
+	name, _ := resolve.Ring(m.shownView(), args[0])
+	if !s.hasPartitionRing(name) {
+		return m.notifyError(model.NotFound("partition ring", name, m.names(partitionRings)))
+	}
+	s.open(screen.Open{Screen: "partitions", Ring: name})
 	return nil
 }
 
 func runInstance(m *Model, args []string) tea.Cmd {
-	if len(args) != 1 {
-		m.notify("usage: member ID")
-		return nil
+	if len(args) > 0 {
+		key, ids, err := m.findInstances(args, false)
+		if err != nil {
+			return m.notifyError(err)
+		}
+		if len(ids) == 1 {
+			m.session.screens.open(screen.Open{Screen: "instance", Ring: key, ID: ids[0]})
+			return nil
+		}
 	}
-	s := &m.session.screens
-	s.open(screen.Open{Screen: "instance", Ring: s.ring.Key(), ID: args[0]})
+	m.notify("usage: member [RING] INSTANCE")
 	return nil
 }
 
@@ -273,7 +294,11 @@ func runPartition(m *Model, args []string) tea.Cmd {
 func runWhatIf(m *Model, args []string) tea.Cmd {
 	s := &m.session.screens
 	if len(args) > 0 {
-		s.whatif.SetRing(s.ring.Key(), args)
+		key, ids, err := m.findInstances(args, false)
+		if err != nil {
+			return m.notifyError(err)
+		}
+		s.whatif.SetRing(key, ids)
 	}
 	s.enter("whatif")
 	return nil
@@ -289,23 +314,38 @@ func runTheme(m *Model, args []string) tea.Cmd {
 // proposeChange returns a command that proposes a change in the selected ring.
 func proposeChange(action client.Action) func(*Model, []string) tea.Cmd {
 	return func(m *Model, args []string) tea.Cmd {
-		ring := m.session.screens.partitions.Key()
-		if action == client.Forget {
-			ring = m.session.screens.ring.Key()
+		ring, ids := m.session.screens.partitions.Key(), resolve.Split(m.shownView(), args...)
+		var err error
+		switch {
+		case action == client.Forget && len(args) > 0:
+			ring, ids, err = m.findInstances(args, true)
+		case action == client.RemoveOwner:
+			ids, err = resolve.Instances(m.shownView(), "", args...)
 		}
-		return m.notifyOr(m.session.propose(screen.NewChange(action, ring, args...)))
+		if err != nil {
+			return m.notifyError(err)
+		}
+		return m.notifyOr(m.session.propose(screen.NewChange(action, ring, ids...)))
 	}
 }
 
 // runDrain proposes a drain. A duration after the partition sets the window, URLs name
 // owners to ask for their data.
 func runDrain(m *Model, args []string) tea.Cmd {
-	if len(args) == 1 && !slices.Contains(m.names(partitionIDs), args[0]) && slices.Contains(m.names(instanceIDs), args[0]) {
-		return m.notifyOr(m.session.propose(screen.NewChange(client.DrainInstance, m.session.screens.ring.Key(), args[0])))
+	isNumber := func(arg string) bool { return strings.Trim(arg, "0123456789") == "" }
+	isID := len(args) == 1 && !slices.Contains(m.names(partitionIDs), args[0]) && resolve.IsID(m.shownView(), args[0])
+	if isID || (len(args) > 0 && !slices.ContainsFunc(args, isNumber)) {
+		key, ids, err := m.findInstances(args, false) // the plan finds the ring of ingesters itself
+		if err != nil {
+			return m.notifyError(err)
+		}
+		if len(ids) == 1 {
+			return m.notifyOr(m.session.propose(screen.NewChange(client.DrainInstance, key, ids[0])))
+		}
 	}
 	c := screen.NewChange(client.Drain, m.session.screens.partitions.Key())
 	for _, arg := range args {
-		window, err := time.ParseDuration(arg)
+		window, err := humanize.ParseDuration(arg)
 		_, notNumber := strconv.Atoi(arg)
 		switch {
 		case notNumber == nil:

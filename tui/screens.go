@@ -158,14 +158,6 @@ func (s *screens) ringKey(name string) string {
 	return name
 }
 
-func (s *screens) hasRing(name string) bool {
-	if s.scene == nil {
-		return false
-	}
-	_, ok := s.scene.Snap.Ring(name)
-	return ok
-}
-
 func (s *screens) hasPartitionRing(name string) bool {
 	if s.scene == nil {
 		return false
