@@ -189,7 +189,7 @@ func TestWrongCommandsAreFound(t *testing.T) {
 		"```console\n$ ringctl nosuch\n```",
 		"```sh\ntrue && ringctl partition nosuch 3\n```",
 		"```sh\nfor i in 1 2; do\n  A=$i tempod --target nosuch &\ndone\n```",
-		"    ringctl forget",
+		"    ringctl drain",
 		"    ringctl status extra",
 		"    ringctl status --keys --all-views",
 		"Run `ringctl status --nosuch`, then wait.",

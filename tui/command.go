@@ -46,9 +46,9 @@ func (c *command) changes() bool { return strings.HasSuffix(c.does, "…") }
 func commands() []command {
 	list := []command{
 		{[]string{"ctx", "context"}, contextNames, "switch to another cluster", runContext},
-		{[]string{"ring", "members", "get", "ls", "pods"}, ringNames, "show a ring", runRing},
+		{[]string{"ring", "members"}, ringNames, "show a ring", runRing},
 		{[]string{"partitions"}, partitionRings, "show a partition ring", runPartitions},
-		{[]string{"instance", "member", "describe"}, instanceIDs, "show an instance", runInstance},
+		{[]string{"instance", "member"}, instanceIDs, "show an instance", runInstance},
 		{[]string{"partition"}, partitionIDs, "show a partition", runPartition},
 		{[]string{"whatif", "simulate"}, instanceIDs, "simulate stopping instances", runWhatIf},
 		{[]string{"trace"}, noArguments, "show the trace with an ID", runTrace},
@@ -97,6 +97,10 @@ func findIn(list []command, name string) *command {
 
 func findCommand(name string) *command { return findIn(commands(), name) }
 
+// kubectlVerbs maps the words of kubectl and k9s to the commands with that meaning.
+var kubectlVerbs = map[string]string{"get": "ring", "ls": "ring", "pods": "ring", "describe": "instance",
+	"delete": "forget", "rm": "forget", "logs": "events", "cordon": "drain"}
+
 // runCommand runs a typed command. An unambiguous prefix of its name is sufficient.
 func (m *Model) runCommand(text string) tea.Cmd {
 	words := strings.Fields(text)
@@ -127,10 +131,8 @@ func (m *Model) runCommand(text string) tea.Cmd {
 		}
 		near = resolve.Misspelt(words[0], names)
 	}
-	if slices.Contains([]string{"delete", "del", "rm"}, words[0]) {
-		near = []string{"forget"}
-	} else if words[0] == "logs" {
-		near = []string{"events"}
+	if meant := kubectlVerbs[words[0]]; meant != "" {
+		near = []string{meant}
 	}
 	hint := "press ? for the commands"
 	if len(near) > 0 {

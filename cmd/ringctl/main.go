@@ -2,6 +2,7 @@
 package main
 
 import (
+	"fmt"
 	"context"
 	"os"
 	"os/signal"
@@ -22,6 +23,11 @@ func main() {
 	env.Top, env.Extra = top, []*cobra.Command{demoCommand(env)}
 	code := command.Run(ctx, env)
 	stop()
+	if code == command.ExitBrokenPipe { // the next write ends the process by the signal, which tools like xargs expect
+		signal.Reset(syscall.SIGPIPE)
+		fmt.Fprintln(os.Stdout)
+		fmt.Fprintln(os.Stderr)
+	}
 	os.Exit(code)
 }
 

@@ -127,7 +127,8 @@ func (o *canStopOptions) resolveNames(ctx context.Context, args []string) error 
 		names.warnUnknown("instance ring", ring, ringNames(names.view))
 	}
 	o.Zones = names.zones(ring, o.Zones)
-	if o.IDs, err = names.instances(ring, words...); err != nil {
+	o.IDs, err = names.instances(ring, words...)
+	if err != nil {
 		return err
 	}
 	for _, id := range o.IDs {

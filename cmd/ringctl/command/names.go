@@ -93,7 +93,7 @@ func (n namer) cutRing(words []string) (ring string, rest []string) {
 	return ring, words[1:]
 }
 
-// ringChoice says how a command finds its ring if the user names none.
+// ringChoice selects how a command finds its ring if the user names none.
 type ringChoice int
 
 const (

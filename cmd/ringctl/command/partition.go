@@ -101,7 +101,8 @@ func (o *partitionOptions) run(ctx context.Context) error {
 		return err
 	}
 	o.Ring = names.ring(o.Ring)
-	if o.Owner, err = names.instance("", o.Owner); err != nil { // "" stays
+	o.Owner, err = names.instance("", o.Owner) // "" stays
+	if err != nil {
 		return err
 	}
 	p, err := cl.PlanPartition(ctx, o.PartitionRequest)

@@ -46,8 +46,8 @@ type Env struct {
 	kubectl *kube.Kubectl // shared by all connections of a run
 }
 
-// exitBrokenPipe is what a shell reports for a process that SIGPIPE has ended.
-const exitBrokenPipe = 141
+// ExitBrokenPipe is the exit code after the reader of an output has left. A shell reports SIGPIPE in the same way.
+const ExitBrokenPipe = 141
 
 // Run executes a command line and returns the exit code.
 func Run(ctx context.Context, env Env) int {
@@ -69,7 +69,7 @@ func Run(ctx context.Context, env Env) int {
 	root.SetErr(f.out.env.Stderr)
 	err := f.cluster.suggestContexts(root.ExecuteContext(ctx))
 	if errors.Is(stdout.err(), syscall.EPIPE) || errors.Is(stderr.err(), syscall.EPIPE) {
-		return exitBrokenPipe
+		return ExitBrokenPipe
 	}
 	if _, nagios := errors.AsType[monitor.State](err); stdout.err() != nil && !nagios {
 		err = model.Fail(model.CodeOutput, "", "", "the output is incomplete: %w", stdout.err())

@@ -61,10 +61,12 @@ With shuffle sharding it also names the tenants whose shards lose instances: tho
 
 func (o *simulateOptions) resolveNames(names namer) (err error) {
 	o.Ring = names.ring(o.Ring)
-	if o.Lose, err = names.instances(o.Ring, o.Lose...); err != nil {
+	o.Lose, err = names.instances(o.Ring, o.Lose...)
+	if err != nil {
 		return err
 	}
-	if o.Remove, err = names.instances(o.Ring, o.Remove...); err != nil {
+	o.Remove, err = names.instances(o.Ring, o.Remove...)
+	if err != nil {
 		return err
 	}
 	r, err := names.optionalRing(mainRing, o.Ring, slices.Concat(o.Lose, o.Remove)...)

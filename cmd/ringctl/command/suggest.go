@@ -165,7 +165,7 @@ func flagError(c *cobra.Command, err error) error {
 	return &model.Error{Code: model.CodeUsage, Err: err, Hint: hint}
 }
 
-// flagAdvice says what to do instead of an unknown flag, or returns "".
+// flagAdvice returns the replacement of an unknown flag, or "".
 func flagAdvice(c *cobra.Command, name string) string {
 	for ours := range strings.FieldsSeq(flagSynonyms[name]) {
 		if c.Flags().Lookup(ours) != nil {
