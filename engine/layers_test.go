@@ -69,7 +69,7 @@ var layers = map[string]string{
 	// storage
 	"engine/durable":             "", // files that survive a power cut
 	"engine/folderlock":          "", // one process per folder
-	"engine/wal":                 "engine/durable engine/folderlock",
+	"engine/wal":                 "engine/durable engine/folderlock" + diskSpace,
 	"engine/wal/waltest":         "engine/wal", // a disk that breaks on purpose
 	"engine/bucket":              "internal/clock",
 	"engine/bucket/local":        "engine/bucket engine/durable",
@@ -80,7 +80,7 @@ var layers = map[string]string{
 	"engine/bucket/buckettest":   "engine/bucket",
 	"engine/block":               blockImports,
 	"engine/block/parquet":       "", // Parquet pages and footers, no spans
-	"engine/recent":              "engine/internal/traces/groupset engine/metric engine/trace engine/tenant engine/columnar engine/wal engine/block engine/block/parquet engine/bucket engine/bucket/local engine/durable",
+	"engine/recent":              recentImports,
 	"engine/traceindex":          "engine/bucket engine/trace", // which blocks may contain a trace
 	"engine/catalog":             "internal/clock engine/traceindex engine/panics engine/metric engine/tenant engine/bucket engine/block engine/bucket/local engine/columnar engine/trace engine/tempoblock engine/internal/reads/rangecache engine/internal/reads/readplan",
 	"engine/catalog/catalogtest": "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/recent engine/trace" + queries, // buckets that fail on purpose
@@ -91,6 +91,9 @@ var layers = map[string]string{
 	"engine/internal/blocks/sharedbucket": "engine/bucket engine/block",
 	"engine/internal/blocks/migration":    "engine/bucket engine/block engine/catalog engine/compactor engine/internal/blocks/sharedbucket",
 	"engine/tempoblock/tempotest":         "engine/trace engine/bucket engine/block",
+
+	"engine/internal/diskspace":        "engine/bucket internal/clock", // the free space of a disk
+	"engine/internal/blocks/retention": "engine/bucket",                // the retention that was set
 
 	"engine/tempoblock": tempoImports, // blocks of Grafana Tempo
 
@@ -117,7 +120,7 @@ var layers = map[string]string{
 	"engine/querier":                                domain + transport + storage + " internal/clock",
 	"engine/frontend":                               domain + transport + " engine/internal/traces/tracediff engine/internal/traces/tracepart engine/catalog engine/block engine/frontend/tempopb engine/internal/reads/querycost engine/internal/cluster/rendezvous",
 	"engine/frontend/tempopb":                       "", // Tempo's messages
-	"engine/backendworker":                          domain + transport + storage + " engine/internal/reads/readplan engine/internal/traces/tracemarks engine/panics internal/clock",
+	"engine/backendworker":                          workerImports,
 	"engine/ringadmin":                              domain + transport + " engine/durable", // the audit file
 	"engine/internal/traces/tracediff":              "engine/trace engine/traceql",          // compares two traces
 	"engine/internal/traces/tracepart":              "engine/recent" + domain,               // filters and prunes one trace
@@ -218,9 +221,18 @@ const (
 	anywhere = " engine/gap engine/internal/checksum engine/internal/reads/lru internal/backoff engine/internal/pause" +
 		" internal/httpserve internal/grpcserve"
 
+	// diskSpace is for the packages that stop writing before a disk is full.
+	diskSpace = " engine/internal/diskspace"
+
 	blockImports = "engine/internal/traces/groupset engine/panics engine/trace engine/internal/traces/namesakes" +
 		" engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable engine/query/budget" +
 		" engine/internal/reads/readplan engine/internal/reads/rangecache engine/internal/reads/readahead"
+
+	recentImports = "engine/internal/traces/groupset engine/metric engine/trace engine/tenant engine/columnar" +
+		" engine/wal engine/block engine/block/parquet engine/bucket engine/bucket/local engine/durable internal/clock" +
+		diskSpace
+	workerImports = domain + transport + storage + diskSpace +
+		" engine/internal/reads/readplan engine/internal/traces/tracemarks engine/panics internal/clock"
 
 	// The budget has the room for large dictionaries.
 	tempoImports = "engine/internal/blocks/blockparts engine/durable engine/trace engine/bucket engine/bucket/local" +
