@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"syscall"
 
 	"github.com/ringctl/ringctl/engine/durable"
+	"github.com/ringctl/ringctl/engine/internal/diskspace"
 )
 
 // FS is the part of a file system that a log uses. [Disk] is the real one, package
@@ -103,7 +103,7 @@ func explain(op, path string, err error) error {
 	if errors.As(err, &pe) {
 		err = pe.Err
 	}
-	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
+	if diskspace.IsFull(err) {
 		return fmt.Errorf("wal: %s %s: %w: %w", op, filepath.Base(path), ErrFull, err)
 	}
 	return fmt.Errorf("wal: %s %s: %w", op, filepath.Base(path), err)

@@ -45,7 +45,8 @@ type Torn struct {
 	Offset  int64 // where the last good record ends
 	Bytes   int64
 	// KeptAs is the file that holds a copy of the cut bytes. It is empty when
-	// they could not be copied; then they were not cut either, and Err says why.
+	// they could not be copied. Unless the disk was full, they were then not cut
+	// either, and Err says why.
 	KeptAs string
 	Err    error
 }
@@ -54,6 +55,10 @@ type Torn struct {
 func (t Torn) String() string {
 	if t.Err != nil {
 		return fmt.Sprintf("segment %d has an unfinished tail of %d bytes at offset %d, left in place: %v", t.Segment, t.Bytes, t.Offset, t.Err)
+	}
+	if t.KeptAs == "" {
+		return fmt.Sprintf("cut an unfinished tail of %d bytes from segment %d at offset %d; no space for a copy",
+			t.Bytes, t.Segment, t.Offset)
 	}
 	return fmt.Sprintf("cut an unfinished tail of %d bytes from segment %d at offset %d, kept as %s", t.Bytes, t.Segment, t.Offset, t.KeptAs)
 }
@@ -298,10 +303,14 @@ const keptTorn = 4
 func (r *replayer) cutTail(file File, id segmentID, end, size int64) *Torn {
 	t := &Torn{Segment: id.num, Offset: end, Bytes: size - end}
 	name := fmt.Sprintf("%s.%d%s", strings.TrimSuffix(id.name(), suffix), end, tornSuffix)
-	if t.Err = r.copyTail(file, name, end, size); t.Err != nil {
+	// A tail that stays would count as damage once a later segment exists, so a full disk does without the copy.
+	switch err := r.copyTail(file, name, end, size); {
+	case err == nil:
+		t.KeptAs = name
+	case !errors.Is(err, ErrFull):
+		t.Err = err
 		return t
 	}
-	t.KeptAs = name
 	if err := file.Truncate(end); err != nil {
 		t.Err = explain("truncate", id.name(), err)
 		return t

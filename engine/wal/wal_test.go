@@ -305,6 +305,25 @@ func TestFullDiskRefusesAndRecovers(t *testing.T) {
 	}
 }
 
+// A torn tail that stayed for lack of space would count as damage once the next segment exists.
+func TestTornTailOnAFullDisk(t *testing.T) {
+	disk := waltest.New()
+	must(t, open(t, disk, wal.Options{}).Append(t.Context(), []byte("one")))
+	names, _ := disk.ReadDir("wal")
+	segment := filepath.Join("wal", names[0])
+	disk.Put(segment, append(disk.Bytes(segment), "half a record"...))
+	disk.SetCapacity(0)
+	l := open(t, disk, wal.Options{})
+	if got, info, err := replay(l); err != nil || len(got) != 1 || info.Torn == nil {
+		t.Fatalf("got %q, %v, %v; want one record and a torn tail", got, info, err)
+	}
+	disk.SetCapacity(-1)
+	must(t, l.Append(t.Context(), []byte("two")))
+	if got, info, err := replay(open(t, disk, wal.Options{})); err != nil || len(got) != 2 {
+		t.Errorf("got %q, %v, %v; want both records", got, info, err)
+	}
+}
+
 func TestFailedSyncMovesToNewSegment(t *testing.T) {
 	disk := waltest.New()
 	l := open(t, disk, wal.Options{})
