@@ -11,6 +11,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/durable"
+	"github.com/ringctl/ringctl/engine/internal/diskspace"
 )
 
 // capacity returns the current limit for spans that are not in a block. Lowering it frees much memory and loses
@@ -23,9 +24,11 @@ func (s *Store) capacity() int64 {
 }
 
 // relieve turns the largest heads into blocks while the store is more than half full. Many tenants can fill it although
-// no head is due, and pushes would be refused until the heads are old.
+// no head is due, and pushes would be refused until the heads are old. It also keeps the blocks small on a small disk.
 func (s *Store) relieve(ctx context.Context) {
-	if s.cfg.BlockID != nil || s.bytes.Load() <= s.capacity()/2 {
+	maxBlock := s.cfg.Disk.Recent().MaxBlock()
+	isRelieved := func() bool { return s.bytes.Load() <= min(s.capacity()/2, maxBlock) }
+	if s.cfg.BlockID != nil || isRelieved() {
 		return
 	}
 	tenants, sizes := s.allTenants(), map[*tenantState]int64{}
@@ -34,7 +37,7 @@ func (s *Store) relieve(ctx context.Context) {
 	}
 	slices.SortFunc(tenants, func(a, b *tenantState) int { return cmp.Compare(sizes[b], sizes[a]) })
 	for _, t := range tenants {
-		if ctx.Err() != nil || s.bytes.Load() <= s.capacity()/2 {
+		if ctx.Err() != nil || isRelieved() {
 			return
 		}
 		step, err := "seal", s.sealAll(t) // earlier cuts first: while they fail, further ones free nothing
@@ -64,6 +67,8 @@ type replayPlan struct {
 	cuts map[string][]record
 	// added are the cuts that end the log. They are not in the segments that are replayed.
 	added []record
+	// isDiskFull is set once a block has not fitted on the disk. The remaining cuts then stay in memory.
+	isDiskFull bool
 }
 
 // planReplay reads the log once, if it may not fit into memory. If the spans behind the last cuts do not fit, it cuts
@@ -93,6 +98,9 @@ func (s *Store) planReplay() (*replayPlan, error) {
 		if err == nil {
 			err = s.wal.Append(context.Background(), appendCut(nil, tenantID, id, nil))
 		}
+		if diskspace.IsFull(err) { // no block could be written either
+			break
+		}
 		if err != nil {
 			return nil, fmt.Errorf("cut a log that does not fit into memory: %w", err)
 		}
@@ -111,9 +119,12 @@ func (s *Store) spill(t *tenantState, plan *replayPlan, done map[block.ID]*local
 	}
 	next := cuts[0]
 	if done[next.id] != nil { // the spans are in that block already
-		return s.replayCut(t, next, done)
+		return s.replayCut(t, next, plan, done)
 	}
 	if len(next.held) > 0 { // the last spans may all be held back, and leave no block
+		return nil
+	}
+	if plan.isDiskFull {
 		return nil
 	}
 	id, err := block.NewID()
@@ -124,7 +135,26 @@ func (s *Store) spill(t *tenantState, plan *replayPlan, done map[block.ID]*local
 		return err
 	}
 	t.cuts[len(t.cuts)-1].partOf = next.id
-	return s.sealAll(t)
+	return s.sealReplayed(t, plan)
+}
+
+// sealReplayed seals the cuts of a tenant during a replay. On a full disk they stay in memory, where queries read them,
+// until Run can seal them. That loses nothing, because such a cut keeps the whole log.
+func (s *Store) sealReplayed(t *tenantState, plan *replayPlan) error {
+	if plan.isDiskFull {
+		return nil
+	}
+	err := s.sealAll(t)
+	if !diskspace.IsFull(err) {
+		return err
+	}
+	plan.isDiskFull = true
+	s.logFailure("seal", t.id, err)
+	for _, c := range t.cuts {
+		// Only a replay adopts parts. As an ordinary block it at worst doubles spans, which queries count once.
+		c.partOf = ""
+	}
+	return nil
 }
 
 // markPart notes the cut of a part in its unfinished folder.

@@ -77,6 +77,9 @@ func (s *Store) restore() error {
 				b.after = segment // its cut is somewhere before
 			}
 		}
+		for _, c := range t.cuts {
+			c.after = segment
+		}
 	}
 	if isNoted {
 		s.dropDamagedLog()
@@ -207,11 +210,11 @@ func (s *Store) replay(rec []byte, plan *replayPlan, done map[block.ID]*localBlo
 	if cuts := plan.cuts[t.id]; len(cuts) > 0 {
 		plan.cuts[t.id] = cuts[1:]
 	}
-	return s.replayCut(t, r, done)
+	return s.replayCut(t, r, plan, done)
 }
 
 // replayCut empties a head: into the block of the cut, unless that exists.
-func (s *Store) replayCut(t *tenantState, r record, done map[block.ID]*localBlock) error {
+func (s *Store) replayCut(t *tenantState, r record, plan *replayPlan, done map[block.ID]*localBlock) error {
 	t.mu.Lock()
 	err := s.moveHead(t, r.id, r.held, 1)
 	t.mu.Unlock()
@@ -220,9 +223,8 @@ func (s *Store) replayCut(t *tenantState, r record, done map[block.ID]*localBloc
 	}
 	if b := done[r.id]; b != nil {
 		b.after = 1
-		c := t.cuts[0]
-		s.replaceCut(t, c, nil)
+		s.replaceCut(t, t.cuts[len(t.cuts)-1], nil)
 		return nil
 	}
-	return s.sealAll(t)
+	return s.sealReplayed(t, plan)
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/ringctl/ringctl/engine/internal/diskspace"
 )
 
 // Run cuts, seals and uploads until ctx ends. It logs and counts errors and tries
@@ -36,6 +38,7 @@ func (s *Store) Run(ctx context.Context) error {
 // cutAndSeal cuts the heads that are due and seals what is cut.
 func (s *Store) cutAndSeal(ctx context.Context) {
 	s.relieve(ctx)
+	s.freeLog(ctx)
 	all := s.allTenants()
 	mayExtend := s.mayExtend(len(all))
 	for tenants := range slices.Chunk(all, maxCutTogether) {
@@ -138,6 +141,12 @@ func (t *tenantState) releaseIdleMemory(now, since int64) {
 
 func (s *Store) logFailure(step, tenantID string, err error) {
 	s.m.failed.WithLabelValues(step).Inc()
+	if now := s.cfg.Now().UnixNano(); diskspace.IsFull(err) { // each tick fails for each tenant, maybe for days
+		if time.Duration(now-s.fullLogged.Load()).Abs() < time.Minute {
+			return
+		}
+		s.fullLogged.Store(now)
+	}
 	s.log.Warn("recent spans: "+step+" failed, will be tried again", "tenant", tenantID, "err", err)
 }
 

@@ -159,7 +159,7 @@ func (s *Store) seal(tenantID string, c *cutHead) (*localBlock, error) {
 // replaceCut replaces a cut with its block.
 func (s *Store) replaceCut(t *tenantState, c *cutHead, b *localBlock) {
 	t.mu.Lock()
-	t.cuts = slices.Delete(t.cuts, 0, 1) // a slice from 1 would keep the head alive
+	t.cuts = slices.DeleteFunc(t.cuts, func(other *cutHead) bool { return other == c })
 	if b != nil {
 		t.blocks = append(t.blocks[:len(t.blocks):len(t.blocks)], b)
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket/local"
+	"github.com/ringctl/ringctl/engine/internal/diskspace"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/wal"
@@ -66,6 +67,12 @@ type Config struct {
 	Now func() time.Time
 	// WAL is handed to the log.
 	WAL wal.Options
+	// Disk is the file system of Dir, whose reserve pushes leave free. Nil: they may fill it.
+	// Not for use outside this module.
+	Disk *diskspace.Disk
+	// Removed reports whether an uploaded block has left the bucket again. While Disk is short of space, the copy of
+	// such a block is removed early. It may be nil.
+	Removed func(ctx context.Context, tenantID string, id block.ID) bool
 	// BlockID returns the ID of the block that the current spans of a tenant will become. Set it when the spans come from
 	// a log elsewhere that keeps them: the store then starts empty, logs nothing, and cuts heads only in CutAll and Flush.
 	// The spans between two such calls are accepted even above TenantBytes and NodeBytes, so the caller must bound them.
@@ -151,6 +158,8 @@ type Store struct {
 	batches    sync.Pool     // *trace.Batch
 	segment    atomic.Uint64 // no later record is in an earlier log segment
 	walFailing atomic.Bool   // the last write to the log failed
+	lacksSpace atomic.Bool   // a push has found the disk too full; see freeLog
+	fullLogged atomic.Int64  // when a failure for a full disk was last logged; Unix ns
 	lastWrite  writeOutcome
 	damaged    bool      // a restart found damage
 	complete   time.Time // see CompleteSince
@@ -331,6 +340,9 @@ func (s *Store) validate(tenantID string, otlp []byte) (_ *tenantState, spans in
 
 // store makes spans durable and visible, and appends their arrivals to dst.
 func (s *Store) store(ctx context.Context, t *tenantState, otlp []byte, dst []Arrival) ([]Arrival, error) {
+	if err := s.awaitSpace(ctx, int64(len(otlp))); err != nil {
+		return dst, fmt.Errorf("push: %w", err)
+	}
 	if err := s.reserve(ctx, t, int64(len(otlp))); err != nil {
 		s.m.refused.Inc()
 		return dst, err

@@ -37,7 +37,7 @@ func (s *Store) uploadAndTidy(ctx context.Context) {
 		if ctx.Err() != nil {
 			break
 		}
-		s.removeUploaded(t)
+		s.removeUploaded(t, s.obsoleteCopies(ctx, t)...)
 		if s.cfg.Upload == nil || !t.hasNewBlock() {
 			continue
 		}
@@ -129,11 +129,12 @@ const grace = time.Minute
 
 // removeUploaded removes blocks that every querier finds in the bucket: first from
 // queries, later from the disk, and never before the log has dropped their spans.
-func (s *Store) removeUploaded(t *tenantState) {
+// Obsolete blocks wait only for the log.
+func (s *Store) removeUploaded(t *tenantState, obsolete ...*localBlock) {
 	now, floor := s.cfg.Now(), uint64(0)
 	unused := func(b *localBlock) bool { return !b.hidden.IsZero() && now.Sub(b.hidden) >= grace }
 	t.mu.Lock()
-	due := slices.ContainsFunc(t.blocks, unused)
+	due := len(obsolete) > 0 || slices.ContainsFunc(t.blocks, unused)
 	t.mu.Unlock()
 	if due { // finding the floor visits all tenants, and each tick calls this for each of them
 		floor = s.oldestSegment()
@@ -146,6 +147,9 @@ func (s *Store) removeUploaded(t *tenantState) {
 	var keep, drop []*localBlock
 	for _, b := range t.blocks {
 		switch {
+		case slices.Contains(obsolete, b) && floor >= b.after:
+			drop = append(drop, b)
+			continue
 		case b.uploaded.IsZero() || now.Sub(b.uploaded) < s.cfg.KeepLocal:
 		case b.hidden.IsZero():
 			b.hidden = now

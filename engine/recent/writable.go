@@ -49,7 +49,9 @@ func (s *Store) WriteError() error {
 		return err
 	}
 	path := filepath.Join(s.cfg.Dir, probeName)
-	err = os.WriteFile(path, make([]byte, probeBytes), 0o600)
+	if err = s.checkSpace(probeBytes); err == nil {
+		err = os.WriteFile(path, make([]byte, probeBytes), 0o600)
+	}
 	_ = os.Remove(path)                                       // the next probe replaces one that remains
 	if pathErr, ok := errors.AsType[*os.PathError](err); ok { // callers need not learn the path
 		err = fmt.Errorf("write to its folder: %w", pathErr.Err)
