@@ -33,19 +33,27 @@ func (w *Worker) lastCheck() clockCheck {
 // whose clock is ahead would delete blocks before their retention ends, so it deletes nothing after a failed
 // comparison. Every jump of the clock makes the indexes due, so a comparison comes before the next removal.
 func (w *Worker) checkClock(ctx context.Context, t *ownedTenant, began time.Time) {
+	w.compareClock(t, began, func() (time.Time, error) {
+		index, err := w.b.Stat(ctx, catalog.IndexName(t.id))
+		return index.Modified, err
+	})
+}
+
+// compareClock is [Worker.checkClock] with any source of the bucket's time.
+func (w *Worker) compareClock(t *ownedTenant, began time.Time, bucketTime func() (time.Time, error)) {
 	w.clockMu.Lock()
 	defer w.clockMu.Unlock()
 	if w.clock.passedIn(began) {
 		return
 	}
-	index, err := w.b.Stat(ctx, catalog.IndexName(t.id))
+	theirs, err := bucketTime()
 	w.clock = clockCheck{cycle: began}
 	if err != nil {
 		t.index = nil // the next cycle compares again
 		w.clock.err = fmt.Errorf("compare the clock with that of the bucket: %w", err)
 		return
 	}
-	ahead := began.Sub(index.Modified)
+	ahead := began.Sub(theirs)
 	w.clockAhead.Store(ahead > maxClockAhead)
 	if ahead > maxClockAhead {
 		w.clock.err = fmt.Errorf("the clock of this worker is %s ahead of that of the bucket, so it deletes nothing; "+
@@ -69,7 +77,7 @@ func (w *Worker) expired(
 	if last.err == nil {
 		t.index = nil // makes the index due
 	}
-	err := w.writeIndex(ctx, t, now, h, slices.Concat(before, compactor.Oversized(h.Metas(), rules)))
+	err := w.writeIndex(ctx, t, now, h, slices.Concat(before, compactor.Oversized(h.Metas(), rules), w.evictedOf(h)))
 	if err != nil || w.lastCheck().err != nil {
 		return before, err
 	}

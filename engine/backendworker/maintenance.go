@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/diskspace"
 )
 
 // writtenIndex is the index of a tenant as this worker last wrote it.
@@ -29,14 +30,17 @@ func (w *Worker) maintenanceLoop(ctx context.Context) {
 	tick := time.NewTicker(w.cfg.Every)
 	defer tick.Stop()
 	for ctx.Err() == nil {
-		if err := w.Maintain(ctx); err != nil && ctx.Err() == nil {
+		began := time.Now()
+		err := w.Maintain(ctx)
+		pause := time.Since(began)
+		if !w.space.removed {
+			pause = max(4*pause, time.Second)
+		}
+		if err != nil && ctx.Err() == nil {
 			w.m.errors.Inc()
 			w.log.Warn("bucket maintenance failed, retrying", "err", err, "retry_in", w.cfg.Every)
 		}
-		select {
-		case <-ctx.Done():
-		case <-tick.C:
-		}
+		w.awaitCycle(ctx, tick.C, pause)
 	}
 }
 
@@ -48,7 +52,9 @@ func (w *Worker) Maintain(ctx context.Context) error {
 		return err
 	}
 	tenants := w.tenants()
-	errs := []error{w.maintainAll(ctx, w.claim(tenants, now), now)}
+	owned := w.claim(tenants, now)
+	w.planSpace(now)
+	errs := []error{w.maintainAll(ctx, owned, now), w.freeSpace(ctx, now)}
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -73,17 +79,26 @@ func (w *Worker) maintainTenant(ctx context.Context, t *ownedTenant, now time.Ti
 	if err != nil {
 		return err
 	}
+	if w.lastCheck().err == nil {
+		w.announceRetention(t, now, over, rules)
+	}
 	oversized := slices.DeleteFunc(compactor.Oversized(h.Metas(), rules), func(m *block.Meta) bool { return slices.Contains(over, m) })
-	w.prepareRemoval(t, now, over, oversized, rules)
-	if err := w.writeIndex(ctx, t, now, h, slices.Concat(over, oversized)); err != nil {
+	evicted := w.evictedOf(h)
+	w.prepareRemoval(t, now, over, slices.Concat(oversized, evicted), rules)
+	if err := w.writeIndex(ctx, t, now, h, slices.Concat(over, oversized, evicted)); err != nil {
 		return err
 	}
 	if err := w.lastCheck().err; err != nil {
 		return err
 	}
 	t.forgetRelisted(h, slices.Concat(over, oversized))
-	if exceedsSizeLimit(h, rules) {
+	t.maintained = now
+	if exceedsSizeLimit(h, rules) || w.space.belowTarget {
 		rules.Delay = w.readerDelay()
+	}
+	if w.space.belowFloor || t.lacksIndex {
+		rules.Abandon = min(rules.Abandon, time.Hour)
+		t.undelayed, over, oversized = []removal{{over, "retention"}, {oversized, "size"}}, nil, nil
 	}
 	return errors.Join(
 		w.removeReplaced(ctx, t, now, h, rules),
@@ -116,8 +131,12 @@ func (w *Worker) writeIndex(
 	}
 	if err := catalog.WriteIndex(ctx, w.b, t.id, now, blocks, traces); err != nil {
 		w.m.indexErrors.WithLabelValues(t.id).Inc()
+		if diskspace.IsFull(err) && w.cfg.BucketDisk != nil {
+			return w.dropIndex(ctx, t, now, err)
+		}
 		return err
 	}
+	t.lacksIndex = false
 	t.index = &writtenIndex{
 		built: now, renewed: now, checked: now, blocks: blocks, traces: names, digest: catalog.IndexDigest(blocks, traces),
 	}

@@ -102,13 +102,12 @@ func (w *Worker) examineAll(ctx context.Context, tenantID string, h *catalog.Ten
 	}
 	found, errs := make([]bool, len(h.Blocks)), make([]error, len(h.Blocks))
 	known := w.dirty[tenantID]
-	var pinning sync.Mutex
 	var group errgroup.Group
 	group.SetLimit(concurrentExams)
 	for i, b := range h.Blocks {
 		if found[i] = known[b.Meta.ID] && len(marks.Deletions) > 0; !found[i] {
 			group.Go(func() error {
-				found[i], errs[i] = w.examine(ctx, b, marks, &pinning)
+				found[i], errs[i] = w.examine(ctx, b, marks, &w.pinning)
 				return nil
 			})
 		}

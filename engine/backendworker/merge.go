@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/diskspace"
 	"github.com/ringctl/ringctl/internal/backoff"
 )
 
@@ -98,7 +99,8 @@ func (w *Worker) next() (compactor.Job, bool) {
 func (w *Worker) jobs(tenantID string, now time.Time) []compactor.Job {
 	rules, merge := w.tenantConfig(tenantID)
 	h := w.tenantBlocks(tenantID)
-	if !merge || h.ReadError != nil {
+	rules.MaxBytes = min(rules.MaxBytes, w.mergeBytes())
+	if !merge || h.ReadError != nil || rules.MaxBytes <= 0 {
 		return nil
 	}
 	w.mu.Lock()
@@ -107,7 +109,7 @@ func (w *Worker) jobs(tenantID string, now time.Time) []compactor.Job {
 		rules.Exclude[id] = now.Before(until)
 	}
 	w.mu.Unlock()
-	for _, m := range compactor.Oversized(h.Metas(), rules) {
+	for _, m := range slices.Concat(compactor.Oversized(h.Metas(), rules), w.evictedOf(h)) {
 		rules.Exclude[m.ID] = true
 	}
 	return slices.DeleteFunc(compactor.Plan(now, h.Metas(), rules), func(j compactor.Job) bool { return !w.owner.Owns(j.Hash()) })
@@ -224,7 +226,9 @@ func (w *Worker) finish(ctx context.Context, job compactor.Job, m *block.Meta, e
 		w.failed[hash] = b
 	}
 	wait := backoff.Policy{First: minBackoff, Max: maxBackoff}.Delay(b.failures)
-	b.failures++
+	if !diskspace.IsFull(err) { // the job is not the cause, and a deletion may wait for it
+		b.failures++
+	}
 	b.until = w.cfg.Now().Add(wait)
 	if errors.Is(err, bucket.ErrNotFound) {
 		log.Info("input of a merge no longer exists", "err", err)

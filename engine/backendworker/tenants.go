@@ -25,6 +25,11 @@ type ownedTenant struct {
 	damaged  map[block.ID]bool      // damaged blocks that were logged
 	unlisted map[block.ID]time.Time // expired blocks, with the time they left the index
 	exempt   time.Time              // when its blocks that outlive the retention were last logged
+
+	retention  *time.Duration // of the last cycle; nil before the first
+	maintained time.Time      // the last cycle that has brought the index up to date and may remove blocks
+	lacksIndex bool           // see [Worker.dropIndex]
+	undelayed  []removal      // left to [Worker.freeSpace]
 }
 
 // ownsIndex reports whether this worker maintains a tenant.

@@ -20,6 +20,7 @@ import (
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/diskspace"
 	"github.com/ringctl/ringctl/engine/internal/traces/tracemarks"
 )
 
@@ -52,6 +53,11 @@ type Config struct {
 	// Not for use outside this module.
 	Marks *tracemarks.Store
 	Open  func(ctx context.Context, tenantID string, id block.ID) (columnar.Source, error)
+	// BucketDisk is the file system of a local bucket, and ScratchDisk that of Dir. Nil: it has room for everything.
+	// Not for use outside this module.
+	BucketDisk, ScratchDisk *diskspace.Disk
+	// Changed makes the readers of this process poll, when blocks are removed early to free space. It may be nil.
+	Changed func(ctx context.Context)
 	// Now replaces time.Now.
 	Now func() time.Time
 }
@@ -67,6 +73,9 @@ func (c *Config) setDefaults() {
 		c.Stale = catalog.StaleAfter(c.Poll)
 	}
 	c.Merges = max(c.Merges, 1)
+	if c.Changed == nil {
+		c.Changed = func(context.Context) {}
+	}
 	if c.Now == nil {
 		c.Now = time.Now
 	}
@@ -86,6 +95,7 @@ type Worker struct {
 	running    map[uint32]bool        // hashes of jobs in progress
 	failed     map[uint32]*failedJob  // jobs that failed, by hash
 	unreadable map[block.ID]time.Time // blocks that a merge could not read or hold, until they are tried again
+	evicted    map[block.ID]bool      // blocks that are about to be removed to free space
 	last       string                 // tenant of the last merge
 	changed    chan struct{}          // closed and replaced after each scan and job
 
@@ -102,11 +112,14 @@ type Worker struct {
 	// dirty holds the blocks that are known to have deleted traces, by tenant. It belongs to ApplyMarks.
 	dirty map[string]map[block.ID]bool
 
+	pinning sync.Mutex // held while spans are added to a pin
+
 	clockAhead atomic.Bool // see checkClock
 	clockMu    sync.Mutex  // held during a comparison
 	clock      clockCheck
 
 	owned map[string]*ownedTenant // belongs to the maintenance loop
+	space spaceState
 }
 
 // failedJob delays the next attempt of a failed job.
@@ -123,6 +136,7 @@ func New(cfg Config, b bucket.Bucket, owner Owner, log *slog.Logger, reg prometh
 		changed: make(chan struct{}), scanner: catalog.NewScanner(b), owned: map[string]*ownedTenant{},
 		traces: map[string][]traceGroup{}, dirty: map[string]map[block.ID]bool{}}
 	w.id = uuid.NewString()
+	w.space.spared = map[block.ID]time.Time{}
 	w.announcements = catalog.NewAnnouncements(w.scanner)
 	var err error
 	if w.m, err = newMetrics(reg); err != nil {
