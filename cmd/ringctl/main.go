@@ -2,8 +2,8 @@
 package main
 
 import (
-	"fmt"
 	"context"
+	"fmt"
 	"os"
 	"os/signal"
 	"path/filepath"
