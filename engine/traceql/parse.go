@@ -1,6 +1,7 @@
 package traceql
 
 import (
+	"errors"
 	"fmt"
 )
 
@@ -16,6 +17,14 @@ const (
 
 // Parse parses and checks a query. The error is an *Error.
 func Parse(query string) (*Query, error) {
+	q, err := parseAndCheck(query)
+	if e, ok := errors.AsType[*Error](err); ok {
+		return nil, withCorrection(query, e)
+	}
+	return q, err
+}
+
+func parseAndCheck(query string) (*Query, error) {
 	q, err := ParseUnchecked(query)
 	if err != nil {
 		return nil, err

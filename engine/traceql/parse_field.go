@@ -1,6 +1,9 @@
 package traceql
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // field parses an expression about one span, with operators of at least the precedence min.
 func (p *parser) field(min int) (Field, *Error) {
@@ -122,14 +125,17 @@ func keyword(t token) Field {
 	return nil
 }
 
+// bareWords returns the fields and values that need neither a scope nor quotes.
+func bareWords() []string {
+	return slices.Concat(intrinsicNames(), []string{"true", "false", "nil"}, statusNames[:], kindNames[:])
+}
+
 // suggestField guesses the intended meaning of an unknown bare word.
 func (p *parser) suggestField(t token) string {
-	words := append(intrinsicNames(), "true", "false", "nil")
-	words = append(append(words, statusNames[:]...), kindNames[:]...)
-	if c := nearest(t.text, words); c != "" {
+	rest := t.text + attrRun(p.lex.query[t.pos+len(t.text):])
+	if c := nearest(t.text, bareWords()); c != "" && !strings.Contains(rest, ".") {
 		return "did you mean " + c + "?"
 	}
-	rest := t.text + attrRun(p.lex.query[t.pos+len(t.text):])
 	if strings.HasPrefix(rest, "http") || strings.Contains(rest, ".") || len(rest) > 1 {
 		return "attributes have a scope: ." + clip(rest) + " or span." + clip(rest) + " or resource." + clip(rest) + "; strings have quotes"
 	}

@@ -1,0 +1,133 @@
+package traceql
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// isOperand reports whether a word is an attribute, an intrinsic or a value of TraceQL.
+func isOperand(text string) bool {
+	l := lexer{query: text}
+	t, err := l.next()
+	if err != nil || l.pos < len(text) {
+		return false
+	}
+	return t.kind == tokLit || t.kind == tokAttr || t.kind == tokIntrinsic || (t.kind == tokWord && keyword(t) != nil)
+}
+
+// units maps the words for units of time to those of durations.
+var units = map[string]string{"ns": "ns", "us µs": "us", "ms msec millis milliseconds": "ms",
+	"s sec secs second seconds": "s", "m min mins minute minutes": "m", "h hr hour hours": "h", "d day days": "d"}
+
+// value rewrites a value, by the field that it is compared with.
+func (c *corrector) value() bool {
+	raw, field := c.next(0), LookupIntrinsic(c.previous(2))
+	text, isString := textOf(raw)
+	compared := among(comparisons, c.previous(1))
+	switch {
+	case compared && field == Status && c.enum(statusNames[:], "status_code_"):
+		return true
+	case compared && field == Kind && c.enum(kindNames[:], "span_kind_"):
+		return true
+	case compared && isString && field.Type() == TypeDuration && field != NotIntrinsic:
+		return c.replace(1, text, "a duration has no quotes")
+	case isString && raw[0] == '"' && !isOperand(raw):
+		return c.replace(1, strconv.Quote(text), "a backslash is written twice, or the string in backticks")
+	case isString && !isOperand(raw):
+		return c.replace(1, strconv.Quote(text), `strings have straight double quotes, "…"`)
+	case c.duration():
+		return true
+	case !compared || isOperand(raw) || c.next(1) == "(" || !isName(raw):
+		return false
+	case among("true false", raw):
+		return c.replace(1, strings.ToLower(raw), "true and false are in lower case")
+	case among("null none nil", raw):
+		return c.replace(1, "nil", "a missing attribute is nil")
+	case field == Status || field == Kind:
+		return false
+	}
+	return c.replace(1, strconv.Quote(raw), "strings have quotes")
+}
+
+// enum rewrites a status or a kind that is written as in OTLP: as a constant, a string or a number.
+func (c *corrector) enum(names []string, prefix string) bool {
+	text, _ := textOf(c.next(0))
+	name := strings.TrimPrefix(strings.ToLower(text), prefix)
+	if n, err := strconv.Atoi(name); err == nil && n >= 0 && n < len(names) {
+		name = names[n]
+	}
+	if !slices.Contains(names, name) || name == c.next(0) {
+		return false
+	}
+	return c.replace(1, name, "the values are "+strings.Join(names, ", ")+", without quotes")
+}
+
+// duration rewrites a number with a unit that is spelled out, or stands apart.
+func (c *corrector) duration() bool {
+	unit := strings.TrimLeft(c.next(0), "0123456789.")
+	number, n := strings.TrimSuffix(c.next(0), unit), 1
+	if unit == "" {
+		unit, n = c.next(1), 2
+	}
+	for words, short := range units {
+		if number != "" && among(words, unit) && number+short != c.next(0) && isOperand(number+short) {
+			return c.replace(n, number+short, "a duration is one word")
+		}
+	}
+	return false
+}
+
+// otherNames maps the names of OTLP, Jaeger and span metrics, in lower case and without separators, to ours.
+var otherNames = map[string]string{
+	"traceid": "trace:id", "spanid": "span:id", "parentspanid": "span:parentID", "parentid": "span:parentID",
+	"service": "resource.service.name", "servicename": "resource.service.name",
+	"spanname": "name", "operation": "name", "operationname": "name", "spankind": "kind",
+	"statuscode": "status", "otelstatuscode": "status", "statusmessage": "statusMessage",
+}
+
+// resourcePrefixes begin the attributes that OpenTelemetry's conventions give to resources.
+const resourcePrefixes = "service k8s host deployment cloud container process telemetry os"
+
+// field rewrites a name without a scope.
+func (c *corrector) field() bool {
+	text := c.next(0)
+	if key, ok := textOf(c.next(2)); ok && c.next(1) == "[" && c.next(3) == "]" &&
+		strings.HasSuffix(text, "attributes") {
+		return c.replace(4, attributeOf(strings.TrimSuffix(text, "attributes"), key), "attributes follow a dot")
+	}
+	if len(c.open) == 0 || !isName(text) || strings.HasSuffix(text, ".") || c.next(1) == "(" {
+		return false
+	}
+	if text == "error" && c.next(1) == "=" && c.next(2) == "true" {
+		return c.replace(3, "status = error", "Jaeger's tag error is the status here")
+	}
+	for prefix, owner := range map[string]Intrinsic{"SPAN_KIND_": Kind, "STATUS_CODE_": Status} {
+		if strings.HasPrefix(c.next(2), prefix) && LookupIntrinsic(text) != owner {
+			return c.replace(1, owner.String(), clip(text)+" is "+owner.String()+" here")
+		}
+	}
+	if isOperand(text) {
+		return false
+	}
+	ours := otherNames[strings.ToLower(strings.NewReplacer(".", "", "_", "").Replace(text))]
+	if code, err := strconv.Atoi(c.next(2)); ours == "status" && err == nil && code >= len(statusNames) {
+		ours = "" // a status of HTTP
+	}
+	if ours != "" {
+		return c.replace(1, ours, clip(text)+" is "+ours+" here")
+	}
+	if strings.Contains(text, ":") || (!strings.Contains(text, ".") && nearest(text, bareWords()) != "") {
+		return false // a typo, for which the parser has a suggestion
+	}
+	scope, key := "", strings.TrimPrefix(text, "attributes.")
+	if first, _, dotted := strings.Cut(key, "."); dotted && among(resourcePrefixes, first) {
+		scope = "resource."
+	}
+	return c.replace(1, attributeOf(scope, key), "attributes have a scope: span., resource., or a dot for both")
+}
+
+// attributeOf returns an attribute in a scope that is "" or ends with a dot.
+func attributeOf(scope, key string) string {
+	return (&Attr{Scope: lookupScope(strings.TrimSuffix(scope, ".")), Name: key}).String()
+}
