@@ -251,6 +251,9 @@ func (r *jsonReader) one(info *fieldInfo, depth, values int) *JSONError {
 	}
 	at := r.pos
 	v, b, bad := r.scalar(info.typ)
+	if bad != nil && info.typ == typeInt64 && info.oneof && r.largeInteger(at) {
+		return nil
+	}
 	if bad != nil {
 		if bad.Offset == 0 {
 			bad.Offset = at
@@ -275,6 +278,21 @@ func (r *jsonReader) one(info *fieldInfo, depth, values int) *JSONError {
 		}
 	}
 	return nil
+}
+
+// largeInteger appends the intValue at a position as a doubleValue, if it is a number beyond 64 bits with a sign.
+// JavaScript has one type of number, and its SDK writes every whole one as an intValue in JSON, but as a double in
+// protobuf.
+func (r *jsonReader) largeInteger(at int) bool {
+	const doubleValue = 4
+	again := jsonReader{src: r.src, pos: at}
+	word, _, bad := again.number()
+	f, err := parseDouble(word, false)
+	if bad != nil || err != nil || math.Abs(f) < 1<<63 {
+		return false
+	}
+	r.out = binary.LittleEndian.AppendUint64(appendTag(r.out, doubleValue, wireFixed64), math.Float64bits(f))
+	return true
 }
 
 // scalar reads a number as v or another value as b, which is valid until the next
