@@ -6,9 +6,12 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"reflect"
 	"slices"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/ringctl/ringctl/internal/yamltree"
 )
 
 // Wildcard is the entry that applies to every tenant before the tenant's own.
@@ -110,7 +113,14 @@ func merged(base Limits, node *yaml.Node) (Limits, error) {
 	}
 	text = append(bytes.Repeat([]byte("\n"), max(node.Line-1, 0)), text...)
 	err = strict(text, &base)
-	return base, err
+	if err == nil {
+		return base, nil
+	}
+	wrong := yamltree.WrongValues(node, reflect.TypeFor[Limits]())
+	if all, ok := errors.AsType[*yaml.TypeError](err); len(wrong) == 0 || (ok && len(all.Errors) > len(wrong)) {
+		wrong = append(wrong, err) // it has the unknown keys
+	}
+	return base, errors.Join(wrong...)
 }
 
 func strict(data []byte, v any) error {
