@@ -174,7 +174,8 @@ func (t *Tokens) IsAdmin(token string) bool {
 
 // The errors of [Tokens.authorize].
 var (
-	errNoToken    = errors.New("no token: send Authorization: Bearer with a token of the server's token file, or the token as password of basic authentication")
+	errNoToken = errors.New("no token: send Authorization: Bearer with a token of the server's token file " +
+		"(tenants.token_file), or the token as password of basic authentication")
 	errWrongToken = errors.New("the token is not valid")
 )
 

@@ -63,7 +63,8 @@ func (r *rateLimiter) allow(now time.Time, tenantID string, l tenant.Limits, siz
 		rate /= float64(distributors)
 	}
 	if float64(size) > burst {
-		return fmt.Errorf("RATE_LIMITED: %w: %d bytes, burst %d of tenant %s; lower the sender's batch size or raise the limit", errOverBurst, size, int(burst), tenantID)
+		return fmt.Errorf("RATE_LIMITED: %w: %d bytes, burst %d of tenant %s; lower the sender's batch size or raise "+
+			"ingestion.burst_size_bytes", errOverBurst, size, int(burst), tenantID)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -78,7 +79,9 @@ func (r *rateLimiter) allow(now time.Time, tenantID string, l tenant.Limits, siz
 		b.last = now
 	}
 	if b.tokens < float64(size) {
-		return fmt.Errorf("RATE_LIMITED: tenant %s sends more than %d bytes a second (burst %d)", tenantID, int(rate), int(burst))
+		return fmt.Errorf("RATE_LIMITED: tenant %s sends more than %d bytes a second (burst %d) to this distributor; "+
+			"ingestion.rate_limit_bytes is %d, and ingestion.burst_size_bytes is %[3]d",
+			tenantID, int(rate), int(burst), l.Ingestion.RateLimitBytes)
 	}
 	b.tokens -= float64(size)
 	b.full = now.Add(time.Duration(min((burst-b.tokens)/rate, maxRefill.Seconds()) * float64(time.Second)))

@@ -104,7 +104,9 @@ func (r rejected) message(why peer.Reason, tenantID string, l tenant.Limits) str
 	what := fmt.Sprintf("%d spans of %d traces such as %s", r.spans, r.traces, r.example)
 	switch why {
 	case peer.LiveTracesExceeded:
-		return fmt.Sprintf("LIVE_TRACES_EXCEEDED: %s: tenant %s has reached its limit of live traces (ingestion.max_traces_per_user, max_global_traces_per_user)", what, tenantID)
+		return fmt.Sprintf("LIVE_TRACES_EXCEEDED: %s: tenant %s has reached its limit of live traces "+
+			"(ingestion.max_traces_per_user is %d, max_global_traces_per_user is %d)",
+			what, tenantID, l.Ingestion.MaxTracesPerUser, l.Ingestion.MaxGlobalTracesPerUser)
 	case peer.TraceTooLarge:
 		return fmt.Sprintf("TRACE_TOO_LARGE: %s: traces of tenant %s are limited to %d bytes (global.max_bytes_per_trace)", what, tenantID, l.Global.MaxBytesPerTrace)
 	}

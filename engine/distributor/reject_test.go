@@ -133,7 +133,8 @@ func TestDiscardedSpansAreCountedAndExplained(t *testing.T) {
 		t.Fatalf("%+v, %v", out, err)
 	}
 	first := slices.MinFunc(ids[1:3], func(a, b trace.ID) int { return slices.Compare(a[:], b[:]) })
-	want := fmt.Sprintf("LIVE_TRACES_EXCEEDED: 6 spans of 2 traces such as %s: tenant team-a has reached its limit of live traces (ingestion.max_traces_per_user, max_global_traces_per_user); "+
+	want := fmt.Sprintf("LIVE_TRACES_EXCEEDED: 6 spans of 2 traces such as %s: tenant team-a has reached "+
+		"its limit of live traces (ingestion.max_traces_per_user is 10000, max_global_traces_per_user is 0); "+
 		"TRACE_TOO_LARGE: 3 spans of 1 traces such as %s: traces of tenant team-a are limited to 5000000 bytes (global.max_bytes_per_trace)", first, ids[4])
 	if out.Message != want {
 		t.Errorf("message\n%s\nwant\n%s", out.Message, want)
