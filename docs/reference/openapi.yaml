@@ -218,6 +218,29 @@ paths:
                 $ref: '#/components/schemas/Error'
           description: What went wrong
       summary: Keep a trace beyond the retention
+  /api/admin/stored:
+    get:
+      parameters:
+        - description: The tenant, with multitenancy_enabled. Queries accept several, separated by |.
+          in: header
+          name: X-Scope-OrgID
+          required: false
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Stored'
+          description: Success
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
+          description: What went wrong
+      summary: List the ranges of time in which spans are stored
   /api/echo:
     get:
       parameters: []
@@ -3290,6 +3313,39 @@ components:
         - topic
         - now
         - partitions
+      type: object
+    Stored:
+      additionalProperties: false
+      properties:
+        max_search_seconds:
+          type: integer
+        missing:
+          items:
+            type: string
+          type:
+            - "null"
+            - array
+        pins:
+          type: integer
+        ranges:
+          items:
+            additionalProperties: false
+            properties:
+              end:
+                type: integer
+              start:
+                type: integer
+            required:
+              - start
+              - end
+            type: object
+          type:
+            - "null"
+            - array
+      required:
+        - ranges
+        - pins
+        - max_search_seconds
       type: object
     TraceCopy:
       additionalProperties: false

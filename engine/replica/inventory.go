@@ -8,6 +8,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -38,6 +39,16 @@ func (r *Replica) Inspect(ctx context.Context, req *peerpb.InspectRequest) (*pee
 		}
 		for _, id := range held {
 			response.Held = append(response.Held, id[:]...)
+		}
+	}
+	if req.GetListTimes() {
+		response.TimesListed = true
+		for _, source := range r.Sources(&query.Request{Tenant: req.GetTenant()}) {
+			for _, segment := range source.Segments() {
+				if info := segment.Info(); info.Rows > 0 {
+					response.Times = append(response.Times, info.Start, info.End)
+				}
+			}
 		}
 	}
 	loss := r.Lost()

@@ -10,7 +10,26 @@ const (
 	Deletions = Prefix + "deletions"
 	Pins      = Prefix + "pins"
 	Losses    = Prefix + "losses" // of all tenants; DELETE of Losses + "/" + an instance accepts its losses
+
+	StoredTimes = Prefix + "stored"
 )
+
+// Stored describes where a search finds the traces of a tenant.
+type Stored struct {
+	// Ranges cover the times of all spans in blocks and on replicas. They ascend.
+	Ranges []Range `json:"ranges"`
+	// Missing names the replicas whose spans Ranges may lack, each with the reason.
+	Missing []string `json:"missing,omitempty"`
+	Pins    int      `json:"pins"`
+	// MaxSearch is the longest range of one search in seconds, 0 for no limit.
+	MaxSearch int64 `json:"max_search_seconds"`
+}
+
+// Range is a range of time in Unix seconds.
+type Range struct {
+	Start int64 `json:"start"`
+	End   int64 `json:"end"`
+}
 
 // MaxTraces bounds the traces of one request.
 const MaxTraces = 100_000

@@ -1,6 +1,7 @@
 package traceclient
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -33,6 +34,8 @@ type Transfer struct {
 	// Partial is true if anything else is missing. Missing then describes the first problems.
 	Partial bool     `json:"partial"`
 	Missing []string `json:"missing,omitempty"`
+	// Unsearched describes what is stored outside the range of an export.
+	Unsearched []string `json:"unsearched,omitempty"`
 }
 
 func (t *Transfer) miss(format string, args ...any) {
@@ -61,6 +64,25 @@ type Exporter struct {
 	Done Transfer
 
 	seen map[trace.ID]bool
+}
+
+// Cover exports the traces of all slices, like [Exporter.Query]. It calls begin before each slice.
+func (e *Exporter) Cover(ctx context.Context, c *Coverage, limit int, begin func(slice int)) error {
+	e.Done.Unsearched = c.Unsearched
+	for i, s := range c.Slices {
+		begin(i)
+		if err := e.Query(ctx, s, limit); err != nil || e.Done.Limited {
+			return err
+		}
+	}
+	if !c.Pins {
+		return nil
+	}
+	ids, missing, err := e.Client.PinnedMatches(ctx, c.Slices[0].Query)
+	for _, text := range missing {
+		e.Done.miss("%s", text)
+	}
+	return cmp.Or(err, e.upTo(ctx, ids, limit))
 }
 
 // Query exports the traces that a search finds: all of them, or at most limit if that is not 0. s.Limit is the size of a page.
@@ -109,10 +131,16 @@ func (e *Exporter) page(ctx context.Context, page *Results, limit int) error {
 	}
 	var ids []trace.ID
 	for _, t := range page.Traces {
-		if id, err := trace.ParseID(t.ID); err == nil && !e.seen[id] { // the search has checked it
+		if id, err := trace.ParseID(t.ID); err == nil { // the search has checked it
 			ids = append(ids, id)
 		}
 	}
+	return e.upTo(ctx, ids, limit)
+}
+
+// upTo exports traces until the export has limit of them; 0 is no limit.
+func (e *Exporter) upTo(ctx context.Context, ids []trace.ID, limit int) error {
+	ids = slices.DeleteFunc(ids, func(id trace.ID) bool { return e.seen[id] })
 	if room := limit - len(e.seen); limit > 0 && len(ids) > room {
 		ids, e.Done.Limited = ids[:room], true
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 
@@ -36,7 +37,16 @@ const unnamedGap = "data that the server does not name"
 
 // Lookup reads a trace as OTLP.
 func (c *Client) Lookup(ctx context.Context, id trace.ID) (Lookup, error) {
-	resp, err := c.Do(ctx, Request{Path: "/api/v2/traces/" + id.String(), Accept: typeProtobuf})
+	return c.lookup(ctx, id, "")
+}
+
+// lookup reads the spans of a trace that a query selects, or all of them.
+func (c *Client) lookup(ctx context.Context, id trace.ID, query string) (Lookup, error) {
+	r := Request{Path: "/api/v2/traces/" + id.String(), Accept: typeProtobuf}
+	if query != "" {
+		r.Query = url.Values{"q": {query}}
+	}
+	resp, err := c.Do(ctx, r)
 	if err != nil {
 		return Lookup{}, err
 	}

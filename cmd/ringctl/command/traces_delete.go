@@ -24,7 +24,7 @@ const deletePage = 5000
 // tracesDeleteOptions are the flags of ringctl traces delete.
 type tracesDeleteOptions struct {
 	traceOptions
-	within          searchOptions
+	within          coverOptions
 	reason, confirm string
 	dryRun          bool
 }
@@ -34,13 +34,14 @@ func newTracesDeleteCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "delete QUERY|TRACE_ID...",
 		Short: "Delete traces of tempod for good",
-		Long: `Delete the traces with some IDs, or all that match a TraceQL query in a time range. Pins do not protect them.
+		Long: `Delete the traces with some IDs, or all that match a TraceQL query. Pins do not protect them.
+A query covers its time range, or with --all everything that is stored.
 
 ringctl shows their number first; confirm by typing it, or with --confirm. The traces leave all results within one poll of the
 bucket, also spans with these IDs that arrive later. ringctl traces deletions shows when they have left the blocks.
 
 --token-file must hold an admin token. The server records the deletion with its reason, but not the query.`,
-		Example: `  ringctl traces delete '{ span.user.id = "4711" }' --since 168h --dry-run
+		Example: `  ringctl traces delete '{ span.user.id = "4711" }' --all --dry-run
   ringctl traces delete 2f3e0cee77ae5dc9c17ade3689eb2e54 --reason "ticket 7" --confirm 1`,
 		RunE: o.run,
 	}
@@ -49,7 +50,7 @@ bucket, also spans with these IDs that arrive later. ringctl traces deletions sh
 	c.Flags().StringVar(&o.reason, "reason", "", "reason for the deletion, for the audit logs")
 	c.Flags().StringVar(&o.confirm, "confirm", "", "delete without a prompt if exactly this `number` of traces is selected")
 	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "count the traces and delete nothing; -o name lists them")
-	return withRules(c, unusedWith("confirm", "dry-run"))
+	return withRules(c, unusedWith("confirm", "dry-run"), allRule)
 }
 
 func (o *tracesDeleteOptions) run(c *cobra.Command, args []string) error {
@@ -62,7 +63,7 @@ func (o *tracesDeleteOptions) run(c *cobra.Command, args []string) error {
 			return err
 		}
 	}
-	ids, query, err := tracesOrQuery(c, args, "since start end")
+	ids, query, err := tracesOrQuery(c, args, "since start end all")
 	if err != nil {
 		return err
 	}
@@ -103,7 +104,7 @@ func (o *tracesDeleteOptions) count(ctx context.Context, api *traceclient.Client
 		add(id.String())
 	}
 	if ids == nil {
-		if err := o.eachMatch(ctx, api, query, add); err != nil || len(result.TraceIDs) == 0 {
+		if err := o.eachMatch(ctx, api, query, &result, add); err != nil || len(result.TraceIDs) == 0 {
 			return result, err
 		}
 	}
@@ -120,13 +121,59 @@ func (o *tracesDeleteOptions) count(ctx context.Context, api *traceclient.Client
 }
 
 // eachMatch calls add for every trace that matches a query. It fails if some may be left out.
-func (o *tracesDeleteOptions) eachMatch(ctx context.Context, api *traceclient.Client, query string, add func(id string)) error {
+func (o *tracesDeleteOptions) eachMatch(
+	ctx context.Context, api *traceclient.Client, query string, result *document.TraceDeletion, add func(id string),
+) error {
 	s, err := o.within.search(query, o.env.Now())
 	if err != nil {
 		return err
 	}
 	s.Order, s.Limit = "oldest", deletePage
-	for matches := 0; ; {
+	progress := o.newTransferProgress("")
+	defer progress.clear()
+	coverage, begin, err := o.within.cover(ctx, api, s, progress)
+	if err != nil {
+		return err
+	}
+	for i, slice := range coverage.Slices {
+		begin(i)
+		err := eachPage(ctx, api, slice, func(page *traceclient.Results) error {
+			for _, t := range page.Traces {
+				add(t.ID)
+			}
+			progress.show(func() string { return "found " + document.Count(len(result.TraceIDs), "trace") })
+			if len(result.TraceIDs) > traceapi.MaxTraces {
+				return usageError("more than %d traces match; delete them in shorter time ranges", traceapi.MaxTraces)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	searched := "from " + s.Start.UTC().Format("2006-01-02 15:04:05Z") + " to " + s.End.UTC().Format("2006-01-02 15:04:05Z")
+	if coverage.Pins {
+		searched = "everything that is stored"
+		ids, missing, err := api.PinnedMatches(ctx, query)
+		if err != nil || len(missing) > 0 {
+			return cmp.Or(err, partialSearch(strings.Join(missing, "; ")))
+		}
+		for _, id := range ids {
+			add(id.String())
+		}
+	}
+	progress.clear()
+	o.out.message("searched %s", searched)
+	result.Unsearched = coverage.Unsearched
+	noteUnsearched(o.out, result.Unsearched)
+	return nil
+}
+
+// eachPage calls visit for every page of a search. It fails if one is partial.
+func eachPage(
+	ctx context.Context, api *traceclient.Client, s traceclient.Search, visit func(*traceclient.Results) error,
+) error {
+	for {
 		page, err := api.Search(ctx, s)
 		switch {
 		case traceclient.ExceedsLimit(err) && s.Limit > 1:
@@ -135,20 +182,18 @@ func (o *tracesDeleteOptions) eachMatch(ctx context.Context, api *traceclient.Cl
 		case err != nil:
 			return err
 		case page.Partial:
-			return model.Fail(model.CodeNoView, "delete", "retry when all data can be read",
-				"nothing was deleted, because the search is partial; missing: %s", page.Missing)
+			return partialSearch(page.Missing)
 		}
-		if matches += len(page.Traces); matches > traceapi.MaxTraces {
-			return usageError("more than %d traces match; delete them in shorter time ranges", traceapi.MaxTraces)
+		if err := visit(page); err != nil || page.NextCursor == "" {
+			return err
 		}
-		for _, t := range page.Traces {
-			add(t.ID)
-		}
-		if s.Cursor = page.NextCursor; s.Cursor == "" {
-			o.out.message("searched from %s to %s", page.Start.Format("2006-01-02 15:04:05Z"), page.End.Format("2006-01-02 15:04:05Z"))
-			return nil
-		}
+		s.Cursor = page.NextCursor
 	}
+}
+
+func partialSearch(missing string) error {
+	return model.Fail(model.CodeNoView, "delete", "retry when all data can be read",
+		"nothing was deleted, because the search is partial; missing: %s", missing)
 }
 
 // askToDelete requires the number of traces, so that a query that selects more than expected deletes nothing.

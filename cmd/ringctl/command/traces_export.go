@@ -18,7 +18,7 @@ const partialSuffix = ".partial"
 // tracesExportOptions are the flags of ringctl traces export.
 type tracesExportOptions struct {
 	traceOptions
-	within          searchOptions
+	within          coverOptions
 	limit, pageSize int
 	order, file     string
 }
@@ -29,11 +29,13 @@ func newTracesExportCommand(f *factory) *cobra.Command {
 		Use:   "export QUERY|TRACE_ID...",
 		Short: "Write traces as OTLP JSON",
 		Long: `Write the traces with some IDs, or all that match a TraceQL query, as OTLP JSON with one trace on each line.
+A query covers its time range, or with --all everything that tempod stores.
 
 With --file, the traces go to FILE.partial, which becomes FILE when nothing is missing. An existing FILE is never replaced.
 Otherwise they go to standard output. The exit code is 1 if a trace, or a part of one, is missing.`,
 		Example: `  ringctl traces export 2f3e0cee77ae5dc9c17ade3689eb2e54 > trace.json
   ringctl traces export '{ status = error }' --since 6h --file errors.jsonl
+  ringctl traces export '{ span.user.id = "4711" }' --all --file user.jsonl
   ringctl traces export '{}' --order slowest --limit 100 --file slowest.jsonl`,
 		RunE: o.run,
 	}
@@ -43,32 +45,44 @@ Otherwise they go to standard output. The exit code is 1 if a trace, or a part o
 	c.Flags().IntVar(&o.limit, "limit", 0, "largest `number` of traces (default: all)")
 	c.Flags().IntVar(&o.pageSize, "page-size", 1000, "`number` of traces that one search returns")
 	addOrderFlag(c, &o.order, " (default: oldest)")
-	return withRules(c, requires(formatFlags, "file"))
+	return withRules(c, requires(formatFlags, "file"), allRule)
 }
 
+type exportFunc func(context.Context, *traceclient.Exporter) error
+
 // selection returns the function that exports what the arguments select.
-func (o *tracesExportOptions) selection(c *cobra.Command, args []string) (func(context.Context, *traceclient.Exporter) error, error) {
-	ids, query, err := tracesOrQuery(c, args, "since start end limit page-size order")
+func (o *tracesExportOptions) selection(c *cobra.Command, args []string, progress *transferProgress) (exportFunc, error) {
+	ids, query, err := tracesOrQuery(c, args, "since start end all limit page-size order")
 	if err != nil {
 		return nil, err
 	}
 	if ids == nil {
-		return o.query(query)
+		return o.query(query, progress)
 	}
 	return func(ctx context.Context, e *traceclient.Exporter) error { return e.IDs(ctx, ids) }, nil
 }
 
-func (o *tracesExportOptions) query(query string) (func(context.Context, *traceclient.Exporter) error, error) {
+func (o *tracesExportOptions) query(query string, progress *transferProgress) (exportFunc, error) {
 	if o.limit < 0 || o.pageSize < 1 {
 		return nil, usageError("invalid --limit or --page-size: they are numbers of traces")
 	}
 	s, err := o.within.search(query, o.env.Now())
 	s.Limit, s.Order = o.pageSize, o.order
-	return func(ctx context.Context, e *traceclient.Exporter) error { return e.Query(ctx, s, o.limit) }, err
+	return func(ctx context.Context, e *traceclient.Exporter) error {
+		coverage, begin, err := o.within.cover(ctx, e.Client, s, progress)
+		if err != nil {
+			return err
+		}
+		return e.Cover(ctx, coverage, o.limit, func(slice int) {
+			begin(slice)
+			progress.report(e.Done)
+		})
+	}, err
 }
 
 func (o *tracesExportOptions) run(c *cobra.Command, args []string) error {
-	export, err := o.selection(c, args)
+	progress := o.newTransferProgress("exported")
+	export, err := o.selection(c, args, progress)
 	if err != nil {
 		return err
 	}
@@ -77,7 +91,6 @@ func (o *tracesExportOptions) run(c *cobra.Command, args []string) error {
 		return err
 	}
 	defer api.Close()
-	progress := o.newTransferProgress("exported")
 	e := &traceclient.Exporter{Client: api, Out: o.env.Stdout, Progress: progress.report}
 	if o.file != "" {
 		err = o.toFile(e, progress, func() error { return export(c.Context(), e) })
@@ -91,6 +104,7 @@ func (o *tracesExportOptions) run(c *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	noteUnsearched(o.out, e.Done.Unsearched)
 	if e.Done.Limited {
 		o.out.message("the export has reached --limit %d; more traces match", o.limit)
 	}

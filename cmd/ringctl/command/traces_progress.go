@@ -13,7 +13,8 @@ import (
 type transferProgress struct {
 	out     *printer
 	verb    string
-	total   int64 // bytes; 0 if unknown
+	total   int64  // bytes; 0 if unknown
+	step    string // follows the counts
 	inPlace bool
 	last    time.Time
 	shown   bool // the cursor is at the end of a progress line
@@ -28,6 +29,17 @@ func (p *transferProgress) describe(done traceclient.Transfer) string {
 }
 
 func (p *transferProgress) report(done traceclient.Transfer) {
+	p.show(func() string {
+		line := fmt.Sprintf("%s, %.1f MB", p.describe(done), float64(done.Bytes)/1e6)
+		if p.total > 0 && done.Bytes <= p.total {
+			line += fmt.Sprintf(" (%d%%)", done.Bytes*100/p.total)
+		}
+		return line
+	})
+}
+
+// show prints a line if it is time for the next one.
+func (p *transferProgress) show(counts func() string) {
 	interval, now := 5*time.Second, p.out.env.Now()
 	if p.inPlace {
 		interval = 100 * time.Millisecond
@@ -36,10 +48,7 @@ func (p *transferProgress) report(done traceclient.Transfer) {
 		return
 	}
 	p.last = now
-	line := fmt.Sprintf("%s, %.1f MB", p.describe(done), float64(done.Bytes)/1e6)
-	if p.total > 0 && done.Bytes <= p.total {
-		line += fmt.Sprintf(" (%d%%)", done.Bytes*100/p.total)
-	}
+	line := counts() + p.step
 	if !p.inPlace {
 		p.out.message("%s", line)
 		return

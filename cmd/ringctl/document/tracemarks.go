@@ -15,6 +15,8 @@ type TraceDeletion struct {
 	Pinned int `json:"pinned"`
 	// Missing names the data that could not be searched for these counts.
 	Missing []string `json:"missing,omitempty"`
+	// Unsearched describes what is stored outside the range of the query, and may have further matches.
+	Unsearched []string `json:"unsearched,omitempty"`
 }
 
 // Deletion shows a deletion or its dry run.

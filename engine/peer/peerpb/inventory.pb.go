@@ -29,6 +29,7 @@ type InspectRequest struct {
 	Tenant        string                 `protobuf:"bytes,2,opt,name=tenant,proto3" json:"tenant,omitempty"`
 	TraceIds      []byte                 `protobuf:"bytes,3,opt,name=trace_ids,json=traceIds,proto3" json:"trace_ids,omitempty"`        // of 16 bytes each, ascending
 	AcceptLoss    bool                   `protobuf:"varint,4,opt,name=accept_loss,json=acceptLoss,proto3" json:"accept_loss,omitempty"` // end the marking of results; the response has the loss for the last time
+	ListTimes     bool                   `protobuf:"varint,5,opt,name=list_times,json=listTimes,proto3" json:"list_times,omitempty"`    // fill times of the response
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -91,10 +92,20 @@ func (x *InspectRequest) GetAcceptLoss() bool {
 	return false
 }
 
+func (x *InspectRequest) GetListTimes() bool {
+	if x != nil {
+		return x.ListTimes
+	}
+	return false
+}
+
 type InspectResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Held          []byte                 `protobuf:"bytes,1,opt,name=held,proto3" json:"held,omitempty"` // those of trace_ids that its memory or one of its files may have
-	Loss          *Loss                  `protobuf:"bytes,2,opt,name=loss,proto3" json:"loss,omitempty"` // missing if there is none
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Held  []byte                 `protobuf:"bytes,1,opt,name=held,proto3" json:"held,omitempty"` // those of trace_ids that its memory or one of its files may have
+	Loss  *Loss                  `protobuf:"bytes,2,opt,name=loss,proto3" json:"loss,omitempty"` // missing if there is none
+	// Pairs of a start and an end in Unix nanoseconds, which cover the spans of the tenant. Earlier releases set neither.
+	Times         []int64 `protobuf:"varint,3,rep,packed,name=times,proto3" json:"times,omitempty"`
+	TimesListed   bool    `protobuf:"varint,4,opt,name=times_listed,json=timesListed,proto3" json:"times_listed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -141,6 +152,20 @@ func (x *InspectResponse) GetLoss() *Loss {
 		return x.Loss
 	}
 	return nil
+}
+
+func (x *InspectResponse) GetTimes() []int64 {
+	if x != nil {
+		return x.Times
+	}
+	return nil
+}
+
+func (x *InspectResponse) GetTimesListed() bool {
+	if x != nil {
+		return x.TimesListed
+	}
+	return false
 }
 
 // Loss describes acknowledged spans that no replica has.
@@ -209,16 +234,20 @@ var File_inventory_proto protoreflect.FileDescriptor
 const file_inventory_proto_rawDesc = "" +
 	"\n" +
 	"\x0finventory.proto\x12\x0fringctl.peer.v1\x1a\n" +
-	"peer.proto\"\x91\x01\n" +
+	"peer.proto\"\xb0\x01\n" +
 	"\x0eInspectRequest\x12)\n" +
 	"\x04role\x18\x01 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x16\n" +
 	"\x06tenant\x18\x02 \x01(\tR\x06tenant\x12\x1b\n" +
 	"\ttrace_ids\x18\x03 \x01(\fR\btraceIds\x12\x1f\n" +
 	"\vaccept_loss\x18\x04 \x01(\bR\n" +
-	"acceptLoss\"P\n" +
+	"acceptLoss\x12\x1d\n" +
+	"\n" +
+	"list_times\x18\x05 \x01(\bR\tlistTimes\"\x89\x01\n" +
 	"\x0fInspectResponse\x12\x12\n" +
 	"\x04held\x18\x01 \x01(\fR\x04held\x12)\n" +
-	"\x04loss\x18\x02 \x01(\v2\x15.ringctl.peer.v1.LossR\x04loss\"@\n" +
+	"\x04loss\x18\x02 \x01(\v2\x15.ringctl.peer.v1.LossR\x04loss\x12\x14\n" +
+	"\x05times\x18\x03 \x03(\x03R\x05times\x12!\n" +
+	"\ftimes_listed\x18\x04 \x01(\bR\vtimesListed\"@\n" +
 	"\x04Loss\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x03R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x03R\x02to\x12\x14\n" +

@@ -135,6 +135,8 @@ func traceOperations() []operation {
 			body: traceapi.DeleteRequest{TraceIDs: []string{"abc"}, Reason: "ticket 7"}, returns: traceapi.DeleteResponse{}, shows: "deletion"},
 		{route: "GET " + traceapi.Deletions, summary: "List the deletions with their states", params: "X-Scope-OrgID",
 			returns: traceapi.DeletionList{}, shows: "ticket 7"},
+		{route: "GET " + traceapi.StoredTimes, summary: "List the ranges of time in which spans are stored",
+			params: "X-Scope-OrgID", returns: traceapi.Stored{}, shows: "ranges"},
 		{route: "GET " + traceapi.Losses, summary: "List the spans that damaged disks have lost",
 			returns: traceapi.LossList{}, shows: "losses"},
 		{route: "DELETE " + traceapi.Losses + "/{instance}", summary: "Accept the losses of an instance",

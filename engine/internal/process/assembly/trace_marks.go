@@ -1,7 +1,9 @@
 package assembly
 
 import (
+	"cmp"
 	"context"
+	"time"
 
 	"google.golang.org/grpc"
 
@@ -54,10 +56,26 @@ func (e *Engine) serveTraceAdmin(guard traceadmin.Guard, nodes *grpc.Server) err
 		}
 		e.takeRingServices()
 		api.Traces, api.Replicas, api.IsBehind = e.frontend, ringReplicas{watched, e.peers}, e.isBehind
+		api.BlockTimes, api.MaxSearch = e.blockTimes, func(tenantID string) time.Duration {
+			return cmp.Or(e.limits.limits(tenantID).Read.MaxSearchDuration.Std(), e.cfg.Frontend.MaxSearchTime)
+		}
 		api.Routes(e.mux)
 	}
 	if e.frontend != nil || e.cfg.Has(config.TargetWorker) || e.cfg.Has(config.TargetScheduler) {
 		api.RegisterRedaction(nodes)
 	}
 	return nil
+}
+
+// blockTimes returns pairs of a start and an end that cover the spans in the blocks of a tenant.
+func (e *Engine) blockTimes(tenantID string) (times []int64) {
+	for _, m := range e.catalog.Blocks(tenantID) {
+		if len(m.Ranges) == 0 {
+			times = append(times, m.Start.UnixNano(), m.End.UnixNano())
+		}
+		for _, r := range m.Ranges {
+			times = append(times, r.Start, r.End)
+		}
+	}
+	return times
 }

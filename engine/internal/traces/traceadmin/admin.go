@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/engine/internal/traces/tracemarks"
@@ -40,6 +41,10 @@ type API struct {
 	OpenRedaction bool
 	// Blocks returns the number of blocks of a tenant.
 	Blocks func(tenantID string) int
+	// BlockTimes returns pairs of a start and an end in Unix nanoseconds, which cover the blocks of a tenant.
+	BlockTimes func(tenantID string) []int64
+	// MaxSearch returns the longest range of a tenant's searches, 0 for no limit.
+	MaxSearch func(tenantID string) time.Duration
 	// IsBehind reports whether the bucket has a block that may have traces of a deletion, and that the progress lacks.
 	IsBehind func(tenantID string, m *tracemarks.Marks, d *tracemarks.Deletion) bool
 }

@@ -62,7 +62,8 @@ func (a *API) inspect(ctx context.Context, replicas []Replica, req *peerpb.Inspe
 			i := inspection{Replica: r, err: errors.New("it is not in its ring")}
 			if r.Addr != "" {
 				i.response, i.err = a.Replicas.Inspect(ctx, r, &peerpb.InspectRequest{
-					Role: r.Role, Tenant: req.GetTenant(), TraceIds: req.GetTraceIds(), AcceptLoss: req.GetAcceptLoss()})
+					Role: r.Role, Tenant: req.GetTenant(), TraceIds: req.GetTraceIds(), AcceptLoss: req.GetAcceptLoss(),
+					ListTimes: req.GetListTimes()})
 			}
 			out[n] = i
 			return nil
