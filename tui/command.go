@@ -288,6 +288,10 @@ func runPartition(m *Model, args []string) tea.Cmd {
 		m.notify("usage: partition NUMBER")
 		return nil
 	}
+	if known := m.names(partitionIDs); !slices.Contains(known, args[0]) {
+		m.notify("no such partition; known: " + model.JoinSome(known))
+		return nil
+	}
 	s := &m.session.screens
 	s.open(screen.Open{Screen: "partition", Ring: s.partitions.Key(), ID: args[0]})
 	return nil

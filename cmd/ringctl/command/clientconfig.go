@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/client"
@@ -51,7 +52,8 @@ func (c *connection) config(ctx context.Context) (client.Config, error) {
 	return cfg, c.addFacts(&cfg)
 }
 
-// moveURLs reads seeds that are URLs as --http does, unless they have the port of gossip.
+// moveURLs reads seeds that are URLs as --http does, unless they have the port of gossip. It makes URLs of the
+// addresses in --http.
 func moveURLs(cfg *client.Config) error {
 	var seeds, urls []string
 	_, gossipPort, _ := net.SplitHostPort(client.DefaultSeed) // a constant
@@ -69,6 +71,11 @@ func moveURLs(cfg *client.Config) error {
 		return usageError("--seeds has both gossip addresses and URLs; use one kind")
 	}
 	cfg.Seeds, cfg.HTTP = seeds, slices.Concat(cfg.HTTP, urls)
+	for i, addr := range cfg.HTTP {
+		if _, _, err := net.SplitHostPort(addr); err == nil && !strings.Contains(addr, "/") {
+			cfg.HTTP[i] = "http://" + addr
+		}
+	}
 	return nil
 }
 

@@ -53,6 +53,13 @@ first one can stop; the exit code is 1 if it cannot.`,
 		ValidArgsFunction: f.completeRings,
 		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), first(args)) },
 	}
+	c.Args = func(c *cobra.Command, args []string) error {
+		meant := map[string]string{"restart": "rollout RING --run COMMAND", "status": "wait --for=healthy"}[first(args)]
+		if meant != "" && len(args) > 1 { // the subcommands of kubectl rollout
+			return model.Fail(model.CodeUsage, "", "did you mean ringctl "+meant+"?", "unknown command %q", args[0])
+		}
+		return matchUsage(c, args)
+	}
 	flags := c.Flags()
 	flags.StringVar(&o.by, "by", "auto", "batch size: zone, member, or auto (a zone if the ring tolerates that)")
 	flags.StringVar(&o.command, "run", "", "the shell `command` that restarts a batch")

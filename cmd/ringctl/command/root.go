@@ -31,15 +31,20 @@ const rootExample = `  ringctl status                                   one line
 // newRootCommand builds the tree of commands.
 func newRootCommand(f *factory) *cobra.Command {
 	root := &cobra.Command{
-		Use:               "ringctl",
-		Short:             "Show and operate the hash rings of a cluster",
-		Long:              rootLong + "\n\n" + exitCodes(),
-		Example:           rootExample,
-		Version:           readBuild().Version,
-		SilenceErrors:     true,
-		SilenceUsage:      true,
-		Args:              unknownCommand,
-		PersistentPreRunE: func(c *cobra.Command, _ []string) error { return f.parseFlags(c) },
+		Use:           "ringctl",
+		Short:         "Show and operate the hash rings of a cluster",
+		Long:          rootLong + "\n\n" + exitCodes(),
+		Example:       rootExample,
+		Version:       readBuild().Version,
+		SilenceErrors: true,
+		SilenceUsage:  true,
+		Args:          unknownCommand,
+		PersistentPreRunE: func(c *cobra.Command, args []string) error {
+			if c.Name() == "help" {
+				f.warnOfUnknownTopic(c.Root(), args)
+			}
+			return f.parseFlags(c)
+		},
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
 	}
 	if f.env.Plugin {

@@ -131,6 +131,14 @@ func unknownCommand(c *cobra.Command, args []string) error {
 	return model.Fail(model.CodeUsage, "", hint, "unknown command %q", args[0])
 }
 
+// warnOfUnknownTopic explains why ringctl help shows another page than the one that its arguments name.
+func (f *factory) warnOfUnknownTopic(root *cobra.Command, args []string) {
+	if c, rest, err := root.Find(args); err == nil && c.HasSubCommands() && len(rest) > 0 {
+		err := unknownCommand(c, rest)
+		f.out.once("warning: %v; %s", err, model.HintOf(err))
+	}
+}
+
 // suggest replaces the hint of an error about an unknown name when similar names exist.
 func suggest(e *model.Error, name string, names []string) error {
 	if near := model.Nearest(name, names); len(near) > 0 {

@@ -20,6 +20,7 @@ func TestSuggestions(t *testing.T) {
 		"logs ingester-0":         "ringctl watch",
 		"traces ls":               "ringctl traces search?",
 		"context current-context": "ringctl context list?",
+		"rollout status sts/a":    "ringctl wait --for=healthy?",
 		"stauts":                  "did you mean status?",
 		"-n tempo status":         "did you mean --kube?",
 		"status --json":           "did you mean -o json?",
