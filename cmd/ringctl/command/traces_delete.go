@@ -151,7 +151,8 @@ func (o *tracesDeleteOptions) eachMatch(
 			return err
 		}
 	}
-	searched := "from " + s.Start.UTC().Format("2006-01-02 15:04:05Z") + " to " + s.End.UTC().Format("2006-01-02 15:04:05Z")
+	const layout = "2006-01-02 15:04:05Z"
+	searched := "from " + s.Start.UTC().Format(layout) + " to " + s.End.UTC().Format(layout)
 	if coverage.Pins {
 		searched = "everything that is stored"
 		ids, missing, err := api.PinnedMatches(ctx, query)

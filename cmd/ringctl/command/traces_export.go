@@ -51,7 +51,9 @@ Otherwise they go to standard output. The exit code is 1 if a trace, or a part o
 type exportFunc func(context.Context, *traceclient.Exporter) error
 
 // selection returns the function that exports what the arguments select.
-func (o *tracesExportOptions) selection(c *cobra.Command, args []string, progress *transferProgress) (exportFunc, error) {
+func (o *tracesExportOptions) selection(
+	c *cobra.Command, args []string, progress *transferProgress,
+) (exportFunc, error) {
 	ids, query, err := tracesOrQuery(c, args, "since start end all limit page-size order")
 	if err != nil {
 		return nil, err
