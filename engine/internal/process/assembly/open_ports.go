@@ -25,8 +25,20 @@ func (e *Engine) openPorts() map[string]string {
 
 // warnUnauthenticated logs the open ports.
 func (e *Engine) warnUnauthenticated() {
+	e.warnOpenAPI()
 	for name, addr := range e.openPorts() {
 		e.log.Warn("this port accepts every host as a node of the cluster, which can read and write the spans of all tenants; "+
 			"configure tls.cluster_secret_file or certificates", "port", name, "addr", addr)
 	}
+}
+
+// warnOpenAPI logs that other hosts can query without a credential, unless someone has chosen the address. Any
+// configuration file moves the API of a single process from loopback to all interfaces.
+func (e *Engine) warnOpenAPI() {
+	addr, _ := e.http.Addr().(*net.TCPAddr)
+	if e.frontend == nil || e.tokens != nil || e.cfg.Server.HTTPAddress != "" || addr.IP.IsLoopback() {
+		return
+	}
+	e.log.Warn("the HTTP API listens on all interfaces, as with every configuration file or cluster, and queries need "+
+		"no token; set server.http_listen_address (127.0.0.1 for this machine only), or tenants.token_file", "addr", addr)
 }

@@ -73,6 +73,9 @@ func (e *Engine) openWorker() error {
 		return w.Run(pause.NewContext(ctx, e.queriesNeedCores, c.Settle/2))
 	}
 	e.services = append(e.services, service{config.TargetWorker, run})
+	if e.cfg.Storage.Trace.Backend != "local" {
+		e.services = append(e.services, service{"lifecycle rules", e.watchLifecycle})
+	}
 	return nil
 }
 

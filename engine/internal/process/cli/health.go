@@ -18,7 +18,8 @@ func checkHealth(ctx context.Context, url string, stderr io.Writer) int {
 		fmt.Fprintf(stderr, "tempod: --health.url: %v\n", err)
 		return exitUsage
 	}
-	resp, err := http.DefaultClient.Do(r)
+	direct := http.Client{Transport: &http.Transport{DisableKeepAlives: true}} // without the proxy of the environment
+	resp, err := direct.Do(r)
 	if err == nil {
 		defer resp.Body.Close()
 		if resp.StatusCode == http.StatusOK {

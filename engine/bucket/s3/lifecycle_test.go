@@ -1,0 +1,38 @@
+package s3_test
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"testing"
+
+	"github.com/ringctl/ringctl/engine/bucket/s3"
+	"github.com/ringctl/ringctl/engine/internal/blocks/lifecycle"
+)
+
+func TestLifecycleRulesAreThoseThatTakeObjects(t *testing.T) {
+	rule := func(id, status, rest string) string {
+		return "<Rule><ID>" + id + "</ID><Status>" + status + "</Status>" + rest + "</Rule>"
+	}
+	const week, tag = "<Expiration><Days>7</Days></Expiration>", "<Tag><Key>team</Key><Value>a</Value></Tag>"
+	rules := rule("all", "Enabled", week) + rule("off", "Disabled", week) +
+		rule("ours", "Enabled", "<Filter><And><Prefix>p/</Prefix>"+tag+"</And></Filter>"+week) +
+		rule("theirs", "Enabled", "<Filter><Tag><Key>team</Key><Value>b</Value></Tag></Filter>"+week) +
+		rule("markers", "Enabled", "<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>") +
+		rule("cold", "Enabled", "<Transition><Days>30</Days><StorageClass>GLACIER</StorageClass></Transition>")
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body := "<ListBucketResult></ListBucketResult>"
+		if r.URL.Query().Has("lifecycle") {
+			body = "<LifecycleConfiguration>" + rules + "</LifecycleConfiguration>"
+		}
+		_, _ = io.WriteString(w, body)
+	}))
+	defer server.Close()
+	got, err := s3.LifecycleRules(t.Context(), s3.Config{Bucket: "traces", Endpoint: server.Listener.Addr().String(),
+		Region: "r", AccessKey: "a", SecretKey: "s", Insecure: true, Tags: &map[string]string{"team": "a"}})
+	want := []lifecycle.Rule{{Name: "all", Days: 7}, {Name: "ours", Days: 7, Prefix: "p/"}, {Name: "cold", Days: 30}}
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %+v, %v; want %+v", got, err, want)
+	}
+}
