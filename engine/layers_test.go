@@ -14,6 +14,17 @@ import (
 
 const module = "github.com/ringctl/ringctl/"
 
+// The imports of two packages, whose lists are too long for the table. The command backup calls running nodes.
+const (
+	cliImports = "engine/bucket engine/internal/blocks/migration engine/internal/blocks/sharedbucket" +
+		" engine/internal/process/assembly engine/internal/process/config" +
+		" engine/internal/process/tempoconfig engine/internal/process/memory engine/security" +
+		" engine/folderlock engine/internal/process/machine internal/clock engine/internal/blocks/backup" +
+		" engine/internal/cluster/identity engine/peer/peerpb"
+	s3Imports = "engine/security engine/internal/cloud/awsauth engine/secret engine/bucket" +
+		" engine/internal/reads/bucketio engine/internal/blocks/lifecycle"
+)
+
 // layers lists the packages of this module that each package may import. Domain packages import domain only;
 // transport and storage import domain; components import all three but not each other; only the assembly imports
 // components. Add a new import here with its reason.
@@ -73,9 +84,9 @@ var layers = map[string]string{
 	"engine/wal/waltest":         "engine/wal", // a disk that breaks on purpose
 	"engine/bucket":              "internal/clock",
 	"engine/bucket/local":        "engine/bucket engine/durable",
-	"engine/bucket/s3":           "engine/security engine/internal/cloud/awsauth engine/secret engine/bucket engine/internal/reads/bucketio",
+	"engine/bucket/s3":           s3Imports,
 	"engine/bucket/rest":         "internal/clock engine/bucket engine/internal/reads/bucketio",
-	"engine/bucket/gcs":          "engine/bucket engine/bucket/rest",
+	"engine/bucket/gcs":          "engine/bucket engine/bucket/rest engine/internal/blocks/lifecycle",
 	"engine/bucket/azure":        "engine/internal/cloud/azureauth engine/bucket engine/bucket/rest engine/secret engine/internal/reads/bucketio",
 	"engine/bucket/buckettest":   "engine/bucket",
 	"engine/block":               blockImports,
@@ -94,6 +105,10 @@ var layers = map[string]string{
 
 	"engine/internal/diskspace":        "engine/bucket internal/clock", // the free space of a disk
 	"engine/internal/blocks/retention": "engine/bucket",                // the retention that was set
+
+	"engine/internal/blocks/lifecycle": "", // rules by which a store removes objects
+	"engine/internal/blocks/backup": "engine/bucket engine/bucket/local engine/block engine/catalog engine/columnar" +
+		" engine/internal/checksum engine/internal/blocks/sharedbucket",
 
 	"engine/tempoblock": tempoImports, // blocks of Grafana Tempo
 
@@ -138,11 +153,13 @@ var layers = map[string]string{
 
 	// assembly
 	"engine":                              "engine/internal/process/cli engine/internal/process/assembly engine/internal/process/config engine/internal/reads/remotecache engine/internal/writes/forwarders engine/internal/writes/usage",
-	"engine/internal/process/cli":         "engine/bucket engine/internal/blocks/migration engine/internal/blocks/sharedbucket engine/internal/process/assembly engine/internal/process/config engine/internal/process/tempoconfig engine/internal/process/memory engine/security engine/folderlock",
+	"engine/internal/process/cli":         cliImports,
 	"engine/internal/process/assembly":    "*",
 	"engine/internal/process/config":      "*", // the settings of every package
 	"engine/internal/process/tempoconfig": "engine/tenant internal/yamltree",
 	"engine/internal/process/memory":      "",
+
+	"engine/internal/process/machine": "engine/folderlock engine/tenant", // checks at the start
 
 	"engine/enginetest":       "*",
 	"engine/ring/vectorcheck": "*",

@@ -61,7 +61,7 @@ func restore(t *testing.T, program, dir, folder string) *node {
 	return n.ready()
 }
 
-// TestBackupAndRestore makes both kinds of backup in docs/operations.md.
+// TestBackupAndRestore starts on plain copies of a data directory and of its blocks.
 func TestBackupAndRestore(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

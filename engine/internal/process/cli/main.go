@@ -23,7 +23,7 @@ const (
 	exitOK       = 0
 	exitFailed   = 1
 	exitUsage    = 2
-	exitFindings = 3 // of migrate check
+	exitFindings = 3 // of migrate check and backup
 )
 
 // Main runs the tempod command until ctx ends and returns the exit code. The ready
@@ -32,7 +32,7 @@ func Main(ctx context.Context, build assembly.BuildInfo, args []string, stdout, 
 	if len(args) > 0 && args[0] == "certs" {
 		return createCertificates(args[1:], stdout, stderr)
 	}
-	var step migrateStep
+	var step bucketCommand
 	if len(args) > 0 && args[0] == "migrate" {
 		if len(args) < 2 || migrateSteps[args[1]] == nil {
 			fmt.Fprintln(stderr, "tempod: migrate takes check, hide or unhide, and then the flags of tempod (see tempod --help)")
@@ -54,6 +54,8 @@ func Main(ctx context.Context, build assembly.BuildInfo, args []string, stdout, 
 		return checkHealth(ctx, o.healthURL, stderr)
 	case o.migrate:
 		return printMigrated(o.file, stdout, stderr)
+	case o.backup != nil:
+		o.backup.expand, step = o.expand, o.backup.run
 	}
 	if err := o.config.Validate(); err != nil {
 		fmt.Fprintf(stderr, "tempod: the configuration has mistakes:\n%v\n", err)
@@ -82,6 +84,12 @@ func Main(ctx context.Context, build assembly.BuildInfo, args []string, stdout, 
 	for _, w := range o.config.Warnings() {
 		log.Warn("configuration: " + w)
 	}
+	avoidReadOnlyDefaults(o, log)
+	following, stopFollowing := context.WithCancel(ctx)
+	var follower sync.WaitGroup
+	defer follower.Wait()
+	defer stopFollowing()
+	follower.Go(func() { followMemoryLimit(following, o.config.Memory, memory.FromCgroup, log) })
 	if o.stdinEOF {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithCancel(ctx)
@@ -156,7 +164,14 @@ func hint(err error) string {
 	case errors.Is(err, folderlock.ErrInUse):
 		return "hint: another tempod uses this folder; stop it, or choose another folder with --data.dir or storage.trace.wal.path\n"
 	case errors.Is(err, os.ErrPermission):
-		return "hint: tempod needs to write to its data folder; see --data.dir and storage.trace\n"
+		return "hint: tempod needs to read and write everything in its data folder; after a start as another user, " +
+			"hand it back with chown -R; see --data.dir and storage.trace\n"
+	case errors.Is(err, syscall.EROFS):
+		return "hint: this folder is read-only; mount a volume there, or choose another with --data.dir or storage.trace\n"
+	case errors.Is(err, syscall.ELOOP):
+		return "hint: this file is a symbolic link, which tempod does not follow; put the file itself there\n"
+	case errors.Is(err, errors.ErrUnsupported):
+		return "hint: the file system lacks a call that tempod needs; keep --data.dir on a local disk or a block volume\n"
 	case errors.Is(err, syscall.ENOSPC):
 		return "hint: the disk is full; no acknowledged span is lost; free some space and start tempod again\n"
 	}

@@ -14,16 +14,16 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/process/tempoconfig"
 )
 
-// migrateStep is a subcommand of tempod migrate. Its exit code counts unless there is an error.
-type migrateStep func(ctx context.Context, cfg *config.Config, b bucket.Bucket, stdout, stderr io.Writer) (int, error)
+// bucketCommand is a subcommand that works on the bucket. Its exit code counts unless there is an error.
+type bucketCommand func(ctx context.Context, cfg *config.Config, b bucket.Bucket, stdout, stderr io.Writer) (int, error)
 
-var migrateSteps = map[string]migrateStep{
+var migrateSteps = map[string]bucketCommand{
 	"check":  checkMigration,
 	"hide":   hideBlocks,
 	"unhide": renameBlocks(sharedbucket.Unhide),
 }
 
-func (step migrateStep) run(ctx context.Context, cfg *config.Config, stdout, stderr io.Writer) (code int) {
+func (step bucketCommand) run(ctx context.Context, cfg *config.Config, stdout, stderr io.Writer) (code int) {
 	b, err := assembly.ExistingBucket(ctx, cfg)
 	if err == nil {
 		code, err = step(ctx, cfg, b, stdout, stderr)
@@ -43,7 +43,7 @@ func hideBlocks(ctx context.Context, cfg *config.Config, b bucket.Bucket, stdout
 	return renameBlocks(sharedbucket.Hide)(ctx, cfg, b, stdout, stderr)
 }
 
-func renameBlocks(rename func(context.Context, bucket.Bucket) (int, error)) migrateStep {
+func renameBlocks(rename func(context.Context, bucket.Bucket) (int, error)) bucketCommand {
 	return func(ctx context.Context, _ *config.Config, b bucket.Bucket, stdout, _ io.Writer) (int, error) {
 		n, err := rename(ctx, b)
 		if err != nil {
