@@ -125,6 +125,8 @@ var layers = map[string]string{
 	// components
 	"engine/receiver":                               "engine/auth engine/connlimit engine/internal/cloud/awsauth engine/metric engine/panics engine/receiver/translator engine/spanlog" + domain,
 	"engine/receiver/translator":                    "engine/trace",                                           // spans of Jaeger and Zipkin to OTLP
+	"engine/internal/writes/oncelog":                "",                                                       // a mistake is logged once
+	"engine/internal/writes/wrongport":              "",                                                       // refuses senders in their own protocol
 	"engine/internal/writes/usage":                  "engine/metric engine/naming engine/tenant engine/trace", // cost attribution
 	"engine/internal/writes/forwarders":             "engine/metric engine/naming engine/panics",              // copies of spans for other receivers
 	"engine/distributor":                            "engine/ringapi engine/metric" + domain + " engine/membership engine/peer engine/spanlog",
@@ -236,7 +238,8 @@ var layers = map[string]string{
 const (
 	// anywhere lists small packages that know nothing of spans or rings, which every package may import.
 	anywhere = " engine/gap engine/internal/checksum engine/internal/reads/lru internal/backoff engine/internal/pause" +
-		" internal/httpserve internal/grpcserve"
+		" internal/httpserve internal/grpcserve" +
+		" engine/internal/writes/oncelog engine/internal/writes/wrongport"
 
 	// diskSpace is for the packages that stop writing before a disk is full.
 	diskSpace = " engine/internal/diskspace"

@@ -49,7 +49,7 @@ func (m *messageReader) Read(p []byte) (int, error) {
 }
 
 // readMessage reads the next message of the call into the memory of g. The error is a gRPC status.
-func (r *Receiver) readMessage(ctx context.Context, g *grant, limit int) ([]byte, error) {
+func (r *Receiver) readMessage(ctx context.Context, g *grant, e Endpoint) ([]byte, error) {
 	stream, ok := grpc.ServerTransportStreamFromContext(ctx).(messageStream)
 	if !ok {
 		return nil, status.Error(codes.Internal, "gRPC does not provide the stream of this call")
@@ -63,12 +63,12 @@ func (r *Receiver) readMessage(ctx context.Context, g *grant, limit int) ([]byte
 	if header[0] != 0 {
 		encoding = stream.RecvCompress()
 	}
-	data, err := r.decompressor.read(ctx, g, encoding, body, size, limit)
+	data, err := r.decompressor.read(ctx, g, encoding, body, size, r.cfg.limit(e))
 	switch {
 	case errors.Is(err, errBusy), err != nil && body.interrupted && ctx.Err() == nil:
 		return nil, status.Error(codes.Unavailable, err.Error())
 	case errors.Is(err, errTooLarge):
-		return nil, status.Error(codes.ResourceExhausted, err.Error())
+		return nil, status.Error(codes.ResourceExhausted, r.cfg.nameLimit(e, err).Error())
 	case ctx.Err() != nil:
 		return nil, status.Error(codes.Unavailable, "the export arrived too slowly, and others were waiting")
 	case err != nil:

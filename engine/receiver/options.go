@@ -2,6 +2,7 @@ package receiver
 
 import (
 	"cmp"
+	"fmt"
 	"time"
 )
 
@@ -59,6 +60,17 @@ func (e Endpoint) configuredLimit() int {
 // limit returns the size of the largest export at an endpoint.
 func (c *Config) limit(e Endpoint) int {
 	return cmp.Or(min(e.configuredLimit(), MaxMessageLimit), c.MaxMessage)
+}
+
+// nameLimit adds the setting of [Config.limit] to the error about a larger export.
+func (c *Config) nameLimit(e Endpoint, err error) error {
+	key, value := "distributor.receivers.max_message_bytes", c.MaxMessage
+	if e.configuredLimit() > 0 && e.isGRPC() {
+		key, value = settingOf(e.Protocol, "max_recv_msg_size_mib"), e.Options.MaxMessageMiB
+	} else if e.configuredLimit() > 0 {
+		key, value = settingOf(e.Protocol, "max_request_body_size"), e.HTTP.MaxBody
+	}
+	return fmt.Errorf("%w (%s is %d)", err, key, value)
 }
 
 // largest returns the size of the largest export at any endpoint.

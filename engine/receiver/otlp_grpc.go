@@ -77,13 +77,13 @@ func (r *Receiver) grpcServer(e Endpoint, desc *grpc.ServiceDesc, exports grpcEx
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy(e.Options.Keepalive.Policy)),
 		grpc.NumStreamWorkers(streamWorkers),
 		grpc.StatsHandler(unhandled{r.refusals, e.source()}),
-		grpc.InTapHandle(abortable(r.refusals.tap(e.source(), r.cfg.Tokens.Tap(accessOf)))),
+		grpc.InTapHandle(abortable(r.screenMethods(e, r.refusals.tap(e.source(), r.cfg.Tokens.Tap(accessOf))))),
 	}
 	if e.TLS != nil {
-		opts = append(opts, grpc.Creds(credentials.NewTLS(e.TLS)))
+		opts = append(opts, grpc.Creds(loggedHandshakes{credentials.NewTLS(e.TLS), r.refusals, e}))
 	}
 	srv := grpcserve.New(shutdownTimeout, opts...)
-	exports.from, exports.limit = e.source(), r.cfg.limit(e)
+	exports.from, exports.e = e.source(), &e
 	srv.RegisterService(desc, exports)
 	healthpb.RegisterHealthServer(srv, health.NewServer())
 	return srv
@@ -91,10 +91,10 @@ func (r *Receiver) grpcServer(e Endpoint, desc *grpc.ServiceDesc, exports grpcEx
 
 // grpcExports serves one method that receives exports.
 type grpcExports struct {
-	r     *Receiver
-	from  source
-	limit int // bytes of an export
-	push  func(ctx context.Context, tenantID string, data []byte) (response []byte, err error)
+	r    *Receiver
+	from source
+	e    *Endpoint
+	push func(ctx context.Context, tenantID string, data []byte) (response []byte, err error)
 }
 
 func (r *Receiver) otlpExports() grpcExports {
@@ -129,7 +129,7 @@ func (s grpcExports) serve(stream grpc.ServerStream) error {
 	abort, _ := ctx.Value(abortKey{}).(context.CancelFunc)
 	g := &grant{m: s.r.memory, abort: abort}
 	defer g.release()
-	data, err := s.r.readMessage(ctx, g, s.limit)
+	data, err := s.r.readMessage(ctx, g, *s.e)
 	if err != nil {
 		return err
 	}

@@ -2,7 +2,6 @@ package receiver
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"mime"
@@ -12,37 +11,18 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rs/cors"
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
-	spb "google.golang.org/genproto/googleapis/rpc/status"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/ringctl/ringctl/engine/auth"
+	"github.com/ringctl/ringctl/engine/internal/writes/wrongport"
 )
 
 const (
 	typeProtobuf = "application/x-protobuf"
 	typeJSON     = "application/json"
 )
-
-// CORS names the web pages that may send spans, as in the OpenTelemetry Collector.
-type CORS struct {
-	AllowedOrigins []string `yaml:"allowed_origins,omitempty"` // such as https://*.example.com; empty: none
-	AllowedHeaders []string `yaml:"allowed_headers,omitempty"` // in addition to those that every page may send
-	ExposedHeaders []string `yaml:"exposed_headers,omitempty"`
-	MaxAge         int      `yaml:"max_age,omitempty"` // seconds for which browsers remember the permission
-}
-
-func (c CORS) wrap(h http.Handler) http.Handler {
-	if len(c.AllowedOrigins) == 0 {
-		return h
-	}
-	headers := append([]string{"Accept", "Content-Type", "X-Requested-With"}, c.AllowedHeaders...)
-	return cors.New(cors.Options{AllowedOrigins: c.AllowedOrigins, AllowedHeaders: headers, ExposedHeaders: c.ExposedHeaders,
-		MaxAge: c.MaxAge, AllowCredentials: true}).Handler(h)
-}
 
 func (r *Receiver) httpServer(e Endpoint, path string, h http.Handler) *http.Server {
 	mux := http.NewServeMux()
@@ -51,6 +31,13 @@ func (r *Receiver) httpServer(e Endpoint, path string, h http.Handler) *http.Ser
 	if e.Protocol == OTLPHTTP && e.HTTP.TracesPath != "" {
 		own = "/" + strings.TrimPrefix(e.HTTP.TracesPath, "/")
 	}
+	mux.HandleFunc("/", func(w http.ResponseWriter, req *http.Request) {
+		if wrongport.IsGRPC(req) { // within TLS, where the screen cannot see it
+			refuse(w, req, http.StatusNotFound, r.wrongTransport(e))
+		} else {
+			refuse(w, req, http.StatusNotFound, r.wrongPath(e, req.URL.Path, own))
+		}
+	})
 	routes := http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		if req.URL.Path == own {
 			h.ServeHTTP(w, req)
@@ -58,7 +45,8 @@ func (r *Receiver) httpServer(e Endpoint, path string, h http.Handler) *http.Ser
 			mux.ServeHTTP(w, req)
 		}
 	})
-	guarded := e.CORS.wrap(r.cfg.Tokens.Handler(func(*http.Request) auth.Access { return auth.Write }, routes)) // browsers ask without a token
+	writes := func(*http.Request) auth.Access { return auth.Write }
+	guarded := withCORS(e, r.cfg.Tokens.Handler(writes, routes)) // browsers ask without a token
 	srv := &http.Server{
 		Handler:           r.refusals.handler(e.source(), withHeaders(e.HTTP.ResponseHeaders, guarded)),
 		ReadHeaderTimeout: cmp.Or(e.HTTP.ReadHeaderTimeout, 10*time.Second),
@@ -151,13 +139,16 @@ func (r *Receiver) httpGrant(c *http.ResponseController) *grant {
 func (r *Receiver) readBody(e *Endpoint, req *http.Request, g *grant) ([]byte, error) {
 	encoding := strings.ToLower(req.Header.Get("Content-Encoding"))
 	if allowed := e.HTTP.Encodings; len(allowed) > 0 && encoding != "" && encoding != "identity" && !slices.Contains(allowed, encoding) {
-		return nil, status.Errorf(codes.InvalidArgument, "content encoding %q is not one of compression_algorithms: %q", encoding, allowed)
+		return nil, status.Errorf(codes.InvalidArgument, "content encoding %q is not one of %s: %q", encoding,
+			settingOf(e.Protocol, "compression_algorithms"), allowed)
 	}
 	body := &arrival{Reader: req.Body}
 	data, err := r.decompressor.read(req.Context(), g, encoding, body, 0, r.cfg.limit(*e))
 	switch {
-	case err == nil, errors.Is(err, errTooLarge):
-		return data, err
+	case err == nil:
+		return data, nil
+	case errors.Is(err, errTooLarge):
+		return nil, r.cfg.nameLimit(*e, err)
 	case errors.Is(err, errBusy), body.interrupted:
 		return nil, status.Error(codes.Unavailable, err.Error())
 	}
@@ -211,20 +202,7 @@ func writeError(w http.ResponseWriter, contentType string, err error) {
 	if rec, ok := w.(*recorder); ok {
 		rec.reason = st.Message()
 	}
-	var body []byte
-	var encErr error
-	if contentType == typeJSON {
-		body, encErr = json.Marshal(map[string]any{"code": int(st.Code()), "message": st.Message()})
-	} else {
-		body, encErr = proto.Marshal(&spb.Status{Code: int32(st.Code()), Message: st.Message()})
-	}
-	if encErr != nil {
-		http.Error(w, err.Error(), code)
-		return
-	}
-	w.Header().Set("Content-Type", contentType)
-	w.WriteHeader(code)
-	w.Write(body) //nolint:errcheck // the sender has left and will repeat the export
+	wrongport.WriteStatus(w, contentType, code, st)
 }
 
 func setRetryAfter(w http.ResponseWriter, st *status.Status) {

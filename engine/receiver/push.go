@@ -3,6 +3,7 @@ package receiver
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -77,6 +78,8 @@ func (r *Receiver) translate(ctx context.Context, tenantID string, f translator.
 	switch {
 	case err != nil && ctx.Err() != nil:
 		return Outcome{}, status.FromContextError(ctx.Err()).Err()
+	case errors.Is(err, translator.ErrTooLarge):
+		return Outcome{}, status.Error(codes.InvalidArgument, r.cfg.nameLimit(Endpoint{}, err).Error())
 	case err != nil:
 		return Outcome{}, status.Error(codes.InvalidArgument, err.Error())
 	case len(otlp) == 0 && skipped.Spans == 0:

@@ -160,6 +160,7 @@ func (r *Receiver) listen(e Endpoint) (server, error) {
 
 // serverOn returns the server for a protocol over TCP.
 func (r *Receiver) serverOn(l net.Listener, e Endpoint) server {
+	l = r.screen(l, e)
 	if e.Wrap != nil {
 		l = e.Wrap(l)
 	}
@@ -257,7 +258,8 @@ func (r *Receiver) tenantOf(orgID string) (string, error) {
 		return tenant.Default, nil
 	}
 	if orgID == "" {
-		return "", errors.New("no org id: set the X-Scope-OrgID header (gRPC: x-scope-orgid metadata) to the tenant of these spans")
+		return "", errors.New("no org id: set the X-Scope-OrgID header (gRPC: x-scope-orgid metadata) to the tenant " +
+			"of these spans, because multitenancy_enabled is true")
 	}
 	return tenant.One(orgID)
 }

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/tap"
 
+	"github.com/ringctl/ringctl/engine/internal/writes/oncelog"
 	"github.com/ringctl/ringctl/engine/metric"
 )
 
@@ -30,6 +31,8 @@ const (
 type refusals struct {
 	log   *slog.Logger
 	total *prometheus.CounterVec
+
+	mistakes oncelog.Filter
 
 	mu     sync.Mutex
 	recent map[refusalKind]unlogged
@@ -59,6 +62,14 @@ func (r *refusals) add(from source, code, tenantID, reason string) {
 	if n := r.due(refusalKind{from, code}); n > 0 {
 		r.log.Warn("refused spans", "receiver", from.receiver, "transport", from.transport, "status", code,
 			"exports", n, "tenant", fmt.Sprintf("%.150s", tenantID), "reason", fmt.Sprintf("%.1000s", reason))
+	}
+}
+
+// explain logs a mistake of a sender, unless it is in the log already.
+func (r *refusals) explain(at source, sender string, m mistake) {
+	if r.mistakes.Due(at.receiver+" "+at.transport+" "+m.kind, time.Now()) {
+		r.log.Warn("refused a sender", "receiver", at.receiver, "transport", at.transport, "sender", sender,
+			"reason", m.reason)
 	}
 }
 
@@ -119,7 +130,15 @@ func (r *refusals) handler(from source, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		rec := &recorder{ResponseWriter: w}
 		next.ServeHTTP(rec, req)
-		if rec.code >= http.StatusBadRequest && req.ContentLength != 0 {
+		isExport := req.ContentLength != 0
+		if rec.mistake.reason != "" && (isExport || req.Method == http.MethodOptions) {
+			r.explain(from, req.RemoteAddr, rec.mistake)
+		}
+		switch {
+		case rec.code < http.StatusBadRequest || !isExport:
+		case rec.mistake.reason != "":
+			r.total.WithLabelValues(from.receiver, from.transport, strconv.Itoa(rec.code)).Inc()
+		default:
 			r.add(from, strconv.Itoa(rec.code), req.Header.Get("X-Scope-OrgID"), req.URL.Path+": "+rec.reason)
 		}
 	})
@@ -128,8 +147,9 @@ func (r *refusals) handler(from source, next http.Handler) http.Handler {
 // recorder keeps the status of a response, and the text of an error.
 type recorder struct {
 	http.ResponseWriter
-	code   int
-	reason string
+	code    int
+	reason  string
+	mistake mistake
 }
 
 // WriteHeader implements http.ResponseWriter.
