@@ -52,6 +52,8 @@ type Result struct {
 var (
 	// ErrInUse is wrapped if the destination has blocks that no backup has put there.
 	ErrInUse = errors.New("the destination has blocks that are not from a backup")
+	// ErrEmptySource is returned if the source looks like a new installation, or like a volume that is not mounted.
+	ErrEmptySource = errors.New("the bucket has no blocks, while the copy has some")
 	// ErrSameBucket is returned if the destination is the source.
 	ErrSameBucket = errors.New("the destination is the bucket itself")
 )
@@ -90,6 +92,9 @@ func Run(ctx context.Context, src, dst bucket.Bucket, o Options) (Result, error)
 	current, err := r.copyBlocks(ctx)
 	if err != nil {
 		return r.result, err
+	}
+	if len(current) == 0 && len(r.recorded) > 0 && !r.Prune { // the pins and limits of the copy would go
+		return r.result, ErrEmptySource
 	}
 	// A trace is pinned before its blocks expire, and deleted before they are rewritten. So the state that is read after
 	// the blocks has all that these blocks need.

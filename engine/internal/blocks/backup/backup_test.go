@@ -288,6 +288,17 @@ func TestABucketInUseIsNoDestination(t *testing.T) {
 	w.wantSpans(1)
 }
 
+func TestAnEmptySourceLeavesTheCopyAlone(t *testing.T) {
+	w := newWorld(t, 1)
+	w.put(w.src, "~marks/a/pin-1", "pin")
+	w.backUp(Options{}, "copied 1 removed 0 expired 0 missing 0")
+	before := w.dst.Names()
+	_, err := w.try(new(catalogtest.Bucket), Options{})
+	if !errors.Is(err, ErrEmptySource) || !slices.Equal(w.dst.Names(), before) {
+		t.Errorf("got %v and %q, want %v and %q", err, w.dst.Names(), ErrEmptySource, before)
+	}
+}
+
 func TestGoldenRecords(t *testing.T) {
 	sum := objectSum{Name: block.DataName}
 	fmt.Fprint(&sum, "spans")

@@ -144,6 +144,8 @@ func (b *backupCommand) run(
 	switch {
 	case errors.Is(err, backup.ErrInUse):
 		return 0, fmt.Errorf("%w; choose another one, or remove these blocks with --overwrite if no tempod needs them", err)
+	case errors.Is(err, backup.ErrEmptySource):
+		return 0, fmt.Errorf("%w; check --config.file and --data.dir, or empty the copy too with --prune", err)
 	case errors.Is(err, backup.ErrSameBucket):
 		return 0, fmt.Errorf("%w; choose another one", err)
 	case err != nil:
@@ -192,8 +194,9 @@ func (b *backupCommand) flush(ctx context.Context, cfg *config.Config, src bucke
 	case codes.Unimplemented:
 		return []string{"the recent spans, because " + node + " is no tempod, or one of an earlier release"}, nil
 	default:
-		return []string{fmt.Sprintf("the recent spans, because no tempod responds at %s; name its gRPC port with --node, "+
-			"or use --bucket-only if it is stopped: %s", node, status.Convert(err).Message())}, nil
+		return []string{fmt.Sprintf("the recent spans, because no tempod responds at %s; give the backup its flags, "+
+			"name its gRPC port with --node, or use --bucket-only if it is stopped: %s",
+			node, status.Convert(err).Message())}, nil
 	}
 	ids, err := identity.List(ctx, src)
 	if theirs := response.GetClusterIds(); err == nil && len(theirs) > 0 && !slices.Contains(ids, theirs[0]) {
