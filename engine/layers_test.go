@@ -47,6 +47,7 @@ var layers = map[string]string{
 	"engine/gap":                    "", // what a result lacks
 	"engine/query/internal/planner": evaluation,
 	"engine/internal/reads/lru":     "",
+	"engine/internal/outcomes":      "engine/ringapi", // recent failures, for ringctl
 	"engine/internal/checksum":      "",
 	"engine/internal/pause":         "internal/clock",
 	"engine/query/budget":           "", // memory of queries
@@ -129,13 +130,13 @@ var layers = map[string]string{
 	"engine/internal/writes/wrongport":              "",                                                       // refuses senders in their own protocol
 	"engine/internal/writes/usage":                  "engine/metric engine/naming engine/tenant engine/trace", // cost attribution
 	"engine/internal/writes/forwarders":             "engine/metric engine/naming engine/panics",              // copies of spans for other receivers
-	"engine/distributor":                            "engine/ringapi engine/metric" + domain + " engine/membership engine/peer engine/spanlog",
+	"engine/distributor":                            distributorImports,
 	"engine/replica":                                domain + transport + storage, // what ingesters and live-stores have in common
 	"engine/ingester":                               domain + " engine/replica",
 	"engine/blockbuilder":                           "engine/metric" + domain + transport + storage,
 	"engine/livestore":                              domain + " internal/clock engine/replica engine/recent engine/block engine/spanlog",
 	"engine/querier":                                domain + transport + storage + " internal/clock",
-	"engine/frontend":                               domain + transport + " engine/internal/traces/tracediff engine/internal/traces/tracepart engine/catalog engine/block engine/frontend/tempopb engine/internal/reads/querycost engine/internal/cluster/rendezvous",
+	"engine/frontend":                               frontendImports,
 	"engine/frontend/tempopb":                       "", // Tempo's messages
 	"engine/backendworker":                          workerImports,
 	"engine/ringadmin":                              domain + transport + " engine/durable", // the audit file
@@ -243,6 +244,12 @@ const (
 
 	// diskSpace is for the packages that stop writing before a disk is full.
 	diskSpace = " engine/internal/diskspace"
+
+	distributorImports = "engine/metric engine/membership engine/peer engine/spanlog engine/internal/outcomes" + domain
+
+	frontendImports = "engine/internal/traces/tracediff engine/internal/traces/tracepart engine/catalog engine/block" +
+		" engine/frontend/tempopb engine/internal/reads/querycost engine/internal/cluster/rendezvous" +
+		" engine/internal/outcomes" + domain + transport
 
 	blockImports = "engine/internal/traces/groupset engine/panics engine/trace engine/internal/traces/namesakes" +
 		" engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable engine/query/budget" +

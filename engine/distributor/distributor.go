@@ -24,6 +24,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/ringctl/ringctl/engine/internal/outcomes"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/ring"
@@ -112,13 +113,12 @@ type Distributor struct {
 	skipDelays chan struct{} // closed by SkipDelays
 	skipOnce   sync.Once
 	metrics    metrics
-	outcomes   outcomes
+	outcomes   outcomes.Recorder[callee]
 }
 
 // New returns a distributor. Call Close after the last Push.
 func New(cfg Config, deps Deps) *Distributor {
 	d := &Distributor{cfg: cfg, deps: deps, skipDelays: make(chan struct{}), metrics: newMetrics(deps.Registerer)}
-	d.outcomes.histories = map[callee]history{}
 	d.inflight.max = cfg.MaxInflight
 	d.tenants.Max, d.tenants.Forget = cfg.MaxTenants, d.metrics.forget
 	d.batches.New = func() any { return new(trace.Batch) }
@@ -166,7 +166,7 @@ func (d *Distributor) Push(ctx context.Context, tenantID string, otlp []byte) (O
 	d.metrics.spans.WithLabelValues(tenantID).Add(float64(out.Accepted))
 	began := d.deps.Now()
 	overLimit, err := d.store(ctx, tenantID, limits, b, &out)
-	d.recordExport(err)
+	d.recordExport(d.path(limits), err)
 	d.metrics.push.Observe(d.deps.Now().Sub(began).Seconds())
 	if err != nil {
 		d.metrics.refused.WithLabelValues(tenantID, "store_failed").Inc()

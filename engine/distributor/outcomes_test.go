@@ -3,6 +3,7 @@ package distributor
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,7 +11,9 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/ringctl/ringctl/engine/internal/outcomes"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -28,6 +31,11 @@ func TestFailuresAreReportedWhileTheyLast(t *testing.T) {
 		}
 		var got []string
 		if traffic := d.Failures(); traffic != nil {
+			onPath := traffic.Writes
+			onPath.Ring = "ingester"
+			if onPath.Total > 0 && !slices.Equal(traffic.Paths, []ringapi.Outcomes{onPath}) {
+				t.Errorf("%s: got the paths %+v, want only %+v", step, traffic.Paths, onPath)
+			}
 			for _, o := range append(traffic.Calls, traffic.Writes) {
 				if o.Total > 0 {
 					got = append(got, fmt.Sprintf("%s %d/%d", o.Instance, o.Failed, o.Total))
@@ -51,6 +59,6 @@ func TestFailuresAreReportedWhileTheyLast(t *testing.T) {
 	delete(k.down, "ingester-1")
 	check("one returns", 5, "ingester-0 8/8,ingester-1 3/8, 3/8")
 	check("it stays", 3, "ingester-0 8/8")
-	now = now.Add(failureLife + time.Second)
+	now = now.Add(outcomes.FailureLife + time.Second)
 	check("no traffic", 0, "")
 }

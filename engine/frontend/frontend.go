@@ -14,6 +14,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/ringctl/ringctl/engine/internal/outcomes"
 	"github.com/ringctl/ringctl/engine/metric"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/budget"
@@ -92,6 +93,7 @@ type Frontend struct {
 	runner      JobRunner
 	load        querierLoad
 	outstanding outstanding
+	outcomes    outcomes.Recorder[struct{}]
 	now         func() time.Time
 	log         *slog.Logger
 	metrics     frontendMetrics

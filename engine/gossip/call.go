@@ -17,7 +17,7 @@ const (
 	maxCallResponse = 32 << 20
 )
 
-// A CallHandler returns the response to a JSON request. It must not block.
+// A CallHandler returns the response to a JSON request. It must return within two seconds.
 type CallHandler func(request []byte) (response any, err error)
 
 // callResponse is the result of a call on the wire.

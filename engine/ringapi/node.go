@@ -44,12 +44,18 @@ type Node struct {
 	FillingDisks []Disk `json:"fillingDisks,omitempty"`
 	// Traffic is set while writes or calls of its distributor fail.
 	Traffic *Traffic `json:"traffic,omitempty"`
+	// Queries is set while queries of its query-frontend fail.
+	Queries *Outcomes `json:"queries,omitempty"`
+	// Unreached are those of [NodeRequest].Ping that have not responded to it.
+	Unreached []string `json:"unreached,omitempty"`
 }
 
 // Traffic describes the latest requests of a distributor. A request that is refused for a limit has not failed.
 type Traffic struct {
 	// Writes are the requests of its clients.
 	Writes Outcomes `json:"writes"`
+	// Paths are the Writes on each write path that has failures, by the ring that stores them.
+	Paths []Outcomes `json:"paths,omitempty"`
 	// Calls are its requests to instances.
 	Calls []Outcomes `json:"calls,omitempty"`
 }
@@ -72,8 +78,16 @@ type NodeRequest struct {
 	Seconds float64 `json:"seconds,omitempty"`
 	// Release removes the lease with this ID.
 	Release string `json:"release,omitempty"`
+	// Ping requests [Node].Unreached.
+	Ping *PingQuery `json:"ping,omitempty"`
 	// Blocks requests [Node].UnknownBlocks.
 	Blocks *BlockQuery `json:"blocks,omitempty"`
+}
+
+// PingQuery asks a node to try the nodes that do not respond to the caller.
+type PingQuery struct {
+	// Addrs are their gossip addresses.
+	Addrs []string `json:"addrs"`
 }
 
 // Lease announces that instances are about to stop. Other callers count them as stopped until it expires.

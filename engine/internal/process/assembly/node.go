@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net"
@@ -17,6 +18,9 @@ import (
 	"github.com/ringctl/ringctl/internal/lease"
 )
 
+// witnessTimeout bounds the pings that ringctl requests. It waits for two seconds.
+const witnessTimeout = 1500 * time.Millisecond
+
 // serveNode describes this process to ringctl on the HTTP and gossip ports. Only the gossip port grants leases, because
 // its callers may change the rings anyway.
 func (e *Engine) serveNode() {
@@ -31,8 +35,14 @@ func (e *Engine) serveNode() {
 	e.rings.cluster.HandleCalls(func(request []byte) (any, error) {
 		granted, err := leases.Handle(request, time.Now())
 		n := e.describeNode(settings, granted)
-		if req := (ringapi.NodeRequest{}); json.Unmarshal(request, &req) == nil && req.Blocks != nil {
+		var req ringapi.NodeRequest
+		if json.Unmarshal(request, &req) == nil && req.Blocks != nil {
 			n.UnknownBlocks = e.unknownBlocks(req.Blocks)
+		}
+		if req.Ping != nil {
+			ctx, cancel := context.WithTimeout(context.Background(), witnessTimeout)
+			defer cancel()
+			n.Unreached = e.rings.cluster.Unreached(ctx, req.Ping.Addrs)
 		}
 		return n, err
 	})
@@ -54,6 +64,9 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 		}
 	}
 	n.CannotStore, n.Traffic, n.LostSpans = e.cannotStore(), e.failingTraffic(), e.lostSpans()
+	if e.frontend != nil {
+		n.Queries = e.frontend.Failures()
+	}
 	if r := e.replicas[peer.RoleLiveStore]; r != nil {
 		n.NotUploaded = r.Store().NotUploadedBytes()
 	}
