@@ -6,6 +6,7 @@
 package doctor
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,11 +26,15 @@ type Finding struct {
 	// Cause describes the problem in one sentence, and Evidence the facts.
 	Cause    string   `json:"cause"`
 	Evidence []string `json:"evidence,omitempty"`
+	// Action describes the next step. It may lie outside of ringctl, and Fix then follows it.
+	Action string `json:"action"`
 	// Fix is a command that fixes the problem, or shows more if a decision is needed; it may be empty. It is the step
 	// that ringctl accepts now, so a repair can take several rounds.
 	Fix string `json:"fix,omitempty"`
 	// Doc is the path of the page about the rule.
 	Doc string `json:"doc"`
+	// SymptomOf has the [Finding.Name] of each finding that causes this one; see [Fold].
+	SymptomOf []string `json:"symptomOf,omitempty"`
 }
 
 // Options add information that the views do not contain.
@@ -38,6 +43,8 @@ type Options struct {
 	Unreachable map[string]error
 	// SpanLog describes the Kafka topic and its consumers. Nil without the Kafka write path.
 	SpanLog *ringapi.SpanLog
+	// Ungrouped keeps the warnings that repeat the state of a failed process for each of its rings.
+	Ungrouped bool
 }
 
 // Rule is one entry of the table of rules.
@@ -62,6 +69,13 @@ type diagnosis struct {
 	views   []*model.Snapshot
 	options Options
 	found   []*viewFinding
+	// shown is the view that stands for the cluster, and causes are those of its headline. current are the views that
+	// do not lag behind it.
+	shown   *model.Snapshot
+	causes  []model.Cause
+	current []*model.Snapshot
+	// restarting has the instances in each finding about a restart, by its subject.
+	restarting map[string][]string
 	// explained are findings that follow from a restart and are not reported.
 	explained map[explanation]bool
 }
@@ -73,20 +87,27 @@ type explanation struct{ view, rule, ring, subject string }
 type viewFinding struct {
 	Finding
 	views []string
+	cure  string // of its rule
 }
 
-// Diagnose applies all rules to all views. It merges equal findings and sorts them by severity, rule, ring and subject.
+// Diagnose applies all rules to all views that do not lag. It merges equal findings, ties symptoms to their causes, and
+// sorts the findings by severity, rule, ring and subject.
 func Diagnose(views []*model.Snapshot, o Options) []Finding {
 	p := &diagnosis{views: views, options: o, explained: map[explanation]bool{}}
+	p.current, p.restarting = model.Current(views), map[string][]string{}
+	if len(views) > 0 {
+		p.shown, p.causes = model.Representative(views), model.HeadlineOf(views...).Causes
+	}
 	for _, r := range table() {
 		if r.views != nil {
 			r.views(p, r)
 			continue
 		}
-		for _, v := range views {
+		for _, v := range p.current {
 			p.apply(r, v)
 		}
 	}
+	p.group()
 	return p.results()
 }
 
@@ -127,7 +148,7 @@ func (p *diagnosis) add(r Rule, v *model.Snapshot, f Finding) {
 			return
 		}
 	}
-	n := &viewFinding{Finding: f}
+	n := &viewFinding{Finding: f, cure: r.Cure}
 	if v != nil {
 		n.views = []string{v.From}
 	}
@@ -147,9 +168,10 @@ func (p *diagnosis) isExplained(v *model.Snapshot, f *Finding) bool {
 func (p *diagnosis) results() []Finding {
 	out := make([]Finding, 0, len(p.found))
 	for _, n := range p.found {
-		if n.views != nil && len(n.views) < len(p.views) {
+		if n.views != nil && len(n.views) < len(p.current) {
 			n.Evidence = append(n.Evidence, fmt.Sprintf("seen in %d of %d views: %s", len(n.views), len(p.views), strings.Join(n.views, ", ")))
 		}
+		n.Action = cmp.Or(n.Action, n.cure)
 		out = append(out, n.Finding)
 	}
 	slices.SortStableFunc(out, func(a, b Finding) int {
@@ -170,3 +192,9 @@ func Rules() []Rule {
 
 // Page returns the path of the page about a rule, relative to the repository.
 func Page(id string) string { return "docs/doctor/" + id + ".md" }
+
+// Text returns the page about a rule, as Markdown that also reads well in a terminal.
+func (r *Rule) Text() string {
+	return fmt.Sprintf("# %s: %s\n\nSeverity: %s\n\n## What it means\n\n%s\n\n## What to do\n\n%s\n",
+		r.ID, r.Title, r.Severity, r.Why, r.Cure)
+}

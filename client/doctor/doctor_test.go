@@ -2,7 +2,6 @@ package doctor_test
 
 import (
 	"errors"
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -18,9 +17,8 @@ import (
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/script"
 )
-
-var rewrite = flag.Bool("rewrite", false, "rewrite the pages under docs/doctor")
 
 var now = time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
 
@@ -517,6 +515,7 @@ func TestRulesOnAllViews(t *testing.T) {
 func TestEveryRuleIsTested(t *testing.T) {
 	for _, r := range doctor.Rules() {
 		_, tested := cases[r.ID]
+		tested = tested || strings.Contains(causeScripts(t), " "+r.ID)
 		_, kafka := kafkaCases[r.ID]
 		if !tested && !kafka && !strings.HasSuffix(r.ID, "-change") && r.ID != "islands" && r.ID != "views-differ" && r.ID != "unreached-member" {
 			t.Errorf("rule %s has no case", r.ID)
@@ -534,12 +533,12 @@ func TestPages(t *testing.T) {
 	pages := map[string]string{}
 	for _, r := range doctor.Rules() {
 		index += fmt.Sprintf("| [%s](%s.md) | %s | %s |\n", r.ID, r.ID, r.Severity, r.Title)
-		pages[doctor.Page(r.ID)] = fmt.Sprintf("# %s: %s\n\nSeverity: %s\n\n## What it means\n\n%s\n\n## What to do\n\n%s\n", r.ID, r.Title, r.Severity, r.Why, r.Cure)
+		pages[doctor.Page(r.ID)] = r.Text()
 	}
 	pages["docs/doctor/README.md"] = index
 	for path, want := range pages {
 		file := filepath.Join(root, filepath.FromSlash(path))
-		if *rewrite {
+		if script.Updating() {
 			if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 				t.Fatal(err)
 			}

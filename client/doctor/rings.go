@@ -48,8 +48,6 @@ func unhealthy(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 			return "", ""
 		case lost(v, of, i):
 			return "its last heartbeat was " + age(i, v), forgetOrExplain(v, of, i)
-		case i.Process() == nil:
-			return i.Evidence + ": start it again", forgetOrExplain(v, of, i)
 		}
 		return i.Evidence, forgetOrExplain(v, of, i)
 	})

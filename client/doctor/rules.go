@@ -8,7 +8,8 @@ import (
 
 // table returns all rules in the order in which they are applied. Their texts are the pages in docs/doctor.
 func table() []Rule {
-	return slices.Concat(availabilityRules(), lifecycleRules(), layoutRules(), gossipRules(), partitionRules(),
+	return slices.Concat(availabilityRules(), causeRules(),
+		lifecycleRules(), layoutRules(), gossipRules(), partitionRules(),
 		kafkaRules(), changeRules(), diskRules())
 }
 
@@ -17,7 +18,10 @@ func availabilityRules() []Rule {
 	return []Rule{
 		// This rule comes first, because it suppresses findings of later rules.
 		{ID: "zone-restart", Severity: model.Warning, Title: "One zone is restarting or has just failed", view: zoneRestart,
-			Why: "All unhealthy, leaving or joining instances are in one zone, and every quorum is intact. This is normal during a rolling restart, and for the first minutes after losing a zone. An instance that stays down for longer than five minutes after its heartbeat timeout, or joins for longer than 15 minutes, is reported by itself.",
+			Why: "All unhealthy, leaving or joining instances are in one zone, and every quorum is intact. This is normal " +
+				"during a rolling restart, and for the first minutes after losing a zone. An instance that stays down for " +
+				"longer than five minutes after its heartbeat timeout, or joins for longer than 15 minutes, is reported " +
+				"by itself, or with its zone as zone-down.",
 			Cure: "Start the instances that have crashed. Wait until the zone is healthy before " +
 				"stopping anything else: ringctl wait --for=healthy."},
 		{ID: "write-quorum-lost", Severity: model.Critical, Title: "Writes of some keys fail",

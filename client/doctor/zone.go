@@ -126,20 +126,28 @@ func otherZonesWork(v *model.Snapshot, zone string) bool {
 // zoneRestart reports the restart of a zone as one finding instead of many.
 func zoneRestart(p *diagnosis, r Rule, v *model.Snapshot) {
 	zone, a, ok := findRestart(v)
-	if !ok {
-		return
+	if !ok || slices.ContainsFunc(p.causes, func(c model.Cause) bool { return c.Scope == model.OfMachine }) {
+		return // the rule node-down is more exact
 	}
-	f := Finding{Subject: "zone " + zone, Cause: a.cause(),
-		Fix: "ringctl wait --for=healthy --max 15m"}
+	p.add(r, v, p.restartFinding(zone, &a))
+	p.explain(v, zone, &a)
+}
+
+// restartFinding describes the restart of a zone, in the words of the headline if that names the zone too.
+func (p *diagnosis) restartFinding(zone string, a *restart) Finding {
+	f := Finding{Subject: "zone " + zone, Cause: a.cause(), Fix: awaitRecovery}
 	for _, who := range slices.Sorted(maps.Keys(a.evidence)) {
-		f.Evidence = append(f.Evidence, strings.Replace(who, " ", "/", 1)+": "+a.evidence[who])
+		ring, id, _ := strings.Cut(who, " ")
+		f.Evidence = append(f.Evidence, ring+"/"+id+": "+a.evidence[who])
+		p.restarting[f.Subject] = append(p.restarting[f.Subject], id)
+	}
+	if i := slices.IndexFunc(p.causes, func(c model.Cause) bool { return subjectOf(&c) == f.Subject }); i >= 0 {
+		f.Cause = p.causes[i].String() + "; all other zones are healthy"
 	}
 	if len(a.crashed) > 0 {
-		f.Cause += "; start what has ended without a shutdown, unless your platform does: " + model.JoinSome(a.crashed)
-		f.Fix = "ringctl members --state unhealthy"
+		f.Action = strings.ReplaceAll(actions[model.Down], "WHO", model.JoinSome(slices.Sorted(slices.Values(a.crashed))))
 	}
-	p.add(r, v, f)
-	p.explain(v, zone, &a)
+	return f
 }
 
 // explain marks the findings that follow from a restart.

@@ -122,6 +122,9 @@ func (p *pod) release() string {
 func (p *pod) summary() model.Pod {
 	out := model.Pod{Name: naming.Printable(p.Metadata.Name), IP: p.Status.PodIP, Node: naming.Printable(p.Spec.NodeName),
 		Status: naming.Printable(cmp.Or(p.Status.Reason, p.Status.Phase)), HTTPPort: p.httpPort()}
+	labels := p.Metadata.Labels // of the charts, or of the Jsonnet libraries
+	out.Component = naming.Printable(cmp.Or(labels["app.kubernetes.io/component"], labels["name"]))
+	out.Release = naming.Printable(p.release())
 	if !p.Metadata.DeletionTimestamp.IsZero() {
 		out.Status = "Terminating"
 	}

@@ -115,6 +115,7 @@ func Build(v *gossip.View, o Options) *Snapshot {
 	nodes.pods = newPodIndex(o.Pods)
 	s.fillRings(keys, nodes, reuse)
 	s.linkNodes(nodes)
+	s.fillComponents(nodes.pods, failed)
 	s.judge()
 	return s
 }
@@ -165,7 +166,11 @@ func (o *Options) failedNodes(nodes []gossip.Node) map[string]Contact {
 			failed[nodes[i].Addr] = contact
 		}
 	}
-	maps.Copy(failed, o.Failed)
+	for addr, contact := range o.Failed {
+		if failed[addr] != Unresponsive { // it was tried again, with a witness
+			failed[addr] = contact
+		}
+	}
 	return failed
 }
 
@@ -544,7 +549,7 @@ func (s *Snapshot) missingRings() string {
 	return ""
 }
 
-// judge sets the snapshot's verdict to the worst of all rings.
+// judge sets the snapshot's verdict to the worst of all its parts.
 func (s *Snapshot) judge() {
 	take := func(v Verdict, name, problem string) {
 		if v.Rank() > s.Verdict.Rank() {
@@ -559,6 +564,13 @@ func (s *Snapshot) judge() {
 	}
 	for i := range s.PartitionRings {
 		take(s.PartitionRings[i].Verdict, s.PartitionRings[i].Name, s.PartitionRings[i].Problem)
+	}
+	for _, c := range s.Components {
+		take(c.Verdict, c.Name, c.Problem)
+	}
+	s.Reasons = s.Probes().queryProblems()
+	for _, reason := range s.Reasons {
+		take(reason.Verdict, "queries", reason.Text)
 	}
 	if len(s.Products) > 1 {
 		take(Warning, "cluster", "the state contains keys of several products: "+strings.Join(s.Products, ", "))

@@ -91,6 +91,10 @@ func CanStop(views []*Snapshot, req StopRequest) (*StopResult, error) {
 			res.Assumptions = append(res.Assumptions, fmt.Sprintf("ring %s has replication factor %d", c.ring.Name, c.ring.ReplicationFactor))
 		}
 	}
+	for _, c := range checks.components {
+		res.Facts = append(res.Facts,
+			Fact{c.Name, "ready", fmt.Sprintf("%d of %d", c.HealthyCount, len(c.Processes)), SourceCluster})
+	}
 	res.Facts = append(res.Facts, views[0].Probes().leaseFact(len(checks.leases)))
 	limit := len(asked)
 	if req.Max > 0 && limit > req.Max {
@@ -143,6 +147,8 @@ type stopCheck struct {
 // stopChecks holds the checks of one request.
 type stopChecks struct {
 	rings []*stopCheck
+	// components are those without a ring that have one of the processes.
+	components []*Component
 	// unreachable are the nodes whose views are unknown.
 	unreachable []string
 	// instances are the IDs of each node's instances in the request, by the name of the node.
@@ -164,6 +170,9 @@ func (s *stopChecks) addView(v *Snapshot, ownLease string, asked set) {
 			if id := lastPart(entry); asked[id] {
 				s.instances[n.Name] = including(s.instances[n.Name], id)
 			}
+		}
+		if id := n.ProcessID(); len(n.Instances) == 0 && asked[id] {
+			s.instances[n.Name] = including(s.instances[n.Name], id)
 		}
 	}
 	p := v.Probes()
@@ -210,6 +219,19 @@ func (s *stopChecks) conflicts(ids []string) []StopReason {
 	return out
 }
 
+// addComponents adds the components that lose a process, and those processes to found. A process that stops leaves all
+// its components, so the ring of a request does not limit them.
+func (s *stopChecks) addComponents(v *Snapshot, req StopRequest, found set) {
+	for i := range v.Components {
+		c := &v.Components[i]
+		for _, p := range c.Processes {
+			if found[p.ID] || (slices.Contains(req.IDs, p.ID) && (req.Ring == "" || req.Ring == c.Name)) {
+				found[p.ID], s.components = true, including(s.components, c)
+			}
+		}
+	}
+}
+
 // newStopChecks finds the rings and the instances of a request.
 func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, error) {
 	out := &stopChecks{instances: map[string][]string{}, exclusive: req.Exclusive, strict: req.Strict}
@@ -244,6 +266,7 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 			c.from = append(c.from, v.From)
 		}
 	}
+	out.addComponents(Representative(views), req, found)
 	for _, v := range views {
 		out.addView(v, req.OwnLease, found)
 	}
@@ -315,6 +338,11 @@ func (s *stopChecks) judge(ids []string) (reasons []StopReason, limits []Reason)
 		if !j.OK() {
 			first := j.Reasons[0]
 			reasons = append(reasons, StopReason{c.from[i], c.ring.Name, first.String(), first.Code, first.If})
+		}
+	}
+	for _, c := range s.components {
+		if reason, ok := c.judgeStop(ids, s.leases); !ok && slices.ContainsFunc(ids, c.Has) {
+			reasons = append(reasons, StopReason{Ring: c.Name, Text: reason.Text, Code: reason.Code, If: reason.If})
 		}
 	}
 	for _, node := range s.unreachable {

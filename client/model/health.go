@@ -36,7 +36,15 @@ const (
 	Unanswered
 	// NoRoute means that no node can be reached at its own address, as through a tunnel. It says nothing about the node.
 	NoRoute
+	// Unresponsive means Unanswered twice while other nodes respond, with a sign that the fault is not on this side:
+	// another node gets no response either, or the host accepts connections that the process does not answer.
+	Unresponsive
 )
+
+// contactStatus has the contacts that say something about a node.
+var contactStatus = map[Contact]nodeStatus{
+	Refused: nodeRefused, Unanswered: nodeUnanswered, Unresponsive: nodeUnresponsive,
+}
 
 // assessment is the health of an instance with the deciding evidence.
 type assessment struct {
@@ -52,6 +60,8 @@ func judgeNode(s nodeStatus) assessment {
 	switch s {
 	case nodeRefused:
 		return assessment{health: Unhealthy, evidence: "connection refused"}
+	case nodeUnresponsive:
+		return assessment{health: Unhealthy, evidence: "it hangs or is cut off"}
 	case nodeDead:
 		return assessment{health: Unhealthy, evidence: "gossip reports its node as dead"}
 	case nodeLeft:

@@ -18,6 +18,7 @@ const (
 	nodeSuspect
 	nodeUnanswered
 	nodeAbsent
+	nodeUnresponsive
 	nodeLeft
 	nodeDead
 	nodeRefused
@@ -31,14 +32,13 @@ func statusOf(n *gossip.Node, failed map[string]Contact) nodeStatus {
 		return nodeLeft
 	case gossip.NodeAlive, gossip.NodeSuspect: // failed connections say more
 	}
-	switch failed[n.Addr] {
-	case Refused:
-		return nodeRefused
-	case Unanswered:
-		return nodeUnanswered
-	case NoRoute: // the fault may be on this side
-	}
-	if n.State == gossip.NodeSuspect {
+	status, known := contactStatus[failed[n.Addr]]
+	switch {
+	case status == nodeUnanswered && n.State == gossip.NodeSuspect: // the cluster is the witness
+		return nodeUnresponsive
+	case known:
+		return status
+	case n.State == gossip.NodeSuspect:
 		return nodeSuspect
 	}
 	return nodeAlive

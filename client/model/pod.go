@@ -20,6 +20,9 @@ type Pod struct {
 	LastExit *PodExit `json:"lastExit,omitempty"`
 	// HTTPPort is the port with the metrics; 0 if it is unknown.
 	HTTPPort int `json:"httpPort,omitempty"`
+	// Component is the target that its labels name, and Release its installation; each "" if they name none.
+	Component string `json:"component,omitempty"`
+	Release   string `json:"release,omitempty"`
 }
 
 // PodExit describes how a process in a pod ended.

@@ -33,6 +33,8 @@ type Process struct {
 	Report *ringapi.Node
 	// Traffic describes the latest requests of its distributor; nil if nothing is known about them.
 	Traffic *ringapi.Traffic
+	// Queries counts the latest requests of its query-frontend; nil if nothing is known about them.
+	Queries *ringapi.Outcomes
 }
 
 // Runs reports whether the process has one of the roles, alone or as a part of a target that has several.
@@ -83,12 +85,23 @@ func (p *Process) Registers(key, id, addr string) bool {
 	return identified && agrees(own.id, id) && agrees(own.host, host) && agrees(own.port, port)
 }
 
+// Expected is a process that the platform or the configuration of another process names.
+type Expected struct {
+	// Target names its component, Addr the address that was probed, and Pod its pod, if it has one.
+	Target, Addr, Pod string
+}
+
+// ID returns the name under which the process is shown.
+func (e Expected) ID() string { return cmp.Or(e.Pod, e.Target+"@"+e.Addr) }
+
 // Probes holds what the processes of a cluster responded at one moment. It is immutable.
 type Probes struct {
 	// Processes have responded. They are sorted by name.
 	Processes []*Process
 	// Failed are the addresses of nodes and instances that did not respond.
 	Failed map[string]Contact
+	// Expected are the processes outside of gossip that should run a component without a ring, and have not responded.
+	Expected []Expected
 	// Stores names the store ("etcd", "consul") of each key that is not gossiped.
 	Stores map[string]string
 	// Unread describes the rings of other stores that are in use and could not be read.

@@ -64,6 +64,10 @@ func (j *instanceJudge) judge(id string, entry *ring.Instance) Instance {
 		result = assessment{health: HealthUnknown, unknown: true,
 			evidence: fmt.Sprintf("heartbeat older than %s, but the timeout could not be read", j.timeout)}
 	}
+	if node == nodeAbsent && result.unknown && now.Sub(UnixTime(entry.Timestamp)) > forgottenAfter {
+		result = assessment{health: Unhealthy, evidence: "it sends no heartbeats, and gossip has forgotten its node"}
+	}
+	seenAsFailed := !result.serves && result.health != Future
 	calls := slices.Concat(j.calls[Raw(id)], j.calls[Raw(entry.Addr)])
 	readiness := ReadinessUnknown
 	switch {
@@ -83,8 +87,14 @@ func (j *instanceJudge) judge(id string, entry *ring.Instance) Instance {
 	}
 	out := j.ring.instanceOf(id, entry, result, now)
 	out.Readiness, out.process, out.Namesakes = readiness, p, j.processes.namesakes(Raw(id), j.ring.spec().Target())
+	out.disputed = seenAsFailed && readiness == Ready
 	return out
 }
+
+// forgottenAfter is less than gossip needs to declare a node dead and to forget it, and three times the longest default
+// heartbeat period. Without this rule, a dead instance would be of unknown health again from then until its heartbeat
+// timeout, which can be ten minutes.
+const forgottenAfter = 45 * time.Second
 
 // servesUnready reports whether a process serves requests although it is not ready: the product gives that reason while
 // it serves, or calls to it succeed. A process that is stopping may still serve, but not for long.
@@ -134,12 +144,12 @@ func (i *Instance) fail(health Health, evidence string) {
 // refine corrects the status of an instance's node by the result of its probe.
 func (j *instanceJudge) refine(node nodeStatus, p *Process, addr string) nodeStatus {
 	switch failed := j.options.Probes.Failed[addr]; {
-	case p != nil && (node == nodeUnknown || node == nodeAbsent || !j.gossiped):
+	case p != nil && (node == nodeUnknown || node == nodeAbsent || node == nodeUnanswered || !j.gossiped):
 		return nodeAlive
 	case p != nil:
 		return node
-	case failed == Refused:
-		return nodeRefused
+	case failed == Refused || failed == Unresponsive:
+		return contactStatus[failed]
 	case failed == Unanswered && (node < nodeUnanswered || !j.gossiped):
 		return nodeUnanswered
 	case node == nodeAbsent && !j.gossiped:

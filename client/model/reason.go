@@ -25,6 +25,10 @@ const (
 	ReasonPartitionReads ReasonCode = "partition-read-quorum-lost"
 	// ReasonWritesFail means that distributors report failed writes, whatever the rings say.
 	ReasonWritesFail ReasonCode = "writes-failing"
+	// ReasonQueriesFail means that query-frontends report failed queries, whatever the rings say.
+	ReasonQueriesFail ReasonCode = "queries-failing"
+	// ReasonSpansLost means that queries about some time fail, because a process has lost spans of that time.
+	ReasonSpansLost ReasonCode = "spans-lost"
 )
 
 // The reasons for which nothing can be decided, and those that come from the request.

@@ -115,7 +115,11 @@ type Snapshot struct {
 	PartitionRings []PartitionRing `json:"partitionRings"`
 	// Opaque are keys that ringctl cannot decode and never changes.
 	Opaque []Opaque `json:"opaque,omitempty"`
-	// Verdict is the worst verdict of all rings.
+	// Components are the parts of the product that requests pass and that have no ring. Only probes reveal them.
+	Components []Component `json:"components,omitempty"`
+	// Reasons are the failures of queries that processes report, whatever rings and components say.
+	Reasons []Reason `json:"reasons,omitempty"`
+	// Verdict is the worst verdict of all rings, components and reasons. [HeadlineOf] explains it.
 	Verdict Verdict `json:"verdict"`
 	// Problem describes the worst problem; empty when the verdict is OK.
 	Problem string `json:"problem,omitempty"`
@@ -261,7 +265,9 @@ type Instance struct {
 	// serves is true if requests reach it, uncertain if it is false only for lack of evidence. refuses is true if it
 	// serves queries, but stores no writes.
 	serves, uncertain, refuses bool
-	process                    *Process
+	// disputed is true if only this view shows it as failed, while its process is ready.
+	disputed bool
+	process  *Process
 }
 
 // Tombstone is a removed instance.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // The ring is a claim, and traffic is the evidence: an ACTIVE and ready instance can still refuse every write, because
@@ -16,6 +17,8 @@ const (
 	// Writes fail if at least one in failingWrites does. An instance fails if at least one call in failingCalls does.
 	failingWrites = 20
 	failingCalls  = 2
+	// Queries fail if at least one in failingQueries does. Single ones also fail because they ask for too much.
+	failingQueries = 2
 )
 
 func fails(o ringapi.Outcomes, oneIn int) bool {
@@ -72,12 +75,12 @@ func (p *Probes) trafficProblems(r *Ring) (out []Reason) {
 	if !r.spec().TakesWrites {
 		return nil
 	}
-	if i := slices.IndexFunc(p.Processes, func(from *Process) bool {
-		return from.Traffic != nil && fails(from.Traffic.Writes, failingWrites)
-	}); i >= 0 {
-		from := p.Processes[i]
-		out = append(out, Reason{Code: ReasonWritesFail, Verdict: Critical, Ring: r.Name,
-			Text: describeOutcomes(from.Traffic.Writes, "writes", from)})
+	for _, from := range p.Processes {
+		if o := from.writesTo(r.spec().Name); fails(o, failingWrites) {
+			out = append(out, Reason{Code: ReasonWritesFail, Verdict: Critical, Ring: r.Name,
+				Text: describeOutcomes(o, "writes", from)})
+			break
+		}
 	}
 	// Failed calls without an instance are explained by any that is known to be down. Otherwise one fails unseen.
 	if r.HealthyCount < len(r.Instances) {
@@ -88,6 +91,53 @@ func (p *Probes) trafficProblems(r *Ring) (out []Reason) {
 			return append(out, Reason{Code: ReasonCallsFail, Verdict: Warning, Ring: r.Name,
 				Text: describeOutcomes(c.Outcomes, "calls", c.from) +
 					", although all instances look healthy: its log names the instance"})
+		}
+	}
+	return out
+}
+
+// writesTo returns the latest writes of a distributor on the path through a ring. If it does not tell its paths apart,
+// all writes count for the rings in which its calls fail, or for every ring if no such call is known.
+func (p *Process) writesTo(ringName string) ringapi.Outcomes {
+	t := p.Traffic
+	if t == nil {
+		return ringapi.Outcomes{}
+	}
+	inRing := func(o ringapi.Outcomes) bool { return o.Ring == ringName }
+	if i := slices.IndexFunc(t.Paths, inRing); i >= 0 {
+		return t.Paths[i]
+	}
+	namesRings := slices.ContainsFunc(t.Calls, func(o ringapi.Outcomes) bool { return o.Ring != "" })
+	if len(t.Paths) > 0 || (namesRings && !slices.ContainsFunc(t.Calls, inRing)) {
+		return ringapi.Outcomes{}
+	}
+	return t.Writes
+}
+
+// failingRequests returns the outcomes of the requests of its clients that fail, of some kinds.
+func (p *Process) failingRequests(requests product.Requests) (out []ringapi.Outcomes) {
+	if t := p.Traffic; t != nil && requests&product.Writes != 0 {
+		out = slices.DeleteFunc(append(slices.Clone(t.Paths), t.Writes), func(o ringapi.Outcomes) bool {
+			return !fails(o, failingWrites)
+		})
+	}
+	if p.Queries != nil && requests&product.Queries != 0 && fails(*p.Queries, failingQueries) {
+		out = append(out, *p.Queries)
+	}
+	return out
+}
+
+// queryProblems returns what processes report about the failure of queries.
+func (p *Probes) queryProblems() (out []Reason) {
+	for _, from := range p.Processes {
+		reason := Reason{Verdict: Critical, Instances: []string{from.DisplayName()}}
+		if from.Report != nil && from.Report.LostSpans != "" {
+			reason.Code, reason.Text = ReasonSpansLost, from.DisplayName()+": "+Printable(from.Report.LostSpans)
+			out = append(out, reason)
+		}
+		if from.Queries != nil && fails(*from.Queries, failingQueries) {
+			reason.Code, reason.Text = ReasonQueriesFail, describeOutcomes(*from.Queries, "queries", from)
+			out = append(out, reason)
 		}
 	}
 	return out

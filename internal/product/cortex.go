@@ -29,6 +29,12 @@ var cortex = Product{
 			Failed:   Series{"cortex_distributor_ingester_append_failures_total", map[string]string{"status": "5xx"}},
 			Instance: "ingester",
 		},
+		Queries: requests("cortex_request_duration_seconds", prometheusQueries),
+	},
+	Components: []Component{
+		{Name: "querier", Serves: Queries, Source: "pkg/cortex/modules.go"},
+		frontend("frontend_worker.frontend_address", "pkg/cortex/cortex.go, pkg/querier/worker/worker.go"),
+		scheduler("pkg/querier/worker/worker.go"),
 	},
 	Rings: []Ring{
 		{
@@ -51,12 +57,12 @@ var cortex = Product{
 			Source: "pkg/ring/replication_strategy.go, pkg/ring/lifecycler.go",
 		},
 		{
-			Name: "distributor", Key: "collectors/distributor", Kind: Stateless,
+			Name: "distributor", Key: "collectors/distributor", Kind: Stateless, Serves: Writes,
 			Config: []string{"distributor.ring"}, Pages: []string{"/distributor/ring"},
 			Source: "pkg/distributor/distributor_ring.go",
 		},
 		{
-			Name: "store-gateway", Key: "collectors/store-gateway", Kind: AnyReplica,
+			Name: "store-gateway", Key: "collectors/store-gateway", Kind: AnyReplica, Serves: Queries,
 			Config: []string{"store_gateway.sharding_ring"}, Pages: []string{"/store-gateway/ring"},
 			Costs:  []Cost{unhedged},
 			Source: "pkg/storegateway/gateway_ring.go, pkg/querier/blocks_store_queryable.go",

@@ -4,7 +4,24 @@ package product
 
 // stillServing are the reasons of a lifecycler that concern other instances, or its own wait after it has become ready
 // (dskit ring/lifecycler.go, CheckReady; ring/model.go, IsReady), and those of components that are in no ring.
-var stillServing = []string{"past heartbeat timeout", " in state ", "after being ready", "Query Frontend not ready"}
+var stillServing = []string{"past heartbeat timeout", " in state ", "after being ready", frontendWaits}
+
+// frontendWaits is the reason of a query-frontend to which no querier or scheduler is connected.
+const frontendWaits = "Query Frontend not ready"
+
+// prometheusQueries are the routes of the query API of Prometheus.
+const prometheusQueries = ".*api_v1_(query|query_range|series|labels)"
+
+// frontend returns a query-frontend. It reads no ring, so it may stay out of gossip; queriers have its address.
+func frontend(address, source string) Component {
+	return Component{Name: "query-frontend", Serves: Queries, Address: address, Waits: frontendWaits, Source: source}
+}
+
+// scheduler returns a query-scheduler that is found by its address instead of a ring.
+func scheduler(source string) Component {
+	return Component{Name: "query-scheduler", Serves: Queries, Optional: true,
+		Address: "frontend_worker.scheduler_address", Source: source}
+}
 
 // staysInactive returns the conditions under which the lifecycler at a path stays LEAVING or JOINING during a restart.
 func staysInactive(lifecycler string, more ...Condition) []Condition {

@@ -23,6 +23,14 @@ var loki = Product{
 	Traffic: Traffic{
 		Writes: requests("loki_request_duration_seconds", "loki_api_v1_push|api_prom_push|otlp_v1_logs"),
 		Calls:  pushes("loki_ingester_client_request_duration_seconds", "/logproto.Pusher/Push"),
+
+		Queries: requests("loki_request_duration_seconds", "loki_api_v1_(query|series|label).*"),
+	},
+	Components: []Component{
+		{Name: "querier", Serves: Queries, Gossips: true, Source: "pkg/loki/loki.go"},
+		frontend("frontend_worker.frontend_address", "pkg/loki/loki.go, pkg/querier/worker/worker.go"),
+		scheduler("pkg/querier/worker/worker.go"),
+		{Name: "index-gateway", Serves: Queries, Optional: true, Source: "pkg/indexgateway/client.go"},
 	},
 	Rings: []Ring{
 		{
@@ -57,12 +65,13 @@ var loki = Product{
 			Source: "pkg/ingester/ingester.go, pkg/querier/ingester_querier.go",
 		},
 		{
-			Name: "distributor", Key: "collectors/distributor", Kind: Stateless,
+			Name: "distributor", Key: "collectors/distributor", Kind: Stateless, Serves: Writes,
 			Config: []string{"distributor.ring"}, Pages: []string{"/distributor/ring"},
 			Source: "pkg/distributor/distributor.go",
 		},
 		{
 			Name: "scheduler", Key: "collectors/scheduler", Kind: Elected, Electors: 2, Component: "query-scheduler",
+			Serves: Queries,
 			Config: []string{"query_scheduler.scheduler_ring"}, Pages: []string{"/scheduler/ring"},
 			Costs: []Cost{{
 				Effect: "queries that wait in a scheduler can time out when it hangs, stops or loses the election",
@@ -81,7 +90,7 @@ var loki = Product{
 			Source: "pkg/ruler/base/ruler.go",
 		},
 		{
-			Name: "index-gateway", Key: "collectors/index-gateway", Kind: AnyReplica,
+			Name: "index-gateway", Key: "collectors/index-gateway", Kind: AnyReplica, Serves: Queries,
 			Config: []string{"index_gateway.ring"}, Pages: []string{"/indexgateway/ring"},
 			ReadsWholeRing: true, Unread: []ring.State{ring.Pending, ring.Leaving},
 			ListsOnly: []Condition{{Path: "index_gateway.mode", Is: "simple", Of: "querier"}},

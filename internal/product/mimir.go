@@ -25,6 +25,13 @@ var mimir = Product{
 	Traffic: Traffic{
 		Writes: requests("cortex_request_duration_seconds", "api_v1_push|otlp_v1_metrics"),
 		Calls:  pushes("cortex_ingester_client_request_duration_seconds", "/cortex.Ingester/Push"),
+
+		Queries: requests("cortex_request_duration_seconds", prometheusQueries),
+	},
+	Components: []Component{
+		{Name: "querier", Serves: Queries, Source: "pkg/mimir/modules.go"},
+		frontend("frontend_worker.frontend_address", "pkg/mimir/mimir.go, pkg/querier/worker/worker.go"),
+		scheduler("pkg/querier/worker/worker.go"),
 	},
 	Rings: []Ring{
 		{
@@ -57,11 +64,13 @@ var mimir = Product{
 		},
 		{
 			Name: "distributor", Key: "collectors/distributor", Kind: Stateless, ChartTimeout: 4 * time.Minute,
+			Serves: Writes,
 			Config: []string{"distributor.ring"}, Pages: []string{"/distributor/ring"},
 			Source: "pkg/distributor/distributor_ring.go",
 		},
 		{
 			Name: "store-gateway", Key: "collectors/store-gateway", Kind: AnyReplica, ChartTimeout: 10 * time.Minute,
+			Serves: Queries,
 			Config: []string{"store_gateway.sharding_ring"}, Pages: []string{"/store-gateway/ring"},
 			Source: "pkg/storegateway/gateway_ring.go",
 		},
@@ -82,12 +91,12 @@ var mimir = Product{
 			Source: "pkg/alertmanager/alertmanager_ring.go, multitenant.go",
 		},
 		{
-			Name: "query-scheduler", Key: "collectors/query-scheduler", Kind: Stateless,
+			Name: "query-scheduler", Key: "collectors/query-scheduler", Kind: Stateless, Serves: Queries,
 			Config: []string{"query_scheduler.ring"}, Pages: []string{"/query-scheduler/ring"},
 			Source: "pkg/scheduler/schedulerdiscovery/ring.go",
 		},
 		{
-			Name: "querier", Key: "collectors/querier", Kind: Stateless,
+			Name: "querier", Key: "collectors/querier", Kind: Stateless, Serves: Queries,
 			Config: []string{"querier.ring"}, Pages: []string{"/querier/ring"},
 			Source: "pkg/querier/querier_ring.go",
 		},

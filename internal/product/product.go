@@ -28,6 +28,8 @@ type Product struct {
 	// Targets lists the components of each target that has several. [Everything] stands for all components.
 	Targets map[string][]string
 	Rings   []Ring
+	// Components are those that requests pass, and that may be in no ring.
+	Components []Component
 	// BareRings suggest the product if a cluster has exactly these rings, although other products have them too.
 	BareRings []string
 	// ChartPrefixes are those that its charts and guides use for rings besides the defaults.
@@ -99,6 +101,8 @@ type Ring struct {
 	Background string
 	// TakesWrites is true if its instances store or consume what distributors receive.
 	TakesWrites bool
+	// Serves are the requests that pass its instances. For one that takes writes, see [Ring.Requests].
+	Serves Requests
 	// Unused holds if nothing reads the ring, although instances register in it.
 	Unused []Condition
 	// ListsOnly holds if requests are not placed by its tokens, so that it has no quorum.
@@ -162,10 +166,12 @@ type Partitions struct {
 	OwnersAreGroups bool
 }
 
-// Traffic names the metrics of distributors that show whether requests succeed.
+// Traffic names the metrics that show whether requests succeed.
 type Traffic struct {
 	// Writes are the requests of clients, Calls those to the instances of the ring that takes writes.
 	Writes, Calls Counters
+	// Queries are the requests of clients to query-frontends.
+	Queries Counters
 }
 
 // Counters count requests, and those that failed for another reason than a limit or bad input.

@@ -16,6 +16,10 @@ var pyroscope = Product{
 	Traffic: Traffic{
 		Writes: requests("pyroscope_request_duration_seconds", "ingest|pyroscope_ingest|.*push_v1_pusherservice.*"),
 	},
+	Components: []Component{
+		{Name: "querier", Serves: Queries, Optional: true, Source: "pkg/pyroscope/pyroscope.go"},
+		{Name: "query-backend", Serves: Queries, Optional: true, Source: "pkg/pyroscope/pyroscope.go"},
+	},
 	Rings: []Ring{
 		{
 			Name: "ingester", Key: "collectors/ring", Kind: Quorum, TakesWrites: true, Factor: 1,
@@ -44,6 +48,7 @@ var pyroscope = Product{
 		},
 		{
 			Name: "store-gateway", Key: "collectors/store-gateway", Kind: AnyReplica, Factor: 1, IgnoresZones: true,
+			Serves: Queries,
 			Config: []string{"store_gateway.sharding_ring"}, Pages: []string{"/store-gateway/ring"},
 			RegistersHTTPPort: true, ReadsWholeRing: true, Unread: []ring.State{ring.Pending, ring.Leaving},
 			Costs:  []Cost{unhedged},
@@ -55,19 +60,19 @@ var pyroscope = Product{
 			Source: "pkg/compactor/compactor.go",
 		},
 		{
-			Name: "distributor", Key: "collectors/distributor", Kind: Stateless,
+			Name: "distributor", Key: "collectors/distributor", Kind: Stateless, Serves: Writes,
 			Config: []string{"distributor.ring"}, Pages: []string{"/distributor/ring"}, RegistersHTTPPort: true,
 			Source: "pkg/distributor/distributor.go",
 		},
 		{
-			Name: "query-scheduler", Key: "collectors/query-scheduler", Kind: Stateless,
+			Name: "query-scheduler", Key: "collectors/query-scheduler", Kind: Stateless, Serves: Queries,
 			Config: []string{"query_scheduler.ring"}, RegistersHTTPPort: true,
 			Costs:  []Cost{unhedged},
 			Source: "pkg/scheduler/schedulerdiscovery/ring.go",
 		},
 		{
 			// It elects one exporter, but its instances are the query-frontends, so queries need one of them.
-			Name: "overrides-exporter", Key: "collectors/overrides-exporter", Kind: Stateless,
+			Name: "overrides-exporter", Key: "collectors/overrides-exporter", Kind: Stateless, Serves: Queries,
 			Config: []string{"overrides_exporter.ring"}, Pages: []string{"/overrides-exporter/ring"},
 			Source: "pkg/validation/exporter/ring.go, pkg/pyroscope/pyroscope.go",
 		},

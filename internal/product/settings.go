@@ -105,6 +105,9 @@ func Settings() []string {
 		for i := range p.Rings {
 			paths = append(paths, p.Rings[i].settings()...)
 		}
+		for _, c := range p.Components {
+			paths = append(paths, c.Address)
+		}
 	}
 	slices.Sort(paths)
 	return slices.DeleteFunc(slices.Compact(paths), func(path string) bool { return path == "" })

@@ -28,6 +28,12 @@ var tempo = Product{
 			Excused: Series{"tempo_discarded_spans_total", map[string]string{"reason": "rate_limited|invalid_.*"}},
 		},
 		// Its counter of failed calls is no evidence: it includes those that are cancelled after the quorum.
+		Queries: requests("tempo_request_duration_seconds", ".*api_(v2_)?(traces|search|metrics).*"),
+	},
+	Components: []Component{
+		{Name: "distributor", Serves: Writes, Gossips: true, Source: "cmd/tempo/app/modules.go"},
+		{Name: "querier", Serves: Queries, Gossips: true, Source: "cmd/tempo/app/modules.go"},
+		frontend("querier.frontend_worker.frontend_address", "cmd/tempo/app/app.go, modules/querier/worker/worker.go"),
 	},
 	Rings: []Ring{
 		{
@@ -53,6 +59,7 @@ var tempo = Product{
 		},
 		{
 			Name: "distributor", Key: "collectors/distributor", Kind: Stateless, Timeout: 5 * time.Minute,
+			Serves: Writes,
 			Config: []string{"distributor.ring"}, Pages: []string{"/distributor/ring"},
 			Source: "modules/distributor/distributor_ring.go",
 		},

@@ -9,6 +9,9 @@ var tempod = Product{
 	ConfigPage: "/status/config", HTTPPorts: []int{3200, 3100},
 	Native: true, ServesTraces: true, DefaultLabel: "tempod",
 	Targets: map[string][]string{"all": {Everything}, "scalable-single-binary": {Everything}},
+	Components: []Component{
+		{Name: "query-frontend", Serves: Queries, Gossips: true, Source: "engine/frontend"},
+	},
 	Rings: []Ring{
 		{
 			Name: "ingester", Key: "collectors/ring", Kind: Quorum, TakesWrites: true,
@@ -20,12 +23,12 @@ var tempod = Product{
 			Source: "engine/distributor/placement.go, engine/querier/plan.go",
 		},
 		{
-			Name: "distributor", Key: "collectors/distributor", Kind: Stateless,
+			Name: "distributor", Key: "collectors/distributor", Kind: Stateless, Serves: Writes,
 			Config: []string{"distributor.ring"}, Pages: []string{"/distributor/ring"},
 			Source: "engine/distributor/limits.go",
 		},
 		{
-			Name: "querier", Key: "collectors/querier", Kind: Stateless,
+			Name: "querier", Key: "collectors/querier", Kind: Stateless, Serves: Queries,
 			Config: []string{"querier.ring"}, Pages: []string{"/querier/ring"},
 			Source: "docs/decisions/0001-queriers-in-a-ring.md",
 		},

@@ -24,7 +24,7 @@ var unknown = Product{
 			},
 		},
 		{
-			Name: "distributor", Key: "collectors/distributor", Kind: Stateless,
+			Name: "distributor", Key: "collectors/distributor", Kind: Stateless, Serves: Writes,
 		},
 		{
 			Name: "compactor", Key: "collectors/compactor", Kind: Sharded, Background: "compaction stops",

@@ -40,18 +40,17 @@ func newDirectory(s *model.Snapshot, ring string) *directory {
 			}
 		}
 		if ring == "" && len(n.Instances) == 0 && n.Running() {
-			d.addNode(n, nodeID(n))
+			d.addNode(n, n.ProcessID())
+		}
+	}
+	for _, c := range s.Components {
+		for _, p := range c.Processes {
+			if ring == "" && !IsID(s, p.ID) {
+				d.addInstance(&model.Instance{ID: p.ID, Addr: p.Addr, Pod: p.Pod})
+			}
 		}
 	}
 	return d
-}
-
-// nodeID returns the ID of a process that is in no ring.
-func nodeID(n *model.Node) string {
-	if n.Instance != "" {
-		return n.Instance
-	}
-	return model.TrimNodeSuffix(n.Name)
 }
 
 func (d *directory) addInstance(i *model.Instance) {
@@ -250,7 +249,7 @@ func Node(s *model.Snapshot, name string) (string, error) {
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		has := slices.ContainsFunc(n.Instances, func(entry string) bool { return path.Base(entry) == id })
-		if n.Running() && (has || nodeID(n) == id) {
+		if n.Running() && (has || n.ProcessID() == id) {
 			return n.Name, nil
 		}
 	}

@@ -4,6 +4,7 @@ package cluster
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -61,8 +62,41 @@ func (r *Reader) Refresh(ctx context.Context, before *model.Snapshot) (*model.Sn
 	if err != nil {
 		return nil, err
 	}
-	defer view.Release()
-	return r.Judge(ctx, view, before), nil
+	view, s := r.JudgeFreshest(ctx, view, before)
+	view.Release()
+	return s, nil
+}
+
+// secondOpinions is the number of further nodes that are read if a view may lag.
+const secondOpinions = 2
+
+// JudgeFreshest is [Reader.Judge], but replaces a view that lags by that of another node. It returns the view that it
+// has judged, and releases the other.
+func (r *Reader) JudgeFreshest(ctx context.Context, view *source.View, before *model.Snapshot) (*source.View,
+	*model.Snapshot) {
+	s := r.Judge(ctx, view, before)
+	disputed := s.Disputed()
+	if len(disputed) == 0 || r.Source.Mode() != model.Observe {
+		return view, s
+	}
+	// A disputed process cannot speak for itself: its own view shows it as healthy also if it is cut off.
+	others := slices.DeleteFunc(slices.Clone(s.Probes().Processes), func(p *model.Process) bool {
+		return p.Node == "" || p.Name == s.From || slices.Contains(disputed, model.TrimNodeSuffix(p.DisplayName()))
+	})
+	first := s
+	for _, p := range others[:min(len(others), secondOpinions)] {
+		other, err := r.Source.Pull(ctx, p.Node, transport.ExchangeTimeout)
+		if err != nil {
+			continue // the first view stands
+		}
+		other.Mode = view.Mode
+		if judged := r.Prober.Last().Apply(nil, r.build(other, s))[0]; len(judged.Disputed()) < len(s.Disputed()) {
+			view, other, s = other, view, judged
+			s.Note = "the view of " + first.From + " lags"
+		}
+		other.Release()
+	}
+	return view, s
 }
 
 // SnapshotFrom reads the node with a gossip name or address.

@@ -91,10 +91,11 @@ func (pr *Prober) probe(ctx context.Context, views []*model.Snapshot, failed map
 		timeout = patientProbe // each connection passes through its API server
 	}
 	r := &round{prober: pr, views: views, nodes: source.RunningNodes(views), route: routeTo(views),
-		timeout: min(timeout, pr.Net.Timeout)}
+		timeout: min(timeout, pr.Net.Timeout), retries: map[string]func(context.Context) bool{}}
 	r.Failed, r.Stores, r.at = map[string]model.Contact{}, map[string]string{}, time.Now()
 	if pr.Server != nil {
 		r.probeStore(ctx)
+		r.probeExpected(ctx)
 	} else {
 		r.probeCluster(ctx, failed)
 	}
@@ -106,6 +107,15 @@ func (pr *Prober) probe(ctx context.Context, views []*model.Snapshot, failed map
 	r.readLeases(ctx)
 	r.readDepartures(ctx)
 	found := r.Findings // a copy, which does not retain the views
-	pr.last.Store(&found)
+	pr.keep(&found)
 	return &found
+}
+
+// keep makes findings the last ones, unless a round that began later has ended in the meantime.
+func (pr *Prober) keep(found *Findings) {
+	for last := pr.last.Load(); last == nil || !last.at.After(found.at); last = pr.last.Load() {
+		if pr.last.CompareAndSwap(last, found) {
+			return
+		}
+	}
 }

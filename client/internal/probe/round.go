@@ -20,6 +20,8 @@ type round struct {
 	nodes   []model.Node // running in any view, one for each address
 	route   route
 	timeout time.Duration
+	// retries probe the process at an address again, and report whether it has responded.
+	retries map[string]func(context.Context) bool
 
 	mu sync.Mutex // guards the fields below during a step
 	Findings
@@ -28,16 +30,24 @@ type round struct {
 
 // probeCluster probes the named URLs, the gossip nodes, and the instances that are neither.
 func (r *round) probeCluster(ctx context.Context, failed map[string]model.Contact) {
+	for _, n := range r.nodes {
+		r.retries[n.Addr] = func(ctx context.Context) bool { return r.probeNode(ctx, n) }
+		if contact := failed[n.Addr]; contact == model.Refused || contact == model.Unanswered {
+			r.Failed[n.Addr] = contact
+		}
+	}
 	probeEach(ctx, r, r.prober.URLs, r.probeURL)
 	probeEach(ctx, r, slices.DeleteFunc(slices.Clone(r.nodes), func(n model.Node) bool {
 		return failed[n.Addr] != 0 || !r.route.reaches(transport.Host(n.Addr)) ||
 			slices.ContainsFunc(r.Processes, func(p *model.Process) bool { return p.Node == n.Addr })
-	}), r.probeNode)
+	}), func(ctx context.Context, n model.Node) { r.probeNode(ctx, n) })
 	if len(r.Processes) == 0 {
 		probeEach(ctx, r, r.views[:1], r.probeTunnel)
 	}
 	r.readExternalRings(ctx)
 	probeEach(ctx, r, r.entriesWithoutProcess(), r.probeEntry)
+	r.probeExpected(ctx)
+	r.confirmSilence(ctx)
 }
 
 // probeEach is one step of a round: it probes all targets in parallel and within a bounded time.
@@ -97,22 +107,22 @@ func (r *round) probeURL(ctx context.Context, base string) {
 	r.add(p, false)
 }
 
-// probeNode probes the process of a gossip node.
-func (r *round) probeNode(ctx context.Context, n model.Node) {
+// probeNode probes the process of a gossip node, and reports whether the node has responded.
+func (r *round) probeNode(ctx context.Context, n model.Node) bool {
 	pr, overHTTP := r.prober, len(r.prober.URLs) > 0
 	if !overHTTP && n.Instance != "" {
 		report, err := pr.Net.CallNode(ctx, n.Addr, ringapi.NodeRequest{})
 		if err != nil {
 			r.fail(n.Addr, err)
-			return
+			return false
 		}
 		r.add(setNode(processOf(report, tempodURL(&n, report.HTTPS)), &n), true)
-		return
+		return true
 	}
 	if !overHTTP {
 		if err := r.ping(ctx, n.Addr); err != nil {
 			r.fail(n.Addr, err)
-			return
+			return false
 		}
 		r.add(nil, true)
 	}
@@ -123,6 +133,7 @@ func (r *round) probeNode(ctx context.Context, n model.Node) {
 	case overHTTP && transport.TimedOut(err): // a refusal may mean another port
 		r.fail(n.Addr, err)
 	}
+	return err == nil || !overHTTP
 }
 
 // ping checks that a node responds, unless it has just sent its view.

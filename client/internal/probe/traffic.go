@@ -16,20 +16,22 @@ import (
 )
 
 const (
-	// maxDistributors bounds how many are read. Each calls all instances, so a few see nearly all that fails.
-	maxDistributors = 4
+	// maxSampled bounds how many distributors and how many query-frontends are read. The requests of each pass all
+	// instances, so a few see nearly all that fails.
+	maxSampled = 4
 	// Counters only grow, so it takes two readings to see what fails now. They are at least shortestWindow apart, and
 	// an earlier one than longestWindow would show failures that are over.
 	shortestWindow = time.Second
 	longestWindow  = 10 * time.Second
 )
 
-// sample is one reading of the counters of a distributor.
+// sample is one reading of the counters of a process.
 type sample struct {
-	at            time.Time
-	writes, calls map[string]count // by the called instance, or ""
-	// traffic is the difference from the reading before; nil if there was none.
+	at                     time.Time
+	writes, calls, queries map[string]count // by the called instance, or ""
+	// traffic and queried are the difference from the reading before; nil if there was none.
 	traffic *ringapi.Traffic
+	queried *ringapi.Outcomes
 }
 
 // count has the value of counters. failed is by the labels that tell failures from other requests.
@@ -38,24 +40,35 @@ type count struct {
 	failed map[string]float64
 }
 
-// readTraffic reads from the metrics of distributors whether their requests succeed. tempod has reported that already.
+// readTraffic reads from the metrics of distributors and query-frontends whether their requests succeed. tempod has
+// reported that already.
 func (r *round) readTraffic(ctx context.Context) {
-	distributors := slices.DeleteFunc(slices.Clone(r.Processes), func(p *model.Process) bool {
-		return p.URL == "" || !p.Runs("distributor") || product.Named(p.Product).Traffic.Writes.All.Metric == ""
-	})
-	distributors = distributors[:min(len(distributors), maxDistributors)]
+	var sampled []*model.Process
+	for _, role := range []string{"distributor", "query-frontend"} {
+		running := slices.DeleteFunc(slices.Clone(r.Processes), func(p *model.Process) bool {
+			return p.URL == "" || !p.Runs(role) || product.Named(p.Product).Traffic.Writes.All.Metric == ""
+		})
+		for _, p := range running[:min(len(running), maxSampled)] {
+			if !slices.Contains(sampled, p) {
+				sampled = append(sampled, p)
+			}
+		}
+	}
 	unready := slices.ContainsFunc(r.Processes, func(p *model.Process) bool { return p.NotReady != "" })
 	earlier := r.prober.Last().samples
-	samples := transport.Map(distributors, func(p *model.Process) sample {
+	samples := transport.Map(sampled, func(p *model.Process) sample {
 		return r.measure(ctx, p, earlier[p.URL], unready)
 	})
 	r.samples = map[string]sample{}
-	for i, p := range distributors {
-		p.Traffic, r.samples[p.URL] = samples[i].traffic, samples[i]
+	for i, p := range sampled {
+		p.Queries, r.samples[p.URL] = samples[i].queried, samples[i]
+		if p.Runs("distributor") {
+			p.Traffic = samples[i].traffic
+		}
 	}
 }
 
-// measure returns the next sample of a distributor. Without a recent one before it, it waits for a second reading only
+// measure returns the next sample of a process. Without a recent one before it, it waits for a second reading only
 // if that can matter: if a request has ever failed, or if traffic may show that a process serves although it is
 // unready.
 func (r *round) measure(ctx context.Context, p *model.Process, before sample, unready bool) sample {
@@ -71,6 +84,7 @@ func (r *round) measure(ctx context.Context, p *model.Process, before sample, un
 	}
 	if !now.at.IsZero() {
 		now.traffic = &ringapi.Traffic{Writes: now.writes[""].since(before.writes[""])}
+		now.queried = new(now.queries[""].since(before.queries[""]))
 		for _, instance := range slices.Sorted(maps.Keys(now.calls)) {
 			o := now.calls[instance].since(before.calls[instance])
 			o.Instance = instance
@@ -80,7 +94,7 @@ func (r *round) measure(ctx context.Context, p *model.Process, before sample, un
 	return now
 }
 
-// read returns the counters of a distributor; the zero value if it does not respond.
+// read returns the counters of a process; the zero value if it does not respond.
 func (r *round) read(ctx context.Context, p *model.Process) sample {
 	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
@@ -89,12 +103,14 @@ func (r *round) read(ctx context.Context, p *model.Process) sample {
 		return sample{}
 	}
 	traffic := product.Named(p.Product).Traffic
-	return sample{at: time.Now(), writes: counts(all[0], traffic.Writes), calls: counts(all[0], traffic.Calls)}
+	return sample{at: time.Now(), writes: counts(all[0], traffic.Writes), calls: counts(all[0], traffic.Calls),
+		queries: counts(all[0], traffic.Queries)}
 }
 
 func (s *sample) anyFailed() bool {
 	failed := func(c count) bool { return len(c.failed) > 0 }
-	return failed(s.writes[""]) || slices.ContainsFunc(slices.Collect(maps.Values(s.calls)), failed)
+	return failed(s.writes[""]) || failed(s.queries[""]) ||
+		slices.ContainsFunc(slices.Collect(maps.Values(s.calls)), failed)
 }
 
 // counts adds up the series of some counters for each called instance.

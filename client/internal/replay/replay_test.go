@@ -68,6 +68,14 @@ func snapshotOf(t *testing.T, s *step) *model.Snapshot {
 // either is right.
 func checkAlarm(t *testing.T, view *model.Snapshot, findings []doctor.Finding, now *requests) {
 	critical := slices.IndexFunc(findings, func(f doctor.Finding) bool { return f.Severity == model.Critical })
+	h := model.HeadlineOf(view)
+	if failing := h.Writes == model.Failing; failing != (now.FailedWrites > 0) {
+		t.Errorf("got the headline %q, want one that agrees about writes: %s", h, now)
+	}
+	allFailed := now.Queries > 0 && now.FailedQueries == now.Queries
+	if failing := h.Queries == model.Failing; (allFailed && !failing) || (failing && now.FailedQueries+now.Missing == 0) {
+		t.Errorf("got the headline %q, want one that agrees about queries: %s", h, now)
+	}
 	switch {
 	case now.outage():
 		if view.Verdict != model.Critical {

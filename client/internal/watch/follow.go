@@ -195,7 +195,7 @@ func (f *follower) pull(ctx context.Context, views chan<- pullResult) {
 		view, err := f.Join.FirstOf(ctx, addrs)
 		if err == nil { // later snapshots use the findings of its probes
 			view.Mode = model.Join
-			f.Cluster.Judge(ctx, view, last)
+			view, _ = f.Cluster.JudgeFreshest(ctx, view, last)
 		}
 		select {
 		case views <- pullResult{view, err}:

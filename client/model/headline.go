@@ -1,0 +1,255 @@
+package model
+
+import (
+	"slices"
+
+	"github.com/ringctl/ringctl/internal/product"
+)
+
+// Service is the state of one kind of request.
+type Service string
+
+// The states of requests, the best first.
+const (
+	// Working means that all parts that the requests pass serve them.
+	Working Service = "work"
+	// Unconfirmed means that nothing speaks against that, but that a part could not be asked.
+	Unconfirmed Service = "unconfirmed"
+	// Unserved means that the cluster is set up without a process that takes them.
+	Unserved Service = "unserved"
+	// MayFail means that they depend on something whose state is unknown.
+	MayFail Service = "may-fail"
+	// Failing means that some or all of them fail.
+	Failing Service = "fail"
+)
+
+func (s Service) worse(other Service) Service {
+	order := []Service{Working, Unconfirmed, Unserved, MayFail, Failing}
+	return order[max(slices.Index(order, s), slices.Index(order, other))]
+}
+
+// threatened reports whether the requests fail or may fail.
+func (s Service) threatened() bool { return s == Failing || s == MayFail }
+
+// Headline is the state of a cluster as its clients see it.
+type Headline struct {
+	Verdict Verdict `json:"verdict"`
+	// Text says the rest in one sentence. It fits into two lines of 80 columns beside the verdict, and has no counts of
+	// requests and no ages, so that all who look at one cluster read the same.
+	Text    string  `json:"text"`
+	Writes  Service `json:"writes"`
+	Queries Service `json:"queries"`
+	// Causes are the things that have failed. Without any, Problem is the reason for another verdict than OK.
+	Causes  []Cause `json:"causes,omitempty"`
+	Problem string  `json:"problem,omitempty"`
+	// NoMargin are the components of which no further process may fail.
+	NoMargin []string `json:"noMargin,omitempty"`
+	// Unseen are the components that could not be asked.
+	Unseen []string `json:"unseen,omitempty"`
+	// Components are those without a ring.
+	Components []Component `json:"components,omitempty"`
+
+	// exhausted are those of NoMargin that have lost processes; lacking those of which none serves. parts counts all.
+	exhausted, lacking []string
+	parts              int
+}
+
+// HeadlineOf returns the headline of a cluster from one or more of its views. It is the only function that decides
+// whether writes and queries work. Further views change it only if they show that the first lags, or a split.
+func HeadlineOf(views ...*Snapshot) Headline {
+	if len(views) == 0 {
+		return Headline{Verdict: Unknown, Writes: MayFail, Queries: MayFail, Text: "no node can be reached"}
+	}
+	s := Representative(views)
+	h := Headline{Verdict: s.Verdict, Writes: Working, Queries: Working, Causes: s.causes(), Components: s.Components}
+	for i := range s.Rings {
+		h.addRing(s, &s.Rings[i])
+	}
+	for i := range s.PartitionRings {
+		h.addPartitions(s, &s.PartitionRings[i])
+	}
+	for i := range s.Components {
+		h.addComponent(&s.Components[i])
+	}
+	h.addCluster(s)
+	h.addTraffic(s)
+	slices.Sort(h.NoMargin)
+	slices.Sort(h.exhausted)
+	if len(views) > 1 && len(Islands(views)) > 1 {
+		h.Verdict, h.Causes = Critical, []Cause{{Scope: OfCluster, Trouble: CutOff}}
+		h.set(product.Writes|product.Queries, MayFail)
+	} else if len(h.Causes) == 0 || s.MissingRings() != "" {
+		h.Causes, h.Problem = nil, s.Problem
+	}
+	h.Text = h.sentence()
+	return h
+}
+
+// set makes the state of some requests worse.
+func (h *Headline) set(requests product.Requests, to Service) {
+	if requests&product.Writes != 0 {
+		h.Writes = h.Writes.worse(to)
+	}
+	if requests&product.Queries != 0 {
+		h.Queries = h.Queries.worse(to)
+	}
+}
+
+// affect records that some requests depend on a part with a verdict.
+func (h *Headline) affect(requests product.Requests, v Verdict) {
+	switch v {
+	case Critical:
+		h.set(requests, Failing)
+	case Unknown:
+		h.set(requests, MayFail)
+	case OK, Warning: // they work
+	}
+}
+
+// addMargin records how many more processes of a component may fail.
+func (h *Headline) addMargin(component string, margin int, degraded bool) {
+	h.parts++
+	if margin == 0 {
+		h.NoMargin = including(h.NoMargin, component)
+	}
+	if margin == 0 && degraded {
+		h.exhausted = including(h.exhausted, component)
+	}
+}
+
+// requestsOf returns the requests that depend on a ring by itself. Those to the owners of partitions depend on the
+// partitions instead.
+func (s *Snapshot) requestsOf(r *Ring) product.Requests {
+	owns := func(p PartitionRing) bool { return p.InstanceRing == r.Key && !p.Unused }
+	if r.Unused || (r.Write == nil && slices.ContainsFunc(s.PartitionRings, owns)) {
+		return 0
+	}
+	return r.spec().Requests()
+}
+
+func (h *Headline) addRing(s *Snapshot, r *Ring) {
+	requests := s.requestsOf(r)
+	affected := map[ReasonCode]product.Requests{
+		ReasonNoInstance: requests, ReasonElected: requests, ReasonDeleted: requests,
+		ReasonWriteQuorum: requests & product.Writes, ReasonReadQuorum: requests & product.Queries,
+		ReasonRingUnread: product.Writes | product.Queries,
+	}
+	for _, reason := range r.Reasons {
+		h.affect(affected[reason.Code], reason.Verdict)
+	}
+	if requests == 0 {
+		return
+	}
+	serving := r.idsWhere(func(i *Instance) bool {
+		return i.serves && (r.Kind != KindElected || slices.Contains(r.Elected, i.ID))
+	})
+	margin := len(serving) - 1
+	if margin < 0 {
+		h.lacking = append(h.lacking, r.spec().Target())
+	}
+	if r.Write != nil && requests&product.Writes != 0 {
+		margin = min(margin, r.Write.Margin)
+	}
+	if r.Read != nil && requests&product.Queries != 0 {
+		margin = min(margin, r.Read.Margin)
+	}
+	if margin > 0 && r.States["LEAVING"] > 0 { // it may still count, but not for long
+		margin--
+	}
+	h.addMargin(r.spec().Target(), margin, r.degraded())
+}
+
+// degraded reports whether a ring lacks instances that it has, or has just had.
+func (r *Ring) degraded() bool {
+	return slices.ContainsFunc(r.Instances, func(i Instance) bool { return i.trouble(r) != "" }) ||
+		(len(r.Tombstones) > 0 && r.Verdict != OK)
+}
+
+func (h *Headline) addPartitions(s *Snapshot, r *PartitionRing) {
+	owners, known := s.Ring(r.InstanceRing)
+	if r.Unused || r.sharded || (known && !owners.spec().TakesWrites) {
+		return
+	}
+	for _, reason := range r.Reasons {
+		if reason.Code == ReasonNoActivePartition && reason.Verdict == Warning {
+			h.affect(product.Writes, Unknown) // they wait for a new partition
+		} else if reason.Code == ReasonNoActivePartition || reason.Code == ReasonDeleted {
+			h.affect(product.Writes, reason.Verdict)
+		}
+	}
+	var margins []int
+	for i := range r.Partitions {
+		p := &r.Partitions[i]
+		if p.Code == ReasonPartitionWrites || (p.Code == ReasonUnowned && p.WritesNeed > 0) {
+			h.affect(product.Writes, p.Verdict)
+		}
+		if p.Code != ReasonPartitionWrites || p.HealthyOwners < p.ReadsNeed {
+			h.affect(product.Queries, p.Verdict)
+		}
+		if margin, needed := s.PartitionMargin(r, p); needed {
+			margins = append(margins, margin)
+		}
+	}
+	if known && len(margins) > 0 {
+		h.addMargin(owners.spec().Target(), slices.Min(margins), owners.degraded() || r.Verdict != OK)
+	}
+}
+
+func (h *Headline) addComponent(c *Component) {
+	if c.Unseen {
+		h.Unseen = append(h.Unseen, c.Name)
+		h.set(c.spec.Serves, Unconfirmed)
+		return
+	}
+	if c.HealthyCount == 0 {
+		h.lacking = append(h.lacking, c.Name)
+	}
+	h.affect(c.spec.Serves, c.Verdict)
+	h.addMargin(c.Name, c.HealthyCount-1, c.Verdict != OK)
+}
+
+// addCluster adds what concerns no single ring or component.
+func (h *Headline) addCluster(s *Snapshot) {
+	const all = product.Writes | product.Queries
+	if slices.ContainsFunc(s.Reasons, func(r Reason) bool { return r.Code == ReasonSpansLost }) {
+		h.set(product.Queries, Failing)
+	}
+	if s.MissingRings() != "" {
+		h.affect(all, Unknown)
+	}
+	probes := s.Probes()
+	if probes.Product() == "" || !slices.ContainsFunc(s.Rings, func(r Ring) bool { return r.spec().TakesWrites }) {
+		h.set(all, Unconfirmed)
+		return
+	}
+	for requests, entry := range map[product.Requests]string{product.Writes: "distributor", product.Queries: "querier"} {
+		inRing := slices.ContainsFunc(s.Rings, func(r Ring) bool { return r.spec().Serves == requests })
+		without := slices.ContainsFunc(s.Components, func(c Component) bool { return c.spec.Serves == requests })
+		if !inRing && !without && len(probes.running(entry)) == 0 {
+			h.set(requests, Unserved)
+		}
+	}
+}
+
+// addTraffic adds the failures of real requests, which outrank all that rings and components claim. Where these claim
+// that the requests work, no failed process explains it, so the process that reports the failures is a cause.
+func (h *Headline) addTraffic(s *Snapshot) {
+	var reported, unexplained product.Requests
+	has := func(reasons []Reason, code ReasonCode) bool {
+		return slices.ContainsFunc(reasons, func(r Reason) bool { return r.Code == code })
+	}
+	if slices.ContainsFunc(s.Rings, func(r Ring) bool { return has(r.Reasons, ReasonWritesFail) }) {
+		reported |= product.Writes
+	}
+	if has(s.Reasons, ReasonQueriesFail) {
+		reported |= product.Queries
+	}
+	if !h.Writes.threatened() {
+		unexplained |= product.Writes
+	}
+	if !h.Queries.threatened() {
+		unexplained |= product.Queries
+	}
+	h.Causes = append(h.Causes, s.reportedErrors(reported&unexplained)...)
+	h.set(reported, Failing)
+}

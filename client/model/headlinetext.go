@@ -1,0 +1,212 @@
+package model
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/product"
+)
+
+// headlineWidth is the room for a line of a headline in 80 columns, beside the verdict and the margins of the
+// dashboard.
+const headlineWidth = 66
+
+// String returns the verdict and the text in one line.
+func (h Headline) String() string { return string(h.Verdict) + "  " + h.Text }
+
+// Lines returns the text in lines of at most width characters, unless a single word is longer.
+func (h Headline) Lines(width int) []string { return wrap(h.Text, width) }
+
+func wrap(text string, width int) (lines []string) {
+	for word := range strings.FieldsSeq(text) {
+		if last := len(lines) - 1; last >= 0 && utf8.RuneCountInString(lines[last]+word) < width {
+			lines[last] += " " + word
+		} else {
+			lines = append(lines, word)
+		}
+	}
+	return lines
+}
+
+func fitsHeadline(text string) bool {
+	lines := wrap(text, headlineWidth)
+	return len(lines) <= 2 &&
+		!slices.ContainsFunc(lines, func(line string) bool { return utf8.RuneCountInString(line) > headlineWidth })
+}
+
+// sentence returns the longest wording that fits. The margin goes first, then names become counts, and at last the
+// cause is cut; what works is always said.
+func (h *Headline) sentence() string {
+	join := func(parts ...string) string {
+		return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
+	}
+	unseen := ""
+	if len(h.Unseen) > 0 {
+		unseen = "no " + enumerate(h.Unseen, "or") + " is visible"
+	}
+	effect, cause := h.effect(), ""
+	for _, byName := range []bool{true, false} {
+		cause = cmp.Or(describeCauses(h.Causes, byName), h.Problem)
+		for _, text := range []string{
+			join(cause, effect+h.margin(), unseen), join(cause, effect, unseen), join(cause, effect),
+		} {
+			if fitsHeadline(text) {
+				return text
+			}
+		}
+	}
+	kept := []rune(cause)
+	kept = kept[:min(len(kept), 2*headlineWidth)]
+	for len(kept) > 0 && !fitsHeadline(join(string(kept)+"...", effect)) {
+		kept = kept[:len(kept)-1]
+	}
+	return join(string(kept)+"...", effect)
+}
+
+// effect describes whether writes and queries work.
+func (h *Headline) effect() string {
+	verbs := map[Service]string{Working: "work", Unconfirmed: "should work", Unserved: "are not set up",
+		MayFail: "may fail", Failing: "fail"}
+	text := "writes " + verbs[h.Writes] + ", queries " + verbs[h.Queries]
+	if h.Writes == h.Queries {
+		text = "writes and queries " + verbs[h.Writes]
+	}
+	// The name of a zone or a node does not say what ran there.
+	if len(h.lacking) > 0 && len(h.Causes) > 0 && (h.Causes[0].Scope == OfZone || h.Causes[0].Scope == OfMachine) {
+		text += " (no " + enumerate(h.lacking, "or") + " is left)"
+	}
+	return text
+}
+
+// margin describes what may still fail. It is empty if requests fail already.
+func (h *Headline) margin() string {
+	further := ""
+	if len(h.Causes) > 0 {
+		further = "further "
+	}
+	switch {
+	case h.Writes.threatened(), h.Queries.threatened(), h.parts == 0:
+		return ""
+	case len(h.exhausted) > 0:
+		return ", but no further " + enumerate(h.exhausted, "or") + " may fail"
+	case len(h.NoMargin) == h.parts:
+		return ", but no " + further + "process may fail"
+	case len(h.NoMargin) > 0:
+		return ", but no " + enumerate(h.NoMargin, "or") + " may fail"
+	case h.Writes == Working && h.Queries == Working:
+		return ", and any one " + further + "process may fail"
+	}
+	return ""
+}
+
+// enumerate joins words as in "a, b and c".
+func enumerate(words []string, conjunction string) string {
+	last := len(words) - 1
+	if last < 1 {
+		return strings.Join(words, "")
+	}
+	return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
+}
+
+func requestNames(requests product.Requests) string {
+	if requests == product.Writes {
+		return "writes"
+	}
+	return "queries"
+}
+
+// String describes the cause, as in "zone c is down (5 processes)".
+func (c Cause) String() string { return describeAlike([]Cause{c}, true) }
+
+// describeCauses describes causes that are sorted by scope and trouble. Without byName, processes are only counted.
+func describeCauses(causes []Cause, byName bool) string {
+	var clauses []string
+	for len(causes) > 0 {
+		first, n := causes[0], 1
+		for n < len(causes) && causes[n].Scope == first.Scope && causes[n].Trouble == first.Trouble &&
+			!causes[n].Partial && !first.Partial {
+			n++
+		}
+		clauses, causes = append(clauses, describeAlike(causes[:n], byName)), causes[n:]
+	}
+	return strings.Join(clauses, ", ")
+}
+
+// mostNamed is the number of processes up to which a headline names them.
+const mostNamed = 3
+
+// describeAlike describes causes with the same scope and trouble in one clause.
+func describeAlike(causes []Cause, byName bool) string {
+	first := causes[0]
+	var names []string
+	processes, byNoun := 0, map[string]int{}
+	for _, c := range causes {
+		names, processes = append(names, c.Name), processes+len(c.Processes)
+		byNoun[c.noun]++
+	}
+	subject, several := enumerate(names, "and"), len(names) > 1
+	switch {
+	case first.Scope == OfCluster:
+		return "the cluster is split"
+	case first.Scope == OfComponent:
+		return "no " + enumerate(names, "or") + " is running"
+	case first.Partial:
+		return countProcesses(processes) + " in " + placeName(OfZone, names) + " " + first.Trouble.predicate(true)
+	case first.Scope != OfProcess:
+		return fmt.Sprintf("%s %s (%s)", placeName(first.Scope, names), first.Trouble.predicate(several),
+			countProcesses(processes))
+	case byName && len(names) <= mostNamed:
+	case byNoun[""] > 0 || len(byNoun) > mostNamed:
+		subject = countProcesses(len(names))
+	default:
+		names = nil
+		for _, noun := range slices.Sorted(maps.Keys(byNoun)) {
+			names = append(names, Plural(byNoun[noun], noun))
+		}
+		subject = enumerate(names, "and")
+	}
+	if first.Detail != "" {
+		return subject + " " + first.Trouble.predicate(several) + " (" + first.Detail + ")"
+	}
+	return subject + " " + first.Trouble.predicate(several)
+}
+
+// placeName names zones or nodes, as in "zones a and b". Many names say that themselves, as "zone-a" does.
+func placeName(scope Scope, names []string) string {
+	if !slices.ContainsFunc(names, func(name string) bool { return !strings.HasPrefix(name, string(scope)) }) {
+		return enumerate(names, "and")
+	}
+	return humanize.Noun(len(names), string(scope)) + " " + enumerate(names, "and")
+}
+
+func countProcesses(n int) string {
+	if n == 1 {
+		return "1 process"
+	}
+	return fmt.Sprintf("%d processes", n)
+}
+
+// predicate returns the words that follow one or several names.
+func (t Trouble) predicate(several bool) string {
+	forms := map[Trouble][2]string{
+		Down:          {"is down", "are down"},
+		NoResponse:    {"does not respond", "do not respond"},
+		CutOff:        {"is cut off", "are cut off"},
+		CannotStore:   {"cannot write to its disk", "cannot write to their disks"},
+		FailsWrites:   {"takes no writes", "take no writes"},
+		LostSpans:     {"has lost spans", "have lost spans"},
+		Stopping:      {"is shutting down", "are shutting down"},
+		Starting:      {"is starting", "are starting"},
+		Unready:       {"is not ready", "are not ready"},
+		ReportsErrors: {"reports errors", "report errors"},
+	}[t]
+	if several {
+		return forms[1]
+	}
+	return forms[0]
+}
