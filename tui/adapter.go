@@ -33,10 +33,8 @@ type liveSource struct {
 	about   About
 	examine func(views []*model.Snapshot) []viewmodel.Finding
 	// last is the latest snapshot, round the number of polls of some members.
-	last atomic.Pointer[model.Snapshot]
-	// failed are the nodes that the latest poll could not read: evidence about their instances for all screens.
-	failed atomic.Pointer[map[string]model.Contact]
-	round  atomic.Uint64
+	last  atomic.Pointer[model.Snapshot]
+	round atomic.Uint64
 	// drainInterval is the poll interval of drains; zero is the default.
 	drainInterval time.Duration
 }
@@ -46,9 +44,6 @@ func (c *liveSource) About() About { return c.about }
 func (c *liveSource) Watch(ctx context.Context) iter.Seq2[*model.Snapshot, error] {
 	return func(yield func(*model.Snapshot, error) bool) {
 		for s, err := range c.client.Watch(ctx) {
-			if failed := c.failed.Load(); err == nil && failed != nil && len(*failed) > 0 {
-				s = s.WithFailed(*failed)
-			}
 			if err == nil {
 				c.last.Store(s)
 			}
@@ -62,12 +57,7 @@ func (c *liveSource) Watch(ctx context.Context) iter.Seq2[*model.Snapshot, error
 func (c *liveSource) Views(ctx context.Context) ([]*model.Snapshot, error) {
 	last := c.last.Load()
 	if last == nil || len(last.Nodes) <= minSample || last.StateBytes*len(last.Nodes) <= maxViewsBytes {
-		views, err := c.client.ViewsReusing(ctx, last)
-		if len(views) > 0 {
-			failed := views[0].Failed()
-			c.failed.Store(&failed)
-		}
-		return views, err
+		return c.client.ViewsReusing(ctx, last)
 	}
 	return c.sample(ctx, last)
 }

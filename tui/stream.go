@@ -59,8 +59,9 @@ func (s *stream) read() snapshotMsg {
 		return msg
 	}
 	events := s.timeline.Add(snap)
-	changed := s.last == nil || len(events) > 0
-	s.last = viewmodel.Build(snap, s.last)
+	before := s.last
+	s.last = viewmodel.Build(snap, before)
+	changed := before == nil || len(events) > 0 || before.Headline.Text != s.last.Headline.Text
 	return snapshotMsg{stream: s, scene: s.last, events: events, changed: changed}
 }
 

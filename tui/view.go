@@ -31,7 +31,7 @@ func (m *Model) View() tea.View {
 	v.AltScreen = true
 	v.WindowTitle = "ringctl " + m.session.about.Name
 	if shown := m.session.timeline.shown; shown != nil {
-		v.WindowTitle = "ringctl " + string(shown.Snap.Verdict) + " " + m.session.about.Name
+		v.WindowTitle = "ringctl " + string(shown.Headline.Verdict) + " " + m.session.about.Name
 	}
 	if m.mouse {
 		v.MouseMode = tea.MouseModeCellMotion

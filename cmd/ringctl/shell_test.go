@@ -90,7 +90,8 @@ func TestPipes(t *testing.T) {
 		return o.String(), e.String()
 	}
 	out, stderr := run(nil, "status")
-	if escape.MatchString(out+stderr) || !strings.HasPrefix(out, "RING ") || !strings.HasPrefix(stderr, "view of ") {
+	if escape.MatchString(out+stderr) || !strings.Contains(out, " may fail\nRING ") ||
+		!strings.HasPrefix(stderr, "view of ") {
 		t.Errorf("%q\n%q", out, stderr)
 	}
 	if out, _ := run([]string{"CLICOLOR_FORCE=1"}, "status"); !escape.MatchString(out) {

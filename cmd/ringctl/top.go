@@ -78,8 +78,9 @@ func examine(views []*model.Snapshot) []viewmodel.Finding { return findings(view
 
 func findings(views []*model.Snapshot, o doctor.Options) []viewmodel.Finding {
 	var out []viewmodel.Finding
-	for _, f := range doctor.Diagnose(views, o) {
-		out = append(out, viewmodel.Finding{Rule: f.Rule, Severity: f.Severity, Ring: f.Ring, Subject: f.Subject, Cause: f.Cause, Evidence: f.Evidence, Fix: f.Fix})
+	for _, f := range doctor.Fold(doctor.Diagnose(views, o)) {
+		out = append(out, viewmodel.Finding{Rule: f.Rule, Severity: f.Severity, Ring: f.Ring, Subject: f.Subject,
+			Cause: f.Cause, Evidence: f.Evidence, Action: f.Action, Fix: f.Fix})
 	}
 	return out
 }

@@ -27,6 +27,19 @@ tests:
       - {eval_time: 30m, alertname: NoActivePartition, exp_alerts: []}
       - {eval_time: 30m, alertname: RingFinding, exp_alerts: []}
 
+  - name: the last query-frontend is lost, and writes only may fail
+    interval: 30s
+    input_series:
+      - {series: 'ringctl_cluster_requests_failing{requests="queries"}', values: '0x3 1x20'}
+      - {series: 'ringctl_cluster_requests_failing{requests="writes"}', values: '0.5x24'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: ClusterRequestsFailing, exp_alerts: []}
+      - eval_time: 4m
+        alertname: ClusterRequestsFailing
+        exp_alerts:
+          - exp_labels: {severity: critical, requests: queries}
+            exp_annotations: {summary: Some or all queries fail., command: ringctl doctor}
+
   - name: two zones are lost
     interval: 30s
     input_series:

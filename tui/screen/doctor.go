@@ -2,6 +2,7 @@ package screen
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ringctl/ringctl/client/model"
@@ -53,6 +54,10 @@ func (d *Doctor) HandleKey(key string) (Action, bool) {
 		return Copy{What: "command", Text: f.Fix}, true
 	case key == "enter" && f.Ring == "":
 		return Notify{Text: "this finding concerns the cluster, not a ring"}, true
+	case key == "enter" && slices.ContainsFunc(d.scene.Snap.Components, func(c model.Component) bool {
+		return c.Name == f.Ring
+	}):
+		return Notify{Text: f.Ring + " is not a ring"}, true
 	case key == "enter":
 		return Open{Screen: "ring", Ring: f.Ring, ID: f.Subject}, true
 	}
@@ -75,8 +80,9 @@ func (d *Doctor) View(c widget.Canvas, env Env) {
 		Notice(c, c.Theme.Bad, "No member could be reached", p.Err, "Press r to retry.")
 		return
 	}
-	d.headline(c.Top(1).Inset(1), p, env)
-	body := c.Below(1)
+	y := drawHeadline(c.Inset(1), &d.scene.Headline)
+	d.summary(c.Below(y).Inset(1), p, env)
+	body := c.Below(y + 1)
 	if len(d.rows) == 0 {
 		in := body.Box("Findings", "")
 		if len(p.Findings) > 0 {
@@ -91,21 +97,18 @@ func (d *Doctor) View(c widget.Canvas, env Env) {
 	d.explain(body.Below(h))
 }
 
-func (d *Doctor) headline(c widget.Canvas, p *viewmodel.Poll, env Env) {
+// summary draws a line that counts the findings.
+func (d *Doctor) summary(c widget.Canvas, p *viewmodel.Poll, env Env) {
 	bySeverity := map[model.Verdict]int{}
-	worst := model.OK
 	for i := range p.Findings {
 		bySeverity[p.Findings[i].Severity]++
-		worst = worst.Worse(p.Findings[i].Severity)
 	}
-	sym, st := verdict(c.Theme, worst)
-	x := c.Text(0, 0, st.With(widget.Bold), sym+" "+string(worst))
 	text := fmt.Sprintf("%d critical, %s", bySeverity[model.Critical], count(bySeverity[model.Warning], "warning"))
 	if n := bySeverity[model.OK] + bySeverity[model.Unknown]; n > 0 {
 		text += ", " + count(n, "remark")
 	}
-	x = c.Text(x+2, 0, c.Theme.Strong, text)
-	c.In(x+2, 0, c.W-x-2, c.Theme.Dim, fmt.Sprintf("in %s, %s ago", count(len(p.Views), "view"), since(env.Now, p.At)))
+	x := c.Text(2, 0, c.Theme.Text, text)
+	c.In(x+1, 0, c.W-x-1, c.Theme.Dim, fmt.Sprintf("in %s, %s ago", count(len(p.Views), "view"), since(env.Now, p.At)))
 }
 
 func (d *Doctor) findingTable(c widget.Canvas) {
@@ -142,11 +145,14 @@ func (d *Doctor) explain(c widget.Canvas) {
 		}
 	}
 	paragraph(in.Theme.Strong, "", f.Cause)
-	for _, e := range f.Evidence {
-		paragraph(in.Theme.Text, in.Theme.Glyph.Bullet, e)
+	if f.Action != "" { // before the evidence, which may be longer than the screen
+		paragraph(in.Theme.Text, "", f.Action)
 	}
 	if f.Fix != "" {
-		y++
 		paragraph(in.Theme.Accent, "$", f.Fix)
+	}
+	y++
+	for _, e := range f.Evidence {
+		paragraph(in.Theme.Text, in.Theme.Glyph.Bullet, e)
 	}
 }

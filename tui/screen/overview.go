@@ -18,13 +18,14 @@ type Overview struct {
 	moved bool // whether the user has moved the cursor; before, it stays on the worst ring
 }
 
-// ringRow is an instance ring, a partition ring, or another key.
+// ringRow is an instance ring, a partition ring, a component without a ring, or another key.
 type ringRow struct {
 	key, name, product string
 	verdict            model.Verdict
 	problem            string
 	ring               *model.Ring
 	partitions         *model.PartitionRing
+	component          *model.Component
 	opaque             *model.Opaque
 }
 
@@ -43,6 +44,11 @@ func (o *Overview) Show(s *viewmodel.Scene, f *viewmodel.Feed) {
 	for i := range s.Snap.PartitionRings {
 		r := &s.Snap.PartitionRings[i]
 		o.rings = append(o.rings, ringRow{key: r.Key, name: r.Name, product: r.Product, verdict: r.Verdict, problem: r.Problem, partitions: r})
+	}
+	for i := range s.Snap.Components {
+		if c := &s.Snap.Components[i]; !c.Unseen || len(c.Processes) > 0 {
+			o.rings = append(o.rings, ringRow{key: c.Name, name: c.Name, verdict: c.Verdict, problem: c.Problem, component: c})
+		}
 	}
 	for i := range s.Snap.Opaque {
 		k := &s.Snap.Opaque[i]
@@ -119,7 +125,7 @@ func (o *Overview) HandleKey(key string) (Action, bool) {
 }
 
 func (r *ringRow) open() Action {
-	if r.opaque != nil {
+	if r.opaque != nil || r.component != nil {
 		return Notify{Text: r.key + " is not a ring"}
 	}
 	return Open{Screen: "ring", Ring: r.key}
@@ -131,6 +137,8 @@ func (r *ringRow) value() any {
 		return r.partitions
 	case r.ring != nil:
 		return r.ring
+	case r.component != nil:
+		return r.component
 	}
 	return r.opaque
 }
@@ -145,8 +153,9 @@ func (o *Overview) View(c widget.Canvas, env Env) {
 	if o.scene == nil {
 		return
 	}
-	o.headline(c.Top(2).Inset(1))
-	body := c.Below(2 + o.stops(c.Below(2).Inset(1)))
+	y := drawHeadline(c.Inset(1), &o.scene.Headline)
+	o.summary(c.Below(y).Inset(1))
+	body := c.Below(y + 1 + o.stops(c.Below(y+1).Inset(1)))
 	listH := min(len(o.rows)+3, max(body.H*3/5, 6))
 	if len(o.rows) == 0 {
 		listH = body.H
@@ -171,16 +180,9 @@ func (o *Overview) View(c widget.Canvas, env Env) {
 	o.details(below.Sub(0, 0, left, below.H))
 }
 
-// headline draws the verdict of the whole cluster.
-func (o *Overview) headline(c widget.Canvas) {
+// summary draws a line about gossip.
+func (o *Overview) summary(c widget.Canvas) {
 	s := o.scene.Snap
-	sym, st := verdict(c.Theme, s.Verdict)
-	x := c.Text(0, 0, st.With(widget.Bold), sym+" "+string(s.Verdict))
-	text := s.Problem
-	if s.Verdict == model.OK {
-		text = count(len(s.Rings)+len(s.PartitionRings), "ring") + ", all with quorum"
-	}
-	c.In(x+2, 0, c.W-x-2, c.Theme.Strong, text)
 	parts := []string{count(len(s.Nodes), "gossip node")}
 	if n := o.scene.Poll.Disagreeing(); n > 0 {
 		parts = append(parts, "members disagree about "+count(n, "ring"))
@@ -191,7 +193,7 @@ func (o *Overview) headline(c widget.Canvas) {
 		parts = append(parts, "keys of several products: "+strings.Join(s.Products, ", "))
 	}
 	parts = append(parts, size(s.StateBytes)+" of state")
-	c.In(0, 1, c.W, c.Theme.Dim, "  "+strings.Join(parts, " "+c.Theme.Glyph.Separator+" "))
+	c.In(0, 0, c.W, c.Theme.Dim, "  "+strings.Join(parts, " "+c.Theme.Glyph.Separator+" "))
 }
 
 // stops draws the leases and the guard's last refusal, and returns the number of lines.
@@ -306,6 +308,8 @@ func (r *ringRow) counts() (healthy, all int) {
 	switch {
 	case r.ring != nil:
 		return r.ring.HealthyCount, len(r.ring.Instances)
+	case r.component != nil:
+		return r.component.HealthyCount, len(r.component.Processes)
 	case r.partitions != nil:
 		for i := range r.partitions.Partitions {
 			if r.partitions.Partitions[i].HealthyOwners > 0 {
@@ -398,6 +402,8 @@ func (r *ringRow) problems() []string {
 		return r.ring.Problems
 	case r.partitions != nil:
 		return r.partitions.Problems
+	case r.problem == "":
+		return nil
 	}
 	return []string{r.problem}
 }
@@ -416,6 +422,12 @@ func (r *ringRow) facts(scene *viewmodel.Scene) []string {
 				zone(scene.RingName(r.partitions.InstanceRing))),
 			"states: " + states(r.partitions.States) + tombstones(r.partitions.Tombstones),
 		}
+	case r.component != nil:
+		lines := []string{"in no ring; requests need one of its processes"}
+		for _, p := range r.component.Processes {
+			lines = append(lines, p.ID+": "+cmp.Or(p.Evidence, "ready"))
+		}
+		return lines
 	}
 	return []string{fmt.Sprintf("codec %s, %s", r.opaque.Codec, size(r.opaque.Bytes))}
 }

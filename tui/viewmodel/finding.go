@@ -12,6 +12,8 @@ type Finding struct {
 	// Cause is the diagnosis in one sentence; Evidence supports it.
 	Cause    string
 	Evidence []string
+	// Action describes the next step.
+	Action string `json:",omitempty"`
 	// Fix is the command that fixes it; empty if there is none.
 	Fix string
 }

@@ -23,6 +23,8 @@ type Scene struct {
 	Maps []*Map
 	// Poll is the latest comparison of all members; nil before the first.
 	Poll *Poll
+	// Headline is that of Snap, unless the poll has found a split, which no single view shows.
+	Headline model.Headline
 
 	zones map[string]int // color index by zone
 }
@@ -62,7 +64,16 @@ func Build(snap *model.Snapshot, prev *Scene) *Scene {
 		s.Maps[i] = buildMap(&snap.Rings[i], prev.mapOf(snap.Rings[i].Key))
 	}
 	s.addZones()
+	s.setHeadline()
 	return s
+}
+
+func (s *Scene) setHeadline() {
+	if s.Poll != nil && !s.Poll.Failed && len(s.Poll.Islands) > 1 {
+		s.Headline = model.HeadlineOf(s.Poll.Views...)
+	} else {
+		s.Headline = model.HeadlineOf(s.Snap)
+	}
 }
 
 // addZones assigns the next free colors to new zones, so that a zone keeps its color
@@ -106,6 +117,7 @@ func (s *Scene) Zone(name string) int {
 func (s *Scene) WithPoll(p *Poll) *Scene {
 	c := *s
 	c.Poll = p
+	c.setHeadline()
 	return &c
 }
 

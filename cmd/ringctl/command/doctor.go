@@ -30,8 +30,12 @@ func newDoctorCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "doctor",
 		Short: "Find problems and the commands that fix them",
-		Long: `Apply named rules to the views of all members. Each finding has a stable rule id, a severity, the cause, the evidence, the command
-that fixes it, and a page that explains it. The exit code is 1 if a finding is CRITICAL (see --fail-on).
+		Long: `Show the headline of ringctl status, and apply named rules to the views of all members. Each finding has a
+stable rule id, a severity, the cause, the evidence, the next action, and a page that ringctl explain prints. The exit
+code is 1 if a finding is CRITICAL (see --fail-on).
+
+One cause, such as a zone or a process, is one finding, and its symptoms are its evidence. JSON also lists the symptoms
+that fail requests, with the field symptomOf. --rule finds every symptom.
 
 On the Kafka write path, the doctor also checks the consumers of the topic.
 
@@ -57,10 +61,12 @@ func (o *doctorOptions) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, id := range o.rules {
-		if !slices.Contains(ruleIDs(), id) {
-			return suggest(&model.Error{Code: model.CodeUsage, Err: fmt.Errorf("unknown rule %q", id), Hint: "ringctl doctor --list lists the rules"}, id, ruleIDs())
+	for i, id := range o.rules {
+		rule, err := findRule(id)
+		if err != nil {
+			return err
 		}
+		o.rules[i] = rule.ID
 	}
 	if o.list {
 		return o.out.print(rulesDocument())
@@ -69,7 +75,8 @@ func (o *doctorOptions) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	found := doctor.Diagnose(views, doctor.Options{Unreachable: failed, SpanLog: o.readSpanLog(ctx, views[0])})
+	found := doctor.Diagnose(views, doctor.Options{Unreachable: failed, SpanLog: o.readSpanLog(ctx, views[0]),
+		Ungrouped: len(o.rules) > 0 || o.repair})
 	if len(o.rules) > 0 {
 		found = slices.DeleteFunc(found, func(f doctor.Finding) bool { return !slices.Contains(o.rules, f.Rule) })
 	}
@@ -79,7 +86,16 @@ func (o *doctorOptions) run(ctx context.Context) error {
 	if o.repair {
 		return o.printRepairs(found)
 	}
-	if err := o.out.print(o.findingsDocument(found)); err != nil {
+	h := model.HeadlineOf(views...)
+	if len(o.rules) == 0 && o.out.format.ForPeople() {
+		found = doctor.Fold(found)
+		if err := o.out.headline(&h); err != nil {
+			return err
+		}
+	}
+	d := o.findingsDocument(found)
+	d.Headline = &h
+	if err := o.out.print(d); err != nil {
 		return err
 	}
 	if missing := views[0].MissingRings(); missing != "" && limit <= model.Critical.Rank() {
@@ -145,10 +161,11 @@ func (o *doctorOptions) findingsDocument(found []doctor.Finding) *render.Documen
 		for _, e := range f.Evidence {
 			fmt.Fprintf(&text, "  - %s\n", e)
 		}
+		fmt.Fprintf(&text, "  do:  %s\n", f.Action)
 		if f.Fix != "" {
 			fmt.Fprintf(&text, "  fix: %s\n", f.Fix)
 		}
-		fmt.Fprintf(&text, "  see: %s\n", f.Doc)
+		fmt.Fprintf(&text, "  see: ringctl explain %s\n", f.Rule)
 	}
 	if o.out.format.ForPeople() && !o.out.format.Wide() {
 		d.Text = text.String()

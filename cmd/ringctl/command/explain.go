@@ -15,11 +15,19 @@ import (
 
 func newExplainCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
-		Use: "explain", Short: "Explain the quorum of a ring, an instance, or a partition", Args: unknownCommand,
-		Example: "  ringctl explain quorum ingester\n  ringctl explain member ingester ingester-3\n  ringctl explain partition 3",
-		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() },
+		Use: "explain", Short: "Explain a finding, the quorum of a ring, an instance, or a partition", Args: ruleOrNone,
+		Example: "  ringctl explain zone-down\n  ringctl explain quorum ingester\n  ringctl explain member ingester-3\n" +
+			"  ringctl explain partition 3",
+		ValidArgsFunction: fixed(ruleIDs()...),
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return c.Help()
+			}
+			return f.explainFinding(args[0])
+		},
 	}
 	c.AddCommand(
+		newExplainFindingCommand(f),
 		&cobra.Command{
 			Use: "quorum [RING]", Short: "Explain how many replicas a key has, needs, and can lose",
 			ValidArgsFunction: f.completeRings,

@@ -122,6 +122,9 @@ func documentSchema(kind string, data any) schema {
 		"kind":       schema{"const": kind},
 		"view":       schemaOf(reflect.TypeFor[render.View]()),
 	}
+	if kind == "RingStatusList" || kind == "CheckList" || kind == "FindingList" {
+		props["headline"] = schemaOf(reflect.TypeFor[model.Headline]())
+	}
 	key := "data"
 	if t.Kind() == reflect.Slice {
 		key = "items"

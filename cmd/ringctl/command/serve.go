@@ -26,9 +26,10 @@ func newServeCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "serve",
 		Short: "Run a Prometheus exporter for all rings",
-		Long: `Read all members every --interval and serve the result at /metrics: health, quorum margins, ranges without quorum, duplicate
-tokens, tombstones, partitions without owners, findings of ringctl doctor, and disagreement between members. Each gauge has
-the value of the worst view.
+		Long: `Read all members every --interval and serve the result at /metrics: the headline of ringctl status,
+health, quorum margins, ranges without quorum, duplicate tokens, tombstones, partitions without owners, findings of
+ringctl doctor, and disagreement between members. Each gauge of a ring has the value of the worst view that does not
+lag.
 
 /ready returns 200 while the latest view is at most three intervals old. Without a view, ring metrics are absent and
 ringctl_up is 0. contrib/prometheus contains alerting rules, contrib/grafana a dashboard.`,
@@ -57,7 +58,7 @@ func (o *serveOptions) run(ctx context.Context) error {
 // diagnose returns the findings of ringctl doctor for metrics.
 func diagnose(views []*model.Snapshot, failed map[string]error) []monitor.Finding {
 	var out []monitor.Finding
-	for _, f := range doctor.Diagnose(views, doctor.Options{Unreachable: failed}) {
+	for _, f := range doctor.Diagnose(views, doctor.Options{Unreachable: failed, Ungrouped: true}) {
 		out = append(out, monitor.Finding{Rule: f.Rule, Severity: f.Severity})
 	}
 	return out

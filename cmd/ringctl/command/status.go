@@ -25,13 +25,16 @@ func newStatusCommand(f *factory) *cobra.Command {
 	o := statusOptions{showOptions: showOptions{factory: f}}
 	c := &cobra.Command{
 		Use:   "status",
-		Short: "Show every ring in one line: verdict, health, quorum, problem",
-		Long: `Show one line per ring: the verdict, instances by state, zones, how many more instances can fail before a key loses its
-write or read quorum, how evenly keys are distributed, and the most severe problem.
+		Short: "Show whether writes and queries work, and every ring in one line",
+		Long: `Show the headline of the cluster: what has failed, whether writes and queries work, and what may still fail.
 
-The exit code is 1 if a verdict is CRITICAL (see --fail-on) or no ring is found. Leases, and facts that could not be read, are listed
-above the table. With --all-views, ringctl reads every member, reports each ring
-by its worst view, and checks whether all members agree. --format does the same for monitoring systems:
+Then show one line per ring: the verdict, instances by state, zones, how many more instances can fail before a key
+loses its write or read quorum, how evenly keys are distributed, and the most severe problem. Components without a
+ring, such as query-frontends, follow.
+
+The exit code is 1 if a verdict is CRITICAL (see --fail-on) or no ring is found. Leases, and facts that could not be
+read, are listed above the table. With --all-views, ringctl reads every member, reports each ring by its worst view
+that does not lag, and checks whether all members agree. --format does the same for monitoring systems:
 
   nagios       one line with performance data; exit codes 0 ok, 1 warning, 2 critical, 3 unknown
   prometheus   the text format, for a textfile collector (ringctl serve is the exporter)`,
@@ -69,9 +72,18 @@ func (o *statusOptions) run(ctx context.Context) error {
 	var worst model.Verdict
 	var problem string
 	err = o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
+		h := model.HeadlineOf(s)
 		worst, problem = s.Verdict, s.Problem
 		limit = limitFor(s, limit)
-		return document.Status(s), nil
+		d := document.Status(s)
+		if o.out.headlineText(&h) != "" { // other outputs list only rings
+			document.AddComponents(d.Table, s.Components)
+		}
+		if o.watch { // the screen is cleared first
+			d.Text = o.out.headlineText(&h)
+			return d, nil
+		}
+		return d, o.out.headline(&h)
 	})
 	if err != nil {
 		return err
@@ -110,9 +122,15 @@ func (o *statusOptions) worstOfAllViews(ctx context.Context, limit int) error {
 		return err
 	}
 	limit = limitFor(views[0], limit)
+	h := model.HeadlineOf(views...)
+	if err := o.out.headline(&h); err != nil {
+		return err
+	}
 	o.out.notes(document.Caveats(views[0])...)
 	checks, worst := monitor.Checks(views, failed)
-	if err := o.out.print(monitor.Document(checks)); err != nil {
+	d := monitor.Document(checks)
+	d.Headline = &h
+	if err := o.out.print(d); err != nil {
 		return err
 	}
 	return failOn(worst, limit, monitor.FirstProblem(checks))
@@ -132,7 +150,7 @@ func (o *statusOptions) monitor(ctx context.Context) error {
 		return err
 	case o.format == "nagios":
 		checks, worst := monitor.Checks(views, failed)
-		return monitor.WriteNagios(o.env.Stdout, checks, worst)
+		return monitor.WriteNagiosHeadline(o.env.Stdout, checks, worst, new(model.HeadlineOf(views...)))
 	}
 	return monitor.WriteMetrics(o.env.Stdout, views, failed, diagnose(views, failed))
 }

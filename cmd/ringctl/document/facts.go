@@ -69,6 +69,11 @@ func Caveats(s *model.Snapshot) []string {
 				r.Name, r.ReplicationFactor, r.ZoneAware))
 		}
 	}
+	for _, c := range s.Components {
+		if c.Unseen {
+			lines = append(lines, c.Name+": none is visible, so it was not checked; --kube finds those that are not in gossip")
+		}
+	}
 	if slices.Sort(unconfirmed); len(unconfirmed) > 0 {
 		lines = append(lines, "readiness unknown: "+model.JoinSome(slices.Compact(unconfirmed)))
 	}

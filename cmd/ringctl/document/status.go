@@ -64,6 +64,7 @@ func Status(s *model.Snapshot) *render.Document {
 		{Title: "WRITE"}, {Title: "READ"}, {Title: "SPREAD", Right: true}, {Title: "KEY", Wide: true}, {Title: "RF", Wide: true, Right: true},
 		{Title: "TIMEOUT", Wide: true}, {Title: "TOKENS", Wide: true, Right: true}, {Title: "BYTES", Wide: true, Right: true}, {Title: "HASH", Wide: true}, {Title: "PROBLEM"}}}
 	d := &render.Document{Kind: "RingStatusList", Data: items, View: ViewOf(s), Table: t}
+	d.Headline = new(model.HeadlineOf(s))
 	for _, r := range items {
 		d.Names = append(d.Names, r.Name)
 		if r.Unused {

@@ -1,6 +1,7 @@
 package monitor
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -28,7 +29,8 @@ type State struct{ Exit int }
 
 func (e State) Error() string { return fmt.Sprintf("nagios state %d", e.Exit) }
 
-// Checks reports each ring with its worst verdict in any view, and whether all members agree.
+// Checks reports each ring with its worst verdict in any view that does not lag, each component without a ring that has
+// a problem, and whether all members agree.
 func Checks(views []*model.Snapshot, failed map[string]error) ([]Check, model.Verdict) {
 	byName := map[string]*Check{}
 	var names []string
@@ -41,7 +43,15 @@ func Checks(views []*model.Snapshot, failed map[string]error) ([]Check, model.Ve
 			byName[it.Name] = &it
 		}
 	}
-	for _, v := range views {
+	for _, v := range model.Current(views) {
+		for _, c := range v.Components {
+			if c.Verdict != model.OK {
+				add(Check{Name: c.Name, Verdict: c.Verdict, Text: c.Problem, Members: len(c.Processes), Healthy: c.HealthyCount})
+			}
+		}
+		for _, reason := range v.Reasons {
+			add(Check{Name: "queries", Verdict: reason.Verdict, Text: reason.Text})
+		}
 		for i := range v.Rings {
 			r := &v.Rings[i]
 			it := Check{Name: r.Name, Verdict: r.Verdict, Text: r.Problem, Members: len(r.Instances), Healthy: r.HealthyCount}
@@ -113,11 +123,20 @@ func marginText(m *int) string {
 
 // WriteNagios prints one line with performance data and returns the state as an exit code.
 func WriteNagios(w io.Writer, items []Check, worst model.Verdict) error {
-	state := map[model.Verdict]int{model.OK: 0, model.Warning: 1, model.Critical: 2, model.Unknown: 3}[worst]
-	text := FirstProblem(items)
-	if text == "" {
-		text = fmt.Sprintf("%d checks", len(items))
+	return writeNagios(w, items, worst, cmp.Or(FirstProblem(items), fmt.Sprintf("%d checks", len(items))))
+}
+
+// WriteNagiosHeadline is [WriteNagios] with the text of a headline. A check that is worse than the headline, because it
+// concerns only some views, follows it.
+func WriteNagiosHeadline(w io.Writer, items []Check, worst model.Verdict, h *model.Headline) error {
+	if worst.Rank() > h.Verdict.Rank() {
+		return writeNagios(w, items, worst, h.Text+"; "+FirstProblem(items))
 	}
+	return writeNagios(w, items, worst, h.Text)
+}
+
+func writeNagios(w io.Writer, items []Check, worst model.Verdict, text string) error {
+	state := map[model.Verdict]int{model.OK: 0, model.Warning: 1, model.Critical: 2, model.Unknown: 3}[worst]
 	var perf []string
 	for _, it := range items {
 		label := strings.NewReplacer("'", "", "=", "", " ", "_").Replace(it.Name)

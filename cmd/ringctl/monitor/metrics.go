@@ -76,8 +76,8 @@ type Finding struct {
 	Severity model.Verdict
 }
 
-// WriteMetrics prints gauges for all rings, each with the value of the worst view, the agreement between views, and the number
-// of findings.
+// WriteMetrics prints gauges for all rings, each with the value of the worst view that does not lag, the headline, the
+// agreement between views, and the number of findings.
 func WriteMetrics(w io.Writer, views []*model.Snapshot, failed map[string]error, found []Finding) error {
 	f := &families{}
 	f.get("ringctl_views", "Members whose view could be read.").add(float64(len(views)))
@@ -93,7 +93,8 @@ func WriteMetrics(w io.Writer, views []*model.Snapshot, failed map[string]error,
 	for x, n := range count {
 		f.get("ringctl_findings", "Findings of ringctl doctor by rule.").add(float64(n), "rule", x.Rule, "severity", strings.ToLower(string(x.Severity)))
 	}
-	for _, s := range views {
+	headlineMetrics(f, model.HeadlineOf(views...))
+	for _, s := range model.Current(views) {
 		f.get("ringctl_state_bytes", "Size of the gossiped state.").add(float64(s.StateBytes))
 		f.get("ringctl_clock_skew_seconds", "Newest heartbeat minus this machine's clock.").add(durationSeconds(s.ClockSkew))
 		for i := range s.Rings {
@@ -122,6 +123,16 @@ func WriteMetrics(w io.Writer, views []*model.Snapshot, failed map[string]error,
 const verdictHelp = "0 OK, 1 WARNING, 2 UNKNOWN, 3 CRITICAL."
 
 func durationSeconds(d model.Duration) float64 { return float64(d) / 1e9 }
+
+func headlineMetrics(f *families, h model.Headline) {
+	f.get("ringctl_cluster_verdict", verdictHelp).add(float64(h.Verdict.Rank()))
+	f.get("ringctl_cluster_headline_info", "The first line of ringctl status, in the labels.").
+		add(1, "verdict", string(h.Verdict), "text", h.Text)
+	for requests, state := range map[string]model.Service{"writes": h.Writes, "queries": h.Queries} {
+		f.get("ringctl_cluster_requests_failing", "1 if requests fail, 0.5 if they may, otherwise 0.").
+			add(map[model.Service]float64{model.Failing: 1, model.MayFail: 0.5}[state], "requests", requests)
+	}
+}
 
 func ringMetrics(f *families, r *model.Ring) {
 	f.get("ringctl_ring_verdict", verdictHelp).add(float64(r.Verdict.Rank()), "ring", r.Name)

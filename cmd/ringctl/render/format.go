@@ -35,6 +35,8 @@ type Document struct {
 	Data any
 	// View describes the source; nil if there is no single one.
 	View *View
+	// Headline is the state of the whole cluster, for the documents that report it; otherwise nil.
+	Headline any
 	// Table is printed for people and as CSV. Text is printed before it.
 	Text  string
 	Table *Table
@@ -47,13 +49,14 @@ type envelope struct {
 	APIVersion string `json:"apiVersion"`
 	Kind       string `json:"kind"`
 	View       *View  `json:"view,omitempty"`
+	Headline   any    `json:"headline,omitempty"`
 	Items      any    `json:"items,omitempty"`
 	Data       any    `json:"data,omitempty"`
 }
 
 // MarshalJSON writes the document with its apiVersion and kind.
 func (d *Document) MarshalJSON() ([]byte, error) {
-	e := envelope{APIVersion: APIVersion, Kind: d.Kind, View: d.View}
+	e := envelope{APIVersion: APIVersion, Kind: d.Kind, View: d.View, Headline: d.Headline}
 	v := reflect.ValueOf(d.Data)
 	switch {
 	case d.Data == nil:

@@ -1,0 +1,72 @@
+package command
+
+import (
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ringctl/ringctl/client/doctor"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/render"
+)
+
+// headlineText returns the headline for the top of a table. Other formats have it as a field, and a table without
+// headers is read by a program.
+func (p *printer) headlineText(h *model.Headline) string {
+	if !p.format.ForPeople() || p.noHeaders {
+		return ""
+	}
+	return document.HeadlineText(h, p.colorStdout())
+}
+
+// headline prints the headline before all notes, so that it is also the first line of a terminal.
+func (p *printer) headline(h *model.Headline) error {
+	_, err := io.WriteString(p.env.Stdout, p.headlineText(h))
+	return err
+}
+
+func newExplainFindingCommand(f *factory) *cobra.Command {
+	return withRules(&cobra.Command{
+		Use: "finding RULE", Short: "Print the page about a finding of the doctor",
+		Long: `Print what a finding of ringctl doctor means and what to do about it. The word finding may be left out.
+The page is part of ringctl, so no cluster is read.`,
+		Example:           "  ringctl explain finding zone-restart\n  ringctl explain zone-restart",
+		ValidArgsFunction: fixed(ruleIDs()...),
+		RunE:              func(_ *cobra.Command, args []string) error { return f.explainFinding(args[0]) },
+	}, unused(clusterFlags))
+}
+
+// ruleOrNone accepts the ID of a rule in the place of a subcommand. A word with a dash can only mean a rule.
+func ruleOrNone(c *cobra.Command, args []string) error {
+	if len(args) == 1 && (strings.Contains(args[0], "-") || slices.Contains(ruleIDs(), args[0])) {
+		return nil
+	}
+	return unknownCommand(c, args)
+}
+
+// explainFinding prints the page about a rule.
+func (f *factory) explainFinding(id string) error {
+	rule, err := findRule(id)
+	if err != nil {
+		return err
+	}
+	e := &document.Explanation{Subject: rule.ID, Lines: []string{rule.Title, rule.Why, rule.Cure}}
+	return f.out.print(&render.Document{Kind: "Explanation", Data: e, Text: rule.Text(), Names: []string{rule.ID}})
+}
+
+// findRule returns the rule with an ID, or with the page that JSON names.
+func findRule(id string) (doctor.Rule, error) {
+	for _, r := range doctor.Rules() {
+		if strings.EqualFold(r.ID, strings.TrimSuffix(path.Base(id), ".md")) {
+			return r, nil
+		}
+	}
+	unknown := &model.Error{Code: model.CodeUsage, Err: fmt.Errorf("unknown rule %q", id),
+		Hint: "ringctl doctor --list lists the rules"}
+	return doctor.Rule{}, suggest(unknown, id, ruleIDs())
+}

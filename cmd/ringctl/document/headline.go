@@ -1,0 +1,34 @@
+package document
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/render"
+)
+
+// terminalWidth is the width that a headline is wrapped to.
+const terminalWidth = 80
+
+// HeadlineText returns a headline as one or two lines, the second one indented.
+func HeadlineText(h *model.Headline, color bool) string {
+	indent := strings.Repeat(" ", len(h.Verdict)+2)
+	return render.Paint(color, VerdictTone(h.Verdict), string(h.Verdict)) + "  " +
+		strings.Join(h.Lines(terminalWidth-len(indent)), "\n"+indent) + "\n"
+}
+
+// AddComponents adds a row for each component without a ring to the table of [Status].
+func AddComponents(t *render.Table, components []model.Component) {
+	for _, c := range components {
+		row := make([]any, len(t.Columns))
+		for i := range row {
+			row[i] = ""
+		}
+		row[0], row[1], row[2] = c.Name, VerdictCell(c.Verdict), fmt.Sprintf("%d/%d", c.HealthyCount, len(c.Processes))
+		row[3], row[len(row)-1] = "(no ring)", c.Problem
+		if !c.Unseen || len(c.Processes) > 0 {
+			t.Add(row...)
+		}
+	}
+}
