@@ -2464,6 +2464,25 @@ components:
             - object
         product:
           type: string
+        queries:
+          additionalProperties: false
+          properties:
+            error:
+              type: string
+            failed:
+              type: integer
+            instance:
+              type: string
+            ring:
+              type: string
+            total:
+              type: integer
+          required:
+            - total
+            - failed
+          type:
+            - "null"
+            - object
         roles:
           items:
             type: string
@@ -2476,6 +2495,27 @@ components:
           additionalProperties: false
           properties:
             calls:
+              items:
+                additionalProperties: false
+                properties:
+                  error:
+                    type: string
+                  failed:
+                    type: integer
+                  instance:
+                    type: string
+                  ring:
+                    type: string
+                  total:
+                    type: integer
+                required:
+                  - total
+                  - failed
+                type: object
+              type:
+                - "null"
+                - array
+            paths:
               items:
                 additionalProperties: false
                 properties:
@@ -2522,6 +2562,12 @@ components:
           type:
             - "null"
             - integer
+        unreached:
+          items:
+            type: string
+          type:
+            - "null"
+            - array
         unused:
           items:
             type: string

@@ -2,6 +2,7 @@ package enginetest
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -46,5 +47,31 @@ func TestHomePageLinks(t *testing.T) {
 	}
 	if code, _, err := n.get("/nothing"); err != nil || code != http.StatusNotFound {
 		t.Errorf("an unknown path: %d (%v)", code, err)
+	}
+}
+
+// TestHomePageHasTheHeadline also covers a process without gossip, which reads its own pages instead.
+func TestHomePageHasTheHeadline(t *testing.T) {
+	t.Parallel()
+	const inMemory = "{kvstore: {store: inmemory}}"
+	for name, config := range map[string]string{
+		"gossip": "",
+		"no gossip": strings.ReplaceAll("distributor: {ring: X}\ningester: {lifecycler: {ring: X}}\nquerier: {ring: X}\n"+
+			"live_store: {ring: X, partition_ring: X}\nbackend_worker: {ring: X}\nblock_builder: {ring: X}\n"+
+			"metrics_generator: {ring: X, partition_ring: X}\n", "X", inMemory),
+	} {
+		n := single(t, t.TempDir(), config)
+		n.launch()
+		if gossips := n.addr("gossip") != ""; gossips != (name == "gossip") {
+			t.Fatalf("%s: got the gossip address %q", name, n.addr("gossip"))
+		}
+		until(t, name, func() error {
+			const want = "<b>OK</b> writes and queries work, but no process may fail</p>"
+			if _, body, err := n.get("/"); err != nil || !strings.Contains(body, want) {
+				_, shown, _ := strings.Cut(body, "<main>")
+				return fmt.Errorf("got %.300q (%w), want %q", shown, err, want)
+			}
+			return nil
+		})
 	}
 }

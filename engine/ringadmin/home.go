@@ -1,6 +1,9 @@
 package ringadmin
 
-import "net/http"
+import (
+	"context"
+	"net/http"
+)
 
 // Home is the content of the home page besides the rings.
 type Home struct {
@@ -10,6 +13,23 @@ type Home struct {
 	Links []Link
 	// Ready returns nil if the process accepts requests, otherwise the reason.
 	Ready func() error
+	// Headline returns the state of the whole cluster, which every page shows first. It may be nil.
+	Headline func(context.Context) Headline
+}
+
+// Headline is the first line of ringctl status.
+type Headline struct {
+	// Verdict is OK, WARNING, CRITICAL or UNKNOWN.
+	Verdict string `json:"verdict"`
+	Text    string `json:"text"`
+}
+
+// headline returns the state of the cluster; nil if the console does not know it.
+func (c *Console) headline(r *http.Request) *Headline {
+	if c.cfg.Home.Headline == nil {
+		return nil
+	}
+	return new(c.cfg.Home.Headline(r.Context()))
 }
 
 // Fact is a name and a short value.
@@ -30,6 +50,8 @@ type homeJSON struct {
 	Waiting string            `json:"waiting,omitempty"`
 	Facts   map[string]string `json:"facts"`
 	Links   []Link            `json:"links"`
+	// Headline is that of the cluster; all other fields describe this process.
+	Headline *Headline `json:"headline,omitempty"`
 }
 
 // home serves the home page.
@@ -46,7 +68,8 @@ func (c *Console) home(w http.ResponseWriter, r *http.Request) {
 		for _, f := range c.cfg.Home.Facts {
 			facts[f.Name] = f.Value
 		}
-		writeJSON(w, http.StatusOK, homeJSON{c.cfg.Cluster, c.cfg.Server, waiting == "", waiting, facts, append(rings, c.cfg.Home.Links...)})
+		writeJSON(w, http.StatusOK, homeJSON{c.cfg.Cluster, c.cfg.Server, waiting == "", waiting, facts,
+			append(rings, c.cfg.Home.Links...), c.headline(r)})
 		return
 	}
 	c.render(w, http.StatusOK, "home.html", struct {

@@ -6,11 +6,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"html/template"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/ringapi"
 )
 
@@ -28,6 +30,7 @@ type layout struct {
 	Now                               time.Time
 	Style                             template.CSS
 	Nav                               []navItem
+	State                             *Headline // of the cluster
 	// Writable, CSRF and NeedToken configure the forms, ShowTokens the token lists.
 	Writable, NeedToken, ShowTokens bool
 	CSRF                            string
@@ -45,6 +48,7 @@ func (c *Console) layout(r *http.Request, title, name, key string) layout {
 		Writable: c.auth.enabled(), NeedToken: c.auth.certificate(r) == "",
 		CSRF: c.auth.sign(r.URL.Path, now), Style: template.CSS(style), ShowTokens: r.URL.Query().Get("tokens") == "true",
 	}
+	l.State = c.headline(r)
 	add := func(title, path string) {
 		l.Nav = append(l.Nav, navItem{Title: title, Path: path, Here: path == r.URL.Path})
 	}
@@ -66,8 +70,9 @@ var pageNames = [...]string{"home.html", "ring.html", "partition.html", "memberl
 // parsePages reads the templates, each with the layout.
 func parsePages() (map[string]*template.Template, error) {
 	pages := map[string]*template.Template{}
+	functions := template.FuncMap{"ago": ago, "stamp": stampTime, "margin": margin, "versions": versions}
 	for _, name := range pageNames {
-		t, err := template.New("layout.html").Funcs(template.FuncMap{"ago": ago, "stamp": stampTime, "margin": margin}).
+		t, err := template.New("layout.html").Funcs(functions).
 			ParseFS(pageFiles, "page/layout.html", "page/"+name)
 		if err != nil {
 			return nil, fmt.Errorf("page %s: %w", name, err)
@@ -169,10 +174,27 @@ func (c *Console) ringPage(w http.ResponseWriter, req *http.Request, r *Ring) {
 		if !data.ShowTokens {
 			row.Tokens = nil
 		}
-		data.Versions = data.Versions || len(i.Versions) > 0
+		data.Versions = data.Versions || versions(i.Versions) != ""
 		data.Rows = append(data.Rows, row)
 	}
 	c.render(w, http.StatusOK, "ring.html", data)
+}
+
+// versions describes the versions of an instance by name. It leaves out the marks that only order its own steps.
+func versions(all map[uint64]uint64) string {
+	var texts []string
+	for _, key := range slices.Sorted(maps.Keys(all)) {
+		switch key {
+		case ring.MarkZones, ring.MarkNew:
+		case ring.MarkStopping, ring.MarkDrained, ring.MarkExcluded:
+			if all[key] != 0 {
+				texts = append(texts, ring.MarkName(key))
+			}
+		default:
+			texts = append(texts, fmt.Sprintf("%d:%d", key, all[key]))
+		}
+	}
+	return strings.Join(texts, " ")
 }
 
 // zoneRow is one zone on the page.

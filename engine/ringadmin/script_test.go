@@ -109,6 +109,9 @@ func newStage(t *testing.T) *stage {
 			Path: "/partition-ring", Store: s.store, Instances: "live-store"}},
 		Now: func() time.Time { return s.now },
 		Home: Home{
+			Headline: func(context.Context) Headline {
+				return Headline{Verdict: "WARNING", Text: "<ingester-1> is down; writes and queries work"}
+			},
 			Facts: []Fact{{"target", "ingester,live-store"}, {"gossip", "10.0.0.1:7946"}},
 			Links: []Link{{"/metrics", "Metrics", "of this process, for Prometheus"}},
 			Ready: func() error { return errors.New("ingester: <no> tokens yet") },

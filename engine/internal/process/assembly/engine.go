@@ -252,6 +252,7 @@ func (e *Engine) openPages() error {
 	cfg := e.rings.pages()
 	cfg.SpanLog = describe
 	cfg.Home = e.home()
+	cfg.Home.Headline = (&headlines{engine: e}).get
 	if e.tokens != nil {
 		cfg.IsAdmin = e.tokens.IsAdmin
 	}
