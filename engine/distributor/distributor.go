@@ -83,6 +83,8 @@ type Deps struct {
 	Now        func() time.Time
 	Log        *slog.Logger
 	Registerer prometheus.Registerer
+	// Admit returns the gRPC status that refuses all spans of a tenant, if any. It may be nil.
+	Admit func(tenantID string) error
 }
 
 // Config configures a distributor.
@@ -148,6 +150,11 @@ func (d *Distributor) Push(ctx context.Context, tenantID string, otlp []byte) (O
 	if !d.tenants.Admit(tenantID, received) {
 		d.metrics.tenantsRefused.Inc()
 		return Outcome{}, d.busy(limits, fmt.Sprintf("too many tenants: this distributor accepts spans of %d (tenants.max_tenants)", d.cfg.MaxTenants))
+	}
+	if d.deps.Admit != nil {
+		if err := d.deps.Admit(tenantID); err != nil {
+			return Outcome{}, err
+		}
 	}
 	d.metrics.bytes.WithLabelValues(tenantID).Add(float64(len(otlp)))
 	if err := d.admit(tenantID, limits, otlp); err != nil {

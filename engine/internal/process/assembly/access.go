@@ -70,7 +70,8 @@ func accessOfMethod(method string) auth.Access {
 
 // apiHandler returns the handler of the HTTP port. Paths are checked after the prefix has been removed from them.
 func (e *Engine) apiHandler() http.Handler {
-	pages := withPrefix(e.cfg.HTTPPrefix, withTenantOfPath(e.tokens.Handler(accessOfPath, e.mux)))
+	routes := e.withDistinctTenants(e.mux)
+	pages := withPrefix(e.cfg.HTTPPrefix, withTenantOfPath(e.tokens.Handler(accessOfPath, routes)))
 	streaming := func(r *http.Request) auth.Access { return accessOfMethod(r.URL.Path) }
 	return e.tokens.Handler(streaming, withStreaming(pages, e.frontend))
 }

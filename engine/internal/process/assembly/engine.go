@@ -26,6 +26,7 @@ import (
 	"github.com/ringctl/ringctl/engine/generator"
 	"github.com/ringctl/ringctl/engine/internal/blocks/sharedbucket"
 	"github.com/ringctl/ringctl/engine/internal/process/config"
+	"github.com/ringctl/ringctl/engine/internal/process/machine"
 	"github.com/ringctl/ringctl/engine/internal/process/memory"
 	"github.com/ringctl/ringctl/engine/internal/reads/remotecache"
 	"github.com/ringctl/ringctl/engine/internal/traces/tracemarks"
@@ -71,6 +72,7 @@ type Engine struct {
 	receive     func(ctx context.Context) error // runs the receiver
 	firstView   chan struct{}                   // see readFirstView; nil without a distributor or querier
 	limits      *overrides
+	folders     machine.TenantFolders
 	generator   *generator.Generator // nil if this process runs none
 	replicas    map[peer.Role]*replica.Replica
 	components  map[peer.Role]peer.Replica // the same behind the rules of ingesters and live-stores
@@ -104,9 +106,9 @@ func (e *Engine) open(ctx context.Context) error {
 	storage := func() error { return e.openStorage(ctx) }
 	pod := func() error { return e.openPod(ctx) }
 	identity := func() error { e.readIdentity(ctx); return nil }
-	steps := []func() error{e.openServers, pod, storage, identity, e.openRings, e.openSpanLog, e.openIngester,
-		e.openLiveStore, e.openBuilder, e.openQuerier, e.openFrontend, e.openWorker, e.openGenerator, e.openDistributor,
-		e.openPages}
+	steps := []func() error{e.openServers, e.checkMachine, pod, storage, identity, e.openRings, e.openSpanLog,
+		e.openIngester, e.openLiveStore, e.openBuilder, e.openQuerier, e.openFrontend, e.openWorker, e.openGenerator,
+		e.openDistributor, e.openPages}
 	for _, step := range steps {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -287,6 +289,9 @@ func (e *Engine) openPages() error {
 	if err := e.serveTraceAdmin(pages, nodes.Server); err != nil {
 		return err
 	}
+	if err := e.serveFlush(nodes.Server); err != nil {
+		return err
+	}
 	if e.admin != nil {
 		e.services = append(e.services, e.adminService(nodes))
 	}
@@ -323,6 +328,7 @@ func (e *Engine) Run(ctx context.Context) error {
 	})
 	defer drained()
 	e.warnUnauthenticated()
+	e.warnOpenAPI()
 	e.warnExcludedZones()
 	e.warnReadableSecrets()
 	err := runServices(running, e.services, e.log)

@@ -2,13 +2,19 @@ package assembly
 
 import (
 	"cmp"
+	"errors"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/ringctl/ringctl/engine/internal/process/config"
 	"github.com/ringctl/ringctl/engine/internal/process/machine"
+	"github.com/ringctl/ringctl/engine/tenant"
 )
 
 // checkMachine examines the folders and the proxy of the process, before anything relies on them.
@@ -26,18 +32,47 @@ func (e *Engine) checkMachine() error {
 		if folder.NoLocks {
 			e.log.Warn("the file system has no locks, so nothing keeps a second tempod from damaging this folder", "path", dir)
 		}
+		if folder.IgnoresCase && e.cfg.MultiTenant {
+			e.folders.Add(filepath.Join(dir, "blocks"))
+		}
 	}
 	if e.cfg.Storage.Trace.Backend != "local" {
 		return nil
 	}
 	root := e.cfg.Storage.Trace.Local.Path
-	_, err := machine.Probe(root, false)
+	folder, err := machine.Probe(root, false)
 	writers := []string{config.TargetIngester, config.TargetLiveStore, config.TargetBuilder, config.TargetWorker}
 	if err != nil && slices.ContainsFunc(writers, e.cfg.Has) { // it may serve an archive, and loses no span
 		e.log.Error("the bucket cannot be written: new spans stay in the write-ahead log, and nothing is merged or deleted",
 			"err", err)
 	}
+	if folder.IgnoresCase && e.cfg.MultiTenant {
+		e.folders.Add(root)
+	}
 	return machine.CheckLinks(root)
+}
+
+// admitTenant refuses the spans of a tenant that the file system would confuse with another.
+func (e *Engine) admitTenant(tenantID string) error {
+	err := e.folders.Claim(tenantID)
+	if errors.Is(err, tenant.ErrInvalid) {
+		return status.Error(codes.InvalidArgument, err.Error())
+	}
+	return err
+}
+
+// withDistinctTenants refuses the requests of such a tenant, which would change the pins and limits of the other.
+func (e *Engine) withDistinctTenants(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		ids, _ := tenant.Split(r.Header.Get("X-Scope-OrgID")) // next explains a mistake
+		for _, id := range ids {
+			if err := e.folders.Check(id); errors.Is(err, tenant.ErrInvalid) {
+				http.Error(w, err.Error(), http.StatusBadRequest)
+				return
+			}
+		}
+		next.ServeHTTP(w, r)
+	})
 }
 
 // logProxies names the servers that are reached through the proxy of the environment. The errors of their clients

@@ -25,7 +25,6 @@ func (e *Engine) openPorts() map[string]string {
 
 // warnUnauthenticated logs the open ports.
 func (e *Engine) warnUnauthenticated() {
-	e.warnOpenAPI()
 	for name, addr := range e.openPorts() {
 		e.log.Warn("this port accepts every host as a node of the cluster, which can read and write the spans of all tenants; "+
 			"configure tls.cluster_secret_file or certificates", "port", name, "addr", addr)

@@ -28,11 +28,6 @@ const outageTimeout = 10 * time.Second
 // openDespiteOutage opens a bucket. A process that takes spans starts although the store is down, because it keeps them
 // on its disk meanwhile. Wrong credentials or a missing bucket stop every process.
 func (e *Engine) openDespiteOutage(ctx context.Context, c *config.BucketConfig) (bucket.Bucket, error) {
-	if c == &e.cfg.Storage.Trace.BucketConfig {
-		if err := e.checkMachine(); err != nil {
-			return nil, err
-		}
-	}
 	if !e.takesSpans() {
 		return openBucket(ctx, c)
 	}

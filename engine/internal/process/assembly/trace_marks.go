@@ -64,7 +64,7 @@ func (e *Engine) serveTraceAdmin(guard traceadmin.Guard, nodes *grpc.Server) err
 	if e.frontend != nil || e.cfg.Has(config.TargetWorker) || e.cfg.Has(config.TargetScheduler) {
 		api.RegisterRedaction(nodes)
 	}
-	return e.serveFlush(nodes)
+	return nil
 }
 
 // blockTimes returns pairs of a start and an end that cover the spans in the blocks of a tenant.

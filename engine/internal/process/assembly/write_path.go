@@ -115,7 +115,7 @@ func (e *Engine) openDistributor() error {
 	}, distributor.Deps{
 		Ingesters: watched.ingesters, LiveStores: watched.liveStores, Partitions: watched.partitions, Pusher: pusher{e.peers}, Stored: e.forward(generators), SpanLog: spans,
 		Limits: e.limits.limits, Peers: func() int { return healthy(self) }, Now: time.Now, Log: e.log, Registerer: e.reg,
-		Received: received,
+		Received: received, Admit: e.admitTenant,
 	})
 	e.distributor = d
 	e.services = append(e.services, service{"distributor", func(ctx context.Context) error {
