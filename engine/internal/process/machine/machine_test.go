@@ -51,7 +51,6 @@ func TestTheFirstSpellingKeepsATenantsFolders(t *testing.T) {
 	want("the first spans", first.Claim("Shop"), nil)
 	want("further spans", first.Claim("Shop"), nil)
 	want("spans of another spelling", first.Claim("shop"), tenant.ErrInvalid)
-	want("a name that Windows shortens", first.Claim("Shop."), tenant.ErrInvalid)
 	want("another tenant", first.Claim("bank"), nil)
 
 	want("the log is lost", os.RemoveAll(log), nil)
@@ -59,7 +58,7 @@ func TestTheFirstSpellingKeepsATenantsFolders(t *testing.T) {
 	want("a query of another spelling after a restart", second.Check("SHOP"), tenant.ErrInvalid)
 	want("spans of another spelling after a restart", second.Claim("shop"), tenant.ErrInvalid)
 	want("spans after a restart", second.Claim("Shop"), nil)
-	want("a file system that tells case apart", new(TenantFolders).Claim("Shop."), nil)
+	want("a file system that tells case apart", new(TenantFolders).Claim("shop"), nil)
 }
 
 func TestOnlyALinkToBlocksIsRefused(t *testing.T) {

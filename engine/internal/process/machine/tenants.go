@@ -49,10 +49,6 @@ func (t *TenantFolders) check(id string, claim bool) error {
 	if err := tenant.Valid(id); err != nil {
 		return err
 	}
-	if strings.HasSuffix(id, ".") || strings.Contains(id, "*") { // Windows and FAT drop the one, and forbid the other
-		return fmt.Errorf("%w %q: the file system of tempod may not store a name with * or a final dot; rename the tenant",
-			tenant.ErrInvalid, id)
-	}
 	if err := t.checkListed(id); err != nil || !claim {
 		return err
 	}
@@ -70,6 +66,11 @@ func (t *TenantFolders) check(id string, claim bool) error {
 
 func (t *TenantFolders) checkListed(id string) error {
 	for _, dir := range t.dirs {
+		exists := func() bool {
+			_, err := os.Lstat(filepath.Join(dir, id))
+			return err == nil
+		}
+		existed := exists()
 		names, err := namesIn(dir)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("look for the folder of tenant %s: %w", id, err)
@@ -78,6 +79,10 @@ func (t *TenantFolders) checkListed(id string) error {
 			if name != id && strings.EqualFold(name, id) {
 				return sameName(id, name)
 			}
+		}
+		if existed && !slices.Contains(names, id) && exists() { // Windows and FAT drop a final dot
+			return fmt.Errorf("%w %q: the file system of tempod would store it under another name; rename the tenant",
+				tenant.ErrInvalid, id)
 		}
 	}
 	return nil
