@@ -17,6 +17,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
 	"sync"
 	"time"
 
@@ -25,6 +26,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/internal/outcomes"
+	"github.com/ringctl/ringctl/engine/internal/writes/oncelog"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/ring"
@@ -116,6 +118,8 @@ type Distributor struct {
 	skipOnce   sync.Once
 	metrics    metrics
 	outcomes   outcomes.Recorder[callee]
+
+	truncations oncelog.Filter // by tenant and attribute
 }
 
 // New returns a distributor. Call Close after the last Push.
@@ -212,7 +216,11 @@ func (d *Distributor) index(tenantID string, l tenant.Limits, b *trace.Batch, ot
 	if d.deps.Received != nil && out.Accepted > 0 {
 		d.deps.Received(tenantID, l, b.Raw())
 	}
-	return out, d.truncateAttributes(tenantID, l.Ingestion.MaxAttributeBytes, b)
+	warning, err := d.truncateAttributes(tenantID, l.Ingestion.MaxAttributeBytes, b)
+	if warning != "" {
+		out.Message = strings.TrimPrefix(out.Message+"; "+warning, "; ")
+	}
+	return out, err
 }
 
 // admit applies the limits that depend only on the size of an export.
@@ -236,22 +244,6 @@ func (d *Distributor) admit(tenantID string, l tenant.Limits, otlp []byte) error
 		return d.retryLater(l, codes.ResourceExhausted, err.Error())
 	}
 	return nil
-}
-
-// truncateAttributes shortens keys and values that exceed the tenant's limit, and
-// indexes the export again if there were any.
-func (d *Distributor) truncateAttributes(tenantID string, limit int, b *trace.Batch) error {
-	if limit <= 0 || b.LargestField() <= limit {
-		return nil
-	}
-	short, cuts, err := trace.Truncate(make([]byte, 0, len(b.Raw())), b.Raw(), limit)
-	if err != nil || cuts.Total() == 0 {
-		return err
-	}
-	for scope, n := range map[string]int{"resource": cuts.Resource, "scope": cuts.Scope, "span": cuts.Span} {
-		d.metrics.truncated.WithLabelValues(tenantID, scope).Add(float64(n))
-	}
-	return b.Reset(short)
 }
 
 // store pushes the traces of a batch to their replicas. It returns the traces that

@@ -11,7 +11,13 @@ import (
 //
 // It copies everything; [Batch.LargestField] tells whether it is needed.
 func Truncate(dst, otlp []byte, limit int) (out []byte, cuts Cuts, err error) {
-	t := truncater{out: dst, limit: limit}
+	return TruncateAndReport(dst, otlp, limit, func([]byte, int) {})
+}
+
+// TruncateAndReport is [Truncate] that reports each cut, with the key of its attribute and the former length of the
+// text. Not for use outside this module.
+func TruncateAndReport(dst, otlp []byte, limit int, report func(key []byte, length int)) ([]byte, Cuts, error) {
+	t := truncater{out: dst, limit: limit, report: report}
 	if bad := t.message(otlp, msgTracesData, &t.cuts.Span, 0); bad != nil {
 		return dst, Cuts{}, bad
 	}
@@ -25,9 +31,11 @@ type Cuts struct{ Resource, Scope, Span int }
 func (c Cuts) Total() int { return c.Resource + c.Scope + c.Span }
 
 type truncater struct {
-	out   []byte
-	limit int
-	cuts  Cuts
+	out    []byte
+	limit  int
+	cuts   Cuts
+	report func(key []byte, length int)
+	key    []byte // of the attribute that is being copied
 }
 
 // message copies one message; n counts the cuts in it.
@@ -37,6 +45,10 @@ func (t *truncater) message(b []byte, m msgID, n *int, depth int) *MalformedErro
 		n = &t.cuts.Resource
 	case msgScope:
 		n = &t.cuts.Scope
+	case msgKeyValue:
+		if depth == 0 {
+			t.key = keyOf(b)
+		}
 	case msgAnyValue:
 		if depth++; depth > MaxDepth {
 			return &MalformedError{Problem: problemDepth}
@@ -68,11 +80,27 @@ func (t *truncater) message(b []byte, m msgID, n *int, depth int) *MalformedErro
 		case f.num() == 1 && (m == msgKeyValue || m == msgAnyValue):
 			t.out = appendBytes(t.out, 1, cutText(f.b, t.limit))
 			*n++
+			t.report(t.key, len(f.b))
 		default:
 			t.out = append(t.out, b[f.start:f.end]...)
 		}
 	}
 	return nil
+}
+
+// keyOf returns the key of a KeyValue, which may follow its value.
+func keyOf(b []byte) (key []byte) {
+	var f field
+	for i := 0; i < len(b); {
+		next, bad := f.next(b, i)
+		if bad != nil {
+			break
+		}
+		if i = next; f.num() == 1 {
+			key = f.b
+		}
+	}
+	return key
 }
 
 // cutText returns the longest prefix of at most limit bytes that does not end

@@ -1,0 +1,42 @@
+package distributor
+
+import (
+	"fmt"
+
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// truncateAttributes shortens keys and values that exceed the tenant's limit, and indexes the export again if there
+// were any.
+//
+// The first cut of an attribute is logged, and returned as a warning for the sender. Later ones are only counted,
+// because SDKs log every warning that they get.
+func (d *Distributor) truncateAttributes(tenantID string, limit int, b *trace.Batch) (warning string, err error) {
+	if limit <= 0 || b.LargestField() <= limit {
+		return "", nil
+	}
+	const shownKey, setting = 100, "ingestion.max_attribute_bytes"
+	now := d.deps.Now()
+	report := func(key []byte, length int) {
+		name := string(key[:min(len(key), shownKey)])
+		if !d.truncations.Due(tenantID+" "+name, now) {
+			return
+		}
+		if warning == "" {
+			warning = fmt.Sprintf("attribute %q was truncated from %d bytes, because %s of tenant %s is %d",
+				name, length, setting, tenantID, limit)
+		}
+		if d.deps.Log != nil {
+			d.deps.Log.Warn("truncated an attribute", "tenant", tenantID, "attribute", name, "bytes", length,
+				"limit", limit, "hint", "raise overrides.defaults."+setting+", or that of the tenant; 0 is no limit")
+		}
+	}
+	short, cuts, err := trace.TruncateAndReport(make([]byte, 0, len(b.Raw())), b.Raw(), limit, report)
+	if err != nil || cuts.Total() == 0 {
+		return "", err
+	}
+	for scope, n := range map[string]int{"resource": cuts.Resource, "scope": cuts.Scope, "span": cuts.Span} {
+		d.metrics.truncated.WithLabelValues(tenantID, scope).Add(float64(n))
+	}
+	return warning, b.Reset(short)
+}
