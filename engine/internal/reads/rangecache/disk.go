@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -38,6 +39,7 @@ type Disk struct {
 	dir      string
 	limit    int64
 	log      *slog.Logger
+	spare    func() int64 // see KeepWithin; may be nil
 	lock     *folderlock.Lock
 	requests *prometheus.CounterVec // result
 	wake     chan struct{}          // signals Run that queue is not empty
@@ -137,10 +139,23 @@ func (d *Disk) Run(ctx context.Context) error {
 // Close releases the folder.
 func (d *Disk) Close() error { return d.lock.Close() }
 
+// KeepWithin makes the cache give way on a disk that fills. spare returns the bytes that it may still take, or as a
+// negative number those that it should give back. Call it before Run.
+func (d *Disk) KeepWithin(spare func() int64) { d.spare = spare }
+
 func (d *Disk) flush() {
+	room := int64(math.MaxInt64)
+	if d.spare != nil {
+		room = d.spare()
+	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.evict()
+	for room -= d.queued; room < 0 && d.order.Len() > 0; {
+		f := d.order.Oldest()
+		room += f.space()
+		d.remove(f)
+	}
 	for ; len(d.queue) > 0; d.queue = d.queue[1:] {
 		f := d.queue[0]
 		if d.order.Has(f) {
