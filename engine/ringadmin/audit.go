@@ -16,9 +16,10 @@ import (
 
 // auditor records each attempted change in the log and in a file (JSON Lines).
 type auditor struct {
-	log  *slog.Logger
-	path string
-	mu   sync.Mutex // serializes writes
+	log      *slog.Logger
+	path     string
+	makeRoom func(write func() error) error // may be nil
+	mu       sync.Mutex                     // serializes writes
 }
 
 // write records an attempt. It opens the file for each line, so that log rotation can move it.
@@ -50,6 +51,14 @@ func (a *auditor) check() error {
 func (a *auditor) append(line []byte) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	if a.makeRoom == nil {
+		return a.appendOnce(line)
+	}
+	return a.makeRoom(func() error { return a.appendOnce(line) })
+}
+
+// appendOnce writes a line whole or not at all: a part of one would spoil the next line too.
+func (a *auditor) appendOnce(line []byte) error {
 	if err := os.MkdirAll(filepath.Dir(a.path), 0o700); err != nil { // a process without storage has no data directory yet
 		return fmt.Errorf("audit log: %w", err)
 	}
@@ -57,7 +66,13 @@ func (a *auditor) append(line []byte) error {
 	if err != nil {
 		return fmt.Errorf("audit log: %w", err)
 	}
-	_, err = f.Write(line)
+	info, err := f.Stat()
+	if err == nil {
+		var n int
+		if n, err = f.Write(line); err != nil && n > 0 {
+			err = errors.Join(err, os.Truncate(a.path, info.Size()))
+		}
+	}
 	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return fmt.Errorf("audit log: %w", err)
 	}

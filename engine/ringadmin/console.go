@@ -88,6 +88,8 @@ type Config struct {
 	DownscaleWithoutCredential bool
 	// AuditFile receives one JSON line per change. Empty: changes are only logged.
 	AuditFile string
+	// MakeRoom calls a write to AuditFile, and again if it can free space on a full disk. It may be nil.
+	MakeRoom func(write func() error) error
 	// Now replaces time.Now in tests.
 	Now func() time.Time
 }
@@ -112,7 +114,7 @@ func New(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Console, err
 		return nil, fmt.Errorf("ring admin: %w", err)
 	}
 	c := &Console{
-		cfg: cfg, log: log, now: cfg.Now, audit: &auditor{log: log, path: cfg.AuditFile},
+		cfg: cfg, log: log, now: cfg.Now, audit: &auditor{log: log, path: cfg.AuditFile, makeRoom: cfg.MakeRoom},
 		auth:  authorizer{tokenFile: cfg.TokenFile, clientCerts: cfg.ClientCertificates, isAdmin: cfg.IsAdmin, secret: secret, cross: http.NewCrossOriginProtection()},
 		rings: map[string]*Ring{}, parts: map[string]*PartitionRing{},
 		changes: metric.NewCounterVec(prometheus.CounterOpts{
