@@ -3,7 +3,9 @@ package diskspace
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -52,7 +54,10 @@ func (d *Disk) Refill() error {
 		}
 		noise := make([]byte, size) // zeros would take no space where files are compressed
 		_, _ = rand.Read(noise)     // it never fails
-		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		switch err := os.Mkdir(filepath.Dir(path), 0o700); {
+		case errors.Is(err, fs.ErrNotExist): // Dir is not created here, because its disk may be missing
+			return nil
+		case err != nil && !errors.Is(err, fs.ErrExist):
 			return err
 		}
 		if err := os.WriteFile(path, noise, 0o600); err != nil {

@@ -37,7 +37,7 @@ func (t *trend) add(at time.Time, left float64) {
 	t.samples = append(t.samples, sample{at, left})
 }
 
-// timeLeft returns when nothing will be left. It returns false if the disk does not fill, or if that cannot be told yet.
+// timeLeft returns when nothing will be left. It returns false if the disk does not fill, or if it is too early.
 func (t *trend) timeLeft() (time.Duration, bool) {
 	if len(t.samples) == 0 {
 		return 0, false

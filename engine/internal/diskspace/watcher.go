@@ -16,6 +16,8 @@ const (
 	watchEvery = 2 * time.Second
 	// warnAhead leaves an operator a weekend.
 	warnAhead = 72 * time.Hour
+	// freedWithin is the time that retention by free space gets before a disk counts as full.
+	freedWithin = 5 * time.Second
 	// remindAfter separates warnings about the same state.
 	remindAfter = time.Hour
 )
@@ -47,6 +49,7 @@ type Watcher struct {
 
 	// Only Run uses these.
 	trend    trend
+	hadRoom  time.Time
 	logged   State
 	loggedAt time.Time
 }
@@ -61,7 +64,7 @@ func NewWatcher(d *Disk, holds, advice string, log *slog.Logger, reg prometheus.
 	}
 	gauge("tempod_disk_size_bytes", "Size of the file system that holds the write-ahead log, the blocks or both.",
 		func(o *Outlook) float64 { return float64(o.Size.Bytes) })
-	gauge("tempod_disk_free_bytes", "Free space of that file system, including the reserve.",
+	gauge("tempod_disk_free_bytes", "Free space of a file system that tempod writes to, including the reserve.",
 		func(o *Outlook) float64 { return float64(o.Free.Bytes) })
 	gauge("tempod_disk_seconds_left", "Time until only the reserve is free and spans are refused, at the rate of "+
 		"the last six hours. +Inf if the disk does not fill.", func(o *Outlook) float64 { return o.SecondsLeft })
@@ -91,8 +94,12 @@ func (w *Watcher) observe(now time.Time) {
 		w.trend.add(now, o.usable())
 	}
 	// Exports are refused a little above the reserve, because they must fit too.
+	hasRoom := o.Fits(o.Reserve().Bytes / 10)
+	if hasRoom || w.hadRoom.IsZero() {
+		w.hadRoom = now
+	}
 	switch left, fills := w.trend.timeLeft(); {
-	case !o.Fits(o.Reserve().Bytes / 10):
+	case !hasRoom && (o.KeepPercent == 0 || now.Sub(w.hadRoom) > freedWithin):
 		o.State, o.SecondsLeft = Full, 0
 	case fills && o.KeepPercent == 0:
 		o.SecondsLeft = left.Seconds()

@@ -57,7 +57,8 @@ func TestNoDefaultAppliesWithoutTheRecord(t *testing.T) {
 
 	b.Before = nil
 	damage := func(raw []byte) []byte { return bytes.Replace(raw, []byte("7776"), []byte("0776"), 1) }
-	if err := errors.Join(b.Damage(objectName, damage), r.Update(t.Context(), now, Settings{Shared: fallback})); err != nil {
+	err := errors.Join(b.Damage(objectName, damage), r.Update(t.Context(), now, Settings{Shared: fallback}))
+	if err != nil {
 		t.Fatal(err)
 	}
 	expect(t, r, "other", fallback, 0)
