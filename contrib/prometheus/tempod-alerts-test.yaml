@@ -17,3 +17,18 @@ tests:
               runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodreplicasdiffer
               summary: "2 replicas of an ingester may have spans that it lacks"
               description: "Metrics queries use other replicas, or return partial results. `ringctl replicas` names them; the log tells why spans cannot be copied."
+  - name: one disk fills within two days, another one in months
+    interval: 30s
+    input_series:
+      - {series: 'tempod_disk_seconds_left{holds="blocks",instance="a"}', values: '172800x60'}
+      - {series: 'tempod_disk_seconds_left{holds="wal",instance="a"}', values: '9999999x60'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: TempodDiskFillsUp}
+      - eval_time: 20m
+        alertname: TempodDiskFillsUp
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, holds: blocks}
+            exp_annotations:
+              runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempoddiskfillsup
+              summary: "The disk for blocks of a is full in 2d 0h 0m 0s"
+              description: "Enlarge it, shorten the retention, or set backend_worker.compaction.min_free_disk_percent."

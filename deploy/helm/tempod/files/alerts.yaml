@@ -17,6 +17,14 @@ groups:
           runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodwritesfail
           summary: "Too few replicas accept {{ $value | humanize }} pushes per second"
           description: "Run `ringctl status` and `ringctl doctor`."
+      - alert: TempodDiskFillsUp
+        expr: min by (instance, holds) (tempod_disk_seconds_left) < 3 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempoddiskfillsup
+          summary: "The disk for {{ $labels.holds }} of {{ $labels.instance }} is full in {{ $value | humanizeDuration }}"
+          description: "Enlarge it, shorten the retention, or set backend_worker.compaction.min_free_disk_percent."
       - alert: TempodInstanceUnhealthy
         expr: max by (name) (tempo_ring_members{state="Unhealthy"}) > 0
         for: 15m

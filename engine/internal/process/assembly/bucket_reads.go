@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 
 	"github.com/ringctl/ringctl/engine/catalog"
+	"github.com/ringctl/ringctl/engine/internal/diskspace"
 	"github.com/ringctl/ringctl/engine/internal/process/config"
 	"github.com/ringctl/ringctl/engine/internal/reads/bucketio"
 	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
@@ -83,9 +84,15 @@ func (e *Engine) openDiskCache() (*rangecache.Disk, error) {
 	}
 	dir := cmp.Or(c.Path, filepath.Join(e.cfg.Storage.Trace.WAL.Path, "block-cache"))
 	disk, err := rangecache.OpenDisk(dir, c.MaxBytes, e.log, e.reg)
+	if diskspace.IsFull(err) {
+		e.log.Warn("no space for the folder of the disk cache; running without it until the next start", "err", err)
+		return nil, nil
+	}
 	if err != nil {
 		return nil, err
 	}
+	space := diskspace.New(diskspace.Config{Dir: dir})
+	disk.KeepWithin(func() int64 { return space.Recent().Spare() })
 	e.services, e.closers = append(e.services, service{"disk cache", disk.Run}), append(e.closers, disk.Close)
 	return disk, nil
 }

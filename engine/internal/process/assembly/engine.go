@@ -58,6 +58,7 @@ type Engine struct {
 	admin       net.Listener // nil without admin_listen_address
 	rings       *rings
 	bucket      bucket.Bucket
+	disks       disks
 	blockReads  bucket.Bucket // the same behind caches; nil for a local folder
 	caches      *remotecache.Caches
 	spans       *spanlog.Client // nil without the Kafka write path
@@ -175,6 +176,9 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	if err := e.openDisks(); err != nil {
+		return err
+	}
 	cfg := e.cfg.Storage.Trace
 	e.nameForeignEntries(&cfg.BucketConfig)
 	e.bucket = sharedbucket.Wrap(e.bucket, cfg.SharedWithTempo)
@@ -253,6 +257,7 @@ func (e *Engine) openPages() error {
 	}
 	cfg := e.rings.pages()
 	cfg.SpanLog = describe
+	cfg.MakeRoom = cmp.Or(e.disks.wal, e.disks.blocks).Spend
 	cfg.Home = e.home()
 	cfg.Home.Headline = (&headlines{engine: e}).get
 	if e.tokens != nil {

@@ -35,9 +35,10 @@ type overrides struct {
 
 	distributor *config.DistributorConfig // nil if this process has none; set before run
 
-	mu       sync.Mutex // guards what current is made of
-	operator *tenant.Overrides
-	settings map[string]tenant.Settings
+	mu         sync.Mutex // guards what current is made of
+	operator   *tenant.Overrides
+	settings   map[string]tenant.Settings
+	retentions map[string]time.Duration // see writtenRetentions
 }
 
 func openOverrides(cfg config.OverridesConfig, log *slog.Logger, reg prometheus.Registerer) (*overrides, error) {
@@ -73,7 +74,14 @@ func (o *overrides) load() error {
 	if err != nil {
 		return err
 	}
+	retentions, err := writtenRetentions(text)
+	if err != nil {
+		return err
+	}
 	o.text = text
+	o.mu.Lock()
+	o.retentions = retentions
+	o.mu.Unlock()
 	o.setOperator(parsed)
 	o.warnOfDistributor()
 	for _, id := range append(parsed.Tenants(), tenant.Wildcard) {
@@ -128,6 +136,13 @@ func (o *overrides) ofOperator() *tenant.Overrides {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.operator
+}
+
+// writtenRetentions returns the entries of the file that have a retention. The map is read-only.
+func (o *overrides) writtenRetentions() map[string]time.Duration {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.retentions
 }
 
 // warn logs the limits that are set and have no effect. They are accepted so that

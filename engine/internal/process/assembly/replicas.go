@@ -130,6 +130,7 @@ func (e *Engine) openStore(name string, c config.RecentConfig, among func() (rep
 		TenantBytes: c.MaxTenantBytes, NodeBytes: c.MaxNodeBytes, KeepLocal: c.KeepBlocks, Upload: e.uploader(name), Limits: limits,
 		FlushConcurrency: flushConcurrency, MaxSmallAge: config.MaxSmallAge(&e.cfg, c),
 		WAL: wal.Options{MaxPause: maxWALPause}, Scarce: memory.IsScarce,
+		Disk: e.disks.wal, Removed: e.isRemoved,
 	}, e.log.With("component", name), e.componentMetrics(name))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
@@ -190,7 +191,11 @@ func (e *Engine) componentMetrics(name string) prometheus.Registerer {
 // uploader returns the function that uploads the blocks of a component.
 func (e *Engine) uploader(name string) func(ctx context.Context, tenantID, dir string, m *block.Meta) error {
 	return func(ctx context.Context, tenantID, dir string, m *block.Meta) error {
-		err := e.uploadBlock(ctx, tenantID, dir, m)
+		send := e.uploadBesideReserve
+		if e.disks.blocks == e.disks.wal { // the store has kept room for it
+			send = e.uploadBlock
+		}
+		err := send(ctx, tenantID, dir, m)
 		if err == nil && name == config.TargetIngester {
 			e.uploads.add(upload{tenantID, m.ID, time.Now()})
 		}

@@ -94,7 +94,7 @@ func (e *Engine) openBuilder() error {
 		},
 		Open: func(s spanlog.Section) (blockbuilder.Store, error) {
 			return recent.Open(recent.Config{Dir: filepath.Join(e.cfg.Storage.Trace.WAL.Path, "block-builder", strconv.Itoa(int(s.Partition))),
-				BlockID: s.BlockID, Upload: e.uploadBlock, FlushConcurrency: flushConcurrency}, log, nil)
+				BlockID: s.BlockID, Upload: e.uploadBesideReserve, FlushConcurrency: flushConcurrency}, log, nil)
 		},
 		Concurrency: e.cfg.Builder.Concurrency,
 	}, e.spans, log, e.reg)

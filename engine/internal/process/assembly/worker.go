@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/engine/backendworker"
 	"github.com/ringctl/ringctl/engine/compactor"
 	"github.com/ringctl/ringctl/engine/folderlock"
+	"github.com/ringctl/ringctl/engine/internal/blocks/retention"
 	"github.com/ringctl/ringctl/engine/internal/pause"
 	"github.com/ringctl/ringctl/engine/internal/process/config"
 	"github.com/ringctl/ringctl/engine/membership"
@@ -58,19 +59,23 @@ func (e *Engine) openWorker() error {
 	}
 	e.closers = append(e.closers, lock.Close)
 	c := e.cfg.Worker.Compaction
+	log := e.log.With("component", config.TargetWorker)
+	kept := &retentions{cfg: &e.cfg, limits: e.limits, record: retention.NewRecord(e.bucket, log), log: log}
 	w, err := backendworker.New(backendworker.Config{
 		Dir: scratch, Every: c.Every, Poll: e.cfg.Storage.Trace.Poll,
 		Compaction: compactionRules(&e.cfg),
-		Tenant:     e.limits.compaction,
+		Tenant:     kept.compaction,
 		Reads:      e.blockReads, Announced: e.blockReads != nil,
 		Marks: e.marks, Open: e.blocks().Open,
-	}, e.bucket, ownedJobs{instance}, e.log.With("component", config.TargetWorker), e.reg)
+		BucketDisk: e.disks.blocks, ScratchDisk: e.disks.wal,
+		Changed: func(ctx context.Context) { _ = e.catalog.Refresh(ctx) }, // its next poll reports an error
+	}, e.bucket, ownedJobs{instance}, log, e.reg)
 	if err != nil {
 		return err
 	}
 	run := func(ctx context.Context) error {
 		ctx = budget.NewContext(ctx, e.memory.All.Background())
-		return w.Run(pause.NewContext(ctx, e.queriesNeedCores, c.Settle/2))
+		return kept.during(pause.NewContext(ctx, e.queriesNeedCores, c.Settle/2), w.Run)
 	}
 	e.services = append(e.services, service{config.TargetWorker, run})
 	if e.cfg.Storage.Trace.Backend != "local" {

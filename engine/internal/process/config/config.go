@@ -235,12 +235,16 @@ type WorkerConfig struct {
 		MaxInputs      int           `yaml:"max_input_blocks"`
 		Settle         time.Duration `yaml:"compaction_settle"`
 		ConvertTempo   bool          `yaml:"convert_tempo_blocks"`
+		// MinFreePercent keeps this share of the disk of a local bucket free, by deleting the oldest blocks before their
+		// retention ends. 0: off, and a full disk refuses spans.
+		MinFreePercent float64 `yaml:"min_free_disk_percent"`
 	} `yaml:"compaction"`
 	// MigrationFinished declares that Tempo will not use the bucket again. The originals of converted blocks, and blocks that
 	// Tempo has marked as compacted, are then deleted before their retention ends.
 	MigrationFinished bool `yaml:"tempo_migration_finished"`
 
 	retentionInFile, settleInFile bool
+	tenantRetentionInFile         bool // in overrides.defaults
 }
 
 const defaultSettle = time.Minute
@@ -259,6 +263,11 @@ const defaultRetention = 336 * time.Hour
 // RetentionChosen reports whether the retention of all tenants was set, even if to the default.
 func RetentionChosen(c *Config) bool {
 	return c.Worker.retentionInFile || c.Worker.Compaction.BlockRetention != defaultRetention
+}
+
+// ZeroRetentionInDefaults reports whether overrides.defaults has a retention of zero written out.
+func ZeroRetentionInDefaults(c *Config) bool {
+	return c.Worker.tenantRetentionInFile && c.Overrides.Defaults.Compaction.BlockRetention == 0
 }
 
 // GeneratorConfig makes metrics of spans.

@@ -98,6 +98,7 @@ func Parse(cfg *Config, text []byte) error {
 		*inFile = *inFile || n != nil && n.ShortTag() != "!!null"
 	}
 	note(&cfg.Worker.retentionInFile, "backend_worker", "compaction", "block_retention")
+	note(&cfg.Worker.tenantRetentionInFile, "overrides", "defaults", "compaction", "block_retention")
 	note(&cfg.Worker.settleInFile, "backend_worker", "compaction", "compaction_settle")
 	note(&cfg.Ingester.Recent.ageInFile, "ingester", "max_block_duration")
 	note(&cfg.LiveStore.Recent.ageInFile, "live_store", "max_block_duration")

@@ -79,6 +79,7 @@ func (c *Config) Validate() error {
 	}
 	p.check(c.Builder.Concurrency >= 1, "block_builder.concurrency is %d; at least 1", c.Builder.Concurrency)
 	p.storage(c.Storage)
+	p.freeSpace(c)
 	p.reads(c)
 	p.ringAdmin(c.RingAdmin)
 	p.generator(c.Generator)
@@ -156,6 +157,15 @@ func (p *problems) storage(s StorageConfig) {
 	p.bucket("storage.trace", &s.Trace.BucketConfig)
 	p.check(s.Trace.WAL.Path != "", "storage.trace.wal.path is empty")
 	p.check(s.Trace.Poll > 0, "storage.trace.blocklist_poll must be positive")
+}
+
+// freeSpace refuses a share below 1, which is most likely a fraction: 0.1 for a tenth.
+func (p *problems) freeSpace(c *Config) {
+	const key = "backend_worker.compaction.min_free_disk_percent"
+	share := c.Worker.Compaction.MinFreePercent
+	p.check(share == 0 || (share >= 1 && share <= 90), "%s is %v; 1 to 90, or 0 to delete nothing for space", key, share)
+	p.check(share == 0 || c.Storage.Trace.Backend == "local",
+		"%s needs the backend local; in object storage, max_stored_bytes limits the size of a tenant", key)
 }
 
 func (p *problems) userOverrides(u UserOverridesConfig) {
