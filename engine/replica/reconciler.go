@@ -60,6 +60,8 @@ type Config struct {
 	Alone bool
 	// Receives reports whether distributors send the spans of a tenant to replicas of this role; nil: of every tenant.
 	Receives func(tenantID string) bool
+	// Admit returns the error that refuses all pushes of a tenant, if any. It may be nil.
+	Admit func(tenantID string) error
 }
 
 const (

@@ -58,6 +58,11 @@ func New(cfg Config, store *recent.Store, blocks executor.BlockOpener, peers Pee
 
 // Push stores spans that a distributor received at a time, and returns when they are durable.
 func (r *Replica) Push(ctx context.Context, tenantID string, otlp []byte, received time.Time) error {
+	if r.cfg.Admit != nil {
+		if err := r.cfg.Admit(tenantID); err != nil {
+			return peer.PushError(err)
+		}
+	}
 	buf, ok := r.arrivals.Get().(*[]recent.Arrival)
 	if !ok {
 		buf = &[]recent.Arrival{}

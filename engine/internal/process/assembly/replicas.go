@@ -150,7 +150,7 @@ func (e *Engine) newReplica(name string, role peer.Role, c config.RecentConfig, 
 	}
 	return replica.New(replica.Config{
 		ID: e.cfg.Instance.ID, Role: role, Placement: placement, BlocksAfter: untilListed(&e.cfg, untilCut(c)),
-		FlushOnShutdown: c.FlushOnShutdown, Threads: readMemoryOf(&e.cfg).threads,
+		FlushOnShutdown: c.FlushOnShutdown, Threads: readMemoryOf(&e.cfg).threads, Admit: e.admitTenant,
 		Now: time.Now, View: view, ViewTime: viewTime, Follower: follower, Alone: !e.cfg.Clustered(), Shards: shards,
 		Receives: func(tenantID string) bool {
 			return e.writePath(tenantID) == map[peer.Role]string{peer.RoleIngester: config.PathReplicated, peer.RoleLiveStore: config.PathPartitions}[role]
