@@ -40,9 +40,9 @@ func (b block) parse(value string) string {
 var (
 	unknownKey  = regexp.MustCompile(`unknown key (?:\S*\.)?(\w+);`)
 	unsupported = regexp.MustCompile(`is not supported; .*`)
-	wrongType   = regexp.MustCompile("cannot unmarshal !!str `tcp` into (bool|u?int|float|time.Duration)")
-	typeNames   = map[string]string{"bool": "switch", "int": "number", "uint": "number", "float": "number",
-		"time.Duration": "duration"}
+	wrongType   = regexp.MustCompile(`is "tcp"; use (true or false|a whole number|a number|a duration)`)
+	typeNames   = map[string]string{"true or false": "switch", "a whole number": "number", "a number": "number",
+		"a duration": "duration"}
 )
 
 // unknown returns those of the names that tempod reports as unknown in the block. One name can hide the others, as

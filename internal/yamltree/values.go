@@ -70,10 +70,12 @@ func describe(n *yaml.Node) string {
 }
 
 func expected(t reflect.Type) string {
+	// A switch that may also be unset is a number with a decoder of its own.
+	takesTrue := yaml.Unmarshal([]byte("true"), reflect.New(t).Interface()) == nil
 	switch zero, kind := reflect.Zero(t), t.Kind(); {
 	case t == reflect.TypeFor[time.Duration]():
 		return "a duration with a unit, such as 30s, 5m or 24h"
-	case kind == reflect.Bool:
+	case takesTrue && (kind == reflect.Bool || zero.CanInt() || zero.CanUint()):
 		return "true or false"
 	case zero.CanInt():
 		return fmt.Sprintf("a whole number of at most %d bits, without a unit or quotes", t.Bits())

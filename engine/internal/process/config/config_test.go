@@ -38,7 +38,7 @@ nonsense_that_is_like_nothing: 1
 	for _, want := range []string{
 		"line 4: unknown key distributor.write_pth; did you mean write_path?",
 		"line 8: unknown key distributor.receivers.otlp.protocols.grcp; did you mean grpc?",
-		"line 11: cannot unmarshal",
+		`line 11: storage.trace.blocklist_poll is "soon"; use a duration with a unit`,
 		"line 12: unknown key nonsense_that_is_like_nothing; known here: ",
 	} {
 		if !strings.Contains(err.Error(), want) {

@@ -73,13 +73,11 @@ func Parse(cfg *Config, text []byte) error {
 	var problems []error
 	unknownKeys(root, reflect.TypeFor[Config](), "", &problems)
 	if err := root.Decode(cfg); err != nil {
-		var te *yaml.TypeError
-		if !errors.As(err, &te) {
+		wrong := yamltree.WrongValues(root, reflect.TypeFor[Config]())
+		if len(wrong) == 0 {
 			return err
 		}
-		for _, e := range te.Errors {
-			problems = append(problems, errors.New(e))
-		}
+		problems = append(problems, wrong...)
 	}
 	if kafka := cfg.Distributor.Receivers.Kafka; kafka != nil {
 		kafka.SetDefaults()
