@@ -17,6 +17,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
+	"google.golang.org/grpc"
 
 	"github.com/ringctl/ringctl/engine/auth"
 	"github.com/ringctl/ringctl/engine/bucket"
@@ -290,7 +291,8 @@ func (e *Engine) openPages() error {
 	}
 	e.peers.SetInstance(e.cfg.Instance.ID)
 	e.peers.Serve(e.rings.addr, e.components, jobs)
-	nodes := newGRPCServer(e.nodeTLS, e.tokens, e.peers, e.frontend)
+	signs := &signposts{Engine: e}
+	nodes := newGRPCServer(e.nodeTLS, e.tokens, e.peers, e.frontend, grpc.UnknownServiceHandler(signs.unknownMethod))
 	if err := e.serveTraceAdmin(pages, nodes.Server); err != nil {
 		return err
 	}
@@ -300,7 +302,8 @@ func (e *Engine) openPages() error {
 	if e.admin != nil {
 		e.services = append(e.services, e.adminService(nodes))
 	}
-	e.services = append(e.services, newGRPCService(e.grpc, nodes), newHTTPService("http server", e.http, e.apiHandler(), e.log))
+	e.services = append(e.services, newGRPCService(signs.nodeListener(), nodes),
+		newHTTPService("http server", e.http, signs.atQueryPort(e.apiHandler()), e.log))
 	if e.receiver != nil {
 		e.services = append(e.services, service{"receiver", e.receive})
 	}

@@ -187,14 +187,14 @@ func withGRPC(h http.Handler, srv *grpc.Server) http.Handler {
 
 // newGRPCServer returns the server for calls of other nodes and of clients that stream results.
 func newGRPCServer(
-	certs *security.Source, tokens *auth.Tokens, c *peer.Client, f *frontend.Frontend,
+	certs *security.Source, tokens *auth.Tokens, c *peer.Client, f *frontend.Frontend, more ...grpc.ServerOption,
 ) *grpcserve.Server {
 	creds := peer.Credentials(certs.Nodes)
 	if certs.AcceptsPlain() {
 		creds = peer.OrPlain(creds, security.StartsTLS)
 	}
 	options := append(peer.ServerOptions(), grpc.Creds(creds), grpc.InTapHandle(tokens.Tap(accessOfMethod)))
-	srv := grpcserve.New(shutdownGrace, options...)
+	srv := grpcserve.New(shutdownGrace, append(options, more...)...)
 	peer.Register(srv, c)
 	if f != nil {
 		f.RegisterStreaming(srv)
