@@ -139,7 +139,12 @@ func (c *Cluster) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	conn, err := forward(ctx, kubectl, c.path("/"+p.Metadata.Name+"/portforward"), port)
+	var conn net.Conn
+	if kubectl.indirect != nil && kubectl.indirect() {
+		conn, err = c.kubectl.portForward(ctx, c.target, p.Metadata.Name, port)
+	} else {
+		conn, err = forward(ctx, kubectl, c.path("/"+p.Metadata.Name+"/portforward"), port)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("forward a connection to port %s of pod %s: %w", port, p.Metadata.Name, err)
 	}

@@ -105,6 +105,8 @@ type proxy struct {
 	cmd         *exec.Cmd
 	ended       chan struct{}
 	http        *http.Client
+	// indirect reports whether the API server is behind another proxy, so that this one cannot forward ports.
+	indirect func() bool
 }
 
 // proxy returns the proxy for a Kubernetes context. It starts one if there is none or it has ended.
@@ -136,7 +138,9 @@ func (k *Kubectl) startProxy(kubeContext string) (*proxy, error) {
 		return nil, err
 	}
 	p := &proxy{dir: dir, socket: filepath.Join(dir, "kubectl"), ended: make(chan struct{})}
-	p.cmd = k.command(kubeContext, "proxy", "--unix-socket="+p.socket, "--accept-paths="+acceptedPaths)
+	p.cmd = k.command(kubeContext, "proxy", "--unix-socket="+p.socket, "--accept-paths="+acceptedPaths,
+		"--append-server-path") // gateways such as Rancher's select the cluster by that path
+	p.indirect = sync.OnceValue(func() bool { return k.behindProxy(kubeContext) })
 	var stderr bytes.Buffer
 	p.cmd.Stderr = &stderr
 	stdout, err := p.cmd.StdoutPipe()

@@ -5,6 +5,11 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,6 +17,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -122,6 +128,14 @@ func TestKubernetes(t *testing.T) {
 	until(true, []string{"status", "--help"}, "kubectl ring status")
 	until(false, []string{"--kube", "tracing", "lookup", "1"}, "ingester-0")
 
+	t.Run("behind a proxy", func(t *testing.T) {
+		tunnels := useProxy(t)
+		until(false, []string{"--kube", "tracing", "status"}, "ingester OK 3/3")
+		if tunnels.Load() < 2 {
+			t.Errorf("got %d tunnels through the proxy, want one for the API and more for the ports", tunnels.Load())
+		}
+	})
+
 	// An ingester does not return: it stays in the ring until it is forgotten.
 	kubectl(t, nil, "scale", "statefulset/ingester", "--replicas=2", "--namespace=tracing")
 	kubectl(t, nil, "wait", "pod/ingester-2", "--for=delete", "--namespace=tracing", "--timeout=2m")
@@ -136,6 +150,43 @@ func TestKubernetes(t *testing.T) {
 	if code, out := run(false, "--kube", "empty", "status"); code != 3 || !strings.Contains(out, "no running pod in namespace empty") {
 		t.Errorf("empty namespace: exit code %d\n%s", code, out)
 	}
+}
+
+// useProxy makes the API server reachable only through the proxy-url of a kubeconfig. It counts the tunnels.
+func useProxy(t *testing.T) *atomic.Int32 {
+	t.Helper()
+	view := func(path string) string { return kubectl(t, nil, "config", "view", "--minify", "-o", "jsonpath="+path) }
+	server, err := url.Parse(view("{..server}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	tunnels := new(atomic.Int32)
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		back, err := net.Dial("tcp", server.Host)
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusBadGateway)
+			return
+		}
+		defer back.Close()
+		front, _, err := http.NewResponseController(w).Hijack()
+		if err != nil {
+			return
+		}
+		defer front.Close()
+		tunnels.Add(1)
+		fmt.Fprint(front, "HTTP/1.1 200 OK\r\n\r\n")
+		go func() { _, _ = io.Copy(front, back) }()
+		_, _ = io.Copy(back, front)
+	}))
+	t.Cleanup(proxy.Close)
+	file := filepath.Join(t.TempDir(), "kubeconfig")
+	if err := os.WriteFile(file, []byte(kubectl(t, nil, "config", "view", "--flatten")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("KUBECONFIG", file)
+	kubectl(t, nil, "config", "set-cluster", view("{.clusters[0].name}"), "--server=https://api.invalid",
+		"--tls-server-name="+server.Hostname(), "--proxy-url="+proxy.URL)
+	return tunnels
 }
 
 // TestKubernetesLease lets eight callers each add a letter to a Lease that does not exist yet.
@@ -219,7 +270,10 @@ data:
   tempod.yaml: |
     server: {http_listen_address: 0.0.0.0}
     memberlist: {cluster_label: release.tracing, join_members: [dns+gossip.tracing.svc.cluster.local:7946]}
-    ingester: {lifecycler: {unregister_on_shutdown: false, ring: {heartbeat_period: 1s, heartbeat_timeout: 10s}}}
+    ingester:
+      flush_all_on_shutdown: true
+      lifecycler: {unregister_on_shutdown: false, ring: {heartbeat_period: 1s, heartbeat_timeout: 10s}}
+    live_store: {flush_all_on_shutdown: true}
 ---
 apiVersion: v1
 kind: Service
