@@ -40,7 +40,10 @@ func (g *Gossip) Survey(ctx context.Context, limit int, build Builder) (*Survey,
 		if seed != first.view.From {
 			view, err := g.Pull(ctx, seed, g.Net.Timeout)
 			if err != nil {
-				r.failed[seed] = err
+				// Charts declare the gossip port also for components that never listen on it. Such a pod has no view.
+				if g.Discover == nil || !transport.Refused(err) {
+					r.failed[seed] = err
+				}
 				continue
 			}
 			a = r.finish(view)
