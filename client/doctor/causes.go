@@ -215,6 +215,10 @@ func (p *diagnosis) follows(f *viewFinding, c *model.Cause) bool {
 	if c.Scope == model.OfCluster {
 		return f.Rule == "views-differ" || slices.Contains(outageRules, f.Rule)
 	}
+	if r, ok := p.shown.Ring(f.Ring); ok && f.Severity == model.Unknown && r.HealthyCount == len(r.Instances) {
+		// Only its settings are unknown, and queriers are the processes that show them.
+		return slices.Contains(outageRules, f.Rule) && slices.Contains(c.Parts, "querier")
+	}
 	part := f.Ring
 	if partitions, ok := p.shown.PartitionRing(part); ok {
 		if owners, ok := p.shown.Ring(partitions.InstanceRing); ok {

@@ -31,7 +31,7 @@ func causeScripts(t *testing.T) string {
 }
 
 // process is a tempod of a scripted cluster. Its state is one that [viewOf] knows, or "".
-type process struct{ id, target, zone, machine, state string }
+type process struct{ id, target, zone, machine, state, product string }
 
 // viewOf returns what ringctl learns about some processes from the node of one of them.
 func viewOf(all []process, from int) *model.Snapshot {
@@ -47,6 +47,9 @@ func viewOf(all []process, from int) *model.Snapshot {
 		report := &ringapi.Node{WritePaths: []string{"replicated"}}
 		described := &model.Process{Name: p.id, Node: node.Addr, Product: "tempod", Roles: []string{p.target},
 			Instances: []string{p.id}, Report: report}
+		if p.product != "" {
+			described.Product, described.Report = p.product, nil
+		}
 		failed := ringapi.Outcomes{Total: 8, Failed: 8, Error: "its log has the cause"}
 		switch p.state {
 		case "killed":
@@ -100,7 +103,7 @@ func viewOf(all []process, from int) *model.Snapshot {
 
 // TestCauses runs scripts with these commands:
 //
-//	cluster              defines the processes, one on each line: ID, target, and optionally zone and node
+//	cluster [PRODUCT]    defines the processes, one on each line: ID, target, and optionally zone and node
 //	when STATE:ID,ID ... prints the headline and the findings, from two views
 //	can-stop ID ...      prints the answer for the last state
 func TestCauses(t *testing.T) {
@@ -110,9 +113,10 @@ func TestCauses(t *testing.T) {
 			switch args[0] {
 			case "cluster":
 				all = nil
-				for line := range strings.Lines(args[1]) {
+				product := strings.Join(args[1:len(args)-1], "")
+				for line := range strings.Lines(args[len(args)-1]) {
 					f := append(strings.Fields(line), "", "")
-					all = append(all, process{id: f[0], target: f[1], zone: f[2], machine: f[3]})
+					all = append(all, process{id: f[0], target: f[1], zone: f[2], machine: f[3], product: product})
 				}
 				return ""
 			case "can-stop":

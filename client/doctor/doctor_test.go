@@ -210,6 +210,12 @@ var cases = map[string]struct {
 				"lifecycler": map[string]any{"unregister_on_shutdown": true}}}
 		})
 	}},
+	"stops-lose-data": {"ingester.flush_all_on_shutdown", func(c *cluster) {
+		c.report("tempo", func(p *model.Process) {
+			p.Config = model.ServerConfig{"ingester": map[string]any{"flush_all_on_shutdown": false}}
+		})
+		c.options.Pods = []model.Pod{{Name: "ingester-0", Status: "Running", Mounts: &model.Mounts{}}}
+	}},
 	"duplicate-id": {"ingester-0", func(c *cluster) {
 		c.report("tempod", func(*model.Process) {})
 		twin := *c.options.Probes.Processes[0]

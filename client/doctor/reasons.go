@@ -150,3 +150,9 @@ func partitionCommand(v *model.Snapshot, of *model.PartitionRing, command, name 
 	}
 	return model.Command("partition "+command, []string{name}, flags...)
 }
+
+func stopsLoseData(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
+	if loss, ok := v.DataLoss(of); ok {
+		p.add(r, v, Finding{Ring: of.Name, Subject: loss.Setting, Cause: "in a restart, " + loss.String()})
+	}
+}

@@ -54,6 +54,13 @@ func availabilityRules() []Rule {
 			Why: "A write needs only two of three replicas, and a query does not wait for the slowest ingester. While an " +
 				"ingester is out of the ring, the query can skip the only other copy, and still returns status 200.",
 			Cure: "Change the setting that the finding names. Until then can-stop warns, and refuses with --strict."},
+		{ID: "stops-lose-data", Severity: model.Warning, Title: "A restart would destroy recent data", ring: stopsLoseData,
+			Why: "The instances keep data that is not in the bucket yet in a folder that ends with their pod, such as an " +
+				"emptyDir, and they do not upload it at shutdown. Each returns empty and is ready at once, so a node drain " +
+				"or an upgrade destroys all copies, one after the other. can-stop, rollout and the guard refuse such a stop.",
+			Cure: "Turn on the setting that the finding names, or give the instances persistent volumes. The restart that " +
+				"applies this change is still a loss, so first make each instance upload its data: POST /flush on Loki and " +
+				"Tempo 2, POST /ingester/flush on Mimir and Cortex, ringctl drain on tempod."},
 		{ID: "elected-failed", Severity: model.Critical, Title: "The elected instances of a ring have failed",
 			ring: reported(model.ReasonElected, electedFailed),
 			Why:  "The instances that own key 0 do all the work of this ring. They keep that role after a crash: for example, queries of Loki hang when both elected schedulers are dead.",

@@ -266,3 +266,20 @@ func TestSecret(t *testing.T) {
 		t.Errorf("%q, %v", values, err)
 	}
 }
+
+func TestMounts(t *testing.T) {
+	var p pod
+	if err := json.Unmarshal([]byte(`{"spec": {
+		"containers": [{"name": "sidecar"}, {"name": "loki", "volumeMounts": [{"name": "claim", "mountPath": "/var"},
+			{"name": "empty", "mountPath": "/var/wal"}, {"name": "host", "mountPath": "/host"}]}],
+		"volumes": [{"name": "claim", "persistentVolumeClaim": {}}, {"name": "empty", "emptyDir": {}},
+			{"name": "host", "hostPath": {}}]}}`), &p); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := fmt.Sprint(p.mounts("loki").Lasting), "map[/host:false /var:true /var/wal:false]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	if got := p.mounts("other"); got != nil {
+		t.Errorf("got %v for an unknown container, want nil", got)
+	}
+}

@@ -26,6 +26,8 @@ type pod struct {
 	Spec struct {
 		NodeName   string
 		Containers []container
+		// Volumes have a name, and one further key, which is their kind.
+		Volumes []map[string]any
 	}
 	Status struct {
 		Phase, Reason, PodIP string
@@ -42,6 +44,7 @@ type container struct {
 		Name          string
 		ContainerPort int
 	}
+	VolumeMounts []struct{ Name, MountPath string }
 }
 
 type containerStatus struct {
@@ -118,6 +121,28 @@ func (p *pod) release() string {
 	return cmp.Or(l["app.kubernetes.io/instance"], l["release"])
 }
 
+// passingVolumes are the kinds of volumes whose content an evicted pod does not find again. A hostPath stays behind on
+// its node.
+var passingVolumes = []string{"emptyDir", "ephemeral", "hostPath", "csi", "configMap", "secret", "projected",
+	"downwardAPI", "image"}
+
+// mounts returns the volumes of a container, or of the only one. They are unknown (nil) if the pod has no such
+// container, or lists no volume at all: a complete description has at least that of the configuration or the token.
+func (p *pod) mounts(name string) *model.Mounts {
+	i := slices.IndexFunc(p.Spec.Containers, func(c container) bool { return c.Name == name })
+	if (i < 0 && len(p.Spec.Containers) != 1) || len(p.Spec.Volumes) == 0 {
+		return nil
+	}
+	out := &model.Mounts{Lasting: map[string]bool{}}
+	for _, mount := range p.Spec.Containers[max(i, 0)].VolumeMounts {
+		out.Lasting[mount.MountPath] = slices.ContainsFunc(p.Spec.Volumes, func(volume map[string]any) bool {
+			return volume["name"] == mount.Name &&
+				!slices.ContainsFunc(passingVolumes, func(kind string) bool { return volume[kind] != nil })
+		})
+	}
+	return out
+}
+
 // summary returns what ringctl shows about a pod.
 func (p *pod) summary() model.Pod {
 	out := model.Pod{Name: naming.Printable(p.Metadata.Name), IP: p.Status.PodIP, Node: naming.Printable(p.Spec.NodeName),
@@ -129,6 +154,7 @@ func (p *pod) summary() model.Pod {
 		out.Status = "Terminating"
 	}
 	name, _ := p.gossip()
+	out.Mounts = p.mounts(name)
 	for _, s := range p.Status.ContainerStatuses {
 		if s.Name != name {
 			continue

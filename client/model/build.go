@@ -408,7 +408,7 @@ func (r *Ring) instanceOf(id string, i *ring.Instance, j assessment, now time.Ti
 		Registered: UnixTime(i.RegisteredTimestamp), ReadOnly: i.ReadOnly, ReadOnlySince: UnixTime(i.ReadOnlyUpdatedTimestamp),
 		Versions: i.Versions,
 	}
-	out.refuses = j.refuses
+	out.refuses, out.mayHang = j.refuses, !j.serves && !j.ended
 	out.CountsForWrite = j.serves && !j.refuses && ring.Write.Accepts(i.State)
 	out.CountsForRead = j.serves && ring.Read.Accepts(i.State) && r.readsIn(out.State)
 	if !out.Heartbeat.IsZero() {

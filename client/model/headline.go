@@ -140,6 +140,10 @@ func (h *Headline) addRing(s *Snapshot, r *Ring) {
 	if requests == 0 {
 		return
 	}
+	if own := r.spec().Ingesters; own != nil && own.StallsQueries && slices.ContainsFunc(r.Instances,
+		func(i Instance) bool { return i.mayHang && i.process == nil && r.looksHealthy(&i) }) {
+		h.set(requests&product.Queries, MayFail)
+	}
 	serving := r.idsWhere(func(i *Instance) bool {
 		return i.serves && (r.Kind != KindElected || slices.Contains(r.Elected, i.ID))
 	})

@@ -52,6 +52,7 @@ type assessment struct {
 	serves   bool // requests reach it
 	refuses  bool // it serves queries, but stores no writes
 	unknown  bool // serves is false only because the evidence is incomplete
+	ended    bool // its process is gone, so calls to it fail at once
 	evidence string
 }
 
@@ -59,13 +60,13 @@ type assessment struct {
 func judgeNode(s nodeStatus) assessment {
 	switch s {
 	case nodeRefused:
-		return assessment{health: Unhealthy, evidence: "connection refused"}
+		return assessment{health: Unhealthy, ended: true, evidence: "connection refused"}
 	case nodeUnresponsive:
 		return assessment{health: Unhealthy, evidence: "it hangs or is cut off"}
 	case nodeDead:
 		return assessment{health: Unhealthy, evidence: "gossip reports its node as dead"}
 	case nodeLeft:
-		return assessment{health: Unhealthy, evidence: "its node has left the cluster"}
+		return assessment{health: Unhealthy, ended: true, evidence: "its node has left the cluster"}
 	case nodeAbsent:
 		return assessment{health: HealthUnknown, unknown: true, evidence: "no gossip node has its name or address"}
 	case nodeUnanswered:

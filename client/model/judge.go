@@ -173,6 +173,11 @@ func (j *judge) decideInStages(h Hypothesis) Judgement {
 	if !h.mayRepair() {
 		out.Reasons = append(out.Reasons, j.ring.observed...)
 	}
+	if len(h.Stop) > 0 {
+		if loss, ok := j.view.DataLoss(j.ring, h.Stop...); ok { // first, because waiting does not remove it
+			out.Reasons = slices.Insert(out.Reasons, 0, loss)
+		}
+	}
 	out.Limits = j.limits(&h, bases, len(paused) > 0)
 	return out
 }

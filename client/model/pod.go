@@ -23,6 +23,8 @@ type Pod struct {
 	// Component is the target that its labels name, and Release its installation; each "" if they name none.
 	Component string `json:"component,omitempty"`
 	Release   string `json:"release,omitempty"`
+	// Mounts are those of its process; nil if they are unknown.
+	Mounts *Mounts `json:"-"`
 }
 
 // PodExit describes how a process in a pod ended.

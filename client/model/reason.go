@@ -15,6 +15,8 @@ const (
 	ReasonReadQuorum ReasonCode = "read-quorum-lost"
 	// ReasonMissingCopies means that queries keep their quorum, but miss recent data.
 	ReasonMissingCopies ReasonCode = "copies-missing"
+	// ReasonDataLost means that a stop destroys the recent data of an instance; see [Snapshot.DataLoss].
+	ReasonDataLost ReasonCode = "data-lost"
 	// ReasonNoActivePartition means that no partition takes writes.
 	ReasonNoActivePartition ReasonCode = "no-active-partition"
 	// ReasonUnowned means that no owner serves a partition that queries need.

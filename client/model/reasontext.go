@@ -175,7 +175,11 @@ func (j *judge) qualify(a attempt, text string) string {
 	if a.after.placed != nil && a.before != nil {
 		text += j.ring.condition(a.before.placed.Config())
 	}
-	if a.lease != nil {
+	switch {
+	case a.lease == nil:
+	case a.lease.Expires.IsZero() && a.lease.Reason != "": // no store has it: the caller describes a state with it
+		text += ": " + a.lease.Reason
+	default:
 		text += fmt.Sprintf(": %s has a lease on %s", callerOf(*a.lease), JoinSome(a.lease.Instances))
 	}
 	return text

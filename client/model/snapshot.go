@@ -265,6 +265,8 @@ type Instance struct {
 	// serves is true if requests reach it, uncertain if it is false only for lack of evidence. refuses is true if it
 	// serves queries, but stores no writes.
 	serves, uncertain, refuses bool
+	// mayHang is true if its node is silent, and nothing shows that its process has ended.
+	mayHang bool
 	// disputed is true if only this view shows it as failed, while its process is ready.
 	disputed bool
 	process  *Process

@@ -71,3 +71,8 @@ func pushes(metric, method string) Counters {
 		Failed: Series{metric, map[string]string{"operation": method, "status_code": failed}},
 	}
 }
+
+// storage returns the storage of instances that upload their data at shutdown if a switch is on, or a condition holds.
+func storage(folder, flush string, more ...Condition) *Storage {
+	return &Storage{Folder: folder, Flushes: append([]Condition{{Path: flush, Is: true}}, more...)}
+}

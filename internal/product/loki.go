@@ -36,8 +36,10 @@ var loki = Product{
 		{
 			Name: "ingester", Key: "collectors/ring", Kind: Quorum, TakesWrites: true,
 			Config: []string{"ingester.lifecycler.ring"}, Pages: []string{"/ring"},
+			Storage: storage("ingester.wal.dir", "ingester.wal.flush_on_shutdown",
+				Condition{Path: "ingester.wal.enabled", Is: false}),
 			Ingesters: &Ingesters{
-				Strategies: []ring.Strategy{ring.Unextended},
+				Strategies: []ring.Strategy{ring.Unextended}, StallsQueries: true,
 				RecentData: Wait{Plus: []Term{
 					{Path: "ingester.max_chunk_age", Default: 2 * time.Hour},
 					{Default: 15 * time.Minute}, // until the index is uploaded

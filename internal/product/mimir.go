@@ -40,6 +40,7 @@ var mimir = Product{
 			Unread:    []ring.State{ring.Leaving},
 			ListsOnly: []Condition{{Path: "ingest_storage.enabled", Is: true}},
 			Costs:     []Cost{unregistering("ingester.ring", "samples", "")},
+			Storage:   storage("blocks_storage.tsdb.dir", "blocks_storage.tsdb.flush_blocks_on_shutdown"),
 			Ingesters: &Ingesters{
 				Strategies: []ring.Strategy{ring.Unextended},
 				RecentData: Wait{Longest: []Term{
@@ -58,7 +59,8 @@ var mimir = Product{
 			Config: []string{"ingester.partition_ring"}, Pages: []string{"/ingester/partition-ring"},
 			Partitions: &Partitions{Owners: "ring", SkipsInactive: true, Lookback: Wait{Longest: []Term{
 				{Path: "limits.query_ingesters_within", Default: 13 * time.Hour},
-				{Path: "querier.query_ingesters_within"}, // until 2.8
+				{Path: "querier.query_ingesters_within"},       // until 2.8
+				{Path: "blocks_storage.tsdb.retention_period"}, // the lookback of versions before pull request 15721
 			}}},
 			Source: "pkg/ingester/ingester_partition_ring.go, pkg/distributor/query.go",
 		},

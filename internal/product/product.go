@@ -110,12 +110,22 @@ type Ring struct {
 	// Costs are the ways in which requests suffer during a stop that keeps every quorum.
 	Costs []Cost
 
+	// Storage is set for a ring whose instances have recent data that is not in the bucket yet.
+	Storage *Storage
 	// Ingesters is set for a ring whose instances keep replicas of recent data.
 	Ingesters *Ingesters
 	// Partitions is set for a partition ring.
 	Partitions *Partitions
 	// Source cites the files of the product.
 	Source string
+}
+
+// Storage describes what happens to the recent data of an instance when it stops.
+type Storage struct {
+	// Folder is the setting with the folder that has the data.
+	Folder string
+	// Flushes has the conditions of which each makes it upload the data at shutdown. The first is a switch for that.
+	Flushes []Condition
 }
 
 // Ingesters describes how the instances of a ring keep recent data.
@@ -126,6 +136,9 @@ type Ingesters struct {
 	ExtendWrites string
 	// OneOfTwo is true if a write with replication factor 2 needs only one replica.
 	OneOfTwo bool
+	// StallsQueries is true if a query may wait for an instance that hangs, although the others are a quorum: it counts
+	// a stream as a response when it has opened it, and an open connection accepts that.
+	StallsQueries bool
 	// StaysInactive has the conditions of which each keeps a restarting instance LEAVING or JOINING for a while.
 	StaysInactive []Condition
 	// RecentData is the time in which only ingesters have new data. It is zero if they copy it from each other, so that

@@ -122,6 +122,9 @@ func (r *Ring) settings() (paths []string) {
 		paths, waits = append(paths, i.ExtendWrites), append(waits, i.RecentData)
 		conditions = append(conditions, i.StaysInactive...)
 	}
+	if s := r.Storage; s != nil {
+		paths, conditions = append(paths, s.Folder), append(conditions, s.Flushes...)
+	}
 	if p := r.Partitions; p != nil {
 		waits = append(waits, p.Lookback, p.NewBlock)
 	}

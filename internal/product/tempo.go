@@ -39,6 +39,7 @@ var tempo = Product{
 		{
 			Name: "ingester", Key: "collectors/ring", Kind: Quorum, TakesWrites: true, Timeout: 5 * time.Minute,
 			Config: []string{"ingester.lifecycler.ring"}, Pages: []string{"/ingester/ring"},
+			Storage: storage("storage.trace.wal.path", "ingester.flush_all_on_shutdown"),
 			Ingesters: &Ingesters{
 				Strategies: []ring.Strategy{ring.Quorum, ring.Unextended}, ExtendWrites: extendWrites, OneOfTwo: true,
 				StaysInactive: staysInactive("ingester.lifecycler"),

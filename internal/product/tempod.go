@@ -16,6 +16,7 @@ var tempod = Product{
 		{
 			Name: "ingester", Key: "collectors/ring", Kind: Quorum, TakesWrites: true,
 			Config: []string{"ingester.lifecycler.ring"}, Pages: []string{"/ingester/ring"},
+			Storage: storage("storage.trace.wal.path", "ingester.flush_all_on_shutdown"),
 			Ingesters: &Ingesters{
 				Strategies:    []ring.Strategy{ring.Quorum}, // versions that describe themselves use ring.ZoneMajority
 				StaysInactive: []Condition{{}},              // it uploads while it is LEAVING
@@ -35,7 +36,8 @@ var tempod = Product{
 		{
 			Name: "live-store", Key: "collectors/live-store", Kind: Stateless, TakesWrites: true,
 			Config: []string{"live_store.ring"}, Pages: []string{"/live-store/ring"},
-			Source: "engine/querier/plan.go",
+			Storage: storage("storage.trace.wal.path", "live_store.flush_all_on_shutdown"),
+			Source:  "engine/querier/plan.go",
 		},
 		{
 			Name: "livestore-partitions", Key: "collectors/livestore-partitions", Kind: Quorum, Component: "live-store",

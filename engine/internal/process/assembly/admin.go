@@ -109,7 +109,7 @@ func localHost(next http.Handler) http.Handler {
 }
 
 // ringSettings returns the cluster label and the effective settings of the rings as YAML, under the same keys as in the whole
-// configuration. ringctl needs them to judge health and quorums.
+// configuration. ringctl needs them to judge health, quorums, and whether recent data survives a stop.
 func ringSettings(c *config.Config) string {
 	effective, lookup := *c, config.RingNamed(config.RingIngester).LookupConfig(c)
 	effective.Ingester.Lifecycler.Ring.ReplicationFactor = lookup.ReplicationFactor
@@ -132,8 +132,11 @@ func ringSettings(c *config.Config) string {
 			yamltree.Add(&rings, path, settings)
 		}
 	}
-	label := []string{"memberlist", "cluster_label"}
-	yamltree.Add(&rings, label, yamltree.Get(all.Content[0], label...))
+	for _, key := range []string{"memberlist.cluster_label", "storage.trace.wal.path", "ingester.flush_all_on_shutdown",
+		"live_store.flush_all_on_shutdown"} {
+		path := strings.Split(key, ".")
+		yamltree.Add(&rings, path, yamltree.Get(all.Content[0], path...))
+	}
 	text, err := yaml.Marshal(&rings)
 	if err != nil {
 		return ""

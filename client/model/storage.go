@@ -1,0 +1,69 @@
+package model
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/ringctl/ringctl/internal/product"
+)
+
+// A quorum of processes is not a quorum of copies. An instance that returns without its folder is a new one under an
+// old name. It is ready at once, so the next one may stop, and after a rolling restart all copies are gone. A single
+// such stop therefore counts as a loss, although two other copies remain: nothing will ever replace the third.
+
+// Mounts lists the folders of a container that are volumes.
+type Mounts struct {
+	// Lasting is true for each folder whose volume outlives the pod, also on another node.
+	Lasting map[string]bool
+}
+
+// keeps reports whether a folder outlives the pod. One that is relative or unknown does if any volume does.
+func (m *Mounts) keeps(folder string) bool {
+	folder = path.Clean(folder)
+	innermost, anyLasts := "", false
+	for mount, lasts := range m.Lasting {
+		anyLasts = anyLasts || lasts
+		if strings.HasPrefix(folder+"/", strings.TrimSuffix(mount, "/")+"/") && len(mount) > len(innermost) {
+			innermost = mount
+		}
+	}
+	if !path.IsAbs(folder) {
+		return anyLasts
+	}
+	return m.Lasting[innermost]
+}
+
+// DataLoss returns the reason why a stop of some instances would destroy their recent data: their folder ends with
+// their pod, and they do not upload it at shutdown. Without IDs it is about all instances. ok is false if none would
+// lose anything, and if no platform shows their volumes.
+func (s *Snapshot) DataLoss(r *Ring, ids ...string) (reason Reason, ok bool) {
+	own := r.known().OwnRing(r.Key)
+	fromKafka := func(p PartitionRing) bool { return p.InstanceRing == r.Key && !p.Unused && !p.writesToOwners }
+	if own == nil || own.Storage == nil || r.Unused || slices.ContainsFunc(s.PartitionRings, fromKafka) {
+		return Reason{}, false
+	}
+	losing := r.idsWhere(func(i *Instance) bool {
+		return (len(ids) == 0 || slices.Contains(ids, i.ID)) && i.losesData(own.Storage)
+	})
+	if len(losing) == 0 {
+		return Reason{}, false
+	}
+	flush := own.Storage.Flushes[0].Path
+	return Reason{Code: ReasonDataLost, Ring: r.Name, Instances: losing, Setting: flush,
+		Text: "the recent data of " + JoinSome(losing) + " would be lost: no volume that outlives the pod has it, " +
+			"and it is not uploaded at shutdown",
+		Remedy: "set " + flush + ": true, or put " + own.Storage.Folder + " on a persistent volume"}, true
+}
+
+func (i *Instance) losesData(storage *product.Storage) bool {
+	if i.Pod == nil || i.Pod.Mounts == nil || i.process == nil {
+		return false
+	}
+	config := i.process.Config
+	if _, shown := storage.Flushes[0].Holds(config); !shown { // earlier releases of tempod, whose chart sets it
+		return false
+	}
+	flushes := slices.ContainsFunc(storage.Flushes, func(c product.Condition) bool { return c.Shown(config) })
+	return !flushes && !i.Pod.Mounts.keeps(config.Text(storage.Folder))
+}
