@@ -48,7 +48,7 @@ type LeasePlatform interface {
 
 // GuardedPlatform is a [Platform] on which a guard may refuse evictions.
 type GuardedPlatform interface {
-	// LastRefusal returns nil if there is none, or if it cannot be read. No decision depends on it.
+	// LastRefusal returns nil if there is none, or if it cannot be read. No yes depends on it.
 	LastRefusal(ctx context.Context) *model.Refusal
 }
 

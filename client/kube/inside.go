@@ -2,6 +2,7 @@ package kube
 
 import (
 	"context"
+	"crypto/sha256"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
@@ -146,6 +147,8 @@ type PodEvent struct {
 	// Source names the component, and Reason is one word in UpperCamelCase.
 	Source, Reason, Message string
 	Warning                 bool
+	// OncePer, if set, limits the events with this pod and reason to one in each such period, whoever records them.
+	OncePer time.Duration
 }
 
 // Record creates an event.
@@ -155,8 +158,14 @@ func (c *Inside) Record(ctx context.Context, e PodEvent) error {
 		kind = "Warning"
 	}
 	type object = map[string]string
+	metadata := object{"generateName": "ringctl-"}
+	if e.OncePer > 0 { // the API server refuses a second event with one name
+		sum := sha256.Sum256(fmt.Appendln(nil, e.Source, e.Pod, e.Reason, time.Now().Truncate(e.OncePer).Unix()))
+		metadata = object{"name": fmt.Sprintf("ringctl-%x", sum[:8])}
+	}
+	code := 0
 	body, err := json.Marshal(map[string]any{
-		"metadata": object{"generateName": "ringctl-"},
+		"metadata": metadata,
 		"involvedObject": object{"apiVersion": "v1", "kind": "Pod", "namespace": c.target.Namespace,
 			"name": e.Pod, "uid": e.UID},
 		"source": object{"component": e.Source}, "type": kind, "reason": e.Reason, "message": e.Message,
@@ -164,9 +173,9 @@ func (c *Inside) Record(ctx context.Context, e PodEvent) error {
 	})
 	if err == nil {
 		path := "/api/v1/namespaces/" + url.PathEscape(c.target.Namespace) + "/events"
-		_, _, err = c.api.do(ctx, http.MethodPost, path, body)
+		code, _, err = c.api.do(ctx, http.MethodPost, path, body)
 	}
-	if err != nil {
+	if err != nil && code != http.StatusConflict {
 		return fmt.Errorf("create an event: %w", err)
 	}
 	return nil

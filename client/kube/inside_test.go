@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"encoding/json"
 	"encoding/pem"
 	"fmt"
 	"io"
@@ -9,7 +10,10 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 )
 
 // openInside returns a cluster in the namespace traces, whose API server accepts only the token of its account.
@@ -96,5 +100,29 @@ func TestRecord(t *testing.T) {
 		if !strings.Contains(got, want) {
 			t.Errorf("got %s, want %s in it", got, want)
 		}
+	}
+}
+
+func TestRecordOncePerPeriod(t *testing.T) {
+	var names sync.Map
+	var created atomic.Int32
+	c := openInside(t, func(w http.ResponseWriter, r *http.Request) {
+		var event struct{ Metadata struct{ Name string } }
+		if err := json.NewDecoder(r.Body).Decode(&event); err != nil {
+			t.Error(err)
+		}
+		if _, exists := names.LoadOrStore(event.Metadata.Name, true); exists {
+			w.WriteHeader(http.StatusConflict)
+			return
+		}
+		created.Add(1)
+	})
+	for _, pod := range []string{"a", "a", "b"} {
+		if err := c.Record(t.Context(), PodEvent{Pod: pod, OncePer: 1e6 * time.Hour}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := created.Load(); got != 2 {
+		t.Errorf("got %d events, want one for each of the 2 pods", got)
 	}
 }

@@ -136,6 +136,9 @@ func (g *Guard) decideByRings(ctx context.Context, pod kube.PodState, pods podLi
 		if d.Cause != Safe || !binding {
 			return d
 		}
+		if again, settled := g.repeated(ctx, r, pod, d); settled {
+			return again
+		}
 		d = g.holdInTime(ctx, r, pod, pods, ids)
 		if d.Cause != Unsafe || try == holdTries || clock.Sleep(ctx, rand.N(holdBackoff)) != nil {
 			return d
@@ -157,10 +160,22 @@ func (g *Guard) judge(r *rings, pods podList, ids []string, leases []model.Lease
 		if reason.Ring != "" {
 			text = "ring " + reason.Ring + ": " + text
 		}
+		if r.lasts(reason, pods) {
+			text += "; waiting will not help: " + lastingRemedy(reason.Code)
+		}
 		return Decision{Cause: Unsafe, Text: text, ring: reason.Ring}
 	}
 	return Decision{Cause: Safe, Limits: result.Limits,
 		Text: fmt.Sprintf("%s can stop (rings: %s)", model.JoinSome(ids), strings.Join(result.Rings, ", "))}
+}
+
+// lastingRemedy returns the ways out of a refusal that does not end by itself.
+func lastingRemedy(code model.ReasonCode) string {
+	override := "annotate the pod with " + overrideAnnotation + "=" + overrideValue
+	if code == model.ReasonDataLost {
+		return "to accept the loss, " + override
+	}
+	return "an eviction starts no second pod first, so add replicas, or accept the outage and " + override
 }
 
 // holdInTime is hold, but returns when ctx ends although a lease is still being released.

@@ -57,8 +57,9 @@ func TestPodCountsOnlyWhenKubernetesHasSeenItReady(t *testing.T) {
 	g := w.guard(enforce)
 	w.editPod("ingester-0", func(p *kube.PodState) { p.Unready = true })
 	w.editPod("grafana", func(p *kube.PodState) { p.Unready = true })
-	w.evict(g, "ingester-1", "429", "Kubernetes has a lease on ingester-0")
-	w.equal("the pod itself", w.post(g, "5m", `"name": "ingester-0", "dryRun": true`), "allowed")
+	w.evict(g, "ingester-1", "429", "pod ingester-0 is not ready in Kubernetes")
+	w.equal("the pod itself", w.post(g, "5m", `"name": "ingester-0", "dryRun": true`),
+		"allowed; ringctl guard would let ingester-0 go: ingester-0 can stop (rings: ingester)")
 	w.editPod("ingester-0", func(p *kube.PodState) { p.Unready = false })
 	w.evict(g, "ingester-1", "allowed")
 }
@@ -172,7 +173,7 @@ func TestWhatIsNotHeldUp(t *testing.T) {
 	w.editPod("ingester-2", func(p *kube.PodState) { p.Running = false })
 	w.editPod("ingester-4", func(p *kube.PodState) { p.Annotations = map[string]string{"ringctl/guard": "off"} })
 	for range 2 {
-		w.evict(g, "ingester-1", "429", "Kubernetes has a lease on ingester-0")
+		w.evict(g, "ingester-1", "429", "pod ingester-0 is terminating")
 	}
 	w.addDead("ingester-9", 2*time.Hour)
 	w.editPod("ingester-9", func(p *kube.PodState) { p.Running = true }) // on a node that is gone
@@ -180,7 +181,8 @@ func TestWhatIsNotHeldUp(t *testing.T) {
 		w.equal(pod, w.post(g, "5m", `"name": "`+pod+`"`), "allowed")
 	}
 	for _, dryRun := range []string{`"dryRun": true`, `"object": {"deleteOptions": {"dryRun": ["All"]}}`} {
-		w.equal(dryRun, w.post(g, "5m", `"name": "ingester-3", `+dryRun), "allowed")
+		w.equal(dryRun, w.post(g, "5m", `"name": "ingester-3", `+dryRun),
+			"allowed; ringctl guard would let ingester-3 go: ingester-3 can stop (rings: ingester)")
 		got, _, _ := strings.Cut(w.post(g, "5m", `"name": "ingester-1", `+dryRun), ":")
 		w.equal(dryRun, got, "allowed; ringctl guard would refuse to evict ingester-1")
 	}
@@ -296,5 +298,49 @@ func TestSharedReadStartsAfterTheCall(t *testing.T) {
 	<-third.done
 	if first.value != 1 || second.value != 2 || third.value != 2 {
 		t.Errorf("got the reads %d, %d and %d, want 1, 2 and 2", first.value, second.value, third.value)
+	}
+}
+
+func TestRefusalThatNoWaitEnds(t *testing.T) {
+	w := newWorld(t, 3)
+	w.must(w.cluster.Put("collectors/distributor", &ring.Desc{Instances: map[string]ring.Instance{
+		"ingester-0": w.cluster.Ring("ingester-0", ringKey).Instances["ingester-0"]}}))
+	g := w.guard(enforce)
+	w.evict(g, "ingester-0", "429 ring distributor: ", "waiting will not help", "add replicas", "ringctl/guard=off")
+
+	passing := func(when string) {
+		t.Helper()
+		got := w.post(g, "5m", `"name": "ingester-2"`)
+		if !strings.HasPrefix(got, "429") || strings.Contains(got, "not help") {
+			t.Errorf("%s: got %q, want a refusal that ends", when, got)
+		}
+	}
+	w.editPod("ingester-1", func(p *kube.PodState) { p.Terminating = true })
+	passing("behind a deletion")
+	w.editPod("ingester-1", func(p *kube.PodState) { p.Terminating = false })
+	w.evict(g, "ingester-1", "allowed")
+	passing("behind another eviction")
+}
+
+// TestUnusedYesIsNotRenewedWhileOthersWait has a second webhook that refuses ingester-0 and would allow ingester-1.
+func TestUnusedYesIsNotRenewedWhileOthersWait(t *testing.T) {
+	w := newWorld(t, 3)
+	var err error
+	w.client, err = client.New(client.Config{Platform: platform{w}, HeartbeatTimeout: time.Hour})
+	w.must(err)
+	views, err := w.client.Views(t.Context())
+	w.must(err)
+	_, _, err = w.client.TakeLease(t.Context(), views, []string{"ingester-0"},
+		client.LeaseRequest{Holder: "guard/first0/ingester-0", Reason: "eviction", Duration: renewBelow - time.Second})
+	w.must(err)
+	g := w.guard(enforce)
+	w.evict(g, "ingester-1", "429", "has a lease on ingester-0")
+	g.record.sending.Wait()
+	w.evict(g, "ingester-0", "429", "other pods may go first")
+	w.evict(w.guard(enforce), "ingester-0", "429", "other pods may go first")
+	for _, l := range w.snapshot().Probes().Leases {
+		if len(l.Instances) > 0 && time.Until(l.Expires) >= renewBelow {
+			t.Errorf("got the lease %v, want no renewal", l)
+		}
 	}
 }

@@ -103,6 +103,25 @@ func (r *rings) serves(pod kube.PodState, pods podList) bool {
 	return true
 }
 
+// lasts reports whether no wait ends a reason, because its ring lacks nothing and no pod is on its way.
+func (r *rings) lasts(reason model.StopReason, pods podList) bool {
+	if reason.Code == model.ReasonDataLost {
+		return true
+	}
+	forLack := []model.ReasonCode{model.ReasonNoInstance, model.ReasonWriteQuorum, model.ReasonReadQuorum,
+		model.ReasonElected, model.ReasonUnowned, model.ReasonPartitionWrites, model.ReasonPartitionReads}
+	for _, pod := range pods {
+		if pod.Gossips && (pod.Terminating || pod.Unready || !pod.Running) {
+			return false
+		}
+	}
+	v := r.views[0]
+	ring, isRing := v.Ring(reason.Ring)
+	partitions, arePartitions := v.PartitionRing(reason.Ring)
+	whole := (isRing && ring.Verdict == model.OK) || (arePartitions && partitions.Verdict == model.OK)
+	return whole && reason.If == "" && slices.Contains(forLack, reason.Code) && len(v.Probes().Leases) == 0
+}
+
 // outOfService describes as leases the pods that look healthy in the rings, but that Services cannot rely on. One that
 // is being deleted is about to stop: a rolling update, for example, deletes pods without an eviction. And a new one
 // gets no requests until Kubernetes has probed it, so the last distributor must wait for that.

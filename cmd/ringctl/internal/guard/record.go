@@ -17,6 +17,10 @@ import (
 // eventInterval is the least time between two events with one pod and reason. kubectl drain retries every 5 seconds.
 const eventInterval = time.Minute
 
+// forgetInterval is the time in which all replicas together send one event about forgetting an instance. Each polls, so
+// each would otherwise report the same.
+const forgetInterval = 10 * time.Minute
+
 // forgetOutcome is the result of an attempt to forget an instance. It is a label of the metrics.
 type forgetOutcome string
 
@@ -107,7 +111,8 @@ func (r *recorder) forgetting(ctx context.Context, id string, outcome forgetOutc
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.forgets[outcome]++
-	r.send(ctx, kube.PodEvent{Pod: id, Reason: forgetReasons[outcome], Warning: outcome == forgetSkipped}, text)
+	r.send(ctx, kube.PodEvent{Pod: id, Reason: forgetReasons[outcome], Warning: outcome == forgetSkipped,
+		OncePer: forgetInterval}, text)
 }
 
 // send creates an event in the background, so that no response waits for it. The caller holds the lock.

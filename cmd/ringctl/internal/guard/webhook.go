@@ -76,11 +76,14 @@ func (g *Guard) respond(ctx context.Context, req *reviewRequest) *reviewResponse
 		out.Warnings = []string{"not checked: ringctl guard covers only evictions in namespace " + namespace}
 		return out
 	}
-	d := g.Decide(ctx, Eviction{Pod: req.Name, User: req.UserInfo.Username,
-		DryRun: req.DryRun || len(req.Object.DeleteOptions.DryRun) > 0})
+	dryRun := req.DryRun || len(req.Object.DeleteOptions.DryRun) > 0
+	d := g.Decide(ctx, Eviction{Pod: req.Name, User: req.UserInfo.Username, DryRun: dryRun})
 	switch d.Outcome {
 	case Allowed:
 		out.Warnings = d.Limits
+		if dryRun { // silence would also be the sign of a webhook that is never called
+			out.Warnings = append([]string{"ringctl guard would let " + req.Name + " go: " + d.Text}, d.Limits...)
+		}
 	case WouldRefuse:
 		out.Warnings = []string{"ringctl guard would refuse to evict " + req.Name + ": " + d.Text}
 	case Refused:

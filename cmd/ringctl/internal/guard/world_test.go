@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -138,6 +139,23 @@ func (w *world) Record(_ context.Context, e kube.PodEvent) error {
 func (w *world) StoreRefusal(_ context.Context, r model.Refusal) error {
 	w.change(func() { w.refusal = r })
 	return nil
+}
+
+// platform shows the last refusal to a client.
+type platform struct{ *world }
+
+func (p platform) Seeds(context.Context) ([]string, error) { return p.cluster.Seeds(), nil }
+func (platform) Pods() []model.Pod                         { return nil }
+
+func (platform) Log(context.Context, string, int, bool) ([]string, error) { return nil, nil }
+
+func (platform) Dial(ctx context.Context, addr string) (net.Conn, error) {
+	return new(net.Dialer).DialContext(ctx, "tcp", addr)
+}
+
+func (p platform) LastRefusal(context.Context) (r *model.Refusal) {
+	p.change(func() { r = new(p.refusal) })
+	return r
 }
 
 func (w *world) eventsOf(g *Guard) []string {
