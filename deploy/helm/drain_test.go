@@ -125,6 +125,10 @@ func TestGuardedDrain(t *testing.T) {
 			"-o", "jsonpath={.items[*].metadata.uid}"))
 	}
 
+	await(t, "the answer to a dry run", func(out string) bool { return strings.Contains(out, "ringctl guard would let") },
+		"drain", "--selector=topology.kubernetes.io/zone=zone-0", "--ignore-daemonsets", "--delete-emptydir-data",
+		"--force", "--dry-run=server")
+
 	before, loads, began := uids(), startLoads(), time.Now()
 	output := drainAll(t, func() { killGuard(t) })
 	t.Logf("the drains took %.0f s", time.Since(began).Seconds())

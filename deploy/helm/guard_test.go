@@ -32,6 +32,13 @@ func TestGuardChart(t *testing.T) {
 		{"{}", hook + "namespaceSelector.matchExpressions.0.values", "[traces]"},
 		{"{}", hook + "clientConfig.caBundle", "LS0tLS1CRUdJTi"}, // -----BEGIN
 		{"enforce: true", hook + "failurePolicy", "Fail"},
+		{"enforce: true", hook + "clientConfig.service.port", "9444"},
+		{"enforce: true", "Service.spec.ports.1", "port:9444 targetPort:enforcing"},
+		{"enforce: true", "Deployment.CONTAINER.ports.0.name", "enforcing"},
+		{"{}", "Deployment.CONTAINER.ports.0.name", "webhook"},
+		{"{}", "ValidatingWebhookConfiguration.webhooks.1.failurePolicy", "Fail"},
+		{"webhookPort: 10250", args, "--listen=:10250"},
+		{"webhookPort: 10250", "Deployment.CONTAINER.ports.0.containerPort", "10250"},
 		{"{enforce: true, failurePolicy: Ignore}", hook + "failurePolicy", "Ignore"},
 		{"{enforce: true, forget: {after: 1h}, extraArgs: [--strict]}", args,
 			"--enforce --forget-after=1h --forget-max=3 --strict]"},

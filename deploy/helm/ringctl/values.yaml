@@ -4,6 +4,8 @@
 enforce: false
 # What Kubernetes does with an eviction while no replica responds: Fail or Ignore. It is Ignore without enforce.
 failurePolicy: Fail
+# The port at which the API server calls the pods. The firewall of a private GKE cluster admits only 443 and 10250.
+webhookPort: 9443
 
 forget:
   after: "" # such as 1h; empty: never

@@ -12,6 +12,14 @@ groups:
           summary: ringctl serve has no fresh view of any member; every other alert about rings is silent.
           command: ringctl status
 
+      - alert: ClusterRequestsFailing
+        expr: ringctl_cluster_requests_failing == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Some or all {{ $labels.requests }} fail."
+          command: ringctl doctor
+
       - alert: RingQuorumLost
         expr: ringctl_ring_quorum_margin < 0
         for: 1m

@@ -33,6 +33,7 @@ spec:
           args:
             - guard
             - --name={{ include "ringctl.name" . }}
+            - --listen=:{{ .Values.webhookPort | default 9443 }}
             - --webhook-cert=/etc/webhook/tls.crt
             - --webhook-key=/etc/webhook/tls.key
             {{- if .Values.enforce }}
@@ -53,7 +54,7 @@ spec:
             {{- end }}
           env: {{ toJson .Values.extraEnv }}
           ports:
-            - {name: webhook, containerPort: 9443}
+            - {name: {{ ternary "enforcing" "webhook" .Values.enforce }}, containerPort: {{ .Values.webhookPort | default 9443 }}}
             - {name: metrics, containerPort: 9946}
           readinessProbe: {httpGet: {path: /ready, port: metrics}, periodSeconds: 2}
           lifecycle:
@@ -83,7 +84,9 @@ metadata: {{- include "ringctl.metadata" . | nindent 2 }}
 spec:
   selector: {{- include "ringctl.selectorLabels" . | nindent 4 }}
   ports:
-    - {name: webhook, port: 9443}
+    - {name: webhook, port: 9443, targetPort: {{ .Values.webhookPort | default 9443 }}}
+    {{- /* Only pods that enforce have a port of this name, so no older pod lets an eviction pass after the switch. */}}
+    - {name: enforcing, port: 9444, targetPort: enforcing}
     - {name: metrics, port: 9946}
 ---
 apiVersion: policy/v1

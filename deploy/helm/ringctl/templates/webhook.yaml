@@ -41,27 +41,39 @@ kind: ValidatingWebhookConfiguration
 metadata:
   name: {{ $name }}.{{ .Release.Namespace }}
   labels: {{- include "ringctl.selectorLabels" . | nindent 4 }}
-  {{- if .Values.certManager.enabled }}
   annotations:
+    admissions.enforcer/disabled: "true" # otherwise AKS edits the selector, and the next upgrade stops at the conflict
+    {{- if .Values.certManager.enabled }}
     cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/{{ $name }}
-  {{- end }}
+    {{- end }}
 webhooks:
-  - name: {{ $host }}
+  {{- /* Dry runs have a webhook of their own that never ignores a failure, so that they prove the way to the guard. */}}
+  {{- range $dryRun := list false true }}
+  - name: {{ ternary "dry-run." "" $dryRun }}{{ $host }}
     admissionReviewVersions: [v1]
     sideEffects: NoneOnDryRun
     timeoutSeconds: 25
-    failurePolicy: {{ ternary .Values.failurePolicy "Ignore" .Values.enforce }}
+    failurePolicy: {{ ternary "Fail" (ternary $.Values.failurePolicy "Ignore" $.Values.enforce) $dryRun }}
     rules:
       - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods/eviction], scope: Namespaced}
     namespaceSelector:
       matchExpressions:
-        - {key: kubernetes.io/metadata.name, operator: In, values: [{{ .Release.Namespace | quote }}]}
+        - {key: kubernetes.io/metadata.name, operator: In, values: [{{ $.Release.Namespace | quote }}]}
         - {key: ringctl/guard, operator: NotIn, values: ["off"]}
-    matchConditions: # a guard that is down must not hold up its own pods; an eviction has no labels
-      - name: not-the-guard
+    matchConditions:
+      - name: not-the-guard # a guard that is down must not hold up its own pods; an eviction has no labels
         expression: "!request.name.matches('^{{ $name }}-[a-z0-9]+-[a-z0-9]{5}$')"
+      - name: dry-run # kubectl drain marks its dry run only in the options
+        expression: >-
+          ((has(request.dryRun) && request.dryRun) || (has(object.deleteOptions) && has(object.deleteOptions.dryRun)))
+          == {{ $dryRun }}
     clientConfig:
-      service: {name: {{ $name }}, namespace: {{ .Release.Namespace | quote }}, port: 9443, path: /evictions}
+      service:
+        name: {{ $name }}
+        namespace: {{ $.Release.Namespace | quote }}
+        port: {{ ternary 9444 9443 $.Values.enforce }}
+        path: /evictions
       {{- with get $secret "ca.crt" }}
       caBundle: {{ . }}
       {{- end }}
+  {{- end }}
