@@ -71,7 +71,7 @@ const (
 memberlist.cluster_label memberlist.advertise_addr memberlist.advertise_port memberlist.bind_port
 memberlist.left_ingesters_timeout ingest.kafka.address ingest.kafka.topic ingest.kafka.sasl_username
 block_builder.instance_id block_builder.assigned_partitions block_builder.partitions_per_instance
-block_builder.consume_cycle_duration`
+block_builder.consume_cycle_duration multitenancy_enabled`
 	ringSettings = `heartbeat_timeout replication_factor single_copy_alone zone_awareness_enabled excluded_zones
 instance_id instance_addr instance_port instance_availability_zone
 kvstore.prefix kvstore.store kvstore.multi.primary kvstore.consul.host kvstore.etcd.endpoints`

@@ -117,6 +117,7 @@ func (o *traceOptions) dial(ctx context.Context, t settings.Traces, named, flag,
 	s, err := o.cluster.snapshotOf(ctx, cl)
 	if err == nil {
 		cfg.URLs = locate(cl, cfg, s)
+		o.warnOfSingleTenant(s)
 	}
 	if len(cfg.URLs) == 0 && flag == "--api" { // perhaps a gateway, which has no ring pages
 		cfg.URLs = cl.Config().HTTP
@@ -129,4 +130,16 @@ func (o *traceOptions) dial(ctx context.Context, t settings.Traces, named, flag,
 	}
 	hint := strings.TrimSuffix(fmt.Sprintf("%s URL names the %s; %s", flag, what, model.HintOf(err)), "; ")
 	return nil, &model.Error{Code: model.CodeOf(err), Err: err, Hint: hint}
+}
+
+// warnOfSingleTenant warns if --tenant is given for a cluster whose processes report that they ignore it.
+func (o *traceOptions) warnOfSingleTenant(s *model.Snapshot) {
+	const key = "multitenancy_enabled"
+	has := func(value bool) bool {
+		reports := func(p *model.Process) bool { return p.Report != nil && p.Config.Value(key) == value }
+		return slices.ContainsFunc(s.Probes().Processes, reports)
+	}
+	if tenant := o.given.Tenant; tenant != "" && tenant != model.DefaultTenant && has(false) && !has(true) {
+		o.out.once("warning: --tenant has no effect, because %s is false: all traces belong to one tenant", key)
+	}
 }

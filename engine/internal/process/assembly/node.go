@@ -119,7 +119,8 @@ func (e *Engine) writePaths() []string {
 
 // publicSettings returns the part of the configuration that ringctl needs. The admin listener has the whole one.
 func (e *Engine) publicSettings(cfg *config.Config) string {
-	return fmt.Sprintf("%stls:\n    nodes_authenticated: %t\n", ringSettings(cfg), len(e.openPorts()) == 0)
+	return fmt.Sprintf("%smultitenancy_enabled: %t\ntls:\n    nodes_authenticated: %t\n",
+		ringSettings(cfg), cfg.MultiTenant, len(e.openPorts()) == 0)
 }
 
 // currentSettings is publicSettings with the replication factor of this moment: by default, a single ingester stores
