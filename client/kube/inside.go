@@ -147,7 +147,7 @@ type PodEvent struct {
 	// Source names the component, and Reason is one word in UpperCamelCase.
 	Source, Reason, Message string
 	Warning                 bool
-	// OncePer, if set, limits the events with this pod and reason to one in each such period, whoever records them.
+	// OncePer, if set, limits the events with this pod and reason to one in each such period, from all callers.
 	OncePer time.Duration
 }
 
