@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -221,6 +222,60 @@ func TestDeletionWithNothingFree(t *testing.T) {
 	leaveFree(t, disk, plenty, plenty)
 	until(t, "the trace has left the bucket", inBucket(3))
 	until(t, "exports are taken again", func() error { return tr.send(t.Context(), rng, 1, 1) })
+}
+
+// The other write paths and the metrics-generator start with nothing free too, and catch up once there is room.
+func TestEveryWriterRecoversFromNothingFree(t *testing.T) {
+	t.Parallel()
+	for _, path := range []string{"partitions", "kafka"} {
+		t.Run(path, func(t *testing.T) {
+			t.Parallel()
+			tempod(t)
+			var remoteWrites atomic.Int64
+			prometheus := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { remoteWrites.Add(1) }))
+			t.Cleanup(prometheus.Close)
+			settings := busy + "distributor: {write_path: " + path + "}\n" +
+				"live_store: {max_block_duration: 700ms, partition_ring: {min_partition_owners_duration: 0s}}\n" +
+				"metrics_generator: {registry: {collection_interval: 1s}, " +
+				"storage: {remote_write: [{url: '" + prometheus.URL + "'}]}}\n"
+			if path == "kafka" {
+				settings += strings.ReplaceAll(kafka(t), t.Name(), "full-disk")
+			}
+			disk := smallDisk(t, 24<<20)
+			n := single(t, filepath.Join(disk, "data"), settings)
+			n.launch()
+			n.ready()
+			tr := newTraffic(t, func() string { return n.addr("otlp-http") }, "", path)
+			rng := rand.New(rand.NewPCG(1, 2))
+			send := func() error { return tr.send(t.Context(), rng, 4, 3) }
+			isFound := func() error { return api{base: n.http}.allFound(tr.run, tr.acknowledged(), 1) }
+			until(t, "an export is taken", send)
+			n.kill()
+			leaveFree(t, disk, 0, 0)
+			n.launch()
+			n.ready()
+			if err := send(); (err == nil) != (path == "kafka") {
+				t.Errorf("got %v, want a refusal unless Kafka stores the spans", err)
+			}
+			until(t, "all traces are found", isFound)
+			until(t, "the generator has met the full disk", func() error {
+				if log := n.logText(); path == "kafka" && !strings.Contains(log, "collection of generated metrics failed") {
+					return errors.New("not yet")
+				}
+				return nil
+			})
+			before := remoteWrites.Load()
+			leaveFree(t, disk, plenty, plenty)
+			until(t, "exports are taken again", send)
+			until(t, "blocks and samples are written again", func() error {
+				got, want := visibleTraces(t, filepath.Join(disk, "data", "blocks")), len(tr.acknowledged())
+				if samples := remoteWrites.Load() - before; got != want || samples == 0 {
+					return fmt.Errorf("got %d traces in the bucket and %d remote writes, want %d and some", got, samples, want)
+				}
+				return isFound()
+			})
+		})
+	}
 }
 
 // visibleTraces counts the traces in the visible blocks of a local bucket.
