@@ -35,7 +35,8 @@ type spaceState struct {
 	evictions []*eviction // of the tenants that this worker owns, in the order of their choice
 	// spared has blocks whose spans could not be added to a pin, with the time at which they may be chosen again.
 	spared  map[block.ID]time.Time
-	removed bool // the last cycle has freed space
+	removed bool      // the last cycle has freed space
+	warned  time.Time // that merges wait
 
 	// owed is the space of removed blocks that the disk has not reported as free since owedAt, when owedFree bytes
 	// were. Removing more blocks for the same lack would empty the bucket within seconds.
@@ -90,6 +91,10 @@ func (w *Worker) planSpace(now time.Time) {
 	s.evictions = slices.DeleteFunc(s.evictions, func(e *eviction) bool { return w.owned[e.chosen().Tenant] == nil })
 	if u.KeepPercent > 0 && s.belowTarget {
 		w.chooseEvictions(now, u)
+	}
+	if u.KeepPercent == 0 && w.mergeBytes() <= 0 && now.Sub(s.warned).Abs() >= time.Hour {
+		s.warned = now
+		w.log.Warn("merges wait until a disk has twice its reserve free; queries get slower meanwhile")
 	}
 	evicted := s.evicted()
 	w.mu.Lock()

@@ -162,8 +162,8 @@ func TestFullDiskLosesOnlyExpiredBlocks(t *testing.T) {
 	if _, err := d.b.Stat(t.Context(), catalog.IndexName("t")); err == nil {
 		t.Error("got an index that names removed blocks, want none")
 	}
-	if d.w.MergeOne(t.Context()) {
-		t.Error("got a merge, want none on a full disk")
+	if merged := d.w.MergeOne(t.Context()); merged || strings.Count(d.log.String(), "merges wait") != 1 {
+		t.Errorf("got a merge: %t and the log %s; want no merge, and one warning about that", merged, &d.log)
 	}
 }
 
