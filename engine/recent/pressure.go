@@ -26,7 +26,7 @@ func (s *Store) capacity() int64 {
 // relieve turns the largest heads into blocks while the store is more than half full. Many tenants can fill it although
 // no head is due, and pushes would be refused until the heads are old. It also keeps the blocks small on a small disk.
 func (s *Store) relieve(ctx context.Context) {
-	maxBlock := s.cfg.Disk.Recent().MaxBlock()
+	maxBlock := s.maxBlock()
 	isRelieved := func() bool { return s.bytes.Load() <= min(s.capacity()/2, maxBlock) }
 	if s.cfg.BlockID != nil || isRelieved() {
 		return

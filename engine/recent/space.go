@@ -17,6 +17,11 @@ import (
 // spacePoll separates the measurements of a push that waits for space.
 const spacePoll = 20 * time.Millisecond
 
+// maxBlock returns the OTLP bytes at which the store cuts heads for the sake of small disks.
+func (s *Store) maxBlock() int64 {
+	return min(s.cfg.Disk.Recent().MaxBlock(), s.cfg.BucketDisk.Recent().MaxBlock())
+}
+
 // checkSpace returns an error unless the disk has room for n more bytes, in the log and in a block.
 func (s *Store) checkSpace(n int64) error {
 	if err := s.cfg.Disk.Check(2*n + s.bytes.Load()); err != nil {
@@ -28,7 +33,7 @@ func (s *Store) checkSpace(n int64) error {
 // awaitSpace is checkSpace that gives seals and the retention a moment to free some. Once that has failed, further
 // pushes are refused at once until there is room.
 func (s *Store) awaitSpace(ctx context.Context, n int64) error {
-	if s.bytes.Load()+n > s.cfg.Disk.Recent().MaxBlock() {
+	if s.bytes.Load()+n > s.maxBlock() {
 		signal(s.work)
 	}
 	err := s.checkSpace(n)

@@ -67,9 +67,10 @@ type Config struct {
 	Now func() time.Time
 	// WAL is handed to the log.
 	WAL wal.Options
-	// Disk is the file system of Dir, whose reserve pushes leave free. Nil: they may fill it.
+	// Disk is the file system of Dir, whose reserve pushes leave free, and BucketDisk that of a local bucket. Blocks are
+	// kept small enough for both. Nil: it has room for everything.
 	// Not for use outside this module.
-	Disk *diskspace.Disk
+	Disk, BucketDisk *diskspace.Disk
 	// Removed reports whether an uploaded block has left the bucket again. While Disk is short of space, the copy of
 	// such a block is removed early. It may be nil.
 	Removed func(ctx context.Context, tenantID string, id block.ID) bool

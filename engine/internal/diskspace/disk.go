@@ -28,12 +28,18 @@ type Config struct {
 type Disk struct {
 	cfg     Config
 	last    atomic.Pointer[measurement]
+	wish    atomic.Pointer[wish]
 	ballast sync.Mutex // held while its files change
 }
 
 type measurement struct {
 	Usage
 	at time.Time
+}
+
+type wish struct {
+	bytes int64
+	until time.Time
 }
 
 // New returns a Disk. It writes nothing before [Disk.Refill].
@@ -68,6 +74,9 @@ func (d *Disk) Usage() Usage {
 		size.Inodes, free.Inodes = 0, 0
 	}
 	u := Usage{Size: size, Free: free, KeepPercent: d.cfg.KeepPercent}
+	if w := d.wish.Load(); w != nil && time.Now().Before(w.until) && w.bytes <= size.Bytes/2 {
+		u.wanted = w.bytes
+	}
 	d.last.Store(&measurement{u, time.Now()})
 	return u
 }
@@ -99,6 +108,11 @@ func (d *Disk) Check(bytes int64) error {
 			syscall.ENOSPC, u.Free.Bytes, bytes, reserve.Bytes)
 	}
 }
+
+// Want raises the floor for some seconds, for a write that [Disk.Check] has refused and that will be tried again. If it
+// is larger than the room between reserve and floor, retention by free space would otherwise never make it fit. A write
+// of more than half the disk is not worth the blocks that it would cost.
+func (d *Disk) Want(bytes int64) { d.wish.Store(&wish{bytes, time.Now().Add(3 * time.Second)}) }
 
 // Now returns the time by the clock of the file system, which may be that of a server. It needs no free space.
 func (d *Disk) Now() (time.Time, error) {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -33,6 +34,22 @@ func TestCheck(t *testing.T) {
 			t.Errorf("%v of %v free: got %v, want %q", c.free, c.size, err, c.want)
 		}
 	}
+}
+
+func TestWantRaisesTheFloor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := New(Config{KeepPercent: 10, Measure: func() (_, _ Amount) { return Amount{Bytes: 1000}, Amount{Bytes: 100} }})
+		for _, c := range []struct {
+			bytes, lack int64
+			after       time.Duration
+		}{{200, 200, 0}, {200, 0, time.Minute}, {600, 0, 0}} {
+			d.Want(c.bytes)
+			time.Sleep(c.after)
+			if got := d.Usage().BelowFloor().Bytes; got != c.lack {
+				t.Errorf("%v after wanting %d: got a lack of %d, want %d", c.after, c.bytes, got, c.lack)
+			}
+		}
+	})
 }
 
 func TestMeasuresAFolderThatDoesNotExistYet(t *testing.T) {

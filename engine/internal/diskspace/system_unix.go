@@ -8,7 +8,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-//nolint:unconvert // the types differ between systems
 func measure(dir string) (size, free Amount) {
 	var s unix.Statfs_t
 	if unix.Statfs(dir, &s) != nil {

@@ -36,6 +36,8 @@ type Usage struct {
 	Size, Free Amount
 	// KeepPercent is the share that retention keeps free; 0 for none.
 	KeepPercent float64
+
+	wanted int64 // see [Disk.Want]
 }
 
 // Reserve returns the space that only upkeep may use.
@@ -47,7 +49,7 @@ func (u Usage) Reserve() Amount {
 // floor is well above the reserve, so that space is freed before spans are refused.
 func (u Usage) floor() Amount {
 	reserve, keep := u.Reserve(), u.Size.percent(u.KeepPercent)
-	return Amount{max(2*reserve.Bytes, keep.Bytes), max(2*reserve.Inodes, keep.Inodes)}
+	return Amount{max(2*reserve.Bytes+u.wanted, keep.Bytes), max(2*reserve.Inodes, keep.Inodes)}
 }
 
 // BelowFloor returns what the free space lacks to the floor. It is negative if there is more.

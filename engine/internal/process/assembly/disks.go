@@ -99,6 +99,7 @@ func (e *Engine) removeUnfinished(folder *local.Bucket) service {
 // uploadBesideReserve is uploadBlock for a writer that has not set space aside for the block on the disk of the bucket.
 func (e *Engine) uploadBesideReserve(ctx context.Context, tenantID, dir string, m *block.Meta) error {
 	if err := e.disks.blocks.Check(m.Bytes()); err != nil {
+		e.disks.blocks.Want(m.Bytes())
 		return fmt.Errorf("the disk of the bucket: %w", err)
 	}
 	return e.uploadBlock(ctx, tenantID, dir, m)

@@ -130,7 +130,7 @@ func (e *Engine) openStore(name string, c config.RecentConfig, among func() (rep
 		TenantBytes: c.MaxTenantBytes, NodeBytes: c.MaxNodeBytes, KeepLocal: c.KeepBlocks, Upload: e.uploader(name), Limits: limits,
 		FlushConcurrency: flushConcurrency, MaxSmallAge: config.MaxSmallAge(&e.cfg, c),
 		WAL: wal.Options{MaxPause: maxWALPause}, Scarce: memory.IsScarce,
-		Disk: e.disks.wal, Removed: e.isRemoved,
+		Disk: e.disks.wal, BucketDisk: e.disks.blocks, Removed: e.isRemoved,
 	}, e.log.With("component", name), e.componentMetrics(name))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
