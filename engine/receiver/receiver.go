@@ -245,7 +245,7 @@ func wrapServer(protocol string, err error) error {
 }
 
 func (r *Receiver) serveHTTP(ctx context.Context, srv *http.Server, l net.Listener) error {
-	cutOff, err := httpserve.RunForSmallPosts(ctx, srv, l, shutdownTimeout)
+	cutOff, err := httpserve.Run(ctx, srv, l, shutdownTimeout)
 	if cutOff {
 		r.log.Warn("shutdown interrupted exports in progress", "address", l.Addr(), "after", shutdownTimeout)
 	}

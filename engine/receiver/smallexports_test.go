@@ -15,8 +15,7 @@ import (
 	"github.com/ringctl/ringctl/engine/auth"
 )
 
-// One connection carries so many small exports that it takes the short path of package httpserve. Each export still
-// has its own token, tenant, encoding and result.
+// Each export of a connection has its own token, tenant, encoding and result.
 func TestSmallExportsOfOneConnection(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "tokens.yaml")
 	const text = "- {token: sender-of-team-a-0000, tenants: [a], access: [write]}\n" +
