@@ -67,6 +67,6 @@ func findRule(id string) (doctor.Rule, error) {
 		}
 	}
 	unknown := &model.Error{Code: model.CodeUsage, Err: fmt.Errorf("unknown rule %q", id),
-		Hint: "ringctl doctor --list lists the rules"}
+		Hint: "ringctl doctor --list lists the rules; for an instance, use ringctl explain member"}
 	return doctor.Rule{}, suggest(unknown, id, ruleIDs())
 }
