@@ -14,7 +14,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -89,6 +88,10 @@ type PodState struct {
 	Terminating bool
 	// Unready is true while Kubernetes keeps it out of Services. That lasts until the first probe after it is ready.
 	Unready bool
+	// Disrupted is true if Kubernetes itself is about to remove it, as for a preemption or a lost node.
+	Disrupted bool
+	// Set is its StatefulSet, and Revision the version of that from which it was made; "" if it has none.
+	Set, Revision string
 }
 
 // PodStates lists the pods anew.
@@ -107,38 +110,16 @@ func (c *Inside) PodStates(ctx context.Context) ([]PodState, error) {
 		}
 		out[i] = PodState{Name: p.Metadata.Name, UID: p.Metadata.UID, IP: p.Status.PodIP,
 			Annotations: p.Metadata.Annotations, Gossips: port > 0, Terminating: !p.Metadata.DeletionTimestamp.IsZero(),
-			Running: p.Status.Phase == "Running" && !slices.ContainsFunc(p.Status.ContainerStatuses, stopped),
-			Unready: slices.Contains(p.Status.Conditions, podCondition{"Ready", "False"})}
-	}
-	return out, nil
-}
-
-// Recreates reports whether a StatefulSet wants a pod with this name, so that the pod returns after a deletion.
-func (c *Inside) Recreates(ctx context.Context, pod string) (bool, error) {
-	name, numbered := strings.CutSuffix(strings.TrimRight(pod, "0123456789"), "-")
-	ordinal, err := strconv.Atoi(strings.TrimPrefix(pod, name+"-"))
-	if !numbered || name == "" || err != nil {
-		return false, nil
-	}
-	path := "/apis/apps/v1/namespaces/" + url.PathEscape(c.target.Namespace) + "/statefulsets/" + url.PathEscape(name)
-	code, body, err := c.api.do(ctx, http.MethodGet, path, nil)
-	if code == http.StatusNotFound {
-		return false, nil
-	}
-	var set struct {
-		Spec struct {
-			Replicas int
-			Ordinals struct{ Start int }
+			Running:   p.Status.Phase == "Running" && !slices.ContainsFunc(p.Status.ContainerStatuses, stopped),
+			Unready:   slices.Contains(p.Status.Conditions, podCondition{"Ready", "False"}),
+			Disrupted: slices.Contains(p.Status.Conditions, podCondition{"DisruptionTarget", "True"})}
+		for _, owner := range p.Metadata.OwnerReferences {
+			if owner.Kind == "StatefulSet" {
+				out[i].Set, out[i].Revision = owner.Name, p.Metadata.Labels["controller-revision-hash"]
+			}
 		}
 	}
-	if err == nil {
-		err = json.Unmarshal(body, &set)
-	}
-	if err != nil {
-		return false, fmt.Errorf("read StatefulSet %s: %w", name, err)
-	}
-	first := set.Spec.Ordinals.Start
-	return first <= ordinal && ordinal < first+set.Spec.Replicas, nil
+	return out, nil
 }
 
 // PodEvent is a Kubernetes event about a pod.

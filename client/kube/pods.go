@@ -22,6 +22,7 @@ type pod struct {
 		Labels            map[string]string
 		Annotations       map[string]string
 		DeletionTimestamp time.Time
+		OwnerReferences   []struct{ Kind, Name string }
 	}
 	Spec struct {
 		NodeName   string

@@ -21,6 +21,8 @@ type Refusal struct {
 	Reason string `json:"reason"`
 	// Enforced is false if the guard only reports, and has let the pod go.
 	Enforced bool `json:"enforced"`
+	// Deletion is true if the request was to delete the pod.
+	Deletion bool `json:"deletion,omitempty"`
 }
 
 // LastRefusal returns the last refusal of the guard within an hour; nil if none is known.
@@ -37,7 +39,11 @@ func (r *Refusal) Text(now time.Time) string {
 	if !r.Enforced {
 		verb = "would have refused"
 	}
-	return "the guard " + verb + " to evict " + r.Pod + " " + FormatAge(max(now.Sub(r.At), 0)) + " ago: " + r.Reason
+	what := " to evict "
+	if r.Deletion {
+		what = " to delete "
+	}
+	return "the guard " + verb + what + r.Pod + " " + FormatAge(max(now.Sub(r.At), 0)) + " ago: " + r.Reason
 }
 
 // callerOf returns the holder of a lease, without the pod if it is a guard.

@@ -86,12 +86,13 @@ func drainAll(t *testing.T, meanwhile func()) string {
 
 // TestGuardedDrain drains all nodes at once under load, first with the guard and then without. The two ingesters of a
 // zone cannot return before their node is drained, so the drains end only if the guard lets a whole zone go at once.
+// With the guard, it also deletes and updates the ingesters.
 func TestGuardedDrain(t *testing.T) {
 	needsCluster(t)
 	startS3(t)
 	useNamespace(t, "guarded")
 	defer dump(t)
-	installChart(t, "ringctl", "ringctl", "--set", "enforce=true",
+	installChart(t, "ringctl", "ringctl", "--set", "enforce=true,deletions=enforce,rollouts=enforce",
 		"--set-json", `tolerations=[{"key": "node.kubernetes.io/unschedulable", "operator": "Exists"}]`)
 	install(t, "traces", "-f", "testdata/guarded.yaml")
 	if got := kubectl(t, "get", "poddisruptionbudgets", "-o", "jsonpath={..metadata.name}"); got != "ringctl-guard" {
@@ -132,6 +133,9 @@ func TestGuardedDrain(t *testing.T) {
 	before, loads, began := uids(), startLoads(), time.Now()
 	output := drainAll(t, func() { killGuard(t) })
 	t.Logf("the drains took %.0f s", time.Since(began).Seconds())
+	deleteTwoZones(t)
+	restartAllZones(t)
+	rollOutOnDelete(t)
 	for _, l := range loads {
 		if writes, queries := failures("with the guard", l); writes+queries > 0 {
 			t.Errorf("tenant %s: %d writes and %d queries failed, want none", l.tenant, writes, queries)
@@ -156,7 +160,10 @@ func TestGuardedDrain(t *testing.T) {
 	if failed == 0 {
 		t.Error("no request failed without the guard, so the test proves nothing")
 	}
-	run(t, "helm", "uninstall", "ringctl", "traces")
+	kubectl(t, "label", "namespace", "guarded", "ringctl/guard-")
+	run(t, "helm", "uninstall", "traces")
+	kubectl(t, "wait", "--for=delete", "pods", "-l", "app.kubernetes.io/name=tempod", "--timeout=5m")
+	run(t, "helm", "uninstall", "ringctl")
 	kubectl(t, "delete", "namespace", "guarded", "--wait=false")
 }
 

@@ -50,6 +50,10 @@ Its default for --timeout is 3s. The Helm chart deploy/helm/ringctl installs it.
 	}
 	flags := c.Flags()
 	flags.BoolVar(&o.Enforce, "enforce", false, "refuse evictions and take leases, instead of only reporting")
+	flags.StringVar((*string)(&o.Deletions), "deletions", string(guard.Ignoring),
+		"`mode` for deletions of pods, as in rolling updates: ignore, report or enforce")
+	flags.StringVar((*string)(&o.Rollouts), "rollouts", string(guard.Ignoring),
+		"`mode` for replacing outdated pods of StatefulSets with OnDelete: ignore, report or enforce")
 	flags.StringVar(&o.listen, "listen", ":9443", "`address` of the webhook, whose path is /evictions")
 	flags.StringVar(&o.metrics, "metrics-listen", ":9946", "`address` of /metrics and /ready")
 	flags.StringVar(&o.cert, "webhook-cert", "", "`file` with the certificate of the webhook")
@@ -64,6 +68,15 @@ Its default for --timeout is 3s. The Helm chart deploy/helm/ringctl installs it.
 }
 
 func (o *guardOptions) check() error {
+	for i, mode := range []guard.Mode{o.Deletions, o.Rollouts} {
+		flag := []string{"--deletions", "--rollouts"}[i]
+		if mode != guard.Ignoring && mode != guard.Reporting && mode != guard.Enforcing {
+			return usageError("invalid %s %q: use ignore, report or enforce", flag, mode)
+		}
+		if mode == guard.Enforcing && !o.Enforce {
+			return usageError("%s=enforce needs --enforce, because only then the guard takes leases", flag)
+		}
+	}
 	switch {
 	case o.cert == "" || o.key == "":
 		return usageError("--webhook-cert and --webhook-key are required")

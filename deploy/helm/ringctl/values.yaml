@@ -4,6 +4,10 @@
 enforce: false
 # What Kubernetes does with an eviction while no replica responds: Fail or Ignore. It is Ignore without enforce.
 failurePolicy: Fail
+# Judge the deletion of a pod, as in a rolling update, like its eviction: ignore, report or enforce.
+deletions: ignore
+# Replace the outdated pods of StatefulSets with the update strategy OnDelete: ignore, report or enforce.
+rollouts: ignore
 # The port at which the API server calls the pods. The firewall of a private GKE cluster admits only 443 and 10250.
 webhookPort: 9443
 

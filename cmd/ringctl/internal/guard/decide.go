@@ -33,6 +33,8 @@ const (
 type Eviction struct {
 	Pod, User string
 	DryRun    bool
+	// Deletion is true if the request is to delete the pod, which no disruption budget limits.
+	Deletion bool
 }
 
 // Cause classifies a decision. It is a label of the metrics.
@@ -44,6 +46,7 @@ const (
 	NoRing     Cause = "no-ring"
 	Dead       Cause = "dead"
 	Overridden Cause = "overridden"
+	Unwanted   Cause = "unwanted"
 	Unsafe     Cause = "unsafe"
 	Undecided  Cause = "undecided"
 )
@@ -73,8 +76,8 @@ type Decision struct {
 
 // Decide judges an eviction and records the decision. It returns when ctx ends, with a no if it has no result by then.
 func (g *Guard) Decide(ctx context.Context, e Eviction) Decision {
-	binding := g.cfg.Enforce && !e.DryRun
-	d := g.decide(ctx, e.Pod, binding)
+	binding := g.cfg.Enforce && !e.DryRun && (!e.Deletion || g.cfg.Deletions == Enforcing)
+	d := g.decide(ctx, e, binding)
 	switch {
 	case d.Cause != Unsafe && d.Cause != Undecided:
 		d.Outcome = Allowed
@@ -93,9 +96,13 @@ func undecided(err error) Decision {
 }
 
 // decide settles what needs no ring first, so that an override works while the rings cannot be read.
-func (g *Guard) decide(ctx context.Context, name string, binding bool) (d Decision) {
+func (g *Guard) decide(ctx context.Context, e Eviction, binding bool) (d Decision) {
 	pods, err := g.pods.get(ctx)
-	pod, found := pods[name]
+	pod, found := pods[e.Pod]
+	wanted := true
+	if e.Deletion && pod.Set != "" && !pod.Terminating {
+		wanted, err = g.cfg.Kubernetes.Recreates(ctx, pod.Name)
+	}
 	switch {
 	case err != nil:
 		return undecided(err)
@@ -103,6 +110,10 @@ func (g *Guard) decide(ctx context.Context, name string, binding bool) (d Decisi
 		d = Decision{Cause: NoRing, Text: "it is not a pod of this cluster"}
 	case pod.Terminating || !pod.Running:
 		d = Decision{Cause: Dead, Text: "it is terminating or does not run"}
+	case e.Deletion && pod.Disrupted:
+		d = Decision{Cause: Unwanted, Text: "Kubernetes removes it, as for a preemption or a lost node"}
+	case !wanted: // a refusal would last forever, and keep the controller from all other work on that StatefulSet
+		d = Decision{Cause: Unwanted, Text: "its StatefulSet was scaled down or deleted, which the guard does not judge"}
 	case pod.Annotations[overrideAnnotation] == overrideValue:
 		d = Decision{Cause: Overridden, Text: "it has the annotation " + overrideAnnotation + "=" + overrideValue}
 	default:
@@ -175,7 +186,7 @@ func lastingRemedy(code model.ReasonCode) string {
 	if code == model.ReasonDataLost {
 		return "to accept the loss, " + override
 	}
-	return "an eviction starts no second pod first, so add replicas, or accept the outage and " + override
+	return "no second pod starts first, so add replicas, or accept the outage and " + override
 }
 
 // holdInTime is hold, but returns when ctx ends although a lease is still being released.

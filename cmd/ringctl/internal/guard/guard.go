@@ -1,8 +1,8 @@
-// Package guard answers the eviction requests of Kubernetes with [model.CanStop].
+// Package guard answers the requests of Kubernetes to evict or delete a pod with [model.CanStop].
 //
 // Start with [New]. [Guard.Decide] judges one eviction and takes a lease for a yes. [Guard.Poll] keeps that lease until
-// the instance serves again, and forgets dead instances. A guard remembers nothing that a decision depends on: each
-// lease names its pod, so any replica continues the work of one that was killed.
+// the instance serves again, replaces outdated pods, and forgets dead instances. A guard remembers nothing that a
+// decision depends on: each lease names its pod, so any replica continues the work of one that was killed.
 package guard
 
 import (
@@ -23,9 +23,23 @@ type Kubernetes interface {
 	Name() string
 	PodStates(ctx context.Context) ([]kube.PodState, error)
 	Recreates(ctx context.Context, pod string) (bool, error)
+	ManualSets(ctx context.Context) (map[string]kube.ManualSet, error)
+	Evict(ctx context.Context, pod kube.PodState) error
 	Record(ctx context.Context, e kube.PodEvent) error
 	StoreRefusal(ctx context.Context, r model.Refusal) error
 }
+
+// Mode says how far a guard uses one of its optional powers. The zero value means the same as Ignoring.
+type Mode string
+
+// Enforcing needs [Config.Enforce].
+const (
+	Ignoring  Mode = "ignore"
+	Reporting Mode = "report"
+	Enforcing Mode = "enforce"
+)
+
+func (m Mode) on() bool { return m == Reporting || m == Enforcing }
 
 // Config describes a guard.
 type Config struct {
@@ -38,6 +52,9 @@ type Config struct {
 	Name string
 	// Enforce refuses evictions, takes leases and forgets instances. Without it, the guard only reports.
 	Enforce bool
+	// Deletions judges the deletion of a pod like its eviction. Rollouts replaces the outdated pods of StatefulSets with
+	// the update strategy OnDelete.
+	Deletions, Rollouts Mode
 	// Strict is that of a [model.StopRequest].
 	Strict bool
 	// ForgetAfter is the heartbeat age from which an instance without a pod is forgotten; zero is never.
@@ -65,7 +82,9 @@ type Guard struct {
 	granted chan struct{}
 	// polled are the IDs of the guard's leases at the previous poll.
 	polled map[string]bool
-	record *recorder
+	// rolling is true if that poll has left outdated pods to replace.
+	rolling bool
+	record  *recorder
 
 	mu   sync.Mutex
 	last *rings // of the latest poll; nil if that failed

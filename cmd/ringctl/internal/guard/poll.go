@@ -50,7 +50,7 @@ func (g *Guard) Run(ctx context.Context, polled func()) {
 		if clock.Sleep(ctx, busyInterval) != nil {
 			return
 		}
-		if len(g.polled) == 0 {
+		if len(g.polled) == 0 && !g.rolling {
 			select {
 			case <-g.granted:
 			case <-time.After(IdleInterval - busyInterval):
@@ -61,7 +61,7 @@ func (g *Guard) Run(ctx context.Context, polled func()) {
 	}
 }
 
-// Poll renews or releases the leases of all replicas, and forgets dead instances.
+// Poll renews or releases the leases of all replicas, replaces outdated pods, and forgets dead instances.
 func (g *Guard) Poll(ctx context.Context) error {
 	pods, r, err := g.read(ctx)
 	g.mu.Lock()
@@ -94,6 +94,10 @@ func (g *Guard) Poll(ctx context.Context) error {
 	}
 	g.polled = current
 	g.record.leases.Store(int64(len(current)))
+	if g.cfg.Rollouts.on() {
+		outdated, err := g.rollOut(ctx, r, pods)
+		g.rolling, errs = outdated && g.cfg.Rollouts == Enforcing, append(errs, err)
+	}
 	if g.cfg.ForgetAfter > 0 {
 		errs = append(errs, g.forget(ctx, r, pods))
 	}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -30,10 +31,17 @@ const (
 	forgetSkipped forgetOutcome = "skipped"
 )
 
+// The reasons of the events about a rollout.
+const (
+	replaced     = "PodReplaced"
+	wouldReplace = "PodWouldBeReplaced"
+	rolloutWaits = "RolloutWaits"
+)
+
 var (
-	evictionReasons = map[Outcome]string{
-		Allowed: "EvictionAllowed", Refused: "EvictionRefused", WouldRefuse: "EvictionWouldBeRefused"}
-	forgetReasons = map[forgetOutcome]string{
+	// evictionReasons follow "Eviction" or "Deletion".
+	evictionReasons = map[Outcome]string{Allowed: "Allowed", Refused: "Refused", WouldRefuse: "WouldBeRefused"}
+	forgetReasons   = map[forgetOutcome]string{
 		forgotten: "InstanceForgotten", wouldForget: "InstanceWouldBeForgotten", forgetSkipped: "InstanceNotForgotten"}
 )
 
@@ -58,7 +66,7 @@ type evictionLabels struct {
 
 // allEvictionLabels are exported from the start, so that the first decision of each kind shows as an increase.
 var allEvictionLabels = []evictionLabels{{Allowed, Safe}, {Allowed, NoRing}, {Allowed, Dead}, {Allowed, Overridden},
-	{Refused, Unsafe}, {Refused, Undecided}, {WouldRefuse, Unsafe}, {WouldRefuse, Undecided}}
+	{Allowed, Unwanted}, {Refused, Unsafe}, {Refused, Undecided}, {WouldRefuse, Unsafe}, {WouldRefuse, Undecided}}
 
 func newRecorder(cfg Config) *recorder {
 	return &recorder{cfg: cfg, evictions: map[evictionLabels]int{}, forgets: map[forgetOutcome]int{},
@@ -67,7 +75,11 @@ func newRecorder(cfg Config) *recorder {
 
 // eviction records a decision. A dry run leaves only its audit line, and a pod outside the rings gets no event.
 func (r *recorder) eviction(ctx context.Context, e Eviction, d Decision) {
-	r.cfg.Log.Info("eviction", "pod", e.Pod, "user", e.User, "dryRun", e.DryRun,
+	kind := "Eviction"
+	if e.Deletion {
+		kind = "Deletion"
+	}
+	r.cfg.Log.Info(strings.ToLower(kind), "pod", e.Pod, "user", e.User, "dryRun", e.DryRun,
 		"outcome", d.Outcome, "cause", d.Cause, "reason", d.Text)
 	if e.DryRun {
 		return
@@ -76,12 +88,12 @@ func (r *recorder) eviction(ctx context.Context, e Eviction, d Decision) {
 	defer r.mu.Unlock()
 	r.evictions[evictionLabels{d.Outcome, d.Cause}]++
 	if d.Cause != NoRing {
-		r.send(ctx, kube.PodEvent{Pod: e.Pod, UID: d.uid, Reason: evictionReasons[d.Outcome],
+		r.send(ctx, kube.PodEvent{Pod: e.Pod, UID: d.uid, Reason: kind + evictionReasons[d.Outcome],
 			Warning: d.Outcome != Allowed || d.Cause == Overridden}, d.Text)
 	}
 	if d.Outcome != Allowed {
 		r.store(ctx, model.Refusal{Pod: e.Pod, At: time.Now().UTC(), Ring: d.ring, Reason: d.Text,
-			Enforced: d.Outcome == Refused})
+			Enforced: d.Outcome == Refused, Deletion: e.Deletion})
 	}
 }
 
@@ -115,11 +127,21 @@ func (r *recorder) forgetting(ctx context.Context, id string, outcome forgetOutc
 		OncePer: forgetInterval}, text)
 }
 
-// send creates an event in the background, so that no response waits for it. The caller holds the lock.
-func (r *recorder) send(ctx context.Context, e kube.PodEvent, message string) {
+// rollout records a step of a rollout. Polls repeat each few seconds, so only those that send an event are logged.
+func (r *recorder) rollout(ctx context.Context, pod kube.PodState, reason, text string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.send(ctx, kube.PodEvent{Pod: pod.Name, UID: pod.UID, Reason: reason, OncePer: eventInterval}, text) {
+		r.cfg.Log.Info("rollout", "pod", pod.Name, "outcome", reason, "reason", text)
+	}
+}
+
+// send creates an event in the background, so that no response waits for it. It returns false for a repetition, which
+// it leaves out. The caller holds the lock.
+func (r *recorder) send(ctx context.Context, e kube.PodEvent, message string) bool {
 	maps.DeleteFunc(r.sent, func(_ kube.PodEvent, at time.Time) bool { return time.Since(at) > eventInterval })
 	if _, recent := r.sent[e]; recent {
-		return
+		return false
 	}
 	r.sent[e] = time.Now()
 	e.Source, e.Message = r.cfg.Name, message
@@ -128,6 +150,7 @@ func (r *recorder) send(ctx context.Context, e kube.PodEvent, message string) {
 			r.cfg.Log.Warn("event lost", "pod", e.Pod, "error", err)
 		}
 	})
+	return true
 }
 
 // WriteMetrics writes the metrics of the guard in the text format of Prometheus.

@@ -26,9 +26,9 @@ type review struct {
 }
 
 type reviewRequest struct {
-	UID, Name, Namespace, SubResource string
-	UserInfo                          struct{ Username string }
-	DryRun                            bool
+	UID, Name, Namespace, SubResource, Operation string
+	UserInfo                                     struct{ Username string }
+	DryRun                                       bool
 	// Object is the Eviction. kubectl drain --dry-run=server marks its dry run only there.
 	Object struct{ DeleteOptions struct{ DryRun []string } }
 }
@@ -72,12 +72,13 @@ func (g *Guard) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 
 func (g *Guard) respond(ctx context.Context, req *reviewRequest) *reviewResponse {
 	out := &reviewResponse{UID: req.UID, Allowed: true}
-	if namespace := g.cfg.Kubernetes.Name(); req.SubResource != "eviction" || req.Namespace != namespace {
+	deletion := req.Operation == "DELETE" && g.cfg.Deletions.on()
+	if namespace := g.cfg.Kubernetes.Name(); (req.SubResource != "eviction" && !deletion) || req.Namespace != namespace {
 		out.Warnings = []string{"not checked: ringctl guard covers only evictions in namespace " + namespace}
 		return out
 	}
 	dryRun := req.DryRun || len(req.Object.DeleteOptions.DryRun) > 0
-	d := g.Decide(ctx, Eviction{Pod: req.Name, User: req.UserInfo.Username, DryRun: dryRun})
+	d := g.Decide(ctx, Eviction{Pod: req.Name, User: req.UserInfo.Username, DryRun: dryRun, Deletion: deletion})
 	switch d.Outcome {
 	case Allowed:
 		out.Warnings = d.Limits
@@ -85,7 +86,11 @@ func (g *Guard) respond(ctx context.Context, req *reviewRequest) *reviewResponse
 			out.Warnings = append([]string{"ringctl guard would let " + req.Name + " go: " + d.Text}, d.Limits...)
 		}
 	case WouldRefuse:
-		out.Warnings = []string{"ringctl guard would refuse to evict " + req.Name + ": " + d.Text}
+		verb := "evict "
+		if deletion {
+			verb = "delete "
+		}
+		out.Warnings = []string{"ringctl guard would refuse to " + verb + req.Name + ": " + d.Text}
 	case Refused:
 		out.Allowed = false
 		out.Status = &reviewStatus{http.StatusTooManyRequests, "TooManyRequests", d.Text}

@@ -35,6 +35,8 @@ type world struct {
 	pods     podList
 	wanted   map[string]bool // by a StatefulSet
 	notReady map[string]bool
+	sets     map[string]kube.ManualSet
+	evicted  []string
 	events   []string
 	refusal  model.Refusal
 }
@@ -129,6 +131,14 @@ func (w *world) PodStates(context.Context) (pods []kube.PodState, _ error) {
 func (w *world) Recreates(_ context.Context, pod string) (wanted bool, _ error) {
 	w.change(func() { wanted = w.wanted[pod] })
 	return wanted, nil
+}
+
+func (w *world) ManualSets(context.Context) (map[string]kube.ManualSet, error) { return w.sets, nil }
+
+func (w *world) Evict(_ context.Context, pod kube.PodState) error {
+	w.editPod(pod.Name, func(p *kube.PodState) { p.Terminating = true })
+	w.evicted = append(w.evicted, pod.Name)
+	return nil
 }
 
 func (w *world) Record(_ context.Context, e kube.PodEvent) error {

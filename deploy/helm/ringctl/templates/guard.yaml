@@ -39,6 +39,14 @@ spec:
             {{- if .Values.enforce }}
             - --enforce
             {{- end }}
+            {{- range $power := list "deletions" "rollouts" }}
+            {{- $mode := get $.Values $power | default "ignore" }}
+            {{- if and (eq $mode "enforce") (not $.Values.enforce) }}
+            {{- fail (printf "%s: enforce needs enforce: true, because only then the guard takes leases" $power) }}
+            {{- else if ne $mode "ignore" }}
+            - --{{ $power }}={{ $mode }}
+            {{- end }}
+            {{- end }}
             {{- if .Values.forget.after }}
             - --forget-after={{ .Values.forget.after }}
             - --forget-max={{ .Values.forget.max }}

@@ -9,6 +9,12 @@ rules:
   - {apiGroups: [""], resources: [pods], verbs: [list]}
   - {apiGroups: [""], resources: [events], verbs: [create]}
   - {apiGroups: [apps], resources: [statefulsets], verbs: [get]}
+  {{- if has .Values.rollouts (list "report" "enforce") }}
+  - {apiGroups: [apps], resources: [statefulsets], verbs: [list]}
+  {{- end }}
+  {{- if eq (toString .Values.rollouts) "enforce" }}
+  - {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
+  {{- end }}
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, update], resourceNames: [ringctl, ringctl-refusal]}
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]} # cannot be limited to a name
 ---

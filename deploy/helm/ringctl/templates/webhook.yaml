@@ -47,26 +47,43 @@ metadata:
     cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/{{ $name }}
     {{- end }}
 webhooks:
-  {{- /* Dry runs have a webhook of their own that never ignores a failure, so that they prove the way to the guard. */}}
-  {{- range $dryRun := list false true }}
-  - name: {{ ternary "dry-run." "" $dryRun }}{{ $host }}
+  {{- /*
+  Dry runs have a webhook of their own that never ignores a failure, so that they prove the way to the guard.
+  That for deletions always ignores one: a guard that is down must not keep a namespace or a release from being removed.
+  */}}
+  {{- $kinds := dict "eviction" (ternary .Values.failurePolicy "Ignore" .Values.enforce) "dry-run" "Fail" "deletion" "Ignore" }}
+  {{- range $kind := list "eviction" "dry-run" (ternary "deletion" "" (has .Values.deletions (list "report" "enforce"))) | compact }}
+  - name: {{ ne $kind "eviction" | ternary (print $kind ".") "" }}{{ $host }}
     admissionReviewVersions: [v1]
     sideEffects: NoneOnDryRun
     timeoutSeconds: 25
-    failurePolicy: {{ ternary "Fail" (ternary $.Values.failurePolicy "Ignore" $.Values.enforce) $dryRun }}
+    failurePolicy: {{ get $kinds $kind }}
     rules:
+      {{- if eq $kind "deletion" }}
+      - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods], scope: Namespaced}
+      {{- else }}
       - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods/eviction], scope: Namespaced}
+      {{- end }}
     namespaceSelector:
       matchExpressions:
         - {key: kubernetes.io/metadata.name, operator: In, values: [{{ $.Release.Namespace | quote }}]}
         - {key: ringctl/guard, operator: NotIn, values: ["off"]}
     matchConditions:
-      - name: not-the-guard # a guard that is down must not hold up its own pods; an eviction has no labels
-        expression: "!request.name.matches('^{{ $name }}-[a-z0-9]+-[a-z0-9]{5}$')"
+      {{- if eq $kind "deletion" }}
+      - name: one-running-pod # not the kubelet's last deletion, and not that of all pods with their namespace
+        expression: has(request.name) && request.name != '' && !has(oldObject.metadata.deletionTimestamp)
+      - name: not-kubernetes-itself # of its controllers, only that of StatefulSets replaces a pod under its name
+        expression: >-
+          request.userInfo.username == 'system:serviceaccount:kube-system:statefulset-controller' ||
+          !request.userInfo.username.matches('^system:(node:|kube-scheduler$|serviceaccount:kube-system:.*-(controller|collector)$)')
+      {{- else }}
       - name: dry-run # kubectl drain marks its dry run only in the options
         expression: >-
           ((has(request.dryRun) && request.dryRun) || (has(object.deleteOptions) && has(object.deleteOptions.dryRun)))
-          == {{ $dryRun }}
+          == {{ eq $kind "dry-run" }}
+      {{- end }}
+      - name: not-the-guard # a guard that is down must not hold up its own pods; an eviction has no labels
+        expression: "!request.name.matches('^{{ $name }}-[a-z0-9]+-[a-z0-9]{5}$')"
     clientConfig:
       service:
         name: {{ $name }}

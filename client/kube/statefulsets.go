@@ -1,0 +1,98 @@
+package kube
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// statefulSet is the part of a StatefulSet that is needed.
+type statefulSet struct {
+	Metadata struct {
+		Name              string
+		Labels            map[string]string
+		DeletionTimestamp time.Time
+	}
+	Spec struct {
+		Replicas       int
+		Ordinals       struct{ Start int }
+		UpdateStrategy struct{ Type string }
+	}
+	Status struct {
+		UpdateRevision string
+		ReadyReplicas  int
+	}
+}
+
+// statefulSets decodes the StatefulSets of the namespace, or the one with a name.
+func (c *Inside) statefulSets(ctx context.Context, name string, into any) (code int, err error) {
+	path := "/apis/apps/v1/namespaces/" + url.PathEscape(c.target.Namespace) + "/statefulsets/" + url.PathEscape(name)
+	code, body, err := c.api.do(ctx, http.MethodGet, strings.TrimSuffix(path, "/"), nil)
+	if err == nil {
+		err = json.Unmarshal(body, into)
+	}
+	return code, err
+}
+
+// Recreates reports whether a StatefulSet wants a pod with this name, so that the pod returns after a deletion.
+func (c *Inside) Recreates(ctx context.Context, pod string) (bool, error) {
+	name, numbered := strings.CutSuffix(strings.TrimRight(pod, "0123456789"), "-")
+	ordinal, err := strconv.Atoi(strings.TrimPrefix(pod, name+"-"))
+	if !numbered || name == "" || err != nil {
+		return false, nil
+	}
+	var set statefulSet
+	if code, err := c.statefulSets(ctx, name, &set); code == http.StatusNotFound {
+		return false, nil
+	} else if err != nil {
+		return false, fmt.Errorf("read StatefulSet %s: %w", name, err)
+	}
+	first := set.Spec.Ordinals.Start
+	return set.Metadata.DeletionTimestamp.IsZero() && first <= ordinal && ordinal < first+set.Spec.Replicas, nil
+}
+
+// ManualSet is a StatefulSet whose outdated pods Kubernetes does not replace by itself.
+type ManualSet struct {
+	// Revision is that of the pods which it creates now.
+	Revision string
+	// Ready is true if it has as many ready pods as it wants.
+	Ready bool
+}
+
+// ManualSets returns by name the StatefulSets with the update strategy OnDelete. It leaves out those that Grafana's
+// rollout-operator updates.
+func (c *Inside) ManualSets(ctx context.Context) (map[string]ManualSet, error) {
+	var list struct{ Items []statefulSet }
+	if _, err := c.statefulSets(ctx, "", &list); err != nil {
+		return nil, fmt.Errorf("list StatefulSets: %w", err)
+	}
+	out := map[string]ManualSet{}
+	for _, s := range list.Items {
+		_, managed := s.Metadata.Labels["rollout-group"]
+		if s.Spec.UpdateStrategy.Type == "OnDelete" && !managed && s.Status.UpdateRevision != "" {
+			out[s.Metadata.Name] = ManualSet{s.Status.UpdateRevision, s.Status.ReadyReplicas >= s.Spec.Replicas}
+		}
+	}
+	return out, nil
+}
+
+// Evict asks for the eviction of a pod, but not of a successor with its name. All webhooks and its disruption budget
+// must agree. A pod that is gone already is no error.
+func (c *Inside) Evict(ctx context.Context, pod PodState) error {
+	type object = map[string]any
+	body, err := json.Marshal(object{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": object{"name": pod.Name},
+		"deleteOptions": object{"preconditions": object{"uid": pod.UID}}})
+	code := 0
+	if err == nil {
+		code, _, err = c.api.do(ctx, http.MethodPost, c.path("/"+url.PathEscape(pod.Name)+"/eviction"), body)
+	}
+	if err != nil && code != http.StatusNotFound && code != http.StatusConflict {
+		return fmt.Errorf("evict pod %s: %w", pod.Name, err)
+	}
+	return nil
+}
