@@ -120,7 +120,7 @@ func (read *pageRead) run(ctx context.Context, use func(*rawColumn) error) (err 
 	return err
 }
 
-// body returns page i decompressed, or nil if none of the requested rows has a value in it.
+// body returns page i decompressed.
 //
 // Local and cached ranges are cheap to read again, so a page is kept only on a repeated partial read. The first read
 // leaves an entry without pages, and whole columns are cached as values.
@@ -130,10 +130,6 @@ func (read *pageRead) body(i int) (_ *parquet.Body, err error) {
 	}
 	info, dec := read.pages[i], read.sc.dec
 	stored := read.data.bytes(info.At, info.At+int64(info.Size))
-	maySkip := read.keep == nil && read.r.partial && read.within != nil
-	if maySkip && dec.LacksRows(read.r.leaf, read.ch, info, stored, read.within) {
-		return nil, nil
-	}
 	if read.keep == nil || read.known == nil || !read.r.partial {
 		return dec.BorrowBody(read.ch, info, stored)
 	}
@@ -180,7 +176,7 @@ func (read *pageRead) decode(ctx context.Context) error {
 		before := r.v.Mark()
 		b, err := read.body(i)
 		switch {
-		case err != nil || b == nil:
+		case err != nil:
 		case r.partial && r.leaf.List == "":
 			err = sc.dec.DecodeSelected(r.v, r.leaf, ch, *p, b, entries, within)
 		default:

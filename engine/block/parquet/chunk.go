@@ -201,7 +201,6 @@ func (e *Encoder) strings(g *Group, ch *encoded, leaf *Leaf, c Chunk) error {
 	var limit int
 	limit, e.longText = e.plainPageBytes(leaf, &c, len(codes))
 	defer func() { e.longText = false }()
-	e.z.text.forgetAlphabet()
 	if limit > 0 {
 		ch.encodings = []format.Encoding{format.Plain, format.RLE}
 		ch.data = len(g.buf)

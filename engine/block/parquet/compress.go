@@ -64,7 +64,6 @@ type compressor struct {
 	trial    []byte
 	err      error
 	prefixes prefixFinder
-	text     textCoder
 }
 
 func newCompressor(level int) (*compressor, error) {
@@ -196,10 +195,12 @@ func (c *compressor) appendBlocks(dst []byte, m method, src []byte, last bool) [
 
 // Fields of the headers of blocks and literals, see sections 3.1.1.2 and 3.1.1.3.1.1 of the RFC.
 const (
-	lastBlock       = 1
-	compressedBlock = 2 << 1
-	huffmanLiterals = 2 | 3<<2 // four streams, sizes of 18 bits
-	literalsHeader  = 5        // bytes
+	lastBlock        = 1
+	compressedBlock  = 2 << 1
+	rawLiterals      = 3 << 2   // a size of 20 bits
+	huffmanLiterals  = 2 | 3<<2 // four streams, sizes of 18 bits
+	treelessLiterals = 3 | 3<<2 // huffmanLiterals with the codes of an earlier block
+	literalsHeader   = 5        // bytes
 )
 
 // appendBlock appends a block without matches.

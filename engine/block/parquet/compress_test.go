@@ -93,6 +93,38 @@ func TestSharedPrefixes(t *testing.T) {
 	}
 }
 
+// Characters that the codes of earlier values lack come back, and their values are still compressed.
+func TestRareBytesOfLongText(t *testing.T) {
+	c, err := newCompressor(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	z, err := zstd.NewReader(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer z.Close()
+	const values, own = 100, 6000
+	for seed := range uint64(20) {
+		r := rand.New(rand.NewPCG(seed, 0))
+		prompt, page := randomBytes(r, 1000, 16, 1<<30), []byte(nil)
+		for range values {
+			text := randomBytes(r, own, 16, 1<<30)
+			text[r.IntN(own)] = byte(r.IntN(256))
+			page = appendPlain(page, String, slices.Concat(prompt[:r.IntN(2)*len(prompt)], text))
+		}
+		s := section{longText: true}
+		c.choices[s] = choice{huffman, 1 << 30}
+		frame, err := c.compress(s, page, 0)
+		if most := values * own * 45 / 80; err != nil || len(frame) > most { // a byte has 4 bits of information
+			t.Fatalf("seed %d: got %d bytes and the error %v, want at most %d", seed, len(frame), err, most)
+		}
+		if got, err := z.DecodeAll(frame, nil); err != nil || !bytes.Equal(got, page) {
+			t.Fatalf("seed %d: got %d other bytes and the error %v, want the page", seed, len(got), err)
+		}
+	}
+}
+
 func TestBestMethod(t *testing.T) {
 	c, err := newCompressor(3)
 	if err != nil {

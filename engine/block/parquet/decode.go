@@ -68,7 +68,6 @@ type Decoder struct {
 	buf      []byte
 	borrowed Body
 	places   []uint32 // see DecodeSelected
-	peeked   []byte   // see firstBlock
 }
 
 // NewDecoder returns a decoder.

@@ -140,6 +140,9 @@ func checkLacksRows(
 	if d.LacksRows(l, c, p, damaged, rows) {
 		t.Fatalf("column %s: a damaged page was ruled out, want it read", l.Name)
 	}
+	if len(whole.Rows) == 0 {
+		return 1
+	}
 	row := whole.Rows[rng.IntN(len(whole.Rows))]
 	rows[row/64] |= 1 << (row % 64)
 	if d.LacksRows(l, c, p, page, rows) {

@@ -1,5 +1,7 @@
 package parquet
 
+import "math"
+
 // DecodeRows is Decode for the rows [from, to) of the group only. Lists are decoded completely.
 //
 // Deprecated: Use [Decoder.DecodeSelected], which takes any set of rows.
@@ -17,6 +19,19 @@ func (d *Decoder) DecodeRows(v *Values, l *Leaf, c *ChunkInfo, p PageInfo, b *Bo
 		v.Rows = listed
 	}
 	return err
+}
+
+// LacksRows reports whether no row of a bitmap has a value in the data page at the start of b. It returns false for
+// lists, for columns without nulls and for damaged pages.
+//
+// Deprecated: Use [Decoder.DecodeSelected], which decodes no values of such a page.
+func (d *Decoder) LacksRows(l *Leaf, c *ChunkInfo, p PageInfo, b []byte, rows []uint64) bool {
+	if !l.Optional || c.Nulls == 0 {
+		return false
+	}
+	var v Values
+	body, err := d.BorrowBody(c, p, b)
+	return err == nil && d.DecodeSelected(&v, l, c, p, body, math.MaxInt32, rows) == nil && v.Count == 0
 }
 
 // Keep removes the numbers or codes after a position whose row is not in a bitmap. v must list its rows and hold no lists.

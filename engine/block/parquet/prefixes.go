@@ -7,6 +7,7 @@ import (
 	"math/bits"
 
 	"github.com/cespare/xxhash/v2"
+	"github.com/klauspost/compress/huff0"
 )
 
 // Long values often start alike: with a system prompt, or with the earlier messages of a conversation. The rest is
@@ -146,31 +147,45 @@ func textParts(section []byte, matches []match) iter.Seq[textPart] {
 	}
 }
 
-// appendTexts appends a section of long strings as blocks. They share one set of Huffman codes, made for the bytes that
-// no match covers. A system prompt, which may be in another language than the rest, thus counts only once.
+// appendTexts appends a section of long strings as blocks.
 func (c *compressor) appendTexts(dst []byte, src content, last bool) []byte {
 	matches := c.prefixes.find(src)
 	if len(matches) == 0 {
 		return c.appendBlocks(dst, huffman, src.bytes, last)
 	}
-	c.text.begin(len(src.bytes))
-	for part := range textParts(src.bytes, matches) {
-		c.text.count(part.text)
-	}
-	c.text.chooseCodes()
+	defer func() { c.huffman.Reuse = huff0.ReusePolicyNone }() // another frame cannot refer to the codes of this one
 	for part := range textParts(src.bytes, matches) {
 		header := len(dst)
-		dst = appendSequence(c.text.appendLiterals(append(dst, 0, 0, 0), part.text), part.match)
-		fields := compressedBlock | uint64(len(dst)-header-3)<<3
+		dst = appendSequence(c.appendLiterals(append(dst, 0, 0, 0), part.text), part.match)
+		fields := compressedBlock | (len(dst)-header-3)<<3
 		if last && part.last {
 			fields |= lastBlock
 		}
-		putLittleEndian(dst[header:][:3], fields)
+		dst[header], dst[header+1], dst[header+2] = byte(fields), byte(fields>>8), byte(fields>>16)
 		if len(part.header) > 0 {
 			dst = c.appendBlock(dst, stored, part.header, false)
 		}
 	}
 	return dst
+}
+
+// appendLiterals appends the literals of a block. They use the Huffman codes of an earlier block of the section, unless
+// new codes make them smaller.
+func (c *compressor) appendLiterals(dst, text []byte) []byte {
+	if len(text) >= minHuffman {
+		coded, reused, err := huff0.Compress4X(text, &c.huffman) // fails if there is no gain
+		if err == nil {
+			kind := uint64(huffmanLiterals)
+			if reused {
+				kind = treelessLiterals
+			}
+			c.huffman.Reuse = huff0.ReusePolicyAllow
+			dst = appendLittleEndian(dst, kind|uint64(len(text))<<4|uint64(len(coded))<<22, literalsHeader)
+			return append(dst, coded...)
+		}
+		c.huffman.Reuse = huff0.ReusePolicyNone // the library may now hold codes that no block describes
+	}
+	return append(appendLittleEndian(dst, rawLiterals|uint64(len(text))<<4, 3), text...)
 }
 
 // Fields of sequences, see section 3.1.1.3.2 of the RFC.
