@@ -69,8 +69,9 @@ type Config struct {
 	// may have copies of these.
 	Replicated bool
 	RecentAge  time.Duration
-	// TenantsWait says that replicas are likely to hold spans of small tenants for longer, see [query.Waits]. It only
-	// saves such tenants a second attempt.
+	// TenantsWait has no effect.
+	//
+	// Deprecated: Replicas report spans that have waited, see [query.Waits].
 	TenantsWait bool
 	// RefusePartial fails results that lack data and whose status Grafana does not show, unless the request or its tenants
 	// allow them.

@@ -67,7 +67,7 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string) jobPla
 	var recent []Block
 	if severalPlaces && req.CountOnce() { // invariant 3; it comes before the jobs, which copy the request (5)
 		var since time.Time
-		since, waits = f.recentSince(req.Waits, blocks)
+		since, waits = f.recentSince(req.Waits)
 		recent, blocks = f.takeRecent(&req, blocks, since)
 	}
 
@@ -136,16 +136,10 @@ func (s *session) needsWholeTraces(req *query.Request) bool {
 	return req.Search != nil && query.NeedsWholeTraces(req.Search.Query)
 }
 
-// maxWaitedBytes bounds the blocks that are made recent on suspicion. Replicas evaluate recent blocks, and no cache
-// keeps their results, so a busy tenant would pay for waits that only small ones have.
-const maxWaitedBytes = 8 << 20
-
-// recentSince returns the time from which blocks are recent. It covers waits if that is required or cheap.
-func (f *Frontend) recentSince(required query.Waits, blocks []Block) (time.Time, query.Waits) {
+// recentSince returns the time from which blocks are recent. It covers waits only if that is required.
+func (f *Frontend) recentSince(required query.Waits) (time.Time, query.Waits) {
 	usual := f.now().Add(-f.cfg.RecentAge)
-	_, old := splitByAge(blocks, usual)
-	added, _ := splitByAge(old, usual.Add(-query.MaxWait))
-	if required == query.WaitsCovered || f.cfg.TenantsWait && sizeOf(added) <= maxWaitedBytes {
+	if required == query.WaitsCovered {
 		return usual.Add(-query.MaxWait), query.WaitsCovered
 	}
 	return usual, query.WaitsUncovered

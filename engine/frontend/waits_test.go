@@ -42,23 +42,3 @@ func TestSpansThatHaveWaitedCountOnce(t *testing.T) {
 		}
 	}
 }
-
-func TestOnlySmallBlocksAreRecentOnSuspicion(t *testing.T) {
-	f := new(scattered).frontend()
-	f.cfg.TenantsWait = true
-	for _, c := range []struct {
-		age   time.Duration
-		bytes int64
-		want  query.Waits
-	}{
-		{recentAge + time.Minute, 1 << 20, query.WaitsCovered},
-		{recentAge + time.Minute, 1 << 30, query.WaitsUncovered},
-		{recentAge - time.Minute, 1 << 30, query.WaitsCovered},
-		{recentAge + time.Hour, 1 << 30, query.WaitsCovered},
-	} {
-		blocks := []Block{{End: f.now().Add(-c.age).UnixNano(), Bytes: c.bytes}}
-		if _, got := f.recentSince(query.WaitsUnknown, blocks); got != c.want {
-			t.Errorf("a block of %d bytes that is %v old: got %d, want %d", c.bytes, c.age, got, c.want)
-		}
-	}
-}

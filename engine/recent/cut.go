@@ -13,9 +13,9 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// isDue reports whether the head should be cut now, after extending it if possible. Growing traces are held back only
-// in a cut at the usual age: a full head needs the room, and spans that have waited must not do so again.
-func (s *Store) isDue(t *tenantState, mayExtend bool) (due, holdBack bool) {
+// isDue reports whether the head should be cut now. Growing traces are held back only in a cut at the usual age: a
+// full head needs the room, and spans that have waited (see [Store.Waited]) must not do so again.
+func (s *Store) isDue(t *tenantState) (due, holdBack bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	h, now := t.head, s.cfg.Now()
@@ -26,7 +26,7 @@ func (s *Store) isDue(t *tenantState, mayExtend bool) (due, holdBack bool) {
 		return true, false
 	}
 	aged := time.Duration(now.UnixNano()-h.oldest).Abs() >= s.cfg.MaxAge // also after the clock went back
-	if !aged || mayExtend && s.extend(t, now) {
+	if !aged {
 		return false, false
 	}
 	_, waited := s.Waited(t.id)

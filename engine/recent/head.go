@@ -71,10 +71,6 @@ type head struct {
 	latest      int64 // the greatest arrival time; it differs from newest, the last one, if the clock went back
 	summary     headSummary
 	lent        snapshots
-
-	extended time.Duration // by how much; see [Store.extend]
-	carried  time.Duration // the value of extended at the last [Store.carry]
-	restored bool          // it has spans of unknown age: from the log, or copies that may have waited
 }
 
 // arrivalMark tells that the rows from first on arrived at a time or later.
@@ -120,7 +116,7 @@ func newHead() *head {
 // reset.
 func (h *head) reset() {
 	h.rows, h.bytes, h.summary, h.largest, h.marks, h.latest = 0, 0, headSummary{}, 0, h.marks[:0], 0
-	h.columnBytes, h.extended, h.carried, h.restored = columnBytes{}, 0, 0, false
+	h.columnBytes = columnBytes{}
 	h.trace, h.ids, h.came, h.touched, h.sizes = h.trace[:0], h.ids[:0], h.came[:0], h.touched[:0], h.sizes[:0]
 	clear(h.slots)
 	for _, s := range []*[]int64{&h.start, &h.duration, &h.span, &h.parent} {

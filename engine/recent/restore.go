@@ -66,9 +66,8 @@ func (s *Store) restore() error {
 	s.findOtherFiles()
 	s.loadWaited(lastWrite)
 	for _, t := range s.tenants {
-		t.head.restored = t.head.rows > 0
 		arrival := max(lastWrite.UnixNano(), s.waited.last[t.id])
-		if t.head.restored && !lastWrite.IsZero() && s.isOutdated(arrival, s.cfg.Now().Add(s.cfg.MaxAge)) {
+		if t.head.rows > 0 && !lastWrite.IsZero() && s.isOutdated(arrival, s.cfg.Now().Add(s.cfg.MaxAge)) {
 			t.head.oldest = arrival
 			signal(s.work) // cut them before new spans arrive
 		}

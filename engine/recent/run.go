@@ -39,13 +39,11 @@ func (s *Store) Run(ctx context.Context) error {
 func (s *Store) cutAndSeal(ctx context.Context) {
 	s.relieve(ctx)
 	s.freeLog(ctx)
-	all := s.allTenants()
-	mayExtend := s.mayExtend(len(all))
-	for tenants := range slices.Chunk(all, maxCutTogether) {
+	for tenants := range slices.Chunk(s.allTenants(), maxCutTogether) {
 		if ctx.Err() != nil {
 			return
 		}
-		s.cutDue(ctx, tenants, mayExtend)
+		s.cutDue(ctx, tenants)
 		s.sealTogether(tenants)
 		for _, t := range tenants {
 			now := s.cfg.Now().UnixNano()
@@ -56,7 +54,6 @@ func (s *Store) cutAndSeal(ctx context.Context) {
 			}
 		}
 	}
-	s.carryAll(ctx, all)
 	s.saveWaited()
 	if err := s.releaseWriters(s.cfg.Now().UnixNano() - idleAfter); err != nil {
 		s.logFailure("release", "", err)
@@ -81,10 +78,10 @@ func (s *Store) sealTogether(tenants []*tenantState) {
 }
 
 // cutDue cuts those heads of some tenants that are full or old.
-func (s *Store) cutDue(ctx context.Context, tenants []*tenantState, mayExtend bool) {
+func (s *Store) cutDue(ctx context.Context, tenants []*tenantState) {
 	byHoldBack := map[bool][]*tenantState{}
 	for _, t := range tenants {
-		if due, holdBack := s.isDue(t, mayExtend); due {
+		if due, holdBack := s.isDue(t); due {
 			byHoldBack[holdBack] = append(byHoldBack[holdBack], t)
 		}
 	}

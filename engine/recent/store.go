@@ -31,8 +31,9 @@ type Config struct {
 	MaxRows int
 	// MaxAge cuts a head when its oldest span is this old. Default 5m.
 	MaxAge time.Duration
-	// MaxSmallAge replaces a shorter MaxAge for small heads, while the store has many tenants. Copies in other stores
-	// may be in old blocks by then; see [Store.Waited] and [Store.EndWaits].
+	// MaxSmallAge has no effect.
+	//
+	// Deprecated: Raise MaxAge to get fewer blocks.
 	MaxSmallAge time.Duration
 	// HoldBack keeps traces that got a span this recently out of a cut by age, so that
 	// few traces are split. Default 5s.
@@ -168,7 +169,6 @@ type Store struct {
 	times      logTimes
 	setAside   setAside
 	waited     waitedTenants
-	waitsFrom  atomic.Int64 // see EndWaits; Unix ns
 
 	// cutting excludes cuts while a push is in the log but not yet in the head. Lock
 	// order: cutting, mu, tenantState.mu.
@@ -321,9 +321,7 @@ func (s *Store) Repair(ctx context.Context, tenantID string, otlp []byte) ([]Arr
 	if err != nil {
 		return nil, err
 	}
-	arrivals, err := s.store(ctx, t, otlp, nil)
-	s.endWaitOfCopies(tenantID)
-	return arrivals, err
+	return s.store(ctx, t, otlp, nil)
 }
 
 // validate returns the state of a valid tenant and the number of spans, if otlp is well-formed.

@@ -8,16 +8,19 @@ import (
 	"time"
 )
 
+// An earlier release extended the heads of small tenants beyond Config.MaxAge. A store extends none, but during an
+// upgrade it finds such spans in its log and copies them from other replicas. It remembers their tenants until the
+// spans are in the bucket, because queries must compare them with older blocks than usual.
+
 const (
 	// waitedName is the file with [waitedTenants.last]. Records of the log do not tell how old they are.
 	waitedName = "waited"
-	// waitedPeriod separates the writes of that file. If a crash loses a first extension, its spans are only this much
-	// older than usual.
+	// waitedPeriod separates the writes of that file.
 	waitedPeriod = 10 * time.Second
 )
 
-// waitedTenants knows whose spans are older than they seem, because a head was extended here or on the replica from
-// which they were copied.
+// waitedTenants knows whose spans are older than they seem, because a head was extended in this folder or on the
+// replica from which they were copied.
 type waitedTenants struct {
 	mu   sync.Mutex
 	last map[string]int64 // the last extension, in Unix ns
@@ -78,7 +81,6 @@ func (s *Store) saveWaited() {
 		return
 	}
 	if err := s.writeJSON(waitedName, waitedFile{last}); err != nil {
-		s.EndWaits(now.Add(waitedPeriod))
 		s.logFailure("tidy", "", err)
 		return
 	}

@@ -56,7 +56,9 @@ type Config struct {
 	ViewTime        func() int64  // see [query.Request]; nil without partitions
 	// Shards identifies the sizes of all tenants' shards by a number other than 0; nil if they never change.
 	Shards func() uint64
-	// Alone says that the process is in no cluster, so that the owners of spans never change.
+	// Alone has no effect.
+	//
+	// Deprecated: A replica works the same way inside and outside of a cluster.
 	Alone bool
 	// Receives reports whether distributors send the spans of a tenant to replicas of this role; nil: of every tenant.
 	Receives func(tenantID string) bool
@@ -151,8 +153,6 @@ type link struct {
 	copying  atomic.Bool  // an exchange copies many spans
 	lacking  atomic.Bool  // spans could not be copied
 	disagree atomic.Bool  // the replica knows other owners of tokens than this one
-	// knowsWaits is false for a release that would copy spans without noting that they have waited.
-	knowsWaits atomic.Bool
 	// copyBegan is set while the spans of gained tokens are copied.
 	copyBegan atomic.Pointer[time.Time]
 	// The values of Reconciler.epoch when the comparisons of synced and complete began.
@@ -362,7 +362,6 @@ func (r *Reconciler) compare(ctx context.Context, l *link, settle time.Duration)
 	}
 	l.ahead = d.GetNow() - r.cfg.Now().UnixNano()
 	l.disagree.Store(d.GetOwners() != req.GetOwners())
-	l.knowsWaits.Store(d.GetKnowsWaits())
 	r.noteLoss(l, d.GetComplete())
 	r.noteRestart(l, d.GetStarted())
 	if l.verified == 0 { // all that came before is copied with the gained ranges

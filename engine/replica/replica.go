@@ -147,9 +147,6 @@ func (r *Replica) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	wg.Go(func() { r.reconcile(ctx) })
 	wg.Go(func() { r.followLoss(ctx) })
-	if !r.cfg.Alone {
-		wg.Go(func() { r.followWaits(ctx) })
-	}
 	err := r.store.Run(ctx)
 	wg.Wait()
 	if r.cfg.FlushOnShutdown {

@@ -20,7 +20,6 @@ func (r *Reconciler) Digest(_ context.Context, req *peerpb.DigestRequest) (*peer
 	}
 	reply := r.digests.reply(req.GetReplica(), since, req.GetByContent() && r.hasContentKeys(), r.store.Tenants)
 	reply.Complete = r.store.CompleteSince().UnixNano()
-	_, reply.KnowsWaits = r.store.(waitingStore)
 	if reply.Owners = owners; since == 0 {
 		reply.From = reply.GetNow()
 	}

@@ -3,12 +3,11 @@ package replica
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -18,177 +17,162 @@ import (
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/metrics"
+	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/ring"
-	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// crowd is a cluster with many tenants in virtual time. Only the tenant "t" has spans.
-type crowd struct {
-	t          *testing.T
-	dir        string
-	began      time.Time
-	ring       atomic.Pointer[ring.Ring]
-	shards     atomic.Uint64
-	viewTime   atomic.Int64
-	oldRelease atomic.Bool
-	replicas   sync.Map // *Replica by id
-	uploaded   sync.Map // time.Duration since began, by id
-	stops      map[string]func()
+// upgrade is a cluster of the replicas a and b in virtual time, which begins on 2000-01-01 at 00:00.
+//
+// The folder testdata/waited is what release cfb349aa left of a at 00:23, among 100 other tenants. The tenant "t" sent
+// one span at 00:02, two at 00:10 and four at 00:18. None is in a block, and the first three are in the log twice,
+// because that release logged waiting spans again. The replica b starts with an empty disk.
+type upgrade struct {
+	t        *testing.T
+	dir      string
+	replicas sync.Map // *Replica by id
+	uploaded sync.Map // the number of spans of "t" in the last block, by id
+	stops    map[string]func()
 }
 
-// newCrowd starts the replicas a and b, and gives both a span once their start has ceased to count as a change.
-func newCrowd(t *testing.T) *crowd {
-	c := &crowd{t: t, dir: t.TempDir(), began: time.Now().Add(2 * time.Minute), stops: map[string]func(){}}
-	c.setRing("a", "b")
-	c.start("a")
-	c.start("b")
-	c.runUntil(0)
-	for _, id := range []string{"a", "b"} {
-		if err := c.replica(id).Push(t.Context(), "t", export(trace.ID{1}, 1), time.Now()); err != nil {
-			t.Fatal(err)
-		}
+const waitedSpans = 7
+
+// pass lets virtual time pass.
+func pass(d time.Duration) {
+	<-time.After(d)
+	synctest.Wait()
+}
+
+func newUpgrade(t *testing.T) *upgrade {
+	u := &upgrade{t: t, dir: t.TempDir(), stops: map[string]func(){}}
+	if err := os.CopyFS(filepath.Join(u.dir, "a"), os.DirFS("testdata/waited")); err != nil {
+		t.Fatal(err)
 	}
-	return c
-}
-
-func (c *crowd) setRing(ids ...string) {
-	d := ring.NewDesc()
-	for n, id := range ids {
-		d.Instances[id] = ring.Instance{ID: id, Addr: id, State: ring.Active, Tokens: []uint32{uint32(n) << 28}}
+	pass(18 * time.Minute)
+	segment := filepath.Join(u.dir, "a", "wal", "0000000001-e9ba0e7d.wal")
+	if err := os.Chtimes(segment, time.Now(), time.Now()); err != nil {
+		t.Fatal(err)
 	}
-	c.ring.Store(ring.New(d, ring.Config{ReplicationFactor: 3}))
+	pass(5 * time.Minute)
+	return u
 }
 
-func (c *crowd) start(id string) {
+func (u *upgrade) start(id string) {
 	log := slog.New(slog.DiscardHandler)
 	store, err := recent.Open(recent.Config{
-		Dir: filepath.Join(c.dir, id), MaxSmallAge: 30 * time.Minute, Tick: 10 * time.Second,
-		Upload: func(context.Context, string, string, *block.Meta) error {
-			c.uploaded.LoadOrStore(id, time.Since(c.began))
+		Dir: filepath.Join(u.dir, id), Tick: 10 * time.Second,
+		Upload: func(_ context.Context, _, _ string, meta *block.Meta) error {
+			u.uploaded.Store(id, int(meta.Spans))
 			return nil
 		},
 	}, log, nil)
 	if err != nil {
-		c.t.Fatal(err)
+		u.t.Fatal(err)
 	}
+	d := ring.NewDesc()
+	for n, id := range []string{"a", "b"} {
+		d.Instances[id] = ring.Instance{ID: id, Addr: id, State: ring.Active, Tokens: []uint32{uint32(n) << 28}}
+	}
+	owners := ring.New(d, ring.Config{ReplicationFactor: 3})
 	r := New(Config{
-		ID: id, Placement: NewPlacement(c.ring.Load, nil), Shards: func() uint64 { return c.shards.Load() + 1 },
-		BlocksAfter: 11 * time.Minute, Threads: 1, Now: time.Now, ViewTime: c.viewTime.Load,
-	}, store, nil, c, log, nil)
-	c.replicas.Store(id, r)
-	ctx, cancel := context.WithCancel(c.t.Context())
+		ID: id, Placement: NewPlacement(func() *ring.Ring { return owners }, nil),
+		BlocksAfter: 11 * time.Minute, Threads: 1, Now: time.Now,
+	}, store, nil, u, log, nil)
+	u.replicas.Store(id, r)
+	ctx, cancel := context.WithCancel(u.t.Context())
 	var wg sync.WaitGroup
 	wg.Go(func() { _ = r.Run(ctx) })
-	c.stops[id] = func() { c.replicas.Delete(id); cancel(); wg.Wait() }
-	c.t.Cleanup(c.stops[id])
+	u.stops[id] = func() { u.replicas.Delete(id); cancel(); wg.Wait() }
+	u.t.Cleanup(u.stops[id])
 }
 
-func (c *crowd) replica(id string) *Replica {
-	v, _ := c.replicas.Load(id)
+func (u *upgrade) replica(id string) *Replica {
+	v, _ := u.replicas.Load(id)
 	r, _ := v.(*Replica)
 	return r
 }
 
-// runUntil lets time pass. Empty exports keep the other tenants known, without the cost of their blocks.
-func (c *crowd) runUntil(age time.Duration) {
-	for time.Since(c.began) < age {
-		for _, v := range c.replicas.Range {
-			for i := range 100 {
-				_ = v.(*Replica).store.Push(c.t.Context(), fmt.Sprint("other", i), nil)
-			}
-		}
-		time.Sleep(10 * time.Second)
-		synctest.Wait()
-	}
-}
-
-// reportsWait reports whether a replica marks its count with [gap.Waited].
-func (c *crowd) reportsWait(id string, waits query.Waits) bool {
+// count returns the spans of "t" on a replica, and whether it marks them with [gap.Waited].
+func (u *upgrade) count(id string, waits query.Waits) (spans int, marked bool) {
 	req := metrics.Request{Query: "{ } | count_over_time()", Start: 1, End: time.Now().UnixNano(), Instant: true}
-	response, err := c.replica(id).Query(c.t.Context(), &query.Request{Tenant: "t", Metrics: &req, Waits: waits})
+	plan, err := metrics.Prepare(req)
 	if err != nil {
-		c.t.Fatal(err)
+		u.t.Fatal(err)
 	}
-	return len(response.Lacks) == 1 && response.Lacks[0].Code == gap.Waited
+	response, err := u.replica(id).Query(u.t.Context(), &query.Request{Tenant: "t", Metrics: &req, Waits: waits})
+	if err != nil {
+		u.t.Fatal(err)
+	}
+	for _, series := range querytest.Series(u.t, plan, response.Metrics) {
+		spans += int(series.Values[0])
+	}
+	return spans, slices.ContainsFunc(response.Lacks, func(g gap.Gap) bool { return g.Code == gap.Waited })
 }
 
-func (c *crowd) Digest(ctx context.Context, id string, r *peerpb.DigestRequest) (*peerpb.DigestResponse, error) {
-	if c.replica(id) == nil {
+func (u *upgrade) Digest(ctx context.Context, id string, r *peerpb.DigestRequest) (*peerpb.DigestResponse, error) {
+	if u.replica(id) == nil {
 		return nil, errors.New("connection refused")
 	}
-	reply, err := c.replica(id).Digest(ctx, r)
-	reply.KnowsWaits = reply.KnowsWaits && !c.oldRelease.Load()
+	reply, err := u.replica(id).Digest(ctx, r)
+	if reply.GetKnowsWaits() {
+		u.t.Error("got a digest that lets the earlier release go on waiting, want KnowsWaits unset")
+	}
 	return reply, err
 }
 
-func (c *crowd) Keys(ctx context.Context, id string, r *peerpb.KeysRequest) (*peerpb.KeysResponse, error) {
-	return c.replica(id).Keys(ctx, r)
+func (u *upgrade) Keys(ctx context.Context, id string, r *peerpb.KeysRequest) (*peerpb.KeysResponse, error) {
+	return u.replica(id).Keys(ctx, r)
 }
 
-func (c *crowd) Spans(ctx context.Context, id string, r *peerpb.SpansRequest) (*peerpb.SpansResponse, error) {
-	return c.replica(id).Spans(ctx, r)
+func (u *upgrade) Spans(ctx context.Context, id string, r *peerpb.SpansRequest) (*peerpb.SpansResponse, error) {
+	return u.replica(id).Spans(ctx, r)
 }
 
-// Each event happens when the span has waited for 12 minutes, so its block is due at the check after 15.
-func TestSpansWaitOnlyInACalmCluster(t *testing.T) {
-	for name, event := range map[string]func(c *crowd){
-		"nothing":               nil,
-		"a replica is down":     func(c *crowd) { c.stops["b"]() },
-		"a replica has left":    func(c *crowd) { c.stops["b"](); c.setRing("a") },
-		"a replica has joined":  func(c *crowd) { c.setRing("a", "b", "c"); c.start("c") },
-		"a disk is lost":        func(c *crowd) { c.stops["b"](); c.dir = c.t.TempDir(); c.start("b") },
-		"a partition changes":   func(c *crowd) { c.viewTime.Store(time.Now().Unix()) },
-		"the shard changes":     func(c *crowd) { c.shards.Add(1) },
-		"an old replica":        func(c *crowd) { c.oldRelease.Store(true) },
-		"an old query-frontend": func(c *crowd) { c.reportsWait("a", query.WaitsUnknown) },
+// Spans that have waited are all there after an upgrade, and are marked unless the request covers their age. What the
+// query-frontend makes of the mark is tested there, in TestSpansThatHaveWaitedCountOnce.
+func TestUpgradeWithSpansThatHaveWaited(t *testing.T) {
+	for name, c := range map[string]struct {
+		id                string
+		damaged, restarts bool
+	}{
+		"where they arrived":     {id: "a"},
+		"after another restart":  {id: "a", restarts: true},
+		"with a damaged file":    {id: "a", damaged: true},
+		"as copies":              {id: "b"},
+		"copies after a restart": {id: "b", restarts: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				c, want := newCrowd(t), 30*time.Minute
-				c.runUntil(12 * time.Minute)
-				if event != nil {
-					event(c)
-					want = 15 * time.Minute
-				}
-				c.runUntil(want)
-				if got, _ := c.uploaded.Load("a"); got != want {
-					t.Errorf("got a block after %v, want one after %v", got, want)
-				}
-			})
-		})
-	}
-}
-
-func TestSpansThatHaveWaitedAreReported(t *testing.T) {
-	restart := func(c *crowd, meanwhile func()) {
-		c.stops["a"]()
-		c.stops["b"]()
-		meanwhile()
-		c.start("a")
-	}
-	for name, event := range map[string]func(c *crowd){
-		"where they arrived": func(*crowd) {},
-		"after a restart":    func(c *crowd) { restart(c, func() {}) },
-		"with a damaged file": func(c *crowd) {
-			restart(c, func() { _ = os.Truncate(filepath.Join(c.dir, "a", "waited"), 9) })
-		},
-		"as copies": func(c *crowd) { c.stops["a"](); c.dir = c.t.TempDir(); c.start("a") },
-	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				c := newCrowd(t)
-				c.runUntil(4 * time.Minute)
-				if c.reportsWait("a", query.WaitsUncovered) {
-					t.Error("got a gap before the spans have waited, want none")
-				}
-				c.runUntil(21 * time.Minute)
-				event(c)
-				c.runUntil(22 * time.Minute)
-				for waits, want := range map[query.Waits]bool{query.WaitsUncovered: true, query.WaitsCovered: false} {
-					if got := c.reportsWait("a", waits); got != want {
-						t.Errorf("a request with Waits %d: got a gap: %t, want %t", waits, got, want)
+				u := newUpgrade(t)
+				if c.damaged {
+					if err := os.Truncate(filepath.Join(u.dir, "a", "waited"), 9); err != nil {
+						t.Fatal(err)
 					}
+				}
+				u.start("a")
+				u.start("b")
+				pass(time.Minute)
+				if c.restarts {
+					u.stops["a"]()
+					u.stops["b"]()
+					u.start(c.id)
+				}
+				for _, waits := range []query.Waits{query.WaitsUnknown, query.WaitsUncovered, query.WaitsCovered} {
+					want := waits != query.WaitsCovered
+					if spans, marked := u.count(c.id, waits); spans != waitedSpans || marked != want {
+						t.Errorf("Waits %d: got %d spans, marked: %t; want %d, %t", waits, spans, marked, waitedSpans, want)
+					}
+				}
+				pass(6 * time.Minute)
+				if got, _ := u.uploaded.Load(c.id); got != waitedSpans {
+					t.Errorf("got a block of %v spans after the usual age, want one of %d", got, waitedSpans)
+				}
+				if _, marked := u.count(c.id, query.WaitsUncovered); !marked {
+					t.Error("got no mark while the replica still has the block, want one")
+				}
+				pass(20 * time.Minute)
+				if at, ok := u.replica(c.id).store.Waited("t"); ok {
+					t.Errorf("got a wait until %v long after the upload, want it forgotten", at)
 				}
 			})
 		})

@@ -8,7 +8,7 @@ import (
 
 // Queries rely on bounds of the time that a span takes to reach a block. These follow from several settings.
 
-// untilCut returns how long a span may stay in a head, if its trace is held back once and its tenant does not wait.
+// untilCut returns how long a span may stay in a head, if its trace is held back once.
 func untilCut(r config.RecentConfig) time.Duration { return 2 * r.MaxBlockAge }
 
 // untilPartitionBlock is untilCut for partitions, whose blocks come from live-stores or from sections of the span log.
@@ -36,13 +36,7 @@ func recentFor(c *config.Config) time.Duration {
 }
 
 // lookback returns how long queries need the owners of an INACTIVE partition: until its last spans are in listed
-// blocks. Waits of small tenants end with the change of its state.
+// blocks.
 func lookback(c *config.Config) time.Duration {
 	return max(c.LiveStore.Recent.KeepBlocks, untilListed(c, untilPartitionBlock(c)))
-}
-
-// tenantsWait reports whether replicas with this configuration may let small tenants wait for their blocks.
-func tenantsWait(c *config.Config) bool {
-	waits := func(r config.RecentConfig) bool { return config.MaxSmallAge(c, r) > r.MaxBlockAge }
-	return waits(c.Ingester.Recent) || waits(c.LiveStore.Recent)
 }

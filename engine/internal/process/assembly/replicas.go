@@ -128,8 +128,8 @@ func (e *Engine) openStore(name string, c config.RecentConfig, among func() (rep
 	store, err := recent.Open(recent.Config{
 		Dir: filepath.Join(e.cfg.Storage.Trace.WAL.Path, name), MaxRows: c.MaxBlockSpans, MaxAge: c.MaxBlockAge, HoldBack: c.TraceIdle,
 		TenantBytes: c.MaxTenantBytes, NodeBytes: c.MaxNodeBytes, KeepLocal: c.KeepBlocks, Upload: e.uploader(name), Limits: limits,
-		FlushConcurrency: flushConcurrency, MaxSmallAge: config.MaxSmallAge(&e.cfg, c),
-		WAL: wal.Options{MaxPause: maxWALPause}, Scarce: memory.IsScarce,
+		FlushConcurrency: flushConcurrency,
+		WAL:              wal.Options{MaxPause: maxWALPause}, Scarce: memory.IsScarce,
 		Disk: e.disks.wal, BucketDisk: e.disks.blocks, Removed: e.isRemoved,
 	}, e.log.With("component", name), e.componentMetrics(name))
 	if err != nil {
@@ -151,7 +151,7 @@ func (e *Engine) newReplica(name string, role peer.Role, c config.RecentConfig, 
 	return replica.New(replica.Config{
 		ID: e.cfg.Instance.ID, Role: role, Placement: placement, BlocksAfter: untilListed(&e.cfg, untilCut(c)),
 		FlushOnShutdown: c.FlushOnShutdown, Threads: readMemoryOf(&e.cfg).threads, Admit: e.admitTenant,
-		Now: time.Now, View: view, ViewTime: viewTime, Follower: follower, Alone: !e.cfg.Clustered(), Shards: shards,
+		Now: time.Now, View: view, ViewTime: viewTime, Follower: follower, Shards: shards,
 		Receives: func(tenantID string) bool {
 			return e.writePath(tenantID) == map[peer.Role]string{peer.RoleIngester: config.PathReplicated, peer.RoleLiveStore: config.PathPartitions}[role]
 		},

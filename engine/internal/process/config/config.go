@@ -8,7 +8,6 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/reads/remotecache"
 	"github.com/ringctl/ringctl/engine/internal/writes/forwarders"
 	"github.com/ringctl/ringctl/engine/internal/writes/usage"
-	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/secret"
 	"github.com/ringctl/ringctl/engine/security"
 	"github.com/ringctl/ringctl/engine/spanlog"
@@ -153,23 +152,12 @@ type LifecyclerConfig struct {
 // RecentConfig bounds the recent data of a replica.
 type RecentConfig struct {
 	TraceIdle       time.Duration `yaml:"trace_idle_period"`      // a trace without new spans for this long may be cut
-	MaxBlockAge     time.Duration `yaml:"max_block_duration"`     // a head is cut after this long; unset, small ones may wait 30m
+	MaxBlockAge     time.Duration `yaml:"max_block_duration"`     // a head is cut after this long
 	MaxBlockSpans   int           `yaml:"max_block_spans"`        // a head is cut at this many spans
 	KeepBlocks      time.Duration `yaml:"complete_block_timeout"` // an uploaded block is kept this long for queries, at least 12 times blocklist_poll
 	MaxTenantBytes  int64         `yaml:"max_bytes_per_tenant"`   // memory of one tenant's heads
 	MaxNodeBytes    int64         `yaml:"max_bytes"`              // memory of all heads
 	FlushOnShutdown bool          `yaml:"flush_all_on_shutdown"`
-
-	ageInFile bool
-}
-
-// MaxSmallAge returns how long the head of a small tenant may wait for more spans. It exceeds max_block_duration only
-// if that was not set.
-func MaxSmallAge(c *Config, r RecentConfig) time.Duration {
-	if r.ageInFile || r.MaxBlockAge != defaultRecent().MaxBlockAge || !c.MultiTenant {
-		return r.MaxBlockAge
-	}
-	return r.MaxBlockAge + query.MaxWait
 }
 
 // LiveStoreConfig configures the replica of the partitions write path.

@@ -98,8 +98,6 @@ func Parse(cfg *Config, text []byte) error {
 	note(&cfg.Worker.retentionInFile, "backend_worker", "compaction", "block_retention")
 	note(&cfg.Worker.tenantRetentionInFile, "overrides", "defaults", "compaction", "block_retention")
 	note(&cfg.Worker.settleInFile, "backend_worker", "compaction", "compaction_settle")
-	note(&cfg.Ingester.Recent.ageInFile, "ingester", "max_block_duration")
-	note(&cfg.LiveStore.Recent.ageInFile, "live_store", "max_block_duration")
 	if n := yamltree.Get(root, "ring_admin", "token_file"); n != nil {
 		cfg.RingAdmin.tokenLine = n.Line
 	}

@@ -32,22 +32,3 @@ func TestSettleSmall(t *testing.T) {
 		}
 	}
 }
-
-func TestMaxSmallAge(t *testing.T) {
-	const usual, longer = 5 * time.Minute, 30 * time.Minute
-	for text, want := range map[string]time.Duration{
-		"target: all":                              longer,
-		"ingester: {max_block_duration: }":         longer,
-		"live_store: {max_block_duration: 1m}":     longer,
-		"ingester: {max_block_duration: 5m}":       usual,
-		"ingester: {max_block_duration: 1h}":       time.Hour,
-		"target: ingester":                         longer,
-		"memberlist: {join_members: [other:7946]}": longer,
-	} {
-		cfg := Default(TargetAll, t.TempDir())
-		err := Parse(&cfg, []byte("multitenancy_enabled: true\n"+text))
-		if got := MaxSmallAge(&cfg, cfg.Ingester.Recent); err != nil || got != want {
-			t.Errorf("%s: got %v and the error %v, want %v", text, got, err, want)
-		}
-	}
-}
