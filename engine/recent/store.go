@@ -222,9 +222,6 @@ type cutHead struct {
 	partOf block.ID // see [partName]
 }
 
-// maxSpareLog is enough for the log of a head of long text and of the one before it, which is being sealed.
-const maxSpareLog = 128 << 20
-
 // Open opens the folder and replays the log, so that every acknowledged span can be
 // queried. Heads become blocks only while [Store.Run] runs.
 func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Store, error) {
@@ -248,7 +245,6 @@ func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Store, erro
 		return nil, fmt.Errorf("open recent store: %w", err)
 	}
 	s.loadComplete()
-	s.wal.SetSpareBytes(min(cfg.NodeBytes/2, maxSpareLog))
 	return s, nil
 }
 

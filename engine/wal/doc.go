@@ -5,7 +5,7 @@
 // [Open] names a folder; [Log.Append] returns when the record is on the disk.
 // Appends that arrive while the disk is busy are written and synced together by
 // whichever of them came first, and the next group starts when the last one is
-// down, or a little later with [Options.MaxPause]. There is no goroutine.
+// down. There is no goroutine.
 //
 // After a start, [Log.Replay] hands out what earlier processes left, and
 // [Log.RemoveBefore] deletes segments whose records rest elsewhere:

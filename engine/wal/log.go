@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/klauspost/compress/s2"
@@ -41,7 +40,9 @@ type Options struct {
 	MaxRecord int
 	// Raw stores records uncompressed.
 	Raw bool
-	// MaxPause is the longest that concurrent small records wait for others to share their sync. Default none.
+	// MaxPause has no effect.
+	//
+	// Deprecated: Records that arrive during a sync share the next one without a pause.
 	MaxPause time.Duration
 	// FS is the file system. Default Disk.
 	FS FS
@@ -79,16 +80,12 @@ type Log struct {
 	found []segmentID // segments found by Open, for Replay
 	stage sync.Pool   // *[]byte for drafts, which are made outside the locks
 
-	compression compression
-	spare       atomic.Int64 // see SetSpareBytes
-
 	synced     segmentInfo // what the file [syncedName] said at Open
 	syncedFile *os.File    // nil if there is none
 
 	// mu guards the group that collects records. It is never held during I/O.
 	mu     sync.Mutex
 	open   *group
-	due    time.Time // of the next group, see pauseAfter
 	closed bool
 
 	// flush is held while writing: one group, a rotation or a removal. Lock order:
@@ -103,7 +100,6 @@ type Log struct {
 type group struct {
 	drafts *[]byte  // the buffer of the first record, to which the others are added
 	sums   []uint32 // of the payload of each record
-	due    time.Time
 	done   chan struct{}
 	err    error // set before done is closed
 }
@@ -244,12 +240,11 @@ func (l *Log) draft(parts [][]byte, size int) (_ *[]byte, sum uint32) {
 	for _, part := range parts {
 		*raw = append(*raw, part...)
 	}
-	if l.opt.Raw || !l.compression.isDue(size) {
+	if l.opt.Raw || size < minCompress {
 		return raw, finishDraft(*raw, 0)
 	}
 	packed := l.buffer(s2.MaxEncodedLen(size))
 	stored := len(s2.Encode((*packed)[recordSize:cap(*packed)], (*raw)[recordSize:]))
-	l.compression.compressed(size, stored)
 	if stored >= size {
 		l.recycle(packed)
 		return raw, finishDraft(*raw, 0)
@@ -268,7 +263,7 @@ func (l *Log) joinGroup(draft *[]byte, sum uint32) (g *group, leads bool, err er
 		return nil, false, ErrClosed
 	}
 	if leads = l.open == nil; leads {
-		l.open = &group{drafts: draft, due: l.due, done: make(chan struct{})}
+		l.open = &group{drafts: draft, done: make(chan struct{})}
 	} else {
 		*l.open.drafts = append(*l.open.drafts, *draft...)
 		l.recycle(draft)
@@ -280,11 +275,10 @@ func (l *Log) joinGroup(draft *[]byte, sum uint32) (g *group, leads bool, err er
 // commitGroup waits for the disk, while other records join, and then makes the
 // whole group durable.
 func (l *Log) commitGroup(g *group) error {
-	time.Sleep(time.Until(g.due))
 	l.flush.Lock()
 	defer l.flush.Unlock()
 	l.mu.Lock()
-	l.open, l.due = nil, time.Now().Add(l.pauseAfter(g))
+	l.open = nil
 	closed := l.closed
 	l.mu.Unlock()
 	if closed {
@@ -304,13 +298,11 @@ func (l *Log) commit(g *group) error {
 		// All of it is durable, so an error of close changes nothing.
 		_ = l.closeCurrent()
 	}
-	began := time.Now()
 	err := l.write(g)
 	var lost *syncError
 	if errors.As(err, &lost) {
 		err = l.write(g) // the segment is given up; this goes to a new one
 	}
-	l.compression.wrote(began, err == nil && l.size() < l.spare.Load())
 	return err
 }
 

@@ -23,7 +23,6 @@ import (
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
-	"github.com/ringctl/ringctl/engine/wal"
 )
 
 // longestPoll bounds storage.trace.blocklist_poll. Tempo lists all blocks and polls every 5 minutes; a poll here reads one small
@@ -128,8 +127,7 @@ func (e *Engine) openStore(name string, c config.RecentConfig, among func() (rep
 	store, err := recent.Open(recent.Config{
 		Dir: filepath.Join(e.cfg.Storage.Trace.WAL.Path, name), MaxRows: c.MaxBlockSpans, MaxAge: c.MaxBlockAge, HoldBack: c.TraceIdle,
 		TenantBytes: c.MaxTenantBytes, NodeBytes: c.MaxNodeBytes, KeepLocal: c.KeepBlocks, Upload: e.uploader(name), Limits: limits,
-		FlushConcurrency: flushConcurrency,
-		WAL:              wal.Options{MaxPause: maxWALPause}, Scarce: memory.IsScarce,
+		FlushConcurrency: flushConcurrency, Scarce: memory.IsScarce,
 		Disk: e.disks.wal, BucketDisk: e.disks.blocks, Removed: e.isRemoved,
 	}, e.log.With("component", name), e.componentMetrics(name))
 	if err != nil {
@@ -206,9 +204,6 @@ func (e *Engine) uploader(name string) func(ctx context.Context, tenantID, dir s
 func (e *Engine) shardSize(tenantID string) int {
 	return e.limits.limits(tenantID).Ingestion.TenantShardSize
 }
-
-// maxWALPause is about the time of a sync on a network disk.
-const maxWALPause = 4 * time.Millisecond
 
 // healthy counts the healthy instances of the ring that i is in.
 func healthy(i *membership.Instance) int {
