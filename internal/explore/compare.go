@@ -1,0 +1,249 @@
+package explore
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/tracetree"
+)
+
+// CompareRequest names the two sides of a comparison.
+type CompareRequest struct {
+	// Query is a condition in braces. The spans that meet it are compared with all others.
+	Query string
+	// Service limits both sides, unless it is "".
+	Service string
+	// At, unless it is zero, compares the spans that meet Query from this moment on with those that met it before.
+	// It is rounded down to a second.
+	At time.Time
+	Range
+	// Limit is the largest number of differences.
+	Limit int
+}
+
+// Comparison lists the differences between the selected spans and the others.
+type Comparison struct {
+	// Query is the compare() that the ranking starts from.
+	Query string `json:"query"`
+	Coverage
+	Spans Counts `json:"spans"`
+	// Attributes is how many were compared.
+	Attributes int `json:"attributes"`
+	// Differences has the best first. It is empty if nothing stands out.
+	Differences []Difference `json:"differences"`
+	// More is true if further differences may stand out.
+	More bool `json:"more"`
+}
+
+// Difference is a condition that is clearly more common among the selected spans.
+type Difference struct {
+	// Condition is TraceQL. Terms are its parts: one, or two that only matter together.
+	Condition string `json:"condition"`
+	Terms     []Term `json:"terms"`
+	// Same lists other conditions that exactly the same spans meet.
+	Same []string `json:"same,omitempty"`
+	// Spans counts those that meet the condition. The shares, from 0 to 1, are those of all spans of each side.
+	Spans         Counts  `json:"spans"`
+	SelectedShare float64 `json:"selectedShare"`
+	OthersShare   float64 `json:"othersShare"`
+	// Score is the statistic of the G-test.
+	Score float64 `json:"score"`
+	// Query finds the selected spans that meet the condition. With a moment, it also finds those before it.
+	Query string `json:"query"`
+}
+
+// Term is a condition on one attribute, in TraceQL.
+type Term struct {
+	Attribute string `json:"attribute"`
+	Operator  string `json:"operator"`
+	Value     string `json:"value"`
+}
+
+// comparer computes one comparison.
+type comparer struct {
+	*session
+	service, within, selection string // conditions; the first two limit both sides
+	at                         time.Time
+	repeated                   map[string]bool // attributes that only repeat the selection
+	filtered                   map[string]bool // attributes of within
+	root                       *table
+	test                       test
+}
+
+// Compare ranks what sets some spans apart from the others.
+//
+// One compare() of the server proposes the most frequent values of the selection, and samples propose bounds for
+// numbers. The best proposals are then counted by a compare() of their own, which makes their counts exact and shows
+// which other attributes go with them. A proposal whose counts are not exact is never returned.
+func Compare(ctx context.Context, api API, r CompareRequest) (*Comparison, error) {
+	c, err := newComparer(api, r)
+	if err != nil {
+		return nil, err
+	}
+	c.root, err = c.table(ctx, "")
+	if err != nil {
+		return nil, err
+	}
+	result := &Comparison{Query: tracetree.Line(c.tableQuery("")), Spans: c.root.all, Differences: []Difference{}}
+	if c.root.all.Selected > 0 && c.root.all.Others > 0 {
+		candidates, err := c.propose(ctx)
+		if err != nil {
+			return nil, err
+		}
+		candidates, result.More, err = c.verify(ctx, candidates, r.Limit)
+		if err != nil {
+			return nil, err
+		}
+		result.Attributes, result.Differences = c.test.attributes, c.rank(candidates)
+	}
+	if len(result.Differences) > r.Limit {
+		result.Differences, result.More = result.Differences[:r.Limit], true
+	}
+	result.Coverage = c.coverage()
+	return result, nil
+}
+
+func newComparer(api API, r CompareRequest) (*comparer, error) {
+	condition, attributes, err := parseFilter(r.Query)
+	if err != nil {
+		return nil, err
+	}
+	c := &comparer{session: newSession(api, r.Range), service: serviceCondition(r.Service), at: r.At.Truncate(time.Second)}
+	switch {
+	case r.At.IsZero() && condition == "":
+		return nil, invalid("nothing to compare: select spans with a query such as { status = error }, or name a moment")
+	case r.At.IsZero():
+		c.selection, c.repeated = condition, attributes
+		if attributes["status"] {
+			c.repeated["statusMessage"] = true
+		}
+	case c.at.After(c.start) && c.at.Before(c.end):
+		c.within, c.filtered = condition, attributes
+	default:
+		return nil, invalid("the moment %s is not inside the range from %s to %s",
+			r.At.UTC().Format(time.RFC3339), c.start.Format(time.RFC3339), c.end.Format(time.RFC3339))
+	}
+	return c, nil
+}
+
+// propose returns the conditions that stand out, some of them by estimated counts.
+func (c *comparer) propose(ctx context.Context) ([]*candidate, error) {
+	var all []*candidate
+	var sampled, sampledNames []string // numeric attributes with too many values for the table
+	for key, col := range c.root.columns {
+		if col.attr == nil || c.repeated[col.attr.String()] {
+			continue
+		}
+		c.test.attributes++
+		all = append(all, candidatesOf(c.root, key)...)
+		if !col.isComplete() && len(col.numbers()) > 0 {
+			sampled, sampledNames = append(sampled, key), append(sampledNames, col.attr.String())
+		} else if bound := bestThreshold(key, col, c.root.all); bound != nil {
+			bound.exact, bound.choices = true, col.choices()
+			all = append(all, bound)
+		}
+	}
+	slices.Sort(sampledNames)
+	selected, others, err := c.sampleSides(ctx, sampledNames)
+	if err != nil {
+		return nil, err
+	}
+	c.test.clustering = selected.clustering
+	for _, key := range sampled {
+		col, spans := c.root.columns[key], Counts{selected.spans, others.spans}
+		if bound := bestThreshold(key, sampledColumn(col.attr, selected, others), spans); bound != nil {
+			a, b := bound.counts.shares(spans)
+			bound.counts = Counts{int64(a * float64(c.root.all.Selected)), int64(b * float64(c.root.all.Others))}
+			bound.choices = spans.sum()
+			all = append(all, bound)
+		}
+	}
+	return slices.DeleteFunc(all, c.isWeak), nil
+}
+
+// sampleSides samples the selection and, for numeric attributes, the others. Without a moment, all spans stand in for
+// the others, because the negation of a condition does not match spans that lack its attributes.
+func (c *comparer) sampleSides(ctx context.Context, attrs []string) (selected, others *sample, err error) {
+	selectedFrom, othersTo := c.start, c.end
+	if !c.at.IsZero() {
+		selectedFrom, othersTo = c.at, c.at
+	}
+	if selected, err = c.sample(ctx, c.selection, selectedFrom, c.end, attrs); err != nil || len(attrs) == 0 {
+		return selected, nil, err
+	}
+	others, err = c.sample(ctx, "", c.start, othersTo, attrs)
+	return selected, others, err
+}
+
+func (c *comparer) isWeak(x *candidate) bool {
+	return !c.test.standsOut(x.counts, c.root.all, x.choices)
+}
+
+// verify returns the candidates that stand out by exact counts, the best first, and whether it has left some out.
+//
+// It queries the best candidates in rounds, because an estimate that turns out too high makes room for the next one.
+func (c *comparer) verify(ctx context.Context, all []*candidate, limit int) (_ []*candidate, more bool, _ error) {
+	const rounds = 4
+	all = slices.DeleteFunc(all, func(x *candidate) bool { return !x.exact && !x.canQuery() })
+	for round := 0; ; round++ {
+		c.sort(all)
+		open := unqueried(all, limit)
+		if len(open) == 0 || round == rounds {
+			break
+		}
+		group, ctx := errgroup.WithContext(ctx)
+		group.SetLimit(parallelQueries)
+		for _, x := range open {
+			group.Go(func() (err error) {
+				x.inside, err = c.table(ctx, x.String())
+				if err == nil && !x.exact {
+					x.counts, x.exact = x.inside.all, true
+				}
+				return err
+			})
+		}
+		if err := group.Wait(); err != nil {
+			return nil, false, err
+		}
+		all = slices.DeleteFunc(all, c.isWeak)
+	}
+	proposed := len(all)
+	all = slices.DeleteFunc(all, func(x *candidate) bool { return !x.exact })
+	return all, len(all) < proposed, nil
+}
+
+// unqueried returns the candidates that need a table of their own to become one of the first rows.
+func unqueried(sorted []*candidate, limit int) (open []*candidate) {
+	const inspectedRows = 5 // are searched for pairs
+	rows := 0
+	for i, x := range sorted {
+		if slices.ContainsFunc(sorted[:i], func(better *candidate) bool { return sameSpans(better, x) }) {
+			continue
+		}
+		// Attributes with equal counts are likely to be the same spans, which only a table can prove.
+		hasTwin := i+1 < len(sorted) && sorted[i+1].counts == x.counts
+		if x.inside == nil && x.canQuery() && (rows < inspectedRows || !x.exact || hasTwin) {
+			open = append(open, x)
+		}
+		if rows++; rows >= max(limit, inspectedRows) {
+			break
+		}
+	}
+	return open
+}
+
+// sameSpans reports whether the table of a proves that the same spans meet b.
+func sameSpans(a, b *candidate) bool {
+	if a.inside == nil || !b.exact || a.counts != b.counts {
+		return false
+	}
+	both, exact := b.countIn(a.inside)
+	if b.value.Type == traceql.TypeNil && b.op == traceql.OpNe {
+		exact = true // all spans were counted, whatever their values
+	}
+	return exact && both == a.inside.all
+}

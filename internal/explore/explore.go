@@ -1,0 +1,99 @@
+// Package explore leads from a symptom to its cause over Tempo's HTTP API: [Services], [Tags], [Metrics] and [Compare].
+//
+// The functions return plain values for others to draw, and all text in them is printable. They work on tempod and on
+// Tempo. A result is exact, or its [Coverage] says what is missing.
+package explore
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/ringctl/ringctl/internal/tracetree"
+)
+
+// API is the query API of one tenant. It must be safe for concurrent use.
+type API interface {
+	// Query gets the JSON at an escaped path. missing is the text of a Warning header.
+	Query(ctx context.Context, path string, params url.Values) (body []byte, missing string, err error)
+}
+
+// Range is a range of time. It is rounded outward to seconds.
+type Range struct{ Start, End time.Time }
+
+// Coverage says which data a result describes.
+type Coverage struct {
+	Start time.Time `json:"start"`
+	End   time.Time `json:"end"`
+	// Partial is true if the server has left out data. Missing then describes it.
+	Partial bool   `json:"partial"`
+	Missing string `json:"missing,omitempty"`
+}
+
+// InputError is a mistake in a request that was found without the server.
+type InputError struct{ error }
+
+func invalid(format string, args ...any) error { return InputError{fmt.Errorf(format, args...)} }
+
+// parallelQueries is how many queries of one result run at a time.
+const parallelQueries = 4
+
+// session runs the queries of one result, and collects what they lack.
+type session struct {
+	api        API
+	start, end time.Time
+
+	mu      sync.Mutex
+	missing []string
+}
+
+func newSession(api API, r Range) *session {
+	return &session{api: api, start: r.Start.Truncate(time.Second).UTC(),
+		end: r.End.Add(time.Second - 1).Truncate(time.Second).UTC()}
+}
+
+// get decodes a response into result. It adds the range of the session unless params has one.
+func (s *session) get(ctx context.Context, path string, params url.Values, result any) error {
+	params.Set("start", cmp.Or(params.Get("start"), seconds(s.start)))
+	params.Set("end", cmp.Or(params.Get("end"), seconds(s.end)))
+	params.Set("partial", "true")
+	body, missing, err := s.api.Query(ctx, path, params)
+	if err != nil {
+		return err
+	}
+	var envelope struct {
+		Status, Message string
+		Metrics         *struct{}
+	}
+	if err := cmp.Or(json.Unmarshal(body, &envelope), json.Unmarshal(body, result)); err != nil {
+		return fmt.Errorf("the response to %s is not that of tempod or Tempo: %s", path, tracetree.Line(err.Error()))
+	}
+	if envelope.Metrics == nil { // any other JSON would pass for a result without spans
+		return fmt.Errorf("the response to %s is not that of tempod or Tempo: it lacks the field metrics", path)
+	}
+	if envelope.Status == "PARTIAL" {
+		missing = cmp.Or(envelope.Message, missing, "data that the server does not name")
+	}
+	if missing != "" {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.missing = append(s.missing, tracetree.Line(missing))
+	}
+	return nil
+}
+
+func (s *session) coverage() Coverage {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	missing := slices.Compact(slices.Sorted(slices.Values(s.missing)))
+	return Coverage{Start: s.start, End: s.end, Partial: len(missing) > 0, Missing: strings.Join(missing, "; ")}
+}
+
+func seconds(t time.Time) string { return strconv.FormatInt(t.Unix(), 10) }

@@ -1,0 +1,164 @@
+package explore
+
+import (
+	"cmp"
+	"context"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/tracetree"
+)
+
+// MetricsRequest is a TraceQL metrics query.
+type MetricsRequest struct {
+	Query, Service string
+	Range
+	// Step is the distance of the points; 0 divides the range into at most 60 steps of a round length.
+	Step time.Duration
+	// Instant computes one point for the whole range.
+	Instant bool
+}
+
+// MetricsResult is the result of a metrics query.
+type MetricsResult struct {
+	Query string `json:"query"`
+	Coverage
+	Step time.Duration `json:"stepNanos"`
+	// Seconds is true if the values are known to be durations in seconds.
+	Seconds bool     `json:"seconds"`
+	Series  []Series `json:"series"`
+}
+
+// Series is the points with one set of labels. A step without a finite value has no point.
+type Series struct {
+	// Name is the labels in one line.
+	Name   string            `json:"name"`
+	Labels map[string]string `json:"labels"`
+	Points []Point           `json:"points"`
+}
+
+// Point is the value of the step that ends at Time.
+type Point struct {
+	Time  time.Time `json:"time"`
+	Value float64   `json:"value"`
+}
+
+// wireSeries is a series of an instant or a range query. A value that is left out is 0.
+type wireSeries struct {
+	Labels  []KeyValue
+	Value   number
+	Samples []struct{ TimestampMs, Value number }
+}
+
+// Metrics runs a metrics query. The series are sorted by name.
+func Metrics(ctx context.Context, api API, r MetricsRequest) (*MetricsResult, error) {
+	q, err := parse(r.Query)
+	if err != nil {
+		return nil, err
+	}
+	if q.Metric == nil {
+		return nil, invalid("this is a search, not a metrics query; add a function such as | rate()")
+	}
+	query, err := WithService(r.Query, r.Service)
+	if err != nil {
+		return nil, err
+	}
+	s := newSession(api, r.Range)
+	result := &MetricsResult{Query: tracetree.Text(query), Seconds: measuresDuration(q.Metric)}
+	if r.Instant {
+		result.Step = s.end.Sub(s.start)
+		result.Series, err = s.series(ctx, query, 0)
+	} else {
+		result.Step = cmp.Or(r.Step, roundStep(s.end.Sub(s.start), 60))
+		result.Series, err = s.series(ctx, query, result.Step)
+	}
+	if err != nil {
+		return nil, err
+	}
+	result.Coverage = s.coverage()
+	return result, nil
+}
+
+func measuresDuration(e traceql.MetricExpr) bool {
+	switch e := e.(type) {
+	case *traceql.MetricSecond:
+		return measuresDuration(e.Expr)
+	case *traceql.MetricPipe:
+		return e.Func != traceql.HistogramOverTime && e.Attr != nil && e.Attr.Intrinsic.Type() == traceql.TypeDuration
+	}
+	return false
+}
+
+// roundStep returns the shortest round step that divides a length into at most n steps.
+func roundStep(length time.Duration, n int) time.Duration {
+	for _, seconds := range []time.Duration{1, 2, 5, 10, 15, 30, 60, 120, 180, 300, 600, 900, 1800} {
+		if step := seconds * time.Second; step*time.Duration(n) >= length {
+			return step
+		}
+	}
+	return (length/time.Duration(n) + time.Hour - 1).Truncate(time.Hour)
+}
+
+// instant runs a metrics query with one step for the whole range.
+func (s *session) instant(ctx context.Context, query string) ([]wireSeries, error) {
+	var found struct{ Series []wireSeries }
+	err := s.get(ctx, "/api/metrics/query", url.Values{"q": {query}}, &found)
+	return found.Series, err
+}
+
+// series runs a metrics query; with a step of 0, an instant one.
+func (s *session) series(ctx context.Context, query string, step time.Duration) (_ []Series, err error) {
+	var found struct{ Series []wireSeries }
+	if step == 0 {
+		found.Series, err = s.instant(ctx, query)
+	} else {
+		err = s.get(ctx, "/api/metrics/query_range", url.Values{"q": {query}, "step": {stepText(step)}}, &found)
+	}
+	if err != nil {
+		return nil, err
+	}
+	all := make([]Series, len(found.Series))
+	for i, w := range found.Series {
+		series := labelled(w.Labels)
+		if step == 0 && w.Value.finite() {
+			series.Points = append(series.Points, Point{s.end, float64(w.Value)})
+		}
+		for _, sample := range w.Samples {
+			at := time.UnixMilli(int64(sample.TimestampMs)).UTC()
+			inRange := at.After(s.start) && at.Add(-step).Before(s.end) // servers add steps at the ends
+			if inRange && sample.Value.finite() {
+				series.Points = append(series.Points, Point{at, float64(sample.Value)})
+			}
+		}
+		slices.SortFunc(series.Points, func(a, b Point) int { return a.Time.Compare(b.Time) })
+		all[i] = series
+	}
+	slices.SortFunc(all, func(a, b Series) int { return cmp.Compare(a.Name, b.Name) })
+	return all, nil
+}
+
+// stepText formats a step as a number of seconds.
+func stepText(step time.Duration) string {
+	return strconv.FormatFloat(step.Seconds(), 'f', -1, 64)
+}
+
+// labelled returns a series without points.
+func labelled(labels []KeyValue) Series {
+	series := Series{Labels: map[string]string{}, Points: []Point{}}
+	var parts []string
+	for _, l := range labels {
+		key, value := tracetree.Line(l.Key), tracetree.Line(l.Value.String())
+		series.Labels[key] = value
+		if key == "__name__" {
+			parts = append(parts, value)
+		} else {
+			parts = append(parts, key+"="+value)
+		}
+	}
+	series.Name = cmp.Or(strings.Join(parts, ", "), "value")
+	return series
+}

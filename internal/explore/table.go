@@ -1,0 +1,159 @@
+package explore
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/traceql"
+)
+
+// topValues is how many values of each attribute and side a table has. More would reach Tempo's limits of series.
+const topValues = 50
+
+// table is the result of one compare(): how often the most frequent values occur on each side.
+type table struct {
+	all     Counts
+	columns map[string]*column
+}
+
+// column counts the values of one attribute.
+type column struct {
+	attr   *traceql.Attr
+	values map[traceql.Static]Counts
+	// counted is the spans that the server has counted for the attribute, and listed those of them in values.
+	counted, listed Counts
+	// inFilter is true if the query names the attribute. Its counts are then only estimates; see [column.halve].
+	inFilter bool
+}
+
+// missingValue is how Tempo labels spans that lack an attribute. A span can also have this text.
+var missingValue = traceql.Static{Type: traceql.TypeString, Str: "nil"}
+
+// isComplete reports whether the column has all values of both sides.
+func (c *column) isComplete() bool { return c.listed == c.counted && !c.inFilter }
+
+// count returns the spans with a value, and whether that is exact. It is too low if a side has left the value out.
+func (c *column) count(v traceql.Static) (n Counts, exact bool) {
+	n = c.values[v]
+	selectedKnown := n.Selected > 0 || c.listed.Selected == c.counted.Selected
+	othersKnown := n.Others > 0 || c.listed.Others == c.counted.Others
+	return n, selectedKnown && othersKnown && v != missingValue && !c.inFilter
+}
+
+// choices bounds the number of values.
+func (c *column) choices() int64 { return int64(len(c.values)) + c.counted.minus(c.listed).sum() }
+
+// numbers returns the numeric values in ascending order.
+func (c *column) numbers() []traceql.Static {
+	values := slices.DeleteFunc(slices.Collect(maps.Keys(c.values)), func(v traceql.Static) bool {
+		return !v.Type.Numeric()
+	})
+	slices.SortFunc(values, compareNumbers)
+	return values
+}
+
+func compareNumbers(a, b traceql.Static) int {
+	return cmp.Or(cmp.Compare(a.AsFloat(), b.AsFloat()), cmp.Compare(a.Type, b.Type), cmp.Compare(a.Int, b.Int))
+}
+
+// tableQuery returns the compare() of the spans that meet a condition.
+func (c *comparer) tableQuery(condition string) string {
+	window := ""
+	if !c.at.IsZero() {
+		window = fmt.Sprintf(", %d, %d", c.at.UnixNano(), c.end.UnixNano())
+	}
+	return fmt.Sprintf("%s | compare(%s, %d%s)", filter(c.service, c.within, condition), filter(c.selection),
+		topValues, window)
+}
+
+// table counts the values of the spans that meet a condition.
+func (c *comparer) table(ctx context.Context, condition string) (*table, error) {
+	found, err := c.instant(ctx, c.tableQuery(condition))
+	if err != nil {
+		return nil, err
+	}
+	t := &table{columns: map[string]*column{}}
+	for _, series := range found {
+		t.add(series)
+	}
+	t.all, err = c.total(ctx, t, condition)
+	if err != nil {
+		return nil, err
+	}
+	for _, col := range t.columns {
+		if col.counted == t.all.plus(t.all) {
+			col.halve()
+		}
+		col.inFilter = col.attr != nil && c.filtered[col.attr.String()]
+	}
+	return t, nil
+}
+
+// total returns the number of spans in a table. That is the total of a field that every span has, unless a limit of
+// series has removed them all.
+func (c *comparer) total(ctx context.Context, t *table, condition string) (all Counts, _ error) {
+	for _, key := range []string{"name", "kind", "status"} {
+		if col := t.columns[key]; col != nil && (all.sum() == 0 || col.counted.sum() < all.sum()) {
+			all = col.counted // the smallest was not counted twice
+		}
+	}
+	if all.sum() > 0 || len(t.columns) == 0 {
+		return all, nil
+	}
+	count := func(selection string, from time.Time) (int64, error) {
+		var found struct{ Series []wireSeries }
+		query := filter(c.service, c.within, condition, selection) + " | count_over_time()"
+		err := c.get(ctx, "/api/metrics/query", url.Values{"q": {query}, "start": {seconds(from)}}, &found)
+		if err != nil || len(found.Series) == 0 {
+			return 0, err
+		}
+		return int64(found.Series[0].Value), nil
+	}
+	both, err := count("", c.start)
+	if err != nil {
+		return all, err
+	}
+	selected, err := count(c.selection, cmp.Or(c.at, c.start))
+	return Counts{selected, max(both-selected, 0)}, err
+}
+
+// halve corrects a column in which Tempo has counted every span twice, as it does if a query names the attribute.
+func (c *column) halve() {
+	half := func(n Counts) Counts { return Counts{n.Selected / 2, n.Others / 2} }
+	c.counted, c.listed = half(c.counted), half(c.listed)
+	for v, n := range c.values {
+		c.values[v] = half(n)
+	}
+}
+
+func (t *table) add(series wireSeries) {
+	if len(series.Labels) != 2 || !series.Value.finite() { // a third label marks omitted values
+		return
+	}
+	kind, label := series.Labels[0], series.Labels[1]
+	if label.Key == "__meta_type" {
+		kind, label = label, kind
+	}
+	col := t.columns[label.Key]
+	if col == nil {
+		col = &column{attr: attributeOf(label.Key), values: map[traceql.Static]Counts{}}
+		t.columns[label.Key] = col
+	}
+	side, isTotal := strings.CutSuffix(kind.Value.String(), "_total")
+	n := Counts{Others: int64(series.Value)}
+	if side == "selection" {
+		n = Counts{Selected: int64(series.Value)}
+	}
+	if isTotal {
+		col.counted = col.counted.plus(n)
+		return
+	}
+	value := label.Value.static()
+	col.values[value], col.listed = col.values[value].plus(n), col.listed.plus(n)
+}
