@@ -13,6 +13,8 @@ type (
 	TraceResults = traceclient.Results
 	// TraceSummary is a trace in the result of a search.
 	TraceSummary = traceclient.Summary
+	// TraceMatchedSpan is a span in the result of a search.
+	TraceMatchedSpan = traceclient.MatchedSpan
 	// TraceMillis is the duration of a [TraceSummary].
 	TraceMillis = traceclient.Millis
 	// Trace is a trace with its spans in the order of their tree.

@@ -30,6 +30,8 @@ type Search struct {
 	Order string
 	// Cursor is the [Results.NextCursor] of the same search. It replaces Start and End.
 	Cursor string
+	// Spans is how many matching spans of each spanset the result has; 0 is 1.
+	Spans int
 }
 
 // Results is one page of a search.
@@ -38,6 +40,8 @@ type Results struct {
 	Start  time.Time `json:"start"`
 	End    time.Time `json:"end"`
 	Traces []Summary `json:"traces"`
+	// Spans are the first matching spans of each trace.
+	Spans []MatchedSpan `json:"spans,omitempty"`
 	// More is true if further traces may match. NextCursor then continues an ordered search.
 	More       bool   `json:"more"`
 	NextCursor string `json:"nextCursor,omitempty"`
@@ -81,8 +85,11 @@ type searchResponse struct {
 		TraceID, RootServiceName, RootTraceName string
 		StartTimeUnixNano                       json.Number
 		DurationMs                              uint32
-		SpanSets                                []struct{ Matched int }
-		ServiceStats                            map[string]struct{ SpanCount, ErrorCount int }
+		SpanSets                                []struct {
+			Matched int
+			Spans   []wireSpan
+		}
+		ServiceStats map[string]struct{ SpanCount, ErrorCount int }
 	}
 	Metrics                     *struct{}
 	NextCursor, Status, Message string
@@ -113,6 +120,7 @@ func (c *Client) Search(ctx context.Context, s Search) (*Results, error) {
 		}
 	}
 	params := searchParams(query, start, end, s.Limit)
+	params.Set("spss", strconv.Itoa(max(s.Spans, 1)))
 	if ordered { // also an empty one, without which tempod returns no cursor
 		params.Set("cursor", cursor)
 	}
@@ -152,6 +160,9 @@ func (r *Results) read(resp *Response) error {
 			Start: time.Unix(0, start).UTC(), Duration: Millis(t.DurationMs), Services: len(t.ServiceStats)}
 		for _, set := range t.SpanSets {
 			s.Matched += set.Matched
+			for _, span := range set.Spans {
+				r.Spans = append(r.Spans, span.matched(s.ID))
+			}
 		}
 		for _, service := range t.ServiceStats {
 			s.Spans += service.SpanCount

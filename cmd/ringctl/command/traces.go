@@ -15,8 +15,8 @@ import (
 func newTracesCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "traces",
-		Short: "Search, show, move, delete and pin traces",
-		Long: `Search, show and move the traces of tempod or Tempo, and delete or pin those of tempod.
+		Short: "Search, compare, show, move, delete and pin traces",
+		Long: `Search, compare, show and move the traces of tempod or Tempo, and delete or pin those of tempod.
 
 ringctl finds a query-frontend in the cluster; --api names one instead. --api, --otlp, --tenant and --token-file can be saved
 with ringctl context set, or set as RINGCTL_API, RINGCTL_OTLP, RINGCTL_TENANT and RINGCTL_TOKEN_FILE.
@@ -29,6 +29,8 @@ A partial result is printed, names what is missing, and has the exit code 1.`,
 	c.AddCommand(newTracesSearchCommand(f), newTracesGetCommand(f), newTracesExportCommand(f), newTracesImportCommand(f),
 		newTracesDeleteCommand(f), newTracesDeletionsCommand(f), newTracesPinCommand(f), newTracesUnpinCommand(f), newTracesPinsCommand(f))
 	c.AddCommand(newTracesLossesCommand(f), newTracesAcceptLossCommand(f))
+	c.AddCommand(newTracesServicesCommand(f), newTracesCompareCommand(f))
+	c.AddCommand(newTracesMetricsCommand(f), newTracesTagsCommand(f))
 	return withRules(c,
 		unused("rf zone-aware extend-writes heartbeat-timeout assume-ready lease-store kafka-config"),
 		unusedWith(discoveryFlags, "api otlp"),

@@ -7,13 +7,18 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/explore"
 	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/internal/traceclient"
 )
 
-const defaultSince = time.Hour
+const (
+	defaultSince   = time.Hour
+	maxListedSpans = 100 // of one spanset, in tempod and Tempo
+)
 
 // searchOptions are the flags that select traces together with a query.
 type searchOptions struct {
@@ -83,9 +88,9 @@ func addOrderFlag(c *cobra.Command, order *string, usage string) {
 // tracesSearchOptions are the flags of ringctl traces search.
 type tracesSearchOptions struct {
 	traceOptions
-	within        searchOptions
-	limit         int
-	order, cursor string
+	within                 searchOptions
+	limit, spans           int
+	order, cursor, service string
 }
 
 func newTracesSearchCommand(f *factory) *cobra.Command {
@@ -96,17 +101,24 @@ func newTracesSearchCommand(f *factory) *cobra.Command {
 		Long: `List the traces that match a TraceQL query, or any traces without one. A trace ID shows that trace.
 
 Without --order, the server returns the first matches that it finds. With it, tempod returns the slowest, newest or oldest traces
-of the whole range, and a cursor if more follow. The same command with --cursor lists the next page of the same range.`,
+of the whole range, and a cursor if more follow. The same command with --cursor lists the next page of the same range.
+
+Each field of select() becomes a column, with the value of the first matching span. --spans lists matching spans instead
+of traces.`,
 		Example: `  ringctl traces search '{ resource.service.name = "checkout" && status = error }'
   ringctl traces search '{ span.http.route = "/cart" }' --since 24h --order slowest
+  ringctl traces search '{ status = error } | select(span.user.id)' --service checkout --spans 3
   ringctl traces search --api http://localhost:3200 --tenant team-a -o json`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if id, err := trace.ParseID(first(args)); err == nil {
 				o.out.message("this is a trace ID, so the result is that of ringctl traces get %s", id)
-				if flag := firstGiven(c, "since start end limit order cursor"); flag != "" {
+				if flag := firstGiven(c, "since start end limit order cursor service spans"); flag != "" {
 					o.out.message("warning: --%s has no effect with a trace ID", flag)
 				}
 				return (&tracesGetOptions{o.traceOptions}).run(c.Context(), args[0])
+			}
+			if c.Flags().Changed("spans") && (o.spans < 1 || o.spans > maxListedSpans) {
+				return usageError("invalid --spans %d: use a number from 1 to %d", o.spans, maxListedSpans)
 			}
 			return o.run(c.Context(), append(args, "{}")[0], c.Flags().Changed("since") && o.within.start == "")
 		},
@@ -114,20 +126,32 @@ of the whole range, and a cursor if more follow. The same command with --cursor 
 	o.addFlags(c.Flags())
 	o.within.addFlags(c)
 	c.Flags().IntVar(&o.limit, "limit", 20, "largest `number` of traces")
+	c.Flags().IntVar(&o.spans, "spans", 0, "list up to this `number` of matching spans of each trace, one in each row")
+	addServiceFlag(c, &o.service, "match only the spans of the service with this `name`")
 	addOrderFlag(c, &o.order, "")
 	c.Flags().StringVar(&o.cursor, "cursor", "", "continue an ordered search after the page that printed this `cursor`")
 	return c
 }
 
 func (o *tracesSearchOptions) run(ctx context.Context, query string, sinceGiven bool) error {
-	if o.limit < 1 {
-		return usageError("invalid --limit %d: the minimum is 1", o.limit)
+	if err := checkLimit(o.limit); err != nil {
+		return err
+	}
+	if explore.IsMetrics(query) {
+		return model.Fail(model.CodeUsage, "", "run it with ringctl traces metrics", "this is a metrics query, not a search")
 	}
 	s, err := o.within.search(query, o.env.Now())
 	if err != nil {
 		return err
 	}
-	s.Limit, s.Order, s.Cursor = o.limit, o.order, o.cursor
+	s.Query, err = explore.WithService(query, o.service)
+	if err != nil {
+		return usageError("%w", err)
+	}
+	s.Limit, s.Order, s.Cursor, s.Spans = o.limit, o.order, o.cursor, o.spans
+	if o.spans > 0 {
+		s.Query = explore.WithSpanNames(s.Query)
+	}
 	if err := o.checkCursor(s, sinceGiven); err != nil {
 		return err
 	}
@@ -140,7 +164,11 @@ func (o *tracesSearchOptions) run(ctx context.Context, query string, sinceGiven 
 	if err != nil {
 		return err
 	}
-	if err := o.out.print(document.TraceSearch(found, o.traceLayout())); err != nil {
+	list := document.TraceSearch
+	if o.spans > 0 {
+		list = document.MatchedSpans
+	}
+	if err := o.out.print(list(found, explore.SelectedFields(query), o.traceLayout())); err != nil {
 		return err
 	}
 	switch {

@@ -2,6 +2,7 @@ package document
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -39,16 +40,22 @@ func (l TraceLayout) fit(name string, width int) string {
 	return ansi.Truncate(name, width, "…")
 }
 
-// TraceSearch lists the traces that a search has found.
-func TraceSearch(r *traceclient.Results, l TraceLayout) *render.Document {
+// TraceSearch lists the traces that a search has found, with the selected fields of the first matching span of each.
+func TraceSearch(r *traceclient.Results, selected []string, l TraceLayout) *render.Document {
 	t := &render.Table{Columns: []render.Column{{Title: "TRACE"}, {Title: "START"}, {Title: "DURATION", Right: true},
 		{Title: "SPANS", Right: true}, {Title: "ERRORS", Right: true}, {Title: "MATCHED", Right: true, Wide: true},
 		{Title: "SERVICES", Right: true, Wide: true}, {Title: "SERVICE"}, {Title: "NAME"}}}
+	t.Columns = append(t.Columns, fieldColumns(selected)...)
+	firstSpans := map[string]traceclient.MatchedSpan{}
+	for _, span := range slices.Backward(r.Spans) {
+		firstSpans[span.TraceID] = span
+	}
 	d := &render.Document{Kind: "TraceSearch", Data: r, Table: t}
 	for _, s := range r.Traces {
 		d.Names = append(d.Names, s.ID)
-		t.Add(s.ID, s.Start.Format(timeLayout), s.Duration, s.Spans, errorCell(s.Errors), s.Matched, s.Services,
-			l.fit(s.Service, maxNameWidth), l.fit(s.Name, maxNameWidth))
+		row := []any{s.ID, s.Start.Format(timeLayout), s.Duration, s.Spans, errorCell(s.Errors), s.Matched, s.Services,
+			l.fit(s.Service, maxNameWidth), l.fit(s.Name, maxNameWidth)}
+		t.Add(append(row, l.fieldCells(firstSpans[s.ID], selected)...)...)
 	}
 	return d
 }

@@ -1,0 +1,68 @@
+package command
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/internal/explore"
+)
+
+// tracesCompareOptions are the flags of ringctl traces compare.
+type tracesCompareOptions struct {
+	exploreOptions
+	at    string
+	limit int
+}
+
+func newTracesCompareCommand(f *factory) *cobra.Command {
+	var o tracesCompareOptions
+	o.factory = f
+	c := &cobra.Command{
+		Use:   "compare [QUERY]",
+		Short: "Rank what sets some spans apart from the others",
+		Long: `Rank what sets the spans that match a query apart from all others, such as a version, a node or a customer.
+
+Each row is a condition, with the share of the selected spans and of the other spans that meet it. Differences that
+chance could explain are left out, so the result may be that nothing stands out.
+
+With --at, the selected spans are those from that moment on, and the others those before it. A query then limits both.`,
+		Example: `  ringctl traces compare '{ duration > 800ms }' --service checkout
+  ringctl traces compare '{ status = error }' --since 15m
+  ringctl traces compare --service checkout --at 20m`,
+		RunE: func(c *cobra.Command, args []string) error { return o.run(c.Context(), first(args)) },
+	}
+	o.addFlags(c, "compare only the spans of the service with this `name`")
+	c.Flags().StringVar(&o.at, "at", "", "compare the spans after this `time` with those before, such as 10:00 or 20m")
+	c.Flags().IntVar(&o.limit, "limit", 10, "largest `number` of rows")
+	return c
+}
+
+func (o *tracesCompareOptions) run(ctx context.Context, query string) error {
+	if query == "" && o.at == "" {
+		return usageError("a query such as '{ status = error }' or --at is required")
+	}
+	if err := checkLimit(o.limit); err != nil {
+		return err
+	}
+	at, err := parseTime("at", o.at, o.env.Now())
+	if err != nil {
+		return err
+	}
+	found, err := runExplore(ctx, &o.exploreOptions, func(api explore.API, r explore.Range) (*explore.Comparison, error) {
+		request := explore.CompareRequest{Query: query, Service: o.service, At: at, Range: r, Limit: o.limit}
+		return explore.Compare(ctx, api, request)
+	})
+	if err != nil {
+		return err
+	}
+	if err := o.out.print(document.TraceComparison(found, o.traceLayout())); err != nil {
+		return err
+	}
+	o.out.notes(document.ComparisonNotes(found)...)
+	if found.More {
+		o.out.notes("more may stand out; raise --limit to see it")
+	}
+	return partialError(found.Partial, "comparison", found.Missing)
+}

@@ -1,0 +1,52 @@
+package command
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/internal/explore"
+)
+
+// tracesServicesOptions are the flags of ringctl traces services.
+type tracesServicesOptions struct{ exploreOptions }
+
+func newTracesServicesCommand(f *factory) *cobra.Command {
+	var o tracesServicesOptions
+	o.factory = f
+	c := &cobra.Command{
+		Use:   "services",
+		Short: "List services with their rate, errors and duration",
+		Long: `List services with the rate, the errors and the duration of their spans, those with the most errors first.
+
+On a terminal, two charts show the errors and the 95th percentile of the duration over time.`,
+		Example: "  ringctl traces services --since 3h\n  ringctl traces services --service checkout",
+		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
+	}
+	o.addFlags(c, "list the operations of the service with this `name`")
+	return c
+}
+
+func (o *tracesServicesOptions) run(ctx context.Context) error {
+	list, err := runExplore(ctx, &o.exploreOptions, func(api explore.API, r explore.Range) (*explore.ServiceList, error) {
+		return explore.Services(ctx, api, o.service, r)
+	})
+	if err != nil {
+		return err
+	}
+	title := "SERVICE"
+	if o.service != "" {
+		title = "OPERATION"
+	}
+	if err := o.out.print(document.TraceServices(list, title, o.traceLayout(), o.drawsCharts())); err != nil {
+		return err
+	}
+	within := document.RangeNote(list.Coverage, 0)
+	if len(list.Rows) == 0 {
+		o.out.notes("no spans " + within)
+	} else {
+		o.out.notes(within + "; ringctl traces compare shows what sets slow or failed spans apart")
+	}
+	return partialError(list.Partial, "result", list.Missing)
+}
