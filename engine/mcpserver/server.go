@@ -1,5 +1,5 @@
 // Package mcpserver lets AI assistants query traces through the Model Context Protocol, with the tools and arguments of
-// Tempo's MCP server.
+// Tempo's MCP server, and a ranked comparison of spans.
 //
 // [New] returns the handler of /api/mcp. A tool call becomes a request to the HTTP API with the tenant of the client, so
 // that all limits apply.
@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -34,7 +35,7 @@ func New(api http.Handler, version, defaults string, log *slog.Logger, reg prome
 			})
 	}
 	no := false
-	for _, t := range append(queryTools, documentTools(documents)...) {
+	for _, t := range slices.Concat(queryTools, []tool{compareTool}, documentTools(documents)) {
 		server.AddTool(&mcp.Tool{Name: t.name, Description: t.about, InputSchema: t.schema(),
 			Annotations: &mcp.ToolAnnotations{ReadOnlyHint: true, DestructiveHint: &no, OpenWorldHint: &no}},
 			func(ctx context.Context, r *mcp.CallToolRequest) (*mcp.CallToolResult, error) {
@@ -69,10 +70,19 @@ func (t *tool) call(ctx context.Context, api http.Handler, r *mcp.CallToolReques
 	if t.text != nil {
 		return t.text(args)
 	}
+	get := func(ctx context.Context, target string) (string, error) { return forward(ctx, api, r, target) }
+	if t.compute != nil {
+		return t.compute(ctx, get, args, time.Now())
+	}
 	target, err := t.request(args, time.Now())
 	if err != nil {
 		return "", err
 	}
+	return get(ctx, target)
+}
+
+// forward gets a target of the API with the tenant and the token of a tool call.
+func forward(ctx context.Context, api http.Handler, r *mcp.CallToolRequest, target string) (string, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, target, nil)
 	if err != nil {
 		return "", err

@@ -63,8 +63,10 @@ func TestTools(t *testing.T) {
 		}
 	}
 	slices.Sort(names)
-	if got := strings.Join(names, " "); got != "docs-config docs-traceql get-attribute-names get-attribute-values get-trace traceql-metrics-instant traceql-metrics-range traceql-search" {
-		t.Errorf("tools: %s", got)
+	want := "compare-spans docs-config docs-traceql get-attribute-names get-attribute-values get-trace " +
+		"traceql-metrics-instant traceql-metrics-range traceql-search"
+	if got := strings.Join(names, " "); got != want {
+		t.Errorf("got the tools %s, want %s", got, want)
 	}
 	times := map[string]any{"start": "2026-01-02T03:04:05Z", "end": "2026-01-02T04:04:05Z"}
 	with := func(more map[string]any) map[string]any {

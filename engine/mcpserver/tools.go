@@ -1,6 +1,7 @@
 package mcpserver
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/url"
@@ -12,7 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
-// tool describes one MCP tool. Either text or request is set.
+// tool describes one MCP tool. One of request, text and compute is set.
 type tool struct {
 	name, about string
 	args        []argument
@@ -21,6 +22,7 @@ type tool struct {
 
 	request func(args map[string]string, now time.Time) (target string, err error) // to the HTTP API
 	text    func(args map[string]string) (string, error)
+	compute func(ctx context.Context, api caller, args map[string]string, now time.Time) (string, error)
 }
 
 type argument struct {

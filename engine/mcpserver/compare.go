@@ -1,0 +1,97 @@
+package mcpserver
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/panics"
+	"github.com/ringctl/ringctl/internal/explore"
+)
+
+// These limits keep a comparison within a few kilobytes, whatever the spans contain.
+const (
+	maxDifferences    = 10
+	maxSameConditions = 3
+	maxConditionBytes = 200
+)
+
+var compareTool = tool{
+	name: "compare-spans",
+	about: "Rank what sets slow or failed spans apart from the others, such as a version, a node or a customer. " +
+		"Use it to find a cause, and prefer it to compare() in a metrics query",
+	args: []argument{
+		{name: "query", about: "The spans to explain, for example { duration > 800ms }; required unless at is set"},
+		{name: "service", about: "Compare only the spans of this service"},
+		{name: "at", about: "Compare the spans after this time in RFC 3339 format with those before; query limits both"},
+		startArgument, endArgument,
+	},
+	kind: "comparison", encoding: "text", version: "1", compute: compareSpans,
+}
+
+// caller gets a path and query of the HTTP API as the client of a tool.
+type caller func(ctx context.Context, target string) (string, error)
+
+// Query implements explore.API.
+func (get caller) Query(ctx context.Context, path string, params url.Values) (_ []byte, missing string, err error) {
+	defer panics.Recover(&err) // a comparison queries on several goroutines
+	body, err := get(ctx, path+"?"+params.Encode())
+	return []byte(body), "", err
+}
+
+func compareSpans(ctx context.Context, api caller, args map[string]string, now time.Time) (string, error) {
+	end, err := moment(args["end"], now)
+	if err != nil {
+		return "", err
+	}
+	start, err := moment(args["start"], end.Add(-time.Hour))
+	if err != nil {
+		return "", err
+	}
+	at, err := moment(args["at"], time.Time{})
+	if err != nil {
+		return "", err
+	}
+	c, err := explore.Compare(ctx, api, explore.CompareRequest{Query: args["query"], Service: args["service"], At: at,
+		Range: explore.Range{Start: start, End: end}, Limit: maxDifferences})
+	if err != nil {
+		return "", err
+	}
+	return describeComparison(c), nil
+}
+
+func describeComparison(c *explore.Comparison) string {
+	lines := []string{fmt.Sprintf("Selected spans: %d. Other spans: %d.", c.Spans.Selected, c.Spans.Others)}
+	if c.Partial {
+		lines = append(lines, "The result is partial; missing: "+shortened(c.Missing))
+	}
+	switch {
+	case c.Spans.Selected == 0 || c.Spans.Others == 0:
+		lines = append(lines, "One side has no spans, so there is nothing to compare.")
+	case len(c.Differences) == 0:
+		lines = append(lines, "Nothing stands out: chance could explain the differences, or they are small.")
+	}
+	for i, d := range c.Differences {
+		lines = append(lines, fmt.Sprintf("%d. %s: %.3g%% of the selected spans, %.3g%% of the others",
+			i+1, shortened(d.Condition), 100*d.SelectedShare, 100*d.OthersShare))
+		for _, same := range d.Same[:min(len(d.Same), maxSameConditions)] {
+			lines = append(lines, "   the same spans: "+shortened(same))
+		}
+		if more := len(d.Same) - maxSameConditions; more > 0 {
+			lines = append(lines, fmt.Sprintf("   and %d more", more))
+		}
+	}
+	if c.More {
+		lines = append(lines, "Weaker differences are left out.")
+	}
+	return strings.Join(lines, "\n")
+}
+
+func shortened(text string) string {
+	if len(text) <= maxConditionBytes {
+		return text
+	}
+	return strings.ToValidUTF8(text[:maxConditionBytes], "") + "… (shortened)"
+}
