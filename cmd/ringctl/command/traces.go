@@ -31,6 +31,7 @@ A partial result is printed, names what is missing, and has the exit code 1.`,
 	c.AddCommand(newTracesLossesCommand(f), newTracesAcceptLossCommand(f))
 	c.AddCommand(newTracesServicesCommand(f), newTracesCompareCommand(f))
 	c.AddCommand(newTracesMetricsCommand(f), newTracesTagsCommand(f))
+	c.AddCommand(newTracesStatsCommand(f), newTracesDiffCommand(f))
 	return withRules(c,
 		unused("rf zone-aware extend-writes heartbeat-timeout assume-ready lease-store kafka-config"),
 		unusedWith(discoveryFlags, "api otlp"),

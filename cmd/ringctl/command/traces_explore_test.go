@@ -17,10 +17,12 @@ import (
 func init() {
 	kinds["TraceComparison"], kinds["TraceServices"] = &explore.Comparison{}, &explore.ServiceList{}
 	kinds["TraceMetrics"], kinds["TraceTags"] = &explore.MetricsResult{}, &explore.TagList{}
+	kinds["TraceStats"], kinds["TraceDiff"] = &explore.TraceStats{}, &explore.TraceDiff{}
 }
 
 // TestExplore runs testdata/explore.txt on tempod. In the tenant shop, one pod is slow in the second half of ten
-// minutes. The tenant odd has a trace with errors, and spans with hostile text. The commands are:
+// minutes. The tenant odd has a trace with errors, and spans with hostile text. The tenant two has that trace, and the
+// same with a retry. The commands are:
 //
 //	TENANT ...             run ringctl traces, and print the output, the messages and the exit code
 //	terminal TENANT ...    the same with a terminal as standard output
@@ -33,6 +35,11 @@ func TestExplore(t *testing.T) {
 		}}.Generate(1)
 	server.Push(t, "shop", otlp)
 	server.Push(t, "odd", treetest.OTLP(treetest.ID(1), treetest.Checkout()...))
+	retried := append(treetest.Checkout(), treetest.Span{ID: 7, Parent: 5, Service: "payment", Name: "POST /authorize",
+		From: 220 * time.Millisecond, To: 520 * time.Millisecond})
+	retried[0].To, retried[4].To = 540*time.Millisecond, 530*time.Millisecond
+	server.Push(t, "two", treetest.OTLP(treetest.ID(1), treetest.Checkout()...))
+	server.Push(t, "two", treetest.OTLP(treetest.ID(2), retried...))
 	for n := range uint64(40) {
 		span := treetest.Span{ID: 1, Service: "odd", Name: "op", To: time.Second}
 		span.Attributes = []string{"a b", "plain", "a/b%", "\x1b[2J"}

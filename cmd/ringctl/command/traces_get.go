@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/tracetree"
 )
 
 // tracesGetOptions are the flags of ringctl traces get.
@@ -31,22 +32,39 @@ are escaped in all formats; ringctl traces export writes a trace unchanged. The 
 }
 
 func (o *tracesGetOptions) run(ctx context.Context, text string) error {
-	id, err := trace.ParseID(text)
-	if err != nil {
-		return usageError("%w", err)
-	}
-	api, err := o.api(ctx)
+	trees, err := o.getTraces(ctx, []string{text})
 	if err != nil {
 		return err
 	}
-	defer api.Close()
-	tree, err := api.Get(ctx, id)
-	if err != nil {
-		return err
-	}
+	tree := trees[0]
 	if err := o.out.print(document.Trace(tree, o.traceLayout())); err != nil {
 		return err
 	}
 	o.out.notes(document.TraceNotes(tree, o.traceLayout())...)
 	return partialError(tree.Partial, "trace", tree.Missing)
+}
+
+// getTraces reads the traces that arguments name. It checks all IDs before it connects.
+func (o *traceOptions) getTraces(ctx context.Context, args []string) (trees []*tracetree.Trace, _ error) {
+	var ids []trace.ID
+	for _, arg := range args {
+		id, err := trace.ParseID(arg)
+		if err != nil {
+			return nil, usageError("%w", err)
+		}
+		ids = append(ids, id)
+	}
+	api, err := o.api(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer api.Close()
+	for _, id := range ids {
+		tree, err := api.Get(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		trees = append(trees, tree)
+	}
+	return trees, nil
 }
