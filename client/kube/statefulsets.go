@@ -62,10 +62,12 @@ type ManualSet struct {
 	Revision string
 	// Ready is true if it has as many ready pods as it wants.
 	Ready bool
+	// Grouped is true if it has the label by which Grafana's rollout-operator finds its work. Charts set that label also
+	// if they do not install the operator.
+	Grouped bool
 }
 
-// ManualSets returns by name the StatefulSets with the update strategy OnDelete. It leaves out those that Grafana's
-// rollout-operator updates.
+// ManualSets returns by name the StatefulSets with the update strategy OnDelete.
 func (c *Inside) ManualSets(ctx context.Context) (map[string]ManualSet, error) {
 	var list struct{ Items []statefulSet }
 	if _, err := c.statefulSets(ctx, "", &list); err != nil {
@@ -73,9 +75,9 @@ func (c *Inside) ManualSets(ctx context.Context) (map[string]ManualSet, error) {
 	}
 	out := map[string]ManualSet{}
 	for _, s := range list.Items {
-		_, managed := s.Metadata.Labels["rollout-group"]
-		if s.Spec.UpdateStrategy.Type == "OnDelete" && !managed && s.Status.UpdateRevision != "" {
-			out[s.Metadata.Name] = ManualSet{s.Status.UpdateRevision, s.Status.ReadyReplicas >= s.Spec.Replicas}
+		_, grouped := s.Metadata.Labels["rollout-group"]
+		if s.Spec.UpdateStrategy.Type == "OnDelete" && s.Status.UpdateRevision != "" {
+			out[s.Metadata.Name] = ManualSet{s.Status.UpdateRevision, s.Status.ReadyReplicas >= s.Spec.Replicas, grouped}
 		}
 	}
 	return out, nil

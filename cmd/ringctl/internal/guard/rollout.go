@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
@@ -16,6 +17,11 @@ func (g *Guard) rollOut(ctx context.Context, r *rings, pods podList) (outdated b
 	sets, err := g.cfg.Kubernetes.ManualSets(ctx)
 	if err != nil {
 		return false, err
+	}
+	for name := range pods {
+		if strings.Contains(name, "rollout-operator") { // two that replace the same pods would wait for each other
+			maps.DeleteFunc(sets, func(_ string, s kube.ManualSet) bool { return s.Grouped })
+		}
 	}
 	var working, broken []kube.PodState
 	waitsFor := ""

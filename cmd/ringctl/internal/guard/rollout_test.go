@@ -37,7 +37,8 @@ func TestDeletions(t *testing.T) {
 
 func TestRollout(t *testing.T) {
 	w := newWorld(t, 6)
-	w.sets = map[string]kube.ManualSet{"ingester": {Revision: "new", Ready: true}, "cache": {Revision: "new", Ready: true}}
+	w.sets = map[string]kube.ManualSet{
+		"ingester": {Revision: "new", Ready: true, Grouped: true}, "cache": {Revision: "new", Ready: true}}
 	set := func(name, revision string, unready bool) {
 		w.editPod(name, func(p *kube.PodState) {
 			p.Set, _, _ = strings.Cut(name, "-")
@@ -72,6 +73,9 @@ func TestRollout(t *testing.T) {
 	step(Enforcing, "[ingester-5]")
 
 	step(Enforcing, "[ingester-4 ingester-1 cache-0]")
+	w.editPod("loki-rollout-operator-5d9c7b-x2x7k", func(*kube.PodState) {})
+	step(Enforcing, "[]")
+	w.change(func() { delete(w.pods, "loki-rollout-operator-5d9c7b-x2x7k") })
 	step(Enforcing, "[ingester-3 ingester-0]")
 	step(Enforcing, "[]")
 }

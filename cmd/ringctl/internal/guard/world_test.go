@@ -133,7 +133,9 @@ func (w *world) Recreates(_ context.Context, pod string) (wanted bool, _ error) 
 	return wanted, nil
 }
 
-func (w *world) ManualSets(context.Context) (map[string]kube.ManualSet, error) { return w.sets, nil }
+func (w *world) ManualSets(context.Context) (map[string]kube.ManualSet, error) {
+	return maps.Clone(w.sets), nil
+}
 
 func (w *world) Evict(_ context.Context, pod kube.PodState) error {
 	w.editPod(pod.Name, func(p *kube.PodState) { p.Terminating = true })
