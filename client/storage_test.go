@@ -2,6 +2,7 @@ package client_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/ringctl/ringctl/client/model"
@@ -45,6 +46,11 @@ func TestStopThatDestroysDataIsRefused(t *testing.T) {
 			cfg := cluster.config()
 			cfg.Platform = mounted{podsOf{cluster, "Running"}, c.lasting}
 			checkStop(t, dial(t, cfg), c.want, "ingester-0")
+			result, err := model.CanStop(viewsOf(t, dial(t, cfg)), model.StopRequest{IDs: []string{"ingester-0"}})
+			must(t, err)
+			if got := strings.Contains(fmt.Sprint(result.Limits), "until they find its upload"); got != c.flush {
+				t.Errorf("got the costs %q, want that of the upload: %t", result.Limits, c.flush)
+			}
 		})
 	}
 }

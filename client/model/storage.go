@@ -38,32 +38,45 @@ func (m *Mounts) keeps(folder string) bool {
 // their pod, and they do not upload it at shutdown. Without IDs it is about all instances. ok is false if none would
 // lose anything, and if no platform shows their volumes.
 func (s *Snapshot) DataLoss(r *Ring, ids ...string) (reason Reason, ok bool) {
-	own := r.known().OwnRing(r.Key)
-	fromKafka := func(p PartitionRing) bool { return p.InstanceRing == r.Key && !p.Unused && !p.writesToOwners }
-	if own == nil || own.Storage == nil || r.Unused || slices.ContainsFunc(s.PartitionRings, fromKafka) {
-		return Reason{}, false
-	}
-	losing := r.idsWhere(func(i *Instance) bool {
-		return (len(ids) == 0 || slices.Contains(ids, i.ID)) && i.losesData(own.Storage)
-	})
+	storage, losing := s.returningEmpty(r, ids, false)
 	if len(losing) == 0 {
 		return Reason{}, false
 	}
-	flush := own.Storage.Flushes[0].Path
+	flush := storage.Flushes[0].Path
 	return Reason{Code: ReasonDataLost, Ring: r.Name, Instances: losing, Setting: flush,
 		Text: "the recent data of " + JoinSome(losing) + " would be lost: no volume that outlives the pod has it, " +
 			"and it is not uploaded at shutdown",
-		Remedy: "set " + flush + ": true, or put " + own.Storage.Folder + " on a persistent volume"}, true
+		Remedy: "set " + flush + ": true, or put " + storage.Folder + " on a persistent volume"}, true
 }
 
-func (i *Instance) losesData(storage *product.Storage) bool {
-	if i.Pod == nil || i.Pod.Mounts == nil || i.process == nil {
-		return false
+// uploadGap returns the cost of stopping instances whose recent data survives only as an upload, unless the product
+// shows that to queries at once.
+func (s *Snapshot) uploadGap(r *Ring, ids []string) []Reason {
+	storage, uploading := s.returningEmpty(r, ids, true)
+	if len(uploading) == 0 || !s.keepsOwnCopies(r) {
+		return nil
 	}
-	config := i.process.Config
-	if _, shown := storage.Flushes[0].Holds(config); !shown { // earlier releases of tempod, whose chart sets it
-		return false
+	return []Reason{{Code: LimitSetting, Ring: r.Name, Setting: storage.Folder,
+		Text: "an ingester returns without its recent data, so queries may miss that for some minutes, until they find " +
+			"its upload in the bucket",
+		Remedy: "put " + storage.Folder + " on a persistent volume"}}
+}
+
+// returningEmpty returns those of some instances, or of all, whose folder ends with their pod, and that do or do not
+// upload it at shutdown.
+func (s *Snapshot) returningEmpty(r *Ring, ids []string, uploads bool) (*product.Storage, []string) {
+	own := r.known().OwnRing(r.Key)
+	fromKafka := func(p PartitionRing) bool { return p.InstanceRing == r.Key && !p.Unused && !p.writesToOwners }
+	if own == nil || own.Storage == nil || r.Unused || slices.ContainsFunc(s.PartitionRings, fromKafka) {
+		return nil, nil
 	}
-	flushes := slices.ContainsFunc(storage.Flushes, func(c product.Condition) bool { return c.Shown(config) })
-	return !flushes && !i.Pod.Mounts.keeps(config.Text(storage.Folder))
+	return own.Storage, r.idsWhere(func(i *Instance) bool {
+		if (len(ids) > 0 && !slices.Contains(ids, i.ID)) || i.Pod == nil || i.Pod.Mounts == nil || i.process == nil {
+			return false
+		}
+		config := i.process.Config
+		_, shown := own.Storage.Flushes[0].Holds(config) // not by earlier releases of tempod, whose chart sets it
+		flushes := slices.ContainsFunc(own.Storage.Flushes, func(c product.Condition) bool { return c.Shown(config) })
+		return shown && flushes == uploads && !i.Pod.Mounts.keeps(config.Text(own.Storage.Folder))
+	})
 }
