@@ -129,6 +129,8 @@ var commandArgs = map[string]string{
 	"ringctl-traces-export": "traces export {}", "ringctl-traces-import": "traces import " + os.DevNull,
 	"ringctl-traces-delete": "traces delete {} --dry-run", "ringctl-traces-deletions": "traces deletions",
 	"ringctl-traces-losses": "traces losses", "ringctl-traces-accept-loss": "traces accept-loss absent --reason test",
+	"ringctl-traces-compare": "traces compare {status=error}", "ringctl-traces-metrics": "traces metrics {}|rate()",
+	"ringctl-traces-services": "traces services", "ringctl-traces-tags": "traces tags",
 	"ringctl-traces-pin": "traces pin 1", "ringctl-traces-unpin": "traces unpin 1", "ringctl-traces-pins": "traces pins",
 }
 

@@ -3,6 +3,7 @@ package assembly
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"io/fs"
 	"log/slog"
 	"net/http"
@@ -131,7 +132,8 @@ func TestRingSettings(t *testing.T) {
 		t.Fatal(err)
 	}
 	ring := got.Ingester.Lifecycler.Ring
-	if ring["replication_factor"] != 5 || ring["heartbeat_timeout"] != "1m0s" || ring["kvstore"] != nil || got.Storage != nil {
+	if ring["replication_factor"] != 5 || ring["heartbeat_timeout"] != "1m0s" || ring["kvstore"] != nil ||
+		fmt.Sprint(got.Storage) != "map[trace:map[wal:map[path:"+c.Storage.Trace.WAL.Path+"]]]" { // no credentials
 		t.Errorf("%+v", got)
 	}
 }
