@@ -29,7 +29,7 @@ type Kubernetes interface {
 	StoreRefusal(ctx context.Context, r model.Refusal) error
 }
 
-// Mode says how far a guard uses one of its optional powers. The zero value means the same as Ignoring.
+// Mode selects whether a guard ignores, reports or enforces in one of its optional tasks. The zero value ignores.
 type Mode string
 
 // Enforcing needs [Config.Enforce].
