@@ -164,7 +164,7 @@ func (o *tracesSearchOptions) run(ctx context.Context, query string, sinceGiven 
 	if err != nil {
 		return err
 	}
-	list := document.TraceSearch
+	list := document.MatchedTraces
 	if o.spans > 0 {
 		list = document.MatchedSpans
 	}
