@@ -240,7 +240,8 @@ func TestNightShift(t *testing.T) {
 	}
 	o := newOperator(t, append(f.seeds(), "--label", "prod", "--product", "tempo", "--heartbeat-timeout", "10m", "--zone-aware", "true", "--rf", "3")...)
 	o.expect(0, []string{"status"}, "WARNING", "ingester-1 (heartbeat older than 10m", "ok +0")
-	o.expect(0, []string{"doctor"}, "unhealthy-member", "forget ingester ingester-4 --dry-run")
+	o.expect(0, []string{"doctor"}, "WARNING zone-down", "Start ingester-1, ingester-4 again")
+	o.expect(0, []string{"doctor", "--rule", "unhealthy-member"}, "forget ingester ingester-4 --dry-run")
 	o.expect(1, []string{"can-stop", "ingester-0"}, "writes of", "would fail")
 	o.expect(1, []string{"simulate", "ingester", "--lose", "ingester-0"}, "write quorum, read quorum")
 	o.expect(7, []string{"wait", "--for=joined=ingester-1", "--max", "1s"}, "ingester-1 is ACTIVE and unhealthy")

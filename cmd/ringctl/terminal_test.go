@@ -148,7 +148,7 @@ func TestDemoInTerminal(t *testing.T) {
 	ringctl, tempod := programs(t)
 	tmp := t.TempDir()
 	u := openTerminal(t, terminal.Config{Env: []string{"TMPDIR=" + tmp}, Args: []string{ringctl, "demo"}})
-	u.see("6 rings, all with quorum", "ingester ━━━━━━━━━ 9/9", "livestore-partitions ━━━━━━━━━ 2/2", "all 19 views agree")
+	u.see(demoWorks, "ingester ━━━━━━━━━ 9/9", "livestore-partitions ━━━━━━━━━ 2/2", "all 19 views agree")
 	members, err := terminal.Processes(t.Context(), tempod)
 	if err != nil {
 		t.Fatal(err)
@@ -160,7 +160,7 @@ func TestDemoInTerminal(t *testing.T) {
 	if victim, err := os.FindProcess(members[i].PID); err != nil || victim.Kill() != nil {
 		t.Fatalf("kill %v: %v", members[i], err)
 	}
-	u.see("▲ WARNING ingester", "1 of 9 instances unhealthy: ingester-b-1")
+	u.see("▲ WARNING ingester", "ingester-b-1 is down; writes and queries work")
 	u.press([]string{"2", "j", "j", "j", "j"}, "▸ ingester-b-1 b ACTIVE ✗ unhealthy")
 	u.confirm("D", "yes")
 	if screen := u.see("8 instances, timeout"); strings.Contains(screen, "ingester-b-1") {
@@ -184,7 +184,7 @@ func TestClosedTerminalEndsDemo(t *testing.T) {
 	ringctl, tempod := programs(t)
 	tmp := t.TempDir()
 	u := openTerminal(t, terminal.Config{Env: []string{"TMPDIR=" + tmp}, Args: []string{ringctl, "demo"}})
-	u.see("6 rings, all with quorum")
+	u.see(demoWorks)
 	if err := u.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -238,7 +238,7 @@ func TestDemoKeysInTerminal(t *testing.T) {
 	ringctl, tempod := programs(t)
 	tmp := t.TempDir()
 	u := openTerminal(t, terminal.Config{Env: []string{"TMPDIR=" + tmp}, Args: []string{ringctl, "demo"}, Width: 80, Height: 24})
-	u.see("6 rings, all with quorum", "Try: 2")
+	u.see(demoWorks, "Try: 2")
 	u.press([]string{"2", "K"}, "▸ ingester-a-0 a ACTIVE ✗ unhealthy", "R restarts it", "✗a-0")
 	u.press([]string{"R"}, "▸ ingester-a-0 a ACTIVE ✓ healthy", "✓ OK")
 	u.press([]string{"j", "P"}, "▸ ingester-a-1", "▲ WARNING")
@@ -258,3 +258,6 @@ func TestDemoKeysInTerminal(t *testing.T) {
 	}
 	waitRemoved(t, tmp, ringctl, tempod)
 }
+
+// demoWorks starts the headline of a healthy demo.
+const demoWorks = "✓ OK writes and queries work"

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -179,10 +180,11 @@ func TestFullDisk(t *testing.T) {
 	case refused.retry == "" || !strings.Contains(refused.text, "no space left"):
 		t.Errorf("the answer does not say what is wrong or when to retry: %v", refused)
 	}
-	until(t, "the failed cut is counted", func() error {
+	until(t, "the metrics show the full disk", func() error {
 		_, text, err := n.get("/metrics")
-		if err != nil || !strings.Contains(text, "tempod_recent_failures_total") {
-			return fmt.Errorf("no failure in the metrics: %v", err)
+		if err != nil || !regexp.MustCompile(`\ntempod_disk_seconds_left\{.*\} 0\n`).MatchString(text) {
+			disk := regexp.MustCompile(`\ntempod_disk.*`).FindAllString(text, -1)
+			return errors.Join(fmt.Errorf("got %q, want no time left", disk), err)
 		}
 		return nil
 	})

@@ -25,7 +25,7 @@ func (s *studio) all(ctx context.Context) error {
 func (s *studio) trouble(ctx context.Context) error {
 	kill := func(ctx context.Context) error { return s.signal(ctx, "ingester-b-1", syscall.SIGKILL) }
 	return s.record(ctx, []step{
-		{await: []string{"6 rings", "ingester ━━━━━━━━━ 9/9", "all 19 views agree"}, story: true},
+		{await: []string{"writes and queries work", "ingester ━━━━━━━━━ 9/9", "all 19 views agree"}, story: true},
 		{do: kill, await: []string{"▸ ▲ WARNING ingester", "19 alive, 1 dead"}, name: "overview", title: "Overview: one ingester does not answer", story: true},
 		{keys: []string{"2", "j", "j", "j", "j"}, await: []string{"▸ ingester-b-1", "✗ unhealthy"}, name: "ring", title: "Ring: instances and their keys", story: true},
 		{keys: []string{"o"}, await: []string{"0 at the top"}, name: "ring-tokens", title: "Ring in token order"},
