@@ -130,7 +130,7 @@ func (s *studio) second(ctx context.Context, c terminal.Config, name, title stri
 		return err
 	}
 	err = other.record(ctx, []step{
-		{await: []string{"6 rings"}},
+		{await: []string{"Rings"}},
 		{keys: []string{"2"}, await: []string{"Instances of ingester"}, name: name, title: title},
 	})
 	return errors.Join(err, other.term.Close()) //nolint:contextcheck // closed even when the context is over
