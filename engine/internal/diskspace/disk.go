@@ -29,7 +29,8 @@ type Disk struct {
 	cfg     Config
 	last    atomic.Pointer[measurement]
 	wish    atomic.Pointer[wish]
-	ballast sync.Mutex // held while its files change
+	refused atomic.Int64 // the bytes of the latest check that failed, until they fit
+	ballast sync.Mutex   // held while its files change
 }
 
 type measurement struct {
@@ -97,9 +98,11 @@ func (d *Disk) Recent() Usage {
 // Check returns an error that wraps syscall.ENOSPC unless some more bytes leave the reserve free.
 func (d *Disk) Check(bytes int64) error {
 	u := d.Recent()
-	switch reserve := u.Reserve(); {
-	case u.Fits(bytes):
+	if u.Fits(bytes) {
 		return nil
+	}
+	d.refused.Store(bytes)
+	switch reserve := u.Reserve(); {
 	case u.Free.Inodes < reserve.Inodes:
 		return fmt.Errorf("%w: %d inodes are free, and %d are reserved for upkeep",
 			syscall.ENOSPC, u.Free.Inodes, reserve.Inodes)

@@ -132,3 +132,27 @@ func TestOutlook(t *testing.T) {
 		}
 	}
 }
+
+func TestDiskThatRefusesIsFull(t *testing.T) {
+	free := Amount{Bytes: 3 * gib}
+	d := New(Config{Measure: func() (_, _ Amount) { return Amount{Bytes: 100 * gib}, free }})
+	w := NewWatcher(d, "wal", "", slog.New(slog.DiscardHandler), prometheus.NewRegistry())
+	state := func(when string, want State) {
+		t.Helper()
+		if w.observe(time.Unix(0, 0)); w.Outlook().State != want {
+			t.Errorf("%s: got state %d, want %d", when, w.Outlook().State, want)
+		}
+	}
+	state("at first", Roomy)
+	if err := d.Check(3 * gib); err == nil {
+		t.Fatal("got room for 3 GiB, want a refusal")
+	}
+	if err := d.Check(1); err != nil {
+		t.Fatal(err)
+	}
+	state("after a refusal, although a probe fits", Full)
+	free.Bytes = 5 * gib
+	state("with room for the refused write", Roomy)
+	free.Bytes = 3 * gib
+	state("without a further refusal", Roomy)
+}

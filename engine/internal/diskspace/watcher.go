@@ -93,8 +93,12 @@ func (w *Watcher) observe(now time.Time) {
 	if o.Size.Bytes > 0 {
 		w.trend.add(now, o.usable())
 	}
-	// Exports are refused a little above the reserve, because they must fit too.
-	hasRoom := o.Fits(o.Reserve().Bytes / 10)
+	// Exports are refused above the reserve, because they must fit too: a little, or as much as the last one needed.
+	refused := w.disk.refused.Load()
+	hasRoom := o.Fits(max(o.Reserve().Bytes/10, refused))
+	if hasRoom {
+		w.disk.refused.CompareAndSwap(refused, 0)
+	}
 	if hasRoom || w.hadRoom.IsZero() {
 		w.hadRoom = now
 	}
