@@ -180,7 +180,7 @@ func (s *Snapshot) causes() []Cause {
 const fewestInZone = 3
 
 // sharedCauses returns the zones and machines whose processes have failed together. A zone that has failed on only one
-// machine is reported as that machine, because that is where an operator has to look.
+// machine is reported as that machine, because the operator has to repair it there.
 func sharedCauses(all, troubled []*member) (out []Cause) {
 	zoneOf, machineOf := func(m *member) string { return m.zone }, func(m *member) string { return m.machine }
 	taken := set{}

@@ -35,7 +35,7 @@ func (s Service) threatened() bool { return s == Failing || s == MayFail }
 type Headline struct {
 	Verdict Verdict `json:"verdict"`
 	// Text says the rest in one sentence. It fits into two lines of 80 columns beside the verdict, and has no counts of
-	// requests and no ages, so that all who look at one cluster read the same.
+	// requests and no ages, so that every command and page shows the same text.
 	Text    string  `json:"text"`
 	Writes  Service `json:"writes"`
 	Queries Service `json:"queries"`

@@ -24,7 +24,7 @@ import (
 
 // upgrade is a cluster of the replicas a and b in virtual time, which begins on 2000-01-01 at 00:00.
 //
-// The folder testdata/waited is what release cfb349aa left of a at 00:23, among 100 other tenants. The tenant "t" sent
+// Release cfb349aa wrote testdata/waited as replica a at 00:23, among 100 other tenants. The tenant "t" sent
 // one span at 00:02, two at 00:10 and four at 00:18. None is in a block, and the first three are in the log twice,
 // because that release logged waiting spans again. The replica b starts with an empty disk.
 type upgrade struct {

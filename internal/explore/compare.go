@@ -31,7 +31,7 @@ type Comparison struct {
 	Query string `json:"query"`
 	Coverage
 	Spans Counts `json:"spans"`
-	// Attributes is how many were compared.
+	// Attributes is the number of compared attributes.
 	Attributes int `json:"attributes"`
 	// Differences has the best first. It is empty if nothing stands out.
 	Differences []Difference `json:"differences"`

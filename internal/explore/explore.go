@@ -1,7 +1,7 @@
 // Package explore leads from a symptom to its cause over Tempo's HTTP API: [Services], [Tags], [Metrics] and [Compare].
 //
 // The functions return plain values for others to draw, and all text in them is printable. They work on tempod and on
-// Tempo. A result is exact, or its [Coverage] says what is missing.
+// Tempo. A result is exact, or its [Coverage] lists the missing parts.
 package explore
 
 import (
@@ -42,7 +42,7 @@ type InputError struct{ error }
 
 func invalid(format string, args ...any) error { return InputError{fmt.Errorf(format, args...)} }
 
-// parallelQueries is how many queries of one result run at a time.
+// parallelQueries limits the concurrent queries of one result.
 const parallelQueries = 4
 
 // session runs the queries of one result, and collects what they lack.

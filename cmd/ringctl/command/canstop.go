@@ -103,7 +103,7 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 	return nil
 }
 
-// resolveNames fills the request with exact names. A ring before the instances only says where to find them, so that
+// resolveNames fills the request with exact names. A ring before the instances only limits the search, so that
 // their other rings are still checked.
 func (o *canStopOptions) resolveNames(ctx context.Context, args []string) error {
 	_, names, err := o.clientAndNames(ctx)

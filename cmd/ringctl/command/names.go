@@ -10,7 +10,7 @@ import (
 	"github.com/ringctl/ringctl/internal/resolve"
 )
 
-// namer turns what a user has typed into the exact names of one view. It says how it has read a name, and warns about
+// namer turns a user's input into the exact names of one view. It prints each resolved name, and warns about
 // filters that name nothing.
 type namer struct {
 	view *model.Snapshot

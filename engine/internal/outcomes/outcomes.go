@@ -13,7 +13,7 @@ import (
 const (
 	// window is the number of outcomes that are kept of each kind of request: the bits of [history].failed.
 	window = 8
-	// FailureLife is how long a failure is reported if no request follows it.
+	// FailureLife is the time for which a failure is reported if no request follows it.
 	FailureLife = 5 * time.Second
 )
 

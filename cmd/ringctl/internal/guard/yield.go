@@ -21,7 +21,7 @@ const (
 	// renewBelow is the remaining time of a lease below which a repeated yes needs a new one. It exceeds the time that
 	// the API server allows a request.
 	renewBelow = 70 * time.Second
-	// othersTurn is how long after the expiry the pod lets others go first, and how recently they must have asked.
+	// othersTurn is the time after the expiry in which other pods go first. An older refusal means that none waits.
 	othersTurn = 30 * time.Second
 
 	yieldReason = "an eviction was allowed and did not happen"

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// A headline asks every node, and anyone who reaches the pages can request one. So it is used again for
+	// A headline asks every node, and each visit to a page requests one. So it is used again for
 	// headlineLife for each node of the cluster.
 	headlineLife    = 20 * time.Millisecond
 	headlineTimeout = 10 * time.Second

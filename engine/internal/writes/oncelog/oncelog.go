@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// period is the time after which a lasting mistake is logged again, for those who read only the recent log.
+	// period is the time after which a lasting mistake is logged again, so that the recent log has it too.
 	period = time.Hour
 	// maxKeys bounds the memory and the lines of one period, because senders choose parts of the keys.
 	maxKeys = 256
