@@ -15,8 +15,8 @@ import (
 type CompareRequest struct {
 	// Query is a condition in braces. The spans that meet it are compared with all others.
 	Query string
-	// Service limits both sides, unless it is "".
-	Service string
+	// Service and Operation, the name of spans, limit both sides, unless they are "".
+	Service, Operation string
 	// At, unless it is zero, compares the spans that meet Query from this moment on with those that met it before.
 	// It is rounded down to a second.
 	At time.Time
@@ -112,7 +112,8 @@ func newComparer(api API, r CompareRequest) (*comparer, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &comparer{session: newSession(api, r.Range), service: serviceCondition(r.Service), at: r.At.Truncate(time.Second)}
+	scope := Scope{Service: r.Service, Operation: r.Operation}
+	c := &comparer{session: newSession(api, r.Range), service: scope.condition(), at: r.At.Truncate(time.Second)}
 	switch {
 	case r.At.IsZero() && condition == "":
 		return nil, invalid("nothing to compare: select spans with a query such as { status = error }, or name a moment")

@@ -44,6 +44,8 @@ type Config struct {
 	TLS           *tls.Config
 	// Dial replaces the network dialer and the proxy of the environment.
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
+	// Transport replaces the network, for a server in the same process.
+	Transport http.RoundTripper
 	// Timeout bounds each request; zero is [DefaultTimeout].
 	Timeout time.Duration
 }
@@ -75,7 +77,8 @@ func New(cfg Config) *Client {
 	}
 	// A redirect would take the tenant to another server, and turn a POST into a GET.
 	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	return &Client{cfg: cfg, http: &http.Client{Transport: t, Timeout: cmp.Or(cfg.Timeout, DefaultTimeout), CheckRedirect: stay}}
+	return &Client{cfg: cfg, http: &http.Client{Transport: cmp.Or[http.RoundTripper](cfg.Transport, t),
+		Timeout: cmp.Or(cfg.Timeout, DefaultTimeout), CheckRedirect: stay}}
 }
 
 // dialError marks a request that was not sent, so that another server may take it.

@@ -22,13 +22,17 @@ distributor: {receivers: {otlp: {protocols: {grpc: {endpoint: "127.0.0.1:0"}, ht
 `
 
 // Server has the base URLs of a server with tenants.
-type Server struct{ API, OTLP string }
+type Server struct {
+	API, OTLP string
+	// GRPC is the address of OTLP over gRPC.
+	GRPC string
+}
 
-// Start runs tempod until the test ends.
-func Start(t *testing.T) Server {
+// Start runs tempod until the test ends. settings are further lines of its configuration.
+func Start(t testing.TB, settings ...string) Server {
 	t.Helper()
 	cfg := engine.Default(engine.TargetAll, t.TempDir())
-	if err := engine.ParseConfig(&cfg, []byte(config)); err != nil {
+	if err := engine.ParseConfig(&cfg, []byte(config+strings.Join(settings, "\n"))); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
@@ -50,7 +54,7 @@ func Start(t *testing.T) Server {
 		name, address, _ := strings.Cut(field, "=")
 		urls[name] = "http://" + address
 	}
-	s := Server{API: urls["http"], OTLP: urls["otlp-http"]}
+	s := Server{API: urls["http"], OTLP: urls["otlp-http"], GRPC: strings.TrimPrefix(urls["otlp-grpc"], "http://")}
 	api := s.Client(t, "")
 	await.Until(t, "tempod is ready", func() error {
 		_, err := api.Do(ctx, traceclient.Request{Path: "/ready"})
@@ -60,14 +64,14 @@ func Start(t *testing.T) Server {
 }
 
 // Client returns a client of the query API.
-func (s Server) Client(t *testing.T, tenant string) *traceclient.Client {
+func (s Server) Client(t testing.TB, tenant string) *traceclient.Client {
 	c := traceclient.New(traceclient.Config{URLs: []string{s.API}, Tenant: tenant})
 	t.Cleanup(c.Close)
 	return c
 }
 
 // Push sends an encoded TracesData message.
-func (s Server) Push(t *testing.T, tenant string, otlp []byte) {
+func (s Server) Push(t testing.TB, tenant string, otlp []byte) {
 	t.Helper()
 	c := traceclient.New(traceclient.Config{URLs: []string{s.OTLP}, Tenant: tenant})
 	defer c.Close()
