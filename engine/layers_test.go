@@ -214,7 +214,7 @@ var layers = map[string]string{
 	"internal/traceclient": "internal/product client client/model engine/trace engine/ringapi" +
 		" internal/clock internal/traceapi internal/tracetree internal/explore", // the HTTP APIs for traces
 
-	"internal/explore":             "engine/traceql internal/tracetree", // from a symptom to its cause
+	"internal/explore":             "engine/trace engine/traceql internal/tracetree", // from a symptom to its cause
 	"internal/explore/exploretest": "engine engine/trace internal/await internal/traceclient",
 
 	"client/kube":              "client/model engine/naming", // the pods of a cluster

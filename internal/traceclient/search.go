@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/explore"
 	"github.com/ringctl/ringctl/internal/tracetree"
 )
 
@@ -50,50 +50,15 @@ type Results struct {
 	Missing string `json:"missing,omitempty"`
 }
 
-// Summary describes a trace that a search has found.
-type Summary struct {
-	ID string `json:"id"`
-	// Service and Name are those of the root span.
-	Service  string    `json:"service"`
-	Name     string    `json:"name"`
-	Start    time.Time `json:"start"`
-	Duration Millis    `json:"durationMs"`
-	// Spans and Errors count the spans of the trace, Matched those that the query selects.
-	Spans    int `json:"spans"`
-	Errors   int `json:"errors"`
-	Matched  int `json:"matched"`
-	Services int `json:"services"`
-}
-
-// Millis is a duration in whole milliseconds, the precision of search results.
-type Millis int64
-
-// String formats the duration.
-func (m Millis) String() string {
-	switch {
-	case m == 0:
-		return "<1ms"
-	case m < 1000:
-		return fmt.Sprintf("%dms", int64(m))
-	}
-	return tracetree.FormatDuration(time.Duration(m) * time.Millisecond)
-}
-
-// searchResponse is the JSON form of tempopb.SearchResponse.
-type searchResponse struct {
-	Traces []struct {
-		TraceID, RootServiceName, RootTraceName string
-		StartTimeUnixNano                       json.Number
-		DurationMs                              uint32
-		SpanSets                                []struct {
-			Matched int
-			Spans   []wireSpan
-		}
-		ServiceStats map[string]struct{ SpanCount, ErrorCount int }
-	}
-	Metrics                     *struct{}
-	NextCursor, Status, Message string
-}
+// The parts of [Results].
+type (
+	// Summary describes a trace that a search has found.
+	Summary = explore.Summary
+	// Millis is a duration in whole milliseconds.
+	Millis = explore.Millis
+	// MatchedSpan is a span that a search has selected.
+	MatchedSpan = explore.MatchedSpan
+)
 
 // errNoOrder is returned for an ordered search on a server that would ignore the order.
 var errNoOrder = &model.Error{Code: model.CodeUsage, Hint: "search without an order, or upgrade tempod",
@@ -142,33 +107,17 @@ func searchParams(query string, start, end int64, limit int) url.Values {
 }
 
 func (r *Results) read(resp *Response) error {
-	var found searchResponse
+	var found explore.SearchResponse
 	if err := json.Unmarshal(resp.Body, &found); err != nil {
 		return err
 	}
 	if found.Traces == nil && found.Metrics == nil {
 		return errors.New("it has neither traces nor metrics")
 	}
-	r.Traces = make([]Summary, len(found.Traces))
-	for i, t := range found.Traces {
-		id, err := trace.ParseID(t.TraceID)
-		if err != nil {
-			return err
-		}
-		start, _ := t.StartTimeUnixNano.Int64() // a trace can lack it
-		s := Summary{ID: id.String(), Service: tracetree.Line(t.RootServiceName), Name: tracetree.Line(t.RootTraceName),
-			Start: time.Unix(0, start).UTC(), Duration: Millis(t.DurationMs), Services: len(t.ServiceStats)}
-		for _, set := range t.SpanSets {
-			s.Matched += set.Matched
-			for _, span := range set.Spans {
-				r.Spans = append(r.Spans, span.matched(s.ID))
-			}
-		}
-		for _, service := range t.ServiceStats {
-			s.Spans += service.SpanCount
-			s.Errors += service.ErrorCount
-		}
-		r.Traces[i] = s
+	var err error
+	r.Traces, r.Spans, err = found.Matches()
+	if err != nil {
+		return err
 	}
 	if r.Missing = warning(resp.Header); found.Status == "PARTIAL" {
 		r.Missing = cmp.Or(tracetree.Line(found.Message), unnamedGap)

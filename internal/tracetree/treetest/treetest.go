@@ -22,6 +22,8 @@ type Span struct {
 	Error string
 	// Attributes are keys and values in turn.
 	Attributes []string
+	// Links are the numbers of a trace and of its span, for each link.
+	Links [][2]uint64
 }
 
 // ID returns a trace ID that ends with a number.
@@ -51,6 +53,11 @@ func OTLP(id trace.ID, spans ...Span) []byte {
 			out.StatusCode, out.StatusMessage = trace.StatusError, []byte(s.Error)
 			out.Events = trace.AppendEvent(nil, &trace.Event{Time: out.End, Name: []byte("exception"),
 				Attrs: attributes("exception.message", s.Error)})
+		}
+		for _, to := range s.Links {
+			link := trace.Link{TraceID: ID(to[0])}
+			binary.BigEndian.PutUint64(link.SpanID[:], to[1])
+			out.Links = trace.AppendLink(out.Links, &link)
 		}
 		b.AddSpan(&out)
 	}

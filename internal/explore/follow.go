@@ -1,0 +1,132 @@
+package explore
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/tracetree"
+)
+
+const (
+	// Lateness is how long after its end a trace may arrive, and still be found by a [Follower].
+	Lateness = 5 * time.Minute
+	// clockSkew is how far the clock of a sender may be ahead.
+	clockSkew = time.Minute
+	// followedTraces limits one search of a follower.
+	followedTraces = 5000
+	// rememberedTraces is the least number of IDs that a follower remembers.
+	rememberedTraces = 200_000
+)
+
+// FollowRequest selects the traces to follow.
+type FollowRequest struct {
+	Query, Service string
+	// Start is the beginning of the first search. Traces that ended before it are never returned.
+	Start time.Time
+	// Spans is how many matching spans of each spanset a result has; 0 is 1.
+	Spans int
+}
+
+// Arrivals are the traces that a follower has not returned before, the oldest first, and their matching spans.
+type Arrivals struct {
+	Coverage
+	Traces []Summary
+	Spans  []MatchedSpan
+}
+
+// Follower finds the new traces of a search. It is not safe for concurrent use.
+//
+// The API knows when a span happened, but not when it arrived. So each search starts [Lateness] before the previous
+// successful one, and the follower removes the traces that it has returned already.
+type Follower struct {
+	request FollowRequest
+	from    time.Time
+	// The IDs are in two generations, so that the oldest can be dropped at once. An ID that is found again is renewed.
+	seen, seenEarlier map[string]bool
+}
+
+// NewFollower returns a follower that has not searched yet.
+func NewFollower(r FollowRequest) (*Follower, error) {
+	query, err := WithService(r.Query, r.Service)
+	if err != nil {
+		return nil, err
+	}
+	q, err := parse(query)
+	if err != nil {
+		return nil, err
+	}
+	if q.Metric != nil {
+		return nil, invalid("only a search can be followed, not a metrics query")
+	}
+	for _, h := range q.Hints {
+		if h.Name == "order" || h.Name == "most_recent" {
+			return nil, invalid("a search with the hint %s cannot be followed; remove the hint", h.Name)
+		}
+	}
+	newestFirst := traceql.Hint{Name: "most_recent", Value: traceql.Static{Type: traceql.TypeBool, Int: 1}}
+	q.Hints = append(q.Hints, newestFirst)
+	r.Query = q.String()
+	return &Follower{request: r, from: r.Start, seen: map[string]bool{}}, nil
+}
+
+// Next searches once. After an error, the next call also finds the traces that this one would have found.
+func (f *Follower) Next(ctx context.Context, api API, now time.Time) (*Arrivals, error) {
+	s := newSession(api, Range{f.from, now.Add(clockSkew)})
+	traces, spans, err := s.search(ctx, f.request.Query, followedTraces, max(f.request.Spans, 1))
+	if err != nil {
+		return nil, err
+	}
+	slices.SortFunc(traces, func(a, b Summary) int { return cmp.Or(a.Start.Compare(b.Start), cmp.Compare(a.ID, b.ID)) })
+	horizon := now.Add(-Lateness)
+	// The first search also reads the past, of which a caller only wants the end.
+	if len(traces) >= followedTraces && (len(f.seen) > 0 || traces[0].Start.After(horizon)) {
+		s.missing = append(s.missing, fmt.Sprintf("traces that arrive after %d newer ones; narrow the query", followedTraces))
+	}
+	if horizon.After(f.from) {
+		f.from = horizon
+	}
+	if len(f.seen) >= rememberedTraces {
+		f.seen, f.seenEarlier = map[string]bool{}, f.seen
+	}
+	arrivals, byTrace := &Arrivals{Coverage: s.coverage(), Traces: []Summary{}}, map[string][]MatchedSpan{}
+	for _, span := range spans {
+		byTrace[span.TraceID] = append(byTrace[span.TraceID], span)
+	}
+	for _, t := range traces {
+		if !f.seen[t.ID] && !f.seenEarlier[t.ID] {
+			arrivals.Traces, arrivals.Spans = append(arrivals.Traces, t), append(arrivals.Spans, byTrace[t.ID]...)
+		}
+		f.seen[t.ID] = true
+	}
+	return arrivals, nil
+}
+
+// KeepLast removes all but the newest n traces.
+func (a *Arrivals) KeepLast(n int) {
+	for len(a.Traces) > n {
+		for len(a.Spans) > 0 && a.Spans[0].TraceID == a.Traces[0].ID {
+			a.Spans = a.Spans[1:]
+		}
+		a.Traces = a.Traces[1:]
+	}
+}
+
+// search returns up to limit traces, and up to spans matching spans of each of their spansets.
+func (s *session) search(ctx context.Context, query string, limit, spans int) ([]Summary, []MatchedSpan, error) {
+	var found SearchResponse
+	params := url.Values{"q": {query}, "limit": {strconv.Itoa(limit)}, "spss": {strconv.Itoa(spans)}}
+	if err := s.get(ctx, "/api/search", params, &found); err != nil {
+		return nil, nil, err
+	}
+	traces, matched, err := found.Matches()
+	if err != nil {
+		return nil, nil, fmt.Errorf("the response to a search is invalid: %s", tracetree.Line(err.Error()))
+	}
+	return traces, matched, nil
+}
