@@ -33,6 +33,7 @@ func demoCommand(env command.Env) *cobra.Command {
 		Short: "Run a local tempod cluster to try ringctl",
 		Long: `Start a tempod cluster on this machine, with three zones, nine ingesters and traffic, and open the dashboard.
 On its screen Ring, K kills a node, P pauses it, R restarts it, + adds a node and Z a zone.
+One of the traced services has become slow, and the screen Traces leads to the cause.
 Without a terminal, or with --script, the demo causes and repairs failures and checks the result of every step.
 With --keep the cluster runs until you press Ctrl-C, and other terminals can use it.
 One tenant uses the replicated write path. The other uses --write-path; for kafka, the demo contains a broker and block-builders.
@@ -136,6 +137,7 @@ func printUsage(w io.Writer, program string, c *demo.Cluster) {
 
   %[1]s --context %[2]s status
   %[1]s --context %[2]s top
+  %[1]s --context %[2]s traces services
   %[1]s --context %[2]s traces search '{ status = error }'
   curl -sG -H 'X-Scope-OrgID: replicated' %[3]s/api/search --data-urlencode 'q={ status = error }'
 

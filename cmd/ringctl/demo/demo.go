@@ -109,6 +109,9 @@ func (n *nodes) run(ctx context.Context, o Options, use func(context.Context, *C
 	if err := c.waitReady(ctx); err != nil {
 		return err
 	}
+	if err := c.traffic.sendHistory(ctx, time.Now()); err != nil {
+		return err
+	}
 	n.progress.clear()
 	ctx, cancel := context.WithCancel(ctx)
 	var sending sync.WaitGroup

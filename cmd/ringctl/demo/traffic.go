@@ -2,7 +2,7 @@ package demo
 
 import (
 	"context"
-	"encoding/binary"
+	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"sync"
@@ -11,23 +11,13 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// calls lists the services that each service of the traced shop calls.
-var calls = map[string][]string{
-	"gateway":   {"frontend"},
-	"frontend":  {"catalogue", "cart", "checkout", "search"},
-	"checkout":  {"cart", "payment", "shipping", "mail"},
-	"catalogue": {"catalogue-db"},
-	"search":    {"catalogue-db"},
-	"cart":      {"cart-cache"},
-	"payment":   {"bank"},
-	"shipping":  {"quote"},
-}
-
 // traffic sends traces to a distributor.
 type traffic struct {
 	url    string
 	second string // tenant beside tenantReplicated
 	random *rand.Rand
+	// release is when the slow version began to serve requests.
+	release time.Time
 
 	mu      sync.Mutex // held while a trace is sent
 	stopped bool
@@ -46,11 +36,15 @@ type sentTrace struct {
 	spans  int
 }
 
+// history is how far the traffic reaches back from the start of the demo.
+const history = 30 * time.Minute
+
 // maxAcknowledged limits the number of traces that are remembered.
 const maxAcknowledged = 2000
 
 func newTraffic(endpoint, secondTenant string, seed uint64) *traffic {
-	return &traffic{url: "http://" + endpoint + "/v1/traces", second: secondTenant, random: rand.New(rand.NewPCG(seed, 1))}
+	return &traffic{url: "http://" + endpoint + "/v1/traces", second: secondTenant, random: rand.New(rand.NewPCG(seed, 1)),
+		release: time.Now().Add(-history / 2)}
 }
 
 // run sends traces for both tenants until the context ends or stop is called.
@@ -97,31 +91,24 @@ func (t *traffic) send(ctx context.Context, s sentTrace, otlp []byte) error {
 	return err
 }
 
-// newTrace generates the trace of one request to the shop.
-func (t *traffic) newTrace(tenant string) (sentTrace, []byte) {
-	s := sentTrace{tenant: tenant}
-	binary.BigEndian.PutUint64(s.id[:8], t.random.Uint64())
-	binary.BigEndian.PutUint64(s.id[8:], t.random.Uint64()|1)
-	var b trace.Builder
-	duration := 40*time.Millisecond + time.Duration(min(t.random.ExpFloat64(), 8)*float64(200*time.Millisecond))
-	s.spans = t.addCall(&b, s.id, trace.SpanID{}, "gateway", time.Now().Add(-duration), duration)
-	return s, b.Append(nil)
+// sendHistory sends the traces of the time before the start, so that charts and comparisons have data at once.
+func (t *traffic) sendHistory(ctx context.Context, now time.Time) error {
+	for minute := now.Add(-history); minute.Before(now); minute = minute.Add(time.Minute) {
+		var b trace.Builder
+		for second := range time.Duration(60) {
+			t.addTrace(&b, minute.Add(second*time.Second))
+		}
+		otlp := b.Append(nil)
+		if err := retryTemporary(ctx, func() error { return t.send(ctx, sentTrace{tenant: Tenant}, otlp) }); err != nil {
+			return fmt.Errorf("send earlier traces: %w", err)
+		}
+	}
+	return nil
 }
 
-// addCall adds the spans of a call to a service, and returns their number.
-func (t *traffic) addCall(b *trace.Builder, id trace.ID, parent trace.SpanID, service string, start time.Time, duration time.Duration) int {
-	s := trace.Span{TraceID: id, ParentID: parent, Start: uint64(start.UnixNano()), End: uint64(start.Add(duration).UnixNano())}
-	binary.BigEndian.PutUint64(s.SpanID[:], t.random.Uint64()|1)
-	t.describe(&s, service)
-	addSpan(b, service, &s)
-	spans := 1
-	for i, called := range calls[service] {
-		if t.random.IntN(4) == 0 {
-			continue
-		}
-		turn := duration / time.Duration(len(calls[service])) // the calls follow each other
-		part := time.Duration(float64(turn) * (0.6 + 0.35*t.random.Float64()))
-		spans += t.addCall(b, id, s.SpanID, called, start.Add(time.Duration(i)*turn+(turn-part)/2), part)
-	}
-	return spans
+// newTrace generates the trace of a request to the shop that ends about now.
+func (t *traffic) newTrace(tenant string) (sentTrace, []byte) {
+	var b trace.Builder
+	r := t.addTrace(&b, time.Now().Add(-2*time.Second))
+	return sentTrace{tenant: tenant, id: r.id, spans: r.spans}, b.Append(nil)
 }
