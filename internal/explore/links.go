@@ -40,7 +40,8 @@ type Link struct {
 }
 
 // Links returns the links that the spans of a trace have, and those of other traces that point to it, up to some time
-// before and after the trace. If the search fails, the result has only the former, and is partial.
+// before and after the trace. If the search fails, the result has only the former, and is partial. With a
+// time of 0 it does not search.
 func Links(ctx context.Context, api API, t *tracetree.Trace, within time.Duration) *LinkList {
 	list, own := &LinkList{Outgoing: []Link{}, Incoming: []Link{}}, map[string]bool{}
 	for i := range t.Spans {
@@ -51,6 +52,9 @@ func Links(ctx context.Context, api API, t *tracetree.Trace, within time.Duratio
 		}
 	}
 	list.Query = fmt.Sprintf("{ link:traceID = %q } | select(name, %s, link:spanID)", t.ID, serviceAttribute)
+	if within == 0 {
+		return list
+	}
 	start := time.Unix(max(t.Start.Add(-within).Unix(), 1), 0) // 0 would search all times
 	s := newSession(api, Range{start, t.Start.Add(t.Duration).Add(within)})
 	traces, spans, err := s.search(ctx, list.Query, linkingTraces, linkingSpans)

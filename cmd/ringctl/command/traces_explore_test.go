@@ -22,7 +22,7 @@ func init() {
 
 // TestExplore runs testdata/explore.txt on tempod. In the tenant shop, one pod is slow in the second half of ten
 // minutes. The tenant odd has a trace with errors, and spans with hostile text. The tenant two has that trace, and the
-// same with a retry. The commands are:
+// same with a retry that links to it. The commands are:
 //
 //	TENANT ...             run ringctl traces, and print the output, the messages and the exit code
 //	terminal TENANT ...    the same with a terminal as standard output
@@ -38,6 +38,7 @@ func TestExplore(t *testing.T) {
 	retried := append(treetest.Checkout(), treetest.Span{ID: 7, Parent: 5, Service: "payment", Name: "POST /authorize",
 		From: 220 * time.Millisecond, To: 520 * time.Millisecond})
 	retried[0].To, retried[4].To = 540*time.Millisecond, 530*time.Millisecond
+	retried[6].Links = [][2]uint64{{1, 6}}
 	server.Push(t, "two", treetest.OTLP(treetest.ID(1), treetest.Checkout()...))
 	server.Push(t, "two", treetest.OTLP(treetest.ID(2), retried...))
 	for n := range uint64(40) {

@@ -2,25 +2,31 @@ package command
 
 import (
 	"context"
+	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/explore"
 	"github.com/ringctl/ringctl/internal/tracetree"
 )
 
 // tracesGetOptions are the flags of ringctl traces get.
 type tracesGetOptions struct {
 	traceOptions
+	linksWithin time.Duration
 }
 
 func newTracesGetCommand(f *factory) *cobra.Command {
-	o := tracesGetOptions{traceOptions{factory: f}}
+	o := tracesGetOptions{traceOptions: traceOptions{factory: f}}
 	c := &cobra.Command{
 		Use:   "get TRACE_ID",
 		Short: "Show a trace as a waterfall",
 		Long: `Show the spans of a trace as a waterfall, with errors and the critical path: the spans that the trace waited for.
+Its links follow, in both directions: those that its spans have, and those of other traces that point to it.
 
 -o wide adds IDs and times, and -o yaml and -o json add attributes, events and links. Characters that could control a terminal
 are escaped in all formats; ringctl traces export writes a trace unchanged. The exit code is 4 if the trace is not found.`,
@@ -28,20 +34,63 @@ are escaped in all formats; ringctl traces export writes a trace unchanged. The 
 		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
 	}
 	o.addFlags(c.Flags())
+	c.Flags().DurationVar(&o.linksWithin, "links-within", explore.LinksWithin,
+		"search this long before and after the trace for links to it; 0 turns the search off")
 	return c
 }
 
 func (o *tracesGetOptions) run(ctx context.Context, text string) error {
-	trees, err := o.getTraces(ctx, []string{text})
+	id, err := trace.ParseID(text)
+	if err != nil {
+		return usageError("%w", err)
+	}
+	api, err := o.api(ctx)
 	if err != nil {
 		return err
 	}
-	tree := trees[0]
-	if err := o.out.print(document.Trace(tree, o.traceLayout())); err != nil {
+	defer api.Close()
+	tree, err := api.Get(ctx, id)
+	if err != nil {
 		return err
 	}
+	links, d := explore.Links(ctx, api, tree, o.linksWithin), document.Trace(tree, o.traceLayout())
+	d.Data = linkedTrace{*tree, links}
+	if err := o.out.print(d); err != nil {
+		return err
+	}
+	if o.out.format.ForPeople() && len(links.Outgoing)+len(links.Incoming) > 0 {
+		fmt.Fprintln(o.env.Stdout)
+		if err := o.out.print(linksTable(links)); err != nil {
+			return err
+		}
+	}
 	o.out.notes(document.TraceNotes(tree, o.traceLayout())...)
+	if links.More {
+		o.out.notes("more spans link to this trace; list them with ringctl traces search '" + links.Query + "'")
+	}
+	if links.Partial { // the trace itself is complete, so the exit code stays 0
+		o.out.message("warning: links to this trace may be missing: %s", links.Missing)
+	}
 	return partialError(tree.Partial, "trace", tree.Missing)
+}
+
+// linkedTrace is the data of ringctl traces get.
+type linkedTrace struct {
+	tracetree.Trace
+	Links *explore.LinkList `json:"links"`
+}
+
+// linksTable lists links with the operation of the span that has them.
+func linksTable(links *explore.LinkList) *render.Document {
+	t := &render.Table{Columns: []render.Column{{Title: "LINK"}, {Title: "OTHER-TRACE"}, {Title: "OTHER-SPAN"},
+		{Title: "OWN-SPAN", Wide: true}, {Title: "SERVICE"}, {Title: "NAME"}}}
+	for _, l := range links.Outgoing {
+		t.Add("to", l.OtherTraceID, l.OtherSpanID, l.SpanID, l.Service, l.Name)
+	}
+	for _, l := range links.Incoming {
+		t.Add("from", l.OtherTraceID, l.OtherSpanID, l.SpanID, l.Service, l.Name)
+	}
+	return &render.Document{Table: t}
 }
 
 // getTraces reads the traces that arguments name. It checks all IDs before it connects.

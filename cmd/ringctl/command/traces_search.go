@@ -9,6 +9,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/internal/explore"
 	"github.com/ringctl/ringctl/internal/humanize"
@@ -91,6 +92,8 @@ type tracesSearchOptions struct {
 	within                 searchOptions
 	limit, spans           int
 	order, cursor, service string
+	follow                 bool
+	followFor              time.Duration
 }
 
 func newTracesSearchCommand(f *factory) *cobra.Command {
@@ -104,18 +107,22 @@ Without --order, the server returns the first matches that it finds. With it, te
 of the whole range, and a cursor if more follow. The same command with --cursor lists the next page of the same range.
 
 Each field of select() becomes a column, with the value of the first matching span. --spans lists matching spans instead
-of traces.`,
+of traces.
+
+--follow lists the newest matches, and then each new one once, also if it arrives up to five minutes late. With -o json
+it prints one document per line.`,
 		Example: `  ringctl traces search '{ resource.service.name = "checkout" && status = error }'
   ringctl traces search '{ span.http.route = "/cart" }' --since 24h --order slowest
   ringctl traces search '{ status = error } | select(span.user.id)' --service checkout --spans 3
+  ringctl traces search '{ duration > 2s }' --follow
   ringctl traces search --api http://localhost:3200 --tenant team-a -o json`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if id, err := trace.ParseID(first(args)); err == nil {
 				o.out.message("this is a trace ID, so the result is that of ringctl traces get %s", id)
-				if flag := firstGiven(c, "since start end limit order cursor service spans"); flag != "" {
+				if flag := firstGiven(c, "since start end limit order cursor service spans follow"); flag != "" {
 					o.out.message("warning: --%s has no effect with a trace ID", flag)
 				}
-				return (&tracesGetOptions{o.traceOptions}).run(c.Context(), args[0])
+				return (&tracesGetOptions{o.traceOptions, explore.LinksWithin}).run(c.Context(), args[0])
 			}
 			if c.Flags().Changed("spans") && (o.spans < 1 || o.spans > maxListedSpans) {
 				return usageError("invalid --spans %d: use a number from 1 to %d", o.spans, maxListedSpans)
@@ -130,7 +137,9 @@ of traces.`,
 	addServiceFlag(c, &o.service, "match only the spans of the service with this `name`")
 	addOrderFlag(c, &o.order, "")
 	c.Flags().StringVar(&o.cursor, "cursor", "", "continue an ordered search after the page that printed this `cursor`")
-	return c
+	c.Flags().BoolVarP(&o.follow, "follow", "f", false, "keep listing new traces; --limit applies to the earlier ones")
+	c.Flags().DurationVar(&o.followFor, "for", 0, "stop following after this time (default: run until interrupted)")
+	return withRules(c, unusedWith("end order cursor", "follow"), requires("for", "follow"))
 }
 
 func (o *tracesSearchOptions) run(ctx context.Context, query string, sinceGiven bool) error {
@@ -160,15 +169,14 @@ func (o *tracesSearchOptions) run(ctx context.Context, query string, sinceGiven 
 		return err
 	}
 	defer api.Close()
+	if o.follow {
+		return o.followSearch(ctx, api, s, explore.SelectedFields(query))
+	}
 	found, err := api.Search(ctx, s)
 	if err != nil {
 		return err
 	}
-	list := document.MatchedTraces
-	if o.spans > 0 {
-		list = document.MatchedSpans
-	}
-	if err := o.out.print(list(found, explore.SelectedFields(query), o.traceLayout())); err != nil {
+	if err := o.out.print(o.document(found, explore.SelectedFields(query))); err != nil {
 		return err
 	}
 	switch {
@@ -180,6 +188,14 @@ func (o *tracesSearchOptions) run(ctx context.Context, query string, sinceGiven 
 		o.out.notes("no trace matches from " + found.Start.Format(time.RFC3339) + " to " + found.End.Format(time.RFC3339))
 	}
 	return partialError(found.Partial, "result", found.Missing)
+}
+
+// document lists the traces of a result, or with --spans their spans.
+func (o *tracesSearchOptions) document(found *traceclient.Results, fields []string) *render.Document {
+	if o.spans > 0 {
+		return document.MatchedSpans(found, fields, o.traceLayout())
+	}
+	return document.MatchedTraces(found, fields, o.traceLayout())
 }
 
 // checkCursor refuses flags that name another range than that of the cursor.

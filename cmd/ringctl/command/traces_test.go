@@ -23,12 +23,11 @@ import (
 	"github.com/ringctl/ringctl/internal/script"
 	"github.com/ringctl/ringctl/internal/traceapi"
 	"github.com/ringctl/ringctl/internal/traceclient"
-	"github.com/ringctl/ringctl/internal/tracetree"
 	"github.com/ringctl/ringctl/internal/tracetree/treetest"
 )
 
 func init() {
-	kinds["TraceSearch"], kinds["Trace"], kinds["TraceTransfer"] = &traceclient.Results{}, &tracetree.Trace{}, traceclient.Transfer{}
+	kinds["TraceSearch"], kinds["Trace"], kinds["TraceTransfer"] = &traceclient.Results{}, linkedTrace{}, traceclient.Transfer{}
 	kinds["TraceLosses"] = &traceapi.LossList{}
 	kinds["TraceDeletion"], kinds["TraceDeletions"], kinds["TracePinList"] = document.TraceDeletion{}, &traceapi.DeletionList{}, []traceapi.Pin{}
 }
@@ -47,6 +46,10 @@ func (s *traceServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	q := r.URL.Query()
+	if strings.HasPrefix(q.Get("q"), "{ link:traceID") {
+		fmt.Fprint(w, `{"metrics":{}}`)
+		return
+	}
 	if id, ok := strings.CutPrefix(r.URL.Path, "/api/v2/traces/"); ok {
 		s.lookup(w, id)
 		return

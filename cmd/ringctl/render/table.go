@@ -59,7 +59,9 @@ type Cell struct {
 // Table is rows under titled columns. The zero value is empty; set Columns, then Add rows.
 type Table struct {
 	Columns []Column
-	rows    [][]Cell
+	// Continues keeps columns as wide as their titles without headers, for rows below an earlier table.
+	Continues bool
+	rows      [][]Cell
 }
 
 // Add appends a row. Values other than cells are formatted with fmt.Sprint. Empty text becomes "-", so that
@@ -116,9 +118,12 @@ type Layout struct {
 // Write prints the table without borders and trailing spaces.
 func (t *Table) Write(w io.Writer, l Layout) error {
 	cols := t.shown(l.Wide)
-	lines, err := t.lines(cols, l.NoHeaders)
+	lines, err := t.lines(cols, l.NoHeaders && !t.Continues)
 	if err != nil {
 		return err
+	}
+	if l.NoHeaders && t.Continues && len(lines) > 0 {
+		lines = lines[1:]
 	}
 	var out bytes.Buffer
 	for i, line := range lines {

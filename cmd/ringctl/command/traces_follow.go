@@ -1,0 +1,66 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/explore"
+	"github.com/ringctl/ringctl/internal/traceclient"
+)
+
+// followInterval is the pause between two searches of --follow.
+const followInterval = 2 * time.Second
+
+// followSearch prints the newest traces of a search, and then new ones until the context ends. Once a search has
+// succeeded, it outlasts failures of the server.
+func (o *tracesSearchOptions) followSearch(
+	ctx context.Context, api explore.API, s traceclient.Search, fields []string,
+) error {
+	follower, err := explore.NewFollower(explore.FollowRequest{Query: s.Query, Start: s.Start, Spans: s.Spans})
+	if err != nil {
+		return usageError("%w", err)
+	}
+	found, err := follower.Next(ctx, api, o.env.Now())
+	if err != nil {
+		return err
+	}
+	found.KeepLast(s.Limit)
+	o.out.notes("following new traces; press Ctrl-C to stop")
+	ctx, cancel := withLimit(ctx, o.followFor)
+	defer cancel()
+	printed, missing := false, ""
+	for {
+		if err == nil && len(found.Traces) > 0 {
+			page := &traceclient.Results{Query: s.Query, Start: found.Start, End: found.End, Traces: found.Traces,
+				Spans: found.Spans, Partial: found.Partial, Missing: found.Missing}
+			d := o.document(page, fields)
+			d.Table.Continues = true
+			if err := o.out.printNext(d, printed); err != nil {
+				return err
+			}
+			printed = true
+		}
+		if err == nil && found.Partial {
+			missing = found.Missing
+			o.out.once("warning: the result is partial; missing: %s", missing)
+		}
+		if clock.Sleep(ctx, followInterval) != nil {
+			break
+		}
+		next, failed := follower.Next(ctx, api, o.env.Now())
+		if ctx.Err() != nil {
+			break
+		}
+		found, err = next, failed
+		if code := model.CodeOf(err); code == model.CodeUsage || code == model.CodeRefused {
+			return err
+		}
+		if err != nil {
+			o.out.once("warning: a search failed, and is repeated: %v", err)
+		}
+	}
+	return cmp.Or(endOfWatch(ctx), err, partialError(missing != "", "result", missing))
+}
