@@ -222,18 +222,20 @@ var layers = map[string]string{
 	"client/clienttest/trials": "client client/model engine/gossip engine/kv/gossipkv engine/ring", // can-stop on real processes
 	"client/doctor":            "internal/product internal/shell client/model client engine/ring engine/partition engine/ringapi engine/gossip",
 	"client/history":           "client/model client engine/ring engine/partition engine/gossip",
-	"tui/viewmodel":            "client/model client client/doctor tui/widget" + domain,                                                                                        // what is shown
-	"tui/screen":               "internal/traceclient internal/tracetree internal/humanize client/model client internal/shell client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
-	"tui/widget":               domain,
-	"tui/terminal":             "internal/clock", // a real terminal, for tests
-	"tui/pictures":             "tui/terminal",
-	"cmd/ringctl":              "*",
+	"tui/viewmodel":            "client/model client client/doctor tui/widget" + domain, // what is shown
+	"tui/screen": "internal/explore internal/traceclient internal/tracetree internal/humanize client/model client" +
+		" internal/shell client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
+	"tui/widget":   domain,
+	"tui/terminal": "internal/clock", // a real terminal, for tests
+	"tui/pictures": "tui/terminal",
+	"cmd/ringctl":  "*",
 	"cmd/ringctl/document": "internal/traceapi internal/traceclient internal/tracetree internal/humanize" +
 		" internal/explore client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
 	"cmd/ringctl/monitor": "client/model client cmd/ringctl/document cmd/ringctl/render",
 	"cmd/ringctl/command": "internal/product internal/traceapi internal/traceclient internal/tracefile internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace" +
 		" internal/clock internal/explore internal/tracetree cmd/ringctl/internal/guard internal/resolve",
 	"tui": "internal/product internal/humanize internal/resolve internal/traceclient internal/tracetree" +
+		" internal/clock internal/explore" +
 		" client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
 	"cmd/ringctl/settings": "engine/durable client engine/security internal/humanize", // the cluster secret
 

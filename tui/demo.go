@@ -137,7 +137,7 @@ func (m *Model) onDemo(msg demoMsg) tea.Cmd {
 // demoGuide writes the keys of the demo, or the way to them, into the line below the tabs.
 func (m *Model) demoGuide(c widget.Canvas) {
 	t, s := c.Theme, &m.session.screens
-	hints := []screen.Hint{{Key: "2", Does: "then K kills an ingester"}, {Key: "8", Does: "shows traces"}}
+	hints := []screen.Hint{{Key: "2", Does: "then K kills an ingester"}, {Key: "8", Does: "finds a slow service"}}
 	if names := s.demoSubjects(); len(names) > 0 {
 		hints = demoKeys
 		if r, ok := s.scene.Snap.Ring(s.ring.Key()); ok {

@@ -78,7 +78,7 @@ func (m *Model) onPromptKey(key, text string) tea.Cmd {
 func (m *Model) onGlobalKey(key string) tea.Cmd {
 	s := m.session
 	if n := strings.Index("12345678", key); n >= 0 && len(key) == 1 {
-		s.screens.enter(tabs[n].name)
+		s.screens.enterTab(n)
 		if name := tabs[n].name; !s.about.Recorded && (name == "views" || name == "doctor") {
 			return s.poller.refresh(m.now)
 		}
@@ -152,7 +152,7 @@ func (m *Model) onClick(msg tea.MouseClickMsg) tea.Cmd {
 	if msg.Y == tabsLine {
 		for _, t := range m.tabPositions() {
 			if msg.X >= t.x && msg.X < t.x+t.w {
-				s.screens.enter(tabs[t.index].name)
+				s.screens.enterTab(t.index)
 			}
 		}
 		return nil

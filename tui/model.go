@@ -68,6 +68,7 @@ func New(ctx context.Context, o Options) *Model {
 	m := &Model{ctx: ctx, opts: o, now: o.Now(), mouse: !o.NoMouse, appearance: newAppearance(&o)}
 	m.session = newSession(ctx, o.Source, &m.opts, &m.requests)
 	m.prompt.input.Complete, m.prompt.query.Limit = m.complete, maxQuery
+	m.prompt.query.Suggest = m.completeQuery
 	return m
 }
 
@@ -93,10 +94,7 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	m.drawn = m.drawn && m.invisible(msg)
 	cmd := m.route(msg)
 	m.session.sync()
-	if search := m.session.firstSearch(m.now); search != nil {
-		cmd = tea.Batch(cmd, search)
-	}
-	return m, cmd
+	return m, tea.Batch(cmd, m.session.searchIfDue(m.now), m.session.exploreIfDue(m.now), m.readCompletions())
 }
 
 func (m *Model) route(msg tea.Msg) tea.Cmd {
@@ -135,7 +133,11 @@ func (m *Model) route(msg tea.Msg) tea.Cmd {
 	case logDueMsg:
 		return s.onLogDue(msg)
 	case searchMsg:
-		s.onSearch(msg)
+		return s.onSearch(msg, m.now)
+	case exploredMsg:
+		if msg.id == msg.request.id {
+			return msg.show()
+		}
 	case traceMsg:
 		s.onTrace(msg)
 	case demoMsg:

@@ -15,6 +15,7 @@ type prompt struct {
 	input    widget.Input
 	query    widget.Input     // has a history of its own
 	previous viewmodel.Filter // restored by esc
+	note     string           // precedes the number of choices for a query
 }
 
 type promptMode int
@@ -68,6 +69,9 @@ func (p *prompt) view(footer, body widget.Canvas, describe func(choice string) s
 	if len(choices) == 1 {
 		title = "tab completes"
 	}
+	if p.mode == promptQuery {
+		title = p.note + title
+	}
 	list := box.Box("", title).Inset(1)
 	width := 0
 	for _, c := range choices {
@@ -85,7 +89,7 @@ func (p *prompt) view(footer, body widget.Canvas, describe func(choice string) s
 
 // describeChoice describes a command while its name is being typed.
 func (p *prompt) describeChoice(choice string) string {
-	if strings.Contains(p.input.Value(), " ") {
+	if p.mode == promptQuery || strings.Contains(p.input.Value(), " ") {
 		return ""
 	}
 	if c := findCommand(choice); c != nil {

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/ringctl/ringctl/tui/screen"
@@ -46,6 +47,9 @@ type screens struct {
 	waterfall  screen.Waterfall
 	owners     screen.Owners
 
+	services, operations screen.Services
+	differences          screen.Differences
+
 	current  string
 	back     []string
 	scene    *viewmodel.Scene
@@ -57,12 +61,30 @@ func (s *screens) panes() map[string]pane {
 		"overview": &s.overview, "ring": &s.ring, "partitions": &s.partitions, "views": &s.views,
 		"doctor": &s.doctor, "events": &s.events, "whatif": &s.whatif, "instance": &s.detail, "partition": &s.detail, "log": &s.log,
 		"traces": &s.traces, "trace": &s.waterfall, "owners": &s.owners,
+		"services": &s.services, "operations": &s.operations, "differences": &s.differences,
 	}
 }
 
 func (s *screens) pane() pane { return s.panes()[s.current] }
 
-func (s *screens) showsTraces() bool { return s.current == "traces" || s.current == "trace" }
+func (s *screens) showsTraces() bool { return s.tab() == "traces" || s.current == "trace" }
+
+// tab returns the name of the current tab, or that of a screen without one.
+func (s *screens) tab() string {
+	if slices.Contains([]string{"services", "operations", "differences"}, s.current) {
+		return "traces"
+	}
+	return s.current
+}
+
+// enterTab shows a tab. That of the traces begins with the services, and from their screens on it shows the search.
+func (s *screens) enterTab(index int) {
+	name := tabs[index].name
+	if name == "traces" && s.traces.Explores && (s.tab() != name || s.current == name) {
+		name = "services"
+	}
+	s.enter(name)
+}
 
 // show passes a scene and the event feed to all screens, if they have changed.
 func (s *screens) show(scene *viewmodel.Scene, feed *viewmodel.Feed) {
@@ -101,8 +123,8 @@ func (s *screens) leave() {
 // cycle shows the next or previous tab.
 func (s *screens) cycle(by int) {
 	for i, t := range tabs {
-		if t.name == s.current {
-			s.enter(tabs[(i+by+len(tabs))%len(tabs)].name)
+		if t.name == s.tab() {
+			s.enterTab((i + by + len(tabs)) % len(tabs))
 			return
 		}
 	}

@@ -26,6 +26,7 @@ type session struct {
 	screens  screens
 	// search and lookup are the latest requests for traces.
 	search, lookup traceRequest
+	exploring      exploration
 }
 
 func newSession(parent context.Context, src Source, o *Options, ids *requests) *session {
@@ -36,6 +37,7 @@ func newSession(parent context.Context, src Source, o *Options, ids *requests) *
 	s.traffic = &traffic{ctx: ctx, source: src}
 	s.logs = logs{ctx: ctx, source: src, requests: ids}
 	s.screens.current, s.screens.traces.Tenant = "overview", s.about.Tenant
+	s.exploring.source, s.screens.traces.Explores = s.about.Traces.(TraceQuerier)
 	s.screens.whatif.Flags = s.about.Flags
 	return s
 }

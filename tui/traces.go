@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/explore"
 	"github.com/ringctl/ringctl/internal/traceclient"
 	"github.com/ringctl/ringctl/internal/tracetree"
 	"github.com/ringctl/ringctl/tui/screen"
@@ -63,9 +64,9 @@ func (s *session) searchTraces(more bool, now time.Time) tea.Cmd {
 	}
 }
 
-// firstSearch fills the screen when it is shown for the first time.
-func (s *session) firstSearch(now time.Time) tea.Cmd {
-	if s.screens.current != "traces" || s.search.id != 0 {
+// searchIfDue fills the screen when it is shown for the first time, or after another one has changed the range.
+func (s *session) searchIfDue(now time.Time) tea.Cmd {
+	if s.screens.current != "traces" || !s.screens.traces.Due() {
 		return nil
 	}
 	return s.searchTraces(false, now)
@@ -86,10 +87,15 @@ func (s *session) openTrace(traceID trace.ID) tea.Cmd {
 	}
 }
 
-func (s *session) onSearch(msg searchMsg) {
-	if msg.id == s.search.id {
-		s.screens.traces.SetResults(msg.results, msg.err)
+func (s *session) onSearch(msg searchMsg, now time.Time) tea.Cmd {
+	if msg.id != s.search.id {
+		return nil
 	}
+	if errors.Is(msg.err, traceclient.ErrNoOrder) && s.screens.traces.DropImpliedOrder() {
+		return s.searchTraces(false, now)
+	}
+	s.screens.traces.SetResults(msg.results, msg.err)
+	return nil
 }
 
 func (s *session) onTrace(msg traceMsg) {
@@ -114,9 +120,21 @@ func (m *Model) actOnTraces(a screen.Action) tea.Cmd {
 	s := m.session
 	switch a := a.(type) {
 	case screen.EditQuery:
+		s.exploring.known = map[string]*explore.TagList{}
 		m.prompt.open(promptQuery, s.screens.traces.Query)
 	case screen.SearchTraces:
 		return s.searchTraces(a.More, m.now)
+	case screen.FollowTraces:
+		return m.followTraces()
+	case screen.ListTraces:
+		s.screens.traces.ImplyOrder()
+		return s.query(a.Query, m.now)
+	case screen.ShowOperations:
+		s.screens.operations.SetService(a.Service)
+		s.screens.enter("operations")
+	case screen.ShowDifferences:
+		s.screens.differences.SetSubject(a)
+		s.screens.enter("differences")
 	case screen.OpenTrace:
 		return s.openTrace(a.ID)
 	case screen.ShowOwners:
@@ -141,6 +159,9 @@ func runTenant(m *Model, args []string) tea.Cmd {
 		return nil
 	}
 	m.session.screens.traces.Tenant = args[0]
+	if m.session.screens.current == "services" {
+		return nil // it notices the new tenant
+	}
 	m.session.screens.enter("traces")
 	return m.session.searchTraces(false, m.now)
 }

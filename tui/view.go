@@ -200,7 +200,7 @@ func (m *Model) tabPositions() []tabPosition {
 		x = 1
 		for i, tab := range tabs {
 			p := tabPosition{index: i, x: x, w: 3}
-			if !short || tab.name == m.session.screens.current {
+			if !short || tab.name == m.session.screens.tab() {
 				p.title, p.gap, p.w = tab.title, gap, 3+gap+len(tab.title)
 			}
 			if tab.name == "views" || tab.name == "doctor" {
@@ -242,7 +242,7 @@ func (m *Model) tabs(c widget.Canvas) {
 	t, x := m.appearance.theme, 0
 	for _, p := range m.tabPositions() {
 		key, st := t.Accent, t.Dim
-		if tabs[p.index].name == m.session.screens.current {
+		if tabs[p.index].name == m.session.screens.tab() {
 			key, st = t.Strong, t.Strong.With(widget.Underline)
 		}
 		x = c.Text(p.x, 0, key, fmt.Sprint(p.index+1))

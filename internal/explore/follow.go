@@ -16,6 +16,8 @@ import (
 const (
 	// Lateness is how long after its end a trace may arrive, and still be found by a [Follower].
 	Lateness = 5 * time.Minute
+	// FollowInterval is the usual pause between two searches of a follower.
+	FollowInterval = 2 * time.Second
 	// clockSkew is how far the clock of a sender may be ahead.
 	clockSkew = time.Minute
 	// followedTraces limits one search of a follower.

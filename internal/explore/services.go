@@ -29,9 +29,12 @@ type Service struct {
 	Rate float64       `json:"rate"`
 	P50  time.Duration `json:"p50Nanos"`
 	P95  time.Duration `json:"p95Nanos"`
-	// ErrorsOverTime counts failed spans, and P95OverTime is in seconds.
+	// SpansOverTime counts all spans, ErrorsOverTime the failed ones, and P95OverTime is in seconds.
+	SpansOverTime  []Point `json:"spansOverTime,omitempty"`
 	ErrorsOverTime []Point `json:"errorsOverTime,omitempty"`
 	P95OverTime    []Point `json:"p95OverTime,omitempty"`
+	// Worse is nil unless the spans have clearly got worse within the range.
+	Worse *Worsening `json:"worse,omitempty"`
 }
 
 // Services lists all services, or the operations of a service unless it is "".
@@ -40,7 +43,7 @@ func Services(ctx context.Context, api API, service string, r Range) (*ServiceLi
 	if service != "" {
 		key = "name"
 	}
-	all, failed := filter(serviceCondition(service)), filter(serviceCondition(service), "status = error")
+	all, failed := Scope{Service: service}.Filter(), Scope{Service: service}.Filter("status = error")
 	length, by := s.end.Sub(s.start), " by ("+key+")"
 	list := &ServiceList{Step: roundStep(length, 12), Rows: []Service{}}
 	duration := func(p []Point) time.Duration { return time.Duration(p[0].Value * float64(time.Second)) }
@@ -53,6 +56,7 @@ func Services(ctx context.Context, api API, service string, r Range) (*ServiceLi
 		{failed + " | count_over_time()", 0, func(v *Service, p []Point) { v.Errors = int64(p[0].Value) }},
 		{all + " | quantile_over_time(duration, .5)", 0, func(v *Service, p []Point) { v.P50 = duration(p) }},
 		{all + " | quantile_over_time(duration, .95)", 0, func(v *Service, p []Point) { v.P95 = duration(p) }},
+		{all + " | count_over_time()", list.Step, func(v *Service, p []Point) { v.SpansOverTime = p }},
 		{failed + " | count_over_time()", list.Step, func(v *Service, p []Point) { v.ErrorsOverTime = p }},
 		{all + " | quantile_over_time(duration, .95)", list.Step, func(v *Service, p []Point) { v.P95OverTime = p }},
 	}
@@ -86,6 +90,7 @@ func Services(ctx context.Context, api API, service string, r Range) (*ServiceLi
 	for _, row := range rows {
 		if row.Spans > 0 { // steps can reach beyond the range
 			row.Rate = float64(row.Spans) / length.Seconds()
+			row.Worse = row.worsening(list.Step, len(rows))
 			list.Rows = append(list.Rows, *row)
 		}
 	}

@@ -2,6 +2,8 @@ package traceclient
 
 import (
 	"context"
+	"net/url"
+	"sync"
 	"sync/atomic"
 
 	"github.com/ringctl/ringctl/client/model"
@@ -15,7 +17,8 @@ type Lazy struct {
 	// Open finds the servers.
 	Open func(context.Context) (*Client, error)
 
-	client atomic.Pointer[Client]
+	opening sync.Mutex // so that concurrent requests find the servers once
+	client  atomic.Pointer[Client]
 }
 
 // Search is [Client.Search] for a tenant.
@@ -28,12 +31,32 @@ func (l *Lazy) Get(ctx context.Context, tenant string, id trace.ID) (*tracetree.
 	return call(ctx, l, tenant, func(c *Client) (*tracetree.Trace, error) { return c.Get(ctx, id) })
 }
 
+// Query is [Client.Query] for a tenant.
+func (l *Lazy) Query(ctx context.Context, tenant, path string, params url.Values) (body []byte, missing string, _ error) {
+	_, err := call(ctx, l, tenant, func(c *Client) (_ *struct{}, err error) {
+		body, missing, err = c.Query(ctx, path, params)
+		return nil, err
+	})
+	return body, missing, err
+}
+
+func (l *Lazy) open(ctx context.Context) (*Client, error) {
+	l.opening.Lock()
+	defer l.opening.Unlock()
+	if c := l.client.Load(); c != nil {
+		return c, nil
+	}
+	c, err := l.Open(ctx)
+	if err == nil {
+		l.client.Store(c)
+	}
+	return c, err
+}
+
 func call[T any](ctx context.Context, l *Lazy, tenant string, request func(*Client) (*T, error)) (result *T, err error) {
-	c := l.client.Load()
-	if c == nil {
-		if c, err = l.Open(ctx); err != nil {
-			return nil, err
-		}
+	c, err := l.open(ctx)
+	if err != nil {
+		return nil, err
 	}
 	if c.cfg.Tenant != tenant {
 		c = &Client{cfg: c.cfg, http: c.http}

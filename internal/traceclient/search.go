@@ -60,8 +60,8 @@ type (
 	MatchedSpan = explore.MatchedSpan
 )
 
-// errNoOrder is returned for an ordered search on a server that would ignore the order.
-var errNoOrder = &model.Error{Code: model.CodeUsage, Hint: "search without an order, or upgrade tempod",
+// ErrNoOrder is returned for an ordered search on a server that would ignore the order.
+var ErrNoOrder = &model.Error{Code: model.CodeUsage, Hint: "search without an order, or upgrade tempod",
 	Err: errors.New("this server cannot order a search or continue it with a cursor; Tempo and older versions of tempod do neither")}
 
 // Search returns a page of the traces that match a query. It accepts a partial result, and marks it.
@@ -81,7 +81,7 @@ func (c *Client) Search(ctx context.Context, s Search) (*Results, error) {
 	}
 	if ordered {
 		if can, err := c.CanOrder(ctx); err != nil || !can {
-			return nil, cmp.Or[error](err, errNoOrder)
+			return nil, cmp.Or[error](err, ErrNoOrder)
 		}
 	}
 	params := searchParams(query, start, end, s.Limit)

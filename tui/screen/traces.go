@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/explore"
 	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/internal/traceclient"
 	"github.com/ringctl/ringctl/tui/viewmodel"
@@ -20,6 +21,9 @@ type EditQuery struct{}
 // SearchTraces runs the search of the traces again, or with More continues it.
 type SearchTraces struct{ More bool }
 
+// FollowTraces adds new traces to the list as they arrive.
+type FollowTraces struct{}
+
 // OpenTrace shows the waterfall of a trace.
 type OpenTrace struct{ ID trace.ID }
 
@@ -31,11 +35,16 @@ type ShowOwners struct {
 
 func (EditQuery) isAction()    {}
 func (SearchTraces) isAction() {}
+func (FollowTraces) isAction() {}
 func (OpenTrace) isAction()    {}
 func (ShowOwners) isAction()   {}
 
-// pageSize is the number of traces that a search starts with.
-const pageSize = 100
+const (
+	// pageSize is the number of traces that a search starts with, and maxFollowed that of those that following keeps.
+	pageSize, maxFollowed = 100, 1000
+
+	tenantHint = "Select a tenant with :tenant NAME. For a token, start ringctl top with --token-file."
+)
 
 var (
 	searchRanges = []time.Duration{time.Hour, 6 * time.Hour, 24 * time.Hour, 168 * time.Hour, 5 * time.Minute, 15 * time.Minute}
@@ -46,13 +55,17 @@ var (
 type Traces struct {
 	// Query is TraceQL; "" selects all traces. Tenant is "" without multi-tenancy.
 	Query, Tenant string
+	// Explores enables the keys that compare and follow traces.
+	Explores bool
 
-	within, order int // indexes of searchRanges and searchOrders
-	search        traceclient.Search
-	running       bool
-	results       *traceclient.Results // of search; nil before its first page
-	err           error
-	list          widget.List
+	within, order      int // indexes of searchRanges and searchOrders
+	search             traceclient.Search
+	searched           string // the scope of search
+	running, following bool
+	impliedOrder       bool                 // the user has not chosen the order
+	results            *traceclient.Results // of search; nil before its first page
+	err                error
+	list               widget.List
 }
 
 // Show does nothing: traces are no part of the rings.
@@ -67,16 +80,71 @@ func (t *Traces) Filter() viewmodel.Filter { return viewmodel.Filter{} }
 // Click selects the trace at a position on the screen.
 func (t *Traces) Click(x, y int) bool { return t.list.Click(x, y) }
 
+// scope describes the length of the range and the tenant.
+func (t *Traces) scope(separator string) string {
+	return "last " + humanize.Duration(searchRanges[t.within]) + ternary(t.Tenant != "", separator+"tenant "+t.Tenant, "")
+}
+
+func (t *Traces) nextRange() { t.within = (t.within + 1) % len(searchRanges) }
+
+// Range returns the chosen range of time. Not for use outside this module.
+func (t *Traces) Range(now time.Time) explore.Range {
+	end := now.Truncate(time.Second).Add(time.Second)
+	return explore.Range{Start: end.Add(-searchRanges[t.within]), End: end}
+}
+
+// Due reports whether no search has been started for the tenant and the range.
+func (t *Traces) Due() bool { return t.searched != t.scope(" ") }
+
+// ImplyOrder lists the slowest traces first, unless the user has chosen an order.
+func (t *Traces) ImplyOrder() {
+	if t.order == 0 {
+		t.order, t.impliedOrder = slices.Index(searchOrders, "slowest"), true
+	}
+}
+
+// DropImpliedOrder undoes ImplyOrder, and reports whether there was anything to undo.
+func (t *Traces) DropImpliedOrder() bool {
+	implied := t.impliedOrder
+	if implied {
+		t.order, t.impliedOrder = 0, false
+	}
+	return implied
+}
+
+// StartFollowing empties the list for AddArrivals. Not for use outside this module.
+func (t *Traces) StartFollowing(now time.Time) explore.FollowRequest {
+	search := t.Start(false, now)
+	t.following, t.search.Order = true, "newest"
+	return explore.FollowRequest{Query: search.Query, Start: search.Start}
+}
+
+// AddArrivals puts new traces at the top. The cursor stays there, or on its trace. Not for use outside this module.
+func (t *Traces) AddArrivals(found *explore.Arrivals, err error) {
+	if t.running, t.err = false, err; err != nil {
+		return
+	}
+	r := cmp.Or(t.results, &traceclient.Results{})
+	slices.Reverse(found.Traces)
+	r.Traces = append(found.Traces, r.Traces...)
+	r.Traces, r.Partial, r.Missing = r.Traces[:min(len(r.Traces), maxFollowed)], found.Partial, found.Missing
+	t.results = r
+	t.list.SetLen(len(r.Traces))
+	if t.list.Cursor > 0 {
+		t.list.Move(len(found.Traces))
+	}
+}
+
 // Start returns the search to run, whose result goes to SetResults. With more, it is that of the next page; without
 // cursors, that is a larger one.
 func (t *Traces) Start(more bool, now time.Time) traceclient.Search {
-	t.running, t.err = true, nil
+	t.running, t.following, t.err, t.searched = true, false, nil, t.scope(" ")
 	switch {
 	case !more || t.results == nil:
 		t.results = nil
 		t.list.SetLen(0)
-		end := now.Truncate(time.Second).Add(time.Second)
-		t.search = traceclient.Search{Query: cmp.Or(t.Query, "{}"), Start: end.Add(-searchRanges[t.within]), End: end, Limit: pageSize}
+		r := t.Range(now)
+		t.search = traceclient.Search{Query: cmp.Or(t.Query, "{}"), Start: r.Start, End: r.End, Limit: pageSize}
 		if !traceclient.HasOrder(t.Query) {
 			t.search.Order = searchOrders[t.order]
 		}
@@ -117,11 +185,16 @@ func (t *Traces) HandleKey(key string) (Action, bool) {
 	case key == "s" && traceclient.HasOrder(t.Query):
 		return Notify{Text: "the query has the hint order"}, true
 	case key == "s":
-		t.order = (t.order + 1) % len(searchOrders)
+		t.order, t.impliedOrder = (t.order+1)%len(searchOrders), false
 	case key == "S":
-		t.order = 0
+		t.order, t.impliedOrder = 0, false
 	case key == "d":
-		t.within = (t.within + 1) % len(searchRanges)
+		t.nextRange()
+	case key == "x" && t.Explores:
+		return ShowDifferences{Query: cmp.Or(t.Query, "{}")}, true
+	case key == "f" && t.Explores && !t.following:
+		return FollowTraces{}, true
+	case key == "f" && t.following: // a search ends it
 	case key == "n" && (t.running || t.results == nil || !t.results.More):
 		return Notify{Text: ternary(t.running, "the search is still running", "there are no more traces")}, true
 	case key == "n":
@@ -152,6 +225,10 @@ func (t *Traces) traceKey(key string) (Action, bool) {
 func (t *Traces) Hints() []Hint {
 	hints := []Hint{{"/", "query"}, {"enter", "open"}, {"s", "order"}, {"d", "range"}, {"o", "owners"}, {"r", "search again"},
 		{"y", "copy ID"}, {"S", "no order"}}
+	if t.Explores {
+		hints = slices.Insert(hints, 2, Hint{"f", ternary(t.following, "stop following", "follow")}, Hint{"8", "services"},
+			Hint{"x", "what differs"})
+	}
 	if t.results != nil && t.results.More {
 		hints = slices.Insert(hints, 2, Hint{"n", "more"})
 	}
@@ -164,7 +241,7 @@ func (t *Traces) View(c widget.Canvas, _ Env) {
 	c = c.Below(1)
 	switch {
 	case t.results != nil && t.err != nil:
-		c = alert(c, "no further page", t.err.Error())
+		c = alert(c, ternary(t.following, "search failed", "no further page"), t.err.Error())
 	case t.results != nil && t.results.Partial:
 		c = alert(c, "PARTIAL", "missing: "+t.results.Missing)
 	}
@@ -190,8 +267,13 @@ func (t *Traces) headline(c widget.Canvas) {
 	if t.Tenant != "" {
 		scope += sep + "tenant " + t.Tenant
 	}
+	headline(c, cmp.Or(t.Query, "{}"), scope)
+}
+
+// headline draws what a screen shows, and at the right its scope.
+func headline(c widget.Canvas, subject, scope string) {
 	scope = c.Fit(scope, c.W*2/3)
-	c.In(0, 0, c.W-widget.Width(scope)-2, c.Theme.Strong, cmp.Or(t.Query, "{}"))
+	c.In(0, 0, c.W-widget.Width(scope)-2, c.Theme.Strong, subject)
 	c.Right(0, 0, c.W, c.Theme.Dim, scope)
 }
 
@@ -201,6 +283,8 @@ func (t *Traces) remark() string {
 	}
 	text := count(len(t.results.Traces), "trace") + " until " + clock(t.results.End)
 	switch {
+	case t.following:
+		return "following, the last " + count(len(t.results.Traces), "trace")
 	case t.running:
 		return text + ", searching"
 	case t.results.More:
@@ -214,7 +298,7 @@ func (t *Traces) failure(c widget.Canvas) {
 	hint := model.HintOf(t.err)
 	switch {
 	case traceclient.Status(t.err) == 401:
-		hint = "Select a tenant with :tenant NAME. For a token, start ringctl top with --token-file."
+		hint = tenantHint
 	case t.search.Order != "" && model.CodeOf(t.err) == model.CodeUsage:
 		hint = "Press S to search without an order, / to edit the query."
 	case model.CodeOf(t.err) == model.CodeUsage:

@@ -15,11 +15,14 @@ type Input struct {
 	// Complete returns the candidates for the current word, given the text before
 	// the cursor. It can be nil.
 	Complete func(before string) []string
+	// Suggest replaces Complete for words that need not follow a space, also inside the text. It returns the choices
+	// for the bytes from start to the cursor.
+	Suggest func(before string) (start int, choices []string)
 	// Limit bounds the characters of the text; 0 is 512.
-	Limit   int
-	choices []string
-	choice  int
-	stem    string
+	Limit      int
+	choices    []string
+	choice     int
+	head, stem string // the text before the word that is completed, and that word
 }
 
 // Reset replaces the text and offers completions for it.
@@ -130,11 +133,18 @@ func (in *Input) recall(step int) {
 // suggest updates the completions for the current text.
 func (in *Input) suggest() {
 	in.choices, in.choice = nil, -1
+	if in.Suggest != nil {
+		before := string(in.text[:in.at])
+		start, choices := in.Suggest(before)
+		in.head, in.stem, in.choices = before[:start], before[start:], choices
+		return
+	}
 	if in.Complete == nil || in.at != len(in.text) {
 		return
 	}
 	before := in.Value()
-	in.stem = before[strings.LastIndexByte(before, ' ')+1:]
+	start := strings.LastIndexByte(before, ' ') + 1
+	in.head, in.stem = before[:start], before[start:]
 	for _, c := range in.Complete(before) {
 		if strings.HasPrefix(c, in.stem) {
 			in.choices = append(in.choices, c)
@@ -152,7 +162,8 @@ func (in *Input) complete(step int) {
 	if len(in.choices) == 0 {
 		return
 	}
-	if common := commonPrefix(in.choices); in.choice < 0 && len(common) > len(in.stem) && len(in.choices) > 1 {
+	common := commonPrefix(in.choices)
+	if in.choice < 0 && common != in.stem && strings.Contains(common, in.stem) && len(in.choices) > 1 {
 		in.replaceWord(common)
 		in.stem = common
 		return
@@ -169,10 +180,8 @@ func (in *Input) complete(step int) {
 }
 
 func (in *Input) replaceWord(word string) {
-	before := string(in.text[:in.at])
-	head := before[:strings.LastIndexByte(before, ' ')+1]
-	in.text = append([]rune(head+word), in.text[in.at:]...)
-	in.at = len([]rune(head + word))
+	in.text = append([]rune(in.head+word), in.text[in.at:]...)
+	in.at = len([]rune(in.head + word))
 }
 
 func commonPrefix(words []string) string {
@@ -182,7 +191,7 @@ func commonPrefix(words []string) string {
 			prefix = prefix[:len(prefix)-1]
 		}
 	}
-	return prefix
+	return strings.ToValidUTF8(prefix, "") // without the start of a character
 }
 
 // Offset returns the byte offset of the cursor.

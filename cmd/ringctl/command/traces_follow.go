@@ -3,16 +3,12 @@ package command
 import (
 	"cmp"
 	"context"
-	"time"
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/clock"
 	"github.com/ringctl/ringctl/internal/explore"
 	"github.com/ringctl/ringctl/internal/traceclient"
 )
-
-// followInterval is the pause between two searches of --follow.
-const followInterval = 2 * time.Second
 
 // followSearch prints the newest traces of a search, and then new ones until the context ends. Once a search has
 // succeeded, it outlasts failures of the server.
@@ -47,7 +43,7 @@ func (o *tracesSearchOptions) followSearch(
 			missing = found.Missing
 			o.out.once("warning: the result is partial; missing: %s", missing)
 		}
-		if clock.Sleep(ctx, followInterval) != nil {
+		if clock.Sleep(ctx, explore.FollowInterval) != nil {
 			break
 		}
 		next, failed := follower.Next(ctx, api, o.env.Now())

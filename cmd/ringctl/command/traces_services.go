@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -41,6 +42,11 @@ func (o *tracesServicesOptions) run(ctx context.Context) error {
 	}
 	if err := o.out.print(document.TraceServices(list, title, o.traceLayout(), o.drawsCharts())); err != nil {
 		return err
+	}
+	for _, row := range list.Rows {
+		if row.Worse != nil {
+			o.out.notes(row.Name + ": " + row.Worse.String() + " since " + row.Worse.Since.Format(time.RFC3339))
+		}
 	}
 	within := document.RangeNote(list.Coverage, 0)
 	if len(list.Rows) == 0 {

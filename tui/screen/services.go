@@ -1,0 +1,183 @@
+package screen
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/ringctl/ringctl/internal/explore"
+	"github.com/ringctl/ringctl/internal/tracetree"
+	"github.com/ringctl/ringctl/tui/widget"
+)
+
+// Services lists services, or the operations of one, with their rate, errors and duration.
+type Services struct {
+	step
+	service  string
+	result   *explore.ServiceList
+	selected string // the name of the row to select in the next result
+}
+
+// SetService makes the screen list the operations of a service.
+func (s *Services) SetService(name string) { *s = Services{service: name} }
+
+// Start returns what to query if a request is due, whose result goes to SetResult. Not for use outside this module.
+func (s *Services) Start(search *Traces, now time.Time) (service string, _ explore.Range, due bool) {
+	r, due := s.start(search, now)
+	if due {
+		if row := s.row(); row != nil {
+			s.selected = row.Name
+		}
+		s.result = nil
+	}
+	return s.service, r, due
+}
+
+// SetResult shows a list, with the rows that got worse first. Not for use outside this module.
+func (s *Services) SetResult(list *explore.ServiceList, err error) {
+	if s.result, s.err = list, err; err != nil {
+		return
+	}
+	factor := func(row explore.Service) float64 { return cmp.Or(row.Worse, &explore.Worsening{}).Factor }
+	slices.SortStableFunc(list.Rows, func(a, b explore.Service) int { return cmp.Compare(factor(b), factor(a)) })
+	s.list.SetLen(len(list.Rows))
+	s.list.To(slices.IndexFunc(list.Rows, func(row explore.Service) bool { return row.Name == s.selected }))
+}
+
+func (s *Services) row() *explore.Service {
+	if s.result == nil || len(s.result.Rows) == 0 {
+		return nil
+	}
+	return &s.result.Rows[s.list.Cursor]
+}
+
+// HandleKey takes the next step from the selected row.
+func (s *Services) HandleKey(key string) (Action, bool) {
+	row := s.row()
+	if row == nil || !slices.Contains([]string{"enter", "x", "l"}, key) {
+		return s.handleKey(key)
+	}
+	scope := explore.Scope{Service: s.service, Operation: row.Name}
+	if s.service == "" {
+		scope = explore.Scope{Service: row.Name}
+	}
+	switch {
+	case row.Name == "":
+		return Notify{Text: "spans without a name cannot be selected here; press / to type a query"}, true
+	case key == "l":
+		return ListTraces{scope.Filter()}, true
+	case key == "enter" && s.service == "":
+		return ShowOperations{row.Name}, true
+	}
+	return ShowDifferences{Scope: scope, Row: *row}, true
+}
+
+// Hints returns the keys of this screen.
+func (s *Services) Hints() []Hint {
+	next := ternary(s.service == "", Hint{"enter", "operations"}, Hint{"esc", "services"})
+	return []Hint{{"x", "what differs"}, next, {"l", "its traces"}, {"8", "all traces"}, {"/", "query"}, {"d", "range"},
+		{"r", "query again"}}
+}
+
+var serviceColumns = []column{
+	{width: 14, grow: true, keep: always},
+	{title: "RATE", width: 7, right: true, keep: 80},
+	{width: trendWidth, keep: 10},
+	{title: "ERRORS", width: 6, right: true, keep: always},
+	{width: trendWidth, keep: 20},
+	{title: "P50", width: 6, right: true, keep: 30},
+	{title: "P95", width: 6, right: true, keep: always},
+	{width: trendWidth, keep: 70},
+	{title: "CHANGE", width: 16, grow: true, keep: 40},
+}
+
+// trendWidth holds the steps of a range.
+const trendWidth = 12
+
+// View draws the list above its queries.
+func (s *Services) View(c widget.Canvas, _ Env) {
+	var coverage *explore.Coverage
+	var queries []string
+	if s.result != nil {
+		coverage, queries = &s.result.Coverage, slices.Clone(s.result.Queries)
+		slices.Reverse(queries) // the duration first, for small windows
+	}
+	subject := cmp.Or(s.service, "All services")
+	if row := s.row(); row != nil && row.Worse != nil {
+		subject = row.Name + ": " + row.Worse.String() + " since " + row.Worse.Since.Local().Format("15:04")
+	}
+	c, ok := s.frame(c, subject, coverage, queries)
+	if !ok {
+		return
+	}
+	title, noun := "Services", "SERVICE"
+	if s.service != "" {
+		title, noun = "Operations of "+s.service, "OPERATION"
+	}
+	in := c.Box(title, "until "+clock(s.result.End)).Inset(1)
+	if len(s.result.Rows) == 0 {
+		Notice(in, c.Theme.Strong, "no spans", "Press d for another time range, or select a tenant with :tenant NAME.")
+		return
+	}
+	cols := slices.Clone(serviceColumns)
+	cols[0].title = noun
+	at := place(cols, in.W-3, false)
+	heads(in.Sub(2, 0, in.W-2, 1), cols, at)
+	s.list.Draw(in.Below(1), len(s.result.Rows), func(line widget.Canvas, i int) {
+		for _, p := range at {
+			s.cell(line.Sub(2+p.x, 0, p.w, 1), p.index, &s.result.Rows[i])
+		}
+	})
+}
+
+func (s *Services) cell(c widget.Canvas, column int, row *explore.Service) {
+	t, worse := c.Theme, row.Worse != nil
+	errors, duration := ternary(worse && row.Worse.Failing, t.Bad, t.Text), ternary(worse && !row.Worse.Failing, t.Warn, t.Text)
+	switch column {
+	case 0:
+		c.In(0, 0, c.W, ternary(worse, t.Warn, t.Strong), ternary(worse, t.Glyph.Warn+" ", "")+row.Name)
+	case 1:
+		c.Right(0, 0, c.W, t.Text, rate(row.Rate))
+	case 2:
+		c.Spark(0, 0, c.W, s.trend(row.SpansOverTime), t.Dim)
+	case 3:
+		c.Right(0, 0, c.W, errors, percent(100*float64(row.Errors)/float64(row.Spans)))
+	case 4:
+		c.Spark(0, 0, c.W, s.trend(row.ErrorsOverTime), ternary(errors == t.Text, t.Dim, errors))
+	case 5:
+		c.Right(0, 0, c.W, t.Text, tracetree.FormatDuration(row.P50))
+	case 6:
+		c.Right(0, 0, c.W, duration, tracetree.FormatDuration(row.P95))
+	case 7:
+		c.Spark(0, 0, c.W, s.trend(row.P95OverTime), ternary(duration == t.Text, t.Dim, duration))
+	case 8:
+		if worse {
+			c.In(0, 0, c.W, t.Warn, row.Worse.String())
+		}
+	}
+}
+
+// trend returns the values of the last steps in millionths.
+func (s *Services) trend(points []explore.Point) []int {
+	values, step := make([]int, trendWidth), s.result.Step
+	for _, p := range points {
+		if back := int((s.result.End.Sub(p.Time) + step - 1) / step); back >= 0 && back < trendWidth {
+			values[trendWidth-1-back] = int(p.Value * 1e6)
+		}
+	}
+	return values
+}
+
+// rate formats a number of spans per second.
+func rate(perSecond float64) string {
+	switch {
+	case perSecond < 0.01:
+		return "<0.01/s"
+	case perSecond < 100:
+		return strconv.FormatFloat(perSecond, 'f', ternary(perSecond < 1, 2, 1), 64) + "/s"
+	case perSecond < 10_000:
+		return strconv.Itoa(int(perSecond)) + "/s"
+	}
+	return strconv.Itoa(int(perSecond/1000)) + "k/s"
+}
