@@ -2278,6 +2278,8 @@ components:
           type:
             - "null"
             - array
+        flushRequested:
+          type: boolean
         https:
           type: boolean
         ingesters:

@@ -21,6 +21,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -46,7 +47,8 @@ type Replica struct {
 	cfg      Config
 	store    *recent.Store
 	blocks   executor.BlockOpener
-	arrivals sync.Pool // *[]recent.Arrival
+	arrivals sync.Pool   // *[]recent.Arrival
+	flush    atomic.Bool // requested for the end of Run
 }
 
 // New creates a replica over a store, which it closes at the end of Run.
@@ -141,6 +143,12 @@ func (r *Replica) Sources(q *query.Request) []columnar.Source {
 // Store returns the store of the replica.
 func (r *Replica) Store() *recent.Store { return r.store }
 
+// RequestFlush makes Run upload everything at its end, as [Config].FlushOnShutdown does.
+func (r *Replica) RequestFlush() { r.flush.Store(true) }
+
+// FlushRequested reports whether RequestFlush was called.
+func (r *Replica) FlushRequested() bool { return r.flush.Load() }
+
 // Run cuts and uploads blocks and reconciles until ctx ends. It closes the store, after an upload of everything if the
 // configuration says so.
 func (r *Replica) Run(ctx context.Context) error {
@@ -149,7 +157,7 @@ func (r *Replica) Run(ctx context.Context) error {
 	wg.Go(func() { r.followLoss(ctx) })
 	err := r.store.Run(ctx)
 	wg.Wait()
-	if r.cfg.FlushOnShutdown {
+	if r.cfg.FlushOnShutdown || r.FlushRequested() {
 		err = errors.Join(err, r.store.Flush(context.WithoutCancel(ctx)))
 	}
 	return errors.Join(err, r.store.Close())

@@ -25,6 +25,8 @@ type Node struct {
 	Unused []string `json:"unused,omitempty"`
 	// NotUploaded is the number of bytes of its live-store that are in no block yet.
 	NotUploaded int64 `json:"notUploadedBytes"`
+	// FlushRequested is true once it has received [NodeRequest].Flush.
+	FlushRequested bool `json:"flushRequested,omitempty"`
 	// Queries need the owners of an INACTIVE partition for Lookback, and may miss a new block for BlockDelay.
 	Lookback   float64 `json:"lookbackSeconds"`
 	BlockDelay float64 `json:"blockDelaySeconds"`
@@ -78,6 +80,8 @@ type NodeRequest struct {
 	Seconds float64 `json:"seconds,omitempty"`
 	// Release removes the lease with this ID.
 	Release string `json:"release,omitempty"`
+	// Flush makes it upload all recent data at its shutdown, whatever its configuration says.
+	Flush bool `json:"flush,omitempty"`
 	// Ping requests [Node].Unreached.
 	Ping *PingQuery `json:"ping,omitempty"`
 	// Blocks requests [Node].UnknownBlocks.

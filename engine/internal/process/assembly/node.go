@@ -34,9 +34,14 @@ func (e *Engine) serveNode() {
 	}
 	e.rings.cluster.HandleCalls(func(request []byte) (any, error) {
 		granted, err := leases.Handle(request, time.Now())
-		n := e.describeNode(settings, granted)
 		var req ringapi.NodeRequest
-		if json.Unmarshal(request, &req) == nil && req.Blocks != nil {
+		if json.Unmarshal(request, &req) == nil && req.Flush {
+			for _, r := range e.replicas {
+				r.RequestFlush()
+			}
+		}
+		n := e.describeNode(settings, granted)
+		if req.Blocks != nil {
 			n.UnknownBlocks = e.unknownBlocks(req.Blocks)
 		}
 		if req.Ping != nil {
@@ -70,6 +75,9 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 	}
 	if r := e.replicas[peer.RoleLiveStore]; r != nil {
 		n.NotUploaded = r.Store().NotUploadedBytes()
+	}
+	for _, r := range e.replicas {
+		n.FlushRequested = r.FlushRequested()
 	}
 	// The ring of a process that exists for it alone counts as used.
 	idle := func(role peer.Role) bool {
