@@ -74,6 +74,9 @@ func (c *Client) connect() {
 		if p, ok := cfg.Platform.(GuardedPlatform); ok {
 			c.prober.Refusal = p.LastRefusal
 		}
+		if p, ok := cfg.Platform.(HandoverPlatform); ok {
+			c.prober.Handovers = p.Handovers
+		}
 	case cfg.Join:
 		c.watcher.Join = nodes
 	}

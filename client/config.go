@@ -52,6 +52,12 @@ type GuardedPlatform interface {
 	LastRefusal(ctx context.Context) *model.Refusal
 }
 
+// HandoverPlatform is a [Platform] on which a guard may carry out handovers.
+type HandoverPlatform interface {
+	// Handovers returns none if they cannot be read. No yes depends on them.
+	Handovers(ctx context.Context) []model.Handover
+}
+
 // Config describes a cluster and how to reach it. The zero value connects to [DefaultSeed].
 type Config struct {
 	// Seeds are gossip addresses: host:port, dns+host:port, dnssrv+name.

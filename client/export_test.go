@@ -11,6 +11,6 @@ func ForgetChecks(s *model.Snapshot, r *model.Ring, ids ...string) []Check {
 // DrainCheck returns the check of drain that judges one view.
 func DrainCheck(s *model.Snapshot, r *model.Ring, id string) Check {
 	d := &instanceDrain{}
-	d.ID = id
+	d.h.ID = id
 	return d.quorumCheck(s, r, s.Probes().Leases)
 }

@@ -6,15 +6,19 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/ringctl/ringctl/client/internal/cluster"
 	"github.com/ringctl/ringctl/client/internal/jobs"
 	"github.com/ringctl/ringctl/client/internal/leases"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/product"
 )
 
-// InstanceDrainRequest describes the drain of an ingester.
+// InstanceDrainRequest describes the drain of an instance.
 type InstanceDrainRequest struct {
 	ID string
+	// Ring is the key or short name of its ring. Without it, a process is drained as an ingester if it is one.
+	Ring string
 	// Undo lets the instance receive writes again.
 	Undo  bool
 	Lease LeaseRequest
@@ -30,73 +34,163 @@ const (
 	StageVisible DrainStage = jobs.StageVisible
 	// StageRelease tells queriers that they no longer need the instance.
 	StageRelease DrainStage = jobs.StageRelease
+	// StageExit makes the instance upload its data and leave the ring, at once or at its shutdown.
+	StageExit DrainStage = jobs.StageExit
 	// StageMove moves tokens.
 	StageMove DrainStage = jobs.StageMove
 )
 
-// PlanInstanceDrain checks the drain of an ingester, or its reversal. [Client.Apply] makes the instance read-only and returns
-// when queries find all its data elsewhere.
+// PlanInstanceDrain checks the drain of an instance, or its reversal. [Client.Apply] follows the procedure of its product,
+// and returns when it can stop for good. For an owner of a partition, that is the drain of the partition.
 func (c *Client) PlanInstanceDrain(ctx context.Context, req InstanceDrainRequest) (*Plan, error) {
 	r, err := c.readForPlan(ctx)
 	if err != nil {
 		return nil, err
 	}
-	target, instance, err := r.Ingester(req.ID)
+	target, instance, h, err := r.drainTarget(req, c.cfg.Product)
 	if err != nil {
 		return nil, err
 	}
-	d := &instanceDrain{key: target.Key}
-	d.ID, d.Undo, d.Product = req.ID, req.Undo, cmp.Or(c.cfg.Product, target.Product)
-	if process := r.ProcessOf(target.Key, req.ID); process != nil {
-		d.Product = cmp.Or(process.Product, d.Product)
-	}
+	d := &instanceDrain{client: c, h: h, undo: req.Undo}
 	action, step := DrainInstance, Step{ID: req.ID, Before: jobs.DescribeDrain(instance), After: "drained",
 		Skip: instance.Drained(), Undo: UndoDrain}
-	j := &plannedJob{jobs.Job{Lease: leases.Request(req.Lease), Instances: []string{req.ID}, Poll: d.Poll}, d.checks}
+	j := &plannedJob{jobs.Job{Lease: leases.Request(req.Lease), Instances: []string{req.ID}, Poll: d.poll}, d.checks}
 	if req.Undo {
-		action, step.After, step.Skip, step.Undo = UndoDrain, "writable", !instance.ReadOnly, DrainInstance
+		action, step.After, step.Undo = UndoDrain, "writable", DrainInstance
+		step.Skip = h.BecomesReadOnly() && !instance.ReadOnly
 	}
 	p := c.newJobPlan(r, action, target, j)
-	if p.Steps = []Step{step}; instance.ReadOnly == req.Undo { // the rest of a drain only waits
+	p.Steps, p.Effect = []Step{step}, d.effect()
+	if !step.Skip && (!d.native() || instance.ReadOnly == req.Undo) { // the rest of tempod's drain only waits
 		p.Danger = Moderate
-	}
-	if p.Effect = "read-only -> blocks hold its data -> queries read them -> it can stop"; req.Undo {
-		p.Effect = "writable -> it receives its keys again"
 	}
 	return p, nil
 }
 
+// drainTarget returns the instance of a request, and its handover. given is the product that the user has named.
+func (r *planViews) drainTarget(req InstanceDrainRequest, given string) (*model.Ring, *model.Instance, model.Handover, error) {
+	target, instance, err := r.Ingester(req.ID)
+	if err == nil && req.Ring != "" && req.Ring != target.Name && req.Ring != target.Key {
+		err = model.Fail(model.CodeUsage, "drain "+req.ID, "check ringctl can-stop", "ring %s needs no drain", req.Ring)
+	}
+	for _, v := range r.All {
+		for _, h := range v.PlanHandovers(req.ID, true) {
+			of, _ := v.Ring(h.Ring)
+			named := req.Ring == of.Name || req.Ring == of.Key
+			if named || (req.Ring == "" && (err != nil || of.Key == target.Key)) {
+				i, _ := of.Instance(req.ID)
+				h.ClosesPartition = h.Partitions != ""
+				return of, i, h, nil
+			}
+		}
+	}
+	if err != nil {
+		return nil, nil, model.Handover{}, err
+	}
+	h := model.Handover{Ring: target.Key, ID: req.ID, Addr: instance.Addr, Product: cmp.Or(given, target.Product), Final: true}
+	if process := r.ProcessOf(target.Key, req.ID); process != nil {
+		h.Product = cmp.Or(process.Product, h.Product)
+	}
+	return target, instance, h, nil
+}
+
 // instanceDrain is the job of an [InstanceDrainRequest].
 type instanceDrain struct {
-	jobs.InstanceDrain
-	key string
+	client *Client
+	h      model.Handover
+	undo   bool
+	// drained is the status at the end of the stages before the exit.
+	drained *jobs.Status
+}
+
+// native reports whether the instance is an ingester that takes part in the job itself.
+func (d *instanceDrain) native() bool {
+	return d.h.BecomesReadOnly() && product.Named(d.h.Product).Native
+}
+
+func (d *instanceDrain) effect() string {
+	exit, steps := jobs.ExitOf(&d.h), ""
+	switch {
+	case d.undo:
+		return "writable -> it receives its keys again"
+	case d.h.BecomesReadOnly():
+		steps = "read-only -> blocks hold its data -> queries read them -> "
+	case d.h.ClosesPartition:
+		steps = fmt.Sprintf("partition %d is drained, for all its owners -> ", d.h.Partition)
+	}
+	switch {
+	case exit.Prepare != "":
+		steps += "its shutdown is prepared -> "
+	case exit.Shutdown != "":
+		steps += "it uploads its data and leaves the ring, until it restarts -> "
+	}
+	return steps + "it can stop"
+}
+
+func (d *instanceDrain) poll(ctx context.Context, run *jobs.Run, r *cluster.Views) (*jobs.Status, error) {
+	switch {
+	case d.native():
+		return (&jobs.InstanceDrain{ID: d.h.ID, Product: d.h.Product, Undo: d.undo}).Poll(ctx, run, r)
+	case d.undo:
+		return d.pollUndo(ctx, run, r)
+	case d.drained == nil:
+		s, err := d.client.drainOnce(ctx, run, r, &d.h)
+		if err != nil || !s.Done {
+			return s, err
+		}
+		d.drained = s
+		if d.h.ClosesPartition { // the views are older than its last step
+			return &jobs.Status{ID: s.ID, Steps: s.Steps, Next: "its partition is drained"}, nil
+		}
+	}
+	s := &jobs.Status{ID: d.h.ID, Steps: slices.Clone(d.drained.Steps), Done: true}
+	return s, run.Leave(ctx, r, s, &d.h)
+}
+
+func (d *instanceDrain) pollUndo(ctx context.Context, run *jobs.Run, r *cluster.Views) (*jobs.Status, error) {
+	h := d.h
+	h.Stage = model.HandoverPrepared // an earlier run may have come so far
+	done, err := d.client.undoOnce(ctx, run, &planViews{r}, &h)
+	s := &jobs.Status{ID: h.ID, Done: done, Next: "the change is spreading"}
+	switch {
+	case h.Stage == model.HandoverExiting:
+		return nil, model.Fail(model.CodeRefused, "drain "+h.ID, "restart its owners", "its partition has been removed")
+	case done:
+		s.Next = h.ID + " receives writes"
+	}
+	s.Steps = []jobs.Step{{Stage: jobs.StageReadOnly, Done: done, Text: s.Next}}
+	return s, err
 }
 
 func (d *instanceDrain) checks(r *planViews, others []model.Lease) []Check {
-	block := func(name, text string) []Check { return []Check{{Name: name, Level: Block, ID: d.ID, Text: text}} }
-	v, of, err := r.ViewWith(d.key)
-	entry, _, found := r.NewestInstance(d.key, d.ID)
+	key, id, described := d.h.Ring, d.h.ID, product.Named(d.h.Product)
+	block := func(name, text string) []Check { return []Check{{Name: name, Level: Block, ID: id, Text: text}} }
+	v, of, err := r.ViewWith(key)
+	entry, _, found := r.NewestInstance(key, id)
 	switch {
 	case err != nil || !found || entry.State == ring.Left:
 		return block("present", "it has left the ring")
-	case d.Impossible() != "":
-		return block("product", d.Impossible())
-	case !r.running(d.key, d.ID):
+	case !d.h.Flush && !d.h.BecomesReadOnly():
+		return block("product", "ringctl knows no drain for "+described.Title+"; check ringctl can-stop, and stop it gracefully")
+	case !r.running(key, id):
 		return block("running", "its process does not respond. Start it, or pass its --http-port; ringctl forget removes one that is lost")
-	case d.Undo && entry.Excluded():
+	case d.undo && entry.Excluded():
 		return block("excluded", "its zone is in its excluded_zones; restart it without that setting")
 	}
 	var checks []Check
-	if d.Native() {
-		checks = append(r.tempodChecks(), healthCheck(of, d.ID))
+	if d.native() {
+		checks = append(r.tempodChecks(), healthCheck(of, id))
 	}
 	for _, l := range others {
-		if l.Job == model.JobRebalance || slices.Contains(l.Instances, d.ID) {
-			checks = append(checks, Check{Name: "lease", Level: Refuse, ID: d.ID, Text: describeLease(&l)})
+		if l.Job == model.JobRebalance || slices.Contains(l.Instances, id) {
+			checks = append(checks, Check{Name: "lease", Level: Refuse, ID: id, Text: describeLease(&l)})
 		}
 	}
-	if d.Undo {
+	if d.undo || d.h.ClosesPartition { // each change of a partition has its own checks
 		return checks
+	}
+	if gap := d.h.GapText(); gap != "" {
+		checks = append(checks, Check{Name: "queries", Level: Warn, ID: id, Text: gap})
 	}
 	return append(checks, d.quorumCheck(v, of, others))
 }
@@ -108,7 +202,7 @@ func describeLease(l *model.Lease) string {
 // quorumCheck judges the ring without the writes of the instance, and without the instances that other callers drain or
 // stop.
 func (d *instanceDrain) quorumCheck(v *model.Snapshot, of *model.Ring, others []model.Lease) Check {
-	h := model.Hypothesis{ReadOnly: []string{d.ID}}
+	h := model.Hypothesis{ReadOnly: []string{d.h.ID}}
 	for _, l := range others {
 		if l.Job == string(DrainInstance) {
 			h.ReadOnly = append(h.ReadOnly, l.Instances...)
@@ -119,13 +213,13 @@ func (d *instanceDrain) quorumCheck(v *model.Snapshot, of *model.Ring, others []
 	j := v.Judge(of, h)
 	switch {
 	case of.Unused:
-		return Check{Name: "quorum", Level: Pass, ID: d.ID, Text: "the ring stores no data"}
+		return Check{Name: "quorum", Level: Pass, ID: d.h.ID, Text: "the ring stores no data"}
 	case !j.OK() && (j.Reasons[0].If == model.IfNotReady || j.Reasons[0].If == model.IfTimedOut):
-		return checkOf("quorum", Refuse, d.ID, j.Reasons[0]) // the user may know better
+		return checkOf("quorum", Refuse, d.h.ID, j.Reasons[0]) // the user may know better
 	case !j.OK():
-		return checkOf("quorum", Block, d.ID, j.Reasons[0])
+		return checkOf("quorum", Block, d.h.ID, j.Reasons[0])
 	case len(j.Limits) > 0:
-		return checkOf("quorum", Refuse, d.ID, j.Limits[0])
+		return checkOf("quorum", Refuse, d.h.ID, j.Limits[0])
 	}
-	return Check{Name: "quorum", Level: Pass, ID: d.ID, Text: "write quorum " + j.Write.Summary()}
+	return Check{Name: "quorum", Level: Pass, ID: d.h.ID, Text: "write quorum " + j.Write.Summary()}
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -68,52 +67,6 @@ func TestJobsSeeVersionsAndLeases(t *testing.T) {
 	}
 	if leases := viewsOf(t, c)[0].Probes().Leases; len(leases) > 0 {
 		t.Errorf("got the leases %v after the interruption, want none", leases)
-	}
-}
-
-func TestDrainOfOtherProducts(t *testing.T) {
-	const settings = "ingester: {lifecycler: {id: NAME, ring: {replication_factor: 3, zone_awareness_enabled: false, heartbeat_timeout: 7m}}}\n"
-	for product, c := range map[string]struct{ section, drain, undo, next string }{
-		"tempo":  {drain: "Tempo has no read-only mode"},
-		"mimir":  {"activity_tracker: {}\nquerier: {query_store_after: 1m}", "POST /ingester/prepare-instance-ring-downscale", "DELETE /ingester/prepare-instance-ring-downscale", "/ingester/shutdown"},
-		"cortex": {"blocks_storage: {}", "POST /ingester/mode?mode=READONLY", "POST /ingester/mode?mode=ACTIVE", "does not record"},
-	} {
-		t.Run(product, func(t *testing.T) {
-			cluster := startTempo(t, settings+c.section, "ingester-0", "ingester-1", "ingester-2", "ingester-3")
-			cluster.register(t, ingester, "ingester", 4)
-			cl := dial(t, cluster.config())
-			if c.undo == "" {
-				p, err := cl.PlanInstanceDrain(t.Context(), client.InstanceDrainRequest{ID: "ingester-0"})
-				checkRefusal(t, c.drain, p, err)
-				return
-			}
-			for _, call := range []string{c.drain, c.undo} {
-				undo := call == c.undo
-				path, _, _ := strings.Cut(strings.Fields(call)[1], "?")
-				cluster.pages.Store("ingester-0"+path, func(r *http.Request) {
-					if got := r.Method + " " + r.URL.RequestURI(); got != call {
-						t.Errorf("got %s, want %s", got, call)
-					}
-					err := cluster.Put(ingester, clienttest.Edit(cluster.Ring("ingester-0", ingester), "ingester-0", func(i *ring.Instance) {
-						if i.Timestamp++; product == "cortex" {
-							i.State = map[bool]ring.State{false: 5}[undo]
-						} else {
-							i.ReadOnly, i.ReadOnlyUpdatedTimestamp = !undo, time.Now().Add(-time.Hour).Unix()
-						}
-					}))
-					if err != nil {
-						t.Error(err)
-					}
-				})
-				p, err := cl.PlanInstanceDrain(t.Context(), client.InstanceDrainRequest{ID: "ingester-0", Undo: undo})
-				must(t, err)
-				res, err := cl.Apply(t.Context(), p, client.ApplyOptions{Every: time.Millisecond})
-				must(t, err)
-				if want := map[bool]string{false: c.next, true: "receives writes"}[undo]; !strings.Contains(res.Job.Next, want) {
-					t.Errorf("%s: got %q, want %q", call, res.Job.Next, want)
-				}
-			}
-		})
 	}
 }
 

@@ -68,7 +68,8 @@ func (c *Client) HoldStop(ctx context.Context, stop model.StopRequest, req Lease
 		if err != nil || !d.result.OK {
 			return d.result, nil, err
 		}
-		result, h, err := c.holdAndCheck(ctx, d.views, model.StopRequest{Ring: stop.Ring, IDs: d.result.Asked, Exclusive: true}, req)
+		asked := model.StopRequest{Ring: stop.Ring, IDs: d.result.Asked, Exclusive: true, Uploads: stop.Uploads}
+		result, h, err := c.holdAndCheck(ctx, d.views, asked, req)
 		if err != nil || result.OK || try == holdTries {
 			return result, h, err
 		}

@@ -57,10 +57,10 @@ func availabilityRules() []Rule {
 		{ID: "stops-lose-data", Severity: model.Warning, Title: "A restart would destroy recent data", ring: stopsLoseData,
 			Why: "The instances keep data that is not in the bucket yet in a folder that ends with their pod, such as an " +
 				"emptyDir, and they do not upload it at shutdown. Each returns empty and is ready at once, so a node drain " +
-				"or an upgrade destroys all copies, one after the other. can-stop, rollout and the guard refuse such a stop.",
+				"or an upgrade destroys all copies, one after the other. can-stop and the guard refuse such a stop.",
 			Cure: "Turn on the setting that the finding names, or give the instances persistent volumes. The restart that " +
-				"applies this change is still a loss, so first make each instance upload its data: POST /flush on Loki and " +
-				"Tempo 2, POST /ingester/flush on Mimir and Cortex, ringctl drain on tempod."},
+				"applies this change needs an upload too: ringctl rollout, and the guard with flushes: enforce, make each " +
+				"instance upload its data before it stops."},
 		{ID: "elected-failed", Severity: model.Critical, Title: "The elected instances of a ring have failed",
 			ring: reported(model.ReasonElected, electedFailed),
 			Why:  "The instances that own key 0 do all the work of this ring. They keep that role after a crash: for example, queries of Loki hang when both elected schedulers are dead.",

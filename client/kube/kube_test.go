@@ -282,4 +282,8 @@ func TestMounts(t *testing.T) {
 	if got := p.mounts("other"); got != nil {
 		t.Errorf("got %v for an unknown container, want nil", got)
 	}
+	p.Spec.Volumes, p.Spec.NodeName = nil, "node-1"
+	if got := p.mounts("sidecar"); got == nil || len(got.Lasting) > 0 {
+		t.Errorf("got %v for a pod without volumes, want that nothing lasts", got)
+	}
 }

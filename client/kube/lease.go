@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 
 	"github.com/ringctl/ringctl/client/model"
 )
@@ -26,6 +27,8 @@ var (
 	storedLeases = storedValue{leaseName, "ringctl/leases"}
 	// storedRefusal has a Lease of its own, so that many refusals cannot make a grant lose its compare-and-swap.
 	storedRefusal = storedValue{refusalName, "ringctl/refusal"}
+	// storedHandovers share that Lease, so that those who may read a refusal need no further permission.
+	storedHandovers = storedValue{refusalName, "ringctl/handovers"}
 )
 
 // leaseObject is the part of a Kubernetes Lease that is needed.
@@ -63,6 +66,33 @@ func (c *Cluster) StoreRefusal(ctx context.Context, r model.Refusal) error {
 			return nil, nil
 		}
 		return json.Marshal(r)
+	})
+}
+
+// Handovers returns those of the namespace's guard; none if they cannot be read.
+func (c *Cluster) Handovers(ctx context.Context) (all []model.Handover) {
+	_ = c.UpdateHandovers(ctx, func(stored []model.Handover) []model.Handover { all = stored; return stored })
+	for i := range all {
+		h := &all[i]
+		h.Pod, h.ID, h.Ring, h.Waits = printableLine(h.Pod), printableLine(h.ID), printableLine(h.Ring), printableLine(h.Waits)
+	}
+	return all
+}
+
+// UpdateHandovers replaces the handovers of the namespace's guard by compare-and-swap, unless update returns the same.
+// update may change its argument, and may be called again.
+func (c *Cluster) UpdateHandovers(ctx context.Context, update func([]model.Handover) []model.Handover) error {
+	return c.update(ctx, storedHandovers, func(value []byte) ([]byte, error) {
+		var stored []model.Handover
+		if len(value) > 0 {
+			if err := json.Unmarshal(value, &stored); err != nil {
+				return nil, fmt.Errorf("read the annotation %s of Lease %s: %w", storedHandovers.annotation, refusalName, err)
+			}
+		}
+		if next := update(slices.Clone(stored)); !slices.Equal(next, stored) {
+			return json.Marshal(next)
+		}
+		return nil, nil
 	})
 }
 

@@ -2,6 +2,7 @@ package kube
 
 import (
 	"encoding/json"
+	"errors"
 	"net/http"
 	"strings"
 	"sync"
@@ -78,5 +79,17 @@ func TestLastRefusal(t *testing.T) {
 	}
 	if got := c.LastRefusal(t.Context()); got == nil || got.Pod != "last" || got.Reason != "no quorum" {
 		t.Errorf("got %+v, want that of the pod last, with the reason as plain text", got)
+	}
+}
+
+func TestHandoversShareTheLeaseOfTheRefusal(t *testing.T) {
+	c := open(t, "tempo")
+	h := model.Handover{ID: "ingester-3", Waits: "a\x1b[31m wait", Gap: model.Duration(time.Minute), At: time.Unix(1, 0).UTC()}
+	err := errors.Join(c.StoreRefusal(t.Context(), model.Refusal{Pod: "first"}),
+		c.UpdateHandovers(t.Context(), func(all []model.Handover) []model.Handover { return append(all, h) }),
+		c.StoreRefusal(t.Context(), model.Refusal{Pod: "last"}))
+	h.Waits = "a wait"
+	if got := c.Handovers(t.Context()); err != nil || len(got) != 1 || got[0] != h {
+		t.Errorf("got %+v (error: %v), want %+v", got, err, h)
 	}
 }

@@ -128,10 +128,10 @@ var passingVolumes = []string{"emptyDir", "ephemeral", "hostPath", "csi", "confi
 	"downwardAPI", "image"}
 
 // mounts returns the volumes of a container, or of the only one. They are unknown (nil) if the pod has no such
-// container, or lists no volume at all: a complete description has at least that of the configuration or the token.
+// container, or if its description is incomplete: that of a running pod names its node, even if it has no volume.
 func (p *pod) mounts(name string) *model.Mounts {
 	i := slices.IndexFunc(p.Spec.Containers, func(c container) bool { return c.Name == name })
-	if (i < 0 && len(p.Spec.Containers) != 1) || len(p.Spec.Volumes) == 0 {
+	if (i < 0 && len(p.Spec.Containers) != 1) || (len(p.Spec.Volumes) == 0 && p.Spec.NodeName == "") {
 		return nil
 	}
 	out := &model.Mounts{Lasting: map[string]bool{}}

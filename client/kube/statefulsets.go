@@ -42,18 +42,32 @@ func (c *Inside) statefulSets(ctx context.Context, name string, into any) (code 
 // Recreates reports whether a StatefulSet wants a pod with this name, so that the pod returns after a deletion.
 func (c *Inside) Recreates(ctx context.Context, pod string) (bool, error) {
 	name, numbered := strings.CutSuffix(strings.TrimRight(pod, "0123456789"), "-")
-	ordinal, err := strconv.Atoi(strings.TrimPrefix(pod, name+"-"))
-	if !numbered || name == "" || err != nil {
+	if !numbered || name == "" {
 		return false, nil
 	}
+	wanted, err := c.Wanted(ctx, name)
+	return wanted != nil && wanted.Has(pod), err
+}
+
+// Ordinals are the numbers of the pods that a StatefulSet wants.
+type Ordinals struct{ First, Count int }
+
+// Has reports whether the name of a pod ends in one of the numbers.
+func (o Ordinals) Has(pod string) bool {
+	n, err := strconv.Atoi(pod[strings.LastIndexByte(pod, '-')+1:])
+	return err == nil && o.First <= n && n < o.First+o.Count
+}
+
+// Wanted returns the ordinals of a StatefulSet; nil if it is deleted.
+func (c *Inside) Wanted(ctx context.Context, name string) (*Ordinals, error) {
 	var set statefulSet
-	if code, err := c.statefulSets(ctx, name, &set); code == http.StatusNotFound {
-		return false, nil
-	} else if err != nil {
-		return false, fmt.Errorf("read StatefulSet %s: %w", name, err)
+	switch code, err := c.statefulSets(ctx, name, &set); {
+	case code == http.StatusNotFound, !set.Metadata.DeletionTimestamp.IsZero():
+		return nil, nil
+	case err != nil:
+		return nil, fmt.Errorf("read StatefulSet %s: %w", name, err)
 	}
-	first := set.Spec.Ordinals.Start
-	return set.Metadata.DeletionTimestamp.IsZero() && first <= ordinal && ordinal < first+set.Spec.Replicas, nil
+	return &Ordinals{set.Spec.Ordinals.Start, set.Spec.Replicas}, nil
 }
 
 // ManualSet is a StatefulSet whose outdated pods Kubernetes does not replace by itself.
@@ -95,6 +109,19 @@ func (c *Inside) Evict(ctx context.Context, pod PodState) error {
 	}
 	if err != nil && code != http.StatusNotFound && code != http.StatusConflict {
 		return fmt.Errorf("evict pod %s: %w", pod.Name, err)
+	}
+	return nil
+}
+
+// Delete is [Inside.Evict] without regard to disruption budgets, as in a scale-down.
+func (c *Inside) Delete(ctx context.Context, pod PodState) error {
+	body, err := json.Marshal(map[string]any{"preconditions": map[string]string{"uid": pod.UID}})
+	code := 0
+	if err == nil {
+		code, _, err = c.api.do(ctx, http.MethodDelete, c.path("/"+url.PathEscape(pod.Name)), body)
+	}
+	if err != nil && code != http.StatusNotFound && code != http.StatusConflict {
+		return fmt.Errorf("delete pod %s: %w", pod.Name, err)
 	}
 	return nil
 }

@@ -23,6 +23,8 @@ type StopRequest struct {
 	Exclusive bool
 	// Strict refuses a stop that has a limit, unless the product always has it.
 	Strict bool
+	// Uploads is that of a [Hypothesis].
+	Uploads bool
 	// NoBatch saves the search for a smaller group after a no.
 	NoBatch bool
 }
@@ -155,6 +157,7 @@ type stopChecks struct {
 	instances         map[string][]string
 	leases            []Lease
 	exclusive, strict bool
+	uploads           bool
 	// obstacles prevent every yes.
 	obstacles []StopReason
 	// probes are those of the view that was added last.
@@ -234,7 +237,8 @@ func (s *stopChecks) addComponents(v *Snapshot, req StopRequest, found set) {
 
 // newStopChecks finds the rings and the instances of a request.
 func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, error) {
-	out := &stopChecks{instances: map[string][]string{}, exclusive: req.Exclusive, strict: req.Strict}
+	out := &stopChecks{instances: map[string][]string{}, exclusive: req.Exclusive, strict: req.Strict,
+		uploads: req.Uploads}
 	out.addLeases(req.Leases, req.OwnLease)
 	found := map[string]bool{}
 	bySituation := map[string]*stopCheck{}
@@ -326,7 +330,7 @@ func (s *stopChecks) judge(ids []string) (reasons []StopReason, limits []Reason)
 		if len(inRing) == 0 || (stops(c.from[i]) && seenByOthers[c.ring.Key]) {
 			continue
 		}
-		j := c.decide(Hypothesis{Stop: inRing, Leases: s.leases})
+		j := c.decide(Hypothesis{Stop: inRing, Uploads: s.uploads, Leases: s.leases})
 		for _, limit := range j.Limits {
 			if !slices.ContainsFunc(limits, func(l Reason) bool { return l.Text == limit.Text }) {
 				limits = append(limits, limit)

@@ -13,6 +13,8 @@ import (
 type Hypothesis struct {
 	// Stop are instances that are killed or shut down; the judgement holds for either. Their entries may remain.
 	Stop []string
+	// Uploads is true if the caller makes them upload their recent data, see [Handover].
+	Uploads bool
 	// ReadOnly are instances that receive no more writes.
 	ReadOnly []string
 	// Remove are instances whose entries are removed.
@@ -173,7 +175,7 @@ func (j *judge) decideInStages(h Hypothesis) Judgement {
 	if !h.mayRepair() {
 		out.Reasons = append(out.Reasons, j.ring.observed...)
 	}
-	if len(h.Stop) > 0 {
+	if len(h.Stop) > 0 && !h.Uploads {
 		if loss, ok := j.view.DataLoss(j.ring, h.Stop...); ok { // first, because waiting does not remove it
 			out.Reasons = slices.Insert(out.Reasons, 0, loss)
 		}

@@ -12,7 +12,7 @@ import (
 func (j *judge) limits(h *Hypothesis, bases []attempt, pauses bool) (out []Reason) {
 	r := j.ring
 	if len(h.Stop) > 0 {
-		out = append(r.Limits(), j.view.uploadGap(r, h.Stop)...)
+		out = append(r.Limits(), j.view.uploadGap(r, h)...)
 	}
 	if pauses {
 		out = append(out, Reason{Code: LimitWorkPauses, Ring: r.Name,

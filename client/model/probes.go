@@ -119,6 +119,8 @@ type Probes struct {
 	LeasesRequired bool
 	// Refusal is the last one of the guard; nil if there is none, or if the cluster is not read through Kubernetes.
 	Refusal *Refusal
+	// Handovers are those that the guard carries out, under the same condition.
+	Handovers []Handover
 }
 
 // Probes returns what the processes responded. It is empty if they were not probed.

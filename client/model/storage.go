@@ -51,8 +51,11 @@ func (s *Snapshot) DataLoss(r *Ring, ids ...string) (reason Reason, ok bool) {
 
 // uploadGap returns the cost of stopping instances whose recent data survives only as an upload, unless the product
 // shows that to queries at once.
-func (s *Snapshot) uploadGap(r *Ring, ids []string) []Reason {
-	storage, uploading := s.returningEmpty(r, ids, true)
+func (s *Snapshot) uploadGap(r *Ring, h *Hypothesis) []Reason {
+	storage, uploading := s.returningEmpty(r, h.Stop, true)
+	if h.Uploads && len(uploading) == 0 {
+		storage, uploading = s.returningEmpty(r, h.Stop, false)
+	}
 	if len(uploading) == 0 || !s.keepsOwnCopies(r) {
 		return nil
 	}
@@ -75,8 +78,12 @@ func (s *Snapshot) returningEmpty(r *Ring, ids []string, uploads bool) (*product
 			return false
 		}
 		config := i.process.Config
+		if i.Drained() { // blocks have all its data
+			return false
+		}
 		_, shown := own.Storage.Flushes[0].Holds(config) // not by earlier releases of tempod, whose chart sets it
 		flushes := slices.ContainsFunc(own.Storage.Flushes, func(c product.Condition) bool { return c.Shown(config) })
+		flushes = flushes || (i.process.Report != nil && i.process.Report.FlushRequested)
 		return shown && flushes == uploads && !i.Pod.Mounts.keeps(config.Text(own.Storage.Folder))
 	})
 }

@@ -52,7 +52,10 @@ var cortex = Product{
 					},
 				},
 				ReadOnly: "POST /ingester/mode?mode=READONLY", Writable: "POST /ingester/mode?mode=ACTIVE",
-				Shutdown: "POST /ingester/shutdown",
+			},
+			Exit: &Exit{
+				Shutdown: "POST /ingester/shutdown", Finished: serviceEnded, Visible: blocksQueried(0),
+				Source: "pkg/ingester/ingester.go, pkg/cortex/cortex.go",
 			},
 			Costs:  []Cost{unregistering("ingester.lifecycler", "samples", andNoExtension)},
 			Source: "pkg/ring/replication_strategy.go, pkg/ring/lifecycler.go",
@@ -66,6 +69,7 @@ var cortex = Product{
 			Name: "store-gateway", Key: "collectors/store-gateway", Kind: AnyReplica, Serves: Queries,
 			Config: []string{"store_gateway.sharding_ring"}, Pages: []string{"/store-gateway/ring"},
 			Costs:  []Cost{unhedged},
+			Exit:   &Exit{Visible: storeGatewaySync, Source: "pkg/api/api.go"}, // it has no request for this
 			Source: "pkg/storegateway/gateway_ring.go, pkg/querier/blocks_store_queryable.go",
 		},
 		{

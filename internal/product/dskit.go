@@ -1,5 +1,7 @@
 package product
 
+import "time"
+
 // The parts of descriptions that several products have from their common library, dskit.
 
 // stillServing are the reasons of a lifecycler that concern other instances, or its own wait after it has become ready
@@ -75,4 +77,21 @@ func pushes(metric, method string) Counters {
 // storage returns the storage of instances that upload their data at shutdown if a switch is on, or a condition holds.
 func storage(folder, flush string, more ...Condition) *Storage {
 	return &Storage{Folder: folder, Flushes: append([]Condition{{Path: flush, Is: true}}, more...)}
+}
+
+// serviceEnded are the states that /ready lists once a service has ended by itself. A module counts as running until
+// then (dskit modules/module_service.go).
+var serviceEnded = []string{"Terminated: ", "Stopping: "}
+
+// storeGatewaySync is the time within which the other store-gateways load the blocks of one that has left.
+var storeGatewaySync = Wait{Plus: []Term{{Path: "blocks_storage.bucket_store.sync_interval", Default: 15 * time.Minute}}}
+
+// blocksQueried is the time until queries read a block of Prometheus' format that an ingester has uploaded. after is
+// the default age from which they read the bucket at all.
+func blocksQueried(after time.Duration) Wait {
+	return Wait{Longest: []Term{
+		{Path: "querier.query_store_after", Default: after},
+		{Path: "blocks_storage.bucket_store.sync_interval", Default: 15 * time.Minute, Times: 2},
+		{Path: "compactor.cleanup_interval", Default: 15 * time.Minute, Times: 2},
+	}}
 }

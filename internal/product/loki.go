@@ -45,7 +45,14 @@ var loki = Product{
 					{Default: 15 * time.Minute}, // until the index is uploaded
 					{Path: "storage_config.tsdb_shipper.resync_interval", Default: 5 * time.Minute},
 				}},
-				Shutdown: "POST /ingester/shutdown",
+			},
+			Exit: &Exit{ // its request for a shutdown ends the process, which Kubernetes would start again
+				Prepare: "POST /ingester/prepare_shutdown", Cancel: "DELETE /ingester/prepare_shutdown",
+				Visible: Wait{Plus: []Term{
+					{Path: "storage_config.tsdb_shipper.resync_interval", Default: 5 * time.Minute},
+					{Default: time.Minute}, // the cache of the bucket's listing
+				}},
+				Source: "pkg/ingester/ingester.go, pkg/storage/stores/shipper/indexshipper/storage/cached_client.go",
 			},
 			ListsOnly: []Condition{
 				{Path: "distributor.ingester_writes_enabled", Is: false, Of: "distributor"},

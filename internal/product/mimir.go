@@ -43,14 +43,14 @@ var mimir = Product{
 			Storage:   storage("blocks_storage.tsdb.dir", "blocks_storage.tsdb.flush_blocks_on_shutdown"),
 			Ingesters: &Ingesters{
 				Strategies: []ring.Strategy{ring.Unextended},
-				RecentData: Wait{Longest: []Term{
-					{Path: "querier.query_store_after", Default: 12 * time.Hour},
-					{Path: "blocks_storage.bucket_store.sync_interval", Default: 15 * time.Minute, Times: 2},
-					{Path: "compactor.cleanup_interval", Default: 15 * time.Minute, Times: 2},
-				}},
-				ReadOnly: "POST /ingester/prepare-instance-ring-downscale",
-				Writable: "DELETE /ingester/prepare-instance-ring-downscale",
-				Shutdown: "POST /ingester/shutdown",
+				RecentData: blocksQueried(12 * time.Hour),
+				ReadOnly:   "POST /ingester/prepare-instance-ring-downscale",
+				Writable:   "DELETE /ingester/prepare-instance-ring-downscale",
+			},
+			Exit: &Exit{
+				Prepare: "POST /ingester/prepare-shutdown", Cancel: "DELETE /ingester/prepare-shutdown",
+				Visible: blocksQueried(12 * time.Hour),
+				Source:  "pkg/api/api.go, pkg/ingester/downscale.go",
 			},
 			Source: "pkg/ingester/ingester_ring.go, docs/sources/mimir/manage/run-production-environment/scaling-out.md",
 		},
@@ -74,6 +74,10 @@ var mimir = Product{
 			Name: "store-gateway", Key: "collectors/store-gateway", Kind: AnyReplica, ChartTimeout: 10 * time.Minute,
 			Serves: Queries,
 			Config: []string{"store_gateway.sharding_ring"}, Pages: []string{"/store-gateway/ring"},
+			Exit: &Exit{
+				Prepare: "POST /store-gateway/prepare-shutdown", Cancel: "DELETE /store-gateway/prepare-shutdown",
+				Visible: storeGatewaySync, Source: "pkg/storegateway/gateway_prepare_shutdown_http.go",
+			},
 			Source: "pkg/storegateway/gateway_ring.go",
 		},
 		{

@@ -112,6 +112,8 @@ type Ring struct {
 
 	// Storage is set for a ring whose instances have recent data that is not in the bucket yet.
 	Storage *Storage
+	// Exit is set for a ring whose instances need more than a signal to leave for good.
+	Exit *Exit
 	// Ingesters is set for a ring whose instances keep replicas of recent data.
 	Ingesters *Ingesters
 	// Partitions is set for a partition ring.
@@ -126,6 +128,21 @@ type Storage struct {
 	Folder string
 	// Flushes has the conditions of which each makes it upload the data at shutdown. The first is a switch for that.
 	Flushes []Condition
+}
+
+// Exit describes how an instance leaves its ring with all its data uploaded. Each request is a method and a path, or "".
+// Before that, one that leaves for good is made read-only if it can be, or its partition is drained.
+type Exit struct {
+	// Prepare is the request after which it does so at its next shutdown, and Cancel takes that back.
+	Prepare, Cancel string
+	// Shutdown is the request that makes it do so at once. Its process keeps running, and serves nothing. The upload is
+	// complete when the text of /ready has one of Finished.
+	Shutdown string
+	Finished []string
+	// Visible is the time after its end in which queries may not find what it had.
+	Visible Wait
+	// Source cites the files of the product.
+	Source string
 }
 
 // Ingesters describes how the instances of a ring keep recent data.
@@ -144,9 +161,9 @@ type Ingesters struct {
 	// RecentData is the time in which only ingesters have new data. It is zero if they copy it from each other, so that
 	// an instance takes nothing along when it leaves.
 	RecentData Wait
-	// ReadOnly and Writable are the requests that stop and resume the writes of one instance. Shutdown is the one that
-	// uploads its data and removes it from the ring. Each is a method and a path, or "".
-	ReadOnly, Writable, Shutdown string
+	// ReadOnly and Writable are the requests that stop and resume the writes of one instance. Each is a method and
+	// a path, or "".
+	ReadOnly, Writable string
 }
 
 // Cost is an effect of a stop that no choice of instances avoids.

@@ -43,6 +43,10 @@ func TestDescriptionsAreComplete(t *testing.T) {
 			if r.Partitions != nil && p.OwnRing(r.Partitions.Owners) == nil {
 				t.Errorf("%s, ring %s: its owners are in %q, which is no ring of the product", p.Name, r.Name, r.Partitions.Owners)
 			}
+			if e := r.Exit; (e == nil && r.Storage != nil) || (e != nil && (e.Source == "" ||
+				(e.Prepare == "") != (e.Cancel == "") || (e.Shutdown == "") != (e.Finished == nil))) {
+				t.Errorf("%s, ring %s: got the exit %+v, want a source, and each request with its end", p.Name, r.Name, e)
+			}
 			if r.Ingesters != nil && len(r.Ingesters.Strategies) == 0 {
 				t.Errorf("%s, ring %s: got no quorum rule", p.Name, r.Name)
 			}

@@ -125,6 +125,9 @@ func (r *Ring) settings() (paths []string) {
 	if s := r.Storage; s != nil {
 		paths, conditions = append(paths, s.Folder), append(conditions, s.Flushes...)
 	}
+	if e := r.Exit; e != nil {
+		waits = append(waits, e.Visible)
+	}
 	if p := r.Partitions; p != nil {
 		waits = append(waits, p.Lookback, p.NewBlock)
 	}

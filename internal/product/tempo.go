@@ -47,7 +47,14 @@ var tempo = Product{
 					{Path: "ingester.max_block_duration", Default: 30 * time.Minute},
 					{Path: tempoPoll.Path, Times: 2, Default: 5 * time.Minute},
 				}},
-				Shutdown: "POST /shutdown",
+			},
+			Exit: &Exit{
+				Shutdown: "POST /shutdown", Finished: serviceEnded,
+				Visible: Wait{Longest: []Term{
+					{Path: "query_frontend.search.query_backend_after", Default: 15 * time.Minute},
+					{Path: tempoPoll.Path, Times: 2, Default: 5 * time.Minute},
+				}},
+				Source: "modules/ingester/flush.go, cmd/tempo/app/app.go",
 			},
 			Costs: []Cost{
 				unregistering("ingester.lifecycler", "traces", andNoExtension),
@@ -98,6 +105,8 @@ var tempo = Product{
 					"caught up, and those of its last seconds if it was killed",
 				Remedy: "stop it with SIGTERM, and set live_store.readiness_target_lag",
 			}},
+			// Its request to prepare a downscale fails once the partition is removed, which must come first.
+			Exit:   &Exit{Source: "modules/livestore/downscale.go"},
 			Source: "modules/livestore/live_store.go, partition_reader.go",
 		},
 		{

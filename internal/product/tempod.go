@@ -2,6 +2,10 @@ package product
 
 import "github.com/ringctl/ringctl/engine/ring"
 
+// nativeExit needs no request over HTTP, because a call on the gossip port prepares it. It needs no wait either, because
+// the other replicas copy the spans from each other.
+var nativeExit = Exit{Source: "engine/ringapi/node.go, engine/replica/replica.go"}
+
 // tempod reports its waits, its unused rings and its traffic itself. Its rings are in the table RingTable of its
 // package config.
 var tempod = Product{
@@ -17,6 +21,7 @@ var tempod = Product{
 			Name: "ingester", Key: "collectors/ring", Kind: Quorum, TakesWrites: true,
 			Config: []string{"ingester.lifecycler.ring"}, Pages: []string{"/ingester/ring"},
 			Storage: storage("storage.trace.wal.path", "ingester.flush_all_on_shutdown"),
+			Exit:    &nativeExit,
 			Ingesters: &Ingesters{
 				Strategies:    []ring.Strategy{ring.Quorum}, // versions that describe themselves use ring.ZoneMajority
 				StaysInactive: []Condition{{}},              // it uploads while it is LEAVING
@@ -37,6 +42,7 @@ var tempod = Product{
 			Name: "live-store", Key: "collectors/live-store", Kind: Stateless, TakesWrites: true,
 			Config: []string{"live_store.ring"}, Pages: []string{"/live-store/ring"},
 			Storage: storage("storage.trace.wal.path", "live_store.flush_all_on_shutdown"),
+			Exit:    &nativeExit,
 			Source:  "engine/querier/plan.go",
 		},
 		{

@@ -196,7 +196,10 @@ func (o *Overview) summary(c widget.Canvas) {
 	c.In(0, 0, c.W, c.Theme.Dim, "  "+strings.Join(parts, " "+c.Theme.Glyph.Separator+" "))
 }
 
-// stops draws the leases and the guard's last refusal, and returns the number of lines.
+// shownHandovers bounds their lines, so that the rings stay in view.
+const shownHandovers = 3
+
+// stops draws the leases, and the guard's handovers and last refusal, and returns the number of lines.
 func (o *Overview) stops(c widget.Canvas) (lines int) {
 	s := o.scene.Snap
 	var held []string
@@ -205,6 +208,15 @@ func (o *Overview) stops(c widget.Canvas) (lines int) {
 	}
 	if len(held) > 0 {
 		c.In(0, lines, c.W, c.Theme.Text, "  "+strings.Join(held, " "+c.Theme.Glyph.Separator+" "))
+		lines++
+	}
+	handovers := s.Handovers()
+	for n, h := range handovers[:min(len(handovers), shownHandovers)] {
+		text := h.Text()
+		if more := len(handovers) - shownHandovers; more > 0 && n == shownHandovers-1 {
+			text = fmt.Sprintf("%d more instances are stopping; ringctl status lists them", more+1)
+		}
+		c.In(0, lines, c.W, c.Theme.Warn, "  "+text)
 		lines++
 	}
 	if refusal := s.LastRefusal(); refusal != nil {

@@ -178,7 +178,14 @@ func (r *Reader) Sample(ctx context.Context, build source.Builder) (*source.Surv
 func (r *Reader) probed(ctx context.Context, survey *source.Survey, build source.Builder) *Views {
 	found := r.Prober.ForDecision(ctx, survey)
 	r.Source.Extend(ctx, survey, found.Processes, build)
-	views := &Views{All: found.Apply(survey.Contacts, survey.Views...), Failed: survey.Failed}
+	views := r.ViewsOf(found.Apply(survey.Contacts, survey.Views...))
+	views.Failed = survey.Failed
+	return views
+}
+
+// ViewsOf returns snapshots that were just read as views, without the nodes that failed.
+func (r *Reader) ViewsOf(all []*model.Snapshot) *Views {
+	views := &Views{All: all}
 	now := r.Net.Now().Unix()
 	for _, s := range views.All {
 		now = max(now, s.NewestHeartbeat())

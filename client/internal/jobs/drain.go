@@ -20,6 +20,8 @@ const listedAfterPolls = 12
 type InstanceDrain struct {
 	ID, Product string
 	Undo        bool
+	// Since is when the instance was first seen read-only, for a product that does not record that. A poll sets it.
+	Since time.Time
 }
 
 // Poll is the [Job.Poll] of the drain.
@@ -104,7 +106,7 @@ func (d *InstanceDrain) pollDrain(ctx context.Context, run *Run, r *cluster.View
 		waiting = "the end of the drain has not reached " + model.JoinSome(names)
 	}
 	if s.Done = s.stage(StageRelease, waiting, "no query reads from it"); s.Done {
-		d.judgeStop(s, run, r)
+		run.judgeStop(s, r, model.StopRequest{IDs: []string{d.ID}})
 	}
 	return s, nil
 }
@@ -122,15 +124,16 @@ func (d *InstanceDrain) markDrained(ctx context.Context, run *Run, r *cluster.Vi
 }
 
 // judgeStop decides whether the process can stop, which may also be in other rings.
-func (d *InstanceDrain) judgeStop(s *Status, run *Run, r *cluster.Views) {
-	result, err := model.CanStop(r.All, model.StopRequest{IDs: []string{d.ID}, OwnLease: run.leaseID})
+func (run *Run) judgeStop(s *Status, r *cluster.Views, req model.StopRequest) {
+	req.OwnLease = run.leaseID
+	result, err := model.CanStop(r.All, req)
 	switch {
 	case err != nil:
 		s.Next = "check ringctl can-stop: " + err.Error()
 	case !result.OK:
 		s.Next = "its process cannot stop yet: " + result.Reasons[0].String()
 	default:
-		s.CanStop, s.Next = true, d.ID+" can stop now"
+		s.CanStop, s.Next = true, req.IDs[0]+" can stop now"
 	}
 }
 

@@ -29,6 +29,7 @@ const (
 	StageVisible  = "visible"
 	StageRelease  = "release"
 	StageMove     = "move"
+	StageExit     = "exit"
 )
 
 // Step describes the progress of one stage.
@@ -46,6 +47,8 @@ type Status struct {
 	Next             string
 	Moves, MovesLeft int
 	Spread           float64
+	// Until is the end of the present wait, if it is known.
+	Until time.Time
 
 	pause time.Duration // until the next poll, if longer than usual
 }
@@ -96,7 +99,8 @@ type Run struct {
 	Every time.Duration
 	// Check refuses the job, given the leases of other callers.
 	Check func(r *cluster.Views, others []model.Lease) error
-	// Made is called after each change, Polled after each poll. last is nil until a poll has succeeded.
+	// Made, which may be nil, is called after each change, and Polled after each poll. last is nil until a poll has
+	// succeeded.
 	Made   func(last *Status, c Change)
 	Polled func(last *Status, err error)
 
@@ -184,5 +188,7 @@ func (run *Run) edit(ctx context.Context, r *cluster.Views, c Change, apply func
 
 func (run *Run) made(c Change) {
 	run.changes++
-	run.Made(run.status, c)
+	if run.Made != nil {
+		run.Made(run.status, c)
+	}
 }

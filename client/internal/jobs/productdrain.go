@@ -2,15 +2,10 @@ package jobs
 
 import (
 	"context"
-	"fmt"
-	"io"
-	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/client/internal/cluster"
-	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/internal/product"
 )
 
@@ -22,20 +17,7 @@ func (d *InstanceDrain) ingesters() *product.Ingesters {
 // Native reports whether the instance takes part in the job itself, so that it needs no request to its process.
 func (d *InstanceDrain) Native() bool { return product.Named(d.Product).Native }
 
-// Impossible describes what to do instead of a drain; "" if the ingesters of the product can be drained.
-func (d *InstanceDrain) Impossible() string {
-	switch title, rules := product.Named(d.Product).Title, d.ingesters(); {
-	case d.Native() || rules.ReadOnly != "":
-		return ""
-	case rules.Shutdown == "":
-		return "ringctl knows no read-only mode of " + title + "; check ringctl can-stop, and stop the ingester gracefully"
-	default:
-		return fmt.Sprintf("%s has no read-only mode for ingesters. Check ringctl can-stop; "+
-			"then %s uploads its data and removes it from the ring", title, rules.Shutdown)
-	}
-}
-
-// pollProduct drains an ingester of another product through its own endpoint.
+// pollProduct makes an ingester of another product read-only, and waits until queries read its data from blocks.
 func (d *InstanceDrain) pollProduct(ctx context.Context, run *Run, r *cluster.Views) (*Status, error) {
 	_, i, err := r.Ingester(d.ID)
 	if err != nil {
@@ -43,6 +25,7 @@ func (d *InstanceDrain) pollProduct(ctx context.Context, run *Run, r *cluster.Vi
 	}
 	s := &Status{ID: d.ID}
 	if i.ReadOnly == d.Undo {
+		d.Since = time.Time{}
 		if run.changes == 0 {
 			if err := d.callProduct(ctx, run, r); err != nil {
 				return nil, err
@@ -61,12 +44,18 @@ func (d *InstanceDrain) pollProduct(ctx context.Context, run *Run, r *cluster.Vi
 	switch {
 	case d.Undo:
 		s.Next = d.ID + " receives writes"
-	case i.ReadOnlySince.IsZero():
-		s.Next = fmt.Sprintf("%s does not record since when it is read-only: stop it %s after that, when queries read "+
-			"its data from blocks", product.Named(d.Product).Title, humanize.Duration(d.window(r)))
-	default:
-		d.awaitBlocks(s, run, r, i.ReadOnlySince)
+		return s, nil
+	case !i.ReadOnlySince.IsZero():
+		d.Since = i.ReadOnlySince
+	case d.Since.IsZero():
+		d.Since = r.Now
 	}
+	waiting, end := "", d.Since.Add(d.window(r))
+	if left := end.Sub(r.Now); left > 0 {
+		waiting = "queries read its data only from ingesters until " + model.FormatTime(end)
+		s.pause, s.Until = min(left, time.Minute), end
+	}
+	s.Done = s.stage(StageQuiet, waiting, "queries read its data from blocks")
 	return s, nil
 }
 
@@ -80,42 +69,10 @@ func (d *InstanceDrain) window(r *cluster.Views) time.Duration {
 	return window
 }
 
-// awaitBlocks waits until queries read the data of a read-only ingester from blocks.
-func (d *InstanceDrain) awaitBlocks(s *Status, run *Run, r *cluster.Views, since time.Time) {
-	waiting, end := "", since.Add(d.window(r))
-	if left := end.Sub(r.Now); left > 0 {
-		waiting, s.pause = "queries read its data only from ingesters until "+model.FormatTime(end), min(left,
-			time.Minute)
-	}
-	s.Done = s.stage(StageQuiet, waiting, "queries read its data from blocks")
-	if !s.Done {
-		return
-	}
-	if d.judgeStop(s, run, r); s.CanStop {
-		s.Next = d.ingesters().Shutdown + " uploads the rest and removes it from the ring; then " + d.ID + " can stop"
-	}
-}
-
 func (d *InstanceDrain) callProduct(ctx context.Context, run *Run, r *cluster.Views) error {
-	p := r.ProcessOf(run.Key, d.ID)
-	if p == nil || p.URL == "" {
-		return model.Fail(model.CodeNoView, "drain "+d.ID, "", "its process does not respond")
-	}
 	request := d.ingesters().ReadOnly
 	if d.Undo {
 		request = d.ingesters().Writable
 	}
-	method, path, _ := strings.Cut(request, " ")
-	resp, err := run.Cluster.Net.Do(ctx, method, p.URL+path, nil)
-	if err != nil {
-		return model.Fail(model.CodeNoView, "drain "+d.ID, "", "%w", transport.Printable(err))
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode/100 == 2 {
-		return nil
-	}
-	body, _ := io.ReadAll(io.LimitReader(resp.Body, transport.MaxReason)) // the status decides
-	return model.Fail(model.CodeRefused, "drain "+d.ID,
-		"older versions lack this endpoint; with ingest storage, use ringctl partition drain",
-		"%s %s: status %d: %s", method, path, resp.StatusCode, transport.OneLine(string(body)))
+	return call(ctx, run.Cluster.Net, r.ProcessOf(run.Key, d.ID), d.ID, request)
 }

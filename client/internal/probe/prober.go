@@ -41,6 +41,8 @@ type Prober struct {
 	Pods func() []model.Pod
 	// Refusal returns the last refusal of the guard on that platform; it is nil if the platform has no guards.
 	Refusal func(context.Context) *model.Refusal
+	// Handovers returns those of the guard; it may be nil.
+	Handovers func(context.Context) []model.Handover
 	// Product, HTTPPort and HTTPPorts are what the user has stated, if anything.
 	Product   string
 	HTTPPort  int

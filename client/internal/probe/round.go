@@ -218,4 +218,7 @@ func (r *round) readLeases(ctx context.Context) {
 	if r.prober.Refusal != nil {
 		r.Refusal = r.prober.Refusal(ctx)
 	}
+	if r.prober.Handovers != nil {
+		r.Handovers = r.prober.Handovers(ctx)
+	}
 }

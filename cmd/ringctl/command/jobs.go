@@ -36,24 +36,23 @@ func newDrainInstanceCommand(f *factory) *cobra.Command {
 	var undo bool
 	c := &cobra.Command{
 		Use:   "drain [RING] INSTANCE",
-		Short: "Prepare an ingester for its removal",
-		Long: `Make an ingester read-only, and wait until it can stop for good: other ingesters own its keys, blocks hold its spans, and queries
-read these blocks. The progress is stored in the ring, so the command can be interrupted and repeated. --undo lets the ingester
-receive writes again.
+		Short: "Prepare an instance for its removal",
+		Long: `Follow the procedure of the product until an instance can stop for good. An ingester is made read-only if the product allows
+that, until queries read its data from blocks, and is then told to upload the rest and to leave the ring. For a live-store, the
+partition is drained with all its owners. The command can be interrupted and repeated, and --undo takes it back.
 
-Ingesters of Mimir and Cortex are made read-only through their own endpoints. Tempo and Loki have none. For live-stores, use
-ringctl partition drain.
+An ingester of Tempo 2 or Cortex serves nothing after the last step, until it restarts.
 
-The exit code is 0 when the ingester can stop, and 1 if it is drained but its process is still needed.`,
+The exit code is 0 when the instance can stop, and 1 if it is drained but its process is still needed.`,
 		Example:           "  ringctl drain ingester-zone-a-3 --dry-run\n  ringctl drain ingester-zone-a-3 --yes --reason 'scale down'\n  ringctl drain ingester-zone-a-3 --undo --yes",
 		ValidArgsFunction: f.completeInstances,
 		RunE: func(c *cobra.Command, args []string) error {
 			s, err := o.run(c.Context(), func(cl *client.Client, names namer) (*client.Plan, error) {
-				id, err := drainedInstance(names, args)
+				req, err := drainedInstance(names, args)
 				if err != nil {
 					return nil, err
 				}
-				req := client.InstanceDrainRequest{ID: id, Undo: undo, Lease: o.lease()}
+				req.Undo, req.Lease = undo, o.lease()
 				return cl.PlanInstanceDrain(c.Context(), req)
 			})
 			if s != nil && !undo && !s.CanStop {
@@ -62,27 +61,25 @@ The exit code is 0 when the ingester can stop, and 1 if it is drained but its pr
 			return err
 		},
 	}
-	c.Flags().BoolVar(&undo, "undo", false, "let the ingester receive writes again")
+	c.Flags().BoolVar(&undo, "undo", false, "let the instance receive writes again")
 	o.addFlags(c)
 	return withRules(c, unused("from"), unusedWith("max", "dry-run"))
 }
 
 // drainedInstance reads the arguments of ringctl drain.
-func drainedInstance(names namer, args []string) (string, error) {
-	if len(args) == 1 {
-		return names.instance("", args[0])
+func drainedInstance(names namer, args []string) (req client.InstanceDrainRequest, err error) {
+	if len(args) == 2 {
+		if names.isInstance(args[0]) && len(resolve.Rings(names.view, args[0])) == 0 {
+			return req, usageError("this command takes one instance, not 2")
+		}
+		r, err := findRing(names.view, args[0])
+		if err != nil {
+			return req, err
+		}
+		req.Ring = r.Name
 	}
-	if names.isInstance(args[0]) && len(resolve.Rings(names.view, args[0])) == 0 {
-		return "", usageError("this command takes one instance, not 2")
-	}
-	r, err := findRing(names.view, args[0])
-	if err != nil {
-		return "", err
-	}
-	if r.Kind != model.KindQuorum { // the process may be an ingester too, which the user has not named
-		return "", usageError("ring %s has no ingesters; for live-stores, use ringctl partition drain", r.Name)
-	}
-	return names.instance(r.Name, args[1])
+	req.ID, err = names.instance(req.Ring, args[len(args)-1])
+	return req, err
 }
 
 func newRebalanceCommand(f *factory) *cobra.Command {

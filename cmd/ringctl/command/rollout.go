@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // rolloutStep is one batch of a rollout: a document of kind RolloutPlan.
@@ -47,7 +48,8 @@ batch, ringctl
      RINGCTL_MEMBERS; the command should return when the restart is complete (as kubectl rollout status does);
   3. waits until every instance of the batch is ACTIVE, healthy and ready in every view, for --stable-for, and releases the lease.
 
-It stops at the first batch that does not become healthy within --max. Without --run, it prints the batches and whether the
+On Kubernetes, an instance that would return without its disk first uploads its recent data, and the next batch waits until
+queries find that. It stops at the first batch that does not become healthy within --max. Without --run, it prints the batches and whether the
 first one can stop; the exit code is 1 if it cannot.`,
 		Example:           "  ringctl rollout ingester\n  ringctl rollout ingester --run 'kubectl rollout restart sts/ingester-$RINGCTL_BATCH && kubectl rollout status sts/ingester-$RINGCTL_BATCH'",
 		ValidArgsFunction: f.completeRings,
@@ -154,6 +156,10 @@ func (o *rolloutOptions) restart(ctx context.Context, ring string, s *rolloutSte
 		return fmt.Errorf("%s cannot stop: %w", s.Name, err)
 	}
 	defer release()
+	gap, err := o.upload(ctx, s)
+	if err != nil {
+		return fmt.Errorf("%s cannot upload its data: %w", s.Name, err)
+	}
 	o.out.message("%s: restarting %s", s.Name, strings.Join(s.Members, " "))
 	cmd := exec.CommandContext(ctx, "sh", "-c", o.command)
 	cmd.Env = append(cmd.Environ(), "RINGCTL_BATCH="+s.Name, "RINGCTL_MEMBERS="+strings.Join(s.Members, " "))
@@ -161,6 +167,7 @@ func (o *rolloutOptions) restart(ctx context.Context, ring string, s *rolloutSte
 	if err := cmd.Run(); err != nil {
 		return &model.Error{Code: model.CodeNo, Op: "rollout " + s.Name, Err: fmt.Errorf("the command failed: %w", err)}
 	}
+	visible := time.Now().Add(gap)
 	restarted := []condition{converged}
 	for _, id := range s.Members {
 		restarted = append(restarted, inEveryView(func(v *model.Snapshot) (bool, string) { return joined(v, ring, id) }))
@@ -170,7 +177,42 @@ func (o *rolloutOptions) restart(ctx context.Context, ring string, s *rolloutSte
 	}
 	s.Done = true
 	o.out.message("%s: healthy", s.Name)
-	return nil
+	if time.Now().Before(visible) { // the next batch has the only copies that queries find
+		o.out.message("%s: waiting until queries find its upload at %s", s.Name, model.FormatTime(visible))
+	}
+	return clock.Sleep(ctx, time.Until(visible))
+}
+
+// upload makes those instances of a batch upload their recent data that would return without it. It returns the time
+// after their stop in which queries may not find that data.
+func (o *rolloutOptions) upload(ctx context.Context, s *rolloutStep) (gap time.Duration, _ error) {
+	cl, err := o.cluster.client(ctx)
+	if err != nil {
+		return 0, err
+	}
+	views, _, err := o.cluster.views(ctx)
+	if err != nil {
+		return 0, err
+	}
+	var uploads []condition
+	for _, id := range s.Members {
+		for _, h := range model.Representative(views).PlanHandovers(id, false) {
+			gap = max(gap, time.Duration(h.Gap))
+			o.out.message("%s", strings.TrimSuffix(id+" returns without its disk, so it uploads its data; "+h.GapText(), "; "))
+			uploads = append(uploads, func(views []*model.Snapshot) (bool, string) {
+				ready, err := cl.ExitHandover(ctx, views, &h)
+				if err != nil {
+					return false, err.Error()
+				}
+				return ready, id + " is uploading its data"
+			})
+		}
+	}
+	if len(uploads) > 0 {
+		w := waiter{out: o.out, conditions: uploads, max: o.max, interval: time.Second}
+		_, _, err = w.wait(ctx, o.cluster)
+	}
+	return gap, err
 }
 
 // awaitTurn waits until a batch can stop and takes its lease. If another caller is faster, it waits again.
@@ -179,7 +221,7 @@ func (o *rolloutOptions) awaitTurn(ctx context.Context, ring string, s *rolloutS
 	if err != nil {
 		return nil, err
 	}
-	lease, stop := o.lease, model.StopRequest{IDs: s.Members, Strict: o.strict}
+	lease, stop := o.lease, model.StopRequest{IDs: s.Members, Strict: o.strict, Uploads: true}
 	// If ringctl is killed, the lease must outlast the restart that it has started.
 	lease.Reason, lease.Duration = cmp.Or(lease.Reason, "rollout of "+ring), min(o.max+time.Minute, client.MaxLease)
 	for end := time.Now().Add(o.max); ; {
@@ -209,7 +251,7 @@ func (o *rolloutOptions) waitFor(ctx context.Context, conditions ...condition) e
 // canStop returns the condition that instances can stop together now. A restart takes them out of all their rings.
 func (o *rolloutOptions) canStop(ids []string) condition {
 	return func(views []*model.Snapshot) (bool, string) {
-		result, err := model.CanStop(views, model.StopRequest{IDs: ids, Exclusive: true, Strict: o.strict})
+		result, err := model.CanStop(views, model.StopRequest{IDs: ids, Exclusive: true, Strict: o.strict, Uploads: true})
 		switch {
 		case err != nil:
 			return false, err.Error()

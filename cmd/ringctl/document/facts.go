@@ -48,12 +48,15 @@ func Leases(leases []model.Lease) *render.Document {
 	return d
 }
 
-// Caveats lists what the table of rings does not show: leases, the guard's last refusal, and facts that could not
-// be read.
+// Caveats lists what the table of rings does not show: leases, the guard's handovers and last refusal, and facts that
+// could not be read.
 func Caveats(s *model.Snapshot) []string {
 	var lines, unconfirmed []string
 	for _, l := range model.MergeEvictions(s.Probes().Leases) {
 		lines = append(lines, LeaseLine(l))
+	}
+	for _, h := range s.Handovers() {
+		lines = append(lines, h.Text())
 	}
 	if refusal := s.LastRefusal(); refusal != nil {
 		lines = append(lines, refusal.Text(s.At))

@@ -2,6 +2,7 @@ package document
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -44,6 +45,8 @@ type RingStatus struct {
 	Leases []model.Lease `json:"leases,omitempty"`
 	// Refusal is the last one of the guard, unless it concerns another ring.
 	Refusal *model.Refusal `json:"refusal,omitempty"`
+	// Handovers are those of its instances that the guard carries out.
+	Handovers []model.Handover `json:"handovers,omitempty"`
 }
 
 // Status lists every ring in one line: kind RingStatusList.
@@ -55,6 +58,7 @@ func Status(s *model.Snapshot) *render.Document {
 		if r := s.LastRefusal(); r != nil && (r.Ring == "" || r.Ring == item.Name) {
 			item.Refusal = r
 		}
+		item.Handovers = slices.DeleteFunc(s.Handovers(), func(h model.Handover) bool { return h.Ring != s.Rings[i].Key })
 		items = append(items, item)
 	}
 	for i := range s.PartitionRings {

@@ -1,0 +1,230 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/client/internal/cluster"
+	"github.com/ringctl/ringctl/client/internal/jobs"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/partition"
+)
+
+// Each method in this file makes the one step of a [model.Handover] that is due in views that were just read, and does
+// not wait. All can be repeated, also by two callers at once. They take no lease: a drain may last for hours, and the
+// rings show it.
+
+// DrainHandover takes the work away from an instance that leaves for good, and sets the stage and the wait. all are the
+// handovers that run at the same time, in the order of their start. Its checks are those of [Client.PlanInstanceDrain],
+// and are never forced.
+func (c *Client) DrainHandover(ctx context.Context, views []*model.Snapshot, h *model.Handover, all []model.Handover) error {
+	r := &planViews{c.cluster.ViewsOf(views)}
+	h.Stage, h.Until = model.HandoverDraining, time.Time{}
+	var earlier []model.Lease // they count as read-only before the views show it
+	for _, other := range all {
+		if other.ID == h.ID {
+			break
+		}
+		if !other.Final || other.Ring != h.Ring {
+			continue
+		}
+		if other.Gap > 0 { // each takes copies along that queries cannot replace yet
+			h.Waits, h.Until = "it follows "+other.ID, other.Until
+			if !h.Until.IsZero() {
+				h.Waits += " at " + model.FormatTime(h.Until)
+			}
+			return nil
+		}
+		earlier = append(earlier, model.Lease{Job: string(DrainInstance), Instances: []string{other.ID}})
+	}
+	if h.Partitions != "" {
+		owners, _ := r.OwnersOf(h.Partitions, h.Partition)
+		stays := func(owner string) bool {
+			id, _, _ := strings.Cut(owner, "/")
+			registered := r.InAnyView(h.Ring, id, func(*model.Instance) bool { return true })
+			return registered && !slices.ContainsFunc(all, func(o model.Handover) bool { return o.ID == id && o.Final })
+		}
+		if !slices.ContainsFunc(owners, stays) {
+			h.ClosesPartition = true
+		} else if err := c.reopenPartition(ctx, r, h); err != nil {
+			return err
+		}
+	} else if !r.InAnyView(h.Ring, h.ID, func(i *model.Instance) bool { return i.ReadOnly }) {
+		d := instanceDrain{client: c, h: *h}
+		for _, check := range d.checks(r, slices.Concat(earlier, rebalances(r.Probes().Leases))) {
+			if check.Level == Refuse || check.Level == Block {
+				h.Waits = check.Text
+				return nil
+			}
+		}
+	}
+	s, err := c.drainOnce(ctx, &jobs.Run{Job: &jobs.Job{Key: h.Ring}, Cluster: c.cluster}, r.Views, h)
+	if err != nil {
+		return err
+	}
+	h.Waits, h.Until = s.Next, s.Until
+	if s.Done {
+		h.Stage, h.Waits = model.HandoverDrained, ""
+	}
+	return nil
+}
+
+func rebalances(leases []model.Lease) []model.Lease {
+	return slices.DeleteFunc(slices.Clone(leases), func(l model.Lease) bool { return l.Job != model.JobRebalance })
+}
+
+// drainOnce makes the step of the drain that the instance needs, if it needs any.
+func (c *Client) drainOnce(ctx context.Context, run *jobs.Run, r *cluster.Views, h *model.Handover) (*jobs.Status, error) {
+	s := &jobs.Status{ID: h.ID, Done: true}
+	if h.BecomesReadOnly() {
+		d := jobs.InstanceDrain{ID: h.ID, Product: h.Product, Since: h.Since}
+		s, err := d.Poll(ctx, run, r)
+		h.Since = d.Since
+		return s, err
+	}
+	if !h.ClosesPartition {
+		return s, nil
+	}
+	drain, err := c.closePartition(ctx, r, h)
+	if err != nil {
+		return nil, err
+	}
+	for _, step := range drain.Steps {
+		if step.Stage == DrainOwners || (step.Stage == DrainRemove && !drain.removeFirst) { // after the stop
+			continue
+		}
+		s.Steps = append(s.Steps, jobs.Step{Stage: string(step.Stage), Done: step.Done, Text: step.Text})
+		s.Done = s.Done && step.Done
+	}
+	if !s.Done {
+		s.Next = "partition " + drain.subject() + ": " + drain.Next
+	}
+	if !drain.passed(DrainQuiet) {
+		s.Until = drain.QuietAt
+	}
+	return s, nil
+}
+
+// closePartition makes the step of the partition's drain that is due, up to its removal.
+func (c *Client) closePartition(ctx context.Context, r *cluster.Views, h *model.Handover) (*DrainStatus, error) {
+	of, err := r.PartitionRing(h.Partitions)
+	if err != nil {
+		return nil, err
+	}
+	req := DrainRequest{Ring: h.Partitions, Partition: h.Partition, Remove: true, BuiltAt: h.Since}
+	if of.Window() == 0 {
+		req.Window = DefaultDrainWindow
+	}
+	s, err := c.drainStep(ctx, req, true, c.applyUnforced)
+	if err == nil {
+		h.Since = s.BuiltAt
+	}
+	return s, err
+}
+
+// reopenPartition activates the partition again if the handover has closed it.
+func (c *Client) reopenPartition(ctx context.Context, r *planViews, h *model.Handover) error {
+	if h.ClosesPartition && r.hasPartition(h) {
+		err := c.changePartition(ctx, PartitionRequest{Ring: h.Partitions, Partition: h.Partition, Action: Activate})
+		if err != nil {
+			return err
+		}
+	}
+	h.ClosesPartition = false
+	return nil
+}
+
+func (r *planViews) hasPartition(h *model.Handover) bool {
+	p, found := r.NewestPartition(h.Partitions, h.Partition)
+	return found && p.State != partition.Deleted
+}
+
+func (c *Client) changePartition(ctx context.Context, req PartitionRequest) error {
+	p, err := c.PlanPartition(ctx, req)
+	if err != nil {
+		return err
+	}
+	return c.applyUnforced(ctx, p)
+}
+
+func (c *Client) applyUnforced(ctx context.Context, p *Plan) error {
+	_, err := c.Apply(ctx, p, ApplyOptions{})
+	return err
+}
+
+// ExitHandover makes the instance upload its data, now or at its shutdown, and reports whether its process may get the
+// signal. The caller needs a lease, and a yes with [model.StopRequest].Uploads. It cannot be undone if [ExitStage] is
+// [model.HandoverExiting].
+func (c *Client) ExitHandover(ctx context.Context, views []*model.Snapshot, h *model.Handover) (ready bool, err error) {
+	return jobs.Exit(ctx, c.net, c.cluster.ViewsOf(views), h)
+}
+
+// ExitStage returns the stage to which [Client.ExitHandover] leads.
+func ExitStage(h *model.Handover) model.HandoverStage {
+	if h.Flush && jobs.ExitOf(h).Shutdown != "" {
+		return model.HandoverExiting
+	}
+	return model.HandoverPrepared
+}
+
+// UndoHandover gives its work back to an instance that stays after all, and reports whether it has all of it. If that
+// needs a restart, it sets the stage [model.HandoverExiting].
+func (c *Client) UndoHandover(ctx context.Context, views []*model.Snapshot, h *model.Handover) (done bool, err error) {
+	r := &planViews{c.cluster.ViewsOf(views)}
+	return c.undoOnce(ctx, &jobs.Run{Job: &jobs.Job{Key: h.Ring}, Cluster: c.cluster}, r, h)
+}
+
+func (c *Client) undoOnce(ctx context.Context, run *jobs.Run, r *planViews, h *model.Handover) (done bool, err error) {
+	if h.Stage == model.HandoverPrepared {
+		if err := jobs.CancelExit(ctx, c.net, r.Views, h); err != nil {
+			return false, err
+		}
+	}
+	if h.ClosesPartition && !r.hasPartition(h) && h.Stage != model.HandoverGone { // an owner creates it when it starts
+		h.Stage = model.HandoverExiting
+		return false, nil
+	}
+	if h.BecomesReadOnly() && r.InAnyView(h.Ring, h.ID, func(i *model.Instance) bool { return i.ReadOnly }) {
+		_, err := (&jobs.InstanceDrain{ID: h.ID, Product: h.Product, Undo: true}).Poll(ctx, run, r.Views)
+		return false, err
+	}
+	err = c.reopenPartition(ctx, r, h)
+	return err == nil, err
+}
+
+// CleanHandover removes from the rings what an instance has left behind after its final stop, and reports whether
+// nothing was left: its entries, and its partition if it was the last owner.
+func (c *Client) CleanHandover(ctx context.Context, views []*model.Snapshot, h *model.Handover) (done bool, err error) {
+	r := &planViews{c.cluster.ViewsOf(views)}
+	for _, v := range views {
+		for n := range v.Rings {
+			if _, found := v.Rings[n].Instance(h.ID); found {
+				_, err := c.Forget(ctx, ForgetRequest{Ring: v.Rings[n].Key, IDs: []string{h.ID}}, false)
+				return false, err
+			}
+		}
+	}
+	if h.Partitions == "" {
+		return true, nil
+	}
+	owners, _ := r.OwnersOf(h.Partitions, h.Partition)
+	for _, owner := range owners {
+		if id, _, _ := strings.Cut(owner, "/"); id == h.ID {
+			return false, c.changePartition(ctx, PartitionRequest{Ring: h.Partitions, Owner: owner, Action: RemoveOwner})
+		}
+	}
+	if len(owners) > 0 || !r.hasPartition(h) {
+		return true, nil
+	}
+	s, err := c.closePartition(ctx, r.Views, h)
+	if err == nil && s.State != StateGone {
+		err = model.Fail(model.CodeRefused, "remove partition "+s.subject(), "", "%s", cmp.Or(s.Next, s.State))
+	}
+	return err == nil, err
+}
+
+func (s *DrainStatus) subject() string { return strconv.Itoa(int(s.Partition)) }

@@ -1,0 +1,128 @@
+package jobs
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/ringctl/ringctl/client/internal/cluster"
+	"github.com/ringctl/ringctl/client/internal/transport"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/product"
+)
+
+// ExitOf returns the description of the exit in a handover.
+func ExitOf(h *model.Handover) *product.Exit {
+	return cmp.Or(product.Named(h.Product).Ring(h.Ring).Exit, &product.Exit{})
+}
+
+// processOf returns the process of a handover, also after it has left the ring; nil if it has not responded.
+func processOf(r *cluster.Views, h *model.Handover) *model.Process {
+	all := r.Probes().Processes
+	if i := slices.IndexFunc(all, func(p *model.Process) bool { return p.Registers(h.Ring, h.ID, h.Addr) }); i >= 0 {
+		return all[i]
+	}
+	return nil
+}
+
+// Exit makes an instance upload its data, now or at its shutdown, and reports whether its process may get the signal.
+// It can be repeated, and derives its progress from the process alone, so it also starts again after a crash of that.
+func Exit(ctx context.Context, n *transport.Network, r *cluster.Views, h *model.Handover) (ready bool, err error) {
+	p, exit := processOf(r, h), ExitOf(h)
+	switch {
+	case !h.Flush:
+		return true, nil
+	case p == nil:
+		return false, silent(h.ID)
+	case product.Named(h.Product).Native:
+		report, err := n.CallNode(ctx, p.Node, ringapi.NodeRequest{Flush: true})
+		switch {
+		case h.BecomesReadOnly() || h.ClosesPartition: // blocks have its data already
+		case err != nil:
+			return false, model.Fail(model.CodeNoView, "flush "+h.ID, "", "%w", err)
+		case !report.FlushRequested && !h.Final:
+			return false, model.Fail(model.CodeRefused, "flush "+h.ID, "drain it instead", "its version cannot flush on request")
+		}
+		return true, nil
+	case exit.Prepare != "":
+		err := call(ctx, n, p, h.ID, exit.Prepare)
+		return err == nil, err
+	case exit.Shutdown == "":
+		return true, nil
+	case r.InAnyView(h.Ring, h.ID, func(i *model.Instance) bool { return i.State != "LEAVING" }):
+		if err := call(ctx, n, p, h.ID, exit.Shutdown); !transport.TimedOut(err) { // some respond only at the end
+			return false, err
+		}
+		return false, nil
+	}
+	_, text, err := send(ctx, n, http.MethodGet, p.URL+"/ready")
+	return slices.ContainsFunc(exit.Finished, func(state string) bool { return strings.Contains(text, state) }), err
+}
+
+// CancelExit takes back a prepared exit. An owner of a partition stays prepared, because not all products allow more.
+func CancelExit(ctx context.Context, n *transport.Network, r *cluster.Views, h *model.Handover) error {
+	if request := ExitOf(h).Cancel; request != "" && h.Partitions == "" {
+		return call(ctx, n, processOf(r, h), h.ID, request)
+	}
+	return nil
+}
+
+// Leave adds the last stage to a drain that is done: if the process can stop, it makes the instance exit.
+func (run *Run) Leave(ctx context.Context, r *cluster.Views, s *Status, h *model.Handover) error {
+	if h.Stage != model.HandoverExiting {
+		if run.judgeStop(s, r, model.StopRequest{IDs: []string{h.ID}, Uploads: true}); !s.CanStop {
+			return nil
+		}
+	}
+	ready, err := Exit(ctx, run.Cluster.Net, r, h)
+	if err != nil {
+		return err
+	}
+	if request := cmp.Or(ExitOf(h).Prepare, ExitOf(h).Shutdown); request != "" && h.Stage != model.HandoverExiting {
+		run.made(Change{ID: h.ID, Before: "serving", After: "told to leave (" + request + ")", Written: r.Now,
+			Sent: []string{h.ID}, Total: 1})
+	}
+	h.Stage = model.HandoverExiting
+	s.Done, s.CanStop, s.Next = ready, ready, ""
+	if !ready {
+		s.stage(StageExit, "it is uploading its data", "")
+		return nil
+	}
+	s.stage(StageExit, "", "its shutdown leaves no data behind")
+	s.Next = strings.TrimSuffix(h.ID+" can stop now; "+h.GapText(), "; ")
+	return nil
+}
+
+func silent(id string) error {
+	return model.Fail(model.CodeNoView, "drain "+id, "", "its process does not respond")
+}
+
+// call sends a request of a product's description to the process of an instance.
+func call(ctx context.Context, n *transport.Network, p *model.Process, id, request string) error {
+	if p == nil || p.URL == "" {
+		return silent(id)
+	}
+	method, path, _ := strings.Cut(request, " ")
+	switch status, text, err := send(ctx, n, method, p.URL+path); {
+	case err != nil:
+		return model.Fail(model.CodeNoView, "drain "+id, "", "%w", transport.Printable(err))
+	case status/100 != 2:
+		return model.Fail(model.CodeRefused, "drain "+id, "older versions lack this endpoint",
+			"%s: status %d: %s", request, status, transport.OneLine(text))
+	}
+	return nil
+}
+
+func send(ctx context.Context, n *transport.Network, method, url string) (status int, text string, err error) {
+	resp, err := n.Do(ctx, method, url, nil)
+	if err != nil {
+		return 0, "", err
+	}
+	defer resp.Body.Close()
+	body, _ := io.ReadAll(io.LimitReader(resp.Body, transport.MaxReason)) // the status decides
+	return resp.StatusCode, string(body), nil
+}

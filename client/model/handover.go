@@ -1,0 +1,135 @@
+package model
+
+import (
+	"slices"
+	"time"
+
+	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/product"
+)
+
+// HandoverStage is the progress of a [Handover].
+type HandoverStage string
+
+// The stages of a handover, in their order. Only one for good starts with the first two.
+const (
+	// HandoverDraining waits until no request needs the instance.
+	HandoverDraining HandoverStage = "draining"
+	// HandoverDrained waits until its process can stop.
+	HandoverDrained HandoverStage = "drained"
+	// HandoverPrepared may stop, and uploads its data then.
+	HandoverPrepared HandoverStage = "prepared"
+	// HandoverExiting has been told to upload its data and to leave. It serves again only after a restart.
+	HandoverExiting HandoverStage = "exiting"
+	// HandoverGone has ended. Queries may not find its data yet, and the rings may still have its entries.
+	HandoverGone HandoverStage = "gone"
+)
+
+// Handover moves the data and the work of an instance elsewhere, because it leaves its ring for good or returns without
+// its disk. It holds all progress that the rings do not show, so a caller that stores it can resume at any time.
+type Handover struct {
+	// Ring is the key of the ring, and ID and Addr are those of the instance. Pod and UID are set by the guard.
+	Ring    string `json:"ring"`
+	ID      string `json:"id"`
+	Addr    string `json:"addr"`
+	Product string `json:"product"`
+	Pod     string `json:"pod,omitempty"`
+	UID     string `json:"uid,omitempty"`
+	// Final is true if the instance does not return.
+	Final bool `json:"final,omitempty"`
+	// Flush is true if it would not upload its data by itself.
+	Flush bool `json:"flush,omitempty"`
+	// Partitions is the key of the ring in which it owns Partition, or "". ClosesPartition is true while that partition
+	// is drained, because all its owners leave.
+	Partitions      string `json:"partitions,omitempty"`
+	Partition       int32  `json:"partition,omitempty"`
+	ClosesPartition bool   `json:"closesPartition,omitempty"`
+	// Gap is the time after its end in which queries may not find its data.
+	Gap Duration `json:"gapSeconds,omitempty"`
+
+	Stage HandoverStage `json:"stage"`
+	// Since is the start of a wait that the cluster does not record.
+	Since time.Time `json:"since,omitzero"`
+	// Waits describes what it waits for, and Until is the end of that wait if it is known.
+	Waits string    `json:"waits,omitempty"`
+	Until time.Time `json:"until,omitzero"`
+	// At is when the guard last stored it.
+	At time.Time `json:"at,omitzero"`
+}
+
+// PlanHandovers returns what the stop of an instance needs beyond a yes, at most one handover for each of its rings.
+// final is true if it does not return.
+func (s *Snapshot) PlanHandovers(id string, final bool) (out []Handover) {
+	for n := range s.Rings {
+		r := &s.Rings[n]
+		own := r.known().OwnRing(r.Key)
+		i, found := r.Instance(id)
+		if !found || own == nil || own.Exit == nil || r.Unused {
+			continue
+		}
+		_, losing := s.returningEmpty(r, []string{id}, false)
+		_, uploading := s.returningEmpty(r, []string{id}, true)
+		gap, _ := own.Exit.Visible.In(s.Probes().configs()...)
+		h := Handover{Ring: r.Key, ID: id, Addr: i.Addr, Product: r.known().Name, Final: final,
+			Flush: final || len(losing) > 0, Gap: Duration(gap), Stage: HandoverDrained}
+		if final {
+			h.Stage = HandoverDraining
+			s.findPartition(&h)
+			if h.Partitions != "" || h.BecomesReadOnly() { // the drain outlasts the gap
+				h.Gap = 0
+			}
+		}
+		if h.Flush || (len(uploading) > 0 && gap > 0) {
+			out = append(out, h)
+		}
+	}
+	return out
+}
+
+// findPartition sets the partition whose data the instance of a handover has, if there is one.
+func (s *Snapshot) findPartition(h *Handover) {
+	for n := range s.PartitionRings {
+		r := &s.PartitionRings[n]
+		for _, o := range r.AllOwners() {
+			if o.Instance == h.ID && r.InstanceRing == h.Ring && !r.Unused && !r.sharded {
+				h.Partitions, h.Partition = r.Key, o.Partition
+			}
+		}
+	}
+}
+
+// BecomesReadOnly reports whether the instance is drained by taking its writes away.
+func (h *Handover) BecomesReadOnly() bool {
+	described := product.Named(h.Product)
+	rules := described.Ring(h.Ring).Ingesters
+	return h.Final && h.Partitions == "" && rules != nil && (described.Native || rules.ReadOnly != "")
+}
+
+// GapText announces the gap; "" if there is none.
+func (h *Handover) GapText() string {
+	if h.Gap == 0 {
+		return ""
+	}
+	return "queries may miss data of " + h.ID + " for " + humanize.Duration(time.Duration(h.Gap)) + " after its stop"
+}
+
+// Text describes the progress in one line.
+func (h *Handover) Text() string {
+	subject := h.ID + " is stopping"
+	switch {
+	case h.Stage == HandoverGone:
+		subject = h.ID + " has stopped"
+	case h.Final:
+		subject = h.ID + " is scaled down"
+	}
+	if h.Waits == "" {
+		return subject
+	}
+	return subject + ": " + h.Waits
+}
+
+// Handovers returns those that the guard carries out. One that it has not stored for an hour is left out, because the
+// guard has been removed.
+func (s *Snapshot) Handovers() []Handover {
+	return slices.DeleteFunc(slices.Clone(s.Probes().Handovers), func(h Handover) bool { return s.At.Sub(h.At) > refusalLife })
+}
