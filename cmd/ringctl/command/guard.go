@@ -54,6 +54,10 @@ Its default for --timeout is 3s. The Helm chart deploy/helm/ringctl installs it.
 		"`mode` for deletions of pods, as in rolling updates: ignore, report or enforce")
 	flags.StringVar((*string)(&o.Rollouts), "rollouts", string(guard.Ignoring),
 		"`mode` for replacing outdated pods of StatefulSets with OnDelete: ignore, report or enforce")
+	flags.StringVar((*string)(&o.ScaleDowns), "scale-downs", string(guard.Ignoring),
+		"`mode` for draining the pods that a StatefulSet no longer wants: ignore, report or enforce")
+	flags.StringVar((*string)(&o.Flushes), "flushes", string(guard.Ignoring),
+		"`mode` for uploading the data of a pod without a lasting volume before it stops: ignore, report or enforce")
 	flags.StringVar(&o.listen, "listen", ":9443", "`address` of the webhook, whose path is /evictions")
 	flags.StringVar(&o.metrics, "metrics-listen", ":9946", "`address` of /metrics and /ready")
 	flags.StringVar(&o.cert, "webhook-cert", "", "`file` with the certificate of the webhook")
@@ -68,8 +72,8 @@ Its default for --timeout is 3s. The Helm chart deploy/helm/ringctl installs it.
 }
 
 func (o *guardOptions) check() error {
-	for i, mode := range []guard.Mode{o.Deletions, o.Rollouts} {
-		flag := []string{"--deletions", "--rollouts"}[i]
+	for i, mode := range []guard.Mode{o.Deletions, o.Rollouts, o.ScaleDowns, o.Flushes} {
+		flag := []string{"--deletions", "--rollouts", "--scale-downs", "--flushes"}[i]
 		if mode != guard.Ignoring && mode != guard.Reporting && mode != guard.Enforcing {
 			return usageError("invalid %s %q: use ignore, report or enforce", flag, mode)
 		}

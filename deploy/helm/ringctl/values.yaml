@@ -2,12 +2,16 @@
 
 # false only reports what the guard would refuse or forget.
 enforce: false
-# What Kubernetes does with an eviction while no replica responds: Fail or Ignore. It is Ignore without enforce.
+# What Kubernetes does with an eviction or a scale-down while no replica responds: Fail or Ignore. It is Ignore without enforce.
 failurePolicy: Fail
 # Judge the deletion of a pod, as in a rolling update, like its eviction: ignore, report or enforce.
 deletions: ignore
 # Replace the outdated pods of StatefulSets with the update strategy OnDelete: ignore, report or enforce.
 rollouts: ignore
+# Drain the pods that a StatefulSet no longer wants, and then delete them: ignore, report or enforce.
+scaleDowns: ignore
+# Let a pod without a lasting volume upload its recent data before it stops: ignore, report or enforce.
+flushes: ignore
 # The port at which the API server calls the pods. The firewall of a private GKE cluster admits only 443 and 10250.
 webhookPort: 9443
 

@@ -1,8 +1,9 @@
 // Package guard answers the requests of Kubernetes to evict or delete a pod with [model.CanStop].
 //
 // Start with [New]. [Guard.Decide] judges one eviction and takes a lease for a yes. [Guard.Poll] keeps that lease until
-// the instance serves again, replaces outdated pods, and forgets dead instances. A guard remembers nothing that a
-// decision depends on: each lease names its pod, so any replica continues the work of one that was killed.
+// the instance serves again, carries out handovers, replaces outdated pods, and forgets dead instances. A guard
+// remembers nothing that a decision depends on: each lease and each handover names its pod, so any replica continues
+// the work of one that was killed.
 package guard
 
 import (
@@ -23,6 +24,9 @@ type Kubernetes interface {
 	Name() string
 	PodStates(ctx context.Context) ([]kube.PodState, error)
 	Recreates(ctx context.Context, pod string) (bool, error)
+	Wanted(ctx context.Context, set string) (*kube.Ordinals, error)
+	Delete(ctx context.Context, pod kube.PodState) error
+	UpdateHandovers(ctx context.Context, update func([]model.Handover) []model.Handover) error
 	ManualSets(ctx context.Context) (map[string]kube.ManualSet, error)
 	Evict(ctx context.Context, pod kube.PodState) error
 	Record(ctx context.Context, e kube.PodEvent) error
@@ -55,6 +59,9 @@ type Config struct {
 	// Deletions judges the deletion of a pod like its eviction. Rollouts replaces the outdated pods of StatefulSets with
 	// the update strategy OnDelete.
 	Deletions, Rollouts Mode
+	// ScaleDowns drains the pods that a StatefulSet no longer wants. Flushes lets a pod that returns without its disk
+	// upload its data first, and keeps its lease until queries find that.
+	ScaleDowns, Flushes Mode
 	// Strict is that of a [model.StopRequest].
 	Strict bool
 	// ForgetAfter is the heartbeat age from which an instance without a pod is forgotten; zero is never.
@@ -78,13 +85,13 @@ type Guard struct {
 	// at the last of these grants.
 	grants atomic.Int64
 	latest []model.Lease
-	// granted wakes the poll after a yes.
-	granted chan struct{}
+	// woken makes the poll continue.
+	woken chan struct{}
 	// polled are the IDs of the guard's leases at the previous poll.
 	polled map[string]bool
-	// rolling is true if that poll has left outdated pods to replace.
-	rolling bool
-	record  *recorder
+	// rolling is true if that poll has left outdated pods to replace, and handing if a step of a handover is due.
+	rolling, handing bool
+	record           *recorder
 
 	mu   sync.Mutex
 	last *rings // of the latest poll; nil if that failed
@@ -92,7 +99,7 @@ type Guard struct {
 
 // New returns a guard. It does not connect.
 func New(cfg Config) *Guard {
-	g := &Guard{cfg: cfg, granting: make(chan struct{}, 1), granted: make(chan struct{}, 1), record: newRecorder(cfg)}
+	g := &Guard{cfg: cfg, granting: make(chan struct{}, 1), woken: make(chan struct{}, 1), record: newRecorder(cfg)}
 	g.pods.read, g.rings.read = g.readPods, g.readRings
 	return g
 }

@@ -3,6 +3,7 @@ package guard
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -50,9 +51,9 @@ func (g *Guard) Run(ctx context.Context, polled func()) {
 		if clock.Sleep(ctx, busyInterval) != nil {
 			return
 		}
-		if len(g.polled) == 0 && !g.rolling {
+		if len(g.polled) == 0 && !g.rolling && !g.handing {
 			select {
-			case <-g.granted:
+			case <-g.woken:
 			case <-time.After(IdleInterval - busyInterval):
 			case <-ctx.Done():
 				return
@@ -61,7 +62,16 @@ func (g *Guard) Run(ctx context.Context, polled func()) {
 	}
 }
 
-// Poll renews or releases the leases of all replicas, replaces outdated pods, and forgets dead instances.
+// wake ends the pause before the next poll.
+func (g *Guard) wake() {
+	select {
+	case g.woken <- struct{}{}:
+	default:
+	}
+}
+
+// Poll renews or releases the leases of all replicas, makes the due steps of handovers, replaces outdated pods, and
+// forgets dead instances.
 func (g *Guard) Poll(ctx context.Context) error {
 	pods, r, err := g.read(ctx)
 	g.mu.Lock()
@@ -72,6 +82,13 @@ func (g *Guard) Poll(ctx context.Context) error {
 	}
 	if unread := r.views[0].Probes().LeaseError; unread != "" {
 		return errors.New("the leases cannot be read: " + unread)
+	}
+	var handovers []model.Handover
+	handsOver := g.handsOver() || (g.cfg.Enforce && len(r.views[0].Probes().Handovers) > 0) // to undo them
+	if handsOver {
+		if handovers, err = g.handovers(ctx); err != nil {
+			return err
+		}
 	}
 	var errs []error
 	current := map[string]bool{}
@@ -84,7 +101,7 @@ func (g *Guard) Poll(ctx context.Context) error {
 		if !g.polled[l.ID] {
 			continue
 		}
-		evicted, err := g.follow(ctx, r, pods, l)
+		evicted, err := g.follow(ctx, r, pods, l, handovers)
 		errs = append(errs, err)
 		left := time.Until(l.Expires)
 		if evicted && (left < evictedLease/2 || (left < evictedLease-renewInterval && early > 0)) {
@@ -94,6 +111,11 @@ func (g *Guard) Poll(ctx context.Context) error {
 	}
 	g.polled = current
 	g.record.leases.Store(int64(len(current)))
+	g.handing = false
+	if handsOver {
+		g.handing, err = g.handOver(ctx, r, pods, handovers)
+		errs = append(errs, err)
+	}
 	if g.cfg.Rollouts.on() {
 		outdated, err := g.rollOut(ctx, r, pods)
 		g.rolling, errs = outdated && g.cfg.Rollouts == Enforcing, append(errs, err)
@@ -105,16 +127,21 @@ func (g *Guard) Poll(ctx context.Context) error {
 }
 
 // follow reports whether the pod of a lease is evicted, so that the lease must be renewed. It ends the lease when a
-// successor serves, or none will come. While the pod runs, the lease is left to expire: releasing it would race with an
-// eviction that Kubernetes is about to carry out.
-func (g *Guard) follow(ctx context.Context, r *rings, pods podList, l model.Lease) (evicted bool, err error) {
+// successor serves or none will come, and queries find what the pod has uploaded. While the pod runs, the lease is left
+// to expire: releasing it would race with an eviction that Kubernetes is about to carry out.
+func (g *Guard) follow(ctx context.Context, r *rings, pods podList, l model.Lease,
+	handovers []model.Handover) (evicted bool, err error) {
 	name, uid, _ := g.podOf(l)
 	for _, pod := range pods {
 		if pod.UID == uid {
 			name = pod.Name // the holder may have only a part of it
 		}
 	}
+	holds := func(h model.Handover) bool {
+		return h.UID == uid && (h.Stage == model.HandoverExiting || (pods[name].UID != uid && inGap(&h)))
+	}
 	switch pod, exists := pods[name]; {
+	case slices.ContainsFunc(handovers, holds):
 	case !exists:
 		var returns bool
 		if returns, err = g.cfg.Kubernetes.Recreates(ctx, name); err == nil && !returns {

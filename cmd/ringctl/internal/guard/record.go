@@ -38,6 +38,14 @@ const (
 	rolloutWaits = "RolloutWaits"
 )
 
+// The reasons of the events about a handover.
+const (
+	handoverStarted   = "ScaleDownStarted"
+	handoverUndone    = "ScaleDownUndone"
+	handoverFinished  = "ScaleDownFinished"
+	queriesIncomplete = "QueriesIncomplete"
+)
+
 var (
 	// evictionReasons follow "Eviction" or "Deletion".
 	evictionReasons = map[Outcome]string{Allowed: "Allowed", Refused: "Refused", WouldRefuse: "WouldBeRefused"}
@@ -66,7 +74,8 @@ type evictionLabels struct {
 
 // allEvictionLabels are exported from the start, so that the first decision of each kind shows as an increase.
 var allEvictionLabels = []evictionLabels{{Allowed, Safe}, {Allowed, NoRing}, {Allowed, Dead}, {Allowed, Overridden},
-	{Allowed, Unwanted}, {Refused, Unsafe}, {Refused, Undecided}, {WouldRefuse, Unsafe}, {WouldRefuse, Undecided}}
+	{Allowed, Unwanted}, {Refused, Unsafe}, {Refused, Undecided}, {WouldRefuse, Unsafe}, {WouldRefuse, Undecided},
+	{Refused, HandingOver}, {WouldRefuse, HandingOver}}
 
 func newRecorder(cfg Config) *recorder {
 	return &recorder{cfg: cfg, evictions: map[evictionLabels]int{}, forgets: map[forgetOutcome]int{},
@@ -91,7 +100,7 @@ func (r *recorder) eviction(ctx context.Context, e Eviction, d Decision) {
 		r.send(ctx, kube.PodEvent{Pod: e.Pod, UID: d.uid, Reason: kind + evictionReasons[d.Outcome],
 			Warning: d.Outcome != Allowed || d.Cause == Overridden}, d.Text)
 	}
-	if d.Outcome != Allowed {
+	if d.Outcome == WouldRefuse || (d.Outcome == Refused && d.Cause != HandingOver) { // status shows the handover itself
 		r.store(ctx, model.Refusal{Pod: e.Pod, At: time.Now().UTC(), Ring: d.ring, Reason: d.Text,
 			Enforced: d.Outcome == Refused, Deletion: e.Deletion})
 	}
@@ -134,6 +143,15 @@ func (r *recorder) rollout(ctx context.Context, pod kube.PodState, reason, text 
 	if r.send(ctx, kube.PodEvent{Pod: pod.Name, UID: pod.UID, Reason: reason, OncePer: eventInterval}, text) {
 		r.cfg.Log.Info("rollout", "pod", pod.Name, "outcome", reason, "reason", text)
 	}
+}
+
+// handover records a turn of a handover. Both replicas may make it.
+func (r *recorder) handover(ctx context.Context, h *model.Handover, reason, text string) {
+	r.cfg.Log.Info("handover", "pod", h.Pod, "outcome", reason, "reason", text)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.send(ctx, kube.PodEvent{Pod: h.Pod, UID: h.UID, Reason: reason, Warning: reason == queriesIncomplete,
+		OncePer: eventInterval}, text)
 }
 
 // send creates an event in the background, so that no response waits for it. It returns false for a repetition, which

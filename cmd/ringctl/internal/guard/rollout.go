@@ -69,8 +69,9 @@ func (g *Guard) batch(ctx context.Context, r *rings, pods podList, candidates []
 		switch {
 		case len(ids) == 0 && slices.ContainsFunc(out, func(p kube.PodState) bool { return p.Set == pod.Set }):
 			continue
-		case len(ids) > 0 && pod.Annotations[overrideAnnotation] != overrideValue:
-			if d := g.judge(r, pods, slices.Concat(stopping, ids), nil); d.Cause != Safe {
+		case len(ids) > 0 && !overridden(pod):
+			together := stop{ids: slices.Concat(stopping, ids), uploads: g.cfg.Flushes == Enforcing}
+			if d := g.judge(r, pods, together, nil); d.Cause != Safe {
 				refusal = d
 				continue
 			}

@@ -10,13 +10,7 @@ import (
 
 func TestDeletions(t *testing.T) {
 	w := newWorld(t, 3)
-	remove := func(g *Guard, pod, want string) {
-		t.Helper()
-		got := w.post(g, "5m", `"operation": "DELETE", "subResource": "", "name": "`+pod+`"`)
-		if !strings.HasPrefix(got, want) || (want == "allowed" && got != want) {
-			t.Errorf("delete %s: got %q, want %q", pod, got, want)
-		}
-	}
+	remove := w.remove
 	g := w.guard(Config{Enforce: true, Deletions: Enforcing})
 	remove(g, "ingester-0", "allowed")
 	remove(g, "ingester-1", "429 ring ingester: ")
@@ -28,9 +22,9 @@ func TestDeletions(t *testing.T) {
 
 	w.editPod("ingester-1", func(p *kube.PodState) { p.Disrupted = true })
 	remove(g, "ingester-1", "allowed")
-	w.editPod("ingester-2", func(p *kube.PodState) { p.Set = "ingester" })
+	w.scale(3)
 	remove(g, "ingester-2", "429")
-	w.change(func() { delete(w.wanted, "ingester-2") })
+	w.scale(2)
 	remove(g, "ingester-2", "allowed")
 	w.equal("leases", w.holders(), "[guard/first0/ingester-0]")
 }

@@ -72,7 +72,7 @@ func (g *Guard) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 
 func (g *Guard) respond(ctx context.Context, req *reviewRequest) *reviewResponse {
 	out := &reviewResponse{UID: req.UID, Allowed: true}
-	deletion := req.Operation == "DELETE" && g.cfg.Deletions.on()
+	deletion := req.Operation == "DELETE" && (g.cfg.Deletions.on() || g.cfg.ScaleDowns.on())
 	if namespace := g.cfg.Kubernetes.Name(); (req.SubResource != "eviction" && !deletion) || req.Namespace != namespace {
 		out.Warnings = []string{"not checked: ringctl guard covers only evictions in namespace " + namespace}
 		return out

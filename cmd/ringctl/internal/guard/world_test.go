@@ -31,14 +31,18 @@ type world struct {
 	cluster *clienttest.Cluster
 	client  *client.Client
 
-	mu       sync.Mutex
-	pods     podList
-	wanted   map[string]bool // by a StatefulSet
-	notReady map[string]bool
-	sets     map[string]kube.ManualSet
-	evicted  []string
-	events   []string
-	refusal  model.Refusal
+	mu        sync.Mutex
+	pods      podList
+	wanted    map[string]bool // by a StatefulSet
+	notReady  map[string]bool
+	sets      map[string]kube.ManualSet
+	evicted   []string
+	events    []string
+	refusal   model.Refusal
+	replicas  *kube.Ordinals // of every StatefulSet; nil if they are deleted
+	handovers []model.Handover
+	deleted   []string
+	leases    []byte // if the platform stores them
 }
 
 func newWorld(t *testing.T, ingesters int) *world {
@@ -133,6 +137,36 @@ func (w *world) Recreates(_ context.Context, pod string) (wanted bool, _ error) 
 	return wanted, nil
 }
 
+func (w *world) Wanted(context.Context, string) (wanted *kube.Ordinals, _ error) {
+	w.change(func() { wanted = w.replicas })
+	return wanted, nil
+}
+
+// scale makes all ingesters pods of a StatefulSet that wants some of them.
+func (w *world) scale(replicas int) {
+	w.change(func() {
+		w.replicas = &kube.Ordinals{Count: replicas}
+		for name := range w.wanted {
+			w.wanted[name] = w.replicas.Has(name)
+			if pod, exists := w.pods[name]; exists {
+				pod.Set = "ingester"
+				w.pods[name] = pod
+			}
+		}
+	})
+}
+
+func (w *world) Delete(_ context.Context, pod kube.PodState) error {
+	w.editPod(pod.Name, func(p *kube.PodState) { p.Terminating = true })
+	w.deleted = append(w.deleted, pod.Name)
+	return nil
+}
+
+func (w *world) UpdateHandovers(_ context.Context, update func([]model.Handover) []model.Handover) error {
+	w.change(func() { w.handovers = slices.Clone(update(slices.Clone(w.handovers))) })
+	return nil
+}
+
 func (w *world) ManualSets(context.Context) (map[string]kube.ManualSet, error) {
 	return maps.Clone(w.sets), nil
 }
@@ -211,6 +245,15 @@ func (w *world) post(g *Guard, timeout, fields string) string {
 		result = fmt.Sprint(out.Response.Status.Code, " ", out.Response.Status.Message)
 	}
 	return strings.Join(append([]string{result}, out.Response.Warnings...), "; ")
+}
+
+// remove is evict for a deletion.
+func (w *world) remove(g *Guard, pod, want string) {
+	w.t.Helper()
+	got := w.post(g, "5m", `"operation": "DELETE", "subResource": "", "name": "`+pod+`"`)
+	if !strings.HasPrefix(got, want) || (want == "allowed" && got != want) {
+		w.t.Errorf("delete %s: got %q, want %q", pod, got, want)
+	}
 }
 
 // evict wants a response that starts with the first text and contains the others.

@@ -39,12 +39,12 @@ spec:
             {{- if .Values.enforce }}
             - --enforce
             {{- end }}
-            {{- range $power := list "deletions" "rollouts" }}
+            {{- range $power := list "deletions" "rollouts" "scaleDowns" "flushes" }}
             {{- $mode := get $.Values $power | default "ignore" }}
             {{- if and (eq $mode "enforce") (not $.Values.enforce) }}
             {{- fail (printf "%s: enforce needs enforce: true, because only then the guard takes leases" $power) }}
             {{- else if ne $mode "ignore" }}
-            - --{{ $power }}={{ $mode }}
+            - --{{ kebabcase $power }}={{ $mode }}
             {{- end }}
             {{- end }}
             {{- if .Values.forget.after }}

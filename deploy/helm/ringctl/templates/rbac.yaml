@@ -15,6 +15,9 @@ rules:
   {{- if eq (toString .Values.rollouts) "enforce" }}
   - {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
   {{- end }}
+  {{- if has "enforce" (list .Values.scaleDowns .Values.flushes) }}
+  - {apiGroups: [""], resources: [pods], verbs: [delete]}
+  {{- end }}
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, update], resourceNames: [ringctl, ringctl-refusal]}
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]} # cannot be limited to a name
 ---

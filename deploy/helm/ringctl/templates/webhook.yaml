@@ -50,16 +50,21 @@ webhooks:
   {{- /*
   Dry runs have a webhook of their own that never ignores a failure, so that they prove the way to the guard.
   That for deletions always ignores one: a guard that is down must not keep a namespace or a release from being removed.
+  Only a StatefulSet's controller has to wait for the guard, so that a drain outlasts an outage of all replicas.
   */}}
-  {{- $kinds := dict "eviction" (ternary .Values.failurePolicy "Ignore" .Values.enforce) "dry-run" "Fail" "deletion" "Ignore" }}
-  {{- range $kind := list "eviction" "dry-run" (ternary "deletion" "" (has .Values.deletions (list "report" "enforce"))) | compact }}
+  {{- $kinds := dict "eviction" (ternary .Values.failurePolicy "Ignore" .Values.enforce) "dry-run" "Fail" "deletion" "Ignore" "scale-down" .Values.failurePolicy }}
+  {{- $deletions := or (has .Values.deletions (list "report" "enforce")) (has .Values.scaleDowns (list "report" "enforce")) }}
+  {{- $drains := eq (toString .Values.scaleDowns) "enforce" }}
+  {{- $controller := "request.userInfo.username == 'system:serviceaccount:kube-system:statefulset-controller'" }}
+  {{- range $kind := list "eviction" "dry-run" (ternary "deletion" "" $deletions) (ternary "scale-down" "" $drains) | compact }}
+  {{- $deletes := has $kind (list "deletion" "scale-down") }}
   - name: {{ ne $kind "eviction" | ternary (print $kind ".") "" }}{{ $host }}
     admissionReviewVersions: [v1]
     sideEffects: NoneOnDryRun
     timeoutSeconds: 25
     failurePolicy: {{ get $kinds $kind }}
     rules:
-      {{- if eq $kind "deletion" }}
+      {{- if $deletes }}
       - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods], scope: Namespaced}
       {{- else }}
       - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods/eviction], scope: Namespaced}
@@ -69,12 +74,19 @@ webhooks:
         - {key: kubernetes.io/metadata.name, operator: In, values: [{{ $.Release.Namespace | quote }}]}
         - {key: ringctl/guard, operator: NotIn, values: ["off"]}
     matchConditions:
-      {{- if eq $kind "deletion" }}
+      {{- if $deletes }}
       - name: one-running-pod # not the kubelet's last deletion, and not that of all pods with their namespace
         expression: has(request.name) && request.name != '' && !has(oldObject.metadata.deletionTimestamp)
+      {{- end }}
+      {{- if eq $kind "scale-down" }}
+      - name: statefulset-controller
+        expression: {{ $controller }} && oldObject.status.phase == 'Running'
+      {{- else if $deletes }}
       - name: not-kubernetes-itself # of its controllers, only that of StatefulSets replaces a pod under its name
         expression: >-
-          request.userInfo.username == 'system:serviceaccount:kube-system:statefulset-controller' ||
+          {{- if not $drains }}
+          {{ $controller }} ||
+          {{- end }}
           !request.userInfo.username.matches('^system:(node:|kube-scheduler$|serviceaccount:kube-system:.*-(controller|collector)$)')
       {{- else }}
       - name: dry-run # kubectl drain marks its dry run only in the options

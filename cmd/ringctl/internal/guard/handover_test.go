@@ -1,0 +1,248 @@
+package guard
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/clienttest"
+	"github.com/ringctl/ringctl/client/kube"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/ringapi"
+)
+
+// foreignWorld has ingesters of another product without zones, whose pods have no volume.
+type foreignWorld struct {
+	*world
+	requests []string        // that change an ingester
+	uploaded map[string]bool // after the request for a shutdown
+}
+
+// newForeignWorld takes the settings that tell the product.
+func newForeignWorld(t *testing.T, ingesters int, settings string) *foreignWorld {
+	t.Parallel()
+	w := &foreignWorld{world: &world{t: t, pods: podList{}, wanted: map[string]bool{}}, uploaded: map[string]bool{}}
+	d := clienttest.Ring("ingester", ingesters, 8, time.Now())
+	var names []string
+	for i := range ingesters {
+		names = append(names, fmt.Sprint("ingester-", i))
+	}
+	var err error
+	w.cluster, err = clienttest.Start(t.Context(), clienttest.Config{Names: names, Foreign: true})
+	w.must(err)
+	t.Cleanup(func() { w.must(w.cluster.Close()) })
+	cfg := client.Config{Platform: foreignPlatform{platform{w.world}}, HeartbeatTimeout: time.Hour}
+	for _, name := range names {
+		server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
+			w.serve(out, r, name, settings)
+		}))
+		t.Cleanup(server.Close)
+		addr := server.Listener.Addr().(*net.TCPAddr)
+		cfg.HTTPPorts = append(cfg.HTTPPorts, addr.Port)
+		clienttest.Edit(d, name, func(i *ring.Instance) { i.Addr = addr.String() })
+		w.pods[name], w.wanted[name] = kube.PodState{Name: name, UID: "first-" + name, Gossips: true, Running: true}, true
+	}
+	w.must(w.cluster.Put(ringKey, d))
+	w.client, err = client.New(cfg)
+	w.must(err)
+	w.scale(ingesters)
+	return w
+}
+
+func (w *foreignWorld) serve(out http.ResponseWriter, r *http.Request, name, settings string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	switch {
+	case r.Method != http.MethodGet:
+		w.requests = append(w.requests, name+" "+r.Method+" "+r.URL.Path)
+	case r.URL.Path == "/ready" && w.uploaded[name]:
+		http.Error(out, "Some services are not Running:\nTerminated: 1", http.StatusServiceUnavailable)
+	case r.URL.Path == "/status/config":
+		_, gossip, _ := net.SplitHostPort(w.cluster.Addr(name))
+		_, port, _ := net.SplitHostPort(r.Host)
+		fmt.Fprintf(out, "target: ingester\nserver: {grpc_listen_port: %s}\nmemberlist: {bind_port: %s}\n%s\ningester:\n"+
+			"  flush_all_on_shutdown: false\n  wal: {flush_on_shutdown: false}\n  lifecycler: {id: %s, "+
+			"unregister_on_shutdown: false, ring: {replication_factor: 3, zone_awareness_enabled: false}}\n",
+			port, gossip, settings, name)
+	case r.URL.Path != "/ready":
+		http.NotFound(out, r)
+	}
+}
+
+type foreignPlatform struct{ platform }
+
+func (p foreignPlatform) Pods() (pods []model.Pod) {
+	p.change(func() {
+		for name := range p.pods {
+			pods = append(pods, model.Pod{Name: name, Status: "Running", Mounts: &model.Mounts{}})
+		}
+	})
+	return pods
+}
+
+func (p foreignPlatform) Handovers(context.Context) (all []model.Handover) {
+	p.change(func() { all = slices.Clone(p.handovers) })
+	return all
+}
+
+func (p foreignPlatform) UpdateLeases(_ context.Context, update func([]byte) ([]byte, error)) (err error) {
+	p.change(func() {
+		var next []byte
+		if next, err = update(p.leases); next != nil {
+			p.leases = next
+		}
+	})
+	return err
+}
+
+// setState changes the entry of an ingester.
+func (w *foreignWorld) setState(id string, state ring.State) {
+	w.must(w.cluster.Put(ringKey, clienttest.Edit(w.cluster.Ring("ingester-0", ringKey), id, func(i *ring.Instance) {
+		i.State, i.Tokens, i.Timestamp = state, []uint32{uint32(id[len(id)-1])}, i.Timestamp+1
+	})))
+}
+
+// endGaps moves the end of all gaps into the past.
+func (w *foreignWorld) endGaps() {
+	w.change(func() {
+		for i := range w.handovers {
+			w.handovers[i].Until = time.Now().Add(-time.Second)
+		}
+	})
+}
+
+// shows wants a text in ringctl status.
+func (w *foreignWorld) shows(want string) {
+	w.t.Helper()
+	if got := strings.Join(document.Caveats(w.snapshot()), "\n"); !strings.Contains(got, want) {
+		w.t.Errorf("status: got %q, want %q", got, want)
+	}
+}
+
+const (
+	preparesShutdown = "schema_config: {}"
+	shutsDownAtOnce  = "metrics_generator: {}"
+)
+
+func TestFlushBeforeAnEviction(t *testing.T) {
+	w := newForeignWorld(t, 3, preparesShutdown)
+	flushing := Config{Enforce: true, Flushes: Enforcing}
+	w.evict(w.guard(enforce), "ingester-0", "429", "would be lost", "--flushes=enforce")
+	w.evict(w.guard(Config{Enforce: true, Flushes: Reporting}), "ingester-0", "429", "would see to the upload")
+	if got := w.post(w.guard(flushing), "5m", `"name": "ingester-0", "dryRun": true`); !strings.Contains(got, "would let") {
+		t.Errorf("dry run: got %q, want a yes", got)
+	}
+	w.equal("requests", w.requests, "[]")
+
+	w.evict(w.guard(flushing), "ingester-0", "allowed", "queries may miss data of ingester-0 for 6m")
+	w.equal("requests", w.requests, "[ingester-0 POST /ingester/prepare_shutdown]")
+	w.editPod("ingester-0", func(p *kube.PodState) { p.UID = "second" })
+	w.poll(w.guard(flushing))
+	w.shows("ingester-0 has stopped: queries may miss some of its data until 20")
+	w.evict(w.guard(flushing), "ingester-1", "429", "ingester-0")
+
+	w.endGaps()
+	w.poll(w.guard(flushing))
+	w.equal("handovers", w.handovers, "[]")
+	w.evict(w.guard(flushing), "ingester-1", "allowed")
+}
+
+func TestGuardFinishesAShutdown(t *testing.T) {
+	w := newForeignWorld(t, 3, shutsDownAtOnce)
+	flushing := Config{Enforce: true, Deletions: Enforcing, Flushes: Enforcing}
+	w.remove(w.guard(flushing), "ingester-2", "429 it is uploading its data")
+	w.setState("ingester-2", ring.Left)
+	w.poll(w.guard(flushing))
+	w.evict(w.guard(flushing), "ingester-2", "429 it is uploading its data") // although it is in no ring
+	w.evict(w.guard(flushing), "ingester-1", "429 ring ingester")
+	w.equal("deleted during the upload", w.deleted, "[]")
+
+	w.change(func() { w.uploaded["ingester-2"] = true })
+	w.poll(w.guard(flushing))
+	w.equal("deleted", w.deleted, "[ingester-2]")
+	w.equal("requests", w.requests, "[ingester-2 POST /shutdown]")
+}
+
+func TestScaleDownInTurn(t *testing.T) {
+	w := newForeignWorld(t, 5, preparesShutdown)
+	draining := Config{Enforce: true, ScaleDowns: Enforcing}
+	w.scale(3)
+	w.remove(w.guard(Config{Enforce: true, ScaleDowns: Reporting}), "ingester-4", "allowed; ringctl guard would refuse")
+	w.poll(w.guard(Config{Enforce: true, ScaleDowns: Reporting}))
+	w.equal("handovers of a guard that reports", w.handovers, "[]")
+	w.remove(w.guard(draining), "ingester-0", "allowed") // that is for --deletions
+	w.remove(w.guard(draining), "ingester-4", "429 its StatefulSet was scaled down")
+
+	w.poll(w.guard(draining))
+	w.equal("deleted", w.deleted, "[ingester-4]")
+	w.equal("requests", w.requests, "[ingester-4 POST /ingester/prepare_shutdown]")
+	w.remove(w.guard(draining), "ingester-3", "429 the guard drains it, and then deletes it: it follows ingester-4")
+	w.change(func() { delete(w.pods, "ingester-4") })
+	w.poll(w.guard(draining))
+	w.shows("ingester-3 is scaled down: it follows ingester-4 at 20")
+
+	w.endGaps()
+	w.poll(w.guard(draining))
+	w.shows("ingester-4 has stopped: forget ingester-4: heartbeat: it is alive") // its entry is still there
+	w.setState("ingester-4", ring.Left)
+	w.scale(4)
+	g := w.guard(draining)
+	w.poll(g)
+	w.equal("handovers", w.handovers, "[]")
+	w.equal("deleted", w.deleted, "[ingester-4]")
+	if got := fmt.Sprint(w.eventsOf(g)); !strings.Contains(got, "ingester-3 ScaleDownUndone") {
+		t.Errorf("got the events %s, want that of the undone scale-down", got)
+	}
+}
+
+func TestScaleDownKeepsTheReplicationFactor(t *testing.T) {
+	w := newForeignWorld(t, 3, preparesShutdown)
+	g := w.guard(Config{Enforce: true, ScaleDowns: Enforcing})
+	w.scale(2)
+	w.poll(g)
+	w.remove(g, "ingester-2", "429 the guard drains it, and then deletes it: new data would have fewer copies")
+	w.change(func() { w.replicas = nil }) // helm uninstall
+	w.remove(g, "ingester-2", "allowed")
+	w.equal("requests", w.requests, "[]")
+}
+
+func TestScaleDownIsUndone(t *testing.T) {
+	for name, undo := range map[string]func(*world) Config{
+		"more replicas": func(w *world) Config { w.scale(4); return Config{Enforce: true, ScaleDowns: Enforcing} },
+		"turned off":    func(*world) Config { return enforce },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 4)
+			w.cluster.Describe(func(_ string, n *ringapi.Node) { n.Ingesters = &ringapi.IngesterView{} })
+			var err error
+			w.client, err = client.New(client.Config{Platform: foreignPlatform{platform{w}}, HeartbeatTimeout: time.Hour})
+			w.must(err)
+			readOnly := func() bool { return w.cluster.Ring("ingester-0", ringKey).Instances["ingester-3"].ReadOnly }
+			w.scale(3)
+			w.poll(w.guard(Config{Enforce: true, ScaleDowns: Enforcing}))
+			w.equal("read-only in the drain", readOnly(), "true")
+			w.poll(w.guard(undo(w)))
+			w.equal("read-only, handovers and deleted pods", fmt.Sprint(readOnly(), w.handovers, w.deleted), "false [] []")
+		})
+	}
+}
+
+func TestOlderStateDoesNotHideAnExit(t *testing.T) {
+	w := newWorld(t, 3)
+	g, older := w.guard(enforce), model.Handover{ID: "ingester-0", Stage: model.HandoverDrained}
+	w.must(g.store(t.Context(), model.Handover{ID: "ingester-0", Stage: model.HandoverExiting}))
+	w.must(g.store(t.Context(), older))
+	w.must(g.drop(t.Context(), &older))
+	if len(w.handovers) != 1 || w.handovers[0].Stage != model.HandoverExiting {
+		t.Errorf("got %v, want one that is exiting", w.handovers)
+	}
+}
