@@ -37,6 +37,8 @@ type Comparison struct {
 	Differences []Difference `json:"differences"`
 	// More is true if further differences may stand out.
 	More bool `json:"more"`
+	// SlowerThan is the bound that [CompareSlow] has chosen.
+	SlowerThan time.Duration `json:"-"`
 }
 
 // Difference is a condition that is clearly more common among the selected spans.

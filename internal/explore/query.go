@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"strconv"
 	"strings"
 
 	"github.com/ringctl/ringctl/engine/traceql"
@@ -161,10 +160,7 @@ func filter(conditions ...string) string {
 }
 
 func serviceCondition(service string) string {
-	if service == "" {
-		return ""
-	}
-	return serviceAttribute + " = " + strconv.Quote(service)
+	return hasLabel(serviceAttribute, service)
 }
 
 // attributeOf returns the attribute that the key of a label names; nil if no query can name it. tempod quotes names

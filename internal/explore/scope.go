@@ -1,10 +1,13 @@
 package explore
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
+	"github.com/ringctl/ringctl/engine/traceql"
 	"github.com/ringctl/ringctl/internal/tracetree"
 )
 
@@ -21,16 +24,32 @@ func (s Scope) condition() string {
 	return strings.Join(slices.DeleteFunc(conditions, func(c string) bool { return c == "" }), " && ")
 }
 
+var escapes = regexp.MustCompile(`\\([abfnrtv]|x[0-9a-f]{2}|u[0-9a-f]{4}|U[0-9a-f]{8})`)
+
 // hasLabel returns the condition for the spans that a result lists under a label. Results escape what is not printable,
-// so a label with a backslash can stand for two values.
+// and list spans without a service under nil, so a label can stand for two values.
 func hasLabel(attribute, label string) string {
 	if label == "" {
 		return ""
 	}
 	condition := attribute + " = " + strconv.Quote(label)
-	raw, err := strconv.Unquote(`"` + strings.ReplaceAll(label, `"`, `\"`) + `"`)
-	if err == nil && raw != label && tracetree.Line(raw) == label {
+	if label == missingValue.Str && attribute == serviceAttribute {
+		return "(" + condition + " || " + attribute + " = nil)"
+	}
+	raw := escapes.ReplaceAllStringFunc(label, func(escape string) string {
+		character, _ := strconv.Unquote(`"` + escape + `"`) // an invalid one fails the comparison below
+		return character
+	})
+	if raw != label && tracetree.Line(raw) == label {
 		return "(" + condition + " || " + attribute + " = " + strconv.Quote(raw) + ")"
 	}
 	return condition
+}
+
+// Failed is the condition for spans with an error.
+const Failed = "status = error"
+
+// DurationIs returns a condition on the duration of spans, such as "duration > 1.5s".
+func DurationIs(operator string, d time.Duration) string {
+	return "duration " + operator + " " + traceql.Static{Type: traceql.TypeDuration, Int: int64(d)}.String()
 }

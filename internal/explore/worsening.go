@@ -95,9 +95,13 @@ func CompareSlow(ctx context.Context, api API, r CompareRequest, p95 time.Durati
 		}
 		r.Query = filter("duration > " + bound.Truncate(unit).String())
 		c, err = Compare(ctx, api, r)
-		if err != nil || c.Spans.Selected*100 >= c.Spans.sum() {
+		if err != nil {
+			return nil, r.Query, err
+		}
+		c.SlowerThan = bound.Truncate(unit)
+		if c.Spans.Selected*100 >= c.Spans.sum() {
 			break
 		}
 	}
-	return c, r.Query, err
+	return c, r.Query, nil
 }

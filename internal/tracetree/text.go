@@ -19,7 +19,7 @@ func escape(s, kept string) string {
 	unsafe := func(r rune) bool {
 		return r == utf8.RuneError || !unicode.IsGraphic(r) && !strings.ContainsRune(kept, r)
 	}
-	if !strings.ContainsFunc(s, unsafe) {
+	if isPlainASCII(s) || !strings.ContainsFunc(s, unsafe) {
 		return s
 	}
 	var b strings.Builder
@@ -34,6 +34,15 @@ func escape(s, kept string) string {
 		s = s[size:]
 	}
 	return b.String()
+}
+
+func isPlainASCII(s string) bool {
+	for i := range len(s) {
+		if s[i] < ' ' || s[i] > '~' {
+			return false
+		}
+	}
+	return true
 }
 
 // printable applies [Text] to the strings of an attribute value, and [Line] to its keys.
@@ -55,11 +64,31 @@ func printableMap(m map[string]any) map[string]any {
 	if len(m) == 0 {
 		return nil
 	}
+	if isPlainMap(m) { // the usual case, in which a copy would double the time for a large trace
+		return m
+	}
 	out := make(map[string]any, len(m))
 	for key, v := range m {
 		out[Line(key)] = printable(v)
 	}
 	return out
+}
+
+func isPlainMap(m map[string]any) bool {
+	for key, value := range m {
+		switch v := value.(type) {
+		case []any, map[string]any:
+			return false
+		case string:
+			if !isPlainASCII(v) {
+				return false
+			}
+		}
+		if !isPlainASCII(key) {
+			return false
+		}
+	}
+	return true
 }
 
 // FormatDuration formats a duration with about three digits, in ASCII: "850us", "12.3ms", "1.20s", "4m12s".
