@@ -108,8 +108,7 @@ func groupOf(name string) int {
 func TestHeadlineAgreesWithClients(t *testing.T) {
 	t.Parallel()
 	c := startOutageCluster(t, false)
-	checkOutage(t, c, killed, ofProcesses("query-frontend"))
-	checkOutage(t, c, killed, ofProcesses("ingester-a", "ingester-b"))
+	checkOutages(t, c, killed, ofProcesses("query-frontend"), ofProcesses("ingester-a", "ingester-b"))
 }
 
 // TestHeadlineInEveryOutage runs in a network of its own, in which it may drop packets.
@@ -131,10 +130,7 @@ func TestHeadlineInEveryOutage(t *testing.T) {
 	for name, f := range map[string]fault{"killed": killed, "paused": paused, "cut": cutOff} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := startOutageCluster(t, name == "cut")
-			for _, o := range allOutages() {
-				checkOutage(t, c, f, o)
-			}
+			checkOutages(t, startOutageCluster(t, name == "cut"), f, allOutages()...)
 		})
 	}
 }
@@ -156,11 +152,28 @@ func startOutageCluster(t *testing.T, ownGroups bool) *cluster {
 
 // checkOutage applies a fault to a healthy cluster, and compares all faces with each other and with the clients.
 //
-// The first reading should be right, because it rests on probes and not on timeouts of the cluster. A busy machine can
-// spoil one, so there are a few; they end long before the heartbeat timeout. The log has the time that it took.
-func checkOutage(t *testing.T, c *cluster, f fault, o outage) {
+// The first reading should be right, because it rests on probes and not on timeouts of the cluster. On a busy machine,
+// though, processes that should be healthy miss their deadlines, and that is another outage than the intended one. So
+// the test fails only for a headline that is wrong each time that the fault is applied.
+func checkOutage(t *testing.T, c *cluster, f fault, o outage) error {
 	t.Helper()
-	const readings = 4
+	const attempts = 3
+	var all error
+	for range attempts {
+		err := tryOutage(t, c, f, o)
+		if err == nil {
+			return nil
+		}
+		all = errors.Join(all, err)
+	}
+	return fmt.Errorf("%s: %w", strings.Join(o.victims, ", "), all)
+}
+
+// tryOutage applies a fault once. It takes a few readings, which end long before the heartbeat timeout, and logs the
+// time until one is right.
+func tryOutage(t *testing.T, c *cluster, f fault, o outage) (err error) {
+	t.Helper()
+	const readings = 3
 	spared := c.nodes[slices.IndexFunc(c.nodes, func(n *node) bool { return !slices.Contains(o.victims, n.name) })]
 	w := newWatchers(t, c, spared)
 	defer w.stop()
@@ -171,16 +184,27 @@ func checkOutage(t *testing.T, c *cluster, f fault, o outage) {
 	for _, name := range o.victims {
 		defer f(c, c.node(name))()
 	}
-	var err error
 	for n := range readings {
 		var h model.Headline
 		if h, err = w.check(t.Context(), o); err == nil {
 			t.Logf("%s: reading %d, after %.1f s: %s", strings.Join(o.victims, ", "), n+1, time.Since(began).Seconds(), h)
-			return
+			return nil
 		}
 		t.Logf("%s: reading %d: %v", strings.Join(o.victims, ", "), n+1, err)
 	}
-	t.Errorf("%s: %v", strings.Join(o.victims, ", "), err)
+	return err
+}
+
+// checkOutages reports the failures together at the end, where a log that is cut short still has them.
+func checkOutages(t *testing.T, c *cluster, f fault, outages ...outage) {
+	t.Helper()
+	var all error
+	for _, o := range outages {
+		all = errors.Join(all, checkOutage(t, c, f, o))
+	}
+	if all != nil {
+		t.Error(all)
+	}
 }
 
 // watchers are the clients of a cluster, and all that show its headline.

@@ -52,8 +52,11 @@ const (
 // maxMessage bounds a message in either direction.
 const maxMessage = 100 << 20
 
-// reconnect retries soon: every push needs a replica that restarts.
-var reconnect = backoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: 2 * time.Second}
+// reconnect retries soon, because calls fail at once until the next attempt. A replica that has restarted looks healthy
+// meanwhile, so a rollout would stop the next one, and writes would lose their quorum.
+var reconnect = backoff.Config{
+	BaseDelay: 100 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: 250 * time.Millisecond,
+}
 
 // Client calls other nodes. Create it with [NewClient]. Safe for concurrent use.
 type Client struct {
