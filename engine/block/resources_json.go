@@ -1,9 +1,7 @@
 package block
 
 import (
-	"encoding/binary"
 	"encoding/json"
-	"strconv"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -14,8 +12,7 @@ import (
 // jsonWriter writes the attributes of a table's entries as JSON objects for other tools to read. The raw column holds
 // the exact message.
 //
-// Short-lived processes have a resource for each request, so an attribute that recurs is encoded once, and plain text
-// and integers do without package json.
+// Short-lived processes have a resource for each request, so an attribute that recurs is encoded once.
 type jsonWriter struct {
 	table   *columnar.Table
 	members groupset.Memo[jsonMember]
@@ -61,39 +58,7 @@ func (w *jsonWriter) encode(part uint32) jsonMember {
 	if int(key) > len(w.lastIn) {
 		w.lastIn = append(w.lastIn, -1)
 	}
-	w.texts = appendMember(w.texts, one[:])
+	object, _ := json.Marshal(trace.PlainAttrs(one[:])) // plain values cannot fail
+	w.texts = append(w.texts, object[1:len(object)-1]...)
 	return jsonMember{key, uint32(from), uint32(len(w.texts))}
-}
-
-// appendMember appends the key and the value of the one attribute in a list.
-func appendMember(b []byte, one []trace.Attr) []byte {
-	key, v := one[0].Key, &one[0].Value
-	isText := v.Kind == trace.KindString && isVerbatim(v.Bytes)
-	if isVerbatim(key) && (isText || v.Kind == trace.KindInt) {
-		b = append(append(append(b, '"'), key...), '"', ':')
-		if isText {
-			return append(append(append(b, '"'), v.Bytes...), '"')
-		}
-		return strconv.AppendInt(b, v.Int, 10)
-	}
-	object, _ := json.Marshal(trace.PlainAttrs(one)) // plain values cannot fail
-	return append(b, object[1:len(object)-1]...)
-}
-
-// isVerbatim reports whether a text is ASCII that JSON does not escape.
-func isVerbatim(text []byte) bool {
-	const ones = 0x0101010101010101
-	for ; len(text) >= 8; text = text[8:] {
-		// Each term sets the highest bit of some byte if one is too low, a quote, a backslash or too high.
-		w := binary.LittleEndian.Uint64(text)
-		if ((w-' '*ones)|((w^'"'*ones)-ones)|((w^'\\'*ones)-ones)|(w+ones)|w)&(0x80*ones) != 0 {
-			return false
-		}
-	}
-	for _, c := range text {
-		if c-' ' > '~'-' ' || c == '"' || c == '\\' {
-			return false
-		}
-	}
-	return true
 }

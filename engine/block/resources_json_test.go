@@ -44,16 +44,3 @@ func TestAttrsJSON(t *testing.T) {
 		}
 	}
 }
-
-func TestIsVerbatimChecksEveryPosition(t *testing.T) {
-	for c := range 256 {
-		want := c >= ' ' && c <= '~' && c != '"' && c != '\\'
-		for at := range 19 {
-			text := []byte(" !#[]~ !#[]~ !#[]~ ")
-			text[at] = byte(c)
-			if got := isVerbatim(text); got != want {
-				t.Errorf("%q: got %v, want %v", text, got, want)
-			}
-		}
-	}
-}

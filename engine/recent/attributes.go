@@ -13,8 +13,10 @@ import (
 // attributes appends the attributes of a span. The first of several with one key
 // counts; the others are stored beside the columns, where no query finds them.
 func (h *head) attributes(row uint32, attrs []trace.Attr) {
-	for i, code := range h.keyCodes(attrs) {
+	code := uint32(0)
+	for i := range attrs {
 		a := &attrs[i]
+		code = h.keyAfter(code, a.Key)
 		k := &h.keys[code]
 		if k.nextRow > row {
 			h.repeated = trace.AppendAttr(h.repeated, fieldAttributes, a)
@@ -30,9 +32,9 @@ func (h *head) attributes(row uint32, attrs []trace.Attr) {
 		c.rows = append(c.rows, row)
 		switch {
 		case c.Type&columnar.Array != 0:
-			h.addList(c, &h.list)
+			c.addList(&h.list)
 		case c.Type == columnar.String:
-			h.addString(c, a.Value.Bytes)
+			c.addString(a.Value.Bytes)
 		default:
 			c.ints = append(c.ints, a.Value.Int)
 		}
@@ -57,14 +59,26 @@ func (h *head) columnType(v *trace.Value) columnar.Type {
 	return columnar.Nil
 }
 
-func (h *head) addList(c *column, l *block.List) {
+// addString appends a value. A column whose first values mostly differ stops looking for equal ones.
+func (c *column) addString(v []byte) {
+	if c.unique {
+		c.codes = append(c.codes, c.dict.Add(v))
+		return
+	}
+	c.codes = append(c.codes, c.dict.Code(v))
+	if len(c.codes) == uniqueSample && !c.uniqueKnown {
+		c.uniqueKnown, c.unique = true, c.dict.Len()*5 > uniqueSample*3
+	}
+}
+
+func (c *column) addList(l *block.List) {
 	c.lens = append(c.lens, uint32(len(l.Ints)+len(l.Texts)))
 	if len(l.Ints) > cap(c.ints)-len(c.ints) { // doubling copies a large column less often than append does
 		c.ints = append(make([]int64, 0, 2*len(c.ints)+len(l.Ints)), c.ints...)
 	}
 	c.ints = append(c.ints, l.Ints...)
 	for _, v := range l.Texts {
-		h.addString(c, v)
+		c.addString(v)
 	}
 }
 
@@ -92,7 +106,8 @@ func (h *head) overflow(row, key uint32, v *trace.Value) {
 	}
 	o.lens[len(o.lens)-1]++
 	o.keys = append(o.keys, key)
-	h.addMessage(&o.value, v)
+	h.encoded = trace.AppendValue(h.encoded[:0], v)
+	o.value.addString(h.encoded)
 }
 
 // repair replaces text that is not UTF-8, so that it fits into columns of text. The

@@ -46,13 +46,11 @@ type head struct {
 	events, links, extra          column
 
 	keys     []attrKey // by code in over.key; the first predicts the first attribute of a span
-	codes    []uint32  // see keyCodes
-	loaded   int       // keeps the compiler from dropping the loads of appendKeyCodes
 	order    []*column
 	spare    int // columns that the head may have however few its spans are; see [head.mayAddColumn]
 	list     block.List
-	strings  *stringQueue // only during add
-	repeated []byte       // attributes whose key the span had before
+	encoded  []byte // a value of the overflow list
+	repeated []byte // attributes whose key the span had before
 	over     struct {
 		rows, lens, keys []uint32
 		key              parquet.Interner // all keys, also those with a column
@@ -222,11 +220,8 @@ func (h *head) add(otlp []byte, now int64) (spans, rejected int, err error) {
 		h.marks = append(h.marks, arrivalMark{now, before})
 	}
 	h.walker.now, h.walker.rejected, h.walker.last = now, 0, trace.ID{}
-	h.strings = stringQueues.Get().(*stringQueue)
 	err = trace.Walk(otlp, &h.walker)
-	h.flushStrings()
-	stringQueues.Put(h.strings)
-	h.strings = nil
+	h.encoded = nil // it may be large, and idle tenants are many
 	if before == 0 && h.rows > 0 {
 		h.oldest = now
 	}

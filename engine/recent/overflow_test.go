@@ -85,8 +85,8 @@ func TestCompareLongLabelsOfRareKeys(t *testing.T) {
 
 // Values keep their rows when their column turns out to be unique in the middle of a push.
 func TestColumnBecomesUnique(t *testing.T) {
-	keys := []string{"a", "b", "c"} // their number does not divide that of the queued strings
-	const spans = uniqueSample + 3*queuedStrings
+	keys := []string{"a", "b", "c"}
+	const spans = uniqueSample + 200
 	cols, err := NewColumns(spansWith(spans, func(i int) (attrs []trace.Attr) {
 		for _, key := range keys[:min(i+1, len(keys))] {
 			attrs = append(attrs, trace.Attr{Key: []byte(key), Value: trace.StringValue(fmt.Append(nil, key, i))})

@@ -63,7 +63,6 @@ type compressor struct {
 	frame    []byte
 	trial    []byte
 	err      error
-	prefixes prefixFinder
 }
 
 func newCompressor(level int) (*compressor, error) {
@@ -99,37 +98,21 @@ func (c *compressor) compress(s section, page []byte, levels int) ([]byte, error
 	if levels >= minHuffman && levels < len(page) {
 		// Blocks with matches depend on earlier ones, so only one section of a frame may have them.
 		levelSection := section{leaf: s.leaf, page: s.page, encoding: format.RLE}
-		if m := c.methodOf(levelSection, content{bytes: page[:levels]}); m < fastest {
+		if m := c.methodOf(levelSection, page[:levels]); m < fastest {
 			c.frame = c.appendBlocks(c.frame, m, page[:levels], false)
 			page, levels = page[levels:], 0
 		}
 	}
-	values := content{bytes: page}
-	if s.longText && len(page) >= c.untried {
-		values.texts = len(page) - levels
-	}
-	c.frame = c.appendContent(c.frame, c.methodOf(s, values), values, true)
+	c.frame = c.appendBlocks(c.frame, c.methodOf(s, page), page, true)
 	return c.frame, c.err
 }
 
-// content holds the bytes of a section.
-type content struct {
-	bytes []byte
-	texts int // so many bytes at the end are long strings, each after its length
-}
-
-// first returns at most n bytes from the start.
-func (c content) first(n int) content {
-	cut := max(len(c.bytes)-n, 0)
-	return content{c.bytes[:len(c.bytes)-cut], max(c.texts-cut, 0)}
-}
-
 // methodOf returns the method for a section, after a trial if one is due.
-func (c *compressor) methodOf(s section, src content) method {
-	if len(src.bytes) < c.least {
+func (c *compressor) methodOf(s section, src []byte) method {
+	if len(src) < c.least {
 		return stored
 	}
-	if len(src.bytes) < c.untried {
+	if len(src) < c.untried {
 		return huffman
 	}
 	best, sample, gain := c.choices[s], c.sample, c.gain
@@ -137,16 +120,16 @@ func (c *compressor) methodOf(s section, src content) method {
 		sample = window / 4 // repetitions lie far apart
 		gain = min(gain, textGain)
 	}
-	best.left -= len(src.bytes)
+	best.left -= len(src)
 	if best.left <= 0 {
-		best = choice{c.bestMethod(src.first(sample), gain), trialPeriod * len(src.bytes)}
+		best = choice{c.bestMethod(src[:min(sample, len(src))], gain), trialPeriod * len(src)}
 	}
 	c.choices[s] = best
 	return best.method
 }
 
 // bestMethod tries all methods on a sample; see cheapestMethod.
-func (c *compressor) bestMethod(sample content, gain int) method {
+func (c *compressor) bestMethod(sample []byte, gain int) method {
 	sizes := make([]int, int(fastest)+len(c.encoders))
 	for m := range sizes {
 		sizes[m] = c.size(method(m), sample)
@@ -171,13 +154,6 @@ func cheapestMethod(sizes []int, gain int) (best method) {
 	return best
 }
 
-func (c *compressor) appendContent(dst []byte, m method, src content, last bool) []byte {
-	if m == huffman && src.texts > 0 {
-		return c.appendTexts(dst, src, last)
-	}
-	return c.appendBlocks(dst, m, src.bytes, last)
-}
-
 // appendBlocks appends src as blocks. Those of the methods from fastest on always end the frame.
 func (c *compressor) appendBlocks(dst []byte, m method, src []byte, last bool) []byte {
 	if m >= fastest && len(src) > 0 {
@@ -195,12 +171,10 @@ func (c *compressor) appendBlocks(dst []byte, m method, src []byte, last bool) [
 
 // Fields of the headers of blocks and literals, see sections 3.1.1.2 and 3.1.1.3.1.1 of the RFC.
 const (
-	lastBlock        = 1
-	compressedBlock  = 2 << 1
-	rawLiterals      = 3 << 2   // a size of 20 bits
-	huffmanLiterals  = 2 | 3<<2 // four streams, sizes of 18 bits
-	treelessLiterals = 3 | 3<<2 // huffmanLiterals with the codes of an earlier block
-	literalsHeader   = 5        // bytes
+	lastBlock       = 1
+	compressedBlock = 2 << 1
+	huffmanLiterals = 2 | 3<<2 // four streams, sizes of 18 bits
+	literalsHeader  = 5        // bytes
 )
 
 // appendBlock appends a block without matches.
@@ -226,7 +200,7 @@ func appendLittleEndian(dst []byte, v uint64, n int) []byte {
 }
 
 // size returns the compressed size of src.
-func (c *compressor) size(m method, src content) int {
-	c.trial = c.appendContent(c.trial[:0], m, src, true)
+func (c *compressor) size(m method, src []byte) int {
+	c.trial = c.appendBlocks(c.trial[:0], m, src, true)
 	return len(c.trial)
 }

@@ -52,79 +52,6 @@ func TestFrames(t *testing.T) {
 	}
 }
 
-// Long values come back whole, and the start that they share is stored once, also behind a header of their own.
-func TestSharedPrefixes(t *testing.T) {
-	c, err := newCompressor(1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	z, err := zstd.NewReader(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer z.Close()
-	r := rand.New(rand.NewPCG(1, 2))
-	oneOf := func(list ...int) int { return list[r.IntN(len(list))] }
-	text := func(n int) []byte { return randomBytes(r, n, oneOf(1, 2, 40, 41, 256), 1<<30) }
-	for range 200 {
-		s := section{longText: true}
-		c.choices[s] = choice{huffman, 1 << 30}
-		prompt := text(oneOf(minPrefix-1, minPrefix, 258, 259, 5000, maxPrefix+1, maxBlock+500))
-		page := text(oneOf(0, 10, 300))
-		levels, own, header := len(page), 0, oneOf(0, 0, 3, 40)
-		if len(prompt) >= 5000 {
-			header = oneOf(header, maxLead, 1000)
-		}
-		for range oneOf(1, 2, 12) {
-			rest := text(oneOf(0, 1, minHuffman, 3000, 3000, maxBlock+1))
-			page = appendPlain(page, String, slices.Concat(randomBytes(r, header, 256, 1<<30), prompt, rest))
-			own += header + len(rest) + minPrefix + 100
-		}
-		frame, err := c.compress(s, page, levels)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got, err := z.DecodeAll(frame, nil); err != nil || !bytes.Equal(got, page) {
-			t.Fatalf("a prompt of %d bytes in a page of %d: got %d other bytes, %v", len(prompt), len(page), len(got), err)
-		}
-		if most := levels + len(prompt) + own; len(frame) > most {
-			t.Fatalf("a prompt of %d bytes: got a frame of %d bytes, want at most %d", len(prompt), len(frame), most)
-		}
-	}
-}
-
-// Characters that the codes of earlier values lack come back, and their values are still compressed.
-func TestRareBytesOfLongText(t *testing.T) {
-	c, err := newCompressor(1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	z, err := zstd.NewReader(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer z.Close()
-	const values, own = 100, 6000
-	for seed := range uint64(20) {
-		r := rand.New(rand.NewPCG(seed, 0))
-		prompt, page := randomBytes(r, 1000, 16, 1<<30), []byte(nil)
-		for range values {
-			text := randomBytes(r, own, 16, 1<<30)
-			text[r.IntN(own)] = byte(r.IntN(256))
-			page = appendPlain(page, String, slices.Concat(prompt[:r.IntN(2)*len(prompt)], text))
-		}
-		s := section{longText: true}
-		c.choices[s] = choice{huffman, 1 << 30}
-		frame, err := c.compress(s, page, 0)
-		if most := values * own * 45 / 80; err != nil || len(frame) > most { // a byte has 4 bits of information
-			t.Fatalf("seed %d: got %d bytes and the error %v, want at most %d", seed, len(frame), err, most)
-		}
-		if got, err := z.DecodeAll(frame, nil); err != nil || !bytes.Equal(got, page) {
-			t.Fatalf("seed %d: got %d other bytes and the error %v, want the page", seed, len(got), err)
-		}
-	}
-}
-
 func TestBestMethod(t *testing.T) {
 	c, err := newCompressor(3)
 	if err != nil {
@@ -136,7 +63,7 @@ func TestBestMethod(t *testing.T) {
 		huffman: randomBytes(r, 9000, 8, 9000),
 		fastest: randomBytes(r, 9000, 256, 16),
 	} {
-		if got := min(c.bestMethod(content{bytes: sample}, c.gain), fastest); got != want {
+		if got := min(c.bestMethod(sample, c.gain), fastest); got != want {
 			t.Errorf("method %d, want %d", got, want)
 		}
 	}
@@ -176,24 +103,6 @@ func TestDeltaWidths(t *testing.T) {
 				t.Errorf("%d bits, aligned %v: %v", width, aligned, err)
 			}
 		}
-	}
-}
-
-// Codes for the prompt would cover all bytes of the page, but not suit them.
-func TestCodesOfAPromptDoNotStay(t *testing.T) {
-	c, err := newCompressor(1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r := rand.New(rand.NewPCG(1, 2))
-	const values, own = 300, 1000
-	prompt, page := randomBytes(r, 2000, 128, 1<<30), []byte(nil)
-	for range values {
-		page = appendPlain(page, String, slices.Concat(prompt, randomBytes(r, own, 16, 1<<30)))
-	}
-	// Each byte has 4 bits of information.
-	if got, most := c.size(huffman, content{page, len(page)}), values*own*46/80; got > most {
-		t.Errorf("got %d bytes, want at most %d", got, most)
 	}
 }
 

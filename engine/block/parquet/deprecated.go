@@ -86,3 +86,19 @@ func keep[T any](rows []uint32, values []T, bitmap []uint64) (n int) {
 	}
 	return n
 }
+
+// Lookup is a call of [Interner.Code].
+//
+// Deprecated: Call that directly.
+type Lookup struct {
+	In    *Interner
+	Value []byte
+}
+
+// Code makes the call.
+func (l *Lookup) Code() uint32 { return l.In.Code(l.Value) }
+
+// Prepare does nothing.
+//
+// Deprecated: See [Lookup].
+func Prepare([]Lookup) {}

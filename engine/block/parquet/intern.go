@@ -19,13 +19,11 @@ var internSeed = maphash.MakeSeed()
 func tagOf(v []byte) uint64 { return maphash.Bytes(internSeed, v) >> 32 }
 
 // Code returns the code of v, adding v if it is new.
-func (t *Interner) Code(v []byte) uint32 { return t.code(v, tagOf(v)) }
-
-func (t *Interner) code(v []byte, tag uint64) uint32 {
+func (t *Interner) Code(v []byte) uint32 {
 	if len(t.Offsets) >= len(t.slots)/2 {
 		t.grow()
 	}
-	mask := uint64(len(t.slots) - 1)
+	tag, mask := tagOf(v), uint64(len(t.slots)-1)
 	at := tag & mask
 	for {
 		s := t.slots[at]
@@ -41,42 +39,6 @@ func (t *Interner) code(v []byte, tag uint64) uint32 {
 		at = (at + 1) & mask
 	}
 }
-
-// Lookup is a call of [Interner.Code] that [Prepare] makes faster.
-type Lookup struct {
-	In    *Interner
-	Value []byte
-	tag   uint32
-	found uint32 // by the last stage of Prepare; storing it keeps the compiler from dropping the load
-}
-
-// Prepare loads what some lookups will read into the processor's cache.
-//
-// In a large or rarely used interner, a lookup waits for memory three times in a row: for its slot, for the offset of
-// the entry, and for the text. Here each of these is a loop of independent loads, so that their waits overlap.
-func Prepare(lookups []Lookup) {
-	for i := range lookups {
-		lookups[i].tag = uint32(tagOf(lookups[i].Value))
-	}
-	for i := range lookups {
-		if l, slots := &lookups[i], lookups[i].In.slots; len(slots) > 0 {
-			l.found = uint32(slots[l.tag&uint32(len(slots)-1)])
-		}
-	}
-	for i := range lookups { // a free slot leads to the end, where the value will be added
-		if l, offsets := &lookups[i], lookups[i].In.Offsets; len(offsets) > 0 {
-			l.found = offsets[min(l.found-1, uint32(len(offsets)-1))]
-		}
-	}
-	for i := range lookups {
-		if l, arena := &lookups[i], lookups[i].In.Arena; len(arena) > 0 {
-			l.found = uint32(arena[min(l.found, uint32(len(arena)-1))])
-		}
-	}
-}
-
-// Code is [Interner.Code] for a lookup that was prepared. The interner may have grown since.
-func (l *Lookup) Code() uint32 { return l.In.code(l.Value, uint64(l.tag)) }
 
 // Find returns the code of v, or 0.
 func (t *Interner) Find(v []byte) uint32 {

@@ -124,9 +124,9 @@ func (e *Encoder) prefersDelta(l *Leaf, vals []int64) bool {
 	}
 	sample := vals[:min(len(vals), 512)]
 	e.page = appendDelta(e.page[:0], sample, false)
-	deltas := e.z.size(fastest, content{bytes: e.page})
+	deltas := e.z.size(fastest, e.page)
 	e.page = appendInts(e.page[:0], l.Kind, sample)
-	return deltas <= e.z.size(fastest, content{bytes: e.page})
+	return deltas <= e.z.size(fastest, e.page)
 }
 
 // intDict returns the codes of the values, or nil if a dictionary is not
