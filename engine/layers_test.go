@@ -47,7 +47,8 @@ var layers = map[string]string{
 	"engine/gap":                    "", // what a result lacks
 	"engine/query/internal/planner": evaluation,
 	"engine/internal/reads/lru":     "",
-	"engine/internal/outcomes":      "engine/ringapi", // recent failures, for ringctl
+	"engine/internal/reads/recall":  "engine/columnar", // typed results that segments keep
+	"engine/internal/outcomes":      "engine/ringapi",  // recent failures, for ringctl
 	"engine/internal/checksum":      "",
 	"engine/internal/pause":         "internal/clock",
 	"engine/query/budget":           "", // memory of queries
@@ -160,7 +161,7 @@ var layers = map[string]string{
 	"engine/internal/process/assembly":    "*",
 	"engine/internal/process/config":      "*", // the settings of every package
 	"engine/internal/process/tempoconfig": "engine/tenant internal/yamltree",
-	"engine/internal/process/memory":      "",
+	"engine/internal/process/memory":      "engine/metric internal/clock",
 
 	"engine/internal/process/machine": "engine/folderlock engine/tenant", // checks at the start
 
@@ -246,7 +247,8 @@ var layers = map[string]string{
 
 const (
 	// anywhere lists small packages that know nothing of spans or rings, which every package may import.
-	anywhere = " engine/gap engine/internal/checksum engine/internal/reads/lru internal/backoff engine/internal/pause" +
+	anywhere = " engine/gap engine/internal/reads/recall" +
+		" engine/internal/checksum engine/internal/reads/lru internal/backoff engine/internal/pause" +
 		" internal/httpserve internal/grpcserve" +
 		" engine/internal/writes/oncelog engine/internal/writes/wrongport"
 

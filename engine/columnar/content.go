@@ -53,7 +53,7 @@ func EachHash(ctx context.Context, seg Segment, rows []uint32, visit func(row ui
 	if len(rows) == 0 {
 		return nil
 	}
-	find, err := findResources(ctx, seg)
+	resources, err := seg.Table(ctx, ScopeResource)
 	if err != nil {
 		return err
 	}
@@ -67,11 +67,7 @@ func EachHash(ctx context.Context, seg Segment, rows []uint32, visit func(row ui
 		key := [2]uint32{r.Resource, r.Scope}
 		origin, ok := origins[key]
 		if !ok {
-			resource, err := find(r.Resource)
-			if err != nil {
-				return err
-			}
-			origin.SetResource(resource.Raw)
+			origin.SetResource(resources.Entry(int(r.Resource)).Raw)
 			origin.SetScope(scopes.Entry(int(r.Scope)).Raw)
 			origins[key] = origin
 		}

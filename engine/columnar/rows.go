@@ -56,25 +56,9 @@ func RowsOfTraces(ctx context.Context, seg Segment, ids []trace.ID) (out Bitmap,
 	return out, err
 }
 
-// ResourceFinder is a Segment that may find some resources without its whole table.
-type ResourceFinder interface {
-	// FindResources returns a function for the entries that Spans reports, or nil if the table costs no more.
-	FindResources(ctx context.Context) func(entry uint32) (trace.Group, error)
-}
-
-func findResources(ctx context.Context, seg Segment) (func(entry uint32) (trace.Group, error), error) {
-	if finder, ok := seg.(ResourceFinder); ok {
-		if find := finder.FindResources(ctx); find != nil {
-			return find, nil
-		}
-	}
-	table, err := seg.Table(ctx, ScopeResource)
-	return func(entry uint32) (trace.Group, error) { return table.Entry(int(entry)), nil }, err
-}
-
 // VisitSpans passes whole spans of a segment to a visitor. rows must ascend.
 func VisitSpans(ctx context.Context, seg Segment, rows []uint32, v trace.Visitor) error {
-	find, err := findResources(ctx, seg)
+	resources, err := seg.Table(ctx, ScopeResource)
 	if err != nil {
 		return err
 	}
@@ -86,11 +70,7 @@ func VisitSpans(ctx context.Context, seg Segment, rows []uint32, v trace.Visitor
 	return seg.Spans(ctx, rows, func(r RawSpan) error {
 		if r.Resource != resource || r.Scope != scope {
 			resource, scope = r.Resource, r.Scope
-			of, err := find(resource)
-			if err != nil {
-				return err
-			}
-			if err := v.Resource(&of); err != nil {
+			if err := v.Resource(new(resources.Entry(int(resource)))); err != nil {
 				return err
 			}
 			if err := v.Scope(new(scopes.Entry(int(scope)))); err != nil {

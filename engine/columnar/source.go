@@ -202,8 +202,7 @@ type Recaller interface {
 	Remember(key string, value any, size int64)
 }
 
-// RecallSeparator divides a key of a [Recaller] that has a part for just one segment. That part comes last, so that a
-// cache can tell by the rest which results belong to one query.
+// RecallSeparator divides the parts of a key of a [Recaller].
 const RecallSeparator = "\x00"
 
 // Overflower is a [Segment] that keeps the span attributes without a column in one list. A loop over all attributes
@@ -221,12 +220,6 @@ type Overflower interface {
 type Excluder interface {
 	// Excludes reports whether no row has the string; false if that is unknown.
 	Excludes(ctx context.Context, value []byte) bool
-}
-
-// ResourceExcluder is a [Segment] that may rule out a text in its resources with less work than its table takes.
-type ResourceExcluder interface {
-	// ResourcesLack reports whether no encoded resource contains a text; false if that is unknown.
-	ResourcesLack(ctx context.Context, text []byte) bool
 }
 
 // Batcher is a [Column] whose values may be too large to read at once. Its Read takes memory only for the rows in

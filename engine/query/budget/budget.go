@@ -74,13 +74,14 @@ func mebibytes(n int64) string {
 // Take takes n bytes, or returns them if n is negative. After an error, a *LimitError or a *BusyError, nothing was
 // taken. It may wait a few seconds before a BusyError.
 func (b *Budget) Take(n int64) error {
-	if b == nil {
+	if b == nil || n <= 0 {
+		b.Return(-n)
 		return nil
 	}
 	if err := b.takeHere(n); err != nil {
 		return err
 	}
-	if b.isQuery && n > 0 {
+	if b.isQuery {
 		b.awaitShared(n)
 	}
 	for i, parent := range b.parents {
@@ -99,7 +100,7 @@ func (b *Budget) Take(n int64) error {
 func (b *Budget) takeHere(n int64) error {
 	for {
 		used, limit := b.used.Load(), b.max.Load()
-		if n > 0 && limit > 0 && used+n > limit {
+		if limit > 0 && used+n > limit {
 			if b.refused != nil {
 				b.refused.Add(1)
 			}
@@ -192,10 +193,11 @@ func (b *Budget) Release() {
 }
 
 func (b *Budget) Return(n int64) {
-	if b == nil {
+	if b == nil || n == 0 {
 		return
 	}
 	b.used.Add(-n)
+	b.waiter.wake()
 	for _, w := range b.parents {
 		w.Return(n)
 	}

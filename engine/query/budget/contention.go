@@ -3,6 +3,7 @@ package budget
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -13,8 +14,7 @@ import (
 // of one that groups by an ID, and that fails anyway.
 const (
 	// maxWait bounds the wait. If the others keep their memory for longer, the waiting query is refused too.
-	maxWait  = 2 * time.Second
-	waitPoll = 10 * time.Millisecond
+	maxWait = 2 * time.Second
 	// The small queries that wait hold and ask for at most 1/smallShare of the limit together, so that the first query
 	// can get the rest.
 	smallShare = 4
@@ -25,6 +25,24 @@ type waiter struct {
 	mu      sync.Mutex
 	first   *Budget
 	threads map[*Budget]int
+	// returned is closed when memory returns; nil while no thread waits.
+	returned atomic.Pointer[chan struct{}]
+}
+
+// nextReturn returns a channel that the next call of wake closes.
+func (w *waiter) nextReturn() <-chan struct{} {
+	for {
+		w.returned.CompareAndSwap(nil, new(make(chan struct{})))
+		if c := w.returned.Load(); c != nil {
+			return *c
+		}
+	}
+}
+
+func (w *waiter) wake() {
+	if c := w.returned.Load(); c != nil && w.returned.CompareAndSwap(c, nil) {
+		close(*c)
+	}
 }
 
 // enter returns how long a thread of a query may wait for a budget with a limit. Unless that is 0, it calls leave
@@ -80,14 +98,18 @@ func (b *Budget) awaitShared(n int64) {
 	}
 	defer b.parents[full].waiter.leave(b)
 	timeout := time.After(wait)
-	for !b.parents[full].HasRoom(n) {
+	for {
+		returned := b.parents[full].waiter.nextReturn()
+		if b.parents[full].HasRoom(n) {
+			return
+		}
 		select {
 		case <-b.canceled:
 			return
 		case <-timeout:
 			b.waitedInVain.Store(true)
 			return
-		case <-time.After(waitPoll):
+		case <-returned:
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 )
 
 // scarceStep is the room that a step takes while memory is scarce. The buffers for reading its columns count against
@@ -98,6 +99,14 @@ func (b *Budget) RoomSize() int64 {
 	return 0
 }
 
+// RoomUsed returns the bytes of the values in that room. It takes no lock.
+func (b *Budget) RoomUsed() int64 {
+	if r := b.findRoom(); r != nil {
+		return r.used.Load()
+	}
+	return 0
+}
+
 // WaitingValues returns the number of values that wait for the room of b.
 func (b *Budget) WaitingValues() int {
 	r := b.findRoom()
@@ -135,6 +144,7 @@ func (b *Budget) findRoom() *room {
 type room struct {
 	limit  int64
 	scarce func() bool
+	used   atomic.Int64 // by the admitted values
 
 	mu       sync.Mutex
 	queue    []*largeValue
@@ -212,6 +222,7 @@ func (r *room) admit() {
 			return
 		}
 		r.queue, r.admitted = slices.Delete(r.queue, 0, 1), append(r.admitted, next)
+		r.used.Add(next.size)
 		next.turn <- struct{}{}
 	}
 }
@@ -237,6 +248,7 @@ func (r *room) await(ctx context.Context, v *largeValue, decode Decoder) (any, e
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.used.Add(size - v.size)
 	v.built, v.value, v.size = true, value, size
 	delete(r.open, v.key)
 	r.admit()
@@ -260,6 +272,9 @@ func (r *room) release(user *Budget, v *largeValue) {
 	i := slices.Index(v.users, user)
 	v.users = slices.Delete(v.users, i, i+1)
 	if len(v.users) == 0 {
+		if slices.Contains(r.admitted, v) {
+			r.used.Add(-v.size)
+		}
 		is := func(other *largeValue) bool { return other == v }
 		r.queue, r.admitted = slices.DeleteFunc(r.queue, is), slices.DeleteFunc(r.admitted, is)
 		if r.open[v.key] == v {

@@ -79,7 +79,7 @@ func (p *segment) setContents(ctx context.Context, spans []*placedSpan, read nam
 	for i, x := range spans {
 		rows[i] = x.row
 	}
-	contents, err := read(ctx, p.seg.Segment, rows)
+	contents, err := read(ctx, p.seg, rows)
 	for i, c := range contents {
 		spans[i].content = c
 	}

@@ -27,15 +27,14 @@ func (c *divider) compareOrRecall(
 	if !d.unnumbered {
 		return compare()
 	}
-	place, key := groupKey(fmt.Sprint("copies ", c.JoinTraces, c.NoRootTest), group)
-	if place != nil {
-		key += selectionKey(sharedParts(group))
-		if copies, ok := place.Recall(key).([]columnar.Bitmap); ok {
-			for i, p := range group {
-				p.drop(copies[i])
-			}
-			return nil
+	slot := groupSlot(ctx, maskedRows, group, func() string {
+		return fmt.Sprint(c.JoinTraces, c.NoRootTest) + selectionKey(sharedParts(group))
+	})
+	if copies, ok := slot.Get(); ok {
+		for i, p := range group {
+			p.drop(copies[i])
 		}
+		return nil
 	}
 	d.shared, err = c.findShared(ctx, group, sortedByID(group))
 	if err != nil {
@@ -49,8 +48,8 @@ func (c *divider) compareOrRecall(
 		p.shared, copies[i] = nil, p.maskedRows()
 		size += sizeList + 8*len(copies[i])
 	}
-	if place != nil && !d.paired {
-		place.Remember(key, copies, int64(size))
+	if !d.paired {
+		slot.Put(ctx, copies, size)
 	}
 	return nil
 }

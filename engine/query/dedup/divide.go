@@ -8,7 +8,6 @@ import (
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
-	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/query/internal/planner"
 )
 
@@ -57,16 +56,20 @@ type division struct {
 func (c *divider) divide(
 	ctx context.Context, sources []columnar.Source, limit int,
 ) (_ []*Unit, sampled bool, err error) {
-	whole := budget.FromContext(ctx)
-	own := whole.Part()
+	own := budget.FromContext(ctx).Part()
 	defer own.Release()
 	ctx = budget.NewContext(ctx, own)
 
 	named, ranges := c.namedTraces(sources), c.IDs
+	if forbidsShortcuts(sources) {
+		plain := *c
+		plain.Candidates, plain.Ranker, plain.JoinTraces, plain.OnlyRoots = nil, nil, true, false
+		c, named = &plain, nil
+	}
 	if named != nil {
 		ranges = nil // looking the traces up masks all others
 	}
-	d := &division{segments: c.listSegments(ctx, sources, ranges, whole)}
+	d := &division{segments: c.listSegments(ctx, sources, ranges)}
 	for _, step := range []struct {
 		name string
 		run  func() error
@@ -98,10 +101,18 @@ func (c *divider) divide(
 	return c.units(d), d.sampled, nil
 }
 
+// forbidsShortcuts reports whether a test wants all traces compared and joined, as a reference for the cheaper ways.
+func forbidsShortcuts(sources []columnar.Source) bool {
+	return slices.ContainsFunc(sources, func(s columnar.Source) bool {
+		_, ok := s.(interface{ NoShortcuts() })
+		return ok
+	})
+}
+
 // listSegments returns the segments that may have rows for the request. Of several copies of a span, that of the first
-// segment stays. Caches take their memory from mem, because they live as long as the units.
+// segment stays.
 func (c *divider) listSegments(
-	ctx context.Context, sources []columnar.Source, ranges []IDRange, mem *budget.Budget,
+	ctx context.Context, sources []columnar.Source, ranges []IDRange,
 ) (segments []*segment) {
 	for origin, src := range sources {
 		for _, seg := range src.Segments() {
@@ -110,7 +121,7 @@ func (c *divider) listSegments(
 				continue
 			}
 			p := &segment{
-				source: src.Name(), use: useOf(src), seg: eval.NewCachedSegment(seg, mem), info: info, lost: lost,
+				source: src.Name(), use: useOf(src), seg: seg, info: info, lost: lost,
 				nearHidden: hiddenOf(src)[seg] != nil, origin: origin,
 			}
 			if p.use == UseToExclude {
@@ -127,9 +138,6 @@ func (c *divider) listSegments(
 
 // countOnce makes every span of the shared traces count once: in joined units, or in one of the segments.
 func (c *divider) countOnce(ctx context.Context, d *division) error {
-	for _, p := range d.segments {
-		p.seg.Freeze() // from here on, several goroutines may scan a segment
-	}
 	if !c.JoinTraces {
 		return c.dropCopies(ctx, d)
 	}

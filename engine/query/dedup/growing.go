@@ -16,7 +16,7 @@ func (c *divider) dropCopies(ctx context.Context, d *division) error {
 	segments := d.segments
 	var finished, growing []*segment
 	for _, p := range segments {
-		if _, ok := p.seg.Segment.(columnar.Recaller); ok {
+		if _, ok := p.seg.(columnar.Recaller); ok {
 			finished = append(finished, p)
 		} else {
 			growing = append(growing, p)

@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"github.com/ringctl/ringctl/engine/trace"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/query/eval"
+	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // checker checks the invariants of a [division] from the bytes of the spans, which the steps do not read.
@@ -158,6 +159,7 @@ func (k *checker) checkShared(d *division, holders map[trace.ID]map[*segment]boo
 // checkUnits checks invariant 4.
 func (k *checker) checkUnits(d *division, units []*Unit) error {
 	seen, unitOf := map[spanText]bool{}, map[trace.ID]*Unit{}
+	wholes := map[trace.ID][]unitSpan{}
 	for _, u := range units {
 		spans, err := k.unitSpans(u)
 		if err != nil {
@@ -168,11 +170,70 @@ func (k *checker) checkUnits(d *division, units []*Unit) error {
 			case !k.wanted(d, s.trace):
 			case seen[s]:
 				return fmt.Errorf("invariant 4: a span of trace %s counts twice", s.trace)
-			case k.o.JoinTraces && unitOf[s.trace] != nil && unitOf[s.trace] != u:
+			case k.o.JoinTraces && !k.o.OnlyRoots && unitOf[s.trace] != nil && unitOf[s.trace] != u:
 				return fmt.Errorf("invariant 4: trace %s is in two units", s.trace)
 			}
 			seen[s], unitOf[s.trace] = true, u
+			var span trace.Span
+			if err := trace.DecodeSpan([]byte(s.otlp), &span); err != nil {
+				return err
+			}
+			wholes[s.trace] = append(wholes[s.trace], unitSpan{span, u})
 		}
+	}
+	for id, spans := range wholes {
+		for i := 0; i < len(spans) && k.o.JoinTraces && k.wanted(d, id); i++ {
+			if err := k.checkPart(spans[i].unit, spans); err != nil {
+				return fmt.Errorf("invariant 4: trace %s: %w", id, err)
+			}
+		}
+	}
+	return nil
+}
+
+type unitSpan struct {
+	trace.Span
+	unit *Unit
+}
+
+// checkPart checks that a unit shows a trace as all its spans do, as far as the options ask for that. No two of the
+// spans start at the same time.
+func (k *checker) checkPart(u *Unit, whole []unitSpan) error {
+	slices.SortFunc(whole, func(a, b unitSpan) int { return cmp.Compare(a.Start, b.Start) })
+	root, end, hasOwnRoot := []byte(nil), uint64(0), false
+	for _, s := range slices.Backward(whole) {
+		if end = max(end, s.End); s.ParentID == (trace.SpanID{}) {
+			root, hasOwnRoot = s.Name, hasOwnRoot || s.unit == u
+		}
+		isClient := func(c unitSpan) bool {
+			return c.SpanID == s.SpanID && c.Kind == trace.SpanKindClient && c.unit != s.unit
+		}
+		if s.Kind == trace.SpanKindServer && !k.o.NoRootTest && slices.ContainsFunc(whole, isClient) {
+			return fmt.Errorf("server span %s lies apart from its client, and may pass for a root", s.SpanID)
+		}
+	}
+	var scan eval.Scan
+	defer scan.End()
+	if err := u.Begin(k.ctx, &scan); err != nil {
+		return err
+	}
+	traces, err := scan.Segment().Traces(k.ctx)
+	if err != nil {
+		return err
+	}
+	sum, err := scan.TraceSummaries(nil)
+	if err != nil {
+		return err
+	}
+	n := uint32(slices.Index(traces.IDs, whole[0].TraceID))
+	showsRoot := !k.o.OnlyRoots || (k.o.RootNames && (hasOwnRoot || !k.o.SkipsChildren))
+	if got := sum.RootName(n); showsRoot && string(got) != string(root) {
+		return fmt.Errorf("got the root %q, want %q", got, root)
+	}
+	got := eval.Times{Start: sum.Start(n), End: sum.End(n)}
+	want := eval.Times{Start: int64(whole[0].Start), End: int64(end)}
+	if (!k.o.OnlyRoots || k.o.TraceTimes) && got != want {
+		return fmt.Errorf("got the times %v, want %v", got, want)
 	}
 	return nil
 }

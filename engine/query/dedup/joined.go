@@ -63,7 +63,7 @@ func newJoined(ctx context.Context, parts []segmentTraces) (*joinedSegment, erro
 		if len(rows) == 0 {
 			continue
 		}
-		p := joinedPart{source: x.seg.source, seg: x.seg.seg.Segment, base: uint32(len(all)), n: x.seg.info.Rows}
+		p := joinedPart{source: x.seg.source, seg: x.seg.seg, base: uint32(len(all)), n: x.seg.info.Rows}
 		p.rows = make([]uint32, len(rows))
 		for i, r := range rows {
 			p.rows[i] = r.row

@@ -104,10 +104,6 @@ func (c *divider) joinShared(ctx context.Context, segments []*segment, sharedTra
 	wanted := columnar.NewBitmap(sharedTraces)
 	wanted.Fill(sharedTraces)
 	if c.Candidates != nil {
-		if u := c.deferJoin(whole, sharedTraces); u != nil {
-			removeShared(segments)
-			return []*Unit{u}, nil
-		}
 		var err error
 		if wanted, err = c.Candidates.filter.MatchShared(ctx, views(whole), sharedTraces); err != nil {
 			return nil, err
@@ -148,23 +144,6 @@ func withShared(segments []*segment) []*segment {
 		}
 	}
 	return out
-}
-
-// deferJoin returns one unit for all shared traces, which selects the candidates when it is evaluated. It returns nil
-// if the traces are too large for that.
-func (c *divider) deferJoin(segments []*segment, sharedTraces int) *Unit {
-	u := &Unit{Source: joinedSource}
-	u.deferred = &deferredJoin{c: c.Candidates, segments: segments, sharedTraces: sharedTraces}
-	for _, p := range segments {
-		for _, t := range p.shared {
-			u.info.Rows += p.rowsOf(t)
-		}
-		u.info.End = max(u.info.End, p.info.End)
-	}
-	if u.info.Rows > maxJoined || len(segments) > 2*maxJoinedParts {
-		return nil
-	}
-	return u
 }
 
 // removeShared masks the shared traces in their segments.

@@ -26,12 +26,8 @@ func (u *Unit) Only(ctx context.Context, ids []trace.ID) (*Unit, error) {
 }
 
 func (u *Unit) onlyJoined(sorted []trace.ID) *Unit {
-	parts := u.parts
-	if u.deferred != nil {
-		parts = sharedParts(u.deferred.segments)
-	}
 	out := &Unit{Source: u.Source, chosen: true}
-	for _, part := range parts {
+	for _, part := range u.parts {
 		part.traces = slices.DeleteFunc(slices.Clone(part.traces), func(t sharedTrace) bool {
 			_, wanted := slices.BinarySearchFunc(sorted, part.seg.traces.IDs[t.Number], compareIDs)
 			return !wanted

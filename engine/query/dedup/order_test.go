@@ -5,14 +5,13 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
 func TestRowGroupsOfABlockStayTogetherAndInOrder(t *testing.T) {
 	group := func(block string, id byte, end int64) *Unit {
 		info := columnar.Info{MinID: trace.ID{id}, End: end}
-		return &Unit{origin: int(block[0] - 'a'), seg: eval.CachedSegment{}, info: info}
+		return &Unit{origin: int(block[0] - 'a'), seg: new(joinedSegment), info: info}
 	}
 	joined := func(end int64) *Unit { return &Unit{Source: joinedSource, info: columnar.Info{End: end}} }
 	units := []*Unit{

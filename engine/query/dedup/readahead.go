@@ -6,7 +6,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
-	"github.com/ringctl/ringctl/engine/query/eval"
 )
 
 // Steps returns the segments and rows that evaluating the units reads, in order.
@@ -14,19 +13,10 @@ import (
 // Not for use outside this module.
 func Steps(units []*Unit) (steps []readplan.Step) {
 	for _, u := range units {
-		switch seg := u.seg.(type) {
-		case nil:
-			parts := u.parts
-			if u.deferred != nil {
-				parts = sharedParts(u.deferred.segments)
-			}
-			steps = append(steps, partSteps(parts)...)
-		case eval.CachedSegment:
-			if !u.noMatch {
-				steps = append(steps, readplan.Step{Segment: seg.Segment, Rows: u.live})
-			}
-		default:
-			steps = append(steps, readplan.Step{Segment: seg, Rows: u.live})
+		if u.IsJoined() {
+			steps = append(steps, partSteps(u.parts)...)
+		} else if !u.noMatch {
+			steps = append(steps, readplan.Step{Segment: u.seg, Rows: u.live})
 		}
 	}
 	return steps
@@ -101,7 +91,7 @@ func planSegments(ctx context.Context, needs readplan.Needs, segments []*segment
 	return readplan.Begin(ctx, readplan.All, needs, func() (steps []readplan.Step) {
 		for _, p := range segments {
 			if read == nil || read(p) {
-				steps = append(steps, readplan.Step{Segment: p.seg.Segment})
+				steps = append(steps, readplan.Step{Segment: p.seg})
 			}
 		}
 		return steps

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/query/internal/planner"
 	"github.com/ringctl/ringctl/engine/trace"
 )
@@ -16,7 +15,7 @@ type segment struct {
 	source string
 	origin int // the index of its source
 	use    Use
-	seg    eval.CachedSegment
+	seg    columnar.Segment
 	info   *columnar.Info
 	traces *columnar.Traces // nil until load; never nil with shared traces
 	live   columnar.Bitmap  // the rows that count; nil: all

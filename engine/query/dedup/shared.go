@@ -54,7 +54,8 @@ func (c *divider) findShared(ctx context.Context, segments, byID []*segment) (sh
 	if err := checkShares(ctx, slices.Concat(groups...)); err != nil {
 		return 0, err
 	}
-	err = c.loadTraces(ctx, segments, slices.Concat(slices.DeleteFunc(slices.Clone(groups), isSharingKnown)...))
+	isKnown := func(group []*segment) bool { return groupSlot(ctx, sharings, group, nil).Has() }
+	err = c.loadTraces(ctx, segments, slices.Concat(slices.DeleteFunc(slices.Clone(groups), isKnown)...))
 	for i := 0; i < len(groups) && err == nil; i++ {
 		sharedTraces, err = recallSharedIDs(ctx, groups[i], sharedTraces)
 	}

@@ -78,7 +78,7 @@ func TestRecallSharedIDs(t *testing.T) {
 	all := make([]segment, 4)
 	for i := range all {
 		all[i].traces = new(columnar.Traces)
-		all[i].seg.Segment = &forgetful{known: map[string]any{}, random: r, hits: &hits}
+		all[i].seg = &forgetful{known: map[string]any{}, random: r, hits: &hits}
 		for id := range byte(30) {
 			if r.IntN(2) == 0 {
 				all[i].traces.IDs = append(all[i].traces.IDs, trace.ID{id})

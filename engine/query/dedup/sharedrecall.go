@@ -10,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/internal/reads/recall"
 )
 
 // Which traces some segments share depends only on the segments, and which spans only on their live rows. The queries
@@ -29,42 +30,45 @@ const sizeList, sizeListed = 24, 16
 // number never stands for two.
 var lastSerial atomic.Uint64
 
-// groupKey returns the key for the result of a group, and where it is kept; nil if a segment may still change.
-func groupKey(prefix string, group []*segment) (first columnar.Recaller, key string) {
-	const serialKey, sizeSerial = "serial", 128
-	text := []byte(prefix)
+// The results that segments keep.
+const (
+	serials    recall.Kind[uint64]            = "serial"
+	sharings   recall.Kind[*sharing]          = "shared"
+	overlaps   recall.Kind[*overlap]          = "overlap"
+	maskedRows recall.Kind[[]columnar.Bitmap] = "copies"
+)
+
+// groupSlot returns the place for a result of a group. There is none if a segment may still change. inputs returns what
+// else the result depends on; it may be nil.
+func groupSlot[V any](ctx context.Context, kind recall.Kind[V], group []*segment, inputs func() string) recall.Slot[V] {
+	var key []byte
 	for _, p := range group {
-		seg, immutable := p.seg.Segment.(columnar.Recaller)
-		if !immutable {
-			return nil, ""
-		}
-		serial, known := seg.Recall(serialKey).(uint64)
-		if !known {
+		slot := serials.In(p.seg)
+		serial, known := slot.Get()
+		if !slot.Exists() {
+			return recall.Slot[V]{}
+		} else if !known {
 			serial = lastSerial.Add(1)
-			seg.Remember(serialKey, serial, sizeSerial)
+			slot.Put(ctx, serial, 0)
 		}
-		if first == nil {
-			first = seg
-		}
-		text = binary.AppendUvarint(text, serial)
+		key = binary.AppendUvarint(key, serial)
 	}
-	return first, string(text)
-}
-
-const sharingPrefix = "shared "
-
-func isSharingKnown(group []*segment) bool {
-	place, key := groupKey(sharingPrefix, group)
-	return place != nil && place.Recall(key) != nil
+	if key == nil {
+		return recall.Slot[V]{}
+	}
+	if inputs != nil {
+		key = append(append(key, 0), inputs()...) // no serial is 0
+	}
+	return kind.In(group[0].seg, string(key))
 }
 
 // recallSharedIDs is numberSharedIDs for segments that have no shared traces yet. It reuses an earlier result.
 func recallSharedIDs(ctx context.Context, group []*segment, sharedTraces int) (int, error) {
-	place, key := groupKey(sharingPrefix, group)
-	if place == nil {
+	slot := groupSlot(ctx, sharings, group, nil)
+	if !slot.Exists() {
 		return numberSharedIDs(ctx, group, sharedTraces)
 	}
-	if known, ok := place.Recall(key).(*sharing); ok {
+	if known, ok := slot.Get(); ok {
 		for i, p := range group {
 			p.shared = renumbered(known.bySegment[i], sharedTraces)
 		}
@@ -79,7 +83,7 @@ func recallSharedIDs(ctx context.Context, group []*segment, sharedTraces int) (i
 		found.bySegment = append(found.bySegment, renumbered(p.shared, -sharedTraces))
 		size += sizeList + sizeListed*len(p.shared)
 	}
-	place.Remember(key, found, int64(size))
+	slot.Put(ctx, found, size)
 	return end, nil
 }
 
@@ -98,22 +102,19 @@ func (c *divider) recallOverlap(ctx context.Context, parts []segmentTraces, need
 	for i, x := range parts {
 		group[i] = x.seg
 	}
-	place, key := groupKey("overlap ", group)
-	if place != nil {
-		key += selectionKey(parts)
-		if known, ok := place.Recall(key).(*overlap); ok {
-			return known, nil
-		}
+	slot := groupSlot(ctx, overlaps, group, func() string { return selectionKey(parts) })
+	if known, ok := slot.Get(); ok {
+		return known, nil
 	}
 	o, err := findOverlap(ctx, parts, needs, c.Run)
-	if err != nil || place == nil {
-		return o, err
+	if err != nil {
+		return nil, err
 	}
 	size := 8 * cap(o.paired)
 	for _, p := range o.parts {
 		size += 2*sizeList + 8*len(p.copies) + sizeListed*cap(p.split)
 	}
-	place.Remember(key, o, int64(size))
+	slot.Put(ctx, o, size)
 	return o, nil
 }
 

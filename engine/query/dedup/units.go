@@ -2,7 +2,6 @@ package dedup
 
 import (
 	"context"
-	"slices"
 	"sort"
 	"strconv"
 
@@ -24,27 +23,19 @@ const (
 
 // Unit is a part of a request that can be evaluated independently: a segment and the rows that count.
 type Unit struct {
-	Source   string // for messages
-	origin   int    // the index of its source, unless it is joined
-	info     columnar.Info
-	seg      columnar.Segment
-	live     columnar.Bitmap // nil: all rows
-	parts    []segmentTraces // of a joined segment, which Begin creates
-	deferred *deferredJoin
-	noMatch  bool // dictionaries or bloom filters rule out a match
-	chosen   bool // see Chosen
+	Source  string // for messages
+	origin  int    // the index of its source, unless it is joined
+	info    columnar.Info
+	seg     columnar.Segment
+	live    columnar.Bitmap // nil: all rows
+	parts   []segmentTraces // of a joined segment, which Begin creates
+	noMatch bool            // dictionaries or bloom filters rule out a match
+	chosen  bool            // see Chosen
 	// nearHidden says that the dictionaries of the segment may have values of hidden rows.
 	nearHidden bool
 	roots      *sharedRoots // of its traces, in other segments; may be nil
 	lazyFields bool         // see Options.LazyFields
 	oneOf      int          // see OneOf
-}
-
-// deferredJoin finds the parts of a joined unit when it is evaluated.
-type deferredJoin struct {
-	c            *Candidates
-	segments     []*segment // before the shared traces were removed from them
-	sharedTraces int
 }
 
 // Info returns the size and the time range of the unit, for scheduling.
@@ -61,20 +52,13 @@ func (u *Unit) Whole() columnar.Segment {
 	if u.roots != nil || u.live != nil && u.live.Count() < u.info.Rows {
 		return nil
 	}
-	if c, ok := u.seg.(eval.CachedSegment); ok {
-		return c.Segment
-	}
 	return u.seg
 }
 
 // Recaller returns the segment of the unit if it can keep results, and a text that identifies the rows that count and
 // what they show of other segments.
 func (u *Unit) Recaller() (_ columnar.Recaller, rows string) {
-	seg := u.seg
-	if c, ok := seg.(eval.CachedSegment); ok {
-		seg = c.Segment
-	}
-	r, _ := seg.(columnar.Recaller)
+	r, _ := u.seg.(columnar.Recaller)
 	if r == nil || u.Whole() != nil {
 		return r, ""
 	}
@@ -109,23 +93,10 @@ func (u *Unit) segment(ctx context.Context) (columnar.Segment, error) {
 	if u.seg != nil {
 		return u.seg, nil
 	}
-	parts, rows := u.parts, u.info.Rows
-	if u.deferred != nil {
-		wanted, err := u.deferred.c.filter.MatchShared(ctx, views(u.deferred.segments), u.deferred.sharedTraces)
-		if err != nil {
-			return nil, err
-		}
-		var all Unit
-		for _, p := range u.deferred.segments {
-			traces := slices.DeleteFunc(slices.Clone(p.shared), func(t sharedTrace) bool { return !wanted.Has(uint32(t.Index)) })
-			all.addPart(segmentTraces{p, traces})
-		}
-		parts, rows = all.parts, all.info.Rows
-	}
-	if err := budget.FromContext(ctx).Take(sizeJoined * int64(rows)); err != nil {
+	if err := budget.FromContext(ctx).Take(sizeJoined * int64(u.info.Rows)); err != nil {
 		return nil, err
 	}
-	return newJoined(ctx, parts)
+	return newJoined(ctx, u.parts)
 }
 
 // Options selects spans and says how the copies and parts of their traces are combined.

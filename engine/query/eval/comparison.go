@@ -218,7 +218,7 @@ func (l *comparison) columnSet(s *Scan, st *comparisonState, i int) (*codeSet, e
 	if err != nil || d == nil {
 		return nil, err
 	}
-	return s.cache.match(matchKey{l.text, i}, func() (*codeSet, error) { return matchDict(d, l.matcher, s.Context.Err) })
+	return matchDict(d, l.matcher, s.Context.Err)
 }
 
 // prepareFixed is prepareSpan for an intrinsic column, whose nulls stand for the empty string or 0.
@@ -265,7 +265,7 @@ func (l *comparison) tableSet(s *Scan) (*codeSet, error) {
 		}
 		return l.matcher.value(v)
 	}
-	if s.lacksResourceKey(l.attr) || l.resourcesLackText(s) { // one entry stands for all
+	if s.lacksResourceKey(l.attr) { // one entry stands for all
 		set := newCodeSet(1)
 		if matches(Value{}) {
 			set.add(0)
@@ -291,13 +291,6 @@ func (l *comparison) tableSet(s *Scan) (*codeSet, error) {
 	}
 	s.tableSets[key] = set
 	return set, nil
-}
-
-// resourcesLackText reports whether the segment can tell, without its table, that no resource has a required text.
-func (l *comparison) resourcesLackText(s *Scan) bool {
-	seg, ok := s.seg.(columnar.ResourceExcluder)
-	text := l.matcher.requiredText()
-	return ok && len(text) > 0 && s.TableScope(l.attr) == columnar.ScopeResource && seg.ResourcesLack(s.Context, text)
 }
 
 type tableKey struct {

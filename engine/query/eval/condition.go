@@ -113,9 +113,9 @@ func newBoolean(f *traceql.Binary) (Condition, error) {
 		list = append(list, p)
 	}
 	if f.Op == traceql.OpAnd {
-		return withJointRecall(&allOf{list, rootKeys(list)}, f.Op, list), nil
+		return &allOf{list, rootKeys(list)}, nil
 	}
-	return withJointRecall(&anyOf{list}, f.Op, list), nil
+	return &anyOf{list}, nil
 }
 
 func (p constant) Share(*Scan) (float64, error) {

@@ -1,9 +1,8 @@
 package eval
 
 import (
-	"strconv"
-
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/recall"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
@@ -29,50 +28,17 @@ func withRecall(c *comparison, operand traceql.Type) Condition {
 			return c
 		}
 	}
-	return &recalled{c, "rows " + operand.String() + " " + c.text}
+	return &recalled{c, operand.String() + " " + c.text}
 }
 
-// withJointRecall caches the result of && or || if every operand can be cached.
-func withJointRecall(all Condition, op traceql.Op, parts []Condition) Condition {
-	key := op.String()
-	for _, part := range parts {
-		r, ok := part.(*recalled)
-		if !ok || len(key)+len(r.key) > maxJointKey {
-			return all
-		}
-		key += strconv.Quote(r.key)
-	}
-	return &recalled{all, key}
-}
+// Segment returns the segment of the scan.
+func (s *Scan) Segment() columnar.Segment { return s.seg }
 
-// maxJointKey bounds the work for the keys of long and nested expressions.
-const maxJointKey = 1024
-
-// Recall returns the value that Remember kept for the segment, or nil.
-func (s *Scan) Recall(key string) any {
-	if seg, ok := s.seg.(columnar.Recaller); ok {
-		return seg.Recall(key)
-	}
-	return nil
-}
-
-// Remember keeps a value of some bytes for later queries if the segment is immutable.
-func (s *Scan) Remember(key string, value any, size int) {
-	if s.canRemember() {
-		s.seg.(columnar.Recaller).Remember(key, value, int64(size)+sizeCached)
-	}
-}
-
-// canRemember reports whether results are valid for later queries. Damage hides values, and the regular expressions of a
-// canceled query stop matching.
-func (s *Scan) canRemember() bool {
-	_, immutable := s.seg.(columnar.Recaller)
-	return immutable && s.Context.Err() == nil && len(columnar.DamageFrom(s.Context).Missing()) == 0
-}
+const matches recall.Kind[*matchingRows] = "rows"
 
 // Share implements [Condition].
 func (c *recalled) Share(s *Scan) (float64, error) {
-	if known, ok := s.Recall(c.key).(*matchingRows); ok {
+	if known, ok := matches.In(s.seg, c.key).Get(); ok {
 		return float64(known.count) / float64(s.Len), nil
 	}
 	return c.Condition.Share(s)
@@ -80,10 +46,11 @@ func (c *recalled) Share(s *Scan) (float64, error) {
 
 // Eval implements [Condition].
 func (c *recalled) Eval(s *Scan, within, out columnar.Bitmap) error {
-	known, ok := s.Recall(c.key).(*matchingRows)
+	slot := matches.In(s.seg, c.key)
+	known, ok := slot.Get()
 	if !ok {
 		// A few rows are missing where a segment shares traces with its neighbours.
-		if !s.canRemember() || within.Count() < s.Len-s.Len/8 {
+		if !slot.Accepts(s.Context) || within.Count() < s.Len-s.Len/8 {
 			return c.Condition.Eval(s, within, out)
 		}
 		defer s.Reset(s.Mark())
@@ -93,7 +60,7 @@ func (c *recalled) Eval(s *Scan, within, out columnar.Bitmap) error {
 			return err
 		}
 		known = &matchingRows{rows, rows.Count()}
-		s.Remember(c.key, known, 8*len(rows))
+		slot.Put(s.Context, known, 8*len(rows))
 	}
 	for i, word := range known.rows {
 		out[i] |= word & within[i]

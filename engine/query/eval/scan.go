@@ -21,7 +21,6 @@ type Scan struct {
 	seg     columnar.Segment
 	Info    *columnar.Info
 	Len     int
-	cache   *matchCache // of the segment; may be nil
 
 	Elements ElementChooser // of the pipeline in evaluation, as is asked; see [Pipeline.Bind]
 	asked    []askedField
@@ -136,9 +135,9 @@ func (s *Scan) Begin(ctx context.Context, seg columnar.Segment, live columnar.Bi
 		s.cols, s.comparisons = make(map[ColumnKey]*ColumnSet), make(map[*comparison]*comparisonState)
 		s.tableSets = make(map[tableKey]*codeSet)
 	}
-	s.Memory, s.owed, s.cache = budget.FromContext(ctx), 0, nil
+	s.Memory, s.owed = budget.FromContext(ctx), 0
 	if r, ok := seg.(CachedSegment); ok {
-		seg, s.cache = r.Segment, r.cache
+		seg = r.Segment
 	}
 	s.Context, s.seg, s.Info, s.Len = ctx, seg, seg.Info(), seg.Info().Rows
 	s.traces, s.nested, s.sum, s.roots, s.bitmapsUsed = nil, nil, nil, nil, 0

@@ -38,7 +38,8 @@ type Opener struct {
 // Open opens blocks as sources that a request uses in the given way.
 func (o *Opener) Open(ctx context.Context, ids []string, use dedup.Use) []columnar.Source {
 	q := NewQuery(&query.Request{Tenant: o.Tenant, TraceID: o.TraceID}, o.Blocks, nil)
-	q.openWith(ctx, ids, use, true)
+	q.fields = true
+	q.Open(ctx, ids, use)
 	o.Missing, o.Errs = append(o.Missing, gap.Texts(q.gaps)...), append(o.Errs, q.errs...)
 	return q.sources
 }

@@ -132,20 +132,24 @@ func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s st
 	var fatal error
 	next := 0
 	merged := budget.FromContext(ctx).Part()
-	gate := &threadGate{memory: merged, noneLeft: make(chan struct{})}
-	take := func() *dedup.Unit {
+	gate, progress := &threadGate{memory: merged}, sync.NewCond(&mu)
+	take := func(thread int) *dedup.Unit {
 		mu.Lock()
 		defer mu.Unlock()
-		if fatal != nil || next == len(units) || s.done(units[next]) {
-			return nil
+		progress.Broadcast() // the last unit of this thread has returned its memory
+		for fatal == nil && next < len(units) && !s.done(units[next]) {
+			if gate.isOpen(thread) {
+				next++
+				return units[next-1]
+			}
+			progress.Wait()
 		}
-		next++
-		return units[next-1]
+		return nil
 	}
 	add := func(u *dedup.Unit, part *R, err error, memory int64) {
 		mu.Lock()
 		defer mu.Unlock()
-		gate.largest.Store(max(gate.largest.Load(), memory))
+		gate.largest = max(gate.largest, memory)
 		if err == nil && fatal == nil {
 			err = cmp.Or(s.merge(part), merged.Set(s.size()))
 		}
@@ -166,12 +170,7 @@ func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s st
 	}
 	work := func(thread int) {
 		ctx := readplan.WithThread(ctx)
-		for {
-			gate.await(thread)
-			u := take()
-			if u == nil {
-				return
-			}
+		for u := take(thread); u != nil; u = take(thread) {
 			step, end := budget.Step(ctx)
 			part, err := run(step, u)
 			add(u, part, err, budget.FromContext(step).Peak())
@@ -184,7 +183,6 @@ func runUnits[R any](ctx context.Context, units []*dedup.Unit, threads int, s st
 		wg.Go(func() { work(thread) })
 	}
 	work(0)
-	close(gate.noneLeft)
 	wg.Wait()
-	return markCrowded(fatal, budget.FromContext(ctx), threads)
+	return blameThreads(fatal, budget.FromContext(ctx), threads)
 }

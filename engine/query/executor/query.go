@@ -3,7 +3,6 @@ package executor
 import (
 	"context"
 	"slices"
-	"strings"
 	"sync/atomic"
 
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -42,6 +41,7 @@ type FieldlessOpener interface {
 // damage as an error.
 type Query struct {
 	req     *query.Request
+	fields  bool // see listsFields
 	blocks  BlockOpener
 	sources []columnar.Source
 	gaps    []gap.Gap // one for each block that could not be opened
@@ -54,7 +54,7 @@ type Query struct {
 // NewQuery returns the handle of a request, with the sources that are open already, such as recent data. If the request
 // names deletions, blocks must be a [DeletionSource].
 func NewQuery(req *query.Request, blocks BlockOpener, open []columnar.Source) *Query {
-	q := &Query{req: req, blocks: blocks}
+	q := &Query{req: req, fields: listsFields(req), blocks: blocks}
 	for _, source := range open {
 		if u, ok := source.(*columnar.Unopened); ok {
 			q.addUnopened(u.ID, u.Err)
@@ -74,15 +74,11 @@ const concurrentOpens = 64
 
 // Open adds blocks that the request uses in the given way. A block that cannot be opened becomes a gap.
 func (q *Query) Open(ctx context.Context, ids []string, use dedup.Use) {
-	q.openWith(ctx, ids, use, listsFields(q.req))
-}
-
-func (q *Query) openWith(ctx context.Context, ids []string, use dedup.Use, fields bool) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	blocks, errs := make([]columnar.Source, len(ids)), make([]error, len(ids))
 	_ = parallel(concurrentOpens)(len(ids), func(i int) error { // an error does not stop the others
-		blocks[i], errs[i] = q.openBlock(ctx, ids[i], fields)
+		blocks[i], errs[i] = q.openBlock(ctx, ids[i])
 		if errs[i] == nil && q.hold(ctx, blocks[i]) != nil {
 			stop() // Run reports it
 		}
@@ -105,12 +101,12 @@ func (q *Query) hold(ctx context.Context, source columnar.Source) error {
 	return nil
 }
 
-func (q *Query) openBlock(ctx context.Context, id string, fields bool) (_ columnar.Source, err error) {
+func (q *Query) openBlock(ctx context.Context, id string) (_ columnar.Source, err error) {
 	defer panics.Recover(&err)
 	if o, ok := q.blocks.(TraceOpener); ok && q.req.TraceID != nil {
 		return o.OpenTrace(ctx, q.req.Tenant, id, *q.req.TraceID)
 	}
-	if o, ok := q.blocks.(FieldlessOpener); ok && !fields {
+	if o, ok := q.blocks.(FieldlessOpener); ok && !q.fields {
 		return o.OpenWithoutFields(ctx, q.req.Tenant, id)
 	}
 	return q.blocks.Open(ctx, q.req.Tenant, id)
@@ -120,9 +116,9 @@ func (q *Query) openBlock(ctx context.Context, id string, fields bool) (_ column
 func listsFields(req *query.Request) bool {
 	switch {
 	case req.TagValues != nil:
-		return strings.Contains(req.TagValues.Tag, "event") || strings.Contains(req.TagValues.Tag, "link")
+		return req.TagValues.ListsFields()
 	case req.Metrics != nil:
-		return strings.Contains(req.Metrics.Query, "compare")
+		return req.Metrics.ListsFields()
 	}
 	return req.Tags != nil
 }

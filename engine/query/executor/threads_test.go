@@ -76,19 +76,3 @@ func TestFurtherThreadsUseOnlySpareMemory(t *testing.T) {
 		})
 	}
 }
-
-func TestAnotherAttemptWaitsForOtherQueries(t *testing.T) {
-	for held, want := range map[time.Duration]time.Duration{time.Second: time.Second, time.Hour: 2 * time.Second} {
-		synctest.Test(t, func(t *testing.T) {
-			all, began := budget.New(1000, "limit"), time.Now()
-			if err := all.Take(600); err != nil {
-				t.Fatal(err)
-			}
-			defer time.AfterFunc(held, func() { all.Return(600) }).Stop()
-			awaitOthers(budget.NewContext(t.Context(), all.Query(0, "")))
-			if got := time.Since(began); got < want || got > want+10*gatePoll { // virtual time
-				t.Errorf("others hold memory for %v: got a wait of %v, want about %v", held, got, want)
-			}
-		})
-	}
-}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 
@@ -35,18 +34,17 @@ type comparison struct {
 	onlyRoots  bool // it counts no other spans
 	// recount holds the only groups and values that a second pass counts; nil in the first pass.
 	recount       map[comparedGroup]*valueSet
-	recountedKeys map[string]bool // of the span attributes among them
+	recountedKeys map[traceql.Scope]map[string]bool // of the attributes among them
 
-	extractKey, selectionKey string    // see extractPlace
-	units                    sync.Pool // of *comparedUnit
+	extractKey string    // see extractSlot
+	units      sync.Pool // of *comparedUnit
 }
 
 func newComparison(m *traceql.MetricPipe) (*comparison, error) {
 	p, err := eval.NewCondition(m.Selection.Expr)
 	return &comparison{
 		selection: p, start: m.Start, end: m.End, top: m.TopN, onlyRoots: addTraceUse(new(planner.TraceUse), m),
-		extractKey:   (&traceql.Query{Pipeline: m.Pipeline}).String(),
-		selectionKey: strconv.Quote(traceql.FieldString(m.Selection.Expr)),
+		extractKey: (&traceql.Query{Pipeline: m.Pipeline}).String(),
 	}, err
 }
 
@@ -56,6 +54,12 @@ func (p *Plan) comparison() *comparison {
 		return nil
 	}
 	return p.functions[0].comparison
+}
+
+// ListsFields reports whether the request needs [columnar.Info.Fields], as compare() does.
+func (r *Request) ListsFields() bool {
+	p, err := Prepare(Request{Query: r.Query, Start: r.Start, End: r.End, Step: r.Step, Instant: r.Instant})
+	return err != nil || p.comparison() != nil
 }
 
 // An attribute is tallied if it has more than maxUntallied values, or their series more than maxUntalliedPoints steps.
@@ -89,34 +93,33 @@ func unquoteKey(name string) string {
 
 // setRecount restricts the comparison to some values.
 func (c *comparison) setRecount(tallies []*Tally) {
-	c.recount, c.recountedKeys = map[comparedGroup]*valueSet{}, map[string]bool{}
+	c.recount, c.recountedKeys = map[comparedGroup]*valueSet{}, map[traceql.Scope]map[string]bool{}
+	for _, scope := range listScopes {
+		c.recountedKeys[scope] = map[string]bool{}
+	}
 	for _, t := range tallies {
 		c.recount[t.group()] = newValueSet(t.Fingerprints, t.Dropped)
-		if key, ok := strings.CutPrefix(t.Attr, traceql.ScopeSpan.String()+"."); ok {
-			c.recountedKeys[unquoteKey(key)] = true
+		for scope, keys := range c.recountedKeys {
+			if key, ok := strings.CutPrefix(t.Attr, scope.String()+"."); ok {
+				keys[unquoteKey(key)] = true
+			}
 		}
 	}
 }
 
-var (
-	comparedIntrinsics = [...]traceql.Intrinsic{
-		traceql.Name, traceql.Status, traceql.StatusMessage, traceql.Kind,
-		traceql.TraceRootName, traceql.TraceRootService, traceql.InstrumentationName, traceql.InstrumentationVersion,
-	}
-	comparedScopes = map[columnar.Scope]traceql.Scope{
-		columnar.ScopeResource:        traceql.ScopeResource,
-		columnar.ScopeInstrumentation: traceql.ScopeInstrumentation,
-	}
-)
+var comparedIntrinsics = [...]traceql.Intrinsic{
+	traceql.Name, traceql.Status, traceql.StatusMessage, traceql.Kind,
+	traceql.TraceRootName, traceql.TraceRootService, traceql.InstrumentationName, traceql.InstrumentationVersion,
+}
 
-// attrs lists the attributes and intrinsics to count in the rows of an extractor, and indexes its tables. With an
-// overflow list, those of spans are only the ones with some keys.
-func (c *comparison) attrs(x *extractor, overflow bool, keys []string) (out []*traceql.Attr, _ error) {
+// columnAttrs lists the intrinsics and the attributes of spans to count. With an overflow list, the latter are only
+// those with some keys.
+func (c *comparison) columnAttrs(s *eval.Scan, overflow bool, keys []string) (out []*traceql.Attr) {
 	for _, i := range comparedIntrinsics {
 		out = append(out, &traceql.Attr{Intrinsic: i})
 	}
 	if !overflow {
-		for _, f := range x.s.Fields() {
+		for _, f := range s.Fields() {
 			if f.Scope == columnar.ScopeSpan {
 				keys = append(keys, f.Key)
 			}
@@ -124,34 +127,11 @@ func (c *comparison) attrs(x *extractor, overflow bool, keys []string) (out []*t
 		slices.Sort(keys)
 	}
 	for _, key := range slices.Compact(keys) {
-		if !c.onlyRoots || !x.s.RootsLack(key) {
+		if !c.onlyRoots || !s.RootsLack(key) {
 			out = append(out, &traceql.Attr{Scope: traceql.ScopeSpan, Name: key})
 		}
 	}
-	for _, table := range [...]struct {
-		scope columnar.Scope
-		index *tableIndex
-	}{{columnar.ScopeResource, &x.resources}, {columnar.ScopeInstrumentation, &x.scopes}} {
-		if !c.countsScope(comparedScopes[table.scope]) {
-			continue
-		}
-		attrs, err := table.index.build(x, table.scope)
-		if err != nil {
-			return nil, err
-		}
-		out = append(out, attrs...)
-	}
-	return slices.DeleteFunc(out, func(a *traceql.Attr) bool { return c.recount != nil && !c.counts(a.String()) }), nil
-}
-
-// countsScope reports whether this pass counts attributes of a scope.
-func (c *comparison) countsScope(scope traceql.Scope) bool {
-	for g := range c.recount {
-		if strings.HasPrefix(g.attr, scope.String()+".") {
-			return true
-		}
-	}
-	return c.recount == nil
+	return slices.DeleteFunc(out, func(a *traceql.Attr) bool { return c.recount != nil && !c.counts(a.String()) })
 }
 
 // counts reports whether this pass counts an attribute on some side.
@@ -160,10 +140,11 @@ func (c *comparison) counts(attr string) bool {
 	return c.recount == nil || slices.ContainsFunc(sides[:], recounted)
 }
 
-// countsOthers reports whether this pass counts span attributes without one of some sorted keys.
-func (c *comparison) countsOthers(keys []string) bool {
-	for key := range c.recountedKeys {
-		if _, found := slices.BinarySearch(keys, key); !found {
+// countsListed reports whether this pass counts attributes of a scope without a column. Those of spans with some sorted
+// keys have one.
+func (c *comparison) countsListed(scope traceql.Scope, columns []string) bool {
+	for key := range c.recountedKeys[scope] {
+		if _, found := slices.BinarySearch(columns, key); !found || scope != traceql.ScopeSpan {
 			return true
 		}
 	}

@@ -107,7 +107,7 @@ type unlabelledSeries struct {
 func (c *comparisonCounter) add(a *extractedAttr, in countedRows) (unlabelled []unlabelledSeries, _ error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if (a.overflowed || a.rare) && c.names.isFull() && c.attrs[a.name] == nil {
+	if a.rare && c.names.isFull() && c.attrs[a.name] == nil {
 		c.omitted.Store(true)
 		return nil, nil
 	}

@@ -1,7 +1,6 @@
 package metrics
 
 import (
-	"bytes"
 	"encoding/binary"
 	"math"
 	"slices"
@@ -24,8 +23,7 @@ type extract struct {
 	starts  []int64   // parallel to rows, as are the weights
 	weights []float64 // nil: 1
 	attrs   []*extractedAttr
-	// overflow has further attributes; it may be nil.
-	overflow *overflowExtract
+	lists   [len(listScopes)]*listExtract // further attributes; each may be nil
 }
 
 // extractedAttr holds the values of an attribute in the rows of an extract.
@@ -35,26 +33,12 @@ type extractedAttr struct {
 	// numbers has the position of each value in fingerprints plus 1, or 0 for none. It is parallel to places, which are
 	// positions in the rows of the extract; nil stands for all.
 	numbers, places []uint32
-	pattern         *pattern // replaces numbers and places if it is not nil
 	fingerprints    []uint64
 	labels          columnar.Dict // the first values, each as its kind, its number and its bytes
 
-	rare       bool     // it is left out if there are too many attributes
-	overflowed bool     // it is a part of an overflowExtract
-	entries    []uint32 // of the values in labels, if it is
+	rare    bool     // it is left out if there are too many attributes
+	entries []uint32 // of the values in labels, if it is a part of a listExtract
 }
-
-// pattern holds the numbers of an attribute with few values, for all rows. Values are numbered in the order of their
-// first row, so attributes that divide the rows alike have the same pattern: constants, or the name, the ID and the
-// node of a pod. It is stored and counted once.
-type pattern struct {
-	index   int // among those of the extract
-	values  int
-	numbers []uint8
-}
-
-// maxPatterns bounds the patterns of an extract, and so the memory of counting them.
-const maxPatterns = 64
 
 // Estimated memory.
 const (
@@ -77,17 +61,14 @@ func (a *extractedAttr) size() int {
 
 func (a *extractedAttr) clone() *extractedAttr {
 	return &extractedAttr{
-		attr: a.attr, name: a.name, pattern: a.pattern, numbers: slices.Clone(a.numbers), places: slices.Clone(a.places),
-		fingerprints: slices.Clone(a.fingerprints), rare: a.rare,
-		labels: columnar.Dict{Arena: slices.Clone(a.labels.Arena), Offsets: slices.Clone(a.labels.Offsets)},
+		attr: a.attr, name: a.name, numbers: slices.Clone(a.numbers), places: slices.Clone(a.places),
+		fingerprints: slices.Clone(a.fingerprints),
+		labels:       columnar.Dict{Arena: slices.Clone(a.labels.Arena), Offsets: slices.Clone(a.labels.Offsets)},
 	}
 }
 
 // place returns the position in the rows of the extract at which a value first occurs.
 func (a *extractedAttr) place(number uint32) int {
-	if a.pattern != nil {
-		return slices.Index(a.pattern.numbers, uint8(number))
-	}
 	i := slices.Index(a.numbers, number)
 	if a.places != nil {
 		return int(a.places[i])
@@ -98,7 +79,7 @@ func (a *extractedAttr) place(number uint32) int {
 // label returns a copy of the value with a number, or nil if it must be read from the segment.
 func (a *extractedAttr) label(number uint32) *trace.Value {
 	at := int(number - 1)
-	if a.overflowed {
+	if a.entries != nil {
 		at = int(a.entries[at])
 	}
 	if at >= a.labels.Len() || len(a.labels.Bytes(at)) == 0 {
@@ -111,11 +92,9 @@ func (a *extractedAttr) label(number uint32) *trace.Value {
 
 // extractor reads an extract, one attribute after the other.
 type extractor struct {
-	s                 *eval.Scan
-	rows              []uint32
-	within            columnar.Bitmap // the rows
-	patterns          []*pattern
-	resources, scopes tableIndex
+	s      *eval.Scan
+	rows   []uint32
+	within columnar.Bitmap // the rows
 
 	// Of the current attribute.
 	current  extractedAttr
@@ -123,7 +102,6 @@ type extractor struct {
 	sparse   []uint32 // rows
 	places   []uint32
 	numbers  []uint32
-	short    []uint8
 	// A second pass counts all values but its candidates together, so these others share the number of their first.
 	candidates [len(sides)]*valueSet
 	others     uint32
@@ -154,7 +132,7 @@ func (x *extractor) readRows(p *Plan, rows columnar.Bitmap, clip bool) (*extract
 		}
 		return true
 	})
-	x.rows, x.patterns = out.rows, x.patterns[:0]
+	x.rows = out.rows
 	return out, err
 }
 
@@ -165,24 +143,13 @@ func (x *extractor) read(c *comparison, attr *traceql.Attr) (_ *extractedAttr, e
 	for i, side := range sides {
 		x.candidates[i] = c.recount[comparedGroup{side, a.name}]
 	}
-	a.labels, a.rare = columnar.Dict{Arena: a.labels.Arena[:0], Offsets: a.labels.Offsets[:0]}, false
-	switch attr.Scope {
-	case traceql.ScopeResource:
-		x.resources.read(x, attr)
-	case traceql.ScopeInstrumentation:
-		x.scopes.read(x, attr)
-	default:
-		err = x.readColumns(attr)
-	}
-	a.fingerprints = x.distinct.fingerprints
-	a.numbers, a.pattern = x.numbers, x.patternOf(a)
-	if a.pattern != nil {
-		a.numbers = nil
-	}
+	a.labels = columnar.Dict{Arena: a.labels.Arena[:0], Offsets: a.labels.Offsets[:0]}
+	err = x.readColumns(attr)
+	a.fingerprints, a.numbers = x.distinct.fingerprints, x.numbers
 	return a, err
 }
 
-// readColumns sets the numbers of an attribute of spans, or of an intrinsic.
+// readColumns sets the numbers of an attribute.
 func (x *extractor) readColumns(attr *traceql.Attr) error {
 	rows, err := x.chooseRows(attr)
 	x.distinct.reset(len(rows))
@@ -198,37 +165,11 @@ func (x *extractor) readColumns(attr *traceql.Attr) error {
 	})
 }
 
-// patternOf returns the pattern of the current attribute, or nil if it gets none.
-func (x *extractor) patternOf(a *extractedAttr) *pattern {
-	if a.places != nil || len(a.fingerprints) == 0 || len(a.fingerprints) > math.MaxUint8 {
-		return nil
-	}
-	short := slices.Grow(x.short[:0], len(x.numbers))[:len(x.numbers)]
-	for i, number := range x.numbers {
-		short[i] = uint8(number)
-	}
-	x.short = short
-	for _, p := range x.patterns {
-		if p.values == len(a.fingerprints) && bytes.Equal(p.numbers, short) {
-			return p
-		}
-	}
-	if len(x.patterns) == maxPatterns {
-		return nil
-	}
-	p := &pattern{index: len(x.patterns), values: len(a.fingerprints), numbers: slices.Clone(short)}
-	x.patterns = append(x.patterns, p)
-	return p
-}
-
-// mostSparse returns the number of rows up to which an attribute lists its places.
-func (x *extractor) mostSparse() int { return len(x.rows) / 4 }
-
 // chooseRows returns the rows to visit for an attribute: all, unless few are known to have a value.
 func (x *extractor) chooseRows(attr *traceql.Attr) (_ []uint32, err error) {
 	var sparse bool
 	x.current.places, x.places = nil, x.places[:0]
-	x.sparse, sparse, err = x.s.SparseRows(x.sparse[:0], attr, x.within, x.mostSparse())
+	x.sparse, sparse, err = x.s.SparseRows(x.sparse[:0], attr, x.within, len(x.rows)/4)
 	if err != nil || !sparse {
 		return x.rows, err
 	}

@@ -37,9 +37,7 @@ func (p *Plan) ReadAhead(ctx context.Context, units []*dedup.Unit) (_ context.Co
 		ctx, endEvicted = readplan.Begin(ctx, readplan.OnMatch, p.needs(), steps(func(*dedup.Unit) bool { return true }))
 	}
 	ctx, endAll := readplan.Begin(ctx, readplan.All, p.needs(), steps(func(u *dedup.Unit) bool {
-		seg, key := p.recallerOf(u)
-		x, _ := p.extractPlace(u).recall()
-		return (seg == nil || seg.Recall(key) == nil) && x == nil
+		return !p.resultSlot(u).Has() && !p.extractSlot(u).Has()
 	}))
 	if p.comparison() == nil {
 		return ctx, endAll
@@ -47,88 +45,9 @@ func (p *Plan) ReadAhead(ctx context.Context, units []*dedup.Unit) (_ context.Co
 	var selection readplan.Needs
 	selection.AddExpr(p.functions[0].expr.Selection.Expr)
 	ctx, endSelection := readplan.Begin(ctx, readplan.All, selection, steps(func(u *dedup.Unit) bool {
-		x, selected := p.extractPlace(u).recall()
-		return x != nil && selected == nil
+		return p.extractSlot(u).Has()
 	}))
-	ctx, endLabels := p.readLabelsAhead(ctx, units)
-	return ctx, func() { endLabels(); endSelection(); endAll(); endEvicted() }
-}
-
-// readLabelsAhead plans the reads of a second pass for labels that are too long for the extracts. They are in a few
-// pages, and the other plans would fetch their whole columns.
-func (p *Plan) readLabelsAhead(ctx context.Context, units []*dedup.Unit) (_ context.Context, end func()) {
-	c := p.comparison()
-	if c.recount == nil {
-		return ctx, func() {}
-	}
-	needs := readplan.Needs{Wide: true}
-	var steps []readplan.Step
-	var overflow overflowReader
-	planned := map[string]map[uint64]bool{} // fingerprints by attribute; a label is read once
-	for _, u := range units {
-		x, _ := p.extractPlace(u).recall()
-		if x == nil {
-			continue
-		}
-		rows := columnar.NewBitmap(u.Info().Rows)
-		for a, number := range c.unlabelled(x, &overflow) {
-			if planned[a.name] == nil {
-				planned[a.name] = map[uint64]bool{}
-				if a.overflowed {
-					needs.Overflow = true
-				} else {
-					needs.AddAttr(a.attr)
-				}
-			}
-			if f := a.fingerprints[number-1]; !planned[a.name][f] {
-				planned[a.name][f] = true
-				rows.Set(x.rows[a.place(number)])
-			}
-		}
-		if !rows.Empty() {
-			for _, step := range stepsOf(u)() {
-				steps = append(steps, readplan.Step{Segment: step.Segment, Rows: rows})
-			}
-		}
-	}
-	return readplan.Begin(ctx, readplan.All, needs, func() []readplan.Step { return steps })
-}
-
-// unlabelled yields the values of a second pass that an extract has without a label.
-func (c *comparison) unlabelled(x *extract, r *overflowReader) iter.Seq2[*extractedAttr, uint32] {
-	return func(yield func(*extractedAttr, uint32) bool) {
-		visit := func(a *extractedAttr) bool {
-			labelled := a.labels.Len()
-			if a.overflowed { // any of its labels may be missing
-				labelled = 0
-			}
-			for _, side := range sides {
-				candidates := c.recount[comparedGroup{side, a.name}]
-				if candidates == nil {
-					continue
-				}
-				for _, number := range candidates.appendNumbers(nil, a.fingerprints[labelled:]) {
-					if number += uint32(labelled); a.label(number) == nil && !yield(a, number) {
-						return false
-					}
-				}
-			}
-			return true
-		}
-		for _, a := range x.attrs {
-			if !visit(a) {
-				return
-			}
-		}
-		if x.overflow == nil || !x.overflow.lacksLabels {
-			return
-		}
-		for i, named := range x.overflow.attrs {
-			if c.counts(named.name) && !visit(r.attr(x.overflow, i)) {
-				return
-			}
-		}
-	}
+	return ctx, func() { endSelection(); endAll(); endEvicted() }
 }
 
 // plansItself reports whether a unit stays out of the plans of the query. compare() reads a joined unit from all its

@@ -209,16 +209,14 @@ func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.R
 
 // Run evaluates a unit, or recalls its result.
 func (p *Plan) Run(ctx context.Context, u *dedup.Unit) (*Result, error) {
-	seg, key := p.recallerOf(u)
-	if seg == nil {
-		return p.evaluate(ctx, u, nil)
-	}
-	if r, err := p.recall(ctx, seg, key); r != nil {
+	slot := p.resultSlot(u)
+	if known, ok := slot.Get(); ok {
+		r, err := p.recall(ctx, known)
 		return r, cmp.Or(err, ctx.Err())
 	}
 	r, err := p.evaluate(ctx, u, nil)
 	if err == nil {
-		p.remember(ctx, seg, key, u.Info(), r)
+		p.remember(ctx, slot, u.Info(), r)
 	}
 	return r, err
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/recall"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/eval"
@@ -21,27 +22,20 @@ type recalled struct {
 	stats     eval.Stats
 }
 
-// recallerOf returns the segment of a unit and the key of its result if all its spans are within the range, else nil.
-func (p *Plan) recallerOf(u *dedup.Unit) (_ columnar.Recaller, key string) {
+const results recall.Kind[*recalled] = "metrics"
+
+// resultSlot returns the place of a unit's result. It has one if all its spans are within the range.
+func (p *Plan) resultSlot(u *dedup.Unit) recall.Slot[*recalled] {
 	info := u.Info()
-	if p.req.Instant || info.Start <= p.v.start || info.End > p.v.stamp(p.v.n-1) {
-		return nil, ""
-	}
-	for _, l := range p.functions {
-		if l.comparison != nil { // keeps an extract instead
-			return nil, ""
-		}
+	if p.req.Instant || info.Start <= p.v.start || info.End > p.v.stamp(p.v.n-1) || p.comparison() != nil {
+		return recall.Slot[*recalled]{}
 	}
 	seg, rows := u.Recaller()
-	return seg, fmt.Sprintf("%d %d %s", p.v.step, p.exemplarsOf(u), p.req.Query) + columnar.RecallSeparator + rows
+	return results.In(seg, fmt.Sprint(p.v.step, p.exemplarsOf(u)), p.req.Query, rows)
 }
 
-// recall returns the result that remember kept, or nil.
-func (p *Plan) recall(ctx context.Context, seg columnar.Recaller, key string) (*Result, error) {
-	known, ok := seg.Recall(key).(*recalled)
-	if !ok {
-		return nil, nil
-	}
+// recall returns a result that remember kept.
+func (p *Plan) recall(ctx context.Context, known *recalled) (*Result, error) {
 	r := p.Empty()
 	r.Stats, r.Functions = known.stats, moved(known.functions, int(known.first-p.v.start/p.v.step), p.v.n)
 	return r, budget.FromContext(ctx).Take(r.Size())
@@ -54,10 +48,10 @@ const (
 	fewSeries         = 256
 )
 
-// remember keeps a result unless it is too large, or values are missing because of damage.
-func (p *Plan) remember(ctx context.Context, seg columnar.Recaller, key string, info *columnar.Info, r *Result) {
+// remember keeps a result unless it is too large.
+func (p *Plan) remember(ctx context.Context, slot recall.Slot[*recalled], info *columnar.Info, r *Result) {
 	large := func(f FunctionResult) bool { return len(f.Series) > max(fewSeries, info.Rows/minSpansPerSeries) }
-	if len(columnar.DamageFrom(ctx).Missing()) > 0 || slices.ContainsFunc(r.Functions, large) {
+	if !slot.Accepts(ctx) || slices.ContainsFunc(r.Functions, large) {
 		return
 	}
 	at := indexer{v: p.v}
@@ -68,7 +62,7 @@ func (p *Plan) remember(ctx context.Context, seg columnar.Recaller, key string, 
 	for i := range known.functions {
 		size += known.functions[i].size() + sizeOfExemplars(known.functions[i].Exemplars)
 	}
-	seg.Remember(key, known, size)
+	slot.Put(ctx, known, int(size))
 }
 
 // moved copies results to other steps: those of step i go to step i+by.

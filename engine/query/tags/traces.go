@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/traceql"
 )
 
 // Traces selects the traces that one place evaluates of a request that needs them whole; see [dedup.Options].
@@ -28,3 +29,9 @@ func (r *ValuesRequest) NeedsWholeTraces(ctx context.Context) bool {
 // needsOnePlace ignores tests for root spans, which Traces Drilldown sends with every request. In a part of a trace
 // they miss no root, and add one only for a server span without a parent that has the ID of a client span elsewhere.
 func (f *filter) needsOnePlace() bool { return f.use.Joined || f.use.RootNames || f.use.Times }
+
+// ListsFields reports whether the request may use [columnar.Info.Fields], to skip segments without its key.
+func (r *ValuesRequest) ListsFields() bool {
+	attr, err := parseTag(r.Tag)
+	return err == nil && (attr.Scope == traceql.ScopeEvent || attr.Scope == traceql.ScopeLink)
+}

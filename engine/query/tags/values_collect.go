@@ -8,6 +8,7 @@ import (
 	"weak"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/recall"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/traceql"
@@ -254,7 +255,7 @@ func (c *valueCollector) values(
 			return err
 		}
 		if dict != nil && c.recallKey != "" && !s.NearHidden() { // the codes of other columns change with each read
-			s.Remember(c.keyOf(col), used, 8*len(used))
+			c.slotOf(s, col).Put(s.Context, used, 8*len(used))
 		}
 		dict = c.vec.Dict
 	}
@@ -266,12 +267,14 @@ func (c *valueCollector) values(
 
 // recall returns the codes that the matching rows use, if an earlier request read the column.
 func (c *valueCollector) recall(s *eval.Scan, col columnar.Column) (used columnar.Bitmap, ok bool) {
-	used, ok = s.Recall(c.keyOf(col)).(columnar.Bitmap)
+	used, ok = c.slotOf(s, col).Get()
 	return used, ok && !s.NearHidden()
 }
 
-func (c *valueCollector) keyOf(col columnar.Column) string {
-	return c.recallKey + strconv.Itoa(int(col.Type()))
+const usedCodes recall.Kind[columnar.Bitmap] = "codes"
+
+func (c *valueCollector) slotOf(s *eval.Scan, col columnar.Column) recall.Slot[columnar.Bitmap] {
+	return usedCodes.In(s.Segment(), c.recallKey, strconv.Itoa(int(col.Type())))
 }
 
 // listed adds the values of a column without reading data pages; it returns false if they must be read.

@@ -65,7 +65,7 @@ func Best[T Timed](
 	needs.Add(columnar.ScopeTrace, columnar.KeyTraceStart, columnar.KeyTraceEnd)
 	ctx, end := readplan.Begin(ctx, pace, needs, func() (steps []readplan.Step) {
 		for _, i := range order {
-			steps = append(steps, readplan.Step{Segment: segments[i].Data.Segment})
+			steps = append(steps, readplan.Step{Segment: segments[i].Data})
 		}
 		return steps
 	})

@@ -93,7 +93,7 @@ func (c *Filter) Newest(ctx context.Context, segments []Segment, limit int, w Wi
 func (c *Filter) announceNewest(ctx context.Context, segments []Segment) (_ context.Context, end func()) {
 	steps := func() (steps []readplan.Step) {
 		for i := range newestFirst(segments) {
-			steps = append(steps, readplan.Step{Segment: segments[i].Data.Segment})
+			steps = append(steps, readplan.Step{Segment: segments[i].Data})
 		}
 		return steps
 	}

@@ -19,7 +19,7 @@ import (
 
 // Segment holds the parts of a segment that the planner reads.
 type Segment struct {
-	Data   eval.CachedSegment
+	Data   columnar.Segment
 	Live   columnar.Bitmap  // the rows that count; nil: all
 	Traces *columnar.Traces // nil if they were not read; never nil with Shared
 	Shared []Shared
@@ -63,7 +63,7 @@ func announce(
 	return readplan.Begin(ctx, readplan.All, needs, func() (steps []readplan.Step) {
 		for i := range segments {
 			if wanted(i) {
-				steps = append(steps, readplan.Step{Segment: segments[i].Data.Segment})
+				steps = append(steps, readplan.Step{Segment: segments[i].Data})
 			}
 		}
 		return steps
@@ -109,5 +109,5 @@ func (p Segment) AppendSharedStep(steps []readplan.Step) []readplan.Step {
 	for _, t := range p.Shared {
 		rows.SetRange(p.Traces.Offsets[t.Number], p.Traces.Offsets[t.Number+1])
 	}
-	return append(steps, readplan.Step{Segment: p.Data.Segment, Rows: rows})
+	return append(steps, readplan.Step{Segment: p.Data, Rows: rows})
 }

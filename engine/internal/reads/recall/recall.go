@@ -1,0 +1,58 @@
+// Package recall gives types to the results that immutable segments keep for later queries.
+package recall
+
+import (
+	"context"
+	"strings"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+)
+
+// Kind names results of the type V. No two kinds have the same name.
+type Kind[V any] string
+
+// Slot is the place of one result. It keeps nothing if its segment may still change, or if it is the zero value.
+type Slot[V any] struct {
+	segment columnar.Recaller
+	key     string
+}
+
+// In returns the slot of a result in a segment, which may be nil. The inputs are all else that the result depends on;
+// at most one of them may contain any byte.
+func (k Kind[V]) In(segment any, inputs ...string) Slot[V] {
+	immutable, ok := segment.(columnar.Recaller)
+	if !ok {
+		return Slot[V]{}
+	}
+	return Slot[V]{immutable, string(k) + columnar.RecallSeparator + strings.Join(inputs, columnar.RecallSeparator)}
+}
+
+// Exists reports whether the slot can keep a result.
+func (s Slot[V]) Exists() bool { return s.segment != nil }
+
+// Get returns the result, if the cache still has it.
+func (s Slot[V]) Get() (value V, ok bool) {
+	if s.segment != nil {
+		value, ok = s.segment.Recall(s.key).(V)
+	}
+	return value, ok
+}
+
+// Has is Get without the result.
+func (s Slot[V]) Has() bool {
+	_, ok := s.Get()
+	return ok
+}
+
+// Accepts reports whether what the query of ctx computes now is valid for later ones. Damage hides values, and the
+// regular expressions of a canceled query stop matching.
+func (s Slot[V]) Accepts(ctx context.Context) bool {
+	return s.segment != nil && ctx.Err() == nil && len(columnar.DamageFrom(ctx).Missing()) == 0
+}
+
+// Put keeps an immutable result of some bytes, if the slot accepts it.
+func (s Slot[V]) Put(ctx context.Context, value V, size int) {
+	if s.Accepts(ctx) {
+		s.segment.Remember(s.key, value, int64(size))
+	}
+}
