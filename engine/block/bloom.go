@@ -4,7 +4,6 @@ import (
 	"context"
 	"math"
 	"slices"
-	"strconv"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
@@ -22,9 +21,9 @@ func (s *segment) excludes(ctx context.Context, leaf int, value []byte) bool {
 	if c.Bloom >= b.tailAt {
 		return b.bloomInTail(c).Excludes(value)
 	}
-	filter, ok := b.cache.get(s.key(leaf + cacheBloom)).(parquet.Bloom)
+	filter, ok := cachedBloom.of(s, leaf).get()
 	if !ok {
-		if excluded, known := s.Recall(verdictKey(leaf, value)).(bool); known {
+		if excluded, known := cachedExcluded.named(s, leaf, string(value)).get(); known {
 			return excluded
 		}
 		filter = s.readBlooms(ctx, leaf)
@@ -37,18 +36,14 @@ func (s *segment) excludes(ctx context.Context, leaf int, value []byte) bool {
 func (s *segment) excludesAhead(ctx context.Context, leaf int, value []byte) bool {
 	excluded := s.excludes(ctx, leaf, value)
 	if c := s.chunk(leaf); c.BloomLen > 0 && c.Bloom < s.b.tailAt && ctx.Err() == nil {
-		s.Remember(verdictKey(leaf, value), excluded, 0)
+		cachedExcluded.named(s, leaf, string(value)).put(excluded, 0)
 	}
 	return excluded
 }
 
 // needsFilter reports whether the cache lacks what excludes needs.
 func (s *segment) needsFilter(leaf int, value []byte) bool {
-	return s.b.cache.get(s.key(leaf+cacheBloom)) == nil && s.Recall(verdictKey(leaf, value)) == nil
-}
-
-func verdictKey(leaf int, value []byte) string {
-	return "excludes " + strconv.Itoa(leaf) + " " + string(value)
+	return !cachedBloom.of(s, leaf).has() && !cachedExcluded.named(s, leaf, string(value)).has()
 }
 
 // readBlooms caches the bloom filters of a column in this row group and its neighbours. It returns that of this row group, nil
@@ -59,7 +54,7 @@ func (s *segment) readBlooms(ctx context.Context, leaf int) (own parquet.Bloom) 
 		return nil
 	}
 	s.followPlans(ctx, leaf, r)
-	if filter, ok := s.b.cache.get(s.key(leaf + cacheBloom)).(parquet.Bloom); ok { // a plan has read it
+	if filter, ok := cachedBloom.of(s, leaf).get(); ok { // a plan has read it
 		return filter
 	}
 	sc, err := s.b.cache.getScratch()
@@ -72,17 +67,16 @@ func (s *segment) readBlooms(ctx context.Context, leaf int) (own parquet.Bloom) 
 		return nil
 	}
 	first, groups := s.bloomGroups()
-	key := s.key(leaf + cacheBloom)
 	for g := range groups {
 		if c := groups[g].Chunk(leaf); c.BloomLen > 0 {
 			filter := parquet.Bloom(slices.Clone(buf[c.Bloom-r.Start:][:c.BloomLen]))
 			if !c.IsSoundBloom(filter) {
 				filter = nil // rules out nothing
 			}
-			if key.group = first + g; key.group == s.group {
+			if first+g == s.group {
 				own = filter
 			}
-			s.b.cache.put(key, filter, int64(len(filter)))
+			cachedBloom.in(s.b.cache, s.b.meta.ID, first+g, leaf, "").put(filter, int64(len(filter)))
 		}
 	}
 	return own

@@ -1,154 +1,141 @@
 package block
 
 import (
-	"runtime"
-	"slices"
 	"sync"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/lru"
 )
 
-// Cache holds what readers of blocks would decode again, such as dictionaries and
-// trace tables, up to a number of bytes. cachevalues.go says which are
-// evicted first. It also pools decoders. Many blocks share one Cache. It is safe
-// for concurrent use.
+// Cache holds what readers of blocks would decode or compute again, up to a number of bytes. It also pools decoders.
+// Many blocks share one Cache. It is safe for concurrent use.
 type Cache struct {
-	limit int64
-
-	mu     sync.Mutex
-	values cacheValues
-	brief  []cacheKey // see expireSoon; the oldest first
-
-	scratch sync.Pool // of *scratch
-}
-
-type cacheKey struct {
-	block string
-	group int
-	leaf  int    // column, or one of the negative constants
-	text  string // of a value that a query remembers
-}
-
-// Cached values other than dictionaries.
-const (
-	cacheTraces = -1 - iota
-	cacheStarts
-	cacheEnds
-	cacheOverflow
-	cacheResources
-	cacheResourceRun
-	cacheOverflowReads
-	cacheResult // of a query
-)
-
-// Offsets added to a column number for its decompressed pages, its values and its bloom filter.
-const (
-	cachePages   = 1 << 20
-	cacheVectors = 2 << 20
-	cacheBloom   = 3 << 20
-)
-
-// keepsPages reports whether decompressed pages of a chunk of n stored bytes are
-// worth caching: decompression is half of a repeated query. Small caches are for
-// callers that read everything once.
-func (c *Cache) keepsPages(n int64) bool { return c.limit >= 16<<20 && n <= c.limit/256 }
-
-// scratch is the memory of one read. It is pooled.
-type scratch struct {
-	dec  *parquet.Decoder
-	vals parquet.Values
-	buf  []byte
-	run  byteRanges // see fetchRuns
+	limit            int64
+	columns, results *lru.Cache[cacheKey, any]
+	scratch          sync.Pool // of *scratch
 }
 
 // NewCache returns a cache of at most limit bytes.
-func NewCache(limit int64) *Cache {
-	return &Cache{limit: limit}
+func NewCache(limit int64) *Cache { return NewCacheIn(lru.NewPool(limit), limit) }
+
+// NewCacheIn returns a cache that shares a pool, of which it can expect about some bytes.
+//
+// Not for use outside this module.
+func NewCacheIn(pool *lru.Pool, bytes int64) *Cache {
+	return &Cache{
+		limit:   bytes,
+		columns: lru.NewCache[cacheKey, any](pool, lru.Columns, nil),
+		results: lru.NewCache[cacheKey, any](pool, lru.Results, nil),
+	}
 }
 
 // Bytes returns about how much memory the cached values take.
-func (c *Cache) Bytes() int64 {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.values.size()
+func (c *Cache) Bytes() int64 { return c.columns.Stats().Bytes + c.results.Stats().Bytes }
+
+// Forget removes everything that belongs to a block.
+func (c *Cache) Forget(block string) {
+	ofBlock := func(k cacheKey, _ any) bool { return k.block == block }
+	c.columns.RemoveIf(ofBlock)
+	c.results.RemoveIf(ofBlock)
 }
 
-func (c *Cache) get(k cacheKey) any {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.values.use(k)
+// cached is a kind of value of the type V.
+type cached[V any] uint8
+
+// The kinds. Those from cachedResult on take far more work for each byte than decoding does, and stay longer.
+const (
+	cachedDict        cached[*columnar.Dict]   = iota
+	cachedRead        cached[struct{}]         = iota // the column was read before
+	cachedVector      cached[*columnar.Vector] = iota
+	cachedBloom       cached[parquet.Bloom]    = iota
+	cachedTraces      cached[*columnar.Traces] = iota
+	cachedTimes       cached[[]int64]          = iota // the starts or the ends of traces
+	cachedOverflow    cached[*OverflowList]    = iota
+	cachedResources   cached[*columnar.Table]  = iota
+	cachedOtherFormat cached[any]              = iota // see Cache.Remember
+
+	cachedResult   cached[any]  = iota // see columnar.Recaller
+	cachedExcluded cached[bool] = iota // a bloom filter rules out a text
+)
+
+type cacheKey struct {
+	block       string
+	group, leaf int32
+	kind        uint8
+	text        string
+}
+
+// slot is the place of one value in a cache.
+type slot[V any] struct {
+	cache  *Cache
+	values *lru.Cache[cacheKey, any]
+	key    cacheKey
+}
+
+func (k cached[V]) in(c *Cache, block ID, group, leaf int, text string) slot[V] {
+	values := c.columns
+	if uint8(k) >= uint8(cachedResult) {
+		values = c.results
+	}
+	return slot[V]{c, values, cacheKey{block, int32(group), int32(leaf), uint8(k), text}}
+}
+
+// of returns the slot for a column of a row group.
+func (k cached[V]) of(s *segment, leaf int) slot[V] { return k.named(s, leaf, "") }
+
+// named is of for a value that depends on a text.
+func (k cached[V]) named(s *segment, leaf int, text string) slot[V] {
+	return k.in(s.b.cache, s.b.meta.ID, s.group, leaf, text)
+}
+
+func (s slot[V]) get() (value V, ok bool) {
+	v, ok := s.values.Get(s.key)
+	value, _ = v.(V)
+	return value, ok
+}
+
+func (s slot[V]) has() bool { return s.values.Has(s.key) }
+
+// put adds or replaces the value, unless it is too large, and reports whether it did.
+func (s slot[V]) put(v V, size int64) bool {
+	fits := s.cache.CanRemember(size)
+	if fits {
+		s.putLarge(v, size)
+	}
+	return fits
 }
 
 // sizeEntry is the memory of an entry without the data of its value. With hundreds of columns, most values are smaller.
 const sizeEntry = 320
 
-// put adds v and reports whether it did. It refuses values larger than an eighth of
-// the cache and keys that are present.
-func (c *Cache) put(k cacheKey, v any, size int64) bool {
-	return c.putUpTo(k, v, size, c.limit/largestShare)
+func (s slot[V]) putLarge(v V, size int64) {
+	s.values.Put(s.key, v, size+sizeEntry+int64(len(s.key.text)))
 }
 
-// largestShare is the number of the largest values that fill a cache.
-const largestShare = 8
+func (s slot[V]) remove() { s.values.Remove(s.key) }
 
-// putUpTo is put with another limit for the size.
-func (c *Cache) putUpTo(k cacheKey, v any, size, most int64) bool {
-	if size > most {
-		return false
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.values.add(k, v, size+sizeEntry, c.limit)
+// CanRemember returns false for a size that the cache never keeps, because a few such values would fill it.
+func (c *Cache) CanRemember(size int64) bool { return size <= c.limit/8 }
+
+// Remember keeps a value of a row group of a block that another package reads, as long as the cache has space.
+func (c *Cache) Remember(block ID, group int, key string, value any, size int64) {
+	cachedOtherFormat.in(c, block, group, 0, key).put(value, size)
 }
 
-// expireSoon removes the value of k once a few more have been passed here: as many as the threads of a query use.
-func (c *Cache) expireSoon(k cacheKey) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.brief = append(c.brief, k)
-	if len(c.brief) > runtime.GOMAXPROCS(0)+1 {
-		c.values.remove(c.brief[0])
-		c.brief = slices.Delete(c.brief, 0, 1)
-	}
+// Recall returns the value that Remember kept, or nil.
+func (c *Cache) Recall(block ID, group int, key string) any {
+	value, _ := cachedOtherFormat.in(c, block, group, 0, key).get()
+	return value
 }
 
-// remove deletes the value of k.
-func (c *Cache) remove(k cacheKey) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.values.remove(k)
+// RememberResult is Remember for the result of a query, which stays longer than decoded values.
+func (c *Cache) RememberResult(block ID, group int, key string, value any, size int64) {
+	cachedResult.in(c, block, group, 0, key).put(value, size)
 }
 
-// Forget removes everything that belongs to a block.
-func (c *Cache) Forget(block string) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.values.removeBlock(block)
-}
-
-// getScratch returns a scratch from the pool. Return it with putScratch.
-func (c *Cache) getScratch() (*scratch, error) {
-	if s, ok := c.scratch.Get().(*scratch); ok {
-		return s, nil
-	}
-	dec, err := parquet.NewDecoder()
-	if err != nil {
-		return nil, err
-	}
-	return &scratch{dec: dec}, nil
-}
-
-// maxPooled is the largest buffer that the pool retains.
-const maxPooled = 8 << 20
-
-func (c *Cache) putScratch(s *scratch) {
-	if cap(s.buf) > maxPooled {
-		s.buf = nil
-	}
-	if cap(s.vals.Plain.Arena) > maxPooled {
-		s.vals = parquet.Values{}
-	}
-	s.vals.Reset()
-	clear(s.run.parts) // its bytes may belong to another cache
-	c.scratch.Put(s)
+// RecallResult returns the value that RememberResult kept, or nil.
+func (c *Cache) RecallResult(block ID, group int, key string) any {
+	value, _ := cachedResult.in(c, block, group, 0, key).get()
+	return value
 }

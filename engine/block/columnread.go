@@ -103,7 +103,7 @@ func (c *columnReader) Dict(ctx context.Context) (*columnar.Dict, error) {
 }
 
 // Read implements columnar.Column. The first read of a column decodes what is requested.
-// Later reads cache its pages, or the values if they need most pages.
+// A later one caches the values if it needs most pages.
 func (c *columnReader) Read(ctx context.Context, within columnar.Bitmap, dst *columnar.Vector) error {
 	dst.Reset()
 	switch {
@@ -119,26 +119,35 @@ func (c *columnReader) Read(ctx context.Context, within columnar.Bitmap, dst *co
 		_, err := c.read(ctx, within, dst) // too large for the cache
 		return err
 	}
-	cache, pages := c.s.b.cache, c.s.pagesKey(c.n)
-	key := pages
-	key.leaf = c.n + cacheVectors
-	if v, ok := cache.get(key).(*columnar.Vector); ok {
+	values := cachedVector.of(c.s, c.n)
+	if v, ok := values.get(); ok {
 		share(v, dst)
 		return nil
 	}
-	again := c.s.cachedPages(c.n) != nil || c.n == ColResource && cache.keepsPages(0) // nearly every query reads it
-	again = again && !readplan.IsWide(ctx)
+	again := !readplan.IsWide(ctx) && c.s.isReadAgain(c.n)
 	if c.form == traceForm || again && c.s.shouldReadAll(c.n, within) {
 		within = nil
 	}
 	whole, err := c.read(ctx, within, dst)
-	if err != nil || !again || !whole {
-		return err
+	if err == nil && again && whole {
+		values.put(cloneVector(dst))
 	}
-	if v, size := cloneVector(dst); cache.put(key, v, size) {
-		cache.remove(pages)
+	return err
+}
+
+// isReadAgain notes a read of a column, and reports whether its values are worth caching. Most columns are read only
+// once, and large ones would displace many others.
+func (s *segment) isReadAgain(n int) bool {
+	c, limit := s.chunk(n), s.b.cache.limit
+	if limit < 16<<20 || c.End-c.Data > limit/256 || s.isLong(n) { // small caches are for callers that read all once
+		return false
 	}
-	return nil
+	read := cachedRead.of(s, n)
+	if n == ColResource || read.has() { // nearly every query reads the resources
+		return true
+	}
+	read.put(struct{}{}, 0)
+	return false
 }
 
 // shouldReadAll reports whether to read the remaining pages of a column too, so
@@ -146,7 +155,7 @@ func (c *columnReader) Read(ctx context.Context, within columnar.Bitmap, dst *co
 func (s *segment) shouldReadAll(n int, within columnar.Bitmap) bool {
 	c := s.chunk(n)
 	l, err := s.index(n)
-	if err != nil || within == nil || !s.b.cache.keepsPages(c.End-c.Data) {
+	if err != nil || within == nil {
 		return false
 	}
 	if s.Ranges() != nil && !s.b.fetcher.Has(s.b.dataRange(c.Start, c.End)) {
@@ -197,8 +206,7 @@ func cloneVector(v *columnar.Vector) (*columnar.Vector, int64) {
 
 // dict returns the dictionary of a column, from the cache if possible.
 func (s *segment) dict(ctx context.Context, n int) (*columnar.Dict, error) {
-	key := s.key(n)
-	if d, ok := s.b.cache.get(key).(*columnar.Dict); ok {
+	if d, ok := cachedDict.of(s, n).get(); ok {
 		return d, nil
 	}
 	return s.readDict(ctx, n, nil)
@@ -213,11 +221,11 @@ func (s *segment) readDict(ctx context.Context, n int, fetched *byteRanges) (*co
 			return nil, s.b.wrapError(s.location(n), err)
 		}
 	}
-	return s.decodeDict(ctx, n, buf)
+	return s.decodeDict(n, buf)
 }
 
 // decodeDict decodes the dictionary page in buf and caches it.
-func (s *segment) decodeDict(ctx context.Context, n int, buf []byte) (*columnar.Dict, error) {
+func (s *segment) decodeDict(n int, buf []byte) (*columnar.Dict, error) {
 	sc, err := s.b.cache.getScratch()
 	if err != nil {
 		return nil, err
@@ -249,8 +257,8 @@ func (s *segment) decodeDict(ctx context.Context, n int, buf []byte) (*columnar.
 		d.Sorted = n == ColTraceID
 		size = len(p.Arena) + 4*len(p.Offsets)
 	}
-	if s.keepsDict(ctx, n, size) {
-		s.b.cache.put(s.key(n), d, int64(size))
+	if n != ColTraceID { // the cache gets the traces instead
+		cachedDict.of(s, n).put(d, int64(size))
 	}
 	return d, nil
 }

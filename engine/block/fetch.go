@@ -8,7 +8,6 @@ import (
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
-	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 )
 
 // tablesLeaf stands for resources.parquet among the columns of a read.
@@ -64,16 +63,6 @@ func (s *segment) findRuns() (runs []chunkRun) {
 	return runs
 }
 
-// bulkBytes is the size from which a column chunk, or the resources of a block, count as [rangecache.Range.Bulk]. In a
-// full row group that is 6 bytes a span: more than times and names take, and less than IDs or text.
-const bulkBytes = 384 << 10
-
-// isBulk reports whether a column is read as [rangecache.Range.Bulk]. So are all that a loop over all attributes reads.
-func (s *segment) isBulk(leaf int, wide bool) bool {
-	c := s.chunk(leaf)
-	return wide || c.End-c.Start >= bulkBytes
-}
-
 // tablesRange returns the bytes of resources.parquet that reading a table takes.
 func (b *Block) tablesRange(which int) rangecache.Range {
 	m := b.meta
@@ -81,7 +70,6 @@ func (b *Block) tablesRange(which int) rangecache.Range {
 	if which == serviceTable && m.ServicesListed && 0 < m.ServicesAt && m.ServicesAt < r.End {
 		r.Start = m.ServicesAt
 	}
-	r.Bulk = r.End-r.Start >= bulkBytes
 	return r
 }
 
@@ -106,11 +94,9 @@ func received(ctx context.Context, p rangecache.Part) error {
 // fetchColumn is fetch for a part of a column chunk.
 func (s *segment) fetchColumn(ctx context.Context, leaf int, from, to int64, buf *[]byte) ([]byte, error) {
 	r := s.b.dataRange(from, to)
-	r.Bulk = s.isBulk(leaf, readplan.IsWide(ctx))
 	if c := s.chunk(leaf); !s.followPlans(ctx, leaf, r) && c.End-c.Start <= smallChunk {
 		defer s.b.fetcher.Prefetch(ctx, s.around(leaf, false))()
 	}
-	s.requestBatchesAfter(ctx, leaf, r)
 	return s.b.fetch(ctx, r, buf)
 }
 
@@ -118,18 +104,18 @@ func (s *segment) fetchColumn(ctx context.Context, leaf int, from, to int64, buf
 // at both ends of a chunk, which has up to 16 MiB, or hundreds in blocks of earlier releases.
 const runGap = 1 << 20
 
-// appendRuns appends the ranges of the pages that have a row in within (nil: all), unless they are known.
+// appendRuns appends the ranges of the pages that have a row in within (nil: all).
 //
 // Plans and reads both get their ranges here. The runs of fewer rows lie within those of more rows, so a read finds its
 // bytes in one range of a plan that has its rows.
 func (s *segment) appendRuns(
-	dst []rangecache.Range, pages []parquet.PageInfo, within columnar.Bitmap, known []parquet.Body,
+	dst []rangecache.Range, pages []parquet.PageInfo, within columnar.Bitmap,
 ) []rangecache.Range {
 	first := len(dst)
 	for i := range pages {
 		p, last := &pages[i], len(dst)-1
 		switch {
-		case within != nil && !overlaps(within, p), known != nil && known[i].Size() > 0:
+		case within != nil && !overlaps(within, p):
 		case last >= first && p.At-dst[last].End <= runGap:
 			dst[last].End = p.At + int64(p.Size)
 		default:
@@ -150,9 +136,8 @@ func sizeOf(ranges []rangecache.Range) (size int64) {
 func (s *segment) fetchRuns(ctx context.Context, sc *scratch, leaf int, runs []rangecache.Range) (*byteRanges, error) {
 	if len(runs) > 1 {
 		want := slices.Clone(runs) // so that the usual, single run needs no allocation
-		for i := range want {
-			want[i].Bulk = true // the chunk is larger than runGap
-			s.followPlans(ctx, leaf, want[i])
+		for _, r := range want {
+			s.followPlans(ctx, leaf, r)
 		}
 		return s.fetchAll(ctx, want)
 	}

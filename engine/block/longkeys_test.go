@@ -61,7 +61,7 @@ func intValues(t *testing.T, b *block.Block, key string) (n int) {
 
 // JSON can take six bytes for each of a key. Each case would exceed the size that earlier releases read.
 func TestMetaFitsWhateverTheKeys(t *testing.T) {
-	testsize.NotShort(t)
+	testsize.OnlyLong(t)
 	for _, c := range []struct {
 		name           string
 		scope          columnar.Scope

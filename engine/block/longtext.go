@@ -6,7 +6,6 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
 )
 
 // A column can have hundreds of megabytes: earlier builds ended row groups only at a number of rows, and a trace is
@@ -36,41 +35,11 @@ func (s *segment) divide(n int) (starts []uint32) {
 	if err != nil {
 		return nil // reading the column reports it
 	}
-	pages := s.batchPages(n, len(index.pages))
+	pages := max(1, int(columnar.BatchBytes*int64(len(index.pages))/s.decodedBytes(n)))
 	for i := pages; i < len(index.pages); i += pages {
 		starts = append(starts, uint32(index.pages[i].First))
 	}
 	return starts
-}
-
-// batchPages returns how many of the pages of a column make a batch.
-func (s *segment) batchPages(n, pages int) int {
-	return max(1, int(columnar.BatchBytes*int64(pages)/s.decodedBytes(n)))
-}
-
-// batchesAhead is the number of batches that a scan requests in advance. Decoding one takes a fraction of a round trip.
-const batchesAhead = 4
-
-// requestBatchesAfter requests the batches behind a range of a column that is too large for plans, unless the range is
-// so small that the reader only picks some rows.
-func (s *segment) requestBatchesAfter(ctx context.Context, n int, read rangecache.Range) {
-	c := s.chunk(n)
-	if s.Ranges() == nil || !s.isFetchedInBatches(n, []rangecache.Range{s.b.dataRange(c.Start, c.End)}) {
-		return
-	}
-	index, _ := s.index(n) // it has batches
-	requested := 0
-	for batch := range slices.Chunk(index.pages, s.batchPages(n, len(index.pages))) {
-		next, last := read, batch[len(batch)-1]
-		next.Start, next.End = batch[0].At, last.At+int64(last.Size)
-		if next.Start < read.End {
-			continue
-		}
-		if requested++; requested > batchesAhead || 4*(read.End-read.Start) < next.End-next.Start {
-			return
-		}
-		s.Ranges().Expect(ctx, next)
-	}
 }
 
 // Batches implements columnar.Batcher.

@@ -100,7 +100,7 @@ func (s *segment) EachOverflow(
 	if s.isPlainText(ColOverflowValue) && s.decodedBytes(ColOverflowValue) > columnar.BatchBytes {
 		starts = s.divide(ColOverflowValue) // nothing keeps the values, so a buffer for all of them has no use
 	}
-	if s.b.cache.get(s.key(cacheOverflow)) != nil {
+	if s.cachedOverflow().has() {
 		return OverflowColumn{Segment: s, List: s.overflow}.Each(ctx, within, visit)
 	}
 	for batch := range within.Split(starts) {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"iter"
 	"slices"
-	"sync/atomic"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
@@ -40,7 +39,7 @@ func (c *overflowReader) Read(ctx context.Context, within columnar.Bitmap, dst *
 	if starts != nil && within != nil && (c.Batches() != nil || within.Count() <= fewRows) {
 		return c.readBatches(ctx, starts, within, dst)
 	}
-	return OverflowColumn{Segment: c.s, List: c.list, Key: c.key, Type: c.t}.Read(ctx, within, dst)
+	return OverflowColumn{Segment: c.s, List: c.s.overflow, Key: c.key, Type: c.t}.Read(ctx, within, dst)
 }
 
 // overflowBatches is batchStarts for the overflow list. Values with a dictionary have batches only if they must,
@@ -85,6 +84,22 @@ func (c *overflowReader) readBatches(
 	dst.Reset()
 	x.finish(c.t, dst)
 	return nil
+}
+
+// rowsWithKey returns those of some rows whose overflow list has a key.
+func (s *segment) rowsWithKey(ctx context.Context, key string, within columnar.Bitmap) (columnar.Bitmap, error) {
+	rows := columnar.NewBitmap(s.info.Rows)
+	return rows, s.read(ctx, ColOverflowKey, within, func(r *rawColumn) error {
+		keys, _ := r.column()
+		keys.eachList(func(row uint32, from, to int) {
+			for e := from; e < to && within.Has(row); e++ {
+				if string(text(keys, e)) == key {
+					rows.Set(row)
+				}
+			}
+		})
+		return nil
+	})
 }
 
 // OverflowIndex tells which attributes may be in the overflow list of a segment.
@@ -137,13 +152,13 @@ func (s *segment) overflow(ctx context.Context) (*OverflowList, error) { return 
 
 // overflowOf decodes the overflow list of at least some rows, nil for all.
 func (s *segment) overflowOf(ctx context.Context, within columnar.Bitmap) (l *OverflowList, err error) {
-	if l, ok := s.b.cache.get(s.key(cacheOverflow)).(*OverflowList); ok {
+	if l, ok := s.cachedOverflow().get(); ok {
 		return l, nil
 	}
 	err = s.decodeOverflow(ctx, within, (*rawColumn).copyList, func(list *OverflowList, whole bool) error {
 		l = list
-		if whole && !readplan.IsWide(ctx) && (!s.hasBulkOverflow() || s.countOverflowRead() > maxOverflowReads) {
-			s.b.cache.put(s.key(cacheOverflow), l, l.size())
+		if whole && !readplan.IsWide(ctx) {
+			s.cachedOverflow().put(l, l.size())
 		}
 		return nil
 	})
@@ -177,90 +192,11 @@ func (s *segment) decodeOverflow(
 	return cmp.Or(ofKeys, ofValues, ofUse)
 }
 
-// maxOverflowReads bounds the reads that decode a large list without caching it. They cache only the values of their
-// key, because most queries repeat a few keys.
-const maxOverflowReads = 3
-
-// hasBulkOverflow reports whether the decoded overflow list takes a megabyte or more.
-func (s *segment) hasBulkOverflow() bool { return s.valueBytes(ColOverflowValue) >= 1<<20 }
-
-func (s *segment) countOverflowRead() int32 {
-	key := s.key(cacheOverflowReads)
-	s.b.cache.put(key, new(atomic.Int32), 256)
-	if n, ok := s.b.cache.get(key).(*atomic.Int32); ok {
-		return n.Add(1)
-	}
-	return 0
-}
-
-// overflowKey returns the cache key for the values of a key. They count as a result: they are few, and decoding the
-// lists of the next row groups would displace them before joined traces come back for them.
-func (s *segment) overflowKey(key string) cacheKey {
-	return cacheKey{block: s.b.meta.ID, group: s.group, leaf: cacheResult, text: "overflow " + key}
-}
-
-// list returns an overflow list with all values of the key.
-func (c *overflowReader) list(ctx context.Context) (*OverflowList, error) {
-	cache, key := c.s.b.cache, c.s.overflowKey(c.key)
-	if readplan.MemoFrom(ctx) != nil || !c.s.hasBulkOverflow() {
-		return c.s.overflow(ctx)
-	}
-	if l, ok := cache.get(key).(*OverflowList); ok {
-		return l, nil
-	}
-	var l *OverflowList
-	keep := func(all *OverflowList, whole bool) error {
-		if l = all.only(c.key); whole {
-			cache.put(key, l, 512+l.size())
-		}
-		return nil
-	}
-	if all, ok := cache.get(c.s.key(cacheOverflow)).(*OverflowList); ok {
-		err := keep(all, true)
-		return l, err
-	}
-	if c.s.readsKeysFirst() {
-		if rows := c.s.rowsOfRareKey(ctx, c.key); rows != nil {
-			err := c.s.decodeOverflow(ctx, rows, (*rawColumn).list, func(some *OverflowList, _ bool) error {
-				some = some.only(c.key)
-				return keep(some, len(some.Key.Rows) == rows.Count()) // damaged rows are missing
-			})
-			return l, err
-		}
-	}
-	column, isPopular := (*rawColumn).list, c.s.countOverflowRead() > maxOverflowReads
-	if isPopular {
-		column = (*rawColumn).copyList
-	}
-	err := c.s.decodeOverflow(ctx, nil, column, func(all *OverflowList, whole bool) error {
-		if isPopular && whole {
-			cache.put(c.s.key(cacheOverflow), all, all.size())
-		}
-		return keep(all, whole)
-	})
-	return l, err
-}
+func (s *segment) cachedOverflow() slot[*OverflowList] { return cachedOverflow.of(s, 0) }
 
 // OverflowList holds the span attributes that have no column of their own.
 type OverflowList struct {
 	Key, Value Column
-}
-
-// only returns a copy with the values of one key.
-func (l *OverflowList) only(key string) *OverflowList {
-	out := &OverflowList{Key: Column{Rows: []uint32{}, Dict: new(parquet.Dict)}}
-	out.Key.Dict.Append([]byte(key))
-	var values parquet.Interner
-	l.each([]byte(key), func(row uint32, value []byte) bool {
-		if n := len(out.Key.Rows); n == 0 || out.Key.Rows[n-1] != row {
-			out.Key.Rows, out.Key.Lens = append(out.Key.Rows, row), append(out.Key.Lens, 0)
-		}
-		out.Key.Lens[len(out.Key.Lens)-1]++
-		out.Key.Codes, out.Value.Codes = append(out.Key.Codes, 1), append(out.Value.Codes, values.Code(value))
-		return true
-	})
-	out.Value.Rows, out.Value.Lens, out.Value.Dict = out.Key.Rows, out.Key.Lens, new(values.Dict)
-	return out
 }
 
 // each calls visit with the encoded values of a key, by ascending row, while it returns true.

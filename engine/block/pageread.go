@@ -8,7 +8,6 @@ import (
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
-	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 )
 
 // read decodes the pages of a column that have a row in within (nil for all) and
@@ -68,24 +67,18 @@ type pageRead struct {
 	within columnar.Bitmap
 	r      *rawColumn
 
-	data  *byteRanges    // stored bytes; may be nil at first
-	known []parquet.Body // the pages that the cache has; may be nil
-	keep  []parquet.Body // those that it will get; nil: no entry
+	data *byteRanges // stored bytes; may be nil at first
 }
 
-// run fetches what is missing, decodes the pages and passes the values to use. With prefetched bytes, it neither takes
-// pages from the cache nor adds any.
+// run fetches what is missing, decodes the pages and passes the values to use.
 func (read *pageRead) run(ctx context.Context, use func(*rawColumn) error) (err error) {
-	s, n, ch, r, usesCache := read.s, read.n, read.ch, read.r, read.data == nil
-	if usesCache {
-		read.known = s.cachedPages(n)
-	}
+	s, n, ch, r := read.s, read.n, read.ch, read.r
 	if ch.HasDict() {
-		r.dict, _ = s.b.cache.get(s.key(n)).(*columnar.Dict)
+		r.dict, _ = cachedDict.of(s, n).get()
 	}
-	runs := s.appendRuns(make([]rangecache.Range, 0, 1), read.pages, read.within, read.known)
+	runs := s.appendRuns(make([]rangecache.Range, 0, 1), read.pages, read.within)
 	lacksDict := ch.HasDict() && r.dict == nil
-	if lacksDict && usesCache && len(runs) > 0 && runs[0].Start == ch.Data {
+	if lacksDict && read.data == nil && len(runs) > 0 && runs[0].Start == ch.Data {
 		runs[0].Start = ch.Start // read dictionary and pages at once
 	}
 	if !read.data.hasAll(runs) {
@@ -95,65 +88,23 @@ func (read *pageRead) run(ctx context.Context, use func(*rawColumn) error) (err 
 		}
 		defer read.data.release()
 	}
-	storedDict := read.data.bytes(ch.Start, ch.Data)
-	passesDict := lacksDict && storedDict != nil && usesCache && s.passesDict(ctx, n, r)
-	if lacksDict && !passesDict {
+	if lacksDict {
 		r.dict, err = s.readDict(ctx, n, read.data)
 		if err != nil {
 			return err
 		}
 	}
-	if len(runs) > 0 && usesCache && s.b.cache.keepsPages(sizeOf(runs)) && !readplan.IsWide(ctx) && !s.isLong(n) {
-		read.keep = make([]parquet.Body, len(read.pages))
-		copy(read.keep, read.known)
+	if err := read.decode(ctx); err != nil {
+		return err
 	}
-	err = read.decode(ctx)
-	if err == nil && passesDict {
-		err = s.replaceCodes(read.sc, n, storedDict, r)
-	}
-	if err == nil {
-		err = use(r)
-	}
-	if err == nil && read.keep != nil && !r.lost {
-		s.cachePages(n, read.keep)
-	}
-	return err
+	return use(r)
 }
 
-// body returns page i decompressed.
-//
-// Local and cached ranges are cheap to read again, so a page is kept only on a repeated partial read. The first read
-// leaves an entry without pages, and whole columns are cached as values.
-func (read *pageRead) body(i int) (_ *parquet.Body, err error) {
-	if read.known != nil && read.known[i].Size() > 0 {
-		return &read.known[i], nil
-	}
-	info, dec := read.pages[i], read.sc.dec
-	stored := read.data.bytes(info.At, info.At+int64(info.Size))
-	if read.keep == nil || read.known == nil || !read.r.partial {
-		return dec.BorrowBody(read.ch, info, stored)
-	}
-	read.keep[i], err = dec.Body(read.ch, info, stored)
-	return &read.keep[i], err
+// body returns page i decompressed. It is valid until the next call.
+func (read *pageRead) body(i int) (*parquet.Body, error) {
+	info := read.pages[i]
+	return read.sc.dec.BorrowBody(read.ch, info, read.data.bytes(info.At, info.At+int64(info.Size)))
 }
-
-// cachedPages returns the decompressed pages of a column in the cache, nil for none. Pages that were not read have no
-// data.
-func (s *segment) cachedPages(n int) []parquet.Body {
-	bodies, _ := s.b.cache.get(s.pagesKey(n)).([]parquet.Body)
-	return bodies
-}
-
-func (s *segment) cachePages(n int, bodies []parquet.Body) {
-	size := 0
-	for i := range bodies {
-		size += bodies[i].Size() + 64
-	}
-	s.b.cache.remove(s.pagesKey(n))
-	s.b.cache.put(s.pagesKey(n), bodies, int64(size))
-}
-
-func (s *segment) pagesKey(n int) cacheKey { return s.key(n + cachePages) }
 
 // decode decodes the pages with a requested row. If pages are missing, it also lists the rows of columns without nulls.
 func (read *pageRead) decode(ctx context.Context) error {

@@ -11,11 +11,11 @@ import (
 // traceTimes returns the start (ColTraceStart) or the end (ColTraceDuration) of each trace, from
 // the cache if possible. lost reports that some are missing because of damage.
 func (s *segment) traceTimes(ctx context.Context, n int, traces *columnar.Traces) (times []int64, lost bool, err error) {
-	key := s.key(cacheStarts)
+	kept := cachedTimes.of(s, ColTraceStart)
 	if n == ColTraceDuration {
-		key = s.key(cacheEnds)
+		kept = cachedTimes.of(s, ColTraceDuration)
 	}
-	if times, ok := s.b.cache.get(key).([]int64); ok {
+	if times, ok := kept.get(); ok {
 		return times, false, nil
 	}
 	first := columnar.NewBitmap(s.info.Rows)
@@ -37,7 +37,7 @@ func (s *segment) traceTimes(ctx context.Context, n int, traces *columnar.Traces
 		lost = lost || lostStarts
 	}
 	if !lost {
-		s.b.cache.put(key, times, int64(8*len(times)))
+		kept.put(times, int64(8*len(times)))
 	}
 	return times, lost, nil
 }

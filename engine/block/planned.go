@@ -16,8 +16,6 @@ import (
 type plannedLeaf struct {
 	leaf   int
 	equals []byte // see readplan.Column
-	// keys is set for the columns of an overflow list that is only read where it has one of them; see overflowrare.go.
-	keys []string
 }
 
 // plannedLeaves translates needs to stored columns. A column may occur twice.
@@ -41,25 +39,19 @@ func (s *segment) plannedLeaves(needs *readplan.Needs) (out []plannedLeaf) {
 		}
 	}
 	overflow := needs.Overflow // thousands of keys may need it
-	var keys []string
 	for _, want := range needs.Columns {
 		for _, column := range s.Columns(nil, want.Scope, want.Key) {
 			switch c, hasColumn := column.(*columnReader); {
 			case hasColumn && c.isRead(&want):
 				out = append(out, plannedLeaf{leaf: c.n, equals: want.Equals})
 				add(c.derivedFrom()...)
-			case hasColumn, overflow, s.b.cache.get(s.overflowKey(want.Key)) != nil:
-			case s.plansKeysFirst(needs):
-				keys = append(keys, want.Key)
-			default:
+			case !hasColumn:
 				overflow = true
 			}
 		}
 	}
 	if overflow {
 		add(ColOverflowKey, ColOverflowValue)
-	} else if keys != nil {
-		out = append(out, plannedLeaf{leaf: ColOverflowKey, keys: keys}, plannedLeaf{leaf: ColOverflowValue, keys: keys})
 	}
 	if needs.OnlyRoots {
 		out = slices.DeleteFunc(out, func(p plannedLeaf) bool { return p.leaf >= FixedColumns && s.onlyChildren.has(p.leaf) })
@@ -137,16 +129,12 @@ func (s *segment) plansLeaf(needs *readplan.Needs, leaf int) bool {
 	return slices.ContainsFunc(s.plannedLeaves(needs), func(p plannedLeaf) bool { return p.leaf == leaf })
 }
 
-// PlannedFilters returns the ranges of the bloom filters and the keys that PlannedRanges reads.
+// PlannedFilters returns the ranges of the bloom filters that PlannedRanges reads.
 func (s *segment) PlannedFilters(needs *readplan.Needs) (out []rangecache.Range) {
-	hasEquals := slices.ContainsFunc(needs.Columns, func(c readplan.Column) bool { return c.Equals != nil })
-	if !hasEquals && !s.plansKeysFirst(needs) {
+	if !slices.ContainsFunc(needs.Columns, func(c readplan.Column) bool { return c.Equals != nil }) {
 		return nil
 	}
 	for _, p := range s.plannedLeaves(needs) {
-		if p.leaf == ColOverflowKey && s.needsKeys(p.keys) {
-			out = append(out, s.chunkRanges(p.leaf, nil, false)...)
-		}
 		if p.equals == nil || !s.needsFilter(p.leaf, p.equals) {
 			continue
 		}
@@ -174,12 +162,9 @@ func (s *segment) PlannedRanges(ctx context.Context, needs *readplan.Needs, rows
 		case p.equals == nil || !s.excludesAhead(ctx, p.leaf, p.equals):
 			wanted := rows
 			if isReadWhole(p.leaf, needs) {
-				wanted = s.rowsOfRareKeys(ctx, p.keys)
+				wanted = nil
 			}
 			chunk := s.chunkRanges(p.leaf, wanted, needs.FewSteps && !needs.Wide)
-			for i := range chunk {
-				chunk[i].Bulk = s.isBulk(p.leaf, needs.Wide)
-			}
 			if needs.Spans || !s.isFetchedInBatches(p.leaf, chunk) {
 				out = append(out, chunk...)
 			}
@@ -194,22 +179,15 @@ func (s *segment) isFetchedInBatches(leaf int, ranges []rangecache.Range) bool {
 }
 
 func (s *segment) isDecoded(leaf int) bool {
-	key := leaf + cacheVectors
 	switch leaf {
 	case ColTraceID:
-		key = cacheTraces
-	case ColTraceStart:
-		key = cacheStarts
-	case ColTraceDuration:
-		key = cacheEnds
+		return cachedTraces.of(s, 0).has()
+	case ColTraceStart, ColTraceDuration:
+		return cachedTimes.of(s, leaf).has()
 	case ColOverflowKey, ColOverflowValue:
-		key = cacheOverflow
-	default:
-		if s.chunk(leaf).HasDict() && s.b.cache.get(s.key(leaf)) == nil {
-			return false
-		}
+		return s.cachedOverflow().has()
 	}
-	return s.b.cache.get(s.key(key)) != nil
+	return (!s.chunk(leaf).HasDict() || cachedDict.of(s, leaf).has()) && cachedVector.of(s, leaf).has()
 }
 
 // chunkRanges returns the dictionary of a column and its pages with some rows (nil: all). inPieces is for around.
@@ -228,7 +206,7 @@ func (s *segment) chunkRanges(leaf int, rows columnar.Bitmap, inPieces bool) (ds
 	if err != nil {
 		return dst // reading the column reports it
 	}
-	runs := s.appendRuns(nil, index.pages, rows, nil)
+	runs := s.appendRuns(nil, index.pages, rows)
 	switch {
 	case len(runs) == 0:
 	case runs[0].Start == c.Data:
@@ -239,9 +217,8 @@ func (s *segment) chunkRanges(leaf int, rows columnar.Bitmap, inPieces bool) (ds
 	return append(dst, runs...)
 }
 
-// isReadWhole reports whether a loop decodes all rows of a column, whichever it needs. The values of one key come from
-// all rows of the overflow list that have it, and are then cached. A loop over all attributes of some spans reads only
-// their pages.
+// isReadWhole reports whether a loop decodes all rows of a column, whichever it needs. The overflow list is
+// cached whole, but a loop over all attributes of some spans reads only their pages.
 func isReadWhole(leaf int, needs *readplan.Needs) bool {
 	if leaf == ColOverflowKey || leaf == ColOverflowValue {
 		return !needs.Spans && !needs.Wide

@@ -46,10 +46,10 @@ func (s *segment) prefetch(ctx context.Context, within func(leaf int) columnar.B
 		if err != nil {
 			continue // reading the column reports it
 		}
-		if c.HasDict() && s.b.cache.get(s.key(n)) == nil {
+		if c.HasDict() && !cachedDict.of(s, n).has() {
 			want = append(want, s.b.dataRange(c.Start, c.Data))
 		}
-		for _, run := range s.appendRuns(nil, l.pages, sel, nil) {
+		for _, run := range s.appendRuns(nil, l.pages, sel) {
 			s.followPlans(ctx, n, run)
 			want = append(want, run)
 		}

@@ -37,11 +37,6 @@ func (s *segment) location(leaf int) string {
 	return fmt.Sprintf("%s, row group %d, column %s", DataName, s.group, s.leaf(leaf).Name)
 }
 
-// key returns the cache key of a column or of another value of the row group.
-func (s *segment) key(leaf int) cacheKey {
-	return cacheKey{block: s.b.meta.ID, group: s.group, leaf: leaf}
-}
-
 // Remember keeps a value that was derived from the row group, such as the result of a
 // query, as long as the cache has space.
 func (s *segment) Remember(key string, value any, size int64) {
@@ -174,8 +169,7 @@ func (s *segment) Columns(dst []columnar.Column, scope columnar.Scope, key strin
 
 // Traces implements columnar.Segment.
 func (s *segment) Traces(ctx context.Context) (*columnar.Traces, error) {
-	key := s.key(cacheTraces)
-	if t, ok := s.b.cache.get(key).(*columnar.Traces); ok {
+	if t, ok := cachedTraces.of(s, 0).get(); ok {
 		return t, nil
 	}
 	var t *columnar.Traces
@@ -186,7 +180,7 @@ func (s *segment) Traces(ctx context.Context) (*columnar.Traces, error) {
 	if err != nil { // without trace ids, no row can be used
 		return nil, cmp.Or(s.loseRows(ctx, 0, s.info.Rows, err), err)
 	}
-	s.b.cache.put(s.key(cacheTraces), t, int64(20*len(t.IDs)))
+	cachedTraces.of(s, 0).put(t, int64(20*len(t.IDs)))
 	return t, nil
 }
 

@@ -5,7 +5,6 @@ import (
 	"weak"
 
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
 	"github.com/ringctl/ringctl/engine/query/budget"
 )
 
@@ -28,8 +27,6 @@ type loadedTables struct {
 	services  services
 	sizes     [2]int // number of resources and scopes
 	size      int64  // memory of the resources
-	// groupStarts has the first row of each row group. The row of a resource is its number.
-	groupStarts []int
 }
 
 // get returns a table, or nil if it must be read. t may be nil.
@@ -62,15 +59,14 @@ func (b *Block) table(ctx context.Context, which int) (t *columnar.Table, err er
 		}
 	}
 	// A large table enters the cache only if it was read for its own sake.
-	if loaded := b.tables.loaded.Load(); which == resourceTable && loaded.pinned == nil {
-		if key := (cacheKey{block: b.meta.ID, leaf: cacheResources}); b.cache.get(key) != t {
-			b.cache.remove(key) // of an earlier time that the block was open
-			if b.cache.putUpTo(key, t, loaded.size, b.cache.limit/2) && readplan.IsWide(ctx) {
-				b.cache.expireSoon(key)
-			}
-		}
+	if loaded := b.tables.loaded.Load(); which == resourceTable && loaded.pinned == nil && loaded.size <= b.cache.limit/2 {
+		b.cachedResources().putLarge(t, loaded.size)
 	}
 	return t, nil
+}
+
+func (b *Block) cachedResources() slot[*columnar.Table] {
+	return cachedResources.in(b.cache, b.meta.ID, 0, 0, "")
 }
 
 // takesRoom reports whether a table needs many decoded resources that the cache does not hold. Queries at different
@@ -81,7 +77,7 @@ func (b *Block) takesRoom(which int) bool {
 		return false
 	case which == resourceTable:
 		loaded := b.tables.loaded.Load()
-		return (loaded == nil || loaded.pinned == nil) && b.cache.get(cacheKey{block: b.meta.ID, leaf: cacheResources}) == nil
+		return (loaded == nil || loaded.pinned == nil) && !b.cachedResources().has()
 	}
 	return b.needsTable(which)
 }
@@ -128,7 +124,6 @@ func (b *Block) readTable(ctx context.Context, which int, t *loadedTables) (*col
 	if err != nil {
 		return nil, err
 	}
-	t.groupStarts = f.groupStarts()
 	if which == scopeTable && b.meta.hasManyResources() {
 		scopes, resources, err := f.scopes()
 		t.scopes, t.sizes = columnar.TableOf(columnar.ScopeInstrumentation, scopes), [2]int{resources, scopes.Len()}

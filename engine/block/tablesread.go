@@ -72,14 +72,6 @@ func (b *Block) fetchTables(ctx context.Context, which int) (*tablesFile, error)
 	return &tablesFile{f, raw, part.Start, b.cache}, nil
 }
 
-func (f *tablesFile) groupStarts() []int {
-	starts := make([]int, len(f.Groups))
-	for g := 1; g < len(starts); g++ {
-		starts[g] = starts[g-1] + f.Groups[g-1].Rows
-	}
-	return starts
-}
-
 func (f *tablesFile) rowsOf(g int) tableRows { return tableRows{g, 0, f.Groups[g].Rows} }
 
 // eachGroup visits the row groups. It uses several threads, because the other threads of a query usually wait for the
@@ -111,13 +103,16 @@ func (f *tablesFile) tables() (tables, error) {
 
 // scopes decodes only the scopes, which follow the resources, and counts those.
 func (f *tablesFile) scopes() (_ groupset.List, resources int, err error) {
-	lists, starts := make([]groupset.List, len(f.Groups)), f.groupStarts()
+	lists := make([]groupset.List, len(f.Groups))
+	for _, g := range f.Groups {
+		resources += g.Rows
+	}
 	for g, first := len(f.Groups)-1, 0; g >= 0 && first == 0 && err == nil; g-- {
 		first, err = f.countResources(f.rowsOf(g))
 		if err == nil {
 			_, lists[g], err = f.entries(tableRows{g, first, f.Groups[g].Rows})
 		}
-		resources = starts[g] + first
+		resources -= f.Groups[g].Rows - first
 	}
 	return groupset.Concat(lists...), resources, err
 }

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/reads/lru"
 	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
 	"github.com/ringctl/ringctl/internal/clock"
 )
@@ -36,11 +38,13 @@ type Config struct {
 	CacheBytes int64
 	// OpenBytes limits the metadata of open blocks. Default half of CacheBytes, at least 128 MiB.
 	OpenBytes int64
+	// Data and Metadata are pools that take the place of CacheBytes and OpenBytes as limits. They may be nil.
+	// Not for use outside this module.
+	Data, Metadata *lru.Pool
 	// Unlisted is for processes that only open blocks by id. The catalog then keeps no list: it checks
 	// once that the bucket responds, and closes blocks that are no longer used.
 	Unlisted bool
-	// FewReads makes blocks read ahead, join nearby ranges, and keep them in a third of CacheBytes. Set it for object
-	// storage.
+	// FewReads makes blocks read ahead, join nearby ranges, and keep them within CacheBytes. Set it for object storage.
 	FewReads bool
 	// Reads is the bucket through which Open reads blocks. Default the polled bucket.
 	Reads bucket.Bucket
@@ -143,14 +147,14 @@ func Open(b bucket.Bucket, cfg Config, log *slog.Logger, reg prometheus.Register
 	if cfg.Reads == nil {
 		cfg.Reads = b
 	}
+	data := cmp.Or(cfg.Data, lru.NewPool(cfg.CacheBytes))
 	if cfg.FewReads && rangecache.For(cfg.Reads, false).Ahead() == nil { // one reader for all blocks
-		ranges := rangecache.Config{MemoryBytes: cfg.CacheBytes / 3, AheadBytes: cfg.CacheBytes / 2}
+		ranges := rangecache.Config{Pool: data, AheadBytes: cfg.CacheBytes / 2}
 		cfg.Reads = rangecache.New(rangecache.StoreOf(cfg.Reads), ranges)
-		cfg.CacheBytes -= ranges.MemoryBytes
 	}
-	c := &Catalog{cfg: cfg, b: b, log: log, cache: block.NewCache(cfg.CacheBytes), scanner: NewScanner(b),
+	c := &Catalog{cfg: cfg, b: b, log: log, cache: block.NewCacheIn(data, cfg.CacheBytes), scanner: NewScanner(b),
 		tenants: map[string]*tenantState{}, damaged: map[block.ID]bool{}}
-	c.open = newOpenBlocks(cfg.OpenBytes, c.cache.Forget)
+	c.open = newOpenBlocks(cmp.Or(cfg.Metadata, lru.NewPool(cfg.OpenBytes)), c.cache.Forget)
 	c.parsing = semaphore.NewWeighted(cfg.maxParsing())
 	c.tempo = newTempoCopies(b, cfg.TempoDir, cfg.TempoBytes)
 	c.snapshot.Store(&snapshot{})

@@ -11,14 +11,12 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/reads/lru"
 )
 
-// openBlocks caches open blocks, bounded by their size in memory. Evicted blocks
-// remain usable for callers that hold them.
+// openBlocks caches open blocks. Evicted blocks remain usable for callers that hold them.
 type openBlocks struct {
-	limit    int64
 	onRemove func(block.ID) // called with the ids of deleted blocks
 
 	mu      sync.Mutex
-	blocks  lru.Map[blockKey, *openBlock]
+	blocks  *lru.Cache[blockKey, *openBlock]
 	opening map[blockKey]chan struct{} // closed when the block is open
 	// held also finds the evicted blocks that a query still uses. Otherwise each query over more blocks than fit here
 	// would hold a copy of them all.
@@ -42,9 +40,9 @@ type openSource interface {
 	Size() int64
 }
 
-func newOpenBlocks(limit int64, forget func(block.ID)) *openBlocks {
+func newOpenBlocks(pool *lru.Pool, forget func(block.ID)) *openBlocks {
 	return &openBlocks{
-		limit: limit, onRemove: forget,
+		blocks: lru.NewCache[blockKey, *openBlock](pool, lru.Blocks, nil), onRemove: forget,
 		opening: map[blockKey]chan struct{}{}, held: map[blockKey]weak.Pointer[block.Block]{},
 	}
 }
@@ -64,7 +62,7 @@ func (s *openBlocks) get(ctx context.Context, k blockKey, open func() (*block.Bl
 func (s *openBlocks) getSource(ctx context.Context, k blockKey, open func() (openSource, error)) (openSource, error) {
 	for {
 		s.mu.Lock()
-		if o, ok := s.blocks.Use(k); ok && !o.b.Damaged() {
+		if o, ok := s.blocks.Get(k); ok && !o.b.Damaged() {
 			o.polls = 0
 			s.mu.Unlock()
 			return o.b, nil
@@ -103,14 +101,11 @@ func (s *openBlocks) getSource(ctx context.Context, k blockKey, open func() (ope
 	return b, nil
 }
 
-// put adds a block and evicts others. The caller holds mu.
+// put adds a block. The caller holds mu.
 func (s *openBlocks) put(k blockKey, b openSource) {
 	s.blocks.Put(k, &openBlock{b: b}, b.Size())
 	if own, ok := b.(*block.Block); ok {
 		s.held[k] = weak.Make(own)
-	}
-	for s.blocks.Size() > s.limit && s.blocks.Len() > 1 {
-		s.blocks.Remove(s.blocks.Oldest())
 	}
 }
 
@@ -122,15 +117,15 @@ const maxMissedPolls = 3
 func (s *openBlocks) removeDeleted(alive map[blockKey]bool) {
 	s.mu.Lock()
 	var gone []block.ID
-	for k, o := range s.blocks.All() {
+	s.blocks.RemoveIf(func(k blockKey, o *openBlock) bool {
 		o.polls++
 		if alive[k] {
 			o.polls = 0
 		} else if o.polls >= maxMissedPolls {
-			s.blocks.Remove(k)
 			gone = append(gone, k.id)
 		}
-	}
+		return o.polls >= maxMissedPolls
+	})
 	maps.DeleteFunc(s.held, func(k blockKey, b weak.Pointer[block.Block]) bool { return !alive[k] || b.Value() == nil })
 	s.mu.Unlock()
 	for _, id := range gone {
@@ -140,7 +135,6 @@ func (s *openBlocks) removeDeleted(alive map[blockKey]bool) {
 
 // stats returns the number of open blocks and their size.
 func (s *openBlocks) stats() (int, int64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.blocks.Len(), s.blocks.Size()
+	stats := s.blocks.Stats()
+	return stats.Values, stats.Bytes
 }

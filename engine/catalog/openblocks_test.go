@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
+	"github.com/ringctl/ringctl/engine/internal/reads/lru"
 )
 
 func openReal(t *testing.T, cfg Config, blocks int) (*Catalog, *catalogtest.Bucket, []*block.Meta) {
@@ -25,7 +26,7 @@ func openReal(t *testing.T, cfg Config, blocks int) (*Catalog, *catalogtest.Buck
 	e.restart(t)
 	e.c.cfg.Unlisted = cfg.Unlisted
 	if cfg.OpenBytes > 0 {
-		e.c.open.limit = cfg.OpenBytes
+		e.c.open = newOpenBlocks(lru.NewPool(cfg.OpenBytes), e.c.cache.Forget)
 	}
 	return e.c, b, metas
 }
@@ -103,7 +104,7 @@ func TestOpenIsBounded(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if n, _ := c.open.stats(); n != 1 {
+	if n, _ := c.open.stats(); n != 0 {
 		t.Fatalf("%d blocks are open", n)
 	}
 	if otlp, err := first.Find(t.Context(), catalogtest.TraceID(1)); err != nil || len(otlp) == 0 {

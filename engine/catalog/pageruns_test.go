@@ -88,7 +88,7 @@ func TestFewLongValuesAreReadFromTheirPages(t *testing.T) {
 		}
 		result := run("first pass", query.Request{Metrics: &req}, m.Bytes()+page).Metrics
 		err = plan.Recount(t.Context(), result, func(req metrics.Request) (*metrics.Result, error) {
-			return run("second pass", query.Request{Metrics: &req}, 3*page).Metrics, nil
+			return run("second pass", query.Request{Metrics: &req}, m.Bytes()+page).Metrics, nil
 		})
 		var counts []float64
 		for _, series := range result.Functions[0].Series {

@@ -29,6 +29,9 @@ func (l *inflightLimit) acquire(n int64) bool {
 
 func (l *inflightLimit) release(n int64) { l.used.Add(-n) }
 
+// InflightBytes returns the size of the exports that are being processed.
+func (d *Distributor) InflightBytes() int64 { return d.inflight.used.Load() }
+
 // errOverBurst marks an export that is larger than the tenant's burst: no later
 // attempt can succeed.
 var errOverBurst = errors.New("export is larger than the tenant's burst_size_bytes")

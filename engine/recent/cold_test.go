@@ -118,7 +118,7 @@ func shop(t *testing.T, n int64) (dir string, m *block.Meta, truth *load.Truth) 
 // From object storage, a trace in a block that was never read costs at most five requests: metadata, trace ids, and
 // then together the resources and the pages. Finding it again costs none, and neither does a trace that is not there.
 func TestColdFind(t *testing.T) {
-	testsize.NotShort(t)
+	testsize.OnlyLong(t)
 	dir, m, truth := shop(t, 140_000)
 	for i := 0; i < len(truth.IDs); i += len(truth.IDs) / 20 {
 		id, err := trace.ParseID(truth.IDs[i].ID)
@@ -321,7 +321,7 @@ func values(t *testing.T, s columnar.Segment, k columnar.Field, within columnar.
 
 // Opening a block reads no bloom filters of attributes. The first search for a value reads those of its column at once.
 func TestColdBloomFilters(t *testing.T) {
-	testsize.NotShort(t)
+	testsize.OnlyLong(t)
 	dir, m, _ := shop(t, 200_000)
 	b := &counted{folder: folder{dir: dir}}
 	open, err := b.open(t, m)

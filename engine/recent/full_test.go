@@ -36,7 +36,7 @@ func textAttrs(text []byte) []trace.Attr {
 
 // Wherever a span has long text, the head is full once that part has its share of memory.
 func TestLongTextFillsAHead(t *testing.T) {
-	testsize.NotShort(t)
+	testsize.OnlyLong(t)
 	s := &Store{cfg: Config{MaxRows: math.MaxInt, TenantBytes: math.MaxInt64}}
 	for place, put := range map[string]func(*spanParts, []byte){
 		"name":        func(s *spanParts, text []byte) { s.Name = text },

@@ -53,7 +53,7 @@ func mergeOf(t *testing.T, dir string, inputs ...*block.Block) *block.Block {
 }
 
 func TestKeysWithIDsDisplaceNoOthers(t *testing.T) {
-	testsize.NotShort(t)
+	testsize.OnlyLong(t)
 	const withID, withoutID = "item.%c.%08d", "item.%c.%d"
 	for name, c := range map[string]struct {
 		spans   int
@@ -122,33 +122,5 @@ func TestMergePromisesNoKeysThatAnInputMayLack(t *testing.T) {
 	}
 	if got := countValues(t, mergeOf(t, dir, earlier).Segments()[0], "route.x", columnar.Int); got != 1 {
 		t.Errorf("got %d values of an unlisted key, want 1", got)
-	}
-}
-
-// The dictionaries of 16 blocks exceed the cache. From the fourth key on, a scan also tries to keep the whole lists.
-func TestValuesOfARareKeyOutlastTheScanThatReadsThem(t *testing.T) {
-	testsize.NotShort(t)
-	columns, err := NewColumns(spansWithKeys(0, 600, 100))
-	if err != nil {
-		t.Fatal(err)
-	}
-	dir, options := t.TempDir(), block.OpenOptions{Cache: block.NewCache(6 << 20)}
-	bucket := &counted{folder: folder{dir: dir}}
-	blocks := make([]*block.Block, 16)
-	for i := range blocks {
-		blocks[i], err = block.Open(t.Context(), bucket, "t", sealed(t, dir, columns, block.WriterOptions{}).Name(), options)
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	for n := range 5 {
-		key := fmt.Sprint("key-", 50_000+n)
-		for _, b := range blocks {
-			countValues(t, b.Segments()[0], key, columnar.Int)
-		}
-		before := bucket.bytes()
-		if got := countValues(t, blocks[0].Segments()[0], key, columnar.Int); got != 1 || bucket.bytes() != before {
-			t.Errorf("%s: got %d values from %d further bytes, want 1 from the cache", key, got, bucket.bytes()-before)
-		}
 	}
 }

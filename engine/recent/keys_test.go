@@ -2,7 +2,6 @@ package recent
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/binary"
 	"fmt"
 	"path/filepath"
@@ -156,6 +155,7 @@ func TestOverColumnLimit(t *testing.T) {
 
 // compare() agrees with the slow evaluator wherever the spans are, when most keys have no column.
 func TestCompareManyKeys(t *testing.T) {
+	testsize.OnlyLong(t)
 	for seed := range testsize.Of(int64(3)) {
 		// The first spans use up the columns of a head, so that it has an overflow list too.
 		otlp := append([][]byte{spansWithKeys(1000, 50, maxKeys/50)}, querytest.RandomKeys(seed, 150, 2000)...)
@@ -223,7 +223,7 @@ func TestAllKeysReadOverflowOnce(t *testing.T) {
 
 // compare() counts keys beyond the 20,000 that a block lists, and reports a gap beyond 50,000.
 func TestCompareUnlistedKeys(t *testing.T) {
-	testsize.NotShort(t)
+	testsize.OnlyLong(t)
 	req := metrics.Request{
 		Query: "{ } | compare({ span.late != nil })", Start: 1e18 - 1, End: 1e18 + 1, Instant: true, MaxSeries: 4,
 	}
@@ -248,39 +248,6 @@ func TestCompareUnlistedKeys(t *testing.T) {
 	}
 	if got, want := strings.Join(r.Partial, "; "), "the spans have more than 50000 keys"; !strings.Contains(got, want) {
 		t.Errorf("got the gaps %q, want %q", got, want)
-	}
-}
-
-// A query for one key of a large overflow list leaves only that key in the cache. Further keys cache the list.
-func TestLargeOverflowListsAreCachedByKey(t *testing.T) {
-	const spans, keysPerSpan = 1000, 100
-	cols, err := NewColumns(spansWithKeys(0, spans, keysPerSpan))
-	if err != nil {
-		t.Fatal(err)
-	}
-	dir, cache := t.TempDir(), block.NewCache(1<<30)
-	id := sealed(t, dir, cols, block.WriterOptions{}).Meta().ID
-	b, err := block.Open(t.Context(), folder{dir: dir}, "t", id, block.OpenOptions{Cache: cache})
-	if err != nil {
-		t.Fatal(err)
-	}
-	const wholeList = 8 * spans * keysPerSpan // at least
-	var dictionaries int64                    // and one key
-	for _, step := range []struct {
-		key         string
-		values      int
-		cachesWhole bool
-	}{
-		{"key-70000", 1, false}, {"key-70000", 1, false}, {"absent", 0, false}, {"key-70000", 1, false},
-		{"key-99999", 1, false}, {"key-5", 1, true}, {"key-6", 1, true},
-	} {
-		if got := countValues(t, b.Segments()[0], step.key, columnar.Int); got != step.values {
-			t.Errorf("%s: got %d values, want %d", step.key, got, step.values)
-		}
-		dictionaries = cmp.Or(dictionaries, cache.Bytes())
-		if got := cache.Bytes() - dictionaries; (got > wholeList) != step.cachesWhole {
-			t.Errorf("after %s: got %d more bytes in the cache, want the whole list: %v", step.key, got, step.cachesWhole)
-		}
 	}
 }
 
@@ -410,7 +377,7 @@ func spansWithUnlistedKeys(spans int) []byte {
 
 // A key that a segment has no room to list is still found, or the result says that keys are missing.
 func TestUnlistedKeysOfAllScopes(t *testing.T) {
-	testsize.NotShort(t)
+	testsize.OnlyLong(t)
 	for _, spans := range []int{300, 4200} { // a memo of parts has 4,096 places
 		otlp := [][]byte{spansWithUnlistedKeys(spans)}
 		reference, err := querytest.NewReference(otlp)

@@ -1,7 +1,6 @@
 package recent
 
 import (
-	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -26,9 +25,8 @@ func (l snapshots) with(s *segment) snapshots {
 
 // lentHeads lists the heads that have a block, and that queries may still hold. It is safe for concurrent use.
 type lentHeads struct {
-	mu        sync.Mutex
-	heads     []lentHead
-	collected time.Time
+	mu    sync.Mutex
+	heads []lentHead
 }
 
 type lentHead struct {
@@ -48,18 +46,11 @@ func (l *lentHeads) add(c *cutHead, now time.Time) {
 	l.heads = append(l.heads, lentHead{c.head.lent.with(c.seg), c.bytes, now})
 }
 
-// above returns the bytes of the heads if they exceed a limit, and 0 otherwise.
-func (l *lentHeads) above(limit int64, now time.Time) int64 {
+// bytes returns the size of the heads that were still in use at the last garbage collection.
+func (l *lentHeads) bytes(now time.Time) int64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.sum(now) > limit && now.Sub(l.collected).Abs() >= time.Second {
-		runtime.GC() // without new spans, the next collection may be far away
-		l.collected = now
-	}
-	if bytes := l.sum(now); bytes > limit {
-		return bytes
-	}
-	return 0
+	return l.sum(now)
 }
 
 func (l *lentHeads) sum(now time.Time) (bytes int64) {

@@ -19,6 +19,7 @@ import (
 
 // TestManyTenantsDoNotFillTheStore pushes ten times the capacity, of which no tenant has enough for a head to be due.
 func TestManyTenantsDoNotFillTheStore(t *testing.T) {
+	testsize.OnlyLong(t)
 	const capacity = 256 << 10
 	s, err := Open(Config{Dir: t.TempDir(), NodeBytes: capacity, TenantBytes: capacity, PushWait: time.Nanosecond},
 		slog.New(slog.DiscardHandler), nil)
@@ -173,6 +174,7 @@ func TestHeadsThatQueriesHoldCountWhileMemoryIsScarce(t *testing.T) {
 	check := func(after time.Duration, refused bool, when string) {
 		t.Helper()
 		scarce, now = true, now.Add(after)
+		runtime.GC() // as the accountant does while memory is scarce
 		if err := s.Push(t.Context(), "a", spans.otlp(1)); errors.As(err, new(*ExhaustedError)) != refused {
 			t.Errorf("%s: got %v, want a refusal: %t", when, err, refused)
 		}

@@ -96,7 +96,7 @@ func checkManyResources(t *testing.T, service trace.Value, listed bool) {
 
 // A table that was decoded shows in the cache of its block.
 func TestQueriesThatSpareTheTableOfResources(t *testing.T) {
-	testsize.NotShort(t)
+	testsize.OnlyLong(t)
 	otlp := spansWithResources(rand.New(rand.NewSource(1)), 36_000, trace.Value{}) // two row groups of resources
 	reference, err := querytest.NewReference([][]byte{otlp})
 	if err != nil {
@@ -111,8 +111,8 @@ func TestQueriesThatSpareTheTableOfResources(t *testing.T) {
 	store := folder{dir: t.TempDir()}
 	id := sealed(t, store.dir, cols, block.WriterOptions{GroupRows: 20_000}).Meta().ID
 	for spans, wantTable := range map[string]bool{
-		`{ resource.instance = "unknown" }`:                    false,
-		`{ .instance =~ ".*unknown.*" || status = error }`:     false,
+		`{ resource.instance = "unknown" }`:                    true,
+		`{ .instance =~ ".*unknown.*" || status = error }`:     true,
 		`{ instrumentation:name = "lib1" }`:                    false,
 		`{ } | by(resource.unknown) | count() > 1`:             false,
 		`{ resource.instance = "` + first + `" }`:              true,

@@ -64,6 +64,10 @@ type Config struct {
 	Level int
 	// CacheBytes bounds the cache for reading local blocks. Default 32 MiB.
 	CacheBytes int64
+	// Cache takes its place if it is not nil. Several stores may share it.
+	Cache *block.Cache
+	// Count gets a function that returns the bytes that count against NodeBytes. Close calls stop. It may be nil.
+	Count func(reserved func() int64) (stop func())
 	// Now replaces time.Now.
 	Now func() time.Time
 	// WAL is handed to the log.
@@ -116,6 +120,12 @@ func (c *Config) setDefaults() {
 	if c.Scarce == nil {
 		c.Scarce = func() bool { return false }
 	}
+	if c.Cache == nil {
+		c.Cache = block.NewCache(c.CacheBytes)
+	}
+	if c.Count == nil {
+		c.Count = func(func() int64) func() { return func() {} }
+	}
 	if c.Now == nil {
 		c.Now = time.Now
 	}
@@ -155,6 +165,7 @@ type Store struct {
 	wal        *wal.Log
 	bucket     *local.Bucket
 	cache      *block.Cache
+	stopCount  func()        // see Config.Count
 	bytes      atomic.Int64  // in heads and cuts
 	cuts       atomic.Int64  // of all tenants
 	batches    sync.Pool     // *trace.Batch
@@ -226,7 +237,7 @@ type cutHead struct {
 // queried. Heads become blocks only while [Store.Run] runs.
 func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Store, error) {
 	cfg.setDefaults()
-	s := &Store{cfg: cfg, log: log, tenants: map[string]*tenantState{}, room: make(chan struct{}), cache: block.NewCache(cfg.CacheBytes),
+	s := &Store{cfg: cfg, log: log, tenants: map[string]*tenantState{}, room: make(chan struct{}), cache: cfg.Cache,
 		work: make(chan struct{}, 1), uploadNow: make(chan struct{}, 1)}
 	s.waited.last = map[string]int64{}
 	s.smallWriters, s.largeWriter = newWriterPool(maxSmallSeals), newWriterPool(1)
@@ -245,6 +256,7 @@ func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Store, erro
 		return nil, fmt.Errorf("open recent store: %w", err)
 	}
 	s.loadComplete()
+	s.stopCount = cfg.Count(s.bytes.Load)
 	return s, nil
 }
 
@@ -505,7 +517,7 @@ func (s *Store) reserveWithinLimits(t *tenantState, n int64) *ExhaustedError {
 	}
 	capacity := s.capacity()
 	if capacity < s.cfg.NodeBytes {
-		if lent := s.lent.above(s.cfg.NodeBytes/2, s.cfg.Now()); lent > 0 {
+		if lent := s.lent.bytes(s.cfg.Now()); lent > s.cfg.NodeBytes/2 {
 			return &ExhaustedError{t.id, "node", lent + s.bytes.Load(), capacity, time.Second, true}
 		}
 	}
@@ -553,6 +565,7 @@ func (s *Store) Close() error {
 		return nil
 	}
 	s.m.unregister()
+	s.stopCount()
 	err := errors.Join(s.wal.Close(), s.releaseWriters(math.MaxInt64))
 	if s.cfg.BlockID != nil { // no later store reads them, and they may have traces that will be deleted
 		err = errors.Join(err, s.removeBlocks())

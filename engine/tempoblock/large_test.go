@@ -21,6 +21,7 @@ import (
 
 // TestConcurrentQueriesTakeTurns has a cache for no dictionary, and room for a few. A deadlock ends the bubble.
 func TestConcurrentQueriesTakeTurns(t *testing.T) {
+	testsize.OnlyLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		r, b, all := rand.New(rand.NewSource(1)), must(local.Open(t.TempDir())), querytest.Random(1, 30)
 		var steps atomic.Int32

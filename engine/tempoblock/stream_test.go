@@ -20,6 +20,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/tempoblock/tempotest"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // randomCopy returns a block of a random layout, and the same block opened like for a conversion, but without a cache.
@@ -80,6 +81,7 @@ func TestAConversionReadsWhatParquetGoReads(t *testing.T) {
 }
 
 func TestAConversionGivesWayToQueries(t *testing.T) {
+	testsize.OnlyLong(t)
 	for seed := range int64(3) {
 		c, b := randomCopy(t, seed)
 		want := tracesOf(t.Context(), t, c.decodeAnyParquet, func() {})

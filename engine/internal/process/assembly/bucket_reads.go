@@ -23,9 +23,9 @@ func (e *Engine) openBucketReads(c *catalog.Config) (err error) {
 	}
 	storage := &e.cfg.Storage.Trace
 	ranges := rangecache.Config{
-		MemoryBytes: c.CacheBytes / 3,
-		AheadBytes:  readMemoryOf(&e.cfg).readAhead,
-		Remote:      remoteRanges(e.caches),
+		Pool:       e.blockCaches,
+		AheadBytes: cmp.Or(storage.ReadAheadBytes, e.shares.ReadAhead),
+		Remote:     remoteRanges(e.caches),
 	}
 	if storage.Backend == "local" {
 		if len(ranges.Remote) > 0 {
@@ -40,7 +40,6 @@ func (e *Engine) openBucketReads(c *catalog.Config) (err error) {
 	e.closers = append(e.closers, scheduler.Close)
 	e.bucket, e.blockReads = catalog.Announcing(scheduler), rangecache.New(scheduler, ranges)
 	c.Reads, c.FewReads, c.Announced = e.blockReads, true, true
-	c.CacheBytes -= ranges.MemoryBytes
 	return nil
 }
 

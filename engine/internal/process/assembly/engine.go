@@ -20,6 +20,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/ringctl/ringctl/engine/auth"
+	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/distributor"
@@ -29,6 +30,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/process/config"
 	"github.com/ringctl/ringctl/engine/internal/process/machine"
 	"github.com/ringctl/ringctl/engine/internal/process/memory"
+	"github.com/ringctl/ringctl/engine/internal/reads/lru"
 	"github.com/ringctl/ringctl/engine/internal/reads/remotecache"
 	"github.com/ringctl/ringctl/engine/internal/traces/tracemarks"
 	"github.com/ringctl/ringctl/engine/kubernetes"
@@ -68,6 +70,10 @@ type Engine struct {
 	peers       *peer.Client
 	querier     *querier.Querier
 	frontend    *frontend.Frontend
+	shares      memory.Shares
+	accountant  *memory.Accountant
+	blockCaches *lru.Pool                // for the contents of blocks
+	localBlocks *block.Cache             // in it, of all recent stores
 	memory      budget.Bounds            // of queries
 	distributor *distributor.Distributor // nil if this process runs none
 	receiver    *receiver.Receiver
@@ -171,8 +177,8 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 	if e.limits, err = openOverrides(e.cfg.Overrides, e.log, e.reg); err != nil {
 		return err
 	}
-	e.services = append(e.services, service{"idle memory", memory.ReleaseIdle}, service{"overrides", e.limits.run})
-	e.memory = newQueryMemory(&e.cfg, e.limits, e.reg)
+	e.services = append(e.services, service{"overrides", e.limits.run})
+	e.openMemory()
 	e.bucket, err = e.openDespiteOutage(ctx, &e.cfg.Storage.Trace.BucketConfig)
 	if err != nil {
 		return err
@@ -183,8 +189,10 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 	cfg := e.cfg.Storage.Trace
 	e.nameForeignEntries(&cfg.BucketConfig)
 	e.bucket = sharedbucket.Wrap(e.bucket, cfg.SharedWithTempo)
-	shares := readMemoryOf(&e.cfg)
-	catalogConfig := catalog.Config{Poll: cfg.Poll, CacheBytes: shares.cache, OpenBytes: shares.openBlocks}
+	catalogConfig := catalog.Config{
+		Poll: cfg.Poll, CacheBytes: e.shares.Cache, OpenBytes: e.shares.Metadata,
+		Data: e.blockCaches, Metadata: e.accountant.Caches(),
+	}
 	if err := os.RemoveAll(filepath.Join(cfg.WAL.Path, "tempo-blocks")); err != nil { // of releases that converted them for queries
 		e.log.Warn("cannot remove local copies of Tempo's blocks", "err", err)
 	}

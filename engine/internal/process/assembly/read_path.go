@@ -71,7 +71,7 @@ func (e *Engine) openQuerier() error {
 		Sources:      e.localSources, Addr: e.rings.addr, Zone: e.cfg.Instance.Zone, Lookback: lookback(&e.cfg), Now: time.Now,
 	}
 	e.querier = querier.New(querier.Config{
-		Threads: readMemoryOf(&e.cfg).threads, Concurrent: e.cfg.Querier.MaxConcurrent,
+		Threads: e.shares.Threads, Concurrent: e.cfg.Querier.MaxConcurrent,
 		PerTenant: jobsPerTenant(&e.cfg), ReplicaTimeout: e.cfg.Querier.ReplicaTimeout,
 		MaxWait: min(e.cfg.Ingester.Recent.KeepBlocks, e.cfg.LiveStore.Recent.KeepBlocks) / 2,
 	}, informedPlanner{plans, e}, e.blocks(), e.peers)

@@ -12,7 +12,6 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/ingester"
 	"github.com/ringctl/ringctl/engine/internal/process/config"
-	"github.com/ringctl/ringctl/engine/internal/process/memory"
 	"github.com/ringctl/ringctl/engine/livestore"
 	"github.com/ringctl/ringctl/engine/membership"
 	"github.com/ringctl/ringctl/engine/partition"
@@ -124,12 +123,12 @@ func (e *Engine) openStore(name string, c config.RecentConfig, among func() (rep
 		}
 		return replica.Limits(l, replicas, copies)
 	}
-	store, err := recent.Open(recent.Config{
+	store, err := recent.Open(e.accounted(recent.Config{
 		Dir: filepath.Join(e.cfg.Storage.Trace.WAL.Path, name), MaxRows: c.MaxBlockSpans, MaxAge: c.MaxBlockAge, HoldBack: c.TraceIdle,
 		TenantBytes: c.MaxTenantBytes, NodeBytes: c.MaxNodeBytes, KeepLocal: c.KeepBlocks, Upload: e.uploader(name), Limits: limits,
-		FlushConcurrency: flushConcurrency, Scarce: memory.IsScarce,
+		FlushConcurrency: flushConcurrency, Scarce: e.accountant.IsScarce,
 		Disk: e.disks.wal, BucketDisk: e.disks.blocks, Removed: e.isRemoved,
-	}, e.log.With("component", name), e.componentMetrics(name))
+	}), e.log.With("component", name), e.componentMetrics(name))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
@@ -148,7 +147,7 @@ func (e *Engine) newReplica(name string, role peer.Role, c config.RecentConfig, 
 	}
 	return replica.New(replica.Config{
 		ID: e.cfg.Instance.ID, Role: role, Placement: placement, BlocksAfter: untilListed(&e.cfg, untilCut(c)),
-		FlushOnShutdown: c.FlushOnShutdown, Threads: readMemoryOf(&e.cfg).threads, Admit: e.admitTenant,
+		FlushOnShutdown: c.FlushOnShutdown, Threads: e.shares.Threads, Admit: e.admitTenant,
 		Now: time.Now, View: view, ViewTime: viewTime, Follower: follower, Shards: shards,
 		Receives: func(tenantID string) bool {
 			return e.writePath(tenantID) == map[peer.Role]string{peer.RoleIngester: config.PathReplicated, peer.RoleLiveStore: config.PathPartitions}[role]

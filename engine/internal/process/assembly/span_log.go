@@ -61,9 +61,11 @@ func (e *Engine) openFollower(partition int32) (replica.Follower, error) {
 	}
 	c := e.cfg.LiveStore.Recent
 	f, err := livestore.NewFollower(livestore.FollowerConfig{Partition: partition, Visible: e.visibleAfter(),
-		Uses: func(tenantID string) bool { return e.writePath(tenantID) == config.PathKafka }, Group: livestore.Group(e.cfg.Instance.ID), Lag: spanlog.NewLag(e.reg), Store: recent.Config{
+		Uses:  func(tenantID string) bool { return e.writePath(tenantID) == config.PathKafka },
+		Group: livestore.Group(e.cfg.Instance.ID), Lag: spanlog.NewLag(e.reg),
+		Store: e.accounted(recent.Config{
 			Dir: filepath.Join(e.cfg.Storage.Trace.WAL.Path, "span-log"), TenantBytes: c.MaxTenantBytes, NodeBytes: c.MaxNodeBytes, KeepLocal: c.KeepBlocks,
-		}}, e.spans, e.log.With("component", "span log"), e.componentMetrics("span-log"))
+		})}, e.spans, e.log.With("component", "span log"), e.componentMetrics("span-log"))
 	if err != nil {
 		return nil, fmt.Errorf("live-store: %w", err)
 	}
@@ -93,8 +95,10 @@ func (e *Engine) openBuilder() error {
 			return builderOf(instance.Ring(), partition, time.Now()) == instance.ID()
 		},
 		Open: func(s spanlog.Section) (blockbuilder.Store, error) {
-			return recent.Open(recent.Config{Dir: filepath.Join(e.cfg.Storage.Trace.WAL.Path, "block-builder", strconv.Itoa(int(s.Partition))),
-				BlockID: s.BlockID, Upload: e.uploadBesideReserve, FlushConcurrency: flushConcurrency}, log, nil)
+			return recent.Open(e.accounted(recent.Config{
+				Dir:     filepath.Join(e.cfg.Storage.Trace.WAL.Path, "block-builder", strconv.Itoa(int(s.Partition))),
+				BlockID: s.BlockID, Upload: e.uploadBesideReserve, FlushConcurrency: flushConcurrency,
+			}), log, nil)
 		},
 		Concurrency: e.cfg.Builder.Concurrency,
 	}, e.spans, log, e.reg)

@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/distributor"
 	"github.com/ringctl/ringctl/engine/generator/forwarder"
 	"github.com/ringctl/ringctl/engine/internal/process/config"
+	"github.com/ringctl/ringctl/engine/internal/process/memory"
 	"github.com/ringctl/ringctl/engine/internal/writes/forwarders"
 	"github.com/ringctl/ringctl/engine/internal/writes/usage"
 	"github.com/ringctl/ringctl/engine/partition"
@@ -79,9 +80,6 @@ func (e *Engine) openObservers() (distributor.Received, error) {
 	}, nil
 }
 
-// maxInflight bounds the bytes of exports in progress.
-const maxInflight = 256 << 20
-
 // openDistributor opens the receivers and the distributor behind them, if this process runs one.
 func (e *Engine) openDistributor() error {
 	if !e.cfg.Has(config.TargetDistributor) {
@@ -110,14 +108,16 @@ func (e *Engine) openDistributor() error {
 		spans = e.spans
 	}
 	d := distributor.New(distributor.Config{
-		Path: distributor.Path(e.cfg.Distributor.WritePath), PushTimeout: e.cfg.Distributor.Timeout, RetryHint: e.cfg.Distributor.RetryHint, MaxInflight: maxInflight,
-		MaxTenants: e.cfg.Tenants.Max,
+		Path: distributor.Path(e.cfg.Distributor.WritePath), PushTimeout: e.cfg.Distributor.Timeout,
+		RetryHint: e.cfg.Distributor.RetryHint, MaxTenants: e.cfg.Tenants.Max,
+		MaxInflight: max(e.shares.Exports, 2*int64(e.cfg.Distributor.Receivers.MaxMessageBytes)),
 	}, distributor.Deps{
 		Ingesters: watched.ingesters, LiveStores: watched.liveStores, Partitions: watched.partitions, Pusher: pusher{e.peers}, Stored: e.forward(generators), SpanLog: spans,
 		Limits: e.limits.limits, Peers: func() int { return healthy(self) }, Now: time.Now, Log: e.log, Registerer: e.reg,
 		Received: received, Admit: e.admitTenant,
 	})
 	e.distributor = d
+	e.accountant.Count(memory.Ingest, d.InflightBytes)
 	e.services = append(e.services, service{"distributor", func(ctx context.Context) error {
 		<-ctx.Done()
 		d.Close()

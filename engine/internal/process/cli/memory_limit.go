@@ -34,15 +34,15 @@ func setMemoryLimit(c config.MemoryConfig, log *slog.Logger) {
 // memoryPoll is the time between two reads of the control group, whose limit changes when a pod is resized.
 const memoryPoll = 5 * time.Second
 
-// followMemoryLimit keeps a soft limit that comes from the control group up to date until ctx ends. Ingest and queries
-// give way at once, see [memory.IsScarce].
+// followMemoryLimit keeps a soft limit that comes from the control group up to date until ctx ends. Caches, ingest and
+// queries give way at once, see [memory.Accountant].
 func followMemoryLimit(ctx context.Context, c config.MemoryConfig, group memlimit.Provider, log *slog.Logger) {
 	for c.Auto && c.Limit == 0 && clock.Sleep(ctx, memoryPoll) == nil {
 		before := debug.SetMemoryLimit(-1)
 		limit, err := memlimit.Set(memlimit.WithRatio(c.Ratio), memlimit.WithProvider(group))
 		if err == nil && limit != before {
 			log.Warn("the memory limit has changed, and the soft limit follows it; "+
-				"caches and the limits of ingest and queries keep their sizes until a restart", "before", before, "bytes", limit)
+				"the limits of caches, ingest and queries do not grow until a restart", "before", before, "bytes", limit)
 		}
 	}
 }

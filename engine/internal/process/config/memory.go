@@ -4,16 +4,14 @@ import (
 	"math"
 	"reflect"
 
+	"github.com/ringctl/ringctl/engine/internal/process/memory"
 	"github.com/ringctl/ringctl/engine/spanlog"
 )
 
-// minShare is the least that a share gets, so that one large export or result still fits.
-const minShare = 16 << 20
-
-// share is a setting whose default is at most the memory limit divided by oneIn, and at least least.
+// share is a setting whose default is lowered to fit a memory limit.
 type share struct {
-	setting      any // *int or *int64
-	oneIn, least int64
+	setting any // *int or *int64
+	most    func(limit int64) int64
 	// parts are the settings that must not exceed it.
 	parts []any
 }
@@ -25,20 +23,22 @@ func number(setting any) reflect.Value { return reflect.ValueOf(setting).Elem() 
 // section, its block, and the records that were fetched ahead, twice over for the garbage collector.
 const builderBytes = 8 * spanlog.SectionBytes
 
-// shares divides the memory of a process. The settings count the bytes of spans and results, and the process holds
-// more: heads grow by doubling, and blocks are written and merged beside them. With the eighth of the cache, the shares
-// therefore add up to less than three quarters of the limit. A tenant uses the ingester, the live-store or Kafka.
+// shares assigns the [memory.Shares] to their settings.
 func shares(c *Config) []share {
 	in, live, q, kafka := &c.Ingester.Recent, &c.LiveStore.Recent, &c.Querier, &c.Ingest.Kafka
-	bytes := func(setting any, oneIn int64, parts ...any) share { return share{setting, oneIn, minShare, parts} }
+	of := func(limit int64) memory.Shares { return memory.Divide(limit, 0, 1) }
+	recent := func(limit int64) int64 { return of(limit).Recent }
+	tenant := func(limit int64) int64 { return of(limit).RecentOfTenant }
+	buffer := func(limit int64) int64 { return of(limit).Buffer }
 	return []share{ // each after its parts
-		bytes(&in.MaxTenantBytes, 6), bytes(&in.MaxNodeBytes, 5, &in.MaxTenantBytes),
-		bytes(&live.MaxTenantBytes, 6), bytes(&live.MaxNodeBytes, 5, &live.MaxTenantBytes),
-		bytes(&q.MaxQueryBytes, 5), bytes(&q.MaxBytes, 4, &q.MaxQueryBytes, &q.MaxTenantBytes),
-		bytes(&c.Generator.MaxQueueBytes, 16), bytes(&c.Generator.MaxSeriesBytes, 16),
-		bytes(&c.Generator.MaxPendingBytes, 16),
-		bytes(&kafka.MaxBufferedBytes, 16, &kafka.MaxRecordBytes),
-		{setting: &c.Builder.Concurrency, oneIn: builderBytes, least: 1},
+		{&in.MaxTenantBytes, tenant, nil}, {&in.MaxNodeBytes, recent, []any{&in.MaxTenantBytes}},
+		{&live.MaxTenantBytes, tenant, nil}, {&live.MaxNodeBytes, recent, []any{&live.MaxTenantBytes}},
+		{&q.MaxQueryBytes, func(limit int64) int64 { return of(limit).Query }, nil},
+		{&q.MaxBytes, func(limit int64) int64 { return of(limit).Queries }, []any{&q.MaxQueryBytes, &q.MaxTenantBytes}},
+		{&c.Generator.MaxQueueBytes, buffer, nil}, {&c.Generator.MaxSeriesBytes, buffer, nil},
+		{&c.Generator.MaxPendingBytes, buffer, nil},
+		{&kafka.MaxBufferedBytes, buffer, []any{&kafka.MaxRecordBytes}},
+		{&c.Builder.Concurrency, func(limit int64) int64 { return max(limit/builderBytes, 1) }, nil},
 	}
 }
 
@@ -69,7 +69,7 @@ func FindShares(c *Config, read func() error) (Shares, error) {
 // Fit lowers the shares of a valid configuration to a memory limit in bytes. The configuration stays valid.
 func (s Shares) Fit(limit int64) {
 	for _, open := range s.open {
-		most := max(limit/open.oneIn, open.least)
+		most := open.most(limit)
 		for _, part := range open.parts {
 			most = max(most, number(part).Int())
 		}

@@ -1,7 +1,6 @@
 package memory
 
 import (
-	"context"
 	"runtime/debug"
 	"runtime/metrics"
 	"time"
@@ -23,6 +22,8 @@ type memoryUse struct {
 	live      uint64 // at the last collection
 	free      uint64 // kept by the runtime
 	scanned   uint64 // by a collection: objects with pointers, stacks and globals
+	cycles    uint64 // the number of collections
+	limit     uint64 // the soft limit
 }
 
 // shouldRelease reports whether a process that has been idle since before keeps much memory that it does not need.
@@ -35,6 +36,7 @@ func readMemory() memoryUse {
 	s := []metrics.Sample{
 		{Name: "/gc/heap/allocs:bytes"}, {Name: "/memory/classes/heap/objects:bytes"}, {Name: "/gc/heap/live:bytes"},
 		{Name: "/memory/classes/heap/free:bytes"}, {Name: "/gc/scan/total:bytes"},
+		{Name: "/gc/cycles/total:gc-cycles"}, {Name: "/gc/gomemlimit:bytes"},
 	}
 	metrics.Read(s)
 	value := func(i int) uint64 {
@@ -43,25 +45,22 @@ func readMemory() memoryUse {
 		}
 		return s[i].Value.Uint64()
 	}
-	return memoryUse{value(0), value(1), value(2), value(3), value(4)}
+	return memoryUse{value(0), value(1), value(2), value(3), value(4), value(5), value(6)}
 }
 
-// ReleaseIdle returns memory to the system when the process is idle. The runtime by itself keeps half as much as is live.
-func ReleaseIdle(ctx context.Context) error {
-	tick := time.NewTicker(idlePeriod)
-	defer tick.Stop()
-	before := readMemory()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
-		now := readMemory()
-		if shouldRelease(before, now) {
-			debug.FreeOSMemory()
-			now = readMemory()
-		}
-		before = now
+// idleWatch holds the heap at the start of a period.
+type idleWatch struct {
+	since time.Time
+	heap  memoryUse
+}
+
+// release returns memory to the system after an idle period. The runtime by itself keeps half as much as is live.
+func (w *idleWatch) release(now time.Time) {
+	if now.Sub(w.since) < idlePeriod {
+		return
 	}
+	if shouldRelease(w.heap, readMemory()) {
+		debug.FreeOSMemory()
+	}
+	w.since, w.heap = now, readMemory()
 }

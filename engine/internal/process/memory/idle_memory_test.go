@@ -10,11 +10,11 @@ func TestShouldRelease(t *testing.T) {
 		now  memoryUse
 		want bool
 	}{
-		{"idle with garbage", memoryUse{5001 * mb, 301 * mb, 200 * mb, 10 * mb, 0}, true},
-		{"idle with free memory", memoryUse{5001 * mb, 200 * mb, 200 * mb, 100 * mb, 0}, true},
-		{"busy", memoryUse{5100 * mb, 300 * mb, 200 * mb, 100 * mb, 0}, false},
-		{"idle with little garbage", memoryUse{5001 * mb, 220 * mb, 200 * mb, 10 * mb, 0}, false},
-		{"less than was live", memoryUse{5001 * mb, 150 * mb, 200 * mb, 10 * mb, 0}, false},
+		{"idle with garbage", memoryUse{5001 * mb, 301 * mb, 200 * mb, 10 * mb, 0, 0, 0}, true},
+		{"idle with free memory", memoryUse{5001 * mb, 200 * mb, 200 * mb, 100 * mb, 0, 0, 0}, true},
+		{"busy", memoryUse{5100 * mb, 300 * mb, 200 * mb, 100 * mb, 0, 0, 0}, false},
+		{"idle with little garbage", memoryUse{5001 * mb, 220 * mb, 200 * mb, 10 * mb, 0, 0, 0}, false},
+		{"less than was live", memoryUse{5001 * mb, 150 * mb, 200 * mb, 10 * mb, 0, 0, 0}, false},
 	} {
 		if got := shouldRelease(busy, tt.now); got != tt.want {
 			t.Errorf("%s: %v", tt.name, got)

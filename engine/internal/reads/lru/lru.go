@@ -1,7 +1,6 @@
 // Package lru keeps values of different sizes in the order of their last use.
 //
-// A [Map] evicts nothing by itself, because each cache has its own rule for that and its own work to do for an evicted
-// value: a cache removes [Map.Oldest] while [Map.Size] is too large.
+// The caches in memory are each a [Cache] in one [Pool], which decides what they evict. A [Map] evicts nothing.
 package lru
 
 import (
@@ -61,9 +60,6 @@ func (m *Map[K, V]) Remove(key K) {
 
 // Oldest returns the key of the least recently used value. The map must not be empty.
 func (m *Map[K, V]) Oldest() K { return m.order.Back().Value.(*entry[K, V]).key }
-
-// Newest returns the key of the most recently used value. The map must not be empty.
-func (m *Map[K, V]) Newest() K { return m.order.Front().Value.(*entry[K, V]).key }
 
 // Peek returns the value of a key that is present, without counting that as a use.
 func (m *Map[K, V]) Peek(key K) V { return m.byKey[key].Value.(*entry[K, V]).value }

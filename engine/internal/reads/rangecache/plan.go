@@ -29,7 +29,6 @@ type Plan struct {
 	waiting []request // by first step
 	held    []request
 	bytes   int64       // of held
-	bulk    int64       // bytes of all requests with Range.Bulk so far
 	at      map[any]int // the step of each thread
 }
 
@@ -44,7 +43,7 @@ type request struct {
 // NewPlan returns an empty plan. The caller closes it.
 func (r *Reader) NewPlan() *Plan { return &Plan{r: r, at: map[any]int{}} }
 
-// Add joins the ranges that are not cached and adds them to the plan. Large ranges of bulk are added even if they are
+// Add joins the ranges that are not cached and adds them to the plan. Large ranges are added even if they are
 // cached, because the steps before them may displace them.
 func (p *Plan) Add(ranges iter.Seq[Planned]) {
 	var missing []Planned
@@ -54,17 +53,12 @@ func (p *Plan) Add(ranges iter.Seq[Planned]) {
 		case x.size() <= 0:
 		case !p.r.Has(x.Range):
 			missing = appendNear(missing, x)
-		case x.Bulk && x.size() >= joinGap && !cached[x.Range]:
+		case x.size() >= joinGap && !cached[x.Range]:
 			p.waiting = append(p.waiting, request{Range: x.Range, first: x.Step, last: x.Step})
-			cached[x.Range], p.bulk = true, p.bulk+x.size()
+			cached[x.Range] = true
 		}
 	}
-	for _, q := range join(missing) {
-		p.waiting = append(p.waiting, q)
-		if q.Bulk {
-			p.bulk += q.size()
-		}
-	}
+	p.waiting = append(p.waiting, join(missing)...)
 	slices.SortStableFunc(p.waiting, func(a, b request) int { return cmp.Compare(a.first, b.first) })
 }
 
@@ -75,7 +69,7 @@ func appendNear(list []Planned, x Planned) []Planned {
 		return append(list, x)
 	}
 	last := &list[len(list)-1]
-	alike := x.Step == last.Step && x.Name == last.Name && x.Role == last.Role && x.Bulk == last.Bulk
+	alike := x.Step == last.Step && x.Name == last.Name && x.Role == last.Role
 	if !alike || x.Start < last.Start || x.End-last.Start > joinGap {
 		return append(list, x)
 	}
@@ -102,7 +96,6 @@ func (q *request) absorb(x Planned) bool {
 	if x.Name != q.Name || x.Role != q.Role || !near && x.End > q.End {
 		return false
 	}
-	q.Bulk = q.Bulk || x.Bulk
 	q.End, q.first, q.last = max(q.End, x.End), min(q.first, x.Step), max(q.last, x.Step)
 	return true
 }
@@ -111,11 +104,11 @@ func (q *request) absorb(x Planned) bool {
 func (p *Plan) Move(thread any, step int) { p.at[thread] = step }
 
 // Reach releases the ranges of earlier steps, and requests as many of the next ones as fit. A request that its step has
-// not waited for goes on, as in [Plan.Close], unless it is bulk, whose transfer would delay the coming steps.
+// not waited for goes on, as in [Plan.Close], unless it is large: its transfer would delay the coming steps.
 func (p *Plan) Reach(ctx context.Context, step int) {
 	oldest := step - 2*runtime.GOMAXPROCS(0) // other threads may be about to read the steps since then
 	p.releaseIf(func(q *request) bool {
-		return (q.last < oldest && q.Bulk || q.last < step && q.extent.finished()) && !p.inUse(q)
+		return ((q.last < oldest && q.size() >= joinGap) || (q.last < step && q.extent.finished())) && !p.inUse(q)
 	})
 	for ; len(p.waiting) > 0; p.waiting = p.waiting[1:] {
 		q := p.waiting[0]
@@ -128,11 +121,7 @@ func (p *Plan) Reach(ctx context.Context, step int) {
 		default:
 			q.last = step
 		}
-		passes := p.bulk > p.r.cfg.bulkBytes() && !p.r.Has(q.Range)
 		q.extent, q.cancelled = p.r.acquire(ctx, q.Range), ctx.Done()
-		if passes {
-			p.r.pass(q.extent)
-		}
 		p.held = append(p.held, q)
 		p.account(q.size())
 	}

@@ -9,6 +9,7 @@ package rangecache
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"io"
 	"strings"
@@ -44,16 +45,14 @@ type Range struct {
 	Name       string
 	Start, End int64
 	Role       Role
-	// Bulk marks large data that few queries read, such as long text. It gets only a part of the memory, because one
-	// scan of it would otherwise fill the cache, and displace what most queries use.
-	Bulk bool
 }
 
 func (r Range) size() int64 { return r.End - r.Start }
 
 // Config configures a Reader.
 type Config struct {
-	MemoryBytes int64 // of ranges that no plan holds
+	Pool        *lru.Pool // keeps the ranges after their use; nil: one of its own, of MemoryBytes
+	MemoryBytes int64
 	AheadBytes  int64 // of ranges that all plans hold
 	Disk        *Disk // may be nil
 	Remote      map[Role]Remote
@@ -65,12 +64,11 @@ type Reader struct {
 	cfg   Config
 	ahead atomic.Int64 // bytes that plans hold
 
+	cached *lru.Cache[*extent, struct{}] // the listed extents that are loaded and were released
+
 	mu      sync.Mutex
 	extents rangeSet[*extent]
-	idle    lru.Map[*extent, struct{}] // the listed extents without users; all are loaded
-	bulk    lru.Map[*extent, struct{}] // the same for those with Range.Bulk
-	passing lru.Map[*extent, struct{}] // the same for bulk of a scan that is larger than the room for it
-	damaged map[string]time.Time       // folders that Forget was called for
+	damaged map[string]time.Time // folders that Forget was called for
 }
 
 // extent is a range that is in memory or requested.
@@ -82,10 +80,8 @@ type extent struct {
 	err    error
 
 	// Guarded by Reader.mu.
-	users    int
-	listed   bool     // in Reader.extents
-	passing  bool     // see Reader.passing
-	expected []func() // see Reader.Expect
+	users  int
+	listed bool // in Reader.extents
 }
 
 func (e *extent) bounds() Range { return e.Range }
@@ -102,24 +98,17 @@ func (e *extent) finished() bool {
 // extentOverhead is the approximate memory of an extent without its data.
 const extentOverhead = 512
 
-// bulkBytes returns the part of the memory for bulk: an eighth, or more of a small cache, so that it has room for
-// the chunks that are being evaluated.
-func (c *Config) bulkBytes() int64 { return max(c.MemoryBytes/8, c.passingBytes()) }
-
-// passingBytes returns the part of bulkBytes for a scan that does not fit. The next scan would find nothing of it
-// anyway: its end displaces its start. So it keeps only the chunks that threads may be about to evaluate.
-func (c *Config) passingBytes() int64 { return min(c.MemoryBytes*3/4, 32<<20) }
-
 // New returns a reader.
 func New(store Store, cfg Config) *Reader {
-	return &Reader{Store: store, cfg: cfg, extents: rangeSet[*extent]{}, damaged: map[string]time.Time{}}
+	r := &Reader{Store: store, cfg: cfg, extents: rangeSet[*extent]{}, damaged: map[string]time.Time{}}
+	r.cached = lru.NewCache[*extent, struct{}](cmp.Or(cfg.Pool, lru.NewPool(cfg.MemoryBytes)), lru.Ranges, r.evicted)
+	return r
 }
 
 // Read returns the bytes of a range, or fewer if the object ends before. They are read-only.
 func (r *Reader) Read(ctx context.Context, want Range) ([]byte, error) {
 	e := r.acquire(ctx, want)
 	defer r.release(e)
-	r.fulfil(e)
 	select {
 	case <-e.done:
 	case <-ctx.Done():
@@ -147,7 +136,7 @@ func (r *Reader) Has(want Range) bool {
 	r.mu.Lock()
 	e, ok := r.extents.find(want)
 	if ok {
-		r.queueOf(e).Use(e)
+		r.cached.Has(e)
 	}
 	r.mu.Unlock()
 	return ok || r.cfg.Disk.has(want)
@@ -193,13 +182,16 @@ func (r *Reader) Forget(folder string) {
 func (r *Reader) acquire(ctx context.Context, want Range) *extent {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if e, ok := r.extents.find(want); ok {
-		r.queueOf(e).Remove(e)
+	e, ok := r.extents.find(want)
+	if !ok || e.users == 0 { // otherwise it is in use, and neither a hit nor a miss
+		r.cached.Get(e)
+	}
+	if ok {
 		e.users++
 		return e
 	}
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	e := &extent{Range: want, cancel: cancel, done: make(chan struct{}), users: 1, listed: true}
+	e = &extent{Range: want, cancel: cancel, done: make(chan struct{}), users: 1, listed: true}
 	for _, contained := range r.extents.add(e) {
 		r.unlisted(contained)
 	}
@@ -212,57 +204,33 @@ func (r *Reader) acquire(ctx context.Context, want Range) *extent {
 }
 
 func (r *Reader) release(e *extent) {
+	if r.leave(e) && !r.cached.Put(e, struct{}{}, e.size()+extentOverhead) {
+		r.evicted(e)
+	}
+}
+
+// leave removes a user from an extent, and reports whether the extent is left to the cache.
+func (r *Reader) leave(e *extent) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	loaded := e.finished() && e.err == nil && int64(len(e.data)) == e.size()
 	if e.users--; !loaded && (e.users == 0 || e.finished()) {
 		r.drop(e)
 	}
-	if e.users > 0 {
-		return
-	}
-	if e.cancel != nil {
+	if e.users == 0 && e.cancel != nil {
 		e.cancel()
 		e.cancel = nil // it refers to the context of a query
 	}
-	if e.listed {
-		r.queueOf(e).Put(e, struct{}{}, e.size()+extentOverhead)
-	}
-	r.evict(e.passing)
+	return e.users == 0 && e.listed
 }
 
-// evict keeps the extents without users within their limits. Bulk gives way to a scan only while that passes.
-func (r *Reader) evict(scanning bool) {
-	for r.passing.Size() > r.cfg.passingBytes() {
-		r.drop(r.passing.Oldest())
-	}
-	for r.bulk.Size()+r.passing.Size() > r.cfg.bulkBytes() {
-		if scanning || r.passing.Len() == 0 {
-			r.drop(r.bulk.Oldest())
-		} else {
-			r.drop(r.passing.Oldest())
-		}
-	}
-	for r.idle.Size()+r.bulk.Size()+r.passing.Size() > r.cfg.MemoryBytes {
-		r.drop(r.idle.Oldest())
-	}
-}
-
-func (r *Reader) queueOf(e *extent) *lru.Map[*extent, struct{}] {
-	switch {
-	case e.passing:
-		return &r.passing
-	case e.Bulk:
-		return &r.bulk
-	}
-	return &r.idle
-}
-
-// pass marks an extent that the caller holds as one of a scan that does not fit.
-func (r *Reader) pass(e *extent) {
+// evicted drops an extent, unless it is in use: its last user then returns it to the cache.
+func (r *Reader) evicted(e *extent) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	e.passing = e.Bulk
+	if e.users == 0 {
+		r.drop(e)
+	}
 }
 
 // drop hides an extent from later reads. Its users keep it.
@@ -275,5 +243,5 @@ func (r *Reader) drop(e *extent) {
 
 func (r *Reader) unlisted(e *extent) {
 	e.listed = false
-	r.queueOf(e).Remove(e)
+	r.cached.Remove(e)
 }

@@ -116,9 +116,9 @@ func TestRandomReadsStayWithinLimits(t *testing.T) {
 					})
 				}
 				wg.Wait()
-				if r.idle.Size() > memory || r.idle.Len() != len(r.extents[object]) {
+				if got := r.cached.Stats(); got.Bytes > memory || got.Values != len(r.extents[object]) {
 					t.Errorf("%d bytes in %d of %d extents, want at most %d in all",
-						r.idle.Size(), r.idle.Len(), len(r.extents[object]), memory)
+						got.Bytes, got.Values, len(r.extents[object]), memory)
 				}
 			})
 			if _, size := cacheFiles(t, dir); size == 0 || size > disk {
@@ -248,58 +248,6 @@ func TestPlan(t *testing.T) {
 	}
 }
 
-func TestBulkDisplacesOnlyBulk(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		const size = 100 << 10
-		s := newStore(20 * size)
-		r := New(s, Config{MemoryBytes: 8 * size})
-		readBulk := func(n int64) {
-			if _, err := r.Read(t.Context(), Range{Name: object, Start: n * size, End: (n + 1) * size, Bulk: true}); err != nil {
-				t.Fatal(err)
-			}
-		}
-		s.check(t, r, 0, size)
-		for n := range int64(19) {
-			readBulk(n + 1)
-		}
-		s.wantRequests(t, 20)
-		s.check(t, r, 0, size)
-		readBulk(19)
-		s.wantRequests(t, 0)
-		readBulk(13) // the whole cache would have room for it
-		s.wantRequests(t, 1)
-	})
-}
-
-func TestLargeScanPassesTheCache(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		const size = 4 << 20
-		s := newStore(40 * size)
-		r := New(s, Config{MemoryBytes: 8 * 25 * size, AheadBytes: 8 * size})
-		scan := func(from, to int64) {
-			var ranges []Planned
-			for n := from; n < to; n++ {
-				ranges = append(ranges, Planned{Range{Name: object, Start: n * size, End: (n + 1) * size, Bulk: true}, int(n)})
-			}
-			p := r.NewPlan()
-			defer p.Close()
-			p.Add(slices.Values(ranges))
-			for n := from; n < to; n++ {
-				p.Reach(t.Context(), int(n))
-				s.check(t, r, n*size, (n+1)*size)
-			}
-		}
-		scan(0, 10)
-		scan(10, 40)
-		s.wantRequests(t, 40)
-		if got := r.bulk.Size() + r.passing.Size(); got > 18*size {
-			t.Errorf("got %d MiB in the cache, want at most 40 of the small scan and 32 of the large one", got>>20)
-		}
-		scan(0, 10)
-		s.wantRequests(t, 0)
-	})
-}
-
 func TestScanReadsAheadWhatItHasDisplaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const size, steps, cached = joinGap, 48, 6
@@ -307,8 +255,7 @@ func TestScanReadsAheadWhatItHasDisplaced(t *testing.T) {
 		r := New(s, Config{MemoryBytes: 10 * size, AheadBytes: 16 * size})
 		var ranges []Planned
 		for n := range int64(steps) { // too far apart to be joined
-			bulk := Range{Name: object, Start: 3 * n * size, End: (3*n + 1) * size, Bulk: true}
-			ranges = append(ranges, Planned{bulk, int(n)})
+			ranges = append(ranges, Planned{Range{Name: object, Start: 3 * n * size, End: (3*n + 1) * size}, int(n)})
 		}
 		for _, x := range ranges[steps-cached:] {
 			if _, err := r.Read(t.Context(), x.Range); err != nil {
@@ -343,13 +290,13 @@ func TestRequestsOfAClosedPlanEndWithTheirQuery(t *testing.T) {
 	})
 }
 
-func TestOfPassedStepsOnlyBulkIsCancelled(t *testing.T) {
-	for bulk, requests := range map[bool]int64{false: 1, true: 2} {
+func TestOfPassedStepsOnlyLargeRangesAreCancelled(t *testing.T) {
+	for size, requests := range map[int64]int64{100: 1, joinGap: 2} {
 		synctest.Test(t, func(t *testing.T) {
-			s := newStore(100)
+			s := newStore(int(size))
 			r := New(s, Config{MemoryBytes: 1 << 20, AheadBytes: 1 << 20})
 			p := r.NewPlan()
-			p.Add(slices.Values([]Planned{{Range: Range{Name: object, End: 100, Bulk: bulk}}}))
+			p.Add(slices.Values([]Planned{{Range: Range{Name: object, End: size}}}))
 			p.Reach(t.Context(), 0)
 			p.Reach(t.Context(), 10_000)
 			p.Close()
@@ -365,7 +312,7 @@ func TestManySmallRangesMakeAShortList(t *testing.T) {
 	for i := range int64(steps * columns) {
 		all = append(all, Planned{Range{Name: object, Start: i * size, End: (i + 1) * size}, int(i+7) / columns})
 	}
-	all[9].Name, all[20].Role, all[30].Bulk, all[40], all[41] = "other", Bloom, true, all[0], all[0]
+	all[9].Name, all[20].Role, all[40], all[41] = "other", Bloom, all[0], all[0]
 	for _, x := range all {
 		list = appendNear(list, x)
 	}

@@ -6,28 +6,50 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/internal/process/config"
+	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/internal/process/memory"
 	"github.com/ringctl/ringctl/engine/metric"
 	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/engine/recent"
 )
 
-// newQueryMemory returns the memory limits of queries in this process: per query,
-// per tenant, and for all.
-func newQueryMemory(cfg *config.Config, limits *overrides, reg prometheus.Registerer) budget.Bounds {
-	c := cfg.Querier
+// openMemory divides the memory of this process.
+func (e *Engine) openMemory() {
+	e.shares = memory.DivideProcess(e.cfg.Storage.Trace.CacheBytes)
+	e.accountant = memory.NewAccountant(e.shares.Cache + e.shares.Metadata)
+	e.services = append(e.services, service{"memory", e.accountant.Run})
+	e.memory = e.newQueryMemory()
+	e.accountant.Count(memory.Queries, func() int64 { return e.memory.All.Used() + e.memory.All.RoomUsed() })
+	e.reg.MustRegister(e.accountant, newQueryMemoryMetrics(e.memory))
+
+	// A size that the operator has set holds for the contents of blocks alone.
+	e.blockCaches = e.accountant.Caches()
+	if size := e.cfg.Storage.Trace.CacheBytes; size > 0 {
+		e.blockCaches = e.blockCaches.Part(size)
+	}
+	e.localBlocks = block.NewCacheIn(e.blockCaches, e.shares.Cache)
+}
+
+// accounted returns the configuration of a store whose memory the accountant counts.
+func (e *Engine) accounted(c recent.Config) recent.Config {
+	c.Cache = e.localBlocks
+	c.Count = func(reserved func() int64) func() { return e.accountant.Count(memory.Ingest, reserved) }
+	return c
+}
+
+// newQueryMemory returns the memory limits of queries in this process: per query, per tenant, and for all.
+func (e *Engine) newQueryMemory() budget.Bounds {
+	c := e.cfg.Querier
 	usual := c.MaxTenantBytes
-	if usual == 0 && cfg.MultiTenant {
+	if usual == 0 && e.cfg.MultiTenant {
 		usual = c.MaxBytes / 2
 	}
-	most := func(tenantID string) int64 { return cmp.Or(limits.limits(tenantID).Read.MaxQueryBytes, usual) }
-	m := budget.Bounds{
-		All:     budget.New(c.MaxBytes, "querier.max_bytes").WithRoom(readMemoryOf(cfg).room, memory.IsScarce),
+	most := func(tenantID string) int64 { return cmp.Or(e.limits.limits(tenantID).Read.MaxQueryBytes, usual) }
+	return budget.Bounds{
+		All:     budget.New(c.MaxBytes, "querier.max_bytes").WithRoom(e.shares.LargeValues, e.accountant.IsScarce),
 		Tenants: budget.NewTenants(most, "querier.max_bytes_per_tenant, or read.max_query_bytes in the tenant's overrides"),
 		Query:   c.MaxQueryBytes, Key: "querier.max_bytes_per_query", Refused: new(atomic.Int64),
 	}
-	reg.MustRegister(newQueryMemoryMetrics(m))
-	return m
 }
 
 // queryMemoryMetrics exports the memory of queries. A tenant appears while it has

@@ -1,0 +1,60 @@
+package memory
+
+import (
+	"math"
+	"runtime"
+	"runtime/debug"
+	"testing"
+
+	"github.com/ringctl/ringctl/engine/internal/reads/lru"
+)
+
+func TestCachesGiveWayBeforeMemoryIsScarce(t *testing.T) {
+	const mb = 1 << 20
+	for _, c := range []struct {
+		name                         string
+		limit, ingest, queries, rest int64 // MiB; rest is the live heap without the caches
+		wantCached, wantOther        int64
+		scarce                       bool
+	}{
+		{"idle", 800, 0, 0, 20, 200, 20, false},
+		{"no limit", math.MaxInt64 / mb, 4000, 4000, 9000, 200, 1000, false},
+		{"reservations that the heap does not show yet", 800, 200, 200, 20, 100, 0, false},
+		{"estimates that are too low", 800, 100, 50, 380, 120, 230, false},
+		{"the heap is full", 800, 100, 50, 610, 16, 460, true},
+		{"all shares are full", 800, 250, 400, 20, 16, 0, true},
+	} {
+		a := NewAccountant(200 * mb)
+		cache := lru.NewCache[int, bool](a.Caches(), lru.Columns, nil)
+		for i := range 300 {
+			cache.Put(i, true, mb)
+		}
+		a.Count(Ingest, func() int64 { return c.ingest * mb })
+		a.Count(Queries, func() int64 { return c.queries * mb })
+		a.Count(Queries, func() int64 { return 1 << 40 })()
+		var used [classes]int64
+		for cycle := range uint64(2) { // the second collection no longer finds what was evicted
+			live := uint64(c.rest*mb + cache.Stats().Bytes)
+			a.readHeap = func() memoryUse { return memoryUse{live: live, limit: uint64(c.limit * mb), cycles: 1 + cycle} }
+			a.settle()
+			used = a.settle()
+		}
+		want := [classes]int64{c.ingest * mb, c.queries * mb, c.wantCached * mb, c.wantOther * mb}
+		if used != want || a.scarce.Load() != c.scarce {
+			t.Errorf("%s: got %v bytes, scarce: %t; want %v, %t", c.name, used, a.scarce.Load(), want, c.scarce)
+		}
+	}
+}
+
+func TestTheRealHeapMakesMemoryScarce(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
+	a, held := NewAccountant(0), make([]byte, 80<<20)
+	runtime.GC()
+	for limit, want := range map[int64]bool{math.MaxInt64: false, 200 << 20: false, 100 << 20: true} {
+		debug.SetMemoryLimit(limit)
+		if a.settle(); a.IsScarce() != want {
+			t.Errorf("80 MiB with a limit of %d MiB: got %t, want %t", limit>>20, !want, want)
+		}
+	}
+	runtime.KeepAlive(held)
+}

@@ -1,0 +1,70 @@
+package memory
+
+import (
+	"math"
+	"runtime"
+	"runtime/debug"
+
+	"github.com/KimMachineGun/automemlimit/memlimit"
+)
+
+// Least is the least that a share gets, so that one large export or result still fits. Higher floors would together
+// fill a small container.
+const Least = 16 << 20
+
+// Shares holds the most that each user of memory gets by default, in bytes.
+//
+// Few are full at the same time, so they overlap. The [Accountant] watches their sum: the caches give way first, and
+// then Recent and LargeValues shrink, which leaves shares that add up to four fifths of the limit.
+type Shares struct {
+	// Ingest.
+	Recent, RecentOfTenant int64 // spans that are not in a block; a tenant uses the ingester or the live-store
+	Exports                int64 // in progress in the distributor
+	Buffer                 int64 // each of the generator's queue, series and pending spans, and the records for Kafka
+
+	// Queries.
+	Queries, Query int64 // results and working memory, of all and of one
+	LargeValues    int64 // that can only be decoded whole
+	// Threads evaluate one job. Each has buffers that no limit counts, and a container with little memory and no limit
+	// of CPU sees all cores of its host.
+	Threads int
+
+	// Caches.
+	Cache, Metadata int64 // the contents of blocks, and open blocks
+	ReadAhead       int64
+}
+
+// Divide returns the shares of a limit. cache is the size that the operator has set for Cache, or 0.
+func Divide(limit, cache int64, cores int) Shares {
+	const threadBytes = 128 << 20
+	part := func(oneIn int64) int64 { return max(limit/oneIn, Least) }
+	eighth := min(part(8), 4<<30)
+	if cache == 0 {
+		cache = eighth
+	}
+	useful := min(cache/2, 48<<20*int64(cores), 256<<20) // bytes that no core is ready to evaluate only wait in memory
+	return Shares{
+		Recent: part(5), RecentOfTenant: part(6), Exports: min(eighth, 256<<20), Buffer: part(16),
+		Queries: part(4), Query: part(5), LargeValues: 2 * eighth,
+		Threads: int(min(int64(cores), max(limit/threadBytes, 2))),
+		Cache:   cache, Metadata: max(cache/2, min(eighth, 128<<20)),
+		ReadAhead: max(useful, min(eighth/2, 32<<20), Least),
+	}
+}
+
+// DivideProcess is [Divide] for this process.
+func DivideProcess(cache int64) Shares {
+	return Divide(usable(debug.SetMemoryLimit(-1), memlimit.FromSystem), cache, runtime.GOMAXPROCS(0))
+}
+
+// usable returns the soft limit (math.MaxInt64 for none), or the memory of the machine, or a guess.
+func usable(softLimit int64, machine memlimit.Provider) int64 {
+	if softLimit < math.MaxInt64 {
+		return softLimit
+	}
+	memory, err := machine()
+	if err != nil {
+		return 2 << 30
+	}
+	return int64(min(memory, math.MaxInt64))
+}
