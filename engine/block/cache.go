@@ -113,8 +113,6 @@ func (s slot[V]) putLarge(v V, size int64) {
 	s.values.Put(s.key, v, size+sizeEntry+int64(len(s.key.text)))
 }
 
-func (s slot[V]) remove() { s.values.Remove(s.key) }
-
 // CanRemember returns false for a size that the cache never keeps, because a few such values would fill it.
 func (c *Cache) CanRemember(size int64) bool { return size <= c.limit/8 }
 

@@ -100,7 +100,7 @@ func (c *compressor) compress(s section, page []byte, levels int) ([]byte, error
 		levelSection := section{leaf: s.leaf, page: s.page, encoding: format.RLE}
 		if m := c.methodOf(levelSection, page[:levels]); m < fastest {
 			c.frame = c.appendBlocks(c.frame, m, page[:levels], false)
-			page, levels = page[levels:], 0
+			page = page[levels:]
 		}
 	}
 	c.frame = c.appendBlocks(c.frame, c.methodOf(s, page), page, true)
