@@ -175,7 +175,8 @@ func (c *Console) Handler() http.Handler {
 	}
 	c.apiRoutes(mux)
 	mux.HandleFunc("GET /memberlist", c.memberlist)
-	mux.HandleFunc("GET /{$}", c.home)
+	mux.HandleFunc("GET /{$}", c.root)
+	mux.HandleFunc("GET "+homePath, c.home)
 	if c.cfg.Downscaler != nil {
 		mux.HandleFunc("/live-store/prepare-partition-downscale", c.preparePartitionDownscale)
 		mux.HandleFunc("/live-store/prepare-downscale", c.prepareDownscale)
@@ -186,7 +187,7 @@ func (c *Console) Handler() http.Handler {
 // Paths returns the patterns that Handler serves, for a mux with other handlers. Only the home page and the prefix
 // of the API end with a slash.
 func (c *Console) Paths() []string {
-	paths := []string{"/{$}", ringapi.Prefix + "/", "/memberlist"}
+	paths := []string{"/{$}", homePath, ringapi.Prefix + "/", "/memberlist"}
 	for _, r := range c.cfg.Rings {
 		paths = append(paths, r.Path)
 	}
@@ -206,7 +207,8 @@ func headers(next http.Handler) http.Handler {
 		h.Set("Cache-Control", "no-store")
 		h.Set("X-Content-Type-Options", "nosniff")
 		h.Set("X-Frame-Options", "DENY")
-		h.Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; frame-ancestors 'none'")
+		h.Set("Content-Security-Policy",
+			"default-src 'none'; img-src data:; style-src 'unsafe-inline'; form-action 'self'; frame-ancestors 'none'")
 		h.Set("Referrer-Policy", "same-origin")
 		next.ServeHTTP(w, r)
 	})

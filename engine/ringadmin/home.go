@@ -15,7 +15,12 @@ type Home struct {
 	Ready func() error
 	// Headline returns the state of the whole cluster, which every page shows first. It may be nil.
 	Headline func(context.Context) Headline
+	// FirstPage takes the place of the home page at /, unless it is nil.
+	FirstPage *FirstPage
 }
+
+// homePath always serves the home page.
+const homePath = "/process"
 
 // Headline is the first line of ringctl status.
 type Headline struct {
@@ -54,15 +59,19 @@ type homeJSON struct {
 	Headline *Headline `json:"headline,omitempty"`
 }
 
-// home serves the home page.
-func (c *Console) home(w http.ResponseWriter, r *http.Request) {
-	waiting := ""
+// waiting returns why the process is not ready; "" if it is.
+func (c *Console) waiting() string {
 	if c.cfg.Home.Ready != nil {
 		if err := c.cfg.Home.Ready(); err != nil {
-			waiting = err.Error()
+			return err.Error()
 		}
 	}
-	rings := c.ringLinks()
+	return ""
+}
+
+// home serves the home page.
+func (c *Console) home(w http.ResponseWriter, r *http.Request) {
+	waiting, rings := c.waiting(), c.ringLinks()
 	if wantsJSON(r) {
 		facts := map[string]string{}
 		for _, f := range c.cfg.Home.Facts {

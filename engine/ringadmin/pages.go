@@ -2,6 +2,7 @@ package ringadmin
 
 import (
 	"bytes"
+	"cmp"
 	"embed"
 	"encoding/json"
 	"fmt"
@@ -29,7 +30,8 @@ type layout struct {
 	Title, Cluster, Server, Key, Name string
 	Now                               time.Time
 	Style                             template.CSS
-	Nav                               []navItem
+	Root                              string    // the relative link to /, so that links work below a prefix
+	Nav, RingNav                      []navItem // RingNav is only on the pages of rings
 	State                             *Headline // of the cluster
 	// Writable, CSRF and NeedToken configure the forms, ShowTokens the token lists.
 	Writable, NeedToken, ShowTokens bool
@@ -49,28 +51,55 @@ func (c *Console) layout(r *http.Request, title, name, key string) layout {
 		CSRF: c.auth.sign(r.URL.Path, now), Style: template.CSS(style), ShowTokens: r.URL.Query().Get("tokens") == "true",
 	}
 	l.State = c.headline(r)
-	add := func(title, path string) {
-		l.Nav = append(l.Nav, navItem{Title: title, Path: path, Here: path == r.URL.Path})
-	}
-	for _, ring := range c.cfg.Rings {
-		add(ring.Title, ring.Path)
-	}
-	for _, ring := range c.cfg.PartitionRings {
-		add(ring.Title, ring.Path)
-	}
-	if c.cfg.Gossip != nil {
-		add("Memberlist", "/memberlist")
-	}
+	l.Root = cmp.Or(strings.Repeat("../", max(strings.Count(r.URL.Path, "/")-1, 0)), "./")
+	l.Nav, l.RingNav = c.navigation(r.URL.Path)
 	return l
 }
 
+// navigation returns the sections, and the rings if the page at a path is one of them.
+func (c *Console) navigation(here string) (sections, rings []navItem) {
+	item := func(title, path string) navItem { return navItem{title, path, path == here} }
+	for _, ring := range c.cfg.Rings {
+		rings = append(rings, item(ring.Title, ring.Path))
+	}
+	for _, ring := range c.cfg.PartitionRings {
+		rings = append(rings, item(ring.Title, ring.Path))
+	}
+	inRings := slices.ContainsFunc(rings, func(ring navItem) bool { return ring.Here })
+	if first := c.cfg.Home.FirstPage; first != nil {
+		sections = append(sections, item(first.Title, "/"))
+	} else if here == "/" {
+		here = homePath
+	}
+	if len(rings) > 0 {
+		sections = append(sections, navItem{"Rings", rings[0].Path, inRings})
+	}
+	if c.cfg.Gossip != nil {
+		sections = append(sections, item("Memberlist", "/memberlist"))
+	}
+	sections = append(sections, item("Process", homePath))
+	if !inRings {
+		return sections, nil
+	}
+	return sections, rings
+}
+
+// relative returns the link to a path of this server from a page whose link to / is root. It does not change a URL.
+func relative(root, target string) string {
+	if path, isPath := strings.CutPrefix(target, "/"); isPath {
+		return root + path
+	}
+	return target
+}
+
 // pageNames are the names of the templates.
-var pageNames = [...]string{"home.html", "ring.html", "partition.html", "memberlist.html", "error.html"}
+var pageNames = [...]string{"first.html", "home.html", "ring.html", "partition.html", "memberlist.html", "error.html"}
 
 // parsePages reads the templates, each with the layout.
 func parsePages() (map[string]*template.Template, error) {
 	pages := map[string]*template.Template{}
-	functions := template.FuncMap{"ago": ago, "stamp": stampTime, "margin": margin, "versions": versions}
+	functions := template.FuncMap{"ago": ago, "stamp": stampTime, "margin": margin, "versions": versions,
+		"relative": relative}
 	for _, name := range pageNames {
 		t, err := template.New("layout.html").Funcs(functions).
 			ParseFS(pageFiles, "page/layout.html", "page/"+name)
