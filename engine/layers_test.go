@@ -218,6 +218,9 @@ var layers = map[string]string{
 	"internal/explore":             "engine/trace engine/traceql internal/tracetree", // from a symptom to its cause
 	"internal/explore/exploretest": "engine engine/trace internal/await internal/traceclient",
 
+	"engine/internal/traces/explorepage": "engine/panics engine/trace engine/traceql client/model internal/explore" +
+		" internal/humanize internal/traceclient internal/tracetree", // the page at /, a client of the HTTP API
+
 	"client/kube":              "client/model engine/naming", // the pods of a cluster
 	"client/clienttest":        "client engine/ring engine/partition engine/ringapi engine/gossip engine/kv engine/kv/gossipkv engine/membership engine/ringadmin internal/lease",
 	"client/clienttest/trials": "client client/model engine/gossip engine/kv/gossipkv engine/ring", // can-stop on real processes

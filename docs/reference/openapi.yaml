@@ -28,7 +28,7 @@ paths:
           content:
             text/plain: {}
           description: What went wrong
-      summary: Show the start page
+      summary: Show services and traces, or else the process
   /api/admin/deletions:
     get:
       parameters:
@@ -552,6 +552,25 @@ paths:
             text/plain: {}
           description: What went wrong
       summary: Replace the tenant's own limits
+  /api/page:
+    get:
+      parameters:
+        - description: The tenant, with multitenancy_enabled. Queries accept several, separated by |.
+          in: header
+          name: X-Scope-OrgID
+          required: false
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            text/html: {}
+          description: Success
+        default:
+          content:
+            text/plain: {}
+          description: What went wrong
+      summary: Draw a view for the page at /; its parameters and markup may change
   /api/ring/v1/node:
     get:
       parameters: []
@@ -1817,6 +1836,19 @@ paths:
                 $ref: '#/components/schemas/Error'
           description: What went wrong
       summary: Metrics-generator partitions
+  /process:
+    get:
+      parameters: []
+      responses:
+        "200":
+          content:
+            text/html: {}
+          description: Success
+        default:
+          content:
+            text/plain: {}
+          description: What went wrong
+      summary: Show the addresses and pages of the process
   /querier/ring:
     get:
       parameters:

@@ -791,6 +791,7 @@ keys:
     metrics: any
     metrics_max_duration: duration
     multi_tenant_queries_enabled: switch
+    page: {enabled: switch}
     querier_forget_delay: any
     query_end_cutoff: any
     response_consumers: any

@@ -3,6 +3,8 @@ package assembly
 import (
 	"cmp"
 	"net/http"
+	"net/url"
+	"path"
 	"strings"
 
 	"github.com/ringctl/ringctl/engine/auth"
@@ -72,6 +74,23 @@ func accessOfMethod(method string) auth.Access {
 func (e *Engine) apiHandler() http.Handler {
 	routes := e.withDistinctTenants(e.mux)
 	pages := withPrefix(e.cfg.HTTPPrefix, withTenantOfPath(e.tokens.Handler(accessOfPath, routes)))
+	pages = e.withSlashAfterPrefix(pages)
 	streaming := func(r *http.Request) auth.Access { return accessOfMethod(r.URL.Path) }
 	return e.tokens.Handler(streaming, withStreaming(pages, e.frontend))
+}
+
+// withSlashAfterPrefix redirects the bare prefix to the first page below it, unless that path has another meaning.
+func (e *Engine) withSlashAfterPrefix(next http.Handler) http.Handler {
+	prefix := strings.Trim(e.cfg.HTTPPrefix, "/")
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if prefix != "" && r.URL.Path == "/"+prefix {
+			if _, pattern := e.mux.Handler(r); pattern == "" {
+				target := url.URL{Path: "./" + path.Base(prefix) + "/", RawQuery: r.URL.RawQuery}
+				w.Header().Set("Location", target.String()) // relative, for a proxy that adds a further prefix
+				w.WriteHeader(http.StatusFound)
+				return
+			}
+		}
+		next.ServeHTTP(w, r)
+	})
 }

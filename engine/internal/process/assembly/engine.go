@@ -269,6 +269,10 @@ func (e *Engine) openPages() error {
 	cfg.MakeRoom = cmp.Or(e.disks.wal, e.disks.blocks).Spend
 	cfg.Home = e.home()
 	cfg.Home.Headline = (&headlines{engine: e}).get
+	cfg.Home.FirstPage, err = e.openFirstPage()
+	if err != nil {
+		return err
+	}
 	if e.tokens != nil {
 		cfg.IsAdmin = e.tokens.IsAdmin
 	}

@@ -164,7 +164,10 @@ func tenantOperations() []operation {
 
 func statusOperations() []operation {
 	return []operation{
-		{route: "GET /", summary: "Show the start page", returns: "text/html"},
+		{route: "GET /", summary: "Show services and traces, or else the process", returns: "text/html"},
+		{route: "GET /process", summary: "Show the addresses and pages of the process", returns: "text/html", shows: "otlp"},
+		{route: "GET /api/page", summary: "Draw a view for the page at /; its parameters and markup may change",
+			params: "X-Scope-OrgID", returns: "text/html", shows: "shop"},
 		{route: "GET /ready", summary: "Check readiness; 503 names what is missing", returns: plainText},
 		{route: "GET /metrics", summary: "Get the metrics of the process", returns: plainText},
 		{route: "GET /api/echo", summary: "Check the connection, as Grafana does", returns: plainText},

@@ -201,6 +201,9 @@ type FrontendConfig struct {
 	MCP            struct {
 		Enabled bool `yaml:"enabled"` // serve /api/mcp, through which AI assistants read traces
 	} `yaml:"mcp_server"`
+	Page struct {
+		Enabled bool `yaml:"enabled"` // show services and traces at /; otherwise it shows the process
+	} `yaml:"page"`
 	SeveralTenants bool `yaml:"multi_tenant_queries_enabled"` // accept queries over several tenants
 
 	DefaultSpansPerSet int `yaml:"default_spans_per_span_set"` // of a search without spss; 0: as many as allowed

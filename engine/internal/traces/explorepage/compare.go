@@ -1,0 +1,91 @@
+package explorepage
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"github.com/ringctl/ringctl/internal/explore"
+	"github.com/ringctl/ringctl/internal/humanize"
+)
+
+const shownDifferences = 10
+
+// comparison is the data of "What differs". Result is nil if the comparison has failed.
+type comparison struct {
+	Result *explore.Comparison
+	// Selection describes the selected spans, as in "that failed". At is the moment as a user types it, or "".
+	Selection, At string
+}
+
+func (v *view) loadComparison(ctx context.Context) error {
+	scope, c := v.Scope(), &comparison{}
+	v.Title, v.Data = "What differs in "+cmp.Or(scope.Operation, scope.Service, "all services"), c
+	r := explore.CompareRequest{Service: scope.Service, Operation: scope.Operation, Range: v.Range,
+		Limit: shownDifferences}
+	conditions, words, err := v.conditions()
+	if err != nil {
+		return err
+	}
+	if query := v.Get("q"); query != "" {
+		r.Query, words = query, []string{"that match " + query}
+	} else if len(conditions) > 0 {
+		r.Query = explore.Scope{}.Filter(conditions...)
+	}
+	if v.Get("at") != "" {
+		r.At, err = v.moment("at", "")
+		if err != nil {
+			return err
+		}
+		v.set("at", unix(r.At), "from", unix(v.Start), "to", unix(v.End)) // a moving range would lose the moment
+		c.At = v.Clock(r.At)
+		words = append(words, "from "+c.At+" on")
+	}
+	if len(words) > 0 {
+		c.Result, err = explore.Compare(ctx, v.api, r)
+	} else {
+		c.Result, words, err = v.compareSlowest(ctx, r)
+	}
+	if err != nil {
+		return err
+	}
+	c.Selection, v.Queries, v.Missing = strings.Join(words, " and "), []string{c.Result.Query}, c.Result.Missing
+	return nil
+}
+
+// compareSlowest selects about the slowest twentieth of the spans, and puts its bound into the address.
+func (v *view) compareSlowest(ctx context.Context, r explore.CompareRequest) (*explore.Comparison, []string, error) {
+	p95, err := explore.Quantile(ctx, v.api, v.Scope(), 0.95, v.Range)
+	if err != nil {
+		return nil, nil, err
+	}
+	result, _, err := explore.CompareSlow(ctx, v.api, r, p95)
+	if err != nil {
+		return nil, nil, err
+	}
+	v.set("slower", result.SlowerThan.String())
+	_, words, err := v.conditions()
+	return result, words, err
+}
+
+// conditions returns the TraceQL and the words for the parameters failed, slower and faster.
+func (a *address) conditions() (conditions, words []string, _ error) {
+	if a.Get("failed") != "" {
+		conditions, words = append(conditions, explore.Failed), append(words, "that failed")
+	}
+	for _, bound := range []struct{ name, operator, words string }{
+		{"slower", ">", "that took more than "},
+		{"faster", "<=", "that took at most "},
+	} {
+		text := strings.ReplaceAll(a.Get(bound.name), " ", "")
+		if text == "" {
+			continue
+		}
+		d, err := humanize.ParseDuration(text)
+		if err != nil || d < 0 {
+			return nil, nil, invalid("%q is not a duration. Use a form such as 800ms or 1.5s.", text)
+		}
+		conditions, words = append(conditions, explore.DurationIs(bound.operator, d)), append(words, bound.words+text)
+	}
+	return conditions, words, nil
+}

@@ -1,0 +1,118 @@
+package explorepage
+
+import (
+	"cmp"
+	"context"
+	"net"
+	"net/netip"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/ringctl/ringctl/internal/explore"
+	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/tracetree"
+)
+
+// overview is the data of the services, of one service, or of one operation.
+type overview struct {
+	*explore.Overview
+	Charts  []*chart
+	Heatmap *chart
+	Lines   []overviewLine
+}
+
+// overviewLine is a service or an operation, with its small charts and its links.
+type overviewLine struct {
+	explore.Service
+	RateChart, ErrorChart, P95Chart string
+	Link, CauseLink                 string
+}
+
+func (v *view) loadOverview(ctx context.Context) error {
+	scope := v.Scope()
+	v.Title = cmp.Or(scope.Operation, scope.Service, "Services")
+	if v.Get("from") == "" && v.Get("to") == "" {
+		if err := v.fitRange(ctx); err != nil {
+			return err
+		}
+	}
+	found, err := explore.Survey(ctx, v.api, scope, v.Range)
+	if err != nil {
+		return err
+	}
+	o := &overview{Overview: found}
+	v.Data, v.Queries, v.Missing = o, found.Queries, found.Missing
+	if len(found.Rows) == 0 {
+		v.Queries, v.Refreshes = nil, v.Get("to") == ""
+		return nil
+	}
+	axis := newTimeAxis(found.Coverage, found.Step, v.address)
+	o.Charts = v.overviewCharts(found, axis)
+	o.Heatmap = axis.heatmap(found.Buckets)
+	if o.Heatmap != nil {
+		o.Heatmap.Selects, o.Heatmap.Link = "durations", v.To("compare")
+	}
+	axis = newTimeAxis(found.Coverage, found.RowStep, v.address)
+	for _, row := range found.Rows {
+		o.Lines = append(o.Lines, v.overviewLine(row, axis))
+	}
+	return nil
+}
+
+// fitRange shortens the default range if all spans are in its last minutes, as they are after a first start.
+func (v *view) fitRange(ctx context.Context) error {
+	query := v.Scope().Filter() + " | count_over_time()"
+	found, err := explore.Metrics(ctx, v.api, explore.MetricsRequest{Query: query, Range: v.Range, Step: time.Minute})
+	if err != nil || found.Partial || len(found.Series) == 0 {
+		return err
+	}
+	points := found.Series[0].Points
+	first := slices.IndexFunc(points, func(p explore.Point) bool { return p.Value > 0 })
+	for _, length := range []time.Duration{5 * time.Minute, 15 * time.Minute} {
+		if first >= 0 && v.End.Sub(points[first].Time)+time.Minute <= length {
+			v.Start = v.End.Add(-length)
+			v.set("from", humanize.Duration(length))
+			break
+		}
+	}
+	return nil
+}
+
+func (v *view) overviewCharts(o *explore.Overview, axis timeAxis) []*chart {
+	rate := axis.chart("Rate", perSecond, plot{Class: "rate", points: o.Rate, bars: true})
+	rate.Figure, rate.Selects, rate.Link = number(o.Total.Rate)+" spans/s", "moment", v.To("compare")
+	failed := axis.chart("Errors", perSecond, plot{Class: "failed", points: o.ErrorRate, bars: true})
+	failed.Figure = percent(share(o.Total.Errors, o.Total.Spans)) + " of spans"
+	failed.Selects, failed.Link = "range", v.To("compare", "failed", "1")
+	slow := axis.chart("Duration", seconds, plot{Name: "p95", Class: "c1", points: o.P95},
+		plot{Name: "p50", Class: "c0", points: o.P50})
+	slow.Figure, slow.Selects, slow.Link = "p95 "+tracetree.FormatDuration(o.Total.P95), "moment", v.To("compare")
+	return []*chart{rate, failed, slow}
+}
+
+func (v *view) overviewLine(row explore.Service, axis timeAxis) overviewLine {
+	key := "service"
+	if v.Scope().Service != "" {
+		key = "operation"
+	}
+	line := overviewLine{Service: row, Link: v.To("overview", key, row.Name),
+		CauseLink: v.To("compare", key, row.Name), RateChart: axis.sparkline(row.SpansOverTime),
+		ErrorChart: axis.sparkline(row.ErrorsOverTime), P95Chart: axis.sparkline(row.P95OverTime)}
+	if row.Worse != nil && row.Worse.Failing {
+		line.CauseLink = v.To("compare", key, row.Name, "failed", "1")
+	}
+	return line
+}
+
+// Endpoints returns the receivers as a sender names them. One that listens on all interfaces gets the host of the page.
+func (v *view) Endpoints() []Receiver {
+	all := v.Receivers()
+	for i, r := range all {
+		if at, err := netip.ParseAddrPort(r.Address); err == nil && at.Addr().IsUnspecified() {
+			_, port, _ := net.SplitHostPort(r.Address)
+			all[i].Address = net.JoinHostPort((&url.URL{Host: v.host}).Hostname(), port)
+		}
+	}
+	return all
+}

@@ -1,0 +1,160 @@
+// Package explorepage draws the results of package explore for a browser.
+//
+// The document at / is the same for everyone and runs no query, so it loads while queries hang or fail. Its script gets
+// the view that the address describes from [Path], with the user's token and tenant. That path lies below /api, so
+// whatever protects the API also protects the views. All links are relative, which makes them work below any prefix.
+package explorepage
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"embed"
+	"errors"
+	"fmt"
+	"html/template"
+	"net/http"
+	"time"
+
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/explore"
+	"github.com/ringctl/ringctl/internal/traceclient"
+)
+
+// Path serves the views as parts of an HTML document.
+const Path = "/api/page"
+
+var (
+	//go:embed web/*.html
+	templateFiles embed.FS
+	//go:embed web/shell.htm
+	shell string
+	//go:embed web/page.css
+	style string
+	//go:embed web/page.js
+	pageScript string
+	//go:embed web/charts.js
+	chartScript string
+	//go:embed web/waterfall.js
+	waterfallScript string
+)
+
+// Document returns the parts of the document at /.
+func Document() (body template.HTML, css template.CSS, modules []template.JS) {
+	return template.HTML(shell), template.CSS(style),
+		[]template.JS{template.JS(chartScript), template.JS(waterfallScript), template.JS(pageScript)}
+}
+
+// Config configures the views.
+type Config struct {
+	// API serves Tempo's HTTP API, and checks the credentials of each request.
+	API http.Handler
+	// Receivers returns the URLs at which this process accepts OTLP. It returns none if that is the job of others.
+	Receivers func() []Receiver
+	// Tenants and Tokens are true if clients need them.
+	Tenants, Tokens bool
+}
+
+// Receiver is a port for spans. Protocol is a value of OTEL_EXPORTER_OTLP_PROTOCOL.
+type Receiver struct{ Protocol, Scheme, Address string }
+
+// Handler serves [Path].
+type Handler struct {
+	cfg       Config
+	templates *template.Template
+}
+
+// New returns the handler of the views.
+func New(cfg Config) (*Handler, error) {
+	templates, err := template.New("").Funcs(functions).ParseFS(templateFiles, "web/*.html")
+	if err != nil {
+		return nil, fmt.Errorf("read the templates of the page: %w", err)
+	}
+	return &Handler{cfg, templates}, nil
+}
+
+// view is one request for a view, and what the templates draw of it.
+type view struct {
+	Config
+	*address
+	api  *traceclient.Client
+	host string // as the browser names this server
+
+	// Tenant is the one whose spans are shown, which a gateway may have chosen.
+	Tenant string
+	Title  string
+	// Queries is the TraceQL behind the view, and Missing describes what its results lack.
+	Queries []string
+	Missing string
+	// Refreshes is true if the browser should load the view again and again.
+	Refreshes bool
+	// Data is for the template of the view. A view that has failed may also have it, to show its forms.
+	Data    any
+	Problem string
+}
+
+// loaders run the queries of each view. The template of a view has its name.
+var loaders = map[string]func(*view, context.Context) error{
+	"overview": (*view).loadOverview,
+	"compare":  (*view).loadComparison,
+	"traces":   (*view).loadTraces,
+	"metrics":  (*view).loadMetrics,
+	"trace":    (*view).loadWaterfall,
+	"time":     (*view).loadStats,
+	"links":    (*view).loadLinks,
+	"diff":     (*view).loadDiff,
+}
+
+// ServeHTTP draws a view. Missing or wrong credentials result in plain text, as they do in the API.
+func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	v := &view{Config: h.cfg, api: clientFor(r, h.cfg.API), host: r.Host, Tenant: r.Header.Get(tenantHeader)}
+	var err error
+	v.address, err = parseAddress(r.URL.Query(), time.Now().Add(time.Second).Truncate(time.Second))
+	if err == nil {
+		err = loaders[v.View()](v, r.Context())
+	}
+	status := http.StatusOK
+	if err != nil {
+		status, v.Problem = explain(err)
+	}
+	if status == http.StatusUnauthorized || status == http.StatusForbidden {
+		http.Error(w, v.Problem, status)
+		return
+	}
+	var out bytes.Buffer
+	err = h.templates.ExecuteTemplate(&out, "head", v)
+	if v.Data != nil {
+		err = cmp.Or(err, h.templates.ExecuteTemplate(&out, v.View(), v))
+	}
+	if err := cmp.Or(err, h.templates.ExecuteTemplate(&out, "foot", v)); err != nil {
+		http.Error(w, "failed to draw the view: "+err.Error(), http.StatusInternalServerError)
+		return
+	}
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.Header().Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'; sandbox")
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	w.Header().Set("Cache-Control", "no-store")
+	w.WriteHeader(status)
+	_, _ = out.WriteTo(w) // fails only if the client disconnected
+}
+
+// explain returns the status and the text of an error, without the hints that concern ringctl.
+func explain(err error) (status int, text string) {
+	if refusal, ok := errors.AsType[*traceclient.StatusError](err); ok {
+		return refusal.Status, cmp.Or(refusal.Message, refusal.Error())
+	}
+	if errors.As(err, new(explore.InputError)) || errors.As(err, new(inputError)) {
+		return http.StatusBadRequest, err.Error()
+	}
+	failure, ok := errors.AsType[*model.Error](err)
+	switch {
+	case !ok:
+		return http.StatusInternalServerError, err.Error()
+	case failure.Code == model.CodeNotFound:
+		return http.StatusNotFound, "This trace was not found. Check its ID and the tenant; traces are removed after " +
+			"their retention."
+	case failure.Code == model.CodeUsage:
+		return http.StatusBadRequest, failure.Err.Error()
+	}
+	return http.StatusServiceUnavailable, failure.Err.Error()
+}

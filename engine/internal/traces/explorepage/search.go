@@ -1,0 +1,89 @@
+package explorepage
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/explore"
+	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/traceclient"
+	"github.com/ringctl/ringctl/internal/tracetree"
+)
+
+const (
+	tracesPerPage = 50
+	colors        = 10 // the classes c0 to c9
+)
+
+// traceList is the data of a search.
+type traceList struct {
+	*traceclient.Results
+	// Fields are those of select(), and First is the first matching span of each trace.
+	Fields  []string
+	First   map[string]explore.MatchedSpan
+	Longest explore.Millis
+	// Order is "" if the query has its own.
+	Order string
+}
+
+// loadTraces follows traces by repeating the search for the newest. So it keeps no state, and late traces appear in
+// their place.
+func (v *view) loadTraces(ctx context.Context) error {
+	v.Title, v.Refreshes = "Traces", v.Get("follow") != ""
+	conditions, _, err := v.conditions()
+	if err != nil {
+		return err
+	}
+	query := cmp.Or(v.Get("q"), v.Scope().Filter(conditions...))
+	if _, err := traceql.Parse(query); err != nil { // the server would quote the query with the hint for the order
+		return invalid("%s", tracetree.Text(err.Error()))
+	}
+	list := &traceList{Fields: explore.SelectedFields(query), First: map[string]explore.MatchedSpan{}}
+	if !traceclient.HasOrder(query) {
+		list.Order = cmp.Or(v.Get("order"), "slowest")
+	}
+	v.Queries = []string{query}
+	list.Results, err = v.api.Search(ctx, traceclient.Search{Query: query, Start: v.Start, End: v.End,
+		Limit: tracesPerPage, Order: list.Order, Cursor: v.Get("cursor")})
+	if err != nil {
+		return err
+	}
+	for _, span := range list.Spans {
+		if _, known := list.First[span.TraceID]; !known {
+			list.First[span.TraceID] = span
+		}
+	}
+	for _, t := range list.Traces {
+		list.Longest = max(list.Longest, t.Duration)
+	}
+	v.Data, v.Missing = list, list.Missing
+	return nil
+}
+
+// metricsResult is the data of a metrics query. Its chart has as many series as there are colors.
+type metricsResult struct {
+	Chart  *chart
+	Series int
+}
+
+func (v *view) loadMetrics(ctx context.Context) error {
+	v.Title, v.Queries = "Metrics", []string{v.Get("q")}
+	found, err := explore.Metrics(ctx, v.api, explore.MetricsRequest{Query: v.Get("q"), Range: v.Range})
+	if err != nil {
+		return err
+	}
+	var plots []plot
+	for i, s := range found.Series[:min(len(found.Series), colors)] {
+		plots = append(plots, plot{Name: s.Name, Class: fmt.Sprint("c", i), points: s.Points})
+	}
+	format := number
+	if found.Seconds {
+		format = seconds
+	}
+	title := "Steps of " + humanize.Duration(found.Step)
+	drawn := newTimeAxis(found.Coverage, found.Step, v.address).chart(title, format, plots...)
+	v.Data, v.Missing = metricsResult{drawn, len(found.Series)}, found.Missing
+	return nil
+}
