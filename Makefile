@@ -22,7 +22,7 @@ override GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -vet=off
 export GOFLAGS
 
 .DEFAULT_GOAL := help
-.PHONY: help reference freeze image image-ringctl generated pictures terminal-test build demo test test-long check race bench bench-go lint layers fuzz release-check clean
+.PHONY: help reference freeze image image-ringctl generated pictures page-picture terminal-test build demo test test-long check race bench bench-go lint layers fuzz release-check clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-14s %s\n", $$1, $$2}'
@@ -90,6 +90,13 @@ generated: build ## write man pages, completions, third-party notices and the im
 
 pictures: build ## regenerate docs/pictures from a real demo in a real terminal (needs tmux)
 	$(GO) run ./tui/pictures $(BIN) docs/pictures
+
+page-picture: ## regenerate docs/pictures/page.png; all views are in build/page (needs Chromium and npm)
+	.ci/tools readers
+	mkdir -p build/page
+	RINGCTL_TEST_BROWSER=$${CI_TOOLS:-$$HOME/.cache/ringctl-ci}/readers RINGCTL_TEST_PICTURES=$(CURDIR)/build/page \
+		$(GO) test -count=1 -run InABrowser ./engine/internal/traces/explorepage
+	cp build/page/services-light-1280.png docs/pictures/page.png
 
 terminal-test: ## drive the demo through a real terminal (needs tmux)
 	RINGCTL_TEST_TMUX=1 $(GO) test -v -run 'InTerminal|ClosedTerminal' ./cmd/ringctl
