@@ -21,7 +21,8 @@ import (
 // DrainHandover takes the work away from an instance that leaves for good, and sets the stage and the wait. all are the
 // handovers that run at the same time, in the order of their start. Its checks are those of [Client.PlanInstanceDrain],
 // and are never forced.
-func (c *Client) DrainHandover(ctx context.Context, views []*model.Snapshot, h *model.Handover, all []model.Handover) error {
+func (c *Client) DrainHandover(ctx context.Context, views []*model.Snapshot, h *model.Handover,
+	all []model.Handover) error {
 	r := &planViews{c.cluster.ViewsOf(views)}
 	h.Stage, h.Until = model.HandoverDraining, time.Time{}
 	var earlier []model.Lease // they count as read-only before the views show it
@@ -78,7 +79,8 @@ func rebalances(leases []model.Lease) []model.Lease {
 }
 
 // drainOnce makes the step of the drain that the instance needs, if it needs any.
-func (c *Client) drainOnce(ctx context.Context, run *jobs.Run, r *cluster.Views, h *model.Handover) (*jobs.Status, error) {
+func (c *Client) drainOnce(ctx context.Context, run *jobs.Run, r *cluster.Views,
+	h *model.Handover) (*jobs.Status, error) {
 	s := &jobs.Status{ID: h.ID, Done: true}
 	if h.BecomesReadOnly() {
 		d := jobs.InstanceDrain{ID: h.ID, Product: h.Product, Since: h.Since}

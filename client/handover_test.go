@@ -36,7 +36,10 @@ func TestDrainOfOtherProducts(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			id, key := c.target+"-0", map[string]string{"ingester": ingester, "store-gateway": "collectors/store-gateway"}[c.target]
+			id, key := c.target+"-0", ingester
+			if c.target != "ingester" {
+				key = "collectors/" + c.target
+			}
 			cluster := startTempo(t, settings+c.section, id, c.target+"-1", c.target+"-2", c.target+"-3")
 			cluster.register(t, key, c.target, 4)
 			var mu sync.Mutex

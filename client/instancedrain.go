@@ -40,8 +40,8 @@ const (
 	StageMove DrainStage = jobs.StageMove
 )
 
-// PlanInstanceDrain checks the drain of an instance, or its reversal. [Client.Apply] follows the procedure of its product,
-// and returns when it can stop for good. For an owner of a partition, that is the drain of the partition.
+// PlanInstanceDrain checks the drain of an instance, or its reversal. [Client.Apply] follows the procedure of its
+// product, and returns when it can stop for good. An owner of a partition drains that partition.
 func (c *Client) PlanInstanceDrain(ctx context.Context, req InstanceDrainRequest) (*Plan, error) {
 	r, err := c.readForPlan(ctx)
 	if err != nil {
@@ -68,7 +68,8 @@ func (c *Client) PlanInstanceDrain(ctx context.Context, req InstanceDrainRequest
 }
 
 // drainTarget returns the instance of a request, and its handover. given is the product that the user has named.
-func (r *planViews) drainTarget(req InstanceDrainRequest, given string) (*model.Ring, *model.Instance, model.Handover, error) {
+func (r *planViews) drainTarget(req InstanceDrainRequest, given string) (*model.Ring, *model.Instance,
+	model.Handover, error) {
 	target, instance, err := r.Ingester(req.ID)
 	if err == nil && req.Ring != "" && req.Ring != target.Name && req.Ring != target.Key {
 		err = model.Fail(model.CodeUsage, "drain "+req.ID, "check ringctl can-stop", "ring %s needs no drain", req.Ring)
@@ -87,7 +88,8 @@ func (r *planViews) drainTarget(req InstanceDrainRequest, given string) (*model.
 	if err != nil {
 		return nil, nil, model.Handover{}, err
 	}
-	h := model.Handover{Ring: target.Key, ID: req.ID, Addr: instance.Addr, Product: cmp.Or(given, target.Product), Final: true}
+	h := model.Handover{Ring: target.Key, ID: req.ID, Addr: instance.Addr, Final: true,
+		Product: cmp.Or(given, target.Product)}
 	if process := r.ProcessOf(target.Key, req.ID); process != nil {
 		h.Product = cmp.Or(process.Product, h.Product)
 	}
@@ -171,7 +173,8 @@ func (d *instanceDrain) checks(r *planViews, others []model.Lease) []Check {
 	case err != nil || !found || entry.State == ring.Left:
 		return block("present", "it has left the ring")
 	case !d.h.Flush && !d.h.BecomesReadOnly():
-		return block("product", "ringctl knows no drain for "+described.Title+"; check ringctl can-stop, and stop it gracefully")
+		return block("product",
+			"ringctl knows no drain for "+described.Title+"; check ringctl can-stop, and stop it gracefully")
 	case !r.running(key, id):
 		return block("running", "its process does not respond. Start it, or pass its --http-port; ringctl forget removes one that is lost")
 	case d.undo && entry.Excluded():

@@ -54,3 +54,15 @@ func TestStopThatDestroysDataIsRefused(t *testing.T) {
 		})
 	}
 }
+
+func TestDataOfASilentInstanceCounts(t *testing.T) {
+	t.Parallel()
+	cluster := startTempo(t, "ingester: {flush_all_on_shutdown: false, lifecycler: {id: NAME, ring: "+
+		"{replication_factor: 3, zone_awareness_enabled: false, heartbeat_timeout: 7m}}}",
+		"distributor-0", "ingester-0", "ingester-1", "ingester-2")
+	cluster.register(t, ingester, "ingester", 3)
+	cluster.pages.Delete("ingester-0/status/config")
+	cfg := cluster.config()
+	cfg.Platform = mounted{podsOf{cluster, "Running"}, nil}
+	checkStop(t, dial(t, cfg), "the recent data of ingester-0 would be lost", "ingester-0")
+}

@@ -74,7 +74,9 @@ func (c *Cluster) Handovers(ctx context.Context) (all []model.Handover) {
 	_ = c.UpdateHandovers(ctx, func(stored []model.Handover) []model.Handover { all = stored; return stored })
 	for i := range all {
 		h := &all[i]
-		h.Pod, h.ID, h.Ring, h.Waits = printableLine(h.Pod), printableLine(h.ID), printableLine(h.Ring), printableLine(h.Waits)
+		for _, text := range []*string{&h.Ring, &h.ID, &h.Pod, &h.Waits} {
+			*text = printableLine(*text)
+		}
 	}
 	return all
 }

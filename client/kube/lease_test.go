@@ -84,7 +84,8 @@ func TestLastRefusal(t *testing.T) {
 
 func TestHandoversShareTheLeaseOfTheRefusal(t *testing.T) {
 	c := open(t, "tempo")
-	h := model.Handover{ID: "ingester-3", Waits: "a\x1b[31m wait", Gap: model.Duration(time.Minute), At: time.Unix(1, 0).UTC()}
+	h := model.Handover{ID: "ingester-3", Waits: "a\x1b[31m wait", Gap: model.Duration(time.Minute),
+		At: time.Unix(1, 0).UTC()}
 	err := errors.Join(c.StoreRefusal(t.Context(), model.Refusal{Pod: "first"}),
 		c.UpdateHandovers(t.Context(), func(all []model.Handover) []model.Handover { return append(all, h) }),
 		c.StoreRefusal(t.Context(), model.Refusal{Pod: "last"}))

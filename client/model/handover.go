@@ -131,5 +131,6 @@ func (h *Handover) Text() string {
 // Handovers returns those that the guard carries out. One that it has not stored for an hour is left out, because the
 // guard has been removed.
 func (s *Snapshot) Handovers() []Handover {
-	return slices.DeleteFunc(slices.Clone(s.Probes().Handovers), func(h Handover) bool { return s.At.Sub(h.At) > refusalLife })
+	abandoned := func(h Handover) bool { return s.At.Sub(h.At) > refusalLife }
+	return slices.DeleteFunc(slices.Clone(s.Probes().Handovers), abandoned)
 }

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -73,17 +74,22 @@ func (s *Snapshot) returningEmpty(r *Ring, ids []string, uploads bool) (*product
 	if own == nil || own.Storage == nil || r.Unused || slices.ContainsFunc(s.PartitionRings, fromKafka) {
 		return nil, nil
 	}
+	// An instance that is too busy to respond still has data. It is judged by the settings of another one.
+	var other *Process
+	for n := range r.Instances {
+		other = cmp.Or(other, r.Instances[n].process)
+	}
 	return own.Storage, r.idsWhere(func(i *Instance) bool {
-		if (len(ids) > 0 && !slices.Contains(ids, i.ID)) || i.Pod == nil || i.Pod.Mounts == nil || i.process == nil {
+		if (len(ids) > 0 && !slices.Contains(ids, i.ID)) || i.Pod == nil || i.Pod.Mounts == nil || i.Drained() {
 			return false
 		}
-		config := i.process.Config
-		if i.Drained() { // blocks have all its data
+		if i.process == nil && (other == nil || i.Health == Unhealthy) {
 			return false
 		}
+		config := cmp.Or(i.process, other).Config
 		_, shown := own.Storage.Flushes[0].Holds(config) // not by earlier releases of tempod, whose chart sets it
 		flushes := slices.ContainsFunc(own.Storage.Flushes, func(c product.Condition) bool { return c.Shown(config) })
-		flushes = flushes || (i.process.Report != nil && i.process.Report.FlushRequested)
+		flushes = flushes || (i.process != nil && i.process.Report != nil && i.process.Report.FlushRequested)
 		return shown && flushes == uploads && !i.Pod.Mounts.keeps(config.Text(own.Storage.Folder))
 	})
 }

@@ -84,7 +84,9 @@ func storage(folder, flush string, more ...Condition) *Storage {
 var serviceEnded = []string{"Terminated: ", "Stopping: "}
 
 // storeGatewaySync is the time within which the other store-gateways load the blocks of one that has left.
-var storeGatewaySync = Wait{Plus: []Term{{Path: "blocks_storage.bucket_store.sync_interval", Default: 15 * time.Minute}}}
+var storeGatewaySync = Wait{Plus: []Term{
+	{Path: "blocks_storage.bucket_store.sync_interval", Default: 15 * time.Minute},
+}}
 
 // blocksQueried is the time until queries read a block of Prometheus' format that an ingester has uploaded. after is
 // the default age from which they read the bucket at all.

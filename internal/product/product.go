@@ -130,8 +130,8 @@ type Storage struct {
 	Flushes []Condition
 }
 
-// Exit describes how an instance leaves its ring with all its data uploaded. Each request is a method and a path, or "".
-// Before that, one that leaves for good is made read-only if it can be, or its partition is drained.
+// Exit describes how an instance leaves its ring with all its data uploaded. Each request is a method and a path, or
+// "". Before that, one that leaves for good is made read-only if it can be, or its partition is drained.
 type Exit struct {
 	// Prepare is the request after which it does so at its next shutdown, and Cancel takes that back.
 	Prepare, Cancel string

@@ -2,8 +2,8 @@ package product
 
 import "github.com/ringctl/ringctl/engine/ring"
 
-// nativeExit needs no request over HTTP, because a call on the gossip port prepares it. It needs no wait either, because
-// the other replicas copy the spans from each other.
+// nativeExit needs no request over HTTP, because a call on the gossip port prepares it. It needs no wait either,
+// because the other replicas copy the spans from each other.
 var nativeExit = Exit{Source: "engine/ringapi/node.go, engine/replica/replica.go"}
 
 // tempod reports its waits, its unused rings and its traffic itself. Its rings are in the table RingTable of its

@@ -37,9 +37,10 @@ func newDrainInstanceCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "drain [RING] INSTANCE",
 		Short: "Prepare an instance for its removal",
-		Long: `Follow the procedure of the product until an instance can stop for good. An ingester is made read-only if the product allows
-that, until queries read its data from blocks, and is then told to upload the rest and to leave the ring. For a live-store, the
-partition is drained with all its owners. The command can be interrupted and repeated, and --undo takes it back.
+		Long: `Follow the procedure of the product until an instance can stop for good. An ingester is made read-only if the
+product allows that, until queries read its data from blocks. It is then told to upload the rest and to leave the
+ring. For a live-store, the partition is drained with all its owners. The command can be interrupted and repeated, and
+--undo takes it back.
 
 An ingester of Tempo 2 or Cortex serves nothing after the last step, until it restarts.
 

@@ -48,8 +48,10 @@ batch, ringctl
      RINGCTL_MEMBERS; the command should return when the restart is complete (as kubectl rollout status does);
   3. waits until every instance of the batch is ACTIVE, healthy and ready in every view, for --stable-for, and releases the lease.
 
-On Kubernetes, an instance that would return without its disk first uploads its recent data, and the next batch waits until
-queries find that. It stops at the first batch that does not become healthy within --max. Without --run, it prints the batches and whether the
+On Kubernetes, an instance that would return without its disk first uploads its recent data, and the next batch waits
+until queries find that.
+
+It stops at the first batch that does not become healthy within --max. Without --run, it prints the batches and whether the
 first one can stop; the exit code is 1 if it cannot.`,
 		Example:           "  ringctl rollout ingester\n  ringctl rollout ingester --run 'kubectl rollout restart sts/ingester-$RINGCTL_BATCH && kubectl rollout status sts/ingester-$RINGCTL_BATCH'",
 		ValidArgsFunction: f.completeRings,

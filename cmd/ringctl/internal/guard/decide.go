@@ -192,8 +192,8 @@ func (g *Guard) decideByRings(ctx context.Context, s stop, pods podList) (Decisi
 // judge applies the one judgement. The request is not exclusive: Kubernetes repeats an eviction that a disruption
 // budget has refused, and a pipeline may drain a node while it holds a lease on the instances there.
 func (g *Guard) judge(r *rings, pods podList, s stop, leases []model.Lease) Decision {
-	result, err := model.CanStop(r.views, model.StopRequest{IDs: s.ids, Strict: g.cfg.Strict, Uploads: s.uploads, NoBatch: true,
-		Leases: slices.Concat(leases, r.views[0].Probes().Leases, r.outOfService(pods))})
+	result, err := model.CanStop(r.views, model.StopRequest{IDs: s.ids, Strict: g.cfg.Strict, Uploads: s.uploads,
+		NoBatch: true, Leases: slices.Concat(leases, r.views[0].Probes().Leases, r.outOfService(pods))})
 	switch {
 	case err != nil:
 		return undecided(err)

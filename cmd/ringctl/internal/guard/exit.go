@@ -71,12 +71,12 @@ func (g *Guard) decideByHandovers(ctx context.Context, s stop, pods podList) Dec
 func (g *Guard) awaitDrain(r *rings, s stop, pods podList, own []model.Handover) (d Decision, settled bool) {
 	const deletes = "the guard drains it, and then deletes it"
 	needed, ids := r.plan(s.pod, pods, true), r.instancesOf(s.pod, pods)
-	if len(needed) == 0 || r.dead(ids) {
+	if len(needed)+len(own) == 0 || (len(ids) > 0 && r.dead(ids)) {
 		// Which instances need a drain depends on the product, so without that the judgement decides.
 		return Decision{Cause: Unwanted, Text: "its StatefulSet was scaled down, and it has nothing to hand over"},
 			r.views[0].Probes().Product() != ""
 	}
-	for _, h := range needed {
+	for _, h := range slices.Concat(needed, own) { // it is in no ring while its process restarts
 		switch i := indexOf(own, &h); {
 		case i < 0 || !own[i].Final:
 			g.wake()

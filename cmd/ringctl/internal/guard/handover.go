@@ -77,7 +77,8 @@ func (r *rings) plan(pod kube.PodState, pods podList, final bool) (out []model.H
 	for _, id := range r.instancesOf(pod, pods) {
 		for _, v := range r.views { // one may lack an instance that has just joined
 			for _, h := range v.PlanHandovers(id, final) {
-				if h.Pod, h.UID = pod.Name, pod.UID; indexOf(out, &h) < 0 {
+				h.Pod, h.UID = pod.Name, pod.UID
+				if indexOf(out, &h) < 0 {
 					out = append(out, h)
 				}
 			}
@@ -181,8 +182,13 @@ func (g *Guard) remove(ctx context.Context, pod kube.PodState, h *model.Handover
 	limited, cancel := context.WithTimeout(ctx, decisionTimeout)
 	defer cancel()
 	d := g.decide(limited, Eviction{Pod: pod.Name, Deletion: true, own: true})
-	h.Waits, h.Until = d.Text, time.Time{}
+	h.Until = time.Time{}
+	if d.Cause == Dead { // another replica was faster, or its process restarts
+		h.Waits = "its process does not serve"
+		return nil
+	}
 	if d.Cause != Safe || d.uid != pod.UID {
+		h.Waits = d.Text
 		return nil
 	}
 	h.Waits = "its pod is deleted"

@@ -138,7 +138,8 @@ func TestFlushBeforeAnEviction(t *testing.T) {
 	flushing := Config{Enforce: true, Flushes: Enforcing}
 	w.evict(w.guard(enforce), "ingester-0", "429", "would be lost", "--flushes=enforce")
 	w.evict(w.guard(Config{Enforce: true, Flushes: Reporting}), "ingester-0", "429", "would see to the upload")
-	if got := w.post(w.guard(flushing), "5m", `"name": "ingester-0", "dryRun": true`); !strings.Contains(got, "would let") {
+	got := w.post(w.guard(flushing), "5m", `"name": "ingester-0", "dryRun": true`)
+	if !strings.Contains(got, "would let") {
 		t.Errorf("dry run: got %q, want a yes", got)
 	}
 	w.equal("requests", w.requests, "[]")
@@ -210,6 +211,8 @@ func TestScaleDownKeepsTheReplicationFactor(t *testing.T) {
 	w.scale(2)
 	w.poll(g)
 	w.remove(g, "ingester-2", "429 the guard drains it, and then deletes it: new data would have fewer copies")
+	w.setState("ingester-2", ring.Left) // its process restarts
+	w.remove(g, "ingester-2", "429 the guard drains it")
 	w.change(func() { w.replicas = nil }) // helm uninstall
 	w.remove(g, "ingester-2", "allowed")
 	w.equal("requests", w.requests, "[]")
