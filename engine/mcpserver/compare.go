@@ -65,7 +65,7 @@ func compareSpans(ctx context.Context, api caller, args map[string]string, now t
 func describeComparison(c *explore.Comparison) string {
 	lines := []string{fmt.Sprintf("Selected spans: %d. Other spans: %d.", c.Spans.Selected, c.Spans.Others)}
 	if c.Partial {
-		lines = append(lines, "The result is partial; missing: "+shortened(c.Missing))
+		lines = append(lines, "The result is partial; missing: "+shortened(c.Missing, maxConditionBytes))
 	}
 	switch {
 	case c.Spans.Selected == 0 || c.Spans.Others == 0:
@@ -75,9 +75,9 @@ func describeComparison(c *explore.Comparison) string {
 	}
 	for i, d := range c.Differences {
 		lines = append(lines, fmt.Sprintf("%d. %s: %.3g%% of the selected spans, %.3g%% of the others",
-			i+1, shortened(d.Condition), 100*d.SelectedShare, 100*d.OthersShare))
+			i+1, shortened(d.Condition, maxConditionBytes), 100*d.SelectedShare, 100*d.OthersShare))
 		for _, same := range d.Same[:min(len(d.Same), maxSameConditions)] {
-			lines = append(lines, "   the same spans: "+shortened(same))
+			lines = append(lines, "   the same spans: "+shortened(same, maxConditionBytes))
 		}
 		if more := len(d.Same) - maxSameConditions; more > 0 {
 			lines = append(lines, fmt.Sprintf("   and %d more", more))
@@ -87,11 +87,4 @@ func describeComparison(c *explore.Comparison) string {
 		lines = append(lines, "Weaker differences are left out.")
 	}
 	return strings.Join(lines, "\n")
-}
-
-func shortened(text string) string {
-	if len(text) <= maxConditionBytes {
-		return text
-	}
-	return strings.ToValidUTF8(text[:maxConditionBytes], "") + "… (shortened)"
 }

@@ -1,8 +1,10 @@
 package mcpserver
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/ringctl/ringctl/docs"
@@ -42,6 +44,26 @@ func sections(text string, headings ...string) string {
 	return strings.Join(out, "\n")
 }
 
+// page returns one of the parts of a text, each of which has whole lines and fits into a result.
+func page(text, number string) (string, error) {
+	const noteBytes = 100
+	pages := []string{""}
+	for line := range strings.Lines(text) {
+		if len(pages[len(pages)-1])+len(line) > maxResultBytes-noteBytes {
+			pages = append(pages, "")
+		}
+		pages[len(pages)-1] += line
+	}
+	n, err := strconv.Atoi(number)
+	switch {
+	case err != nil || n < 1 || n > len(pages):
+		return "", fmt.Errorf("no page %q; the document has the pages 1 to %d", number, len(pages))
+	case n < len(pages):
+		return fmt.Sprintf("%s\nPARTIAL: this is page %d of %d. Read on with the argument page.", pages[n-1], n, len(pages)), nil
+	}
+	return pages[n-1], nil
+}
+
 // documentTools returns the tools that read documents.
 func documentTools(all []document) []tool {
 	read := func(topic, about string) tool {
@@ -52,13 +74,14 @@ func documentTools(all []document) []tool {
 				names = append(names, d.name)
 			}
 		}
-		t.args = []argument{{name: "name", about: "Part of the documentation", required: true, values: names}}
+		t.args = []argument{{name: "name", about: "Part of the documentation", required: true, values: names},
+			{name: "page", about: "Page of a long document; 1 by default"}}
 		t.text = func(args map[string]string) (string, error) {
 			i := slices.IndexFunc(all, func(d document) bool { return d.topic == topic && d.name == args["name"] })
 			if i < 0 {
 				return "", fmt.Errorf("no document %q; one of %s", args["name"], strings.Join(names, ", "))
 			}
-			return all[i].text, nil
+			return page(all[i].text, cmp.Or(args["page"], "1"))
 		}
 		return t
 	}

@@ -43,8 +43,10 @@ func New(api http.Handler, version, defaults string, log *slog.Logger, reg prome
 				text, err := t.call(ctx, api, r)
 				if err != nil {
 					log.Debug("MCP tool failed", "tool", t.name, "err", err)
-					return &mcp.CallToolResult{IsError: true, Content: []mcp.Content{&mcp.TextContent{Text: err.Error()}}}, nil
+					text = limited(err.Error(), "")
+					return &mcp.CallToolResult{IsError: true, Content: []mcp.Content{&mcp.TextContent{Text: text}}}, nil
 				}
+				text = limited(text, t.narrow)
 				return &mcp.CallToolResult{Meta: t.meta(), Content: []mcp.Content{&mcp.TextContent{Text: text}}}, nil
 			})
 	}

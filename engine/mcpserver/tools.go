@@ -19,6 +19,8 @@ type tool struct {
 	args        []argument
 	// kind and version describe the result, encoding is its format.
 	kind, encoding, version string
+	// narrow tells the client how to get a smaller result.
+	narrow string
 
 	request func(args map[string]string, now time.Time) (target string, err error) // to the HTTP API
 	text    func(args map[string]string) (string, error)
@@ -56,25 +58,38 @@ var (
 	endArgument   = argument{name: "end", about: "End of the time range in RFC 3339 format; now by default"}
 )
 
+const narrowMetrics = "Add conditions, group by fewer attributes, or append | topk(10). " +
+	"In place of compare(), use the tool compare-spans."
+
 // queryTools have the names, arguments and result types of Tempo's tools, so that prompts written for Tempo work.
 var queryTools = []tool{
 	{name: "traceql-search", about: "Find traces with a TraceQL query, for example { status = error && resource.service.name = \"checkout\" }",
-		args: []argument{{name: "query", about: "TraceQL search query", required: true}, startArgument, endArgument},
-		kind: "search-results", encoding: "json", version: "1", request: search("/api/search", false)},
+		args:   []argument{{name: "query", about: "TraceQL search query", required: true}, startArgument, endArgument},
+		narrow: "Add conditions, use a shorter range, or remove fields from select() and by().",
+		kind:   "search-results", encoding: "json", version: "1", request: search("/api/search", false)},
 	{name: "traceql-metrics-instant", about: "Compute one value per series from spans, such as an error rate or a latency quantile. Prefer it to the range query unless the course over time matters",
-		args: []argument{{name: "query", about: "TraceQL metrics query, for example { status = error } | rate() by (resource.service.name)", required: true}, startArgument, endArgument},
-		kind: "metrics-instant", encoding: "json", version: "1", request: search("/api/metrics/query", true)},
+		args:   []argument{{name: "query", about: "TraceQL metrics query, for example { status = error } | rate() by (resource.service.name)", required: true}, startArgument, endArgument},
+		narrow: narrowMetrics,
+		kind:   "metrics-instant", encoding: "json", version: "1", request: search("/api/metrics/query", true)},
 	{name: "traceql-metrics-range", about: "Compute series over time from spans",
-		args: []argument{{name: "query", about: "TraceQL metrics query", required: true}, startArgument, endArgument},
-		kind: "metrics-range", encoding: "json", version: "1", request: search("/api/metrics/query_range", true)},
-	{name: "get-trace", about: "Read all spans of a trace",
-		args: []argument{{name: "trace_id", about: "Trace ID in hexadecimal", required: true}},
-		kind: "trace", encoding: "json", version: "2", request: func(args map[string]string, _ time.Time) (string, error) {
-			return "/api/v2/traces/" + url.PathEscape(args["trace_id"]), nil
+		args:   []argument{{name: "query", about: "TraceQL metrics query", required: true}, startArgument, endArgument},
+		narrow: narrowMetrics,
+		kind:   "metrics-range", encoding: "json", version: "1", request: search("/api/metrics/query_range", true)},
+	{name: "get-trace", about: "Read the spans of a trace",
+		args: []argument{{name: "trace_id", about: "Trace ID in hexadecimal", required: true},
+			{name: "query", about: "Only the spans that match this TraceQL filter, for example { status = error }"}},
+		narrow: "Select spans with the argument query, such as { status = error } or { duration > 100ms }.",
+		kind:   "trace", encoding: "json", version: "2", request: func(args map[string]string, _ time.Time) (string, error) {
+			target := "/api/v2/traces/" + url.PathEscape(args["trace_id"])
+			if q := args["query"]; q != "" {
+				target += "?" + url.Values{"q": {q}}.Encode()
+			}
+			return target, nil
 		}},
 	{name: "get-attribute-names", about: "List the attributes that spans have and that queries can use",
-		args: []argument{{name: "scope", about: "Only attributes of this scope: span, resource, event, link or instrumentation"}},
-		kind: "attribute-names", encoding: "json", version: "2", request: func(args map[string]string, _ time.Time) (string, error) {
+		args:   []argument{{name: "scope", about: "Only attributes of this scope: span, resource, event, link or instrumentation"}},
+		narrow: "List one scope with the argument scope.",
+		kind:   "attribute-names", encoding: "json", version: "2", request: func(args map[string]string, _ time.Time) (string, error) {
 			return "/api/v2/search/tags?" + url.Values{"scope": {args["scope"]}}.Encode(), nil
 		}},
 	{name: "get-attribute-values", about: "List the values of an attribute, for example all services with resource.service.name",
@@ -82,7 +97,8 @@ var queryTools = []tool{
 			{name: "name", about: "Attribute with its scope, for example span.http.request.method", required: true},
 			{name: "filter-query", about: "Only values of spans that match this TraceQL filter, for example { resource.service.name = \"checkout\" }"},
 		},
-		kind: "attribute-values", encoding: "json", version: "2", request: func(args map[string]string, _ time.Time) (string, error) {
+		narrow: "Select spans with the argument filter-query.",
+		kind:   "attribute-values", encoding: "json", version: "2", request: func(args map[string]string, _ time.Time) (string, error) {
 			filter := url.Values{}
 			if q := args["filter-query"]; q != "" {
 				if _, err := traceql.Parse(q); err != nil {
