@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"math"
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/traceql"
@@ -15,6 +16,12 @@ type candidate struct {
 	attr  *traceql.Attr
 	op    traceql.Op     // =, !=, >= or <=
 	value traceql.Static // nil tests for presence
+	// atMost, unless it is nil, makes a range of a lower bound.
+	atMost *candidate
+	// below is true if a descendant of the span has to meet the condition.
+	below bool
+	// promise ranks the candidates for events and descendants before they are counted.
+	promise float64
 	// counts is an estimate until exact is true.
 	counts  Counts
 	exact   bool
@@ -30,7 +37,13 @@ func (c *candidate) literal() string {
 	return c.value.String()
 }
 
-func (c *candidate) String() string { return c.attr.String() + " " + c.op.String() + " " + c.literal() }
+func (c *candidate) String() string {
+	text := c.attr.String() + " " + c.op.String() + " " + c.literal()
+	if c.atMost != nil {
+		text += " && " + c.atMost.String()
+	}
+	return text
+}
 
 func (c *candidate) isValue() bool { return c.op == traceql.OpEq && c.value.Type != traceql.TypeNil }
 
@@ -44,7 +57,7 @@ func (c *candidate) canQuery() bool {
 func (c *candidate) admits(v traceql.Static) bool {
 	switch c.op {
 	case traceql.OpGe:
-		return v.Type.Numeric() && v.AsFloat() >= c.value.AsFloat()
+		return v.Type.Numeric() && v.AsFloat() >= c.value.AsFloat() && (c.atMost == nil || c.atMost.admits(v))
 	case traceql.OpLe:
 		return v.Type.Numeric() && v.AsFloat() <= c.value.AsFloat()
 	case traceql.OpNe:
@@ -99,7 +112,7 @@ func candidatesOf(t *table, key string) []*candidate {
 	return all
 }
 
-// bestThreshold returns the bound on the numbers of a column that separates the sides best; nil if none does.
+// bestThreshold returns the bound or the range of the numbers of a column that separates the sides best; nil if none does.
 func bestThreshold(key string, col *column, all Counts) (best *candidate) {
 	values, bestScore := col.numbers(), 0.0
 	for _, op := range []traceql.Op{traceql.OpLe, traceql.OpGe} {
@@ -113,5 +126,34 @@ func bestThreshold(key string, col *column, all Counts) (best *candidate) {
 		}
 		slices.Reverse(values)
 	}
+	// There are about as many ranges for each bound as there are values, so a range has to be clearly better.
+	bestScore += 2 * math.Log(float64(len(values))/falseAlarms)
+	for _, penalty := range []float64{1, 4, 16} {
+		from, to, part := densestRange(col, values, all, penalty)
+		if score := gStatistic(part, all); score > bestScore && from > 0 && from < to && to < len(values)-1 {
+			best, bestScore = &candidate{key: key, attr: col.attr, op: traceql.OpGe, value: values[from], counts: part}, score
+			best.atMost = &candidate{attr: col.attr, op: traceql.OpLe, value: values[to]}
+		}
+	}
 	return best
+}
+
+// densestRange returns the first and the last index of the sorted values whose share of the selection most exceeds a
+// multiple of their share of the others (Kadane's algorithm).
+func densestRange(col *column, values []traceql.Static, all Counts, penalty float64) (from, to int, best Counts) {
+	excess := func(n Counts) float64 {
+		selected, others := n.shares(all)
+		return selected - penalty*others
+	}
+	start, part := 0, Counts{}
+	for i, v := range values {
+		if excess(part) <= 0 {
+			start, part = i, Counts{}
+		}
+		part = part.plus(col.values[v])
+		if excess(part) > excess(best) {
+			from, to, best = start, i, part
+		}
+	}
+	return from, to, best
 }

@@ -9,12 +9,17 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ringctl/ringctl/internal/await"
 	"github.com/ringctl/ringctl/internal/explore"
 	"github.com/ringctl/ringctl/internal/explore/exploretest"
 	"github.com/ringctl/ringctl/internal/testsize"
 )
 
-var seeds = flag.Int("seeds", testsize.Pick(1, 10), "seeds for each cause of TestCauses")
+var (
+	seeds     = flag.Int("seeds", testsize.Pick(1, 10), "seeds for each cause of TestCauses")
+	otherAPI  = flag.String("api", "", "run TestCauses on the server with tenants at this URL, such as Tempo")
+	otherOTLP = flag.String("otlp", "", "the URL of its OTLP/HTTP receiver")
+)
 
 type request = exploretest.Request
 
@@ -33,6 +38,15 @@ func never(*rand.Rand, request, bool) bool { return false }
 
 func has(key string, value any) func(*rand.Rand, request, bool) bool {
 	return func(_ *rand.Rand, r request, _ bool) bool { return r[key] == value }
+}
+
+// drawn gives a request an event, and one of eight values for a key. It hits those with the bad value.
+func drawn(key, bad string) func(*rand.Rand, request, bool) bool {
+	return func(rng *rand.Rand, r request, _ bool) bool {
+		r["event:name"] = "lookup"
+		r[key] = fmt.Sprint("v", rng.IntN(8))
+		return r[key] == bad
+	}
 }
 
 // oneCustomer gives 1 of 200 requests to a customer, a fifth of the slow ones.
@@ -72,6 +86,18 @@ var causes = []cause{
 			}
 			return false
 		}},
+	{name: "small-number", query: slow, want: `^span.cart.items >= 1[56]$`,
+		hit: func(_ *rand.Rand, r request, _ bool) bool { return r["span.cart.items"].(int) >= 15 }},
+	{name: "range", query: slow, want: `^span.load >= 0\.(39|4[01]?)\d* && span.load <= 0\.(4[89]|50?)\d*$`,
+		hit: func(_ *rand.Rand, r request, _ bool) bool {
+			return r["span.load"].(float64) > 0.4 && r["span.load"].(float64) < 0.5
+		}},
+	{name: "name", query: slow, want: `^name = "v3"$`, hit: drawn("name", "v3")},
+	{name: "event", query: slow, want: `^event:name = "v3"$`, hit: drawn("event:name", "v3")},
+	{name: "event-attribute", query: failed, want: `^event.cache = "v3"$`, hit: drawn("event.cache", "v3")},
+	{name: "child", query: slow, want: `^>> \{ span.shard = "v3" \}$`, hit: drawn("child.shard", "v3")},
+	{name: "none-in-events", query: slow, hit: drawn("event.cache", "")},
+	{name: "none-in-children", query: slow, hit: drawn("child.shard", "")},
 	{name: "none", query: slow, hit: never},
 	{name: "none-in-long-traces", query: slow, hit: never, spans: 5},
 	{name: "none-at-a-moment", atMiddle: true, hit: never},
@@ -98,25 +124,50 @@ func (c cause) isFoundIn(rows []explore.Difference) bool {
 	})
 }
 
+// try plants the cause in a tenant for each seed, and returns how often it is found. It sends all traffic first,
+// because Tempo takes seconds to show it.
+func (c cause) try(t *testing.T, server exploretest.Server, seeds []int) (hits int) {
+	traffic, r := c.plant()
+	tenant := func(seed int) string { return fmt.Sprint(c.name, "-", traffic.Start.Unix(), "-", seed) }
+	for _, seed := range seeds {
+		otlp, _, _ := traffic.Generate(uint64(seed))
+		server.Push(t, tenant(seed), otlp)
+	}
+	for _, seed := range seeds {
+		api := server.Client(t, tenant(seed))
+		await.Until(t, "all spans are searchable", func() error {
+			m, err := explore.Metrics(t.Context(), api, explore.MetricsRequest{Query: "{} | count_over_time()",
+				Service: r.Service, Range: r.Range, Instant: true})
+			if err == nil && (len(m.Series) == 0 || m.Series[0].Points[0].Value != 3000) {
+				err = fmt.Errorf("got %+v, want 3000 spans", m.Series)
+			}
+			return err
+		})
+		got, err := explore.Compare(t.Context(), api, r)
+		if err != nil || got.Partial || got.Spans.Selected+got.Spans.Others != 3000 {
+			t.Fatalf("seed %d: got %+v and the error %v, want a comparison of 3000 spans", seed, got, err)
+		}
+		if c.isFoundIn(got.Differences) {
+			hits++
+		} else {
+			t.Logf("seed %d: got %+v, want %q", seed, got.Differences, c.want)
+		}
+	}
+	return hits
+}
+
 // TestCauses requires a planted cause in the first three rows, and no row without one, for 95 % of the seeds.
 func TestCauses(t *testing.T) {
 	testsize.NotShort(t)
 	for _, c := range causes {
 		t.Run(c.name, func(t *testing.T) {
-			server, hits := exploretest.Start(t), 0
-			for seed := range *seeds {
-				traffic, r := c.plant()
-				otlp, _, _ := traffic.Generate(uint64(seed))
-				server.Push(t, fmt.Sprint(seed), otlp)
-				got, err := explore.Compare(t.Context(), server.Client(t, fmt.Sprint(seed)), r)
-				if err != nil || got.Partial || got.Spans.Selected+got.Spans.Others != 3000 {
-					t.Fatalf("seed %d: got %+v and the error %v, want a comparison of 3000 spans", seed, got, err)
-				}
-				if c.isFoundIn(got.Differences) {
-					hits++
-				} else {
-					t.Logf("seed %d: got %+v, want %q", seed, got.Differences, c.want)
-				}
+			server := exploretest.Server{API: *otherAPI, OTLP: *otherOTLP}
+			if server.API == "" {
+				server = exploretest.Start(t)
+			}
+			hits := 0
+			for chunk := range slices.Chunk(rand.Perm(*seeds), 10) {
+				hits += c.try(t, server, chunk)
 			}
 			t.Logf("right for %d of %d seeds", hits, *seeds)
 			if hits*100 < *seeds*95 {

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/ringctl/ringctl/engine/traceql"
 	"github.com/ringctl/ringctl/internal/tracetree"
 )
@@ -43,9 +41,11 @@ type Comparison struct {
 
 // Difference is a condition that is clearly more common among the selected spans.
 type Difference struct {
-	// Condition is TraceQL. Terms are its parts: one, or two that only matter together.
+	// Condition is TraceQL. Terms are its parts: one, the ends of a range, or two that only matter together.
 	Condition string `json:"condition"`
 	Terms     []Term `json:"terms"`
+	// Descendant is true if a span below the compared one meets the terms. Condition then begins with >>.
+	Descendant bool `json:"descendant,omitempty"`
 	// Same lists other conditions that exactly the same spans meet.
 	Same []string `json:"same,omitempty"`
 	// Spans counts those that meet the condition. The shares, from 0 to 1, are those of all spans of each side.
@@ -100,7 +100,12 @@ func Compare(ctx context.Context, api API, r CompareRequest) (*Comparison, error
 		if err != nil {
 			return nil, err
 		}
-		result.Attributes, result.Differences = c.test.attributes, c.rank(candidates)
+		own := c.rank(candidates)
+		related, err := c.related(ctx, own)
+		if err != nil {
+			return nil, err
+		}
+		result.Attributes, result.Differences = c.test.attributes, byScore(append(own, related...))
 	}
 	if len(result.Differences) > r.Limit {
 		result.Differences, result.More = result.Differences[:r.Limit], true
@@ -198,18 +203,14 @@ func (c *comparer) verify(ctx context.Context, all []*candidate, limit int) (_ [
 		if len(open) == 0 || round == rounds {
 			break
 		}
-		group, ctx := errgroup.WithContext(ctx)
-		group.SetLimit(parallelQueries)
-		for _, x := range open {
-			group.Go(func() (err error) {
-				x.inside, err = c.table(ctx, x.String())
-				if err == nil && !x.exact {
-					x.counts, x.exact = x.inside.all, true
-				}
-				return err
-			})
-		}
-		if err := group.Wait(); err != nil {
+		err := inParallel(ctx, open, func(ctx context.Context, x *candidate) (err error) {
+			x.inside, err = c.table(ctx, x.String())
+			if err == nil && !x.exact {
+				x.counts, x.exact = x.inside.all, true
+			}
+			return err
+		})
+		if err != nil {
 			return nil, false, err
 		}
 		all = slices.DeleteFunc(all, c.isWeak)
@@ -226,6 +227,9 @@ func unqueried(sorted []*candidate, limit int) (open []*candidate) {
 	for i, x := range sorted {
 		if slices.ContainsFunc(sorted[:i], func(better *candidate) bool { return sameSpans(better, x) }) {
 			continue
+		}
+		if len(open) > 0 && x.exact && open[len(open)-1].counts == x.counts && rows >= inspectedRows {
+			continue // the table of its twin may make its own unnecessary
 		}
 		// Attributes with equal counts are likely to be the same spans, which only a table can prove.
 		hasTwin := i+1 < len(sorted) && sorted[i+1].counts == x.counts

@@ -103,10 +103,10 @@ func roundStep(length time.Duration, n int) time.Duration {
 	return (length/time.Duration(n) + time.Hour - 1).Truncate(time.Hour)
 }
 
-// instant runs a metrics query with one step for the whole range.
-func (s *session) instant(ctx context.Context, query string) ([]wireSeries, error) {
+// instant runs a metrics query with one step from a moment to the end of the range.
+func (s *session) instant(ctx context.Context, query string, from time.Time) ([]wireSeries, error) {
 	var found struct{ Series []wireSeries }
-	err := s.get(ctx, "/api/metrics/query", url.Values{"q": {query}}, &found)
+	err := s.get(ctx, "/api/metrics/query", url.Values{"q": {query}, "start": {seconds(from)}}, &found)
 	return found.Series, err
 }
 
@@ -114,7 +114,7 @@ func (s *session) instant(ctx context.Context, query string) ([]wireSeries, erro
 func (s *session) series(ctx context.Context, query string, step time.Duration) (_ []Series, err error) {
 	var found struct{ Series []wireSeries }
 	if step == 0 {
-		found.Series, err = s.instant(ctx, query)
+		found.Series, err = s.instant(ctx, query, s.start)
 	} else {
 		err = s.get(ctx, "/api/metrics/query_range", url.Values{"q": {query}, "step": {stepText(step)}}, &found)
 	}

@@ -43,6 +43,10 @@ func (c *comparer) rank(sorted []*candidate) []Difference {
 	if pair, ok := c.bestPair(shown); ok {
 		rows = append(rows, pair)
 	}
+	return byScore(rows)
+}
+
+func byScore(rows []Difference) []Difference {
 	slices.SortStableFunc(rows, func(a, b Difference) int { return cmp.Compare(b.Score, a.Score) })
 	return rows
 }
@@ -95,9 +99,15 @@ func (c *comparer) difference(spans Counts, terms ...*candidate) Difference {
 	var conditions []string
 	for _, x := range terms {
 		conditions = append(conditions, x.String())
-		d.Terms = append(d.Terms, Term{tracetree.Line(x.attr.String()), x.op.String(), tracetree.Line(x.literal())})
+		for part := x; part != nil; part = part.atMost {
+			d.Terms = append(d.Terms, Term{tracetree.Line(part.attr.String()), part.op.String(), tracetree.Line(part.literal())})
+		}
 	}
 	d.Condition = tracetree.Line(strings.Join(conditions, " && "))
 	d.Query = tracetree.Line(filter(c.service, c.within, c.selection, d.Condition))
+	if x := terms[0]; x.below {
+		d.Descendant, d.Condition = true, ">> { "+d.Condition+" }"
+		d.Query = tracetree.Line(c.spansWith(c.selection, x))
+	}
 	return d
 }

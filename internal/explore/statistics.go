@@ -66,6 +66,10 @@ func (t test) standsOut(part, all Counts, choices int64) bool {
 	selected, others := part.shares(all)
 	large := selected-others >= largeDifference
 	concentrated := selected-others >= smallDifference && selected >= smallFactor*others
-	needed := 2 * math.Log(float64(max(t.attributes, 1))*float64(max(choices, 1))/falseAlarms)
-	return (large || concentrated) && gStatistic(part, all)/t.clustering > needed
+	return (large || concentrated) && gStatistic(part, all) > t.needed(choices)
+}
+
+// needed returns the statistic that chance does not explain.
+func (t test) needed(choices int64) float64 {
+	return t.clustering * 2 * math.Log(float64(max(t.attributes, 1))*float64(max(choices, 1))/falseAlarms)
 }

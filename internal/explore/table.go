@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -74,17 +73,16 @@ func (c *comparer) tableQuery(condition string) string {
 
 // table counts the values of the spans that meet a condition.
 func (c *comparer) table(ctx context.Context, condition string) (*table, error) {
-	found, err := c.instant(ctx, c.tableQuery(condition))
+	t, err := c.tableFrom(ctx, c.tableQuery(condition), c.start)
 	if err != nil {
 		return nil, err
 	}
-	t := &table{columns: map[string]*column{}}
-	for _, series := range found {
-		t.add(series)
-	}
-	t.all, err = c.total(ctx, t, condition)
-	if err != nil {
-		return nil, err
+	if t.all = t.spans(); t.all.sum() == 0 && len(t.columns) > 0 {
+		col, err := c.countBy(ctx, "", func(selection string) string { return filter(c.service, c.within, condition, selection) })
+		if err != nil {
+			return nil, err
+		}
+		t.all = col.counted
 	}
 	for _, col := range t.columns {
 		if col.counted == t.all.plus(t.all) {
@@ -95,32 +93,50 @@ func (c *comparer) table(ctx context.Context, condition string) (*table, error) 
 	return t, nil
 }
 
-// total returns the number of spans in a table. That is the total of a field that every span has, unless a limit of
-// series has removed them all.
-func (c *comparer) total(ctx context.Context, t *table, condition string) (all Counts, _ error) {
+// tableFrom returns the columns of a compare() from a moment on.
+func (c *comparer) tableFrom(ctx context.Context, query string, from time.Time) (*table, error) {
+	found, err := c.instant(ctx, query, from)
+	t := &table{columns: map[string]*column{}}
+	for _, series := range found {
+		t.add(series)
+	}
+	return t, err
+}
+
+// spans returns the total of a field that every span has; none if a limit of series has removed them all.
+func (t *table) spans() (all Counts) {
 	for _, key := range []string{"name", "kind", "status"} {
 		if col := t.columns[key]; col != nil && (all.sum() == 0 || col.counted.sum() < all.sum()) {
 			all = col.counted // the smallest was not counted twice
 		}
 	}
-	if all.sum() > 0 || len(t.columns) == 0 {
-		return all, nil
-	}
-	count := func(selection string, from time.Time) (int64, error) {
-		var found struct{ Series []wireSeries }
-		query := filter(c.service, c.within, condition, selection) + " | count_over_time()"
-		err := c.get(ctx, "/api/metrics/query", url.Values{"q": {query}, "start": {seconds(from)}}, &found)
-		if err != nil || len(found.Series) == 0 {
-			return 0, err
-		}
-		return int64(found.Series[0].Value), nil
-	}
-	both, err := count("", c.start)
+	return all
+}
+
+// countBy counts the spans of a query on both sides, in the groups of a clause by () or in one. It never returns nil.
+func (c *comparer) countBy(ctx context.Context, by string, spans func(selection string) string) (*column, error) {
+	col := &column{values: map[traceql.Static]Counts{}}
+	selected, err := c.instant(ctx, spans(c.selection)+" | count_over_time()"+by, cmp.Or(c.at, c.start))
 	if err != nil {
-		return all, err
+		return col, err
 	}
-	selected, err := count(c.selection, cmp.Or(c.at, c.start))
-	return Counts{selected, max(both-selected, 0)}, err
+	both, err := c.instant(ctx, spans("")+" | count_over_time()"+by, c.start)
+	for i, series := range append(selected, both...) {
+		value, n := traceql.Static{}, Counts{Others: int64(series.Value)}
+		if by != "" && len(series.Labels) > 0 {
+			value = series.Labels[0].Value.static()
+		}
+		if i < len(selected) {
+			n = Counts{n.Others, -n.Others} // both sides include them
+		}
+		col.values[value] = col.values[value].plus(n)
+	}
+	for value, n := range col.values {
+		col.values[value] = n.minus(Counts{})
+		col.counted = col.counted.plus(col.values[value])
+	}
+	col.listed = col.counted
+	return col, err
 }
 
 // halve corrects a column in which Tempo has counted every span twice, as it does if a query names the attribute.

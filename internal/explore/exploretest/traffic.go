@@ -14,6 +14,7 @@ import (
 )
 
 // Request is the 40 attributes of a request, by their names in TraceQL. A value is a string, int, float64 or bool.
+// A cause can add "name", "event:name", "event.KEY", and "child.KEY" for an attribute of a span of another service.
 type Request map[string]any
 
 // Traffic describes requests to the service shop. A request that is hit is slow; so are 2 % of all others.
@@ -112,12 +113,27 @@ func (t Traffic) Generate(seed uint64) (otlp []byte, bad, good []Request) {
 		binary.BigEndian.PutUint64(span.TraceID[:], rng.Uint64())
 		binary.BigEndian.PutUint64(span.TraceID[8:], uint64(i+1))
 		span.Attrs = r.attributes("span")
+		if name, ok := r["name"].(string); ok {
+			span.Name = []byte(name)
+		}
+		if name, ok := r["event:name"].(string); ok { // follows an event that is no cause
+			span.Events = trace.AppendEvent(nil, &trace.Event{Name: []byte("received"), Time: span.Start})
+			event := trace.Event{Name: []byte(name), Time: span.End, Attrs: r.attributes("event")}
+			span.Events = trace.AppendEvent(span.Events, &event)
+		}
 		b.SetResource(&trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: r.attributes("resource")})})
 		b.SetScope(&trace.Group{})
 		for n := range uint64(max(t.Spans, 1)) {
 			binary.BigEndian.PutUint64(span.SpanID[:], n+1)
 			binary.BigEndian.PutUint64(span.ParentID[:], n)
 			b.AddSpan(&span)
+		}
+		if attrs := r.attributes("child"); attrs != nil {
+			resource := trace.Resource{Attrs: Request{"resource.service.name": "db"}.attributes("resource")}
+			b.SetResource(&trace.Group{Raw: trace.AppendResource(nil, &resource)})
+			b.SetScope(&trace.Group{})
+			b.AddSpan(&trace.Span{TraceID: span.TraceID, SpanID: trace.SpanID{1}, ParentID: span.SpanID, Name: []byte("SELECT"),
+				Start: span.Start, End: span.End, Attrs: attrs})
 		}
 	}
 	return b.Append(nil), bad, good

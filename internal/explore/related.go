@@ -1,0 +1,181 @@
+package explore
+
+import (
+	"cmp"
+	"context"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/ringctl/ringctl/engine/traceql"
+)
+
+const (
+	// Events and descendants take further queries. They are compared only if the best row removes less than
+	// wellExplained of the entropy of the selection.
+	wellExplained = 0.5
+	// These limit the attributes of events, their names, and the proposals that are counted.
+	eventAttributes, eventNames, relatedProposals = 10, 10, 5
+)
+
+// related returns rows for the events and the descendants of the spans, which compare() does not list.
+//
+// Both are often effects, such as a call that has failed too. So if the attributes of the spans themselves have rows,
+// only the best one is returned, and none for a condition that they have too.
+func (c *comparer) related(ctx context.Context, own []Difference) ([]Difference, error) {
+	if len(own) > 0 && own[0].Score >= wellExplained*2*entropy(c.root.all) {
+		return nil, nil
+	}
+	events, err := c.proposeEvents(ctx)
+	if err != nil {
+		return nil, err
+	}
+	below, err := c.proposeDescendants(ctx)
+	if err != nil {
+		return nil, err
+	}
+	all := append(events, below...)
+	err = inParallel(ctx, all, func(ctx context.Context, x *candidate) error {
+		col, err := c.countBy(ctx, "", func(selection string) string { return c.spansWith(selection, x) })
+		x.counts = col.counted
+		return err
+	})
+	all = slices.DeleteFunc(all, c.isWeak)
+	c.sort(all)
+	var rows []Difference
+	for _, x := range all {
+		row := c.difference(x.counts, x)
+		inherited := slices.ContainsFunc(own, func(d Difference) bool { return d.Condition == x.String() })
+		if !inherited && (len(own) == 0 || len(rows) == 0) {
+			rows = append(rows, row)
+		}
+	}
+	return rows, err
+}
+
+// spansWith returns the query for the spans that meet a selection and the condition of a candidate.
+func (c *comparer) spansWith(selection string, x *candidate) string {
+	if x.below {
+		return filter(x.String()) + " << " + filter(c.service, c.within, selection)
+	}
+	return filter(c.service, c.within, selection, x.String())
+}
+
+// proposeEvents returns the names of the events of the selection, and the best values of their attributes.
+func (c *comparer) proposeEvents(ctx context.Context) ([]*candidate, error) {
+	var names struct{ TagValues []struct{ Value string } }
+	var keys struct{ Scopes []struct{ Tags []string } }
+	selected := filter(c.service, c.within, c.selection)
+	params := url.Values{"q": {selected}, "limit": {strconv.Itoa(eventNames + 1)}}
+	err := c.get(ctx, "/api/v2/search/tag/event:name/values", params, &names)
+	if err == nil && len(names.TagValues) > 0 {
+		err = c.get(ctx, "/api/v2/search/tags", url.Values{"q": {selected}, "scope": {"event"}}, &keys)
+	}
+	if err != nil {
+		return nil, err
+	}
+	isEffect := func(name string) bool { return c.repeated["status"] && strings.HasPrefix(name, "exception") }
+	var attrs []*traceql.Attr
+	for _, scope := range keys.Scopes {
+		for _, name := range slices.Sorted(slices.Values(scope.Tags)) {
+			if a := attributeOf("event." + name); a != nil && !isEffect(name) && len(attrs) < eventAttributes {
+				attrs = append(attrs, a)
+			}
+		}
+	}
+	var named, proposals []*candidate
+	if name := attributeOf("event:name"); len(names.TagValues) > eventNames {
+		attrs = append(attrs, name) // groups only see the first event of a span
+	} else if !c.repeated[name.String()] {
+		for _, v := range names.TagValues {
+			if value := (traceql.Static{Type: traceql.TypeString, Str: v.Value}); !isEffect(v.Value) {
+				named = append(named, &candidate{attr: name, op: traceql.OpEq, value: value, choices: eventNames})
+			}
+		}
+	}
+	var mu sync.Mutex
+	c.test.attributes += len(attrs) + min(len(named), 1)
+	err = inParallel(ctx, attrs, func(ctx context.Context, a *traceql.Attr) error {
+		col, err := c.countBy(ctx, " by ("+a.String()+")", func(selection string) string {
+			return filter(c.service, c.within, selection, a.String()+" != nil")
+		})
+		mu.Lock()
+		defer mu.Unlock()
+		col.attr = a
+		proposals = append(proposals, c.significantValues(col, c.root.all)...)
+		return err
+	})
+	named = slices.DeleteFunc(named, func(x *candidate) bool { return !x.canQuery() })
+	return append(named, bestProposals(proposals)...), err
+}
+
+// proposeDescendants returns the values that are most clearly more common below the selected spans. Without a service
+// or an operation it returns none, because the descendants are then among the compared spans.
+func (c *comparer) proposeDescendants(ctx context.Context) ([]*candidate, error) {
+	if c.service == "" {
+		return nil, nil
+	}
+	below := func(selection string, from time.Time) (*table, error) {
+		return c.tableFrom(ctx, filter(c.service, c.within, selection)+" >> { true } | compare({ true }, 50)", from)
+	}
+	selected, err := below(c.selection, cmp.Or(c.at, c.start))
+	if err != nil || len(selected.columns) == 0 {
+		return nil, err
+	}
+	both, err := below("", c.start)
+	if err != nil {
+		return nil, err
+	}
+	sides := func(selected, both Counts) Counts {
+		return Counts{selected.Selected, max(both.Selected-selected.Selected, 0)}
+	}
+	c.test.attributes += len(selected.columns)
+	var proposals []*candidate
+	for key, col := range selected.columns {
+		whole := cmp.Or(both.columns[key], &column{})
+		for v, n := range col.values {
+			col.values[v] = sides(n, whole.values[v])
+		}
+		proposals = append(proposals, c.significantValues(col, sides(selected.spans(), both.spans()))...)
+	}
+	for _, x := range proposals {
+		x.below = true
+	}
+	return bestProposals(proposals), nil
+}
+
+// significantValues returns a candidate for each value whose estimated counts chance does not explain.
+func (c *comparer) significantValues(col *column, all Counts) (found []*candidate) {
+	if col.attr == nil || c.repeated[col.attr.String()] {
+		return nil
+	}
+	for v, n := range col.values {
+		x := &candidate{attr: col.attr, op: traceql.OpEq, value: v, choices: col.choices(), promise: gStatistic(n, all)}
+		if x.isValue() && v != missingValue && x.promise > c.test.needed(x.choices) && x.canQuery() {
+			found = append(found, x)
+		}
+	}
+	return found
+}
+
+func bestProposals(all []*candidate) []*candidate {
+	slices.SortFunc(all, func(a, b *candidate) int {
+		return cmp.Or(cmp.Compare(b.promise, a.promise), cmp.Compare(a.String(), b.String()))
+	})
+	return all[:min(len(all), relatedProposals)]
+}
+
+// inParallel queries for each of some items.
+func inParallel[T any](ctx context.Context, items []T, query func(context.Context, T) error) error {
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(parallelQueries)
+	for _, item := range items {
+		group.Go(func() error { return query(ctx, item) })
+	}
+	return group.Wait()
+}
