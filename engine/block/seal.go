@@ -198,7 +198,7 @@ func (w *Writer) sealAttrs(out *output, c *Columns, rows int, chosen []Attr, rar
 		n := FixedColumns + i
 		leaf := out.pq.Leaf(n)
 		col := columns[a]
-		if promoted := p.values[n]; len(promoted) == 0 {
+		if promoted := p.values[n]; len(promoted) == 0 && col != nil { // nil: its values are all in omitted rows
 			col = w.gatherColumn(leaf, col, w.sorter.rowMap, rows)
 		} else {
 			col = w.gatherWithPromoted(a, col, promoted, rows)

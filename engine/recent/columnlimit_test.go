@@ -210,3 +210,32 @@ func TestBulkyAttributesGetAColumn(t *testing.T) {
 		}
 	}
 }
+
+// A head counts its attributes before it knows which traces a cut holds back.
+func TestABulkyAttributeOfOnlyOmittedRowsIsSealed(t *testing.T) {
+	for name, value := range map[string]trace.Value{
+		"text": trace.StringValue(bytes.Repeat([]byte{'a'}, 70_000)),
+		"list": {Kind: trace.KindArray, Bytes: trace.AppendElement(nil, new(trace.StringValue(make([]byte, 70_000))))},
+	} {
+		h := newHead()
+		h.spare = -maxKeys // the value goes into the overflow list
+		var spans trace.Builder
+		spans.SetResource(&trace.Group{})
+		spans.SetScope(&trace.Group{})
+		spans.AddSpan(&trace.Span{TraceID: trace.ID{1}, SpanID: trace.SpanID{1}})
+		body := []trace.Attr{{Key: []byte("body"), Value: value}}
+		spans.AddSpan(&trace.Span{TraceID: trace.ID{2}, SpanID: trace.SpanID{1}, Attrs: body})
+		if _, _, err := h.add(spans.Append(nil), 1); err != nil {
+			t.Fatal(err)
+		}
+		cols := h.snapshot()
+		cols.Excluded = []bool{false, true}
+		dir, field := t.TempDir(), columnar.Field{Key: "body", Type: block.TypeOf(&value)}
+		first := sealed(t, dir, cols, block.WriterOptions{})
+		for _, b := range []*block.Block{first, mergeOf(t, dir, first)} {
+			if spans, values := b.Meta().Spans, valuesIn(t, b, field); spans != 1 || values != 0 {
+				t.Errorf("%s: got %d spans with %d values, want 1 with none", name, spans, values)
+			}
+		}
+	}
+}
