@@ -23,7 +23,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// TestTutorialOfTempod has no network to install the SDK from. It uses the one of .ci/tools clients, or else ends there.
+// TestTutorialOfTempod has no network to install the SDK. It uses the one of .ci/tools clients, or else ends there.
 func TestTutorialOfTempod(t *testing.T) {
 	all := steps(documents(t)["tutorials/tempod.md"])
 	install := slices.IndexFunc(all, func(s step) bool { return strings.Contains(s.command, "pip install") })

@@ -32,10 +32,12 @@ func exploring(t *testing.T, theme, tenant string) *driver {
 			return late && r["resource.service.version"] == "1.2"
 		}}.Generate(1)
 	server.Push(t, tenant, append(otlp, treetest.OTLP(treetest.ID(1), treetest.Checkout()...)...))
-	traces := &traceclient.Lazy{Open: func(context.Context) (*traceclient.Client, error) { return server.Client(t, ""), nil }}
+	api := server.Client(t, "")
+	traces := &traceclient.Lazy{Open: func(context.Context) (*traceclient.Client, error) { return api, nil }}
 	source := &fake{hold: true, about: About{Name: "prod", Traces: traces, Tenant: tenant}}
 	ctx, cancel := context.WithCancel(context.Background())
-	d := &driver{Model: New(ctx, Options{Source: source, Theme: theme, Now: func() time.Time { return end.Add(-time.Second) }})}
+	now := func() time.Time { return end.Add(-time.Second) }
+	d := &driver{Model: New(ctx, Options{Source: source, Theme: theme, Now: now})}
 	t.Cleanup(func() { cancel(); d.Close() })
 	d.Update(tea.WindowSizeMsg{Width: 60, Height: 20})
 	return d

@@ -59,7 +59,8 @@ func page(text, number string) (string, error) {
 	case err != nil || n < 1 || n > len(pages):
 		return "", fmt.Errorf("no page %q; the document has the pages 1 to %d", number, len(pages))
 	case n < len(pages):
-		return fmt.Sprintf("%s\nPARTIAL: this is page %d of %d. Read on with the argument page.", pages[n-1], n, len(pages)), nil
+		note := fmt.Sprintf("\nPARTIAL: this is page %d of %d. Read on with the argument page.", n, len(pages))
+		return pages[n-1] + note, nil
 	}
 	return pages[n-1], nil
 }

@@ -39,7 +39,8 @@ func TestOnTempod(t *testing.T) {
 	server.Push(t, "a", treetest.OTLP(treetest.ID(1), spans...))
 	transport := &mcp.StreamableClientTransport{Endpoint: server.API + "/api/mcp",
 		HTTPClient: &http.Client{Transport: asTenant("a")}}
-	session, err := mcp.NewClient(&mcp.Implementation{Name: "test", Version: "1"}, nil).Connect(t.Context(), transport, nil)
+	client := mcp.NewClient(&mcp.Implementation{Name: "test", Version: "1"}, nil)
+	session, err := client.Connect(t.Context(), transport, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -112,7 +112,7 @@ func candidatesOf(t *table, key string) []*candidate {
 	return all
 }
 
-// bestThreshold returns the bound or the range of the numbers of a column that separates the sides best; nil if none does.
+// bestThreshold returns the bound or the range of a column's numbers that separates the sides best, or nil.
 func bestThreshold(key string, col *column, all Counts) (best *candidate) {
 	values, bestScore := col.numbers(), 0.0
 	for _, op := range []traceql.Op{traceql.OpLe, traceql.OpGe} {
@@ -131,7 +131,8 @@ func bestThreshold(key string, col *column, all Counts) (best *candidate) {
 	for _, penalty := range []float64{1, 4, 16} {
 		from, to, part := densestRange(col, values, all, penalty)
 		if score := gStatistic(part, all); score > bestScore && from > 0 && from < to && to < len(values)-1 {
-			best, bestScore = &candidate{key: key, attr: col.attr, op: traceql.OpGe, value: values[from], counts: part}, score
+			bestScore = score
+			best = &candidate{key: key, attr: col.attr, op: traceql.OpGe, value: values[from], counts: part}
 			best.atMost = &candidate{attr: col.attr, op: traceql.OpLe, value: values[to]}
 		}
 	}

@@ -74,7 +74,8 @@ func TestFollowerReportsTooManyTraces(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got.KeepLast(1); !got.Partial || got.Traces[0].ID != treetest.ID(5001).String() || len(got.Spans) != 1 {
+	got.KeepLast(1)
+	if !got.Partial || got.Traces[0].ID != treetest.ID(5001).String() || len(got.Spans) != 1 {
 		t.Errorf("got %+v, want a partial result with the newest trace", got)
 	}
 }
@@ -85,7 +86,8 @@ func TestLinks(t *testing.T) {
 	span := func(id uint64, name string, at time.Duration, links ...[2]uint64) treetest.Span {
 		return treetest.Span{ID: id, Service: "queue", Name: name, From: at, To: at + 1, Links: links}
 	}
-	server.Push(t, "a", treetest.OTLP(treetest.ID(1), span(1, "send", 0, [2]uint64{9, 8}), span(2, "", 0, [2]uint64{1, 1})))
+	server.Push(t, "a", treetest.OTLP(treetest.ID(1), span(1, "send", 0, [2]uint64{9, 8})))
+	server.Push(t, "a", treetest.OTLP(treetest.ID(1), span(2, "", 0, [2]uint64{1, 1})))
 	server.Push(t, "a", treetest.OTLP(treetest.ID(2), span(5, "receive", time.Minute, [2]uint64{7, 1}, [2]uint64{1, 2})))
 	server.Push(t, "a", treetest.OTLP(treetest.ID(3), span(6, "too late", 2*time.Hour, [2]uint64{1, 1})))
 	tree, err := api.Get(t.Context(), treetest.ID(1))
@@ -98,7 +100,8 @@ func TestLinks(t *testing.T) {
 	if !slices.Equal(got.Incoming, want) || len(got.Outgoing) != 2 || got.Partial || got.More {
 		t.Errorf("got %+v, want two outgoing links and the incoming %+v", got, want)
 	}
-	if got = explore.Links(t.Context(), brokenAPI{}, tree, time.Hour); got.Missing != "unreachable" || len(got.Outgoing) != 2 {
+	got = explore.Links(t.Context(), brokenAPI{}, tree, time.Hour)
+	if got.Missing != "unreachable" || len(got.Outgoing) != 2 {
 		t.Errorf("got %+v from a broken server, want a partial list with two outgoing links", got)
 	}
 }

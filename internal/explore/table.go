@@ -77,8 +77,10 @@ func (c *comparer) table(ctx context.Context, condition string) (*table, error) 
 	if err != nil {
 		return nil, err
 	}
-	if t.all = t.spans(); t.all.sum() == 0 && len(t.columns) > 0 {
-		col, err := c.countBy(ctx, "", func(selection string) string { return filter(c.service, c.within, condition, selection) })
+	t.all = t.spans()
+	if t.all.sum() == 0 && len(t.columns) > 0 {
+		spans := func(selection string) string { return filter(c.service, c.within, condition, selection) }
+		col, err := c.countBy(ctx, "", spans)
 		if err != nil {
 			return nil, err
 		}

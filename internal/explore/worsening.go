@@ -87,7 +87,9 @@ func valueAt(points []Point, at time.Time) float64 {
 
 // CompareSlow compares the slowest spans with the others, and returns the query that has selected them in place of that
 // of the request. p95 is an estimate, so the bound is lowered while it selects hardly any span.
-func CompareSlow(ctx context.Context, api API, r CompareRequest, p95 time.Duration) (c *Comparison, query string, err error) {
+func CompareSlow(
+	ctx context.Context, api API, r CompareRequest, p95 time.Duration,
+) (c *Comparison, query string, err error) {
 	for _, share := range []float64{1, 0.8, 0.65, 0.5} {
 		bound, unit := time.Duration(share*float64(p95)), time.Nanosecond
 		for bound/unit >= 100 {

@@ -32,7 +32,9 @@ func (l *Lazy) Get(ctx context.Context, tenant string, id trace.ID) (*tracetree.
 }
 
 // Query is [Client.Query] for a tenant.
-func (l *Lazy) Query(ctx context.Context, tenant, path string, params url.Values) (body []byte, missing string, _ error) {
+func (l *Lazy) Query(
+	ctx context.Context, tenant, path string, params url.Values,
+) (body []byte, missing string, _ error) {
 	_, err := call(ctx, l, tenant, func(c *Client) (_ *struct{}, err error) {
 		body, missing, err = c.Query(ctx, path, params)
 		return nil, err

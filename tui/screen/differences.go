@@ -72,7 +72,8 @@ func (d *Differences) Start(search *Traces, now time.Time) (_ explore.CompareReq
 
 // SetResult shows a comparison of the spans that a query has selected. Not for use outside this module.
 func (d *Differences) SetResult(c *explore.Comparison, query string, err error) {
-	if d.result, d.request.Query, d.err = c, query, err; err == nil {
+	d.result, d.request.Query, d.err = c, query, err
+	if err == nil {
 		d.list.SetLen(len(c.Differences))
 		d.list.To(0)
 	}

@@ -36,7 +36,8 @@ func (s *Services) Start(search *Traces, now time.Time) (service string, _ explo
 
 // SetResult shows a list, with the rows that got worse first. Not for use outside this module.
 func (s *Services) SetResult(list *explore.ServiceList, err error) {
-	if s.result, s.err = list, err; err != nil {
+	s.result, s.err = list, err
+	if err != nil {
 		return
 	}
 	factor := func(row explore.Service) float64 { return cmp.Or(row.Worse, &explore.Worsening{}).Factor }
@@ -133,7 +134,8 @@ func (s *Services) View(c widget.Canvas, _ Env) {
 
 func (s *Services) cell(c widget.Canvas, column int, row *explore.Service) {
 	t, worse := c.Theme, row.Worse != nil
-	errors, duration := ternary(worse && row.Worse.Failing, t.Bad, t.Text), ternary(worse && !row.Worse.Failing, t.Warn, t.Text)
+	errors := ternary(worse && row.Worse.Failing, t.Bad, t.Text)
+	duration := ternary(worse && !row.Worse.Failing, t.Warn, t.Text)
 	switch column {
 	case 0:
 		c.In(0, 0, c.W, ternary(worse, t.Warn, t.Strong), ternary(worse, t.Glyph.Warn+" ", "")+row.Name)

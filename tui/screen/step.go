@@ -75,7 +75,9 @@ func (s *step) handleKey(key string) (Action, bool) {
 
 // frame draws the headline, and the queries at the bottom. It returns the canvas for the rows, and false if there is no
 // result, as for a nil coverage.
-func (s *step) frame(c widget.Canvas, subject string, result *explore.Coverage, queries []string) (widget.Canvas, bool) {
+func (s *step) frame(
+	c widget.Canvas, subject string, result *explore.Coverage, queries []string,
+) (widget.Canvas, bool) {
 	scope := s.search.scope(" " + c.Theme.Glyph.Separator + " ")
 	headline(c.Top(1).Inset(1), subject, c.Fit(scope, max(c.W-widget.Width(subject)-4, c.W/5)))
 	c = c.Below(1)

@@ -121,7 +121,8 @@ func (t *Traces) StartFollowing(now time.Time) explore.FollowRequest {
 
 // AddArrivals puts new traces at the top. The cursor stays there, or on its trace. Not for use outside this module.
 func (t *Traces) AddArrivals(found *explore.Arrivals, err error) {
-	if t.running, t.err = false, err; err != nil {
+	t.running, t.err = false, err
+	if err != nil {
 		return
 	}
 	r := cmp.Or(t.results, &traceclient.Results{})

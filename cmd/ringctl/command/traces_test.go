@@ -27,7 +27,8 @@ import (
 )
 
 func init() {
-	kinds["TraceSearch"], kinds["Trace"], kinds["TraceTransfer"] = &traceclient.Results{}, linkedTrace{}, traceclient.Transfer{}
+	kinds["TraceSearch"], kinds["Trace"] = &traceclient.Results{}, linkedTrace{}
+	kinds["TraceTransfer"] = traceclient.Transfer{}
 	kinds["TraceLosses"] = &traceapi.LossList{}
 	kinds["TraceDeletion"], kinds["TraceDeletions"], kinds["TracePinList"] = document.TraceDeletion{}, &traceapi.DeletionList{}, []traceapi.Pin{}
 }

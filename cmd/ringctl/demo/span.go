@@ -53,7 +53,9 @@ func (t *traffic) addTrace(b *trace.Builder, start time.Time) *request {
 }
 
 // addCall adds the spans of a call to a service, and returns when it ends.
-func (t *traffic) addCall(b *trace.Builder, r *request, parent trace.SpanID, service string, start time.Time) time.Time {
+func (t *traffic) addCall(
+	b *trace.Builder, r *request, parent trace.SpanID, service string, start time.Time,
+) time.Time {
 	s := trace.Span{TraceID: r.id, ParentID: parent, Start: uint64(start.UnixNano())}
 	binary.BigEndian.PutUint64(s.SpanID[:], t.random.Uint64()|1)
 	work := func(mean time.Duration) time.Duration {
