@@ -27,17 +27,19 @@ const (
 //
 // Each user reserves within its own share before it allocates, by an estimate. The errors of the estimates add up when
 // large exports, queries and merges coincide, so the accountant also reads the live heap, and takes the larger sum.
-// It acts in two stages, and leaves the last quarter of the limit to garbage and to work that has started:
+// It takes the cheapest measures first, and leaves the last quarter of the limit to garbage and to work that has started:
 //
-//  1. The caches get only what the others leave of five eighths.
-//  2. Above three quarters, memory is scarce. Ingest and queries then reserve less, and wait or are refused sooner.
+//  1. Memory is tight when the caches cannot have their usual quarter within eleven sixteenths. They shrink to what is
+//     left, and queries evaluate few row groups at a time. Without the latter, the buffers of queries would displace the
+//     caches, which makes queries slower and so more of them run at once.
+//  2. Above three quarters, memory is scarce. Ingest then reserves less too, and senders wait or are refused sooner.
 type Accountant struct {
 	caches     *lru.Pool
 	mostCached int64
 	readHeap   func() memoryUse
 
-	settledAt atomic.Int64 // Unix ms
-	scarce    atomic.Bool
+	settledAt     atomic.Int64 // Unix ms
+	tight, scarce atomic.Bool
 
 	mu       sync.Mutex
 	users    map[*user]struct{}
@@ -73,6 +75,9 @@ func (a *Accountant) Count(class Class, reserved func() int64) (stop func()) {
 	}
 }
 
+// IsTight reports whether the first stage applies.
+func (a *Accountant) IsTight() bool { return a.IsScarce() || a.tight.Load() }
+
 // IsScarce reports whether the second stage applies. Each export calls it, and reading the heap takes a lock of the
 // whole process, so a result is used for a millisecond.
 func (a *Accountant) IsScarce() bool {
@@ -97,7 +102,9 @@ func (a *Accountant) settle() (used [classes]int64) {
 	}
 	reserved, limit := used[Ingest]+used[Queries]+used[Caches], int64(heap.limit)
 	used[Other] = max(a.uncached-reserved, 0)
-	a.caches.SetLimit(min(a.mostCached, max(limit/8*5-reserved-used[Other], Least)))
+	left := limit/16*11 - reserved - used[Other]
+	a.caches.SetLimit(min(a.mostCached, max(left, limit/16, Least))) // with less, queries would fetch everything twice
+	a.tight.Store(left < limit/4)
 	a.scarce.Store(max(int64(heap.live), reserved) > limit/4*3)
 	used[Caches] += cached
 	return used

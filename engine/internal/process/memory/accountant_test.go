@@ -15,14 +15,14 @@ func TestCachesGiveWayBeforeMemoryIsScarce(t *testing.T) {
 		name                         string
 		limit, ingest, queries, rest int64 // MiB; rest is the live heap without the caches
 		wantCached, wantOther        int64
-		scarce                       bool
+		tight, scarce                bool
 	}{
-		{"idle", 800, 0, 0, 20, 200, 20, false},
-		{"no limit", math.MaxInt64 / mb, 4000, 4000, 9000, 200, 1000, false},
-		{"reservations that the heap does not show yet", 800, 200, 200, 20, 100, 0, false},
-		{"estimates that are too low", 800, 100, 50, 380, 120, 230, false},
-		{"the heap is full", 800, 100, 50, 610, 16, 460, true},
-		{"all shares are full", 800, 250, 400, 20, 16, 0, true},
+		{"idle", 800, 0, 0, 20, 200, 20, false, false},
+		{"no limit", math.MaxInt64 / mb, 4000, 4000, 9000, 200, 1000, false, false},
+		{"reservations that the heap does not show yet", 800, 200, 200, 20, 150, 0, true, false},
+		{"estimates that are too low", 800, 100, 50, 380, 170, 230, true, false},
+		{"the heap is full", 800, 100, 50, 610, 50, 460, true, true},
+		{"all shares are full", 800, 250, 400, 20, 50, 0, true, true},
 	} {
 		a := NewAccountant(200 * mb)
 		cache := lru.NewCache[int, bool](a.Caches(), lru.Columns, nil)
@@ -40,8 +40,9 @@ func TestCachesGiveWayBeforeMemoryIsScarce(t *testing.T) {
 			used = a.settle()
 		}
 		want := [classes]int64{c.ingest * mb, c.queries * mb, c.wantCached * mb, c.wantOther * mb}
-		if used != want || a.scarce.Load() != c.scarce {
-			t.Errorf("%s: got %v bytes, scarce: %t; want %v, %t", c.name, used, a.scarce.Load(), want, c.scarce)
+		if used != want || a.IsTight() != c.tight || a.IsScarce() != c.scarce {
+			t.Errorf("%s: got %v bytes, tight: %t, scarce: %t; want %v, %t, %t",
+				c.name, used, a.IsTight(), a.IsScarce(), want, c.tight, c.scarce)
 		}
 	}
 }

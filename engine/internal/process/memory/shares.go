@@ -14,8 +14,8 @@ const Least = 16 << 20
 
 // Shares holds the most that each user of memory gets by default, in bytes.
 //
-// Few are full at the same time, so they overlap. The [Accountant] watches their sum: the caches give way first, and
-// then Recent and LargeValues shrink, which leaves shares that add up to four fifths of the limit.
+// Few are full at the same time, so they overlap. The [Accountant] watches their sum: under pressure the caches,
+// LargeValues and Recent shrink, which leaves shares that together fit the limit.
 type Shares struct {
 	// Ingest.
 	Recent, RecentOfTenant int64 // spans that are not in a block; a tenant uses the ingester or the live-store

@@ -42,7 +42,7 @@ func TestThreadsFollowTheCoresAndTheMemory(t *testing.T) {
 func TestFullSharesFitTheLimitWhileMemoryIsScarce(t *testing.T) {
 	for limit := int64(400 << 20); limit < 1<<40; limit += limit / 4 {
 		s := Divide(limit, 0, 64)
-		if sum := s.Recent/4 + s.Exports + 4*s.Buffer + s.Queries + s.LargeValues/2 + Least + s.ReadAhead; sum > limit {
+		if sum := s.Recent/4 + s.Exports + 4*s.Buffer + s.Queries + s.LargeValues/2 + limit/16 + s.ReadAhead; sum > limit {
 			t.Errorf("got shares of %d MiB, want at most the limit of %d", sum>>20, limit>>20)
 		}
 	}
