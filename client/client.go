@@ -49,6 +49,9 @@ func New(cfg Config) (*Client, error) {
 	c.watcher.Cluster = c.cluster
 	c.topic = &topic.Reader{Net: n, Prober: c.prober, KafkaConfig: cfg.KafkaConfig,
 		URLs: slices.Concat(cfg.KafkaStatus, cfg.HTTP)}
+	if p, ok := cfg.Platform.(interface{ DialsDirectly() bool }); ok {
+		c.topic.Inside = p.DialsDirectly()
+	}
 	c.drains = &drainJudge{net: n, topic: c.topic}
 	return c, nil
 }

@@ -172,11 +172,11 @@ func (d *instanceDrain) checks(r *planViews, others []model.Lease) []Check {
 	switch {
 	case err != nil || !found || entry.State == ring.Left:
 		return block("present", "it has left the ring")
+	case !r.running(key, id):
+		return block("running", "its process does not respond. Start it, or pass its --http-port; ringctl forget removes one that is lost")
 	case !d.h.Flush && !d.h.BecomesReadOnly():
 		return block("product",
 			"ringctl knows no drain for "+described.Title+"; check ringctl can-stop, and stop it gracefully")
-	case !r.running(key, id):
-		return block("running", "its process does not respond. Start it, or pass its --http-port; ringctl forget removes one that is lost")
 	case d.undo && entry.Excluded():
 		return block("excluded", "its zone is in its excluded_zones; restart it without that setting")
 	}

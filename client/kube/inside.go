@@ -75,6 +75,9 @@ func (c *Inside) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	return new(net.Dialer).DialContext(ctx, "tcp", addr)
 }
 
+// DialsDirectly tells a client that it also reaches what is no pod, such as the brokers of Kafka.
+func (c *Inside) DialsDirectly() bool { return true }
+
 // PodState describes a pod for a decision about its eviction.
 type PodState struct {
 	// UID differs between pods that have the same name one after the other.

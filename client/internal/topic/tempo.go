@@ -62,7 +62,7 @@ func (r *Reader) tempoSpanLog(ctx context.Context, s *model.Snapshot) (*ringapi.
 	}
 	var l *ringapi.SpanLog
 	var err error
-	if r.KafkaConfig != "" || reachable && r.Net.Tunnel == nil {
+	if r.KafkaConfig != "" || (reachable && (r.Net.Tunnel == nil || r.Inside)) {
 		l, err = r.describeTopic(ctx, t, cfg)
 	}
 	switch {
@@ -115,7 +115,11 @@ func readKafkaConfig(file string, cfg *spanlog.Config) error {
 
 // describeTopic reads the offsets from the brokers.
 func (r *Reader) describeTopic(ctx context.Context, t tempoTopic, cfg spanlog.Config) (*ringapi.SpanLog, error) {
-	ctx, cancel := context.WithTimeout(ctx, r.Net.Timeout/2)
+	timeout := r.Net.Timeout / 2
+	if r.Inside { // the guard's timeout is short for the sake of its webhook, which does not wait for this
+		timeout = transport.DefaultTimeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	kafka, err := spanlog.Open(cfg, slog.New(slog.DiscardHandler))
 	if err != nil {

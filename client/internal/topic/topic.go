@@ -25,6 +25,8 @@ type Reader struct {
 	URLs []string
 	// KafkaConfig is a file with settings that replace those that Tempo's processes report; "" for none.
 	KafkaConfig string
+	// Inside is true if the caller runs beside the cluster, so that it reaches the brokers although it has a platform.
+	Inside bool
 }
 
 // Describe reads the state of the Kafka topic and its consumers from a tempod process. For Tempo it reads the

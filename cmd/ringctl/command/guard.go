@@ -67,7 +67,7 @@ Its default for --timeout is 3s. The Helm chart deploy/helm/ringctl installs it.
 		"forget an instance that is dead for this long and whose pod is gone for good (default: never)")
 	flags.IntVar(&o.ForgetMax, "forget-max", 3, "forget nothing while more instances than this are dead")
 	addStrictFlag(c, &o.Strict)
-	return withRules(c, unused(formatFlags), unused("from http kube namespace context tls-kube-secret kafka-config"),
+	return withRules(c, unused(formatFlags), unused("from http kube namespace context tls-kube-secret"),
 		requires("forget-max", "forget-after"))
 }
 
