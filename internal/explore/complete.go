@@ -15,7 +15,7 @@ var (
 	namePosition  = regexp.MustCompile(`(?:[{(,]|&&|\|\|)\s*(` + namePattern + `*)$`)
 )
 
-// Completion says what is being typed at the end of an incomplete query: a value of attribute, or the name of an
+// Completion locates the word at the end of an incomplete query: a value of attribute, or the name of an
 // attribute if that is "". The word begins at the byte start, which is -1 if neither is being typed.
 func Completion(before string) (attribute string, start int) {
 	if m := valuePosition.FindStringSubmatchIndex(before); m != nil {

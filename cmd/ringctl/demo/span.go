@@ -34,7 +34,7 @@ var operations = map[string]string{
 	"catalogue-db": "SELECT products", "cart-cache": "GET cart", "bank": "POST /authorise", "quote": "quote price", "mail": "send receipt",
 }
 
-// request is what the spans of a trace have in common.
+// request holds the values that the spans of a trace share.
 type request struct {
 	id       trace.ID
 	customer int
