@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 )
 
 // StopRequest names the instances that should stop together.
@@ -143,7 +142,8 @@ func (r StopReason) String() string {
 // stopCheck judges one ring for all views that agree about it.
 type stopCheck struct {
 	*judge
-	from []string // the nodes with such a view
+	situation situation
+	from      []string // the nodes with such a view
 }
 
 // stopChecks holds the checks of one request.
@@ -241,7 +241,6 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 		uploads: req.Uploads}
 	out.addLeases(req.Leases, req.OwnLease)
 	found := map[string]bool{}
-	bySituation := map[string]*stopCheck{}
 	var checked []*Ring
 	for _, v := range views {
 		for i := range v.Rings {
@@ -260,13 +259,7 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 			if !concerned {
 				continue
 			}
-			situation := r.situation(v)
-			c := bySituation[situation]
-			if c == nil {
-				c = &stopCheck{judge: v.judgeOf(r)}
-				bySituation[situation] = c
-				out.rings = append(out.rings, c)
-			}
+			c := out.checkOf(v, r)
 			c.from = append(c.from, v.From)
 		}
 	}
@@ -292,23 +285,6 @@ func newStopChecks(views []*Snapshot, req StopRequest) (*stopChecks, []string, e
 	slices.Sort(out.unreachable)
 	out.unreachable = slices.Compact(out.unreachable)
 	return out, slices.Sorted(maps.Keys(found)), nil
-}
-
-// situation identifies everything in a view that the check of a ring depends on.
-func (r *Ring) situation(v *Snapshot) string {
-	var b strings.Builder
-	unready, late := v.doubtful(r)
-	looksDown := r.idsWhere(func(i *Instance) bool { return !r.looksHealthy(i) })
-	fmt.Fprint(&b, r.Key, r.Hash, r.down(), v.contents.down[r.Key], unready, late, looksDown)
-	for _, a := range v.absent(r) {
-		b.WriteString(" -" + a.id)
-	}
-	for i := range v.PartitionRings {
-		if v.PartitionRings[i].InstanceRing == r.Key {
-			b.WriteString(" " + v.PartitionRings[i].Hash)
-		}
-	}
-	return b.String()
 }
 
 // judge returns the reasons against stopping the instances together, and the limits. The views of the stopping nodes
