@@ -27,12 +27,15 @@ func (s Scope) condition() string {
 var escapes = regexp.MustCompile(`\\([abfnrtv]|x[0-9a-f]{2}|u[0-9a-f]{4}|U[0-9a-f]{8})`)
 
 // hasLabel returns the condition for the spans that a result lists under a label. Results escape what is not printable,
-// so a label with a backslash can stand for two values.
+// so a label with a backslash can stand for two values. The label "nil" also stands for spans without the attribute.
 func hasLabel(attribute, label string) string {
 	if label == "" {
 		return ""
 	}
 	condition := attribute + " = " + strconv.Quote(label)
+	if label == missingValue.Str && attribute == serviceAttribute { // a span always has a name
+		return "(" + condition + " || " + attribute + " = nil)"
+	}
 	raw := escapes.ReplaceAllStringFunc(label, func(escape string) string {
 		character, _ := strconv.Unquote(`"` + escape + `"`) // an invalid one fails the comparison below
 		return character
