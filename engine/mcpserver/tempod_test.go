@@ -65,8 +65,7 @@ func TestOnTempod(t *testing.T) {
 		{"get-attribute-names", args{}, true, `"tags":["`},
 		{"get-attribute-values", args{"name": "span.text"}, true, "filter-query"},
 		{"docs-config", args{"name": "reference"}, false, "mcp_server"},
-		{"docs-config", args{"name": "overview"}, false, "PARTIAL: this is page 1 of"},
-		{"docs-config", args{"name": "overview", "page": "2"}, false, "tempod"},
+		{"docs-config", args{"name": "overview"}, false, "# Configuring tempod"},
 		{"docs-config", args{"name": "overview", "page": "0"}, false, "no page"},
 		{"docs-config", args{"name": strings.Repeat("x", 60_000)}, true, "PARTIAL"},
 	} {

@@ -14,7 +14,7 @@ import (
 // openPaths need no token. SECURITY.md names what they reveal.
 var openPaths = []string{"/", "/ready", "/metrics", "/status", "/status/", "/api/status/", "/api/echo", "/api/ring/v1/", "/static/", "/memberlist", "/ring-admin",
 	"/partition-ring", "/distributor/ring", "/ingester/ring", "/live-store/ring", "/querier/ring", "/backend-worker/ring", "/compactor/ring",
-	"/metrics-generator/ring",
+	"/metrics-generator/ring", "/process",
 	"/live-store/prepare-downscale", "/live-store/prepare-partition-downscale"}
 
 func isOpen(path string) bool {

@@ -27,7 +27,7 @@ const (
 //
 // Each user reserves within its own share before it allocates, by an estimate. The errors of the estimates add up when
 // large exports, queries and merges coincide, so the accountant also reads the live heap, and takes the larger sum.
-// It takes the cheapest measures first, and leaves the last quarter of the limit to garbage and to work that has started:
+// It takes the cheapest measures first, and leaves the last quarter of the limit to garbage and to running work:
 //
 //  1. Memory is tight when the caches cannot have their usual quarter within eleven sixteenths. They shrink to what is
 //     left, and queries evaluate few row groups at a time. Without the latter, the buffers of queries would displace the
