@@ -86,13 +86,13 @@ func drainAll(t *testing.T, meanwhile func()) string {
 
 // TestGuardedDrain drains all nodes at once under load, first with the guard and then without. The two ingesters of a
 // zone cannot return before their node is drained, so the drains end only if the guard lets a whole zone go at once.
-// With the guard, it also deletes and updates the ingesters.
+// With the guard, it also deletes, updates and scales down the ingesters, and takes back a scale-down of live-stores.
 func TestGuardedDrain(t *testing.T) {
 	needsCluster(t)
 	startS3(t)
 	useNamespace(t, "guarded")
 	defer dump(t)
-	installChart(t, "ringctl", "ringctl", "--set", "enforce=true,deletions=enforce,rollouts=enforce",
+	installChart(t, "ringctl", "ringctl", "--set", "enforce=true,deletions=enforce,rollouts=enforce,scaleDowns=enforce",
 		"--set-json", `tolerations=[{"key": "node.kubernetes.io/unschedulable", "operator": "Exists"}]`)
 	install(t, "traces", "-f", "testdata/guarded.yaml")
 	if got := kubectl(t, "get", "poddisruptionbudgets", "-o", "jsonpath={..metadata.name}"); got != "ringctl-guard" {
@@ -114,7 +114,6 @@ func TestGuardedDrain(t *testing.T) {
 		return loads
 	}
 	failures := func(when string, l *load) (writes, queries int) {
-		l.stop()
 		s := l.next()
 		writes, queries = s.retried, s.partial+s.wrong
 		t.Logf("%s, tenant %s: %d of %d writes failed at least once (%v), and %d of %d queries (%v)",
@@ -140,7 +139,16 @@ func TestGuardedDrain(t *testing.T) {
 		if writes, queries := failures("with the guard", l); writes+queries > 0 {
 			t.Errorf("tenant %s: %d writes and %d queries failed, want none", l.tenant, writes, queries)
 		}
-		l.verify(t)
+	}
+	began = time.Now()
+	takeBackScaleDown(t, loads[0])
+	scaleDown(t, loads[0])
+	t.Logf("the scale-downs took %.0f s", time.Since(began).Seconds())
+	for _, l := range loads {
+		l.verify(t) // while keys move, a query may say that it is partial
+		if writes, _ := failures("in the scale-downs", l); writes > 0 {
+			t.Errorf("tenant %s: %d writes failed in the scale-downs, want none", l.tenant, writes)
+		}
 	}
 	if slices.ContainsFunc(uids(), func(uid string) bool { return slices.Contains(before, uid) }) {
 		t.Error("a pod was not replaced")
@@ -154,6 +162,7 @@ func TestGuardedDrain(t *testing.T) {
 	drainAll(t, func() {})
 	failed := 0
 	for _, l := range loads {
+		l.stop()
 		writes, queries := failures("without the guard", l)
 		failed += writes + queries
 	}

@@ -7,6 +7,7 @@ global:
   extraArgs: [--shutdown.handover-timeout=0]
 storage:
   trace:
+    blocklist_poll: 5s # a drain waits for up to 12 polls
     backend: s3
     s3: {bucket: traces, prefix: guarded, endpoint: "s3.default.svc.cluster.local:7070", region: us-east-1,
       insecure: true, forcepathstyle: true, access_key: testkey, secret_key: testsecret}
