@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/gossip"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/internal/testsize"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )
@@ -28,11 +29,7 @@ type pane interface {
 // and disappear, while random keys are pressed at random sizes. No screen may panic. Each must look like one that
 // is new and knows the latest snapshot only.
 func TestScreensShowTheLatestSnapshot(t *testing.T) {
-	seeds := 100
-	if testing.Short() {
-		seeds = 10
-	}
-	for seed := range uint64(seeds) {
+	for seed := range testsize.Pick[uint64](10, 100) {
 		c := &sequence{Rand: rand.New(rand.NewPCG(seed, 3)), now: time.Unix(1_700_000_000, 0), pairs: map[string]gossip.Pair{}}
 		for step := range 12 {
 			c.next()
