@@ -62,6 +62,7 @@ func streamCounts(t *testing.T, queriers *stub) (last *metricsResult, err error)
 		return err
 	})
 	time.Sleep(time.Minute) // virtual; the jobs of a refused query end after it
+	synctest.Wait()         // orders their writes before the reads of the caller
 	if all.Used() != 0 {
 		t.Errorf("got %d bytes in use after the query, want 0", all.Used())
 	}
