@@ -27,7 +27,7 @@ var (
 	storedLeases = storedValue{leaseName, "ringctl/leases"}
 	// storedRefusal has a Lease of its own, so that many refusals cannot make a grant lose its compare-and-swap.
 	storedRefusal = storedValue{refusalName, "ringctl/refusal"}
-	// storedHandovers share that Lease, so that those who may read a refusal need no further permission.
+	// storedHandovers are kept in the same Lease, so reading them needs no further permission.
 	storedHandovers = storedValue{refusalName, "ringctl/handovers"}
 )
 

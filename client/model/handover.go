@@ -53,7 +53,7 @@ type Handover struct {
 	// Waits describes what it waits for, and Until is the end of that wait if it is known.
 	Waits string    `json:"waits,omitempty"`
 	Until time.Time `json:"until,omitzero"`
-	// At is when the guard last stored it.
+	// At is the time of the guard's last update.
 	At time.Time `json:"at,omitzero"`
 }
 

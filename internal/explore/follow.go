@@ -14,11 +14,11 @@ import (
 )
 
 const (
-	// Lateness is how long after its end a trace may arrive, and still be found by a [Follower].
+	// Lateness limits the delay of a trace: a [Follower] finds those that arrive within this time after their end.
 	Lateness = 5 * time.Minute
 	// FollowInterval is the usual pause between two searches of a follower.
 	FollowInterval = 2 * time.Second
-	// clockSkew is how far the clock of a sender may be ahead.
+	// clockSkew allows for senders whose clocks are ahead.
 	clockSkew = time.Minute
 	// followedTraces limits one search of a follower.
 	followedTraces = 5000
@@ -31,7 +31,7 @@ type FollowRequest struct {
 	Query, Service string
 	// Start is the beginning of the first search. Traces that ended before it are never returned.
 	Start time.Time
-	// Spans is how many matching spans of each spanset a result has; 0 is 1.
+	// Spans limits the matching spans of each spanset in a result. The default is 1.
 	Spans int
 }
 

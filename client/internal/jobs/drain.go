@@ -20,7 +20,7 @@ const listedAfterPolls = 12
 type InstanceDrain struct {
 	ID, Product string
 	Undo        bool
-	// Since is when the instance was first seen read-only, for a product that does not record that. A poll sets it.
+	// Since is set by the first poll that finds the instance read-only, if the product does not record that time.
 	Since time.Time
 }
 

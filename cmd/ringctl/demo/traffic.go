@@ -16,7 +16,7 @@ type traffic struct {
 	url    string
 	second string // tenant beside tenantReplicated
 	random *rand.Rand
-	// release is when the slow version began to serve requests.
+	// The slow version serves requests from this time on.
 	release time.Time
 
 	mu      sync.Mutex // held while a trace is sent
@@ -36,7 +36,7 @@ type sentTrace struct {
 	spans  int
 }
 
-// history is how far the traffic reaches back from the start of the demo.
+// The demo starts with this much past traffic.
 const history = 30 * time.Minute
 
 // maxAcknowledged limits the number of traces that are remembered.
