@@ -68,8 +68,9 @@ lint: ## run golangci-lint, and check new lines and the wording of comments, mes
 
 check: lint layers race ## run everything a change must pass
 
-bench: build ## measure ingest and queries end to end with SPANS spans (default 2 million; 2 minutes, 2 GB of disk); SHAPES=all for other loads
-	$(GO) run ./bench/e2e -tempod $(BIN)/tempod -spans $(SPANS) -shapes '$(SHAPES)' -tempo '$(TEMPO)'
+bench: build ## measure ingest and queries end to end with SPANS spans (default 2 million; 4 minutes, 2 GB of disk), and a busy dashboard; SHAPES=all for other loads
+	$(GO) run ./bench/e2e -tempod $(BIN)/tempod -spans $(SPANS) $(if $(SHAPES),-shapes '$(SHAPES)' -tempo '$(TEMPO)')
+	$(if $(SHAPES),,$(GO) run ./bench/e2e -tempod $(BIN)/tempod -busy one,three -together -duration 90s -tempo '$(TEMPO)')
 
 bench-go: ## run the benchmarks of all packages once
 	$(GO) test -run '^$$' -bench . -benchtime 200ms ./...

@@ -10,6 +10,9 @@
 // With -shapes, it sends other loads instead, such as long text or a thousand tenants, and checks ten queries on object
 // storage against what it sent. With -tempo, it measures Grafana Tempo in the same way.
 //
+// With -busy, spans arrive at a steady rate while a dashboard about the last 15 minutes refreshes, on one process or on
+// a cluster with default settings. The run fails unless every query is complete and the final count is exact.
+//
 // With -kafka, spans take the Kafka write path through a broker, whose CPU time does not count. With -split, each
 // component runs in a process of its own.
 //

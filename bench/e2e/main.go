@@ -12,6 +12,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/ringctl/ringctl/bench/gen"
@@ -39,11 +40,12 @@ type config struct {
 	tempo     string // program to measure beside tempod, with shapes
 	alike     bool   // with shapes: no merges, and a small cache
 	faults    int    // queries on a faulty store
+	busy      busyConfig
 }
 
 func main() {
 	c := config{}
-	flag.StringVar(&c.tempod, "tempod", "bin/tempod", "the `PROGRAM` to measure")
+	flag.StringVar(&c.tempod, "tempod", "bin/tempod", "the `PROGRAM` to measure, or several that processes use in turn")
 	flag.Int64Var(&c.spans, "spans", 2_000_000, "spans to send")
 	flag.Uint64Var(&c.seed, "seed", 1, "seed of the load")
 	flag.StringVar(&c.transport, "transport", "grpc", "grpc or http")
@@ -61,11 +63,12 @@ func main() {
 	flag.StringVar(&c.blocks, "blocks", "", "measure only that, with the existing blocks in `DIR`")
 	flag.IntVar(&c.faults, "faults", 0, "also run `N` queries while 1 % of the requests take 2 s and 1 % fail")
 	flag.StringVar(&c.shapes, "shapes", "", "measure only the loads with these `NAMES`, such as wide,prompts or all")
-	flag.StringVar(&c.tempo, "tempo", "", "with -shapes, also measure Grafana Tempo 3 at the absolute `PATH`")
+	flag.StringVar(&c.tempo, "tempo", "", "with -shapes or -busy, also measure Grafana Tempo 3 at the absolute `PATH`")
 	flag.BoolVar(&c.alike, "alike", false,
 		"with -shapes, run tempod without merges and with a cache of 64 MiB, so that loads of all sizes do the same work")
+	c.busy.register(flag.CommandLine)
 	flag.Parse()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := run(ctx, c, os.Stdout, os.Stderr)
 	stop()
 	if err != nil {
@@ -90,11 +93,14 @@ func run(ctx context.Context, c config, out, progress io.Writer) (err error) {
 	if err := os.MkdirAll(c.dir, 0o700); err != nil {
 		return err
 	}
+	if c.busy.layouts != "" {
+		return measureBusy(ctx, c, out, progress)
+	}
 	if c.shapes != "" {
 		return measureShapes(ctx, c, out, progress)
 	}
 	if c.tempo != "" || c.alike {
-		return errors.New("-tempo and -alike require -shapes")
+		return errors.New("-tempo requires -shapes or -busy, and -alike requires -shapes")
 	}
 	if c.blocks != "" {
 		return investigate(ctx, c, c.blocks, out)

@@ -76,16 +76,21 @@ func (p *process) cpu() (time.Duration, error) {
 }
 
 // peak returns the largest resident size so far.
-func (p *process) peak() (int64, error) {
+func (p *process) peak() (int64, error) { return p.memory("VmHWM:") }
+
+// resident returns the current resident size.
+func (p *process) resident() (int64, error) { return p.memory("VmRSS:") }
+
+func (p *process) memory(field string) (int64, error) {
 	raw, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
 	if err != nil {
 		return 0, err
 	}
 	for line := range strings.Lines(string(raw)) {
-		if rest, ok := strings.CutPrefix(line, "VmHWM:"); ok {
+		if rest, ok := strings.CutPrefix(line, field); ok {
 			kb, err := strconv.ParseInt(strings.Fields(rest)[0], 10, 64)
 			return kb << 10, err
 		}
 	}
-	return 0, errors.New("/proc has no peak memory")
+	return 0, fmt.Errorf("/proc has no memory of %s, which may have ended", p.target)
 }

@@ -28,8 +28,9 @@ type product interface {
 }
 
 // unlimited lets both products accept every shape whole.
-const unlimited = `multitenancy_enabled: true
-overrides:
+const unlimited = "multitenancy_enabled: true\n" + withoutLimits
+
+const withoutLimits = `overrides:
   defaults:
     global: {max_bytes_per_trace: 0}
     ingestion: {rate_limit_bytes: 2000000000, burst_size_bytes: 2000000000, max_traces_per_user: 0}
@@ -64,26 +65,35 @@ func (tempod) flush(_ context.Context, p *process, _ *slowStore, _ int) (time.Du
 // tempo is Grafana Tempo 3 in one process. It listens on loopback only, and reports no usage.
 type tempo struct{}
 
-const tempoSettings = `usage_report: {reporting_enabled: false}
+const tempoListeners = `usage_report: {reporting_enabled: false}
 server:
   {http_listen_address: 127.0.0.1, http_listen_port: %d, grpc_listen_address: 127.0.0.1, grpc_listen_port: %d}
 memberlist: {bind_addr: [127.0.0.1], advertise_addr: 127.0.0.1, bind_port: %d}
-distributor: {max_attribute_bytes: 0, receivers: {otlp: {protocols: {http: {endpoint: "127.0.0.1:%d"}}}}}
-query_frontend: {query_end_cutoff: 0s, search: {query_backend_after: 0s}, metrics: {query_backend_after: 0s}}
+distributor:
+  max_attribute_bytes: 0
+  receivers: {otlp: {protocols: {http: {endpoint: "127.0.0.1:%d"}, grpc: {endpoint: "127.0.0.1:%d"}}}}
+backend_scheduler: {local_work_path: scheduler}
+`
+
+// tempoBucket continues the block storage.trace.
+const tempoBucket = `    backend: s3
+    s3:
+      {bucket: %s, endpoint: %q, region: us-east-1, access_key: k, secret_key: s, insecure: true, forcepathstyle: true}
+`
+
+// tempoEager makes Tempo write and find blocks soon.
+const tempoEager = `query_frontend:
+  {query_end_cutoff: 0s, search: {query_backend_after: 0s}, metrics: {query_backend_after: 0s}}
 live_store:
   max_block_duration: 5s
   max_trace_idle: 2s
   flush_check_period: 1s
   shutdown_marker_dir: marker
   wal: {path: live, ingestion_time_range_slack: 24h}
-backend_scheduler: {local_work_path: scheduler}
 storage:
   trace:
-    backend: s3
     blocklist_poll: %s
     wal: {path: wal, ingestion_time_range_slack: 24h}
-    s3:
-      {bucket: %s, endpoint: %q, region: us-east-1, access_key: k, secret_key: s, insecure: true, forcepathstyle: true}
 `
 
 // Tempo does not flush at shutdown. Its spans count as stored once its blocks have as many traces as were sent, and
@@ -96,12 +106,17 @@ const (
 func (tempo) name() string { return "Tempo" }
 
 func (tempo) start(ctx context.Context, c config, s *server, store *slowStore) error {
-	ports, err := freePorts(4)
+	return s.startTempo(ctx, c, store, unlimited+fmt.Sprintf(tempoEager, tempoPoll))
+}
+
+// startTempo starts Tempo with settings that end within the block storage.trace.
+func (s *server) startTempo(ctx context.Context, c config, store *slowStore, settings string) error {
+	ports, err := freePorts(5)
 	if err != nil {
 		return err
 	}
-	text := fmt.Appendf([]byte(unlimited), tempoSettings, ports[0], ports[1], ports[2], ports[3], tempoPoll, storeBucket,
-		store.Listener.Addr())
+	text := fmt.Appendf(nil, tempoListeners, ports[0], ports[1], ports[2], ports[3], ports[4])
+	text = fmt.Appendf(append(text, settings...), tempoBucket, storeBucket, store.Listener.Addr())
 	if err := os.WriteFile(filepath.Join(c.dir, "tempo.yaml"), text, 0o600); err != nil {
 		return err
 	}
@@ -110,8 +125,9 @@ func (tempo) start(ctx context.Context, c config, s *server, store *slowStore) e
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start Tempo: %w", err)
 	}
-	s.processes = []*process{{target: "Tempo", cmd: cmd}}
-	s.addr = map[string]string{"http": fmt.Sprint("127.0.0.1:", ports[0]), "otlp-http": fmt.Sprint("127.0.0.1:", ports[3])}
+	at := func(i int) string { return fmt.Sprint("127.0.0.1:", ports[i]) }
+	s.addr = map[string]string{"http": at(0), "otlp-http": at(3), "otlp-grpc": at(4)}
+	s.processes = []*process{{target: "all", id: "Tempo", cmd: cmd, addr: s.addr}}
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
 	polled := time.Now()

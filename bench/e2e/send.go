@@ -141,13 +141,18 @@ func send(ctx context.Context, c config, s *server, load string, base time.Time)
 		return out, err
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
+	return sendTo(ctx, c, []*server{s}, f.Next)
+}
+
+// sendTo spreads requests over c.conns connections to each server, until next returns io.EOF.
+func sendTo(ctx context.Context, c config, to []*server, next func() (*gen.Request, error)) (out sent, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	requests := make(chan []byte, 64)
 	var retries atomic.Int64
 	var wg sync.WaitGroup
-	for range c.conns {
-		do, done, err := s.exporter(c)
+	for i := range c.conns * len(to) {
+		do, done, err := to[i%len(to)].exporter(c)
 		if err != nil {
 			return out, err
 		}
@@ -164,7 +169,7 @@ func send(ctx context.Context, c config, s *server, load string, base time.Time)
 	began := time.Now()
 	for err == nil {
 		var r *gen.Request
-		if r, err = f.Next(); err != nil {
+		if r, err = next(); err != nil {
 			break
 		}
 		select {
@@ -191,10 +196,17 @@ func persist(ctx context.Context, do export, body []byte, retries *atomic.Int64)
 			return err
 		}
 		retries.Add(1)
-		select {
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		case <-time.After(retryAfter):
+		if err := waitUntil(ctx, time.Now().Add(retryAfter)); err != nil {
+			return err
 		}
+	}
+}
+
+func waitUntil(ctx context.Context, t time.Time) error {
+	select {
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-time.After(time.Until(t)):
+		return nil
 	}
 }

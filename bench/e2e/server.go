@@ -12,6 +12,8 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 )
@@ -98,13 +100,20 @@ func (s *server) start(ctx context.Context, c config) error {
 	return s.startTargets(ctx, c, c.targets())
 }
 
+// startTargets starts a process for each target, which may end in "@" and a zone. The processes use the programs of
+// c.tempod in turn.
 func (s *server) startTargets(ctx context.Context, c config, targets []string) error {
-	started := map[string]int{}
-	for i, target := range targets {
-		id := fmt.Sprint(target, "-", started[target])
-		started[target]++
+	started, programs := map[string]int{}, strings.Split(c.tempod, ",")
+	for i, place := range targets {
+		target, zone, _ := strings.Cut(place, "@")
+		id := fmt.Sprint(strings.Replace(place, "@", "-", 1), "-", started[place])
+		started[place]++
+		c.tempod = programs[i%len(programs)]
 		args := []string{"--config.file", filepath.Join(c.dir, "tempod.yaml"), "--instance.id", id,
 			"--data.dir", filepath.Join(c.dir, "data", id), "--storage.local-path", s.data}
+		if zone != "" {
+			args = append(args, "--instance.zone", zone)
+		}
 		if i > 0 {
 			args = append(args, "--memberlist.join", s.processes[0].addr["gossip"])
 		}
@@ -134,6 +143,16 @@ func (s *server) stop() (err error) {
 	}
 	s.processes = nil
 	return err
+}
+
+// running returns a server for each process with one of the targets.
+func (s *server) running(targets ...string) (list []*server) {
+	for _, p := range s.processes {
+		if slices.Contains(targets, p.target) {
+			list = append(list, &server{processes: []*process{p}, addr: p.addr, client: s.client, tenant: s.tenant})
+		}
+	}
+	return list
 }
 
 // timeout bounds every wait.

@@ -2,7 +2,7 @@
 // them.
 //
 // Start with [Create], which writes a file of OTLP export requests, and [Open], which reads it with the times moved to
-// now. The same number of spans and the same seed always give the same bytes.
+// now. The same number of spans and the same seed always give the same bytes. [Steady] needs no file.
 //
 // Each service has two operations and 3 to 7 pods with 20 resource attributes. A fixed random graph defines which
 // operation calls which. A trace is a tree of 5 to 50 spans (log-normal, median 15): servers, HTTP and database

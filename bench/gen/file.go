@@ -105,7 +105,13 @@ func Create(path string, spans int64, seed uint64) (truth *Truth, err error) {
 	defer func() { err = errors.Join(err, f.Close()) }()
 	w := bufio.NewWriterSize(f, 1<<20)
 	truth = &Truth{}
-	if err := write(w, newModel(seed, truth), spans); err != nil {
+	start := func() time.Duration {
+		return time.Duration(float64(Window) * min(1, float64(truth.Traces)/float64(expectedTraces(spans))))
+	}
+	if _, err := w.WriteString(magic); err != nil {
+		return nil, err
+	}
+	if err := write(w, newModel(seed, truth), spans, start); err != nil {
 		return nil, err
 	}
 	raw, err := json.MarshalIndent(truth, "", " ")
@@ -115,16 +121,14 @@ func Create(path string, spans int64, seed uint64) (truth *Truth, err error) {
 	return truth, errors.Join(w.Flush(), os.WriteFile(path+".json", raw, 0o644))
 }
 
-func write(w *bufio.Writer, m *model, spans int64) error {
-	if _, err := w.WriteString(magic); err != nil {
-		return err
-	}
-	expected := max(spans/17, 1) // traces
-	every := max(expected/1000, 1)
+func expectedTraces(spans int64) int64 { return max(spans/17, 1) }
+
+// write writes the requests for at least that many spans. start returns the start of the next trace.
+func write(w io.Writer, m *model, spans int64, start func() time.Duration) error {
+	every := max(expectedTraces(spans)/1000, 1)
 	var pending []encoded
 	for m.truth.Spans < spans {
-		start := int64(float64(Window) * min(1, float64(m.truth.Traces)/float64(expected)))
-		id, list := m.trace(start)
+		id, list := m.trace(int64(start()))
 		if m.truth.Traces%every == 1%every {
 			m.truth.IDs = append(m.truth.IDs, TraceSize{fmt.Sprintf("%x", id), len(list)})
 		}
@@ -142,7 +146,7 @@ func write(w *bufio.Writer, m *model, spans int64) error {
 }
 
 // request writes spans, which are grouped by resource, as one request.
-func (m *model) request(w *bufio.Writer, spans []encoded) error {
+func (m *model) request(w io.Writer, spans []encoded) error {
 	var body, times []byte
 	n := uint32(0)
 	for i := 0; i < len(spans); {
@@ -190,9 +194,9 @@ type Request struct {
 
 // File is an open load file. Not safe for concurrent use.
 type File struct {
-	f    *os.File
-	r    *bufio.Reader
-	base uint64
+	close func() error
+	r     io.Reader
+	base  uint64
 }
 
 // Open opens a load file. Its window starts at base.
@@ -206,7 +210,7 @@ func Open(path string, base time.Time) (*File, error) {
 	if _, err := io.ReadFull(r, head); err != nil || string(head) != magic {
 		return nil, errors.Join(fmt.Errorf("%s is not a load file", path), f.Close())
 	}
-	return &File{f, r, uint64(base.UnixNano())}, nil
+	return &File{f.Close, r, uint64(base.UnixNano())}, nil
 }
 
 // Next returns the next request, or io.EOF at the end. The caller owns the body.
@@ -237,4 +241,4 @@ func (f *File) Next() (*Request, error) {
 }
 
 // Close closes the file.
-func (f *File) Close() error { return f.f.Close() }
+func (f *File) Close() error { return f.close() }
