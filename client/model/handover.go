@@ -44,7 +44,8 @@ type Handover struct {
 	Partitions      string `json:"partitions,omitempty"`
 	Partition       int32  `json:"partition,omitempty"`
 	ClosesPartition bool   `json:"closesPartition,omitempty"`
-	// Gap is the time after its end in which queries may not find its data.
+	// Gap is the time after its end in which queries may not find its data. They may miss it from the start of its
+	// shutdown, because it leaves the ring or stops answering before its upload is complete.
 	Gap Duration `json:"gapSeconds,omitempty"`
 
 	Stage HandoverStage `json:"stage"`
@@ -110,7 +111,8 @@ func (h *Handover) GapText() string {
 	if h.Gap == 0 {
 		return ""
 	}
-	return "queries may miss data of " + h.ID + " for " + humanize.Duration(time.Duration(h.Gap)) + " after its stop"
+	return "queries may miss data of " + h.ID + " during its shutdown and for " +
+		humanize.Duration(time.Duration(h.Gap)) + " after its stop"
 }
 
 // Text describes the progress in one line.
@@ -121,6 +123,9 @@ func (h *Handover) Text() string {
 		subject = h.ID + " has stopped"
 	case h.Final:
 		subject = h.ID + " is scaled down"
+	}
+	if h.Gap > 0 && (h.Stage == HandoverPrepared || h.Stage == HandoverExiting) {
+		subject += ", and queries may miss some of its data"
 	}
 	if h.Waits == "" {
 		return subject

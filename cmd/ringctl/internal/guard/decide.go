@@ -137,10 +137,23 @@ func (g *Guard) decide(ctx context.Context, e Eviction) (d Decision) {
 	case overridden(pod):
 		d = Decision{Cause: Overridden, Text: "it has the annotation " + overrideAnnotation + "=" + overrideValue}
 	default:
-		d = g.decideByHandovers(ctx, s, pods)
+		d = g.decideInTime(ctx, s, pods)
 	}
 	d.uid, d.binding = pod.UID, s.binding
 	return d
+}
+
+// decideInTime is decideByHandovers, but returns when ctx ends although a call outlasts it, such as the release of a
+// lease. kubectl drain repeats a refused eviction, but gives up after a late response.
+func (g *Guard) decideInTime(ctx context.Context, s stop, pods podList) Decision {
+	done := make(chan Decision, 1)
+	go func() { done <- g.decideByHandovers(ctx, s, pods) }()
+	select {
+	case d := <-done:
+		return d
+	case <-ctx.Done():
+		return undecided(context.Cause(ctx))
+	}
 }
 
 // modeOf returns the mode of the task to which a request belongs.
@@ -182,7 +195,7 @@ func (g *Guard) decideByRings(ctx context.Context, s stop, pods podList) (Decisi
 		if again, settled := g.repeated(ctx, r, pod, d); settled {
 			return again, r
 		}
-		d = g.holdInTime(ctx, r, s, pods)
+		d = g.hold(ctx, r, s, pods)
 		if d.Cause != Unsafe || try == holdTries || clock.Sleep(ctx, rand.N(holdBackoff)) != nil {
 			return d, r
 		}
@@ -219,18 +232,6 @@ func lastingRemedy(code model.ReasonCode) string {
 		return "let the guard upload it first with --flushes=enforce; to accept the loss, " + override
 	}
 	return "no second pod starts first, so add replicas, or accept the outage and " + override
-}
-
-// holdInTime is hold, but returns when ctx ends although a lease is still being released.
-func (g *Guard) holdInTime(ctx context.Context, r *rings, s stop, pods podList) Decision {
-	done := make(chan Decision, 1)
-	go func() { done <- g.hold(ctx, r, s, pods) }()
-	select {
-	case d := <-done:
-		return d
-	case <-ctx.Done():
-		return undecided(context.Cause(ctx))
-	}
 }
 
 // hold takes the lease first and decides afterwards, on views that were read after the grant. It therefore sees each

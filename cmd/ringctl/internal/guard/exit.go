@@ -103,12 +103,14 @@ func (g *Guard) exit(ctx context.Context, r *rings, s stop, own []model.Handover
 			if err := g.store(ctx, h); err != nil {
 				return undecided(err)
 			}
+			g.announceGap(ctx, &h)
 		}
 		switch ready, err := r.client.ExitHandover(ctx, r.views, &h); {
 		case err != nil:
 			return Decision{Cause: Undecided, Text: "it could not be told to upload its data: " + firstLine(err)}
 		case !ready:
-			return Decision{Cause: HandingOver, Text: "it is uploading its data; the guard deletes it afterwards"}
+			return Decision{Cause: HandingOver,
+				Text: strings.TrimSuffix("it is uploading its data; the guard deletes it afterwards; "+h.GapText(), "; ")}
 		}
 	}
 	return yes

@@ -156,6 +156,10 @@ func (g *Guard) step(ctx context.Context, r *rings, pods podList, h *model.Hando
 		return g.afterStop(ctx, r, h)
 	case pod.Terminating:
 		h.Waits, h.Until = "its process shuts down", time.Time{}
+		if h.Gap > 0 && stageRanks[h.Stage] == 0 { // it was deleted past the guard
+			h.Stage = model.HandoverPrepared
+			g.announceGap(ctx, h)
+		}
 	case h.Stage == model.HandoverExiting, h.Stage == model.HandoverPrepared && h.Final && leaves:
 		return false, g.remove(ctx, pod, h)
 	case mayStop, !h.Final:
@@ -199,9 +203,7 @@ func (g *Guard) remove(ctx context.Context, pod kube.PodState, h *model.Handover
 func (g *Guard) afterStop(ctx context.Context, r *rings, h *model.Handover) (over bool, err error) {
 	if h.Stage != model.HandoverGone {
 		h.Stage, h.Until = model.HandoverGone, time.Now().Add(time.Duration(h.Gap)).UTC()
-		if h.Gap > 0 {
-			g.record.handover(ctx, h, queriesIncomplete, h.GapText())
-		}
+		g.announceGap(ctx, h)
 	}
 	over = true
 	if h.Final {
@@ -224,6 +226,13 @@ func (g *Guard) afterStop(ctx context.Context, r *rings, h *model.Handover) (ove
 		g.record.handover(ctx, h, handoverFinished, "the rings need nothing further")
 	}
 	return over, err
+}
+
+// announceGap sends the event about the gap of a handover, if it has one.
+func (g *Guard) announceGap(ctx context.Context, h *model.Handover) {
+	if h.Gap > 0 {
+		g.record.handover(ctx, h, queriesIncomplete, h.GapText())
+	}
 }
 
 // inGap reports whether queries may miss the data of an instance once its pod has gone.

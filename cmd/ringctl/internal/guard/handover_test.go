@@ -128,6 +128,15 @@ func (w *foreignWorld) shows(want string) {
 	}
 }
 
+// announces wants the gap of a pod that has not gone yet in an event and in ringctl status.
+func (w *foreignWorld) announces(g *Guard, pod string) {
+	w.t.Helper()
+	if got, want := w.eventsOf(g), pod+" "+queriesIncomplete; !slices.Contains(got, want) {
+		w.t.Errorf("got the events %q, want %q", got, want)
+	}
+	w.shows(", and queries may miss some of its data")
+}
+
 const (
 	preparesShutdown = "schema_config: {}"
 	shutsDownAtOnce  = "metrics_generator: {}"
@@ -144,7 +153,9 @@ func TestFlushBeforeAnEviction(t *testing.T) {
 	}
 	w.equal("requests", w.requests, "[]")
 
-	w.evict(w.guard(flushing), "ingester-0", "allowed", "queries may miss data of ingester-0 for 6m")
+	g := w.guard(flushing)
+	w.evict(g, "ingester-0", "allowed", "queries may miss data of ingester-0 during its shutdown and for 6m")
+	w.announces(g, "ingester-0")
 	w.equal("requests", w.requests, "[ingester-0 POST /ingester/prepare_shutdown]")
 	w.editPod("ingester-0", func(p *kube.PodState) { p.UID = "second" })
 	w.poll(w.guard(flushing))
@@ -160,7 +171,9 @@ func TestFlushBeforeAnEviction(t *testing.T) {
 func TestGuardFinishesAShutdown(t *testing.T) {
 	w := newForeignWorld(t, 3, shutsDownAtOnce)
 	flushing := Config{Enforce: true, Deletions: Enforcing, Flushes: Enforcing}
-	w.remove(w.guard(flushing), "ingester-2", "429 it is uploading its data")
+	g := w.guard(flushing)
+	w.remove(g, "ingester-2", "429 it is uploading its data; the guard deletes it afterwards; queries may miss")
+	w.announces(g, "ingester-2") // it leaves the ring before it uploads
 	w.setState("ingester-2", ring.Left)
 	w.poll(w.guard(flushing))
 	w.evict(w.guard(flushing), "ingester-2", "429 it is uploading its data") // although it is in no ring
@@ -203,6 +216,32 @@ func TestScaleDownInTurn(t *testing.T) {
 	if got := fmt.Sprint(w.eventsOf(g)); !strings.Contains(got, "ingester-3 ScaleDownUndone") {
 		t.Errorf("got the events %s, want that of the undone scale-down", got)
 	}
+}
+
+func TestGapOfADeletionPastTheGuard(t *testing.T) {
+	w := newForeignWorld(t, 4, preparesShutdown)
+	g := w.guard(Config{Enforce: true, ScaleDowns: Enforcing})
+	w.scale(3)
+	w.must(g.Poll(t.Context()))
+	w.editPod("ingester-3", func(p *kube.PodState) { p.Terminating = true })
+	w.poll(g)
+	w.announces(g, "ingester-3")
+}
+
+// stuckHandovers ignores the end of a request, as a call does that waits for the lock of a slower one.
+type stuckHandovers struct{ *world }
+
+func (s stuckHandovers) UpdateHandovers(context.Context, func([]model.Handover) []model.Handover) error {
+	<-s.t.Context().Done()
+	return s.t.Context().Err()
+}
+
+func TestResponseDoesNotWaitForAStuckCall(t *testing.T) {
+	w := newWorld(t, 3)
+	g := w.guard(Config{Enforce: true, Flushes: Enforcing})
+	g.cfg.Kubernetes = stuckHandovers{w}
+	w.equal("response", w.post(g, "50ms", `"name": "ingester-1"`),
+		"429 the rings could not be checked: no result within the timeout of the webhook")
 }
 
 func TestScaleDownKeepsTheReplicationFactor(t *testing.T) {
