@@ -24,11 +24,15 @@ func TestDrainOfOtherProducts(t *testing.T) {
 		readOnly = "/ingester/prepare-instance-ring-downscale"
 	)
 	for name, c := range map[string]struct{ target, section, drain, undo, next string }{
-		"tempo": {"ingester", "", "POST /shutdown", "", "can stop now; queries may miss data of ingester-0 for 15m"},
+		"tempo": {"ingester", "", "POST /shutdown", "", "can stop now; queries may miss data of ingester-0 during"},
 		"loki": {"ingester", "schema_config: {}", "POST /ingester/prepare_shutdown", "DELETE /ingester/prepare_shutdown",
 			"for 6m after its stop"},
 		"mimir": {"ingester", mimir, "POST " + readOnly + ", POST /ingester/prepare-shutdown",
 			"DELETE /ingester/prepare-shutdown, DELETE " + readOnly, "ingester-0 can stop now"},
+		"mimir, read-only": {"ingester", mimir, "POST " + readOnly, "DELETE /ingester/prepare-shutdown, DELETE " + readOnly,
+			"--leave makes it upload the rest"},
+		"cortex, read-only": {"ingester", "blocks_storage: {}", "POST /ingester/mode?mode=READONLY",
+			"POST /ingester/mode?mode=ACTIVE", "does not record since when it is read-only: stop it 3h30m after"},
 		"store-gateway": {"store-gateway", mimir, "POST /store-gateway/prepare-shutdown",
 			"DELETE /store-gateway/prepare-shutdown", "for 15m after its stop"},
 		"cortex": {"ingester", "blocks_storage: {}", "POST /ingester/mode?mode=READONLY, POST /ingester/shutdown", "",
@@ -55,8 +59,10 @@ func TestDrainOfOtherProducts(t *testing.T) {
 					switch i.Timestamp++; {
 					case r.URL.Path == readOnly:
 						i.ReadOnly, i.ReadOnlyUpdatedTimestamp = r.Method == http.MethodPost, time.Now().Add(-13*time.Hour).Unix()
-					case r.URL.Path == "/ingester/mode":
+					case r.URL.RawQuery == "mode=READONLY":
 						i.State = 5
+					case r.URL.RawQuery == "mode=ACTIVE":
+						i.State = ring.Active
 					case strings.HasSuffix(r.URL.Path, "/shutdown"):
 						i.State, i.Tokens = ring.Left, nil
 						cluster.pages.Store(id+"/ready", "Some services are not Running:\nRunning: 5\nTerminated: 1")
@@ -66,7 +72,7 @@ func TestDrainOfOtherProducts(t *testing.T) {
 					t.Error(err)
 				}
 			}
-			for _, request := range strings.Split(c.drain, ", ") {
+			for request := range strings.SplitSeq(strings.TrimSuffix(c.drain+", "+c.undo, ", "), ", ") {
 				path, _, _ := strings.Cut(strings.Fields(request)[1], "?")
 				cluster.pages.Store(id+path, handle)
 			}
@@ -98,16 +104,31 @@ func TestDrainOfOtherProducts(t *testing.T) {
 				return
 			}
 			for n, want := range []string{c.drain, c.undo} {
-				if requests = nil; want == "" {
+				requests = nil
+				req := client.InstanceDrainRequest{ID: id, Undo: n == 1, Leave: name == "mimir"}
+				p, err := cl.PlanInstanceDrain(t.Context(), req)
+				if want == "" {
+					if hint := model.HintOf(err); model.CodeOf(err) != model.CodeNotFound || !strings.Contains(hint, "restart its") {
+						t.Errorf("undo after it has left: got %v (%s), want not found with the remedy of a restart", err, hint)
+					}
 					break
 				}
-				p, err := cl.PlanInstanceDrain(t.Context(), client.InstanceDrainRequest{ID: id, Undo: n == 1})
 				must(t, err)
 				res, err := cl.Apply(t.Context(), p, client.ApplyOptions{Every: time.Millisecond})
 				must(t, err)
 				next := []string{c.next, "receives writes"}[n]
 				if got := strings.Join(requests, ", "); got != want || !strings.Contains(res.Job.Next, next) {
 					t.Errorf("got %s and %q, want %s and %q", got, res.Job.Next, want, next)
+				}
+				if n == 1 || !strings.HasSuffix(name, "read-only") {
+					continue
+				}
+				if want := name != "cortex, read-only"; res.Job.CanStop != want {
+					t.Errorf("got CanStop %t, want %t", res.Job.CanStop, want)
+				}
+				p, err = cl.PlanInstanceDrain(t.Context(), req)
+				if must(t, err); p.Danger == client.Moderate {
+					t.Errorf("a repetition changes nothing, but got the danger %v, which asks for a confirmation", p.Danger)
 				}
 			}
 		})

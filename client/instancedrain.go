@@ -20,7 +20,10 @@ type InstanceDrainRequest struct {
 	// Ring is the key or short name of its ring. Without it, a process is drained as an ingester if it is one.
 	Ring string
 	// Undo lets the instance receive writes again.
-	Undo  bool
+	Undo bool
+	// Leave adds [StageExit] for an ingester of Mimir or Cortex, which otherwise only becomes read-only. Undo cannot
+	// take that back on Cortex. The drain of other instances needs no such choice.
+	Leave bool
 	Lease LeaseRequest
 }
 
@@ -51,7 +54,7 @@ func (c *Client) PlanInstanceDrain(ctx context.Context, req InstanceDrainRequest
 	if err != nil {
 		return nil, err
 	}
-	d := &instanceDrain{client: c, h: h, undo: req.Undo}
+	d := &instanceDrain{client: c, h: h, undo: req.Undo, leave: req.Leave}
 	action, step := DrainInstance, Step{ID: req.ID, Before: jobs.DescribeDrain(instance), After: "drained",
 		Skip: instance.Drained(), Undo: UndoDrain}
 	j := &plannedJob{jobs.Job{Lease: leases.Request(req.Lease), Instances: []string{req.ID}, Poll: d.poll}, d.checks}
@@ -61,7 +64,7 @@ func (c *Client) PlanInstanceDrain(ctx context.Context, req InstanceDrainRequest
 	}
 	p := c.newJobPlan(r, action, target, j)
 	p.Steps, p.Effect = []Step{step}, d.effect()
-	if !step.Skip && (!d.native() || instance.ReadOnly == req.Undo) { // the rest of tempod's drain only waits
+	if !step.Skip && (d.exits() || instance.ReadOnly == req.Undo) { // the rest of a drain only waits
 		p.Danger = Moderate
 	}
 	return p, nil
@@ -85,6 +88,11 @@ func (r *planViews) drainTarget(req InstanceDrainRequest, given string) (*model.
 			}
 		}
 	}
+	if req.Undo && model.CodeOf(err) == model.CodeNotFound { // a ring keeps no trace of one that has shut down
+		err = model.Fail(model.CodeNotFound, "undo the drain of "+req.ID,
+			"if a drain has shut it down, restart its process, and it joins again; otherwise: "+model.HintOf(err),
+			"it is not found in any ring of ingesters, and an undo cannot bring back one that has left")
+	}
 	if err != nil {
 		return nil, nil, model.Handover{}, err
 	}
@@ -101,6 +109,7 @@ type instanceDrain struct {
 	client *Client
 	h      model.Handover
 	undo   bool
+	leave  bool
 	// drained is the status at the end of the stages before the exit.
 	drained *jobs.Status
 }
@@ -109,6 +118,9 @@ type instanceDrain struct {
 func (d *instanceDrain) native() bool {
 	return d.h.BecomesReadOnly() && product.Named(d.h.Product).Native
 }
+
+// exits reports whether the drain ends with [StageExit].
+func (d *instanceDrain) exits() bool { return !d.h.BecomesReadOnly() || (d.leave && !d.native()) }
 
 func (d *instanceDrain) effect() string {
 	exit, steps := jobs.ExitOf(&d.h), ""
@@ -121,6 +133,7 @@ func (d *instanceDrain) effect() string {
 		steps = fmt.Sprintf("partition %d is drained, for all its owners -> ", d.h.Partition)
 	}
 	switch {
+	case !d.exits():
 	case exit.Prepare != "":
 		steps += "its shutdown is prepared -> "
 	case exit.Shutdown != "":
@@ -135,6 +148,8 @@ func (d *instanceDrain) poll(ctx context.Context, run *jobs.Run, r *cluster.View
 		return (&jobs.InstanceDrain{ID: d.h.ID, Product: d.h.Product, Undo: d.undo}).Poll(ctx, run, r)
 	case d.undo:
 		return d.pollUndo(ctx, run, r)
+	case !d.exits():
+		return (&jobs.InstanceDrain{ID: d.h.ID, Product: d.h.Product}).PollReadOnly(ctx, run, r)
 	case d.drained == nil:
 		s, err := d.client.drainOnce(ctx, run, r, &d.h)
 		if err != nil || !s.Done {
@@ -172,6 +187,8 @@ func (d *instanceDrain) checks(r *planViews, others []model.Lease) []Check {
 	switch {
 	case err != nil || !found || entry.State == ring.Left:
 		return block("present", "it has left the ring")
+	case d.undo && entry.State == ring.Leaving && jobs.ExitOf(&d.h).Shutdown != "":
+		return block("present", "it is shutting down, which cannot be undone; restart its process when it has left the ring")
 	case !r.running(key, id):
 		return block("running", "its process does not respond. Start it, or pass its --http-port; ringctl forget removes one that is lost")
 	case !d.h.Flush && !d.h.BecomesReadOnly():

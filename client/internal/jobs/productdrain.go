@@ -2,10 +2,12 @@ package jobs
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/ringctl/ringctl/client/internal/cluster"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/internal/product"
 )
 
@@ -56,6 +58,30 @@ func (d *InstanceDrain) pollProduct(ctx context.Context, run *Run, r *cluster.Vi
 		s.pause, s.Until = min(left, time.Minute), end
 	}
 	s.Done = s.stage(StageQuiet, waiting, "queries read its data from blocks")
+	return s, nil
+}
+
+// PollReadOnly is the [Job.Poll] of a drain that leaves the ingester of another product read-only in its ring. It does
+// not start a wait whose beginning the product does not record, because each run would start that again.
+func (d *InstanceDrain) PollReadOnly(ctx context.Context, run *Run, r *cluster.Views) (*Status, error) {
+	s, err := d.pollProduct(ctx, run, r)
+	if err != nil {
+		return nil, err
+	}
+	_, i, err := r.Ingester(d.ID)
+	switch {
+	case err != nil:
+		return nil, err
+	case i.ReadOnly && i.ReadOnlySince.IsZero():
+		return &Status{ID: d.ID, Steps: s.Steps[:1], Done: true, Next: fmt.Sprintf(
+			"%s does not record since when it is read-only: stop it %s after that, when queries read its data from "+
+				"blocks, or let ringctl drain --leave wait and shut it down",
+			product.Named(d.Product).Title, humanize.Duration(d.window(r)))}, nil
+	case s.Done:
+		if run.judgeStop(s, r, model.StopRequest{IDs: []string{d.ID}}); s.CanStop {
+			s.Next = "ringctl drain --leave makes it upload the rest and leave the ring; then " + d.ID + " can stop"
+		}
+	}
 	return s, nil
 }
 

@@ -33,18 +33,19 @@ func (o *jobOptions) lease() client.LeaseRequest {
 
 func newDrainInstanceCommand(f *factory) *cobra.Command {
 	o := jobOptions{changeOptions: changeOptions{factory: f}}
-	var undo bool
+	var undo, leave bool
 	c := &cobra.Command{
 		Use:   "drain [RING] INSTANCE",
 		Short: "Prepare an instance for its removal",
 		Long: `Follow the procedure of the product until an instance can stop for good. An ingester is made read-only if the
-product allows that, until queries read its data from blocks. It is then told to upload the rest and to leave the
-ring. For a live-store, the partition is drained with all its owners. The command can be interrupted and repeated, and
---undo takes it back.
+product allows that, until queries read its data from blocks. Otherwise it is told to upload its data and to leave the
+ring; Mimir and Cortex add that step only with --leave. For a live-store, the partition is drained with all its owners.
+The command can be interrupted and repeated, and --undo takes it back.
 
-An ingester of Tempo 2 or Cortex serves nothing after the last step, until it restarts.
+An ingester of Tempo 2 or Cortex that has left the ring serves nothing until it restarts, and --undo cannot change that.
 
-The exit code is 0 when the instance can stop, and 1 if it is drained but its process is still needed.`,
+The exit code is 0 when the instance can stop, and 1 if it is drained but its process is still needed. On Cortex without
+--leave, it is 1 as soon as the ingester is read-only.`,
 		Example:           "  ringctl drain ingester-zone-a-3 --dry-run\n  ringctl drain ingester-zone-a-3 --yes --reason 'scale down'\n  ringctl drain ingester-zone-a-3 --undo --yes",
 		ValidArgsFunction: f.completeInstances,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -53,7 +54,7 @@ The exit code is 0 when the instance can stop, and 1 if it is drained but its pr
 				if err != nil {
 					return nil, err
 				}
-				req.Undo, req.Lease = undo, o.lease()
+				req.Undo, req.Leave, req.Lease = undo, leave, o.lease()
 				return cl.PlanInstanceDrain(c.Context(), req)
 			})
 			if s != nil && !undo && !s.CanStop {
@@ -63,8 +64,9 @@ The exit code is 0 when the instance can stop, and 1 if it is drained but its pr
 		},
 	}
 	c.Flags().BoolVar(&undo, "undo", false, "let the instance receive writes again")
+	c.Flags().BoolVar(&leave, "leave", false, "also make an ingester of Mimir or Cortex upload its data and leave the ring")
 	o.addFlags(c)
-	return withRules(c, unused("from"), unusedWith("max", "dry-run"))
+	return withRules(c, unused("from"), unusedWith("max", "dry-run"), unusedWith("leave", "undo"))
 }
 
 // drainedInstance reads the arguments of ringctl drain.
