@@ -113,12 +113,12 @@ func TestGuardedDrain(t *testing.T) {
 		}
 		return loads
 	}
-	failures := func(when string, l *load) (writes, queries int) {
+	failures := func(when string, l *load) (writes, queries, wrong int) {
 		s := l.next()
 		writes, queries = s.retried, s.partial+s.wrong
 		t.Logf("%s, tenant %s: %d of %d writes failed at least once (%v), and %d of %d queries (%v)",
 			when, l.tenant, writes, s.acked+s.failed, s.refused, queries, s.read, s.missing)
-		return writes, queries
+		return writes, queries, s.wrong
 	}
 	uids := func() []string {
 		return strings.Fields(kubectl(t, "get", "pods", "-l", "app.kubernetes.io/name=tempod",
@@ -136,7 +136,7 @@ func TestGuardedDrain(t *testing.T) {
 	restartAllZones(t)
 	rollOutOnDelete(t)
 	for _, l := range loads {
-		if writes, queries := failures("with the guard", l); writes+queries > 0 {
+		if writes, queries, _ := failures("with the guard", l); writes+queries > 0 {
 			t.Errorf("tenant %s: %d writes and %d queries failed, want none", l.tenant, writes, queries)
 		}
 	}
@@ -146,8 +146,9 @@ func TestGuardedDrain(t *testing.T) {
 	t.Logf("the scale-downs took %.0f s", time.Since(began).Seconds())
 	for _, l := range loads {
 		l.verify(t) // while keys move, a query may say that it is partial
-		if writes, _ := failures("in the scale-downs", l); writes > 0 {
-			t.Errorf("tenant %s: %d writes failed in the scale-downs, want none", l.tenant, writes)
+		if writes, _, wrong := failures("in the scale-downs", l); writes+wrong > 0 {
+			t.Errorf("tenant %s: in the scale-downs, %d writes failed and %d queries lacked spans without saying so, want none",
+				l.tenant, writes, wrong)
 		}
 	}
 	if slices.ContainsFunc(uids(), func(uid string) bool { return slices.Contains(before, uid) }) {
@@ -163,7 +164,7 @@ func TestGuardedDrain(t *testing.T) {
 	failed := 0
 	for _, l := range loads {
 		l.stop()
-		writes, queries := failures("without the guard", l)
+		writes, queries, _ := failures("without the guard", l)
 		failed += writes + queries
 	}
 	if failed == 0 {
