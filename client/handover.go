@@ -160,7 +160,7 @@ func (c *Client) applyUnforced(ctx context.Context, p *Plan) error {
 
 // ExitHandover makes the instance upload its data, now or at its shutdown, and reports whether its process may get the
 // signal. The caller needs a lease, and a yes with [model.StopRequest].Uploads. It cannot be undone if [ExitStage] is
-// [model.HandoverExiting].
+// [model.HandoverExiting]. Unlike the other steps, it then needs callers that share [model.Handover].Asked.
 func (c *Client) ExitHandover(ctx context.Context, views []*model.Snapshot, h *model.Handover) (ready bool, err error) {
 	return jobs.Exit(ctx, c.net, c.cluster.ViewsOf(views), h)
 }

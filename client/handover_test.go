@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -132,6 +133,25 @@ func TestDrainOfOtherProducts(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// TestExitAsksOnce repeats the step as ringctl drain and rollout do, while the ring does not show its effect.
+func TestExitAsksOnce(t *testing.T) {
+	const id = "ingester-0"
+	cluster := startTempo(t, "ingester: {lifecycler: {id: NAME}}\n", id)
+	cluster.register(t, ingester, "ingester", 1)
+	var requests atomic.Int32
+	cluster.pages.Store(id+"/shutdown", func(*http.Request) { requests.Add(1) })
+	cl := dial(t, cluster.config())
+	h := viewsOf(t, cl)[0].PlanHandovers(id, true)[0]
+	for range 3 {
+		if ready, err := cl.ExitHandover(t.Context(), viewsOf(t, cl), &h); ready || err != nil {
+			t.Fatalf("got ready %t (error: %v), want neither", ready, err)
+		}
+	}
+	if got := requests.Load(); got != 1 {
+		t.Errorf("got %d requests for a shutdown, want 1", got)
 	}
 }
 

@@ -25,6 +25,10 @@ const (
 	HandoverGone HandoverStage = "gone"
 )
 
+// ShutdownRetry is the time after which a request for a shutdown is repeated if it has had no effect. Two requests must
+// not overlap: on Tempo 2, the one that finds nothing left to upload cancels the upload of the other.
+const ShutdownRetry = time.Minute
+
 // Handover moves the data and the work of an instance elsewhere, because it leaves its ring for good or returns without
 // its disk. It holds all progress that the rings do not show, so a caller that stores it can resume at any time.
 type Handover struct {
@@ -51,6 +55,8 @@ type Handover struct {
 	Stage HandoverStage `json:"stage"`
 	// Since is the start of a wait that the cluster does not record.
 	Since time.Time `json:"since,omitzero"`
+	// Asked is the time of the last request for a shutdown. No other follows within [ShutdownRetry].
+	Asked time.Time `json:"asked,omitzero"`
 	// Waits describes what it waits for, and Until is the end of that wait if it is known.
 	Waits string    `json:"waits,omitempty"`
 	Until time.Time `json:"until,omitzero"`

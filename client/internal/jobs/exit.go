@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/cluster"
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/internal/product"
 )
@@ -54,13 +55,23 @@ func Exit(ctx context.Context, n *transport.Network, r *cluster.Views, h *model.
 	case exit.Shutdown == "":
 		return true, nil
 	case r.InAnyView(h.Ring, h.ID, func(i *model.Instance) bool { return i.State != "LEAVING" }):
-		if err := call(ctx, n, p, h.ID, exit.Shutdown); !transport.TimedOut(err) { // some respond only at the end
-			return false, err
-		}
-		return false, nil
+		return false, shutDown(ctx, n, r, p, h)
 	}
 	_, text, err := send(ctx, n, http.MethodGet, p.URL+"/ready")
 	return slices.ContainsFunc(exit.Finished, func(state string) bool { return strings.Contains(text, state) }), err
+}
+
+// shutDown sends the request for a shutdown, unless an earlier one may be under way.
+func shutDown(ctx context.Context, n *transport.Network, r *cluster.Views, p *model.Process, h *model.Handover) error {
+	entry, _, _ := r.NewestInstance(h.Ring, h.ID)
+	if entry.State == ring.Leaving || entry.State == ring.Left || r.Now.Sub(h.Asked) < model.ShutdownRetry {
+		return nil
+	}
+	h.Asked = r.Now
+	if err := call(ctx, n, p, h.ID, ExitOf(h).Shutdown); !transport.TimedOut(err) { // some respond only at the end
+		return err
+	}
+	return nil
 }
 
 // CancelExit takes back a prepared exit. An owner of a partition stays prepared, because not all products allow more.

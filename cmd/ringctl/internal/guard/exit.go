@@ -105,6 +105,11 @@ func (g *Guard) exit(ctx context.Context, r *rings, s stop, own []model.Handover
 			}
 			g.announceGap(ctx, &h)
 		}
+		if h.Stage == model.HandoverExiting {
+			if err := g.claimShutdown(ctx, &h); err != nil {
+				return undecided(err)
+			}
+		}
 		switch ready, err := r.client.ExitHandover(ctx, r.views, &h); {
 		case err != nil:
 			return Decision{Cause: Undecided, Text: "it could not be told to upload its data: " + firstLine(err)}

@@ -56,7 +56,20 @@ func (g *Guard) store(ctx context.Context, h model.Handover) error {
 		case i < 0 && h.Stage != model.HandoverGone:
 			return append(all, h)
 		case i >= 0 && stageRanks[h.Stage] >= stageRanks[all[i].Stage]:
+			h.Asked = all[i].Asked // only claimShutdown changes it
 			all[i] = h
+		}
+		return all
+	})
+}
+
+// claimShutdown lets only one of all requests and replicas ask an instance for its shutdown: each other one gets a
+// recent time in h.Asked.
+func (g *Guard) claimShutdown(ctx context.Context, h *model.Handover) error {
+	return g.cfg.Kubernetes.UpdateHandovers(ctx, func(all []model.Handover) []model.Handover {
+		h.Asked = time.Now().UTC()
+		if i := indexOf(all, h); i >= 0 && h.Asked.Sub(all[i].Asked) >= model.ShutdownRetry {
+			all[i].Asked, h.Asked = h.Asked, time.Time{}
 		}
 		return all
 	})

@@ -186,6 +186,20 @@ func TestGuardFinishesAShutdown(t *testing.T) {
 	w.equal("requests", w.requests, "[ingester-2 POST /shutdown]")
 }
 
+func TestShutdownIsRequestedOnce(t *testing.T) {
+	w := newForeignWorld(t, 3, shutsDownAtOnce)
+	flushing := Config{Enforce: true, Flushes: Enforcing}
+	for range 2 { // the ring does not show the first request yet
+		w.evict(w.guard(flushing), "ingester-2", "429 it is uploading its data")
+		w.poll(w.guard(flushing))
+	}
+	w.equal("requests", w.requests, "[ingester-2 POST /shutdown]")
+
+	w.change(func() { w.handovers[0].Asked = time.Now().Add(-model.ShutdownRetry) }) // the request was lost
+	w.poll(w.guard(flushing))
+	w.equal("requests after a minute", w.requests, "[ingester-2 POST /shutdown ingester-2 POST /shutdown]")
+}
+
 func TestScaleDownInTurn(t *testing.T) {
 	w := newForeignWorld(t, 5, preparesShutdown)
 	draining := Config{Enforce: true, ScaleDowns: Enforcing}
