@@ -20,7 +20,7 @@ func (c *divider) onlyDropsCopies(segments []*segment) bool {
 }
 
 // compareOrRecall calls compare, which masks rows of a group, while the group lists its shared traces. In an unnumbered
-// division it masks the rows of an earlier call instead, if that had the same live rows and joined nothing.
+// division it masks the rows of an earlier call instead, if that had the same live rows and found nothing to join.
 func (c *divider) compareOrRecall(
 	ctx context.Context, d *division, group []*segment, compare func() error,
 ) (err error) {

@@ -23,6 +23,9 @@ func newDivider(o Options) *divider {
 	if o.Run == nil {
 		o.Run = Sequential
 	}
+	if HasAllTokens(o.Tokens) {
+		o.Tokens = nil
+	}
 	return &divider{
 		Options: o, tokens: newTokenSet(o.Tokens), recentTokens: newTokenSet(o.RecentBlockTokens),
 		afterStep: func(string, *division) {},
@@ -49,7 +52,7 @@ type division struct {
 	joined   []*Unit     // of shared traces, which were masked in the segments
 	// unnumbered suspends invariant 2: shared traces are listed only within [divider.compareOrRecall].
 	unnumbered bool
-	paired     bool // traces were masked to be joined, see overlap.paired
+	paired     bool // dropping copies has met traces that must be joined
 }
 
 // divide returns the units, newest first. A limit above 0 allows a sample of that many traces.
@@ -137,11 +140,17 @@ func (c *divider) listSegments(
 }
 
 // countOnce makes every span of the shared traces count once: in joined units, or in one of the segments.
-func (c *divider) countOnce(ctx context.Context, d *division) error {
-	if !c.JoinTraces {
-		return c.dropCopies(ctx, d)
+func (c *divider) countOnce(ctx context.Context, d *division) (err error) {
+	if !c.JoinTraces || d.unnumbered {
+		if err := c.dropCopies(ctx, d); err != nil || !d.paired {
+			return err
+		}
+		d.unnumbered = false
+		if d.shared, err = c.findShared(ctx, d.segments, sortedByID(d.segments)); err != nil {
+			return err
+		}
 	}
-	return c.compareOrRecall(ctx, d, d.segments, func() error { return c.completeTraces(ctx, d) })
+	return c.completeTraces(ctx, d)
 }
 
 // completeTraces is countOnce for a request with JoinTraces.
@@ -169,8 +178,7 @@ func (c *divider) completeTraces(ctx context.Context, d *division) error {
 		d.joined, err = c.joinShared(ctx, segments, d.shared)
 		return err
 	}
-	d.paired = !c.NoRootTest && len(o.paired) > 0
-	if d.paired {
+	if c.mustJoin(o) {
 		d.joined, err = c.joinSome(ctx, segments, d.shared, o.paired)
 		if err != nil {
 			return err
@@ -183,6 +191,11 @@ func (c *divider) completeTraces(ctx context.Context, d *division) error {
 		err = shareTimes(ctx, segments, d.shared)
 	}
 	return err
+}
+
+// mustJoin reports whether some spans would pass for roots unless their traces are joined.
+func (c *divider) mustJoin(o *overlap) bool {
+	return c.JoinTraces && !c.NoRootTest && len(o.paired) > 0
 }
 
 // units returns the joined units and one for each segment with live rows, newest first.

@@ -9,9 +9,10 @@ import (
 
 // No cache keeps the copies in a group with a segment that still grows. Each query would compare all trace ids again,
 // and all spans of long traces. So the finished segments are compared among themselves, which is cached, and the
-// growing ones only with those of the same time: the copies of a span have the same start.
+// growing ones only with those of the same time: the copies of a span have the same start. Only a test for roots
+// needs the others too, for the traces that the growing segments have.
 
-// dropCopies masks all but the first copy of the spans of shared traces, for a request that needs no whole traces.
+// dropCopies masks all but the first copy of the spans of shared traces, for a request that joins none or few.
 func (c *divider) dropCopies(ctx context.Context, d *division) error {
 	segments := d.segments
 	var finished, growing []*segment
@@ -23,7 +24,7 @@ func (c *divider) dropCopies(ctx context.Context, d *division) error {
 		}
 	}
 	near := slices.DeleteFunc(slices.Clone(segments), func(p *segment) bool {
-		return !slices.ContainsFunc(growing, func(g *segment) bool { return mayShareTime(p.info, g.info) })
+		return !slices.ContainsFunc(growing, func(g *segment) bool { return c.JoinTraces || mayShareTime(p.info, g.info) })
 	})
 	for _, group := range [...]struct{ all, some []*segment }{{finished, finished}, {near, growing}} {
 		err := c.compareOrRecall(ctx, d, group.all, func() error {
@@ -34,6 +35,7 @@ func (c *divider) dropCopies(ctx context.Context, d *division) error {
 			o, err := c.recallOverlap(ctx, parts, identities())
 			if err == nil {
 				o.mask(parts)
+				d.paired = d.paired || c.mustJoin(o)
 			}
 			return err
 		})

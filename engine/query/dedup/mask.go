@@ -3,10 +3,15 @@ package dedup
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"sort"
+	"strconv"
+
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/reads/recall"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -32,7 +37,18 @@ func (c *divider) maskAll(ctx context.Context, segments []*segment, ranges []IDR
 	return nil
 }
 
+// tokenMasks holds the rows with some tokens, because hashing every trace id takes longer than most queries.
+const tokenMasks recall.Kind[columnar.Bitmap] = "tokens"
+
 func (c *divider) maskTo(ctx context.Context, p *segment, tokens tokenSet, ranges []IDRange) error {
+	var slot recall.Slot[columnar.Bitmap]
+	if ranges == nil {
+		slot = tokenMasks.In(p.seg, tokens.key(), c.Tenant)
+	}
+	if known, ok := slot.Get(); ok {
+		p.live = known.Clone()
+		return nil
+	}
 	t, err := p.load(ctx)
 	if err != nil {
 		return err
@@ -42,11 +58,11 @@ func (c *divider) maskTo(ctx context.Context, p *segment, tokens tokenSet, range
 		if i&255 == 0 && ctx.Err() != nil { // there may be many ranges
 			return ctx.Err()
 		}
-		if !inIDs(ranges, id) || (tokens != nil && !tokens.has(trace.Token(c.Tenant, id))) {
-			continue
+		if inIDs(ranges, id) && (tokens == nil || tokens.has(trace.Token(c.Tenant, id))) {
+			t.SetRows(p.live, i)
 		}
-		t.SetRows(p.live, i)
 	}
+	slot.Put(ctx, p.live.Clone(), 8*len(p.live))
 	return nil
 }
 
@@ -71,6 +87,15 @@ func newTokenSet(ranges []TokenRange) tokenSet {
 	return set
 }
 
+// key identifies the set in a cache.
+func (s tokenSet) key() string {
+	words := make([]uint64, len(s))
+	for i, r := range s {
+		words[i] = uint64(r.First)<<32 | uint64(r.Last)
+	}
+	return strconv.FormatUint(xxhash.Sum64(appendWords(nil, words)), 16)
+}
+
 func (s tokenSet) has(token uint32) bool {
 	i := sort.Search(len(s), func(i int) bool { return s[i].Last >= token })
 	return i < len(s) && s[i].First <= token
@@ -78,3 +103,8 @@ func (s tokenSet) has(token uint32) bool {
 
 // HasToken returns a function that reports whether one of the ranges has a token.
 func HasToken(ranges []TokenRange) func(token uint32) bool { return newTokenSet(ranges).has }
+
+// HasAllTokens reports whether the ranges leave out no token; nil stands for all.
+func HasAllTokens(ranges []TokenRange) bool {
+	return ranges == nil || slices.Equal(newTokenSet(ranges), tokenSet{{Last: math.MaxUint32}})
+}
