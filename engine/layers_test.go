@@ -97,7 +97,7 @@ var layers = map[string]string{
 	"engine/traceindex":          "engine/bucket engine/trace", // which blocks may contain a trace
 	"engine/catalog":             "internal/clock engine/traceindex engine/panics engine/metric engine/tenant engine/bucket engine/block engine/bucket/local engine/columnar engine/trace engine/tempoblock engine/internal/reads/rangecache engine/internal/reads/readplan",
 	"engine/catalog/catalogtest": "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/recent engine/trace" + queries, // buckets that fail on purpose
-	"engine/compactor":           "engine/columnar engine/trace engine/internal/blocks/blockparts engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock",
+	"engine/compactor":           "engine/columnar engine/trace engine/internal/blocks/blockparts engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock engine/query/dedup",
 
 	"engine/internal/blocks/blockparts":   "engine/block engine/bucket/local engine/recent",                       // writes a large block span by span
 	"engine/internal/traces/tracemarks":   "internal/clock engine/block engine/bucket engine/tenant engine/trace", // deletions and pins

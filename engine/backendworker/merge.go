@@ -141,7 +141,7 @@ var errObsolete = errors.New("merge is no longer needed")
 // merge runs a job.
 func (w *Worker) merge(ctx context.Context, job compactor.Job) (*block.Meta, error) {
 	return w.replace(ctx, job, func() bool { return w.owner.Owns(job.Hash()) }, func(dir string) (*block.Meta, error) {
-		return compactor.Merge(ctx, w.b, job.Tenant, job, dir)
+		return compactor.MergeWithOwn(ctx, w.b, job, dir, w.cfg.OwnDirs)
 	})
 }
 

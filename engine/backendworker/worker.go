@@ -53,6 +53,8 @@ type Config struct {
 	// Not for use outside this module.
 	Marks *tracemarks.Store
 	Open  func(ctx context.Context, tenantID string, id block.ID) (columnar.Source, error)
+	// OwnDirs returns the folders of this machine that may have a copy of a block. It may be nil.
+	OwnDirs func(tenantID string, id block.ID) []string
 	// BucketDisk is the file system of a local bucket, and ScratchDisk that of Dir. Nil: it has room for everything.
 	// Not for use outside this module.
 	BucketDisk, ScratchDisk *diskspace.Disk

@@ -23,6 +23,9 @@ type copies struct {
 	files map[string]*os.File
 }
 
+// inputsDir returns the folder of the copies for a job with the folder dir.
+func inputsDir(dir string) string { return filepath.Join(dir, "inputs") }
+
 // open copies blocks to the folder and opens them there.
 func (c *copies) open(
 	ctx context.Context, b bucket.Bucket, tenantID string, metas []*block.Meta,

@@ -42,6 +42,9 @@ func download(ctx context.Context, b bucket.Bucket, tenantID string, inputs []*b
 			return writePart(filepath.Join(root, folder, block.MetaName), raw, 0)
 		})
 		for name, size := range map[string]int64{block.DataName: m.DataBytes, block.ResourcesName: m.ResourcesBytes} {
+			if _, err := os.Stat(filepath.Join(root, folder, name)); err == nil { // see [linkBlock]
+				continue
+			}
 			for off := int64(0); off < size && pause.Point(ctx) == nil; off += partSize {
 				group.Go(func() error { return downloadPart(ctx, b, folder+name, off, min(partSize, size-off), root) })
 			}

@@ -34,7 +34,7 @@ func Merge(ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir s
 			err = fmt.Errorf("merge blocks of tenant %s: %w", tenantID, err)
 		}
 	}()
-	scratch := copies{dir: filepath.Join(dir, "inputs")}
+	scratch := copies{dir: inputsDir(dir)}
 	defer func() { err = errors.Join(err, scratch.remove()) }()
 	inputs, err := scratch.open(ctx, b, tenantID, job.Inputs)
 	if err != nil {

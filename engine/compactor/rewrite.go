@@ -28,7 +28,7 @@ func RewriteJob(now time.Time, all []*block.Meta, m *block.Meta, cfg Config) Job
 // Rewrite is [Merge] for a [RewriteJob]. The output lacks some traces, whose ids must ascend. It is written span by span, so
 // that no resource, dictionary entry or attribute name of these traces remains.
 func Rewrite(ctx context.Context, b bucket.Bucket, job Job, without []trace.ID, dir string) (m *block.Meta, err error) {
-	in, scratch := job.Inputs[0], copies{dir: filepath.Join(dir, "inputs")}
+	in, scratch := job.Inputs[0], copies{dir: inputsDir(dir)}
 	defer func() {
 		if err = errors.Join(err, scratch.remove()); err != nil {
 			err = fmt.Errorf("rewrite block %s of tenant %s: %w", in.ID, job.Tenant, err)
