@@ -52,6 +52,10 @@ func checkPlan(p *jobPlan, listed []Block, since time.Time) error {
 		if !p.sharesAllIDs(readers[b.ID]) {
 			return fmt.Errorf("invariant 2: the jobs %v do not read each trace of block %s once", readers[b.ID], b.ID)
 		}
+		isOld := func(o Block) bool { return !slices.Contains(first.RecentBlocks, o.ID) }
+		if first.Inputs[b.ID] != nil && slices.ContainsFunc(overlapping(listed, []Block{b}), isOld) {
+			return fmt.Errorf("invariant 7: replicas may leave out block %s, which overlaps an older one", b.ID)
+		}
 		if first.CountOnce() && max(b.End, b.Received) >= since.UnixNano() && !slices.Contains(first.RecentBlocks, b.ID) {
 			return fmt.Errorf("invariant 3: block %s may share spans with replicas, but is not a recent block", b.ID)
 		}

@@ -37,6 +37,8 @@ const (
 //  5. For whole traces, the older blocks are in one job or divided by id, never by time, and every job names the same
 //     recent and boundary blocks. So all jobs agree on which traces the replicas evaluate; see [dedup.Use].
 //  6. If several places evaluate a search, it has SpanKeys, by which the merge recognizes copies.
+//  7. Replicas may read their own copies in place of a recent block only if it overlaps no older block in time. By 4
+//     and 5, shared spans are left to the recent block, and a replica's own copy of them may be in the older one.
 type jobPlan struct {
 	jobs       []*query.Job
 	blocks     int
@@ -73,7 +75,7 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string) jobPla
 
 	req.Waits = query.WaitsUnknown // jobs of blocks have the same cached results for any value
 	first := &query.Job{Request: req, Recent: true}
-	first.Waits = waits
+	first.Waits, first.Inputs = waits, inputsOf(recent, blocks)
 	for _, b := range listed { // invariant 1: also blocks that are not read, whose spans the request does not want
 		first.ExcludedBlocks = append(append(first.ExcludedBlocks, b.ID), b.Replaces...)
 	}
@@ -155,6 +157,20 @@ func (f *Frontend) takeRecent(req *query.Request, blocks []Block, since time.Tim
 		req.BoundaryBlocks = blockIDs(boundary)
 	}
 	return recent, old
+}
+
+// inputsOf returns [query.Request.Inputs], see invariant 7.
+func inputsOf(recent, old []Block) map[string][]string {
+	inputs := map[string][]string{}
+	for _, b := range recent {
+		if overlapping(old, []Block{b}) != nil {
+			continue
+		}
+		if inputs[b.ID] = b.Replaces; len(b.Replaces) == 0 {
+			inputs[b.ID] = []string{b.ID}
+		}
+	}
+	return inputs
 }
 
 // splitByAge separates the blocks with spans that ended or arrived after a time from older ones.

@@ -50,6 +50,7 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 		Version: versionOf(q), Role: role, Tenant: q.Tenant, Deletions: q.Deletions,
 		ExcludedBlocks: q.ExcludedBlocks, RecentBlocks: q.RecentBlocks, BoundaryBlocks: q.BoundaryBlocks, WholeTraces: q.WholeTraces, Confirm: q.Confirm, View: q.View,
 		ViewTime: q.ViewTime, Split: encodeSplit(q.Split), Waits: uint32(q.Waits), MaxTraceBytes: int64(q.MaxTraceBytes),
+		Inputs: mapValues(q.Inputs, func(ids []string) *peerpb.BlockList { return &peerpb.BlockList{Ids: ids} }),
 	}
 	switch {
 	case q.TraceID != nil:
@@ -84,6 +85,17 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 	return r
 }
 
+// mapValues converts the values of a map. It returns nil for an empty one.
+func mapValues[From, To any](in map[string]From, convert func(From) To) (out map[string]To) {
+	if len(in) > 0 {
+		out = make(map[string]To, len(in))
+	}
+	for key, value := range in {
+		out[key] = convert(value)
+	}
+	return out
+}
+
 // decodeRequest is the inverse of encodeRequest. It refuses requests that this node would not evaluate correctly.
 func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 	if err := checkVersion(r.GetVersion()); err != nil {
@@ -93,7 +105,7 @@ func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 		Tenant: r.GetTenant(), ExcludedBlocks: r.GetExcludedBlocks(), RecentBlocks: r.GetRecentBlocks(),
 		BoundaryBlocks: r.GetBoundaryBlocks(), WholeTraces: r.GetWholeTraces(), Confirm: r.GetConfirm(), View: r.GetView(),
 		ViewTime: r.GetViewTime(), Deletions: r.GetDeletions(), Waits: query.Waits(r.GetWaits()),
-		MaxTraceBytes: int(r.GetMaxTraceBytes()),
+		MaxTraceBytes: int(r.GetMaxTraceBytes()), Inputs: mapValues(r.GetInputs(), (*peerpb.BlockList).GetIds),
 	}
 	var err error
 	q.Split, err = decodeSplit(r.GetSplit())

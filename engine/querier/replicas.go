@@ -194,7 +194,7 @@ func (q *Querier) queryReplica(ctx context.Context, to Replica, req *query.Reque
 		part = *req.WithTokens(to.Tokens, to.RecentBlockTokens)
 		hosts := to.Split != nil && to.Split.Step == query.EvaluateHosted // its strays may continue in those blocks
 		if !to.ReadsRecentBlocks && !hosts {
-			part.RecentBlocks, part.BoundaryBlocks = nil, nil
+			part.RecentBlocks, part.BoundaryBlocks, part.Inputs = nil, nil, nil
 		}
 	}
 	part.Confirm, part.View, part.ViewTime, part.Split = to.Confirm, to.View, to.ViewTime, to.Split

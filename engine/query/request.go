@@ -28,6 +28,10 @@ type Request struct {
 	// each span counts once. A job that queries no replicas lists the blocks of other jobs here, and leaves out their spans
 	// or, with WholeTraces, their traces.
 	RecentBlocks []string
+	// Inputs lists what recent blocks were merged from; a block that was not merged lists itself. A replica that has the
+	// spans of all inputs may read its own copies instead. A block has no entry if it may share spans with an older one,
+	// because the reader of that one leaves them to the recent block.
+	Inputs map[string][]string
 	// Waits tells replicas whether RecentBlocks covers spans that have waited.
 	Waits Waits
 	// WholeTraces requires that every trace is evaluated in one place, with all of its spans.

@@ -157,16 +157,32 @@ func (s *Store) arrivedSince(tenantID string, since time.Time) []arrived {
 		c.shared = true
 		out = append(out, ofHead(c.seg, c.head))
 	}
-	visible := now.Add(-min(visibleAfter, s.cfg.KeepLocal))
 	for i := len(t.blocks) - 1; i >= 0; i-- {
 		b := t.blocks[i]
-		if b.newest < since.UnixNano() || !b.uploaded.IsZero() && b.uploaded.Before(visible) {
+		if b.newest < since.UnixNano() || !s.isCompared(b, now) {
 			continue
 		}
 		outdated := s.isOutdated(cmp.Or(b.meta.Received, b.meta.Created).UnixNano(), cmp.Or(b.uploaded, now))
 		out = append(out, arrived{block: b, outdated: outdated})
 	}
 	return out
+}
+
+// isCompared reports whether replicas still compare the spans of a block, because not every querier reads them from the
+// bucket. The caller holds the lock of its tenant.
+func (s *Store) isCompared(b *localBlock, now time.Time) bool {
+	return b.uploaded.IsZero() || !b.uploaded.Before(now.Add(-min(visibleAfter, s.cfg.KeepLocal)))
+}
+
+// ComparedBlocks lists the blocks whose spans all arrived before a time, and which [Keys.SpanKeys] has covered until
+// another.
+func (s *Store) ComparedBlocks(tenantID string, before, until time.Time) (ids []block.ID) {
+	s.eachBlock(tenantID, func(b *localBlock) {
+		if b.newest < before.UnixNano() && s.isCompared(b, until) {
+			ids = append(ids, b.meta.ID)
+		}
+	})
+	return ids
 }
 
 // contents returns the content of each row.

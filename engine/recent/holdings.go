@@ -5,7 +5,6 @@ import (
 	"errors"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 
@@ -37,19 +36,11 @@ func (s *Store) Holds(ctx context.Context, tenantID string, ids []trace.ID) (hel
 
 // hiddenBlocks returns the blocks that queries no longer read, but that are still in the folder.
 func (s *Store) hiddenBlocks(tenantID string) (out []*localBlock) {
-	s.mu.Lock()
-	t := s.tenants[tenantID]
-	s.mu.Unlock()
-	if t == nil {
-		return nil
-	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for _, b := range t.blocks {
+	s.eachBlock(tenantID, func(b *localBlock) {
 		if !b.hidden.IsZero() {
 			out = append(out, b)
 		}
-	}
+	})
 	return out
 }
 
@@ -120,7 +111,7 @@ func (s *Store) removeBlocks() (err error) {
 		blocks := t.blocks
 		t.mu.Unlock()
 		for _, b := range blocks {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(s.blocksDir(), t.id, b.meta.ID)))
+			err = errors.Join(err, os.RemoveAll(s.BlockDir(t.id, b.meta.ID)))
 		}
 	}
 	return err

@@ -2,6 +2,7 @@ package recent
 
 import (
 	"context"
+	"path/filepath"
 	"sync"
 	"time"
 
@@ -24,9 +25,9 @@ type localBlock struct {
 	used time.Time
 }
 
-// openFor is the time after its last use for which a block stays open. Queries read a listed block from the bucket, so
-// most are never used again. An open one takes about 20 kB however few spans it has, and half a megabyte or more with
-// thousands of keys. No limit counts that memory.
+// openFor is the time after its last use for which a block stays open. Most tenants have no query that would use it
+// again. An open one takes about 20 kB however few spans it has, and half a megabyte or more with thousands of keys. No
+// limit counts that memory.
 const openFor = time.Minute
 
 // newLocalBlock takes over a block that nothing else uses yet.
@@ -57,6 +58,43 @@ func (s *Store) openBlock(b *localBlock) columnar.Source {
 	return b.open
 }
 
+// eachBlock visits the blocks of a tenant while it holds the tenant's lock.
+func (s *Store) eachBlock(tenantID string, visit func(*localBlock)) {
+	s.mu.Lock()
+	t := s.tenants[tenantID]
+	s.mu.Unlock()
+	if t == nil {
+		return
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, b := range t.blocks {
+		visit(b)
+	}
+}
+
+// Block returns the store's copy of a block. It returns nil if there is none, or if a read of it has failed.
+func (s *Store) Block(tenantID string, id block.ID) *block.Block {
+	var found *localBlock
+	s.eachBlock(tenantID, func(b *localBlock) {
+		if b.meta.ID == id && b.hidden.IsZero() {
+			found = b
+		}
+	})
+	if found == nil {
+		return nil
+	}
+	if open, ok := s.openBlock(found).(*block.Block); ok && !open.Damaged() {
+		return open
+	}
+	return nil
+}
+
+// BlockDir returns the folder that a block has if the store has it.
+func (s *Store) BlockDir(tenantID string, id block.ID) string {
+	return filepath.Join(s.blocksDir(), tenantID, id)
+}
+
 // openBlocks opens some blocks and appends them to dst.
 func (s *Store) openBlocks(dst []columnar.Source, blocks []*localBlock) []columnar.Source {
 	for _, b := range blocks {
@@ -79,7 +117,7 @@ func (b *localBlock) closeIfUnused(now time.Time) {
 		return
 	}
 	defer b.mu.Unlock()
-	if now.Sub(b.used).Abs() >= openFor {
+	if now.Sub(b.used).Abs() >= openFor && b.open != nil && !b.open.Damaged() { // [Store.Block] must not forget damage
 		b.open = nil
 	}
 }

@@ -75,7 +75,7 @@ func (s *Store) uploadAll(ctx context.Context, t *tenantState) error {
 		if !b.uploadedAt(t).IsZero() {
 			continue
 		}
-		dir, began := filepath.Join(s.blocksDir(), t.id, b.meta.ID), s.cfg.Now()
+		dir, began := s.BlockDir(t.id, b.meta.ID), s.cfg.Now()
 		if err := s.upload(ctx, t.id, dir, b.toUpload); err != nil {
 			return fmt.Errorf("upload block %s: %w", b.meta.ID, err)
 		}
@@ -163,7 +163,7 @@ func (s *Store) removeUploaded(t *tenantState, obsolete ...*localBlock) {
 	t.mu.Unlock()
 	for _, b := range drop {
 		s.cache.Forget(b.meta.ID)
-		if err := os.RemoveAll(filepath.Join(s.blocksDir(), t.id, b.meta.ID)); err != nil {
+		if err := os.RemoveAll(s.BlockDir(t.id, b.meta.ID)); err != nil {
 			s.logFailure("tidy", t.id, err)
 		}
 	}

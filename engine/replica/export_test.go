@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/recent"
+	"github.com/ringctl/ringctl/engine/ring"
 )
 
 // For the simulation in package replica_test.
@@ -30,6 +31,16 @@ func (r *Reconciler) Check(ctx context.Context, q *query.Request) error {
 		return err
 	}
 	return r.check(ctx, q)
+}
+
+// Covered lists the blocks of invariant 7 of [link], with the tokens that this replica owns.
+func (r *Reconciler) Covered() (ids []string, owned []ring.TokenRange) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for key := range r.covered {
+		ids = append(ids, key.id)
+	}
+	return ids, r.owned
 }
 
 // Evaluate is evaluate.

@@ -9,6 +9,7 @@ type counters struct {
 	bytes       prometheus.Counter
 	repaired    prometheus.Counter
 	unconfirmed prometheus.Counter
+	spared      prometheus.Counter
 }
 
 func newMetrics(reg prometheus.Registerer, peersAhead func() float64) *counters {
@@ -21,9 +22,11 @@ func newMetrics(reg prometheus.Registerer, peersAhead func() float64) *counters 
 			Help: "Bytes of the requests and responses with which this replica compares and copies spans."}),
 		unconfirmed: prometheus.NewCounter(prometheus.CounterOpts{Name: "tempod_replica_unconfirmed_queries_total",
 			Help: "Queries for which this replica could not confirm that it has all spans."}),
+		spared: prometheus.NewCounter(prometheus.CounterOpts{Name: "tempod_replica_spared_blocks_total",
+			Help: "Recent blocks that queries did not read, because this replica has their spans in its own."}),
 	}
 	if reg != nil {
-		reg.MustRegister(m.bytes, m.missing, m.repaired, m.unconfirmed, prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "tempod_replica_peers_behind",
+		reg.MustRegister(m.bytes, m.missing, m.repaired, m.unconfirmed, m.spared, prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "tempod_replica_peers_behind",
 			Help: "Other replicas that may have spans which this one has not copied yet."}, peersAhead))
 	}
 	return m

@@ -32,7 +32,7 @@ func (r *Reconciler) followShards(now time.Time) {
 		l.gained = r.owned
 		l.changes++
 	}
-	r.noteMove(now, r.epoch.Add(1))
+	r.noteMove(now, r.nextEpoch())
 }
 
 // shardSizes returns the value of Config.Shards, or 0.

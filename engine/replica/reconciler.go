@@ -107,6 +107,7 @@ type Reconciler struct {
 	// changed holds the time of the last change of the owners. The start counts as one, because earlier changes are unknown.
 	changed    time.Time
 	departures []departure
+	covered    map[blockKey]time.Time // see invariant 7 of [link]; with the time at which that was last noted
 	// epoch counts the changes of the owners. leftEpoch is its value after the last one that has set left.
 	epoch     atomic.Int64
 	leftEpoch int64
@@ -130,6 +131,9 @@ type Reconciler struct {
 //     exchange leaves out the last moments and so sets synced back.
 //  6. If the owners have not changed since, every span that the other replica had counted at complete, and that
 //     this one owns, is here or in a block. A span is counted before it is acknowledged. Confirmations rest on this.
+//  7. A block of the other replica is in Reconciler.covered only if each of its spans that this one owns has been
+//     stored here. That follows from 6 for a block whose spans were counted before verified while nothing was missing,
+//     provided that the other replica has offered them for copying all the time. A change of the owners uncovers all.
 type link struct {
 	id    string
 	addr  atomic.Pointer[string]
@@ -174,7 +178,7 @@ func (l *link) isCompleteAfter(at time.Time, epoch int64) bool {
 
 func newReconciler(cfg Config, store Store, peers Peers, log *slog.Logger, reg prometheus.Registerer) *Reconciler {
 	r := &Reconciler{cfg: cfg, store: store, peers: peers, digests: newDigests(cfg.ID, cfg.Placement, cfg.Now), log: log, links: map[string]*link{}, left: store.CompleteSince()}
-	r.m, r.bulk = newMetrics(reg, r.peersAhead), make(chan struct{}, 1)
+	r.m, r.bulk, r.covered = newMetrics(reg, r.peersAhead), make(chan struct{}, 1), map[blockKey]time.Time{}
 	return r
 }
 
@@ -196,6 +200,7 @@ func (r *Reconciler) reconcile(ctx context.Context) {
 			})
 		}
 		r.digests.expire()
+		r.expireCovered()
 		select {
 		case <-ctx.Done():
 			return
@@ -243,7 +248,7 @@ func (r *Reconciler) follow(current *ring.Ring, now time.Time) {
 		return
 	}
 	r.hash, r.changed = current.OwnersHash(), now
-	epoch := r.epoch.Add(1)
+	epoch := r.nextEpoch()
 	owned := ownedBy(r.cfg.ID, current.Writable())
 	gained := subtract(owned, r.owned)
 	for _, l := range r.links {
@@ -260,6 +265,12 @@ func (r *Reconciler) follow(current *ring.Ring, now time.Time) {
 	if before != nil && (lost(before, current) || before.Config().ReplicationFactor < current.Config().ReplicationFactor) {
 		r.left, r.leftEpoch = now, epoch
 	}
+}
+
+// nextEpoch counts a change of the owners. The caller holds mu.
+func (r *Reconciler) nextEpoch() int64 {
+	clear(r.covered)
+	return r.epoch.Add(1)
 }
 
 // lost reports whether an instance left the ring or changed its tokens between two snapshots.
@@ -308,7 +319,7 @@ func (r *Reconciler) refresh(ctx context.Context, l *link, since time.Time, sett
 	began, epoch := r.cfg.Now(), r.epoch.Load() // before the call: what the other replica has now is in its reply
 	// A comparison that is dated after now was made while the clock was ahead, and is not a recent one.
 	if synced := l.synced.Load(); synced <= since.UnixNano() || synced > began.UnixNano() {
-		if err := r.compare(ctx, l, settle); err != nil {
+		if err := r.compare(ctx, l, settle, tenantID); err != nil {
 			return err
 		}
 		l.syncedEpoch.Store(epoch)
@@ -352,14 +363,20 @@ func call[Request, Reply proto.Message](ctx context.Context, l *link, timeout ti
 	return reply, err
 }
 
-// compare notes the tenants of which another replica has had spans for longer than settle that are not here.
-func (r *Reconciler) compare(ctx context.Context, l *link, settle time.Duration) error {
+// compare notes the tenants of which another replica has had spans for longer than settle that are not here. For a
+// query, which names its tenant, it also learns which blocks of the other replica are covered.
+func (r *Reconciler) compare(ctx context.Context, l *link, settle time.Duration, tenantID string) error {
 	req := &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID, Since: l.verified, Owners: r.owners(), ByContent: r.hasContentKeys()}
 	req.Shards = r.shardSizes()
+	epoch, complete := r.isComplete(l, tenantID)
+	if complete {
+		req.BlocksOf = tenantID
+	}
 	d, err := call(ctx, l, digestTimeout, r.peers.Digest, req)
 	if err != nil {
 		return err
 	}
+	r.cover(epoch, tenantID, d.GetBlocks())
 	l.ahead = d.GetNow() - r.cfg.Now().UnixNano()
 	l.disagree.Store(d.GetOwners() != req.GetOwners())
 	r.noteLoss(l, d.GetComplete())

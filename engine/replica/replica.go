@@ -89,8 +89,12 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 		response.SetUnconfirmed(missing)
 		return response, ctx.Err()
 	}
+	recentBlocks := q.RecentBlocks
+	if q.Confirm && r.mayHold(q.Tenant) { // before the snapshot, which must have what is covered
+		recentBlocks = r.ownInstead(q, func(id block.ID) bool { return r.store.Block(q.Tenant, id) != nil })
+	}
 	held := r.Sources(q)
-	response, err := evaluate(ctx, q, held, r.blocks, r.cfg.Threads)
+	response, err := evaluate(ctx, q, held, recentBlocks, r.blocks, r.cfg.Threads)
 	if err != nil {
 		return response, err
 	}
@@ -134,11 +138,31 @@ func (r *Replica) mayHold(tenantID string) bool {
 // Sources returns the recent spans that a request covers.
 func (r *Replica) Sources(q *query.Request) []columnar.Source {
 	sources := r.store.Sources(q.Tenant, q.IsExcluded())
+	for i, source := range sources {
+		if b, ok := source.(*block.Block); ok {
+			sources[i] = ownBlock{b}
+		}
+	}
 	if r.cfg.Follower != nil {
 		sources = append(sources, r.cfg.Follower.Sources(q.Tenant, q.IsExcluded())...)
 	}
 	return sources
 }
+
+// OwnBlock returns this replica's copy of a block that it has uploaded, or nil.
+func (r *Replica) OwnBlock(tenantID string, id block.ID) columnar.Source {
+	if b := r.store.Block(tenantID, id); b != nil {
+		return ownBlock{b}
+	}
+	return nil
+}
+
+// ownBlock is a block on the replica's disk. It may have traces that were deleted before its upload, so it must not
+// have the name of the block in the bucket, which is known to lack them.
+type ownBlock struct{ *block.Block }
+
+// Name implements columnar.Source.
+func (b ownBlock) Name() string { return "recent spans, block " + b.Block.Name() }
 
 // Store returns the store of the replica.
 func (r *Replica) Store() *recent.Store { return r.store }

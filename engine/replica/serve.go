@@ -23,6 +23,10 @@ func (r *Reconciler) Digest(_ context.Context, req *peerpb.DigestRequest) (*peer
 	if reply.Owners = owners; since == 0 {
 		reply.From = reply.GetNow()
 	}
+	if s, ok := r.store.(blockStore); ok && req.GetBlocksOf() != "" && since != 0 && since >= reply.GetFrom() {
+		stored := r.digests.storedSince(req.GetBlocksOf(), since)
+		reply.Blocks = s.ComparedBlocks(req.GetBlocksOf(), stored, time.Unix(0, reply.GetNow()))
+	}
 	return reply, nil
 }
 

@@ -187,7 +187,7 @@ func (c simReplicas) Query(ctx context.Context, addr string, _ peer.Role, q *que
 	if _, now, err := c.s.reach(ctx, "querier", addr); err != nil || now != rec { // killed in the meantime
 		return nil, status.Error(codes.Unavailable, "connection lost")
 	}
-	response, err := replica.Evaluate(ctx, q, []columnar.Source{source}, c.s.bucket, 1)
+	response, err := replica.Evaluate(ctx, q, []columnar.Source{source}, q.RecentBlocks, c.s.bucket, 1)
 	if response != nil && missing != nil {
 		response.SetUnconfirmed(missing)
 	}

@@ -27,6 +27,7 @@ type simStore struct {
 	spans  map[uint64]held
 
 	complete time.Time
+	stored   map[uint64]bool // on this disk, at any time
 }
 
 type held struct {
@@ -43,7 +44,7 @@ func (m *simStore) add(spans ...span) ([]recent.Arrival, error) {
 	}
 	var out []recent.Arrival
 	for _, x := range spans {
-		m.spans[x.key] = held{span: x, arrived: time.Now()}
+		m.spans[x.key], m.stored[x.key] = held{span: x, arrived: time.Now()}, true
 		out = append(out, recent.Arrival{Trace: x.id, Keys: x.key, At: time.Now().UnixNano()})
 	}
 	return out, nil
@@ -92,6 +93,16 @@ func (m *simStore) since(since time.Time) []held {
 		}
 	}
 	return out
+}
+
+// ComparedBlocks makes each span a block, whose id is its trace and its key.
+func (m *simStore) ComparedBlocks(_ string, before, _ time.Time) (ids []string) {
+	for _, x := range m.since(time.Time{}) {
+		if x.arrived.Before(before) && !x.counted.IsZero() {
+			ids = append(ids, string(binary.BigEndian.AppendUint64(x.id[:], x.key)))
+		}
+	}
+	return ids
 }
 
 // SpansSince implements replica.Store.
@@ -165,7 +176,7 @@ func (m *simStore) source(blocks int) (columnar.Source, error) {
 func (m *simStore) clear() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.spans, m.complete = map[uint64]held{}, time.Now()
+	m.spans, m.complete, m.stored = map[uint64]held{}, time.Now(), map[uint64]bool{}
 }
 
 func (m *simStore) setFull(full bool) {

@@ -77,6 +77,7 @@ type sim struct {
 	rng         *rand.Rand // for the goroutine of run only
 	partitioned bool
 	lostDisk    bool // one may be lost at most
+	covered     int  // the most blocks that a replica has covered
 	ctx         context.Context
 	stop        context.CancelFunc
 	wg          sync.WaitGroup
@@ -386,8 +387,8 @@ func (s *sim) run() {
 			}
 		}
 	}
-	if s.exact == 0 {
-		s.t.Errorf("no exact response, %d partial ones", s.partial)
+	if s.exact == 0 || s.covered == 0 {
+		s.t.Errorf("got %d exact responses (%d partial) and %d covered blocks, want some of each", s.exact, s.partial, s.covered)
 	}
 }
 
@@ -405,7 +406,7 @@ func (s *sim) checkInvariants() {
 				err = errors.Join(err, s.checkPromise(n, p))
 			}
 		}
-		if err != nil {
+		if err = errors.Join(err, s.checkCovered(n)); err != nil {
 			s.t.Errorf("%s: %s: %v", time.Now().Format("04:05.000"), n.id, err)
 		}
 	}
@@ -422,6 +423,19 @@ func (s *sim) checkPromise(n *node, p replica.Promise) error {
 		if slices.ContainsFunc(p.Tokens, func(r ring.TokenRange) bool { return r.First <= token && token <= r.Last }) {
 			return fmt.Errorf("invariant 6: complete at %s, but lacks a span that %s has had since %s",
 				p.Before.Format("04:05.000"), p.Peer, x.counted.Format("04:05.000"))
+		}
+	}
+	return nil
+}
+
+func (s *sim) checkCovered(n *node) error {
+	ids, owned := n.rec.Covered()
+	s.covered = max(s.covered, len(ids))
+	for _, id := range ids {
+		token := trace.Token(simTenant, trace.ID([]byte(id)))
+		if !n.store.stored[binary.BigEndian.Uint64([]byte(id[16:]))] &&
+			slices.ContainsFunc(owned, func(r ring.TokenRange) bool { return r.First <= token && token <= r.Last }) {
+			return fmt.Errorf("invariant 7: covers a block of trace %s, whose span it has never stored", trace.ID([]byte(id)))
 		}
 	}
 	return nil

@@ -16,11 +16,17 @@ import (
 )
 
 // evaluate runs a request over a snapshot of the recent spans, or does the step that its [query.Split] asks for.
-func evaluate(
-	ctx context.Context, q *query.Request, held []columnar.Source, blocks executor.BlockOpener, threads int,
-) (*query.Response, error) {
-	split := q.Split
+//
+// own is the result of [Reconciler.ownInstead]. A replica counts the spans of a recent block by their tokens, but those
+// that it holds whatever their tokens, so own replaces the recent blocks only if all held spans have these tokens.
+func evaluate(ctx context.Context, q *query.Request, held []columnar.Source, own []string, blocks executor.BlockOpener,
+	threads int) (*query.Response, error) {
+	split, withOwn := q.Split, *q
+	withOwn.RecentBlocks = own
 	if split == nil {
+		if _, tokens := q.Tokens(); dedup.HasAllTokens(tokens) {
+			q = &withOwn
+		}
 		return executor.RunRecent(ctx, q, held, blocks, threads)
 	}
 	share := dedup.HasToken(split.Share)
@@ -32,7 +38,7 @@ func evaluate(
 	case query.FindStrays:
 		report.Strays, gaps = heldTraces(ctx, held, func(id trace.ID) bool { return !owned(id) })
 		if len(report.Strays) == 0 {
-			response, err = executor.RunRecent(ctx, q, held, blocks, threads)
+			response, err = executor.RunRecent(ctx, &withOwn, held, blocks, threads)
 		}
 	case query.SendParts:
 		report.Parts, gaps, err = heldParts(ctx, held, split.Ceded)

@@ -69,7 +69,7 @@ func (c *splitCluster) Query(ctx context.Context, addr string, _ peer.Role, q *q
 	if addr == c.older {
 		q.Split = nil
 	}
-	return replica.Evaluate(ctx, q, []columnar.Source{c.sources[addr]}, c, 1)
+	return replica.Evaluate(ctx, q, []columnar.Source{c.sources[addr]}, q.RecentBlocks, c, 1)
 }
 
 func newSplitCluster(t *testing.T, seed int64) *splitCluster {

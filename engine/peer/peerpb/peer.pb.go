@@ -198,18 +198,19 @@ type QueryRequest struct {
 	//	*QueryRequest_Metrics
 	//	*QueryRequest_Tags
 	//	*QueryRequest_TagValues
-	Query          isQueryRequest_Query `protobuf_oneof:"query"`
-	ExcludedBlocks []string             `protobuf:"bytes,9,rep,name=excluded_blocks,json=excludedBlocks,proto3" json:"excluded_blocks,omitempty"`
-	RecentBlocks   []string             `protobuf:"bytes,10,rep,name=recent_blocks,json=recentBlocks,proto3" json:"recent_blocks,omitempty"`
-	BoundaryBlocks []string             `protobuf:"bytes,11,rep,name=boundary_blocks,json=boundaryBlocks,proto3" json:"boundary_blocks,omitempty"`
-	WholeTraces    bool                 `protobuf:"varint,12,opt,name=whole_traces,json=wholeTraces,proto3" json:"whole_traces,omitempty"`
-	Confirm        bool                 `protobuf:"varint,13,opt,name=confirm,proto3" json:"confirm,omitempty"`                   // evaluate only if the replica has every acknowledged span
-	View           uint64               `protobuf:"fixed64,14,opt,name=view,proto3" json:"view,omitempty"`                        // a hash of the ring as the caller knows it, 0 for unknown
-	Deletions      string               `protobuf:"bytes,15,opt,name=deletions,proto3" json:"deletions,omitempty"`                // identifies the deletions of the tenant that the caller knows; needs version 2
-	ViewTime       int64                `protobuf:"varint,16,opt,name=view_time,json=viewTime,proto3" json:"view_time,omitempty"` // the last change of a partition's state that the caller knows, in Unix seconds; 0 for unknown
-	Split          *Split               `protobuf:"bytes,17,opt,name=split,proto3" json:"split,omitempty"`
-	Waits          uint32               `protobuf:"varint,18,opt,name=waits,proto3" json:"waits,omitempty"`                                        // query.Waits
-	MaxTraceBytes  int64                `protobuf:"varint,19,opt,name=max_trace_bytes,json=maxTraceBytes,proto3" json:"max_trace_bytes,omitempty"` // with trace_id: a larger trace may be cut, with a gap; 0 for no limit
+	Query          isQueryRequest_Query  `protobuf_oneof:"query"`
+	ExcludedBlocks []string              `protobuf:"bytes,9,rep,name=excluded_blocks,json=excludedBlocks,proto3" json:"excluded_blocks,omitempty"`
+	RecentBlocks   []string              `protobuf:"bytes,10,rep,name=recent_blocks,json=recentBlocks,proto3" json:"recent_blocks,omitempty"`
+	BoundaryBlocks []string              `protobuf:"bytes,11,rep,name=boundary_blocks,json=boundaryBlocks,proto3" json:"boundary_blocks,omitempty"`
+	WholeTraces    bool                  `protobuf:"varint,12,opt,name=whole_traces,json=wholeTraces,proto3" json:"whole_traces,omitempty"`
+	Confirm        bool                  `protobuf:"varint,13,opt,name=confirm,proto3" json:"confirm,omitempty"`                   // evaluate only if the replica has every acknowledged span
+	View           uint64                `protobuf:"fixed64,14,opt,name=view,proto3" json:"view,omitempty"`                        // a hash of the ring as the caller knows it, 0 for unknown
+	Deletions      string                `protobuf:"bytes,15,opt,name=deletions,proto3" json:"deletions,omitempty"`                // identifies the deletions of the tenant that the caller knows; needs version 2
+	ViewTime       int64                 `protobuf:"varint,16,opt,name=view_time,json=viewTime,proto3" json:"view_time,omitempty"` // the last change of a partition's state that the caller knows, in Unix seconds; 0 for unknown
+	Split          *Split                `protobuf:"bytes,17,opt,name=split,proto3" json:"split,omitempty"`
+	Waits          uint32                `protobuf:"varint,18,opt,name=waits,proto3" json:"waits,omitempty"`                                                                            // query.Waits
+	MaxTraceBytes  int64                 `protobuf:"varint,19,opt,name=max_trace_bytes,json=maxTraceBytes,proto3" json:"max_trace_bytes,omitempty"`                                     // with trace_id: a larger trace may be cut, with a gap; 0 for no limit
+	Inputs         map[string]*BlockList `protobuf:"bytes,20,rep,name=inputs,proto3" json:"inputs,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // query.Request.Inputs
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -394,6 +395,13 @@ func (x *QueryRequest) GetMaxTraceBytes() int64 {
 	return 0
 }
 
+func (x *QueryRequest) GetInputs() map[string]*BlockList {
+	if x != nil {
+		return x.Inputs
+	}
+	return nil
+}
+
 type isQueryRequest_Query interface {
 	isQueryRequest_Query()
 }
@@ -428,6 +436,50 @@ func (*QueryRequest_Tags) isQueryRequest_Query() {}
 
 func (*QueryRequest_TagValues) isQueryRequest_Query() {}
 
+type BlockList struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Ids           []string               `protobuf:"bytes,1,rep,name=ids,proto3" json:"ids,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BlockList) Reset() {
+	*x = BlockList{}
+	mi := &file_peer_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BlockList) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BlockList) ProtoMessage() {}
+
+func (x *BlockList) ProtoReflect() protoreflect.Message {
+	mi := &file_peer_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BlockList.ProtoReflect.Descriptor instead.
+func (*BlockList) Descriptor() ([]byte, []int) {
+	return file_peer_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *BlockList) GetIds() []string {
+	if x != nil {
+		return x.Ids
+	}
+	return nil
+}
+
 // Split asks a live-store for one step in evaluating traces that lie in several partitions. Lists of trace ids are
 // ascending, with 16 bytes for each.
 type Split struct {
@@ -443,7 +495,7 @@ type Split struct {
 
 func (x *Split) Reset() {
 	*x = Split{}
-	mi := &file_peer_proto_msgTypes[3]
+	mi := &file_peer_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -455,7 +507,7 @@ func (x *Split) String() string {
 func (*Split) ProtoMessage() {}
 
 func (x *Split) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[3]
+	mi := &file_peer_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -468,7 +520,7 @@ func (x *Split) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Split.ProtoReflect.Descriptor instead.
 func (*Split) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{3}
+	return file_peer_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Split) GetStep() uint32 {
@@ -518,7 +570,7 @@ type SplitReport struct {
 
 func (x *SplitReport) Reset() {
 	*x = SplitReport{}
-	mi := &file_peer_proto_msgTypes[4]
+	mi := &file_peer_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -530,7 +582,7 @@ func (x *SplitReport) String() string {
 func (*SplitReport) ProtoMessage() {}
 
 func (x *SplitReport) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[4]
+	mi := &file_peer_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -543,7 +595,7 @@ func (x *SplitReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SplitReport.ProtoReflect.Descriptor instead.
 func (*SplitReport) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{4}
+	return file_peer_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *SplitReport) GetStrays() []byte {
@@ -578,7 +630,7 @@ type JobRequest struct {
 
 func (x *JobRequest) Reset() {
 	*x = JobRequest{}
-	mi := &file_peer_proto_msgTypes[5]
+	mi := &file_peer_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -590,7 +642,7 @@ func (x *JobRequest) String() string {
 func (*JobRequest) ProtoMessage() {}
 
 func (x *JobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[5]
+	mi := &file_peer_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -603,7 +655,7 @@ func (x *JobRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JobRequest.ProtoReflect.Descriptor instead.
 func (*JobRequest) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{5}
+	return file_peer_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *JobRequest) GetRequest() *QueryRequest {
@@ -647,7 +699,7 @@ type SearchQuery struct {
 
 func (x *SearchQuery) Reset() {
 	*x = SearchQuery{}
-	mi := &file_peer_proto_msgTypes[6]
+	mi := &file_peer_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -659,7 +711,7 @@ func (x *SearchQuery) String() string {
 func (*SearchQuery) ProtoMessage() {}
 
 func (x *SearchQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[6]
+	mi := &file_peer_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -672,7 +724,7 @@ func (x *SearchQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchQuery.ProtoReflect.Descriptor instead.
 func (*SearchQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{6}
+	return file_peer_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *SearchQuery) GetQuery() string {
@@ -770,7 +822,7 @@ type Position struct {
 
 func (x *Position) Reset() {
 	*x = Position{}
-	mi := &file_peer_proto_msgTypes[7]
+	mi := &file_peer_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -782,7 +834,7 @@ func (x *Position) String() string {
 func (*Position) ProtoMessage() {}
 
 func (x *Position) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[7]
+	mi := &file_peer_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -795,7 +847,7 @@ func (x *Position) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Position.ProtoReflect.Descriptor instead.
 func (*Position) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{7}
+	return file_peer_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Position) GetKey() int64 {
@@ -833,7 +885,7 @@ type MetricsQuery struct {
 
 func (x *MetricsQuery) Reset() {
 	*x = MetricsQuery{}
-	mi := &file_peer_proto_msgTypes[8]
+	mi := &file_peer_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -845,7 +897,7 @@ func (x *MetricsQuery) String() string {
 func (*MetricsQuery) ProtoMessage() {}
 
 func (x *MetricsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[8]
+	mi := &file_peer_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -858,7 +910,7 @@ func (x *MetricsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsQuery.ProtoReflect.Descriptor instead.
 func (*MetricsQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{8}
+	return file_peer_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *MetricsQuery) GetQuery() string {
@@ -966,7 +1018,7 @@ type Tally struct {
 
 func (x *Tally) Reset() {
 	*x = Tally{}
-	mi := &file_peer_proto_msgTypes[9]
+	mi := &file_peer_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -978,7 +1030,7 @@ func (x *Tally) String() string {
 func (*Tally) ProtoMessage() {}
 
 func (x *Tally) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[9]
+	mi := &file_peer_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -991,7 +1043,7 @@ func (x *Tally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tally.ProtoReflect.Descriptor instead.
 func (*Tally) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{9}
+	return file_peer_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Tally) GetSide() string {
@@ -1045,7 +1097,7 @@ type TagsQuery struct {
 
 func (x *TagsQuery) Reset() {
 	*x = TagsQuery{}
-	mi := &file_peer_proto_msgTypes[10]
+	mi := &file_peer_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1057,7 +1109,7 @@ func (x *TagsQuery) String() string {
 func (*TagsQuery) ProtoMessage() {}
 
 func (x *TagsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[10]
+	mi := &file_peer_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1070,7 +1122,7 @@ func (x *TagsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagsQuery.ProtoReflect.Descriptor instead.
 func (*TagsQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{10}
+	return file_peer_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *TagsQuery) GetScope() uint32 {
@@ -1145,7 +1197,7 @@ type TagValuesQuery struct {
 
 func (x *TagValuesQuery) Reset() {
 	*x = TagValuesQuery{}
-	mi := &file_peer_proto_msgTypes[11]
+	mi := &file_peer_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1157,7 +1209,7 @@ func (x *TagValuesQuery) String() string {
 func (*TagValuesQuery) ProtoMessage() {}
 
 func (x *TagValuesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[11]
+	mi := &file_peer_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1170,7 +1222,7 @@ func (x *TagValuesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValuesQuery.ProtoReflect.Descriptor instead.
 func (*TagValuesQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{11}
+	return file_peer_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *TagValuesQuery) GetTag() string {
@@ -1241,7 +1293,7 @@ type TagTraces struct {
 
 func (x *TagTraces) Reset() {
 	*x = TagTraces{}
-	mi := &file_peer_proto_msgTypes[12]
+	mi := &file_peer_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1253,7 +1305,7 @@ func (x *TagTraces) String() string {
 func (*TagTraces) ProtoMessage() {}
 
 func (x *TagTraces) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[12]
+	mi := &file_peer_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1266,7 +1318,7 @@ func (x *TagTraces) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagTraces.ProtoReflect.Descriptor instead.
 func (*TagTraces) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{12}
+	return file_peer_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *TagTraces) GetTokens() *TokenRanges {
@@ -1300,7 +1352,7 @@ type TokenRanges struct {
 
 func (x *TokenRanges) Reset() {
 	*x = TokenRanges{}
-	mi := &file_peer_proto_msgTypes[13]
+	mi := &file_peer_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1312,7 +1364,7 @@ func (x *TokenRanges) String() string {
 func (*TokenRanges) ProtoMessage() {}
 
 func (x *TokenRanges) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[13]
+	mi := &file_peer_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1325,7 +1377,7 @@ func (x *TokenRanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TokenRanges.ProtoReflect.Descriptor instead.
 func (*TokenRanges) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{13}
+	return file_peer_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *TokenRanges) GetFirst() []uint32 {
@@ -1352,7 +1404,7 @@ type IDRanges struct {
 
 func (x *IDRanges) Reset() {
 	*x = IDRanges{}
-	mi := &file_peer_proto_msgTypes[14]
+	mi := &file_peer_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1364,7 +1416,7 @@ func (x *IDRanges) String() string {
 func (*IDRanges) ProtoMessage() {}
 
 func (x *IDRanges) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[14]
+	mi := &file_peer_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1377,7 +1429,7 @@ func (x *IDRanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IDRanges.ProtoReflect.Descriptor instead.
 func (*IDRanges) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{14}
+	return file_peer_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *IDRanges) GetFirst() [][]byte {
@@ -1415,7 +1467,7 @@ type QueryResponse struct {
 
 func (x *QueryResponse) Reset() {
 	*x = QueryResponse{}
-	mi := &file_peer_proto_msgTypes[15]
+	mi := &file_peer_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1427,7 +1479,7 @@ func (x *QueryResponse) String() string {
 func (*QueryResponse) ProtoMessage() {}
 
 func (x *QueryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[15]
+	mi := &file_peer_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1440,7 +1492,7 @@ func (x *QueryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueryResponse.ProtoReflect.Descriptor instead.
 func (*QueryResponse) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{15}
+	return file_peer_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *QueryResponse) GetResult() []byte {
@@ -1525,7 +1577,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_peer_proto_msgTypes[16]
+	mi := &file_peer_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1537,7 +1589,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[16]
+	mi := &file_peer_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1550,7 +1602,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{16}
+	return file_peer_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Gap) GetCode() uint32 {
@@ -1588,7 +1640,7 @@ type Stats struct {
 
 func (x *Stats) Reset() {
 	*x = Stats{}
-	mi := &file_peer_proto_msgTypes[17]
+	mi := &file_peer_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1600,7 +1652,7 @@ func (x *Stats) String() string {
 func (*Stats) ProtoMessage() {}
 
 func (x *Stats) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[17]
+	mi := &file_peer_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1613,7 +1665,7 @@ func (x *Stats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stats.ProtoReflect.Descriptor instead.
 func (*Stats) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{17}
+	return file_peer_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Stats) GetTraces() int64 {
@@ -1671,7 +1723,7 @@ type Attribute struct {
 
 func (x *Attribute) Reset() {
 	*x = Attribute{}
-	mi := &file_peer_proto_msgTypes[18]
+	mi := &file_peer_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1683,7 +1735,7 @@ func (x *Attribute) String() string {
 func (*Attribute) ProtoMessage() {}
 
 func (x *Attribute) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[18]
+	mi := &file_peer_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1696,7 +1748,7 @@ func (x *Attribute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attribute.ProtoReflect.Descriptor instead.
 func (*Attribute) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{18}
+	return file_peer_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Attribute) GetKey() []byte {
@@ -1739,7 +1791,7 @@ type SearchResult struct {
 
 func (x *SearchResult) Reset() {
 	*x = SearchResult{}
-	mi := &file_peer_proto_msgTypes[19]
+	mi := &file_peer_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1751,7 +1803,7 @@ func (x *SearchResult) String() string {
 func (*SearchResult) ProtoMessage() {}
 
 func (x *SearchResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[19]
+	mi := &file_peer_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1764,7 +1816,7 @@ func (x *SearchResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchResult.ProtoReflect.Descriptor instead.
 func (*SearchResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{19}
+	return file_peer_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *SearchResult) GetTraces() []*TraceResult {
@@ -1811,7 +1863,7 @@ type TraceResult struct {
 
 func (x *TraceResult) Reset() {
 	*x = TraceResult{}
-	mi := &file_peer_proto_msgTypes[20]
+	mi := &file_peer_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1823,7 +1875,7 @@ func (x *TraceResult) String() string {
 func (*TraceResult) ProtoMessage() {}
 
 func (x *TraceResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[20]
+	mi := &file_peer_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1836,7 +1888,7 @@ func (x *TraceResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TraceResult.ProtoReflect.Descriptor instead.
 func (*TraceResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{20}
+	return file_peer_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *TraceResult) GetId() []byte {
@@ -1908,7 +1960,7 @@ type SpanSet struct {
 
 func (x *SpanSet) Reset() {
 	*x = SpanSet{}
-	mi := &file_peer_proto_msgTypes[21]
+	mi := &file_peer_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1920,7 +1972,7 @@ func (x *SpanSet) String() string {
 func (*SpanSet) ProtoMessage() {}
 
 func (x *SpanSet) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[21]
+	mi := &file_peer_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1933,7 +1985,7 @@ func (x *SpanSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpanSet.ProtoReflect.Descriptor instead.
 func (*SpanSet) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{21}
+	return file_peer_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *SpanSet) GetMatched() int64 {
@@ -1984,7 +2036,7 @@ type SpanResult struct {
 
 func (x *SpanResult) Reset() {
 	*x = SpanResult{}
-	mi := &file_peer_proto_msgTypes[22]
+	mi := &file_peer_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1996,7 +2048,7 @@ func (x *SpanResult) String() string {
 func (*SpanResult) ProtoMessage() {}
 
 func (x *SpanResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[22]
+	mi := &file_peer_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2009,7 +2061,7 @@ func (x *SpanResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpanResult.ProtoReflect.Descriptor instead.
 func (*SpanResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{22}
+	return file_peer_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *SpanResult) GetId() uint64 {
@@ -2060,7 +2112,7 @@ type ServiceStats struct {
 
 func (x *ServiceStats) Reset() {
 	*x = ServiceStats{}
-	mi := &file_peer_proto_msgTypes[23]
+	mi := &file_peer_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2072,7 +2124,7 @@ func (x *ServiceStats) String() string {
 func (*ServiceStats) ProtoMessage() {}
 
 func (x *ServiceStats) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[23]
+	mi := &file_peer_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2085,7 +2137,7 @@ func (x *ServiceStats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceStats.ProtoReflect.Descriptor instead.
 func (*ServiceStats) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{23}
+	return file_peer_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ServiceStats) GetName() []byte {
@@ -2139,7 +2191,7 @@ type MetricsResult struct {
 
 func (x *MetricsResult) Reset() {
 	*x = MetricsResult{}
-	mi := &file_peer_proto_msgTypes[24]
+	mi := &file_peer_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2151,7 +2203,7 @@ func (x *MetricsResult) String() string {
 func (*MetricsResult) ProtoMessage() {}
 
 func (x *MetricsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[24]
+	mi := &file_peer_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2164,7 +2216,7 @@ func (x *MetricsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsResult.ProtoReflect.Descriptor instead.
 func (*MetricsResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{24}
+	return file_peer_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *MetricsResult) GetStart() int64 {
@@ -2241,7 +2293,7 @@ type Series struct {
 
 func (x *Series) Reset() {
 	*x = Series{}
-	mi := &file_peer_proto_msgTypes[25]
+	mi := &file_peer_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2253,7 +2305,7 @@ func (x *Series) String() string {
 func (*Series) ProtoMessage() {}
 
 func (x *Series) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[25]
+	mi := &file_peer_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2266,7 +2318,7 @@ func (x *Series) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Series.ProtoReflect.Descriptor instead.
 func (*Series) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{25}
+	return file_peer_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Series) GetLabels() []*Attribute {
@@ -2337,7 +2389,7 @@ type Exemplar struct {
 
 func (x *Exemplar) Reset() {
 	*x = Exemplar{}
-	mi := &file_peer_proto_msgTypes[26]
+	mi := &file_peer_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2349,7 +2401,7 @@ func (x *Exemplar) String() string {
 func (*Exemplar) ProtoMessage() {}
 
 func (x *Exemplar) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[26]
+	mi := &file_peer_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2362,7 +2414,7 @@ func (x *Exemplar) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exemplar.ProtoReflect.Descriptor instead.
 func (*Exemplar) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{26}
+	return file_peer_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Exemplar) GetLabels() []*Attribute {
@@ -2408,7 +2460,7 @@ type TagsResult struct {
 
 func (x *TagsResult) Reset() {
 	*x = TagsResult{}
-	mi := &file_peer_proto_msgTypes[27]
+	mi := &file_peer_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2420,7 +2472,7 @@ func (x *TagsResult) String() string {
 func (*TagsResult) ProtoMessage() {}
 
 func (x *TagsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[27]
+	mi := &file_peer_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2433,7 +2485,7 @@ func (x *TagsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagsResult.ProtoReflect.Descriptor instead.
 func (*TagsResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{27}
+	return file_peer_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *TagsResult) GetScopes() []*ScopeTags {
@@ -2495,7 +2547,7 @@ type ScopeTags struct {
 
 func (x *ScopeTags) Reset() {
 	*x = ScopeTags{}
-	mi := &file_peer_proto_msgTypes[28]
+	mi := &file_peer_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2507,7 +2559,7 @@ func (x *ScopeTags) String() string {
 func (*ScopeTags) ProtoMessage() {}
 
 func (x *ScopeTags) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[28]
+	mi := &file_peer_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2520,7 +2572,7 @@ func (x *ScopeTags) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScopeTags.ProtoReflect.Descriptor instead.
 func (*ScopeTags) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{28}
+	return file_peer_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *ScopeTags) GetScope() uint32 {
@@ -2553,7 +2605,7 @@ type TagValuesResult struct {
 
 func (x *TagValuesResult) Reset() {
 	*x = TagValuesResult{}
-	mi := &file_peer_proto_msgTypes[29]
+	mi := &file_peer_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2565,7 +2617,7 @@ func (x *TagValuesResult) String() string {
 func (*TagValuesResult) ProtoMessage() {}
 
 func (x *TagValuesResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[29]
+	mi := &file_peer_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2578,7 +2630,7 @@ func (x *TagValuesResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValuesResult.ProtoReflect.Descriptor instead.
 func (*TagValuesResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{29}
+	return file_peer_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *TagValuesResult) GetValues() []*TagValue {
@@ -2648,7 +2700,7 @@ type TagValue struct {
 
 func (x *TagValue) Reset() {
 	*x = TagValue{}
-	mi := &file_peer_proto_msgTypes[30]
+	mi := &file_peer_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2660,7 +2712,7 @@ func (x *TagValue) String() string {
 func (*TagValue) ProtoMessage() {}
 
 func (x *TagValue) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[30]
+	mi := &file_peer_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2673,7 +2725,7 @@ func (x *TagValue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValue.ProtoReflect.Descriptor instead.
 func (*TagValue) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{30}
+	return file_peer_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *TagValue) GetType() uint32 {
@@ -2711,7 +2763,7 @@ type MetricsResult_Function struct {
 
 func (x *MetricsResult_Function) Reset() {
 	*x = MetricsResult_Function{}
-	mi := &file_peer_proto_msgTypes[31]
+	mi := &file_peer_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2723,7 +2775,7 @@ func (x *MetricsResult_Function) String() string {
 func (*MetricsResult_Function) ProtoMessage() {}
 
 func (x *MetricsResult_Function) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[31]
+	mi := &file_peer_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2736,7 +2788,7 @@ func (x *MetricsResult_Function) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsResult_Function.ProtoReflect.Descriptor instead.
 func (*MetricsResult_Function) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{24, 0}
+	return file_peer_proto_rawDescGZIP(), []int{25, 0}
 }
 
 func (x *MetricsResult_Function) GetFunction() uint32 {
@@ -2786,7 +2838,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x04otlp\x18\x03 \x01(\fR\x04otlp\x12\x18\n" +
 	"\aversion\x18\x04 \x01(\rR\aversion\x12\x1a\n" +
 	"\breceived\x18\x05 \x01(\x03R\breceived\"\x0e\n" +
-	"\fPushResponse\"\xe7\x05\n" +
+	"\fPushResponse\"\x81\a\n" +
 	"\fQueryRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12)\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x16\n" +
@@ -2808,8 +2860,14 @@ const file_peer_proto_rawDesc = "" +
 	"\tview_time\x18\x10 \x01(\x03R\bviewTime\x12,\n" +
 	"\x05split\x18\x11 \x01(\v2\x16.ringctl.peer.v1.SplitR\x05split\x12\x14\n" +
 	"\x05waits\x18\x12 \x01(\rR\x05waits\x12&\n" +
-	"\x0fmax_trace_bytes\x18\x13 \x01(\x03R\rmaxTraceBytesB\a\n" +
-	"\x05query\"\x93\x01\n" +
+	"\x0fmax_trace_bytes\x18\x13 \x01(\x03R\rmaxTraceBytes\x12A\n" +
+	"\x06inputs\x18\x14 \x03(\v2).ringctl.peer.v1.QueryRequest.InputsEntryR\x06inputs\x1aU\n" +
+	"\vInputsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x120\n" +
+	"\x05value\x18\x02 \x01(\v2\x1a.ringctl.peer.v1.BlockListR\x05value:\x028\x01B\a\n" +
+	"\x05query\"\x1d\n" +
+	"\tBlockList\x12\x10\n" +
+	"\x03ids\x18\x01 \x03(\tR\x03ids\"\x93\x01\n" +
 	"\x05Split\x12\x12\n" +
 	"\x04step\x18\x01 \x01(\rR\x04step\x122\n" +
 	"\x05share\x18\x02 \x01(\v2\x1c.ringctl.peer.v1.TokenRangesR\x05share\x12\x16\n" +
@@ -3037,101 +3095,105 @@ func file_peer_proto_rawDescGZIP() []byte {
 }
 
 var file_peer_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
+var file_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 34)
 var file_peer_proto_goTypes = []any{
 	(Role)(0),                      // 0: ringctl.peer.v1.Role
 	(*PushRequest)(nil),            // 1: ringctl.peer.v1.PushRequest
 	(*PushResponse)(nil),           // 2: ringctl.peer.v1.PushResponse
 	(*QueryRequest)(nil),           // 3: ringctl.peer.v1.QueryRequest
-	(*Split)(nil),                  // 4: ringctl.peer.v1.Split
-	(*SplitReport)(nil),            // 5: ringctl.peer.v1.SplitReport
-	(*JobRequest)(nil),             // 6: ringctl.peer.v1.JobRequest
-	(*SearchQuery)(nil),            // 7: ringctl.peer.v1.SearchQuery
-	(*Position)(nil),               // 8: ringctl.peer.v1.Position
-	(*MetricsQuery)(nil),           // 9: ringctl.peer.v1.MetricsQuery
-	(*Tally)(nil),                  // 10: ringctl.peer.v1.Tally
-	(*TagsQuery)(nil),              // 11: ringctl.peer.v1.TagsQuery
-	(*TagValuesQuery)(nil),         // 12: ringctl.peer.v1.TagValuesQuery
-	(*TagTraces)(nil),              // 13: ringctl.peer.v1.TagTraces
-	(*TokenRanges)(nil),            // 14: ringctl.peer.v1.TokenRanges
-	(*IDRanges)(nil),               // 15: ringctl.peer.v1.IDRanges
-	(*QueryResponse)(nil),          // 16: ringctl.peer.v1.QueryResponse
-	(*Gap)(nil),                    // 17: ringctl.peer.v1.Gap
-	(*Stats)(nil),                  // 18: ringctl.peer.v1.Stats
-	(*Attribute)(nil),              // 19: ringctl.peer.v1.Attribute
-	(*SearchResult)(nil),           // 20: ringctl.peer.v1.SearchResult
-	(*TraceResult)(nil),            // 21: ringctl.peer.v1.TraceResult
-	(*SpanSet)(nil),                // 22: ringctl.peer.v1.SpanSet
-	(*SpanResult)(nil),             // 23: ringctl.peer.v1.SpanResult
-	(*ServiceStats)(nil),           // 24: ringctl.peer.v1.ServiceStats
-	(*MetricsResult)(nil),          // 25: ringctl.peer.v1.MetricsResult
-	(*Series)(nil),                 // 26: ringctl.peer.v1.Series
-	(*Exemplar)(nil),               // 27: ringctl.peer.v1.Exemplar
-	(*TagsResult)(nil),             // 28: ringctl.peer.v1.TagsResult
-	(*ScopeTags)(nil),              // 29: ringctl.peer.v1.ScopeTags
-	(*TagValuesResult)(nil),        // 30: ringctl.peer.v1.TagValuesResult
-	(*TagValue)(nil),               // 31: ringctl.peer.v1.TagValue
-	(*MetricsResult_Function)(nil), // 32: ringctl.peer.v1.MetricsResult.Function
+	(*BlockList)(nil),              // 4: ringctl.peer.v1.BlockList
+	(*Split)(nil),                  // 5: ringctl.peer.v1.Split
+	(*SplitReport)(nil),            // 6: ringctl.peer.v1.SplitReport
+	(*JobRequest)(nil),             // 7: ringctl.peer.v1.JobRequest
+	(*SearchQuery)(nil),            // 8: ringctl.peer.v1.SearchQuery
+	(*Position)(nil),               // 9: ringctl.peer.v1.Position
+	(*MetricsQuery)(nil),           // 10: ringctl.peer.v1.MetricsQuery
+	(*Tally)(nil),                  // 11: ringctl.peer.v1.Tally
+	(*TagsQuery)(nil),              // 12: ringctl.peer.v1.TagsQuery
+	(*TagValuesQuery)(nil),         // 13: ringctl.peer.v1.TagValuesQuery
+	(*TagTraces)(nil),              // 14: ringctl.peer.v1.TagTraces
+	(*TokenRanges)(nil),            // 15: ringctl.peer.v1.TokenRanges
+	(*IDRanges)(nil),               // 16: ringctl.peer.v1.IDRanges
+	(*QueryResponse)(nil),          // 17: ringctl.peer.v1.QueryResponse
+	(*Gap)(nil),                    // 18: ringctl.peer.v1.Gap
+	(*Stats)(nil),                  // 19: ringctl.peer.v1.Stats
+	(*Attribute)(nil),              // 20: ringctl.peer.v1.Attribute
+	(*SearchResult)(nil),           // 21: ringctl.peer.v1.SearchResult
+	(*TraceResult)(nil),            // 22: ringctl.peer.v1.TraceResult
+	(*SpanSet)(nil),                // 23: ringctl.peer.v1.SpanSet
+	(*SpanResult)(nil),             // 24: ringctl.peer.v1.SpanResult
+	(*ServiceStats)(nil),           // 25: ringctl.peer.v1.ServiceStats
+	(*MetricsResult)(nil),          // 26: ringctl.peer.v1.MetricsResult
+	(*Series)(nil),                 // 27: ringctl.peer.v1.Series
+	(*Exemplar)(nil),               // 28: ringctl.peer.v1.Exemplar
+	(*TagsResult)(nil),             // 29: ringctl.peer.v1.TagsResult
+	(*ScopeTags)(nil),              // 30: ringctl.peer.v1.ScopeTags
+	(*TagValuesResult)(nil),        // 31: ringctl.peer.v1.TagValuesResult
+	(*TagValue)(nil),               // 32: ringctl.peer.v1.TagValue
+	nil,                            // 33: ringctl.peer.v1.QueryRequest.InputsEntry
+	(*MetricsResult_Function)(nil), // 34: ringctl.peer.v1.MetricsResult.Function
 }
 var file_peer_proto_depIdxs = []int32{
 	0,  // 0: ringctl.peer.v1.PushRequest.role:type_name -> ringctl.peer.v1.Role
 	0,  // 1: ringctl.peer.v1.QueryRequest.role:type_name -> ringctl.peer.v1.Role
-	7,  // 2: ringctl.peer.v1.QueryRequest.search:type_name -> ringctl.peer.v1.SearchQuery
-	9,  // 3: ringctl.peer.v1.QueryRequest.metrics:type_name -> ringctl.peer.v1.MetricsQuery
-	11, // 4: ringctl.peer.v1.QueryRequest.tags:type_name -> ringctl.peer.v1.TagsQuery
-	12, // 5: ringctl.peer.v1.QueryRequest.tag_values:type_name -> ringctl.peer.v1.TagValuesQuery
-	4,  // 6: ringctl.peer.v1.QueryRequest.split:type_name -> ringctl.peer.v1.Split
-	14, // 7: ringctl.peer.v1.Split.share:type_name -> ringctl.peer.v1.TokenRanges
-	3,  // 8: ringctl.peer.v1.JobRequest.request:type_name -> ringctl.peer.v1.QueryRequest
-	14, // 9: ringctl.peer.v1.SearchQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	15, // 10: ringctl.peer.v1.SearchQuery.ids:type_name -> ringctl.peer.v1.IDRanges
-	14, // 11: ringctl.peer.v1.SearchQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	8,  // 12: ringctl.peer.v1.SearchQuery.after:type_name -> ringctl.peer.v1.Position
-	14, // 13: ringctl.peer.v1.MetricsQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	15, // 14: ringctl.peer.v1.MetricsQuery.ids:type_name -> ringctl.peer.v1.IDRanges
-	14, // 15: ringctl.peer.v1.MetricsQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	10, // 16: ringctl.peer.v1.MetricsQuery.recount:type_name -> ringctl.peer.v1.Tally
-	13, // 17: ringctl.peer.v1.TagsQuery.traces:type_name -> ringctl.peer.v1.TagTraces
-	13, // 18: ringctl.peer.v1.TagValuesQuery.traces:type_name -> ringctl.peer.v1.TagTraces
-	14, // 19: ringctl.peer.v1.TagTraces.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	14, // 20: ringctl.peer.v1.TagTraces.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	15, // 21: ringctl.peer.v1.TagTraces.ids:type_name -> ringctl.peer.v1.IDRanges
-	17, // 22: ringctl.peer.v1.QueryResponse.gaps:type_name -> ringctl.peer.v1.Gap
-	5,  // 23: ringctl.peer.v1.QueryResponse.split:type_name -> ringctl.peer.v1.SplitReport
-	21, // 24: ringctl.peer.v1.SearchResult.traces:type_name -> ringctl.peer.v1.TraceResult
-	18, // 25: ringctl.peer.v1.SearchResult.stats:type_name -> ringctl.peer.v1.Stats
-	17, // 26: ringctl.peer.v1.SearchResult.gaps:type_name -> ringctl.peer.v1.Gap
-	22, // 27: ringctl.peer.v1.TraceResult.sets:type_name -> ringctl.peer.v1.SpanSet
-	24, // 28: ringctl.peer.v1.TraceResult.services:type_name -> ringctl.peer.v1.ServiceStats
-	23, // 29: ringctl.peer.v1.SpanSet.spans:type_name -> ringctl.peer.v1.SpanResult
-	19, // 30: ringctl.peer.v1.SpanSet.attributes:type_name -> ringctl.peer.v1.Attribute
-	19, // 31: ringctl.peer.v1.SpanResult.attributes:type_name -> ringctl.peer.v1.Attribute
-	32, // 32: ringctl.peer.v1.MetricsResult.functions:type_name -> ringctl.peer.v1.MetricsResult.Function
-	18, // 33: ringctl.peer.v1.MetricsResult.stats:type_name -> ringctl.peer.v1.Stats
-	17, // 34: ringctl.peer.v1.MetricsResult.gaps:type_name -> ringctl.peer.v1.Gap
-	19, // 35: ringctl.peer.v1.Series.labels:type_name -> ringctl.peer.v1.Attribute
-	19, // 36: ringctl.peer.v1.Exemplar.labels:type_name -> ringctl.peer.v1.Attribute
-	29, // 37: ringctl.peer.v1.TagsResult.scopes:type_name -> ringctl.peer.v1.ScopeTags
-	18, // 38: ringctl.peer.v1.TagsResult.stats:type_name -> ringctl.peer.v1.Stats
-	17, // 39: ringctl.peer.v1.TagsResult.gaps:type_name -> ringctl.peer.v1.Gap
-	31, // 40: ringctl.peer.v1.TagValuesResult.values:type_name -> ringctl.peer.v1.TagValue
-	31, // 41: ringctl.peer.v1.TagValuesResult.next:type_name -> ringctl.peer.v1.TagValue
-	18, // 42: ringctl.peer.v1.TagValuesResult.stats:type_name -> ringctl.peer.v1.Stats
-	17, // 43: ringctl.peer.v1.TagValuesResult.gaps:type_name -> ringctl.peer.v1.Gap
-	26, // 44: ringctl.peer.v1.MetricsResult.Function.series:type_name -> ringctl.peer.v1.Series
-	27, // 45: ringctl.peer.v1.MetricsResult.Function.exemplars:type_name -> ringctl.peer.v1.Exemplar
-	10, // 46: ringctl.peer.v1.MetricsResult.Function.tallies:type_name -> ringctl.peer.v1.Tally
-	1,  // 47: ringctl.peer.v1.Replica.Push:input_type -> ringctl.peer.v1.PushRequest
-	3,  // 48: ringctl.peer.v1.Replica.Query:input_type -> ringctl.peer.v1.QueryRequest
-	6,  // 49: ringctl.peer.v1.Querier.RunJob:input_type -> ringctl.peer.v1.JobRequest
-	2,  // 50: ringctl.peer.v1.Replica.Push:output_type -> ringctl.peer.v1.PushResponse
-	16, // 51: ringctl.peer.v1.Replica.Query:output_type -> ringctl.peer.v1.QueryResponse
-	16, // 52: ringctl.peer.v1.Querier.RunJob:output_type -> ringctl.peer.v1.QueryResponse
-	50, // [50:53] is the sub-list for method output_type
-	47, // [47:50] is the sub-list for method input_type
-	47, // [47:47] is the sub-list for extension type_name
-	47, // [47:47] is the sub-list for extension extendee
-	0,  // [0:47] is the sub-list for field type_name
+	8,  // 2: ringctl.peer.v1.QueryRequest.search:type_name -> ringctl.peer.v1.SearchQuery
+	10, // 3: ringctl.peer.v1.QueryRequest.metrics:type_name -> ringctl.peer.v1.MetricsQuery
+	12, // 4: ringctl.peer.v1.QueryRequest.tags:type_name -> ringctl.peer.v1.TagsQuery
+	13, // 5: ringctl.peer.v1.QueryRequest.tag_values:type_name -> ringctl.peer.v1.TagValuesQuery
+	5,  // 6: ringctl.peer.v1.QueryRequest.split:type_name -> ringctl.peer.v1.Split
+	33, // 7: ringctl.peer.v1.QueryRequest.inputs:type_name -> ringctl.peer.v1.QueryRequest.InputsEntry
+	15, // 8: ringctl.peer.v1.Split.share:type_name -> ringctl.peer.v1.TokenRanges
+	3,  // 9: ringctl.peer.v1.JobRequest.request:type_name -> ringctl.peer.v1.QueryRequest
+	15, // 10: ringctl.peer.v1.SearchQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	16, // 11: ringctl.peer.v1.SearchQuery.ids:type_name -> ringctl.peer.v1.IDRanges
+	15, // 12: ringctl.peer.v1.SearchQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	9,  // 13: ringctl.peer.v1.SearchQuery.after:type_name -> ringctl.peer.v1.Position
+	15, // 14: ringctl.peer.v1.MetricsQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	16, // 15: ringctl.peer.v1.MetricsQuery.ids:type_name -> ringctl.peer.v1.IDRanges
+	15, // 16: ringctl.peer.v1.MetricsQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	11, // 17: ringctl.peer.v1.MetricsQuery.recount:type_name -> ringctl.peer.v1.Tally
+	14, // 18: ringctl.peer.v1.TagsQuery.traces:type_name -> ringctl.peer.v1.TagTraces
+	14, // 19: ringctl.peer.v1.TagValuesQuery.traces:type_name -> ringctl.peer.v1.TagTraces
+	15, // 20: ringctl.peer.v1.TagTraces.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	15, // 21: ringctl.peer.v1.TagTraces.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	16, // 22: ringctl.peer.v1.TagTraces.ids:type_name -> ringctl.peer.v1.IDRanges
+	18, // 23: ringctl.peer.v1.QueryResponse.gaps:type_name -> ringctl.peer.v1.Gap
+	6,  // 24: ringctl.peer.v1.QueryResponse.split:type_name -> ringctl.peer.v1.SplitReport
+	22, // 25: ringctl.peer.v1.SearchResult.traces:type_name -> ringctl.peer.v1.TraceResult
+	19, // 26: ringctl.peer.v1.SearchResult.stats:type_name -> ringctl.peer.v1.Stats
+	18, // 27: ringctl.peer.v1.SearchResult.gaps:type_name -> ringctl.peer.v1.Gap
+	23, // 28: ringctl.peer.v1.TraceResult.sets:type_name -> ringctl.peer.v1.SpanSet
+	25, // 29: ringctl.peer.v1.TraceResult.services:type_name -> ringctl.peer.v1.ServiceStats
+	24, // 30: ringctl.peer.v1.SpanSet.spans:type_name -> ringctl.peer.v1.SpanResult
+	20, // 31: ringctl.peer.v1.SpanSet.attributes:type_name -> ringctl.peer.v1.Attribute
+	20, // 32: ringctl.peer.v1.SpanResult.attributes:type_name -> ringctl.peer.v1.Attribute
+	34, // 33: ringctl.peer.v1.MetricsResult.functions:type_name -> ringctl.peer.v1.MetricsResult.Function
+	19, // 34: ringctl.peer.v1.MetricsResult.stats:type_name -> ringctl.peer.v1.Stats
+	18, // 35: ringctl.peer.v1.MetricsResult.gaps:type_name -> ringctl.peer.v1.Gap
+	20, // 36: ringctl.peer.v1.Series.labels:type_name -> ringctl.peer.v1.Attribute
+	20, // 37: ringctl.peer.v1.Exemplar.labels:type_name -> ringctl.peer.v1.Attribute
+	30, // 38: ringctl.peer.v1.TagsResult.scopes:type_name -> ringctl.peer.v1.ScopeTags
+	19, // 39: ringctl.peer.v1.TagsResult.stats:type_name -> ringctl.peer.v1.Stats
+	18, // 40: ringctl.peer.v1.TagsResult.gaps:type_name -> ringctl.peer.v1.Gap
+	32, // 41: ringctl.peer.v1.TagValuesResult.values:type_name -> ringctl.peer.v1.TagValue
+	32, // 42: ringctl.peer.v1.TagValuesResult.next:type_name -> ringctl.peer.v1.TagValue
+	19, // 43: ringctl.peer.v1.TagValuesResult.stats:type_name -> ringctl.peer.v1.Stats
+	18, // 44: ringctl.peer.v1.TagValuesResult.gaps:type_name -> ringctl.peer.v1.Gap
+	4,  // 45: ringctl.peer.v1.QueryRequest.InputsEntry.value:type_name -> ringctl.peer.v1.BlockList
+	27, // 46: ringctl.peer.v1.MetricsResult.Function.series:type_name -> ringctl.peer.v1.Series
+	28, // 47: ringctl.peer.v1.MetricsResult.Function.exemplars:type_name -> ringctl.peer.v1.Exemplar
+	11, // 48: ringctl.peer.v1.MetricsResult.Function.tallies:type_name -> ringctl.peer.v1.Tally
+	1,  // 49: ringctl.peer.v1.Replica.Push:input_type -> ringctl.peer.v1.PushRequest
+	3,  // 50: ringctl.peer.v1.Replica.Query:input_type -> ringctl.peer.v1.QueryRequest
+	7,  // 51: ringctl.peer.v1.Querier.RunJob:input_type -> ringctl.peer.v1.JobRequest
+	2,  // 52: ringctl.peer.v1.Replica.Push:output_type -> ringctl.peer.v1.PushResponse
+	17, // 53: ringctl.peer.v1.Replica.Query:output_type -> ringctl.peer.v1.QueryResponse
+	17, // 54: ringctl.peer.v1.Querier.RunJob:output_type -> ringctl.peer.v1.QueryResponse
+	52, // [52:55] is the sub-list for method output_type
+	49, // [49:52] is the sub-list for method input_type
+	49, // [49:49] is the sub-list for extension type_name
+	49, // [49:49] is the sub-list for extension extendee
+	0,  // [0:49] is the sub-list for field type_name
 }
 
 func init() { file_peer_proto_init() }
@@ -3152,7 +3214,7 @@ func file_peer_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_peer_proto_rawDesc), len(file_peer_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   32,
+			NumMessages:   34,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

@@ -32,6 +32,7 @@ type DigestRequest struct {
 	Owners        uint64                 `protobuf:"fixed64,4,opt,name=owners,proto3" json:"owners,omitempty"`                       // a hash of what the caller knows of the owners of tokens
 	ByContent     bool                   `protobuf:"varint,5,opt,name=by_content,json=byContent,proto3" json:"by_content,omitempty"` // the caller prefers keys that cover the content of spans to those of IDs and kind
 	Shards        uint64                 `protobuf:"fixed64,6,opt,name=shards,proto3" json:"shards,omitempty"`                       // a hash of the sizes of shards, which must be equal too for digests to compare; 0 for unknown
+	BlocksOf      string                 `protobuf:"bytes,7,opt,name=blocks_of,json=blocksOf,proto3" json:"blocks_of,omitempty"`     // a tenant, see DigestResponse.blocks
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -108,17 +109,26 @@ func (x *DigestRequest) GetShards() uint64 {
 	return 0
 }
 
+func (x *DigestRequest) GetBlocksOf() string {
+	if x != nil {
+		return x.BlocksOf
+	}
+	return ""
+}
+
 type DigestResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Now   int64                  `protobuf:"varint,1,opt,name=now,proto3" json:"now,omitempty"`
 	From  int64                  `protobuf:"varint,2,opt,name=from,proto3" json:"from,omitempty"` // digests are complete from here on; when that is after since, all tenants come, without cells.
 	// Replicas that know different owners cannot compare digests; from is now then.
-	Owners        uint64          `protobuf:"fixed64,4,opt,name=owners,proto3" json:"owners,omitempty"` // as in the request, of the replica that answers
-	Tenants       []*TenantDigest `protobuf:"bytes,3,rep,name=tenants,proto3" json:"tenants,omitempty"`
-	Complete      int64           `protobuf:"varint,5,opt,name=complete,proto3" json:"complete,omitempty"`                       // the replica has kept every span that it accepted since then; it may have lost earlier ones with a disk
-	ByContent     bool            `protobuf:"varint,6,opt,name=by_content,json=byContent,proto3" json:"by_content,omitempty"`    // the sums are of such keys
-	Started       int64           `protobuf:"varint,7,opt,name=started,proto3" json:"started,omitempty"`                         // when this process began its digests; 0 from a build that does not tell
-	KnowsWaits    bool            `protobuf:"varint,8,opt,name=knows_waits,json=knowsWaits,proto3" json:"knows_waits,omitempty"` // the replica reads KeysResponse.waited
+	Owners     uint64          `protobuf:"fixed64,4,opt,name=owners,proto3" json:"owners,omitempty"` // as in the request, of the replica that answers
+	Tenants    []*TenantDigest `protobuf:"bytes,3,rep,name=tenants,proto3" json:"tenants,omitempty"`
+	Complete   int64           `protobuf:"varint,5,opt,name=complete,proto3" json:"complete,omitempty"`                       // the replica has kept every span that it accepted since then; it may have lost earlier ones with a disk
+	ByContent  bool            `protobuf:"varint,6,opt,name=by_content,json=byContent,proto3" json:"by_content,omitempty"`    // the sums are of such keys
+	Started    int64           `protobuf:"varint,7,opt,name=started,proto3" json:"started,omitempty"`                         // when this process began its digests; 0 from a build that does not tell
+	KnowsWaits bool            `protobuf:"varint,8,opt,name=knows_waits,json=knowsWaits,proto3" json:"knows_waits,omitempty"` // the replica reads KeysResponse.waited
+	// The blocks of the tenant blocks_of whose spans were all counted before since, and are still offered for copying.
+	Blocks        []string `protobuf:"bytes,9,rep,name=blocks,proto3" json:"blocks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -207,6 +217,13 @@ func (x *DigestResponse) GetKnowsWaits() bool {
 		return x.KnowsWaits
 	}
 	return false
+}
+
+func (x *DigestResponse) GetBlocks() []string {
+	if x != nil {
+		return x.Blocks
+	}
+	return nil
 }
 
 // TenantDigest has one entry per cell in each list. A cell is the spans that distributors received in a quarter of a second.
@@ -563,7 +580,7 @@ var File_replica_proto protoreflect.FileDescriptor
 const file_replica_proto_rawDesc = "" +
 	"\n" +
 	"\rreplica.proto\x12\x0fringctl.peer.v1\x1a\n" +
-	"peer.proto\"\xb9\x01\n" +
+	"peer.proto\"\xd6\x01\n" +
 	"\rDigestRequest\x12)\n" +
 	"\x04role\x18\x01 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x18\n" +
 	"\areplica\x18\x02 \x01(\tR\areplica\x12\x14\n" +
@@ -571,7 +588,8 @@ const file_replica_proto_rawDesc = "" +
 	"\x06owners\x18\x04 \x01(\x06R\x06owners\x12\x1d\n" +
 	"\n" +
 	"by_content\x18\x05 \x01(\bR\tbyContent\x12\x16\n" +
-	"\x06shards\x18\x06 \x01(\x06R\x06shards\"\xfd\x01\n" +
+	"\x06shards\x18\x06 \x01(\x06R\x06shards\x12\x1b\n" +
+	"\tblocks_of\x18\a \x01(\tR\bblocksOf\"\x95\x02\n" +
 	"\x0eDigestResponse\x12\x10\n" +
 	"\x03now\x18\x01 \x01(\x03R\x03now\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\x03R\x04from\x12\x16\n" +
@@ -582,7 +600,8 @@ const file_replica_proto_rawDesc = "" +
 	"by_content\x18\x06 \x01(\bR\tbyContent\x12\x18\n" +
 	"\astarted\x18\a \x01(\x03R\astarted\x12\x1f\n" +
 	"\vknows_waits\x18\b \x01(\bR\n" +
-	"knowsWaits\"f\n" +
+	"knowsWaits\x12\x16\n" +
+	"\x06blocks\x18\t \x03(\tR\x06blocks\"f\n" +
 	"\fTenantDigest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x16\n" +
 	"\x06period\x18\x02 \x03(\x03R\x06period\x12\x14\n" +

@@ -22,14 +22,44 @@ import (
 // catalogBlocks adapts the catalog to what queriers, replicas and frontends need.
 type catalogBlocks struct {
 	*catalog.Catalog
-	marks *tracemarks.Store
+	marks    *tracemarks.Store
+	replicas map[peer.Role]*replica.Replica
 }
 
-func (e *Engine) blocks() catalogBlocks { return catalogBlocks{e.catalog, e.marks} }
+func (e *Engine) blocks() catalogBlocks { return catalogBlocks{e.catalog, e.marks, e.replicas} }
 
 // Open opens a block.
 func (b catalogBlocks) Open(ctx context.Context, tenantID, id string) (columnar.Source, error) {
+	if own := b.own(tenantID, id); own != nil {
+		return own, nil
+	}
 	return b.OpenSource(ctx, tenantID, id)
+}
+
+// OpenWithoutFields implements executor.FieldlessOpener.
+func (b catalogBlocks) OpenWithoutFields(ctx context.Context, tenantID, id string) (columnar.Source, error) {
+	if own := b.own(tenantID, id); own != nil {
+		return own, nil
+	}
+	return b.Catalog.OpenWithoutFields(ctx, tenantID, id)
+}
+
+// OpenTrace implements executor.TraceOpener.
+func (b catalogBlocks) OpenTrace(ctx context.Context, tenantID, id string, t trace.ID) (columnar.Source, error) {
+	if own := b.own(tenantID, id); own != nil {
+		return own, nil
+	}
+	return b.Catalog.OpenTrace(ctx, tenantID, id, t)
+}
+
+// own returns a block that a replica of this process still has on its disk, or nil.
+func (b catalogBlocks) own(tenantID, id string) columnar.Source {
+	for _, r := range b.replicas {
+		if own := r.OwnBlock(tenantID, id); own != nil {
+			return own
+		}
+	}
+	return nil
 }
 
 // Overlapping lists the blocks with spans in a time range, newest first.

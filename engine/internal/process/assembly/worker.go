@@ -66,7 +66,7 @@ func (e *Engine) openWorker() error {
 		Compaction: compactionRules(&e.cfg),
 		Tenant:     kept.compaction,
 		Reads:      e.blockReads, Announced: e.blockReads != nil,
-		Marks: e.marks, Open: e.blocks().Open,
+		Marks: e.marks, Open: e.catalog.OpenSource, OwnDirs: e.ownDirs,
 		BucketDisk: e.disks.blocks, ScratchDisk: e.disks.wal,
 		Changed: func(ctx context.Context) { _ = e.catalog.Refresh(ctx) }, // its next poll reports an error
 	}, e.bucket, ownedJobs{instance}, log, e.reg)
@@ -82,6 +82,14 @@ func (e *Engine) openWorker() error {
 		e.services = append(e.services, service{"lifecycle rules", e.watchLifecycle})
 	}
 	return nil
+}
+
+// ownDirs returns the folders in which the replicas of this process would have a block.
+func (e *Engine) ownDirs(tenantID, id string) (dirs []string) {
+	for _, r := range e.replicas {
+		dirs = append(dirs, r.Store().BlockDir(tenantID, id))
+	}
+	return dirs
 }
 
 // queriesNeedCores reports whether merges should give way. With more cores, the one of a merge matters little.

@@ -1,0 +1,252 @@
+package replica
+
+import (
+	"context"
+	"log/slog"
+	"math/rand/v2"
+	"path/filepath"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
+	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/bucket/local"
+	"github.com/ringctl/ringctl/engine/catalog"
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/query/metrics"
+	"github.com/ringctl/ringctl/engine/query/querytest"
+	"github.com/ringctl/ringctl/engine/recent"
+	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
+)
+
+// uploading is a cluster of replicas with real stores, which upload to one bucket.
+type uploading struct {
+	t      *testing.T
+	bucket *local.Bucket
+	peers  directPeers
+
+	mu     sync.Mutex
+	ring   *ring.Ring
+	metas  []*block.Meta
+	opened map[block.ID]bool // in the bucket
+}
+
+func newUploading(t *testing.T, rng *rand.Rand, ids ...string) *uploading {
+	t.Helper()
+	b, err := local.Open(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &uploading{t: t, bucket: b, peers: directPeers{}, opened: map[block.ID]bool{}}
+	c.deal(rng, ids)
+	for _, id := range ids {
+		store, err := recent.Open(recent.Config{
+			Dir: t.TempDir(), MaxAge: time.Duration(3+rng.IntN(4)) * time.Second, HoldBack: time.Second, KeepLocal: 12 * time.Second,
+			Upload: func(ctx context.Context, _, dir string, m *block.Meta) error { return c.add(m, block.Upload(ctx, b, dir, m)) },
+		}, slog.New(slog.DiscardHandler), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		cfg := Config{ID: id, Placement: NewPlacement(c.current, nil), BlocksAfter: time.Minute, Threads: 1, Now: time.Now}
+		c.peers[id] = New(cfg, store, ownFirst{c, id}, c.peers, slog.New(slog.DiscardHandler), nil)
+	}
+	c.peers.run(t)
+	return c
+}
+
+// deal gives the replicas new tokens.
+func (c *uploading) deal(rng *rand.Rand, ids []string) {
+	d := ring.NewDesc()
+	for _, id := range ids {
+		d.Instances[id] = ring.Instance{ID: id, Addr: id, State: ring.Active, Tokens: ring.RandomTokens(2, nil, rng)}
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.ring = ring.New(d, ring.Config{ReplicationFactor: 3})
+}
+
+func (c *uploading) current() *ring.Ring {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.ring
+}
+
+// add lists a block unless its upload has failed.
+func (c *uploading) add(m *block.Meta, err error) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err == nil {
+		c.metas = append(c.metas, m)
+	}
+	return err
+}
+
+func (c *uploading) visible() []*block.Meta {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return catalog.Visible(c.metas)
+}
+
+// ownFirst opens blocks as the process of a replica does.
+type ownFirst struct {
+	c  *uploading
+	id string
+}
+
+func (o ownFirst) Open(ctx context.Context, tenantID, id string) (columnar.Source, error) {
+	if own := o.c.peers[o.id].OwnBlock(tenantID, id); own != nil {
+		return own, nil
+	}
+	o.c.mu.Lock()
+	o.c.opened[id] = true
+	o.c.mu.Unlock()
+	return block.Open(ctx, o.c.bucket, tenantID, id, block.OpenOptions{})
+}
+
+// push sends a trace to its owners, except the one with an index.
+func (c *uploading) push(id trace.ID, otlp []byte, except int) {
+	token := trace.Token("t", id)
+	for keys, owners := range c.current().Ranges(ring.Write) {
+		for n, to := range owners {
+			if n != except && keys.First <= token && token <= keys.Last {
+				if err := c.peers[to.ID].Push(c.t.Context(), "t", otlp, time.Now()); err != nil {
+					c.t.Fatal(err)
+				}
+			}
+		}
+	}
+}
+
+// merge merges blocks in the process of a replica.
+func (c *uploading) merge(on *Replica, inputs []*block.Meta) {
+	job, dir := compactor.Job{Tenant: "t", Inputs: inputs}, c.t.TempDir()
+	for _, m := range inputs {
+		job.Replaces = append(append(job.Replaces, m.ID), m.Replaces...)
+	}
+	ownDirs := func(tenantID, id string) []string { return []string{on.store.BlockDir(tenantID, id)} }
+	m, err := compactor.MergeWithOwn(c.t.Context(), c.bucket, job, dir, ownDirs)
+	if err == nil {
+		err = c.add(m, compactor.Publish(c.t.Context(), c.bucket, filepath.Join(dir, "t", m.ID), m, time.Now()))
+	}
+	if err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+// count returns what a replica counts of the tokens that it owns, or false if it does not confirm.
+func (c *uploading) count(r *Replica, text string) (int, bool) {
+	now := time.Now().UnixNano()
+	req := metrics.Request{Query: text, Start: now - int64(time.Hour), End: now + int64(time.Hour), Instant: true, Tenant: "t"}
+	req.Tokens = []dedup.TokenRange{}
+	for _, keys := range ownedBy(r.cfg.ID, c.current()) {
+		req.Tokens = append(req.Tokens, dedup.TokenRange(keys))
+	}
+	q := &query.Request{Tenant: "t", Metrics: &req, Confirm: true, Inputs: map[string][]string{}}
+	for _, m := range c.visible() {
+		q.RecentBlocks, q.ExcludedBlocks = append(q.RecentBlocks, m.ID), append(append(q.ExcludedBlocks, m.ID), m.Replaces...)
+		if q.Inputs[m.ID] = m.Replaces; m.Level == 0 {
+			q.Inputs[m.ID] = []string{m.ID}
+		}
+	}
+	response, err := r.Query(c.t.Context(), q)
+	if err != nil || len(response.Missing) > 0 {
+		c.t.Fatalf("%s: got %+v and the error %v, want a result", r.cfg.ID, response, err)
+	}
+	if response.Incomplete != "" {
+		return 0, false
+	}
+	plan, err := metrics.Prepare(req)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	sum := 0.0
+	for _, s := range querytest.Series(c.t, plan, response.Metrics) {
+		sum += s.Values[0]
+	}
+	return int(sum), true
+}
+
+// Counts are exact whichever blocks a replica leaves out: with missed and repeated exports, merges of any blocks, own
+// blocks that expire, and tokens that move.
+func TestOwnBlocksCountLikeTheListedOnes(t *testing.T) {
+	spared := 0.0
+	for seed := range uint64(testsize.Pick(3, 30)) {
+		synctest.Test(t, func(t *testing.T) {
+			rng := rand.New(rand.NewPCG(seed, 3))
+			ids := []string{"a", "b", "c", "d"}[:3+seed%2]
+			c := newUploading(t, rng, ids...)
+			var traces []trace.ID
+			var exports [][]byte
+			for step := range 60 {
+				time.Sleep(700 * time.Millisecond) // virtual
+				traces = append(traces, trace.ID{byte(step), byte(seed), 1})
+				exports = append(exports, export(traces[step], 2))
+				c.push(traces[step], exports[step], rng.IntN(6))
+				r, listed := c.peers[ids[rng.IntN(len(ids))]], c.visible()
+				switch again := rng.IntN(len(traces)); rng.IntN(16) {
+				case 0, 1:
+					c.push(traces[again], exports[again], rng.IntN(6))
+				case 2, 3, 4:
+					if listed = slices.DeleteFunc(listed, func(*block.Meta) bool { return rng.IntN(3) == 0 }); len(listed) > 1 {
+						c.merge(r, listed[:min(len(listed), 2+rng.IntN(5))])
+					}
+				case 5:
+					if step > 20 && seed%2 == 1 {
+						c.deal(rng, ids)
+					}
+				}
+				owned, want := ownedBy(r.cfg.ID, c.current()), 0
+				for _, id := range traces {
+					if has(owned, trace.Token("t", id)) {
+						want += 2
+					}
+				}
+				text := []string{"{ } | count_over_time()", "{ nestedSetParent < 0 } | count_over_time()"}[step%2]
+				if got, confirmed := c.count(r, text); confirmed && got != want {
+					t.Fatalf("seed %d, step %d: %s counts %d spans for %s, want %d", seed, step, r.cfg.ID, got, text, want)
+				}
+			}
+			for _, r := range c.peers {
+				spared += testutil.ToFloat64(r.m.spared)
+			}
+		})
+	}
+	if spared < 100 {
+		t.Errorf("got %v blocks that were left out, want at least 100", spared)
+	}
+}
+
+// While the replicas agree, a query reads nothing from the bucket, before and after merges.
+func TestRefreshReadsOnlyOwnBlocks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newUploading(t, rand.New(rand.NewPCG(1, 1)), "a", "b", "c")
+		expect := func(when string, spans int) {
+			t.Helper()
+			got, confirmed := c.count(c.peers["a"], "{ } | count_over_time()")
+			if !confirmed || got != spans || len(c.opened) > 0 {
+				t.Fatalf("%s: got %d spans (confirmed: %v) and reads of %v, want %d and none", when, got, confirmed, c.opened, spans)
+			}
+		}
+		for n := range byte(2) {
+			c.push(trace.ID{n, 1}, export(trace.ID{n, 1}, 3), -1)
+			time.Sleep(2 * time.Second) // virtual
+			for _, r := range c.peers {
+				if err := r.store.Flush(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+			}
+			expect("after the uploads", 3+3*int(n))
+			c.merge(c.peers["b"], c.visible())
+			expect("after a merge", 3+3*int(n))
+		}
+	})
+}
