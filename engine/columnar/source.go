@@ -294,6 +294,8 @@ type Traces struct {
 	Offsets []uint32
 	// Perm lists the rows by trace. It is nil in segments that are sorted by trace.
 	Perm []uint32
+	// Distinct has traces that are known to have no span twice in the segment. It may be nil.
+	Distinct Bitmap
 }
 
 // SetRows adds the rows of the trace with an index to a bitmap.

@@ -19,6 +19,7 @@ type segment struct {
 	info     columnar.Info
 	overflow *block.OverflowIndex
 
+	index  *traceIndex
 	once   sync.Once
 	traces *columnar.Traces
 
@@ -29,7 +30,7 @@ type segment struct {
 
 // newSegment returns the segment of a snapshot.
 func newSegment(cols *block.Columns, bytes int64, k *headSummary) *segment {
-	s := &segment{cols: cols, overflow: k.overflow}
+	s := &segment{cols: cols, overflow: k.overflow, index: k.index}
 	s.byKey = sync.OnceValue(func() map[string][]*block.AttrColumn {
 		byKey := make(map[string][]*block.AttrColumn, len(cols.Attrs))
 		for i := range cols.Attrs {
@@ -53,11 +54,15 @@ type headSummary struct {
 	low, high  trace.ID
 	set        block.FieldSet
 	overflow   *block.OverflowIndex
+	index      *traceIndex
 }
 
 // summarize brings the summary up to date with a snapshot and returns a copy.
 func (h *head) summarize(cols *block.Columns) *headSummary {
 	k := &h.summary
+	if k.index == nil {
+		k.index = new(traceIndex)
+	}
 	duration := cols.Fixed[block.ColDuration].Ints
 	for ; k.rows < cols.Rows; k.rows++ {
 		start := cols.Start[k.rows]
@@ -163,35 +168,7 @@ func (s *segment) Table(_ context.Context, scope columnar.Scope) (*columnar.Tabl
 
 // Traces implements columnar.Segment: rows arrive in any order, so there is a Perm.
 func (s *segment) Traces(context.Context) (*columnar.Traces, error) {
-	s.once.Do(func() {
-		n := len(s.cols.IDs)
-		place := make([]uint32, n)
-		order := make([]uint32, n)
-		for i := range order {
-			order[i] = uint32(i)
-		}
-		slices.SortFunc(order, func(a, b uint32) int { return compareIDs(s.cols.IDs[a], s.cols.IDs[b]) })
-		t := &columnar.Traces{IDs: make([]trace.ID, n), Offsets: make([]uint32, n+1), Perm: make([]uint32, s.cols.Rows)}
-		for p, i := range order {
-			place[i], t.IDs[p] = uint32(p), s.cols.IDs[i]
-		}
-		for _, no := range s.cols.Trace {
-			t.Offsets[place[no]+1]++
-		}
-		for i := range n {
-			t.Offsets[i+1] += t.Offsets[i]
-		}
-		next := slices.Clone(t.Offsets)
-		for row, no := range s.cols.Trace {
-			p := &next[place[no]]
-			t.Perm[*p] = uint32(row)
-			*p++
-		}
-		for i := range n { // as a block has them, so that trees get the same numbers
-			block.SortByStart(t.Perm[t.Offsets[i]:t.Offsets[i+1]], s.cols.Start)
-		}
-		s.traces = t
-	})
+	s.once.Do(func() { s.traces = s.index.of(s.cols) })
 	return s.traces, nil
 }
 

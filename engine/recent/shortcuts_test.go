@@ -43,6 +43,14 @@ func (*bare) Name() string                   { return "bare" }
 func (b *bare) Segments() []columnar.Segment { return b.segments }
 func (b *bare) Info() *columnar.Info         { return &b.info }
 
+func (b *bare) Traces(ctx context.Context) (*columnar.Traces, error) {
+	t, err := b.Segment.Traces(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &columnar.Traces{IDs: t.IDs, Offsets: t.Offsets, Perm: t.Perm}, nil
+}
+
 func (b *bare) Columns(dst []columnar.Column, scope columnar.Scope, key string) []columnar.Column {
 	derived := []string{
 		columnar.KeyService, columnar.KeyContent, columnar.KeyNestedLeft, columnar.KeyNestedRight, columnar.KeyNestedParent,

@@ -39,6 +39,9 @@ func (p *segment) dropRepeated(ctx context.Context, only planner.IDs) error {
 	p.ensureLive()
 	asked := segmentTraces{seg: p}
 	for i, id := range t.IDs {
+		if t.Distinct != nil && t.Distinct.Has(uint32(i)) {
+			continue
+		}
 		if _, ok := only[id]; (ok || only == nil) && t.Offsets[i+1]-t.Offsets[i] > 1 {
 			asked.traces = append(asked.traces, sharedTrace{Number: uint32(i), Index: i})
 		}
