@@ -217,6 +217,17 @@ func (l *comparison) elementTest(v *columnar.Vector, set *codeSet, typ columnar.
 		return func(k uint32) bool { return l.matcher.int(v.Ints[k]) }
 	case v.Dict == nil && typ == columnar.String && l.matcher.accepts(typ):
 		return func(k uint32) bool { return l.matcher.str(v.TextAt(k)) }
+	case v.Dict == nil && v.Codes != nil && typ == columnar.Int: // such as kind and status in recent data
+		var small [8]bool
+		for i := range small {
+			small[i] = l.test(IntValue(traceql.TypeInt, int64(i)))
+		}
+		return func(k uint32) bool {
+			if code := v.Codes[k]; code < uint32(len(small)) {
+				return small[code]
+			}
+			return l.test(ValueAt(v, k, typ))
+		}
 	}
 	return func(k uint32) bool { return l.test(ValueAt(v, k, typ)) }
 }

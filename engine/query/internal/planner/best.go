@@ -151,17 +151,19 @@ func offerSegment[T Timed](
 	if err != nil {
 		return nil, err
 	}
-	live, err := s.TracesOf(s.Rows())
-	if err != nil {
-		return nil, err
+	own := columnar.NewBitmap(len(all.IDs))
+	copy(own, matching)
+	live := own.Clone() // of the traces that matter
+	for _, t := range shared {
+		if (Segment{Live: s.Rows(), Traces: all}).isLive(t.Number) {
+			live.Set(t.Number)
+		}
 	}
 	times, err := s.TraceTimes(live)
 	if err != nil {
 		return nil, err
 	}
 	timesOf := func(t uint32) timed { return timed{all.IDs[t], times.Start(t), times.End(t)} }
-	own := columnar.NewBitmap(len(all.IDs))
-	copy(own, matching)
 	for _, t := range shared {
 		if live.Has(t.Number) {
 			addPart(t.Index, timesOf(t.Number), own.Has(t.Number))
