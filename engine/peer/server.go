@@ -34,8 +34,15 @@ func ServerOptions() []grpc.ServerOption {
 		grpc.RPCDecompressor(smallRequests{}), //nolint:staticcheck // the only way to limit decompression alone
 		grpc.MaxConcurrentStreams(maxStreams), grpc.MaxRecvMsgSize(maxMessage), grpc.MaxSendMsgSize(maxMessage),
 		grpc.InitialWindowSize(1<<20), grpc.InitialConnWindowSize(8<<20),
+		grpc.ReadBufferSize(pushBuffer), grpc.NumStreamWorkers(streamWorkers),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 10 * time.Second, PermitWithoutStream: true}))
 }
+
+// pushBuffer lets a usual push pass in one system call.
+const pushBuffer = 256 << 10
+
+// streamWorkers is the number of goroutines that are reused for calls; a new one would have to grow its stack each time.
+const streamWorkers = 16
 
 // maxStreams bounds the calls in progress on one connection. Further calls of a node wait.
 const maxStreams = 5000

@@ -65,7 +65,8 @@ type Forwarder struct {
 // queue holds the spans for one generator, oldest first.
 type queue struct {
 	batches []*batch
-	sending bool // a goroutine works on it
+	sending bool          // a goroutine works on it
+	filled  chan struct{} // tells it that a batch is full
 }
 
 // batch holds spans of one tenant: the bytes of several exports, which together are one.
@@ -158,7 +159,7 @@ func (f *Forwarder) enqueue(addr, tenantID string, b *trace.Batch, keep func(t i
 	}
 	q := f.queues[addr]
 	if q == nil {
-		q = &queue{}
+		q = &queue{filled: make(chan struct{}, 1)}
 		f.queues[addr] = q
 	}
 	var last *batch
@@ -174,6 +175,9 @@ func (f *Forwarder) enqueue(addr, tenantID string, b *trace.Batch, keep func(t i
 	last.otlp = b.AppendSubset(last.otlp, keep)
 	last.spans += spans
 	f.bytes += int64(len(last.otlp) - before)
+	if len(last.otlp) >= fullBatch && len(q.filled) == 0 { // only the holder of f.mu sends
+		q.filled <- struct{}{}
+	}
 	if !q.sending {
 		q.sending = true
 		f.running.Go(func() { f.send(addr, q) })
@@ -203,12 +207,16 @@ func (f *Forwarder) release(b *batch) {
 
 var resendDelays = backoff.Policy{First: 50 * time.Millisecond, Max: 2 * time.Second}
 
-// linger delays the first call to an idle generator. Otherwise each small export would get a call of its own.
-const linger = 10 * time.Millisecond
+// linger delays the first call to an idle generator until a batch is full. Otherwise each export would get a call of its own, which takes as
+// much CPU time as counting a hundred spans.
+const linger = 250 * time.Millisecond
 
 // send empties the queue of one generator.
 func (f *Forwarder) send(addr string, q *queue) {
-	time.Sleep(linger)
+	select {
+	case <-q.filled:
+	case <-time.After(linger):
+	}
 	retry := 0
 	for b := f.next(q); b != nil; b = f.next(q) {
 		ctx, cancel := context.WithTimeout(context.Background(), f.cfg.PushTimeout)
