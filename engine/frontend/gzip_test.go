@@ -54,7 +54,7 @@ func unzipped(t *testing.T, b []byte) []byte {
 // inParts sends b as text that is made in elements of random length.
 func sendInParts(w *response, r *rand.Rand, b []byte) error {
 	out := &textStream{response: w, contentType: typeJSON, memory: responseMemory{ctx: context.Background()}}
-	text := out.begin()
+	var text []byte
 	for len(b) > 0 {
 		n := min(len(b), r.Intn(3000))
 		var err error
@@ -88,8 +88,8 @@ func TestTextIsSentUnchanged(t *testing.T) {
 				if zip {
 					got = unzipped(t, got)
 				}
-				if err != nil || !bytes.Equal(got, want) || zip != (accepted && size >= minCompress) || len(z.pending) > 0 {
-					t.Errorf("%d bytes, gzip %v, in parts %v: got %d, gzip %v, %d chunks left, %v", size, accepted, parts, len(got), zip, len(z.pending), err)
+				if err != nil || !bytes.Equal(got, want) || zip != (accepted && size >= minCompress) {
+					t.Errorf("%d bytes, gzip %v, in parts %v: got %d, gzip %v, %v", size, accepted, parts, len(got), zip, err)
 				}
 			}
 		}
@@ -118,10 +118,6 @@ func TestClientLeaves(t *testing.T) {
 			z := &response{ResponseWriter: &gone{httptest.NewRecorder(), left}, acceptsGzip: accepted}
 			if err := sendInParts(z, r, noise); !errors.Is(err, io.ErrClosedPipe) {
 				t.Errorf("after %d bytes: %v", left, err)
-			}
-			z.close()
-			if len(z.pending) > 0 {
-				t.Errorf("after %d bytes: %d chunks are still compressed", left, len(z.pending))
 			}
 		}
 	}

@@ -63,7 +63,6 @@ func (f *Frontend) handler(op string, handle endpoint) http.Handler {
 			}
 			return handle(s, out, r)
 		})
-		out.close()
 		switch {
 		case err == nil:
 		case out.started:

@@ -148,7 +148,7 @@ func (s *session) finishMetrics(plan *metrics.Plan, r *result, memory responseMe
 
 // encodeRange sends a tempopb.QueryRangeResponse. Steps without a value are omitted.
 func (m *metricsResult) encodeRange(out *textStream) (err error) {
-	b := append(out.begin(), `{"series":[`...)
+	b := []byte(`{"series":[`)
 	var stamps [][]byte // the start of the sample of each step
 	for i := range m.Series {
 		if i > 0 {
@@ -206,7 +206,7 @@ func appendMillis(b []byte, ns int64) []byte {
 
 // encodeInstant sends a tempopb.QueryInstantResponse.
 func (m *metricsResult) encodeInstant(out *textStream) (err error) {
-	b := append(out.begin(), `{"series":[`...)
+	b := []byte(`{"series":[`)
 	first := true
 	for i := range m.Series {
 		series := &m.Series[i]

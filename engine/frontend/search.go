@@ -77,7 +77,7 @@ const noRoot = "<root span not yet received>"
 
 // encodeSearch sends a tempopb.SearchResponse. The generated encoder would take longer than most searches.
 func encodeSearch(out *textStream, found *result, padTraceIDs bool) error {
-	b := append(out.begin(), `{"traces":[`...)
+	b := []byte(`{"traces":[`)
 	for i := range found.Search.Traces {
 		if i > 0 {
 			b = append(b, ',')

@@ -99,7 +99,7 @@ func (s *session) serveTraceV2(w *response, r *http.Request) error {
 
 // encodeTrace sends a trace as JSON between two texts.
 func encodeTrace(out *textStream, before string, otlp []byte, o trace.JSONOptions, after []byte) error {
-	b, err := trace.StreamJSON(append(out.begin(), before...), otlp, o, out.flush)
+	b, err := trace.StreamJSON([]byte(before), otlp, o, out.flush)
 	if err != nil {
 		return err
 	}
