@@ -3,7 +3,7 @@
 // # A tour
 //
 // [Plan] returns the merges that are due for a tenant. It groups blocks that ended
-// in the same hour and have the same level, small ones first, and prefers blocks
+// in the same hour and have the same level, small or old ones first, and prefers blocks
 // that overlap in time, because they may contain copies of the same spans.
 // [Expired] returns the blocks beyond the retention. [Replaced] returns the blocks
 // whose spans are all in merged blocks that every reader has noticed by now. These

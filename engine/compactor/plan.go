@@ -247,9 +247,15 @@ func (g group) minInputs(cfg *Config) int {
 // selectInputs divides the blocks of a group into jobs. Each job starts with the
 // smallest block, followed by the blocks that share most of its time range, then
 // the next smallest ones. Blocks larger than half the limits stay as they are.
+//
+// New blocks are all of one size, so their jobs start with the oldest instead. What is left are then the newest, which
+// wait for more. Older ones would be merged at once, into a small block that brings the next level's merge forward.
 func selectInputs(now time.Time, g group, blocks []*block.Meta, cfg *Config) (out [][]*block.Meta) {
 	left, maxHeld := slices.Clone(blocks), cfg.maxHeld()
 	slices.SortFunc(left, func(a, b *block.Meta) int {
+		if g.level == 0 && !a.Created.Equal(b.Created) {
+			return a.Created.Compare(b.Created)
+		}
 		return cmp.Or(cmp.Compare(a.Bytes(), b.Bytes()), a.Start.Compare(b.Start), cmp.Compare(a.ID, b.ID))
 	})
 	left = slices.DeleteFunc(left, func(m *block.Meta) bool {
@@ -260,6 +266,7 @@ func selectInputs(now time.Time, g group, blocks []*block.Meta, cfg *Config) (ou
 		job := Job{Inputs: fillJob(left, cfg, maxHeld)}
 		left = slices.DeleteFunc(left, func(m *block.Meta) bool { return slices.Contains(job.Inputs, m) })
 		if ready(now, g, job.Inputs, cfg) {
+			job.Inputs = withoutSeparated(job.Inputs, left)
 			slices.SortFunc(job.Inputs, func(a, b *block.Meta) int { return cmp.Or(a.Start.Compare(b.Start), cmp.Compare(a.ID, b.ID)) })
 			out = append(out, job.Inputs)
 		}
@@ -268,7 +275,7 @@ func selectInputs(now time.Time, g group, blocks []*block.Meta, cfg *Config) (ou
 }
 
 // fillJob selects the inputs of a job: the first block and others. The blocks must
-// be sorted by size.
+// be in the order of [selectInputs].
 func fillJob(left []*block.Meta, cfg *Config, maxHeld heldBytes) []*block.Meta {
 	seed := left[0]
 	rest := slices.Clone(left[1:])
@@ -286,6 +293,20 @@ func fillJob(left []*block.Meta, cfg *Config, maxHeld heldBytes) []*block.Meta {
 		}
 	}
 	return inputs
+}
+
+// withoutSeparated returns the inputs of a job except those with a likely copy among the other blocks. They wait for a
+// job with that copy, because the outputs of two jobs would both have their spans. If that concerns more than the blocks
+// of one moment, the times say nothing about copies.
+func withoutSeparated(inputs, others []*block.Meta) []*block.Meta {
+	const nearlyAll = 9 // see overlap
+	rest := slices.DeleteFunc(slices.Clone(inputs), func(m *block.Meta) bool {
+		return m.Level == 0 && slices.ContainsFunc(others, func(o *block.Meta) bool { return overlap(m, o) >= nearlyAll })
+	})
+	if len(rest) < 2 || len(inputs)-len(rest) >= usualReplicas {
+		return inputs
+	}
+	return rest
 }
 
 // overlap returns how much of the shorter block's time range both cover, in tenths
