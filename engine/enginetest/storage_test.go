@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -39,7 +41,8 @@ func TestHangingObjectStorage(t *testing.T) {
 		}
 	}))
 	defer server.Close()
-	n := single(t, t.TempDir(), fmt.Sprintf(`
+	dir := t.TempDir()
+	n := single(t, dir, fmt.Sprintf(`
 ingester: {max_block_duration: 1s, trace_idle_period: 200ms, complete_block_timeout: 1s}
 storage:
   trace:
@@ -61,7 +64,11 @@ storage:
 		return nil
 	})
 	recent := newTraffic(t, func() string { return n.addr("otlp-http") }, "", "recent")
-	n.kill() // forget open blocks
+	// The process must neither have the block open nor on its disk.
+	n.kill()
+	if err := os.RemoveAll(filepath.Join(dir, "wal")); err != nil {
+		t.Fatal(err)
+	}
 	n.launch()
 	n.ready()
 	a := api{base: n.http}
