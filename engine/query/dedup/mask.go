@@ -66,7 +66,7 @@ func (c *divider) maskTo(ctx context.Context, p *segment, tokens tokenSet, range
 	return nil
 }
 
-// tokenSet is a list of disjoint ranges in ascending order.
+// tokenSet is a list of ascending ranges that do not touch.
 type tokenSet []TokenRange
 
 // newTokenSet returns the union of ranges; nil stays nil.
@@ -78,7 +78,7 @@ func newTokenSet(ranges []TokenRange) tokenSet {
 	slices.SortFunc(sorted, func(a, b TokenRange) int { return cmp.Compare(a.First, b.First) })
 	set := tokenSet{}
 	for _, r := range sorted {
-		if n := len(set); n > 0 && r.First <= set[n-1].Last {
+		if n := len(set); n > 0 && uint64(r.First) <= uint64(set[n-1].Last)+1 {
 			set[n-1].Last = max(set[n-1].Last, r.Last)
 		} else if r.First <= r.Last {
 			set = append(set, r)

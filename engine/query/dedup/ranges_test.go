@@ -65,3 +65,18 @@ func TestSharesHaveEachIDOnceWhateverTheBlocksSay(t *testing.T) {
 		}
 	}
 }
+
+func TestHasAllTokens(t *testing.T) {
+	const top = ^uint32(0)
+	for _, c := range []struct {
+		ranges []TokenRange
+		want   bool
+	}{
+		{nil, true}, {[]TokenRange{}, false}, {[]TokenRange{{0, top}}, true}, {[]TokenRange{{6, top}, {0, 5}}, true},
+		{[]TokenRange{{0, 5}, {7, top}}, false}, {[]TokenRange{{1, top}}, false}, {[]TokenRange{{0, top}, {3, 4}}, true},
+	} {
+		if got := HasAllTokens(c.ranges); got != c.want {
+			t.Errorf("%v: got %v, want %v", c.ranges, got, c.want)
+		}
+	}
+}
