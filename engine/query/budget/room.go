@@ -118,8 +118,9 @@ func (b *Budget) WaitingValues() int {
 	return len(r.queue)
 }
 
-// WithRoom gives a new budget n bytes for the values of [Decode], which all budgets below it share. It returns b.
-// scarce reports whether the process is close to its memory limit, which halves the room. It may be nil.
+// WithRoom gives a new budget a room of n bytes for the values of [Decode], which all budgets below it share. It
+// returns b. Several values take at most half of the room, so a larger one waits until it is alone.
+// scarce reports whether the process is close to its memory limit, see [Step]. It may be nil.
 func (b *Budget) WithRoom(n int64, scarce func() bool) *Budget {
 	b.room = &room{limit: n, scarce: scarce, open: map[any]*largeValue{}}
 	return b
@@ -207,10 +208,6 @@ func usesAny(user *Budget, values []*largeValue) bool {
 
 // admit gives room to the values of the queue, in order. The caller holds mu.
 func (r *room) admit() {
-	limit := r.limit
-	if len(r.queue) > 0 && r.scarce != nil && r.scarce() {
-		limit /= 2
-	}
 	for len(r.queue) > 0 {
 		next := r.queue[0]
 		need, returning := next.size, false
@@ -218,7 +215,7 @@ func (r *room) admit() {
 			need += v.size
 			returning = returning || slices.ContainsFunc(v.users, func(user *Budget) bool { return !usesAny(user, r.queue) })
 		}
-		if need > limit && returning {
+		if need > r.limit/2 && returning {
 			return
 		}
 		r.queue, r.admitted = slices.Delete(r.queue, 0, 1), append(r.admitted, next)

@@ -3,16 +3,18 @@ package budget_test
 import (
 	"context"
 	"errors"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
+	"weak"
 
 	"github.com/ringctl/ringctl/engine/query/budget"
 )
 
-// process has 100 bytes of room, and notes the values that are decoded in it.
+// process has room for values of 100 bytes together, and notes the values that are decoded in it.
 type process struct {
 	*testing.T
 	all *budget.Budget
@@ -23,7 +25,7 @@ type process struct {
 
 func inProcess(t *testing.T, f func(p *process)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) { f(&process{T: t, all: budget.New(0, "key").WithRoom(100, nil)}) })
+	synctest.Test(t, func(t *testing.T) { f(&process{T: t, all: budget.New(0, "key").WithRoom(200, nil)}) })
 }
 
 // step is a step of a query of its own.
@@ -213,4 +215,25 @@ func TestFewStepsRunWhileMemoryIsScarce(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestALargeValueIsFreedBeforeTheNextIsBuilt(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	inProcess(t, func(p *process) {
+		var last weak.Pointer[[150]byte]
+		for _, key := range []string{"a", "b"} {
+			s := p.step()
+			_, err := s.decode(key, 150, func(context.Context) (any, int64, error) {
+				if last.Value() != nil {
+					return nil, 0, errors.New("the last value is still in memory")
+				}
+				value := new([150]byte)
+				last = weak.Make(value)
+				return value, 150, nil
+			})
+			if s.end(); err != nil {
+				p.Errorf("%s: %v", key, err)
+			}
+		}
+	})
 }

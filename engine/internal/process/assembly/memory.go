@@ -46,7 +46,7 @@ func (e *Engine) newQueryMemory() budget.Bounds {
 	}
 	most := func(tenantID string) int64 { return cmp.Or(e.limits.limits(tenantID).Read.MaxQueryBytes, usual) }
 	return budget.Bounds{
-		All:     budget.New(c.MaxBytes, "querier.max_bytes").WithRoom(e.shares.LargeValues, e.accountant.IsTight),
+		All:     budget.New(c.MaxBytes, "querier.max_bytes").WithRoom(2*e.shares.LargeValues, e.accountant.IsTight),
 		Tenants: budget.NewTenants(most, "querier.max_bytes_per_tenant, or read.max_query_bytes in the tenant's overrides"),
 		Query:   c.MaxQueryBytes, Key: "querier.max_bytes_per_query", Refused: new(atomic.Int64),
 	}

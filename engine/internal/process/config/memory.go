@@ -29,7 +29,7 @@ func shares(c *Config) []share {
 	of := func(limit int64) memory.Shares { return memory.Divide(limit, 0, 1) }
 	recent := func(limit int64) int64 { return of(limit).Recent }
 	tenant := func(limit int64) int64 { return of(limit).RecentOfTenant }
-	buffer := func(limit int64) int64 { return of(limit).Buffer }
+	buffer := func(limit int64) int64 { return of(limit).Generator }
 	return []share{ // each after its parts
 		{&in.MaxTenantBytes, tenant, nil}, {&in.MaxNodeBytes, recent, []any{&in.MaxTenantBytes}},
 		{&live.MaxTenantBytes, tenant, nil}, {&live.MaxNodeBytes, recent, []any{&live.MaxTenantBytes}},
@@ -37,7 +37,7 @@ func shares(c *Config) []share {
 		{&q.MaxBytes, func(limit int64) int64 { return of(limit).Queries }, []any{&q.MaxQueryBytes, &q.MaxTenantBytes}},
 		{&c.Generator.MaxQueueBytes, buffer, nil}, {&c.Generator.MaxSeriesBytes, buffer, nil},
 		{&c.Generator.MaxPendingBytes, buffer, nil},
-		{&kafka.MaxBufferedBytes, buffer, []any{&kafka.MaxRecordBytes}},
+		{&kafka.MaxBufferedBytes, func(limit int64) int64 { return of(limit).Records }, []any{&kafka.MaxRecordBytes}},
 		{&c.Builder.Concurrency, func(limit int64) int64 { return max(limit/builderBytes, 1) }, nil},
 	}
 }

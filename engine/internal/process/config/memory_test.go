@@ -41,10 +41,10 @@ func TestSharesOfTheKafkaPath(t *testing.T) {
 		want  [2]int // MiB of records that wait for Kafka, partitions that are built at once
 	}{
 		{"", math.MaxInt64, [2]int{256, 2}},
-		{"", 1600 << 20, [2]int{100, 2}},
-		{"", 400 << 20, [2]int{25, 1}},
+		{"", 1600 << 20, [2]int{50, 2}},
+		{"", 400 << 20, [2]int{16, 1}},
 		{"", 100 << 20, [2]int{16, 1}},
-		{"block_builder: {concurrency: 2}", 400 << 20, [2]int{25, 2}},
+		{"block_builder: {concurrency: 2}", 400 << 20, [2]int{16, 2}},
 		{"ingest: {kafka: {producer_max_record_size_bytes: 41943040}}", 400 << 20, [2]int{40, 1}},
 	} {
 		cfg := Default(TargetAll, t.TempDir())

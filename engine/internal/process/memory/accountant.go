@@ -103,7 +103,7 @@ func (a *Accountant) settle() (used [classes]int64) {
 	reserved, limit := used[Ingest]+used[Queries]+used[Caches], int64(heap.limit)
 	used[Other] = max(a.uncached-reserved, 0)
 	left := limit/16*11 - reserved - used[Other]
-	a.caches.SetLimit(min(a.mostCached, max(left, limit/16, Least))) // with less, queries would fetch everything twice
+	a.caches.SetLimit(min(a.mostCached, max(left, leastCached(limit))))
 	a.tight.Store(left < limit/4)
 	a.scarce.Store(max(int64(heap.live), reserved) > limit/4*3)
 	used[Caches] += cached

@@ -1,10 +1,13 @@
 package memory
 
 import (
+	"context"
 	"math"
 	"runtime"
 	"runtime/debug"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/reads/lru"
 )
@@ -58,4 +61,19 @@ func TestTheRealHeapMakesMemoryScarce(t *testing.T) {
 		}
 	}
 	runtime.KeepAlive(held)
+}
+
+func TestScarcityEndsInAProcessThatMakesNoGarbage(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(100 << 20))
+	synctest.Test(t, func(t *testing.T) {
+		a, held := NewAccountant(0), make([]byte, 80<<20)
+		runtime.GC()
+		runtime.KeepAlive(held)
+		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
+		defer cancel()
+		before := a.IsScarce()
+		if err := a.Run(ctx); err != nil || !before || a.IsScarce() {
+			t.Errorf("got %v, scarce before: %t, and after: %t; want scarce only before", err, before, a.IsScarce())
+		}
+	})
 }

@@ -14,17 +14,18 @@ const Least = 16 << 20
 
 // Shares holds the most that each user of memory gets by default, in bytes.
 //
-// Few are full at the same time, so they overlap. The [Accountant] watches their sum: under pressure the caches,
-// LargeValues and Recent shrink, which leaves shares that together fit the limit.
+// The shares of ingest and queries, ReadAhead, and the least that the caches keep fit the limit together. The caches
+// grow beyond that only into memory that others leave, see [Accountant].
 type Shares struct {
 	// Ingest.
 	Recent, RecentOfTenant int64 // spans that are not in a block; a tenant uses the ingester or the live-store
 	Exports                int64 // in progress in the distributor
-	Buffer                 int64 // each of the generator's queue, series and pending spans, and the records for Kafka
+	Records                int64 // that Kafka has not confirmed
+	Generator              int64 // each of its queue, its series and its pending spans
 
 	// Queries.
 	Queries, Query int64 // results and working memory, of all and of one
-	LargeValues    int64 // that can only be decoded whole
+	LargeValues    int64 // that can only be decoded whole; a larger one waits until it is alone
 	// Threads evaluate one job. Each has buffers that no limit counts, and a container with little memory and no limit
 	// of CPU sees all cores of its host.
 	Threads int
@@ -44,13 +45,17 @@ func Divide(limit, cache int64, cores int) Shares {
 	}
 	useful := min(cache/2, 48<<20*int64(cores), 256<<20) // bytes that no core is ready to evaluate only wait in memory
 	return Shares{
-		Recent: part(5), RecentOfTenant: part(6), Exports: min(eighth, 256<<20), Buffer: part(16),
-		Queries: part(4), Query: part(5), LargeValues: 2 * eighth,
+		Recent: part(5), RecentOfTenant: part(6),
+		Exports: min(part(16), 256<<20), Records: part(32), Generator: part(16),
+		Queries: part(4), Query: part(5), LargeValues: eighth,
 		Threads: int(min(int64(cores), max(limit/threadBytes, 2))),
 		Cache:   cache, Metadata: max(cache/2, min(eighth, 128<<20)),
 		ReadAhead: max(useful, min(eighth/2, 32<<20), Least),
 	}
 }
+
+// leastCached returns the memory that the caches keep under pressure. With less, queries would fetch everything twice.
+func leastCached(limit int64) int64 { return max(limit/16, Least) }
 
 // DivideProcess is [Divide] for this process.
 func DivideProcess(cache int64) Shares {

@@ -16,13 +16,13 @@ func TestSharesForReadingFollowTheLimit(t *testing.T) {
 		machine          memlimit.Provider
 		want             [4]int64 // MiB: cache, metadata, read-ahead, large values
 	}{
-		{"configured cache", 5 << 20, 1 << 30, unknown, [4]int64{5, 128, 32, 256}},
-		{"soft limit", 0, 4 << 30, unknown, [4]int64{512, 256, 96, 1024}},
-		{"small soft limit", 0, 400 << 20, unknown, [4]int64{50, 50, 25, 100}},
-		{"tiny soft limit", 0, 40 << 20, unknown, [4]int64{16, 16, 16, 32}},
-		{"machine", 0, math.MaxInt64, memlimit.Limit(16 << 30), [4]int64{2048, 1024, 96, 4096}},
-		{"large machine", 0, math.MaxInt64, memlimit.Limit(1 << 40), [4]int64{4096, 2048, 96, 8192}},
-		{"unknown machine", 0, math.MaxInt64, unknown, [4]int64{256, 128, 96, 512}},
+		{"configured cache", 5 << 20, 1 << 30, unknown, [4]int64{5, 128, 32, 128}},
+		{"soft limit", 0, 4 << 30, unknown, [4]int64{512, 256, 96, 512}},
+		{"small soft limit", 0, 400 << 20, unknown, [4]int64{50, 50, 25, 50}},
+		{"tiny soft limit", 0, 40 << 20, unknown, [4]int64{16, 16, 16, 16}},
+		{"machine", 0, math.MaxInt64, memlimit.Limit(16 << 30), [4]int64{2048, 1024, 96, 2048}},
+		{"large machine", 0, math.MaxInt64, memlimit.Limit(1 << 40), [4]int64{4096, 2048, 96, 4096}},
+		{"unknown machine", 0, math.MaxInt64, unknown, [4]int64{256, 128, 96, 256}},
 	} {
 		s := Divide(usable(tt.soft, tt.machine), tt.configured, 2)
 		if got := [4]int64{s.Cache >> 20, s.Metadata >> 20, s.ReadAhead >> 20, s.LargeValues >> 20}; got != tt.want {
@@ -39,10 +39,11 @@ func TestThreadsFollowTheCoresAndTheMemory(t *testing.T) {
 	}
 }
 
-func TestFullSharesFitTheLimitWhileMemoryIsScarce(t *testing.T) {
+func TestFullSharesFitTheLimit(t *testing.T) {
 	for limit := int64(400 << 20); limit < 1<<40; limit += limit / 4 {
 		s := Divide(limit, 0, 64)
-		if sum := s.Recent/4 + s.Exports + 4*s.Buffer + s.Queries + s.LargeValues/2 + limit/16 + s.ReadAhead; sum > limit {
+		ingest, queries := s.Recent+s.Exports+s.Records+3*s.Generator, s.Queries+s.LargeValues
+		if sum := ingest + queries + s.ReadAhead + leastCached(limit); sum > limit {
 			t.Errorf("got shares of %d MiB, want at most the limit of %d", sum>>20, limit>>20)
 		}
 	}
