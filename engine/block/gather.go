@@ -1,6 +1,9 @@
 package block
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/ringctl/ringctl/engine/block/parquet"
 )
 
@@ -24,7 +27,6 @@ type gatherer struct {
 	mask       []byte // 1 for the rows of ints that have a value
 	decoded    []int64
 	pairs      []pair
-	spare      []pair
 	out        Column
 }
 
@@ -196,25 +198,8 @@ func (g *gatherer) finishInts() *Column {
 	return &Column{Rows: notNil(g.out.Rows), Ints: g.out.Ints}
 }
 
-// sortPairs sorts the pairs by row, one byte after the other. With hundreds of sparse columns, comparing them would be
-// a tenth of the time of a block.
 func (g *gatherer) sortPairs() {
-	for shift := 0; g.rows>>shift > 0 && len(g.pairs) > 1; shift += 8 {
-		var next [257]uint32
-		for _, p := range g.pairs {
-			next[p.row>>shift&0xff+1]++
-		}
-		for digit := range 256 {
-			next[digit+1] += next[digit]
-		}
-		sorted := sized(g.spare, len(g.pairs))
-		for _, p := range g.pairs {
-			digit := p.row >> shift & 0xff
-			sorted[next[digit]] = p
-			next[digit]++
-		}
-		g.pairs, g.spare = sorted, g.pairs
-	}
+	slices.SortStableFunc(g.pairs, func(a, b pair) int { return cmp.Compare(a.row, b.row) })
 }
 
 func notNil(rows []uint32) []uint32 {

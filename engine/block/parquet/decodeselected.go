@@ -46,10 +46,6 @@ type selection struct {
 
 // addRun adds n rows. Those with a bit in present have a value; nil stands for all.
 func (s *selection) addRun(first, n int, present []byte) {
-	if n == 1 && present == nil && first>>6 < len(s.wanted) && s.wanted[first>>6]>>(first&63)&1 == 0 {
-		s.values++
-		return
-	}
 	rows, places, values := s.rows, s.places, s.values
 	for at := 0; at < n; at += 64 {
 		has := presentWord(present, at, n)
@@ -112,11 +108,6 @@ func nextRun(src []byte, width int) (n int, packed bool, run, rest []byte, err e
 // eachPresentRun visits the runs of definition levels that have values; see selection.addRun.
 func eachPresentRun(levels []byte, p PageInfo, visit func(first, n int, present []byte)) error {
 	for at := 0; at < p.Rows; {
-		if nulls, size := singleAfterNulls(levels); size > 0 && at+nulls < p.Rows {
-			visit(p.First+at+nulls, 1, nil)
-			levels, at = levels[size:], at+nulls+1
-			continue
-		}
 		n, packed, run, rest, err := nextRun(levels, 1)
 		switch n = min(n, p.Rows-at); {
 		case err != nil || (!packed && run[0] > 1):
@@ -129,22 +120,6 @@ func eachPresentRun(levels []byte, p PageInfo, visit func(first, n int, present 
 		levels, at = rest, at+n
 	}
 	return nil
-}
-
-// singleAfterNulls reads a run of fewer than 8,192 nulls and a run of one value. The levels of a rare attribute have
-// little else. It returns the bytes of both runs, or 0 if the levels begin otherwise.
-func singleAfterNulls(levels []byte) (nulls, size int) {
-	if len(levels) < 8 {
-		return 0, 0
-	}
-	const rest = 0x01_02_00 // the level 0, the header of a run of one, the level 1
-	word := binary.LittleEndian.Uint64(levels)
-	long := word >> 7 & 1 // the first header has a second byte; a branch could not be predicted
-	header := word&0x7f | (word>>8&0xff)*long<<7
-	if header == 0 || header&(1<<14|1) != 0 || word>>(8+8*long)&0xffffff != rest {
-		return 0, 0
-	}
-	return int(header >> 1), int(4 + long)
 }
 
 // valuesAt appends those of the n values of body that are at d.places.

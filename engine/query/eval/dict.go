@@ -14,11 +14,7 @@ type codeSet struct {
 	n    int    // number of codes in the set
 	one  uint32 // the only code if n is 1
 	size int    // number of possible codes, null included
-	lut  []byte // one byte per code, 1 for codes in the set; only of small sets
 }
-
-// maxLUT bounds the size of codeSet.lut, which has to fit into the L1 cache.
-const maxLUT = 1 << 14
 
 func newCodeSet(size int) *codeSet { return &codeSet{bits: columnar.NewBitmap(size), size: size} }
 
@@ -105,10 +101,9 @@ func matchLiteral(d *columnar.Dict, m *matcher, set *codeSet, step func() error)
 	if n == 0 {
 		return nil
 	}
-	look := newRareSearch(m.literal, d.Arena)
 	at, tried := int(d.Offsets[0]), 0
 	for {
-		i := look.index(d.Arena[at:])
+		i := bytes.Index(d.Arena[at:], m.literal)
 		if i < 0 {
 			return nil
 		}
@@ -134,62 +129,6 @@ func matchLiteral(d *columnar.Dict, m *matcher, set *codeSet, step func() error)
 	}
 }
 
-// rareSearch searches for the rarest byte of a text first. That is many times faster than searching for the text, if
-// there are few false hits.
-type rareSearch struct {
-	text []byte
-	rare int // index in text of the byte to search for; -1: none is rare
-}
-
-// The frequency of bytes is estimated from a sample. One false hit in rareEnough bytes is acceptable.
-const (
-	sampled    = 1024
-	rareEnough = 24
-)
-
-// newRareSearch returns a search in data similar to like.
-func newRareSearch(text, like []byte) *rareSearch {
-	var counts [256]int
-	step := max(1, len(like)/sampled)
-	total := 0
-	for i := 0; i < len(like); i += step {
-		counts[like[i]]++
-		total++
-	}
-	f := &rareSearch{text: text}
-	for i, c := range text {
-		if counts[c] < counts[text[f.rare]] {
-			f.rare = i
-		}
-	}
-	if counts[text[f.rare]]*rareEnough > total {
-		f.rare = -1
-	}
-	return f
-}
-
-// index returns the index of the first text in b, or -1.
-func (f *rareSearch) index(b []byte) int {
-	if f.rare < 0 {
-		return bytes.Index(b, f.text)
-	}
-	for at := f.rare; at < len(b); at++ {
-		i := bytes.IndexByte(b[at:], f.text[f.rare])
-		if i < 0 {
-			return -1
-		}
-		at += i
-		first := at - f.rare
-		if first+len(f.text) > len(b) {
-			return -1
-		}
-		if bytes.Equal(b[first:first+len(f.text)], f.text) {
-			return first
-		}
-	}
-	return -1
-}
-
 // selectCodes adds the rows of within whose code is in the set to out. The codes of other rows may be invalid, because
 // they were not read.
 func selectCodes(codes []uint32, set *codeSet, within, out columnar.Bitmap) {
@@ -199,14 +138,6 @@ func selectCodes(codes []uint32, set *codeSet, within, out columnar.Bitmap) {
 				out.Set(row)
 			}
 		}
-		return
-	}
-	if set.n == 1 {
-		selectCode(codes, set.one, within, out)
-		return
-	}
-	if set.size <= maxLUT {
-		selectByLUT(codes, set.table(), within, out)
 		return
 	}
 	in := set.bits
@@ -227,49 +158,6 @@ func selectCodes(codes []uint32, set *codeSet, within, out columnar.Bitmap) {
 
 // isSparse reports whether visiting the rows one by one is faster than testing 64 at a time.
 func isSparse(rows columnar.Bitmap) bool { return rows.Count() < 16*len(rows) }
-
-// table returns one byte per code.
-func (s *codeSet) table() []byte {
-	if len(s.lut) != s.size {
-		s.lut = make([]byte, s.size)
-		for c, ok := s.bits.Next(0); ok; c, ok = s.bits.Next(c + 1) {
-			s.lut[c] = 1
-		}
-	}
-	return s.lut
-}
-
-func selectByLUT(codes []uint32, lut []byte, within, out columnar.Bitmap) {
-	for w, word := range within {
-		if word == 0 {
-			continue
-		}
-		block := codes[w<<6 : min(w<<6+64, len(codes))]
-		var hit uint64
-		for j, c := range block {
-			if int(c) < len(lut) {
-				hit |= uint64(lut[c]) << (j & 63)
-			}
-		}
-		out[w] |= hit & word
-	}
-}
-
-func selectCode(codes []uint32, code uint32, within, out columnar.Bitmap) {
-	for w, word := range within {
-		if word == 0 {
-			continue
-		}
-		block := codes[w<<6 : min(w<<6+64, len(codes))]
-		var hit uint64
-		for j, c := range block {
-			if c == code {
-				hit |= 1 << (j & 63)
-			}
-		}
-		out[w] |= hit & word
-	}
-}
 
 // selectInts adds the rows of within whose number matches to out.
 func selectInts(ints []int64, m *matcher, within, out columnar.Bitmap) {

@@ -1,31 +1,9 @@
 package eval
 
 import (
-	"bytes"
-	"math/rand"
 	"regexp"
 	"testing"
 )
-
-// TestRareSearch compares with bytes.Index on texts of few and of many different bytes.
-func TestRareSearch(t *testing.T) {
-	r := rand.New(rand.NewSource(1))
-	for round := range 2000 {
-		letters := 1 + r.Intn(30)
-		text := func(n int) []byte {
-			b := make([]byte, n)
-			for i := range b {
-				b[i] = byte('a' + r.Intn(letters))
-			}
-			return b
-		}
-		in := text(r.Intn(300))
-		want := text(2 + r.Intn(4))
-		if f := newRareSearch(want, in); f.index(in) != bytes.Index(in, want) {
-			t.Fatalf("round %d: %q in %q: %d, want %d", round, want, in, f.index(in), bytes.Index(in, want))
-		}
-	}
-}
 
 // TestCompileMatchesWhole compares with the anchored expression on texts with line ends.
 func TestCompileMatchesWhole(t *testing.T) {
