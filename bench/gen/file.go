@@ -194,9 +194,9 @@ type Request struct {
 
 // File is an open load file. Not safe for concurrent use.
 type File struct {
-	close func() error
-	r     io.Reader
-	base  uint64
+	f    io.Closer
+	r    io.Reader
+	base uint64
 }
 
 // Open opens a load file. Its window starts at base.
@@ -210,7 +210,7 @@ func Open(path string, base time.Time) (*File, error) {
 	if _, err := io.ReadFull(r, head); err != nil || string(head) != magic {
 		return nil, errors.Join(fmt.Errorf("%s is not a load file", path), f.Close())
 	}
-	return &File{f.Close, r, uint64(base.UnixNano())}, nil
+	return &File{f, r, uint64(base.UnixNano())}, nil
 }
 
 // Next returns the next request, or io.EOF at the end. The caller owns the body.
@@ -241,4 +241,4 @@ func (f *File) Next() (*Request, error) {
 }
 
 // Close closes the file.
-func (f *File) Close() error { return f.close() }
+func (f *File) Close() error { return f.f.Close() }

@@ -11,15 +11,23 @@ import (
 func Steady(spans int64, seed uint64, rate int, began time.Time) *File {
 	after := func(spans int64) time.Duration { return time.Duration(spans) * time.Second / time.Duration(rate) }
 	r, w := io.Pipe()
-	var wg sync.WaitGroup
-	wg.Go(func() {
+	p := &pipe{PipeReader: r}
+	p.writer.Go(func() {
 		truth := &Truth{}
 		w.CloseWithError(write(w, newModel(seed, truth), spans, func() time.Duration { return after(truth.Spans) }))
 	})
-	stop := func() error {
-		defer wg.Wait()
-		return r.Close()
-	}
 	// The first request of mixed traces has spans of the last one, and nearly all traces end within a second.
-	return &File{stop, r, uint64(began.Add(-after(mixedSpans) - time.Second).UnixNano())}
+	return &File{p, p, uint64(began.Add(-after(mixedSpans) - time.Second).UnixNano())}
+}
+
+// pipe is a load that a goroutine writes.
+type pipe struct {
+	*io.PipeReader
+	writer sync.WaitGroup
+}
+
+// Close ends the writer and waits for it.
+func (p *pipe) Close() error {
+	defer p.writer.Wait()
+	return p.PipeReader.Close()
 }
