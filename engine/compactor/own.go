@@ -14,8 +14,8 @@ import (
 	"github.com/ringctl/ringctl/engine/query/dedup"
 )
 
-// MergeWithOwn is [Merge] for a process that may have written some inputs itself. ownDirs, which may be nil, returns the
-// folders that may have a copy of a block.
+// MergeWithOwn is [Merge] for a process that may have written some inputs itself. ownDirs, which may be nil, returns
+// the folders that may have a copy of a block.
 //
 // It downloads none of these. Most spans of the other replicas' blocks are then copies, so it first reads only what
 // identifies their spans, about a third of the bytes, and merges without the blocks that add no span.
@@ -90,7 +90,8 @@ func withMoreSpans(
 	var sources []columnar.Source
 	for i, m := range slices.Concat(own, others) { // of several copies, the first counts
 		from, options := b, block.OpenOptions{Cache: cache, FewReads: true}
-		if options.Meta, err = block.ReadMeta(ctx, b, m.Tenant, m.ID); err != nil {
+		options.Meta, err = block.ReadMeta(ctx, b, m.Tenant, m.ID)
+		if err != nil {
 			return nil, err
 		}
 		if i < len(own) {

@@ -25,7 +25,8 @@ func TestMergeWithOwn(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			b, job := twoBlocks(t)
 			own, folder := job.Inputs[1], filepath.Join(t.TempDir(), "own")
-			copied := catalogtest.UploadBlock(t, b, "t", scriptNow, scriptNow, []catalogtest.Span{{Trace: 1, Number: 1}, {Trace: 3, Number: 5}})
+			copies := []catalogtest.Span{{Trace: 1, Number: 1}, {Trace: 3, Number: 5}}
+			copied := catalogtest.UploadBlock(t, b, "t", scriptNow, scriptNow, copies)
 			copied.Received = scriptNow.Add(1e9)
 			job.Inputs, job.Replaces = append(job.Inputs, copied), append(job.Replaces, copied.ID)
 			if err := block.Download(t.Context(), b, "t", own.ID, folder); err != nil {
@@ -54,7 +55,8 @@ func TestMergeWithOwn(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got, want := readAll(t, b), []int{1, 2, 3, 4, 5}; !slices.Equal(got, want) || !slices.Equal(m.Replaces, job.Replaces) {
+			got, want := readAll(t, b), []int{1, 2, 3, 4, 5}
+			if !slices.Equal(got, want) || !slices.Equal(m.Replaces, job.Replaces) {
 				t.Errorf("got the spans %v in place of %v, want %v in place of %v", got, m.Replaces, want, job.Replaces)
 			}
 			if got := len(fetched) > 0; got != c.fetches {

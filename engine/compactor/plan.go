@@ -296,8 +296,8 @@ func fillJob(left []*block.Meta, cfg *Config, maxHeld heldBytes) []*block.Meta {
 }
 
 // withoutSeparated returns the inputs of a job except those with a likely copy among the other blocks. They wait for a
-// job with that copy, because the outputs of two jobs would both have their spans. If that concerns more than the blocks
-// of one moment, the times say nothing about copies.
+// job with that copy, because the outputs of two jobs would both have their spans. If that concerns more than the
+// blocks of one moment, the times say nothing about copies.
 func withoutSeparated(inputs, others []*block.Meta) []*block.Meta {
 	const nearlyAll = 9 // see overlap
 	rest := slices.DeleteFunc(slices.Clone(inputs), func(m *block.Meta) bool {

@@ -166,7 +166,8 @@ func inputsOf(recent, old []Block) map[string][]string {
 		if overlapping(old, []Block{b}) != nil {
 			continue
 		}
-		if inputs[b.ID] = b.Replaces; len(b.Replaces) == 0 {
+		inputs[b.ID] = b.Replaces
+		if len(b.Replaces) == 0 {
 			inputs[b.ID] = []string{b.ID}
 		}
 	}

@@ -41,7 +41,7 @@ func ServerOptions() []grpc.ServerOption {
 // pushBuffer lets a usual push pass in one system call.
 const pushBuffer = 256 << 10
 
-// streamWorkers is the number of goroutines that are reused for calls; a new one would have to grow its stack each time.
+// streamWorkers is the number of goroutines that are reused for calls; a new one would have to grow its stack.
 const streamWorkers = 16
 
 // maxStreams bounds the calls in progress on one connection. Further calls of a node wait.

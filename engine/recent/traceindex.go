@@ -9,7 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// traceIndex orders the rows of a head by trace. Nearly every query has a snapshot of its own, which has a few more rows
+// traceIndex orders the rows of a head by trace. Nearly every query has a snapshot of its own, with a few more rows
 // than the last one, so the index sorts only the traces that have grown. It is safe for concurrent use.
 type traceIndex struct {
 	mu      sync.Mutex
@@ -26,9 +26,8 @@ func (x *traceIndex) of(cols *block.Columns) *columnar.Traces {
 	}
 	n := len(cols.IDs)
 	grown, from := rowsByTrace(cols, len(x.last.Perm))
-	t := columnar.Traces{
-		IDs: make([]trace.ID, n), Offsets: make([]uint32, n+1), Perm: make([]uint32, 0, cols.Rows), Distinct: columnar.NewBitmap(n),
-	}
+	t := columnar.Traces{IDs: make([]trace.ID, n), Offsets: make([]uint32, n+1), Perm: make([]uint32, 0, cols.Rows)}
+	t.Distinct = columnar.NewBitmap(n)
 	numbers, old := x.withNewTraces(cols.IDs), uint32(0)
 	for place, no := range numbers {
 		isDistinct := false
@@ -43,7 +42,8 @@ func (x *traceIndex) of(cols *block.Columns) *columnar.Traces {
 			block.SortByStart(rows, cols.Start) // as a block has them, so that trees get the same numbers
 			isDistinct = areDistinct(cols, rows)
 		}
-		if t.IDs[place], t.Offsets[place+1] = cols.IDs[no], uint32(len(t.Perm)); isDistinct {
+		t.IDs[place], t.Offsets[place+1] = cols.IDs[no], uint32(len(t.Perm))
+		if isDistinct {
 			t.Distinct.Set(uint32(place))
 		}
 	}

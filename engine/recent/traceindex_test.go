@@ -22,7 +22,8 @@ func TestTracesOfGrowingHead(t *testing.T) {
 			b.SetScope(&trace.Group{})
 			for range rng.IntN(30) {
 				id := byte(rng.IntN(60))
-				b.AddSpan(&trace.Span{TraceID: trace.ID{byte(rng.IntN(25)), 1}, SpanID: trace.SpanID{1, id}, Start: uint64(1 + id%7)})
+				of := trace.ID{byte(rng.IntN(25)), 1}
+				b.AddSpan(&trace.Span{TraceID: of, SpanID: trace.SpanID{1, id}, Start: uint64(1 + id%7)})
 			}
 			if _, _, err := h.add(b.Append(nil), 1); err != nil {
 				t.Fatal(err)
@@ -43,12 +44,14 @@ func TestTracesOfGrowingHead(t *testing.T) {
 				return cmp.Or(compareIDs(idOf(a), idOf(b)), cmp.Compare(s.cols.Start[a], s.cols.Start[b]))
 			})
 			if !slices.Equal(got.Perm, want) || len(got.IDs) != len(s.cols.IDs) {
-				t.Fatalf("seed %d: got the rows %v in %d traces, want %v in %d", seed, got.Perm, len(got.IDs), want, len(s.cols.IDs))
+				t.Fatalf("seed %d: got the rows %v in %d traces, want %v in %d",
+					seed, got.Perm, len(got.IDs), want, len(s.cols.IDs))
 			}
 			for n, id := range got.IDs {
 				rows, spans := got.Perm[got.Offsets[n]:got.Offsets[n+1]], map[int64]bool{}
 				for _, row := range rows {
-					if spans[h.span[row]] = true; idOf(row) != id {
+					spans[h.span[row]] = true
+					if idOf(row) != id {
 						t.Fatalf("seed %d: got a row of trace %s among those of %s", seed, idOf(row), id)
 					}
 				}

@@ -50,8 +50,11 @@ func newUploading(t *testing.T, rng *rand.Rand, ids ...string) *uploading {
 	c.deal(rng, ids)
 	for _, id := range ids {
 		store, err := recent.Open(recent.Config{
-			Dir: t.TempDir(), MaxAge: time.Duration(3+rng.IntN(4)) * time.Second, HoldBack: time.Second, KeepLocal: 12 * time.Second,
-			Upload: func(ctx context.Context, _, dir string, m *block.Meta) error { return c.add(m, block.Upload(ctx, b, dir, m)) },
+			Dir: t.TempDir(), MaxAge: time.Duration(3+rng.IntN(4)) * time.Second,
+			HoldBack: time.Second, KeepLocal: 12 * time.Second,
+			Upload: func(ctx context.Context, _, dir string, m *block.Meta) error {
+				return c.add(m, block.Upload(ctx, b, dir, m))
+			},
 		}, slog.New(slog.DiscardHandler), nil)
 		if err != nil {
 			t.Fatal(err)
@@ -145,15 +148,16 @@ func (c *uploading) merge(on *Replica, inputs []*block.Meta) {
 // count returns what a replica counts of the tokens that it owns, or false if it does not confirm.
 func (c *uploading) count(r *Replica, text string) (int, bool) {
 	now := time.Now().UnixNano()
-	req := metrics.Request{Query: text, Start: now - int64(time.Hour), End: now + int64(time.Hour), Instant: true, Tenant: "t"}
-	req.Tokens = []dedup.TokenRange{}
+	req := metrics.Request{Query: text, Start: now - int64(time.Hour), End: now + int64(time.Hour), Instant: true}
+	req.Tenant, req.Tokens = "t", []dedup.TokenRange{}
 	for _, keys := range ownedBy(r.cfg.ID, c.current()) {
 		req.Tokens = append(req.Tokens, dedup.TokenRange(keys))
 	}
 	q := &query.Request{Tenant: "t", Metrics: &req, Confirm: true, Inputs: map[string][]string{}}
 	for _, m := range c.visible() {
-		q.RecentBlocks, q.ExcludedBlocks = append(q.RecentBlocks, m.ID), append(append(q.ExcludedBlocks, m.ID), m.Replaces...)
-		if q.Inputs[m.ID] = m.Replaces; m.Level == 0 {
+		q.RecentBlocks, q.Inputs[m.ID] = append(q.RecentBlocks, m.ID), m.Replaces
+		q.ExcludedBlocks = append(append(q.ExcludedBlocks, m.ID), m.Replaces...)
+		if m.Level == 0 {
 			q.Inputs[m.ID] = []string{m.ID}
 		}
 	}
@@ -233,7 +237,8 @@ func TestRefreshReadsOnlyOwnBlocks(t *testing.T) {
 			t.Helper()
 			got, confirmed := c.count(c.peers["a"], "{ } | count_over_time()")
 			if !confirmed || got != spans || len(c.opened) > 0 {
-				t.Fatalf("%s: got %d spans (confirmed: %v) and reads of %v, want %d and none", when, got, confirmed, c.opened, spans)
+				t.Fatalf("%s: got %d spans (confirmed: %v) and reads of %v, want %d and none",
+					when, got, confirmed, c.opened, spans)
 			}
 		}
 		for n := range byte(2) {

@@ -26,7 +26,8 @@ func newMetrics(reg prometheus.Registerer, peersAhead func() float64) *counters 
 			Help: "Recent blocks that queries did not read, because this replica has their spans in its own."}),
 	}
 	if reg != nil {
-		reg.MustRegister(m.bytes, m.missing, m.repaired, m.unconfirmed, m.spared, prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "tempod_replica_peers_behind",
+		reg.MustRegister(m.spared)
+		reg.MustRegister(m.bytes, m.missing, m.repaired, m.unconfirmed, prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "tempod_replica_peers_behind",
 			Help: "Other replicas that may have spans which this one has not copied yet."}, peersAhead))
 	}
 	return m

@@ -388,7 +388,7 @@ func (s *sim) run() {
 		}
 	}
 	if s.exact == 0 || s.covered == 0 {
-		s.t.Errorf("got %d exact responses (%d partial) and %d covered blocks, want some of each", s.exact, s.partial, s.covered)
+		s.t.Errorf("got %d exact responses, %d partial, %d covered blocks; want some", s.exact, s.partial, s.covered)
 	}
 }
 

@@ -207,8 +207,8 @@ func (f *Forwarder) release(b *batch) {
 
 var resendDelays = backoff.Policy{First: 50 * time.Millisecond, Max: 2 * time.Second}
 
-// linger delays the first call to an idle generator until a batch is full. Otherwise each export would get a call of its own, which takes as
-// much CPU time as counting a hundred spans.
+// linger delays the first call to an idle generator, unless a batch is full. Otherwise each export would get a call of
+// its own, which takes about as much CPU time as counting its spans.
 const linger = 250 * time.Millisecond
 
 // send empties the queue of one generator.

@@ -146,7 +146,8 @@ func (c *divider) countOnce(ctx context.Context, d *division) (err error) {
 			return err
 		}
 		d.unnumbered = false
-		if d.shared, err = c.findShared(ctx, d.segments, sortedByID(d.segments)); err != nil {
+		d.shared, err = c.findShared(ctx, d.segments, sortedByID(d.segments))
+		if err != nil {
 			return err
 		}
 	}
