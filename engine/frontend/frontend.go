@@ -69,6 +69,8 @@ type Config struct {
 	// may have copies of these.
 	Replicated bool
 	RecentAge  time.Duration
+	// OwnAge is the time after their last span for which replicas usually still have the blocks that they uploaded.
+	OwnAge time.Duration
 	// TenantsWait has no effect.
 	//
 	// Deprecated: Replicas report spans that have waited, see [query.Waits].

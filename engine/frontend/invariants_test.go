@@ -39,6 +39,11 @@ func checkPlan(p *jobPlan, listed []Block, since time.Time) error {
 			readers[id] = append(readers[id], i)
 		}
 	}
+	for _, id := range first.OwnBlocks {
+		if first.CountOnce() || !slices.Contains(first.Blocks, id) {
+			return fmt.Errorf("invariant 2: replicas may read block %s, whose copies the first job does not merge", id)
+		}
+	}
 	if first.WholeTraces && !p.byID && len(p.jobs) > 1 {
 		return fmt.Errorf("invariant 5: %d jobs divide whole traces by time", len(p.jobs))
 	}
@@ -132,6 +137,9 @@ func TestPlansKeepTheirInvariants(t *testing.T) {
 			b := Block{ID: fmt.Sprint(i), Start: end - rng.Int64N(length), End: end, Bytes: 1 + rng.Int64N(9)}
 			if rng.IntN(10) == 0 {
 				b.Received, b.Replaces = querytest.Epoch, []string{fmt.Sprint("input of ", i)}
+			}
+			if i < 4 && b.Replaces == nil {
+				b.Received = b.End
 			}
 			s.list = append(s.list, b)
 		}

@@ -28,7 +28,7 @@ const (
 //  1. Only the first job queries replicas, and it excludes every listed block, with the blocks that it replaces. A
 //     replica keeps its copy of an uploaded block for a while; that copy is skipped exactly if the list has the block.
 //  2. Each block to read has one reader for each trace id: the first job as a recent block, one job that has it in
-//     Blocks, or all other jobs, whose ranges of ids then divide all ids.
+//     Blocks, or all other jobs, whose ranges of ids then divide all ids. OwnBlocks are among the first job's Blocks.
 //  3. If several places evaluate a request that counts once, a block that may share spans with replicas is a recent
 //     block. The replica that counts a token reads its recent data and those blocks together, and so sees the copies.
 //     A replica whose spans are older than the plan assumes says so, and the request is divided again.
@@ -79,6 +79,9 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string) jobPla
 	for _, b := range listed { // invariant 1: also blocks that are not read, whose spans the request does not want
 		first.ExcludedBlocks = append(append(first.ExcludedBlocks, b.ID), b.Replaces...)
 	}
+	if f.cfg.Replicated && f.cfg.OwnAge > 0 && !req.CountOnce() {
+		first.OwnBlocks, blocks = splitOwn(blocks, f.now().Add(-f.cfg.OwnAge))
+	}
 	switch n := s.jobCount(&req, len(blocks), len(queriers)); { // each case gives every block one reader (2)
 	case req.WholeTraces && (n > 1 || (cached && len(blocks) > 0)): // invariant 5
 		p.jobs, p.byID = divideByID(req, blocks, n), true
@@ -95,6 +98,7 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string) jobPla
 			p.jobs = append(p.jobs, &query.Job{Request: req, Blocks: blockIDs(group)})
 		}
 	}
+	first.Blocks = append(first.Blocks, first.OwnBlocks...)
 	if cached {
 		f.dropRanges(p.jobs, req.Tenant, w)
 	}
@@ -172,6 +176,18 @@ func inputsOf(recent, old []Block) map[string][]string {
 		}
 	}
 	return inputs
+}
+
+// splitOwn separates the blocks that replicas have uploaded since a time from the others.
+func splitOwn(blocks []Block, since time.Time) (own []string, others []Block) {
+	for _, b := range blocks {
+		if len(b.Replaces) == 0 && b.Received >= since.UnixNano() {
+			own = append(own, b.ID)
+		} else {
+			others = append(others, b)
+		}
+	}
+	return own, others
 }
 
 // splitByAge separates the blocks with spans that ended or arrived after a time from older ones.

@@ -119,6 +119,7 @@ func (s *scattered) RunJob(ctx context.Context, _ string, p *query.Job) (*query.
 func (s *scattered) frontend() *Frontend {
 	now := time.Unix(0, querytest.Epoch)
 	cfg := Config{Timeout: time.Minute, Replicated: true, RecentAge: recentAge, DefaultLimit: 20, MaxLimit: 100, CachedJobs: s.cached}
+	cfg.OwnAge = recentAge / 2
 	return New(cfg, s, s, s, func() time.Time { return now }, slog.New(slog.DiscardHandler), prometheus.NewRegistry())
 }
 

@@ -50,7 +50,8 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 		Version: versionOf(q), Role: role, Tenant: q.Tenant, Deletions: q.Deletions,
 		ExcludedBlocks: q.ExcludedBlocks, RecentBlocks: q.RecentBlocks, BoundaryBlocks: q.BoundaryBlocks, WholeTraces: q.WholeTraces, Confirm: q.Confirm, View: q.View,
 		ViewTime: q.ViewTime, Split: encodeSplit(q.Split), Waits: uint32(q.Waits), MaxTraceBytes: int64(q.MaxTraceBytes),
-		Inputs: mapValues(q.Inputs, func(ids []string) *peerpb.BlockList { return &peerpb.BlockList{Ids: ids} }),
+		Inputs:    mapValues(q.Inputs, func(ids []string) *peerpb.BlockList { return &peerpb.BlockList{Ids: ids} }),
+		OwnBlocks: q.OwnBlocks,
 	}
 	switch {
 	case q.TraceID != nil:
@@ -106,6 +107,7 @@ func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 		BoundaryBlocks: r.GetBoundaryBlocks(), WholeTraces: r.GetWholeTraces(), Confirm: r.GetConfirm(), View: r.GetView(),
 		ViewTime: r.GetViewTime(), Deletions: r.GetDeletions(), Waits: query.Waits(r.GetWaits()),
 		MaxTraceBytes: int(r.GetMaxTraceBytes()), Inputs: mapValues(r.GetInputs(), (*peerpb.BlockList).GetIds),
+		OwnBlocks: r.GetOwnBlocks(),
 	}
 	var err error
 	q.Split, err = decodeSplit(r.GetSplit())

@@ -30,6 +30,7 @@ func requests() map[string]*query.Request {
 	with := func(q query.Request) *query.Request {
 		q.Tenant, q.ExcludedBlocks, q.View, q.ViewTime = "team-a", []string{"b1", "b2"}, 1<<63, 1<<40
 		q.Waits, q.MaxTraceBytes = query.WaitsCovered, 5_000_000
+		q.Inputs, q.OwnBlocks = map[string][]string{"b": {"c", "d"}}, []string{"e"}
 		return &q
 	}
 	tokens := []dedup.TokenRange{{First: 0, Last: 5}, {First: 9, Last: ^uint32(0)}}

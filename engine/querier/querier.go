@@ -78,8 +78,17 @@ func (q *Querier) RunJob(ctx context.Context, job *query.Job) (*query.Response, 
 		plan = q.planner.Plan(&job.Request, nil)
 		wg.Go(func() { q.queryReplicas(ctx, plan, g) })
 	}
-	q.evaluate(ctx, q.open(ctx, job, &plan), g)
+	var late []string // only the responses of the replicas tell whether these must be read
+	if len(plan.Replicas) > 0 {
+		late = job.OwnBlocks
+	}
+	early := *job
+	early.Blocks = without(job.Blocks, late)
+	q.evaluate(ctx, q.open(ctx, &early, &plan), g)
 	wg.Wait()
+	rest := executor.NewQuery(&job.Request, q.blocks, nil)
+	rest.Open(ctx, without(late, g.own), dedup.UseAll)
+	q.evaluate(ctx, rest, g)
 	return g.response(ctx)
 }
 
@@ -145,6 +154,7 @@ type merger struct {
 	sum  *query.Response
 	gaps []gap.Gap
 	errs []error
+	own  []string // the blocks that replicas have evaluated
 }
 
 // add merges a response.

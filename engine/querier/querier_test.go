@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -52,6 +54,7 @@ type cluster struct {
 	sources    map[string]columnar.Source // by address
 	errs       map[string]error
 	incomplete map[string]string
+	own        map[string]string // the block on the disk of a replica
 	hang       chan struct{}
 	open       func() // called before a block is opened
 	reply      func() // called before a replica answers
@@ -93,7 +96,14 @@ func (c *cluster) Query(ctx context.Context, addr string, _ peer.Role, q *query.
 	if why := c.incomplete[addr]; why != "" && q.Confirm {
 		return &query.Response{Incomplete: why}, nil
 	}
-	response, err := executor.Run(ctx, q, []columnar.Source{c.sources[addr]}, 1)
+	held, own := []columnar.Source{c.sources[addr]}, c.own[addr]
+	if !slices.Contains(q.OwnBlocks, own) {
+		return executor.Run(ctx, q, held, 1)
+	}
+	response, err := executor.Run(ctx, q, append(held, c.sources[own]), 1)
+	if err == nil {
+		response.OwnBlocks = []string{own}
+	}
 	return response, err
 }
 
@@ -145,6 +155,31 @@ func TestCopiesInBlocksCountOnce(t *testing.T) {
 				t.Errorf("%s: %v %+v", name, err, a)
 			}
 		})
+	}
+}
+
+// The querier fetches a new block only if no replica has evaluated it.
+func TestOwnBlocksOfReplicas(t *testing.T) {
+	for name, tt := range map[string]struct {
+		own     map[string]string
+		errs    map[string]error
+		fetched int
+	}{
+		"both are on disks":        {map[string]string{"k1": "b1", "k2": "b2"}, nil, 0},
+		"one is dropped":           {map[string]string{"k1": "b1"}, nil, 1},
+		"a replica is down":        {map[string]string{"k1": "b1", "k2": "b2"}, map[string]error{"k2": errDown}, 1},
+		"replicas do not know yet": {nil, nil, 2},
+	} {
+		var fetched atomic.Int32
+		plan := Plan{Replicas: []Replica{replicaOf("k1"), replicaOf("k2")}, Covered: alwaysCovered}
+		c := &cluster{own: tt.own, errs: tt.errs, plan: always(plan), open: func() { fetched.Add(1) }}
+		c.sources = map[string]columnar.Source{"k1": spans(t, 1), "k2": spans(t, 2), "b1": spans(t, 3), "b2": spans(t, 7)}
+		job := &query.Job{Request: searchRequest(), Recent: true, Blocks: []string{"b1", "b2"}}
+		job.OwnBlocks = job.Blocks
+		a, err := c.querier().RunJob(t.Context(), job)
+		if err != nil || matched(t, a) != 7 || len(a.Missing) > 0 || int(fetched.Load()) != tt.fetched {
+			t.Errorf("%s: got %+v, %v after %d blocks, want 7 spans after %d", name, a, err, fetched.Load(), tt.fetched)
+		}
 	}
 }
 

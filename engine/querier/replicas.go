@@ -120,6 +120,7 @@ func (q *Querier) round(ctx context.Context, plan Plan, earlier Excluded, req *q
 	for i, response := range responses {
 		if response != nil {
 			r.formerHolds = r.formerHolds || (plan.Replicas[i].Former && response.Holds)
+			r.own, response.OwnBlocks = append(r.own, response.OwnBlocks...), nil
 			r.add(response)
 		}
 	}
@@ -184,7 +185,7 @@ func (g *merger) addAll(other *merger) {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.gaps, g.errs = append(g.gaps, other.gaps...), append(g.errs, other.errs...)
+	g.gaps, g.errs, g.own = append(g.gaps, other.gaps...), append(g.errs, other.errs...), other.own
 }
 
 // queryReplica queries one replica for its part of a request.

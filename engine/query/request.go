@@ -32,6 +32,9 @@ type Request struct {
 	// spans of all inputs may read its own copies instead. A block has no entry if it may share spans with an older one,
 	// because the reader of that one leaves them to the recent block.
 	Inputs map[string][]string
+	// OwnBlocks lists new blocks of a job, for a request whose merge recognizes copies. A replica evaluates those that
+	// it has on its disk, and the querier only the rest.
+	OwnBlocks []string
 	// Waits tells replicas whether RecentBlocks covers spans that have waited.
 	Waits Waits
 	// WholeTraces requires that every trace is evaluated in one place, with all of its spans.
@@ -164,6 +167,8 @@ type Response struct {
 	Split *SplitReport
 	// Holds says that the replica has recent spans of the tenant, whether they match or not.
 	Holds bool
+	// OwnBlocks lists those of [Request.OwnBlocks] that a replica has evaluated.
+	OwnBlocks []string
 }
 
 // EmptyResponse returns the response of a node without matching spans.

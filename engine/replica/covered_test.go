@@ -255,3 +255,42 @@ func TestRefreshReadsOnlyOwnBlocks(t *testing.T) {
 		}
 	})
 }
+
+// cleaned knows a deleted trace that the blocks in the bucket no longer have.
+type cleaned struct {
+	ownFirst
+	id trace.ID
+}
+
+func (c cleaned) Deleted(context.Context, string, string) (func(source string) []trace.ID, error) {
+	return func(source string) []trace.ID {
+		if slices.ContainsFunc(c.c.visible(), func(m *block.Meta) bool { return m.ID == source }) {
+			return nil
+		}
+		return []trace.ID{c.id}
+	}, nil
+}
+
+// A trace that was deleted before the upload of its block is still in the replica's copy.
+func TestOwnBlocksShowNoDeletedTrace(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, id := newUploading(t, rand.New(rand.NewPCG(1, 1)), "a"), trace.ID{1}
+		r := c.peers["a"]
+		r.blocks = cleaned{ownFirst{c, "a"}, id}
+		if err := r.Push(t.Context(), "t", export(id, 1), time.Now()); err != nil {
+			t.Fatal(err)
+		}
+		if err := r.store.Flush(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		for _, listed := range [][]string{nil, {c.visible()[0].ID}} {
+			for deletions, want := range map[string]bool{"": true, "1": false} {
+				q := &query.Request{Tenant: "t", TraceID: &id, Deletions: deletions, ExcludedBlocks: listed, OwnBlocks: listed}
+				response, err := r.Query(t.Context(), q)
+				if err != nil || (len(response.Trace) > 0) != want || !slices.Equal(response.OwnBlocks, listed) {
+					t.Errorf("deletions %q, listed %v: got %+v, %v; want the trace: %v", deletions, listed, response, err, want)
+				}
+			}
+		}
+	})
+}

@@ -94,11 +94,18 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 		recentBlocks = r.ownInstead(q, func(id block.ID) bool { return r.store.Block(q.Tenant, id) != nil })
 	}
 	held := r.Sources(q)
+	holds := len(held) > 0
+	var own []block.ID
+	for _, id := range q.OwnBlocks {
+		if b := r.OwnBlock(q.Tenant, id); b != nil {
+			held, own = append(held, b), append(own, id)
+		}
+	}
 	response, err := evaluate(ctx, q, held, recentBlocks, r.blocks, r.cfg.Threads)
 	if err != nil {
 		return response, err
 	}
-	response.Holds = len(held) > 0
+	response.Holds, response.OwnBlocks = holds, own
 	if response.Holds {
 		response.AddGaps(r.WaitGaps(q)...)
 	}

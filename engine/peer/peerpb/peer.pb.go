@@ -211,6 +211,7 @@ type QueryRequest struct {
 	Waits          uint32                `protobuf:"varint,18,opt,name=waits,proto3" json:"waits,omitempty"`                                                                            // query.Waits
 	MaxTraceBytes  int64                 `protobuf:"varint,19,opt,name=max_trace_bytes,json=maxTraceBytes,proto3" json:"max_trace_bytes,omitempty"`                                     // with trace_id: a larger trace may be cut, with a gap; 0 for no limit
 	Inputs         map[string]*BlockList `protobuf:"bytes,20,rep,name=inputs,proto3" json:"inputs,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // query.Request.Inputs
+	OwnBlocks      []string              `protobuf:"bytes,21,rep,name=own_blocks,json=ownBlocks,proto3" json:"own_blocks,omitempty"`                                                    // to evaluate too, if the replica has them on its disk
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -398,6 +399,13 @@ func (x *QueryRequest) GetMaxTraceBytes() int64 {
 func (x *QueryRequest) GetInputs() map[string]*BlockList {
 	if x != nil {
 		return x.Inputs
+	}
+	return nil
+}
+
+func (x *QueryRequest) GetOwnBlocks() []string {
+	if x != nil {
+		return x.OwnBlocks
 	}
 	return nil
 }
@@ -1460,7 +1468,8 @@ type QueryResponse struct {
 	Gaps            []*Gap       `protobuf:"bytes,8,rep,name=gaps,proto3" json:"gaps,omitempty"`
 	IncompleteCode  uint32       `protobuf:"varint,9,opt,name=incomplete_code,json=incompleteCode,proto3" json:"incomplete_code,omitempty"` // as the code of a Gap
 	Split           *SplitReport `protobuf:"bytes,10,opt,name=split,proto3" json:"split,omitempty"`
-	Holds           bool         `protobuf:"varint,11,opt,name=holds,proto3" json:"holds,omitempty"` // the replica has recent spans of the tenant
+	Holds           bool         `protobuf:"varint,11,opt,name=holds,proto3" json:"holds,omitempty"`                         // the replica has recent spans of the tenant
+	OwnBlocks       []string     `protobuf:"bytes,12,rep,name=own_blocks,json=ownBlocks,proto3" json:"own_blocks,omitempty"` // those of the request that it has evaluated
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -1563,6 +1572,13 @@ func (x *QueryResponse) GetHolds() bool {
 		return x.Holds
 	}
 	return false
+}
+
+func (x *QueryResponse) GetOwnBlocks() []string {
+	if x != nil {
+		return x.OwnBlocks
+	}
+	return nil
 }
 
 // Gap adds to a text in "missing" or "partial". Older nodes send and read only the texts.
@@ -2838,7 +2854,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x04otlp\x18\x03 \x01(\fR\x04otlp\x12\x18\n" +
 	"\aversion\x18\x04 \x01(\rR\aversion\x12\x1a\n" +
 	"\breceived\x18\x05 \x01(\x03R\breceived\"\x0e\n" +
-	"\fPushResponse\"\x81\a\n" +
+	"\fPushResponse\"\xa0\a\n" +
 	"\fQueryRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12)\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x16\n" +
@@ -2861,7 +2877,9 @@ const file_peer_proto_rawDesc = "" +
 	"\x05split\x18\x11 \x01(\v2\x16.ringctl.peer.v1.SplitR\x05split\x12\x14\n" +
 	"\x05waits\x18\x12 \x01(\rR\x05waits\x12&\n" +
 	"\x0fmax_trace_bytes\x18\x13 \x01(\x03R\rmaxTraceBytes\x12A\n" +
-	"\x06inputs\x18\x14 \x03(\v2).ringctl.peer.v1.QueryRequest.InputsEntryR\x06inputs\x1aU\n" +
+	"\x06inputs\x18\x14 \x03(\v2).ringctl.peer.v1.QueryRequest.InputsEntryR\x06inputs\x12\x1d\n" +
+	"\n" +
+	"own_blocks\x18\x15 \x03(\tR\townBlocks\x1aU\n" +
 	"\vInputsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x120\n" +
 	"\x05value\x18\x02 \x01(\v2\x1a.ringctl.peer.v1.BlockListR\x05value:\x028\x01B\a\n" +
@@ -2949,7 +2967,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x04last\x18\x02 \x03(\rR\x04last\"4\n" +
 	"\bIDRanges\x12\x14\n" +
 	"\x05first\x18\x01 \x03(\fR\x05first\x12\x12\n" +
-	"\x04last\x18\x02 \x03(\fR\x04last\"\xfd\x02\n" +
+	"\x04last\x18\x02 \x03(\fR\x04last\"\x9c\x03\n" +
 	"\rQueryResponse\x12\x16\n" +
 	"\x06result\x18\x01 \x01(\fR\x06result\x12\x18\n" +
 	"\amissing\x18\x02 \x03(\tR\amissing\x12\x1e\n" +
@@ -2963,7 +2981,9 @@ const file_peer_proto_rawDesc = "" +
 	"\x0fincomplete_code\x18\t \x01(\rR\x0eincompleteCode\x122\n" +
 	"\x05split\x18\n" +
 	" \x01(\v2\x1c.ringctl.peer.v1.SplitReportR\x05split\x12\x14\n" +
-	"\x05holds\x18\v \x01(\bR\x05holdsJ\x04\b\x03\x10\x04\"C\n" +
+	"\x05holds\x18\v \x01(\bR\x05holds\x12\x1d\n" +
+	"\n" +
+	"own_blocks\x18\f \x03(\tR\townBlocksJ\x04\b\x03\x10\x04\"C\n" +
 	"\x03Gap\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\rR\x04code\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\rR\x04text\x12\x14\n" +

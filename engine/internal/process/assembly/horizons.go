@@ -35,6 +35,14 @@ func recentFor(c *config.Config) time.Duration {
 	return max(ofIngesters, c.LiveStore.Recent.KeepBlocks+untilPartitionBlock(c))
 }
 
+// ownFor returns how long replicas keep the blocks that they have uploaded. With Kafka, block-builders upload them.
+func ownFor(c *config.Config) time.Duration {
+	if c.UsesKafka() {
+		return 0
+	}
+	return min(c.Ingester.Recent.KeepBlocks, c.LiveStore.Recent.KeepBlocks)
+}
+
 // lookback returns how long queries need the owners of an INACTIVE partition: until its last spans are in listed
 // blocks.
 func lookback(c *config.Config) time.Duration {

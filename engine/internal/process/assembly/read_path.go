@@ -148,7 +148,7 @@ func (e *Engine) openFrontend() error {
 		runner = peer.CachedJobs{Client: e.peers, Cache: results, Release: VersionLine(e.process.Build)}
 	}
 	f := frontend.New(frontend.Config{MultiTenant: e.cfg.MultiTenant, SingleTenantQueries: !c.SeveralTenants, Timeout: c.Timeout, DefaultLimit: c.DefaultLimit, MaxLimit: c.MaxLimit,
-		Started:   started,
+		Started: started, OwnAge: ownFor(&e.cfg),
 		MaxSearch: c.MaxSearchTime, MaxMetrics: c.MaxMetricsTime, Limits: e.limits.limits,
 		Replicated: e.cfg.Clustered() || e.cfg.UsesKafka(), RecentAge: recentFor(&e.cfg), MaxOutstanding: c.MaxOutstanding, Memory: e.memory,
 		Results: &frontend.ResultLimits{DefaultSpansPerSet: c.DefaultSpansPerSet, MaxSpansPerSet: c.MaxSpansPerSet,
