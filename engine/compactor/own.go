@@ -35,17 +35,12 @@ func MergeWithOwn(
 	if len(own) == 0 {
 		return Merge(ctx, b, job.Tenant, job, dir)
 	}
-	var m *block.Meta
-	needed, err := withMoreSpans(ctx, b, root, own, others)
-	if err == nil {
-		part := job
+	part := job
+	if needed, err := withMoreSpans(ctx, b, root, own, others); err == nil { // otherwise the merge meets the cause too
 		part.Inputs = slices.Concat(own, needed)
-		m, err = Merge(ctx, b, job.Tenant, part, dir)
 	}
+	m, err := Merge(ctx, b, job.Tenant, part, dir)
 	if _, damaged := errors.AsType[*block.CorruptError](err); damaged { // the bucket may have a sound copy
-		if err := os.RemoveAll(root); err != nil {
-			return nil, err
-		}
 		return Merge(ctx, b, job.Tenant, job, dir)
 	} else if err != nil {
 		return nil, err
@@ -75,12 +70,12 @@ func linkBlock(from, root string, m *block.Meta) (err error) {
 }
 
 // withMoreSpans returns those of the others that have a span which neither the own blocks below root nor earlier ones
-// of the result have.
+// of the result have. It does not examine merged blocks, which are large and hardly ever just copies.
 func withMoreSpans(
 	ctx context.Context, b bucket.Bucket, root string, own, others []*block.Meta,
 ) (needed []*block.Meta, err error) {
-	if len(others) == 0 {
-		return nil, nil
+	if len(others) == 0 || slices.ContainsFunc(others, func(m *block.Meta) bool { return m.Level > 0 }) {
+		return others, nil
 	}
 	folder, err := local.OpenExisting(root)
 	if err != nil {
