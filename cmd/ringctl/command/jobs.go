@@ -64,7 +64,7 @@ The exit code is 0 when the instance can stop, and 1 if it is drained but its pr
 		},
 	}
 	c.Flags().BoolVar(&undo, "undo", false, "let the instance receive writes again")
-	c.Flags().BoolVar(&leave, "leave", false, "also make an ingester of Mimir or Cortex upload its data and leave the ring")
+	c.Flags().BoolVar(&leave, "leave", false, "also make an ingester of Mimir or Cortex upload its data and leave")
 	o.addFlags(c)
 	return withRules(c, unused("from"), unusedWith("max", "dry-run"), unusedWith("leave", "undo"))
 }
