@@ -19,6 +19,18 @@
 //
 // Damaged bytes cause a [*CorruptError] that names the block and the part.
 //
+// # Files
+//
+// Writing, merging and reading share the layout of columns, and a merge is a reader and a writer at once. Separate
+// packages would have to export all of that, so the three are groups of files:
+//
+//   - Writing starts in seal.go. sort.go orders the rows, derived.go computes the columns of whole traces, and
+//     stripe.go and writer.go encode them.
+//   - Merging starts in merge.go. mergeplan.go places the rows and drops copies, mergetables.go joins the resources,
+//     and gather.go collects a column from the inputs.
+//   - Reading starts in open.go and segment.go. The files whose names end in "read" decode columns, pages, spans and
+//     tables; fetch.go, prefetch.go and readahead.go get their bytes.
+//
 // # Not in this package
 //
 // Packages catalog and compactor decide which blocks to read, merge and delete.
