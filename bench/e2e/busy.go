@@ -219,7 +219,7 @@ func (r *busyRun) failures() error {
 	return errors.Join(errs...)
 }
 
-// tempoLag is how long Tempo may take to count all spans. It leaves the last 30 s out of its results.
+// tempoLag bounds the wait for Tempo's final count, because its results leave out the last 30 s.
 const tempoLag = 2 * time.Minute
 
 // count checks that every frontend counts each span once, of those that were sent since first.
