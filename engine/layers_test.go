@@ -237,13 +237,13 @@ var layers = map[string]string{
 		" internal/explore client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
 	"cmd/ringctl/monitor": "client/model client cmd/ringctl/document cmd/ringctl/render",
 	"cmd/ringctl/command": "internal/product internal/traceapi internal/traceclient internal/tracefile internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace" +
-		" internal/clock internal/explore internal/tracetree cmd/ringctl/internal/guard internal/resolve",
+		" internal/clock internal/explore internal/tracetree internal/guard internal/resolve",
 	"tui": "internal/product internal/humanize internal/resolve internal/traceclient internal/tracetree" +
 		" internal/clock internal/explore" +
 		" client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
 	"cmd/ringctl/settings": "engine/durable client engine/security internal/humanize", // the cluster secret
 
-	"cmd/ringctl/internal/guard": "client client/model client/kube engine/naming internal/clock",
+	"internal/guard": "client client/model client/kube engine/naming internal/clock",
 	"cmd/ringctl/render":         "client engine/ring engine/partition engine/ringapi internal/yamltree",
 	"cmd/ringctl/demo":           "client/model engine/folderlock client tui engine/trace engine/ring engine/partition engine/ringapi engine/gossip",
 }
