@@ -27,7 +27,7 @@ type Refusal struct {
 
 // LastRefusal returns the last refusal of the guard within an hour; nil if none is known.
 func (s *Snapshot) LastRefusal() *Refusal {
-	if r := s.Probes().Refusal; r != nil && s.At.Sub(r.At) < refusalLife {
+	if r := s.Probes().Refusal; r != nil && s.At.Sub(r.At) < refusalLife && !s.Guard().inactive() {
 		return r
 	}
 	return nil

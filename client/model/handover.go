@@ -23,6 +23,8 @@ const (
 	HandoverExiting HandoverStage = "exiting"
 	// HandoverGone has ended. Queries may not find its data yet, and the rings may still have its entries.
 	HandoverGone HandoverStage = "gone"
+	// HandoverUndoing gives its work back to an instance that stays after all. It may follow the first three stages.
+	HandoverUndoing HandoverStage = "undoing"
 )
 
 // ShutdownRetry is the time after which a request for a shutdown is repeated if it has had no effect. Two requests must
@@ -55,7 +57,8 @@ type Handover struct {
 	Stage HandoverStage `json:"stage"`
 	// Since is the start of a wait that the cluster does not record.
 	Since time.Time `json:"since,omitzero"`
-	// Asked is the time of the last request for a shutdown. No other follows within [ShutdownRetry].
+	// Asked is the time of the last approval of its stop, or of the last request for a shutdown or an undo. No
+	// conflicting request follows within [ShutdownRetry].
 	Asked time.Time `json:"asked,omitzero"`
 	// Waits describes what it waits for, and Until is the end of that wait if it is known.
 	Waits string    `json:"waits,omitempty"`
@@ -86,11 +89,43 @@ func (s *Snapshot) PlanHandovers(id string, final bool) (out []Handover) {
 				h.Gap = 0
 			}
 		}
-		if h.Flush || (len(uploading) > 0 && gap > 0) {
+		if lacksSetting(own.Exit, i) && flushesItself(own.Storage, i.process.Config, i.Pod) {
+			h.Flush = false // its entry is removed afterwards
+		}
+		if final || h.Flush || (len(uploading) > 0 && gap > 0) {
 			out = append(out, h)
 		}
 	}
 	return out
+}
+
+// lacksSetting reports whether the configuration of an instance shows that its exit cannot be prepared.
+func lacksSetting(exit *product.Exit, i *Instance) bool {
+	return exit.Needs != "" && i.process != nil && i.process.Config.Value(exit.Needs) == ""
+}
+
+// Obstacle returns the reason why a handover cannot work, with its remedy; "" if none is known.
+func (s *Snapshot) Obstacle(h *Handover) string {
+	exit := product.Named(h.Product).Ring(h.Ring).Exit
+	if r, ok := s.Ring(h.Ring); ok && exit != nil && h.Flush {
+		if i, ok := r.Instance(h.ID); ok && lacksSetting(exit, i) {
+			return h.ID + " cannot be told to upload its data, because " + exit.Needs + " is not set; set it, " +
+				"or upload the data by hand with " + exit.Instead
+		}
+	}
+	return ""
+}
+
+// DrainTime estimates how long the drain of a handover takes from its start.
+func (s *Snapshot) DrainTime(h *Handover) time.Duration {
+	lookback, newBlock := s.Probes().QueryDelays()
+	if h.Partitions != "" {
+		return max(lookback, newBlock)
+	}
+	if r, ok := s.Ring(h.Ring); ok && h.BecomesReadOnly() {
+		return s.RecentData(r)
+	}
+	return 0
 }
 
 // findPartition sets the partition whose data the instance of a handover has, if there is one.
@@ -127,6 +162,8 @@ func (h *Handover) Text() string {
 	switch {
 	case h.Stage == HandoverGone:
 		subject = h.ID + " has stopped"
+	case h.Stage == HandoverUndoing:
+		subject = h.ID + " stays"
 	case h.Final:
 		subject = h.ID + " is scaled down"
 	}
@@ -139,9 +176,9 @@ func (h *Handover) Text() string {
 	return subject + ": " + h.Waits
 }
 
-// Handovers returns those that the guard carries out. One that it has not stored for an hour is left out, because the
-// guard has been removed.
+// Handovers returns those that the guard carries out: none if it is off or gone. A guard of an earlier release has no
+// heartbeat, so there, one that it has not stored for an hour is left out.
 func (s *Snapshot) Handovers() []Handover {
-	abandoned := func(h Handover) bool { return s.At.Sub(h.At) > refusalLife }
+	abandoned := func(h Handover) bool { return s.Guard().inactive() || s.At.Sub(h.At) > refusalLife }
 	return slices.DeleteFunc(slices.Clone(s.Probes().Handovers), abandoned)
 }

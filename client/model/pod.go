@@ -25,6 +25,19 @@ type Pod struct {
 	Release   string `json:"release,omitempty"`
 	// Mounts are those of its process; nil if they are unknown.
 	Mounts *Mounts `json:"-"`
+	// Lifecycle describes how Kubernetes ends its process; nil if that is unknown.
+	Lifecycle *PodLifecycle `json:"-"`
+}
+
+// PodLifecycle has the settings of a pod that decide whether an upload at its shutdown can finish.
+type PodLifecycle struct {
+	Created time.Time
+	// PreStop is the path or the command line of the hook that runs before the signal.
+	PreStop string
+	// Grace is the time from its deletion to the kill, of which a hook sleeps for Sleep.
+	Grace, Sleep time.Duration
+	// Liveness is the least time after which a liveness probe restarts a process that is not ready; zero if none does.
+	Liveness time.Duration
 }
 
 // PodExit describes how a process in a pod ended.
@@ -44,6 +57,16 @@ func (p *Pod) LastExitText(now time.Time) string {
 		reason = fmt.Sprintf("exit code %d", p.LastExit.Code)
 	}
 	return reason + " " + FormatAge(now.Sub(p.LastExit.At)) + " ago"
+}
+
+// Pod returns the pod with a name; nil if no platform shows one.
+func (s *Snapshot) Pod(name string) *Pod {
+	for i := 0; s.contents != nil && i < len(s.contents.options.Pods); i++ {
+		if p := &s.contents.options.Pods[i]; p.Name == name {
+			return p
+		}
+	}
+	return nil
 }
 
 // podIndex finds the pod of an instance: by its name, or else by its address.

@@ -121,6 +121,8 @@ type Probes struct {
 	Refusal *Refusal
 	// Handovers are those that the guard carries out, under the same condition.
 	Handovers []Handover
+	// Guard is the state of that guard; nil if it has stored none.
+	Guard *Guard
 }
 
 // Probes returns what the processes responded. It is empty if they were not probed.

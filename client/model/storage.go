@@ -66,12 +66,61 @@ func (s *Snapshot) uploadGap(r *Ring, h *Hypothesis) []Reason {
 		Remedy: "put " + storage.Folder + " on a persistent volume"}}
 }
 
+// storageOf describes the recent data of a ring's instances; nil if they are not needed to get it into the bucket.
+// Kafka alone does not settle that: where ingesters build the blocks, one that returns empty goes on at its committed
+// offset, and never reads the records again that it had not uploaded.
+func (s *Snapshot) storageOf(r *Ring) *product.Storage {
+	own := r.known().OwnRing(r.Key)
+	builtElsewhere := func(p PartitionRing) bool {
+		return p.InstanceRing == r.Key && !p.Unused && !p.writesToOwners && r.known().Partitions(p.Key).BlockBuilders
+	}
+	if own == nil || r.Unused || slices.ContainsFunc(s.PartitionRings, builtElsewhere) {
+		return nil
+	}
+	return own.Storage
+}
+
+// flushesItself reports whether a setting or a preStop hook uploads the data at shutdown. pod may be nil.
+func flushesItself(storage *product.Storage, config ServerConfig, pod *Pod) bool {
+	hooked := storage.Hook != nil && pod != nil && pod.Lifecycle != nil && storage.Hook.MatchString(pod.Lifecycle.PreStop)
+	return hooked || slices.ContainsFunc(storage.Flushes, func(c product.Condition) bool { return c.Shown(config) })
+}
+
+// DiskEndsWith reports whether a pod has recent data on a disk that no process reads after its deletion, so that the
+// data depends on an upload. final is true if the pod does not return. It needs no response of the pod's process: an
+// entry or a tombstone from the lifetime of the pod shows that it has taken writes.
+func (s *Snapshot) DiskEndsWith(name string, final bool) bool {
+	pod := s.Pod(name)
+	if pod == nil || pod.Mounts == nil {
+		return false
+	}
+	created := cmp.Or(pod.Lifecycle, &PodLifecycle{}).Created
+	for n := range s.Rings {
+		r := &s.Rings[n]
+		// Without an exit, a tombstone is that of a drain, or of the previous pod.
+		served := pod.LastExit != nil &&
+			slices.ContainsFunc(r.Tombstones, func(t Tombstone) bool { return t.ID == name && t.At.After(created) })
+		var config ServerConfig
+		for k := range r.Instances {
+			i := &r.Instances[k]
+			own := i.Pod != nil && i.Pod.Name == name
+			served = served || (own && !i.Drained() && i.Heartbeat.After(created))
+			if i.process != nil && (own || config == nil) {
+				config = i.process.Config
+			}
+		}
+		if storage := s.storageOf(r); served && storage != nil && (final || !pod.Mounts.keeps(config.Text(storage.Folder))) {
+			return true
+		}
+	}
+	return false
+}
+
 // returningEmpty returns those of some instances, or of all, whose folder ends with their pod, and that do or do not
 // upload it at shutdown.
 func (s *Snapshot) returningEmpty(r *Ring, ids []string, uploads bool) (*product.Storage, []string) {
-	own := r.known().OwnRing(r.Key)
-	fromKafka := func(p PartitionRing) bool { return p.InstanceRing == r.Key && !p.Unused && !p.writesToOwners }
-	if own == nil || own.Storage == nil || r.Unused || slices.ContainsFunc(s.PartitionRings, fromKafka) {
+	storage := s.storageOf(r)
+	if storage == nil {
 		return nil, nil
 	}
 	// An instance that is too busy to respond still has data. It is judged by the settings of another one.
@@ -79,7 +128,7 @@ func (s *Snapshot) returningEmpty(r *Ring, ids []string, uploads bool) (*product
 	for n := range r.Instances {
 		other = cmp.Or(other, r.Instances[n].process)
 	}
-	return own.Storage, r.idsWhere(func(i *Instance) bool {
+	return storage, r.idsWhere(func(i *Instance) bool {
 		if (len(ids) > 0 && !slices.Contains(ids, i.ID)) || i.Pod == nil || i.Pod.Mounts == nil || i.Drained() {
 			return false
 		}
@@ -87,9 +136,9 @@ func (s *Snapshot) returningEmpty(r *Ring, ids []string, uploads bool) (*product
 			return false
 		}
 		config := cmp.Or(i.process, other).Config
-		_, shown := own.Storage.Flushes[0].Holds(config) // not by earlier releases of tempod, whose chart sets it
-		flushes := slices.ContainsFunc(own.Storage.Flushes, func(c product.Condition) bool { return c.Shown(config) })
+		_, shown := storage.Flushes[0].Holds(config) // not by earlier releases of tempod, whose chart sets it
+		flushes := flushesItself(storage, config, i.Pod)
 		flushes = flushes || (i.process != nil && i.process.Report != nil && i.process.Report.FlushRequested)
-		return shown && flushes == uploads && !i.Pod.Mounts.keeps(config.Text(own.Storage.Folder))
+		return shown && flushes == uploads && !i.Pod.Mounts.keeps(config.Text(storage.Folder))
 	})
 }

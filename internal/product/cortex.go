@@ -40,7 +40,8 @@ var cortex = Product{
 		{
 			Name: "ingester", Key: "collectors/ring", Kind: Quorum, TakesWrites: true,
 			Config: []string{"ingester.lifecycler.ring"}, Pages: []string{"/ingester/ring", "/ring"},
-			Storage: storage("blocks_storage.tsdb.dir", "blocks_storage.tsdb.flush_blocks_on_shutdown"),
+			Storage: storage("blocks_storage.tsdb.dir", "blocks_storage.tsdb.flush_blocks_on_shutdown").
+				withHook("/shutdown"),
 			Ingesters: &Ingesters{
 				Strategies: []ring.Strategy{ring.FactorMajority, ring.Unextended}, ExtendWrites: extendWrites,
 				RecentData: Wait{

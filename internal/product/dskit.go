@@ -1,6 +1,9 @@
 package product
 
-import "time"
+import (
+	"regexp"
+	"time"
+)
 
 // The parts of descriptions that several products have from their common library, dskit.
 
@@ -77,6 +80,12 @@ func pushes(metric, method string) Counters {
 // storage returns the storage of instances that upload their data at shutdown if a switch is on, or a condition holds.
 func storage(folder, flush string, more ...Condition) *Storage {
 	return &Storage{Folder: folder, Flushes: append([]Condition{{Path: flush, Is: true}}, more...)}
+}
+
+// withHook adds the end of the URL that a preStop hook calls, as a regular expression.
+func (s *Storage) withHook(url string) *Storage {
+	s.Hook = regexp.MustCompile(url + `($|[\s"';])`)
+	return s
 }
 
 // serviceEnded are the states that /ready lists once a service has ended by itself. A module counts as running until

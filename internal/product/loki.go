@@ -37,7 +37,8 @@ var loki = Product{
 			Name: "ingester", Key: "collectors/ring", Kind: Quorum, TakesWrites: true,
 			Config: []string{"ingester.lifecycler.ring"}, Pages: []string{"/ring"},
 			Storage: storage("ingester.wal.dir", "ingester.wal.flush_on_shutdown",
-				Condition{Path: "ingester.wal.enabled", Is: false}),
+				Condition{Path: "ingester.wal.enabled", Is: false}).
+				withHook(`/ingester/shutdown([?&](flush=true|(delete_ring_tokens|terminate)=\w+))*`),
 			Ingesters: &Ingesters{
 				Strategies: []ring.Strategy{ring.Unextended}, StallsQueries: true,
 				RecentData: Wait{Plus: []Term{
@@ -48,6 +49,7 @@ var loki = Product{
 			},
 			Exit: &Exit{ // its request for a shutdown ends the process, which Kubernetes would start again
 				Prepare: "POST /ingester/prepare_shutdown", Cancel: "DELETE /ingester/prepare_shutdown",
+				Needs: "ingester.shutdown_marker_path", Instead: "POST /ingester/shutdown?terminate=false",
 				Visible: Wait{Plus: []Term{
 					{Path: "storage_config.tsdb_shipper.resync_interval", Default: 5 * time.Minute},
 					{Default: time.Minute}, // the cache of the bucket's listing

@@ -6,6 +6,7 @@
 package product
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -128,6 +129,8 @@ type Storage struct {
 	Folder string
 	// Flushes has the conditions of which each makes it upload the data at shutdown. The first is a switch for that.
 	Flushes []Condition
+	// Hook matches a preStop hook that uploads the data and waits for that; nil if the product has no such request.
+	Hook *regexp.Regexp
 }
 
 // Exit describes how an instance leaves its ring with all its data uploaded. Each request is a method and a path, or
@@ -135,6 +138,8 @@ type Storage struct {
 type Exit struct {
 	// Prepare is the request after which it does so at its next shutdown, and Cancel takes that back.
 	Prepare, Cancel string
+	// Needs is a setting without which Prepare fails, and Instead the request with which a user uploads by hand.
+	Needs, Instead string
 	// Shutdown is the request that makes it do so at once. Its process keeps running, and serves nothing. The upload is
 	// complete when the text of /ready has one of Finished.
 	Shutdown string

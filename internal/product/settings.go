@@ -126,7 +126,7 @@ func (r *Ring) settings() (paths []string) {
 		paths, conditions = append(paths, s.Folder), append(conditions, s.Flushes...)
 	}
 	if e := r.Exit; e != nil {
-		waits = append(waits, e.Visible)
+		paths, waits = append(paths, e.Needs), append(waits, e.Visible)
 	}
 	if p := r.Partitions; p != nil {
 		waits = append(waits, p.Lookback, p.NewBlock)

@@ -199,9 +199,13 @@ func (o *Overview) summary(c widget.Canvas) {
 // shownHandovers bounds their lines, so that the rings stay in view.
 const shownHandovers = 3
 
-// stops draws the leases, and the guard's handovers and last refusal, and returns the number of lines.
+// stops draws the leases, and the guard's state, handovers and last refusal, and returns the number of lines.
 func (o *Overview) stops(c widget.Canvas) (lines int) {
 	s := o.scene.Snap
+	if text := s.GuardText(); text != "" {
+		c.In(0, lines, c.W, c.Theme.Text, "  "+text)
+		lines++
+	}
 	var held []string
 	for _, l := range model.MergeEvictions(s.Probes().Leases) {
 		held = append(held, l.Holder+" holds "+cmp.Or(model.JoinSome(l.Instances), l.Partition))

@@ -68,11 +68,11 @@ func (f *Finder) storeOf(nodes []model.Node, probes *model.Probes) Store {
 	if len(granting.addrs) > 0 {
 		return granting
 	}
-	if f.Platform != nil {
-		return valueLeases{"the Kubernetes Lease ringctl", f.Platform, f.Net.Now}
-	}
 	if server := source.ConfiguredServer(probes); server != nil && f.Net.Tunnel == nil {
 		return f.inServer(*server, "")
+	}
+	if f.Platform != nil {
+		return valueLeases{"the Kubernetes Lease ringctl", f.Platform, f.Net.Now}
 	}
 	return nil
 }

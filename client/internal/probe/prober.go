@@ -43,6 +43,8 @@ type Prober struct {
 	Refusal func(context.Context) *model.Refusal
 	// Handovers returns those of the guard; it may be nil.
 	Handovers func(context.Context) []model.Handover
+	// Guard returns the state of the guard; it may be nil.
+	Guard func(context.Context) (*model.Guard, error)
 	// Product, HTTPPort and HTTPPorts are what the user has stated, if anything.
 	Product   string
 	HTTPPort  int
@@ -96,6 +98,7 @@ func (pr *Prober) probe(ctx context.Context, views []*model.Snapshot, failed map
 		timeout: min(timeout, pr.Net.Timeout), retries: map[string]func(context.Context) bool{}}
 	r.Failed, r.Stores, r.at = map[string]model.Contact{}, map[string]string{}, time.Now()
 	if pr.Server != nil {
+		r.route.network = r.route.network || pr.Pods != nil // the platform reaches its pods
 		r.probeStore(ctx)
 		r.probeExpected(ctx)
 	} else {

@@ -221,4 +221,7 @@ func (r *round) readLeases(ctx context.Context) {
 	if r.prober.Handovers != nil {
 		r.Handovers = r.prober.Handovers(ctx)
 	}
+	if r.prober.Guard != nil {
+		r.Guard, _ = r.prober.Guard(ctx) // it is only shown
+	}
 }

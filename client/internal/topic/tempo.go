@@ -165,17 +165,8 @@ func (t tempoTopic) consumers(id int32) []ringapi.LogConsumer {
 
 // builds reports whether a process is a running block-builder of a partition.
 func builds(p *model.Process, partition int32) bool {
-	if !p.Runs(ringapi.BuilderGroup) || p.NotReady != "" {
-		return false
-	}
-	id := p.Config.Text("block_builder.instance_id")
-	if all, _ := p.Config.Value("block_builder.assigned_partitions").(map[string]any); len(all) > 0 {
-		assigned, _ := all[id].([]any)
-		return slices.Contains(assigned, any(int(partition)))
-	}
-	each, _ := p.Config.Value("block_builder.partitions_per_instance").(int)
-	_, ordinal := splitOrdinal(id)
-	return each > 0 && int(partition)/each == ordinal
+	return p.Runs(ringapi.BuilderGroup) && p.NotReady == "" &&
+		p.Config.AssignsPartition(p.Config.Text("block_builder.instance_id"), partition)
 }
 
 // splitOrdinal splits "live-store-a-3" into "live-store-a" and 3. The ordinal is -1 if there is none.

@@ -52,7 +52,10 @@ func Leases(leases []model.Lease) *render.Document {
 // could not be read.
 func Caveats(s *model.Snapshot) []string {
 	var lines, unconfirmed []string
-	for _, l := range model.MergeEvictions(s.Probes().Leases) {
+	if text := s.GuardText(); text != "" {
+		lines = append(lines, text)
+	}
+	for _, l := range s.ShownLeases() {
 		lines = append(lines, LeaseLine(l))
 	}
 	for _, h := range s.Handovers() {

@@ -47,6 +47,8 @@ type RingStatus struct {
 	Refusal *model.Refusal `json:"refusal,omitempty"`
 	// Handovers are those of its instances that the guard carries out.
 	Handovers []model.Handover `json:"handovers,omitempty"`
+	// Guard is the state and the progress of the guard, the same for all rings.
+	Guard *model.Guard `json:"guard,omitempty"`
 }
 
 // Status lists every ring in one line: kind RingStatusList.
@@ -58,6 +60,7 @@ func Status(s *model.Snapshot) *render.Document {
 		if r := s.LastRefusal(); r != nil && (r.Ring == "" || r.Ring == item.Name) {
 			item.Refusal = r
 		}
+		item.Guard = s.Guard()
 		item.Handovers = slices.DeleteFunc(s.Handovers(), func(h model.Handover) bool { return h.Ring != s.Rings[i].Key })
 		items = append(items, item)
 	}
