@@ -2,7 +2,6 @@ package kube
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net"
 	"net/http"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/naming"
+	"github.com/ringctl/ringctl/internal/kubeapi"
 )
 
 // listInterval bounds the age of a list of pods.
@@ -26,11 +26,11 @@ const listInterval = 5 * time.Second
 // Cluster is the gossip cluster in a namespace.
 type Cluster struct {
 	kubectl *Kubectl
+	pods    kubeapi.List[pod]
+	sets    kubeapi.List[statefulSet]
 
 	mu     sync.Mutex
 	target Target
-	pods   []pod
-	listed time.Time
 }
 
 // Name returns [CONTEXT/]NAMESPACE.
@@ -51,47 +51,49 @@ func (c *Cluster) Seeds(ctx context.Context) ([]string, error) {
 
 // Pods describes the pods as listed last.
 func (c *Cluster) Pods() []model.Pod {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	out := make([]model.Pod, len(c.pods))
-	for i := range c.pods {
-		out[i] = c.pods[i].summary()
+	pods := c.pods.Last()
+	out := make([]model.Pod, len(pods))
+	for i := range pods {
+		out[i] = pods[i].summary()
 	}
 	return out
 }
 
-// list returns the pods. The list is at most as old as maxAge.
-func (c *Cluster) list(ctx context.Context, maxAge time.Duration) ([]pod, error) {
+// connect returns the client of the API server. From then on, the namespace is known and does not change.
+func (c *Cluster) connect() (_ *kubeapi.Client, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if time.Since(c.listed) < maxAge {
-		return c.pods, nil
-	}
 	if c.target.Namespace == "" {
-		ns, err := c.kubectl.namespace(c.target.Context)
-		if err != nil {
-			return nil, err
-		}
-		c.target.Namespace = ns
+		c.target.Namespace, err = c.kubectl.namespace(c.target.Context)
+	}
+	if err != nil {
+		return nil, err
 	}
 	p, err := c.kubectl.proxy(c.target.Context)
 	if err != nil {
 		return nil, err
 	}
-	path := c.path("")
-	if c.target.Selector != "" {
-		path += "?labelSelector=" + url.QueryEscape(c.target.Selector)
-	}
-	body, err := p.get(ctx, path)
-	if err != nil {
-		return nil, fmt.Errorf("list the pods of namespace %s: %w", c.target, err)
-	}
-	pods, err := parsePods(body)
+	return p.api, nil
+}
+
+// list returns the pods. The list is at most as old as maxAge.
+func (c *Cluster) list(ctx context.Context, maxAge time.Duration) ([]pod, error) {
+	api, err := c.connect()
 	if err != nil {
 		return nil, err
 	}
-	c.pods, c.listed = pods, time.Now()
+	pods, _, err := c.pods.Get(ctx, api, c.selectedPods(), maxAge)
+	if err != nil {
+		return nil, fmt.Errorf("list the pods of namespace %s: %w", c.target, err)
+	}
 	return pods, nil
+}
+
+func (c *Cluster) selectedPods() string {
+	if c.target.Selector == "" {
+		return c.path("")
+	}
+	return c.path("?labelSelector=" + url.QueryEscape(c.target.Selector))
 }
 
 // path returns the API path of the pods, or of something below them.
@@ -101,19 +103,13 @@ func (c *Cluster) path(below string) string {
 
 // Secret returns the values of a Secret in the namespace.
 func (c *Cluster) Secret(ctx context.Context, name string) (map[string][]byte, error) {
-	if _, err := c.list(ctx, listInterval); err != nil { // finds the namespace
-		return nil, err
-	}
-	p, err := c.kubectl.proxy(c.target.Context)
+	api, err := c.connect()
 	if err != nil {
 		return nil, err
-	}
-	body, err := p.get(ctx, "/api/v1/namespaces/"+url.PathEscape(c.target.Namespace)+"/secrets/"+url.PathEscape(name))
-	if err != nil {
-		return nil, fmt.Errorf("read Secret %s: %w", name, err)
 	}
 	var secret struct{ Data map[string][]byte }
-	if err := json.Unmarshal(body, &secret); err != nil {
+	path := "/api/v1/namespaces/" + url.PathEscape(c.target.Namespace) + "/secrets/" + url.PathEscape(name)
+	if _, err := api.Get(ctx, path, &secret); err != nil {
 		return nil, fmt.Errorf("read Secret %s: %w", name, err)
 	}
 	return secret.Data, nil
@@ -193,7 +189,7 @@ func (c *Cluster) Log(ctx context.Context, name string, lines int, previous bool
 	if err != nil {
 		return nil, err
 	}
-	body, err := p.get(ctx, c.path("/"+url.PathEscape(name)+"/log?"+query.Encode()))
+	_, body, err := p.api.Do(ctx, http.MethodGet, c.path("/"+url.PathEscape(name)+"/log?"+query.Encode()), nil)
 	if err != nil {
 		return nil, fmt.Errorf("read the log of pod %s: %w", name, err)
 	}
@@ -216,13 +212,4 @@ func printableLine(line string) string {
 		}
 		return r
 	}, line)
-}
-
-// statusError returns the error in a response of the Kubernetes API.
-func statusError(code int, body []byte) error {
-	var status struct{ Message string }
-	if err := json.Unmarshal(body, &status); err != nil || status.Message == "" {
-		status.Message = strings.TrimSpace(string(body[:min(len(body), 200)]))
-	}
-	return fmt.Errorf("%s: %s", http.StatusText(code), naming.Printable(status.Message))
 }

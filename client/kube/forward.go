@@ -16,6 +16,7 @@ import (
 	"github.com/moby/spdystream"
 
 	"github.com/ringctl/ringctl/engine/naming"
+	"github.com/ringctl/ringctl/internal/kubeapi"
 )
 
 const (
@@ -111,7 +112,7 @@ func (t tunnel) Close() error { return t.socket.CloseNow() }
 // refusal returns the reason in the response to an upgrade.
 func refusal(resp *http.Response) error {
 	body, _ := io.ReadAll(io.LimitReader(resp.Body, 4096)) // the status decides
-	return statusError(resp.StatusCode, body)
+	return kubeapi.StatusError(resp.StatusCode, body)
 }
 
 // openStreams starts one forwarded connection in a SPDY session of its own.

@@ -53,7 +53,7 @@ func TestPodStates(t *testing.T) {
 	})
 	got, err := c.PodStates(t.Context())
 	want := []PodState{
-		{Name: "crashing", UID: "1", Gossips: true},
+		{Name: "crashing", UID: "1", Gossips: true, Restarting: true},
 		{Name: "sidecar", UID: "2", Annotations: map[string]string{"a": "b"}, Gossips: true, Running: true},
 		{Name: "pending", UID: "3", Unready: true},
 		{Name: "deleted", UID: "4", IP: "10.0.0.1", Running: true, Terminating: true},

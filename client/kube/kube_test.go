@@ -270,20 +270,22 @@ func TestSecret(t *testing.T) {
 func TestMounts(t *testing.T) {
 	var p pod
 	if err := json.Unmarshal([]byte(`{"spec": {
-		"containers": [{"name": "sidecar"}, {"name": "loki", "volumeMounts": [{"name": "claim", "mountPath": "/var"},
+		"containers": [{"name": "sidecar"}, {"name": "loki", "ports": [{"name": "http-metrics"}],
+			"volumeMounts": [{"name": "claim", "mountPath": "/var"},
 			{"name": "empty", "mountPath": "/var/wal"}, {"name": "host", "mountPath": "/host"}]}],
 		"volumes": [{"name": "claim", "persistentVolumeClaim": {}}, {"name": "empty", "emptyDir": {}},
 			{"name": "host", "hostPath": {}}]}}`), &p); err != nil {
 		t.Fatal(err)
 	}
-	if got, want := fmt.Sprint(p.mounts("loki").Lasting), "map[/host:false /var:true /var/wal:false]"; got != want {
+	if got, want := fmt.Sprint(p.mounts().Lasting), "map[/host:false /var:true /var/wal:false]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	if got := p.mounts("other"); got != nil {
+	p.Spec.Containers[1].Ports = nil
+	if got := p.mounts(); got != nil {
 		t.Errorf("got %v for an unknown container, want nil", got)
 	}
-	p.Spec.Volumes, p.Spec.NodeName = nil, "node-1"
-	if got := p.mounts("sidecar"); got == nil || len(got.Lasting) > 0 {
+	p.Spec.Containers, p.Spec.Volumes, p.Spec.NodeName = p.Spec.Containers[:1], nil, "node-1"
+	if got := p.mounts(); got == nil || len(got.Lasting) > 0 {
 		t.Errorf("got %v for a pod without volumes, want that nothing lasts", got)
 	}
 }

@@ -19,7 +19,8 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"time"
+
+	"github.com/ringctl/ringctl/internal/kubeapi"
 )
 
 // Kubectl runs kubectl. Close ends all its processes.
@@ -104,7 +105,7 @@ type proxy struct {
 	dir, socket string
 	cmd         *exec.Cmd
 	ended       chan struct{}
-	http        *http.Client
+	api         *kubeapi.Client
 	// indirect reports whether the API server is behind another proxy, so that this one cannot forward ports.
 	indirect func() bool
 }
@@ -162,7 +163,7 @@ func (k *Kubectl) startProxy(kubeContext string) (*proxy, error) {
 		return nil, failure("proxy", err, line+stderr.String())
 	}
 	dial := func(ctx context.Context, _, _ string) (net.Conn, error) { return p.dial(ctx) }
-	p.http = &http.Client{Transport: &http.Transport{DialContext: dial}, Timeout: 30 * time.Second}
+	p.api = &kubeapi.Client{URL: "http://localhost", HTTP: &http.Client{Transport: &http.Transport{DialContext: dial}}}
 	return p, nil
 }
 
@@ -176,39 +177,10 @@ func (p *proxy) stop() {
 	_ = os.RemoveAll(p.dir)
 }
 
-// get requests a path of the Kubernetes API.
-func (p *proxy) get(ctx context.Context, path string) ([]byte, error) {
-	_, body, err := p.do(ctx, http.MethodGet, path, nil)
-	return body, err
-}
-
-// do sends JSON to a path of the Kubernetes API. A status other than success is also an error.
-func (p *proxy) do(ctx context.Context, method, path string, content []byte) (code int, body []byte, err error) {
-	req, err := http.NewRequestWithContext(ctx, method, "http://localhost"+path, bytes.NewReader(content))
-	if err != nil {
-		return 0, nil, err
-	}
-	req.Header.Set("Content-Type", "application/json")
-	resp, err := p.http.Do(req)
-	if err != nil {
-		return 0, nil, err
-	}
-	defer resp.Body.Close()
-	if body, err = io.ReadAll(io.LimitReader(resp.Body, maxResponse)); err != nil {
-		return 0, nil, err
-	}
-	if resp.StatusCode != http.StatusOK && resp.StatusCode != http.StatusCreated {
-		return resp.StatusCode, nil, statusError(resp.StatusCode, body)
-	}
-	return resp.StatusCode, body, nil
-}
-
 // acceptedPaths are the only parts of the Kubernetes API that the proxy forwards.
 const acceptedPaths = `^/api/v1/namespaces/[^/]+/(pods(/[^/]+/(log|portforward))?|secrets/[^/]+)$,` +
+	`^/api/v1/namespaces/[^/]+$,^/apis/apps/v1/namespaces/[^/]+/(deployments|statefulsets(/[^/]+)?)$,` +
 	`^/apis/coordination\.k8s\.io/v1/namespaces/[^/]+/leases(/(` + leaseName + `|` + refusalName + `))?$`
-
-// maxResponse bounds a response of the Kubernetes API.
-const maxResponse = 256 << 20
 
 // failure describes a failed call of kubectl.
 func failure(verb string, err error, output string) error {

@@ -2,6 +2,7 @@ package kube
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -29,6 +30,7 @@ var (
 	storedRefusal = storedValue{refusalName, "ringctl/refusal"}
 	// storedHandovers are kept in the same Lease, so reading them needs no further permission.
 	storedHandovers = storedValue{refusalName, "ringctl/handovers"}
+	storedGuard     = storedValue{refusalName, "ringctl/guard"}
 )
 
 // leaseObject is the part of a Kubernetes Lease that is needed.
@@ -46,6 +48,11 @@ type leaseObject struct {
 // UpdateLeases replaces the leases of the namespace by compare-and-swap. update returns nil for no change.
 func (c *Cluster) UpdateLeases(ctx context.Context, update func(value []byte) ([]byte, error)) error {
 	return c.update(ctx, storedLeases, update)
+}
+
+// UpdateRollout is [Cluster.UpdateLeases] for the progress of ringctl rollout in a ring.
+func (c *Cluster) UpdateRollout(ctx context.Context, ring string, update func(value []byte) ([]byte, error)) error {
+	return c.update(ctx, storedValue{leaseName, fmt.Sprintf("ringctl/rollout-%.8x", sha256.Sum256([]byte(ring)))}, update)
 }
 
 // LastRefusal returns the last refusal of the namespace's guard; nil if there is none, or if it cannot be read.
@@ -121,7 +128,7 @@ func (v storedValue) update(ctx context.Context, p *proxy, leases string,
 	l := leaseObject{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"}
 	l.Metadata.Name = v.lease
 	method, path := http.MethodPut, leases+"/"+v.lease
-	code, body, err := p.do(ctx, http.MethodGet, path, nil)
+	code, body, err := p.api.Do(ctx, http.MethodGet, path, nil)
 	if code == http.StatusNotFound {
 		method, path, err = http.MethodPost, leases, nil
 	} else if err == nil {
@@ -141,6 +148,6 @@ func (v storedValue) update(ctx context.Context, p *proxy, leases string,
 	if body, err = json.Marshal(l); err != nil {
 		return code, err
 	}
-	code, _, err = p.do(ctx, method, path, body)
+	code, _, err = p.api.Do(ctx, method, path, body)
 	return code, err
 }

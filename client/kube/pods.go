@@ -2,7 +2,6 @@ package kube
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"net"
@@ -21,6 +20,7 @@ type pod struct {
 		Name, UID         string
 		Labels            map[string]string
 		Annotations       map[string]string
+		CreationTimestamp time.Time
 		DeletionTimestamp time.Time
 		OwnerReferences   []struct{ Kind, Name string }
 	}
@@ -29,6 +29,8 @@ type pod struct {
 		Containers []container
 		// Volumes have a name, and one further key, which is their kind.
 		Volumes []map[string]any
+
+		TerminationGracePeriodSeconds *int
 	}
 	Status struct {
 		Phase, Reason, PodIP string
@@ -37,15 +39,38 @@ type pod struct {
 	}
 }
 
-type podCondition struct{ Type, Status string }
+type podCondition struct {
+	Type, Status       string
+	LastTransitionTime time.Time
+}
+
+func (p *pod) condition(kind string) (c podCondition) {
+	if i := slices.IndexFunc(p.Status.Conditions, func(c podCondition) bool { return c.Type == kind }); i >= 0 {
+		c = p.Status.Conditions[i]
+	}
+	return c
+}
+
+// handler is a hook or a probe.
+type handler struct {
+	HTTPGet struct{ Path string }
+	Exec    struct{ Command []string }
+	Sleep   struct{ Seconds int }
+
+	PeriodSeconds, FailureThreshold int
+}
+
+func (h handler) text() string { return h.HTTPGet.Path + strings.Join(h.Exec.Command, " ") }
 
 type container struct {
-	Name  string
-	Ports []struct {
+	Name, Image string
+	Ports       []struct {
 		Name          string
 		ContainerPort int
 	}
-	VolumeMounts []struct{ Name, MountPath string }
+	VolumeMounts  []struct{ Name, MountPath string }
+	Lifecycle     struct{ PreStop handler }
+	LivenessProbe handler
 }
 
 type containerStatus struct {
@@ -102,18 +127,42 @@ func (p *pod) gossipAddr() string {
 	return ""
 }
 
-// httpPort returns the port with the metrics and the status pages; 0 if it is unknown.
-func (p *pod) httpPort() int {
+// http returns the container with the metrics and the status pages, and their port; 0 if it is unknown.
+func (p *pod) http() (name string, port int) {
 	for _, name := range []string{"http-metrics", "http", "http2"} {
 		for _, c := range p.Spec.Containers {
 			for _, port := range c.Ports {
 				if port.Name == name {
-					return port.ContainerPort
+					return c.Name, port.ContainerPort
 				}
 			}
 		}
 	}
-	return 0
+	return "", 0
+}
+
+// main returns the container of the product's process. It has no name if it is unknown.
+func (p *pod) main() container {
+	gossips, _ := p.gossip()
+	serves, _ := p.http()
+	for _, c := range p.Spec.Containers {
+		if c.Name == cmp.Or(gossips, serves) || len(p.Spec.Containers) == 1 {
+			return c
+		}
+	}
+	return container{}
+}
+
+// lifecycle applies the defaults of Kubernetes.
+func (p *pod) lifecycle() *model.PodLifecycle {
+	c, seconds := p.main(), func(n int) time.Duration { return time.Duration(n) * time.Second }
+	out := &model.PodLifecycle{Created: p.Metadata.CreationTimestamp, PreStop: c.Lifecycle.PreStop.text(),
+		Grace: seconds(*cmp.Or(p.Spec.TerminationGracePeriodSeconds, new(30))),
+		Sleep: seconds(c.Lifecycle.PreStop.Sleep.Seconds)}
+	if probe := c.LivenessProbe; strings.Contains(probe.text(), "/ready") { // the first probe may fail at once
+		out.Liveness = seconds(max(cmp.Or(probe.PeriodSeconds, 10)*(cmp.Or(probe.FailureThreshold, 3)-1), 1))
+	}
+	return out
 }
 
 // release names the installation that a pod belongs to.
@@ -127,15 +176,14 @@ func (p *pod) release() string {
 var passingVolumes = []string{"emptyDir", "ephemeral", "hostPath", "csi", "configMap", "secret", "projected",
 	"downwardAPI", "image"}
 
-// mounts returns the volumes of a container, or of the only one. They are unknown (nil) if the pod has no such
+// mounts returns the volumes of the main container. They are unknown (nil) if the pod has no such
 // container, or if its description is incomplete: that of a running pod names its node, even if it has no volume.
-func (p *pod) mounts(name string) *model.Mounts {
-	i := slices.IndexFunc(p.Spec.Containers, func(c container) bool { return c.Name == name })
-	if (i < 0 && len(p.Spec.Containers) != 1) || (len(p.Spec.Volumes) == 0 && p.Spec.NodeName == "") {
+func (p *pod) mounts() *model.Mounts {
+	if p.main().Name == "" || (len(p.Spec.Volumes) == 0 && p.Spec.NodeName == "") {
 		return nil
 	}
 	out := &model.Mounts{Lasting: map[string]bool{}}
-	for _, mount := range p.Spec.Containers[max(i, 0)].VolumeMounts {
+	for _, mount := range p.main().VolumeMounts {
 		out.Lasting[mount.MountPath] = slices.ContainsFunc(p.Spec.Volumes, func(volume map[string]any) bool {
 			return volume["name"] == mount.Name &&
 				!slices.ContainsFunc(passingVolumes, func(kind string) bool { return volume[kind] != nil })
@@ -147,17 +195,17 @@ func (p *pod) mounts(name string) *model.Mounts {
 // summary returns what ringctl shows about a pod.
 func (p *pod) summary() model.Pod {
 	out := model.Pod{Name: naming.Printable(p.Metadata.Name), IP: p.Status.PodIP, Node: naming.Printable(p.Spec.NodeName),
-		Status: naming.Printable(cmp.Or(p.Status.Reason, p.Status.Phase)), HTTPPort: p.httpPort()}
+		Status: naming.Printable(cmp.Or(p.Status.Reason, p.Status.Phase))}
+	_, out.HTTPPort = p.http()
 	labels := p.Metadata.Labels // of the charts, or of the Jsonnet libraries
 	out.Component = naming.Printable(cmp.Or(labels["app.kubernetes.io/component"], labels["name"]))
 	out.Release = naming.Printable(p.release())
 	if !p.Metadata.DeletionTimestamp.IsZero() {
 		out.Status = "Terminating"
 	}
-	name, _ := p.gossip()
-	out.Mounts = p.mounts(name)
+	out.Mounts, out.Lifecycle = p.mounts(), p.lifecycle()
 	for _, s := range p.Status.ContainerStatuses {
-		if s.Name != name {
+		if s.Name != p.main().Name {
 			continue
 		}
 		out.Restarts = s.RestartCount
@@ -173,15 +221,6 @@ func (p *pod) summary() model.Pod {
 		}
 	}
 	return out
-}
-
-// parsePods reads a PodList.
-func parsePods(body []byte) ([]pod, error) {
-	var list struct{ Items []pod }
-	if err := json.Unmarshal(body, &list); err != nil {
-		return nil, fmt.Errorf("list pods: %w", err)
-	}
-	return list.Items, nil
 }
 
 // members returns the gossip nodes among the pods, the ready ones first. It returns an error if they belong to several

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -14,14 +15,18 @@ import (
 // statefulSet is the part of a StatefulSet that is needed.
 type statefulSet struct {
 	Metadata struct {
-		Name              string
-		Labels            map[string]string
-		DeletionTimestamp time.Time
+		Name                string
+		Labels, Annotations map[string]string
+		OwnerReferences     []struct{ Controller bool }
+		DeletionTimestamp   time.Time
 	}
 	Spec struct {
 		Replicas       int
 		Ordinals       struct{ Start int }
-		UpdateStrategy struct{ Type string }
+		UpdateStrategy struct {
+			Type          string
+			RollingUpdate struct{ Partition int }
+		}
 	}
 	Status struct {
 		UpdateRevision string
@@ -29,14 +34,85 @@ type statefulSet struct {
 	}
 }
 
-// statefulSets decodes the StatefulSets of the namespace, or the one with a name.
-func (c *Inside) statefulSets(ctx context.Context, name string, into any) (code int, err error) {
-	path := "/apis/apps/v1/namespaces/" + url.PathEscape(c.target.Namespace) + "/statefulsets/" + url.PathEscape(name)
-	code, body, err := c.api.do(ctx, http.MethodGet, strings.TrimSuffix(path, "/"), nil)
-	if err == nil {
-		err = json.Unmarshal(body, into)
+// apps returns the API path of a kind of workloads.
+func (c *Cluster) apps(kind string) string {
+	return "/apis/apps/v1/namespaces/" + url.PathEscape(c.target.Namespace) + "/" + kind
+}
+
+// StatefulSet describes which pods a StatefulSet wants, and who replaces them.
+type StatefulSet struct {
+	ManualSet
+	// Wanted are the ordinals of its pods, and Updated those that are to have its Revision.
+	Wanted, Updated Ordinals
+	// Manual is true for the update strategy OnDelete, and Operated if an operator owns it.
+	Manual, Operated bool
+	Annotations      map[string]string
+}
+
+// StatefulSets returns by name those that are not deleted, at most maxAge old. Without the permission to list them, it
+// reads those of the given names.
+func (c *Cluster) StatefulSets(ctx context.Context, maxAge time.Duration, names ...string) (map[string]StatefulSet,
+	error) {
+	api, err := c.connect()
+	if err != nil {
+		return nil, err
 	}
-	return code, err
+	sets, code, err := c.sets.Get(ctx, api, c.apps("statefulsets"), maxAge)
+	for i := 0; denied(code) && i < len(names) && (i == 0 || err == nil); i++ {
+		var s statefulSet
+		var status int
+		if status, err = api.Get(ctx, c.apps("statefulsets/"+url.PathEscape(names[i])), &s); status == http.StatusNotFound {
+			err = nil
+			continue
+		}
+		s.Metadata.Name = names[i]
+		sets = append(sets, s)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read StatefulSets: %w", err)
+	}
+	out := map[string]StatefulSet{}
+	for _, s := range sets {
+		if !s.Metadata.DeletionTimestamp.IsZero() {
+			continue
+		}
+		_, grouped := s.Metadata.Labels["rollout-group"]
+		first, kept := s.Spec.Ordinals.Start, s.Spec.UpdateStrategy.RollingUpdate.Partition
+		out[s.Metadata.Name] = StatefulSet{
+			ManualSet: ManualSet{s.Status.UpdateRevision, s.Status.ReadyReplicas >= s.Spec.Replicas, grouped},
+			Wanted:    Ordinals{first, s.Spec.Replicas}, Updated: Ordinals{first + kept, s.Spec.Replicas - kept},
+			Manual: s.Spec.UpdateStrategy.Type == "OnDelete", Annotations: s.Metadata.Annotations,
+			Operated: slices.Contains(s.Metadata.OwnerReferences, struct{ Controller bool }{true})}
+	}
+	return out, nil
+}
+
+// denied reports whether a status shows that the caller cannot read something, as with the Role of an earlier release.
+func denied(code int) bool { return code == http.StatusForbidden || code == http.StatusNotFound }
+
+// HasRolloutOperator reports whether the namespace has Grafana's rollout-operator, by the image or the name of a
+// container. Its Deployment counts also without pods, because scaling it to zero is a way to pause it.
+func (c *Cluster) HasRolloutOperator(ctx context.Context) (bool, error) {
+	api, err := c.connect()
+	if err != nil {
+		return false, err
+	}
+	var deployments struct {
+		Items []struct{ Spec struct{ Template pod } }
+	}
+	if code, err := api.Get(ctx, c.apps("deployments"), &deployments); err != nil && !denied(code) {
+		return false, fmt.Errorf("list Deployments: %w", err)
+	}
+	runs := func(p pod) bool {
+		return slices.ContainsFunc(p.Spec.Containers, func(c container) bool {
+			return strings.Contains(c.Name+" "+c.Image, "rollout-operator")
+		})
+	}
+	found := slices.ContainsFunc(c.pods.Last(), runs)
+	for _, d := range deployments.Items {
+		found = found || runs(d.Spec.Template)
+	}
+	return found, nil
 }
 
 // Recreates reports whether a StatefulSet wants a pod with this name, so that the pod returns after a deletion.
@@ -60,14 +136,11 @@ func (o Ordinals) Has(pod string) bool {
 
 // Wanted returns the ordinals of a StatefulSet; nil if it is deleted.
 func (c *Inside) Wanted(ctx context.Context, name string) (*Ordinals, error) {
-	var set statefulSet
-	switch code, err := c.statefulSets(ctx, name, &set); {
-	case code == http.StatusNotFound, !set.Metadata.DeletionTimestamp.IsZero():
-		return nil, nil
-	case err != nil:
-		return nil, fmt.Errorf("read StatefulSet %s: %w", name, err)
+	sets, err := c.StatefulSets(ctx, 0, name)
+	if set, found := sets[name]; found {
+		return &set.Wanted, nil
 	}
-	return &Ordinals{set.Spec.Ordinals.Start, set.Spec.Replicas}, nil
+	return nil, err
 }
 
 // ManualSet is a StatefulSet whose outdated pods Kubernetes does not replace by itself.
@@ -83,18 +156,14 @@ type ManualSet struct {
 
 // ManualSets returns by name the StatefulSets with the update strategy OnDelete.
 func (c *Inside) ManualSets(ctx context.Context) (map[string]ManualSet, error) {
-	var list struct{ Items []statefulSet }
-	if _, err := c.statefulSets(ctx, "", &list); err != nil {
-		return nil, fmt.Errorf("list StatefulSets: %w", err)
-	}
+	sets, err := c.StatefulSets(ctx, 0)
 	out := map[string]ManualSet{}
-	for _, s := range list.Items {
-		_, grouped := s.Metadata.Labels["rollout-group"]
-		if s.Spec.UpdateStrategy.Type == "OnDelete" && s.Status.UpdateRevision != "" {
-			out[s.Metadata.Name] = ManualSet{s.Status.UpdateRevision, s.Status.ReadyReplicas >= s.Spec.Replicas, grouped}
+	for name, s := range sets {
+		if s.Manual && s.Revision != "" {
+			out[name] = s.ManualSet
 		}
 	}
-	return out, nil
+	return out, err
 }
 
 // Evict asks for the eviction of a pod, but not of a successor with its name. All webhooks and its disruption budget
@@ -105,7 +174,7 @@ func (c *Inside) Evict(ctx context.Context, pod PodState) error {
 		"deleteOptions": object{"preconditions": object{"uid": pod.UID}}})
 	code := 0
 	if err == nil {
-		code, _, err = c.api.do(ctx, http.MethodPost, c.path("/"+url.PathEscape(pod.Name)+"/eviction"), body)
+		code, _, err = c.api.Do(ctx, http.MethodPost, c.path("/"+url.PathEscape(pod.Name)+"/eviction"), body)
 	}
 	if err != nil && code != http.StatusNotFound && code != http.StatusConflict {
 		return fmt.Errorf("evict pod %s: %w", pod.Name, err)
@@ -118,7 +187,7 @@ func (c *Inside) Delete(ctx context.Context, pod PodState) error {
 	body, err := json.Marshal(map[string]any{"preconditions": map[string]string{"uid": pod.UID}})
 	code := 0
 	if err == nil {
-		code, _, err = c.api.do(ctx, http.MethodDelete, c.path("/"+url.PathEscape(pod.Name)), body)
+		code, _, err = c.api.Do(ctx, http.MethodDelete, c.path("/"+url.PathEscape(pod.Name)), body)
 	}
 	if err != nil && code != http.StatusNotFound && code != http.StatusConflict {
 		return fmt.Errorf("delete pod %s: %w", pod.Name, err)

@@ -4,9 +4,6 @@ package kubernetes
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -16,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/kubeapi"
 )
 
 // Reason is the reason of a shutdown.
@@ -32,9 +31,6 @@ const (
 
 func (r Reason) String() string { return [...]string{"restart", "scale-down", "uninstall"}[r] }
 
-// serviceAccount is the folder in which Kubernetes mounts the credentials of a pod.
-const serviceAccount = "/var/run/secrets/kubernetes.io/serviceaccount"
-
 // Pod is the pod in which this process runs.
 type Pod struct {
 	// URL is the base URL of the API server.
@@ -50,21 +46,16 @@ type Pod struct {
 // credentials do not permit to read the StatefulSet.
 func Open(ctx context.Context, name string) (*Pod, error) {
 	host := os.Getenv("KUBERNETES_SERVICE_HOST")
-	namespace, err := os.ReadFile(filepath.Join(serviceAccount, "namespace"))
-	if host == "" || err != nil {
+	if _, err := os.Stat(filepath.Join(kubeapi.ServiceAccount, "namespace")); host == "" || err != nil {
 		return nil, nil //nolint:nilerr,nilnil // documented
 	}
-	ca, err := os.ReadFile(filepath.Join(serviceAccount, "ca.crt"))
+	server := net.JoinHostPort(host, os.Getenv("KUBERNETES_SERVICE_PORT"))
+	api, namespace, err := kubeapi.InCluster(server, kubeapi.ServiceAccount)
 	if err != nil {
 		return nil, fmt.Errorf("kubernetes: %w", err)
 	}
-	roots := x509.NewCertPool()
-	roots.AppendCertsFromPEM(ca)
-	p := &Pod{
-		URL:       "https://" + net.JoinHostPort(host, os.Getenv("KUBERNETES_SERVICE_PORT")),
-		Namespace: strings.TrimSpace(string(namespace)), Name: name, TokenFile: filepath.Join(serviceAccount, "token"),
-		HTTP: &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}, DisableKeepAlives: true}},
-	}
+	api.HTTP.Timeout = 5 * time.Second
+	p := &Pod{URL: api.URL, Namespace: namespace, Name: name, TokenFile: api.TokenFile, HTTP: api.HTTP}
 	if _, err := p.statefulSet(ctx); err != nil {
 		return nil, err
 	}
@@ -112,30 +103,12 @@ func (p *Pod) statefulSet(ctx context.Context) (*statefulSet, error) {
 	if !ok {
 		return nil, fmt.Errorf("kubernetes: pod %s does not belong to a StatefulSet", p.Name)
 	}
-	token, err := os.ReadFile(p.TokenFile)
-	if err != nil {
-		return nil, fmt.Errorf("kubernetes: %w", err)
-	}
-	url := fmt.Sprintf("%s/apis/apps/v1/namespaces/%s/statefulsets/%s", p.URL, p.Namespace, name)
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return nil, fmt.Errorf("kubernetes: %w", err)
-	}
-	r.Header.Set("Authorization", "Bearer "+strings.TrimSpace(string(token)))
-	resp, err := p.HTTP.Do(r)
-	if err != nil {
-		return nil, fmt.Errorf("kubernetes: %w", err)
-	}
-	defer resp.Body.Close()
-	switch resp.StatusCode {
-	case http.StatusOK:
-	case http.StatusNotFound, http.StatusForbidden, http.StatusUnauthorized:
-		return nil, fmt.Errorf("kubernetes: read StatefulSet %s: %s: %w", name, resp.Status, errGone)
-	default:
-		return nil, fmt.Errorf("kubernetes: read StatefulSet %s: %s", name, resp.Status)
-	}
 	var s statefulSet
-	if err := json.NewDecoder(resp.Body).Decode(&s); err != nil {
+	api := kubeapi.Client{URL: p.URL, TokenFile: p.TokenFile, HTTP: p.HTTP}
+	switch code, err := api.Get(ctx, "/apis/apps/v1/namespaces/"+p.Namespace+"/statefulsets/"+name, &s); {
+	case code == http.StatusNotFound, code == http.StatusForbidden, code == http.StatusUnauthorized:
+		return nil, fmt.Errorf("kubernetes: read StatefulSet %s: %w: %w", name, err, errGone)
+	case err != nil:
 		return nil, fmt.Errorf("kubernetes: read StatefulSet %s: %w", name, err)
 	}
 	return &s, nil
