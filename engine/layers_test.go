@@ -35,11 +35,11 @@ var layers = map[string]string{
 	"engine/secret":                 "",
 	"engine/naming":                 "",
 	"engine/metric":                 "engine/naming",
-	"engine/security":               "",              // TLS for all listeners and clients
-	"engine/auth":                   "engine/tenant", // tokens of clients
-	"engine/connlimit":              "",              // connections per remote address
-	"engine/kubernetes":             "",              // why a pod is asked to stop
-	"engine/panics":                 "",              // one request that panics fails alone
+	"engine/security":               "",                 // TLS for all listeners and clients
+	"engine/auth":                   "engine/tenant",    // tokens of clients
+	"engine/connlimit":              "",                 // connections per remote address
+	"engine/kubernetes":             "internal/kubeapi", // why a pod is asked to stop
+	"engine/panics":                 "",                 // one request that panics fails alone
 	"engine/ring":                   "internal/humanize engine/naming",
 	"engine/partition":              "engine/ring engine/naming",
 	"engine/traceql":                "internal/humanize engine/trace",
@@ -221,7 +221,7 @@ var layers = map[string]string{
 	"engine/internal/traces/explorepage": "engine/panics engine/trace engine/traceql client/model internal/explore" +
 		" internal/humanize internal/traceclient internal/tracetree", // the page at /, a client of the HTTP API
 
-	"client/kube":              "client/model engine/naming", // the pods of a cluster
+	"client/kube":              "client/model engine/naming internal/kubeapi", // the pods of a cluster
 	"client/clienttest":        "client engine/ring engine/partition engine/ringapi engine/gossip engine/kv engine/kv/gossipkv engine/membership engine/ringadmin internal/lease",
 	"client/clienttest/trials": "client client/model engine/gossip engine/kv/gossipkv engine/ring", // can-stop on real processes
 	"client/doctor":            "internal/product internal/shell client/model client engine/ring engine/partition engine/ringapi engine/gossip",
@@ -243,9 +243,11 @@ var layers = map[string]string{
 		" client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
 	"cmd/ringctl/settings": "engine/durable client engine/security internal/humanize", // the cluster secret
 
-	"internal/guard": "client client/model client/kube engine/naming internal/clock",
-	"cmd/ringctl/render":         "client engine/ring engine/partition engine/ringapi internal/yamltree",
-	"cmd/ringctl/demo":           "client/model engine/folderlock client tui engine/trace engine/ring engine/partition engine/ringapi engine/gossip",
+	"internal/guard":     "client client/model client/kube engine/naming internal/clock internal/stop internal/humanize",
+	"internal/stop":      "client/model engine/naming internal/product", // the procedure of all stops
+	"internal/kubeapi":   "engine/naming internal/clock",
+	"cmd/ringctl/render": "client engine/ring engine/partition engine/ringapi internal/yamltree",
+	"cmd/ringctl/demo":   "client/model engine/folderlock client tui engine/trace engine/ring engine/partition engine/ringapi engine/gossip",
 }
 
 const (
