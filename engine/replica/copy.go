@@ -3,6 +3,7 @@ package replica
 import (
 	"context"
 	"fmt"
+	"hash/crc32"
 	"slices"
 	"time"
 
@@ -93,12 +94,14 @@ func (r *Reconciler) copyAbsent(ctx context.Context, l *link, req *peerpb.KeysRe
 	if err := r.removeHeld(ctx, l, req, missing); err != nil {
 		return 0, err
 	}
-	if len(missing) > keysPerFetch {
-		l.copying.Store(true)
+	if turn := r.turnFor(req, len(missing)); turn != nil {
+		if turn == r.bulk {
+			l.copying.Store(true)
+		}
 		began := r.cfg.Now()
 		select {
-		case r.bulk <- struct{}{}:
-			defer func() { <-r.bulk }()
+		case turn <- struct{}{}:
+			defer func() { <-turn }()
 		case <-ctx.Done():
 			return 0, errCopying
 		}
@@ -109,6 +112,20 @@ func (r *Reconciler) copyAbsent(ctx context.Context, l *link, req *peerpb.KeysRe
 		}
 	}
 	return r.fetch(ctx, l, req, takeFrom(missing, keys))
+}
+
+// turnFor returns the turn that a copy of some spans must take; nil if it needs none. After a change of the owners,
+// every former owner offers the same spans at the same moment, and without turns each of them would send them all.
+// The few spans of a failed push take no turn, so that no query waits behind a replica that hangs.
+func (r *Reconciler) turnFor(req *peerpb.KeysRequest, spans int) chan struct{} {
+	const few = 256
+	switch {
+	case spans > keysPerFetch:
+		return r.bulk
+	case spans > few, spans > 0 && req.GetSince() == 0:
+		return r.turns[crc32.ChecksumIEEE([]byte(req.GetTenant()))%uint32(len(r.turns))]
+	}
+	return nil
 }
 
 func setOf(keys []uint64) map[uint64]struct{} {

@@ -69,7 +69,12 @@ func (g *growingRing) exchange(ids ...string) {
 }
 
 func TestNewReplicaCopiesEachSpanOnceAndNoneIsCopiedBack(t *testing.T) {
-	const traces, spans = 100, 200 // more than one fetch
+	t.Run("one fetch", func(t *testing.T) { testSpansAreCopiedOnce(t, 10) })
+	t.Run("several fetches", func(t *testing.T) { testSpansAreCopiedOnce(t, 200) })
+}
+
+func testSpansAreCopiedOnce(t *testing.T, spans int) {
+	const traces = 100
 	g := &growingRing{directPeers: directPeers{}, t: t, desc: ring.NewDesc()}
 	g.join("a")
 	g.join("b")
@@ -90,7 +95,7 @@ func TestNewReplicaCopiesEachSpanOnceAndNoneIsCopiedBack(t *testing.T) {
 	g.join("c")
 	g.exchange("a", "b", "c", "a", "b", "c")
 	if held, copied := g.directPeers["c"].store.SpansSince("t", time.Unix(0, 0)), g.copied.Load(); held != traces*spans ||
-		copied != traces*spans {
+		int(copied) != traces*spans {
 		t.Errorf("the new replica has %d spans after %d copies, want %d of each", held, copied, traces*spans)
 	}
 }

@@ -95,6 +95,8 @@ type Reconciler struct {
 	m       *counters
 	// bulk holds one value while many spans are copied. Several replicas have them, and one transfer is enough.
 	bulk chan struct{}
+	// turns do the same for smaller copies, by the hash of the tenant.
+	turns [32]chan struct{}
 
 	mu     sync.Mutex
 	links  map[string]*link // by id of the replica
@@ -179,6 +181,9 @@ func (l *link) isCompleteAfter(at time.Time, epoch int64) bool {
 func newReconciler(cfg Config, store Store, peers Peers, log *slog.Logger, reg prometheus.Registerer) *Reconciler {
 	r := &Reconciler{cfg: cfg, store: store, peers: peers, digests: newDigests(cfg.ID, cfg.Placement, cfg.Now), log: log, links: map[string]*link{}, left: store.CompleteSince()}
 	r.m, r.bulk, r.covered = newMetrics(reg, r.peersAhead), make(chan struct{}, 1), map[blockKey]time.Time{}
+	for i := range r.turns {
+		r.turns[i] = make(chan struct{}, 1)
+	}
 	return r
 }
 
