@@ -268,7 +268,7 @@ func (e *Engine) openPages() error {
 	cfg.SpanLog = describe
 	cfg.MakeRoom = cmp.Or(e.disks.wal, e.disks.blocks).Spend
 	cfg.Home = e.home()
-	cfg.Home.Headline = (&headlines{engine: e}).get
+	cfg.Home.Headline = e.openHeadlines()
 	cfg.Home.FirstPage, err = e.openFirstPage()
 	if err != nil {
 		return err

@@ -18,39 +18,99 @@ const (
 	// headlineLife for each node of the cluster.
 	headlineLife    = 20 * time.Millisecond
 	headlineTimeout = 10 * time.Second
+	// headlineGrace lets a page have the reading that it has started, if the cluster responds at once.
+	headlineGrace = 200 * time.Millisecond
+	// headlineMaxAge is the age up to which a page shows an earlier reading instead.
+	headlineMaxAge  = 15 * time.Second
+	headlinePending = "the state of the cluster is being read; reload in a moment"
 )
 
-// headlines reads the headline of the cluster as ringctl does, so that the pages cannot disagree with it.
+// headlines reads the headline of the cluster in the background, when pages want it. They are needed most in an outage,
+// when a reading is slowest, so none of them depends on its end.
 type headlines struct {
-	engine *Engine
+	read   func(context.Context) (h ringadmin.Headline, life time.Duration)
+	wanted chan struct{}
 
-	mu      sync.Mutex // held while the cluster is read, so that requests share one reading
-	last    ringadmin.Headline
-	expires time.Time
+	mu          sync.Mutex
+	last        ringadmin.Headline
+	at, expires time.Time
+	// done is closed at the end of the running reading, which was requested at began. It is nil without one.
+	done  chan struct{}
+	began time.Time
 }
 
-func (h *headlines) get(ctx context.Context) ringadmin.Headline {
+func newHeadlines(read func(context.Context) (ringadmin.Headline, time.Duration)) *headlines {
+	return &headlines{read: read, wanted: make(chan struct{}, 1)}
+}
+
+// openHeadlines returns the function from which pages get the headline.
+func (e *Engine) openHeadlines() func(context.Context) ringadmin.Headline {
+	h := newHeadlines(e.readHeadline)
+	e.services = append(e.services, service{"headline", h.run})
+	return h.get
+}
+
+func (h *headlines) run(ctx context.Context) error {
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-h.wanted:
+		}
+		headline, life := h.read(ctx)
+		h.mu.Lock()
+		close(h.done)
+		h.last, h.at, h.expires, h.done = headline, time.Now(), time.Now().Add(life), nil
+		h.mu.Unlock()
+	}
+}
+
+func (h *headlines) get(context.Context) ringadmin.Headline {
+	if done, grace := h.request(); done != nil {
+		select {
+		case <-done:
+		case <-time.After(grace):
+		}
+	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if time.Now().Before(h.expires) {
-		return h.last
+	shown := h.last
+	switch age := time.Since(h.at); {
+	case h.done == nil:
+	case age > headlineMaxAge:
+		shown = ringadmin.Headline{Verdict: string(model.Unknown), Text: headlinePending}
+	case age > 2*time.Second:
+		shown.Text += " (" + age.Round(time.Second).String() + " ago)"
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), headlineTimeout) // others wait for it too
+	return shown
+}
+
+// request starts a reading if one is due, and returns the running one with what is left of its grace.
+func (h *headlines) request() (done <-chan struct{}, grace time.Duration) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.done == nil && !time.Now().Before(h.expires) {
+		h.done, h.began = make(chan struct{}), time.Now()
+		h.wanted <- struct{}{}
+	}
+	return h.done, headlineGrace - time.Since(h.began)
+}
+
+// readHeadline reads the headline as ringctl does, so that the pages cannot disagree with it.
+func (e *Engine) readHeadline(ctx context.Context) (ringadmin.Headline, time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, headlineTimeout)
 	defer cancel()
 	headline, life := model.HeadlineOf(), time.Second
-	if s, err := h.read(ctx); err != nil {
-		h.engine.log.Warn("cannot read the state of the cluster for a page", "err", err)
+	if s, err := e.readOwnView(ctx); err != nil {
+		e.log.Warn("cannot read the state of the cluster for a page", "err", err)
 	} else {
 		headline, life = model.HeadlineOf(s), time.Duration(1+len(s.Nodes))*headlineLife
 	}
-	h.last = ringadmin.Headline{Verdict: string(headline.Verdict), Text: headline.Text}
-	h.expires = time.Now().Add(life)
-	return h.last
+	return ringadmin.Headline{Verdict: string(headline.Verdict), Text: headline.Text}, life
 }
 
-// read returns the view of this process: by gossip, or else from its own pages.
-func (h *headlines) read(ctx context.Context) (*model.Snapshot, error) {
-	e := h.engine
+// readOwnView returns the view of this process: by gossip, or else from its own pages.
+func (e *Engine) readOwnView(ctx context.Context) (*model.Snapshot, error) {
 	cfg := client.Config{Label: e.cfg.Memberlist.ClusterLabel, TLS: e.tls.Dialing(),
 		HTTPPort: e.http.Addr().(*net.TCPAddr).Port}
 	others := &http.Transport{TLSClientConfig: cfg.TLS, DisableKeepAlives: true}
