@@ -1937,6 +1937,38 @@ paths:
             text/plain: {}
           description: What went wrong
       summary: List the labels with the most values
+  /status/overrides:
+    get:
+      parameters: []
+      responses:
+        "200":
+          content:
+            text/plain: {}
+          description: Success
+        default:
+          content:
+            text/plain: {}
+          description: What went wrong
+      summary: List the tenants with overrides
+  /status/overrides/{tenant}:
+    get:
+      parameters:
+        - description: The name of a tenant.
+          in: path
+          name: tenant
+          required: true
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            text/plain: {}
+          description: Success
+        default:
+          content:
+            text/plain: {}
+          description: What went wrong
+      summary: Show the limits of a tenant
   /status/replicas:
     get:
       parameters: []
@@ -1950,6 +1982,19 @@ paths:
             text/plain: {}
           description: What went wrong
       summary: List the replicas with the same recent spans
+  /status/runtime_config:
+    get:
+      parameters: []
+      responses:
+        "200":
+          content:
+            text/plain: {}
+          description: Success
+        default:
+          content:
+            text/plain: {}
+          description: What went wrong
+      summary: Show the write limits of all tenants
   /status/services:
     get:
       parameters: []
@@ -2281,6 +2326,24 @@ components:
     Node:
       additionalProperties: false
       properties:
+        admission:
+          additionalProperties: false
+          properties:
+            blocked:
+              type: integer
+            limited:
+              items:
+                type: string
+              type:
+                - "null"
+                - array
+            tenants:
+              type: integer
+          required:
+            - tenants
+          type:
+            - "null"
+            - object
         blockDelaySeconds:
           type: number
         cannotStore:

@@ -118,6 +118,7 @@ type Distributor struct {
 	skipOnce   sync.Once
 	metrics    metrics
 	outcomes   outcomes.Recorder[callee]
+	admissions admissions
 
 	truncations oncelog.Filter // by tenant and attribute
 }
@@ -184,7 +185,9 @@ func (d *Distributor) Push(ctx context.Context, tenantID string, otlp []byte) (O
 		d.metrics.discarded.WithLabelValues(tenantID, "internal_error").Add(float64(out.Accepted))
 		return Outcome{Rejected: out.Accepted + out.Rejected, Message: out.Message}, d.statusOf(limits, err)
 	}
+	valid := out.Accepted
 	err = d.rejectOverLimit(tenantID, limits, b, overLimit, &out)
+	d.admissions.record(tenantID, float64(valid-out.Accepted)/float64(max(valid, 1)), received)
 	if d.deps.Stored != nil && out.Accepted > 0 {
 		d.deps.Stored(tenantID, b, func(t int) bool { return overLimit[int32(t)] != "" })
 	}
@@ -236,6 +239,7 @@ func (d *Distributor) admit(tenantID string, l tenant.Limits, otlp []byte) error
 	}
 	if err := d.rate.allow(d.deps.Now(), tenantID, l, size, peers); err != nil {
 		d.inflight.release(int64(size))
+		d.admissions.record(tenantID, 1, d.deps.Now())
 		d.metrics.refused.WithLabelValues(tenantID, "rate_limited").Inc()
 		d.metrics.discarded.WithLabelValues(tenantID, "rate_limited").Add(float64(countSpans(otlp)))
 		if errors.Is(err, errOverBurst) {

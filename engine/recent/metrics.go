@@ -40,7 +40,7 @@ func newMetrics(s *Store, reg prometheus.Registerer) (*storeMetrics, error) {
 	held := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "tempod", Subsystem: "recent", Name: "unsealed_bytes",
 		Help: "OTLP bytes of spans that are not yet in a block."}, func() float64 { return float64(s.bytes.Load()) })
 	m.list = []prometheus.Collector{m.spans, m.rejected, m.refused, m.sealed, m.uploaded, m.replayLost, m.failed, held, newColumnLimitCollector(s)}
-	m.list = append(m.list, m.lostBytes)
+	m.list = append(m.list, m.lostBytes, newUsageCollector(s))
 	if reg == nil {
 		return m, nil
 	}

@@ -204,6 +204,8 @@ type tenantState struct {
 	id       string
 	sealMu   sync.Mutex // held while its cuts are sealed
 	uploadMu sync.Mutex // held while its blocks are uploaded; taken before Store.uploadMu
+	// received counts the spans of pushes, those that limits drop included.
+	received atomic.Int64
 
 	mu           sync.Mutex
 	head         *head
@@ -310,6 +312,7 @@ func (s *Store) PushArrivals(ctx context.Context, tenantID string, otlp []byte, 
 	if err != nil {
 		return dst, err
 	}
+	t.received.Add(int64(spans))
 	otlp, refused, err := s.applyLimits(t, otlp, spans)
 	if err != nil {
 		return dst, fmt.Errorf("push: %w", err)

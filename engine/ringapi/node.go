@@ -46,6 +46,8 @@ type Node struct {
 	FillingDisks []Disk `json:"fillingDisks,omitempty"`
 	// Traffic is set while writes or calls of its distributor fail.
 	Traffic *Traffic `json:"traffic,omitempty"`
+	// Admission is set while its distributor receives writes.
+	Admission *Admission `json:"admission,omitempty"`
 	// Queries is set while queries of its query-frontend fail.
 	Queries *Outcomes `json:"queries,omitempty"`
 	// Unreached are those of [NodeRequest].Ping that have not responded to it.

@@ -40,8 +40,11 @@ func tenantOfPath(r *http.Request) string {
 	if r.URL.Path == generatedPath {
 		return cmp.Or(r.URL.Query().Get("tenant"), "*")
 	}
-	if r.URL.Path == usagePath {
+	if r.URL.Path == usagePath || r.URL.Path == overridesPath {
 		return "*"
+	}
+	if id, ok := strings.CutPrefix(r.URL.Path, overridesPath+"/"); ok {
+		return cmp.Or(id, "*")
 	}
 	rest, _ := strings.CutPrefix(r.URL.Path, ringapi.Prefix+"/tenants/")
 	if rest == r.URL.Path {

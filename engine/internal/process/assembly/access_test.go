@@ -18,6 +18,9 @@ var openPaths = []string{"/", "/ready", "/metrics", "/status", "/status/", "/api
 	"/live-store/prepare-downscale", "/live-store/prepare-partition-downscale"}
 
 func isOpen(path string) bool {
+	if strings.HasPrefix(path, overridesPath) {
+		return false
+	}
 	for _, p := range openPaths {
 		if path == p || len(p) > 1 && strings.HasSuffix(p, "/") && strings.HasPrefix(path, p) {
 			return true
@@ -64,6 +67,10 @@ func TestEveryRouteNeedsTheTokenOfItsTenant(t *testing.T) {
 		{"/api/ring/v1/tenants/team-b" + trace, "reader-of-team-a-00", false},
 		{"/api/ring/v1/tenants/team%2Db" + trace, "reader-of-team-a-00", false},
 		{"/api/ring/v1/tenants/team-b" + trace, "reader-of-everything", true},
+		{"/status/overrides", "reader-of-team-a-00", false},
+		{"/status/overrides", "reader-of-everything", true},
+		{"/status/overrides/team-a", "reader-of-team-a-00", true},
+		{"/status/overrides/team-b", "reader-of-team-a-00", false},
 		{"/metrics/generated", "reader-of-team-a-00", false},
 		{"/metrics/generated?tenant=team-a", "reader-of-team-a-00", true},
 		{"/metrics/generated?tenant=team-b", "reader-of-team-a-00", false},

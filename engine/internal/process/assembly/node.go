@@ -70,6 +70,9 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 	}
 	n.CannotStore, n.Traffic, n.LostSpans = e.cannotStore(), e.failingTraffic(), e.lostSpans()
 	n.FillingDisks = e.fillingDisks()
+	if e.distributor != nil {
+		n.Admission = e.distributor.Admission()
+	}
 	if e.frontend != nil {
 		n.Queries = e.frontend.Failures()
 	}

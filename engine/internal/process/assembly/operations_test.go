@@ -178,6 +178,9 @@ func statusOperations() []operation {
 		{route: "GET /status/replicas", summary: "List the replicas with the same recent spans", returns: plainText},
 		{route: "GET /status/endpoints", summary: "List the paths that the process serves", returns: plainText},
 		{route: "GET /status/config", summary: "Show the settings of the rings", returns: plainText},
+		{route: "GET /status/overrides", summary: "List the tenants with overrides", returns: plainText},
+		{route: "GET /status/overrides/{tenant}", summary: "Show the limits of a tenant", returns: plainText},
+		{route: "GET /status/runtime_config", summary: "Show the write limits of all tenants", returns: plainText},
 		{route: "GET /status/metrics-generator", summary: "List the labels with the most values", returns: plainText},
 	}
 }

@@ -38,6 +38,7 @@ func (m *router) HandleFunc(pattern string, h func(http.ResponseWriter, *http.Re
 
 // statusRoutes adds the status pages, under Tempo's paths.
 func (e *Engine) statusRoutes() {
+	e.serveTenantStatus()
 	type section struct {
 		name  string
 		write func(io.Writer)
