@@ -37,7 +37,7 @@ func checkHeadline(t *testing.T, c *client.Client, want string) {
 	}
 }
 
-const allWorks = "OK  writes and queries work, but no distributor, querier or query-frontend may fail"
+const allWorks = "OK  writes and queries work, but cannot lose any distributor, querier or query-frontend"
 
 func TestFrontendIsFoundByItsAddress(t *testing.T) {
 	t.Parallel()
@@ -62,7 +62,7 @@ func TestUnseenFrontendIsNamed(t *testing.T) {
 	t.Parallel()
 	cluster := startWithFrontend(t, func(string) string { return "only-in-the-cluster.invalid:9095" })
 	checkHeadline(t, dial(t, cluster.config()),
-		"OK  writes work, queries should work, but no distributor or querier may fail; no query-frontend is visible")
+		"OK  writes work, queries should work, but cannot lose any distributor or querier; no query-frontend is visible")
 }
 
 // slowHost lets the requests to a host hang until a number of them have timed out.

@@ -75,6 +75,9 @@ type Config struct {
 	HTTPPorts []int
 	// AssumeReady counts instances whose readiness cannot be read as ready if their gossip node responds.
 	AssumeReady bool
+	// AwaitRefusals makes a first read wait a second if a limit has ever refused writes, so that its headline can tell
+	// whether one does now. tempod reports that without a wait.
+	AwaitRefusals bool
 	// LeaseStore is the URL of the store of leases, see [CheckLeaseStore]; "" selects that of the cluster.
 	LeaseStore string
 	// KafkaConfig is a YAML file with the keys of ingest.kafka. It replaces those that Tempo's processes report.

@@ -53,6 +53,10 @@ func (c *Client) PlanRebalance(ctx context.Context, req RebalanceRequest) (*Plan
 	b := &rebalance{jobs.Rebalance{Spread: req.Spread, Step: req.Step}, target.Key}
 	j := &plannedJob{jobs.Job{Lease: leases.Request(req.Lease), Poll: b.Poll}, b.checks}
 	p := c.newJobPlan(r, Rebalance, target, j)
+	if slices.ContainsFunc(p.Checks, func(c Check) bool { return c.Name == "product" && c.Level == Block }) {
+		p.Steps = []Step{} // no instance would follow the moves
+		return p, nil
+	}
 	before := v.ServingRing(target)
 	moves := b.Moves(before)
 	after, moved := afterMoves(before, moves), 0.0

@@ -24,7 +24,8 @@ func (c *Client) Traffic(ctx context.Context, urls []string) (Traffic, error) {
 	}
 	for _, m := range all {
 		t.Spans += m.Sum("tempo_receiver_accepted_spans")
-		t.Refused += m.Sum("tempo_receiver_refused_spans")
+		// Each counter lacks some refusals, and they overlap.
+		t.Refused += max(m.Sum("tempo_receiver_refused_spans"), m.Sum("tempo_discarded_spans_total"))
 		for _, s := range m.Series("tempo_distributor_push_duration_seconds") {
 			t.Writes += s.Count
 			t.Seconds += s.Sum

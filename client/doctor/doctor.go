@@ -13,6 +13,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/load"
 )
 
 // Finding is a problem found by a rule.
@@ -43,6 +44,8 @@ type Options struct {
 	Unreachable map[string]error
 	// SpanLog describes the Kafka topic and its consumers. Nil without the Kafka write path.
 	SpanLog *ringapi.SpanLog
+	// Load is a measurement of the cluster. Without one, the rules about load find only refused tenants.
+	Load *load.Report
 	// Ungrouped keeps the warnings that repeat the state of a failed process for each of its rings.
 	Ungrouped bool
 }

@@ -519,9 +519,13 @@ func TestRulesOnAllViews(t *testing.T) {
 
 // The rules about changes need the reports of processes: see TestPhasesOfAChange, and engine/enginetest.
 func TestEveryRuleIsTested(t *testing.T) {
+	loadScript, err := os.ReadFile("testdata/load.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, r := range doctor.Rules() {
 		_, tested := cases[r.ID]
-		tested = tested || strings.Contains(causeScripts(t), " "+r.ID)
+		tested = tested || strings.Contains(causeScripts(t)+string(loadScript), " "+r.ID)
 		_, kafka := kafkaCases[r.ID]
 		if !tested && !kafka && !strings.HasSuffix(r.ID, "-change") && r.ID != "islands" && r.ID != "views-differ" && r.ID != "unreached-member" {
 			t.Errorf("rule %s has no case", r.ID)

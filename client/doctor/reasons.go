@@ -45,7 +45,7 @@ func lostQuorum(_ *model.Snapshot, of *model.Ring, reason model.Reason, f *Findi
 		q = of.Read
 	}
 	f.Fix = model.Command("explain quorum", []string{of.Name})
-	if q.Error == "" && !q.Unknown {
+	if q.Error == "" && !q.Unknown && q.Tenant == "" {
 		f.Cause = fmt.Sprintf("%.0f%% of keys have no %s quorum (replication factor %d)",
 			q.Without, q.Operation, of.ReplicationFactor)
 	}

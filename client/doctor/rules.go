@@ -8,7 +8,7 @@ import (
 
 // table returns all rules in the order in which they are applied. Their texts are the pages in docs/doctor.
 func table() []Rule {
-	return slices.Concat(availabilityRules(), causeRules(),
+	return slices.Concat(availabilityRules(), causeRules(), loadRules(), shardRules(),
 		lifecycleRules(), layoutRules(), gossipRules(), partitionRules(),
 		kafkaRules(), changeRules(), diskRules())
 }

@@ -33,6 +33,7 @@ type reported struct {
 	timeouts        []time.Duration
 	excluded        []string // zones that any process excludes
 	singleCopyAlone bool
+	shards          Shards          // of instances, not of partitions
 	writers         []ring.Strategy // how the processes that may place writes treat instances that are not ACTIVE
 }
 
@@ -73,6 +74,9 @@ func (c *contents) reportedSettings(key, known string) reported {
 	}
 	if given := c.options.ExtendWrites; given != nil && spec.Ingesters != nil {
 		out.writers = including(out.writers, strategyFor(spec.Ingesters, *given))
+	}
+	if spec.Ingesters != nil {
+		out.shards = probes.shards(spec.Name, false)
 	}
 	slices.Sort(out.writers)
 	slices.Sort(out.factors)

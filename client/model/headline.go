@@ -42,8 +42,10 @@ type Headline struct {
 	// Causes are the things that have failed. Without any, Problem is the reason for another verdict than OK.
 	Causes  []Cause `json:"causes,omitempty"`
 	Problem string  `json:"problem,omitempty"`
-	// NoMargin are the components of which no further process may fail.
+	// NoMargin are the components that cannot lose another process.
 	NoMargin []string `json:"noMargin,omitempty"`
+	// LimitedTenants counts the tenants of which limits refuse writes.
+	LimitedTenants int `json:"limitedTenants,omitempty"`
 	// Unseen are the components that could not be asked.
 	Unseen []string `json:"unseen,omitempty"`
 	// Components are those without a ring.
@@ -52,6 +54,7 @@ type Headline struct {
 	// exhausted are those of NoMargin that have lost processes; lacking those of which none serves. parts counts all.
 	exhausted, lacking []string
 	parts              int
+	blocked            bool // see [Probes.LimitedTenants]
 }
 
 // HeadlineOf returns the headline of a cluster from one or more of its views. It is the only function that decides
@@ -73,6 +76,7 @@ func HeadlineOf(views ...*Snapshot) Headline {
 	}
 	h.addCluster(s)
 	h.addTraffic(s)
+	h.addLimits(s)
 	slices.Sort(h.NoMargin)
 	slices.Sort(h.exhausted)
 	if len(views) > 1 && len(Islands(views)) > 1 {

@@ -51,7 +51,7 @@ func (h *Headline) sentence() string {
 	}
 	effect, cause := h.effect(), ""
 	for _, byName := range []bool{true, false} {
-		cause = cmp.Or(describeCauses(h.Causes, byName), h.Problem)
+		cause = join(cmp.Or(describeCauses(h.Causes, byName), h.Problem), h.refusals())
 		for _, text := range []string{
 			join(cause, effect+h.margin(), unseen), join(cause, effect, unseen), join(cause, effect),
 		} {
@@ -76,6 +76,9 @@ func (h *Headline) effect() string {
 	if h.Writes == h.Queries {
 		text = "writes and queries " + verbs[h.Writes]
 	}
+	if h.LimitedTenants > 0 && !h.Writes.threatened() {
+		text = "other " + text
+	}
 	// The name of a zone or a node does not say what ran there.
 	if len(h.lacking) > 0 && len(h.Causes) > 0 && (h.Causes[0].Scope == OfZone || h.Causes[0].Scope == OfMachine) {
 		text += " (no " + enumerate(h.lacking, "or") + " is left)"
@@ -83,23 +86,23 @@ func (h *Headline) effect() string {
 	return text
 }
 
-// margin describes what may still fail. It is empty if requests fail already.
+// margin describes what the cluster can still lose. It is empty if requests fail already.
 func (h *Headline) margin() string {
-	further := ""
+	one, none := "any one", "any"
 	if len(h.Causes) > 0 {
-		further = "further "
+		one, none = "one more", "another"
 	}
 	switch {
 	case h.Writes.threatened(), h.Queries.threatened(), h.parts == 0:
 		return ""
 	case len(h.exhausted) > 0:
-		return ", but no further " + enumerate(h.exhausted, "or") + " may fail"
+		return ", but cannot lose another " + enumerate(h.exhausted, "or")
 	case len(h.NoMargin) == h.parts:
-		return ", but no " + further + "process may fail"
+		return ", but cannot lose " + none + " process"
 	case len(h.NoMargin) > 0:
-		return ", but no " + enumerate(h.NoMargin, "or") + " may fail"
+		return ", but cannot lose any " + enumerate(h.NoMargin, "or")
 	case h.Writes == Working && h.Queries == Working:
-		return ", and any one " + further + "process may fail"
+		return ", and can lose " + one + " process"
 	}
 	return ""
 }

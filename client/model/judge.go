@@ -214,7 +214,7 @@ func (s *Snapshot) rearranged(r *Ring, placed *ring.Ring, h *Hypothesis) *ring.R
 		placed = placed.Without(h.Remove...)
 	}
 	if h.Add > 0 {
-		placed = placed.WithNew(h.Add, tokensPerInstance(r), s.At)
+		placed = s.withNew(r, placed, h.Add)
 	}
 	if h.ReplicationFactor > 0 {
 		placed = placed.WithReplicationFactor(h.ReplicationFactor).WithStrategy(r.strategies(h.ReplicationFactor)[0])

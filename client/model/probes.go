@@ -35,6 +35,8 @@ type Process struct {
 	Traffic *ringapi.Traffic
 	// Queries counts the latest requests of its query-frontend; nil if nothing is known about them.
 	Queries *ringapi.Outcomes
+	// Admission describes what the limits of tenants refuse at its distributor; nil if nothing is known about that.
+	Admission *ringapi.Admission
 }
 
 // Runs reports whether the process has one of the roles, alone or as a part of a target that has several.
@@ -111,6 +113,8 @@ type Probes struct {
 	OtherPrefixes []string
 	// Departures are the instances that have left rings in etcd, by key. Other stores keep no earlier values.
 	Departures map[string]Departures
+	// Overrides are the limits of tenants. They are not read from tempod, which reports its shards by itself.
+	Overrides *Overrides
 	// Leases are sorted by expiry. LeaseStore names where they are kept; "" if the cluster has no such place.
 	Leases     []Lease
 	LeaseStore string

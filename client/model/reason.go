@@ -59,6 +59,8 @@ const (
 	LimitProduct ReasonCode = "product-limit"
 	// LimitWorkPauses means that background work, such as compaction, waits for the instances.
 	LimitWorkPauses ReasonCode = "work-pauses"
+	// LimitExceeded means that the remaining instances would pass a limit, and refuse some writes.
+	LimitExceeded ReasonCode = "limit-exceeded"
 	// LimitFewerCopies means that new data gets fewer copies than the replication factor.
 	LimitFewerCopies ReasonCode = "fewer-copies"
 )

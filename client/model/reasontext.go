@@ -32,7 +32,8 @@ func (r *Ring) describe(f *failure, certain bool) string {
 	case f.quorum.Error != "":
 		return fmt.Sprintf("no %s quorum: %s", f.quorum.Operation, f.quorum.Error)
 	}
-	return fmt.Sprintf("no %s quorum for %s of keys: %s", f.quorum.Operation, percent(f.quorum.Without), r.lacking(f))
+	return fmt.Sprintf("no %s quorum for %s of %s: %s",
+		f.quorum.Operation, percent(f.quorum.Without), f.quorum.keys(), r.lacking(f))
 }
 
 // lacking names the instances without which a quorum is lost, or says that the ring is too small.
@@ -139,7 +140,8 @@ func (j *judge) predictQuorum(a attempt, f *failure) string {
 	case f.code == ReasonReadQuorum:
 		return fmt.Sprintf("queries (replication factor %d) would fail %s", factor, cause)
 	}
-	return fmt.Sprintf("writes of %s of keys (replication factor %d) would fail %s", percent(q.Without), factor, cause)
+	return fmt.Sprintf("writes of %s of %s (replication factor %d) would fail %s",
+		percent(q.Without), q.keys(), factor, cause)
 }
 
 // predictPartitions returns the reason for the failures of partitions of one ring with one code.

@@ -58,6 +58,9 @@ type failure struct {
 
 // same reports whether two scenarios of a ring fail in the same way, if not for the same keys.
 func (f *failure) same(other failure) bool {
+	if f.quorum != nil && other.quorum != nil && f.quorum.Tenant == "" && other.quorum.Tenant != "" {
+		return false // the failure of one shard does not excuse that of all tenants
+	}
 	return f.code == other.code && f.partition == other.partition
 }
 
@@ -104,6 +107,9 @@ func (c *scenario) quorum(op ring.Operation) *Quorum {
 		c.quorums = map[ring.Operation]*Quorum{}
 	}
 	c.quorums[op] = QuorumOf(kind, placed, op, c.view.At)
+	if q := c.quorums[op]; op == ring.Write && q != nil && q.OK {
+		c.quorums[op] = c.withShards(q, failed)
+	}
 	return c.quorums[op]
 }
 

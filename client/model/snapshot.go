@@ -323,6 +323,8 @@ type Quorum struct {
 	Blocking []string `json:"blocking,omitempty"`
 	// Unknown is true when the quorum depends on instances of unknown health, or on unknown settings; OK is then false.
 	Unknown bool `json:"unknown,omitempty"`
+	// Tenant is set if this is the quorum in the shard of a tenant, because that is worse than in the whole ring.
+	Tenant string `json:"tenant,omitempty"`
 	// Error explains why there is no result ("no tokens").
 	Error string `json:"error,omitempty"`
 }

@@ -29,20 +29,34 @@ func (p *Probes) shardSizes() (usual int, byTenant map[string]int, known bool) {
 	return usual, byTenant, known
 }
 
-// ShardSize returns the shard size of a tenant, 0 for the whole ring. Only tempod reports it.
+// ShardSize returns the shard size of a tenant, 0 for the whole ring. known is false if nothing reports it.
 func (s *Snapshot) ShardSize(tenant string) (size int, known bool) {
-	usual, byTenant, known := s.Probes().shardSizes()
-	if size, ok := byTenant[tenant]; ok {
-		return size, known
+	for i := range s.Rings {
+		if shards := s.Shards(&s.Rings[i]); shards.Known && !s.Rings[i].Unused {
+			return shards.Size(tenant), true
+		}
 	}
-	return usual, known
+	return 0, false
 }
 
 // Shard returns the instances of a ring that receive the writes of a tenant, sorted. In a ring of the owners of partitions, they
 // are those of the tenant's partitions. ok is false if the ring is not divided among tenants.
 func (s *Snapshot) Shard(r *Ring, tenant string, size int) (ids []string, ok bool) {
+	if s.lacksShards(r) {
+		return nil, false
+	}
+	return s.shard(r, s.ServingRing(r), tenant, size)
+}
+
+// lacksShards reports whether the product is known to spread every tenant over the whole ring.
+func (s *Snapshot) lacksShards(r *Ring) bool {
+	shards := s.Shards(r)
+	return shards.Known && shards.Setting == ""
+}
+
+func (s *Snapshot) shard(r *Ring, placed *ring.Ring, tenant string, size int) (ids []string, ok bool) {
 	if r.Tokens > 0 && r.Kind.hasReplicas() {
-		return instanceIDs(s.ServingRing(r).ShuffleShard(tenant, size)), true
+		return instanceIDs(placed.ShuffleShard(tenant, size)), true
 	}
 	for n := range s.PartitionRings {
 		pr := &s.PartitionRings[n]
@@ -83,7 +97,12 @@ type TenantImpact struct {
 
 // tenantImpacts judges the tenants of a request or, without any, those with a shard that the cluster names.
 func (s *Snapshot) tenantImpacts(r *Ring, w WhatIf, lost []string, after *ring.Ring) ([]TenantImpact, error) {
-	usual, sizes, _ := s.Probes().shardSizes()
+	shards, before := s.Shards(r), s.ServingRing(r)
+	if s.lacksShards(r) && (len(w.Tenants) > 0 || w.ShardSize != nil) {
+		return nil, Fail(CodeUsage, "ring "+r.Name, "", "tenants have no shards in it")
+	}
+	shards = w.Resize(shards)
+	usual, sizes := shards.Default, shards.ByTenant
 	if len(w.Tenants) > 0 {
 		sizes = map[string]int{}
 	} else if usual == 0 && len(sizes) > 0 {
@@ -98,7 +117,7 @@ func (s *Snapshot) tenantImpacts(r *Ring, w WhatIf, lost []string, after *ring.R
 	}
 	var out []TenantImpact
 	for _, tenant := range slices.Sorted(maps.Keys(sizes)) {
-		shard, ok := s.Shard(r, tenant, sizes[tenant])
+		shard, ok := s.shard(r, before, tenant, sizes[tenant])
 		if !ok && len(w.Tenants) > 0 {
 			return nil, Fail(CodeUsage, "ring "+r.Name, "", "tenants have no shards in it")
 		} else if !ok {

@@ -21,6 +21,7 @@ type WhatIf struct {
 	ReplicationFactor int
 	Tokens            int
 	// Tenants are judged one by one; without any, those with a shard that the cluster names. ShardSize overrides their size.
+	// Without Tenants, it replaces the default size.
 	Tenants   []string
 	ShardSize *int
 }
@@ -94,6 +95,7 @@ func (s *Snapshot) Simulate(w WhatIf) (*Simulation, error) {
 		sim.Moved = ring.MovedKeys(before.Writable(), after.Writable()).Replicas * 100
 		sim.Loads = loads(before, after)
 	}
+	s.simulateShards(r, w, before, after, sim)
 	sim.LostPartitions = s.lostPartitions(j.Reasons)
 	sim.Tenants, err = s.tenantImpacts(r, w, slices.Concat(lose, w.Remove), after)
 	if err != nil {

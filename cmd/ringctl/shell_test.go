@@ -90,7 +90,7 @@ func TestPipes(t *testing.T) {
 		return o.String(), e.String()
 	}
 	out, stderr := run(nil, "status")
-	if escape.MatchString(out+stderr) || !strings.Contains(out, " may fail\nRING ") ||
+	if escape.MatchString(out+stderr) || !strings.Contains(out, "\nRING ") ||
 		!strings.HasPrefix(stderr, "view of ") {
 		t.Errorf("%q\n%q", out, stderr)
 	}

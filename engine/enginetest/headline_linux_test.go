@@ -154,7 +154,8 @@ func startOutageCluster(t *testing.T, ownGroups bool) *cluster {
 //
 // The first reading should be right, because it rests on probes and not on timeouts of the cluster. On a busy machine,
 // though, processes that should be healthy miss their deadlines, and that is another outage than the intended one. So
-// the test fails only for a headline that is wrong each time that the fault is applied.
+// the test fails only for a headline that is wrong each time that the fault is applied. A false "work" has no such
+// excuse, and fails it at once.
 func checkOutage(t *testing.T, c *cluster, f fault, o outage) error {
 	t.Helper()
 	const attempts = 3
@@ -165,6 +166,9 @@ func checkOutage(t *testing.T, c *cluster, f fault, o outage) error {
 			return nil
 		}
 		all = errors.Join(all, err)
+		if errors.Is(err, errFalseWork) {
+			break
+		}
 	}
 	return fmt.Errorf("%s: %w", strings.Join(o.victims, ", "), all)
 }
@@ -178,7 +182,7 @@ func tryOutage(t *testing.T, c *cluster, f fault, o outage) (err error) {
 	w := newWatchers(t, c, spared)
 	defer w.stop()
 	until(t, "a healthy cluster", func() error {
-		return w.compare(t.Context(), "OK  writes and queries work, but no distributor or query-frontend may fail")
+		return w.compare(t.Context(), "OK  writes and queries work, but cannot lose any distributor or query-frontend")
 	})
 	began := time.Now()
 	for _, name := range o.victims {
@@ -191,6 +195,9 @@ func tryOutage(t *testing.T, c *cluster, f fault, o outage) (err error) {
 			return nil
 		}
 		t.Logf("%s: reading %d: %v", strings.Join(o.victims, ", "), n+1, err)
+		if errors.Is(err, errFalseWork) {
+			break
+		}
 	}
 	return err
 }
@@ -255,6 +262,9 @@ func (w *watchers) check(ctx context.Context, o outage) (h model.Headline, err e
 	h = status.Headline
 	faces = w.catchUp(ctx, shown, h.String())
 	agrees := func(kind string, said model.Service, failure error) error {
+		if said == model.Working && failure != nil {
+			return fmt.Errorf("%w for %s: the clients saw %w", errFalseWork, kind, failure)
+		}
 		if want := map[bool]model.Service{false: model.Working, true: model.Failing}[failure != nil]; said != want {
 			return fmt.Errorf("got %q for %s, want %q: the clients saw %w", said, kind, want, cmp.Or(failure, errNone))
 		}
@@ -277,8 +287,9 @@ func (w *watchers) check(ctx context.Context, o outage) (h model.Headline, err e
 }
 
 var (
-	errNone = errors.New("no failure")
-	tooWide = regexp.MustCompile(`.{81}`)
+	errFalseWork = errors.New(`a false "work"`)
+	errNone      = errors.New("no failure")
+	tooWide      = regexp.MustCompile(`.{81}`)
 )
 
 // catchUp returns how the faces differ from a headline. It gives those that keep a reading the time for their next one:

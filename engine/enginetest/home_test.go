@@ -66,7 +66,7 @@ func TestHomePageHasTheHeadline(t *testing.T) {
 			t.Fatalf("%s: got the gossip address %q", name, n.addr("gossip"))
 		}
 		until(t, name, func() error {
-			const want = "<b>OK</b> writes and queries work, but no process may fail</p>"
+			const want = "<b>OK</b> writes and queries work, but cannot lose any process</p>"
 			if _, body, err := n.get("/"); err != nil || !strings.Contains(body, want) {
 				_, shown, _ := strings.Cut(body, "<main>")
 				return fmt.Errorf("got %.300q (%w), want %q", shown, err, want)

@@ -40,6 +40,7 @@ type Product struct {
 	// StillServing are parts of the texts with which /ready gives 503 although the process serves requests.
 	StillServing []string
 	Traffic      Traffic
+	Load         Load
 
 	// Native processes describe themselves, and take part in ringctl's jobs.
 	Native bool

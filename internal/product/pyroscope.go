@@ -9,7 +9,7 @@ import (
 // pyroscope describes Grafana Pyroscope, with both versions of its storage. Its sources are in
 // github.com/grafana/pyroscope.
 var pyroscope = Product{
-	Name: "pyroscope", Title: "Pyroscope", Mark: "pyroscopedb",
+	Name: "pyroscope", Title: "Pyroscope", Mark: "pyroscopedb", Load: pyroscopeLoad,
 	ConfigPage: "/api/v1/status/config", HTTPPorts: []int{4040},
 	Targets:      map[string][]string{"all": {Everything}, "query-frontend": {"overrides-exporter"}},
 	StillServing: stillServing,

@@ -105,6 +105,7 @@ func Settings() []string {
 		for i := range p.Rings {
 			paths = append(paths, p.Rings[i].settings()...)
 		}
+		paths = append(paths, p.Load.settings()...)
 		for _, c := range p.Components {
 			paths = append(paths, c.Address)
 		}

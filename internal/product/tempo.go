@@ -16,7 +16,7 @@ var tempoLookback = Wait{Longest: []Term{
 
 // tempo describes Grafana Tempo 2 and 3. Its sources are in github.com/grafana/tempo.
 var tempo = Product{
-	Name: "tempo", Title: "Tempo", Mark: "metrics_generator",
+	Name: "tempo", Title: "Tempo", Mark: "metrics_generator", Load: tempoLoad,
 	ConfigPage: "/status/config", HTTPPorts: []int{3200, 3100}, ServesTraces: true,
 	Targets:      map[string][]string{"all": {Everything}, "scalable-single-binary": {Everything}},
 	BareRings:    []string{"ingester", "compactor"},

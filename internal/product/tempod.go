@@ -9,7 +9,7 @@ var nativeExit = Exit{Source: "engine/ringapi/node.go, engine/replica/replica.go
 // tempod reports its waits, its unused rings and its traffic itself. Its rings are in the table RingTable of its
 // package config.
 var tempod = Product{
-	Name: "tempod", Title: "tempod", KeysOf: "tempo", Mark: "tls.nodes_authenticated",
+	Name: "tempod", Title: "tempod", KeysOf: "tempo", Mark: "tls.nodes_authenticated", Load: tempodLoad,
 	ConfigPage: "/status/config", HTTPPorts: []int{3200, 3100},
 	Native: true, ServesTraces: true, DefaultLabel: "tempod",
 	Targets: map[string][]string{"all": {Everything}, "scalable-single-binary": {Everything}},

@@ -49,6 +49,8 @@ type Prober struct {
 	Product   string
 	HTTPPort  int
 	HTTPPorts []int
+	// AwaitRefusals takes a second reading of counters if a limit has ever refused writes.
+	AwaitRefusals bool
 
 	last atomic.Pointer[Findings]
 	none Findings
@@ -63,7 +65,8 @@ type Findings struct {
 	histories map[string]ringhistory.History
 	// samples are the last counters of distributors, by their URL. The next round compares its own with them.
 	samples map[string]sample
-	at      time.Time
+	// overridesAt is when Overrides was read.
+	at, overridesAt time.Time
 }
 
 // Apply judges views again, with the findings and the nodes that could not be read.
@@ -109,6 +112,7 @@ func (pr *Prober) probe(ctx context.Context, views []*model.Snapshot, failed map
 	}
 	slices.SortFunc(r.Processes, func(a, b *model.Process) int { return cmp.Compare(a.Name, b.Name) })
 	r.readTraffic(ctx)
+	r.readOverrides(ctx)
 	r.readLeases(ctx)
 	r.readDepartures(ctx)
 	found := r.Findings // a copy, which does not retain the views

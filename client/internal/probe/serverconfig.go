@@ -118,12 +118,19 @@ var wantedSettings = sync.OnceValue(func() settingTree {
 // first: decoding the thousands of settings of each process would take most of the time of a command. That also drops
 // the title of Tempo's page.
 func parseServerConfig(page []byte) (model.ServerConfig, error) {
+	return parseSettings(page, wantedSettings())
+}
+
+// anyKey stands for all keys of a section in a [settingTree].
+const anyKey = "*"
+
+func parseSettings(page []byte, tree settingTree) (model.ServerConfig, error) {
 	type section struct {
 		indent  int
 		keys    settingTree
 		dropped bool
 	}
-	open := []section{{indent: -1, keys: wantedSettings()}}
+	open := []section{{indent: -1, keys: tree}}
 	var kept []byte
 	for line := range bytes.Lines(page) {
 		text := bytes.TrimSpace(line)
@@ -140,6 +147,9 @@ func parseServerConfig(page []byte) (model.ServerConfig, error) {
 		if parent := open[len(open)-1]; !parent.dropped && parent.keys != nil {
 			key, _, _ := bytes.Cut(text, []byte(":"))
 			keys, wanted := parent.keys[string(key)]
+			if !wanted {
+				keys, wanted = parent.keys[anyKey]
+			}
 			open = append(open, section{indent, keys, !wanted})
 		}
 		if !open[len(open)-1].dropped {

@@ -32,6 +32,9 @@ type sample struct {
 	// traffic and queried are the difference from the reading before; nil if there was none.
 	traffic *ringapi.Traffic
 	queried *ringapi.Outcomes
+
+	tenants   tenantCounts
+	admission *ringapi.Admission // their difference
 }
 
 // count has the value of counters. failed is by the labels that tell failures from other requests.
@@ -63,7 +66,7 @@ func (r *round) readTraffic(ctx context.Context) {
 	for i, p := range sampled {
 		p.Queries, r.samples[p.URL] = samples[i].queried, samples[i]
 		if p.Runs("distributor") {
-			p.Traffic = samples[i].traffic
+			p.Traffic, p.Admission = samples[i].traffic, samples[i].admission
 		}
 	}
 }
@@ -77,13 +80,15 @@ func (r *round) measure(ctx context.Context, p *model.Process, before sample, un
 	}
 	now := r.read(ctx, p)
 	if time.Since(before.at) > longestWindow {
-		if now.at.IsZero() || (!unready && !now.anyFailed()) || clock.Sleep(ctx, shortestWindow) != nil {
+		matters := unready || now.anyFailed() || (r.prober.AwaitRefusals && now.tenants.anyRefused())
+		if now.at.IsZero() || !matters || clock.Sleep(ctx, shortestWindow) != nil {
 			return now
 		}
 		before, now = now, r.read(ctx, p)
 	}
 	if !now.at.IsZero() {
 		now.traffic = &ringapi.Traffic{Writes: now.writes[""].since(before.writes[""])}
+		now.admission = now.tenants.since(before.tenants)
 		now.queried = new(now.queries[""].since(before.queries[""]))
 		for _, instance := range slices.Sorted(maps.Keys(now.calls)) {
 			o := now.calls[instance].since(before.calls[instance])
@@ -104,7 +109,7 @@ func (r *round) read(ctx context.Context, p *model.Process) sample {
 	}
 	traffic := product.Named(p.Product).Traffic
 	return sample{at: time.Now(), writes: counts(all[0], traffic.Writes), calls: counts(all[0], traffic.Calls),
-		queries: counts(all[0], traffic.Queries)}
+		queries: counts(all[0], traffic.Queries), tenants: countTenants(all[0], &product.Named(p.Product).Load)}
 }
 
 func (s *sample) anyFailed() bool {

@@ -19,6 +19,7 @@ type canStopOptions struct {
 	model.StopRequest
 	lease         client.LeaseRequest
 	hold, release bool
+	view          *model.Snapshot // in which the names were found
 }
 
 func newCanStopCommand(f *factory) *cobra.Command {
@@ -32,7 +33,7 @@ prints the reasons and the largest group of them that can stop, and exits with 1
 
 Settings and readiness are read from the processes. A yes holds for every value of what could not be read.
 Where a setting of the product lets queries miss data during any stop, the yes comes with a warning and its remedy.
-With --strict, it is a no.
+With --strict, it is a no. If the remaining instances would pass a limit, that is a warning in either case.
 
 The result is valid at this moment only. With --hold, a yes comes with a lease: other callers count the instances as stopped until
 it expires or is released, so two pipelines cannot both get a yes. If no lease can be taken, the exit code is 5.`,
@@ -84,6 +85,7 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+	o.warnOfLimits(ctx, o.view, result)
 	o.out.notes(document.FactLines(result.Facts)...)
 	for _, l := range model.MergeEvictions(result.Leases) {
 		o.out.notes(document.LeaseLine(l))
@@ -110,6 +112,7 @@ func (o *canStopOptions) resolveNames(ctx context.Context, args []string) error 
 	if err != nil {
 		return err
 	}
+	o.view = names.view
 	named, words := names.cutRing(args)
 	o.Ring = names.ring(o.Ring)
 	ring := cmp.Or(o.Ring, named)

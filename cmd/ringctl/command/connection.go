@@ -18,6 +18,9 @@ import (
 
 // connection selects the cluster: flags over environment variables over the context in use.
 type connection struct {
+	// showsHeadline is set by the commands that tell whether writes work.
+	showsHeadline bool
+
 	env  Env
 	dirs settings.Dirs
 	out  *printer
@@ -226,6 +229,7 @@ func (c *connection) client(ctx context.Context) (*client.Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	cfg.AwaitRefusals = c.showsHeadline
 	return client.New(cfg)
 }
 

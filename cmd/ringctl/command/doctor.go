@@ -13,12 +13,14 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/load"
 	"github.com/ringctl/ringctl/internal/shell"
 )
 
 // doctorOptions are the flags of ringctl doctor.
 type doctorOptions struct {
 	*factory
+	loadOptions
 	failOn string
 	rules  []string
 	list   bool
@@ -37,6 +39,7 @@ code is 1 if a finding is CRITICAL (see --fail-on).
 One cause, such as a zone or a process, is one finding, and its symptoms are its evidence. JSON also lists the symptoms
 that fail requests, with the field symptomOf. --rule finds every symptom.
 
+It measures the load, and names the cause of a hot instance or a refused tenant with the setting to change.
 On the Kafka write path, the doctor also checks the consumers of the topic.
 
 --repair lists the known repairs of damaged entries (heartbeats in the future, duplicate tokens, orphaned owners, partitions
@@ -48,12 +51,13 @@ without owners) and what each repair costs. It changes nothing.`,
 	c.Flags().StringSliceVar(&o.rules, "rule", nil, "apply only these `rules`")
 	c.Flags().BoolVar(&o.list, "list", false, "list the rules")
 	c.Flags().BoolVar(&o.repair, "repair", false, "list repairs of damaged entries and their cost")
+	o.addWindowFlag(c, true)
 	c.MarkFlagsMutuallyExclusive("list", "repair")
 	_ = c.RegisterFlagCompletionFunc("rule", completeList(fixed(ruleIDs()...)))
 	return withRules(c,
 		unused("from"),
 		unusedWith(clusterFlags+" rule", "list"),
-		unusedWith("fail-on", "list repair"))
+		unusedWith("fail-on window", "list repair"))
 }
 
 func (o *doctorOptions) run(ctx context.Context) error {
@@ -71,12 +75,26 @@ func (o *doctorOptions) run(ctx context.Context) error {
 	if o.list {
 		return o.out.print(rulesDocument())
 	}
+	o.cluster.showsHeadline = true
 	views, failed, err := o.cluster.views(ctx)
 	if err != nil {
 		return err
 	}
+	h, summarizes := model.HeadlineOf(views...), len(o.rules) == 0 && !o.repair && o.out.format.ForPeople()
+	if summarizes { // before the wait for the load
+		if err := o.out.headline(&h); err != nil {
+			return err
+		}
+	}
+	if o.repair || (len(o.rules) > 0 && !slices.ContainsFunc(o.rules, doctor.NeedsLoad)) {
+		o.window = 0
+	}
+	measured, err := o.measureIfPossible(ctx, o.factory, model.Representative(views), (*load.Meter).Diagnose)
+	if err != nil {
+		return err
+	}
 	found := doctor.Diagnose(views, doctor.Options{Unreachable: failed, SpanLog: o.readSpanLog(ctx, views[0]),
-		Ungrouped: len(o.rules) > 0 || o.repair})
+		Ungrouped: len(o.rules) > 0 || o.repair, Load: measured})
 	if len(o.rules) > 0 {
 		found = slices.DeleteFunc(found, func(f doctor.Finding) bool { return !slices.Contains(o.rules, f.Rule) })
 	}
@@ -86,12 +104,8 @@ func (o *doctorOptions) run(ctx context.Context) error {
 	if o.repair {
 		return o.printRepairs(found)
 	}
-	h := model.HeadlineOf(views...)
-	if len(o.rules) == 0 && o.out.format.ForPeople() {
+	if summarizes {
 		found = doctor.Fold(found)
-		if err := o.out.headline(&h); err != nil {
-			return err
-		}
 	}
 	d := o.findingsDocument(found)
 	d.Headline = &h

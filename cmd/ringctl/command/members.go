@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/load"
 	"github.com/ringctl/ringctl/internal/resolve"
 	"github.com/ringctl/ringctl/internal/shell"
 )
@@ -84,11 +85,13 @@ func (s *selector) selects(i *model.Instance) bool {
 type membersOptions struct {
 	showOptions
 	selector
-	sortBy  string
-	gossip  bool
-	tokens  bool
-	ringMap bool
-	tenant  string
+	loadOptions
+	withLoad bool
+	sortBy   string
+	gossip   bool
+	tokens   bool
+	ringMap  bool
+	tenant   string
 	// shardSize is nil unless it is given.
 	shardSize *int
 }
@@ -104,9 +107,13 @@ and failed connections. With --gossip, list the nodes of the gossip cluster inst
 --tokens shows how the keys of one ring are distributed. Each zone holds one replica, so the shares of a zone add up to 100 %.
 RELATIVE compares a share with the mean of its zone: 1.20x is a fifth more than average.
 
---tenant lists the instances that receive the writes of a tenant: its shuffle shard. tempod reports its size; for other products,
-pass --shard-size.`,
+--tenant lists the instances that receive the writes of a tenant: its shuffle shard. If no distributor shows its
+size, pass --shard-size.
+
+--load measures what each instance takes, and adds its rate, its ratio to the mean, and the used share of its nearest
+limit. ringctl tenants --instance shows whose load that is.`,
 		Example: "  ringctl members ingester\n  ringctl members --state unhealthy --older-than 15m\n  ringctl members ingester --zone zone-a --sort age -o wide\n" +
+			"  ringctl members ingester --load\n" +
 			"  ringctl members ingester --tokens\n  ringctl members ingester --ring-map\n  ringctl members ingester --tenant team-a\n  ringctl members --gossip",
 		ValidArgsFunction: f.completeRings,
 		RunE: func(c *cobra.Command, args []string) (err error) {
@@ -117,7 +124,9 @@ pass --shard-size.`,
 		},
 	}
 	o.selector.addFlags(c)
-	c.Flags().StringVar(&o.sortBy, "sort", "id", "sort by id, age, zone, state, ownership or tokens")
+	c.Flags().StringVar(&o.sortBy, "sort", "id", "sort by id, age, zone, state, ownership, tokens or load")
+	c.Flags().BoolVar(&o.withLoad, "load", false, "measure the load and the nearest limit of each instance")
+	o.addWindowFlag(c, false)
 	c.Flags().BoolVar(&o.gossip, "gossip", false, "list the nodes of the gossip cluster")
 	c.Flags().BoolVar(&o.tokens, "tokens", false, "show how keys are distributed; JSON, YAML and CSV include every token")
 	c.Flags().BoolVar(&o.ringMap, "ring-map", false, "draw the key space, one line per zone")
@@ -128,7 +137,8 @@ pass --shard-size.`,
 	return withRules(c,
 		requires("join observe interval", "watch"),
 		requires("advertise", "join"),
-		unusedWith(filterFlags+" tenant", "gossip tokens ring-map"),
+		unusedWith(filterFlags+" tenant load", "gossip tokens ring-map"),
+		requires("window", "load"),
 		requires("shard-size", "tenant"),
 		warn(unusedWith(quorumFlags+" heartbeat-timeout", "gossip")),
 		warn(unused("kafka-config")))
@@ -160,7 +170,21 @@ func (o *membersOptions) run(ctx context.Context, args []string) error {
 		if err != nil {
 			return nil, err
 		}
-		return document.Members(s, items, len(args) == 0, o.sortBy)
+		if !o.withLoad && o.sortBy != "load" {
+			return document.Members(s, items, len(args) == 0, o.sortBy)
+		}
+		r, err := o.measure(ctx, o.factory, s, (*load.Meter).Measure)
+		if err != nil {
+			return nil, err
+		}
+		for i := range items {
+			items[i].Load = r.Member(items[i].Key, items[i].ID)
+		}
+		d, err := document.Members(s, items, len(args) == 0, o.sortBy)
+		if err == nil {
+			document.AddLoad(d, r)
+		}
+		return d, err
 	})
 }
 
@@ -198,7 +222,7 @@ func (o *membersOptions) instances(s *model.Snapshot, args []string) ([]document
 }
 
 func addShardSizeFlag(c *cobra.Command) {
-	c.Flags().Int("shard-size", 0, "the tenant's shuffle shard size; 0 is the whole ring (default: as tempod reports it)")
+	c.Flags().Int("shard-size", 0, "the tenant's shuffle shard size; 0 is the whole ring (default: the present one)")
 }
 
 // givenShardSize returns the value of --shard-size; nil if it is not given.

@@ -11,13 +11,15 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/load"
 	"github.com/ringctl/ringctl/internal/resolve"
 )
 
 // partitionsOptions are the flags of ringctl partitions.
 type partitionsOptions struct {
 	showOptions
-	owners, lag bool
+	loadOptions
+	owners, lag, withLoad bool
 }
 
 func newPartitionsCommand(f *factory) *cobra.Command {
@@ -39,11 +41,13 @@ while they have records that are in no block.`,
 	}
 	c.Flags().BoolVar(&o.owners, "owners", false, "list the owners instead, including orphans")
 	c.Flags().BoolVar(&o.lag, "lag", false, "list the consumers of the Kafka topic instead")
+	c.Flags().BoolVar(&o.withLoad, "load", false, "measure the load and the nearest limit of each partition")
+	o.addWindowFlag(c, false)
 	o.addFlags(c)
 	c.MarkFlagsMutuallyExclusive("owners", "lag")
 	c.MarkFlagsMutuallyExclusive("watch", "lag")
 	return withRules(c, requires("join observe interval", "watch"), requires("advertise", "join"),
-		warn(requires("kafka-config", "lag")))
+		requires("window", "load"), unusedWith("load", "owners lag"), warn(requires("kafka-config", "lag")))
 }
 
 func (o *partitionsOptions) run(ctx context.Context, args []string) error {
@@ -61,7 +65,13 @@ func (o *partitionsOptions) run(ctx context.Context, args []string) error {
 		if o.owners {
 			return document.Owners(s, rings), nil
 		}
-		return document.Partitions(s, rings), nil
+		d := document.Partitions(s, rings)
+		if !o.withLoad {
+			return d, nil
+		}
+		r, err := o.measure(ctx, o.factory, s, (*load.Meter).Measure)
+		document.AddLoad(d, r)
+		return d, err
 	})
 }
 

@@ -58,7 +58,7 @@ func newRootCommand(f *factory) *cobra.Command {
 	f.out.addFlags(root.PersistentFlags())
 
 	addGroup(root, "show", "Show:", newStatusCommand(f), newMembersCommand(f), newPartitionsCommand(f), newViewsCommand(f), newLookupCommand(f), newReplicasCommand(f), newGeneratorsCommand(f),
-		newWatchCommand(f), newHistoryCommand(f))
+		newTenantsCommand(f), newWatchCommand(f), newHistoryCommand(f))
 	addGroup(root, "check", "Check:", newDoctorCommand(f), newExplainCommand(f), newSimulateCommand(f), newCanStopCommand(f), newWaitCommand(f))
 	addGroup(root, "change", "Change:", newForgetCommand(f), newDrainInstanceCommand(f), newRebalanceCommand(f), newPartitionCommand(f),
 		newRolloutCommand(f), newPlanCommand(f))

@@ -17,6 +17,7 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/load"
 	"github.com/ringctl/ringctl/internal/script"
 )
 
@@ -42,7 +43,9 @@ var kinds = map[string]any{
 	"DifferenceList":     []model.Difference{},
 	"StopAnswer":         &model.StopResult{},
 	"LeaseList":          []model.Lease{},
-	"Simulation":         &model.Simulation{},
+	"Simulation":         &document.LoadSimulation{},
+	"TenantList":         []load.Tenant{},
+	"TenantInstanceList": []load.Part{},
 	"WaitResult":         waitResult{},
 	"FindingList":        []doctor.Finding{},
 	"RuleList":           []doctor.Rule{},

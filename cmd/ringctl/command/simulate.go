@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/load"
 	"github.com/ringctl/ringctl/internal/resolve"
 )
 
@@ -17,6 +18,7 @@ import (
 type simulateOptions struct {
 	showOptions
 	model.WhatIf
+	loadOptions
 	loads bool
 }
 
@@ -29,7 +31,9 @@ func newSimulateCommand(f *factory) *cobra.Command {
 how evenly keys are distributed afterwards. Nothing is changed. The exit code is 1 if requests would fail; for
 lost instances, that is the answer of ringctl can-stop in this view.
 
-With shuffle sharding it also names the tenants whose shards lose instances: those that tempod reports, or those in --tenant.`,
+For ingesters it measures the load, and predicts that of the busiest instance and the use of local limits.
+With shuffle sharding it also names the tenants whose shards lose instances. --shard-size simulates another size for the
+tenants in --tenant, or else another default, and warns if lowering it hides data.`,
 		Example:           "  ringctl simulate ingester --lose ingester-0,ingester-1\n  ringctl simulate ingester --lose-zone zone-a\n  ringctl simulate ingester --add 3\n  ringctl simulate ingester --replication-factor 2\n  ringctl simulate ingester --tokens 512 --loads",
 		ValidArgsFunction: f.completeRings,
 		RunE: func(c *cobra.Command, args []string) (err error) {
@@ -54,9 +58,12 @@ With shuffle sharding it also names the tenants whose shards lose instances: tho
 	flags.IntVar(&o.Tokens, "tokens", 0, "number of tokens of every instance")
 	flags.StringSliceVar(&o.Tenants, "tenant", nil, "judge the shards of these `tenants`")
 	addShardSizeFlag(c)
-	flags.BoolVar(&o.loads, "loads", false, "show the share of each instance before and after")
-	return withRules(c, requires("shard-size", "tenant"), warn(unused("kafka-config")),
-		warn(requires("loads", "remove add replication-factor tokens")))
+	flags.BoolVar(&o.loads, "loads", false,
+		"show the share of each instance before and after, of all keys or of one --tenant")
+	o.addWindowFlag(c, true)
+	c.Example += "\n  ringctl simulate ingester --tenant team-a --shard-size 6"
+	return withRules(c, warn(unused("kafka-config")),
+		warn(requires("loads", "remove add replication-factor tokens shard-size")))
 }
 
 func (o *simulateOptions) resolveNames(names namer) (err error) {
@@ -81,8 +88,12 @@ func (o *simulateOptions) resolveNames(names namer) (err error) {
 }
 
 func (o *simulateOptions) run(ctx context.Context) error {
-	if len(o.Lose)+len(o.LoseZones)+len(o.Remove)+o.Add+o.ReplicationFactor+o.Tokens == 0 {
-		return usageError("nothing to simulate: use --lose, --lose-zone, --remove, --add, --replication-factor or --tokens")
+	if len(o.Lose)+len(o.LoseZones)+len(o.Remove)+o.Add+o.ReplicationFactor+o.Tokens == 0 && o.ShardSize == nil {
+		return usageError("nothing to simulate: " +
+			"use --lose, --lose-zone, --remove, --add, --shard-size, --replication-factor or --tokens")
+	}
+	if o.loads && len(o.Tenants) > 1 {
+		o.out.message("warning: with several tenants, --loads shows the shares of all keys")
 	}
 	var sim *model.Simulation
 	err := o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
@@ -96,10 +107,34 @@ func (o *simulateOptions) run(ctx context.Context) error {
 		for _, limit := range sim.Limits {
 			o.out.message("warning: %s", limit)
 		}
-		return document.Simulation(s, sim, o.loads), nil
+		return o.withPrediction(ctx, s, sim)
 	})
 	if err == nil && !sim.OK {
 		return &model.Error{Code: model.CodeNo, Err: errors.New(document.SimulationSummary(sim))}
 	}
 	return err
+}
+
+// withPrediction returns the document of a simulation, with its effect on the load if that can be measured.
+func (o *simulateOptions) withPrediction(ctx context.Context, s *model.Snapshot,
+	sim *model.Simulation) (*render.Document, error) {
+	d := document.Simulation(s, sim, o.loads)
+	if !load.Measures(s, sim.Ring) {
+		return d, nil
+	}
+	r, err := o.measureIfPossible(ctx, o.factory, s, (*load.Meter).Measure)
+	p := r.Predict(o.WhatIf)
+	if p == nil {
+		return d, err
+	}
+	for _, tenant := range o.Tenants {
+		if r.Tenant(tenant) == nil {
+			o.out.message("warning: no process has metrics of tenant %s, so it adds no load", tenant)
+		}
+	}
+	for _, warning := range p.Warnings {
+		o.out.message("warning: %s", warning)
+	}
+	document.AddPrediction(d, sim, p, o.loads, o.Tenants)
+	return d, nil
 }

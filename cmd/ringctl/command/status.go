@@ -61,6 +61,7 @@ func (o *statusOptions) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	o.cluster.showsHeadline = !o.keys
 	switch {
 	case o.format != "":
 		return o.monitor(ctx)
@@ -74,6 +75,9 @@ func (o *statusOptions) run(ctx context.Context) error {
 	err = o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
 		h := model.HeadlineOf(s)
 		worst, problem = s.Verdict, s.Problem
+		if h.Verdict != worst { // no ring is to blame
+			worst, problem = h.Verdict, h.Text
+		}
 		limit = limitFor(s, limit)
 		d := document.Status(s)
 		if o.out.headlineText(&h) != "" { // other outputs list only rings

@@ -1,6 +1,7 @@
 package document
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/load"
 )
 
 // Member is an instance and its ring: a document of kind MemberList.
@@ -16,6 +18,8 @@ type Member struct {
 	Ring string `json:"ring"`
 	Key  string `json:"key"`
 	model.Instance
+	// Load is set with --load, in the rings that take writes.
+	Load *load.Member `json:"load,omitempty"`
 }
 
 // Members lists instances: kind MemberList. withRing adds a column for the ring.
@@ -91,9 +95,13 @@ func sortMembers(items []Member, by string) error {
 		"state":     func(a, b Member) int { return strings.Compare(a.State, b.State) },
 		"tokens":    func(a, b Member) int { return b.Tokens - a.Tokens },
 		"ownership": func(a, b Member) int { return int((b.Ownership - a.Ownership) * 1e6) },
+		"load": func(a, b Member) int {
+			return load.Descending(cmp.Or(a.Load, &load.Member{}).Rate, cmp.Or(b.Load, &load.Member{}).Rate)
+		},
 	}[by]
 	if less == nil {
-		return &model.Error{Code: model.CodeUsage, Err: fmt.Errorf("invalid --sort %q: use id, age, zone, state, ownership or tokens", by)}
+		return &model.Error{Code: model.CodeUsage,
+			Err: fmt.Errorf("invalid --sort %q: use id, age, zone, state, ownership, tokens or load", by)}
 	}
 	slices.SortStableFunc(items, less)
 	if by != "id" {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/load"
 )
 
 // Partition is a partition and its ring: a document of kind PartitionList.
@@ -14,6 +15,8 @@ type Partition struct {
 	Ring string `json:"ring"`
 	Key  string `json:"key"`
 	model.Partition
+	// Load is set with --load, in the rings that take writes.
+	Load *load.Member `json:"load,omitempty"`
 }
 
 // Partitions lists partitions, with one column of owners per zone: kind PartitionList.

@@ -2,6 +2,7 @@ package document
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ringctl/ringctl/client/model"
@@ -81,7 +82,10 @@ func Simulation(s *model.Snapshot, sim *model.Simulation, loads bool) *render.Do
 	if len(lost) > 0 {
 		t.Add("partitions lost", "", render.Cell{Text: strings.Join(lost, ","), Tone: render.Bad})
 	}
-	addTenants(t, sim.Tenants)
+	hit := func(t model.TenantImpact) bool { return len(t.Lost) > 0 }
+	if f.Healthy < b.Healthy || slices.ContainsFunc(sim.Tenants, hit) {
+		addTenants(t, sim.Tenants)
+	}
 	d.Table = t
 	return d
 }

@@ -71,6 +71,11 @@ func Checks(views []*model.Snapshot, failed map[string]error) ([]Check, model.Ve
 	if len(views) > 0 && (len(names) == 0 || len(views[0].Probes().Unread) > 0) {
 		add(Check{Name: "rings", Verdict: model.Unknown, Text: views[0].MissingRings()})
 	}
+	if len(views) > 0 {
+		if tenants, blocked := views[0].Probes().LimitedTenants(); blocked {
+			add(Check{Name: "writes", Verdict: model.Critical, Text: "limits refuse " + model.JoinSome(tenants)})
+		}
+	}
 	slices.Sort(names)
 	report := document.ReportViews(views, failed)
 	agree := Check{Name: "views", Verdict: model.OK, Text: report.Disagreement(), Members: len(views) + len(failed), Healthy: len(views)}

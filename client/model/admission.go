@@ -1,0 +1,48 @@
+package model
+
+import (
+	"maps"
+	"slices"
+)
+
+// LimitedTenants returns the tenants of which limits refuse writes, sorted. blocked is true if they refuse nearly
+// everything of nearly all tenants that send.
+//
+// A limit that refuses one tenant works as intended, however much that tenant sends. So tenants are counted, not bytes.
+// Neither result is a reason of a ring, because no stop makes it worse, and raising the limit may need a restart.
+func (p *Probes) LimitedTenants() (tenants []string, blocked bool) {
+	limited, sending, refused := set{}, 0, 0
+	for _, process := range p.Processes {
+		if a := process.Admission; a != nil {
+			sending, refused = sending+a.Tenants, refused+a.Blocked
+			for _, id := range a.Limited {
+				limited[Printable(id)] = true
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(limited)), refused > 0 && refused*10 >= sending*9
+}
+
+// writesRefused is the problem of a cluster whose tenants are all blocked. Like the rest of a headline it names no
+// tenant, because the users of the others see it in the web UI.
+const writesRefused = "tenant limits refuse nearly all writes"
+
+// addLimits adds what the limits of tenants refuse.
+func (h *Headline) addLimits(s *Snapshot) {
+	limited, blocked := s.Probes().LimitedTenants()
+	h.LimitedTenants, h.blocked = len(limited), blocked
+	if blocked {
+		h.Verdict, h.Writes = Critical, Failing
+	}
+}
+
+// refusals describes what the limits of tenants refuse; "" if nothing.
+func (h *Headline) refusals() string {
+	switch {
+	case h.blocked:
+		return writesRefused
+	case h.LimitedTenants > 0:
+		return "limits refuse writes of " + Plural(h.LimitedTenants, "tenant")
+	}
+	return ""
+}

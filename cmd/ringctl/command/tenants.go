@@ -1,0 +1,105 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/load"
+	"github.com/ringctl/ringctl/internal/resolve"
+)
+
+// tenantsOptions are the flags of ringctl tenants.
+type tenantsOptions struct {
+	showOptions
+	loadOptions
+	instance, sortBy string
+}
+
+func newTenantsCommand(f *factory) *cobra.Command {
+	o := tenantsOptions{showOptions: showOptions{factory: f}}
+	c := &cobra.Command{
+		Use:   "tenants [TENANT]",
+		Short: "List tenants with their rate, refusals, nearest limit and shard",
+		Long: `List what each tenant writes, the busiest first. ringctl reads the metrics of the distributors and
+ingesters twice, so it needs no Prometheus.
+
+  SPANS/S  accepted per second, in the product's unit; "+" if a distributor could not be read
+  REFUSED  discarded per second, and the most frequent REASON
+  LIMIT    the used share of the NEAREST limit on any instance; "?" if only its default is known
+  SHARD    the shuffle shard size
+  STORED   the size of its blocks
+
+With a tenant, list its load on each instance. With --instance, list the tenants of that instance. SHARE is then the
+tenant's part of the instance's load, and "~" marks an estimate for products whose ingesters do not count by tenant.`,
+		Example: "  ringctl tenants\n  ringctl tenants --sort limit --window 30s\n  ringctl tenants team-a\n" +
+			"  ringctl tenants --instance ingester-3",
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), first(args)) },
+	}
+	c.Flags().StringVar(&o.instance, "instance", "", "list the tenants of this `instance`")
+	c.Flags().StringVar(&o.sortBy, "sort", load.Orders[0], "sort by "+strings.Join(load.Orders, ", "))
+	_ = c.RegisterFlagCompletionFunc("instance", f.completeMembers)
+	_ = c.RegisterFlagCompletionFunc("sort", fixed(load.Orders...))
+	o.addWindowFlag(c, false)
+	return withRules(c, unusedWith("sort", "instance"), warn(unused("kafka-config")))
+}
+
+func (o *tenantsOptions) run(ctx context.Context, tenant string) error {
+	if !slices.Contains(load.Orders, o.sortBy) {
+		return usageError("invalid --sort %q: use %s", o.sortBy, strings.Join(load.Orders, ", "))
+	}
+	if tenant != "" && o.sortBy != load.Orders[0] {
+		return usageError("--sort orders the list of all tenants, and takes no tenant")
+	}
+	return o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
+		if err := o.resolveInstance(s); err != nil {
+			return nil, err
+		}
+		r, err := o.measure(ctx, o.factory, s, (*load.Meter).Measure)
+		if err != nil {
+			return nil, err
+		}
+		all := document.Tenants(s, slices.SortedStableFunc(slices.Values(r.Tenants), load.Order(o.sortBy)))
+		switch t := r.Tenant(tenant); {
+		case t != nil:
+			for _, x := range t.Refusals {
+				o.out.notes(strings.TrimSuffix(fmt.Sprintf("%s %s/s are refused: %s, by %s",
+					load.Number(x.Rate), t.Unit, x.Reason, x.Setting), ", by "))
+			}
+		case tenant != "":
+			return nil, model.NotFound("tenant", tenant, all.Names)
+		case o.instance == "":
+			return all, nil
+		}
+		return document.TenantParts(s, r.Parts(tenant, o.instance), tenant == ""), nil
+	})
+}
+
+// resolveInstance replaces --instance by the exact name of an instance that stores writes.
+func (o *tenantsOptions) resolveInstance(s *model.Snapshot) error {
+	if o.instance == "" {
+		return nil
+	}
+	ids, err := o.namesIn(s).instances("", o.instance)
+	if err != nil {
+		return err
+	}
+	var known []string
+	for i := range s.Rings {
+		if name := s.Rings[i].Name; load.Measures(s, name) {
+			known = append(known, resolve.IDs(s, name)...)
+		}
+	}
+	o.instance = ids[0]
+	if len(known) > 0 && !slices.Contains(known, o.instance) {
+		return model.NotFound("ingester", o.instance, known)
+	}
+	return nil
+}
