@@ -147,6 +147,39 @@ func TestTruncatedFile(t *testing.T) {
 	}
 }
 
+func TestDamagedAndEditedFiles(t *testing.T) {
+	var file bytes.Buffer
+	w := history.NewWriter(&file)
+	for _, s := range life(t, 3, 1) {
+		if err := w.Add(s); err != nil {
+			t.Fatal(err)
+		}
+	}
+	whole := file.String()
+	torn, lines := whole[:len(whole)-20], strings.SplitAfter(whole, "\n")
+	for _, c := range []struct{ name, text, want string }{
+		{"a recording after a torn line", torn + whole, "....."},
+		{"after a torn header", whole + whole[:15] + whole, "......"},
+		{"after a lost line end", strings.TrimSpace(whole) + whole, "......"},
+		{"after zeros", torn + "\x00\x00" + whole, "....."},
+		{"a torn line that an editor has ended", torn + "\n", ".."},
+		{"from an editor", "\ufeff" + strings.ReplaceAll(whole, "\n", "\r\n \r\n"), "..."},
+		{"damage inside of a recording", lines[0] + lines[1] + lines[2][:30] + "\n" + lines[3], ".line 3"},
+	} {
+		got := ""
+		for _, err := range history.Read(strings.NewReader(c.text), model.Options{}) {
+			if err != nil {
+				got += strings.Split(err.Error(), ":")[0]
+			} else {
+				got += "."
+			}
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q (a dot for each snapshot)", c.name, got, c.want)
+		}
+	}
+}
+
 func TestNotAHistory(t *testing.T) {
 	for _, s := range []string{"hello\n", "{}\n", `{"format":"ringctl-history/9"}` + "\n", `{"format":"ringctl-history/1"}` + "\n" + `{"keys":[{"key":"a","codec":"ringDesc","part":true}]}` + "\n"} {
 		failed := false

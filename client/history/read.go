@@ -2,6 +2,8 @@ package history
 
 import (
 	"bufio"
+	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,21 +21,34 @@ import (
 )
 
 // Read yields the snapshots of a file, oldest first. They are built with the options, except for time and mode. The first
-// error ends the sequence; a truncated last line is not an error.
+// error ends the sequence; a truncated line at the end of a recording is not an error.
 func Read(r io.Reader, o model.Options) iter.Seq2[*model.Snapshot, error] {
 	return func(yield func(*model.Snapshot, error) bool) {
 		in := bufio.NewScanner(r)
 		in.Buffer(make([]byte, 64<<10), MaxLine)
-		in.Split(completeLines)
+		var position lines
+		in.Split(position.split)
 		s := newState()
 		begun := false
-		for n := 1; in.Scan(); n++ {
-			raw := in.Bytes()
+		var torn error // is reported if a snapshot follows, which would lack the changes of the torn line
+		for in.Scan() {
+			// Editors add blank lines and a byte order mark, and a power loss leaves zeros.
+			raw, n := bytes.Trim(in.Bytes(), " \t\r\x00\ufeff"), position.current
+			if len(raw) == 0 {
+				continue
+			}
 			var h header
 			if err := json.Unmarshal(raw, &h); err != nil {
-				yield(nil, fmt.Errorf("line %d: %w: %w", n, ErrFormat, err))
+				torn = cmp.Or(torn, fmt.Errorf("line %d: %w: %w", n, ErrFormat, err))
+				if raw[0] == '{' && !json.Valid(raw) {
+					continue
+				}
+			}
+			if torn != nil && h.Format == "" {
+				yield(nil, torn)
 				return
 			}
+			torn = nil
 			if h.Format != "" {
 				if h.Format != Format {
 					yield(nil, fmt.Errorf("line %d: %w: %q, want %q", n, ErrFormat, h.Format, Format))
@@ -57,16 +72,28 @@ func Read(r io.Reader, o model.Options) iter.Seq2[*model.Snapshot, error] {
 		}
 		if err := in.Err(); err != nil {
 			yield(nil, fmt.Errorf("read history: %w", err))
+		} else if torn != nil && !begun {
+			yield(nil, torn)
 		}
 	}
 }
 
-// completeLines is bufio.ScanLines without an incomplete last line.
-func completeLines(data []byte, atEOF bool) (advance int, token []byte, err error) {
-	advance, token, err = bufio.ScanLines(data, false)
-	if advance == 0 && token == nil && atEOF && len(data) > 0 {
-		return len(data), nil, nil
+// lines splits a file into its documents, and counts its lines.
+//
+// A recorder that starts after a crash appends its header to the torn line, so a header also ends a document. The same
+// text cannot occur inside of a snapshot, whose strings have their quotes escaped.
+type lines struct{ ended, current int }
+
+func (l *lines) split(data []byte, atEOF bool) (advance int, token []byte, err error) {
+	advance, token, err = bufio.ScanLines(data, atEOF)
+	if advance == 0 {
+		return advance, token, err
 	}
+	l.current = l.ended + 1
+	if at := 1 + bytes.Index(token[min(1, len(token)):], []byte(`{"format":`)); at > 0 {
+		return at, token[:at], nil
+	}
+	l.ended++
 	return advance, token, err
 }
 
