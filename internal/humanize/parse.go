@@ -2,7 +2,9 @@ package humanize
 
 import (
 	"errors"
+	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -50,19 +52,51 @@ func ParseTime(text string, now time.Time) (time.Time, error) {
 			return time.Unix(0, n), nil
 		}
 	}
-	if t, ok := parseDate(text, now.Location()); ok {
-		return t, nil
+	if _, ok := parseDate(text, now.Location()); ok {
+		return onlyMoment(text, moments(text, now.Location()))
 	}
 	for back := range 9 { // a leap day returns within eight years
-		t, ok := parseDate(strconv.Itoa(now.Year()-back)+"-"+text, now.Location())
-		if !ok {
-			t, ok = parseDate(now.AddDate(0, 0, -back).Format("2006-01-02 ")+text, now.Location())
-		}
-		if ok && !t.After(now) {
-			return t, nil
+		for _, date := range []string{strconv.Itoa(now.Year()-back) + "-", now.AddDate(0, 0, -back).Format("2006-01-02 ")} {
+			t, ok := parseDate(date+text, now.Location())
+			if !ok {
+				continue
+			}
+			past := slices.DeleteFunc(moments(date+text, now.Location()), now.Before)
+			if len(past) > 0 || !t.After(now) {
+				return onlyMoment(date+text, past)
+			}
 		}
 	}
 	return time.Time{}, errors.New("use a time such as 2026-01-02T15:04:05Z or 15:04, or an age such as 2h or 7d")
+}
+
+// moments returns the times that a valid text stands for: two or none in the hour that a change of the clocks repeats
+// or skips.
+func moments(text string, local *time.Location) (all []time.Time) {
+	t, _ := parseDate(text, local)
+	inUTC, _ := parseDate(text, time.UTC)
+	if elsewhere, _ := parseDate(text, time.FixedZone("", 1)); elsewhere.Equal(inUTC) || len(text) == len(time.DateOnly) {
+		return []time.Time{t} // it names its zone, or a whole day
+	}
+	for _, days := range []int{-1, 1} {
+		_, offset := t.AddDate(0, 0, days).Zone()
+		moment := inUTC.Add(-time.Duration(offset) * time.Second).In(local)
+		if _, actual := moment.Zone(); actual == offset {
+			all = append(all, moment)
+		}
+	}
+	return slices.CompactFunc(all, time.Time.Equal)
+}
+
+func onlyMoment(text string, all []time.Time) (time.Time, error) {
+	switch len(all) {
+	case 0:
+		return time.Time{}, fmt.Errorf("%s does not exist, because the clocks skip it; add a zone, such as Z for UTC", text)
+	case 1:
+		return all[0], nil
+	}
+	return time.Time{}, fmt.Errorf("%s occurs twice, because the clocks are set back; use %s or %s", text,
+		all[0].Format(time.RFC3339), all[1].Format(time.RFC3339))
 }
 
 // parseDate reads a date, with or without a time of day and a zone.
