@@ -9,6 +9,9 @@ import (
 // Segment is a part of the critical path, in offsets from the start of the trace.
 type Segment struct{ From, To time.Duration }
 
+// smallOverlap is the precision of SDKs that take the start of a span from a clock with milliseconds.
+const smallOverlap = time.Millisecond
+
 // findCriticalPath divides the time of the longest root among the spans that it waited for.
 func (t *Trace) findCriticalPath() {
 	longest := 0
@@ -48,9 +51,10 @@ func (t *Trace) follow(i int, within Segment) {
 		}
 	}
 	for _, c := range children {
-		if c.To <= at {
+		// Instrumentation often starts a span just before it ends the previous one, and clocks differ a little.
+		if overlap := c.To - at; overlap <= (c.To-c.From)/10 || (overlap <= smallOverlap && overlap < at-c.From) {
 			ownSince(c.To)
-			t.follow(c.index, c.Segment)
+			t.follow(c.index, Segment{c.From, min(c.To, at)})
 			at = c.From
 		}
 	}

@@ -60,7 +60,7 @@ func (d *decoder) Span(raw []byte) error {
 		ID: in.SpanID.String(), Service: Line(service), Name: Line(string(in.Name)), Kind: nameOf(kinds, int(in.Kind)),
 		Status: nameOf(statuses, int(in.StatusCode)), StatusMessage: Text(string(in.StatusMessage)),
 		Attributes: attributes(in.Attrs), Resource: d.resource, Scope: d.scope,
-		start: nanoseconds(in.Start), end: nanoseconds(in.End),
+		start: nanoseconds(in.Start), end: nanoseconds(in.End), Weight: trace.SamplingWeight(in.TraceState),
 	}
 	if !in.ParentID.IsZero() {
 		s.ParentID = in.ParentID.String()

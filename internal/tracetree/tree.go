@@ -53,6 +53,8 @@ type Span struct {
 	// Parent is the index of the parent, -1 for a root. The descendants are the spans after this one and before End.
 	Parent int `json:"-"`
 	End    int `json:"-"`
+	// Weight is the number of spans that this one stands for, by the sampling threshold in its trace state.
+	Weight float64 `json:"-"`
 	// ErrorsBelow counts the descendants that failed.
 	ErrorsBelow int `json:"-"`
 	// OnPath is true if the critical path passes through the span or a descendant. Segments add up to Critical.

@@ -44,6 +44,8 @@ func TestTreeAndCriticalPath(t *testing.T) {
 	}{
 		{"calls in a row", []treetest.Span{span("b", 3, 1, 50, 90), root, span("a", 2, 1, 10, 40)}, "r=30 >a=30 >b=40"},
 		{"parallel calls", []treetest.Span{root, span("a", 2, 1, 10, 40), span("b", 3, 1, 10, 90)}, "r=20 >a=0 >b=80"},
+		{"calls that overlap a little", []treetest.Span{root, span("a", 2, 1, 10, 83), span("b", 3, 1, 80, 90)},
+			"r=20 >a=70 >b=10"},
 		{"child outlives its parent", []treetest.Span{root, span("a", 2, 1, 60, 500)}, "r=60 >a=40"},
 		{"child after its parent", []treetest.Span{root, span("a", 2, 1, 200, 500)}, "r=100 >a=0"},
 		{"end before start", []treetest.Span{root, span("a", 2, 1, 60, 50)}, "r=100 >a=0"},
