@@ -91,7 +91,10 @@ refused:
   '^(tempo\.)?server\.(http|grpc)_tls_config$': clients would connect without TLS; move it to tempod.structuredConfig.server
   '^networkPolicy\.explicitNamespacesSelector$': list the clients in networkPolicy.clients
   '^networkPolicy\.egress$': this chart limits only who can connect; create a NetworkPolicy for egress separately
-  '^traces\.': tempod receives OTLP, Jaeger, Zipkin and Kafka
+  '^traces\.[^.]+$': tempod receives OTLP, Jaeger, Zipkin and Kafka
+  '^traces\.otlp\.[^.]+$': OTLP has the receivers grpc and http; move it below one of them
+  '^traces\.jaeger\.[^.]+$': Jaeger has the receivers grpc, thriftHttp, thriftCompact and thriftBinary
+  '^traces\.(zipkin|[^.]+\.[^.]+)\.': a receiver takes enabled, port and receiverConfig, which holds its other settings
   '^minio$': this chart installs no MinIO, and removing Tempo's release removes that one; run the storage separately
   '^useExternalConfig$': put that configuration into tempod.structuredConfig
   '^extraObjects$': they may hold credentials, and disappear with Tempo's release; create them separately
