@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"strconv"
 )
 
 var (
@@ -13,7 +14,7 @@ var (
 	// which separates cells where the decimal mark is a comma.
 	formulaStart = regexp.MustCompile(`(^|;)("*[=+\-@＝＋－＠])|^( +[=+\-@＝＋－＠])`)
 	// quantity matches a signed number, percentage or duration, which computes nothing.
-	quantity = regexp.MustCompile(`^ *[+-](\d+(\.\d+)?(%|[nµm]?s|[mhd])?)+$`)
+	quantity = regexp.MustCompile(`^ *[+-](\d+(\.\d+)?(%|[nuµm]?s|[mhd])?)+$`)
 )
 
 // asText puts an apostrophe before what a spreadsheet would run as a formula. Senders choose the names of spans and
@@ -25,6 +26,13 @@ func asText(cell string) string {
 	return formulaStart.ReplaceAllString(cell, "$1'$2$3")
 }
 
+func secondsOf(c Cell) string {
+	if c.Text == "-" {
+		return ""
+	}
+	return strconv.FormatFloat(float64(c.Duration)/1e9, 'f', -1, 64)
+}
+
 func writeCSV(w io.Writer, d *Document, l Layout) error {
 	if d.Table == nil {
 		return fmt.Errorf("%s has no table form; use -o json", d.Kind)
@@ -34,6 +42,9 @@ func writeCSV(w io.Writer, d *Document, l Layout) error {
 		row := make([]string, len(d.Table.Columns))
 		for i, c := range d.Table.Columns {
 			row[i] = asText(c.Title)
+			if c.Seconds {
+				row = append(row, row[i]+"-SECONDS")
+			}
 		}
 		if err := out.Write(row); err != nil {
 			return err
@@ -44,6 +55,9 @@ func writeCSV(w io.Writer, d *Document, l Layout) error {
 		for i, c := range r {
 			if text := cmp.Or(Clean(c.CSV), c.Text); text != "-" {
 				row[i] = asText(text)
+			}
+			if i < len(d.Table.Columns) && d.Table.Columns[i].Seconds {
+				row = append(row, secondsOf(c))
 			}
 		}
 		if err := out.Write(row); err != nil {

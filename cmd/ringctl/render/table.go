@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/olekukonko/tablewriter"
@@ -46,6 +47,8 @@ type Column struct {
 	Wide bool
 	// Right aligns the column to the right.
 	Right bool
+	// Seconds gives CSV a further column after all others, with the Duration of each cell as a number.
+	Seconds bool
 }
 
 // Cell is text with a tone.
@@ -54,6 +57,8 @@ type Cell struct {
 	Tone Tone
 	// CSV replaces Text in CSV if it is set, for a value that scripts know in another form.
 	CSV string
+	// Duration is the value in a column with Seconds.
+	Duration time.Duration
 }
 
 // Table is rows under titled columns. The zero value is empty; set Columns, then Add rows.
