@@ -146,6 +146,7 @@ func (a *api) List(ctx context.Context, prefix, page string) ([]bucket.Object, s
 	var list struct {
 		Blobs []struct {
 			Name     string
+			Type     string   `xml:"Properties>ResourceType"`
 			Size     int64    `xml:"Properties>Content-Length"`
 			Modified httpTime `xml:"Properties>Last-Modified"`
 		} `xml:"Blobs>Blob"`
@@ -154,9 +155,11 @@ func (a *api) List(ctx context.Context, prefix, page string) ([]bucket.Object, s
 	if err := xml.Unmarshal(body, &list); err != nil {
 		return nil, "", err
 	}
-	objects := make([]bucket.Object, len(list.Blobs))
-	for i, b := range list.Blobs {
-		objects[i] = bucket.Object{Name: b.Name, Size: b.Size, Modified: time.Time(b.Modified)}
+	objects := make([]bucket.Object, 0, len(list.Blobs))
+	for _, b := range list.Blobs {
+		if b.Type != "directory" { // a hierarchical namespace lists those too
+			objects = append(objects, bucket.Object{Name: b.Name, Size: b.Size, Modified: time.Time(b.Modified)})
+		}
 	}
 	return objects, list.NextMarker, nil
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"os"
 	"strings"
@@ -50,4 +51,19 @@ func TestAcceptanceOnServer(t *testing.T) {
 		}
 		return b
 	})
+}
+
+func TestDirectoriesOfAHierarchicalNamespaceAreNoObjects(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		const blob = "<Blob><Name>%s</Name><Properties><ResourceType>%s</ResourceType></Properties></Blob>"
+		fmt.Fprintf(w, "<Results><Blobs>"+blob+blob+"</Blobs></Results>", "a", "directory", "a/b", "file")
+	}))
+	defer server.Close()
+	a, err := newAPI(&Config{Account: "mock", Key: "bW9jaw==", Endpoint: server.Listener.Addr().String(), Container: "c"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, _, err := a.List(t.Context(), "", ""); len(got) != 1 || got[0].Name != "a/b" {
+		t.Errorf("got %v and %v, want only a/b", got, err)
+	}
 }
