@@ -5,6 +5,7 @@ package awsauth
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
@@ -39,6 +40,9 @@ func (a Options) Load(ctx context.Context) (aws.Config, error) {
 	if err != nil {
 		return cfg, fmt.Errorf("AWS credentials: %w", err)
 	}
+	if a.AccessKey == "" {
+		cfg.Credentials = aws.NewCredentialsCache(rereading(cfg.Credentials, options))
+	}
 	if a.RoleARN != "" {
 		role := stscreds.NewAssumeRoleProvider(sts.NewFromConfig(cfg), a.RoleARN, func(o *stscreds.AssumeRoleOptions) {
 			if a.ExternalID != "" {
@@ -48,6 +52,35 @@ func (a Options) Load(ctx context.Context) (aws.Config, error) {
 		cfg.Credentials = aws.NewCredentialsCache(role, renewEarly)
 	}
 	return cfg, nil
+}
+
+// rereadAfter is the time after which the shared files are read again.
+const rereadAfter = 10 * time.Second
+
+// rereading follows a key that is rotated in the shared files, which the SDK reads only once. Credentials with an end
+// renew themselves, unless the key behind them has changed, so the files are also read after a failure.
+func rereading(current aws.CredentialsProvider, options []func(*config.LoadOptions) error) aws.CredentialsProviderFunc {
+	return func(ctx context.Context) (aws.Credentials, error) { // its cache makes one call at a time
+		v, err := current.Retrieve(ctx)
+		if err != nil || !v.CanExpire {
+			// A file that is being rewritten may be empty, and must not lead to the role of the machine.
+			if cfg, failed := config.LoadDefaultConfig(ctx, options...); failed == nil && hasSharedKey(cfg) {
+				current = cfg.Credentials
+				v, err = current.Retrieve(ctx)
+			}
+		}
+		if !v.CanExpire {
+			v.CanExpire, v.Expires = true, time.Now().Add(rereadAfter)
+		}
+		return v, err
+	}
+}
+
+func hasSharedKey(cfg aws.Config) bool {
+	return slices.ContainsFunc(cfg.ConfigSources, func(source any) bool {
+		shared, ok := source.(config.SharedConfig)
+		return ok && (shared.Credentials.HasKeys() || shared.Source != nil)
+	})
 }
 
 // renewBefore is the time before their end at which credentials are renewed, so that none expires in flight.
