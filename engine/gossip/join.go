@@ -9,8 +9,10 @@ import (
 	"math/rand/v2"
 	"net"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/security"
 	"github.com/ringctl/ringctl/internal/backoff"
 	"github.com/ringctl/ringctl/internal/clock"
 )
@@ -169,6 +171,12 @@ func (c *Cluster) checkAdvertised(ctx context.Context) error {
 	case err == nil:
 		return fmt.Errorf("%w: another node responds at %s; check advertise_addr and advertise_port", ErrAdvertise, addr)
 	case isLocal(addr) && !errors.Is(err, ErrTimeout) && !errors.As(err, &certificate):
+		// The port is right, so the handshake has failed. Its alert may get lost when the connection is reset.
+		if d.TLS != nil && strings.HasSuffix(addr, fmt.Sprint(":", c.transport.port())) {
+			if op, ok := errors.AsType[*net.OpError](err); !ok || op.Op != "dial" {
+				return fmt.Errorf("this node refuses its own certificate: %w", cmp.Or(security.CheckUsage(d.TLS), err))
+			}
+		}
 		return fmt.Errorf("%w: %s is an address of this machine, but we listen on port %d; check advertise_port: %w",
 			ErrAdvertise, addr, c.transport.port(), err)
 	}
