@@ -25,6 +25,7 @@ type eviction struct {
 	// because they would become visible again without it.
 	blocks   []*block.Meta
 	unlisted time.Time // when it left the index; zero before
+	needed   bool      // the last measurement lacks its space
 	urgent   bool      // it does not wait until readers have noticed that
 }
 

@@ -151,6 +151,7 @@ func sameBlock(a, b *block.Meta) bool { return a == b || a.ID == b.ID && a.DataB
 func (w *Worker) removeReplaced(
 	ctx context.Context, t *ownedTenant, now time.Time, h *catalog.TenantBlocks, rules compactor.Config,
 ) error {
+	clear(t.verified) // a block that was sound in an earlier cycle may be lost by now
 	var errs []error
 	for _, list := range compactor.Replaced(now, h.Blocks, rules) {
 		for _, r := range list {
@@ -206,7 +207,7 @@ func (w *Worker) removeExpired(
 		if now.Sub(t.unlisted[m.ID]) < w.readerDelay() || !compactor.Removable(now, m, rules) {
 			continue
 		}
-		if err := w.remove(ctx, t.id, m.ID, "retention", "end", m.End); err != nil {
+		if err := w.removeUnlisted(ctx, m, "retention"); err != nil {
 			return err
 		}
 	}
@@ -240,6 +241,16 @@ func (w *Worker) removeAbandoned(ctx context.Context, tenantID string, now time.
 		}
 		if err := w.remove(ctx, tenantID, id, "abandoned"); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+// removeUnlisted removes a block that every reader knows to have left the index.
+func (w *Worker) removeUnlisted(ctx context.Context, m *block.Meta, reason string) error {
+	for _, b := range w.tenantBlocks(m.Tenant).Blocks {
+		if b.Meta.ID == m.ID {
+			return w.removeUnpinned(ctx, b, reason, true)
 		}
 	}
 	return nil

@@ -1,6 +1,8 @@
 package backendworker
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -43,4 +45,32 @@ func describeBlocks(tenantID string, blocks []*block.Meta) []any {
 		}
 	}
 	return []any{"tenant", tenantID, "blocks", len(blocks), "spans", spans, "bytes", bytes, "from", from, "to", to}
+}
+
+// earlyRemoval is the newest block of a tenant that was removed before its retention, and when.
+type earlyRemoval struct{ at, latest time.Time }
+
+func (w *Worker) noteAge(m *block.Meta) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !m.Latest().Before(w.cutShort[m.Tenant].latest) {
+		w.cutShort[m.Tenant] = earlyRemoval{w.cfg.Now(), m.Latest()}
+	}
+}
+
+// CutShort returns the tenants that keep less than a quarter of their retention, or less than a day if that has no
+// limit, because a block was removed for space or size within the last six hours.
+func (w *Worker) CutShort() (tenants []string) {
+	now := w.cfg.Now()
+	w.mu.Lock()
+	maps.DeleteFunc(w.cutShort, func(_ string, r earlyRemoval) bool { return now.Sub(r.at) > 6*time.Hour })
+	removals := maps.Clone(w.cutShort)
+	w.mu.Unlock()
+	for _, id := range slices.Sorted(maps.Keys(removals)) {
+		rules, _ := w.tenantConfig(id)
+		if now.Sub(removals[id].latest) < cmp.Or(max(rules.Retention, 0)/4, 24*time.Hour) {
+			tenants = append(tenants, id)
+		}
+	}
+	return tenants
 }

@@ -28,7 +28,7 @@ func (w *Worker) removeOversized(ctx context.Context, t *ownedTenant, now time.T
 		if now.Sub(t.unlisted[m.ID]) < w.readerDelay() {
 			continue
 		}
-		if err := w.remove(ctx, t.id, m.ID, "size", "end", m.End); err != nil {
+		if err := w.removeUnlisted(ctx, m, "size"); err != nil {
 			return err
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/compactor"
 	"github.com/ringctl/ringctl/engine/internal/diskspace"
@@ -87,8 +88,13 @@ func (w *Worker) planSpace(now time.Time) {
 	u.Free = u.Free.Plus(s.owed)
 	s.belowTarget, s.belowFloor = u.BelowTarget().Any(), u.BelowFloor().Any()
 	maps.DeleteFunc(s.spared, func(_ block.ID, until time.Time) bool { return now.After(until) })
-	// A choice stands. Otherwise old spans would vanish from results and return with each merge that takes space.
-	s.evictions = slices.DeleteFunc(s.evictions, func(e *eviction) bool { return w.owned[e.chosen().Tenant] == nil })
+	// Near the target a choice stands until it is due. Otherwise old spans would vanish from results and return with
+	// each merge that takes space. But each cycle proves anew which blocks must go, and the others then return.
+	isRoomy := !u.BelowTarget().Plus(u.BelowTarget().Minus(u.BelowFloor())).Any()
+	s.evictions = slices.DeleteFunc(s.evictions, func(e *eviction) bool {
+		e.needed, e.urgent = false, false
+		return isRoomy || w.owned[e.chosen().Tenant] == nil
+	})
 	if u.KeepPercent > 0 && s.belowTarget {
 		w.chooseEvictions(now, u)
 	}
@@ -109,7 +115,7 @@ func (w *Worker) chooseEvictions(now time.Time, u diskspace.Usage) {
 	tenants, expired, replaced := w.holdings(now)
 	toFloor, toTarget := u.BelowFloor().Minus(expired), u.BelowTarget().Minus(expired).Minus(replaced)
 	for _, e := range s.evictions {
-		e.urgent = toFloor.Any()
+		e.urgent, e.needed = toFloor.Any(), toFloor.Any() || toTarget.Any()
 		toFloor, toTarget = toFloor.Minus(spaceOf(e.blocks...)), toTarget.Minus(spaceOf(e.blocks...))
 	}
 	added := map[string][]*block.Meta{}
@@ -119,7 +125,7 @@ func (w *Worker) chooseEvictions(now time.Time, u diskspace.Usage) {
 			break
 		}
 		m := e.chosen()
-		e.urgent = toFloor.Any()
+		e.urgent, e.needed = toFloor.Any(), true
 		toFloor, toTarget = toFloor.Minus(spaceOf(e.blocks...)), toTarget.Minus(spaceOf(m))
 		if w.owned[m.Tenant] != nil {
 			s.evictions, added[m.Tenant] = append(s.evictions, e), append(added[m.Tenant], m)
@@ -188,7 +194,7 @@ func (w *Worker) dueRemovals(now time.Time) (due []removal) {
 			e.unlisted = now
 		}
 		isDue := (e.urgent && w.space.belowFloor) || now.Sub(e.unlisted) >= w.readerDelay()
-		if isDue {
+		if isDue && e.needed {
 			due = append(due, removal{e.blocks, "space"})
 		}
 		return isDue
@@ -209,13 +215,16 @@ func (w *Worker) freeSpace(ctx context.Context, now time.Time) error {
 	var freed diskspace.Amount
 	before, done := w.cfg.BucketDisk.Usage(), map[block.ID]bool{}
 	for _, r := range due {
+		if r.reason == "space" && !w.cfg.BucketDisk.Usage().BelowTarget().Any() { // a cycle can take minutes
+			continue
+		}
 		stored := w.tenantBlocks(r.blocks[0].Tenant).Blocks
 		for _, m := range r.blocks {
 			at := slices.IndexFunc(stored, func(b catalog.StoredBlock) bool { return b.Meta.ID == m.ID })
 			if at < 0 || done[m.ID] {
 				continue
 			}
-			if err := w.removeUnpinned(ctx, stored[at], r.reason); err != nil {
+			if err := w.removeUnpinned(ctx, stored[at], r.reason, false); err != nil {
 				errs = append(errs, fmt.Errorf("tenant %s: %w", m.Tenant, err))
 				for _, m := range r.blocks {
 					s.spared[m.ID] = now.Add(minBackoff)
@@ -235,20 +244,27 @@ func (w *Worker) freeSpace(ctx context.Context, now time.Time) error {
 }
 
 // removeUnpinned removes a block after adding its spans to their pins. ApplyMarks does that too, but a block that is
-// removed early may not have had its turn.
-func (w *Worker) removeUnpinned(ctx context.Context, b catalog.StoredBlock, reason string) error {
+// removed early may not have had its turn. If it has waited for the readers, the last poll knows its pins.
+func (w *Worker) removeUnpinned(ctx context.Context, b catalog.StoredBlock, reason string, hasWaited bool) error {
 	m := b.Meta
 	if w.cfg.Marks != nil {
-		marks, err := w.cfg.Marks.Current(ctx, m.Tenant)
+		marks, err := w.cfg.Marks.Polled(ctx, m.Tenant)
+		if !hasWaited {
+			marks, err = w.cfg.Marks.Current(ctx, m.Tenant)
+		}
 		if marks != nil { // a damaged deletion does not concern the pins
 			err = nil
 			if len(marks.Pins) > 0 {
 				_, err = w.examine(ctx, b, marks, &w.pinning)
 			}
 		}
-		if err != nil {
+		_, isCorrupt := errors.AsType[*block.CorruptError](err)
+		if err != nil && !isCorrupt && !errors.Is(err, bucket.ErrNotFound) { // no later attempt would read these
 			return fmt.Errorf("block %s stays, because its spans may belong to a pin: %w", m.ID, err)
 		}
+	}
+	if reason != "retention" {
+		w.noteAge(m)
 	}
 	return w.remove(ctx, m.Tenant, m.ID, reason, "end", m.End)
 }

@@ -81,9 +81,11 @@ func TestEvictionTakesTheOldestOfTheLargestTenant(t *testing.T) {
 	if want := `deleted to keep space free" tenant=t blocks=4 spans=4`; !strings.Contains(d.log.String(), want) {
 		t.Errorf("got the log %s, want %s before the blocks go", &d.log, want)
 	}
-	d.others -= 4 // as after a merge: the blocks do not return
+	d.others -= 4 // as after a merge: the blocks do not return yet
 	d.expect(time.Second, "t", 8, 12)
+	d.others += 4
 	d.expect(d.w.readerDelay(), "t", 8, 8)
+	d.others -= 4
 	if got := d.reader.Blocks("t")[7].ID; got != blocks[4].ID {
 		t.Errorf("got %s as the oldest block, want the fifth, %s", got, blocks[4].ID)
 	}
@@ -129,15 +131,30 @@ func TestEvictionTakesReplacedBlocksAlong(t *testing.T) {
 }
 
 func TestEvictionAddsLateSpansToPins(t *testing.T) {
-	d := newSmallDisk(t, 20, compactor.Config{})
+	checkLateSpans(t, compactor.Config{}, func(d *smallDisk) {
+		d.others = 200
+		d.expect(time.Second, "t", 0, 0)
+	})
+}
+
+func TestRetentionAndSizeLimitAddLateSpansToPins(t *testing.T) {
+	for _, rules := range []compactor.Config{{Retention: time.Hour}, {MaxStored: 1}} {
+		checkLateSpans(t, rules, func(d *smallDisk) {
+			d.expect(2*time.Hour, "t", 0, 2)
+			d.expect(2*time.Hour, "t", 0, 0)
+		})
+	}
+}
+
+func checkLateSpans(t *testing.T, rules compactor.Config, removeBlocks func(*smallDisk)) {
+	d := newSmallDisk(t, 20, rules)
 	ctx, id := t.Context(), catalogtest.TraceID(1)
 	first, err := block.Open(ctx, d.b, "t", d.upload("t", 1)[0].ID, block.OpenOptions{})
 	d.must(err)
 	early, err := first.Find(ctx, id)
 	d.must(errors.Join(err, d.frontend.Pin(ctx, "t", id, early, tracemarks.Origin{Time: d.now})))
 	catalogtest.UploadBlock(t, d.b, "t", d.now, d.now, []catalogtest.Span{{Trace: 1, Number: 2}})
-	d.others = 200
-	d.expect(time.Second, "t", 0, 0)
+	removeBlocks(d)
 	d.marks()
 	if all, err := d.frontend.PinnedSpans(ctx, "t", id); err != nil || len(all) <= len(early) {
 		t.Errorf("got a pin of %d bytes and %v, want more than the %d of its first span", len(all), err, len(early))
@@ -180,4 +197,24 @@ func TestShorterRetentionIsAnnounced(t *testing.T) {
 	}
 	d.w.cfg.Compaction.Retention = 24 * time.Hour
 	d.expect(time.Hour, "t", 3, 3)
+}
+
+func TestEvictionNeedsItsReasonWhenItIsDue(t *testing.T) {
+	for freed, want := range map[int64]int{1: 9, 4: 12, 100: 12} {
+		d := newSmallDisk(t, 20, compactor.Config{Retention: 24 * time.Hour})
+		d.upload("t", 12)
+		d.others = 142
+		d.expect(0, "t", 8, 12)
+		d.others -= freed
+		d.now = d.now.Add(d.w.readerDelay())
+		d.must(d.w.Maintain(t.Context()))
+		d.expect(time.Second, "t", want, int64(want))
+		if got := d.w.CutShort(); (len(got) > 0) != (want < 12) {
+			t.Errorf("%d of 12 blocks are left: got the tenants %q as cut short", want, got)
+		}
+		d.now = d.now.Add(6 * time.Hour)
+		if got := d.w.CutShort(); len(got) > 0 {
+			t.Errorf("got %q as cut short, want none after a quarter of the retention", got)
+		}
+	}
 }

@@ -21,7 +21,7 @@ import (
 type ownedTenant struct {
 	id       string
 	index    *writtenIndex          // nil if it has to be written
-	verified map[block.ID]bool      // merged blocks that could be opened
+	verified map[block.ID]bool      // merged blocks that could be opened in this cycle
 	damaged  map[block.ID]bool      // damaged blocks that were logged
 	unlisted map[block.ID]time.Time // expired blocks, with the time they left the index
 	exempt   time.Time              // when its blocks that outlive the retention were last logged
@@ -147,7 +147,6 @@ func (w *Worker) prune() {
 		}
 	}
 	for _, t := range w.owned {
-		keepOnly(t.verified, there)
 		keepOnly(t.damaged, there)
 		keepOnly(t.unlisted, there)
 	}

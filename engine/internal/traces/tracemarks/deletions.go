@@ -63,8 +63,25 @@ func (s *Store) SaveProgress(ctx context.Context, tenantID string, m *Marks, p P
 const orphanAge = time.Hour
 
 // Tidy removes the pins of deleted traces, copies without a pin, and then the deletions that were made before a time.
+//
+// The marks may be a poll old, and a trace may have been pinned again since. So an object goes only if a new listing
+// condemns it too.
 func (s *Store) Tidy(ctx context.Context, tenantID string, m *Marks, now, expired time.Time) error {
-	var names []string
+	names := m.obsolete(tenantID, now, expired)
+	if len(names) == 0 {
+		return nil
+	}
+	current, err := s.Current(ctx, tenantID)
+	if err != nil {
+		return err
+	}
+	still := current.obsolete(tenantID, now, expired)
+	names = slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(still, name) })
+	s.log.Info("removing pins of deleted traces, copies without a pin and expired deletions", "objects", names)
+	return errors.Join(s.remove(ctx, names...), s.Refresh(ctx, tenantID))
+}
+
+func (m *Marks) obsolete(tenantID string, now, expired time.Time) (names []string) {
 	for id := range m.Pins {
 		if m.IsDeleted(id) {
 			names = append(names, objectName(tenantID, kindPin, id.String()))
@@ -84,10 +101,7 @@ func (s *Store) Tidy(ctx context.Context, tenantID string, m *Marks, now, expire
 	if len(m.Deletions) == 0 && len(m.Pins) == 0 && !m.Progress.equal(&Progress{}) {
 		names = append(names, objectName(tenantID, kindProgress, progressID))
 	}
-	if len(names) == 0 {
-		return nil
-	}
-	return errors.Join(s.remove(ctx, names...), s.Refresh(ctx, tenantID))
+	return names
 }
 
 // remove deletes objects in order, up to the first error.
