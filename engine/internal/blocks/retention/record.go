@@ -2,6 +2,7 @@ package retention
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -18,8 +19,9 @@ import (
 
 const (
 	// Prefix starts the name of the record in the bucket.
-	Prefix     = "~retention/"
-	objectName = Prefix + "settings.json"
+	Prefix = "~retention/"
+	// ObjectName is the name of the record.
+	ObjectName = Prefix + "settings.json"
 	version    = 1
 	maxObject  = 64 << 20
 
@@ -66,7 +68,7 @@ func (r *Record) Update(ctx context.Context, now time.Time, configured Settings)
 	if !isNew && !r.unsaved && now.Sub(r.updated) < rereadAfter {
 		return nil
 	}
-	stored, err := r.read(ctx)
+	stored, err := read(ctx, r.b, ObjectName, r.log)
 	if err != nil {
 		return fmt.Errorf("read the retention that was set: %w", err)
 	}
@@ -83,12 +85,7 @@ func (r *Record) Update(ctx context.Context, now time.Time, configured Settings)
 	r.unsaved = true
 	neverSet := stored.Shared.Source == Default && next.Shared.Source == Default
 	if !next.equal(stored) && (!neverSet || !maps.Equal(next.Tenants, stored.Tenants)) {
-		raw, err := json.Marshal(document{version, next})
-		if err == nil {
-			raw = checksum.AddToJSON(raw)
-			err = r.b.Put(ctx, objectName, bytes.NewReader(raw), int64(len(raw)))
-		}
-		if err != nil {
+		if err := write(ctx, r.b, ObjectName, document{version, next}); err != nil {
 			return fmt.Errorf("note the retention that is set: %w", err)
 		}
 	}
@@ -96,10 +93,27 @@ func (r *Record) Update(ctx context.Context, now time.Time, configured Settings)
 	return nil
 }
 
+// Applied returns the settings that apply. They have no limit until the record has been read.
+func (r *Record) Applied() Settings { return *cmp.Or(r.applied.Load(), new(Settings)) }
+
+func write(ctx context.Context, b bucket.Bucket, name string, value any) error {
+	raw, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	raw = checksum.AddToJSON(raw)
+	return b.Put(ctx, name, bytes.NewReader(raw), int64(len(raw)))
+}
+
+// Read returns the settings of a record, or of its copy under another name.
+func Read(ctx context.Context, b bucket.Bucket, name string) (Settings, error) {
+	return read(ctx, b, name, slog.New(slog.DiscardHandler))
+}
+
 // read returns the stored settings. A damaged record may have had any retention, so it stands for one without a limit,
 // which every written value replaces.
-func (r *Record) read(ctx context.Context) (Settings, error) {
-	raw, err := bucket.ReadAll(ctx, r.b, objectName, maxObject)
+func read(ctx context.Context, b bucket.Bucket, name string, log *slog.Logger) (Settings, error) {
+	raw, err := bucket.ReadAll(ctx, b, name, maxObject)
 	switch {
 	case errors.Is(err, bucket.ErrNotFound):
 		return Settings{}, nil
@@ -108,7 +122,7 @@ func (r *Record) read(ctx context.Context) (Settings, error) {
 	}
 	var d document
 	if err != nil || checksum.CheckJSON(raw) != nil || json.Unmarshal(raw, &d) != nil || d.Version != version {
-		r.log.Warn("the record of the retention is damaged; only a retention that is written applies", "object", objectName)
+		log.Warn("the record of the retention is damaged; only a retention that is written applies", "object", name)
 		return Settings{Shared: Setting{Source: ConfigFile}}, nil
 	}
 	return d.Settings, nil

@@ -29,7 +29,7 @@ func expect(t *testing.T, r *Record, tenantID string, configured Setting, want t
 func TestGoldenFile(t *testing.T) {
 	b := new(catalogtest.Bucket)
 	err := NewRecord(b, quiet).Update(t.Context(), now, written)
-	got, readErr := bucket.ReadAll(t.Context(), b, objectName, maxObject)
+	got, readErr := bucket.ReadAll(t.Context(), b, ObjectName, maxObject)
 	want, goldenErr := os.ReadFile("testdata/settings-v1.json")
 	if err := errors.Join(err, readErr, goldenErr); err != nil || !bytes.Equal(got, want) {
 		t.Fatalf("got %s and %v, want %s", got, err, want)
@@ -57,7 +57,7 @@ func TestNoDefaultAppliesWithoutTheRecord(t *testing.T) {
 
 	b.Before = nil
 	damage := func(raw []byte) []byte { return bytes.Replace(raw, []byte("7776"), []byte("0776"), 1) }
-	err := errors.Join(b.Damage(objectName, damage), r.Update(t.Context(), now, Settings{Shared: fallback}))
+	err := errors.Join(b.Damage(ObjectName, damage), r.Update(t.Context(), now, Settings{Shared: fallback}))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -78,3 +78,16 @@ func (s Settings) after(earlier Settings) Settings {
 func (s Settings) equal(o Settings) bool {
 	return s.Shared == o.Shared && maps.Equal(s.Tenants, o.Tenants)
 }
+
+// Period returns the retention of a tenant with a configured setting, if s has applied so far; 0 for no limit.
+func (s Settings) Period(tenantID string, configured Setting) time.Duration {
+	return max(configured.after(s.Of(tenantID)).Period, 0)
+}
+
+// Longer returns the longer of two retentions, of which 0 has no limit.
+func Longer(a, b time.Duration) time.Duration {
+	if a <= 0 || b <= 0 {
+		return 0
+	}
+	return max(a, b)
+}
