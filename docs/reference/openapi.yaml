@@ -241,6 +241,29 @@ paths:
                 $ref: '#/components/schemas/Error'
           description: What went wrong
       summary: List the ranges of time in which spans are stored
+  /api/admin/unkept:
+    get:
+      parameters:
+        - description: The tenant, with multitenancy_enabled. Queries accept several, separated by |.
+          in: header
+          name: X-Scope-OrgID
+          required: false
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Unkept'
+          description: Success
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Error'
+          description: What went wrong
+      summary: List the deleted traces and the retention, for an import
   /api/echo:
     get:
       parameters: []
@@ -2580,6 +2603,21 @@ components:
           type:
             - "null"
             - object
+        risks:
+          items:
+            additionalProperties: false
+            properties:
+              kind:
+                type: string
+              text:
+                type: string
+            required:
+              - kind
+              - text
+            type: object
+          type:
+            - "null"
+            - array
         roles:
           items:
             type: string
@@ -3502,6 +3540,21 @@ components:
       required:
         - server
         - spans
+      type: object
+    Unkept:
+      additionalProperties: false
+      properties:
+        deleted_trace_ids:
+          items:
+            type: string
+          type:
+            - "null"
+            - array
+        retention_seconds:
+          type: integer
+      required:
+        - deleted_trace_ids
+        - retention_seconds
       type: object
     common.v1.AnyValue:
       additionalProperties: false

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
@@ -71,16 +70,5 @@ func copySpans(ctx context.Context, segment columnar.Segment, without []trace.ID
 	if kept.Fill(segment.Info().Rows); dropped != nil {
 		kept.AndNot(dropped)
 	}
-	const batchBytes = 4 << 20 // as stored
-	info := segment.Info()
-	for rows := range slices.Chunk(kept.Append(nil), int(int64(info.Rows)*batchBytes/max(info.Bytes, 1))+1) {
-		var spans trace.Copier
-		if err := columnar.VisitSpans(ctx, segment, rows, &spans); err != nil {
-			return err
-		}
-		if err := out.Add(spans.Out.Append(nil), spans.Out.Spans()); err != nil {
-			return err
-		}
-	}
-	return nil
+	return out.AddRows(ctx, segment, kept.Append(nil))
 }

@@ -115,6 +115,17 @@ func TestBackupOfAClusterWithAllWritePaths(t *testing.T) {
 	for _, tr := range all {
 		checkRestored(t, restored, tr, tr.acknowledged())
 	}
+	first.backUp(1, "a tempod is using the destination", "--to", "s3://copies/nightly")
+	dir := t.TempDir()
+	args := []string{"restore", "--config.file", c.config, "--from", "s3://copies/nightly", "--data.dir", dir,
+		"--storage.local-path", filepath.Join(dir, "blocks"), "--instance.zone", "a"}
+	if out, err := exec.Command(tempod(t), args...).CombinedOutput(); err != nil {
+		t.Fatalf("restore: got %v and\n%s\nwant success", err, out)
+	}
+	restored = startOn(t, dir, "multitenancy_enabled: true")
+	for _, tr := range all {
+		checkRestored(t, restored, tr, tr.acknowledged())
+	}
 	c.nodes[2].kill()
 	first.backUp(3, "may lack recent spans that only node-c-0 has", "--to", t.TempDir())
 }

@@ -1,6 +1,8 @@
 package ringapi
 
-import "time"
+import (
+	"time"
+)
 
 // PathNode is the path of the responding process: GET returns a [Node].
 const PathNode = Prefix + "/node"
@@ -44,6 +46,8 @@ type Node struct {
 	LostSpans string `json:"lostSpans,omitempty"`
 	// FillingDisks are those of its disks that are full, or will be within three days.
 	FillingDisks []Disk `json:"fillingDisks,omitempty"`
+	// Risks lists conditions that will cost data or stop the process from working.
+	Risks []Risk `json:"risks,omitempty"`
 	// Traffic is set while writes or calls of its distributor fail.
 	Traffic *Traffic `json:"traffic,omitempty"`
 	// Admission is set while its distributor receives writes.

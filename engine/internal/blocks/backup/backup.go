@@ -1,182 +1,256 @@
-// Package backup copies a bucket while tempod uses it. The copy is a bucket too, on which tempod starts as it is.
+// Package backup keeps backups of a bucket in another one, the copy.
 //
-// [Run] copies the blocks that queries read and the copy lacks (blocks.go), checks each (check.go), copies deletions,
-// pins and limits (state.go), and only then removes what has become redundant (remove.go). It never writes to the
-// source. A block appears in the copy with its last object, so a run that is interrupted leaves what the previous run
-// left, and more.
+// A backup is needed when the source is wrong, so the copy does not mirror it. [Run] only adds: blocks under their own
+// names (blocks.go), pins and limits under new ones (state.go), and last a [Manifest] that names all objects of this
+// moment. What the source has lost is named again (lost.go). So the latest backup has every span that any run has
+// saved, unless it has expired or a user has deleted it, and [Copy.Prune] can drop earlier ones.
+//
+// [Copy.Restore] copies a backup to another bucket. A tempod that starts on the copy sees it through a [View].
 package backup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
+	"strconv"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/catalog"
+	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/blocks/retention"
 	"github.com/ringctl/ringctl/engine/internal/blocks/sharedbucket"
+	"github.com/ringctl/ringctl/engine/internal/cluster/identity"
 )
 
-// Options configures a run.
+// Options configures a run or a restore.
 type Options struct {
-	// Began is the time before which all acknowledged spans are in the source, except for what Missing describes.
-	Began   time.Time
-	Missing []string
-	// Prune removes the blocks and deletions that have expired in the source.
-	Prune bool
-	// Verify reads again what earlier runs have copied, and replaces what has changed.
+	// Began is the time before which all acknowledged spans are in the bucket, except for what Missing describes.
+	Began    time.Time
+	Missing  []string
+	Location string // of the source
+	// Rules returns what a backend worker applies to a tenant, given the retention that its bucket has noted.
+	Rules func(noted retention.Settings, tenantID string) compactor.Config
+	// Evicts reports that the source deletes blocks to keep its disk free.
+	Evicts bool
+	// Verify reads again what earlier runs have copied, and repairs what is damaged.
 	Verify bool
-	// Overwrite removes the blocks that something else has written to the copy. Without it they end the run.
-	Overwrite bool
-	// Limits has the limits that tenants have set, if the source does not. It may be nil.
+	// Overwrite and NewSource go on despite [ErrWrittenTo] and [ErrOtherSource].
+	Overwrite, NewSource bool
+	// ForgetLost leaves out what earlier runs have reported as lost.
+	ForgetLost bool
+	// Stopped reports that the tempod which has used the destination is known to have ended.
+	Stopped bool
+	// Merge restores into a bucket that has data. DryRun writes nothing to it.
+	Merge, DryRun bool
+	// Limits has the limits that tenants have set, if the installation's bucket does not. It may be nil.
 	Limits bucket.Bucket
-	// Scratch is a folder for checking the blocks of a copy in object storage.
+	// Scratch is a directory for blocks that are checked or rewritten.
 	Scratch string
-	// Progress is called after each block that was copied or verified, never concurrently. It may be nil.
+	// Progress is called after each block, never concurrently. It may be nil.
 	Progress func(Result)
 }
 
-// Result describes a run.
+// Result describes a run or a restore.
 type Result struct {
-	Blocks  int   // of the source that are in the copy
-	Copied  int   // blocks
-	Bytes   int64 // of the copied blocks
-	Removed int   // blocks
-	Expired int   // blocks that stay although the source no longer has them
-	// Missing describes what the copy may lack.
-	Missing []string
+	ID      string   // of the backup
+	Blocks  int      // in the backup
+	Copied  int      // blocks
+	Bytes   int64    // of the copied blocks
+	Missing []string // what the result may lack
+	Lost    []string // what the source has lost since the previous run
+	Notes   []string // what else the operator should know
 }
 
+// The reasons for which a destination is refused.
 var (
-	// ErrInUse is wrapped if the destination has blocks that no backup has put there.
-	ErrInUse = errors.New("the destination has blocks that are not from a backup")
-	// ErrEmptySource is returned if the source looks like a new installation, or like a volume that is not mounted.
-	ErrEmptySource = errors.New("the bucket has no blocks, while the copy has some")
-	// ErrSameBucket is returned if the destination is the source.
-	ErrSameBucket = errors.New("the destination is the bucket itself")
+	ErrInUse = errors.New("a tempod is using the destination; choose another one, or stop that tempod " +
+		"(one that was killed counts for five minutes)")
+	ErrNoCopy = errors.New("the destination has the data of a tempod, and is no backup; choose another one, or " +
+		"copy a backup back with tempod restore")
+	ErrWrittenTo = errors.New("the destination has blocks that are not from a backup, because a tempod has run on " +
+		"it; choose another one, or add --overwrite if that was a trial")
+	ErrOtherSource = errors.New("the destination has the backups of another installation")
+	ErrSameBucket  = errors.New("the destination is the bucket itself; choose another one")
 )
-
-// blockKey identifies a block.
-type blockKey struct{ tenant, id string }
-
-func (k blockKey) String() string { return "block " + k.id + " of tenant " + k.tenant }
 
 // run holds the state of one backup.
 type run struct {
 	Options
-	src, dst bucket.Bucket
-	copy     *catalog.Scanner // of dst
-	// recorded has the blocks that backups have put into the copy, see [recordPrefix]. A value says that the block is
-	// checked and has not been touched since.
-	recorded map[blockKey]bool
-	// expiredDeletions names the deletions that only the copy has.
-	expiredDeletions []string
+	*Copy      // as it was before the run
+	src        bucket.Bucket
+	prev, next *Manifest
+	saved      map[blockKey]*entry // the blocks of prev
+	isOther    bool                // prev is of another installation
+	deleted    deletions
 
 	mu       sync.Mutex
 	result   Result
-	done     map[blockKey]outcome // blocks that the source has shown in this run
-	troubled map[string]bool      // tenants of which the copy lacks something
+	done     map[blockKey]*entry // blocks of the source that are in the copy; nil for one that may not be read
+	troubled map[string]bool     // tenants of which the copy lacks something
 }
 
-// Run brings the copy in dst up to date.
+// Run adds a backup of src to the copy in dst.
 func Run(ctx context.Context, src, dst bucket.Bucket, o Options) (Result, error) {
 	r := &run{
-		Options: o, src: sharedbucket.Wrap(src, false), dst: dst, copy: catalog.NewScanner(sharedbucket.Wrap(dst, false)),
-		done: map[blockKey]outcome{}, troubled: map[string]bool{}, result: Result{Missing: slices.Clone(o.Missing)},
+		Options: o, src: sharedbucket.Wrap(src, false), saved: map[blockKey]*entry{}, done: map[blockKey]*entry{},
+		troubled: map[string]bool{}, result: Result{Missing: slices.Clone(o.Missing)}, Copy: &Copy{b: dst},
 	}
-	if err := r.begin(ctx); err != nil {
-		return r.result, err
+	// A trace is pinned before its blocks expire, and deleted before they are rewritten. So the state that is read
+	// after the blocks has all that these blocks need. Deletions also come first, for a run that does not get far.
+	steps := []func(context.Context) error{
+		r.checkDestination, r.begin, r.copyDeletions, r.copyBlocks, r.copyDeletions, r.copyState, r.keepLost, r.finish,
 	}
-	current, err := r.copyBlocks(ctx)
-	if err != nil {
-		return r.result, err
+	for _, step := range steps {
+		if err := step(ctx); err != nil {
+			return r.result, err
+		}
 	}
-	if len(current) == 0 && len(r.recorded) > 0 && !r.Prune { // the pins and limits of the copy would go
-		return r.result, ErrEmptySource
-	}
-	// A trace is pinned before its blocks expire, and deleted before they are rewritten. So the state that is read after
-	// the blocks has all that these blocks need.
-	if err := r.copyState(ctx); err != nil {
-		return r.result, err
-	}
-	if err := r.removeRedundant(ctx, current); err != nil {
-		return r.result, err
-	}
-	return r.result, writeJSON(ctx, dst, lastRunName, lastRun{version, o.Began.UTC(), true, r.result.Missing})
+	return r.result, nil
 }
 
-// begin makes sure that the destination is a copy and nothing else, and learns what it has.
+// checkDestination makes sure that the destination is a copy and nothing else, and reads its latest backup.
+func (r *run) checkDestination(ctx context.Context) (err error) {
+	r.listing, err = list(ctx, r.b, "")
+	if err != nil {
+		return fmt.Errorf("read the destination: %w", err)
+	}
+	layer := r.layer()
+	isUnrecorded := func(k blockKey) bool { return !r.has(recordName(k)) }
+	isMirror := len(r.below(runPrefix)) == 0
+	switch {
+	case !r.isCopy() && (r.hasData() || len(r.below(identity.Prefix)) > 0):
+		return ErrNoCopy
+	case !r.Stopped && (r.hasWorker(r.Began) || layer.hasWorker(r.Began)):
+		return ErrInUse
+	case !r.Overwrite && (len(layer.blocks()) > 0 || (isMirror && slices.ContainsFunc(r.blocks(), isUnrecorded))):
+		return ErrWrittenTo
+	}
+	for _, id := range slices.Backward(r.IDs()) {
+		r.prev, err = r.Read(ctx, id)
+		if !isDamage(err) {
+			return err
+		}
+		r.miss("", "lost pins that only backup %s names: %v", id, err) // keepLost finds its blocks
+	}
+	r.prev, err = r.describeMirror(ctx)
+	return err
+}
+
+func (l listing) hasData() bool {
+	return len(l.blocks()) > 0 || len(l.below(marksPrefix)) > 0 || len(l.below(limitsPrefix)) > 0
+}
+
+func (l listing) hasWorker(now time.Time) bool {
+	isAlive := func(o bucket.Object) bool { return now.Sub(o.Modified) < 5*retention.RenewEvery }
+	return slices.ContainsFunc(l.below(retention.WorkerPrefix), isAlive)
+}
+
+// begin checks the source, and marks the start of the run in the copy.
 func (r *run) begin(ctx context.Context) error {
-	held, err := r.scanCopy(ctx)
+	ids, err := identity.List(ctx, r.src)
 	if err != nil {
 		return err
 	}
-	r.recorded, err = readRecords(ctx, r.dst, held)
+	for _, e := range r.prev.Blocks {
+		r.saved[e.blockKey] = e
+	}
+	if err := r.checkSource(ctx, ids); err != nil {
+		return err
+	}
+	counter, _, _ := strings.Cut(slices.Max(append(r.Unfinished(), r.latest())), "-")
+	last, err := strconv.Atoi(counter)
 	if err != nil {
+		return fmt.Errorf("%s has an object that is not from a backup: %w", runPrefix, err)
+	}
+	id := fmt.Sprintf("%06d-%04x", last+1, rand.N(1<<16))
+	r.next = &Manifest{Version: version, ID: id, Began: r.Began.UTC(), Source: Source{ids, r.Location}}
+	mark := runPrefix + id + markSuffix
+	if err := writeJSON(ctx, r.b, mark, r.next); err != nil {
 		return err
 	}
-	var others []blockKey
-	for k := range allBlocks(held) {
-		if _, ok := r.recorded[k]; !ok {
-			others = append(others, k)
-		}
+	if _, err := r.src.Stat(ctx, mark); err == nil { // two names can lead to one bucket, so only a write tells
+		return errors.Join(ErrSameBucket, r.b.Delete(ctx, mark))
 	}
-	if len(others) > 0 && !r.Overwrite {
-		return fmt.Errorf("%w, such as %s", ErrInUse, others[0])
-	}
-	// Two names can lead to one bucket, so only a write tells.
-	if err := writeJSON(ctx, r.dst, lastRunName, lastRun{Version: version, Began: r.Began.UTC()}); err != nil {
-		return err
-	}
-	if seen := new(lastRun); readJSON(ctx, r.src, lastRunName, seen) == nil && seen.Began.Equal(r.Began) {
-		return errors.Join(ErrSameBucket, r.dst.Delete(ctx, lastRunName))
-	}
-	for _, prefix := range derivedPrefixes { // a tempod that has run on the copy leaves lists without the new blocks
-		if _, err := bucket.DeletePrefix(ctx, r.dst, prefix); err != nil {
-			return err
-		}
-	}
-	for _, k := range others {
-		if err := r.remove(ctx, k); err != nil {
-			return err
-		}
+	if r.has(lastRunName) && len(r.runs(manifestSuffix)) == 0 { // the mirror becomes the first backup
+		return writeJSON(ctx, r.b, runPrefix+mirrorID+manifestSuffix, r.prev)
 	}
 	return nil
 }
 
-func (r *run) scanCopy(ctx context.Context) (map[string]*catalog.TenantBlocks, error) {
-	held, err := r.copy.Scan(ctx, "")
-	for _, h := range held {
-		err = errors.Join(err, h.ReadError)
-		for _, d := range h.Damaged {
-			if d.Denied() {
-				err = errors.Join(err, d.Err)
-			}
+// checkSource refuses an installation other than that of the previous backup, or one that was restored from it.
+// Earlier releases have noted no ID, so then a common span or pin tells.
+func (r *run) checkSource(ctx context.Context, ids []string) error {
+	theirs := r.prev.Source
+	if marks := r.runs(markSuffix); r.prev.ID == mirrorID && len(marks) > 0 {
+		var mark Manifest
+		if err := readJSON(ctx, r.b, runPrefix+slices.Max(marks)+markSuffix, &mark); err != nil && !isDamage(err) {
+			return err
 		}
+		theirs = mark.Source
 	}
-	if err != nil {
-		return nil, fmt.Errorf("read the destination: %w", err)
+	same, err := theirs.continuesIn(ctx, r.src)
+	if err == nil && !same && (len(ids) == 0 || len(theirs.IDs) == 0) {
+		same, err = r.sharesData(ctx)
 	}
-	return held, nil
+	r.isOther = !same && (r.hasData() || len(r.below(statePrefix)) > 0)
+	if err != nil || !r.isOther || r.NewSource {
+		return err
+	}
+	return fmt.Errorf("%w (%s). If this one has lost its disk, get the data back with tempod restore --merge. "+
+		"Otherwise check --config.file and --data.dir, choose another destination, or add --new-source once, which "+
+		"keeps the earlier data too", ErrOtherSource, cmp.Or(theirs.Location, "it has no span in common with this one"))
 }
 
-// allBlocks returns the blocks that have a meta.json, each with whether its objects are all there.
-func allBlocks(held map[string]*catalog.TenantBlocks) map[blockKey]bool {
-	whole := map[blockKey]bool{}
-	for t, h := range held {
-		for _, b := range h.Blocks {
-			whole[blockKey{t, b.Meta.ID}] = true
-		}
-		for _, f := range h.Foreign {
-			whole[blockKey{t, f.Block}] = true
-		}
-		for _, d := range h.Damaged {
-			whole[blockKey{t, d.ID}] = false
+// continuesIn reports whether a bucket is that of the installation, or was restored from its backup.
+func (s Source) continuesIn(ctx context.Context, b bucket.Bucket) (bool, error) {
+	l, err := list(ctx, b, identity.Prefix)
+	isNamed := func(id string) bool { return l.has(identity.Prefix+id) || l.has(restoredPrefix+id) }
+	return slices.ContainsFunc(s.IDs, isNamed), err
+}
+
+func (r *run) sharesData(ctx context.Context) (bool, error) {
+	current, err := visibleBlocks(ctx, r.src)
+	if err != nil || slices.ContainsFunc(current, func(e *entry) bool { return r.saved[e.blockKey] != nil }) {
+		return true, err
+	}
+	for _, e := range r.prev.Blocks {
+		rest, err := subtract(ctx, r.b, e, r.src, current, nil)
+		if !isDamage(err) && (err != nil || rest.isPart) {
+			return true, err
 		}
 	}
-	return whole
+	marks, err := list(ctx, r.src, marksPrefix)
+	return slices.ContainsFunc(r.prev.State, func(f file) bool { return marks.has(f.Name) }), err
+}
+
+// finish writes the manifest, if the copy has all that it names.
+func (r *run) finish(ctx context.Context) error {
+	now, err := list(ctx, r.b, "")
+	if err != nil {
+		return err
+	}
+	if err := now.holds(r.next); err != nil {
+		return fmt.Errorf("%w; it was pruned meanwhile, or its file system ignores letter case", err)
+	}
+	r.next.Missing, r.result.ID, r.result.Blocks = r.result.Missing, r.next.ID, len(r.next.Blocks)
+	return writeJSON(ctx, r.b, runPrefix+r.next.ID+manifestSuffix, r.next)
+}
+
+// holds returns an error unless each object of a backup is listed with its size, or known to be damaged.
+func (l listing) holds(m *Manifest) error {
+	sound := Manifest{State: m.State}
+	sound.Blocks = slices.DeleteFunc(slices.Clone(m.Blocks), func(e *entry) bool { return e.Damaged })
+	for _, f := range sound.files() {
+		if o, ok := l.find(f.Stored); !ok || o.Size != f.Bytes {
+			return fmt.Errorf("the copy lacks %s", f.Stored)
+		}
+	}
+	return nil
 }
 
 // miss notes that the copy lacks something of a tenant.
@@ -184,5 +258,7 @@ func (r *run) miss(tenantID, format string, args ...any) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.troubled[tenantID] = true
-	r.result.Missing = append(r.result.Missing, fmt.Sprintf(format, args...))
+	if text := fmt.Sprintf(format, args...); !slices.Contains(r.result.Missing, text) {
+		r.result.Missing = append(r.result.Missing, text)
+	}
 }

@@ -3,16 +3,15 @@ package backup
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
-	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -20,107 +19,12 @@ import (
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
-	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/blocks/retention"
+	"github.com/ringctl/ringctl/engine/internal/cluster/identity"
+	"github.com/ringctl/ringctl/engine/internal/traces/tracemarks"
+	"github.com/ringctl/ringctl/engine/tempoblock/tempotest"
 	"github.com/ringctl/ringctl/internal/testsize"
 )
-
-var rewrite = flag.Bool("rewrite", false, "write the golden files")
-
-var epoch = time.Date(2026, 1, 2, 15, 0, 0, 0, time.UTC)
-
-// world is a bucket of one tenant and its copy. Span n is alone in its first block, and starts n minutes after epoch.
-type world struct {
-	t        *testing.T
-	src, dst *catalogtest.Bucket
-	blocks   []*block.Meta // that queries read
-	spans    int
-}
-
-func newWorld(t *testing.T, blocks int) *world {
-	w := &world{t: t, src: new(catalogtest.Bucket), dst: new(catalogtest.Bucket)}
-	for range blocks {
-		w.add()
-	}
-	return w
-}
-
-func (w *world) must(err error) {
-	w.t.Helper()
-	if err != nil {
-		w.t.Fatal(err)
-	}
-}
-
-func (w *world) add() {
-	w.spans++
-	at := epoch.Add(time.Duration(w.spans) * time.Minute)
-	spans := []catalogtest.Span{{Trace: 1, Number: w.spans}}
-	w.blocks = append(w.blocks, catalogtest.UploadBlock(w.t, w.src, "a", at, at, spans))
-}
-
-// merge replaces two neighbours and removes them at once. The output names its inputs, and with ancestors theirs too.
-func (w *world) merge(at int, ancestors bool) {
-	job, dir := compactor.Job{Tenant: "a", Inputs: slices.Clone(w.blocks[at : at+2])}, w.t.TempDir()
-	for _, in := range job.Inputs {
-		job.Replaces = append(job.Replaces, in.ID)
-		if ancestors {
-			job.Replaces = append(job.Replaces, in.Replaces...)
-		}
-	}
-	m, err := compactor.Merge(w.t.Context(), w.src, "a", job, dir)
-	w.must(err)
-	w.must(compactor.Publish(w.t.Context(), w.src, filepath.Join(dir, "a", m.ID), m, time.Now()))
-	w.expire(at)
-	w.expire(at)
-	w.blocks = slices.Insert(w.blocks, at, m)
-}
-
-func (w *world) expire(at int) {
-	w.must(block.Delete(w.t.Context(), w.src, "a", w.blocks[at].ID))
-	w.blocks = slices.Delete(w.blocks, at, at+1)
-}
-
-func (w *world) put(b bucket.Bucket, name, content string) {
-	w.must(b.Put(w.t.Context(), name, strings.NewReader(content), int64(len(content))))
-}
-
-func (w *world) try(src bucket.Bucket, o Options) (Result, error) {
-	o.Began, o.Scratch = time.Now(), w.t.TempDir()
-	return Run(w.t.Context(), src, w.dst, o)
-}
-
-// backUp compares the counts of a run, and the number of its problems.
-func (w *world) backUp(o Options, want string) {
-	w.t.Helper()
-	r, err := w.try(w.src, o)
-	w.must(err)
-	got := fmt.Sprintf("copied %d removed %d expired %d missing %d", r.Copied, r.Removed, r.Expired, len(r.Missing))
-	if got != want {
-		w.t.Fatalf("got %s %q, want %s", got, r.Missing, want)
-	}
-}
-
-// Open implements catalogtest.Opener.
-func (w *world) Open(ctx context.Context, tenantID string, id block.ID) (*block.Block, error) {
-	return block.Open(ctx, w.dst, tenantID, id, block.OpenOptions{})
-}
-
-// restored returns the spans that a tempod on the copy finds, with duplicates.
-func (w *world) restored() []int {
-	w.t.Helper()
-	held, err := catalog.NewScanner(w.dst).Scan(w.t.Context(), "")
-	w.must(err)
-	spans, err := catalogtest.Read(w.t.Context(), w, "a", held["a"].Visible(), []int{1})
-	w.must(err)
-	return spans
-}
-
-func (w *world) wantSpans(want ...int) {
-	w.t.Helper()
-	if got := w.restored(); !slices.Equal(got, want) {
-		w.t.Fatalf("got the spans %v, want %v", got, want)
-	}
-}
 
 // changing is a source that changes before each request.
 type changing struct {
@@ -138,92 +42,148 @@ func (c changing) List(ctx context.Context, prefix string, f func(bucket.Object)
 	return c.Bucket.List(ctx, prefix, f)
 }
 
-// TestEachSpanIsCopiedOnceDuringMerges merges and uploads between the requests of a backup, and interrupts some runs.
 func TestEachSpanIsCopiedOnceDuringMerges(t *testing.T) {
 	for seed := range uint64(testsize.Of(15)) {
-		rng, w := rand.New(rand.NewPCG(seed, 1)), newWorld(t, 5)
+		rng, w := rand.New(rand.NewPCG(seed, 1)), newWorld(t, 9)
 		var mu sync.Mutex
-		var promised int // by the last run that has finished
-		for round := range 4 {
-			before, changes, writes := w.spans, 4, rng.IntN(30)
-			w.dst.Before = func(op, _ string) error {
+		for range 2 {
+			changes := 4
+			r, err := Run(t.Context(), changing{w.src, func() {
 				mu.Lock()
 				defer mu.Unlock()
-				if op == "put" || op == "delete" {
-					writes--
-				}
-				if round%2 == 1 && writes < 0 {
-					return errors.New("interrupted")
-				}
-				return nil
-			}
-			r, err := w.try(changing{w.src, func() {
-				mu.Lock()
-				defer mu.Unlock()
-				if changes > 0 && rng.IntN(5) == 0 {
+				if order := rng.Perm(len(w.blocks)); changes > 0 && rng.IntN(5) == 0 {
 					changes--
-					w.add()
-					w.merge(rng.IntN(len(w.blocks)-1), true)
+					w.merge(order[0], order[1])
 				}
-			}}, Options{Prune: seed%2 == 0})
-			w.dst.Before = nil
-			if err == nil && len(r.Missing) == 0 {
-				promised = before
-			} else if round%2 == 0 {
-				t.Fatalf("seed %d, round %d: got %+v, %v; want a complete backup", seed, round, r, err)
+			}}, w.dst, w.options(Options{}))
+			if err != nil || len(r.Missing)+len(r.Lost) > 0 {
+				t.Fatalf("seed %d: got %+v, %v; want a complete backup", seed, r, err)
 			}
-			got := w.restored()
-			if len(got) < promised || got[promised-1] != promised || len(slices.Compact(slices.Clone(got))) < len(got) {
-				t.Fatalf("seed %d, round %d: got the spans %v, want 1 to %d once each", seed, round, got, promised)
-			}
+			w.prune()
+			w.want(1, 2, 3, 4, 5, 6, 7, 8, 9)
 		}
 	}
 }
 
-func TestOnlyMergedBlocksLeaveTheCopyUnlessItIsPruned(t *testing.T) {
-	w := newWorld(t, 5)
-	w.put(w.src, "~marks/a/deletion-1", "of span 1")
-	w.backUp(Options{}, "copied 5 removed 0 expired 0 missing 0")
-	w.backUp(Options{}, "copied 0 removed 0 expired 0 missing 0")
-	w.expire(0)
-	w.must(w.src.Delete(t.Context(), "~marks/a/deletion-1"))
-	w.merge(0, false)
-	w.merge(0, false) // nothing names the blocks of the spans 2 and 3 any more
-	w.backUp(Options{}, "copied 1 removed 3 expired 1 missing 0")
-	w.wantSpans(1, 2, 3, 4, 5)
-	if !slices.Contains(w.dst.Names(), "~marks/a/deletion-1") {
-		t.Errorf("got %q, want the deletion to stay with the expired block", w.dst.Names())
+func TestLostDataStaysUntilItExpires(t *testing.T) {
+	w := newWorld(t, 4)
+	w.pin(2)
+	w.backUp(Options{}, "copied 4 lost 0 missing 0")
+	w.lose(1)
+	w.merge(0, 1)
+	w.merge(0, 1) // it covers the time of span 2, and does not name the blocks of 1 and 3
+	_, err := bucket.DeletePrefix(t.Context(), w.src, marksPrefix)
+	w.must(err)
+	w.backUp(Options{}, "copied 1 lost 3 missing 0")
+	if r := w.backUp(Options{}, "copied 0 lost 0 missing 0"); len(r.Notes) != 2 {
+		t.Errorf("got the notes %q, want one for the block and one for the pin", r.Notes)
 	}
-	w.backUp(Options{Prune: true}, "copied 0 removed 1 expired 0 missing 0")
-	w.wantSpans(2, 3, 4, 5)
-	if got := w.dst.Names(); len(got) != 2*4+1 {
-		t.Errorf("got %q, want two blocks with their records, and %s", got, lastRunName)
+	dry, err := w.copy().Prune(t.Context(), Rule{}, w.now, true)
+	if got := w.prune(); err != nil || got.Blocks != 3 || got.Freed != dry.Freed || got.Left != w.copy().size() {
+		t.Errorf("got %+v after the dry run %+v, %v; want three blocks in both", got, dry, err)
+	}
+	w.want(-2, 1, 2, 3, 4)
+	w.age(11 * time.Hour)
+	w.backUp(Options{}, "copied 0 lost 0 missing 0")
+	w.want(-2)
+	w.backUp(Options{ForgetLost: true}, "copied 0 lost 0 missing 0")
+	if w.prune(); len(w.dst.Names()) != 2 {
+		t.Errorf("got %q, want a mark and a manifest", w.dst.Names())
 	}
 }
 
-func TestTheCopyHasTheStateAndNothingDerived(t *testing.T) {
+func TestARetentionThatWasWrong(t *testing.T) {
+	w := newWorld(t, 1)
+	first := w.backUp(Options{}, "copied 1 lost 0 missing 0")
+	w.retention = time.Hour
+	w.age(2 * time.Hour)
+	w.backUp(Options{}, "copied 0 lost 0 missing 0")
+	_, err := w.copy().Prune(t.Context(), Rule{Within: 3 * time.Hour}, w.now, false)
+	w.must(err)
+	to := w.newBucket()
+	r, err := w.copy().Restore(t.Context(), first.ID, to, w.options(Options{DryRun: true}))
+	for _, want := range []string{"multitenancy_enabled", "the retention of 1h would remove 1 block"} {
+		if err != nil || !strings.Contains(fmt.Sprint(r.Notes), want) || len(to.Names()) > 0 {
+			t.Errorf("got %q, %v and the objects %q; want %q and none", r.Notes, err, to.Names(), want)
+		}
+	}
+	w.retention = 10 * time.Hour
+	w.backUp(Options{}, "copied 0 lost 1 missing 0")
+	w.prune()
+	w.want(1)
+}
+
+func TestANewSourceDoesNotShortenTheRetentionOfTheOld(t *testing.T) {
+	w := newWorld(t, 1)
+	w.backUp(Options{}, "copied 1 lost 0 missing 0")
+	w.newDisk()
+	w.retention = time.Hour
+	w.age(2 * time.Hour)
+	w.add(1)
+	w.refuse(w.src, w.dst, Options{}, ErrOtherSource)
+	w.backUp(Options{NewSource: true}, "copied 1 lost 0 missing 0")
+	w.backUp(Options{}, "copied 0 lost 0 missing 0")
+	w.prune()
+	w.want(1, 2)
+}
+
+func TestARestoredSourceDoesNotShortenTheRetentionOfTheOld(t *testing.T) {
+	w := newWorld(t, 1)
+	w.backUp(Options{}, "copied 1 lost 0 missing 0")
+	w.newDisk()
+	w.retention = time.Hour
+	w.age(2 * time.Hour)
+	_, err := w.copy().Restore(t.Context(), "", w.src, w.options(Options{Merge: true}))
+	w.must(err)
+	w.backUp(Options{}, "copied 0 lost 1 missing 0")
+	w.prune()
+	w.want(1)
+}
+
+func TestAMergeAddsTheSpansOfReplicasOnce(t *testing.T) {
 	w := newWorld(t, 0)
-	kept := []string{"overrides/a/overrides.json", "~marks/a/pin-1", "~marks/a/spans-1", "~retention/a"}
-	for _, name := range append([]string{"~cluster/1", "~index/a.json.gz", "~marks/a/progress-blocks"}, kept...) {
-		w.put(w.src, name, "new")
+	w.upload(w.add(3)...)
+	w.upload(1)
+	w.backUp(Options{}, "copied 3 lost 0 missing 0")
+	w.lose(0)
+	w.lose(0)
+	_, err := w.copy().Restore(t.Context(), "", w.src, w.options(Options{Merge: true}))
+	w.must(err)
+	w.wantIn(w.src, 1, 2, 3)
+}
+
+// Tempo names no inputs in its blocks, so only their spans tell a merge from a loss.
+func TestBlocksOfTempoAreComparedByTheirSpans(t *testing.T) {
+	const first, second = "11111111-0000-4000-8000-000000000001", "11111111-0000-4000-8000-000000000002"
+	for _, format := range tempotest.Formats {
+		w := newWorld(t, 0)
+		w.retention = 0
+		tempotest.Upload(t, w.src, format, "a", first)
+		w.backUp(Options{}, "copied 1 lost 0 missing 0")
+		tempotest.Upload(t, w.src, format, "a", second)
+		w.must(block.Delete(t.Context(), w.src, "a", first))
+		w.backUp(Options{}, "copied 1 lost 0 missing 0")
+		w.must(block.Delete(t.Context(), w.src, "a", second))
+		w.backUp(Options{}, "copied 0 lost 1 missing 0")
+		w.prune()
+		if got := w.visible(w.restored("")); len(got) != 1 || got[0].ID != second || got[0].Format != format {
+			t.Errorf("%s: got %v, want only the second block", format, got)
+		}
 	}
-	for _, name := range []string{"~index/a.json.gz", "~marks/a/pin-2", kept[0], "notes.txt"} {
-		w.put(w.dst, name, "old")
+}
+
+func TestARestoreHasTheStateAndNothingDerived(t *testing.T) {
+	w := newWorld(t, 0)
+	limits, want := w.newBucket(), []string{"overrides/a/overrides.json", retention.ObjectName}
+	for _, name := range []string{"~index/a.json.gz", "~marks/a/progress-blocks", "overrides/b/overrides.json", want[1]} {
+		w.must(put(t.Context(), w.src, name, []byte("{}")))
 	}
-	limits := w.src.Clone()
-	w.put(w.src, kept[0], "from before the limits got a bucket of their own")
-	w.backUp(Options{Limits: limits}, "copied 0 removed 0 expired 0 missing 0")
-	got, want := map[string]string{}, map[string]string{"notes.txt": "old"}
-	for _, name := range w.dst.Names() {
-		content, err := bucket.ReadAll(t.Context(), w.dst, name, 1000)
-		w.must(err)
-		got[name] = string(content)
-	}
-	for _, name := range kept {
-		want[name] = "new"
-	}
-	if delete(got, lastRunName); !maps.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
+	w.must(errors.Join(put(t.Context(), limits, want[0], []byte("{}")), put(t.Context(), w.dst, "notes.txt", nil)))
+	w.backUp(Options{Limits: limits}, "copied 0 lost 0 missing 0")
+	w.prune()
+	got := slices.DeleteFunc(w.restored("").Names(), func(n string) bool { return strings.HasPrefix(n, restoredPrefix) })
+	if !slices.Equal(got, want) || !w.copy().has("notes.txt") {
+		t.Errorf("got %q from the copy %q, want %q, and notes.txt in the copy", got, w.dst.Names(), want)
 	}
 }
 
@@ -236,67 +196,136 @@ func flipInPage(b *catalogtest.Bucket, m *block.Meta) error {
 }
 
 func TestDamageInTheCopyIsRepairedOrReported(t *testing.T) {
-	w := newWorld(t, 3)
-	w.backUp(Options{}, "copied 3 removed 0 expired 0 missing 0")
-	w.must(w.dst.Delete(t.Context(), block.Path("a", w.blocks[2].ID)+block.ResourcesName))
-	w.backUp(Options{}, "copied 1 removed 0 expired 0 missing 0")
+	w, ctx := newWorld(t, 3), t.Context()
+	w.backUp(Options{}, "copied 3 lost 0 missing 0")
+	w.must(w.dst.Delete(ctx, block.Path("a", w.blocks[2].ID)+block.ResourcesName))
+	if _, err := w.copy().Prune(ctx, Rule{}, w.now, false); err == nil {
+		t.Error("got no error, want pruning to refuse while the latest backup lacks an object")
+	}
+	w.backUp(Options{}, "copied 1 lost 0 missing 0")
 	w.must(flipInPage(w.dst, w.blocks[1]))
-	w.backUp(Options{Verify: true}, "copied 1 removed 0 expired 0 missing 0")
-	w.wantSpans(1, 2, 3)
+	if got, err := w.copy().Check(ctx, w.copy().IDs()); len(got) != 2 {
+		t.Errorf("got %q and %v, want the damage in both backups", got, err)
+	}
+	w.wantIn(w.restored(""), 1, 3)
+	r := w.backUp(Options{Verify: true}, "copied 1 lost 0 missing 0")
+	w.want(1, 2, 3)
+	w.must(w.dst.Damage(runPrefix+r.ID+manifestSuffix, func(b []byte) []byte { return b[:50] }))
+	w.backUp(Options{}, "copied 0 lost 0 missing 1")
 	w.must(flipInPage(w.dst, w.blocks[0]))
-	w.expire(0)
-	w.backUp(Options{Verify: true}, "copied 0 removed 0 expired 1 missing 1")
+	w.lose(0)
+	w.backUp(Options{Verify: true}, "copied 0 lost 1 missing 1")
 
-	w.add()
+	w.add(1)
 	w.dst.After = func(op, name string) error {
 		if op == "put" && strings.HasSuffix(name, block.DataName) {
 			return flipInPage(w.dst, w.blocks[2])
 		}
 		return nil
 	}
-	if _, err := w.try(w.src, Options{}); !errors.Is(err, errDiffers) {
+	if _, err := w.try(Options{}); !errors.Is(err, errDiffers) {
 		t.Errorf("a destination that changes what it stores: got %v, want %v", err, errDiffers)
 	}
 }
 
-func TestADamagedMergeLeavesItsInputsInTheCopy(t *testing.T) {
+func TestADamagedMergeLeavesItsInputsInTheBackup(t *testing.T) {
 	w := newWorld(t, 2)
-	w.backUp(Options{}, "copied 2 removed 0 expired 0 missing 0")
-	w.merge(0, true)
+	w.backUp(Options{}, "copied 2 lost 0 missing 0")
+	w.merge(0, 1)
 	w.must(flipInPage(w.src, w.blocks[0]))
-	w.backUp(Options{Prune: true}, "copied 1 removed 0 expired 0 missing 1")
+	w.backUp(Options{}, "copied 1 lost 2 missing 1")
+	w.prune()
+	w.want(1, 2)
 	w.must(flipInPage(w.src, w.blocks[0]))
-	w.backUp(Options{}, "copied 1 removed 2 expired 0 missing 0")
+	w.backUp(Options{}, "copied 1 lost 0 missing 0")
 	w.must(w.src.Delete(t.Context(), block.Path("a", w.blocks[0].ID)+block.DataName))
-	w.backUp(Options{Prune: true}, "copied 0 removed 0 expired 0 missing 1")
-	w.wantSpans(1, 2)
+	w.backUp(Options{}, "copied 0 lost 1 missing 1")
+	w.prune()
+	w.want(1, 2)
 }
 
-func TestABucketInUseIsNoDestination(t *testing.T) {
-	w := newWorld(t, 1)
-	copied := w.dst
-	w.dst = w.src
-	before := w.src.Names()
-	for want, o := range map[error]Options{ErrInUse: {Prune: true}, ErrSameBucket: {Overwrite: true}} {
-		if _, err := w.try(w.src, o); !errors.Is(err, want) || !slices.Equal(w.src.Names(), before) {
-			t.Errorf("%+v: got %v and %q, want %v and no change", o, err, w.src.Names(), want)
+func TestPruningKeepsTheInputsOfAMergeThatHasGoneBad(t *testing.T) {
+	w := newWorld(t, 2)
+	first := w.backUp(Options{}, "copied 2 lost 0 missing 0")
+	w.merge(0, 1)
+	w.backUp(Options{}, "copied 1 lost 0 missing 0")
+	w.must(flipInPage(w.dst, w.blocks[0]))
+	if _, err := w.copy().Prune(t.Context(), Rule{}, w.now, false); !errors.Is(err, errDiffers) {
+		t.Errorf("got %v, want %v", err, errDiffers)
+	}
+	w.wantIn(w.restored(first.ID), 1, 2)
+}
+
+func TestATempodOnTheCopyChangesNoBackup(t *testing.T) {
+	w, ctx := newWorld(t, 2), t.Context()
+	w.pin(1)
+	w.backUp(Options{}, "copied 2 lost 0 missing 0")
+	view := NewView(w.dst, quiet)
+	w.refuse(view, w.dst, Options{NewSource: true}, ErrSameBucket)
+	w.must(block.Delete(ctx, view, "a", w.blocks[0].ID))
+	w.must(tracemarks.NewStore(view, quiet).Unpin(ctx, "a", catalogtest.TraceID(1)))
+	catalogtest.UploadBlock(t, view, "a", epoch, epoch, []catalogtest.Span{{Trace: 1, Number: 9}})
+	w.must(retention.NewWorkers(view, "trial", "").Update(ctx, w.now, retention.Settings{}))
+	w.prune()
+	w.wantIn(NewView(w.dst, quiet), 2, 9)
+	w.wantIn(w.restored(""), -1, 1, 2)
+	w.refuse(w.src, w.dst, Options{Overwrite: true}, ErrInUse)
+	w.age(time.Hour)
+	w.refuse(w.src, w.dst, Options{}, ErrWrittenTo)
+	w.backUp(Options{Overwrite: true}, "copied 0 lost 0 missing 0")
+	w.want(-1, 1, 2)
+}
+
+func TestTheMirrorOfAnEarlierReleaseBecomesTheFirstBackup(t *testing.T) {
+	w, ctx := newWorld(t, 3), t.Context()
+	w.pin(1)
+	w.dst = w.src.Clone()
+	_, err := bucket.DeletePrefix(ctx, w.dst, identity.Prefix)
+	w.must(errors.Join(err, writeJSON(ctx, w.dst, lastRunName, lastRun{version, epoch, true, nil})))
+	for _, k := range w.copy().blocks() {
+		w.must(writeJSON(ctx, w.dst, recordName(k), record{version, w.copy().sizesOf(k)}))
+	}
+	w.want(-1, 1, 2, 3)
+	w.refuse(newWorld(t, 0).src, w.dst, Options{}, ErrOtherSource)
+	w.must(w.marks().Unpin(ctx, "a", catalogtest.TraceID(1)))
+	w.merge(0, 1)
+	w.merge(0, 1)
+	w.backUp(Options{}, "copied 1 lost 0 missing 0")
+	w.wantIn(w.restored(mirrorID), -1, 1, 2, 3)
+	w.prune()
+	w.want(1, 2, 3)
+}
+
+func TestTheSourceKnowsItsLastGoodBackup(t *testing.T) {
+	w := newWorld(t, 0)
+	for i, want := range []int64{0, 101, 101, 103} {
+		w.must(Note(t.Context(), w.src, time.Unix(100+int64(i), 0), i%2 == 1))
+		if got, err := LastGood(t.Context(), w.src); got.Unix() != want || len(w.src.Names()) != 2 {
+			t.Errorf("run %d: got %d, %v in %q; want %d in one note", i, got.Unix(), err, w.src.Names(), want)
 		}
 	}
-	w.dst = copied
-	catalogtest.UploadBlock(t, w.dst, "a", epoch, epoch, []catalogtest.Span{{Trace: 1, Number: 9}})
-	w.backUp(Options{Overwrite: true}, "copied 1 removed 0 expired 0 missing 0")
-	w.wantSpans(1)
 }
 
-func TestAnEmptySourceLeavesTheCopyAlone(t *testing.T) {
-	w := newWorld(t, 1)
-	w.put(w.src, "~marks/a/pin-1", "pin")
-	w.backUp(Options{}, "copied 1 removed 0 expired 0 missing 0")
-	before := w.dst.Names()
-	_, err := w.try(new(catalogtest.Bucket), Options{})
-	if !errors.Is(err, ErrEmptySource) || !slices.Equal(w.dst.Names(), before) {
-		t.Errorf("got %v and %q, want %v and %q", err, w.dst.Names(), ErrEmptySource, before)
+// BenchmarkNothingNew repeats the backup of 1,000 blocks, and fails if that reads any of their data.
+func BenchmarkNothingNew(b *testing.B) {
+	w := newWorld(b, 1000)
+	w.retention = 0
+	w.must(catalog.WriteIndex(b.Context(), w.src, "a", w.now, w.visible(w.src), nil))
+	r := w.backUp(Options{}, "copied 1000 lost 0 missing 0")
+	manifest, _ := w.copy().find(runPrefix + r.ID + manifestSuffix)
+	var calls atomic.Int64
+	w.src.Before = func(op, name string) error {
+		if calls.Add(1); strings.HasSuffix(name, ".parquet") {
+			b.Errorf("got %s of %s, want no access to data", op, name)
+		}
+		return nil
 	}
+	w.dst.Before = w.src.Before
+	for b.Loop() {
+		w.backUp(Options{}, "copied 0 lost 0 missing 0")
+	}
+	b.ReportMetric(float64(calls.Load())/float64(b.N), "calls/op")
+	b.ReportMetric(float64(manifest.Size), "manifest-bytes")
 }
 
 func TestGoldenRecords(t *testing.T) {
@@ -304,11 +333,22 @@ func TestGoldenRecords(t *testing.T) {
 	fmt.Fprint(&sum, "spans")
 	for name, value := range map[string]any{
 		"record-v1.json": record{version, []objectSum{sum}},
-		"last-v1.json":   lastRun{version, epoch, true, []string{"recent spans that only ingester-1 has"}},
+		"manifest-v1.json": Manifest{
+			Version: version, ID: "000002-a3f9", Began: epoch, Missing: []string{"recent spans"},
+			Source: Source{[]string{"6957de70aabbccddeeff0011"}, "s3://traces"},
+			Blocks: []*entry{{blockKey: blockKey{"a", "1"}, Start: epoch, End: epoch, Latest: epoch, Spans: 1,
+				Format: "vParquet4", Objects: []objectSum{sum}, Damaged: true, Lost: new(time.Hour)}},
+			State:     []file{{sumOf("~marks/a/pin-1", []byte("{}")), statePrefix + "000001-07c2/~marks/a/pin-1", true}},
+			Retention: map[string]time.Duration{"a": time.Hour}, Deletions: []string{"~marks/a/deletion-1"},
+			Released: []blockKey{{"a", "0"}},
+		},
+		"worker-v1.json": retention.Claim{Version: 1, Instance: "worker-0",
+			Settings: retention.Settings{Shared: retention.Setting{Period: time.Hour, Source: retention.ConfigFile}}},
+		"last-v1.json": lastRun{version, epoch, true, []string{"recent spans that only ingester-1 has"}},
 	} {
 		w, path := newWorld(t, 0), filepath.Join("testdata", name)
 		w.must(writeJSON(t.Context(), w.dst, name, value))
-		got, err := bucket.ReadAll(t.Context(), w.dst, name, maxRecord)
+		got, err := bucket.ReadAll(t.Context(), w.dst, name, maxObject)
 		w.must(err)
 		if *rewrite {
 			w.must(os.WriteFile(path, got, 0o600))

@@ -1,7 +1,6 @@
 package backup
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -17,38 +16,33 @@ import (
 	"github.com/ringctl/ringctl/engine/catalog"
 )
 
-// outcome describes the fate of a block of the source.
-type outcome int
-
-const (
-	sound    outcome = iota + 1 // the copy has it, and it is checked
-	vanished                    // it was removed from the source before it was copied
-	failed                      // it is damaged or unreadable in the source
-)
-
 const (
 	concurrentBlocks = 4
 	// maxPasses ends a run that is so slow that each pass loses a block to a merge.
 	maxPasses = 50
 )
 
-// copyBlocks copies the blocks that queries of the source read. It returns those of the last listing.
+// copyBlocks copies the blocks that queries of the source read. The backup names those of the last listing.
 //
 // Every span that the source has throughout the run must end up in the copy, while merges replace and remove its block.
 // A block is removed only long after its replacement was written. So when one vanishes, a listing that begins
 // afterwards has its spans, and the run goes on until a pass has lost no block. Later passes copy only what is new, and
 // are short. The first pass never ends the run: a listing is no snapshot, and the second one makes up for a block
 // that the first has passed by.
-func (r *run) copyBlocks(ctx context.Context) (map[blockKey]bool, error) {
+func (r *run) copyBlocks(ctx context.Context) error {
 	listed := &watched{Bucket: r.src}
 	scanner, suspects := catalog.NewScanner(listed), map[blockKey]bool{}
 	if err := scanner.LoadIndexes(ctx); err != nil {
-		return nil, err
+		return err
+	}
+	isPending := func(k blockKey) bool {
+		_, ok := r.done[k]
+		return !ok
 	}
 	for pass := range maxPasses {
 		held, err := scanner.Scan(ctx, "")
 		if err != nil {
-			return nil, err
+			return err
 		}
 		whole, current, again := allBlocks(held), map[blockKey]bool{}, listed.lost.Swap(false) || pass == 0
 		var todo []blockKey
@@ -60,21 +54,43 @@ func (r *run) copyBlocks(ctx context.Context) (map[blockKey]bool, error) {
 				case !whole[k]: // a listing that crosses an upload or a removal sees damage too, but only once
 					again = again || !suspects[k]
 					suspects[k] = true
-				case r.done[k] == 0 || r.done[k] == vanished:
+				case isPending(k):
 					todo = append(todo, k)
 				}
 			}
 		}
 		if err := r.copyAll(ctx, todo); err != nil {
-			return nil, err
+			return err
 		}
-		if !again && !slices.ContainsFunc(todo, func(k blockKey) bool { return r.done[k] == vanished }) {
+		if !again && !slices.ContainsFunc(todo, isPending) {
 			r.noteUnreadable(held, current)
-			return current, nil
+			for k := range current {
+				if e := r.done[k]; e != nil {
+					r.next.Blocks = append(r.next.Blocks, e)
+				}
+			}
+			return nil
 		}
 	}
-	return nil, errors.New("merges keep removing blocks before they are copied; " +
+	return errors.New("merges keep removing blocks before they are copied; " +
 		"raise backend_worker.compaction.compacted_block_retention, and repeat the command")
+}
+
+// allBlocks returns the blocks that have a meta.json, each with whether its objects are all there.
+func allBlocks(held map[string]*catalog.TenantBlocks) map[blockKey]bool {
+	whole := map[blockKey]bool{}
+	for t, h := range held {
+		for _, b := range h.Blocks {
+			whole[blockKey{t, b.Meta.ID}] = true
+		}
+		for _, f := range h.Foreign {
+			whole[blockKey{t, f.Block}] = true
+		}
+		for _, d := range h.Damaged {
+			whole[blockKey{t, d.ID}] = false
+		}
+	}
+	return whole
 }
 
 // watched notes that an object was gone when it was read. A scanner leaves out such a block without a word.
@@ -107,21 +123,29 @@ func (r *run) noteUnreadable(held map[string]*catalog.TenantBlocks, current map[
 
 // copyAll copies the newest blocks first, because merges remove those soonest.
 func (r *run) copyAll(ctx context.Context, blocks []blockKey) error {
-	slices.SortFunc(blocks, func(a, b blockKey) int { return strings.Compare(b.id, a.id) })
+	slices.SortFunc(blocks, func(a, b blockKey) int { return strings.Compare(b.ID, a.ID) })
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(concurrentBlocks)
 	for _, k := range blocks {
 		group.Go(func() error {
-			o, copied, err := r.ensure(ctx, k)
-			if err != nil {
+			e, copied, err := r.ensure(ctx, k)
+			failure, inSource := errors.AsType[sourceError](err)
+			switch {
+			case inSource && errors.Is(failure, bucket.ErrNotFound): // the next pass finds what has replaced it
+				return nil
+			case inSource && (errors.Is(failure, bucket.ErrDenied) || errors.Is(failure, errDiffers)):
+				r.miss(k.Tenant, "%s: %v", k, err)
+			case err != nil:
 				return fmt.Errorf("copy %s: %w", k, err)
+			case e.Damaged:
+				r.miss(k.Tenant, "spans of %s, which are damaged in the bucket too", k)
 			}
 			r.mu.Lock()
 			defer r.mu.Unlock()
-			r.done[k] = o
-			if copied > 0 {
+			r.done[k] = e
+			if copied {
 				r.result.Copied++
-				r.result.Bytes += copied
+				r.result.Bytes += e.bytes()
 			}
 			if r.Progress != nil {
 				r.Progress(r.result)
@@ -132,39 +156,19 @@ func (r *run) copyAll(ctx context.Context, blocks []blockKey) error {
 	return group.Wait()
 }
 
-// ensure copies a block unless the copy has it unchanged, and returns the bytes that it has copied.
-func (r *run) ensure(ctx context.Context, k blockKey) (_ outcome, copied int64, _ error) {
-	if untouched, ok := r.recorded[k]; ok {
-		if untouched && !r.Verify {
-			return sound, 0, nil
-		}
-		if same, err := r.matchesRecord(ctx, k); same || err != nil {
-			return sound, 0, err
+// ensure copies a block unless the copy has it in good order.
+func (r *run) ensure(ctx context.Context, k blockKey) (e *entry, copied bool, err error) {
+	if r.has(k.folder() + block.MetaName) {
+		if e, err = r.examine(ctx, k); err != nil || !e.Damaged {
+			return e, false, err
 		}
 	}
-	rec, err := r.copyObjects(ctx, k)
-	failure, inSource := errors.AsType[sourceError](err)
-	switch {
-	case inSource && errors.Is(failure, bucket.ErrNotFound):
-		return vanished, 0, nil
-	case inSource && errors.Is(failure, bucket.ErrDenied):
-		r.miss(k.tenant, "%s: %v", k, err)
-		return failed, 0, nil
-	case err != nil:
-		return 0, 0, err
-	}
-	for _, o := range rec.Objects {
-		copied += o.Bytes
-	}
-	err = r.check(ctx, k, rec)
-	if _, damaged := errors.AsType[*block.CorruptError](err); damaged { // the copy keeps its sound pages
-		r.miss(k.tenant, "spans that are damaged in the bucket too: %v", err)
-		return failed, copied, nil
-	}
+	objects, err := r.copyObjects(ctx, k)
 	if err != nil {
-		return 0, 0, err
+		return nil, false, err
 	}
-	return sound, copied, writeJSON(ctx, r.dst, recordName(k), rec)
+	e, err = r.check(ctx, k, objects)
+	return e, true, err
 }
 
 // sourceError marks an error of the source, where a missing object means something else than in the destination.
@@ -174,36 +178,67 @@ func (e sourceError) Unwrap() error { return e.error }
 
 // copyObjects copies the folder of a block, with meta.json last. The source removes that object first, so the folder
 // was whole if it can still be read.
-func (r *run) copyObjects(ctx context.Context, k blockKey) (*record, error) {
-	folder := block.Path(k.tenant, k.id)
-	var objects []bucket.Object
-	err := r.src.List(ctx, folder, func(o bucket.Object) error {
-		if o.Name != folder+block.MetaName && !strings.HasSuffix(o.Name, bucket.Unreadable) {
-			objects = append(objects, o)
-		}
-		return nil
-	})
+//
+// An object that an earlier run has left is replaced only if it differs. Once the block has passed a check, the source
+// must also have the bytes of that time: otherwise it is the source that is damaged.
+func (r *run) copyObjects(ctx context.Context, k blockKey) ([]objectSum, error) {
+	inSource, err := list(ctx, r.src, k.folder())
 	if err != nil {
 		return nil, sourceError{err}
 	}
-	meta, err := r.src.Stat(ctx, folder+block.MetaName)
-	if err != nil {
-		return nil, sourceError{err}
+	if !inSource.has(k.folder() + block.MetaName) {
+		return nil, sourceError{bucket.ErrNotFound}
 	}
-	if err := r.dst.Put(ctx, recordName(k), bytes.NewReader(nil), 0); err != nil {
+	inCopy, err := list(ctx, r.b, k.folder())
+	if err != nil {
 		return nil, err
 	}
-	rec := &record{Version: version}
-	for _, o := range append(objects, meta) {
-		from, err := r.src.Get(ctx, o.Name)
-		if err != nil {
-			return nil, sourceError{err}
+	objects, checked, err := r.objectsOf(ctx, k)
+	if err != nil {
+		return nil, err
+	}
+	if !checked {
+		objects = inSource.sizesOf(k)
+	}
+	for i, o := range objects {
+		name := k.folder() + o.Name
+		if inCopy.has(name) {
+			if !checked {
+				if o, err = readSum(ctx, r.src, name, o); err != nil {
+					return nil, sourceError{err}
+				}
+			}
+			objects[i], err = readSum(ctx, r.b, name, o)
+			if err == nil {
+				continue
+			}
+			if !isDamage(err) {
+				return nil, err
+			}
+			if _, err := readSum(ctx, r.src, name, o); err != nil {
+				return nil, sourceError{err}
+			}
 		}
-		sum := objectSum{Name: strings.TrimPrefix(o.Name, folder)}
-		if err := errors.Join(r.dst.Put(ctx, o.Name, io.TeeReader(from, &sum), o.Size), from.Close()); err != nil {
+		objects[i], err = transfer(ctx, r.src, r.b, name, o)
+		if err != nil {
 			return nil, err
 		}
-		rec.Objects = append(rec.Objects, sum)
 	}
-	return rec, nil
+	return objects, nil
+}
+
+// transfer copies an object, and returns its checksum.
+func transfer(ctx context.Context, from, to bucket.Bucket, name string, want objectSum) (objectSum, error) {
+	got := objectSum{Name: want.Name}
+	content, err := from.Get(ctx, name)
+	if err != nil {
+		return got, sourceError{err}
+	}
+	if err := errors.Join(to.Put(ctx, name, io.TeeReader(content, &got), want.Bytes), content.Close()); err != nil {
+		return got, err
+	}
+	if err := want.check(name, got); err != nil {
+		return got, sourceError{err}
+	}
+	return got, nil
 }

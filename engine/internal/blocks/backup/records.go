@@ -5,21 +5,23 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 	"strings"
 	"time"
 
+	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/internal/checksum"
 )
 
 const (
 	version = 1
-	// recordPrefix precedes "<tenant>/<block id>" in the name of a record. A record is written empty before its block,
-	// which marks the block as part of the backup, and gets its content once the block is checked.
+	// recordPrefix precedes "<tenant>/<block id>" in the name of a record. It says that the block has passed
+	// its check. Earlier releases first wrote it empty.
 	recordPrefix = "~backup/blocks/"
 	lastRunName  = "~backup/last.json"
-	maxRecord    = 16 << 20
+	// maxObject is above the largest manifest and pinned trace.
+	maxObject = 1 << 30
 )
 
 // record lists the objects of a block.
@@ -32,7 +34,7 @@ type record struct {
 type objectSum struct {
 	Name  string `json:"name"`
 	Bytes int64  `json:"bytes"`
-	Sum   uint32 `json:"content_crc32c"`
+	Sum   uint32 `json:"content_crc32c"` // 0: unknown
 }
 
 // Write implements io.Writer.
@@ -41,7 +43,14 @@ func (o *objectSum) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// lastRun tells an operator what a copy has.
+func (o objectSum) check(name string, got objectSum) error {
+	if got.Bytes != o.Bytes || (o.Sum != 0 && got.Sum != o.Sum) {
+		return fmt.Errorf("%s: %w", name, errDiffers)
+	}
+	return nil
+}
+
+// lastRun describes the mirror that earlier releases kept.
 type lastRun struct {
 	Version  int       `json:"version"`
 	Began    time.Time `json:"began"`
@@ -49,29 +58,34 @@ type lastRun struct {
 	Missing  []string  `json:"missing,omitempty"`
 }
 
-func recordName(k blockKey) string { return recordPrefix + k.tenant + "/" + k.id }
-
-// readRecords returns [run.recorded]. A block is untouched if it is whole, and no object is newer than its record.
-func readRecords(
-	ctx context.Context, b bucket.Bucket, held map[string]*catalog.TenantBlocks,
-) (map[blockKey]bool, error) {
-	records, written := map[blockKey]bucket.Object{}, map[blockKey]time.Time{}
-	err := b.List(ctx, "", func(o bucket.Object) error {
-		name, isRecord := strings.CutPrefix(o.Name, recordPrefix)
-		switch parts := strings.Split(name, "/"); {
-		case len(parts) < 2:
-		case isRecord:
-			records[blockKey{parts[0], parts[1]}] = o
-		case o.Modified.After(written[blockKey{parts[0], parts[1]}]):
-			written[blockKey{parts[0], parts[1]}] = o.Modified
-		}
-		return nil
-	})
-	whole, recorded := allBlocks(held), map[blockKey]bool{}
-	for k, o := range records {
-		recorded[k] = whole[k] && o.Size > 0 && !written[k].After(o.Modified)
+func (l lastRun) missing() []string {
+	if l.Finished {
+		return l.Missing
 	}
-	return recorded, err
+	return []string{"any part of the data, because the backup is unfinished"}
+}
+
+func recordName(k blockKey) string { return recordPrefix + k.Tenant + "/" + k.ID }
+
+// objectsOf returns the objects of a block as it was checked. Without a record, only their present sizes are known.
+func (c *Copy) objectsOf(ctx context.Context, k blockKey) (_ []objectSum, checked bool, _ error) {
+	if c.has(recordName(k)) {
+		var rec record
+		if err := readJSON(ctx, c.b, recordName(k), &rec); !isDamage(err) {
+			return rec.Objects, true, err
+		}
+	}
+	return c.sizesOf(k), false, nil
+}
+
+func (l listing) sizesOf(k blockKey) (objects []objectSum) {
+	meta, _ := l.find(k.folder() + block.MetaName)
+	for _, o := range l.below(k.folder()) {
+		if o != meta && !strings.HasSuffix(o.Name, bucket.Unreadable) {
+			objects = append(objects, objectSum{Name: strings.TrimPrefix(o.Name, k.folder()), Bytes: o.Size})
+		}
+	}
+	return append(objects, objectSum{Name: block.MetaName, Bytes: meta.Size})
 }
 
 func writeJSON(ctx context.Context, b bucket.Bucket, name string, value any) error {
@@ -79,14 +93,33 @@ func writeJSON(ctx context.Context, b bucket.Bucket, name string, value any) err
 	if err != nil {
 		return err
 	}
-	text = checksum.AddToJSON(text)
-	return b.Put(ctx, name, bytes.NewReader(text), int64(len(text)))
+	return put(ctx, b, name, checksum.AddToJSON(text))
+}
+
+// put writes an object and reads it back.
+func put(ctx context.Context, b bucket.Bucket, name string, content []byte) error {
+	if err := b.Put(ctx, name, bytes.NewReader(content), int64(len(content))); err != nil {
+		return err
+	}
+	_, err := readSum(ctx, b, name, sumOf(name, content))
+	return err
+}
+
+func sumOf(name string, content []byte) objectSum {
+	return objectSum{name, int64(len(content)), checksum.Of(content)}
 }
 
 func readJSON(ctx context.Context, b bucket.Bucket, name string, into any) error {
-	text, err := bucket.ReadAll(ctx, b, name, maxRecord)
+	text, err := bucket.ReadAll(ctx, b, name, maxObject)
 	if err != nil {
 		return err
 	}
-	return cmp.Or(checksum.CheckJSON(text), json.Unmarshal(text, into))
+	var head struct{ Version int }
+	if err := cmp.Or(checksum.CheckJSON(text), json.Unmarshal(text, &head)); err != nil {
+		return fmt.Errorf("%s: %w: %w", name, errDiffers, err)
+	}
+	if head.Version != version {
+		return fmt.Errorf("%s has the format version %d; use a later release of tempod", name, head.Version)
+	}
+	return json.Unmarshal(text, into)
 }

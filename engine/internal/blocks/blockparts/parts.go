@@ -4,11 +4,14 @@ package blockparts
 import (
 	"context"
 	"path/filepath"
+	"slices"
 	"strconv"
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket/local"
+	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/recent"
+	"github.com/ringctl/ringctl/engine/trace"
 )
 
 // The most spans that a Writer holds in memory.
@@ -39,6 +42,22 @@ func (p *Writer) Add(otlp []byte, spans int) error {
 		return nil
 	}
 	return p.seal()
+}
+
+// AddRows adds some rows of a segment, which must ascend.
+func (p *Writer) AddRows(ctx context.Context, segment columnar.Segment, all []uint32) error {
+	const batchBytes = 4 << 20 // as stored
+	info := segment.Info()
+	for rows := range slices.Chunk(all, int(int64(info.Rows)*batchBytes/max(info.Bytes, 1))+1) {
+		var spans trace.Copier
+		if err := columnar.VisitSpans(ctx, segment, rows, &spans); err != nil {
+			return err
+		}
+		if err := p.Add(spans.Out.Append(nil), spans.Out.Spans()); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (p *Writer) seal() error {

@@ -12,15 +12,15 @@ import (
 	"github.com/ringctl/ringctl/engine/bucket"
 )
 
-// prefix precedes each ID in the name of an empty object.
-const prefix = "~cluster/"
+// Prefix precedes each ID in the name of an empty object.
+const Prefix = "~cluster/"
 
 var validID = regexp.MustCompile(`^[0-9a-f]{24}$`)
 
 // List returns the IDs of a bucket, the oldest first.
 func List(ctx context.Context, b bucket.Bucket) (ids []string, _ error) {
-	err := b.List(ctx, prefix, func(o bucket.Object) error {
-		if id := strings.TrimPrefix(o.Name, prefix); validID.MatchString(id) {
+	err := b.List(ctx, Prefix, func(o bucket.Object) error {
+		if id := strings.TrimPrefix(o.Name, Prefix); validID.MatchString(id) {
 			ids = append(ids, id)
 		}
 		return nil
@@ -40,7 +40,7 @@ func Ensure(ctx context.Context, b bucket.Bucket, now time.Time) ([]string, erro
 	random := make([]byte, 8)
 	rand.Read(random) // never returns an error
 	id := fmt.Sprintf("%08x%x", uint32(now.Unix()), random)
-	if err := b.Put(ctx, prefix+id, strings.NewReader(""), 0); err != nil {
+	if err := b.Put(ctx, Prefix+id, strings.NewReader(""), 0); err != nil {
 		return nil, err
 	}
 	return []string{id}, nil

@@ -15,7 +15,7 @@ func TestEveryPublishedIDIsListed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := b.Put(t.Context(), prefix+"README", strings.NewReader(""), 0); err != nil {
+	if err := b.Put(t.Context(), Prefix+"README", strings.NewReader(""), 0); err != nil {
 		t.Fatal(err)
 	}
 	published := make([]string, 8)

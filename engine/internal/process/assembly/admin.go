@@ -8,8 +8,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/pprof"
-	"net/netip"
-	"os"
 	"strings"
 	"syscall"
 
@@ -93,14 +91,9 @@ func logLevelHandler(level *slog.LevelVar, log *slog.Logger) http.Handler {
 // localHost refuses requests for host names other than localhost and that of the machine. Otherwise a web page could
 // read the responses in the browser of an operator, by giving its own name the address of this process.
 func localHost(next http.Handler) http.Handler {
-	own, _ := os.Hostname() // without it, an address works
+	known := ownHosts()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		host := r.Host
-		if h, _, err := net.SplitHostPort(host); err == nil {
-			host = h
-		}
-		_, err := netip.ParseAddr(strings.Trim(host, "[]"))
-		if err != nil && !strings.EqualFold(host, "localhost") && (own == "" || !strings.EqualFold(host, own)) {
+		if !known.serves(r.Host) {
 			http.Error(w, "unknown host in the request: use localhost or an IP address", http.StatusMisdirectedRequest)
 			return
 		}

@@ -62,6 +62,7 @@ type Engine struct {
 	rings       *rings
 	bucket      bucket.Bucket
 	disks       disks
+	risks       risks
 	blockReads  bucket.Bucket // the same behind caches; nil for a local folder
 	caches      *remotecache.Caches
 	spans       *spanlog.Client // nil without the Kafka write path
@@ -116,7 +117,7 @@ func (e *Engine) open(ctx context.Context) error {
 	identity := func() error { e.readIdentity(ctx); return nil }
 	steps := []func() error{e.openServers, e.checkMachine, pod, storage, identity, e.openRings, e.openSpanLog,
 		e.openIngester, e.openLiveStore, e.openBuilder, e.openQuerier, e.openFrontend, e.openWorker, e.openGenerator,
-		e.openDistributor, e.openPages}
+		e.openDistributor, e.openRisks, e.openPages}
 	for _, step := range steps {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -136,6 +137,9 @@ func (e *Engine) openServers() (err error) {
 	}
 	if e.nodeTLS, err = e.listenerTLS(s.GRPCTLS); err != nil {
 		return fmt.Errorf("server.grpc_tls_config: %w", err)
+	}
+	if err := checkNodeUsage(&e.cfg, e.nodeTLS); err != nil {
+		e.log.Warn("other nodes will refuse the calls of this one", "err", err)
 	}
 	if err := checkNodeName(&e.cfg, e.nodeTLS.Dialing()); err != nil {
 		return err
@@ -169,7 +173,9 @@ func (e *Engine) listenerTLS(l *security.ListenerConfig) (*security.Source, erro
 	if l == nil || l.CertFile == "" {
 		return e.tls, nil
 	}
-	return security.Open(l.Over(e.cfg.TLS), e.log)
+	s, err := security.Open(l.Over(e.cfg.TLS), e.log)
+	e.risks.certificates = append(e.risks.certificates, s)
+	return s, err
 }
 
 // openStorage opens the bucket, its catalog and the limits of the tenants.
@@ -188,6 +194,9 @@ func (e *Engine) openStorage(ctx context.Context) (err error) {
 	}
 	cfg := e.cfg.Storage.Trace
 	e.nameForeignEntries(&cfg.BucketConfig)
+	if err := e.viewBackup(ctx); err != nil {
+		return err
+	}
 	e.bucket = sharedbucket.Wrap(e.bucket, cfg.SharedWithTempo)
 	catalogConfig := catalog.Config{
 		Poll: cfg.Poll, CacheBytes: e.shares.Cache, OpenBytes: e.shares.Metadata,
@@ -315,7 +324,7 @@ func (e *Engine) openPages() error {
 		e.services = append(e.services, e.adminService(nodes))
 	}
 	e.services = append(e.services, newGRPCService(signs.nodeListener(), nodes),
-		newHTTPService("http server", e.http, signs.atQueryPort(e.apiHandler()), e.log))
+		newHTTPService("http server", e.http, e.checkHosts(signs.atQueryPort(e.apiHandler())), e.log))
 	if e.receiver != nil {
 		e.services = append(e.services, service{"receiver", e.receive})
 	}

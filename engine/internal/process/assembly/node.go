@@ -69,7 +69,7 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 		}
 	}
 	n.CannotStore, n.Traffic, n.LostSpans = e.cannotStore(), e.failingTraffic(), e.lostSpans()
-	n.FillingDisks = e.fillingDisks()
+	n.FillingDisks, n.Risks = e.fillingDisks(), e.currentRisks(time.Now())
 	if e.distributor != nil {
 		n.Admission = e.distributor.Admission()
 	}

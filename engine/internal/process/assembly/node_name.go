@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/internal/process/config"
+	"github.com/ringctl/ringctl/engine/security"
 )
 
 // checkNodeName refuses a certificate that other nodes would refuse, because it lacks the name that they expect.
@@ -27,4 +28,13 @@ func checkNodeName(c *config.Config, nodes *tls.Config) error {
 			"generators in server.grpc_tls_config.component_names", err)
 	}
 	return nil
+}
+
+// checkNodeUsage finds a certificate with which a node of a cluster cannot call others that verify their callers.
+func checkNodeUsage(c *config.Config, s *security.Source) error {
+	calls := s.Dialing()
+	if calls == nil || !c.Clustered() || s.Nodes().ClientAuth != tls.RequireAndVerifyClientCert {
+		return nil
+	}
+	return security.CheckUsage(calls)
 }

@@ -137,6 +137,8 @@ func traceOperations() []operation {
 			returns: traceapi.DeletionList{}, shows: "ticket 7"},
 		{route: "GET " + traceapi.StoredTimes, summary: "List the ranges of time in which spans are stored",
 			params: "X-Scope-OrgID", returns: traceapi.Stored{}, shows: "ranges"},
+		{route: "GET " + traceapi.UnkeptTraces, summary: "List the deleted traces and the retention, for an import",
+			params: "X-Scope-OrgID", returns: traceapi.Unkept{}, shows: "abc"},
 		{route: "GET " + traceapi.Losses, summary: "List the spans that damaged disks have lost",
 			returns: traceapi.LossList{}, shows: "losses"},
 		{route: "DELETE " + traceapi.Losses + "/{instance}", summary: "Accept the losses of an instance",

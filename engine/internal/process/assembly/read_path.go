@@ -159,7 +159,8 @@ func (e *Engine) openFrontend() error {
 	e.frontend = f
 	if c.MCP.Enabled {
 		defaults := config.Default(config.TargetAll, "tempod-data")
-		e.mux.Handle("/api/mcp", mcpserver.New(e.mux, e.process.Build.Version, defaults.String(), e.log, e.reg))
+		mcp := mcpserver.New(e.mux, e.process.Build.Version, defaults.String(), e.log, e.reg)
+		e.mux.Handle("/api/mcp", checkOrigin(e.cfg.Server.AllowedHosts, mcp))
 	}
 	return nil
 }

@@ -43,11 +43,12 @@ func writtenRetentions(text []byte) (map[string]time.Duration, error) {
 
 // retentions applies the retention of the configuration, or the one that was set if that has gone missing.
 type retentions struct {
-	cfg    *config.Config
-	limits *overrides
-	record *retention.Record
-	log    *slog.Logger
-	zeros  map[string]bool // entries that warnOfZeros has logged
+	cfg     *config.Config
+	limits  *overrides
+	record  *retention.Record
+	workers *retention.Workers // nil: there are no others
+	log     *slog.Logger
+	zeros   map[string]bool // entries that warnOfZeros has logged
 }
 
 // setting returns the configured retention of a tenant. A zero in the overrides stands for that of the backend worker.
@@ -73,6 +74,9 @@ func (r *retentions) setting(written map[string]time.Duration, tenantID string) 
 func (r *retentions) compaction(tenantID string, all compactor.Config) (compactor.Config, bool) {
 	c, merge := r.limits.compaction(tenantID, all)
 	c.Retention = r.record.Period(tenantID, r.setting(r.limits.writtenRetentions(), tenantID))
+	if r.workers != nil {
+		c.Retention = r.workers.Period(tenantID, c.Retention)
+	}
 	return c, merge
 }
 
@@ -114,15 +118,32 @@ func (r *retentions) warnOfZeros(written map[string]time.Duration) {
 
 // during runs work, and updates the record before it and until it returns.
 func (r *retentions) during(ctx context.Context, work func(context.Context) error) error {
-	r.update(ctx)
+	return alongside(ctx, max(r.cfg.Worker.Compaction.Every, time.Second), r.update, work)
+}
+
+// alongside runs work, and calls update before it and at an interval until it returns.
+func alongside(
+	ctx context.Context, every time.Duration, update func(context.Context), work func(context.Context) error,
+) error {
+	update(ctx)
 	var updating sync.WaitGroup
 	defer updating.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	updating.Go(func() {
-		for clock.Sleep(ctx, max(r.cfg.Worker.Compaction.Every, time.Second)) == nil {
-			r.update(ctx)
+		for clock.Sleep(ctx, every) == nil {
+			update(ctx)
 		}
 	})
 	return work(ctx)
+}
+
+// retentionOf returns the retention of a tenant for a process that may lack the settings of the backend workers.
+func (e *Engine) retentionOf(ctx context.Context, tenantID string) (time.Duration, error) {
+	noted, err := retention.Read(ctx, e.bucket, retention.ObjectName)
+	s := noted.Of(tenantID)
+	if s.Source == retention.Default {
+		s = (&retentions{cfg: &e.cfg}).setting(e.limits.writtenRetentions(), tenantID)
+	}
+	return max(s.Period, 0), err
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/engine/bucket/local"
 	"github.com/ringctl/ringctl/engine/bucket/s3"
 	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/engine/internal/blocks/backup"
 	"github.com/ringctl/ringctl/engine/internal/cluster/identity"
 	"github.com/ringctl/ringctl/engine/internal/process/config"
 	"github.com/ringctl/ringctl/engine/tenant"
@@ -40,6 +41,21 @@ func (e *Engine) openDespiteOutage(ctx context.Context, c *config.BucketConfig) 
 		return b, nil
 	}
 	return b, err
+}
+
+// viewBackup protects the backups, if the bucket is a copy. While the store is down, the first request finds that out.
+func (e *Engine) viewBackup(ctx context.Context) (err error) {
+	view := backup.NewView(e.bucket, e.log)
+	e.bucket = view
+	if !e.noBucket {
+		ctx, cancel := context.WithTimeout(ctx, outageTimeout)
+		defer cancel()
+		e.bucket, err = view.Resolve(ctx)
+	}
+	if errors.Is(err, backup.ErrUnusable) {
+		return err
+	}
+	return nil
 }
 
 // readIdentity tells gossip which bucket this process has. Without that, only the label keeps other clusters out.

@@ -59,6 +59,7 @@ func (e *Engine) serveTraceAdmin(guard traceadmin.Guard, nodes *grpc.Server) err
 		api.BlockTimes, api.MaxSearch = e.blockTimes, func(tenantID string) time.Duration {
 			return cmp.Or(e.limits.limits(tenantID).Read.MaxSearchDuration.Std(), e.cfg.Frontend.MaxSearchTime)
 		}
+		api.Retention = e.retentionOf
 		api.Routes(e.mux)
 	}
 	if e.frontend != nil || e.cfg.Has(config.TargetWorker) || e.cfg.Has(config.TargetScheduler) {

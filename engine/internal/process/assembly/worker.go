@@ -61,6 +61,8 @@ func (e *Engine) openWorker() error {
 	c := e.cfg.Worker.Compaction
 	log := e.log.With("component", config.TargetWorker)
 	kept := &retentions{cfg: &e.cfg, limits: e.limits, record: retention.NewRecord(e.bucket, log), log: log}
+	dir, _ := filepath.Abs(scratch) // without it, the instance alone names the claim
+	kept.workers = retention.NewWorkers(e.bucket, e.cfg.Instance.ID, dir)
 	w, err := backendworker.New(backendworker.Config{
 		Dir: scratch, Every: c.Every, Poll: e.cfg.Storage.Trace.Poll,
 		Compaction: compactionRules(&e.cfg),
@@ -73,9 +75,13 @@ func (e *Engine) openWorker() error {
 	if err != nil {
 		return err
 	}
+	e.risks.worker = w
+	watch := &bucketWatch{e: e, kept: kept, instance: instance}
 	run := func(ctx context.Context) error {
 		ctx = budget.NewContext(ctx, e.memory.All.Background())
-		return kept.during(pause.NewContext(ctx, e.queriesNeedCores, c.Settle/2), w.Run)
+		return kept.during(pause.NewContext(ctx, e.queriesNeedCores, c.Settle/2), func(ctx context.Context) error {
+			return watch.during(ctx, w.Run)
+		})
 	}
 	e.services = append(e.services, service{config.TargetWorker, run})
 	if e.cfg.Storage.Trace.Backend != "local" {

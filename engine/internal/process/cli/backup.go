@@ -13,7 +13,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -26,150 +25,249 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/process/config"
 	"github.com/ringctl/ringctl/engine/internal/process/machine"
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
+	"github.com/ringctl/ringctl/internal/humanize"
 )
 
-const backupHelp = `Copy the bucket of a running tempod, with the recent spans, and check the copy.
+const backupHelp = `Add a backup of a running tempod to a copy, with the recent spans, and check it.
 
   tempod backup --to DIR [FLAG...]
+  tempod backup list --from DIR                     list the backups and their sizes
+  tempod backup check --from DIR                    read them, without their source
+  tempod backup prune --from DIR --keep-within 7d   delete earlier backups
 
-Give it the --config.file, --data.dir and other flags of the running tempod. A
-repeated backup copies only what is new. tempod starts on the copy as it is.
+Give a backup the --config.file, --data.dir and other flags of the running
+tempod. It copies only what is new. tempod restore copies a backup back.
 
-The exit code is 3 if the copy may lack something, and 1 if the backup failed.
+The exit code is 3 if the copy may lack something or the source has lost data,
+and 1 after a failure.
 
 `
 
-// backupCommand holds the flags of tempod backup.
+// backupCommand holds the flags of tempod backup, of its subcommands, and of tempod restore.
 type backupCommand struct {
 	backup.Options
-	to, toFile, node string
-	bucketOnly       bool
-	wait             time.Duration
-	expand           bool // variables in toFile
+	verb               string // backup, list, check, prune or restore
+	copy               location
+	id, node           string
+	bucketOnly, prunes bool
+	wait               time.Duration
+	rule               backup.Rule
+	stdout, stderr     io.Writer
+}
+
+// cutBackupCommand returns the command that the first arguments name, or nil, and the other arguments.
+func cutBackupCommand(args []string) (*backupCommand, []string) {
+	if len(args) == 0 || (args[0] != "backup" && args[0] != "restore") {
+		return nil, args
+	}
+	if len(args) > 1 && args[0] == "backup" && slices.Contains([]string{"list", "check", "prune"}, args[1]) {
+		args = args[1:]
+	}
+	return &backupCommand{verb: args[0], wait: 5 * time.Minute}, args[1:]
 }
 
 func (b *backupCommand) bindFlags(fs *flag.FlagSet) {
-	fs.StringVar(&b.to, "to", "",
-		"copy into the data directory `DIR`, or to s3://, gs:// or azure://BUCKET/PREFIX with the keys of storage.trace")
-	fs.StringVar(&b.toFile, "to.config.file", "", "copy into the bucket that another configuration `FILE` names")
-	fs.StringVar(&b.node, "node", "",
-		"gRPC `HOST:PORT` of a query-frontend, querier or distributor (default: that of the configuration)")
-	fs.DurationVar(&b.wait, "wait", 5*time.Minute, "wait up to this `TIME` for recent spans to reach the bucket")
-	fs.BoolVar(&b.bucketOnly, "bucket-only", false, "leave out the recent spans, and call no process")
-	fs.BoolVar(&b.Prune, "prune", false, "remove the blocks that have expired in the bucket from the copy too")
-	fs.BoolVar(&b.Verify, "verify", false, "read the whole copy again, and replace what is damaged")
-	fs.BoolVar(&b.Overwrite, "overwrite", false, "remove the blocks that a tempod has written into the copy")
+	is := func(verbs ...string) bool { return slices.Contains(verbs, b.verb) }
+	if is("backup") {
+		b.copy.bindFlags(fs, "to")
+		fs.BoolVar(&b.prunes, "prune", false, "then delete the earlier backups, except for --keep-last and --keep-within")
+		fs.BoolVar(&b.Verify, "verify", false, "read the copied blocks again, and repair what is damaged")
+		fs.BoolVar(&b.Overwrite, "overwrite", false, "go on although a tempod has written blocks into the copy")
+		fs.BoolVar(&b.NewSource, "new-source", false, "continue the backups of another installation, and keep its data")
+		fs.BoolVar(&b.ForgetLost, "forget-lost", false, "leave out the data that earlier runs found lost in the source")
+	} else {
+		b.copy.bindFlags(fs, "from")
+	}
+	if is("backup", "restore") {
+		fs.StringVar(&b.node, "node", "",
+			"gRPC `HOST:PORT` of a query-frontend, querier or distributor (default: that of the configuration)")
+		fs.DurationVar(&b.wait, "wait", b.wait, "wait up to this `TIME` for recent spans to reach the bucket")
+		fs.BoolVar(&b.bucketOnly, "bucket-only", false, "leave out the recent spans, and call no process")
+	}
+	if is("backup", "prune") {
+		fs.IntVar(&b.rule.Last, "keep-last", 0, "keep the last `N` backups; the latest always stays")
+		fs.Func("keep-within", "keep the backups within this `TIME` of the latest, such as 7d", func(s string) (err error) {
+			b.rule.Within, err = humanize.ParseDuration(s)
+			return err
+		})
+	}
+	if is("restore", "check") {
+		fs.StringVar(&b.id, "backup", "", "use the backup with this `ID` (default: restore the latest, check all)")
+	}
+	if is("restore", "prune") {
+		fs.BoolVar(&b.DryRun, "dry-run", false, "print what would happen, and change nothing")
+	}
+	if is("restore") {
+		fs.BoolVar(&b.Merge, "merge", false, "add what it lacks to an installation that has data, also while it runs")
+	}
 }
 
-func printBackupHelp(w io.Writer) {
-	fmt.Fprint(w, backupHelp)
-	fs := flag.NewFlagSet("backup", flag.ContinueOnError)
-	new(backupCommand).bindFlags(fs)
+func (b *backupCommand) printHelp(w io.Writer) {
+	if b.verb == "restore" {
+		fmt.Fprint(w, restoreHelp)
+	} else {
+		fmt.Fprint(w, backupHelp)
+	}
+	fs := flag.NewFlagSet(b.verb, flag.ContinueOnError)
+	b.bindFlags(fs)
 	fs.SetOutput(w)
 	fs.PrintDefaults()
 }
 
-// destination returns the bucket of the copy, and how to start on it.
-func (b *backupCommand) destination(source *config.BucketConfig) (to config.BucketConfig, start string, err error) {
-	switch {
-	case (b.to == "") == (b.toFile == ""):
-		return to, "", errors.New("backup needs either --to or --to.config.file (see tempod backup --help)")
+// checkFlags returns the bucket of the copy, or a mistake in the flags.
+func (b *backupCommand) checkFlags(own *config.BucketConfig) (config.BucketConfig, error) {
+	c, err := b.copy.bucket(own)
+	switch hasRule := b.rule != (backup.Rule{}); {
 	case b.bucketOnly && b.node != "":
-		return to, "", errors.New("--node has no effect with --bucket-only; leave out one of them")
+		err = errors.New("--node has no effect with --bucket-only; leave out one of them")
+	case b.verb == "restore" && !b.Merge && (b.bucketOnly || b.node != ""):
+		err = errors.New("--node and --bucket-only have no effect without --merge")
 	case b.wait <= 0:
-		return to, "", errors.New("--wait must be above 0; --bucket-only leaves out the recent spans")
-	case b.toFile != "":
-		other := config.Default(config.TargetAll, "")
-		other.Storage.Trace.Local.Path = ""
-		err = config.ReadFile(&other, b.toFile, b.expand)
-		to = other.Storage.Trace.BucketConfig
-		if err == nil && to.Backend == "local" && to.Local.Path == "" {
-			err = fmt.Errorf("%s names no bucket; set storage.trace in it", b.toFile)
-		}
-		return to, "start tempod with --config.file " + b.toFile, cmp.Or(err, other.Validate())
+		err = errors.New("--wait must be above 0; --bucket-only leaves out the recent spans")
+	case b.rule.Last < 0 || b.rule.Within < 0 || (b.verb == "prune" && !hasRule):
+		err = errors.New("say which backups stay, with a --keep-last or --keep-within above 0")
+	case b.verb == "backup" && hasRule && !b.prunes:
+		err = errors.New("--keep-last and --keep-within have no effect without --prune")
 	}
-	to = *source
-	scheme, rest, isURL := strings.Cut(b.to, "://")
-	name, prefix, _ := strings.Cut(rest, "/")
-	switch {
-	case !isURL:
-		to.Backend, to.Local.Path = "local", filepath.Join(b.to, "blocks")
-		return to, "start tempod with --data.dir " + b.to + ", and without storage.trace", nil
-	case scheme == "s3":
-		to.Backend, to.S3.Bucket, to.S3.Prefix = "s3", name, prefix
-		to.S3.Endpoint = cmp.Or(to.S3.Endpoint, "s3.amazonaws.com")
-		err = to.S3.Validate()
-	case scheme == "gs":
-		to.Backend, to.GCS.Bucket, to.GCS.Prefix = "gcs", name, prefix
-		err = to.GCS.Validate()
-	case scheme == "azure":
-		to.Backend, to.Azure.Container, to.Azure.Prefix = "azure", name, prefix
-		err = to.Azure.Validate()
-	default:
-		err = fmt.Errorf("--to %s: want a directory, or a URL with s3://, gs:// or azure://", b.to)
-	}
-	return to, "start tempod with this bucket and prefix in storage.trace", err
+	return c, err
 }
 
-// run is a [bucketCommand].
-func (b *backupCommand) run(
-	ctx context.Context, cfg *config.Config, src bucket.Bucket, stdout, stderr io.Writer,
-) (int, error) {
-	to, start, err := b.destination(&cfg.Storage.Trace.BucketConfig)
+// run runs the command and returns its exit code.
+func (b *backupCommand) run(ctx context.Context, cfg *config.Config, stdout, stderr io.Writer) int {
+	b.stdout, b.stderr = stdout, stderr
+	place, err := b.checkFlags(&cfg.Storage.Trace.BucketConfig)
 	if err != nil {
 		fmt.Fprintf(stderr, "tempod: %v\n", err)
-		return exitUsage, nil
+		return exitUsage
 	}
-	dst, err := assembly.OpenBucket(ctx, &to)
+	code, err := b.dispatch(ctx, cfg, &place)
 	if err != nil {
-		return 0, err
+		fmt.Fprintf(stderr, "tempod: %v\n", err)
+		return exitFailed
 	}
-	if user := &cfg.Overrides.User; user.Enabled && user.Client.Backend != "" {
-		b.Limits, err = assembly.OpenBucket(ctx, &user.Client)
-		if err != nil {
-			return 0, fmt.Errorf("overrides.user_configurable_overrides.client: %w", err)
-		}
+	if b.DryRun {
+		fmt.Fprintln(stdout, "dry run: nothing was changed")
 	}
-	b.Began, b.Progress = time.Now(), printProgress(stderr)
-	if machine.CannotCreate(filepath.Join(os.TempDir(), "tempod-backup")) { // as in a container with a read-only root
-		b.Scratch = cfg.Storage.Trace.WAL.Path
-	}
-	if !b.bucketOnly {
-		b.Missing, err = b.flush(ctx, cfg, src)
-		if err != nil {
+	return code
+}
+
+func (b *backupCommand) dispatch(ctx context.Context, cfg *config.Config, place *config.BucketConfig) (int, error) {
+	if b.verb == "backup" || b.verb == "restore" {
+		if err := b.describeInstallation(ctx, cfg); err != nil {
 			return 0, err
 		}
 	}
-	r, err := backup.Run(ctx, src, dst, b.Options)
-	switch {
-	case errors.Is(err, backup.ErrInUse):
-		return 0, fmt.Errorf("%w; choose another one, or remove these blocks with --overwrite if no tempod needs them", err)
-	case errors.Is(err, backup.ErrEmptySource):
-		return 0, fmt.Errorf("%w; check --config.file and --data.dir, or empty the copy too with --prune", err)
-	case errors.Is(err, backup.ErrSameBucket):
-		return 0, fmt.Errorf("%w; choose another one", err)
-	case err != nil:
-		return 0, fmt.Errorf("%w; the copy keeps what it had, and repeating the command continues the backup", err)
+	if b.verb == "backup" {
+		return b.backUp(ctx, cfg, place)
 	}
-	fmt.Fprintf(stdout, "blocks: %d in the copy, %d copied and checked (%.1f MB), %d removed\n",
-		r.Blocks+r.Expired, r.Copied, float64(r.Bytes)/1e6, r.Removed)
-	if r.Expired > 0 {
-		fmt.Fprintf(stdout, "%d of them have expired in the bucket; --prune removes those\n", r.Expired)
+	var c *backup.Copy
+	stored, err := assembly.OpenExisting(ctx, place)
+	if err == nil {
+		c, err = backup.Open(ctx, stored)
+	}
+	switch {
+	case err != nil:
+		return 0, fmt.Errorf("%s: %w", b.copy.asSource(), err)
+	case b.verb == "list":
+		return b.list(ctx, c)
+	case b.verb == "check":
+		return b.check(ctx, c)
+	case b.verb == "prune":
+		return exitOK, b.printPruned(c.Prune(ctx, b.rule, time.Now(), b.DryRun))
+	}
+	return b.restore(ctx, cfg, c)
+}
+
+// describeInstallation sets the options that follow from the configuration.
+func (b *backupCommand) describeInstallation(ctx context.Context, cfg *config.Config) (err error) {
+	b.Began, b.Progress, b.Evicts = time.Now(), printProgress(b.stderr), cfg.Worker.Compaction.MinFreePercent > 0
+	b.Location = assembly.Location(cfg)
+	if machine.CannotCreate(filepath.Join(os.TempDir(), "tempod-backup")) { // as in a container with a read-only root
+		b.Scratch = cfg.Storage.Trace.WAL.Path
+	}
+	log, _ := newLogger(&cfg.Server, b.stderr)
+	b.Rules = assembly.NotedRules(cfg, log)
+	if user := &cfg.Overrides.User; user.Enabled && user.Client.Backend != "" {
+		b.Limits, err = assembly.OpenBucket(ctx, &user.Client)
+		if err != nil {
+			return fmt.Errorf("overrides.user_configurable_overrides.client: %w", err)
+		}
+	}
+	return nil
+}
+
+func (b *backupCommand) backUp(ctx context.Context, cfg *config.Config, to *config.BucketConfig) (int, error) {
+	src, err := assembly.ExistingBucket(ctx, cfg)
+	if err != nil {
+		return 0, err
+	}
+	dst, r, err := b.addBackup(ctx, cfg, src, to)
+	if err := backup.Note(ctx, src, b.Began, err == nil && len(r.Missing) == 0); err != nil {
+		fmt.Fprintf(b.stderr, "tempod: the time of this run is not noted in the bucket, so no alert knows it: %v\n", err)
+	}
+	if err != nil {
+		return 0, fmt.Errorf("%w\nthe copy keeps what it had", err)
+	}
+	var pruned backup.Pruned
+	if b.prunes {
+		var c *backup.Copy
+		if c, err = backup.Open(ctx, dst); err == nil {
+			pruned, err = c.Prune(ctx, b.rule, time.Now(), false)
+		}
+	}
+	fmt.Fprintf(b.stdout, "backup %s\nblocks: %d in the copy, %d copied and checked (%s), %d removed\n",
+		r.ID, r.Blocks, r.Copied, megabytes(r.Bytes), pruned.Blocks)
+	code := b.report(r, "the copy")
+	if len(r.Missing) == 0 && b.bucketOnly {
+		fmt.Fprintln(b.stdout, "the copy has the spans of the bucket, without the recent ones")
+	} else if code == exitOK {
+		fmt.Fprintf(b.stdout, "the copy has every span that was acknowledged before %s\n", b.Began.UTC().Format(time.RFC3339))
+	}
+	fmt.Fprintf(b.stdout, "to restore, run tempod restore %s with the flags of the new tempod\n", b.copy.asSource())
+	if b.prunes {
+		err = b.printPruned(pruned, err)
+	}
+	return code, err
+}
+
+func (b *backupCommand) addBackup(
+	ctx context.Context, cfg *config.Config, src bucket.Bucket, to *config.BucketConfig,
+) (dst bucket.Bucket, r backup.Result, err error) {
+	if to.Backend == "local" {
+		b.Stopped, err = hasStopped(filepath.Join(to.Local.Path, "..", "wal"))
+		if err != nil && filepath.Base(to.Local.Path) == "blocks" {
+			return nil, r, fmt.Errorf("a tempod is using the destination (%w); choose another one, or copy a backup "+
+				"back with tempod restore", err)
+		}
+	}
+	dst, err = assembly.OpenBucket(ctx, to)
+	if err == nil && !b.bucketOnly {
+		b.Missing, err = b.flush(ctx, cfg, src)
+	}
+	if err == nil {
+		r, err = backup.Run(ctx, src, dst, b.Options)
+	}
+	return dst, r, err
+}
+
+// report prints what the operator must know about a result, and returns the exit code.
+func (b *backupCommand) report(r backup.Result, subject string) int {
+	for _, note := range r.Notes {
+		fmt.Fprintln(b.stdout, note)
+	}
+	for _, what := range r.Lost {
+		fmt.Fprintf(b.stderr, "tempod: the source has lost %s; the backup keeps it\n", what)
 	}
 	for _, what := range r.Missing {
-		fmt.Fprintf(stderr, "tempod: the copy may lack %s\n", what)
+		fmt.Fprintf(b.stderr, "tempod: %s may lack %s\n", subject, what)
 	}
-	switch {
-	case len(r.Missing) > 0:
-		return exitFindings, nil
-	case b.bucketOnly:
-		fmt.Fprintln(stdout, "the copy has the spans of the bucket, without the recent ones")
-	default:
-		fmt.Fprintf(stdout, "the copy has every span that was acknowledged before %s\n", b.Began.UTC().Format(time.RFC3339))
+	if len(r.Lost)+len(r.Missing) > 0 {
+		return exitFindings
 	}
-	fmt.Fprintf(stdout, "to restore, %s\n", start)
-	return exitOK, nil
+	return exitOK
 }
+
+func megabytes(n int64) string { return fmt.Sprintf("%.1f MB", float64(n)/1e6) }
 
 // flush makes the running processes upload their recent spans, and returns what they have not. The older spans are
 // worth a backup also then, so only a mistake in the flags is an error.
@@ -194,13 +292,13 @@ func (b *backupCommand) flush(ctx context.Context, cfg *config.Config, src bucke
 	case codes.Unimplemented:
 		return []string{"the recent spans, because " + node + " is no tempod, or one of an earlier release"}, nil
 	default:
-		return []string{fmt.Sprintf("the recent spans, because no tempod responds at %s; give the backup its flags, "+
+		return []string{fmt.Sprintf("the recent spans, because no tempod responds at %s; give this command its flags, "+
 			"name its gRPC port with --node, or use --bucket-only if it is stopped: %s",
 			node, status.Convert(err).Message())}, nil
 	}
 	ids, err := identity.List(ctx, src)
 	if theirs := response.GetClusterIds(); err == nil && len(theirs) > 0 && !slices.Contains(ids, theirs[0]) {
-		err = fmt.Errorf("the tempod at %s uses another bucket than these flags name; give the backup the same "+
+		err = fmt.Errorf("the tempod at %s uses another bucket than these flags name; give this command the same "+
 			"--config.file and --data.dir", node)
 	}
 	return response.GetMissing(), err
@@ -212,7 +310,11 @@ func printProgress(w io.Writer) func(backup.Result) {
 	return func(r backup.Result) {
 		if time.Since(last) >= 10*time.Second {
 			last = time.Now()
-			fmt.Fprintf(w, "copied %d blocks, %.1f MB\n", r.Copied, float64(r.Bytes)/1e6)
+			total := ""
+			if r.Blocks > 0 { // a backup does not know it before its end
+				total = fmt.Sprint(" of ", r.Blocks)
+			}
+			fmt.Fprintf(w, "copied %d%s blocks, %s\n", r.Copied, total, megabytes(r.Bytes))
 		}
 	}
 }

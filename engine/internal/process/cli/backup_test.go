@@ -25,6 +25,14 @@ func TestDestinationsOfABackup(t *testing.T) {
 		"--to.config.file DIR/other":          "gcs:far/x",
 		"--to.config.file DIR/empty":          "names no bucket",
 		"--to azure://far":                    "storage_account_name",
+		"--to s3:far/a":                       "such as s3://BUCKET/PREFIX",
+		"--to me@host:/backup":                "want a directory, or a URL",
+		"--to ./s3:far":                       "local " + filepath.Join("s3:far", "blocks"),
+		"--to s3":                             "local " + filepath.Join("s3", "blocks"),
+		"--to copy --keep-last 3":             "no effect without --prune",
+		"prune --from copy":                   "say which backups stay",
+		"prune --from copy --keep-last -1":    "say which backups stay",
+		"list":                                "either --from or --from.config.file",
 		"--to gs://":                          "bucket_name",
 		"--to ftp://far":                      "want a directory, or a URL",
 		"":                                    "either --to or --to.config.file",
@@ -37,7 +45,7 @@ func TestDestinationsOfABackup(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		to, _, err := o.backup.destination(&o.config.Storage.Trace.BucketConfig)
+		to, err := o.backup.checkFlags(&o.config.Storage.Trace.BucketConfig)
 		got := map[string]string{
 			"local": "local " + to.Local.Path, "gcs": "gcs:" + to.GCS.Bucket + "/" + to.GCS.Prefix,
 			"s3": "s3:" + to.S3.Endpoint + "/" + to.S3.Bucket + "/" + to.S3.Prefix,

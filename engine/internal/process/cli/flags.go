@@ -27,19 +27,17 @@ type options struct {
 }
 
 // parseArgs builds the configuration from the defaults of the target, the file, TEMPOD_ variables and flags. Each source
-// replaces the values of those before it, lists included. The first argument may be the subcommand backup.
+// replaces the values of those before it, lists included. The first argument may be backup or restore.
 func parseArgs(args []string, env func(string) (string, bool), stderr io.Writer) (*options, error) {
 	o := &options{healthURL: "http://localhost:3200/ready", dataDir: "tempod-data", target: config.TargetAll}
-	if len(args) > 0 && args[0] == "backup" {
-		o.backup, args = new(backupCommand), args[1:]
-	}
+	o.backup, args = cutBackupCommand(args)
 	probe := o.flags(&config.Config{}) // finds the file and the target before anything is configured
 	if err := applyEnv(probe, env); err != nil {
 		return nil, err
 	}
 	if err := probe.Parse(args); err != nil {
 		if errors.Is(err, flag.ErrHelp) && o.backup != nil {
-			printBackupHelp(stderr)
+			o.backup.printHelp(stderr)
 		} else if errors.Is(err, flag.ErrHelp) {
 			printHelp(stderr, probe)
 		}
@@ -174,7 +172,8 @@ func printHelp(w io.Writer, fs *flag.FlagSet) {
   tempod                                 all in one process, data under ./tempod-data
   tempod --config.file tempod.yaml       as the file says
   tempod --target ingester --instance.zone a --memberlist.join 10.0.0.1:7946
-  tempod backup --to DIR [FLAG...]       copy the data of a running tempod
+  tempod backup --to DIR [FLAG...]       back up the data of a running tempod
+  tempod restore --from DIR [FLAG...]    copy a backup back
   tempod certs DIR [HOST...]             create certificates for a test cluster
   tempod migrate check [FLAG...]         report on Tempo's configuration and bucket
   tempod migrate hide|unhide [FLAG...]   hide tempod's blocks from Tempo, or undo that

@@ -55,14 +55,14 @@ func Main(ctx context.Context, build assembly.BuildInfo, args []string, stdout, 
 	case o.migrate:
 		return printMigrated(o.file, stdout, stderr)
 	case o.backup != nil:
-		o.backup.expand, step = o.expand, o.backup.run
+		o.backup.copy.expand = o.expand
 	}
 	if err := o.config.Validate(); err != nil {
 		fmt.Fprintf(stderr, "tempod: the configuration has mistakes:\n%v\n", err)
 		return exitUsage
 	}
 	log, level := newLogger(&o.config.Server, stderr)
-	if o.verify || step != nil {
+	if o.verify || step != nil || o.backup != nil {
 		log = slog.New(slog.DiscardHandler)
 	}
 	setMemoryLimit(o.config.Memory, log)
@@ -73,6 +73,9 @@ func Main(ctx context.Context, build assembly.BuildInfo, args []string, stdout, 
 		}
 		fmt.Fprint(stdout, o.config.String())
 		return exitOK
+	}
+	if o.backup != nil {
+		return o.backup.run(ctx, &o.config, stdout, stderr)
 	}
 	if step != nil {
 		return step.run(ctx, &o.config, stdout, stderr)

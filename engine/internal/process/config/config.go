@@ -62,6 +62,9 @@ type ServerConfig struct {
 	HTTPPort    int    `yaml:"http_listen_port"`
 	GRPCAddress string `yaml:"grpc_listen_address"`
 	GRPCPort    int    `yaml:"grpc_listen_port"`
+	// AllowedHosts lists the names under which the HTTP API responds, such as tempo.example.org or *.example.org,
+	// besides IP addresses, localhost and the name of the machine. Empty: all names.
+	AllowedHosts []string `yaml:"http_allowed_hosts,omitempty"`
 	// HTTPTLS and GRPCTLS replace the certificates of the tls block for these ports.
 	HTTPTLS *security.ListenerConfig `yaml:"http_tls_config,omitempty"`
 	GRPCTLS *security.ListenerConfig `yaml:"grpc_tls_config,omitempty"`
@@ -230,6 +233,8 @@ type WorkerConfig struct {
 		// retention ends. 0: off, and a full disk refuses spans.
 		MinFreePercent float64 `yaml:"min_free_disk_percent"`
 	} `yaml:"compaction"`
+	// MaxBackupAge is the age of the last complete backup above which tempod warns, once a backup has run. 0: never.
+	MaxBackupAge time.Duration `yaml:"max_backup_age"`
 	// MigrationFinished declares that Tempo will not use the bucket again. The originals of converted blocks, and blocks that
 	// Tempo has marked as compacted, are then deleted before their retention ends.
 	MigrationFinished bool `yaml:"tempo_migration_finished"`

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"net"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -16,6 +17,8 @@ import (
 // minMemory is the smallest memory limit in which an idle process fits.
 const minMemory = 32 << 20
 
+var hostPattern = regexp.MustCompile(`^(\*\.)?\w[\w.-]*$`)
+
 // Validate reports every mistake of the configuration, each with the key to change.
 func (c *Config) Validate() error {
 	var p problems
@@ -26,6 +29,11 @@ func (c *Config) Validate() error {
 	p.port("server.http_listen_port", c.Server.HTTPPort)
 	p.port("server.grpc_listen_port", c.Server.GRPCPort)
 	p.endpoint("server.admin_listen_address", c.Server.AdminAddress)
+	for _, host := range c.Server.AllowedHosts {
+		p.check(hostPattern.MatchString(host),
+			"server.http_allowed_hosts has %q; a name such as tempo.example.org or *.example.org, without scheme and port", host)
+	}
+	p.check(c.Worker.MaxBackupAge >= 0, "backend_worker.max_backup_age is negative; 0s turns the warning off")
 	p.check(c.Tenants.Max >= 0, "tenants.max_tenants is %d; a number of tenants, or 0 for no limit", c.Tenants.Max)
 	p.oneOf("server.log_level", c.Server.LogLevel, "debug", "info", "warn", "error")
 	p.oneOf("server.log_format", c.Server.LogFormat, "logfmt", "json")

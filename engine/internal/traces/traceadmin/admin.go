@@ -45,6 +45,8 @@ type API struct {
 	BlockTimes func(tenantID string) []int64
 	// MaxSearch returns the longest range of a tenant's searches, 0 for no limit.
 	MaxSearch func(tenantID string) time.Duration
+	// Retention returns that of a tenant, 0 for no limit.
+	Retention func(ctx context.Context, tenantID string) (time.Duration, error)
 	// IsBehind reports whether the bucket has a block that may have traces of a deletion, and that the progress lacks.
 	IsBehind func(tenantID string, m *tracemarks.Marks, d *tracemarks.Deletion) bool
 }

@@ -26,13 +26,25 @@ func (s *Store) Pin(ctx context.Context, tenantID string, id trace.ID, otlp []by
 	if err != nil {
 		return fmt.Errorf("pin trace %s: %w", id, err)
 	}
+	_ = s.b.Delete(ctx, UnpinnedName(tenantID, id)) // it has no effect while the pin exists
 	s.refreshAfterChange(ctx, tenantID)
 	return nil
+}
+
+// UnpinnedPrefix starts the names of the empty objects by which a backup tells a pin that was ended from a lost one.
+const UnpinnedPrefix = "~unpinned/"
+
+// UnpinnedName returns the name of that object for a trace.
+func UnpinnedName(tenantID string, id trace.ID) string {
+	return UnpinnedPrefix + tenantID + "/" + id.String()
 }
 
 // Unpin removes a pin and its copy of the trace.
 func (s *Store) Unpin(ctx context.Context, tenantID string, id trace.ID) error {
 	name := func(kind string) string { return objectName(tenantID, kind, id.String()) }
+	if err := write(ctx, s.b, UnpinnedName(tenantID, id), nil); err != nil { // a full disk must not prevent the rest
+		s.log.Warn("cannot note the end of a pin, so backups keep it", "tenant", tenantID, "trace", id, "err", err)
+	}
 	if err := s.remove(ctx, name(kindPin), name(kindSpans), name(kindLate)); err != nil {
 		return fmt.Errorf("unpin trace %s: %w", id, err)
 	}

@@ -1,0 +1,265 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/catalog"
+	"github.com/ringctl/ringctl/engine/compactor"
+)
+
+const (
+	// runPrefix precedes the ID of a run in the names of its mark, which it writes first, and of its manifest.
+	runPrefix      = "~backup/runs/"
+	markSuffix     = ".begun"
+	manifestSuffix = ".json"
+	// mirrorID names the content of a copy without manifests, see [Copy.describeMirror].
+	mirrorID = "000000-0000"
+)
+
+// Manifest describes one backup. Its blocks are those that queries read, so they count no span twice.
+type Manifest struct {
+	Version int `json:"version"`
+	// ID starts with a counter, so that the order of backups depends on no clock.
+	ID      string    `json:"id"`
+	Began   time.Time `json:"began"`
+	Source  Source    `json:"source"`
+	Missing []string  `json:"missing,omitempty"` // what the backup may lack
+	Blocks  []*entry  `json:"blocks,omitempty"`
+	State   []file    `json:"state,omitempty"`
+	// Retention is that of each tenant in the source; 0 for no limit.
+	Retention map[string]time.Duration `json:"retention_nanoseconds,omitempty"`
+	Deletions []string                 `json:"deletions,omitempty"` // the names of all that the copy had
+	// Released has the other blocks of the copy of which each span is in Blocks, deleted, or expired.
+	Released []blockKey `json:"released,omitempty"`
+}
+
+// Source names an installation.
+type Source struct {
+	IDs      []string `json:"cluster_ids,omitempty"`
+	Location string   `json:"location,omitempty"` // for people
+}
+
+// blockKey identifies a block.
+type blockKey struct {
+	Tenant string `json:"tenant"`
+	ID     string `json:"id"`
+}
+
+func (k blockKey) String() string { return "block " + k.ID + " of tenant " + k.Tenant }
+func (k blockKey) folder() string { return block.Path(k.Tenant, k.ID) }
+
+// entry describes a block.
+type entry struct {
+	blockKey
+	Start   time.Time   `json:"start"`
+	End     time.Time   `json:"end"`
+	Latest  time.Time   `json:"latest"` // see [block.Meta.Latest]
+	Format  string      `json:"format,omitempty"`
+	Spans   int64       `json:"spans"`
+	Objects []objectSum `json:"objects"` // meta.json is the last
+	Damaged bool        `json:"damaged,omitempty"`
+	// Lost is the retention that applied when the source was found to lack the spans; nil if it has them.
+	Lost *time.Duration `json:"lost_with_retention,omitempty"`
+
+	replaces []block.ID // known only if this run has read meta.json
+}
+
+func newEntry(m *block.Meta) *entry {
+	return &entry{blockKey: blockKey{m.Tenant, m.ID}, Start: m.Start, End: m.End, Latest: m.Latest(),
+		Format: m.Format, Spans: m.Spans, replaces: m.Replaces}
+}
+
+func (e *entry) bytes() (sum int64) {
+	for _, o := range e.Objects {
+		sum += o.Bytes
+	}
+	return sum
+}
+
+func (e *entry) overlaps(o *entry) bool {
+	return e.Tenant == o.Tenant && !e.Start.After(o.End) && !e.End.Before(o.Start)
+}
+
+func (e *entry) isExpired(now time.Time, rules compactor.Config) bool {
+	return rules.Retention > 0 && now.Sub(e.Latest) > rules.Retention && !rules.Exempts(&block.Meta{Format: e.Format})
+}
+
+// file is an object of an installation, and its name in the copy.
+type file struct {
+	objectSum
+	Stored string `json:"stored"`
+	Lost   bool   `json:"lost,omitempty"`
+}
+
+// files returns all objects of a backup except the deletions.
+func (m *Manifest) files() []file {
+	all := slices.Clone(m.State)
+	for _, e := range m.Blocks {
+		for _, o := range e.Objects {
+			o.Name = e.folder() + o.Name
+			all = append(all, file{objectSum: o, Stored: o.Name})
+		}
+	}
+	return all
+}
+
+// listing has objects, sorted by name.
+type listing []bucket.Object
+
+func list(ctx context.Context, b bucket.Bucket, prefix string) (l listing, err error) {
+	err = b.List(ctx, prefix, func(o bucket.Object) error {
+		l = append(l, o)
+		return nil
+	})
+	slices.SortFunc(l, byName) // a hierarchical namespace has another order
+	return l, err
+}
+
+func byName(a, b bucket.Object) int { return strings.Compare(a.Name, b.Name) }
+
+func (l listing) find(name string) (bucket.Object, bool) {
+	if at, ok := slices.BinarySearchFunc(l, bucket.Object{Name: name}, byName); ok {
+		return l[at], true
+	}
+	return bucket.Object{}, false
+}
+
+func (l listing) has(name string) bool {
+	_, ok := l.find(name)
+	return ok
+}
+
+func (l listing) below(prefix string) listing {
+	from, _ := slices.BinarySearchFunc(l, bucket.Object{Name: prefix}, byName)
+	to, _ := slices.BinarySearchFunc(l, bucket.Object{Name: prefix + "\xff"}, byName)
+	return l[from:to]
+}
+
+// runs returns the IDs of the runs that have a mark or a manifest, the oldest first.
+func (l listing) runs(suffix string) (ids []string) {
+	for _, o := range l.below(runPrefix) {
+		if id, ok := strings.CutSuffix(path.Base(o.Name), suffix); ok {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// blocks returns the blocks that have a meta.json.
+func (l listing) blocks() (keys []blockKey) {
+	for _, o := range l {
+		if k, ok := blockOf(o.Name); ok && o.Name == k.folder()+block.MetaName {
+			keys = append(keys, k)
+		}
+	}
+	return keys
+}
+
+func blockOf(name string) (blockKey, bool) {
+	parts := strings.Split(name, "/")
+	if len(parts) < 3 || name[0] == '~' || isState(name) || uuid.Validate(parts[1]) != nil {
+		return blockKey{}, false
+	}
+	return blockKey{parts[0], parts[1]}, true
+}
+
+// Copy is the destination of backups, as it was listed.
+type Copy struct {
+	b bucket.Bucket
+	listing
+}
+
+// Open lists a copy that exists.
+func Open(ctx context.Context, b bucket.Bucket) (*Copy, error) {
+	l, err := list(ctx, b, "")
+	if err == nil && !l.isCopy() {
+		err = errors.New("there is no backup; name the place that tempod backup was given with --to")
+	}
+	return &Copy{b, l}, err
+}
+
+func (l listing) isCopy() bool {
+	return l.has(lastRunName) || len(l.runs(markSuffix)) > 0 || len(l.runs(manifestSuffix)) > 0
+}
+
+// IDs returns those of the backups, the oldest first. There is at least one.
+func (c *Copy) IDs() []string {
+	if ids := c.runs(manifestSuffix); len(ids) > 0 {
+		return ids
+	}
+	return []string{mirrorID}
+}
+
+func (c *Copy) latest() string { return slices.Max(c.IDs()) }
+
+// Unfinished returns the runs after the latest backup, which were interrupted or are in progress.
+func (c *Copy) Unfinished() []string {
+	latest := c.latest()
+	return slices.DeleteFunc(c.runs(markSuffix), func(id string) bool { return id <= latest })
+}
+
+// Read returns the manifest of a backup, or of the latest if id is empty.
+func (c *Copy) Read(ctx context.Context, id string) (*Manifest, error) {
+	id, m := cmp.Or(id, c.latest()), new(Manifest)
+	switch name := runPrefix + id + manifestSuffix; {
+	case c.has(name):
+		return m, readJSON(ctx, c.b, name, m)
+	case id == c.latest():
+		return c.describeMirror(ctx)
+	}
+	return nil, fmt.Errorf("there is no backup %q; tempod backup list shows the IDs", id)
+}
+
+// describeMirror returns what a tempod finds in a copy without manifests: the mirror that earlier releases kept, or
+// the part that a first run has copied.
+func (c *Copy) describeMirror(ctx context.Context) (*Manifest, error) {
+	var last lastRun
+	if err := readJSON(ctx, c.b, lastRunName, &last); err != nil && !isDamage(err) {
+		return nil, err
+	}
+	m := &Manifest{Version: version, ID: mirrorID, Began: last.Began, Missing: last.missing()}
+	blocks, err := visibleBlocks(ctx, c.b)
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range blocks {
+		e.Objects, _, err = c.objectsOf(ctx, e.blockKey)
+		if err != nil {
+			return nil, err
+		}
+	}
+	for _, o := range c.listing {
+		if isState(o.Name) && !isMark(o.Name, "deletion") {
+			m.State = append(m.State, file{objectSum: objectSum{Name: o.Name, Bytes: o.Size}, Stored: o.Name})
+		}
+	}
+	m.Blocks = blocks
+	return m, nil
+}
+
+// visibleBlocks returns the blocks that queries read.
+func visibleBlocks(ctx context.Context, b bucket.Bucket) (blocks []*entry, _ error) {
+	held, err := catalog.NewScanner(b).Scan(ctx, "")
+	whole := allBlocks(held)
+	for _, t := range slices.Sorted(maps.Keys(held)) {
+		err = errors.Join(err, held[t].ReadError)
+		for _, m := range held[t].Visible() {
+			e := newEntry(m)
+			e.Damaged = !whole[e.blockKey]
+			blocks = append(blocks, e)
+		}
+	}
+	return blocks, err
+}
