@@ -194,6 +194,11 @@ var cases = map[string]struct {
 		c.report("tempod", func(*model.Process) {})
 		c.options.Probes.Processes[0].Report = &ringapi.Node{LostSpans: "a damaged log has lost spans"}
 	}},
+	"backup-old":           {"ingester-0", reportsRisk(ringapi.RiskBackup)},
+	"bucket-shared":        {"ingester-0", reportsRisk(ringapi.RiskSharedBucket)},
+	"certificate-expiring": {"ingester-0", reportsRisk(ringapi.RiskCertificate)},
+	"retention-cut-short":  {"ingester-0", reportsRisk(ringapi.RiskRetention)},
+
 	"disk-filling": {"ingester-0", func(c *cluster) { c.reportDisks(ringapi.Disk{Holds: "wal", SizeBytes: 100}) }},
 	"calls-failing": {"", func(c *cluster) {
 		c.report("tempo", func(p *model.Process) {

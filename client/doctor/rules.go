@@ -10,7 +10,7 @@ import (
 func table() []Rule {
 	return slices.Concat(availabilityRules(), causeRules(), loadRules(), shardRules(),
 		lifecycleRules(), layoutRules(), gossipRules(), partitionRules(),
-		kafkaRules(), changeRules(), diskRules())
+		kafkaRules(), changeRules(), diskRules(), riskRules())
 }
 
 // availabilityRules returns the rules that check quorums and the health of instances.

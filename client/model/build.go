@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/naming"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/internal/product"
 )
 
@@ -571,6 +572,13 @@ func (s *Snapshot) judge() {
 	s.Reasons = s.Probes().queryProblems()
 	for _, reason := range s.Reasons {
 		take(reason.Verdict, "queries", reason.Text)
+	}
+	for _, p := range s.Probes().Processes {
+		for _, risk := range cmp.Or(p.Report, new(ringapi.Node)).Risks {
+			if risk.Kind == ringapi.RiskRetention { // data is being lost now; the other risks are left to the doctor
+				take(Warning, "retention", Printable(risk.Text))
+			}
+		}
 	}
 	if len(s.Products) > 1 {
 		take(Warning, "cluster", "the state contains keys of several products: "+strings.Join(s.Products, ", "))

@@ -32,3 +32,63 @@ tests:
               runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempoddiskfillsup
               summary: "The disk for blocks of a is full in 2d 0h 0m 0s"
               description: "Enlarge it, shorten the retention, or set backend_worker.compaction.min_free_disk_percent."
+  - name: one process has the finding backup-old from the twentieth minute
+    interval: 1m
+    input_series:
+      - {series: 'tempod_risk{kind="backup-old",instance="a"}', values: '0x19 1x30'}
+      - {series: 'tempod_risk{kind="other",instance="a"}', values: '1x50'}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: TempodBackupOld}
+      - eval_time: 40m
+        alertname: TempodBackupOld
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodbackupold
+              summary: "The last complete backup of tempod is too old"
+              description: "Run `tempod backup` by hand, and read its output."
+  - name: one process has the finding certificate-expiring from the twentieth minute
+    interval: 1m
+    input_series:
+      - {series: 'tempod_risk{kind="certificate-expiring",instance="a"}', values: '0x19 1x30'}
+      - {series: 'tempod_risk{kind="other",instance="a"}', values: '1x50'}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: TempodCertificateExpires}
+      - eval_time: 40m
+        alertname: TempodCertificateExpires
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodcertificateexpires
+              summary: "A certificate of tempod expires soon, or has expired"
+              description: "`ringctl doctor` names the file. Replace it, or repair what renews it."
+  - name: one process has the finding retention-cut-short from the twentieth minute
+    interval: 1m
+    input_series:
+      - {series: 'tempod_risk{kind="retention-cut-short",instance="a"}', values: '0x19 1x30'}
+      - {series: 'tempod_risk{kind="other",instance="a"}', values: '1x50'}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: TempodKeepsTooLittle}
+      - eval_time: 40m
+        alertname: TempodKeepsTooLittle
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodkeepstoolittle
+              summary: "tempod deletes blocks long before their retention ends"
+              description: "Enlarge the disk or max_stored_bytes, or lower block_retention."
+  - name: one process has the finding bucket-shared from the twentieth minute
+    interval: 1m
+    input_series:
+      - {series: 'tempod_risk{kind="bucket-shared",instance="a"}', values: '0x19 1x30'}
+      - {series: 'tempod_risk{kind="other",instance="a"}', values: '1x50'}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: TempodBucketShared}
+      - eval_time: 40m
+        alertname: TempodBucketShared
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodbucketshared
+              summary: "Another installation uses the bucket of tempod"
+              description: "Stop the one with the shorter retention, and give it its own bucket or prefix."

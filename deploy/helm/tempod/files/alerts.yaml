@@ -25,6 +25,38 @@ groups:
           runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempoddiskfillsup
           summary: "The disk for {{ $labels.holds }} of {{ $labels.instance }} is full in {{ $value | humanizeDuration }}"
           description: "Enlarge it, shorten the retention, or set backend_worker.compaction.min_free_disk_percent."
+      - alert: TempodBackupOld
+        expr: max(tempod_risk{kind="backup-old"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodbackupold
+          summary: "The last complete backup of tempod is too old"
+          description: "Run `tempod backup` by hand, and read its output."
+      - alert: TempodCertificateExpires
+        expr: max(tempod_risk{kind="certificate-expiring"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodcertificateexpires
+          summary: "A certificate of tempod expires soon, or has expired"
+          description: "`ringctl doctor` names the file. Replace it, or repair what renews it."
+      - alert: TempodKeepsTooLittle
+        expr: max(tempod_risk{kind="retention-cut-short"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodkeepstoolittle
+          summary: "tempod deletes blocks long before their retention ends"
+          description: "Enlarge the disk or max_stored_bytes, or lower block_retention."
+      - alert: TempodBucketShared
+        expr: max(tempod_risk{kind="bucket-shared"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodbucketshared
+          summary: "Another installation uses the bucket of tempod"
+          description: "Stop the one with the shorter retention, and give it its own bucket or prefix."
       - alert: TempodInstanceUnhealthy
         expr: max by (name) (tempo_ring_members{state="Unhealthy"}) > 0
         for: 15m
