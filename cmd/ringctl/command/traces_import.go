@@ -13,6 +13,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
+	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/internal/traceclient"
 	"github.com/ringctl/ringctl/internal/tracefile"
 )
@@ -34,11 +35,12 @@ and of the OpenTelemetry Collector's file exporter, and downloads from Grafana, 
 compressed with gzip or zstd.
 
 Files are checked before the first span is sent; pipes are checked while they are read. Spans keep their IDs and times.
-A damaged line is named and left out. The exit code is then 1, as it is if the receiver rejects spans.`,
+A damaged line is named and left out. The exit code is then 1, as it is if the receiver rejects spans
+or a deletion hides a trace. Traces beyond the retention cause a warning. With --otlp, these two checks need --api.`,
 		Example: "  ringctl traces import errors.jsonl\n  ringctl traces import trace.json --otlp http://localhost:4318 --tenant team-a",
 		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },
 	}
-	addTraceFlags(c.Flags(), &o.given, "api")
+	addTraceFlags(c.Flags(), &o.given, "")
 	c.Flags().BoolVar(&o.dryRun, "dry-run", false, "check and count the traces without sending them")
 	return c
 }
@@ -110,7 +112,31 @@ func (o *tracesImportOptions) send(ctx context.Context, receiver *traceclient.Cl
 	if progress.clear(); err != nil && receiver != nil && im.Done.Spans > 0 {
 		o.out.message("%s before the import stopped", progress.describe(im.Done))
 	}
+	if err == nil && receiver != nil && im.Done.Spans > 0 {
+		if err := o.checkKept(ctx, im); err != nil {
+			o.out.message("unknown whether deletions or the retention apply to these traces: %v", err)
+		}
+	}
 	return im.Done, err
+}
+
+// checkKept compares the import with the deletions and the retention. It uses no query API that may belong to another
+// cluster than the receiver.
+func (o *tracesImportOptions) checkKept(ctx context.Context, im *traceclient.Importer) error {
+	if t, _ := o.settings(); (t.OTLP != "" && t.API == "") || (o.given.OTLP != "" && o.given.API == "") {
+		return errors.New("no --api was given")
+	}
+	api, err := o.api(ctx)
+	if err != nil {
+		return err
+	}
+	defer api.Close()
+	period, expired, err := im.CheckKept(ctx, api, time.Now())
+	if expired > 0 {
+		o.out.message("warning: the retention of %s will delete %s of this import within minutes; raise "+
+			"block_retention, or use ringctl traces pin now", humanize.Duration(period), humanize.Count(expired, "trace"))
+	}
+	return err
 }
 
 func (o *tracesImportOptions) read(ctx context.Context, im *traceclient.Importer, name string) error {
