@@ -136,7 +136,7 @@ func runTempod(t *testing.T, args []string) error {
 		return nil
 	case len(args) > 0 && args[0] == "certs":
 		args = []string{"certs", t.TempDir()}
-	case len(args) > 0 && (args[0] == "migrate" || args[0] == "backup"):
+	case len(args) > 0 && (args[0] == "migrate" || args[0] == "backup" || args[0] == "restore"):
 		args = slices.Concat(args, []string{"--config.verify", "--config.file=" + file})
 	default:
 		args = slices.Concat([]string{"--config.verify"}, args, []string{"--config.file=" + file, "--health=false"})

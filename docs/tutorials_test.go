@@ -35,6 +35,12 @@ func TestTutorialOfTempod(t *testing.T) {
 	startShell(t).follow(all)
 }
 
+// TestRecipeOfBackups starts with the tempod and the trace of the tutorial.
+func TestRecipeOfBackups(t *testing.T) {
+	pages := documents(t)
+	startShell(t).follow(append(steps(pages["tutorials/tempod.md"])[:3], steps(pages["recipes/backup.md"])...))
+}
+
 func TestTutorialOfTheDemo(t *testing.T) {
 	testsize.OnlyLong(t)
 	startShell(t).follow(steps(documents(t)["tutorials/demo.md"]))
