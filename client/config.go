@@ -78,6 +78,8 @@ type Config struct {
 	// AwaitRefusals makes a first read wait a second if a limit has ever refused writes, so that its headline can tell
 	// whether one does now. tempod reports that without a wait.
 	AwaitRefusals bool
+	// Patient makes a snapshot wait for slow processes as long as a decision does.
+	Patient bool
 	// LeaseStore is the URL of the store of leases, see [CheckLeaseStore]; "" selects that of the cluster.
 	LeaseStore string
 	// KafkaConfig is a YAML file with the keys of ingest.kafka. It replaces those that Tempo's processes report.

@@ -19,7 +19,7 @@ func (o *Overrides) Value(tenant, path string) any {
 		return nil
 	}
 	for _, name := range []string{tenant, OtherTenants} {
-		if entry := o.Tenants[name]; entry != nil {
+		if entry, ok := o.Tenants[name]; ok {
 			if v := entry.Value(path); v != nil || o.Replaces {
 				return v
 			}

@@ -66,7 +66,11 @@ func (s *Snapshot) simulateShards(r *Ring, w WhatIf, before, after *ring.Ring, s
 	}
 	if len(w.Tenants) == 1 && r.Kind.hasReplicas() {
 		t := w.Tenants[0]
-		sim.Loads = loads(before.ShuffleShard(t, old.Size(t)), after.ShuffleShard(t, resized.Size(t)))
+		was, is := before.ShuffleShard(t, old.Size(t)), after.ShuffleShard(t, resized.Size(t))
+		sim.Loads = loads(was, is)
+		if old.Size(t) != resized.Size(t) {
+			sim.Moved = ring.MovedKeys(was, is).Replicas * 100
+		}
 	} else if w.ShardSize != nil && sim.Loads == nil {
 		sim.Loads = loads(before, after)
 	}
@@ -79,8 +83,12 @@ func (s *Snapshot) simulateShards(r *Ring, w WhatIf, before, after *ring.Ring, s
 	}
 	for _, t := range tenants {
 		shard := after.ShuffleShard(t, *w.ShardSize)
-		if q := QuorumOf(r.Kind, shard, ring.Write, s.At); q != nil && !q.OK && sim.OK {
-			q.Tenant, sim.OK = t, false
+		q := QuorumOf(r.Kind, shard, ring.Write, s.At)
+		if q == nil || !sim.OK || sim.After.Write == nil || q.Margin >= sim.After.Write.Margin {
+			continue
+		}
+		q.Tenant, sim.After.Write, sim.OK = t, q, q.OK
+		if !q.OK {
 			sim.Reasons = append(sim.Reasons, Reason{Code: ReasonWriteQuorum, Ring: r.Name,
 				Text: fmt.Sprintf("writes of %s of %s would fail", percent(q.Without), q.keys())})
 		}

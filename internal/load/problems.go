@@ -170,6 +170,7 @@ func (r *Report) raise(t *Tenant, setting string, need float64) string {
 	switch {
 	case setting == rate.Setting && t.mostOffered > 0:
 		// Distributors do not divide the burst. One that holds a whole window lets every request of that window pass.
+		const headroom = 2 // rates vary more than counts
 		value := t.mostOffered * r.rateDivisor(t) * headroom / rate.Scale
 		burst := t.mostOffered * min(r.Window, 2*DefaultWindow).Seconds() * headroom / rate.Scale
 		if r.overrides != nil && !r.overrides.Partial {

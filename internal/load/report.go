@@ -163,20 +163,21 @@ func (r *Report) Member(key, id string) *Member {
 		return nil
 	}
 	var found *Member
+	unit := r.product.Load.Unit
 	hasID := func(m *Member) bool { return m.ID == id }
 	of, isRing := r.view.Ring(key)
 	switch ring := r.Ring(key); {
 	case ring != nil && ring.PartitionKey == key:
-		found = find(ring.Partitions, hasID)
+		found, unit = find(ring.Partitions, hasID), ring.Unit
 	case ring != nil:
-		found = ring.byID[id]
+		found, unit = ring.byID[id], ring.Unit
 	case isRing && of.Name == distributor:
 		found = find(r.Distributors, hasID)
 	default:
 		return nil
 	}
 	if found == nil { // it has joined since
-		return &Member{ID: id}
+		return &Member{ID: id, Unit: unit}
 	}
 	return found
 }

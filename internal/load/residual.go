@@ -105,15 +105,11 @@ func (r *Ring) hotKey(hot *Member, tenant string, ids []string, rate float64) Pr
 		p.Evidence = append(p.Evidence, "to find it: "+find)
 	}
 	p.Fix = model.Command("tenants --instance", []string{hot.ID})
-	after := r.measured()
-	for _, id := range ids {
-		after[id] -= rate
-	}
+	after := expected(r.flows) // they include the key, spread like any other load
 	for id, share := range r.layout.shares(tenant, r.shards.Size(tenant), true) {
 		if key.Split != "" { // the busiest instance gets about a standard deviation more parts than its share
-			share += math.Sqrt(max(share*(1-share), 0) / keyParts)
+			after[id] += rate * math.Sqrt(max(share*(1-share), 0)/keyParts)
 		}
-		after[id] += rate * share
 	}
 	_, p.Predicted = after.peak()
 	p.Action = fmt.Sprintf("Make the sender divide that %s into many. %s", key.Noun, r.outlook(p.Predicted))

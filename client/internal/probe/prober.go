@@ -51,6 +51,8 @@ type Prober struct {
 	HTTPPorts []int
 	// AwaitRefusals takes a second reading of counters if a limit has ever refused writes.
 	AwaitRefusals bool
+	// Patient gives probes for display the time of those for a decision.
+	Patient bool
 
 	last atomic.Pointer[Findings]
 	none Findings
@@ -94,8 +96,8 @@ func (pr *Prober) ForDecision(ctx context.Context, s *source.Survey) *Findings {
 // probe reads role, settings, readiness and leases of all processes.
 func (pr *Prober) probe(ctx context.Context, views []*model.Snapshot, failed map[string]model.Contact,
 	timeout time.Duration) *Findings {
-	if pr.Pods != nil {
-		timeout = patientProbe // each connection passes through its API server
+	if pr.Pods != nil || pr.Patient { // on a platform, each connection passes through its API server
+		timeout = patientProbe
 	}
 	r := &round{prober: pr, views: views, nodes: source.RunningNodes(views), route: routeTo(views),
 		timeout: min(timeout, pr.Net.Timeout), retries: map[string]func(context.Context) bool{}}

@@ -20,6 +20,8 @@ import (
 type connection struct {
 	// showsHeadline is set by the commands that tell whether writes work.
 	showsHeadline bool
+	// showsLoad is set by those that must not miss a busy process.
+	showsLoad bool
 
 	env  Env
 	dirs settings.Dirs
@@ -229,7 +231,7 @@ func (c *connection) client(ctx context.Context) (*client.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg.AwaitRefusals = c.showsHeadline
+	cfg.AwaitRefusals, cfg.Patient = c.showsHeadline, c.showsLoad
 	return client.New(cfg)
 }
 

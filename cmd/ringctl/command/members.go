@@ -151,6 +151,7 @@ func (o *membersOptions) run(ctx context.Context, args []string) error {
 	if o.gossip && len(args) > 0 {
 		return usageError("--gossip lists nodes and takes no ring")
 	}
+	o.cluster.showsLoad = o.withLoad || o.sortBy == "load"
 	return o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
 		if o.gossip {
 			return document.GossipMembers(s), nil
@@ -170,7 +171,7 @@ func (o *membersOptions) run(ctx context.Context, args []string) error {
 		if err != nil {
 			return nil, err
 		}
-		if !o.withLoad && o.sortBy != "load" {
+		if !o.cluster.showsLoad {
 			return document.Members(s, items, len(args) == 0, o.sortBy)
 		}
 		r, err := o.measure(ctx, o.factory, s, (*load.Meter).Measure)

@@ -57,6 +57,7 @@ func (o *partitionsOptions) run(ctx context.Context, args []string) error {
 	if o.lag {
 		return o.printLag(ctx)
 	}
+	o.cluster.showsLoad = o.withLoad
 	return o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
 		rings, err := findPartitionRings(s, args)
 		if err != nil {

@@ -95,6 +95,7 @@ func (o *simulateOptions) run(ctx context.Context) error {
 	if o.loads && len(o.Tenants) > 1 {
 		o.out.message("warning: with several tenants, --loads shows the shares of all keys")
 	}
+	o.cluster.showsLoad = o.window > 0
 	var sim *model.Simulation
 	err := o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
 		err := o.resolveNames(o.namesIn(s))

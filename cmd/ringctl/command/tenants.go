@@ -58,6 +58,7 @@ func (o *tenantsOptions) run(ctx context.Context, tenant string) error {
 	if tenant != "" && o.sortBy != load.Orders[0] {
 		return usageError("--sort orders the list of all tenants, and takes no tenant")
 	}
+	o.cluster.showsLoad = true
 	return o.show(ctx, func(s *model.Snapshot) (*render.Document, error) {
 		if err := o.resolveInstance(s); err != nil {
 			return nil, err

@@ -131,7 +131,10 @@ func (tenantCollector) Describe(out chan<- *prometheus.Desc) {
 // Collect implements prometheus.Collector.
 func (c tenantCollector) Collect(out chan<- prometheus.Metric) {
 	e := c.engine
-	if e.cfg.Has(config.TargetFrontend) && e.catalog != nil {
+	if e.cfg.Has(config.TargetFrontend) && e.catalog != nil && e.catalog.Ready() == nil {
+		if len(e.catalog.Tenants()) == 0 { // an empty bucket must not look like an unknown one
+			out <- metric.NewConst(storedBytesDesc, prometheus.GaugeValue, 0, "")
+		}
 		for _, id := range e.catalog.Tenants() {
 			var size int64
 			for _, m := range e.catalog.Blocks(id) {
