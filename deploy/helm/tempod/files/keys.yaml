@@ -11,6 +11,7 @@ keys:
     backoff: any
     compaction: {block_retention: duration, compacted_block_retention: duration, compaction_cycle: duration, compaction_settle: duration, compaction_window: duration, convert_tempo_blocks: switch, max_compaction_spans: number, max_input_blocks: number, min_free_disk_percent: number}
     finish_on_shutdown_timeout: any
+    max_backup_age: duration
     ring:
       auto_forget_unhealthy_periods: number
       heartbeat_period: duration
@@ -830,6 +831,7 @@ keys:
     grpc_server_stats_tracking_enabled: any
     grpc_server_write_buffer_size: any
     grpc_tls_config: {ca_file: any, call_cert_file: any, call_key_file: any, cert: 'is not supported; use cert_file, key_file and client_ca_file', cert_file: any, cipher_suites: any, client_auth_type: any, client_ca: 'is not supported; use cert_file, key_file and client_ca_file', client_ca_file: any, component_names: any, insecure_skip_verify: switch, key: 'is not supported; use cert_file, key_file and client_ca_file', key_file: any, min_version: any, server_name: any}
+    http_allowed_hosts: any
     http_listen_address: any
     http_listen_conn_limit: any
     http_listen_network: any
