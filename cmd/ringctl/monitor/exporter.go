@@ -110,16 +110,18 @@ func (e *Exporter) metrics(w http.ResponseWriter, _ *http.Request) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
-	up := 0
+	f, up := &families{}, 0.0
 	if e.fresh() {
 		up = 1
 	}
-	fmt.Fprintf(w, "# HELP ringctl_up Whether the latest view is at most three intervals old.\n# TYPE ringctl_up gauge\nringctl_up %d\n", up)
-	fmt.Fprintf(w, "# HELP ringctl_looks_failed_total Polls that returned no view.\n# TYPE ringctl_looks_failed_total counter\nringctl_looks_failed_total %d\n", e.failed)
+	f.get("ringctl_up", "Whether the latest view is at most three intervals old.").add(up)
+	failed := f.get("ringctl_looks_failed_total", "Polls that returned no view.")
+	failed.counter = true
+	failed.add(float64(e.failed))
 	if e.page != nil {
-		fmt.Fprintf(w, "# HELP ringctl_last_look_timestamp_seconds Time of the last successful poll.\n# TYPE ringctl_last_look_timestamp_seconds gauge\nringctl_last_look_timestamp_seconds %d\n", e.at.Unix())
+		f.get("ringctl_last_look_timestamp_seconds", "Time of the last successful poll.").add(float64(e.at.Unix()))
 	}
-	if up == 1 {
+	if f.write(w) == nil && up == 1 {
 		_, _ = w.Write(e.page)
 	}
 }

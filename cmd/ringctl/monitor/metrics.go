@@ -1,10 +1,13 @@
 package monitor
 
 import (
-	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
+
+	dto "github.com/prometheus/client_model/go"
+	"github.com/prometheus/common/expfmt"
 
 	"github.com/ringctl/ringctl/client/model"
 )
@@ -14,39 +17,21 @@ import (
 type metric struct {
 	name, help string
 	least      bool
-	samples    []sample
+	counter    bool
+	samples    map[string]*dto.Metric // by their labels
 }
 
-type sample struct {
-	labels string
-	value  float64
-}
-
-func labels(pairs ...string) string {
-	escape := strings.NewReplacer(`\`, `\\`, "\n", `\n`, `"`, `\"`)
-	var b strings.Builder
-	for i := 0; i+1 < len(pairs); i += 2 {
-		if i > 0 {
-			b.WriteByte(',')
-		}
-		fmt.Fprintf(&b, `%s="%s"`, pairs[i], escape.Replace(pairs[i+1]))
-	}
-	return b.String()
-}
-
+// add takes the names and the values of the labels in turn. They keep this order, which scripts may rely on.
 func (m *metric) add(value float64, pairs ...string) {
-	l := labels(pairs...)
-	for i := range m.samples {
-		if have := &m.samples[i]; have.labels == l {
-			if m.least {
-				have.value = min(have.value, value)
-			} else {
-				have.value = max(have.value, value)
-			}
-			return
-		}
+	key := strings.Join(pairs, "\x00")
+	if have := m.samples[key]; have != nil && (value < have.GetGauge().GetValue()) != m.least {
+		return
 	}
-	m.samples = append(m.samples, sample{l, value})
+	sample := &dto.Metric{Gauge: &dto.Gauge{Value: &value}, Counter: &dto.Counter{Value: &value}}
+	for pair := range slices.Chunk(pairs, 2) {
+		sample.Label = append(sample.Label, &dto.LabelPair{Name: &pair[0], Value: &pair[1]})
+	}
+	m.samples[key] = sample
 }
 
 // families are the metrics in print order.
@@ -58,7 +43,7 @@ func (f *families) get(name, help string) *metric {
 			return m
 		}
 	}
-	m := &metric{name: name, help: help}
+	m := &metric{name: name, help: help, samples: map[string]*dto.Metric{}}
 	f.list = append(f.list, m)
 	return m
 }
@@ -104,20 +89,23 @@ func WriteMetrics(w io.Writer, views []*model.Snapshot, failed map[string]error,
 			partitionMetrics(f, &s.PartitionRings[i])
 		}
 	}
-	var b strings.Builder
+	return f.write(w)
+}
+
+func (f *families) write(w io.Writer) error {
 	for _, m := range f.list {
-		slices.SortFunc(m.samples, func(a, b sample) int { return strings.Compare(a.labels, b.labels) })
-		fmt.Fprintf(&b, "# HELP %s %s\n# TYPE %s gauge\n", m.name, m.help, m.name)
-		for _, s := range m.samples {
-			if s.labels == "" {
-				fmt.Fprintf(&b, "%s %g\n", m.name, s.value)
-			} else {
-				fmt.Fprintf(&b, "%s{%s} %g\n", m.name, s.labels, s.value)
-			}
+		family := &dto.MetricFamily{Name: &m.name, Help: &m.help, Type: dto.MetricType_GAUGE.Enum()}
+		if m.counter {
+			family.Type = dto.MetricType_COUNTER.Enum()
+		}
+		for _, key := range slices.Sorted(maps.Keys(m.samples)) {
+			family.Metric = append(family.Metric, m.samples[key])
+		}
+		if _, err := expfmt.MetricFamilyToText(w, family); err != nil {
+			return err
 		}
 	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	return nil
 }
 
 const verdictHelp = "0 OK, 1 WARNING, 2 UNKNOWN, 3 CRITICAL."
