@@ -158,7 +158,7 @@ func (f *forecast) act(p *Pod, t *Turn, step Step) Result {
 			h.Until = cmp.Or(h.Since, f.now).Add(f.Drain(h))
 		}
 		t.Drain = max(t.Drain, model.Duration(h.Until.Sub(f.now).Round(time.Second)))
-		r.Done, r.Waits = f.reached(h.Until), "queries need it until blocks have its data"
+		r.Done = f.reached(h.Until)
 	case Shutdown:
 		p.Writable, p.Process, p.Liveness = nil, Down, 0
 	default:

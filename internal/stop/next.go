@@ -82,6 +82,8 @@ func (u *Unit) next() Step {
 	case u.at(model.HandoverUndoing):
 		return u.undo()
 	case len(u.State) == 0, final && u.Want == Leave:
+	case u.at(model.HandoverDrained) && u.pending(u.State[0]):
+		return stuck(u.State[0].Waits) // of its failed shutdown
 	case slices.ContainsFunc(u.State, u.pending):
 		// Kubernetes may still act on the approval, so neither the record nor the preparation may go.
 		if final || u.Want != Restart {
@@ -155,7 +157,7 @@ func (u *Unit) turn() (step Step) {
 	case u.Mode == Paused:
 		return stuck("the guard is paused; ringctl guard resume continues")
 	case u.By == Later:
-		return wait("Kubernetes has not asked to stop it yet")
+		return wait("its turn has not come yet")
 	case u.Behind != "":
 		return wait(u.Behind)
 	}
@@ -217,8 +219,8 @@ func (u *Unit) exit() Step {
 			return stuck(reason)
 		}
 	}
+	uploading := wait(strings.Join(append([]string{"it is uploading its data, and stops afterwards"}, u.Costs()...), "; "))
 	for i, h := range u.State {
-		uploading := wait(strings.TrimSuffix("it is uploading its data, and stops afterwards; "+h.GapText(), "; "))
 		switch r, asked := u.result(Shutdown, h); {
 		case asked:
 			u.State[i].Waits = cmp.Or(r.Waits, uploading.Waits)
@@ -326,7 +328,8 @@ func (u *Unit) Lease() Upkeep {
 // Absent reports whether queries may not find its data, whatever the rings show. Other stops count it as stopped even
 // if its lease has expired, as in an outage of all callers.
 func (u *Unit) Absent() bool {
-	return u.at(model.HandoverExiting) || (u.Process >= Gone && slices.ContainsFunc(u.State, u.inGap))
+	exits := u.at(model.HandoverExiting) && slices.ContainsFunc(u.State, shutsDown)
+	return exits || (u.Process >= Gone && slices.ContainsFunc(u.State, u.inGap))
 }
 
 func (u *Unit) inGap(h model.Handover) bool {

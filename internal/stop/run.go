@@ -118,6 +118,21 @@ func (u *Unit) Observe(views []*model.Snapshot, grace *time.Duration) {
 	}
 }
 
+// Costs describes what a stop of the unit costs although it is safe.
+func (u *Unit) Costs() (out []string) {
+	for _, h := range slices.Concat(u.State, u.Plan) {
+		if gap := h.GapText(); gap != "" {
+			out = append(out, gap)
+		}
+		if shutsDown(h) && u.Liveness > 0 {
+			out = append(out, fmt.Sprintf("a liveness probe on /ready restarts %s if its upload takes more than %s; "+
+				"remove that probe", h.ID, u.Liveness))
+		}
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
 // Cluster carries out the actions on instances. *client.Client implements it.
 type Cluster interface {
 	DrainHandover(context.Context, []*model.Snapshot, *model.Handover, []model.Handover) error
@@ -139,11 +154,7 @@ func Perform(ctx context.Context, c Cluster, views []*model.Snapshot, u *Unit, s
 	case Clean:
 		r.Done, err = c.CleanHandover(ctx, views, h)
 	default:
-		h.Asked = u.Now // so that only the holder of the claim sends the request for a shutdown
-		if step.Action == Shutdown {
-			h.Asked = time.Time{}
-		}
-		if r.Done, err = c.ExitHandover(ctx, views, h); err != nil {
+		if r.Done, err = c.ExitHandover(ctx, views, step.Request(u.Now)); err != nil {
 			r.Waits = "its upload is not certain: "
 		}
 	}
@@ -154,6 +165,16 @@ func Perform(ctx context.Context, c Cluster, views []*model.Snapshot, u *Unit, s
 		r.Done, r.Stuck, r.Waits = false, true, r.Waits+FirstLine(err)
 	}
 	return r, err
+}
+
+// Request returns the handover for [Cluster].ExitHandover, which sends a request for a shutdown unless a recent one is
+// recorded. Only the step with the claim may send it.
+func (s Step) Request(now time.Time) *model.Handover {
+	s.Handover.Asked = now
+	if s.Action == Shutdown {
+		s.Handover.Asked = time.Time{}
+	}
+	return &s.Handover
 }
 
 // FirstLine shortens an error, which may have a line for each node.
