@@ -2,6 +2,7 @@ package client
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
 	"github.com/ringctl/ringctl/client/internal/cluster"
@@ -70,20 +71,33 @@ func (c *Client) connect() {
 		c.prober.URLs, c.leases.NoGossip = cfg.HTTP, true
 		httpTunnel = nil // the user has named URLs that are valid here
 	case cfg.Platform != nil:
-		nodes.Discover, c.prober.Pods = cfg.Platform.Seeds, cfg.Platform.Pods
-		if p, ok := cfg.Platform.(LeasePlatform); ok {
-			c.leases.Platform = p.UpdateLeases
-		}
-		if p, ok := cfg.Platform.(GuardedPlatform); ok {
-			c.prober.Refusal = p.LastRefusal
-		}
-		if p, ok := cfg.Platform.(HandoverPlatform); ok {
-			c.prober.Handovers = p.Handovers
-		}
+		nodes.Discover = cfg.Platform.Seeds
 	case cfg.Join:
 		c.watcher.Join = nodes
 	}
+	if platform := cmp.Or(cfg.Platform, cfg.Pods); platform != nil {
+		c.usePlatform(platform)
+	}
 	c.net.HTTP = cmp.Or(cfg.HTTPClient, transport.NewHTTPClient(cfg.TLS, cfg.Timeout, httpTunnel))
+}
+
+// usePlatform reads from a platform whatever it offers.
+func (c *Client) usePlatform(platform Platform) {
+	c.prober.Pods = platform.Pods
+	if p, ok := platform.(LeasePlatform); ok {
+		c.leases.Platform = p.UpdateLeases
+	}
+	if p, ok := platform.(GuardedPlatform); ok {
+		c.prober.Refusal = p.LastRefusal
+	}
+	if p, ok := platform.(HandoverPlatform); ok {
+		c.prober.Handovers = p.Handovers
+	}
+	if p, ok := platform.(interface {
+		Guard(context.Context) (*model.Guard, error)
+	}); ok {
+		c.prober.Guard = p.Guard
+	}
 }
 
 // Config returns the configuration, defaults included.

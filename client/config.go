@@ -116,6 +116,9 @@ type Config struct {
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
 	// Platform replaces Seeds, HTTP and Dial.
 	Platform Platform
+	// Pods is the platform of a cluster that is reached in another way, such as by Consul. It shows the volumes of the
+	// processes and the guard.
+	Pods Platform
 }
 
 // validate returns all faults of the configuration.

@@ -12,11 +12,13 @@ import (
 	"github.com/ringctl/ringctl/client/internal/jobs"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/internal/stop"
 )
 
-// Each method in this file makes the one step of a [model.Handover] that is due in views that were just read, and does
-// not wait. All can be repeated, also by two callers at once. They take no lease: a drain may last for hours, and the
-// rings show it.
+// Each method in this file is an action of the procedure in package stop, which alone orders them and sets the
+// stages. It makes the one step of a [model.Handover] that is due in views that were just read, and does not wait.
+// All can be repeated, also by two callers at once. They take no lease: a drain may last for hours, and the rings
+// show it.
 
 // DrainHandover takes the work away from an instance that leaves for good, and sets the stage and the wait. all are the
 // handovers that run at the same time, in the order of their start. Its checks are those of [Client.PlanInstanceDrain],
@@ -24,7 +26,11 @@ import (
 func (c *Client) DrainHandover(ctx context.Context, views []*model.Snapshot, h *model.Handover,
 	all []model.Handover) error {
 	r := &planViews{c.cluster.ViewsOf(views)}
-	h.Stage, h.Until = model.HandoverDraining, time.Time{}
+	*h = stop.AfterDrain(*h, false)
+	h.Waits, h.Until = stop.Follows(*h, all), time.Time{}
+	if h.Waits != "" {
+		return nil
+	}
 	var earlier []model.Lease // they count as read-only before the views show it
 	for _, other := range all {
 		if other.ID == h.ID {
@@ -33,13 +39,6 @@ func (c *Client) DrainHandover(ctx context.Context, views []*model.Snapshot, h *
 		if !other.Final || other.Ring != h.Ring {
 			continue
 		}
-		if other.Gap > 0 { // each takes copies along that queries cannot replace yet
-			h.Waits, h.Until = "it follows "+other.ID, other.Until
-			if !h.Until.IsZero() {
-				h.Waits += " at " + model.FormatTime(h.Until)
-			}
-			return nil
-		}
 		earlier = append(earlier, model.Lease{Job: string(DrainInstance), Instances: []string{other.ID}})
 	}
 	if h.Partitions != "" {
@@ -47,7 +46,9 @@ func (c *Client) DrainHandover(ctx context.Context, views []*model.Snapshot, h *
 		stays := func(owner string) bool {
 			id, _, _ := strings.Cut(owner, "/")
 			registered := r.InAnyView(h.Ring, id, func(*model.Instance) bool { return true })
-			return registered && !slices.ContainsFunc(all, func(o model.Handover) bool { return o.ID == id && o.Final })
+			return registered && !slices.ContainsFunc(all, func(o model.Handover) bool {
+				return o.ID == id && o.Final && o.Stage != model.HandoverUndoing
+			})
 		}
 		if !slices.ContainsFunc(owners, stays) {
 			h.ClosesPartition = true
@@ -68,9 +69,7 @@ func (c *Client) DrainHandover(ctx context.Context, views []*model.Snapshot, h *
 		return err
 	}
 	h.Waits, h.Until = s.Next, s.Until
-	if s.Done {
-		h.Stage, h.Waits = model.HandoverDrained, ""
-	}
+	*h = stop.AfterDrain(*h, s.Done)
 	return nil
 }
 
@@ -166,28 +165,24 @@ func (c *Client) ExitHandover(ctx context.Context, views []*model.Snapshot, h *m
 }
 
 // ExitStage returns the stage to which [Client.ExitHandover] leads.
-func ExitStage(h *model.Handover) model.HandoverStage {
-	if h.Flush && jobs.ExitOf(h).Shutdown != "" {
-		return model.HandoverExiting
-	}
-	return model.HandoverPrepared
-}
+func ExitStage(h *model.Handover) model.HandoverStage { return stop.ExitStage(*h) }
 
 // UndoHandover gives its work back to an instance that stays after all, and reports whether it has all of it. If that
 // needs a restart, it sets the stage [model.HandoverExiting].
 func (c *Client) UndoHandover(ctx context.Context, views []*model.Snapshot, h *model.Handover) (done bool, err error) {
 	r := &planViews{c.cluster.ViewsOf(views)}
+	if h.Stage == model.HandoverPrepared || h.Stage == model.HandoverUndoing {
+		// A refusal must not keep the instance from its work. If it stays prepared, it only uploads at its next stop.
+		if err := jobs.CancelExit(ctx, c.net, r.Views, h); err != nil && model.CodeOf(err) != model.CodeRefused {
+			return false, err
+		}
+	}
 	return c.undoOnce(ctx, &jobs.Run{Job: &jobs.Job{Key: h.Ring}, Cluster: c.cluster}, r, h)
 }
 
 func (c *Client) undoOnce(ctx context.Context, run *jobs.Run, r *planViews, h *model.Handover) (done bool, err error) {
-	if h.Stage == model.HandoverPrepared {
-		if err := jobs.CancelExit(ctx, c.net, r.Views, h); err != nil {
-			return false, err
-		}
-	}
 	if h.ClosesPartition && !r.hasPartition(h) && h.Stage != model.HandoverGone { // an owner creates it when it starts
-		h.Stage = model.HandoverExiting
+		*h = stop.NeedsRestart(*h)
 		return false, nil
 	}
 	if h.BecomesReadOnly() && r.InAnyView(h.Ring, h.ID, func(i *model.Instance) bool { return i.ReadOnly }) {

@@ -150,23 +150,25 @@ func (d *instanceDrain) poll(ctx context.Context, run *jobs.Run, r *cluster.View
 		return d.pollUndo(ctx, run, r)
 	case !d.exits():
 		return (&jobs.InstanceDrain{ID: d.h.ID, Product: d.h.Product}).PollReadOnly(ctx, run, r)
-	case d.drained == nil:
-		s, err := d.client.drainOnce(ctx, run, r, &d.h)
-		if err != nil || !s.Done {
-			return s, err
-		}
-		d.drained = s
-		if d.h.ClosesPartition { // the views are older than its last step
-			return &jobs.Status{ID: s.ID, Steps: s.Steps, Next: "its partition is drained"}, nil
-		}
 	}
-	s := &jobs.Status{ID: d.h.ID, Steps: slices.Clone(d.drained.Steps), Done: true}
-	return s, run.Leave(ctx, r, s, &d.h)
+	return run.Leave(ctx, r, &d.h, func(h *model.Handover) (s *jobs.Status, err error) {
+		if s = d.drained; s == nil {
+			s, err = d.client.drainOnce(ctx, run, r, h)
+		}
+		if err == nil && s.Done {
+			d.drained = s
+		}
+		return s, err
+	})
 }
 
 func (d *instanceDrain) pollUndo(ctx context.Context, run *jobs.Run, r *cluster.Views) (*jobs.Status, error) {
 	h := d.h
-	h.Stage = model.HandoverPrepared // an earlier run may have come so far
+	if h.Flush && r.All[0].Obstacle(&h) == "" { // an earlier run may have prepared it
+		if err := jobs.CancelExit(ctx, d.client.net, r, &h); err != nil {
+			return nil, err
+		}
+	}
 	done, err := d.client.undoOnce(ctx, run, &planViews{r}, &h)
 	s := &jobs.Status{ID: h.ID, Done: done, Next: "the change is spreading"}
 	switch {
@@ -191,7 +193,9 @@ func (d *instanceDrain) checks(r *planViews, others []model.Lease) []Check {
 		return block("present", "it is shutting down, which cannot be undone; restart its process when it has left the ring")
 	case !r.running(key, id):
 		return block("running", "its process does not respond. Start it, or pass its --http-port; ringctl forget removes one that is lost")
-	case !d.h.Flush && !d.h.BecomesReadOnly():
+	case !d.undo && v.Obstacle(&d.h) != "":
+		return block("product", v.Obstacle(&d.h))
+	case d.h.Stage == "" && !d.h.Flush && !d.h.BecomesReadOnly(): // no handover was planned
 		return block("product",
 			"ringctl knows no drain for "+described.Title+"; check ringctl can-stop, and stop it gracefully")
 	case d.undo && entry.Excluded():

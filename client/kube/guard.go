@@ -68,7 +68,7 @@ func (c *Cluster) Guard(ctx context.Context) (*model.Guard, error) {
 		g.State = model.GuardGone
 	case off:
 		g.State = model.GuardOff
-	case g.PausedBy != "" && g.State != model.GuardOff:
+	case g.PausedBy != "":
 		g.State = model.GuardPaused
 	}
 	g.Namespace = c.target.Namespace

@@ -52,7 +52,8 @@ func (c *Cluster) UpdateLeases(ctx context.Context, update func(value []byte) ([
 
 // UpdateRollout is [Cluster.UpdateLeases] for the progress of ringctl rollout in a ring.
 func (c *Cluster) UpdateRollout(ctx context.Context, ring string, update func(value []byte) ([]byte, error)) error {
-	return c.update(ctx, storedValue{leaseName, fmt.Sprintf("ringctl/rollout-%.8x", sha256.Sum256([]byte(ring)))}, update)
+	annotation := fmt.Sprintf("ringctl/rollout-%.8x", sha256.Sum256([]byte(c.target.Selector+ring)))
+	return c.update(ctx, storedValue{leaseName, annotation}, update)
 }
 
 // LastRefusal returns the last refusal of the namespace's guard; nil if there is none, or if it cannot be read.

@@ -179,6 +179,8 @@ func (h *Handover) Text() string {
 // Handovers returns those that the guard carries out: none if it is off or gone. A guard of an earlier release has no
 // heartbeat, so there, one that it has not stored for an hour is left out.
 func (s *Snapshot) Handovers() []Handover {
-	abandoned := func(h Handover) bool { return s.Guard().inactive() || s.At.Sub(h.At) > refusalLife }
+	abandoned := func(h Handover) bool {
+		return s.Guard().inactive() || (s.Guard() == nil && s.At.Sub(h.At) > refusalLife)
+	}
 	return slices.DeleteFunc(slices.Clone(s.Probes().Handovers), abandoned)
 }

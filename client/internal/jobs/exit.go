@@ -14,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/internal/product"
+	"github.com/ringctl/ringctl/internal/stop"
 )
 
 // ExitOf returns the description of the exit in a handover.
@@ -82,30 +83,65 @@ func CancelExit(ctx context.Context, n *transport.Network, r *cluster.Views, h *
 	return nil
 }
 
-// Leave adds the last stage to a drain that is done: if the process can stop, it makes the instance exit.
-func (run *Run) Leave(ctx context.Context, r *cluster.Views, s *Status, h *model.Handover) error {
-	if h.Stage != model.HandoverExiting {
-		if run.judgeStop(s, r, model.StopRequest{IDs: []string{h.ID}, Uploads: true}); !s.CanStop {
-			return nil
+// Leave makes one pass of the procedure for an instance that the user stops afterwards. The cluster shows its progress, so
+// h is the only store, and the lease is that of the job. drain is the action [stop.Drain].
+func (run *Run) Leave(ctx context.Context, r *cluster.Views, h *model.Handover,
+	drain func(*model.Handover) (*Status, error)) (s *Status, err error) {
+	s = &Status{ID: h.ID}
+	if run.status != nil {
+		s.Steps = slices.DeleteFunc(slices.Clone(run.status.Steps), func(step Step) bool { return step.Stage == StageExit })
+	}
+	u := stop.Unit{Now: r.Now, State: []model.Handover{*h}, Want: stop.Leave, Told: run.told}
+	if u.Observe(r.All, nil); u.Process == stop.Down && run.status == nil && ExitOf(h).Shutdown != "" {
+		h.Asked = r.Now
+		u.State[0] = stop.NeedsRestart(*h) // an earlier run has shut it down
+	}
+	refused := false
+	step, _ := stop.Run(&u, nil, func(step stop.Step) stop.Result {
+		result := stop.Result{Step: step}
+		switch h := &result.Handover; {
+		case err != nil:
+		case step.Action == stop.Drain:
+			var drained *Status
+			if drained, err = drain(h); err == nil {
+				s.Steps, s.Until, s.pause = slices.Clone(drained.Steps), drained.Until, drained.pause
+				result.Done, result.Waits = drained.Done, drained.Next
+			}
+		case step.Action == stop.Hold:
+			run.judgeStop(s, r, model.StopRequest{IDs: []string{s.ID}, Uploads: true})
+			result.Done, result.Waits, refused = s.CanStop, s.Next, !s.CanStop
+		default:
+			result.Done, err = run.tell(ctx, r, step)
 		}
+		return result
+	})
+	*h, s.Next = u.State[0], ""
+	s.CanStop, s.Done = step.Action == stop.Stop, step.Action == stop.Stop || refused
+	switch {
+	case err == nil && u.Obstacle != "":
+		err = model.Fail(model.CodeRefused, "drain "+h.ID, "", "%s", u.Obstacle)
+	case s.CanStop:
+		s.stage(StageExit, "", "its shutdown leaves no data behind")
+		s.Next = strings.TrimSuffix(h.ID+" can stop now; "+h.GapText(), "; ")
+	case u.Absent():
+		s.stage(StageExit, step.Waits, "")
+	default:
+		s.Next = step.Waits
 	}
-	ready, err := Exit(ctx, run.Cluster.Net, r, h)
-	if err != nil {
-		return err
-	}
-	if request := cmp.Or(ExitOf(h).Prepare, ExitOf(h).Shutdown); request != "" && h.Stage != model.HandoverExiting {
+	return s, err
+}
+
+// tell carries out an action of the exit, and reports the first request.
+func (run *Run) tell(ctx context.Context, r *cluster.Views, step stop.Step) (ready bool, err error) {
+	h := step.Request(r.Now)
+	ready, err = Exit(ctx, run.Cluster.Net, r, h)
+	request := cmp.Or(ExitOf(h).Prepare, ExitOf(h).Shutdown)
+	if err == nil && request != "" && !run.told && step.Action != stop.Verify {
+		run.told = true
 		run.made(Change{ID: h.ID, Before: "serving", After: "told to leave (" + request + ")", Written: r.Now,
 			Sent: []string{h.ID}, Total: 1})
 	}
-	h.Stage = model.HandoverExiting
-	s.Done, s.CanStop, s.Next = ready, ready, ""
-	if !ready {
-		s.stage(StageExit, "it is uploading its data", "")
-		return nil
-	}
-	s.stage(StageExit, "", "its shutdown leaves no data behind")
-	s.Next = strings.TrimSuffix(h.ID+" can stop now; "+h.GapText(), "; ")
-	return nil
+	return ready, err
 }
 
 func silent(id string) error {

@@ -107,6 +107,7 @@ type Run struct {
 	leaseID string
 	status  *Status // of the last poll
 	changes int
+	told    bool // the instance of a drain was told to leave
 }
 
 // Finish runs the job until it is done, and returns the last status with its views. It retries while the cluster

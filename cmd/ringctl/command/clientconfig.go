@@ -49,6 +49,15 @@ func (c *connection) config(ctx context.Context) (client.Config, error) {
 	if cfg.TLS, err = c.loadTLS(ctx, cfg.Platform); err != nil {
 		return cfg, usageError("%w", err)
 	}
+	if cfg.Platform != nil && (len(cfg.Etcd) > 0 || cfg.Consul != "") {
+		cfg.Platform, cfg.Pods, cfg.Dial = nil, cfg.Platform, cfg.Platform.Dial
+	}
+	if cluster, ok := cfg.Pods.(*kube.Cluster); ok {
+		if _, err := cluster.ListPods(ctx, time.Second); err != nil { // without them, a stop would seem to lose nothing
+			return cfg, model.Fail(model.CodeNoView, "", "", "%w", err)
+		}
+	}
+	cfg.Pods = cmp.Or(cfg.Pods, c.inside)
 	return cfg, c.addFacts(&cfg)
 }
 

@@ -109,7 +109,9 @@ func (c *connection) parseFlags(all *pflag.FlagSet) error {
 	if err := c.checkValues(); err != nil {
 		return err
 	}
-	if selected := c.selected(); len(selected) > 1 {
+	// --kube adds the pods to the rings in a store.
+	withPods := c.kube != "" && (len(c.etcd) > 0 || c.consul != "")
+	if selected := c.selected(); len(selected) > 2 || (len(selected) == 2 && !withPods) {
 		return usageError("%s select different clusters; use only one of them", strings.Join(selected, " and "))
 	}
 	if err := c.useContext(); err != nil {
