@@ -3,6 +3,7 @@ package command
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"os/exec"
@@ -12,27 +13,23 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
-	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/rollout"
 )
 
 // rolloutStep is one batch of a rollout: a document of kind RolloutPlan.
-type rolloutStep struct {
-	Name    string   `json:"name"`
-	Members []string `json:"members"`
-	// Done is true when the batch has restarted and is healthy.
-	Done bool `json:"done"`
-}
+type rolloutStep = rollout.Batch
 
 // rolloutOptions are the flags of ringctl rollout.
 type rolloutOptions struct {
 	*factory
-	by, command    string
-	stableFor, max time.Duration
-	lease          client.LeaseRequest
-	strict         bool
+	by, command       string
+	stableFor, max    time.Duration
+	lease             client.LeaseRequest
+	strict, fromStart bool
 }
 
 func newRolloutCommand(f *factory) *cobra.Command {
@@ -50,6 +47,8 @@ batch, ringctl
 
 On Kubernetes, an instance that would return without its disk first uploads its recent data, and the next batch waits
 until queries find that.
+
+After Ctrl-C or a crash, the same command continues where it stood, for an hour. After a failure, it starts over.
 
 It stops at the first batch that does not become healthy within --max. Without --run, it prints the batches and whether the
 first one can stop; the exit code is 1 if it cannot.`,
@@ -70,9 +69,11 @@ first one can stop; the exit code is 1 if it cannot.`,
 	flags.DurationVar(&o.stableFor, "stable-for", 30*time.Second, "how long the ring must be stable before and after each step")
 	flags.DurationVar(&o.max, "max", 15*time.Minute, "how long a batch can take to become healthy")
 	flags.StringVar(&o.lease.Reason, "reason", "", "reason for the leases, which other callers see")
+	flags.BoolVar(&o.fromStart, "from-start", false, "also restart the batches that an interrupted run has finished")
 	addStrictFlag(c, &o.strict)
 	addHolderFlag(c, &o.lease.Holder)
-	return withRules(c, warn(requires("stable-for max reason holder", "run")), warn(unused("kafka-config")))
+	return withRules(c, requires("from-start", "run"),
+		warn(requires("stable-for max reason holder", "run")), warn(unused("kafka-config")))
 }
 
 func (o *rolloutOptions) run(ctx context.Context, name string) error {
@@ -104,12 +105,41 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 	if err := o.checkWritable("rollout"); err != nil {
 		return err
 	}
-	for i := range steps {
-		if err := o.restart(ctx, name, &steps[i]); err != nil {
-			return errors.Join(err, o.out.print(rolloutDocument(steps)))
+	cl, err := o.cluster.client(ctx)
+	if err != nil {
+		return err
+	}
+	o.lease.Reason = cmp.Or(o.lease.Reason, "rollout of "+name)
+	r := rollout.Rollout{Client: cl, Key: fmt.Sprintf("%x", sha256.Sum256([]byte(o.command))), FromStart: o.fromStart,
+		Lease: o.lease, Strict: o.strict, Max: o.max, Restart: o.restart, Say: o.out.message,
+		Store:     o.store(ctx, cl.Config(), ring.Key),
+		Judged:    func(result *model.StopResult) { o.out.notes(document.FactLines(result.Facts)...) },
+		AwaitTurn: func(ctx context.Context, req model.StopRequest) error { return o.waitFor(ctx, converged, canStop(req)) },
+		AwaitHealthy: func(ctx context.Context, b rollout.Batch) error {
+			healthy := []condition{converged}
+			for _, id := range b.Members {
+				healthy = append(healthy, inEveryView(func(v *model.Snapshot) (bool, string) { return joined(v, name, id) }))
+			}
+			return o.waitFor(ctx, healthy...)
+		}}
+	return errors.Join(r.Run(ctx, steps), o.out.print(rolloutDocument(steps)))
+}
+
+// store returns the first place for the progress that can be written: the namespace, this machine, or none.
+func (o *rolloutOptions) store(ctx context.Context, cfg client.Config, key string) rollout.Store {
+	type update = func([]byte) ([]byte, error)
+	rewrite := func(value []byte) ([]byte, error) { return append([]byte{}, value...), nil }
+	name := fmt.Sprint("rollout ", key, cfg.Seeds, cfg.HTTP, cfg.Etcd, cfg.Consul, cfg.Label)
+	if cluster, ok := cmp.Or(cfg.Platform, cfg.Pods).(*kube.Cluster); ok {
+		if name += cluster.Name(); cluster.UpdateRollout(ctx, key, rewrite) == nil {
+			return func(ctx context.Context, u update) error { return cluster.UpdateRollout(ctx, key, u) }
 		}
 	}
-	return o.out.print(rolloutDocument(steps))
+	if err := o.dirs.UpdateMark(ctx, name, rewrite); err != nil {
+		o.out.message("warning: an interrupted rollout will start over: %v", err)
+		return func(_ context.Context, u update) error { _, err := u(nil); return err }
+	}
+	return func(ctx context.Context, u update) error { return o.dirs.UpdateMark(ctx, name, u) }
 }
 
 // rolloutSteps divides a ring into batches that restart together.
@@ -144,24 +174,15 @@ func (o *rolloutOptions) checkFirst(ctx context.Context, ring string, first roll
 	if err != nil {
 		return err
 	}
-	if ok, why := o.canStop(first.Members)(views); !ok {
+	req := model.StopRequest{IDs: first.Members, Exclusive: true, Strict: o.strict, Uploads: true}
+	if ok, why := canStop(req)(views); !ok {
 		return &model.Error{Code: model.CodeNo, Op: "rollout " + ring, Err: errors.New(why)}
 	}
 	return nil
 }
 
-// restart restarts one batch.
-func (o *rolloutOptions) restart(ctx context.Context, ring string, s *rolloutStep) error {
-	o.out.message("%s: waiting until %s can stop", s.Name, model.Plural(len(s.Members), "instance"))
-	release, err := o.awaitTurn(ctx, ring, s)
-	if err != nil {
-		return fmt.Errorf("%s cannot stop: %w", s.Name, err)
-	}
-	defer release()
-	gap, err := o.upload(ctx, s)
-	if err != nil {
-		return fmt.Errorf("%s cannot upload its data: %w", s.Name, err)
-	}
+// restart runs the command for one batch.
+func (o *rolloutOptions) restart(ctx context.Context, s rolloutStep) error {
 	o.out.message("%s: restarting %s", s.Name, strings.Join(s.Members, " "))
 	cmd := exec.CommandContext(ctx, "sh", "-c", o.command)
 	cmd.Env = append(cmd.Environ(), "RINGCTL_BATCH="+s.Name, "RINGCTL_MEMBERS="+strings.Join(s.Members, " "))
@@ -169,79 +190,7 @@ func (o *rolloutOptions) restart(ctx context.Context, ring string, s *rolloutSte
 	if err := cmd.Run(); err != nil {
 		return &model.Error{Code: model.CodeNo, Op: "rollout " + s.Name, Err: fmt.Errorf("the command failed: %w", err)}
 	}
-	visible := time.Now().Add(gap)
-	restarted := []condition{converged}
-	for _, id := range s.Members {
-		restarted = append(restarted, inEveryView(func(v *model.Snapshot) (bool, string) { return joined(v, ring, id) }))
-	}
-	if err := o.waitFor(ctx, restarted...); err != nil {
-		return fmt.Errorf("%s did not become healthy: %w", s.Name, err)
-	}
-	s.Done = true
-	o.out.message("%s: healthy", s.Name)
-	if time.Now().Before(visible) { // the next batch has the only copies that queries find
-		o.out.message("%s: waiting until queries find its upload at %s", s.Name, model.FormatTime(visible))
-	}
-	return clock.Sleep(ctx, time.Until(visible))
-}
-
-// upload makes those instances of a batch upload their recent data that would return without it. It returns the time
-// after their stop in which queries may not find that data.
-func (o *rolloutOptions) upload(ctx context.Context, s *rolloutStep) (gap time.Duration, _ error) {
-	cl, err := o.cluster.client(ctx)
-	if err != nil {
-		return 0, err
-	}
-	views, _, err := o.cluster.views(ctx)
-	if err != nil {
-		return 0, err
-	}
-	var uploads []condition
-	for _, id := range s.Members {
-		for _, h := range model.Representative(views).PlanHandovers(id, false) {
-			gap = max(gap, time.Duration(h.Gap))
-			o.out.message("%s", strings.TrimSuffix(id+" returns without its disk, so it uploads its data; "+h.GapText(), "; "))
-			uploads = append(uploads, func(views []*model.Snapshot) (bool, string) {
-				ready, err := cl.ExitHandover(ctx, views, &h)
-				if err != nil {
-					return false, err.Error()
-				}
-				return ready, id + " is uploading its data"
-			})
-		}
-	}
-	if len(uploads) > 0 {
-		w := waiter{out: o.out, conditions: uploads, max: o.max, interval: time.Second}
-		_, _, err = w.wait(ctx, o.cluster)
-	}
-	return gap, err
-}
-
-// awaitTurn waits until a batch can stop and takes its lease. If another caller is faster, it waits again.
-func (o *rolloutOptions) awaitTurn(ctx context.Context, ring string, s *rolloutStep) (release func(), err error) {
-	cl, err := o.cluster.client(ctx)
-	if err != nil {
-		return nil, err
-	}
-	lease, stop := o.lease, model.StopRequest{IDs: s.Members, Strict: o.strict, Uploads: true}
-	// If ringctl is killed, the lease must outlast the restart that it has started.
-	lease.Reason, lease.Duration = cmp.Or(lease.Reason, "rollout of "+ring), min(o.max+time.Minute, client.MaxLease)
-	for end := time.Now().Add(o.max); ; {
-		if err := o.waitFor(ctx, converged, o.canStop(s.Members)); err != nil {
-			return nil, err
-		}
-		result, h, err := cl.HoldStop(ctx, stop, lease) // it checks again before it finds that there is no store
-		if err != nil {
-			return o.keepLease(ctx, nil, err)
-		}
-		if result.OK {
-			o.out.notes(document.FactLines(result.Facts)...)
-			return o.keepLease(ctx, h, nil)
-		}
-		if time.Now().After(end) {
-			return nil, model.Fail(model.CodeRefused, "rollout", "", "the ring has just changed: %s", result.Reasons[0])
-		}
-	}
+	return nil
 }
 
 func (o *rolloutOptions) waitFor(ctx context.Context, conditions ...condition) error {
@@ -251,9 +200,9 @@ func (o *rolloutOptions) waitFor(ctx context.Context, conditions ...condition) e
 }
 
 // canStop returns the condition that instances can stop together now. A restart takes them out of all their rings.
-func (o *rolloutOptions) canStop(ids []string) condition {
+func canStop(req model.StopRequest) condition {
 	return func(views []*model.Snapshot) (bool, string) {
-		result, err := model.CanStop(views, model.StopRequest{IDs: ids, Exclusive: true, Strict: o.strict, Uploads: true})
+		result, err := model.CanStop(views, req)
 		switch {
 		case err != nil:
 			return false, err.Error()

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -10,6 +11,8 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/durable"
+	"github.com/ringctl/ringctl/engine/folderlock"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 func (d Dirs) markPath(name string) string {
@@ -39,4 +42,24 @@ func (d Dirs) SetMark(name string, t time.Time) error {
 		return nil
 	}
 	return durable.WriteFile(path, []byte(t.Format(time.RFC3339Nano)))
+}
+
+// UpdateMark replaces the value under a name while no other command does. update returns nil for no change.
+func (d Dirs) UpdateMark(ctx context.Context, name string, update func(value []byte) ([]byte, error)) error {
+	if err := makeDir(d.State, "XDG_STATE_HOME", "marks"); err != nil {
+		return err
+	}
+	path := d.markPath(name)
+	lock, err := folderlock.Acquire(filepath.Dir(path))
+	for errors.Is(err, folderlock.ErrInUse) && clock.Sleep(ctx, 10*time.Millisecond) == nil {
+		lock, err = folderlock.Acquire(filepath.Dir(path))
+	}
+	if err != nil {
+		return err
+	}
+	value, _ := os.ReadFile(path) // a lost mark only repeats work
+	if value, err = update(value); err == nil && value != nil {
+		err = durable.WriteFile(path, value)
+	}
+	return errors.Join(err, lock.Close())
 }
