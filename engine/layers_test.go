@@ -202,7 +202,8 @@ var layers = map[string]string{
 	"client/internal/topic":   clientBase + " client/internal/probe engine/spanlog",
 	"client/internal/cluster": clientBase + " client/internal/source client/internal/probe engine/ring engine/partition",
 	"client/internal/watch":   clientBase + " client/internal/source client/internal/cluster engine/ring engine/partition",
-	"client/internal/jobs":    clientBase + " client/internal/source client/internal/leases client/internal/cluster engine/ring",
+	"client/internal/jobs": clientBase + " client/internal/source client/internal/leases client/internal/cluster" +
+		" engine/ring internal/stop",
 	// client and dashboard
 	"client/model":                "internal/product internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell engine/ringapi", // judges what a node knows
 	"client":                      "internal/product internal/clock internal/lease client/model engine/ring engine/partition engine/ringapi engine/gossip" + clientParts,
@@ -237,13 +238,15 @@ var layers = map[string]string{
 		" internal/explore client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
 	"cmd/ringctl/monitor": "client/model client cmd/ringctl/document cmd/ringctl/render",
 	"cmd/ringctl/command": "internal/product internal/traceapi internal/traceclient internal/tracefile internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace" +
-		" internal/clock internal/explore internal/tracetree internal/guard internal/resolve",
+		" internal/clock internal/explore internal/tracetree internal/guard internal/resolve internal/rollout",
 	"tui": "internal/product internal/humanize internal/resolve internal/traceclient internal/tracetree" +
 		" internal/clock internal/explore" +
 		" client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
-	"cmd/ringctl/settings": "engine/durable client engine/security internal/humanize", // the cluster secret
+	"cmd/ringctl/settings": "engine/durable client engine/security internal/humanize engine/folderlock" +
+		" internal/clock", // the cluster secret
 
-	"internal/guard":     "client client/model client/kube engine/naming internal/clock internal/stop internal/humanize",
+	"internal/guard":     "client client/model client/kube engine/naming internal/clock internal/stop",
+	"internal/rollout":   "client client/model internal/clock internal/stop",
 	"internal/stop":      "client/model engine/naming internal/product", // the procedure of all stops
 	"internal/kubeapi":   "engine/naming internal/clock",
 	"cmd/ringctl/render": "client engine/ring engine/partition engine/ringapi internal/yamltree",
@@ -294,7 +297,7 @@ const (
 const (
 	clientBase  = " internal/clock internal/product internal/humanize engine/naming engine/gossip engine/ringapi client/model client/internal/transport"
 	clientParts = " client/internal/transport client/internal/source client/internal/leases client/internal/probe" +
-		" client/internal/topic client/internal/cluster client/internal/watch client/internal/jobs"
+		" client/internal/topic client/internal/cluster client/internal/watch client/internal/jobs internal/stop"
 )
 
 type goPackage struct {

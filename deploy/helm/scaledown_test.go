@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -69,6 +70,10 @@ func takeBackScaleDown(t *testing.T, l *load) {
 	scaleWithoutGuard("1")
 	awaitHandovers(t, "three drains with their end", func(out string) bool { return strings.Count(out, `"until"`) == 3 })
 	awaitPartition("INACTIVE 3")
+	out, err := exec.CommandContext(t.Context(), "helm", "uninstall", "ringctl").CombinedOutput()
+	if want := "the guard is still needed"; err == nil || !strings.Contains(string(out), want) {
+		t.Fatalf("helm uninstall during a drain: got %s (error: %v), want %q", out, err, want)
+	}
 
 	scaleWithoutGuard("2")
 	awaitHandovers(t, "the end of the drains", noHandover)

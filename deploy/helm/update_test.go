@@ -2,6 +2,7 @@ package helm
 
 import (
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -41,17 +42,38 @@ func restartAllZones(t *testing.T) {
 	t.Logf("the rolling updates took %.0f s", time.Since(began).Seconds())
 }
 
+// inGuard returns the arguments of kubectl that run a subcommand of ringctl guard in one of the guard's pods.
+func inGuard(command string) []string {
+	return []string{"exec", "deployment/ringctl-guard", "--", "/ringctl", "guard", command}
+}
+
+// rollOutOnDelete starts a rollout while the guard is paused. After the first zone, it switches the guard off and kills
+// it, and then lets its successors finish.
 func rollOutOnDelete(t *testing.T) {
 	t.Helper()
 	awaitIdleGuard(t)
+	kubectl(t, inGuard("pause")...)
 	began := time.Now()
 	for _, zone := range []string{"0", "1", "2"} {
 		kubectl(t, "patch", "statefulset", zoneSet+zone, "--type=merge", "--patch", `{"spec": {
 			"updateStrategy": {"type": "OnDelete", "rollingUpdate": null},
 			"template": {"metadata": {"annotations": {"version": "next"}}}}}`)
 	}
-	await(t, "six new pods", func(out string) bool { return strings.Count(out, "next") == 6 },
-		"get", "pods", ingesters, "-o", "jsonpath={..annotations.version}")
+	versions := []string{"get", "pods", ingesters, "-o", "jsonpath={..annotations.version}"}
+	await(t, "the plan", regexp.MustCompile(`"total":[6-9]`).MatchString,
+		"get", "lease", "ringctl-refusal", "-o", "jsonpath={.metadata.annotations.ringctl/guard}")
+	if got := kubectl(t, versions...); got != "" {
+		t.Errorf("got the new pods %q while the guard is paused, want none", got)
+	}
+	await(t, "a preview of six pods", func(out string) bool { return strings.Contains(out, "6 pods in about") },
+		inGuard("preview")...)
+	kubectl(t, inGuard("resume")...)
+	await(t, "the first zone", func(out string) bool { return strings.Count(out, "next") >= 2 }, versions...)
+	kubectl(t, "label", "namespace", "guarded", "ringctl/guard=off")
+	kubectl(t, "delete", "pods", "-l", "app.kubernetes.io/name=ringctl", "--grace-period=0", "--force")
+	kubectl(t, "rollout", "status", "deployment/ringctl-guard", "--timeout=5m")
+	kubectl(t, "label", "namespace", "guarded", "ringctl/guard-")
+	await(t, "six new pods", func(out string) bool { return strings.Count(out, "next") == 6 }, versions...)
 	awaitIdleGuard(t)
 	t.Logf("the rollout by the guard took %.0f s", time.Since(began).Seconds())
 	// A replica that comes late reports the rest of a batch, so count only those of two pods.

@@ -1,9 +1,9 @@
 // Package guard answers the requests of Kubernetes to evict or delete a pod with [model.CanStop].
 //
-// Start with [New]. [Guard.Decide] judges one eviction and takes a lease for a yes. [Guard.Poll] keeps that lease until
-// the instance serves again, carries out handovers, replaces outdated pods, and forgets dead instances. A guard
-// remembers nothing that a decision depends on: each lease and each handover names its pod, so any replica continues
-// the work of one that was killed.
+// Start with [New]. [Guard.Decide] judges one request, and [Guard.Run] keeps the leases, replaces outdated pods, carries
+// out scale-downs and forgets dead instances. Both only observe the namespace (scene.go) and do what package stop
+// returns (pass.go). A guard remembers nothing that safety depends on: each lease and each handover names its pod, so
+// any replica continues the work of one that was killed.
 package guard
 
 import (
@@ -18,16 +18,24 @@ import (
 	"github.com/ringctl/ringctl/client/model"
 )
 
+// Namespace has what an observation reads. *kube.Cluster implements it.
+type Namespace interface {
+	ListPods(ctx context.Context, maxAge time.Duration) ([]kube.PodState, error)
+	StatefulSets(ctx context.Context, maxAge time.Duration, names ...string) (map[string]kube.StatefulSet, error)
+	HasRolloutOperator(ctx context.Context) (bool, error)
+	GuardOff(ctx context.Context) (bool, error)
+	UpdateGuard(ctx context.Context, update func(*model.Guard)) error
+	UpdateHandovers(ctx context.Context, update func([]model.Handover) []model.Handover) error
+}
+
 // Kubernetes is the namespace of the guard. *kube.Inside implements it.
 type Kubernetes interface {
+	Namespace
 	// Name returns the name of the namespace.
 	Name() string
-	PodStates(ctx context.Context) ([]kube.PodState, error)
+	Watch(ctx context.Context, changed func())
 	Recreates(ctx context.Context, pod string) (bool, error)
-	Wanted(ctx context.Context, set string) (*kube.Ordinals, error)
 	Delete(ctx context.Context, pod kube.PodState) error
-	UpdateHandovers(ctx context.Context, update func([]model.Handover) []model.Handover) error
-	ManualSets(ctx context.Context) (map[string]kube.ManualSet, error)
 	Evict(ctx context.Context, pod kube.PodState) error
 	Record(ctx context.Context, e kube.PodEvent) error
 	StoreRefusal(ctx context.Context, r model.Refusal) error
@@ -72,6 +80,12 @@ type Config struct {
 	Log *slog.Logger
 }
 
+// Tasks returns the modes of the optional tasks by the names of their flags.
+func (c *Config) Tasks() map[string]*Mode {
+	return map[string]*Mode{"deletions": &c.Deletions, "rollouts": &c.Rollouts, "scale-downs": &c.ScaleDowns,
+		"flushes": &c.Flushes}
+}
+
 // Guard decides about evictions. Its methods are safe for concurrent use, except that polls must not overlap.
 type Guard struct {
 	cfg   Config
@@ -89,9 +103,11 @@ type Guard struct {
 	woken chan struct{}
 	// polled are the IDs of the guard's leases at the previous poll.
 	polled map[string]bool
-	// rolling is true if that poll has left outdated pods to replace, and handing if a step of a handover is due.
-	rolling, handing bool
-	record           *recorder
+	// busy is true if a step may be due before the next idle poll.
+	busy atomic.Bool
+	// By the UID of a pod, told has the time of its last preparation, and asked the refused deletions of a controller.
+	told, asked sync.Map
+	record      *recorder
 
 	mu   sync.Mutex
 	last *rings // of the latest poll; nil if that failed
@@ -104,13 +120,15 @@ func New(cfg Config) *Guard {
 	return g
 }
 
+// handsOver reports whether the guard may start handovers, and therefore delete pods.
+func (g *Guard) handsOver() bool { return g.cfg.ScaleDowns == Enforcing || g.cfg.Flushes == Enforcing }
+
+func (g *Guard) observe(ctx context.Context) (*scene, error) {
+	return observe(ctx, &g.cfg, g.cfg.Kubernetes, g.rings.get)
+}
+
 func (g *Guard) readPods(ctx context.Context) (podList, error) {
-	states, err := g.cfg.Kubernetes.PodStates(ctx)
-	pods := make(podList, len(states))
-	for _, p := range states {
-		pods[p.Name] = p
-	}
-	return pods, err
+	return podsOf(ctx, g.cfg.Kubernetes, 0)
 }
 
 func (g *Guard) readRings(ctx context.Context) (*rings, error) {

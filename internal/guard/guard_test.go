@@ -114,8 +114,8 @@ func TestLeaseEndsIfThePodDoesNotReturn(t *testing.T) {
 	w.evict(g, "ingester-2", "allowed")
 	w.change(func() {
 		delete(w.pods, "ingester-2")
-		delete(w.wanted, "ingester-2")
 	})
+	w.scale(2)
 	w.must(g.Poll(t.Context()))
 	w.equal("leases after the first poll", w.holders(), "[guard/first2/ingester-2]")
 	w.must(g.Poll(t.Context()))

@@ -2,7 +2,9 @@ package guard
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -18,12 +20,14 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/stop"
 )
 
 // foreignWorld has ingesters of another product without zones, whose pods have no volume.
 type foreignWorld struct {
 	*world
 	requests []string        // that change an ingester
+	ingester string          // further settings
 	uploaded map[string]bool // after the request for a shutdown
 }
 
@@ -69,10 +73,10 @@ func (w *foreignWorld) serve(out http.ResponseWriter, r *http.Request, name, set
 	case r.URL.Path == "/status/config":
 		_, gossip, _ := net.SplitHostPort(w.cluster.Addr(name))
 		_, port, _ := net.SplitHostPort(r.Host)
-		fmt.Fprintf(out, "target: ingester\nserver: {grpc_listen_port: %s}\nmemberlist: {bind_port: %s}\n%s\ningester:\n"+
+		fmt.Fprintf(out, "target: ingester\nserver: {grpc_listen_port: %s}\nmemberlist: {bind_port: %s}\n%s\ningester:\n%s"+
 			"  flush_all_on_shutdown: false\n  wal: {flush_on_shutdown: false}\n  lifecycler: {id: %s, "+
 			"unregister_on_shutdown: false, ring: {replication_factor: 3, zone_awareness_enabled: false}}\n",
-			port, gossip, settings, name)
+			port, gossip, settings, w.ingester, name)
 	case r.URL.Path != "/ready":
 		http.NotFound(out, r)
 	}
@@ -83,7 +87,8 @@ type foreignPlatform struct{ platform }
 func (p foreignPlatform) Pods() (pods []model.Pod) {
 	p.change(func() {
 		for name := range p.pods {
-			pods = append(pods, model.Pod{Name: name, Status: "Running", Mounts: &model.Mounts{}})
+			pods = append(pods, model.Pod{Name: name, Status: "Running", Mounts: &model.Mounts{},
+				Lifecycle: &model.PodLifecycle{Grace: time.Minute}})
 		}
 	})
 	return pods
@@ -92,6 +97,12 @@ func (p foreignPlatform) Pods() (pods []model.Pod) {
 func (p foreignPlatform) Handovers(context.Context) (all []model.Handover) {
 	p.change(func() { all = slices.Clone(p.handovers) })
 	return all
+}
+
+func (p foreignPlatform) Guard(context.Context) (g *model.Guard, _ error) {
+	p.change(func() { g = new(p.state) })
+	g.Namespace = p.Name()
+	return g, nil
 }
 
 func (p foreignPlatform) UpdateLeases(_ context.Context, update func([]byte) ([]byte, error)) (err error) {
@@ -111,13 +122,16 @@ func (w *foreignWorld) setState(id string, state ring.State) {
 	})))
 }
 
-// endGaps moves the end of all gaps into the past.
-func (w *foreignWorld) endGaps() {
-	w.change(func() {
-		for i := range w.handovers {
-			w.handovers[i].Until = time.Now().Add(-time.Second)
+// prepared returns the ingesters that would upload their data at their shutdown.
+func (w *foreignWorld) prepared() []string {
+	names := map[string]bool{}
+	for _, request := range w.requests {
+		name, rest, _ := strings.Cut(request, " ")
+		if delete(names, name); rest == "POST /ingester/prepare_shutdown" {
+			names[name] = true
 		}
-	})
+	}
+	return slices.Sorted(maps.Keys(names))
 }
 
 // shows wants a text in ringctl status.
@@ -138,6 +152,7 @@ func (w *foreignWorld) announces(g *Guard, pod string) {
 }
 
 const (
+	scaledDown       = "its StatefulSet was scaled down; "
 	preparesShutdown = "schema_config: {}"
 	shutsDownAtOnce  = "metrics_generator: {}"
 )
@@ -162,7 +177,7 @@ func TestFlushBeforeAnEviction(t *testing.T) {
 	w.shows("ingester-0 has stopped: queries may miss some of its data until 20")
 	w.evict(w.guard(flushing), "ingester-1", "429", "ingester-0")
 
-	w.endGaps()
+	w.elapse(time.Hour)
 	w.poll(w.guard(flushing))
 	w.equal("handovers", w.handovers, "[]")
 	w.evict(w.guard(flushing), "ingester-1", "allowed")
@@ -172,7 +187,7 @@ func TestGuardFinishesAShutdown(t *testing.T) {
 	w := newForeignWorld(t, 3, shutsDownAtOnce)
 	flushing := Config{Enforce: true, Deletions: Enforcing, Flushes: Enforcing}
 	g := w.guard(flushing)
-	w.remove(g, "ingester-2", "429 it is uploading its data; the guard deletes it afterwards; queries may miss")
+	w.remove(g, "ingester-2", "429 it is uploading its data, and stops afterwards; queries may miss")
 	w.announces(g, "ingester-2") // it leaves the ring before it uploads
 	w.setState("ingester-2", ring.Left)
 	w.poll(w.guard(flushing))
@@ -195,9 +210,13 @@ func TestShutdownIsRequestedOnce(t *testing.T) {
 	}
 	w.equal("requests", w.requests, "[ingester-2 POST /shutdown]")
 
-	w.change(func() { w.handovers[0].Asked = time.Now().Add(-model.ShutdownRetry) }) // the request was lost
+	w.elapse(model.ShutdownRetry) // the request was lost
 	w.poll(w.guard(flushing))
-	w.equal("requests after a minute", w.requests, "[ingester-2 POST /shutdown ingester-2 POST /shutdown]")
+	w.equal("leases after a minute", w.holders(), "[]")
+	w.evict(w.guard(flushing), "ingester-2", "429 it serves although it was told to shut down")
+	w.elapse(firstLease)
+	w.evict(w.guard(flushing), "ingester-2", "429 it is uploading its data")
+	w.equal("requests after the turn of others", w.requests, "[ingester-2 POST /shutdown ingester-2 POST /shutdown]")
 }
 
 func TestScaleDownInTurn(t *testing.T) {
@@ -212,19 +231,23 @@ func TestScaleDownInTurn(t *testing.T) {
 
 	w.poll(w.guard(draining))
 	w.equal("deleted", w.deleted, "[ingester-4]")
-	w.equal("requests", w.requests, "[ingester-4 POST /ingester/prepare_shutdown]")
-	w.remove(w.guard(draining), "ingester-3", "429 the guard drains it, and then deletes it: it follows ingester-4")
+	w.equal("prepared", w.prepared(), "[ingester-3 ingester-4]")
+	w.remove(w.guard(draining), "ingester-3",
+		"429 "+scaledDown+"the guard drains it, and then deletes it: it follows ingester-4")
 	w.change(func() { delete(w.pods, "ingester-4") })
 	w.poll(w.guard(draining))
-	w.shows("ingester-3 is scaled down: it follows ingester-4 at 20")
+	w.shows("ingester-3 is scaled down: it follows ingester-4")
 
-	w.endGaps()
+	w.elapse(time.Hour)
 	w.poll(w.guard(draining))
 	w.shows("ingester-4 has stopped: forget ingester-4: heartbeat: it is alive") // its entry is still there
 	w.setState("ingester-4", ring.Left)
 	w.scale(4)
 	g := w.guard(draining)
 	w.poll(g)
+	w.elapse(time.Minute)
+	w.poll(g)
+	w.equal("prepared", w.prepared(), "[ingester-4]")
 	w.equal("handovers", w.handovers, "[]")
 	w.equal("deleted", w.deleted, "[ingester-4]")
 	if got := fmt.Sprint(w.eventsOf(g)); !strings.Contains(got, "ingester-3 ScaleDownUndone") {
@@ -236,6 +259,7 @@ func TestGapOfADeletionPastTheGuard(t *testing.T) {
 	w := newForeignWorld(t, 4, preparesShutdown)
 	g := w.guard(Config{Enforce: true, ScaleDowns: Enforcing})
 	w.scale(3)
+	w.state.PausedBy = "user"
 	w.must(g.Poll(t.Context()))
 	w.editPod("ingester-3", func(p *kube.PodState) { p.Terminating = true })
 	w.poll(g)
@@ -263,18 +287,18 @@ func TestScaleDownKeepsTheReplicationFactor(t *testing.T) {
 	g := w.guard(Config{Enforce: true, ScaleDowns: Enforcing})
 	w.scale(2)
 	w.poll(g)
-	w.remove(g, "ingester-2", "429 the guard drains it, and then deletes it: new data would have fewer copies")
+	w.remove(g, "ingester-2", "429 "+scaledDown+"the guard drains it, and then deletes it: new data would have fewer")
 	w.setState("ingester-2", ring.Left) // its process restarts
-	w.remove(g, "ingester-2", "429 the guard drains it")
+	w.remove(g, "ingester-2", "429 its process does not serve")
 	w.change(func() { w.replicas = nil }) // helm uninstall
 	w.remove(g, "ingester-2", "allowed")
-	w.equal("requests", w.requests, "[]")
+	w.equal("prepared", w.prepared(), "[ingester-2]")
 }
 
 func TestScaleDownIsUndone(t *testing.T) {
 	for name, undo := range map[string]func(*world) Config{
 		"more replicas": func(w *world) Config { w.scale(4); return Config{Enforce: true, ScaleDowns: Enforcing} },
-		"turned off":    func(*world) Config { return enforce },
+		"turned off":    func(w *world) Config { w.scale(4); return enforce },
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, 4)
@@ -287,6 +311,8 @@ func TestScaleDownIsUndone(t *testing.T) {
 			w.poll(w.guard(Config{Enforce: true, ScaleDowns: Enforcing}))
 			w.equal("read-only in the drain", readOnly(), "true")
 			w.poll(w.guard(undo(w)))
+			w.elapse(time.Minute)
+			w.poll(w.guard(undo(w)))
 			w.equal("read-only, handovers and deleted pods", fmt.Sprint(readOnly(), w.handovers, w.deleted), "false [] []")
 		})
 	}
@@ -294,11 +320,51 @@ func TestScaleDownIsUndone(t *testing.T) {
 
 func TestOlderStateDoesNotHideAnExit(t *testing.T) {
 	w := newWorld(t, 3)
-	g, older := w.guard(enforce), model.Handover{ID: "ingester-0", Stage: model.HandoverDrained}
-	w.must(g.store(t.Context(), model.Handover{ID: "ingester-0", Stage: model.HandoverExiting}))
-	w.must(g.store(t.Context(), older))
-	w.must(g.drop(t.Context(), &older))
-	if len(w.handovers) != 1 || w.handovers[0].Stage != model.HandoverExiting {
-		t.Errorf("got %v, want one that is exiting", w.handovers)
+	g, older := w.guard(enforce), []model.Handover{{ID: "ingester-0", Stage: model.HandoverDrained}}
+	w.must(g.store(t.Context(), nil, []model.Handover{{ID: "ingester-0", Stage: model.HandoverExiting}}))
+	w.equal("store", g.store(t.Context(), nil, older), stop.ErrConflict.Error())
+	w.equal("drop", g.store(t.Context(), older, nil), stop.ErrConflict.Error())
+	w.equal("stage", w.handovers[0].Stage, "exiting")
+}
+
+// TestHandoversOfAnEarlierRelease has the annotation as 92a4d54e writes it.
+func TestHandoversOfAnEarlierRelease(t *testing.T) {
+	for _, stage := range []string{"draining", "drained", "prepared", "exiting"} {
+		t.Run(stage, func(t *testing.T) {
+			w := newForeignWorld(t, 4, preparesShutdown)
+			w.scale(3)
+			w.must(json.Unmarshal(fmt.Appendf(nil, `[{"ring":"collectors/ring","id":"ingester-3","addr":%q,"product":"loki",
+				"pod":"ingester-3","uid":"first-ingester-3","final":true,"flush":true,"gapSeconds":360,"stage":%q,
+				"at":"2026-12-01T10:00:00Z"}]`, w.cluster.Ring("ingester-0", ringKey).Instances["ingester-3"].Addr, stage),
+				&w.handovers))
+			w.poll(w.guard(everything))
+			w.equal("prepared, deleted, handovers", fmt.Sprint(w.prepared(), w.deleted, len(w.handovers)),
+				"[ingester-3] [ingester-3] 1")
+		})
 	}
+}
+
+func TestDataOnTheDiskOfAPod(t *testing.T) {
+	w := newForeignWorld(t, 4, preparesShutdown)
+	g := w.guard(everything)
+	for _, short := range []string{`"object": {"deleteOptions": {"gracePeriodSeconds": 5}}`,
+		`"operation": "DELETE", "options": {"gracePeriodSeconds": 5}`} {
+		got, _, _ := strings.Cut(w.post(g, "5m", `"name": "ingester-0", `+short), ";")
+		w.equal(short, got, "429 a grace period of 5s may cut off the upload of the recent data of ingester-0")
+	}
+	w.editPod("ingester-3", func(p *kube.PodState) { p.Running, p.Restarting = false, true })
+	w.evict(g, "ingester-3", "429 its process does not serve", "ringctl/guard=off")
+	w.scale(3)
+	w.remove(g, "ingester-3", "429 its process does not serve")
+	w.poll(g)
+	w.equal("deleted", w.deleted, "[]")
+}
+
+func TestExitThatCannotBePrepared(t *testing.T) {
+	w := newForeignWorld(t, 4, preparesShutdown)
+	w.ingester = "  shutdown_marker_path: ''\n"
+	w.scale(3)
+	w.poll(w.guard(everything))
+	w.shows("0 of 1 pod, end unknown: ingester-3: ingester-3 cannot be told to upload its data, because ingester.shutdown_")
+	w.equal("requests, leases and deletions", fmt.Sprint(w.requests, w.holders(), w.deleted), "[] [] []")
 }

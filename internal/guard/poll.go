@@ -3,9 +3,13 @@ package guard
 import (
 	"context"
 	"errors"
-	"slices"
 	"strings"
+	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/ringctl/ringctl/internal/stop"
 
 	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
@@ -14,7 +18,7 @@ import (
 
 const (
 	// firstLease is the duration of the lease of a yes. If Kubernetes does not evict the pod after all, it expires.
-	firstLease = 2 * time.Minute
+	firstLease = stop.Approval
 	// evictedLease is its duration once the pod is evicted. It outlasts that long an outage of all replicas.
 	evictedLease = 15 * time.Minute
 	// renewInterval is the time between two renewals, which also reach the nodes that have restarted.
@@ -35,23 +39,35 @@ var errNoPoll = errors.New("the latest poll has failed")
 func (g *Guard) holder(pod kube.PodState) string { return g.cfg.Name + "/" + pod.UID + "/" + pod.Name }
 
 // podOf is the inverse of holder. ours is false for the leases of other callers.
-func (g *Guard) podOf(l model.Lease) (name, uid string, ours bool) {
-	rest, ours := strings.CutPrefix(l.Holder, g.cfg.Name+"/")
+func (c *Config) podOf(l model.Lease) (name, uid string, ours bool) {
+	rest, ours := strings.CutPrefix(l.Holder, c.Name+"/")
 	uid, name, complete := strings.Cut(rest, "/")
 	return name, uid, ours && complete
 }
 
-// Run polls until ctx ends, and calls polled after each poll.
+// Run polls until ctx ends, and calls polled after each poll. The steps of stops run beside the polls, so that a slow
+// one lets no lease expire.
 func (g *Guard) Run(ctx context.Context, polled func()) {
-	for {
-		if err := g.Poll(ctx); err != nil && ctx.Err() == nil {
+	warn := func(err error) error {
+		if err != nil && ctx.Err() == nil {
 			g.cfg.Log.Warn("poll failed", "error", err)
+		}
+		return nil
+	}
+	var steps errgroup.Group
+	steps.SetLimit(1)
+	defer steps.Wait() //nolint:errcheck // warn has logged them
+	for {
+		s, err := g.poll(ctx)
+		_ = warn(err)
+		if s != nil && !steps.TryGo(func() error { return warn(g.advance(ctx, s)) }) {
+			g.wake()
 		}
 		polled()
 		if clock.Sleep(ctx, busyInterval) != nil {
 			return
 		}
-		if len(g.polled) == 0 && !g.rolling && !g.handing {
+		if len(g.polled) == 0 && !g.busy.Load() {
 			select {
 			case <-g.woken:
 			case <-time.After(IdleInterval - busyInterval):
@@ -70,99 +86,51 @@ func (g *Guard) wake() {
 	}
 }
 
-// Poll renews or releases the leases of all replicas, makes the due steps of handovers, replaces outdated pods, and
-// forgets dead instances.
-func (g *Guard) Poll(ctx context.Context) error {
-	pods, r, err := g.read(ctx)
+// poll renews or releases the leases of all replicas. It returns its observation, unless that has failed.
+func (g *Guard) poll(ctx context.Context) (*scene, error) {
+	s, err := g.observe(ctx)
 	g.mu.Lock()
-	g.last = r
+	g.last = s.rings
 	g.mu.Unlock()
+	if err == nil && s.views[0].Probes().LeaseError != "" {
+		err = errors.New("the leases cannot be read: " + s.views[0].Probes().LeaseError)
+	}
 	if err != nil {
-		return err
+		return nil, errors.Join(err, g.heartbeat(ctx, func(stored *model.Guard) {
+			stored.Ends, stored.Waits = time.Time{}, stop.FirstLine(err)
+		}))
 	}
-	if unread := r.views[0].Probes().LeaseError; unread != "" {
-		return errors.New("the leases cannot be read: " + unread)
+	upkeep := map[string]stop.Upkeep{}
+	for _, u := range s.units() {
+		upkeep[u.pod.UID] = u.Lease()
 	}
-	var handovers []model.Handover
-	handsOver := g.handsOver() || (g.cfg.Enforce && len(r.views[0].Probes().Handovers) > 0) // to undo them
-	if handsOver {
-		if handovers, err = g.handovers(ctx); err != nil {
-			return err
+	for _, memory := range []*sync.Map{&g.told, &g.asked} {
+		for uid := range memory.Range {
+			if _, needed := upkeep[uid.(string)]; !needed {
+				memory.Delete(uid)
+			}
 		}
 	}
 	var errs []error
-	current := map[string]bool{}
-	early := earlyRenewals
-	for _, l := range r.views[0].Probes().Leases { // sorted by expiry
-		if _, _, ours := g.podOf(l); ours {
+	current, early := map[string]bool{}, earlyRenewals
+	for _, l := range s.views[0].Probes().Leases { // sorted by expiry
+		_, uid, ours := g.cfg.podOf(l)
+		if ours {
 			current[l.ID] = true
 		}
-		// A new lease waits for the next poll: its pod may be more recent than the list, and would seem to be gone.
-		if !g.polled[l.ID] {
-			continue
-		}
-		evicted, err := g.follow(ctx, r, pods, l, handovers)
-		errs = append(errs, err)
-		left := time.Until(l.Expires)
-		if evicted && (left < evictedLease/2 || (left < evictedLease-renewInterval && early > 0)) {
+		switch left := time.Until(l.Expires); {
+		case !g.polled[l.ID]: // its pod may be more recent than the list, and would seem to be gone
+		case upkeep[uid] == stop.Release:
+			g.release(ctx, s.rings, l)
+			g.cfg.Log.Info("lease released", "holder", l.Holder, "instances", l.Instances)
+		case upkeep[uid] == stop.Renew && (left < evictedLease/2 || (left < evictedLease-renewInterval && early > 0)):
 			early--
-			errs = append(errs, r.client.RenewLease(ctx, r.views, l, evictedLease))
+			errs = append(errs, s.client.RenewLease(ctx, s.views, l, evictedLease))
 		}
 	}
 	g.polled = current
-	g.record.leases.Store(int64(len(current)))
-	g.handing = false
-	if handsOver {
-		g.handing, err = g.handOver(ctx, r, pods, handovers)
-		errs = append(errs, err)
-	}
-	if g.cfg.Rollouts.on() {
-		outdated, err := g.rollOut(ctx, r, pods)
-		g.rolling, errs = outdated && g.cfg.Rollouts == Enforcing, append(errs, err)
-	}
-	if g.cfg.ForgetAfter > 0 {
-		errs = append(errs, g.forget(ctx, r, pods))
-	}
-	return errors.Join(errs...)
-}
-
-// follow reports whether the pod of a lease is evicted, so that the lease must be renewed. It ends the lease when a
-// successor serves or none will come, and queries find what the pod has uploaded. While the pod runs, the lease is left
-// to expire: releasing it would race with an eviction that Kubernetes is about to carry out.
-func (g *Guard) follow(ctx context.Context, r *rings, pods podList, l model.Lease,
-	handovers []model.Handover) (evicted bool, err error) {
-	name, uid, _ := g.podOf(l)
-	for _, pod := range pods {
-		if pod.UID == uid {
-			name = pod.Name // the holder may have only a part of it
-		}
-	}
-	holds := func(h model.Handover) bool {
-		return h.UID == uid && (h.Stage == model.HandoverExiting || (pods[name].UID != uid && inGap(&h)))
-	}
-	switch pod, exists := pods[name]; {
-	case slices.ContainsFunc(handovers, holds):
-	case !exists:
-		var returns bool
-		if returns, err = g.cfg.Kubernetes.Recreates(ctx, name); err == nil && !returns {
-			return false, g.end(ctx, r, l, "the pod is gone and does not return under its name")
-		}
-	case pod.Terminating:
-	case pod.UID == uid:
-		return false, nil
-	case r.serves(pod, pods):
-		return false, g.end(ctx, r, l, "the pod serves again")
-	}
-	return true, err
-}
-
-// end releases the lease of an eviction that is over.
-func (g *Guard) end(ctx context.Context, r *rings, l model.Lease, why string) error {
-	if err := r.client.ReleaseLease(ctx, r.views, l); err != nil {
-		return err
-	}
-	g.cfg.Log.Info("lease released", "holder", l.Holder, "instances", l.Instances, "reason", why)
-	return nil
+	g.record.leases.Set(float64(len(current)))
+	return s, errors.Join(errs...)
 }
 
 // release ends a lease that is not needed, even if ctx has ended.

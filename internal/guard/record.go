@@ -2,14 +2,14 @@ package guard
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"maps"
-	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/common/expfmt"
 
 	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
@@ -55,16 +55,17 @@ var (
 
 // recorder turns decisions into audit lines, Kubernetes events and metrics.
 type recorder struct {
-	cfg     Config
-	leases  atomic.Int64
+	cfg                Config
+	metrics            *prometheus.Registry
+	evictions, forgets *prometheus.CounterVec
+	leases             prometheus.Gauge
+
 	sending sync.WaitGroup
 	storing sync.Mutex // held while a refusal is stored
 
-	mu        sync.Mutex
-	evictions map[evictionLabels]int
-	forgets   map[forgetOutcome]int
-	sent      map[kube.PodEvent]time.Time // without their messages
-	refusal   *model.Refusal              // waits to be stored
+	mu      sync.Mutex
+	sent    map[kube.PodEvent]time.Time // without their messages
+	refusal *model.Refusal              // waits to be stored
 }
 
 type evictionLabels struct {
@@ -78,8 +79,21 @@ var allEvictionLabels = []evictionLabels{{Allowed, Safe}, {Allowed, NoRing}, {Al
 	{Refused, HandingOver}, {WouldRefuse, HandingOver}}
 
 func newRecorder(cfg Config) *recorder {
-	return &recorder{cfg: cfg, evictions: map[evictionLabels]int{}, forgets: map[forgetOutcome]int{},
-		sent: map[kube.PodEvent]time.Time{}}
+	r := &recorder{cfg: cfg, metrics: prometheus.NewRegistry(), sent: map[kube.PodEvent]time.Time{}}
+	r.evictions = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "ringctl_guard_evictions_total",
+		Help: "Decisions about evictions, without dry runs."}, []string{"outcome", "cause"})
+	r.forgets = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "ringctl_guard_forgets_total",
+		Help: "Attempts to forget a dead instance."}, []string{"outcome"})
+	r.leases = prometheus.NewGauge(prometheus.GaugeOpts{Name: "ringctl_guard_leases",
+		Help: "Leases of all replicas of the guard at the latest successful poll."})
+	r.metrics.MustRegister(r.evictions, r.forgets, r.leases)
+	for _, l := range allEvictionLabels {
+		r.evictions.WithLabelValues(string(l.outcome), string(l.cause))
+	}
+	for outcome := range forgetReasons {
+		r.forgets.WithLabelValues(string(outcome))
+	}
+	return r
 }
 
 // eviction records a decision. A dry run leaves only its audit line, and a pod outside the rings gets no event.
@@ -95,7 +109,7 @@ func (r *recorder) eviction(ctx context.Context, e Eviction, d Decision) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.evictions[evictionLabels{d.Outcome, d.Cause}]++
+	r.evictions.WithLabelValues(string(d.Outcome), string(d.Cause)).Inc()
 	if d.Cause != NoRing {
 		r.send(ctx, kube.PodEvent{Pod: e.Pod, UID: d.uid, Reason: kind + evictionReasons[d.Outcome],
 			Warning: d.Outcome != Allowed || d.Cause == Overridden}, d.Text)
@@ -131,7 +145,7 @@ func (r *recorder) forgetting(ctx context.Context, id string, outcome forgetOutc
 	r.cfg.Log.Info("forget", "instance", id, "outcome", outcome, "reason", text)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.forgets[outcome]++
+	r.forgets.WithLabelValues(string(outcome)).Inc()
 	r.send(ctx, kube.PodEvent{Pod: id, Reason: forgetReasons[outcome], Warning: outcome == forgetSkipped,
 		OncePer: forgetInterval}, text)
 }
@@ -173,23 +187,8 @@ func (r *recorder) send(ctx context.Context, e kube.PodEvent, message string) bo
 
 // WriteMetrics writes the metrics of the guard in the text format of Prometheus.
 func (g *Guard) WriteMetrics(w io.Writer) {
-	r := g.record
-	r.mu.Lock()
-	evictions, forgets := maps.Clone(r.evictions), maps.Clone(r.forgets)
-	r.mu.Unlock()
-	family := func(name, kind, help string) string {
-		name = "ringctl_guard_" + name
-		fmt.Fprintf(w, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, kind)
-		return name
+	families, _ := g.record.metrics.Gather() // counters and gauges cannot fail
+	for _, family := range families {
+		_, _ = expfmt.MetricFamilyToText(w, family) // the scraper has gone
 	}
-	name := family("evictions_total", "counter", "Decisions about evictions, without dry runs.")
-	for _, l := range allEvictionLabels {
-		fmt.Fprintf(w, "%s{cause=%q,outcome=%q} %d\n", name, l.cause, l.outcome, evictions[l])
-	}
-	name = family("forgets_total", "counter", "Attempts to forget a dead instance.")
-	for _, outcome := range slices.Sorted(maps.Keys(forgetReasons)) {
-		fmt.Fprintf(w, "%s{outcome=%q} %d\n", name, outcome, forgets[outcome])
-	}
-	name = family("leases", "gauge", "Leases of all replicas of the guard at the latest successful poll.")
-	fmt.Fprintf(w, "%s %d\n", name, r.leases.Load())
 }

@@ -2,6 +2,7 @@ package guard
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -29,12 +30,20 @@ func TestDeletions(t *testing.T) {
 	w.equal("leases", w.holders(), "[guard/first0/ingester-0]")
 }
 
+// newRevision returns a StatefulSet with OnDelete.
+func newRevision(replicas int) kube.StatefulSet {
+	return kube.StatefulSet{ManualSet: kube.ManualSet{Revision: "new", Ready: true, Grouped: true}, Manual: true,
+		Wanted: kube.Ordinals{Count: replicas}, Updated: kube.Ordinals{Count: replicas}}
+}
+
 func TestRollout(t *testing.T) {
 	w := newWorld(t, 6)
-	w.sets = map[string]kube.ManualSet{
-		"ingester": {Revision: "new", Ready: true, Grouped: true}, "cache": {Revision: "new", Ready: true}}
+	cache := newRevision(2)
+	cache.Grouped, cache.Annotations = false, map[string]string{"ringctl/guard": "on"}
+	w.sets = map[string]kube.StatefulSet{"ingester": newRevision(6), "cache": cache, "postgres": newRevision(1)}
 	set := func(name, revision string, unready bool) {
 		w.editPod(name, func(p *kube.PodState) {
+			p.UID = name + revision
 			p.Set, _, _ = strings.Cut(name, "-")
 			p.Revision, p.Running, p.Terminating, p.Unready = revision, true, false, unready
 		})
@@ -42,6 +51,7 @@ func TestRollout(t *testing.T) {
 	for i := range 6 {
 		set(fmt.Sprint("ingester-", i), "old", false)
 	}
+	set("postgres-0", "old", false)
 	set("cache-0", "old", false)
 	set("cache-1", "old", false)
 	step := func(mode Mode, want string) *Guard {
@@ -49,6 +59,8 @@ func TestRollout(t *testing.T) {
 		g := w.guard(Config{Enforce: true, Rollouts: mode})
 		w.evicted = nil
 		w.poll(g)
+		w.poll(g) // after the end of the previous leases
+		slices.Sort(w.evicted)
 		g.record.sending.Wait()
 		w.equal("evicted", w.evicted, want)
 		for _, name := range w.evicted {
@@ -59,17 +71,28 @@ func TestRollout(t *testing.T) {
 	step(Ignoring, "[]")
 	w.equal("events", w.eventsOf(step(Reporting, "[]")),
 		"[cache-1 PodWouldBeReplaced ingester-2 PodWouldBeReplaced ingester-5 PodWouldBeReplaced]")
-	step(Enforcing, "[ingester-5 ingester-2 cache-1]")
+	step(Enforcing, "[cache-1 ingester-2 ingester-5]")
 
 	set("ingester-5", "new", true)
 	step(Enforcing, "[]")
 	set("ingester-5", "faulty", true) // the user has corrected the template
 	step(Enforcing, "[ingester-5]")
 
-	step(Enforcing, "[ingester-4 ingester-1 cache-0]")
-	w.editPod("loki-rollout-operator-5d9c7b-x2x7k", func(*kube.PodState) {})
+	step(Enforcing, "[cache-0 ingester-1 ingester-4]")
+	w.operator = true
 	step(Enforcing, "[]")
-	w.change(func() { delete(w.pods, "loki-rollout-operator-5d9c7b-x2x7k") })
-	step(Enforcing, "[ingester-3 ingester-0]")
+	w.operator = false
+	for _, edit := range []func(*kube.StatefulSet){
+		func(s *kube.StatefulSet) { s.Annotations = map[string]string{"grafana.com/rollout-paused": "true"} },
+		func(s *kube.StatefulSet) { s.Annotations = map[string]string{"ringctl/guard": "off"} },
+		func(s *kube.StatefulSet) { s.Operated = true },
+	} {
+		foreign := newRevision(6)
+		edit(&foreign)
+		w.sets["ingester"] = foreign
+		step(Enforcing, "[]")
+	}
+	w.sets["ingester"] = newRevision(6)
+	step(Enforcing, "[ingester-0 ingester-3]")
 	step(Enforcing, "[]")
 }

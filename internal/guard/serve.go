@@ -54,6 +54,10 @@ func (g *Guard) Serve(ctx context.Context, webhook, status net.Listener, exporte
 		g.Run(ctx, func() { _ = exporter.Poll(ctx) }) // Run has logged a failed poll
 		return nil
 	})
+	group.Go(func() error {
+		g.cfg.Kubernetes.Watch(ctx, g.wake)
+		return nil
+	})
 	for l, handler := range map[net.Listener]http.Handler{webhook: reviews, status: pages} {
 		server := &http.Server{Handler: handler, ReadTimeout: defaultTimeout, IdleTimeout: 2 * time.Minute,
 			ErrorLog: slog.NewLogLogger(g.cfg.Log.Handler(), slog.LevelWarn)}

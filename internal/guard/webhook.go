@@ -1,6 +1,7 @@
 package guard
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -30,7 +31,14 @@ type reviewRequest struct {
 	UserInfo                                     struct{ Username string }
 	DryRun                                       bool
 	// Object is the Eviction. kubectl drain --dry-run=server marks its dry run only there.
-	Object struct{ DeleteOptions struct{ DryRun []string } }
+	Object struct{ DeleteOptions deleteOptions }
+	// Options are those of a deletion.
+	Options deleteOptions
+}
+
+type deleteOptions struct {
+	DryRun             []string
+	GracePeriodSeconds *int32
 }
 
 type reviewResponse struct {
@@ -78,7 +86,11 @@ func (g *Guard) respond(ctx context.Context, req *reviewRequest) *reviewResponse
 		return out
 	}
 	dryRun := req.DryRun || len(req.Object.DeleteOptions.DryRun) > 0
-	d := g.Decide(ctx, Eviction{Pod: req.Name, User: req.UserInfo.Username, DryRun: dryRun, Deletion: deletion})
+	e := Eviction{Pod: req.Name, User: req.UserInfo.Username, DryRun: dryRun, Deletion: deletion}
+	if seconds := cmp.Or(req.Object.DeleteOptions.GracePeriodSeconds, req.Options.GracePeriodSeconds); seconds != nil {
+		e.Grace = new(time.Duration(*seconds) * time.Second)
+	}
+	d := g.Decide(ctx, e)
 	switch d.Outcome {
 	case Allowed:
 		out.Warnings = d.Limits

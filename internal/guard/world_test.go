@@ -31,18 +31,20 @@ type world struct {
 	cluster *clienttest.Cluster
 	client  *client.Client
 
-	mu        sync.Mutex
-	pods      podList
-	wanted    map[string]bool // by a StatefulSet
-	notReady  map[string]bool
-	sets      map[string]kube.ManualSet
-	evicted   []string
-	events    []string
-	refusal   model.Refusal
-	replicas  *kube.Ordinals // of every StatefulSet; nil if they are deleted
-	handovers []model.Handover
-	deleted   []string
-	leases    []byte // if the platform stores them
+	mu            sync.Mutex
+	pods          podList
+	wanted        map[string]bool // by a StatefulSet
+	notReady      map[string]bool
+	sets          map[string]kube.StatefulSet
+	state         model.Guard
+	off, operator bool
+	evicted       []string
+	events        []string
+	refusal       model.Refusal
+	replicas      *kube.Ordinals // of the ingesters; nil if their StatefulSet is deleted
+	handovers     []model.Handover
+	deleted       []string
+	leases        []byte // if the platform stores them
 }
 
 func newWorld(t *testing.T, ingesters int) *world {
@@ -59,6 +61,7 @@ func startWorld(t testing.TB, ingesters, tokens int) *world {
 		names, w.wanted[name] = append(names, name), true
 		w.pods[name] = kube.PodState{Name: name, UID: fmt.Sprint("first", i), Gossips: true, Running: true}
 	}
+	w.replicas = &kube.Ordinals{Count: ingesters}
 	var err error
 	w.cluster, err = clienttest.Start(t.Context(), clienttest.Config{Names: names, Star: ingesters > 9})
 	w.must(err)
@@ -127,7 +130,7 @@ func (w *world) addDead(id string, age time.Duration) {
 
 func (w *world) Name() string { return "traces" }
 
-func (w *world) PodStates(context.Context) (pods []kube.PodState, _ error) {
+func (w *world) ListPods(context.Context, time.Duration) (pods []kube.PodState, _ error) {
 	w.change(func() { pods = slices.Collect(maps.Values(w.pods)) })
 	return pods, nil
 }
@@ -137,9 +140,16 @@ func (w *world) Recreates(_ context.Context, pod string) (wanted bool, _ error) 
 	return wanted, nil
 }
 
-func (w *world) Wanted(context.Context, string) (wanted *kube.Ordinals, _ error) {
-	w.change(func() { wanted = w.replicas })
-	return wanted, nil
+func (w *world) StatefulSets(context.Context, time.Duration, ...string) (map[string]kube.StatefulSet, error) {
+	sets := map[string]kube.StatefulSet{}
+	w.change(func() {
+		if maps.Copy(sets, w.sets); w.replicas != nil {
+			set := sets["ingester"]
+			set.Wanted, set.Updated = *w.replicas, *w.replicas
+			sets["ingester"] = set
+		}
+	})
+	return sets, nil
 }
 
 // scale makes all ingesters pods of a StatefulSet that wants some of them.
@@ -158,7 +168,7 @@ func (w *world) scale(replicas int) {
 
 func (w *world) Delete(_ context.Context, pod kube.PodState) error {
 	w.editPod(pod.Name, func(p *kube.PodState) { p.Terminating = true })
-	w.deleted = append(w.deleted, pod.Name)
+	w.change(func() { w.deleted = append(w.deleted, pod.Name) })
 	return nil
 }
 
@@ -167,13 +177,18 @@ func (w *world) UpdateHandovers(_ context.Context, update func([]model.Handover)
 	return nil
 }
 
-func (w *world) ManualSets(context.Context) (map[string]kube.ManualSet, error) {
-	return maps.Clone(w.sets), nil
+func (w *world) HasRolloutOperator(context.Context) (bool, error) { return w.operator, nil }
+func (w *world) GuardOff(context.Context) (bool, error)           { return w.off, nil }
+func (*world) Watch(context.Context, func())                      {}
+
+func (w *world) UpdateGuard(_ context.Context, update func(*model.Guard)) error {
+	w.change(func() { update(&w.state) })
+	return nil
 }
 
 func (w *world) Evict(_ context.Context, pod kube.PodState) error {
 	w.editPod(pod.Name, func(p *kube.PodState) { p.Terminating = true })
-	w.evicted = append(w.evicted, pod.Name)
+	w.change(func() { w.evicted = append(w.evicted, pod.Name) })
 	return nil
 }
 
@@ -222,6 +237,28 @@ func (w *world) holders() (out []string) {
 	}
 	slices.Sort(out)
 	return out
+}
+
+// Poll is one round of Run.
+func (g *Guard) Poll(ctx context.Context) error {
+	s, err := g.poll(ctx)
+	if err != nil {
+		return err
+	}
+	return g.advance(ctx, s)
+}
+
+// elapse moves the times of all handovers into the past.
+func (w *world) elapse(d time.Duration) {
+	w.change(func() {
+		for i := range w.handovers {
+			for _, at := range []*time.Time{&w.handovers[i].Asked, &w.handovers[i].Until} {
+				if !at.IsZero() {
+					*at = at.Add(-d)
+				}
+			}
+		}
+	})
 }
 
 // poll polls twice, because a poll leaves new leases alone.

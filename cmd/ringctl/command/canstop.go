@@ -100,9 +100,17 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 		return err
 	}
 	if !result.OK {
-		return &model.Error{Code: model.CodeNo, Err: errors.New(document.StopSummary(result))}
+		return &model.Error{Code: model.CodeNo, Err: errors.New(document.StopSummary(result)), Hint: uploadHint(result)}
 	}
 	return nil
+}
+
+// uploadHint names the callers that allow a stop which a mere signal would make unsafe.
+func uploadHint(result *model.StopResult) string {
+	if result.Reasons[0].Code != model.ReasonDataLost {
+		return ""
+	}
+	return "ringctl rollout, and a guard with flushes=enforce, upload that data first, so they may allow this stop"
 }
 
 // resolveNames fills the request with exact names. A ring before the instances only limits the search, so that

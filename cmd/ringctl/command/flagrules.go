@@ -2,6 +2,7 @@ package command
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -29,6 +30,8 @@ type flagRule struct {
 	Flags, With, Without string
 	// Warn keeps the command running, for flags that a release has accepted and that scripts may therefore pass.
 	Warn bool
+	// Own leaves out the subcommands.
+	Own bool
 }
 
 func unused(flags string) flagRule             { return flagRule{Flags: flags} }
@@ -37,6 +40,11 @@ func requires(flags, oneOf string) flagRule    { return flagRule{Flags: flags, W
 
 func warn(r flagRule) flagRule {
 	r.Warn = true
+	return r
+}
+
+func own(r flagRule) flagRule {
+	r.Own = true
 	return r
 }
 
@@ -67,7 +75,7 @@ func rulesOf(c *cobra.Command) (rules []flagRule) {
 func idleFlags(c *cobra.Command, warnings bool) []string {
 	var rules []flagRule
 	for outer := c; outer != nil; outer = outer.Parent() {
-		rules = append(rulesOf(outer), rules...)
+		rules = append(slices.DeleteFunc(rulesOf(outer), func(r flagRule) bool { return r.Own && outer != c }), rules...)
 	}
 	var always, others []string // the former come first, because no other flag would help
 	for _, r := range rules {

@@ -12,7 +12,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
 	"github.com/ringctl/ringctl/internal/guard"
 )
@@ -34,7 +33,7 @@ func newGuardCommand(f *factory) *cobra.Command {
 	o := guardOptions{factory: f}
 	c := &cobra.Command{
 		Use:   "guard",
-		Short: "Refuse evictions on Kubernetes that would break a ring",
+		Short: "Guard, preview and pause the stops of pods on Kubernetes",
 		Long: `Run in a pod as an admission webhook for the evictions in its namespace. An eviction is allowed if the pod's
 instances can stop, as in ringctl can-stop, and they have a lease until they serve again. Otherwise the response
 is 429 with the reason, which kubectl drain prints before it retries.
@@ -43,7 +42,8 @@ Without --enforce, the guard refuses nothing and changes nothing in the rings: i
 Each decision is a line of JSON on stdout. /metrics also has the metrics of ringctl serve.
 
 The guard finds the cluster among the pods of its namespace, unless --seeds, --etcd or --consul is given.
-Its default for --timeout is 3s. The Helm chart deploy/helm/ringctl installs it.`,
+Its default for --timeout is 3s. The Helm chart deploy/helm/ringctl installs it.
+The subcommands run on your machine, with --kube.`,
 		Example: "  ringctl guard --webhook-cert tls.crt --webhook-key tls.key\n" +
 			"  ringctl guard --webhook-cert tls.crt --webhook-key tls.key --enforce --forget-after 1h",
 		RunE: func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
@@ -67,7 +67,8 @@ Its default for --timeout is 3s. The Helm chart deploy/helm/ringctl installs it.
 		"forget an instance that is dead for this long and whose pod is gone for good (default: never)")
 	flags.IntVar(&o.ForgetMax, "forget-max", 3, "forget nothing while more instances than this are dead")
 	addStrictFlag(c, &o.Strict)
-	return withRules(c, unused(formatFlags), unused("from http kube namespace context tls-kube-secret"),
+	c.AddCommand(append(newGuardSwitchCommands(f), newGuardPreviewCommand(f))...)
+	return withRules(c, own(unused(formatFlags)), own(unused("from http kube namespace context tls-kube-secret")),
 		requires("forget-max", "forget-after"))
 }
 
@@ -104,12 +105,11 @@ func (o *guardOptions) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	server := net.JoinHostPort(o.env.Getenv("KUBERNETES_SERVICE_HOST"), o.env.Getenv("KUBERNETES_SERVICE_PORT"))
-	inside, err := kube.OpenInside(server, kube.ServiceAccount, o.cluster.kubeSelector)
+	inside, err := o.openInside()
 	if err != nil {
 		return err
 	}
-	o.cluster.inside, o.cluster.timeout = inside, cmp.Or(o.cluster.timeout, guardTimeout)
+	o.cluster.timeout = cmp.Or(o.cluster.timeout, guardTimeout)
 	if _, err := o.cluster.config(ctx); err != nil { // wrong flags must not look like a cluster that is down
 		return err
 	}

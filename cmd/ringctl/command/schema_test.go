@@ -17,6 +17,7 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/guard"
 	"github.com/ringctl/ringctl/internal/load"
 	"github.com/ringctl/ringctl/internal/script"
 )
@@ -54,6 +55,7 @@ var kinds = map[string]any{
 	"DrainStatus":        &client.DrainStatus{},
 	"JobStatus":          &client.JobStatus{},
 	"RolloutPlan":        []rolloutStep{},
+	"GuardPlan":          &guard.Plan{},
 	"RepairList":         []repairItem{},
 	"StagedChanges":      []plannedChange{},
 

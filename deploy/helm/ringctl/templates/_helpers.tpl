@@ -12,3 +12,24 @@ name: {{ include "ringctl.name" . }}
 namespace: {{ .Release.Namespace | quote }}
 labels: {{- include "ringctl.selectorLabels" . | nindent 2 }}
 {{- end }}
+
+{{- define "ringctl.podSettings" -}}
+serviceAccountName: {{ include "ringctl.name" . }}
+priorityClassName: {{ .Values.priorityClassName | quote }}
+nodeSelector: {{ toJson .Values.nodeSelector }}
+tolerations: {{ toJson .Values.tolerations }}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+{{- end }}
+
+{{- define "ringctl.containerSettings" -}}
+image: "{{ .Values.image.registry }}/{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+resources: {{ toJson .Values.resources }}
+securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+{{- end }}

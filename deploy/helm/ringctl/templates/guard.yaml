@@ -9,27 +9,16 @@ spec:
     metadata:
       labels: {{- merge (include "ringctl.selectorLabels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
     spec:
-      serviceAccountName: {{ include "ringctl.name" . }}
-      priorityClassName: {{ .Values.priorityClassName | quote }}
-      nodeSelector: {{ toJson .Values.nodeSelector }}
-      tolerations: {{ toJson .Values.tolerations }}
-      {{- with .Values.image.pullSecrets }}
-      imagePullSecrets:
-        {{- range . }}
-        - name: {{ quote . }}
-        {{- end }}
-      {{- end }}
+      {{- include "ringctl.podSettings" . | nindent 6 }}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{- include "ringctl.selectorLabels" . | nindent 14 }}
-      securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: guard
-          image: "{{ .Values.image.registry }}/{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- include "ringctl.containerSettings" . | nindent 10 }}
           args:
             - guard
             - --name={{ include "ringctl.name" . }}
@@ -67,8 +56,6 @@ spec:
           readinessProbe: {httpGet: {path: /ready, port: metrics}, periodSeconds: 2}
           lifecycle:
             preStop: {sleep: {seconds: 5}} # until the API server no longer calls this pod
-          resources: {{ toJson .Values.resources }}
-          securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:
             - {name: webhook, mountPath: /etc/webhook, readOnly: true}
             {{- if .Values.tls.secretName }}

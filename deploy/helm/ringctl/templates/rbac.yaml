@@ -6,11 +6,11 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {{- include "ringctl.metadata" . | nindent 2 }}
 rules:
-  - {apiGroups: [""], resources: [pods], verbs: [list]}
+  - {apiGroups: [""], resources: [pods], verbs: [list, watch]}
   - {apiGroups: [""], resources: [events], verbs: [create]}
-  - {apiGroups: [apps], resources: [statefulsets], verbs: [get]}
+  - {apiGroups: [apps], resources: [statefulsets], verbs: [get, list, watch]}
   {{- if has .Values.rollouts (list "report" "enforce") }}
-  - {apiGroups: [apps], resources: [statefulsets], verbs: [list]}
+  - {apiGroups: [apps], resources: [deployments], verbs: [list]} # to find the rollout-operator
   {{- end }}
   {{- if eq (toString .Values.rollouts) "enforce" }}
   - {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
@@ -20,6 +20,7 @@ rules:
   {{- end }}
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, update], resourceNames: [ringctl, ringctl-refusal]}
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]} # cannot be limited to a name
+  - {apiGroups: [""], resources: [namespaces], verbs: [get]} # only its own, for the label that switches it off
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -1,0 +1,195 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/kube"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/guard"
+	"github.com/ringctl/ringctl/internal/humanize"
+)
+
+func newGuardPreviewCommand(f *factory) *cobra.Command {
+	return withRules(&cobra.Command{
+		Use:   "preview [STATEFULSET[=REPLICAS]...]",
+		Short: "Show the order and the duration of an upgrade or a scale-down",
+		Long: `Show what the guard would do: the pods in order, their waits with the reasons, the total time, and the --timeout
+that helm upgrade --wait needs. Nothing is changed.
+
+Name a StatefulSet to preview its upgrade, or add its new replicas to preview a scale-down. Without arguments, the
+preview is that of the work in progress, or else of an upgrade of all StatefulSets of the cluster.
+
+The exit code is 1 if a pod would wait without end.`,
+		Example: "  ringctl --kube traces guard preview\n" +
+			"  ringctl --kube traces guard preview ingester-zone-a=1 ingester-zone-b=1 ingester-zone-c=1",
+		RunE: func(c *cobra.Command, args []string) error { return f.previewGuard(c.Context(), args) },
+	}, unused("from"))
+}
+
+func (f *factory) previewGuard(ctx context.Context, args []string) error {
+	changes := map[string]int{}
+	for _, arg := range args {
+		name, number, scales := strings.Cut(arg, "=")
+		replicas, err := strconv.Atoi(number)
+		if !scales {
+			replicas = guard.Upgrade
+		} else if err != nil || replicas < 0 {
+			return usageError("invalid replicas in %q: use STATEFULSET=NUMBER", arg)
+		}
+		changes[name[strings.LastIndexByte(name, '/')+1:]] = replicas // also statefulset/NAME, as in kubectl
+	}
+	namespace, err := f.guardedNamespace()
+	if err != nil {
+		return err
+	}
+	views, _, err := f.cluster.views(ctx)
+	if err != nil {
+		return err
+	}
+	p, err := guard.Preview(ctx, namespace, views, changes)
+	if err != nil {
+		return err
+	}
+	for _, text := range p.Warnings {
+		f.out.message("warning: %s", text)
+	}
+	switch err := f.out.print(guardPlanDocument(p)); {
+	case err != nil:
+		return err
+	case p.Waits != "":
+		return model.Fail(model.CodeNo, "", "", "the end is unknown: %s", p.Waits)
+	case len(p.Turns) == 0:
+		f.out.message("the guard has no pod to stop")
+		return nil
+	}
+	f.out.message("%s in about %s, if each starts in %s like the present ones", model.Plural(len(p.Turns), "pod"),
+		humanize.Duration(p.Ends.Sub(p.At).Round(time.Second)), p.PodStart)
+	f.out.message("helm upgrade --wait needs --timeout %.0fm; with less, --rollback-on-failure or --atomic may take the "+
+		"change back half way\nto pause, run ringctl guard pause", time.Duration(p.HelmTimeout).Minutes())
+	return nil
+}
+
+func guardPlanDocument(p *guard.Plan) *render.Document {
+	t := &render.Table{Columns: []render.Column{{Title: "POD"}, {Title: "ACTION"}, {Title: "STOPS"}, {Title: "DONE"},
+		{Title: "WAITS"}}}
+	d := &render.Document{Kind: "GuardPlan", Data: p, Table: t}
+	after := func(at time.Time) string {
+		if at.IsZero() {
+			return "unknown"
+		}
+		return "+" + humanize.Duration(max(at.Sub(p.At), 0).Round(time.Second))
+	}
+	for _, turn := range p.Turns {
+		action, waits := "restart", []string{turn.Waits}
+		if turn.Leaves {
+			action = "remove"
+		}
+		if turn.Drain > 0 {
+			waits = []string{turn.Drain.String() + " until queries read its data from blocks", turn.Waits}
+		}
+		if turn.Gap > 0 {
+			waits = append(waits, turn.Gap.String()+" after its stop, until queries find its upload")
+		}
+		d.Names = append(d.Names, turn.Pod)
+		t.Add(turn.Pod, action, after(turn.Stops), after(turn.Ends),
+			strings.Join(slices.DeleteFunc(waits, func(text string) bool { return text == "" }), "; "))
+	}
+	return d
+}
+
+func newGuardSwitchCommands(f *factory) []*cobra.Command {
+	commands := []*cobra.Command{{
+		Use:   "pause",
+		Short: "Let the guard start no further stop",
+		Long: `Pause the rollouts and scale-downs in the namespace. Pods that are shutting down finish. The guard goes on refusing
+unsafe evictions, and holds the pods that a scale-down or, with deletions=enforce, a rolling update would delete.`,
+		RunE: func(c *cobra.Command, _ []string) error {
+			return f.pauseGuard(c.Context(), client.DefaultHolder(), "the guard is paused; ringctl guard resume continues")
+		},
+	}, {
+		Use:   "resume",
+		Short: "Let a paused guard go on",
+		Long:  "End a pause. The guard continues where it stood, within half a minute.",
+		RunE: func(c *cobra.Command, _ []string) error {
+			return f.pauseGuard(c.Context(), "", "the guard goes on; ringctl status shows its progress")
+		},
+	}, {
+		Use:   "can-uninstall",
+		Short: "Check whether the guard can be removed now",
+		Long: `Exit with 1 and the reason while a rollout or a scale-down needs the guard. Its Helm chart runs this check before
+helm uninstall.`,
+		RunE: func(c *cobra.Command, _ []string) error { return f.checkGuardRemoval(c.Context()) },
+	}}
+	for _, c := range commands {
+		c.Example = "  ringctl --kube traces guard " + c.Use
+		withRules(c, unused(formatFlags), unused(quorumFlags), unused("from"))
+	}
+	return commands
+}
+
+func (f *factory) pauseGuard(ctx context.Context, by, done string) error {
+	namespace, err := f.guardedNamespace()
+	if err = cmp.Or(err, f.checkWritable("guard")); err != nil {
+		return err
+	}
+	if err := guard.Pause(ctx, namespace, by); err != nil {
+		return err
+	}
+	if g, _ := namespace.Guard(ctx); g != nil && (g.State == model.GuardOff || g.State == model.GuardGone) {
+		done = "warning: the guard is " + string(g.State) + ", so this takes effect only when it works again"
+	}
+	f.out.message("%s", done)
+	return nil
+}
+
+func (f *factory) checkGuardRemoval(ctx context.Context) error {
+	namespace, err := f.guardedNamespace()
+	if err != nil {
+		return err
+	}
+	switch reason, err := guard.CanRemove(ctx, namespace); {
+	case err != nil:
+		return model.Fail(model.CodeNoView, "", "", "%w", err)
+	case reason != "":
+		return model.Fail(model.CodeNo, "", "wait for the end or take the change back, and uninstall again; "+
+			"helm uninstall --no-hooks removes it anyway", "the guard is still needed: %s", reason)
+	}
+	f.out.message("the guard can be uninstalled")
+	return nil
+}
+
+// guardedNamespace returns the namespace that is selected, or else that of this pod.
+func (f *factory) guardedNamespace() (*kube.Cluster, error) {
+	platform, err := f.cluster.platform()
+	if cluster, ok := platform.(*kube.Cluster); ok || err != nil {
+		return cluster, err
+	}
+	if f.env.Getenv("KUBERNETES_SERVICE_HOST") == "" {
+		return nil, usageError("this command needs --kube with the namespace of the guard")
+	}
+	inside, err := f.openInside()
+	if err != nil {
+		return nil, err
+	}
+	return inside.Cluster, nil
+}
+
+// openInside selects the namespace of this pod.
+func (f *factory) openInside() (*kube.Inside, error) {
+	server := net.JoinHostPort(f.env.Getenv("KUBERNETES_SERVICE_HOST"), f.env.Getenv("KUBERNETES_SERVICE_PORT"))
+	inside, err := kube.OpenInside(server, kube.ServiceAccount, f.cluster.kubeSelector)
+	if err == nil {
+		f.cluster.inside = inside
+	}
+	return inside, err
+}

@@ -1,0 +1,78 @@
+package guard
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/stop"
+)
+
+// pass runs the procedure once for a pod, and returns its last step with the judgement, if it has come to one. A request
+// that is not binding changes nothing, and ends with the judgement.
+func (g *Guard) pass(ctx context.Context, s *scene, u *unit, req request) (step stop.Step, d Decision, err error) {
+	req.pod, req.absent = u.pod, s.absent()
+	store := func(before, after []model.Handover) error { return g.store(ctx, before, after) }
+	if !req.binding {
+		store = nil
+	}
+	told, _ := g.told.Load(u.pod.UID)
+	at, _ := told.(time.Time)
+	u.Told = time.Since(at) < IdleInterval
+	step, err = stop.Run(&u.Unit, store, func(step stop.Step) stop.Result {
+		if step.Action == stop.Hold {
+			d = g.decideByRings(ctx, s, req)
+			return stop.Result{Step: stop.Step{Action: stop.Hold, Waits: d.Text}, Done: d.allows()}
+		}
+		if !req.binding && step.Action != stop.Verify {
+			return stop.Result{Step: step, Done: true}
+		}
+		r, _ := stop.Perform(ctx, s.client, s.views, &u.Unit, step) // the result has the error
+		if step.Action == stop.Prepare && r.Done {
+			g.told.Store(u.pod.UID, time.Now())
+		}
+		return r
+	})
+	if !req.binding && d.Cause == Safe {
+		step = stop.Step{Action: stop.Stop}
+	}
+	return step, d, err
+}
+
+// store replaces the handovers of a pod, and sends the events about their turns.
+func (g *Guard) store(ctx context.Context, before, after []model.Handover) (err error) {
+	for i := range after {
+		after[i].At = time.Now().UTC()
+	}
+	failed := g.cfg.Kubernetes.UpdateHandovers(ctx, func(all []model.Handover) []model.Handover {
+		all, err = stop.Swap(all, before, after)
+		return all
+	})
+	if err = cmp.Or(failed, err); err != nil {
+		return err
+	}
+	var was, is model.Handover
+	if len(before) > 0 {
+		was = before[0]
+	}
+	if len(after) > 0 {
+		is = after[0]
+	}
+	silent := []model.HandoverStage{model.HandoverPrepared, model.HandoverExiting, model.HandoverGone}
+	switch {
+	case was.Stage == is.Stage:
+		return nil
+	case is.Final && !was.Final:
+		g.record.handover(ctx, &is, handoverStarted, "its StatefulSet was scaled down, so the guard drains it; "+pauseHint)
+	case is.Gap > 0 && slices.Contains(silent, is.Stage):
+		g.record.handover(ctx, &is, queriesIncomplete, is.GapText())
+	case len(after) == 0 && was.Stage == model.HandoverUndoing:
+		g.record.handover(ctx, &was, handoverUndone, "its StatefulSet wants it again, and it receives writes")
+	case len(after) == 0 && was.Final:
+		g.record.handover(ctx, &was, handoverFinished, "the rings need nothing further")
+	}
+	g.wake()
+	return nil
+}

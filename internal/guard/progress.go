@@ -1,0 +1,220 @@
+package guard
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/ringctl/ringctl/client/kube"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/stop"
+)
+
+const (
+	// shutdownTime is assumed from the signal to the end of a pod, and copyTime for a drain without a fixed wait.
+	shutdownTime = 5 * time.Second
+	copyTime     = 15 * time.Second
+	// slowStart is the time from which a pod that is not ready is not expected to become so. A pod that has taken longer
+	// has probably lost its readiness in between, so it says nothing about a start either.
+	slowStart = 15 * time.Minute
+)
+
+// Plan is the forecast of the rollouts and scale-downs in a namespace: a document of kind GuardPlan.
+type Plan struct {
+	At    time.Time   `json:"at"`
+	Turns []stop.Turn `json:"turns"`
+	// Ends is the expected end. If that is unknown, Waits has the reason.
+	Ends  time.Time `json:"ends,omitzero"`
+	Waits string    `json:"waits,omitempty"`
+	// PodStart is the time that the present pods have needed to start. The plan assumes it for their successors.
+	PodStart model.Duration `json:"podStartSeconds"`
+	// HelmTimeout is the --timeout that helm upgrade --wait needs: the whole time and half as much again.
+	HelmTimeout model.Duration `json:"helmTimeoutSeconds,omitempty"`
+	Warnings    []string       `json:"warnings,omitempty"`
+
+	// held counts the pods that others would stop without the guard, and open all that have not got their signal.
+	held, open int
+}
+
+// plan runs the procedure forward, as if the guard were not paused. stuck has the errors of real passes by UID.
+func (s *scene) plan(stuck *sync.Map) *Plan {
+	p := &Plan{At: s.at, Turns: []stop.Turn{}}
+	var pods []*stop.Pod
+	var starts []time.Duration
+	var leaving []string
+	units, judged, foreign := s.units(), map[string]bool{}, map[string]bool{}
+	quiet := !slices.ContainsFunc(units, func(u *unit) bool { return u.Leased || u.Broken || u.Process != stop.Serving })
+	for _, u := range units {
+		own := u.By == stop.Caller && (u.Want == stop.Leave || s.cfg.Rollouts == Enforcing)
+		switch why := s.unattended(u); {
+		case u.Process >= stop.Stopping:
+			p.Waits = cmp.Or(p.Waits, s.failsToStart(u))
+		case u.Want == stop.Stay:
+			continue
+		case !own && why != "":
+			p.Warnings = append(p.Warnings, "StatefulSet "+u.pod.Set+" is left out: "+why)
+			continue
+		case !own || u.Want == stop.Leave:
+			p.held++
+			fallthrough
+		default:
+			p.open++
+		}
+		if reason, found := stuck.Load(u.pod.UID); found {
+			u.Obstacle, _ = reason.(string)
+		}
+		if u.Want == stop.Leave && u.Process == stop.Serving {
+			leaving = append(leaving, s.instancesOf(u.pod, s.pods)...)
+			u.Obstacle = cmp.Or(u.Obstacle, s.tooFew(u, leaving))
+		} else if quiet && !judged[u.pod.Set] { // later judgements are assumed to end like this one
+			u.Obstacle, judged[u.pod.Set] = cmp.Or(u.Obstacle, s.refuses(nil, &u.Pod)), true
+		}
+		ownsPartition := func(o *unit) bool { return len(o.Plan) > 0 && o.Plan[0].Partitions != "" }
+		if u.builder && slices.ContainsFunc(units, ownsPartition) {
+			p.Warnings = append(p.Warnings, "the pods of StatefulSet "+u.pod.Set+" go when their partitions are drained")
+			continue
+		}
+		if start := s.pods[u.Name].Startup; start > 0 && start < slowStart {
+			starts = append(starts, start)
+		}
+		if u.Liveness > 0 && len(pods) == 0 {
+			p.Warnings = append(p.Warnings, u.Costs()...)
+		}
+		u.Mode, u.By, foreign[u.Name] = stop.Active, stop.Caller, !own
+		pods = append(pods, &u.Pod)
+	}
+	if slices.Sort(starts); len(starts) > 0 {
+		p.PodStart = model.Duration(starts[len(starts)/2])
+	}
+	p.Turns = append(p.Turns, stop.Forecast(pods, s.at, stop.Estimates{Poll: busyInterval, Shutdown: shutdownTime,
+		Start: time.Duration(p.PodStart), Drain: s.drainTime,
+		Together: func(a, b *stop.Pod) bool { return s.together(a.Name, b.Name, foreign[b.Name]) }})...)
+	p.Warnings = slices.Compact(p.Warnings)
+	p.sum()
+	return p
+}
+
+// sum sets the end and what follows from it.
+func (p *Plan) sum() {
+	var total time.Duration
+	for _, t := range p.Turns {
+		if total = max(total, t.Ends.Sub(p.At)); t.Ends.IsZero() {
+			p.Waits = cmp.Or(p.Waits, t.Pod+": "+t.Waits)
+		}
+	}
+	if p.Waits == "" && total > 0 {
+		p.Ends = p.At.Add(total)
+		p.HelmTimeout = model.Duration(max(total*3/2+time.Minute, 5*time.Minute).Truncate(time.Minute))
+	}
+}
+
+// unattended returns the reason why the guard has no say in the stop of a pod that it does not stop itself; "" if it has.
+func (s *scene) unattended(u *unit) string {
+	switch set := s.sets[u.pod.Set]; {
+	case u.Want == stop.Leave:
+		return "Kubernetes deletes its pods without a drain"
+	case set.Manual && rolloutPaused(set):
+		return "it has the annotation " + pausedAnnotation
+	case set.Manual && !(set.Grouped && s.operator):
+		return "it has OnDelete, and the guard replaces pods only with rollouts=enforce"
+	case s.cfg.Deletions != Enforcing:
+		return "its pods are replaced unchecked without deletions=enforce"
+	}
+	return ""
+}
+
+// failsToStart describes the successor of a pod if that is not expected to serve soon.
+func (s *scene) failsToStart(u *unit) string {
+	next := s.views[0].Pod(u.Name)
+	if u.Process != stop.Gone || next == nil || next.Lifecycle == nil || s.pods[u.Name].Name == "" {
+		return ""
+	}
+	if strings.HasSuffix(next.Status, "BackOff") || s.at.Sub(next.Lifecycle.Created) > slowStart {
+		return "pod " + u.Name + " does not serve (" + next.Status + ")"
+	}
+	return ""
+}
+
+// tooFew returns the reason why a whole ring cannot do without the instances that leave; "" if it can.
+func (s *scene) tooFew(u *unit, leaving []string) string {
+	for _, h := range u.Plan {
+		if r, ok := s.views[0].Ring(h.Ring); ok && h.Partitions == "" && !r.Unused && r.HealthyCount == len(r.Instances) {
+			j := s.views[0].Judge(r, model.Hypothesis{ReadOnly: leaving})
+			if reasons := slices.Concat(j.Reasons, j.Limits); len(reasons) > 0 {
+				return reasons[0].String()
+			}
+		}
+	}
+	return ""
+}
+
+func (s *scene) drainTime(h *model.Handover) time.Duration {
+	if h.BecomesReadOnly() {
+		return cmp.Or(s.views[0].DrainTime(h), copyTime)
+	}
+	return s.views[0].DrainTime(h)
+}
+
+// together estimates whether two pods can be down at once. The judgement cannot tell, because in the middle of a rollout
+// it sees the instances that are down now. foreign is true if a controller stops them, by default one of a set at a time.
+func (s *scene) together(a, b string, foreign bool) bool {
+	set := s.pods[b].Set
+	single := foreign && cmp.Or(s.sets[set].Annotations["rollout-max-unavailable"], "1") == "1"
+	if s.pods[a].Set == set && (single || (foreign && !s.sets[set].Manual) || !s.ids[b]) {
+		return false
+	}
+	v := s.views[0]
+	for n := range v.Rings {
+		r := &v.Rings[n]
+		first, has := r.Instance(a)
+		if second, ok := r.Instance(b); ok && !r.Unused && (has || !s.ids[a]) { // a may have left the ring for its restart
+			sameZone := has && first.Zone != "" && first.Zone == second.Zone
+			if !sameZone || (r.Write != nil && !v.RestartsByZone(r)) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// publish stores the progress for ringctl status.
+func (g *Guard) publish(ctx context.Context, s *scene, stuck *sync.Map) error {
+	p := s.plan(stuck)
+	return g.heartbeat(ctx, func(stored *model.Guard) {
+		left := len(p.Turns)
+		if left == 0 || stored.Total+p.open == 0 { // pods that a node drain has evicted start no count
+			stored.Total, left = 0, 0
+		}
+		stored.Total = max(stored.Total, left)
+		stored.Done, stored.Held, stored.Waits = stored.Total-left, p.held, p.Waits
+		if p.Ends.Sub(stored.Ends).Abs() > IdleInterval/2 { // a write for each poll would gain nothing
+			stored.Ends = p.Ends
+		}
+		stored.Listed = slices.ContainsFunc(s.known(), func(pod kube.PodState) bool {
+			return strings.HasPrefix(pod.Name, g.cfg.Name+"-")
+		})
+	})
+}
+
+// heartbeat stores that the guard runs, with its settings and a change.
+func (g *Guard) heartbeat(ctx context.Context, change func(*model.Guard)) error {
+	return g.cfg.Kubernetes.UpdateGuard(ctx, func(stored *model.Guard) {
+		stored.Name, stored.State, stored.Enforces = g.cfg.Name, model.GuardReporting, nil
+		if g.cfg.Enforce {
+			stored.State = model.GuardEnforcing
+		}
+		for task, mode := range g.cfg.Tasks() {
+			if *mode == Enforcing {
+				stored.Enforces = append(stored.Enforces, task)
+			}
+		}
+		slices.Sort(stored.Enforces)
+		if time.Since(stored.At) > IdleInterval/2 {
+			stored.At = time.Now().UTC()
+		}
+		change(stored)
+	})
+}

@@ -1,0 +1,265 @@
+package guard
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/client/kube"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/stop"
+)
+
+// scene is one observation of the namespace. Its methods translate it into the input of package stop.
+type scene struct {
+	*rings
+	cfg *Config
+	// at is the time at which the observation began.
+	at        time.Time
+	mode      stop.Mode
+	pods      podList
+	sets      map[string]kube.StatefulSet
+	handovers []model.Handover
+	// operator is true if Grafana's rollout-operator replaces the pods of StatefulSets with its label.
+	operator bool
+}
+
+// pausedAnnotation is that of a StatefulSet whose rollout is paused for the rollout-operator.
+const pausedAnnotation = "grafana.com/rollout-paused"
+
+// observe reads the handovers before the pods, so that the pod of each is known, and the rings after them.
+func observe(ctx context.Context, cfg *Config, ns Namespace, read func(context.Context) (*rings, error)) (*scene,
+	error) {
+	s := &scene{cfg: cfg, at: time.Now().UTC()}
+	var err error
+	if s.mode, err = modeOf(ctx, ns); err == nil {
+		s.handovers, err = handoversOf(ctx, ns)
+	}
+	if err == nil {
+		s.pods, err = podsOf(ctx, ns, time.Second)
+	}
+	if err == nil {
+		s.rings, err = read(ctx)
+	}
+	if err != nil {
+		return s, err
+	}
+	var names []string
+	for _, pod := range s.known() {
+		if pod.Set != "" && !slices.Contains(names, pod.Set) {
+			names = append(names, pod.Set)
+		}
+	}
+	if len(names) > 0 {
+		s.sets, err = ns.StatefulSets(ctx, time.Second, names...)
+	}
+	for _, pod := range s.pods {
+		if set := s.sets[pod.Set]; set.Manual && set.Grouped && s.outdated(pod) {
+			s.operator, err = ns.HasRolloutOperator(ctx)
+			break
+		}
+	}
+	return s, err
+}
+
+func modeOf(ctx context.Context, ns Namespace) (mode stop.Mode, err error) {
+	if off, err := ns.GuardOff(ctx); err != nil || off {
+		return stop.Off, err
+	}
+	err = ns.UpdateGuard(ctx, func(g *model.Guard) {
+		if g.PausedBy != "" {
+			mode = stop.Paused
+		}
+	})
+	return mode, err
+}
+
+func handoversOf(ctx context.Context, ns Namespace) (all []model.Handover, err error) {
+	err = ns.UpdateHandovers(ctx, func(stored []model.Handover) []model.Handover {
+		all = stored
+		return stored
+	})
+	return all, err
+}
+
+func podsOf(ctx context.Context, ns Namespace, maxAge time.Duration) (podList, error) {
+	states, err := ns.ListPods(ctx, maxAge)
+	pods := make(podList, len(states))
+	for _, p := range states {
+		pods[p.Name] = p
+	}
+	return pods, err
+}
+
+// known returns the pods, and those that have gone but still have a handover or a lease. The highest ordinal of the
+// last StatefulSet comes first.
+func (s *scene) known() []kube.PodState {
+	out := slices.Collect(maps.Values(s.pods))
+	add := func(name, uid string) {
+		if !slices.ContainsFunc(out, func(p kube.PodState) bool { return p.UID == uid }) {
+			out = append(out, kube.PodState{Name: name, UID: uid, Set: name[:max(strings.LastIndexByte(name, '-'), 0)]})
+		}
+	}
+	for _, h := range s.handovers {
+		add(h.Pod, h.UID)
+	}
+	for _, l := range s.views[0].Probes().Leases {
+		if name, uid, ours := s.cfg.podOf(l); ours {
+			add(name, uid)
+		}
+	}
+	slices.SortFunc(out, func(a, b kube.PodState) int {
+		return cmp.Or(strings.Compare(b.Set, a.Set), len(b.Name)-len(a.Name), strings.Compare(b.Name, a.Name))
+	})
+	return out
+}
+
+// wants reports whether a StatefulSet wants a pod with this name.
+func (s *scene) wants(pod kube.PodState) bool { return s.sets[pod.Set].Wanted.Has(pod.Name) }
+
+func (s *scene) outdated(pod kube.PodState) bool {
+	set := s.sets[pod.Set]
+	return set.Revision != "" && pod.Revision != set.Revision && set.Updated.Has(pod.Name)
+}
+
+// ownSets returns the StatefulSets of the product: one of their pods is in a ring or has described itself, or has a
+// gossip port and the labels of such a pod. OnDelete alone says nothing, since that is how the operators of databases
+// keep others from restarting their pods. An annotation of the StatefulSet overrules all of this.
+func (s *scene) ownSets() map[string]bool {
+	own, kinds := map[string]bool{}, map[[2]string]bool{}
+	kindOf := func(pod kube.PodState) [2]string {
+		labelled := cmp.Or(s.views[0].Pod(pod.Name), &model.Pod{})
+		return [2]string{labelled.Release, cmp.Or(labelled.Component, pod.Set)}
+	}
+	for _, pod := range s.pods {
+		runs := func(p *model.Process) bool {
+			return p.Product != "" && (p.Name == pod.Name || (pod.Gossips && pod.IP != "" && p.Host == pod.IP))
+		}
+		if s.ids[pod.Name] || slices.ContainsFunc(s.views[0].Probes().Processes, runs) {
+			own[pod.Set], kinds[kindOf(pod)] = true, true
+		}
+	}
+	for _, pod := range s.pods {
+		own[pod.Set] = own[pod.Set] || (pod.Gossips && kinds[kindOf(pod)])
+	}
+	for name, set := range s.sets {
+		said := set.Annotations[overrideAnnotation]
+		own[name] = said == "on" || (own[name] && said != overrideValue && !(set.Manual && set.Operated))
+	}
+	return own
+}
+
+// unit is the input of the procedure for one pod.
+type unit struct {
+	stop.Pod
+	pod kube.PodState
+	// builder is true for a block-builder in a scale-down, which needs the guard although it has no handover.
+	builder bool
+}
+
+// unit describes a pod. plans is true if the guard may start handovers for it.
+func (s *scene) unit(pod kube.PodState, want stop.Want, plans bool, grace *time.Duration) *unit {
+	u := &unit{pod: pod}
+	u.Unit = stop.Unit{Name: pod.Name, Now: s.at, State: stop.Of(s.handovers, pod.UID), All: s.handovers, Mode: s.mode,
+		Want: want}
+	u.Process, u.Broken = s.process(u), pod.Unready || !pod.Running
+	u.Leased = slices.ContainsFunc(s.leasesOf(pod), func(l model.Lease) bool { return len(l.Instances) > 0 })
+	if plans && u.Process < stop.Dead {
+		u.Plan = stop.Plan(s.views, s.instancesOf(pod, s.pods), want == stop.Leave)
+	}
+	for i := range u.Plan {
+		u.Plan[i].Pod, u.Plan[i].UID = pod.Name, pod.UID
+	}
+	if plans && want == stop.Leave && (pod.Running || pod.Restarting) {
+		u.builder, u.Obstacle = s.views[0].BuilderNeeded(pod.Name, func(name string) bool { return s.wants(s.pods[name]) })
+	}
+	if u.Obstacle != "" && u.Process == stop.Dead { // its container restarts
+		u.Process = stop.Serving
+	}
+	if u.Process < stop.Dead {
+		u.Observe(s.views, grace)
+	}
+	return u
+}
+
+func (s *scene) process(u *unit) stop.Process {
+	pod, exists := s.pods[u.Name]
+	ids := s.instancesOf(pod, s.pods)
+	switch {
+	case exists && pod.UID != u.pod.UID && !pod.Terminating && s.serves(pod, s.pods):
+		return stop.Back
+	case !exists || pod.UID != u.pod.UID:
+		return stop.Gone
+	case pod.Terminating:
+		return stop.Stopping
+	case !pod.Running && !pod.Restarting: // it has never started, or has ended for good
+		return stop.Dead
+	case pod.Running && len(ids) > 0 && !s.dead(ids):
+		return stop.Serving
+	case pod.Running && len(ids) > 0 && !pod.Failing: // its node is lost
+		return stop.Dead
+	case len(u.State) > 0 || s.views[0].DiskEndsWith(pod.Name, u.Want == stop.Leave):
+		return stop.Down
+	case pod.Running && len(ids) == 0:
+		return stop.Serving
+	}
+	return stop.Dead
+}
+
+func (s *scene) leasesOf(pod kube.PodState) (own []model.Lease) {
+	for _, l := range s.views[0].Probes().Leases {
+		if _, uid, ours := s.cfg.podOf(l); ours && uid == pod.UID {
+			own = append(own, l)
+		}
+	}
+	return own
+}
+
+// units returns the pods that the guard has to do with.
+func (s *scene) units() (out []*unit) {
+	own := s.ownSets()
+	for _, pod := range s.known() {
+		set, exists := s.sets[pod.Set]
+		want, plans, acts, gone := stop.Stay, false, false, s.pods[pod.Name].UID != pod.UID
+		switch {
+		case (gone || pod.Set != "") && !s.wants(pod):
+			// If the guard may not drain it, a scale-down is not undone either: Kubernetes is about to delete the pod.
+			plans = s.cfg.ScaleDowns == Enforcing && exists && !overridden(pod)
+			want, acts = stop.Leave, plans
+		case !gone && own[pod.Set] && s.outdated(pod) && !overridden(pod):
+			want, plans = stop.Restart, s.cfg.Flushes == Enforcing
+			acts = s.cfg.Rollouts.on() && set.Manual && !(set.Grouped && s.operator) && !rolloutPaused(set)
+		case len(stop.Of(s.handovers, pod.UID))+len(s.leasesOf(pod)) == 0:
+			continue
+		}
+		u := s.unit(pod, want, plans, nil)
+		needed := len(u.State)+len(u.Plan) > 0 || u.builder || want == stop.Restart
+		if !acts || !needed {
+			u.By = stop.Later
+		}
+		if needed || len(s.leasesOf(pod)) > 0 {
+			out = append(out, u)
+		}
+	}
+	return out
+}
+
+func rolloutPaused(set kube.StatefulSet) bool { return set.Annotations[pausedAnnotation] == "true" }
+
+// absent describes as leases the instances whose data queries may not find, because their own leases may have expired.
+func (s *scene) absent() (out []model.Lease) {
+	for _, h := range s.handovers {
+		u := stop.Unit{Now: s.at, State: []model.Handover{h}}
+		if s.pods[h.Pod].UID != h.UID {
+			u.Process = stop.Gone
+		}
+		if u.Absent() {
+			out = append(out, model.Lease{ID: h.UID + h.ID, Holder: s.cfg.Name, Reason: model.EvictionReason,
+				Instances: []string{h.ID}})
+		}
+	}
+	return out
+}
