@@ -94,8 +94,8 @@ func podsOf(ctx context.Context, ns Namespace, maxAge time.Duration) (podList, e
 	return pods, err
 }
 
-// known returns the pods, and those that have gone but still have a handover or a lease. The highest ordinal of the
-// last StatefulSet comes first.
+// known returns the pods, and those that have gone but still have a handover or a lease. StatefulSets are in the
+// order in which Helm changes them, each from its highest ordinal on.
 func (s *scene) known() []kube.PodState {
 	out := slices.Collect(maps.Values(s.pods))
 	add := func(name, uid string) {
@@ -112,7 +112,7 @@ func (s *scene) known() []kube.PodState {
 		}
 	}
 	slices.SortFunc(out, func(a, b kube.PodState) int {
-		return cmp.Or(strings.Compare(b.Set, a.Set), len(b.Name)-len(a.Name), strings.Compare(b.Name, a.Name))
+		return cmp.Or(strings.Compare(a.Set, b.Set), len(b.Name)-len(a.Name), strings.Compare(b.Name, a.Name))
 	})
 	return out
 }
