@@ -192,6 +192,7 @@ var layers = map[string]string{
 	"internal/yamltree":       "",                // configuration files as trees
 	"internal/script":         "",                // runs text scripts as tests
 	"internal/reference":      "internal/script", // generates docs/reference in tests
+	"internal/release":        "",
 	"internal/released":       "internal/reference",
 	// the parts of the client; each imports only those above it
 	"client/internal/transport": clientBase + " engine/kv engine/kv/consulkv engine/kv/etcdkv",
@@ -255,7 +256,7 @@ var layers = map[string]string{
 
 const (
 	// anywhere lists small packages that know nothing of spans or rings, which every package may import.
-	anywhere = " engine/gap engine/internal/reads/recall" +
+	anywhere = " internal/release engine/gap engine/internal/reads/recall" +
 		" engine/internal/checksum engine/internal/reads/lru internal/backoff engine/internal/pause" +
 		" internal/httpserve internal/grpcserve" +
 		" engine/internal/writes/oncelog engine/internal/writes/wrongport"

@@ -3,6 +3,8 @@ package engine
 import (
 	"runtime"
 	"runtime/debug"
+
+	"github.com/ringctl/ringctl/internal/release"
 )
 
 // Version, Revision and BuildDate are set by the release build.
@@ -18,8 +20,8 @@ func buildInfo() BuildInfo {
 	if !ok {
 		return b
 	}
-	if b.Version == "dev" && info.Main.Version != "" && info.Main.Version != "(devel)" {
-		b.Version = info.Main.Version
+	if b.Version == "dev" {
+		b.Version = release.Version(info.Main.Version)
 	}
 	for _, s := range info.Settings {
 		switch {

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
+	"github.com/ringctl/ringctl/internal/release"
 )
 
 // buildInfo describes the binary: a document of kind Version.
@@ -28,7 +29,7 @@ func readBuild() buildInfo {
 	if !ok {
 		info = &debug.BuildInfo{}
 	}
-	b := buildInfo{Version: cmp.Or(version, info.Main.Version, "(devel)"), Revision: revision,
+	b := buildInfo{Version: cmp.Or(version, release.Version(info.Main.Version)), Revision: revision,
 		Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
 	for _, s := range info.Settings {
 		switch s.Key {
