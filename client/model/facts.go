@@ -76,7 +76,7 @@ func (c *contents) reportedSettings(key, known string) reported {
 		out.writers = including(out.writers, strategyFor(spec.Ingesters, *given))
 	}
 	if spec.Ingesters != nil {
-		out.shards = probes.shards(spec.Name, false)
+		out.shards = probes.shards(known, spec.Name, false)
 	}
 	slices.Sort(out.writers)
 	slices.Sort(out.factors)

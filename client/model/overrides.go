@@ -59,11 +59,11 @@ func (s Shards) Size(tenant string) int {
 
 // Shards returns the sizes of the shards in a ring that takes writes. They count partitions if its instances own some.
 func (s *Snapshot) Shards(r *Ring) Shards {
-	return s.Probes().shards(r.spec().Name, r.Kind != KindQuorum)
+	return s.Probes().shards(r.knownProduct, r.spec().Name, r.Kind != KindQuorum)
 }
 
-func (p *Probes) shards(ringName string, ofPartitions bool) Shards {
-	described := product.Named(p.Product())
+func (p *Probes) shards(productName, ringName string, ofPartitions bool) Shards {
+	described := product.Named(productName)
 	if len(p.distributors()) > 0 { // also beside processes of another product
 		described = product.Own()
 	}

@@ -21,14 +21,23 @@ const notable = 1.12
 // zone, of the shards to a ring without any, and of the measured rate to what these three predict. The first three
 // follow from the ring, so the noise of a short window cannot invent them, and each has its own remedy. The last one is
 // what the ring does not explain; see [Ring.residual]. It is examined first, because no change of the ring spreads it.
-func (r *Ring) imbalances() (out []Problem) {
+func (r *Ring) imbalances() []Problem {
 	id, _ := r.measured().peak()
 	if !r.IsHot(r.byID[id]) {
 		return nil
 	}
-	if p, ok := r.residual(r.byID[id]); ok {
+	switch p, ok := r.residual(r.byID[id]); {
+	case !ok:
+		return r.ringCauses(id)
+	case p.Kind == HotKey:
 		return []Problem{p}
+	default: // it may be the noise of this window, which must not hide a known cause
+		return append([]Problem{p}, r.ringCauses(id)...)
 	}
+}
+
+// ringCauses returns what makes an instance hot by the arithmetic of the ring.
+func (r *Ring) ringCauses(id string) (out []Problem) {
 	rates, flat := expected(r.flows), expected(r.moved(r.layout, func(string) int { return 0 }))
 	mean, zoneMean, zone := flat.sum()/float64(len(flat)), 0.0, r.layout.zone(id)
 	for other, v := range flat {

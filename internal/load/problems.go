@@ -156,6 +156,10 @@ func (r *Report) tenantProblems(t *Tenant) []Problem {
 			p.Evidence, need = append(p.Evidence, u.String()), t.sent()/max(t.sent()-refusal.Rate, t.sent()/4)
 		}
 	}
+	if u := t.keyLimit; need == 0 && u != nil && u.Setting == refusal.Setting {
+		// It is refused far below the default, so its own limit is what it has now.
+		need = u.Share() * t.sent() / max(t.sent()-refusal.Rate, t.sent()/20)
+	}
 	if u := t.rateLimit; need > 0 && u.Share() > 1 && u.Setting == refusal.Setting && t.offered < u.Max*r.rateDivisor(t) {
 		p.Evidence = append(p.Evidence, "its total is below the limit, but each distributor allows only an equal part")
 	}
