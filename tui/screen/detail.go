@@ -91,6 +91,8 @@ func (d *Detail) instanceKey(key string) (Action, bool) {
 		return Propose{NewChange(client.Forget, d.key, d.id)}, true
 	case "i":
 		return Simulate{Ring: d.key, IDs: []string{d.id}}, true
+	case "u":
+		return tenantsOf(d.scene, d.key, in), true
 	case "l":
 		return logOf(in), true
 	case "y":

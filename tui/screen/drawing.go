@@ -300,7 +300,9 @@ func (d *dial) legend(f *flow, byToken bool) {
 	if d.focus >= 0 {
 		item(selectedColor(t), ternary(byToken, "A", "#"), "selected")
 	}
-	if !byToken && slices.Contains(d.m.Hot, true) {
+	if !byToken && d.scene.Load.Ring(d.ring.Key) != nil {
+		item(t.Warn.FG, "^", "hot")
+	} else if !byToken && slices.Contains(d.m.Hot, true) {
 		f.put(widget.Span{Style: t.Dim, Text: t.Glyph.Up + " above its share"})
 	}
 	f.line(5)

@@ -3,6 +3,7 @@ package screen
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ringctl/ringctl/client/model"
@@ -389,7 +390,7 @@ func (o *Overview) details(c widget.Canvas) {
 	}
 	in := c.Box(r.name, r.product).Inset(1)
 	y := 0
-	for _, p := range r.problems() {
+	for _, p := range slices.Concat(r.problems(), loadProblems(o.scene, r.name)) {
 		for i, l := range widget.Wrap(p, in.W-2) {
 			if i == 0 {
 				in.Text(0, y, in.Theme.Warn, in.Theme.Glyph.Bullet)
@@ -400,7 +401,8 @@ func (o *Overview) details(c widget.Canvas) {
 	}
 	if y == 0 {
 		sym, st := verdict(in.Theme, r.verdict)
-		in.Spans(0, y, widget.Span{Style: st, Text: sym + " "}, widget.Span{Style: in.Theme.Text, Text: "No action needed"})
+		text := ternary(o.scene.Headline.LimitedTenants > 0, "The ring is healthy; 9 lists tenants", "No action needed")
+		in.Spans(0, y, widget.Span{Style: st, Text: sym + " "}, widget.Span{Style: in.Theme.Text, Text: text})
 		y++
 	}
 	for _, l := range r.facts(o.scene) {

@@ -2,6 +2,7 @@ package screen
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -299,18 +300,26 @@ func (p *Partitions) owners(c widget.Canvas, ring *model.PartitionRing, env Env)
 		return
 	}
 	cols := p.columns(ring, in.W-4)
+	loads := loadColumns(p.scene, p.key)
+	cols = slices.Insert(cols, firstZone, loads...)
 	at := place(cols, in.W-4, env.Wide || in.W > 120)
 	stretch(at, in.W-4, len(cols)-1)
 	heads(in.Sub(3, 0, in.W-3, 1), cols, at)
 	for _, pl := range at { // zone titles have the colors of the zones
-		if z := pl.index - firstZone; z >= 0 && z < len(ring.Zones) {
+		if z := pl.index - firstZone - len(loads); z >= 0 && z < len(ring.Zones) {
 			in.In(3+pl.x, 0, pl.w, in.Theme.Zone(p.scene.Zone(ring.Zones[z])), zone(ring.Zones[z]))
 		}
 	}
 	p.list.Draw(in.Below(1), len(p.rows), func(line widget.Canvas, i int) {
 		part := &ring.Partitions[p.rows[i]]
 		for _, pl := range at {
-			partitionCell(line.Sub(3, 0, line.W-3, 1), pl, part, ring.Zones, env)
+			cells, n := line.Sub(3, 0, line.W-3, 1), pl.index-firstZone
+			if n >= 0 && n < len(loads) {
+				loadCell(cells, pl, n, p.scene, p.key, strconv.Itoa(int(part.ID)))
+				continue
+			}
+			pl.index -= ternary(n < 0, 0, len(loads))
+			partitionCell(cells, pl, part, ring.Zones, env)
 		}
 		if p.marks[part.ID] {
 			line.Text(1, 0, c.Theme.Marked, c.Theme.Glyph.Mark)

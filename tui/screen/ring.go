@@ -9,6 +9,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/load"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
 )
@@ -125,7 +126,12 @@ func (r *Ring) collect() {
 	if ring := r.ring(); ring != nil {
 		instances = ring.Instances
 	}
+	r.order %= r.orders()
 	r.updateInstances(instances, func(a, b int) int {
+		if r.order == len(ringOrders) {
+			rate := func(i int) *float64 { return r.scene.Load.Member(r.key, instances[i].ID).Rate }
+			return r.apply(load.Descending(rate(a), rate(b)))
+		}
 		return r.apply(ringOrders[r.order].compare(&instances[a], &instances[b]))
 	})
 	r.widest = 0
@@ -133,6 +139,9 @@ func (r *Ring) collect() {
 		r.widest = max(r.widest, widget.Width(id))
 	}
 }
+
+// orders returns the number of ways to sort: the ringOrders, and then by load if that is measured.
+func (r *Ring) orders() int { return len(ringOrders) + min(len(loadColumns(r.scene, r.key)), 1) }
 
 // updateInstances is update for a list of instances.
 func (t *table) updateInstances(all []model.Instance, compare func(a, b int) int) {
@@ -167,7 +176,7 @@ func (r *Ring) HandleKey(key string) (Action, bool) {
 	}
 	switch {
 	case r.list.HandleKey(key):
-	case r.handleKey(key, len(ringOrders)):
+	case r.handleKey(key, r.orders()):
 		r.collect()
 	case key == "m", key == "esc" && r.onMap:
 		r.onMap = !r.onMap
@@ -207,6 +216,8 @@ func (r *Ring) instanceKey(key string, in *model.Instance) (Action, bool) {
 		return Copy{What: in.ID, Text: jsonText(in)}, true
 	case "i":
 		return Simulate{Ring: r.key, IDs: r.markedOr(in.ID)}, true
+	case "u":
+		return tenantsOf(r.scene, r.key, in), true
 	case "l":
 		return logOf(in), true
 	case "D":
@@ -273,6 +284,9 @@ func (r *Ring) Hints() []Hint {
 	if ring := r.ring(); ring != nil && ring.Name == "ingester" {
 		hints = slices.Insert(hints, 5, jobHints...)
 	}
+	if r.scene != nil && r.scene.Load.Ring(r.key) != nil {
+		hints = slices.Insert(hints, 1, Hint{"u", "tenants"})
+	}
 	if r.hasPods() {
 		hints = slices.Insert(hints, 1, Hint{"l", "log"})
 	}
@@ -328,11 +342,11 @@ func (r *Ring) View(c widget.Canvas, env Env) {
 // minMapWidth is the width that the drawing keeps beside a table with long names.
 const minMapWidth = 38
 
-// tableWidth returns the width that the table needs up to the ownership.
+// tableWidth returns the width that the table needs up to the ownership and the load.
 func (r *Ring) tableWidth(ring *model.Ring) int {
 	const frame = 8
 	width := frame - gap
-	for _, c := range r.columns(ring)[:6] {
+	for _, c := range append(r.columns(ring)[:firstLoad], loadColumns(r.scene, r.key)...) {
 		width += c.width + gap
 	}
 	return width
@@ -387,6 +401,9 @@ func quorumText(ring *model.Ring) string {
 	}
 }
 
+// firstLoad is the index at which the columns of the load are inserted.
+const firstLoad = 6
+
 var instanceColumns = []column{
 	{title: "INSTANCE", width: 12, keep: always}, // widened to the longest id
 	{title: "ZONE", width: 4, keep: 70},          // widened to the longest name
@@ -429,14 +446,28 @@ func (r *Ring) instances(c widget.Canvas, ring *model.Ring, env Env) {
 	if slices.ContainsFunc(ring.Instances, func(in model.Instance) bool { return in.ReadOnly }) {
 		cols[5].keep = 85 // only its ownership shows that an instance is read-only
 	}
-	sorted := &cols[ringOrders[r.order].column]
+	loads, by := loadColumns(r.scene, r.key), firstLoad
+	if len(loads) > 0 && in.W < 96 { // the heartbeat and the bar make room, so that the load stands beside the ownership
+		cols[4].keep, cols[5].keep, cols[5].width = 50, max(cols[5].keep, 75), len("read-only")
+	}
+	cols = slices.Insert(cols, firstLoad, loads...)
+	if r.order < len(ringOrders) {
+		by = ringOrders[r.order].column
+	}
+	sorted := &cols[by]
 	sorted.sorted, sorted.width = r.direction(), max(sorted.width, len(sorted.title)+1)
 	at := place(cols, in.W-4, env.Wide || in.W > 104)
 	heads(in.Sub(3, 0, in.W-3, 1), cols, at)
 	r.list.Draw(in.Below(1), len(r.rows), func(line widget.Canvas, i int) {
 		inst := &ring.Instances[r.rows[i]]
 		for _, p := range at {
-			r.cell(line.Sub(3, 0, line.W-3, 1), p, inst, ring, env)
+			cells, n := line.Sub(3, 0, line.W-3, 1), p.index-firstLoad
+			if n >= 0 && n < len(loads) {
+				loadCell(cells, p, n, r.scene, r.key, inst.ID)
+				continue
+			}
+			p.index -= ternary(n < 0, 0, len(loads))
+			r.cell(cells, p, inst, ring, env)
 		}
 		if r.marks[inst.ID] {
 			line.Text(1, 0, c.Theme.Marked, c.Theme.Glyph.Mark)
@@ -517,6 +548,10 @@ func ownsCell(c widget.Canvas, p placed, in *model.Instance, ring *model.Ring) {
 	if mean > 0 && in.Ownership > viewmodel.HotAbove*mean {
 		st = c.Theme.Warn
 		text += c.Theme.Glyph.Up
+	}
+	if p.w < instanceColumns[5].width {
+		c.In(p.x, 0, p.w, c.Theme.Text, text)
+		return
 	}
 	c.Bar(p.x, 0, 5, in.Ownership/(2*max(mean, 0.001)), st)
 	c.In(p.x+6, 0, p.w-6, c.Theme.Text, text)

@@ -52,7 +52,7 @@ func shortNames(ring *model.Ring) func(id string) string {
 	return func(id string) string { return strings.TrimPrefix(id, prefix) }
 }
 
-// shareLabel returns the name and the ownership of an instance, with the marks of the table.
+// shareLabel returns the name of an instance, and its load or else its ownership, with the marks of the table.
 func (d *dial) shareLabel(i int, short func(string) string) (name, owns string) {
 	in, g := &d.ring.Instances[i], &d.theme.Glyph
 	name, owns = short(in.ID), fmt.Sprintf("%.0f%%", in.Ownership)
@@ -62,7 +62,7 @@ func (d *dial) shareLabel(i int, short func(string) string) (name, owns string) 
 	if !in.CountsForWrite {
 		name = g.Bad + name
 	}
-	return name, owns + ternary(d.m.Hot[i], g.Up, "")
+	return name, cmp.Or(d.loadLabel(i), owns+ternary(d.m.Hot[i], g.Up, ""))
 }
 
 // fill returns the look of the n-th arc, and of the label on it.
@@ -70,11 +70,13 @@ func (d *dial) fill(i, n int) (widget.Pixel, widget.Style) {
 	t, in := d.theme, &d.ring.Instances[i]
 	zone, chosen := t.Zone(d.scene.Zone(in.Zone)), i == d.focus || d.marks[in.ID]
 	px := widget.Pixel{Color: widget.Mix(zone.FG, t.Paper, ternary(n%2 == 0, 0, 0.3)), Letter: shade(t), Style: zone}
-	switch {
+	switch _, hot := d.load(i); {
 	case !in.CountsForWrite: // only its label shows that it is selected
 		px = widget.Pixel{Color: widget.Mix(t.Bad.FG, t.Paper, ternary(n%2 == 0, 0, 0.15)), Letter: ternary(chosen, "X", "x")}
 	case chosen:
 		px = widget.Pixel{Color: selectedColor(t), Letter: "#", Style: t.Strong}
+	case hot:
+		px = widget.Pixel{Color: widget.Mix(t.Warn.FG, t.Paper, ternary(n%2 == 0, 0, 0.2)), Letter: "^", Style: t.Warn}
 	}
 	if !t.Pictures {
 		return px, t.Strong.With(widget.Reverse)
@@ -133,13 +135,13 @@ func (d *dial) worst(shares []share, first, middle, last int, around float64, ri
 	best := middle
 	for n := first; n <= last; n++ {
 		i, thin := shares[n].instance, (shares[n].to-shares[n].from)*around < 2
-		switch {
+		switch _, hot := d.load(i); {
 		case !thin:
 		case rim && d.m.Margins[i] < d.m.Margins[shares[best].instance]:
 			best = n
 		case !rim && !d.ring.Instances[i].CountsForWrite:
 			return n
-		case !rim && i == d.focus:
+		case !rim && (i == d.focus || hot):
 			best = n
 		}
 	}
@@ -238,6 +240,9 @@ func (d *dial) explainShare(c widget.Canvas) {
 		in := &d.ring.Instances[d.focus]
 		f.put(widget.Span{Style: t.Strong, Text: in.ID})
 		f.put(widget.Span{Style: t.Text, Text: "owns " + percent(in.Ownership) + ternary(d.m.ZoneCircles, " of its zone", " of the keys")})
+		if m, _ := d.load(d.focus); m != nil {
+			f.put(widget.Span{Style: t.Text, Text: "load " + m.RatioText()})
+		}
 		f.line(0)
 		st, text := t.Good, "its keys tolerate "+count(int(d.m.Margins[d.focus]), "more failure")
 		switch margin := d.m.Margins[d.focus]; {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/load"
 )
 
 // Scene is the data of all screens at one moment. It is immutable and can be shared.
@@ -25,6 +26,9 @@ type Scene struct {
 	Poll *Poll
 	// Headline is that of Snap, unless the poll has found a split, which no single view shows.
 	Headline model.Headline
+	// Load is the latest measurement. While it is nil, LoadNote may have the reason.
+	Load     *load.Report
+	LoadNote string
 
 	zones map[string]int // color index by zone
 }

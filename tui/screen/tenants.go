@@ -1,0 +1,202 @@
+package screen
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/load"
+	"github.com/ringctl/ringctl/tui/viewmodel"
+	"github.com/ringctl/ringctl/tui/widget"
+)
+
+// Tenants lists the load of all tenants, or of those on one instance, and shows where the selected one writes.
+type Tenants struct {
+	table
+	ordering
+	// ring and instance limit the list; both may be "".
+	ring, instance string
+	all            []*load.Tenant
+	parts          map[string]load.Part // on the instance, by tenant
+}
+
+// Show sets the data to draw.
+func (t *Tenants) Show(s *viewmodel.Scene, _ *viewmodel.Feed) {
+	same := t.scene != nil && s != nil && t.scene.Load == s.Load
+	t.scene = s
+	if !same {
+		t.collect()
+	}
+}
+
+// SetFilter filters the tenants.
+func (t *Tenants) SetFilter(f viewmodel.Filter) { t.filter = f; t.collect() }
+
+// SetInstance lists the tenants of an instance in the ring with a key, or all tenants for "".
+func (t *Tenants) SetInstance(ring, id string) {
+	t.ring, t.instance = ring, id
+	t.collect()
+	t.list.To(0)
+}
+
+func (t *Tenants) collect() {
+	t.all, t.parts = nil, map[string]load.Part{}
+	if t.scene != nil && t.scene.Load != nil {
+		t.all = t.scene.Load.Tenants
+	}
+	order := load.Order(load.Orders[t.order])
+	if t.instance != "" && t.all != nil {
+		for _, p := range t.scene.Load.Parts("", t.instance) {
+			if p.Ring == t.scene.RingName(t.ring) {
+				t.parts[p.Tenant] = p
+			}
+		}
+		switch load.Orders[t.order] {
+		case "rate":
+			order = func(a, b *load.Tenant) int { return load.Descending(t.parts[a.ID].Rate, t.parts[b.ID].Rate) }
+		case "limit":
+			order = func(a, b *load.Tenant) int { return sign(t.parts[b.ID].Limit.Share() - t.parts[a.ID].Limit.Share()) }
+		}
+	}
+	t.update(len(t.all), func(i int) string { return t.all[i].ID }, func(i int) bool {
+		_, here := t.parts[t.all[i].ID]
+		return (here || t.instance == "") && t.filter.Match(viewmodel.Field{Name: "id", Value: t.all[i].ID},
+			viewmodel.Field{Value: t.all[i].Reason()})
+	}, func(a, b int) int { return t.apply(order(t.all[a], t.all[b])) })
+}
+
+// HandleKey moves, sorts, and leads to instances.
+func (t *Tenants) HandleKey(key string) (Action, bool) {
+	switch i := t.selected(); {
+	case t.list.HandleKey(key):
+	case t.handleKey(key, len(load.Orders)):
+		t.collect()
+	case key == "a":
+		t.SetInstance("", "")
+	case key == "u" && t.instance != "":
+		return Select{Ring: t.ring, ID: t.instance}, true
+	case i >= 0 && (key == "u" || key == "enter"):
+		if parts := t.scene.Load.Parts(t.all[i].ID, ""); len(parts) > 0 {
+			return Select{Ring: parts[0].Ring, ID: parts[0].Instance}, true
+		}
+		return Notify{Text: "no instance has writes of " + t.all[i].ID}, true
+	case i >= 0 && key == "y":
+		return Copy{What: "tenant " + t.all[i].ID, Text: jsonText(t.all[i])}, true
+	default:
+		return nil, false
+	}
+	return nil, true
+}
+
+// Hints returns the keys of this screen.
+func (t *Tenants) Hints() []Hint {
+	if t.instance != "" {
+		return []Hint{{"u", "back to the instance"}, {"a", "all tenants"}, {"s", "sort"}, {"/", "filter"}}
+	}
+	return []Hint{{"u", "its busiest instance"}, {"s", "sort"}, {"/", "filter"}, {"y", "copy"}}
+}
+
+// View draws the table, and below it the selected tenant.
+func (t *Tenants) View(c widget.Canvas, env Env) {
+	if t.scene == nil {
+		return
+	}
+	report := t.scene.Load
+	if report == nil {
+		Notice(c, c.Theme.Strong, "the load is unknown", cmp.Or(t.scene.LoadNote, "Only the live view has it."))
+		return
+	}
+	remark := count(len(t.rows), "tenant") + ", read " + since(env.Now, report.At) + " ago"
+	if len(report.Unread) > 0 {
+		remark += ", " + grouped(len(report.Unread)) + " unread"
+	}
+	h := ternary(len(t.rows) == 0, c.H, min(len(t.rows)+3, c.H*3/5))
+	in := c.Top(h).Box(ternary(t.instance == "", "Tenants", "Tenants on "+t.instance), remark).Inset(1)
+	switch {
+	case len(t.rows) > 0:
+		t.tenantTable(in)
+		t.explain(c.Below(h), t.all[t.selected()])
+	case t.filter.Empty():
+		Notice(in, c.Theme.Strong, "no tenant has written yet")
+	default:
+		t.noMatch(in, "tenant")
+	}
+}
+
+func (t *Tenants) tenantTable(c widget.Canvas) {
+	widest, reasons := 8, 6
+	for _, i := range t.rows {
+		widest, reasons = max(widest, len(t.all[i].ID)), max(reasons, len(t.all[i].Reason()))
+	}
+	first := t.all[t.rows[0]]
+	cols := []column{
+		{title: "TENANT", width: min(widest, c.W/3), keep: always},
+		{title: load.Title(cmp.Or(t.parts[first.ID].Unit, first.Unit)), width: 10, right: true, keep: always},
+		{title: "SHARE", width: 7, right: true, keep: 95, wide: t.instance == ""},
+		{title: "REFUSED", width: 8, right: true, keep: 90},
+		{title: "REASON", width: min(reasons, 24), keep: 50},
+		{title: "LIMIT", width: 7, right: true, keep: 80},
+		{title: "NEAREST", width: 28, keep: 10},
+		{title: "SHARD", width: 7, right: true, keep: 70},
+		{title: "STORED", width: 7, right: true, keep: 40},
+	}
+	byName := load.Orders[t.order] == "tenant"
+	cols[[]int{1, 3, 5, 8, 0}[t.order]].sorted = ternary(byName, 1, -1) * t.direction()
+	at, th := place(cols, c.W-3, false), c.Theme
+	heads(c.Sub(2, 0, c.W-2, 1), cols, at)
+	t.list.Draw(c.Below(1), len(t.rows), func(line widget.Canvas, i int) {
+		x := t.all[t.rows[i]]
+		part, here := t.parts[x.ID]
+		limit, refused := ternary(here, part.Limit, x.Limit), ternary(x.Reason() == "", th.Dim, th.Bad)
+		cells := []widget.Span{{Style: th.Strong, Text: x.ID},
+			{Style: th.Text, Text: ternary(here, part.RateText(), x.RateText())}, {Style: th.Text, Text: part.PercentText()},
+			{Style: refused, Text: load.Cell(x.Refused, "")}, {Style: refused, Text: cmp.Or(x.Reason(), "-")},
+			limitSpan(th, limit), {Style: th.Dim, Text: limit.Key()}, {Style: th.Text, Text: x.ShardText()},
+			{Style: th.Dim, Text: load.Cell(x.StoredBytes, "B")}}
+		for _, p := range at {
+			if cell := cells[p.index]; cols[p.index].right {
+				line.Right(2+p.x, 0, p.w, cell.Style, cell.Text)
+			} else {
+				line.In(2+p.x, 0, p.w, cell.Style, cell.Text)
+			}
+		}
+	})
+}
+
+// explain draws the problems of a tenant, and its load on its busiest instances.
+func (t *Tenants) explain(c widget.Canvas, x *load.Tenant) {
+	parts, y := t.scene.Load.Parts(x.ID, ""), 0
+	in, th := c.Box(x.ID, "writes to "+count(len(parts), "instance")).Inset(1), c.Theme
+	for _, p := range t.scene.Load.Problems {
+		if p.Subject != x.ID {
+			continue
+		}
+		in.Text(0, y, th.Warn, th.Glyph.Warn)
+		for _, l := range slices.Concat(widget.Wrap(p.Cause, in.W-2), widget.Wrap(p.Action, in.W-2)) {
+			in.Text(2, y, th.Text, l)
+			y++
+		}
+	}
+	parts = parts[:min(len(parts), max(in.H-y, 0))]
+	name := 0
+	for _, p := range parts {
+		name = min(max(name, widget.Width(p.Instance)), in.W/3)
+	}
+	bar := min(max(in.W-name-52, 5), 40)
+	for i, p := range parts {
+		left := in.In(2, y+i, name, th.Strong, p.Instance) + gap
+		if p.Rate != nil {
+			in.Bar(left, y+i, bar, *p.Rate/max(*parts[0].Rate, 0.001), th.Accent)
+		}
+		in.Right(left+bar, y+i, 18, th.Text, p.RateText()+" "+p.Unit+"/s")
+		in.In(left+bar+20, y+i, in.W-left-bar-20, th.Dim, p.PercentText()+" of its load")
+	}
+}
+
+// tenantsOf returns the action that shows the tenants of an instance.
+func tenantsOf(s *viewmodel.Scene, ring string, in *model.Instance) Action {
+	if s.Load.Ring(ring) == nil {
+		return Notify{Text: "the tenants of " + in.ID + " in this ring are unknown"}
+	}
+	return ShowTenants{Ring: ring, ID: in.ID}
+}
