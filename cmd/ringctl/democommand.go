@@ -33,6 +33,7 @@ func demoCommand(env command.Env) *cobra.Command {
 		Short: "Run a local tempod cluster to try ringctl",
 		Long: `Start a tempod cluster on this machine, with three zones, nine ingesters and traffic, and open the dashboard.
 On its screen Ring, K kills a node, P pauses it, R restarts it, + adds a node and Z a zone.
+The key ! or --noisy starts a tenant that makes three ingesters hot.
 One of the traced services has become slow, and the screen Traces leads to the cause.
 Without a terminal, or with --script, the demo causes and repairs failures and checks the result of every step.
 With --keep the cluster runs until you press Ctrl-C, and other terminals can use it.
@@ -44,6 +45,7 @@ All processes and files are removed at the end.`,
 	}
 	c.Flags().BoolVar(&o.script, "script", false, "run the script also on a terminal")
 	c.Flags().BoolVar(&o.keep, "keep", false, "run the cluster until interrupted, and save a context for it")
+	c.Flags().BoolVar(&o.Noisy, "noisy", false, "add a tenant that is too large for its shard")
 	c.Flags().StringVar(&o.Tempod, "tempod", "", "`path` of the tempod binary (default: beside this program, then on PATH)")
 	c.Flags().Uint64Var(&o.Seed, "seed", 0, "seed of the random traffic (default: random)")
 	c.Flags().StringVar(&o.WritePath, "write-path", demo.WritePaths[0], "write `path` of the second tenant: "+strings.Join(demo.WritePaths, " or "))
@@ -91,6 +93,9 @@ func (o *demoOptions) keepRunning(ctx context.Context, c *demo.Cluster) error {
 		return err
 	}
 	printUsage(o.Out, programName(), c)
+	if o.Noisy {
+		fmt.Fprintf(o.Out, "\nThe limits of the tenant noisy are in %s\n", c.OverridesFile())
+	}
 	<-ctx.Done()
 	return removeDemoContext(dirs, c)
 }

@@ -74,5 +74,6 @@ block_builder: {ring: %s}
 	}
 	return errors.Join(
 		os.WriteFile(filepath.Join(dir, configName), []byte(config), 0o600),
-		os.WriteFile(overrides, fmt.Appendf(nil, "overrides: {%[1]s: {ingestion: {write_path: %[1]s}}}\n", writePath), 0o600))
+		os.WriteFile(overrides, fmt.Appendf(nil, "overrides:\n  %[1]s: {ingestion: {write_path: %[1]s}}\n%[2]s",
+			writePath, noisyOverrides), 0o600))
 }

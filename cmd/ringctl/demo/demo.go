@@ -40,6 +40,8 @@ type Options struct {
 	Seed uint64
 	// WritePath selects the write path of the second tenant, see [WritePaths]; "" selects the first.
 	WritePath string
+	// Noisy starts with the traffic of [Cluster.ToggleNoise].
+	Noisy bool
 	// HeartbeatTimeout is that of all rings; 0 selects 6 seconds, so that a failure is visible soon.
 	HeartbeatTimeout time.Duration
 }
@@ -116,6 +118,8 @@ func (n *nodes) run(ctx context.Context, o Options, use func(context.Context, *C
 	ctx, cancel := context.WithCancel(ctx)
 	var sending sync.WaitGroup
 	sending.Go(func() { c.traffic.run(ctx, 50*time.Millisecond) })
+	c.traffic.noisy.Store(o.Noisy)
+	sending.Go(func() { c.traffic.runNoise(ctx, o.Seed) })
 	defer sending.Wait()
 	defer cancel()
 	return use(ctx, c)

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/trace"
@@ -18,6 +19,7 @@ type traffic struct {
 	random *rand.Rand
 	// The slow version serves requests from this time on.
 	release time.Time
+	noisy   atomic.Bool // see [Cluster.ToggleNoise]
 
 	mu      sync.Mutex // held while a trace is sent
 	stopped bool
