@@ -72,7 +72,7 @@ func (c *Cluster) Guard(ctx context.Context) (*model.Guard, error) {
 		g.State = model.GuardPaused
 	}
 	g.Namespace = c.target.Namespace
-	for _, text := range []*string{&g.Name, (*string)(&g.State), &g.PausedBy, &g.Waits} {
+	for _, text := range []*string{&g.Name, (*string)(&g.State), &g.PausedBy, &g.Unflushed, &g.Waits} {
 		*text = printableLine(*text)
 	}
 	return &g, nil

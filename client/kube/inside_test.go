@@ -56,7 +56,8 @@ func TestPodStates(t *testing.T) {
 		{Name: "crashing", UID: "1", Gossips: true, Restarting: true},
 		{Name: "sidecar", UID: "2", Annotations: map[string]string{"a": "b"}, Gossips: true, Running: true},
 		{Name: "pending", UID: "3", Unready: true},
-		{Name: "deleted", UID: "4", IP: "10.0.0.1", Running: true, Terminating: true},
+		{Name: "deleted", UID: "4", IP: "10.0.0.1", Running: true, Terminating: true,
+			Killed: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)},
 	}
 	if err != nil || fmt.Sprint(got) != fmt.Sprint(want) {
 		t.Errorf("got %+v, %v\nwant %+v", got, err, want)

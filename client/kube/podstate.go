@@ -29,6 +29,8 @@ type PodState struct {
 	Restarting, Failing bool
 	// Lasting is true if a volume of its process outlives it.
 	Lasting bool
+	// Killed is the end of its grace period; zero before its deletion.
+	Killed time.Time
 	// Startup is the time from its creation until it last became ready; zero if it is not.
 	Startup time.Duration
 }
@@ -56,6 +58,7 @@ func (c *Cluster) ListPods(ctx context.Context, maxAge time.Duration) ([]PodStat
 			Unready:   p.condition("Ready").Status == "False",
 			Disrupted: p.condition("DisruptionTarget").Status == "True",
 			Failing:   p.condition("ContainersReady").Status == "False"}
+		out[i].Killed = p.Metadata.DeletionTimestamp
 		out[i].Restarting = p.Status.Phase == "Running" && !out[i].Running
 		if mounts := p.mounts(); mounts != nil {
 			out[i].Lasting = slices.Contains(slices.Collect(maps.Values(mounts.Lasting)), true)

@@ -30,6 +30,9 @@ type Guard struct {
 	Enforces []string `json:"enforces,omitempty"`
 	// PausedBy names the user who has paused it; "" if it is not paused.
 	PausedBy string `json:"pausedBy,omitempty"`
+	// Unflushed names a pod that was killed before its upload had ended. Until a user resumes it, the guard then stops no
+	// pod whose data depends on an upload.
+	Unflushed string `json:"unflushed,omitempty"`
 	// Done of Total pods of the current rollouts and scale-downs are finished. Without the guard, Kubernetes would stop
 	// Held of the others by itself.
 	Done  int `json:"done"`
@@ -53,6 +56,15 @@ func (s *Snapshot) Guard() *Guard {
 
 // inactive reports whether a guard is known not to act, so that what it has stored describes the past.
 func (g *Guard) inactive() bool { return g != nil && (g.State == GuardOff || g.State == GuardGone) }
+
+// Halt returns the reason why the guard no longer relies on uploads; "" if it does.
+func (g *Guard) Halt() string {
+	if g.Unflushed == "" {
+		return ""
+	}
+	return "pod " + g.Unflushed + " has used up its grace period, so uploads may be failing; check the bucket, " +
+		"then run ringctl guard resume"
+}
 
 // Progress returns a text such as "3 of 6 pods, done at about 14:20 UTC"; "" if there is no work.
 func (g *Guard) Progress(now time.Time) string {
@@ -92,6 +104,8 @@ func (s *Snapshot) GuardText() string {
 		return text + "; it last ran " + FormatAge(max(s.At.Sub(g.At), 0)) + " ago"
 	case g.State == GuardOff:
 		return text + "; to switch it on: kubectl label namespace " + g.Namespace + " ringctl/guard-"
+	case g.Unflushed != "":
+		return "the guard is " + string(g.State) + ": " + g.Halt()
 	case g.State == GuardPaused:
 		return text + "; to go on: " + command + "resume"
 	case g.Total > 0:

@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -41,7 +43,8 @@ func ringctl() {
 	if now, err := strconv.ParseInt(os.Getenv("NOW"), 10, 64); err == nil {
 		env.Now = func() time.Time { return time.Unix(now, 0).UTC() }
 	}
-	os.Exit(command.Run(context.Background(), env))
+	ctx, _ := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	os.Exit(command.Run(ctx, env))
 }
 
 // TestScripts runs testdata/script/*.txtar. UPDATE=1 rewrites the expected output.

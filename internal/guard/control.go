@@ -73,6 +73,9 @@ func Pause(ctx context.Context, ns Namespace, by string) error {
 		if found = !g.At.IsZero(); found {
 			g.PausedBy = by
 		}
+		if by == "" {
+			g.Unflushed = ""
+		}
 	})
 	switch {
 	case err != nil:
@@ -86,14 +89,13 @@ func Pause(ctx context.Context, ns Namespace, by string) error {
 
 // CanRemove returns the reason why the guard is still needed; "" if it can be uninstalled.
 func CanRemove(ctx context.Context, ns Namespace) (reason string, _ error) {
-	var g model.Guard
-	mode, err := modeOf(ctx, ns)
+	mode, g, err := modeOf(ctx, ns)
 	if err != nil || mode == stop.Off {
 		return "", err
 	}
 	all, err := handoversOf(ctx, ns)
 	pods, unlisted := podsOf(ctx, ns, 0)
-	if err = errors.Join(err, unlisted, ns.UpdateGuard(ctx, func(stored *model.Guard) { g = *stored })); err != nil {
+	if err = errors.Join(err, unlisted); err != nil {
 		return "", err
 	}
 	g.State = model.GuardEnforcing

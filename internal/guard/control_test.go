@@ -77,3 +77,21 @@ func TestPreview(t *testing.T) {
 	}
 	w.equal("requests and handovers", fmt.Sprint(w.requests, w.handovers), "[] []")
 }
+
+func TestKilledUploadHoldsTheNextStop(t *testing.T) {
+	w := newForeignWorld(t, 3, preparesShutdown)
+	w.evict(w.guard(everything), "ingester-0", "allowed")
+	w.editPod("ingester-0", func(p *kube.PodState) { p.Terminating, p.Killed = true, time.Now().Add(time.Hour) })
+	w.poll(w.guard(everything))
+	w.equal("within its grace period", w.state.Unflushed, "")
+	w.editPod("ingester-0", func(p *kube.PodState) { p.Killed = time.Now().Add(busyInterval) })
+	w.poll(w.guard(everything))
+	w.editPod("ingester-0", func(p *kube.PodState) { p.UID, p.Terminating = "second", false })
+	w.poll(w.guard(everything))
+	w.elapse(time.Hour)
+	w.poll(w.guard(everything))
+	w.shows("pod ingester-0 has used up its grace period")
+	w.evict(w.guard(everything), "ingester-1", "429 pod ingester-0 has used up its grace period", "guard resume")
+	w.must(Pause(t.Context(), w, ""))
+	w.evict(w.guard(everything), "ingester-1", "allowed")
+}

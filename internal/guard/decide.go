@@ -158,8 +158,11 @@ func (g *Guard) decideByProcedure(ctx context.Context, s *scene, e Eviction, req
 	}
 	// A pause holds the rollouts of controllers too. People and node drains are only judged.
 	rollout := e.Deletion && strings.HasPrefix(e.User, "system:") && s.outdated(pod) && s.ownSets()[pod.Set]
-	if rollout || final {
-		s.mode, err = modeOf(ctx, g.cfg.Kubernetes)
+	if rollout || final || s.views[0].DiskEndsWith(pod.Name, false) {
+		s.mode, s.stored, err = modeOf(ctx, g.cfg.Kubernetes)
+	}
+	if !rollout && !final {
+		s.mode = stop.Active
 	}
 	if err == nil && g.handsOver() {
 		s.handovers, err = handoversOf(ctx, g.cfg.Kubernetes)

@@ -100,9 +100,13 @@ func (g *Guard) poll(ctx context.Context) (*scene, error) {
 			stored.Ends, stored.Waits = time.Time{}, stop.FirstLine(err)
 		}))
 	}
+	var errs []error
 	upkeep := map[string]stop.Upkeep{}
 	for _, u := range s.units() {
 		upkeep[u.pod.UID] = u.Lease()
+		if s.unflushed(u) {
+			errs = append(errs, g.heartbeat(ctx, func(stored *model.Guard) { stored.Unflushed = u.Name }))
+		}
 	}
 	for _, memory := range []*sync.Map{&g.told, &g.asked} {
 		for uid := range memory.Range {
@@ -111,7 +115,6 @@ func (g *Guard) poll(ctx context.Context) (*scene, error) {
 			}
 		}
 	}
-	var errs []error
 	current, early := map[string]bool{}, earlyRenewals
 	for _, l := range s.views[0].Probes().Leases { // sorted by expiry
 		_, uid, ours := g.cfg.podOf(l)

@@ -66,6 +66,12 @@ func (s *scene) plan(stuck *sync.Map) *Plan {
 		if reason, found := stuck.Load(u.pod.UID); found {
 			u.Obstacle, _ = reason.(string)
 		}
+		for _, h := range u.State { // such as an upload that keeps failing
+			hangs := h.Until.IsZero() && stop.Follows(h, u.All) == "" && s.at.Sub(h.At) > firstLease
+			if h.Stage == model.HandoverDraining && s.mode == stop.Active && hangs {
+				u.Obstacle = cmp.Or(u.Obstacle, h.Waits)
+			}
+		}
 		if u.Want == stop.Leave && u.Process == stop.Serving {
 			leaving = append(leaving, s.instancesOf(u.pod, s.pods)...)
 			u.Obstacle = cmp.Or(u.Obstacle, s.tooFew(u, leaving))
@@ -166,11 +172,12 @@ func (s *scene) together(a, b string, foreign bool) bool {
 	if s.pods[a].Set == set && (single || (foreign && !s.sets[set].Manual) || !s.ids[b]) {
 		return false
 	}
-	v := s.views[0]
+	v, pod := s.views[0], s.pods[a]
+	left := !s.ids[a] && (!pod.Running || pod.Unready || pod.Terminating) // any ring, for its restart
 	for n := range v.Rings {
 		r := &v.Rings[n]
 		first, has := r.Instance(a)
-		if second, ok := r.Instance(b); ok && !r.Unused && (has || !s.ids[a]) { // a may have left the ring for its restart
+		if second, ok := r.Instance(b); ok && !r.Unused && (has || left) {
 			sameZone := has && first.Zone != "" && first.Zone == second.Zone
 			if !sameZone || (r.Write != nil && !v.RestartsByZone(r)) {
 				return false

@@ -20,6 +20,7 @@ type scene struct {
 	// at is the time at which the observation began.
 	at        time.Time
 	mode      stop.Mode
+	stored    model.Guard
 	pods      podList
 	sets      map[string]kube.StatefulSet
 	handovers []model.Handover
@@ -35,7 +36,7 @@ func observe(ctx context.Context, cfg *Config, ns Namespace, read func(context.C
 	error) {
 	s := &scene{cfg: cfg, at: time.Now().UTC()}
 	var err error
-	if s.mode, err = modeOf(ctx, ns); err == nil {
+	if s.mode, s.stored, err = modeOf(ctx, ns); err == nil {
 		s.handovers, err = handoversOf(ctx, ns)
 	}
 	if err == nil {
@@ -65,16 +66,14 @@ func observe(ctx context.Context, cfg *Config, ns Namespace, read func(context.C
 	return s, err
 }
 
-func modeOf(ctx context.Context, ns Namespace) (mode stop.Mode, err error) {
+func modeOf(ctx context.Context, ns Namespace) (mode stop.Mode, stored model.Guard, err error) {
 	if off, err := ns.GuardOff(ctx); err != nil || off {
-		return stop.Off, err
+		return stop.Off, stored, err
 	}
-	err = ns.UpdateGuard(ctx, func(g *model.Guard) {
-		if g.PausedBy != "" {
-			mode = stop.Paused
-		}
-	})
-	return mode, err
+	if err = ns.UpdateGuard(ctx, func(g *model.Guard) { stored = *g }); stored.PausedBy != "" {
+		mode = stop.Paused
+	}
+	return mode, stored, err
 }
 
 func handoversOf(ctx context.Context, ns Namespace) (all []model.Handover, err error) {
@@ -181,6 +180,9 @@ func (s *scene) unit(pod kube.PodState, want stop.Want, plans bool, grace *time.
 	}
 	if u.Process < stop.Dead {
 		u.Observe(s.views, grace)
+		if halt := s.stored.Halt(); halt != "" && s.views[0].DiskEndsWith(pod.Name, want == stop.Leave) {
+			u.Obstacle = halt
+		}
 	}
 	return u
 }
@@ -245,6 +247,14 @@ func (s *scene) units() (out []*unit) {
 		}
 	}
 	return out
+}
+
+// unflushed reports whether the kubelet is about to kill a pod that we have let go, and whose data depends on its upload.
+// A prepared upload is only a promise: while the bucket fails, an ingester retries until it is killed. The first such pod
+// costs one copy of the data, and the next zones would cost the others.
+func (s *scene) unflushed(u *unit) bool {
+	return u.Process == stop.Stopping && u.Leased && u.Mode != stop.Off && u.pod.Running &&
+		u.pod.Killed.Sub(s.at).Abs() < 2*busyInterval && s.views[0].DiskEndsWith(u.Name, u.Want == stop.Leave)
 }
 
 func rolloutPaused(set kube.StatefulSet) bool { return set.Annotations[pausedAnnotation] == "true" }

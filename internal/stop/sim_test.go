@@ -276,9 +276,12 @@ var moreFaults = flag.Int("faults", 0, "further faults in each history of a smal
 
 func TestEveryInterruptionOfSmallClusters(t *testing.T) {
 	testsize.NotShort(t)
-	more := testsize.Pick(0, 1) + *moreFaults
-	for _, way := range ways {
+	for n, way := range ways {
 		for pods, faults := range map[string]int{"o": 1, "s": 1, "or": 0, "ss": 0, "xr": 0} {
+			more := *moreFaults
+			if testsize.Long() && n == 0 && len(pods) > 1 { // each further fault takes about twenty times as long
+				more++
+			}
 			t.Run(way.name+" "+pods, func(t *testing.T) {
 				states, wrong := explore(newWorld(&way, pods, faults+more))
 				if t.Log(states, "states"); wrong != "" {
