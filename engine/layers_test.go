@@ -217,7 +217,8 @@ var layers = map[string]string{
 	"internal/traceclient": "internal/product client client/model engine/trace engine/ringapi" +
 		" internal/clock internal/traceapi internal/tracetree internal/explore", // the HTTP APIs for traces
 
-	"internal/explore":             "engine/trace engine/traceql internal/tracetree", // from a symptom to its cause
+	"internal/explore":             "engine/trace engine/traceql internal/tracetree internal/explore/origin",
+	"internal/explore/origin":      "internal/humanize internal/tracetree", // where time and errors arise
 	"internal/explore/exploretest": "engine engine/trace internal/await internal/traceclient",
 
 	"engine/internal/traces/explorepage": "engine/panics engine/trace engine/traceql client/model internal/explore" +

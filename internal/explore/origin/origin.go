@@ -1,0 +1,201 @@
+// Package origin finds where added time and errors arise, from samples of whole traces.
+//
+// When one service is slow, all its callers are slow too, so durations name victims. In a whole trace, however, each
+// microsecond and each error has one owner. [Find] reads samples (sample.go), guided by metrics (suspect.go), divides
+// each trace among its owners (measure.go), searches each owner's values for a change (change.go, judge.go), and
+// separates origins from their effects (rank.go). The package does no I/O except through a [Source].
+package origin
+
+import (
+	"context"
+	"slices"
+	"time"
+)
+
+// Source reads the spans of one tenant. It must be safe for concurrent use.
+type Source interface {
+	// Loads returns the requests of each operation, or of each service. It may return none.
+	Loads(ctx context.Context) ([]Load, error)
+	// Count returns the number of requests in a scope, for each step of the loads.
+	Count(ctx context.Context, scope Scope) ([]int, error)
+	// Search returns any traces that have a span of the scope in the window, and whether there may be more.
+	Search(ctx context.Context, scope Scope, w Window) (found []Match, more bool, err error)
+	// Trace returns nil if the trace cannot be read whole.
+	Trace(ctx context.Context, id string) (*Trace, error)
+}
+
+// Scope selects spans. An empty field selects all.
+type Scope struct {
+	Service    string        `json:"service"`
+	Operation  string        `json:"operation,omitempty"`
+	Failed     bool          `json:"failed,omitempty"`
+	SlowerThan time.Duration `json:"slowerThanNanos,omitempty"`
+}
+
+// Window is the time from Start until before End.
+type Window struct{ Start, End time.Time }
+
+func (w Window) has(t time.Time) bool  { return !t.Before(w.Start) && t.Before(w.End) }
+func (w Window) length() time.Duration { return w.End.Sub(w.Start) }
+
+// Match is a trace that a search has found. Spans is 0 if their number is unknown.
+type Match struct {
+	ID    string
+	Spans int
+}
+
+// Request says where to search for an origin.
+type Request struct {
+	Window
+	// At, unless it is zero, is a moment before which all was well.
+	At time.Time
+	// Service, unless it is "", limits the result to that service and to what it calls.
+	Service string
+	// Now is the present. Traces that have only just ended are left out, because their spans are still arriving.
+	Now time.Time
+}
+
+// Kind is what has changed.
+type Kind string
+
+// The kinds of findings, with the unit of their values.
+const (
+	Work       Kind = "work"          // seconds of an operation, without those of its children
+	Way        Kind = "way"           // seconds of a call beyond those of its server span
+	Queue      Kind = "queue"         // seconds from a producer to its consumer
+	Dependency Kind = "dependency"    // seconds of a call to something that sends no spans
+	MoreCalls  Kind = "more-calls"    // children of one span
+	FewerCalls Kind = "stopped-calls" // share of the spans that make a call
+	Errors     Kind = "errors"        // share of the traces in which a span fails without a failed child
+	Silent     Kind = "silent"        // share of the calls without a server span, or requests per second
+)
+
+// Finding is an origin with its evidence.
+type Finding struct {
+	Service   string `json:"service"`
+	Operation string `json:"operation,omitempty"`
+	Kind      Kind   `json:"kind"`
+	// Summary says it all in a sentence, except for the time.
+	Summary string `json:"summary"`
+	// Target is the database, the address, the operation or the service that is called.
+	Target string `json:"target,omitempty"`
+	// Detail is the statement, the URL or the exception.
+	Detail string `json:"detail,omitempty"`
+	// Callers and Callees are the other ends of the affected calls to and from the service.
+	Callers []string `json:"callers,omitempty"`
+	Callees []string `json:"callees,omitempty"`
+	// Since is nil if nothing has changed; Before and After then describe fast and slow requests. Until is nil unless
+	// the change is over.
+	Since *time.Time `json:"since,omitempty"`
+	Until *time.Time `json:"until,omitempty"`
+	// Unit is that of the values: "seconds", "calls", "share" or "requests/s".
+	Unit   string `json:"unit"`
+	Before Side   `json:"before"`
+	After  Side   `json:"after"`
+	// Counted, unless it is "", is the service whose requests the sides count. Otherwise they count sampled traces.
+	Counted string `json:"counted,omitempty"`
+	// Victims are the services that only suffer, the nearest first.
+	Victims []string `json:"victims"`
+	// Spans selects the affected spans, as far as their status or duration tells them from the others.
+	Spans Scope `json:"spans"`
+	// Score grows with the evidence and with the effect.
+	Score float64 `json:"score"`
+
+	owner  owner
+	window Window
+	// leaning is positive if the caller of a slow way shows more other delays than the callee.
+	leaning int
+}
+
+// Side is the time before a change, or the time of the change.
+type Side struct {
+	// Value is a share, a rate, or a median: before, of all traces, and after, of the affected ones.
+	Value    float64 `json:"value"`
+	Total    int     `json:"total"`
+	Affected int     `json:"affected"`
+	// TraceID and SpanID are a typical example.
+	TraceID string `json:"traceId,omitempty"`
+	SpanID  string `json:"spanId,omitempty"`
+}
+
+// Result is what the samples show.
+type Result struct {
+	// Items are the origins, the best first. There are none without evidence.
+	Items []Finding `json:"items"`
+	// Slowest says where slow requests spend their extra time. It is only set without items, and is no incident.
+	Slowest *Finding `json:"slowest,omitempty"`
+	// Traces counts those that were read.
+	Traces int `json:"traces"`
+	// Skipped counts those that were chosen, but for which the server was too slow.
+	Skipped int `json:"-"`
+	// LastSpans is set if all requests end clearly before the range does.
+	LastSpans *time.Time `json:"lastSpans,omitempty"`
+	Map       Map        `json:"map"`
+}
+
+// Find names the origins of what has changed in a range. The number of traces that it reads has a fixed bound.
+func Find(ctx context.Context, source Source, r Request) (*Result, error) {
+	loads, err := source.Loads(ctx)
+	if err != nil {
+		return nil, err
+	}
+	result, active := &Result{}, activeWindow(loads, r.Window)
+	if earlier(r.End, r.Now).Sub(active.End) > leastSilence {
+		result.LastSpans = &active.End
+	}
+	r.Window = active
+	s := &sampler{source: source, Request: r, traces: map[string]*Trace{}}
+	general, complete, err := s.general(ctx)
+	if err != nil {
+		return nil, err
+	}
+	known := learnCallees(general)
+	sketch, measured := newMap(general, known), measure(general, Scope{Service: r.Service}, known, r.Window)
+	found := measured.changes(r)
+	if r.Service != "" {
+		loads = loadsOf(loads, sketch.below(r.Service))
+	}
+	suspects := append(suspectsOf(loads, r.At), rareServices(loads, general, sketch, r)...)
+	suspects = slices.DeleteFunc(suspects, func(x *suspect) bool { return slices.ContainsFunc(found, x.isExplainedBy) })
+	if err := s.investigate(ctx, suspects, complete); err != nil {
+		return nil, err
+	}
+	all := s.all()
+	known = learnCallees(all)
+	for _, suspect := range suspects {
+		found = append(found, suspect.findings(general, known, r)...)
+	}
+	if len(found) == 0 && !complete {
+		found, err = s.slowTail(ctx, suspects, general, known)
+		if err != nil {
+			return nil, err
+		}
+		all = s.all()
+	}
+	result.Traces, result.Skipped, result.Map = len(all), int(s.skipped.Load()), newMap(all, known)
+	result.Items = rank(append(found, silences(loads, all, r)...), result.Map, r)
+	if len(result.Items) == 0 {
+		slowest, queues := measured.slowest()
+		if queues {
+			result.Items = append(result.Items, *slowest)
+		} else {
+			result.Slowest = slowest
+		}
+	}
+	result.Map.mark(result.Items)
+	return result, nil
+}
+
+func earlier(a, b time.Time) time.Time {
+	if a.Before(b) {
+		return a
+	}
+	return b
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}
