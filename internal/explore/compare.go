@@ -3,6 +3,7 @@ package explore
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/traceql"
@@ -100,18 +101,47 @@ func Compare(ctx context.Context, api API, r CompareRequest) (*Comparison, error
 		if err != nil {
 			return nil, err
 		}
-		own := c.rank(candidates)
-		related, err := c.related(ctx, own)
+		result.Differences, err = c.explain(ctx, candidates)
 		if err != nil {
 			return nil, err
 		}
-		result.Attributes, result.Differences = c.test.attributes, byScore(append(own, related...))
+		result.Attributes = c.test.attributes
 	}
 	if len(result.Differences) > r.Limit {
 		result.Differences, result.More = result.Differences[:r.Limit], true
 	}
 	result.Coverage = c.coverage()
 	return result, nil
+}
+
+// explain returns the rows of some candidates, and those of events and descendants.
+//
+// A status code separates failed spans perfectly and explains nothing, so such rows come last. The exception does
+// so too, but says what went wrong: only conditions that explain the selection well, such as a pod, precede it.
+func (c *comparer) explain(ctx context.Context, candidates []*candidate) ([]Difference, error) {
+	var causes, outcomes []*candidate
+	for _, x := range candidates {
+		if isOutcome(c.difference(x.counts, x)) {
+			outcomes = append(outcomes, x)
+		} else {
+			causes = append(causes, x)
+		}
+	}
+	own := c.rank(causes)
+	related, err := c.related(ctx, own)
+	var exceptions []Difference
+	if err == nil && (c.repeated["status"] || len(outcomes) > 0) {
+		exceptions, err = c.exceptions(ctx)
+	}
+	if len(exceptions) > 0 {
+		related = slices.DeleteFunc(related, func(d Difference) bool { return strings.Contains(d.Condition, "exception") })
+	}
+	rows, at := byScore(append(own, related...)), 0
+	precedes := func(d Difference) bool { return !d.Descendant && d.Score >= wellExplained*exceptions[0].Score }
+	for len(exceptions) > 0 && at < len(rows) && precedes(rows[at]) {
+		at++
+	}
+	return append(slices.Insert(rows, at, exceptions...), c.rank(outcomes)...), err
 }
 
 func newComparer(api API, r CompareRequest) (*comparer, error) {
@@ -129,13 +159,10 @@ func newComparer(api API, r CompareRequest) (*comparer, error) {
 		if attributes["status"] {
 			c.repeated["statusMessage"] = true
 		}
-	case c.at.After(c.start) && c.at.Before(c.end):
-		c.within, c.filtered = condition, attributes
 	default:
-		return nil, invalid("the moment %s is not inside the range from %s to %s",
-			r.At.UTC().Format(time.RFC3339), c.start.Format(time.RFC3339), c.end.Format(time.RFC3339))
+		c.within, c.filtered = condition, attributes
 	}
-	return c, nil
+	return c, c.checkMoment(c.at)
 }
 
 // propose returns the conditions that stand out, some of them by estimated counts.
@@ -188,7 +215,7 @@ func (c *comparer) sampleSides(ctx context.Context, attrs []string) (selected, o
 }
 
 func (c *comparer) isWeak(x *candidate) bool {
-	return !c.test.standsOut(x.counts, c.root.all, x.choices)
+	return !c.test.standsOut(x.counts, c.root.all, x.choices) || c.isIncidental(x)
 }
 
 // verify returns the candidates that stand out by exact counts, the best first, and whether it has left some out.

@@ -1,4 +1,4 @@
-// Package explore leads from a symptom to its cause over Tempo's HTTP API: [Services], [Tags], [Metrics] and [Compare].
+// Package explore leads from a symptom to its cause over Tempo's HTTP API: [Why], [Services], [Metrics] and [Compare].
 //
 // The functions return plain values for others to draw, and all text in them is printable. They work on tempod and on
 // Tempo. A result is exact, or its [Coverage] lists the missing parts.
@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ringctl/ringctl/internal/tracetree"
@@ -52,6 +53,9 @@ type session struct {
 
 	mu      sync.Mutex
 	missing []string
+
+	largestLimit atomic.Int64 // of searches; 0 until the server has refused one
+	dropped      sync.Map     // a function that returns [session.droppedSteps], for each length of steps
 }
 
 func newSession(api API, r Range) *session {
@@ -65,6 +69,11 @@ func (s *session) get(ctx context.Context, path string, params url.Values, resul
 	params.Set("end", cmp.Or(params.Get("end"), seconds(s.end)))
 	params.Set("partial", "true")
 	body, missing, err := s.api.Query(ctx, path, params)
+	if limit := LargestLimit(err); limit > 0 && path == "/api/search" { // the limits of these searches are our own
+		s.largestLimit.Store(int64(limit))
+		params.Set("limit", strconv.Itoa(limit))
+		body, missing, err = s.api.Query(ctx, path, params)
+	}
 	if err != nil {
 		return err
 	}
@@ -81,12 +90,28 @@ func (s *session) get(ctx context.Context, path string, params url.Values, resul
 	if envelope.Status == "PARTIAL" {
 		missing = cmp.Or(envelope.Message, missing, "data that the server does not name")
 	}
-	if missing != "" {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.missing = append(s.missing, tracetree.Line(missing))
-	}
+	s.miss(missing)
 	return nil
+}
+
+// miss notes what the result lacks. It skips empty texts.
+func (s *session) miss(texts ...string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, text := range texts {
+		if text != "" {
+			s.missing = append(s.missing, tracetree.Line(text))
+		}
+	}
+}
+
+// checkMoment refuses a moment outside the range, unless it is zero.
+func (s *session) checkMoment(at time.Time) error {
+	if at.IsZero() || (at.After(s.start) && at.Before(s.end)) {
+		return nil
+	}
+	return invalid("the moment %s is not inside the range from %s to %s",
+		at.UTC().Format(time.RFC3339), s.start.Format(time.RFC3339), s.end.Format(time.RFC3339))
 }
 
 func (s *session) coverage() Coverage {

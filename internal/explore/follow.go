@@ -87,8 +87,8 @@ func (f *Follower) Next(ctx context.Context, api API, now time.Time) (*Arrivals,
 	slices.SortFunc(traces, func(a, b Summary) int { return cmp.Or(a.Start.Compare(b.Start), cmp.Compare(a.ID, b.ID)) })
 	horizon := now.Add(-Lateness)
 	// The first search also reads the past, of which a caller only wants the end.
-	if len(traces) >= followedTraces && (len(f.seen) > 0 || traces[0].Start.After(horizon)) {
-		s.missing = append(s.missing, fmt.Sprintf("traces that arrive after %d newer ones; narrow the query", followedTraces))
+	if s.isFull(len(traces), followedTraces) && (len(f.seen) > 0 || traces[0].Start.After(horizon)) {
+		s.miss(fmt.Sprintf("traces that arrive after %d newer ones; narrow the query", len(traces)))
 	}
 	if horizon.After(f.from) {
 		f.from = horizon

@@ -61,7 +61,7 @@ func Links(ctx context.Context, api API, t *tracetree.Trace, within time.Duratio
 	if err != nil {
 		s.missing = append(s.missing, tracetree.Line(err.Error()))
 	}
-	list.More = len(traces) >= linkingTraces || slices.ContainsFunc(traces, func(other Summary) bool {
+	list.More = s.isFull(len(traces), linkingTraces) || slices.ContainsFunc(traces, func(other Summary) bool {
 		return other.Matched > linkingSpans && other.ID != t.ID
 	})
 	slices.SortFunc(spans, func(a, b MatchedSpan) int {

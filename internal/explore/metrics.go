@@ -3,7 +3,7 @@ package explore
 import (
 	"cmp"
 	"context"
-	"net/url"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,6 +21,8 @@ type MetricsRequest struct {
 	Step time.Duration
 	// Instant computes one point for the whole range.
 	Instant bool
+	// NeedsSpans sets [MetricsResult.Absent], which may take further queries.
+	NeedsSpans bool
 }
 
 // MetricsResult is the result of a metrics query.
@@ -31,6 +33,10 @@ type MetricsResult struct {
 	// Seconds is true if the values are known to be durations in seconds.
 	Seconds bool     `json:"seconds"`
 	Series  []Series `json:"series"`
+	// Estimated is true if the values come from quantiles, which servers estimate from buckets.
+	Estimated bool `json:"estimated,omitempty"`
+	// Absent, unless it is "", selects the senders that the query names. They have no span in the range.
+	Absent string `json:"absent,omitempty"`
 }
 
 // Series is the points with one set of labels. A step without a finite value has no point.
@@ -51,30 +57,43 @@ type Point struct {
 type wireSeries struct {
 	Labels  []KeyValue
 	Value   number
-	Samples []struct{ TimestampMs, Value number }
+	Samples []wireSample
 }
+
+type wireSample struct{ TimestampMs, Value number }
+
+func (p wireSample) time() time.Time { return time.UnixMilli(int64(p.TimestampMs)).UTC() }
 
 // Metrics runs a metrics query. The series are sorted by name.
 func Metrics(ctx context.Context, api API, r MetricsRequest) (*MetricsResult, error) {
-	q, err := parse(r.Query)
+	query, err := WithService(r.Query, r.Service)
+	if err != nil {
+		return nil, err
+	}
+	q, err := parse(query)
 	if err != nil {
 		return nil, err
 	}
 	if q.Metric == nil {
 		return nil, invalid("this is a search, not a metrics query; add a function such as | rate()")
 	}
-	query, err := WithService(r.Query, r.Service)
-	if err != nil {
-		return nil, err
-	}
 	s := newSession(api, r.Range)
 	result := &MetricsResult{Query: tracetree.Text(query), Seconds: measuresDuration(q.Metric)}
+	walkFunctions(q.Metric, func(m *traceql.MetricPipe) {
+		result.Estimated = result.Estimated || m.Func == traceql.QuantileOverTime
+	})
 	if r.Instant {
 		result.Step = s.end.Sub(s.start)
 		result.Series, err = s.series(ctx, query, 0)
 	} else {
 		result.Step = cmp.Or(r.Step, roundStep(s.end.Sub(s.start), 60))
 		result.Series, err = s.series(ctx, query, result.Step)
+	}
+	hasValue := slices.ContainsFunc(result.Series, func(s Series) bool {
+		return slices.ContainsFunc(s.Points, func(p Point) bool { return p.Value != 0 })
+	})
+	if err == nil && r.NeedsSpans && !hasValue {
+		result.Absent, err = s.absentSender(ctx, q)
 	}
 	if err != nil {
 		return nil, err
@@ -105,37 +124,37 @@ func roundStep(length time.Duration, n int) time.Duration {
 
 // instant runs a metrics query with one step from a moment to the end of the range.
 func (s *session) instant(ctx context.Context, query string, from time.Time) ([]wireSeries, error) {
-	var found struct{ Series []wireSeries }
-	err := s.get(ctx, "/api/metrics/query", url.Values{"q": {query}, "start": {seconds(from)}}, &found)
-	return found.Series, err
+	return s.between(ctx, query, Range{from, s.end}, 0)
 }
 
 // series runs a metrics query; with a step of 0, an instant one.
 func (s *session) series(ctx context.Context, query string, step time.Duration) (_ []Series, err error) {
-	var found struct{ Series []wireSeries }
+	var found []wireSeries
 	if step == 0 {
-		found.Series, err = s.instant(ctx, query, s.start)
+		found, err = s.instant(ctx, query, s.start)
 	} else {
-		err = s.get(ctx, "/api/metrics/query_range", url.Values{"q": {query}, "step": {stepText(step)}}, &found)
+		found, err = s.steps(ctx, query, step)
 	}
 	if err != nil {
 		return nil, err
 	}
-	all := make([]Series, len(found.Series))
-	for i, w := range found.Series {
-		series := labelled(w.Labels)
-		if step == 0 && w.Value.finite() {
-			series.Points = append(series.Points, Point{s.end, float64(w.Value)})
+	all, index := []Series{}, map[string]int{} // several responses can have parts of a series
+	for _, w := range found {
+		labels := map[string]string{}
+		for _, l := range w.Labels {
+			labels[l.Key] = fmt.Sprint(l.Value.static().Type, l.Value)
 		}
+		key := fmt.Sprintf("%q", labels)
+		if _, known := index[key]; !known {
+			index[key], all = len(all), append(all, labelled(w.Labels))
+		}
+		series := &all[index[key]]
 		for _, sample := range w.Samples {
-			at := time.UnixMilli(int64(sample.TimestampMs)).UTC()
-			inRange := at.After(s.start) && at.Add(-step).Before(s.end) // servers add steps at the ends
-			if inRange && sample.Value.finite() {
-				series.Points = append(series.Points, Point{at, float64(sample.Value)})
+			if sample.Value.finite() {
+				series.Points = append(series.Points, Point{sample.time(), float64(sample.Value)})
 			}
 		}
 		slices.SortFunc(series.Points, func(a, b Point) int { return a.Time.Compare(b.Time) })
-		all[i] = series
 	}
 	slices.SortFunc(all, func(a, b Series) int { return cmp.Compare(a.Name, b.Name) })
 	return all, nil

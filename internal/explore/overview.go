@@ -3,6 +3,7 @@ package explore
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"strconv"
 	"time"
@@ -10,7 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// Overview describes the spans of a scope over time.
+// Overview describes the requests of a scope over time.
 type Overview struct {
 	// Queries are those that computed the result.
 	Queries []string
@@ -35,17 +36,27 @@ type Bucket struct {
 
 // Survey returns the overview of a scope. An operation needs a service.
 func Survey(ctx context.Context, api API, scope Scope, r Range) (*Overview, error) {
-	s, all := newSession(api, r), scope.Filter()
+	s := newSession(api, r)
+	requests, err := s.requestsOf(ctx, scope)
+	if err != nil {
+		return nil, err
+	}
+	all, failed := scope.Filter(requests), scope.Filter(requests, Failed)
 	o := &Overview{Step: roundStep(s.end.Sub(s.start), 60)}
 	var list *ServiceList
-	var rate, errorRate, quantiles, totals, buckets []Series
+	var rate, errorRate, quantiles, totals, buckets, count, errors []Series
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelQueries)
 	group.Go(func() (err error) {
-		list, err = Services(ctx, api, scope.Service, r)
+		if scope.Service == "" {
+			list, err = s.services(ctx, "", requests, weighted)
+		} else {
+			list, err = s.services(ctx, scope.Service, "", weighted)
+		}
 		return err
 	})
 	run := func(into *[]Series, query string, step time.Duration) {
+		query += weighted
 		if !slices.Contains(o.Queries, query) {
 			o.Queries = append(o.Queries, query)
 		}
@@ -55,9 +66,11 @@ func Survey(ctx context.Context, api API, scope Scope, r Range) (*Overview, erro
 		})
 	}
 	run(&rate, all+" | rate()", o.Step)
-	run(&errorRate, scope.Filter(Failed)+" | rate()", o.Step)
+	run(&errorRate, failed+" | rate()", o.Step)
 	run(&quantiles, all+" | quantile_over_time(duration, .5, .95)", o.Step)
 	run(&totals, all+" | quantile_over_time(duration, .5, .95)", 0)
+	run(&count, all+" | count_over_time()", 0)
+	run(&errors, failed+" | count_over_time()", 0)
 	if scope.Service != "" {
 		run(&buckets, all+" | histogram_over_time(duration)", o.Step)
 	}
@@ -68,27 +81,12 @@ func Survey(ctx context.Context, api API, scope Scope, r Range) (*Overview, erro
 	o.P50, o.P95 = pointsOf(quantiles, "p", "0.5"), pointsOf(quantiles, "p", "0.95")
 	o.Total.P50, o.Total.P95 = firstDuration(pointsOf(totals, "p", "0.5")), firstDuration(pointsOf(totals, "p", "0.95"))
 	o.Buckets = bucketsOf(buckets)
-	o.setRows(list, scope.Operation)
-	if list.Partial && list.Missing != s.coverage().Missing {
-		s.missing = append(s.missing, list.Missing)
-	}
-	o.Coverage = s.coverage()
+	total := func(of []Series) int64 { return int64(math.Round(valueAt(pointsOf(of, "p", ""), s.end))) }
+	o.Total.Spans, o.Total.Errors = total(count), total(errors)
+	o.Total.Rate = float64(o.Total.Spans) / s.end.Sub(s.start).Seconds()
+	o.Queries, o.RowStep, o.Coverage = append(o.Queries, list.Queries...), list.Step, s.coverage()
+	o.Rows = slices.DeleteFunc(list.Rows, func(v Service) bool { return v.Name != cmp.Or(scope.Operation, v.Name) })
 	return o, nil
-}
-
-// setRows adds the rows of a list, or only that of an operation unless it is "".
-func (o *Overview) setRows(list *ServiceList, operation string) {
-	o.Queries, o.RowStep = append(o.Queries, list.Queries...), list.Step
-	for _, row := range list.Rows {
-		if operation == "" || row.Name == operation {
-			o.Rows = append(o.Rows, row)
-			o.Total.Spans += row.Spans
-			o.Total.Errors += row.Errors
-			o.Total.Rate += row.Rate
-		}
-	}
-	factor := func(row Service) float64 { return cmp.Or(row.Worse, &Worsening{}).Factor }
-	slices.SortStableFunc(o.Rows, func(a, b Service) int { return cmp.Compare(factor(b), factor(a)) })
 }
 
 // pointsOf returns the points of the first series whose label has a value; "" stands for a series without the label.

@@ -23,22 +23,6 @@ func IsMetrics(query string) bool {
 	return err == nil && q.Metric != nil
 }
 
-// SelectedFields returns the fields of select() in a search, under the names that they have in its result.
-func SelectedFields(query string) (names []string) {
-	q, err := traceql.Parse(query)
-	if err != nil || q.Pipeline == nil {
-		return nil
-	}
-	for _, stage := range q.Pipeline.Stages {
-		if selected, ok := stage.(*traceql.Select); ok {
-			for _, a := range selected.Attrs {
-				names = append(names, tracetree.Line(resultName(a)))
-			}
-		}
-	}
-	return names
-}
-
 // WithSpanNames makes a search return the names of its spans. It leaves an invalid query for the server to explain.
 func WithSpanNames(query string) string {
 	q, err := traceql.Parse(query)

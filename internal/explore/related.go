@@ -39,23 +39,49 @@ func (c *comparer) related(ctx context.Context, own []Difference) ([]Difference,
 	if err != nil {
 		return nil, err
 	}
-	all := append(events, below...)
-	err = inParallel(ctx, all, func(ctx context.Context, x *candidate) error {
+	all, err := c.count(ctx, append(events, below...))
+	var rows []Difference
+	for _, x := range all {
+		row := c.difference(x.counts, x)
+		inherited := slices.ContainsFunc(own, func(d Difference) bool { return d.Condition == x.String() })
+		if !inherited && !(c.repeated["status"] && isOutcome(row)) && (len(own) == 0 || len(rows) == 0) {
+			rows = append(rows, row)
+		}
+	}
+	return rows, err
+}
+
+// count returns the candidates that stand out by exact counts, the best first.
+func (c *comparer) count(ctx context.Context, all []*candidate) ([]*candidate, error) {
+	err := inParallel(ctx, all, func(ctx context.Context, x *candidate) error {
 		col, err := c.countBy(ctx, "", func(selection string) string { return c.spansWith(selection, x) })
 		x.counts = col.counted
 		return err
 	})
 	all = slices.DeleteFunc(all, c.isWeak)
 	c.sort(all)
-	var rows []Difference
-	for _, x := range all {
-		row := c.difference(x.counts, x)
-		inherited := slices.ContainsFunc(own, func(d Difference) bool { return d.Condition == x.String() })
-		if !inherited && (len(own) == 0 || len(rows) == 0) {
-			rows = append(rows, row)
-		}
+	return all, err
+}
+
+// exceptions returns a row for the type of exception that stands out most, if any does.
+func (c *comparer) exceptions(ctx context.Context) ([]Difference, error) {
+	proposals, err := c.proposeValues(ctx, attributeOf("event.exception.type"))
+	if err == nil {
+		proposals, err = c.count(ctx, bestProposals(proposals)[:min(len(proposals), 1)])
 	}
-	return rows, err
+	if err != nil || len(proposals) == 0 {
+		return nil, err
+	}
+	return []Difference{c.difference(proposals[0].counts, proposals[0])}, nil
+}
+
+// proposeValues returns the values of an attribute of events that may stand out.
+func (c *comparer) proposeValues(ctx context.Context, a *traceql.Attr) ([]*candidate, error) {
+	col, err := c.countBy(ctx, " by ("+a.String()+")", func(selection string) string {
+		return filter(c.service, c.within, selection, a.String()+" != nil")
+	})
+	col.attr = a
+	return c.significantValues(col, c.root.all), err
 }
 
 // spansWith returns the query for the spans that meet a selection and the condition of a candidate.
@@ -101,13 +127,10 @@ func (c *comparer) proposeEvents(ctx context.Context) ([]*candidate, error) {
 	var mu sync.Mutex
 	c.test.attributes += len(attrs) + min(len(named), 1)
 	err = inParallel(ctx, attrs, func(ctx context.Context, a *traceql.Attr) error {
-		col, err := c.countBy(ctx, " by ("+a.String()+")", func(selection string) string {
-			return filter(c.service, c.within, selection, a.String()+" != nil")
-		})
+		values, err := c.proposeValues(ctx, a)
 		mu.Lock()
 		defer mu.Unlock()
-		col.attr = a
-		proposals = append(proposals, c.significantValues(col, c.root.all)...)
+		proposals = append(proposals, values...)
 		return err
 	})
 	named = slices.DeleteFunc(named, func(x *candidate) bool { return !x.canQuery() })

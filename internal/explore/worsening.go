@@ -21,10 +21,22 @@ type Worsening struct {
 	// Factor is that of the share of errors if Failing is true, and otherwise that of the 95th percentile.
 	Factor  float64 `json:"factor"`
 	Failing bool    `json:"failing"`
+	// New is true if nothing failed before. Factor then counts from one failure.
+	New bool `json:"new,omitempty"`
+}
+
+func (w *Worsening) severity() float64 {
+	if w == nil {
+		return 0
+	}
+	return w.Factor
 }
 
 // String describes the change without its time.
 func (w *Worsening) String() string {
+	if w.New {
+		return "has new errors"
+	}
 	if w.Failing {
 		return fmt.Sprintf("fails %.0fx as often", w.Factor)
 	}
@@ -61,7 +73,7 @@ func (s *Service) worsening(step time.Duration, services int) *Worsening {
 			factor := after.errors / after.spans / (max(before.errors, 1) / before.spans)
 			clear := test{attributes: services, clustering: 1}.standsOut(errors, spans, int64(len(steps)))
 			if score := gStatistic(errors, spans); clear && factor >= worseFactor && score > failingScore {
-				failing, failingScore = &Worsening{Since: since, Factor: factor, Failing: true}, score
+				failing, failingScore = &Worsening{Since: since, Factor: factor, Failing: true, New: before.errors == 0}, score
 			}
 		}
 		before = before.plus(steps[p.Time], 1)

@@ -14,6 +14,7 @@ func TestWorsening(t *testing.T) {
 	}{
 		{"slower", []float64{500, 500, 500, 500}, nil, []float64{1, 1, 8, 8}, "8x slower since 2"},
 		{"failing", []float64{500, 500, 500, 500}, []float64{5, 50, 50, 50}, nil, "fails 10x as often since 1"},
+		{"no errors before", []float64{500, 500, 500, 500}, []float64{0, 0, 50, 50}, nil, "has new errors since 2"},
 		{"more traffic", []float64{500, 500, 5000, 5000}, []float64{10, 10, 100, 100}, nil, ""},
 		{"too few spans", []float64{500, 500, 500, 9}, []float64{0, 0, 0, 5}, []float64{1, 1, 1, 9}, ""},
 		{"errors by chance", []float64{100, 100, 100, 100}, []float64{0, 0, 1, 3}, nil, ""},

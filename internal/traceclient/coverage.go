@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"time"
 
@@ -144,7 +145,7 @@ func (c *Client) PinnedMatches(ctx context.Context, query string) (ids []trace.I
 		if err != nil {
 			return nil, nil, c.unexpected("a list of pins", err)
 		}
-		found, err := c.lookup(ctx, id, query)
+		found, err := c.lookup(ctx, id, url.Values{"q": {query}})
 		if err == nil && len(found.OTLP) > 0 {
 			ids = append(ids, id)
 			continue

@@ -103,6 +103,7 @@ func (e *Exporter) Query(ctx context.Context, s Search, limit int) error {
 		s.Limit = min(s.Limit, limit+1) // one more shows whether the limit cuts the export
 	}
 	for grown := false; ; {
+		s.IsPage = !grown
 		page, err := e.Client.Search(ctx, s)
 		if grown && Status(err) == http.StatusBadRequest {
 			e.Done.miss("traces after the first %d, because the server refuses a larger result: %v; export shorter ranges", len(e.seen), err)

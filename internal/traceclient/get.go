@@ -37,16 +37,19 @@ const unnamedGap = "data that the server does not name"
 
 // Lookup reads a trace as OTLP.
 func (c *Client) Lookup(ctx context.Context, id trace.ID) (Lookup, error) {
-	return c.lookup(ctx, id, "")
+	return c.lookup(ctx, id, url.Values{})
 }
 
-// lookup reads the spans of a trace that a query selects, or all of them.
-func (c *Client) lookup(ctx context.Context, id trace.ID, query string) (Lookup, error) {
-	r := Request{Path: "/api/v2/traces/" + id.String(), Accept: typeProtobuf}
-	if query != "" {
-		r.Query = url.Values{"q": {query}}
-	}
-	resp, err := c.Do(ctx, r)
+// ReadOTLP is [Client.Lookup] with parameters, for package explore.
+func (c *Client) ReadOTLP(ctx context.Context, id trace.ID, params url.Values) (otlp []byte, missing string, _ error) {
+	found, err := c.lookup(ctx, id, params)
+	return found.OTLP, found.Missing, err
+}
+
+// lookup reads the spans of a trace that the parameters select.
+func (c *Client) lookup(ctx context.Context, id trace.ID, params url.Values) (Lookup, error) {
+	params.Set("span_pruning", "false") // Tempo can be configured to prune by default
+	resp, err := c.Do(ctx, Request{Path: "/api/v2/traces/" + id.String(), Query: params, Accept: typeProtobuf})
 	if err != nil {
 		return Lookup{}, err
 	}

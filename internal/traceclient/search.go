@@ -26,6 +26,8 @@ type Search struct {
 	// Start and End are rounded outward to seconds.
 	Start, End time.Time
 	Limit      int
+	// IsPage is true if Limit is only the size of a page, so that a lower limit of the server may replace it.
+	IsPage bool
 	// Order is one of [Orders]; "" is the order that Query names, or any.
 	Order string
 	// Cursor is the [Results.NextCursor] of the same search. It replaces Start and End.
@@ -90,6 +92,10 @@ func (c *Client) Search(ctx context.Context, s Search) (*Results, error) {
 		params.Set("cursor", cursor)
 	}
 	resp, err := c.Do(ctx, Request{Path: "/api/search", Query: params})
+	if limit := explore.LargestLimit(err); limit > 0 && s.IsPage {
+		s.Limit, s.IsPage = limit, false
+		return c.Search(ctx, s)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,199 @@
+package explore
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/ringctl/ringctl/internal/explore/origin"
+)
+
+// WhyRequest says where to search for the origin of a change. Its fields are those of [origin.Request].
+type WhyRequest struct {
+	Range
+	At, Now time.Time
+	Service string
+}
+
+// Origins names where added time and errors arise, and has the map of services.
+type Origins struct {
+	Coverage
+	origin.Result
+}
+
+// Why finds what has changed in a range, and where.
+func Why(ctx context.Context, api API, r WhyRequest) (*Origins, error) {
+	s, at := &traceSource{session: newSession(api, r.Range)}, r.At.Truncate(time.Second).UTC()
+	if err := s.checkMoment(at); err != nil {
+		return nil, err
+	}
+	found, err := origin.Find(ctx, s, origin.Request{Window: origin.Window{Start: s.start, End: s.end}, At: at,
+		Service: r.Service, Now: r.Now})
+	if err != nil {
+		return nil, err
+	}
+	if n := s.unread.Load(); n > 0 {
+		s.miss(fmt.Sprintf("%d of the sampled traces (%s)", n, *s.reason.Load()))
+	}
+	if found.Skipped > 0 {
+		s.miss(fmt.Sprintf("%d of the sampled traces, because the server is slow", found.Skipped))
+	}
+	return &Origins{s.coverage(), *found}, nil
+}
+
+// Inside returns the comparison that shows what sets the affected spans of an origin apart, such as a pod. If they
+// neither fail nor are slow, it compares the spans after the change with those before.
+func Inside(f *origin.Finding, r Range) CompareRequest {
+	c := CompareRequest{Service: f.Spans.Service, Operation: f.Spans.Operation, Range: r}
+	if condition := symptom(f.Spans); condition != "" || f.Since == nil {
+		c.Query = filter(condition)
+	} else {
+		c.At = *f.Since
+	}
+	return c
+}
+
+// symptom returns the condition of a scope beyond its service and operation.
+func symptom(s origin.Scope) string {
+	switch {
+	case s.Failed:
+		return Failed
+	case s.SlowerThan > 0:
+		return DurationIs(">", s.SlowerThan)
+	}
+	return ""
+}
+
+// traceSource implements [origin.Source] with Tempo's API.
+type traceSource struct {
+	*session
+	// unread counts the traces that could not be read whole, and reason is that of one of them.
+	unread atomic.Int64
+	reason atomic.Pointer[string]
+}
+
+const (
+	// With more operations than maxLoads, as when their names contain IDs, the loads are those of services.
+	maxLoads = 500
+	// listedTraces is the number of matches from which the traces of one slice are chosen.
+	listedTraces = 100
+	// maxFailedLookups is the number of traces after which a failing server is not troubled further.
+	maxFailedLookups = 50
+)
+
+// Loads implements [origin.Source]. Without metrics the general sample still works, so their failure only makes the
+// result partial.
+func (s *traceSource) Loads(ctx context.Context) ([]origin.Load, error) {
+	by, step := " by ("+serviceAttribute+", name)", roundStep(s.end.Sub(s.start), 60)
+	trial := newSession(s.api, Range{s.start, s.end})
+	query := fmt.Sprintf("%s | count_over_time()%s | topk(%d)", filter(isRequest), by, maxLoads)
+	if found, err := trial.instant(ctx, query, s.start); err != nil || len(found) >= maxLoads || trial.coverage().Partial {
+		by = " by (" + serviceAttribute + ")"
+	}
+	queries := []string{filter(isRequest) + " | count_over_time()", filter(isRequest, Failed) + " | count_over_time()",
+		filter(isRequest) + " | avg_over_time(duration)"}
+	values := []map[string][]Point{{}, {}, {}}
+	var counts []Series
+	err := inParallel(ctx, []int{0, 1, 2}, func(ctx context.Context, i int) error {
+		found, err := s.series(ctx, queries[i]+by, step)
+		for _, series := range found {
+			values[i][series.Labels[serviceAttribute]+"\n"+series.Labels["name"]] = series.Points
+		}
+		if i == 0 {
+			counts = found
+		}
+		return err
+	})
+	if err != nil {
+		s.miss("the metrics that show rare errors and silent services (" + err.Error() + ")")
+		return nil, ctx.Err()
+	}
+	if s.coverage().Partial { // a gap in the data would look like silence
+		return nil, nil
+	}
+	loads := make([]origin.Load, len(counts))
+	for i, series := range counts {
+		l := &loads[i]
+		l.Service, l.Operation = series.Labels[serviceAttribute], series.Labels["name"]
+		for at := alignDown(s.start, step); at.Before(s.end); at = at.Add(step) {
+			value := func(i int) float64 { return valueAt(values[i][l.Service+"\n"+l.Operation], at.Add(step)) }
+			l.Steps = append(l.Steps, origin.Step{Window: origin.Window{Start: at, End: at.Add(step)},
+				Requests: int(value(0)), Failed: int(value(1)), Seconds: value(2)})
+		}
+	}
+	return loads, nil
+}
+
+// Count implements [origin.Source].
+func (s *traceSource) Count(ctx context.Context, in origin.Scope) (counts []int, _ error) {
+	step, query := roundStep(s.end.Sub(s.start), 60), Scope{in.Service, in.Operation}.Filter(isRequest, symptom(in))
+	found, err := s.series(ctx, query+" | count_over_time()", step)
+	for at := alignDown(s.start, step); at.Before(s.end); at = at.Add(step) {
+		counts = append(counts, int(valueAt(pointsOf(found, "p", ""), at.Add(step))))
+	}
+	return counts, err
+}
+
+// Search implements [origin.Source].
+func (s *traceSource) Search(ctx context.Context, in origin.Scope, w origin.Window) ([]origin.Match, bool, error) {
+	slice := newSession(s.api, Range(w))
+	traces, _, err := slice.search(ctx, Scope{in.Service, in.Operation}.Filter(symptom(in)), listedTraces, 1)
+	s.miss(slice.missing...)
+	matches := make([]origin.Match, len(traces))
+	for i, t := range traces {
+		matches[i] = origin.Match{ID: t.ID, Spans: t.Spans}
+	}
+	return matches, slice.isFull(len(traces), listedTraces), err
+}
+
+// Trace implements [origin.Source]. A part of a trace would give the time of the missing spans to their parents.
+func (s *traceSource) Trace(ctx context.Context, id string) (*origin.Trace, error) {
+	tree, err := s.trace(ctx, id)
+	if err == nil && !tree.Partial {
+		return origin.Reduce(tree), nil
+	}
+	unread := s.unread.Add(1)
+	if err == nil {
+		s.reason.Store(&tree.Missing)
+		return nil, nil
+	}
+	if reason := err.Error(); unread < maxFailedLookups {
+		s.reason.Store(&reason)
+		return nil, ctx.Err()
+	}
+	return nil, err
+}
+
+// The parts of [Origins].
+type (
+	// Finding is an origin with its evidence.
+	Finding = origin.Finding
+	// ServiceMap says who calls whom.
+	ServiceMap = origin.Map
+	// Node is a service of a map.
+	Node = origin.Node
+	// Branch is a line of a map as a tree.
+	Branch = origin.Branch
+)
+
+// OriginRole is the role of a [Node] that is an origin.
+const OriginRole = origin.Origin
+
+// Neighbourhood is a part of the map that is small enough to read.
+type Neighbourhood struct {
+	Coverage
+	origin.Map
+	// Traces is the size of the sample, and Omitted the number of its nodes that are left out.
+	Traces  int `json:"traces"`
+	Omitted int `json:"omitted"`
+}
+
+// Neighbourhood returns up to limit nodes around a service, or else around the first origin.
+func (o *Origins) Neighbourhood(service string, limit int) *Neighbourhood {
+	if service == "" && len(o.Items) > 0 {
+		service = o.Items[0].Service
+	}
+	near := o.Map.Around(service, limit)
+	return &Neighbourhood{o.Coverage, near, o.Traces, len(o.Map.Nodes) - len(near.Nodes)}
+}
