@@ -249,7 +249,7 @@ func TestDemoKeysInTerminal(t *testing.T) {
 	u.see("✓ done", "esc close")
 	u.press([]string{"Escape"}, "enter details", "drained")
 	u.press([]string{"G", "Z"}, "13 instances", "ingester-d-0 d ACTIVE")
-	u.press([]string{"8"}, "slower since")
+	u.press([]string{"8"}, "in payment takes")
 	u.press([]string{"x"}, `resource.service.version = "2.4.0"`)
 	u.press([]string{"8"}, "gateway HTTP GET /")
 	u.press([]string{"Enter"}, "critical path", "gateway HTTP GET /")

@@ -29,6 +29,7 @@ A partial result is printed, names what is missing, and has the exit code 1.`,
 	c.AddCommand(newTracesSearchCommand(f), newTracesGetCommand(f), newTracesExportCommand(f), newTracesImportCommand(f),
 		newTracesDeleteCommand(f), newTracesDeletionsCommand(f), newTracesPinCommand(f), newTracesUnpinCommand(f), newTracesPinsCommand(f))
 	c.AddCommand(newTracesLossesCommand(f), newTracesAcceptLossCommand(f))
+	c.AddCommand(newTracesWhyCommand(f), newTracesMapCommand(f))
 	c.AddCommand(newTracesServicesCommand(f), newTracesCompareCommand(f))
 	c.AddCommand(newTracesMetricsCommand(f), newTracesTagsCommand(f))
 	c.AddCommand(newTracesStatsCommand(f), newTracesDiffCommand(f))
@@ -40,18 +41,35 @@ A partial result is printed, names what is missing, and has the exit code 1.`,
 
 // tracesOrQuery parses arguments that are trace IDs or one query. It refuses flags of queries together with IDs.
 func tracesOrQuery(c *cobra.Command, args []string, queryFlags string) (ids []trace.ID, query string, err error) {
-	ids = make([]trace.ID, len(args))
-	for i, arg := range args {
-		if ids[i], err = trace.ParseID(arg); err != nil && len(args) > 1 {
-			return nil, "", usageError("%w; pass trace IDs, or one query in quotes", err)
-		} else if err != nil {
-			return nil, arg, nil
-		}
+	ids, err = parseTraceIDs(args)
+	if err != nil && len(args) == 1 && (strings.ContainsAny(args[0], "{}=<>~") || strings.TrimSpace(args[0]) == "") {
+		return nil, args[0], nil
+	}
+	if err != nil {
+		return nil, "", usageError("%w; pass trace IDs, or one query in quotes", err)
 	}
 	if flag := firstGiven(c, queryFlags); flag != "" {
 		return nil, "", usageError("--%s requires a query", flag)
 	}
 	return ids, "", nil
+}
+
+// parseTraceIDs reads at least one ID. An argument may be a list, separated by commas or white space.
+func parseTraceIDs(args []string) (ids []trace.ID, _ error) {
+	for _, arg := range args {
+		words := strings.Fields(strings.ReplaceAll(arg, ",", " "))
+		if len(words) == 0 {
+			return nil, fmt.Errorf("%q is no trace ID", arg)
+		}
+		for _, word := range words {
+			id, err := trace.ParseID(word)
+			if err != nil {
+				return nil, err
+			}
+			ids = append(ids, id)
+		}
+	}
+	return ids, nil
 }
 
 // traceLayout returns the layout of tables for the chosen format.

@@ -12,8 +12,8 @@ import (
 // tracesCompareOptions are the flags of ringctl traces compare.
 type tracesCompareOptions struct {
 	exploreOptions
-	at    string
-	limit int
+	at, operation string
+	limit         int
 }
 
 func newTracesCompareCommand(f *factory) *cobra.Command {
@@ -35,6 +35,7 @@ With --at, the selected spans are those from that moment on, and the others thos
 	}
 	o.addFlags(c, "compare only the spans of the service with this `name`")
 	c.Flags().StringVar(&o.at, "at", "", "compare the spans after this `time` with those before, such as 10:00 or 20m")
+	c.Flags().StringVar(&o.operation, "operation", "", "compare only the spans with this `name`")
 	c.Flags().IntVar(&o.limit, "limit", 10, "largest `number` of rows")
 	return c
 }
@@ -52,6 +53,7 @@ func (o *tracesCompareOptions) run(ctx context.Context, query string) error {
 	}
 	found, err := runExplore(ctx, &o.exploreOptions, func(api explore.API, r explore.Range) (*explore.Comparison, error) {
 		request := explore.CompareRequest{Query: query, Service: o.service, At: at, Range: r, Limit: o.limit}
+		request.Operation = o.operation
 		return explore.Compare(ctx, api, request)
 	})
 	if err != nil {

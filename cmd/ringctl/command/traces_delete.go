@@ -128,7 +128,7 @@ func (o *tracesDeleteOptions) eachMatch(
 	if err != nil {
 		return err
 	}
-	s.Order, s.Limit = "oldest", deletePage
+	s.Order, s.Limit, s.IsPage = "oldest", deletePage, true
 	progress := o.newTransferProgress("")
 	defer progress.clear()
 	coverage, begin, err := o.within.cover(ctx, api, s, progress)

@@ -15,13 +15,15 @@ import (
 )
 
 func init() {
+	kinds["TraceOrigins"], kinds["TraceMap"] = &explore.Origins{}, &explore.Neighbourhood{}
 	kinds["TraceComparison"], kinds["TraceServices"] = &explore.Comparison{}, &explore.ServiceList{}
 	kinds["TraceMetrics"], kinds["TraceTags"] = &explore.MetricsResult{}, &explore.TagList{}
 	kinds["TraceStats"], kinds["TraceDiff"] = &explore.TraceStats{}, &explore.TraceDiff{}
 }
 
 // TestExplore runs testdata/explore.txt on tempod. In the tenant shop, one pod is slow in the second half of ten
-// minutes. The tenant odd has a trace with errors, and spans with hostile text. The tenant two has that trace, and the
+// minutes, and in the tenant slow all are.
+// The tenant odd has a trace with errors, and spans with hostile text. The tenant two has that trace, and the
 // same with a retry that links to it. The commands are:
 //
 //	TENANT ...             run ringctl traces, and print the output, the messages and the exit code
@@ -34,6 +36,9 @@ func TestExplore(t *testing.T) {
 			return late && r["resource.k8s.node.name"] == "node-3" && r["resource.service.version"] == "1.3"
 		}}.Generate(1)
 	server.Push(t, "shop", otlp)
+	otlp, _, _ = exploretest.Traffic{Start: start, Length: 10 * time.Minute, Requests: 200,
+		Hit: func(_ *rand.Rand, _ exploretest.Request, late bool) bool { return late }}.Generate(1)
+	server.Push(t, "slow", otlp)
 	server.Push(t, "odd", treetest.OTLP(treetest.ID(1), treetest.Checkout()...))
 	retried := append(treetest.Checkout(), treetest.Span{ID: 7, Parent: 5, Service: "payment", Name: "POST /authorize",
 		From: 220 * time.Millisecond, To: 520 * time.Millisecond})

@@ -30,6 +30,10 @@ func (o *tracesSearchOptions) followSearch(
 	printed, missing := false, ""
 	for {
 		if err == nil && len(found.Traces) > 0 {
+			within := explore.Range{Start: found.Start, End: found.End}
+			if err := explore.ResolveFields(ctx, api, s.Query, within, found.Spans); err != nil {
+				o.out.once("warning: a column may have the values of several scopes: %v", err)
+			}
 			page := &traceclient.Results{Query: s.Query, Start: found.Start, End: found.End, Traces: found.Traces,
 				Spans: found.Spans, Partial: found.Partial, Missing: found.Missing}
 			d := o.document(page, fields)

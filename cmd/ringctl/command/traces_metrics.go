@@ -33,7 +33,8 @@ func newTracesMetricsCommand(f *factory) *cobra.Command {
 		Long: `Run a TraceQL metrics query. A terminal gets a chart for each series, and a pipe one line for each value.
 
 With --fail-above or --fail-below, the exit code is 1 if any value is beyond the threshold. It is also 1 if there is no
-value, unless --allow-empty is set. A threshold is a number or a duration; durations count in seconds.`,
+value, or if the service has sent no spans, unless --allow-empty is set. A threshold is a number or a duration;
+durations count in seconds. Quantiles are estimates.`,
 		Example: `  ringctl traces metrics '{ status = error } | rate() by (resource.service.name)'
   ringctl traces metrics '{} | quantile_over_time(duration, .95)' --service checkout --instant --fail-above 800ms`,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -55,6 +56,7 @@ value, unless --allow-empty is set. A threshold is a number or a duration; durat
 func (o *tracesMetricsOptions) run(ctx context.Context, query string) error {
 	m, err := runExplore(ctx, &o.exploreOptions, func(api explore.API, r explore.Range) (*explore.MetricsResult, error) {
 		request := explore.MetricsRequest{Query: query, Service: o.service, Range: r, Step: o.step, Instant: o.instant}
+		request.NeedsSpans = (o.above.text != "" || o.below.text != "") && !o.allowEmpty
 		return explore.Metrics(ctx, api, request)
 	})
 	if err != nil {
@@ -99,12 +101,19 @@ func (o *tracesMetricsOptions) check(m *explore.MetricsResult) error {
 			}
 		}
 	}
+	if m.Estimated && values > 0 {
+		o.out.message("quantiles are estimates, within 6.25%% on tempod and a factor of 2 on Tempo; " +
+			"for an exact gate, count the spans above a duration")
+	}
 	switch {
 	case values == 0 && !o.allowEmpty:
 		return model.Fail(model.CodeNo, "", "check the query and the range, or set --allow-empty",
 			"there is no value to check")
 	case beyond > 0:
 		return model.Fail(model.CodeNo, "", "", "%s (%d of %s)", firstBeyond, beyond, document.Count(values, "value"))
+	case m.Absent != "":
+		return model.Fail(model.CodeNo, "", "check the names, the tenant and the range, or set --allow-empty",
+			"there is nothing to check: no span matches %s", m.Absent)
 	}
 	return nil
 }

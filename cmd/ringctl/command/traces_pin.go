@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
-	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/internal/traceapi"
 )
 
@@ -35,11 +34,9 @@ func withPinChange(f *factory, pin bool, c *cobra.Command) *cobra.Command {
 	o.addFlags(c.Flags())
 	c.Flags().StringVar(&reason, "reason", "", "reason for the change, for the audit logs")
 	c.RunE = func(c *cobra.Command, args []string) (err error) {
-		ids := make([]trace.ID, len(args))
-		for i, arg := range args {
-			if ids[i], err = trace.ParseID(arg); err != nil {
-				return usageError("%w", err)
-			}
+		ids, err := parseTraceIDs(args)
+		if err != nil {
+			return usageError("%w", err)
 		}
 		if err := o.checkWritable("pin"); err != nil {
 			return err

@@ -50,7 +50,7 @@ func (v sinceValue) Set(text string) error {
 		v.since = d
 		return nil
 	}
-	if _, notTime := humanize.ParseTime(text, time.Now()); notTime != nil {
+	if _, notTime := humanize.ParseTime(text, time.Now().UTC()); notTime != nil {
 		return err
 	}
 	v.start = text
@@ -124,6 +124,13 @@ it prints one document per line.`,
 				}
 				return (&tracesGetOptions{o.traceOptions, explore.LinksWithin}).run(c.Context(), args[0])
 			}
+			if ids, _ := parseTraceIDs(args); len(ids) > 0 {
+				conditions := make([]string, len(ids))
+				for i, id := range ids {
+					conditions[i] = `trace:id = "` + id.String() + `"`
+				}
+				args = []string{"{ " + strings.Join(conditions, " || ") + " }"}
+			}
 			if c.Flags().Changed("spans") && (o.spans < 1 || o.spans > maxListedSpans) {
 				return usageError("invalid --spans %d: use a number from 1 to %d", o.spans, maxListedSpans)
 			}
@@ -173,6 +180,9 @@ func (o *tracesSearchOptions) run(ctx context.Context, query string, sinceGiven 
 		return o.followSearch(ctx, api, s, explore.SelectedFields(query))
 	}
 	found, err := api.Search(ctx, s)
+	if err == nil {
+		err = explore.ResolveFields(ctx, api, s.Query, explore.Range{Start: found.Start, End: found.End}, found.Spans)
+	}
 	if err != nil {
 		return err
 	}

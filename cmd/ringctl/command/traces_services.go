@@ -19,7 +19,8 @@ func newTracesServicesCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "services",
 		Short: "List services with their rate, errors and duration",
-		Long: `List services with the rate, the errors and the duration of their spans, those with the most errors first.
+		Long: `List services with the rate, the errors and the duration of their requests, those that got worse first.
+Requests are server, consumer and root spans, weighted by how they were sampled. JSON and CSV also describe all spans.
 
 On a terminal, two charts show the errors and the 95th percentile of the duration over time.`,
 		Example: "  ringctl traces services --since 3h\n  ringctl traces services --service checkout",
@@ -31,7 +32,7 @@ On a terminal, two charts show the errors and the 95th percentile of the duratio
 
 func (o *tracesServicesOptions) run(ctx context.Context) error {
 	list, err := runExplore(ctx, &o.exploreOptions, func(api explore.API, r explore.Range) (*explore.ServiceList, error) {
-		return explore.Services(ctx, api, o.service, r)
+		return explore.ServicesWithAllSpans(ctx, api, o.service, r)
 	})
 	if err != nil {
 		return err
@@ -44,15 +45,15 @@ func (o *tracesServicesOptions) run(ctx context.Context) error {
 		return err
 	}
 	for _, row := range list.Rows {
-		if row.Worse != nil {
-			o.out.notes(row.Name + ": " + row.Worse.String() + " since " + row.Worse.Since.Format(time.RFC3339))
+		if worse := row.Requests.Worse; worse != nil {
+			o.out.notes(row.Name + ": " + worse.String() + " since " + worse.Since.Format(time.RFC3339))
 		}
 	}
 	within := document.RangeNote(list.Coverage, 0)
 	if len(list.Rows) == 0 {
 		o.out.notes("no spans " + within)
 	} else {
-		o.out.notes(within + "; ringctl traces compare shows what sets slow or failed spans apart")
+		o.out.notes(within + "; ringctl traces why tells the origin of a change from its victims")
 	}
 	return partialError(list.Partial, "result", list.Missing)
 }

@@ -23,4 +23,9 @@ func TestTheCauseIsThereFromTheStart(t *testing.T) {
 	if err != nil || len(got.Differences) == 0 || got.Differences[0].Condition != want {
 		t.Errorf("got %+v and the error %v, want %s in the first row", got, err, want)
 	}
+	why, err := explore.Why(t.Context(), server.Client(t, Tenant), explore.WhyRequest{Range: r.Range, Now: now})
+	if err != nil || len(why.Items) == 0 || why.Items[0].Service != slowService {
+		t.Fatalf("got %+v and the error %v, want the origin %s", why, err, slowService)
+	}
+	t.Log(why.Items[0].Score, why.Text())
 }

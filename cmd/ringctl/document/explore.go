@@ -58,11 +58,27 @@ func ComparisonNotes(c *explore.Comparison) []string {
 		"to list the traces of the first row, search for " + c.Differences[0].Query}
 }
 
-// TraceServices lists services, or the operations of one. charts adds their course over time.
+// TraceServices lists services, or the operations of one, by their requests. charts adds their course over time.
+// CSV has the figures of all spans first.
 func TraceServices(list *explore.ServiceList, title string, l TraceLayout, charts bool) *render.Document {
-	t := &render.Table{Columns: []render.Column{{Title: title}, {Title: "SPANS", Right: true},
-		{Title: "RATE", Right: true}, {Title: "ERRORS", Right: true}, {Title: "FAILED", Right: true},
-		{Title: "P50", Right: true}, {Title: "P95", Right: true}}}
+	t := &render.Table{Columns: []render.Column{{Title: title}}}
+	addColumns := func(count, prefix string) {
+		for _, title := range []string{count, prefix + "RATE", prefix + "ERRORS", prefix + "FAILED"} {
+			t.Columns = append(t.Columns, render.Column{Title: title, Right: true})
+		}
+		t.Columns = append(t.Columns, durations(prefix+"P50"), durations(prefix+"P95"))
+	}
+	cells := func(r *explore.Requests) []any {
+		return []any{r.Count, render.Cell{Text: shortNumber(r.Rate) + "/s", CSV: plainNumber(r.Rate)},
+			errorCell(int(r.Errors)), shareCell(float64(r.Errors) / float64(max(r.Count, 1))),
+			durationCell(r.P50), durationCell(r.P95)}
+	}
+	if l.ForPeople {
+		addColumns("REQUESTS", "")
+	} else {
+		addColumns("SPANS", "")
+		addColumns("REQUESTS", "REQUEST-")
+	}
 	if charts {
 		t.Columns = append(t.Columns, render.Column{Title: "ERRORS-TREND"}, render.Column{Title: "P95-TREND"})
 	}
@@ -70,12 +86,14 @@ func TraceServices(list *explore.ServiceList, title string, l TraceLayout, chart
 	axis := newTimeAxis(list.Coverage, list.Step)
 	for _, s := range list.Rows {
 		d.Names = append(d.Names, s.Name)
-		row := []any{l.fit(s.Name, maxNameWidth), s.Spans,
-			render.Cell{Text: shortNumber(s.Rate) + "/s", CSV: plainNumber(s.Rate)},
-			errorCell(int(s.Errors)), shareCell(float64(s.Errors) / float64(s.Spans)),
-			tracetree.FormatDuration(s.P50), tracetree.FormatDuration(s.P95)}
+		spans := &explore.Requests{Count: s.Spans, Errors: s.Errors, Rate: s.Rate, P50: s.P50, P95: s.P95}
+		row, requests := []any{l.fit(s.Name, maxNameWidth)}, cmp.Or(s.Requests, spans)
+		if !l.ForPeople {
+			row = append(row, cells(spans)...)
+		}
+		row = append(row, cells(requests)...)
 		if charts {
-			row = append(row, l.chart(s.ErrorsOverTime, axis), l.chart(s.P95OverTime, axis))
+			row = append(row, l.chart(requests.ErrorsOverTime, axis), l.chart(requests.P95OverTime, axis))
 		}
 		t.Add(row...)
 	}

@@ -20,11 +20,11 @@ func MatchedSpans(r *traceclient.Results, selected []string, l TraceLayout) *ren
 		}
 	}
 	t := &render.Table{Columns: append([]render.Column{{Title: "TRACE"}, {Title: "SPAN"}, {Title: "START"},
-		{Title: "DURATION", Right: true}, {Title: "NAME"}}, fieldColumns(fields)...)}
+		durations("DURATION"), {Title: "NAME"}}, fieldColumns(fields)...)}
 	d := &render.Document{Kind: "TraceSearch", Data: r, Table: t}
 	for _, s := range r.Spans {
 		d.Names = append(d.Names, s.ID)
-		row := []any{s.TraceID, s.ID, s.Start.Format(timeLayout), tracetree.FormatDuration(s.Duration),
+		row := []any{s.TraceID, s.ID, s.Start.Format(timeLayout), durationCell(s.Duration),
 			l.fit(s.Name, maxNameWidth)}
 		t.Add(append(row, l.fieldCells(s, fields)...)...)
 	}

@@ -47,7 +47,7 @@ func TraceSearch(r *traceclient.Results, l TraceLayout) *render.Document {
 
 // MatchedTraces is [TraceSearch] with the selected fields of the first matching span of each trace.
 func MatchedTraces(r *traceclient.Results, selected []string, l TraceLayout) *render.Document {
-	t := &render.Table{Columns: []render.Column{{Title: "TRACE"}, {Title: "START"}, {Title: "DURATION", Right: true},
+	t := &render.Table{Columns: []render.Column{{Title: "TRACE"}, {Title: "START"}, durations("DURATION"),
 		{Title: "SPANS", Right: true}, {Title: "ERRORS", Right: true}, {Title: "MATCHED", Right: true, Wide: true},
 		{Title: "SERVICES", Right: true, Wide: true}, {Title: "SERVICE"}, {Title: "NAME"}}}
 	t.Columns = append(t.Columns, fieldColumns(selected)...)
@@ -58,11 +58,21 @@ func MatchedTraces(r *traceclient.Results, selected []string, l TraceLayout) *re
 	d := &render.Document{Kind: "TraceSearch", Data: r, Table: t}
 	for _, s := range r.Traces {
 		d.Names = append(d.Names, s.ID)
-		row := []any{s.ID, s.Start.Format(timeLayout), s.Duration, s.Spans, errorCell(s.Errors), s.Matched, s.Services,
+		took := render.Cell{Text: s.Duration.String(), Duration: time.Duration(s.Duration) * time.Millisecond}
+		row := []any{s.ID, s.Start.Format(timeLayout), took, s.Spans, errorCell(s.Errors), s.Matched, s.Services,
 			l.fit(s.Service, maxNameWidth), l.fit(s.Name, maxNameWidth)}
 		t.Add(append(row, l.fieldCells(firstSpans[s.ID], selected)...)...)
 	}
 	return d
+}
+
+// durations returns a column for [durationCell].
+func durations(title string) render.Column {
+	return render.Column{Title: title, Right: true, Seconds: true}
+}
+
+func durationCell(d time.Duration) render.Cell {
+	return render.Cell{Text: tracetree.FormatDuration(d), Duration: d}
 }
 
 func errorCell(n int) render.Cell {
@@ -74,8 +84,9 @@ func errorCell(n int) render.Cell {
 
 // Trace shows the spans of a trace as a waterfall.
 func Trace(tree *tracetree.Trace, l TraceLayout) *render.Document {
-	t := &render.Table{Columns: []render.Column{{Title: "SPAN"}, {Title: "SERVICE"}, {Title: "START", Right: true, Wide: true},
-		{Title: "DURATION", Right: true}, {Title: "CRITICAL", Right: true, Wide: true}, {Title: "KIND", Wide: true},
+	t := &render.Table{Columns: []render.Column{{Title: "SPAN"}, {Title: "SERVICE"},
+		{Title: "START", Right: true, Wide: true, Seconds: true}, durations("DURATION"),
+		{Title: "CRITICAL", Right: true, Wide: true, Seconds: true}, {Title: "KIND", Wide: true},
 		{Title: "ID", Wide: true}, {Title: "PARENT", Wide: true}}}
 	if l.ForPeople {
 		t.Columns = append(t.Columns, render.Column{Title: "TIMELINE"})
@@ -85,8 +96,8 @@ func Trace(tree *tracetree.Trace, l TraceLayout) *render.Document {
 	for i := range tree.Spans {
 		s := &tree.Spans[i]
 		d.Names = append(d.Names, s.ID)
-		row := []any{l.spanName(s), l.fit(s.Service, maxNameWidth/2), tracetree.FormatDuration(s.Offset),
-			tracetree.FormatDuration(s.Duration), tracetree.FormatDuration(s.Critical), s.Kind, s.ID, s.ParentID}
+		row := []any{l.spanName(s), l.fit(s.Service, maxNameWidth/2), durationCell(s.Offset),
+			durationCell(s.Duration), durationCell(s.Critical), s.Kind, s.ID, s.ParentID}
 		if l.ForPeople {
 			row = append(row, l.timeline(tree, i))
 		}

@@ -10,14 +10,14 @@ import (
 
 // TraceStats lists the operations of a trace with their share of its duration.
 func TraceStats(stats *explore.TraceStats, l TraceLayout) *render.Document {
-	t := &render.Table{Columns: []render.Column{{Title: "CRITICAL", Right: true}, {Title: "SHARE", Right: true},
-		{Title: "TOTAL", Right: true}, {Title: "SPANS", Right: true}, {Title: "ERRORS", Right: true},
+	t := &render.Table{Columns: []render.Column{durations("CRITICAL"), {Title: "SHARE", Right: true},
+		durations("TOTAL"), {Title: "SPANS", Right: true}, {Title: "ERRORS", Right: true},
 		{Title: "SERVICE"}, {Title: "NAME"}}}
 	d := &render.Document{Kind: "TraceStats", Data: stats, Table: t}
 	for _, o := range stats.Operations {
 		d.Names = append(d.Names, o.Name)
-		t.Add(tracetree.FormatDuration(o.Critical), shareCell(float64(o.Critical)/float64(max(stats.Duration, 1))),
-			tracetree.FormatDuration(o.Total), o.Spans, errorCell(o.Errors),
+		t.Add(durationCell(o.Critical), shareCell(float64(o.Critical)/float64(max(stats.Duration, 1))),
+			durationCell(o.Total), o.Spans, errorCell(o.Errors),
 			l.fit(o.Service, maxNameWidth), l.fit(o.Name, maxNameWidth))
 	}
 	return d
@@ -25,16 +25,16 @@ func TraceStats(stats *explore.TraceStats, l TraceLayout) *render.Document {
 
 // TraceDiff lists the operations that differ between two traces.
 func TraceDiff(diff *explore.TraceDiff, l TraceLayout) *render.Document {
-	t := &render.Table{Columns: []render.Column{{Title: "CHANGE", Right: true}, {Title: "CRITICAL", Right: true},
+	t := &render.Table{Columns: []render.Column{durations("CHANGE"), {Title: "CRITICAL", Right: true},
 		{Title: "TOTAL", Right: true}, {Title: "SPANS", Right: true}, {Title: "ERRORS", Right: true},
 		{Title: "SERVICE"}, {Title: "NAME"}}}
 	d := &render.Document{Kind: "TraceDiff", Data: diff, Table: t}
 	format := tracetree.FormatDuration
 	for _, o := range diff.Operations {
 		d.Names = append(d.Names, o.Name)
-		change := render.Cell{Text: format(o.Change())}
+		change := durationCell(o.Change())
 		if o.Change() > 0 {
-			change = render.Cell{Text: "+" + change.Text, Tone: render.Bad}
+			change.Text, change.Tone = "+"+change.Text, render.Bad
 		}
 		t.Add(change, transition(format(o.A.Critical), format(o.B.Critical)),
 			transition(format(o.A.Total), format(o.B.Total)), transition(o.A.Spans, o.B.Spans),
