@@ -43,6 +43,7 @@ type exploredMsg struct {
 type exploration struct {
 	source                                  TraceQuerier // can be nil
 	services, operations, differences, tags traceRequest
+	origins                                 traceRequest
 	// known has the completions by attribute; "" stands for the names. The list is nil until it has been read.
 	known  map[string]*explore.TagList
 	wanted *string // the attribute to read next
@@ -57,6 +58,27 @@ func (s *session) explore(r *traceRequest, query func(context.Context, explore.A
 
 // exploreIfDue fills the current screen if it is new, or if its tenant or range has changed.
 func (s *session) exploreIfDue(now time.Time) tea.Cmd {
+	return tea.Batch(s.listIfDue(now), s.originsIfDue(now))
+}
+
+// originsIfDue is a request of its own, so that the list of services does not wait for it.
+func (s *session) originsIfDue(now time.Time) tea.Cmd {
+	all := &s.screens
+	if all.current != "services" && all.current != "origins" {
+		return nil
+	}
+	all.services.Origins = &all.origins
+	r, due := all.origins.Start(&all.traces, now)
+	if !due {
+		return nil
+	}
+	return s.explore(&s.exploring.origins, func(ctx context.Context, api explore.API) func() tea.Cmd {
+		found, err := explore.Why(ctx, api, explore.WhyRequest{Range: r, Now: now})
+		return func() tea.Cmd { all.origins.SetResult(found, err); all.services.MarkOrigins(); return nil }
+	})
+}
+
+func (s *session) listIfDue(now time.Time) tea.Cmd {
 	all, e := &s.screens, &s.exploring
 	switch all.current {
 	case "services", "operations":
@@ -75,9 +97,12 @@ func (s *session) exploreIfDue(now time.Time) tea.Cmd {
 			return s.explore(&e.differences, func(ctx context.Context, api explore.API) func() tea.Cmd {
 				var found *explore.Comparison
 				var err error
-				if p95 > 0 {
+				if p95 == time.Nanosecond { // the least value, which stands for an unknown one
+					p95, err = explore.Quantile(ctx, api, explore.Scope{Service: r.Service, Operation: r.Operation}, 0.95, r.Range)
+				}
+				if err == nil && r.Query == "" && r.At.IsZero() {
 					found, r.Query, err = explore.CompareSlow(ctx, api, r, p95)
-				} else {
+				} else if err == nil {
 					found, err = explore.Compare(ctx, api, r)
 				}
 				return func() tea.Cmd { all.differences.SetResult(found, r.Query, err); return nil }

@@ -49,6 +49,7 @@ type screens struct {
 
 	services, operations screen.Services
 	differences          screen.Differences
+	origins              screen.Origins
 
 	current  string
 	back     []string
@@ -61,7 +62,7 @@ func (s *screens) panes() map[string]pane {
 		"overview": &s.overview, "ring": &s.ring, "partitions": &s.partitions, "views": &s.views,
 		"doctor": &s.doctor, "events": &s.events, "whatif": &s.whatif, "instance": &s.detail, "partition": &s.detail, "log": &s.log,
 		"traces": &s.traces, "trace": &s.waterfall, "owners": &s.owners,
-		"services": &s.services, "operations": &s.operations, "differences": &s.differences,
+		"services": &s.services, "operations": &s.operations, "differences": &s.differences, "origins": &s.origins,
 	}
 }
 
@@ -71,7 +72,7 @@ func (s *screens) showsTraces() bool { return s.tab() == "traces" || s.current =
 
 // tab returns the name of the current tab, or that of a screen without one.
 func (s *screens) tab() string {
-	if slices.Contains([]string{"services", "operations", "differences"}, s.current) {
+	if slices.Contains([]string{"services", "operations", "differences", "origins"}, s.current) {
 		return "traces"
 	}
 	return s.current

@@ -55,6 +55,7 @@ func (r *traceRequest) replace(parent context.Context, ids *requests) (ctx conte
 func (s *session) searchTraces(more bool, now time.Time) tea.Cmd {
 	ctx, id := s.search.replace(s.ctx, s.poller.requests)
 	src, tenant, search := s.about.Traces, s.screens.traces.Tenant, s.screens.traces.Start(more, now)
+	search.IsPage = true
 	return func() tea.Msg {
 		if src == nil {
 			return searchMsg{id: id, err: errNoTraces}
@@ -132,6 +133,8 @@ func (m *Model) actOnTraces(a screen.Action) tea.Cmd {
 	case screen.ShowOperations:
 		s.screens.operations.SetService(a.Service)
 		s.screens.enter("operations")
+	case screen.ShowOrigins:
+		s.screens.enter("origins")
 	case screen.ShowDifferences:
 		s.screens.differences.SetSubject(a)
 		s.screens.enter("differences")

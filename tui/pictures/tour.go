@@ -58,7 +58,7 @@ func (s *studio) forget(ctx context.Context) error {
 func (s *studio) traces(ctx context.Context) error {
 	const query = `{ status = error } && { name = "charge card" }`
 	return s.record(ctx, []step{
-		{keys: []string{"8"}, await: []string{"payment: "}},
+		{keys: []string{"8"}, await: []string{"in payment takes"}},
 		{keys: []string{"x"}, await: []string{"of the slow spans"}},
 		{keys: []string{"/"}, await: []string{"TraceQL or ID"}},
 		{typed: query, keys: []string{"Enter", "s"}, await: []string{query, "slowest first", "traces until"}, name: "traces", title: "Traces: a query and its results"},

@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -41,6 +42,10 @@ func (d *Differences) SetSubject(a ShowDifferences) {
 	switch worse := a.Row.Worse; {
 	case a.Query != "":
 		d.symptom = queriedSpans
+	case a.Origin != nil && a.Origin.Spans.Failed:
+		d.symptom = failedSpans
+	case a.Origin != nil:
+		d.symptom = ternary(explore.Inside(a.Origin, explore.Range{}).At.IsZero(), slowSpans, laterSpans)
 	case worse != nil:
 		d.symptom = ternary(worse.Failing, failedSpans, slowSpans)
 	case a.Row.Errors*manyErrors > a.Row.Spans:
@@ -57,7 +62,11 @@ func (d *Differences) Start(search *Traces, now time.Time) (_ explore.CompareReq
 	}
 	d.result, d.request = nil, explore.CompareRequest{Query: d.subject.Query, Service: d.subject.Scope.Service,
 		Operation: d.subject.Scope.Operation, Range: r, Limit: maxDifferences}
-	switch worse := d.subject.Row.Worse; {
+	switch worse, origin := d.subject.Row.Worse, cmp.Or(d.subject.Origin, &explore.Finding{}); {
+	case d.symptom == slowSpans && origin.Spans.SlowerThan > 0:
+		d.request.Query = explore.Inside(origin, r).Query
+	case d.symptom == laterSpans && origin.Since != nil && origin.Since.After(r.Start):
+		d.request.At = *origin.Since
 	case d.symptom == slowSpans:
 		p95 = max(d.subject.Row.P95, 1)
 	case d.symptom == failedSpans:

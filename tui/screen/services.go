@@ -14,6 +14,8 @@ import (
 // Services lists services, or the operations of one, with their rate, errors and duration.
 type Services struct {
 	step
+	// Origins leads the list of services. It is nil for operations.
+	Origins  *Origins
 	service  string
 	result   *explore.ServiceList
 	selected string // the name of the row to select in the next result
@@ -34,16 +36,29 @@ func (s *Services) Start(search *Traces, now time.Time) (service string, _ explo
 	return s.service, r, due
 }
 
-// SetResult shows a list, with the rows that got worse first. Not for use outside this module.
+// SetResult shows a list, with the origins first. Not for use outside this module.
 func (s *Services) SetResult(list *explore.ServiceList, err error) {
 	s.result, s.err = list, err
 	if err != nil {
 		return
 	}
-	factor := func(row explore.Service) float64 { return cmp.Or(row.Worse, &explore.Worsening{}).Factor }
-	slices.SortStableFunc(list.Rows, func(a, b explore.Service) int { return cmp.Compare(factor(b), factor(a)) })
-	s.list.SetLen(len(list.Rows))
-	s.list.To(slices.IndexFunc(list.Rows, func(row explore.Service) bool { return row.Name == s.selected }))
+	s.arrange(s.selected)
+}
+
+// MarkOrigins moves the origins to the top. The cursor stays on a row that the user has chosen.
+func (s *Services) MarkOrigins() {
+	if row := s.row(); row != nil {
+		s.arrange(ternary(s.list.Cursor > 0, row.Name, s.selected))
+	}
+}
+
+func (s *Services) arrange(selected string) {
+	rows := s.result.Rows
+	slices.SortStableFunc(rows, func(a, b explore.Service) int {
+		return cmp.Compare(s.Origins.rank(a.Name), s.Origins.rank(b.Name))
+	})
+	s.list.SetLen(len(rows))
+	s.list.To(slices.IndexFunc(rows, func(row explore.Service) bool { return row.Name == selected }))
 }
 
 func (s *Services) row() *explore.Service {
@@ -55,6 +70,12 @@ func (s *Services) row() *explore.Service {
 
 // HandleKey takes the next step from the selected row.
 func (s *Services) HandleKey(key string) (Action, bool) {
+	if s.Origins != nil && key == "o" {
+		return ShowOrigins{}, true
+	}
+	if s.Origins != nil && key == "r" {
+		s.Origins.queried = ""
+	}
 	row := s.row()
 	if row == nil || !slices.Contains([]string{"enter", "x", "l"}, key) {
 		return s.handleKey(key)
@@ -71,14 +92,17 @@ func (s *Services) HandleKey(key string) (Action, bool) {
 	case key == "enter" && s.service == "":
 		return ShowOperations{row.Name}, true
 	}
+	if f := s.Origins.of(row.Name); f != nil {
+		return inside(f), true
+	}
 	return ShowDifferences{Scope: scope, Row: *row}, true
 }
 
 // Hints returns the keys of this screen.
 func (s *Services) Hints() []Hint {
-	next := ternary(s.service == "", Hint{"enter", "operations"}, Hint{"esc", "services"})
-	return []Hint{{"x", "what differs"}, next, {"l", "its traces"}, {"8", "all traces"}, {"/", "query"}, {"d", "range"},
-		{"r", "query again"}}
+	next := ternary(s.service == "", []Hint{{"o", "origin, map"}, {"enter", "operations"}}, []Hint{{"esc", "services"}})
+	return slices.Concat([]Hint{{"x", "what differs"}}, next,
+		[]Hint{{"l", "its traces"}, {"8", "all traces"}, {"/", "query"}, {"d", "range"}, {"r", "query again"}})
 }
 
 var serviceColumns = []column{
@@ -104,13 +128,12 @@ func (s *Services) View(c widget.Canvas, _ Env) {
 		coverage, queries = &s.result.Coverage, slices.Clone(s.result.Queries)
 		slices.Reverse(queries) // the duration first, for small windows
 	}
-	subject := cmp.Or(s.service, "All services")
-	if row := s.row(); row != nil && row.Worse != nil {
-		subject = row.Name + ": " + row.Worse.String() + " since " + row.Worse.Since.Local().Format("15:04")
-	}
-	c, ok := s.frame(c, subject, coverage, queries)
+	c, ok := s.frame(c, cmp.Or(s.service, "All services"), coverage, queries)
 	if !ok {
 		return
+	}
+	if s.Origins != nil && len(s.result.Rows) > 0 {
+		c = s.Origins.lead(c)
 	}
 	title, noun := "Services", "SERVICE"
 	if s.service != "" {
@@ -138,7 +161,8 @@ func (s *Services) cell(c widget.Canvas, column int, row *explore.Service) {
 	duration := ternary(worse && !row.Worse.Failing, t.Warn, t.Text)
 	switch column {
 	case 0:
-		c.In(0, 0, c.W, ternary(worse, t.Warn, t.Strong), ternary(worse, t.Glyph.Warn+" ", "")+row.Name)
+		marked := s.Origins.of(row.Name) != nil || (s.Origins == nil && worse)
+		c.In(0, 0, c.W, ternary(marked, t.Warn, t.Strong), ternary(marked, t.Glyph.Warn+" ", "")+row.Name)
 	case 1:
 		c.Right(0, 0, c.W, t.Text, rate(row.Rate))
 	case 2:

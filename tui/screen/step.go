@@ -21,6 +21,8 @@ type ShowDifferences struct {
 	// Row describes the spans of the scope. Query selects the spans instead, unless it is "".
 	Row   explore.Service
 	Query string
+	// Origin, unless it is nil, selects the first spans to compare.
+	Origin *explore.Finding
 }
 
 // ListTraces searches for traces, the slowest first if the server can order them.
