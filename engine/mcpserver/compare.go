@@ -1,7 +1,9 @@
 package mcpserver
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 	"strings"
@@ -21,10 +23,11 @@ const (
 var compareTool = tool{
 	name: "compare-spans",
 	about: "Rank what sets slow or failed spans apart from the others, such as a version, a node or a customer. " +
-		"Use it to find a cause, and prefer it to compare() in a metrics query",
+		"Use it inside the service that find-origin names, and prefer it to compare() in a metrics query",
 	args: []argument{
 		{name: "query", about: "The spans to explain, for example { duration > 800ms }; required unless at is set"},
 		{name: "service", about: "Compare only the spans of this service"},
+		{name: "operation", about: "Compare only the spans with this name"},
 		{name: "at", about: "Compare the spans after this time in RFC 3339 format with those before; query limits both"},
 		startArgument, endArgument,
 	},
@@ -41,21 +44,25 @@ func (get caller) Query(ctx context.Context, path string, params url.Values) (_ 
 	return []byte(body), "", err
 }
 
+// rangeAndMoment reads the arguments start, end and at.
+func rangeAndMoment(args map[string]string, now time.Time) (explore.Range, time.Time, error) {
+	end, badEnd := moment(args["end"], now)
+	start, badStart := moment(args["start"], end.Add(-time.Hour))
+	at, badMoment := moment(args["at"], time.Time{})
+	err := cmp.Or(badEnd, badStart, badMoment)
+	if err == nil && !start.Before(end) {
+		err = errors.New("the range must start before it ends")
+	}
+	return explore.Range{Start: start, End: end}, at, err
+}
+
 func compareSpans(ctx context.Context, api caller, args map[string]string, now time.Time) (string, error) {
-	end, err := moment(args["end"], now)
+	r, at, err := rangeAndMoment(args, now)
 	if err != nil {
 		return "", err
 	}
-	start, err := moment(args["start"], end.Add(-time.Hour))
-	if err != nil {
-		return "", err
-	}
-	at, err := moment(args["at"], time.Time{})
-	if err != nil {
-		return "", err
-	}
-	c, err := explore.Compare(ctx, api, explore.CompareRequest{Query: args["query"], Service: args["service"], At: at,
-		Range: explore.Range{Start: start, End: end}, Limit: maxDifferences})
+	c, err := explore.Compare(ctx, api, explore.CompareRequest{Query: args["query"], Service: args["service"],
+		Operation: args["operation"], At: at, Range: r, Limit: maxDifferences})
 	if err != nil {
 		return "", err
 	}

@@ -23,6 +23,10 @@ func TestCompareSpans(t *testing.T) {
 		if got := r.Header.Get("X-Scope-OrgID"); got != "team-a" {
 			t.Errorf("%s: got the tenant %q, want team-a", r.URL.Path, got)
 		}
+		if strings.Contains(r.FormValue("q"), "event.") {
+			fmt.Fprint(w, `{"metrics":{}}`)
+			return
+		}
 		fmt.Fprintf(w, `{"metrics":{},"series":[%s]}`, strings.Join([]string{
 			series("selection_total", "name", "nil", 100), series("selection", "name", long, 100),
 			series("baseline_total", "name", "nil", 1000), series("baseline", "name", long, 80),

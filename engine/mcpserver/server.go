@@ -1,5 +1,5 @@
 // Package mcpserver lets AI assistants query traces through the Model Context Protocol, with the tools and arguments of
-// Tempo's MCP server, and a ranked comparison of spans.
+// Tempo's MCP server, the origin of an incident, and a ranked comparison of spans.
 //
 // [New] returns the handler of /api/mcp. A tool call becomes a request to the HTTP API with the tenant of the client, so
 // that all limits apply.
@@ -35,7 +35,7 @@ func New(api http.Handler, version, defaults string, log *slog.Logger, reg prome
 			})
 	}
 	no := false
-	for _, t := range slices.Concat(queryTools, []tool{compareTool}, documentTools(documents)) {
+	for _, t := range slices.Concat(queryTools, []tool{originTool, compareTool}, documentTools(documents)) {
 		server.AddTool(&mcp.Tool{Name: t.name, Description: t.about, InputSchema: t.schema(),
 			Annotations: &mcp.ToolAnnotations{ReadOnlyHint: true, DestructiveHint: &no, OpenWorldHint: &no}},
 			func(ctx context.Context, r *mcp.CallToolRequest) (*mcp.CallToolResult, error) {

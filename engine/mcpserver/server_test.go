@@ -63,7 +63,7 @@ func TestTools(t *testing.T) {
 		}
 	}
 	slices.Sort(names)
-	want := "compare-spans docs-config docs-traceql get-attribute-names get-attribute-values get-trace " +
+	want := "compare-spans docs-config docs-traceql find-origin get-attribute-names get-attribute-values get-trace " +
 		"traceql-metrics-instant traceql-metrics-range traceql-search"
 	if got := strings.Join(names, " "); got != want {
 		t.Errorf("got the tools %s, want %s", got, want)

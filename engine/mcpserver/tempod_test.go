@@ -56,6 +56,7 @@ func TestOnTempod(t *testing.T) {
 	}{
 		{"compare-spans", args{"query": "{ duration > 800ms }", "service": "shop"}, false,
 			`1. resource.service.version = "1.2": 9`},
+		{"find-origin", args{"service": "shop"}, false, "lose the most time in GET /cart of shop"},
 		{"traceql-metrics-instant", args{"query": comparison}, true, "compare-spans"},
 		{"traceql-metrics-range", args{"query": "{} | rate() by (span.customer.id)"}, true, `"samples":[{`},
 		{"traceql-metrics-instant", args{"query": "{} | count_over_time()"}, false, `"value":4000`},
