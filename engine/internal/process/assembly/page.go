@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"cmp"
 	"net"
 	"slices"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/traces/explorepage"
 	"github.com/ringctl/ringctl/engine/receiver"
 	"github.com/ringctl/ringctl/engine/ringadmin"
+	"github.com/ringctl/ringctl/engine/tenant"
 )
 
 // openFirstPage serves the views of traces, and returns the page that shows them; nil if this process has none.
@@ -16,6 +18,9 @@ func (e *Engine) openFirstPage() (*ringadmin.FirstPage, error) {
 		return nil, nil
 	}
 	views, err := explorepage.New(explorepage.Config{API: e.tokens.Handler(accessOfPath, e.withDistinctTenants(e.mux)),
+		AttributeBytes: func(id string) int {
+			return e.limits.limits(cmp.Or(id, tenant.Default)).Ingestion.MaxAttributeBytes
+		},
 		Receivers: e.otlpReceivers, Tenants: e.cfg.MultiTenant, Tokens: e.tokens != nil})
 	if err != nil {
 		return nil, err

@@ -67,7 +67,7 @@ func (a *address) routeSearch() {
 		return
 	}
 	text := strings.TrimSpace(a.Get("q"))
-	if id, err := trace.ParseID(text); err == nil {
+	if id, err := trace.ParseID(text); err == nil && len(text) >= 16 { // a shorter one may be a name, such as "db"
 		a.set("view", "trace", "id", id.String(), "q", "")
 	} else if explore.IsMetrics(text) {
 		a.set("view", "metrics")

@@ -62,7 +62,7 @@ func BenchmarkViews(b *testing.B) {
 	for _, view := range [][2]string{
 		{"services", ""}, {"service", "service=service-1"}, {"compare", "view=compare&service=service-1"},
 		{"traces", "view=traces"}, {"trace", "view=trace"}, {"time", "view=time"}, {"links", "view=links"},
-		{"diff", "view=diff"},
+		{"diff", "view=diff"}, {"origin", "view=origin"},
 	} {
 		b.Run(view[0], func(b *testing.B) {
 			r := httptest.NewRequestWithContext(b.Context(), http.MethodGet, "/?id="+id+"&"+view[1], nil)

@@ -81,9 +81,9 @@ func (v *view) fitRange(ctx context.Context) error {
 
 func (v *view) overviewCharts(o *explore.Overview, axis timeAxis) []*chart {
 	rate := axis.chart("Rate", perSecond, plot{Class: "rate", points: o.Rate, bars: true})
-	rate.Figure, rate.Selects, rate.Link = number(o.Total.Rate)+" spans/s", "moment", v.To("compare")
+	rate.Figure, rate.Selects, rate.Link = number(o.Total.Rate)+"/s", "moment", v.To("compare")
 	failed := axis.chart("Errors", perSecond, plot{Class: "failed", points: o.ErrorRate, bars: true})
-	failed.Figure = percent(share(o.Total.Errors, o.Total.Spans)) + " of spans"
+	failed.Figure = percent(share(o.Total.Errors, o.Total.Spans)) + " failed"
 	failed.Selects, failed.Link = "range", v.To("compare", "failed", "1")
 	slow := axis.chart("Duration", seconds, plot{Name: "p95", Class: "c1", points: o.P95},
 		plot{Name: "p50", Class: "c0", points: o.P50})

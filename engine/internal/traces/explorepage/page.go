@@ -37,12 +37,15 @@ var (
 	chartScript string
 	//go:embed web/waterfall.js
 	waterfallScript string
+	//go:embed web/tables.js
+	tableScript string
 )
 
 // Document returns the parts of the document at /.
 func Document() (body template.HTML, css template.CSS, modules []template.JS) {
 	return template.HTML(shell), template.CSS(style),
-		[]template.JS{template.JS(chartScript), template.JS(waterfallScript), template.JS(pageScript)}
+		[]template.JS{template.JS(chartScript), template.JS(waterfallScript), template.JS(tableScript),
+			template.JS(pageScript)}
 }
 
 // Config configures the views.
@@ -51,6 +54,8 @@ type Config struct {
 	API http.Handler
 	// Receivers returns the URLs at which this process accepts OTLP. It returns none if that is the job of others.
 	Receivers func() []Receiver
+	// AttributeBytes returns the length to which the values of a tenant are cut; 0 if they are not. It may be nil.
+	AttributeBytes func(tenant string) int
 	// Tenants and Tokens are true if clients need them.
 	Tenants, Tokens bool
 }
@@ -96,6 +101,8 @@ type view struct {
 // loaders run the queries of each view. The template of a view has its name.
 var loaders = map[string]func(*view, context.Context) error{
 	"overview": (*view).loadOverview,
+	"origin":   (*view).loadOrigin,
+	"map":      (*view).loadMap,
 	"compare":  (*view).loadComparison,
 	"traces":   (*view).loadTraces,
 	"metrics":  (*view).loadMetrics,
@@ -110,6 +117,9 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	v := &view{Config: h.cfg, api: clientFor(r, h.cfg.API), host: r.Host, Tenant: r.Header.Get(tenantHeader)}
 	var err error
 	v.address, err = parseAddress(r.URL.Query(), time.Now().Add(time.Second).Truncate(time.Second))
+	if err == nil {
+		err = v.routeName(r.Context())
+	}
 	if err == nil {
 		err = loaders[v.View()](v, r.Context())
 	}

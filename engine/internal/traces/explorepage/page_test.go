@@ -66,7 +66,13 @@ func TestViews(t *testing.T) {
 		status int
 		want   string
 	}{
-		{service, 200, "50\u00a0% of spans"},
+		{service, 200, "50\u00a0% failed"},
+		{"view=origin" + service, 200, "No origin found"},
+		{"view=map" + service, 200, "Map of services"},
+		{"view=map&from=2026-01-02T15:00:00Z&to=2026-01-02T16:00:00Z", 200, "cart → postgres: 1 sampled call"},
+		{"view=traces&q=Cart&from=2026-01-02T15:00:00Z&to=2026-01-02T16:00:00Z", 200, "&service=cart&"},
+		{"view=traces&q=/authorize&from=2026-01-02T15:00:00Z&to=2026-01-02T16:00:00Z", 200, "1 trace"},
+		{"view=traces&q=inject", 200, `data-address="?filter=inject`},
 		{"view=compare&failed=1" + service, 200, "<b>50</b> selected: spans that failed"},
 		{"view=compare&slower=1h" + service, 200, "No span is selected"},
 		{"view=compare&slower=1ns" + service, 200, "no other spans"},

@@ -4,7 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
 
+	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceql"
 	"github.com/ringctl/ringctl/internal/explore"
 	"github.com/ringctl/ringctl/internal/humanize"
@@ -28,6 +32,38 @@ type traceList struct {
 	Order string
 }
 
+// routeName handles a text in the search field that is no query. The name of a service opens that service, a part of
+// one filters the list of services, and any other text finds the spans that have it in their name.
+func (v *view) routeName(ctx context.Context) error {
+	const listedServices = 5000
+	text := strings.TrimSpace(v.Get("q"))
+	if v.View() != "traces" || text == "" || looksLikeQuery.MatchString(text) {
+		return nil
+	}
+	services, err := explore.Tags(ctx, v.api, explore.TagsRequest{Attribute: "resource.service.name", Range: v.Range,
+		Limit: listedServices})
+	if err != nil {
+		return err
+	}
+	v.set("q", "{ name =~ "+strconv.Quote("(?i).*"+regexp.QuoteMeta(text)+".*")+" }")
+	if id, err := trace.ParseID(text); err == nil {
+		v.set("view", "trace", "id", id.String(), "q", "")
+	}
+	for _, service := range services.Tags {
+		if strings.EqualFold(service.Text, text) {
+			v.set("view", "", "q", "", "id", "", "filter", "", "service", service.Text)
+			break
+		}
+		if v.Get("id") == "" && strings.Contains(strings.ToLower(service.Text), strings.ToLower(text)) {
+			v.set("view", "", "q", "", "filter", text)
+		}
+	}
+	return nil
+}
+
+// looksLikeQuery matches what is or wants to be TraceQL. A route such as /users/{id} is a name.
+var looksLikeQuery = regexp.MustCompile(`(^|[^/])\{|[=<>~|(]| (?i:like) `)
+
 // loadTraces follows traces by repeating the search for the newest. So it keeps no state, and late traces appear in
 // their place.
 func (v *view) loadTraces(ctx context.Context) error {
@@ -46,7 +82,10 @@ func (v *view) loadTraces(ctx context.Context) error {
 	}
 	v.Queries = []string{query}
 	list.Results, err = v.api.Search(ctx, traceclient.Search{Query: query, Start: v.Start, End: v.End,
-		Limit: tracesPerPage, Order: list.Order, Cursor: v.Get("cursor")})
+		Limit: tracesPerPage, IsPage: true, Order: list.Order, Cursor: v.Get("cursor")})
+	if err == nil {
+		err = explore.ResolveFields(ctx, v.api, query, explore.Range{Start: list.Start, End: list.End}, list.Spans)
+	}
 	if err != nil {
 		return err
 	}

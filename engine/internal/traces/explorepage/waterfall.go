@@ -20,6 +20,8 @@ type waterfall struct {
 	Spans    []waterfallRow `json:"spans"`
 	// Resources are shared by their spans.
 	Resources [][]field `json:"resources"`
+	// Limit is the number of bytes to which values were cut when they arrived; 0 if there is none.
+	Limit int `json:"limit"`
 }
 
 type waterfallRow struct {
@@ -63,7 +65,7 @@ type link struct {
 
 // encodeWaterfall returns JSON that is safe in a script element, because the encoder escapes <, > and &.
 func encodeWaterfall(t *traceView) (template.JS, error) {
-	w := &waterfall{Duration: t.Duration, Spans: make([]waterfallRow, len(t.Spans))}
+	w := &waterfall{Duration: t.Duration, Spans: make([]waterfallRow, len(t.Spans)), Limit: t.attributeBytes}
 	resources := map[uintptr]int{} // the spans of a resource share its map
 	for i := range t.Spans {
 		s := &t.Spans[i]

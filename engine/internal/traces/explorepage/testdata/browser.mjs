@@ -1,5 +1,6 @@
 // Uses the page as a person does. TestInABrowser passes the settings, and runs it in a folder with playwright-core.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 
 const { chromium } = createRequire(process.cwd() + '/')('playwright-core');
@@ -55,7 +56,7 @@ async function drag(title, [x0, y0], [x1, y1]) {
 /** Checks that the view fits a narrow window, and takes pictures of it if they are wanted. */
 async function look(name) {
   if (pictures) await page.mouse.move(0, 0);
-  for (const width of [800, 1280]) {
+  for (const width of [390, 800, 1280]) {
     await page.setViewportSize({ width, height: 800 });
     const got = await page.evaluate(() => document.documentElement.scrollWidth);
     assert.ok(got <= width, `${name}: got a width of ${got}, want at most ${width}`);
@@ -84,7 +85,8 @@ const scenarios = {
 
   async 'leads to the cause in one step, and to its span in three'() {
     await open(`${base}/`);
-    await shows('.worse', /^payment has been slower/);
+    await shows('.sentence', /^Origin: payment\s+Charge in payment takes/);
+    await shows('#origins', 'Also affected: checkout, frontend.');
     await look('services');
     await follow('See what differs');
     await shows('.condition', /service\.version = "2\.4\.1"/);
@@ -94,7 +96,7 @@ const scenarios = {
     await click('.differences .button');
     await look('traces');
     await click('.traces a');
-    await shows('#details', /^Charge\s+payment[^]*eu-west[^]*2\.4\.1[^]*retry/);
+    await shows('#details', /^Charge\s+payment[^]*eu-west[^]*retry[^]*2\.4\.1/);
     await look('trace');
     await follow('Where the time went');
     await shows('tbody tr', 'payment Charge');
@@ -110,6 +112,31 @@ const scenarios = {
     await shows('#details', /^SendReceipt[^]*Link to/);
     await click('#details h3 a');
     await shows('#details', /^PlaceOrder/);
+  },
+
+  async 'lists, sorts and filters services without waiting for the origin'() {
+    await page.route('**/api/page?view=origin*', () => {});
+    await open(`${base}/`);
+    await shows('#origins', 'Searching');
+    await page.getByRole('button', { name: 'Service', exact: true }).click();
+    await shows('tbody tr', 'accounts');
+    await page.locator('#filter').fill('POST');
+    await shows('tbody tr:visible', 'postgres');
+    await page.unroute('**/api/page?view=origin*');
+    await enter('#search', 'checkout');
+    assert.equal(param('service'), 'checkout');
+  },
+
+  async 'marks the origin in the map, and downloads its trace'() {
+    await open(`${base}/?view=map`);
+    assert.equal(await page.locator('.map .origin title').textContent(), 'payment');
+    await look('map');
+    await follow('A trace after');
+    await shows('#details', /^Charge/);
+    const [file] = await Promise.all([page.waitForEvent('download'), page.getByText('Download JSON').click()]);
+    assert.match(readFileSync(await file.path(), 'utf8'), /"name":"Charge"/);
+    await page.getByText('Copy ID').click();
+    await page.locator('[data-copy][data-outcome="✓"]').waitFor();
   },
 
   async 'compares what a drag or the keyboard selects'() {

@@ -32,17 +32,68 @@ function askForCredentials(reason) {
   tenantField.focus();
 }
 
-/** @param {AbortSignal} signal */
-function requestView(signal) {
-  const params = new URLSearchParams(location.search);
+/** @type {(search: string, signal: AbortSignal) => Promise<Response>} */
+function requestView(search, signal) {
+  const params = new URLSearchParams(search);
   params.set('zone', String(-new Date().getTimezoneOffset()));
+  return request(`api/page?${params}`, signal);
+}
+
+/** @type {(path: string, signal?: AbortSignal) => Promise<Response>} */
+function request(path, signal) {
   const headers = new Headers();
-  const tenant = params.get('tenant');
+  const tenant = new URLSearchParams(location.search).get('tenant');
   const token = sessionStorage.getItem(tokenKey);
   sessionStorage.setItem(tenantKey, tenant ?? '');
   if (tenant) headers.set('X-Scope-OrgID', tenant);
   if (token) headers.set('Authorization', `Bearer ${token}`);
-  return fetch(`${root}api/page?${params}`, { headers, signal });
+  return fetch(root + path, { headers, signal });
+}
+
+/**
+ * Replaces a part that the view has not waited for with the part of the same ID in another view.
+ * @type {(part: HTMLElement, signal: AbortSignal) => Promise<void>}
+ */
+async function loadLater(part, signal) {
+  const parsed = document.createElement('template');
+  try {
+    const response = await requestView(part.dataset.later ?? '', signal);
+    if (response.headers.get('Content-Type')?.startsWith('text/html')) parsed.innerHTML = await response.text();
+    const loaded = parsed.content.getElementById(part.id);
+    if (!loaded) throw new Error(parsed.content.querySelector('.problem')?.textContent ?? `status ${response.status}`);
+    part.className = loaded.className;
+    part.replaceChildren(...parsed.content.querySelectorAll('.partial'), ...loaded.childNodes);
+    document.dispatchEvent(new Event('part'));
+  } catch (error) {
+    if (!signal.aborted) part.textContent = `The origin is unknown: ${error instanceof Error ? error.message : error}`;
+  }
+  delete part.dataset.later;
+}
+
+/** @param {string} text */
+async function copy(text) {
+  if (navigator.clipboard) return navigator.clipboard.writeText(text);
+  const field = document.body.appendChild(document.createElement('textarea')); // plain HTTP has no clipboard API
+  field.value = text;
+  field.select();
+  const copied = document.execCommand('copy');
+  field.remove();
+  if (!copied) throw new Error('the browser refuses');
+}
+
+/** @param {string} id of a trace */
+async function download(id) {
+  const response = await request(`api/v2/traces/${id}`);
+  if (!response.ok) throw new Error(`status ${response.status}`);
+  const href = URL.createObjectURL(await response.blob());
+  Object.assign(document.createElement('a'), { href, download: `trace-${id}.json` }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}
+
+/** @type {(button: HTMLElement, action: Promise<void>) => Promise<void>} */
+async function showOutcome(button, action) {
+  button.dataset.outcome = await action.then(() => '✓', (error) => `failed: ${error.message}`);
+  setTimeout(() => delete button.dataset.outcome, 3000);
 }
 
 /**
@@ -61,6 +112,12 @@ function show(content, state) {
     (twin ?? view).focus({ preventScroll: true });
   }
   document.dispatchEvent(new Event('view'));
+  const map = view.querySelector('.map svg'); // shrinks to the window as long as its text stays readable
+  if (map instanceof SVGSVGElement) map.style.minWidth = `${0.8 * map.viewBox.baseVal.width}px`;
+  const center = view.querySelector('.map [aria-current=true]') ?? view.querySelector('.map .origin');
+  center?.closest('.map')?.scrollBy(center.getBoundingClientRect().right - innerWidth * 0.75, 0);
+  const later = view.querySelector('[data-later]');
+  if (later instanceof HTMLElement) loadLater(later, loading.signal);
 }
 
 /** Reports whether a refresh would take something away from the user, or be in vain. */
@@ -84,7 +141,7 @@ async function load(isRefresh) {
   updateHeadline();
   let refreshes = isRefresh; // a failure does not end the refreshing
   try {
-    const response = await requestView(signal);
+    const response = await requestView(location.search, signal);
     const text = await response.text();
     const parsed = document.createElement('template');
     const isHTML = response.headers.get('Content-Type')?.startsWith('text/html');
@@ -136,11 +193,13 @@ function go(search) {
 }
 
 document.addEventListener('click', (event) => {
-  const target = /** @type {Element} */ (event.target);
-  for (const menu of view.querySelectorAll('details[open]')) {
+  const target = /** @type {HTMLElement} */ (event.target);
+  for (const menu of view.querySelectorAll('.menu[open]')) {
     if (!menu.contains(target)) menu.removeAttribute('open');
   }
   if (target.id === 'switch') askForCredentials('');
+  if (target.dataset.copy !== undefined) showOutcome(target, copy(target.dataset.copy));
+  if (target.dataset.download) showOutcome(target, download(target.dataset.download));
   const href = target.closest('a')?.getAttribute('href');
   if (href?.startsWith('?') && !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey)) {
     event.preventDefault();
@@ -149,8 +208,9 @@ document.addEventListener('click', (event) => {
 });
 
 document.addEventListener('submit', (event) => {
-  event.preventDefault();
   const form = /** @type {HTMLFormElement} */ (event.target);
+  if (form.method === 'dialog') return;
+  event.preventDefault();
   if (form === signIn) sessionStorage.setItem(tokenKey, tokenField.value.trim());
   const params = new URLSearchParams(form.getAttribute('action') ?? location.search);
   for (const [name, value] of new FormData(form)) {

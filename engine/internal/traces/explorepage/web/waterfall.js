@@ -9,7 +9,7 @@
  *   events?: {name: string, offset: number, attributes: Fields}[],
  *   links?: {trace: string, span: string, attributes: Fields}[]}} Span
  */
-/** @typedef {{duration: number, spans: Span[], resources: Fields[]}} Trace */
+/** @typedef {{duration: number, spans: Span[], resources: Fields[], limit: number}} Trace */
 
 const ROW_HEIGHT = 26; // as in page.css
 const SPARE_ROWS = 15;
@@ -41,11 +41,34 @@ function link(text, base, changes) {
   return a;
 }
 
-/** @param {Fields} fields */
-function table(fields) {
-  const list = element('dl', '');
-  for (const [key, value] of fields) list.append(element('div', '', element('dt', '', key), element('dd', 'mono', value)));
-  return list;
+/** @type {(label: string, text: string) => HTMLElement} */
+function copyButton(label, text) {
+  const button = element('button', 'copy', label);
+  button.dataset.copy = text;
+  return button;
+}
+
+/**
+ * Draws an attribute. A value of several lines keeps them, and can be read in the whole window.
+ * @type {(key: string, value: string, limit: number) => HTMLElement}
+ */
+function field(key, value, limit) {
+  const term = element('dt', '', key);
+  const row = element('div', '', term, element('dd', value.includes('\n') ? 'mono lines' : 'mono', value));
+  // Nothing records a cut, which ends at a whole character. The server shows a carriage return as two characters.
+  const lengths = [value, value.replaceAll('\\r', '\r')].map((text) => new TextEncoder().encode(text).length);
+  const isCut = lengths.some((bytes) => limit > 0 && bytes <= limit && bytes > limit - 4);
+  const warning = isCut ? `Probably truncated: ingestion.max_attribute_bytes is ${limit}.` : '';
+  if (isCut) row.append(element('dd', 'callout cut', warning));
+  if (value.length > 32) term.append(' ', copyButton('Copy', value));
+  if (value.includes('\n')) {
+    term.appendChild(element('button', 'copy', 'Expand')).onclick = () => {
+      byId('reader-title').textContent = key;
+      byId('reader-text').textContent = isCut ? `${value}\n\n[${warning}]` : value;
+      /** @type {HTMLDialogElement} */ (byId('reader')).showModal();
+    };
+  }
+  return row;
 }
 
 /**
@@ -55,6 +78,8 @@ function table(fields) {
  * @param {DOMStringMap} links the addresses of other views
  */
 function describe(trace, span, links) {
+  /** @param {Fields} fields */
+  const table = (fields) => element('dl', '', ...fields.map(([key, value]) => field(key, value, trace.limit)));
   const parts = document.createDocumentFragment();
   parts.append(element('h2', '', span.name), element('p', `key ${span.color}`, link(span.service, links.service, { service: span.service })));
   if (span.status === 'error') parts.append(element('p', 'callout bad', span.message || 'This span failed.'));
@@ -62,15 +87,21 @@ function describe(trace, span, links) {
   const facts = [['duration', duration(span.duration)], ['start', `+${duration(span.offset)}`], ['waited for', duration(span.critical)],
     ['kind', span.kind], ['status', span.status], ['span ID', span.id], ['scope', span.scope ?? '']];
   parts.append(table(facts.filter(([, value]) => value)));
+  const afterFacts = parts.appendChild(document.createTextNode(''));
   if (span.attributes) parts.append(element('h3', '', 'Attributes'), table(span.attributes));
-  parts.append(element('h3', '', 'Resource'), table(trace.resources[span.resource]));
   for (const event of span.events ?? []) {
-    parts.append(element('h3', '', `Event at +${duration(event.offset)}: ${event.name}`), table(event.attributes));
+    const drawn = [element('h3', '', `Event at +${duration(event.offset)}: ${event.name}`), table(event.attributes)];
+    if (event.name === 'exception') afterFacts.before(...drawn);
+    else parts.append(...drawn);
   }
+  parts.append(element('h3', '', 'Resource'), table(trace.resources[span.resource]));
   for (const other of span.links ?? []) {
     const target = link(other.trace, links.trace, { id: other.trace, span: other.span });
     parts.append(element('h3', '', 'Link to ', target), table(other.attributes));
   }
+  const all = [['name', span.name], ...facts, ...(span.attributes ?? []), ...trace.resources[span.resource],
+    ...(span.events ?? []).flatMap((event) => [['event', event.name], ...event.attributes])];
+  parts.querySelector('p')?.append(' ', copyButton('Copy span', all.map((pair) => pair.join(': ')).join('\n')));
   return parts;
 }
 
@@ -102,6 +133,10 @@ class Waterfall {
     this.selected = 0;
     this.drawnAt = 0; // the position of the scroll bar
     this.saveTimer = 0;
+    const deepest = this.spans.reduce((depth, span) => Math.max(depth, span.depth), 1);
+    root.style.setProperty('--indent', `min(.75rem, ${7 / deepest}vw)`);
+    const names = byId('names');
+    new ResizeObserver(() => root.style.setProperty('--label', `${names.offsetWidth}px`)).observe(names);
     this.search();
     this.listen();
     this.select(indexOf(params.get('span')) ?? [...this.matches][0] ?? this.mostTelling());
@@ -209,6 +244,7 @@ class Waterfall {
     byId('rows').style.height = `${this.rows.length * ROW_HEIGHT}px`;
     const top = this.rows.indexOf(index) * ROW_HEIGHT;
     tree.scrollTop = Math.min(top, Math.max(tree.scrollTop, top + ROW_HEIGHT - tree.clientHeight));
+    if (!byId('rows').hasChildNodes() && tree.scrollTop > 0) tree.scrollTop = top - tree.clientHeight / 2;
     tree.setAttribute('aria-activedescendant', `span-${index}`);
     const { offset, duration: length } = this.window();
     const ticks = [duration(offset), ...[1, 2, 3, 4].map((n) => (offset ? '+' : '') + duration((length * n) / 4))];
@@ -250,7 +286,10 @@ class Waterfall {
   row(i) {
     const span = this.spans[i];
     const [isFolded, hasChildren] = [this.folded.has(i), span.end > i + 1];
-    const label = element('div', 'label', element('span', hasChildren ? 'fold' : 'leaf'), element('b', 'key', span.service), ' ', span.name);
+    // The color stands for a service that goes on. A long name loses its start, since the end tells operations apart.
+    const service = this.spans[span.parent]?.service === span.service ? '' : span.service;
+    const label = element('div', 'label', element('span', hasChildren ? 'fold' : 'leaf'), element('b', 'key', service),
+      element('span', 'operation', element('bdi', '', span.name)));
     label.style.setProperty('--depth', String(span.depth));
     label.title = `${span.service}: ${span.name}`;
     const row = element('div', `row ${span.color}`, label, this.track(span));
