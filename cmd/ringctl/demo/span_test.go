@@ -27,5 +27,4 @@ func TestTheCauseIsThereFromTheStart(t *testing.T) {
 	if err != nil || len(why.Items) == 0 || why.Items[0].Service != slowService {
 		t.Fatalf("got %+v and the error %v, want the origin %s", why, err, slowService)
 	}
-	t.Log(why.Items[0].Score, why.Text())
 }
