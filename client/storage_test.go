@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/ringctl/ringctl/client/clienttest"
 	"github.com/ringctl/ringctl/client/model"
 )
 
@@ -65,4 +67,57 @@ func TestDataOfASilentInstanceCounts(t *testing.T) {
 	cfg := cluster.config()
 	cfg.Platform = mounted{podsOf{cluster, "Running"}, nil}
 	checkStop(t, dial(t, cfg), "the recent data of ingester-0 would be lost", "ingester-0")
+}
+
+// hooked is a platform on which the pod of ingester-0 has no volume, but a preStop hook.
+type hooked struct {
+	podsOf
+	hook string
+}
+
+func (h hooked) Pods() []model.Pod {
+	return []model.Pod{{Name: "ingester-0", Status: "Running", Mounts: &model.Mounts{},
+		Lifecycle: &model.PodLifecycle{PreStop: h.hook}}}
+}
+
+// TestWhatSavesTheDataOfAnIngester reaches the rings without the platform, as with Consul.
+func TestWhatSavesTheDataOfAnIngester(t *testing.T) {
+	t.Parallel()
+	cluster := startTempo(t, "schema_config: {}\ningester: {wal: {flush_on_shutdown: false}, lifecycler: {id: NAME}}",
+		"ingester-0")
+	cluster.register(t, ingester, "ingester", 1)
+	check := func(hook string, want bool) {
+		t.Helper()
+		cfg := cluster.config()
+		cfg.Pods = hooked{podsOf{cluster, "Running"}, hook}
+		s := viewsOf(t, dial(t, cfg))[0]
+		if _, got := s.DataLoss(&s.Rings[0]); got != want {
+			t.Errorf("hook %q, %d partition rings: got a loss: %t, want %t", hook, len(s.PartitionRings), got, want)
+		}
+	}
+	check("/ingester/shutdown", false)
+	check("sh -c curl 'localhost:3100/ingester/shutdown?terminate=false'", false)
+	check("/ingester/shutdown?flush=false", true)
+	check("sleep 10", true)
+	d, err := clienttest.Partitions(1, time.Now(), []string{"ingester-0"})
+	must(t, err)
+	must(t, cluster.PutPartitions("collectors/ingester-partitions-key", d))
+	check("", true) // it resumes at its committed offset
+}
+
+func TestBlockBuilderStaysWithItsPartition(t *testing.T) {
+	t.Parallel()
+	cluster := startTempo(t, "block_builder: {instance_id: NAME, partitions_per_instance: 2}",
+		"block-builder-0", "live-store-0")
+	d, err := clienttest.Partitions(3, time.Now())
+	must(t, err)
+	must(t, cluster.PutPartitions(parts, d))
+	s := viewsOf(t, dial(t, cluster.config()))[0]
+	for pod, want := range map[string]string{"block-builder-1": "true only it writes partition 2 into blocks",
+		"block-builder-2": "true ", "live-store-1": "false "} {
+		is, reason := s.BuilderNeeded(pod, func(name string) bool { return name == "block-builder-0" })
+		if got, _, _ := strings.Cut(fmt.Sprint(is, " ", reason), ","); got != want {
+			t.Errorf("%s: got %q, want %q", pod, got, want)
+		}
+	}
 }

@@ -16,8 +16,8 @@ import (
 // guardTimeout is the age of its heartbeat from which a guard counts as gone.
 const guardTimeout = 2 * time.Minute
 
-// UpdateGuard changes what the guard of the namespace has stored about itself, by compare-and-swap. update may be called
-// again.
+// UpdateGuard changes what the guard of the namespace has stored about itself, by compare-and-swap. update may be
+// called again.
 func (c *Cluster) UpdateGuard(ctx context.Context, update func(*model.Guard)) error {
 	return c.update(ctx, storedGuard, func(value []byte) ([]byte, error) {
 		var g model.Guard

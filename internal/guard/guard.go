@@ -1,9 +1,9 @@
 // Package guard answers the requests of Kubernetes to evict or delete a pod with [model.CanStop].
 //
-// Start with [New]. [Guard.Decide] judges one request, and [Guard.Run] keeps the leases, replaces outdated pods, carries
-// out scale-downs and forgets dead instances. Both only observe the namespace (scene.go) and do what package stop
-// returns (pass.go). A guard remembers nothing that safety depends on: each lease and each handover names its pod, so
-// any replica continues the work of one that was killed.
+// Start with [New]. [Guard.Decide] judges one request, and [Guard.Run] keeps the leases, replaces outdated pods,
+// carries out scale-downs and forgets dead instances. Both only observe the namespace (scene.go) and do what package
+// stop returns (pass.go). A guard remembers nothing that safety depends on: each lease and each handover names its pod,
+// so any replica continues the work of one that was killed.
 package guard
 
 import (

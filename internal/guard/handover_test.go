@@ -365,6 +365,6 @@ func TestExitThatCannotBePrepared(t *testing.T) {
 	w.ingester = "  shutdown_marker_path: ''\n"
 	w.scale(3)
 	w.poll(w.guard(everything))
-	w.shows("0 of 1 pod, end unknown: ingester-3: ingester-3 cannot be told to upload its data, because ingester.shutdown_")
+	w.shows("0 of 1 pod, end unknown: ingester-3: ingester-3 cannot be told to upload its data, because ingester.shut")
 	w.equal("requests, leases and deletions", fmt.Sprint(w.requests, w.holders(), w.deleted), "[] [] []")
 }

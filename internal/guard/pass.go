@@ -10,8 +10,8 @@ import (
 	"github.com/ringctl/ringctl/internal/stop"
 )
 
-// pass runs the procedure once for a pod, and returns its last step with the judgement, if it has come to one. A request
-// that is not binding changes nothing, and ends with the judgement.
+// pass runs the procedure once for a pod, and returns its last step with the judgement, if it has come to one. A
+// request that is not binding changes nothing, and ends with the judgement.
 func (g *Guard) pass(ctx context.Context, s *scene, u *unit, req request) (step stop.Step, d Decision, err error) {
 	req.pod, req.absent = u.pod, s.absent()
 	store := func(before, after []model.Handover) error { return g.store(ctx, before, after) }

@@ -117,7 +117,8 @@ func (p *Plan) sum() {
 	}
 }
 
-// unattended returns the reason why the guard has no say in the stop of a pod that it does not stop itself; "" if it has.
+// unattended returns the reason why the guard has no say in the stop of a pod that it does not stop itself; "" if it
+// has.
 func (s *scene) unattended(u *unit) string {
 	switch set := s.sets[u.pod.Set]; {
 	case u.Want == stop.Leave:
@@ -164,8 +165,9 @@ func (s *scene) drainTime(h *model.Handover) time.Duration {
 	return s.views[0].DrainTime(h)
 }
 
-// together estimates whether two pods can be down at once. The judgement cannot tell, because in the middle of a rollout
-// it sees the instances that are down now. foreign is true if a controller stops them, by default one of a set at a time.
+// together estimates whether two pods can be down at once. The judgement cannot tell, because in the middle of a
+// rollout it sees the instances that are down now. foreign is true if a controller stops them, by default one of a set
+// at a time.
 func (s *scene) together(a, b string, foreign bool) bool {
 	set := s.pods[b].Set
 	single := foreign && cmp.Or(s.sets[set].Annotations["rollout-max-unavailable"], "1") == "1"

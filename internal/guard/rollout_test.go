@@ -1,12 +1,17 @@
 package guard
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/kube"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/rollout"
 )
 
 func TestDeletions(t *testing.T) {
@@ -95,4 +100,27 @@ func TestRollout(t *testing.T) {
 	w.sets["ingester"] = newRevision(6)
 	step(Enforcing, "[ingester-0 ingester-3]")
 	step(Enforcing, "[]")
+}
+
+// TestInterruptedCommandKeepsItsGap has two runs of ringctl rollout, which each get Ctrl-C in the first gap.
+func TestInterruptedCommandKeepsItsGap(t *testing.T) {
+	w := newForeignWorld(t, 3, preparesShutdown)
+	var stored []byte
+	var restarted []string
+	for range 2 {
+		ctx, interrupt := context.WithCancel(t.Context())
+		r := rollout.Rollout{Client: w.client, Lease: client.LeaseRequest{Holder: "deploy"}, Max: time.Minute, Say: t.Logf,
+			Judged: func(*model.StopResult) {},
+			Store: func(_ context.Context, update func([]byte) ([]byte, error)) (err error) {
+				stored, err = update(stored)
+				return err
+			},
+			AwaitTurn:    func(context.Context, model.StopRequest) error { return nil },
+			Restart:      func(_ context.Context, b rollout.Batch) error { restarted = append(restarted, b.Name); return nil },
+			AwaitHealthy: func(context.Context, rollout.Batch) error { interrupt(); return nil }}
+		w.equal("result", r.Run(ctx, []rollout.Batch{{Name: "a", Members: []string{"ingester-0"}},
+			{Name: "b", Members: []string{"ingester-1"}}}), "context canceled")
+		w.equal("prepared, restarted, leases", fmt.Sprint(w.prepared(), restarted, w.holders()), "[ingester-0] [a] [deploy]")
+	}
+	w.evict(w.guard(everything), "ingester-1", "429", "deploy has a lease on ingester-0")
 }

@@ -36,7 +36,8 @@ func observe(ctx context.Context, cfg *Config, ns Namespace, read func(context.C
 	error) {
 	s := &scene{cfg: cfg, at: time.Now().UTC()}
 	var err error
-	if s.mode, s.stored, err = modeOf(ctx, ns); err == nil {
+	s.mode, s.stored, err = modeOf(ctx, ns)
+	if err == nil {
 		s.handovers, err = handoversOf(ctx, ns)
 	}
 	if err == nil {
@@ -249,9 +250,9 @@ func (s *scene) units() (out []*unit) {
 	return out
 }
 
-// unflushed reports whether the kubelet is about to kill a pod that we have let go, and whose data depends on its upload.
-// A prepared upload is only a promise: while the bucket fails, an ingester retries until it is killed. The first such pod
-// costs one copy of the data, and the next zones would cost the others.
+// unflushed reports whether the kubelet is about to kill a pod that we have let go, and whose data depends on its
+// upload. A prepared upload is only a promise: while the bucket fails, an ingester retries until it is killed. The
+// first such pod costs one copy of the data, and the next zones would cost the others.
 func (s *scene) unflushed(u *unit) bool {
 	return u.Process == stop.Stopping && u.Leased && u.Mode != stop.Off && u.pod.Running &&
 		u.pod.Killed.Sub(s.at).Abs() < 2*busyInterval && s.views[0].DiskEndsWith(u.Name, u.Want == stop.Leave)

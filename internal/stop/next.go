@@ -307,9 +307,9 @@ const (
 	Release
 )
 
-// Lease returns the treatment of the unit's lease. It lasts until a successor serves or none will come, and queries find
-// what was uploaded. While the process runs, it is left to expire: releasing it would race with a stop that Kubernetes
-// is about to carry out. Only after a failed shutdown is it certain that none was approved.
+// Lease returns the treatment of the unit's lease. It lasts until a successor serves or none will come, and queries
+// find what was uploaded. While the process runs, it is left to expire: releasing it would race with a stop that
+// Kubernetes is about to carry out. Only after a failed shutdown is it certain that none was approved.
 func (u *Unit) Lease() Upkeep {
 	failed := func(h model.Handover) bool {
 		return h.Stage == model.HandoverDrained && u.Now.Sub(h.Asked) < model.ShutdownRetry

@@ -154,7 +154,8 @@ func Perform(ctx context.Context, c Cluster, views []*model.Snapshot, u *Unit, s
 	case Clean:
 		r.Done, err = c.CleanHandover(ctx, views, h)
 	default:
-		if r.Done, err = c.ExitHandover(ctx, views, step.Request(u.Now)); err != nil {
+		r.Done, err = c.ExitHandover(ctx, views, step.Request(u.Now))
+		if err != nil {
 			r.Waits = "its upload is not certain: "
 		}
 	}

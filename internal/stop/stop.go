@@ -9,10 +9,11 @@
 //  2. A state is stored before the action that follows from it, by compare-and-swap. A caller whose observation is
 //     outdated loses that, and its pass ends.
 //  3. An instance whose data ends with its pod is told to upload it as soon as its stop is foreseeable. So it loses
-//     nothing if all callers vanish and Kubernetes deletes it. No lease is taken before that has succeeded, so a lasting
-//     error holds up no other stop.
+//     nothing if all callers vanish and Kubernetes deletes it. No lease is taken before that has succeeded, so a
+//     lasting error holds up no other stop.
 //  4. A process that does not run may still have data on its disk, and is not gone.
-//  5. Off does nothing. Paused starts no drain and no stop, but keeps rule 3 and finishes an exit, which cannot be undone.
+//  5. Off does nothing. Paused starts no drain and no stop, but keeps rule 3 and finishes an exit, which cannot be
+//     undone.
 package stop
 
 import (

@@ -83,8 +83,8 @@ func CancelExit(ctx context.Context, n *transport.Network, r *cluster.Views, h *
 	return nil
 }
 
-// Leave makes one pass of the procedure for an instance that the user stops afterwards. The cluster shows its progress, so
-// h is the only store, and the lease is that of the job. drain is the action [stop.Drain].
+// Leave makes one pass of the procedure for an instance that the user stops afterwards. The cluster shows its progress,
+// so h is the only store, and the lease is that of the job. drain is the action [stop.Drain].
 func (run *Run) Leave(ctx context.Context, r *cluster.Views, h *model.Handover,
 	drain func(*model.Handover) (*Status, error)) (s *Status, err error) {
 	s = &Status{ID: h.ID}

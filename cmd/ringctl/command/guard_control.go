@@ -23,8 +23,8 @@ func newGuardPreviewCommand(f *factory) *cobra.Command {
 	return withRules(&cobra.Command{
 		Use:   "preview [STATEFULSET[=REPLICAS]...]",
 		Short: "Show the order and the duration of an upgrade or a scale-down",
-		Long: `Show what the guard would do: the pods in order, their waits with the reasons, the total time, and the --timeout
-that helm upgrade --wait needs. Nothing is changed.
+		Long: `Show what the guard would do: the pods in order, their waits with the reasons, the total time, and the
+--timeout that helm upgrade --wait needs. Nothing is changed.
 
 Name a StatefulSet to preview its upgrade, or add its new replicas to preview a scale-down. Without arguments, the
 preview is that of the work in progress, or else of an upgrade of all StatefulSets of the cluster.
@@ -111,8 +111,9 @@ func newGuardSwitchCommands(f *factory) []*cobra.Command {
 	commands := []*cobra.Command{{
 		Use:   "pause",
 		Short: "Let the guard start no further stop",
-		Long: `Pause the rollouts and scale-downs in the namespace. Pods that are shutting down finish. The guard goes on refusing
-unsafe evictions, and holds the pods that a scale-down or, with deletions=enforce, a rolling update would delete.`,
+		Long: `Pause the rollouts and scale-downs in the namespace. Pods that are shutting down finish. The guard goes on
+refusing unsafe evictions, and holds the pods that a scale-down or, with deletions=enforce, a rolling update would
+delete.`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return f.pauseGuard(c.Context(), client.DefaultHolder(), "the guard is paused; ringctl guard resume continues")
 		},
@@ -126,8 +127,8 @@ unsafe evictions, and holds the pods that a scale-down or, with deletions=enforc
 	}, {
 		Use:   "can-uninstall",
 		Short: "Check whether the guard can be removed now",
-		Long: `Exit with 1 and the reason while a rollout or a scale-down needs the guard. Its Helm chart runs this check before
-helm uninstall.`,
+		Long: `Exit with 1 and the reason while a rollout or a scale-down needs the guard. Its Helm chart runs this check
+before helm uninstall.`,
 		RunE: func(c *cobra.Command, _ []string) error { return f.checkGuardRemoval(c.Context()) },
 	}}
 	for _, c := range commands {
