@@ -45,7 +45,8 @@ var demoActions = []demoAction{
 }
 
 var demoKeys = []screen.Hint{{Key: "K", Does: "kill"}, {Key: "P", Does: "pause"}, {Key: "R", Does: "restart"},
-	{Key: "+", Does: "add node"}, {Key: "Z", Does: "add zone"}, {Key: "a", Does: "mark zone"}}
+	{Key: "+", Does: "add node"}, {Key: "Z", Does: "add zone"}, {Key: "a", Does: "mark zone"},
+	{Key: "!", Does: "noisy tenant"}}
 
 // demoMsg is the result of a change of the processes.
 type demoMsg struct {
@@ -66,6 +67,9 @@ func (s *screens) demoSubjects() []string {
 
 // onDemoKey handles the keys that only the demo has.
 func (m *Model) onDemoKey(key string) tea.Cmd {
+	if noisy, ok := m.session.about.Nodes.(interface{ ToggleNoise() string }); ok && key == "!" {
+		return m.onDemo(demoMsg{done: []string{noisy.ToggleNoise()}})
+	}
 	i := slices.IndexFunc(demoActions, func(a demoAction) bool { return a.key == key })
 	if i < 0 || m.session.about.Nodes == nil {
 		return nil
@@ -138,6 +142,7 @@ func (m *Model) onDemo(msg demoMsg) tea.Cmd {
 func (m *Model) demoGuide(c widget.Canvas) {
 	t, s := c.Theme, &m.session.screens
 	hints := []screen.Hint{{Key: "2", Does: "then K kills an ingester"}, {Key: "8", Does: "finds a slow service"}}
+	hints = append(hints, screen.Hint{Key: "!", Does: "noisy tenant"})
 	if names := s.demoSubjects(); len(names) > 0 {
 		hints = demoKeys
 		if r, ok := s.scene.Snap.Ring(s.ring.Key()); ok {

@@ -10,7 +10,7 @@ import (
 
 // helpKeys are the keys of all screens.
 var helpKeys = []screen.Hint{
-	{Key: "1-8, tab", Does: "screens"},
+	{Key: "1-9, tab", Does: "screens"},
 	{Key: "j k g G", Does: "down, up, top, bottom"},
 	{Key: "^d ^u", Does: "half a page down, up"},
 	{Key: "enter, esc", Does: "open, back"},

@@ -77,7 +77,7 @@ func (m *Model) onPromptKey(key, text string) tea.Cmd {
 
 func (m *Model) onGlobalKey(key string) tea.Cmd {
 	s := m.session
-	if n := strings.Index("12345678", key); n >= 0 && len(key) == 1 {
+	if n := strings.Index("123456789", key); n >= 0 && len(key) == 1 {
 		s.screens.enterTab(n)
 		if name := tabs[n].name; !s.about.Recorded && (name == "views" || name == "doctor") {
 			return s.poller.refresh(m.now)

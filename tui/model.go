@@ -128,6 +128,10 @@ func (m *Model) route(msg tea.Msg) tea.Cmd {
 		return msg.traffic.onCounters(msg)
 	case trafficDueMsg:
 		return msg.traffic.read
+	case loadMsg:
+		return s.onLoad(msg)
+	case loadDueMsg:
+		return s.onLoadDue(msg)
 	case logMsg:
 		return s.onLog(msg)
 	case logDueMsg:
@@ -167,7 +171,7 @@ func (m *Model) invisible(msg tea.Msg) bool {
 	case snapshotMsg:
 		return msg.err == nil && !msg.changed && t.live != nil && t.lost == nil && t.live.Snap.Note == msg.scene.Snap.Note &&
 			!t.recorded && !t.stale(m.now)
-	case pollDueMsg, trafficDueMsg:
+	case pollDueMsg, trafficDueMsg, loadDueMsg:
 		return true
 	case trafficMsg:
 		return msg.err != nil && len(msg.traffic.rates.Spans) == 0
@@ -210,6 +214,12 @@ func (m *Model) act(a screen.Action) tea.Cmd {
 	case screen.Simulate:
 		s.whatif.SetRing(a.Ring, a.IDs)
 		s.enter("whatif")
+	case screen.ShowTenants:
+		s.tenants.SetInstance(a.Ring, a.ID)
+		s.enter("tenants")
+	case screen.Select:
+		s.open(screen.Open{Screen: "ring", Ring: a.Ring})
+		s.ring.Select(a.ID)
 	case screen.Propose:
 		return m.notifyOr(m.session.propose(a.Change))
 	case screen.Copy:

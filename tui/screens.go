@@ -30,6 +30,7 @@ var tabs = [...]struct{ name, title string }{
 	{"events", "Events"},
 	{"whatif", "What-if"},
 	{"traces", "Traces"},
+	{"tenants", "Tenants"}, // the last one, because it is left out without a source of load
 }
 
 // screens holds all screens and the path of the user through them.
@@ -46,11 +47,13 @@ type screens struct {
 	traces     screen.Traces
 	waterfall  screen.Waterfall
 	owners     screen.Owners
+	tenants    screen.Tenants
 
 	services, operations screen.Services
 	differences          screen.Differences
 	origins              screen.Origins
 
+	hasLoad  bool
 	current  string
 	back     []string
 	scene    *viewmodel.Scene
@@ -61,7 +64,7 @@ func (s *screens) panes() map[string]pane {
 	return map[string]pane{
 		"overview": &s.overview, "ring": &s.ring, "partitions": &s.partitions, "views": &s.views,
 		"doctor": &s.doctor, "events": &s.events, "whatif": &s.whatif, "instance": &s.detail, "partition": &s.detail, "log": &s.log,
-		"traces": &s.traces, "trace": &s.waterfall, "owners": &s.owners,
+		"traces": &s.traces, "trace": &s.waterfall, "owners": &s.owners, "tenants": &s.tenants,
 		"services": &s.services, "operations": &s.operations, "differences": &s.differences, "origins": &s.origins,
 	}
 }
@@ -81,6 +84,9 @@ func (s *screens) tab() string {
 // enterTab shows a tab. That of the traces begins with the services, and from their screens on it shows the search.
 func (s *screens) enterTab(index int) {
 	name := tabs[index].name
+	if name == "tenants" {
+		s.tenants.SetInstance("", "")
+	}
 	if name == "traces" && s.traces.Explores && (s.tab() != name || s.current == name) {
 		name = "services"
 	}
@@ -125,7 +131,7 @@ func (s *screens) leave() {
 func (s *screens) cycle(by int) {
 	for i, t := range tabs {
 		if t.name == s.tab() {
-			s.enterTab((i + by + len(tabs)) % len(tabs))
+			s.enterTab((i + by + s.tabCount()) % s.tabCount())
 			return
 		}
 	}

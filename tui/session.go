@@ -22,6 +22,7 @@ type session struct {
 	poller   poller
 	changes  changes
 	traffic  *traffic
+	loads    *loads
 	logs     logs
 	screens  screens
 	// search and lookup are the latest requests for traces.
@@ -35,6 +36,7 @@ func newSession(parent context.Context, src Source, o *Options, ids *requests) *
 	s.poller = poller{ctx: ctx, source: src, interval: o.PollEvery, timeout: o.Timeout, clock: o.Now, requests: ids}
 	s.changes = changes{ctx: ctx, source: src, timeout: o.Timeout, requests: ids, feed: &s.timeline.feed}
 	s.traffic = &traffic{ctx: ctx, source: src}
+	s.loads, s.screens.hasLoad = &loads{ctx: ctx, meter: s.about.Load}, s.about.Load != nil
 	s.logs = logs{ctx: ctx, source: src, requests: ids}
 	s.screens.current, s.screens.traces.Tenant = "overview", s.about.Tenant
 	s.exploring.source, s.screens.traces.Explores = s.about.Traces.(TraceQuerier)
@@ -48,7 +50,8 @@ func (s *session) start() tea.Cmd {
 	if s.about.Recorded {
 		return tea.Batch(s.timeline.stream.readNext(), s.poller.poll())
 	}
-	return tea.Batch(s.timeline.stream.readNext(), tea.Tick(time.Second, func(time.Time) tea.Msg { return trafficDueMsg{s.traffic} }))
+	return tea.Batch(s.timeline.stream.readNext(), s.loads.after(time.Second),
+		tea.Tick(time.Second, func(time.Time) tea.Msg { return trafficDueMsg{s.traffic} }))
 }
 
 // close ends the session and waits until it has left the cluster.
@@ -61,7 +64,9 @@ func (s *session) close() {
 func (s *session) usable() bool { return s.timeline.shown != nil || s.screens.showsTraces() }
 
 // sync passes new data to the screens.
-func (s *session) sync() { s.screens.show(s.timeline.shown, &s.timeline.feed) }
+func (s *session) sync() {
+	s.screens.show(s.loads.on(s.timeline.shown, s.timeline.frozen()), &s.timeline.feed)
+}
 
 func (s *session) onSnapshot(msg snapshotMsg, now time.Time) tea.Cmd {
 	t := &s.timeline

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/internal/load"
 	"github.com/ringctl/ringctl/tui/screen"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
@@ -27,6 +28,8 @@ type About struct {
 	Tenant string
 	// Nodes controls the processes of a demo; nil for other clusters.
 	Nodes Nodes
+	// Load measures instances and tenants. It can be nil.
+	Load *load.Meter
 }
 
 // Source provides rings and applies changes. Its methods are called concurrently, and

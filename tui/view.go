@@ -198,7 +198,10 @@ type tabPosition struct {
 func (m *Model) tabPositions() []tabPosition {
 	place := func(gap int, short bool) (out []tabPosition, x int) {
 		x = 1
-		for i, tab := range tabs {
+		for i, tab := range tabs[:m.session.screens.tabCount()] {
+			if gap == 0 && tab.name == "tenants" && tab.name != m.session.screens.tab() {
+				break // 80 columns have room for the titles of the others; the ring screen leads to it
+			}
 			p := tabPosition{index: i, x: x, w: 3}
 			if !short || tab.name == m.session.screens.tab() {
 				p.title, p.gap, p.w = tab.title, gap, 3+gap+len(tab.title)

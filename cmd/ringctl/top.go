@@ -48,6 +48,7 @@ func topWith(ctx context.Context, t command.Top, nodes tui.Nodes) error {
 
 func liveSource(c command.Cluster, nodes tui.Nodes) tui.Source {
 	about := tui.About{Name: c.Name, Flags: c.Flags, Distributors: c.Distributors, Tenant: c.Tenant, Nodes: nodes}
+	about.Load = c.Client.LoadMeter()
 	if c.OpenTraces != nil {
 		about.Traces = &traceclient.Lazy{Open: c.OpenTraces}
 	}
@@ -55,7 +56,7 @@ func liveSource(c command.Cluster, nodes tui.Nodes) tui.Source {
 		about.ReadOnly = "the context is read-only"
 	}
 	return audited{Source: tui.NewSource(c.Client, about, func(views []*model.Snapshot) []viewmodel.Finding {
-		return findings(views, doctor.Options{SpanLog: spanLog(c.Client, views)})
+		return findings(views, doctor.Options{SpanLog: spanLog(c.Client, views), Load: about.Load.Last()})
 	}), log: c.Audit}
 }
 
