@@ -17,17 +17,17 @@ func changeRules() []Rule {
 	return []Rule{
 		{ID: "store-change", Severity: model.Warning, Title: "Rings are moving to another store", views: storeChange,
 			Why:  "Nodes mirror their rings to a second store, or read them from different ones." + steps,
-			Cure: "Complete the steps in docs/ring-jobs.md, each on all nodes."},
+			Cure: "Complete the steps in docs/recipes/ringctl.md, each on all nodes."},
 		{ID: "tls-change", Severity: model.Warning, Title: "Nodes are changing to TLS", views: tlsChange,
 			Why:  "Nodes accept both plain connections and TLS, so every host still counts as a node." + steps,
-			Cure: "Complete the steps in docs/ring-jobs.md, each on all nodes."},
+			Cure: "Complete the steps in docs/recipes/ringctl.md, each on all nodes."},
 		{ID: "label-change", Severity: model.Warning, Title: "The cluster label is changing", views: labelChange,
 			Why:  "Nodes accept further cluster labels, or send different ones." + steps,
-			Cure: "Complete the steps in docs/ring-jobs.md, each on all nodes."},
+			Cure: "Complete the steps in docs/recipes/ringctl.md, each on all nodes."},
 		{ID: "zone-change", Severity: model.Warning, Title: "Zone awareness is changing, or zones are excluded", views: zoneChange,
 			Why: "tempod's ingesters publish their zone settings in the ring, so that all nodes place spans alike. Zones are used once every ingester has " +
 				"zone_awareness_enabled. A zone in excluded_zones receives no spans once its ingesters run with that setting.",
-			Cure: "Complete the steps in docs/ring-jobs.md."},
+			Cure: "Complete the steps in docs/recipes/ringctl.md."},
 	}
 }
 
