@@ -205,6 +205,11 @@ var layers = map[string]string{
 	"client/internal/watch":   clientBase + " client/internal/source client/internal/cluster engine/ring engine/partition",
 	"client/internal/jobs": clientBase + " client/internal/source client/internal/leases client/internal/cluster" +
 		" engine/ring internal/stop",
+	// the load of instances and tenants, which commands, the doctor and the dashboard show
+	"internal/load": "client/model engine/ring engine/partition internal/clock internal/product internal/shell",
+
+	"internal/load/loadtest": "client/model engine/gossip engine/ring engine/ringapi internal/load",
+
 	// client and dashboard
 	"client/model":                "internal/product internal/humanize engine/naming engine/trace engine/ring engine/partition engine/gossip internal/shell engine/ringapi", // judges what a node knows
 	"client":                      "internal/product internal/clock internal/lease client/model engine/ring engine/partition engine/ringapi engine/gossip" + clientParts,
@@ -227,22 +232,22 @@ var layers = map[string]string{
 	"client/kube":              "client/model engine/naming internal/kubeapi", // the pods of a cluster
 	"client/clienttest":        "client engine/ring engine/partition engine/ringapi engine/gossip engine/kv engine/kv/gossipkv engine/membership engine/ringadmin internal/lease",
 	"client/clienttest/trials": "client client/model engine/gossip engine/kv/gossipkv engine/ring", // can-stop on real processes
-	"client/doctor":            "internal/product internal/shell client/model client engine/ring engine/partition engine/ringapi engine/gossip",
+	"client/doctor":            doctorImports,
 	"client/history":           "client/model client engine/ring engine/partition engine/gossip",
-	"tui/viewmodel":            "client/model client client/doctor tui/widget" + domain, // what is shown
+	"tui/viewmodel":            "client/model client client/doctor internal/load tui/widget" + domain, // what is shown
 	"tui/screen": "internal/explore internal/traceclient internal/tracetree internal/humanize client/model client" +
-		" internal/shell client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
+		" internal/shell internal/load client/doctor tui/viewmodel tui/widget" + domain, // how it is shown
 	"tui/widget":   domain,
 	"tui/terminal": "internal/clock", // a real terminal, for tests
 	"tui/pictures": "tui/terminal",
 	"cmd/ringctl":  "*",
 	"cmd/ringctl/document": "internal/traceapi internal/traceclient internal/tracetree internal/humanize" +
-		" internal/explore client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
+		" internal/explore internal/load client/model client cmd/ringctl/render engine/ringapi", // answers as tables and data
 	"cmd/ringctl/monitor": "client/model client cmd/ringctl/document cmd/ringctl/render",
 	"cmd/ringctl/command": "internal/product internal/traceapi internal/traceclient internal/tracefile internal/humanize client/model client client/kube internal/shell client/doctor client/history cmd/ringctl/render cmd/ringctl/settings cmd/ringctl/document cmd/ringctl/monitor engine/ring engine/partition engine/ringapi engine/gossip engine/trace" +
-		" internal/clock internal/explore internal/tracetree internal/guard internal/resolve internal/rollout",
+		" internal/clock internal/explore internal/tracetree internal/guard internal/resolve internal/rollout internal/load",
 	"tui": "internal/product internal/humanize internal/resolve internal/traceclient internal/tracetree" +
-		" internal/clock internal/explore" +
+		" internal/clock internal/explore internal/load" +
 		" client/model client client/doctor client/history tui/viewmodel tui/screen tui/widget" + domain,
 	"cmd/ringctl/settings": "engine/durable client engine/security internal/humanize engine/folderlock" +
 		" internal/clock", // the cluster secret
@@ -297,9 +302,13 @@ const (
 )
 
 const (
-	clientBase  = " internal/clock internal/product internal/humanize engine/naming engine/gossip engine/ringapi client/model client/internal/transport"
+	clientBase = " internal/clock internal/product internal/humanize engine/naming engine/gossip engine/ringapi client/model client/internal/transport"
+
+	doctorImports = "internal/product internal/shell internal/load client/model client engine/ring engine/partition" +
+		" engine/ringapi engine/gossip"
 	clientParts = " client/internal/transport client/internal/source client/internal/leases client/internal/probe" +
-		" client/internal/topic client/internal/cluster client/internal/watch client/internal/jobs internal/stop"
+		" client/internal/topic client/internal/cluster client/internal/watch client/internal/jobs internal/stop" +
+		" internal/load"
 )
 
 type goPackage struct {
