@@ -169,7 +169,7 @@ func (s *traceSource) Trace(ctx context.Context, id string) (*origin.Trace, erro
 type (
 	// Finding is an origin with its evidence.
 	Finding = origin.Finding
-	// ServiceMap says who calls whom.
+	// ServiceMap lists the calls between services.
 	ServiceMap = origin.Map
 	// Node is a service of a map.
 	Node = origin.Node

@@ -139,7 +139,7 @@ func (f *Finding) Evidence(clock func(time.Time) string) string {
 	return text
 }
 
-// Remark says how large the sample was and, without items, that there is no evidence.
+// Remark describes the size of the sample and, without items, the lack of evidence.
 func (r *Result) Remark(clock func(time.Time) string) string {
 	traces := humanize.Count(r.Traces, "trace")
 	text := "From a sample of " + traces + "."

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Map says who calls whom in the sampled traces. Both lists are sorted by name.
+// Map lists the calls between services in the sampled traces. Both lists are sorted by name.
 type Map struct {
 	Nodes []Node `json:"nodes"`
 	Calls []Call `json:"calls"`

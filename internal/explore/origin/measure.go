@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// owner is what a part of the time, the calls or the errors of a trace belongs to.
+// owner identifies the source of a part of the time, the calls or the errors of a trace.
 type owner struct {
 	kind               Kind
 	service, operation string
@@ -21,7 +21,7 @@ func (o owner) compare(p owner) int {
 		cmp.Compare(o.caller, p.caller), cmp.Compare(p.target, o.target))
 }
 
-// observation is what an owner has in one trace. The spans of a trace are not independent, so they count once.
+// observation sums the values of an owner in one trace. The spans of a trace are not independent, so they count once.
 type observation struct {
 	trace     *Trace
 	span      *span // the one with the largest value

@@ -55,7 +55,7 @@ type Request struct {
 	Now time.Time
 }
 
-// Kind is what has changed.
+// Kind classifies a change.
 type Kind string
 
 // The kinds of findings, with the unit of their values.
@@ -118,7 +118,7 @@ type Side struct {
 	SpanID  string `json:"spanId,omitempty"`
 }
 
-// Result is what the samples show.
+// Result holds the findings of the samples.
 type Result struct {
 	// Items are the origins, the best first. There are none without evidence.
 	Items []Finding `json:"items"`

@@ -23,7 +23,7 @@ type service struct {
 	hasCaller bool
 }
 
-// fault is what happens to a share of the requests of one service in a window.
+// fault affects a share of the requests of one service in a window.
 type fault struct {
 	kind    Kind
 	service *service

@@ -27,7 +27,7 @@ type span struct {
 	weight                  float64
 	failed, failsBelow      bool
 	onPath                  bool
-	// target is what a call names as its other end, and request its statement or URL.
+	// target names the other end of a call, and request its statement or URL.
 	target, request, exception string
 }
 
