@@ -76,7 +76,8 @@ func (s *Snapshot) absent(r *Ring) []absence {
 	}
 	recent := sync.OnceValue(func() time.Duration { return s.RecentData(r) }) // it reads all processes
 	for _, t := range slices.Concat(r.Tombstones, s.Probes().Departures[r.Key].Left) {
-		if lastWrite := cmp.Or(t.ReadOnlySince, t.At); !known[t.ID] && s.At.Sub(lastWrite) <= recent() {
+		uploaded := s.Guard() != nil && s.Guard().Departed[t.ID].After(t.At)
+		if lastWrite := cmp.Or(t.ReadOnlySince, t.At); !known[t.ID] && !uploaded && s.At.Sub(lastWrite) <= recent() {
 			out = append(out, absence{t.ID, t.Zone, "left " + FormatAge(s.At.Sub(t.At)) + " ago"})
 		}
 		known[t.ID] = true

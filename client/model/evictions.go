@@ -25,10 +25,13 @@ type Refusal struct {
 	Deletion bool `json:"deletion,omitempty"`
 }
 
-// LastRefusal returns the last refusal of the guard within an hour; nil if none is known.
+// LastRefusal returns the last refusal of the guard within an hour; nil if none is known, or if its pod has gone.
 func (s *Snapshot) LastRefusal() *Refusal {
 	if r := s.Probes().Refusal; r != nil && s.At.Sub(r.At) < refusalLife && !s.Guard().inactive() {
-		return r
+		pod := s.Pod(r.Pod)
+		if s.Guard() == nil || (pod != nil && (pod.Lifecycle == nil || pod.Lifecycle.Created.Before(r.At))) {
+			return r
+		}
 	}
 	return nil
 }

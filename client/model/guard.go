@@ -33,6 +33,9 @@ type Guard struct {
 	// Unflushed names a pod that was killed before its upload had ended. Until a user resumes it, the guard then stops no
 	// pod whose data depends on an upload.
 	Unflushed string `json:"unflushed,omitempty"`
+	// Departed has for each instance of a recent scale-down the time since which queries find its upload. Its tombstone
+	// then holds up no other stop.
+	Departed map[string]time.Time `json:"departed,omitempty"`
 	// Done of Total pods of the current rollouts and scale-downs are finished. Without the guard, Kubernetes would stop
 	// Held of the others by itself.
 	Done  int `json:"done"`

@@ -149,7 +149,7 @@ func (g *Guard) step(ctx context.Context, s *scene, u *unit, batch string, stuck
 		return nil
 	}
 	uploads := u.Want == stop.Leave || g.cfg.Flushes == Enforcing
-	step, _, err := g.pass(ctx, s, &pass, request{binding: true, uploads: uploads})
+	step, d, err := g.pass(ctx, s, &pass, request{binding: true, uploads: uploads})
 	if errors.Is(err, stop.ErrConflict) { // the other replica goes on
 		return nil
 	}
@@ -166,7 +166,9 @@ func (g *Guard) step(ctx context.Context, s *scene, u *unit, batch string, stuck
 		}
 		g.record.rollout(ctx, u.pod, replaced, text+"; "+pauseHint)
 	}
-	if step.Stuck && u.Mode == stop.Active {
+	// The forecast knows the refusals that our other stops cause, and no others.
+	unforeseen := d.Cause == Unsafe && d.ring != "" && len(s.views[0].Probes().Leases) == 0 && s.grants == g.grants.Load()
+	if (step.Stuck || unforeseen) && u.Mode == stop.Active {
 		stuck.Store(u.pod.UID, step.Waits)
 	}
 	return err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/ring"
 )
 
 var everything = Config{Enforce: true, Deletions: Enforcing, Rollouts: Enforcing, ScaleDowns: Enforcing,
@@ -94,4 +95,20 @@ func TestKilledUploadHoldsTheNextStop(t *testing.T) {
 	w.evict(w.guard(everything), "ingester-1", "429 pod ingester-0 has used up its grace period", "guard resume")
 	w.must(Pause(t.Context(), w, ""))
 	w.evict(w.guard(everything), "ingester-1", "allowed")
+}
+
+func TestTombstoneOfADrainedInstanceHoldsUpNoStop(t *testing.T) {
+	w := newForeignWorld(t, 4, preparesShutdown)
+	w.scale(3)
+	w.poll(w.guard(everything))
+	w.change(func() { delete(w.pods, "ingester-3") })
+	w.setState("ingester-3", ring.Left)
+	w.poll(w.guard(everything))
+	w.elapse(time.Hour)
+	w.poll(w.guard(everything))
+	noted := w.state.Departed["ingester-3"]
+	w.change(func() { w.state.Departed = nil })
+	w.evict(w.guard(everything), "ingester-0", "429", "ingester-3 (left")
+	w.change(func() { w.state.Departed = map[string]time.Time{"ingester-3": noted.Add(time.Minute)} }) // after its gap
+	w.evict(w.guard(everything), "ingester-0", "allowed")
 }

@@ -3,6 +3,7 @@ package guard
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -72,7 +73,20 @@ func (g *Guard) store(ctx context.Context, before, after []model.Handover) (err 
 		g.record.handover(ctx, &was, handoverUndone, "its StatefulSet wants it again, and it receives writes")
 	case len(after) == 0 && was.Final:
 		g.record.handover(ctx, &was, handoverFinished, "the rings need nothing further")
+		if was.Gap > 0 && !was.Asked.IsZero() { // only a stop that we have approved is known to have uploaded
+			err = g.noteDeparture(ctx, was.ID)
+		}
 	}
 	g.wake()
-	return nil
+	return err
+}
+
+// noteDeparture stores that queries find the upload of an instance. Without the note, other zones only wait longer.
+func (g *Guard) noteDeparture(ctx context.Context, id string) error {
+	return g.heartbeat(ctx, func(stored *model.Guard) {
+		departed := map[string]time.Time{}
+		maps.Copy(departed, stored.Departed)
+		maps.DeleteFunc(departed, func(_ string, at time.Time) bool { return time.Since(at) > 24*time.Hour })
+		departed[id], stored.Departed = time.Now().UTC(), departed
+	})
 }
