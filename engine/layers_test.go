@@ -20,7 +20,11 @@ const (
 		" engine/internal/process/assembly engine/internal/process/config" +
 		" engine/internal/process/tempoconfig engine/internal/process/memory engine/security" +
 		" engine/folderlock engine/internal/process/machine internal/clock engine/internal/blocks/backup" +
-		" engine/internal/cluster/identity engine/peer/peerpb"
+		" engine/internal/cluster/identity engine/peer/peerpb engine/catalog internal/humanize internal/shell"
+	// Backups compare and rewrite spans, and follow the retention, the deletions and the ID of their source.
+	backupImports = "engine/compactor engine/internal/blocks/blockparts engine/tempoblock" +
+		" engine/internal/blocks/retention engine/internal/cluster/identity engine/internal/traces/tracemarks" +
+		" engine/tenant engine/trace internal/humanize "
 	s3Imports = "engine/security engine/internal/cloud/awsauth engine/secret engine/bucket" +
 		" engine/internal/reads/bucketio engine/internal/blocks/lifecycle"
 )
@@ -99,7 +103,8 @@ var layers = map[string]string{
 	"engine/catalog/catalogtest": "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/recent engine/trace" + queries, // buckets that fail on purpose
 	"engine/compactor":           "engine/columnar engine/trace engine/internal/blocks/blockparts engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock engine/query/dedup",
 
-	"engine/internal/blocks/blockparts":   "engine/block engine/bucket/local engine/recent",                       // writes a large block span by span
+	"engine/internal/blocks/blockparts": "engine/columnar engine/trace " +
+		"engine/block engine/bucket/local engine/recent", // writes a large block span by span
 	"engine/internal/traces/tracemarks":   "internal/clock engine/block engine/bucket engine/tenant engine/trace", // deletions and pins
 	"engine/internal/blocks/sharedbucket": "engine/bucket engine/block",
 	"engine/internal/blocks/migration":    "engine/bucket engine/block engine/catalog engine/compactor engine/internal/blocks/sharedbucket",
@@ -109,7 +114,8 @@ var layers = map[string]string{
 	"engine/internal/blocks/retention": "engine/bucket",                // the retention that was set
 
 	"engine/internal/blocks/lifecycle": "", // rules by which a store removes objects
-	"engine/internal/blocks/backup": "engine/bucket engine/bucket/local engine/block engine/catalog engine/columnar" +
+	"engine/internal/blocks/backup": backupImports +
+		"engine/bucket engine/bucket/local engine/block engine/catalog engine/columnar" +
 		" engine/internal/checksum engine/internal/blocks/sharedbucket",
 
 	"engine/tempoblock": tempoImports, // blocks of Grafana Tempo
