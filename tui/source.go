@@ -29,6 +29,7 @@ type About struct {
 	// Nodes controls the processes of a demo; nil for other clusters.
 	Nodes Nodes
 	// Load measures instances and tenants. It can be nil.
+	// Not for use outside this module.
 	Load *load.Meter
 }
 

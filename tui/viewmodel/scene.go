@@ -27,6 +27,7 @@ type Scene struct {
 	// Headline is that of Snap, unless the poll has found a split, which no single view shows.
 	Headline model.Headline
 	// Load is the latest measurement. While it is nil, LoadNote may have the reason.
+	// Not for use outside this module.
 	Load     *load.Report
 	LoadNote string
 

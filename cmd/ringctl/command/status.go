@@ -26,7 +26,7 @@ func newStatusCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "status",
 		Short: "Show whether writes and queries work, and every ring in one line",
-		Long: `Show the headline of the cluster: what has failed, whether writes and queries work, and what may still fail.
+		Long: `Show the headline of the cluster: what has failed, whether writes and queries work, and what it can still lose.
 
 Then show one line per ring: the verdict, instances by state, zones, how many more instances can fail before a key
 loses its write or read quorum, how evenly keys are distributed, and the most severe problem. Components without a
