@@ -17,7 +17,7 @@ import (
 type flaw int
 
 const (
-	noFlaw flaw = iota
+	_ flaw = iota
 	// countsOnWebhook evicts at once, and leaves the upload and the lease to its own webhook.
 	countsOnWebhook
 	// notRunningIsGone takes a container between two runs for a dead one.
