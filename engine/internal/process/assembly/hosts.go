@@ -40,7 +40,7 @@ func (h hosts) serves(authority string) bool {
 // checkHosts refuses the names that server.http_allowed_hosts lacks. Without that setting a foreign name may be that
 // of a proxy, so a listener on loopback only logs the first one.
 func (e *Engine) checkHosts(next http.Handler) http.Handler {
-	allowed := e.cfg.Server.AllowedHosts
+	allowed := e.cfg.Server.Hosts()
 	if addr, _ := e.http.Addr().(*net.TCPAddr); len(allowed) == 0 && !addr.IP.IsLoopback() {
 		return next
 	}

@@ -34,8 +34,8 @@ func TestHostsAndOrigins(t *testing.T) {
 	} {
 		var log strings.Builder
 		e := &Engine{http: l, log: slog.New(slog.NewTextHandler(&log, nil))}
-		e.cfg.Server.AllowedHosts = strings.Fields(c.allowed)
-		h := e.checkHosts(checkOrigin(e.cfg.Server.AllowedHosts, http.NotFoundHandler()))
+		e.cfg.Server.AllowedHosts = new(strings.Fields(c.allowed))
+		h := e.checkHosts(checkOrigin(e.cfg.Server.Hosts(), http.NotFoundHandler()))
 		r, w := httptest.NewRequest(http.MethodGet, "http://"+c.host, nil), httptest.NewRecorder()
 		r.Header["Origin"] = strings.Fields(c.origin)
 		h.ServeHTTP(httptest.NewRecorder(), r)

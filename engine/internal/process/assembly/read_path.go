@@ -160,7 +160,7 @@ func (e *Engine) openFrontend() error {
 	if c.MCP.Enabled {
 		defaults := config.Default(config.TargetAll, "tempod-data")
 		mcp := mcpserver.New(e.mux, e.process.Build.Version, defaults.String(), e.log, e.reg)
-		e.mux.Handle("/api/mcp", checkOrigin(e.cfg.Server.AllowedHosts, mcp))
+		e.mux.Handle("/api/mcp", checkOrigin(e.cfg.Server.Hosts(), mcp))
 	}
 	return nil
 }

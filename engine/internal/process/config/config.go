@@ -64,7 +64,7 @@ type ServerConfig struct {
 	GRPCPort    int    `yaml:"grpc_listen_port"`
 	// AllowedHosts lists the names under which the HTTP API responds, such as tempo.example.org or *.example.org,
 	// besides IP addresses, localhost and the name of the machine. Empty: all names.
-	AllowedHosts []string `yaml:"http_allowed_hosts,omitempty"`
+	AllowedHosts *[]string `yaml:"http_allowed_hosts,omitempty"`
 	// HTTPTLS and GRPCTLS replace the certificates of the tls block for these ports.
 	HTTPTLS *security.ListenerConfig `yaml:"http_tls_config,omitempty"`
 	GRPCTLS *security.ListenerConfig `yaml:"grpc_tls_config,omitempty"`
@@ -72,6 +72,14 @@ type ServerConfig struct {
 	AdminAddress string `yaml:"admin_listen_address"`
 	LogLevel     string `yaml:"log_level"`  // debug, info, warn, error
 	LogFormat    string `yaml:"log_format"` // logfmt, json
+}
+
+// Hosts returns the names in AllowedHosts. That field is a pointer because programs compare this type.
+func (s ServerConfig) Hosts() []string {
+	if s.AllowedHosts == nil {
+		return nil
+	}
+	return *s.AllowedHosts
 }
 
 // MemoryConfig sets the soft memory limit of the process. The variable GOMEMLIMIT wins over it.

@@ -29,7 +29,7 @@ func (c *Config) Validate() error {
 	p.port("server.http_listen_port", c.Server.HTTPPort)
 	p.port("server.grpc_listen_port", c.Server.GRPCPort)
 	p.endpoint("server.admin_listen_address", c.Server.AdminAddress)
-	for _, host := range c.Server.AllowedHosts {
+	for _, host := range c.Server.Hosts() {
 		p.check(hostPattern.MatchString(host),
 			"server.http_allowed_hosts has %q; a name such as tempo.example.org or *.example.org, without scheme and port", host)
 	}
