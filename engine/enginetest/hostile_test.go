@@ -124,6 +124,11 @@ var commandArgs = map[string]string{
 
 	"ringctl-guard": "", // runs only in a pod
 
+	// These need Kubernetes.
+	"ringctl-guard-can-uninstall": "", "ringctl-guard-pause": "", "ringctl-guard-preview": "", "ringctl-guard-resume": "",
+
+	"ringctl-tenants": "tenants --window 1s", "ringctl-traces-map": "traces map", "ringctl-traces-why": "traces why",
+
 	"ringctl-drain": "drain tempod-0 --dry-run", "ringctl-rebalance": "rebalance --dry-run",
 	"ringctl-traces": "", "ringctl-traces-search": "traces search", "ringctl-traces-get": "traces get 0102030405060708090a0b0c0d0e0f10",
 	"ringctl-traces-export": "traces export {}", "ringctl-traces-import": "traces import " + os.DevNull,

@@ -39,7 +39,10 @@ func TestDeactivatedPartition(t *testing.T) {
 	front := c.add("distributor,querier,query-frontend", "front", "a")
 	mover := c.node("live-store-b-1")
 	seen := func(want partition.State) func() error {
-		return func() error { return partitionStates(front, 2, partition.Active, want) }
+		return func() error { // an owner that has not heard of the activation refuses spans
+			return errors.Join(partitionStates(front, 2, partition.Active, want),
+				partitionStates(c.node("live-store-a-1"), 2, partition.Active, want))
+		}
 	}
 	until(t, "both partitions are active", seen(partition.Active))
 	front.ready()
