@@ -102,6 +102,12 @@ func TestGoldenStates(t *testing.T) {
 			}
 			return &fake{shots: []*model.Snapshot{s.snapshot()}, hold: true}
 		}, nil, time.Second},
+		{"rolling-out", func() *fake {
+			s := calm().at(time.Now())
+			s.probes = &model.Probes{Guard: &model.Guard{Namespace: "traces", State: model.GuardEnforcing, Done: 3, Total: 6,
+				At: time.Now(), Ends: time.Now().Add(20 * time.Minute)}}
+			return &fake{shots: []*model.Snapshot{s.snapshot()}, hold: true}
+		}, nil, time.Second},
 		{"read-only", func() *fake {
 			f := eventful(time.Now())
 			f.about = About{Name: "prod", ReadOnly: "the context says so"}
