@@ -264,7 +264,7 @@ func rolloutPaused(set kube.StatefulSet) bool { return set.Annotations[pausedAnn
 func (s *scene) absent() (out []model.Lease) {
 	for _, h := range s.handovers {
 		u := stop.Unit{Now: s.at, State: []model.Handover{h}}
-		if s.pods[h.Pod].UID != h.UID {
+		if pod := s.pods[h.Pod]; pod.UID != h.UID || pod.Terminating {
 			u.Process = stop.Gone
 		}
 		if u.Absent() {

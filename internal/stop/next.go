@@ -329,7 +329,7 @@ func (u *Unit) Lease() Upkeep {
 // if its lease has expired, as in an outage of all callers.
 func (u *Unit) Absent() bool {
 	exits := u.at(model.HandoverExiting) && slices.ContainsFunc(u.State, shutsDown)
-	return exits || (u.Process >= Gone && slices.ContainsFunc(u.State, u.inGap))
+	return exits || (u.Process >= Stopping && slices.ContainsFunc(u.State, u.inGap))
 }
 
 func (u *Unit) inGap(h model.Handover) bool {
