@@ -260,9 +260,18 @@ func (w *watchers) check(ctx context.Context, o outage) (h model.Headline, err e
 		return h, fmt.Errorf("status: %w in %q", err, out)
 	}
 	h = status.Headline
+	if (h.Writes == model.Working && writes != nil) || (h.Queries == model.Working && queries != nil) {
+		// The request may have failed after the reading. "Work" is false only if it is said after the failure.
+		_, out, _ = w.operator.try(ctx, "status", "-o", "json")
+		status.Headline = model.Headline{}
+		if err := json.Unmarshal([]byte(out), &status); err != nil {
+			return h, fmt.Errorf("status: %w in %q", err, out)
+		}
+	}
+	afterwards := map[string]model.Service{"writes": status.Headline.Writes, "queries": status.Headline.Queries}
 	faces = w.catchUp(ctx, shown, h.String())
 	agrees := func(kind string, said model.Service, failure error) error {
-		if said == model.Working && failure != nil {
+		if afterwards[kind] == model.Working && failure != nil {
 			return fmt.Errorf("%w for %s: the clients saw %w", errFalseWork, kind, failure)
 		}
 		if want := map[bool]model.Service{false: model.Working, true: model.Failing}[failure != nil]; said != want {
