@@ -52,7 +52,7 @@ race: ## run all tests with the race detector
 	CGO_ENABLED=1 $(GO) test -race -timeout $(TIMEOUT) ./...
 
 reference: ## regenerate docs/reference from the code
-	$(GO) test ./engine/internal/process/config ./engine/internal/process/tempoconfig ./engine/internal/process/assembly -run '^TestReference' -rewrite
+	$(GO) test ./engine/internal/program/config ./engine/internal/program/tempoconfig ./engine/internal/program/assembly -run '^TestReference' -rewrite
 	$(GO) test ./deploy/helm -run '^TestReferenceOfKeys' -rewrite
 
 freeze: ## before a release: add all current flags, keys, routes and metrics to those that must stay
@@ -96,7 +96,7 @@ page-picture: ## regenerate docs/pictures/page.png; all views are in build/page 
 	.ci/tools readers
 	mkdir -p build/page
 	RINGCTL_TEST_BROWSER=$${CI_TOOLS:-$$HOME/.cache/ringctl-ci}/readers RINGCTL_TEST_PICTURES=$(CURDIR)/build/page \
-		$(GO) test -count=1 -run InABrowser ./engine/internal/traces/explorepage
+		$(GO) test -count=1 -run InABrowser ./engine/internal/program/explorepage
 	cp build/page/services-light-1280.png docs/pictures/page.png
 
 terminal-test: ## drive the demo through a real terminal (needs tmux)

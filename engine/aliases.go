@@ -1,10 +1,10 @@
 package engine
 
 import (
-	"github.com/ringctl/ringctl/engine/internal/process/config"
-	"github.com/ringctl/ringctl/engine/internal/reads/remotecache"
-	"github.com/ringctl/ringctl/engine/internal/writes/forwarders"
-	"github.com/ringctl/ringctl/engine/internal/writes/usage"
+	"github.com/ringctl/ringctl/engine/internal/components/forwarders"
+	"github.com/ringctl/ringctl/engine/internal/components/usage"
+	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/internal/transport/remotecache"
 )
 
 // The configuration and its sections. docs/reference/configuration.md lists every key.

@@ -16,17 +16,17 @@ const module = "github.com/ringctl/ringctl/"
 
 // The imports of two packages, whose lists are too long for the table. The command backup calls running nodes.
 const (
-	cliImports = "engine/bucket engine/internal/blocks/migration engine/internal/blocks/sharedbucket" +
-		" engine/internal/process/assembly engine/internal/process/config" +
-		" engine/internal/process/tempoconfig engine/internal/process/memory engine/security" +
-		" engine/folderlock engine/internal/process/machine internal/clock engine/internal/blocks/backup" +
-		" engine/internal/cluster/identity engine/peer/peerpb engine/catalog internal/humanize internal/shell"
+	cliImports = "engine/bucket engine/internal/components/migration engine/internal/storage/sharedbucket" +
+		" engine/internal/program/assembly engine/internal/program/config" +
+		" engine/internal/program/tempoconfig engine/internal/support/memory engine/security" +
+		" engine/folderlock engine/internal/support/machine internal/clock engine/internal/components/backup" +
+		" engine/internal/storage/identity engine/peer/peerpb engine/catalog internal/humanize internal/shell"
 	// Backups compare and rewrite spans, and follow the retention, the deletions and the ID of their source.
-	backupImports = "engine/compactor engine/internal/blocks/blockparts engine/tempoblock" +
-		" engine/internal/blocks/retention engine/internal/cluster/identity engine/internal/traces/tracemarks" +
+	backupImports = "engine/compactor engine/internal/storage/blockparts engine/tempoblock" +
+		" engine/internal/storage/retention engine/internal/storage/identity engine/internal/storage/tracemarks" +
 		" engine/tenant engine/trace internal/humanize "
-	s3Imports = "engine/security engine/internal/cloud/awsauth engine/secret engine/bucket" +
-		" engine/internal/reads/bucketio engine/internal/blocks/lifecycle"
+	s3Imports = "engine/security engine/internal/support/awsauth engine/secret engine/bucket" +
+		" engine/internal/storage/bucketio engine/internal/storage/lifecycle"
 )
 
 // layers lists the packages of this module that each package may import. Domain packages import domain only;
@@ -34,55 +34,55 @@ const (
 // components. Add a new import here with its reason.
 var layers = map[string]string{
 	// domain
-	"engine/trace":                  "",
-	"engine/tenant":                 "internal/yamltree",
-	"engine/secret":                 "",
-	"engine/naming":                 "",
-	"engine/metric":                 "engine/naming",
-	"engine/security":               "",                 // TLS for all listeners and clients
-	"engine/auth":                   "engine/tenant",    // tokens of clients
-	"engine/connlimit":              "",                 // connections per remote address
-	"engine/kubernetes":             "internal/kubeapi", // why a pod is asked to stop
-	"engine/panics":                 "",                 // one request that panics fails alone
-	"engine/ring":                   "internal/humanize engine/naming",
-	"engine/partition":              "engine/ring engine/naming",
-	"engine/traceql":                "internal/humanize engine/trace",
-	"engine/columnar":               "engine/trace" + groupParts,
-	"engine/gap":                    "", // what a result lacks
-	"engine/query/internal/planner": evaluation,
-	"engine/internal/reads/lru":     "",
-	"engine/internal/reads/recall":  "engine/columnar", // typed results that segments keep
-	"engine/internal/outcomes":      "engine/ringapi",  // recent failures, for ringctl
-	"engine/internal/checksum":      "",
-	"engine/internal/pause":         "internal/clock",
-	"engine/query/budget":           "", // memory of queries
-	"engine/query/eval":             "engine/trace engine/traceql engine/columnar engine/query/budget",
-	"engine/query/dedup":            evaluation + " engine/query/internal/planner engine/internal/traces/namesakes" + groupParts,
-	"engine/query/search":           "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/reads/readplan",
-	"engine/query/metrics":          evaluation + " engine/query/dedup engine/query/internal/planner" + groupParts,
-	"engine/query/tags":             evaluation + " engine/query/dedup engine/query/internal/planner",
-	"engine/query":                  "engine/trace engine/traceql engine/query/dedup engine/query/search engine/query/metrics engine/query/tags",
-	"engine/query/executor":         "engine/trace engine/panics engine/columnar engine/internal/reads/readplan" + queries, // runs a request on several goroutines
-	"engine/query/querytest":        "engine/columnar engine/trace engine/traceql" + queries,                               // reference implementation
-	"engine/ring/ringtest":          "engine/ring internal/script",                                                         // scripts and generated rings
-	"engine/ringapi":                "internal/humanize engine/ring engine/partition",
+	"engine/trace":                     "",
+	"engine/tenant":                    "internal/yamltree",
+	"engine/secret":                    "",
+	"engine/naming":                    "",
+	"engine/metric":                    "engine/naming",
+	"engine/security":                  "",                 // TLS for all listeners and clients
+	"engine/auth":                      "engine/tenant",    // tokens of clients
+	"engine/connlimit":                 "",                 // connections per remote address
+	"engine/kubernetes":                "internal/kubeapi", // why a pod is asked to stop
+	"engine/panics":                    "",                 // one request that panics fails alone
+	"engine/ring":                      "internal/humanize engine/naming",
+	"engine/partition":                 "engine/ring engine/naming",
+	"engine/traceql":                   "internal/humanize engine/trace",
+	"engine/columnar":                  "engine/trace" + groupParts,
+	"engine/gap":                       "", // what a result lacks
+	"engine/query/internal/planner":    evaluation,
+	"engine/internal/support/lru":      "",
+	"engine/internal/domain/recall":    "engine/columnar", // typed results that segments keep
+	"engine/internal/support/outcomes": "engine/ringapi",  // recent failures, for ringctl
+	"engine/internal/support/checksum": "",
+	"engine/internal/support/pause":    "internal/clock",
+	"engine/query/budget":              "", // memory of queries
+	"engine/query/eval":                "engine/trace engine/traceql engine/columnar engine/query/budget",
+	"engine/query/dedup":               evaluation + " engine/query/internal/planner engine/internal/domain/namesakes" + groupParts,
+	"engine/query/search":              "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval engine/query/dedup engine/internal/domain/readplan",
+	"engine/query/metrics":             evaluation + " engine/query/dedup engine/query/internal/planner" + groupParts,
+	"engine/query/tags":                evaluation + " engine/query/dedup engine/query/internal/planner",
+	"engine/query":                     "engine/trace engine/traceql engine/query/dedup engine/query/search engine/query/metrics engine/query/tags",
+	"engine/query/executor":            "engine/trace engine/panics engine/columnar engine/internal/domain/readplan" + queries, // runs a request on several goroutines
+	"engine/query/querytest":           "engine/columnar engine/trace engine/traceql" + queries,                                // reference implementation
+	"engine/ring/ringtest":             "engine/ring internal/script",                                                          // scripts and generated rings
+	"engine/ringapi":                   "internal/humanize engine/ring engine/partition",
 	// transport
-	"engine/gossip":                    "internal/clock engine/security engine/naming engine/metric engine/gossip/wire",
-	"engine/gossip/wire":               "engine/naming",                               // messages as bytes, so that observers need no memberlist
-	"engine/kv":                        "internal/clock engine/ring engine/partition", // typed views of the two codecs
-	"engine/kv/memkv":                  "engine/kv",
-	"engine/kv/gossipkv":               "engine/kv engine/gossip engine/ring engine/partition",
-	"engine/kv/consulkv":               "internal/clock engine/kv",
-	"engine/kv/etcdkv":                 "internal/clock engine/kv",
-	"engine/internal/cluster/identity": "engine/bucket",
-	"engine/internal/cluster/multikv":  "internal/clock engine/kv engine/ring engine/partition", // a ring in two stores
-	"engine/kv/kvtest":                 "engine/kv engine/ring engine/partition",
-	"engine/membership":                "engine/naming engine/metric engine/ring engine/partition engine/kv engine/ringapi engine/durable", // errors and audit records of the admin API
-	"engine/peer":                      "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb engine/internal/reads/querycost" + queries,
-	"engine/internal/cloud/awsauth":    "",
-	"engine/internal/cloud/azureauth":  "",
-	"engine/spanlog":                   "engine/security engine/tenant engine/trace engine/metric engine/ringapi engine/secret",
-	"engine/peer/peerpb":               "",
+	"engine/gossip":                     "internal/clock engine/security engine/naming engine/metric engine/gossip/wire",
+	"engine/gossip/wire":                "engine/naming",                               // messages as bytes, so that observers need no memberlist
+	"engine/kv":                         "internal/clock engine/ring engine/partition", // typed views of the two codecs
+	"engine/kv/memkv":                   "engine/kv",
+	"engine/kv/gossipkv":                "engine/kv engine/gossip engine/ring engine/partition",
+	"engine/kv/consulkv":                "internal/clock engine/kv",
+	"engine/kv/etcdkv":                  "internal/clock engine/kv",
+	"engine/internal/storage/identity":  "engine/bucket",
+	"engine/internal/transport/multikv": "internal/clock engine/kv engine/ring engine/partition", // a ring in two stores
+	"engine/kv/kvtest":                  "engine/kv engine/ring engine/partition",
+	"engine/membership":                 "engine/naming engine/metric engine/ring engine/partition engine/kv engine/ringapi engine/durable", // errors and audit records of the admin API
+	"engine/peer":                       "internal/clock engine/panics engine/trace engine/columnar engine/traceql engine/peer/peerpb engine/internal/support/querycost" + queries,
+	"engine/internal/support/awsauth":   "",
+	"engine/internal/support/azureauth": "",
+	"engine/spanlog":                    "engine/security engine/tenant engine/trace engine/metric engine/ringapi engine/secret",
+	"engine/peer/peerpb":                "",
 	// storage
 	"engine/durable":             "", // files that survive a power cut
 	"engine/folderlock":          "", // one process per folder
@@ -91,85 +91,85 @@ var layers = map[string]string{
 	"engine/bucket":              "internal/clock",
 	"engine/bucket/local":        "engine/bucket engine/durable",
 	"engine/bucket/s3":           s3Imports,
-	"engine/bucket/rest":         "internal/clock engine/bucket engine/internal/reads/bucketio",
-	"engine/bucket/gcs":          "engine/bucket engine/bucket/rest engine/internal/blocks/lifecycle",
-	"engine/bucket/azure":        "engine/internal/cloud/azureauth engine/bucket engine/bucket/rest engine/secret engine/internal/reads/bucketio",
+	"engine/bucket/rest":         "internal/clock engine/bucket engine/internal/storage/bucketio",
+	"engine/bucket/gcs":          "engine/bucket engine/bucket/rest engine/internal/storage/lifecycle",
+	"engine/bucket/azure":        "engine/internal/support/azureauth engine/bucket engine/bucket/rest engine/secret engine/internal/storage/bucketio",
 	"engine/bucket/buckettest":   "engine/bucket",
 	"engine/block":               blockImports,
 	"engine/block/parquet":       "", // Parquet pages and footers, no spans
 	"engine/recent":              recentImports,
 	"engine/traceindex":          "engine/bucket engine/trace", // which blocks may contain a trace
-	"engine/catalog":             "internal/clock engine/traceindex engine/panics engine/metric engine/tenant engine/bucket engine/block engine/bucket/local engine/columnar engine/trace engine/tempoblock engine/internal/reads/rangecache engine/internal/reads/readplan",
+	"engine/catalog":             "internal/clock engine/traceindex engine/panics engine/metric engine/tenant engine/bucket engine/block engine/bucket/local engine/columnar engine/trace engine/tempoblock engine/internal/storage/rangecache engine/internal/domain/readplan",
 	"engine/catalog/catalogtest": "engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/recent engine/trace" + queries, // buckets that fail on purpose
-	"engine/compactor":           "engine/columnar engine/trace engine/internal/blocks/blockparts engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock engine/query/dedup",
+	"engine/compactor":           "engine/columnar engine/trace engine/internal/storage/blockparts engine/tenant engine/bucket engine/bucket/local engine/block engine/catalog engine/tempoblock engine/query/dedup",
 
-	"engine/internal/blocks/blockparts": "engine/columnar engine/trace " +
+	"engine/internal/storage/blockparts": "engine/columnar engine/trace " +
 		"engine/block engine/bucket/local engine/recent", // writes a large block span by span
-	"engine/internal/traces/tracemarks":   "internal/clock engine/block engine/bucket engine/tenant engine/trace", // deletions and pins
-	"engine/internal/blocks/sharedbucket": "engine/bucket engine/block",
-	"engine/internal/blocks/migration":    "engine/bucket engine/block engine/catalog engine/compactor engine/internal/blocks/sharedbucket",
-	"engine/tempoblock/tempotest":         "engine/trace engine/bucket engine/block",
+	"engine/internal/storage/tracemarks":   "internal/clock engine/block engine/bucket engine/tenant engine/trace", // deletions and pins
+	"engine/internal/storage/sharedbucket": "engine/bucket engine/block",
+	"engine/internal/components/migration": "engine/bucket engine/block engine/catalog engine/compactor engine/internal/storage/sharedbucket",
+	"engine/tempoblock/tempotest":          "engine/trace engine/bucket engine/block",
 
-	"engine/internal/diskspace":        "engine/bucket internal/clock", // the free space of a disk
-	"engine/internal/blocks/retention": "engine/bucket",                // the retention that was set
+	"engine/internal/storage/diskspace": "engine/bucket internal/clock", // the free space of a disk
+	"engine/internal/storage/retention": "engine/bucket",                // the retention that was set
 
-	"engine/internal/blocks/lifecycle": "", // rules by which a store removes objects
-	"engine/internal/blocks/backup": backupImports +
+	"engine/internal/storage/lifecycle": "", // rules by which a store removes objects
+	"engine/internal/components/backup": backupImports +
 		"engine/bucket engine/bucket/local engine/block engine/catalog engine/columnar" +
-		" engine/internal/checksum engine/internal/blocks/sharedbucket",
+		" engine/internal/support/checksum engine/internal/storage/sharedbucket",
 
 	"engine/tempoblock": tempoImports, // blocks of Grafana Tempo
 
-	"engine/internal/traces/namesakes": "engine/columnar engine/trace", // many spans with one ID
+	"engine/internal/domain/namesakes": "engine/columnar engine/trace", // many spans with one ID
 
-	"engine/internal/traces/groupset":    "engine/trace engine/block/parquet",           // distinct resources
-	"engine/internal/reads/querycost":    "",                                            // requests of one query
-	"engine/internal/cluster/rendezvous": "",                                            // owners without a ring
-	"engine/internal/reads/readplan":     "engine/columnar engine/trace engine/traceql", // what a query is going to read
-	"engine/internal/reads/bucketio":     "internal/clock engine/bucket engine/metric engine/panics engine/internal/reads/querycost",
-	"engine/internal/reads/readahead":    "engine/columnar engine/trace engine/internal/reads/readplan engine/internal/reads/rangecache", // carries out read plans
-	"engine/internal/reads/rangecache":   "engine/bucket engine/folderlock engine/metric engine/panics",
-	"engine/internal/reads/remotecache":  "internal/clock engine/metric engine/secret engine/security engine/gossip engine/internal/cluster/rendezvous",
+	"engine/internal/domain/groupset":       "engine/trace engine/block/parquet",           // distinct resources
+	"engine/internal/support/querycost":     "",                                            // requests of one query
+	"engine/internal/domain/rendezvous":     "",                                            // owners without a ring
+	"engine/internal/domain/readplan":       "engine/columnar engine/trace engine/traceql", // what a query is going to read
+	"engine/internal/storage/bucketio":      "internal/clock engine/bucket engine/metric engine/panics engine/internal/support/querycost",
+	"engine/internal/storage/readahead":     "engine/columnar engine/trace engine/internal/domain/readplan engine/internal/storage/rangecache", // carries out read plans
+	"engine/internal/storage/rangecache":    "engine/bucket engine/folderlock engine/metric engine/panics",
+	"engine/internal/transport/remotecache": "internal/clock engine/metric engine/secret engine/security engine/gossip engine/internal/domain/rendezvous",
 	// components
-	"engine/receiver":                               "engine/auth engine/connlimit engine/internal/cloud/awsauth engine/metric engine/panics engine/receiver/translator engine/spanlog" + domain,
-	"engine/receiver/translator":                    "engine/trace",                                           // spans of Jaeger and Zipkin to OTLP
-	"engine/internal/writes/oncelog":                "",                                                       // a mistake is logged once
-	"engine/internal/writes/wrongport":              "",                                                       // refuses senders in their own protocol
-	"engine/internal/writes/usage":                  "engine/metric engine/naming engine/tenant engine/trace", // cost attribution
-	"engine/internal/writes/forwarders":             "engine/metric engine/naming engine/panics",              // copies of spans for other receivers
-	"engine/distributor":                            distributorImports,
-	"engine/replica":                                domain + transport + storage, // what ingesters and live-stores have in common
-	"engine/ingester":                               domain + " engine/replica",
-	"engine/blockbuilder":                           "engine/metric" + domain + transport + storage,
-	"engine/livestore":                              domain + " internal/clock engine/replica engine/recent engine/block engine/spanlog",
-	"engine/querier":                                domain + transport + storage + " internal/clock",
-	"engine/frontend":                               frontendImports,
-	"engine/frontend/tempopb":                       "", // Tempo's messages
-	"engine/backendworker":                          workerImports,
-	"engine/ringadmin":                              domain + transport + " engine/durable", // the audit file
-	"engine/internal/traces/tracediff":              "engine/trace engine/traceql",          // compares two traces
-	"engine/internal/traces/tracepart":              "engine/recent" + domain,               // filters and prunes one trace
-	"engine/internal/traces/traceadmin":             "engine/internal/traces/tracemarks engine/internal/traces/traceadmin/redactionpb internal/traceapi engine/peer/peerpb" + domain,
-	"engine/internal/traces/traceadmin/redactionpb": "", // Tempo's messages
-	"engine/internal/blocks/cleanupload":            "engine/trace engine/columnar engine/bucket/local" + storage,
-	"engine/overridesapi":                           "engine/tenant engine/bucket",
-	"engine/mcpserver":                              "engine/traceql engine/metric engine/panics internal/explore docs",
+	"engine/receiver":                                   "engine/auth engine/connlimit engine/internal/support/awsauth engine/metric engine/panics engine/receiver/translator engine/spanlog" + domain,
+	"engine/receiver/translator":                        "engine/trace",                                           // spans of Jaeger and Zipkin to OTLP
+	"engine/internal/support/oncelog":                   "",                                                       // a mistake is logged once
+	"engine/internal/support/wrongport":                 "",                                                       // refuses senders in their own protocol
+	"engine/internal/components/usage":                  "engine/metric engine/naming engine/tenant engine/trace", // cost attribution
+	"engine/internal/components/forwarders":             "engine/metric engine/naming engine/panics",              // copies of spans for other receivers
+	"engine/distributor":                                distributorImports,
+	"engine/replica":                                    domain + transport + storage, // what ingesters and live-stores have in common
+	"engine/ingester":                                   domain + " engine/replica",
+	"engine/blockbuilder":                               "engine/metric" + domain + transport + storage,
+	"engine/livestore":                                  domain + " internal/clock engine/replica engine/recent engine/block engine/spanlog",
+	"engine/querier":                                    domain + transport + storage + " internal/clock",
+	"engine/frontend":                                   frontendImports,
+	"engine/frontend/tempopb":                           "", // Tempo's messages
+	"engine/backendworker":                              workerImports,
+	"engine/ringadmin":                                  domain + transport + " engine/durable", // the audit file
+	"engine/internal/domain/tracediff":                  "engine/trace engine/traceql",          // compares two traces
+	"engine/internal/components/tracepart":              "engine/recent" + domain,               // filters and prunes one trace
+	"engine/internal/components/traceadmin":             "engine/internal/storage/tracemarks engine/internal/components/traceadmin/redactionpb internal/traceapi engine/peer/peerpb" + domain,
+	"engine/internal/components/traceadmin/redactionpb": "", // Tempo's messages
+	"engine/internal/storage/cleanupload":               "engine/trace engine/columnar engine/bucket/local" + storage,
+	"engine/overridesapi":                               "engine/tenant engine/bucket",
+	"engine/mcpserver":                                  "engine/traceql engine/metric engine/panics internal/explore docs",
 
 	"engine/generator":             domain + " engine/metric engine/spanlog engine/durable engine/generator/processor engine/generator/registry engine/generator/remotewrite",
-	"engine/generator/processor":   "engine/trace engine/tenant engine/generator/registry",                                                     // spans to metrics
-	"engine/generator/registry":    "engine/trace",                                                                                             // series and their limits
-	"engine/generator/remotewrite": "engine/internal/cloud/awsauth engine/internal/cloud/azureauth engine/metric engine/tenant engine/durable", // series to Prometheus
-	"engine/generator/forwarder":   "engine/metric" + domain,                                                                                   // spans from distributors to generators
+	"engine/generator/processor":   "engine/trace engine/tenant engine/generator/registry",                                                         // spans to metrics
+	"engine/generator/registry":    "engine/trace",                                                                                                 // series and their limits
+	"engine/generator/remotewrite": "engine/internal/support/awsauth engine/internal/support/azureauth engine/metric engine/tenant engine/durable", // series to Prometheus
+	"engine/generator/forwarder":   "engine/metric" + domain,                                                                                       // spans from distributors to generators
 
 	// assembly
-	"engine":                              "engine/internal/process/cli engine/internal/process/assembly engine/internal/process/config engine/internal/reads/remotecache engine/internal/writes/forwarders engine/internal/writes/usage",
-	"engine/internal/process/cli":         cliImports,
-	"engine/internal/process/assembly":    "*",
-	"engine/internal/process/config":      "*", // the settings of every package
-	"engine/internal/process/tempoconfig": "engine/tenant internal/yamltree",
-	"engine/internal/process/memory":      "engine/metric internal/clock",
+	"engine":                              "engine/internal/program/cli engine/internal/program/assembly engine/internal/program/config engine/internal/transport/remotecache engine/internal/components/forwarders engine/internal/components/usage",
+	"engine/internal/program/cli":         cliImports,
+	"engine/internal/program/assembly":    "*",
+	"engine/internal/program/config":      "*", // the settings of every package
+	"engine/internal/program/tempoconfig": "engine/tenant internal/yamltree",
+	"engine/internal/support/memory":      "engine/metric internal/clock",
 
-	"engine/internal/process/machine": "engine/folderlock engine/tenant", // checks at the start
+	"engine/internal/support/machine": "engine/folderlock engine/tenant", // checks at the start
 
 	"engine/enginetest":       "*",
 	"engine/ring/vectorcheck": "*",
@@ -232,7 +232,7 @@ var layers = map[string]string{
 	"internal/explore/origin":      "internal/humanize internal/tracetree", // where time and errors arise
 	"internal/explore/exploretest": "engine engine/trace internal/await internal/traceclient",
 
-	"engine/internal/traces/explorepage": "engine/panics engine/trace engine/traceql client/model internal/explore" +
+	"engine/internal/program/explorepage": "engine/panics engine/trace engine/traceql client/model internal/explore" +
 		" internal/humanize internal/traceclient internal/tracetree", // the page at /, a client of the HTTP API
 
 	"client/kube":              "client/model engine/naming internal/kubeapi", // the pods of a cluster
@@ -268,39 +268,39 @@ var layers = map[string]string{
 
 const (
 	// anywhere lists small packages that know nothing of spans or rings, which every package may import.
-	anywhere = " internal/release engine/gap engine/internal/reads/recall" +
-		" engine/internal/checksum engine/internal/reads/lru internal/backoff engine/internal/pause" +
+	anywhere = " internal/release engine/gap engine/internal/domain/recall" +
+		" engine/internal/support/checksum engine/internal/support/lru internal/backoff engine/internal/support/pause" +
 		" internal/httpserve internal/grpcserve" +
-		" engine/internal/writes/oncelog engine/internal/writes/wrongport"
+		" engine/internal/support/oncelog engine/internal/support/wrongport"
 
 	// diskSpace is for the packages that stop writing before a disk is full.
-	diskSpace = " engine/internal/diskspace"
+	diskSpace = " engine/internal/storage/diskspace"
 
-	distributorImports = "engine/metric engine/membership engine/peer engine/spanlog engine/internal/outcomes" + domain
+	distributorImports = "engine/metric engine/membership engine/peer engine/spanlog engine/internal/support/outcomes" + domain
 
-	frontendImports = "engine/internal/traces/tracediff engine/internal/traces/tracepart engine/catalog engine/block" +
-		" engine/frontend/tempopb engine/internal/reads/querycost engine/internal/cluster/rendezvous" +
-		" engine/internal/outcomes" + domain + transport
+	frontendImports = "engine/internal/domain/tracediff engine/internal/components/tracepart engine/catalog engine/block" +
+		" engine/frontend/tempopb engine/internal/support/querycost engine/internal/domain/rendezvous" +
+		" engine/internal/support/outcomes" + domain + transport
 
-	blockImports = "engine/internal/traces/groupset engine/panics engine/trace engine/internal/traces/namesakes" +
+	blockImports = "engine/internal/domain/groupset engine/panics engine/trace engine/internal/domain/namesakes" +
 		" engine/tenant engine/columnar engine/bucket engine/block/parquet engine/durable engine/query/budget" +
-		" engine/internal/reads/readplan engine/internal/reads/rangecache engine/internal/reads/readahead"
+		" engine/internal/domain/readplan engine/internal/storage/rangecache engine/internal/storage/readahead"
 
-	recentImports = "engine/internal/traces/groupset engine/metric engine/trace engine/tenant engine/columnar" +
+	recentImports = "engine/internal/domain/groupset engine/metric engine/trace engine/tenant engine/columnar" +
 		" engine/wal engine/block engine/block/parquet engine/bucket engine/bucket/local engine/durable internal/clock" +
 		diskSpace
 	workerImports = domain + transport + storage + diskSpace +
-		" engine/internal/reads/readplan engine/internal/traces/tracemarks engine/panics internal/clock"
+		" engine/internal/domain/readplan engine/internal/storage/tracemarks engine/panics internal/clock"
 
 	// The budget has the room for large dictionaries.
-	tempoImports = "engine/internal/blocks/blockparts engine/durable engine/trace engine/bucket engine/bucket/local" +
+	tempoImports = "engine/internal/storage/blockparts engine/durable engine/trace engine/bucket engine/bucket/local" +
 		" engine/block engine/columnar engine/recent engine/block/parquet engine/query/budget" +
-		" engine/internal/reads/readplan engine/internal/reads/rangecache engine/internal/reads/readahead"
+		" engine/internal/domain/readplan engine/internal/storage/rangecache engine/internal/storage/readahead"
 
 	evaluation = "engine/trace engine/traceql engine/columnar engine/query/budget engine/query/eval" +
-		" engine/internal/reads/readplan"
+		" engine/internal/domain/readplan"
 
-	groupParts = " engine/internal/traces/groupset"
+	groupParts = " engine/internal/domain/groupset"
 	queries    = " engine/query engine/query/budget engine/query/dedup engine/query/eval engine/query/executor engine/query/metrics engine/query/search engine/query/tags"
 	domain     = " engine/trace engine/tenant engine/ring engine/partition engine/traceql engine/columnar" + queries + " engine/ringapi"
 	transport  = " engine/metric engine/kv engine/gossip engine/membership engine/peer engine/peer/peerpb engine/spanlog"
@@ -320,11 +320,12 @@ const (
 type goPackage struct {
 	ImportPath string
 	Imports    []string
+	Deps       []string
 }
 
 func listPackages(t *testing.T) []goPackage {
 	t.Helper()
-	cmd := exec.Command("go", "list", "-json=ImportPath,Imports", module+"...")
+	cmd := exec.Command("go", "list", "-json=ImportPath,Imports,Deps", module+"...")
 	cmd.Dir = ".."
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
@@ -367,6 +368,31 @@ func TestLayers(t *testing.T) {
 	for name := range layers {
 		if !seen[name] {
 			t.Errorf("the table names %s, which does not exist", name)
+		}
+	}
+}
+
+// The folders of engine/internal are layers: no package depends on a higher one, even through other packages, and only
+// the highest depends on the client.
+func TestLayersOfFolders(t *testing.T) {
+	heights := map[string]int{"domain": 1, "support": 2, "storage": 3, "transport": 3, "components": 4, "program": 5}
+	height := func(path string) int {
+		parts := strings.Split(strings.TrimPrefix(path, module), "/")
+		switch {
+		case parts[0] == "client":
+			return heights["program"]
+		case !strings.HasPrefix(path, module+"engine/internal/"):
+			return 0
+		case heights[parts[2]] == 0:
+			t.Fatalf("%s is in the folder %s, want one of %v", path, parts[2], heights)
+		}
+		return heights[parts[2]]
+	}
+	for _, p := range listPackages(t) {
+		for _, other := range p.Deps {
+			if own := height(p.ImportPath); own > 0 && height(other) > own {
+				t.Errorf("%s depends on %s, want only its own layer and lower ones", p.ImportPath, other)
+			}
 		}
 	}
 }

@@ -5,8 +5,8 @@ import (
 	"io"
 	"log/slog"
 
-	"github.com/ringctl/ringctl/engine/internal/process/assembly"
-	"github.com/ringctl/ringctl/engine/internal/process/cli"
+	"github.com/ringctl/ringctl/engine/internal/program/assembly"
+	"github.com/ringctl/ringctl/engine/internal/program/cli"
 )
 
 // Engine is one tempod process. Create it with [Open], then call its method Run.

@@ -92,7 +92,7 @@ func (b block) rule(names []string) any {
 func keyNames(t *testing.T) []string {
 	names := map[string]bool{}
 	for _, file := range []string{"docs/reference/configuration.md", "docs/reference/tempo-keys.md",
-		"engine/internal/process/tempoconfig/fates.txt", "engine/internal/process/tempoconfig/keys.go"} {
+		"engine/internal/program/tempoconfig/fates.txt", "engine/internal/program/tempoconfig/keys.go"} {
 		text, err := os.ReadFile("../../" + file)
 		if err != nil {
 			t.Fatal(err)

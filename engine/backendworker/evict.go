@@ -7,7 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/catalog"
-	"github.com/ringctl/ringctl/engine/internal/diskspace"
+	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
 )
 
 // spaceOf returns what some blocks take in a local bucket. Each is a folder and three files, which end in partly

@@ -11,7 +11,7 @@ import (
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/compactor"
-	"github.com/ringctl/ringctl/engine/internal/diskspace"
+	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
 )
 
 // writtenIndex is the index of a tenant as this worker last wrote it.

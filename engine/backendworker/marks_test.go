@@ -19,7 +19,7 @@ import (
 	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/compactor"
-	"github.com/ringctl/ringctl/engine/internal/traces/tracemarks"
+	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/executor"
 	querymetrics "github.com/ringctl/ringctl/engine/query/metrics"

@@ -13,7 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/compactor"
-	"github.com/ringctl/ringctl/engine/internal/diskspace"
+	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
 	"github.com/ringctl/ringctl/internal/backoff"
 )
 

@@ -13,8 +13,8 @@ import (
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
 	"github.com/ringctl/ringctl/engine/compactor"
-	"github.com/ringctl/ringctl/engine/internal/diskspace"
-	"github.com/ringctl/ringctl/engine/internal/traces/tracemarks"
+	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
+	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
 )
 
 // smallDisk is a bucket on a disk with room for 200 blocks. A lack of inodes takes the same path as one of bytes, and

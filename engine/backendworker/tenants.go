@@ -13,7 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/compactor"
-	"github.com/ringctl/ringctl/engine/internal/pause"
+	"github.com/ringctl/ringctl/engine/internal/support/pause"
 )
 
 // ownedTenant holds the state of the maintenance for a tenant while this worker owns it. A new owner starts without

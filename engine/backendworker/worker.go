@@ -20,8 +20,8 @@ import (
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/compactor"
-	"github.com/ringctl/ringctl/engine/internal/diskspace"
-	"github.com/ringctl/ringctl/engine/internal/traces/tracemarks"
+	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
+	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
 )
 
 // Owner decides which jobs this worker runs, given the job's position in the ring.

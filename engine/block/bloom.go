@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
-	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
 )
 
 // bloomBatch is the number of row groups whose bloom filters of a column are read with one request.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/reads/lru"
+	"github.com/ringctl/ringctl/engine/internal/support/lru"
 )
 
 // Cache holds what readers of blocks would decode or compute again, up to a number of bytes. It also pools decoders.

@@ -3,7 +3,7 @@ package block
 import (
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
+	"github.com/ringctl/ringctl/engine/internal/domain/groupset"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 

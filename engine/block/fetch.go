@@ -7,7 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
 )
 
 // tablesLeaf stands for resources.parquet among the columns of a read.

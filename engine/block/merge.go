@@ -10,7 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/pause"
+	"github.com/ringctl/ringctl/engine/internal/support/pause"
 )
 
 // StripeRows is the number of output rows that a merge processes at a time. It

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/ringctl/ringctl/engine/internal/pause"
-	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
+	"github.com/ringctl/ringctl/engine/internal/domain/groupset"
+	"github.com/ringctl/ringctl/engine/internal/support/pause"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 

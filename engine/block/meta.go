@@ -11,7 +11,7 @@ import (
 	fastjson "github.com/segmentio/encoding/json"
 
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/checksum"
+	"github.com/ringctl/ringctl/engine/internal/support/checksum"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
 )
 
 // byteRanges holds byte ranges of a data file in memory, until release is called. A nil value is empty.

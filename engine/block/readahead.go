@@ -3,9 +3,9 @@ package block
 import (
 	"context"
 
-	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
-	"github.com/ringctl/ringctl/engine/internal/reads/readahead"
-	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/internal/domain/readplan"
+	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/storage/readahead"
 )
 
 // Ranges implements readahead.Segment.

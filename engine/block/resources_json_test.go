@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
+	"github.com/ringctl/ringctl/engine/internal/domain/groupset"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/reads/lru"
+	"github.com/ringctl/ringctl/engine/internal/support/lru"
 )
 
 // openBlocks caches open blocks. Evicted blocks remain usable for callers that hold them.

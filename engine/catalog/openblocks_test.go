@@ -12,7 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
-	"github.com/ringctl/ringctl/engine/internal/reads/lru"
+	"github.com/ringctl/ringctl/engine/internal/support/lru"
 )
 
 func openReal(t *testing.T, cfg Config, blocks int) (*Catalog, *catalogtest.Bucket, []*block.Meta) {

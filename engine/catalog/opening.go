@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/ringctl/ringctl/engine/block"
-	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
 )
 
 // openOwn opens a block in the format of package block. Of one in another format it returns only the meta.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/internal/checksum"
+	"github.com/ringctl/ringctl/engine/internal/support/checksum"
 )
 
 // A renewal is the object renewalPrefix + an ID of its writer. Builds that do not know renewals ignore them, find the

@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
+	"github.com/ringctl/ringctl/engine/internal/domain/groupset"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/internal/pause"
+	"github.com/ringctl/ringctl/engine/internal/support/pause"
 )
 
 // Inputs are downloaded in parts, several at once. A part that is slow or fails is requested again

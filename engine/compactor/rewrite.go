@@ -10,7 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/blocks/blockparts"
+	"github.com/ringctl/ringctl/engine/internal/storage/blockparts"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 

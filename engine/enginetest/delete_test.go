@@ -20,7 +20,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/engine/internal/traces/traceadmin/redactionpb"
+	"github.com/ringctl/ringctl/engine/internal/components/traceadmin/redactionpb"
 	"github.com/ringctl/ringctl/internal/traceapi"
 )
 

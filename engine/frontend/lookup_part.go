@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/ringctl/ringctl/engine/internal/traces/tracepart"
+	"github.com/ringctl/ringctl/engine/internal/components/tracepart"
 )
 
 // tracePart selects the part of a trace that a lookup returns. The zero value selects all.

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/ringctl/ringctl/engine/internal/cluster/rendezvous"
+	"github.com/ringctl/ringctl/engine/internal/domain/rendezvous"
 	"github.com/ringctl/ringctl/engine/query"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/internal/reads/querycost"
+	"github.com/ringctl/ringctl/engine/internal/support/querycost"
 	"github.com/ringctl/ringctl/engine/query"
 )
 

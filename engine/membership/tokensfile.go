@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/durable"
-	"github.com/ringctl/ringctl/engine/internal/checksum"
+	"github.com/ringctl/ringctl/engine/internal/support/checksum"
 )
 
 // tokensFileJSON is the content of the tokens file, which dskit uses as well: {"tokens":[1,2,3]}.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/ringctl/ringctl/engine/internal/cloud/awsauth"
+	"github.com/ringctl/ringctl/engine/internal/support/awsauth"
 	"github.com/ringctl/ringctl/engine/receiver/translator"
 	"github.com/ringctl/ringctl/engine/spanlog"
 )

@@ -15,7 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/tap"
 
-	"github.com/ringctl/ringctl/engine/internal/writes/wrongport"
+	"github.com/ringctl/ringctl/engine/internal/support/wrongport"
 )
 
 // mistake is a way in which a sender is set up wrongly. It repeats with every export, so the log names it only once.

@@ -16,7 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/auth"
-	"github.com/ringctl/ringctl/engine/internal/writes/wrongport"
+	"github.com/ringctl/ringctl/engine/internal/support/wrongport"
 )
 
 const (

@@ -16,7 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/tap"
 
-	"github.com/ringctl/ringctl/engine/internal/writes/oncelog"
+	"github.com/ringctl/ringctl/engine/internal/support/oncelog"
 	"github.com/ringctl/ringctl/engine/metric"
 )
 

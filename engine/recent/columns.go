@@ -5,7 +5,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
+	"github.com/ringctl/ringctl/engine/internal/domain/groupset"
 )
 
 // NewColumns decodes spans in OTLP encoding as columns, which block.Writer.Seal writes as a

@@ -11,7 +11,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/durable"
-	"github.com/ringctl/ringctl/engine/internal/checksum"
+	"github.com/ringctl/ringctl/engine/internal/support/checksum"
 	"github.com/ringctl/ringctl/engine/wal"
 )
 

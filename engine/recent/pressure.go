@@ -11,7 +11,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/durable"
-	"github.com/ringctl/ringctl/engine/internal/diskspace"
+	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
 )
 
 // capacity returns the current limit for spans that are not in a block. Lowering it frees much memory and loses

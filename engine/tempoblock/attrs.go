@@ -10,7 +10,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/internal/domain/readplan"
 )
 
 // The attributes of spans are read by kind: the element type of their columns.

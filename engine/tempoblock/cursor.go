@@ -7,7 +7,7 @@ import (
 	parquetgo "github.com/parquet-go/parquet-go"
 
 	"github.com/ringctl/ringctl/engine/block/parquet"
-	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
 )
 
 // pageRun is a sequence of pages of a leaf.

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/reads/rangecache"
-	"github.com/ringctl/ringctl/engine/internal/reads/readahead"
-	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/internal/domain/readplan"
+	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
+	"github.com/ringctl/ringctl/engine/internal/storage/readahead"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 

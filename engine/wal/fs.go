@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/ringctl/ringctl/engine/durable"
-	"github.com/ringctl/ringctl/engine/internal/diskspace"
+	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
 )
 
 // FS is the part of a file system that a log uses. [Disk] is the real one, package

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 
-	"github.com/ringctl/ringctl/engine/internal/checksum"
+	"github.com/ringctl/ringctl/engine/internal/support/checksum"
 )
 
 // Parquet has checksums for the bodies of pages only. The others are in places that other readers skip: a further field

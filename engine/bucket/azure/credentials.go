@@ -17,7 +17,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 
 	"github.com/ringctl/ringctl/engine/bucket/rest"
-	"github.com/ringctl/ringctl/engine/internal/cloud/azureauth"
+	"github.com/ringctl/ringctl/engine/internal/support/azureauth"
 )
 
 // credentials returns a function that signs requests.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine/internal/blocks/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/storage/lifecycle"
 )
 
 func TestLifecycleRulesAreThoseThatDeleteCurrentObjects(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 
 	"golang.org/x/oauth2"
 
-	"github.com/ringctl/ringctl/engine/internal/reads/bucketio"
+	"github.com/ringctl/ringctl/engine/internal/storage/bucketio"
 	"github.com/ringctl/ringctl/internal/backoff"
 	"github.com/ringctl/ringctl/internal/clock"
 )

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/bucket/s3"
-	"github.com/ringctl/ringctl/engine/internal/blocks/lifecycle"
+	"github.com/ringctl/ringctl/engine/internal/storage/lifecycle"
 )
 
 func TestLifecycleRulesAreThoseThatTakeObjects(t *testing.T) {

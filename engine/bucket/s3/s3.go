@@ -21,7 +21,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 
 	"github.com/ringctl/ringctl/engine/bucket"
-	"github.com/ringctl/ringctl/engine/internal/reads/bucketio"
+	"github.com/ringctl/ringctl/engine/internal/storage/bucketio"
 )
 
 // readAttempts limits how often ReadAt requests the rest of an interrupted response.

@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/common/config"
 	"golang.org/x/oauth2"
 
-	"github.com/ringctl/ringctl/engine/internal/cloud/azureauth"
+	"github.com/ringctl/ringctl/engine/internal/support/azureauth"
 )
 
 // AzureADConfig selects one identity of Microsoft Entra ID. Without any, Azure's library finds one.

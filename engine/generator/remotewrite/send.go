@@ -11,7 +11,7 @@ import (
 	"github.com/klauspost/compress/s2"
 	"github.com/prometheus/client_golang/exp/api/remote"
 
-	"github.com/ringctl/ringctl/engine/internal/checksum"
+	"github.com/ringctl/ringctl/engine/internal/support/checksum"
 )
 
 // run sends files until ctx has ended and none is left, or sending ends.

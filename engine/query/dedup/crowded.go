@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/traces/namesakes"
+	"github.com/ringctl/ringctl/engine/internal/domain/namesakes"
 )
 
 // spansByPart lists some spans of a batch for each of its parts.

@@ -11,7 +11,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/reads/recall"
+	"github.com/ringctl/ringctl/engine/internal/domain/recall"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 

@@ -1,6 +1,6 @@
 package eval
 
-import "github.com/ringctl/ringctl/engine/internal/reads/recall"
+import "github.com/ringctl/ringctl/engine/internal/domain/recall"
 
 const untyped recall.Kind[any] = "any"
 

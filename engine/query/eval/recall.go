@@ -2,7 +2,7 @@ package eval
 
 import (
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/reads/recall"
+	"github.com/ringctl/ringctl/engine/internal/domain/recall"
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 

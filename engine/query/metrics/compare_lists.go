@@ -5,7 +5,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/traces/groupset"
+	"github.com/ringctl/ringctl/engine/internal/domain/groupset"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceql"

@@ -8,7 +8,7 @@ import (
 	"weak"
 
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/internal/reads/recall"
+	"github.com/ringctl/ringctl/engine/internal/domain/recall"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/traceql"

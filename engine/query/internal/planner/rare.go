@@ -5,7 +5,7 @@ import (
 	"maps"
 	"sync/atomic"
 
-	"github.com/ringctl/ringctl/engine/internal/reads/readplan"
+	"github.com/ringctl/ringctl/engine/internal/domain/readplan"
 	"github.com/ringctl/ringctl/engine/query/eval"
 	"github.com/ringctl/ringctl/engine/trace"
 )

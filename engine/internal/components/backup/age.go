@@ -1,0 +1,46 @@
+package backup
+
+import (
+	"context"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/storage/identity"
+)
+
+// notePrefix precedes the Unix time of the last complete backup in the name of an empty object of the source. It lies
+// in a directory that tempod has made and is only listed, so tempod can use it whichever user runs the backup.
+const notePrefix = identity.Prefix + "backup-"
+
+// LastGood returns the start of the last complete backup of a bucket. It is the Unix epoch if all attempts have
+// failed, and zero if there was none.
+func LastGood(ctx context.Context, b bucket.Bucket) (last time.Time, _ error) {
+	notes, err := list(ctx, b, notePrefix)
+	for _, o := range notes.without(notePrefix) {
+		if seconds, err := strconv.ParseInt(o.Name, 10, 64); err == nil && seconds >= last.Unix() {
+			last = time.Unix(seconds, 0)
+		}
+	}
+	return last, err
+}
+
+// Note records the outcome of a run in its source.
+func Note(ctx context.Context, src bucket.Bucket, began time.Time, complete bool) error {
+	l, err := list(ctx, src, identity.Prefix)
+	notes, name := l.below(notePrefix), notePrefix+"0"
+	if err != nil || len(l) == 0 || (!complete && len(notes) > 0) {
+		return err
+	}
+	if complete {
+		name = notePrefix + strconv.FormatInt(began.Unix(), 10)
+	}
+	err = src.Put(ctx, name, strings.NewReader(""), 0)
+	for _, o := range notes {
+		if err == nil && o.Name != name {
+			err = src.Delete(ctx, o.Name)
+		}
+	}
+	return err
+}

@@ -1,0 +1,212 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/storage/retention"
+	"github.com/ringctl/ringctl/engine/internal/storage/tracemarks"
+	"github.com/ringctl/ringctl/internal/humanize"
+)
+
+// keepLost decides on each block of the copy that the source does not have.
+//
+// Being absent from the source is no reason to give a block up. It is released only if it has expired, if a checked
+// block of this backup names it as an input, or if a comparison finds each of its spans in such blocks or deleted.
+// Otherwise its remaining spans join the backup, and take part in the next comparisons, so none is there twice.
+// Blocks that interrupted runs have left get the same treatment. A release stands, until its proof is in doubt: the
+// retention has grown, or a block of the tenant is damaged.
+func (r *run) keepLost(ctx context.Context) error {
+	noted, err := r.notedRetention(ctx, r.next)
+	if err != nil {
+		return err
+	}
+	notedBefore, err := r.notedRetention(ctx, r.prev)
+	if err != nil {
+		return err
+	}
+	stored, current := map[string][]blockKey{}, map[string][]*entry{}
+	for _, k := range slices.AppendSeq(slices.AppendSeq(r.blocks(), maps.Keys(r.saved)), maps.Keys(r.done)) {
+		if r.done[k] != nil || r.saved[k] != nil || r.has(k.folder()+block.MetaName) {
+			stored[k.Tenant] = append(stored[k.Tenant], k)
+		}
+	}
+	for _, e := range r.next.Blocks {
+		current[e.Tenant] = append(current[e.Tenant], e)
+	}
+	released := map[blockKey]bool{}
+	for _, k := range r.prev.Released {
+		released[k] = true
+	}
+	r.next.Blocks, r.next.Retention = nil, map[string]time.Duration{}
+	for _, id := range slices.Sorted(maps.Keys(stored)) {
+		before, ok := r.prev.Retention[id]
+		if !ok {
+			before = r.Rules(notedBefore, id).Retention
+		}
+		t := &tenantRun{run: r, id: id, rules: r.Rules(noted, id), before: before, kept: current[id]}
+		if err := t.decideAll(ctx, stored[id], released); err != nil {
+			return err
+		}
+		r.next.Retention[id] = t.rules.Retention
+	}
+	return nil
+}
+
+// tenantRun is the part of [run.keepLost] for one tenant.
+type tenantRun struct {
+	*run
+	id     string
+	rules  compactor.Config
+	before time.Duration // the retention of the previous backup
+	kept   []*entry
+}
+
+func (t *tenantRun) decideAll(ctx context.Context, stored []blockKey, released map[blockKey]bool) (err error) {
+	decided := map[blockKey]bool{}
+	for _, e := range t.kept {
+		decided[e.blockKey] = true
+	}
+	for _, wasReleased := range []bool{false, true} { // the first round may find damage
+		stands := wasReleased && !t.troubled[t.id] && retention.Longer(t.before, t.rules.Retention) == t.before
+		var absent []*entry
+		for _, k := range stored {
+			if decided[k] || released[k] != wasReleased {
+				continue
+			}
+			decided[k] = true
+			if stands {
+				t.next.Released = append(t.next.Released, k)
+				continue
+			}
+			e := t.done[k]
+			if e == nil {
+				if e, err = t.examine(ctx, k); err != nil {
+					return err
+				}
+			}
+			absent = append(absent, e)
+		}
+		slices.SortFunc(absent, func(a, b *entry) int { return cmp.Or(cmp.Compare(b.Spans, a.Spans), byID(a, b)) })
+		for _, e := range absent { // merged blocks come before their inputs
+			if err := t.decide(ctx, e); err != nil {
+				return fmt.Errorf("compare %s with the source: %w", e, err)
+			}
+		}
+	}
+	t.report()
+	return nil
+}
+
+func byID(a, b *entry) int { return strings.Compare(a.ID, b.ID) }
+
+// decide releases a block, or keeps its spans.
+func (t *tenantRun) decide(ctx context.Context, e *entry) error {
+	rules, old, others, deleted := t.rules, t.saved[e.blockKey], t.kept, t.deleted[t.id]
+	// A new installation, also a restored one, has no say in how long the data of the old one is kept.
+	if t.isOther || !slices.Equal(t.prev.Source.IDs, t.next.Source.IDs) {
+		rules.Retention = retention.Longer(rules.Retention, t.before)
+	}
+	isKnown := old != nil && old.Lost != nil
+	if isKnown {
+		rules.Retention = retention.Longer(rules.Retention, *old.Lost)
+	}
+	if isKnown && !old.Damaged { // the previous run has compared it with all that it knew
+		wasSound := func(o *entry) bool { return t.saved[o.blockKey] != nil && !t.saved[o.blockKey].Damaged }
+		others = slices.DeleteFunc(slices.Clone(others), wasSound)
+		if slices.Equal(t.prev.Deletions, t.next.Deletions) {
+			deleted = nil
+		}
+	}
+	isMerged := slices.ContainsFunc(t.kept, func(o *entry) bool { return !o.Damaged && slices.Contains(o.replaces, e.ID) })
+	if isMerged || e.isExpired(t.Began, rules) || (t.ForgetLost && (isKnown || e.Damaged)) {
+		t.next.Released = append(t.next.Released, e.blockKey)
+		return nil
+	}
+	rest, err := subtract(ctx, t.b, e, t.b, others, deleted)
+	switch {
+	case e.Damaged:
+		t.miss(t.id, "spans of %s, which only the copy has, and which is damaged", e)
+	case isDamage(err):
+		t.miss(t.id, "exact counts, because %s cannot be compared with newer ones; run with --verify: %v", e, err)
+	case err != nil:
+		return err
+	case rest.isPart || (e.Spans == 0 && e.Format == ""):
+		t.next.Released = append(t.next.Released, e.blockKey)
+		if rest.spans == 0 {
+			return nil
+		}
+		if e, err = rest.write(ctx, t.b, e, t.Scratch); err == nil {
+			e, err = t.check(ctx, e.blockKey, e.Objects)
+		}
+		if err == nil && e.Damaged {
+			err = errDiffers
+		}
+		if err != nil {
+			return err
+		}
+	}
+	// A limit of size takes the oldest blocks every day. They are kept all the same, so a guess only spares an alarm.
+	isOlder := func(o *entry) bool { return o.Lost == nil && o.Latest.Before(e.Latest) }
+	isEvicted := (t.Evicts || rules.MaxStored > 0) && !slices.ContainsFunc(t.kept, isOlder)
+	if !isKnown && !isEvicted && !t.isOther {
+		t.result.Lost = append(t.result.Lost, fmt.Sprintf("%s, with %s from %s to %s", e,
+			humanize.Count(int(e.Spans), "span"), e.Start.UTC().Format(time.RFC3339), e.End.UTC().Format(time.RFC3339)))
+	}
+	e.Lost, t.kept = &rules.Retention, append(t.kept, e)
+	return nil
+}
+
+// report adds the blocks to the manifest. A damaged block still has sound pages, but it would hide its sound inputs
+// from queries. Beside those it stays in the copy without being named or released.
+func (t *tenantRun) report() {
+	lost := 0
+	for _, e := range slices.SortedFunc(slices.Values(t.kept), byID) {
+		mayBeInput := func(o *entry) bool { return o.Lost != nil && !o.Damaged && o.overlaps(e) }
+		if e.Damaged && slices.ContainsFunc(t.kept, mayBeInput) {
+			continue
+		}
+		t.next.Blocks = append(t.next.Blocks, e)
+		if e.Lost != nil {
+			lost++
+		}
+	}
+	if lost > 0 {
+		t.result.Notes = append(t.result.Notes, fmt.Sprintf("tenant %s: the backup keeps %s that the source has "+
+			"lost within the retention; see tempod restore --merge", t.id, humanize.Count(lost, "block")))
+	}
+}
+
+// keepLostState keeps the pins that no user has ended, and the retention, which tempod never removes.
+func (r *run) keepLostState(ctx context.Context, absent map[string]file) error {
+	unpinned, err := list(ctx, r.src, tracemarks.UnpinnedPrefix)
+	if err != nil {
+		return err
+	}
+	for _, name := range slices.Sorted(maps.Keys(absent)) {
+		f := absent[name]
+		isReset := strings.HasPrefix(name, limitsPrefix) && !r.isOther && !f.Lost // by its tenant
+		if isReset || r.deleted.endsPin(name, unpinned) || (r.ForgetLost && f.Lost) {
+			continue
+		}
+		if _, err := r.content(ctx, f); isDamage(err) {
+			r.miss("", "an object that only the copy had: %v", err)
+			continue
+		}
+		if !f.Lost && !r.isOther {
+			r.result.Lost = append(r.result.Lost, name)
+		} else if isMark(name, "spans") {
+			r.result.Notes = append(r.result.Notes, "the backup keeps a pin that the source has lost: "+name)
+		}
+		f.Lost = true
+		r.next.State = append(r.next.State, f)
+	}
+	return nil
+}

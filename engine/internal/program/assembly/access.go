@@ -1,0 +1,99 @@
+package assembly
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"path"
+	"strings"
+
+	"github.com/ringctl/ringctl/engine/auth"
+	"github.com/ringctl/ringctl/engine/internal/components/traceadmin"
+	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/traceapi"
+)
+
+// accessOfPath returns the access that a request to the HTTP port needs if clients have tokens: all paths of the API
+// that concern tenants need one. Health checks, metrics and ring pages, which checks and Prometheus read, do not, and
+// ring changes have their own check.
+func accessOfPath(r *http.Request) auth.Access {
+	if access := accessOfMethod(r.URL.Path); access != "" {
+		return access
+	}
+	path, isAPI := strings.CutPrefix(r.URL.Path, "/api/")
+	switch {
+	case tenantOfPath(r) != "":
+		return auth.Read
+	case !isAPI, path == "echo", strings.HasPrefix(path, "status/"), strings.HasPrefix(path, "ring/"):
+		return ""
+	case strings.HasPrefix(r.URL.Path, traceapi.Prefix) && r.Method != http.MethodGet && r.Method != http.MethodHead:
+		return "" // these take the credential of ring changes
+	case path == "overrides" && r.Method != http.MethodGet && r.Method != http.MethodHead:
+		return auth.Admin
+	}
+	return auth.Read
+}
+
+// tenantOfPath returns the tenant whose spans a path names instead of the X-Scope-OrgID. "*" is every tenant, which only
+// a token without a list of tenants permits.
+func tenantOfPath(r *http.Request) string {
+	if r.URL.Path == generatedPath {
+		return cmp.Or(r.URL.Query().Get("tenant"), "*")
+	}
+	if r.URL.Path == usagePath || r.URL.Path == overridesPath {
+		return "*"
+	}
+	if id, ok := strings.CutPrefix(r.URL.Path, overridesPath+"/"); ok {
+		return cmp.Or(id, "*")
+	}
+	rest, _ := strings.CutPrefix(r.URL.Path, ringapi.Prefix+"/tenants/")
+	if rest == r.URL.Path {
+		return ""
+	}
+	id, _, _ := strings.Cut(rest, "/")
+	return cmp.Or(id, "*")
+}
+
+// withTenantOfPath lets the tokens of next apply to the tenant that a path names.
+func withTenantOfPath(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if id := tenantOfPath(r); id != "" {
+			r.Header.Set("X-Scope-OrgID", id)
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// accessOfMethod returns the access that a gRPC method needs. Nodes authenticate with TLS.
+func accessOfMethod(method string) auth.Access {
+	method = "/" + strings.TrimPrefix(method, "/") // gRPC accepts both forms
+	if strings.HasPrefix(method, "/tempopb.") && method != traceadmin.RedactionMethod {
+		return auth.Read
+	}
+	return ""
+}
+
+// apiHandler returns the handler of the HTTP port. Paths are checked after the prefix has been removed from them.
+func (e *Engine) apiHandler() http.Handler {
+	routes := e.withDistinctTenants(e.mux)
+	pages := withPrefix(e.cfg.HTTPPrefix, withTenantOfPath(e.tokens.Handler(accessOfPath, routes)))
+	pages = e.withSlashAfterPrefix(pages)
+	streaming := func(r *http.Request) auth.Access { return accessOfMethod(r.URL.Path) }
+	return e.tokens.Handler(streaming, withStreaming(pages, e.frontend))
+}
+
+// withSlashAfterPrefix redirects the bare prefix to the first page below it, unless that path has another meaning.
+func (e *Engine) withSlashAfterPrefix(next http.Handler) http.Handler {
+	prefix := strings.Trim(e.cfg.HTTPPrefix, "/")
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if prefix != "" && r.URL.Path == "/"+prefix {
+			if _, pattern := e.mux.Handler(r); pattern == "" {
+				target := url.URL{Path: "./" + path.Base(prefix) + "/", RawQuery: r.URL.RawQuery}
+				w.Header().Set("Location", target.String()) // relative, for a proxy that adds a further prefix
+				w.WriteHeader(http.StatusFound)
+				return
+			}
+		}
+		next.ServeHTTP(w, r)
+	})
+}

@@ -1,0 +1,31 @@
+package assembly
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/ringapi"
+)
+
+// TestNode reads the description of a process with target all that has not started yet.
+func TestNode(t *testing.T) {
+	e := opened(t)
+	var n ringapi.Node
+	if err := json.Unmarshal([]byte(e.mux.read(t, ringapi.PathNode)), &n); err != nil {
+		t.Fatal(err)
+	}
+	if !slices.Equal(n.Instances, []string{"node-1"}) || n.NotReady == "" {
+		t.Errorf("got %+v, want node-1 with a reason why it is not ready", n)
+	}
+	if want := []string{config.RingLiveStore, config.RingPartitions}; !slices.Equal(n.Unused, want) {
+		t.Errorf("unused rings: got %v, want %v", n.Unused, want)
+	}
+	for _, settings := range []string{n.Settings, e.mux.read(t, "/status/config")} {
+		if !strings.Contains(settings, "replication_factor: 1") {
+			t.Errorf("got the settings %s, want the effective replication factor 1", settings)
+		}
+	}
+}

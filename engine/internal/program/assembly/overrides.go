@@ -1,0 +1,236 @@
+package assembly
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"reflect"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/ringctl/ringctl/engine/internal/components/forwarders"
+	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/internal/storage/bucketio"
+	"github.com/ringctl/ringctl/engine/overridesapi"
+	"github.com/ringctl/ringctl/engine/tenant"
+)
+
+// overrides returns the limits of each tenant and follows the file with them. While
+// the file is invalid, the last valid version stays in force.
+type overrides struct {
+	cfg     config.OverridesConfig
+	log     *slog.Logger
+	text    []byte
+	good    prometheus.Gauge
+	current atomic.Pointer[tenant.Overrides] // with the settings of tenants
+	shards  atomic.Uint64                    // see shardsOf
+
+	distributor *config.DistributorConfig // nil if this process has none; set before run
+
+	mu         sync.Mutex // guards what current is made of
+	operator   *tenant.Overrides
+	settings   map[string]tenant.Settings
+	retentions map[string]time.Duration // see writtenRetentions
+}
+
+func openOverrides(cfg config.OverridesConfig, log *slog.Logger, reg prometheus.Registerer) (*overrides, error) {
+	o := &overrides{cfg: cfg, log: log, good: prometheus.NewGauge(prometheus.GaugeOpts{
+		Name: "tempo_runtime_config_last_reload_successful", Help: "1 when the last reading of the overrides file had no mistakes."})}
+	reg.MustRegister(o.good)
+	o.setOperator(tenant.NewOverrides(cfg.Defaults))
+	o.good.Set(1)
+	o.warn("overrides.defaults", cfg.Defaults)
+	if cfg.File == "" {
+		return o, nil
+	}
+	if err := o.load(); err != nil {
+		return nil, fmt.Errorf("overrides.per_tenant_override_config %s: %w", cfg.File, err)
+	}
+	return o, nil
+}
+
+// limits returns the limits of a tenant.
+func (o *overrides) limits(tenantID string) tenant.Limits { return o.current.Load().For(tenantID) }
+
+func (o *overrides) load() error {
+	f, err := os.Open(o.cfg.File)
+	if err != nil {
+		return err
+	}
+	defer f.Close() //nolint:errcheck // only read
+	text, err := io.ReadAll(io.LimitReader(f, tenant.MaxOverridesBytes+1))
+	if err != nil || bytes.Equal(text, o.text) && o.text != nil {
+		return err
+	}
+	parsed, err := tenant.ParseOverrides(text, o.cfg.Defaults)
+	if err != nil {
+		return err
+	}
+	retentions, err := writtenRetentions(text)
+	if err != nil {
+		return err
+	}
+	o.text = text
+	o.mu.Lock()
+	o.retentions = retentions
+	o.mu.Unlock()
+	o.setOperator(parsed)
+	o.warnOfDistributor()
+	for _, id := range append(parsed.Tenants(), tenant.Wildcard) {
+		if l := parsed.For(id); !reflect.DeepEqual(l, o.cfg.Defaults) {
+			o.warn("tenant "+id, l, parsed.Ignored(id)...)
+		}
+	}
+	return nil
+}
+
+// setOperator replaces the limits that the operator has configured.
+func (o *overrides) setOperator(limits *tenant.Overrides) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.operator = limits
+	o.combine()
+	o.shards.Store(shardsOf(limits)) // last, so that replicas copy by the new sizes
+}
+
+// shardsOf identifies the sizes of all shards by a number other than 0. Other limits must not change it, because
+// ingesters then compare all their spans.
+func shardsOf(limits *tenant.Overrides) uint64 {
+	usual := limits.For(tenant.Wildcard).Ingestion.TenantShardSize
+	sizes := fmt.Appendln(nil, usual)
+	for _, id := range limits.Tenants() {
+		if size := limits.For(id).Ingestion.TenantShardSize; size != usual {
+			sizes = fmt.Appendln(sizes, id, size)
+		}
+	}
+	return xxhash.Sum64(sizes) | 1
+}
+
+// setSettings replaces the limits that tenants have set themselves.
+func (o *overrides) setSettings(settings map[string]tenant.Settings) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.settings = settings
+	o.combine()
+}
+
+// combine merges the settings of tenants over the limits of the operator. The caller holds mu.
+func (o *overrides) combine() {
+	all, err := o.operator.WithSettings(o.settings)
+	if err != nil {
+		o.log.Warn("overrides of tenants that do not fit the configured ones are ignored", "err", err)
+	}
+	o.current.Store(all)
+}
+
+// ofOperator returns the limits without the settings of tenants.
+func (o *overrides) ofOperator() *tenant.Overrides {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.operator
+}
+
+// writtenRetentions returns the entries of the file that have a retention. The map is read-only.
+func (o *overrides) writtenRetentions() map[string]time.Duration {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.retentions
+}
+
+// warn logs the limits that are set and have no effect. They are accepted so that
+// Tempo's files can be used.
+func (o *overrides) warn(where string, l tenant.Limits, ignored ...string) {
+	if keys := append(withoutEffect(l), ignored...); len(keys) > 0 {
+		o.log.Warn("limits that tempod reads and that have no effect", "where", where, "keys", keys)
+	}
+}
+
+// setDistributor makes o warn of limits that need a setting of the distributor.
+func (o *overrides) setDistributor(c *config.DistributorConfig) {
+	o.distributor = c
+	o.warnOfDistributor()
+}
+
+func (o *overrides) warnOfDistributor() {
+	if o.distributor == nil {
+		return
+	}
+	limits, known := o.ofOperator(), forwarders.Names(o.distributor.Forwarders)
+	for _, id := range append(limits.Tenants(), tenant.Wildcard) {
+		l := limits.For(id)
+		for _, name := range l.Forwarders {
+			if !slices.Contains(known, name) {
+				o.log.Warn("spans are not forwarded: add the forwarder to distributor.forwarders", "tenant", id, "forwarder", name)
+			}
+		}
+		if len(l.CostAttribution.Dimensions) > 0 && !o.distributor.Usage.CostAttribution.Enabled {
+			o.log.Warn("cost_attribution.dimensions has no effect: set distributor.usage.cost_attribution.enabled", "tenant", id)
+		}
+	}
+}
+
+// withoutEffect lists the limits that are set and have no meaning here.
+func withoutEffect(l tenant.Limits) []string {
+	keys := l.MetricsGenerator.Ignored()
+	if l.Read.UnsafeQueryHints { // no hint here is unsafe
+		keys = append(keys, "read.unsafe_query_hints")
+	}
+	return keys
+}
+
+// run reloads the file periodically.
+func (o *overrides) run(ctx context.Context) error {
+	if o.cfg.File == "" {
+		<-ctx.Done()
+		return nil
+	}
+	tick := time.NewTicker(o.cfg.Reload)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-tick.C:
+		}
+		if err := o.load(); err != nil {
+			o.good.Set(0)
+			o.log.Error("overrides file has mistakes, the last good one stays in force", "file", o.cfg.File, "err", err)
+			continue
+		}
+		o.good.Set(1)
+	}
+}
+
+// openOverridesAPI follows the limits that tenants set themselves, and serves them if this process is a query-frontend.
+func (e *Engine) openOverridesAPI(ctx context.Context) error {
+	c := e.cfg.Overrides.User
+	if !c.Enabled {
+		return nil
+	}
+	documents := e.bucket
+	if c.Client.Backend != "" {
+		var err error
+		if documents, err = e.openDespiteOutage(ctx, &c.Client); err != nil {
+			return fmt.Errorf("overrides.user_configurable_overrides.client: %w", err)
+		}
+		scheduler := bucketio.New(documents, schedulerConfig(&c.Client, 0), e.log, nil) //nolint:contextcheck // the scheduler runs until it is closed
+		documents, e.closers = scheduler, append(e.closers, scheduler.Close)
+	}
+	store := overridesapi.NewStore(documents, e.limits.setSettings, e.log, e.reg)
+	e.services = append(e.services, service{"overrides of tenants", func(ctx context.Context) error { return store.Run(ctx, c.Poll) }})
+	if e.cfg.Has(config.TargetFrontend) {
+		e.mux.Handle("/api/overrides", overridesapi.New(overridesapi.Config{
+			MultiTenant: e.cfg.MultiTenant, Operator: e.limits.ofOperator, CheckConflicts: c.API.CheckConflicts,
+			Forwarders: forwarders.Names(e.cfg.Distributor.Forwarders),
+		}, store))
+	}
+	return nil
+}

@@ -1,0 +1,25 @@
+package assembly
+
+import (
+	"testing"
+
+	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/tenant"
+)
+
+func TestOnlySizesOfShardsChangeTheirHash(t *testing.T) {
+	defaults := config.Default(config.TargetAll, t.TempDir()).Overrides.Defaults
+	for entry, want := range map[string]bool{
+		"a: {ingestion: {max_traces_per_user: 5}}": false,
+		"a: {ingestion: {tenant_shard_size: 3}}":   true,
+		"'*': {ingestion: {tenant_shard_size: 3}}": true,
+	} {
+		limits, err := tenant.ParseOverrides([]byte("overrides: {"+entry+"}"), defaults)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := shardsOf(limits) != shardsOf(tenant.NewOverrides(defaults)); got != want {
+			t.Errorf("%s: got a change: %t, want %t", entry, got, want)
+		}
+	}
+}

@@ -1,0 +1,320 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/components/backup"
+	"github.com/ringctl/ringctl/engine/internal/program/assembly"
+	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/internal/storage/identity"
+	"github.com/ringctl/ringctl/engine/internal/support/machine"
+	"github.com/ringctl/ringctl/engine/peer/peerpb"
+	"github.com/ringctl/ringctl/internal/humanize"
+)
+
+const backupHelp = `Add a backup of a running tempod to a copy, with the recent spans, and check it.
+
+  tempod backup --to DIR [FLAG...]
+  tempod backup list --from DIR                     list the backups and their sizes
+  tempod backup check --from DIR                    read them, without their source
+  tempod backup prune --from DIR --keep-within 7d   delete earlier backups
+
+Give a backup the --config.file, --data.dir and other flags of the running
+tempod. It copies only what is new. tempod restore copies a backup back.
+
+The exit code is 3 if the copy may lack something or the source has lost data,
+and 1 after a failure.
+
+`
+
+// backupCommand holds the flags of tempod backup, of its subcommands, and of tempod restore.
+type backupCommand struct {
+	backup.Options
+	verb               string // backup, list, check, prune or restore
+	copy               location
+	id, node           string
+	bucketOnly, prunes bool
+	wait               time.Duration
+	rule               backup.Rule
+	stdout, stderr     io.Writer
+}
+
+// cutBackupCommand returns the command that the first arguments name, or nil, and the other arguments.
+func cutBackupCommand(args []string) (*backupCommand, []string) {
+	if len(args) == 0 || (args[0] != "backup" && args[0] != "restore") {
+		return nil, args
+	}
+	if len(args) > 1 && args[0] == "backup" && slices.Contains([]string{"list", "check", "prune"}, args[1]) {
+		args = args[1:]
+	}
+	return &backupCommand{verb: args[0], wait: 5 * time.Minute}, args[1:]
+}
+
+func (b *backupCommand) bindFlags(fs *flag.FlagSet) {
+	is := func(verbs ...string) bool { return slices.Contains(verbs, b.verb) }
+	if is("backup") {
+		b.copy.bindFlags(fs, "to")
+		fs.BoolVar(&b.prunes, "prune", false, "then delete the earlier backups, except for --keep-last and --keep-within")
+		fs.BoolVar(&b.Verify, "verify", false, "read the copied blocks again, and repair what is damaged")
+		fs.BoolVar(&b.Overwrite, "overwrite", false, "go on although a tempod has written blocks into the copy")
+		fs.BoolVar(&b.NewSource, "new-source", false, "continue the backups of another installation, and keep its data")
+		fs.BoolVar(&b.ForgetLost, "forget-lost", false, "leave out the data that earlier runs found lost in the source")
+	} else {
+		b.copy.bindFlags(fs, "from")
+	}
+	if is("backup", "restore") {
+		fs.StringVar(&b.node, "node", "",
+			"gRPC `HOST:PORT` of a query-frontend, querier or distributor (default: that of the configuration)")
+		fs.DurationVar(&b.wait, "wait", b.wait, "wait up to this `TIME` for recent spans to reach the bucket")
+		fs.BoolVar(&b.bucketOnly, "bucket-only", false, "leave out the recent spans, and call no process")
+	}
+	if is("backup", "prune") {
+		fs.IntVar(&b.rule.Last, "keep-last", 0, "keep the last `N` backups; the latest always stays")
+		fs.Func("keep-within", "keep the backups within this `TIME` of the latest, such as 7d", func(s string) (err error) {
+			b.rule.Within, err = humanize.ParseDuration(s)
+			return err
+		})
+	}
+	if is("restore", "check") {
+		fs.StringVar(&b.id, "backup", "", "use the backup with this `ID` (default: restore the latest, check all)")
+	}
+	if is("restore", "prune") {
+		fs.BoolVar(&b.DryRun, "dry-run", false, "print what would happen, and change nothing")
+	}
+	if is("restore") {
+		fs.BoolVar(&b.Merge, "merge", false, "add what it lacks to an installation that has data, also while it runs")
+	}
+}
+
+func (b *backupCommand) printHelp(w io.Writer) {
+	if b.verb == "restore" {
+		fmt.Fprint(w, restoreHelp)
+	} else {
+		fmt.Fprint(w, backupHelp)
+	}
+	fs := flag.NewFlagSet(b.verb, flag.ContinueOnError)
+	b.bindFlags(fs)
+	fs.SetOutput(w)
+	fs.PrintDefaults()
+}
+
+// checkFlags returns the bucket of the copy, or a mistake in the flags.
+func (b *backupCommand) checkFlags(own *config.BucketConfig) (config.BucketConfig, error) {
+	c, err := b.copy.bucket(own)
+	switch hasRule := b.rule != (backup.Rule{}); {
+	case b.bucketOnly && b.node != "":
+		err = errors.New("--node has no effect with --bucket-only; leave out one of them")
+	case b.verb == "restore" && !b.Merge && (b.bucketOnly || b.node != ""):
+		err = errors.New("--node and --bucket-only have no effect without --merge")
+	case b.wait <= 0:
+		err = errors.New("--wait must be above 0; --bucket-only leaves out the recent spans")
+	case b.rule.Last < 0 || b.rule.Within < 0 || (b.verb == "prune" && !hasRule):
+		err = errors.New("say which backups stay, with a --keep-last or --keep-within above 0")
+	case b.verb == "backup" && hasRule && !b.prunes:
+		err = errors.New("--keep-last and --keep-within have no effect without --prune")
+	}
+	return c, err
+}
+
+// run runs the command and returns its exit code.
+func (b *backupCommand) run(ctx context.Context, cfg *config.Config, stdout, stderr io.Writer) int {
+	b.stdout, b.stderr = stdout, stderr
+	place, err := b.checkFlags(&cfg.Storage.Trace.BucketConfig)
+	if err != nil {
+		fmt.Fprintf(stderr, "tempod: %v\n", err)
+		return exitUsage
+	}
+	code, err := b.dispatch(ctx, cfg, &place)
+	if err != nil {
+		fmt.Fprintf(stderr, "tempod: %v\n", err)
+		return exitFailed
+	}
+	if b.DryRun {
+		fmt.Fprintln(stdout, "dry run: nothing was changed")
+	}
+	return code
+}
+
+func (b *backupCommand) dispatch(ctx context.Context, cfg *config.Config, place *config.BucketConfig) (int, error) {
+	if b.verb == "backup" || b.verb == "restore" {
+		if err := b.describeInstallation(ctx, cfg); err != nil {
+			return 0, err
+		}
+	}
+	if b.verb == "backup" {
+		return b.backUp(ctx, cfg, place)
+	}
+	var c *backup.Copy
+	stored, err := assembly.OpenExisting(ctx, place)
+	if err == nil {
+		c, err = backup.Open(ctx, stored)
+	}
+	switch {
+	case err != nil:
+		return 0, fmt.Errorf("%s: %w", b.copy.asSource(), err)
+	case b.verb == "list":
+		return b.list(ctx, c)
+	case b.verb == "check":
+		return b.check(ctx, c)
+	case b.verb == "prune":
+		return exitOK, b.printPruned(c.Prune(ctx, b.rule, time.Now(), b.DryRun))
+	}
+	return b.restore(ctx, cfg, c)
+}
+
+// describeInstallation sets the options that follow from the configuration.
+func (b *backupCommand) describeInstallation(ctx context.Context, cfg *config.Config) (err error) {
+	b.Began, b.Progress, b.Evicts = time.Now(), printProgress(b.stderr), cfg.Worker.Compaction.MinFreePercent > 0
+	b.Location = assembly.Location(cfg)
+	if machine.CannotCreate(filepath.Join(os.TempDir(), "tempod-backup")) { // as in a container with a read-only root
+		b.Scratch = cfg.Storage.Trace.WAL.Path
+	}
+	log, _ := newLogger(&cfg.Server, b.stderr)
+	b.Rules = assembly.NotedRules(cfg, log)
+	if user := &cfg.Overrides.User; user.Enabled && user.Client.Backend != "" {
+		b.Limits, err = assembly.OpenBucket(ctx, &user.Client)
+		if err != nil {
+			return fmt.Errorf("overrides.user_configurable_overrides.client: %w", err)
+		}
+	}
+	return nil
+}
+
+func (b *backupCommand) backUp(ctx context.Context, cfg *config.Config, to *config.BucketConfig) (int, error) {
+	src, err := assembly.ExistingBucket(ctx, cfg)
+	if err != nil {
+		return 0, err
+	}
+	dst, r, err := b.addBackup(ctx, cfg, src, to)
+	if err := backup.Note(ctx, src, b.Began, err == nil && len(r.Missing) == 0); err != nil {
+		fmt.Fprintf(b.stderr, "tempod: the time of this run is not noted in the bucket, so no alert knows it: %v\n", err)
+	}
+	if err != nil {
+		return 0, fmt.Errorf("%w\nthe copy keeps what it had", err)
+	}
+	var pruned backup.Pruned
+	if b.prunes {
+		var c *backup.Copy
+		if c, err = backup.Open(ctx, dst); err == nil {
+			pruned, err = c.Prune(ctx, b.rule, time.Now(), false)
+		}
+	}
+	fmt.Fprintf(b.stdout, "backup %s\nblocks: %d in the copy, %d copied and checked (%s), %d removed\n",
+		r.ID, r.Blocks, r.Copied, megabytes(r.Bytes), pruned.Blocks)
+	code := b.report(r, "the copy")
+	if len(r.Missing) == 0 && b.bucketOnly {
+		fmt.Fprintln(b.stdout, "the copy has the spans of the bucket, without the recent ones")
+	} else if code == exitOK {
+		fmt.Fprintf(b.stdout, "the copy has every span that was acknowledged before %s\n", b.Began.UTC().Format(time.RFC3339))
+	}
+	fmt.Fprintf(b.stdout, "to restore, run tempod restore %s with the flags of the new tempod\n", b.copy.asSource())
+	if b.prunes {
+		err = b.printPruned(pruned, err)
+	}
+	return code, err
+}
+
+func (b *backupCommand) addBackup(
+	ctx context.Context, cfg *config.Config, src bucket.Bucket, to *config.BucketConfig,
+) (dst bucket.Bucket, r backup.Result, err error) {
+	if to.Backend == "local" {
+		b.Stopped, err = hasStopped(filepath.Join(to.Local.Path, "..", "wal"))
+		if err != nil && filepath.Base(to.Local.Path) == "blocks" {
+			return nil, r, fmt.Errorf("a tempod is using the destination (%w); choose another one, or copy a backup "+
+				"back with tempod restore", err)
+		}
+	}
+	dst, err = assembly.OpenBucket(ctx, to)
+	if err == nil && !b.bucketOnly {
+		b.Missing, err = b.flush(ctx, cfg, src)
+	}
+	if err == nil {
+		r, err = backup.Run(ctx, src, dst, b.Options)
+	}
+	return dst, r, err
+}
+
+// report prints what the operator must know about a result, and returns the exit code.
+func (b *backupCommand) report(r backup.Result, subject string) int {
+	for _, note := range r.Notes {
+		fmt.Fprintln(b.stdout, note)
+	}
+	for _, what := range r.Lost {
+		fmt.Fprintf(b.stderr, "tempod: the source has lost %s; the backup keeps it\n", what)
+	}
+	for _, what := range r.Missing {
+		fmt.Fprintf(b.stderr, "tempod: %s may lack %s\n", subject, what)
+	}
+	if len(r.Lost)+len(r.Missing) > 0 {
+		return exitFindings
+	}
+	return exitOK
+}
+
+func megabytes(n int64) string { return fmt.Sprintf("%.1f MB", float64(n)/1e6) }
+
+// flush makes the running processes upload their recent spans, and returns what they have not. The older spans are
+// worth a backup also then, so only a mistake in the flags is an error.
+func (b *backupCommand) flush(ctx context.Context, cfg *config.Config, src bucket.Bucket) ([]string, error) {
+	nodes, err := assembly.DialNodes(cfg, slog.New(slog.DiscardHandler))
+	if err != nil {
+		return nil, err
+	}
+	defer nodes.Close() //nolint:errcheck // the call has ended
+	host := cmp.Or(cfg.Server.GRPCAddress, cfg.ListenHost())
+	if host == "" || net.ParseIP(host).IsUnspecified() {
+		host = config.Loopback()
+	}
+	node := cmp.Or(b.node, net.JoinHostPort(host, strconv.Itoa(cfg.Server.GRPCPort)))
+	limited, cancel := context.WithTimeout(ctx, b.wait+time.Minute)
+	defer cancel()
+	response, err := nodes.Flush(limited, node, &peerpb.FlushRequest{Cluster: true, WaitMillis: b.wait.Milliseconds()})
+	switch status.Code(err) {
+	case codes.OK:
+	case codes.FailedPrecondition:
+		return nil, fmt.Errorf("--node %s: %s", node, status.Convert(err).Message())
+	case codes.Unimplemented:
+		return []string{"the recent spans, because " + node + " is no tempod, or one of an earlier release"}, nil
+	default:
+		return []string{fmt.Sprintf("the recent spans, because no tempod responds at %s; give this command its flags, "+
+			"name its gRPC port with --node, or use --bucket-only if it is stopped: %s",
+			node, status.Convert(err).Message())}, nil
+	}
+	ids, err := identity.List(ctx, src)
+	if theirs := response.GetClusterIds(); err == nil && len(theirs) > 0 && !slices.Contains(ids, theirs[0]) {
+		err = fmt.Errorf("the tempod at %s uses another bucket than these flags name; give this command the same "+
+			"--config.file and --data.dir", node)
+	}
+	return response.GetMissing(), err
+}
+
+// printProgress returns a function that prints a line every ten seconds.
+func printProgress(w io.Writer) func(backup.Result) {
+	last := time.Now()
+	return func(r backup.Result) {
+		if time.Since(last) >= 10*time.Second {
+			last = time.Now()
+			total := ""
+			if r.Blocks > 0 { // a backup does not know it before its end
+				total = fmt.Sprint(" of ", r.Blocks)
+			}
+			fmt.Fprintf(w, "copied %d%s blocks, %s\n", r.Copied, total, megabytes(r.Bytes))
+		}
+	}
+}

@@ -1,0 +1,61 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"text/tabwriter"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/internal/components/backup"
+	"github.com/ringctl/ringctl/internal/humanize"
+)
+
+func (b *backupCommand) list(ctx context.Context, c *backup.Copy) (int, error) {
+	all, size, err := c.List(ctx)
+	if err != nil {
+		return 0, err
+	}
+	t := tabwriter.NewWriter(b.stdout, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(t, "BACKUP\tBEGAN\tBLOCKS\tSIZE\tNOT IN LATER ONES\tSOURCE\tMAY LACK")
+	for _, s := range all {
+		fmt.Fprintf(t, "%s\t%s\t%d\t%s\t%s\t%s\t%s\n", s.ID, s.Began.Format(time.RFC3339), s.Blocks, megabytes(s.Bytes),
+			megabytes(s.Own), cmp.Or(s.Source.Location, "unknown"), cmp.Or(humanize.List(s.Missing, 1), "-"))
+	}
+	for _, id := range c.Unfinished() {
+		fmt.Fprintf(t, "run %s is unfinished\n", id)
+	}
+	fmt.Fprintf(t, "the copy takes %s\n", megabytes(size))
+	return exitOK, t.Flush()
+}
+
+func (b *backupCommand) check(ctx context.Context, c *backup.Copy) (int, error) {
+	ids := c.IDs()
+	if b.id != "" {
+		ids = []string{b.id}
+	}
+	problems, err := c.Check(ctx, ids)
+	for _, p := range problems {
+		fmt.Fprintf(b.stderr, "tempod: %s\n", p)
+	}
+	if err != nil || len(problems) > 0 {
+		return exitFindings, err
+	}
+	fmt.Fprintf(b.stdout, "%s read: no damage\n", humanize.Count(len(ids), "backup"))
+	return exitOK, nil
+}
+
+func (b *backupCommand) printPruned(p backup.Pruned, err error) error {
+	if err != nil {
+		return fmt.Errorf("prune: %w", err)
+	}
+	fmt.Fprintf(b.stdout, "rule: keep the last %d, and all within %s of the latest\n",
+		max(b.rule.Last, 1), humanize.Duration(b.rule.Within))
+	for _, id := range slices.Backward(p.Dropped) {
+		fmt.Fprintf(b.stdout, "drop backup %s\n", id)
+	}
+	fmt.Fprintf(b.stdout, "pruned: %s removed, %s freed; %s kept in %s\n", humanize.Count(p.Blocks, "block"),
+		megabytes(p.Freed), humanize.Count(p.Kept, "backup"), megabytes(p.Left))
+	return nil
+}

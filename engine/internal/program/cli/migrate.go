@@ -1,0 +1,76 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/components/migration"
+	"github.com/ringctl/ringctl/engine/internal/program/assembly"
+	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/internal/program/tempoconfig"
+	"github.com/ringctl/ringctl/engine/internal/storage/sharedbucket"
+)
+
+// bucketCommand is a subcommand that works on the bucket. Its exit code counts unless there is an error.
+type bucketCommand func(ctx context.Context, cfg *config.Config, b bucket.Bucket, stdout, stderr io.Writer) (int, error)
+
+var migrateSteps = map[string]bucketCommand{
+	"check":  checkMigration,
+	"hide":   hideBlocks,
+	"unhide": renameBlocks(sharedbucket.Unhide),
+}
+
+func (step bucketCommand) run(ctx context.Context, cfg *config.Config, stdout, stderr io.Writer) (code int) {
+	b, err := assembly.ExistingBucket(ctx, cfg)
+	if err == nil {
+		code, err = step(ctx, cfg, b, stdout, stderr)
+	}
+	if err != nil {
+		fmt.Fprintf(stderr, "tempod: %v\n", err)
+		return exitFailed
+	}
+	return code
+}
+
+func hideBlocks(ctx context.Context, cfg *config.Config, b bucket.Bucket, stdout, stderr io.Writer) (int, error) {
+	if cfg.Storage.Trace.Backend == "local" {
+		fmt.Fprintln(stderr, "tempod: migrate hide", config.NotShareable)
+		return exitUsage, nil
+	}
+	return renameBlocks(sharedbucket.Hide)(ctx, cfg, b, stdout, stderr)
+}
+
+func renameBlocks(rename func(context.Context, bucket.Bucket) (int, error)) bucketCommand {
+	return func(ctx context.Context, _ *config.Config, b bucket.Bucket, stdout, _ io.Writer) (int, error) {
+		n, err := rename(ctx, b)
+		if err != nil {
+			return 0, fmt.Errorf("%w; repeat the command to continue", err)
+		}
+		fmt.Fprintf(stdout, "blocks changed: %d\n", n)
+		return exitOK, nil
+	}
+}
+
+func checkMigration(ctx context.Context, cfg *config.Config, b bucket.Bucket, stdout, stderr io.Writer) (int, error) {
+	log, _ := newLogger(&cfg.Server, stderr)
+	rules, err := assembly.TenantRules(cfg, log)
+	if err != nil {
+		return 0, err
+	}
+	report, err := migration.Check(ctx, b, time.Now(), rules)
+	if err != nil {
+		return 0, err
+	}
+	for _, w := range cfg.Warnings() {
+		if tempoconfig.IsDifference(w) {
+			report.Findings = append(report.Findings, w)
+		}
+	}
+	if len(report.Findings) > 0 {
+		return exitFindings, report.Write(stdout)
+	}
+	return exitOK, report.Write(stdout)
+}
