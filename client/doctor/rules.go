@@ -55,7 +55,7 @@ func availabilityRules() []Rule {
 				"ingester is out of the ring, the query can skip the only other copy, and still returns status 200.",
 			Cure: "Change the setting that the finding names. Until then can-stop warns, and refuses with --strict."},
 		{ID: "stops-lose-data", Severity: model.Warning, Title: "A restart would destroy recent data", ring: stopsLoseData,
-			Why: "The instances keep data that is not in the bucket yet in a folder that ends with their pod, such as an " +
+			Why: "The instances keep data that is not in the bucket yet in an ephemeral directory, such as an " +
 				"emptyDir, and they do not upload it at shutdown. Each returns empty and is ready at once, so a node drain " +
 				"or an upgrade destroys all copies, one after the other. can-stop and the guard refuse such a stop.",
 			Cure: "Turn on the setting that the finding names, or give the instances persistent volumes. The restart that " +
@@ -161,7 +161,7 @@ func gossipRules() []Rule {
 			Why:  "The state contains rings of different products. Usually an address was reused and the clusters have no label. They route requests to each other.",
 			Cure: "Give each cluster its own label. Until then, stop the nodes that connect them."},
 		{ID: "spans-lost", Severity: model.Critical, Title: "A node has lost spans that it had accepted", views: spansLost,
-			Why: "Its log or a block was damaged on the disk, and no other replica has the spans. Queries about that " +
+			Why: "Its WAL or a block was damaged on the disk, and no other replica has the spans. Queries about that " +
 				"time fail or are marked as partial, so that no count is too low without a notice.",
 			Cure: "Check the disk. Then accept the loss, so that these queries succeed without the lost spans: ringctl " +
 				"traces accept-loss INSTANCE --reason TEXT --token-file FILE. FILE has the token of ring_admin.token_file. " +

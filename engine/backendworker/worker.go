@@ -168,7 +168,7 @@ func (w *Worker) tenantConfig(tenantID string) (compactor.Config, bool) {
 // error it returns is a scratch folder that cannot be used.
 func (w *Worker) Run(ctx context.Context) error {
 	if err := w.clearScratch(); err != nil {
-		return fmt.Errorf("backend worker: %w; configure a folder that this process can write to", err)
+		return fmt.Errorf("backend worker: %w; configure a directory that this process can write to", err)
 	}
 	w.scanMu.Lock()
 	err := w.scanner.LoadIndexes(ctx)
@@ -197,7 +197,7 @@ func (w *Worker) clearScratch() error {
 	left, err := filepath.Glob(filepath.Join(w.cfg.Dir, scratchPrefix+"*"))
 	for _, dir := range left {
 		if err := os.RemoveAll(dir); err != nil {
-			w.log.Warn("an entry of the scratch folder cannot be removed and is skipped", "path", dir, "err", err)
+			w.log.Warn("an entry of the scratch directory cannot be removed and is skipped", "path", dir, "err", err)
 		}
 	}
 	return err

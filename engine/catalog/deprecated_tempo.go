@@ -76,15 +76,15 @@ func (t *tempoCopies) copyOf(k blockKey) (*tempoCopy, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.dir == "" {
-		return nil, fmt.Errorf("block %s was written by Tempo, and there is no folder for converted blocks", k.id)
+		return nil, fmt.Errorf("block %s was written by Tempo, and there is no directory for converted blocks", k.id)
 	}
 	if t.folder == nil {
 		if err := os.RemoveAll(t.dir); err != nil { // copies of an earlier process
-			return nil, fmt.Errorf("folder for converted blocks: %w", err)
+			return nil, fmt.Errorf("directory for converted blocks: %w", err)
 		}
 		var err error
 		if t.folder, err = local.Open(t.dir); err != nil {
-			return nil, fmt.Errorf("folder for converted blocks: %w", err)
+			return nil, fmt.Errorf("directory for converted blocks: %w", err)
 		}
 	}
 	c := t.copies[k]

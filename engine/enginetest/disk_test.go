@@ -127,7 +127,7 @@ func TestDamageInsideTheLogIsReported(t *testing.T) {
 	}
 	n.launch()
 	n.ready()
-	if log := n.logText(); !strings.Contains(log, "the log is damaged") {
+	if log := n.logText(); !strings.Contains(log, "the WAL is damaged") {
 		t.Errorf("the log does not tell of the damage:\n%s", log)
 	}
 	if _, metrics, err := n.get("/metrics"); err != nil || !strings.Contains(metrics, `tempod_recent_replay_damage_total{component="ingester"} 1`) {

@@ -38,9 +38,9 @@ type InUseError struct {
 // Error implements error.
 func (e *InUseError) Error() string {
 	if e.PID == 0 {
-		return "folder " + e.Dir + " is in use by another process"
+		return "directory " + e.Dir + " is in use by another process"
 	}
-	return fmt.Sprintf("folder %s is in use by process %d", e.Dir, e.PID)
+	return fmt.Sprintf("directory %s is in use by process %d", e.Dir, e.PID)
 }
 
 // Unwrap returns [ErrInUse].
@@ -65,7 +65,7 @@ func Acquire(dir string) (*Lock, error) {
 		return nil, &InUseError{shown, readPID(path)}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("lock folder %s: %w", dir, err)
+		return nil, fmt.Errorf("lock directory %s: %w", dir, err)
 	}
 	writePID(f)
 	return &Lock{f, enforced}, nil

@@ -74,7 +74,7 @@ func (s *Store) findOtherFiles() {
 		s.setAside.add(path, "")
 	}
 	for _, path := range foreign {
-		s.log.Warn("recent spans: a file is not a part of the log and is skipped", "path", path)
+		s.log.Warn("recent spans: a file is not a part of the WAL and is skipped", "path", path)
 	}
 }
 

@@ -44,8 +44,9 @@ func TestLogOfAFullDisk(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	want := regexp.MustCompile(`^\S+ level=ERROR msg="recent spans: the log cannot be written, spans are refused" err=.*no space left.*
-\S+ level=INFO msg="recent spans: the log can be written again, spans are accepted"
+	want := regexp.MustCompile(`^\S+ level=ERROR ` +
+		`msg="recent spans: the WAL cannot be written, spans are refused" err=.*no space left.*
+\S+ level=INFO msg="recent spans: the WAL can be written again, spans are accepted"
 \S+ level=INFO msg="uploaded block" tenant=a block=\S+ spans=\d+ bytes=\d+ took=0s
 $`)
 	text, err := io.ReadAll(&out)

@@ -32,7 +32,7 @@ func newMetrics(s *Store, reg prometheus.Registerer) (*storeMetrics, error) {
 		refused:    counter("pushes_refused_total", "Pushes refused for want of room."),
 		sealed:     counter("blocks_sealed_total", "Heads sealed into blocks."),
 		uploaded:   counter("blocks_shipped_total", "Blocks sent to the bucket."),
-		replayLost: counter("replay_damage_total", "Damaged places in the log that a replay passed over."),
+		replayLost: counter("replay_damage_total", "Damaged places in the WAL that a replay passed over."),
 		lostBytes:  counter("lost_bytes_total", "Stored bytes of acknowledged spans that were damaged at the start."),
 		failed: metric.NewCounterVec(prometheus.CounterOpts{Namespace: "tempod", Subsystem: "recent", Name: "failures_total",
 			Help: "Cuts, seals and shipments that failed and will be tried again."}, []string{"step"}),

@@ -102,7 +102,7 @@ func (s *Store) planReplay() (*replayPlan, error) {
 			break
 		}
 		if err != nil {
-			return nil, fmt.Errorf("cut a log that does not fit into memory: %w", err)
+			return nil, fmt.Errorf("cut a WAL that does not fit into memory: %w", err)
 		}
 		cut := record{kind: recordCut, tenant: tenantID, id: id}
 		plan.cuts[tenantID], plan.added = append(plan.cuts[tenantID], cut), append(plan.added, cut)

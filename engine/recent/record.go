@@ -17,7 +17,7 @@ const (
 	recordCut  = 2
 )
 
-var errRecord = errors.New("log record of unknown form")
+var errRecord = errors.New("WAL record of unknown form")
 
 func appendPush(dst []byte, tenantID string, otlp []byte) []byte {
 	dst = appendString(append(dst, recordPush), tenantID)

@@ -40,7 +40,7 @@ func (s *Store) restore() error {
 		s.damaged = true
 		isNoted = s.noteLogDamage(damage.Damage, lastWrite) == nil
 		s.m.replayLost.Add(float64(len(damage.Damage)))
-		s.log.Error("recent spans: the log is damaged; the rest of it was restored", "err", err)
+		s.log.Error("recent spans: the WAL is damaged; the rest of it was restored", "err", err)
 	} else if err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ func (s *Store) restore() error {
 	}
 	segment, err := s.wal.Rotate()
 	if err != nil {
-		return fmt.Errorf("start a log segment: %w", err)
+		return fmt.Errorf("start a WAL segment: %w", err)
 	}
 	s.segment.Store(segment)
 	if s.cfg.BlockID == nil {
@@ -133,7 +133,7 @@ func (s *Store) loadBlock(tenantID, name string, done map[block.ID]*localBlock) 
 		return nil
 	case strings.HasSuffix(name, tmpSuffix) || isOrphan(dir) || s.cfg.BlockID != nil:
 		if err := os.RemoveAll(dir); err != nil {
-			s.log.Error("recent spans: a folder that is not needed cannot be removed and is skipped", "err", err)
+			s.log.Error("recent spans: a directory that is not needed cannot be removed and is skipped", "err", err)
 		}
 		return nil
 	case strings.HasSuffix(name, damagedSuffix):
@@ -191,7 +191,7 @@ func (s *Store) replay(rec []byte, plan *replayPlan, done map[block.ID]*localBlo
 	if err != nil {
 		s.damaged = true
 		s.m.replayLost.Inc()
-		s.log.Error("recent spans: a record of the log is not understood and left out", "err", err)
+		s.log.Error("recent spans: a WAL record is not understood and left out", "err", err)
 		return nil
 	}
 	t, err := s.tenant(r.tenant)

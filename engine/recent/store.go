@@ -392,9 +392,9 @@ func (s *Store) logWALState(ctx context.Context, err error) {
 	s.lastWrite.set(s.cfg.Now(), err)
 	switch {
 	case err != nil && s.walFailing.CompareAndSwap(false, true):
-		s.log.Error("recent spans: the log cannot be written, spans are refused", "err", err)
+		s.log.Error("recent spans: the WAL cannot be written, spans are refused", "err", err)
 	case err == nil && s.walFailing.Load() && s.walFailing.CompareAndSwap(true, false):
-		s.log.Info("recent spans: the log can be written again, spans are accepted")
+		s.log.Info("recent spans: the WAL can be written again, spans are accepted")
 	}
 }
 

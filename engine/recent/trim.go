@@ -15,7 +15,7 @@ func (s *Store) trimLog() error {
 	}
 	floor := s.oldestSegment()
 	if err := s.wal.RemoveBefore(floor); err != nil {
-		return fmt.Errorf("trim log: %w", err)
+		return fmt.Errorf("trim WAL: %w", err)
 	}
 	s.trimTimes(floor)
 	return nil

@@ -54,7 +54,7 @@ func (s *Store) WriteError() error {
 	}
 	_ = os.Remove(path)                                       // the next probe replaces one that remains
 	if pathErr, ok := errors.AsType[*os.PathError](err); ok { // callers need not learn the path
-		err = fmt.Errorf("write to its folder: %w", pathErr.Err)
+		err = fmt.Errorf("write to its directory: %w", pathErr.Err)
 	}
 	s.lastWrite.set(s.cfg.Now(), err)
 	return err

@@ -22,11 +22,11 @@ import (
 var (
 	// ErrFull is wrapped when the disk or a quota is full. Nothing that was
 	// acknowledged is lost, and appends work again when there is space.
-	ErrFull = errors.New("no space left for the log")
+	ErrFull = errors.New("no space left for the WAL")
 	// ErrClosed is returned after Close.
 	ErrClosed = errors.New("wal: log is closed")
 	// ErrTooLarge is wrapped when a record is larger than Options.MaxRecord.
-	ErrTooLarge = errors.New("record is too large for the log")
+	ErrTooLarge = errors.New("record is too large for the WAL")
 
 	errVersion = errors.New("segment has format version")
 )
@@ -126,7 +126,7 @@ func Open(dir string, o Options) (*Log, error) {
 		return nil, fmt.Errorf("wal: MaxRecord %d is above 1 GiB", o.MaxRecord)
 	}
 	if err := o.FS.MkdirAll(dir); err != nil {
-		return nil, explain("make folder", dir, err)
+		return nil, explain("make directory", dir, err)
 	}
 	lock, err := lockFolder(o.FS, dir)
 	if err != nil {
@@ -334,7 +334,7 @@ func (l *Log) write(g *group) error {
 	if fresh {
 		if err := l.opt.FS.SyncDir(l.dir); err != nil {
 			l.abandon(fresh)
-			return &syncError{explain("sync folder", l.dir, err)}
+			return &syncError{explain("sync directory", l.dir, err)}
 		}
 		l.segments = append(l.segments, segmentInfo{id: s.id})
 	}
@@ -431,7 +431,7 @@ func (l *Log) RemoveBefore(seg uint64) error {
 	if !removed {
 		return nil
 	}
-	return explain("sync folder", l.dir, l.opt.FS.SyncDir(l.dir))
+	return explain("sync directory", l.dir, l.opt.FS.SyncDir(l.dir))
 }
 
 func (l *Log) isClosed() bool {

@@ -356,7 +356,7 @@ func (r *replayer) copyTail(file File, name string, from, to int64) error {
 		_ = fs.Remove(r.log.path(torn[0]))
 		torn = torn[1:]
 	}
-	return explain("sync folder", r.log.dir, fs.SyncDir(r.log.dir))
+	return explain("sync directory", r.log.dir, fs.SyncDir(r.log.dir))
 }
 
 // resized records the new size of a segment after its tail was cut.

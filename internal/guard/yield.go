@@ -29,7 +29,7 @@ const (
 
 // repeated settles a request for a pod that has had a yes before. settled is false if it needs a new lease.
 func (g *Guard) repeated(ctx context.Context, r *rings, pod kube.PodState, yes Decision) (d Decision, settled bool) {
-	yields := Decision{Cause: Unsafe, Text: "its eviction was allowed, but another webhook or a disruption budget has " +
+	yields := Decision{Cause: Unsafe, Text: "its eviction was allowed, but another webhook or a PDB has " +
 		"refused it; other pods may go first for a minute or two"}
 	var left time.Duration
 	for _, l := range r.views[0].Probes().Leases {

@@ -105,7 +105,7 @@ func Refusal(err error) error {
 	e := &model.Error{Code: model.CodeRefused, Op: "lease", Err: err}
 	if errors.Is(err, ErrNoStore) {
 		e.Hint = "give all callers the same --lease-store etcd://HOST:PORT or consul://HOST:PORT, " +
-			"or --kube with permission to get, create and update leases"
+			"or --kube with RBAC permission to get, create and update leases"
 	}
 	return e
 }

@@ -31,12 +31,14 @@ func newCanStopCommand(f *factory) *cobra.Command {
 losing the owners it needs. All members are read, and every ring with one of the instances is checked. If they cannot, ringctl
 prints the reasons and the largest group of them that can stop, and exits with 1.
 
-Settings and readiness are read from the processes. A yes holds for every value of what could not be read.
-Where a setting of the product lets queries miss data during any stop, the yes comes with a warning and its remedy.
-With --strict, it is a no. If the remaining instances would pass a limit, that is a warning in either case.
+Settings and readiness are read from the processes. A stop is allowed only if it is safe for every value of
+what could not be read.
+Where a setting of the product lets queries miss data during any stop, ringctl allows the stop with a warning and
+its remedy; --strict refuses it. If the remaining instances would pass a limit, that is a warning in either case.
 
-The result is valid at this moment only. With --hold, a yes comes with a lease: other callers count the instances as stopped until
-it expires or is released, so two pipelines cannot both get a yes. If no lease can be taken, the exit code is 5.`,
+The result is valid at this moment only. With --hold, an allowed stop takes a lease: other callers count the instances
+as stopped until it expires or is released, so two pipelines cannot break a quorum together.
+If no lease can be taken, the exit code is 5.`,
 		Example: "  ringctl can-stop ingester-0\n  ringctl can-stop --ring ingester --zone zone-a\n  ringctl can-stop --ring ingester --zone zone-a --max 5 -o json\n" +
 			"  ringctl can-stop ingester-0 --hold 10m --reason upgrade\n  ringctl can-stop ingester-0 --release",
 		ValidArgsFunction: f.completeMembers,
@@ -49,7 +51,7 @@ it expires or is released, so two pipelines cannot both get a yes. If no lease c
 	c.Flags().StringSliceVar(&o.Zones, "zone", nil, "all instances in these `zones`")
 	c.Flags().IntVar(&o.Max, "max", 0, "stop at most this many together")
 	addStrictFlag(c, &o.Strict)
-	c.Flags().DurationVar(&o.lease.Duration, "hold", 0, "after a yes, hold a lease on the instances for this long")
+	c.Flags().DurationVar(&o.lease.Duration, "hold", 0, "if the stop is allowed, hold a lease for this long")
 	c.Flags().StringVar(&o.lease.Reason, "reason", "", "reason for the lease, which other callers see")
 	c.Flags().BoolVar(&o.release, "release", false, "release the holder's leases on the instances instead")
 	addHolderFlag(c, &o.lease.Holder)

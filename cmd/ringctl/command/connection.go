@@ -81,7 +81,8 @@ func (c *connection) addFlags(f *pflag.FlagSet) {
 	f.StringVar(&c.from, "from", "", "read the view of this `member` (gossip name or address) instead of the first that answers")
 	f.IntSliceVar(&c.httpPorts, "http-port", nil, "HTTP `ports` of the processes (default: those they publish, or the product's usual ones)")
 	f.BoolVar(&c.assumeReady, "assume-ready", false, "count an instance whose readiness cannot be read as ready if its gossip node responds")
-	f.StringVar(&c.leaseStore, "lease-store", "", "`URL` of the store of leases: etcd://HOST:PORT or consul://HOST:PORT (default: the cluster's own)")
+	f.StringVar(&c.leaseStore, "lease-store", "",
+		"`URL` of the lease store: etcd://HOST:PORT or consul://HOST:PORT (default: the cluster's own)")
 	f.StringVar(&c.kafkaConfig, "kafka-config", "", "`file` with the keys of ingest.kafka, to read Tempo's offsets from here")
 }
 

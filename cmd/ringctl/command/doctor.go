@@ -133,7 +133,7 @@ func (o *doctorOptions) readSpanLog(ctx context.Context, s *model.Snapshot) *rin
 	}
 	l, err := cl.SpanLog(ctx, s)
 	if err != nil {
-		o.out.message("the consumers of Kafka were not checked: %v", err)
+		o.out.message("the Kafka consumers were not checked: %v", err)
 	}
 	return l
 }

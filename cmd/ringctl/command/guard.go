@@ -57,7 +57,7 @@ The subcommands run on your machine, with --kube.`,
 	flags.StringVar((*string)(&o.ScaleDowns), "scale-downs", string(guard.Ignoring),
 		"`mode` for draining the pods that a StatefulSet no longer wants: ignore, report or enforce")
 	flags.StringVar((*string)(&o.Flushes), "flushes", string(guard.Ignoring),
-		"`mode` for uploading the data of a pod without a lasting volume before it stops: ignore, report or enforce")
+		"`mode` for uploading the data of a pod without a persistent volume before it stops: ignore, report or enforce")
 	flags.StringVar(&o.listen, "listen", ":9443", "`address` of the webhook, whose path is /evictions")
 	flags.StringVar(&o.metrics, "metrics-listen", ":9946", "`address` of /metrics and /ready")
 	flags.StringVar(&o.cert, "webhook-cert", "", "`file` with the certificate of the webhook")

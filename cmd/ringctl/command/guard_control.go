@@ -110,7 +110,7 @@ func guardPlanDocument(p *guard.Plan) *render.Document {
 func newGuardSwitchCommands(f *factory) []*cobra.Command {
 	commands := []*cobra.Command{{
 		Use:   "pause",
-		Short: "Let the guard start no further stop",
+		Short: "Pause rollouts and scale-downs",
 		Long: `Pause the rollouts and scale-downs in the namespace. Pods that are shutting down finish. The guard goes on
 refusing unsafe evictions, and holds the pods that a scale-down or, with deletions=enforce, a rolling update would
 delete.`,
@@ -119,7 +119,7 @@ delete.`,
 		},
 	}, {
 		Use:   "resume",
-		Short: "Let a paused guard go on",
+		Short: "Resume rollouts and scale-downs",
 		Long:  "End a pause. The guard continues where it stood, within half a minute.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			return f.pauseGuard(c.Context(), "", "the guard goes on; ringctl status shows its progress")
@@ -176,7 +176,7 @@ func (f *factory) guardedNamespace() (*kube.Cluster, error) {
 		return cluster, err
 	}
 	if f.env.Getenv("KUBERNETES_SERVICE_HOST") == "" {
-		return nil, usageError("this command needs --kube with the namespace of the guard")
+		return nil, usageError("this command needs --kube with the guard's namespace")
 	}
 	inside, err := f.openInside()
 	if err != nil {

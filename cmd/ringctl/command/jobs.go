@@ -42,7 +42,7 @@ product allows that, until queries read its data from blocks. Otherwise it is to
 ring; Mimir and Cortex add that step only with --leave. For a live-store, the partition is drained with all its owners.
 The command can be interrupted and repeated, and --undo takes it back.
 
-An ingester of Tempo 2 or Cortex that has left the ring serves nothing until it restarts, and --undo cannot change that.
+A Tempo 2 or Cortex ingester that has left the ring serves nothing until it restarts, and --undo cannot change that.
 
 The exit code is 0 when the instance can stop, and 1 if it is drained but its process is still needed. On Cortex without
 --leave, it is 1 as soon as the ingester is read-only.`,
@@ -64,7 +64,7 @@ The exit code is 0 when the instance can stop, and 1 if it is drained but its pr
 		},
 	}
 	c.Flags().BoolVar(&undo, "undo", false, "let the instance receive writes again")
-	c.Flags().BoolVar(&leave, "leave", false, "also make an ingester of Mimir or Cortex upload its data and leave")
+	c.Flags().BoolVar(&leave, "leave", false, "also make a Mimir or Cortex ingester upload its data and leave")
 	o.addFlags(c)
 	return withRules(c, unused("from"), unusedWith("max", "dry-run"), unusedWith("leave", "undo"))
 }

@@ -12,7 +12,7 @@ import (
 
 // addHolderFlag adds the flag of commands that take a lease.
 func addHolderFlag(c *cobra.Command, holder *string) {
-	c.Flags().StringVar(holder, "holder", "", "`name` of the holder of the lease (default: USER@HOST)")
+	c.Flags().StringVar(holder, "holder", "", "`name` of the lease holder (default: USER@HOST)")
 }
 
 // keepLease renews a lease until release is called. It takes the results of the request for the lease: if the cluster

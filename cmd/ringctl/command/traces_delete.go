@@ -33,7 +33,7 @@ func newTracesDeleteCommand(f *factory) *cobra.Command {
 	o := tracesDeleteOptions{traceOptions: traceOptions{factory: f}}
 	c := &cobra.Command{
 		Use:   "delete QUERY|TRACE_ID...",
-		Short: "Delete traces of tempod for good",
+		Short: "Delete traces from tempod for good",
 		Long: `Delete the traces with some IDs, or all that match a TraceQL query. Pins do not protect them.
 A query covers its time range, or with --all everything that is stored.
 
@@ -217,7 +217,7 @@ func newTracesDeletionsCommand(f *factory) *cobra.Command {
 	o := traceOptions{factory: f}
 	c := &cobra.Command{
 		Use:   "deletions",
-		Short: "List the deletions of tempod and their states",
+		Short: "List tempod's deletions and their states",
 		Long: `List the deletions of a tenant. Queries leave out their traces in every state.
 
   waiting     no backend worker has examined the blocks yet

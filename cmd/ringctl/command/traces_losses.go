@@ -13,7 +13,7 @@ func newTracesLossesCommand(f *factory) *cobra.Command {
 	o := traceOptions{factory: f}
 	c := &cobra.Command{
 		Use:   "losses",
-		Short: "List the spans that damaged disks of tempod have lost",
+		Short: "List the spans that damaged tempod disks have lost",
 		Long: `List the replicas that have lost spans which no other replica has. Queries about the time between FROM and TO
 fail or are marked as partial, for every tenant, until you accept the loss with 'ringctl traces accept-loss'.`,
 		Example: "  ringctl traces losses",
@@ -42,7 +42,7 @@ func newTracesAcceptLossCommand(f *factory) *cobra.Command {
 	o, reason := traceOptions{factory: f}, ""
 	c := &cobra.Command{
 		Use:   "accept-loss INSTANCE",
-		Short: "Accept that a replica of tempod has lost spans",
+		Short: "Accept that a tempod replica has lost spans",
 		Long: `Accept the loss that 'ringctl traces losses' shows for an instance. Queries about its time succeed again,
 without the lost spans and without a notice. This cannot be undone.
 --token-file must hold the token of tempod's ring_admin.token_file, or one with admin access to all tenants.`,

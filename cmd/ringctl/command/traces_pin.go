@@ -12,7 +12,7 @@ import (
 func newTracesPinCommand(f *factory) *cobra.Command {
 	return withPinChange(f, true, &cobra.Command{
 		Use:   "pin TRACE_ID...",
-		Short: "Keep traces of tempod beyond the retention",
+		Short: "Keep traces in tempod beyond the retention",
 		Long: `Keep traces beyond the retention and the size limit, with spans that arrive later. Lookups by ID return a pinned trace at any
 time; searches and metrics cover it only within the retention. --token-file must hold an admin token.`,
 		Example: `  ringctl traces pin 2f3e0cee77ae5dc9c17ade3689eb2e54 --reason "incident 42"`,
@@ -67,7 +67,7 @@ func newTracesPinsCommand(f *factory) *cobra.Command {
 	o := traceOptions{factory: f}
 	c := &cobra.Command{
 		Use:     "pins",
-		Short:   "List the pinned traces of tempod",
+		Short:   "List tempod's pinned traces",
 		Example: "  ringctl traces pins --tenant team-a",
 		RunE: func(c *cobra.Command, _ []string) error {
 			api, err := o.api(c.Context())

@@ -10,7 +10,7 @@ deletions: ignore
 rollouts: ignore
 # Drain the pods that a StatefulSet no longer wants, and then delete them: ignore, report or enforce.
 scaleDowns: ignore
-# Let a pod without a lasting volume upload its recent data before it stops: ignore, report or enforce.
+# Let a pod without a persistent volume upload its recent data before it stops: ignore, report or enforce.
 flushes: ignore
 # The port at which the API server calls the pods. The firewall of a private GKE cluster admits only 443 and 10250.
 webhookPort: 9443

@@ -41,7 +41,7 @@ var _ bucket.Bucket = (*Bucket)(nil)
 // unfinished files older than a day.
 func Open(root string) (*Bucket, error) {
 	if root == "" {
-		return nil, errors.New("local bucket: no folder configured")
+		return nil, errors.New("local bucket: no directory configured")
 	}
 	root, err := filepath.Abs(root)
 	if err == nil {
@@ -110,7 +110,7 @@ func (b *Bucket) wrapError(op, name string, err error) error {
 	case errors.Is(err, fs.ErrPermission):
 		err = fmt.Errorf("%w: %w", bucket.ErrDenied, err)
 	}
-	return fmt.Errorf("%s %q in folder %s: %w", op, name, b.root, err)
+	return fmt.Errorf("%s %q in directory %s: %w", op, name, b.root, err)
 }
 
 // Put implements bucket.Bucket.
@@ -360,7 +360,7 @@ func (b *Bucket) walk(ctx context.Context, folder, prefix string, f func(bucket.
 
 // errLink is the reason for which a listing does not enter a symbolic link. What is listed is merged and deleted in
 // time, and a link may lead to the data of someone else.
-var errLink = errors.New("it is a symbolic link; put the file or folder in its place, or mount it there")
+var errLink = errors.New("it is a symbolic link; put the file or directory in its place, or mount it there")
 
 // listUnreadable lists [bucket.Unreadable] for a link, or for a folder that belongs to another user, such as
 // lost+found. Leaving it out would turn the objects in it into objects that do not exist.

@@ -84,7 +84,7 @@ func (e *Engine) openDiskCache() (*rangecache.Disk, error) {
 	dir := cmp.Or(c.Path, filepath.Join(e.cfg.Storage.Trace.WAL.Path, "block-cache"))
 	disk, err := rangecache.OpenDisk(dir, c.MaxBytes, e.log, e.reg)
 	if diskspace.IsFull(err) {
-		e.log.Warn("no space for the folder of the disk cache; running without it until the next start", "err", err)
+		e.log.Warn("no space for the disk cache directory; running without it until the next start", "err", err)
 		return nil, nil
 	}
 	if err != nil {

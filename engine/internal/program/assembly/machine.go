@@ -30,7 +30,8 @@ func (e *Engine) checkMachine() error {
 			return err
 		}
 		if folder.NoLocks {
-			e.log.Warn("the file system has no locks, so nothing keeps a second tempod from damaging this folder", "path", dir)
+			e.log.Warn("the file system has no locks, so nothing keeps a second tempod from damaging this directory",
+				"path", dir)
 		}
 		if folder.IgnoresCase && e.cfg.MultiTenant {
 			e.folders.Add(filepath.Join(dir, "blocks"))
@@ -43,7 +44,7 @@ func (e *Engine) checkMachine() error {
 	folder, err := machine.Probe(root, false)
 	writers := []string{config.TargetIngester, config.TargetLiveStore, config.TargetBuilder, config.TargetWorker}
 	if err != nil && slices.ContainsFunc(writers, e.cfg.Has) { // it may serve an archive, and loses no span
-		e.log.Error("the bucket cannot be written: new spans stay in the write-ahead log, and nothing is merged or deleted",
+		e.log.Error("the bucket cannot be written: new spans stay in the WAL, and nothing is merged or deleted",
 			"err", err)
 	}
 	if folder.IgnoresCase && e.cfg.MultiTenant {

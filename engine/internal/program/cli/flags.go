@@ -86,7 +86,7 @@ func (o *options) flags(c *config.Config) *flag.FlagSet {
 	fs.StringVar(&o.healthURL, "health.url", o.healthURL, "`URL` for --health")
 	fs.BoolVar(&o.version, "version", o.version, "print the version and exit")
 	fs.BoolVar(&o.stdinEOF, "stop-on-stdin-eof", o.stdinEOF, "shut down when standard input is closed, for programs that start tempod")
-	fs.StringVar(&o.dataDir, "data.dir", o.dataDir, "keep write-ahead log, blocks and tokens under `DIR`")
+	fs.StringVar(&o.dataDir, "data.dir", o.dataDir, "keep WAL, blocks and tokens under `DIR`")
 	fs.StringVar(&o.target, "target", o.target, "run these components: a comma-separated `LIST` of "+strings.Join(config.Targets(), ", "))
 	bindFlags(fs, c)
 	bindTempoFlags(fs, c)

@@ -165,12 +165,14 @@ func hint(err error) string {
 	case errors.Is(err, syscall.EADDRINUSE):
 		return "hint: another program uses this port; stop it, or choose another port (0 for any free one), see tempod --help\n"
 	case errors.Is(err, folderlock.ErrInUse):
-		return "hint: another tempod uses this folder; stop it, or choose another folder with --data.dir or storage.trace.wal.path\n"
+		return "hint: another tempod uses this directory; stop it, or choose another " +
+			"with --data.dir or storage.trace.wal.path\n"
 	case errors.Is(err, os.ErrPermission):
-		return "hint: tempod needs to read and write everything in its data folder; after a start as another user, " +
+		return "hint: tempod needs to read and write everything in its data directory; after a start as another user, " +
 			"hand it back with chown -R; see --data.dir and storage.trace\n"
 	case errors.Is(err, syscall.EROFS):
-		return "hint: this folder is read-only; mount a volume there, or choose another with --data.dir or storage.trace\n"
+		return "hint: this directory is read-only; mount a volume there, or choose another " +
+			"with --data.dir or storage.trace\n"
 	case errors.Is(err, syscall.ELOOP):
 		return "hint: this file is a symbolic link, which tempod does not follow; put the file itself there\n"
 	case errors.Is(err, errors.ErrUnsupported):

@@ -18,7 +18,7 @@ type ReadsConfig struct {
 type DiskCacheConfig struct {
 	// MaxBytes is the size of a querier's cache of object storage on local disk; 0 disables it.
 	MaxBytes int64 `yaml:"max_bytes"`
-	// Path is the folder of the disk cache; empty: block-cache in wal.path.
+	// Path is the directory of the disk cache; empty: block-cache in wal.path.
 	Path string `yaml:"path"`
 }
 
@@ -28,7 +28,8 @@ func (c *BucketConfig) Hedging() bucket.Hedging {
 }
 
 // NotShareable explains why blocks in a local folder are not hidden from Tempo.
-const NotShareable = "needs the backend s3, gcs or azure: in a local folder, Tempo deletes tenants without blocks of its own"
+const NotShareable = "needs the backend s3, gcs or azure: in a local directory, " +
+	"Tempo deletes tenants without blocks of its own"
 
 func (p *problems) reads(c *Config) {
 	t := &c.Storage.Trace

@@ -44,7 +44,8 @@ func (c *Config) Validate() error {
 	p.oneOf("distributor.write_path", c.Distributor.WritePath, PathReplicated, PathPartitions, PathKafka)
 	p.oneOf("distributor.carrier", c.Distributor.Carrier, "direct")
 	p.check(c.Distributor.Receivers.MaxMessageBytes >= 1<<10 && c.Distributor.Receivers.MaxMessageBytes <= maxMessageBytes,
-		"distributor.receivers.max_message_bytes is %d; %d to %d, which fits a record of a replica's log", c.Distributor.Receivers.MaxMessageBytes, 1<<10, maxMessageBytes)
+		"distributor.receivers.max_message_bytes is %d; %d to %d, which fits a WAL record",
+		c.Distributor.Receivers.MaxMessageBytes, 1<<10, maxMessageBytes)
 	for _, e := range Listeners(c) {
 		p.endpoint("distributor.receivers: the endpoint of "+e.Protocol, e.Address)
 		p.listenerTLS("distributor.receivers: tls of "+e.Protocol, e.Certificates)

@@ -73,7 +73,7 @@ type Handler struct {
 func New(cfg Config) (*Handler, error) {
 	templates, err := template.New("").Funcs(functions).ParseFS(templateFiles, "web/*.html")
 	if err != nil {
-		return nil, fmt.Errorf("read the templates of the page: %w", err)
+		return nil, fmt.Errorf("read the web UI's templates: %w", err)
 	}
 	return &Handler{cfg, templates}, nil
 }

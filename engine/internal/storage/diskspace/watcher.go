@@ -62,7 +62,7 @@ func NewWatcher(d *Disk, holds, advice string, log *slog.Logger, reg prometheus.
 		options := prometheus.GaugeOpts{Name: name, Help: help, ConstLabels: prometheus.Labels{"holds": holds}}
 		reg.MustRegister(prometheus.NewGaugeFunc(options, func() float64 { return value(w.Outlook()) }))
 	}
-	gauge("tempod_disk_size_bytes", "Size of the file system that holds the write-ahead log, the blocks or both.",
+	gauge("tempod_disk_size_bytes", "Size of the file system that holds the WAL, the blocks or both.",
 		func(o *Outlook) float64 { return float64(o.Size.Bytes) })
 	gauge("tempod_disk_free_bytes", "Free space of a file system that tempod writes to, including the reserve.",
 		func(o *Outlook) float64 { return float64(o.Free.Bytes) })

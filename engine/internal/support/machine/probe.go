@@ -40,7 +40,7 @@ func Probe(dir string, log bool) (f Folder, err error) {
 	if err == nil || errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
 		return f, nil
 	}
-	return f, fmt.Errorf("folder %s cannot be used: %w", dir, err)
+	return f, fmt.Errorf("directory %s cannot be used: %w", dir, err)
 }
 
 func (f *Folder) tryCalls(dir string, log bool) error {

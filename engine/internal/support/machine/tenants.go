@@ -54,7 +54,7 @@ func (t *TenantFolders) check(id string, claim bool) error {
 	}
 	for _, dir := range t.dirs {
 		if err := os.MkdirAll(filepath.Join(dir, id), 0o700); err != nil {
-			return fmt.Errorf("create the folder of tenant %s: %w", id, err)
+			return fmt.Errorf("create the directory of tenant %s: %w", id, err)
 		}
 	}
 	if err := t.checkListed(id); err != nil { // another spelling may have come first after all
@@ -73,7 +73,7 @@ func (t *TenantFolders) checkListed(id string) error {
 		existed := exists()
 		names, err := namesIn(dir)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("look for the folder of tenant %s: %w", id, err)
+			return fmt.Errorf("look for the directory of tenant %s: %w", id, err)
 		}
 		for _, name := range names {
 			if name != id && strings.EqualFold(name, id) {
@@ -107,8 +107,8 @@ func CheckLinks(root string) error {
 		path := filepath.Join(root, e.Name())
 		names, _ := namesIn(path) // the catalog reports a link that leads nowhere
 		if slices.ContainsFunc(names, func(name string) bool { return uuid.Validate(name) == nil }) {
-			return fmt.Errorf("the folder of a tenant, %s, is a symbolic link, which tempod does not follow within the "+
-				"bucket; move the folder there, or mount it there", path)
+			return fmt.Errorf("the directory of a tenant, %s, is a symbolic link, which tempod does not follow within the "+
+				"bucket; move the directory there, or mount it there", path)
 		}
 	}
 	return nil

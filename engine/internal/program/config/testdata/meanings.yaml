@@ -32,8 +32,8 @@ security.Config:
   cipher_suites: &suites The accepted cipher suites, separated by commas.
 config.MemoryConfig:
   limit: Soft memory limit of the process, unless GOMEMLIMIT is set; with 0, automemlimit_enabled decides.
-  automemlimit_enabled: Derive the soft memory limit from that of the control group.
-  automemlimit_ratio: The share of the control group's limit that becomes the soft limit.
+  automemlimit_enabled: Derive the soft memory limit from the cgroup's limit.
+  automemlimit_ratio: The share of the cgroup's limit that becomes the soft limit.
 config.EndpointConfig:
   endpoint: The host:port to listen on; the host auto is all interfaces in a cluster, otherwise loopback.
 receiver.CORS:
