@@ -220,7 +220,7 @@ func TestRingctlForgetsAtDskit(t *testing.T) {
 	}
 }
 
-// TestNightShift plays docs/recipes/night-shift.md on the ring of a Tempo cluster whose ingesters run dskit: a zone
+// TestNightShift plays docs/recipes/forget.md on the ring of a Tempo cluster whose ingesters run dskit: a zone
 // fails, one of its
 // two ingesters returns, and the other is forgotten.
 func TestNightShift(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// TestQuickstart runs the first commands of docs/recipes/tempod.md: tempod without configuration, and ringctl
+// TestQuickstart runs the first commands of docs/recipes/install.md: tempod without configuration, and ringctl
 // without flags. It uses
 // a network namespace, in which the default ports are free.
 func TestQuickstart(t *testing.T) {
@@ -42,9 +42,9 @@ for i in $(seq 300); do grep -q '^tempod ready' ready && break; sleep 0.1; done
 	}
 }
 
-// TestQuickstartIsDocumented checks that docs/recipes/tempod.md contains the commands of TestQuickstart.
+// TestQuickstartIsDocumented checks that docs/recipes/install.md contains the commands of TestQuickstart.
 func TestQuickstartIsDocumented(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join(repository, "docs", "recipes", "tempod.md"))
+	page, err := os.ReadFile(filepath.Join(repository, "docs", "recipes", "install.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

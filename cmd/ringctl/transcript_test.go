@@ -115,28 +115,30 @@ var block = regexp.MustCompile("(?s)<!-- block ([a-z-]+) -->\n```console\n(.*?)`
 
 func cmdCompareBlocks(ts *testscript.TestScript, _ bool, args []string) {
 	tr := transcriptOf(ts)
-	file := filepath.Join(repository, filepath.FromSlash(args[0]))
-	raw, err := os.ReadFile(file)
-	ts.Check(err)
 	seen := map[string]bool{}
-	updated := block.ReplaceAllStringFunc(string(raw), func(old string) string {
-		m := block.FindStringSubmatch(old)
-		seen[m[1]] = true
-		if tr.blocks[m[1]] != m[2] && os.Getenv("UPDATE") == "" {
-			ts.Fatalf("%s: block %s differs from the output (UPDATE=1 rewrites it):\n%s", args[0], m[1], tr.blocks[m[1]])
+	for _, name := range args {
+		file := filepath.Join(repository, filepath.FromSlash(name))
+		raw, err := os.ReadFile(file)
+		ts.Check(err)
+		updated := block.ReplaceAllStringFunc(string(raw), func(old string) string {
+			m := block.FindStringSubmatch(old)
+			seen[m[1]] = true
+			if tr.blocks[m[1]] != m[2] && os.Getenv("UPDATE") == "" {
+				ts.Fatalf("%s: block %s differs from the output (UPDATE=1 rewrites it):\n%s", name, m[1], tr.blocks[m[1]])
+			}
+			return "<!-- block " + m[1] + " -->\n```console\n" + tr.blocks[m[1]] + "```"
+		})
+		if os.Getenv("UPDATE") != "" {
+			ts.Check(os.WriteFile(file, []byte(updated), 0o644))
 		}
-		return "<!-- block " + m[1] + " -->\n```console\n" + tr.blocks[m[1]] + "```"
-	})
+	}
 	for name := range tr.blocks {
 		if !seen[name] {
-			ts.Fatalf("%s has no block %s", args[0], name)
+			ts.Fatalf("%s has no block %s", args, name)
 		}
 	}
 	if len(seen) != len(tr.blocks) {
-		ts.Fatalf("%s has %d blocks, the script %d", args[0], len(seen), len(tr.blocks))
-	}
-	if os.Getenv("UPDATE") != "" {
-		ts.Check(os.WriteFile(file, []byte(updated), 0o644))
+		ts.Fatalf("%s has %d blocks, the script %d", args, len(seen), len(tr.blocks))
 	}
 }
 

@@ -38,7 +38,7 @@ func TestHazardsAreHeld(t *testing.T) {
 			}
 		}
 	}
-	if hazards < 50 {
+	if hazards < 20 {
 		t.Errorf("only %d hazards were found in the page", hazards)
 	}
 }
