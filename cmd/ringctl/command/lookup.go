@@ -38,7 +38,7 @@ and whether it can be written and read now. The exit code is 1 if it cannot.
 --key looks up any 32-bit key instead. A tenant with a shard size uses only a part of the ring. tempod reports that size;
 for other products, pass --shard-size.
 
---find asks the ingesters and live-stores of tempod where the trace is now, which differs after changes of the rings. It finds
+--find asks tempod's ingesters and live-stores where the trace is now, which differs after ring changes. It finds
 them in their rings and uses the HTTP ports of their pods or --http-port. With --http, it asks these processes instead. Spans that are
 only in blocks are not listed.`,
 		Example: "  ringctl lookup 2f3e0cee77ae5dc9c17ade3689eb2e54\n  ringctl lookup 2f3e0cee77ae5dc9c17ade3689eb2e54 --tenant team-a --shard-size 3\n  ringctl lookup --key 0xdeadbeef -o json\n  ringctl --kube tracing lookup 2f3e0cee77ae5dc9c17ade3689eb2e54 --find",
