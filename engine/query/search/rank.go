@@ -163,6 +163,9 @@ func (r *ranking) order() Order { return cmp.Or(r.p.req.Order, Newest) }
 // EarliestStart lets the planner skip old segments.
 func (r *ranking) EarliestStart() (int64, bool) { return -r.worst(), r.order() == Newest }
 
+// LeastDuration lets the planner skip segments without a long trace.
+func (r *ranking) LeastDuration() (int64, bool) { return -r.worst(), r.order() == Slowest }
+
 // Best implements dedup.Ranker.
 func (r *ranking) Best() (ids []trace.ID) {
 	for _, t := range r.best {

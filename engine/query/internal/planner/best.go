@@ -39,7 +39,7 @@ const sizeTimes = 40
 type sharedTimes struct {
 	timed
 	matches bool
-	tooOld  bool // a part lies in a segment that was skipped
+	skipped bool // a part lies in a segment that was skipped
 }
 
 // Best offers every trace that passes the filter to a ranker once, and returns the best ones. The filter must be at
@@ -50,7 +50,7 @@ type sharedTimes struct {
 // filter is exact, some of the best may not match, and the caller must then search again.
 //
 // A ranker that prefers late starts gets the newest segments first, and none that ends before its earliest start: a
-// trace with a part there starts even earlier.
+// trace with a part there starts even earlier. One that prefers long traces gets none whose traces are all too short.
 //
 // read holds the traces of each scanned segment that has a match or a shared trace, and nil for the others.
 func Best[T Timed](
@@ -59,17 +59,13 @@ func Best[T Timed](
 	if err := budget.FromContext(ctx).Take(sizeTimes * int64(sharedTraces)); err != nil {
 		return nil, nil, err
 	}
-	order, pace, isTooOld := rankingOrder(segments, r)
+	plan, err := scheduleFor(ctx, r, segments, sharedTraces, run)
+	if err != nil {
+		return nil, nil, err
+	}
 	needs := c.needs()
 	needs.Traces = true
 	needs.Add(columnar.ScopeTrace, columnar.KeyTraceStart, columnar.KeyTraceEnd)
-	ctx, end := readplan.Begin(ctx, pace, needs, func() (steps []readplan.Step) {
-		for _, i := range order {
-			steps = append(steps, readplan.Step{Segment: segments[i].Data})
-		}
-		return steps
-	})
-	defer end()
 	var mu sync.Mutex
 	shared := make([]sharedTimes, sharedTraces)
 	addPart := func(index int, part timed, matches bool) {
@@ -81,27 +77,39 @@ func Best[T Timed](
 	}
 	read = make([]*columnar.Traces, len(segments))
 	wanted := func(i int) bool {
-		if !isTooOld(segments[i].Data.Info()) {
+		if !plan.skips(i) {
 			return true
 		}
 		mu.Lock()
 		defer mu.Unlock()
 		for _, t := range segments[i].Shared {
-			shared[t.Index].tooOld = shared[t.Index].tooOld || segments[i].isLive(t.Number)
+			shared[t.Index].skipped = shared[t.Index].skipped || segments[i].isLive(t.Number)
 		}
 		return false
 	}
-	inOrder := func(n int, f func(int) error) error { return run(n, func(k int) error { return f(order[k]) }) }
-	err = scanEach(ctx, segments, inOrder, wanted, func(i int, s *eval.Scan) (err error) {
-		read[i], err = offerSegment(s, c, segments[i].Shared, r, addPart)
-		return err
-	})
-	if err != nil {
-		return nil, nil, err
+	for _, round := range plan.rounds {
+		order := slices.DeleteFunc(round, func(i int) bool { return !wanted(i) })
+		ahead, end := readplan.Begin(ctx, plan.pace, needs, func() (steps []readplan.Step) {
+			for _, i := range order {
+				steps = append(steps, readplan.Step{Segment: segments[i].Data})
+			}
+			return steps
+		})
+		inOrder := func(_ int, f func(int) error) error {
+			defer end()
+			return run(len(order), func(k int) error { return f(order[k]) })
+		}
+		err = scanEach(ahead, segments, inOrder, wanted, func(i int, s *eval.Scan) (err error) {
+			read[i], err = offerSegment(s, c, segments[i].Shared, r, addPart)
+			return err
+		})
+		if err != nil {
+			return nil, nil, err
+		}
 	}
 	var whole []T
 	for _, t := range shared {
-		if t.matches && !t.tooOld {
+		if t.matches && !t.skipped {
 			whole = append(whole, T(t.timed))
 		}
 	}
@@ -109,22 +117,35 @@ func Best[T Timed](
 	return r.Best(), read, nil
 }
 
-// rankingOrder returns the indexes of the segments in the order for a ranker, and a test for those that it can skip.
-func rankingOrder(segments []Segment, ranker any) (order []int, _ readplan.Pace, isTooOld func(*columnar.Info) bool) {
-	r, ok := ranker.(newestRanker)
-	if ok {
-		_, ok = r.EarliestStart()
-	}
-	if ok {
-		return slices.Collect(newestFirst(segments)), readplan.UntilDone, func(info *columnar.Info) bool {
-			earliest, _ := r.EarliestStart()
-			return info.Start > 0 && info.End < earliest // a span without a start does not make its trace older
+// schedule lists the indexes of segments in the order for a ranker. Each round has its own read plan.
+type schedule struct {
+	rounds [][]int
+	pace   readplan.Pace
+	// skips reports whether no trace with a part in a segment can still be among the best.
+	skips func(i int) bool
+}
+
+func scheduleFor(ctx context.Context, ranker any, segments []Segment, sharedTraces int, run Runner) (schedule, error) {
+	if r, ok := ranker.(newestRanker); ok {
+		if _, prefers := r.EarliestStart(); prefers {
+			return schedule{[][]int{slices.Collect(newestFirst(segments))}, readplan.UntilDone, func(i int) bool {
+				earliest, _ := r.EarliestStart()
+				info := segments[i].Data.Info()
+				return info.Start > 0 && info.End < earliest // a span without a start does not make its trace older
+			}}, nil
 		}
 	}
+	if r, ok := ranker.(slowestRanker); ok {
+		if _, prefers := r.LeastDuration(); prefers {
+			longest, err := longestTraces(ctx, segments, sharedTraces, run)
+			return slowestFirst(longest, r), err
+		}
+	}
+	var order []int
 	for i := range segments { // the stored order joins the most reads
 		order = append(order, i)
 	}
-	return order, readplan.All, func(*columnar.Info) bool { return false }
+	return schedule{[][]int{order}, readplan.All, func(int) bool { return false }}, nil
 }
 
 // isLive reports whether a shared trace has a row that counts.
