@@ -32,7 +32,7 @@ func TraceOrigins(o *explore.Origins, l TraceLayout) *render.Document {
 	return d
 }
 
-// TraceMap shows who calls whom as a tree.
+// TraceMap draws the calls between services as a tree.
 func TraceMap(m *explore.Neighbourhood, l TraceLayout) *render.Document {
 	t := &render.Table{Columns: []render.Column{{Title: "SERVICE"}, {Title: "CALLER", Wide: true},
 		{Title: "CALLS", Right: true}, {Title: "FAILED", Right: true}, durations("MEDIAN"), {Title: "ROLE"}}}

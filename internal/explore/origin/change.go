@@ -21,7 +21,7 @@ type run struct {
 	evidence float64
 }
 
-// tally has the running sums of trials and hits.
+// tally holds the running sums of trials and hits.
 type tally struct{ trials, hits []int }
 
 func newTally(n int, element func(i int) (trials, hits int)) tally {

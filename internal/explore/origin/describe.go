@@ -115,7 +115,7 @@ func some(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// Evidence returns the sentences that follow the summary: when, how often, and who suffers.
+// Evidence returns the sentences that follow the summary: the time, the counts and the victims.
 func (f *Finding) Evidence(clock func(time.Time) string) string {
 	noun := "sampled traces"
 	if f.Counted != "" {

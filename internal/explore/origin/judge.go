@@ -41,6 +41,9 @@ func (m measures) changes(r Request) (found []Finding) {
 		if best != nil {
 			f := best.finding(o)
 			f.Score = math.Sqrt(2*best.evidence) * bestEffect
+			if o.kind.isDelay() {
+				f.delay = shareAbove(best.during, best.bound) * (f.After.Value - f.Before.Value) * best.spansPerTrace()
+			}
 			if o.kind == Way {
 				f.leaning = m.strain(o.caller, o, f.window) - m.strain(o.service, o, f.window)
 			}
@@ -158,6 +161,10 @@ func (c *change) effectOfCalls() float64 {
 	return max(math.Log((now+1)/(usual+1)), logFactor(fast, slow))
 }
 
+func (c *change) spansPerTrace() float64 {
+	return median(c.affected, func(o observation) float64 { return float64(o.spans) })
+}
+
 func (c *change) effectOfDelay(kind Kind, share float64) float64 {
 	usual, high := median(c.before, observation.value), quantile(c.before, 0.9, observation.value)
 	now := median(c.affected, observation.value)
@@ -165,7 +172,7 @@ func (c *change) effectOfDelay(kind Kind, share float64) float64 {
 		zero := quantile(c.before, 0, observation.value) - leastDelay
 		usual, high, now = usual-zero, high-zero, now-zero
 	}
-	added := (now - usual) * median(c.affected, func(o observation) float64 { return float64(o.spans) })
+	added := (now - usual) * c.spansPerTrace()
 	// felt is the delay of an average request, as a share of its usual duration.
 	felt := share * added / max(median(c.before, entrySeconds), 1e-6)
 	var needed float64
@@ -176,6 +183,8 @@ func (c *change) effectOfDelay(kind Kind, share float64) float64 {
 		needed = someEvidence
 	case now >= 5*usual && now >= 2*high && (felt >= 0.25 || share*added >= 2*leastDelay):
 		needed = clearEvidence
+	case now >= 2*high && added >= 10*leastDelay && felt >= 0.25 && share >= 0.75:
+		needed = clearEvidence // a short quiet time cannot give the evidence of the next case
 	case now >= 1.5*usual && felt >= 0.25 && share >= 0.75:
 		needed = 2 * strongEvidence
 	default:

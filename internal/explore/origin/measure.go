@@ -31,7 +31,7 @@ type observation struct {
 
 func (o observation) value() float64 { return o.sum / float64(o.spans) }
 
-// measures has the observations of each owner in the order of time.
+// measures lists the observations of each owner in the order of time.
 type measures map[owner][]observation
 
 func (m measures) add(o owner, t *Trace, s *span, value float64) {
@@ -61,7 +61,7 @@ func siteOf(s *span) callSite {
 	return site
 }
 
-// callees has the service that was seen to serve the calls of a site, or "" if there are several. It tells a call
+// callees names the service that was seen to serve the calls of a site, or "" if there are several. It tells a call
 // whose server span is missing from one to a database.
 type callees map[callSite]string
 

@@ -44,7 +44,7 @@ type Match struct {
 	Spans int
 }
 
-// Request says where to search for an origin.
+// Request limits the search for an origin.
 type Request struct {
 	Window
 	// At, unless it is zero, is a moment before which all was well.
@@ -75,7 +75,7 @@ type Finding struct {
 	Service   string `json:"service"`
 	Operation string `json:"operation,omitempty"`
 	Kind      Kind   `json:"kind"`
-	// Summary says it all in a sentence, except for the time.
+	// Summary describes the finding in one sentence, without its time.
 	Summary string `json:"summary"`
 	// Target is the database, the address, the operation or the service that is called.
 	Target string `json:"target,omitempty"`
@@ -103,6 +103,8 @@ type Finding struct {
 
 	owner  owner
 	window Window
+	// delay is the seconds that the change adds to an average trace of the owner; 0 if it is no delay.
+	delay float64
 	// leaning is positive if the caller of a slow way shows more other delays than the callee.
 	leaning int
 }
@@ -122,7 +124,7 @@ type Side struct {
 type Result struct {
 	// Items are the origins, the best first. There are none without evidence.
 	Items []Finding `json:"items"`
-	// Slowest says where slow requests spend their extra time. It is only set without items, and is no incident.
+	// Slowest locates the extra time of slow requests. It is only set without items, and is no incident.
 	Slowest *Finding `json:"slowest,omitempty"`
 	// Traces counts those that were read.
 	Traces int `json:"traces"`

@@ -171,6 +171,32 @@ func TestSteadyQueue(t *testing.T) {
 	}
 }
 
+// TestLargeDelayLeadsALargeFactor has few traces before a rush, in which a lock adds 600 ms and a lack of CPU 60 ms.
+func TestLargeDelayLeadsALargeFactor(t *testing.T) {
+	r, m := rand.New(rand.NewPCG(1, 1)), memory{window: minutes(0, 2)}
+	for i := range 110 {
+		query, own := time.Duration(280+r.IntN(60))*time.Millisecond, time.Millisecond
+		if i >= 16 && i%6 != 0 {
+			query, own = query*time.Duration(2+r.IntN(3)), 60*time.Millisecond
+		}
+		m.traces = append(m.traces, chain(i, hour.Start.Add(time.Duration(i)*time.Second), query,
+			span{service: "shop", name: "buy", duration: query + own}, span{service: "db", name: "SELECT"}))
+	}
+	if got := find(t, m, Request{}); len(got.Items) != 2 || got.Items[0].Service != "db" {
+		t.Errorf("got\n%swant db, then shop", got.Text())
+	}
+}
+
+func TestBurstInALongRangeFillsTheSample(t *testing.T) {
+	m := memory{window: hour}
+	for i := range 90 {
+		m.traces = append(m.traces, chain(i, hour.Start.Add(time.Duration(i)*time.Second), 1, span{service: "a"}))
+	}
+	if got := find(t, m, Request{}); got.Traces != 90 {
+		t.Errorf("got a sample of %d traces, want all 90", got.Traces)
+	}
+}
+
 type slowSource struct{ memory }
 
 func (s slowSource) Trace(ctx context.Context, id string) (*Trace, error) {

@@ -86,6 +86,7 @@ func joinWays(found []Finding) []Finding {
 			}
 			if touches(w) {
 				joined.addVictims(w.Victims...)
+				joined.delay = max(joined.delay, w.delay)
 			}
 		}
 		found, ways = append(found, joined), slices.DeleteFunc(ways, touches)
@@ -119,6 +120,16 @@ func origins(found []Finding, services Map) []Finding {
 				}
 				found = slices.Delete(found, i, i+1)
 				break
+			}
+		}
+	}
+	// Scores compare factors, which are largest where little time was spent before. A service that mostly waits for
+	// another one must not lead because of a small delay of its own.
+	const muchLonger = 4
+	for i, small := range found {
+		for _, f := range found {
+			if small.delay > 0 && f.delay >= muchLonger*small.delay && slices.Contains(f.Victims, small.Service) {
+				found[i].Score = min(found[i].Score, f.Score*small.delay/f.delay)
 			}
 		}
 	}

@@ -96,8 +96,10 @@ func (s *sampler) read(ctx context.Context, draws []draw) (complete bool, _ erro
 		return false, err
 	}
 	unread, turn := []string{}, map[string]int{}
+	// If the traffic is a short burst in a long range, its slices take the traces that the empty ones leave.
+	filled := len(slices.DeleteFunc(slices.Clone(matches), func(found []Match) bool { return len(found) == 0 }))
 	for i, d := range draws {
-		chosen := choose(matches[i], d.traces)
+		chosen := choose(matches[i], d.traces*(len(draws)/max(filled, 1)))
 		matches[i], more[i] = chosen, more[i] || len(chosen) < len(matches[i])
 		for n, m := range chosen {
 			if _, known := s.traces[m.ID]; !known {
