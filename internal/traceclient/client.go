@@ -218,6 +218,10 @@ func (c *Client) explain(base string, err error) error {
 		e.Code, e.Op = model.CodeUsage, ""
 	case isNetwork && timeout.Timeout() && !unsent:
 		e.Code, e.Hint = model.CodeTimeout, "--timeout allows more time"
+	case errors.Is(err, io.EOF) && !unsent:
+		e.Err = fmt.Errorf("the server closed the connection without a response (%w)", err)
+		e.Hint = "it may have restarted or timed out: Tempo drops a response that takes longer than its " +
+			"server.http_server_write_timeout (30s); raise that, or query a shorter range"
 	}
 	return e
 }

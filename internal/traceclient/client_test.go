@@ -36,6 +36,9 @@ func TestWithOrder(t *testing.T) {
 
 func TestFailoverAndCredentials(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/late" {
+			panic(http.ErrAbortHandler)
+		}
 		if r.URL.Path == "/moved" {
 			http.Redirect(w, r, "/elsewhere", http.StatusFound)
 			return
@@ -53,6 +56,7 @@ func TestFailoverAndCredentials(t *testing.T) {
 		{"http://down:1 http://up:1/", "/x", "/x a Bearer t"},
 		{"http://u@up:1/tempo", "/x", "/tempo/x a Basic dTp0"},
 		{"http://down:1 http://down:2", "/x", "http://down:2: refused"},
+		{"http://up:1", "/late", "http://up:1: the server closed the connection without a response (EOF)"},
 		{"http://up:1", "/moved", "http://up:1: status 302: redirected to /elsewhere"},
 	} {
 		api := New(Config{URLs: strings.Fields(c.urls), Tenant: "a", Token: "t", Dial: dial})
