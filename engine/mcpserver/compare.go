@@ -71,6 +71,9 @@ func compareSpans(ctx context.Context, api caller, args map[string]string, now t
 
 func describeComparison(c *explore.Comparison) string {
 	lines := []string{fmt.Sprintf("Selected spans: %d. Other spans: %d.", c.Spans.Selected, c.Spans.Others)}
+	if c.Parts != nil {
+		lines = append(lines, "Compared only "+c.Extent()+".")
+	}
 	if c.Partial {
 		lines = append(lines, "The result is partial; missing: "+shortened(c.Missing, maxConditionBytes))
 	}

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -22,6 +23,10 @@ type CompareRequest struct {
 	Range
 	// Limit is the largest number of differences.
 	Limit int
+	// MaxSpans is the number of the tenant's spans above which a long range is compared in parts; 0 is the default.
+	MaxSpans int64
+	// Interim, unless it is nil, receives the comparison before events and descendants are added.
+	Interim func(*Comparison)
 }
 
 // Comparison lists the differences between the selected spans and the others.
@@ -29,10 +34,12 @@ type Comparison struct {
 	// Query is the compare() that the ranking starts from.
 	Query string `json:"query"`
 	Coverage
-	Spans Counts `json:"spans"`
+	// Parts are set if only these parts of a long range were compared. All counts are then theirs.
+	Parts []Range `json:"parts,omitempty"`
+	Spans Counts  `json:"spans"`
 	// Attributes is the number of compared attributes.
 	Attributes int `json:"attributes"`
-	// Differences has the best first. It is empty if nothing stands out.
+	// Differences lists the best first. It is empty if nothing stands out.
 	Differences []Difference `json:"differences"`
 	// More is true if further differences may stand out.
 	More bool `json:"more"`
@@ -73,6 +80,7 @@ type comparer struct {
 	at                         time.Time
 	repeated                   map[string]bool // attributes that only repeat the selection
 	filtered                   map[string]bool // attributes of within
+	parts                      []Range         // that are compared
 	root                       *table
 	test                       test
 }
@@ -87,11 +95,20 @@ func Compare(ctx context.Context, api API, r CompareRequest) (*Comparison, error
 	if err != nil {
 		return nil, err
 	}
+	parts, err := c.chooseParts(ctx, cmp.Or(r.MaxSpans, defaultMaxSpans))
+	if err != nil {
+		return nil, err
+	}
+	c.parts = parts
+	if parts == nil {
+		c.parts = Range{c.start, c.end}.days()
+	}
 	c.root, err = c.table(ctx, "")
 	if err != nil {
 		return nil, err
 	}
-	result := &Comparison{Query: tracetree.Line(c.tableQuery("")), Spans: c.root.all, Differences: []Difference{}}
+	result := &Comparison{Query: tracetree.Line(c.tableQuery("")), Spans: c.root.all, Differences: []Difference{},
+		Parts: parts}
 	if c.root.all.Selected > 0 && c.root.all.Others > 0 {
 		candidates, err := c.propose(ctx)
 		if err != nil {
@@ -101,7 +118,12 @@ func Compare(ctx context.Context, api API, r CompareRequest) (*Comparison, error
 		if err != nil {
 			return nil, err
 		}
-		result.Differences, err = c.explain(ctx, candidates)
+		result.Differences, err = c.explain(ctx, candidates, func(first []Difference) {
+			if r.Interim != nil && len(first) > 0 {
+				r.Interim(&Comparison{Query: result.Query, Coverage: c.coverage(), Parts: parts, Spans: result.Spans,
+					Attributes: c.test.attributes, Differences: first[:min(len(first), r.Limit)], More: true})
+			}
+		})
 		if err != nil {
 			return nil, err
 		}
@@ -118,7 +140,9 @@ func Compare(ctx context.Context, api API, r CompareRequest) (*Comparison, error
 //
 // A status code separates failed spans perfectly and explains nothing, so such rows come last. The exception does
 // so too, but says what went wrong: only conditions that explain the selection well, such as a pod, precede it.
-func (c *comparer) explain(ctx context.Context, candidates []*candidate) ([]Difference, error) {
+func (c *comparer) explain(
+	ctx context.Context, candidates []*candidate, interim func([]Difference),
+) ([]Difference, error) {
 	var causes, outcomes []*candidate
 	for _, x := range candidates {
 		if isOutcome(c.difference(x.counts, x)) {
@@ -128,6 +152,7 @@ func (c *comparer) explain(ctx context.Context, candidates []*candidate) ([]Diff
 		}
 	}
 	own := c.rank(causes)
+	interim(own)
 	related, err := c.related(ctx, own)
 	var exceptions []Difference
 	if err == nil && (c.repeated["status"] || len(outcomes) > 0) {
@@ -150,7 +175,7 @@ func newComparer(api API, r CompareRequest) (*comparer, error) {
 		return nil, err
 	}
 	scope := Scope{Service: r.Service, Operation: r.Operation}
-	c := &comparer{session: newSession(api, r.Range), service: scope.condition(), at: r.At.Truncate(time.Second)}
+	c := &comparer{session: newSession(api, r.Range), service: scope.condition(), at: r.At.Truncate(time.Second).UTC()}
 	switch {
 	case r.At.IsZero() && condition == "":
 		return nil, invalid("nothing to compare: select spans with a query such as { status = error }, or name a moment")

@@ -26,10 +26,7 @@ type API interface {
 	Query(ctx context.Context, path string, params url.Values) (body []byte, missing string, err error)
 }
 
-// Range is a range of time. It is rounded outward to seconds.
-type Range struct{ Start, End time.Time }
-
-// Coverage says which data a result describes.
+// Coverage describes the data behind a result.
 type Coverage struct {
 	Start time.Time `json:"start"`
 	End   time.Time `json:"end"`
@@ -43,13 +40,12 @@ type InputError struct{ error }
 
 func invalid(format string, args ...any) error { return InputError{fmt.Errorf(format, args...)} }
 
-// parallelQueries limits the concurrent queries of one result.
-const parallelQueries = 4
-
 // session runs the queries of one result, and collects what they lack.
 type session struct {
 	api        API
 	start, end time.Time
+	isVerbatim bool          // the queries are those of a user
+	running    chan struct{} // limits the queries, however their callers are nested
 
 	mu      sync.Mutex
 	missing []string
@@ -60,11 +56,13 @@ type session struct {
 
 func newSession(api API, r Range) *session {
 	return &session{api: api, start: r.Start.Truncate(time.Second).UTC(),
-		end: r.End.Add(time.Second - 1).Truncate(time.Second).UTC()}
+		end: r.End.Add(time.Second - 1).Truncate(time.Second).UTC(), running: make(chan struct{}, parallelQueries)}
 }
 
 // get decodes a response into result. It adds the range of the session unless params has one.
 func (s *session) get(ctx context.Context, path string, params url.Values, result any) error {
+	s.running <- struct{}{}
+	defer func() { <-s.running }()
 	params.Set("start", cmp.Or(params.Get("start"), seconds(s.start)))
 	params.Set("end", cmp.Or(params.Get("end"), seconds(s.end)))
 	params.Set("partial", "true")

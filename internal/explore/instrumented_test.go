@@ -60,7 +60,7 @@ func (t likeTempo3) Query(ctx context.Context, path string, params url.Values) (
 	if step := number("step"); step > 0 {
 		params.Set("end", fmt.Sprint(min(number("end"), t.cutoff/step*step)))
 		if number("end")-number("start")+2*step > t.longest {
-			return nil, "", errors.New("metrics query time range exceeds the maximum allowed duration")
+			return nil, "", errors.New("metrics query time range exceeds the maximum allowed duration of 10m0s")
 		}
 	}
 	return t.API.Query(ctx, path, params)

@@ -3,6 +3,7 @@ package explore
 import (
 	"regexp"
 	"strconv"
+	"time"
 )
 
 // refusedLimit matches the refusals of tempod and Tempo, the only place where they tell their max_result_limit.
@@ -15,6 +16,20 @@ func LargestLimit(err error) (limit int) {
 	}
 	if match := refusedLimit.FindStringSubmatch(err.Error()); match != nil {
 		limit, _ = strconv.Atoi(match[1]) // the largest number if it overflows
+	}
+	return limit
+}
+
+// refusedRange matches the refusals of a long metrics query or search, which tempod words as Tempo does.
+var refusedRange = regexp.MustCompile(`(?:exceeds the maximum allowed duration of|start and end exceeds) (\w+)`)
+
+// LongestRange returns the range that a server allows, if it has refused a query for a longer one; otherwise 0.
+func LongestRange(err error) (limit time.Duration) {
+	if err == nil {
+		return 0
+	}
+	if match := refusedRange.FindStringSubmatch(err.Error()); match != nil {
+		limit, _ = time.ParseDuration(match[1])
 	}
 	return limit
 }

@@ -78,6 +78,7 @@ func Metrics(ctx context.Context, api API, r MetricsRequest) (*MetricsResult, er
 		return nil, invalid("this is a search, not a metrics query; add a function such as | rate()")
 	}
 	s := newSession(api, r.Range)
+	s.isVerbatim = true
 	result := &MetricsResult{Query: tracetree.Text(query), Seconds: measuresDuration(q.Metric)}
 	walkFunctions(q.Metric, func(m *traceql.MetricPipe) {
 		result.Estimated = result.Estimated || m.Func == traceql.QuantileOverTime
@@ -86,7 +87,7 @@ func Metrics(ctx context.Context, api API, r MetricsRequest) (*MetricsResult, er
 		result.Step = s.end.Sub(s.start)
 		result.Series, err = s.series(ctx, query, 0)
 	} else {
-		result.Step = cmp.Or(r.Step, roundStep(s.end.Sub(s.start), 60))
+		result.Step = cmp.Or(r.Step, roundStep(s.end.Sub(s.start), chartSteps))
 		result.Series, err = s.series(ctx, query, result.Step)
 	}
 	hasValue := slices.ContainsFunc(result.Series, func(s Series) bool {
@@ -122,16 +123,33 @@ func roundStep(length time.Duration, n int) time.Duration {
 	return (length/time.Duration(n) + time.Hour - 1).Truncate(time.Hour)
 }
 
-// instant runs a metrics query with one step from a moment to the end of the range.
-func (s *session) instant(ctx context.Context, query string, from time.Time) ([]wireSeries, error) {
-	return s.between(ctx, query, Range{from, s.end}, 0)
+// chartStep returns the step of a chart. tempod's summaries serve multiples of ten minutes at a third of the cost.
+func chartStep(length time.Duration) time.Duration {
+	step := roundStep(length, chartSteps)
+	if length > longRange {
+		return step.Round(10 * time.Minute)
+	}
+	return step
+}
+
+// instant runs a metrics query with one step for the whole range.
+func (s *session) instant(ctx context.Context, query string) ([]wireSeries, error) {
+	return s.between(ctx, query, Range{s.start, s.end}, 0)
+}
+
+// into returns a task that stores the result of [session.series].
+func (s *session) into(result *[]Series, query string, step time.Duration) task {
+	return func(ctx context.Context) (err error) {
+		*result, err = s.series(ctx, query, step)
+		return err
+	}
 }
 
 // series runs a metrics query; with a step of 0, an instant one.
 func (s *session) series(ctx context.Context, query string, step time.Duration) (_ []Series, err error) {
 	var found []wireSeries
 	if step == 0 {
-		found, err = s.instant(ctx, query, s.start)
+		found, err = s.instant(ctx, query)
 	} else {
 		found, err = s.steps(ctx, query, step)
 	}

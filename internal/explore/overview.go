@@ -3,12 +3,9 @@ package explore
 import (
 	"cmp"
 	"context"
-	"math"
 	"slices"
 	"strconv"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 )
 
 // Overview describes the requests of a scope over time.
@@ -16,7 +13,7 @@ type Overview struct {
 	// Queries are those that computed the result.
 	Queries []string
 	Coverage
-	// Total has the figures of the whole scope and range, without points.
+	// Total holds the figures of the whole scope and range, without points.
 	Total Service
 	// Step is the distance of the following points. Rates are per second, and durations in seconds.
 	Step                      time.Duration
@@ -34,59 +31,83 @@ type Bucket struct {
 	Points []Point
 }
 
-// Survey returns the overview of a scope. An operation needs a service.
-func Survey(ctx context.Context, api API, scope Scope, r Range) (*Overview, error) {
-	s := newSession(api, r)
-	requests, err := s.requestsOf(ctx, scope)
+// SurveyRequest selects the spans of an overview. An operation needs a service.
+type SurveyRequest struct {
+	Scope
+	Range
+	// Now is the present. Rates leave out the part of the last step that lies after it.
+	Now time.Time
+	// Interim, unless it is nil, receives the overview as soon as it lacks only the durations.
+	Interim func(*Overview)
+}
+
+// Survey returns the overview of a scope. It widens the range to the whole steps that its charts show, unless the
+// server refuses that length. Totals are then sums of steps, and no block is scanned for the ends of the range.
+func Survey(ctx context.Context, api API, r SurveyRequest) (*Overview, error) {
+	step := chartStep(r.End.Sub(r.Start))
+	o, err := newSession(api, r.widened(step)).survey(ctx, r, step)
+	if LongestRange(err) > 0 {
+		return newSession(api, r.Range).survey(ctx, r, step)
+	}
+	return o, err
+}
+
+func (s *session) survey(ctx context.Context, r SurveyRequest, step time.Duration) (*Overview, error) {
+	requests, err := s.countRequests(ctx, r.Scope, step)
 	if err != nil {
 		return nil, err
 	}
-	all, failed := scope.Filter(requests), scope.Filter(requests, Failed)
-	o := &Overview{Step: roundStep(s.end.Sub(s.start), 60)}
-	var list *ServiceList
-	var rate, errorRate, quantiles, totals, buckets, count, errors []Series
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(parallelQueries)
-	group.Go(func() (err error) {
-		if scope.Service == "" {
-			list, err = s.services(ctx, "", requests, weighted)
-		} else {
-			list, err = s.services(ctx, scope.Service, "", weighted)
-		}
-		return err
-	})
-	run := func(into *[]Series, query string, step time.Duration) {
-		query += weighted
-		if !slices.Contains(o.Queries, query) {
-			o.Queries = append(o.Queries, query)
-		}
-		group.Go(func() (err error) {
-			*into, err = s.series(ctx, query, step)
-			return err
-		})
+	length := s.end.Sub(s.start)
+	if r.Now.After(s.start) {
+		length = min(length, r.Now.Sub(s.start))
 	}
-	run(&rate, all+" | rate()", o.Step)
-	run(&errorRate, failed+" | rate()", o.Step)
-	run(&quantiles, all+" | quantile_over_time(duration, .5, .95)", o.Step)
-	run(&totals, all+" | quantile_over_time(duration, .5, .95)", 0)
-	run(&count, all+" | count_over_time()", 0)
-	run(&errors, failed+" | count_over_time()", 0)
-	if scope.Service != "" {
-		run(&buckets, all+" | histogram_over_time(duration)", o.Step)
+	o, rows := requests.overview(length), requests
+	o.RowStep = (roundStep(r.End.Sub(r.Start), rowSteps) + step - 1).Truncate(step)
+	if r.Service != "" && r.Operation == "" {
+		rows, err = s.countSpans(ctx, r.Scope, weighted, o.RowStep)
+		if err != nil {
+			return nil, err
+		}
 	}
-	if err := group.Wait(); err != nil {
+	rows.coarsen(o.RowStep)
+	o.Rows, o.Coverage = rows.sorted(length), s.coverage()
+	if len(o.Rows) == 0 {
+		return o, nil
+	}
+	if r.Interim != nil {
+		r.Interim(new(*o))
+	}
+	var steps, totals, buckets []Series
+	quantiles := requests.spans + " | quantile_over_time(duration, .5, .95)" + weighted
+	tasks := []task{rows.addDurations, s.into(&steps, quantiles, step), s.into(&totals, quantiles, 0)}
+	o.Queries = slices.Compact([]string{requests.countQuery(), rows.countQuery(), quantiles, rows.durationQuery(".95")})
+	if r.Service != "" {
+		histogram := requests.spans + " | histogram_over_time(duration)" + weighted
+		tasks, o.Queries = append(tasks, s.into(&buckets, histogram, step)), append(o.Queries, histogram)
+	}
+	if err := together(ctx, tasks...); err != nil {
 		return nil, err
 	}
-	o.Rate, o.ErrorRate = pointsOf(rate, "p", ""), pointsOf(errorRate, "p", "")
-	o.P50, o.P95 = pointsOf(quantiles, "p", "0.5"), pointsOf(quantiles, "p", "0.95")
+	o.P50, o.P95 = pointsOf(steps, "p", "0.5"), pointsOf(steps, "p", "0.95")
 	o.Total.P50, o.Total.P95 = firstDuration(pointsOf(totals, "p", "0.5")), firstDuration(pointsOf(totals, "p", "0.95"))
-	o.Buckets = bucketsOf(buckets)
-	total := func(of []Series) int64 { return int64(math.Round(valueAt(pointsOf(of, "p", ""), s.end))) }
-	o.Total.Spans, o.Total.Errors = total(count), total(errors)
-	o.Total.Rate = float64(o.Total.Spans) / s.end.Sub(s.start).Seconds()
-	o.Queries, o.RowStep, o.Coverage = append(o.Queries, list.Queries...), list.Step, s.coverage()
-	o.Rows = slices.DeleteFunc(list.Rows, func(v Service) bool { return v.Name != cmp.Or(scope.Operation, v.Name) })
+	o.Buckets, o.Rows, o.Coverage = bucketsOf(buckets), rows.sorted(length), s.coverage()
 	return o, nil
+}
+
+// overview adds up the counts of all rows.
+func (m *measurement) overview(length time.Duration) *Overview {
+	o := &Overview{Step: m.step}
+	var spans, errors []Point
+	for _, row := range m.rows {
+		o.Total.Spans, o.Total.Errors = o.Total.Spans+row.Spans, o.Total.Errors+row.Errors
+		spans, errors = added(m.step, spans, row.SpansOverTime), added(m.step, errors, row.ErrorsOverTime)
+	}
+	for _, p := range spans {
+		o.Rate = append(o.Rate, Point{p.Time, p.Value / m.step.Seconds()})
+		o.ErrorRate = append(o.ErrorRate, Point{p.Time, valueAt(errors, p.Time) / m.step.Seconds()})
+	}
+	o.Total.Rate = float64(o.Total.Spans) / length.Seconds()
+	return o
 }
 
 // pointsOf returns the points of the first series whose label has a value; "" stands for a series without the label.
@@ -121,7 +142,7 @@ func firstDuration(points []Point) time.Duration {
 // Quantile estimates a quantile of the durations in a scope. It is 0 if there are no spans.
 func Quantile(ctx context.Context, api API, scope Scope, q float64, r Range) (time.Duration, error) {
 	query := scope.Filter() + " | quantile_over_time(duration, " + strconv.FormatFloat(q, 'f', -1, 64) + ")"
-	found, err := newSession(api, r).series(ctx, query, 0)
+	found, err := newSession(api, r.coarse()).series(ctx, query, 0)
 	if err != nil || len(found) == 0 {
 		return 0, err
 	}

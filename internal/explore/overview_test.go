@@ -1,13 +1,29 @@
 package explore_test
 
 import (
+	"context"
 	"math/rand/v2"
+	"net/url"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/ringctl/ringctl/internal/explore"
 	"github.com/ringctl/ringctl/internal/explore/exploretest"
 )
+
+// countingAPI counts the queries to tempod.
+type countingAPI struct {
+	explore.API
+	queries atomic.Int64
+}
+
+func (*countingAPI) KeepsLastSteps() {}
+
+func (c *countingAPI) Query(ctx context.Context, path string, params url.Values) ([]byte, string, error) {
+	c.queries.Add(1)
+	return c.API.Query(ctx, path, params)
+}
 
 func TestSurvey(t *testing.T) {
 	server, start := exploretest.Start(t), time.Now().Add(-2*time.Hour).Truncate(time.Hour)
@@ -21,8 +37,9 @@ func TestSurvey(t *testing.T) {
 		}}.Generate(1)
 	server.Push(t, "a", otlp)
 	hour := explore.Range{Start: start, End: start.Add(time.Hour)}
+	api := &countingAPI{API: server.Client(t, "a")}
 	survey := func(scope explore.Scope) *explore.Overview {
-		o, err := explore.Survey(t.Context(), server.Client(t, "a"), scope, hour)
+		o, err := explore.Survey(t.Context(), api, explore.SurveyRequest{Scope: scope, Range: hour})
 		if err != nil || o.Partial || len(o.Rows) == 0 {
 			t.Fatalf("%+v: got %+v and the error %v, want a complete result with rows", scope, o, err)
 		}
@@ -32,6 +49,9 @@ func TestSurvey(t *testing.T) {
 	if all.Total.Spans != 1800 || all.Total.Errors != int64(len(bad)) || len(all.Rate) != 60 || len(all.P95) != 60 {
 		t.Errorf("got %+v with %d and %d points, want 1800 spans, %d errors and 60 points", all.Total, len(all.Rate),
 			len(all.P95), len(bad))
+	}
+	if got := api.queries.Load(); got != 6 {
+		t.Errorf("got %d queries, want 2 for counts and 4 for percentiles", got)
 	}
 	if first := all.Rows[0]; first.Worse == nil || first.Errors >= all.Rows[1].Errors {
 		t.Errorf("got %+v first, want the service that got worse, although it has fewer errors", first)

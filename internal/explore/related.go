@@ -10,8 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/ringctl/ringctl/engine/traceql"
 )
 
@@ -94,32 +92,27 @@ func (c *comparer) spansWith(selection string, x *candidate) string {
 
 // proposeEvents returns the names of the events of the selection, and the best values of their attributes.
 func (c *comparer) proposeEvents(ctx context.Context) ([]*candidate, error) {
-	var names struct{ TagValues []struct{ Value string } }
-	var keys struct{ Scopes []struct{ Tags []string } }
-	selected := filter(c.service, c.within, c.selection)
-	params := url.Values{"q": {selected}, "limit": {strconv.Itoa(eventNames + 1)}}
-	err := c.get(ctx, "/api/v2/search/tag/event:name/values", params, &names)
-	if err == nil && len(names.TagValues) > 0 {
-		err = c.get(ctx, "/api/v2/search/tags", url.Values{"q": {selected}, "scope": {"event"}}, &keys)
+	var keys []string
+	names, err := c.tagsOfSelection(ctx, "tag/event:name/values", "limit", strconv.Itoa(eventNames+1))
+	if err == nil && len(names) > 0 {
+		keys, err = c.tagsOfSelection(ctx, "tags", "scope", "event")
 	}
 	if err != nil {
 		return nil, err
 	}
 	isEffect := func(name string) bool { return c.repeated["status"] && strings.HasPrefix(name, "exception") }
 	var attrs []*traceql.Attr
-	for _, scope := range keys.Scopes {
-		for _, name := range slices.Sorted(slices.Values(scope.Tags)) {
-			if a := attributeOf("event." + name); a != nil && !isEffect(name) && len(attrs) < eventAttributes {
-				attrs = append(attrs, a)
-			}
+	for _, name := range keys {
+		if a := attributeOf("event." + name); a != nil && !isEffect(name) && len(attrs) < eventAttributes {
+			attrs = append(attrs, a)
 		}
 	}
 	var named, proposals []*candidate
-	if name := attributeOf("event:name"); len(names.TagValues) > eventNames {
+	if name := attributeOf("event:name"); len(names) > eventNames {
 		attrs = append(attrs, name) // groups only see the first event of a span
 	} else if !c.repeated[name.String()] {
-		for _, v := range names.TagValues {
-			if value := (traceql.Static{Type: traceql.TypeString, Str: v.Value}); !isEffect(v.Value) {
+		for _, v := range names {
+			if value := (traceql.Static{Type: traceql.TypeString, Str: v}); !isEffect(v) {
 				named = append(named, &candidate{attr: name, op: traceql.OpEq, value: value, choices: eventNames})
 			}
 		}
@@ -135,6 +128,23 @@ func (c *comparer) proposeEvents(ctx context.Context) ([]*candidate, error) {
 	})
 	named = slices.DeleteFunc(named, func(x *candidate) bool { return !x.canQuery() })
 	return append(named, bestProposals(proposals)...), err
+}
+
+// tagsOfSelection returns the sorted names or values that an endpoint for tags lists for the selected spans.
+func (c *comparer) tagsOfSelection(ctx context.Context, endpoint, param, value string) ([]string, error) {
+	parts, err := inParts(ctx, c, Range{c.start, c.end}, func(ctx context.Context, part Range) (all []string, _ error) {
+		var found wireTags
+		params := url.Values{"q": {filter(c.service, c.within, c.selection)}, param: {value}}
+		err := c.get(ctx, "/api/v2/search/"+endpoint, part.addTo(params), &found)
+		for _, scope := range found.Scopes {
+			all = append(all, scope.Tags...)
+		}
+		for _, v := range found.TagValues {
+			all = append(all, v.Value)
+		}
+		return all, err
+	})
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(parts...)))), err
 }
 
 // proposeDescendants returns the values that are most clearly more common below the selected spans. Without a service
@@ -191,14 +201,4 @@ func bestProposals(all []*candidate) []*candidate {
 		return cmp.Or(cmp.Compare(b.promise, a.promise), cmp.Compare(a.String(), b.String()))
 	})
 	return all[:min(len(all), relatedProposals)]
-}
-
-// inParallel queries for each of some items.
-func inParallel[T any](ctx context.Context, items []T, query func(context.Context, T) error) error {
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(parallelQueries)
-	for _, item := range items {
-		group.Go(func() error { return query(ctx, item) })
-	}
-	return group.Wait()
 }

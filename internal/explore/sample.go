@@ -30,24 +30,24 @@ func (c *comparer) sample(ctx context.Context, condition string, from, to time.T
 	for chunk := range slices.Chunk(attrs, traceql.MaxListed) {
 		query += " | select(" + strings.Join(chunk, ", ") + ")"
 	}
-	var found struct {
-		Traces []struct {
-			SpanSets []struct {
-				Matched float64
-				Spans   []struct{ Attributes []KeyValue }
-			}
-		}
-	}
-	params := url.Values{"q": {query}, "start": {seconds(from)}, "end": {seconds(to)},
-		"limit": {strconv.Itoa(sampledTraces)}, "spss": {strconv.Itoa(sampledSpansPerTrace)}}
-	if err := c.get(ctx, "/api/search", params, &found); err != nil {
+	limit := strconv.Itoa(sampledTraces / min(len(c.parts), comparedParts))
+	parts, err := inParts(ctx, c, Range{from, to}, func(ctx context.Context, part Range) (*SearchResponse, error) {
+		found := &SearchResponse{}
+		params := url.Values{"q": {query}, "limit": {limit}, "spss": {strconv.Itoa(sampledSpansPerTrace)}}
+		return found, c.get(ctx, "/api/search", part.addTo(params), found)
+	})
+	if err != nil {
 		return nil, err
+	}
+	var found SearchResponse
+	for _, part := range parts {
+		found.Traces = append(found.Traces, part.Traces...)
 	}
 	s := &sample{numbers: map[string][]traceql.Static{}}
 	var sizes []float64
 	for _, t := range found.Traces {
 		for _, set := range t.SpanSets {
-			sizes = append(sizes, set.Matched)
+			sizes = append(sizes, float64(set.Matched))
 			for _, span := range set.Spans {
 				s.add(span.Attributes)
 			}

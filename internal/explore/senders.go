@@ -17,7 +17,7 @@ func (s *session) absentSender(ctx context.Context, q *traceql.Query) (string, e
 	walkFunctions(q.Metric, func(m *traceql.MetricPipe) { queries = append(queries, senders(m.Pipeline)...) })
 	slices.Sort(queries)
 	for _, query := range slices.Compact(queries) {
-		found, err := s.instant(ctx, query+" | count_over_time()", s.start)
+		found, err := s.instant(ctx, query+" | count_over_time()")
 		if err != nil || !slices.ContainsFunc(found, func(w wireSeries) bool { return w.Value > 0 }) {
 			return tracetree.Line(query), err
 		}

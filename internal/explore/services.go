@@ -3,13 +3,11 @@ package explore
 import (
 	"cmp"
 	"context"
-	"math"
-	"slices"
-	"strings"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 )
+
+// These are the most steps of a chart, and of the small chart in a row.
+const chartSteps, rowSteps = 60, 12
 
 // ServiceList describes the services of a range, or the operations of one service.
 type ServiceList struct {
@@ -41,7 +39,7 @@ type Service struct {
 	Requests *Requests `json:"requests,omitempty"`
 }
 
-// Requests has the figures of [Services] in a row that describes all spans.
+// Requests holds the figures of [Services] in a row that describes all spans.
 type Requests struct {
 	Count          int64         `json:"count"`
 	Errors         int64         `json:"errors"`
@@ -54,26 +52,18 @@ type Requests struct {
 	Worse          *Worsening    `json:"worse,omitempty"`
 }
 
-const (
-	// isRequest selects the spans with which work enters a service. Among all spans, an N+1 query would raise the rate
-	// and lower the percentiles.
-	isRequest = "(kind = server || kind = consumer || nestedSetParent < 0)"
-	// weighted makes a span count for those that a sampler has dropped in its place.
-	weighted = " with (extrapolate=true)"
-)
-
 // Services lists all services by their requests, or the operations of a service unless it is "". Spans are weighted
 // by how they were sampled.
 func Services(ctx context.Context, api API, service string, r Range) (*ServiceList, error) {
 	s := newSession(api, r)
 	if service != "" {
-		return s.services(ctx, service, "", weighted)
+		return s.listSpans(ctx, service, weighted)
 	}
-	requests, err := s.requestsOf(ctx, Scope{})
+	m, err := s.countRequests(ctx, Scope{}, roundStep(s.end.Sub(s.start), rowSteps))
 	if err != nil {
 		return nil, err
 	}
-	return s.services(ctx, "", requests, weighted)
+	return m.list(ctx)
 }
 
 // ServicesWithAllSpans returns rows that count each stored span once, with the figures and in the order of [Services].
@@ -82,7 +72,7 @@ func ServicesWithAllSpans(ctx context.Context, api API, service string, r Range)
 	if err != nil {
 		return nil, err
 	}
-	all, err := newSession(api, r).services(ctx, service, "", "")
+	all, err := newSession(api, r).listSpans(ctx, service, "")
 	if err != nil {
 		return nil, err
 	}
@@ -101,90 +91,20 @@ func ServicesWithAllSpans(ctx context.Context, api API, service string, r Range)
 	return list, nil
 }
 
-// requestsOf returns the condition for the requests in a scope. Where there are none, all spans count: those of an
-// operation, and those of a service that sets no kinds or only stands for a database.
-func (s *session) requestsOf(ctx context.Context, scope Scope) (string, error) {
-	if scope.Operation != "" {
-		return "", nil
-	}
-	var found [2][]Series
-	queries := [2]string{scope.Filter(), scope.Filter(isRequest)}
-	err := inParallel(ctx, []int{0, 1}, func(ctx context.Context, i int) (err error) {
-		found[i], err = s.series(ctx, queries[i]+" | count_over_time() by ("+serviceAttribute+")"+weighted, 0)
-		return err
-	})
-	conditions := []string{strings.Trim(isRequest, "()")}
-	for _, all := range found[0] {
-		name := all.Labels[serviceAttribute]
-		if valueAt(all.Points, s.end) > 0 && valueAt(pointsOf(found[1], serviceAttribute, name), s.end) == 0 {
-			conditions = append(conditions, cmp.Or(serviceCondition(name), serviceAttribute+` = ""`))
-		}
-	}
-	return "(" + strings.Join(conditions, " || ") + ")", err
-}
-
-// services lists the spans that meet a condition by service, or those of one service by operation.
-func (s *session) services(ctx context.Context, service, condition, hint string) (*ServiceList, error) {
-	key, scope := serviceAttribute, Scope{Service: service}
-	if service != "" {
-		key = "name"
-	}
-	all, failed := scope.Filter(condition), scope.Filter(condition, Failed)
-	length, by := s.end.Sub(s.start), " by ("+key+")"+hint
-	list := &ServiceList{Step: roundStep(length, 12), Rows: []Service{}}
-	duration := func(p []Point) time.Duration { return time.Duration(p[0].Value * float64(time.Second)) }
-	count := func(p []Point) int64 { return int64(math.Round(p[0].Value)) }
-	columns := []struct {
-		query string
-		step  time.Duration
-		set   func(*Service, []Point)
-	}{
-		{all + " | count_over_time()", 0, func(v *Service, p []Point) { v.Spans = count(p) }},
-		{failed + " | count_over_time()", 0, func(v *Service, p []Point) { v.Errors = count(p) }},
-		{all + " | quantile_over_time(duration, .5)", 0, func(v *Service, p []Point) { v.P50 = duration(p) }},
-		{all + " | quantile_over_time(duration, .95)", 0, func(v *Service, p []Point) { v.P95 = duration(p) }},
-		{all + " | count_over_time()", list.Step, func(v *Service, p []Point) { v.SpansOverTime = p }},
-		{failed + " | count_over_time()", list.Step, func(v *Service, p []Point) { v.ErrorsOverTime = p }},
-		{all + " | quantile_over_time(duration, .95)", list.Step, func(v *Service, p []Point) { v.P95OverTime = p }},
-	}
-	found := make([][]Series, len(columns))
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(parallelQueries)
-	for i, c := range columns {
-		if c.step == 0 {
-			list.Queries = append(list.Queries, c.query+by)
-		}
-		group.Go(func() (err error) {
-			found[i], err = s.series(ctx, c.query+by, c.step)
-			return err
-		})
-	}
-	if err := group.Wait(); err != nil {
+// listSpans lists all spans by service, or those of one service by operation.
+func (s *session) listSpans(ctx context.Context, service, hint string) (*ServiceList, error) {
+	m, err := s.countSpans(ctx, Scope{Service: service}, hint, roundStep(s.end.Sub(s.start), rowSteps))
+	if err != nil {
 		return nil, err
 	}
-	rows := map[string]*Service{}
-	for i, c := range columns {
-		for _, series := range found[i] {
-			name := series.Labels[key]
-			if rows[name] == nil {
-				rows[name] = &Service{Name: name}
-			}
-			if len(series.Points) > 0 {
-				c.set(rows[name], series.Points)
-			}
-		}
+	return m.list(ctx)
+}
+
+// list completes the counted rows.
+func (m *measurement) list(ctx context.Context) (*ServiceList, error) {
+	if err := m.addDurations(ctx); err != nil {
+		return nil, err
 	}
-	for _, row := range rows {
-		if row.Spans > 0 { // steps can reach beyond the range
-			row.Rate = float64(row.Spans) / length.Seconds()
-			row.Worse = row.worsening(list.Step, len(rows))
-			list.Rows = append(list.Rows, *row)
-		}
-	}
-	slices.SortFunc(list.Rows, func(a, b Service) int {
-		return cmp.Or(cmp.Compare(b.Worse.severity(), a.Worse.severity()), cmp.Compare(b.Errors, a.Errors),
-			cmp.Compare(b.Spans, a.Spans), cmp.Compare(a.Name, b.Name))
-	})
-	list.Coverage = s.coverage()
-	return list, nil
+	return &ServiceList{Queries: []string{m.countQuery(), m.durationQuery(".5, .95")}, Coverage: m.coverage(),
+		Step: m.step, Rows: m.sorted(m.end.Sub(m.start))}, nil
 }

@@ -13,8 +13,12 @@ import (
 //
 // Tempo 3 ends a range query at the last whole step before its query_end_cutoff, and does not say so. The steps that
 // it drops are the newest, which matter most to a gate. It does serve them as instant queries. The cutoff only
-// moves forward, so they are determined first: the query itself then lacks no others.
+// moves forward, so they are determined first: the query itself then lacks no others. An API that is known to be
+// tempod's spares that with a method KeepsLastSteps.
 func (s *session) steps(ctx context.Context, query string, step time.Duration) ([]wireSeries, error) {
+	if _, ok := s.api.(interface{ KeepsLastSteps() }); ok {
+		return s.between(ctx, query, Range{s.start, s.end}, step)
+	}
 	once, _ := s.dropped.LoadOrStore(step, sync.OnceValues(func() ([]time.Time, error) {
 		return s.droppedSteps(ctx, step)
 	}))
@@ -24,8 +28,7 @@ func (s *session) steps(ctx context.Context, query string, step time.Duration) (
 	}
 	found, err := s.between(ctx, query, Range{s.start, s.end}, step)
 	// Tempo 3.0 checks its limit after it has widened the range by up to three steps.
-	if cut := alignDown(s.start, step).Add(3 * step); err != nil && cut.Before(s.end) &&
-		strings.Contains(err.Error(), "exceeds the maximum allowed duration") {
+	if cut := alignDown(s.start, step).Add(3 * step); cut.Before(s.end) && LongestRange(err) > 0 {
 		found, err = s.between(ctx, query, Range{cut, s.end}, step)
 		if err == nil {
 			var first []wireSeries
@@ -54,7 +57,7 @@ func (s *session) droppedSteps(ctx context.Context, step time.Duration) (ends []
 	if err != nil || !last.Before(s.end) {
 		return nil, err
 	}
-	for end := alignDown(s.end.Add(step-1), step); end.After(last); end = end.Add(-step) {
+	for end := alignUp(s.end, step); end.After(last); end = end.Add(-step) {
 		rest, err := s.between(ctx, count, Range{last, end}, 0)
 		if err != nil || !slices.ContainsFunc(rest, func(w wireSeries) bool { return w.Value > 0 }) {
 			return ends, err
@@ -72,10 +75,13 @@ func (s *session) droppedSteps(ctx context.Context, step time.Duration) (ends []
 // value becomes a sample at the end.
 func (s *session) between(ctx context.Context, query string, r Range, step time.Duration) ([]wireSeries, error) {
 	var found struct{ Series []wireSeries }
-	path, params := "/api/metrics/query", url.Values{"q": {query}, "start": {seconds(r.Start)}, "end": {seconds(r.End)}}
+	path, params := "/api/metrics/query", r.addTo(url.Values{"q": {query}})
 	if step > 0 {
 		path += "_range"
 		params.Set("step", stepText(step))
+		if !s.isVerbatim {
+			params.Set("q", withoutExemplars(query))
+		}
 	}
 	err := s.get(ctx, path, params, &found)
 	for i := range found.Series {
@@ -90,6 +96,14 @@ func (s *session) between(ctx context.Context, query string, r Range, step time.
 	return found.Series, err
 }
 
+// withoutExemplars spares the server reading trace IDs for a query of this package.
+func withoutExemplars(query string) string {
+	if strings.HasSuffix(query, weighted) {
+		return strings.TrimSuffix(query, ")") + ", exemplars=false)"
+	}
+	return query + " with (exemplars=false)"
+}
+
 // lastSample returns the time of the last sample, or a later one.
 func lastSample(all []wireSeries, last time.Time) time.Time {
 	for _, w := range all {
@@ -100,9 +114,4 @@ func lastSample(all []wireSeries, last time.Time) time.Time {
 		}
 	}
 	return last
-}
-
-// alignDown returns the start of a step. Servers count steps from 1970, unlike [time.Time.Truncate].
-func alignDown(t time.Time, step time.Duration) time.Time {
-	return t.Add(-time.Duration(t.UnixNano() % int64(step)))
 }

@@ -29,6 +29,8 @@ type column struct {
 	counted, listed Counts
 	// inFilter is true if the query names the attribute. Its counts are then only estimates; see [column.halve].
 	inFilter bool
+	// parts are the columns that were added up. Each has left out its own rare values.
+	parts []*column
 }
 
 // missingValue is how Tempo labels spans that lack an attribute. A span can also have this text.
@@ -40,6 +42,11 @@ func (c *column) isComplete() bool { return c.listed == c.counted && !c.inFilter
 // count returns the spans with a value, and whether that is exact. It is too low if a side has left the value out.
 func (c *column) count(v traceql.Static) (n Counts, exact bool) {
 	n = c.values[v]
+	for _, part := range c.parts {
+		if _, exact := part.count(v); !exact {
+			return n, false
+		}
+	}
 	selectedKnown := n.Selected > 0 || c.listed.Selected == c.counted.Selected
 	othersKnown := n.Others > 0 || c.listed.Others == c.counted.Others
 	return n, selectedKnown && othersKnown && v != missingValue && !c.inFilter
@@ -97,12 +104,26 @@ func (c *comparer) table(ctx context.Context, condition string) (*table, error) 
 
 // tableFrom returns the columns of a compare() from a moment on.
 func (c *comparer) tableFrom(ctx context.Context, query string, from time.Time) (*table, error) {
-	found, err := c.instant(ctx, query, from)
+	parts, err := c.instants(ctx, query, from)
 	t := &table{columns: map[string]*column{}}
-	for _, series := range found {
-		t.add(series)
+	for _, found := range parts {
+		part := &table{columns: map[string]*column{}}
+		for _, series := range found {
+			t.add(series)
+			part.add(series)
+		}
+		for key, col := range part.columns {
+			t.columns[key].parts = append(t.columns[key].parts, col)
+		}
 	}
 	return t, err
+}
+
+// instants runs a metrics query for each part from a moment on.
+func (c *comparer) instants(ctx context.Context, query string, from time.Time) ([][]wireSeries, error) {
+	return inParts(ctx, c, Range{from, c.end}, func(ctx context.Context, part Range) ([]wireSeries, error) {
+		return c.between(ctx, query, part, 0)
+	})
 }
 
 // spans returns the total of a field that every span has; none if a limit of series has removed them all.
@@ -118,12 +139,13 @@ func (t *table) spans() (all Counts) {
 // countBy counts the spans of a query on both sides, in the groups of a clause by () or in one. It never returns nil.
 func (c *comparer) countBy(ctx context.Context, by string, spans func(selection string) string) (*column, error) {
 	col := &column{values: map[traceql.Static]Counts{}}
-	selected, err := c.instant(ctx, spans(c.selection)+" | count_over_time()"+by, cmp.Or(c.at, c.start))
+	parts, err := c.instants(ctx, spans(c.selection)+" | count_over_time()"+by, cmp.Or(c.at, c.start))
 	if err != nil {
 		return col, err
 	}
-	both, err := c.instant(ctx, spans("")+" | count_over_time()"+by, c.start)
-	for i, series := range append(selected, both...) {
+	selected := slices.Concat(parts...)
+	parts, err = c.instants(ctx, spans("")+" | count_over_time()"+by, c.start)
+	for i, series := range append(selected, slices.Concat(parts...)...) {
 		value, n := traceql.Static{}, Counts{Others: int64(series.Value)}
 		if by != "" && len(series.Labels) > 0 {
 			value = series.Labels[0].Value.static()

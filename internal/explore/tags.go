@@ -37,6 +37,15 @@ type Tag struct {
 	Type  string `json:"type,omitempty"`
 }
 
+// wireTags is a response with names or with values.
+type wireTags struct {
+	Scopes []struct {
+		Name string
+		Tags []string
+	}
+	TagValues []struct{ Type, Value string }
+}
+
 // Tags lists the attributes that spans have, or the values of one.
 func Tags(ctx context.Context, api API, r TagsRequest) (*TagList, error) {
 	condition, _, err := parseFilter(r.Query)
@@ -55,13 +64,7 @@ func Tags(ctx context.Context, api API, r TagsRequest) (*TagList, error) {
 		}
 		list.Attribute, path = tracetree.Line(a.String()), "/api/v2/search/tag/"+url.PathEscape(a.String())+"/values"
 	}
-	var found struct {
-		Scopes []struct {
-			Name string
-			Tags []string
-		}
-		TagValues []struct{ Type, Value string }
-	}
+	var found wireTags
 	s := newSession(api, r.Range)
 	if err := s.get(ctx, path, params, &found); err != nil {
 		return nil, err

@@ -9,14 +9,14 @@ import (
 	"github.com/ringctl/ringctl/internal/explore/origin"
 )
 
-// WhyRequest says where to search for the origin of a change. Its fields are those of [origin.Request].
+// WhyRequest limits the search for the origin of a change. Its fields are those of [origin.Request].
 type WhyRequest struct {
 	Range
 	At, Now time.Time
 	Service string
 }
 
-// Origins names where added time and errors arise, and has the map of services.
+// Origins names where added time and errors arise, and includes the map of services.
 type Origins struct {
 	Coverage
 	origin.Result
@@ -85,26 +85,15 @@ const (
 // Loads implements [origin.Source]. Without metrics the general sample still works, so their failure only makes the
 // result partial.
 func (s *traceSource) Loads(ctx context.Context) ([]origin.Load, error) {
-	by, step := " by ("+serviceAttribute+", name)", roundStep(s.end.Sub(s.start), 60)
-	trial := newSession(s.api, Range{s.start, s.end})
-	query := fmt.Sprintf("%s | count_over_time()%s | topk(%d)", filter(isRequest), by, maxLoads)
-	if found, err := trial.instant(ctx, query, s.start); err != nil || len(found) >= maxLoads || trial.coverage().Partial {
-		by = " by (" + serviceAttribute + ")"
+	by, step := serviceAttribute+", name", chartStep(s.end.Sub(s.start))
+	trial := newSession(s.api, Range{s.start, s.end}.coarse())
+	query := fmt.Sprintf("%s | count_over_time() by (%s) | topk(%d)", filter(isRequest), by, maxLoads)
+	if found, err := trial.instant(ctx, query); err != nil || len(found) >= maxLoads || trial.coverage().Partial {
+		by = serviceAttribute
 	}
-	queries := []string{filter(isRequest) + " | count_over_time()", filter(isRequest, Failed) + " | count_over_time()",
-		filter(isRequest) + " | avg_over_time(duration)"}
-	values := []map[string][]Point{{}, {}, {}}
-	var counts []Series
-	err := inParallel(ctx, []int{0, 1, 2}, func(ctx context.Context, i int) error {
-		found, err := s.series(ctx, queries[i]+by, step)
-		for _, series := range found {
-			values[i][series.Labels[serviceAttribute]+"\n"+series.Labels["name"]] = series.Points
-		}
-		if i == 0 {
-			counts = found
-		}
-		return err
-	})
+	var counts, durations []Series
+	err := together(ctx, s.into(&counts, filter(isRequest)+" | count_over_time() by ("+by+", status)", step),
+		s.into(&durations, filter(isRequest)+" | avg_over_time(duration) by ("+by+")", step))
 	if err != nil {
 		s.miss("the metrics that show rare errors and silent services (" + err.Error() + ")")
 		return nil, ctx.Err()
@@ -112,27 +101,41 @@ func (s *traceSource) Loads(ctx context.Context) ([]origin.Load, error) {
 	if s.coverage().Partial { // a gap in the data would look like silence
 		return nil, nil
 	}
-	loads := make([]origin.Load, len(counts))
-	for i, series := range counts {
+	scopeOf := func(series Series) origin.Scope {
+		return origin.Scope{Service: series.Labels[serviceAttribute], Operation: series.Labels["name"]}
+	}
+	all, failed := map[origin.Scope][]Point{}, map[origin.Scope][]Point{}
+	for _, series := range counts {
+		all[scopeOf(series)] = added(step, all[scopeOf(series)], series.Points)
+		if series.Labels["status"] == "error" {
+			failed[scopeOf(series)] = series.Points
+		}
+	}
+	loads := make([]origin.Load, len(durations))
+	for i, series := range durations {
 		l := &loads[i]
-		l.Service, l.Operation = series.Labels[serviceAttribute], series.Labels["name"]
+		l.Scope = scopeOf(series)
 		for at := alignDown(s.start, step); at.Before(s.end); at = at.Add(step) {
-			value := func(i int) float64 { return valueAt(values[i][l.Service+"\n"+l.Operation], at.Add(step)) }
-			l.Steps = append(l.Steps, origin.Step{Window: origin.Window{Start: at, End: at.Add(step)},
-				Requests: int(value(0)), Failed: int(value(1)), Seconds: value(2)})
+			end := at.Add(step)
+			l.Steps = append(l.Steps, origin.Step{Window: origin.Window{Start: at, End: end},
+				Requests: int(valueAt(all[l.Scope], end)), Failed: int(valueAt(failed[l.Scope], end)),
+				Seconds: valueAt(series.Points, end)})
 		}
 	}
 	return loads, nil
 }
 
-// Count implements [origin.Source].
+// Count implements [origin.Source]. A server may refuse this scan of a long range, which only makes the result partial.
 func (s *traceSource) Count(ctx context.Context, in origin.Scope) (counts []int, _ error) {
-	step, query := roundStep(s.end.Sub(s.start), 60), Scope{in.Service, in.Operation}.Filter(isRequest, symptom(in))
+	step, query := chartStep(s.end.Sub(s.start)), Scope{in.Service, in.Operation}.Filter(isRequest, symptom(in))
 	found, err := s.series(ctx, query+" | count_over_time()", step)
 	for at := alignDown(s.start, step); at.Before(s.end); at = at.Add(step) {
 		counts = append(counts, int(valueAt(pointsOf(found, "p", ""), at.Add(step))))
 	}
-	return counts, err
+	if err != nil {
+		s.miss("the metrics that show rare slow requests (" + err.Error() + ")")
+	}
+	return counts, ctx.Err()
 }
 
 // Search implements [origin.Source].

@@ -145,6 +145,9 @@ func (d *Differences) View(c widget.Canvas, _ Env) {
 		}
 		meaning = widget.Wrap(text, c.W-2)
 	}
+	if d.result.Parts != nil {
+		meaning = append([]string{"Compared only " + d.result.Extent() + "."}, meaning...)
+	}
 	h := c.H - min(len(meaning), c.H/3)
 	for y, l := range meaning {
 		c.Text(1, h+y, c.Theme.Strong, l)

@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"math"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +15,7 @@ type tracesCompareOptions struct {
 	exploreOptions
 	at, operation string
 	limit         int
+	exact         bool
 }
 
 func newTracesCompareCommand(f *factory) *cobra.Command {
@@ -37,6 +39,7 @@ With --at, the selected spans are those from that moment on, and the others thos
 	c.Flags().StringVar(&o.at, "at", "", "compare the spans after this `time` with those before, such as 10:00 or 20m")
 	c.Flags().StringVar(&o.operation, "operation", "", "compare only the spans with this `name`")
 	c.Flags().IntVar(&o.limit, "limit", 10, "largest `number` of rows")
+	c.Flags().BoolVar(&o.exact, "exact", false, "compare all spans of a long range instead of parts of it")
 	return c
 }
 
@@ -54,6 +57,9 @@ func (o *tracesCompareOptions) run(ctx context.Context, query string) error {
 	found, err := runExplore(ctx, &o.exploreOptions, func(api explore.API, r explore.Range) (*explore.Comparison, error) {
 		request := explore.CompareRequest{Query: query, Service: o.service, At: at, Range: r, Limit: o.limit}
 		request.Operation = o.operation
+		if o.exact {
+			request.MaxSpans = math.MaxInt64
+		}
 		return explore.Compare(ctx, api, request)
 	})
 	if err != nil {
@@ -63,6 +69,9 @@ func (o *tracesCompareOptions) run(ctx context.Context, query string) error {
 		return err
 	}
 	o.out.notes(document.ComparisonNotes(found)...)
+	if found.Parts != nil {
+		o.out.notes("compared only " + found.Extent() + "; --exact compares all of it")
+	}
 	if found.More {
 		o.out.notes("more may stand out; raise --limit to see it")
 	}

@@ -11,16 +11,23 @@ import (
 
 const tenantHeader = "X-Scope-OrgID"
 
+// localAPI is a client of this process.
+type localAPI struct{ *traceclient.Client }
+
+// KeepsLastSteps spares package explore the queries that find the steps which Tempo drops.
+func (localAPI) KeepsLastSteps() {}
+
 // clientFor returns a client of the API that has the credentials of a request, and no others.
-func clientFor(caller *http.Request, api http.Handler) *traceclient.Client {
-	return traceclient.New(traceclient.Config{URLs: []string{"http://tempod"}, Transport: inProcess{api, caller},
-		Timeout: 24 * time.Hour}) // the API has a timeout of its own, and explains it
+func clientFor(caller *http.Request, api http.Handler, p *progress) localAPI {
+	return localAPI{traceclient.New(traceclient.Config{URLs: []string{"http://tempod"},
+		Transport: inProcess{api, caller, p}, Timeout: 24 * time.Hour})} // the API explains its own timeout
 }
 
 // inProcess passes requests to a handler without a connection.
 type inProcess struct {
-	api    http.Handler
-	caller *http.Request
+	api      http.Handler
+	caller   *http.Request
+	progress *progress
 }
 
 // RoundTrip implements [http.RoundTripper].
@@ -35,5 +42,6 @@ func (p inProcess) RoundTrip(r *http.Request) (_ *http.Response, err error) {
 	}
 	w := httptest.NewRecorder()
 	p.api.ServeHTTP(w, r)
+	p.progress.finish(w.Code == http.StatusOK)
 	return w.Result(), nil
 }

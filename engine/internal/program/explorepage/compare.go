@@ -3,6 +3,7 @@ package explorepage
 import (
 	"cmp"
 	"context"
+	"math"
 	"strings"
 
 	"github.com/ringctl/ringctl/internal/explore"
@@ -40,6 +41,13 @@ func (v *view) loadComparison(ctx context.Context) error {
 		v.set("at", unix(r.At), "from", unix(v.Start), "to", unix(v.End)) // a moving range would lose the moment
 		c.At = v.Clock(r.At)
 		words = append(words, "from "+c.At+" on")
+	}
+	if v.Get("exact") != "" {
+		r.MaxSpans = math.MaxInt64
+	}
+	r.Interim = func(first *explore.Comparison) {
+		c.Result, c.Selection, v.Missing = first, cmp.Or(strings.Join(words, " and "), "that are slow"), first.Missing
+		v.showInterim()
 	}
 	if len(words) > 0 {
 		c.Result, err = explore.Compare(ctx, v.api, r)

@@ -37,15 +37,23 @@ func (v *view) loadOverview(ctx context.Context) error {
 			return err
 		}
 	}
-	found, err := explore.Survey(ctx, v.api, scope, v.Range)
-	if err != nil {
-		return err
+	found, err := explore.Survey(ctx, v.api, explore.SurveyRequest{Scope: scope, Range: v.Range, Now: v.now,
+		Interim: func(counts *explore.Overview) {
+			v.setOverview(counts)
+			v.showInterim()
+		}})
+	if err == nil {
+		v.setOverview(found)
 	}
+	return err
+}
+
+func (v *view) setOverview(found *explore.Overview) {
 	o := &overview{Overview: found}
 	v.Data, v.Queries, v.Missing = o, found.Queries, found.Missing
 	if len(found.Rows) == 0 {
 		v.Queries, v.Refreshes = nil, v.Get("to") == ""
-		return nil
+		return
 	}
 	axis := newTimeAxis(found.Coverage, found.Step, v.address)
 	o.Charts = v.overviewCharts(found, axis)
@@ -54,10 +62,12 @@ func (v *view) loadOverview(ctx context.Context) error {
 		o.Heatmap.Selects, o.Heatmap.Link = "durations", v.To("compare")
 	}
 	axis = newTimeAxis(found.Coverage, found.RowStep, v.address)
+	if axis.from < found.Start.Unix() && axis.steps > 1 { // a step that the range cuts would look like a dip
+		axis.from, axis.steps = axis.from+axis.step, axis.steps-1
+	}
 	for _, row := range found.Rows {
 		o.Lines = append(o.Lines, v.overviewLine(row, axis))
 	}
-	return nil
 }
 
 // fitRange shortens the default range if all spans are in its last minutes, as they are after a first start.
@@ -88,6 +98,9 @@ func (v *view) overviewCharts(o *explore.Overview, axis timeAxis) []*chart {
 	slow := axis.chart("Duration", seconds, plot{Name: "p95", Class: "c1", points: o.P95},
 		plot{Name: "p50", Class: "c0", points: o.P50})
 	slow.Figure, slow.Selects, slow.Link = "p95 "+tracetree.FormatDuration(o.Total.P95), "moment", v.To("compare")
+	if o.P95 == nil {
+		slow.Figure, slow.YTicks = "…", nil
+	}
 	return []*chart{rate, failed, slow}
 }
 

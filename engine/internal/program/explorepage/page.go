@@ -6,14 +6,15 @@
 package explorepage
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"embed"
 	"errors"
 	"fmt"
 	"html/template"
+	"io"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
@@ -82,8 +83,10 @@ func New(cfg Config) (*Handler, error) {
 type view struct {
 	Config
 	*address
-	api  *traceclient.Client
-	host string // as the browser names this server
+	api       localAPI
+	progress  *progress
+	templates *template.Template
+	host      string // as the browser names this server
 
 	// Tenant is the one whose spans are shown, which a gateway may have chosen.
 	Tenant string
@@ -114,7 +117,12 @@ var loaders = map[string]func(*view, context.Context) error{
 
 // ServeHTTP draws a view. Missing or wrong credentials result in plain text, as they do in the API.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	v := &view{Config: h.cfg, api: clientFor(r, h.cfg.API), host: r.Host, Tenant: r.Header.Get(tenantHeader)}
+	w.Header().Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'; sandbox")
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	w.Header().Set("Cache-Control", "no-store")
+	p := &progress{w: w, isWanted: strings.Contains(r.Header.Get("Accept"), updatesType)}
+	v := &view{Config: h.cfg, api: clientFor(r, h.cfg.API, p), progress: p, templates: h.templates,
+		host: r.Host, Tenant: r.Header.Get(tenantHeader)}
 	var err error
 	v.address, err = parseAddress(r.URL.Query(), time.Now().Add(time.Second).Truncate(time.Second))
 	if err == nil {
@@ -127,25 +135,42 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		status, v.Problem = explain(err)
 	}
-	if status == http.StatusUnauthorized || status == http.StatusForbidden {
+	html, err := v.draw()
+	if err != nil {
+		status = http.StatusInternalServerError
+	}
+	switch {
+	case p.hasBegun():
+		p.send(html, status)
+	case err != nil:
+		http.Error(w, "failed to draw the view: "+err.Error(), status)
+	case status == http.StatusUnauthorized || status == http.StatusForbidden:
 		http.Error(w, v.Problem, status)
-		return
+	default:
+		w.Header().Set("Content-Type", "text/html; charset=utf-8")
+		w.WriteHeader(status)
+		_, _ = io.WriteString(w, html) // fails only if the client disconnected
 	}
-	var out bytes.Buffer
-	err = h.templates.ExecuteTemplate(&out, "head", v)
+}
+
+func (v *view) draw() (string, error) {
+	var out strings.Builder
+	err := v.templates.ExecuteTemplate(&out, "head", v)
 	if v.Data != nil {
-		err = cmp.Or(err, h.templates.ExecuteTemplate(&out, v.View(), v))
+		err = cmp.Or(err, v.templates.ExecuteTemplate(&out, v.View(), v))
 	}
-	if err := cmp.Or(err, h.templates.ExecuteTemplate(&out, "foot", v)); err != nil {
-		http.Error(w, "failed to draw the view: "+err.Error(), http.StatusInternalServerError)
-		return
+	if err := cmp.Or(err, v.templates.ExecuteTemplate(&out, "foot", v)); err != nil {
+		return "", err
 	}
-	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	w.Header().Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'; sandbox")
-	w.Header().Set("X-Content-Type-Options", "nosniff")
-	w.Header().Set("Cache-Control", "no-store")
-	w.WriteHeader(status)
-	_, _ = out.WriteTo(w) // fails only if the client disconnected
+	return out.String(), nil
+}
+
+// showInterim sends the data that the view has so far. They also stay, below the problem, if a later query fails.
+func (v *view) showInterim() {
+	if v.progress.isWanted {
+		html, _ := v.draw() // the last drawing reports an error
+		v.progress.send(html, 0)
+	}
 }
 
 // explain returns the status and the text of an error, without the hints that concern ringctl.

@@ -57,7 +57,7 @@ func TestViewsHaveTheAccessOfTheAPI(t *testing.T) {
 }
 
 func TestViews(t *testing.T) {
-	server := exploretest.Start(t)
+	server := exploretest.Start(t, "query_frontend: {metrics_max_duration: 336h}")
 	send(t, server, "a", hostile)
 	server.Push(t, "a", treetest.OTLP(treetest.ID(7), treetest.Checkout()...))
 	service := "&from=3h&service=" + url.QueryEscape(markup+`\x1b\u202e`)
@@ -90,7 +90,11 @@ func TestViews(t *testing.T) {
 		{"view=" + url.QueryEscape(markup), 400, "There is no view"},
 		{"from=soon", 400, `"soon" is not a time`},
 		{"from=1h&to=2h", 400, "must start before it ends"},
-		{"from=90d", 400, "24h"},
+		{"from=14d", 200, "50\u00a0% failed"},
+		{"from=14d&view=compare&failed=1", 200, "<b>50</b> selected"},
+		{"from=14d&view=traces", 200, "a search may cover only 168h"},
+		{"from=90d", 400, "336h"},
+		{"from=90d&view=compare&failed=1", 400, "336h"},
 		{"view=compare&slower=fast", 400, `"fast" is not a duration`},
 		{"view=compare&at=3h", 400, "not inside the range"},
 		{"view=traces&order=best", 400, "unknown order"},

@@ -40,8 +40,12 @@ func (v *view) routeName(ctx context.Context) error {
 	if v.View() != "traces" || text == "" || looksLikeQuery.MatchString(text) {
 		return nil
 	}
-	services, err := explore.Tags(ctx, v.api, explore.TagsRequest{Attribute: "resource.service.name", Range: v.Range,
-		Limit: listedServices})
+	var services *explore.TagList
+	err := v.withinLimit(func(r explore.Range) (err error) {
+		services, err = explore.Tags(ctx, v.api, explore.TagsRequest{Attribute: "resource.service.name", Range: r,
+			Limit: listedServices})
+		return err
+	})
 	if err != nil {
 		return err
 	}
@@ -81,8 +85,11 @@ func (v *view) loadTraces(ctx context.Context) error {
 		list.Order = cmp.Or(v.Get("order"), "slowest")
 	}
 	v.Queries = []string{query}
-	list.Results, err = v.api.Search(ctx, traceclient.Search{Query: query, Start: v.Start, End: v.End,
-		Limit: tracesPerPage, IsPage: true, Order: list.Order, Cursor: v.Get("cursor")})
+	err = v.withinLimit(func(r explore.Range) (err error) {
+		list.Results, err = v.api.Search(ctx, traceclient.Search{Query: query, Start: r.Start, End: r.End,
+			Limit: tracesPerPage, IsPage: true, Order: list.Order, Cursor: v.Get("cursor")})
+		return err
+	})
 	if err == nil {
 		err = explore.ResolveFields(ctx, v.api, query, explore.Range{Start: list.Start, End: list.End}, list.Spans)
 	}
@@ -98,7 +105,20 @@ func (v *view) loadTraces(ctx context.Context) error {
 		list.Longest = max(list.Longest, t.Duration)
 	}
 	v.Data, v.Missing = list, list.Missing
+	if searched := list.End.Sub(list.Start); searched < v.End.Sub(v.Start) && v.Get("cursor") == "" {
+		v.Missing = strings.TrimSuffix(fmt.Sprintf("traces before %s, because a search may cover only %s; %s",
+			v.Clock(list.Start), humanize.Duration(searched), list.Missing), "; ")
+	}
 	return nil
+}
+
+// withinLimit searches the range, or as much of its end as the server allows. Charts may cover more than searches.
+func (v *view) withinLimit(search func(explore.Range) error) error {
+	err := search(v.Range)
+	if limit := explore.LongestRange(err); limit > 0 {
+		return search(explore.Range{Start: v.End.Add(-limit), End: v.End})
+	}
+	return err
 }
 
 // metricsResult is the data of a metrics query. Its chart has as many series as there are colors.

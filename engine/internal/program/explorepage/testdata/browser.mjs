@@ -127,6 +127,34 @@ const scenarios = {
     assert.equal(param('service'), 'checkout');
   },
 
+  async 'shows an unfinished view, and keeps what is typed in it'() {
+    await open(`${base}/`);
+    await page.evaluate(() => { // holds back the last update of the next view
+      const { fetch } = window;
+      window.fetch = async (url, options) => {
+        const response = await fetch(url, options);
+        if (!url.includes('from=7d')) return response;
+        window.fetch = fetch;
+        const lines = (await response.text()).split(/(?<=\n)/).map((line) => new TextEncoder().encode(line));
+        return new Response(new ReadableStream({ start(stream) {
+          lines.slice(0, -1).forEach((line) => stream.enqueue(line));
+          window.complete = () => stream.enqueue(lines.at(-1));
+        } }), response);
+      };
+    });
+    await page.locator('.menu summary').click();
+    await page.getByRole('link', { name: 'Last 7d' }).click();
+    await page.waitForFunction(() => document.querySelector('.menu summary').textContent === 'Last 7d');
+    await shows('.interim tbody tr', '…');
+    await shows('#progress', /\d queries done/);
+    await look('unfinished');
+    await page.locator('#filter').fill('pay');
+    await page.evaluate(() => window.complete()).then(loaded);
+    await press('m');
+    assert.equal(param('filter'), 'paym');
+    await shows('tbody tr:visible', /^payment[^…]*$/);
+  },
+
   async 'marks the origin in the map, and downloads its trace'() {
     await open(`${base}/?view=map`);
     assert.equal(await page.locator('.map .origin title').textContent(), 'payment');

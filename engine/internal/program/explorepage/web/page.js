@@ -2,6 +2,8 @@
 // forms without a reload, and tells the other modules about each new view with the event "view".
 
 const REFRESH_MS = 2000;
+const INTERIM_MS = 200;
+const UPDATES = 'application/x-ndjson';
 
 /** @param {string} id */
 const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
@@ -32,16 +34,55 @@ function askForCredentials(reason) {
   tenantField.focus();
 }
 
-/** @type {(search: string, signal: AbortSignal) => Promise<Response>} */
-function requestView(search, signal) {
-  const params = new URLSearchParams(search);
-  params.set('zone', String(-new Date().getTimezoneOffset()));
-  return request(`api/page?${params}`, signal);
+/** @typedef {{status: number, content: DocumentFragment, reason: string}} Drawn */
+
+/** @type {(status: number, html: string, reason?: string) => Drawn} */
+function drawn(status, html, reason = `The server responded with status ${status}.`) {
+  const parsed = document.createElement('template');
+  parsed.innerHTML = html;
+  return { status, content: parsed.content, reason };
 }
 
-/** @type {(path: string, signal?: AbortSignal) => Promise<Response>} */
-function request(path, signal) {
-  const headers = new Headers();
+/**
+ * Loads a view. The server may send updates before it, one in each line; see progress.go.
+ * @param {string} search
+ * @param {AbortSignal} signal
+ * @param {Element | null} counter shows the progress
+ * @param {(content: DocumentFragment) => void} [showInterim] gets an unfinished view, unless the next follows at once
+ * @returns {Promise<Drawn>}
+ */
+async function requestView(search, signal, counter, showInterim) {
+  const params = new URLSearchParams(search);
+  params.set('zone', String(-new Date().getTimezoneOffset()));
+  counter?.replaceChildren();
+  const response = await request(`api/page?${params}`, signal, `${UPDATES}, text/html`);
+  const type = response.headers.get('Content-Type') ?? '';
+  if (type.startsWith('text/html')) return drawn(response.status, await response.text());
+  if (!type.startsWith(UPDATES) || !response.body) return drawn(response.status, '', await response.text());
+  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+  let [rest, timer] = ['', 0];
+  try {
+    for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+      signal.throwIfAborted();
+      const lines = (rest + chunk.value).split('\n');
+      rest = lines.pop() ?? '';
+      for (const { done, html, status } of lines.map((line) => JSON.parse(line))) {
+        if (status) return drawn(status, html ?? '');
+        counter?.replaceChildren(`${done} ${done === 1 ? 'query' : 'queries'} done`);
+        if (!html) continue;
+        clearTimeout(timer);
+        timer = setTimeout(() => signal.aborted || showInterim?.(drawn(0, html).content), INTERIM_MS);
+      }
+    }
+  } finally {
+    clearTimeout(timer);
+  }
+  throw new Error('The connection ended before the view was complete.');
+}
+
+/** @type {(path: string, signal?: AbortSignal, accept?: string) => Promise<Response>} */
+function request(path, signal, accept = '*/*') {
+  const headers = new Headers({ accept });
   const tenant = new URLSearchParams(location.search).get('tenant');
   const token = sessionStorage.getItem(tokenKey);
   sessionStorage.setItem(tenantKey, tenant ?? '');
@@ -55,14 +96,12 @@ function request(path, signal) {
  * @type {(part: HTMLElement, signal: AbortSignal) => Promise<void>}
  */
 async function loadLater(part, signal) {
-  const parsed = document.createElement('template');
   try {
-    const response = await requestView(part.dataset.later ?? '', signal);
-    if (response.headers.get('Content-Type')?.startsWith('text/html')) parsed.innerHTML = await response.text();
-    const loaded = parsed.content.getElementById(part.id);
-    if (!loaded) throw new Error(parsed.content.querySelector('.problem')?.textContent ?? `status ${response.status}`);
+    const { content, reason } = await requestView(part.dataset.later ?? '', signal, part.querySelector('.queries'));
+    const loaded = content.getElementById(part.id);
+    if (!loaded) throw new Error(content.querySelector('.problem')?.textContent ?? reason);
     part.className = loaded.className;
-    part.replaceChildren(...parsed.content.querySelectorAll('.partial'), ...loaded.childNodes);
+    part.replaceChildren(...content.querySelectorAll('.partial'), ...loaded.childNodes);
     document.dispatchEvent(new Event('part'));
   } catch (error) {
     if (!signal.aborted) part.textContent = `The origin is unknown: ${error instanceof Error ? error.message : error}`;
@@ -99,15 +138,19 @@ async function showOutcome(button, action) {
 /**
  * Replaces the view. The focus stays on the link that has the same address, if there is one.
  * @param {DocumentFragment} content
- * @param {HTMLElement} state
  */
-function show(content, state) {
+function show(content) {
+  const { address, title } = /** @type {HTMLElement} */ (content.getElementById('state')).dataset;
+  // The user may have sorted an unfinished view, or be typing in it.
+  const completes = view.classList.contains('interim') && address === byId('state').dataset.address;
   const focused = view.contains(document.activeElement) ? document.activeElement : null;
-  history.replaceState(history.state, '', state.dataset.address === '?' ? location.pathname : state.dataset.address);
-  document.title = `${state.dataset.title || 'Traces'} · tempod`;
+  if (!completes) history.replaceState(history.state, '', address === '?' ? location.pathname : address);
+  document.title = `${title || 'Traces'} · tempod`;
   view.replaceChildren(content);
   showOnly(view);
-  if (focused) {
+  if (completes && focused instanceof HTMLInputElement && focused.id) {
+    Object.assign(byId(focused.id), { value: focused.value }).focus();
+  } else if (focused) {
     const twin = [...view.querySelectorAll('a')].find((a) => a.getAttribute('href') === focused.getAttribute('href'));
     (twin ?? view).focus({ preventScroll: true });
   }
@@ -116,8 +159,6 @@ function show(content, state) {
   if (map instanceof SVGSVGElement) map.style.minWidth = `${0.8 * map.viewBox.baseVal.width}px`;
   const center = view.querySelector('.map [aria-current=true]') ?? view.querySelector('.map .origin');
   center?.closest('.map')?.scrollBy(center.getBoundingClientRect().right - innerWidth * 0.75, 0);
-  const later = view.querySelector('[data-later]');
-  if (later instanceof HTMLElement) loadLater(later, loading.signal);
 }
 
 /** Reports whether a refresh would take something away from the user, or be in vain. */
@@ -140,25 +181,31 @@ async function load(isRefresh) {
   byId('progress').hidden = isRefresh;
   updateHeadline();
   let refreshes = isRefresh; // a failure does not end the refreshing
+  view.classList.remove('interim');
+  /** @param {DocumentFragment} content */
+  const showInterim = (content) => {
+    if (isRefresh) return;
+    show(content);
+    scrollTo(0, history.state?.scroll ?? 0);
+    view.classList.add('interim');
+  };
   try {
-    const response = await requestView(location.search, signal);
-    const text = await response.text();
-    const parsed = document.createElement('template');
-    const isHTML = response.headers.get('Content-Type')?.startsWith('text/html');
-    if (isHTML) parsed.innerHTML = text;
-    const state = parsed.content.getElementById('state');
-    const reason = isHTML ? `The server responded with status ${response.status}.` : text;
-    if (state) {
-      refreshes = 'refreshes' in state.dataset || (isRefresh && !response.ok);
-      if (!isRefresh || !isOccupied()) show(parsed.content, state);
-      else refreshes = true;
-    } else if (response.status === 401 || response.status === 403) {
+    const { status, content, reason } = await requestView(location.search, signal, byId('queries'), showInterim);
+    const state = content.getElementById('state');
+    if (state && isRefresh && isOccupied()) {
+      refreshes = true;
+    } else if (state) {
+      refreshes = 'refreshes' in state.dataset || (isRefresh && status !== 200);
+      show(content);
+      const later = view.querySelector('[data-later]');
+      if (later instanceof HTMLElement) loadLater(later, signal);
+    } else if (status === 401 || status === 403) {
       const isFirstTry = !sessionStorage.getItem(tokenKey) && !new URLSearchParams(location.search).has('tenant');
       askForCredentials(isFirstTry ? 'This cluster needs a tenant, a token, or both.' : reason);
     } else {
       throw new Error(reason);
     }
-    if (!isRefresh) scrollTo(0, history.state?.scroll ?? 0);
+    if (!isRefresh && !view.classList.contains('interim')) scrollTo(0, history.state?.scroll ?? 0);
   } catch (error) {
     if (signal.aborted) return;
     byId('failure-reason').textContent = error instanceof Error ? error.message : String(error);

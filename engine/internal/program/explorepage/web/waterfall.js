@@ -59,7 +59,7 @@ function field(key, value, limit) {
   const lengths = [value, value.replaceAll('\\r', '\r')].map((text) => new TextEncoder().encode(text).length);
   const isCut = lengths.some((bytes) => limit > 0 && bytes <= limit && bytes > limit - 4);
   const warning = isCut ? `Probably truncated: ingestion.max_attribute_bytes is ${limit}.` : '';
-  if (isCut) row.append(element('dd', 'callout cut', warning));
+  if (isCut) term.after(element('dd', 'callout cut', warning)); // the end of a long value is out of sight
   if (value.length > 32) term.append(' ', copyButton('Copy', value));
   if (value.includes('\n')) {
     term.appendChild(element('button', 'copy', 'Expand')).onclick = () => {

@@ -1,0 +1,166 @@
+package explore
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	// isRequest selects the spans with which work enters a service. Among all spans, an N+1 query would raise the rate
+	// and lower the percentiles.
+	isRequest = "(kind = server || kind = consumer || nestedSetParent < 0)"
+	// weighted makes a span count for those that a sampler has dropped in its place.
+	weighted = " with (extrapolate=true)"
+)
+
+// measurement collects the figures of some spans, in a row for each value of an attribute.
+//
+// Each query is a pass over the range, so whatever can be added up is queried once: one count by status and step gives
+// spans and errors, of each row and of all, for each step and in total. Percentiles cannot be added up.
+type measurement struct {
+	*session
+	spans, key, hint string // a filter, the attribute of the rows, and the hint of all queries
+	step             time.Duration
+	rows             map[string]Service
+}
+
+func (m *measurement) countQuery() string {
+	return m.spans + " | count_over_time() by (" + m.key + ", status)" + m.hint
+}
+
+func (m *measurement) durationQuery(quantiles string) string {
+	return m.spans + " | quantile_over_time(duration, " + quantiles + ") by (" + m.key + ")" + m.hint
+}
+
+// countSpans measures all spans of a scope: by service, or those of one service by operation.
+func (s *session) countSpans(ctx context.Context, scope Scope, hint string, step time.Duration) (*measurement, error) {
+	m := &measurement{s, scope.Filter(), serviceAttribute, hint, step, map[string]Service{}}
+	if scope.Service != "" {
+		m.key = "name"
+	}
+	return m, m.count(ctx)
+}
+
+// countRequests measures the requests of a scope by service. Where there are none, all spans count: those of an
+// operation, and those of a service that sets no kinds or only stands for a database.
+func (s *session) countRequests(ctx context.Context, scope Scope, step time.Duration) (*measurement, error) {
+	if scope.Operation != "" {
+		return s.countSpans(ctx, scope, weighted, step)
+	}
+	m := &measurement{s, scope.Filter(isRequest), serviceAttribute, weighted, step, map[string]Service{}}
+	var senders []Series
+	err := together(ctx, m.count, s.into(&senders, scope.Filter()+" | count_over_time() by ("+m.key+")", 0))
+	var others []string
+	for _, sender := range senders {
+		if name := sender.Labels[m.key]; total(sender.Points) > 0 && m.rows[name].Spans == 0 {
+			others = append(others, cmp.Or(serviceCondition(name), serviceAttribute+` = ""`))
+		}
+	}
+	if err != nil || len(others) == 0 {
+		return m, err
+	}
+	m.spans = filter(strings.Join(others, " || "))
+	err = m.count(ctx)
+	m.spans = scope.Filter(strings.TrimSuffix(isRequest, ")") + " || " + strings.Join(others, " || ") + ")")
+	return m, err
+}
+
+// count adds the rows that have spans in the range. Steps that reach beyond the range cannot give its totals.
+func (m *measurement) count(ctx context.Context) (err error) {
+	var steps, totals []Series
+	if r := (Range{m.start, m.end}); r.widened(m.step) == r {
+		steps, err = m.series(ctx, m.countQuery(), m.step)
+		totals = steps
+	} else {
+		err = together(ctx, m.into(&steps, m.countQuery(), m.step), m.into(&totals, m.countQuery(), 0))
+	}
+	for _, series := range totals {
+		row, n := m.rows[series.Labels[m.key]], int64(math.Round(total(series.Points)))
+		row.Name, row.Spans = series.Labels[m.key], row.Spans+n
+		if series.Labels["status"] == "error" {
+			row.Errors += n
+		}
+		if n > 0 {
+			m.rows[row.Name] = row
+		}
+	}
+	m.update(steps, func(row *Service, series Series) {
+		row.SpansOverTime = added(m.step, row.SpansOverTime, series.Points)
+		if series.Labels["status"] == "error" {
+			row.ErrorsOverTime = added(m.step, row.ErrorsOverTime, series.Points)
+		}
+	})
+	return err
+}
+
+// addDurations adds percentiles to the rows.
+func (m *measurement) addDurations(ctx context.Context) error {
+	var steps, totals []Series
+	err := together(ctx, m.into(&steps, m.durationQuery(".95"), m.step), m.into(&totals, m.durationQuery(".5, .95"), 0))
+	m.update(totals, func(row *Service, series Series) {
+		if series.Labels["p"] == "0.5" {
+			row.P50 = firstDuration(series.Points)
+		} else {
+			row.P95 = firstDuration(series.Points)
+		}
+	})
+	m.update(steps, func(row *Service, series Series) { row.P95OverTime = series.Points })
+	return err
+}
+
+// update changes the row of each series that has one.
+func (m *measurement) update(all []Series, change func(*Service, Series)) {
+	for _, series := range all {
+		if row, ok := m.rows[series.Labels[m.key]]; ok {
+			change(&row, series)
+			m.rows[row.Name] = row
+		}
+	}
+}
+
+// coarsen joins the steps of the counts to a multiple of their length.
+func (m *measurement) coarsen(step time.Duration) {
+	m.step = step
+	for name, row := range m.rows {
+		row.SpansOverTime, row.ErrorsOverTime = added(step, row.SpansOverTime), added(step, row.ErrorsOverTime)
+		m.rows[name] = row
+	}
+}
+
+// sorted returns the rows in the order of [ServiceList.Rows], with their rates over a length of time.
+func (m *measurement) sorted(length time.Duration) []Service {
+	rows := slices.AppendSeq([]Service{}, maps.Values(m.rows))
+	for i, row := range rows {
+		rows[i].Rate, rows[i].Worse = float64(row.Spans)/length.Seconds(), row.worsening(m.step, len(rows))
+	}
+	slices.SortFunc(rows, func(a, b Service) int {
+		return cmp.Or(cmp.Compare(b.Worse.severity(), a.Worse.severity()), cmp.Compare(b.Errors, a.Errors),
+			cmp.Compare(b.Spans, a.Spans), cmp.Compare(a.Name, b.Name))
+	})
+	return rows
+}
+
+// added sums up the points of some series for each step.
+func added(step time.Duration, series ...[]Point) (sums []Point) {
+	all := slices.Concat(series...)
+	slices.SortStableFunc(all, func(a, b Point) int { return a.Time.Compare(b.Time) })
+	for _, p := range all {
+		if len(sums) == 0 || p.Time.After(sums[len(sums)-1].Time) {
+			sums = append(sums, Point{Time: alignUp(p.Time, step)})
+		}
+		sums[len(sums)-1].Value += p.Value
+	}
+	return sums
+}
+
+func total(points []Point) (sum float64) {
+	for _, p := range points {
+		sum += p.Value
+	}
+	return sum
+}
