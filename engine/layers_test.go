@@ -120,6 +120,8 @@ var layers = map[string]string{
 
 	"engine/tempoblock": tempoImports, // blocks of Grafana Tempo
 
+	summaries: evaluation + " engine/query/dedup",
+
 	"engine/internal/domain/namesakes": "engine/columnar engine/trace", // many spans with one ID
 
 	"engine/internal/domain/groupset":       "engine/trace engine/block/parquet",           // distinct resources
@@ -317,6 +319,13 @@ const (
 		" internal/load"
 )
 
+// Summaries answer queries for the blocks of an hour, and lie in their folders. So these packages may import them too.
+const (
+	summaries    = "engine/internal/domain/summary"
+	summaryUsers = "engine/query engine/query/metrics engine/query/tags engine/query/executor engine/frontend" +
+		" engine/catalog engine/backendworker engine/internal/components/backup"
+)
+
 type goPackage struct {
 	ImportPath string
 	Imports    []string
@@ -357,6 +366,9 @@ func TestLayers(t *testing.T) {
 		}
 		if allowed == "*" {
 			continue
+		}
+		if slices.Contains(strings.Fields(summaryUsers), name) {
+			allowed += " " + summaries
 		}
 		for _, imp := range p.Imports {
 			other, ours := strings.CutPrefix(imp, module)

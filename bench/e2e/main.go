@@ -40,6 +40,8 @@ type config struct {
 	tempo     string // program to measure beside tempod, with shapes
 	alike     bool   // with shapes: no merges, and a small cache
 	faults    int    // queries on a faulty store
+	hours     int    // over which to spread the spans, to measure long ranges instead
+	vary      string // with hours: what the load has many of
 	busy      busyConfig
 }
 
@@ -63,9 +65,11 @@ func main() {
 	flag.StringVar(&c.blocks, "blocks", "", "measure only that, with the existing blocks in `DIR`")
 	flag.IntVar(&c.faults, "faults", 0, "also run `N` queries while 1 % of the requests take 2 s and 1 % fail")
 	flag.StringVar(&c.shapes, "shapes", "", "measure only the loads with these `NAMES`, such as wide,prompts or all")
-	flag.StringVar(&c.tempo, "tempo", "", "with -shapes or -busy, also measure Grafana Tempo 3 at the absolute `PATH`")
+	flag.StringVar(&c.tempo, "tempo", "", "with -shapes, -busy or -hours, also measure Tempo 3 at the absolute `PATH`")
 	flag.BoolVar(&c.alike, "alike", false,
 		"with -shapes, run tempod without merges and with a cache of 64 MiB, so that loads of all sizes do the same work")
+	flag.IntVar(&c.hours, "hours", 0, "measure only long ranges, with the spans spread over `N` hours")
+	flag.StringVar(&c.vary, "vary", "", "with -hours: names puts IDs into span names, services makes about 500")
 	c.busy.register(flag.CommandLine)
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -96,11 +100,14 @@ func run(ctx context.Context, c config, out, progress io.Writer) (err error) {
 	if c.busy.layouts != "" {
 		return measureBusy(ctx, c, out, progress)
 	}
+	if c.hours > 0 {
+		return measureDay(ctx, c, out, progress)
+	}
 	if c.shapes != "" {
 		return measureShapes(ctx, c, out, progress)
 	}
-	if c.tempo != "" || c.alike {
-		return errors.New("-tempo requires -shapes or -busy, and -alike requires -shapes")
+	if c.tempo != "" || c.alike || c.vary != "" {
+		return errors.New("-tempo requires -shapes, -busy or -hours, -alike requires -shapes, and -vary -hours")
 	}
 	if c.blocks != "" {
 		return investigate(ctx, c, c.blocks, out)

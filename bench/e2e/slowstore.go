@@ -50,13 +50,7 @@ func newSlowStore(root string, blocks []meta) (*slowStore, error) {
 	}
 	for _, m := range blocks {
 		for _, object := range []string{"data.parquet", "resources.parquet", "meta.json"} {
-			name := filepath.Join(m.Tenant, m.ID, object)
-			data, err := fs.ReadFile(os.DirFS(root), name)
-			if err == nil {
-				header := map[string]string{"Last-Modified": time.Now().UTC().Format(http.TimeFormat)}
-				_, err = backend.PutObject(storeBucket, name, header, bytes.NewReader(data), int64(len(data)), nil)
-			}
-			if err != nil {
+			if _, err := putFile(backend, root, filepath.Join(m.Tenant, m.ID, object)); err != nil {
 				return nil, err
 			}
 		}
@@ -66,6 +60,16 @@ func newSlowStore(root string, blocks []meta) (*slowStore, error) {
 	s.Config.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, slog.LevelError) // hedging cancels responses
 	s.Start()
 	return s, nil
+}
+
+// putFile copies a file below root into the bucket, and returns its size.
+func putFile(backend *s3mem.Backend, root, name string) (int, error) {
+	data, err := fs.ReadFile(os.DirFS(root), name)
+	if err == nil {
+		header := map[string]string{"Last-Modified": time.Now().UTC().Format(http.TimeFormat)}
+		_, err = backend.PutObject(storeBucket, name, header, bytes.NewReader(data), int64(len(data)), nil)
+	}
+	return len(data), err
 }
 
 func (s *slowStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {

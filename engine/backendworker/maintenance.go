@@ -23,6 +23,7 @@ type writtenIndex struct {
 	traces  []string // ids of the trace indexes
 	digest  string
 
+	summaries   []string
 	mustRewrite bool // see [Worker.prepareRemoval]
 }
 
@@ -123,13 +124,15 @@ func (w *Worker) writeIndex(
 	for _, g := range groups {
 		traces, names = append(traces, catalog.NewTraceIndex(g.id, g.blocks, blocks)), append(names, g.id)
 	}
-	last := t.index
-	same := last != nil && slices.EqualFunc(last.blocks, blocks, sameBlock) && slices.Equal(last.traces, names)
+	last, summaries := t.index, h.SummariesIn(blocks)
+	same := last != nil && slices.EqualFunc(last.blocks, blocks, sameBlock) && slices.Equal(last.traces, names) &&
+		slices.Equal(last.summaries, summaries)
 	if same && !last.mustRewrite && (!w.isDue(last.renewed, now) || w.mayRenew(last, now)) {
 		last.checked = now
 		return nil
 	}
-	if err := catalog.WriteIndex(ctx, w.b, t.id, now, blocks, traces); err != nil {
+	index := catalog.Index{Tenant: t.id, Built: now, Blocks: blocks, Traces: traces, Summaries: summaries}
+	if err := catalog.PutIndex(ctx, w.b, index); err != nil {
 		w.m.indexErrors.WithLabelValues(t.id).Inc()
 		if diskspace.IsFull(err) && w.cfg.BucketDisk != nil {
 			return w.dropIndex(ctx, t, now, err)
@@ -139,6 +142,7 @@ func (w *Worker) writeIndex(
 	t.lacksIndex = false
 	t.index = &writtenIndex{
 		built: now, renewed: now, checked: now, blocks: blocks, traces: names, digest: catalog.IndexDigest(blocks, traces),
+		summaries: summaries,
 	}
 	w.checkClock(ctx, t, now)
 	return nil

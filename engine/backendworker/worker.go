@@ -115,6 +115,9 @@ type Worker struct {
 	// dirty holds the blocks that are known to have deleted traces, by tenant. It belongs to ApplyMarks.
 	dirty map[string]map[block.ID]bool
 
+	summaries     map[string]*summaryState // by tenant; belongs to summarize
+	minSummarized int64
+
 	pinning sync.Mutex // held while spans are added to a pin
 
 	clockAhead atomic.Bool // see checkClock
@@ -140,6 +143,7 @@ func New(cfg Config, b bucket.Bucket, owner Owner, log *slog.Logger, reg prometh
 		traces: map[string][]traceGroup{}, dirty: map[string]map[block.ID]bool{}}
 	w.id, w.cutShort = uuid.NewString(), map[string]earlyRemoval{}
 	w.space.spared = map[block.ID]time.Time{}
+	w.minSummarized = minSummarized
 	w.announcements = catalog.NewAnnouncements(w.scanner)
 	var err error
 	if w.m, err = newMetrics(reg); err != nil {
@@ -181,6 +185,7 @@ func (w *Worker) Run(ctx context.Context) error {
 		wg.Go(func() { w.mergeLoop(ctx) })
 	}
 	wg.Go(func() { w.traceLoop(ctx) })
+	wg.Go(func() { w.summaryLoop(ctx) })
 	wg.Go(func() { w.marksLoop(ctx) })
 	w.maintenanceLoop(ctx)
 	wg.Wait()

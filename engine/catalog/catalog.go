@@ -125,6 +125,8 @@ type snapshot struct {
 	traces map[string][]tracesOf
 	// complete holds the last time at which all blocks of a tenant were known, and for "" all tenants.
 	complete map[string]time.Time
+
+	summaries map[string][]string
 }
 
 // tenantState holds the blocks of one tenant and their origin.
@@ -138,6 +140,8 @@ type tenantState struct {
 	built    time.Time     // its Built time, or that of its last renewal
 	unusable bool          // the index could not be used
 	traces   []tracesOf    // of the index read last
+
+	summaries []string // as of blocks
 }
 
 // Open returns a catalog of a bucket. reg may be nil. The catalog is empty until

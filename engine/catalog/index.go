@@ -46,6 +46,8 @@ type Index struct {
 	Blocks []*block.Meta `json:"blocks"`
 	// Traces are the trace indexes. Blocks need not be in one.
 	Traces []TraceIndex `json:"trace_indexes,omitempty"`
+	// Summaries are those in the folders of Blocks, see [TenantBlocks.Summaries].
+	Summaries []string `json:"summaries,omitempty"`
 }
 
 // IndexName returns the object name of a tenant's index.
@@ -147,17 +149,22 @@ func RemoveIndex(ctx context.Context, b bucket.Bucket, tenantID string) error {
 // WriteIndex writes the index of a tenant. blocks are the visible blocks at the
 // time built.
 func WriteIndex(ctx context.Context, b bucket.Bucket, tenantID string, built time.Time, blocks []*block.Meta, traces []TraceIndex) error {
-	x := &Index{Version: IndexVersion, Tenant: tenantID, Built: built.UTC(), Blocks: slices.Clone(blocks), Traces: traces}
+	return PutIndex(ctx, b, Index{Tenant: tenantID, Built: built, Blocks: blocks, Traces: traces})
+}
+
+// PutIndex is [WriteIndex] for all fields of an index. It sets the version.
+func PutIndex(ctx context.Context, b bucket.Bucket, x Index) error {
+	x.Version, x.Built, x.Blocks = IndexVersion, x.Built.UTC(), slices.Clone(x.Blocks)
 	for i, m := range x.Blocks {
 		c := *m
 		x.Blocks[i] = stripDetails(&c)
 	}
 	raw, err := x.Encode()
 	if err == nil {
-		err = b.Put(ctx, IndexName(tenantID), bytes.NewReader(raw), int64(len(raw)))
+		err = b.Put(ctx, IndexName(x.Tenant), bytes.NewReader(raw), int64(len(raw)))
 	}
 	if err != nil {
-		return fmt.Errorf("write index of tenant %s: %w", tenantID, err)
+		return fmt.Errorf("write index of tenant %s: %w", x.Tenant, err)
 	}
 	return nil
 }

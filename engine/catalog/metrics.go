@@ -17,6 +17,9 @@ type metrics struct {
 	errors      *prometheus.CounterVec
 	indexErrors *prometheus.CounterVec
 	duration    prometheus.Histogram
+
+	spans         *prometheus.CounterVec
+	summaryErrors prometheus.Counter
 }
 
 func newMetrics(c *Catalog, reg prometheus.Registerer) (*metrics, error) {
@@ -35,6 +38,10 @@ func newMetrics(c *Catalog, reg prometheus.Registerer) (*metrics, error) {
 		duration: prometheus.NewHistogram(prometheus.HistogramOpts{Namespace: "tempodb", Name: "blocklist_poll_duration_seconds",
 			Help: "Duration of a poll.", Buckets: prometheus.ExponentialBuckets(0.01, 3, 9)}),
 	}
+	m.spans = metric.NewCounterVec(prometheus.CounterOpts{Name: "tempod_metrics_query_spans_total",
+		Help: "Spans that metrics queries covered, by what answered for them: summary or scan."}, []string{"source"})
+	m.summaryErrors = prometheus.NewCounter(prometheus.CounterOpts{Name: "tempod_summary_read_errors_total",
+		Help: "Summaries that a query could not read, so that it scanned their hour."})
 	if reg == nil {
 		return m, nil
 	}
@@ -47,6 +54,7 @@ func newMetrics(c *Catalog, reg prometheus.Registerer) (*metrics, error) {
 	all = append(all, prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "tempod_block_cache_bytes",
 		Help: "Memory used by decoded columns and results of blocks. It grows up to its part of storage.trace.cache_bytes."},
 		func() float64 { return float64(c.cache.Bytes()) }))
+	all = append(all, m.spans, m.summaryErrors)
 	for i, one := range all {
 		if err := reg.Register(one); err != nil {
 			for _, done := range all[:i] {

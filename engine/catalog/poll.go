@@ -119,7 +119,7 @@ func (c *Catalog) useIndex(s *tenantState) {
 	s.built = c.lastRight(s)
 	if !s.built.Before(s.asOf) {
 		s.blocks = Visible(c.scanner.addMetas(s.content.Tenant, s.content.Blocks))
-		s.asOf, s.complete = s.built, s.built
+		s.asOf, s.complete, s.summaries = s.built, s.built, s.content.Summaries
 	}
 }
 
@@ -198,6 +198,7 @@ func (c *Catalog) useListing(held map[string]*TenantBlocks, stale []string, now 
 		}
 		s := c.tenants[t]
 		s.blocks, s.asOf = h.Visible(), now
+		s.summaries = h.SummariesIn(s.blocks)
 		if h.ReadError == nil {
 			s.complete = now
 		}
@@ -230,6 +231,7 @@ func (c *Catalog) logDamaged(tenantID string, h *TenantBlocks) {
 func (c *Catalog) publish() {
 	v := &snapshot{blocks: make(map[string][]*block.Meta, len(c.tenants)), tempo: map[blockKey]*block.Meta{}, traces: map[string][]tracesOf{}}
 	v.complete, v.listed = map[string]time.Time{}, map[blockKey]*block.Meta{}
+	v.summaries = map[string][]string{}
 	if !c.listed.IsZero() {
 		v.complete[""] = c.polled
 	}
@@ -237,7 +239,7 @@ func (c *Catalog) publish() {
 	for t, s := range c.tenants {
 		v.complete[t] = s.complete
 		if len(s.blocks) > 0 {
-			v.blocks[t], v.traces[t] = s.blocks, s.traces
+			v.blocks[t], v.traces[t], v.summaries[t] = s.blocks, s.traces, s.summaries
 		}
 		for _, m := range s.blocks {
 			alive[blockKey{t, m.ID}], v.listed[blockKey{t, m.ID}] = true, m

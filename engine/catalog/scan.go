@@ -16,6 +16,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/domain/summary"
 	"github.com/ringctl/ringctl/engine/tempoblock"
 	"github.com/ringctl/ringctl/engine/tenant"
 )
@@ -50,6 +51,8 @@ type TenantBlocks struct {
 	Compacted []UnfinishedBlock
 	// Foreign are blocks in a format that this build cannot read. They are left alone.
 	Foreign []*block.ForeignError
+	// Summaries are the names of all summaries below the folder of the tenant, sorted.
+	Summaries []string
 	// ReadError is set if some meta.json could not be read for now, so that blocks may
 	// be missing from the lists.
 	ReadError error
@@ -170,6 +173,7 @@ func NewScanner(b bucket.Bucket) *Scanner {
 type record struct {
 	objects   [3]bucket.Object // data, resources and meta; the name of a missing object is empty
 	meta      *block.Meta
+	summaries []string
 	others    bool      // there are objects of another program
 	compacted time.Time // when Tempo marked the block for deletion
 	err       error     // why the meta could not be read
@@ -331,12 +335,15 @@ func (s *Scanner) list(ctx context.Context, prefix string, found map[string]map[
 			r.err = fmt.Errorf("%w: %s in the bucket is a symbolic link, or its owner or mode keeps tempod out",
 				bucket.ErrDenied, path)
 		}
-		if n < 0 {
+		switch name := o.Name[len(t)+1:]; {
+		case strings.HasPrefix(name[len(id)+1:], summary.Prefix):
+			r.summaries = append(r.summaries, name)
+		case n < 0:
 			r.others = true
 			if strings.HasSuffix(o.Name, "/"+tempoblock.CompactedName) {
 				r.compacted = o.Modified
 			}
-		} else {
+		default:
 			r.objects[n] = o
 		}
 		return nil
@@ -516,6 +523,7 @@ func tenantBlocks(tenantID string, blocks map[block.ID]*record) *TenantBlocks {
 	h := new(TenantBlocks)
 	for _, id := range slices.Sorted(maps.Keys(blocks)) {
 		r := blocks[id]
+		h.Summaries = append(h.Summaries, r.summaries...)
 		modified := r.objects[metaObject].Modified
 		var foreign *block.ForeignError
 		if errors.As(r.err, &foreign) {

@@ -82,7 +82,13 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string) jobPla
 	if f.cfg.Replicated && f.cfg.OwnAge > 0 && !req.CountOnce() {
 		first.OwnBlocks, blocks = splitOwn(blocks, f.now().Add(-f.cfg.OwnAge))
 	}
+	summaries := s.summariesFor(&req, blocks, len(queriers))
 	switch n := s.jobCount(&req, len(blocks), len(queriers)); { // each case gives every block one reader (2)
+	case summaries != nil && req.Metrics != nil && severalPlaces && !req.WholeTraces: // invariant 4
+		p.jobs, p.byID = divideCounting(req, recent, [][]Block{blocks})
+		p.jobs[0].Summaries = summaries
+	case summaries != nil:
+		first.Blocks, first.Summaries = blockIDs(blocks), summaries
 	case req.WholeTraces && (n > 1 || (cached && len(blocks) > 0)): // invariant 5
 		p.jobs, p.byID = divideByID(req, blocks, n), true
 	case req.WholeTraces || !severalPlaces: // one place sees all copies and all parts

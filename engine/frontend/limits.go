@@ -16,6 +16,7 @@ type rangeLimit struct {
 // readLimits holds the strictest limits of the tenants of a request. 0 is unlimited.
 type readLimits struct {
 	search, metrics      rangeLimit
+	tenantMetrics        rangeLimit // only of tenants with their own
 	tagBytes, traceBytes int
 	padTraceIDs          bool
 	allowPartial         bool
@@ -32,6 +33,7 @@ func (f *Frontend) limitsOf(tenants []string) readLimits {
 			r.search, r.metrics = ownSearch, ownMetrics
 		}
 		r.search, r.metrics = r.search.stricter(ownSearch), r.metrics.stricter(ownMetrics)
+		r.tenantMetrics = r.tenantMetrics.stricter(rangeLimit{l.Read.MaxMetricsDuration.Std(), ownMetrics.key})
 		r.tagBytes = stricter(r.tagBytes, l.Read.MaxBytesPerTagValuesQuery)
 		r.traceBytes = stricter(r.traceBytes, l.Global.MaxBytesPerTrace)
 		r.padTraceIDs = r.padTraceIDs || l.Read.LeftPadTraceIDs

@@ -1,6 +1,7 @@
 package frontend
 
 import (
+	"cmp"
 	"math"
 	"net/http"
 
@@ -71,9 +72,6 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 	case len(req.Query) > maxQueryText:
 		return nil, badRequest("the query has %d bytes; the limit is %d", len(req.Query), maxQueryText)
 	}
-	if err := s.limits.metrics.check(w, true); err != nil {
-		return nil, err
-	}
 	req.Start, req.End, req.Tally, req.StopAtLimit = w.start, w.end, true, s.refusePartial
 	if req.Exemplars == 0 && !req.Instant {
 		req.Exemplars = metrics.MaxExemplars
@@ -81,7 +79,7 @@ func (s *session) queryMetrics(req metrics.Request, w timeRange, onPartial func(
 	limits := s.f.cfg.Results
 	req.Exemplars, req.MaxSeries = min(req.Exemplars, limits.MaxExemplars), stricter(req.MaxSeries, limits.MaxSeries)
 	plan, err := metrics.Prepare(req)
-	if err != nil {
+	if err := cmp.Or(s.checkMetricsRange(plan, w), err); err != nil {
 		return nil, err
 	}
 	memory := s.responseMemory() // each result replaces the partial one before it

@@ -110,7 +110,7 @@ func TestRequestsAndResponsesAreTheSameOnBothNodes(t *testing.T) {
 			if !reflect.DeepEqual(replica.request, q) {
 				t.Errorf("received %+v, want %+v", replica.request, q)
 			}
-			job := &query.Job{Request: *q, Recent: true, Blocks: []string{"b3"}}
+			job := &query.Job{Request: *q, Recent: true, Blocks: []string{"b3"}, Summaries: []string{"s"}}
 			if got, err = c.RunJob(t.Context(), addr, job); err != nil || !reflect.DeepEqual(got, want) {
 				t.Errorf("%v\n got %+v\nwant %+v", err, got, want)
 			}

@@ -41,7 +41,10 @@ func checkVersion(version uint32) error {
 }
 
 func encodeJob(job *query.Job) *peerpb.JobRequest {
-	return &peerpb.JobRequest{Request: encodeRequest(&job.Request, peerpb.Role_ROLE_UNSPECIFIED), Recent: job.Recent, Blocks: job.Blocks}
+	return &peerpb.JobRequest{
+		Request: encodeRequest(&job.Request, peerpb.Role_ROLE_UNSPECIFIED),
+		Recent:  job.Recent, Blocks: job.Blocks, Summaries: job.Summaries,
+	}
 }
 
 // encodeRequest returns the message for a request to a component.

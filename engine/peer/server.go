@@ -119,7 +119,8 @@ func (s querierServer) RunJob(ctx context.Context, r *peerpb.JobRequest) (*peerp
 		return nil, status.Error(codes.Unimplemented, "this node is not a querier")
 	}
 	return s.c.serveQuery(ctx, r.GetRequest(), func(ctx context.Context, q *query.Request) (*query.Response, error) {
-		return s.c.querier.RunJob(ctx, &query.Job{Request: *q, Recent: r.GetRecent(), Blocks: r.GetBlocks()})
+		job := &query.Job{Request: *q, Recent: r.GetRecent(), Blocks: r.GetBlocks(), Summaries: r.GetSummaries()}
+		return s.c.querier.RunJob(ctx, job)
 	})
 }
 

@@ -104,16 +104,24 @@ func (q *Querier) open(ctx context.Context, job *query.Job, plan *Plan) *executo
 		local.Open(ctx, job.RecentBlocks, dedup.UseAll)
 		local.Open(ctx, without(job.BoundaryBlocks, job.Blocks), dedup.UseToComplete)
 	}
+	var summarized []string // are opened last, because the other sources decide which summaries hold
+	openOwn := func(ids []string) { summarized = ids }
+	if len(job.Summaries) == 0 {
+		openOwn = func(ids []string) { local.Open(ctx, ids, dedup.UseAll) }
+	}
 	if readsRecent || !job.WholeTraces {
-		local.Open(ctx, job.Blocks, dedup.UseAll)
+		openOwn(job.Blocks)
 		if !job.Recent {
 			local.Open(ctx, job.RecentBlocks, dedup.UseRecentBlock)
 		}
 	} else if len(job.Blocks) > 0 {
 		older := without(job.Blocks, job.BoundaryBlocks)
-		local.Open(ctx, older, dedup.UseAll)
+		openOwn(older)
 		local.Open(ctx, without(job.Blocks, older), dedup.UseUnlessExcluded)
 		local.Open(ctx, job.RecentBlocks, dedup.UseToExclude)
+	}
+	if len(summarized) > 0 {
+		local.OpenSummarized(ctx, summarized, job.Summaries, q.cfg.Threads)
 	}
 	return local
 }

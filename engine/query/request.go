@@ -148,6 +148,8 @@ type Job struct {
 	Request
 	Recent bool     // query the replicas
 	Blocks []string // ids of the blocks to read
+	// Summaries names summaries that may spare reading some of Blocks. The response is the same without them.
+	Summaries []string
 }
 
 // Response is the complete or partial result of a request. The field that corresponds to the request's is set.

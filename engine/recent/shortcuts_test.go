@@ -146,6 +146,11 @@ func randomRequest(t *testing.T, r *rand.Rand) (name string, run func([]columnar
 }
 
 func TestShortcutsChangeNoResult(t *testing.T) {
+	t.Run("summaries", testSummariesChangeNoResult)
+	t.Run("segments", testSegmentsChangeNoResult)
+}
+
+func testSegmentsChangeNoResult(t *testing.T) {
 	found := 0
 	for seed := range testsize.Of(int64(15)) {
 		with, without := scatteredSources(t, seed)

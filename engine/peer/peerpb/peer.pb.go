@@ -632,6 +632,7 @@ type JobRequest struct {
 	Request       *QueryRequest          `protobuf:"bytes,1,opt,name=request,proto3" json:"request,omitempty"`
 	Recent        bool                   `protobuf:"varint,2,opt,name=recent,proto3" json:"recent,omitempty"`
 	Blocks        []string               `protobuf:"bytes,3,rep,name=blocks,proto3" json:"blocks,omitempty"`
+	Summaries     []string               `protobuf:"bytes,4,rep,name=summaries,proto3" json:"summaries,omitempty"` // may be ignored
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -683,6 +684,13 @@ func (x *JobRequest) GetRecent() bool {
 func (x *JobRequest) GetBlocks() []string {
 	if x != nil {
 		return x.Blocks
+	}
+	return nil
+}
+
+func (x *JobRequest) GetSummaries() []string {
+	if x != nil {
+		return x.Summaries
 	}
 	return nil
 }
@@ -2895,12 +2903,13 @@ const file_peer_proto_rawDesc = "" +
 	"\vSplitReport\x12\x16\n" +
 	"\x06strays\x18\x01 \x01(\fR\x06strays\x12\x19\n" +
 	"\bpart_ids\x18\x02 \x01(\fR\apartIds\x12\x14\n" +
-	"\x05parts\x18\x03 \x03(\fR\x05parts\"u\n" +
+	"\x05parts\x18\x03 \x03(\fR\x05parts\"\x93\x01\n" +
 	"\n" +
 	"JobRequest\x127\n" +
 	"\arequest\x18\x01 \x01(\v2\x1d.ringctl.peer.v1.QueryRequestR\arequest\x12\x16\n" +
 	"\x06recent\x18\x02 \x01(\bR\x06recent\x12\x16\n" +
-	"\x06blocks\x18\x03 \x03(\tR\x06blocks\"\xbf\x03\n" +
+	"\x06blocks\x18\x03 \x03(\tR\x06blocks\x12\x1c\n" +
+	"\tsummaries\x18\x04 \x03(\tR\tsummaries\"\xbf\x03\n" +
 	"\vSearchQuery\x12\x14\n" +
 	"\x05query\x18\x01 \x01(\tR\x05query\x12\x14\n" +
 	"\x05start\x18\x02 \x01(\x03R\x05start\x12\x10\n" +

@@ -19,16 +19,37 @@ type DeletionSource interface {
 	Deleted(ctx context.Context, tenantID, version string) (func(source string) []trace.ID, error)
 }
 
+// deleted is [DeletionSource.Deleted] for the request.
+func (q *Query) deleted(ctx context.Context) (func(source string) []trace.ID, error) {
+	if q.req.Deletions == "" {
+		return func(string) []trace.ID { return nil }, nil
+	}
+	known, ok := q.blocks.(DeletionSource)
+	if !ok {
+		return nil, errors.New("the tenant has deleted traces, and this process cannot read their list")
+	}
+	return known.Deleted(ctx, q.req.Tenant, q.req.Deletions)
+}
+
+// lacksTraces reports whether a block certainly has none of some traces.
+func (q *Query) lacksTraces(ctx context.Context, block string, ids []trace.ID) bool {
+	if len(ids) == 0 {
+		return true
+	}
+	source, err := q.openBlock(ctx, block)
+	if err != nil {
+		return false
+	}
+	hidden, err := hiddenRows(ctx, source, ids)
+	return err == nil && hidden == nil
+}
+
 // withoutDeleted returns the sources with their deleted traces hidden.
 func (q *Query) withoutDeleted(ctx context.Context) (sources []columnar.Source, gaps []gap.Gap, err error) {
 	if q.req.Deletions == "" {
 		return q.sources, nil, nil
 	}
-	known, ok := q.blocks.(DeletionSource)
-	if !ok {
-		return nil, nil, errors.New("the tenant has deleted traces, and this process cannot read their list")
-	}
-	deleted, err := known.Deleted(ctx, q.req.Tenant, q.req.Deletions)
+	deleted, err := q.deleted(ctx)
 	if err != nil {
 		return nil, nil, err
 	}

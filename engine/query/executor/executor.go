@@ -9,6 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/internal/domain/readplan"
+	"github.com/ringctl/ringctl/engine/internal/domain/summary"
 	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/budget"
@@ -19,7 +20,10 @@ import (
 	"github.com/ringctl/ringctl/engine/query/tags"
 )
 
-func evaluate(ctx context.Context, req *query.Request, sources []columnar.Source, threads int) (_ *query.Response, err error) {
+// evaluate runs a request. Metrics leave out the hours that are counted already.
+func evaluate(
+	ctx context.Context, req *query.Request, sources []columnar.Source, counted summary.Hours, threads int,
+) (_ *query.Response, err error) {
 	r := &query.Response{}
 	switch {
 	case req.TraceID != nil:
@@ -29,7 +33,7 @@ func evaluate(ctx context.Context, req *query.Request, sources []columnar.Source
 	case req.Search != nil:
 		r.Search, err = runSearch(ctx, *req.Search, sources, threads)
 	case req.Metrics != nil:
-		r.Metrics, err = runMetrics(ctx, *req.Metrics, sources, threads)
+		r.Metrics, err = runMetrics(ctx, *req.Metrics, sources, counted, threads)
 	case req.Tags != nil:
 		r.Tags, err = tags.Keys(ctx, sources, *req.Tags)
 	case req.TagValues != nil:
@@ -63,11 +67,14 @@ func runSearch(ctx context.Context, req search.Request, sources []columnar.Sourc
 	})
 }
 
-func runMetrics(ctx context.Context, req metrics.Request, sources []columnar.Source, threads int) (*metrics.Result, error) {
+func runMetrics(
+	ctx context.Context, req metrics.Request, sources []columnar.Source, counted summary.Hours, threads int,
+) (*metrics.Result, error) {
 	plan, err := metrics.Prepare(req)
 	if err != nil {
 		return nil, err
 	}
+	plan.LeaveOut(counted)
 	ctx, endEarly := plan.ReadEarly(ctx, sources)
 	defer endEarly()
 	units, err := plan.Units(ctx, sources, parallel(threads))

@@ -1,6 +1,7 @@
 package executor
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync/atomic"
@@ -48,6 +49,9 @@ type Query struct {
 	errs    []error   // of gaps
 	wanted  func(trace.ID) bool
 
+	completes  bool // which traces of some source count depends on those of the others
+	summarized summarized
+
 	held atomic.Int64 // bytes of the metadata of the blocks
 }
 
@@ -76,6 +80,9 @@ const concurrentOpens = 64
 func (q *Query) Open(ctx context.Context, ids []string, use dedup.Use) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+	if len(ids) > 0 && (use == dedup.UseToComplete || (use == dedup.UseRecentBlock && q.req.WholeTraces)) {
+		q.completes = true
+	}
 	blocks, errs := make([]columnar.Source, len(ids)), make([]error, len(ids))
 	_ = parallel(concurrentOpens)(len(ids), func(i int) error { // an error does not stop the others
 		blocks[i], errs[i] = q.openBlock(ctx, ids[i])
@@ -123,8 +130,10 @@ func listsFields(req *query.Request) bool {
 	return req.Tags != nil
 }
 
-// Empty reports whether there is no source.
-func (q *Query) Empty() bool { return len(q.sources) == 0 }
+// Empty reports whether there is neither a source nor an answer of summaries.
+func (q *Query) Empty() bool {
+	return len(q.sources) == 0 && q.summarized.response == nil && q.summarized.err == nil
+}
 
 // Unopened returns the gaps of the blocks that could not be opened, and their errors.
 func (q *Query) Unopened() ([]gap.Gap, []error) { return q.gaps, q.errs }
@@ -134,7 +143,7 @@ func (q *Query) Unopened() ([]gap.Gap, []error) { return q.gaps, q.errs }
 // taken until the caller releases the budget.
 func (q *Query) Run(ctx context.Context, threads int) (_ *query.Response, err error) {
 	defer panics.Recover(&err)
-	if err := budget.CheckBlocks(ctx, q.held.Load()); err != nil {
+	if err := cmp.Or(q.summarized.err, budget.CheckBlocks(ctx, q.held.Load())); err != nil {
 		return nil, err
 	}
 	sources, unreadable, err := q.withoutDeleted(ctx)
@@ -150,9 +159,12 @@ func (q *Query) Run(ctx context.Context, threads int) (_ *query.Response, err er
 	}
 	r, err := withoutDamage(ctx, func(ctx context.Context) (*query.Response, error) {
 		return withinMemory(ctx, threads, func(ctx context.Context, threads int) (*query.Response, error) {
-			return evaluateInShares(ctx, q.req, sources, threads)
+			return evaluateInShares(ctx, q.req, sources, q.summarized.hours, threads)
 		})
 	})
+	if err == nil {
+		err = q.addSummarized(ctx, r)
+	}
 	if err != nil {
 		return nil, err
 	}

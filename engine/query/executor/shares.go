@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/domain/summary"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/dedup"
@@ -14,7 +15,7 @@ import (
 
 // evaluateInShares is evaluate, for one share of the trace ids after the other if all would take too much memory.
 func evaluateInShares(
-	ctx context.Context, req *query.Request, sources []columnar.Source, threads int,
+	ctx context.Context, req *query.Request, sources []columnar.Source, counted summary.Hours, threads int,
 ) (*query.Response, error) {
 	var ids []dedup.IDRange
 	switch {
@@ -23,11 +24,11 @@ func evaluateInShares(
 	case req.Metrics != nil:
 		ids = req.Metrics.IDs
 	default:
-		return evaluate(ctx, req, sources, threads)
+		return evaluate(ctx, req, sources, counted, threads)
 	}
 	memory := budget.FromContext(ctx).Part()
 	ctx = budget.NewContext(ctx, memory)
-	sum, err := evaluate(dedup.AllowShares(ctx), req, sources, threads)
+	sum, err := evaluate(dedup.AllowShares(ctx), req, sources, counted, threads)
 	tooMany, ok := errors.AsType[*dedup.SharesError](err)
 	if !ok {
 		return sum, err
@@ -42,7 +43,7 @@ func evaluateInShares(
 		req.Search.Order, req.Search.Limit = plan.Order(), cmp.Or(req.Search.Limit, search.DefaultLimit)
 	}
 	for _, share := range tooMany.Shares(ids) {
-		part, err := evaluate(ctx, req.WithIDs(share), sources, threads)
+		part, err := evaluate(ctx, req.WithIDs(share), sources, counted, threads)
 		if sum == nil {
 			sum = part
 		} else if err == nil {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/domain/summary"
 	"github.com/ringctl/ringctl/engine/query/budget"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/query/eval"
@@ -94,6 +95,8 @@ type Plan struct {
 	exemplars int
 	weighted  bool // has the hint extrapolate
 	scans     sync.Pool
+
+	summarized summary.Hours // see LeaveOut
 }
 
 // function is one metrics function with its pipeline. Arithmetic has several.
@@ -204,7 +207,7 @@ func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.R
 	}
 	units, err := dedup.Units(ctx, sources, o)
 	dedup.SortByBlock(units) // joined traces, too, are then read near the rest of their blocks
-	return units, err
+	return p.withoutSummarized(units), err
 }
 
 // Run evaluates a unit, or recalls its result.
@@ -287,6 +290,9 @@ func (p *Plan) runFunction(s *eval.Scan, u *dedup.Unit, i int, counter *comparis
 		return l.comparison.run(s, counter, u, find)
 	}
 	rows, err := find()
+	if err == nil {
+		rows, err = outsideHours(s, rows, p.summarizedOf(u))
+	}
 	if err != nil || rows.Empty() {
 		return err
 	}

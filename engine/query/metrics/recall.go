@@ -17,7 +17,7 @@ import (
 
 // recalled is the result of a segment for a query. It is immutable.
 type recalled struct {
-	first     int64 // number of its first step since 1970
+	first     int64 // number of its first step, see firstStep
 	functions []FunctionResult
 	stats     eval.Stats
 }
@@ -27,17 +27,33 @@ const results recall.Kind[*recalled] = "metrics"
 // resultSlot returns the place of a unit's result. It has one if all its spans are within the range.
 func (p *Plan) resultSlot(u *dedup.Unit) recall.Slot[*recalled] {
 	info := u.Info()
-	if p.req.Instant || info.Start <= p.v.start || info.End > p.v.stamp(p.v.n-1) || p.comparison() != nil {
+	if info.Start <= p.v.start || info.End > p.v.stamp(p.v.n-1) || p.comparison() != nil {
 		return recall.Slot[*recalled]{}
 	}
 	seg, rows := u.Recaller()
-	return results.In(seg, fmt.Sprint(p.v.step, p.exemplarsOf(u)), p.req.Query, rows)
+	return results.In(seg, fmt.Sprint(p.stepsKey(), p.exemplarsOf(u), p.summarizedOf(u)), p.req.Query, rows)
+}
+
+// stepsKey is equal for queries that divide the times within both their ranges alike. An instant query divides none.
+func (p *Plan) stepsKey() int64 {
+	if p.req.Instant {
+		return 0
+	}
+	return p.v.step
+}
+
+// firstStep returns the number of the first step among all with the same stepsKey.
+func (p *Plan) firstStep() int64 {
+	if p.req.Instant {
+		return 0
+	}
+	return p.v.start / p.v.step
 }
 
 // recall returns a result that remember kept.
 func (p *Plan) recall(ctx context.Context, known *recalled) (*Result, error) {
 	r := p.Empty()
-	r.Stats, r.Functions = known.stats, moved(known.functions, int(known.first-p.v.start/p.v.step), p.v.n)
+	r.Stats, r.Functions = known.stats, moved(known.functions, int(known.first-p.firstStep()), p.v.n)
 	return r, budget.FromContext(ctx).Take(r.Size())
 }
 
@@ -56,7 +72,8 @@ func (p *Plan) remember(ctx context.Context, slot recall.Slot[*recalled], info *
 	}
 	at := indexer{v: p.v}
 	from, to := at.of(info.Start), at.of(info.End)
-	known := &recalled{first: p.v.start/p.v.step + int64(from), functions: moved(r.Functions, -from, to-from+1), stats: r.Stats}
+	known := &recalled{first: p.firstStep() + int64(from), functions: moved(r.Functions, -from, to-from+1)}
+	known.stats = r.Stats
 	known.stats.Bytes, known.stats.Reads = 0, 0
 	size := int64(0)
 	for i := range known.functions {

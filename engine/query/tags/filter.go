@@ -20,6 +20,7 @@ type filter struct {
 	needs      readplan.Needs // of pipe
 	candidates *dedup.Candidates
 	use        planner.TraceUse
+	series     planner.SeriesUse
 	noChildren bool // it matches only root spans
 	start, end int64
 	share      *Traces // nil: all
@@ -49,6 +50,7 @@ func newFilter(ctx context.Context, text string, start, end int64) (*filter, err
 	}
 	f.pipe = &pipe
 	f.needs.AddStage(q.Pipeline)
+	f.series.AddStages(q.Pipeline.Stages...)
 	f.noChildren = f.use.AddStages(q.Pipeline.Stages...)
 	return f, nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/internal/domain/summary"
 	"github.com/ringctl/ringctl/engine/internal/support/checksum"
 )
 
@@ -81,7 +82,9 @@ func (c *Copy) objectsOf(ctx context.Context, k blockKey) (_ []objectSum, checke
 func (l listing) sizesOf(k blockKey) (objects []objectSum) {
 	meta, _ := l.find(k.folder() + block.MetaName)
 	for _, o := range l.below(k.folder()) {
-		if o != meta && !strings.HasSuffix(o.Name, bucket.Unreadable) {
+		// A summary may have names and IDs of traces that are deleted later, and the backend worker builds it again.
+		isSummary := strings.HasPrefix(o.Name, k.folder()+summary.Prefix)
+		if o != meta && !isSummary && !strings.HasSuffix(o.Name, bucket.Unreadable) {
 			objects = append(objects, objectSum{Name: strings.TrimPrefix(o.Name, k.folder()), Bytes: o.Size})
 		}
 	}

@@ -223,6 +223,15 @@ type FrontendConfig struct {
 	MaxExemplars       int `yaml:"max_exemplars"`              // of a metrics result without a hint in the query; at most 100
 	// SlowQuery is the duration from which a query is logged with its requests to object storage; 0 logs none.
 	SlowQuery time.Duration `yaml:"log_queries_longer_than"`
+
+	maxMetricsInFile bool
+}
+
+const defaultMaxMetrics = 24 * time.Hour
+
+// MaxMetricsChosen reports whether metrics_max_duration was set, even if to the default.
+func MaxMetricsChosen(c *Config) bool {
+	return c.Frontend.maxMetricsInFile || c.Frontend.MaxMetricsTime != defaultMaxMetrics
 }
 
 // WorkerConfig configures compaction and retention.

@@ -59,7 +59,10 @@ func Default(target, dataDir string) Config {
 	c.LiveStore = LiveStoreConfig{Ring: defaultRing(2), Partition: -1, Recent: defaultRecent()}
 	c.LiveStore.PartitionRing = defaultPartitionRing()
 	c.Querier = QuerierConfig{Ring: defaultRing(2), MaxConcurrent: 20, ReplicaTimeout: 10 * time.Second, MaxQueryBytes: 256 << 20, MaxBytes: 512 << 20}
-	c.Frontend = FrontendConfig{Timeout: time.Minute, DefaultLimit: 20, MaxLimit: 262144, MaxSearchTime: 168 * time.Hour, MaxMetricsTime: 24 * time.Hour, MaxOutstanding: 2000, SeveralTenants: true}
+	c.Frontend = FrontendConfig{
+		Timeout: time.Minute, DefaultLimit: 20, MaxLimit: 262144, MaxSearchTime: 168 * time.Hour,
+		MaxMetricsTime: defaultMaxMetrics, MaxOutstanding: 2000, SeveralTenants: true,
+	}
 	c.Frontend.Page.Enabled = true
 	c.Frontend.DefaultSpansPerSet, c.Frontend.MaxSpansPerSet, c.Frontend.MaxExemplars = 3, 100, 100
 	c.Frontend.SlowQuery = 5 * time.Second

@@ -105,7 +105,7 @@ config.FrontendConfig:
   default_result_limit: Traces in the result of a search without a limit.
   max_result_limit: The largest limit of a search.
   max_duration: The longest time range of a search.
-  metrics_max_duration: The longest time range of a metrics query.
+  metrics_max_duration: The longest time range of a metrics query. Unless it is set, queries that summaries answer may be longer.
   max_outstanding_per_tenant: Queries of one tenant that a query-frontend accepts at once.
 config.WorkerConfig.Compaction:
   compaction_cycle: Time between two checks for blocks to merge or delete.

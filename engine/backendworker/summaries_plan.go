@@ -1,0 +1,97 @@
+package backendworker
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/domain/summary"
+)
+
+const (
+	// minSummarized is the number of spans from which an hour is worth an object of its own.
+	minSummarized = 2000
+	// oldestSummary bounds the hours to consider if there is no retention, because of spans with wrong times.
+	oldestSummary = 2 * 365 * 24 * time.Hour
+)
+
+// hourBlocks lists the blocks that may touch an hour, judging by their metas.
+type hourBlocks struct {
+	hour       summary.Hour
+	blocks     []*block.Meta // oldest first; that one is the least likely to be merged again
+	spans      int64         // if those of each block are spread evenly over its hours
+	summarized bool
+}
+
+// has is false for nil.
+func (b *hourBlocks) has(id block.ID) bool {
+	return b != nil && slices.ContainsFunc(b.blocks, func(m *block.Meta) bool { return m.ID == id })
+}
+
+func (b *hourBlocks) digest() uint64 {
+	ids := make([]string, len(b.blocks))
+	for i, m := range b.blocks {
+		ids[i] = m.ID
+	}
+	return summary.Digest(ids)
+}
+
+// blocksByHour returns the hours up to now that have blocks. It leaves out damaged blocks and those of Tempo: a query
+// that reads one scans its hours.
+func blocksByHour(now time.Time, visible []*block.Meta, rules compactor.Config) map[summary.Hour]*hourBlocks {
+	age := oldestSummary
+	if rules.Retention > 0 {
+		age = min(age, rules.Retention) + 2*rules.Window
+	}
+	oldest, newest := max(summary.HourOf(now.Add(-age).UnixNano()), 1), summary.HourOf(now.UnixNano())
+	hours := map[summary.Hour]*hourBlocks{}
+	for _, m := range slices.Backward(visible) {
+		if m.Spans == 0 || m.Format != "" {
+			continue
+		}
+		ranges := m.Ranges
+		if len(ranges) == 0 {
+			ranges = []block.TimeRange{{Start: m.Start.UnixNano(), End: m.End.UnixNano()}}
+		}
+		var own summary.Hours
+		for _, r := range ranges {
+			first, last := summary.Touched(r.Start, r.End)
+			for h := max(first, oldest); h <= min(last, newest); h++ {
+				own = append(own, h)
+			}
+		}
+		own = slices.Compact(own)
+		for _, h := range own {
+			b := cmp.Or(hours[h], &hourBlocks{hour: h})
+			hours[h], b.blocks, b.spans = b, append(b.blocks, m), b.spans+m.Spans/int64(len(own))
+		}
+	}
+	return hours
+}
+
+// dueHours returns the hours to summarize, newest first: those that are over, and whose blocks will not be merged soon.
+func dueHours(
+	now time.Time, hours map[summary.Hour]*hourBlocks, visible []*block.Meta, rules compactor.Config,
+	merges bool, minSpans int64,
+) (due []*hourBlocks) {
+	awaitsOthers := func(m *block.Meta) bool {
+		windowIsOpen := now.Before(m.Latest().Truncate(rules.Window).Add(rules.Window + rules.Settle))
+		return m.Level == 0 && (now.Sub(m.Created) < rules.Settle || (merges && windowIsOpen))
+	}
+	for _, b := range hours {
+		if !b.summarized && b.hour.End() < now.UnixNano() && b.spans >= minSpans && len(b.blocks) <= summary.MaxBlocks &&
+			!slices.ContainsFunc(b.blocks, awaitsOthers) {
+			due = append(due, b)
+		}
+	}
+	if len(due) > 0 && merges {
+		jobs := compactor.Plan(now.Add(max(rules.Settle, rules.SettleSmall)), visible, rules)
+		due = slices.DeleteFunc(due, func(b *hourBlocks) bool {
+			return len(withoutInputs(slices.Clone(b.blocks), jobs)) < len(b.blocks)
+		})
+	}
+	slices.SortFunc(due, func(a, b *hourBlocks) int { return cmp.Compare(b.hour, a.hour) })
+	return due
+}

@@ -1,0 +1,85 @@
+package frontend
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/ringctl/ringctl/engine/internal/domain/summary"
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/metrics"
+)
+
+// summariesFor returns the summaries to offer to one job with all the blocks, or nil if the queriers would be faster
+// scanning them together. A summary cannot be shared between jobs, since it counts the spans of several blocks.
+func (s *session) summariesFor(req *query.Request, blocks []Block, queriers int) (offered []string) {
+	if s.f.cfg.Summaries == nil || len(blocks) == 0 {
+		return nil
+	}
+	needs := req.SummaryNeeds(s.ctx)
+	if needs == nil {
+		return nil
+	}
+	names, hours := needs.Choose(s.f.cfg.Summaries(req.Tenant))
+	if left := bytesToScan(needs, hours, blocks); left*int64(queriers) > sizeOf(blocks) {
+		return nil
+	}
+	for _, name := range names {
+		offered = append(offered, name.String())
+	}
+	return offered
+}
+
+// bytesToScan estimates the size of the blocks that are still read if summaries answer some hours.
+func bytesToScan(needs *summary.Needs, hours summary.Hours, blocks []Block) (bytes int64) {
+	for _, b := range blocks {
+		if !hours.Cover(max(b.Start, needs.Start+1), min(b.End, needs.End)) {
+			bytes += b.Bytes
+		}
+	}
+	return bytes
+}
+
+// smallScan is the size of blocks that a query may scan in place of summaries, whatever their time: about a hundred
+// million spans. Small tenants have no summaries, and need none.
+const smallScan = 4 << 30
+
+// checkMetricsRange refuses a range above the limit. If nobody has set that, it only bounds what must be scanned.
+// plan is nil for an invalid query.
+func (s *session) checkMetricsRange(plan *metrics.Plan, w timeRange) error {
+	tooLong := s.limits.metrics.check(w, true)
+	if tooLong == nil || s.f.cfg.Summaries == nil || !s.f.cfg.MaxMetricsIsDefault {
+		return tooLong
+	}
+	if err := s.limits.tenantMetrics.check(w, true); err != nil || plan == nil {
+		return err
+	}
+	reason, needs := "", plan.SummaryNeeds()
+	if needs == nil {
+		reason = "a longer range needs steps of a minute or more, and may only count spans or measure their duration " +
+			"by resource.service.name, name, kind, status and nestedSetParent < 0"
+	}
+	for i := 0; reason == "" && i < len(s.tenants); i++ {
+		reason = s.whyTooMuchToScan(s.tenants[i], needs)
+	}
+	if reason == "" {
+		return nil
+	}
+	return badRequest("%w; %s", tooLong, reason)
+}
+
+// whyTooMuchToScan returns "" unless more is left to scan than an average range within the limit has.
+func (s *session) whyTooMuchToScan(tenantID string, needs *summary.Needs) string {
+	blocks, _ := s.f.blocks.Overlapping(tenantID, needs.Start, needs.End)
+	first, last := needs.End, needs.Start
+	for _, b := range blocks {
+		first, last = min(first, max(b.Start, needs.Start)), max(last, min(b.End, needs.End))
+	}
+	allowed := float64(sizeOf(blocks)) * float64(s.limits.metrics.longest) / float64(cmp.Or(last-first, 1))
+	_, hours := needs.Choose(s.f.cfg.Summaries(tenantID))
+	left := float64(bytesToScan(needs, hours, blocks))
+	if left <= max(allowed, smallScan) {
+		return ""
+	}
+	return fmt.Sprintf("it would scan %.1f GB of blocks for which no summary fits: use a step of whole hours, "+
+		"leave out span names if they contain IDs, or wait until the backend worker has built the summaries", left/1e9)
+}

@@ -1,0 +1,23 @@
+package query
+
+import (
+	"context"
+
+	"github.com/ringctl/ringctl/engine/internal/domain/summary"
+	"github.com/ringctl/ringctl/engine/query/metrics"
+)
+
+// SummaryNeeds returns what the request asks of summaries, or nil if they cannot answer it.
+//
+// Not for use outside this module.
+func (q *Request) SummaryNeeds(ctx context.Context) *summary.Needs {
+	switch {
+	case q.TagValues != nil:
+		return q.TagValues.SummaryNeeds(ctx)
+	case q.Metrics != nil:
+		if plan, err := metrics.Prepare(*q.Metrics); err == nil {
+			return plan.SummaryNeeds()
+		}
+	}
+	return nil
+}
