@@ -130,7 +130,9 @@ func (d *dayRun) fill(ctx context.Context) (found blocks, summaries []string, er
 }
 
 // askTempod runs each query in a new process, and returns the size of the summaries that it had.
-func (d *dayRun) askTempod(ctx context.Context, found blocks, summaries []string) (runs []firstRun, size int, err error) {
+func (d *dayRun) askTempod(
+	ctx context.Context, found blocks, summaries []string,
+) (runs []firstRun, size int, err error) {
 	d.store, err = newSlowStore(d.root, found.metas)
 	if err != nil {
 		return nil, 0, err
