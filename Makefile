@@ -53,13 +53,12 @@ race: ## run all tests with the race detector
 
 reference: ## regenerate docs/reference from the code
 	$(GO) test ./engine/internal/program/config ./engine/internal/program/tempoconfig ./engine/internal/program/assembly -run '^TestReference' -rewrite
-	$(GO) test ./deploy/helm -run '^TestReferenceOfKeys' -rewrite
 
 freeze: ## before a release: add all current flags, keys, routes and metrics to those that must stay
 	RINGCTL_FREEZE=1 $(GO) test -count=1 -run '^TestRe(leased|ference)' ./cmd/... ./engine/internal/... ./deploy/helm
 
 layers: ## check imports between packages
-	$(GO) test -run TestLayers ./engine
+	$(GO) test -run TestLayers ./internal/layers
 
 lint: ## run golangci-lint, and check new lines and the wording of comments, messages and docs
 	golangci-lint run ./...

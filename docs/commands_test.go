@@ -19,7 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/cmd/ringctl/command"
-	"github.com/ringctl/ringctl/engine"
+	"github.com/ringctl/ringctl/internal/testbin"
 )
 
 // example is a command in a document.
@@ -106,7 +106,7 @@ func parseRingctl(t *testing.T, args []string, inline bool) error {
 		return nil
 	}
 	if args[0] == "demo" && len(args) > 1 && args[1][0] == '-' { // its flags are in package main
-		return runAtTop("go", slices.Concat([]string{"run", "./cmd/ringctl", "demo", "--help"}, args[1:])...)
+		return runAtTop(testbin.Path(t, "ringctl"), slices.Concat([]string{"demo", "--help"}, args[1:])...)
 	}
 	demo := &cobra.Command{Use: "demo"} // also leads to the tree of commands
 	command.Run(t.Context(), command.Env{Args: []string{"--version"}, Stdout: io.Discard, Stderr: io.Discard,
@@ -127,25 +127,16 @@ var leftOut = regexp.MustCompile(`^(missing argument|flag needs an argument|inva
 
 // runTempod runs tempod until it has checked its configuration, with an empty file for the reader's.
 func runTempod(t *testing.T, args []string) error {
-	file := filepath.Join(t.TempDir(), "tempod.yaml")
-	if err := os.WriteFile(file, nil, 0o600); err != nil {
-		return err
-	}
 	switch {
 	case len(args) > 0 && args[0] == "ready": // its output
 		return nil
 	case len(args) > 0 && args[0] == "certs":
-		args = []string{"certs", t.TempDir()}
-	case len(args) > 0 && (args[0] == "migrate" || args[0] == "backup" || args[0] == "restore"):
-		args = slices.Concat(args, []string{"--config.verify", "--config.file=" + file})
-	default:
-		args = slices.Concat([]string{"--config.verify"}, args, []string{"--config.file=" + file, "--health=false"})
+		return runAtTop(testbin.Path(t, "tempod"), "certs", t.TempDir())
+	case len(args) == 0 || !slices.Contains([]string{"migrate", "backup", "restore"}, args[0]):
+		args = slices.Concat([]string{"--config.verify"}, args, []string{"--health=false"})
 	}
-	var stderr strings.Builder
-	if engine.Main(t.Context(), args, io.Discard, &stderr) != 0 {
-		return errors.New(stderr.String())
-	}
-	return nil
+	_, err := testbin.Verify(t, "", args...)
+	return err
 }
 
 // findPaths checks the arguments that name a folder of the repository.

@@ -13,9 +13,9 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/engine"
 	"github.com/ringctl/ringctl/engine/auth"
 	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/internal/testbin"
 )
 
 // documents are the files that readers see, from the top of the repository.
@@ -135,10 +135,7 @@ func TestConfigurationsAreAccepted(t *testing.T) {
 				}
 				continue
 			}
-			c := engine.Default(engine.TargetAll, t.TempDir())
-			if err := engine.ParseConfig(&c, []byte(m[2])); err != nil {
-				t.Errorf("%s: %v", path, err)
-			} else if err := c.Validate(); err != nil {
+			if _, err := testbin.Verify(t, m[2]); err != nil {
 				t.Errorf("%s: %v", path, err)
 			}
 		}
@@ -149,8 +146,8 @@ func TestConfigurationsAreAccepted(t *testing.T) {
 	}
 	for _, path := range files {
 		text, err := os.ReadFile(path)
-		c := engine.Default(engine.TargetAll, t.TempDir())
-		if err := errors.Join(err, engine.ParseConfig(&c, text), c.Validate()); err != nil {
+		_, refusal := testbin.Verify(t, string(text))
+		if err := errors.Join(err, refusal); err != nil {
 			t.Errorf("%s: %v", path, err)
 		}
 	}

@@ -10,7 +10,7 @@
 //
 // # Layers
 //
-// The table in layers_test.go lists what each package may import.
+// The table in internal/layers lists what each package may import.
 //
 //	domain      trace, tenant, ring, partition, traceql, columnar, query, ringapi
 //	transport   kv, gossip, membership, peer

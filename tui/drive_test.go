@@ -13,12 +13,14 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/internal/testbin"
 )
 
 // TestMain draws clocks in UTC, wherever the tests run.
 func TestMain(m *testing.M) {
 	time.Local = time.UTC
-	os.Exit(m.Run())
+	defer testbin.Remove()
+	m.Run()
 }
 
 // driver runs a model with the simulated clock of testing/synctest.

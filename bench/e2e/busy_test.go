@@ -4,17 +4,18 @@ package main
 
 import (
 	"bytes"
-	"os"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/testbin"
 )
 
 // A short busy load on one process and on three refreshes every panel, and ends with an exact count.
 func TestBusy(t *testing.T) {
 	t.Parallel()
 	var out, progress bytes.Buffer
-	c := config{tempod: os.Args[0], env: []string{asTempod + "=1"}, transport: "grpc", conns: 1}
+	c := config{tempod: testbin.Path(t, "tempod"), transport: "grpc", conns: 1}
 	c.busy = busyConfig{
 		layouts: "one,three", rate: 1000, qps: 6, duration: 2 * time.Second, interval: time.Second, together: true,
 	}

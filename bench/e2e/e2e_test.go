@@ -5,30 +5,19 @@ package main
 import (
 	"bytes"
 	"context"
-	"os"
-	"os/signal"
 	"runtime"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/ringctl/ringctl/bench/gen"
 	"github.com/ringctl/ringctl/bench/internal/shapes"
-	"github.com/ringctl/ringctl/engine"
+	"github.com/ringctl/ringctl/internal/testbin"
 )
 
-// asTempod makes the test binary run as tempod.
-const asTempod = "RINGCTL_TEST_AS_TEMPOD"
-
 func TestMain(m *testing.M) {
-	if os.Getenv(asTempod) == "" {
-		os.Exit(m.Run())
-	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	code := engine.Main(ctx, os.Args[1:], os.Stdout, os.Stderr)
-	stop()
-	os.Exit(code)
+	defer testbin.Remove()
+	m.Run()
 }
 
 // A small measurement finds every trace and gets correct results.
@@ -40,7 +29,8 @@ func TestSmall(t *testing.T) {
 		t.Run(transport, func(t *testing.T) {
 			t.Parallel()
 			var out, progress bytes.Buffer
-			c := config{tempod: os.Args[0], env: []string{asTempod + "=1"}, spans: 6000, seed: 3, transport: transport, conns: 2, runs: 5, recent: true, verify: 50,
+			c := config{tempod: testbin.Path(t, "tempod"), spans: 6000, seed: 3, transport: transport, conns: 2,
+				runs: 5, recent: true, verify: 50,
 				dir: t.TempDir(), age: time.Second, block: 2000, bucket: transport == "grpc", faults: 5}
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 			defer cancel()
@@ -63,7 +53,7 @@ func TestSmall(t *testing.T) {
 // A small measurement of a shape gets correct results from the bucket.
 func TestShapes(t *testing.T) {
 	var out, progress bytes.Buffer
-	c := config{tempod: os.Args[0], env: []string{asTempod + "=1"}, spans: 3000, transport: "http", shapes: "events"}
+	c := config{tempod: testbin.Path(t, "tempod"), spans: 3000, transport: "http", shapes: "events"}
 	c.alike = true
 	if err := run(t.Context(), c, &out, &progress); err != nil || !strings.Contains(out.String(), "| events | 600 |") {
 		t.Fatalf("got %v and\n%s%s\nwant a row for the shape", err, &progress, &out)

@@ -30,7 +30,6 @@ type config struct {
 	dir       string
 	age       time.Duration // age at which a replica cuts a block
 	block     int           // spans at which a replica cuts a block
-	env       []string      // of tempod
 	kafka     string        // address of a broker
 	split     bool          // one process per component
 	generator bool

@@ -11,8 +11,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/ringctl/ringctl/engine"
 	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/internal/testbin"
 )
 
 // TestValues runs scripts of `render PATH…`, followed by values that are added to testdata/base.yaml.
@@ -58,12 +58,12 @@ func readRelease(t *testing.T, manifests string) tree {
 		all[strings.Replace(name, "/tempod-", "/", 1)] = object
 	}
 	files := lookup(all, "Secret/tempod.stringData").(tree)
-	c := engine.Default(engine.TargetAll, "/data")
-	if err := cmp.Or(engine.ParseConfig(&c, []byte(files["tempod.yaml"].(string))), c.Validate()); err != nil {
+	settings, err := testbin.Verify(t, files["tempod.yaml"].(string), "--data.dir=/data")
+	if err != nil {
 		t.Errorf("%v in\n%s", err, files["tempod.yaml"])
 	}
 	tenants, _ := files["overrides.yaml"].(string)
-	all["config"], all["tenants"] = parse(c.String()), parse(tenants)["overrides"]
+	all["config"], all["tenants"] = parse(settings), parse(tenants)["overrides"]
 	return all
 }
 

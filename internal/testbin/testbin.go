@@ -10,6 +10,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
+	"strings"
 	"sync"
 	"testing"
 )
@@ -41,6 +43,12 @@ func Path(t testing.TB, name string) string {
 	if testing.Short() {
 		t.Skip("starts processes; not with -short")
 	}
+	return EvenIfShort(t, name)
+}
+
+// EvenIfShort is [Path] for tests in which the race detector should watch a client of the program.
+func EvenIfShort(t testing.TB, name string) string {
+	t.Helper()
 	dir, err := folder()
 	if err != nil {
 		t.Fatal(err)
@@ -53,6 +61,24 @@ func Path(t testing.TB, name string) string {
 		t.Fatalf("%v; run make build", err)
 	}
 	return path
+}
+
+// Verify lets tempod check a configuration file, and returns all settings as tempod reads them. The flags come first.
+func Verify(t testing.TB, config string, flags ...string) (string, error) {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "tempod.yaml")
+	if err := os.WriteFile(file, []byte(config), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	args := slices.Concat(flags, []string{"--config.verify", "--config.file=" + file})
+	cmd := exec.CommandContext(t.Context(), Path(t, "tempod"), args...)
+	var stderr strings.Builder
+	cmd.Stderr = &stderr
+	settings, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("%w: %s", err, &stderr)
+	}
+	return string(settings), nil
 }
 
 // Remove deletes the programs if this process has built them.

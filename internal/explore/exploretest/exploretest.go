@@ -1,15 +1,18 @@
-// Package exploretest runs tempod in the process of a test, and generates traffic with a cause to find.
+// Package exploretest runs tempod for a test, and generates traffic with a cause to find.
 package exploretest
 
 import (
-	"context"
-	"log/slog"
+	"bufio"
+	"errors"
 	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/ringctl/ringctl/engine"
 	"github.com/ringctl/ringctl/internal/await"
+	"github.com/ringctl/ringctl/internal/testbin"
 	"github.com/ringctl/ringctl/internal/traceclient"
 )
 
@@ -26,38 +29,45 @@ type Server struct {
 	API, OTLP string
 	// GRPC is the address of OTLP over gRPC.
 	GRPC string
+	PID  int
 }
 
 // Start runs tempod until the test ends. settings are further lines of its configuration.
 func Start(t testing.TB, settings ...string) Server {
 	t.Helper()
-	cfg := engine.Default(engine.TargetAll, t.TempDir())
-	if err := engine.ParseConfig(&cfg, []byte(config+strings.Join(settings, "\n"))); err != nil {
+	dir := t.TempDir()
+	file := filepath.Join(dir, "tempod.yaml")
+	if err := os.WriteFile(file, []byte(config+strings.Join(settings, "\n")), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
-	t.Cleanup(cancel)
-	e, err := engine.Open(ctx, cfg, slog.New(slog.DiscardHandler))
-	if err != nil {
+	cmd := exec.Command(testbin.EvenIfShort(t, "tempod"), "--config.file="+file, "--data.dir="+filepath.Join(dir, "data"),
+		"--stop-on-stdin-eof")
+	var log strings.Builder
+	cmd.Stderr = &log
+	stdin, inErr := cmd.StdinPipe()
+	stdout, outErr := cmd.StdoutPipe()
+	if err := errors.Join(inErr, outErr, cmd.Start()); err != nil {
 		t.Fatal(err)
 	}
-	done := make(chan error)
-	go func() { done <- e.Run(ctx) }()
 	t.Cleanup(func() {
-		cancel()
-		if err := <-done; err != nil {
-			t.Errorf("tempod failed: %v", err)
+		if err := errors.Join(stdin.Close(), cmd.Wait()); err != nil {
+			t.Errorf("tempod failed: %v\n%s", err, &log)
 		}
 	})
+	ready, err := bufio.NewReader(stdout).ReadString('\n')
+	if err != nil {
+		t.Fatalf("got %q and the error %v, want the ready line", ready, err)
+	}
 	urls := map[string]string{}
-	for field := range strings.FieldsSeq(e.ReadyLine()) {
+	for field := range strings.FieldsSeq(ready) {
 		name, address, _ := strings.Cut(field, "=")
 		urls[name] = "http://" + address
 	}
 	s := Server{API: urls["http"], OTLP: urls["otlp-http"], GRPC: strings.TrimPrefix(urls["otlp-grpc"], "http://")}
+	s.PID = cmd.Process.Pid
 	api := s.Client(t, "")
 	await.Until(t, "tempod is ready", func() error {
-		_, err := api.Do(ctx, traceclient.Request{Path: "/ready"})
+		_, err := api.Do(t.Context(), traceclient.Request{Path: "/ready"})
 		return err
 	})
 	return s

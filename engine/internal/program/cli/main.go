@@ -80,6 +80,11 @@ func Main(ctx context.Context, build assembly.BuildInfo, args []string, stdout, 
 	if step != nil {
 		return step.run(ctx, &o.config, stdout, stderr)
 	}
+	return serve(ctx, o, assembly.Process{Build: build, LogLevel: level}, log, stdout, stderr)
+}
+
+// serve runs the configured components until ctx ends, and returns the exit code.
+func serve(ctx context.Context, o *options, p assembly.Process, log *slog.Logger, stdout, stderr io.Writer) int {
 	if _, ok := os.LookupEnv("GOGC"); !ok {
 		memory.TuneGC(0)
 	}
@@ -102,7 +107,7 @@ func Main(ctx context.Context, build assembly.BuildInfo, args []string, stdout, 
 			cancel()
 		}()
 	}
-	e, err := assembly.Open(ctx, o.config, log, assembly.Process{Build: build, LogLevel: level})
+	e, err := assembly.Open(ctx, o.config, log, p)
 	switch {
 	case err != nil && ctx.Err() != nil && errors.Is(err, ctx.Err()):
 		log.Info("stopped while starting", "during", err)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sys/unix"
 
 	"github.com/ringctl/ringctl/engine/internal/program/explorepage"
 	"github.com/ringctl/ringctl/internal/explore/exploretest"
@@ -68,7 +69,7 @@ func BenchmarkViews(b *testing.B) {
 			r := httptest.NewRequestWithContext(b.Context(), http.MethodGet, "/?id="+id+"&"+view[1], nil)
 			r.Header.Set("X-Scope-OrgID", "shop")
 			page.ServeHTTP(httptest.NewRecorder(), r) // fills the caches for both sides
-			var whole, alone cost
+			whole, alone := cost{server: server.PID}, cost{server: server.PID}
 			for b.Loop() {
 				recorded = nil
 				w := httptest.NewRecorder()
@@ -85,14 +86,19 @@ func BenchmarkViews(b *testing.B) {
 	}
 }
 
-// cost has the times of each run. The CPU time is that of the process, and so includes the server.
-type cost struct{ elapsed, cpu []time.Duration }
+// cost has the times of each run. The CPU time is that of this process and of the server.
+type cost struct {
+	server       int
+	elapsed, cpu []time.Duration
+}
 
 func (c *cost) add(b *testing.B, run func()) {
 	cpu := func() time.Duration {
 		var usage syscall.Rusage
 		must(b, syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
-		return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+		var server unix.Timespec
+		must(b, unix.ClockGettime(int32(^c.server<<3|2), &server)) // the clock of clock_getcpuclockid(3)
+		return time.Duration(usage.Utime.Nano() + usage.Stime.Nano() + server.Nano())
 	}
 	start, before := time.Now(), cpu()
 	run()

@@ -1,4 +1,4 @@
-package engine
+package layers
 
 import (
 	"bytes"
@@ -200,6 +200,7 @@ var layers = map[string]string{
 	"internal/yamltree":       "",                // configuration files as trees
 	"internal/script":         "",                // runs text scripts as tests
 	"internal/reference":      "internal/script", // generates docs/reference in tests
+	"internal/layers":         "",
 	"internal/release":        "",
 	"internal/released":       "internal/reference",
 	// the parts of the client; each imports only those above it
@@ -232,7 +233,7 @@ var layers = map[string]string{
 
 	"internal/explore":             "engine/trace engine/traceql internal/tracetree internal/explore/origin",
 	"internal/explore/origin":      "internal/humanize internal/tracetree", // where time and errors arise
-	"internal/explore/exploretest": "engine engine/trace internal/await internal/traceclient",
+	"internal/explore/exploretest": "engine/trace internal/await internal/testbin internal/traceclient",
 
 	"engine/internal/program/explorepage": "engine/panics engine/trace engine/traceql client/model internal/explore" +
 		" internal/humanize internal/traceclient internal/tracetree", // the page at /, a client of the HTTP API
@@ -335,7 +336,7 @@ type goPackage struct {
 func listPackages(t *testing.T) []goPackage {
 	t.Helper()
 	cmd := exec.Command("go", "list", "-json=ImportPath,Imports,Deps", module+"...")
-	cmd.Dir = ".."
+	cmd.Dir = "../.."
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
@@ -406,6 +407,19 @@ func TestLayersOfFolders(t *testing.T) {
 				t.Errorf("%s depends on %s, want only its own layer and lower ones", p.ImportPath, other)
 			}
 		}
+	}
+}
+
+// Linking the whole engine takes seconds, so other tests start the program from testbin.
+func TestFewTestsLinkTheEngine(t *testing.T) {
+	const format = `{{range .Deps}}{{if eq . "` + module + `engine/mcpserver"}}{{$.ImportPath}}{{end}}{{end}}`
+	out, err := exec.CommandContext(t.Context(), "go", "list", "-test", "-f", format, module+"...").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := regexp.MustCompile(`(?m)\w+\.test$`).FindAllString(string(out), -1)
+	if want := []string{"enginetest.test", "assembly.test", "cli.test"}; !slices.Equal(got, want) {
+		t.Errorf("%v link the whole engine, want only %v", got, want)
 	}
 }
 

@@ -1,4 +1,4 @@
-package engine
+package layers
 
 import (
 	"go/importer"
@@ -72,7 +72,7 @@ func (a *exportedAPI) isMarked(t *testing.T, o types.Object) bool {
 	t.Helper()
 	at := a.positions.Position(o.Pos())
 	dir := strings.TrimPrefix(o.Pkg().Path(), module)
-	source, err := os.ReadFile(filepath.Join("..", dir, filepath.Base(at.Filename)))
+	source, err := os.ReadFile(filepath.Join("../..", dir, filepath.Base(at.Filename)))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,12 @@
+package explorepage_test
+
+import (
+	"testing"
+
+	"github.com/ringctl/ringctl/internal/testbin"
+)
+
+func TestMain(m *testing.M) {
+	defer testbin.Remove()
+	m.Run()
+}
