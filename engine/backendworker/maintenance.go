@@ -3,7 +3,7 @@ package backendworker
 import (
 	"context"
 	"errors"
-	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -156,10 +156,11 @@ func (w *Worker) removeReplaced(
 	ctx context.Context, t *ownedTenant, now time.Time, h *catalog.TenantBlocks, rules compactor.Config,
 ) error {
 	clear(t.verified) // a block that was sound in an earlier cycle may be lost by now
+	maps.DeleteFunc(t.pageChecks, func(_ block.ID, c pageCheck) bool { return now.Sub(c.at) >= recheckPages })
 	var errs []error
 	for _, list := range compactor.Replaced(now, h.Blocks, rules) {
 		for _, r := range list {
-			ok, err := w.verify(ctx, t, r.By, h)
+			ok, err := w.verify(ctx, t, now, r.By, h)
 			if ok && err == nil {
 				err = w.remove(ctx, t.id, r.ID, "replaced", "by", r.By)
 			}
@@ -172,28 +173,6 @@ func (w *Worker) removeReplaced(
 		}
 	}
 	return errors.Join(errs...)
-}
-
-// verify reports whether a merged block can be read, before the blocks that it
-// replaced are removed. If it cannot and its inputs still exist, verify removes it,
-// which makes the inputs visible again.
-func (w *Worker) verify(ctx context.Context, t *ownedTenant, id block.ID, h *catalog.TenantBlocks) (bool, error) {
-	if t.verified[id] {
-		return true, nil
-	}
-	_, err := block.Open(ctx, w.b, t.id, id, block.OpenOptions{})
-	var damage *block.CorruptError
-	switch {
-	case err == nil:
-		t.verified[id] = true
-		return true, nil
-	case !errors.As(err, &damage) && !errors.Is(err, bucket.ErrNotFound):
-		return false, err
-	case !catalog.Replaceable(h.Metas(), id):
-		return false, fmt.Errorf("merged block is damaged and some of its inputs no longer exist; restore it from a backup: %w", err)
-	}
-	w.log.Error("merged block is damaged, using its inputs again", "tenant", t.id, "block", id, "err", err)
-	return false, w.remove(ctx, t.id, id, "damaged")
 }
 
 // removeExpired removes blocks that are older than the retention, once they have

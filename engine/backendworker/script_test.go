@@ -160,6 +160,11 @@ func (e *environment) do(cmd string, args []string) string {
 		if err := e.b.Damage(name, func(b []byte) []byte { return append(make([]byte, len(b)/2), b[len(b)/2:len(b)-8]...) }); err != nil {
 			return err.Error()
 		}
+	case "flip-bit": // in the first page
+		name := block.Path("t", e.idOf(args[0])) + args[1]
+		if err := e.b.Damage(name, func(b []byte) []byte { b[40] ^= 1; return b }); err != nil {
+			return err.Error()
+		}
 	case "corrupt":
 		name := block.Path("t", e.idOf(args[0])) + args[1]
 		if err := e.b.Damage(name, func(b []byte) []byte { return make([]byte, len(b)) }); err != nil {

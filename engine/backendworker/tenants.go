@@ -19,12 +19,13 @@ import (
 // ownedTenant holds the state of the maintenance for a tenant while this worker owns it. A new owner starts without
 // it, which at most delays a removal.
 type ownedTenant struct {
-	id       string
-	index    *writtenIndex          // nil if it has to be written
-	verified map[block.ID]bool      // merged blocks that could be opened in this cycle
-	damaged  map[block.ID]bool      // damaged blocks that were logged
-	unlisted map[block.ID]time.Time // expired blocks, with the time they left the index
-	exempt   time.Time              // when its blocks that outlive the retention were last logged
+	id         string
+	index      *writtenIndex // nil if it has to be written
+	pageChecks map[block.ID]pageCheck
+	verified   map[block.ID]bool      // merged blocks that could be opened in this cycle
+	damaged    map[block.ID]bool      // damaged blocks that were logged
+	unlisted   map[block.ID]time.Time // expired blocks, with the time they left the index
+	exempt     time.Time              // when its blocks that outlive the retention were last logged
 
 	retention  *time.Duration // of the last cycle; nil before the first
 	maintained time.Time      // the last cycle that has brought the index up to date and may remove blocks
@@ -51,6 +52,7 @@ func (w *Worker) claim(tenants []string, now time.Time) (owned []*ownedTenant) {
 		if w.owned[id] == nil {
 			w.owned[id] = &ownedTenant{
 				id: id, verified: map[block.ID]bool{}, damaged: map[block.ID]bool{}, unlisted: map[block.ID]time.Time{},
+				pageChecks: map[block.ID]pageCheck{},
 			}
 		}
 		owned = append(owned, w.owned[id])

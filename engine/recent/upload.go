@@ -165,6 +165,9 @@ func (s *Store) removeUploaded(t *tenantState, obsolete ...*localBlock) {
 		s.cache.Forget(b.meta.ID)
 		if err := os.RemoveAll(s.BlockDir(t.id, b.meta.ID)); err != nil {
 			s.logFailure("tidy", t.id, err)
+			continue
 		}
+		s.log.Info("deleted local copy of block", "tenant", t.id, "block", b.meta.ID, "reason", "uploaded",
+			"early_for_space", slices.Contains(obsolete, b))
 	}
 }

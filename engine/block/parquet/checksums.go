@@ -1,8 +1,12 @@
 package parquet
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/binary"
 	"encoding/hex"
+	"io"
+	"slices"
 
 	"github.com/ringctl/ringctl/engine/internal/support/checksum"
 )
@@ -73,3 +77,31 @@ func (f *File) readChecksums() error {
 
 // IsSoundBloom reports whether the bytes of a bloom filter of strings are those that were written.
 func (c *ChunkInfo) IsSoundBloom(b Bloom) bool { return !c.summed || checksum.Of(b) == c.bloomSum }
+
+// CheckPages reads the file from its start, and compares each page with its checksums without decompressing it.
+func (f *File) CheckPages(file io.Reader) error {
+	var chunks []ChunkInfo
+	for _, g := range f.Groups {
+		chunks = append(chunks, g.Chunks...)
+	}
+	slices.SortFunc(chunks, func(a, b ChunkInfo) int { return cmp.Compare(a.Start, b.Start) })
+	var at int64
+	var pages bytes.Buffer
+	for _, c := range chunks {
+		if _, err := io.CopyN(io.Discard, file, c.Start-at); err != nil {
+			return err
+		}
+		pages.Reset()
+		if _, err := io.CopyN(&pages, file, c.End-c.Start); err != nil {
+			return err
+		}
+		at = max(at, c.End)
+		for rest := pages.Bytes(); len(rest) > 0; {
+			var err error
+			if _, _, rest, err = storedPage(rest, &c); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

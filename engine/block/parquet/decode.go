@@ -124,14 +124,12 @@ func (r *compact) header() (h header) {
 // spare bytes follow a page in memory. The last offset of a dictionary lies within them, and zstd is faster with them.
 const spare = 16
 
-// page reads the header of the page at the start of b. It returns the body,
-// decompressed into *buf if necessary, and the bytes after the page.
-func (d *Decoder) page(b []byte, want format.PageType, c *ChunkInfo, buf *[]byte) (
-	h header, body, rest []byte, err error) {
+// storedPage checks the page at the start of b. It returns its body as it is stored, and the bytes after the page.
+func storedPage(b []byte, c *ChunkInfo) (h header, body, rest []byte, err error) {
 	r := compact{b: b}
 	h = r.header()
 	switch {
-	case r.bad || h.typ != want || c.summed && !isSoundHeader(b[:len(b)-len(r.b)]):
+	case r.bad || (c.summed && !isSoundHeader(b[:len(b)-len(r.b)])):
 		return h, nil, nil, damaged("page header")
 	case h.compressed < 0 || h.compressed > int64(len(r.b)) || h.uncompressed < 0 || h.uncompressed > maxPageSize || h.values < 0 || h.values > maxGroupRows*16:
 		return h, nil, nil, damaged("page of %d bytes, %d of them there", h.compressed, len(r.b))
@@ -139,6 +137,19 @@ func (d *Decoder) page(b []byte, want format.PageType, c *ChunkInfo, buf *[]byte
 	body, rest = r.b[:h.compressed], r.b[h.compressed:]
 	if h.hasCRC && crc32.ChecksumIEEE(body) != h.crc {
 		return h, nil, nil, damaged("page checksum")
+	}
+	return h, body, rest, nil
+}
+
+// page reads the header of the page at the start of b. It returns the body,
+// decompressed into *buf if necessary, and the bytes after the page.
+func (d *Decoder) page(b []byte, want format.PageType, c *ChunkInfo, buf *[]byte) (
+	h header, body, rest []byte, err error) {
+	if h, body, rest, err = storedPage(b, c); err != nil {
+		return h, nil, nil, err
+	}
+	if h.typ != want {
+		return h, nil, nil, damaged("page header")
 	}
 	if !c.compressed {
 		if h.uncompressed != h.compressed {
