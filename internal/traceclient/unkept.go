@@ -13,8 +13,8 @@ import (
 )
 
 // CheckKept marks the import as partial if a deletion hides one of its traces. It returns the retention of the tenant,
-// and the number of other traces that are older. Those are stored, and can be pinned until their block expires.
-func (im *Importer) CheckKept(ctx context.Context, api *Client, now time.Time) (time.Duration, int, error) {
+// and counts the other traces that are older. Those are stored, and can be pinned until their block expires.
+func (im *Importer) CheckKept(ctx context.Context, api *Client, now time.Time) (time.Duration, error) {
 	resp, err := api.Do(ctx, Request{Path: traceapi.UnkeptTraces})
 	if failed, ok := errors.AsType[*StatusError](err); ok && failed.Status == http.StatusNotFound {
 		err = errors.New("the server is Tempo, or a tempod of an earlier release")
@@ -24,7 +24,7 @@ func (im *Importer) CheckKept(ctx context.Context, api *Client, now time.Time) (
 		err = json.Unmarshal(resp.Body, &u)
 	}
 	if err != nil {
-		return 0, 0, err
+		return 0, err
 	}
 	kept := maps.Clone(im.seen)
 	for _, text := range u.Deleted {
@@ -34,11 +34,11 @@ func (im *Importer) CheckKept(ctx context.Context, api *Client, now time.Time) (
 			delete(kept, id)
 		}
 	}
-	period, expired := time.Duration(u.Retention)*time.Second, 0
+	period := time.Duration(u.Retention) * time.Second
 	for _, end := range kept {
 		if period > 0 && end > 0 && now.Sub(time.Unix(0, int64(end))) > period {
-			expired++
+			im.Done.Expired++
 		}
 	}
-	return period, expired, nil
+	return period, nil
 }

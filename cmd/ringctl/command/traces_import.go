@@ -131,8 +131,8 @@ func (o *tracesImportOptions) checkKept(ctx context.Context, im *traceclient.Imp
 		return err
 	}
 	defer api.Close()
-	period, expired, err := im.CheckKept(ctx, api, time.Now())
-	if expired > 0 {
+	period, err := im.CheckKept(ctx, api, time.Now())
+	if expired := im.Done.Expired; expired > 0 {
 		o.out.message("warning: the retention of %s will delete %s of this import within minutes; raise "+
 			"block_retention, or use ringctl traces pin now", humanize.Duration(period), humanize.Count(expired, "trace"))
 	}
