@@ -20,6 +20,9 @@ export GOLANGCI_LINT_CACHE ?= $(CURDIR)/build/lint-cache
 export CGO_ENABLED ?= 0
 override GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -vet=off
 export GOFLAGS
+# The compiler and the linker take a quarter less time with a larger heap. Tests run with the usual one.
+GO_BUILD = GOGC=400 $(GO) build
+GO_TEST  = GOGC=400 RINGCTL_TEST_BIN=$(abspath $(BIN)) $(GO) test -exec 'env -u GOGC' $(TESTFLAGS) -timeout $(TIMEOUT)
 
 .DEFAULT_GOAL := help
 .PHONY: help reference freeze image image-ringctl generated pictures page-picture terminal-test build demo test test-long check race bench bench-go lint layers fuzz release-check clean
@@ -28,7 +31,7 @@ help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-14s %s\n", $$1, $$2}'
 
 build: ## build bin/ringctl and bin/tempod
-	$(GO) build -ldflags=-w -o $(BIN)/ ./cmd/ringctl ./cmd/tempod
+	$(GO_BUILD) -ldflags=-w -o $(BIN)/ ./cmd/ringctl ./cmd/tempod
 
 image: ## build the image of chart, Compose and Nomad as build/tempod-image.tar, for docker load
 	CGO_ENABLED=0 GOOS=linux GOARCH=$(ARCH) $(GO) build -ldflags '-s -w' -o build/linux/ ./cmd/tempod
@@ -42,17 +45,17 @@ demo: build ## start a local cluster with traffic and open the dashboard
 	$(BIN)/ringctl demo
 
 # Many tests wait for processes, so more of them run at once than there are processors.
-test: build ## run every kind of test that needs only Go, with few seeds and without the longest scenarios
-	RINGCTL_TEST_BIN=$(abspath $(BIN)) $(GO) test -p $(JOBS) -parallel $(JOBS) $(TESTFLAGS) -timeout $(TIMEOUT) ./...
+test: build ## test every component and one real cluster, with few seeds and without long scenarios; needs only Go
+	$(GO_TEST) -p $(JOBS) -parallel $(JOBS) ./...
 
 test-long: build ## run these tests in full, as CI does
-	RINGCTL_TEST_BIN=$(abspath $(BIN)) RINGCTL_TEST_LONG=1 $(GO) test $(TESTFLAGS) -timeout $(TIMEOUT) ./...
+	RINGCTL_TEST_LONG=1 $(GO_TEST) -p $$(($(JOBS) - 1)) ./...
 
 race: ## run all tests with the race detector
 	CGO_ENABLED=1 $(GO) test -race -timeout $(TIMEOUT) ./...
 
 reference: ## regenerate docs/reference from the code
-	$(GO) test ./engine/internal/program/config ./engine/internal/program/tempoconfig ./engine/internal/program/assembly -run '^TestReference' -rewrite
+	RINGCTL_TEST_LONG=1 $(GO) test ./engine/internal/program/config ./engine/internal/program/tempoconfig ./engine/internal/program/assembly -run '^TestReference' -rewrite
 
 freeze: ## before a release: add all current flags, keys, routes and metrics to those that must stay
 	RINGCTL_FREEZE=1 $(GO) test -count=1 -run '^TestRe(leased|ference)' ./cmd/... ./engine/internal/... ./deploy/helm

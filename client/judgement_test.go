@@ -17,7 +17,7 @@ import (
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
 
-var worlds = flag.Uint64("worlds", 3000, "number of random clusters in TestOneJudgement")
+var worlds = flag.Uint64("worlds", testsize.Of[uint64](3000), "number of random clusters in TestOneJudgement")
 
 // TestOneJudgement runs all commands on random clusters. The results must agree with each other, and
 // with what happens to requests in the [world]: never a wrong yes, and no needless no while all facts can be read.
@@ -50,7 +50,7 @@ func TestOneJudgement(t *testing.T) {
 		model.ReasonUnowned, model.ReasonPartitionWrites, model.ReasonPartitionReads, model.ReasonWritesFail,
 		model.IfSettings, model.IfLeased, model.IfNotReady, model.IfTimedOut, model.IfJoined, model.IfLeaving, "yes",
 	} {
-		if !reached[fmt.Sprint(rule)] {
+		if !reached[fmt.Sprint(rule)] && testsize.Long() { // some rules are rare
 			t.Errorf("no cluster reached the rule %s", rule)
 		}
 	}

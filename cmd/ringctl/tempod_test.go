@@ -17,6 +17,7 @@ import (
 
 	"github.com/ringctl/ringctl/internal/await"
 	"github.com/ringctl/ringctl/internal/testbin"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // program returns the path of a binary.
@@ -240,6 +241,7 @@ func (l *processCluster) write(n int) {
 
 // TestProcessCluster runs ringctl on a cluster of tempod processes.
 func TestProcessCluster(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	l := startProcesses(t)
 	t.Run("healthy", l.healthy)

@@ -334,6 +334,7 @@ func TestPinOutlivesRetention(t *testing.T) {
 
 // With a size limit, the bucket stays near it while blocks arrive and are merged, and the newest spans stay.
 func TestSizeLimitRemovesOldestBlocks(t *testing.T) {
+	testsize.OnlyLong(t)
 	m := newMarkedBucket(t, compactor.Config{})
 	upload := func(n int) int64 {
 		return catalogtest.UploadBlock(t, m.b, "t", m.now, m.now, []catalogtest.Span{{Trace: n, Number: n}}).Bytes()

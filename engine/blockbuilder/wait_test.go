@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/engine/spanlog"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 const crowd = 101 // tenants
@@ -64,6 +65,7 @@ func (c *cluster) runWatched() <-chan int64 {
 }
 
 func TestCrowdedSectionIsBuiltOnceItIsDue(t *testing.T) {
+	testsize.OnlyLong(t)
 	c := newCluster(t)
 	c.writeTwice(crowd, time.Now().Add(-c.config.CrowdedDuration+3*time.Second))
 	c.buildAll(c.builder(func(int32) bool { return true }), func() {})

@@ -11,9 +11,11 @@ import (
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/bucket/gcs"
 	"github.com/ringctl/ringctl/engine/bucket/s3"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 func TestOpenTellsOutagesFromMistakes(t *testing.T) {
+	testsize.OnlyLong(t)
 	var status atomic.Int64
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(int(status.Load()))

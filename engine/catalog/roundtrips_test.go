@@ -123,6 +123,7 @@ func responseText(r *query.Response) string {
 
 // A column that no plan names would cost a round trip for each block.
 func TestQueriesTakeFewRoundTrips(t *testing.T) {
+	testsize.OnlyLong(t)
 	const most = testBlocks * 2 / 3
 	b, id := scatteredBlocks(t)
 	series := func(text string) *metrics.Request {
@@ -130,7 +131,7 @@ func TestQueriesTakeFewRoundTrips(t *testing.T) {
 	}
 	requests := []query.Request{{TraceID: &id}, {Tags: &tags.Request{}}, {Metrics: series("{ nestedSetParent < 0 } | compare({ status = error })")}}
 	r, names := rand.New(rand.NewSource(1)), []string{"name", "resource.service.name", "rootName", "event:name"}
-	for i := range testsize.Of(12) {
+	for i := range 12 {
 		requests = append(requests,
 			query.Request{Search: &search.Request{Query: querytest.RandomQuery(r), Limit: 3}},
 			query.Request{Search: &search.Request{Query: querytest.RandomQuery(r), Limit: 5000, SpanKeys: true}},

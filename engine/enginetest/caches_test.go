@@ -13,6 +13,8 @@ import (
 
 	"github.com/johannesboyne/gofakes3"
 	"github.com/johannesboyne/gofakes3/backend/s3mem"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // storedTraffic is an S3 bucket with one block, which no replica has.
@@ -127,6 +129,7 @@ func TestDiskCacheSurvivesRestart(t *testing.T) {
 const allRoles = "cache: {caches: [{roles: [parquet-footer, bloom, parquet-page, frontend-search], %s}]}"
 
 func TestCacheThatIsNoCacheChangesNoResult(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	s := newStoredTraffic(t)
 	for _, server := range []string{"memcached: {addresses: %q}", "redis: {endpoint: %q}"} {

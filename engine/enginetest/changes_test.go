@@ -127,6 +127,7 @@ func TestChangingARunningCluster(t *testing.T) {
 
 // TestExcludedZone adds an ingester in an excluded zone, and then lets it receive spans.
 func TestExcludedZone(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	c := newCluster(t)
 	c.edit("replication_factor: 3, zone_awareness_enabled: true", `replication_factor: 1, excluded_zones: "x,b"`)

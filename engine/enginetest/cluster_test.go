@@ -209,6 +209,7 @@ func partitionComplete(n *node, owners int) error {
 // TestKillingEachNodeLosesNothing kills and restarts one node of each kind in turn
 // while both write paths receive spans.
 func TestKillingEachNodeLosesNothing(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	c := startLayout(t)
 	otlp := func() string { return c.node("distributor").addr("otlp-http") }
@@ -229,7 +230,7 @@ func TestKillingEachNodeLosesNothing(t *testing.T) {
 	victims := []string{
 		"ingester-b", "live-store-b-0", "distributor", "querier", "query-frontend", "backend-worker", "ingester-a",
 	}
-	for _, victim := range testsize.Pick(victims[:2], victims) {
+	for _, victim := range victims {
 		n := c.node(victim)
 		n.kill()
 		for _, tr := range paths {

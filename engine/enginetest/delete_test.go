@@ -21,6 +21,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/internal/components/traceadmin/redactionpb"
+	"github.com/ringctl/ringctl/internal/testsize"
 	"github.com/ringctl/ringctl/internal/traceapi"
 )
 
@@ -86,6 +87,7 @@ func (a api) onlyLeft(left, deleted []sent) error {
 
 // A replica that was down during a deletion returns with the traces in its log. No query shows them, and they leave the bucket.
 func TestDeletedTracesDoNotReturn(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	c := newCluster(t)
 	settings, err := os.ReadFile(c.config)

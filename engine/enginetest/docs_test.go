@@ -10,11 +10,14 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // TestDocumentedCluster runs the commands that docs/configuration/cluster.md shows for a cluster of three nodes, on other loopback
 // addresses. Every node accepts spans as soon as it is ready, and finds those of the others.
 func TestDocumentedCluster(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	if runtime.GOOS != "linux" {
 		t.Skip("needs several loopback addresses")

@@ -184,7 +184,7 @@ func (s *storageStack) check() (spans int64) {
 //
 // It does not run in parallel: a process that another test starts would share the lock of the log for a moment.
 func TestDiskRunsOutAtEachWrite(t *testing.T) {
-	testsize.NotShort(t)
+	testsize.OnlyLong(t)
 	type step struct {
 		name string
 		run  func(*storageStack) error
@@ -227,12 +227,11 @@ func TestDiskRunsOutAtEachWrite(t *testing.T) {
 		return failed
 	}
 	var failures []string
-	stride := testsize.Pick[uint64](4, 1)
 	for at, step := range steps {
-		for pages := uint64(0); try(at, pages, plenty); pages += stride {
+		for pages := uint64(0); try(at, pages, plenty); pages++ {
 			failures = append(failures, step.name)
 		}
-		for inodes := uint64(0); try(at, plenty, inodes); inodes += stride {
+		for inodes := uint64(0); try(at, plenty, inodes); inodes++ {
 			failures = append(failures, step.name)
 		}
 		if !slices.Contains(failures, step.name) {

@@ -5,11 +5,14 @@ import (
 	"fmt"
 	"sync"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // TestResponsesAreExactOrPartial kills replicas of both write paths while spans arrive, and starts them again without the spans
 // that they missed. A response must have every span that was acknowledged before the query, or say that it is partial.
 func TestResponsesAreExactOrPartial(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	c := newClusterWithTimeout(t, "6s")
 	var replicas []*node

@@ -178,6 +178,7 @@ func TestFullDiskSurvivesKillsAndRecovers(t *testing.T) {
 // Another program takes every byte and every inode. tempod starts, answers, records a deletion, and removes the deleted
 // trace from the bucket once there is room.
 func TestDeletionWithNothingFree(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	tempod(t)
 	disk := smallDisk(t, 24<<20)

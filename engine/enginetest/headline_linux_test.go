@@ -26,6 +26,7 @@ import (
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/internal/await"
+	"github.com/ringctl/ringctl/internal/testsize"
 	"github.com/ringctl/ringctl/tui"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 )
@@ -106,6 +107,7 @@ func groupOf(name string) int {
 }
 
 func TestHeadlineAgreesWithClients(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	c := startOutageCluster(t, false)
 	checkOutages(t, c, killed, ofProcesses("query-frontend"), ofProcesses("ingester-a", "ingester-b"))

@@ -14,6 +14,8 @@ import (
 
 	"github.com/johannesboyne/gofakes3"
 	"github.com/johannesboyne/gofakes3/backend/s3mem"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // backUp runs tempod backup with the flags of a running node, and compares its exit code and a part of its output.
@@ -56,6 +58,7 @@ func startOn(t *testing.T, dir, yaml string) *node {
 
 // TestBackupUnderLoadDuringMerges repeats a backup while blocks are merged and removed all the time.
 func TestBackupUnderLoadDuringMerges(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	n, to := startOn(t, t.TempDir(), busy), t.TempDir()
 	tr := newTraffic(t, func() string { return n.addr("otlp-http") }, "", "backup")
@@ -86,6 +89,7 @@ func TestBackupUnderLoadDuringMerges(t *testing.T) {
 
 // TestBackupOfAClusterWithAllWritePaths has spans only in the logs of replicas and in an open section of Kafka.
 func TestBackupOfAClusterWithAllWritePaths(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	objects := s3mem.New()
 	if err := objects.CreateBucket("copies"); err != nil {

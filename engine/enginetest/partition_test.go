@@ -16,6 +16,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // TestDeactivatedPartition makes one of two partitions INACTIVE and ACTIVE again,
@@ -23,6 +24,7 @@ import (
 // although replicas hold spans of tokens that now belong to others. Traces that
 // grow through all steps are evaluated whole, without a block.
 func TestDeactivatedPartition(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	c := newCluster(t)
 	config, err := os.ReadFile(c.config)

@@ -17,6 +17,7 @@ import (
 // a reason and may be retried, responses are partial, and both recover with the
 // replicas.
 func TestLostQuorum(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	c := newClusterWithTimeout(t, "6s")
 	var replicas []*node

@@ -13,6 +13,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // The first process of a cluster with replication factor 3 refuses spans, and /ready reports that until a second one joins.
@@ -92,6 +93,7 @@ func TestAQuerierWithoutItsClusterIsPartial(t *testing.T) {
 
 // A process with target all removes its partition at shutdown, unless a tenant writes to partitions.
 func TestScaleDownOfTargetAll(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	for path, want := range map[string]int{"replicated": 1, "partitions": 2} {
 		t.Run(path, func(t *testing.T) {

@@ -15,10 +15,13 @@ import (
 
 	"github.com/johannesboyne/gofakes3"
 	"github.com/johannesboyne/gofakes3/backend/s3mem"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // While object storage hangs, queries return recent data and say what is missing. Afterwards they are complete again.
 func TestHangingObjectStorage(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	backend := s3mem.New()
 	if err := backend.CreateBucket("traces"); err != nil {

@@ -9,9 +9,11 @@ import (
 	"github.com/ringctl/ringctl/engine/query/executor"
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/query/tags"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 func TestTagsOfWholeTracesAcrossJobs(t *testing.T) {
+	testsize.OnlyLong(t)
 	requests := []query.Request{
 		{TagValues: &tags.ValuesRequest{Tag: "trace:duration"}}, {TagValues: &tags.ValuesRequest{Tag: "span:childCount"}},
 	}

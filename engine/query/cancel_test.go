@@ -114,6 +114,7 @@ func askLong(ctx context.Context, src []columnar.Source, kind, q string) error {
 // TestLongQueriesStop ends the context at many points of each query. The query reads nothing more and returns after a
 // few further checks. Counting the checks replaces measuring the time.
 func TestLongQueriesStop(t *testing.T) {
+	testsize.OnlyLong(t)
 	memory := shop(t)
 	for _, tt := range long {
 		t.Run(tt.q[:min(40, len(tt.q))], func(t *testing.T) {
@@ -125,7 +126,7 @@ func TestLongQueriesStop(t *testing.T) {
 			if looks < tt.least {
 				t.Errorf("it looked only %d times", looks)
 			}
-			for _, i := range testsize.Pick([]int{1}, []int{0, 1, 2, 3, 4}) {
+			for i := range 5 {
 				ctx := &ends{Context: t.Context(), left: i * (looks - 1) / 4}
 				src := &watched{Memory: memory, ctx: ctx}
 				err := askLong(ctx, []columnar.Source{src}, tt.kind, tt.q)

@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // spansWith returns traces of one span, of which some are errors.
@@ -50,6 +51,7 @@ func TestManyNumbersEndARowGroup(t *testing.T) {
 // compare() labels long values without a column: those that it keeps while it reads, those beyond that, and all of
 // them when it finds their counts in the cache.
 func TestCompareLongLabelsOfRareKeys(t *testing.T) {
+	testsize.OnlyLong(t)
 	sent := map[[2]string]bool{} // attribute and encoded value
 	otlp := [][]byte{spansWithKeys(5000, 1, maxKeys), spansWith(900, func(i int) []trace.Attr {
 		text := bytes.Repeat(fmt.Appendf(nil, "<%d>", i%800), 1000)

@@ -71,8 +71,8 @@ func TestSectionLargerThanTheStore(t *testing.T) {
 
 // TestReplayWithLessMemory restarts with a log that is many times the capacity, and crashes between the parts of a cut.
 func TestReplayWithLessMemory(t *testing.T) {
-	testsize.NotShort(t)
-	for seed := range testsize.Of(uint64(4)) {
+	testsize.OnlyLong(t)
+	for seed := range uint64(4) {
 		w := newWorld(t, seed)
 		w.upload = func() error { return errors.New("the bucket is down") }
 		for n := range 120 {

@@ -148,7 +148,7 @@ func TestNothingIsLost(t *testing.T) {
 
 // The spans of a long trace are assembled in several batches, and a parent may be in another than its child.
 func TestALongTraceIsWhole(t *testing.T) {
-	testsize.NotShort(t)
+	testsize.OnlyLong(t)
 	g, id, want := newGen(1), trace.ID{7}, facts{}
 	request := g.request(3000)
 	var ids [][]byte

@@ -20,6 +20,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/tags"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 const roundTrip = 30 * time.Millisecond // on the virtual clock of synctest
@@ -72,6 +73,7 @@ func conversations(t *testing.T, dir string) (metas []*block.Meta) {
 }
 
 func TestRoundTripsAndBytesOfFirstQueries(t *testing.T) {
+	testsize.OnlyLong(t)
 	dir := t.TempDir()
 	metas := conversations(t, dir)
 	count := func(spans string) query.Request {

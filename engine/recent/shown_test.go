@@ -25,6 +25,7 @@ func uncached(t *testing.T, dir string, b *block.Block) columnar.Source {
 
 // What an answer shows of few spans does not depend on what else is read of their columns: of parents all rows are.
 func TestFewSpansAreShownWithTheirParents(t *testing.T) {
+	testsize.OnlyLong(t)
 	g := newGen(7)
 	var b querytest.MemoryBuilder
 	h := newHead()
@@ -49,7 +50,7 @@ func TestFewSpansAreShownWithTheirParents(t *testing.T) {
 		t.Fatal(len(all.Traces), err)
 	}
 	shown := 0
-	for _, tr := range all.Traces[:testsize.Of(len(all.Traces))] {
+	for _, tr := range all.Traces {
 		sp := tr.Sets[0].Spans[len(tr.Sets[0].Spans)-1]
 		for _, list := range []string{"parent.name", "parent.duration", "span:childCount", "nestedSetParent, name", "kind, parent.kind, status", "span:parentID, event:name"} {
 			req := search.Request{Query: fmt.Sprintf(`{ span:id = "%x" } | select(%s)`, sp.ID[:], list), Limit: 10}
@@ -69,7 +70,7 @@ func TestFewSpansAreShownWithTheirParents(t *testing.T) {
 			}
 		}
 	}
-	if shown < testsize.Of(100) {
+	if shown < 100 {
 		t.Error(shown)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // slowPush is a span that replica b has stored but not yet counted in its digests. Replica a never got it.
@@ -123,6 +124,7 @@ func TestASpanIsCopiedHoweverLateItsDigestIs(t *testing.T) {
 }
 
 func TestASpanIsCopiedWhenTheClockGoesBack(t *testing.T) {
+	testsize.OnlyLong(t)
 	for name, events := range map[string]func(p *slowPush, stepBack func()){
 		"before it is counted": func(p *slowPush, stepBack func()) {
 			p.compare()

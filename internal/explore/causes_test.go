@@ -16,7 +16,7 @@ import (
 )
 
 var (
-	seeds     = flag.Int("seeds", testsize.Pick(1, 10), "seeds for each cause of TestCauses")
+	seeds     = flag.Int("seeds", 10, "seeds for each cause of TestCauses")
 	otherAPI  = flag.String("api", "", "run TestCauses on the server with tenants at this URL, such as Tempo")
 	otherOTLP = flag.String("otlp", "", "the URL of its OTLP/HTTP receiver")
 )
@@ -158,7 +158,7 @@ func (c cause) try(t *testing.T, server exploretest.Server, seeds []int) (hits i
 
 // TestCauses requires a planted cause in the first three rows, and no row without one, for 95 % of the seeds.
 func TestCauses(t *testing.T) {
-	testsize.NotShort(t)
+	testsize.OnlyLong(t)
 	for _, c := range causes {
 		t.Run(c.name, func(t *testing.T) {
 			server := exploretest.Server{API: *otherAPI, OTLP: *otherOTLP}

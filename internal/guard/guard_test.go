@@ -18,6 +18,7 @@ import (
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 var enforce = Config{Enforce: true}
@@ -79,6 +80,7 @@ func TestNextZoneWaitsForAnIngesterThatHasLeft(t *testing.T) {
 
 // TestZoneOf400Ingesters has a ring in which most instances have no node, because so many would take long to start.
 func TestZoneOf400Ingesters(t *testing.T) {
+	testsize.OnlyLong(t)
 	w := newWorld(t, 3)
 	big := clienttest.Ring("big", 1200, 1, time.Now(), "a", "b", "c")
 	for n := range 3 { // the three ingesters have their addresses

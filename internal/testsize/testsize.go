@@ -10,9 +10,9 @@ import (
 // Long reports whether tests run in their full size.
 func Long() bool { return os.Getenv("RINGCTL_TEST_LONG") != "" }
 
-// Of returns a number of seeds or rounds in the current size: all of them, or a fifth but at least one. A minimum that
+// Of returns a number of seeds or rounds in the current size: all of them, or a tenth but at least one. A minimum that
 // a test expects from its rounds goes through Of too.
-func Of[N int | int64 | uint64](full N) N { return Pick((full+4)/5, full) }
+func Of[N int | int64 | uint64](full N) N { return Pick((full+9)/10, full) }
 
 // Pick returns the value for the current size.
 func Pick[T any](quick, full T) T {

@@ -29,7 +29,7 @@ type pane interface {
 // and disappear, while random keys are pressed at random sizes. No screen may panic. Each must look like one that
 // is new and knows the latest snapshot only.
 func TestScreensShowTheLatestSnapshot(t *testing.T) {
-	for seed := range testsize.Pick[uint64](10, 100) {
+	for seed := range testsize.Pick[uint64](3, 100) {
 		c := &sequence{Rand: rand.New(rand.NewPCG(seed, 3)), now: time.Unix(1_700_000_000, 0), pairs: map[string]gossip.Pair{}}
 		for step := range 12 {
 			c.next()

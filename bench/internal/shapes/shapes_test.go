@@ -20,6 +20,7 @@ import (
 	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 var start = time.Unix(0, querytest.Epoch)
@@ -55,6 +56,7 @@ func must[T any](v T, err error) T {
 
 // A small load of each shape gives the results of the reference evaluator, wherever it is stored.
 func TestShapesAgainstReference(t *testing.T) {
+	testsize.OnlyLong(t)
 	for _, shape := range All {
 		t.Run(shape.Name, func(t *testing.T) {
 			t.Parallel()

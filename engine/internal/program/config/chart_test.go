@@ -15,6 +15,7 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/program/config"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 const (
@@ -128,6 +129,7 @@ func compact(keys tree, anywhere []string) *yaml.Node {
 
 // TestReferenceOfChartKeys derives the chart's list of keys from what tempod's parser accepts.
 func TestReferenceOfChartKeys(t *testing.T) {
+	testsize.OnlyLong(t)
 	names := keyNames(t)
 	keys := block{}.rule(names).(tree)
 	// Only the validation knows the processors, not the parser. Tempo's local-blocks is accepted without effect.
