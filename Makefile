@@ -20,9 +20,9 @@ export GOLANGCI_LINT_CACHE ?= $(CURDIR)/build/lint-cache
 export CGO_ENABLED ?= 0
 override GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -vet=off
 export GOFLAGS
-# The compiler and the linker take a quarter less time with a larger heap. Tests run with the usual one.
-GO_BUILD = GOGC=400 $(GO) build
-GO_TEST  = GOGC=400 RINGCTL_TEST_BIN=$(abspath $(BIN)) $(GO) test -exec 'env -u GOGC' $(TESTFLAGS) -timeout $(TIMEOUT)
+# With a larger heap, the compiler, the linker and the tests spend less time in the GC.
+GO_BUILD = GOGC=300 $(GO) build
+GO_TEST  = GOGC=300 RINGCTL_TEST_BIN=$(abspath $(BIN)) $(GO) test $(TESTFLAGS) -timeout $(TIMEOUT)
 
 .DEFAULT_GOAL := help
 .PHONY: help reference freeze image image-ringctl generated pictures page-picture terminal-test build demo test test-long check race bench bench-go lint layers fuzz release-check clean

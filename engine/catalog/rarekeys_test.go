@@ -20,6 +20,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 const spansWithBodies = 5000
@@ -73,6 +74,7 @@ func spanCounter(t *testing.T, b bucket.Bucket, m *block.Meta) func(filter strin
 }
 
 func TestRareKeysAmongLongValuesTakeOnePass(t *testing.T) {
+	testsize.OnlyLong(t)
 	b := &countingBucket{Bucket: new(catalogtest.Bucket)}
 	m := uploadBodies(t, b, 1, 4000) // two row groups, each without one of the keys
 	most := m.Bytes() + 1<<20
@@ -98,6 +100,7 @@ func TestRareKeysAmongLongValuesTakeOnePass(t *testing.T) {
 
 // The lists must not take a round trip for each block.
 func TestLongListsAreReadAhead(t *testing.T) {
+	testsize.OnlyLong(t)
 	const blocks, most = 10, 6
 	b := new(catalogtest.Bucket)
 	for seed := range int64(blocks) {

@@ -39,7 +39,7 @@ func blocksOfSpans(t *testing.T, traces int, ranges ...[2]byte) *catalogtest.Buc
 }
 
 func TestOnlyRepeatedSpansCostARoundTripForTheirHashes(t *testing.T) {
-	testsize.NotShort(t)
+	testsize.OnlyLong(t)
 	count := query.Request{Metrics: &metrics.Request{
 		Query: "{} | count_over_time()", Start: querytest.Epoch, End: querytest.Epoch + 60e9, Instant: true,
 	}}

@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // flushing keeps everything in the log until the shutdown, which uploads it.
@@ -63,6 +65,7 @@ func restore(t *testing.T, program, dir, folder string) *node {
 
 // TestBackupAndRestore starts on plain copies of a data directory and of its blocks.
 func TestBackupAndRestore(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	dir := t.TempDir()
 	tr := leaveBlocksAndLog(t, tempod(t), dir)

@@ -115,6 +115,7 @@ func TestLostAndRefusedRequestsChangeNoResult(t *testing.T) {
 }
 
 func TestDiskCacheSurvivesRestart(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	s, settings := newStoredTraffic(t), fmt.Sprintf("disk_cache: {max_bytes: 10000000, path: %q}", t.TempDir())
 	for _, wantReads := range []bool{true, false} {

@@ -191,6 +191,7 @@ func TestRedactionCall(t *testing.T) {
 
 // A pinned trace stays when the size limit has removed its block.
 func TestPinnedTraceOutlivesItsBlock(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	dir := t.TempDir()
 	n := single(t, dir, flushing+"\n"+withAdminToken(t, ""))

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // lastSegment returns the newest log segment of a single process.
@@ -97,6 +99,7 @@ func read(t *testing.T, path string) []byte {
 // TestDamageInsideTheLogIsReported damages the middle of the log. Spans there are
 // lost and reported, all others are found.
 func TestDamageInsideTheLogIsReported(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	dir := t.TempDir()
 	n := single(t, dir, calm)
@@ -150,6 +153,7 @@ func TestDamageInsideTheLogIsReported(t *testing.T) {
 // TestFullDisk fills the disk. tempod refuses exports for now, loses no
 // acknowledged span, and recovers when there is space.
 func TestFullDisk(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	tempod(t)
 	dir := smallDisk(t, 24<<20)

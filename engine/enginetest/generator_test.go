@@ -17,6 +17,7 @@ import (
 // TestGeneratedMetricsCountEverySpanOnce restarts a metrics-generator and an ingester while spans with three replicas
 // arrive: in the end the counters show exactly what was acknowledged.
 func TestGeneratedMetricsCountEverySpanOnce(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	c := newCluster(t)
 	for _, zone := range []string{"a", "b", "c"} {

@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // TestFlushOnRequest shuts down the only ingester, whose configuration would leave its spans in the log.
 func TestFlushOnRequest(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	c, front := unevenCluster(t, 1, "")
 	tr := newTraffic(t, func() string { return front.addr("otlp-http") }, byRing, "flush")

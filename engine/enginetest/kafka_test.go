@@ -51,6 +51,7 @@ func built(nodes ...*node) error {
 // TestKafkaCountsAreExact queries one process while its spans move from Kafka to the live-store and into blocks that are
 // merged: every acknowledged span counts once at every moment.
 func TestKafkaCountsAreExact(t *testing.T) {
+	testsize.OnlyLong(t)
 	n := single(t, t.TempDir(), busy+"distributor: {write_path: kafka}\nlive_store: {complete_block_timeout: 5s}\n"+kafka(t))
 	n.launch()
 	n.ready()

@@ -21,6 +21,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/frontend/tempopb"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // getStrictly decodes a response as a message of Tempo's API, without unknown fields or values out of range.
@@ -50,6 +51,7 @@ func storedSpans(n *node, id int64) (spans []*otlp.Span, err error) {
 // TestOddSpansHarmNoOthers sends traces of one ordinary span and some with random odd times and sizes through every
 // receiver, and reads them from recent data and from a block.
 func TestOddSpansHarmNoOthers(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	const perTrace, year = 6, int64(365 * 24 * time.Hour / time.Microsecond)
 	broker := kfake.MustCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "otlp_spans"))

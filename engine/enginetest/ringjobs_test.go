@@ -105,6 +105,7 @@ func (o *operator) interrupt(action string, args ...string) {
 
 // TestNewIngestersOwnEvenShares starts ingesters at the same time.
 func TestNewIngestersOwnEvenShares(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	c := newCluster(t)
 	first := c.add("ingester", "ingester-0", "a")

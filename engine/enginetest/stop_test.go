@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // blocks counts the blocks of a bucket folder.
@@ -84,6 +85,7 @@ func TestShutdownSkipsArtificialDelay(t *testing.T) {
 // TestLeavingTheRing shuts one ingester of a cluster down. The others must remove
 // it from the ring, and its spans must be in the bucket.
 func TestLeavingTheRing(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	c := newCluster(t)
 	for _, zone := range []string{"a", "b", "c"} {

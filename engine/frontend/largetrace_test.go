@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/query/querytest"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // jobTrace returns a trace of spans with a kilobyte each, in the order of their ends: the root comes last.
@@ -34,6 +35,7 @@ func jobTrace(spans int) []byte {
 }
 
 func TestLookupOfATraceOverItsLimit(t *testing.T) {
+	testsize.OnlyLong(t)
 	otlp := jobTrace(3000)
 	for seed := range int64(12) {
 		cluster := scatter(t, rand.New(rand.NewSource(seed)), [][]byte{otlp})

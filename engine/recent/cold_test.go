@@ -165,6 +165,7 @@ func TestColdFind(t *testing.T) {
 // A search reads the columns that it names and those that every answer shows. From a folder it reads nothing else. On
 // object storage it joins these into few requests, each of which begins and ends in such a column.
 func TestColdSearch(t *testing.T) {
+	testsize.OnlyLong(t)
 	dir, m, truth := shop(t, 70_000)
 	raw, err := os.ReadFile(filepath.Join(dir, "t", m.ID, block.DataName))
 	if err != nil {
@@ -235,6 +236,7 @@ func TestColdSearch(t *testing.T) {
 
 // What is in the cache reads like what is not, however often it is asked for.
 func TestWarmReads(t *testing.T) {
+	testsize.OnlyLong(t)
 	dir, m, _ := shop(t, 20_000)
 	cache := block.NewCache(64 << 20)
 	warm, err := block.Open(t.Context(), folder{dir: dir}, "t", m.ID, block.OpenOptions{Cache: cache})

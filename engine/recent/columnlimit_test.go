@@ -171,7 +171,7 @@ func TestColumnsFollowTheSizeOfABlock(t *testing.T) {
 
 // Long values of rare keys stay out of the overflow list, which queries for all other rare keys read.
 func TestBulkyAttributesGetAColumn(t *testing.T) {
-	testsize.NotShort(t)
+	testsize.OnlyLong(t)
 	const spans = 2100
 	for name, c := range map[string]struct {
 		frequent, rare, size int // keys in every tenth span; keys in one span each, and the least size of their text

@@ -281,7 +281,7 @@ func TestLongValuesWithoutAColumn(t *testing.T) {
 
 // compare() agrees with the slow evaluator when services have keys of their own, and when keys need quotes.
 func TestCompareKeysOfServices(t *testing.T) {
-	testsize.NotShort(t)
+	testsize.OnlyLong(t)
 	var b trace.Builder
 	for i := range 600 {
 		own := trace.Attr{Key: fmt.Append(nil, "label.", i%150), Value: trace.IntValue(int64(i % 4))}

@@ -50,6 +50,7 @@ func spansWithResources(r *rand.Rand, spans int, service trace.Value) []byte {
 // A block with many resources answers from its list of keys and its table of services where it can. Its results are
 // those of the reference, and of a head with the same spans.
 func TestManyResources(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Run("services in their column", func(t *testing.T) { checkManyResources(t, trace.StringValue([]byte("é")), true) })
 	t.Run("a number", func(t *testing.T) { checkManyResources(t, trace.IntValue(1), false) })
 	t.Run("invalid text", func(t *testing.T) { checkManyResources(t, trace.StringValue([]byte("\xff")), false) })
@@ -138,6 +139,7 @@ func TestQueriesThatSpareTheTableOfResources(t *testing.T) {
 }
 
 func TestServicesOfManyResourcesAreFetchedAlone(t *testing.T) {
+	testsize.OnlyLong(t)
 	otlp := spansWithResources(rand.New(rand.NewSource(1)), 36_000, trace.Value{})
 	reference, err := querytest.NewReference([][]byte{otlp})
 	cols, failed := NewColumns(otlp)

@@ -124,6 +124,7 @@ func (p splitPlaces) compare(t *testing.T, what string, run func([]columnar.Sour
 
 // One field may read a column for more rows than another has read before, as rootName does with the names.
 func TestEveryPairOfFields(t *testing.T) {
+	testsize.OnlyLong(t)
 	fields := strings.Fields(`name parent.name rootName rootServiceName resource.service.name statusMessage kind
 		duration trace:duration span:childCount nestedSetParent span:parentID span.a parent.span.a .a resource.a
 		parent.resource.a event:name event.a instrumentation:name`)

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // notForOutside marks a name that is exported only for other packages of this module.
@@ -143,9 +145,7 @@ func (a *exportedAPI) check(t *testing.T, name string, o types.Object) {
 
 // Programs outside this module cannot name internal types, so they could not use such a function or field.
 func TestExportedNamesHaveNoInternalTypes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the race detector needs cgo, with which go list would compile the whole module again")
-	}
+	testsize.OnlyLong(t)
 	a := loadExportedAPI(t)
 	if len(a.public) < 50 {
 		t.Fatalf("got %d public packages, want at least 50", len(a.public))

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 const module = "github.com/ringctl/ringctl/"
@@ -388,7 +390,7 @@ func TestLayers(t *testing.T) {
 // The folders of engine/internal are layers: no package depends on a higher one, even through other packages, and only
 // the highest depends on the client.
 func TestLayersOfFolders(t *testing.T) {
-	heights := map[string]int{"domain": 1, "support": 2, "storage": 3, "transport": 3, "components": 4, "program": 5}
+	heights := map[string]int{"domain": 1, "support": 1, "storage": 2, "transport": 2, "components": 3, "program": 4}
 	height := func(path string) int {
 		parts := strings.Split(strings.TrimPrefix(path, module), "/")
 		switch {
@@ -412,6 +414,7 @@ func TestLayersOfFolders(t *testing.T) {
 
 // Linking the whole engine takes seconds, so other tests start the program from testbin.
 func TestFewTestsLinkTheEngine(t *testing.T) {
+	testsize.OnlyLong(t)
 	const format = `{{range .Deps}}{{if eq . "` + module + `engine/mcpserver"}}{{$.ImportPath}}{{end}}{{end}}`
 	out, err := exec.CommandContext(t.Context(), "go", "list", "-test", "-f", format, module+"...").Output()
 	if err != nil {

@@ -112,7 +112,7 @@ func TestNoOtherCodeNamesAProduct(t *testing.T) {
 	for _, p := range product.All() {
 		names = append(names, p.Name, p.Title)
 	}
-	exempt := regexp.MustCompile(`_test\.go$|/(product|demo|pictures|testbin|loadtest)/|/democommand\.go$`)
+	exempt := regexp.MustCompile(`_test\.go$|/(product|demo|pictures|testbin|loadtest|exploretest)/|/democommand\.go$`)
 	files := token.NewFileSet()
 	for _, root := range []string{"client", "cmd/ringctl", "tui", "internal"} {
 		err := filepath.WalkDir(filepath.Join("..", "..", root), func(path string, _ fs.DirEntry, err error) error {

@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"regexp"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // The expression matches like a plain one, whatever its size.
@@ -28,6 +30,7 @@ func TestWatchedMatchesAlike(t *testing.T) {
 
 // Checks of the context measure the work after the cancellation: one check per muchWork.
 func TestWatchedStops(t *testing.T) {
+	testsize.OnlyLong(t)
 	text := bytes.Repeat([]byte("a"), 1<<12)
 	w := newCancelableRegexp(regexp.MustCompile("^(?:(.*a){400}b)$"))
 	all := &after{t.Context(), 1 << 40}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/query/budget"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 const frequent = 0xABCDEF0123456789
@@ -31,6 +32,7 @@ func tallyUnits(t *testing.T, units []int) (sum FunctionResult) {
 }
 
 func TestTalliesBeyondTheirLimit(t *testing.T) {
+	testsize.OnlyLong(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	whole, order := tallyUnits(t, random.Perm(26)), random.Perm(26)
 	first, second := tallyUnits(t, order[:3]), tallyUnits(t, order[3:])

@@ -35,7 +35,7 @@ func find(t *testing.T, m memory, r Request) *Result {
 
 // TestFaultsInRandomSystems requires the planted fault in the first row, at its time, and no other service in any.
 func TestFaultsInRandomSystems(t *testing.T) {
-	testsize.NotShort(t)
+	testsize.OnlyLong(t)
 	for n, c := range []struct {
 		name   string
 		kind   Kind
