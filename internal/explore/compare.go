@@ -251,7 +251,7 @@ func (c *comparer) verify(ctx context.Context, all []*candidate, limit int) (_ [
 	all = slices.DeleteFunc(all, func(x *candidate) bool { return !x.exact && !x.canQuery() })
 	for round := 0; ; round++ {
 		c.sort(all)
-		open := unqueried(all, limit)
+		open := c.unqueried(all, limit)
 		if len(open) == 0 || round == rounds {
 			break
 		}
@@ -273,7 +273,7 @@ func (c *comparer) verify(ctx context.Context, all []*candidate, limit int) (_ [
 }
 
 // unqueried returns the candidates that need a table of their own to become one of the first rows.
-func unqueried(sorted []*candidate, limit int) (open []*candidate) {
+func (c *comparer) unqueried(sorted []*candidate, limit int) (open []*candidate) {
 	const inspectedRows = 5 // are searched for pairs
 	rows := 0
 	for i, x := range sorted {
@@ -285,7 +285,8 @@ func unqueried(sorted []*candidate, limit int) (open []*candidate) {
 		}
 		// Attributes with equal counts are likely to be the same spans, which only a table can prove.
 		hasTwin := i+1 < len(sorted) && sorted[i+1].counts == x.counts
-		if x.inside == nil && x.canQuery() && (rows < inspectedRows || !x.exact || hasTwin) {
+		isInspected := rows < inspectedRows && !isOutcome(c.difference(x.counts, x))
+		if x.inside == nil && x.canQuery() && (isInspected || !x.exact || hasTwin) {
 			open = append(open, x)
 		}
 		if rows++; rows >= max(limit, inspectedRows) {

@@ -44,70 +44,50 @@ func (c *comparer) chooseParts(ctx context.Context, maxSpans int64) (parts []Ran
 		step = max(shortestPart, roundStep(length, 5000)) // servers limit the number of steps
 	}
 	step = min(step, longestPart)
-	traffic, err := c.countSteps(ctx, "", step)
-	if err != nil {
-		return nil, err
-	}
 	for _, section := range c.sections(step) {
 		in := &comparer{session: newSession(c.api, section), service: c.service}
 		selected, err := in.locate(ctx, c.within+c.selection, step) // one of them is empty
+		if err == nil && total(selected) == 0 {
+			selected, err = in.countSteps(ctx, "", step)
+		}
 		if err != nil {
 			return nil, err
 		}
 		c.miss(in.missing...)
-		parts = append(parts, bestPart(section, step, selected, traffic))
+		parts = append(parts, bestPart(section, step, selected))
 	}
 	return parts, nil
 }
 
-// days cuts a range into parts that cover all of it.
-func (r Range) days() (parts []Range) {
-	for start := r.Start; start.Before(r.End); start = start.Add(longestPart) {
-		parts = append(parts, Range{start, start.Add(longestPart)}.within(r))
-	}
-	return parts
+// days cuts a range into equal parts that servers scan, and that cover all of it.
+func (r Range) days() []Range {
+	return r.cut(int((r.End.Sub(r.Start)+longestPart-1)/longestPart), time.Second)
 }
 
 // sections divides the range evenly, or at the moment and in the middle of its longer side.
-func (c *comparer) sections(step time.Duration) (all []Range) {
-	cut := func(r Range, n int) {
-		for ; n > 1; n-- {
-			if end := alignDown(r.Start.Add(r.End.Sub(r.Start)/time.Duration(n)), step); end.After(r.Start) {
-				all, r.Start = append(all, Range{r.Start, end}), end
-			}
-		}
-		all = append(all, r)
-	}
+func (c *comparer) sections(step time.Duration) []Range {
 	if c.at.IsZero() {
-		cut(Range{c.start, c.end}, comparedParts)
-		return all
+		return Range{c.start, c.end}.cut(comparedParts, step)
 	}
 	before := 1
 	if c.at.Sub(c.start) > c.end.Sub(c.at) {
 		before = comparedParts - 1
 	}
-	cut(Range{c.start, c.at}, before)
-	cut(Range{c.at, c.end}, comparedParts-before)
-	return all
+	return append(Range{c.start, c.at}.cut(before, step), Range{c.at, c.end}.cut(comparedParts-before, step)...)
 }
 
-// bestPart returns the step of a section with the most selected spans or, if there are none, with the most traffic.
-func bestPart(section Range, step time.Duration, selected, traffic []Point) Range {
+// bestPart returns the step of a section with the most spans.
+func bestPart(section Range, step time.Duration, counts []Point) Range {
 	stepBefore := func(end time.Time) Range { return Range{end.Add(-step), end}.within(section) }
 	best, most := stepBefore(section.End), 0.0
-	for _, points := range [][]Point{selected, traffic} {
-		for _, p := range points {
-			part := stepBefore(p.Time)
-			spans := p.Value * part.End.Sub(part.Start).Seconds()
-			if step < time.Hour && part.widened(time.Hour).touches(part) {
-				spans /= 2 // it would also read the blocks of the neighbouring hour
-			}
-			if spans > most {
-				best, most = part, spans
-			}
+	for _, p := range counts {
+		part := stepBefore(p.Time)
+		spans := p.Value * part.End.Sub(part.Start).Seconds() / step.Seconds()
+		if step < time.Hour && part.widened(time.Hour).touches(part) {
+			spans /= 2 // it would also read the blocks of the neighbouring hour
 		}
-		if most > 0 {
-			break
+		if spans > most {
+			best, most = part, spans
 		}
 	}
 	return best

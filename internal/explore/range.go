@@ -36,6 +36,16 @@ func (r Range) within(o Range) Range {
 	return r
 }
 
+// cut divides the range into up to n of about equal length, at the ends of steps.
+func (r Range) cut(n int, step time.Duration) (all []Range) {
+	for ; n > 1; n-- {
+		if end := alignDown(r.Start.Add(r.End.Sub(r.Start)/time.Duration(n)), step); end.After(r.Start) {
+			all, r.Start = append(all, Range{r.Start, end}), end
+		}
+	}
+	return append(all, r)
+}
+
 // touches reports whether the ranges start or end together.
 func (r Range) touches(o Range) bool { return r.Start.Equal(o.Start) || r.End.Equal(o.End) }
 

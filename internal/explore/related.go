@@ -153,8 +153,13 @@ func (c *comparer) proposeDescendants(ctx context.Context) ([]*candidate, error)
 	if c.service == "" {
 		return nil, nil
 	}
+	// These are the most expensive queries, and only propose. So one part will do, unless the sides are apart in time.
+	in := *c
+	if c.at.IsZero() {
+		in.parts = c.parts[c.root.richest:][:1]
+	}
 	below := func(selection string, from time.Time) (*table, error) {
-		return c.tableFrom(ctx, filter(c.service, c.within, selection)+" >> { true } | compare({ true }, 50)", from)
+		return in.tableFrom(ctx, filter(c.service, c.within, selection)+" >> { true } | compare({ true }, 50)", from)
 	}
 	selected, err := below(c.selection, cmp.Or(c.at, c.start))
 	if err != nil || len(selected.columns) == 0 {

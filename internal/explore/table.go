@@ -19,6 +19,7 @@ const topValues = 50
 type table struct {
 	all     Counts
 	columns map[string]*column
+	richest int // the index of the part with the most selected spans
 }
 
 // column counts the values of one attribute.
@@ -106,11 +107,15 @@ func (c *comparer) table(ctx context.Context, condition string) (*table, error) 
 func (c *comparer) tableFrom(ctx context.Context, query string, from time.Time) (*table, error) {
 	parts, err := c.instants(ctx, query, from)
 	t := &table{columns: map[string]*column{}}
-	for _, found := range parts {
+	var most int64
+	for i, found := range parts {
 		part := &table{columns: map[string]*column{}}
 		for _, series := range found {
 			t.add(series)
 			part.add(series)
+		}
+		if n := part.spans().Selected; n > most {
+			t.richest, most = i, n
 		}
 		for key, col := range part.columns {
 			t.columns[key].parts = append(t.columns[key].parts, col)

@@ -31,7 +31,7 @@ func TestInABrowser(t *testing.T) {
 	}
 	script, err := filepath.Abs(filepath.Join("testdata", "browser.mjs"))
 	must(t, err)
-	server := startWithTokens(t, "http_api_prefix: /tempo", "query_frontend: {metrics_max_duration: 336h}")
+	server := startWithTokens(t, "http_api_prefix: /tempo")
 	send(t, server, "shop", shop)
 	send(t, server, "hostile", hostile)
 	send(t, server, "batch", batch)
