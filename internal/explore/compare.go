@@ -255,14 +255,7 @@ func (c *comparer) verify(ctx context.Context, all []*candidate, limit int) (_ [
 		if len(open) == 0 || round == rounds {
 			break
 		}
-		err := inParallel(ctx, open, func(ctx context.Context, x *candidate) (err error) {
-			x.inside, err = c.table(ctx, x.String())
-			if err == nil && !x.exact {
-				x.counts, x.exact = x.inside.all, true
-			}
-			return err
-		})
-		if err != nil {
+		if err := inParallel(ctx, open, c.inspect); err != nil {
 			return nil, false, err
 		}
 		all = slices.DeleteFunc(all, c.isWeak)
@@ -270,6 +263,21 @@ func (c *comparer) verify(ctx context.Context, all []*candidate, limit int) (_ [
 	proposed := len(all)
 	all = slices.DeleteFunc(all, func(x *candidate) bool { return !x.exact })
 	return all, len(all) < proposed, nil
+}
+
+// inspect makes the counts of a candidate exact, and gives it a table unless it turns out to be weak. Many estimates
+// are noise, and a count reads one attribute where a table reads all.
+func (c *comparer) inspect(ctx context.Context, x *candidate) (err error) {
+	if !x.exact {
+		if strong, err := c.count(ctx, []*candidate{x}); err != nil || len(strong) == 0 {
+			return err
+		}
+	}
+	x.inside, err = c.table(ctx, x.String())
+	if err == nil && !x.exact {
+		x.counts, x.exact = x.inside.all, true
+	}
+	return err
 }
 
 // unqueried returns the candidates that need a table of their own to become one of the first rows.
