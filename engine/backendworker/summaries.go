@@ -12,6 +12,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/internal/domain/summary"
+	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
 	"github.com/ringctl/ringctl/engine/internal/support/pause"
 	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/internal/clock"
@@ -22,6 +23,8 @@ const (
 	summaryShare = 50
 	smallSummary = 32 << 10
 	maxSummary   = 64 << 20
+	// summaryCache bounds each of the decoded columns, the fetched ranges and those that are read ahead.
+	summaryCache = 16 << 20
 	// verifyEvery is the least time between two checks of a summary for damage.
 	verifyEvery = 24 * time.Hour
 )
@@ -83,6 +86,7 @@ type summarizer struct {
 	tenant string
 	now    time.Time
 	cache  *block.Cache
+	reads  bucket.Bucket
 
 	verifies      bool // no summary was read only to check it in this cycle
 	changed, more bool
@@ -213,10 +217,13 @@ func (s *summarizer) open(ctx context.Context, m *block.Meta, h summary.Hour) (s
 		return summary.Block{ID: m.ID, Extent: extent}, nil
 	}
 	if s.cache == nil {
-		s.cache = block.NewCache(traceCache / 2)
+		s.cache, s.reads = block.NewCache(summaryCache), s.w.b
+		if shared, ok := s.w.cfg.Reads.(*rangecache.Reader); ok { // its caches are for queries
+			s.reads = rangecache.New(shared.Store, rangecache.Config{MemoryBytes: summaryCache, AheadBytes: summaryCache})
+		}
 	}
 	options := block.OpenOptions{FewReads: s.w.cfg.Reads != nil, Cache: s.cache}
-	source, err := block.Open(ctx, cmp.Or(s.w.cfg.Reads, s.w.b), m.Tenant, m.ID, options)
+	source, err := block.Open(ctx, s.reads, m.Tenant, m.ID, options)
 	if err == nil && !known {
 		extent, err = summary.Survey(ctx, source.Segments())
 	}
