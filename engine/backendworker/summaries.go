@@ -21,7 +21,7 @@ import (
 const (
 	// A summary may take a fiftieth of the bytes of its spans, or smallSummary if that is more.
 	summaryShare = 50
-	smallSummary = 32 << 10
+	smallSummary = 96 << 10
 	maxSummary   = 64 << 20
 	// summaryCache bounds each of the decoded columns, the fetched ranges and those that are read ahead.
 	summaryCache = 16 << 20

@@ -294,7 +294,7 @@ const (
 	recentImports = "engine/internal/domain/groupset engine/metric engine/trace engine/tenant engine/columnar" +
 		" engine/wal engine/block engine/block/parquet engine/bucket engine/bucket/local engine/durable internal/clock" +
 		diskSpace
-	workerImports = domain + transport + storage + diskSpace +
+	workerImports = domain + transport + storage + diskSpace + " engine/internal/storage/rangecache" +
 		" engine/internal/domain/readplan engine/internal/storage/tracemarks engine/panics internal/clock"
 
 	// The budget has the room for large dictionaries.

@@ -18,14 +18,19 @@ func (c *counter) encode(blocks []Block, limit int) (Name, []byte) {
 	}
 	name, lists := Name{Host: ids[0], Hour: c.hour, Blocks: Digest(ids)}, c.encodeLists(blocks)
 	limit -= len(z.EncodeAll(lists, nil))
-	var body, parts []byte
-	for i, plain := range c.encodeTables() {
-		data := z.EncodeAll(plain, nil)
-		if plain == nil || len(body)+len(data) > limit || max(len(plain), len(data)) > maxPart {
-			plain, data = nil, nil
+	plain, stored := c.encodeTables(), [len(tables)][]byte{}
+	for _, i := range byWorth {
+		data := z.EncodeAll(plain[i], nil)
+		if plain[i] == nil || len(data) > limit || max(len(plain[i]), len(data)) > maxPart {
+			plain[i] = nil
+			continue
 		}
-		name.contents |= bit(plain != nil) << i
-		body, parts = append(body, data...), appendNumbers(parts, uint64(len(data)), uint64(len(plain)), checksum(data))
+		stored[i], limit = data, limit-len(data)
+		name.contents |= 1 << i
+	}
+	var body, parts []byte
+	for i, data := range stored {
+		body, parts = append(body, data...), appendNumbers(parts, uint64(len(data)), uint64(len(plain[i])), checksum(data))
 	}
 	if name.contents != 0 {
 		fractions := slices.ContainsFunc(c.series, func(x *series) bool { return x.weight != math.Floor(x.weight) })

@@ -41,12 +41,15 @@ type layout struct {
 // fraction of the range, and which opens with root spans.
 func (l layout) onlyRoots() bool { return l.slot < minute }
 
-// tables is part of the format. A summary has those that fit its size, in this order; of a kind, coarse ones are first.
+// tables is part of the format. Of each kind, coarse ones are first.
 var tables = [...]layout{
 	{Counts, hour}, {Buckets, hour}, {Exemplars, hour}, {Counts, minute},
 	{Buckets, 10 * minute}, {Totals, hour}, {Counts, second}, {Buckets, minute}, {Buckets, second},
 	{Exemplars, 10 * minute}, {Totals, minute},
 }
+
+// byWorth is the order in which tables get room: first those of the web UI and of Traces Drilldown.
+var byWorth = [len(tables)]int{0, 1, 2, 3, 6, 8, 4, 5, 7, 9, 10}
 
 // basicTables has the bits of the tables that are worth more than the names of spans.
 const basicTables = 0b1111
