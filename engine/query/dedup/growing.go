@@ -26,24 +26,26 @@ func (c *divider) dropCopies(ctx context.Context, d *division) error {
 	near := slices.DeleteFunc(slices.Clone(segments), func(p *segment) bool {
 		return !slices.ContainsFunc(growing, func(g *segment) bool { return c.JoinTraces || mayShareTime(p.info, g.info) })
 	})
-	for _, group := range [...]struct{ all, some []*segment }{{finished, finished}, {near, growing}} {
-		err := c.compareOrRecall(ctx, d, group.all, func() error {
-			parts := sharedWithin(group.all, group.some, d.shared)
-			if len(parts) == 0 {
-				return nil
-			}
-			o, err := c.recallOverlap(ctx, parts, identities())
-			if err == nil {
-				o.mask(parts)
-				d.paired = d.paired || c.mustJoin(o)
-			}
-			return err
-		})
-		if err != nil {
-			return err
-		}
+	if err := c.dropFinishedCopies(ctx, d, finished); err != nil {
+		return err
 	}
-	return nil
+	return c.dropCopiesIn(ctx, d, near, growing)
+}
+
+// dropCopiesIn masks the copies within a group, of the traces that some of its segments have.
+func (c *divider) dropCopiesIn(ctx context.Context, d *division, group, some []*segment) error {
+	return c.compareOrRecall(ctx, d, group, func() error {
+		parts := sharedWithin(group, some, d.shared)
+		if len(parts) == 0 {
+			return nil
+		}
+		o, err := c.recallOverlap(ctx, parts, identities())
+		if err == nil {
+			o.mask(parts)
+			d.paired = d.paired || c.mustJoin(o)
+		}
+		return err
+	})
 }
 
 // mayShareTime reports whether two segments may have spans with the same start. The bounds of a segment with impossible

@@ -26,8 +26,8 @@ func (w *watched) Columns(dst []columnar.Column, scope columnar.Scope, key strin
 	return w.Memory.Columns(dst, scope, key)
 }
 
-// spansAround returns spans of a few traces that start from a time on, and adds them to want. The ID of a span is its
-// start, so segments whose times touch have copies.
+// spansAround returns spans of a few traces that start from a minute on, and adds them to want. The ID of a span is
+// its start, so segments whose times touch have copies.
 func spansAround(t *testing.T, rng *rand.Rand, from int, want map[sentSpan]int) *querytest.Memory {
 	t.Helper()
 	var otlp trace.Builder
@@ -35,8 +35,8 @@ func spansAround(t *testing.T, rng *rand.Rand, from int, want map[sentSpan]int) 
 	otlp.SetScope(&trace.Group{})
 	for range 12 {
 		start := uint64(from + rng.IntN(3))
-		x := sentSpan{trace: trace.ID{byte(1 + rng.IntN(12))}, id: trace.SpanID{1, byte(start)}}
-		otlp.AddSpan(&trace.Span{TraceID: x.trace, SpanID: x.id, Start: start, End: start})
+		x := sentSpan{trace: trace.ID{byte(1 + rng.IntN(12))}, id: trace.SpanID{1, byte(start), byte(start >> 8)}}
+		otlp.AddSpan(&trace.Span{TraceID: x.trace, SpanID: x.id, Start: start * 60e9, End: start * 60e9})
 		want[x] = 1
 	}
 	var b querytest.MemoryBuilder
@@ -70,6 +70,33 @@ func TestGrowingSegmentsAreComparedOnlyWithThoseOfTheirTime(t *testing.T) {
 			if got := countSpans(t, units); !maps.Equal(got, want) {
 				t.Fatalf("seed %d, query %d: got the counts %v, want %v", seed, query, got, want)
 			}
+		}
+	}
+}
+
+func TestMovingRangeComparesOnlyItsEnds(t *testing.T) {
+	const segments, moves = 350, 3 // nearly twelve hours
+	rng := rand.New(rand.NewPCG(1, 0))
+	var all []*watched
+	var spans []map[sentSpan]int
+	for i := range segments + moves {
+		spans = append(spans, map[sentSpan]int{})
+		all = append(all, &watched{recalling: recalling{spansAround(t, rng, 2+2*i, spans[i]), map[string]any{}}})
+	}
+	for first := range moves {
+		var sources []columnar.Source
+		want, middle := map[sentSpan]int{}, all[segments/2]
+		for i := first; i < first+segments; i++ {
+			sources = append(sources, all[i])
+			maps.Copy(want, spans[i])
+		}
+		middle.reads = 0
+		units, err := dedup.Units(t.Context(), sources, dedup.Options{})
+		if err != nil || (middle.reads > 0) != (first == 0) {
+			t.Fatalf("range %d: got %d reads in its middle and %v, want some only at first", first, middle.reads, err)
+		}
+		if got := countSpans(t, units); !maps.Equal(got, want) {
+			t.Fatalf("range %d: got the counts %v, want %v", first, got, want)
 		}
 	}
 }
