@@ -73,6 +73,7 @@ check: lint layers race ## run everything a change must pass
 bench: build ## measure ingest and queries end to end with SPANS spans (default 2 million; 4 minutes, 2 GB of disk), and a busy dashboard; SHAPES=all for other loads
 	$(GO) run ./bench/e2e -tempod $(BIN)/tempod -spans $(SPANS) $(if $(SHAPES),-shapes '$(SHAPES)' -tempo '$(TEMPO)')
 	$(if $(SHAPES),,$(GO) run ./bench/e2e -tempod $(BIN)/tempod -busy one,three -together -duration 90s -tempo '$(TEMPO)')
+	$(if $(SHAPES),,$(GO) run ./bench/e2e -tempod $(BIN)/tempod -spans $(SPANS) -hours 24 -tempo '$(TEMPO)')
 
 bench-go: ## run the benchmarks of all packages once
 	$(GO) test -run '^$$' -bench . -benchtime 200ms ./...
