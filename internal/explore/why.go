@@ -98,9 +98,6 @@ func (s *traceSource) Loads(ctx context.Context) ([]origin.Load, error) {
 		s.miss("the metrics that show rare errors and silent services (" + err.Error() + ")")
 		return nil, ctx.Err()
 	}
-	if s.coverage().Partial { // a gap in the data would look like silence
-		return nil, nil
-	}
 	scopeOf := func(series Series) origin.Scope {
 		return origin.Scope{Service: series.Labels[serviceAttribute], Operation: series.Labels["name"]}
 	}
@@ -114,7 +111,7 @@ func (s *traceSource) Loads(ctx context.Context) ([]origin.Load, error) {
 	loads := make([]origin.Load, len(durations))
 	for i, series := range durations {
 		l := &loads[i]
-		l.Scope = scopeOf(series)
+		l.Scope, l.Partial = scopeOf(series), s.coverage().Partial
 		for at := alignDown(s.start, step); at.Before(s.end); at = at.Add(step) {
 			end := at.Add(step)
 			l.Steps = append(l.Steps, origin.Step{Window: origin.Window{Start: at, End: end},

@@ -141,7 +141,9 @@ func Find(ctx context.Context, source Source, r Request) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	result, active := &Result{}, activeWindow(loads, r.Window)
+	// A gap in the data would look like silence.
+	exact := func() []Load { return slices.DeleteFunc(slices.Clone(loads), func(l Load) bool { return l.Partial }) }
+	result, active := &Result{}, activeWindow(exact(), r.Window)
 	if earlier(r.End, r.Now).Sub(active.End) > leastSilence {
 		result.LastSpans = &active.End
 	}
@@ -175,7 +177,7 @@ func Find(ctx context.Context, source Source, r Request) (*Result, error) {
 		all = s.all()
 	}
 	result.Traces, result.Skipped, result.Map = len(all), int(s.skipped.Load()), newMap(all, known)
-	result.Items = rank(append(found, silences(loads, all, r)...), result.Map, r)
+	result.Items = rank(append(found, silences(exact(), all, r)...), result.Map, r)
 	if len(result.Items) == 0 {
 		slowest, queues := measured.slowest()
 		if queues {

@@ -146,6 +146,16 @@ func TestWhatOnlyMetricsShow(t *testing.T) {
 		if got := find(t, m, Request{}); len(got.Items) > 1 || !strings.Contains(got.Text(), want) {
 			t.Errorf("got\n%swant only: %s", got.Text(), want)
 		}
+		if strings.Contains(want, "silent") {
+			want = "No origin found"
+		}
+		got, err := Find(t.Context(), partial{m}, Request{Window: hour, Now: hour.End.Add(time.Hour)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !strings.Contains(got.Text(), want) {
+			t.Errorf("with partial metrics: got\n%swant: %s", got.Text(), want)
+		}
 	}
 }
 

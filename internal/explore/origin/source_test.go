@@ -65,3 +65,14 @@ func (m memory) Search(_ context.Context, scope Scope, w Window) (found []Match,
 func (m memory) Trace(_ context.Context, id string) (*Trace, error) {
 	return m.traces[slices.IndexFunc(m.traces, func(t *Trace) bool { return t.id == id })], nil
 }
+
+// partial is a source whose metrics may lack requests.
+type partial struct{ memory }
+
+func (p partial) Loads(ctx context.Context) ([]Load, error) {
+	loads, err := p.memory.Loads(ctx)
+	for i := range loads {
+		loads[i].Partial = true
+	}
+	return loads, err
+}

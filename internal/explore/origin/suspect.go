@@ -14,6 +14,8 @@ const slowSuspects, failingSuspects, rareSuspects = 4, 3, 2
 type Load struct {
 	Scope
 	Steps []Step
+	// Partial means that requests may be missing. Durations and shares still guide the samples.
+	Partial bool
 }
 
 // Step counts the requests of a window. Seconds is their mean duration.

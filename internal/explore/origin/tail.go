@@ -15,7 +15,7 @@ func (s *sampler) slowTail(ctx context.Context, all []*suspect, general []*Trace
 	if len(all) == 0 || all[0].steps == nil {
 		return nil, nil
 	}
-	l := Load{all[0].scope, slices.Clone(all[0].steps)}
+	l := Load{Scope: all[0].scope, Steps: slices.Clone(all[0].steps)}
 	calm := slices.DeleteFunc(slices.Clone(l.Steps), func(s Step) bool {
 		return s.Requests == 0 || s.End.After(all[0].window.Start)
 	})
