@@ -50,8 +50,8 @@ until queries find that.
 
 After Ctrl-C or a crash, the same command continues where it stood, for an hour. After a failure, it starts over.
 
-It stops at the first batch that does not become healthy within --max. Without --run, it prints the batches and whether the
-first one can stop; the exit code is 1 if it cannot.`,
+It stops at the first batch that does not become healthy within --max. Without --run, it prints the batches; the exit
+code is 1 if the first one cannot stop now.`,
 		Example:           "  ringctl rollout ingester\n  ringctl rollout ingester --run 'kubectl rollout restart sts/ingester-$RINGCTL_BATCH && kubectl rollout status sts/ingester-$RINGCTL_BATCH'",
 		ValidArgsFunction: f.completeRings,
 		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), first(args)) },
@@ -122,7 +122,10 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 			}
 			return o.waitFor(ctx, healthy...)
 		}}
-	return errors.Join(r.Run(ctx, steps), o.out.print(rolloutDocument(steps)))
+	if err = r.Run(ctx, steps); errors.Is(ctx.Err(), context.Canceled) {
+		o.out.message("paused; to continue, repeat the command within an hour")
+	}
+	return errors.Join(err, o.out.print(rolloutDocument(steps)))
 }
 
 // store returns the first place for the progress that can be written: the namespace, this machine, or none.
