@@ -2,6 +2,7 @@ package recent
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -149,16 +150,23 @@ func (t *tenantState) mostLiveTraces(since int64) int {
 	return min(len(h.ids), h.rows-h.rowsSince(since)) + len(t.earlier.unlessIdle(since))
 }
 
-// liveTraces counts the traces that got a span since a time.
+// noteCopy remembers the time of a copy for as long as its traces would be live.
+func (t *tenantState) noteCopy(now, since int64) {
+	t.copied = append(slices.DeleteFunc(t.copied, func(at int64) bool { return at <= since || at >= now }), now)
+}
+
+// liveTraces counts the traces that got a span since a time, unless that was a copy. A new replica of a shard copies
+// the traces of minutes within seconds, and would otherwise refuse the tenant's new ones meanwhile.
 func (t *tenantState) liveTraces(since int64) int {
+	isCopy := func(at int64) bool { _, found := slices.BinarySearch(t.copied, at); return found }
 	n := 0
 	for _, at := range t.head.touched {
-		if at > since {
+		if at > since && !isCopy(at) {
 			n++
 		}
 	}
 	for id, p := range t.earlier.unlessIdle(since) {
-		if _, again := t.head.findTrace(id); p.last > since && !again {
+		if _, again := t.head.findTrace(id); p.last > since && !again && !isCopy(p.last) {
 			n++
 		}
 	}

@@ -311,3 +311,16 @@ func TestTooManyRefusals(t *testing.T) {
 		t.Error("some of it was kept")
 	}
 }
+
+func TestCopiedTracesLeaveRoomForNewOnes(t *testing.T) {
+	w := newLimited(t, Limits{Traces: 2})
+	defer w.close()
+	if _, err := w.s.Repair(t.Context(), "t", w.spans([]string{"a*1", "b*1", "c*1"})); err != nil {
+		t.Fatal(err)
+	}
+	w.now = w.now.Add(time.Second)
+	_, err := w.s.PushArrivals(t.Context(), "t", w.spans([]string{"d*1", "e*1", "f*1"}), nil)
+	if refused, ok := errors.AsType[*RefusedError](err); !ok || namesOf(refused.TooMany) != "f" {
+		t.Errorf("got %v, want only the third new trace refused", err)
+	}
+}

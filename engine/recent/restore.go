@@ -203,7 +203,7 @@ func (s *Store) replay(rec []byte, plan *replayPlan, done map[block.ID]*localBlo
 			return err
 		}
 		s.bytes.Add(int64(len(r.otlp)))
-		_, err := s.addToHead(t, r.otlp, 0, nil)
+		_, err := s.addToHead(t, r.otlp, false, 0, nil)
 		return err
 	}
 	if cuts := plan.cuts[t.id]; len(cuts) > 0 {

@@ -215,6 +215,7 @@ type tenantState struct {
 	headShared   bool   // a snapshot of the head may be in use
 	spareHead    *head
 	heldBack     map[trace.ID]bool // traces that a cut has held back once
+	copied       []int64           // ascending times of the latest copies from other replicas
 	earlier      liveTraces        // live traces with spans in earlier heads
 	cuts         []*cutHead
 	blocks       []*localBlock
@@ -318,7 +319,7 @@ func (s *Store) PushArrivals(ctx context.Context, tenantID string, otlp []byte, 
 		return dst, fmt.Errorf("push: %w", err)
 	}
 	if len(otlp) > 0 {
-		dst, err = s.store(ctx, t, otlp, dst)
+		dst, err = s.store(ctx, t, otlp, false, dst)
 	}
 	if err == nil && refused != nil {
 		return dst, refused
@@ -332,7 +333,7 @@ func (s *Store) Repair(ctx context.Context, tenantID string, otlp []byte) ([]Arr
 	if err != nil {
 		return nil, err
 	}
-	return s.store(ctx, t, otlp, nil)
+	return s.store(ctx, t, otlp, true, nil)
 }
 
 // validate returns the state of a valid tenant and the number of spans, if otlp is well-formed.
@@ -349,7 +350,7 @@ func (s *Store) validate(tenantID string, otlp []byte) (_ *tenantState, spans in
 }
 
 // store makes spans durable and visible, and appends their arrivals to dst.
-func (s *Store) store(ctx context.Context, t *tenantState, otlp []byte, dst []Arrival) ([]Arrival, error) {
+func (s *Store) store(ctx context.Context, t *tenantState, otlp []byte, isCopy bool, dst []Arrival) ([]Arrival, error) {
 	if err := s.awaitSpace(ctx, int64(len(otlp))); err != nil {
 		return dst, fmt.Errorf("push: %w", err)
 	}
@@ -367,7 +368,7 @@ func (s *Store) store(ctx context.Context, t *tenantState, otlp []byte, dst []Ar
 		s.release(int64(len(otlp)))
 		return dst, fmt.Errorf("push: %w", err)
 	}
-	return s.addToHead(t, otlp, s.segment.Load(), dst)
+	return s.addToHead(t, otlp, isCopy, s.segment.Load(), dst)
 }
 
 // appendToWAL makes a push durable.
@@ -414,7 +415,7 @@ func (f *framing) Span([]byte) error {
 }
 
 // addToHead adds spans that are in the log to the head, and their arrivals to dst.
-func (s *Store) addToHead(t *tenantState, otlp []byte, floor uint64, dst []Arrival) ([]Arrival, error) {
+func (s *Store) addToHead(t *tenantState, otlp []byte, isCopy bool, floor uint64, dst []Arrival) ([]Arrival, error) {
 	spare := s.spareOfHead()
 	t.mu.Lock()
 	t.head.spare = spare
@@ -422,6 +423,9 @@ func (s *Store) addToHead(t *tenantState, otlp []byte, floor uint64, dst []Arriv
 		t.floor, t.pushFloor = floor, floor
 	}
 	t.pushed = s.cfg.Now().UnixNano()
+	if isCopy {
+		t.noteCopy(t.pushed, s.liveSince())
+	}
 	first := t.head.rows
 	spans, rejected, err := t.head.add(otlp, t.pushed)
 	dst = t.head.appendArrivals(dst, first)
