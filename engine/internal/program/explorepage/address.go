@@ -161,5 +161,13 @@ func (a *address) Period() string {
 	if a.Get("to") == "" {
 		return "Since " + a.Clock(a.Start)
 	}
-	return a.Clock(a.Start) + " – " + a.Clock(a.End)
+	return a.Between(a.Start, a.End)
+}
+
+// Between formats a range. Its end has a date if its start has one, or it would seem to be on the same day.
+func (a *address) Between(start, end time.Time) string {
+	if len(a.Clock(start)) > len(time.TimeOnly) {
+		return a.Clock(start) + " – " + end.In(a.now.Location()).Format(time.DateTime)
+	}
+	return a.Clock(start) + " – " + a.Clock(end)
 }

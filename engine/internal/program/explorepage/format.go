@@ -15,7 +15,7 @@ import (
 
 // functions are those of the templates.
 var functions = template.FuncMap{
-	"count": count, "number": number, "percent": percent, "perSecond": perSecond, "seconds": seconds, "share": share,
+	"count": count, "number": number, "percent": percent, "rate": rateText, "seconds": seconds, "share": share,
 	"duration": tracetree.FormatDuration, "noun": humanize.Noun, "unix": unix,
 	"width":     func(share float64) string { return fmt.Sprintf("%.1f%%", 100*min(math.Abs(share), 1)) },
 	"list":      func(all ...string) []string { return all },
@@ -69,4 +69,12 @@ func percent(share float64) string {
 		text = ">99.9"
 	}
 	return text + "\u00a0%"
+}
+
+// rateText formats a rate per second. A low one is per hour, as rare requests are over days.
+func rateText(v float64) string {
+	if v < 0.001 {
+		return number(v*3600) + "/h"
+	}
+	return perSecond(v)
 }

@@ -90,6 +90,7 @@ func TestViews(t *testing.T) {
 		{"view=" + url.QueryEscape(markup), 400, "There is no view"},
 		{"from=soon", 400, `"soon" is not a time`},
 		{"from=1h&to=2h", 400, "must start before it ends"},
+		{"from=7d", 200, "/h<svg"},
 		{"from=14d", 200, "50\u00a0% failed"},
 		{"from=14d&view=compare&failed=1", 200, "<b>50</b> selected"},
 		{"from=14d&view=traces", 200, "a search may cover only 168h"},
