@@ -233,7 +233,7 @@ var layers = map[string]string{
 	"internal/traceclient": "internal/product client client/model engine/trace engine/ringapi" +
 		" internal/clock internal/traceapi internal/tracetree internal/explore", // the HTTP APIs for traces
 
-	"internal/explore":             "engine/trace engine/traceql internal/tracetree internal/explore/origin",
+	"internal/explore":             "engine/trace engine/traceql internal/humanize internal/tracetree internal/explore/origin",
 	"internal/explore/origin":      "internal/humanize internal/tracetree", // where time and errors arise
 	"internal/explore/exploretest": "engine/trace internal/await internal/testbin internal/traceclient",
 
