@@ -120,7 +120,12 @@ func (d *dayRun) fill(ctx context.Context) (found blocks, summaries []string, er
 		if now := fmt.Sprint(summaries); now != state {
 			state, since = now, time.Now()
 		}
-		if len(summaries) < d.c.hours || time.Since(since) < 20*time.Second {
+		for hour := d.from / 3600; hour < d.to/3600; hour++ {
+			if !strings.Contains(state, fmt.Sprintf("summary-1-%x-", hour)) {
+				return false, nil
+			}
+		}
+		if time.Since(since) < 20*time.Second {
 			return false, nil
 		}
 		found, err = s.blocks()

@@ -149,3 +149,13 @@ func TestBlockAroundAnHourKeepsItsSummary(t *testing.T) {
 		t.Errorf("got %v left of %v, want that of the second hour", kept, before)
 	}
 }
+
+func TestNewReaderFindsSummariesThatTheIndexLacks(t *testing.T) {
+	s := newReplicated(t)
+	err := catalog.WriteIndex(t.Context(), s.b, "t", s.now, s.reader.Blocks("t"), nil) // as earlier releases do
+	s.reader = s.catalog()
+	s.refresh()
+	if opened := s.count("after an upgrade"); err != nil || opened > 0 {
+		t.Errorf("got %v and %d opened blocks, want none", err, opened)
+	}
+}

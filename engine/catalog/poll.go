@@ -150,6 +150,7 @@ func (s *tenantState) addUnindexed(h *TenantBlocks) {
 		}
 	}
 	s.blocks = Visible(all)
+	s.summaries = h.SummariesIn(s.blocks) // the index of an earlier release has none
 }
 
 // stale returns the tenants whose index is missing, unusable or too old.

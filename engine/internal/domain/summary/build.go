@@ -46,7 +46,8 @@ func Build(
 		case err != nil:
 			return Name{}, nil, err
 		}
-		if name, data := r.encode(blocks, limit(r.spans)); name.contents&basicTables == basicTables {
+		name, data := r.encode(blocks, limit(r.spans))
+		if name.contents&basicTables == basicTables || (!names && name.contents != 0) {
 			return name, data, nil
 		}
 	}
