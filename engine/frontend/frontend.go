@@ -64,7 +64,7 @@ type Config struct {
 	WithoutTrace func(ctx context.Context, tenantID string, id trace.ID, wanted map[string]bool) map[string]bool
 	// Summaries returns the names of a tenant's summaries. Nil: there are none.
 	Summaries func(tenantID string) []string
-	// MaxMetricsIsDefault reports that nobody has set MaxMetrics, so queries that summaries answer may exceed it.
+	// MaxMetricsIsDefault reports that MaxMetrics was not set, so queries that summaries answer may exceed it.
 	MaxMetricsIsDefault bool
 	// MaxOutstanding bounds the requests of a tenant that are in progress; 0 is unlimited.
 	MaxOutstanding int

@@ -43,7 +43,7 @@ func bytesToScan(needs *summary.Needs, hours summary.Hours, blocks []Block) (byt
 // million spans. Small tenants have no summaries, and need none.
 const smallScan = 4 << 30
 
-// checkMetricsRange refuses a range above the limit. If nobody has set that, it only bounds what must be scanned.
+// checkMetricsRange refuses a range above the limit. If that is the default, it only bounds what must be scanned.
 // plan is nil for an invalid query.
 func (s *session) checkMetricsRange(plan *metrics.Plan, w timeRange) error {
 	tooLong := s.limits.metrics.check(w, true)

@@ -78,7 +78,7 @@ func (l Hours) Cover(from, to int64) bool {
 	return from > to || len(l.Between(first, last)) == int(last-first+1)
 }
 
-// Extent tells when the spans of a source start. The bounds of a block say too little: one late or long span would
+// Extent describes the span starts of a source. The bounds of a block say too little: one late or long span would
 // take the summaries from all hours in between.
 type Extent struct {
 	First, Last int64 // Unix ns

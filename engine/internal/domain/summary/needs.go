@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Needs is what a request asks of summaries.
+// Needs lists the demands of a request on summaries.
 type Needs struct {
 	Start, End int64 // the spans that start in (Start, End] count
 	Step       int64 // steps begin at Start; 0 for a request that only lists the series of whole hours

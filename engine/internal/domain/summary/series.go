@@ -8,7 +8,7 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// seriesKey is what the spans of a series have in common.
+// seriesKey holds the values that all spans of a series share.
 type seriesKey struct {
 	resource string // an OTLP Resource with only service.name, which may be absent or have any type
 	name     string

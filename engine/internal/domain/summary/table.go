@@ -5,7 +5,7 @@ import (
 	"math"
 )
 
-// Kind is what the rows of a table hold.
+// Kind identifies the content of a table.
 type Kind uint8
 
 // The kinds, with the values of their rows. Durations are in ns.
