@@ -59,6 +59,13 @@ func newSession(api API, r Range) *session {
 		end: r.End.Add(time.Second - 1).Truncate(time.Second).UTC(), running: make(chan struct{}, parallelQueries)}
 }
 
+// wireResponse holds the fields of all responses, and the series of a metrics query.
+type wireResponse struct {
+	Status, Message string
+	Metrics         *struct{}
+	Series          []wireSeries
+}
+
 // get decodes a response into result. It adds the range of the session unless params has one.
 func (s *session) get(ctx context.Context, path string, params url.Values, result any) error {
 	s.running <- struct{}{}
@@ -75,11 +82,11 @@ func (s *session) get(ctx context.Context, path string, params url.Values, resul
 	if err != nil {
 		return err
 	}
-	var envelope struct {
-		Status, Message string
-		Metrics         *struct{}
+	envelope, isWhole := result.(*wireResponse) // series are too large to decode twice
+	if !isWhole {
+		envelope, err = &wireResponse{}, json.Unmarshal(body, result)
 	}
-	if err := cmp.Or(json.Unmarshal(body, &envelope), json.Unmarshal(body, result)); err != nil {
+	if err := cmp.Or(json.Unmarshal(body, envelope), err); err != nil {
 		return fmt.Errorf("the response to %s is not that of tempod or Tempo: %s", path, tracetree.Line(err.Error()))
 	}
 	if envelope.Metrics == nil { // any other JSON would pass for a result without spans

@@ -3,7 +3,6 @@ package explore
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -158,15 +157,17 @@ func (s *session) series(ctx context.Context, query string, step time.Duration) 
 	}
 	all, index := []Series{}, map[string]int{} // several responses can have parts of a series
 	for _, w := range found {
-		labels := map[string]string{}
+		var labels []string
 		for _, l := range w.Labels {
-			labels[l.Key] = fmt.Sprint(l.Value.static().Type, l.Value)
+			labels = append(labels, l.Key+"\xff"+l.Value.static().Type.String()+"\xff"+l.Value.String())
 		}
-		key := fmt.Sprintf("%q", labels)
+		slices.Sort(labels)
+		key := strings.Join(labels, "\xff") // decoded JSON never has this byte
 		if _, known := index[key]; !known {
 			index[key], all = len(all), append(all, labelled(w.Labels))
 		}
 		series := &all[index[key]]
+		series.Points = slices.Grow(series.Points, len(w.Samples))
 		for _, sample := range w.Samples {
 			if sample.Value.finite() {
 				series.Points = append(series.Points, Point{sample.time(), float64(sample.Value)})

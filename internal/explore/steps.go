@@ -74,7 +74,7 @@ func (s *session) droppedSteps(ctx context.Context, step time.Duration) (ends []
 // between runs a range query and keeps the samples of the range. With a step of 0 it runs an instant query, whose
 // value becomes a sample at the end.
 func (s *session) between(ctx context.Context, query string, r Range, step time.Duration) ([]wireSeries, error) {
-	var found struct{ Series []wireSeries }
+	var found wireResponse
 	path, params := "/api/metrics/query", r.addTo(url.Values{"q": {query}})
 	if step > 0 {
 		path += "_range"
