@@ -16,7 +16,6 @@ import (
 	"github.com/ringctl/ringctl/engine/metric"
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/engine/security"
-	"github.com/ringctl/ringctl/internal/clock"
 	"github.com/ringctl/ringctl/internal/humanize"
 )
 
@@ -59,8 +58,8 @@ func (e *Engine) currentRisks(now time.Time) (all []ringapi.Risk) {
 	}
 	if e.risks.worker != nil {
 		if ids := e.risks.worker.CutShort(); len(ids) > 0 {
-			add(ringapi.RiskRetention, "for lack of disk space or by max_stored_bytes, blocks are deleted before a "+
-				"quarter of their retention (tenant %s)", humanize.List(ids, 3))
+			add(ringapi.RiskRetention, "under a quarter of the retention fits into the disk space or "+
+				"max_stored_bytes (tenant %s)", humanize.List(ids, 3))
 		}
 	}
 	return all
@@ -120,7 +119,16 @@ func (e *Engine) openRisks() error {
 	}
 	update(time.Now())
 	e.services = append(e.services, service{"risks", func(ctx context.Context) error {
-		for clock.Sleep(ctx, 5*time.Second) == nil {
+		var evicted <-chan struct{}
+		if e.risks.worker != nil {
+			evicted = e.risks.worker.Evicted()
+		}
+		for ctx.Err() == nil {
+			select {
+			case <-ctx.Done():
+			case <-evicted:
+			case <-time.After(5 * time.Second):
+			}
 			update(time.Now())
 		}
 		return nil
