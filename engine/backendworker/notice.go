@@ -57,13 +57,13 @@ func (w *Worker) noteAge(m *block.Meta) {
 		w.cutShort[m.Tenant] = earlyRemoval{w.cfg.Now(), m.Latest()}
 	}
 	select {
-	case w.evicted <- struct{}{}:
+	case w.evictions <- struct{}{}:
 	default:
 	}
 }
 
 // Evicted signals to one receiver that a block was removed before its retention, so that it can warn at once.
-func (w *Worker) Evicted() <-chan struct{} { return w.evicted }
+func (w *Worker) Evicted() <-chan struct{} { return w.evictions }
 
 // CutShort returns the tenants that keep less than a quarter of their retention, or less than a day if that has no
 // limit, because a block was removed for space or size within the last six hours.

@@ -98,7 +98,7 @@ type Worker struct {
 	failed     map[uint32]*failedJob  // jobs that failed, by hash
 	unreadable map[block.ID]time.Time // blocks that a merge could not read or hold, until they are tried again
 	evicted    map[block.ID]bool      // blocks that are about to be removed to free space
-	evicted    chan struct{}
+	evictions  chan struct{}
 	cutShort   map[string]earlyRemoval // by tenant
 	last       string                  // tenant of the last merge
 	changed    chan struct{}           // closed and replaced after each scan and job
@@ -142,7 +142,7 @@ func New(cfg Config, b bucket.Bucket, owner Owner, log *slog.Logger, reg prometh
 		failed: map[uint32]*failedJob{}, unreadable: map[block.ID]time.Time{},
 		changed: make(chan struct{}), scanner: catalog.NewScanner(b), owned: map[string]*ownedTenant{},
 		traces: map[string][]traceGroup{}, dirty: map[string]map[block.ID]bool{}}
-	w.id, w.cutShort, w.evicted = uuid.NewString(), map[string]earlyRemoval{}, make(chan struct{}, 1)
+	w.id, w.cutShort, w.evictions = uuid.NewString(), map[string]earlyRemoval{}, make(chan struct{}, 1)
 	w.space.spared = map[block.ID]time.Time{}
 	w.minSummarized = minSummarized
 	w.announcements = catalog.NewAnnouncements(w.scanner)
