@@ -24,8 +24,8 @@ import (
 )
 
 const (
-	firstHour       hourly.Hour = 490_000
-	summarizedHours              = 6
+	firstHour       = hourly.Hour(490_000)
+	summarizedHours = 6
 )
 
 // summarizedBucket has blocks that share spans and traces with their neighbours, and the summaries of their hours.
@@ -55,7 +55,7 @@ func (b *summarizedBucket) Deleted(context.Context, string, string) (func(string
 }
 
 func (*summarizedBucket) SummaryFailed(string, hourly.Name, error) {}
-func (b *summarizedBucket) CountSpans(summarized, _ int64)          { b.summarized = summarized }
+func (b *summarizedBucket) CountSpans(summarized, _ int64)         { b.summarized = summarized }
 
 // recallingBytes is a summary that keeps results.
 type recallingBytes struct {
