@@ -265,7 +265,7 @@ func (p *Partitions) columns(ring *model.PartitionRing, room int) []column {
 		{title: "STATE", width: 11, keep: always},
 		{title: "AGE", width: 7, right: true, keep: 50},
 		{title: "OWNERS", width: 6, right: true, keep: 90},
-		{title: "TRAFFIC", width: 7, right: true, keep: 40},
+		{title: "TRAFFIC", width: 7, right: true, keep: 55}, // before AGE, so that it stands beside the load
 	}
 	for n, z := range ring.Zones {
 		w := max(widget.Width(zone(z)), leastZone)
