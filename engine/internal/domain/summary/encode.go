@@ -30,7 +30,7 @@ func (c *counter) encode(blocks []Block, limit int) (Name, []byte) {
 	}
 	var body, parts []byte
 	for i, data := range stored {
-		body, parts = append(body, data...), appendNumbers(parts, uint64(len(data)), uint64(len(plain[i])), checksum(data))
+		body, parts = append(body, data...), appendNumbers(parts, uint64(len(data)), uint64(len(plain[i])), sumOf(data))
 	}
 	if name.contents != 0 {
 		fractions := slices.ContainsFunc(c.series, func(x *series) bool { return x.weight != math.Floor(x.weight) })
@@ -38,7 +38,7 @@ func (c *counter) encode(blocks []Block, limit int) (Name, []byte) {
 	}
 	header := appendNumbers(nil, uint64(c.hour), name.contents, uint64(c.spans), bit(c.joined))
 	header = z.EncodeAll(slices.Concat(header, parts, lists), nil)
-	name.headerSize, name.checksum = uint64(len(header)), checksum(header)
+	name.headerSize, name.checksum = uint64(len(header)), sumOf(header)
 	return name, append(header, body...)
 }
 

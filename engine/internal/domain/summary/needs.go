@@ -83,8 +83,8 @@ func (n *Needs) aligned(h Hour, length int64) bool {
 	return toNext%length == 0 && (n.Step >= to-from-toNext || n.Step%length == 0)
 }
 
-// Holds reports whether a summary counts no more than a request reads. reads tells whether it reads a block with all
-// rows. The caller must also know that no other source touches the hour.
+// Holds reports whether the request reads every block whose spans the summary counts. reads returns true for a block
+// that is read with all its rows. The caller must also check that no other source touches the hour.
 //
 // A block may be absent if none of its spans counts. But if blocks decided together which spans are roots, a scan
 // would agree only if it saw them all.

@@ -3,13 +3,13 @@ package summary
 import (
 	"context"
 	"errors"
-	"hash/crc32"
 	"math"
 	"sync"
 
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/internal/support/checksum"
 	"github.com/ringctl/ringctl/engine/query/budget"
 )
 
@@ -20,14 +20,13 @@ var ErrDamaged = errors.New("the summary is damaged")
 const maxPart = 32 << 20
 
 var (
-	castagnoli   = crc32.MakeTable(crc32.Castagnoli)
 	decompressor = sync.OnceValue(func() *zstd.Decoder {
 		d, _ := zstd.NewReader(nil, zstd.WithDecoderMaxMemory(maxPart)) // the option is valid
 		return d
 	})
 )
 
-func checksum(data []byte) uint64 { return uint64(crc32.Checksum(data, castagnoli)) }
+func sumOf(data []byte) uint64 { return uint64(checksum.Of(data)) }
 
 // Object is a stored summary. If it is a [columnar.Recaller], queries keep their results in it.
 type Object interface {
@@ -62,7 +61,7 @@ type part struct{ at, size, plainSize, checksum uint64 }
 
 func (p part) read(ctx context.Context, o Object) ([]byte, error) {
 	data, err := o.Read(ctx, int64(p.at), int64(p.at+p.size))
-	if err == nil && checksum(data) != p.checksum {
+	if err == nil && sumOf(data) != p.checksum {
 		return nil, ErrDamaged
 	}
 	return data, err
