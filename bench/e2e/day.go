@@ -53,7 +53,7 @@ func measureDay(ctx context.Context, c config, out, progress io.Writer) (err err
 		c.hours, d.load.spans, found.spans-d.load.spans, found.visible, float64(found.bytes)/1e6, float64(size)/1e6)
 	fmt.Fprint(out, "| first run | ms | CPU ms | MB | without summaries, ms | CPU ms | MB | Tempo, ms |\n",
 		"|---|---|---|---|---|---|---|---|\n")
-	for i, q := range d.questions() {
+	for i, q := range d.queries() {
 		fmt.Fprintf(out, "| %s |", q.name)
 		for _, r := range []firstRun{summarized[i], scanned[i]} {
 			fmt.Fprintf(out, " %d | %d | %.1f |", r.took.Milliseconds(), r.cpu.Milliseconds(), float64(r.bytes)/1e6)
@@ -66,7 +66,7 @@ func measureDay(ctx context.Context, c config, out, progress io.Writer) (err err
 	return err
 }
 
-func (d *dayRun) questions() []dayQuery {
+func (d *dayRun) queries() []dayQuery {
 	const requests, byService = "{kind=server || kind=consumer || nestedSetParent<0}", " by (resource.service.name)"
 	drilldown := max((d.to-d.from)/50, 60)
 	ask := func(name, q string, step int64, starts []int64) dayQuery {
@@ -150,7 +150,7 @@ func (d *dayRun) askTempod(
 		}
 		size += n
 	}
-	for _, q := range d.questions() { // a process ends before its first cycle, in which it would build summaries
+	for _, q := range d.queries() { // a process ends before its first cycle, in which it would build summaries
 		err = errors.Join(err, d.with(ctx, oneProcess, d.onBucket(0), func(s *server) error {
 			r, err := d.run(ctx, s, q.path)
 			runs = append(runs, r)
@@ -184,7 +184,7 @@ func (d *dayRun) askTempo(ctx context.Context, cells []string) (err error) {
 	if err != nil {
 		return fmt.Errorf("%w\nTempo said:\n%s", err, s.logEnd())
 	}
-	for i, q := range d.questions() {
+	for i, q := range d.queries() {
 		r, err := d.run(ctx, s, q.path)
 		cells[i] = fmt.Sprintf("%d (CPU %d)", r.took.Milliseconds(), r.cpu.Milliseconds())
 		if err == nil {
