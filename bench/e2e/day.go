@@ -68,16 +68,21 @@ func measureDay(ctx context.Context, c config, out, progress io.Writer) (err err
 
 func (d *dayRun) queries() []dayQuery {
 	const requests, byService = "{kind=server || kind=consumer || nestedSetParent<0}", " by (resource.service.name)"
-	drilldown := max((d.to-d.from)/50, 60)
+	// Traces Drilldown 2.1 opens with root spans, in 64 steps for rates, 24 for durations, and 30 s for choosing a range.
+	const roots, sampled = "{nestedSetParent<0 && true", " with(sample=true)"
+	length := d.to - d.from
 	ask := func(name, q string, step int64, starts []int64) dayQuery {
-		return dayQuery{name, d.path("/api/metrics/query_range", q, fmt.Sprintf("&step=%ds", step)), step, starts}
+		path := d.path("/api/metrics/query_range", q, fmt.Sprintf("&step=%ds", step))
+		return dayQuery{name, path, step, starts, strings.Contains(q, "rate()")}
 	}
 	return []dayQuery{
 		ask("spans", "{} | count_over_time()", 720, d.load.all),
 		ask("errors by service", "{status=error} | count_over_time()"+byService, 720, d.load.failed),
 		ask("p99 by service", requests+" | quantile_over_time(duration,.99)"+byService, 3600, nil),
-		ask("roots, as Drilldown asks", "{nestedSetParent<0 && true} | count_over_time()", drilldown, d.load.roots),
-		ask("their histogram", "{nestedSetParent<0 && true} | histogram_over_time(duration)", drilldown, d.load.roots),
+		ask("Drilldown: rate", roots+"} | rate()"+sampled, length/64, d.load.roots),
+		ask("Drilldown: durations", roots+"} | histogram_over_time(duration)"+sampled, length/24, d.load.roots),
+		ask("Drilldown: services", roots+" && resource.service.name != nil} | rate()"+byService, length/64, d.load.roots),
+		ask("Drilldown: steps of 30 s", roots+"} | rate()"+sampled, 30, d.load.roots),
 		ask("by a span name", `{name=~"GET.*"} | rate()`, 720, nil),
 	}
 }

@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"math"
 	"time"
 
 	commonpb "go.opentelemetry.io/proto/otlp/common/v1"
@@ -81,6 +82,7 @@ type dayQuery struct {
 	name, path string
 	step       int64   // seconds
 	starts     []int64 // of the spans that its series count together; nil if they are no counts
+	perSecond  bool
 }
 
 // check compares each step of a response with the load.
@@ -109,6 +111,9 @@ func (q dayQuery) check(body []byte) error {
 		return fmt.Errorf("got %d steps, want %d", len(got), len(want))
 	}
 	for at, n := range got {
+		if q.perSecond {
+			n = math.Round(n * float64(q.step))
+		}
 		if n != want[at] {
 			return fmt.Errorf("got %.0f spans at %d, want %.0f", n, at, want[at])
 		}

@@ -55,7 +55,7 @@ func (s *session) checkMetricsRange(plan *metrics.Plan, w timeRange) error {
 	}
 	reason, needs := "", plan.SummaryNeeds()
 	if needs == nil {
-		reason = "a longer range needs steps of a minute or more, and may only count spans or measure their duration " +
+		reason = "a longer range needs steps of 30s or more, and may only count spans or measure their duration " +
 			"by resource.service.name, name, kind, status and nestedSetParent < 0"
 	}
 	for i := 0; reason == "" && i < len(s.tenants); i++ {

@@ -44,6 +44,8 @@ func TestRangeOfAWeek(t *testing.T) {
 	}{
 		{"t", "{ status = error } | rate() by (name)", "84m", false, `"totalJobs":2`},
 		{"t", "{nestedSetParent<0 && true} | histogram_over_time(duration)", "12096s", false, `"totalJobs":1`},
+		{"t", "{nestedSetParent<0 && true && status=error} | rate()  with(sample=true)", "9450s", false, `"totalJobs":1`},
+		{"t", "{nestedSetParent<0 && true && name != nil} | rate() by(name)", "9450s", false, `"totalJobs":1`},
 		{"small", "{ } | rate()", "1h", false, `"series"`},
 		{"t", "{ } | rate()", "12096s", false, "use a step of whole hours"},
 		{"t|new", "{ } | rate()", "1h", false, "it would scan 168.0 GB"},

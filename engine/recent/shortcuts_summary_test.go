@@ -178,7 +178,7 @@ func randomSummaryRequest(r *rand.Rand) *query.Request {
 	}
 	return &query.Request{Metrics: &metrics.Request{
 		Query: text + anyOf(r, "", " with (sample=true)", " with (extrapolate=true)"), Start: start, End: end,
-		Step: 1e9 * anyOf[int64](r, 60, 90, 420, 600, 1728, 1800, 3600, 5400), Instant: r.Intn(4) == 0, Exemplars: r.Intn(9),
+		Step: 1e9 * anyOf[int64](r, 30, 60, 420, 600, 1350, 1800, 3600, 5400), Instant: r.Intn(4) == 0, Exemplars: r.Intn(9),
 	}}
 }
 

@@ -22,6 +22,9 @@ var summaryKinds = map[traceql.MetricFunc]summary.Kind{
 	traceql.MinOverTime: summary.Totals, traceql.MaxOverTime: summary.Totals,
 }
 
+// minSummaryStep bounds the buckets that an hour takes in memory. It is the step of Drilldown's chart of whole days.
+const minSummaryStep = int64(30 * time.Second)
+
 // SummaryNeeds returns what the query asks of summaries, or nil if they cannot answer it. It has a measure for each
 // function, and then one for the exemplars.
 //
@@ -45,7 +48,7 @@ func (p *Plan) SummaryNeeds() *summary.Needs {
 		n.Measures = append(n.Measures, summary.Measure{Kind: summary.Exemplars})
 	}
 	tooFewExemplars := p.exemplars > 0 && n.End-n.Start < int64(time.Hour)
-	if use.Other || tooFewExemplars || n.Step < int64(time.Minute) || p.req.Tokens != nil || p.req.IDs != nil {
+	if use.Other || tooFewExemplars || n.Step < minSummaryStep || p.req.Tokens != nil || p.req.IDs != nil {
 		return nil
 	}
 	n.Names, n.RootTest = use.Names, use.RootTest
