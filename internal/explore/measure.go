@@ -145,15 +145,19 @@ func (m *measurement) sorted(length time.Duration) []Service {
 	return rows
 }
 
-// added sums up the points of some series for each step.
+// added sums up the points of some series for each step. Each series is sorted by time.
 func added(step time.Duration, series ...[]Point) (sums []Point) {
-	all := slices.Concat(series...)
-	slices.SortStableFunc(all, func(a, b Point) int { return a.Time.Compare(b.Time) })
-	for _, p := range all {
-		if len(sums) == 0 || p.Time.After(sums[len(sums)-1].Time) {
-			sums = append(sums, Point{Time: alignUp(p.Time, step)})
+	for _, points := range series {
+		i := 0
+		for _, p := range points {
+			for i < len(sums) && p.Time.After(sums[i].Time) {
+				i++
+			}
+			if i == len(sums) || !p.Time.After(sums[i].Time.Add(-step)) {
+				sums = slices.Insert(sums, i, Point{Time: alignUp(p.Time, step)})
+			}
+			sums[i].Value += p.Value
 		}
-		sums[len(sums)-1].Value += p.Value
 	}
 	return sums
 }

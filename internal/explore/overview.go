@@ -97,12 +97,13 @@ func (s *session) survey(ctx context.Context, r SurveyRequest, step time.Duratio
 // overview adds up the counts of all rows.
 func (m *measurement) overview(length time.Duration) *Overview {
 	o := &Overview{Step: m.step}
-	var spans, errors []Point
+	var spans, failed [][]Point
 	for _, row := range m.rows {
 		o.Total.Spans, o.Total.Errors = o.Total.Spans+row.Spans, o.Total.Errors+row.Errors
-		spans, errors = added(m.step, spans, row.SpansOverTime), added(m.step, errors, row.ErrorsOverTime)
+		spans, failed = append(spans, row.SpansOverTime), append(failed, row.ErrorsOverTime)
 	}
-	for _, p := range spans {
+	errors := added(m.step, failed...)
+	for _, p := range added(m.step, spans...) {
 		o.Rate = append(o.Rate, Point{p.Time, p.Value / m.step.Seconds()})
 		o.ErrorRate = append(o.ErrorRate, Point{p.Time, valueAt(errors, p.Time) / m.step.Seconds()})
 	}

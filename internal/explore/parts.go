@@ -115,18 +115,18 @@ func (c *comparer) locate(ctx context.Context, condition string, step time.Durat
 		found, err := c.series(ctx, filter(c.service)+" | histogram_over_time(duration)", step)
 		for _, b := range bucketsOf(found) {
 			if b.UpTo/2 >= bound { // the bucket of the bound may have none that meet it
-				points = append(points, b.Points...)
+				points = added(step, points, b.Points)
 			}
 		}
 		if err != nil || total(points) > 0 {
-			return added(step, points), err
+			return points, err
 		}
 	}
 	_, spans, err := c.search(ctx, filter(c.service, condition), listedTraces, 1)
 	for _, span := range spans {
-		points = append(points, Point{span.Start, 1})
+		points = added(step, points, []Point{{span.Start, 1}})
 	}
-	return added(step, points), err
+	return points, err
 }
 
 // leastDuration returns the bound of a condition such as duration > 1s.

@@ -39,16 +39,19 @@ func (v *view) loadOverview(ctx context.Context) error {
 	}
 	found, err := explore.Survey(ctx, v.api, explore.SurveyRequest{Scope: scope, Range: v.Range, Now: v.now,
 		Interim: func(counts *explore.Overview) {
-			v.setOverview(counts)
+			v.setOverview(counts, len(counts.Rows) <= interimRows)
 			v.showInterim()
 		}})
 	if err == nil {
-		v.setOverview(found)
+		v.setOverview(found, true)
 	}
 	return err
 }
 
-func (v *view) setOverview(found *explore.Overview) {
+// interimRows is the longest table that is shown before its durations. Drawing a longer one twice would delay them.
+const interimRows = 200
+
+func (v *view) setOverview(found *explore.Overview, withTable bool) {
 	o := &overview{Overview: found}
 	v.Data, v.Queries, v.Missing = o, found.Queries, found.Missing
 	if len(found.Rows) == 0 {
@@ -60,6 +63,9 @@ func (v *view) setOverview(found *explore.Overview) {
 	o.Heatmap = axis.heatmap(found.Buckets)
 	if o.Heatmap != nil {
 		o.Heatmap.Selects, o.Heatmap.Link = "durations", v.To("compare")
+	}
+	if !withTable {
+		return
 	}
 	axis = newTimeAxis(found.Coverage, found.RowStep, v.address)
 	if axis.from < found.Start.Unix() && axis.steps > 1 { // a step that the range cuts would look like a dip
