@@ -111,7 +111,7 @@ func (p *Plan) sum() {
 			p.Waits = cmp.Or(p.Waits, t.Pod+": "+t.Waits)
 		}
 	}
-	if p.Waits == "" && total > 0 {
+	if p.Waits == "" && len(p.Turns) > 0 {
 		p.Ends = p.At.Add(total)
 		p.HelmTimeout = model.Duration(max(total*3/2+time.Minute, 5*time.Minute).Truncate(time.Minute))
 	}
