@@ -62,27 +62,6 @@ type Rollout struct {
 	p  progress
 }
 
-// progress is the stored state; docs/formats/other-files.md describes it.
-type progress struct {
-	Key string `json:"key"`
-	// Runner is the claim of the run that was alive at At. Only one run may stop a batch under its lease: the command of
-	// a second one would stop the successors, whose upload is not prepared.
-	Runner string    `json:"runner,omitempty"`
-	At     time.Time `json:"at"`
-	Done   []string  `json:"done,omitempty"`
-	current
-}
-
-// current describes the batch in progress.
-type current struct {
-	Batch Batch `json:"batch,omitzero"`
-	// Stopped is true once its command has succeeded. Gap is the longest of its handovers.
-	Stopped   bool             `json:"stopped,omitempty"`
-	Gap       model.Duration   `json:"gapSeconds,omitempty"`
-	Handovers []model.Handover `json:"handovers,omitempty"`
-	Lease     model.Lease      `json:"lease,omitzero"`
-}
-
 // Run restarts the batches, and marks those that are done.
 func (r *Rollout) Run(ctx context.Context, batches []Batch) (err error) {
 	if err := r.claim(ctx); err != nil {
@@ -114,11 +93,7 @@ func (r *Rollout) claim(ctx context.Context) error {
 	runner := rand.Text()
 	for began, first := time.Now(), true; ; first = false {
 		err := r.Store(ctx, func(value []byte) ([]byte, error) {
-			r.p = progress{}
-			if json.Unmarshal(value, &r.p) != nil || time.Since(r.p.At) > progressLife+time.Duration(r.p.Gap) {
-				r.p = progress{} // that only repeats restarts, and a lease that remains is waited for
-			}
-			if r.p.Runner != "" && time.Since(r.p.At) < claimLife {
+			if r.p = parseProgress(value); r.p.isClaimed() {
 				return nil, nil
 			}
 			if r.p.Key != r.Key || r.FromStart {
@@ -143,14 +118,6 @@ func (r *Rollout) claim(ctx context.Context) error {
 		if err := clock.Sleep(ctx, time.Second); err != nil {
 			return err
 		}
-	}
-}
-
-// startOver forgets what was restarted. A batch with a gap stays first, because no other may stop before that is over.
-func (p *progress) startOver() {
-	p.Done, p.Stopped = nil, false
-	if p.Gap == 0 && p.Lease.ID == "" {
-		p.current = current{}
 	}
 }
 

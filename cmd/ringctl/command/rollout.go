@@ -50,8 +50,8 @@ until queries find that.
 
 After Ctrl-C or a crash, the same command continues where it stood, for an hour. After a failure, it starts over.
 
-It stops at the first batch that does not become healthy within --max. Without --run, it prints the batches; the exit
-code is 1 if the first one cannot stop now.`,
+It stops at the first batch that does not become healthy within --max. Without --run, it prints the batches, and how
+far a running or paused rollout is; the exit code is 1 if the first one cannot stop now.`,
 		Example:           "  ringctl rollout ingester\n  ringctl rollout ingester --run 'kubectl rollout restart sts/ingester-$RINGCTL_BATCH && kubectl rollout status sts/ingester-$RINGCTL_BATCH'",
 		ValidArgsFunction: f.completeRings,
 		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), first(args)) },
@@ -97,6 +97,9 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 		o.out.message("warning: %s", limit)
 	}
 	if o.command == "" {
+		if state := rollout.Describe(o.stored(ctx, ring.Key), steps); state != "" {
+			o.out.message("%s", state)
+		}
 		return errors.Join(o.out.print(rolloutDocument(steps)), o.checkFirst(ctx, name, steps[0]))
 	}
 	if o.stableFor >= o.max {
@@ -132,17 +135,39 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 func (o *rolloutOptions) store(ctx context.Context, cfg client.Config, key string) rollout.Store {
 	type update = func([]byte) ([]byte, error)
 	rewrite := func(value []byte) ([]byte, error) { return append([]byte{}, value...), nil }
-	name := fmt.Sprint("rollout ", key, cfg.Seeds, cfg.HTTP, cfg.Etcd, cfg.Consul, cfg.Label)
-	if cluster, ok := cmp.Or(cfg.Platform, cfg.Pods).(*kube.Cluster); ok {
-		if name += cluster.Name(); cluster.UpdateRollout(ctx, key, rewrite) == nil {
-			return func(ctx context.Context, u update) error { return cluster.UpdateRollout(ctx, key, u) }
-		}
+	cluster, name := progressPlaces(cfg, key)
+	if cluster != nil && cluster.UpdateRollout(ctx, key, rewrite) == nil {
+		return func(ctx context.Context, u update) error { return cluster.UpdateRollout(ctx, key, u) }
 	}
 	if err := o.dirs.UpdateMark(ctx, name, rewrite); err != nil {
 		o.out.message("warning: an interrupted rollout will start over: %v", err)
 		return func(_ context.Context, u update) error { _, err := u(nil); return err }
 	}
 	return func(ctx context.Context, u update) error { return o.dirs.UpdateMark(ctx, name, u) }
+}
+
+// stored reads the progress without writing anything; nil if there is none or it cannot be read.
+func (o *rolloutOptions) stored(ctx context.Context, key string) (value []byte) {
+	cl, err := o.cluster.client(ctx)
+	if err != nil {
+		return nil
+	}
+	cluster, name := progressPlaces(cl.Config(), key)
+	read := func(stored []byte) ([]byte, error) { value = stored; return nil, nil }
+	if cluster != nil && cluster.UpdateRollout(ctx, key, read) == nil && len(value) > 0 {
+		return value
+	}
+	return o.dirs.MarkValue(name)
+}
+
+// progressPlaces returns the namespace, if there is one, and the name of the mark on this machine.
+func progressPlaces(cfg client.Config, key string) (*kube.Cluster, string) {
+	name := fmt.Sprint("rollout ", key, cfg.Seeds, cfg.HTTP, cfg.Etcd, cfg.Consul, cfg.Label)
+	cluster, ok := cmp.Or(cfg.Platform, cfg.Pods).(*kube.Cluster)
+	if ok {
+		name += cluster.Name()
+	}
+	return cluster, name
 }
 
 // rolloutSteps divides a ring into batches that restart together.

@@ -21,12 +21,17 @@ func (d Dirs) markPath(name string) string {
 
 // Mark returns the time that an earlier command has saved under a name; zero if there is none.
 func (d Dirs) Mark(name string) time.Time {
-	if d.State == "" {
-		return time.Time{}
-	}
-	text, _ := os.ReadFile(d.markPath(name)) // a lost mark only repeats a wait
-	t, _ := time.Parse(time.RFC3339Nano, string(text))
+	t, _ := time.Parse(time.RFC3339Nano, string(d.MarkValue(name)))
 	return t
+}
+
+// MarkValue returns the value under a name; nil if there is none.
+func (d Dirs) MarkValue(name string) []byte {
+	if d.State == "" {
+		return nil
+	}
+	value, _ := os.ReadFile(d.markPath(name)) // a lost mark only repeats work
+	return value
 }
 
 // SetMark saves a time under a name. The zero time removes it.
@@ -57,8 +62,8 @@ func (d Dirs) UpdateMark(ctx context.Context, name string, update func(value []b
 	if err != nil {
 		return err
 	}
-	value, _ := os.ReadFile(path) // a lost mark only repeats work
-	if value, err = update(value); err == nil && value != nil {
+	value, err := update(d.MarkValue(name))
+	if err == nil && value != nil {
 		err = durable.WriteFile(path, value)
 	}
 	return errors.Join(err, lock.Close())
