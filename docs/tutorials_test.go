@@ -25,6 +25,7 @@ func TestMain(m *testing.M) {
 
 // TestTutorialOfTempod has no network to install the SDK. It uses the one of .ci/tools clients, or else ends there.
 func TestTutorialOfTempod(t *testing.T) {
+	testsize.OnlyLong(t)
 	all := steps(documents(t)["tutorials/tempod.md"])
 	install := slices.IndexFunc(all, func(s step) bool { return strings.Contains(s.command, "pip install") })
 	if clients := os.Getenv("RINGCTL_TEST_CLIENTS"); clients != "" {

@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/bench/gen"
 	"github.com/ringctl/ringctl/bench/internal/shapes"
 	"github.com/ringctl/ringctl/internal/testbin"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 func TestMain(m *testing.M) {
@@ -22,6 +23,7 @@ func TestMain(m *testing.M) {
 
 // A small measurement finds every trace and gets correct results.
 func TestSmall(t *testing.T) {
+	testsize.OnlyLong(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("CPU time and memory are read from /proc")
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 	"github.com/ringctl/ringctl/internal/tracetree/treetest"
 )
 
@@ -19,6 +20,7 @@ distributor: {receivers: {otlp: {protocols: {grpc: {endpoint: "127.0.0.1:0"}, ht
 `
 
 func TestDeleteAndPinOnTempod(t *testing.T) {
+	testsize.OnlyLong(t)
 	t.Parallel()
 	program(t, "tempod") // skips the test with -short
 	dir := t.TempDir()

@@ -109,6 +109,7 @@ func readAll(ctx context.Context, b *block.Block) error {
 // TestDamagedBytes changes bytes in all files. Reads must return the old content or
 // an error that names the block, and must not panic.
 func TestDamagedBytes(t *testing.T) {
+	testsize.NotShort(t)
 	c, _ := exampleColumns(600)
 	dir := t.TempDir()
 	seal(t, dir, "x", c, block.WriterOptions{GroupRows: 250, Blooms: true})

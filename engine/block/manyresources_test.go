@@ -10,10 +10,12 @@ import (
 	"github.com/ringctl/ringctl/engine/catalog/catalogtest"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // Span i has resource i and scope i, so the scopes fill several pages, and begin within one.
 func TestSpansAmongManySmallResourcesAndScopes(t *testing.T) {
+	testsize.OnlyLong(t)
 	const spans = 20_000
 	export := func(rows []uint32) []byte {
 		var b trace.Builder

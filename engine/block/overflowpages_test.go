@@ -13,6 +13,7 @@ import (
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/recent"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // longAttr has a value that no column stores, and a key or a value of 16 kB. Those of longSpans exceed a dictionary.
@@ -68,6 +69,7 @@ func pageRows(t *testing.T, dir string, b *block.Block, leaf int) (rows []int) {
 
 // Released readers fail to look up a trace otherwise, during an upgrade and after a rollback.
 func TestOverflowPagesEndAtTheSameRows(t *testing.T) {
+	testsize.OnlyLong(t)
 	for _, long := range []struct{ key, value bool }{{true, false}, {false, true}, {true, true}} {
 		dir := t.TempDir()
 		b := seal(t, dir, "b", longColumns(t, long.key, long.value), block.WriterOptions{})

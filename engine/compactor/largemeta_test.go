@@ -58,7 +58,7 @@ func TestMergeRepairsAMetaThatItsReleaseCouldNotRead(t *testing.T) {
 }
 
 func TestAMetaBeyondAllLimitsHoldsUpNoOtherBlock(t *testing.T) {
-	testsize.NotShort(t)
+	testsize.OnlyLong(t)
 	b := new(catalogtest.Bucket)
 	uploadWithLargeMeta(t, b, catalogtest.Span{Trace: 1, Number: 1}, block.MaxStoredMeta)
 	uploadWithLargeMeta(t, b, catalogtest.Span{Trace: 2, Number: 2}, 0)

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 func TestAnyTextIsALabel(t *testing.T) {
@@ -30,6 +32,7 @@ func TestAnyTextIsALabel(t *testing.T) {
 
 // Every labelled metric of the engine is made by this package.
 func TestNobodyElseMakesLabels(t *testing.T) {
+	testsize.NotShort(t)
 	direct := regexp.MustCompile(`(prometheus|promauto|f)\.(New(Counter|Gauge|Histogram|Summary)Vec|(Must)?NewConstMetric)\(`)
 	err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
 		if err != nil || filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") || filepath.Dir(path) == "../metric" {

@@ -245,6 +245,7 @@ func checkCount(
 
 // A prompt that is half of every value takes little space.
 func TestRepeatedTextIsStoredAboutOnce(t *testing.T) {
+	testsize.OnlyLong(t)
 	r := rand.New(rand.NewSource(3))
 	letters := func(n int) []byte {
 		b := make([]byte, n)

@@ -5,10 +5,13 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // TestCorrectionsAreQueries joins random words of several languages. Whatever is offered must parse, and be one line.
 func TestCorrectionsAreQueries(t *testing.T) {
+	testsize.OnlyLong(t)
 	words := strings.Fields(`{ } ( ) [ ] , | = == <> > and or not in is null like between exists with name status ` +
 		`kind duration service.name attributes .a 5 ms 'x' "y" “z” " ' $v ${v} SPAN_KIND_SERVER é` + " \x00 `\n`")
 	random, offered := rand.New(rand.NewPCG(1, 2)), 0

@@ -24,6 +24,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/internal/script"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 func must[T any](v T, err error) T {
@@ -168,6 +169,7 @@ func TestLayouts(t *testing.T) {
 
 // TestCutCostsOneRecord cuts a record at every byte, at the start, in the middle and at the end of a file.
 func TestCutCostsOneRecord(t *testing.T) {
+	testsize.NotShort(t)
 	for name, l := range layouts {
 		a, b, victim := l.export("a"), l.export("b"), l.export("x")
 		first := len(victim) - len(bytes.TrimPrefix(victim, []byte("\ufeff"))) + 1

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // words splits a command line at spaces outside of quotes, up to a pipe, a redirection or an explanation.
@@ -73,6 +75,7 @@ func parses(t *testing.T, where, line string) {
 
 // TestExamplesParse checks the examples in the help.
 func TestExamplesParse(t *testing.T) {
+	testsize.OnlyLong(t)
 	env, _, _ := testEnv()
 	n := 0
 	each(newRootCommand(newFactory(env)), func(c *cobra.Command) {

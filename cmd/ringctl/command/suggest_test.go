@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 func TestSuggestions(t *testing.T) {
@@ -47,6 +49,7 @@ func TestSuggestions(t *testing.T) {
 
 // TestSpellingSuggestsNothingDestructive leaves out each letter of each such command.
 func TestSpellingSuggestsNothingDestructive(t *testing.T) {
+	testsize.OnlyLong(t)
 	env, _, _ := testEnv()
 	checked := 0
 	each(newRootCommand(newFactory(env)), func(c *cobra.Command) {

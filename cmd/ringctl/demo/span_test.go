@@ -6,10 +6,12 @@ import (
 
 	"github.com/ringctl/ringctl/internal/explore"
 	"github.com/ringctl/ringctl/internal/explore/exploretest"
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 // TestTheCauseIsThereFromTheStart compares the slow spans of the history with the others.
 func TestTheCauseIsThereFromTheStart(t *testing.T) {
+	testsize.OnlyLong(t)
 	server, now := exploretest.Start(t), time.Now()
 	traffic := newTraffic(server.OTLP[len("http://"):], "", 1)
 	traffic.release = now.Add(-history / 2) // the same traces in every run

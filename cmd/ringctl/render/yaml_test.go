@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/ringctl/ringctl/internal/testsize"
 )
 
 func written(t *testing.T, output string, data any) []byte {
@@ -27,6 +29,7 @@ func written(t *testing.T, output string, data any) []byte {
 
 // Any text of a span comes back as that text, as a key and as a value.
 func TestYAMLKeepsEveryText(t *testing.T) {
+	testsize.NotShort(t)
 	pieces := []string{
 		"", "a", "0", "1e3", "0x1f", "1_0", "true", "null", "~", ".inf", "2026-01-02", "<<", ".", "/", "-", ": ", " #", " ",
 		"'", `"`, `\`, "\n", "\t", "[", "{", "&", "*", "!", "ä", "\u0085", "\x7f", "\ufffe", strings.Repeat("long ", 300),

@@ -119,6 +119,7 @@ func TestTallyAgainstMap(t *testing.T) {
 // A counter shortens its tallies less often than a merge of results does, stays within its memory, and
 // ends with the same ones.
 func TestCounterBeyondItsLimit(t *testing.T) {
+	testsize.OnlyLong(t)
 	p, err := Prepare(Request{Query: "{ } | compare({ true })", End: 1, Instant: true, Tally: true})
 	if err != nil {
 		t.Fatal(err)
