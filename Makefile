@@ -16,9 +16,10 @@ ARCH    ?= $(shell $(GO) env GOARCH)
 # Cached findings name the files of the checkout that was linted, so a shared cache defeats the exclusions by path.
 export GOLANGCI_LINT_CACHE ?= $(CURDIR)/build/lint-cache
 
-# All targets compile with the flags of a release, so that each package is compiled once. The linter runs go vet.
+# All targets compile with the flags of a release, so that each package is compiled once. The linter runs go vet, and
+# the linker would drop the debug information.
 export CGO_ENABLED ?= 0
-override GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -vet=off
+override GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -vet=off -gcflags=all=-dwarf=false
 export GOFLAGS
 # With a larger heap, the compiler, the linker and the tests spend less time in the GC.
 GO_BUILD = GOGC=300 $(GO) build
