@@ -163,6 +163,10 @@ func (s *Store) moveHead(t *tenantState, id block.ID, held []trace.ID, after uin
 		for _, id := range held {
 			t.heldBack[id] = true
 		}
+		for no, id := range t.head.ids { // a cut must not keep them live for longer, or the limit refuses new traces
+			was, _ := old.findTrace(id)
+			t.head.touched[no] = old.touched[was]
+		}
 	}
 	t.cuts = append(t.cuts, c)
 	s.cuts.Add(1)

@@ -324,3 +324,18 @@ func TestCopiedTracesLeaveRoomForNewOnes(t *testing.T) {
 		t.Errorf("got %v, want only the third new trace refused", err)
 	}
 }
+
+func TestACutKeepsNoTraceLiveForLonger(t *testing.T) {
+	w := newLimited(t, Limits{Traces: 2})
+	defer w.close()
+	for _, name := range []string{"a*1", "b*1", "c*1", "d*1"} { // each is live for five seconds
+		w.now = w.now.Add(3 * time.Second)
+		w.do([]string{"push", name})
+	}
+	w.do([]string{"hold"})
+	w.now = w.now.Add(3 * time.Second)
+	_, err := w.s.PushArrivals(t.Context(), "t", w.spans([]string{"e*1", "f*1"}), nil)
+	if refused, ok := errors.AsType[*RefusedError](err); !ok || namesOf(refused.TooMany) != "f" {
+		t.Errorf("got %v, want only f refused, beside the live traces d and e", err)
+	}
+}
