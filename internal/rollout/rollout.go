@@ -93,7 +93,8 @@ func (r *Rollout) claim(ctx context.Context) error {
 	runner := rand.Text()
 	for began, first := time.Now(), true; ; first = false {
 		err := r.Store(ctx, func(value []byte) ([]byte, error) {
-			if r.p = parseProgress(value); r.p.isClaimed() {
+			r.p = parseProgress(value)
+			if r.p.isClaimed() {
 				return nil, nil
 			}
 			if r.p.Key != r.Key || r.FromStart {
