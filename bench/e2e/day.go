@@ -87,13 +87,14 @@ func (d *dayRun) queries() []dayQuery {
 	}
 }
 
-func (d *dayRun) send(ctx context.Context, to []*server) (err error) {
-	d.load, err = newDayLoad(d.c, time.Unix(d.from, 0))
+// send returns the part of the load that it has sent.
+func (d *dayRun) send(ctx context.Context, to []*server) (*dayLoad, error) {
+	load, err := newDayLoad(d.c, time.Unix(d.from, 0))
 	if err != nil {
-		return err
+		return nil, err
 	}
-	_, err = sendTo(ctx, d.c, to, d.load.next)
-	return errors.Join(err, d.load.file.Close())
+	_, err = sendTo(ctx, d.c, to, load.next)
+	return load, errors.Join(err, load.file.Close())
 }
 
 // fill returns the blocks and the paths of their summaries, once neither have changed for a while.
@@ -114,7 +115,7 @@ func (d *dayRun) fill(ctx context.Context) (found blocks, summaries []string, er
 		err = s.await(ctx, "ingesters", func() (bool, error) { return nodes[i].knows(ctx, nodes) })
 	}
 	if err == nil {
-		err = d.send(ctx, nodes)
+		d.load, err = d.send(ctx, nodes)
 	}
 	if err != nil {
 		return found, nil, err
@@ -181,7 +182,7 @@ func (d *dayRun) askTempo(ctx context.Context, cells []string) (err error) {
 	longer := strings.NewReplacer("slack: 24h", "slack: 336h", "metrics: {", "metrics: {max_duration: 336h, ")
 	err = s.startTempo(ctx, d.c, d.store, withoutLimits+longer.Replace(fmt.Sprintf(tempoEager, tempoPoll)))
 	if err == nil {
-		err = d.send(ctx, []*server{s})
+		_, err = d.send(ctx, []*server{s})
 	}
 	if err == nil {
 		_, _, err = tempo{}.flush(ctx, s.processes[0], d.store, len(d.load.roots))
