@@ -16,8 +16,8 @@ ARCH    ?= $(shell $(GO) env GOARCH)
 # Cached findings name the files of the checkout that was linted, so a shared cache defeats the exclusions by path.
 export GOLANGCI_LINT_CACHE ?= $(CURDIR)/build/lint-cache
 
-# All targets compile with the flags of a release, so that each package is compiled once. The linter runs go vet, and
-# the linker would drop the debug information.
+# All targets use the same flags, so that each package is compiled once. go vet is off because the linter runs it, and
+# debug information because the linker would drop it.
 export CGO_ENABLED ?= 0
 override GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -vet=off -gcflags=all=-dwarf=false
 export GOFLAGS
