@@ -87,6 +87,7 @@ type run struct {
 	saved      map[blockKey]*entry // the blocks of prev
 	isOther    bool                // prev is of another installation
 	deleted    deletions
+	noted      sync.Map // the blocks that have an upload note of this run
 
 	mu       sync.Mutex
 	result   Result
@@ -197,7 +198,7 @@ func (r *run) checkSource(ctx context.Context, ids []string) error {
 	if err == nil && !same && (len(ids) == 0 || len(theirs.IDs) == 0) {
 		same, err = r.sharesData(ctx)
 	}
-	r.isOther = !same && (r.hasData() || len(r.below(statePrefix)) > 0)
+	r.isOther = !same && r.isCopy() && (r.hasData() || len(r.below(statePrefix)) > 0)
 	if err != nil || !r.isOther || r.NewSource {
 		return err
 	}

@@ -79,7 +79,7 @@ func TestLostDataStaysUntilItExpires(t *testing.T) {
 		t.Errorf("got the notes %q, want one for the block and one for the pin", r.Notes)
 	}
 	dry, err := w.copy().Prune(t.Context(), Rule{}, w.now, true)
-	if got := w.prune(); err != nil || got.Blocks != 3 || got.Freed != dry.Freed || got.Left != w.copy().size() {
+	if got := w.prune(); err != nil || got.Blocks != 3 || got.Freed != dry.Freed || got.Left != w.copy().usage() {
 		t.Errorf("got %+v after the dry run %+v, %v; want three blocks in both", got, dry, err)
 	}
 	w.want(-2, 1, 2, 3, 4)

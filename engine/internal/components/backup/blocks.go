@@ -199,6 +199,9 @@ func (r *run) copyObjects(ctx context.Context, k blockKey) ([]objectSum, error) 
 	}
 	if !checked {
 		objects = inSource.sizesOf(k)
+		if err := r.noteUpload(ctx, k, objects); err != nil {
+			return nil, err
+		}
 	}
 	for i, o := range objects {
 		name := k.folder() + o.Name

@@ -30,6 +30,7 @@ type history struct {
 	seen    map[int]bool     // by any run
 	deleted map[int]bool     // in the source, with whether the copy knows that
 	ended   map[int]bool     // pins that the source has ended
+	others  *neighbours
 }
 
 // killable runs a command, in one of three cases only up to a random request, whose response may get lost. The copy
@@ -48,6 +49,9 @@ func (h *history) killable(permitted string, other *catalogtest.Bucket, command 
 	}
 	other.Before, other.After, h.dst.After = step, step, step
 	h.dst.Before = func(op, name string) error {
+		if (op == "put" || op == "delete") && h.others.objects[name] != nil {
+			h.t.Errorf("got %s of %s, want no change to an object that this backup has not written", op, name)
+		}
 		if ((op == "put" || op == "delete") && op != permitted) || (op == "put" && slices.Contains(h.dst.Names(), name)) {
 			h.t.Errorf("got %s of %s in the copy, want no such change", op, name)
 		}
@@ -183,7 +187,7 @@ func (h *history) purge(in *block.Meta) {
 
 func (h *history) step() {
 	events := strings.Fields("ingest ingest ingest merge merge merge age pin unpin delete purge lose-block resend " +
-		"backup backup backup backup lose-disk swap prune prune restore")
+		"backup backup backup backup lose-disk swap prune prune restore neighbours")
 	event, order, n := events[h.rng.IntN(len(events))], h.rng.Perm(len(h.blocks)), 1+h.rng.IntN(len(h.times))
 	_, isDeleted := h.deleted[n]
 	h.history = append(h.history, fmt.Sprint(event, " ", n))
@@ -214,6 +218,8 @@ func (h *history) step() {
 	case event == "backup":
 		h.backUp()
 	case len(h.backups) == 0:
+	case event == "neighbours":
+		h.others.addLookalikes()
 	case event == "lose-disk":
 		h.loseDisk()
 	case event == "swap":
@@ -236,14 +242,17 @@ func (h *history) step() {
 }
 
 // TestRandomHistories checks that a backup has all that the source has or has lost, once, and stays as it was made.
+// The copy shares its bucket with other programs, a second backup and a live installation, which must not notice.
 func TestRandomHistories(t *testing.T) {
 	for seed := range uint64(testsize.Of(25)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			h := &history{world: newWorld(t, 2), rng: rand.New(rand.NewPCG(seed, 2)), backups: map[string][]int{},
 				saved: map[int]bool{}, seen: map[int]bool{}, deleted: map[int]bool{}, ended: map[int]bool{}}
+			h.others = newNeighbours(h.world)
 			for len(h.history) < 70 || len(h.backups) == 0 {
 				h.step()
 			}
+			h.others.check()
 			h.checkAll()
 		})
 	}

@@ -21,8 +21,8 @@ import (
 // Being absent from the source is no reason to give a block up. It is released only if it has expired, if a checked
 // block of this backup names it as an input, or if a comparison finds each of its spans in such blocks or deleted.
 // Otherwise its remaining spans join the backup, and take part in the next comparisons, so none is there twice.
-// Blocks that interrupted runs have left get the same treatment. A release stands, until its proof is in doubt: the
-// retention has grown, or a block of the tenant is damaged.
+// Blocks that interrupted runs have left get the same treatment; blocks that no run has written are ignored. A release
+// stands, until its proof is in doubt: the retention has grown, or a block of the tenant is damaged.
 func (r *run) keepLost(ctx context.Context) error {
 	noted, err := r.notedRetention(ctx, r.next)
 	if err != nil {
@@ -33,8 +33,9 @@ func (r *run) keepLost(ctx context.Context) error {
 		return err
 	}
 	stored, current := map[string][]blockKey{}, map[string][]*entry{}
+	proofs := r.proofs()
 	for _, k := range slices.AppendSeq(slices.AppendSeq(r.blocks(), maps.Keys(r.saved)), maps.Keys(r.done)) {
-		if r.done[k] != nil || r.saved[k] != nil || r.has(k.folder()+block.MetaName) {
+		if r.done[k] != nil || r.saved[k] != nil || (proofs.has(k) && r.has(k.folder()+block.MetaName)) {
 			stored[k.Tenant] = append(stored[k.Tenant], k)
 		}
 	}
@@ -143,13 +144,7 @@ func (t *tenantRun) decide(ctx context.Context, e *entry) error {
 		if rest.spans == 0 {
 			return nil
 		}
-		if e, err = rest.write(ctx, t.b, e, t.Scratch); err == nil {
-			e, err = t.check(ctx, e.blockKey, e.Objects)
-		}
-		if err == nil && e.Damaged {
-			err = errDiffers
-		}
-		if err != nil {
+		if e, err = t.saveRemainder(ctx, rest, e); err != nil {
 			return err
 		}
 	}
@@ -162,6 +157,26 @@ func (t *tenantRun) decide(ctx context.Context, e *entry) error {
 	}
 	e.Lost, t.kept = &rules.Retention, append(t.kept, e)
 	return nil
+}
+
+// saveRemainder writes some spans of a block to the copy, as a new block.
+func (t *tenantRun) saveRemainder(ctx context.Context, rest remainder, of *entry) (*entry, error) {
+	id, err := block.NewID()
+	if err != nil {
+		return nil, err
+	}
+	if err := t.noteUpload(ctx, blockKey{t.id, id}, usualObjects()); err != nil {
+		return nil, err
+	}
+	e, err := rest.write(ctx, t.b, id, of, t.Scratch)
+	if err != nil {
+		return nil, err
+	}
+	e, err = t.check(ctx, e.blockKey, e.Objects)
+	if err == nil && e.Damaged {
+		err = errDiffers
+	}
+	return e, err
 }
 
 // report adds the blocks to the manifest. A damaged block still has sound pages, but it would hide its sound inputs

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -150,7 +149,7 @@ func (l listing) below(prefix string) listing {
 // runs returns the IDs of the runs that have a mark or a manifest, the oldest first.
 func (l listing) runs(suffix string) (ids []string) {
 	for _, o := range l.below(runPrefix) {
-		if id, ok := strings.CutSuffix(path.Base(o.Name), suffix); ok {
+		if id, ok := strings.CutSuffix(o.Name[len(runPrefix):], suffix); ok && runID.MatchString(id) {
 			ids = append(ids, id)
 		}
 	}
@@ -234,6 +233,8 @@ func (c *Copy) describeMirror(ctx context.Context) (*Manifest, error) {
 	if err != nil {
 		return nil, err
 	}
+	isMirror, proofs := c.has(lastRunName), c.proofs()
+	blocks = slices.DeleteFunc(blocks, func(e *entry) bool { return !isMirror && !proofs.has(e.blockKey) })
 	for _, e := range blocks {
 		e.Objects, _, err = c.objectsOf(ctx, e.blockKey)
 		if err != nil {
@@ -241,7 +242,7 @@ func (c *Copy) describeMirror(ctx context.Context) (*Manifest, error) {
 		}
 	}
 	for _, o := range c.listing {
-		if isState(o.Name) && !isMark(o.Name, "deletion") {
+		if isMirror && isState(o.Name) && !isMark(o.Name, "deletion") {
 			m.State = append(m.State, file{objectSum: objectSum{Name: o.Name, Bytes: o.Size}, Stored: o.Name})
 		}
 	}

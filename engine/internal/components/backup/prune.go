@@ -3,11 +3,13 @@ package backup
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/bucket"
 )
 
 // Rule selects the backups that pruning keeps. The latest one always stays.
@@ -16,98 +18,194 @@ type Rule struct {
 	Within time.Duration // also keeps those that began at most this long before the latest
 }
 
-// Summary describes a backup. Own counts the bytes that no later backup shares.
-type Summary struct {
-	ID         string
-	Began      time.Time
-	Source     Source
-	Blocks     int
-	Bytes, Own int64
-	Missing    []string
-}
+// Reason says why pruning removes an object.
+type Reason string
 
-// List describes the backups, the oldest first. It also returns the size of the copy.
-func (c *Copy) List(ctx context.Context) (all []Summary, size int64, _ error) {
-	seen := map[string]bool{}
-	for _, id := range slices.Backward(c.IDs()) {
-		m, err := c.Read(ctx, id)
-		if isDamage(err) {
-			m = &Manifest{Missing: []string{"everything: " + err.Error()}}
-		} else if err != nil {
-			return nil, 0, err
-		}
-		s := Summary{ID: id, Began: m.Began, Source: m.Source, Blocks: len(m.Blocks), Missing: m.Missing}
-		for _, f := range m.files() {
-			s.Bytes += f.Bytes
-			if !seen[f.Stored] {
-				s.Own += f.Bytes
-			}
-			seen[f.Stored] = true
-		}
-		all = append(all, s)
-	}
-	slices.Reverse(all)
-	return all, c.size(), nil
-}
+// The reasons. Scripts read them.
+const (
+	Dropped     Reason = "dropped"     // it describes a backup or a run that is dropped, or is saved state of one
+	Released    Reason = "released"    // its spans are in the latest backup, have expired, or were deleted
+	Interrupted Reason = "interrupted" // an upload or a removal of its block did not finish
+	Recorded    Reason = "recorded"    // it is an upload note, and the block has a record now
+)
 
-func (l listing) size() (sum int64) {
-	for _, o := range l {
-		sum += o.Size
-	}
-	return sum
+// Removal is an object that pruning removes.
+type Removal struct {
+	Name   string `json:"name"`
+	Bytes  int64  `json:"bytes"`
+	Reason Reason `json:"reason"`
 }
 
 // Pruned describes what pruning removes.
 type Pruned struct {
-	Dropped      []string // backups
-	Kept, Blocks int      // backups that stay, and blocks that go
-	Freed, Left  int64    // bytes
+	Dropped      []string  // backups
+	Kept, Blocks int       // backups that stay, and blocks that go
+	Objects      []Removal // in the order of their removal
+	Freed        int64     // bytes
+	Left         Usage
+}
+
+// pruning holds the state of one [Copy.Prune].
+type pruning struct {
+	*Copy
+	latest  *Manifest
+	needed  map[string]bool // objects of the backups and runs that stay
+	running map[string]bool // runs that may be in progress
+	dropped []*Manifest     // those that can be read
+	inputs  []blockKey      // whole blocks that go
+	result  Pruned
 }
 
 // Prune drops the backups that a rule does not keep, and the objects that only those need.
 //
-// A whole block goes only if the latest backup has released it, and has all its own objects at this moment. Manifests
-// go first and a block's meta.json next, so an interruption leaves nothing that looks complete and is not. Deletions
-// stay for good, and so does all that a tempod has written.
-func (c *Copy) Prune(ctx context.Context, rule Rule, now time.Time, dryRun bool) (p Pruned, _ error) {
+// It removes only what a backup has written, see [proofs]. A whole block goes only if the latest backup has released
+// it, and has all its own objects at this moment. Manifests go first and a block's meta.json next, so an interruption
+// leaves nothing that looks complete and is not. Deletions stay for good, and so does all that a tempod has written.
+func (c *Copy) Prune(ctx context.Context, rule Rule, now time.Time, dryRun bool) (Pruned, error) {
 	latest, err := c.Read(ctx, "")
 	if err == nil {
 		err = c.holds(latest)
 	}
 	if err != nil {
-		return p, fmt.Errorf("nothing is pruned until a new backup has repaired the latest one: %w", err)
+		return Pruned{}, fmt.Errorf("nothing is pruned until a new backup has repaired the latest one: %w", err)
 	}
-	needed, runs := map[string]bool{}, map[string]bool{} // objects and runs that stay
-	for _, id := range slices.Backward(c.IDs()) {
-		m, err := c.Read(ctx, id)
-		switch {
-		case err != nil && !isDamage(err):
-			return p, err
-		case err == nil && (p.Kept < max(rule.Last, 1) || (rule.Within > 0 && latest.Began.Sub(m.Began) <= rule.Within)):
-			p.Kept++
-			needed[runPrefix+id+markSuffix], needed[runPrefix+id+manifestSuffix] = true, true
-			for _, f := range m.files() {
-				needed[f.Stored] = true
+	p := &pruning{Copy: c, latest: latest, needed: map[string]bool{}, running: map[string]bool{}}
+	p.result.Left = c.usage()
+	if err := p.selectBackups(ctx, rule, now); err != nil {
+		return Pruned{}, err
+	}
+	if latest.ID == mirrorID {
+		return p.result, nil
+	}
+	p.planRuns()
+	if err := p.planBlocks(ctx); err != nil {
+		return Pruned{}, err
+	}
+	p.planState()
+	if err := c.checkSuccessors(ctx, latest, p.inputs); err != nil {
+		return Pruned{}, fmt.Errorf("nothing is pruned until a backup with --verify has repaired the latest one: %w", err)
+	}
+	for i := 0; i < len(p.result.Objects) && !dryRun && err == nil; i++ {
+		err = c.b.Delete(ctx, p.result.Objects[i].Name)
+	}
+	return p.result, err
+}
+
+// selectBackups finds the backups and runs that stay.
+func (p *pruning) selectBackups(ctx context.Context, rule Rule, now time.Time) error {
+	for _, id := range slices.Backward(p.IDs()) {
+		m, err := p.Read(ctx, id)
+		if isDamage(err) {
+			p.result.Dropped = append(p.result.Dropped, id)
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		isRecent := rule.Within > 0 && p.latest.Began.Sub(m.Began) <= rule.Within
+		if p.result.Kept >= max(rule.Last, 1) && !isRecent {
+			p.result.Dropped = append(p.result.Dropped, id)
+			p.dropped = append(p.dropped, m)
+			continue
+		}
+		p.result.Kept++
+		p.needed[runPrefix+id+markSuffix], p.needed[runPrefix+id+manifestSuffix] = true, true
+		for _, f := range m.files() {
+			p.needed[f.Stored] = true
+		}
+	}
+	for _, id := range p.runs(markSuffix) {
+		mark, _ := p.find(runPrefix + id + markSuffix)
+		if !p.has(runPrefix+id+manifestSuffix) && (id > p.latest.ID || now.Sub(mark.Modified) < 24*time.Hour) {
+			p.needed[mark.Name], p.running[id] = true, true
+		}
+	}
+	return nil
+}
+
+// remove adds an object to the plan, unless it is gone or needed.
+func (p *pruning) remove(name string, why Reason) {
+	if o, ok := p.find(name); ok && !p.needed[name] {
+		p.result.Objects = append(p.result.Objects, Removal{name, o.Size, why})
+		p.result.Freed += o.Size
+		p.result.Left.Bytes -= o.Size
+	}
+}
+
+func (p *pruning) planRuns() {
+	for _, suffix := range []string{manifestSuffix, markSuffix} {
+		for _, id := range p.runs(suffix) {
+			p.remove(runPrefix+id+suffix, Dropped)
+		}
+	}
+}
+
+func (p *pruning) planBlocks(ctx context.Context) error {
+	released := map[blockKey]bool{}
+	for _, k := range p.latest.Released {
+		released[k] = true
+	}
+	proofs := p.proofs()
+	byFolder := func(a, b blockKey) int { return strings.Compare(a.folder(), b.folder()) }
+	for _, k := range slices.SortedFunc(maps.Keys(proofs), byFolder) {
+		var err error
+		switch meta := k.folder() + block.MetaName; {
+		case !p.needed[meta] && released[k]:
+			err = p.planBlock(ctx, k, proofs[k], Released)
+		case !p.needed[meta] && !p.has(meta) && len(p.running) == 0:
+			err = p.planBlock(ctx, k, proofs[k], Interrupted)
+		case p.has(recordName(k)):
+			for _, name := range proofs[k] {
+				if name != recordName(k) {
+					p.remove(name, Recorded)
+				}
 			}
-		default:
-			p.Dropped = append(p.Dropped, id)
+		}
+		if err != nil {
+			return err
 		}
 	}
-	for _, id := range c.runs(markSuffix) { // these may be in progress
-		mark, _ := c.find(runPrefix + id + markSuffix)
-		if !c.has(runPrefix+id+manifestSuffix) && (id > latest.ID || now.Sub(mark.Modified) < 24*time.Hour) {
-			needed[mark.Name], runs[id] = true, true
+	return nil
+}
+
+// planBlock removes meta.json, then the other objects of a block, and last the proofs that name them.
+func (p *pruning) planBlock(ctx context.Context, k blockKey, proofs []string, why Reason) error {
+	objects, err := p.written(ctx, k, proofs)
+	if err != nil {
+		return err
+	}
+	meta := k.folder() + block.MetaName
+	if objects.has(meta) {
+		p.remove(meta, why)
+		p.inputs = append(p.inputs, k)
+		p.result.Blocks++
+	}
+	for _, o := range slices.DeleteFunc(objects, func(o bucket.Object) bool { return o.Name == meta }) {
+		p.remove(o.Name, why)
+	}
+	for _, name := range proofs {
+		p.remove(name, why)
+	}
+	return nil
+}
+
+// planState removes pins, limits and retentions. A run saves them in a folder that has its ID. The mirror of an earlier
+// release has them under their own names, which a live installation uses too, so there a manifest must name them.
+func (p *pruning) planState() {
+	ofMirror := map[string]bool{}
+	for _, m := range p.dropped {
+		for _, f := range m.State {
+			if o, _ := p.find(f.Stored); f.Stored == f.Name && o.Size == f.Bytes {
+				ofMirror[f.Stored] = true
+			}
 		}
 	}
-	doomed := c.unneeded(latest, needed, runs)
-	if err := c.checkSuccessors(ctx, latest, doomed.blocks()); err != nil {
-		return p, fmt.Errorf("nothing is pruned until a backup with --verify has repaired the latest one: %w", err)
+	for _, o := range p.listing {
+		id, name, isSaved := cutRun(o.Name, statePrefix)
+		if ofMirror[o.Name] || (isSaved && isState(name) && !p.running[id]) {
+			p.remove(o.Name, Dropped)
+		}
 	}
-	p.Blocks, p.Freed, p.Left = len(doomed.blocks()), doomed.size(), c.size()-doomed.size()
-	for i := 0; i < len(doomed) && !dryRun && err == nil; i++ {
-		err = c.b.Delete(ctx, doomed[i].Name)
-	}
-	return p, err
 }
 
 // checkSuccessors reads the blocks of the latest backup that may have the spans of some others. They were sound when
@@ -129,34 +227,4 @@ func (c *Copy) checkSuccessors(ctx context.Context, latest *Manifest, doomed []b
 		}
 	}
 	return nil
-}
-
-// unneeded returns the objects that pruning removes, in the order of their removal.
-func (c *Copy) unneeded(latest *Manifest, needed, running map[string]bool) listing {
-	released := map[blockKey]bool{}
-	for _, k := range latest.Released {
-		released[k] = true
-	}
-	var runs, metas, others listing
-	for _, o := range c.listing {
-		name, isRecord := strings.CutPrefix(o.Name, recordPrefix)
-		if isRecord {
-			name += "/"
-		}
-		k, isBlock := blockOf(name)
-		meta := k.folder() + block.MetaName
-		saved, isSaved := strings.CutPrefix(o.Name, statePrefix)
-		savedBy, _, _ := strings.Cut(saved, "/")
-		switch {
-		case needed[o.Name] || needed[meta] || latest.ID == mirrorID:
-		case strings.HasPrefix(o.Name, runPrefix):
-			runs = append(runs, o)
-		case released[k] && o.Name == meta:
-			metas = append(metas, o)
-		case released[k], isBlock && !c.has(meta) && len(running) == 0, // an interrupted upload
-			isSaved && !running[savedBy], isState(o.Name) && !isMark(o.Name, "deletion"):
-			others = append(others, o)
-		}
-	}
-	return slices.Concat(runs, metas, others)
 }

@@ -204,7 +204,11 @@ func (r *restore) copyBlock(ctx context.Context, e *entry) (*entry, error) {
 		case err != nil || (rest.isPart && rest.spans == 0):
 			return nil, err
 		case rest.isPart && !r.DryRun:
-			return rest.write(ctx, r.to, e, r.Scratch)
+			id, err := block.NewID()
+			if err != nil {
+				return nil, err
+			}
+			return rest.write(ctx, r.to, id, e, r.Scratch)
 		}
 	}
 	for _, o := range e.Objects {

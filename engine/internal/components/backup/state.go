@@ -31,7 +31,7 @@ const (
 func isState(name string) bool {
 	return strings.HasPrefix(name, retention.Prefix) ||
 		(strings.HasPrefix(name, marksPrefix) && !isMark(name, "progress")) ||
-		(strings.HasPrefix(name, limitsPrefix) && path.Base(name) == "overrides.json")
+		(path.Dir(path.Dir(name))+"/" == limitsPrefix && path.Base(name) == "overrides.json")
 }
 
 func isMark(name, kind string) bool {

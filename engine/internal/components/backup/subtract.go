@@ -131,7 +131,9 @@ func segments(ctx context.Context, b bucket.Bucket, k blockKey, cache *block.Cac
 }
 
 // write uploads the spans as a new block, which replaces none and expires no later than the block that they are from.
-func (rest remainder) write(ctx context.Context, to bucket.Bucket, of *entry, scratch string) (*entry, error) {
+func (rest remainder) write(
+	ctx context.Context, to bucket.Bucket, id block.ID, of *entry, scratch string,
+) (*entry, error) {
 	dir, err := os.MkdirTemp(scratch, "tempod-backup-*.tmp")
 	if err != nil {
 		return nil, err
@@ -143,7 +145,6 @@ func (rest remainder) write(ctx context.Context, to bucket.Bucket, of *entry, sc
 	}
 	defer w.Close() //nolint:errcheck // it only releases memory
 	out := blockparts.New(w, of.Tenant, filepath.Join(dir, "parts"))
-	id, err := block.NewID()
 	for i := 0; i < len(rest.segments) && err == nil; i++ {
 		err = out.AddRows(ctx, rest.segments[i], rest.rows[i].Append(nil))
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"path"
 	"slices"
 	"text/tabwriter"
 	"time"
@@ -13,7 +14,7 @@ import (
 )
 
 func (b *backupCommand) list(ctx context.Context, c *backup.Copy) (int, error) {
-	all, size, err := c.List(ctx)
+	all, usage, err := c.List(ctx)
 	if err != nil {
 		return 0, err
 	}
@@ -26,7 +27,7 @@ func (b *backupCommand) list(ctx context.Context, c *backup.Copy) (int, error) {
 	for _, id := range c.Unfinished() {
 		fmt.Fprintf(t, "run %s is unfinished\n", id)
 	}
-	fmt.Fprintf(t, "the copy takes %s\n", megabytes(size))
+	fmt.Fprintf(t, "the copy takes %s\n", megabytes(usage.Bytes))
 	return exitOK, t.Flush()
 }
 
@@ -55,7 +56,16 @@ func (b *backupCommand) printPruned(p backup.Pruned, err error) error {
 	for _, id := range slices.Backward(p.Dropped) {
 		fmt.Fprintf(b.stdout, "drop backup %s\n", id)
 	}
+	for _, o := range p.Objects {
+		if b.DryRun || path.Base(o.Name) == "meta.json" { // the log of a nightly job gets one line for each block
+			fmt.Fprintf(b.stdout, "remove %s (%s)\n", o.Name, o.Reason)
+		}
+	}
+	if p.Left.OtherObjects > 0 {
+		fmt.Fprintf(b.stdout, "left alone: %s (%s) that no record of these backups names\n",
+			humanize.Count(p.Left.OtherObjects, "object"), megabytes(p.Left.OtherBytes))
+	}
 	fmt.Fprintf(b.stdout, "pruned: %s removed, %s freed; %s kept in %s\n", humanize.Count(p.Blocks, "block"),
-		megabytes(p.Freed), humanize.Count(p.Kept, "backup"), megabytes(p.Left))
+		megabytes(p.Freed), humanize.Count(p.Kept, "backup"), megabytes(p.Left.Bytes))
 	return nil
 }
