@@ -38,6 +38,14 @@ func (l *List[T]) Last() []T {
 	return nil
 }
 
+// LastWithVersion is [List.Last] with the resource version of that listing, from which [Replay] can start.
+func (l *List[T]) LastWithVersion() (items []T, version string) {
+	if last := l.last.Load(); last != nil {
+		return last.Items, last.Metadata.ResourceVersion
+	}
+	return nil, ""
+}
+
 // Get returns objects that are at most maxAge old, or that a watch shows to be current. A watch may lag, so zero
 // always lists them anew.
 func (l *List[T]) Get(ctx context.Context, c *Client, path string, maxAge time.Duration) ([]T, int, error) {
