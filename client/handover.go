@@ -159,9 +159,43 @@ func (c *Client) applyUnforced(ctx context.Context, p *Plan) error {
 
 // ExitHandover makes the instance upload its data, now or at its shutdown, and reports whether its process may get the
 // signal. The caller needs a lease, and a yes with [model.StopRequest].Uploads. It cannot be undone if [ExitStage] is
-// [model.HandoverExiting]. Unlike the other steps, it then needs callers that share [model.Handover].Asked.
+// [model.HandoverExiting]. Unlike the other steps, it then needs callers that share [model.Handover].Asked, and it
+// records its progress in h.Upload.
 func (c *Client) ExitHandover(ctx context.Context, views []*model.Snapshot, h *model.Handover) (ready bool, err error) {
 	return jobs.Exit(ctx, c.net, c.cluster.ViewsOf(views), h)
+}
+
+// InspectHandover updates h.Upload with what the process shows before its stop is approved. waits is the reason why it
+// must not stop yet; "" if there is none.
+func (c *Client) InspectHandover(ctx context.Context, views []*model.Snapshot, h *model.Handover) (waits string,
+	err error) {
+	return jobs.Inspect(ctx, c.net, c.cluster.ViewsOf(views), h)
+}
+
+// podHistory is a [Platform] that can tell how a process has ended. *kube.Cluster implements it.
+type podHistory interface {
+	PodEnd(context.Context, model.PodBookmark) (exit *model.PodExit, unknown string, err error)
+}
+
+// ConfirmHandover waits for the exit code of a process whose upload has [model.EvidenceExitCode]. It confirms h.Upload
+// if that is 0, and otherwise replaces its evidence with the reason. After an error, h is unchanged.
+func (c *Client) ConfirmHandover(ctx context.Context, h *model.Handover) error {
+	history, ok := cmp.Or(c.cfg.Platform, c.cfg.Pods).(podHistory)
+	if !ok {
+		h.Upload = model.WithoutEvidence("its exit code is not known")
+		return nil
+	}
+	switch exit, unknown, err := history.PodEnd(ctx, h.Upload.Bookmark); {
+	case err != nil:
+		return err
+	case exit == nil:
+		h.Upload = model.WithoutEvidence(unknown)
+	case exit.Code != 0:
+		h.Upload = model.WithoutEvidence("it has ended with exit code " + strconv.Itoa(exit.Code) + ", " + exit.Reason)
+	default:
+		h.Upload.State = model.UploadConfirmed
+	}
+	return nil
 }
 
 // ExitStage returns the stage to which [Client.ExitHandover] leads.

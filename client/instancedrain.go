@@ -134,7 +134,7 @@ func (d *instanceDrain) effect() string {
 	}
 	switch {
 	case !d.exits():
-	case exit.Prepare != "":
+	case exit.Prepare != "" && ExitStage(&d.h) != model.HandoverExiting:
 		steps += "its shutdown is prepared -> "
 	case exit.Shutdown != "":
 		steps += "it uploads its data and leaves the ring, until it restarts -> "

@@ -51,10 +51,11 @@ func (c *Cluster) Seeds(ctx context.Context) ([]string, error) {
 
 // Pods describes the pods as listed last.
 func (c *Cluster) Pods() []model.Pod {
-	pods := c.pods.Last()
+	pods, version := c.pods.LastWithVersion()
 	out := make([]model.Pod, len(pods))
 	for i := range pods {
 		out[i] = pods[i].summary()
+		out[i].Bookmark = pods[i].bookmark(version)
 	}
 	return out
 }

@@ -72,7 +72,8 @@ func (c *Cluster) Guard(ctx context.Context) (*model.Guard, error) {
 		g.State = model.GuardPaused
 	}
 	g.Namespace = c.target.Namespace
-	for _, text := range []*string{&g.Name, (*string)(&g.State), &g.PausedBy, &g.Unflushed, &g.Waits} {
+	texts := []*string{&g.Name, (*string)(&g.State), &g.PausedBy, &g.Unflushed, &g.UnflushedReason, &g.Waits}
+	for _, text := range texts {
 		*text = printableLine(*text)
 	}
 	return &g, nil

@@ -2,6 +2,7 @@ package kube
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"net"
@@ -25,8 +26,9 @@ type pod struct {
 		OwnerReferences   []struct{ Kind, Name string }
 	}
 	Spec struct {
-		NodeName   string
-		Containers []container
+		NodeName       string
+		Containers     []container
+		InitContainers []container
 		// Volumes have a name, and one further key, which is their kind.
 		Volumes []map[string]any
 
@@ -68,6 +70,7 @@ type container struct {
 		Name          string
 		ContainerPort int
 	}
+	Env           []struct{ Name, Value string }
 	VolumeMounts  []struct{ Name, MountPath string }
 	Lifecycle     struct{ PreStop handler }
 	LivenessProbe handler
@@ -153,13 +156,31 @@ func (p *pod) main() container {
 	return container{}
 }
 
+// calledBy returns the path or the command line that a hook or a probe calls in the end. Istio points both to its
+// sidecar, at /app-health/… and /app-lifecycle/…, and keeps the originals in a variable of the sidecar. A native
+// sidecar is an init container.
+func (p *pod) calledBy(h handler) string {
+	for _, c := range slices.Concat(p.Spec.Containers, p.Spec.InitContainers) {
+		for _, variable := range c.Env {
+			var originals map[string]handler
+			if variable.Name != "ISTIO_KUBE_APP_PROBERS" || json.Unmarshal([]byte(variable.Value), &originals) != nil {
+				continue
+			}
+			if original, rewritten := originals[h.HTTPGet.Path]; rewritten {
+				return original.text()
+			}
+		}
+	}
+	return h.text()
+}
+
 // lifecycle applies the defaults of Kubernetes.
 func (p *pod) lifecycle() *model.PodLifecycle {
 	c, seconds := p.main(), func(n int) time.Duration { return time.Duration(n) * time.Second }
-	out := &model.PodLifecycle{Created: p.Metadata.CreationTimestamp, PreStop: c.Lifecycle.PreStop.text(),
+	out := &model.PodLifecycle{Created: p.Metadata.CreationTimestamp, PreStop: p.calledBy(c.Lifecycle.PreStop),
 		Grace: seconds(*cmp.Or(p.Spec.TerminationGracePeriodSeconds, new(30))),
 		Sleep: seconds(c.Lifecycle.PreStop.Sleep.Seconds)}
-	if probe := c.LivenessProbe; strings.Contains(probe.text(), "/ready") { // the first probe may fail at once
+	if probe := c.LivenessProbe; strings.Contains(p.calledBy(probe), "/ready") { // the first probe may fail at once
 		out.Liveness = seconds(max(cmp.Or(probe.PeriodSeconds, 10)*(cmp.Or(probe.FailureThreshold, 3)-1), 1))
 	}
 	return out

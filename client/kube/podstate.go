@@ -33,6 +33,8 @@ type PodState struct {
 	Killed time.Time
 	// Startup is the time from its creation until it last became ready; zero if it is not.
 	Startup time.Duration
+	// ReadySince is the time at which it last became ready; zero if it is not.
+	ReadySince time.Time
 }
 
 // PodStates lists the pods anew.
@@ -65,6 +67,7 @@ func (c *Cluster) ListPods(ctx context.Context, maxAge time.Duration) ([]PodStat
 		}
 		if ready := p.condition("Ready"); ready.Status == "True" {
 			out[i].Startup = max(ready.LastTransitionTime.Sub(p.Metadata.CreationTimestamp), 0)
+			out[i].ReadySince = ready.LastTransitionTime
 		}
 		for _, owner := range p.Metadata.OwnerReferences {
 			if owner.Kind == "StatefulSet" {

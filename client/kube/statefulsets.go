@@ -16,12 +16,14 @@ import (
 type statefulSet struct {
 	Metadata struct {
 		Name                string
+		Generation          int64
 		Labels, Annotations map[string]string
 		OwnerReferences     []struct{ Controller bool }
 		DeletionTimestamp   time.Time
 	}
 	Spec struct {
-		Replicas       int
+		Replicas, MinReadySeconds int
+
 		Ordinals       struct{ Start int }
 		UpdateStrategy struct {
 			Type          string
@@ -29,8 +31,9 @@ type statefulSet struct {
 		}
 	}
 	Status struct {
-		UpdateRevision string
-		ReadyReplicas  int
+		ObservedGeneration               int64
+		UpdateRevision                   string
+		ReadyReplicas, AvailableReplicas int
 	}
 }
 
@@ -47,6 +50,10 @@ type StatefulSet struct {
 	// Manual is true for the update strategy OnDelete, and Operated if an operator owns it.
 	Manual, Operated bool
 	Annotations      map[string]string
+	// Lagging is true while its status describes an earlier spec, so that any of its pods may be outdated.
+	Lagging bool
+	// MinReady is the time for which a new pod has to be ready before the next one is replaced.
+	MinReady time.Duration
 }
 
 // StatefulSets returns by name those that are not deleted, at most maxAge old. Without the permission to list them, it
@@ -78,8 +85,14 @@ func (c *Cluster) StatefulSets(ctx context.Context, maxAge time.Duration, names 
 		}
 		_, grouped := s.Metadata.Labels["rollout-group"]
 		first, kept := s.Spec.Ordinals.Start, s.Spec.UpdateStrategy.RollingUpdate.Partition
+		ready := s.Status.ReadyReplicas
+		if s.Spec.MinReadySeconds > 0 {
+			ready = s.Status.AvailableReplicas
+		}
 		out[s.Metadata.Name] = StatefulSet{
-			ManualSet: ManualSet{s.Status.UpdateRevision, s.Status.ReadyReplicas >= s.Spec.Replicas, grouped},
+			ManualSet: ManualSet{s.Status.UpdateRevision, ready >= s.Spec.Replicas, grouped},
+			Lagging:   s.Status.ObservedGeneration < s.Metadata.Generation,
+			MinReady:  time.Duration(s.Spec.MinReadySeconds) * time.Second,
 			Wanted:    Ordinals{first, s.Spec.Replicas}, Updated: Ordinals{first + kept, s.Spec.Replicas - kept},
 			Manual: s.Spec.UpdateStrategy.Type == "OnDelete", Annotations: s.Metadata.Annotations,
 			Operated: slices.Contains(s.Metadata.OwnerReferences, struct{ Controller bool }{true})}
@@ -147,7 +160,7 @@ func (c *Inside) Wanted(ctx context.Context, name string) (*Ordinals, error) {
 type ManualSet struct {
 	// Revision is that of the pods which it creates now.
 	Revision string
-	// Ready is true if it has as many ready pods as it wants.
+	// Ready is true if it has as many ready pods as it wants. A pod counts after minReadySeconds.
 	Ready bool
 	// Grouped is true if it has the label by which Grafana's rollout-operator finds its work. Charts set that label also
 	// if they do not install the operator.

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -30,9 +31,10 @@ type Guard struct {
 	Enforces []string `json:"enforces,omitempty"`
 	// PausedBy names the user who has paused it; "" if it is not paused.
 	PausedBy string `json:"pausedBy,omitempty"`
-	// Unflushed names a pod that was killed before its upload had ended. Until a user resumes it, the guard then stops no
-	// pod whose data depends on an upload.
-	Unflushed string `json:"unflushed,omitempty"`
+	// Unflushed names a pod that has ended without a confirmed upload, and UnflushedReason says what was seen. Until a
+	// user resumes it, the guard then stops no pod whose data depends on an upload.
+	Unflushed       string `json:"unflushed,omitempty"`
+	UnflushedReason string `json:"unflushedReason,omitempty"`
 	// Departed has for each instance of a recent scale-down the time since which queries find its upload. Its tombstone
 	// then holds up no other stop.
 	Departed map[string]time.Time `json:"departed,omitempty"`
@@ -57,6 +59,9 @@ func (s *Snapshot) Guard() *Guard {
 	return nil
 }
 
+// Acts reports whether a guard runs and is switched on.
+func (g *Guard) Acts() bool { return g != nil && !g.inactive() }
+
 // inactive reports whether a guard is known not to act, so that what it has stored describes the past.
 func (g *Guard) inactive() bool { return g != nil && (g.State == GuardOff || g.State == GuardGone) }
 
@@ -65,8 +70,9 @@ func (g *Guard) Halt() string {
 	if g.Unflushed == "" {
 		return ""
 	}
-	return "pod " + g.Unflushed + " has used up its grace period, so uploads may be failing; check the bucket, " +
-		"then run ringctl guard resume"
+	// Earlier releases store no reason, because they have only this one.
+	return UnconfirmedText("pod "+g.Unflushed, cmp.Or(g.UnflushedReason, "it has used up its grace period")) +
+		"; check that the bucket accepts uploads, then run ringctl guard resume"
 }
 
 // Progress returns a text such as "3 of 6 pods, done at about 14:20 UTC"; "" if there is no work.
@@ -106,9 +112,10 @@ func (s *Snapshot) GuardText() string {
 	case g.State == GuardGone:
 		return text + "; it last ran " + FormatAge(max(s.At.Sub(g.At), 0)) + " ago"
 	case g.State == GuardOff:
-		return text + "; to switch it on: kubectl label namespace " + g.Namespace + " ringctl/guard-"
+		return text + ", so ingesters without a persistent volume can lose their recent data when they stop" +
+			"; to switch it on: kubectl label namespace " + g.Namespace + " ringctl/guard-"
 	case g.Unflushed != "":
-		return "the guard is " + string(g.State) + ": " + g.Halt()
+		return "the guard is " + string(g.State) + ", and has halted: " + g.Halt()
 	case g.State == GuardPaused:
 		return text + "; to go on: " + command + "resume"
 	case g.Total > 0:

@@ -53,12 +53,14 @@ type Handover struct {
 	// Gap is the time after its end in which queries may not find its data. They may miss it from the start of its
 	// shutdown, because it leaves the ring or stops answering before its upload is complete.
 	Gap Duration `json:"gapSeconds,omitempty"`
+	// Upload is set if its stop destroys a copy of recent data.
+	Upload Upload `json:"upload,omitzero"`
 
 	Stage HandoverStage `json:"stage"`
 	// Since is the start of a wait that the cluster does not record.
 	Since time.Time `json:"since,omitzero"`
-	// Asked is the time of the last approval of its stop, or of the last request for a shutdown or an undo. No
-	// conflicting request follows within [ShutdownRetry].
+	// Asked is the time at which its stage was last claimed: the approval of a stop, the request for a shutdown or an
+	// undo, or the failure of a shutdown. No conflicting request follows within [ShutdownRetry].
 	Asked time.Time `json:"asked,omitzero"`
 	// Waits describes what it waits for, and Until is the end of that wait if it is known.
 	Waits string    `json:"waits,omitempty"`
@@ -92,7 +94,10 @@ func (s *Snapshot) PlanHandovers(id string, final bool) (out []Handover) {
 		if lacksSetting(own.Exit, i) && flushesItself(own.Storage, i.process.Config, i.Pod) {
 			h.Flush = false // its entry is removed afterwards
 		}
-		if final || h.Flush || (len(uploading) > 0 && gap > 0) {
+		if len(losing)+len(uploading) > 0 || (final && s.storageOf(r) != nil && !i.Drained()) {
+			h.Upload = planUpload(&h, own.Exit, i.Pod)
+		}
+		if final || h.Flush || len(uploading) > 0 {
 			out = append(out, h)
 		}
 	}

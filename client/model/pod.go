@@ -27,6 +27,8 @@ type Pod struct {
 	Mounts *Mounts `json:"-"`
 	// Lifecycle describes how Kubernetes ends its process; nil if that is unknown.
 	Lifecycle *PodLifecycle `json:"-"`
+	// Bookmark is the present place in its history; the zero value if its process does not run, or if that is unknown.
+	Bookmark PodBookmark `json:"-"`
 }
 
 // PodLifecycle has the settings of a pod that decide whether an upload at its shutdown can finish.

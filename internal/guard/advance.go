@@ -84,10 +84,10 @@ func (g *Guard) schedule(ctx context.Context, s *scene, units []*unit) string {
 	unready, own := "", s.ownSets()
 	for _, pod := range s.known() {
 		if set := s.sets[pod.Set]; own[pod.Set] && set.Manual && s.wants(pod) {
-			if !set.Ready {
+			if !set.Ready || set.Lagging {
 				unready = cmp.Or(unready, "the pods of StatefulSet "+pod.Set)
 			}
-			if pod.Terminating || pod.Unready || !pod.Running {
+			if pod.Terminating || pod.Unready || !pod.Running || s.onProbation(pod) {
 				unready = "pod " + pod.Name
 			}
 		}
@@ -96,7 +96,8 @@ func (g *Guard) schedule(ctx context.Context, s *scene, units []*unit) string {
 	for _, u := range units {
 		// The controller has chosen the pod, with its rules for availability. Only its next attempt is brought forward.
 		_, asked := g.asked.Load(u.pod.UID)
-		if set := s.sets[u.pod.Set]; asked && u.Want == stop.Restart && !set.Manual && set.Ready && g.handsOver() {
+		set := s.sets[u.pod.Set]
+		if asked && u.Want == stop.Restart && !set.Manual && set.Ready && !set.Lagging && g.handsOver() {
 			u.By = stop.Caller
 		}
 		pods = append(pods, &u.Pod)

@@ -74,7 +74,7 @@ func Pause(ctx context.Context, ns Namespace, by string) error {
 			g.PausedBy = by
 		}
 		if by == "" {
-			g.Unflushed = ""
+			g.Unflushed, g.UnflushedReason = "", ""
 		}
 	})
 	switch {

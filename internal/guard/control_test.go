@@ -43,6 +43,7 @@ func TestSwitchesInARollout(t *testing.T) {
 
 	w.editPod("ingester-2", func(p *kube.PodState) { p.UID, p.Revision, p.Terminating = "second", "new", false })
 	w.poll(w.guard(everything))
+	w.resume("ingester-2")
 	w.elapse(time.Hour)
 	w.poll(w.guard(everything))
 	check("after the gap", "3 [ingester-2 ingester-1] 1", "ingester-1 is stopping")
@@ -54,15 +55,15 @@ func TestSwitchesInARollout(t *testing.T) {
 }
 
 func TestPreview(t *testing.T) {
-	w := newForeignWorld(t, 5, preparesShutdown)
+	w := newForeignWorld(t, 5, shutsDownAtOnce)
 	w.sets = map[string]kube.StatefulSet{"ingester": newRevision(5)}
 	for name := range w.pods {
 		w.editPod(name, func(p *kube.PodState) { p.Revision, p.Startup = "new", time.Minute })
 	}
 	for replicas, want := range map[int]string{
-		Upgrade: "4 at 0, 3 at 6, 2 at 12, 1 at 18, 0 at 24, Helm 46m",
-		3:       "4 at 0, 3 at 6, Helm 19m",
-		2:       "4 at 0, 3 at 6, ingester-2: new data would have fewer copies",
+		Upgrade: "4 at 0, 3 at 15, 2 at 30, 1 at 45, 0 at 60, Helm 1h54m",
+		3:       "4 at 0, 3 at 15, Helm 46m",
+		2:       "4 at 0, 3 at 15, ingester-2: new data would have fewer copies",
 	} {
 		p, err := Preview(t.Context(), w, []*model.Snapshot{w.snapshot()}, map[string]int{"ingester": replicas})
 		w.must(err)
@@ -79,24 +80,6 @@ func TestPreview(t *testing.T) {
 	w.equal("requests and handovers", fmt.Sprint(w.requests, w.handovers), "[] []")
 }
 
-func TestKilledUploadHoldsTheNextStop(t *testing.T) {
-	w := newForeignWorld(t, 3, preparesShutdown)
-	w.evict(w.guard(everything), "ingester-0", "allowed")
-	w.editPod("ingester-0", func(p *kube.PodState) { p.Terminating, p.Killed = true, time.Now().Add(time.Hour) })
-	w.poll(w.guard(everything))
-	w.equal("within its grace period", w.state.Unflushed, "")
-	w.editPod("ingester-0", func(p *kube.PodState) { p.Killed = time.Now().Add(busyInterval) })
-	w.poll(w.guard(everything))
-	w.editPod("ingester-0", func(p *kube.PodState) { p.UID, p.Terminating = "second", false })
-	w.poll(w.guard(everything))
-	w.elapse(time.Hour)
-	w.poll(w.guard(everything))
-	w.shows("pod ingester-0 has used up its grace period")
-	w.evict(w.guard(everything), "ingester-1", "429 pod ingester-0 has used up its grace period", "guard resume")
-	w.must(Pause(t.Context(), w, ""))
-	w.evict(w.guard(everything), "ingester-1", "allowed")
-}
-
 func TestTombstoneOfADrainedInstanceHoldsUpNoStop(t *testing.T) {
 	w := newForeignWorld(t, 4, preparesShutdown)
 	w.scale(3)
@@ -106,6 +89,7 @@ func TestTombstoneOfADrainedInstanceHoldsUpNoStop(t *testing.T) {
 	w.poll(w.guard(everything))
 	w.elapse(time.Hour)
 	w.poll(w.guard(everything))
+	w.resume("ingester-3")
 	noted := w.state.Departed["ingester-3"]
 	w.change(func() { w.state.Departed = nil })
 	w.evict(w.guard(everything), "ingester-0", "429", "ingester-3 (left")

@@ -16,6 +16,8 @@ const (
 	overrideAnnotation = "ringctl/guard"
 	overrideValue      = "off"
 	override           = "annotate the pod with " + overrideAnnotation + "=" + overrideValue
+	overrideCost       = "its copy of the recent data that is not in the bucket then ends with its pod, and that data " +
+		"is lost for good if the other replicas have lost it or never had it"
 )
 
 // Eviction is a request to evict a pod.
@@ -93,6 +95,14 @@ func undecided(err error) Decision {
 
 func overridden(pod kube.PodState) bool { return pod.Annotations[overrideAnnotation] == overrideValue }
 
+// overrideText names the way past a refusal, with the data that it would cost.
+func (r *rings) overrideText(pod string, final bool) string {
+	if !r.views[0].DiskEndsWith(pod, final) {
+		return "to stop it anyway, " + override + "; no data ends with its pod"
+	}
+	return "to stop it anyway, " + override + "; " + overrideCost
+}
+
 // decide settles what needs no ring first, so that an override works while the rings cannot be read.
 func (g *Guard) decide(ctx context.Context, e Eviction) (d Decision) {
 	ctx, cancel := context.WithTimeoutCause(ctx, stop.PassLimit, errTimeout)
@@ -157,14 +167,17 @@ func (g *Guard) decideByProcedure(ctx context.Context, s *scene, e Eviction, req
 		return g.withoutRings(pod, err)
 	}
 	// A pause holds the rollouts of controllers too. People and node drains are only judged.
-	rollout := e.Deletion && strings.HasPrefix(e.User, "system:") && s.outdated(pod) && s.ownSets()[pod.Set]
-	if rollout || final || s.views[0].DiskEndsWith(pod.Name, false) {
+	deletion := stop.Deletion{ByController: strings.HasPrefix(e.User, "system:"), Outdated: s.outdated(pod),
+		Lagging: s.sets[pod.Set].Lagging}
+	rollout := e.Deletion && deletion.Rolls() && s.ownSets()[pod.Set]
+	losesDisk := s.views[0].DiskEndsWith(pod.Name, false)
+	if rollout || final || losesDisk {
 		s.mode, s.stored, err = modeOf(ctx, g.cfg.Kubernetes)
 	}
 	if !rollout && !final {
 		s.mode = stop.Active
 	}
-	if err == nil && g.handsOver() {
+	if err == nil && (g.handsOver() || losesDisk) {
 		s.handovers, err = handoversOf(ctx, g.cfg.Kubernetes)
 	}
 	if err != nil {
@@ -195,7 +208,7 @@ func (g *Guard) decideByProcedure(ctx context.Context, s *scene, e Eviction, req
 	case !d.allows():
 		return d
 	case step.Stuck && s.mode == stop.Active:
-		return Decision{Cause: Unsafe, Text: step.Waits + "; to stop it anyway, " + override}
+		return Decision{Cause: Unsafe, Text: step.Waits + "; " + s.overrideText(pod.Name, final)}
 	case step.Action != stop.Stop:
 		return Decision{Cause: HandingOver, Text: step.Waits}
 	case u.Process == stop.Dead:

@@ -29,6 +29,8 @@ type foreignWorld struct {
 	requests []string        // that change an ingester
 	ingester string          // further settings
 	uploaded map[string]bool // after the request for a shutdown
+	metrics  string          // of each ingester; without them, it has no such page
+	flushes  bool            // by its own setting
 }
 
 // newForeignWorld takes the settings that tell the product.
@@ -70,13 +72,15 @@ func (w *foreignWorld) serve(out http.ResponseWriter, r *http.Request, name, set
 		w.requests = append(w.requests, name+" "+r.Method+" "+r.URL.Path)
 	case r.URL.Path == "/ready" && w.uploaded[name]:
 		http.Error(out, "Some services are not Running:\nTerminated: 1", http.StatusServiceUnavailable)
+	case r.URL.Path == "/metrics" && w.metrics != "":
+		fmt.Fprint(out, w.metrics)
 	case r.URL.Path == "/status/config":
 		_, gossip, _ := net.SplitHostPort(w.cluster.Addr(name))
 		_, port, _ := net.SplitHostPort(r.Host)
 		fmt.Fprintf(out, "target: ingester\nserver: {grpc_listen_port: %s}\nmemberlist: {bind_port: %s}\n%s\ningester:\n%s"+
-			"  flush_all_on_shutdown: false\n  wal: {flush_on_shutdown: false}\n  lifecycler: {id: %s, "+
+			"  flush_all_on_shutdown: %t\n  wal: {flush_on_shutdown: false}\n  lifecycler: {id: %s, "+
 			"unregister_on_shutdown: false, ring: {replication_factor: 3, zone_awareness_enabled: false}}\n",
-			port, gossip, settings, w.ingester, name)
+			port, gossip, settings, w.ingester, w.flushes, name)
 	case r.URL.Path != "/ready":
 		http.NotFound(out, r)
 	}
@@ -86,12 +90,18 @@ type foreignPlatform struct{ platform }
 
 func (p foreignPlatform) Pods() (pods []model.Pod) {
 	p.change(func() {
-		for name := range p.pods {
+		for name, pod := range p.pods {
 			pods = append(pods, model.Pod{Name: name, Status: "Running", Mounts: &model.Mounts{},
-				Lifecycle: &model.PodLifecycle{Grace: time.Minute}})
+				Lifecycle: &model.PodLifecycle{Grace: time.Minute, Liveness: p.liveness},
+				Bookmark:  model.PodBookmark{Pod: name, UID: pod.UID, Version: "1"}})
 		}
 	})
 	return pods
+}
+
+func (p foreignPlatform) PodEnd(context.Context, model.PodBookmark) (exit *model.PodExit, _ string, err error) {
+	p.change(func() { exit, err = p.exit, p.exitError })
+	return exit, "it was missed", err
 }
 
 func (p foreignPlatform) Handovers(context.Context) (all []model.Handover) {
@@ -132,6 +142,13 @@ func (w *foreignWorld) prepared() []string {
 		}
 	}
 	return slices.Sorted(maps.Keys(names))
+}
+
+// resume wants a halt after the stop of a pod, and ends it. Ingesters without metrics cannot confirm their upload.
+func (w *foreignWorld) resume(pod string) {
+	w.t.Helper()
+	w.equal("the halt is for", w.state.Unflushed, pod)
+	w.must(Pause(w.t.Context(), w, ""))
 }
 
 // shows wants a text in ringctl status.
@@ -180,6 +197,7 @@ func TestFlushBeforeAnEviction(t *testing.T) {
 	w.elapse(time.Hour)
 	w.poll(w.guard(flushing))
 	w.equal("handovers", w.handovers, "[]")
+	w.resume("ingester-0")
 	w.evict(w.guard(flushing), "ingester-1", "allowed")
 }
 
@@ -235,6 +253,8 @@ func TestScaleDownInTurn(t *testing.T) {
 	w.remove(w.guard(draining), "ingester-3",
 		"429 "+scaledDown+"the guard drains it, and then deletes it: it follows ingester-4")
 	w.change(func() { delete(w.pods, "ingester-4") })
+	w.poll(w.guard(draining))
+	w.resume("ingester-4")
 	w.poll(w.guard(draining))
 	w.shows("ingester-3 is scaled down: it follows ingester-4")
 

@@ -84,7 +84,7 @@ func (c *Config) judge(r *rings, pods podList, s request, leases []model.Lease) 
 			text = "ring " + reason.Ring + ": " + text
 		}
 		if r.lasts(reason, pods) {
-			text += "; waiting will not help: " + lastingRemedy(reason.Code)
+			text += "; waiting will not help: " + lastingRemedy(reason.Code, r.views[0].DiskEndsWith(s.pod.Name, false))
 		}
 		return Decision{Cause: Unsafe, Text: text, ring: reason.Ring, code: reason.Code}
 	}
@@ -93,11 +93,15 @@ func (c *Config) judge(r *rings, pods podList, s request, leases []model.Lease) 
 }
 
 // lastingRemedy returns the ways out of a refusal that does not end by itself.
-func lastingRemedy(code model.ReasonCode) string {
+func lastingRemedy(code model.ReasonCode, losesDisk bool) string {
 	if code == model.ReasonDataLost {
-		return "let the guard upload it first with --flushes=enforce; to accept the loss, " + override
+		return "let the guard upload it first with --flushes=enforce, or " + override + "; " + overrideCost
 	}
-	return "no second pod starts first, so add replicas, or accept the outage and " + override
+	remedy := "no second pod starts first, so add replicas, or accept the outage and " + override
+	if losesDisk {
+		remedy += "; " + overrideCost
+	}
+	return remedy
 }
 
 // hold takes the lease first and decides afterwards, on views that were read after the grant. It therefore sees each

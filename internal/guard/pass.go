@@ -24,11 +24,16 @@ func (g *Guard) pass(ctx context.Context, s *scene, u *unit, req request) (step 
 	u.Told = time.Since(at) < IdleInterval
 	step, err = stop.Run(&u.Unit, store, func(step stop.Step) stop.Result {
 		if step.Action == stop.Hold {
-			d = g.decideByRings(ctx, s, req)
+			if d = g.decideByRings(ctx, s, req); d.Cause == Safe && req.binding && s.dependsOnUpload(u) {
+				d = g.unlessHalted(ctx, s, u, d)
+			}
 			return stop.Result{Step: stop.Step{Action: stop.Hold, Waits: d.Text}, Done: d.allows()}
 		}
-		if !req.binding && step.Action != stop.Verify {
+		if !req.binding && step.Action != stop.Verify && step.Action != stop.Inspect {
 			return stop.Result{Step: step, Done: true}
+		}
+		if step.Action == stop.Halt {
+			return g.halt(ctx, step)
 		}
 		r, _ := stop.Perform(ctx, s.client, s.views, &u.Unit, step) // the result has the error
 		if step.Action == stop.Prepare && r.Done {
@@ -40,6 +45,34 @@ func (g *Guard) pass(ctx context.Context, s *scene, u *unit, req request) (step 
 		step = stop.Step{Action: stop.Stop}
 	}
 	return step, d, err
+}
+
+// halt is the action [stop.Halt].
+func (g *Guard) halt(ctx context.Context, step stop.Step) stop.Result {
+	h, text := step.Handover, ""
+	err := g.heartbeat(ctx, func(stored *model.Guard) {
+		stored.Unflushed, stored.UnflushedReason = h.Pod, h.Upload.Reason
+		text = stored.Halt()
+	})
+	if err != nil {
+		step.Waits, step.Stuck = "its upload is not confirmed, and the halt cannot be stored: "+stop.FirstLine(err), true
+		return stop.Result{Step: step}
+	}
+	g.record.handover(ctx, &h, uploadNotConfirmed, text)
+	return stop.Result{Step: step, Done: true}
+}
+
+// unlessHalted returns a yes unless the guard has halted since its observation. Another replica may have halted, and
+// then released the lease that would have refused this stop.
+func (g *Guard) unlessHalted(ctx context.Context, s *scene, u *unit, yes Decision) Decision {
+	var halt string
+	if err := g.cfg.Kubernetes.UpdateGuard(ctx, func(stored *model.Guard) { halt = stored.Halt() }); err != nil {
+		return undecided(err)
+	}
+	if halt != "" {
+		return Decision{Cause: Unsafe, Text: halt + "; " + s.overrideText(u.Name, u.Want == stop.Leave)}
+	}
+	return yes
 }
 
 // store replaces the handovers of a pod, and sends the events about their turns.

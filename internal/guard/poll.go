@@ -104,9 +104,6 @@ func (g *Guard) poll(ctx context.Context) (*scene, error) {
 	upkeep := map[string]stop.Upkeep{}
 	for _, u := range s.units() {
 		upkeep[u.pod.UID] = u.Lease()
-		if s.unflushed(u) {
-			errs = append(errs, g.heartbeat(ctx, func(stored *model.Guard) { stored.Unflushed = u.Name }))
-		}
 	}
 	for _, memory := range []*sync.Map{&g.told, &g.asked} {
 		for uid := range memory.Range {

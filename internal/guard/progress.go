@@ -29,7 +29,8 @@ type Plan struct {
 	// Ends is the expected end. If that is unknown, Waits has the reason.
 	Ends  time.Time `json:"ends,omitzero"`
 	Waits string    `json:"waits,omitempty"`
-	// PodStart is the time that the present pods have needed to start. The plan assumes it for their successors.
+	// PodStart is the time that the present pods have needed to start, with minReadySeconds. The plan assumes it for
+	// their successors.
 	PodStart model.Duration `json:"podStartSeconds"`
 	// HelmTimeout is the --timeout that helm upgrade --wait needs: the whole time and half as much again.
 	HelmTimeout model.Duration `json:"helmTimeoutSeconds,omitempty"`
@@ -44,7 +45,7 @@ func (s *scene) plan(stuck *sync.Map) *Plan {
 	p := &Plan{At: s.at, Turns: []stop.Turn{}}
 	var pods []*stop.Pod
 	var starts []time.Duration
-	var leaving []string
+	var leaving, unconfirmable []string
 	units, judged, foreign := s.units(), map[string]bool{}, map[string]bool{}
 	quiet := !slices.ContainsFunc(units, func(u *unit) bool { return u.Leased || u.Broken || u.Process != stop.Serving })
 	for _, u := range units {
@@ -84,10 +85,15 @@ func (s *scene) plan(stuck *sync.Map) *Plan {
 			continue
 		}
 		if start := s.pods[u.Name].Startup; start > 0 && start < slowStart {
-			starts = append(starts, start)
+			starts = append(starts, start+s.sets[u.pod.Set].MinReady)
 		}
 		if u.Liveness > 0 && len(pods) == 0 {
 			p.Warnings = append(p.Warnings, u.Costs()...)
+		}
+		for _, h := range u.Plan {
+			if h.Upload.Evidence == model.EvidenceNone && !slices.Contains(unconfirmable, h.Upload.Reason) {
+				unconfirmable = append(unconfirmable, h.Upload.Reason)
+			}
 		}
 		u.Mode, u.By, foreign[u.Name] = stop.Active, stop.Caller, !own
 		pods = append(pods, &u.Pod)
@@ -98,6 +104,10 @@ func (s *scene) plan(stuck *sync.Map) *Plan {
 	p.Turns = append(p.Turns, stop.Forecast(pods, s.at, stop.Estimates{Poll: busyInterval, Shutdown: shutdownTime,
 		Start: time.Duration(p.PodStart), Drain: s.drainTime,
 		Together: func(a, b *stop.Pod) bool { return s.together(a.Name, b.Name, foreign[b.Name]) }})...)
+	for _, reason := range unconfirmable {
+		p.Warnings = append(p.Warnings, "the guard cannot confirm the uploads of these ingesters ("+reason+"), so it "+
+			"halts after each batch until you run ringctl guard resume; the times leave that out")
+	}
 	p.Warnings = slices.Compact(p.Warnings)
 	p.sum()
 	return p

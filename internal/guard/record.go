@@ -40,10 +40,11 @@ const (
 
 // The reasons of the events about a handover.
 const (
-	handoverStarted   = "ScaleDownStarted"
-	handoverUndone    = "ScaleDownUndone"
-	handoverFinished  = "ScaleDownFinished"
-	queriesIncomplete = "QueriesIncomplete"
+	handoverStarted    = "ScaleDownStarted"
+	handoverUndone     = "ScaleDownUndone"
+	handoverFinished   = "ScaleDownFinished"
+	queriesIncomplete  = "QueriesIncomplete"
+	uploadNotConfirmed = "UploadNotConfirmed"
 )
 
 var (
@@ -164,8 +165,8 @@ func (r *recorder) handover(ctx context.Context, h *model.Handover, reason, text
 	r.cfg.Log.Info("handover", "pod", h.Pod, "outcome", reason, "reason", text)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.send(ctx, kube.PodEvent{Pod: h.Pod, UID: h.UID, Reason: reason, Warning: reason == queriesIncomplete,
-		OncePer: eventInterval}, text)
+	warning := reason == queriesIncomplete || reason == uploadNotConfirmed
+	r.send(ctx, kube.PodEvent{Pod: h.Pod, UID: h.UID, Reason: reason, Warning: warning, OncePer: eventInterval}, text)
 }
 
 // send creates an event in the background, so that no response waits for it. It returns false for a repetition, which

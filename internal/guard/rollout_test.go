@@ -110,7 +110,7 @@ func TestInterruptedCommandKeepsItsGap(t *testing.T) {
 	for range 2 {
 		ctx, interrupt := context.WithCancel(t.Context())
 		r := rollout.Rollout{Client: w.client, Lease: client.LeaseRequest{Holder: "deploy"}, Max: time.Minute, Say: t.Logf,
-			Judged: func(*model.StopResult) {},
+			Judged: func(*model.StopResult) {}, Accepted: []string{"a"},
 			Store: func(_ context.Context, update func([]byte) ([]byte, error)) (err error) {
 				stored, err = update(stored)
 				return err

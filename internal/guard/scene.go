@@ -125,6 +125,12 @@ func (s *scene) outdated(pod kube.PodState) bool {
 	return set.Revision != "" && pod.Revision != set.Revision && set.Updated.Has(pod.Name)
 }
 
+// onProbation reports whether a pod has been ready for less than the minReadySeconds of its StatefulSet.
+func (s *scene) onProbation(pod kube.PodState) bool {
+	minReady := s.sets[pod.Set].MinReady
+	return minReady > 0 && s.at.Sub(pod.ReadySince) < minReady
+}
+
 // ownSets returns the StatefulSets of the product: one of their pods is in a ring or has described itself, or has a
 // gossip port and the labels of such a pod. OnDelete alone says nothing, since that is how the operators of databases
 // keep others from restarting their pods. An annotation of the StatefulSet overrules all of this.
@@ -167,11 +173,22 @@ func (s *scene) unit(pod kube.PodState, want stop.Want, plans bool, grace *time.
 		Want: want}
 	u.Process, u.Broken = s.process(u), pod.Unready || !pod.Running
 	u.Leased = slices.ContainsFunc(s.leasesOf(pod), func(l model.Lease) bool { return len(l.Instances) > 0 })
-	if plans && u.Process < stop.Dead {
-		u.Plan = stop.Plan(s.views, s.instancesOf(pod, s.pods), want == stop.Leave)
+	switch ids := s.instancesOf(pod, s.pods); {
+	case u.Process >= stop.Dead:
+	case plans:
+		u.Plan = stop.Plan(s.views, ids, want == stop.Leave)
+	case want == stop.Restart:
+		u.Plan = stop.PlanWatching(s.views, ids, "with --flushes=enforce, the guard confirms the upload before the stop")
 	}
 	for i := range u.Plan {
-		u.Plan[i].Pod, u.Plan[i].UID = pod.Name, pod.UID
+		h := &u.Plan[i]
+		h.Pod, h.UID = pod.Name, pod.UID
+		if h.Upload.Bookmark.UID != pod.UID { // the exit code of another pod would prove nothing
+			h.Upload.Bookmark = model.PodBookmark{}
+		}
+	}
+	if listed := s.views[0].Pod(pod.Name); listed != nil {
+		u.Bookmark = listed.Bookmark
 	}
 	if plans && want == stop.Leave && (pod.Running || pod.Restarting) {
 		u.builder, u.Obstacle = s.views[0].BuilderNeeded(pod.Name, func(name string) bool { return s.wants(s.pods[name]) })
@@ -181,11 +198,17 @@ func (s *scene) unit(pod kube.PodState, want stop.Want, plans bool, grace *time.
 	}
 	if u.Process < stop.Dead {
 		u.Observe(s.views, grace)
-		if halt := s.stored.Halt(); halt != "" && s.views[0].DiskEndsWith(pod.Name, want == stop.Leave) {
-			u.Obstacle = halt
+		if s.dependsOnUpload(u) {
+			u.Obstacle = cmp.Or(s.stored.Halt(), u.Obstacle)
 		}
 	}
 	return u
+}
+
+// dependsOnUpload reports whether the stop of a pod would destroy a copy that is not known to be in the bucket.
+func (s *scene) dependsOnUpload(u *unit) bool {
+	pending := func(h model.Handover) bool { return h.Upload.State == model.UploadPending }
+	return slices.ContainsFunc(u.State, pending) || s.views[0].DiskEndsWith(u.Name, u.Want == stop.Leave)
 }
 
 func (s *scene) process(u *unit) stop.Process {
@@ -248,14 +271,6 @@ func (s *scene) units() (out []*unit) {
 		}
 	}
 	return out
-}
-
-// unflushed reports whether the kubelet is about to kill a pod that we have let go, and whose data depends on its
-// upload. A prepared upload is only a promise: while the bucket fails, an ingester retries until it is killed. The
-// first such pod costs one copy of the data, and the next zones would cost the others.
-func (s *scene) unflushed(u *unit) bool {
-	return u.Process == stop.Stopping && u.Leased && u.Mode != stop.Off && u.pod.Running &&
-		u.pod.Killed.Sub(s.at).Abs() < 2*busyInterval && s.views[0].DiskEndsWith(u.Name, u.Want == stop.Leave)
 }
 
 func rolloutPaused(set kube.StatefulSet) bool { return set.Annotations[pausedAnnotation] == "true" }

@@ -45,6 +45,9 @@ type world struct {
 	handovers     []model.Handover
 	deleted       []string
 	leases        []byte // if the platform stores them
+	liveness      time.Duration
+	exit          *model.PodExit // of each pod that has gone
+	exitError     error
 }
 
 func newWorld(t *testing.T, ingesters int) *world {

@@ -264,7 +264,7 @@ var layers = map[string]string{
 		" internal/clock", // the cluster secret
 
 	"internal/guard":     "client client/model client/kube engine/naming internal/clock internal/stop",
-	"internal/rollout":   "client client/model internal/clock internal/stop",
+	"internal/rollout":   "client client/model internal/clock internal/shell internal/stop",
 	"internal/stop":      "client/model engine/naming internal/product", // the procedure of all stops
 	"internal/kubeapi":   "engine/naming internal/clock",
 	"cmd/ringctl/render": "client engine/ring engine/partition engine/ringapi internal/yamltree",

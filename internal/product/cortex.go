@@ -56,7 +56,7 @@ var cortex = Product{
 			},
 			Exit: &Exit{
 				Shutdown: "POST /ingester/shutdown", Finished: serviceEnded, Visible: blocksQueried(0),
-				Source: "pkg/ingester/ingester.go, pkg/cortex/cortex.go",
+				Evidence: cortexUploads, Source: "pkg/ingester/ingester.go, pkg/cortex/cortex.go",
 			},
 			Costs:  []Cost{unregistering("ingester.lifecycler", "samples", andNoExtension)},
 			Source: "pkg/ring/replication_strategy.go, pkg/ring/lifecycler.go",
@@ -96,3 +96,18 @@ var cortex = Product{
 		},
 	},
 }
+
+// cortexUploads describes the evidence of a Cortex ingester. Its shutdown turns the head of each tenant into blocks,
+// which contain their index, and makes one attempt to upload them. A failure shows only in the counters.
+var cortexUploads = Evidence{
+	Shown: cortexFailedCompactions,
+	Goals: []Goal{{Counter: cortexSyncs, From: cortexSyncs, MoreOf: Series{Metric: "cortex_ingester_memory_users"}}},
+	Failures: []Series{cortexFailedCompactions, {Metric: "cortex_ingester_shipper_dir_sync_failures_total"},
+		{Metric: "cortex_ingester_shipper_upload_failures_total"}},
+	Source: "pkg/ingester/ingester.go, pkg/ingester/metrics.go, and pkg/shipper/shipper.go of Thanos",
+}
+
+var (
+	cortexFailedCompactions = Series{Metric: "cortex_ingester_tsdb_compactions_failed_total"}
+	cortexSyncs             = Series{Metric: "cortex_ingester_shipper_dir_syncs_total"}
+)

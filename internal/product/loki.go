@@ -47,7 +47,8 @@ var loki = Product{
 					{Path: "storage_config.tsdb_shipper.resync_interval", Default: 5 * time.Minute},
 				}},
 			},
-			Exit: &Exit{ // its request for a shutdown ends the process, which Kubernetes would start again
+			Exit: &Exit{
+				Shutdown: "POST /ingester/shutdown?terminate=false", Finished: serviceEnded, Evidence: lokiUploads,
 				Prepare: "POST /ingester/prepare_shutdown", Cancel: "DELETE /ingester/prepare_shutdown",
 				Needs: "ingester.shutdown_marker_path", Instead: "POST /ingester/shutdown?terminate=false",
 				Visible: Wait{Plus: []Term{
@@ -150,3 +151,27 @@ var loki = Product{
 		},
 	},
 }
+
+// lokiUploads describes the evidence of a Loki ingester. Its shutdown retries each chunk until the bucket has it, but
+// queries find a chunk only through the index. A process that ends tries once to upload its index, and ignores a
+// failure. A process that keeps running builds an index file at every quarter of an hour, and tries each minute to
+// upload all files that the bucket lacks. No request makes it do so earlier.
+var lokiUploads = Evidence{
+	Shown: Series{Metric: lokiIndexUploads.Metric}, Per: "component",
+	Goals: []Goal{{
+		// Each rotation of the head leads to one build. So this build has a head that was closed after the last chunk.
+		Counter: Series{Metric: "loki_tsdb_build_index_attempts_total",
+			Labels: map[string]string{"status": "success", "source": "head"}},
+		From: Series{Metric: "loki_tsdb_head_rotation_attempts_total", Labels: map[string]string{"status": "success"}},
+		More: 1, Waits: "its chunks are uploaded, and it builds their index at the next quarter of an hour",
+	}, {
+		// The first round of uploads may have begun before the file existed.
+		Counter: lokiIndexUploads, From: lokiIndexUploads, More: 2, Waits: "it is uploading its index",
+	}},
+	Period: 15 * time.Minute, Lag: 3 * time.Minute,
+	Source: "pkg/ingester/flush.go, pkg/storage/stores/shipper/indexshipper/tsdb/head_manager.go, " +
+		"pkg/storage/stores/shipper/indexshipper/uploads/table_manager.go",
+}
+
+var lokiIndexUploads = Series{Metric: "loki_tsdb_shipper_tables_upload_operation_total",
+	Labels: map[string]string{"status": "success"}}

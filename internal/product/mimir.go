@@ -50,7 +50,12 @@ var mimir = Product{
 			Exit: &Exit{
 				Prepare: "POST /ingester/prepare-shutdown", Cancel: "DELETE /ingester/prepare-shutdown",
 				Visible: blocksQueried(12 * time.Hour),
-				Source:  "pkg/api/api.go, pkg/ingester/downscale.go",
+				// Its shutdown makes one attempt, and its counters miss a failure to reach the bucket. So only a drained
+				// ingester has evidence: an empty head, and no block that waits for its upload.
+				Evidence: Evidence{Flush: "POST /ingester/flush", Idle: []Series{{Metric: "cortex_ingester_memory_series"},
+					{Metric: "cortex_ingester_oldest_unshipped_block_timestamp_seconds"}},
+					Source: "pkg/ingester/ingester.go, pkg/ingester/shipper.go"},
+				Source: "pkg/api/api.go, pkg/ingester/downscale.go",
 			},
 			Source: "pkg/ingester/ingester_ring.go, docs/sources/mimir/manage/run-production-environment/scaling-out.md",
 		},

@@ -141,10 +141,12 @@ type Exit struct {
 	Prepare, Cancel string
 	// Needs is a setting without which Prepare fails, and Instead the request with which a user uploads by hand.
 	Needs, Instead string
-	// Shutdown is the request that makes it do so at once. Its process keeps running, and serves nothing. The upload is
-	// complete when the text of /ready has one of Finished.
+	// Shutdown is the request that makes it do so at once. Its process keeps running, and serves nothing. The shutdown
+	// has ended when the text of /ready has one of Finished.
 	Shutdown string
 	Finished []string
+	// Evidence shows that the upload has succeeded.
+	Evidence Evidence
 	// Visible is the time after its end in which queries may not find what it had.
 	Visible Wait
 	// Source cites the files of the product.

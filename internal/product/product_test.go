@@ -47,6 +47,9 @@ func TestDescriptionsAreComplete(t *testing.T) {
 				(e.Prepare == "") != (e.Cancel == "") || (e.Shutdown == "") != (e.Finished == nil))) {
 				t.Errorf("%s, ring %s: got the exit %+v, want a source, and each request with its end", p.Name, r.Name, e)
 			}
+			if r.Storage != nil && r.Exit != nil && r.Exit.Evidence.Source == "" {
+				t.Errorf("%s, ring %s: got no source for the evidence of its uploads", p.Name, r.Name)
+			}
 			if r.Ingesters != nil && len(r.Ingesters.Strategies) == 0 {
 				t.Errorf("%s, ring %s: got no quorum rule", p.Name, r.Name)
 			}

@@ -50,6 +50,8 @@ var tempo = Product{
 			},
 			Exit: &Exit{
 				Shutdown: "POST /shutdown", Finished: serviceEnded,
+				// It retries each block until the bucket has it, and a block contains its own index.
+				Evidence: Evidence{ExitCode: true, Source: "modules/ingester/flush.go, modules/ingester/ingester.go"},
 				Visible: Wait{Longest: []Term{
 					{Path: "query_frontend.search.query_backend_after", Default: 15 * time.Minute},
 					{Path: tempoPoll.Path, Times: 2, Default: 5 * time.Minute},

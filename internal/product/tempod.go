@@ -4,7 +4,8 @@ import "github.com/ringctl/ringctl/engine/ring"
 
 // nativeExit needs no request over HTTP, because a call on the gossip port prepares it. It needs no wait either,
 // because the other replicas copy the spans from each other.
-var nativeExit = Exit{Source: "engine/ringapi/node.go, engine/replica/replica.go"}
+var nativeExit = Exit{Source: "engine/ringapi/node.go, engine/replica/replica.go",
+	Evidence: Evidence{ExitCode: true, Source: "engine/replica/replica.go, engine/internal/program/assembly/run.go"}}
 
 // tempod reports its waits, its unused rings and its traffic itself. Its rings are in the table RingTable of its
 // package config.

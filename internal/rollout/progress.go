@@ -41,10 +41,11 @@ func (p *progress) expiry() time.Time { return p.At.Add(progressLife + time.Dura
 
 func (p *progress) isClaimed() bool { return p.Runner != "" && time.Since(p.At) < claimLife }
 
-// startOver forgets what was restarted. A batch with a gap stays first, because no other may stop before that is over.
+// startOver forgets what was restarted. A batch with a gap or a pending upload stays first, because no other may stop
+// before that is over.
 func (p *progress) startOver() {
 	p.Done, p.Stopped = nil, false
-	if p.Gap == 0 && p.Lease.ID == "" {
+	if p.Gap == 0 && p.Lease.ID == "" && !slices.ContainsFunc(p.Handovers, isPending) {
 		p.current = current{}
 	}
 }

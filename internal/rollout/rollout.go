@@ -48,6 +48,8 @@ type Rollout struct {
 	FromStart bool
 	Lease     client.LeaseRequest
 	Strict    bool
+	// Accepted names the batches after which the rollout goes on although their upload is not confirmed.
+	Accepted []string
 	// Max bounds each wait whose end is unknown.
 	Max   time.Duration
 	Store Store
@@ -60,43 +62,61 @@ type Rollout struct {
 
 	mu sync.Mutex // for changes of progress, and for reads beside Run
 	p  progress
+	// halted is true if the run ends because an upload is not confirmed.
+	halted bool
 }
+
+var errSuperseded = model.Fail(model.CodeRefused, "rollout", "", "another run has taken over")
 
 // Run restarts the batches, and marks those that are done.
 func (r *Rollout) Run(ctx context.Context, batches []Batch) (err error) {
 	if err := r.claim(ctx); err != nil {
 		return err
 	}
-	renewing, cancel := context.WithCancel(ctx)
+	// A run that was suspended may find that another one has taken over. It then ends at once, with its command.
+	running, cancel := context.WithCancelCause(ctx)
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		for clock.Sleep(renewing, renewInterval) == nil {
-			_ = r.save(renewing, func(p *progress) { r.renew(renewing, r.Max+time.Minute+time.Duration(p.Gap)) })
+		for clock.Sleep(running, renewInterval) == nil {
+			err := r.save(running, func(p *progress) { r.renew(running, r.leaseTime(p)) })
+			if errors.Is(err, errSuperseded) {
+				cancel(errSuperseded)
+			}
 		}
 	})
 	if r.p.Batch.Name != "" {
-		err = r.restart(ctx, r.p.Batch)
+		err = r.restart(running, r.p.Batch)
 	}
 	for i := range batches {
 		if err == nil && !slices.Contains(r.p.Done, batches[i].Name) {
-			err = r.restart(ctx, batches[i])
+			err = r.restart(running, batches[i])
 		}
 		batches[i].Done = slices.Contains(r.p.Done, batches[i].Name)
 	}
-	cancel()
+	cancel(nil)
 	wg.Wait()
-	return errors.Join(err, r.leave(context.WithoutCancel(ctx), err != nil && ctx.Err() != nil))
+	if errors.Is(err, errSuperseded) || errors.Is(context.Cause(running), errSuperseded) {
+		return errSuperseded
+	}
+	return errors.Join(err, r.leave(context.WithoutCancel(ctx), r.halted || (err != nil && ctx.Err() != nil)))
+}
+
+// leaseTime is the duration of the lease of a batch. If this run is killed, the lease must outlast the restart that it
+// has started, and the gap.
+func (r *Rollout) leaseTime(p *progress) time.Duration {
+	return min(r.Max+time.Minute+time.Duration(p.Gap), client.MaxLease)
 }
 
 // claim waits until no other run is alive, and takes over its progress.
 func (r *Rollout) claim(ctx context.Context) error {
-	runner := rand.Text()
+	runner, abandoned := rand.Text(), false
 	for began, first := time.Now(), true; ; first = false {
 		err := r.Store(ctx, func(value []byte) ([]byte, error) {
 			r.p = parseProgress(value)
 			if r.p.isClaimed() {
 				return nil, nil
 			}
+			abandoned = r.p.Runner != ""
 			if r.p.Key != r.Key || r.FromStart {
 				r.p.startOver()
 			}
@@ -110,6 +130,9 @@ func (r *Rollout) claim(ctx context.Context) error {
 			if len(r.p.Done) > 0 || r.p.Stopped {
 				r.Say("continuing an interrupted rollout; --from-start restarts all batches again")
 			}
+			if abandoned && r.p.Lease.ID != "" {
+				return r.replaceLease(ctx)
+			}
 			return nil
 		case time.Since(began) > r.Max:
 			return model.Fail(model.CodeTimeout, "rollout", "", "another rollout of this ring is still running")
@@ -122,15 +145,36 @@ func (r *Rollout) claim(ctx context.Context) error {
 	}
 }
 
+// replaceLease gives the batch a lease that only this run knows. The earlier run may only be suspended, and may be just
+// about to release the lease that it knows.
+func (r *Rollout) replaceLease(ctx context.Context) error {
+	views, err := r.Client.Views(ctx)
+	if len(views) == 0 {
+		return err
+	}
+	earlier, req := r.p.Lease, r.Lease
+	req.Duration = r.leaseTime(&r.p)
+	own, _, err := r.Client.TakeLease(ctx, views, earlier.Instances, req)
+	if err != nil {
+		return fmt.Errorf("take over the lease of %s: %w", r.p.Batch.Name, err)
+	}
+	return r.save(ctx, func(p *progress) {
+		r.renew(ctx, 0)
+		p.Lease = own
+	})
+}
+
 // leave gives up the claim. The lease of a batch whose data queries may miss stays, so that all other callers wait.
 func (r *Rollout) leave(ctx context.Context, interrupted bool) error {
 	return r.save(ctx, func(p *progress) {
 		var left time.Duration
-		if p.Gap > 0 {
+		switch {
+		case slices.ContainsFunc(p.Handovers, isPending):
 			left = r.Max + time.Duration(p.Gap)
-			if p.Stopped && len(p.Handovers) > 0 && p.Handovers[0].Stage == model.HandoverGone {
-				left = time.Until(gapEnd(p.Handovers))
-			}
+		case p.Gap > 0 && p.Stopped && len(p.Handovers) > 0 && p.Handovers[0].Stage == model.HandoverGone:
+			left = time.Until(gapEnd(p.Handovers))
+		case p.Gap > 0:
+			left = r.Max + time.Duration(p.Gap)
 		}
 		if r.renew(ctx, left); p.Lease.ID != "" {
 			r.Say("%s keeps its lease until %s, because queries may miss its data; repeat the command to continue",
@@ -147,20 +191,34 @@ func gapEnd(all []model.Handover) time.Time {
 	return slices.MaxFunc(all, func(a, b model.Handover) int { return a.Until.Compare(b.Until) }).Until
 }
 
-// save changes and stores the progress, unless another run has taken it over.
+// save changes and stores the progress, unless another run has taken it over. A change may renew or release the lease,
+// so the claim is checked before it too. If that check fails, the claim still holds while it is recent.
 func (r *Rollout) save(ctx context.Context, change func(*progress)) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	runner := r.p.Runner
+	if err := r.write(ctx, runner); errors.Is(err, errSuperseded) || (err != nil && !r.p.isClaimed()) {
+		return err
+	}
 	change(&r.p)
-	r.p.At = time.Now().UTC()
-	return r.Store(ctx, func(value []byte) ([]byte, error) {
+	return r.write(ctx, runner)
+}
+
+// write stores the progress if runner still has the claim, and renews the claim.
+func (r *Rollout) write(ctx context.Context, runner string) error {
+	next := r.p
+	next.At = time.Now().UTC()
+	err := r.Store(ctx, func(value []byte) ([]byte, error) {
 		var stored progress
 		if json.Unmarshal(value, &stored) == nil && stored.Runner != runner {
-			return nil, model.Fail(model.CodeRefused, "rollout", "", "another run has taken over")
+			return nil, errSuperseded
 		}
-		return json.Marshal(r.p)
+		return json.Marshal(next)
 	})
+	if err == nil {
+		r.p.At = next.At
+	}
+	return err
 }
 
 // renew makes the lease last for d, or releases it if that is not positive. It runs within save.
@@ -185,18 +243,28 @@ func (r *Rollout) renew(ctx context.Context, d time.Duration) {
 // restart takes one batch through the procedure. A command whose end is unknown is repeated, with all checks before it.
 func (r *Rollout) restart(ctx context.Context, b Batch) error {
 	if !r.p.Stopped {
+		stopped, err := r.alreadyStopped(ctx)
+		if err = cmp.Or(err, r.settleUploads(ctx, b, stopped)); err != nil {
+			return err
+		}
 		r.Say("%s: waiting until %s can stop", b.Name, model.Plural(len(b.Members), "instance"))
 		if err := r.approach(ctx, b); err != nil {
 			return fmt.Errorf("%s cannot stop: %w", b.Name, err)
 		}
-		if err := r.Restart(ctx, b); err != nil {
+		endFollowing := r.followExits(ctx)
+		err = r.Restart(ctx, b)
+		if endFollowing(); err != nil {
 			return err
 		}
 	}
-	u, _ := stop.Next(stop.Unit{Now: time.Now().UTC(), State: r.p.Handovers, Process: stop.Gone})
+	u, _ := stop.Next(stop.Unit{Now: time.Now().UTC(), State: r.handovers(), Process: stop.Gone})
 	if err := r.save(ctx, func(p *progress) { p.Batch, p.Stopped, p.Handovers = b, true, u.State }); err != nil {
 		return err
 	}
+	if err := r.settleUploads(ctx, b, u.State); err != nil {
+		return err
+	}
+	u.State = r.handovers()
 	if err := r.AwaitHealthy(ctx, b); err != nil {
 		return fmt.Errorf("%s did not become healthy: %w", b.Name, err)
 	}
@@ -226,6 +294,11 @@ func (r *Rollout) approach(ctx context.Context, b Batch) error {
 		}
 		u.Now, end = time.Now().UTC(), cmp.Or(end, time.Now().Add(r.Max))
 		step, err := r.pass(ctx, &u, b, req)
+		for _, h := range u.State { // Max bounds only what comes after the expected end of an upload
+			if h.Until.Add(r.Max).After(end) {
+				end = h.Until.Add(r.Max)
+			}
+		}
 		for _, text := range append(u.Costs(), step.Waits) {
 			if text != "" && !slices.Contains(said, text) {
 				r.Say("%s: %s", b.Name, text)
@@ -253,14 +326,16 @@ func (r *Rollout) pass(ctx context.Context, u *stop.Unit, b Batch, req model.Sto
 	}
 	u.Plan, failed = stop.Plan(views, b.Members, false), nil
 	u.Observe(views, nil)
+	if g := views[0].Guard(); g.Acts() && slices.ContainsFunc(u.Plan, isPending) {
+		u.Obstacle = cmp.Or(g.Halt(), u.Obstacle)
+	}
 	step, err := stop.Run(u, func(_, after []model.Handover) error {
 		return r.save(ctx, func(p *progress) {
 			p.Batch, p.Handovers = b, after
 			for _, h := range after {
 				p.Gap = max(p.Gap, h.Gap)
 			}
-			// If this run is killed, the lease must outlast the restart that it has started, and the gap.
-			r.renew(ctx, r.Max+time.Minute+time.Duration(p.Gap))
+			r.renew(ctx, r.leaseTime(p))
 		})
 	}, func(step stop.Step) (result stop.Result) {
 		if step.Action != stop.Hold {
@@ -278,7 +353,7 @@ func (r *Rollout) hold(ctx context.Context, views []*model.Snapshot, b Batch, re
 	var result *model.StopResult
 	var err error
 	lease := r.Lease
-	lease.Duration = min(r.Max+time.Minute+time.Duration(r.p.Gap), client.MaxLease)
+	lease.Duration = r.leaseTime(&r.p)
 	if req.OwnLease == "" {
 		result, _, err = r.Client.HoldStop(ctx, req, lease) // it checks before it finds that there is no store
 	} else if err = r.Client.RenewLease(ctx, views, r.p.Lease, lease.Duration); err == nil {

@@ -61,9 +61,10 @@ type Turn struct {
 	// Stops is the time of its signal. At Ends, other pods no longer wait for it. Both are missing if it is stuck.
 	Stops time.Time `json:"stops,omitzero"`
 	Ends  time.Time `json:"ends,omitzero"`
-	// Drain is the wait before its stop, and Gap the one after it.
-	Drain model.Duration `json:"drainSeconds,omitempty"`
-	Gap   model.Duration `json:"gapSeconds,omitempty"`
+	// Drain and then Upload are the waits before its stop, and Gap is the one after it.
+	Drain  model.Duration `json:"drainSeconds,omitempty"`
+	Upload model.Duration `json:"uploadSeconds,omitempty"`
+	Gap    model.Duration `json:"gapSeconds,omitempty"`
 	// Waits is the last reason for which it waits before its stop.
 	Waits string `json:"waits,omitempty"`
 }
@@ -161,6 +162,14 @@ func (f *forecast) act(p *Pod, t *Turn, step Step) Result {
 		r.Done = f.reached(h.Until)
 	case Shutdown:
 		p.Writable, p.Process, p.Liveness = nil, Down, 0
+	case Verify:
+		if h.Until.IsZero() {
+			h.Until = exitOf(*h).Evidence.UploadEnds(f.now)
+		}
+		t.Upload = max(t.Upload, model.Duration(h.Until.Sub(f.now).Round(time.Second)))
+		r.Done = f.reached(h.Until)
+	case Confirm:
+		h.Upload.State = model.UploadConfirmed
 	default:
 	}
 	return r

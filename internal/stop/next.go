@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/product"
 )
 
 // Next returns the unit with the state to store, and the step that follows once it is stored.
@@ -15,12 +14,14 @@ func Next(u Unit) (Unit, Step) {
 	if u.Mode == Off {
 		return u, Step{}
 	}
-	u.State = slices.Clone(u.State)
-	step := u.next()
-	for i := range u.State {
+	d := decision{Unit: u, records: loadAll(u.State)}
+	step := d.next()
+	u.State = nil
+	for _, r := range d.records {
 		if step.Action == Stop || (step.Action == Wait && u.By != Requester) {
-			u.State[i].Waits = step.Waits
+			r.Waits = step.Waits
 		}
+		u.State = append(u.State, r.stored())
 	}
 	return u, step
 }
@@ -33,150 +34,193 @@ func (u Unit) After(r Result) Unit {
 		u.State[i] = AfterDrain(r.Handover, r.Done)
 	case r.Action == Undo:
 		u.State[i] = r.Handover
-		if !r.Stuck { // after an error, the request may still be on its way
+		if !r.Stuck { // after an error, the request may still be on its way, so the claim stays
 			u.State[i].Asked = time.Time{}
 		}
+	case r.Action == Verify, r.Action == Confirm:
+		u.State[i].Upload, u.State[i].Until = r.Handover.Upload, r.Handover.Until
 	}
 	return u
 }
 
-// AfterDrain returns a handover with its stage after a step of its drain.
-func AfterDrain(h model.Handover, done bool) model.Handover {
-	h.Stage = model.HandoverDraining
-	if done {
-		h.Stage, h.Waits = model.HandoverDrained, ""
+// decision is one call of Next. Its methods change records, which stand for the State of the unit.
+type decision struct {
+	Unit
+	records []record
+}
+
+func loadAll(all []model.Handover) (records []record) {
+	for _, h := range all {
+		records = append(records, load(h))
 	}
-	return h
+	return records
 }
 
-// NeedsRestart returns a handover that cannot be undone, because only a new process takes its work up again.
-func NeedsRestart(h model.Handover) model.Handover {
-	h.Stage = model.HandoverExiting
-	return h
-}
-
-// ExitStage returns the stage that a handover has when its stop is approved.
-func ExitStage(h model.Handover) model.HandoverStage {
-	if exit := product.Named(h.Product).Ring(h.Ring).Exit; h.Flush && exit != nil && exit.Shutdown != "" {
-		return model.HandoverExiting
-	}
-	return model.HandoverPrepared
-}
-
-func (u *Unit) next() Step {
-	final := len(u.State) > 0 && u.State[0].Final
+func (d *decision) next() Step {
+	final := len(d.records) > 0 && d.records[0].Final
 	switch {
-	case u.Process >= Gone:
-		return u.afterStop()
-	case u.Process == Stopping:
-		for i := range u.State {
-			if h := &u.State[i]; !approved(*h) { // it was deleted past the guard, and its gap begins
-				h.Stage, h.Until = model.HandoverPrepared, time.Time{}
-			}
-		}
-		return wait("its process shuts down")
-	case u.Process == Dead && u.By == Requester:
+	case d.Process >= Gone:
+		return d.afterStop()
+	case d.Process == Stopping:
+		return d.whileStopping()
+	case d.Process == Dead && d.By == Requester:
 		return Step{Action: Stop}
-	case u.at(model.HandoverExiting):
-		return u.exit()
-	case u.at(model.HandoverUndoing):
-		return u.undo()
-	case len(u.State) == 0, final && u.Want == Leave:
-	case u.at(model.HandoverDrained) && u.pending(u.State[0]):
-		return stuck(u.State[0].Waits) // of its failed shutdown
-	case slices.ContainsFunc(u.State, u.pending):
+	case d.at(model.HandoverExiting):
+		return d.exit()
+	case d.at(model.HandoverUndoing):
+		return d.undo()
+	case len(d.records) == 0, final && d.Want == Leave:
+	case d.records[0].yields(d.Now):
+		return d.protectAnd(stuck(d.records[0].Waits))
+	case slices.ContainsFunc(d.records, func(r record) bool { return r.mayStillStop(d.Now) }):
 		// Kubernetes may still act on the approval, so neither the record nor the preparation may go.
-		if final || u.Want != Restart {
+		if final || d.Want != Restart {
 			return wait("a stop that was allowed may still happen")
 		}
 	case final:
-		return u.undo()
+		return d.undo()
 	default:
-		u.State = nil // its preparation stays: on a disk that ends with its pod, any later stop needs that too
+		d.records = nil // its preparation stays: on a disk that ends with its pod, any later stop needs that too
 	}
-	if u.Want == Stay {
+	if d.Want == Stay {
 		return Step{}
 	}
-	return u.approach()
+	return d.approach()
 }
 
 // approach leads up to the approval of a stop.
-func (u *Unit) approach() Step {
-	work := slices.Clone(u.Plan)
-	if u.Want == Leave {
-		u.State = append(u.State, slices.DeleteFunc(work, func(h model.Handover) bool { return index(u.State, h) >= 0 })...)
-		work = u.State
-	}
-	turn := u.turn()
-	switch {
-	case u.Process == Down:
-		return stuck("its process does not serve, and only that can upload the recent data on its disk")
-	case u.Obstacle != "":
-		return stuck(u.Obstacle)
-	case turn.Action == Drain, u.Process == Dead && turn.Action != Idle:
-		return turn
-	case u.Process == Dead:
-		return Step{Action: Stop}
-	}
-	for _, h := range work {
-		if h.Flush && !shutsDown(h) && (turn.Action == Idle || !u.Told) {
-			if step, done := u.need(Prepare, h); !done {
-				return step
+func (d *decision) approach() Step {
+	if d.Want == Leave { // a scale-down is stored from its start, a restart only from its approval
+		for _, h := range d.Plan {
+			if d.find(h) == nil {
+				h.Upload.Bookmark = model.PodBookmark{} // an exit code counts only for an approved stop
+				d.records = append(d.records, load(h))
 			}
 		}
 	}
-	if turn.Action != Idle {
+	turn := d.turn()
+	switch {
+	case d.Process == Down:
+		return stuck("its process does not serve, and only that process can upload the recent data on its disk")
+	case turn.Action == Drain, d.Process == Dead && turn.Action != Idle:
 		return turn
+	case d.Process == Dead:
+		return Step{Action: Stop}
+	case turn.Action != Idle:
+		return d.protectAnd(turn)
 	}
-	if step, done := u.need(Hold, model.Handover{}); !done {
+	work := d.work()
+	if step, done := d.prepare(work); !done {
 		return step
 	}
 	for i := range work {
-		h, asked := &work[i], u.Now
-		// A new time makes the compare-and-swap of a concurrent undo fail. A recent one keeps an undo from starting.
-		if k := index(u.State, *h); k >= 0 && u.Now.Sub(u.State[k].Asked) < PassLimit {
-			asked = u.State[k].Asked
+		if step, done := d.inspect(&work[i]); !done {
+			return step
 		}
-		if shutsDown(*h) {
-			asked = time.Time{} // exit claims the request
-		}
-		h.Stage, h.Asked, h.Until = ExitStage(*h), asked, time.Time{}
 	}
-	u.State = work
-	if u.at(model.HandoverExiting) {
-		return u.exit()
+	if step, done := d.need(Hold, model.Handover{}); !done {
+		return step
+	}
+	for i := range work {
+		var earlier time.Time
+		if r := d.find(work[i].Handover); r != nil {
+			earlier = r.approved
+		}
+		work[i].approve(d.Now, earlier)
+		if work[i].Upload.Bookmark.Version != "" {
+			work[i].Upload.Bookmarked = d.Now
+		}
+	}
+	if d.records = work; d.at(model.HandoverExiting) {
+		return d.exit()
 	}
 	return Step{Action: Stop}
 }
 
-// turn returns what comes before the judgement of a stop: a drain or a wait. It is idle if nothing does.
-func (u *Unit) turn() (step Step) {
-	switch i := slices.IndexFunc(u.State, func(h model.Handover) bool { return u.pending(h) && !approved(h) }); {
-	case i >= 0:
-		return stuck(u.State[i].Waits) // of its failed shutdown
-	case u.Mode == Paused:
-		return stuck("the guard is paused; ringctl guard resume continues")
-	case u.By == Later:
-		return wait("its turn has not come yet")
-	case u.Behind != "":
-		return wait(u.Behind)
+// work returns the records that an approval would store. Their uploads are those of the present plan, because the
+// process may have changed since a scale-down began.
+func (d *decision) work() []record {
+	if d.Want != Leave {
+		return loadAll(d.Plan)
 	}
-	for _, h := range u.State {
-		r, did := u.result(Drain, h)
-		waits := wait(r.Waits)
-		switch first := Follows(h, u.All); {
-		case !h.Final || approved(h) || u.Process == Dead:
+	work := slices.Clone(d.records)
+	for i := range work {
+		if k := index(d.Plan, work[i].Handover); k >= 0 {
+			work[i].Upload = d.Plan[k].Upload
+		}
+	}
+	return work
+}
+
+// protectAnd returns a wait, after it has told the instances to upload at their shutdown. Whatever keeps the caller
+// from stopping them, somebody else may do so.
+func (d *decision) protectAnd(waiting Step) Step {
+	if d.Told || d.CannotPrepare || d.Process != Serving {
+		return waiting
+	}
+	if step, done := d.prepare(d.work()); !done {
+		return step
+	}
+	return waiting
+}
+
+func (d *decision) prepare(work []record) (step Step, done bool) {
+	for _, r := range work {
+		if !r.Flush || onlyShutsDown(r.Handover) {
 			continue
-		case u.By == Requester: // a drain takes longer than a request may
+		}
+		if step, done := d.need(Prepare, r.stored()); !done {
+			return step, false
+		}
+	}
+	return Step{}, true
+}
+
+// inspect brings the upload of a record up to date with what its process shows before the stop.
+func (d *decision) inspect(r *record) (step Step, done bool) {
+	if r.Upload.State == "" || r.Upload.Evidence == model.EvidenceNone {
+		return Step{}, true
+	}
+	if step, done := d.need(Inspect, r.stored()); !done {
+		return step, false
+	}
+	result, _ := d.result(Inspect, r.Handover)
+	r.Upload = result.Handover.Upload
+	return Step{}, true
+}
+
+// turn returns what comes before the judgement of a stop: a drain or a wait. It is idle if nothing does.
+func (d *decision) turn() (step Step) {
+	switch i := slices.IndexFunc(d.records, func(r record) bool { return r.yields(d.Now) }); {
+	case d.Obstacle != "":
+		return stuck(d.Obstacle)
+	case i >= 0:
+		return stuck(d.records[i].Waits)
+	case d.Mode == Paused:
+		return stuck("the guard is paused; ringctl guard resume continues")
+	case d.By == Later:
+		return wait("its turn has not come yet")
+	case d.Behind != "":
+		return wait(d.Behind)
+	}
+	for _, r := range d.records {
+		result, did := d.result(Drain, r.Handover)
+		waits := wait(result.Waits)
+		switch first := Follows(r.Handover, d.All); {
+		case !r.Final || d.Process == Dead:
+			continue
+		case r.mayStillStop(d.Now): // after that, it is drained again, because a restart may have made it writable
+			continue
+		case d.By == Requester: // a drain takes longer than a request may
 			waits = wait(strings.TrimSuffix("its StatefulSet was scaled down; the guard drains it, and then deletes it: "+
-				h.Waits, ": "))
+				r.Waits, ": "))
 		case first != "":
 			waits = wait(first)
 		case !did:
-			return Step{Action: Drain, Handover: h}
-		case !r.Done:
-			waits.Stuck = r.Stuck
-		case h.Partitions != "" && r.Handover.Stage != model.HandoverDrained:
+			return Step{Action: Drain, Handover: r.stored()}
+		case !result.Done:
+			waits.Stuck = result.Stuck
+		case r.Partitions != "" && result.Handover.Stage != model.HandoverDrained:
 			// Helm changes one StatefulSet after the other, so an owner may seem to be the only one that leaves its
 			// partition. Two passes must therefore find it drained.
 			waits = wait("it is drained")
@@ -202,146 +246,112 @@ func Follows(h model.Handover, all []model.Handover) string {
 	return ""
 }
 
-// exit leads through an upload that runs before the signal. Asked is the claim on the request for it: only the caller
-// that has stored that time sends one, because two that overlap can cancel the upload.
-func (u *Unit) exit() Step {
-	for i := range u.State {
-		switch h := &u.State[i]; {
-		case !shutsDown(*h) || !slices.Contains(u.Writable, h.ID) || u.Now.Sub(h.Asked) < model.ShutdownRetry:
-		case h.Asked.IsZero() || u.Process != Serving:
-			h.Asked = u.Now
-			return Step{Action: Shutdown, Handover: *h}
-		default: // The request has failed, or the process has restarted. Other stops get a turn before the next attempt.
-			reason := "it serves although it was told to shut down, so that is tried again later (" + h.Waits + ")"
-			for k := range u.State {
-				u.State[k].Stage, u.State[k].Asked, u.State[k].Waits = model.HandoverDrained, u.Now, reason
+// exit leads through an upload that runs before the signal. The pod keeps its disk until the upload is confirmed, so a
+// bucket that fails or hangs only makes this wait longer.
+func (d *decision) exit() Step {
+	for i := range d.records {
+		r := &d.records[i]
+		switch {
+		case !shutsDown(r.Handover) || !slices.Contains(d.Writable, r.ID):
+		case d.Now.Sub(r.shutdownClaimed) < model.ShutdownRetry: // the request may still be on its way
+		case r.shutdownClaimed.IsZero() || d.Process != Serving:
+			r.claimShutdown(d.Now)
+			return Step{Action: Shutdown, Handover: r.stored()}
+		default: // the request has failed, or the process has restarted
+			reason := "it serves although it was told to shut down, so that is tried again later (" + r.Waits + ")"
+			for k := range d.records {
+				d.records[k].failShutdown(d.Now, reason)
 			}
 			return stuck(reason)
 		}
 	}
-	uploading := wait(strings.Join(append([]string{"it is uploading its data, and stops afterwards"}, u.Costs()...), "; "))
-	for i, h := range u.State {
-		switch r, asked := u.result(Shutdown, h); {
+	uploading := strings.Join(append([]string{"it is uploading its data, and stops afterwards"}, d.costs()...), "; ")
+	for i := range d.records {
+		r := &d.records[i]
+		switch result, asked := d.result(Shutdown, r.Handover); {
 		case asked:
-			u.State[i].Waits = cmp.Or(r.Waits, uploading.Waits)
-			return Step{Action: Wait, Waits: u.State[i].Waits, Stuck: r.Stuck}
-		case shutsDown(h) && slices.Contains(u.Writable, h.ID):
-			return wait(cmp.Or(h.Waits, uploading.Waits))
-		case shutsDown(h) && u.Liveness > 0 && u.Now.Sub(h.Asked) >= u.Liveness:
+			r.Waits = cmp.Or(result.Waits, uploading)
+			return Step{Action: Wait, Waits: r.Waits, Stuck: result.Stuck}
+		case !shutsDown(r.Handover):
+			if step, done := d.inspect(r); !done {
+				return step
+			}
+		case slices.Contains(d.Writable, r.ID):
+			r.Upload.State = unlessConfirmed(r.Upload.State)
+			return wait(cmp.Or(r.Waits, uploading))
+		case d.Liveness > 0 && d.Now.Sub(r.shutdownClaimed) >= d.Liveness:
 			// A process that the kubelet ends looks like one that has finished its upload.
 			return stuck("its liveness probe on /ready restarts it before its upload is confirmed; remove that probe")
 		}
-		if step, done := u.need(Verify, h); !done {
-			step.Waits = cmp.Or(step.Waits, uploading.Waits)
+		if step, done := d.need(Verify, r.stored()); !done {
+			step.Waits = cmp.Or(step.Waits, uploading)
 			return step
 		}
+		if r.Upload.State == model.UploadPending && d.Obstacle != "" { // such as the halt after another copy
+			return stuck(d.Obstacle)
+		}
 	}
-	if step, done := u.need(Hold, model.Handover{}); !done && u.Process == Serving { // see NeedsRestart
-		return step
+	if d.Process == Serving { // see NeedsRestart
+		if step, done := d.need(Hold, model.Handover{}); !done {
+			return step
+		}
 	}
 	return Step{Action: Stop}
 }
 
-// undo takes a scale-down back. Two late requests could do harm, and the record outlasts both. That of a drain would
-// leave the instance without work, so the undo is repeated until Until. That of an undo would cancel the preparation of
-// a later stop, so only the caller that has stored Asked sends one, and no stop is approved while the record exists.
-func (u *Unit) undo() Step {
+// unlessConfirmed withdraws a confirmation, because the instance takes writes again.
+func unlessConfirmed(state model.UploadState) model.UploadState {
+	if state == model.UploadConfirmed {
+		return model.UploadPending
+	}
+	return state
+}
+
+// undo takes a scale-down back. Two late requests could do harm, and the record outlasts both. A late drain would leave
+// the instance without work, so the undo is repeated until Until. A late undo would cancel the preparation of a later
+// stop, so only the caller with the claim sends one, and no stop is approved while the record exists.
+func (d *decision) undo() Step {
 	step, over := wait("the replicas have returned, so its scale-down is undone"), true
-	for i := range u.State {
-		h := &u.State[i]
-		switch r, did := u.result(Undo, *h); {
+	for i := range d.records {
+		r := &d.records[i]
+		switch result, did := d.result(Undo, r.Handover); {
 		case did:
-			over = over && r.Done && !u.Now.Before(h.Until)
-			step.Waits, step.Stuck = cmp.Or(r.Waits, step.Waits), step.Stuck || r.Stuck
-		case u.By == Requester || u.Now.Sub(h.Asked) < model.ShutdownRetry:
+			over = over && result.Done && !d.Now.Before(r.Until)
+			step.Waits, step.Stuck = cmp.Or(result.Waits, step.Waits), step.Stuck || result.Stuck
+		case d.By == Requester || d.Now.Sub(r.undoClaimed) < model.ShutdownRetry:
 			return step
 		default:
-			if h.Stage != model.HandoverUndoing {
-				h.Stage, h.Until = model.HandoverUndoing, u.Now.Add(model.ShutdownRetry)
-			}
-			h.Asked = u.Now
-			return Step{Action: Undo, Handover: *h}
+			r.claimUndo(d.Now)
+			return Step{Action: Undo, Handover: r.stored()}
 		}
 	}
 	if over {
-		u.State, step = nil, Step{}
+		d.records, step = nil, Step{}
 	}
 	return step
 }
 
-// afterStop waits until queries find the data of a process that has gone, and tidies the rings after a scale-down.
-func (u *Unit) afterStop() (step Step) {
-	for i := range u.State {
-		if h := &u.State[i]; h.Stage != model.HandoverGone {
-			h.Stage, h.Until = model.HandoverGone, u.Now.Add(time.Duration(h.Gap))
+// costs is [Unit.Costs] for the records of this decision.
+func (d *decision) costs() []string {
+	u := d.Unit
+	u.State = nil
+	for _, r := range d.records {
+		u.State = append(u.State, r.stored())
+	}
+	return u.Costs()
+}
+
+func (d *decision) find(h model.Handover) *record {
+	for i := range d.records {
+		if same(d.records[i].Handover, h) {
+			return &d.records[i]
 		}
 	}
-	for _, h := range u.State {
-		tidy, done := u.need(Undo, h)
-		if u.Want == Leave {
-			tidy, done = u.need(Clean, h)
-			done = done || u.Process == Back // its successor leaves too, with a handover of its own
-		}
-		switch tidy.Waits = cmp.Or(tidy.Waits, "its entries in the rings are brought up to date"); {
-		case h.Final && !done && tidy.Action != Wait:
-			return tidy
-		case u.inGap(h):
-			step = wait("queries may miss some of its data until " + model.FormatTime(h.Until) + ", and further stops wait")
-		case h.Final && !done:
-			step = cmp.Or(step, wait(tidy.Waits))
-		}
-	}
-	if step.Action == Idle {
-		u.State = nil
-	}
-	return step
+	return nil
 }
 
-// Upkeep is the treatment of a unit's lease.
-type Upkeep uint8
-
-// A lease that is neither renewed nor released expires.
-const (
-	Expire Upkeep = iota
-	Renew
-	Release
-)
-
-// Lease returns the treatment of the unit's lease. It lasts until a successor serves or none will come, and queries
-// find what was uploaded. While the process runs, it is left to expire: releasing it would race with a stop that
-// Kubernetes is about to carry out. Only after a failed shutdown is it certain that none was approved.
-func (u *Unit) Lease() Upkeep {
-	failed := func(h model.Handover) bool {
-		return h.Stage == model.HandoverDrained && u.Now.Sub(h.Asked) < model.ShutdownRetry
-	}
-	switch {
-	case u.Mode == Off:
-		return Expire
-	case u.Absent(), u.Process == Stopping, u.Process == Gone && u.Want != Leave:
-		return Renew
-	case u.Process >= Gone, slices.ContainsFunc(u.State, failed):
-		return Release
-	}
-	return Expire
-}
-
-// Absent reports whether queries may not find its data, whatever the rings show. Other stops count it as stopped even
-// if its lease has expired, as in an outage of all callers.
-func (u *Unit) Absent() bool {
-	exits := u.at(model.HandoverExiting) && slices.ContainsFunc(u.State, shutsDown)
-	return exits || (u.Process >= Stopping && slices.ContainsFunc(u.State, u.inGap))
-}
-
-func (u *Unit) inGap(h model.Handover) bool {
-	return h.Gap > 0 && (h.Stage != model.HandoverGone || u.Now.Before(h.Until))
-}
-
-// pending reports whether a stop was approved, or a shutdown has failed, within the time of an [Approval].
-func (u *Unit) pending(h model.Handover) bool {
-	if h.Stage == model.HandoverPrepared && h.Asked.IsZero() { // as earlier releases store it
-		h.Asked = h.At
-	}
-	return u.Now.Sub(h.Asked) < Approval
+func (d *decision) at(stage model.HandoverStage) bool {
+	return slices.ContainsFunc(d.records, func(r record) bool { return r.Stage == stage })
 }
 
 // need returns the step for an action unless this pass has done it: the action itself, or a wait after its failure.
@@ -361,18 +371,8 @@ func (u *Unit) result(a Action, h model.Handover) (Result, bool) {
 	return Result{}, false
 }
 
-func (u *Unit) at(stage model.HandoverStage) bool {
-	return slices.ContainsFunc(u.State, func(h model.Handover) bool { return h.Stage == stage })
-}
-
-func approved(h model.Handover) bool {
-	return h.Stage == model.HandoverPrepared || h.Stage == model.HandoverExiting
-}
-
-func shutsDown(h model.Handover) bool { return ExitStage(h) == model.HandoverExiting }
-func same(a, b model.Handover) bool   { return a.UID == b.UID && a.Ring == b.Ring && a.ID == b.ID }
-func wait(reason string) Step         { return Step{Action: Wait, Waits: reason} }
-func stuck(reason string) Step        { return Step{Action: Wait, Waits: reason, Stuck: true} }
+func wait(reason string) Step  { return Step{Action: Wait, Waits: reason} }
+func stuck(reason string) Step { return Step{Action: Wait, Waits: reason, Stuck: true} }
 
 func index(all []model.Handover, h model.Handover) int {
 	return slices.IndexFunc(all, func(other model.Handover) bool { return same(other, h) })

@@ -38,7 +38,9 @@ func Run(u *Unit, store func(before, after []model.Handover) error, act func(Ste
 // describes their progress.
 func Swap(all, before, after []model.Handover) ([]model.Handover, error) {
 	uid := slices.Concat(before, after)[0].UID
-	unchanged := func(a, b model.Handover) bool { return same(a, b) && a.Stage == b.Stage && a.Asked.Equal(b.Asked) }
+	unchanged := func(a, b model.Handover) bool {
+		return same(a, b) && a.Stage == b.Stage && a.Asked.Equal(b.Asked) && a.Upload.State == b.Upload.State
+	}
 	if !slices.EqualFunc(Of(all, uid), before, unchanged) {
 		return all, ErrConflict
 	}
@@ -73,6 +75,25 @@ func Plan(views []*model.Snapshot, ids []string, final bool) (out []model.Handov
 	return out
 }
 
+// PlanWatching is [Plan] for a restart by a caller that may not tell instances to upload. It follows the uploads of
+// those that do so by themselves at their shutdown. The judgement refuses the others.
+func PlanWatching(views []*model.Snapshot, ids []string, remedy string) (out []model.Handover) {
+	for _, h := range Plan(views, ids, false) {
+		if h.Flush || h.Upload.State == "" {
+			continue
+		}
+		h.Gap = 0
+		if h.Upload.Evidence == model.EvidenceShutdown {
+			h.Upload.Evidence = model.EvidenceExitCode
+			if !exitOf(h).Evidence.ExitCode {
+				h.Upload = model.WithoutEvidence("its exit code does not show a failed upload; " + remedy)
+			}
+		}
+		out = append(out, h)
+	}
+	return out
+}
+
 // inRing reports whether an instance is in a ring, or in any for "", unless it has a state.
 func inRing(v *model.Snapshot, key, id, unless string) bool {
 	for n := range v.Rings {
@@ -97,7 +118,9 @@ func (u *Unit) Observe(views []*model.Snapshot, grace *time.Duration) {
 		}
 	}
 	for _, h := range u.Plan {
-		u.Obstacle = cmp.Or(u.Obstacle, views[0].Obstacle(&h))
+		if obstacle := views[0].Obstacle(&h); obstacle != "" {
+			u.Obstacle, u.CannotPrepare = cmp.Or(u.Obstacle, obstacle), true
+		}
 	}
 	work, names := slices.Concat(u.State, u.Plan), []string{u.Name}
 	for _, h := range work {
@@ -111,7 +134,7 @@ func (u *Unit) Observe(views []*model.Snapshot, grace *time.Duration) {
 		u.Liveness = cmp.Or(u.Liveness, pod.Lifecycle.Liveness)
 		given := *cmp.Or(grace, &pod.Lifecycle.Grace)
 		needed := max(min(pod.Lifecycle.Grace, enoughGrace), pod.Lifecycle.Sleep+minGrace)
-		if given < needed && !slices.ContainsFunc(work, shutsDown) && views[0].DiskEndsWith(name, u.Want == Leave) {
+		if given < needed && !slices.ContainsFunc(work, onlyShutsDown) && views[0].DiskEndsWith(name, u.Want == Leave) {
 			u.Obstacle = fmt.Sprintf("a grace period of %s may cut off the upload of the recent data of %s; allow %s",
 				given, name, needed)
 		}
@@ -123,6 +146,10 @@ func (u *Unit) Costs() (out []string) {
 	for _, h := range slices.Concat(u.State, u.Plan) {
 		if gap := h.GapText(); gap != "" {
 			out = append(out, gap)
+		}
+		if h.Upload.Evidence == model.EvidenceNone {
+			out = append(out, fmt.Sprintf("the upload of %s cannot be confirmed (%s), so the next copy of its data stops "+
+				"only when you allow it", h.ID, h.Upload.Reason))
 		}
 		if shutsDown(h) && u.Liveness > 0 {
 			out = append(out, fmt.Sprintf("a liveness probe on /ready restarts %s if its upload takes more than %s; "+
@@ -136,13 +163,15 @@ func (u *Unit) Costs() (out []string) {
 // Cluster carries out the actions on instances. *client.Client implements it.
 type Cluster interface {
 	DrainHandover(context.Context, []*model.Snapshot, *model.Handover, []model.Handover) error
+	InspectHandover(context.Context, []*model.Snapshot, *model.Handover) (string, error)
+	ConfirmHandover(context.Context, *model.Handover) error
 	ExitHandover(context.Context, []*model.Snapshot, *model.Handover) (bool, error)
 	UndoHandover(context.Context, []*model.Snapshot, *model.Handover) (bool, error)
 	CleanHandover(context.Context, []*model.Snapshot, *model.Handover) (bool, error)
 }
 
-// Perform carries out any action except Hold, whose lease each caller keeps in its own way. The result describes the
-// error too.
+// Perform carries out any action except Hold and Halt, which each caller stores in its own way. The result describes
+// the error too.
 func Perform(ctx context.Context, c Cluster, views []*model.Snapshot, u *Unit, step Step) (r Result, err error) {
 	r = Result{Step: Step{Action: step.Action, Handover: step.Handover}}
 	switch h := &r.Handover; step.Action {
@@ -153,8 +182,16 @@ func Perform(ctx context.Context, c Cluster, views []*model.Snapshot, u *Unit, s
 		r.Done, err = c.UndoHandover(ctx, views, h)
 	case Clean:
 		r.Done, err = c.CleanHandover(ctx, views, h)
+	case Inspect:
+		r.Waits, err = c.InspectHandover(ctx, views, h)
+		r.Done, r.Stuck = r.Waits == "", r.Waits != ""
+	case Confirm:
+		err = c.ConfirmHandover(ctx, h)
+		r.Done = true
 	default:
-		r.Done, err = c.ExitHandover(ctx, views, step.Request(u.Now))
+		request := step.Request(u.Now)
+		r.Done, err = c.ExitHandover(ctx, views, request)
+		h.Upload, h.Until, r.Waits = request.Upload, request.Until, request.Waits
 		if err != nil {
 			r.Waits = "its upload is not certain: "
 		}
@@ -171,9 +208,12 @@ func Perform(ctx context.Context, c Cluster, views []*model.Snapshot, u *Unit, s
 // Request returns the handover for [Cluster].ExitHandover, which sends a request for a shutdown unless a recent one is
 // recorded. Only the step with the claim may send it.
 func (s Step) Request(now time.Time) *model.Handover {
-	s.Handover.Asked = now
+	s.Handover.Asked, s.Handover.Waits = now, ""
 	if s.Action == Shutdown {
 		s.Handover.Asked = time.Time{}
+	}
+	if s.Action == Prepare { // an instance that can do both shuts down only for the evidence
+		s.Handover.Upload = model.Upload{}
 	}
 	return &s.Handover
 }

@@ -28,14 +28,28 @@ const (
 	waitInMemory
 	// preparesLate tells an instance nothing before its turn.
 	preparesLate
+	// assumesSuccess takes an upload for done unless a poll has happened to see it fail.
+	assumesSuccess
+	// haltPreparesNothing tells no instance to upload while the caller has halted.
+	haltPreparesNothing
+	// trustsExitCode accepts the exit code 0 of a product that ignores a failed upload.
+	trustsExitCode
+	// ignoresIndex accepts a finished shutdown without waiting for the index.
+	ignoresIndex
+	// trustsLaggingStatus takes a pod for current because the status of its StatefulSet says so.
+	trustsLaggingStatus
 )
 
 func (f flaw) next(u Unit) (Unit, Step) {
 	u.Told = f == preparesLate
+	if f == assumesSuccess && u.Process >= Gone && len(u.State) > 0 {
+		u.State = slices.Clone(u.State)
+		u.State[0].Upload.State = model.UploadConfirmed
+	}
 	u, step := Next(u)
 	_, held := u.result(Hold, model.Handover{})
 	switch {
-	case step.Action != Prepare || u.turn().Action != Idle:
+	case step.Action != Prepare || (&decision{Unit: u, records: loadAll(u.State)}).turn().Action != Idle:
 	case f == countsOnWebhook && u.By == Caller && u.Want == Restart:
 		step = Step{Action: Stop}
 	case f == leasesFirst && !held:
@@ -63,7 +77,7 @@ func (w *world) events() (all []event) {
 		if !c.Active {
 			continue
 		}
-		name := [...]string{Stop: "stop", "drain", "undo", "prepare", "hold", "shutdown", "verify", "clean"}[c.step.Action]
+		name := actionNames[c.step.Action]
 		switch i := int(c.Pod); {
 		case c.Stores:
 			name = "store"
@@ -71,6 +85,9 @@ func (w *world) events() (all []event) {
 			add("stop past the webhook", i, true, fate(pastWebhook))
 		default:
 			add("lose "+name, i, true, fate(lost))
+			if c.step.Action == Inspect || c.step.Action == Confirm { // they change nothing
+				break
+			}
 			add("lose the response to "+name, i, true, fate(unanswered))
 			if c.step.Action != Shutdown { // HTTP clients do not repeat a POST, so only a second caller could
 				add("repeat "+name, i, true, fate(repeated))
@@ -93,7 +110,25 @@ func (w *world) events() (all []event) {
 			add(name, -1, Mode(mode) != Active, func(w *world) { w.mode = Mode(mode) })
 		}
 	}
+	for state, name := range []string{"works", "hangs", "refuses the index"} {
+		// A pass never asks the bucket, so a change in the middle of one adds nothing.
+		if bucketState(state) != w.bucket && idle && !w.way.owner {
+			add("the bucket "+name, -1, bucketState(state) != works, func(w *world) { w.bucket = bucketState(state) })
+		}
+	}
+	if w.halted && idle {
+		add("resume", -1, false, (*world).resume)
+	}
 	for i, p := range w.pods {
+		if idle && p.Phase == terminating {
+			add("kill during the upload", i, true, func(w *world) { w.end(i, true) })
+		}
+		if idle && p.ExitOf >= 0 && w.way.restart == model.EvidenceExitCode {
+			add("the history expires", i, true, func(w *world) { w.pods[i].ExitOf = -1 })
+		}
+		if idle && p.Lagging {
+			add("the status catches up", i, false, func(w *world) { w.pods[i].Lagging = false })
+		}
 		add("change replicas", i, true, func(w *world) { w.scale(i) })
 		if p.Phase != crashed && p.Phase < terminating {
 			add("crash", i, true, func(w *world) { w.crash(i) })
@@ -113,6 +148,9 @@ func (w *world) events() (all []event) {
 	}
 	return all
 }
+
+// resume is a user who has read the halt, and accepts what has happened.
+func (w *world) resume() { w.halted, w.destroyed = false, 0 }
 
 func (p pod) deletes() bool {
 	return p.Phase < terminating && (p.Unwanted || (p.Outdated && p.Rolling))
@@ -139,14 +177,16 @@ func (w *world) key() uint64 {
 				stage        model.HandoverStage
 				final        bool
 				asked, until int64
-			}{s.UID, s.Stage, s.Final, s.Asked.Unix(), s.Until.Unix()})
+				upload       model.UploadState
+				evidence     model.UploadEvidence
+			}{s.UID, s.Stage, s.Final, s.Asked.Unix(), s.Until.Unix(), s.Upload.State, s.Upload.Evidence})
 		}
 		maphash.WriteComparable(&h, len(all))
 	}
 	for _, p := range w.pods {
 		maphash.WriteComparable(&h, p)
 	}
-	maphash.WriteComparable(&h, w.mode)
+	maphash.WriteComparable(&h, [...]any{w.mode, w.bucket, w.halted, w.destroyed})
 	add(w.stored)
 	for k := range w.passes {
 		c, u := &w.passes[k], &w.passes[k].unit
@@ -154,9 +194,9 @@ func (w *world) key() uint64 {
 			continue
 		}
 		maphash.WriteComparable(&h, [...]int{int(u.Mode), int(u.Want), int(u.By), int(u.Process), len(u.Behind),
-			len(u.Writable), len(u.Plan), int(c.step.Action)})
+			len(u.Obstacle), len(u.Writable), len(u.Plan), int(c.step.Action)})
 		for _, r := range u.results {
-			maphash.WriteComparable(&h, [...]any{r.Action, r.Done, r.Handover.Stage})
+			maphash.WriteComparable(&h, [...]any{r.Action, r.Done, r.Handover.Stage, r.Handover.Upload.State})
 		}
 		add(c.stored)
 		add(u.State)
@@ -183,22 +223,26 @@ func (w *world) unfinished() string {
 	return ""
 }
 
-// settle lets everything happen in turn without further faults, and returns what goes wrong or does not end. ending has
+// settle lets everything happen in turn without further faults, and returns what goes wrong or does not end. A user
+// does what the messages say: repair the bucket, resume, and restart a process that has given up its upload. ending has
 // the states that are known to end.
 func (w *world) settle(ending map[uint64]bool) string {
 	w = w.clone()
-	w.mode = Active
-	complete := func() {
-		for k := range w.passes {
-			for w.passes[k].Active && w.wrong == "" {
-				w.advance(&w.passes[k], delivered)
-			}
-		}
-	}
+	w.mode, w.bucket = Active, works
+	complete := w.complete
 	var path []uint64
 	for complete(); w.wrong == "" && w.unfinished() != "" && !ending[w.key()]; w.tick() {
 		if path = append(path, w.key()); len(path) > 20*len(w.pods) {
 			return w.unfinished()
+		}
+		if w.halted {
+			w.resume()
+		}
+		for i, p := range w.pods {
+			w.pods[i].Lagging = false
+			if p.Phase == uploaded && p.Copies && w.way.triesOnce {
+				w.crash(i)
+			}
 		}
 		for range 2 {
 			for _, subject := range w.subjects() {
@@ -261,13 +305,14 @@ func explore(start *world) (states int, wrong string) {
 	return len(faultsLeft), ""
 }
 
-// newWorld has a pod for each letter, in three zones in turn: o is outdated with OnDelete, r in a rolling update, s is
-// scaled down, x too but refuses its upload, and a dot stays.
+// newWorld has a pod for each letter, in three zones in turn: o is outdated with OnDelete, r in a rolling update, l too
+// but its status lags, s is scaled down, x too but refuses its upload, and a dot stays.
 func newWorld(way *way, pods string, faults int) *world {
 	w := &world{way: way, faults: faults}
 	for _, c := range pods {
-		w.pods = append(w.pods, pod{Outdated: c == 'o' || c == 'r', Rolling: c == 'r', Unwanted: c == 's' || c == 'x',
-			Refuses: c == 'x', Touched: c != '.', Copies: !way.owner})
+		w.pods = append(w.pods, pod{Outdated: strings.ContainsRune("orl", c), Rolling: c == 'r' || c == 'l',
+			Lagging: c == 'l', Unwanted: c == 's' || c == 'x', Refuses: c == 'x', Touched: c != '.', Copies: !way.owner,
+			ExitOf: -1})
 	}
 	return w
 }
@@ -277,7 +322,10 @@ var moreFaults = flag.Int("faults", 0, "further faults in each history of a smal
 func TestEveryInterruptionOfSmallClusters(t *testing.T) {
 	testsize.NotShort(t)
 	for n, way := range ways {
-		for pods, faults := range map[string]int{"o": 1, "s": 1, "or": 0, "ss": 0, "xr": 0} {
+		for pods, faults := range map[string]int{"o": 1, "s": 1, "l": 1, "or": 0, "ss": 0, "xr": 0} {
+			if (pods == "l" || way.leave == model.EvidenceNone) && !testsize.Long() {
+				continue
+			}
 			more := *moreFaults
 			if testsize.Long() && n == 0 && len(pods) > 1 { // each further fault takes about twenty times as long
 				more++
@@ -296,7 +344,7 @@ func TestRandomInterruptionsOfLargerClusters(t *testing.T) {
 	for seed := range testsize.Of(1000) {
 		random, pods := rand.New(rand.NewPCG(uint64(seed), 0)), make([]byte, 3+seed%7)
 		for i := range pods {
-			pods[i] = "oorss."[random.IntN(6)]
+			pods[i] = "oorlss."[random.IntN(7)]
 		}
 		w, past := newWorld(&ways[seed%len(ways)], string(pods), 20), (*history)(nil)
 		for range 400 {
@@ -313,14 +361,24 @@ func TestRandomInterruptionsOfLargerClusters(t *testing.T) {
 }
 
 func TestSimulationFindsFlaws(t *testing.T) {
-	for flaw, c := range map[flaw]struct{ pods, want string }{
-		countsOnWebhook:  {"oo", "destroys its copies"},
-		notRunningIsGone: {"ss", "destroys its copies"},
-		leasesFirst:      {"xr", "pod 1 does not serve in the new revision"},
-		waitInMemory:     {"oo", "while queries lack the copies"},
-		preparesLate:     {"ss", "whose stop was foreseeable"},
+	const (
+		blind       = "Loki without counters"
+		secondCopy  = "although an upload in another zone has failed"
+		unprotected = "whose stop was foreseeable"
+	)
+	for flaw, c := range map[flaw]struct{ way, pods, want string }{
+		countsOnWebhook:     {blind, "oo", "destroys its copies"},
+		notRunningIsGone:    {blind, "ss", "destroys its copies"},
+		leasesFirst:         {blind, "xr", "pod 1 does not serve in the new revision"},
+		waitInMemory:        {blind, "oo", "while queries lack the copies"},
+		preparesLate:        {blind, "ss", unprotected},
+		assumesSuccess:      {"tempod", "oo", secondCopy},
+		haltPreparesNothing: {blind, "or", unprotected},
+		trustsExitCode:      {"Loki", "oo", secondCopy},
+		ignoresIndex:        {"Loki", "oo", "the stop of pod 0 destroys its copies"},
+		trustsLaggingStatus: {"Loki", "l", "although it is paused"},
 	} {
-		w := newWorld(&ways[0], c.pods, 1)
+		w := newWorld(wayNamed(c.way), c.pods, 1)
 		w.flaw = flaw
 		if _, got := explore(w); !strings.Contains(got, c.want) {
 			t.Errorf("flaw %d: got %q, want %q", flaw, got, c.want)

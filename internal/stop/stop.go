@@ -1,5 +1,5 @@
 // Package stop is the one procedure by which the guard, ringctl rollout and ringctl drain stop an instance: drain,
-// prepare the upload, judge and lease, stop, wait until queries find the data, clean up.
+// prepare the upload, judge and lease, stop, confirm the upload, wait until queries find the data, clean up.
 //
 // [Next] is a pure function from the stored state and an observation to the next state and one action. [Run] repeats it
 // for one pass with a caller's store and actions, and [Forecast] runs it forward in time. These rules hold wherever a
@@ -12,8 +12,10 @@
 //     nothing if all callers vanish and Kubernetes deletes it. No lease is taken before that has succeeded, so a
 //     lasting error holds up no other stop.
 //  4. A process that does not run may still have data on its disk, and is not gone.
-//  5. Off does nothing. Paused starts no drain and no stop, but keeps rule 3 and finishes an exit, which cannot be
-//     undone.
+//  5. Off does nothing. A pause or a halt starts no drain and no stop, but keeps rule 3 and finishes an exit, which
+//     cannot be undone.
+//  6. An upload counts only if it was seen to succeed. Where the product can show that before the signal, the pod keeps
+//     its disk until then. Otherwise the next copy waits for the exit code, or for a user; see settleUpload.
 package stop
 
 import (
@@ -39,6 +41,20 @@ const (
 	Paused
 	Off
 )
+
+// Deletion describes a request to delete a pod that its StatefulSet still wants.
+type Deletion struct {
+	// ByController is true if Kubernetes or an operator has sent it, and not a person.
+	ByController bool
+	// Outdated is true if the status of the StatefulSet names another revision than the pod has. Lagging is true if that
+	// status describes an earlier spec.
+	Outdated, Lagging bool
+}
+
+// Rolls reports whether the deletion belongs to a rolling update, which a pause holds. The controller deletes the first
+// pod before it writes the new revision to the status, so a pod that looks current is known to be so only if the
+// status is current too.
+func (d Deletion) Rolls() bool { return d.ByController && (d.Outdated || d.Lagging) }
 
 // Want is the wanted future of a process.
 type Want uint8
@@ -95,8 +111,12 @@ type Unit struct {
 	Process Process
 	// Writable are its instances whose ring shows no sign of a shutdown.
 	Writable []string
-	// Obstacle is a precondition that is not met, with its remedy. Behind describes the stops that come first.
+	// Obstacle is a precondition that is not met, or a halt, with its remedy. Behind describes the stops that come first.
 	Obstacle, Behind string
+	// CannotPrepare is true if the obstacle is that its instances cannot be told to upload.
+	CannotPrepare bool
+	// Bookmark is the present place in the history of its pod.
+	Bookmark model.PodBookmark
 	// Told is true if the caller has prepared its upload a moment ago. That spares requests, but no stop rests on it.
 	Told bool
 	// Liveness is that of its [model.PodLifecycle].
@@ -120,11 +140,17 @@ const (
 	Undo
 	// Prepare makes an instance upload its data at its shutdown.
 	Prepare
-	// Hold takes a lease, and keeps it if the judgement allows the stop.
+	// Inspect reads what an instance shows about its upload before its stop.
+	Inspect
+	// Hold takes a lease, and keeps it if the judgement allows the stop, and if no halt has come up since the observation.
 	Hold
 	// Shutdown makes an instance leave its ring and upload its data now. Verify checks that the upload is complete.
 	Shutdown
 	Verify
+	// Confirm reads the exit code of a process that has gone. It confirms the upload, or takes its evidence away.
+	Confirm
+	// Halt stores that an upload is not confirmed. The caller then stops no further copy until a user allows it.
+	Halt
 	// Clean removes what an instance has left in the rings.
 	Clean
 )
@@ -138,7 +164,7 @@ type Step struct {
 	Stuck bool
 }
 
-// Result is a step that was carried out. Drain and Undo record their progress in its handover.
+// Result is a step that was carried out. The actions record their progress in its handover.
 type Result struct {
 	Step
 	// Done is true if the action has reached its aim. Otherwise Waits may have the reason, and Stuck marks an error.

@@ -32,14 +32,19 @@ func processOf(r *cluster.Views, h *model.Handover) *model.Process {
 }
 
 // Exit makes an instance upload its data, now or at its shutdown, and reports whether its process may get the signal.
-// It can be repeated, and derives its progress from the process alone, so it also starts again after a crash of that.
+// It can be repeated, and derives its progress from the process and from h.Upload, which it updates.
 func Exit(ctx context.Context, n *transport.Network, r *cluster.Views, h *model.Handover) (ready bool, err error) {
 	p, exit := processOf(r, h), ExitOf(h)
+	shutsDown := stop.ExitStage(*h) == model.HandoverExiting
 	switch {
-	case !h.Flush:
+	case !h.Flush && !shutsDown:
 		return true, nil
 	case p == nil:
 		return false, silent(h.ID)
+	case shutsDown && r.InAnyView(h.Ring, h.ID, func(i *model.Instance) bool { return i.State != "LEAVING" }):
+		return false, shutDown(ctx, n, r, p, h)
+	case shutsDown:
+		return verify(ctx, n, r, p, h)
 	case product.Named(h.Product).Native:
 		report, err := n.CallNode(ctx, p.Node, ringapi.NodeRequest{Flush: true})
 		switch {
@@ -49,17 +54,36 @@ func Exit(ctx context.Context, n *transport.Network, r *cluster.Views, h *model.
 		case !report.FlushRequested && !h.Final:
 			return false, model.Fail(model.CodeRefused, "flush "+h.ID, "drain it instead", "its version cannot flush on request")
 		}
-		return true, nil
 	case exit.Prepare != "":
 		err := call(ctx, n, p, h.ID, exit.Prepare)
 		return err == nil, err
-	case exit.Shutdown == "":
-		return true, nil
-	case r.InAnyView(h.Ring, h.ID, func(i *model.Instance) bool { return i.State != "LEAVING" }):
-		return false, shutDown(ctx, n, r, p, h)
 	}
+	return true, nil
+}
+
+// verify reports whether a process that was told to shut down has finished, and has shown all that it can show about
+// its upload.
+func verify(ctx context.Context, n *transport.Network, r *cluster.Views, p *model.Process,
+	h *model.Handover) (ready bool, err error) {
+	exit := ExitOf(h)
 	_, text, err := send(ctx, n, http.MethodGet, p.URL+"/ready")
-	return slices.ContainsFunc(exit.Finished, func(state string) bool { return strings.Contains(text, state) }), err
+	if !slices.ContainsFunc(exit.Finished, func(state string) bool { return strings.Contains(text, state) }) {
+		return false, err
+	}
+	awaited := func() bool {
+		return h.Upload.State == model.UploadPending && h.Upload.Evidence == model.EvidenceShutdown
+	}
+	if awaited() {
+		if err := followUpload(ctx, n, r, h); err != nil || awaited() {
+			return false, err
+		}
+	}
+	if h.Final && exit.Cancel != "" && h.Upload.State == model.UploadConfirmed {
+		// The process removes the mark of its preparation only if it ends by itself. On a volume, the mark would make a
+		// later pod leave its ring at its first restart. That costs no data, so a failure here holds nothing up.
+		_ = call(ctx, n, p, h.ID, exit.Cancel)
+	}
+	return true, nil
 }
 
 // shutDown sends the request for a shutdown, unless an earlier one may be under way.
@@ -92,7 +116,8 @@ func (run *Run) Leave(ctx context.Context, r *cluster.Views, h *model.Handover,
 		s.Steps = slices.DeleteFunc(slices.Clone(run.status.Steps), func(step Step) bool { return step.Stage == StageExit })
 	}
 	u := stop.Unit{Now: r.Now, State: []model.Handover{*h}, Want: stop.Leave, Told: run.told}
-	if u.Observe(r.All, nil); u.Process == stop.Down && run.status == nil && ExitOf(h).Shutdown != "" {
+	u.Observe(r.All, nil)
+	if u.Process == stop.Down && run.status == nil && stop.ExitStage(*h) == model.HandoverExiting {
 		h.Asked = r.Now
 		u.State[0] = stop.NeedsRestart(*h) // an earlier run has shut it down
 	}
@@ -110,8 +135,11 @@ func (run *Run) Leave(ctx context.Context, r *cluster.Views, h *model.Handover,
 		case step.Action == stop.Hold:
 			run.judgeStop(s, r, model.StopRequest{IDs: []string{s.ID}, Uploads: true})
 			result.Done, result.Waits, refused = s.CanStop, s.Next, !s.CanStop
+		case step.Action == stop.Inspect:
+			result.Waits, err = Inspect(ctx, run.Cluster.Net, r, h)
+			result.Done = err == nil && result.Waits == ""
 		default:
-			result.Done, err = run.tell(ctx, r, step)
+			result, err = run.tell(ctx, r, step)
 		}
 		return result
 	})
@@ -120,28 +148,46 @@ func (run *Run) Leave(ctx context.Context, r *cluster.Views, h *model.Handover,
 	switch {
 	case err == nil && u.Obstacle != "":
 		err = model.Fail(model.CodeRefused, "drain "+h.ID, "", "%s", u.Obstacle)
+	case s.CanStop && h.Upload.State == model.UploadPending:
+		s.stage(StageExit, "", "it uploads its data at its shutdown")
+		s.Next = strings.TrimSuffix(h.ID+" can stop now, but "+whatToCheck(h.Upload)+"; "+h.GapText(), "; ")
 	case s.CanStop:
 		s.stage(StageExit, "", "its shutdown leaves no data behind")
 		s.Next = strings.TrimSuffix(h.ID+" can stop now; "+h.GapText(), "; ")
 	case u.Absent():
 		s.stage(StageExit, step.Waits, "")
+		s.Until = h.Until
 	default:
 		s.Next = step.Waits
 	}
 	return s, err
 }
 
-// tell carries out an action of the exit, and reports the first request.
-func (run *Run) tell(ctx context.Context, r *cluster.Views, step stop.Step) (ready bool, err error) {
+// whatToCheck tells a user who stops a process how to confirm its upload.
+func whatToCheck(upload model.Upload) string {
+	if upload.Evidence == model.EvidenceExitCode {
+		return "keep its disk and stop no other replica until it has exited with 0"
+	}
+	return "its upload cannot be confirmed (" + upload.Reason + "); keep its disk and stop no other replica until " +
+		"you have checked its log"
+}
+
+// tell carries out an action of the exit, and reports each kind of request once.
+func (run *Run) tell(ctx context.Context, r *cluster.Views, step stop.Step) (stop.Result, error) {
 	h := step.Request(r.Now)
-	ready, err = Exit(ctx, run.Cluster.Net, r, h)
-	request := cmp.Or(ExitOf(h).Prepare, ExitOf(h).Shutdown)
-	if err == nil && request != "" && !run.told && step.Action != stop.Verify {
-		run.told = true
+	ready, err := Exit(ctx, run.Cluster.Net, r, h)
+	result := stop.Result{Step: step, Done: ready}
+	result.Handover.Upload, result.Handover.Until, result.Waits = h.Upload, h.Until, h.Waits
+	request, reported := ExitOf(h).Prepare, &run.told
+	if step.Action == stop.Shutdown {
+		request, reported = ExitOf(h).Shutdown, &run.shutDown
+	}
+	if err == nil && request != "" && !*reported && step.Action != stop.Verify {
+		*reported = true
 		run.made(Change{ID: h.ID, Before: "serving", After: "told to leave (" + request + ")", Written: r.Now,
 			Sent: []string{h.ID}, Total: 1})
 	}
-	return ready, err
+	return result, err
 }
 
 func silent(id string) error {

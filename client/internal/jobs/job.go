@@ -107,7 +107,9 @@ type Run struct {
 	leaseID string
 	status  *Status // of the last poll
 	changes int
-	told    bool // the instance of a drain was told to leave
+	// told is true once the instance of a drain was told to upload at its shutdown, and shutDown once it was told to
+	// shut down now.
+	told, shutDown bool
 }
 
 // Finish runs the job until it is done, and returns the last status with its views. It retries while the cluster

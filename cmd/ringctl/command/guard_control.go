@@ -97,6 +97,9 @@ func guardPlanDocument(p *guard.Plan) *render.Document {
 		if turn.Drain > 0 {
 			waits = []string{turn.Drain.String() + " until queries read its data from blocks", turn.Waits}
 		}
+		if turn.Upload > 0 {
+			waits = append(waits, turn.Upload.String()+" before its stop, until its index is in the bucket")
+		}
 		if turn.Gap > 0 {
 			waits = append(waits, turn.Gap.String()+" after its stop, until queries find its upload")
 		}
@@ -120,7 +123,9 @@ delete.`,
 	}, {
 		Use:   "resume",
 		Short: "Resume rollouts and scale-downs",
-		Long:  "End a pause. The guard continues where it stood, within half a minute.",
+		Long: `End a pause, or a halt after an upload that was not confirmed. The guard continues where it stood, within
+half a minute. After a halt, check first that the bucket accepts uploads: the other replicas may have the last copies of
+some recent data.`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return f.pauseGuard(c.Context(), "", "the guard goes on; ringctl status shows its progress")
 		},
@@ -163,7 +168,8 @@ func (f *factory) checkGuardRemoval(ctx context.Context) error {
 		return model.Fail(model.CodeNoView, "", "", "%w", err)
 	case reason != "":
 		return model.Fail(model.CodeNo, "", "wait for the end or take the change back, and uninstall again; "+
-			"helm uninstall --no-hooks removes it anyway", "the guard is still needed: %s", reason)
+			"helm uninstall --no-hooks removes it anyway, and ingesters without a persistent volume can then lose the "+
+			"recent data that they have not uploaded", "the guard is still needed: %s", reason)
 	}
 	f.out.message("the guard can be uninstalled")
 	return nil

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
+	"slices"
 	"strings"
 	"time"
 
@@ -30,6 +31,7 @@ type rolloutOptions struct {
 	stableFor, max    time.Duration
 	lease             client.LeaseRequest
 	strict, fromStart bool
+	accepted          []string
 }
 
 func newRolloutCommand(f *factory) *cobra.Command {
@@ -45,8 +47,9 @@ batch, ringctl
      RINGCTL_MEMBERS; the command should return when the restart is complete (as kubectl rollout status does);
   3. waits until every instance of the batch is ACTIVE, healthy and ready in every view, for --stable-for, and releases the lease.
 
-On Kubernetes, an instance that would return without its disk first uploads its recent data, and the next batch waits
-until queries find that.
+On Kubernetes, an instance that would return without its disk first uploads its recent data. The next batch waits until
+that upload is confirmed, and until queries find it. If an upload fails or cannot be confirmed, the rollout halts with
+exit code 5. Check the bucket, and repeat the command with --accept-unconfirmed and the name of that batch.
 
 After Ctrl-C or a crash, the same command continues where it stood, for an hour. After a failure, it starts over.
 
@@ -70,9 +73,11 @@ far a running or paused rollout is; the exit code is 1 if the first one cannot s
 	flags.DurationVar(&o.max, "max", 15*time.Minute, "how long a batch can take to become healthy")
 	flags.StringVar(&o.lease.Reason, "reason", "", "reason for the leases, which other callers see")
 	flags.BoolVar(&o.fromStart, "from-start", false, "also restart the batches that an interrupted run has finished")
+	flags.StringSliceVar(&o.accepted, "accept-unconfirmed", nil,
+		"go on after these `batches` although their upload is not confirmed; data can be lost if the next one fails too")
 	addStrictFlag(c, &o.strict)
 	addHolderFlag(c, &o.lease.Holder)
-	return withRules(c, requires("from-start", "run"),
+	return withRules(c, requires("from-start accept-unconfirmed", "run"),
 		warn(requires("stable-for max reason holder", "run")), warn(unused("kafka-config")))
 }
 
@@ -93,8 +98,17 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 	if len(steps) == 0 {
 		return &model.Error{Code: model.CodeNotFound, Op: "rollout " + name, Err: errors.New("the ring has no instances")}
 	}
+	if err := checkBatchNames(steps, o.accepted); err != nil {
+		return err
+	}
 	for _, limit := range ring.StopLimits() {
 		o.out.message("warning: %s", limit)
+	}
+	for _, h := range s.PlanHandovers(steps[0].Members[0], false) {
+		if h.Upload.Evidence == model.EvidenceNone {
+			o.out.message("warning: uploads cannot be confirmed (%s), so the rollout halts after each batch that "+
+				"--accept-unconfirmed does not name", h.Upload.Reason)
+		}
 	}
 	if o.command == "" {
 		if state := rollout.Describe(o.stored(ctx, ring.Key), steps); state != "" {
@@ -114,7 +128,7 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 	}
 	o.lease.Reason = cmp.Or(o.lease.Reason, "rollout of "+name)
 	r := rollout.Rollout{Client: cl, Key: fmt.Sprintf("%x", sha256.Sum256([]byte(o.command))), FromStart: o.fromStart,
-		Lease: o.lease, Strict: o.strict, Max: o.max, Restart: o.restart, Say: o.out.message,
+		Lease: o.lease, Strict: o.strict, Max: o.max, Restart: o.restart, Say: o.out.message, Accepted: o.accepted,
 		Store:     o.store(ctx, cl.Config(), ring.Key),
 		Judged:    func(result *model.StopResult) { o.out.notes(document.FactLines(result.Facts)...) },
 		AwaitTurn: func(ctx context.Context, req model.StopRequest) error { return o.waitFor(ctx, converged, canStop(req)) },
@@ -129,6 +143,19 @@ func (o *rolloutOptions) run(ctx context.Context, name string) error {
 		o.out.message("paused; to continue, repeat the command within an hour")
 	}
 	return errors.Join(err, o.out.print(rolloutDocument(steps)))
+}
+
+func checkBatchNames(steps []rolloutStep, names []string) error {
+	var known []string
+	for _, step := range steps {
+		known = append(known, step.Name)
+	}
+	for _, name := range names {
+		if !slices.Contains(known, name) {
+			return model.NotFound("batch", name, known)
+		}
+	}
+	return nil
 }
 
 // store returns the first place for the progress that can be written: the namespace, this machine, or none.

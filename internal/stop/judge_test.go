@@ -1,0 +1,77 @@
+package stop
+
+import (
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/engine/ring"
+)
+
+// entry is what the ring and the leases show about one pod.
+type entry struct {
+	Phase                      phase
+	ReadOnly, Removed, Counted bool
+}
+
+// question is the input of one judgement. Equal ones recur in millions of states, so judgements remembers them.
+type question struct {
+	entries [maxPods]entry
+	pods    int
+	subject int
+}
+
+var judgements = map[question]string{}
+
+// judge returns the first reason of [model.CanStop] against the stop of a pass's pod; "" if there is none. It sees only
+// the ring, the leases, and the handovers that the pass has observed.
+func (w *world) judge(c *pass) string {
+	q := question{pods: len(w.pods), subject: int(c.Pod)}
+	for k, p := range w.pods {
+		q.entries[k] = entry{Phase: p.Phase, ReadOnly: p.ReadOnly, Removed: p.Phase == absent && p.Unwanted && !p.Entry,
+			Counted: p.Lease > 0 || c.Absent&(1<<k) != 0}
+	}
+	if _, known := judgements[q]; !known {
+		judgements[q] = q.judge()
+	}
+	return judgements[q]
+}
+
+// judge builds a ring of ingesters with replication factor 3 and three zones. Each zone has one more instance, which
+// always serves, so that a scale-down leaves enough of them.
+func (q question) judge() string {
+	desc, req := ring.NewDesc(), model.StopRequest{IDs: []string{strconv.Itoa(q.subject)}, Uploads: true, NoBatch: true}
+	for k := range q.pods + 3 {
+		id, e := strconv.Itoa(k), entry{}
+		if k < q.pods {
+			e = q.entries[k]
+		}
+		i := ring.Instance{ID: id, Addr: "10.0.0." + id + ":9095", Zone: fmt.Sprint("zone-", zone(k)), State: ring.Active,
+			Timestamp: epoch.Unix(), RegisteredTimestamp: epoch.Add(-time.Hour).Unix(), ReadOnly: e.ReadOnly,
+			Tokens: []uint32{uint32(k+1) << 27, uint32(31-k)<<27 + 1}}
+		switch {
+		case e.Removed, e.Phase == uploaded:
+			i.State, i.Tokens = ring.Left, nil
+		case e.Phase == uploading, e.Phase == terminating:
+			i.State = ring.Leaving
+		case e.Phase != running:
+			i.Timestamp = epoch.Add(-time.Hour).Unix()
+		}
+		desc.Instances[id] = i
+		if e.Counted {
+			req.Leases = append(req.Leases, model.Lease{ID: id, Holder: "guard", Instances: []string{id}})
+		}
+	}
+	pair := gossip.Pair{Key: "collectors/ring", Codec: ring.Codec, Value: ring.EncodeValue(desc)}
+	view := model.Build(&gossip.View{From: "node", At: epoch, Pairs: []gossip.Pair{pair}},
+		model.Options{Product: "tempod", ReplicationFactor: 3, ZoneAware: new(true), HeartbeatTimeout: time.Minute})
+	switch result, err := model.CanStop([]*model.Snapshot{view}, req); {
+	case err != nil:
+		return err.Error()
+	case !result.OK:
+		return result.Reasons[0].String()
+	}
+	return ""
+}
