@@ -74,6 +74,7 @@ block_builder.instance_id block_builder.assigned_partitions block_builder.partit
 block_builder.consume_cycle_duration multitenancy_enabled`
 	ringSettings = `heartbeat_timeout replication_factor single_copy_alone zone_awareness_enabled excluded_zones
 instance_id instance_addr instance_port instance_availability_zone
+min_partition_owners_count min_partition_owners_duration delete_inactive_partition_after
 kvstore.prefix kvstore.store kvstore.multi.primary kvstore.consul.host kvstore.etcd.endpoints`
 )
 
