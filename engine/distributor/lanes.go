@@ -3,6 +3,8 @@ package distributor
 import (
 	"sync"
 	"time"
+
+	"github.com/ringctl/ringctl/engine/query"
 )
 
 // Applications without a collector often export a span or two at a time, and a call to a replica costs more than
@@ -27,7 +29,8 @@ const (
 type laneKey struct {
 	path                  Path
 	replica, addr, tenant string
-	period                int64 // of their receipt, see [peer.DigestPeriod]
+	period                int64           // of their receipt, see [peer.DigestPeriod]
+	settings              query.Placement // a call names one placement
 }
 
 // bundle holds the pushes of one call.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/tenant"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -17,7 +18,8 @@ import (
 type placement struct {
 	received time.Time // the same for all replicas
 	path     Path
-	ring     string // for errors
+	ring     string           // for errors
+	settings *query.Placement // of the replicated path; replicas compare them with their own
 	ids      []trace.ID
 	tokens   []uint32
 	traces   []replicaSet // one per distinct trace of the batch
@@ -59,6 +61,9 @@ func (d *Distributor) placeInRing(p *placement, tenantID string, shardSize int) 
 	r := d.deps.Ingesters.Ring()
 	if r == nil {
 		return fmt.Errorf("ring ingester: %w", errNoRing)
+	}
+	p.settings = &query.Placement{
+		Factor: r.PublishedFactor(), ZoneAware: r.Config().ZoneAwareness, ShardSize: shardSize, Receives: true,
 	}
 	if shardSize > 0 {
 		r = r.ShuffleShard(tenantID, shardSize)

@@ -45,7 +45,11 @@ func (d *Distributor) startPush(
 		return d.push(ctx, p, to, tenantID, otlp)
 	}
 	period := p.received.UnixNano() / int64(peer.DigestPeriod)
-	d.lanes.push(laneKey{p.path, to.ID, to.Addr, tenantID, period}, otlp, call, done)
+	key := laneKey{path: p.path, replica: to.ID, addr: to.Addr, tenant: tenantID, period: period}
+	if p.settings != nil {
+		key.settings = *p.settings
+	}
+	d.lanes.push(key, otlp, call, done)
 }
 
 // localTimeout keeps calls from piling up behind a stuck disk after their senders have left. It is longer than

@@ -154,7 +154,10 @@ func (c *Client) Push(ctx context.Context, addr string, role Role, tenantID stri
 	if err != nil {
 		return err
 	}
-	_, err = peerpb.NewReplicaClient(cc).Push(ctx, &peerpb.PushRequest{Version: protocolVersion, Role: role, Tenant: tenantID, Otlp: otlp, Received: received.UnixNano()})
+	_, err = peerpb.NewReplicaClient(cc).Push(ctx, &peerpb.PushRequest{
+		Version: protocolVersion, Role: role, Tenant: tenantID, Otlp: otlp, Received: received.UnixNano(),
+		Placement: encodePlacement(PlacementOf(ctx)),
+	})
 	return err
 }
 

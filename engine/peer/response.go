@@ -30,6 +30,7 @@ func encodeResponse(r *query.Response, mem *budget.Budget) (*peerpb.QueryRespons
 	out := &peerpb.QueryResponse{Incomplete: validText(r.Incomplete), Missing: validTexts(r.Missing)}
 	out.IncompleteCode, out.Gaps = uint32(r.IncompleteCode), encodeGaps(r.Missing, r.Lacks)
 	out.Split, out.Holds, out.OwnBlocks = encodeSplitReport(r.Split), r.Holds, r.OwnBlocks
+	out.FewestCopies = uint32(r.FewestCopies)
 	var m proto.Message
 	switch {
 	case r.Search != nil:
@@ -63,7 +64,7 @@ func decodeResponse(ctx context.Context, q *query.Request, r *peerpb.QueryRespon
 	}
 	out.Missing, out.Lacks = r.GetMissing(), decodeGaps(r.GetMissing(), r.GetGaps())
 	out.Incomplete, out.IncompleteCode = r.GetIncomplete(), gap.Code(r.GetIncompleteCode())
-	out.Holds, out.OwnBlocks = r.GetHolds(), r.GetOwnBlocks()
+	out.Holds, out.OwnBlocks, out.FewestCopies = r.GetHolds(), r.GetOwnBlocks(), int(r.GetFewestCopies())
 	out.Split, err = decodeSplitReport(r.GetSplit())
 	if err != nil {
 		return nil, err

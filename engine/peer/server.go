@@ -96,6 +96,7 @@ func (s replicaServer) Push(ctx context.Context, r *peerpb.PushRequest) (*peerpb
 	if err != nil {
 		return nil, err
 	}
+	ctx = PlacedBy(ctx, decodePlacement(r.GetPlacement()))
 	return &peerpb.PushResponse{}, replica.Push(ctx, r.GetTenant(), r.GetOtlp(), time.Unix(0, r.GetReceived()))
 }
 

@@ -32,6 +32,10 @@ type Plan struct {
 	IfHeld []gap.Gap
 	// Settling says that replicas are starting or stopping, so a gap may close in a moment.
 	Settling bool
+	// coveredIfHeld is Covered for a write path that the tenant does not use, see IfHeld. It may be nil.
+	coveredIfHeld func(Excluded) bool
+	// absent are the ingesters that a request to all replicas leaves out.
+	absent []string
 }
 
 // addUnreachable records spans of which no owner responds.
@@ -62,12 +66,16 @@ type Replica struct {
 	// Confirm requires that the replica has every span.
 	Confirm bool
 	View    uint64 // see [query.Request]
+	// Placement has the settings by which the replica was chosen.
+	Placement *query.Placement
 	// ViewTime is set for queries of whole traces, for which all must agree on when partitions last changed.
 	ViewTime int64
 	// Split is set if the replica may share traces with other partitions. Moved says that this is likely, because
 	// tokens have moved lately.
 	Split *query.Split
 	Moved bool
+	// share has the tokens for which the replica answers if traces are joined across write paths.
+	share []dedup.TokenRange
 }
 
 // ReplicaKey identifies a replica: a process may run one of each role.
@@ -112,6 +120,9 @@ type Exclusion struct {
 
 // Rings plans queries by the rings. It implements [Planner].
 type Rings struct {
+	// Place returns the placement of a tenant. If it is set, it replaces the next five functions, which cannot be read
+	// in one step.
+	Place      func(tenantID string) Placement
 	Ingesters  func(tenantID string) *ring.Ring // that a tenant uses; all for ""
 	LiveStores func() *ring.Ring
 	Partitions func() *partition.Ring
@@ -122,6 +133,7 @@ type Rings struct {
 	// Sources returns the recent spans of a replica in this process; ok is false if there is none.
 	Sources func(role peer.Role, q *query.Request) (sources []columnar.Source, ok bool)
 	Addr    string // of this process in the rings
+	ID      string // of this process, for messages
 	Zone    string // of this process; its replicas are preferred
 	// Lookback bounds the age of spans of an INACTIVE partition that are in no block.
 	Lookback time.Duration
@@ -132,11 +144,14 @@ type Rings struct {
 // partition, other requests to all healthy replicas.
 func (r *Rings) Plan(q *query.Request, excluded Excluded) Plan {
 	var p Plan
-	now := r.Now()
-	ingesters := r.planIngesters(&p, q, excluded, now)
-	liveStores := r.planLiveStores(&p, q, excluded, now)
+	now, one := r.Now(), &placed{r, r.place(q.Tenant)}
+	ingesters := one.planIngesters(&p, q, excluded, now)
+	liveStores := one.planLiveStores(&p, q, excluded, now)
+	if !one.needs(peer.RoleLiveStore) {
+		p.coveredIfHeld, liveStores = liveStores, alwaysCovered
+	}
 	p.Covered = func(x Excluded) bool { return ingesters(x) && liveStores(x) }
-	p.Settling = settling(r.Ingesters(""), now) || settling(r.LiveStores(), now)
+	p.Settling = settling(one.at.Ingesters, now) || settling(one.at.LiveStores, now)
 	return p
 }
 
@@ -153,13 +168,14 @@ func settling(r *ring.Ring, now time.Time) bool {
 
 func alwaysCovered(Excluded) bool { return true }
 
-func (r *Rings) planIngesters(p *Plan, q *query.Request, excluded Excluded, now time.Time) (covered func(Excluded) bool) {
-	all := r.Ingesters("")
+func (r *placed) planIngesters(p *Plan, q *query.Request, excluded Excluded, now time.Time) (covered func(Excluded) bool) {
+	all := r.at.Ingesters
 	if len(all.Instances()) == 0 || r.local(p, peer.RoleIngester, all, q) {
 		return alwaysCovered
 	}
 	replica := Replica{Role: peer.RoleIngester, ReadsRecentBlocks: true, View: all.OwnersHash()}
-	if r.InPartitions(q.Tenant) { // live-stores count the recent blocks; ingesters may hold spans from before
+	replica.Placement = r.settings(peer.RoleIngester)
+	if r.at.InPartitions { // live-stores count the recent blocks; ingesters may hold spans from before
 		replica.ReadsRecentBlocks, replica.RecentBlockTokens = countsSpans(q), []dedup.TokenRange{}
 		replica.Former = true
 	}
@@ -170,7 +186,7 @@ func (r *Rings) planIngesters(p *Plan, q *query.Request, excluded Excluded, now 
 	all = all.Undrained()
 	needed, err := all.ReplicationSetForOperation(ring.Read, now)
 	if err != nil {
-		p.addUnreachable(!replica.Former,
+		p.addUnreachable(r.needs(peer.RoleIngester),
 			gap.New(gap.Unreachable, "recent spans of ring ingester: %v; see: ringctl status", err))
 	}
 	healthy, err := all.AllHealthy(ring.Read, now)
@@ -182,15 +198,18 @@ func (r *Rings) planIngesters(p *Plan, q *query.Request, excluded Excluded, now 
 		p.Replicas = append(p.Replicas, replica)
 	}
 	for _, i := range all.Instances() {
-		if !i.IsHealthy(ring.Read, all.Config().HeartbeatTimeout, now) && !replica.Former {
-			p.Unhealthy = append(p.Unhealthy, i.ID)
+		if !i.IsHealthy(ring.Read, all.Config().HeartbeatTimeout, now) {
+			p.absent = append(p.absent, i.ID)
 		}
+	}
+	if r.needs(peer.RoleIngester) {
+		p.Unhealthy = append(p.Unhealthy, p.absent...)
 	}
 	return func(x Excluded) bool { return tolerates(needed, x) }
 }
 
 // local adds the spans of this process's replica if no other process is in the ring.
-func (r *Rings) local(p *Plan, role peer.Role, members *ring.Ring, q *query.Request) bool {
+func (r *placed) local(p *Plan, role peer.Role, members *ring.Ring, q *query.Request) bool {
 	if slices.ContainsFunc(members.Instances(), func(i ring.Instance) bool { return i.Addr != r.Addr }) {
 		return false
 	}
@@ -218,8 +237,8 @@ func tolerates(needed ring.ReplicationSet, excluded Excluded) bool {
 }
 
 // divideTokens adds the ingesters to query for each token, with their shares of the tokens.
-func (r *Rings) divideTokens(p *Plan, q *query.Request, template Replica, excluded Excluded, now time.Time) {
-	owners := r.Ingesters(q.Tenant)
+func (r *placed) divideTokens(p *Plan, q *query.Request, template Replica, excluded Excluded, now time.Time) {
+	owners := r.at.Shard
 	timeout := owners.Config().HeartbeatTimeout
 	shares := map[*ring.Instance]int{} // index in p.Replicas
 	var lost, unconfirmed tokenGap
@@ -248,7 +267,10 @@ func (r *Rings) divideTokens(p *Plan, q *query.Request, template Replica, exclud
 			*share = append(*share, dedup.TokenRange(keys))
 		}
 	}
-	p.addUnreachable(!template.Former, lost.gaps(gap.Unreachable)...)
+	for _, n := range shares {
+		p.Replicas[n].share = p.Replicas[n].Tokens
+	}
+	p.addUnreachable(r.needs(peer.RoleIngester), lost.gaps(gap.Unreachable)...)
 	p.AddGaps(unconfirmed.gaps(gap.Unconfirmed)...)
 }
 
@@ -279,7 +301,7 @@ func (g *tokenGap) gaps(code gap.Code) []gap.Gap {
 
 // prefer returns the instance to query of several with the same spans: one that is not excluded, if possible in the zone of
 // this process. Otherwise each process prefers others. Nil: all have failed.
-func (r *Rings) prefer(candidates []*ring.Instance, role peer.Role, excluded Excluded) *ring.Instance {
+func (r *placed) prefer(candidates []*ring.Instance, role peer.Role, excluded Excluded) *ring.Instance {
 	var best *ring.Instance
 	var bestRank uint64
 	for _, i := range candidates {
@@ -303,18 +325,20 @@ func (r *Rings) prefer(candidates []*ring.Instance, role peer.Role, excluded Exc
 	return best
 }
 
-func (r *Rings) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now time.Time) (covered func(Excluded) bool) {
-	partitions, liveStores := r.Partitions(), r.LiveStores()
+func (r *placed) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now time.Time) (covered func(Excluded) bool) {
+	partitions, liveStores := r.at.Partitions, r.at.LiveStores
 	if r.local(p, peer.RoleLiveStore, liveStores, q) {
 		return alwaysCovered
 	}
-	inUse, view := r.InPartitions(q.Tenant), partitions.OwnersHash()
+	inUse, view := r.at.InPartitions, partitions.OwnersHash()
 	plan, err := partitions.Readers(liveStores, ring.Read, r.Lookback, now)
-	if len(partitions.Partitions()) == 0 {
+	needed, empty := r.needs(peer.RoleLiveStore), len(partitions.Partitions()) == 0
+	if empty {
 		err = ring.ErrEmptyRing
 	}
-	if err != nil && inUse {
-		p.AddGaps(gap.New(gap.Unreachable, "recent spans of livestore-partitions: %v; see: ringctl partitions", err))
+	if err != nil && (inUse || !empty) {
+		p.addUnreachable(needed,
+			gap.New(gap.Unreachable, "recent spans of livestore-partitions: %v; see: ringctl partitions", err))
 	}
 	if q.CountOnce() {
 		shares := map[int32][]dedup.TokenRange{}
@@ -329,11 +353,11 @@ func (r *Rings) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now
 	asked := map[string]bool{}
 	for _, set := range plan.Sets {
 		absent := partitions.UnhealthyOwners(set.Partition, liveStores, ring.Read, now)
-		if inUse {
+		if needed {
 			p.Unhealthy = append(p.Unhealthy, absent...)
 		}
-		if need, have := r.ownersNeeded(partitions, set.Partition, now), len(set.Instances); inUse && have < need {
-			p.AddGaps(gap.New(gap.Unreachable,
+		if need, have := r.ownersNeeded(partitions, set.Partition, now), len(set.Instances); have < need {
+			p.addUnreachable(needed, gap.New(gap.Unreachable,
 				"recent spans of partition %d: %d of its owners are healthy, %d are needed to have "+
 					"them all; unhealthy: %s; see: ringctl partitions",
 				set.Partition, have, need, strings.Join(absent, ", ")))
@@ -341,7 +365,8 @@ func (r *Rings) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now
 		for _, i := range set.Instances {
 			if !asked[i.ID] {
 				asked[i.ID] = true
-				p.Replicas = append(p.Replicas, Replica{ID: i.ID, Addr: i.Addr, Role: peer.RoleLiveStore, View: view})
+				p.Replicas = append(p.Replicas, Replica{ID: i.ID, Addr: i.Addr, Role: peer.RoleLiveStore, View: view,
+					Placement: r.settings(peer.RoleLiveStore), Former: !inUse})
 			}
 		}
 	}
@@ -353,7 +378,7 @@ func (r *Rings) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now
 					left++
 				}
 			}
-			if inUse && left < min(len(set.Instances), r.ownersNeeded(partitions, set.Partition, now)) {
+			if left < min(len(set.Instances), r.ownersNeeded(partitions, set.Partition, now)) {
 				return false
 			}
 		}
@@ -362,11 +387,11 @@ func (r *Rings) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now
 }
 
 // shard returns the partitions to which distributors send the spans of a tenant.
-func (r *Rings) shard(all *partition.Ring, tenantID string) *partition.Ring {
-	if r.ShardSize == nil || r.ShardSize(tenantID) <= 0 {
+func (r *placed) shard(all *partition.Ring, tenantID string) *partition.Ring {
+	if r.at.ShardSize <= 0 {
 		return all
 	}
-	return all.ShuffleShard(tenantID, r.ShardSize(tenantID))
+	return all.ShuffleShard(tenantID, r.at.ShardSize)
 }
 
 // lastMove returns when tokens moved between partitions for the last time, in Unix seconds, 0 for never: one became ACTIVE or
@@ -387,11 +412,11 @@ func lastMove(partitions *partition.Ring) (last int64) {
 // chooseOwner adds an owner of a partition. It counts all spans of the partition that it holds, also those with tokens that
 // went to this partition only for a while; the recent blocks are divided by tokens. A metrics request about whole traces is
 // the exception: each trace must be evaluated in one place.
-func (r *Rings) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSet, excluded Excluded, share []dedup.TokenRange,
+func (r *placed) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSet, excluded Excluded, share []dedup.TokenRange,
 	partitions *partition.Ring, view uint64) {
 	to := r.prefer(set.Instances, peer.RoleLiveStore, excluded)
 	if to == nil {
-		p.addUnreachable(r.InPartitions(q.Tenant), gap.New(gap.Unreachable,
+		p.addUnreachable(r.needs(peer.RoleLiveStore), gap.New(gap.Unreachable,
 			"recent spans of partition %d: no owner answers; see: ringctl partitions",
 			set.Partition))
 		return
@@ -403,14 +428,15 @@ func (r *Rings) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSe
 			set.Partition, to.ID, x.Err))
 	}
 	replica := Replica{ID: to.ID, Addr: to.Addr, Role: peer.RoleLiveStore, Confirm: !incomplete, View: view,
-		Tokens: share, ReadsRecentBlocks: share != nil, Former: !r.InPartitions(q.Tenant)}
+		Tokens: share, ReadsRecentBlocks: share != nil, Former: !r.at.InPartitions}
+	replica.Placement, replica.share = r.settings(peer.RoleLiveStore), share
 	if q.WholeTraces {
 		replica.ViewTime = partitions.LastChange()
 	}
 	replica.Moved = lastMove(partitions) > r.Now().Add(-r.Lookback).Unix()
 	// Even metrics of single spans need a split, for an export that was repeated just when its tokens moved. Only the
 	// live-stores can tell, because the ring does not show a change of the tenant's shard.
-	if r.InPartitions(q.Tenant) && (q.WholeTraces || len(partitions.Partitions()) > 1) {
+	if r.at.InPartitions && (q.WholeTraces || len(partitions.Partitions()) > 1) {
 		replica.Split = &query.Split{Share: share}
 	}
 	if countsSpans(q) {
@@ -451,7 +477,7 @@ func dividePartitions(partitions *partition.Ring, sets []partition.PartitionSet)
 }
 
 // ownersNeeded returns how many owners of a partition have all its recent spans together: a majority acknowledges each span.
-func (r *Rings) ownersNeeded(partitions *partition.Ring, id int32, now time.Time) int {
+func (r *placed) ownersNeeded(partitions *partition.Ring, id int32, now time.Time) int {
 	if p, ok := partitions.Partition(id); ok && p.State == partition.Inactive && r.Lookback > 0 && p.StateTimestamp < now.Add(-r.Lookback).Unix() {
 		return 0
 	}

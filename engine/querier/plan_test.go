@@ -55,7 +55,7 @@ func TestEachTokenHasOneIngester(t *testing.T) {
 		if !excluded[behind].Failed {
 			excluded[behind] = Exclusion{Err: errors.New("behind")}
 		}
-		rings := &Rings{Ingesters: func(string) *ring.Ring { return r }, Zone: "zone-1"}
+		rings := &placed{&Rings{Zone: "zone-1"}, Placement{Shard: r}}
 		var p Plan
 		rings.divideTokens(&p, &query.Request{}, Replica{Role: peer.RoleIngester, ReadsRecentBlocks: true}, excluded, now)
 		tokens := []uint32{0, 1, ^uint32(0), ^uint32(0) - 1, rng.Uint32(), rng.Uint32(), rng.Uint32()}

@@ -52,11 +52,12 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 		waited := time.Since(began)
 		patient := goesOn && waited < cmp.Or(q.cfg.MaxWait, copyWait)
 		mayWait := patient && waited < settleWait
-		gaps := gap.Match(plan.Missing, plan.Lacks)
+		gaps := append(gap.Match(plan.Missing, plan.Lacks), r.thinGaps()...)
+		covered := plan.Covered != nil && plan.Covered(r.excluded)
 		if r.formerHolds {
 			gaps = slices.Concat(gaps, plan.IfHeld)
+			covered = covered && (plan.coveredIfHeld == nil || plan.coveredIfHeld(r.excluded))
 		}
-		covered := plan.Covered != nil && plan.Covered(r.excluded)
 		switch {
 		case mayWait && r.otherView: // gossip needs a moment to spread a change
 		case goesOn && g.q.CountOnce() && excluded.add(r.excluded):
@@ -111,15 +112,20 @@ type round struct {
 	otherView   bool  // a replica knows another ring
 	formerHolds bool  // see [Plan.IfHeld]
 	refused     error // the request is wrong or over a limit
+	// fewestCopies is the lowest [query.Response.FewestCopies] other than 0.
+	fewestCopies int
 }
 
 func (q *Querier) round(ctx context.Context, plan Plan, earlier Excluded, req *query.Request) *round {
 	r := &round{merger: merger{ctx: ctx, q: req}, querier: q, plan: plan, earlier: earlier, excluded: Excluded{}}
 	responses := r.queryAll(ctx, plan.Replicas, func(int) bool { return true })
-	r.joinSplitTraces(ctx, plan.Replicas, responses)
+	r.joinSplitTraces(ctx, r.splitByPath(ctx, plan.Replicas, responses), responses)
 	for i, response := range responses {
 		if response != nil {
 			r.formerHolds = r.formerHolds || (plan.Replicas[i].Former && response.Holds)
+			if n := response.FewestCopies; n > 0 {
+				r.fewestCopies = min(n, cmp.Or(r.fewestCopies, n))
+			}
 			r.own, response.OwnBlocks = append(r.own, response.OwnBlocks...), nil
 			r.add(response)
 		}
@@ -199,5 +205,6 @@ func (q *Querier) queryReplica(ctx context.Context, to Replica, req *query.Reque
 		}
 	}
 	part.Confirm, part.View, part.ViewTime, part.Split = to.Confirm, to.View, to.ViewTime, to.Split
+	part.Placement = to.Placement
 	return q.replicas.Query(peer.To(ctx, to.ID), to.Addr, to.Role, &part)
 }

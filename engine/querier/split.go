@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ringctl/ringctl/engine/gap"
+	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/dedup"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -54,10 +55,53 @@ func (r *round) joinSplitTraces(ctx context.Context, replicas []Replica, respons
 		}
 	}
 	for i, response := range r.queryAll(ctx, replicas, joins) {
-		if joins(i) {
-			responses[i] = response
+		if !joins(i) {
+			continue
+		}
+		if response != nil && response.Split == nil {
+			r.miss([]gap.Gap{gap.New(gap.Inconsistent, "traces that continued on another write_path: %s runs an older "+
+				"release, which cannot join their parts", replicas[i].ID)})
+		}
+		responses[i] = response
+	}
+}
+
+// splitByPath prepares the join of traces that have spans on both write paths, as after a tenant has moved. It returns
+// the replicas for joinSplitTraces, and updates their responses.
+//
+// A replica of the former path has no share of the tokens, so each of its traces is a stray. It hosts them, and the
+// replicas of the present path send it their parts. Only trace IDs and the parts of split traces travel that way.
+func (r *round) splitByPath(ctx context.Context, replicas []Replica, responses []*query.Response) []Replica {
+	holds := func(i int) bool { return replicas[i].Former && responses[i] != nil && responses[i].Holds }
+	former, present := false, false
+	for i := range replicas {
+		former, present = former || holds(i), present || !replicas[i].Former
+	}
+	if !r.q.CountOnce() || !former || !present {
+		return replicas
+	}
+	replicas = slices.Clone(replicas)
+	for i := range replicas {
+		switch to := &replicas[i]; {
+		case holds(i):
+			to.Split = &query.Split{Share: []dedup.TokenRange{}}
+		case !to.Former && to.Split == nil && responses[i] != nil: // it is the only place for its traces on its path
+			to.Split, responses[i].Split = &query.Split{Share: to.share}, &query.SplitReport{}
 		}
 	}
+	for i, listed := range r.queryAll(ctx, replicas, holds) {
+		if !holds(i) {
+			continue
+		}
+		if replicas[i].Role == peer.RoleIngester && hasStrays(listed) { // it has confirmed only the tokens of its share
+			owns := dedup.HasToken(replicas[i].share)
+			listed.Split.Strays = slices.DeleteFunc(listed.Split.Strays, func(id trace.ID) bool {
+				return !owns(trace.Token(r.q.Tenant, id))
+			})
+		}
+		responses[i] = listed
+	}
+	return replicas
 }
 
 func hasStrays(r *query.Response) bool { return r != nil && r.Split != nil && len(r.Split.Strays) > 0 }

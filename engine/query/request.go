@@ -50,6 +50,8 @@ type Request struct {
 	// ViewTime is the last change of a partition's state that the querier knows, in Unix seconds, 0 for unknown. It tells
 	// rings apart that have the same View because a change was undone.
 	ViewTime int64
+	// Placement has the other settings by which the querier has chosen the replica; nil for unknown.
+	Placement *Placement
 	// Deletions identifies the tenant's deletions that the response must honour; it is empty if there are none.
 	Deletions string
 	// Split is set for a live-store that may share traces with other partitions.
@@ -169,6 +171,9 @@ type Response struct {
 	Split *SplitReport
 	// Holds says that the replica has recent spans of the tenant, whether they match or not.
 	Holds bool
+	// FewestCopies is set while some recent spans may have fewer copies than the ring promises, because the
+	// replication factor was lower or zones were ignored. A request to all replicas tolerates fewer failures than this.
+	FewestCopies int
 	// OwnBlocks lists those of [Request.OwnBlocks] that a replica has evaluated.
 	OwnBlocks []string
 }

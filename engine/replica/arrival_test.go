@@ -67,7 +67,7 @@ func (p *slowPush) store(id trace.ID) []recent.Arrival {
 
 func (p *slowPush) compare()     { p.t.Helper(); p.must(p.a.Confirm(p.t.Context(), "t", nil)) }
 func (p *slowPush) cut()         { p.t.Helper(); p.must(p.b.store.CutAll(p.t.Context())) }
-func (p *slowPush) acknowledge() { p.b.digests.add("t", p.now(), p.arrivals) }
+func (p *slowPush) acknowledge() { p.b.received("t", p.now(), p.arrivals, nil) }
 
 func (p *slowPush) push(id trace.ID) {
 	p.t.Helper()
@@ -112,7 +112,7 @@ func TestASpanIsCopiedHoweverLateItsDigestIs(t *testing.T) {
 			p.compare()
 			p.acknowledge()
 			p.cut()
-			p.b.digests = newDigests("b", p.b.cfg.Placement, p.now)
+			p.b.digests = newDigests("b", p.now)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -178,7 +178,7 @@ func TestASpanIsCopiedWhenTheClockGoesBack(t *testing.T) {
 			p.acknowledge()
 			p.cut()
 			stepBack()
-			p.b.digests = newDigests("b", p.b.cfg.Placement, p.now)
+			p.b.digests = newDigests("b", p.now)
 			p.store(trace.ID{2})
 			p.cut()
 			p.traces = append(p.traces, trace.ID{2}) // as a replay dates the spans of the log
@@ -188,7 +188,7 @@ func TestASpanIsCopiedWhenTheClockGoesBack(t *testing.T) {
 			p.compare()
 			before := p.now()
 			stepBack()
-			p.b.digests = newDigests("b", p.b.cfg.Placement, p.now)
+			p.b.digests = newDigests("b", p.now)
 			p.push(trace.ID{2})
 			p.pass(before.Sub(p.now()))
 		},
@@ -197,7 +197,7 @@ func TestASpanIsCopiedWhenTheClockGoesBack(t *testing.T) {
 			p.acknowledge()
 			before := p.now()
 			stepBack()
-			p.b.digests = newDigests("b", p.b.cfg.Placement, p.now)
+			p.b.digests = newDigests("b", p.now)
 			p.pass(before.Sub(p.now()))
 		},
 	} {

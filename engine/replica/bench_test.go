@@ -26,13 +26,13 @@ func BenchmarkDigest(b *testing.B) {
 		d.Instances[id] = i
 	}
 	r := ring.New(d, ring.Config{ReplicationFactor: 3, ZoneAwareness: true})
-	digests := newDigests("ingester-0", NewPlacement(func() *ring.Ring { return r }, nil), time.Now)
+	digests, placed := newDigests("ingester-0", time.Now), snapshot{ring: r}
 	arrivals := make([]recent.Arrival, 100)
 	for i := range arrivals {
 		arrivals[i] = recent.Arrival{Trace: trace.ID{byte(i), 1, 2, 3}, Keys: uint64(i) * 977}
 	}
 	for b.Loop() {
-		digests.add("t", time.Now(), arrivals)
+		digests.add(&placed, "t", time.Now(), arrivals)
 	}
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/500, "ns/span")
 }

@@ -23,7 +23,7 @@ func TestDepartureAfterAStepBack(t *testing.T) {
 		a.Reconciler.cfg.Now = func() time.Time { return time.Now().Add(ahead) }
 		compare := func() {
 			a.reachable()
-			if err := a.refresh(t.Context(), a.links["b"], time.Now().Add(ahead), 0, ""); err != nil {
+			if err := a.refresh(t.Context(), a.conns["b"], time.Now().Add(ahead), 0, ""); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -51,7 +51,7 @@ func TestDepartureAfterAStepBack(t *testing.T) {
 		if err := a.check(t.Context(), &query.Request{Tenant: "t"}); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("compared %s: got %v for a search, want %s", compared, err, want)
 		}
-		if got, want := a.notSyncedSinceLoss()["b"], compared != "afterwards"; got != want {
+		if got, want := decide(a.Reconciler, (*core).notSyncedSinceLoss)["b"], compared != "afterwards"; got != want {
 			t.Errorf("compared %s: got %v for whether a confirmation needs b, want %v", compared, got, want)
 		}
 	}

@@ -5,14 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/dedup"
-	"github.com/ringctl/ringctl/engine/ring"
 )
 
 // checkView returns an error if the querier has planned a request with other rings than this replica knows.
@@ -20,7 +18,44 @@ func (r *Reconciler) checkView(q *query.Request) error {
 	if q.View != 0 && q.View != r.cfg.View() || q.ViewTime != 0 && r.cfg.ViewTime != nil && q.ViewTime < r.cfg.ViewTime() {
 		return gap.Gap{Code: gap.OtherView, Text: query.OtherView}
 	}
+	if q.Placement == nil {
+		return nil
+	}
+	placed, theirs := r.cfg.snapshot(), spread{q.Placement.Factor, q.Placement.ZoneAware}
+	if own := placed.spread(); own.differs(theirs) {
+		return gap.New(gap.OtherView, "%s", own.contrast(r.cfg.ID, theirs, q.Placement.Process))
+	}
 	return nil
+}
+
+// mayHold reports whether replicas of this role may hold recent spans for a request: this one or the querier knows that
+// they receive them, or they did so before the tenant moved to another write path.
+func (r *Reconciler) mayHold(q *query.Request) bool {
+	if q.Placement != nil && q.Placement.Receives {
+		return true
+	}
+	receives := decide(r, func(c *core, _ time.Time) bool { return c.receives(q.Tenant) })
+	return receives || slices.Contains(r.store.Tenants(), q.Tenant)
+}
+
+// missingPushes returns an error if spans that distributors have pushed may be missing for a request.
+func (r *Reconciler) missingPushes(ctx context.Context, q *query.Request) error {
+	mayHold := r.mayHold(q)
+	if err := r.checkView(q); err != nil && (mayHold || r.cfg.Follower != nil) {
+		return err
+	}
+	if !mayHold {
+		return nil
+	}
+	return r.check(ctx, q)
+}
+
+// fewestCopiesFor returns [query.Response.FewestCopies]. A confirmation has taken thin spans into account already.
+func (r *Reconciler) fewestCopiesFor(q *query.Request) int {
+	if q.Confirm || !r.mayHold(q) {
+		return 0
+	}
+	return r.FewestCopies()
 }
 
 // check returns an error if spans may be missing for a request: a replica confirms if the request requires it, and otherwise only
@@ -28,7 +63,7 @@ func (r *Reconciler) checkView(q *query.Request) error {
 func (r *Reconciler) check(ctx context.Context, q *query.Request) error {
 	if q.Confirm {
 		tokens, _ := q.Tokens()
-		return r.Confirm(ctx, q.Tenant, tokens)
+		return r.explainShard(q, r.Confirm(ctx, q.Tenant, tokens))
 	}
 	if err := r.checkDepartures(ctx); err != nil {
 		return err
@@ -37,7 +72,7 @@ func (r *Reconciler) check(ctx context.Context, q *query.Request) error {
 	if !ok || r.store.CompleteSince().Unix() <= self.RegisteredTimestamp {
 		return nil
 	}
-	for id, behind := range r.notSyncedSinceLoss() {
+	for id, behind := range decide(r, (*core).notSyncedSinceLoss) {
 		if behind {
 			return fmt.Errorf("it has lost its disk and not yet copied the spans of %s", id)
 		}
@@ -45,15 +80,29 @@ func (r *Reconciler) check(ctx context.Context, q *query.Request) error {
 	return nil
 }
 
+// explainShard replaces the error of a confirmation if its cause is that the querier knows another shard size. The
+// querier then waits for the overrides to be read. A different size alone is no error: a replica that owns the tokens
+// by its own size has their spans.
+func (r *Reconciler) explainShard(q *query.Request, err error) error {
+	if q.Placement == nil || !errors.Is(err, errNotOwner) {
+		return err
+	}
+	placed := r.cfg.snapshot()
+	if own := placed.shardSize(q.Tenant); own != q.Placement.ShardSize {
+		return gap.New(gap.OtherView, "tenant_shard_size is %d for %s and %d for %s, which have read different overrides",
+			own, r.cfg.ID, q.Placement.ShardSize, q.Placement.Process)
+	}
+	return err
+}
+
 // Confirm returns nil when this replica has every span of a tenant that was acknowledged before the call, of the traces with
 // these tokens (nil: all). Otherwise the error tells why it may have less.
 func (r *Reconciler) Confirm(ctx context.Context, tenantID string, tokens []dedup.TokenRange) error {
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()
-	since := r.cfg.Now()
 	for {
-		err := r.confirm(ctx, tenantID, tokens, since)
-		if !errors.Is(err, errOwners) {
+		err := r.confirm(ctx, &confirmation{tenant: tenantID, tokens: tokens})
+		if !errors.Is(err, errOwners) && !errors.Is(err, errChanged) {
 			if err != nil {
 				r.m.unconfirmed.Inc()
 			}
@@ -65,121 +114,47 @@ func (r *Reconciler) Confirm(ctx context.Context, tenantID string, tokens []dedu
 			return err
 		case <-time.After(100 * time.Millisecond):
 		}
-		since = r.cfg.Now()
 	}
 }
 
-// errOwners says that a change of the ring has not reached every replica.
-var errOwners = errors.New("replicas do not yet agree on who owns which tokens")
-
-// errUnreachable says that nothing was compared with a replica, because it does not answer.
-var errUnreachable = errors.New("it cannot be reached")
-
-// catchUp returns nil when this replica has all spans of a tenant that another one had at a time.
-func (r *Reconciler) catchUp(ctx context.Context, l *link, since time.Time, tenantID string) error {
-	err := r.refresh(ctx, l, since, 0, tenantID)
-	switch {
-	case err != nil && l.failed.Load():
-		return errUnreachable
-	case err != nil && ctx.Err() != nil && slices.Contains(r.Uncopied(), l.id):
-		return gap.New(gap.Copying, "%v", err)
-	case err == nil && l.disagree.Load():
-		return errOwners
-	}
-	return err
-}
-
-// confirm counts a replica as equal only for a comparison since the given time. The flags of a link do not tell that: the
-// exchanges of every second change them meanwhile.
-func (r *Reconciler) confirm(ctx context.Context, tenantID string, tokens []dedup.TokenRange, since time.Time) error {
-	links := r.reachable()
-	errs := make([]error, len(links))
+// confirm runs an exchange with each healthy replica, and lets the core judge the results. It counts a replica as equal
+// only for a comparison that began after the call. The state of a link does not tell that: the exchanges of every
+// second change it meanwhile.
+func (r *Reconciler) confirm(ctx context.Context, f *confirmation) error {
+	since := r.lock()
+	f.epoch = r.core.epoch
+	conns := r.connect(since)
+	r.mu.Unlock()
+	errs := make([]error, len(conns))
 	var wg sync.WaitGroup
-	for n, l := range links {
+	for n, l := range conns {
 		switch {
 		case l.failed.Load():
 			errs[n] = errUnreachable
 		case r.isCopying(l):
 			errs[n] = errCopying
 		default:
-			wg.Go(func() { errs[n] = r.catchUp(ctx, l, since, tenantID) })
+			wg.Go(func() { errs[n] = r.catchUp(ctx, l, since, f.tenant) })
 		}
 	}
 	wg.Wait()
-	equal := map[string]bool{r.cfg.ID: true}
-	for n, l := range links {
-		switch {
-		case errs[n] == nil:
-			equal[l.id] = true
-		case errors.Is(errs[n], errOwners):
-			return errOwners
-		case !errors.Is(errs[n], errUnreachable):
-			return fmt.Errorf("it is still copying spans from %s: %w", l.id, errs[n])
-		}
+	f.results = make(map[string]error, len(conns))
+	for n, l := range conns {
+		f.results[l.link.id] = errs[n]
 	}
-	if len(equal) == 1 && len(r.cfg.Placement.Ring().Undrained().Instances()) > 1 {
-		return errors.New("it reaches no other replica, so its view of the ring may be old")
-	}
-	if err := r.quorum(tenantID, tokens, equal); err != nil {
-		return err
-	}
-	if err := r.checkFormerOwners(equal); err != nil {
-		return err
-	}
-	return r.checkFormerQuorums(equal)
+	return decide(r, func(c *core, now time.Time) error { return c.judge(f, now) })
 }
 
-// quorum checks that no span can be on other replicas only: of every quorum that may have acknowledged a span, one member
-// must be equal to this replica. After a replica has left, that holds once this one was equal to each of the others.
-func (r *Reconciler) quorum(tenantID string, tokens []dedup.TokenRange, equal map[string]bool) error {
-	current := r.cfg.Placement.Of(tenantID)
-	behind := r.notSyncedSinceLoss()
-	for keys, owners := range current.Ranges(ring.Write) {
-		if !overlaps(tokens, keys) {
-			continue
-		}
-		need := 1 - current.Need(len(owners)) // positive if the unequal owners are a quorum
-		own := false
-		for _, i := range owners {
-			own = own || i.ID == r.cfg.ID
-			switch {
-			case equal[i.ID]:
-			case behind[i.ID]:
-				return fmt.Errorf("%s cannot be reached, and the replicas of these tokens have changed", i.ID)
-			case i.State == ring.Active: // the others get no writes; checkFormerQuorums covers their earlier ones
-				need++
-			}
-		}
-		if !own {
-			return fmt.Errorf("it does not own tokens %d to %d", keys.First, keys.Last)
-		}
-		if need > 0 {
-			return fmt.Errorf("%s cannot be reached", unequal(owners, equal))
-		}
+// catchUp returns nil when this replica has all spans of a tenant that another one had at a time.
+func (r *Reconciler) catchUp(ctx context.Context, l *conn, since time.Time, tenantID string) error {
+	x, err := r.exchange(ctx, l, goal{since: since, tenant: tenantID})
+	switch {
+	case err == nil:
+		return x.disagreement
+	case l.failed.Load():
+		return errUnreachable
+	case ctx.Err() != nil && slices.Contains(r.Uncopied(), l.link.id):
+		return gap.New(gap.Copying, "%v", err)
 	}
-	return nil
-}
-
-func unequal(owners []*ring.Instance, equal map[string]bool) string {
-	var ids []string
-	for _, i := range owners {
-		if !equal[i.ID] {
-			ids = append(ids, i.ID)
-		}
-	}
-	return strings.Join(ids, ", ")
-}
-
-// notSyncedSinceLoss returns the replicas whose spans this one has not copied since a replica left.
-func (r *Reconciler) notSyncedSinceLoss() map[string]bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	out := map[string]bool{}
-	if r.left.IsZero() || r.cfg.Now().Sub(r.left) > r.cfg.BlocksAfter {
-		return out
-	}
-	for _, i := range r.ring.Undrained().Instances() {
-		out[i.ID] = i.ID != r.cfg.ID && !r.links[i.ID].isCompleteAfter(r.left, r.leftEpoch)
-	}
-	return out
+	return err
 }

@@ -20,7 +20,7 @@ func newTripleRing(t *testing.T) *movingRing {
 	m.edit("a", func(*ring.Instance) {})
 	m.exchange()
 	for _, r := range m.directPeers {
-		r.left, r.changed = time.Time{}, time.Time{}
+		r.core.left, r.core.changed = time.Time{}, time.Time{}
 	}
 	return m
 }
@@ -40,8 +40,8 @@ func TestAReplicaThatReturnsDuringAConfirmationIsNotEqual(t *testing.T) {
 	m.down = "bc"
 	m.exchange()
 	a := m.directPeers["a"]
-	a.changed = time.Time{}
-	m.called = func() { a.links["b"].failed.Store(false) } // as an exchange does that still leaves out the latest spans
+	a.core.changed = time.Time{}
+	m.called = func() { a.conns["b"].failed.Store(false) } // as an exchange does that still leaves out the latest spans
 	m.wantConfirm("b answers while d is compared", "b, c cannot be reached")
 }
 
@@ -54,16 +54,16 @@ func TestQuorumsOfEarlierRingsCount(t *testing.T) {
 	m.down = "bc"
 	m.exchange()
 	m.wantConfirm("two are down", "b, c cannot be reached, and may have stored spans before the owners changed")
-	m.directPeers["a"].changed = time.Now().Add(-2 * time.Hour)
+	m.directPeers["a"].core.changed = time.Now().Add(-2 * time.Hour)
 	m.wantConfirm("their spans are in blocks", "<nil>")
 }
 
 func TestAComparisonWithoutTheCopyDoesNotCoverALoss(t *testing.T) {
 	m := newTripleRing(t)
 	a := m.directPeers["a"]
-	a.left = time.Now()
-	l := a.links["b"]
-	l.missing["t"] = 1
+	a.core.left = time.Now()
+	l := a.conns["b"]
+	l.link.missing["t"] = 1
 	m.refuseKeys = errors.New("connection lost")
 	if err := a.refresh(t.Context(), l, time.Now(), 0, ""); !errors.Is(err, m.refuseKeys) {
 		t.Fatalf("got %v, want the error of the copy", err)

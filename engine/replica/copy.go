@@ -11,53 +11,21 @@ import (
 	"github.com/ringctl/ringctl/engine/ring"
 )
 
-// copyGained copies the spans of all tenants with tokens that this replica did not own before.
-func (r *Reconciler) copyGained(ctx context.Context, l *link) error {
-	r.mu.Lock()
-	gained, changes, uncopied := l.gained, l.changes, l.uncopied()
-	r.mu.Unlock()
-	if !uncopied {
-		return nil
-	}
-	l.copyBegan.Store(new(r.cfg.Now()))
-	defer l.copyBegan.Store(nil)
-	d, err := call(ctx, l, digestTimeout, r.peers.Digest, &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID})
-	if err != nil {
-		return err
-	}
-	for _, t := range d.GetTenants() {
-		tokens := gained
-		if r.cfg.Placement.sharded(t.GetTenant()) {
-			tokens = ownedBy(r.cfg.ID, r.cfg.Placement.Of(t.GetTenant()))
-		}
-		if len(tokens) == 0 {
-			continue
-		}
-		if err := r.copyMissing(ctx, l, t.GetTenant(), 0, tokens); err != nil {
-			return fmt.Errorf("copy spans of tenant %s: %w", t.GetTenant(), err)
-		}
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	l.copied = changes        // not l.changes: a change during the copy needs another one (invariant 2)
-	if l.changes == changes { // otherwise tokens may have been lost and gained again
-		l.gained = nil
-	}
-	return nil
-}
-
 // longCopy is the time after which a copy is not expected to end soon. Few spans can take long too, if they are large
 // or belong to many tenants.
 const longCopy = 250 * time.Millisecond
 
 // isCopying reports whether a query should rather go to another replica than wait for the current exchange.
-func (r *Reconciler) isCopying(l *link) bool {
+func (r *Reconciler) isCopying(l *conn) bool {
 	began := l.copyBegan.Load()
 	return l.copying.Load() || began != nil && r.cfg.Now().Sub(*began) > longCopy
 }
 
 // copyMissing copies the spans of a tenant that another replica has had since a time and this one has not.
-func (r *Reconciler) copyMissing(ctx context.Context, l *link, tenantID string, since int64, tokens []ring.TokenRange) error {
+func (r *Reconciler) copyMissing(ctx context.Context, l *conn, tenantID string, since int64, tokens []ring.TokenRange) error {
+	if len(tokens) == 0 {
+		return nil
+	}
 	defer l.copying.Store(false)
 	req := &peerpb.KeysRequest{Role: r.cfg.Role, Tenant: tenantID, Since: since, Parts: 1, ByContent: r.hasContentKeys()}
 	for _, t := range tokens {
@@ -69,7 +37,7 @@ func (r *Reconciler) copyMissing(ctx context.Context, l *link, tenantID string, 
 			return err
 		}
 		if n := reply.GetParts(); n > maxParts {
-			return fmt.Errorf("replica %s has too many spans: %d parts", l.id, n)
+			return fmt.Errorf("replica %s has too many spans: %d parts", l.link.id, n)
 		} else if n > req.Parts {
 			req.Part, req.Parts = ^uint64(0), n // the loop starts again at 0
 			l.copying.Store(true)
@@ -79,7 +47,7 @@ func (r *Reconciler) copyMissing(ctx context.Context, l *link, tenantID string, 
 		r.noteWaited(l, tenantID, reply.GetWaited())
 		copied, err := r.copyAbsent(ctx, l, req, reply.GetKeys())
 		if copied > 0 {
-			r.log.InfoContext(ctx, "copied spans that were missing here", "from", l.id, "tenant", tenantID, "spans", copied)
+			r.log.InfoContext(ctx, "copied spans that were missing here", "from", l.link.id, "tenant", tenantID, "spans", copied)
 		}
 		if err != nil {
 			return err
@@ -89,7 +57,7 @@ func (r *Reconciler) copyMissing(ctx context.Context, l *link, tenantID string, 
 }
 
 // copyAbsent copies those spans of another replica that are not here, and returns how many.
-func (r *Reconciler) copyAbsent(ctx context.Context, l *link, req *peerpb.KeysRequest, keys []uint64) (int, error) {
+func (r *Reconciler) copyAbsent(ctx context.Context, l *conn, req *peerpb.KeysRequest, keys []uint64) (int, error) {
 	missing := setOf(keys)
 	if err := r.removeHeld(ctx, l, req, missing); err != nil {
 		return 0, err
@@ -154,7 +122,7 @@ const scansPerCopy = 256
 
 // removeHeld removes the keys of the spans that this replica holds, of those that another one has had since a time by its clock.
 // Spans that are on their way here arrive within arrivalWait.
-func (r *Reconciler) removeHeld(ctx context.Context, l *link, req *peerpb.KeysRequest, keys map[uint64]struct{}) error {
+func (r *Reconciler) removeHeld(ctx context.Context, l *conn, req *peerpb.KeysRequest, keys map[uint64]struct{}) error {
 	since, held := time.Unix(0, req.GetSince()-l.ahead), r.keyed(req.GetByContent())
 	if r.cfg.Now().Sub(since) < 2*settle {
 		for wait := time.Millisecond; wait < arrivalWait; wait *= 2 {
@@ -181,7 +149,7 @@ func (r *Reconciler) removeHeld(ctx context.Context, l *link, req *peerpb.KeysRe
 }
 
 // fetch copies spans by their keys and returns how many.
-func (r *Reconciler) fetch(ctx context.Context, l *link, req *peerpb.KeysRequest, keys []uint64) (copied int, err error) {
+func (r *Reconciler) fetch(ctx context.Context, l *conn, req *peerpb.KeysRequest, keys []uint64) (copied int, err error) {
 	missing := len(keys)
 	r.m.missing.Add(float64(missing))
 	defer func() { r.m.missing.Sub(float64(missing)) }()
@@ -201,13 +169,13 @@ func (r *Reconciler) fetch(ctx context.Context, l *link, req *peerpb.KeysRequest
 		if err != nil {
 			return copied, err
 		}
-		r.digests.add(req.GetTenant(), r.cfg.Now(), arrivals)
+		r.received(req.GetTenant(), r.cfg.Now(), arrivals, nil)
 		left := setOf(batch)
 		if err := r.keyed(req.GetByContent()).RemoveHeld(ctx, req.GetTenant(), began, left); err != nil {
 			return copied, err
 		}
 		if len(left) == len(batch) {
-			return copied, fmt.Errorf("replica %s sends other spans than requested", l.id)
+			return copied, fmt.Errorf("replica %s sends other spans than requested", l.link.id)
 		}
 		copied += len(batch) - len(left)
 		r.m.repaired.Add(float64(len(batch) - len(left)))

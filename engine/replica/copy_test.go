@@ -60,7 +60,7 @@ func (g *growingRing) exchange(ids ...string) {
 		for _, l := range r.reachable() {
 			wg.Go(func() {
 				if err := r.refresh(g.t.Context(), l, g.now(), 0, ""); err != nil {
-					g.t.Errorf("%s compares with %s: %v", id, l.id, err)
+					g.t.Errorf("%s compares with %s: %v", id, l.link.id, err)
 				}
 			})
 		}

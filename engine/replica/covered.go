@@ -1,7 +1,6 @@
 package replica
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -27,39 +26,19 @@ type blockKey struct {
 	id     block.ID
 }
 
-// isComplete reports whether this replica has stored all spans of a tenant that it owns in an epoch, of those that
-// another one has counted until l.verified. The caller holds busy.
-func (r *Reconciler) isComplete(l *link, tenantID string) (epoch int64, complete bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	_, lacks := l.missing[tenantID]
-	return r.epoch.Load(), !lacks && !l.uncopied()
-}
-
 // cover notes blocks as covered, unless the owners have changed since an epoch.
-func (r *Reconciler) cover(epoch int64, tenantID string, ids []block.ID) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if now := r.cfg.Now(); epoch == r.epoch.Load() {
+func (c *core) cover(epoch int64, tenantID string, ids []block.ID, now time.Time) {
+	if epoch == c.epoch {
 		for _, id := range ids {
-			r.covered[blockKey{tenantID, id}] = now
+			c.covered[blockKey{tenantID, id}] = now
 		}
 	}
-}
-
-// expireCovered forgets blocks that have long been merged. That only limits the memory: they would stay covered.
-func (r *Reconciler) expireCovered() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	now := r.cfg.Now()
-	maps.DeleteFunc(r.covered, func(_ blockKey, at time.Time) bool { return now.Sub(at).Abs() > r.cfg.BlocksAfter })
 }
 
 // ownInstead returns the recent blocks to read for a confirmed request. In place of a block whose inputs are all
 // covered or this replica's own, it lists the own ones.
 func (r *Reconciler) ownInstead(q *query.Request, isOwn func(block.ID) bool) (read []block.ID) {
-	r.owners() // notes a change that the confirmation has seen
-	epoch := r.epoch.Load()
+	epoch := decide(r, func(c *core, _ time.Time) int64 { return c.epoch })
 	var spared []block.ID
 	for _, id := range q.RecentBlocks {
 		own := r.uncovered(q.Tenant, q.Inputs[id])
@@ -70,7 +49,9 @@ func (r *Reconciler) ownInstead(q *query.Request, isOwn func(block.ID) bool) (re
 		}
 		read = append(read, own...)
 	}
-	r.cover(epoch, q.Tenant, spared) // a later merge lists them among its inputs
+	now := r.lock()
+	r.core.cover(epoch, q.Tenant, spared, now) // a later merge lists them among its inputs
+	r.mu.Unlock()
 	r.m.spared.Add(float64(len(spared)))
 	slices.Sort(read)
 	return slices.Compact(read)
@@ -81,7 +62,7 @@ func (r *Reconciler) uncovered(tenantID string, ids []block.ID) []block.ID {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(ids), func(id block.ID) bool {
-		_, ok := r.covered[blockKey{tenantID, id}]
+		_, ok := r.core.covered[blockKey{tenantID, id}]
 		return ok
 	})
 }

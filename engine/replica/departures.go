@@ -16,28 +16,49 @@ import (
 type departure struct {
 	id, zone string
 	at       time.Time
-	epoch    int64 // of the Reconciler
+	epoch    int64 // of the core
 	// complete is a time until which this replica has its spans. It is zero if they had no third owner.
 	complete time.Time
+	// hadSoleCopies says that it may have acknowledged spans alone.
+	hadSoleCopies bool
 }
 
-// noteDepartures compares two snapshots of the ring. The caller holds mu.
-func (r *Reconciler) noteDepartures(before, current *ring.Ring, now time.Time) {
-	r.departures = slices.DeleteFunc(r.departures, func(d departure) bool {
+// noteDepartures compares the ring with an earlier snapshot.
+func (c *core) noteDepartures(before *ring.Ring, now time.Time) {
+	current := c.placed.ring
+	c.departures = slices.DeleteFunc(c.departures, func(d departure) bool {
 		_, back := current.InstanceByID(d.id)
-		return back || now.Sub(d.at) > r.cfg.BlocksAfter
+		return back || now.Sub(d.at) > c.blocksAfter
 	})
 	for _, i := range before.Undrained().Instances() {
 		if _, stays := current.InstanceByID(i.ID); stays {
 			continue
 		}
-		d := departure{id: i.ID, zone: i.Zone, at: now, epoch: r.epoch.Load()}
-		if l := r.links[i.ID]; l != nil && before.Config().ReplicationFactor > 2 {
-			d.complete = time.Unix(0, l.complete.Load())
+		d := departure{id: i.ID, zone: i.Zone, at: now, epoch: c.epoch}
+		if l := c.links[i.ID]; l != nil && before.Config().ReplicationFactor > 2 {
+			d.complete = time.Unix(0, l.complete)
 		}
-		r.departures = append(r.departures, d)
+		// An instance without heartbeats was forgotten by an operator, who has accepted the loss of its spans.
+		stopped := i.ID != c.id && len(i.Tokens) > 0 && i.IsHealthy(ring.Reporting, before.Config().HeartbeatTimeout, now)
+		d.hadSoleCopies = stopped && (before.PublishedFactor() == 1 || c.thin.copies == 1)
+		c.departures = append(c.departures, d)
 	}
 }
+
+// checkSoleCopies returns an error if an instance has left with spans that no other one has.
+func (c *core) checkSoleCopies(now time.Time) error {
+	for _, d := range c.departures {
+		if d.hadSoleCopies && now.Sub(d.at).Abs() <= c.departedFor {
+			return fmt.Errorf("%s has left without a drain, and had the only copy of spans that were stored with "+
+				"replication_factor 1", d.id)
+		}
+	}
+	return nil
+}
+
+// LacksDepartedSpans reports whether an instance has left with spans that no other one has. [Replica.Query] then says
+// that its result is incomplete, so callers must not bypass it with [Replica.Sources].
+func (r *Reconciler) LacksDepartedSpans() bool { return decide(r, (*core).checkSoleCopies) != nil }
 
 // sharedWith reports whether the departed instance and another one may have acknowledged spans that no third one has.
 func (d *departure) sharedWith(other *ring.Instance, cfg ring.Config) bool {
@@ -49,17 +70,14 @@ func (d *departure) sharedWith(other *ring.Instance, cfg ring.Config) bool {
 }
 
 // soleHolders returns the instances that may have the last copy of spans, each with the ID of the one that has left.
-func (r *Reconciler) soleHolders() map[string]string {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	now, holders := r.cfg.Now(), map[string]string{}
-	r.follow(r.cfg.Placement.Ring(), now)
-	for _, d := range r.departures {
-		if now.Sub(d.at).Abs() > r.cfg.BlocksAfter {
+func (c *core) soleHolders(now time.Time) map[string]string {
+	holders := map[string]string{}
+	for _, d := range c.departures {
+		if now.Sub(d.at).Abs() > c.blocksAfter {
 			continue
 		}
-		for _, i := range r.ring.Undrained().Instances() {
-			if i.ID != r.cfg.ID && !r.links[i.ID].isCompleteAfter(d.at, d.epoch) && d.sharedWith(&i, r.ring.Config()) {
+		for i := range c.others {
+			if !c.links[i.ID].isCompleteAfter(d.at, d.epoch) && d.sharedWith(i, c.placed.ring.Config()) {
 				holders[i.ID] = d.id
 			}
 		}
@@ -70,7 +88,10 @@ func (r *Reconciler) soleHolders() map[string]string {
 // checkDepartures is for requests that go to all replicas, and so tolerate one that fails. They must not if it shared
 // spans with an instance that has left, until the others have copied them.
 func (r *Reconciler) checkDepartures(ctx context.Context) error {
-	holders := r.soleHolders()
+	if err := decide(r, (*core).checkSoleCopies); err != nil {
+		return err
+	}
+	holders := decide(r, (*core).soleHolders)
 	if len(holders) == 0 {
 		return nil
 	}
@@ -78,7 +99,7 @@ func (r *Reconciler) checkDepartures(ctx context.Context) error {
 	responds := make([]bool, len(links))
 	var wg sync.WaitGroup
 	for n, l := range links {
-		if holders[l.id] != "" && !l.failed.Load() { // the last exchange may be older than its failure
+		if holders[l.link.id] != "" && !l.failed.Load() { // the last exchange may be older than its failure
 			wg.Go(func() {
 				_, err := call(ctx, l, digestTimeout, r.peers.Digest, &peerpb.DigestRequest{Role: r.cfg.Role, Replica: r.cfg.ID})
 				responds[n] = err == nil
@@ -87,7 +108,7 @@ func (r *Reconciler) checkDepartures(ctx context.Context) error {
 	}
 	wg.Wait()
 	for _, id := range slices.Sorted(maps.Keys(holders)) {
-		if n := slices.IndexFunc(links, func(l *link) bool { return l.id == id }); n < 0 || !responds[n] {
+		if n := slices.IndexFunc(links, func(l *conn) bool { return l.link.id == id }); n < 0 || !responds[n] {
 			return fmt.Errorf("%s cannot be reached, and may be the last one with spans of %s, which has left", id, holders[id])
 		}
 	}

@@ -24,9 +24,8 @@ const (
 // digests sums up the spans that a replica received, so that the others notice what they lack. The sums are kept per other
 // replica that should hold the same spans, tenant and period. Safe for concurrent use.
 type digests struct {
-	placement *Placement
-	self      string
-	started   int64
+	self    string
+	started int64
 
 	mu       sync.Mutex
 	clock    forwardClock
@@ -55,20 +54,20 @@ type owners struct {
 	sets [][]int32
 }
 
-func newDigests(self string, placement *Placement, now func() time.Time) *digests {
+func newDigests(self string, now func() time.Time) *digests {
 	clock := forwardClock{wall: now}
 	started := clock.now()
-	return &digests{placement: placement, self: self, clock: clock, started: started, from: started,
+	return &digests{self: self, clock: clock, started: started, from: started,
 		tenants: map[string]*tenantDigest{}}
 }
 
 // add counts the arrivals of a push that a distributor received at a time.
-func (d *digests) add(tenantID string, received time.Time, arrivals []recent.Arrival) {
-	r := d.placement.Of(tenantID)
+func (d *digests) add(placed *snapshot, tenantID string, received time.Time, arrivals []recent.Arrival) {
+	r := placed.of(tenantID)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	now := d.clock.now()
-	t := d.tenant(tenantID, r, now)
+	t := d.tenant(tenantID, r, placed.shardSize(tenantID) > 0, now)
 	c := t.cell(received.UnixNano()/int64(period), now)
 	for _, a := range arrivals {
 		c.lag = max(c.lag, now-a.At)
@@ -107,7 +106,7 @@ func (d *digests) storedSince(tenantID string, counted int64) time.Time {
 
 // tenant returns the digest of a tenant with its owners brought up to date. Spans that came before their owners changed are
 // not in the sums of the new ones.
-func (d *digests) tenant(id string, r *ring.Ring, now int64) *tenantDigest {
+func (d *digests) tenant(id string, r *ring.Ring, sharded bool, now int64) *tenantDigest {
 	t := d.tenants[id]
 	if t == nil {
 		t = &tenantDigest{}
@@ -117,13 +116,13 @@ func (d *digests) tenant(id string, r *ring.Ring, now int64) *tenantDigest {
 		if t.owners != nil {
 			d.from = now
 		}
-		t.owners = d.ownersOf(id, r)
+		t.owners = d.ownersOf(r, sharded)
 	}
 	return t
 }
 
 // ownersOf returns the owners of the tokens of a tenant in its ring.
-func (d *digests) ownersOf(tenantID string, r *ring.Ring) *owners {
+func (d *digests) ownersOf(r *ring.Ring, sharded bool) *owners {
 	if d.shared.follow(r) {
 		return d.shared
 	}
@@ -137,7 +136,7 @@ func (d *digests) ownersOf(tenantID string, r *ring.Ring) *owners {
 		}
 		o.last, o.sets = append(o.last, keys.Last), append(o.sets, set)
 	}
-	if !d.placement.sharded(tenantID) {
+	if !sharded {
 		d.shared = o
 	}
 	return o
@@ -182,16 +181,18 @@ func (t *tenantDigest) cell(number, now int64) *cell {
 	return c
 }
 
-// reply sums up for another replica what changed since a time.
-func (d *digests) reply(replica string, since int64, byContent bool, recentTenants func() []string) *peerpb.DigestResponse {
+// reply sums up for another replica what changed since a time, by the kind of keys that out names.
+func (d *digests) reply(
+	placed *snapshot, replica string, since int64, out *peerpb.DigestResponse, recentTenants func() []string,
+) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	now := d.clock.now()
 	for id := range d.tenants {
-		d.tenant(id, d.placement.Of(id), now)
+		d.tenant(id, placed.of(id), placed.shardSize(id) > 0, now)
 	}
-	out := &peerpb.DigestResponse{ByContent: byContent, Now: now, From: max(d.from, now-int64(retention))}
-	out.Started = d.started
+	byContent := out.GetByContent()
+	out.Now, out.From, out.Started = now, max(d.from, now-int64(retention)), d.started
 	if since > now { // an earlier process gave it, which a caller that ignores Started cannot tell
 		out.From = since + 1
 	}
@@ -199,11 +200,11 @@ func (d *digests) reply(replica string, since int64, byContent bool, recentTenan
 		for _, id := range recentTenants() {
 			out.Tenants = append(out.Tenants, &peerpb.TenantDigest{Tenant: id})
 		}
-		return out
+		return
 	}
 	n := slices.Index(d.replicas, replica)
 	if n < 0 {
-		return out // it owns nothing that came
+		return // it owns nothing that came
 	}
 	for id, t := range d.tenants {
 		reply := &peerpb.TenantDigest{Tenant: id}
@@ -215,6 +216,14 @@ func (d *digests) reply(replica string, since int64, byContent bool, recentTenan
 		if len(reply.Period) > 0 {
 			out.Tenants = append(out.Tenants, reply)
 		}
+	}
+}
+
+// differences returns the result of compare for each tenant of a response, which may be nil.
+func (d *digests) differences(replica string, theirs *peerpb.DigestResponse, settle time.Duration) map[string]int64 {
+	out := make(map[string]int64, len(theirs.GetTenants()))
+	for _, t := range theirs.GetTenants() {
+		out[t.GetTenant()] = d.compare(replica, t, theirs.GetByContent(), theirs.GetNow()-int64(settle))
 	}
 	return out
 }

@@ -21,26 +21,27 @@ func NewReconciler(cfg Config, store Store, peers Peers) *Reconciler {
 func (r *Reconciler) Run(ctx context.Context) { r.reconcile(ctx) }
 
 // Received counts spans that a push has stored.
-func (r *Reconciler) Received(tenantID string, received time.Time, arrivals []recent.Arrival) {
-	r.digests.add(tenantID, received, arrivals)
+func (r *Reconciler) Received(tenantID string, at time.Time, arrivals []recent.Arrival, by *query.Placement) {
+	r.received(tenantID, at, arrivals, by)
 }
 
-// Check is checkView and check.
-func (r *Reconciler) Check(ctx context.Context, q *query.Request) error {
-	if err := r.checkView(q); err != nil {
-		return err
-	}
-	return r.check(ctx, q)
+// Check is missingPushes and fewestCopiesFor.
+func (r *Reconciler) Check(ctx context.Context, q *query.Request) (fewestCopies int, missing error) {
+	missing = r.missingPushes(ctx, q)
+	return r.fewestCopiesFor(q), missing
 }
 
 // Covered lists the blocks of invariant 7 of [link], with the tokens that this replica owns.
-func (r *Reconciler) Covered() (ids []string, owned []ring.TokenRange) {
+func (r *Reconciler) Covered(tenantID string) (ids []string, owned []ring.TokenRange) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for key := range r.covered {
+	for key := range r.core.covered {
 		ids = append(ids, key.id)
 	}
-	return ids, r.owned
+	if len(ids) == 0 {
+		return nil, nil
+	}
+	return ids, ownedBy(r.cfg.ID, r.core.placed.of(tenantID))
 }
 
 // Evaluate is evaluate.

@@ -48,9 +48,9 @@ func (r *Reconciler) recoveryOf(loss *recent.Loss) recovery {
 	defer r.mu.Unlock()
 	result := recoveryImpossible
 	for _, i := range all.Instances() {
-		switch l := r.links[i.ID]; {
+		switch l := r.core.links[i.ID]; {
 		case i.ID == r.cfg.ID:
-		case l == nil || l.complete.Load() < r.store.CompleteSince().UnixNano():
+		case l == nil || l.complete < r.store.CompleteSince().UnixNano():
 			return recoveryPending
 		case l.keptSince.Before(loss.Written):
 			result = recoveryDone

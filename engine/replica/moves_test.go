@@ -82,7 +82,7 @@ func (m *movingRing) exchange() {
 			continue
 		}
 		for _, l := range r.reachable() {
-			if err := r.refresh(m.t.Context(), l, time.Now(), 0, ""); err != nil && !strings.Contains(m.down, l.id) {
+			if err := r.refresh(m.t.Context(), l, time.Now(), 0, ""); err != nil && !strings.Contains(m.down, l.link.id) {
 				m.t.Fatal(err)
 			}
 		}
@@ -118,7 +118,8 @@ func TestAFormerOwnerIsNeededUntilItIsCopied(t *testing.T) {
 	check := func(when, want string) {
 		t.Helper()
 		m.exchange()
-		if err := m.directPeers["b"].checkFormerOwners(map[string]bool{"b": true, "c": true, "a": m.down != "a"}); !strings.Contains(fmt.Sprint(err), want) {
+		equal := map[string]bool{"b": true, "c": true, "a": m.down != "a"}
+		if err := m.directPeers["b"].core.checkFormerOwners(equal, time.Now()); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: got %v, want %s", when, err, want)
 		}
 	}

@@ -30,21 +30,23 @@ func NewPlacement(current func() *ring.Ring, shardSize func(tenantID string) int
 // Ring returns the ring of all replicas.
 func (p *Placement) Ring() *ring.Ring { return p.ring() }
 
-// sharded reports whether a tenant uses only some of the replicas.
-func (p *Placement) sharded(tenantID string) bool {
-	return p.shardSize != nil && p.shardSize(tenantID) > 0
-}
-
 // Of returns the ring of the replicas that own the spans of a tenant, which are not read-only. For "" it returns all.
 func (p *Placement) Of(tenantID string) *ring.Ring {
 	base := p.ring()
 	if tenantID == "" {
 		return base
 	}
-	if !p.sharded(tenantID) {
+	if p.shardSize == nil {
 		return base.Writable()
 	}
-	size := p.shardSize(tenantID)
+	return p.Shard(base, tenantID, p.shardSize(tenantID))
+}
+
+// Shard is [Placement.Of] for a ring and a size that the caller has read already.
+func (p *Placement) Shard(base *ring.Ring, tenantID string, size int) *ring.Ring {
+	if size <= 0 {
+		return base.Writable()
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	s, ok := p.shards[tenantID]

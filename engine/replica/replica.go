@@ -13,13 +13,18 @@
 // those on their way, and copies the others. The comparison every second leaves out the latest spans, that of a query does not.
 //
 // Digests live in memory. After a restart, and for tokens that a replica did not own before, it compares all keys once.
+//
+// # When the placement changes
+//
+// The ring, the replication factor, zone awareness, shard sizes and write paths are read together, as one snapshot
+// (snapshot.go). The decisions are made by a core without locks or calls (core.go), which confirms a query only if the
+// placement stayed the same meanwhile, and if it can account for the placements that were in use before (judge.go).
 package replica
 
 import (
 	"context"
 	"errors"
 	"log/slog"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -76,7 +81,7 @@ func (r *Replica) Push(ctx context.Context, tenantID string, otlp []byte, receiv
 	var err error
 	*buf, err = r.store.PushArrivals(ctx, tenantID, otlp, (*buf)[:0])
 	if len(*buf) > 0 {
-		r.digests.add(tenantID, received, *buf)
+		r.received(tenantID, received, *buf, peer.PlacementOf(ctx))
 	}
 	return peer.PushError(err)
 }
@@ -90,9 +95,10 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 		return response, ctx.Err()
 	}
 	recentBlocks := q.RecentBlocks
-	if q.Confirm && r.mayHold(q.Tenant) { // before the snapshot, which must have what is covered
+	if q.Confirm && r.mayHold(q) { // before the snapshot, which must have what is covered
 		recentBlocks = r.ownInstead(q, func(id block.ID) bool { return r.store.Block(q.Tenant, id) != nil })
 	}
+	fewest := r.fewestCopiesFor(q) // before the snapshot, which must have the copies that end it
 	held := r.Sources(q)
 	holds := len(held) > 0
 	var own []block.ID
@@ -105,7 +111,7 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 	if err != nil {
 		return response, err
 	}
-	response.Holds, response.OwnBlocks = holds, own
+	response.Holds, response.OwnBlocks, response.FewestCopies = holds, own, fewest
 	if response.Holds {
 		response.AddGaps(r.WaitGaps(q)...)
 	}
@@ -118,14 +124,8 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 
 // missing returns an error if acknowledged spans may be missing here.
 func (r *Replica) missing(ctx context.Context, q *query.Request) error {
-	mayHold := r.mayHold(q.Tenant)
-	if err := r.checkView(q); err != nil && (mayHold || r.cfg.Follower != nil) {
+	if err := r.missingPushes(ctx, q); err != nil {
 		return err
-	}
-	if mayHold {
-		if err := r.check(ctx, q); err != nil {
-			return err
-		}
 	}
 	if q.Confirm && r.store.HasOutdated(q.Tenant) {
 		return recent.ErrOutdated
@@ -134,12 +134,6 @@ func (r *Replica) missing(ctx context.Context, q *query.Request) error {
 		return r.cfg.Follower.Confirm(ctx, q.Tenant)
 	}
 	return nil
-}
-
-// mayHold reports whether replicas of this role may hold recent spans of a tenant: they receive them, or did so before the tenant
-// moved to another write path.
-func (r *Replica) mayHold(tenantID string) bool {
-	return r.cfg.Receives == nil || r.cfg.Receives(tenantID) || slices.Contains(r.store.Tenants(), tenantID)
 }
 
 // Sources returns the recent spans that a request covers.

@@ -14,13 +14,12 @@ import (
 
 // Digest implements peer.Reconciler.
 func (r *Reconciler) Digest(_ context.Context, req *peerpb.DigestRequest) (*peerpb.DigestResponse, error) {
-	since, owners := req.GetSince(), r.owners()
-	if req.GetOwners() != owners || req.GetShards() != 0 && req.GetShards() != r.shardSizes() {
-		since = 0
-	}
-	reply := r.digests.reply(req.GetReplica(), since, req.GetByContent() && r.hasContentKeys(), r.store.Tenants)
-	reply.Complete = r.store.CompleteSince().UnixNano()
-	if reply.Owners = owners; since == 0 {
+	reply, now := new(peerpb.DigestResponse), r.lock()
+	since, placed := r.core.describe(req, reply, now), r.core.placed
+	r.mu.Unlock()
+	reply.ByContent, reply.Complete = req.GetByContent() && r.hasContentKeys(), r.store.CompleteSince().UnixNano()
+	r.digests.reply(&placed, req.GetReplica(), since, reply, r.store.Tenants)
+	if since == 0 {
 		reply.From = reply.GetNow()
 	}
 	if s, ok := r.store.(blockStore); ok && req.GetBlocksOf() != "" && since != 0 && since >= reply.GetFrom() {
@@ -28,14 +27,6 @@ func (r *Reconciler) Digest(_ context.Context, req *peerpb.DigestRequest) (*peer
 		reply.Blocks = s.ComparedBlocks(req.GetBlocksOf(), stored, time.Unix(0, reply.GetNow()))
 	}
 	return reply, nil
-}
-
-// owners identifies what this replica knows of the owners of tokens.
-func (r *Reconciler) owners() uint64 {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.follow(r.cfg.Placement.Ring(), r.cfg.Now())
-	return r.hash
 }
 
 // Keys implements peer.Reconciler.
@@ -82,12 +73,14 @@ type PeerStatus struct {
 // Status lists the other healthy replicas.
 func (r *Reconciler) Status() []PeerStatus {
 	var out []PeerStatus
-	for _, l := range r.reachable() {
-		p := PeerStatus{ID: l.id, State: "equal", Synced: r.cfg.Now().Sub(time.Unix(0, l.synced.Load()))}
+	now := r.lock()
+	defer r.mu.Unlock()
+	for _, l := range r.connect(now) {
+		p := PeerStatus{ID: l.link.id, State: "equal", Synced: now.Sub(time.Unix(0, l.link.synced))}
 		switch {
 		case l.failed.Load():
 			p.State = "unreachable"
-		case l.copying.Load() || l.lacking.Load() || p.Synced > 5*exchangePeriod:
+		case l.copying.Load() || l.link.lacking || p.Synced > 5*exchangePeriod:
 			p.State = "copying"
 		}
 		out = append(out, p)

@@ -12,7 +12,6 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/columnar"
-	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/querier"
 	"github.com/ringctl/ringctl/engine/query"
@@ -33,14 +32,16 @@ func number(id string) int {
 // query runs a query by one of four kinds through a querier that knows a view of the rings. The response must have every span
 // that was acknowledged before, and none twice or that was not sent, or say that it is partial.
 func (s *sim) query(v view, kind int, id trace.ID) {
-	none := ring.New(ring.NewDesc(), ring.Config{})
-	rings := &querier.Rings{
-		Ingesters: func(string) *ring.Ring { return v.ring }, LiveStores: func() *ring.Ring { return none },
-		Partitions: func() *partition.Ring { return v.partitions }, InPartitions: func(string) bool { return s.partitioned },
-		Sources: func(peer.Role, *query.Request) ([]columnar.Source, bool) { return nil, false }, Lookback: simBlocks, Now: time.Now,
+	at := querier.Placement{
+		Ingesters: v.ring, Shard: v.shard(), LiveStores: v.liveStores, Partitions: v.partitions,
+		InPartitions: v.settings.partitioned, Pushed: true, PathChanged: v.settings.pathChanged,
 	}
-	if s.partitioned {
-		rings.Ingesters, rings.LiveStores = func(string) *ring.Ring { return none }, func() *ring.Ring { return v.ring }
+	if !at.InPartitions {
+		at.ShardSize = v.settings.shardSize
+	}
+	rings := &querier.Rings{
+		Place: func(string) querier.Placement { return at }, Lookback: simBlocks, Now: time.Now,
+		Sources: func(peer.Role, *query.Request) ([]columnar.Source, bool) { return nil, false },
 	}
 	now := time.Now().UnixNano()
 	start, end := now-int64(time.Hour), now+int64(time.Hour)
@@ -63,7 +64,7 @@ func (s *sim) query(v view, kind int, id trace.ID) {
 	} else {
 		job.Blocks = []string{blocks}
 	}
-	acked := s.copyOf(&s.acked)
+	acked := s.ackedFor(v)
 	// As with the defaults, a query ends before replicas rely on a block that it does not know.
 	ctx, cancel := context.WithTimeout(s.ctx, simPoll)
 	defer cancel()
@@ -121,7 +122,7 @@ func (s *sim) logCopies(id trace.ID) {
 				count++
 			}
 		}
-		for keys, all := range n.now().ring.Ranges(ring.Write) {
+		for keys, all := range n.now().shard().Ranges(ring.Write) {
 			if token := trace.Token(simTenant, id); keys.First <= token && token <= keys.Last {
 				for _, i := range all {
 					owners = append(owners, i.ID+" "+i.State.String())
@@ -171,7 +172,7 @@ func (c simReplicas) Query(ctx context.Context, addr string, _ peer.Role, q *que
 	if err != nil {
 		return nil, status.Error(codes.Unavailable, err.Error())
 	}
-	missing := rec.Check(ctx, q)
+	fewest, missing := rec.Check(ctx, q)
 	if missing != nil && q.Confirm {
 		response := new(query.Response)
 		response.SetUnconfirmed(missing)
@@ -180,7 +181,7 @@ func (c simReplicas) Query(ctx context.Context, addr string, _ peer.Role, q *que
 	if len(q.ExcludedBlocks) != 1 {
 		return nil, fmt.Errorf("%d excluded blocks", len(q.ExcludedBlocks))
 	}
-	source, err := n.store.source(number(q.ExcludedBlocks[0]))
+	source, holds, err := n.store.source(number(q.ExcludedBlocks[0]))
 	if err != nil {
 		return nil, err
 	}
@@ -188,6 +189,9 @@ func (c simReplicas) Query(ctx context.Context, addr string, _ peer.Role, q *que
 		return nil, status.Error(codes.Unavailable, "connection lost")
 	}
 	response, err := replica.Evaluate(ctx, q, []columnar.Source{source}, q.RecentBlocks, c.s.bucket, 1)
+	if response != nil {
+		response.Holds, response.FewestCopies = holds, fewest
+	}
 	if response != nil && missing != nil {
 		response.SetUnconfirmed(missing)
 	}

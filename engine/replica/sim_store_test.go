@@ -26,8 +26,9 @@ type simStore struct {
 	full   bool
 	spans  map[uint64]held
 
-	complete time.Time
-	stored   map[uint64]bool // on this disk, at any time
+	complete  time.Time
+	placement recent.Placement
+	stored    map[uint64]bool // on this disk, at any time
 }
 
 type held struct {
@@ -69,7 +70,29 @@ func (m *simStore) CompleteSince() time.Time {
 }
 
 // Tenants implements replica.Store.
-func (m *simStore) Tenants() []string { return []string{simTenant} }
+func (m *simStore) Tenants() []string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if len(m.spans) == 0 {
+		return nil
+	}
+	return []string{simTenant}
+}
+
+// LoadPlacement implements the method of recent.Store.
+func (m *simStore) LoadPlacement() recent.Placement {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.placement
+}
+
+// SavePlacement implements the method of recent.Store.
+func (m *simStore) SavePlacement(p recent.Placement) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.placement = p
+	return nil
+}
 
 // Repair implements replica.Store.
 func (m *simStore) Repair(_ context.Context, _ string, otlp []byte) ([]recent.Arrival, error) {
@@ -160,7 +183,7 @@ func (m *simStore) upload(before time.Time) {
 }
 
 // source returns the spans that are not in the first blocks of the bucket.
-func (m *simStore) source(blocks int) (columnar.Source, error) {
+func (m *simStore) source(blocks int) (_ columnar.Source, holds bool, _ error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	var out []span
@@ -169,7 +192,8 @@ func (m *simStore) source(blocks int) (columnar.Source, error) {
 			out = append(out, x.span)
 		}
 	}
-	return sourceOf(out)
+	source, err := sourceOf(out)
+	return source, len(out) > 0, err
 }
 
 // clear makes the disk a new one.
@@ -177,6 +201,7 @@ func (m *simStore) clear() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.spans, m.complete, m.stored = map[uint64]held{}, time.Now(), map[uint64]bool{}
+	m.placement = recent.Placement{}
 }
 
 func (m *simStore) setFull(full bool) {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"runtime"
 	"slices"
@@ -19,6 +18,7 @@ import (
 	"github.com/ringctl/ringctl/engine/livestore"
 	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
+	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/replica"
 	"github.com/ringctl/ringctl/engine/ring"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -42,8 +42,10 @@ const (
 
 // TestSimulatedClusters writes to clusters with random faults, on both write paths, and queries them at random moments; see
 // [sim.query]. When the faults are over, every replica must confirm that it has all spans.
-func TestSimulatedClusters(t *testing.T) {
-	seeds := *simSeeds
+func TestSimulatedClusters(t *testing.T) { simulate(t, *simSeeds, false) }
+
+// simulate runs some clusters, which change their settings if reconfigured is set.
+func simulate(t *testing.T, seeds int, reconfigured bool) {
 	if testing.Short() {
 		seeds = min(seeds, 6)
 	}
@@ -53,10 +55,10 @@ func TestSimulatedClusters(t *testing.T) {
 			t.Parallel()
 			for seed := *simFirst + w; seed < *simFirst+seeds && !t.Failed(); seed += workers {
 				synctest.Test(t, func(t *testing.T) {
-					s := newSim(t, uint64(seed))
+					s := newSim(t, uint64(seed), reconfigured)
 					s.run()
 					if t.Failed() {
-						t.Logf("seed %d, partitions %v, %+v; the events:\n%s", seed, s.partitioned, s.cfg,
+						t.Logf("seed %d, partitions %v, %+v; the events:\n%s", seed, s.settings.partitioned, s.cfg,
 							strings.Join(s.log, "\n"))
 					}
 				})
@@ -65,40 +67,57 @@ func TestSimulatedClusters(t *testing.T) {
 	}
 }
 
-// view holds the rings as one node sees them.
+// view holds the rings and the overrides as one process sees them.
 type view struct {
-	ring       *ring.Ring // of the replicas
+	ring       *ring.Ring // of the ingesters
+	liveStores *ring.Ring
 	partitions *partition.Ring
+	version    int // of the rings, see sim.version
+	settings   simOverrides
 }
 
-// sim is a cluster. The replicas are ingesters, or the live-stores of two partitions.
+// sim is a cluster. The replicas are ingesters, or the live-stores of two partitions, or both.
 type sim struct {
-	t           *testing.T
-	rng         *rand.Rand // for the goroutine of run only
-	partitioned bool
-	lostDisk    bool // one may be lost at most
-	covered     int  // the most blocks that a replica has covered
-	ctx         context.Context
-	stop        context.CancelFunc
-	wg          sync.WaitGroup
-	bucket      *simBucket
+	t        *testing.T
+	rng      *rand.Rand // for the goroutine of run only
+	lostDisk bool       // one may be lost at most
+	covered  int        // the most blocks that a replica has covered
+	ctx      context.Context
+	stop     context.CancelFunc
+	wg       sync.WaitGroup
+	bucket   *simBucket
+	cfg      ring.Config // at the start
+	changes  []setting   // that the operator makes
 
 	mu             sync.Mutex // guards the rest, and the fields of nodes
-	cfg            ring.Config
-	instances      *ring.Desc
+	instances      *ring.Desc // of both roles
 	partitions     *partition.Desc
-	nodes          []*node
+	version        int // counts the changes of the owners and of the published settings
+	settings       simOverrides
+	wanted         ring.Config        // in the configuration file, which processes read when they start
+	nodes, clients []*node            // clients are distributors and queriers, if the settings change
+	calls          *rand.Rand         // for the goroutines that call replicas
 	cut            map[[2]string]bool // in both directions
-	sent, acked    map[trace.ID]int   // spans
-	exact, partial int                // responses
+	sent           map[trace.ID]int   // spans
+	acked          []ack
+	exact, partial int // responses
 	log            []string
 }
 
-type node struct {
-	s     *sim
-	id    string
-	store *simStore
+// ack is an acknowledged export, with the view of its distributor.
+type ack struct {
+	id    trace.ID
+	spans int
+	by    view
+}
 
+type node struct {
+	s         *sim
+	id        string
+	partition int32
+	store     *simStore
+
+	cfg     ring.Config // of the running process
 	view    view
 	up      bool
 	rec     *replica.Reconciler
@@ -108,44 +127,62 @@ type node struct {
 	checked map[string]time.Time // the last promise about each peer
 }
 
-func newSim(t *testing.T, seed uint64) *sim {
+func newSim(t *testing.T, seed uint64, reconfigured bool) *sim {
 	s := &sim{
-		t: t, rng: rand.New(rand.NewPCG(seed, 7)), partitioned: seed%2 == 0, bucket: &simBucket{in: map[uint64]int{}},
-		instances: ring.NewDesc(), partitions: partition.NewDesc(), cut: map[[2]string]bool{}, sent: map[trace.ID]int{}, acked: map[trace.ID]int{},
-		cfg: ring.Config{HeartbeatTimeout: simTimeout, Strategy: ring.ZoneMajority},
+		t: t, rng: rand.New(rand.NewPCG(seed, 7)), calls: rand.New(rand.NewPCG(seed, 8)),
+		bucket: &simBucket{in: map[uint64]int{}}, instances: ring.NewDesc(), partitions: partition.NewDesc(),
+		cut: map[[2]string]bool{}, sent: map[trace.ID]int{},
+		cfg: ring.Config{HeartbeatTimeout: simTimeout, Strategy: ring.ZoneMajority, FollowsFactor: true},
 	}
 	s.cfg.ReplicationFactor, s.cfg.ZoneAwareness = 2+s.rng.IntN(2), s.rng.IntN(2) == 0
 	s.ctx, s.stop = context.WithCancel(t.Context())
-	size := 3 + s.rng.IntN(3)
-	if s.partitioned {
-		size = 2 * s.cfg.ReplicationFactor
-		for id := range int32(2) {
-			if _, err := partition.AddPartition(s.partitions, id, partition.Active, time.Now()); err != nil {
-				t.Fatal(err)
-			}
+	ingesters, liveStores := 3+s.rng.IntN(3), 0
+	switch {
+	case reconfigured:
+		ingesters, liveStores = s.chooseChanges(seed)
+	case seed%2 == 0:
+		ingesters, liveStores, s.settings.partitioned = 0, 2*s.cfg.ReplicationFactor, true
+	}
+	s.wanted = s.cfg
+	for id := range int32(min(liveStores, 2)) {
+		if _, err := partition.AddPartition(s.partitions, id, partition.Active, time.Now()); err != nil {
+			t.Fatal(err)
 		}
 	}
-	for range size {
-		s.register()
+	for no := range liveStores {
+		s.register(int32(2 * no / liveStores))
+	}
+	for range ingesters {
+		s.register(noPartition)
 	}
 	for _, n := range s.nodes {
 		n.start()
 	}
+	for _, c := range s.clients {
+		c.cfg, c.view = s.cfg, s.truth(s.cfg)
+	}
 	return s
 }
 
+// noPartition is the partition of an ingester.
+const noPartition = -1
+
 // register adds a node to the rings.
-func (s *sim) register() *node {
+func (s *sim) register(owned int32) *node {
 	tokens := ring.RandomTokens(4, nil, s.rng)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	no := len(s.nodes)
-	n := &node{s: s, id: fmt.Sprint("n", no), store: &simStore{bucket: s.bucket}, checked: map[string]time.Time{}}
+	n := &node{
+		s: s, id: fmt.Sprint("n", no), partition: owned, store: &simStore{bucket: s.bucket},
+		checked: map[string]time.Time{},
+	}
 	n.store.clear()
 	s.nodes = append(s.nodes, n)
 	s.instances.Instances[n.id] = ring.Instance{ID: n.id, Addr: n.id, Zone: string(rune('a' + no%3)), State: ring.Active, Timestamp: time.Now().Unix(), RegisteredTimestamp: time.Now().Unix(), Tokens: tokens}
-	if s.partitioned {
-		partition.AddOwner(s.partitions, n.id, n.partition(), partition.OwnerActive, time.Now())
+	s.publish(n)
+	if owned != noPartition {
+		partition.AddOwner(s.partitions, n.id, owned, partition.OwnerActive, time.Now())
 	}
 	return n
 }
@@ -153,21 +190,33 @@ func (s *sim) register() *node {
 // setState changes the state of a node that is in the ring. The caller holds mu.
 func (s *sim) setState(n *node, state ring.State) {
 	if i, ok := s.instances.Instances[n.id]; ok {
+		if i.State != state {
+			s.version++
+		}
 		i.State = state
 		s.instances.Instances[n.id] = i
 	}
 }
 
-// partition returns the partition that a node owns.
-func (n *node) partition() int32 {
-	var no int32
-	_, _ = fmt.Sscanf(n.id, "n%d", &no)
-	return no / int32(n.s.cfg.ReplicationFactor) % 2
+// members returns the entries of the ingesters or of the live-stores. The caller holds mu.
+func (s *sim) members(liveStores bool) *ring.Desc {
+	d := ring.NewDesc()
+	for _, n := range s.nodes {
+		if i, ok := s.instances.Instances[n.id]; ok && n.isLiveStore() == liveStores {
+			d.Instances[n.id] = i
+		}
+	}
+	return d
 }
 
-// truth returns the rings as they are. The caller holds mu.
-func (s *sim) truth() view {
-	return view{ring.New(s.instances, s.cfg), partition.New(s.partitions)}
+func (n *node) isLiveStore() bool { return n.partition != noPartition }
+
+// truth returns the view of a process with a configuration that knows all changes. The caller holds mu.
+func (s *sim) truth(cfg ring.Config) view {
+	return view{
+		ring.New(s.members(false), cfg), ring.New(s.members(true), s.cfg), partition.New(s.partitions), s.version,
+		s.settings,
+	}
 }
 
 func (s *sim) logf(format string, args ...any) {
@@ -179,20 +228,22 @@ func (s *sim) logf(format string, args ...any) {
 // start runs the replica of a node, with the spans that are on its disk.
 func (n *node) start() {
 	ringNow := func() *ring.Ring { return n.now().ring }
-	hash := func() uint64 { return n.now().ring.OwnersHash() }
-	if n.s.partitioned {
-		hash = func() uint64 { return n.now().partitions.OwnersHash() }
-		ringNow = livestore.NewOwners(n.partition(), func() *partition.Ring { return n.now().partitions }, ringNow).Ring
+	cfg := replica.Config{ID: n.id, BlocksAfter: simBlocks, Now: time.Now, Overrides: n.overrides}
+	cfg.View = func() uint64 { return n.now().ring.OwnersHash() }
+	if n.isLiveStore() {
+		cfg.View = func() uint64 { return n.now().partitions.OwnersHash() }
+		cfg.ViewTime = func() int64 { return n.now().partitions.LastChange() }
+		ringNow = livestore.NewOwners(n.partition, func() *partition.Ring { return n.now().partitions },
+			func() *ring.Ring { return n.now().liveStores }).Ring
 	}
+	cfg.Placement = replica.NewPlacement(ringNow, nil)
 	n.s.mu.Lock()
 	n.s.setState(n, ring.Active)
-	n.view = n.s.truth()
+	n.s.publish(n)
+	n.view = n.s.truth(n.cfg)
 	n.s.mu.Unlock()
 	ctx, stop := context.WithCancel(n.s.ctx)
-	rec, stopped := replica.NewReconciler(replica.Config{
-		ID: n.id, Placement: replica.NewPlacement(ringNow, nil), BlocksAfter: simBlocks, Now: time.Now,
-		View: hash, ViewTime: func() int64 { return n.now().partitions.LastChange() },
-	}, n.store, simPeers{n}), make(chan struct{})
+	rec, stopped := replica.NewReconciler(cfg, n.store, simPeers{n}), make(chan struct{})
 	n.s.mu.Lock()
 	n.up, n.rec, n.stop, n.stopped = true, rec, stop, stopped
 	n.s.mu.Unlock()
@@ -226,6 +277,7 @@ func (s *sim) reach(ctx context.Context, from, to string) (*node, *replica.Recon
 	cut := s.cut[[2]string{from, to}] || s.cut[[2]string{to, from}]
 	i := slices.IndexFunc(s.nodes, func(n *node) bool { return n.id == to })
 	n, up, rec := s.nodes[i], s.nodes[i].up, s.nodes[i].rec
+	s.mayReadOverrides(from)
 	s.mu.Unlock()
 	switch {
 	case cut:
@@ -288,7 +340,7 @@ func (s *sim) write(v view, spans []span, delays []time.Duration) {
 				err = errors.New("it has shut down")
 			}
 			if err == nil {
-				err = s.push(node, rec, spans, received, delays[(n+1)%len(delays)]/8)
+				err = s.push(node, rec, spans, v.placement(), received, delays[(n+1)%len(delays)]/8)
 			}
 			replies <- err
 		})
@@ -298,7 +350,7 @@ func (s *sim) write(v view, spans []span, delays []time.Duration) {
 			mayFail--
 		} else if need--; need == 0 {
 			s.mu.Lock()
-			s.acked[id] += len(spans)
+			s.acked = append(s.acked, ack{id, len(spans), v})
 			s.mu.Unlock()
 		}
 	}
@@ -313,13 +365,14 @@ func (s *sim) registered(n *node) bool {
 }
 
 // push stores spans and counts them a little later, as Replica.Push does.
-func (s *sim) push(n *node, rec *replica.Reconciler, spans []span, received time.Time, lag time.Duration) error {
+func (s *sim) push(n *node, rec *replica.Reconciler, spans []span, by *query.Placement, received time.Time,
+	lag time.Duration) error {
 	arrivals, err := n.store.add(spans...)
 	if err != nil {
 		return err
 	}
 	time.Sleep(lag)
-	rec.Received(simTenant, received, arrivals)
+	rec.Received(simTenant, received, arrivals, by)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !n.up || n.rec != rec {
@@ -331,14 +384,14 @@ func (s *sim) push(n *node, rec *replica.Reconciler, spans []span, received time
 
 // place returns the replicas for the spans of a token.
 func (s *sim) place(v view, token uint32) (ring.ReplicationSet, error) {
-	if !s.partitioned {
-		return v.ring.Get(token, ring.Write, time.Now(), nil)
+	if !v.settings.partitioned {
+		return v.shard().Get(token, ring.Write, time.Now(), nil)
 	}
 	id, err := v.partitions.ActivePartitionForKey(token)
 	if err != nil {
 		return ring.ReplicationSet{}, err
 	}
-	return v.partitions.Writers(id, v.ring, time.Now())
+	return v.partitions.Writers(id, v.liveStores, time.Now())
 }
 
 // run lets time pass with faults, and some without.
@@ -365,6 +418,7 @@ func (s *sim) run() {
 		} else if tick%*simEvery == 5 {
 			s.fault()
 		}
+		s.reconfigure(tick, calm)
 		id := &growing[s.rng.IntN(len(growing))]
 		if *id == (trace.ID{}) || s.rng.IntN(3) == 0 {
 			binary.BigEndian.PutUint64(id[:], s.rng.Uint64())
@@ -375,14 +429,15 @@ func (s *sim) run() {
 		}
 		v, delays := s.anyView(), []time.Duration{s.delay(), s.delay(), s.delay()}
 		s.wg.Go(func() { s.write(v, spans, delays) })
-		if s.rng.IntN(8) == 0 {
+		if s.rng.IntN(8) == 0 || (len(s.changes) > 0 && s.rng.IntN(3) == 0) {
+			v := s.querierView(v)
 			kind, some := s.rng.IntN(4), growing[s.rng.IntN(len(growing))]
 			s.wg.Go(func() { s.query(v, kind, some) })
 		}
 	}
 	for _, n := range s.nodes {
 		if _, registered := s.instances.Instances[n.id]; registered && !s.t.Failed() {
-			if err := n.rec.Confirm(s.ctx, simTenant, nil); err != nil && s.ownsAll(n) {
+			if err := n.rec.Confirm(s.ctx, simTenant, nil); err != nil && n.ownsAll() {
 				s.t.Errorf("%s does not confirm after the faults: %v", n.id, err)
 			}
 		}
@@ -399,7 +454,7 @@ func (s *sim) checkInvariants() {
 		if !n.up {
 			continue
 		}
-		promises, err := n.rec.CheckInvariants()
+		promises, err := n.rec.CheckInvariants(simTenant)
 		for _, p := range promises {
 			if !n.checked[p.Peer].Equal(p.Before) {
 				n.checked[p.Peer] = p.Before
@@ -429,7 +484,7 @@ func (s *sim) checkPromise(n *node, p replica.Promise) error {
 }
 
 func (s *sim) checkCovered(n *node) error {
-	ids, owned := n.rec.Covered()
+	ids, owned := n.rec.Covered(simTenant)
 	s.covered = max(s.covered, len(ids))
 	for _, id := range ids {
 		token := trace.Token(simTenant, trace.ID([]byte(id)))
@@ -442,22 +497,27 @@ func (s *sim) checkCovered(n *node) error {
 }
 
 // ownsAll reports whether a node owns every token of its placement.
-func (s *sim) ownsAll(n *node) bool {
-	return s.partitioned || len(s.instances.Instances) == s.cfg.ReplicationFactor
+func (n *node) ownsAll() bool {
+	v := n.now()
+	_, owns := v.shard().InstanceByID(n.id)
+	return n.isLiveStore() || (owns && len(v.shard().Instances()) == v.ring.Config().ReplicationFactor)
 }
 
-// anyView returns the rings as a random running node knows them.
+// anyView returns the rings as a random client knows them, or without clients a running node.
 func (s *sim) anyView() view {
 	no := s.rng.IntN(len(s.nodes))
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if len(s.clients) > 0 {
+		return s.clients[no%len(s.clients)].view
+	}
 	for i := range s.nodes {
 		n := s.nodes[(no+i)%len(s.nodes)]
 		if _, registered := s.instances.Instances[n.id]; n.up && registered {
 			return n.view
 		}
 	}
-	return s.truth()
+	return s.truth(s.cfg)
 }
 
 // delay returns the time that a push takes.
@@ -478,12 +538,14 @@ func (s *sim) maintain(calm bool) {
 			s.instances.Instances[n.id] = i
 		}
 	}
-	truth := s.truth()
-	for _, n := range s.nodes {
+	partitions := partition.New(s.partitions)
+	for _, n := range slices.Concat(s.nodes, s.clients) {
 		if n.up && (calm || s.rng.IntN(3) > 0) {
-			n.view = view{ring.WithHeartbeats(n.view.ring, &ring.Desc{Instances: maps.Clone(s.instances.Instances)}), truth.partitions}
+			n.view.ring = ring.WithHeartbeats(n.view.ring, s.members(false))
+			n.view.liveStores = ring.WithHeartbeats(n.view.liveStores, s.members(true))
+			n.view.partitions, n.view.version = partitions, s.version
 		}
-		if n.up {
+		if n.up && n.store != nil {
 			n.store.upload(time.Now().Add(-simBlocks / 4))
 		}
 	}
@@ -496,13 +558,13 @@ func (s *sim) fault() {
 	case 0, 1:
 		s.logf("kill %s", n.id)
 		n.kill()
-		if s.rng.IntN(3) == 0 && !s.lostDisk {
+		if s.rng.IntN(3) == 0 && !s.lostDisk && !s.mayHaveSoleCopies() {
 			s.logf("lose the disk of %s", n.id)
 			s.lostDisk = true
 			n.store.clear()
 		}
 		after := time.Duration(s.rng.IntN(8000)) * time.Millisecond
-		if after%(2*time.Millisecond) == 0 && !s.partitioned {
+		if after%(2*time.Millisecond) == 0 && !n.isLiveStore() {
 			s.logf("%s is LEAVING", n.id)
 			s.mu.Lock()
 			s.setState(n, ring.Leaving)
@@ -528,14 +590,14 @@ func (s *sim) fault() {
 		s.cut[[2]string{"distributor", n.id}] = true
 		s.mu.Unlock()
 	case 5:
-		if s.partitioned {
+		if n.isLiveStore() {
 			s.switchPartition()
 		} else if len(s.nodes) < 8 {
 			s.logf("add a node")
-			s.register().start()
+			s.register(noPartition).start()
 		}
 	case 6:
-		if !s.partitioned {
+		if !n.isLiveStore() && !s.mayHaveSoleCopies() {
 			s.leave(n)
 		}
 	default:
@@ -552,6 +614,7 @@ func (s *sim) switchPartition() {
 		to = partition.Active
 	}
 	s.partitions = s.partitions.Clone()
+	s.version++
 	_, err := partition.ChangeState(s.partitions, 1, to, time.Now())
 	s.log = append(s.log, fmt.Sprintf("%s partition 1 becomes %v %v", time.Now().Format("04:05.000"), to, err))
 }
@@ -573,16 +636,18 @@ func (s *sim) leave(n *node) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	healthy := 0
-	for _, i := range s.instances.Instances {
+	ingesters := s.members(false).Instances
+	for _, i := range ingesters {
 		if i.IsHealthy(ring.Write, simTimeout, time.Now()) {
 			healthy++
 		}
 	}
-	if !n.up || healthy < 5 || len(s.instances.Instances) != healthy || s.cfg.ReplicationFactor < 3 { // the last copy may be on a dead one
+	if !n.up || healthy < 5 || len(ingesters) != healthy || s.cfg.ReplicationFactor < 3 { // the last copy may be on a dead one
 		return
 	}
 	s.log = append(s.log, time.Now().Format("04:05.000 leave ")+n.id)
 	delete(s.instances.Instances, n.id)
+	s.version++
 	s.wg.Go(func() {
 		time.Sleep(3 * time.Second) // until queriers see its blocks
 		n.store.upload(time.Now().Add(time.Hour))

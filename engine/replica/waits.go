@@ -32,7 +32,7 @@ func (r *Reconciler) waited(tenantID string) int64 {
 }
 
 // noteWaited takes over what waited has returned on another replica, because copies are as old as their originals.
-func (r *Reconciler) noteWaited(l *link, tenantID string, at int64) {
+func (r *Reconciler) noteWaited(l *conn, tenantID string, at int64) {
 	if s, ok := r.store.(waitingStore); ok && at != 0 {
 		s.NoteWaited(tenantID, time.Unix(0, at-l.ahead))
 	}

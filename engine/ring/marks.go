@@ -17,6 +17,8 @@ const (
 	MarkNew = 0x6e657720
 	// MarkZones is [ZonesIgnored] or [ZonesUsed].
 	MarkZones = 0x7a6f6e65
+	// MarkFactor is the replication factor in the configuration of the instance, see [Config].FollowsFactor.
+	MarkFactor = 0x66616374
 )
 
 // The values of [MarkZones]: the zone awareness in the configuration of an instance.
@@ -28,6 +30,7 @@ const (
 // MarkName returns the name of a key of [Instance.Versions], or else its number.
 func MarkName(key uint64) string {
 	names := map[uint64]string{MarkStopping: "stopping", MarkDrained: "drained", MarkExcluded: "excluded", MarkNew: "new", MarkZones: "zones"}
+	names[MarkFactor] = "factor"
 	if name, ok := names[key]; ok {
 		return name
 	}
@@ -66,3 +69,21 @@ func zoneAwareness(instances []Instance, configured bool) bool {
 	ignored, used := zoneMarks(instances)
 	return !ignored && (used || configured)
 }
+
+// maxPublishedFactor keeps a damaged entry from raising the replication factor beyond what tempod accepts.
+const maxPublishedFactor = 9
+
+// publishedFactor returns the highest valid [MarkFactor], or 0. The highest one counts, so that a rolling restart has
+// the larger number of copies from its first step or until its last one.
+func publishedFactor(instances []Instance) (factor int) {
+	for n := range instances {
+		if mark := instances[n].Versions[MarkFactor]; mark <= maxPublishedFactor {
+			factor = max(factor, int(mark))
+		}
+	}
+	return factor
+}
+
+// PublishedFactor returns the replication factor that the instances have set for all readers, see
+// [Config].FollowsFactor. It is 0 if they have set none, and for a part of a ring.
+func (r *Ring) PublishedFactor() int { return r.published }

@@ -53,7 +53,7 @@ func (s *subset) get(of *Ring, last *atomic.Pointer[Ring], keep func(*Instance) 
 			return
 		case before != nil && slices.EqualFunc(before.instances, kept, sameID):
 			cfg := of.cfg
-			cfg.SingleCopyAlone = false
+			cfg.SingleCopyAlone, cfg.FollowsFactor = false, false
 			s.ring = newSnapshot(cfg, cfg, before.topo, kept)
 		default:
 			s.ring = fromInstances(kept, of.cfg)

@@ -30,6 +30,9 @@ type Config struct {
 	// ReplicationFactor is the number of instances that own a key; values below
 	// 1 mean 1.
 	ReplicationFactor int
+	// FollowsFactor lets the highest [MarkFactor] of the instances replace ReplicationFactor. All readers then change
+	// their factor with the same change of the ring.
+	FollowsFactor bool
 	// SingleCopyAlone stores one copy while the ring has one instance.
 	SingleCopyAlone bool
 	// ZoneAwareness spreads the replicas of a key over zones. Instances that
@@ -52,6 +55,7 @@ type Ring struct {
 	instances []Instance // sorted by id
 	liveness  []liveness // by instance, for lookups
 	subsets   *subsets   // nil without read-only instances
+	published int        // see PublishedFactor
 }
 
 // liveness is the part of an instance that heartbeats change.
@@ -92,17 +96,24 @@ func New(d *Desc, cfg Config) *Ring {
 	slices.SortFunc(instances, func(a, b Instance) int { return strings.Compare(a.ID, b.ID) })
 	given := cfg
 	cfg.ZoneAwareness = zoneAwareness(instances, cfg.ZoneAwareness)
-	if cfg.SingleCopyAlone && len(instances) == 1 {
+	published := 0
+	if cfg.FollowsFactor {
+		published = publishedFactor(instances)
+	}
+	switch {
+	case len(instances) == 1 && (cfg.SingleCopyAlone || cfg.ReplicationFactor == 1):
 		cfg.ReplicationFactor = 1
+	case published > 0:
+		cfg.ReplicationFactor = published
 	}
 	r := fromInstances(instances, cfg)
-	r.given = given
+	r.given, r.published = given, published
 	return r
 }
 
 // fromInstances returns a snapshot that owns the slice.
 func fromInstances(instances []Instance, cfg Config) *Ring {
-	cfg.SingleCopyAlone = false // a part of a ring keeps the replication factor of the whole
+	cfg.SingleCopyAlone, cfg.FollowsFactor = false, false // a part of a ring keeps the replication factor of the whole
 	return newSnapshot(cfg, cfg, newTopology(instances, cfg.ZoneAwareness), instances)
 }
 
@@ -184,7 +195,12 @@ func WithHeartbeats(prev *Ring, d *Desc) *Ring {
 		}
 		i.ID, i.Tokens = old.ID, old.Tokens
 	}
-	return newSnapshot(prev.cfg, prev.given, prev.topo, instances)
+	if prev.given.FollowsFactor && publishedFactor(instances) != prev.published {
+		return New(d, prev.given)
+	}
+	r := newSnapshot(prev.cfg, prev.given, prev.topo, instances)
+	r.published = prev.published
+	return r
 }
 
 // members returns the number of entries in a snapshot of d.

@@ -214,7 +214,7 @@ func versions(all map[uint64]uint64) string {
 	var texts []string
 	for _, key := range slices.Sorted(maps.Keys(all)) {
 		switch key {
-		case ring.MarkZones, ring.MarkNew:
+		case ring.MarkZones, ring.MarkFactor, ring.MarkNew:
 		case ring.MarkStopping, ring.MarkDrained, ring.MarkExcluded:
 			if all[key] != 0 {
 				texts = append(texts, ring.MarkName(key))

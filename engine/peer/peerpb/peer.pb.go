@@ -81,6 +81,7 @@ type PushRequest struct {
 	Otlp          []byte                 `protobuf:"bytes,3,opt,name=otlp,proto3" json:"otlp,omitempty"` // OTLP TracesData
 	Version       uint32                 `protobuf:"varint,4,opt,name=version,proto3" json:"version,omitempty"`
 	Received      int64                  `protobuf:"varint,5,opt,name=received,proto3" json:"received,omitempty"` // by the distributor, Unix nanoseconds; the same for all replicas
+	Placement     *Placement             `protobuf:"bytes,6,opt,name=placement,proto3" json:"placement,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -150,6 +151,91 @@ func (x *PushRequest) GetReceived() int64 {
 	return 0
 }
 
+func (x *PushRequest) GetPlacement() *Placement {
+	if x != nil {
+		return x.Placement
+	}
+	return nil
+}
+
+// Placement has the settings by which the sender has found the replicas, apart from the ring; see query.Placement.
+// Earlier releases send none.
+type Placement struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Process       string                 `protobuf:"bytes,1,opt,name=process,proto3" json:"process,omitempty"`
+	Factor        uint32                 `protobuf:"varint,2,opt,name=factor,proto3" json:"factor,omitempty"`
+	ZoneAware     bool                   `protobuf:"varint,3,opt,name=zone_aware,json=zoneAware,proto3" json:"zone_aware,omitempty"`
+	ShardSize     int64                  `protobuf:"varint,4,opt,name=shard_size,json=shardSize,proto3" json:"shard_size,omitempty"`
+	Receives      bool                   `protobuf:"varint,5,opt,name=receives,proto3" json:"receives,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Placement) Reset() {
+	*x = Placement{}
+	mi := &file_peer_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Placement) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Placement) ProtoMessage() {}
+
+func (x *Placement) ProtoReflect() protoreflect.Message {
+	mi := &file_peer_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Placement.ProtoReflect.Descriptor instead.
+func (*Placement) Descriptor() ([]byte, []int) {
+	return file_peer_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Placement) GetProcess() string {
+	if x != nil {
+		return x.Process
+	}
+	return ""
+}
+
+func (x *Placement) GetFactor() uint32 {
+	if x != nil {
+		return x.Factor
+	}
+	return 0
+}
+
+func (x *Placement) GetZoneAware() bool {
+	if x != nil {
+		return x.ZoneAware
+	}
+	return false
+}
+
+func (x *Placement) GetShardSize() int64 {
+	if x != nil {
+		return x.ShardSize
+	}
+	return 0
+}
+
+func (x *Placement) GetReceives() bool {
+	if x != nil {
+		return x.Receives
+	}
+	return false
+}
+
 type PushResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -158,7 +244,7 @@ type PushResponse struct {
 
 func (x *PushResponse) Reset() {
 	*x = PushResponse{}
-	mi := &file_peer_proto_msgTypes[1]
+	mi := &file_peer_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -170,7 +256,7 @@ func (x *PushResponse) String() string {
 func (*PushResponse) ProtoMessage() {}
 
 func (x *PushResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[1]
+	mi := &file_peer_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -183,7 +269,7 @@ func (x *PushResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushResponse.ProtoReflect.Descriptor instead.
 func (*PushResponse) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{1}
+	return file_peer_proto_rawDescGZIP(), []int{2}
 }
 
 type QueryRequest struct {
@@ -212,13 +298,14 @@ type QueryRequest struct {
 	MaxTraceBytes  int64                 `protobuf:"varint,19,opt,name=max_trace_bytes,json=maxTraceBytes,proto3" json:"max_trace_bytes,omitempty"`                                     // with trace_id: a larger trace may be cut, with a gap; 0 for no limit
 	Inputs         map[string]*BlockList `protobuf:"bytes,20,rep,name=inputs,proto3" json:"inputs,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // query.Request.Inputs
 	OwnBlocks      []string              `protobuf:"bytes,21,rep,name=own_blocks,json=ownBlocks,proto3" json:"own_blocks,omitempty"`                                                    // to evaluate too, if the replica has them on its disk
+	Placement      *Placement            `protobuf:"bytes,22,opt,name=placement,proto3" json:"placement,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
 
 func (x *QueryRequest) Reset() {
 	*x = QueryRequest{}
-	mi := &file_peer_proto_msgTypes[2]
+	mi := &file_peer_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -230,7 +317,7 @@ func (x *QueryRequest) String() string {
 func (*QueryRequest) ProtoMessage() {}
 
 func (x *QueryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[2]
+	mi := &file_peer_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -243,7 +330,7 @@ func (x *QueryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueryRequest.ProtoReflect.Descriptor instead.
 func (*QueryRequest) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{2}
+	return file_peer_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *QueryRequest) GetVersion() uint32 {
@@ -410,6 +497,13 @@ func (x *QueryRequest) GetOwnBlocks() []string {
 	return nil
 }
 
+func (x *QueryRequest) GetPlacement() *Placement {
+	if x != nil {
+		return x.Placement
+	}
+	return nil
+}
+
 type isQueryRequest_Query interface {
 	isQueryRequest_Query()
 }
@@ -453,7 +547,7 @@ type BlockList struct {
 
 func (x *BlockList) Reset() {
 	*x = BlockList{}
-	mi := &file_peer_proto_msgTypes[3]
+	mi := &file_peer_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -465,7 +559,7 @@ func (x *BlockList) String() string {
 func (*BlockList) ProtoMessage() {}
 
 func (x *BlockList) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[3]
+	mi := &file_peer_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -478,7 +572,7 @@ func (x *BlockList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BlockList.ProtoReflect.Descriptor instead.
 func (*BlockList) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{3}
+	return file_peer_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *BlockList) GetIds() []string {
@@ -503,7 +597,7 @@ type Split struct {
 
 func (x *Split) Reset() {
 	*x = Split{}
-	mi := &file_peer_proto_msgTypes[4]
+	mi := &file_peer_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -515,7 +609,7 @@ func (x *Split) String() string {
 func (*Split) ProtoMessage() {}
 
 func (x *Split) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[4]
+	mi := &file_peer_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -528,7 +622,7 @@ func (x *Split) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Split.ProtoReflect.Descriptor instead.
 func (*Split) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{4}
+	return file_peer_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Split) GetStep() uint32 {
@@ -578,7 +672,7 @@ type SplitReport struct {
 
 func (x *SplitReport) Reset() {
 	*x = SplitReport{}
-	mi := &file_peer_proto_msgTypes[5]
+	mi := &file_peer_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -590,7 +684,7 @@ func (x *SplitReport) String() string {
 func (*SplitReport) ProtoMessage() {}
 
 func (x *SplitReport) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[5]
+	mi := &file_peer_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -603,7 +697,7 @@ func (x *SplitReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SplitReport.ProtoReflect.Descriptor instead.
 func (*SplitReport) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{5}
+	return file_peer_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *SplitReport) GetStrays() []byte {
@@ -639,7 +733,7 @@ type JobRequest struct {
 
 func (x *JobRequest) Reset() {
 	*x = JobRequest{}
-	mi := &file_peer_proto_msgTypes[6]
+	mi := &file_peer_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -651,7 +745,7 @@ func (x *JobRequest) String() string {
 func (*JobRequest) ProtoMessage() {}
 
 func (x *JobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[6]
+	mi := &file_peer_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -664,7 +758,7 @@ func (x *JobRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JobRequest.ProtoReflect.Descriptor instead.
 func (*JobRequest) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{6}
+	return file_peer_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *JobRequest) GetRequest() *QueryRequest {
@@ -715,7 +809,7 @@ type SearchQuery struct {
 
 func (x *SearchQuery) Reset() {
 	*x = SearchQuery{}
-	mi := &file_peer_proto_msgTypes[7]
+	mi := &file_peer_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -727,7 +821,7 @@ func (x *SearchQuery) String() string {
 func (*SearchQuery) ProtoMessage() {}
 
 func (x *SearchQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[7]
+	mi := &file_peer_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -740,7 +834,7 @@ func (x *SearchQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchQuery.ProtoReflect.Descriptor instead.
 func (*SearchQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{7}
+	return file_peer_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *SearchQuery) GetQuery() string {
@@ -838,7 +932,7 @@ type Position struct {
 
 func (x *Position) Reset() {
 	*x = Position{}
-	mi := &file_peer_proto_msgTypes[8]
+	mi := &file_peer_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -850,7 +944,7 @@ func (x *Position) String() string {
 func (*Position) ProtoMessage() {}
 
 func (x *Position) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[8]
+	mi := &file_peer_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -863,7 +957,7 @@ func (x *Position) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Position.ProtoReflect.Descriptor instead.
 func (*Position) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{8}
+	return file_peer_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Position) GetKey() int64 {
@@ -901,7 +995,7 @@ type MetricsQuery struct {
 
 func (x *MetricsQuery) Reset() {
 	*x = MetricsQuery{}
-	mi := &file_peer_proto_msgTypes[9]
+	mi := &file_peer_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -913,7 +1007,7 @@ func (x *MetricsQuery) String() string {
 func (*MetricsQuery) ProtoMessage() {}
 
 func (x *MetricsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[9]
+	mi := &file_peer_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -926,7 +1020,7 @@ func (x *MetricsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsQuery.ProtoReflect.Descriptor instead.
 func (*MetricsQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{9}
+	return file_peer_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *MetricsQuery) GetQuery() string {
@@ -1034,7 +1128,7 @@ type Tally struct {
 
 func (x *Tally) Reset() {
 	*x = Tally{}
-	mi := &file_peer_proto_msgTypes[10]
+	mi := &file_peer_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1046,7 +1140,7 @@ func (x *Tally) String() string {
 func (*Tally) ProtoMessage() {}
 
 func (x *Tally) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[10]
+	mi := &file_peer_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1059,7 +1153,7 @@ func (x *Tally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tally.ProtoReflect.Descriptor instead.
 func (*Tally) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{10}
+	return file_peer_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Tally) GetSide() string {
@@ -1113,7 +1207,7 @@ type TagsQuery struct {
 
 func (x *TagsQuery) Reset() {
 	*x = TagsQuery{}
-	mi := &file_peer_proto_msgTypes[11]
+	mi := &file_peer_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1125,7 +1219,7 @@ func (x *TagsQuery) String() string {
 func (*TagsQuery) ProtoMessage() {}
 
 func (x *TagsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[11]
+	mi := &file_peer_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1138,7 +1232,7 @@ func (x *TagsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagsQuery.ProtoReflect.Descriptor instead.
 func (*TagsQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{11}
+	return file_peer_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *TagsQuery) GetScope() uint32 {
@@ -1213,7 +1307,7 @@ type TagValuesQuery struct {
 
 func (x *TagValuesQuery) Reset() {
 	*x = TagValuesQuery{}
-	mi := &file_peer_proto_msgTypes[12]
+	mi := &file_peer_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1225,7 +1319,7 @@ func (x *TagValuesQuery) String() string {
 func (*TagValuesQuery) ProtoMessage() {}
 
 func (x *TagValuesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[12]
+	mi := &file_peer_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1238,7 +1332,7 @@ func (x *TagValuesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValuesQuery.ProtoReflect.Descriptor instead.
 func (*TagValuesQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{12}
+	return file_peer_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *TagValuesQuery) GetTag() string {
@@ -1309,7 +1403,7 @@ type TagTraces struct {
 
 func (x *TagTraces) Reset() {
 	*x = TagTraces{}
-	mi := &file_peer_proto_msgTypes[13]
+	mi := &file_peer_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1321,7 +1415,7 @@ func (x *TagTraces) String() string {
 func (*TagTraces) ProtoMessage() {}
 
 func (x *TagTraces) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[13]
+	mi := &file_peer_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1334,7 +1428,7 @@ func (x *TagTraces) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagTraces.ProtoReflect.Descriptor instead.
 func (*TagTraces) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{13}
+	return file_peer_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *TagTraces) GetTokens() *TokenRanges {
@@ -1368,7 +1462,7 @@ type TokenRanges struct {
 
 func (x *TokenRanges) Reset() {
 	*x = TokenRanges{}
-	mi := &file_peer_proto_msgTypes[14]
+	mi := &file_peer_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1380,7 +1474,7 @@ func (x *TokenRanges) String() string {
 func (*TokenRanges) ProtoMessage() {}
 
 func (x *TokenRanges) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[14]
+	mi := &file_peer_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1393,7 +1487,7 @@ func (x *TokenRanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TokenRanges.ProtoReflect.Descriptor instead.
 func (*TokenRanges) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{14}
+	return file_peer_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *TokenRanges) GetFirst() []uint32 {
@@ -1420,7 +1514,7 @@ type IDRanges struct {
 
 func (x *IDRanges) Reset() {
 	*x = IDRanges{}
-	mi := &file_peer_proto_msgTypes[15]
+	mi := &file_peer_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1432,7 +1526,7 @@ func (x *IDRanges) String() string {
 func (*IDRanges) ProtoMessage() {}
 
 func (x *IDRanges) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[15]
+	mi := &file_peer_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1445,7 +1539,7 @@ func (x *IDRanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IDRanges.ProtoReflect.Descriptor instead.
 func (*IDRanges) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{15}
+	return file_peer_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *IDRanges) GetFirst() [][]byte {
@@ -1476,15 +1570,16 @@ type QueryResponse struct {
 	Gaps            []*Gap       `protobuf:"bytes,8,rep,name=gaps,proto3" json:"gaps,omitempty"`
 	IncompleteCode  uint32       `protobuf:"varint,9,opt,name=incomplete_code,json=incompleteCode,proto3" json:"incomplete_code,omitempty"` // as the code of a Gap
 	Split           *SplitReport `protobuf:"bytes,10,opt,name=split,proto3" json:"split,omitempty"`
-	Holds           bool         `protobuf:"varint,11,opt,name=holds,proto3" json:"holds,omitempty"`                         // the replica has recent spans of the tenant
-	OwnBlocks       []string     `protobuf:"bytes,12,rep,name=own_blocks,json=ownBlocks,proto3" json:"own_blocks,omitempty"` // those of the request that it has evaluated
+	Holds           bool         `protobuf:"varint,11,opt,name=holds,proto3" json:"holds,omitempty"`                                   // the replica has recent spans of the tenant
+	OwnBlocks       []string     `protobuf:"bytes,12,rep,name=own_blocks,json=ownBlocks,proto3" json:"own_blocks,omitempty"`           // those of the request that it has evaluated
+	FewestCopies    uint32       `protobuf:"varint,13,opt,name=fewest_copies,json=fewestCopies,proto3" json:"fewest_copies,omitempty"` // query.Response.FewestCopies
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
 
 func (x *QueryResponse) Reset() {
 	*x = QueryResponse{}
-	mi := &file_peer_proto_msgTypes[16]
+	mi := &file_peer_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1496,7 +1591,7 @@ func (x *QueryResponse) String() string {
 func (*QueryResponse) ProtoMessage() {}
 
 func (x *QueryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[16]
+	mi := &file_peer_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1509,7 +1604,7 @@ func (x *QueryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueryResponse.ProtoReflect.Descriptor instead.
 func (*QueryResponse) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{16}
+	return file_peer_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *QueryResponse) GetResult() []byte {
@@ -1589,6 +1684,13 @@ func (x *QueryResponse) GetOwnBlocks() []string {
 	return nil
 }
 
+func (x *QueryResponse) GetFewestCopies() uint32 {
+	if x != nil {
+		return x.FewestCopies
+	}
+	return 0
+}
+
 // Gap adds to a text in "missing" or "partial". Older nodes send and read only the texts.
 type Gap struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1601,7 +1703,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_peer_proto_msgTypes[17]
+	mi := &file_peer_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1613,7 +1715,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[17]
+	mi := &file_peer_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1626,7 +1728,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{17}
+	return file_peer_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Gap) GetCode() uint32 {
@@ -1664,7 +1766,7 @@ type Stats struct {
 
 func (x *Stats) Reset() {
 	*x = Stats{}
-	mi := &file_peer_proto_msgTypes[18]
+	mi := &file_peer_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1676,7 +1778,7 @@ func (x *Stats) String() string {
 func (*Stats) ProtoMessage() {}
 
 func (x *Stats) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[18]
+	mi := &file_peer_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1689,7 +1791,7 @@ func (x *Stats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stats.ProtoReflect.Descriptor instead.
 func (*Stats) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{18}
+	return file_peer_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Stats) GetTraces() int64 {
@@ -1747,7 +1849,7 @@ type Attribute struct {
 
 func (x *Attribute) Reset() {
 	*x = Attribute{}
-	mi := &file_peer_proto_msgTypes[19]
+	mi := &file_peer_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1759,7 +1861,7 @@ func (x *Attribute) String() string {
 func (*Attribute) ProtoMessage() {}
 
 func (x *Attribute) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[19]
+	mi := &file_peer_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1772,7 +1874,7 @@ func (x *Attribute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attribute.ProtoReflect.Descriptor instead.
 func (*Attribute) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{19}
+	return file_peer_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Attribute) GetKey() []byte {
@@ -1815,7 +1917,7 @@ type SearchResult struct {
 
 func (x *SearchResult) Reset() {
 	*x = SearchResult{}
-	mi := &file_peer_proto_msgTypes[20]
+	mi := &file_peer_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1827,7 +1929,7 @@ func (x *SearchResult) String() string {
 func (*SearchResult) ProtoMessage() {}
 
 func (x *SearchResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[20]
+	mi := &file_peer_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1840,7 +1942,7 @@ func (x *SearchResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchResult.ProtoReflect.Descriptor instead.
 func (*SearchResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{20}
+	return file_peer_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *SearchResult) GetTraces() []*TraceResult {
@@ -1887,7 +1989,7 @@ type TraceResult struct {
 
 func (x *TraceResult) Reset() {
 	*x = TraceResult{}
-	mi := &file_peer_proto_msgTypes[21]
+	mi := &file_peer_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1899,7 +2001,7 @@ func (x *TraceResult) String() string {
 func (*TraceResult) ProtoMessage() {}
 
 func (x *TraceResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[21]
+	mi := &file_peer_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1912,7 +2014,7 @@ func (x *TraceResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TraceResult.ProtoReflect.Descriptor instead.
 func (*TraceResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{21}
+	return file_peer_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *TraceResult) GetId() []byte {
@@ -1984,7 +2086,7 @@ type SpanSet struct {
 
 func (x *SpanSet) Reset() {
 	*x = SpanSet{}
-	mi := &file_peer_proto_msgTypes[22]
+	mi := &file_peer_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1996,7 +2098,7 @@ func (x *SpanSet) String() string {
 func (*SpanSet) ProtoMessage() {}
 
 func (x *SpanSet) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[22]
+	mi := &file_peer_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2009,7 +2111,7 @@ func (x *SpanSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpanSet.ProtoReflect.Descriptor instead.
 func (*SpanSet) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{22}
+	return file_peer_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *SpanSet) GetMatched() int64 {
@@ -2060,7 +2162,7 @@ type SpanResult struct {
 
 func (x *SpanResult) Reset() {
 	*x = SpanResult{}
-	mi := &file_peer_proto_msgTypes[23]
+	mi := &file_peer_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2072,7 +2174,7 @@ func (x *SpanResult) String() string {
 func (*SpanResult) ProtoMessage() {}
 
 func (x *SpanResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[23]
+	mi := &file_peer_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2085,7 +2187,7 @@ func (x *SpanResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpanResult.ProtoReflect.Descriptor instead.
 func (*SpanResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{23}
+	return file_peer_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *SpanResult) GetId() uint64 {
@@ -2136,7 +2238,7 @@ type ServiceStats struct {
 
 func (x *ServiceStats) Reset() {
 	*x = ServiceStats{}
-	mi := &file_peer_proto_msgTypes[24]
+	mi := &file_peer_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2148,7 +2250,7 @@ func (x *ServiceStats) String() string {
 func (*ServiceStats) ProtoMessage() {}
 
 func (x *ServiceStats) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[24]
+	mi := &file_peer_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2161,7 +2263,7 @@ func (x *ServiceStats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceStats.ProtoReflect.Descriptor instead.
 func (*ServiceStats) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{24}
+	return file_peer_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ServiceStats) GetName() []byte {
@@ -2215,7 +2317,7 @@ type MetricsResult struct {
 
 func (x *MetricsResult) Reset() {
 	*x = MetricsResult{}
-	mi := &file_peer_proto_msgTypes[25]
+	mi := &file_peer_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2227,7 +2329,7 @@ func (x *MetricsResult) String() string {
 func (*MetricsResult) ProtoMessage() {}
 
 func (x *MetricsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[25]
+	mi := &file_peer_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2240,7 +2342,7 @@ func (x *MetricsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsResult.ProtoReflect.Descriptor instead.
 func (*MetricsResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{25}
+	return file_peer_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *MetricsResult) GetStart() int64 {
@@ -2317,7 +2419,7 @@ type Series struct {
 
 func (x *Series) Reset() {
 	*x = Series{}
-	mi := &file_peer_proto_msgTypes[26]
+	mi := &file_peer_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2329,7 +2431,7 @@ func (x *Series) String() string {
 func (*Series) ProtoMessage() {}
 
 func (x *Series) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[26]
+	mi := &file_peer_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2342,7 +2444,7 @@ func (x *Series) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Series.ProtoReflect.Descriptor instead.
 func (*Series) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{26}
+	return file_peer_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Series) GetLabels() []*Attribute {
@@ -2413,7 +2515,7 @@ type Exemplar struct {
 
 func (x *Exemplar) Reset() {
 	*x = Exemplar{}
-	mi := &file_peer_proto_msgTypes[27]
+	mi := &file_peer_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2425,7 +2527,7 @@ func (x *Exemplar) String() string {
 func (*Exemplar) ProtoMessage() {}
 
 func (x *Exemplar) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[27]
+	mi := &file_peer_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2438,7 +2540,7 @@ func (x *Exemplar) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exemplar.ProtoReflect.Descriptor instead.
 func (*Exemplar) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{27}
+	return file_peer_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Exemplar) GetLabels() []*Attribute {
@@ -2484,7 +2586,7 @@ type TagsResult struct {
 
 func (x *TagsResult) Reset() {
 	*x = TagsResult{}
-	mi := &file_peer_proto_msgTypes[28]
+	mi := &file_peer_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2496,7 +2598,7 @@ func (x *TagsResult) String() string {
 func (*TagsResult) ProtoMessage() {}
 
 func (x *TagsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[28]
+	mi := &file_peer_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2509,7 +2611,7 @@ func (x *TagsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagsResult.ProtoReflect.Descriptor instead.
 func (*TagsResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{28}
+	return file_peer_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *TagsResult) GetScopes() []*ScopeTags {
@@ -2571,7 +2673,7 @@ type ScopeTags struct {
 
 func (x *ScopeTags) Reset() {
 	*x = ScopeTags{}
-	mi := &file_peer_proto_msgTypes[29]
+	mi := &file_peer_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2583,7 +2685,7 @@ func (x *ScopeTags) String() string {
 func (*ScopeTags) ProtoMessage() {}
 
 func (x *ScopeTags) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[29]
+	mi := &file_peer_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2596,7 +2698,7 @@ func (x *ScopeTags) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScopeTags.ProtoReflect.Descriptor instead.
 func (*ScopeTags) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{29}
+	return file_peer_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ScopeTags) GetScope() uint32 {
@@ -2629,7 +2731,7 @@ type TagValuesResult struct {
 
 func (x *TagValuesResult) Reset() {
 	*x = TagValuesResult{}
-	mi := &file_peer_proto_msgTypes[30]
+	mi := &file_peer_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2641,7 +2743,7 @@ func (x *TagValuesResult) String() string {
 func (*TagValuesResult) ProtoMessage() {}
 
 func (x *TagValuesResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[30]
+	mi := &file_peer_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2654,7 +2756,7 @@ func (x *TagValuesResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValuesResult.ProtoReflect.Descriptor instead.
 func (*TagValuesResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{30}
+	return file_peer_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *TagValuesResult) GetValues() []*TagValue {
@@ -2724,7 +2826,7 @@ type TagValue struct {
 
 func (x *TagValue) Reset() {
 	*x = TagValue{}
-	mi := &file_peer_proto_msgTypes[31]
+	mi := &file_peer_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2736,7 +2838,7 @@ func (x *TagValue) String() string {
 func (*TagValue) ProtoMessage() {}
 
 func (x *TagValue) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[31]
+	mi := &file_peer_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2749,7 +2851,7 @@ func (x *TagValue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValue.ProtoReflect.Descriptor instead.
 func (*TagValue) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{31}
+	return file_peer_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *TagValue) GetType() uint32 {
@@ -2787,7 +2889,7 @@ type MetricsResult_Function struct {
 
 func (x *MetricsResult_Function) Reset() {
 	*x = MetricsResult_Function{}
-	mi := &file_peer_proto_msgTypes[33]
+	mi := &file_peer_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2799,7 +2901,7 @@ func (x *MetricsResult_Function) String() string {
 func (*MetricsResult_Function) ProtoMessage() {}
 
 func (x *MetricsResult_Function) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[33]
+	mi := &file_peer_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2812,7 +2914,7 @@ func (x *MetricsResult_Function) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsResult_Function.ProtoReflect.Descriptor instead.
 func (*MetricsResult_Function) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{25, 0}
+	return file_peer_proto_rawDescGZIP(), []int{26, 0}
 }
 
 func (x *MetricsResult_Function) GetFunction() uint32 {
@@ -2855,14 +2957,23 @@ var File_peer_proto protoreflect.FileDescriptor
 const file_peer_proto_rawDesc = "" +
 	"\n" +
 	"\n" +
-	"peer.proto\x12\x0fringctl.peer.v1\"\x9a\x01\n" +
+	"peer.proto\x12\x0fringctl.peer.v1\"\xd4\x01\n" +
 	"\vPushRequest\x12)\n" +
 	"\x04role\x18\x01 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x16\n" +
 	"\x06tenant\x18\x02 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04otlp\x18\x03 \x01(\fR\x04otlp\x12\x18\n" +
 	"\aversion\x18\x04 \x01(\rR\aversion\x12\x1a\n" +
-	"\breceived\x18\x05 \x01(\x03R\breceived\"\x0e\n" +
-	"\fPushResponse\"\xa0\a\n" +
+	"\breceived\x18\x05 \x01(\x03R\breceived\x128\n" +
+	"\tplacement\x18\x06 \x01(\v2\x1a.ringctl.peer.v1.PlacementR\tplacement\"\x97\x01\n" +
+	"\tPlacement\x12\x18\n" +
+	"\aprocess\x18\x01 \x01(\tR\aprocess\x12\x16\n" +
+	"\x06factor\x18\x02 \x01(\rR\x06factor\x12\x1d\n" +
+	"\n" +
+	"zone_aware\x18\x03 \x01(\bR\tzoneAware\x12\x1d\n" +
+	"\n" +
+	"shard_size\x18\x04 \x01(\x03R\tshardSize\x12\x1a\n" +
+	"\breceives\x18\x05 \x01(\bR\breceives\"\x0e\n" +
+	"\fPushResponse\"\xda\a\n" +
 	"\fQueryRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12)\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x16\n" +
@@ -2887,7 +2998,8 @@ const file_peer_proto_rawDesc = "" +
 	"\x0fmax_trace_bytes\x18\x13 \x01(\x03R\rmaxTraceBytes\x12A\n" +
 	"\x06inputs\x18\x14 \x03(\v2).ringctl.peer.v1.QueryRequest.InputsEntryR\x06inputs\x12\x1d\n" +
 	"\n" +
-	"own_blocks\x18\x15 \x03(\tR\townBlocks\x1aU\n" +
+	"own_blocks\x18\x15 \x03(\tR\townBlocks\x128\n" +
+	"\tplacement\x18\x16 \x01(\v2\x1a.ringctl.peer.v1.PlacementR\tplacement\x1aU\n" +
 	"\vInputsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x120\n" +
 	"\x05value\x18\x02 \x01(\v2\x1a.ringctl.peer.v1.BlockListR\x05value:\x028\x01B\a\n" +
@@ -2976,7 +3088,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x04last\x18\x02 \x03(\rR\x04last\"4\n" +
 	"\bIDRanges\x12\x14\n" +
 	"\x05first\x18\x01 \x03(\fR\x05first\x12\x12\n" +
-	"\x04last\x18\x02 \x03(\fR\x04last\"\x9c\x03\n" +
+	"\x04last\x18\x02 \x03(\fR\x04last\"\xc1\x03\n" +
 	"\rQueryResponse\x12\x16\n" +
 	"\x06result\x18\x01 \x01(\fR\x06result\x12\x18\n" +
 	"\amissing\x18\x02 \x03(\tR\amissing\x12\x1e\n" +
@@ -2992,7 +3104,8 @@ const file_peer_proto_rawDesc = "" +
 	" \x01(\v2\x1c.ringctl.peer.v1.SplitReportR\x05split\x12\x14\n" +
 	"\x05holds\x18\v \x01(\bR\x05holds\x12\x1d\n" +
 	"\n" +
-	"own_blocks\x18\f \x03(\tR\townBlocksJ\x04\b\x03\x10\x04\"C\n" +
+	"own_blocks\x18\f \x03(\tR\townBlocks\x12#\n" +
+	"\rfewest_copies\x18\r \x01(\rR\ffewestCopiesJ\x04\b\x03\x10\x04\"C\n" +
 	"\x03Gap\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\rR\x04code\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\rR\x04text\x12\x14\n" +
@@ -3124,105 +3237,108 @@ func file_peer_proto_rawDescGZIP() []byte {
 }
 
 var file_peer_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 34)
+var file_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 35)
 var file_peer_proto_goTypes = []any{
 	(Role)(0),                      // 0: ringctl.peer.v1.Role
 	(*PushRequest)(nil),            // 1: ringctl.peer.v1.PushRequest
-	(*PushResponse)(nil),           // 2: ringctl.peer.v1.PushResponse
-	(*QueryRequest)(nil),           // 3: ringctl.peer.v1.QueryRequest
-	(*BlockList)(nil),              // 4: ringctl.peer.v1.BlockList
-	(*Split)(nil),                  // 5: ringctl.peer.v1.Split
-	(*SplitReport)(nil),            // 6: ringctl.peer.v1.SplitReport
-	(*JobRequest)(nil),             // 7: ringctl.peer.v1.JobRequest
-	(*SearchQuery)(nil),            // 8: ringctl.peer.v1.SearchQuery
-	(*Position)(nil),               // 9: ringctl.peer.v1.Position
-	(*MetricsQuery)(nil),           // 10: ringctl.peer.v1.MetricsQuery
-	(*Tally)(nil),                  // 11: ringctl.peer.v1.Tally
-	(*TagsQuery)(nil),              // 12: ringctl.peer.v1.TagsQuery
-	(*TagValuesQuery)(nil),         // 13: ringctl.peer.v1.TagValuesQuery
-	(*TagTraces)(nil),              // 14: ringctl.peer.v1.TagTraces
-	(*TokenRanges)(nil),            // 15: ringctl.peer.v1.TokenRanges
-	(*IDRanges)(nil),               // 16: ringctl.peer.v1.IDRanges
-	(*QueryResponse)(nil),          // 17: ringctl.peer.v1.QueryResponse
-	(*Gap)(nil),                    // 18: ringctl.peer.v1.Gap
-	(*Stats)(nil),                  // 19: ringctl.peer.v1.Stats
-	(*Attribute)(nil),              // 20: ringctl.peer.v1.Attribute
-	(*SearchResult)(nil),           // 21: ringctl.peer.v1.SearchResult
-	(*TraceResult)(nil),            // 22: ringctl.peer.v1.TraceResult
-	(*SpanSet)(nil),                // 23: ringctl.peer.v1.SpanSet
-	(*SpanResult)(nil),             // 24: ringctl.peer.v1.SpanResult
-	(*ServiceStats)(nil),           // 25: ringctl.peer.v1.ServiceStats
-	(*MetricsResult)(nil),          // 26: ringctl.peer.v1.MetricsResult
-	(*Series)(nil),                 // 27: ringctl.peer.v1.Series
-	(*Exemplar)(nil),               // 28: ringctl.peer.v1.Exemplar
-	(*TagsResult)(nil),             // 29: ringctl.peer.v1.TagsResult
-	(*ScopeTags)(nil),              // 30: ringctl.peer.v1.ScopeTags
-	(*TagValuesResult)(nil),        // 31: ringctl.peer.v1.TagValuesResult
-	(*TagValue)(nil),               // 32: ringctl.peer.v1.TagValue
-	nil,                            // 33: ringctl.peer.v1.QueryRequest.InputsEntry
-	(*MetricsResult_Function)(nil), // 34: ringctl.peer.v1.MetricsResult.Function
+	(*Placement)(nil),              // 2: ringctl.peer.v1.Placement
+	(*PushResponse)(nil),           // 3: ringctl.peer.v1.PushResponse
+	(*QueryRequest)(nil),           // 4: ringctl.peer.v1.QueryRequest
+	(*BlockList)(nil),              // 5: ringctl.peer.v1.BlockList
+	(*Split)(nil),                  // 6: ringctl.peer.v1.Split
+	(*SplitReport)(nil),            // 7: ringctl.peer.v1.SplitReport
+	(*JobRequest)(nil),             // 8: ringctl.peer.v1.JobRequest
+	(*SearchQuery)(nil),            // 9: ringctl.peer.v1.SearchQuery
+	(*Position)(nil),               // 10: ringctl.peer.v1.Position
+	(*MetricsQuery)(nil),           // 11: ringctl.peer.v1.MetricsQuery
+	(*Tally)(nil),                  // 12: ringctl.peer.v1.Tally
+	(*TagsQuery)(nil),              // 13: ringctl.peer.v1.TagsQuery
+	(*TagValuesQuery)(nil),         // 14: ringctl.peer.v1.TagValuesQuery
+	(*TagTraces)(nil),              // 15: ringctl.peer.v1.TagTraces
+	(*TokenRanges)(nil),            // 16: ringctl.peer.v1.TokenRanges
+	(*IDRanges)(nil),               // 17: ringctl.peer.v1.IDRanges
+	(*QueryResponse)(nil),          // 18: ringctl.peer.v1.QueryResponse
+	(*Gap)(nil),                    // 19: ringctl.peer.v1.Gap
+	(*Stats)(nil),                  // 20: ringctl.peer.v1.Stats
+	(*Attribute)(nil),              // 21: ringctl.peer.v1.Attribute
+	(*SearchResult)(nil),           // 22: ringctl.peer.v1.SearchResult
+	(*TraceResult)(nil),            // 23: ringctl.peer.v1.TraceResult
+	(*SpanSet)(nil),                // 24: ringctl.peer.v1.SpanSet
+	(*SpanResult)(nil),             // 25: ringctl.peer.v1.SpanResult
+	(*ServiceStats)(nil),           // 26: ringctl.peer.v1.ServiceStats
+	(*MetricsResult)(nil),          // 27: ringctl.peer.v1.MetricsResult
+	(*Series)(nil),                 // 28: ringctl.peer.v1.Series
+	(*Exemplar)(nil),               // 29: ringctl.peer.v1.Exemplar
+	(*TagsResult)(nil),             // 30: ringctl.peer.v1.TagsResult
+	(*ScopeTags)(nil),              // 31: ringctl.peer.v1.ScopeTags
+	(*TagValuesResult)(nil),        // 32: ringctl.peer.v1.TagValuesResult
+	(*TagValue)(nil),               // 33: ringctl.peer.v1.TagValue
+	nil,                            // 34: ringctl.peer.v1.QueryRequest.InputsEntry
+	(*MetricsResult_Function)(nil), // 35: ringctl.peer.v1.MetricsResult.Function
 }
 var file_peer_proto_depIdxs = []int32{
 	0,  // 0: ringctl.peer.v1.PushRequest.role:type_name -> ringctl.peer.v1.Role
-	0,  // 1: ringctl.peer.v1.QueryRequest.role:type_name -> ringctl.peer.v1.Role
-	8,  // 2: ringctl.peer.v1.QueryRequest.search:type_name -> ringctl.peer.v1.SearchQuery
-	10, // 3: ringctl.peer.v1.QueryRequest.metrics:type_name -> ringctl.peer.v1.MetricsQuery
-	12, // 4: ringctl.peer.v1.QueryRequest.tags:type_name -> ringctl.peer.v1.TagsQuery
-	13, // 5: ringctl.peer.v1.QueryRequest.tag_values:type_name -> ringctl.peer.v1.TagValuesQuery
-	5,  // 6: ringctl.peer.v1.QueryRequest.split:type_name -> ringctl.peer.v1.Split
-	33, // 7: ringctl.peer.v1.QueryRequest.inputs:type_name -> ringctl.peer.v1.QueryRequest.InputsEntry
-	15, // 8: ringctl.peer.v1.Split.share:type_name -> ringctl.peer.v1.TokenRanges
-	3,  // 9: ringctl.peer.v1.JobRequest.request:type_name -> ringctl.peer.v1.QueryRequest
-	15, // 10: ringctl.peer.v1.SearchQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	16, // 11: ringctl.peer.v1.SearchQuery.ids:type_name -> ringctl.peer.v1.IDRanges
-	15, // 12: ringctl.peer.v1.SearchQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	9,  // 13: ringctl.peer.v1.SearchQuery.after:type_name -> ringctl.peer.v1.Position
-	15, // 14: ringctl.peer.v1.MetricsQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	16, // 15: ringctl.peer.v1.MetricsQuery.ids:type_name -> ringctl.peer.v1.IDRanges
-	15, // 16: ringctl.peer.v1.MetricsQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	11, // 17: ringctl.peer.v1.MetricsQuery.recount:type_name -> ringctl.peer.v1.Tally
-	14, // 18: ringctl.peer.v1.TagsQuery.traces:type_name -> ringctl.peer.v1.TagTraces
-	14, // 19: ringctl.peer.v1.TagValuesQuery.traces:type_name -> ringctl.peer.v1.TagTraces
-	15, // 20: ringctl.peer.v1.TagTraces.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	15, // 21: ringctl.peer.v1.TagTraces.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	16, // 22: ringctl.peer.v1.TagTraces.ids:type_name -> ringctl.peer.v1.IDRanges
-	18, // 23: ringctl.peer.v1.QueryResponse.gaps:type_name -> ringctl.peer.v1.Gap
-	6,  // 24: ringctl.peer.v1.QueryResponse.split:type_name -> ringctl.peer.v1.SplitReport
-	22, // 25: ringctl.peer.v1.SearchResult.traces:type_name -> ringctl.peer.v1.TraceResult
-	19, // 26: ringctl.peer.v1.SearchResult.stats:type_name -> ringctl.peer.v1.Stats
-	18, // 27: ringctl.peer.v1.SearchResult.gaps:type_name -> ringctl.peer.v1.Gap
-	23, // 28: ringctl.peer.v1.TraceResult.sets:type_name -> ringctl.peer.v1.SpanSet
-	25, // 29: ringctl.peer.v1.TraceResult.services:type_name -> ringctl.peer.v1.ServiceStats
-	24, // 30: ringctl.peer.v1.SpanSet.spans:type_name -> ringctl.peer.v1.SpanResult
-	20, // 31: ringctl.peer.v1.SpanSet.attributes:type_name -> ringctl.peer.v1.Attribute
-	20, // 32: ringctl.peer.v1.SpanResult.attributes:type_name -> ringctl.peer.v1.Attribute
-	34, // 33: ringctl.peer.v1.MetricsResult.functions:type_name -> ringctl.peer.v1.MetricsResult.Function
-	19, // 34: ringctl.peer.v1.MetricsResult.stats:type_name -> ringctl.peer.v1.Stats
-	18, // 35: ringctl.peer.v1.MetricsResult.gaps:type_name -> ringctl.peer.v1.Gap
-	20, // 36: ringctl.peer.v1.Series.labels:type_name -> ringctl.peer.v1.Attribute
-	20, // 37: ringctl.peer.v1.Exemplar.labels:type_name -> ringctl.peer.v1.Attribute
-	30, // 38: ringctl.peer.v1.TagsResult.scopes:type_name -> ringctl.peer.v1.ScopeTags
-	19, // 39: ringctl.peer.v1.TagsResult.stats:type_name -> ringctl.peer.v1.Stats
-	18, // 40: ringctl.peer.v1.TagsResult.gaps:type_name -> ringctl.peer.v1.Gap
-	32, // 41: ringctl.peer.v1.TagValuesResult.values:type_name -> ringctl.peer.v1.TagValue
-	32, // 42: ringctl.peer.v1.TagValuesResult.next:type_name -> ringctl.peer.v1.TagValue
-	19, // 43: ringctl.peer.v1.TagValuesResult.stats:type_name -> ringctl.peer.v1.Stats
-	18, // 44: ringctl.peer.v1.TagValuesResult.gaps:type_name -> ringctl.peer.v1.Gap
-	4,  // 45: ringctl.peer.v1.QueryRequest.InputsEntry.value:type_name -> ringctl.peer.v1.BlockList
-	27, // 46: ringctl.peer.v1.MetricsResult.Function.series:type_name -> ringctl.peer.v1.Series
-	28, // 47: ringctl.peer.v1.MetricsResult.Function.exemplars:type_name -> ringctl.peer.v1.Exemplar
-	11, // 48: ringctl.peer.v1.MetricsResult.Function.tallies:type_name -> ringctl.peer.v1.Tally
-	1,  // 49: ringctl.peer.v1.Replica.Push:input_type -> ringctl.peer.v1.PushRequest
-	3,  // 50: ringctl.peer.v1.Replica.Query:input_type -> ringctl.peer.v1.QueryRequest
-	7,  // 51: ringctl.peer.v1.Querier.RunJob:input_type -> ringctl.peer.v1.JobRequest
-	2,  // 52: ringctl.peer.v1.Replica.Push:output_type -> ringctl.peer.v1.PushResponse
-	17, // 53: ringctl.peer.v1.Replica.Query:output_type -> ringctl.peer.v1.QueryResponse
-	17, // 54: ringctl.peer.v1.Querier.RunJob:output_type -> ringctl.peer.v1.QueryResponse
-	52, // [52:55] is the sub-list for method output_type
-	49, // [49:52] is the sub-list for method input_type
-	49, // [49:49] is the sub-list for extension type_name
-	49, // [49:49] is the sub-list for extension extendee
-	0,  // [0:49] is the sub-list for field type_name
+	2,  // 1: ringctl.peer.v1.PushRequest.placement:type_name -> ringctl.peer.v1.Placement
+	0,  // 2: ringctl.peer.v1.QueryRequest.role:type_name -> ringctl.peer.v1.Role
+	9,  // 3: ringctl.peer.v1.QueryRequest.search:type_name -> ringctl.peer.v1.SearchQuery
+	11, // 4: ringctl.peer.v1.QueryRequest.metrics:type_name -> ringctl.peer.v1.MetricsQuery
+	13, // 5: ringctl.peer.v1.QueryRequest.tags:type_name -> ringctl.peer.v1.TagsQuery
+	14, // 6: ringctl.peer.v1.QueryRequest.tag_values:type_name -> ringctl.peer.v1.TagValuesQuery
+	6,  // 7: ringctl.peer.v1.QueryRequest.split:type_name -> ringctl.peer.v1.Split
+	34, // 8: ringctl.peer.v1.QueryRequest.inputs:type_name -> ringctl.peer.v1.QueryRequest.InputsEntry
+	2,  // 9: ringctl.peer.v1.QueryRequest.placement:type_name -> ringctl.peer.v1.Placement
+	16, // 10: ringctl.peer.v1.Split.share:type_name -> ringctl.peer.v1.TokenRanges
+	4,  // 11: ringctl.peer.v1.JobRequest.request:type_name -> ringctl.peer.v1.QueryRequest
+	16, // 12: ringctl.peer.v1.SearchQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	17, // 13: ringctl.peer.v1.SearchQuery.ids:type_name -> ringctl.peer.v1.IDRanges
+	16, // 14: ringctl.peer.v1.SearchQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	10, // 15: ringctl.peer.v1.SearchQuery.after:type_name -> ringctl.peer.v1.Position
+	16, // 16: ringctl.peer.v1.MetricsQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	17, // 17: ringctl.peer.v1.MetricsQuery.ids:type_name -> ringctl.peer.v1.IDRanges
+	16, // 18: ringctl.peer.v1.MetricsQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	12, // 19: ringctl.peer.v1.MetricsQuery.recount:type_name -> ringctl.peer.v1.Tally
+	15, // 20: ringctl.peer.v1.TagsQuery.traces:type_name -> ringctl.peer.v1.TagTraces
+	15, // 21: ringctl.peer.v1.TagValuesQuery.traces:type_name -> ringctl.peer.v1.TagTraces
+	16, // 22: ringctl.peer.v1.TagTraces.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	16, // 23: ringctl.peer.v1.TagTraces.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	17, // 24: ringctl.peer.v1.TagTraces.ids:type_name -> ringctl.peer.v1.IDRanges
+	19, // 25: ringctl.peer.v1.QueryResponse.gaps:type_name -> ringctl.peer.v1.Gap
+	7,  // 26: ringctl.peer.v1.QueryResponse.split:type_name -> ringctl.peer.v1.SplitReport
+	23, // 27: ringctl.peer.v1.SearchResult.traces:type_name -> ringctl.peer.v1.TraceResult
+	20, // 28: ringctl.peer.v1.SearchResult.stats:type_name -> ringctl.peer.v1.Stats
+	19, // 29: ringctl.peer.v1.SearchResult.gaps:type_name -> ringctl.peer.v1.Gap
+	24, // 30: ringctl.peer.v1.TraceResult.sets:type_name -> ringctl.peer.v1.SpanSet
+	26, // 31: ringctl.peer.v1.TraceResult.services:type_name -> ringctl.peer.v1.ServiceStats
+	25, // 32: ringctl.peer.v1.SpanSet.spans:type_name -> ringctl.peer.v1.SpanResult
+	21, // 33: ringctl.peer.v1.SpanSet.attributes:type_name -> ringctl.peer.v1.Attribute
+	21, // 34: ringctl.peer.v1.SpanResult.attributes:type_name -> ringctl.peer.v1.Attribute
+	35, // 35: ringctl.peer.v1.MetricsResult.functions:type_name -> ringctl.peer.v1.MetricsResult.Function
+	20, // 36: ringctl.peer.v1.MetricsResult.stats:type_name -> ringctl.peer.v1.Stats
+	19, // 37: ringctl.peer.v1.MetricsResult.gaps:type_name -> ringctl.peer.v1.Gap
+	21, // 38: ringctl.peer.v1.Series.labels:type_name -> ringctl.peer.v1.Attribute
+	21, // 39: ringctl.peer.v1.Exemplar.labels:type_name -> ringctl.peer.v1.Attribute
+	31, // 40: ringctl.peer.v1.TagsResult.scopes:type_name -> ringctl.peer.v1.ScopeTags
+	20, // 41: ringctl.peer.v1.TagsResult.stats:type_name -> ringctl.peer.v1.Stats
+	19, // 42: ringctl.peer.v1.TagsResult.gaps:type_name -> ringctl.peer.v1.Gap
+	33, // 43: ringctl.peer.v1.TagValuesResult.values:type_name -> ringctl.peer.v1.TagValue
+	33, // 44: ringctl.peer.v1.TagValuesResult.next:type_name -> ringctl.peer.v1.TagValue
+	20, // 45: ringctl.peer.v1.TagValuesResult.stats:type_name -> ringctl.peer.v1.Stats
+	19, // 46: ringctl.peer.v1.TagValuesResult.gaps:type_name -> ringctl.peer.v1.Gap
+	5,  // 47: ringctl.peer.v1.QueryRequest.InputsEntry.value:type_name -> ringctl.peer.v1.BlockList
+	28, // 48: ringctl.peer.v1.MetricsResult.Function.series:type_name -> ringctl.peer.v1.Series
+	29, // 49: ringctl.peer.v1.MetricsResult.Function.exemplars:type_name -> ringctl.peer.v1.Exemplar
+	12, // 50: ringctl.peer.v1.MetricsResult.Function.tallies:type_name -> ringctl.peer.v1.Tally
+	1,  // 51: ringctl.peer.v1.Replica.Push:input_type -> ringctl.peer.v1.PushRequest
+	4,  // 52: ringctl.peer.v1.Replica.Query:input_type -> ringctl.peer.v1.QueryRequest
+	8,  // 53: ringctl.peer.v1.Querier.RunJob:input_type -> ringctl.peer.v1.JobRequest
+	3,  // 54: ringctl.peer.v1.Replica.Push:output_type -> ringctl.peer.v1.PushResponse
+	18, // 55: ringctl.peer.v1.Replica.Query:output_type -> ringctl.peer.v1.QueryResponse
+	18, // 56: ringctl.peer.v1.Querier.RunJob:output_type -> ringctl.peer.v1.QueryResponse
+	54, // [54:57] is the sub-list for method output_type
+	51, // [51:54] is the sub-list for method input_type
+	51, // [51:51] is the sub-list for extension type_name
+	51, // [51:51] is the sub-list for extension extendee
+	0,  // [0:51] is the sub-list for field type_name
 }
 
 func init() { file_peer_proto_init() }
@@ -3230,7 +3346,7 @@ func file_peer_proto_init() {
 	if File_peer_proto != nil {
 		return
 	}
-	file_peer_proto_msgTypes[2].OneofWrappers = []any{
+	file_peer_proto_msgTypes[3].OneofWrappers = []any{
 		(*QueryRequest_TraceId)(nil),
 		(*QueryRequest_Search)(nil),
 		(*QueryRequest_Metrics)(nil),
@@ -3243,7 +3359,7 @@ func file_peer_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_peer_proto_rawDesc), len(file_peer_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   34,
+			NumMessages:   35,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

@@ -25,16 +25,18 @@ const (
 )
 
 type DigestRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Role          Role                   `protobuf:"varint,1,opt,name=role,proto3,enum=ringctl.peer.v1.Role" json:"role,omitempty"`
-	Replica       string                 `protobuf:"bytes,2,opt,name=replica,proto3" json:"replica,omitempty"`                       // id of the caller
-	Since         int64                  `protobuf:"varint,3,opt,name=since,proto3" json:"since,omitempty"`                          // only cells that changed later
-	Owners        uint64                 `protobuf:"fixed64,4,opt,name=owners,proto3" json:"owners,omitempty"`                       // a hash of what the caller knows of the owners of tokens
-	ByContent     bool                   `protobuf:"varint,5,opt,name=by_content,json=byContent,proto3" json:"by_content,omitempty"` // the caller prefers keys that cover the content of spans to those of IDs and kind
-	Shards        uint64                 `protobuf:"fixed64,6,opt,name=shards,proto3" json:"shards,omitempty"`                       // a hash of the sizes of shards, which must be equal too for digests to compare; 0 for unknown
-	BlocksOf      string                 `protobuf:"bytes,7,opt,name=blocks_of,json=blocksOf,proto3" json:"blocks_of,omitempty"`     // a tenant, see DigestResponse.blocks
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state            protoimpl.MessageState `protogen:"open.v1"`
+	Role             Role                   `protobuf:"varint,1,opt,name=role,proto3,enum=ringctl.peer.v1.Role" json:"role,omitempty"`
+	Replica          string                 `protobuf:"bytes,2,opt,name=replica,proto3" json:"replica,omitempty"`                       // id of the caller
+	Since            int64                  `protobuf:"varint,3,opt,name=since,proto3" json:"since,omitempty"`                          // only cells that changed later
+	Owners           uint64                 `protobuf:"fixed64,4,opt,name=owners,proto3" json:"owners,omitempty"`                       // a hash of what the caller knows of the owners of tokens
+	ByContent        bool                   `protobuf:"varint,5,opt,name=by_content,json=byContent,proto3" json:"by_content,omitempty"` // the caller prefers keys that cover the content of spans to those of IDs and kind
+	Shards           uint64                 `protobuf:"fixed64,6,opt,name=shards,proto3" json:"shards,omitempty"`                       // a hash of the sizes of shards, which must be equal too for digests to compare; 0 for unknown
+	BlocksOf         string                 `protobuf:"bytes,7,opt,name=blocks_of,json=blocksOf,proto3" json:"blocks_of,omitempty"`     // a tenant, see DigestResponse.blocks
+	Placement        *Placement             `protobuf:"bytes,8,opt,name=placement,proto3" json:"placement,omitempty"`                   // with the factor and zone awareness, which must be equal too
+	WantsCompleteAge bool                   `protobuf:"varint,9,opt,name=wants_complete_age,json=wantsCompleteAge,proto3" json:"wants_complete_age,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *DigestRequest) Reset() {
@@ -116,6 +118,20 @@ func (x *DigestRequest) GetBlocksOf() string {
 	return ""
 }
 
+func (x *DigestRequest) GetPlacement() *Placement {
+	if x != nil {
+		return x.Placement
+	}
+	return nil
+}
+
+func (x *DigestRequest) GetWantsCompleteAge() bool {
+	if x != nil {
+		return x.WantsCompleteAge
+	}
+	return false
+}
+
 type DigestResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Now   int64                  `protobuf:"varint,1,opt,name=now,proto3" json:"now,omitempty"`
@@ -128,7 +144,17 @@ type DigestResponse struct {
 	Started    int64           `protobuf:"varint,7,opt,name=started,proto3" json:"started,omitempty"`                         // when this process began its digests; 0 from a build that does not tell
 	KnowsWaits bool            `protobuf:"varint,8,opt,name=knows_waits,json=knowsWaits,proto3" json:"knows_waits,omitempty"` // the replica reads KeysResponse.waited
 	// The blocks of the tenant blocks_of whose spans were all counted before since, and are still offered for copying.
-	Blocks        []string `protobuf:"bytes,9,rep,name=blocks,proto3" json:"blocks,omitempty"`
+	Blocks    []string   `protobuf:"bytes,9,rep,name=blocks,proto3" json:"blocks,omitempty"`
+	Placement *Placement `protobuf:"bytes,10,opt,name=placement,proto3" json:"placement,omitempty"` // as in the request
+	Shards    uint64     `protobuf:"fixed64,11,opt,name=shards,proto3" json:"shards,omitempty"`     // as in the request
+	// The following durations are in nanoseconds, and count from the moment of the response.
+	// Spans may have been acknowledged with only thin_copies copies, until thin_for from now, which may be negative.
+	ThinCopies uint32 `protobuf:"varint,12,opt,name=thin_copies,json=thinCopies,proto3" json:"thin_copies,omitempty"`
+	ThinFor    int64  `protobuf:"varint,13,opt,name=thin_for,json=thinFor,proto3" json:"thin_for,omitempty"`
+	// The replica has all spans that it owns of those that any other one had so long ago; 0 for unknown.
+	CompleteAge int64 `protobuf:"varint,14,opt,name=complete_age,json=completeAge,proto3" json:"complete_age,omitempty"`
+	// So long ago, a distributor pushed spans by another shard size than the replica knows; 0 for never.
+	MisplacedAge  int64 `protobuf:"varint,15,opt,name=misplaced_age,json=misplacedAge,proto3" json:"misplaced_age,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -224,6 +250,48 @@ func (x *DigestResponse) GetBlocks() []string {
 		return x.Blocks
 	}
 	return nil
+}
+
+func (x *DigestResponse) GetPlacement() *Placement {
+	if x != nil {
+		return x.Placement
+	}
+	return nil
+}
+
+func (x *DigestResponse) GetShards() uint64 {
+	if x != nil {
+		return x.Shards
+	}
+	return 0
+}
+
+func (x *DigestResponse) GetThinCopies() uint32 {
+	if x != nil {
+		return x.ThinCopies
+	}
+	return 0
+}
+
+func (x *DigestResponse) GetThinFor() int64 {
+	if x != nil {
+		return x.ThinFor
+	}
+	return 0
+}
+
+func (x *DigestResponse) GetCompleteAge() int64 {
+	if x != nil {
+		return x.CompleteAge
+	}
+	return 0
+}
+
+func (x *DigestResponse) GetMisplacedAge() int64 {
+	if x != nil {
+		return x.MisplacedAge
+	}
+	return 0
 }
 
 // TenantDigest has one entry per cell in each list. A cell is the spans that distributors received in a quarter of a second.
@@ -580,7 +648,7 @@ var File_replica_proto protoreflect.FileDescriptor
 const file_replica_proto_rawDesc = "" +
 	"\n" +
 	"\rreplica.proto\x12\x0fringctl.peer.v1\x1a\n" +
-	"peer.proto\"\xd6\x01\n" +
+	"peer.proto\"\xbe\x02\n" +
 	"\rDigestRequest\x12)\n" +
 	"\x04role\x18\x01 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x18\n" +
 	"\areplica\x18\x02 \x01(\tR\areplica\x12\x14\n" +
@@ -589,7 +657,9 @@ const file_replica_proto_rawDesc = "" +
 	"\n" +
 	"by_content\x18\x05 \x01(\bR\tbyContent\x12\x16\n" +
 	"\x06shards\x18\x06 \x01(\x06R\x06shards\x12\x1b\n" +
-	"\tblocks_of\x18\a \x01(\tR\bblocksOf\"\x95\x02\n" +
+	"\tblocks_of\x18\a \x01(\tR\bblocksOf\x128\n" +
+	"\tplacement\x18\b \x01(\v2\x1a.ringctl.peer.v1.PlacementR\tplacement\x12,\n" +
+	"\x12wants_complete_age\x18\t \x01(\bR\x10wantsCompleteAge\"\xeb\x03\n" +
 	"\x0eDigestResponse\x12\x10\n" +
 	"\x03now\x18\x01 \x01(\x03R\x03now\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\x03R\x04from\x12\x16\n" +
@@ -601,7 +671,15 @@ const file_replica_proto_rawDesc = "" +
 	"\astarted\x18\a \x01(\x03R\astarted\x12\x1f\n" +
 	"\vknows_waits\x18\b \x01(\bR\n" +
 	"knowsWaits\x12\x16\n" +
-	"\x06blocks\x18\t \x03(\tR\x06blocks\"f\n" +
+	"\x06blocks\x18\t \x03(\tR\x06blocks\x128\n" +
+	"\tplacement\x18\n" +
+	" \x01(\v2\x1a.ringctl.peer.v1.PlacementR\tplacement\x12\x16\n" +
+	"\x06shards\x18\v \x01(\x06R\x06shards\x12\x1f\n" +
+	"\vthin_copies\x18\f \x01(\rR\n" +
+	"thinCopies\x12\x19\n" +
+	"\bthin_for\x18\r \x01(\x03R\athinFor\x12!\n" +
+	"\fcomplete_age\x18\x0e \x01(\x03R\vcompleteAge\x12#\n" +
+	"\rmisplaced_age\x18\x0f \x01(\x03R\fmisplacedAge\"f\n" +
 	"\fTenantDigest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x16\n" +
 	"\x06period\x18\x02 \x03(\x03R\x06period\x12\x14\n" +
@@ -659,23 +737,26 @@ var file_replica_proto_goTypes = []any{
 	(*SpansRequest)(nil),   // 5: ringctl.peer.v1.SpansRequest
 	(*SpansResponse)(nil),  // 6: ringctl.peer.v1.SpansResponse
 	(Role)(0),              // 7: ringctl.peer.v1.Role
+	(*Placement)(nil),      // 8: ringctl.peer.v1.Placement
 }
 var file_replica_proto_depIdxs = []int32{
 	7, // 0: ringctl.peer.v1.DigestRequest.role:type_name -> ringctl.peer.v1.Role
-	2, // 1: ringctl.peer.v1.DigestResponse.tenants:type_name -> ringctl.peer.v1.TenantDigest
-	7, // 2: ringctl.peer.v1.KeysRequest.role:type_name -> ringctl.peer.v1.Role
-	7, // 3: ringctl.peer.v1.SpansRequest.role:type_name -> ringctl.peer.v1.Role
-	0, // 4: ringctl.peer.v1.Reconciler.Digest:input_type -> ringctl.peer.v1.DigestRequest
-	3, // 5: ringctl.peer.v1.Reconciler.Keys:input_type -> ringctl.peer.v1.KeysRequest
-	5, // 6: ringctl.peer.v1.Reconciler.Spans:input_type -> ringctl.peer.v1.SpansRequest
-	1, // 7: ringctl.peer.v1.Reconciler.Digest:output_type -> ringctl.peer.v1.DigestResponse
-	4, // 8: ringctl.peer.v1.Reconciler.Keys:output_type -> ringctl.peer.v1.KeysResponse
-	6, // 9: ringctl.peer.v1.Reconciler.Spans:output_type -> ringctl.peer.v1.SpansResponse
-	7, // [7:10] is the sub-list for method output_type
-	4, // [4:7] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	8, // 1: ringctl.peer.v1.DigestRequest.placement:type_name -> ringctl.peer.v1.Placement
+	2, // 2: ringctl.peer.v1.DigestResponse.tenants:type_name -> ringctl.peer.v1.TenantDigest
+	8, // 3: ringctl.peer.v1.DigestResponse.placement:type_name -> ringctl.peer.v1.Placement
+	7, // 4: ringctl.peer.v1.KeysRequest.role:type_name -> ringctl.peer.v1.Role
+	7, // 5: ringctl.peer.v1.SpansRequest.role:type_name -> ringctl.peer.v1.Role
+	0, // 6: ringctl.peer.v1.Reconciler.Digest:input_type -> ringctl.peer.v1.DigestRequest
+	3, // 7: ringctl.peer.v1.Reconciler.Keys:input_type -> ringctl.peer.v1.KeysRequest
+	5, // 8: ringctl.peer.v1.Reconciler.Spans:input_type -> ringctl.peer.v1.SpansRequest
+	1, // 9: ringctl.peer.v1.Reconciler.Digest:output_type -> ringctl.peer.v1.DigestResponse
+	4, // 10: ringctl.peer.v1.Reconciler.Keys:output_type -> ringctl.peer.v1.KeysResponse
+	6, // 11: ringctl.peer.v1.Reconciler.Spans:output_type -> ringctl.peer.v1.SpansResponse
+	9, // [9:12] is the sub-list for method output_type
+	6, // [6:9] is the sub-list for method input_type
+	6, // [6:6] is the sub-list for extension type_name
+	6, // [6:6] is the sub-list for extension extendee
+	0, // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_replica_proto_init() }

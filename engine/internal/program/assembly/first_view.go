@@ -54,7 +54,7 @@ type informedPlanner struct {
 func (p informedPlanner) Plan(q *query.Request, excluded querier.Excluded) querier.Plan {
 	<-p.engine.firstView
 	plan := p.Rings.Plan(q, excluded)
-	if len(p.Ingesters("").Instances()) == 0 && !p.InPartitions(q.Tenant) && p.engine.isolated() {
+	if at := p.Place(q.Tenant); len(at.Ingesters.Instances()) == 0 && !at.InPartitions && p.engine.isolated() {
 		plan.AddGaps(gap.New(gap.Unreachable,
 			"recent spans of ring ingester: this querier reaches no other node of memberlist.join_members"))
 	}

@@ -13,7 +13,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/cespare/xxhash/v2"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ringctl/ringctl/engine/internal/components/forwarders"
@@ -31,7 +30,7 @@ type overrides struct {
 	text    []byte
 	good    prometheus.Gauge
 	current atomic.Pointer[tenant.Overrides] // with the settings of tenants
-	shards  atomic.Uint64                    // see shardsOf
+	placing atomic.Pointer[placing]
 
 	distributor *config.DistributorConfig // nil if this process has none; set before run
 
@@ -78,10 +77,14 @@ func (o *overrides) load() error {
 	if err != nil {
 		return err
 	}
+	first := o.text == nil
 	o.text = text
 	o.mu.Lock()
 	o.retentions = retentions
 	o.mu.Unlock()
+	if first { // the defaults were never in force
+		o.placing.Store(newPlacing(parsed))
+	}
 	o.setOperator(parsed)
 	o.warnOfDistributor()
 	for _, id := range append(parsed.Tenants(), tenant.Wildcard) {
@@ -98,20 +101,7 @@ func (o *overrides) setOperator(limits *tenant.Overrides) {
 	defer o.mu.Unlock()
 	o.operator = limits
 	o.combine()
-	o.shards.Store(shardsOf(limits)) // last, so that replicas copy by the new sizes
-}
-
-// shardsOf identifies the sizes of all shards by a number other than 0. Other limits must not change it, because
-// ingesters then compare all their spans.
-func shardsOf(limits *tenant.Overrides) uint64 {
-	usual := limits.For(tenant.Wildcard).Ingestion.TenantShardSize
-	sizes := fmt.Appendln(nil, usual)
-	for _, id := range limits.Tenants() {
-		if size := limits.For(id).Ingestion.TenantShardSize; size != usual {
-			sizes = fmt.Appendln(sizes, id, size)
-		}
-	}
-	return xxhash.Sum64(sizes) | 1
+	o.placing.Store(newPlacing(limits).after(o.placing.Load(), time.Now()))
 }
 
 // setSettings replaces the limits that tenants have set themselves.

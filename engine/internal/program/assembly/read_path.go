@@ -95,10 +95,8 @@ func (e *Engine) openQuerier() error {
 	e.takeRingServices()
 	e.readFirstView(watched)
 	plans := &querier.Rings{
-		Ingesters: replica.NewPlacement(watched.ingesters.Ring, e.shardSize).Of, LiveStores: watched.liveStores.Ring, Partitions: watched.partitions.Ring,
-		ShardSize:    e.shardSize,
-		InPartitions: func(tenantID string) bool { return e.writePath(tenantID) != config.PathReplicated },
-		Sources:      e.localSources, Addr: e.rings.addr, Zone: e.cfg.Instance.Zone, Lookback: lookback(&e.cfg), Now: time.Now,
+		Place: e.querierPlacement(watched), ID: e.cfg.Instance.ID,
+		Sources: e.localSources, Addr: e.rings.addr, Zone: e.cfg.Instance.Zone, Lookback: lookback(&e.cfg), Now: time.Now,
 	}
 	e.querier = querier.New(querier.Config{
 		Threads: e.shares.Threads, Concurrent: e.cfg.Querier.MaxConcurrent,
@@ -114,7 +112,7 @@ func (e *Engine) localSources(role peer.Role, q *query.Request) ([]columnar.Sour
 	if r == nil || role == peer.RoleLiveStore && e.writePath(q.Tenant) == config.PathKafka { // which reads the span log before it answers
 		return nil, false
 	}
-	if r.Lost() != nil || r.WaitGaps(q) != nil { // the replica marks its response
+	if r.Lost() != nil || r.WaitGaps(q) != nil || r.LacksDepartedSpans() { // the replica marks its response
 		return nil, false
 	}
 	return r.Sources(q), true

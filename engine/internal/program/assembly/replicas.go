@@ -56,7 +56,8 @@ func (e *Engine) openIngester() error {
 	if instance, err = e.rings.join(config.RingIngester); err != nil {
 		return err
 	}
-	r := e.newReplica(config.TargetIngester, peer.RoleIngester, e.cfg.Ingester.Recent, store, replica.NewPlacement(instance.Ring, e.shardSize), func() uint64 { return instance.Ring().OwnersHash() }, nil, nil)
+	r := e.newReplica(config.TargetIngester, peer.RoleIngester, e.cfg.Ingester.Recent, store,
+		replica.NewPlacement(instance.Ring, nil), func() uint64 { return instance.Ring().OwnersHash() }, nil, nil)
 	e.addReplica(config.TargetIngester, peer.RoleIngester, r, ingester.New(r, instance))
 	e.handovers = append(e.handovers, e.handOverIngester(instance))
 	e.services = append(e.services, e.flushWhileReadOnly(instance, store))
@@ -141,17 +142,11 @@ func (e *Engine) openStore(name string, c config.RecentConfig, among func() (rep
 
 func (e *Engine) newReplica(name string, role peer.Role, c config.RecentConfig, store *recent.Store, placement *replica.Placement,
 	view func() uint64, viewTime func() int64, follower replica.Follower) *replica.Replica {
-	var shards func() uint64
-	if role == peer.RoleIngester { // the owners of a partition share all its tenants
-		shards = e.limits.shards.Load
-	}
 	return replica.New(replica.Config{
 		ID: e.cfg.Instance.ID, Role: role, Placement: placement, BlocksAfter: untilListed(&e.cfg, untilCut(c)),
 		FlushOnShutdown: c.FlushOnShutdown, Threads: e.shares.Threads, Admit: e.admitTenant,
-		Now: time.Now, View: view, ViewTime: viewTime, Follower: follower, Shards: shards,
-		Receives: func(tenantID string) bool {
-			return e.writePath(tenantID) == map[peer.Role]string{peer.RoleIngester: config.PathReplicated, peer.RoleLiveStore: config.PathPartitions}[role]
-		},
+		Now: time.Now, View: view, ViewTime: viewTime, Follower: follower, Overrides: e.replicaOverrides(role),
+		ListedAfter: e.visibleAfter(),
 	}, store, e.blocks(), e.peers, e.log.With("component", name), e.componentMetrics(name))
 }
 

@@ -110,7 +110,7 @@ func (s *RingSpec) LookupConfig(c *Config) ring.Config {
 func (c *Config) ingesterLookup() ring.Config {
 	l := c.Ingester.Lifecycler.Ring
 	return ring.Config{ReplicationFactor: c.ReplicationFactor(), SingleCopyAlone: l.ReplicationFactor == 0, ZoneAwareness: l.ZoneAwareness, HeartbeatTimeout: l.HeartbeatTimeout,
-		Strategy: ring.ZoneMajority}
+		Strategy: ring.ZoneMajority, FollowsFactor: true}
 }
 
 func registerIngester(c *Config, m *membership.Config) {
@@ -118,6 +118,7 @@ func registerIngester(c *Config, m *membership.Config) {
 	m.NumTokens, m.JoinAfter, m.ObservePeriod, m.MinReadyDuration = l.NumTokens, l.JoinAfter, l.ObservePeriod, l.MinReadyDuration
 	m.UnregisterOnShutdown, m.EvenTokens = l.UnregisterOnShutdown, true
 	m.Excluded, m.Versions = c.excluded(), map[uint64]uint64{ring.MarkZones: ring.ZonesIgnored}
+	m.Versions[ring.MarkFactor] = uint64(c.ReplicationFactor())
 	if l.Ring.ZoneAwareness {
 		m.Versions[ring.MarkZones] = ring.ZonesUsed
 	}

@@ -1,0 +1,86 @@
+package querier
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/ringctl/ringctl/engine/gap"
+	"github.com/ringctl/ringctl/engine/partition"
+	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/ring"
+)
+
+// Placement is everything that decides where the spans of a tenant belong, at one moment. A plan uses only one: if the
+// write path changed between its two halves, ingesters and live-stores would both count the recent blocks, or neither.
+type Placement struct {
+	Ingesters  *ring.Ring
+	Shard      *ring.Ring // the ingesters that own the tenant's spans
+	LiveStores *ring.Ring
+	Partitions *partition.Ring
+	ShardSize  int // 0 for all ingesters or partitions
+	// InPartitions says that the spans go to partitions, and not to ingesters. Pushed says that they get there directly,
+	// and not through Kafka.
+	InPartitions, Pushed bool
+	// PathChanged says that replicas of the other role may have spans that are in no listed block yet.
+	PathChanged bool
+}
+
+// placed plans one request.
+type placed struct {
+	*Rings
+	at Placement
+}
+
+func (r *Rings) place(tenantID string) Placement {
+	if r.Place != nil {
+		return r.Place(tenantID)
+	}
+	p := Placement{
+		Ingesters: r.Ingesters(""), Shard: r.Ingesters(tenantID), LiveStores: r.LiveStores(),
+		Partitions: r.Partitions(), InPartitions: r.InPartitions(tenantID),
+	}
+	if r.ShardSize != nil {
+		p.ShardSize = r.ShardSize(tenantID)
+	}
+	return p
+}
+
+// needs reports whether a result is partial without the replicas of a role, even if none of them says that it has spans
+// of the tenant.
+func (r *placed) needs(role peer.Role) bool {
+	return r.at.PathChanged || r.at.InPartitions == (role == peer.RoleLiveStore)
+}
+
+// settings returns what the replicas of a role compare with their own placement.
+func (r *placed) settings(role peer.Role) *query.Placement {
+	p := &query.Placement{Process: cmp.Or(r.ID, "the querier")}
+	if role == peer.RoleLiveStore { // the owners of a partition share all its spans, whatever the other settings are
+		p.Receives = r.at.InPartitions && r.at.Pushed
+		return p
+	}
+	p.Factor, p.ZoneAware = r.at.Ingesters.PublishedFactor(), r.at.Ingesters.Config().ZoneAwareness
+	p.ShardSize, p.Receives = max(r.at.ShardSize, 0), !r.at.InPartitions
+	return p
+}
+
+// thinGaps returns a gap if a request to all replicas lacks so many ingesters that these may have all copies of a span.
+// The ring tolerates that only for spans that were stored by its present settings; see [query.Response.FewestCopies].
+func (r *round) thinGaps() []gap.Gap {
+	if r.fewestCopies == 0 || r.q.CountOnce() {
+		return nil
+	}
+	lacking := slices.Clone(r.plan.absent)
+	for key := range r.excluded {
+		if key.Role == peer.RoleIngester {
+			lacking = append(lacking, key.ID)
+		}
+	}
+	if len(lacking) < r.fewestCopies {
+		return nil
+	}
+	slices.Sort(lacking)
+	return []gap.Gap{gap.New(gap.Unreachable, "recent spans of %s that were stored with a lower replication_factor "+
+		"or without zones; see: ringctl doctor", strings.Join(lacking, ", "))}
+}

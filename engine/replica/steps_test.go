@@ -1,0 +1,182 @@
+package replica
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/engine/ring"
+	"github.com/ringctl/ringctl/engine/trace"
+)
+
+// setShard gives a replica another version of the overrides.
+func setShard(r *Replica, size int) {
+	r.Reconciler.cfg.Overrides = func() Overrides {
+		return Overrides{Shards: uint64(1 + size), ShardSize: func(string) int { return size }}
+	}
+}
+
+// publish sets the replication factor in the entries of some replicas, with one letter for each.
+func (m *movingRing) publish(ids string, factor uint64) {
+	m.cfg.FollowsFactor = true
+	for _, id := range strings.Split(ids, "") {
+		m.edit(id, func(i *ring.Instance) { i.Versions = map[uint64]uint64{ring.MarkFactor: factor} })
+	}
+}
+
+// pushTraces stores one span of each of some traces on its first owner.
+func (m *movingRing) pushTraces(n int) {
+	for i := range n {
+		id := trace.ID{1, byte(i)}
+		if err := m.owner(id).Push(m.t.Context(), "t", export(id, 1), time.Now()); err != nil {
+			m.t.Fatal(err)
+		}
+	}
+}
+
+// confirmInSteps drives the core of a replica through a confirmation of all tokens, and calls between before each step.
+func confirmInSteps(t *testing.T, r *Replica, between func()) error {
+	conns := r.reachable()
+	f, since := &confirmation{tenant: "t", epoch: r.core.epoch, results: map[string]error{}}, time.Now()
+	for _, l := range conns {
+		between()
+		x := decide(r.Reconciler, func(c *core, now time.Time) *exchange {
+			return c.begin(l.link, goal{since: since, tenant: "t"}, now)
+		})
+		for x.step.kind != stepEnd {
+			between()
+			r.takeStep(t.Context(), l, x)
+		}
+		f.results[l.link.id] = errors.Join(x.err(), x.disagreement)
+	}
+	between()
+	return decide(r.Reconciler, func(c *core, now time.Time) error { return c.judge(f, now) })
+}
+
+// Each change makes one replica the owner of all tokens. It is put before each step of a confirmation in turn.
+func TestAChangeBetweenAnyTwoStepsOfAConfirmation(t *testing.T) {
+	const spans = 20
+	for name, change := range map[string]func(*movingRing, *Replica){
+		"the shard shrinks": func(_ *movingRing, r *Replica) { setShard(r, 1) },
+		"the factor rises":  func(m *movingRing, _ *Replica) { m.publish("a", 3) },
+	} {
+		for at, steps := 0, 1; at < steps; at++ {
+			m := newMovingRing(t, 0)
+			m.publish("abc", 1)
+			m.exchange()
+			m.pushTraces(spans)
+			r := m.directPeers[m.current.ShuffleShard("t", 1).Instances()[0].ID]
+			steps = 0
+			err := confirmInSteps(t, r, func() {
+				if steps == at {
+					change(m, r)
+				}
+				steps++
+			})
+			held := func() int { return r.store.SpansSince("t", time.Unix(0, 0)) }
+			if err == nil && held() != spans {
+				t.Errorf("%s before step %d: it confirms with %d spans, want %d", name, at, held(), spans)
+			}
+			if err := confirmInSteps(t, r, func() {}); err != nil || held() != spans {
+				t.Errorf("%s before step %d: got %v and %d spans afterwards, want %d", name, at, err, held(), spans)
+			}
+		}
+	}
+}
+
+// age lets time pass for a replica's memory of changes.
+func age(r *Replica, d time.Duration) {
+	c := r.core
+	c.left, c.moved, c.changed = time.Time{}, time.Time{}, c.changed.Add(-d)
+}
+
+func TestSpansOfALowerFactorNeedEveryReplicaUntilTheyAreCopied(t *testing.T) {
+	const thin = "b cannot be reached, and may have all copies of spans that were stored with a lower replication_factor"
+	m := newMovingRing(t, 0)
+	m.publish("abc", 1)
+	m.exchange()
+	m.directPeers["a"].tidy()
+	m.publish("abc", 3)
+	old := m.directPeers["a"] // restarts, and knows of the lower factor only by its note
+	a := New(old.cfg, old.store, nil, m, slog.New(slog.DiscardHandler), nil)
+	m.directPeers["a"] = a
+	if got := a.FewestCopies(); got != 1 {
+		t.Errorf("after the restart: got %d copies, want 1", got)
+	}
+	m.wantConfirm("all respond", "<nil>")
+	age(a, 2*time.Hour)
+	m.down = "b"
+	m.wantConfirm("b fails before the others have copied its spans", thin)
+	m.down = ""
+	for range 3 { // copy, report that, and pass on the end
+		m.exchange()
+	}
+	m.down = "b"
+	m.wantConfirm("b fails afterwards", "<nil>")
+}
+
+func TestPushesByAnotherPlacementWeakenTheQuorumsOfAll(t *testing.T) {
+	for want, by := range map[string]query.Placement{
+		"<nil>": {Factor: 3},
+		"c, e cannot be reached, and may have stored spans by another tenant_shard_size": {Factor: 3, ShardSize: 4},
+		"c, e cannot be reached, and may have all copies":                                {Factor: 1},
+	} {
+		m := newMovingRing(t, 0)
+		m.join("d", 1000, 0) // the owners of the lowest keys are d, a and b
+		m.join("e", 7<<29, 0)
+		m.publish("abcde", 3)
+		m.exchange()
+		age(m.directPeers["a"], 2*time.Hour)
+		err := m.directPeers["b"].Push(peer.PlacedBy(t.Context(), &by), "t", export(trace.ID{1}, 1), time.Now())
+		if err != nil {
+			t.Fatal(err)
+		}
+		m.down = "ce"
+		m.wantConfirm(fmt.Sprintf("b got a push by %+v", by), want)
+	}
+}
+
+func TestARefusalNamesTheSettingAndTheProcesses(t *testing.T) {
+	m := newMovingRing(t, 0)
+	m.publish("abc", 1)
+	for want, theirs := range map[string]query.Placement{
+		"replication_factor is 1 for a and 3 for q":            {Factor: 3},
+		"zone_awareness_enabled is false for a and true for q": {Factor: 1, ZoneAware: true},
+		"tenant_shard_size is 0 for a and 1 for q":             {Factor: 1, ShardSize: 1},
+	} {
+		theirs.Process = "q"
+		q := &query.Request{Tenant: "t", Confirm: true, Placement: &theirs}
+		if err := m.directPeers["a"].missingPushes(t.Context(), q); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
+func TestAnInstanceThatLeavesWithTheOnlyCopiesIsMissed(t *testing.T) {
+	for _, drained := range []bool{false, true} {
+		m, want := newMovingRing(t, 0), "c has left without a drain"
+		m.publish("abc", 1)
+		if drained {
+			m.edit("c", func(i *ring.Instance) {
+				i.ReadOnly, i.ReadOnlyUpdatedTimestamp = true, 1
+				i.SetDrained()
+			})
+			want = "<nil>"
+		}
+		m.exchange()
+		delete(m.desc.Instances, "c")
+		m.edit("a", func(*ring.Instance) {})
+		a := m.directPeers["a"]
+		count := a.Confirm(t.Context(), "t", []dedup.TokenRange{{Last: 100}})
+		search := a.check(t.Context(), &query.Request{Tenant: "t"})
+		if !strings.Contains(fmt.Sprint(count), want) || !strings.Contains(fmt.Sprint(search), want) {
+			t.Errorf("drained %t: got %v for a count and %v for a search, want %s", drained, count, search, want)
+		}
+	}
+}
