@@ -40,11 +40,12 @@ type Writer interface {
 
 // Generator derives metrics from spans. Safe for concurrent use.
 type Generator struct {
-	cfg     Config
-	writer  Writer
-	log     *slog.Logger
-	metrics metrics
-	memory  *registry.Memory
+	cfg      Config
+	writer   Writer
+	log      *slog.Logger
+	metrics  metrics
+	memory   *registry.Memory
+	scrapers scrapers
 
 	mostSeen, mostWaiting atomic.Int64 // spans of a tenant, 0 for any number; see divideMemory
 
@@ -61,6 +62,7 @@ type Generator struct {
 func Open(cfg Config, w Writer, log *slog.Logger, reg prometheus.Registerer) (*Generator, error) {
 	g := &Generator{cfg: cfg, writer: w, log: log, tenants: map[string]*instance{}, read: positions{}, committed: positions{}}
 	g.memory = &registry.Memory{Limit: cfg.MaxSeriesBytes}
+	g.scrapers.started, g.scrapers.clients = time.Now(), map[scraperKey]scraper{}
 	g.metrics = newMetrics(g, reg)
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("metrics-generator: %w", err)

@@ -19,7 +19,9 @@ const scrapeAge = time.Second
 // ServeHTTP shows the generated series to Prometheus, those of one tenant when the query names it (?tenant=…).
 func (g *Generator) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	only := r.URL.Query().Get("tenant")
-	gather := func() ([]*dto.MetricFamily, error) { return g.gather(only) }
+	gather := func() ([]*dto.MetricFamily, error) {
+		return g.scrapers.scrape(r, only, func() ([]*dto.MetricFamily, error) { return g.gather(only) })
+	}
 	promhttp.HandlerFor(prometheus.GathererFunc(gather), promhttp.HandlerOpts{EnableOpenMetrics: true}).ServeHTTP(w, r)
 }
 

@@ -187,6 +187,7 @@ func (s *Series) restore(i int, saved *dto.Metric) {
 		s.values[i] = saved.GetGauge().GetValue()
 	case Histogram:
 		from, h := saved.GetHistogram(), s.histograms[i]
+		s.created = min(s.created, from.GetCreatedTimestamp().AsTime().UnixNano()) // so that no scrape takes it for new
 		if (h.counts == nil) != (len(from.GetBucket()) == 0) || (h.native == nil) != (from.Schema == nil) || h.counts != nil && !sameBounds(from.GetBucket(), m.Buckets) {
 			return
 		}
