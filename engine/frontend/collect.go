@@ -95,6 +95,9 @@ func (d *dispatcher) end(i int) error {
 	if d.plan.jobs[i].Waits == query.WaitsUncovered && d.m.jobs[i].hasWaited() {
 		d.stopped = errWaited
 	}
+	if i == 0 && d.stopped == nil && d.m.jobs[i].err == nil {
+		d.stopped = d.plan.checkLate(d.m.jobs[i].response)
+	}
 	if d.stopped != nil || d.width > 1 && d.m.jobs[i].lackedMemory() {
 		for _, cancel := range d.cancels {
 			cancel()

@@ -31,7 +31,8 @@ const (
 //     Blocks, or all other jobs, whose ranges of ids then divide all ids. OwnBlocks are among the first job's Blocks.
 //  3. If several places evaluate a request that counts once, a block that may share spans with replicas is a recent
 //     block. The replica that counts a token reads its recent data and those blocks together, and so sees the copies.
-//     A replica whose spans are older than the plan assumes says so, and the request is divided again.
+//     A replica whose spans are older than the plan assumes says so, and the request is divided again. So it is if
+//     spans have arrived late, whose copies may be in blocks of any age; see [query.LateCheck].
 //  4. For metrics of single spans, a block that overlaps a block with an earlier reader in time may share spans with
 //     it. Its job names that block in RecentBlocks without tokens, which leaves the shared spans to the earlier reader.
 //  5. For whole traces, the older blocks are in one job or divided by id, never by time, and every job names the same
@@ -47,12 +48,14 @@ type jobPlan struct {
 	skipped    []gap.Gap // the same, because of a limit
 	// byID reports that jobs share the blocks by trace id instead of by time.
 	byID bool
+	// old are the blocks whose spans are not compared with those of the replicas, although the request counts once.
+	old  []Block
+	late lateness
 }
 
 // plan divides the request of one tenant into jobs.
-func (s *session) plan(req query.Request, w timeRange, queriers []string) jobPlan {
-	f := s.f
-	var p jobPlan
+func (s *session) plan(req query.Request, w timeRange, queriers []string, late lateness) jobPlan {
+	f, p := s.f, jobPlan{late: late}
 	listed := p.list(f.blocks, &req, w)
 	blocks := s.selectBlocks(&req, listed, &p)
 	p.blocks, p.blockBytes = len(blocks), sizeOf(blocks)
@@ -67,15 +70,22 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string) jobPla
 	}
 	waits := query.WaitsCovered // one place sees all copies
 	var recent []Block
+	var inputs map[string][]string
+	var check *query.LateCheck
 	if severalPlaces && req.CountOnce() { // invariant 3; it comes before the jobs, which copy the request (5)
 		var since time.Time
 		since, waits = f.recentSince(req.Waits)
 		recent, blocks = f.takeRecent(&req, blocks, since)
+		inputs = inputsOf(recent, blocks) // before takeLate: replicas have no copies of the blocks that it takes
+		var taken []Block
+		taken, blocks = f.takeLate(&req, blocks, late.times)
+		check, p.old = lateCheck(&req, recent, blocks, since), blocks
+		recent = append(recent, taken...)
 	}
 
 	req.Waits = query.WaitsUnknown // jobs of blocks have the same cached results for any value
 	first := &query.Job{Request: req, Recent: true}
-	first.Waits, first.Inputs = waits, inputsOf(recent, blocks)
+	first.Waits, first.Inputs, first.Late = waits, inputs, check
 	for _, b := range listed { // invariant 1: also blocks that are not read, whose spans the request does not want
 		first.ExcludedBlocks = append(append(first.ExcludedBlocks, b.ID), b.Replaces...)
 	}

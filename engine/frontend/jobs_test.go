@@ -104,7 +104,11 @@ func (s *scattered) Query(ctx context.Context, addr string, _ peer.Role, q *quer
 		response.Incomplete = "it is still copying spans"
 		return response, nil
 	}
-	response, err := executor.RunRecent(ctx, q, []columnar.Source{s.heads[addr[0]-'0']}, s, 2)
+	held := []columnar.Source{s.heads[addr[0]-'0']}
+	response, err := executor.RunRecent(ctx, q, held, s, 2)
+	if err == nil {
+		response.Late = executor.LateInRecentData(ctx, q, held)
+	}
 	if err == nil && addr == s.waited && q.CountOnce() && q.Waits != query.WaitsCovered {
 		response.AddGaps(gap.New(gap.Waited, "spans may count twice"))
 	}
@@ -272,7 +276,7 @@ func (s *scattered) session(t *testing.T, req query.Request, streaming bool) *se
 	if streaming {
 		session.onPartial = func(*result) error { return nil }
 	}
-	plan := session.plan(req, timeRange{}, s.Healthy())
+	plan := session.plan(req, timeRange{}, s.Healthy(), lateness{})
 	if err := checkPlan(&plan, s.list, session.f.now().Add(-recentAge)); err != nil {
 		t.Fatalf("%s with %d queriers and the blocks %v: %v", textOf(&req), s.queriers, s.list, err)
 	}

@@ -16,7 +16,7 @@ func TestEachBlockMeetsOneQuerier(t *testing.T) {
 		for n := range 60 {
 			blocks = append(blocks, Block{ID: fmt.Sprint(n), Bytes: int64(n*n*7919%1000) << (n % 5)})
 			s := &session{f: frontendOf(&stub{blocks: blocks}, Config{})}
-			p := s.plan(query.Request{}, timeRange{}, queriers)
+			p := s.plan(query.Request{}, timeRange{}, queriers, lateness{})
 			planned := map[string]bool{}
 			for i, job := range p.jobs {
 				if job.Recent != (i == 0) || (len(job.ExcludedBlocks) > 0) != job.Recent || len(job.Blocks) == 0 {
@@ -52,7 +52,8 @@ func TestCachedJobsSurviveAMovingRange(t *testing.T) {
 	blocks := []Block{{ID: "edge", Start: 30 * hour, End: 31 * hour}, {ID: "inner", Start: 29 * hour, End: 30 * hour}}
 	s := &session{f: frontendOf(&stub{blocks: blocks}, Config{CachedJobs: true})}
 	w, got := timeRange{hour, 30*hour + 1}, ""
-	for _, job := range s.plan(query.Request{Search: &search.Request{Query: "{}", Start: w.start, End: w.end}}, w, []string{"a"}).jobs {
+	req := query.Request{Search: &search.Request{Query: "{}", Start: w.start, End: w.end}}
+	for _, job := range s.plan(req, w, []string{"a"}, lateness{}).jobs {
 		got += fmt.Sprint(job.Blocks, job.Search.End != 0, "; ")
 	}
 	if want := "[] true; [edge] true; [inner] false; "; got != want {

@@ -30,6 +30,10 @@ func (s *session) run(req query.Request, w timeRange) (*result, error) {
 		s.onPartial = nil // values of one tenant would replace those of another
 	}
 	s.text, s.window = textOf(&req), w
+	apart, err := s.checkTenantsApart(&req)
+	if err != nil {
+		return nil, err
+	}
 	var sum *result
 	for _, t := range s.tenants {
 		one := forTenant(req, t)
@@ -53,6 +57,10 @@ func (s *session) run(req query.Request, w timeRange) (*result, error) {
 		sum.blockBytes += part.blockBytes
 		sum.skipped = append(sum.skipped, part.skipped...)
 	}
+	if err := s.completeAcrossTenants(req, w, sum); err != nil {
+		return nil, err
+	}
+	sum.AddGaps(apart...)
 	if sum.TraceExceeds(req.MaxTraceBytes) && !s.cutsTrace {
 		return nil, errTraceTooLarge
 	}
@@ -82,6 +90,11 @@ func forTenant(req query.Request, tenantID string) query.Request {
 
 // runTenant executes the request of one tenant. It returns at the end of the context even if jobs do not.
 func (s *session) runTenant(req query.Request, w timeRange) (*result, error) {
+	return s.runRound(req, w, lateness{})
+}
+
+// runRound divides a request into jobs and runs them. It starts again if the replicas need other recent blocks.
+func (s *session) runRound(req query.Request, w timeRange, late lateness) (*result, error) {
 	queriers := slices.Sorted(slices.Values(s.f.queriers.Healthy()))
 	if len(queriers) == 0 {
 		return nil, errNoQuerier()
@@ -89,12 +102,14 @@ func (s *session) runTenant(req query.Request, w timeRange) (*result, error) {
 	if err := s.nameDeletions(&req); err != nil {
 		return nil, err
 	}
-	plan := s.plan(req, w, queriers)
+	plan := s.plan(req, w, queriers, late)
 	m := &merger{ctx: s.ctx, req: &req, jobs: make([]jobResult, len(plan.jobs))}
 	switch err := s.runJobs(s.ctx, &plan, m, queriers); {
 	case errors.Is(err, errWaited):
 		req.Waits = query.WaitsCovered
-		return s.runTenant(req, w)
+		return s.runRound(req, w, late)
+	case errors.Is(err, errLate):
+		return s.runRound(req, w, plan.late)
 	case err != nil:
 		return nil, err
 	}

@@ -54,7 +54,7 @@ func encodeRequest(q *query.Request, role Role) *peerpb.QueryRequest {
 		ExcludedBlocks: q.ExcludedBlocks, RecentBlocks: q.RecentBlocks, BoundaryBlocks: q.BoundaryBlocks, WholeTraces: q.WholeTraces, Confirm: q.Confirm, View: q.View,
 		ViewTime: q.ViewTime, Split: encodeSplit(q.Split), Waits: uint32(q.Waits), MaxTraceBytes: int64(q.MaxTraceBytes),
 		Inputs:    mapValues(q.Inputs, func(ids []string) *peerpb.BlockList { return &peerpb.BlockList{Ids: ids} }),
-		OwnBlocks: q.OwnBlocks, Placement: encodePlacement(q.Placement),
+		OwnBlocks: q.OwnBlocks, Placement: encodePlacement(q.Placement), Late: encodeLateCheck(q.Late),
 	}
 	switch {
 	case q.TraceID != nil:
@@ -110,7 +110,7 @@ func decodeRequest(r *peerpb.QueryRequest) (*query.Request, error) {
 		BoundaryBlocks: r.GetBoundaryBlocks(), WholeTraces: r.GetWholeTraces(), Confirm: r.GetConfirm(), View: r.GetView(),
 		ViewTime: r.GetViewTime(), Deletions: r.GetDeletions(), Waits: query.Waits(r.GetWaits()),
 		MaxTraceBytes: int(r.GetMaxTraceBytes()), Inputs: mapValues(r.GetInputs(), (*peerpb.BlockList).GetIds),
-		OwnBlocks: r.GetOwnBlocks(), Placement: decodePlacement(r.GetPlacement()),
+		OwnBlocks: r.GetOwnBlocks(), Placement: decodePlacement(r.GetPlacement()), Late: decodeLateCheck(r.GetLate()),
 	}
 	var err error
 	q.Split, err = decodeSplit(r.GetSplit())

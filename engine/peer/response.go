@@ -31,6 +31,9 @@ func encodeResponse(r *query.Response, mem *budget.Budget) (*peerpb.QueryRespons
 	out.IncompleteCode, out.Gaps = uint32(r.IncompleteCode), encodeGaps(r.Missing, r.Lacks)
 	out.Split, out.Holds, out.OwnBlocks = encodeSplitReport(r.Split), r.Holds, r.OwnBlocks
 	out.FewestCopies = uint32(r.FewestCopies)
+	for _, t := range r.Late {
+		out.Late = append(out.Late, encodeTimes(t))
+	}
 	var m proto.Message
 	switch {
 	case r.Search != nil:
@@ -65,6 +68,9 @@ func decodeResponse(ctx context.Context, q *query.Request, r *peerpb.QueryRespon
 	out.Missing, out.Lacks = r.GetMissing(), decodeGaps(r.GetMissing(), r.GetGaps())
 	out.Incomplete, out.IncompleteCode = r.GetIncomplete(), gap.Code(r.GetIncompleteCode())
 	out.Holds, out.OwnBlocks, out.FewestCopies = r.GetHolds(), r.GetOwnBlocks(), int(r.GetFewestCopies())
+	for _, t := range r.GetLate() {
+		out.Late = append(out.Late, decodeTimes(t))
+	}
 	out.Split, err = decodeSplitReport(r.GetSplit())
 	if err != nil {
 		return nil, err

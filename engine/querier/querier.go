@@ -85,6 +85,10 @@ func (q *Querier) RunJob(ctx context.Context, job *query.Job) (*query.Response, 
 	early := *job
 	early.Blocks = without(job.Blocks, late)
 	q.evaluate(ctx, q.open(ctx, &early, &plan), g)
+	if job.Recent && job.Late != nil {
+		g.late = query.MergeTimes(executor.LateInRecentData(ctx, &job.Request, plan.Local),
+			executor.LateInRecentBlocks(ctx, &job.Request, q.blocks))
+	}
 	wg.Wait()
 	rest := executor.NewQuery(&job.Request, q.blocks, nil)
 	rest.Open(ctx, without(late, g.own), dedup.UseAll)
@@ -162,7 +166,8 @@ type merger struct {
 	sum  *query.Response
 	gaps []gap.Gap
 	errs []error
-	own  []string // the blocks that replicas have evaluated
+	own  []string      // the blocks that replicas have evaluated
+	late []query.Times // that the querier has found itself; only RunJob uses it
 }
 
 // add merges a response.
@@ -215,5 +220,6 @@ func (g *merger) response(ctx context.Context) (*query.Response, error) {
 		g.sum = g.q.EmptyResponse()
 	}
 	g.sum.AddGaps(g.gaps...)
+	g.sum.Late = query.MergeTimes(g.sum.Late, g.late)
 	return g.sum, nil
 }

@@ -37,6 +37,8 @@ type Request struct {
 	OwnBlocks []string
 	// Waits tells replicas whether RecentBlocks covers spans that have waited.
 	Waits Waits
+	// Late asks the job for the replicas to set [Response.Late]; nil if no other job reads blocks.
+	Late *LateCheck
 	// WholeTraces requires that every trace is evaluated in one place, with all of its spans.
 	WholeTraces bool
 	// BoundaryBlocks lists the blocks just older than RecentBlocks. With WholeTraces, replicas evaluate the traces that lie
@@ -171,6 +173,8 @@ type Response struct {
 	Split *SplitReport
 	// Holds says that the replica has recent spans of the tenant, whether they match or not.
 	Holds bool
+	// Late covers the start times of the spans that [Request.Late] has asked for.
+	Late []Times
 	// FewestCopies is set while some recent spans may have fewer copies than the ring promises, because the
 	// replication factor was lower or zones were ignored. A request to all replicas tolerates fewer failures than this.
 	FewestCopies int
@@ -196,6 +200,9 @@ func (q *Request) EmptyResponse() *Response {
 // Merge adds part to sum. Copies of spans count once in traces, and in searches with [search.Request.SpanKeys].
 func (q *Request) Merge(ctx context.Context, sum, part *Response) error {
 	sum.AddGaps(gap.Match(part.Missing, part.Lacks)...)
+	if len(part.Late) > 0 {
+		sum.Late = MergeTimes(sum.Late, part.Late)
+	}
 	switch {
 	case q.TraceID != nil:
 		return sum.mergeTrace(part, q.MaxTraceBytes)

@@ -112,6 +112,7 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 		return response, err
 	}
 	response.Holds, response.OwnBlocks, response.FewestCopies = holds, own, fewest
+	response.Late = executor.LateInRecentData(ctx, q, held)
 	if response.Holds {
 		response.AddGaps(r.WaitGaps(q)...)
 	}

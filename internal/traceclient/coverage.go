@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
@@ -136,11 +137,11 @@ func outside(want traceapi.Range, stored *traceapi.Stored) (left []string) {
 // PinnedMatches returns the pinned traces that match a query. Their copies outlive the blocks that searches read.
 // missing describes those that could not be read whole.
 func (c *Client) PinnedMatches(ctx context.Context, query string) (ids []trace.ID, missing []string, _ error) {
-	list, err := c.Pins(ctx)
+	pins, err := c.pinsOfEachTenant(ctx)
 	if err != nil {
 		return nil, nil, fmt.Errorf("list the pinned traces: %w", err)
 	}
-	for _, pin := range list.Pins {
+	for _, pin := range pins {
 		id, err := trace.ParseID(pin.TraceID)
 		if err != nil {
 			return nil, nil, c.unexpected("a list of pins", err)
@@ -161,4 +162,26 @@ func (c *Client) PinnedMatches(ctx context.Context, query string) (ids []trace.I
 		}
 	}
 	return ids, missing, nil
+}
+
+// pinsOfEachTenant lists the pinned traces of a client with one tenant or several, such as "a|b". The server lists
+// those of one tenant at a time.
+func (c *Client) pinsOfEachTenant(ctx context.Context) (pins []traceapi.Pin, _ error) {
+	seen := map[string]bool{}
+	for id := range strings.SplitSeq(c.cfg.Tenant, "|") {
+		one := &Client{cfg: c.cfg, http: c.http}
+		one.cfg.Tenant = id
+		one.current.Store(c.current.Load())
+		list, err := one.Pins(ctx)
+		if err != nil {
+			return nil, err
+		}
+		for _, pin := range list.Pins {
+			if !seen[pin.TraceID] {
+				seen[pin.TraceID] = true
+				pins = append(pins, pin)
+			}
+		}
+	}
+	return pins, nil
 }

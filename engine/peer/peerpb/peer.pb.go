@@ -299,6 +299,7 @@ type QueryRequest struct {
 	Inputs         map[string]*BlockList `protobuf:"bytes,20,rep,name=inputs,proto3" json:"inputs,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // query.Request.Inputs
 	OwnBlocks      []string              `protobuf:"bytes,21,rep,name=own_blocks,json=ownBlocks,proto3" json:"own_blocks,omitempty"`                                                    // to evaluate too, if the replica has them on its disk
 	Placement      *Placement            `protobuf:"bytes,22,opt,name=placement,proto3" json:"placement,omitempty"`
+	Late           *LateCheck            `protobuf:"bytes,23,opt,name=late,proto3" json:"late,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -504,6 +505,13 @@ func (x *QueryRequest) GetPlacement() *Placement {
 	return nil
 }
 
+func (x *QueryRequest) GetLate() *LateCheck {
+	if x != nil {
+		return x.Late
+	}
+	return nil
+}
+
 type isQueryRequest_Query interface {
 	isQueryRequest_Query()
 }
@@ -538,6 +546,119 @@ func (*QueryRequest_Tags) isQueryRequest_Query() {}
 
 func (*QueryRequest_TagValues) isQueryRequest_Query() {}
 
+// LateCheck is query.LateCheck. Times are Unix nanoseconds.
+type LateCheck struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Held          *Times                 `protobuf:"bytes,1,opt,name=held,proto3" json:"held,omitempty"`
+	Blocks        []string               `protobuf:"bytes,2,rep,name=blocks,proto3" json:"blocks,omitempty"`
+	InBlocks      *Times                 `protobuf:"bytes,3,opt,name=in_blocks,json=inBlocks,proto3" json:"in_blocks,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LateCheck) Reset() {
+	*x = LateCheck{}
+	mi := &file_peer_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LateCheck) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LateCheck) ProtoMessage() {}
+
+func (x *LateCheck) ProtoReflect() protoreflect.Message {
+	mi := &file_peer_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LateCheck.ProtoReflect.Descriptor instead.
+func (*LateCheck) Descriptor() ([]byte, []int) {
+	return file_peer_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *LateCheck) GetHeld() *Times {
+	if x != nil {
+		return x.Held
+	}
+	return nil
+}
+
+func (x *LateCheck) GetBlocks() []string {
+	if x != nil {
+		return x.Blocks
+	}
+	return nil
+}
+
+func (x *LateCheck) GetInBlocks() *Times {
+	if x != nil {
+		return x.InBlocks
+	}
+	return nil
+}
+
+type Times struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Start         int64                  `protobuf:"varint,1,opt,name=start,proto3" json:"start,omitempty"`
+	End           int64                  `protobuf:"varint,2,opt,name=end,proto3" json:"end,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Times) Reset() {
+	*x = Times{}
+	mi := &file_peer_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Times) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Times) ProtoMessage() {}
+
+func (x *Times) ProtoReflect() protoreflect.Message {
+	mi := &file_peer_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Times.ProtoReflect.Descriptor instead.
+func (*Times) Descriptor() ([]byte, []int) {
+	return file_peer_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Times) GetStart() int64 {
+	if x != nil {
+		return x.Start
+	}
+	return 0
+}
+
+func (x *Times) GetEnd() int64 {
+	if x != nil {
+		return x.End
+	}
+	return 0
+}
+
 type BlockList struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Ids           []string               `protobuf:"bytes,1,rep,name=ids,proto3" json:"ids,omitempty"`
@@ -547,7 +668,7 @@ type BlockList struct {
 
 func (x *BlockList) Reset() {
 	*x = BlockList{}
-	mi := &file_peer_proto_msgTypes[4]
+	mi := &file_peer_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -559,7 +680,7 @@ func (x *BlockList) String() string {
 func (*BlockList) ProtoMessage() {}
 
 func (x *BlockList) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[4]
+	mi := &file_peer_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -572,7 +693,7 @@ func (x *BlockList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BlockList.ProtoReflect.Descriptor instead.
 func (*BlockList) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{4}
+	return file_peer_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *BlockList) GetIds() []string {
@@ -597,7 +718,7 @@ type Split struct {
 
 func (x *Split) Reset() {
 	*x = Split{}
-	mi := &file_peer_proto_msgTypes[5]
+	mi := &file_peer_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -609,7 +730,7 @@ func (x *Split) String() string {
 func (*Split) ProtoMessage() {}
 
 func (x *Split) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[5]
+	mi := &file_peer_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -622,7 +743,7 @@ func (x *Split) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Split.ProtoReflect.Descriptor instead.
 func (*Split) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{5}
+	return file_peer_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Split) GetStep() uint32 {
@@ -672,7 +793,7 @@ type SplitReport struct {
 
 func (x *SplitReport) Reset() {
 	*x = SplitReport{}
-	mi := &file_peer_proto_msgTypes[6]
+	mi := &file_peer_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -684,7 +805,7 @@ func (x *SplitReport) String() string {
 func (*SplitReport) ProtoMessage() {}
 
 func (x *SplitReport) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[6]
+	mi := &file_peer_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -697,7 +818,7 @@ func (x *SplitReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SplitReport.ProtoReflect.Descriptor instead.
 func (*SplitReport) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{6}
+	return file_peer_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *SplitReport) GetStrays() []byte {
@@ -733,7 +854,7 @@ type JobRequest struct {
 
 func (x *JobRequest) Reset() {
 	*x = JobRequest{}
-	mi := &file_peer_proto_msgTypes[7]
+	mi := &file_peer_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -745,7 +866,7 @@ func (x *JobRequest) String() string {
 func (*JobRequest) ProtoMessage() {}
 
 func (x *JobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[7]
+	mi := &file_peer_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -758,7 +879,7 @@ func (x *JobRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JobRequest.ProtoReflect.Descriptor instead.
 func (*JobRequest) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{7}
+	return file_peer_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *JobRequest) GetRequest() *QueryRequest {
@@ -809,7 +930,7 @@ type SearchQuery struct {
 
 func (x *SearchQuery) Reset() {
 	*x = SearchQuery{}
-	mi := &file_peer_proto_msgTypes[8]
+	mi := &file_peer_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -821,7 +942,7 @@ func (x *SearchQuery) String() string {
 func (*SearchQuery) ProtoMessage() {}
 
 func (x *SearchQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[8]
+	mi := &file_peer_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -834,7 +955,7 @@ func (x *SearchQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchQuery.ProtoReflect.Descriptor instead.
 func (*SearchQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{8}
+	return file_peer_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *SearchQuery) GetQuery() string {
@@ -932,7 +1053,7 @@ type Position struct {
 
 func (x *Position) Reset() {
 	*x = Position{}
-	mi := &file_peer_proto_msgTypes[9]
+	mi := &file_peer_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -944,7 +1065,7 @@ func (x *Position) String() string {
 func (*Position) ProtoMessage() {}
 
 func (x *Position) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[9]
+	mi := &file_peer_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -957,7 +1078,7 @@ func (x *Position) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Position.ProtoReflect.Descriptor instead.
 func (*Position) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{9}
+	return file_peer_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Position) GetKey() int64 {
@@ -995,7 +1116,7 @@ type MetricsQuery struct {
 
 func (x *MetricsQuery) Reset() {
 	*x = MetricsQuery{}
-	mi := &file_peer_proto_msgTypes[10]
+	mi := &file_peer_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1007,7 +1128,7 @@ func (x *MetricsQuery) String() string {
 func (*MetricsQuery) ProtoMessage() {}
 
 func (x *MetricsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[10]
+	mi := &file_peer_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1020,7 +1141,7 @@ func (x *MetricsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsQuery.ProtoReflect.Descriptor instead.
 func (*MetricsQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{10}
+	return file_peer_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *MetricsQuery) GetQuery() string {
@@ -1128,7 +1249,7 @@ type Tally struct {
 
 func (x *Tally) Reset() {
 	*x = Tally{}
-	mi := &file_peer_proto_msgTypes[11]
+	mi := &file_peer_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1140,7 +1261,7 @@ func (x *Tally) String() string {
 func (*Tally) ProtoMessage() {}
 
 func (x *Tally) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[11]
+	mi := &file_peer_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1153,7 +1274,7 @@ func (x *Tally) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tally.ProtoReflect.Descriptor instead.
 func (*Tally) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{11}
+	return file_peer_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Tally) GetSide() string {
@@ -1207,7 +1328,7 @@ type TagsQuery struct {
 
 func (x *TagsQuery) Reset() {
 	*x = TagsQuery{}
-	mi := &file_peer_proto_msgTypes[12]
+	mi := &file_peer_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1219,7 +1340,7 @@ func (x *TagsQuery) String() string {
 func (*TagsQuery) ProtoMessage() {}
 
 func (x *TagsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[12]
+	mi := &file_peer_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1232,7 +1353,7 @@ func (x *TagsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagsQuery.ProtoReflect.Descriptor instead.
 func (*TagsQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{12}
+	return file_peer_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *TagsQuery) GetScope() uint32 {
@@ -1307,7 +1428,7 @@ type TagValuesQuery struct {
 
 func (x *TagValuesQuery) Reset() {
 	*x = TagValuesQuery{}
-	mi := &file_peer_proto_msgTypes[13]
+	mi := &file_peer_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1319,7 +1440,7 @@ func (x *TagValuesQuery) String() string {
 func (*TagValuesQuery) ProtoMessage() {}
 
 func (x *TagValuesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[13]
+	mi := &file_peer_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1332,7 +1453,7 @@ func (x *TagValuesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValuesQuery.ProtoReflect.Descriptor instead.
 func (*TagValuesQuery) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{13}
+	return file_peer_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *TagValuesQuery) GetTag() string {
@@ -1403,7 +1524,7 @@ type TagTraces struct {
 
 func (x *TagTraces) Reset() {
 	*x = TagTraces{}
-	mi := &file_peer_proto_msgTypes[14]
+	mi := &file_peer_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1415,7 +1536,7 @@ func (x *TagTraces) String() string {
 func (*TagTraces) ProtoMessage() {}
 
 func (x *TagTraces) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[14]
+	mi := &file_peer_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1428,7 +1549,7 @@ func (x *TagTraces) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagTraces.ProtoReflect.Descriptor instead.
 func (*TagTraces) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{14}
+	return file_peer_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *TagTraces) GetTokens() *TokenRanges {
@@ -1462,7 +1583,7 @@ type TokenRanges struct {
 
 func (x *TokenRanges) Reset() {
 	*x = TokenRanges{}
-	mi := &file_peer_proto_msgTypes[15]
+	mi := &file_peer_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1474,7 +1595,7 @@ func (x *TokenRanges) String() string {
 func (*TokenRanges) ProtoMessage() {}
 
 func (x *TokenRanges) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[15]
+	mi := &file_peer_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1487,7 +1608,7 @@ func (x *TokenRanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TokenRanges.ProtoReflect.Descriptor instead.
 func (*TokenRanges) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{15}
+	return file_peer_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *TokenRanges) GetFirst() []uint32 {
@@ -1514,7 +1635,7 @@ type IDRanges struct {
 
 func (x *IDRanges) Reset() {
 	*x = IDRanges{}
-	mi := &file_peer_proto_msgTypes[16]
+	mi := &file_peer_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1526,7 +1647,7 @@ func (x *IDRanges) String() string {
 func (*IDRanges) ProtoMessage() {}
 
 func (x *IDRanges) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[16]
+	mi := &file_peer_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1539,7 +1660,7 @@ func (x *IDRanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IDRanges.ProtoReflect.Descriptor instead.
 func (*IDRanges) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{16}
+	return file_peer_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *IDRanges) GetFirst() [][]byte {
@@ -1573,13 +1694,14 @@ type QueryResponse struct {
 	Holds           bool         `protobuf:"varint,11,opt,name=holds,proto3" json:"holds,omitempty"`                                   // the replica has recent spans of the tenant
 	OwnBlocks       []string     `protobuf:"bytes,12,rep,name=own_blocks,json=ownBlocks,proto3" json:"own_blocks,omitempty"`           // those of the request that it has evaluated
 	FewestCopies    uint32       `protobuf:"varint,13,opt,name=fewest_copies,json=fewestCopies,proto3" json:"fewest_copies,omitempty"` // query.Response.FewestCopies
+	Late            []*Times     `protobuf:"bytes,14,rep,name=late,proto3" json:"late,omitempty"`                                      // query.Response.Late
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
 
 func (x *QueryResponse) Reset() {
 	*x = QueryResponse{}
-	mi := &file_peer_proto_msgTypes[17]
+	mi := &file_peer_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1591,7 +1713,7 @@ func (x *QueryResponse) String() string {
 func (*QueryResponse) ProtoMessage() {}
 
 func (x *QueryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[17]
+	mi := &file_peer_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1604,7 +1726,7 @@ func (x *QueryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueryResponse.ProtoReflect.Descriptor instead.
 func (*QueryResponse) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{17}
+	return file_peer_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *QueryResponse) GetResult() []byte {
@@ -1691,6 +1813,13 @@ func (x *QueryResponse) GetFewestCopies() uint32 {
 	return 0
 }
 
+func (x *QueryResponse) GetLate() []*Times {
+	if x != nil {
+		return x.Late
+	}
+	return nil
+}
+
 // Gap adds to a text in "missing" or "partial". Older nodes send and read only the texts.
 type Gap struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1703,7 +1832,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_peer_proto_msgTypes[18]
+	mi := &file_peer_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1715,7 +1844,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[18]
+	mi := &file_peer_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1728,7 +1857,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{18}
+	return file_peer_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Gap) GetCode() uint32 {
@@ -1766,7 +1895,7 @@ type Stats struct {
 
 func (x *Stats) Reset() {
 	*x = Stats{}
-	mi := &file_peer_proto_msgTypes[19]
+	mi := &file_peer_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1778,7 +1907,7 @@ func (x *Stats) String() string {
 func (*Stats) ProtoMessage() {}
 
 func (x *Stats) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[19]
+	mi := &file_peer_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1791,7 +1920,7 @@ func (x *Stats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stats.ProtoReflect.Descriptor instead.
 func (*Stats) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{19}
+	return file_peer_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Stats) GetTraces() int64 {
@@ -1849,7 +1978,7 @@ type Attribute struct {
 
 func (x *Attribute) Reset() {
 	*x = Attribute{}
-	mi := &file_peer_proto_msgTypes[20]
+	mi := &file_peer_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1861,7 +1990,7 @@ func (x *Attribute) String() string {
 func (*Attribute) ProtoMessage() {}
 
 func (x *Attribute) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[20]
+	mi := &file_peer_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1874,7 +2003,7 @@ func (x *Attribute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attribute.ProtoReflect.Descriptor instead.
 func (*Attribute) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{20}
+	return file_peer_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Attribute) GetKey() []byte {
@@ -1917,7 +2046,7 @@ type SearchResult struct {
 
 func (x *SearchResult) Reset() {
 	*x = SearchResult{}
-	mi := &file_peer_proto_msgTypes[21]
+	mi := &file_peer_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1929,7 +2058,7 @@ func (x *SearchResult) String() string {
 func (*SearchResult) ProtoMessage() {}
 
 func (x *SearchResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[21]
+	mi := &file_peer_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1942,7 +2071,7 @@ func (x *SearchResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchResult.ProtoReflect.Descriptor instead.
 func (*SearchResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{21}
+	return file_peer_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *SearchResult) GetTraces() []*TraceResult {
@@ -1989,7 +2118,7 @@ type TraceResult struct {
 
 func (x *TraceResult) Reset() {
 	*x = TraceResult{}
-	mi := &file_peer_proto_msgTypes[22]
+	mi := &file_peer_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2001,7 +2130,7 @@ func (x *TraceResult) String() string {
 func (*TraceResult) ProtoMessage() {}
 
 func (x *TraceResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[22]
+	mi := &file_peer_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2014,7 +2143,7 @@ func (x *TraceResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TraceResult.ProtoReflect.Descriptor instead.
 func (*TraceResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{22}
+	return file_peer_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *TraceResult) GetId() []byte {
@@ -2086,7 +2215,7 @@ type SpanSet struct {
 
 func (x *SpanSet) Reset() {
 	*x = SpanSet{}
-	mi := &file_peer_proto_msgTypes[23]
+	mi := &file_peer_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2098,7 +2227,7 @@ func (x *SpanSet) String() string {
 func (*SpanSet) ProtoMessage() {}
 
 func (x *SpanSet) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[23]
+	mi := &file_peer_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2111,7 +2240,7 @@ func (x *SpanSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpanSet.ProtoReflect.Descriptor instead.
 func (*SpanSet) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{23}
+	return file_peer_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *SpanSet) GetMatched() int64 {
@@ -2162,7 +2291,7 @@ type SpanResult struct {
 
 func (x *SpanResult) Reset() {
 	*x = SpanResult{}
-	mi := &file_peer_proto_msgTypes[24]
+	mi := &file_peer_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2174,7 +2303,7 @@ func (x *SpanResult) String() string {
 func (*SpanResult) ProtoMessage() {}
 
 func (x *SpanResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[24]
+	mi := &file_peer_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2187,7 +2316,7 @@ func (x *SpanResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpanResult.ProtoReflect.Descriptor instead.
 func (*SpanResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{24}
+	return file_peer_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *SpanResult) GetId() uint64 {
@@ -2238,7 +2367,7 @@ type ServiceStats struct {
 
 func (x *ServiceStats) Reset() {
 	*x = ServiceStats{}
-	mi := &file_peer_proto_msgTypes[25]
+	mi := &file_peer_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2250,7 +2379,7 @@ func (x *ServiceStats) String() string {
 func (*ServiceStats) ProtoMessage() {}
 
 func (x *ServiceStats) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[25]
+	mi := &file_peer_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2263,7 +2392,7 @@ func (x *ServiceStats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceStats.ProtoReflect.Descriptor instead.
 func (*ServiceStats) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{25}
+	return file_peer_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ServiceStats) GetName() []byte {
@@ -2317,7 +2446,7 @@ type MetricsResult struct {
 
 func (x *MetricsResult) Reset() {
 	*x = MetricsResult{}
-	mi := &file_peer_proto_msgTypes[26]
+	mi := &file_peer_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2329,7 +2458,7 @@ func (x *MetricsResult) String() string {
 func (*MetricsResult) ProtoMessage() {}
 
 func (x *MetricsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[26]
+	mi := &file_peer_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2342,7 +2471,7 @@ func (x *MetricsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsResult.ProtoReflect.Descriptor instead.
 func (*MetricsResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{26}
+	return file_peer_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *MetricsResult) GetStart() int64 {
@@ -2419,7 +2548,7 @@ type Series struct {
 
 func (x *Series) Reset() {
 	*x = Series{}
-	mi := &file_peer_proto_msgTypes[27]
+	mi := &file_peer_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2431,7 +2560,7 @@ func (x *Series) String() string {
 func (*Series) ProtoMessage() {}
 
 func (x *Series) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[27]
+	mi := &file_peer_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2444,7 +2573,7 @@ func (x *Series) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Series.ProtoReflect.Descriptor instead.
 func (*Series) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{27}
+	return file_peer_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Series) GetLabels() []*Attribute {
@@ -2515,7 +2644,7 @@ type Exemplar struct {
 
 func (x *Exemplar) Reset() {
 	*x = Exemplar{}
-	mi := &file_peer_proto_msgTypes[28]
+	mi := &file_peer_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2527,7 +2656,7 @@ func (x *Exemplar) String() string {
 func (*Exemplar) ProtoMessage() {}
 
 func (x *Exemplar) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[28]
+	mi := &file_peer_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2540,7 +2669,7 @@ func (x *Exemplar) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exemplar.ProtoReflect.Descriptor instead.
 func (*Exemplar) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{28}
+	return file_peer_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Exemplar) GetLabels() []*Attribute {
@@ -2586,7 +2715,7 @@ type TagsResult struct {
 
 func (x *TagsResult) Reset() {
 	*x = TagsResult{}
-	mi := &file_peer_proto_msgTypes[29]
+	mi := &file_peer_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2598,7 +2727,7 @@ func (x *TagsResult) String() string {
 func (*TagsResult) ProtoMessage() {}
 
 func (x *TagsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[29]
+	mi := &file_peer_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2611,7 +2740,7 @@ func (x *TagsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagsResult.ProtoReflect.Descriptor instead.
 func (*TagsResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{29}
+	return file_peer_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *TagsResult) GetScopes() []*ScopeTags {
@@ -2673,7 +2802,7 @@ type ScopeTags struct {
 
 func (x *ScopeTags) Reset() {
 	*x = ScopeTags{}
-	mi := &file_peer_proto_msgTypes[30]
+	mi := &file_peer_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2685,7 +2814,7 @@ func (x *ScopeTags) String() string {
 func (*ScopeTags) ProtoMessage() {}
 
 func (x *ScopeTags) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[30]
+	mi := &file_peer_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2698,7 +2827,7 @@ func (x *ScopeTags) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScopeTags.ProtoReflect.Descriptor instead.
 func (*ScopeTags) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{30}
+	return file_peer_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ScopeTags) GetScope() uint32 {
@@ -2731,7 +2860,7 @@ type TagValuesResult struct {
 
 func (x *TagValuesResult) Reset() {
 	*x = TagValuesResult{}
-	mi := &file_peer_proto_msgTypes[31]
+	mi := &file_peer_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2743,7 +2872,7 @@ func (x *TagValuesResult) String() string {
 func (*TagValuesResult) ProtoMessage() {}
 
 func (x *TagValuesResult) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[31]
+	mi := &file_peer_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2756,7 +2885,7 @@ func (x *TagValuesResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValuesResult.ProtoReflect.Descriptor instead.
 func (*TagValuesResult) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{31}
+	return file_peer_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *TagValuesResult) GetValues() []*TagValue {
@@ -2826,7 +2955,7 @@ type TagValue struct {
 
 func (x *TagValue) Reset() {
 	*x = TagValue{}
-	mi := &file_peer_proto_msgTypes[32]
+	mi := &file_peer_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2838,7 +2967,7 @@ func (x *TagValue) String() string {
 func (*TagValue) ProtoMessage() {}
 
 func (x *TagValue) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[32]
+	mi := &file_peer_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2851,7 +2980,7 @@ func (x *TagValue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagValue.ProtoReflect.Descriptor instead.
 func (*TagValue) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{32}
+	return file_peer_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *TagValue) GetType() uint32 {
@@ -2889,7 +3018,7 @@ type MetricsResult_Function struct {
 
 func (x *MetricsResult_Function) Reset() {
 	*x = MetricsResult_Function{}
-	mi := &file_peer_proto_msgTypes[34]
+	mi := &file_peer_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2901,7 +3030,7 @@ func (x *MetricsResult_Function) String() string {
 func (*MetricsResult_Function) ProtoMessage() {}
 
 func (x *MetricsResult_Function) ProtoReflect() protoreflect.Message {
-	mi := &file_peer_proto_msgTypes[34]
+	mi := &file_peer_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2914,7 +3043,7 @@ func (x *MetricsResult_Function) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetricsResult_Function.ProtoReflect.Descriptor instead.
 func (*MetricsResult_Function) Descriptor() ([]byte, []int) {
-	return file_peer_proto_rawDescGZIP(), []int{26, 0}
+	return file_peer_proto_rawDescGZIP(), []int{28, 0}
 }
 
 func (x *MetricsResult_Function) GetFunction() uint32 {
@@ -2973,7 +3102,7 @@ const file_peer_proto_rawDesc = "" +
 	"\n" +
 	"shard_size\x18\x04 \x01(\x03R\tshardSize\x12\x1a\n" +
 	"\breceives\x18\x05 \x01(\bR\breceives\"\x0e\n" +
-	"\fPushResponse\"\xda\a\n" +
+	"\fPushResponse\"\x8a\b\n" +
 	"\fQueryRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12)\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x16\n" +
@@ -2999,11 +3128,19 @@ const file_peer_proto_rawDesc = "" +
 	"\x06inputs\x18\x14 \x03(\v2).ringctl.peer.v1.QueryRequest.InputsEntryR\x06inputs\x12\x1d\n" +
 	"\n" +
 	"own_blocks\x18\x15 \x03(\tR\townBlocks\x128\n" +
-	"\tplacement\x18\x16 \x01(\v2\x1a.ringctl.peer.v1.PlacementR\tplacement\x1aU\n" +
+	"\tplacement\x18\x16 \x01(\v2\x1a.ringctl.peer.v1.PlacementR\tplacement\x12.\n" +
+	"\x04late\x18\x17 \x01(\v2\x1a.ringctl.peer.v1.LateCheckR\x04late\x1aU\n" +
 	"\vInputsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x120\n" +
 	"\x05value\x18\x02 \x01(\v2\x1a.ringctl.peer.v1.BlockListR\x05value:\x028\x01B\a\n" +
-	"\x05query\"\x1d\n" +
+	"\x05query\"\x84\x01\n" +
+	"\tLateCheck\x12*\n" +
+	"\x04held\x18\x01 \x01(\v2\x16.ringctl.peer.v1.TimesR\x04held\x12\x16\n" +
+	"\x06blocks\x18\x02 \x03(\tR\x06blocks\x123\n" +
+	"\tin_blocks\x18\x03 \x01(\v2\x16.ringctl.peer.v1.TimesR\binBlocks\"/\n" +
+	"\x05Times\x12\x14\n" +
+	"\x05start\x18\x01 \x01(\x03R\x05start\x12\x10\n" +
+	"\x03end\x18\x02 \x01(\x03R\x03end\"\x1d\n" +
 	"\tBlockList\x12\x10\n" +
 	"\x03ids\x18\x01 \x03(\tR\x03ids\"\x93\x01\n" +
 	"\x05Split\x12\x12\n" +
@@ -3088,7 +3225,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x04last\x18\x02 \x03(\rR\x04last\"4\n" +
 	"\bIDRanges\x12\x14\n" +
 	"\x05first\x18\x01 \x03(\fR\x05first\x12\x12\n" +
-	"\x04last\x18\x02 \x03(\fR\x04last\"\xc1\x03\n" +
+	"\x04last\x18\x02 \x03(\fR\x04last\"\xed\x03\n" +
 	"\rQueryResponse\x12\x16\n" +
 	"\x06result\x18\x01 \x01(\fR\x06result\x12\x18\n" +
 	"\amissing\x18\x02 \x03(\tR\amissing\x12\x1e\n" +
@@ -3105,7 +3242,8 @@ const file_peer_proto_rawDesc = "" +
 	"\x05holds\x18\v \x01(\bR\x05holds\x12\x1d\n" +
 	"\n" +
 	"own_blocks\x18\f \x03(\tR\townBlocks\x12#\n" +
-	"\rfewest_copies\x18\r \x01(\rR\ffewestCopiesJ\x04\b\x03\x10\x04\"C\n" +
+	"\rfewest_copies\x18\r \x01(\rR\ffewestCopies\x12*\n" +
+	"\x04late\x18\x0e \x03(\v2\x16.ringctl.peer.v1.TimesR\x04lateJ\x04\b\x03\x10\x04\"C\n" +
 	"\x03Gap\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\rR\x04code\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\rR\x04text\x12\x14\n" +
@@ -3237,108 +3375,114 @@ func file_peer_proto_rawDescGZIP() []byte {
 }
 
 var file_peer_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 35)
+var file_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
 var file_peer_proto_goTypes = []any{
 	(Role)(0),                      // 0: ringctl.peer.v1.Role
 	(*PushRequest)(nil),            // 1: ringctl.peer.v1.PushRequest
 	(*Placement)(nil),              // 2: ringctl.peer.v1.Placement
 	(*PushResponse)(nil),           // 3: ringctl.peer.v1.PushResponse
 	(*QueryRequest)(nil),           // 4: ringctl.peer.v1.QueryRequest
-	(*BlockList)(nil),              // 5: ringctl.peer.v1.BlockList
-	(*Split)(nil),                  // 6: ringctl.peer.v1.Split
-	(*SplitReport)(nil),            // 7: ringctl.peer.v1.SplitReport
-	(*JobRequest)(nil),             // 8: ringctl.peer.v1.JobRequest
-	(*SearchQuery)(nil),            // 9: ringctl.peer.v1.SearchQuery
-	(*Position)(nil),               // 10: ringctl.peer.v1.Position
-	(*MetricsQuery)(nil),           // 11: ringctl.peer.v1.MetricsQuery
-	(*Tally)(nil),                  // 12: ringctl.peer.v1.Tally
-	(*TagsQuery)(nil),              // 13: ringctl.peer.v1.TagsQuery
-	(*TagValuesQuery)(nil),         // 14: ringctl.peer.v1.TagValuesQuery
-	(*TagTraces)(nil),              // 15: ringctl.peer.v1.TagTraces
-	(*TokenRanges)(nil),            // 16: ringctl.peer.v1.TokenRanges
-	(*IDRanges)(nil),               // 17: ringctl.peer.v1.IDRanges
-	(*QueryResponse)(nil),          // 18: ringctl.peer.v1.QueryResponse
-	(*Gap)(nil),                    // 19: ringctl.peer.v1.Gap
-	(*Stats)(nil),                  // 20: ringctl.peer.v1.Stats
-	(*Attribute)(nil),              // 21: ringctl.peer.v1.Attribute
-	(*SearchResult)(nil),           // 22: ringctl.peer.v1.SearchResult
-	(*TraceResult)(nil),            // 23: ringctl.peer.v1.TraceResult
-	(*SpanSet)(nil),                // 24: ringctl.peer.v1.SpanSet
-	(*SpanResult)(nil),             // 25: ringctl.peer.v1.SpanResult
-	(*ServiceStats)(nil),           // 26: ringctl.peer.v1.ServiceStats
-	(*MetricsResult)(nil),          // 27: ringctl.peer.v1.MetricsResult
-	(*Series)(nil),                 // 28: ringctl.peer.v1.Series
-	(*Exemplar)(nil),               // 29: ringctl.peer.v1.Exemplar
-	(*TagsResult)(nil),             // 30: ringctl.peer.v1.TagsResult
-	(*ScopeTags)(nil),              // 31: ringctl.peer.v1.ScopeTags
-	(*TagValuesResult)(nil),        // 32: ringctl.peer.v1.TagValuesResult
-	(*TagValue)(nil),               // 33: ringctl.peer.v1.TagValue
-	nil,                            // 34: ringctl.peer.v1.QueryRequest.InputsEntry
-	(*MetricsResult_Function)(nil), // 35: ringctl.peer.v1.MetricsResult.Function
+	(*LateCheck)(nil),              // 5: ringctl.peer.v1.LateCheck
+	(*Times)(nil),                  // 6: ringctl.peer.v1.Times
+	(*BlockList)(nil),              // 7: ringctl.peer.v1.BlockList
+	(*Split)(nil),                  // 8: ringctl.peer.v1.Split
+	(*SplitReport)(nil),            // 9: ringctl.peer.v1.SplitReport
+	(*JobRequest)(nil),             // 10: ringctl.peer.v1.JobRequest
+	(*SearchQuery)(nil),            // 11: ringctl.peer.v1.SearchQuery
+	(*Position)(nil),               // 12: ringctl.peer.v1.Position
+	(*MetricsQuery)(nil),           // 13: ringctl.peer.v1.MetricsQuery
+	(*Tally)(nil),                  // 14: ringctl.peer.v1.Tally
+	(*TagsQuery)(nil),              // 15: ringctl.peer.v1.TagsQuery
+	(*TagValuesQuery)(nil),         // 16: ringctl.peer.v1.TagValuesQuery
+	(*TagTraces)(nil),              // 17: ringctl.peer.v1.TagTraces
+	(*TokenRanges)(nil),            // 18: ringctl.peer.v1.TokenRanges
+	(*IDRanges)(nil),               // 19: ringctl.peer.v1.IDRanges
+	(*QueryResponse)(nil),          // 20: ringctl.peer.v1.QueryResponse
+	(*Gap)(nil),                    // 21: ringctl.peer.v1.Gap
+	(*Stats)(nil),                  // 22: ringctl.peer.v1.Stats
+	(*Attribute)(nil),              // 23: ringctl.peer.v1.Attribute
+	(*SearchResult)(nil),           // 24: ringctl.peer.v1.SearchResult
+	(*TraceResult)(nil),            // 25: ringctl.peer.v1.TraceResult
+	(*SpanSet)(nil),                // 26: ringctl.peer.v1.SpanSet
+	(*SpanResult)(nil),             // 27: ringctl.peer.v1.SpanResult
+	(*ServiceStats)(nil),           // 28: ringctl.peer.v1.ServiceStats
+	(*MetricsResult)(nil),          // 29: ringctl.peer.v1.MetricsResult
+	(*Series)(nil),                 // 30: ringctl.peer.v1.Series
+	(*Exemplar)(nil),               // 31: ringctl.peer.v1.Exemplar
+	(*TagsResult)(nil),             // 32: ringctl.peer.v1.TagsResult
+	(*ScopeTags)(nil),              // 33: ringctl.peer.v1.ScopeTags
+	(*TagValuesResult)(nil),        // 34: ringctl.peer.v1.TagValuesResult
+	(*TagValue)(nil),               // 35: ringctl.peer.v1.TagValue
+	nil,                            // 36: ringctl.peer.v1.QueryRequest.InputsEntry
+	(*MetricsResult_Function)(nil), // 37: ringctl.peer.v1.MetricsResult.Function
 }
 var file_peer_proto_depIdxs = []int32{
 	0,  // 0: ringctl.peer.v1.PushRequest.role:type_name -> ringctl.peer.v1.Role
 	2,  // 1: ringctl.peer.v1.PushRequest.placement:type_name -> ringctl.peer.v1.Placement
 	0,  // 2: ringctl.peer.v1.QueryRequest.role:type_name -> ringctl.peer.v1.Role
-	9,  // 3: ringctl.peer.v1.QueryRequest.search:type_name -> ringctl.peer.v1.SearchQuery
-	11, // 4: ringctl.peer.v1.QueryRequest.metrics:type_name -> ringctl.peer.v1.MetricsQuery
-	13, // 5: ringctl.peer.v1.QueryRequest.tags:type_name -> ringctl.peer.v1.TagsQuery
-	14, // 6: ringctl.peer.v1.QueryRequest.tag_values:type_name -> ringctl.peer.v1.TagValuesQuery
-	6,  // 7: ringctl.peer.v1.QueryRequest.split:type_name -> ringctl.peer.v1.Split
-	34, // 8: ringctl.peer.v1.QueryRequest.inputs:type_name -> ringctl.peer.v1.QueryRequest.InputsEntry
+	11, // 3: ringctl.peer.v1.QueryRequest.search:type_name -> ringctl.peer.v1.SearchQuery
+	13, // 4: ringctl.peer.v1.QueryRequest.metrics:type_name -> ringctl.peer.v1.MetricsQuery
+	15, // 5: ringctl.peer.v1.QueryRequest.tags:type_name -> ringctl.peer.v1.TagsQuery
+	16, // 6: ringctl.peer.v1.QueryRequest.tag_values:type_name -> ringctl.peer.v1.TagValuesQuery
+	8,  // 7: ringctl.peer.v1.QueryRequest.split:type_name -> ringctl.peer.v1.Split
+	36, // 8: ringctl.peer.v1.QueryRequest.inputs:type_name -> ringctl.peer.v1.QueryRequest.InputsEntry
 	2,  // 9: ringctl.peer.v1.QueryRequest.placement:type_name -> ringctl.peer.v1.Placement
-	16, // 10: ringctl.peer.v1.Split.share:type_name -> ringctl.peer.v1.TokenRanges
-	4,  // 11: ringctl.peer.v1.JobRequest.request:type_name -> ringctl.peer.v1.QueryRequest
-	16, // 12: ringctl.peer.v1.SearchQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	17, // 13: ringctl.peer.v1.SearchQuery.ids:type_name -> ringctl.peer.v1.IDRanges
-	16, // 14: ringctl.peer.v1.SearchQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	10, // 15: ringctl.peer.v1.SearchQuery.after:type_name -> ringctl.peer.v1.Position
-	16, // 16: ringctl.peer.v1.MetricsQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	17, // 17: ringctl.peer.v1.MetricsQuery.ids:type_name -> ringctl.peer.v1.IDRanges
-	16, // 18: ringctl.peer.v1.MetricsQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	12, // 19: ringctl.peer.v1.MetricsQuery.recount:type_name -> ringctl.peer.v1.Tally
-	15, // 20: ringctl.peer.v1.TagsQuery.traces:type_name -> ringctl.peer.v1.TagTraces
-	15, // 21: ringctl.peer.v1.TagValuesQuery.traces:type_name -> ringctl.peer.v1.TagTraces
-	16, // 22: ringctl.peer.v1.TagTraces.tokens:type_name -> ringctl.peer.v1.TokenRanges
-	16, // 23: ringctl.peer.v1.TagTraces.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
-	17, // 24: ringctl.peer.v1.TagTraces.ids:type_name -> ringctl.peer.v1.IDRanges
-	19, // 25: ringctl.peer.v1.QueryResponse.gaps:type_name -> ringctl.peer.v1.Gap
-	7,  // 26: ringctl.peer.v1.QueryResponse.split:type_name -> ringctl.peer.v1.SplitReport
-	23, // 27: ringctl.peer.v1.SearchResult.traces:type_name -> ringctl.peer.v1.TraceResult
-	20, // 28: ringctl.peer.v1.SearchResult.stats:type_name -> ringctl.peer.v1.Stats
-	19, // 29: ringctl.peer.v1.SearchResult.gaps:type_name -> ringctl.peer.v1.Gap
-	24, // 30: ringctl.peer.v1.TraceResult.sets:type_name -> ringctl.peer.v1.SpanSet
-	26, // 31: ringctl.peer.v1.TraceResult.services:type_name -> ringctl.peer.v1.ServiceStats
-	25, // 32: ringctl.peer.v1.SpanSet.spans:type_name -> ringctl.peer.v1.SpanResult
-	21, // 33: ringctl.peer.v1.SpanSet.attributes:type_name -> ringctl.peer.v1.Attribute
-	21, // 34: ringctl.peer.v1.SpanResult.attributes:type_name -> ringctl.peer.v1.Attribute
-	35, // 35: ringctl.peer.v1.MetricsResult.functions:type_name -> ringctl.peer.v1.MetricsResult.Function
-	20, // 36: ringctl.peer.v1.MetricsResult.stats:type_name -> ringctl.peer.v1.Stats
-	19, // 37: ringctl.peer.v1.MetricsResult.gaps:type_name -> ringctl.peer.v1.Gap
-	21, // 38: ringctl.peer.v1.Series.labels:type_name -> ringctl.peer.v1.Attribute
-	21, // 39: ringctl.peer.v1.Exemplar.labels:type_name -> ringctl.peer.v1.Attribute
-	31, // 40: ringctl.peer.v1.TagsResult.scopes:type_name -> ringctl.peer.v1.ScopeTags
-	20, // 41: ringctl.peer.v1.TagsResult.stats:type_name -> ringctl.peer.v1.Stats
-	19, // 42: ringctl.peer.v1.TagsResult.gaps:type_name -> ringctl.peer.v1.Gap
-	33, // 43: ringctl.peer.v1.TagValuesResult.values:type_name -> ringctl.peer.v1.TagValue
-	33, // 44: ringctl.peer.v1.TagValuesResult.next:type_name -> ringctl.peer.v1.TagValue
-	20, // 45: ringctl.peer.v1.TagValuesResult.stats:type_name -> ringctl.peer.v1.Stats
-	19, // 46: ringctl.peer.v1.TagValuesResult.gaps:type_name -> ringctl.peer.v1.Gap
-	5,  // 47: ringctl.peer.v1.QueryRequest.InputsEntry.value:type_name -> ringctl.peer.v1.BlockList
-	28, // 48: ringctl.peer.v1.MetricsResult.Function.series:type_name -> ringctl.peer.v1.Series
-	29, // 49: ringctl.peer.v1.MetricsResult.Function.exemplars:type_name -> ringctl.peer.v1.Exemplar
-	12, // 50: ringctl.peer.v1.MetricsResult.Function.tallies:type_name -> ringctl.peer.v1.Tally
-	1,  // 51: ringctl.peer.v1.Replica.Push:input_type -> ringctl.peer.v1.PushRequest
-	4,  // 52: ringctl.peer.v1.Replica.Query:input_type -> ringctl.peer.v1.QueryRequest
-	8,  // 53: ringctl.peer.v1.Querier.RunJob:input_type -> ringctl.peer.v1.JobRequest
-	3,  // 54: ringctl.peer.v1.Replica.Push:output_type -> ringctl.peer.v1.PushResponse
-	18, // 55: ringctl.peer.v1.Replica.Query:output_type -> ringctl.peer.v1.QueryResponse
-	18, // 56: ringctl.peer.v1.Querier.RunJob:output_type -> ringctl.peer.v1.QueryResponse
-	54, // [54:57] is the sub-list for method output_type
-	51, // [51:54] is the sub-list for method input_type
-	51, // [51:51] is the sub-list for extension type_name
-	51, // [51:51] is the sub-list for extension extendee
-	0,  // [0:51] is the sub-list for field type_name
+	5,  // 10: ringctl.peer.v1.QueryRequest.late:type_name -> ringctl.peer.v1.LateCheck
+	6,  // 11: ringctl.peer.v1.LateCheck.held:type_name -> ringctl.peer.v1.Times
+	6,  // 12: ringctl.peer.v1.LateCheck.in_blocks:type_name -> ringctl.peer.v1.Times
+	18, // 13: ringctl.peer.v1.Split.share:type_name -> ringctl.peer.v1.TokenRanges
+	4,  // 14: ringctl.peer.v1.JobRequest.request:type_name -> ringctl.peer.v1.QueryRequest
+	18, // 15: ringctl.peer.v1.SearchQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	19, // 16: ringctl.peer.v1.SearchQuery.ids:type_name -> ringctl.peer.v1.IDRanges
+	18, // 17: ringctl.peer.v1.SearchQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	12, // 18: ringctl.peer.v1.SearchQuery.after:type_name -> ringctl.peer.v1.Position
+	18, // 19: ringctl.peer.v1.MetricsQuery.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	19, // 20: ringctl.peer.v1.MetricsQuery.ids:type_name -> ringctl.peer.v1.IDRanges
+	18, // 21: ringctl.peer.v1.MetricsQuery.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	14, // 22: ringctl.peer.v1.MetricsQuery.recount:type_name -> ringctl.peer.v1.Tally
+	17, // 23: ringctl.peer.v1.TagsQuery.traces:type_name -> ringctl.peer.v1.TagTraces
+	17, // 24: ringctl.peer.v1.TagValuesQuery.traces:type_name -> ringctl.peer.v1.TagTraces
+	18, // 25: ringctl.peer.v1.TagTraces.tokens:type_name -> ringctl.peer.v1.TokenRanges
+	18, // 26: ringctl.peer.v1.TagTraces.recent_block_tokens:type_name -> ringctl.peer.v1.TokenRanges
+	19, // 27: ringctl.peer.v1.TagTraces.ids:type_name -> ringctl.peer.v1.IDRanges
+	21, // 28: ringctl.peer.v1.QueryResponse.gaps:type_name -> ringctl.peer.v1.Gap
+	9,  // 29: ringctl.peer.v1.QueryResponse.split:type_name -> ringctl.peer.v1.SplitReport
+	6,  // 30: ringctl.peer.v1.QueryResponse.late:type_name -> ringctl.peer.v1.Times
+	25, // 31: ringctl.peer.v1.SearchResult.traces:type_name -> ringctl.peer.v1.TraceResult
+	22, // 32: ringctl.peer.v1.SearchResult.stats:type_name -> ringctl.peer.v1.Stats
+	21, // 33: ringctl.peer.v1.SearchResult.gaps:type_name -> ringctl.peer.v1.Gap
+	26, // 34: ringctl.peer.v1.TraceResult.sets:type_name -> ringctl.peer.v1.SpanSet
+	28, // 35: ringctl.peer.v1.TraceResult.services:type_name -> ringctl.peer.v1.ServiceStats
+	27, // 36: ringctl.peer.v1.SpanSet.spans:type_name -> ringctl.peer.v1.SpanResult
+	23, // 37: ringctl.peer.v1.SpanSet.attributes:type_name -> ringctl.peer.v1.Attribute
+	23, // 38: ringctl.peer.v1.SpanResult.attributes:type_name -> ringctl.peer.v1.Attribute
+	37, // 39: ringctl.peer.v1.MetricsResult.functions:type_name -> ringctl.peer.v1.MetricsResult.Function
+	22, // 40: ringctl.peer.v1.MetricsResult.stats:type_name -> ringctl.peer.v1.Stats
+	21, // 41: ringctl.peer.v1.MetricsResult.gaps:type_name -> ringctl.peer.v1.Gap
+	23, // 42: ringctl.peer.v1.Series.labels:type_name -> ringctl.peer.v1.Attribute
+	23, // 43: ringctl.peer.v1.Exemplar.labels:type_name -> ringctl.peer.v1.Attribute
+	33, // 44: ringctl.peer.v1.TagsResult.scopes:type_name -> ringctl.peer.v1.ScopeTags
+	22, // 45: ringctl.peer.v1.TagsResult.stats:type_name -> ringctl.peer.v1.Stats
+	21, // 46: ringctl.peer.v1.TagsResult.gaps:type_name -> ringctl.peer.v1.Gap
+	35, // 47: ringctl.peer.v1.TagValuesResult.values:type_name -> ringctl.peer.v1.TagValue
+	35, // 48: ringctl.peer.v1.TagValuesResult.next:type_name -> ringctl.peer.v1.TagValue
+	22, // 49: ringctl.peer.v1.TagValuesResult.stats:type_name -> ringctl.peer.v1.Stats
+	21, // 50: ringctl.peer.v1.TagValuesResult.gaps:type_name -> ringctl.peer.v1.Gap
+	7,  // 51: ringctl.peer.v1.QueryRequest.InputsEntry.value:type_name -> ringctl.peer.v1.BlockList
+	30, // 52: ringctl.peer.v1.MetricsResult.Function.series:type_name -> ringctl.peer.v1.Series
+	31, // 53: ringctl.peer.v1.MetricsResult.Function.exemplars:type_name -> ringctl.peer.v1.Exemplar
+	14, // 54: ringctl.peer.v1.MetricsResult.Function.tallies:type_name -> ringctl.peer.v1.Tally
+	1,  // 55: ringctl.peer.v1.Replica.Push:input_type -> ringctl.peer.v1.PushRequest
+	4,  // 56: ringctl.peer.v1.Replica.Query:input_type -> ringctl.peer.v1.QueryRequest
+	10, // 57: ringctl.peer.v1.Querier.RunJob:input_type -> ringctl.peer.v1.JobRequest
+	3,  // 58: ringctl.peer.v1.Replica.Push:output_type -> ringctl.peer.v1.PushResponse
+	20, // 59: ringctl.peer.v1.Replica.Query:output_type -> ringctl.peer.v1.QueryResponse
+	20, // 60: ringctl.peer.v1.Querier.RunJob:output_type -> ringctl.peer.v1.QueryResponse
+	58, // [58:61] is the sub-list for method output_type
+	55, // [55:58] is the sub-list for method input_type
+	55, // [55:55] is the sub-list for extension type_name
+	55, // [55:55] is the sub-list for extension extendee
+	0,  // [0:55] is the sub-list for field type_name
 }
 
 func init() { file_peer_proto_init() }
@@ -3359,7 +3503,7 @@ func file_peer_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_peer_proto_rawDesc), len(file_peer_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   35,
+			NumMessages:   37,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

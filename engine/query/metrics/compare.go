@@ -43,7 +43,7 @@ type comparison struct {
 func newComparison(m *traceql.MetricPipe) (*comparison, error) {
 	p, err := eval.NewCondition(m.Selection.Expr)
 	return &comparison{
-		selection: p, start: m.Start, end: m.End, top: m.TopN, onlyRoots: addTraceUse(new(planner.TraceUse), m),
+		selection: p, start: m.Start, end: m.End, top: m.TopN, onlyRoots: new(planner.TraceUse).AddMetric(m),
 		extractKey: (&traceql.Query{Pipeline: m.Pipeline}).String(),
 	}, err
 }

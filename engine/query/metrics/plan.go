@@ -195,7 +195,7 @@ func (p *Plan) Units(ctx context.Context, sources []columnar.Source, run dedup.R
 	var use planner.TraceUse
 	o.SkipsChildren = true
 	for _, l := range p.functions {
-		o.SkipsChildren = addTraceUse(&use, l.expr) && o.SkipsChildren
+		o.SkipsChildren = use.AddMetric(l.expr) && o.SkipsChildren
 	}
 	o.SetUse(use)
 	if len(p.functions) == 1 {

@@ -62,6 +62,21 @@ func (u *TraceUse) AddStages(stages ...traceql.Stage) (onlyRoots bool) {
 	return onlyRoots
 }
 
+// AddMetric adds the needs of a metrics function, and reports whether it counts only root spans.
+func (u *TraceUse) AddMetric(m *traceql.MetricPipe) (onlyRoots bool) {
+	if m.Attr != nil {
+		u.AddField(m.Attr)
+	}
+	for _, a := range m.By {
+		u.AddField(a)
+	}
+	if m.Func == traceql.Compare {
+		u.RootNames = true
+		u.AddStages(m.Selection)
+	}
+	return u.AddStages(m.Pipeline.Stages...)
+}
+
 func isRootTest(b *traceql.Binary) bool {
 	a, isAttr := b.Left.(*traceql.Attr)
 	lit, isLit := b.Right.(*traceql.Lit)
