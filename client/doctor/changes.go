@@ -28,6 +28,18 @@ func changeRules() []Rule {
 			Why: "tempod's ingesters publish their zone settings in the ring, so that all nodes place spans alike. Zones are used once every ingester has " +
 				"zone_awareness_enabled. A zone in excluded_zones receives no spans once its ingesters run with that setting.",
 			Cure: "Complete the steps in docs/recipes/ringctl.md."},
+		{ID: "factor-change", Severity: model.Warning, Title: "The replication factor is changing", views: factorChange,
+			Why: "tempod's ingesters publish their replication_factor in the ring, and all processes use the highest one. " +
+				"After it has risen, earlier spans have fewer copies until the ingesters have copied them. The finding " +
+				"lists the factor of each process, and tells whether the next restart is safe. It is critical if a " +
+				"process of an earlier release has another factor, because that process uses its own.",
+			Cure: "Complete the steps in docs/recipes/ringctl.md."},
+		{ID: "overrides-differ", Severity: model.Warning, Title: "Processes place the spans of tenants differently",
+			views: overridesDiffer,
+			Why: "Processes have read different values of tenant_shard_size or write_path. That is normal for a moment " +
+				"after the overrides have changed. Meanwhile, metrics queries of these tenants may wait or fail.",
+			Cure: "Wait until every process has read the overrides, and make no other change until then. If the finding " +
+				"stays, compare /status/runtime_config of the listed processes, and look for a refused file in their logs."},
 	}
 }
 

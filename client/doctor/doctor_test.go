@@ -531,6 +531,7 @@ func TestEveryRuleIsTested(t *testing.T) {
 	for _, r := range doctor.Rules() {
 		_, tested := cases[r.ID]
 		tested = tested || strings.Contains(causeScripts(t)+string(loadScript), " "+r.ID)
+		tested = tested || r.ID == "overrides-differ" // see TestChangesOfThePlacement
 		_, kafka := kafkaCases[r.ID]
 		if !tested && !kafka && !strings.HasSuffix(r.ID, "-change") && r.ID != "islands" && r.ID != "views-differ" && r.ID != "unreached-member" {
 			t.Errorf("rule %s has no case", r.ID)

@@ -10,6 +10,19 @@ type Phases struct {
 	// ZoneAware and ExcludedZones are the settings of the ingester ring in its configuration.
 	ZoneAware     bool     `json:"zoneAware"`
 	ExcludedZones []string `json:"excludedZones,omitempty"`
+	// Placement is nil in releases whose processes each use their own replication factor.
+	Placement *Placement `json:"placement,omitempty"`
+}
+
+// Placement has the settings by which a process places spans, apart from the rings.
+type Placement struct {
+	// Factor is the replication factor in its configuration. The highest one of all ingesters is in force.
+	Factor int `json:"factor"`
+	// Shards and Paths identify the shard sizes and the write paths of all tenants, as the process has read them.
+	Shards string `json:"shards"`
+	Paths  string `json:"paths"`
+	// FewestCopies is set by an ingester while spans of an earlier placement may have only so many copies.
+	FewestCopies int `json:"fewestCopies,omitempty"`
 }
 
 // The values of [Phases].TLS.

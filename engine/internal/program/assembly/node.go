@@ -57,7 +57,8 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 	n := ringapi.Node{
 		Product: "tempod", Instances: []string{e.cfg.Instance.ID}, HTTPS: e.https,
 		Roles:    strings.Split(strings.ReplaceAll(e.cfg.Target, " ", ""), ","),
-		Settings: settings, WritePaths: e.writePaths(), Leases: leases, Ingesters: e.describeIngesters(), Phases: e.describePhases(),
+		Settings: e.settingsInForce(settings), WritePaths: e.writePaths(), Leases: leases,
+		Ingesters: e.describeIngesters(), Phases: e.describePhases(),
 		Lookback: lookback(&e.cfg).Seconds(), BlockDelay: e.cfg.Storage.Trace.Poll.Seconds(),
 	}
 	if err := e.ready.err(); err != nil {

@@ -12,6 +12,7 @@ import (
 func (e *Engine) describePhases() *ringapi.Phases {
 	p := &ringapi.Phases{Stores: map[string]ringapi.Phase{}, TLS: ringapi.Phase{Uses: ringapi.Plain},
 		ZoneAware: e.cfg.Ingester.Lifecycler.Ring.ZoneAwareness, ExcludedZones: config.ExcludedZones(&e.cfg)}
+	p.Placement = e.describePlacement()
 	for name, store := range e.rings.stores {
 		stores := config.RingNamed(name).KVStore(&e.cfg).Stores()
 		phase := ringapi.Phase{Uses: stores[0], Also: stores[1:]}

@@ -2,17 +2,22 @@ package assembly
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/membership"
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/querier"
 	"github.com/ringctl/ringctl/engine/replica"
+	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/engine/tenant"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // placing is one version of the overrides that place spans. Tenants cannot set these themselves.
@@ -114,4 +119,53 @@ func (e *Engine) querierPlacement(rings *replicaRings) func(tenantID string) que
 			InPartitions: path != config.PathReplicated, Pushed: path == config.PathPartitions, PathChanged: changed,
 		}
 	}
+}
+
+// describePlacement returns what the doctor compares between processes.
+func (e *Engine) describePlacement() *ringapi.Placement {
+	p := e.limits.placing.Load()
+	out := &ringapi.Placement{
+		Factor: e.cfg.ReplicationFactor(), Shards: strconv.FormatUint(p.shards, 16),
+		Paths: strconv.FormatUint(pathsOf(p.limits, e.cfg.Distributor.WritePath), 16),
+	}
+	if r := e.replicas[peer.RoleIngester]; r != nil {
+		out.FewestCopies = r.FewestCopies()
+	}
+	return out
+}
+
+// settingsInForce returns the public settings with the replication factor that ringctl must judge a stop by: the one
+// that the ingesters publish, or 1 while spans may still have a single copy. configured is the result of
+// publicSettings, which usually fits.
+func (e *Engine) settingsInForce(configured string) string {
+	w := e.rings.instances[config.RingIngester]
+	if w == nil {
+		return configured
+	}
+	factor := w.Ring().PublishedFactor()
+	if r := e.replicas[peer.RoleIngester]; r != nil && r.FewestCopies() == 1 {
+		factor = 1
+	}
+	if factor == 0 || factor == e.cfg.ReplicationFactor() || len(w.Ring().Instances()) < 2 {
+		return configured
+	}
+	cfg := e.cfg
+	cfg.Ingester.Lifecycler.Ring.ReplicationFactor = factor
+	return e.publicSettings(&cfg)
+}
+
+// watchFactor returns the service that logs when the ingesters overrule the replication factor of this process.
+func (e *Engine) watchFactor(w *membership.Watcher) service {
+	return service{"watch of the replication factor", func(ctx context.Context) error {
+		configured := e.cfg.ReplicationFactor()
+		for last := configured; clock.Sleep(ctx, 10*time.Second) == nil; {
+			factor := cmp.Or(w.Ring().PublishedFactor(), last)
+			if factor != last && factor != configured {
+				e.log.Warn("replication_factor has no effect yet: all processes use the highest one of the ingesters; "+
+					"see: ringctl doctor", "configured", configured, "in_force", factor)
+			}
+			last = factor
+		}
+		return nil
+	}}
 }

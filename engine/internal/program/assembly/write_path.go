@@ -125,6 +125,9 @@ func (e *Engine) openDistributor() error {
 		return nil
 	}})
 	e.awaitReplicas(watched)
+	if e.cfg.Clustered() {
+		e.services = append(e.services, e.watchFactor(watched.ingesters))
+	}
 	rc := e.cfg.Distributor.Receivers
 	endpoints, err := e.receiverEndpoints()
 	if err != nil {
