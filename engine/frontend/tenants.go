@@ -5,8 +5,10 @@ import (
 
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/metrics"
 	"github.com/ringctl/ringctl/engine/query/search"
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/engine/traceql"
 )
 
 // A trace may have spans in several tenants, for example if each team is one. Jobs evaluate one tenant, so they see the
@@ -29,11 +31,21 @@ func (s *session) checkTenantsApart(req *query.Request) ([]gap.Gap, error) {
 func (s *session) joinsSpans(req *query.Request) bool {
 	switch {
 	case req.Metrics != nil:
-		return query.JoinsSpans(req.Metrics.Query)
+		return queryJoinsSpans(req.Metrics.Query)
 	case req.Search != nil:
-		return query.JoinsSpans(req.Search.Query) || req.Search.Order == search.Slowest
+		return queryJoinsSpans(req.Search.Query) || req.Search.Order == search.Slowest
 	}
 	return s.needsWholeTraces(req)
+}
+
+// queryJoinsSpans is false for a malformed query, which is reported when it is prepared.
+func queryJoinsSpans(text string) bool {
+	q, err := traceql.Parse(text)
+	if err != nil {
+		return false
+	}
+	order, _ := search.OrderOf(q)
+	return metrics.JoinsSpans(q) || order == search.Slowest
 }
 
 // completeAcrossTenants adds what other tenants have of the traces that a search has found, such as the root span.

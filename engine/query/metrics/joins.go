@@ -1,0 +1,30 @@
+package metrics
+
+import (
+	"github.com/ringctl/ringctl/engine/query/internal/planner"
+	"github.com/ringctl/ringctl/engine/traceql"
+)
+
+// JoinsSpans reports whether a query, with or without a metrics function, gives other results for the parts of a trace
+// than for the whole trace. Unlike [traceql.Query.NeedsWholeTraces], it is false for a mere test for root spans.
+func JoinsSpans(q *traceql.Query) bool {
+	var use planner.TraceUse
+	if q.Metric != nil {
+		addMetricUse(&use, q.Metric)
+	} else {
+		use.AddStages(q.Pipeline.Stages...)
+	}
+	return use.Joined || use.RootNames || use.Times
+}
+
+func addMetricUse(use *planner.TraceUse, expr traceql.MetricExpr) {
+	switch m := expr.(type) {
+	case *traceql.MetricOp:
+		addMetricUse(use, m.Left)
+		addMetricUse(use, m.Right)
+	case *traceql.MetricSecond:
+		addMetricUse(use, m.Expr)
+	case *traceql.MetricPipe:
+		use.AddMetric(m)
+	}
+}
