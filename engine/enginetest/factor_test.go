@@ -44,7 +44,7 @@ func changeFactor(t *testing.T, frontFirst bool) {
 			doctor(fmt.Sprintf("replication_factor %d, follows the ingesters: front", factors[1]))
 		}
 		for k, n := range c.nodes[:ingesters] {
-			if k == 0 && factors[0] == 1 { // nobody else has its spans
+			if k == 0 && factors[0] == 1 { // no other ingester has its spans
 				operate().run(0, "can stop now", "drain", n.name, "--yes")
 			}
 			c.restart(n, ingesters)

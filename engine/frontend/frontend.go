@@ -50,6 +50,9 @@ type JobRunner interface {
 // Config configures a frontend.
 type Config struct {
 	MultiTenant bool
+	// ReplicasKeepFor is how long replicas offer the spans of a block after its upload. A result is partial if they took
+	// longer to respond, and a block has appeared meanwhile. 0 disables that.
+	ReplicasKeepFor time.Duration
 	// SingleTenantQueries refuses queries over several tenants.
 	SingleTenantQueries bool
 	Timeout             time.Duration // of a request

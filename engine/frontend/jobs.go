@@ -51,11 +51,14 @@ type jobPlan struct {
 	// old are the blocks whose spans are not compared with those of the replicas, although the request counts once.
 	old  []Block
 	late lateness
+	// The blocks were listed at this time and for this range.
+	listedAt time.Time
+	window   timeRange
 }
 
 // plan divides the request of one tenant into jobs.
 func (s *session) plan(req query.Request, w timeRange, queriers []string, late lateness) jobPlan {
-	f, p := s.f, jobPlan{late: late}
+	f, p := s.f, jobPlan{late: late, listedAt: s.f.now()}
 	listed := p.list(f.blocks, &req, w)
 	blocks := s.selectBlocks(&req, listed, &p)
 	p.blocks, p.blockBytes = len(blocks), sizeOf(blocks)
@@ -127,6 +130,7 @@ func (p *jobPlan) list(all Blocks, req *query.Request, w timeRange) []Block {
 	if req.Search != nil {
 		w.start, w.end = req.Search.Order.Widen(w.start, w.end)
 	}
+	p.window = w
 	blocks, missing := all.Overlapping(req.Tenant, w.start, w.end)
 	for _, text := range missing {
 		p.gaps = append(p.gaps, gap.Gap{Code: gap.Unlisted, Text: text})

@@ -17,7 +17,7 @@ var errLate = errors.New("replicas hold late spans")
 // other blocks.
 const lateRounds = 4
 
-// lateness is what the earlier rounds of a request have learned of late spans.
+// lateness holds what the earlier rounds of a request have learned of late spans.
 type lateness struct {
 	times  []query.Times
 	rounds int

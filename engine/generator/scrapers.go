@@ -18,7 +18,7 @@ import (
 //
 // A scraper must never see 0 after a value, because it would take that for a restart and count the value again. So the
 // generator remembers the last scrape of each client, and shows 0 only for series that were created since then. A
-// client that it does not know gets the true values, unless nobody has seen any.
+// client that it does not know gets the true values, unless it is the first scraper.
 
 const (
 	// scraperIdle is the time after which a client is forgotten, because its address may pass to another one.

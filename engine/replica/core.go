@@ -9,7 +9,7 @@ import (
 	"github.com/ringctl/ringctl/engine/ring"
 )
 
-// core is what a replica knows of the others, and decides from it. It has no lock, reads no clock and calls nothing:
+// core holds what a replica knows of the others, and decides from it. It has no lock, clock or call:
 // its methods take the placement, the time and the messages, and return what to do. So a test can put any event
 // between any two of its steps.
 //
@@ -42,6 +42,9 @@ type core struct {
 	// misplaced is when this replica last got a push by another shard size. disputed is the last time at which it knows
 	// any process to have used other shard sizes; it is never before misplaced.
 	misplaced, disputed time.Time
+
+	// hadPeers says that the last process ended among other replicas, and metPeers that this one has seen any.
+	hadPeers, metPeers bool
 
 	spread     spread // the last one that was known, also before the start
 	thin       thinSpans
@@ -113,7 +116,7 @@ func newCore(cfg *Config, completeSince time.Time, note recent.Placement) *core 
 	c := &core{
 		id: cfg.ID, blocksAfter: cfg.BlocksAfter, departedFor: cfg.BlocksAfter, left: completeSince,
 		links: map[string]*link{}, covered: map[blockKey]time.Time{},
-		spread: spread{note.Factor, note.ZoneAware}, thin: thinSpans{copies: note.FewestCopies},
+		spread: spread{note.Factor, note.ZoneAware}, thin: thinSpans{copies: note.FewestCopies}, hadPeers: note.HadPeers,
 	}
 	if cfg.FlushOnShutdown && cfg.ListedAfter > 0 {
 		c.departedFor = cfg.ListedAfter
@@ -173,6 +176,7 @@ func (c *core) followOwners(before *ring.Ring, now time.Time) {
 	owned := ownedBy(c.id, current.Writable())
 	c.beginEpoch(subtract(owned, c.owned), now)
 	c.hash, c.owned = current.OwnersHash(), owned
+	c.metPeers = c.metPeers || len(current.Instances()) > 1
 	if before != nil {
 		c.noteDepartures(before, now) // before followSpread, because the former spread has placed their spans
 	}

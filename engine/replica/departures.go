@@ -114,3 +114,11 @@ func (r *Reconciler) checkDepartures(ctx context.Context) error {
 	}
 	return nil
 }
+
+// MissesPeers reports whether this replica was one of several before its restart, and has seen none of the others
+// since. That ends when the spans that they had then would be in blocks.
+func (r *Reconciler) MissesPeers() bool {
+	return decide(r, func(c *core, now time.Time) bool {
+		return c.hadPeers && !c.metPeers && now.Sub(c.changed) <= c.blocksAfter
+	})
+}

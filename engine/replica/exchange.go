@@ -11,10 +11,10 @@ import (
 	"github.com/ringctl/ringctl/engine/ring"
 )
 
-// goal says what an exchange must achieve.
+// goal describes the result that an exchange must achieve.
 type goal struct {
 	since  time.Time     // a comparison after this time need not be repeated
-	settle time.Duration // younger spans are left out
+	settle time.Duration // spans that arrived less long ago are left out
 	tenant string        // whose missing spans are copied; "" for all
 }
 
@@ -22,7 +22,7 @@ type goal struct {
 //
 // The order of its steps is compare, list, copy gained, copy missing. The first comparison only sets verified, so the
 // copy of all earlier spans must come after it, or spans that arrive in between would be in neither. synced and
-// complete change only at the end, so that nobody sees a time for which the copying still runs (invariant 6).
+// complete change only at the end, so that no reader sees a time for which the copying still runs (invariant 6).
 //
 // If the placement changes meanwhile, the exchange goes on with the one that it began with. What it achieves then
 // counts for that epoch only, and the link remembers the change for the next exchange.
@@ -56,7 +56,7 @@ const (
 	stepEnd
 )
 
-// step is what the core asks its caller to do.
+// step holds the next task for the caller of the core.
 type step struct {
 	kind    stepKind
 	request *peerpb.DigestRequest

@@ -162,8 +162,8 @@ func (s *sim) querierView(distributor view) view {
 // ackedFor returns the spans by trace that a querier with a view must find now.
 //
 // docs/reference/exact-results.md has one exception: a change that a distributor has used, and that has reached neither
-// the querier nor the replicas that it asks. Nobody can notice that if the change leads to replicas which share no span
-// with the former ones, as with a single copy or another write path.
+// the querier nor the replicas that it asks. They cannot notice it if it leads to replicas which share no span with the
+// former ones, as with a single copy or another write path.
 func (s *sim) ackedFor(v view) map[trace.ID]int {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -180,3 +180,26 @@ func TestAnInstanceThatLeavesWithTheOnlyCopiesIsMissed(t *testing.T) {
 		}
 	}
 }
+
+func TestAReplicaThatRestartsAloneMissesItsPeers(t *testing.T) {
+	for _, sawThemLeave := range []bool{false, true} {
+		m := newMovingRing(t, 0)
+		m.publish("abc", 3)
+		old := m.directPeers["a"]
+		old.tidy()
+		b := m.desc.Instances["b"]
+		delete(m.desc.Instances, "b")
+		delete(m.desc.Instances, "c")
+		m.edit("a", func(*ring.Instance) {})
+		if sawThemLeave {
+			old.tidy()
+		}
+		a := New(old.cfg, old.store, nil, m, slog.New(slog.DiscardHandler), nil)
+		alone := a.MissesPeers()
+		m.edit("b", func(i *ring.Instance) { *i = b })
+		if joined := a.MissesPeers(); alone == sawThemLeave || joined {
+			t.Errorf("saw them leave: %t; got %t alone and %t with a peer, want %t and false", sawThemLeave, alone, joined,
+				!sawThemLeave)
+		}
+	}
+}

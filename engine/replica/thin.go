@@ -95,10 +95,13 @@ func (c *core) completeUntil(now time.Time) time.Time {
 	return time.Unix(0, until)
 }
 
-// note returns what the next process must know. A replica that is alone leaves the last note as it is.
+// note returns what the next process must know. A replica that has been alone all the time leaves the last note as it
+// is.
 func (c *core) note() (_ recent.Placement, known bool) {
-	note := recent.Placement{Factor: c.spread.factor, ZoneAware: c.spread.zoneAware, FewestCopies: c.thin.copies}
-	return note, c.spread.factor != 0 && len(c.placed.ring.Instances()) > 1
+	return recent.Placement{
+		Factor: c.spread.factor, ZoneAware: c.spread.zoneAware, FewestCopies: c.thin.copies,
+		HadPeers: len(c.placed.ring.Instances()) > 1,
+	}, c.spread.factor != 0 && c.metPeers
 }
 
 // FewestCopies returns the number of copies that some recent spans may have, if that is less than the ring promises

@@ -7,6 +7,7 @@ import (
 	"github.com/ringctl/ringctl/engine/gap"
 	"github.com/ringctl/ringctl/engine/internal/program/config"
 	"github.com/ringctl/ringctl/engine/membership"
+	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/querier"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/internal/clock"
@@ -58,13 +59,21 @@ func (p informedPlanner) Plan(q *query.Request, excluded querier.Excluded) queri
 		plan.AddGaps(gap.New(gap.Unreachable,
 			"recent spans of ring ingester: this querier reaches no other node of memberlist.join_members"))
 	}
+	if r := p.engine.replicas[peer.RoleIngester]; r != nil && p.engine.joinsOthers() && r.MissesPeers() &&
+		!p.Place(q.Tenant).InPartitions {
+		plan.AddGaps(gap.New(gap.Unreachable, "recent spans of ring ingester: this ingester was one of several before "+
+			"its restart, and has found none of the others through memberlist.join_members"))
+		plan.Settling = true // they may be starting too
+	}
 	return plan
 }
+
+func (e *Engine) joinsOthers() bool { return len(e.cfg.Memberlist.JoinMembers) > 0 }
 
 // isolated reports whether the ring of the ingesters depends on other nodes, of which gossip knows none.
 func (e *Engine) isolated() bool {
 	c := &e.cfg
-	return len(c.Memberlist.JoinMembers) > 0 && !c.Has(config.TargetIngester) &&
+	return e.joinsOthers() && !c.Has(config.TargetIngester) &&
 		c.Ingester.Lifecycler.Ring.KVStore.Stores()[0] == "memberlist" && len(e.rings.cluster.Members()) < 2
 }
 

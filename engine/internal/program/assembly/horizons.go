@@ -43,6 +43,12 @@ func ownFor(c *config.Config) time.Duration {
 	return min(c.Ingester.Recent.KeepBlocks, c.LiveStore.Recent.KeepBlocks)
 }
 
+// offeredFor returns how long replicas offer the spans of a block after its upload: they compare them for at most five
+// minutes. It is at least a minute, so that a very short blocklist_poll does not refuse queries on a busy machine.
+func offeredFor(c *config.Config) time.Duration {
+	return max(min(c.Ingester.Recent.KeepBlocks, c.LiveStore.Recent.KeepBlocks, 5*time.Minute), time.Minute)
+}
+
 // lookback returns how long queries need the owners of an INACTIVE partition: until its last spans are in listed
 // blocks.
 func lookback(c *config.Config) time.Duration {
