@@ -82,7 +82,7 @@ func (s *session) plan(req query.Request, w timeRange, queriers []string, late l
 		inputs = inputsOf(recent, blocks) // before takeLate: replicas have no copies of the blocks that it takes
 		var taken []Block
 		taken, blocks = f.takeLate(&req, blocks, late.times)
-		check, p.old = lateCheck(&req, recent, blocks, since), blocks
+		check, p.old = f.lateCheck(&req, recent, blocks, since, p.window), blocks
 		recent = append(recent, taken...)
 	}
 

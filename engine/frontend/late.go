@@ -63,13 +63,20 @@ func (f *Frontend) neighbourhood(b *Block) query.Times {
 //
 // Late spans in a recent block need a check only for whole traces. Metrics of single spans compare any blocks that
 // overlap in time (invariant 4), but boundary blocks end at maxReach.
-func lateCheck(req *query.Request, recent, old []Block, since time.Time) *query.LateCheck {
+//
+// Spans long before the range of the request are left out, because they cannot count. Otherwise a sender whose clock
+// shows 1970 would make every block a recent one.
+func (f *Frontend) lateCheck(req *query.Request, recent, old []Block, since time.Time, w timeRange) *query.LateCheck {
 	if len(old) == 0 {
 		return nil
 	}
 	c := &query.LateCheck{Held: old[0].times()}
 	for _, b := range old {
 		c.Held = query.Times{Start: min(c.Held.Start, b.Start), End: max(c.Held.End, b.End)}
+	}
+	c.Held.Start = max(c.Held.Start, w.start-int64(f.cfg.RecentAge))
+	if c.Held.Start > c.Held.End {
+		return nil
 	}
 	c.InBlocks = query.Times{Start: c.Held.Start, End: min(c.Held.End, since.Add(-maxReach).UnixNano())}
 	for _, b := range recent {

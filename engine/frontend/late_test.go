@@ -121,3 +121,12 @@ func TestQueriesOverSeveralTenantsThatNeedWholeTraces(t *testing.T) {
 		}
 	}
 }
+
+func TestSpansLongBeforeTheRangeAreNotLate(t *testing.T) {
+	f, hour := &Frontend{cfg: Config{RecentAge: time.Hour}}, int64(time.Hour)
+	c := f.lateCheck(&query.Request{}, nil, []Block{{Start: 0, End: 50 * hour}}, time.Unix(0, 60*hour),
+		timeRange{start: 40 * hour})
+	if want := (query.Times{Start: 39 * hour, End: 50 * hour}); c.Held != want {
+		t.Errorf("got %v, want %v", c.Held, want)
+	}
+}

@@ -168,7 +168,9 @@ func settling(r *ring.Ring, now time.Time) bool {
 
 func alwaysCovered(Excluded) bool { return true }
 
-func (r *placed) planIngesters(p *Plan, q *query.Request, excluded Excluded, now time.Time) (covered func(Excluded) bool) {
+func (r *placed) planIngesters(
+	p *Plan, q *query.Request, excluded Excluded, now time.Time,
+) (covered func(Excluded) bool) {
 	all := r.at.Ingesters
 	if len(all.Instances()) == 0 || r.local(p, peer.RoleIngester, all, q) {
 		return alwaysCovered
@@ -325,7 +327,9 @@ func (r *placed) prefer(candidates []*ring.Instance, role peer.Role, excluded Ex
 	return best
 }
 
-func (r *placed) planLiveStores(p *Plan, q *query.Request, excluded Excluded, now time.Time) (covered func(Excluded) bool) {
+func (r *placed) planLiveStores(
+	p *Plan, q *query.Request, excluded Excluded, now time.Time,
+) (covered func(Excluded) bool) {
 	partitions, liveStores := r.at.Partitions, r.at.LiveStores
 	if r.local(p, peer.RoleLiveStore, liveStores, q) {
 		return alwaysCovered
@@ -412,7 +416,8 @@ func lastMove(partitions *partition.Ring) (last int64) {
 // chooseOwner adds an owner of a partition. It counts all spans of the partition that it holds, also those with tokens that
 // went to this partition only for a while; the recent blocks are divided by tokens. A metrics request about whole traces is
 // the exception: each trace must be evaluated in one place.
-func (r *placed) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSet, excluded Excluded, share []dedup.TokenRange,
+func (r *placed) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSet, excluded Excluded,
+	share []dedup.TokenRange,
 	partitions *partition.Ring, view uint64) {
 	to := r.prefer(set.Instances, peer.RoleLiveStore, excluded)
 	if to == nil {

@@ -22,7 +22,9 @@ func (r *Reconciler) isCopying(l *conn) bool {
 }
 
 // copyMissing copies the spans of a tenant that another replica has had since a time and this one has not.
-func (r *Reconciler) copyMissing(ctx context.Context, l *conn, tenantID string, since int64, tokens []ring.TokenRange) error {
+func (r *Reconciler) copyMissing(
+	ctx context.Context, l *conn, tenantID string, since int64, tokens []ring.TokenRange,
+) error {
 	if len(tokens) == 0 {
 		return nil
 	}
@@ -149,7 +151,9 @@ func (r *Reconciler) removeHeld(ctx context.Context, l *conn, req *peerpb.KeysRe
 }
 
 // fetch copies spans by their keys and returns how many.
-func (r *Reconciler) fetch(ctx context.Context, l *conn, req *peerpb.KeysRequest, keys []uint64) (copied int, err error) {
+func (r *Reconciler) fetch(
+	ctx context.Context, l *conn, req *peerpb.KeysRequest, keys []uint64,
+) (copied int, err error) {
 	missing := len(keys)
 	r.m.missing.Add(float64(missing))
 	defer func() { r.m.missing.Sub(float64(missing)) }()

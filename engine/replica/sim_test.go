@@ -642,7 +642,8 @@ func (s *sim) leave(n *node) {
 			healthy++
 		}
 	}
-	if !n.up || healthy < 5 || len(ingesters) != healthy || s.cfg.ReplicationFactor < 3 { // the last copy may be on a dead one
+	// The last copy may be on a dead one.
+	if !n.up || healthy < 5 || len(ingesters) != healthy || s.cfg.ReplicationFactor < 3 {
 		return
 	}
 	s.log = append(s.log, time.Now().Format("04:05.000 leave ")+n.id)
