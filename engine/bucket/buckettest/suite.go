@@ -232,6 +232,12 @@ func wrongSize(t *testing.T, b bucket.Bucket) {
 		if !errors.Is(err, broken) {
 			t.Fatal(err)
 		}
+		for _, size := range []int64{100, -1} {
+			download := io.MultiReader(strings.NewReader("abc"), failing{io.ErrUnexpectedEOF})
+			if err := b.Put(t.Context(), name, download, size); err == nil {
+				t.Fatalf("a download of size %d that breaks off: got no error, want one", size)
+			}
+		}
 	}
 	want(t, b, "old", "old content")
 	if got := listed(t, b, ""); !slices.Equal(got, []string{"old"}) {

@@ -71,6 +71,8 @@ func (b *Bucket) wrapError(ctx context.Context, op, name string, err error) erro
 		err = fmt.Errorf("%w: %w", bucket.ErrNotFound, err)
 	case errors.As(err, &failed) && (failed.Code == http.StatusForbidden || failed.Code == http.StatusUnauthorized):
 		err = fmt.Errorf("%w: %w", bucket.ErrDenied, err)
+	case errors.As(err, &failed) && failed.Code == http.StatusConflict && strings.Contains(failed.Message, "BlobArchived"):
+		err = fmt.Errorf("%w: the blob is archived; rehydrate it first: %w", bucket.ErrDenied, err) // S3 denies it too
 	}
 	if name == "" {
 		return fmt.Errorf("%s %s: %w", op, b.place, err)
@@ -115,7 +117,7 @@ func (p *Parts) Next() ([]byte, error) {
 		return first, nil
 	}
 	n, err := io.ReadFull(p.r, p.buf)
-	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) { // never from the source, see bucket.ExactReader
 		p.last, err = true, nil
 	}
 	return p.buf[:n], err
