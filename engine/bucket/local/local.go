@@ -67,7 +67,7 @@ func OpenExisting(root string) (*Bucket, error) {
 // what it cannot read or remove.
 func (b *Bucket) removeUnfinished(before time.Time) error {
 	return filepath.WalkDir(b.root, func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || !strings.HasSuffix(path, tempSuffix) {
+		if err != nil || d.IsDir() || !b.isUnfinished(path) {
 			return nil
 		}
 		if info, err := d.Info(); err == nil && info.ModTime().Before(before) {
@@ -171,7 +171,7 @@ func (b *Bucket) createTemp(path string) (*os.File, error) {
 		if err != nil {
 			return nil, err
 		}
-		f, err := os.CreateTemp(dir, base+".*"+tempSuffix)
+		f, err := os.CreateTemp(dir, base+tempMark+"*"+tempSuffix)
 		if err == nil {
 			return f, nil
 		}

@@ -50,7 +50,7 @@ func TestLeavesNothingBehind(t *testing.T) {
 // removed once they are old.
 func TestUnfinishedFiles(t *testing.T) {
 	b := newBucket(t)
-	old, young := filepath.Join(b.Root(), "a.123.tmp"), filepath.Join(b.Root(), "b.123.tmp")
+	old, young := filepath.Join(b.Root(), "a.tempod-1.tmp"), filepath.Join(b.Root(), "b.tempod-2.tmp")
 	for _, path := range []string{old, young} {
 		if err := os.WriteFile(path, []byte("half"), 0o644); err != nil {
 			t.Fatal(err)
