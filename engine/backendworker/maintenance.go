@@ -106,7 +106,7 @@ func (w *Worker) maintainTenant(ctx context.Context, t *ownedTenant, now time.Ti
 		w.removeExpired(ctx, t, now, h, over, rules),
 		w.removeOversized(ctx, t, now, oversized),
 		w.removeCompacted(ctx, t.id, now, h, rules),
-		w.removeAbandoned(ctx, t.id, now, h, rules))
+		w.removeAbandoned(ctx, t, now, h, rules))
 }
 
 // writeIndex writes the index if the blocks have changed, or if readers would soon
@@ -199,7 +199,7 @@ func (w *Worker) removeExpired(
 			continue
 		}
 		if rules.Retention > 0 && now.Sub(d.Modified) > rules.Retention+rules.Delay && !rules.Exempts(d.Meta) {
-			if err := w.remove(ctx, t.id, d.ID, "retention", "damage", d.Err); err != nil {
+			if err := w.removeDamaged(ctx, t, d); err != nil {
 				return err
 			}
 		}
@@ -207,22 +207,41 @@ func (w *Worker) removeExpired(
 	return nil
 }
 
+// removeDamaged removes a damaged block that has expired. A sound meta.json names its block, and needs no other proof.
+func (w *Worker) removeDamaged(ctx context.Context, t *ownedTenant, d catalog.DamagedBlock) error {
+	if d.Meta != nil {
+		return w.remove(ctx, t.id, d.ID, "retention", "damage", d.Err)
+	}
+	if t.isForeign(d.ID, d.Modified) {
+		return nil
+	}
+	objects, err := w.listFolder(ctx, t.id, d.ID)
+	if err != nil {
+		return err
+	}
+	return w.removeIfOwn(ctx, t, d.ID, d.Modified, objects, "retention", "damage", d.Err)
+}
+
 // removeAbandoned removes the remains of interrupted uploads and deletions. It
 // lists each folder again first, because an upload may have resumed.
-func (w *Worker) removeAbandoned(ctx context.Context, tenantID string, now time.Time, h *catalog.TenantBlocks, rules compactor.Config) error {
-	for _, id := range compactor.Abandoned(now, h.Unfinished, rules) {
-		alive := false
-		err := w.b.List(ctx, block.Path(tenantID, id), func(o bucket.Object) error {
-			alive = alive || now.Sub(o.Modified) < rules.Abandon || o.Name == block.Path(tenantID, id)+block.MetaName
-			return nil
-		})
+func (w *Worker) removeAbandoned(
+	ctx context.Context, t *ownedTenant, now time.Time, h *catalog.TenantBlocks, rules compactor.Config,
+) error {
+	for _, u := range h.Unfinished {
+		if t.isForeign(u.ID, u.Modified) || len(compactor.Abandoned(now, []catalog.UnfinishedBlock{u}, rules)) == 0 {
+			continue
+		}
+		objects, err := w.listFolder(ctx, t.id, u.ID)
 		if err != nil {
 			return err
 		}
-		if alive {
+		isAlive := func(o bucket.Object) bool {
+			return now.Sub(o.Modified) < rules.Abandon || o.Name == block.Path(t.id, u.ID)+block.MetaName
+		}
+		if slices.ContainsFunc(objects, isAlive) {
 			continue
 		}
-		if err := w.remove(ctx, tenantID, id, "abandoned"); err != nil {
+		if err := w.removeIfOwn(ctx, t, u.ID, u.Modified, objects, "abandoned"); err != nil {
 			return err
 		}
 	}

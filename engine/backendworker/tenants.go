@@ -25,6 +25,7 @@ type ownedTenant struct {
 	verified   map[block.ID]bool      // merged blocks that could be opened in this cycle
 	damaged    map[block.ID]bool      // damaged blocks that were logged
 	unlisted   map[block.ID]time.Time // expired blocks, with the time they left the index
+	foreign    map[block.ID]time.Time // see [Worker.removeIfOwn]
 	exempt     time.Time              // when its blocks that outlive the retention were last logged
 
 	retention  *time.Duration // of the last cycle; nil before the first
@@ -52,7 +53,7 @@ func (w *Worker) claim(tenants []string, now time.Time) (owned []*ownedTenant) {
 		if w.owned[id] == nil {
 			w.owned[id] = &ownedTenant{
 				id: id, verified: map[block.ID]bool{}, damaged: map[block.ID]bool{}, unlisted: map[block.ID]time.Time{},
-				pageChecks: map[block.ID]pageCheck{},
+				pageChecks: map[block.ID]pageCheck{}, foreign: map[block.ID]time.Time{},
 			}
 		}
 		owned = append(owned, w.owned[id])
@@ -147,10 +148,14 @@ func (w *Worker) prune() {
 		for _, d := range h.Damaged {
 			there[d.ID] = true
 		}
+		for _, u := range h.Unfinished {
+			there[u.ID] = true
+		}
 	}
 	for _, t := range w.owned {
 		keepOnly(t.damaged, there)
 		keepOnly(t.unlisted, there)
+		keepOnly(t.foreign, there)
 	}
 	keepOnly(w.unreadable, there)
 	now := w.cfg.Now()

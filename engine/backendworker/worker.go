@@ -7,6 +7,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -195,13 +196,20 @@ func (w *Worker) Run(ctx context.Context) error {
 
 const scratchPrefix = "merge-"
 
+// scratchName matches the directories that a worker creates.
+var scratchName = regexp.MustCompile(`^` + scratchPrefix + `(traces-)?\d+$`)
+
 // clearScratch removes files of an earlier process.
 func (w *Worker) clearScratch() error {
 	if err := os.MkdirAll(w.cfg.Dir, 0o700); err != nil {
 		return err
 	}
-	left, err := filepath.Glob(filepath.Join(w.cfg.Dir, scratchPrefix+"*"))
-	for _, dir := range left {
+	left, err := os.ReadDir(w.cfg.Dir)
+	for _, entry := range left {
+		if !scratchName.MatchString(entry.Name()) {
+			continue
+		}
+		dir := filepath.Join(w.cfg.Dir, entry.Name())
 		if err := os.RemoveAll(dir); err != nil {
 			w.log.Warn("an entry of the scratch directory cannot be removed and is skipped", "path", dir, "err", err)
 		}

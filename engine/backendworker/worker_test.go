@@ -37,7 +37,7 @@ func TestRun(t *testing.T) {
 		if reader.Ready() == nil {
 			t.Fatal("ready before anything was read")
 		}
-		if err := os.MkdirAll(dir+"/merge-left", 0o755); err != nil {
+		if err := os.MkdirAll(dir+"/merge-123", 0o755); err != nil {
 			t.Fatal(err)
 		}
 		w, err := New(Config{Dir: dir}, b, ownsAll{}, quiet, reg)

@@ -73,8 +73,14 @@ func (w *Workers) Update(ctx context.Context, now time.Time, own Settings) error
 	if err != nil {
 		return err
 	}
+	var newest time.Time // by the bucket's clock; a worker whose own clock is ahead must not delete live claims
 	for _, o := range objects {
-		if age := now.Sub(o.Modified); age > 24*time.Hour {
+		if o.Modified.After(newest) {
+			newest = o.Modified
+		}
+	}
+	for _, o := range objects {
+		if age := now.Sub(o.Modified); min(age, newest.Sub(o.Modified)) > 24*time.Hour {
 			_ = w.b.Delete(ctx, o.Name) // the next update tries again
 		} else if age < claimFor && o.Name != w.name {
 			raw, err := bucket.ReadAll(ctx, w.b, o.Name, maxObject)
