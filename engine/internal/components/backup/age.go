@@ -26,7 +26,8 @@ func LastGood(ctx context.Context, b bucket.Bucket) (last time.Time, _ error) {
 	return last, err
 }
 
-// Note records the outcome of a run in its source.
+// Note records the outcome of a run in its source. The note also shows the clock of the source, which matters if the
+// destination is a disk of this machine: the error wraps [ErrClock] if the run began in the source's future.
 func Note(ctx context.Context, src bucket.Bucket, began time.Time, complete bool) error {
 	l, err := list(ctx, src, identity.Prefix)
 	notes, name := l.below(notePrefix), notePrefix+"0"
@@ -42,5 +43,12 @@ func Note(ctx context.Context, src bucket.Bucket, began time.Time, complete bool
 			err = src.Delete(ctx, o.Name)
 		}
 	}
-	return err
+	if err != nil || !complete {
+		return err
+	}
+	note, err := src.Stat(ctx, name)
+	if err != nil {
+		return err
+	}
+	return checkAhead("this machine", began, "the source", note.Modified)
 }

@@ -32,7 +32,7 @@ type Options struct {
 	// Began is the time before which all acknowledged spans are in the bucket, except for what Missing describes.
 	Began    time.Time
 	Missing  []string
-	Location string // of the source
+	Location string // of the source, or of the target of a restore
 	// Rules returns what a backend worker applies to a tenant, given the retention that its bucket has noted.
 	Rules func(noted retention.Settings, tenantID string) compactor.Config
 	// Evicts reports that the source deletes blocks to keep its disk free.
@@ -47,23 +47,32 @@ type Options struct {
 	Stopped bool
 	// Merge restores into a bucket that has data. DryRun writes nothing to it.
 	Merge, DryRun bool
+	// Tenants limits a restore to some tenants. It is empty for all.
+	Tenants []string
+	// Disk is the disk that a restore writes to. It is nil for object storage.
+	Disk Disk
 	// Limits has the limits that tenants have set, if the installation's bucket does not. It may be nil.
 	Limits bucket.Bucket
 	// Scratch is a directory for blocks that are checked or rewritten.
 	Scratch string
 	// Progress is called after each block, never concurrently. It may be nil.
 	Progress func(Result)
+	// Warn gets what an operator should know before a long restore has ended. It may be nil.
+	Warn func(string)
 }
 
 // Result describes a run or a restore.
 type Result struct {
-	ID      string   // of the backup
-	Blocks  int      // in the backup
-	Copied  int      // blocks
-	Bytes   int64    // of the copied blocks
-	Missing []string // what the result may lack
-	Lost    []string // what the source has lost since the previous run
-	Notes   []string // what else the operator should know
+	ID      string    `json:"id"`     // of the backup
+	Blocks  int       `json:"blocks"` // in the backup
+	Copied  int       `json:"copied_blocks"`
+	Bytes   int64     `json:"copied_bytes"`
+	Missing []string  `json:"missing"`  // what the result may lack
+	LeftOut []LeftOut `json:"left_out"` // by a restore; Missing describes these blocks too
+	Lost    []string  `json:"lost"`     // what the source has lost since the previous run
+	Notes   []string  `json:"notes"`    // what else the operator should know
+	// Clock wraps [ErrClock] if the clock of a run is ahead. The caller must not prune then.
+	Clock error `json:"-"`
 }
 
 // The reasons for which a destination is refused.
@@ -176,6 +185,9 @@ func (r *run) begin(ctx context.Context) error {
 	}
 	if _, err := r.src.Stat(ctx, mark); err == nil { // two names can lead to one bucket, so only a write tells
 		return errors.Join(ErrSameBucket, r.b.Delete(ctx, mark))
+	}
+	if err := r.compareClock(ctx, mark); err != nil {
+		return err
 	}
 	if r.has(lastRunName) && len(r.runs(manifestSuffix)) == 0 { // the mirror becomes the first backup
 		return writeJSON(ctx, r.b, runPrefix+mirrorID+manifestSuffix, r.prev)

@@ -161,7 +161,7 @@ func (c *Copy) Check(ctx context.Context, ids []string) (problems []string, _ er
 			if _, ok := read[f.Stored]; !ok {
 				_, read[f.Stored] = readSum(ctx, c.b, f.Stored, f.objectSum)
 			}
-			if err := read[f.Stored]; isDamage(err) {
+			if err := read[f.Stored]; isDamage(err) || errors.Is(err, bucket.ErrDenied) {
 				problems = append(problems, fmt.Sprintf("backup %s: %v", id, err))
 			} else if err != nil {
 				return nil, err

@@ -52,6 +52,9 @@ func (h *history) killable(permitted string, other *catalogtest.Bucket, command 
 		if (op == "put" || op == "delete") && h.others.objects[name] != nil {
 			h.t.Errorf("got %s of %s, want no change to an object that this backup has not written", op, name)
 		}
+		if strings.Contains(name, leaseInfix) {
+			return step(op, name)
+		}
 		if ((op == "put" || op == "delete") && op != permitted) || (op == "put" && slices.Contains(h.dst.Names(), name)) {
 			h.t.Errorf("got %s of %s in the copy, want no such change", op, name)
 		}
@@ -230,6 +233,10 @@ func (h *history) step() {
 	case event == "prune":
 		c, rule := h.copy(), Rule{Last: 1 + h.rng.IntN(3)}
 		want := c.IDs()[max(0, len(c.IDs())-rule.Last):]
+		leases, _ := c.leases(c.provenTime(h.now)) // a restore was killed before its last request
+		for _, l := range leases {
+			want = slices.Compact(slices.Sorted(slices.Values(append(want, l.Backup))))
+		}
 		finished := h.killable("delete", h.src, func() error {
 			_, err := c.Prune(h.t.Context(), rule, h.now, false)
 			return err

@@ -22,7 +22,8 @@ import (
 // block of this backup names it as an input, or if a comparison finds each of its spans in such blocks or deleted.
 // Otherwise its remaining spans join the backup, and take part in the next comparisons, so none is there twice.
 // Blocks that interrupted runs have left get the same treatment; blocks that no run has written are ignored. A release
-// stands, until its proof is in doubt: the retention has grown, or a block of the tenant is damaged.
+// stands, until its proof is in doubt: the retention has grown, a block of the tenant is damaged, or the previous run
+// is dated in the future.
 func (r *run) keepLost(ctx context.Context) error {
 	noted, err := r.notedRetention(ctx, r.next)
 	if err != nil {
@@ -76,7 +77,8 @@ func (t *tenantRun) decideAll(ctx context.Context, stored []blockKey, released m
 		decided[e.blockKey] = true
 	}
 	for _, wasReleased := range []bool{false, true} { // the first round may find damage
-		stands := wasReleased && !t.troubled[t.id] && retention.Longer(t.before, t.rules.Retention) == t.before
+		stands := wasReleased && !t.troubled[t.id] && retention.Longer(t.before, t.rules.Retention) == t.before &&
+			t.prev.Began.Sub(t.Began) <= maxSkew
 		var absent []*entry
 		for _, k := range stored {
 			if decided[k] || released[k] != wasReleased {
@@ -200,6 +202,9 @@ func (t *tenantRun) report() {
 }
 
 // keepLostState keeps the pins that no user has ended, and the retention, which tempod never removes.
+//
+// The releases that kept a mirror did not note the end of a pin, and removed it from the mirror with their next run.
+// So a pin that the same installation has had only in its mirror counts as ended.
 func (r *run) keepLostState(ctx context.Context, absent map[string]file) error {
 	unpinned, err := list(ctx, r.src, tracemarks.UnpinnedPrefix)
 	if err != nil {
@@ -209,6 +214,13 @@ func (r *run) keepLostState(ctx context.Context, absent map[string]file) error {
 		f := absent[name]
 		isReset := strings.HasPrefix(name, limitsPrefix) && !r.isOther && !f.Lost // by its tenant
 		if isReset || r.deleted.endsPin(name, unpinned) || (r.ForgetLost && f.Lost) {
+			continue
+		}
+		if t, id, isPin := pinOf(name); isPin && r.prev.ID == mirrorID && !r.isOther {
+			if isMark(name, "pin") {
+				r.result.Notes = append(r.result.Notes, fmt.Sprintf("tenant %s: the pin of trace %s is gone from the "+
+					"source, and counts as ended; only backup %s has it", t, id, mirrorID))
+			}
 			continue
 		}
 		if _, err := r.content(ctx, f); isDamage(err) {

@@ -18,14 +18,14 @@ type Rule struct {
 	Within time.Duration // also keeps those that began at most this long before the latest
 }
 
-// Reason says why pruning removes an object.
+// Reason says why pruning removes an object, or why a restore leaves out a block.
 type Reason string
 
-// The reasons. Scripts read them.
+// The reasons for a removal. Scripts read them.
 const (
 	Dropped     Reason = "dropped"     // it describes a backup or a run that is dropped, or is saved state of one
 	Released    Reason = "released"    // its spans are in the latest backup, have expired, or were deleted
-	Interrupted Reason = "interrupted" // an upload or a removal of its block did not finish
+	Interrupted Reason = "interrupted" // it is left from an upload, a removal or a restore that did not finish
 	Recorded    Reason = "recorded"    // it is an upload note, and the block has a record now
 )
 
@@ -38,17 +38,20 @@ type Removal struct {
 
 // Pruned describes what pruning removes.
 type Pruned struct {
-	Dropped      []string  // backups
-	Kept, Blocks int       // backups that stay, and blocks that go
-	Objects      []Removal // in the order of their removal
-	Freed        int64     // bytes
-	Left         Usage
+	Dropped   []string  `json:"dropped_backups"`
+	Kept      int       `json:"kept_backups"`
+	Restoring []Lease   `json:"restoring"` // their backups stay, whatever the rule says
+	Blocks    int       `json:"removed_blocks"`
+	Objects   []Removal `json:"objects"` // in the order of their removal
+	Freed     int64     `json:"freed_bytes"`
+	Left      Usage     `json:"left"`
 }
 
 // pruning holds the state of one [Copy.Prune].
 type pruning struct {
 	*Copy
 	latest  *Manifest
+	now     time.Time       // see [listing.provenTime]
 	needed  map[string]bool // objects of the backups and runs that stay
 	running map[string]bool // runs that may be in progress
 	dropped []*Manifest     // those that can be read
@@ -69,15 +72,20 @@ func (c *Copy) Prune(ctx context.Context, rule Rule, now time.Time, dryRun bool)
 	if err != nil {
 		return Pruned{}, fmt.Errorf("nothing is pruned until a new backup has repaired the latest one: %w", err)
 	}
-	p := &pruning{Copy: c, latest: latest, needed: map[string]bool{}, running: map[string]bool{}}
+	if err := c.checkClocks(latest, now); err != nil {
+		return Pruned{}, fmt.Errorf("nothing is pruned, because %w", err)
+	}
+	p := &pruning{Copy: c, latest: latest, now: c.provenTime(now), needed: map[string]bool{}, running: map[string]bool{}}
 	p.result.Left = c.usage()
-	if err := p.selectBackups(ctx, rule, now); err != nil {
+	p.result.Restoring, _ = c.leases(p.now)
+	if err := p.selectBackups(ctx, rule); err != nil {
 		return Pruned{}, err
 	}
 	if latest.ID == mirrorID {
 		return p.result, nil
 	}
 	p.planRuns()
+	runs := len(p.result.Objects)
 	if err := p.planBlocks(ctx); err != nil {
 		return Pruned{}, err
 	}
@@ -85,14 +93,21 @@ func (c *Copy) Prune(ctx context.Context, rule Rule, now time.Time, dryRun bool)
 	if err := c.checkSuccessors(ctx, latest, p.inputs); err != nil {
 		return Pruned{}, fmt.Errorf("nothing is pruned until a backup with --verify has repaired the latest one: %w", err)
 	}
-	for i := 0; i < len(p.result.Objects) && !dryRun && err == nil; i++ {
-		err = c.b.Delete(ctx, p.result.Objects[i].Name)
+	for _, part := range [][]Removal{p.result.Objects[:runs], p.result.Objects[runs:]} { // see [Lease]
+		if err := p.checkLeases(ctx); err != nil {
+			return Pruned{}, err
+		}
+		for i := 0; i < len(part) && !dryRun; i++ {
+			if err := c.b.Delete(ctx, part[i].Name); err != nil {
+				return Pruned{}, err
+			}
+		}
 	}
-	return p.result, err
+	return p.result, nil
 }
 
 // selectBackups finds the backups and runs that stay.
-func (p *pruning) selectBackups(ctx context.Context, rule Rule, now time.Time) error {
+func (p *pruning) selectBackups(ctx context.Context, rule Rule) error {
 	for _, id := range slices.Backward(p.IDs()) {
 		m, err := p.Read(ctx, id)
 		if isDamage(err) {
@@ -103,7 +118,8 @@ func (p *pruning) selectBackups(ctx context.Context, rule Rule, now time.Time) e
 			return err
 		}
 		isRecent := rule.Within > 0 && p.latest.Began.Sub(m.Began) <= rule.Within
-		if p.result.Kept >= max(rule.Last, 1) && !isRecent {
+		isRead := slices.ContainsFunc(p.result.Restoring, func(l Lease) bool { return l.Backup == id })
+		if p.result.Kept >= max(rule.Last, 1) && !isRecent && !isRead {
 			p.result.Dropped = append(p.result.Dropped, id)
 			p.dropped = append(p.dropped, m)
 			continue
@@ -116,7 +132,7 @@ func (p *pruning) selectBackups(ctx context.Context, rule Rule, now time.Time) e
 	}
 	for _, id := range p.runs(markSuffix) {
 		mark, _ := p.find(runPrefix + id + markSuffix)
-		if !p.has(runPrefix+id+manifestSuffix) && (id > p.latest.ID || now.Sub(mark.Modified) < 24*time.Hour) {
+		if !p.has(runPrefix+id+manifestSuffix) && (id > p.latest.ID || p.now.Sub(mark.Modified) < 24*time.Hour) {
 			p.needed[mark.Name], p.running[id] = true, true
 		}
 	}
@@ -137,6 +153,10 @@ func (p *pruning) planRuns() {
 		for _, id := range p.runs(suffix) {
 			p.remove(runPrefix+id+suffix, Dropped)
 		}
+	}
+	_, ended := p.leases(p.now)
+	for _, name := range ended {
+		p.remove(name, Interrupted)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/internal/storage/retention"
@@ -75,17 +76,23 @@ type deletions map[string][]trace.ID
 
 func compareIDs(a, b trace.ID) int { return bytes.Compare(a[:], b[:]) }
 
-// add reads the deletions of a bucket, and returns their names.
-func (d deletions) add(ctx context.Context, b bucket.Bucket) (names []string, _ error) {
+// storedDeletion is the object of a deletion.
+type storedDeletion struct {
+	name string
+	made time.Time
+}
+
+// add reads the deletions of some tenants of a bucket, or of all, and returns their objects.
+func (d deletions) add(ctx context.Context, b bucket.Bucket, tenants ...string) (found []storedDeletion, _ error) {
 	marks, err := list(ctx, b, marksPrefix)
 	for _, o := range marks {
-		if err != nil || !isMark(o.Name, "deletion") {
+		if err != nil || !isMark(o.Name, "deletion") || !selects(tenants, tenantOf(o.Name)) {
 			continue
 		}
 		var object struct{ Value tracemarks.Deletion }
 		err = readJSON(ctx, b, o.Name, &object)
-		names = append(names, o.Name)
-		t := path.Base(path.Dir(o.Name))
+		found = append(found, storedDeletion{o.Name, object.Value.Time})
+		t := tenantOf(o.Name)
 		for _, id := range object.Value.Traces {
 			d[t] = append(d[t], trace.ID(id))
 		}
@@ -97,7 +104,7 @@ func (d deletions) add(ctx context.Context, b bucket.Bucket) (names []string, _ 
 	if isDamage(err) {
 		err = fmt.Errorf("%w; the traces of this deletion would return; to accept that, remove the object", err)
 	}
-	return names, err
+	return found, err
 }
 
 // endsPin reports whether an object belongs to the pin of a trace that a user has deleted or unpinned.
@@ -129,11 +136,14 @@ func (r *run) copyDeletions(ctx context.Context) error {
 }
 
 // copyState saves the pins, limits and retention. Those that have not changed are shared with the previous backup.
-func (r *run) copyState(ctx context.Context) (err error) {
+func (r *run) copyState(ctx context.Context) error {
 	r.deleted = deletions{}
-	r.next.Deletions, err = r.deleted.add(ctx, r.b)
+	found, err := r.deleted.add(ctx, r.b)
 	if err != nil {
 		return err
+	}
+	for _, d := range found {
+		r.next.Deletions = append(r.next.Deletions, d.name)
 	}
 	earlier := map[string]file{}
 	for _, f := range r.prev.State {

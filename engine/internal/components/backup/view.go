@@ -78,7 +78,7 @@ func (v *View) load(ctx context.Context) (*shown, error) {
 	}
 	c, s := &Copy{v.b, l}, &shown{stored: map[string]string{}}
 	if begun := c.runs(restoringSuffix); len(begun) > 0 {
-		return nil, fmt.Errorf("%w: %w", ErrUnusable, errRestoring(begun[0]))
+		return nil, fmt.Errorf("%w: %w", ErrUnusable, errRestoring(ctx, v.b, begun[0]))
 	}
 	if c.isCopy() {
 		err = s.read(ctx, v.b, v.log)

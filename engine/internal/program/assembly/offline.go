@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -90,6 +91,12 @@ func Location(cfg *config.Config) string {
 	place := bucketLocation(&cfg.Storage.Trace.BucketConfig)
 	if abs, err := filepath.Abs(place); err == nil && cfg.Storage.Trace.Backend == "local" {
 		return cfg.Instance.ID + ":" + abs
+	}
+	prefixes := map[string]string{
+		"s3": cfg.Storage.Trace.S3.Prefix, "gcs": cfg.Storage.Trace.GCS.Prefix, "azure": cfg.Storage.Trace.Azure.Prefix,
+	}
+	if prefix := strings.Trim(prefixes[cfg.Storage.Trace.Backend], "/"); prefix != "" {
+		return place + "/" + prefix
 	}
 	return place
 }

@@ -28,15 +28,19 @@ import (
 	"github.com/ringctl/ringctl/internal/humanize"
 )
 
-const backupHelp = `Add a backup of a running tempod to a copy, with the recent spans, and check it.
+const backupHelp = `Back up a running tempod, with its recent spans, and check the result.
 
-  tempod backup --to DIR [FLAG...]
-  tempod backup list --from DIR                     list the backups and their sizes
-  tempod backup check --from DIR                    read them, without their source
+  tempod backup --to DIR [FLAG...]                  add a backup to the copy in DIR
+  tempod backup list --from DIR                     list the backups and tenants
+  tempod backup check --from DIR                    read the backups to find damage
   tempod backup prune --from DIR --keep-within 7d   delete earlier backups
 
 Give a backup the --config.file, --data.dir and other flags of the running
-tempod. It copies only what is new. tempod restore copies a backup back.
+tempod. It copies only what is new. To get the data back, see
+tempod restore --help.
+
+Pruning deletes only objects that these backups have written, and keeps a
+backup that is being restored. With --dry-run it lists every object that would go.
 
 The exit code is 3 if the copy may lack something or the source has lost data,
 and 1 after a failure.
@@ -48,11 +52,13 @@ type backupCommand struct {
 	backup.Options
 	verb               string // backup, list, check, prune or restore
 	copy               location
-	id, node           string
+	id, node, output   string
+	tenants            listFlag
 	bucketOnly, prunes bool
 	wait               time.Duration
 	rule               backup.Rule
-	stdout, stderr     io.Writer
+	stdout, stderr     io.Writer // stdout discards the text if the output is JSON
+	json               backupReport
 }
 
 // cutBackupCommand returns the command that the first arguments name, or nil, and the other arguments.
@@ -63,11 +69,13 @@ func cutBackupCommand(args []string) (*backupCommand, []string) {
 	if len(args) > 1 && args[0] == "backup" && slices.Contains([]string{"list", "check", "prune"}, args[1]) {
 		args = args[1:]
 	}
-	return &backupCommand{verb: args[0], wait: 5 * time.Minute}, args[1:]
+	return &backupCommand{verb: args[0], wait: 5 * time.Minute, output: "text"}, args[1:]
 }
 
 func (b *backupCommand) bindFlags(fs *flag.FlagSet) {
 	is := func(verbs ...string) bool { return slices.Contains(verbs, b.verb) }
+	fs.StringVar(&b.output, "output", b.output, "print the result in this `FORMAT`: text or json")
+	fs.StringVar(&b.output, "o", b.output, "short for --output `FORMAT`")
 	if is("backup") {
 		b.copy.bindFlags(fs, "to")
 		fs.BoolVar(&b.prunes, "prune", false, "then delete the earlier backups, except for --keep-last and --keep-within")
@@ -99,6 +107,8 @@ func (b *backupCommand) bindFlags(fs *flag.FlagSet) {
 	}
 	if is("restore") {
 		fs.BoolVar(&b.Merge, "merge", false, "add what it lacks to an installation that has data, also while it runs")
+		b.tenants = listFlag{values: &b.Tenants}
+		fs.Var(&b.tenants, "tenant", "restore only the tenant with this `ID`; may be given several times")
 	}
 }
 
@@ -118,6 +128,10 @@ func (b *backupCommand) printHelp(w io.Writer) {
 func (b *backupCommand) checkFlags(own *config.BucketConfig) (config.BucketConfig, error) {
 	c, err := b.copy.bucket(own)
 	switch hasRule := b.rule != (backup.Rule{}); {
+	case b.output != "text" && b.output != "json":
+		err = fmt.Errorf("--output %s: want text or json", b.output)
+	case b.tenants.given && len(b.Tenants) == 0: // an unset variable in a script must not select all tenants
+		err = errors.New("--tenant is empty; name a tenant, or leave out the flag to restore all")
 	case b.bucketOnly && b.node != "":
 		err = errors.New("--node has no effect with --bucket-only; leave out one of them")
 	case b.verb == "restore" && !b.Merge && (b.bucketOnly || b.node != ""):
@@ -135,20 +149,37 @@ func (b *backupCommand) checkFlags(own *config.BucketConfig) (config.BucketConfi
 // run runs the command and returns its exit code.
 func (b *backupCommand) run(ctx context.Context, cfg *config.Config, stdout, stderr io.Writer) int {
 	b.stdout, b.stderr = stdout, stderr
+	if b.output == "json" {
+		b.stdout = io.Discard
+	}
+	code, err := b.checkAndDispatch(ctx, cfg)
+	b.json.Command, b.json.ExitCode, b.json.DryRun = b.verb, code, b.DryRun
+	if err != nil {
+		b.json.Error = err.Error()
+		fmt.Fprintf(stderr, "tempod: %v\n", err)
+	} else if b.DryRun {
+		fmt.Fprintln(b.stdout, "dry run: nothing was changed")
+	}
+	if b.output != "json" {
+		return code
+	}
+	if err := b.json.write(stdout); err != nil {
+		fmt.Fprintf(stderr, "tempod: print the result: %v\n", err)
+		return exitFailed
+	}
+	return code
+}
+
+func (b *backupCommand) checkAndDispatch(ctx context.Context, cfg *config.Config) (int, error) {
 	place, err := b.checkFlags(&cfg.Storage.Trace.BucketConfig)
 	if err != nil {
-		fmt.Fprintf(stderr, "tempod: %v\n", err)
-		return exitUsage
+		return exitUsage, err
 	}
 	code, err := b.dispatch(ctx, cfg, &place)
 	if err != nil {
-		fmt.Fprintf(stderr, "tempod: %v\n", err)
-		return exitFailed
+		return exitFailed, err
 	}
-	if b.DryRun {
-		fmt.Fprintln(stdout, "dry run: nothing was changed")
-	}
-	return code
+	return code, nil
 }
 
 func (b *backupCommand) dispatch(ctx context.Context, cfg *config.Config, place *config.BucketConfig) (int, error) {
@@ -165,15 +196,22 @@ func (b *backupCommand) dispatch(ctx context.Context, cfg *config.Config, place 
 	if err == nil {
 		c, err = backup.Open(ctx, stored)
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		return 0, fmt.Errorf("%s: %w", b.copy.asSource(), err)
-	case b.verb == "list":
-		return b.list(ctx, c)
-	case b.verb == "check":
-		return b.check(ctx, c)
-	case b.verb == "prune":
+	}
+	if b.verb == "prune" {
 		return exitOK, b.printPruned(c.Prune(ctx, b.rule, time.Now(), b.DryRun))
+	}
+	current, err := c.Status(ctx, b.id)
+	if err != nil {
+		return 0, err
+	}
+	b.printStatus(current, time.Now())
+	switch b.verb {
+	case "list":
+		return b.list(ctx, c)
+	case "check":
+		return b.check(ctx, c)
 	}
 	return b.restore(ctx, cfg, c)
 }
@@ -181,7 +219,7 @@ func (b *backupCommand) dispatch(ctx context.Context, cfg *config.Config, place 
 // describeInstallation sets the options that follow from the configuration.
 func (b *backupCommand) describeInstallation(ctx context.Context, cfg *config.Config) (err error) {
 	b.Began, b.Progress, b.Evicts = time.Now(), printProgress(b.stderr), cfg.Worker.Compaction.MinFreePercent > 0
-	b.Location = assembly.Location(cfg)
+	b.Location, b.Disk, b.Warn = assembly.Location(cfg), assembly.RestoreDisk(cfg), b.warn
 	if machine.CannotCreate(filepath.Join(os.TempDir(), "tempod-backup")) { // as in a container with a read-only root
 		b.Scratch = cfg.Storage.Trace.WAL.Path
 	}
@@ -202,21 +240,28 @@ func (b *backupCommand) backUp(ctx context.Context, cfg *config.Config, to *conf
 		return 0, err
 	}
 	dst, r, err := b.addBackup(ctx, cfg, src, to)
-	if err := backup.Note(ctx, src, b.Began, err == nil && len(r.Missing) == 0); err != nil {
-		fmt.Fprintf(b.stderr, "tempod: the time of this run is not noted in the bucket, so no alert knows it: %v\n", err)
+	if err := backup.Note(ctx, src, b.Began, err == nil && len(r.Missing) == 0); errors.Is(err, backup.ErrClock) {
+		r.Clock = cmp.Or(r.Clock, err)
+	} else if err != nil {
+		b.warn(fmt.Sprintf("the time of this run is not noted in the bucket, so no alert knows it: %v", err))
 	}
 	if err != nil {
 		return 0, fmt.Errorf("%w\nthe copy keeps what it had", err)
 	}
 	var pruned backup.Pruned
-	if b.prunes {
+	switch {
+	case r.Clock != nil && b.prunes:
+		err = fmt.Errorf("the backup is made, but nothing is pruned, because %w", r.Clock)
+	case r.Clock != nil:
+		b.warn(r.Clock.Error())
+	case b.prunes:
 		var c *backup.Copy
 		if c, err = backup.Open(ctx, dst); err == nil {
 			pruned, err = c.Prune(ctx, b.rule, time.Now(), false)
 		}
 	}
 	fmt.Fprintf(b.stdout, "backup %s\nblocks: %d in the copy, %d copied and checked (%s), %d removed\n",
-		r.ID, r.Blocks, r.Copied, megabytes(r.Bytes), pruned.Blocks)
+		r.ID, r.Blocks, r.Copied, backup.Megabytes(r.Bytes), pruned.Blocks)
 	code := b.report(r, "the copy")
 	if len(r.Missing) == 0 && b.bucketOnly {
 		fmt.Fprintln(b.stdout, "the copy has the spans of the bucket, without the recent ones")
@@ -249,25 +294,6 @@ func (b *backupCommand) addBackup(
 	}
 	return dst, r, err
 }
-
-// report prints what the operator must know about a result, and returns the exit code.
-func (b *backupCommand) report(r backup.Result, subject string) int {
-	for _, note := range r.Notes {
-		fmt.Fprintln(b.stdout, note)
-	}
-	for _, what := range r.Lost {
-		fmt.Fprintf(b.stderr, "tempod: the source has lost %s; the backup keeps it\n", what)
-	}
-	for _, what := range r.Missing {
-		fmt.Fprintf(b.stderr, "tempod: %s may lack %s\n", subject, what)
-	}
-	if len(r.Lost)+len(r.Missing) > 0 {
-		return exitFindings
-	}
-	return exitOK
-}
-
-func megabytes(n int64) string { return fmt.Sprintf("%.1f MB", float64(n)/1e6) }
 
 // flush makes the running processes upload their recent spans, and returns what they have not. The older spans are
 // worth a backup also then, so only a mistake in the flags is an error.
@@ -302,19 +328,4 @@ func (b *backupCommand) flush(ctx context.Context, cfg *config.Config, src bucke
 			"--config.file and --data.dir", node)
 	}
 	return response.GetMissing(), err
-}
-
-// printProgress returns a function that prints a line every ten seconds.
-func printProgress(w io.Writer) func(backup.Result) {
-	last := time.Now()
-	return func(r backup.Result) {
-		if time.Since(last) >= 10*time.Second {
-			last = time.Now()
-			total := ""
-			if r.Blocks > 0 { // a backup does not know it before its end
-				total = fmt.Sprint(" of ", r.Blocks)
-			}
-			fmt.Fprintf(w, "copied %d%s blocks, %s\n", r.Copied, total, megabytes(r.Bytes))
-		}
-	}
 }

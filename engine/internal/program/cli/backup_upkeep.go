@@ -21,13 +21,17 @@ func (b *backupCommand) list(ctx context.Context, c *backup.Copy) (int, error) {
 	t := tabwriter.NewWriter(b.stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, "BACKUP\tBEGAN\tBLOCKS\tSIZE\tNOT IN LATER ONES\tSOURCE\tMAY LACK")
 	for _, s := range all {
-		fmt.Fprintf(t, "%s\t%s\t%d\t%s\t%s\t%s\t%s\n", s.ID, s.Began.Format(time.RFC3339), s.Blocks, megabytes(s.Bytes),
-			megabytes(s.Own), cmp.Or(s.Source.Location, "unknown"), cmp.Or(humanize.List(s.Missing, 1), "-"))
+		fmt.Fprintf(t, "%s\t%s\t%d\t%s\t%s\t%s\t%s\n", s.ID, s.Began.Format(time.RFC3339), s.Blocks, backup.Megabytes(s.Bytes),
+			backup.Megabytes(s.Own), cmp.Or(s.Source.Location, "unknown"), cmp.Or(humanize.List(s.Missing, 1), "-"))
 	}
 	for _, id := range c.Unfinished() {
 		fmt.Fprintf(t, "run %s is unfinished\n", id)
 	}
-	fmt.Fprintf(t, "the copy takes %s\n", megabytes(usage.Bytes))
+	if tenants := all[len(all)-1].Tenants; len(tenants) > 0 {
+		fmt.Fprintf(t, "tenants in the latest backup: %s\n", humanize.List(tenants, 50))
+	}
+	fmt.Fprintf(t, "the copy takes %s\n", backup.Megabytes(usage.Bytes))
+	b.json.Backups, b.json.Usage = all, &usage
 	return exitOK, t.Flush()
 }
 
@@ -37,6 +41,7 @@ func (b *backupCommand) check(ctx context.Context, c *backup.Copy) (int, error) 
 		ids = []string{b.id}
 	}
 	problems, err := c.Check(ctx, ids)
+	b.json.Problems = orEmpty(problems)
 	for _, p := range problems {
 		fmt.Fprintf(b.stderr, "tempod: %s\n", p)
 	}
@@ -51,8 +56,13 @@ func (b *backupCommand) printPruned(p backup.Pruned, err error) error {
 	if err != nil {
 		return fmt.Errorf("prune: %w", err)
 	}
+	b.json.Pruned = &p
 	fmt.Fprintf(b.stdout, "rule: keep the last %d, and all within %s of the latest\n",
 		max(b.rule.Last, 1), humanize.Duration(b.rule.Within))
+	for _, l := range p.Restoring {
+		fmt.Fprintf(b.stdout, "keep backup %s until its restore has finished, at most until %s; if the restore was "+
+			"given up, remove %s\n", l.Backup, l.Until.Format(time.RFC3339), l.Object)
+	}
 	for _, id := range slices.Backward(p.Dropped) {
 		fmt.Fprintf(b.stdout, "drop backup %s\n", id)
 	}
@@ -63,9 +73,9 @@ func (b *backupCommand) printPruned(p backup.Pruned, err error) error {
 	}
 	if p.Left.OtherObjects > 0 {
 		fmt.Fprintf(b.stdout, "left alone: %s (%s) that no record of these backups names\n",
-			humanize.Count(p.Left.OtherObjects, "object"), megabytes(p.Left.OtherBytes))
+			humanize.Count(p.Left.OtherObjects, "object"), backup.Megabytes(p.Left.OtherBytes))
 	}
 	fmt.Fprintf(b.stdout, "pruned: %s removed, %s freed; %s kept in %s\n", humanize.Count(p.Blocks, "block"),
-		megabytes(p.Freed), humanize.Count(p.Kept, "backup"), megabytes(p.Left.Bytes))
+		backup.Megabytes(p.Freed), humanize.Count(p.Kept, "backup"), backup.Megabytes(p.Left.Bytes))
 	return nil
 }

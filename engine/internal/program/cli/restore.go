@@ -15,14 +15,24 @@ import (
 	"github.com/ringctl/ringctl/internal/humanize"
 )
 
-const restoreHelp = `Copy a backup into the empty bucket that --data.dir or --config.file names.
+const restoreHelp = `Copy a backup to the storage that --config.file and --data.dir name.
 
-  tempod restore --from DIR --data.dir NEW [FLAG...]
+  tempod restore --from DIR [FLAG...]                      into empty storage; then start tempod
+  tempod restore --from DIR --merge [FLAG...]              into a tempod that has data
+  tempod restore --from DIR --merge --tenant ID [FLAG...]  the same, for one tenant
 
-With --merge, give it the flags of a tempod, which may be running. It gets back
-the spans and pins that it has lost. The copy is only read.
+DIR is the location that you passed to tempod backup --to. Add the flags with
+which that tempod starts, and run the command as its user. Try --dry-run first.
+tempod backup list --from DIR shows the backups and their tenants.
 
-The exit code is 3 if something could not be restored, and 1 after a failure.
+With --merge, tempod may be running. It gets back the spans, pins and deletions
+that it lacks, and nothing counts twice.
+
+The newest blocks are copied first. If the disk is too small, the oldest are
+left out, and tempod still starts.
+
+The exit code is 3 if something was not restored, and 1 after a failure. After a
+failure, repeat the command.
 
 `
 
@@ -45,7 +55,7 @@ func (b *backupCommand) restore(ctx context.Context, cfg *config.Config, from *b
 		return 0, err
 	}
 	fmt.Fprintf(b.stdout, "backup %s: %d of %s restored (%s)\n",
-		r.ID, r.Copied, humanize.Count(r.Blocks, "block"), megabytes(r.Bytes))
+		r.ID, r.Copied, humanize.Count(r.Blocks, "block"), backup.Megabytes(r.Bytes))
 	return b.report(r, "the restored data"), nil
 }
 
