@@ -19,7 +19,8 @@ func TestAnArchivedBlobIsOutOfReach(t *testing.T) {
 		http.Error(w, "<Error><Code>BlobArchived</Code></Error>", http.StatusConflict)
 	}))
 	defer server.Close()
-	b, err := Open(t.Context(), Config{Container: "c", Account: "a", Key: "a2V5", Endpoint: server.Listener.Addr().String()})
+	c := Config{Container: "c", Account: "a", Key: "a2V5", Endpoint: server.Listener.Addr().String()}
+	b, err := Open(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
 	}

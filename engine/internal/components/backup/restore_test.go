@@ -72,7 +72,9 @@ func TestARepeatedRestoreMakesRoomForTheNewestBlocks(t *testing.T) {
 	r := w.backUp(Options{}, "copied 4 lost 0 missing 0")
 	to := w.restored("")
 	w.must(put(t.Context(), to, runPrefix+r.ID+restoringSuffix, nil))
-	w.must(errors.Join(block.Delete(t.Context(), to, "a", w.blocks[2].ID), block.Delete(t.Context(), to, "a", w.blocks[3].ID)))
+	for _, m := range w.blocks[2:] {
+		w.must(block.Delete(t.Context(), to, "a", m.ID))
+	}
 	w.restoreTo(to, Options{Disk: w.roomFor(0)})
 	w.wantIn(to, 3, 4)
 }

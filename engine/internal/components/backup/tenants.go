@@ -47,7 +47,8 @@ func (m *Manifest) keepOnly(tenants []string) error {
 			return fmt.Errorf("backup %s has no data of any tenant", m.ID)
 		}
 		if !slices.Contains(all, t) {
-			return fmt.Errorf("backup %s has no data of tenant %q; its tenants are %s", m.ID, t, humanize.List(all, 20))
+			return fmt.Errorf("backup %s has no data of tenant %q; its tenants are %s. Check the name, or pick an earlier "+
+				"backup with --backup", m.ID, t, humanize.List(all, 20))
 		}
 	}
 	m.Blocks = slices.DeleteFunc(m.Blocks, func(e *entry) bool { return !selects(tenants, e.Tenant) })

@@ -265,7 +265,7 @@ func (b *backupCommand) backUp(ctx context.Context, cfg *config.Config, to *conf
 	code := b.report(r, "the copy")
 	if len(r.Missing) == 0 && b.bucketOnly {
 		fmt.Fprintln(b.stdout, "the copy has the spans of the bucket, without the recent ones")
-	} else if code == exitOK {
+	} else if code == exitOK && r.Clock == nil {
 		fmt.Fprintf(b.stdout, "the copy has every span that was acknowledged before %s\n", b.Began.UTC().Format(time.RFC3339))
 	}
 	fmt.Fprintf(b.stdout, "to restore, run tempod restore %s with the flags of the new tempod\n", b.copy.asSource())

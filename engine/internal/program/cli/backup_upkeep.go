@@ -21,8 +21,9 @@ func (b *backupCommand) list(ctx context.Context, c *backup.Copy) (int, error) {
 	t := tabwriter.NewWriter(b.stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, "BACKUP\tBEGAN\tBLOCKS\tSIZE\tNOT IN LATER ONES\tSOURCE\tMAY LACK")
 	for _, s := range all {
-		fmt.Fprintf(t, "%s\t%s\t%d\t%s\t%s\t%s\t%s\n", s.ID, s.Began.Format(time.RFC3339), s.Blocks, backup.Megabytes(s.Bytes),
-			backup.Megabytes(s.Own), cmp.Or(s.Source.Location, "unknown"), cmp.Or(humanize.List(s.Missing, 1), "-"))
+		fmt.Fprintf(t, "%s\t%s\t%d\t%s\t%s\t%s\t%s\n", s.ID, s.Began.Format(time.RFC3339), s.Blocks,
+			backup.Megabytes(s.Bytes), backup.Megabytes(s.Own),
+			cmp.Or(s.Source.Location, "unknown"), cmp.Or(humanize.List(s.Missing, 1), "-"))
 	}
 	for _, id := range c.Unfinished() {
 		fmt.Fprintf(t, "run %s is unfinished\n", id)
