@@ -27,7 +27,7 @@ func checkAhead(clock string, its time.Time, other string, others time.Time) err
 // compareClock compares the start of the run with the time that the destination has given to the run's mark.
 //
 // A run whose clock is ahead would release blocks that have not expired, and its date would make all earlier backups
-// look old. Nobody knows which of the two clocks is wrong, and the backup is worth having either way. So the run goes
+// look old. Either of the two clocks may be the wrong one, and the backup is worth having either way. So the run goes
 // on with the earlier time, by which less expires.
 func (r *run) compareClock(ctx context.Context, mark string) error {
 	o, err := r.b.Stat(ctx, mark)

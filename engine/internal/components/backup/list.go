@@ -44,7 +44,7 @@ func (c *Copy) List(ctx context.Context) (all []Summary, _ Usage, _ error) {
 	return all, c.usage(), nil
 }
 
-// Status says how current a backup is.
+// Status describes how current a backup is.
 type Status struct {
 	ID     string    `json:"id"`
 	Began  time.Time `json:"began,omitzero"` // zero if it is unknown

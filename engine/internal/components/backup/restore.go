@@ -159,7 +159,7 @@ func (r *restore) begin(ctx context.Context) (err error) {
 // copyDeletions copies the deletions that the destination lacks.
 //
 // The copy keeps a deletion for good, but an installation drops it after the retention and a day, and may then accept
-// the trace anew. So a merge leaves out a deletion of that age: it would remove spans that nobody has deleted. A merge
+// the trace anew. So a merge leaves out a deletion of that age: it would remove spans that no user has deleted. A merge
 // also takes all deleted traces out of its blocks, because queries see a new block before they see a new deletion.
 func (r *restore) copyDeletions(ctx context.Context) error {
 	found, err := r.deleted.add(ctx, r.from.b, r.Tenants...)

@@ -10,7 +10,7 @@ import (
 	"github.com/ringctl/ringctl/internal/humanize"
 )
 
-// backupReport is what --output json prints. A command fills the parts that it has reached.
+// backupReport holds what --output json prints. A command fills the parts that it has reached.
 type backupReport struct {
 	Command  string           `json:"command"`
 	ExitCode int              `json:"exit_code"`
@@ -54,7 +54,7 @@ func (b *backupCommand) warn(text string) {
 	fmt.Fprintf(b.stderr, "tempod: %s\n", text)
 }
 
-// printStatus says how old a backup is, and whether there are later backups or runs.
+// printStatus prints how old a backup is, and whether there are later backups or runs.
 func (b *backupCommand) printStatus(s backup.Status, now time.Time) {
 	b.json.Backup = &agedStatus{Status: s}
 	which := "the latest"

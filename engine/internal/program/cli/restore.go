@@ -50,6 +50,7 @@ func (b *backupCommand) restore(ctx context.Context, cfg *config.Config, from *b
 			return 0, err
 		}
 	}
+	fmt.Fprintf(b.stdout, "restoring into %s\n", b.Location) // a forgotten --data.dir shows here
 	r, err := from.Restore(ctx, b.id, to, b.Options)
 	if err != nil {
 		return 0, err
