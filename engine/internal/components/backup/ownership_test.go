@@ -114,6 +114,28 @@ func TestPruningRemovesAllOfItsOwnAndNothingElse(t *testing.T) {
 	}
 }
 
+func TestAForeignObjectInAnUncheckedBlockIsNotTakenIn(t *testing.T) {
+	w := newWorld(t, 1)
+	others := newNeighbours(w)
+	w.dst.Before = func(op, name string) error {
+		if op == "put" && strings.HasPrefix(name, recordPrefix) {
+			return errKilled
+		}
+		return nil
+	}
+	if _, err := w.try(Options{}); err == nil {
+		t.Fatal("got no error, want a run that ends before the record")
+	}
+	w.dst.Before = nil
+	others.addLookalikes()
+	w.backUp(Options{}, "copied 0 lost 0 missing 0")
+	w.want(1)
+	w.age(11 * time.Hour)
+	w.backUp(Options{}, "copied 0 lost 0 missing 0")
+	w.prune()
+	others.check()
+}
+
 // Release 0.5.0 wrote no upload notes, and took each folder with a meta.json into its manifests.
 func TestPruningDistrustsAManifestThatReleasesWhatNoRunHasWritten(t *testing.T) {
 	w, ctx := newWorld(t, 1), t.Context()

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -69,14 +70,22 @@ func (l lastRun) missing() []string {
 func recordName(k blockKey) string { return recordPrefix + k.Tenant + "/" + k.ID }
 
 // objectsOf returns the objects of a block as it was checked. Without a record, only their present sizes are known.
-func (c *Copy) objectsOf(ctx context.Context, k blockKey) (_ []objectSum, checked bool, _ error) {
+func (c *Copy) objectsOf(ctx context.Context, k blockKey) (_ []objectSum, checked bool, err error) {
 	if c.has(recordName(k)) {
 		var rec record
 		if err := readJSON(ctx, c.b, recordName(k), &rec); !isDamage(err) {
 			return rec.Objects, true, err
 		}
 	}
-	return c.sizesOf(k), false, nil
+	folder := c.below(k.folder())
+	if len(folder) == 0 {
+		return folder.sizesOf(k), false, nil
+	}
+	notes := slices.DeleteFunc(c.proofs()[k], func(name string) bool { return name == recordName(k) })
+	if len(notes) > 0 { // other objects in the folder must not get into the record, which lets pruning remove them
+		folder, err = c.written(ctx, k, notes)
+	}
+	return folder.sizesOf(k), false, err
 }
 
 func (l listing) sizesOf(k blockKey) (objects []objectSum) {
