@@ -51,9 +51,9 @@ func (e *exactReader) Read(p []byte) (int, error) {
 	n, err := e.read(p)
 	e.left -= int64(n)
 	switch {
-	case err == io.EOF && e.left > 0:
+	case errors.Is(err, io.EOF) && e.left > 0:
 		return 0, fmt.Errorf("%w: %d bytes, announced %d", ErrSize, e.size-e.left, e.size)
-	case err != nil && err != io.EOF:
+	case err != nil && !errors.Is(err, io.EOF):
 		return n, err
 	case e.left == 0:
 		if err := e.checkEnd(); err != nil {
@@ -67,7 +67,8 @@ func (e *exactReader) Read(p []byte) (int, error) {
 // so does io.ReadFull for the last part of an object. An upload that confuses the two stores a shorter object.
 func (e *exactReader) read(p []byte) (int, error) {
 	n, err := e.r.Read(p)
-	if err != io.EOF && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)) {
+	isEnd := err == io.EOF //nolint:errorlint // only this very value is an end
+	if !isEnd && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)) {
 		err = fmt.Errorf("%w: its source broke off: %s", ErrSize, err.Error())
 	}
 	return n, err
