@@ -92,7 +92,7 @@ func (c *Client) recheck(ctx context.Context, p *Plan) error {
 		if s.Skip {
 			continue
 		}
-		if now := r.fingerprint(p.Key, p.Action, s); now != s.Fingerprint {
+		if now := r.fingerprint(cmp.Or(s.Key, p.Key), cmp.Or(s.Action, p.Action), s); now != s.Fingerprint {
 			return model.Fail(model.CodeRefused, string(p.Action)+" "+s.ID, "check the entry and repeat the command",
 				"the entry has changed since the plan was made (it was: %s)", s.Before)
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync"
 
 	"github.com/ringctl/ringctl/client/internal/cluster"
 	"github.com/ringctl/ringctl/client/internal/leases"
@@ -53,7 +54,7 @@ func New(cfg Config) (*Client, error) {
 	if p, ok := cfg.Platform.(interface{ DialsDirectly() bool }); ok {
 		c.topic.Inside = p.DialsDirectly()
 	}
-	c.drains = &drainJudge{net: n, topic: c.topic}
+	c.drains = &drainJudge{net: n, topic: c.topic, builtAt: new(sync.Map)}
 	return c, nil
 }
 

@@ -102,6 +102,10 @@ type DrainStatus struct {
 	stale       []string // owners without an instance
 	views       int      // views with the ring
 	inactive    int      // views in which the partition takes no new data
+
+	unbuilt     []string  // why blocks may not contain all its data
+	seenAt      time.Time // when queriers will have seen its last block, while only that is missing
+	stopRefused string    // why can-stop refuses its owners
 }
 
 // Finished reports whether the request is fulfilled.
@@ -222,9 +226,15 @@ func (c *Client) readDrain(ctx context.Context, req DrainRequest, seen bool) (*D
 	if err != nil {
 		return nil, err
 	}
+	return c.drains.status(ctx, req, target, views.All, unreachable(views.Failed), seen)
+}
+
+// status judges the drain of a partition in views that have been read. unread is the error about the other nodes.
+func (j *drainJudge) status(ctx context.Context, req DrainRequest, target *model.PartitionRing,
+	views []*model.Snapshot, unread error, seen bool) (*DrainStatus, error) {
 	s := &DrainStatus{Ring: target.Name, Partition: req.Partition, State: StateGone, Owners: []string{}, Blocking: []string{}, Steps: []DrainStep{}}
 	var known []string
-	for _, v := range views.All {
+	for _, v := range views {
 		r, ok := v.PartitionRing(target.Key)
 		if !ok {
 			continue
@@ -239,14 +249,14 @@ func (c *Client) readDrain(ctx context.Context, req DrainRequest, seen bool) (*D
 		if !ok || p.State == "INACTIVE" {
 			s.inactive++
 		}
-		for i := range r.Partitions {
+		for i := 0; !seen && i < len(r.Partitions); i++ {
 			known = append(known, fmt.Sprint(r.Partitions[i].ID))
 		}
 	}
 	if s.State == StateGone && !seen {
 		return nil, model.NotFound("partition", fmt.Sprint(req.Partition), known)
 	}
-	probes := views.Probes()
+	probes := views[0].Probes()
 	described := product.Named(target.Product)
 	rules := described.Partitions(target.Key)
 	// Keys alone do not tell a product from another one that has inherited them.
@@ -255,7 +265,7 @@ func (c *Client) readDrain(ctx context.Context, req DrainRequest, seen bool) (*D
 	s.builders, s.ownerRing = rules.BlockBuilders, target.InstanceRing
 	slices.Sort(s.Owners)
 	s.setWindow(req, target)
-	c.drains.judge(ctx, req, s, views.All, unreachable(views.Failed))
+	j.judge(ctx, req, s, views, unread)
 	return s, nil
 }
 

@@ -30,6 +30,7 @@ func (j *drainJudge) judgeBlocks(ctx context.Context, req DrainRequest, s *Drain
 	id := drainID{s.Ring, s.Partition, s.Since.Unix()}
 	if len(waiting) > 0 {
 		j.builtAt.Store(id, time.Time{})
+		s.unbuilt = waiting
 		s.block(DrainBlocks, strings.Join(waiting, "; "), "wait until blocks contain its data: "+waiting[0])
 		return
 	}
@@ -43,6 +44,7 @@ func (j *drainJudge) judgeBlocks(ctx context.Context, req DrainRequest, s *Drain
 	}
 	_, delay := v.Probes().QueryDelays()
 	if visible := s.BuiltAt.Add(delay); j.net.Now().Before(visible) && s.hasRunningOwners() && !req.Force {
+		s.seenAt = visible
 		s.block(DrainBlocks, "queriers may not have seen its last block yet (blocklist_poll)",
 			"wait until queriers have seen its last block at "+model.FormatTime(visible))
 		return

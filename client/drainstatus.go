@@ -18,7 +18,12 @@ import (
 type drainJudge struct {
 	net     *transport.Network
 	topic   *topic.Reader
-	builtAt sync.Map // when blocks first contained all data of a partition: time.Time by drainID
+	builtAt *sync.Map // when blocks first contained all data of a partition: time.Time by drainID
+}
+
+// withOneReading returns a judge that reads the Kafka topic at most once, for all partitions.
+func (j *drainJudge) withOneReading() *drainJudge {
+	return &drainJudge{net: j.net, topic: j.topic.Once(), builtAt: j.builtAt}
 }
 
 // judge decides what blocks the drain and what comes next. unread is the error of reading the views, if any.
@@ -94,7 +99,8 @@ func (s *DrainStatus) checkStop(req DrainRequest, views []*model.Snapshot) {
 	}
 	running := slices.DeleteFunc(slices.Clone(s.Owners), func(id string) bool { return slices.Contains(s.stale, id) })
 	if result, err := model.CanStop(views, model.StopRequest{IDs: running}); err == nil && !result.OK {
-		s.Next = "wait until its owners can stop: " + result.Reasons[0].String()
+		s.stopRefused = result.Reasons[0].String()
+		s.Next = "wait until its owners can stop: " + s.stopRefused
 	}
 }
 

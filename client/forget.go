@@ -23,16 +23,28 @@ type ForgetRequest struct {
 	Select func(*model.Instance) bool
 	// MaxChanges blocks larger selections; zero is 10.
 	MaxChanges int
+	// Everywhere removes the processes from all instance rings, and as owners of partitions. Ring must be empty.
+	Everywhere bool
+	// IgnoreMissing leaves out the IDs that are in no view, and accepts a selection of nothing.
+	IgnoreMissing bool
 }
 
 const defaultMaxChanges = 10
 
+const ignoreMissingHint = "add --ignore-not-found if that is no error"
+
 // PlanForget reads the ring from several nodes, finds the newest entry of each instance, and checks the effect of removing
 // it. It changes nothing. A plan that should not be applied has checks that say so, see [Plan.Allowed].
 func (c *Client) PlanForget(ctx context.Context, req ForgetRequest) (*Plan, error) {
+	if req.Everywhere && req.Ring != "" {
+		return nil, model.Fail(model.CodeUsage, "forget", "", "a request for all rings cannot name the ring %s", req.Ring)
+	}
 	r, err := c.readForPlan(ctx)
 	if err != nil {
 		return nil, err
+	}
+	if req.Everywhere {
+		return r.planEverywhere(req)
 	}
 	target, err := r.InstanceRing(req.Ring)
 	if err != nil {
@@ -44,27 +56,35 @@ func (c *Client) PlanForget(ctx context.Context, req ForgetRequest) (*Plan, erro
 	}
 	p := r.newPlan(Forget, target.Key, target.Name, Harmless)
 	p.Checks = append(p.Checks, r.storeChecks(target.Key)...)
-	alive := 0
+	p.Steps = []Step{}
 	for _, id := range ids {
 		step, checks := r.forgetStep(target, id)
 		p.Steps = append(p.Steps, step)
 		p.Checks = append(p.Checks, checks...)
-		for _, ch := range checks {
-			if ch.Level != Pass && (ch.Name == "heartbeat" || ch.Name == "future") {
-				alive++
-			}
-		}
 	}
-	r.forgetChecks(p, target, ids, req.MaxChanges)
-	switch n := p.Pending(); {
-	case n == 1 && alive == 0:
-		p.Danger = Moderate
-	case n == 1:
-		p.Danger, p.Confirm = Severe, ids[slices.IndexFunc(p.Steps, func(s Step) bool { return !s.Skip })]
-	case n > 1:
-		p.Danger, p.Confirm = Severe, fmt.Sprintf("%s:%d", p.Ring, n)
+	if len(ids) == 0 {
+		return p, nil
 	}
+	r.limitChecks(p, p.Pending(), req.MaxChanges)
+	checks, effect := r.quorumChecks(target, ids)
+	p.Checks, p.Effect = slices.Concat(p.Checks, checks, r.remainingEntries(target, ids)), effect
+	p.setForgetDanger()
 	return p, nil
+}
+
+// setForgetDanger requires a yes for one dead process, and a typed name for a live one or for several.
+func (p *Plan) setForgetDanger() {
+	alive := slices.ContainsFunc(p.Checks, func(c Check) bool {
+		return c.Level != Pass && (c.Name == "heartbeat" || c.Name == "future")
+	})
+	switch ids := p.processes(); {
+	case len(ids) == 1 && !alive:
+		p.Danger = Moderate
+	case len(ids) == 1:
+		p.Danger, p.Confirm = Severe, ids[0]
+	case len(ids) > 1:
+		p.Danger, p.Confirm = Severe, fmt.Sprintf("%s:%d", p.Ring, len(ids))
+	}
 }
 
 // selectInstances returns the ids to forget, sorted.
@@ -84,13 +104,15 @@ func (r *planViews) selectInstances(target *model.Ring, req ForgetRequest) ([]st
 		}
 	}
 	for _, id := range req.IDs {
-		if _, _, found := r.NewestInstance(target.Key, id); !found {
+		if _, _, found := r.NewestInstance(target.Key, id); found {
+			picked[id] = true
+		} else if !req.IgnoreMissing {
 			return nil, model.NotFound("instance", id, known)
 		}
-		picked[id] = true
 	}
-	if len(picked) == 0 {
-		return nil, model.Fail(model.CodeNotFound, "forget", "", "no instance of ring %s matches", target.Name)
+	if len(picked) == 0 && !req.IgnoreMissing {
+		return nil, model.Fail(model.CodeNotFound, "forget", ignoreMissingHint,
+			"no instance of ring %s matches", target.Name)
 	}
 	ids := slices.Sorted(maps.Keys(picked))
 	return ids, nil
@@ -142,29 +164,34 @@ func (r *planViews) forgetStep(target *model.Ring, id string) (Step, []Check) {
 	return s, checks
 }
 
-// forgetChecks checks the ring as a whole: its quorum, its partitions, and the size of the change.
-func (r *planViews) forgetChecks(p *Plan, target *model.Ring, ids []string, maxChanges int) {
+// limitChecks checks the removal of n instances against the limit, and that the fault is not on this side.
+func (r *planViews) limitChecks(p *Plan, n, maxChanges int) {
 	if maxChanges == 0 {
 		maxChanges = defaultMaxChanges
 	}
-	if n := p.Pending(); n > maxChanges {
+	if n > maxChanges {
 		p.Checks = append(p.Checks, Check{Name: "cap", Level: Block, Text: fmt.Sprintf("%d instances would be removed; the limit is %d (--max-changes)", n, maxChanges)})
 	}
-	if bad, all := r.unhealthy(); all > 2 && 2*bad > all {
+	if bad, all := r.unhealthy(); n > 0 && all > 2 && 2*bad > all {
 		p.Checks = append(p.Checks, Check{Name: "maybe-us", Level: Refuse, Text: fmt.Sprintf(
 			"%d of %d instances in all rings look dead from here: check for a network partition or a wrong clock on this side first", bad, all)})
 	}
+}
+
+// quorumChecks checks a removal against the quorums and the partitions of a ring in all views.
+func (r *planViews) quorumChecks(target *model.Ring, ids []string) (all []Check, effect string) {
 	for _, v := range r.All {
 		if of, ok := v.Ring(target.Key); ok {
 			var checks []Check
-			checks, p.Effect = judgeForget(v, of, ids)
+			checks, effect = judgeForget(v, of, ids)
 			for _, check := range checks {
-				if !slices.Contains(p.Checks, check) {
-					p.Checks = append(p.Checks, check)
+				if !slices.Contains(all, check) {
+					all = append(all, check)
 				}
 			}
 		}
 	}
+	return all, effect
 }
 
 // down reports whether no view considers an instance healthy.
@@ -218,23 +245,7 @@ func judgeForget(s *model.Snapshot, r *model.Ring, ids []string) (checks []Check
 	if hasQuorum && len(checks) == 0 {
 		checks = append(checks, Check{Name: "quorum", Level: Pass, Text: effect})
 	}
-	return append(checks, remainingOwners(s, r.Key, ids)...), effect
-}
-
-// remainingOwners warns of the owner entries that the instances leave behind.
-func remainingOwners(s *model.Snapshot, key string, ids []string) (out []Check) {
-	for i := range s.PartitionRings {
-		pr := &s.PartitionRings[i]
-		for _, o := range pr.AllOwners() {
-			p, ok := pr.Partition(o.Partition)
-			if ok && pr.InstanceRing == key && !pr.Unused && slices.Contains(ids, o.Instance) {
-				out = append(out, Check{Name: "partition-owner", Level: Warn, ID: o.Instance, Text: fmt.Sprintf(
-					"it owns partition %d (%s) of %s, and its owner entry remains; remove it with ringctl partition owner remove",
-					p.ID, p.State, pr.Name)})
-			}
-		}
-	}
-	return out
+	return checks, effect
 }
 
 // instanceGone reports whether an instance is removed from a view, and otherwise describes its entry.

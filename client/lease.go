@@ -35,6 +35,13 @@ type LeaseRequest struct {
 	Duration time.Duration
 }
 
+func (req LeaseRequest) checkDuration() error {
+	if req.Duration <= 0 || req.Duration > MaxLease {
+		return model.Fail(model.CodeUsage, "lease", "", "the duration must be positive and at most %s", MaxLease)
+	}
+	return nil
+}
+
 // DefaultHolder returns USER@HOST.
 func DefaultHolder() string { return leases.Holder("") }
 
@@ -59,8 +66,8 @@ func (h *Hold) Keep(ctx context.Context) (release func() error) {
 // HoldStop is [model.CanStop] with a lease: after a yes, other callers count the instances as stopped. Of concurrent
 // callers whose instances cannot stop together, at most one gets a yes. The hold is nil after a no.
 func (c *Client) HoldStop(ctx context.Context, stop model.StopRequest, req LeaseRequest) (*model.StopResult, *Hold, error) {
-	if req.Duration <= 0 || req.Duration > MaxLease {
-		return nil, nil, model.Fail(model.CodeUsage, "lease", "", "the duration must be positive and at most %s", MaxLease)
+	if err := req.checkDuration(); err != nil {
+		return nil, nil, err
 	}
 	stop.Exclusive = true
 	for try := 1; ; try++ {

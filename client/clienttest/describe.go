@@ -64,7 +64,7 @@ func (c *Cluster) describe(n *node) ringapi.Node {
 		zones := map[string]bool{}
 		for id, i := range d.Instances {
 			zones[i.Zone], named = true, named || slices.Contains(c.names, id)
-			if time.Since(time.Unix(i.Timestamp, 0)).Abs() < 5*time.Minute {
+			if i.State != ring.Left && time.Since(time.Unix(i.Timestamp, 0)).Abs() < 5*time.Minute {
 				report.Instances = append(report.Instances, id)
 			}
 		}

@@ -35,10 +35,36 @@ func lost(v *model.Snapshot, of *model.Ring, i *model.Instance) bool {
 // forgetOrExplain returns the command that forgets an instance if ringctl would accept it, and else the one that
 // explains its state.
 func forgetOrExplain(v *model.Snapshot, of *model.Ring, i *model.Instance) string {
-	if lost(v, of, i) && v.Judge(of, model.Hypothesis{Remove: []string{i.ID}, Leases: v.Probes().Leases}).OK() {
-		return model.Command("forget", []string{of.Name, i.ID}, "--dry-run")
+	switch {
+	case !forgettable(v, of, i):
+		return model.Command("explain member", []string{of.Name, i.ID})
+	case forgettableElsewhere(v, of, i.ID):
+		return model.Command("forget", []string{i.ID}, "--everywhere", "--dry-run")
 	}
-	return model.Command("explain member", []string{of.Name, i.ID})
+	return model.Command("forget", []string{of.Name, i.ID}, "--dry-run")
+}
+
+func forgettable(v *model.Snapshot, of *model.Ring, i *model.Instance) bool {
+	return lost(v, of, i) && v.Judge(of, model.Hypothesis{Remove: []string{i.ID}, Leases: v.Probes().Leases}).OK()
+}
+
+// forgettableElsewhere reports whether a process has entries outside of a ring, and forget accepts all of them.
+func forgettableElsewhere(v *model.Snapshot, of *model.Ring, id string) (found bool) {
+	for n := range v.Rings {
+		other := &v.Rings[n]
+		if i, ok := other.Instance(id); ok && other.Key != of.Key {
+			if !forgettable(v, other, i) || other.Store != of.Store {
+				return false
+			}
+			found = true
+		}
+	}
+	for n := range v.PartitionRings {
+		found = found || slices.ContainsFunc(v.PartitionRings[n].AllOwners(), func(o model.Owner) bool {
+			return o.Instance == id
+		})
+	}
+	return found
 }
 
 func unhealthy(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
@@ -218,7 +244,7 @@ func tooFewMembers(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 }
 
 func unevenOwnership(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
-	if of.Stateless || of.Spread.MaxOverMean <= 1.5 {
+	if of.Stateless || of.Spread.MaxOverZoneMean <= 1.5 {
 		return
 	}
 	busiest := &of.Instances[0]
@@ -227,7 +253,8 @@ func unevenOwnership(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 			busiest = &of.Instances[n]
 		}
 	}
-	p.add(r, v, Finding{Ring: of.Name, Cause: fmt.Sprintf("the busiest instance owns %.2f times the mean of its zone", of.Spread.MaxOverMean),
+	cause := fmt.Sprintf("the busiest instance owns %.2f times the mean of its zone", of.Spread.MaxOverZoneMean)
+	p.add(r, v, Finding{Ring: of.Name, Cause: cause,
 		Evidence: []string{fmt.Sprintf("%s owns %.1f%%, the mean is %.1f%%", busiest.ID, busiest.Ownership, of.Spread.Mean)}, Fix: model.Command("members", []string{of.Name}, "--tokens")})
 }
 

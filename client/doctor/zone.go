@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -33,6 +34,10 @@ type restart struct {
 	left map[string]string
 	// crashed are the instances that have ended without a shutdown.
 	crashed []string
+	// forgotten are the owners whose instance has left its ring although no node is seen to shut down, and removal is
+	// the command that removes the first.
+	forgotten []string
+	removal   string
 }
 
 // findRestart reports whether all problems of a view are in one zone, as during a restart.
@@ -46,7 +51,7 @@ func findRestart(v *model.Snapshot) (zone string, a restart, ok bool) {
 	}
 	for i := range v.PartitionRings {
 		if !v.PartitionRings[i].Unused {
-			a.owners(&v.PartitionRings[i])
+			a.owners(v, &v.PartitionRings[i])
 		}
 	}
 	if len(a.zones) != 1 || a.zones[""] || len(a.evidence) == 0 {
@@ -95,14 +100,20 @@ func (a *restart) ring(v *model.Snapshot, r *model.Ring) bool {
 }
 
 // owners collects partition owners whose instance left recently.
-func (a *restart) owners(r *model.PartitionRing) {
+func (a *restart) owners(v *model.Snapshot, r *model.PartitionRing) {
 	for n := range r.Partitions {
 		for m := range r.Partitions[n].Owners {
 			o := &r.Partitions[n].Owners[m]
 			zone, left := a.left[r.InstanceRing+" "+o.Instance]
-			if o.Health == model.NoInstance && left {
-				a.zones[zone] = true
-				a.evidence[r.Name+" "+o.ID] = "its instance has left"
+			if o.Health != model.NoInstance || !left {
+				continue
+			}
+			a.zones[zone] = true
+			a.evidence[r.Name+" "+o.ID] = "its instance has left"
+			shutDown := func(n model.Node) bool { return n.State == "left" && n.ProcessID() == o.Instance }
+			if !slices.ContainsFunc(v.Nodes, shutDown) {
+				a.forgotten = append(a.forgotten, o.ID)
+				a.removal = cmp.Or(a.removal, partitionCommand(v, r, "owner remove", o.ID, "--dry-run"))
 			}
 		}
 	}
@@ -143,6 +154,12 @@ func (p *diagnosis) restartFinding(zone string, a *restart) Finding {
 	}
 	if i := slices.IndexFunc(p.causes, func(c model.Cause) bool { return subjectOf(&c) == f.Subject }); i >= 0 {
 		f.Cause = p.causes[i].String() + "; all other zones are healthy"
+	}
+	if len(a.forgotten) == len(a.evidence) { // no wait ends while the entries remain, unless the processes return
+		f.Cause = "owner entries remain of instances that have left their ring: " + model.JoinSome(a.forgotten)
+		f.Action = "If an instance was forgotten or is gone for good, remove its owner entry. " +
+			"If it only restarts, stop nothing else until it is back."
+		f.Fix = a.removal
 	}
 	if len(a.crashed) > 0 {
 		f.Action = strings.ReplaceAll(actions[model.Down], "WHO", model.JoinSome(slices.Sorted(slices.Values(a.crashed))))

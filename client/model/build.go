@@ -385,12 +385,13 @@ func (s *Snapshot) fillRing(r *Ring, d *ring.Desc, p ringSettings, nodes *nodeIn
 	if !r.draft {
 		cfg.HeartbeatTimeout = 0 // the health of the instances decides
 		built := newRing(d, cfg)
-		share := make(map[string]float64, len(r.Instances))
-		for _, o := range built.Writable().Ownership() {
+		share, writable := make(map[string]float64, len(r.Instances)), built.Writable()
+		for _, o := range writable.Ownership() {
 			share[o.ID] = rounded(o.Percent)
 		}
 		r.fillOwnership(share)
 		s.fillQuorums(r, built)
+		r.Copies = r.copiesOf(writable)
 	}
 	if old != nil {
 		r.Hash, r.DuplicateTokens = old.Hash, old.DuplicateTokens
@@ -493,14 +494,9 @@ func (r *Ring) fillOwnership(share map[string]float64) {
 	}
 	slices.SortFunc(r.Zones, func(a, b Zone) int { return strings.Compare(a.Name, b.Name) })
 	r.Spread = spreadOf(all)
-	// Zones may differ in size, so the busiest instance is compared with the mean of its own zone.
+	r.Spread.MaxOverZoneMean = 0
 	for _, z := range r.Zones {
-		if z.Tokens > 0 && len(r.Zones) > 1 {
-			r.Spread.MaxOverMean = 0
-		}
-	}
-	for _, z := range r.Zones {
-		r.Spread.MaxOverMean = max(r.Spread.MaxOverMean, z.Spread.MaxOverMean)
+		r.Spread.MaxOverZoneMean = max(r.Spread.MaxOverZoneMean, z.Spread.MaxOverMean)
 	}
 }
 
@@ -521,6 +517,7 @@ func spreadOf(shares []float64) Spread {
 	s.StdDev = math.Sqrt(s.StdDev / float64(len(shares)))
 	if s.Mean > 0 {
 		s.MaxOverMean = s.Max / s.Mean
+		s.MaxOverZoneMean = s.MaxOverMean
 	}
 	return s
 }

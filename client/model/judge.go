@@ -338,8 +338,13 @@ func (s *Snapshot) PartitionMargin(r *PartitionRing, p *Partition, stopped ...st
 	c := s.ownersScenario(r).without(stopped...)
 	c.cautious = len(stopped) > 0
 	writes, reads := c.owners(r, p)
-	if margin = reads.margin(); writes.need > 0 {
-		margin = min(margin, writes.margin())
+	return marginOf(writes, reads), reads.need > 0 && r.HoldsData()
+}
+
+// marginOf returns how many more owners a partition can lose.
+func marginOf(writes, reads ownerCount) int {
+	if writes.need > 0 {
+		return min(reads.margin(), writes.margin())
 	}
-	return margin, reads.need > 0 && !r.sharded && !r.Unused
+	return reads.margin()
 }

@@ -50,6 +50,10 @@ func (s *Snapshot) judgePartitions(r *PartitionRing) {
 		p := &r.Partitions[i]
 		writes, reads := c.owners(r, p)
 		p.WritesNeed, p.ReadsNeed = writes.need, reads.need
+		p.CanLose = nil
+		if reads.need > 0 && r.HoldsData() && (r.InstanceRing != "" || len(p.Owners) == 0) {
+			p.CanLose = new(marginOf(writes, reads))
+		}
 		reason := r.flaw(p)
 		if n := slices.IndexFunc(failures, func(f failure) bool { return f.partition == p }); n >= 0 {
 			// Instances of unknown health may turn one failure of the partition into another.

@@ -105,6 +105,7 @@ func idsOf(d *ring.Desc, old *Ring) []string {
 // sameHealth reports whether two states of a ring that differ in heartbeats only have the same health and settings.
 func (r *Ring) sameHealth(old *Ring) bool {
 	return r.ReplicationFactor == old.ReplicationFactor && r.ZoneAware == old.ZoneAware &&
+		r.Unused == old.Unused &&
 		r.Assumed == old.Assumed && r.Name == old.Name && r.Product == old.Product && r.knownProduct == old.knownProduct &&
 		reflect.DeepEqual(r.possible, old.possible) && reflect.DeepEqual(r.reported, old.reported) &&
 		slices.EqualFunc(r.Instances, old.Instances, func(a, b Instance) bool {
@@ -119,7 +120,7 @@ func (r *Ring) copyPlacement(old *Ring) {
 	}
 	r.Hash, r.Zones, r.Spread = old.Hash, old.Zones, old.Spread
 	r.Write, r.Read, r.DuplicateTokens, r.Elected = old.Write, old.Read, old.DuplicateTokens, old.Elected
-	r.failures = old.failures
+	r.failures, r.Copies = old.failures, old.Copies
 }
 
 // sameRings reports whether every instance ring, and its health, is unchanged.

@@ -200,6 +200,9 @@ type Ring struct {
 	// Write and Read are the quorums; nil for rings without tokens.
 	Write *Quorum `json:"write,omitempty"`
 	Read  *Quorum `json:"read,omitempty"`
+	// Copies are the shares of the keys by their number of healthy copies, the most copies first. It is empty for a ring
+	// that places no copies.
+	Copies []CopyShare `json:"copies,omitempty"`
 	// DuplicateTokens lists tokens held by more than one instance.
 	DuplicateTokens []DuplicateToken `json:"duplicateTokens,omitempty"`
 	// Hash identifies everything that placement depends on: ids, addresses, states, zones, tokens, read-only. Nodes with the
@@ -298,6 +301,9 @@ type Spread struct {
 	Mean float64 `json:"meanPercent"`
 	// MaxOverMean is the share of the busiest owner relative to the mean: 1 is even, 0 means no owners.
 	MaxOverMean float64 `json:"maxOverMean"`
+	// MaxOverZoneMean compares each owner with the mean of its own zone, so it ignores that zones differ in size. It is
+	// the part of the spread that other tokens can even out.
+	MaxOverZoneMean float64 `json:"maxOverZoneMean"`
 	// StdDev is the standard deviation in percent points.
 	StdDev float64 `json:"stdDevPercent"`
 }
@@ -400,6 +406,9 @@ type Partition struct {
 	Verdict    Verdict    `json:"verdict"`
 	Problem    string     `json:"problem,omitempty"`
 	Code       ReasonCode `json:"code,omitempty"`
+	// CanLose is the number of further owners that can fail before a request does; it is negative if requests fail. It
+	// is nil if no request needs the owners, or if their instance ring is unknown.
+	CanLose *int `json:"canLoseOwners,omitempty"`
 }
 
 // Owner is an owner of a partition.

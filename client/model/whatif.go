@@ -205,11 +205,9 @@ func (s *Snapshot) outcome(built *ring.Ring) Outcome {
 		}
 	}
 	o.Spread = spreadOf(all)
-	if len(byZone) > 1 {
-		o.Spread.MaxOverMean = 0
-	}
+	o.Spread.MaxOverZoneMean = 0
 	for _, shares := range byZone {
-		o.Spread.MaxOverMean = max(o.Spread.MaxOverMean, spreadOf(shares).MaxOverMean)
+		o.Spread.MaxOverZoneMean = max(o.Spread.MaxOverZoneMean, spreadOf(shares).MaxOverMean)
 	}
 	return o
 }

@@ -1,6 +1,7 @@
 package leases
 
 import (
+	"cmp"
 	"context"
 	cryptorand "crypto/rand"
 	"os"
@@ -66,6 +67,17 @@ func (f *Finder) Take(ctx context.Context, views []*model.Snapshot, l model.Leas
 	h.All, err = h.grant(ctx)
 	if err != nil {
 		_ = h.Release(ctx) // from the nodes that have granted it; otherwise it expires
+		return nil, Refusal(err)
+	}
+	return h, nil
+}
+
+// Renew gives an existing lease a new duration. If that fails, the lease remains as it was.
+func (f *Finder) Renew(ctx context.Context, store Store, l model.Lease, req Request) (_ *Hold, err error) {
+	l.Reason, l.Expires = cmp.Or(req.Reason, l.Reason), f.Net.Now().Add(req.Duration).UTC()
+	h := &Hold{Lease: l, finder: f, store: store, duration: req.Duration}
+	h.All, err = h.grant(ctx)
+	if err != nil {
 		return nil, Refusal(err)
 	}
 	return h, nil

@@ -27,11 +27,38 @@ type Reader struct {
 	KafkaConfig string
 	// Inside is true if the caller runs beside the cluster, so that it reaches the brokers although it has a platform.
 	Inside bool
+
+	kept *reading // nil unless the reader is from Once
+}
+
+// reading is a result of Describe.
+type reading struct {
+	done bool
+	log  *ringapi.SpanLog
+	err  error
+}
+
+// Once returns a reader that keeps its first result. That reader is not safe for concurrent use.
+func (r *Reader) Once() *Reader {
+	once := *r
+	once.kept = &reading{}
+	return &once
 }
 
 // Describe reads the state of the Kafka topic and its consumers from a tempod process. For Tempo it reads the
 // brokers, or else the metrics of the consumers. It returns nil if the cluster does not use Kafka.
 func (r *Reader) Describe(ctx context.Context, s *model.Snapshot) (*ringapi.SpanLog, error) {
+	if r.kept == nil {
+		return r.describe(ctx, s)
+	}
+	if !r.kept.done {
+		log, err := r.describe(ctx, s)
+		*r.kept = reading{true, log, err}
+	}
+	return r.kept.log, r.kept.err
+}
+
+func (r *Reader) describe(ctx context.Context, s *model.Snapshot) (*ringapi.SpanLog, error) {
 	usesKafka := func(p *model.Process) bool { return p.Report != nil && slices.Contains(p.Report.WritePaths, "kafka") }
 	if _, ok := s.Ring(ringapi.BuilderGroup); !ok && !slices.ContainsFunc(s.Probes().Processes, usesKafka) {
 		return r.tempoSpanLog(ctx, s)
