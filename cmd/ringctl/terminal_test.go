@@ -162,7 +162,7 @@ func TestDemoInTerminal(t *testing.T) {
 	}
 	u.see("▲ WARNING ingester", "ingester-b-1 is down; writes and queries work")
 	u.press([]string{"2", "j", "j", "j", "j"}, "▸ ingester-b-1 b ACTIVE ✗ unhealthy")
-	u.confirm("D", "yes")
+	u.confirm("X", "yes")
 	if screen := u.see("8 instances, timeout"); strings.Contains(screen, "ingester-b-1") {
 		t.Errorf("the instance is still there:\n%s", screen)
 	}
@@ -247,12 +247,12 @@ func TestDemoKeysInTerminal(t *testing.T) {
 	u.press([]string{"j", "P"}, "▸ ingester-a-1", "▲ WARNING")
 	u.press([]string{"P"}, "▸ ingester-a-1 a ACTIVE ✓ healthy", "✓ OK")
 	u.press([]string{"+"}, "ingester-a-3 a ACTIVE ✓ healthy")
-	u.press([]string{"X"}, "drain ingester-a-1", "Enter to confirm")
+	u.press([]string{"D"}, "drain ingester-a-1", "Enter to confirm")
 	u.press([]string{"Enter"}, "✓ read-only")
 	u.see("✓ done", "esc close")
 	u.press([]string{"Escape"}, "enter details", "drained")
 	u.press([]string{"G", "Z"}, "13 instances", "ingester-d-0 d ACTIVE")
-	u.press([]string{"8"}, "o origin, map")
+	u.press([]string{"8"}, "m map, origin")
 	u.press([]string{"8"}, "gateway HTTP GET /")
 	u.press([]string{"Enter"}, "critical path", "gateway HTTP GET /")
 	u.press([]string{"o"}, "ingester ring", "tenant replicated")

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"os/user"
@@ -16,10 +17,11 @@ func (o *changeOptions) audit(r *client.Result, command string, failure error) e
 		outcome = failure.Error()
 	}
 	e := o.auditEntry(command, o.reason)
-	e.Action, e.Ring, e.Forced, e.Outcome = string(r.Plan.Action), r.Plan.Key, o.force, outcome
+	e.Forced, e.Outcome = o.force, outcome
 	var entries []settings.Entry
 	for _, s := range r.Plan.Steps {
 		if !s.Skip {
+			e.Action, e.Ring = string(cmp.Or(s.Action, r.Plan.Action)), cmp.Or(s.Key, r.Plan.Key)
 			e.ID, e.Before, e.After = s.ID, s.Before, s.After
 			entries = append(entries, e)
 		}

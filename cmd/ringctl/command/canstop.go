@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -19,6 +20,7 @@ type canStopOptions struct {
 	model.StopRequest
 	lease         client.LeaseRequest
 	hold, release bool
+	renew         bool
 	view          *model.Snapshot // in which the names were found
 }
 
@@ -38,9 +40,11 @@ its remedy; --strict refuses it. If the remaining instances would pass a limit, 
 
 The result is valid at this moment only. With --hold, an allowed stop takes a lease: other callers count the instances
 as stopped until it expires or is released, so two pipelines cannot break a quorum together.
-If no lease can be taken, the exit code is 5.`,
+If no lease can be taken, the exit code is 5. A lease also counts against its own holder, unless --renew is set: the
+holder's lease on the same instances then gets the new duration, and remains even if the result is no.`,
 		Example: "  ringctl can-stop ingester-0\n  ringctl can-stop --ring ingester --zone zone-a\n  ringctl can-stop --ring ingester --zone zone-a --max 5 -o json\n" +
-			"  ringctl can-stop ingester-0 --hold 10m --reason upgrade\n  ringctl can-stop ingester-0 --release",
+			"  ringctl can-stop ingester-0 --hold 10m --reason upgrade\n" +
+			"  ringctl can-stop ingester-0 --hold 10m --renew --holder job-17\n  ringctl can-stop ingester-0 --release",
 		ValidArgsFunction: f.completeMembers,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.hold = c.Flags().Changed("hold")
@@ -54,11 +58,12 @@ If no lease can be taken, the exit code is 5.`,
 	c.Flags().DurationVar(&o.lease.Duration, "hold", 0, "if the stop is allowed, hold a lease for this long")
 	c.Flags().StringVar(&o.lease.Reason, "reason", "", "reason for the lease, which other callers see")
 	c.Flags().BoolVar(&o.release, "release", false, "release the holder's leases on the instances instead")
+	c.Flags().BoolVar(&o.renew, "renew", false, "with --hold, renew the holder's lease on the instances if it has one")
 	addHolderFlag(c, &o.lease.Holder)
 	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
 	return withRules(c,
 		unused("from"),
-		requires("reason", "hold"),
+		requires("reason renew", "hold"),
 		requires("holder", "hold release"),
 		unusedWith("hold max", "release"),
 		warn(unusedWith("strict", "release")),
@@ -102,9 +107,21 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 		return err
 	}
 	if !result.OK {
-		return &model.Error{Code: model.CodeNo, Err: errors.New(document.StopSummary(result)), Hint: uploadHint(result)}
+		return &model.Error{Code: model.CodeNo, Err: errors.New(document.StopSummary(result)),
+			Hint: cmp.Or(uploadHint(result), o.renewHint(result))}
 	}
 	return nil
+}
+
+// renewHint names --renew to a holder whose own lease is on the same instances.
+func (o *canStopOptions) renewHint(result *model.StopResult) string {
+	own := func(l model.Lease) bool {
+		return l.Holder == cmp.Or(o.lease.Holder, client.DefaultHolder()) && slices.Equal(l.Instances, result.Asked)
+	}
+	if o.hold && !o.renew && slices.ContainsFunc(result.Leases, own) {
+		return "this holder has the lease already; add --renew to extend it"
+	}
+	return ""
 }
 
 // uploadHint names the callers that allow a stop which a mere signal would make unsafe.
@@ -168,6 +185,9 @@ func (o *canStopOptions) decide(ctx context.Context) (*model.StopResult, error) 
 	cl, err := o.leaseClient(ctx)
 	if err != nil {
 		return nil, err
+	}
+	if o.renew {
+		return cl.RenewStop(ctx, o.StopRequest, o.lease)
 	}
 	result, _, err := cl.HoldStop(ctx, o.StopRequest, o.lease)
 	return result, err

@@ -19,6 +19,7 @@ type changeOptions struct {
 	command            string // for the audit log
 	dryRun, yes, force bool
 	noWait             bool
+	ignoreNotFound     bool
 	confirm, reason    string
 	wait               time.Duration
 }
@@ -37,6 +38,17 @@ func (o *changeOptions) addDangerousFlags(c *cobra.Command, confirmUsage string)
 	o.addFlags(c)
 	c.Flag("confirm").Usage = confirmUsage
 	c.Flag("yes").Hidden = true
+}
+
+// addIgnoreFlag adds the flag of commands that remove something.
+func (o *changeOptions) addIgnoreFlag(c *cobra.Command) {
+	c.Flags().BoolVar(&o.ignoreNotFound, "ignore-not-found", false, "succeed if there is nothing to remove")
+}
+
+// nothingToDo prints the result of a removal whose subject does not exist.
+func (o *changeOptions) nothingToDo(ctx context.Context, cl *client.Client, action client.Action) error {
+	_, err := o.carryOut(ctx, cl, &client.Plan{Action: action, Danger: client.Harmless, Steps: []client.Step{}})
+	return err
 }
 
 // addPlanFlags adds the flags that jobs have as well.

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/ringctl/ringctl/client"
@@ -13,7 +14,7 @@ func planDocument(p *client.Plan) *render.Document {
 	d := &render.Document{Kind: "Plan", Data: p, Table: t}
 	for _, s := range p.Steps {
 		d.Names = append(d.Names, s.ID)
-		t.Add(string(p.Action), p.Ring, s.ID, s.Before, s.After)
+		t.Add(string(cmp.Or(s.Action, p.Action)), cmp.Or(s.Ring, p.Ring), s.ID, s.Before, s.After)
 	}
 	return d
 }
@@ -31,7 +32,8 @@ func resultDocument(r *client.Result) *render.Document {
 		case r.Converged < r.Total:
 			outcome = render.Cell{Text: "sent", Tone: render.Warn}
 		}
-		t.Add(string(r.Plan.Action), r.Plan.Ring, s.ID, outcome, fmt.Sprintf("%d/%d", r.Converged, r.Total))
+		t.Add(string(cmp.Or(s.Action, r.Plan.Action)), cmp.Or(s.Ring, r.Plan.Ring), s.ID, outcome,
+			fmt.Sprintf("%d/%d", r.Converged, r.Total))
 	}
 	return d
 }

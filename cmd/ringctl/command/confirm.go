@@ -2,9 +2,11 @@ package command
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ringctl/ringctl/client"
@@ -17,20 +19,29 @@ func (o *changeOptions) showPlan(p *client.Plan) {
 	if !o.out.format.ForPeople() {
 		return
 	}
+	if len(p.Steps) == 0 {
+		o.out.message("%s: nothing to do", p.Action)
+		return
+	}
 	for _, s := range p.Steps {
-		if s.Skip {
-			o.out.message("%s %s in %s: nothing to do (%s)", p.Action, s.ID, p.Ring, s.Before)
-			continue
+		action, ring := cmp.Or(s.Action, p.Action), cmp.Or(s.Ring, p.Ring)
+		switch {
+		case s.Skip:
+			o.out.message("%s %s in %s: nothing to do (%s)", action, s.ID, ring, s.Before)
+		case s.Ring != "":
+			o.out.message("%s %s in %s (%s)", action, s.ID, ring, s.Before)
+		default:
+			o.out.message("%s %s in %s (%s)\n  now:  %s\n  then: %s", action, s.ID, ring, p.Key, s.Before, s.After)
 		}
-		o.out.message("%s %s in %s (%s)\n  now:  %s\n  then: %s", p.Action, s.ID, p.Ring, p.Key, s.Before, s.After)
 	}
 	for _, ch := range p.Checks {
 		tone := map[client.CheckLevel]render.Tone{client.Pass: render.Good, client.Warn: render.Warn, client.Refuse: render.Bad, client.Block: render.Bad}[ch.Level]
 		where := ""
-		if ch.ID != "" && len(p.Steps) > 1 {
+		if ch.ID != "" && slices.ContainsFunc(p.Steps, func(s client.Step) bool { return s.ID != p.Steps[0].ID }) {
 			where = ch.ID + ": "
 		}
-		o.out.message("  [%s] %s: %s%s", render.Paint(o.out.colorStderr(), tone, string(ch.Level)), ch.Name, where, ch.Text)
+		level := render.Paint(o.out.colorStderr(), tone, string(ch.Level))
+		o.out.message("  [%s] %s: %s%s", level, ch.Name, where, o.out.asTyped(ch.Text))
 	}
 }
 
@@ -81,7 +92,7 @@ func (o *changeOptions) askAtTerminal(ctx context.Context, op, flag, prompt stri
 func planSubject(p *client.Plan) string {
 	var ids []string
 	for _, s := range p.Steps {
-		if !s.Skip {
+		if !s.Skip && !slices.Contains(ids, s.ID) {
 			ids = append(ids, s.ID)
 		}
 	}

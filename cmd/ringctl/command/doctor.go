@@ -100,6 +100,9 @@ func (o *doctorOptions) run(ctx context.Context) error {
 	}
 	for i := range found {
 		found[i].Fix = model.OnCluster(o.cluster.given, found[i].Fix)
+		if args, ok := strings.CutPrefix(found[i].Fix, "ringctl "); ok {
+			found[i].Fix = o.out.asTyped("ringctl ") + args
+		}
 	}
 	if o.repair {
 		return o.printRepairs(found)

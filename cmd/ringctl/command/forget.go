@@ -21,6 +21,7 @@ type forgetOptions struct {
 	selector
 	maxChanges int
 	guard      time.Duration
+	everywhere bool
 }
 
 func newForgetCommand(f *factory) *cobra.Command {
@@ -31,6 +32,9 @@ func newForgetCommand(f *factory) *cobra.Command {
 		Long: `Remove instances that are gone for good. Name them, or select them with --state, --zone, --older-than and --match.
 The ring can be left out if only one ring has the instances.
 
+A process may be in several rings, and may own partitions. --everywhere removes all these entries, with the checks of
+each ring and one confirmation. Without it, ringctl names the entries that remain.
+
 ringctl reads the entry from several members and uses the newest one. It refuses to remove an instance that is alive, the last
 owner of an ACTIVE partition, or one whose removal costs a key its quorum. It also refuses if clocks disagree, if more than
 --max-changes instances are selected, or if most of the ring looks dead from here.
@@ -39,12 +43,19 @@ It then sends the removal to every reachable member and reads all of them until 
 (exit code 8). With --guard, ringctl keeps watching and removes the entry again if a member brings it back.
 
 One dead instance needs --yes. A live instance, or several, need --confirm with the name that the error message shows.`,
-		Example:           "  ringctl forget ingester ingester-3 --dry-run\n  ringctl forget ingester ingester-3 --yes --reason 'node lost, INC-42'\n  ringctl forget distributor --state unhealthy --older-than 15m --confirm=distributor:4\n  ringctl forget ingester ingester-3 --yes --guard 10m",
+		Example: `  ringctl forget ingester ingester-3 --dry-run
+  ringctl forget ingester ingester-3 --yes --reason 'node lost, INC-42'
+  ringctl forget tempod-3 --everywhere --yes
+  ringctl forget distributor --state unhealthy --older-than 15m --confirm=distributor:4
+  ringctl forget distributor --state unhealthy --ignore-not-found --yes
+  ringctl forget ingester ingester-3 --yes --guard 10m`,
 		ValidArgsFunction: f.completeRingMembers,
 		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },
 	}
 	o.selector.addFlags(c)
 	o.changeOptions.addFlags(c)
+	o.addIgnoreFlag(c)
+	c.Flags().BoolVar(&o.everywhere, "everywhere", false, "remove the processes from all rings and as partition owners")
 	c.Flags().IntVar(&o.maxChanges, "max-changes", 10, "refuse to remove more instances than this")
 	c.Flags().DurationVar(&o.guard, "guard", 0, "keep watching for this long, and remove entries that return")
 	return withRules(c, unused("from"))
@@ -60,6 +71,11 @@ func (o *forgetOptions) run(ctx context.Context, args []string) error {
 	cl, names, err := o.clientAndNames(ctx)
 	if err != nil {
 		return err
+	}
+	if o.ignoreNotFound && o.empty() && !o.everywhere {
+		if args = names.withoutMissing(args); len(args) == 0 {
+			return o.nothingToDo(ctx, cl, client.Forget)
+		}
 	}
 	req, err := o.request(names, args)
 	if err != nil {
@@ -77,9 +93,15 @@ func (o *forgetOptions) run(ctx context.Context, args []string) error {
 }
 
 func (o *forgetOptions) request(names namer, args []string) (req client.ForgetRequest, err error) {
-	req.MaxChanges = o.maxChanges
+	req.MaxChanges, req.Everywhere, req.IgnoreMissing = o.maxChanges, o.everywhere, o.ignoreNotFound
+	if o.everywhere {
+		return o.requestEverywhere(req, names, args)
+	}
 	if o.empty() {
 		req.Ring, req.IDs, err = names.ringAndInstances(onlyRing, args)
+		if e, ok := errors.AsType[*model.Error](err); ok && errors.Is(err, errSeveralRings) {
+			e.Hint += ", or add --everywhere to remove all entries"
+		}
 		return req, err
 	}
 	req.Ring, req.Select = names.ring(first(args)), o.selects
@@ -91,6 +113,22 @@ func (o *forgetOptions) request(names namer, args []string) (req client.ForgetRe
 		req.Ring = r.Name
 	}
 	o.resolveNames(names, req.Ring)
+	return req, nil
+}
+
+func (o *forgetOptions) requestEverywhere(req client.ForgetRequest, names namer,
+	args []string) (_ client.ForgetRequest, err error) {
+	switch ring, _ := names.cutRing(args); {
+	case ring != "":
+		return req, usageError("--everywhere applies to all rings; leave out the ring %s", ring)
+	case o.empty():
+		req.IDs, err = names.instances("", args...)
+		return req, err
+	case len(args) > 0:
+		return req, usageError("name instances or select them, but not both")
+	}
+	req.Select = o.selects
+	o.resolveNames(names, "")
 	return req, nil
 }
 

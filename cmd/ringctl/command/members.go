@@ -104,6 +104,9 @@ func newMembersCommand(f *factory) *cobra.Command {
 		Long: `List the instances of a ring, or of all rings. STATE is what the instance reports; HEALTH is judged by its heartbeat, gossip
 and failed connections. With --gossip, list the nodes of the gossip cluster instead.
 
+A line below the table states the replication factor, and the shares of the keys by their healthy copies. -o wide adds
+these shares for the keys of each instance, and the number of its peers, which store some of the same keys.
+
 --tokens shows how the keys of one ring are distributed. Each zone holds one replica, so the shares of a zone add up to 100 %.
 RELATIVE compares a share with the mean of its zone: 1.20x is a fifth more than average.
 
@@ -167,26 +170,41 @@ func (o *membersOptions) run(ctx context.Context, args []string) error {
 			}
 			return d, nil
 		}
-		items, err := o.instances(s, args)
-		if err != nil {
-			return nil, err
-		}
-		if !o.cluster.showsLoad {
-			return document.Members(s, items, len(args) == 0, o.sortBy)
-		}
-		r, err := o.measure(ctx, o.factory, s, (*load.Meter).Measure)
-		if err != nil {
+		return o.list(ctx, s, args)
+	})
+}
+
+// list returns the selected instances with their load, if that is requested, and their replication.
+func (o *membersOptions) list(ctx context.Context, s *model.Snapshot, args []string) (*render.Document, error) {
+	items, err := o.instances(s, args)
+	if err != nil {
+		return nil, err
+	}
+	var measured *load.Report
+	if o.cluster.showsLoad {
+		if measured, err = o.measure(ctx, o.factory, s, (*load.Meter).Measure); err != nil {
 			return nil, err
 		}
 		for i := range items {
-			items[i].Load = r.Member(items[i].Key, items[i].ID)
+			items[i].Load = measured.Member(items[i].Key, items[i].ID)
 		}
-		d, err := document.Members(s, items, len(args) == 0, o.sortBy)
-		if err == nil {
-			document.AddLoad(d, r)
+	}
+	d, err := document.Members(s, items, len(args) == 0, o.sortBy)
+	if err != nil {
+		return nil, err
+	}
+	if o.cluster.showsLoad {
+		document.AddLoad(d, measured)
+	}
+	if !o.out.format.ForPeople() || o.out.format.Wide() { // it visits every token range
+		document.AddReplication(d, s)
+	}
+	for _, r := range s.Rings {
+		if slices.ContainsFunc(items, func(m document.Member) bool { return m.Key == r.Key }) {
+			d.Notes = append(d.Notes, document.ReplicationLines(r)...)
 		}
-		return d, err
-	})
+	}
+	return d, nil
 }
 
 // instances returns the selected instances of the named ring, or of all rings.

@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -126,7 +127,23 @@ func (n namer) ringOf(choice ringChoice, ids ...string) (*model.Ring, error) {
 		return main, nil
 	}
 	return nil, model.Fail(model.CodeUsage, "", "name one of "+strings.Join(names, ", "),
-		"missing argument: RING, because %d rings fit", len(rings))
+		"%w, because %d rings fit", errSeveralRings, len(rings))
+}
+
+// errSeveralRings means that the user has to name a ring.
+var errSeveralRings = errors.New("missing argument: RING")
+
+// withoutMissing returns the arguments [RING] MEMBER... without the instances that are in no ring. After a ring, they
+// all stay, because other views may have them.
+func (n namer) withoutMissing(words []string) []string {
+	if ring, _ := n.cutRing(words); ring != "" {
+		return words
+	}
+	if len(words) > 1 && !n.isInstance(words[0]) && slices.ContainsFunc(words[1:], n.isInstance) {
+		n.out.once("warning: %q is neither a ring nor an instance", words[0])
+		return words // it may be a misspelt ring, which must not widen the search
+	}
+	return slices.DeleteFunc(resolve.Split(n.view, words...), func(word string) bool { return !n.isInstance(word) })
 }
 
 // optionalRing returns the named ring, or for "" the one that has these instances.

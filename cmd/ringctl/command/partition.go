@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ringctl/ringctl/client"
+	"github.com/ringctl/ringctl/client/model"
 )
 
 func newPartitionCommand(f *factory) *cobra.Command {
@@ -66,6 +67,7 @@ func newPartitionEditCommand(f *factory, action client.Action, verb, short strin
 	}
 	if action == client.RemovePartition {
 		o.addDangerousFlags(c, "confirm the removal by the `number` of the partition")
+		o.addIgnoreFlag(c)
 	} else {
 		o.addFlags(c)
 	}
@@ -91,6 +93,7 @@ of a running one could not be read until it restarts.`,
 		},
 	}
 	o.addFlags(remove)
+	o.addIgnoreFlag(remove)
 	owner.AddCommand(remove)
 	return owner
 }
@@ -106,6 +109,11 @@ func (o *partitionOptions) run(ctx context.Context) error {
 		return err
 	}
 	p, err := cl.PlanPartition(ctx, o.PartitionRequest)
+	_, hasRing := names.view.PartitionRing(o.Ring)
+	hasRing = hasRing || (o.Ring == "" && len(names.view.PartitionRings) == 1)
+	if o.ignoreNotFound && hasRing && model.CodeOf(err) == model.CodeNotFound { // a wrong ring stays an error
+		return o.nothingToDo(ctx, cl, o.Action)
+	}
 	if err != nil {
 		return err
 	}

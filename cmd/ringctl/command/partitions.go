@@ -5,9 +5,11 @@ import (
 	"errors"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/document"
 	"github.com/ringctl/ringctl/cmd/ringctl/render"
@@ -26,9 +28,13 @@ func newPartitionsCommand(f *factory) *cobra.Command {
 	o := partitionsOptions{showOptions: showOptions{factory: f}}
 	c := &cobra.Command{
 		Use:   "partitions [RING]",
-		Short: "List partitions with their state and their owners in each zone",
+		Short: "List partitions with their state, their owners and their next step",
 		Long: `List the partitions of a partition ring: state, its age, whether it is locked, the share of new keys, and one column per zone
 with the owners. The health of an owner is shown if it is not healthy.
+
+CAN-LOSE is the number of further owners that can fail before a write or a query does. NEXT is what happens next, or
+what the partition waits for, with times in UTC. For an INACTIVE partition, ringctl makes the checks of partition drain
+with the query window that the cluster reports, so it says when the owners can stop although no drain runs.
 
 With --lag, list the partitions of the Kafka topic instead: records per second, end offset, and for each consumer its offset and lag.
 BEHIND is the age of the oldest unread record, without the wait of tempod's block-builders for a long section.
@@ -47,7 +53,7 @@ while they have records that are in no block.`,
 	c.MarkFlagsMutuallyExclusive("owners", "lag")
 	c.MarkFlagsMutuallyExclusive("watch", "lag")
 	return withRules(c, requires("join observe interval", "watch"), requires("advertise", "join"),
-		requires("window", "load"), unusedWith("load", "owners lag"), warn(requires("kafka-config", "lag")))
+		requires("window", "load"), unusedWith("load", "owners lag"), warn(unusedWith("kafka-config", "owners")))
 }
 
 func (o *partitionsOptions) run(ctx context.Context, args []string) error {
@@ -67,13 +73,42 @@ func (o *partitionsOptions) run(ctx context.Context, args []string) error {
 			return document.Owners(s, rings), nil
 		}
 		d := document.Partitions(s, rings)
-		if !o.withLoad {
-			return d, nil
+		if o.withLoad {
+			r, err := o.measure(ctx, o.factory, s, (*load.Meter).Measure)
+			if err != nil {
+				return nil, err
+			}
+			document.AddLoad(d, r)
 		}
-		r, err := o.measure(ctx, o.factory, s, (*load.Meter).Measure)
-		document.AddLoad(d, r)
-		return d, err
+		cl, err := o.cluster.client(ctx)
+		if err != nil {
+			return nil, err
+		}
+		outlooks := cl.Outlooks(ctx, s, client.OutlookRequest{Marks: builtMarks{o.factory}})
+		document.AddOutlooks(d, s, outlooks)
+		d.Notes = document.RemovedPartitions(s, rings, outlooks)
+		return d, nil
 	})
+}
+
+// builtMarks saves since when blocks contain the data of partitions, under the same names as a drain does. The list of
+// partitions, the dashboard and a drain on one machine therefore wait for the same time.
+type builtMarks struct{ *factory }
+
+func (m builtMarks) name(ring string, partition int32) string {
+	drain := drainOptions{changeOptions: changeOptions{factory: m.factory}}
+	drain.Ring, drain.Partition = ring, partition
+	return drain.markName()
+}
+
+// BuiltAt implements [client.BuiltMarks].
+func (m builtMarks) BuiltAt(ring string, partition int32) time.Time {
+	return m.dirs.Mark(m.name(ring, partition))
+}
+
+// SetBuiltAt implements [client.BuiltMarks].
+func (m builtMarks) SetBuiltAt(ring string, partition int32, at time.Time) {
+	_ = m.dirs.SetMark(m.name(ring, partition), at) // without the mark, the next call only waits longer
 }
 
 func (o *partitionsOptions) printLag(ctx context.Context) error {

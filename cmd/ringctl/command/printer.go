@@ -3,6 +3,7 @@ package command
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -68,7 +69,16 @@ func (p *printer) message(format string, args ...any) {
 			args[i] = render.Clean(err.Error())
 		}
 	}
-	fmt.Fprintf(p.env.Stderr, format+"\n", args...)
+	fmt.Fprintf(p.env.Stderr, p.asTyped(format)+"\n", args...)
+}
+
+// asTyped names the plugin of kubectl in the commands that a text suggests. It is only for ringctl's own words, never
+// for data that a cluster has stored.
+func (p *printer) asTyped(text string) string {
+	if !p.env.Plugin {
+		return text
+	}
+	return strings.ReplaceAll(text, "ringctl ", "kubectl ring ")
 }
 
 // once is message for a line that a watch or a wait would repeat.
@@ -96,7 +106,9 @@ func (p *printer) printNext(d *render.Document, noHeaders bool) error {
 }
 
 func (p *printer) write(d *render.Document, noHeaders, sequence bool) error {
-	return p.format.Write(p.env.Stdout, d, render.Layout{NoHeaders: noHeaders, Color: p.colorStdout()}, sequence)
+	err := p.format.Write(p.env.Stdout, d, render.Layout{NoHeaders: noHeaders, Color: p.colorStdout()}, sequence)
+	p.notes(d.Notes...)
+	return err
 }
 
 // source prints whose view is shown, its age, how it was obtained, and the heartbeat timeouts in use.

@@ -5,14 +5,12 @@
 package command
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"os"
-	"strings"
 	"syscall"
 	"time"
 
@@ -21,7 +19,6 @@ import (
 	"github.com/ringctl/ringctl/client/kube"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
-	"github.com/ringctl/ringctl/cmd/ringctl/render"
 	"github.com/ringctl/ringctl/cmd/ringctl/settings"
 )
 
@@ -58,15 +55,12 @@ func Run(ctx context.Context, env Env) int {
 	stdout, stderr := &stream{to: env.Stdout, cancel: cancel}, &stream{to: env.Stderr, cancel: cancel}
 	env.Stdout, env.Stderr = stdout, stderr
 	f := newFactory(env)
-	if env.Plugin {
-		f.out.env.Stdout, f.out.env.Stderr = pluginWriter{env.Stdout}, pluginWriter{env.Stderr}
-	}
 	root := newRootCommand(f)
 	addFormerCommands(root, f)
 	root.SetArgs(env.Args)
 	root.SetIn(env.Stdin)
-	root.SetOut(f.out.env.Stdout)
-	root.SetErr(f.out.env.Stderr)
+	root.SetOut(helpWriter{f.out, env.Stdout})
+	root.SetErr(helpWriter{f.out, env.Stderr})
 	err := f.cluster.suggestContexts(root.ExecuteContext(ctx))
 	if errors.Is(stdout.err(), syscall.EPIPE) || errors.Is(stderr.err(), syscall.EPIPE) {
 		return ExitBrokenPipe
@@ -77,11 +71,14 @@ func Run(ctx context.Context, env Env) int {
 	return f.out.exitCode(ctx, err)
 }
 
-// pluginWriter names the plugin of kubectl in the commands that examples and hints suggest.
-type pluginWriter struct{ io.Writer }
+// helpWriter writes the help, whose examples name the program as the user has typed it.
+type helpWriter struct {
+	out *printer
+	to  io.Writer
+}
 
-func (w pluginWriter) Write(b []byte) (int, error) {
-	if _, err := w.Writer.Write(bytes.ReplaceAll(b, []byte("ringctl "), []byte("kubectl ring "))); err != nil {
+func (w helpWriter) Write(b []byte) (int, error) {
+	if _, err := io.WriteString(w.to, w.out.asTyped(string(b))); err != nil {
 		return 0, err
 	}
 	return len(b), nil
@@ -105,39 +102,6 @@ func newFactory(env Env) *factory {
 	f := &factory{env: env, dirs: settings.FindDirs(env.Getenv), out: &printer{env: env}}
 	f.cluster = &connection{env: env, dirs: f.dirs, out: f.out}
 	return f
-}
-
-// exitCode prints an error and returns its exit code.
-func (p *printer) exitCode(ctx context.Context, err error) int {
-	if err == nil {
-		return model.CodeOK.Exit()
-	}
-	var nagios monitor.State
-	if errors.As(err, &nagios) {
-		return nagios.Exit
-	}
-	if errors.Is(ctx.Err(), context.Canceled) {
-		fmt.Fprintln(p.env.Stderr, "interrupted")
-		return model.CodeInterrupted.Exit()
-	}
-	code := model.CodeOf(err)
-	var typed *model.Error
-	if !errors.As(err, &typed) && ctx.Err() == nil && !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, context.Canceled) {
-		code = model.CodeUsage // every other error is about flags or files
-	}
-	prefix := "error:"
-	switch code {
-	case model.CodeNo:
-		prefix = "no:"
-	case model.CodeRefused:
-		prefix = "refused:"
-	default:
-	}
-	fmt.Fprintln(p.env.Stderr, render.Paint(p.colorStderr(), render.Bad, prefix)+" "+render.Clean(strings.TrimSpace(err.Error())))
-	if hint := model.HintOf(err); hint != "" {
-		fmt.Fprintln(p.env.Stderr, "hint: "+render.Clean(hint))
-	}
-	return code.Exit()
 }
 
 // usageError reports a mistake on the command line.

@@ -38,6 +38,7 @@ var kinds = map[string]any{
 	"EventList":          []model.Event{},
 	"Plan":               &client.Plan{},
 	"ChangeResult":       &client.Result{},
+	"Error":              failure{},
 	"Version":            buildInfo{},
 	"ContextList":        []contextItem{},
 	"ViewReport":         document.ViewReport{},

@@ -47,6 +47,8 @@ type Cluster struct {
 	Tenant     string
 	// Audit writes a change to the audit log.
 	Audit func(*client.Result, error) error
+	// Marks can be nil.
+	Marks client.BuiltMarks
 }
 
 // topOptions are the flags of ringctl top.
@@ -111,7 +113,7 @@ func (o *topOptions) open(ctx context.Context, f *factory) (Cluster, error) {
 		name = p.Name()
 	}
 	return Cluster{Client: cl, Name: cmp.Or(f.cluster.contextName, name), Flags: f.cluster.selectingFlags(),
-		OpenTraces: traces.api, Tenant: saved.Tenant,
+		OpenTraces: traces.api, Tenant: saved.Tenant, Marks: builtMarks{f},
 		ReadOnly: f.cluster.context.ReadOnly, Audit: func(r *client.Result, err error) error { return changes.audit(r, "ringctl top", err) }}, nil
 }
 

@@ -20,6 +20,8 @@ type Member struct {
 	model.Instance
 	// Load is set with --load, in the rings that take writes.
 	Load *load.Member `json:"load,omitempty"`
+	// Replication is set in the rings that place copies.
+	Replication *Replication `json:"replication,omitempty"`
 }
 
 // Members lists instances: kind MemberList. withRing adds a column for the ring.

@@ -17,6 +17,8 @@ type Partition struct {
 	model.Partition
 	// Load is set with --load, in the rings that take writes.
 	Load *load.Member `json:"load,omitempty"`
+	// Next is its next step, or what it waits for.
+	Next *NextStep `json:"next,omitempty"`
 }
 
 // Partitions lists partitions, with one column of owners per zone: kind PartitionList.
@@ -39,7 +41,8 @@ func Partitions(s *model.Snapshot, rings []*model.PartitionRing) *render.Documen
 		}
 		t.Columns = append(t.Columns, render.Column{Title: title})
 	}
-	t.Columns = append(t.Columns, render.Column{Title: "SINCE", Wide: true}, render.Column{Title: "TOKENS", Wide: true, Right: true}, render.Column{Title: "PROBLEM"})
+	t.Columns = append(t.Columns, render.Column{Title: "SINCE", Wide: true}, render.Column{Title: "TOKENS", Wide: true, Right: true},
+		render.Column{Title: "PROBLEM", Wide: true})
 	d := &render.Document{Kind: "PartitionList", View: ViewOf(s), Table: t}
 	items := []Partition{}
 	for _, r := range rings {

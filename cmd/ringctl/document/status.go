@@ -40,6 +40,8 @@ type RingStatus struct {
 	Tombstones        int            `json:"tombstones,omitempty"`
 	Hash              string         `json:"hash"`
 	Bytes             int            `json:"bytes"`
+	// Copies are the shares of the keys by their number of healthy copies.
+	Copies []model.CopyShare `json:"copies,omitempty"`
 	// Facts are the inputs of its verdict with their sources, Leases those on its instances.
 	Facts  []model.Fact  `json:"facts,omitempty"`
 	Leases []model.Lease `json:"leases,omitempty"`
@@ -71,7 +73,7 @@ func Status(s *model.Snapshot) *render.Document {
 		{Title: "WRITE"}, {Title: "READ"}, {Title: "SPREAD", Right: true}, {Title: "KEY", Wide: true}, {Title: "RF", Wide: true, Right: true},
 		{Title: "TIMEOUT", Wide: true}, {Title: "TOKENS", Wide: true, Right: true}, {Title: "BYTES", Wide: true, Right: true}, {Title: "HASH", Wide: true}, {Title: "PROBLEM"}}}
 	d := &render.Document{Kind: "RingStatusList", Data: items, View: ViewOf(s), Table: t}
-	d.Headline = new(model.HeadlineOf(s))
+	d.Headline, d.Notes = new(model.HeadlineOf(s)), ReplicationLines(s.Rings...)
 	for _, r := range items {
 		d.Names = append(d.Names, r.Name)
 		if r.Unused {
@@ -86,7 +88,7 @@ func Status(s *model.Snapshot) *render.Document {
 
 func statusOfRing(r *model.Ring) RingStatus {
 	out := RingStatus{Key: r.Key, Name: r.Name, Kind: "ring", Product: r.Product, Verdict: r.Verdict, Problem: r.Problem, Problems: r.Problems,
-		Reasons: r.Reasons, Unused: r.Unused,
+		Reasons: r.Reasons, Unused: r.Unused, Copies: r.Copies,
 		States: r.States, Members: len(r.Instances), Healthy: r.HealthyCount, HeartbeatTimeout: r.HeartbeatTimeout, Write: r.Write, Read: r.Read,
 		Spread: r.Spread, Tokens: r.Tokens, Tombstones: len(r.Tombstones), Hash: r.Hash, Bytes: r.Bytes, Zones: []string{}}
 	if !r.Stateless {

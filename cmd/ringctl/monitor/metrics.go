@@ -140,8 +140,9 @@ func ringMetrics(f *families, r *model.Ring) {
 		f.get("ringctl_ring_ranges_without_quorum", "Token ranges without a quorum.").add(float64(q.RangesWithout), "ring", r.Name, "operation", q.Operation)
 		f.get("ringctl_ring_keys_without_quorum_ratio", "Share of keys without a quorum.").add(q.Without/100, "ring", r.Name, "operation", q.Operation)
 	}
-	if r.Spread.MaxOverMean > 0 {
-		f.get("ringctl_ring_busiest_over_mean", "Share of the busiest instance relative to the mean of its zone.").add(r.Spread.MaxOverMean, "ring", r.Name)
+	if r.Spread.MaxOverZoneMean > 0 {
+		f.get("ringctl_ring_busiest_over_mean", "Share of the busiest instance relative to the mean of its zone.").
+			add(r.Spread.MaxOverZoneMean, "ring", r.Name)
 	}
 }
 

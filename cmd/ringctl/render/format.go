@@ -42,6 +42,8 @@ type Document struct {
 	Table *Table
 	// Names are printed with -o name.
 	Names []string
+	// Notes are messages for people that follow the table. Other formats have their facts as fields.
+	Notes []string
 }
 
 // envelope is the JSON form of a document.

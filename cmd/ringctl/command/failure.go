@@ -1,0 +1,77 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/cmd/ringctl/monitor"
+	"github.com/ringctl/ringctl/cmd/ringctl/render"
+)
+
+// failure is the error of a command: a document of kind Error.
+type failure struct {
+	// Code is the name of the exit code, such as "not-found".
+	Code     string `json:"code"`
+	ExitCode int    `json:"exitCode"`
+	Message  string `json:"message"`
+	Hint     string `json:"hint,omitempty"`
+}
+
+// exitCode prints an error and returns its exit code.
+func (p *printer) exitCode(ctx context.Context, err error) int {
+	if err == nil {
+		return model.CodeOK.Exit()
+	}
+	if nagios, ok := errors.AsType[monitor.State](err); ok {
+		return nagios.Exit
+	}
+	code, message, hint := model.CodeOf(err), strings.TrimSpace(err.Error()), p.asTyped(model.HintOf(err))
+	_, typed := errors.AsType[*model.Error](err)
+	switch {
+	case errors.Is(ctx.Err(), context.Canceled):
+		code, message, hint = model.CodeInterrupted, "interrupted", ""
+	case !typed && ctx.Err() == nil && !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, context.Canceled):
+		code = model.CodeUsage // every other error is about flags or files
+	}
+	if p.wantsJSON() {
+		// It goes to standard error, so that a program never takes it for an empty result.
+		d := &render.Document{Kind: "Error", Data: failure{code.String(), code.Exit(), message, hint}}
+		asJSON, _ := render.ParseFormat("json")
+		_ = asJSON.Write(p.env.Stderr, d, render.Layout{}, true) // the exit code remains
+		return code.Exit()
+	}
+	if errors.Is(ctx.Err(), context.Canceled) {
+		fmt.Fprintln(p.env.Stderr, message)
+		return code.Exit()
+	}
+	prefix := "error:"
+	switch code {
+	case model.CodeNo:
+		prefix = "no:"
+	case model.CodeRefused:
+		prefix = "refused:"
+	default:
+	}
+	fmt.Fprintln(p.env.Stderr, render.Paint(p.colorStderr(), render.Bad, prefix)+" "+render.Clean(message))
+	if hint != "" {
+		fmt.Fprintln(p.env.Stderr, "hint: "+render.Clean(hint))
+	}
+	return code.Exit()
+}
+
+// wantsJSON reports whether the output format is JSON. It reads the arguments again, because a mistake in them may
+// have ended the parsing before the flag.
+func (p *printer) wantsJSON() bool {
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.SetOutput(io.Discard)
+	flags.ParseErrorsAllowlist.UnknownFlags = true
+	output := flags.StringP("output", "o", p.env.Getenv("RINGCTL_OUTPUT"), "")
+	_ = flags.Parse(p.env.Args) // the command has reported what is wrong with them
+	return *output == "json"
+}
