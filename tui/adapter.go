@@ -19,7 +19,9 @@ import (
 // NewSource returns a source that reads a running cluster. Changes use the same plans
 // and checks as the commands. examine applies the doctor's rules and can be nil.
 func NewSource(c *client.Client, about About, examine func(views []*model.Snapshot) []viewmodel.Finding) Source {
-	return &liveSource{client: c, about: about, examine: examine}
+	source := &liveSource{client: c, about: about, examine: examine}
+	source.about.details = source
+	return source
 }
 
 // maxDistributors is the number of distributors above which their metrics are not read.
@@ -145,6 +147,9 @@ var errReadOnly = errors.New("changes are disabled")
 func (c *liveSource) Plan(ctx context.Context, ch screen.Change) (*client.Plan, error) {
 	if c.about.ReadOnly != "" {
 		return nil, fmt.Errorf("%s: %w: %s", ch.Action, errReadOnly, c.about.ReadOnly)
+	}
+	if ch.Action == client.Forget && ch.Everywhere {
+		return c.client.PlanForget(ctx, client.ForgetRequest{Everywhere: true, IDs: ch.IDs})
 	}
 	if ch.Action == client.Forget {
 		return c.client.PlanForget(ctx, client.ForgetRequest{Ring: ch.Ring, IDs: ch.IDs})

@@ -53,7 +53,7 @@ func commands() []command {
 		{[]string{"whatif", "simulate"}, instanceIDs, "simulate stopping instances", runWhatIf},
 		{[]string{"trace"}, noArguments, "show the trace with an ID", runTrace},
 		{[]string{"tenant"}, noArguments, "search the traces of another tenant", runTenant},
-		{[]string{"forget"}, instanceIDs, "remove dead instances…", proposeChange(client.Forget)},
+		{[]string{"forget"}, instanceIDs, "remove dead instances, also --everywhere…", runForget},
 		{[]string{"activate"}, partitionIDs, "activate a partition…", proposeChange(client.Activate)},
 		{[]string{"deactivate"}, partitionIDs, "deactivate a partition…", proposeChange(client.Deactivate)},
 		{[]string{"lock"}, partitionIDs, "lock the state of a partition…", proposeChange(client.Lock)},
@@ -333,6 +333,21 @@ func proposeChange(action client.Action) func(*Model, []string) tea.Cmd {
 		}
 		return m.notifyOr(m.session.propose(screen.NewChange(action, ring, ids...)))
 	}
+}
+
+// runForget proposes to forget instances in one ring, or with --everywhere in all.
+func runForget(m *Model, args []string) tea.Cmd {
+	at := slices.Index(args, "--everywhere")
+	if at < 0 {
+		return proposeChange(client.Forget)(m, args)
+	}
+	ids, err := resolve.Instances(m.shownView(), "", slices.Delete(args, at, at+1)...)
+	if err != nil {
+		return m.notifyError(err)
+	}
+	c := screen.NewChange(client.Forget, "", ids...)
+	c.Everywhere = true
+	return m.notifyOr(m.session.propose(c))
 }
 
 // runDrain proposes a drain. A duration after the partition sets the window, URLs name

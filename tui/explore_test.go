@@ -99,7 +99,7 @@ func TestGoldenWayToTheCause(t *testing.T) {
 	for _, theme := range []string{"dark", "mono"} {
 		d := exploring(t, theme, "shop")
 		for _, screen := range []struct{ name, keys string }{
-			{"services", "8"}, {"origins", "o"}, {"operations", "enter"},
+			{"services", "8"}, {"origins", "m"}, {"operations", "enter"},
 			{"differences", "x"}, {"no-differences", "x"},
 			{"completion", "/ { r e g i tab = tab"},
 		} {
@@ -146,7 +146,7 @@ func TestExploringAnyKeys(t *testing.T) {
 	d.step("8", "enter")
 	d.expect(t, `Operations of \x1b[2J`)
 	d.expect(t, "GET /cart")
-	keys := strings.Fields("8 8 o a b n c j G x x enter enter l esc esc d / { tab")
+	keys := strings.Fields("8 8 m > < n . j G x x enter enter v esc esc d / { tab")
 	for range 150 {
 		size := sizes[r.IntN(len(sizes))]
 		d.Update(tea.WindowSizeMsg{Width: size.w, Height: size.h})

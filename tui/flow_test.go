@@ -35,7 +35,7 @@ func TestTerminalFlow(t *testing.T) {
 	tm.Type("/b-1")
 	tm.Send(tea.KeyPressMsg{Code: tea.KeyEnter})
 	see("unhealthy")
-	tm.Type("D")
+	tm.Type("X")
 	see("checked in")
 	tm.Type("yes")
 	tm.Send(tea.KeyPressMsg{Code: tea.KeyEnter})
@@ -124,7 +124,7 @@ func TestOutdatedResultsAreDropped(t *testing.T) {
 		d := drive(eventful(time.Now()), Options{})
 		defer d.end()
 		d.wait(2 * time.Second)
-		d.press("2", "D", "esc", "j", "D")
+		d.press("2", "X", "esc", "j", "X")
 		c, tl := &d.session.changes, &d.session.timeline
 		d.Update(planMsg{id: c.id - 1, err: errOutOfReach})
 		d.Update(resultMsg{id: c.id - 1, err: errOutOfReach})
@@ -208,7 +208,7 @@ func TestHostileNames(t *testing.T) {
 		d := drive(&fake{shots: []*model.Snapshot{snap}, all: []*model.Snapshot{snap}, hold: true, about: About{Name: names[1] + names[2]}}, Options{})
 		defer d.end()
 		d.wait(time.Second)
-		for _, keys := range [][]string{{"1"}, {"2"}, {"enter"}, {"esc", "m"}, {"o"}, {"o", "D"}, {"esc", "3"}, {"enter"}, {"4"}, {"5"}, {"6"}, {"7", "space"}, {":", "m"}} {
+		for _, keys := range [][]string{{"1"}, {"2"}, {"enter"}, {"esc", "m"}, {"o"}, {"o", "X"}, {"esc", "3"}, {"enter"}, {"4"}, {"5"}, {"6"}, {"7", "space"}, {":", "m"}} {
 			d.press(keys...)
 			for _, size := range sizes {
 				d.Update(tea.WindowSizeMsg{Width: size.w, Height: size.h})

@@ -17,7 +17,7 @@ import (
 )
 
 // fuzzKeys are the keys that bytes of fuzz input press.
-var fuzzKeys = strings.Fields(`j k g G h l H L s S n N w p [ ] t r c y i z u m D A I L U X q ? : / 1 2 3 4 5 6 7
+var fuzzKeys = strings.Fields(`j k g G e l { } L s S n N w p [ ] t r Y F y i z u m D A I L U X q ? : / 1 2 3 4 5 6 7
 	a b e o x space space enter enter esc tab tab shift+tab up down left right backspace ctrl+d ctrl+u ctrl+w pgup pgdown home end`)
 
 // clusters returns the snapshots that replace each other while keys are pressed.

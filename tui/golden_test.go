@@ -26,7 +26,7 @@ func TestGoldenScreens(t *testing.T) {
 	}{
 		{"overview", nil},
 		{"ring", []string{"2", "j", "j", "space", "j"}},
-		{"ring-drawing", []string{"2", "o", "l", "l", "n"}},
+		{"ring-drawing", []string{"2", "o", "right", "right", "e"}},
 		{"ring-owners", []string{"2", "m", "j"}},
 		{"partitions", []string{"3", "j", "j", "j"}},
 		{"views", []string{"4", "j"}},
@@ -36,7 +36,7 @@ func TestGoldenScreens(t *testing.T) {
 		{"instance", []string{"2", "j", "j", "j", "j", "j", "enter"}},
 		{"partition", []string{"3", "G", "k", "enter"}},
 		{"help", []string{"2", "?"}},
-		{"forget", []string{"2", "j", "j", "j", "j", "j", "D", "y", "e"}},
+		{"forget", []string{"2", "j", "j", "j", "j", "j", "X", "y", "e"}},
 		{"drain", []string{"3", "j", "D"}},
 		{"drain-window", []string{"3", "j", "D", "d", "r", "a", "i", "n", "space", "1", "enter"}},
 		{"command", []string{":", "d", "e"}},
@@ -112,7 +112,7 @@ func TestGoldenStates(t *testing.T) {
 			f := eventful(time.Now())
 			f.about = About{Name: "prod", ReadOnly: "the context says so"}
 			return f
-		}, []string{"2", "D"}, time.Second},
+		}, []string{"2", "X"}, time.Second},
 	}
 	for _, s := range states {
 		t.Run(s.name, func(t *testing.T) {

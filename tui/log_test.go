@@ -46,7 +46,7 @@ func TestLog(t *testing.T) {
 		src.mu.Unlock()
 		d.wait(3 * time.Second)
 		see("third line")
-		d.press("P")
+		d.press("<")
 		d.wait(time.Second)
 		see("before its last restart", "out of memory")
 		src.mu.Lock()

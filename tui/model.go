@@ -93,8 +93,9 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	m.now = m.opts.Now()
 	m.drawn = m.drawn && m.invisible(msg)
 	cmd := m.route(msg)
+	details := m.session.readDetailsIfDue(m.now)
 	m.session.sync()
-	return m, tea.Batch(cmd, m.session.searchIfDue(m.now), m.session.exploreIfDue(m.now), m.readCompletions())
+	return m, tea.Batch(cmd, details, m.session.searchIfDue(m.now), m.session.exploreIfDue(m.now), m.readCompletions())
 }
 
 func (m *Model) route(msg tea.Msg) tea.Cmd {
@@ -132,6 +133,8 @@ func (m *Model) route(msg tea.Msg) tea.Cmd {
 		return s.onLoad(msg)
 	case loadDueMsg:
 		return s.onLoadDue(msg)
+	case detailsMsg:
+		msg.details.onRead(msg, m.now)
 	case logMsg:
 		return s.onLog(msg)
 	case logDueMsg:

@@ -23,6 +23,7 @@ type session struct {
 	changes  changes
 	traffic  *traffic
 	loads    *loads
+	details  *details
 	logs     logs
 	screens  screens
 	// search and lookup are the latest requests for traces.
@@ -37,6 +38,7 @@ func newSession(parent context.Context, src Source, o *Options, ids *requests) *
 	s.changes = changes{ctx: ctx, source: src, timeout: o.Timeout, requests: ids, feed: &s.timeline.feed}
 	s.traffic = &traffic{ctx: ctx, source: src}
 	s.loads, s.screens.hasLoad = &loads{ctx: ctx, meter: s.about.Load}, s.about.Load != nil
+	s.details = &details{ctx: ctx, source: s.about.details, timeout: o.Timeout}
 	s.logs = logs{ctx: ctx, source: src, requests: ids}
 	s.screens.current, s.screens.traces.Tenant = "overview", s.about.Tenant
 	s.exploring.source, s.screens.traces.Explores = s.about.Traces.(TraceQuerier)
@@ -65,7 +67,8 @@ func (s *session) usable() bool { return s.timeline.shown != nil || s.screens.sh
 
 // sync passes new data to the screens.
 func (s *session) sync() {
-	s.screens.show(s.loads.on(s.timeline.shown, s.timeline.frozen()), &s.timeline.feed)
+	frozen := s.timeline.frozen()
+	s.screens.show(s.details.on(s.loads.on(s.timeline.shown, frozen), frozen), &s.timeline.feed)
 }
 
 func (s *session) onSnapshot(msg snapshotMsg, now time.Time) tea.Cmd {

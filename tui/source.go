@@ -31,6 +31,11 @@ type About struct {
 	// Load measures instances and tenants. It can be nil.
 	// Not for use outside this module.
 	Load *load.Meter
+	// Marks shares the progress of INACTIVE partitions with other commands. It can be nil.
+	Marks client.BuiltMarks
+
+	// details is set by [NewSource]. It is kept here so that a source that wraps another one passes it on.
+	details detailSource
 }
 
 // Source provides rings and applies changes. Its methods are called concurrently, and

@@ -100,8 +100,8 @@ func TestTracesAnyKeys(t *testing.T) {
 // BenchmarkWaterfall presses a key and draws, in a trace of 10,000 spans and a window of 200 by 60.
 func BenchmarkWaterfall(b *testing.B) {
 	for _, c := range []struct{ name, keys string }{
-		{"move", "j j k"}, {"page", "pgdown G g"}, {"fold", "space"}, {"fold-all", "- +"}, {"next-error", "e"},
-		{"critical-path", "c"}, {"zoom", "j f"}, {"filter", "/ c a r d esc"},
+		{"move", "j j k"}, {"page", "pgdown G g"}, {"fold", "space"}, {"fold-all", "- ="}, {"next-error", "e"},
+		{"critical-path", "c"}, {"zoom", "j *"}, {"filter", "/ c a r d esc"},
 	} {
 		b.Run(c.name, func(b *testing.B) {
 			m, keys := still(b), strings.Fields(c.keys)

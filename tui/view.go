@@ -191,38 +191,36 @@ type tabPosition struct {
 	index, x, w int
 	title       string // "" if only its number is shown
 	gap         int    // between the number and the title
+	counted     bool   // whether its badge is a count
 }
 
-// tabPositions places the tabs. In narrow windows the titles follow their numbers directly. If that is not enough, or a page
-// below a tab needs the room, only the current one has a title.
+// tabPositions places the tabs. In narrow windows the titles follow their numbers directly, and then move closer
+// together. If that is not enough, or a page below a tab needs the room, only the current one has a title.
 func (m *Model) tabPositions() []tabPosition {
-	place := func(gap int, short bool) (out []tabPosition, x int) {
+	place := func(gap, between int, short bool) (out []tabPosition, x int) {
 		x = 1
 		for i, tab := range tabs[:m.session.screens.tabCount()] {
-			if gap == 0 && tab.name == "tenants" && tab.name != m.session.screens.tab() {
-				break // 80 columns have room for the titles of the others; the ring screen leads to it
-			}
-			p := tabPosition{index: i, x: x, w: 3}
+			p := tabPosition{index: i, x: x, w: 1 + between, counted: between > 1 && !short}
 			if !short || tab.name == m.session.screens.tab() {
-				p.title, p.gap, p.w = tab.title, gap, 3+gap+len(tab.title)
+				p.title, p.gap, p.w = tab.title, gap, p.w+gap+len(tab.title)
 			}
 			if tab.name == "views" || tab.name == "doctor" {
-				p.w += 2 // for the badge
+				p.w += between // for the badge
 			}
 			out, x = append(out, p), x+p.w
 		}
-		return out, x - 2
+		return out, x - between
 	}
 	room := m.width
 	if page := m.page(); page != "" {
 		room -= widget.Width(page) + 4
 	}
-	for _, gap := range []int{1, 0} {
-		if out, width := place(gap, false); width <= room {
+	for _, space := range []struct{ gap, between int }{{1, 2}, {0, 2}, {0, 1}} {
+		if out, width := place(space.gap, space.between, false); width <= room {
 			return out
 		}
 	}
-	out, _ := place(1, true)
+	out, _ := place(1, 2, true)
 	return out
 }
 
@@ -251,7 +249,7 @@ func (m *Model) tabs(c widget.Canvas) {
 		x = c.Text(p.x, 0, key, fmt.Sprint(p.index+1))
 		x = c.Text(x+p.gap, 0, st, p.title)
 		badge, badgeStyle := m.badge(tabs[p.index].name)
-		if badge != "" && p.title == "" { // a count would look like the number of a tab
+		if badge != "" && !p.counted { // a count would look like the number of a tab
 			c.Text(x, 0, badgeStyle, t.Glyph.Warn)
 		} else {
 			c.Text(x+1, 0, badgeStyle, badge)

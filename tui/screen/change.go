@@ -20,6 +20,8 @@ type Change struct {
 	// Window and Ask configure a drain, see [client.DrainRequest].
 	Window time.Duration
 	Ask    []string
+	// Everywhere forgets the instances in all rings, and as owners of partitions.
+	Everywhere bool
 }
 
 // NewChange returns a change with the default settings of its action.
@@ -33,7 +35,7 @@ func NewChange(action client.Action, ring string, ids ...string) Change {
 
 // Same reports whether two changes have the same action and subjects.
 func (c Change) Same(o Change) bool {
-	return c.Action == o.Action && c.Ring == o.Ring && slices.Equal(c.IDs, o.IDs)
+	return c.Action == o.Action && c.Ring == o.Ring && slices.Equal(c.IDs, o.IDs) && c.Everywhere == o.Everywhere
 }
 
 // Title names the change.
@@ -43,7 +45,7 @@ func (c Change) Title() string {
 		return map[client.Action]string{client.DrainInstance: "drain ", client.UndoDrain: "undo the drain of ", client.Rebalance: "rebalance"}[c.Action] + ids
 	}
 	if c.Action == client.Forget || c.Action == client.RemoveOwner || c.Action == client.RemovePartition {
-		return strings.ReplaceAll(string(c.Action), "-", " ") + " " + ids
+		return strings.ReplaceAll(string(c.Action), "-", " ") + " " + ids + ternary(c.Everywhere, " everywhere", "")
 	}
 	return string(c.Action) + " partition " + ids
 }
@@ -59,7 +61,7 @@ func (c Change) Command(ring string) string {
 	case client.Rebalance:
 		return "ringctl rebalance" + ternary(ring == "ingester", "", " "+shell.Quote(ring))
 	case client.Forget:
-		words = append(words, "forget", ring)
+		words = append(words, "forget", ternary(c.Everywhere, "--everywhere", ring))
 	case client.RemoveOwner:
 		words = append(words, "partition", "owner", "remove")
 	default:

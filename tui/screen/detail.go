@@ -3,13 +3,13 @@ package screen
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/partition"
 	"github.com/ringctl/ringctl/internal/humanize"
 	"github.com/ringctl/ringctl/tui/viewmodel"
 	"github.com/ringctl/ringctl/tui/widget"
@@ -55,12 +55,14 @@ func (d *Detail) instance() (*model.Ring, *model.Instance) {
 
 func (d *Detail) partition() (*model.PartitionRing, *model.Partition) {
 	ring := findPartitionRing(d.scene, d.key)
-	n, err := strconv.ParseInt(d.id, 10, 32)
-	if ring == nil || err != nil {
-		return ring, nil
+	if ring == nil {
+		return nil, nil
 	}
-	p, _ := ring.Partition(int32(n))
-	return ring, p
+	all := client.WithRemoved(ring)
+	if at := slices.IndexFunc(all, func(p model.Partition) bool { return partitionID(&p) == d.id }); at >= 0 {
+		return ring, &all[at]
+	}
+	return ring, nil
 }
 
 // HandleKey scrolls and proposes changes.
@@ -87,8 +89,6 @@ func (d *Detail) instanceKey(key string) (Action, bool) {
 		return nil, false
 	}
 	switch key {
-	case "D":
-		return Propose{NewChange(client.Forget, d.key, d.id)}, true
 	case "i":
 		return Simulate{Ring: d.key, IDs: []string{d.id}}, true
 	case "u":
@@ -98,17 +98,17 @@ func (d *Detail) instanceKey(key string) (Action, bool) {
 	case "y":
 		return Copy{What: d.id, Text: jsonText(in)}, true
 	}
-	a := jobOf(key, d.key, d.id)
+	a := instanceChange(key, d.key, d.id, []string{d.id})
 	return a, a != nil
 }
 
 func (d *Detail) partitionKey(key string) (Action, bool) {
-	_, p := d.partition()
+	ring, p := d.partition()
 	if p == nil {
 		return nil, false
 	}
-	if action, ok := changeKeys[key]; ok {
-		return Propose{NewChange(action, d.key, d.id)}, true
+	if a := partitionChange(key, ring, p, []string{d.id}); a != nil {
+		return a, true
 	}
 	if key == "y" {
 		return Copy{What: "partition " + d.id, Text: jsonText(p)}, true
@@ -119,11 +119,11 @@ func (d *Detail) partitionKey(key string) (Action, bool) {
 // Hints returns the keys of this screen.
 func (d *Detail) Hints() []Hint {
 	if d.isPartition {
-		return []Hint{{"A", "activate…"}, {"I", "deactivate…"}, {"L U", "lock, unlock…"}, {"D", "drain…"}, {"X", "remove…"}, {"y", "copy"}, {"esc", "back"}}
+		return slices.Concat(partitionHints, []Hint{{"y", "copy"}, {"esc", "back"}})
 	}
-	hints := []Hint{{"D", "forget…"}, {"i", "what if"}, {"y", "copy"}, {"esc", "back"}}
+	hints := slices.Concat(forgetHints, []Hint{{"i", "what if"}, {"y", "copy"}, {"esc", "back"}})
 	if ring, _ := d.instance(); ring != nil && ring.Name == "ingester" {
-		hints = slices.Insert(hints, 1, jobHints[0], jobHints[2])
+		hints = slices.Insert(hints, 2, jobHints[0], jobHints[2])
 	}
 	if _, in := d.instance(); in != nil && in.Pod != nil {
 		hints = slices.Insert(hints, 0, Hint{"l", "log"})
@@ -308,53 +308,12 @@ func (d *Detail) viewPartition(c widget.Canvas, env Env) {
 		d.missing(c, nil)
 		return
 	}
-	sym, st := verdict(c.Theme, p.Verdict)
-	c.Top(1).Inset(1).Spans(0, 0, widget.Span{Style: st.With(widget.Bold), Text: sym + " " + string(p.Verdict)},
-		widget.Span{Style: c.Theme.Strong, Text: fmt.Sprintf("  partition %d", p.ID)},
-		widget.Span{Style: c.Theme.Dim, Text: "  of " + ring.Name + "  "}, widget.Span{Style: c.Theme.Text, Text: p.Problem})
-	body := c.Below(1)
-	facts := []fact{
-		{"state", p.State + ", for " + since(env.Now, p.Since), func(t *widget.Theme) widget.Style { return state(t, p.State) }},
-		{"locked", ternary(p.Locked, "yes, for "+since(env.Now, p.LockedSince)+"; its state cannot change", "no"), ternary(p.Locked, warn, text)},
-		{"owners", fmt.Sprintf("%d of %d healthy", p.HealthyOwners, len(p.Owners)), ternary(p.HealthyOwners == 0, bad, text)},
-		{"traffic", percent(p.Traffic) + " of new keys", text},
-		{"owns", percent(p.Ownership) + " of the key space", text},
-		{"tokens", grouped(p.Tokens), text},
-		{"can become", nextStates(p), text},
-	}
-	h := min(len(facts)+2, body.H)
-	d.facts(body.Top(h), facts)
-	d.owners(body.Below(h), p, env)
-}
-
-// nextStates lists the states that the partition can change to.
-func nextStates(p *model.Partition) string {
-	from, _ := partition.ParseState(p.State)
-	var out []string
-	for _, to := range partition.Moves(from) {
-		out = append(out, strings.ToUpper(strings.TrimPrefix(to.String(), "Partition")))
-	}
-	switch {
-	case p.Locked:
-		return "nothing while it is locked"
-	case len(out) == 0:
-		return "nothing"
-	}
-	return strings.Join(out, ", ")
-}
-
-func (d *Detail) owners(c widget.Canvas, p *model.Partition, env Env) {
-	in := c.Box("Owners", count(len(p.Owners), "owner")).Inset(1)
-	if len(p.Owners) == 0 {
-		Notice(in, c.Theme.Bad, "no owners", "Data in this partition cannot be queried.")
-		return
-	}
-	for i := range p.Owners {
-		o := &p.Owners[i]
-		sym, name, st := health(c.Theme, o.Health)
-		x := in.In(0, i, 11, st, sym+" "+name)
-		x = in.In(x+1, i, 10, c.Theme.Zone(d.scene.Zone(o.Zone)), zone(o.Zone))
-		x = in.In(x+1, i, min(36, in.W/2), c.Theme.Strong, o.ID)
-		in.In(x+1, i, in.W-x-1, c.Theme.Dim, "for "+since(env.Now, o.Since)+"  "+o.Addr)
-	}
+	drawVerdict(c, p.Verdict, "partition "+d.id+" of "+ring.Name, stateName(p)+ternary(p.Since.IsZero(), "",
+		" for "+since(env.Now, p.Since)))
+	l := newLife(c.Theme, d.scene, d.feed, ring, p, env.Now)
+	in := l.box(c.Below(1))
+	lines := l.lines(in.W, math.MaxInt)
+	d.lines = len(lines)
+	d.top = min(d.top, max(len(lines)-in.H, 0))
+	drawLines(in, lines[d.top:])
 }

@@ -226,11 +226,15 @@ func (d *Dialog) command() string {
 func (d *Dialog) planLines(t *widget.Theme, w int) []line {
 	var out []line
 	for i := range d.plan.Steps {
-		if i == 4 {
+		if i == ternary(d.Change.Everywhere, 12, 4) {
 			out = append(out, line{{Style: t.Dim, Text: fmt.Sprintf("  and %d more", len(d.plan.Steps)-i)}})
 			break
 		}
 		s := &d.plan.Steps[i]
+		if s.Ring != "" {
+			out = append(out, wrapped(t.Strong, s.ID+" in "+s.Ring+"  ", t.Text, s.Before, w)...)
+			continue
+		}
 		out = append(out, wrapped(t.Strong, s.ID+"  ", t.Text, s.Before+" "+t.Glyph.Right+" "+s.After, w)...)
 	}
 	repeated := slices.ContainsFunc(d.plan.Checks, func(k client.Check) bool { return strings.Contains(k.Text, d.plan.Effect) })
@@ -241,10 +245,15 @@ func (d *Dialog) planLines(t *widget.Theme, w int) []line {
 	for _, k := range d.plan.Checks {
 		sym, st := checkLevel(t, k.Level)
 		name := k.Name
-		if k.ID != "" && len(d.plan.Steps) > 1 {
+		if k.ID != "" && len(d.Change.IDs) > 1 {
 			name += " " + k.ID
 		}
 		out = append(out, wrapped(st, sym+" "+name+"  ", t.Text, arrows(t, k.Text), w)...)
+	}
+	remains := func(k client.Check) bool { return k.Name == "other-rings" || k.Name == "partition-owner" }
+	if d.Change.Action == client.Forget && !d.Change.Everywhere && slices.ContainsFunc(d.plan.Checks, remains) {
+		out = append(out, wrapped(t.Dim, "  ", t.Text, "To forget it everywhere, press Esc and then "+
+			keyForgetEverywhere+".", w)...)
 	}
 	if len(d.plan.Views) > 0 {
 		out = append(out, line{{Style: t.Dim, Text: "checked in " + count(len(d.plan.Views), "view")}})

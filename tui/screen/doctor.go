@@ -48,9 +48,9 @@ func (d *Doctor) HandleKey(key string) (Action, bool) {
 	switch {
 	case key == "y":
 		return Copy{What: "finding " + f.Rule, Text: jsonText(f)}, true
-	case key == "c" && f.Fix == "":
+	case key == "Y" && f.Fix == "":
 		return Notify{Text: "this finding has no command"}, true
-	case key == "c":
+	case key == "Y":
 		return Copy{What: "command", Text: f.Fix}, true
 	case key == "enter" && f.Ring == "":
 		return Notify{Text: "this finding concerns the cluster, not a ring"}, true
@@ -66,7 +66,7 @@ func (d *Doctor) HandleKey(key string) (Action, bool) {
 
 // Hints returns the keys of this screen.
 func (d *Doctor) Hints() []Hint {
-	return []Hint{{"enter", "open ring"}, {"c", "copy command"}, {"r", "refresh"}, {"/", "filter"}}
+	return []Hint{{"enter", "open ring"}, {"Y", "copy command"}, {"r", "refresh"}, {"/", "filter"}}
 }
 
 // View draws the findings.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/tui/viewmodel"
@@ -48,9 +47,9 @@ type dial struct {
 	pointer int // slot, -1 for none
 	focus   int // instance, -1 for none
 
-	colors  []int    // of each instance: its zone's, or its own in rings with one zone
-	letters []string // of each instance, for themes without colors
-	coarse  bool     // whether arcs are too narrow to be distinguished
+	colors []int // of each instance: its zone's, or its own in rings with one zone
+	// shades tell neighboring arcs apart, by circle and slot.
+	shades [][viewmodel.Slots]int
 }
 
 // bands are the radii of a dial in pixels: a rim, and one band for each circle.
@@ -90,20 +89,29 @@ func (b bands) inner(circles int) float64 {
 	return b.outer - 1 - b.gap - float64(circles)*(b.thick+b.gap)
 }
 
-// prepare computes what all pixels need.
+// tints are the shades of a color, as the share of the background in it. A negative share makes it brighter.
+var tints = [...]float64{0.05, 0.55, -0.55, 0.32}
+
+// prepare computes what all pixels need. Each instance of a zone has a shade of its own. If there are more instances
+// than shades, an arc that would look like its neighbor takes the next shade.
 func (d *dial) prepare() {
 	d.colors = make([]int, len(d.ring.Instances))
-	d.letters = make([]string, len(d.ring.Instances))
+	own, inZone := make([]int, len(d.ring.Instances)), map[string]int{}
 	for i := range d.ring.Instances {
-		if colorByOwner(d.ring) {
-			d.colors[i], d.letters[i] = i, string(rune('a'+i%26))
-			continue
-		}
 		name := d.ring.Instances[i].Zone
-		d.colors[i] = d.scene.Zone(name)
-		d.letters[i] = zoneLetter(d.ring, slices.IndexFunc(d.ring.Zones, func(z model.Zone) bool { return z.Name == name }))
+		own[i], d.colors[i] = inZone[name]%len(tints), ternary(colorByOwner(d.ring), i, d.scene.Zone(name))
+		inZone[name]++
 	}
-	d.coarse = colorByOwner(d.ring) || d.ring.Tokens > viewmodel.Slots/4
+	d.shades = make([][viewmodel.Slots]int, d.m.Circles)
+	for circle := range d.shades {
+		previous, shade := int32(-1), -1
+		for slot := range viewmodel.Slots {
+			if in := d.m.Points[slot].Replicas[circle]; in >= 0 && in != previous {
+				previous, shade = in, ternary(own[in] == shade, (shade+1)%len(tints), own[in])
+			}
+			d.shades[circle][slot] = max(shade, 0)
+		}
+	}
 }
 
 // pixel returns the pixel at a distance from the center and an angle in turns.
@@ -147,7 +155,8 @@ func (d *dial) replica(slot, circle, parity int) widget.Pixel {
 	if in < 0 {
 		return widget.Pixel{Color: t.Border.FG, Letter: " ", Style: t.Faint}
 	}
-	inst, st, letter := &d.ring.Instances[in], t.Zone(d.colors[in]), d.letters[in]
+	inst, st, shade := &d.ring.Instances[in], t.Zone(d.colors[in]), d.shades[circle][slot]
+	letter := string(rune('a' + shade))
 	chosen := in == d.focus || d.marks[inst.ID]
 	switch {
 	case !inst.CountsForWrite && chosen && parity%2 == 1:
@@ -157,36 +166,18 @@ func (d *dial) replica(slot, circle, parity int) widget.Pixel {
 	case !inst.CountsForWrite:
 		return widget.Pixel{Color: widget.Mix(t.Bad.FG, t.Paper, 0.75), Letter: "x", Style: t.Bad}
 	case chosen:
-		return widget.Pixel{Color: selectedColor(t), Letter: strings.ToUpper(letter), Style: t.Strong}
-	case in%2 == 1 && !d.coarse:
-		return widget.Pixel{Color: widget.Mix(st.FG, t.Paper, 0.38), Letter: letter, Style: st}
+		return widget.Pixel{Color: selectedColor(t), Letter: "#", Style: t.Strong}
+	case t.Paper == 0: // the theme cannot mix colors
+		return widget.Pixel{Color: t.Zone(shade).FG, Letter: letter, Style: st}
+	case colorByOwner(d.ring) && len(d.ring.Instances) <= len(t.Zones):
+		return widget.Pixel{Color: st.FG, Letter: letter, Style: st}
 	}
-	return widget.Pixel{Color: widget.Mix(st.FG, t.Paper, 0.12), Letter: letter, Style: st}
+	towards := ternary(tints[shade] < 0, selectedColor(t), t.Paper)
+	return widget.Pixel{Color: widget.Mix(st.FG, towards, math.Abs(tints[shade])), Letter: letter, Style: st}
 }
 
 // colorByOwner reports whether colors represent instances, as in rings with one zone.
 func colorByOwner(ring *model.Ring) bool { return len(ring.Zones) < 2 }
-
-// zoneLetter returns the letter of a zone in themes without colors: the last letter of
-// its name if that is unique.
-func zoneLetter(ring *model.Ring, at int) string {
-	if at < 0 {
-		return "o"
-	}
-	last := func(i int) string {
-		name := ring.Zones[i].Name
-		if name == "" {
-			return "o"
-		}
-		return name[len(name)-1:]
-	}
-	for i := range ring.Zones {
-		if i != at && last(i) == last(at) {
-			return string(rune('a' + at%26))
-		}
-	}
-	return last(at)
-}
 
 // hand draws the pointer.
 func (d *dial) hand(px *widget.Pixels, b bands, cx, cy float64) {
@@ -225,6 +216,10 @@ func (d *dial) explain(c widget.Canvas) {
 	a := m.Explain(d.pointer)
 	owner := &ring.Instances[a.Owner]
 	f := flow{c: c}
+	if d.focus >= 0 && d.focus != a.Owner { // it has no arc in the drawing, and the table may be out of sight
+		f.put(widget.Span{Style: t.Dim, Text: "selected "}, widget.Span{Style: t.Strong, Text: ring.Instances[d.focus].ID})
+		f.line(0)
+	}
 	f.put(widget.Span{Style: t.Strong, Text: fmt.Sprintf("key %08x", a.Key)})
 	f.put(widget.Span{Style: t.Dim, Text: fmt.Sprintf("arc %08x-%08x", a.First, a.Last)})
 	f.put(widget.Span{Style: t.Dim, Text: percent((float64(a.Last-a.First)+1)/(1<<32)*100) + " of the ring"})
@@ -232,7 +227,7 @@ func (d *dial) explain(c widget.Canvas) {
 	f.put(widget.Span{Style: t.Dim, Text: "owner "}, widget.Span{Style: t.Text, Text: owner.ID})
 	f.put(widget.Span{Style: t.Text, Text: percent(owner.Ownership) + " of its zone"})
 	if m.Hot[a.Owner] {
-		f.put(widget.Span{Style: t.Warn, Text: "hot: more than its share"})
+		f.put(widget.Span{Style: t.Hot, Text: "hot: more than its share"})
 	}
 	f.line(9)
 	f.put(widget.Span{Style: t.Dim, Text: "replicas"})
@@ -287,21 +282,24 @@ func (d *dial) legend(f *flow, byToken bool) {
 	f.indent = 5
 	f.put(widget.Span{Style: t.Text, Text: "arc"})
 	switch {
-	case byToken && colorByOwner(d.ring):
-		f.put(widget.Span{Style: t.Dim, Text: "one color per owner"})
+	case byToken && (colorByOwner(d.ring) || !t.Pictures || t.Paper == 0):
+		f.put(widget.Span{Style: t.Dim, Text: "another " + ternary(t.Pictures, "color", "letter") + " for the next owner"})
 	case !byToken && !t.Pictures:
 		item(0, shade(t), "up")
 	default:
-		for i, z := range d.ring.Zones {
-			item(t.Zone(d.scene.Zone(z.Name)).FG, zoneLetter(d.ring, i), ternary(z.Name == "", "up", z.Name))
+		for _, z := range d.ring.Zones {
+			item(t.Zone(d.scene.Zone(z.Name)).FG, "", ternary(z.Name == "", "up", z.Name))
+		}
+		if byToken {
+			f.put(widget.Span{Style: t.Dim, Text: "a shade per owner"})
 		}
 	}
 	item(t.Bad.FG, "x", "no writes")
 	if d.focus >= 0 {
-		item(selectedColor(t), ternary(byToken, "A", "#"), "selected")
+		item(selectedColor(t), "#", "selected")
 	}
 	if !byToken && d.scene.Load.Ring(d.ring.Key) != nil {
-		item(t.Warn.FG, "^", "hot")
+		item(t.Hot.FG, "^", "hot")
 	} else if !byToken && slices.Contains(d.m.Hot, true) {
 		f.put(widget.Span{Style: t.Dim, Text: t.Glyph.Up + " above its share"})
 	}

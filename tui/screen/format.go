@@ -37,7 +37,7 @@ func health(t *widget.Theme, h model.Health) (string, string, widget.Style) {
 	case model.Future:
 		return t.Glyph.Warn, "future", t.Warn
 	case model.HealthUnknown:
-		return t.Glyph.Unknown, "unknown", t.Warn
+		return t.Glyph.Unknown, "unknown", t.Unknown
 	default:
 		return t.Glyph.Unknown, "missing", t.Bad
 	}
@@ -48,11 +48,11 @@ func state(t *widget.Theme, s string) widget.Style {
 	switch s {
 	case "ACTIVE", "alive":
 		return t.Text
-	case "JOINING", "PENDING":
+	case "JOINING", "PENDING", "INACTIVE":
 		return t.Info
-	case "LEAVING", "INACTIVE", "suspect":
+	case "LEAVING", "suspect":
 		return t.Warn
-	case "LEFT", "left":
+	case "LEFT", "left", "removed":
 		return t.Faint
 	default:
 		return t.Bad

@@ -8,23 +8,6 @@ import (
 	"github.com/ringctl/ringctl/tui/widget"
 )
 
-// jobKeys start the jobs of a ring of ingesters.
-var jobKeys = map[string]client.Action{"X": client.DrainInstance, "U": client.UndoDrain, "B": client.Rebalance}
-
-var jobHints = []Hint{{"X", "drain…"}, {"B", "rebalance…"}, {"U", "undo drain…"}}
-
-// jobOf returns the request for the job of a key; nil if it has none.
-func jobOf(key, ring, id string) Action {
-	switch action, ok := jobKeys[key]; {
-	case !ok:
-		return nil
-	case action == client.Rebalance:
-		return Propose{NewChange(action, ring)}
-	default:
-		return Propose{NewChange(action, ring, id)}
-	}
-}
-
 // IsJob reports whether an action is a drain of an instance, its undoing, or a rebalance.
 func IsJob(a client.Action) bool {
 	return slices.Contains([]client.Action{client.DrainInstance, client.UndoDrain, client.Rebalance}, a)

@@ -27,28 +27,51 @@ func (r *Ring) Select(id string) {
 	r.list.To(max(slices.Index(r.ids, id), 0))
 }
 
-// loadColumns returns the columns for the load of the ring with a key; none if it is not measured.
-func loadColumns(s *viewmodel.Scene, key string) []column {
+// loadFields returns the columns for the load of the ring with a key; none if it is not measured.
+func loadFields[T any](s *viewmodel.Scene, key string, id func(T) string) fields[T] {
 	if s == nil || s.Load.Member(key, "") == nil {
 		return nil
 	}
+	member := func(row T) *load.Member { return s.Load.Member(key, id(row)) }
 	title := load.Title(s.Load.Member(key, "").Unit)
-	return []column{
-		{title: title, width: len(title), right: true, keep: 62},
-		{title: "LOAD", width: 7, right: true, keep: 92},
-		{title: "LIMIT", width: 7, right: true, keep: 83},
-	}
+	return fields[T]{{
+		column: column{title: title, width: len(title), right: true, keep: keepLoad - 20},
+		cell:   func(t *widget.Theme, row T) (widget.Style, string) { return t.Text, load.Cell(member(row).Rate, "") },
+	}, {
+		column: column{title: "LOAD", width: 6, right: true, keep: keepLoad},
+		cell: func(t *widget.Theme, row T) (widget.Style, string) {
+			m := member(row)
+			switch {
+			case m.Rate == nil:
+				return t.Unknown, t.Glyph.Unknown
+			case s.Load.Ring(key).IsHot(m):
+				return t.Hot, t.Glyph.Up + m.RatioText()
+			}
+			return t.Text, m.RatioText()
+		},
+		compare: func(a, b T) int { return load.Descending(member(a).Rate, member(b).Rate) },
+	}, {
+		column: column{title: "LIMIT", width: 7, right: true, keep: keepLoad - 10},
+		cell: func(t *widget.Theme, row T) (widget.Style, string) {
+			span := limitSpan(t, member(row).Limit)
+			return span.Style, span.Text
+		},
+	}}
 }
 
-// loadCell draws one of the [loadColumns] for an instance or a partition.
-func loadCell(c widget.Canvas, p placed, column int, s *viewmodel.Scene, key, id string) {
-	t, m := c.Theme, s.Load.Member(key, id)
-	cell := []widget.Span{{Style: t.Text, Text: load.Cell(m.Rate, "")}, {Style: t.Text, Text: m.RatioText()},
-		limitSpan(t, m.Limit)}[column]
-	if column == 1 && s.Load.Ring(key).IsHot(m) {
-		cell = widget.Span{Style: t.Warn, Text: t.Glyph.Up + cell.Text}
+// loadText describes the load of an instance or a partition; "" if it is not measured.
+func loadText(m *load.Member) string {
+	if m == nil || m.Rate == nil {
+		return ""
 	}
-	c.Right(p.x, 0, p.w, cell.Style, cell.Text)
+	text := load.Cell(m.Rate, " "+m.Unit+"/s")
+	if m.Ratio != nil {
+		text += ", " + m.RatioText() + " the mean"
+	}
+	if m.Limit != nil {
+		text += ", " + m.Limit.Percent() + " of its nearest limit"
+	}
+	return text
 }
 
 func limitSpan(t *widget.Theme, u *load.Usage) widget.Span {
@@ -67,16 +90,12 @@ func (d *dial) load(n int) (m *load.Member, hot bool) {
 	return m, d.scene.Load.Ring(d.ring.Key).IsHot(m)
 }
 
-// loadLabel returns the ratio to the mean for the label on an arc; "" if there is none.
+// loadLabel returns the ratio to the mean for the label on the arc of a hot instance; "" for others.
 func (d *dial) loadLabel(n int) string {
-	m, hot := d.load(n)
-	if m == nil {
-		if m = d.scene.Load.Member(d.ring.Key, d.ring.Instances[n].ID); m != nil && m.Rate == nil {
-			return "?"
-		}
-		return ""
+	if m, hot := d.load(n); hot {
+		return fmt.Sprintf("%.1fx%s", *m.Ratio, d.theme.Glyph.Up)
 	}
-	return fmt.Sprintf("%.1fx%s", *m.Ratio, ternary(hot, d.theme.Glyph.Up, ""))
+	return ""
 }
 
 // loadProblems returns the causes of uneven or refused load that concern the ring with a name.

@@ -66,7 +66,7 @@ func (l *Log) HandleKey(key string) (Action, bool) {
 		return nil, true
 	}
 	switch i := l.selected(); {
-	case key == "P":
+	case key == "<":
 		return ReadLog{Pod: l.subject.Pod, Previous: !l.subject.Previous}, true
 	case key == "y" && i >= 0:
 		return Copy{What: "line", Text: l.lines[i]}, true
@@ -76,7 +76,8 @@ func (l *Log) HandleKey(key string) (Action, bool) {
 
 // Hints returns the keys of this screen.
 func (l *Log) Hints() []Hint {
-	return []Hint{{"P", ternary(l.subject.Previous, "current process", "before the restart")}, {"G", "follow"}, {"/", "filter"}, {"y", "copy line"}, {"esc", "back"}}
+	return []Hint{{"<", ternary(l.subject.Previous, "current process", "before the restart")},
+		{"G", "follow"}, {"/", "filter"}, {"y", "copy line"}, {"esc", "back"}}
 }
 
 // View draws the selected line in full below the others.

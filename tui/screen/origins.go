@@ -86,8 +86,8 @@ func (o *Origins) HandleKey(key string) (Action, bool) {
 	switch f := o.finding(); {
 	case f != nil && key == "x":
 		return inside(f), true
-	case f != nil && (key == "a" || key == "b"):
-		if id, err := trace.ParseID(ternary(key == "a", f.After, f.Before).TraceID); err == nil {
+	case f != nil && (key == ">" || key == "<"):
+		if id, err := trace.ParseID(ternary(key == ">", f.After, f.Before).TraceID); err == nil {
 			return OpenTrace{ID: id}, true
 		}
 		return Notify{Text: "the sample has no such trace"}, true
@@ -97,7 +97,7 @@ func (o *Origins) HandleKey(key string) (Action, bool) {
 		return nil, true
 	case f != nil && key == "y":
 		return Copy{What: "origins", Text: o.result.Text()}, true
-	case o.result != nil && len(o.near.Nodes) > 0 && (key == "enter" || key == "c"):
+	case o.result != nil && len(o.near.Nodes) > 0 && (key == "enter" || key == "."):
 		selected := o.near.Tree(true)[o.list.Cursor]
 		if key == "enter" {
 			return ShowOperations{ternary(selected.Outside && selected.From != "", selected.From, selected.Name)}, true
@@ -111,13 +111,13 @@ func (o *Origins) HandleKey(key string) (Action, bool) {
 // Hints returns the keys of this screen.
 func (o *Origins) Hints() (hints []Hint) {
 	if o.finding() != nil {
-		hints = []Hint{{"x", "what differs"}, {"a", "trace after"}, {"b", "before"}}
+		hints = []Hint{{"x", "what differs"}, {">", "trace after"}, {"<", "before"}}
 	}
 	if o.result != nil && len(o.result.Items) > 1 {
 		hints = append(hints, Hint{"n", "next origin"})
 	}
 	if o.result != nil && o.near.Omitted > 0 {
-		hints = append(hints, Hint{"c", "center"})
+		hints = append(hints, Hint{".", "center"})
 	}
 	return append(hints, Hint{"enter", "operations"}, Hint{"esc", "back"}, Hint{"d", "range"}, Hint{"y", "copy"})
 }

@@ -351,13 +351,7 @@ func (r *ringRow) zoneCount() string {
 func (r *ringRow) spread() model.Spread {
 	switch {
 	case r.ring != nil:
-		worst := r.ring.Spread
-		for i := range r.ring.Zones {
-			if z := &r.ring.Zones[i]; z.Spread.MaxOverMean > worst.MaxOverMean {
-				worst = z.Spread
-			}
-		}
-		return worst
+		return r.ring.Spread
 	case r.partitions != nil:
 		return r.partitions.Spread
 	}
@@ -376,7 +370,7 @@ func spreadStyle(t *widget.Theme, s model.Spread) widget.Style {
 	case s.MaxOverMean == 0:
 		return t.Faint
 	case s.MaxOverMean > viewmodel.HotAbove:
-		return t.Warn
+		return t.Hot
 	}
 	return t.Text
 }

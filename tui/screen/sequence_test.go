@@ -121,7 +121,7 @@ func (c *sequence) draw(p pane, w, h int) []string {
 
 // press presses a random key and carries out what the screen asks for.
 func (c *sequence) press(p pane) {
-	keys := strings.Fields("j k g G ctrl+d ctrl+u s S n N h l H L m o space a u i enter y D I A X")
+	keys := strings.Fields("j k g G ctrl+d ctrl+u s S n N left right { } e m o space a u i enter y D I A X F")
 	action, _ := p.HandleKey(keys[c.IntN(len(keys))])
 	switch a := action.(type) {
 	case Open:

@@ -70,14 +70,14 @@ func (s *Services) row() *explore.Service {
 
 // HandleKey takes the next step from the selected row.
 func (s *Services) HandleKey(key string) (Action, bool) {
-	if s.Origins != nil && key == "o" {
+	if s.Origins != nil && key == "m" {
 		return ShowOrigins{}, true
 	}
 	if s.Origins != nil && key == "r" {
 		s.Origins.queried = ""
 	}
 	row := s.row()
-	if row == nil || !slices.Contains([]string{"enter", "x", "l"}, key) {
+	if row == nil || !slices.Contains([]string{"enter", "x", "v"}, key) {
 		return s.handleKey(key)
 	}
 	scope := explore.Scope{Service: s.service, Operation: row.Name}
@@ -87,7 +87,7 @@ func (s *Services) HandleKey(key string) (Action, bool) {
 	switch {
 	case row.Name == "":
 		return Notify{Text: "spans without a name cannot be selected here; press / to type a query"}, true
-	case key == "l":
+	case key == "v":
 		return ListTraces{scope.Filter()}, true
 	case key == "enter" && s.service == "":
 		return ShowOperations{row.Name}, true
@@ -100,9 +100,9 @@ func (s *Services) HandleKey(key string) (Action, bool) {
 
 // Hints returns the keys of this screen.
 func (s *Services) Hints() []Hint {
-	next := ternary(s.service == "", []Hint{{"o", "origin, map"}, {"enter", "operations"}}, []Hint{{"esc", "services"}})
+	next := ternary(s.service == "", []Hint{{"m", "map, origin"}, {"enter", "operations"}}, []Hint{{"esc", "services"}})
 	return slices.Concat([]Hint{{"x", "what differs"}}, next,
-		[]Hint{{"l", "its traces"}, {"8", "all traces"}, {"/", "query"}, {"d", "range"}, {"r", "query again"}})
+		[]Hint{{"v", "view its traces"}, {"8", "all traces"}, {"/", "query"}, {"d", "range"}, {"r", "query again"}})
 }
 
 var serviceColumns = []column{

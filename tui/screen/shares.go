@@ -52,7 +52,7 @@ func shortNames(ring *model.Ring) func(id string) string {
 	return func(id string) string { return strings.TrimPrefix(id, prefix) }
 }
 
-// shareLabel returns the name of an instance, and its load or else its ownership, with the marks of the table.
+// shareLabel returns the name of an instance, and its ownership or, if it is hot, its load, with the marks of the table.
 func (d *dial) shareLabel(i int, short func(string) string) (name, owns string) {
 	in, g := &d.ring.Instances[i], &d.theme.Glyph
 	name, owns = short(in.ID), fmt.Sprintf("%.0f%%", in.Ownership)
@@ -76,7 +76,7 @@ func (d *dial) fill(i, n int) (widget.Pixel, widget.Style) {
 	case chosen:
 		px = widget.Pixel{Color: selectedColor(t), Letter: "#", Style: t.Strong}
 	case hot:
-		px = widget.Pixel{Color: widget.Mix(t.Warn.FG, t.Paper, ternary(n%2 == 0, 0, 0.2)), Letter: "^", Style: t.Warn}
+		px = widget.Pixel{Color: widget.Mix(t.Hot.FG, t.Paper, ternary(n%2 == 0, 0, 0.2)), Letter: "^", Style: t.Hot}
 	}
 	if !t.Pictures {
 		return px, t.Strong.With(widget.Reverse)

@@ -71,7 +71,7 @@ func (t *Tenants) HandleKey(key string) (Action, bool) {
 	case t.list.HandleKey(key):
 	case t.handleKey(key, len(load.Orders)):
 		t.collect()
-	case key == "a":
+	case key == "0":
 		t.SetInstance("", "")
 	case key == "u" && t.instance != "":
 		return Select{Ring: t.ring, ID: t.instance}, true
@@ -91,7 +91,7 @@ func (t *Tenants) HandleKey(key string) (Action, bool) {
 // Hints returns the keys of this screen.
 func (t *Tenants) Hints() []Hint {
 	if t.instance != "" {
-		return []Hint{{"u", "back to the instance"}, {"a", "all tenants"}, {"s", "sort"}, {"/", "filter"}}
+		return []Hint{{"u", "back to the instance"}, {"0", "all tenants"}, {"s", "sort"}, {"/", "filter"}}
 	}
 	return []Hint{{"u", "its busiest instance"}, {"s", "sort"}, {"/", "filter"}, {"y", "copy"}}
 }

@@ -147,7 +147,7 @@ func (w *Waterfall) HandleKey(key string) (Action, bool) {
 	case key == "c":
 		w.onlyPath = !w.onlyPath
 		w.collect(w.selected())
-	case key == "a":
+	case key == "w":
 		w.hidden = !w.hidden
 	case w.selected() >= 0:
 		return w.spanKey(key, w.selected())
@@ -164,15 +164,15 @@ func (w *Waterfall) spanKey(key string, i int) (Action, bool) {
 	switch key {
 	case "space", " ":
 		w.folded[i] = parent && !w.folded[i]
-	case "l", "right":
+	case "right":
 		w.folded[i] = false
-	case "h", "left":
+	case "left":
 		if parent && !w.folded[i] {
 			w.folded[i] = true
 		} else if s.Parent >= 0 {
 			i = s.Parent
 		}
-	case "-", "+", "=":
+	case "-", "=":
 		for j := range spans {
 			w.folded[j] = key == "-" && spans[j].Depth > 0 && spans[j].End > j+1
 		}
@@ -183,7 +183,7 @@ func (w *Waterfall) spanKey(key string, i int) (Action, bool) {
 		for above := spans[i].Parent; above >= 0; above = spans[above].Parent {
 			w.folded[above] = false
 		}
-	case "f":
+	case "*":
 		own := tracetree.Segment{From: s.Offset, To: s.Offset + s.Duration}
 		w.window = ternary(own == w.window || s.Duration == 0, w.trace.Whole(), own)
 	case "enter":
@@ -215,6 +215,7 @@ func (w *Waterfall) Hints() []Hint {
 		return []Hint{{"j k", "scroll"}, {"y", "copy span"}, {"esc", "back"}}
 	}
 	return []Hint{{"space", "fold"}, {"e", "next error"}, {"c", ternary(w.onlyPath, "all spans", "critical path")}, {"o", "owners"},
-		{"enter", "span"}, {"f", "zoom"}, {"- +", "fold, unfold all"}, {"h l", "fold or parent, unfold"}, {"a", "attributes on, off"},
+		{"enter", "span"}, {"*", "zoom"}, {"- =", "fold, unfold all"}, {"left right", "fold or parent, unfold"},
+		{"w", "attributes on, off"},
 		{"/", "filter spans"}, {"y Y", "copy span, trace ID"}, {"r", "read again"}}
 }

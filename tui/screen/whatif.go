@@ -83,7 +83,7 @@ func (w *WhatIf) HandleKey(key string) (Action, bool) {
 		w.list.Move(1)
 	case "a":
 		w.toggleZone(ring, in.Zone)
-	case "u", "backspace":
+	case "backspace":
 		w.stopped = nil
 	case "enter":
 		return Open{Screen: "instance", Ring: w.key, ID: in.ID}, true
@@ -138,7 +138,8 @@ func (w *WhatIf) stoppedIDs(ring *model.Ring) []string {
 
 // Hints returns the keys of this screen.
 func (w *WhatIf) Hints() []Hint {
-	return []Hint{{"space", "stop/start"}, {"a", "whole zone"}, {"u", "reset"}, {"n", "next ring"}, {"y", "copy command"}}
+	return []Hint{{"space", "stop/start"}, {"a", "whole zone"}, {"backspace", "reset"},
+		{"n", "next ring"}, {"y", "copy command"}}
 }
 
 // View draws the instances, the ring without the stopped ones, and the result.

@@ -31,11 +31,14 @@ type Map struct {
 	Points [Slots]Point
 	// Hot marks the instances that own far more than their share.
 	Hot []bool
-	// Margins has the lowest margin of the keys that each instance stores. In large rings it is that of a sample of them.
+	// Margins has the lowest margin of the keys that each instance stores. In large rings without
+	// Overlaps, it is computed from a sample of the keys.
 	Margins []int8
 	// Lost counts the slots without a write quorum, Edge those that tolerate no
 	// further failure.
 	Lost, Edge int
+	// Overlaps tells which instances share keys; nil if the ring places no copies.
+	Overlaps *model.Overlaps
 
 	// topology and health identify what the map was made from.
 	topology, health string
@@ -71,7 +74,8 @@ func buildMap(r *model.Ring, prev *Map) *Map {
 	if r.Tokens == 0 {
 		return nil
 	}
-	m := &Map{topology: fmt.Sprint(r.Hash, " ", r.ReplicationFactor, " ", r.ZoneAware, readOnly(r)), health: healthOf(r)}
+	m := &Map{topology: fmt.Sprint(r.Hash, " ", r.ReplicationFactor, " ", r.ZoneAware, r.Unused, readOnly(r)),
+		health: healthOf(r)}
 	same := prev != nil && r.Hash != "" && prev.topology == m.topology
 	if same && prev.health == m.health {
 		return prev
@@ -108,13 +112,15 @@ func readOnly(r *model.Ring) (numbers []int) {
 	return numbers
 }
 
-// healthOf returns one letter per instance: + if it counts for writes.
+// healthOf returns one letter per instance: + if it counts for writes, r if it counts only for reads.
 func healthOf(r *model.Ring) string {
 	b := make([]byte, len(r.Instances))
 	for i := range r.Instances {
 		b[i] = '-'
 		if r.Instances[i].CountsForWrite {
 			b[i] = '+'
+		} else if r.Instances[i].CountsForRead {
+			b[i] = 'r'
 		}
 	}
 	return string(b)
@@ -152,6 +158,14 @@ func (m *Map) fill() {
 		case p.Margin == 0:
 			m.Edge++
 		}
+	}
+}
+
+// setOverlaps also replaces the margins, so that the drawing agrees with the text about an instance in rings of any size.
+func (m *Map) setOverlaps(o *model.Overlaps) {
+	m.Overlaps = o
+	for i := 0; o != nil && i < len(m.Margins); i++ {
+		m.Margins[i] = int8(min(o.Margin(i), math.MaxInt8))
 	}
 }
 
@@ -213,6 +227,16 @@ func (m *Map) Next(slot, step int) int {
 	for i := 1; i < Slots; i++ {
 		at := ((slot+i*step)%Slots + Slots) % Slots
 		if m.ownerAt(at) != from {
+			return at
+		}
+	}
+	return slot
+}
+
+// NextOf returns the first slot of an instance from a slot on; that slot if the instance has none.
+func (m *Map) NextOf(slot, instance int) int {
+	for i := range Slots {
+		if at := (slot + i) % Slots; m.ownerAt(at) == instance {
 			return at
 		}
 	}

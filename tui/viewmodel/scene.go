@@ -30,6 +30,8 @@ type Scene struct {
 	// Not for use outside this module.
 	Load     *load.Report
 	LoadNote string
+	// Details are those of the current screen.
+	Details Details
 
 	zones map[string]int // color index by zone
 }
@@ -66,7 +68,11 @@ func Build(snap *model.Snapshot, prev *Scene) *Scene {
 		s.Poll, s.zones = prev.Poll, prev.zones
 	}
 	for i := range snap.Rings {
-		s.Maps[i] = buildMap(&snap.Rings[i], prev.mapOf(snap.Rings[i].Key))
+		previous := prev.mapOf(snap.Rings[i].Key)
+		s.Maps[i] = buildMap(&snap.Rings[i], previous)
+		if m := s.Maps[i]; m != nil && m != previous {
+			m.setOverlaps(snap.Overlaps(&snap.Rings[i]))
+		}
 	}
 	s.addZones()
 	s.setHeadline()

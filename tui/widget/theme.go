@@ -58,6 +58,7 @@ type Theme struct {
 	Accent                   Style // keys and the current tab
 	Good, Warn, Bad, Unknown Style // verdicts
 	Info                     Style // work in progress: joining, pending
+	Hot                      Style // more than its share of the keys or of the load, which alone is no risk
 	Border, Title            Style
 	Header                   Style // the bar at the top
 	Select                   Style // background of the row under the cursor
@@ -70,11 +71,11 @@ func Dark() *Theme {
 	return &Theme{
 		Name: "dark", Glyph: unicodeGlyphs, Pictures: true, Paper: RGB(0x1b1f26),
 		Text: fg(0xd3d7de), Strong: Style{FG: RGB(0xf2f4f8), Attr: Bold}, Dim: fg(0x8b94a3), Faint: fg(0x596273),
-		Accent: fg(0x7db4f5), Good: fg(0x86c98a), Warn: fg(0xeaa04f), Bad: Style{FG: RGB(0xf0717a), Attr: Bold}, Unknown: fg(0xb79cf0),
+		Accent: fg(0x7db4f5), Good: fg(0x86c98a), Warn: fg(0xeaa04f), Bad: Style{FG: RGB(0xf2625f), Attr: Bold}, Unknown: fg(0xb79cf0),
 		Info: fg(0x6cc7d6), Border: fg(0x434b59), Title: Style{FG: RGB(0xc3d3ea), Attr: Bold},
-		Header: Style{FG: RGB(0xd3d7de), BG: RGB(0x20262f)}, Select: Style{BG: RGB(0x2b3543)},
-		Marked: Style{FG: RGB(0xf4dc7c), Attr: Bold},
-		Zones:  []Style{fg(0x6ea8fe), fg(0xb58ae0), fg(0x5fc2c0), fg(0x9fb07a), fg(0x8793f2), fg(0x8ecdf0), fg(0xc2b69c), fg(0xd98fb8)},
+		Header: Style{FG: RGB(0xd3d7de), BG: RGB(0x20262f)}, Select: Style{BG: RGB(0x33373f)},
+		Marked: Style{FG: RGB(0xf4dc7c), Attr: Bold}, Hot: fg(0xff7ad9),
+		Zones: []Style{fg(0x6ea8fe), fg(0xb58ae0), fg(0x5fc2c0), fg(0x9fb07a), fg(0x8793f2), fg(0x8ecdf0), fg(0xc2b69c), fg(0x9aa7b8)},
 	}
 }
 
@@ -86,8 +87,8 @@ func Light() *Theme {
 		Accent: fg(0x1d5fb8), Good: fg(0x2f7d3a), Warn: fg(0x9a6400), Bad: Style{FG: RGB(0xb9252f), Attr: Bold}, Unknown: fg(0x6a45b8),
 		Info: fg(0x12707f), Border: fg(0xbcc3cd), Title: Style{FG: RGB(0x27456f), Attr: Bold},
 		Header: Style{FG: RGB(0x2a303a), BG: RGB(0xe6eaf0)}, Select: Style{BG: RGB(0xd9e4f3)},
-		Marked: Style{FG: RGB(0x8a4b00), Attr: Bold},
-		Zones:  []Style{fg(0x2563b8), fg(0x8242b0), fg(0x127d7b), fg(0x5f7034), fg(0x4b4fc2), fg(0x2b86b5), fg(0x7d6f52), fg(0xa8407e)},
+		Marked: Style{FG: RGB(0x8a4b00), Attr: Bold}, Hot: fg(0xc2188f),
+		Zones: []Style{fg(0x2563b8), fg(0x8242b0), fg(0x127d7b), fg(0x5f7034), fg(0x4b4fc2), fg(0x2b86b5), fg(0x7d6f52), fg(0x56657a)},
 	}
 }
 
@@ -99,8 +100,8 @@ func Sixteen() *Theme {
 		Strong: Style{Attr: Bold}, Dim: c(8), Faint: c(8),
 		Accent: c(6), Good: c(2), Warn: c(3), Bad: c(1).With(Bold), Unknown: c(5), Info: c(6),
 		Border: c(8), Title: Style{Attr: Bold}, Header: Style{Attr: Reverse}, Select: Style{Attr: Reverse},
-		Marked: c(3).With(Bold),
-		Zones:  []Style{c(4), c(5), c(6), c(12), c(13), c(14)},
+		Marked: c(11).With(Bold), Hot: c(13),
+		Zones: []Style{c(4), c(5), c(6), c(12), c(14)},
 	}
 }
 
@@ -112,7 +113,7 @@ func Mono() *Theme {
 		Text: plain, Strong: plain.With(Bold), Dim: plain, Faint: faint,
 		Accent: plain.With(Bold), Good: plain, Warn: plain.With(Bold), Bad: plain.With(Bold | Underline), Unknown: plain.With(Bold),
 		Info: plain, Border: faint, Title: plain.With(Bold), Header: plain.With(Reverse), Select: plain.With(Reverse),
-		Marked: plain.With(Bold), Zones: []Style{plain},
+		Marked: plain.With(Bold), Hot: plain.With(Bold), Zones: []Style{plain},
 	}
 }
 
