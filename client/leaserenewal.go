@@ -49,7 +49,8 @@ func (c *Client) RenewStop(ctx context.Context, stop model.StopRequest, req Leas
 		return nil, err
 	}
 	result := &model.StopResult{OK: true, Asked: ids, Batch: ids} // if all have left the rings, they are stopped
-	if stop.IDs = registered(views, ids); len(stop.IDs) > 0 {
+	stop.IDs = registered(views, ids)
+	if len(stop.IDs) > 0 {
 		stop.Zones, stop.Exclusive, stop.Leases, stop.OwnLease = nil, true, h.All, h.Lease.ID
 		d, err := c.decideStop(ctx, stop)
 		if err != nil {

@@ -147,7 +147,8 @@ func (m *Model) demoGuide(c widget.Canvas) {
 		hints = demoKeys
 		if r, ok := s.scene.Snap.Ring(s.ring.Key()); ok {
 			if in, ok := r.Instance(names[0]); ok && in.Health != model.Healthy {
-				hints = []screen.Hint{{Key: "R", Does: "restarts it"}, {Key: "P", Does: "continues it if paused"}, {Key: "X", Does: "forgets it"}}
+				hints = []screen.Hint{{Key: "R", Does: "restarts it"}, {Key: "P", Does: "continues it if paused"},
+					{Key: "X", Does: "forgets it"}}
 			}
 		}
 	}

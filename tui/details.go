@@ -120,7 +120,8 @@ func (c *liveSource) partitionDetails(ctx context.Context, s *model.Snapshot) (v
 	return d, max(detailsInterval, time.Duration(min(bytes, maxOutlookBytes))*time.Second/outlookBytesPerSecond)
 }
 
-func (c *liveSource) ringDetails(ctx context.Context, s *model.Snapshot, key string) (viewmodel.Details, time.Duration) {
+func (c *liveSource) ringDetails(ctx context.Context, s *model.Snapshot,
+	key string) (viewmodel.Details, time.Duration) {
 	var urls []string
 	if r, ok := s.Ring(key); ok && !r.Unused && (r.Name == "ingester" || r.Name == "live-store") {
 		for i := range r.Instances {

@@ -208,7 +208,8 @@ func TestHostileNames(t *testing.T) {
 		d := drive(&fake{shots: []*model.Snapshot{snap}, all: []*model.Snapshot{snap}, hold: true, about: About{Name: names[1] + names[2]}}, Options{})
 		defer d.end()
 		d.wait(time.Second)
-		for _, keys := range [][]string{{"1"}, {"2"}, {"enter"}, {"esc", "m"}, {"o"}, {"o", "X"}, {"esc", "3"}, {"enter"}, {"4"}, {"5"}, {"6"}, {"7", "space"}, {":", "m"}} {
+		for _, keys := range [][]string{{"1"}, {"2"}, {"enter"}, {"esc", "m"}, {"o"}, {"o", "X"},
+			{"esc", "3"}, {"enter"}, {"4"}, {"5"}, {"6"}, {"7", "space"}, {":", "m"}} {
 			d.press(keys...)
 			for _, size := range sizes {
 				d.Update(tea.WindowSizeMsg{Width: size.w, Height: size.h})

@@ -118,7 +118,8 @@ func (s sample) stores() (*ring.Desc, *partition.Desc) {
 			StateChangeLocked: s.locked[id], StateChangeLockedTimestamp: s.now.Add(-time.Hour).Unix() * b2i(s.locked[id])}
 		for z := range 2 {
 			name := fmt.Sprintf("live-store-%s-%d", zoneName(z, s.zones), i)
-			in := ring.Instance{ID: name, Addr: fmt.Sprintf("10.%d.%d.%d:9095", 20*(i/250)+2, z, i%250), Zone: zoneName(z, s.zones),
+			in := ring.Instance{ID: name, Addr: fmt.Sprintf("10.%d.%d.%d:9095", 20*(i/250)+2, z, i%250),
+				Zone:      zoneName(z, s.zones),
 				Timestamp: s.now.Unix() - 1, RegisteredTimestamp: s.now.Add(-9 * time.Hour).Unix()}
 			if !s.healthy && (i == 3 && z == 1 || i == 6) {
 				in.Timestamp = s.now.Add(-7 * time.Minute).Unix()

@@ -46,7 +46,8 @@ func (s *studio) forget(ctx context.Context) error {
 	freeze := func(ctx context.Context) error { return s.signal(ctx, "querier", syscall.SIGSTOP) }
 	thaw := func(ctx context.Context) error { return s.signal(ctx, "querier", syscall.SIGCONT) }
 	return s.record(ctx, []step{
-		{keys: []string{"2", "X"}, await: []string{"Type yes to continue"}, name: "forget", title: "Forget an instance: checks and confirmation", story: true},
+		{keys: []string{"2", "X"}, await: []string{"Type yes to continue"}, name: "forget",
+			title: "Forget an instance: checks and confirmation", story: true},
 		{do: freeze, typed: "yes", keys: []string{"Enter"}, await: []string{"of 18"}, name: "progress", title: "Forget: one member has not confirmed yet"},
 		{do: thaw, await: []string{"done", "agree"}, name: "forgotten", title: "Forget: all members agree", story: true},
 		{keys: []string{"Escape"}, await: []string{"8 instances, timeout"}},
@@ -89,7 +90,8 @@ func (s *studio) partitions(ctx context.Context) error {
 		{keys: []string{"Escape"}, await: []string{"1 INACTIVE", "100%", "✓ deactivate"}, name: "partitions",
 			title: "Partitions: states, owners and next steps"},
 		{keys: []string{"D"}, await: []string{"Type drain 1 to continue"}},
-		{typed: "drain 1", keys: []string{"Enter"}, await: []string{"✓ deactivate", "may need its owners for another"}, name: "drain", title: "Drain: progress of a scale-down"},
+		{typed: "drain 1", keys: []string{"Enter"}, await: []string{"✓ deactivate", "may need its owners for another"},
+			name: "drain", title: "Drain: progress of a scale-down"},
 		{keys: []string{"C"}, await: []string{"stopped"}},
 		{keys: []string{"Escape"}, await: []string{"1 INACTIVE"}},
 		{keys: []string{"6"}, await: []string{"→ INACTIVE"}, name: "events", title: "Events"},

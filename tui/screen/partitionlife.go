@@ -41,6 +41,10 @@ type section struct {
 // labelWidth is the width of the names of sections.
 const labelWidth = 9
 
+func label(t *widget.Theme, name string) line {
+	return line{{Style: t.Dim, Text: fmt.Sprintf("%-*s", labelWidth, name)}}
+}
+
 // The sections stand in two columns from twoColumnsFrom on, and from twoColumnsIfShort on if one column is too long.
 const (
 	twoColumnsFrom    = 150
@@ -97,11 +101,11 @@ func (l *life) stack(w, h int, sections ...section) (out []line) {
 	}
 	for i, part := range parts {
 		for y, text := range part[:shown[i]] {
-			label := line{{Style: l.theme.Dim, Text: fmt.Sprintf("%-*s", labelWidth, ternary(y == 0, sections[i].name, ""))}}
+			name := label(l.theme, ternary(y == 0, sections[i].name, ""))
 			if y == shown[i]-1 && shown[i] < len(part) {
 				text = append(slices.Clone(text), widget.Span{Style: l.theme.Dim, Text: " " + l.theme.Glyph.More})
 			}
-			out = append(out, clip(l.theme, append(label, text...), w))
+			out = append(out, clip(l.theme, append(name, text...), w))
 		}
 		if spaced && len(part) > 0 {
 			out = append(out, nil)
@@ -199,7 +203,8 @@ func (l *life) steps(w int) []line {
 }
 
 // withLocalTimes rewrites the steps that name a time, so that they agree with the clock of the screen.
-func withLocalTimes(steps []client.DrainStep, deactivated time.Time, o *client.Outlook, now time.Time) []client.DrainStep {
+func withLocalTimes(steps []client.DrainStep, deactivated time.Time, o *client.Outlook,
+	now time.Time) []client.DrainStep {
 	steps = slices.Clone(steps)
 	for i, step := range steps {
 		switch {

@@ -50,7 +50,8 @@ func copiesBar(t *widget.Theme, ring *model.Ring, w int) (bar line) {
 	for n, share := range ring.Copies {
 		later := len(ring.Copies) - 1 - n
 		cells := ternary(later == 0, left, min(max(int(math.Round(share.Percent/100*float64(w))), 1), left-later))
-		glyph := ternary(share.Healthy >= ring.ReplicationFactor || t.Pictures, t.Glyph.Bar[len(t.Glyph.Bar)-1], t.Glyph.Track)
+		solid := share.Healthy >= ring.ReplicationFactor || t.Pictures
+		glyph := ternary(solid, t.Glyph.Bar[len(t.Glyph.Bar)-1], t.Glyph.Track)
 		bar = append(bar, widget.Span{Style: copiesStyle(t, ring, share.Healthy), Text: strings.Repeat(glyph, max(cells, 0))})
 		left -= cells
 	}
@@ -164,14 +165,15 @@ func (r *Ring) selectionLines(t *widget.Theme, s *selection, replicates bool, en
 	add("copies", t.Text, model.CopiesText(s.Copies))
 	add("load", t.Text, loadText(r.scene.Load.Member(r.key, in.ID)))
 	if len(s.Copies) > 0 {
-		out = append(out, append(line{{Style: t.Dim, Text: fmt.Sprintf("%-*s", labelWidth, "ranges")}}, r.ranges(t, w-labelWidth)...))
+		out = append(out, append(label(t, "ranges"), r.ranges(t, w-labelWidth)...))
 	}
 	add("peers", t.Text, humanize.List(s.Peers, 12))
-	add("address", t.Text, in.Addr+ternary(in.Registered.IsZero(), "", ", registered "+since(env.Now, in.Registered)+" ago"))
+	registered := ternary(in.Registered.IsZero(), "", ", registered "+since(env.Now, in.Registered)+" ago")
+	add("address", t.Text, in.Addr+registered)
 	for n, l := range changeLines(t, r.feed, func(en *viewmodel.Entry) bool {
 		return en.Key == r.key && slices.Contains(en.IDs, in.ID)
 	}) {
-		out = append(out, append(line{{Style: t.Dim, Text: fmt.Sprintf("%-*s", labelWidth, ternary(n == 0, "changes", ""))}}, l...))
+		out = append(out, append(label(t, ternary(n == 0, "changes", "")), l...))
 	}
 	return out
 }

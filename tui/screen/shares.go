@@ -52,7 +52,7 @@ func shortNames(ring *model.Ring) func(id string) string {
 	return func(id string) string { return strings.TrimPrefix(id, prefix) }
 }
 
-// shareLabel returns the name of an instance, and its ownership or, if it is hot, its load, with the marks of the table.
+// shareLabel returns the name of an instance, and its ownership or, if it is hot, its load.
 func (d *dial) shareLabel(i int, short func(string) string) (name, owns string) {
 	in, g := &d.ring.Instances[i], &d.theme.Glyph
 	name, owns = short(in.ID), fmt.Sprintf("%.0f%%", in.Ownership)

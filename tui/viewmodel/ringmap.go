@@ -161,7 +161,7 @@ func (m *Map) fill() {
 	}
 }
 
-// setOverlaps also replaces the margins, so that the drawing agrees with the text about an instance in rings of any size.
+// setOverlaps also replaces the margins, so that the drawing agrees with the text in rings of any size.
 func (m *Map) setOverlaps(o *model.Overlaps) {
 	m.Overlaps = o
 	for i := 0; o != nil && i < len(m.Margins); i++ {

@@ -71,11 +71,13 @@ func Dark() *Theme {
 	return &Theme{
 		Name: "dark", Glyph: unicodeGlyphs, Pictures: true, Paper: RGB(0x1b1f26),
 		Text: fg(0xd3d7de), Strong: Style{FG: RGB(0xf2f4f8), Attr: Bold}, Dim: fg(0x8b94a3), Faint: fg(0x596273),
-		Accent: fg(0x7db4f5), Good: fg(0x86c98a), Warn: fg(0xeaa04f), Bad: Style{FG: RGB(0xf2625f), Attr: Bold}, Unknown: fg(0xb79cf0),
-		Info: fg(0x6cc7d6), Border: fg(0x434b59), Title: Style{FG: RGB(0xc3d3ea), Attr: Bold},
+		Accent: fg(0x7db4f5), Good: fg(0x86c98a), Warn: fg(0xeaa04f), Bad: Style{FG: RGB(0xf2625f), Attr: Bold},
+		Unknown: fg(0xb79cf0),
+		Info:    fg(0x6cc7d6), Border: fg(0x434b59), Title: Style{FG: RGB(0xc3d3ea), Attr: Bold},
 		Header: Style{FG: RGB(0xd3d7de), BG: RGB(0x20262f)}, Select: Style{BG: RGB(0x33373f)},
 		Marked: Style{FG: RGB(0xf4dc7c), Attr: Bold}, Hot: fg(0xff7ad9),
-		Zones: []Style{fg(0x6ea8fe), fg(0xb58ae0), fg(0x5fc2c0), fg(0x9fb07a), fg(0x8793f2), fg(0x8ecdf0), fg(0xc2b69c), fg(0x9aa7b8)},
+		Zones: []Style{fg(0x6ea8fe), fg(0xb58ae0), fg(0x5fc2c0), fg(0x9fb07a), fg(0x8793f2), fg(0x8ecdf0),
+			fg(0xc2b69c), fg(0x9aa7b8)},
 	}
 }
 
@@ -88,7 +90,8 @@ func Light() *Theme {
 		Info: fg(0x12707f), Border: fg(0xbcc3cd), Title: Style{FG: RGB(0x27456f), Attr: Bold},
 		Header: Style{FG: RGB(0x2a303a), BG: RGB(0xe6eaf0)}, Select: Style{BG: RGB(0xd9e4f3)},
 		Marked: Style{FG: RGB(0x8a4b00), Attr: Bold}, Hot: fg(0xc2188f),
-		Zones: []Style{fg(0x2563b8), fg(0x8242b0), fg(0x127d7b), fg(0x5f7034), fg(0x4b4fc2), fg(0x2b86b5), fg(0x7d6f52), fg(0x56657a)},
+		Zones: []Style{fg(0x2563b8), fg(0x8242b0), fg(0x127d7b), fg(0x5f7034), fg(0x4b4fc2), fg(0x2b86b5),
+			fg(0x7d6f52), fg(0x56657a)},
 	}
 }
 

@@ -41,7 +41,8 @@ func Partitions(s *model.Snapshot, rings []*model.PartitionRing) *render.Documen
 		}
 		t.Columns = append(t.Columns, render.Column{Title: title})
 	}
-	t.Columns = append(t.Columns, render.Column{Title: "SINCE", Wide: true}, render.Column{Title: "TOKENS", Wide: true, Right: true},
+	t.Columns = append(t.Columns, render.Column{Title: "SINCE", Wide: true},
+		render.Column{Title: "TOKENS", Wide: true, Right: true},
 		render.Column{Title: "PROBLEM", Wide: true})
 	d := &render.Document{Kind: "PartitionList", View: ViewOf(s), Table: t}
 	items := []Partition{}
