@@ -91,8 +91,11 @@ func TestOutlookWithoutEvidence(t *testing.T) {
 }
 
 func TestOutlookOfPendingPartitions(t *testing.T) {
-	c := startTempo(t, `live_store: {ring: {instance_id: NAME},
-  partition_ring: {min_partition_owners_count: 2, min_partition_owners_duration: 1m}}`, "live-store-0", "live-store-1")
+	c := startTempo(t, `live_store:
+  ring: {instance_id: NAME}
+  partition_ring:
+    min_partition_owners_count: 2
+    min_partition_owners_duration: 1m`, "live-store-0", "live-store-1")
 	c.register(t, stores, "live-store", 2)
 	joined := time.Now().Truncate(time.Second)
 	d, err := clienttest.Partitions(2, joined, nil, []string{"live-store-0"})
