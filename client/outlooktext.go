@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/internal/humanize"
 )
 
 // activationGrace covers the interval at which owners check their partition, and the gossip after the change.
@@ -106,7 +105,7 @@ func (o *Outlook) activation(now time.Time) (full, brief string) {
 	case o.At.IsZero():
 		return "becomes ACTIVE at an unknown time", "ACTIVE at an unknown time"
 	case left >= time.Second:
-		in := "ACTIVE in about " + humanize.Duration(left.Round(time.Second))
+		in := "ACTIVE in about " + model.FormatAge(left.Round(time.Second))
 		return "becomes " + in, in
 	case left > -activationGrace:
 		return "becomes ACTIVE at any moment", "ACTIVE at any moment"

@@ -32,7 +32,7 @@ type details struct {
 	plain, scene *viewmodel.Scene
 }
 
-// detailSubject is what a screen needs details about; the zero value for nothing.
+// detailSubject names the details that a screen needs; the zero value stands for none.
 type detailSubject struct {
 	partitions bool
 	ring       string
