@@ -169,7 +169,7 @@ func TestDemoInTerminal(t *testing.T) {
 	u.press([]string{"4"}, "✓ AGREED", "ingester ✓ all 18 members")
 	u.press([]string{"3", "j"}, "▸ 1 ACTIVE")
 	u.confirm("I", "")
-	u.press(nil, "▸ 1 INACTIVE", "0 ACTIVE")
+	u.press(nil, "▸ 1 INACTIVE", "0 ACTIVE", "queries need its owners until", "✓ deactivate")
 	u.press([]string{"4"}, "✓ AGREED", "livestore-partitions ✓ all 18 members")
 	u.press([]string{"6"}, "forget ingester-b-1: done, all 18 members agree", "ACTIVE → INACTIVE")
 	u.press([]string{"q"})
@@ -242,7 +242,8 @@ func TestDemoKeysInTerminal(t *testing.T) {
 	// This comes first, because results are partial while new ingesters copy spans.
 	u.press([]string{"8"}, "in payment takes")
 	u.press([]string{"x"}, `resource.service.version = "2.4.0"`)
-	u.press([]string{"2", "K"}, "▸ ingester-a-0 a ACTIVE ✗ unhealthy", "R restarts it", "✗a-0")
+	u.press([]string{"2", "K"}, "▸ ingester-a-0 a ACTIVE ✗ unhealthy", "R restarts it", "✗ 1 instance not healthy",
+		"67 % of keys have three healthy copies, 33 % have two")
 	u.press([]string{"R"}, "▸ ingester-a-0 a ACTIVE ✓ healthy", "✓ OK")
 	u.press([]string{"j", "P"}, "▸ ingester-a-1", "▲ WARNING")
 	u.press([]string{"P"}, "▸ ingester-a-1 a ACTIVE ✓ healthy", "✓ OK")
@@ -251,7 +252,8 @@ func TestDemoKeysInTerminal(t *testing.T) {
 	u.press([]string{"Enter"}, "✓ read-only")
 	u.see("✓ done", "esc close")
 	u.press([]string{"Escape"}, "enter details", "drained")
-	u.press([]string{"G", "Z"}, "13 instances", "ingester-d-0 d ACTIVE")
+	u.press([]string{"G", "Z"}, "13 instances")
+	u.press([]string{"G"}, "ingester-d-0 d ACTIVE")
 	u.press([]string{"8"}, "m map, origin")
 	u.press([]string{"8"}, "gateway HTTP GET /")
 	u.press([]string{"Enter"}, "critical path", "gateway HTTP GET /")

@@ -142,7 +142,7 @@ func (l *life) stages() (out line) {
 func (l *life) next(w int) []line {
 	text, _ := l.outlook.Describe(l.now.Local())
 	waits := l.outlook.Code == client.OutlookQueries || l.outlook.Code == client.OutlookQueriers
-	if left := l.outlook.At.Sub(l.now); waits && left > 0 {
+	if left := l.outlook.At.Sub(l.now); waits && left > 0 && l.outlook.Detail == "" {
 		text += " (" + age(left+time.Second-1) + " left)"
 	}
 	return wrapped(l.theme.Text, "", outlookStyle(l.theme, l.outlook, l.part), text, w)
