@@ -110,7 +110,7 @@ func acceptsTokens(t *testing.T, text string) {
 }
 
 // otherYAML matches the examples that are no configuration of tempod.
-var otherYAML = regexp.MustCompile(`(?m)^(scrape_configs|contexts|apiVersion):`)
+var otherYAML = regexp.MustCompile(`(?m)^(scrape_configs|contexts|apiVersion|receivers):`)
 
 func TestConfigurationsAreAccepted(t *testing.T) {
 	seen := 0

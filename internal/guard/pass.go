@@ -62,9 +62,9 @@ func (g *Guard) halt(ctx context.Context, step stop.Step) stop.Result {
 	return stop.Result{Step: step, Done: true}
 }
 
-// unlessHalted returns a yes unless the guard has halted since its observation. Another replica may have halted, and
+// unlessHalted returns the decision allowed unless the guard has halted since its observation. Another replica may have halted, and
 // then released the lease that would have refused this stop.
-func (g *Guard) unlessHalted(ctx context.Context, s *scene, u *unit, yes Decision) Decision {
+func (g *Guard) unlessHalted(ctx context.Context, s *scene, u *unit, allowed Decision) Decision {
 	var halt string
 	if err := g.cfg.Kubernetes.UpdateGuard(ctx, func(stored *model.Guard) { halt = stored.Halt() }); err != nil {
 		return undecided(err)
@@ -72,7 +72,7 @@ func (g *Guard) unlessHalted(ctx context.Context, s *scene, u *unit, yes Decisio
 	if halt != "" {
 		return Decision{Cause: Unsafe, Text: halt + "; " + s.overrideText(u.Name, u.Want == stop.Leave)}
 	}
-	return yes
+	return allowed
 }
 
 // store replaces the handovers of a pod, and sends the events about their turns.

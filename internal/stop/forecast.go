@@ -139,6 +139,8 @@ func (f *forecast) pass(p *Pod, t *Turn) {
 		p.Process, t.Stops = Stopping, f.now
 	case step.Action == Idle && p.Lease() != Renew && (p.Process >= Gone || p.Want == Stay):
 		p.Leased, t.Ends = false, f.now
+	case p.Process < Stopping && p.Absent() && !step.Stuck: // Upload describes this wait
+		return
 	case p.Process < Stopping:
 		t.Waits = step.Waits
 		return

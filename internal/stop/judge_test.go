@@ -16,37 +16,37 @@ type entry struct {
 	ReadOnly, Removed, Counted bool
 }
 
-// question is the input of one judgement. Equal ones recur in millions of states, so judgements remembers them.
-type question struct {
+// situation is the input of one judgement. Equal ones recur in millions of states, so judgements remembers them.
+type situation struct {
 	entries [maxPods]entry
 	pods    int
 	subject int
 }
 
-var judgements = map[question]string{}
+var judgements = map[situation]string{}
 
 // judge returns the first reason of [model.CanStop] against the stop of a pass's pod; "" if there is none. It sees only
 // the ring, the leases, and the handovers that the pass has observed.
 func (w *world) judge(c *pass) string {
-	q := question{pods: len(w.pods), subject: int(c.Pod)}
+	s := situation{pods: len(w.pods), subject: int(c.Pod)}
 	for k, p := range w.pods {
-		q.entries[k] = entry{Phase: p.Phase, ReadOnly: p.ReadOnly, Removed: p.Phase == absent && p.Unwanted && !p.Entry,
+		s.entries[k] = entry{Phase: p.Phase, ReadOnly: p.ReadOnly, Removed: p.Phase == absent && p.Unwanted && !p.Entry,
 			Counted: p.Lease > 0 || c.Absent&(1<<k) != 0}
 	}
-	if _, known := judgements[q]; !known {
-		judgements[q] = q.judge()
+	if _, known := judgements[s]; !known {
+		judgements[s] = s.judge()
 	}
-	return judgements[q]
+	return judgements[s]
 }
 
 // judge builds a ring of ingesters with replication factor 3 and three zones. Each zone has one more instance, which
 // always serves, so that a scale-down leaves enough of them.
-func (q question) judge() string {
-	desc, req := ring.NewDesc(), model.StopRequest{IDs: []string{strconv.Itoa(q.subject)}, Uploads: true, NoBatch: true}
-	for k := range q.pods + 3 {
+func (s situation) judge() string {
+	desc, req := ring.NewDesc(), model.StopRequest{IDs: []string{strconv.Itoa(s.subject)}, Uploads: true, NoBatch: true}
+	for k := range s.pods + 3 {
 		id, e := strconv.Itoa(k), entry{}
-		if k < q.pods {
-			e = q.entries[k]
+		if k < s.pods {
+			e = s.entries[k]
 		}
 		i := ring.Instance{ID: id, Addr: "10.0.0." + id + ":9095", Zone: fmt.Sprint("zone-", zone(k)), State: ring.Active,
 			Timestamp: epoch.Unix(), RegisteredTimestamp: epoch.Add(-time.Hour).Unix(), ReadOnly: e.ReadOnly,

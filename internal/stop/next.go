@@ -153,7 +153,7 @@ func (d *decision) work() []record {
 }
 
 // protectAnd returns a wait, after it has told the instances to upload at their shutdown. Whatever keeps the caller
-// from stopping them, somebody else may do so.
+// from stopping them, Kubernetes or a user may do so.
 func (d *decision) protectAnd(waiting Step) Step {
 	if d.Told || d.CannotPrepare || d.Process != Serving {
 		return waiting

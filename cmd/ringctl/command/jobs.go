@@ -42,7 +42,8 @@ product allows that, until queries read its data from blocks. Otherwise it is to
 ring; Mimir and Cortex add that step only with --leave. For a live-store, the partition is drained with all its owners.
 The command can be interrupted and repeated, and --undo takes it back.
 
-A Tempo 2 or Cortex ingester that has left the ring serves nothing until it restarts, and --undo cannot change that.
+A Tempo 2, Loki or Cortex ingester that has left the ring serves nothing until it restarts, and --undo cannot change
+that. The command waits until its upload is confirmed, which takes up to 18 minutes on Loki.
 
 The exit code is 0 when the instance can stop, and 1 if it is drained but its process is still needed. On Cortex without
 --leave, it is 1 as soon as the ingester is read-only.`,
