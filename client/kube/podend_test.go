@@ -75,7 +75,8 @@ func TestHookAndProbeBehindIstio(t *testing.T) {
 
 func TestStatusOfAStatefulSetMayLag(t *testing.T) {
 	c := clusterAt(t, func(w http.ResponseWriter, _ *http.Request) {
-		fmt.Fprint(w, `{"items": [{"metadata": {"name": "a", "generation": 2}, "spec": {"replicas": 1, "minReadySeconds": 30},
+		fmt.Fprint(w, `{"items": [{"metadata": {"name": "a", "generation": 2},
+			"spec": {"replicas": 1, "minReadySeconds": 30},
 			"status": {"observedGeneration": 1, "readyReplicas": 1}}]}`)
 	})
 	sets, err := c.StatefulSets(t.Context(), 0)

@@ -6,7 +6,7 @@ import (
 	"github.com/ringctl/ringctl/internal/product"
 )
 
-// UploadState says what is known about an [Upload].
+// UploadState is the progress of an [Upload].
 type UploadState string
 
 // The states of an upload. It starts as pending.

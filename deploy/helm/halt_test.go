@@ -48,7 +48,7 @@ func haltAfterAFailedUpload(t *testing.T) {
 	kubectl(t, "rollout", "status", "deployment/ringctl-guard", "--timeout=5m")
 	awaitHandovers(t, "the end of its handover", noHandover)
 	await(t, "a refusal for the next zone", func(out string) bool {
-		return strings.Contains(out, "would refuse") && strings.Contains(out, "the upload of pod "+victim+" is not confirmed")
+		return strings.Contains(out, "would refuse") && strings.Contains(out, "upload of pod "+victim+" is not confirmed")
 	}, "delete", "pod", zoneSet+"1-0", "--dry-run=server")
 	kubectl(t, inGuard("resume")...)
 	awaitIdleGuard(t)

@@ -62,7 +62,7 @@ func (g *Guard) halt(ctx context.Context, step stop.Step) stop.Result {
 	return stop.Result{Step: step, Done: true}
 }
 
-// unlessHalted returns the decision allowed unless the guard has halted since its observation. Another replica may have halted, and
+// unlessHalted returns allowed unless the guard has halted since its observation. Another replica may have halted, and
 // then released the lease that would have refused this stop.
 func (g *Guard) unlessHalted(ctx context.Context, s *scene, u *unit, allowed Decision) Decision {
 	var halt string

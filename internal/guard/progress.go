@@ -69,7 +69,8 @@ func (s *scene) plan(stuck *sync.Map) *Plan {
 		}
 		for _, h := range u.State { // such as an upload that keeps failing
 			hangs := h.Until.IsZero() && stop.Follows(h, u.All) == "" && s.at.Sub(h.At) > firstLease
-			if h.Stage == model.HandoverDraining && s.mode == stop.Active && hangs {
+			overdue := h.Stage == model.HandoverExiting && !h.Until.IsZero() && s.at.Sub(h.Until) > time.Minute
+			if overdue || (h.Stage == model.HandoverDraining && s.mode == stop.Active && hangs) {
 				u.Obstacle = cmp.Or(u.Obstacle, h.Waits)
 			}
 		}

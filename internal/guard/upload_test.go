@@ -60,6 +60,10 @@ func TestPodKeepsItsDiskUntilItsIndexIsUploaded(t *testing.T) {
 		w.equal("deleted "+step.when, w.deleted, "[]")
 	}
 	w.evict(w.guard(everything), "ingester-1", "429 ring ingester")
+	w.sets = map[string]kube.StatefulSet{"ingester": newRevision(3)}
+	w.elapse(time.Hour)
+	w.poll(w.guard(everything))
+	w.shows("end unknown: ingester-2: it is uploading its index, but that is overdue")
 
 	w.change(func() { w.metrics = indexCounters(5, 5, 82, 5) })
 	w.poll(w.guard(everything))

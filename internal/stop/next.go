@@ -131,7 +131,8 @@ func (d *decision) approach() Step {
 			work[i].Upload.Bookmarked = d.Now
 		}
 	}
-	if d.records = work; d.at(model.HandoverExiting) {
+	d.records = work
+	if d.at(model.HandoverExiting) {
 		return d.exit()
 	}
 	return Step{Action: Stop}

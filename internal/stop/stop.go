@@ -142,7 +142,7 @@ const (
 	Prepare
 	// Inspect reads what an instance shows about its upload before its stop.
 	Inspect
-	// Hold takes a lease, and keeps it if the judgement allows the stop, and if no halt has come up since the observation.
+	// Hold takes a lease, and keeps it if the judgement allows the stop and no halt has come up meanwhile.
 	Hold
 	// Shutdown makes an instance leave its ring and upload its data now. Verify checks that the upload is complete.
 	Shutdown

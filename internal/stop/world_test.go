@@ -390,7 +390,8 @@ func (w *world) act(c *pass) Result {
 	responds := p.Phase != crashed && p.Phase < terminating && (c.Generation == p.Generation || gone)
 	switch {
 	case a == Hold:
-		if r.Waits = w.judge(c); r.Waits == "" && w.halted && !w.way.owner {
+		r.Waits = w.judge(c)
+		if r.Waits == "" && w.halted && !w.way.owner {
 			r.Waits = "it has halted"
 		}
 		r.Done = r.Waits == ""
@@ -418,13 +419,15 @@ func (w *world) act(c *pass) Result {
 		p.ReadOnly, p.Drained, p.Foreseen = false, false, false
 		p.Copies = p.Copies || (p.Phase == running && !w.way.owner)
 	case a == Inspect && r.Handover.Upload.Evidence == model.EvidenceDrain:
-		if r.Done, r.Waits = !p.Copies, "it has data to upload"; r.Done {
+		r.Done, r.Waits = !p.Copies, "it has data to upload"
+		if r.Done {
 			r.Handover.Upload.State = model.UploadConfirmed
 		}
 	case a == Prepare, a == Verify && !shutsDown(r.Handover):
 		p.Prepared = true
 	case a == Verify:
-		if r.Done = p.Phase == uploaded && (!p.Copies || w.flaw == ignoresIndex); r.Done {
+		r.Done = p.Phase == uploaded && (!p.Copies || w.flaw == ignoresIndex)
+		if r.Done {
 			r.Handover.Upload.State = model.UploadConfirmed
 		}
 	case a == Shutdown && p.Phase == uploading:
