@@ -2535,6 +2535,24 @@ components:
               type:
                 - "null"
                 - object
+            placement:
+              additionalProperties: false
+              properties:
+                factor:
+                  type: integer
+                fewestCopies:
+                  type: integer
+                paths:
+                  type: string
+                shards:
+                  type: string
+              required:
+                - factor
+                - shards
+                - paths
+              type:
+                - "null"
+                - object
             stores:
               additionalProperties:
                 additionalProperties: false
