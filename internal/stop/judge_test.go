@@ -10,7 +10,7 @@ import (
 	"github.com/ringctl/ringctl/engine/ring"
 )
 
-// entry is what the ring and the leases show about one pod.
+// entry describes one pod as the ring and the leases show it.
 type entry struct {
 	Phase                      phase
 	ReadOnly, Removed, Counted bool
