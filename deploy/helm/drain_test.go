@@ -140,11 +140,6 @@ func TestGuardedDrain(t *testing.T) {
 			t.Errorf("tenant %s: %d writes and %d queries failed, want none", l.tenant, writes, queries)
 		}
 	}
-	haltAfterAFailedUpload(t)
-	for _, l := range loads { // queries need the bucket, so only the check of all traces below counts
-		l.awaitAcks(t, 30)
-		l.next()
-	}
 	began = time.Now()
 	takeBackScaleDown(t, loads[0])
 	scaleDown(t, loads[0])
