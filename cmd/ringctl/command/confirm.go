@@ -21,7 +21,6 @@ func (o *changeOptions) showPlan(p *client.Plan) {
 	}
 	if len(p.Steps) == 0 {
 		o.out.message("%s: nothing to do", p.Action)
-		return
 	}
 	for _, s := range p.Steps {
 		action, ring := cmp.Or(s.Action, p.Action), cmp.Or(s.Ring, p.Ring)
