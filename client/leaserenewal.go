@@ -62,7 +62,7 @@ func (c *Client) RenewStop(ctx context.Context, stop model.StopRequest, req Leas
 	return result, nil
 }
 
-// registered returns those of the instances that are in a ring of any view.
+// registered returns the IDs that appear in a ring of any view.
 func registered(views []*model.Snapshot, ids []string) []string {
 	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool {
 		for _, v := range views {

@@ -71,8 +71,8 @@ func checkOf(name string, level CheckLevel, id string, reason model.Reason) Chec
 // Plan is a checked change that has not been made yet.
 type Plan struct {
 	Action Action `json:"action"`
-	// Key is the ring's key, Ring its short name. If the steps name their rings, Key is that of the most important one,
-	// and Ring is "everywhere".
+	// Key is the ring's key, Ring its short name. If the steps name their rings, Key is the key of the most important
+	// ring, and Ring is "everywhere".
 	Key  string `json:"key"`
 	Ring string `json:"ring"`
 	// Steps are the entries to write, one message each.
@@ -113,7 +113,7 @@ type Step struct {
 	Skip bool `json:"skip,omitempty"`
 	// Undo names the inverse action, if any.
 	Undo Action `json:"undo,omitempty"`
-	// Action, Key and Ring are set in a plan that changes several rings, and replace those of the plan.
+	// Action, Key and Ring are set in a plan that changes several rings, and replace the plan's fields of these names.
 	Action Action `json:"action,omitempty"`
 	Key    string `json:"key,omitempty"`
 	Ring   string `json:"ring,omitempty"`

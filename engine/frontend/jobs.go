@@ -48,7 +48,7 @@ type jobPlan struct {
 	skipped    []gap.Gap // the same, because of a limit
 	// byID reports that jobs share the blocks by trace id instead of by time.
 	byID bool
-	// old are the blocks whose spans are not compared with those of the replicas, although the request counts once.
+	// old are the blocks whose spans are not compared with the replicas' spans, although the request counts once.
 	old  []Block
 	late lateness
 	// The blocks were listed at this time and for this range.

@@ -42,7 +42,7 @@ type exchange struct {
 	compared  bool
 	copyBegan time.Time // of the missing spans
 	errs      []error
-	// disagreement is that of the link at the end.
+	// disagreement records the link's disagreement at the end of the exchange.
 	disagreement error
 }
 

@@ -149,7 +149,7 @@ func (w *world) events() (all []event) {
 	return all
 }
 
-// resume is a user who has read the halt, and accepts what has happened.
+// resume ends the halt and accepts the loss, as an operator would.
 func (w *world) resume() { w.halted, w.destroyed = false, 0 }
 
 func (p pod) deletes() bool {

@@ -11,7 +11,7 @@ import (
 // Replication describes the copies of the keys that an instance stores.
 type Replication struct {
 	Factor int `json:"factor"`
-	// Copies are the shares of its own keys, and RingCopies those of all keys in its ring.
+	// Copies counts the healthy copies of the instance's own keys. RingCopies covers all keys of its ring.
 	Copies     []model.CopyShare `json:"copies"`
 	RingCopies []model.CopyShare `json:"ringCopies"`
 	// Peers is the number of instances that share some of its keys.

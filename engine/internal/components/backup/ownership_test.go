@@ -40,7 +40,7 @@ func newNeighbours(w *world) *neighbours {
 	return n
 }
 
-// addLookalikes adds what a first run would refuse: whole blocks and state directly beside those of the copy.
+// addLookalikes adds what a first run would refuse: whole blocks and state directly beside the copy's own.
 func (n *neighbours) addLookalikes() {
 	n.rounds++
 	live := n.w.newBucket()

@@ -19,7 +19,7 @@ func tenantOf(name string) string {
 	return path.Base(path.Dir(name))
 }
 
-// selects reports whether something of a tenant is among those of some tenants. No tenants stand for all.
+// selects reports whether an object of tenantID belongs to the chosen tenants. An empty list chooses all.
 func selects(tenants []string, tenantID string) bool {
 	return len(tenants) == 0 || tenantID == "" || slices.Contains(tenants, tenantID)
 }
