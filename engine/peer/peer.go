@@ -18,6 +18,7 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/keepalive"
 
@@ -137,6 +138,23 @@ func (c *Client) dial(addr string) (*conn, error) {
 	return opened, nil
 }
 
+// closeIfAbandoned closes a connection that has failed, unless another call uses it soon. gRPC would otherwise dial a
+// dead replica four times a second from every other replica.
+func (c *Client) closeIfAbandoned(addr string, cc *conn) {
+	if cc.GetState() != connectivity.TransientFailure {
+		return
+	}
+	failed := time.Now()
+	time.AfterFunc(reconnect.MaxDelay, func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if c.conns[addr] == cc && cc.used.Before(failed) && cc.GetState() == connectivity.TransientFailure {
+			delete(c.conns, addr)
+			_ = cc.Close() // it fails only if it is closed already
+		}
+	})
+}
+
 // DigestPeriod is the precision of the time of a push. Replicas compare sums of the spans that distributors received in
 // each such period, so all must get a span with a time in the same one.
 const DigestPeriod = 250 * time.Millisecond
@@ -172,7 +190,9 @@ func (c *Client) Query(ctx context.Context, addr string, role Role, q *query.Req
 	}
 	var r *peerpb.QueryResponse
 	err = c.callResponsive(ctx, addr, func(ctx context.Context, cc *grpc.ClientConn) (err error) {
-		r, err = peerpb.NewReplicaClient(cc).Query(ctx, encodeRequest(q, role))
+		req := encodeRequest(q, role)
+		req.Ticket = TicketOf(ctx)
+		r, err = peerpb.NewReplicaClient(cc).Query(ctx, req)
 		return err
 	})
 	if err != nil {

@@ -22,6 +22,7 @@ func (c *Client) Digest(ctx context.Context, addr string, r *peerpb.DigestReques
 	if err != nil {
 		return nil, err
 	}
+	defer c.closeIfAbandoned(addr, cc)
 	return peerpb.NewReconcilerClient(cc).Digest(ctx, r)
 }
 

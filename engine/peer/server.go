@@ -25,6 +25,7 @@ func Register(s grpc.ServiceRegistrar, c *Client) {
 	peerpb.RegisterQuerierServer(s, querierServer{c: c})
 	peerpb.RegisterMetricsGeneratorServer(s, generatorServer{c: c})
 	peerpb.RegisterReconcilerServer(s, reconcilerServer{c: c})
+	peerpb.RegisterSurveyorServer(s, surveyorServer{c: c})
 	peerpb.RegisterInventoryServer(s, inventoryServer{c: c})
 }
 
@@ -106,7 +107,7 @@ func (s replicaServer) Query(ctx context.Context, r *peerpb.QueryRequest) (*peer
 	if err != nil {
 		return nil, err
 	}
-	return s.c.serveQuery(ctx, r, replica.Query)
+	return s.c.serveQuery(WithTicket(ctx, r.GetTicket()), r, replica.Query)
 }
 
 type querierServer struct {

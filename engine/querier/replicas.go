@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
@@ -118,6 +119,7 @@ type round struct {
 
 func (q *Querier) round(ctx context.Context, plan Plan, earlier Excluded, req *query.Request) *round {
 	r := &round{merger: merger{ctx: ctx, q: req}, querier: q, plan: plan, earlier: earlier, excluded: Excluded{}}
+	ctx = peer.WithTicket(ctx, rand.Uint64())
 	responses := r.queryAll(ctx, plan.Replicas, func(int) bool { return true })
 	r.joinSplitTraces(ctx, r.splitByPath(ctx, plan.Replicas, responses), responses)
 	for i, response := range responses {

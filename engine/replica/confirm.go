@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/gap"
+	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/query"
 	"github.com/ringctl/ringctl/engine/query/dedup"
+	"github.com/ringctl/ringctl/internal/clock"
 )
 
 // checkView returns an error if the querier has planned a request with other rings than this replica knows.
@@ -65,7 +67,7 @@ func (r *Reconciler) check(ctx context.Context, q *query.Request) error {
 		tokens, _ := q.Tokens()
 		return r.explainShard(q, r.Confirm(ctx, q.Tenant, tokens))
 	}
-	if err := r.checkDepartures(ctx); err != nil {
+	if err := r.checkDepartures(ctx, q.Tenant); err != nil {
 		return err
 	}
 	self, ok := r.cfg.Placement.Ring().InstanceByID(r.cfg.ID)
@@ -98,47 +100,87 @@ func (r *Reconciler) explainShard(q *query.Request, err error) error {
 // Confirm returns nil when this replica has every span of a tenant that was acknowledged before the call, of the traces with
 // these tokens (nil: all). Otherwise the error tells why it may have less.
 func (r *Reconciler) Confirm(ctx context.Context, tenantID string, tokens []dedup.TokenRange) error {
-	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
-	defer cancel()
-	for {
+	deadline := time.Now().Add(confirmTimeout)
+	for attempt := uint64(1); ; attempt++ {
 		err := r.confirm(ctx, &confirmation{tenant: tenantID, tokens: tokens})
-		if !errors.Is(err, errOwners) && !errors.Is(err, errChanged) {
-			if err != nil {
-				r.m.unconfirmed.Inc()
-			}
-			return err
+		if err == nil {
+			return nil
 		}
-		select { // gossip needs a moment to spread a change
-		case <-ctx.Done():
+		// Gossip needs a moment to spread a change.
+		passing := errors.Is(err, errOwners) || errors.Is(err, errChanged)
+		if !passing || clock.Sleep(ctx, 100*time.Millisecond) != nil || time.Now().After(deadline) {
 			r.m.unconfirmed.Inc()
 			return err
-		case <-time.After(100 * time.Millisecond):
+		}
+		if ticket := peer.TicketOf(ctx); ticket != 0 { // the next attempts of all replicas share a new survey
+			ctx = peer.WithTicket(ctx, hashOf(ticket, attempt))
 		}
 	}
 }
 
-// confirm runs an exchange with each healthy replica, and lets the core judge the results. It counts a replica as equal
-// only for a comparison that began after the call. The state of a link does not tell that: the exchanges of every
-// second change it meanwhile.
+// confirm finds out which healthy replicas are equal to this one, and lets the core judge whether these are enough. It
+// counts a replica as equal only for a survey or an exchange that began after the query. The state of a link does not
+// tell that: the comparisons of every second change it meanwhile.
+//
+// Replicas that are slow, or that the coordinator has not reached, first count as unreachable. The rules of the core
+// hold whatever the reason for that is. Only if the rules then refuse does the query wait for these replicas.
 func (r *Reconciler) confirm(ctx context.Context, f *confirmation) error {
 	since := r.lock()
 	f.epoch = r.core.epoch
-	conns := r.connect(since)
 	r.mu.Unlock()
+	found, err := r.consult(ctx, f.tenant, 0)
+	if err != nil {
+		return err
+	}
+	needed, reserve, err := r.sortOut(f, found)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
+	defer cancel()
+	err = r.judgeWith(ctx, f, needed, since)
+	if err != nil && len(reserve) > 0 && ctx.Err() == nil {
+		return r.judgeWith(ctx, f, reserve, since)
+	}
+	return err
+}
+
+// sortOut sets the results of a confirmation that need no exchange. It returns the replicas that need one, and the
+// replicas that the confirmation should try to do without.
+func (r *Reconciler) sortOut(f *confirmation, found *findings) (needed, reserve []*conn, _ error) {
+	now := r.lock()
+	defer r.mu.Unlock()
+	conns := r.connect(now)
+	limit := slowLimit(conns)
+	f.results = make(map[string]error, len(conns))
+	for _, l := range conns {
+		result := r.core.vouch(l.link, found, f, now)
+		switch {
+		case result == nil:
+		case errors.Is(result, errOwners):
+			return nil, nil, result
+		case l.failed.Load():
+			result = errUnreachable
+		case r.isCopying(l):
+			result = errCopying
+		case errors.Is(result, errUnreachable), l.isSlowerThan(limit):
+			result, reserve = errUnreachable, append(reserve, l)
+		default:
+			needed = append(needed, l)
+		}
+		f.results[l.link.id] = result
+	}
+	return needed, reserve, nil
+}
+
+// judgeWith adds the results of exchanges with some replicas to a confirmation, and returns the decision of the core.
+func (r *Reconciler) judgeWith(ctx context.Context, f *confirmation, conns []*conn, since time.Time) error {
 	errs := make([]error, len(conns))
 	var wg sync.WaitGroup
 	for n, l := range conns {
-		switch {
-		case l.failed.Load():
-			errs[n] = errUnreachable
-		case r.isCopying(l):
-			errs[n] = errCopying
-		default:
-			wg.Go(func() { errs[n] = r.catchUp(ctx, l, since, f.tenant) })
-		}
+		wg.Go(func() { errs[n] = r.catchUp(ctx, l, since, f.tenant) })
 	}
 	wg.Wait()
-	f.results = make(map[string]error, len(conns))
 	for n, l := range conns {
 		f.results[l.link.id] = errs[n]
 	}

@@ -15,10 +15,8 @@ import (
 //
 //   - follow takes a new placement.
 //   - begin and advance run an [exchange] with one other replica.
-//   - judge decides whether the exchanges with all of them confirm a query.
-//
-// Only an exchange makes a link more complete, and judge asks only which replicas are equal to this one. A cheaper way
-// to learn that can therefore replace the comparison of pairs without a change to the rules in judge.go.
+//   - extend and vouch take the findings of a [survey], which make most exchanges unnecessary.
+//   - judge decides whether the replicas that are equal to this one are enough to confirm a query.
 type core struct {
 	id          string
 	blocksAfter time.Duration
@@ -50,6 +48,7 @@ type core struct {
 	thin       thinSpans
 	former     []formerPaths
 	departures []departure
+	roster     roster                 // of the last survey
 	covered    map[blockKey]time.Time // see invariant 7 of [link]; with the time at which that was last noted
 }
 
@@ -74,6 +73,9 @@ type core struct {
 //  7. A block of the other replica is in core.covered only if each of its spans that this one owns has been
 //     stored here. That follows from 6 for a block whose spans were counted before verified while nothing was missing,
 //     provided that the other replica has offered them for copying all the time. A change of the owners uncovers all.
+//  8. Each span that the other replica counted before agreed, and that this one owns by the other replica's present
+//     placement, is here or in a block, or the other replica's next sums report a move at agreed or later. This does
+//     not depend on the placement here, so an agreement outlasts changes of the owners, but not a restart.
 type link struct {
 	id, addr string
 	seen     time.Time         // in the ring
@@ -87,13 +89,18 @@ type link struct {
 	complete int64 // the last value of synced at which no span was missing here
 	// The epochs in which the comparisons of synced and complete began.
 	syncedEpoch, completeEpoch int64
+	comparedEpoch              int64 // likewise for compared
 
 	// These are Unix ns by the clock of the other replica.
-	started  int64            // when its process began
-	verified int64            // everything that it had received until then is here or in missing
-	missing  map[string]int64 // tenants with spans that are not here, and since when it has them
-	ahead    int64            // its clock of this one's
+	started   int64            // when its process began
+	verified  int64            // everything that it had received until then is here or in missing
+	missing   map[string]int64 // tenants with spans that are not here, and since when it has them
+	ahead     int64            // its clock of this one's
+	agreed    int64            // see invariant 8; 0 if there is no agreement
+	compared  int64            // when it responded to the last exchange that has set agreed
+	diskSince int64            // its Store.CompleteSince
 
+	surveys bool // it takes part in surveys
 	lacking bool // spans could not be copied
 	// disagreement is set if the other replica knew other owners at the last comparison. It wraps errOwners.
 	disagreement error
@@ -136,8 +143,10 @@ func (c *core) others(yield func(*ring.Instance) bool) {
 
 // healthy returns the links to the healthy replicas, and creates those that are new.
 func (c *core) healthy(now time.Time) (out []*link) {
+	out = make([]*link, 0, len(c.links))
+	timeout := c.placed.ring.Config().HeartbeatTimeout
 	for i := range c.others {
-		if !i.IsHealthy(ring.Reporting, c.placed.ring.Config().HeartbeatTimeout, now) {
+		if !i.IsHealthy(ring.Reporting, timeout, now) {
 			continue
 		}
 		l := c.links[i.ID]
@@ -148,7 +157,9 @@ func (c *core) healthy(now time.Time) (out []*link) {
 		l.addr, l.seen = i.Addr, now
 		out = append(out, l)
 	}
-	maps.DeleteFunc(c.links, func(_ string, l *link) bool { return now.Sub(l.seen) > c.blocksAfter })
+	if len(out) < len(c.links) {
+		maps.DeleteFunc(c.links, func(_ string, l *link) bool { return now.Sub(l.seen) > c.blocksAfter })
+	}
 	return out
 }
 

@@ -87,13 +87,17 @@ func (c *core) soleHolders(now time.Time) map[string]string {
 
 // checkDepartures is for requests that go to all replicas, and so tolerate one that fails. They must not if it shared
 // spans with an instance that has left, until the others have copied them.
-func (r *Reconciler) checkDepartures(ctx context.Context) error {
+func (r *Reconciler) checkDepartures(ctx context.Context, tenantID string) error {
 	if err := decide(r, (*core).checkSoleCopies); err != nil {
 		return err
 	}
 	holders := decide(r, (*core).soleHolders)
 	if len(holders) == 0 {
 		return nil
+	}
+	// The members of a survey have just responded. Without a survey, each holder is called.
+	if found, err := r.consult(ctx, tenantID, 0); err == nil && found != nil {
+		maps.DeleteFunc(holders, func(id, _ string) bool { return found.members[id] != nil })
 	}
 	links := r.reachable()
 	responds := make([]bool, len(links))

@@ -1,11 +1,13 @@
 package replica
 
 import (
+	"encoding/binary"
 	"maps"
 	"slices"
-	"sort"
 	"sync"
 	"time"
+
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/ringctl/ringctl/engine/peer"
 	"github.com/ringctl/ringctl/engine/peer/peerpb"
@@ -19,6 +21,8 @@ const (
 	period = peer.DigestPeriod
 	// retention drops a cell so long after its last change.
 	retention = time.Minute
+	// maxFormer bounds the placements that are kept for the next survey, which never comes in a small ring.
+	maxFormer = 32
 )
 
 // digests sums up the spans that a replica received, so that the others notice what they lack. The sums are kept per other
@@ -29,36 +33,50 @@ type digests struct {
 
 	mu       sync.Mutex
 	clock    forwardClock
-	from     int64    // complete since then
-	replicas []string // the number of a replica is its index
+	from     int64         // the sums are complete since then, because the owners have not changed
+	added    int64         // when a span last arrived
+	replicas []counterpart // the number of a replica is its index
+	numbers  map[string]int32
 	tenants  map[string]*tenantDigest
-	shared   *owners // of the tenants that use all replicas; a copy for each would grow with tenants times tokens
+
+	placed snapshot   // the last one in use
+	former []snapshot // that were in use since the last survey
+	// moves tells when each replica was last found to be a new owner of spans here. It is complete since movesFrom.
+	moves     map[string]int64
+	movesFrom int64
+}
+
+// counterpart is another replica. Both replicas of a pair have the same pairSeed for each other.
+type counterpart struct {
+	id       string
+	pairSeed uint64
 }
 
 type tenantDigest struct {
-	cells  []*cell // by period, ascending
-	owners *owners
+	seed  uint64
+	cells []*cell // by period, ascending
 }
 
 type cell struct {
 	period         int64
 	first, changed int64
-	lag            int64     // the longest that one of its spans was in the store before it was counted here
-	sums           []keySums // by replica
+	lag            int64 // the longest that one of its spans was in the store before it was counted here
+	// sums is ascending by replica. It has only the replicas that share a span, which are few for a small tenant.
+	sums []replicaSum
 }
 
-// owners maps tokens to the numbers of the other replicas that hold them.
-type owners struct {
-	ring *ring.Ring
-	last []uint32 // the last token of each range
-	sets [][]int32
+type replicaSum struct {
+	replica int32
+	keySums
 }
 
 func newDigests(self string, now func() time.Time) *digests {
 	clock := forwardClock{wall: now}
 	started := clock.now()
-	return &digests{self: self, clock: clock, started: started, from: started,
-		tenants: map[string]*tenantDigest{}}
+	return &digests{
+		self: self, clock: clock, started: started, from: started, movesFrom: started - 1,
+		numbers: map[string]int32{}, tenants: map[string]*tenantDigest{}, moves: map[string]int64{},
+	}
 }
 
 // add counts the arrivals of a push that a distributor received at a time.
@@ -67,18 +85,50 @@ func (d *digests) add(placed *snapshot, tenantID string, received time.Time, arr
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	now := d.clock.now()
-	t := d.tenant(tenantID, r, placed.shardSize(tenantID) > 0, now)
-	c := t.cell(received.UnixNano()/int64(period), now)
+	d.follow(placed, now)
+	d.added = now
+	t := d.tenants[tenantID]
+	if t == nil {
+		t = &tenantDigest{seed: xxhash.Sum64String(tenantID)}
+		d.tenants[tenantID] = t
+	}
+	c, instances := t.cell(received.UnixNano()/int64(period), now), r.Instances()
+	var room [8]uint32
 	for _, a := range arrivals {
 		c.lag = max(c.lag, now-a.At)
-		for _, n := range t.owners.of(trace.Token(tenantID, a.Trace)) {
-			for int(n) >= len(c.sums) {
-				c.sums = append(c.sums, keySums{})
+		for _, o := range r.OwnerIndexes(trace.Token(tenantID, a.Trace), ring.Write, room[:]) {
+			if id := instances[o].ID; id != d.self {
+				c.add(d.number(id), keySums{a.Keys, a.ContentKeys})
 			}
-			c.sums[n].ids += a.Keys
-			c.sums[n].contents += a.ContentKeys
 		}
 	}
+}
+
+func (c *cell) add(replica int32, keys keySums) {
+	at, found := c.find(replica)
+	if !found {
+		c.sums = slices.Insert(c.sums, at, replicaSum{replica: replica})
+	}
+	c.sums[at].ids += keys.ids
+	c.sums[at].contents += keys.contents
+}
+
+func (c *cell) find(replica int32) (at int, found bool) {
+	return slices.BinarySearchFunc(c.sums, replica, func(s replicaSum, n int32) int { return int(s.replica - n) })
+}
+
+func (c *cell) sum(replica int32) keySums {
+	if at, found := c.find(replica); found {
+		return c.sums[at].keySums
+	}
+	return keySums{}
+}
+
+// changedWithin reports whether a span has arrived lately.
+func (d *digests) changedWithin(age time.Duration) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.clock.now()-d.added < int64(age)
 }
 
 // storedSince returns the time from which the store must list spans to include all that were counted since a time.
@@ -104,67 +154,39 @@ func (d *digests) storedSince(tenantID string, counted int64) time.Time {
 	return time.Unix(0, max(counted, lag)-lag)
 }
 
-// tenant returns the digest of a tenant with its owners brought up to date. Spans that came before their owners changed are
-// not in the sums of the new ones.
-func (d *digests) tenant(id string, r *ring.Ring, sharded bool, now int64) *tenantDigest {
-	t := d.tenants[id]
-	if t == nil {
-		t = &tenantDigest{}
-		d.tenants[id] = t
+// follow notes the placement in use. Spans that came before their owners changed are not in the sums of the new ones.
+func (d *digests) follow(placed *snapshot, now int64) {
+	before := d.placed
+	d.placed = *placed
+	if before.ring == nil || before.hasOwnersOf(placed) {
+		return
 	}
-	if !t.owners.follow(r) {
-		if t.owners != nil {
-			d.from = now
-		}
-		t.owners = d.ownersOf(r, sharded)
+	if len(d.tenants) > 0 {
+		d.from = now
 	}
-	return t
-}
-
-// ownersOf returns the owners of the tokens of a tenant in its ring.
-func (d *digests) ownersOf(r *ring.Ring, sharded bool) *owners {
-	if d.shared.follow(r) {
-		return d.shared
+	d.former = append(d.former, before)
+	if len(d.former) > maxFormer {
+		d.former, d.movesFrom = nil, now
 	}
-	o := &owners{ring: r}
-	for keys, replicas := range r.Ranges(ring.Write) {
-		var set []int32
-		for _, i := range replicas {
-			if i.ID != d.self {
-				set = append(set, d.number(i.ID))
-			}
-		}
-		o.last, o.sets = append(o.last, keys.Last), append(o.sets, set)
-	}
-	if !sharded {
-		d.shared = o
-	}
-	return o
-}
-
-// follow moves on to another snapshot of the ring and returns true, if the owners are the same in it. o may be nil.
-func (o *owners) follow(r *ring.Ring) bool {
-	if o == nil || o.ring != r && !r.SameRanges(o.ring) {
-		return false
-	}
-	o.ring = r
-	return true
 }
 
 func (d *digests) number(replica string) int32 {
-	n := slices.Index(d.replicas, replica)
-	if n < 0 {
-		n = len(d.replicas)
-		d.replicas = append(d.replicas, replica)
+	n, known := d.numbers[replica]
+	if !known {
+		n = int32(len(d.replicas))
+		d.numbers[replica] = n
+		d.replicas = append(d.replicas, counterpart{replica, xxhash.Sum64String(replica) + xxhash.Sum64String(d.self)})
 	}
-	return int32(n)
+	return n
 }
 
-func (o *owners) of(token uint32) []int32 {
-	if len(o.sets) == 0 {
-		return nil
+// hashOf returns a hash of a few numbers, the same on every replica.
+func hashOf(values ...uint64) uint64 {
+	buf := make([]byte, 0, 64)
+	for _, v := range values {
+		buf = binary.LittleEndian.AppendUint64(buf, v)
 	}
-	return o.sets[sort.Search(len(o.last)-1, func(i int) bool { return o.last[i] >= token })]
+	return xxhash.Sum64(buf)
 }
 
 // cell returns the cell of a period, as changed now. It drops cells that have not changed for long.
@@ -188,9 +210,7 @@ func (d *digests) reply(
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	now := d.clock.now()
-	for id := range d.tenants {
-		d.tenant(id, placed.of(id), placed.shardSize(id) > 0, now)
-	}
+	d.follow(placed, now)
 	byContent := out.GetByContent()
 	out.Now, out.From, out.Started = now, max(d.from, now-int64(retention)), d.started
 	if since > now { // an earlier process gave it, which a caller that ignores Started cannot tell
@@ -202,15 +222,16 @@ func (d *digests) reply(
 		}
 		return
 	}
-	n := slices.Index(d.replicas, replica)
-	if n < 0 {
+	n, known := d.numbers[replica]
+	if !known {
 		return // it owns nothing that came
 	}
 	for id, t := range d.tenants {
 		reply := &peerpb.TenantDigest{Tenant: id}
 		for _, c := range t.cells {
-			if c.changed >= since && n < len(c.sums) && c.sums[n] != (keySums{}) {
-				reply.Period, reply.First, reply.Sum = append(reply.Period, c.period), append(reply.First, c.first), append(reply.Sum, c.sums[n].of(byContent))
+			if c.changed >= since && c.sum(n) != (keySums{}) {
+				reply.Period, reply.First = append(reply.Period, c.period), append(reply.First, c.first)
+				reply.Sum = append(reply.Sum, c.sum(n).of(byContent))
 			}
 		}
 		if len(reply.Period) > 0 {
@@ -233,7 +254,7 @@ func (d *digests) differences(replica string, theirs *peerpb.DigestResponse, set
 func (d *digests) compare(replica string, theirs *peerpb.TenantDigest, byContent bool, settled int64) (lacks int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	n, t := int(d.number(replica)), d.tenants[theirs.GetTenant()]
+	n, t := d.number(replica), d.tenants[theirs.GetTenant()]
 	for i, first := range theirs.GetFirst() {
 		if i >= len(theirs.GetPeriod()) || i >= len(theirs.GetSum()) || first > settled || lacks != 0 && lacks <= first {
 			continue
@@ -245,12 +266,12 @@ func (d *digests) compare(replica string, theirs *peerpb.TenantDigest, byContent
 	return lacks
 }
 
-func (t *tenantDigest) sum(number int64, replica int) keySums {
+func (t *tenantDigest) sum(number int64, replica int32) keySums {
 	at, found := slices.BinarySearchFunc(t.cells, number, func(c *cell, n int64) int { return int(c.period - n) })
-	if !found || replica >= len(t.cells[at].sums) {
+	if !found {
 		return keySums{}
 	}
-	return t.cells[at].sums[replica]
+	return t.cells[at].sum(replica)
 }
 
 // expire drops the tenants that received nothing for long.

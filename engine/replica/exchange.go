@@ -40,6 +40,7 @@ type exchange struct {
 	step      step     // to take now
 	queue     []string // the tenants for further steps of this kind
 	compared  bool
+	agreedAt  int64     // the time of the response, if both replicas had the same placement
 	copyBegan time.Time // of the missing spans
 	errs      []error
 	// disagreement records the link's disagreement at the end of the exchange.
@@ -75,10 +76,13 @@ type outcome struct {
 
 // tokens returns the tokens that the present step copies.
 func (x *exchange) tokens(self string) []ring.TokenRange {
-	if x.step.kind == stepCopyGained && x.placed.shardSize(x.step.tenant) == 0 {
+	switch {
+	case x.placed.shardSize(x.step.tenant) > 0: // the ring does not show which tokens of a shard are new
+		return ownedBy(self, x.placed.of(x.step.tenant))
+	case x.step.kind == stepCopyGained:
 		return x.gained
 	}
-	return ownedBy(self, x.placed.of(x.step.tenant)) // the ring does not show which tokens of a shard are new
+	return x.owned
 }
 
 // err returns why spans of the goal may still be missing.
@@ -190,6 +194,9 @@ func (c *core) end(x *exchange, complete bool) {
 	if complete {
 		l.complete, l.completeEpoch = l.synced, l.syncedEpoch
 	}
+	if complete && x.agreedAt != 0 {
+		l.agreed, l.compared, l.comparedEpoch = max(l.agreed, l.verified), x.agreedAt, x.epoch
+	}
 	x.step, x.disagreement = step{kind: stepEnd}, l.disagreement
 }
 
@@ -201,6 +208,13 @@ func (c *core) noteComparison(x *exchange, o outcome, now time.Time) {
 	c.cover(x.epoch, x.tenant, d.GetBlocks(), now)
 	l.ahead = d.GetNow() - now.UnixNano()
 	c.notePlacement(x, d, now)
+	if l.disagreement == nil && d.GetShards() == x.placed.Shards {
+		x.agreedAt = d.GetNow()
+	}
+	if d.GetStarted() != l.started || d.GetComplete() != l.diskSince {
+		l.agreed = 0
+	}
+	l.surveys, l.diskSince = d.GetSurveys(), d.GetComplete()
 	c.noteLoss(l, d.GetComplete())
 	c.noteRestart(x, d.GetStarted())
 	if l.verified == 0 { // all that came before is copied with the gained ranges
@@ -243,9 +257,7 @@ func (c *core) notePlacement(x *exchange, d *peerpb.DigestResponse, now time.Tim
 	if d.GetShards() != 0 && d.GetShards() != x.placed.Shards {
 		c.disputed = now
 	}
-	if age := d.GetMisplacedAge(); age > 0 {
-		c.disputed = later(c.disputed, now.Add(-time.Duration(age)))
-	}
+	c.noteMisplaced(d.GetMisplacedAge(), now)
 	// The moment of the response lies between began and now. Each of these takes the one that promises less.
 	if age := d.GetCompleteAge(); age > 0 && l.disagreement == nil {
 		l.hasAllUntil = x.began.Add(-time.Duration(age))
@@ -257,22 +269,31 @@ func (c *core) notePlacement(x *exchange, d *peerpb.DigestResponse, now time.Tim
 	c.endThin(now)
 }
 
+// noteMisplaced notes how long ago another replica got a push by another shard size; 0 is never.
+func (c *core) noteMisplaced(age int64, now time.Time) {
+	if age > 0 {
+		c.disputed = later(c.disputed, now.Add(-time.Duration(age)))
+	}
+}
+
+// ageOf returns the nanoseconds since a time for a message, in which 0 means never.
+func ageOf(at, now time.Time) int64 {
+	if at.IsZero() {
+		return 0
+	}
+	return int64(max(now.Sub(at), 1))
+}
+
 // describe completes the response to a comparison with what the core knows, and returns the time from which the
 // digests can be compared. That is 0 if the caller places spans differently, because its sums are of other spans then.
 func (c *core) describe(req *peerpb.DigestRequest, d *peerpb.DigestResponse, now time.Time) (since int64) {
-	age := func(at time.Time) int64 {
-		if at.IsZero() {
-			return 0
-		}
-		return int64(max(now.Sub(at), 1))
-	}
 	own := c.placed.spread()
-	d.Owners, d.Shards, d.Placement, d.MisplacedAge = c.hash, c.placed.Shards, own.message(), age(c.misplaced)
+	d.Owners, d.Shards, d.Placement, d.MisplacedAge = c.hash, c.placed.Shards, own.message(), ageOf(c.misplaced, now)
 	if c.thin.copies > 0 && !c.thin.until.IsZero() {
 		d.ThinCopies, d.ThinFor = uint32(c.thin.copies), int64(c.thin.until.Sub(now))
 	}
 	if req.GetWantsCompleteAge() {
-		d.CompleteAge = age(c.completeUntil(now))
+		d.CompleteAge = ageOf(c.completeUntil(now), now)
 	}
 	otherShards := req.GetShards() != 0 && req.GetShards() != c.placed.Shards
 	if req.GetOwners() != c.hash || otherShards || own.differs(spreadOf(req.GetPlacement())) {

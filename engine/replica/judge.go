@@ -28,8 +28,8 @@ type confirmation struct {
 	tenant string
 	tokens []dedup.TokenRange // nil for all
 	epoch  int64              // before the first exchange began
-	// results has an entry for each healthy replica. It is nil if an exchange has brought all spans of the tenant that
-	// the replica had when the query arrived.
+	// results has an entry for each healthy replica. It is nil if this one has all spans of the tenant that the
+	// other replica had when the query arrived.
 	results map[string]error
 }
 
@@ -79,10 +79,7 @@ func (c *core) judge(f *confirmation, now time.Time) error {
 // others.
 func (c *core) checkQuorums(f *confirmation, equal map[string]bool, now time.Time) error {
 	current, behind := c.placed.of(f.tenant), c.notSyncedSinceLoss(now)
-	for keys, owners := range current.Ranges(ring.Write) {
-		if !overlaps(f.tokens, keys) {
-			continue
-		}
+	for keys, owners := range rangesWith(current, f.tokens) {
 		need := 1 - current.Need(len(owners)) // positive if the unequal owners are a quorum
 		own := false
 		for _, i := range owners {

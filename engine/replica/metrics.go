@@ -10,6 +10,8 @@ type counters struct {
 	repaired    prometheus.Counter
 	unconfirmed prometheus.Counter
 	spared      prometheus.Counter
+	surveys     prometheus.Counter
+	comparisons prometheus.Counter
 }
 
 func newMetrics(reg prometheus.Registerer, peersAhead func() float64) *counters {
@@ -24,9 +26,13 @@ func newMetrics(reg prometheus.Registerer, peersAhead func() float64) *counters 
 			Help: "Queries for which this replica could not confirm that it has all spans."}),
 		spared: prometheus.NewCounter(prometheus.CounterOpts{Name: "tempod_replica_spared_blocks_total",
 			Help: "Recent blocks that queries did not read, because this replica has their spans in its own."}),
+		surveys: prometheus.NewCounter(prometheus.CounterOpts{Name: "tempod_replica_surveys_total",
+			Help: "Surveys in which this replica, as the coordinator, has compared the sums of all replicas."}),
+		comparisons: prometheus.NewCounter(prometheus.CounterOpts{Name: "tempod_replica_comparisons_total",
+			Help: "Comparisons with one other replica. From five replicas on, they follow only a difference or a start."}),
 	}
 	if reg != nil {
-		reg.MustRegister(m.spared)
+		reg.MustRegister(m.spared, m.surveys, m.comparisons)
 		reg.MustRegister(m.bytes, m.missing, m.repaired, m.unconfirmed, prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "tempod_replica_peers_behind",
 			Help: "Other replicas that may have spans which this one has not copied yet."}, peersAhead))
 	}

@@ -87,8 +87,8 @@ const (
 	bytesPerFetch = 16 << 20
 )
 
-// Reconciler keeps a replica equal to the others that hold the same spans. It compares digests with each of them every
-// second, and copies the spans that are missing here. Safe for concurrent use.
+// Reconciler keeps a replica equal to the others that hold the same spans. It finds out every second which of them
+// differ, and copies the spans that are missing here. Safe for concurrent use.
 //
 // The decisions are made by its [core]. The reconciler has the lock, the clock and the calls.
 type Reconciler struct {
@@ -105,6 +105,10 @@ type Reconciler struct {
 	// saved is in the store. Only reconcile uses it.
 	saved recent.Placement
 
+	surveyors   surveyors // nil if peers cannot take part in surveys
+	coordinator coordinator
+	summing     chan struct{} // holds one value while Sums runs
+
 	mu    sync.Mutex
 	core  *core
 	conns map[string]*conn // one for each link of the core
@@ -118,6 +122,10 @@ type conn struct {
 	busy  chan struct{} // holds one value while an exchange runs
 	// waiting counts the exchanges that wait for busy.
 	waiting atomic.Int32
+	queued  atomic.Bool // reconcile has started an exchange that has not ended
+	rank    uint64      // see rankOf
+	// latency is the shorter one of the last two response times, in ns.
+	latency, lastLatency atomic.Int64
 
 	failed  atomic.Bool // the last call failed
 	copying atomic.Bool // an exchange copies many spans
@@ -140,6 +148,8 @@ func newReconciler(cfg Config, store Store, peers Peers, log *slog.Logger, reg p
 	}
 	r.digests, r.core = newDigests(cfg.ID, cfg.Now), newCore(&cfg, store.CompleteSince(), r.saved)
 	r.m, r.bulk = newMetrics(reg, r.peersAhead), make(chan struct{}, 1)
+	r.surveyors, _ = peers.(surveyors)
+	r.coordinator.lanes, r.summing = map[string]*lane{}, make(chan struct{}, 1)
 	for i := range r.turns {
 		r.turns[i] = make(chan struct{}, 1)
 	}
@@ -160,33 +170,6 @@ func decide[T any](r *Reconciler, f func(c *core, now time.Time) T) T {
 	now := r.lock()
 	defer r.mu.Unlock()
 	return f(r.core, now)
-}
-
-// reconcile exchanges digests with all healthy replicas until ctx ends.
-func (r *Reconciler) reconcile(ctx context.Context) {
-	var wg sync.WaitGroup
-	defer wg.Wait()
-	tick := time.NewTicker(exchangePeriod)
-	defer tick.Stop()
-	for {
-		for _, l := range r.reachable() {
-			if len(l.busy) > 0 {
-				continue // the last exchange still runs
-			}
-			wg.Go(func() {
-				if err := r.refresh(ctx, l, r.cfg.Now(), settle, ""); err != nil && ctx.Err() == nil {
-					r.log.Debug("replica not reconciled", "replica", l.link.id, "err", err)
-				}
-			})
-		}
-		r.digests.expire()
-		r.tidy()
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
-	}
 }
 
 // tidy lets the core forget what has expired, and saves what the next process must know.
@@ -215,16 +198,21 @@ func (r *Reconciler) reachable() []*conn {
 
 // connect is reachable for a caller that holds mu.
 func (r *Reconciler) connect(now time.Time) (out []*conn) {
+	out = make([]*conn, 0, len(r.conns))
 	for _, l := range r.core.healthy(now) {
 		c := r.conns[l.id]
 		if c == nil || c.link != l {
-			c = &conn{link: l, bytes: r.m.bytes, busy: make(chan struct{}, 1)}
+			c = &conn{link: l, bytes: r.m.bytes, busy: make(chan struct{}, 1), rank: rankOf(l.id)}
 			r.conns[l.id] = c
 		}
-		c.addr.Store(new(l.addr))
+		if addr := c.addr.Load(); addr == nil || *addr != l.addr {
+			c.addr.Store(new(l.addr))
+		}
 		out = append(out, c)
 	}
-	maps.DeleteFunc(r.conns, func(id string, _ *conn) bool { return r.core.links[id] == nil })
+	if len(out) < len(r.conns) {
+		maps.DeleteFunc(r.conns, func(id string, _ *conn) bool { return r.core.links[id] == nil })
+	}
 	return out
 }
 
@@ -272,8 +260,9 @@ func (r *Reconciler) takeStep(ctx context.Context, l *conn, x *exchange) {
 	var o outcome
 	switch s := x.step; s.kind {
 	case stepCompare:
+		r.m.comparisons.Inc()
 		s.request.Role, s.request.ByContent = r.cfg.Role, r.hasContentKeys()
-		o.digest, o.err = call(ctx, l, digestTimeout, r.peers.Digest, s.request)
+		o.digest, o.err = timedCall(ctx, l, r.peers.Digest, s.request)
 		o.differences = r.digests.differences(l.link.id, o.digest, x.settle)
 	case stepList:
 		l.copyBegan.Store(new(r.cfg.Now()))

@@ -1,7 +1,7 @@
 // Package replica holds recent spans together with other replicas, for ingesters and live-stores.
 //
 // [Replica.Push] stores spans, [Replica.Query] evaluates requests over them. The [Reconciler] of a replica compares digests
-// with the others every second and copies what is missing here, whatever the reason: a push that failed, a restart, a full
+// every second and copies what is missing here, whatever the reason: a push that failed, a restart, a full
 // disk, a distributor with an old view of the ring. A query that must count every span once asks one replica, which
 // confirms first that it has them all.
 //
@@ -13,6 +13,11 @@
 // those on their way, and copies the others. The comparison every second leaves out the latest spans, that of a query does not.
 //
 // Digests live in memory. After a restart, and for tokens that a replica did not own before, it compares all keys once.
+//
+// # Why that does not cost the square of the ring
+//
+// In a ring of five or more, one replica collects the sums of all (sums.go, survey.go, coordinator.go), and tells each
+// replica which others differ from it (consult.go, agreement.go). Only these pairs run an exchange (exchange.go).
 //
 // # When the placement changes
 //

@@ -18,6 +18,7 @@ func (r *Reconciler) Digest(_ context.Context, req *peerpb.DigestRequest) (*peer
 	since, placed := r.core.describe(req, reply, now), r.core.placed
 	r.mu.Unlock()
 	reply.ByContent, reply.Complete = req.GetByContent() && r.hasContentKeys(), r.store.CompleteSince().UnixNano()
+	reply.Surveys = r.surveyors != nil
 	r.digests.reply(&placed, req.GetReplica(), since, reply, r.store.Tenants)
 	if since == 0 {
 		reply.From = reply.GetNow()
@@ -80,7 +81,7 @@ func (r *Reconciler) Status() []PeerStatus {
 		switch {
 		case l.failed.Load():
 			p.State = "unreachable"
-		case l.copying.Load() || l.link.lacking || p.Synced > 5*exchangePeriod:
+		case l.copying.Load() || l.link.lacking || p.Synced > 4*quietPeriod:
 			p.State = "copying"
 		}
 		out = append(out, p)

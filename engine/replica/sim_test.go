@@ -94,11 +94,12 @@ type sim struct {
 	partitions     *partition.Desc
 	version        int // counts the changes of the owners and of the published settings
 	settings       simOverrides
-	wanted         ring.Config        // in the configuration file, which processes read when they start
-	nodes, clients []*node            // clients are distributors and queriers, if the settings change
-	calls          *rand.Rand         // for the goroutines that call replicas
-	cut            map[[2]string]bool // in both directions
-	sent           map[trace.ID]int   // spans
+	wanted         ring.Config              // in the configuration file, which processes read when they start
+	nodes, clients []*node                  // clients are distributors and queriers, if the settings change
+	calls          *rand.Rand               // for the goroutines that call replicas
+	cut            map[[2]string]bool       // in both directions
+	slow           map[string]time.Duration // delays the calls to a node
+	sent           map[trace.ID]int         // spans
 	acked          []ack
 	exact, partial int // responses
 	log            []string
@@ -131,7 +132,7 @@ func newSim(t *testing.T, seed uint64, reconfigured bool) *sim {
 	s := &sim{
 		t: t, rng: rand.New(rand.NewPCG(seed, 7)), calls: rand.New(rand.NewPCG(seed, 8)),
 		bucket: &simBucket{in: map[uint64]int{}}, instances: ring.NewDesc(), partitions: partition.NewDesc(),
-		cut: map[[2]string]bool{}, sent: map[trace.ID]int{},
+		cut: map[[2]string]bool{}, slow: map[string]time.Duration{}, sent: map[trace.ID]int{},
 		cfg: ring.Config{HeartbeatTimeout: simTimeout, Strategy: ring.ZoneMajority, FollowsFactor: true},
 	}
 	s.cfg.ReplicationFactor, s.cfg.ZoneAwareness = 2+s.rng.IntN(2), s.rng.IntN(2) == 0
@@ -142,6 +143,9 @@ func newSim(t *testing.T, seed uint64, reconfigured bool) *sim {
 		ingesters, liveStores = s.chooseChanges(seed)
 	case seed%2 == 0:
 		ingesters, liveStores, s.settings.partitioned = 0, 2*s.cfg.ReplicationFactor, true
+	}
+	if ingesters > 0 && seed%3 != 0 { // enough of them for surveys, also while some are down
+		ingesters += 3
 	}
 	s.wanted = s.cfg
 	for id := range int32(min(liveStores, 2)) {
@@ -241,9 +245,13 @@ func (n *node) start() {
 	n.s.setState(n, ring.Active)
 	n.s.publish(n)
 	n.view = n.s.truth(n.cfg)
+	var peers replica.Peers = simPeers{n}
+	if n.s.calls.IntN(12) == 0 { // an earlier release, which knows no surveys
+		peers = struct{ replica.Peers }{peers}
+	}
 	n.s.mu.Unlock()
 	ctx, stop := context.WithCancel(n.s.ctx)
-	rec, stopped := replica.NewReconciler(cfg, n.store, simPeers{n}), make(chan struct{})
+	rec, stopped := replica.NewReconciler(cfg, n.store, peers), make(chan struct{})
 	n.s.mu.Lock()
 	n.up, n.rec, n.stop, n.stopped = true, rec, stop, stopped
 	n.s.mu.Unlock()
@@ -272,7 +280,10 @@ func (n *node) kill() {
 
 // reach returns a node that another process can call.
 func (s *sim) reach(ctx context.Context, from, to string) (*node, *replica.Reconciler, error) {
-	time.Sleep(time.Millisecond)
+	s.mu.Lock()
+	latency := time.Duration(1+s.calls.IntN(3))*time.Millisecond + s.slow[to]
+	s.mu.Unlock()
+	time.Sleep(latency)
 	s.mu.Lock()
 	cut := s.cut[[2]string{from, to}] || s.cut[[2]string{to, from}]
 	i := slices.IndexFunc(s.nodes, func(n *node) bool { return n.id == to })
@@ -316,6 +327,28 @@ func (p simPeers) Spans(ctx context.Context, addr string, r *peerpb.SpansRequest
 		return nil, err
 	}
 	return rec.Spans(ctx, r)
+}
+
+// Survey implements the method of peer.Client. The response takes its time too, so that it can be outdated.
+func (p simPeers) Survey(ctx context.Context, addr string, r *peerpb.SurveyRequest) (*peerpb.SurveyResponse, error) {
+	_, rec, err := p.from.s.reach(ctx, p.from.id, addr)
+	if err != nil {
+		return nil, err
+	}
+	response, err := rec.Survey(ctx, r)
+	if _, _, lost := p.from.s.reach(ctx, p.from.id, addr); lost != nil {
+		return nil, lost
+	}
+	return response, err
+}
+
+// Sums implements the method of peer.Client.
+func (p simPeers) Sums(ctx context.Context, addr string, r *peerpb.SumsRequest) (*peerpb.SumsResponse, error) {
+	_, rec, err := p.from.s.reach(ctx, p.from.id, addr)
+	if err != nil {
+		return nil, err
+	}
+	return rec.Sums(ctx, r)
 }
 
 // write sends spans of one trace through a distributor that knows a view, as package distributor does.
@@ -554,7 +587,7 @@ func (s *sim) maintain(calm bool) {
 // fault breaks or repairs something.
 func (s *sim) fault() {
 	n := s.nodes[s.rng.IntN(len(s.nodes))]
-	switch s.rng.IntN(8) {
+	switch s.rng.IntN(10) {
 	case 0, 1:
 		s.logf("kill %s", n.id)
 		n.kill()
@@ -592,7 +625,7 @@ func (s *sim) fault() {
 	case 5:
 		if n.isLiveStore() {
 			s.switchPartition()
-		} else if len(s.nodes) < 8 {
+		} else if len(s.nodes) < 10 {
 			s.logf("add a node")
 			s.register(noPartition).start()
 		}
@@ -600,6 +633,17 @@ func (s *sim) fault() {
 		if !n.isLiveStore() && !s.mayHaveSoleCopies() {
 			s.leave(n)
 		}
+	case 7:
+		s.logf("slow down %s", n.id)
+		s.mu.Lock()
+		s.slow[n.id] = 300 * time.Millisecond
+		s.mu.Unlock()
+	case 8:
+		other := s.nodes[s.rng.IntN(len(s.nodes))]
+		s.logf("cut %s from %s", n.id, other.id)
+		s.mu.Lock()
+		s.cut[[2]string{n.id, other.id}] = true
+		s.mu.Unlock()
 	default:
 		s.heal()
 	}
@@ -660,6 +704,7 @@ func (s *sim) leave(n *node) {
 func (s *sim) heal() {
 	s.mu.Lock()
 	clear(s.cut)
+	clear(s.slow)
 	s.mu.Unlock()
 	for _, n := range s.nodes {
 		n.store.setFull(false)

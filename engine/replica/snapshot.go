@@ -57,6 +57,19 @@ func (s *snapshot) of(tenantID string) *ring.Ring {
 	return s.cache.Shard(s.ring, tenantID, s.shardSize(tenantID))
 }
 
+// uncached is of for a former snapshot, which must not push the present shards out of the cache.
+func (s *snapshot) uncached(tenantID string) *ring.Ring {
+	if size := s.shardSize(tenantID); size > 0 {
+		return s.ring.ShuffleShard(tenantID, size)
+	}
+	return s.ring.Writable()
+}
+
+// hasOwnersOf reports whether both snapshots give each span the same owners.
+func (s *snapshot) hasOwnersOf(o *snapshot) bool {
+	return s.Shards == o.Shards && (s.ring == o.ring || s.ring.SameRanges(o.ring))
+}
+
 // spread returns how the ring spreads the copies of a span.
 func (s *snapshot) spread() spread {
 	return spread{s.ring.PublishedFactor(), s.ring.Config().ZoneAwareness}

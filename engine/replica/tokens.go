@@ -2,6 +2,7 @@ package replica
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"sort"
 
@@ -68,11 +69,18 @@ func has(set []ring.TokenRange, token uint32) bool {
 	return n < len(set) && set[n].First <= token
 }
 
-// overlaps reports whether a range has any of the tokens; nil is all tokens.
-func overlaps(tokens []dedup.TokenRange, keys ring.TokenRange) bool {
+// rangesWith visits the ranges of a ring that have any of the tokens, with their owners; nil is all tokens.
+func rangesWith(r *ring.Ring, tokens []dedup.TokenRange) iter.Seq2[ring.TokenRange, []*ring.Instance] {
 	if tokens == nil {
-		return true
+		return r.Ranges(ring.Write)
 	}
-	n := sort.Search(len(tokens), func(i int) bool { return tokens[i].Last >= keys.First })
-	return n < len(tokens) && tokens[n].First <= keys.Last
+	return func(yield func(ring.TokenRange, []*ring.Instance) bool) {
+		for _, t := range tokens {
+			for keys, owners := range r.RangesIn(ring.TokenRange(t), ring.Write) {
+				if !yield(keys, owners) {
+					return
+				}
+			}
+		}
+	}
 }

@@ -5,11 +5,17 @@ import (
 	"hash/fnv"
 	"iter"
 	"math"
+	"sort"
 )
 
 // Ranges visits the token ranges of the ring in ascending order, each with the instances that own its keys for op,
 // whether they are healthy or not. Ranges cover every key. The slice is overwritten by the next step.
 func (r *Ring) Ranges(op Operation) iter.Seq2[TokenRange, []*Instance] {
+	return r.RangesIn(TokenRange{Last: math.MaxUint32}, op)
+}
+
+// RangesIn is [Ring.Ranges] for the ranges that have any of some keys.
+func (r *Ring) RangesIn(keys TokenRange, op Operation) iter.Seq2[TokenRange, []*Instance] {
 	return func(yield func(TokenRange, []*Instance) bool) {
 		points := r.topo.index.points
 		if len(points) == 0 {
@@ -24,18 +30,28 @@ func (r *Ring) Ranges(op Operation) iter.Seq2[TokenRange, []*Instance] {
 			}
 			return yield(TokenRange{First: first, Last: last}, owners)
 		}
-		first := uint32(0)
-		for n, p := range points {
-			if p.token() == 0 {
-				continue // no key lies below
-			}
-			if !visit(n, first, p.token()-1) {
+		n, first := sort.Search(len(points), func(i int) bool { return points[i].token() > keys.First }), uint32(0)
+		if n > 0 {
+			first = points[n-1].token()
+		}
+		for ; n < len(points); n++ {
+			next := points[n].token()
+			if !visit(n, first, next-1) || next > keys.Last {
 				return
 			}
-			first = p.token()
+			first = next
 		}
 		visit(0, first, math.MaxUint32)
 	}
+}
+
+// OwnerIndexes returns the owners that [Ring.Ranges] visits for a key, as indexes into [Ring.Instances]. It overwrites
+// buf, which may be nil.
+func (r *Ring) OwnerIndexes(key uint32, op Operation, buf []uint32) []uint32 {
+	if r.topo.index.Len() == 0 {
+		return buf[:0]
+	}
+	return r.walk(r.topo.index.Search(key), op, r.cfg.ReplicationFactor, math.MaxInt, buf[:0])
 }
 
 // Need returns how many of a number of owners must store a key, as in [Ring.Get].
@@ -44,6 +60,22 @@ func (r *Ring) Need(owners int) int { return r.need(r.cfg.ReplicationFactor, own
 // OwnersHash returns a number that two snapshots share, on any node, when [Ring.Ranges] visits the same owners in both,
 // also after [Ring.Writable].
 func (r *Ring) OwnersHash() uint64 {
+	// Each query needs the hash on every replica, and computing it reads all tokens.
+	last := r.topo.hashed.Load()
+	if last == nil || (last.of != r && !r.SameRanges(last.of)) {
+		last = &ownersHash{r, r.hashOwners()}
+		r.topo.hashed.Store(last)
+	}
+	return last.hash
+}
+
+// ownersHash is the result of [Ring.OwnersHash] for a snapshot.
+type ownersHash struct {
+	of   *Ring
+	hash uint64
+}
+
+func (r *Ring) hashOwners() uint64 {
 	h := fnv.New64a()
 	var buf []byte
 	for n := range r.instances {

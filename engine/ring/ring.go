@@ -3,6 +3,7 @@ package ring
 import (
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -76,6 +77,7 @@ type topology struct {
 	// determine its owner.
 	contested bool
 	last      lastSubsets
+	hashed    atomic.Pointer[ownersHash]
 }
 
 // New returns a snapshot of d without tombstones. It shares the token slices

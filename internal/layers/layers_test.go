@@ -142,7 +142,7 @@ var layers = map[string]string{
 	"engine/internal/components/usage":                  "engine/metric engine/naming engine/tenant engine/trace", // cost attribution
 	"engine/internal/components/forwarders":             "engine/metric engine/naming engine/panics",              // copies of spans for other receivers
 	"engine/distributor":                                distributorImports,
-	"engine/replica":                                    domain + transport + storage, // what ingesters and live-stores have in common
+	"engine/replica":                                    domain + transport + storage + " internal/clock",
 	"engine/ingester":                                   domain + " engine/replica",
 	"engine/blockbuilder":                               "engine/metric" + domain + transport + storage,
 	"engine/livestore":                                  domain + " internal/clock engine/replica engine/recent engine/block engine/spanlog",

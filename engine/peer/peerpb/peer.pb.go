@@ -300,6 +300,7 @@ type QueryRequest struct {
 	OwnBlocks      []string              `protobuf:"bytes,21,rep,name=own_blocks,json=ownBlocks,proto3" json:"own_blocks,omitempty"`                                                    // to evaluate too, if the replica has them on its disk
 	Placement      *Placement            `protobuf:"bytes,22,opt,name=placement,proto3" json:"placement,omitempty"`
 	Late           *LateCheck            `protobuf:"bytes,23,opt,name=late,proto3" json:"late,omitempty"`
+	Ticket         uint64                `protobuf:"fixed64,30,opt,name=ticket,proto3" json:"ticket,omitempty"` // a random number that the requests of one query to several replicas share; 0 for none
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -510,6 +511,13 @@ func (x *QueryRequest) GetLate() *LateCheck {
 		return x.Late
 	}
 	return nil
+}
+
+func (x *QueryRequest) GetTicket() uint64 {
+	if x != nil {
+		return x.Ticket
+	}
+	return 0
 }
 
 type isQueryRequest_Query interface {
@@ -3102,7 +3110,7 @@ const file_peer_proto_rawDesc = "" +
 	"\n" +
 	"shard_size\x18\x04 \x01(\x03R\tshardSize\x12\x1a\n" +
 	"\breceives\x18\x05 \x01(\bR\breceives\"\x0e\n" +
-	"\fPushResponse\"\x8a\b\n" +
+	"\fPushResponse\"\xa2\b\n" +
 	"\fQueryRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12)\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x15.ringctl.peer.v1.RoleR\x04role\x12\x16\n" +
@@ -3129,7 +3137,8 @@ const file_peer_proto_rawDesc = "" +
 	"\n" +
 	"own_blocks\x18\x15 \x03(\tR\townBlocks\x128\n" +
 	"\tplacement\x18\x16 \x01(\v2\x1a.ringctl.peer.v1.PlacementR\tplacement\x12.\n" +
-	"\x04late\x18\x17 \x01(\v2\x1a.ringctl.peer.v1.LateCheckR\x04late\x1aU\n" +
+	"\x04late\x18\x17 \x01(\v2\x1a.ringctl.peer.v1.LateCheckR\x04late\x12\x16\n" +
+	"\x06ticket\x18\x1e \x01(\x06R\x06ticket\x1aU\n" +
 	"\vInputsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x120\n" +
 	"\x05value\x18\x02 \x01(\v2\x1a.ringctl.peer.v1.BlockListR\x05value:\x028\x01B\a\n" +

@@ -155,6 +155,7 @@ type DigestResponse struct {
 	CompleteAge int64 `protobuf:"varint,14,opt,name=complete_age,json=completeAge,proto3" json:"complete_age,omitempty"`
 	// So long ago, a distributor pushed spans by another shard size than the replica knows; 0 for never.
 	MisplacedAge  int64 `protobuf:"varint,15,opt,name=misplaced_age,json=misplacedAge,proto3" json:"misplaced_age,omitempty"`
+	Surveys       bool  `protobuf:"varint,16,opt,name=surveys,proto3" json:"surveys,omitempty"` // the replica serves Surveyor
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -292,6 +293,13 @@ func (x *DigestResponse) GetMisplacedAge() int64 {
 		return x.MisplacedAge
 	}
 	return 0
+}
+
+func (x *DigestResponse) GetSurveys() bool {
+	if x != nil {
+		return x.Surveys
+	}
+	return false
 }
 
 // TenantDigest has one entry per cell in each list. A cell is the spans that distributors received in a quarter of a second.
@@ -659,7 +667,7 @@ const file_replica_proto_rawDesc = "" +
 	"\x06shards\x18\x06 \x01(\x06R\x06shards\x12\x1b\n" +
 	"\tblocks_of\x18\a \x01(\tR\bblocksOf\x128\n" +
 	"\tplacement\x18\b \x01(\v2\x1a.ringctl.peer.v1.PlacementR\tplacement\x12,\n" +
-	"\x12wants_complete_age\x18\t \x01(\bR\x10wantsCompleteAge\"\xeb\x03\n" +
+	"\x12wants_complete_age\x18\t \x01(\bR\x10wantsCompleteAge\"\x85\x04\n" +
 	"\x0eDigestResponse\x12\x10\n" +
 	"\x03now\x18\x01 \x01(\x03R\x03now\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\x03R\x04from\x12\x16\n" +
@@ -679,7 +687,8 @@ const file_replica_proto_rawDesc = "" +
 	"thinCopies\x12\x19\n" +
 	"\bthin_for\x18\r \x01(\x03R\athinFor\x12!\n" +
 	"\fcomplete_age\x18\x0e \x01(\x03R\vcompleteAge\x12#\n" +
-	"\rmisplaced_age\x18\x0f \x01(\x03R\fmisplacedAge\"f\n" +
+	"\rmisplaced_age\x18\x0f \x01(\x03R\fmisplacedAge\x12\x18\n" +
+	"\asurveys\x18\x10 \x01(\bR\asurveys\"f\n" +
 	"\fTenantDigest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x16\n" +
 	"\x06period\x18\x02 \x03(\x03R\x06period\x12\x14\n" +

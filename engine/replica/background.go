@@ -1,0 +1,102 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+)
+
+const (
+	// A replica that has seen neither a span nor a change for quietAfter compares only once per quietPeriod. It cannot
+	// stop, because it may be the only one that distributors do not reach.
+	quietAfter  = 10 * time.Second
+	quietPeriod = 3 * exchangePeriod
+	// maxExchanges bounds the exchanges that run at once without a query. A replica that starts has one to do with every
+	// other replica, and many replicas may start together.
+	maxExchanges = 4
+)
+
+// reconcile keeps this replica equal to all healthy replicas until ctx ends.
+func (r *Reconciler) reconcile(ctx context.Context) {
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	tick, slots := time.NewTicker(exchangePeriod), make(chan struct{}, maxExchanges)
+	defer tick.Stop()
+	for round := 0; ; round++ {
+		for _, l := range r.due(ctx, round) {
+			if len(l.busy) > 0 || l.queued.Swap(true) {
+				continue // the last exchange has not ended
+			}
+			wg.Go(func() {
+				defer l.queued.Store(false)
+				if !l.failed.Load() { // replicas that hang must not hold up the others
+					slots <- struct{}{}
+					defer func() { <-slots }()
+				}
+				if err := r.refresh(ctx, l, r.cfg.Now(), settle, ""); err != nil && ctx.Err() == nil {
+					r.log.Debug("replica not reconciled", "replica", l.link.id, "err", err)
+				}
+			})
+		}
+		r.digests.expire()
+		r.tidy()
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+	}
+}
+
+// due returns the replicas that need an exchange in a round. Without a survey, all of them do.
+func (r *Reconciler) due(ctx context.Context, round int) (out []*conn) {
+	every, coordinates := exchangePeriod, r.coordinator.expire()
+	if r.isQuiet() {
+		every = quietPeriod
+	}
+	if round%int(every/exchangePeriod) != 0 {
+		return nil
+	}
+	f, err := r.consult(ctx, "", every)
+	if err != nil { // the next round leaves out the coordinators that have failed
+		r.log.Debug("no survey of the replicas", "err", err)
+		return nil
+	}
+	now := r.lock()
+	defer r.mu.Unlock()
+	conns := r.connect(now)
+	limit := slowLimit(conns)
+	var silent []*conn
+	for _, l := range conns {
+		switch standing := r.core.extend(l.link, f, len(l.busy) > 0); {
+		case errors.Is(standing, errUnreachable) && l.failed.Load() && !coordinates:
+			silent = append(silent, l)
+		case errors.Is(standing, errUnreachable), errors.Is(standing, errUnsettled):
+			out = append(out, l)
+		case l.failed.Load(), l.isSlowerThan(limit): // only a call can show that it has recovered
+			out = append(out, l)
+		}
+	}
+	// The coordinator notices when a silent replica returns, unless only the coordinator cannot reach it. For that case
+	// each replica tries one of them in turn. Trying all would make the loss of a zone cost the square of the ring.
+	if len(silent) > 0 {
+		out = append(out, silent[round%len(silent)])
+	}
+	return out
+}
+
+// isQuiet reports whether nothing has happened lately, and nothing is left to do.
+func (r *Reconciler) isQuiet() bool {
+	if r.digests.changedWithin(quietAfter) {
+		return false
+	}
+	now := r.lock()
+	defer r.mu.Unlock()
+	hasWork := func(l *conn) bool {
+		return l.failed.Load() || l.link.uncopied() || l.link.lacking || l.link.disagreement != nil
+	}
+	return now.Sub(r.core.changed).Abs() > quietAfter && r.core.thin.copies == 0 &&
+		!slices.ContainsFunc(r.connect(now), hasWork)
+}

@@ -1,0 +1,89 @@
+package replica
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/peer/peerpb"
+)
+
+// surveyors is implemented by [Peers] that can take part in surveys. *peer.Client does.
+type surveyors interface {
+	Survey(ctx context.Context, addr string, r *peerpb.SurveyRequest) (*peerpb.SurveyResponse, error)
+	Sums(ctx context.Context, addr string, r *peerpb.SumsRequest) (*peerpb.SumsResponse, error)
+}
+
+// surveyTimeout leaves a coordinator the time to give up on a member in a running survey and in the caller's.
+const surveyTimeout = 2*digestTimeout + 2*period
+
+// consult asks a coordinator for a survey: of one tenant for a query, or of all tenants ("") and at most maxAge old.
+// It returns nil if exchanges are the better way.
+func (r *Reconciler) consult(ctx context.Context, tenantID string, maxAge time.Duration) (*findings, error) {
+	if r.surveyors == nil {
+		return nil, nil
+	}
+	req, known, coordinators := r.planSurvey()
+	if req == nil {
+		return nil, nil
+	}
+	req.Role, req.Tenant, req.MaxAge, req.Ticket = r.cfg.Role, tenantID, int64(maxAge), peer.TicketOf(ctx)
+	sent := r.cfg.Now()
+	response, err := r.askInTurn(ctx, coordinators, req)
+	if err != nil {
+		return nil, fmt.Errorf("the replicas could not be compared: %w", err)
+	}
+	f := decide(r, func(c *core, now time.Time) *findings { return c.noteSurvey(response, known, sent, now) })
+	if self := f.members[r.cfg.ID]; self != nil && self.GetStarted() != r.digests.started {
+		return nil, nil // the survey has compared the last process, whose disk may be lost
+	}
+	return f, nil
+}
+
+// planSurvey returns a request, the roster that it names, and the coordinators that come before this replica. All
+// replicas put them in the same order, so that they usually ask the same one.
+func (r *Reconciler) planSurvey() (req *peerpb.SurveyRequest, known roster, coordinators []*conn) {
+	now := r.lock()
+	defer r.mu.Unlock()
+	conns := r.connect(now)
+	own, limit, links := rankOf(r.cfg.ID), slowLimit(conns), make([]*link, 0, len(conns))
+	for _, l := range conns {
+		if l.failed.Load() {
+			continue
+		}
+		links = append(links, l.link)
+		if l.rank < own && l.link.canCoordinate() && !l.isSlowerThan(limit) {
+			coordinators = append(coordinators, l)
+		}
+	}
+	slices.SortFunc(coordinators, func(a, b *conn) int { return cmp.Compare(a.rank, b.rank) })
+	return r.core.surveyRequest(links, now), r.core.roster, coordinators
+}
+
+// rankOf orders the coordinators. A hash mixes the zones, so that the loss of one does not take all of the first.
+func rankOf(id string) uint64 { return xxhash.Sum64String(id) }
+
+// askInTurn returns the response of the first coordinator that gives one. This replica is the last coordinator.
+func (r *Reconciler) askInTurn(
+	ctx context.Context, coordinators []*conn, req *peerpb.SurveyRequest,
+) (*peerpb.SurveyResponse, error) {
+	ctx, cancel := context.WithTimeout(ctx, 2*surveyTimeout+digestTimeout)
+	defer cancel()
+	for _, l := range coordinators {
+		began := time.Now()
+		response, err := call(ctx, l, surveyTimeout, r.surveyors.Survey, req)
+		if err == nil {
+			l.noteLatency(time.Since(began) - time.Duration(response.GetTook()))
+			return response, nil
+		}
+		if ctx.Err() != nil {
+			return nil, err
+		}
+	}
+	return r.Survey(ctx, req)
+}
