@@ -89,6 +89,7 @@ func open(cfg Config, codecs []Codec, logger *slog.Logger, reg prometheus.Regist
 	}
 	c.kin = newKin(cfg.Identity)
 	c.roster.notify = func(n Node) {
+		c.queue.mayShorten.Store(c.roster.allRead(shortVersion))
 		if n.Name != name {
 			c.kin.addMember(n.Meta.Storage)
 		}
@@ -155,7 +156,7 @@ func (c *Cluster) listen() error {
 	}
 	c.transport = t
 	mc := memberConfig(c.cfg, c.name, t, clusterDelegate{c}, c.log)
-	mc.Events = c.roster
+	mc.Events, mc.DelegateProtocolMax = c.roster, shortVersion
 	ml, err := memberlist.Create(mc)
 	if err != nil {
 		return errors.Join(fmt.Errorf("gossip: %w", err), t.Shutdown())
@@ -243,8 +244,8 @@ func (c *Cluster) receive(p Pair) (err error) {
 			err = fmt.Errorf("key %s: internal error: %v\n%s", p.Key, v, debug.Stack())
 		}
 	}()
-	u, err := c.store.Decode(p)
-	if err != nil {
+	u, ok, err := c.decode(p)
+	if !ok {
 		return err
 	}
 	change, refused, quiet, err := c.apply(u)
@@ -253,12 +254,23 @@ func (c *Cluster) receive(p Pair) (err error) {
 		c.log.Warn("gossip: received entries refused; if many are dated in the future, the clock of this node is behind",
 			"key", p.Key, "entries", len(refused), "first", refused[0], "max_heartbeat_ahead", c.cfg.MaxHeartbeatAhead)
 	}
-	c.record(c.received, p, change)
+	c.record(c.received, u.Pair, change)
 	if err != nil {
 		return err
 	}
 	c.broadcast(change, false, quiet)
 	return nil
+}
+
+// decode returns the update in a received pair, if it has one.
+func (c *Cluster) decode(p Pair) (_ Update, ok bool, _ error) {
+	if p.Codec != shortCodec {
+		u, err := c.store.Decode(p)
+		return u, err == nil, err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.store.lengthen(p)
 }
 
 func (c *Cluster) apply(u Update) (change *Change, refused []error, quiet bool, err error) {
@@ -308,7 +320,7 @@ func (c *Cluster) broadcast(change *Change, own, quiet bool) {
 			c.log.Error("gossip: encode change", "key", change.Key, "err", err)
 			continue
 		}
-		c.queue.put(part.id, b, own, change.Heartbeats)
+		c.queue.putWithShort(part.id, b, shorten(change, part.id.entry), own, change.Heartbeats)
 		if own {
 			c.record(c.sent, part.pair, change)
 		}

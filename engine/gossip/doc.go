@@ -7,13 +7,13 @@
 //     forwards them. Every tempod process runs one.
 //   - A [Dialer] queries a node without joining: [Dialer.Pull] reads its whole view in one exchange, [Dialer.Send]
 //     sends it one change. The member list does not change.
-//   - [JoinAsGuest] joins as a node that only receives: it stores nothing, forwards nothing, probes no node and always
+//   - [JoinAsGuest] joins as a node that only receives: it sends no state, forwards nothing, probes no node and always
 //     leaves. It suits programs that need every change as it spreads.
 //
 // Package wire encodes and decodes messages with size limits. transport.go and stream.go carry them over TCP or TLS
 // and remove labels and compression. store.go merges values; it is pure, and time is a parameter. queue.go selects
-// the changes to gossip next. cluster.go and join.go connect these parts to memberlist, and identity.go keeps
-// other clusters out.
+// the changes to gossip next, and short.go shortens heartbeats. cluster.go and join.go connect these parts to
+// memberlist, and identity.go keeps other clusters out.
 //
 // The package does not know what a value means: a [Codec] decodes it, and a [Value] merges itself. A [View] contains
 // values of unknown codecs as received, but a node neither stores nor forwards them.

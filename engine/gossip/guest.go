@@ -31,6 +31,9 @@ type GuestConfig struct {
 	AdvertisePort int           // 0: the bound port
 	Timeout       time.Duration // for each exchange while joining; 0: 5 s
 	Buffer        int           // capacity of the event channel; 0: 4096
+	// Codecs decode the values that have heartbeats. With them the guest reads short heartbeats, and reports them as whole
+	// ones. Without them all nodes send whole heartbeats while the guest is a member, which is several times the traffic.
+	Codecs []Codec
 }
 
 // ErrUnreachable reports that the cluster cannot reach the guest, so it does not join. Nodes would report it as dead,
@@ -46,7 +49,7 @@ type Event struct {
 	Node *Node // alive: joined or changed; dead: left or died
 }
 
-// Guest is a node that only receives. It stores no values, so it cannot restore deleted ones. It forwards nothing but
+// Guest is a node that only receives. It sends no state, so it cannot restore deleted ones. It forwards nothing but
 // its own explicit changes. It probes no node, so it cannot report one as dead. It always leaves.
 type Guest struct {
 	name       string
@@ -55,6 +58,9 @@ type Guest struct {
 	missed     atomic.Int64
 	roster     *roster
 	duplicates *duplicateFilter
+
+	knownMu sync.Mutex
+	known   *Store // has the entries that short heartbeats refer to
 
 	mu     sync.Mutex
 	closed bool
@@ -93,6 +99,12 @@ func joinAsGuest(ctx context.Context, cfg GuestConfig, log *slog.Logger, nw netw
 	mc := memberConfig(conf, conf.NodeName, t, guestDelegate{g}, log)
 	g.roster = newRoster(func(n Node) { g.emit(Event{Node: &n}) })
 	mc.Events = g.roster
+	g.known = NewStore(cfg.Codecs, StoreOptions{
+		LeftTimeout: conf.LeftIngestersTimeout, MaxBytes: maxStore,
+	})
+	if len(cfg.Codecs) > 0 {
+		mc.DelegateProtocolMax = shortVersion
+	}
 	// A full exchange restores a guest that nodes have lost. They send their state often enough by themselves.
 	mc.PushPullInterval = guestExchange
 	// Never probe: a guest that cannot reach a node would report it as dead to all. With 0, memberlist would treat
@@ -281,9 +293,29 @@ func (g *Guest) receive(b []byte) {
 		return
 	}
 	var p Pair
-	if p.UnmarshalInPlace(bytes.Clone(b)) == nil {
+	if p.UnmarshalInPlace(bytes.Clone(b)) != nil {
+		return
+	}
+	if p, ok := g.learn(p); ok {
 		g.emit(Event{Pair: &p})
 	}
+}
+
+// learn notes the entries of a pair, and returns the pair to report: a whole heartbeat in place of a short one.
+func (g *Guest) learn(p Pair) (_ Pair, report bool) {
+	g.knownMu.Lock()
+	defer g.knownMu.Unlock()
+	if p.Codec == shortCodec {
+		u, ok, _ := g.known.lengthen(p)
+		if !ok {
+			return p, false
+		}
+		p = u.Pair
+	}
+	if u, err := g.known.Decode(p); err == nil {
+		_, _, _ = g.known.Apply(u, time.Now()) // the pair is reported as it came, also if nodes would refuse it
+	}
+	return p, true
 }
 
 // guestDelegate implements memberlist.Delegate.
@@ -305,6 +337,7 @@ func (d guestDelegate) NotifyMsg(b []byte) { d.g.receive(b) }
 func (d guestDelegate) MergeRemoteState(b []byte, _ bool) {
 	pairs, _ := wire.DecodeStateInPlace(b)
 	for _, p := range pairs {
+		d.g.learn(p)
 		d.g.emit(Event{Pair: &p, Full: true})
 	}
 }

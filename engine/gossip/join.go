@@ -93,7 +93,7 @@ func (c *Cluster) startBackground(ctx context.Context, cancel context.CancelCaus
 		c.rejoin(ctx)
 	})
 	c.wg.Go(func() { c.every(ctx, max(c.cfg.ObsoleteEntriesTimeout/2, time.Second), c.expire) })
-	c.wg.Go(func() { c.every(ctx, c.cfg.GossipInterval, c.sendLarge) })
+	c.wg.Go(func() { c.sendAllLarge(ctx) })
 	if c.cfg.NotifyInterval > 0 {
 		c.wg.Go(func() { c.every(ctx, c.cfg.NotifyInterval, c.watch.flush) })
 	}
@@ -125,11 +125,30 @@ func (c *Cluster) expire() {
 	}
 }
 
-// sendLarge sends the next change that is too large for packets to a few nodes over streams.
-func (c *Cluster) sendLarge() {
+// sendAllLarge calls sendLarge once per gossip interval, but only while there is something to send.
+func (c *Cluster) sendAllLarge(ctx context.Context) {
+	var next <-chan time.Time
+	for queued := c.queue.hasLarge; ; {
+		select {
+		case <-queued:
+		case <-next:
+		case <-ctx.Done():
+			return
+		case <-c.closed:
+			return
+		}
+		queued, next = c.queue.hasLarge, nil
+		if c.sendLarge() {
+			queued, next = nil, time.After(c.cfg.GossipInterval)
+		}
+	}
+}
+
+// sendLarge sends the next change that is too large for packets to a few nodes over streams, if there is one.
+func (c *Cluster) sendLarge() (found bool) {
 	msg := c.queue.takeLarge(c.transmissions())
 	if msg == nil {
-		return
+		return false
 	}
 	others := c.roster.others(c.name)
 	rand.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
@@ -138,6 +157,7 @@ func (c *Cluster) sendLarge() {
 			c.log.Warn("gossip: large change not sent", "to", n.Name, "bytes", len(msg), "err", err)
 		}
 	}
+	return true
 }
 
 // Retries of the check of the advertised address.

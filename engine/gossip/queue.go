@@ -3,6 +3,7 @@ package gossip
 import (
 	"container/list"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -34,6 +35,9 @@ type queue struct {
 	beat   time.Time     // of the last of them
 
 	resting map[entryID]*queued // changes that wait for their repetition; never also in items
+
+	hasLarge   chan struct{} // gets a value when a large message is queued
+	mayShorten atomic.Bool   // every member reads short heartbeats
 }
 
 // The tiers of a queue. Messages of the large ones are sent over streams.
@@ -47,6 +51,7 @@ const (
 type queued struct {
 	id      entryID
 	msg     []byte
+	short   []byte // may replace msg after its first transmission; nil if there is no short form
 	tier    int
 	beat    bool // a heartbeat and nothing else
 	sent    int
@@ -61,12 +66,17 @@ var repeatPauses = [...]time.Duration{2, 6}
 
 // newQueue returns an empty queue that holds heartbeats back for up to delay.
 func newQueue(delay time.Duration) *queue {
-	return &queue{items: map[entryID]*list.Element{}, resting: map[entryID]*queued{}, delay: delay}
+	return &queue{
+		items: map[entryID]*list.Element{}, resting: map[entryID]*queued{}, delay: delay, hasLarge: make(chan struct{}, 1),
+	}
 }
 
 // put queues a message about an entry in place of an older one. A forwarded change that replaces a local one keeps
 // its priority, and a heartbeat that replaces another change is sent as soon, because it contains that change.
-func (q *queue) put(id entryID, msg []byte, own, beat bool) {
+func (q *queue) put(id entryID, msg []byte, own, beat bool) { q.putWithShort(id, msg, nil, own, beat) }
+
+// putWithShort is put for a message that may have a short form.
+func (q *queue) putWithShort(id entryID, msg, short []byte, own, beat bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	delete(q.resting, id)
@@ -79,8 +89,15 @@ func (q *queue) put(id entryID, msg []byte, own, beat bool) {
 	if own {
 		it.tier = tierOwn
 	}
+	if beat && !own { // its own node sends it whole, in case no other node has the present entry
+		it.short = short
+	}
 	if len(msg) >= maxGossip {
 		it.tier += tierLargeOwn
+		select {
+		case q.hasLarge <- struct{}{}:
+		default:
+		}
 	}
 	q.push(it)
 }
@@ -173,7 +190,7 @@ func (q *queue) pick(from [][]*list.List, times, most int, accept func(n int) bo
 	for _, tiers := range from {
 		for _, l := range tiers {
 			for e := l.Front(); e != nil && len(msgs) < most && skips < 2*maxPerCall; e = e.Next() {
-				if msg := e.Value.(*queued).msg; accept(len(msg)) {
+				if msg := q.form(e.Value.(*queued)); accept(len(msg)) {
 					chosen, msgs = append(chosen, e), append(msgs, msg)
 				} else {
 					skips++
@@ -191,6 +208,14 @@ func (q *queue) pick(from [][]*list.List, times, most int, accept func(n int) bo
 		}
 	}
 	return msgs
+}
+
+// form returns the bytes for the next transmission of a message.
+func (q *queue) form(it *queued) []byte {
+	if it.short != nil && it.sent > 0 && q.mayShorten.Load() {
+		return it.short
+	}
+	return it.msg
 }
 
 // wake queues the changes whose repetition is due. They count as forwarded, so that a shutdown does not wait for them.

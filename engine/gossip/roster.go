@@ -65,6 +65,18 @@ func (r *roster) alive() []Node {
 	return out
 }
 
+// allRead reports whether every living node knows a version of the delegate protocol.
+func (r *roster) allRead(version uint8) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, n := range r.nodes {
+		if n.DMax < version {
+			return false
+		}
+	}
+	return true
+}
+
 func (r *roster) count() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()

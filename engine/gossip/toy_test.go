@@ -259,9 +259,9 @@ type running struct {
 }
 
 // start runs a node until the end of the test.
-func start(t testing.TB, cfg Config, nw network) *running {
+func start(t testing.TB, cfg Config, nw network, codecs ...Codec) *running {
 	t.Helper()
-	c, err := open(cfg, []Codec{toyCodec{"toy"}}, quiet(), nil, nw)
+	c, err := open(cfg, append(codecs, toyCodec{"toy"}), quiet(), nil, nw)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -213,7 +213,8 @@ var layers = map[string]string{
 		" engine/kv engine/kv/etcdkv",
 	"client/internal/topic":   clientBase + " client/internal/probe engine/spanlog",
 	"client/internal/cluster": clientBase + " client/internal/source client/internal/probe engine/ring engine/partition",
-	"client/internal/watch":   clientBase + " client/internal/source client/internal/cluster engine/ring engine/partition",
+	"client/internal/watch": clientBase + " client/internal/source client/internal/cluster engine/ring engine/partition" +
+		" engine/kv/gossipkv", // for short heartbeats
 	"client/internal/jobs": clientBase + " client/internal/source client/internal/leases client/internal/cluster" +
 		" engine/ring internal/stop",
 	// the load of instances and tenants, which commands, the doctor and the dashboard show

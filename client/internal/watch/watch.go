@@ -14,6 +14,7 @@ import (
 	"github.com/ringctl/ringctl/client/internal/transport"
 	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/gossip"
+	"github.com/ringctl/ringctl/engine/kv/gossipkv"
 	"github.com/ringctl/ringctl/internal/backoff"
 	"github.com/ringctl/ringctl/internal/clock"
 )
@@ -151,6 +152,7 @@ func (w *Watcher) watchAsGuest(ctx context.Context, yield func(*model.Snapshot, 
 	}
 	dialer := w.Join.Net.Gossip(transport.ExchangeTimeout)
 	cfg := gossip.GuestConfig{Seeds: seeds, Label: dialer.Label, TLS: dialer.TLS, Timeout: dialer.Timeout}
+	cfg.Codecs = []gossip.Codec{gossipkv.RingCodec{}}
 	cfg.BindAddr = localAddr(ctx, seeds)
 	cfg.AdvertiseAddr = cfg.BindAddr
 	if w.Advertise != "" {

@@ -1,7 +1,10 @@
 package gossipkv
 
 import (
+	"maps"
 	"time"
+
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/ringctl/ringctl/engine/gossip"
 	"github.com/ringctl/ringctl/engine/ring"
@@ -29,6 +32,7 @@ func (RingCodec) Decode(b []byte) (gossip.Value, error) {
 type Ring struct {
 	*ring.Desc
 	heartbeats bool // a change that contains nothing else
+	minor      bool // a change that contains more, but nothing that anybody waits for
 }
 
 var (
@@ -46,14 +50,51 @@ func (r Ring) Merge(in gossip.Value, localCAS bool, now time.Time) gossip.Value 
 		return nil
 	}
 	heartbeats := ring.OnlyHeartbeats(r.Desc, o.Desc, localCAS)
+	minor := !heartbeats && r.onlyEndsChoice(o.Desc, localCAS)
 	if change := ring.Merge(r.Desc, o.Desc, localCAS, now); change != nil {
-		return Ring{change, heartbeats}
+		return Ring{change, heartbeats, minor}
 	}
 	return nil
 }
 
+// onlyEndsChoice reports whether a merge changes nothing but timestamps, apart from removing [ring.MarkNew]. Each new
+// instance does that after a minute. As urgent changes, these would keep all nodes gossiping at their full rate for as
+// long as the scale-up took.
+func (r Ring) onlyEndsChoice(in *ring.Desc, localCAS bool) bool {
+	without := &ring.Desc{Instances: maps.Clone(r.Instances)}
+	for id := range in.Instances {
+		if i := without.Instances[id]; i.Versions[ring.MarkNew] != 0 && in.Instances[id].Versions[ring.MarkNew] == 0 {
+			i.Versions = maps.Clone(i.Versions)
+			delete(i.Versions, ring.MarkNew)
+			without.Instances[id] = i
+		}
+	}
+	return ring.OnlyHeartbeats(without, in, localCAS)
+}
+
 // OnlyHeartbeats implements gossip.HeartbeatValue.
-func (r Ring) OnlyHeartbeats() bool { return r.heartbeats }
+func (r Ring) OnlyHeartbeats() bool { return r.heartbeats || r.minor }
+
+// Stamp returns the time of an entry and a hash of its other fields, for a short heartbeat.
+func (r Ring) Stamp(id string) (at int64, hash uint64, ok bool) {
+	i := r.Instances[id]
+	at, i.Timestamp = i.Timestamp, 0
+	b, _ := (&ring.Desc{Instances: map[string]ring.Instance{id: i}}).MarshalBinary() // it returns no error
+	return at, xxhash.Sum64(b), !r.minor
+}
+
+// Renewed returns the heartbeat that a short one stands for; nil unless the entry is older and has the same hash.
+func (r Ring) Renewed(id string, at int64, hash uint64) gossip.Value {
+	i, ok := r.Instances[id]
+	if !ok || i.Timestamp >= at {
+		return nil
+	}
+	if _, own, _ := r.Stamp(id); own != hash {
+		return nil
+	}
+	i.Timestamp = at
+	return Ring{Desc: &ring.Desc{Instances: map[string]ring.Instance{id: i}}}
+}
 
 // Clone implements gossip.Value.
 func (r Ring) Clone() gossip.Value { return Ring{Desc: r.Desc.Clone()} }
