@@ -96,8 +96,10 @@ func (d *dispatcher) end(i int) error {
 		d.stopped = errWaited
 	}
 	if i == 0 && d.stopped == nil && d.m.jobs[i].err == nil {
-		d.s.checkOverdue(d.plan, &d.m.jobs[i])
-		d.stopped = d.plan.checkLate(d.m.jobs[i].response)
+		d.stopped = d.s.checkOverdue(d.plan, &d.m.jobs[i])
+		if d.stopped == nil {
+			d.stopped = d.plan.checkLate(d.m.jobs[i].response)
+		}
 	}
 	if d.stopped != nil || d.width > 1 && d.m.jobs[i].lackedMemory() {
 		for _, cancel := range d.cancels {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -13,28 +14,36 @@ import (
 	"github.com/ringctl/ringctl/engine/query/search"
 )
 
-func TestAQueryThatOutlastsItsListOfBlocksIsPartial(t *testing.T) {
+func TestAQueryThatOutlastsItsListOfBlocksStartsAgainOrIsPartial(t *testing.T) {
 	for _, c := range []struct {
-		took              time.Duration
-		uploaded, partial bool
-	}{{time.Minute, true, false}, {time.Hour, false, false}, {time.Hour, true, true}} {
-		now, s := time.Unix(1e9, 0), &stub{addrs: []string{"q1"}}
+		took            time.Duration
+		uploads, rounds int // a block is uploaded during each of the first rounds
+		partial         bool
+	}{{time.Minute, 1, 1, false}, {time.Hour, 0, 1, false}, {time.Hour, 1, 2, false}, {time.Hour, 9, 3, true}} {
+		var passed atomic.Int64
+		now := func() time.Time { return time.Unix(1e9, passed.Load()) }
+		s := &stub{addrs: []string{"q1"}}
+		rounds := 0
 		s.run = func(_ context.Context, _ string, job *query.Job) (*query.Response, error) {
-			if c.uploaded {
-				s.blocks = []Block{{ID: "new", Received: now.UnixNano()}}
+			if !job.Recent {
+				return job.EmptyResponse(), nil
 			}
-			now = now.Add(c.took)
+			if rounds++; rounds <= c.uploads {
+				s.blocks = []Block{{ID: strings.Repeat("new", rounds), Received: now().UnixNano()}}
+			}
+			passed.Add(int64(c.took))
 			return job.EmptyResponse(), nil
 		}
-		f := New(Config{ReplicasKeepFor: 5 * time.Minute}, s, s, s, func() time.Time { return now },
+		f := New(Config{ReplicasKeepFor: 5 * time.Minute}, s, s, s, now,
 			slog.New(slog.DiscardHandler), prometheus.NewRegistry())
 		session := &session{f: f, ctx: t.Context()}
 		found, err := session.runTenant(query.Request{Search: &search.Request{Query: "{}"}}, timeRange{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := strings.Join(found.Missing, ";"); strings.Contains(got, "went into blocks") != c.partial {
-			t.Errorf("%+v: got the gaps %q", c, got)
+		got := strings.Join(found.Missing, ";")
+		if strings.Contains(got, "went into blocks") != c.partial || rounds != c.rounds {
+			t.Errorf("%+v: got the gaps %q after %d rounds", c, got, rounds)
 		}
 	}
 }

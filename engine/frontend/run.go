@@ -108,6 +108,8 @@ func (s *session) runRound(req query.Request, w timeRange, late lateness) (*resu
 	case errors.Is(err, errWaited):
 		req.Waits = query.WaitsCovered
 		return s.runRound(req, w, late)
+	case errors.Is(err, errOverdue):
+		return s.runRound(req, w, late)
 	case errors.Is(err, errLate):
 		return s.runRound(req, w, plan.late)
 	case err != nil:

@@ -34,6 +34,7 @@ type session struct {
 	results *budget.Budget // part of the memory that jobs and their responses take
 	jobs    sync.WaitGroup
 	running atomic.Int32 // jobs
+	overdue atomic.Int32 // plans that have outlasted their list of blocks
 }
 
 // serve admits a request, calls handle and records the outcome. orgID is the X-Scope-OrgID of the client.
