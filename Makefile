@@ -4,6 +4,8 @@ GO    ?= go
 BIN   := bin
 T     ?= 30s
 SPANS ?= 2000000
+# Clusters whose cost `make bench` compares; see `go run ./bench/e2e -help`.
+GROWTH ?= 6,24,48
 # Timeout for the tests of one package.
 TIMEOUT ?= 20m
 # Packages, and tests of one package, that `make test` runs at once.
@@ -71,10 +73,11 @@ lint: ## run golangci-lint, and check new lines and the wording of comments, mes
 
 check: lint layers race ## run everything a change must pass
 
-bench: build ## measure ingest and queries end to end with SPANS spans (default 2 million; 4 minutes, 2 GB of disk), and a busy dashboard; SHAPES=all for other loads
+bench: build ## measure ingest and queries end to end with SPANS spans (default 2 million; 4 minutes, 2 GB of disk), a busy dashboard, and growing rings; SHAPES=all for other loads
 	$(GO) run ./bench/e2e -tempod $(BIN)/tempod -spans $(SPANS) $(if $(SHAPES),-shapes '$(SHAPES)' -tempo '$(TEMPO)')
 	$(if $(SHAPES),,$(GO) run ./bench/e2e -tempod $(BIN)/tempod -busy one,three -together -duration 90s -tempo '$(TEMPO)')
 	$(if $(SHAPES),,$(GO) run ./bench/e2e -tempod $(BIN)/tempod -spans $(SPANS) -hours 24 -tempo '$(TEMPO)')
+	$(if $(SHAPES),,$(GO) run ./bench/e2e -tempod $(BIN)/tempod -growth '$(GROWTH)' -tempo2 '$(TEMPO2)')
 
 bench-go: ## run the benchmarks of all packages once
 	$(GO) test -run '^$$' -bench . -benchtime 200ms ./...

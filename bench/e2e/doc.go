@@ -13,6 +13,9 @@
 // With -busy, spans arrive at a steady rate while a dashboard about the last 15 minutes refreshes, on one process or on
 // a cluster with default settings. The run fails unless every query is complete and the final count is exact.
 //
+// With -growth, clusters of several sizes get the same small load. The traffic is all that crosses the loopback device,
+// so run it on a quiet machine or in a network namespace. The run fails unless the final count is exact.
+//
 // With -hours, three replicas store a load of that many hours, and new processes draw charts of it with and without
 // summaries. The run fails unless both agree, and each step counts the spans that were sent.
 //

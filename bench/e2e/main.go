@@ -42,6 +42,7 @@ type config struct {
 	hours     int    // over which to spread the spans, to measure long ranges instead
 	vary      string // with hours: what the load has many of
 	busy      busyConfig
+	growth    growthConfig
 }
 
 func main() {
@@ -70,6 +71,7 @@ func main() {
 	flag.IntVar(&c.hours, "hours", 0, "measure only long ranges, with the spans spread over `N` hours")
 	flag.StringVar(&c.vary, "vary", "", "with -hours: names puts IDs into span names, services makes about 500")
 	c.busy.register(flag.CommandLine)
+	c.growth.register(flag.CommandLine)
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := run(ctx, c, os.Stdout, os.Stderr)
@@ -98,6 +100,9 @@ func run(ctx context.Context, c config, out, progress io.Writer) (err error) {
 	}
 	if c.busy.layouts != "" {
 		return measureBusy(ctx, c, out, progress)
+	}
+	if c.growth.clusters != "" {
+		return measureGrowth(ctx, c, out)
 	}
 	if c.hours > 0 {
 		return measureDay(ctx, c, out, progress)

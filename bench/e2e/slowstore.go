@@ -40,6 +40,7 @@ type slowStore struct {
 	wrote       atomic.Pointer[time.Time] // the last meta.json
 	faulty      atomic.Bool               // 1 % of the requests are slow, and 1 % fail
 	gets, bytes atomic.Int64
+	requests    atomic.Int64 // of any kind
 }
 
 // newSlowStore serves a copy of some blocks below root.
@@ -73,6 +74,7 @@ func putFile(backend *s3mem.Backend, root, name string) (int, error) {
 }
 
 func (s *slowStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	s.requests.Add(1)
 	if r.Method == http.MethodGet && !r.URL.Query().Has("prefix") {
 		s.gets.Add(1)
 	}
