@@ -14,6 +14,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -77,8 +78,8 @@ type Client struct {
 
 type conn struct {
 	*grpc.ClientConn
-	used     time.Time
-	responds responsiveness
+	used   time.Time
+	silent atomic.Bool // see patience
 }
 
 // NewClient creates a client, which uses TLS if conf is not nil, see [Credentials].

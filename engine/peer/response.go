@@ -30,7 +30,7 @@ func encodeResponse(r *query.Response, mem *budget.Budget) (*peerpb.QueryRespons
 	out := &peerpb.QueryResponse{Incomplete: validText(r.Incomplete), Missing: validTexts(r.Missing)}
 	out.IncompleteCode, out.Gaps = uint32(r.IncompleteCode), encodeGaps(r.Missing, r.Lacks)
 	out.Split, out.Holds, out.OwnBlocks = encodeSplitReport(r.Split), r.Holds, r.OwnBlocks
-	out.FewestCopies = uint32(r.FewestCopies)
+	out.FewestCopies, out.SoleHolders = uint32(r.FewestCopies), r.SoleHolders
 	for _, t := range r.Late {
 		out.Late = append(out.Late, encodeTimes(t))
 	}
@@ -68,6 +68,7 @@ func decodeResponse(ctx context.Context, q *query.Request, r *peerpb.QueryRespon
 	out.Missing, out.Lacks = r.GetMissing(), decodeGaps(r.GetMissing(), r.GetGaps())
 	out.Incomplete, out.IncompleteCode = r.GetIncomplete(), gap.Code(r.GetIncompleteCode())
 	out.Holds, out.OwnBlocks, out.FewestCopies = r.GetHolds(), r.GetOwnBlocks(), int(r.GetFewestCopies())
+	out.SoleHolders = r.GetSoleHolders()
 	for _, t := range r.GetLate() {
 		out.Late = append(out.Late, decodeTimes(t))
 	}

@@ -3,7 +3,6 @@ package peer
 import (
 	"context"
 	"errors"
-	"sync"
 	"time"
 
 	"google.golang.org/grpc"
@@ -18,38 +17,12 @@ const (
 	// A call that takes longer than probeAfter starts health probes, which show whether the node still responds.
 	probeAfter = 500 * time.Millisecond
 	// A node that does not answer one of them for patience is silent: it is frozen, or the network drops its packets.
+	// Calls to a silent node fail at once. Further probes find out when it is back, so that no query has to wait.
 	patience = 2 * time.Second
-	// A silent node is probed again after reprobeAfter, and has recheck to answer.
-	reprobeAfter = time.Second
-	recheck      = patience / 4
 )
 
 // errSilent ends calls to nodes that do not respond.
 var errSilent = errors.New("node does not respond")
-
-// responsiveness records whether a node responds. The zero value trusts it.
-type responsiveness struct {
-	mu     sync.Mutex
-	silent bool
-	asked  time.Time // last, while the node is silent
-}
-
-// admit returns an error at once if the node is silent, except for one call per reprobeAfter, which finds out whether it still is.
-func (r *responsiveness) admit(now time.Time) (silent bool, err error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.silent && now.Sub(r.asked) < reprobeAfter {
-		return true, errSilent
-	}
-	r.asked = now
-	return r.silent, nil
-}
-
-func (r *responsiveness) set(silent bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.silent, r.asked = silent, time.Now()
-}
 
 // callResponsive makes a call that may take long, but not to a node that does not respond: a query would wait for it although
 // other nodes can answer. The error is then Unavailable.
@@ -58,46 +31,41 @@ func (c *Client) callResponsive(ctx context.Context, addr string, call func(cont
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	silent, err := cc.responds.admit(time.Now())
-	if err == nil {
-		var watch sync.WaitGroup
-		watch.Go(func() { cc.watch(ctx, cancel, silent) })
+	if !cc.silent.Load() {
+		ctx, cancel := context.WithCancelCause(ctx)
+		watch := time.AfterFunc(probeAfter, func() { cc.watch(ctx, cancel) })
 		err = call(ctx, cc.ClientConn)
-		switch code := status.Code(err); {
-		case errors.Is(context.Cause(ctx), errSilent):
-			err = errSilent
-		case silent && code != codes.Unavailable && code != codes.DeadlineExceeded && code != codes.Canceled:
-			cc.responds.set(false)
-		}
+		watch.Stop()
 		cancel(nil)
-		watch.Wait()
+		if !errors.Is(context.Cause(ctx), errSilent) {
+			return err
+		}
 	}
-	cancel(nil)
-	if errors.Is(err, errSilent) {
-		return status.Errorf(codes.Unavailable, "%s: %v", addr, errSilent)
-	}
-	return err
+	return status.Errorf(codes.Unavailable, "%s: %v", addr, errSilent)
 }
 
-// watch cancels a call when the node becomes silent, or still is, and returns when the call ends.
-func (c *conn) watch(ctx context.Context, cancel context.CancelCauseFunc, silent bool) {
-	wait, limit := probeAfter, patience
-	if silent {
-		wait, limit = 0, recheck
-	}
-	for {
-		if clock.Sleep(ctx, wait) != nil {
+// watch probes the node during a call, and cancels the call when the node is silent. The first watch that finds it so
+// goes on until the node responds or the connection is closed.
+func (c *conn) watch(ctx context.Context, cancel context.CancelCauseFunc) {
+	for c.probe(ctx) != codes.DeadlineExceeded || ctx.Err() != nil {
+		if clock.Sleep(ctx, probeAfter) != nil {
 			return
 		}
-		asked, stop := context.WithTimeout(ctx, limit)
-		_, err := healthpb.NewHealthClient(c.ClientConn).Check(asked, &healthpb.HealthCheckRequest{})
-		stop()
-		if status.Code(err) == codes.DeadlineExceeded && ctx.Err() == nil {
-			c.responds.set(true)
-			cancel(errSilent)
-			return
-		}
-		wait, limit = probeAfter, patience
 	}
+	known := c.silent.Swap(true)
+	cancel(errSilent)
+	if known {
+		return
+	}
+	defer c.silent.Store(false)
+	for c.probe(context.WithoutCancel(ctx), grpc.WaitForReady(true)) == codes.DeadlineExceeded {
+		continue // each probe has waited for patience
+	}
+}
+
+func (c *conn) probe(ctx context.Context, options ...grpc.CallOption) codes.Code {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	_, err := healthpb.NewHealthClient(c.ClientConn).Check(ctx, &healthpb.HealthCheckRequest{}, options...)
+	return status.Code(err)
 }

@@ -81,7 +81,7 @@ func TestSilentNode(t *testing.T) {
 		}
 	}
 	n.mu.Unlock()
-	for deadline := time.Now().Add(time.Minute); ; <-time.After(reprobeAfter / 4) {
+	for deadline := time.Now().Add(time.Minute); ; <-time.After(probeAfter / 2) {
 		if err := ask(); err == nil {
 			break
 		} else if time.Now().After(deadline) {

@@ -35,6 +35,10 @@ func (r *round) await(
 			delete(pending, i)
 			took := time.Since(began)
 			overdue.Reset(max(timeout, 2*took) - took)
+			if ctx.Err() == nil && r.waitsOnlyForSlow(pending) && r.canSpare(pending) {
+				r.sparedSlow = true
+				cancel(errSlow)
+			}
 		case <-overdue.C:
 			if r.canSpare(pending) {
 				cancel(errOverdue)

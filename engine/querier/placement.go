@@ -2,6 +2,7 @@ package querier
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -83,4 +84,15 @@ func (r *round) thinGaps() []gap.Gap {
 	slices.Sort(lacking)
 	return []gap.Gap{gap.New(gap.Unreachable, "recent spans of %s that were stored with a lower replication_factor "+
 		"or without zones; see: ringctl doctor", strings.Join(lacking, ", "))}
+}
+
+// soleHolderGaps returns a gap for each replica without a response that may have the last copy of some spans.
+func (r *round) soleHolderGaps() (gaps []gap.Gap) {
+	for _, key := range slices.SortedFunc(maps.Keys(r.soleHolders), ReplicaKey.compare) {
+		if r.excluded[key].Failed {
+			gaps = append(gaps, gap.New(gap.Unreachable, "recent spans of %s, which may be the last replica with spans "+
+				"of an instance that has left; see: ringctl status", key.ID))
+		}
+	}
+	return gaps
 }

@@ -244,9 +244,15 @@ func (r *placed) divideTokens(p *Plan, q *query.Request, template Replica, exclu
 	timeout := owners.Config().HeartbeatTimeout
 	shares := map[*ring.Instance]int{} // index in p.Replicas
 	var lost, unconfirmed tokenGap
+	ranks, instances := map[*ring.Instance]uint64{}, owners.Instances() // each instance is in hundreds of ranges
+	for n := range instances {
+		ranks[&instances[n]] = unusable
+		if instances[n].IsHealthy(ring.Read, timeout, now) {
+			ranks[&instances[n]] = r.rank(&instances[n], peer.RoleIngester, excluded)
+		}
+	}
 	for keys, candidates := range owners.Ranges(ring.Write) {
-		candidates = slices.DeleteFunc(candidates, func(i *ring.Instance) bool { return !i.IsHealthy(ring.Read, timeout, now) })
-		to := r.prefer(candidates, peer.RoleIngester, excluded)
+		to := prefer(candidates, func(i *ring.Instance) uint64 { return ranks[i] })
 		if to == nil {
 			lost.add(keys, "no owner answers")
 			continue
@@ -301,27 +307,34 @@ func (g *tokenGap) gaps(code gap.Code) []gap.Gap {
 		g.first.First, g.first.Last, more, g.why)}
 }
 
-// prefer returns the instance to query of several with the same spans: one that is not excluded, if possible in the zone of
-// this process. Otherwise each process prefers others. Nil: all have failed.
-func (r *placed) prefer(candidates []*ring.Instance, role peer.Role, excluded Excluded) *ring.Instance {
-	var best *ring.Instance
-	var bestRank uint64
+// unusable is the rank of an instance that must not be queried.
+const unusable = ^uint64(0)
+
+// rank orders instances with the same spans, the best first: one that is not excluded, if possible in the zone of this
+// process. Otherwise each process prefers others.
+func (r *placed) rank(i *ring.Instance, role peer.Role, excluded Excluded) uint64 {
+	x, incomplete := excluded[ReplicaKey{role, i.ID}]
+	if x.Failed {
+		return unusable
+	}
+	h := fnv.New32a()
+	h.Write([]byte(r.Addr + i.ID))
+	rank := uint64(h.Sum32())
+	if i.Zone != r.Zone {
+		rank |= 1 << 32
+	}
+	if incomplete {
+		rank |= 1 << 33
+	}
+	return rank
+}
+
+// prefer returns the candidate with the best rank; nil if all are unusable.
+func prefer(candidates []*ring.Instance, rank func(*ring.Instance) uint64) (best *ring.Instance) {
+	bestRank := unusable
 	for _, i := range candidates {
-		x, incomplete := excluded[ReplicaKey{role, i.ID}]
-		if x.Failed {
-			continue
-		}
-		h := fnv.New32a()
-		h.Write([]byte(r.Addr + i.ID))
-		rank := uint64(h.Sum32())
-		if i.Zone != r.Zone {
-			rank |= 1 << 32
-		}
-		if incomplete {
-			rank |= 1 << 33
-		}
-		if best == nil || rank < bestRank {
-			best, bestRank = i, rank
+		if r := rank(i); r < bestRank {
+			best, bestRank = i, r
 		}
 	}
 	return best
@@ -419,7 +432,7 @@ func lastMove(partitions *partition.Ring) (last int64) {
 func (r *placed) chooseOwner(p *Plan, q *query.Request, set partition.PartitionSet, excluded Excluded,
 	share []dedup.TokenRange,
 	partitions *partition.Ring, view uint64) {
-	to := r.prefer(set.Instances, peer.RoleLiveStore, excluded)
+	to := prefer(set.Instances, func(i *ring.Instance) uint64 { return r.rank(i, peer.RoleLiveStore, excluded) })
 	if to == nil {
 		p.addUnreachable(r.needs(peer.RoleLiveStore), gap.New(gap.Unreachable,
 			"recent spans of partition %d: no owner answers; see: ringctl partitions",

@@ -58,11 +58,15 @@ type Querier struct {
 	blocks   Blocks
 	replicas Replicas
 	slots    *slots
+	laggards *laggards
 }
 
 // New creates a querier.
 func New(cfg Config, planner Planner, blocks Blocks, replicas Replicas) *Querier {
-	return &Querier{cfg: cfg, planner: planner, blocks: blocks, replicas: replicas, slots: newSlots(cfg.Concurrent, cfg.PerTenant)}
+	return &Querier{
+		cfg: cfg, planner: planner, blocks: blocks, replicas: replicas, slots: newSlots(cfg.Concurrent, cfg.PerTenant),
+		laggards: &laggards{last: map[ReplicaKey]lag{}},
+	}
 }
 
 // RunJob runs a job. The response names what could not be queried.
@@ -75,7 +79,7 @@ func (q *Querier) RunJob(ctx context.Context, job *query.Job) (*query.Response, 
 	var wg sync.WaitGroup
 	var plan Plan
 	if job.Recent {
-		plan = q.planner.Plan(&job.Request, nil)
+		plan = q.plan(&job.Request, nil)
 		wg.Go(func() { q.queryReplicas(ctx, plan, g) })
 	}
 	var late []string // only the responses of the replicas tell whether these must be read

@@ -47,22 +47,26 @@ var settlePauses = backoff.Policy{First: 100 * time.Millisecond, Max: 800 * time
 // again without the replicas that failed or that could not confirm to have every span.
 func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 	excluded, pauses, began := Excluded{}, 0, time.Now()
+	slow := q.laggards.slow(began)
 	for {
-		r := q.round(ctx, plan, excluded, g.q)
+		r := q.round(ctx, plan, excluded, slow, g.q)
 		goesOn := r.refused == nil && ctx.Err() == nil
 		waited := time.Since(began)
 		patient := goesOn && waited < cmp.Or(q.cfg.MaxWait, copyWait)
 		mayWait := patient && waited < settleWait
-		gaps := append(gap.Match(plan.Missing, plan.Lacks), r.thinGaps()...)
+		gaps := slices.Concat(gap.Match(plan.Missing, plan.Lacks), r.thinGaps(), r.soleHolderGaps())
 		covered := plan.Covered != nil && plan.Covered(r.excluded)
 		if r.formerHolds {
 			gaps = slices.Concat(gaps, plan.IfHeld)
 			covered = covered && (plan.coveredIfHeld == nil || plan.coveredIfHeld(r.excluded))
 		}
 		switch {
+		case goesOn && r.sparedSlow && (len(gaps) > 0 || !covered): // the responses show that they are needed
+			slow = nil
+			continue
 		case mayWait && r.otherView: // gossip needs a moment to spread a change
 		case goesOn && g.q.CountOnce() && excluded.add(r.excluded):
-			plan = q.planner.Plan(g.q, excluded)
+			plan = q.plan(g.q, excluded)
 			continue
 		case mayWait && plan.Settling && (len(gaps) > 0 || !covered),
 			patient && onlyUnconfirmed(gaps) && mayAwaitCopies(ctx, excluded, waited):
@@ -79,7 +83,7 @@ func (q *Querier) queryReplicas(ctx context.Context, plan Plan, g *merger) {
 		// Each round evaluates the query again, which takes time from the copying. The next one notices the end of ctx.
 		_ = clock.Sleep(ctx, max(settlePauses.Delay(pauses), waited/6))
 		pauses++
-		plan = q.planner.Plan(g.q, excluded)
+		plan = q.plan(g.q, excluded)
 	}
 }
 
@@ -115,10 +119,14 @@ type round struct {
 	refused     error // the request is wrong or over a limit
 	// fewestCopies is the lowest [query.Response.FewestCopies] other than 0.
 	fewestCopies int
+	soleHolders  map[ReplicaKey]bool // see [query.Response.SoleHolders]
+	slow         Excluded            // need not be waited for
+	sparedSlow   bool                // a call to one of them was cancelled
 }
 
-func (q *Querier) round(ctx context.Context, plan Plan, earlier Excluded, req *query.Request) *round {
+func (q *Querier) round(ctx context.Context, plan Plan, earlier, slow Excluded, req *query.Request) *round {
 	r := &round{merger: merger{ctx: ctx, q: req}, querier: q, plan: plan, earlier: earlier, excluded: Excluded{}}
+	r.slow, r.soleHolders = slow, map[ReplicaKey]bool{}
 	ctx = peer.WithTicket(ctx, rand.Uint64())
 	responses := r.queryAll(ctx, plan.Replicas, func(int) bool { return true })
 	r.joinSplitTraces(ctx, r.splitByPath(ctx, plan.Replicas, responses), responses)
@@ -127,6 +135,9 @@ func (q *Querier) round(ctx context.Context, plan Plan, earlier Excluded, req *q
 			r.formerHolds = r.formerHolds || (plan.Replicas[i].Former && response.Holds)
 			if n := response.FewestCopies; n > 0 {
 				r.fewestCopies = min(n, cmp.Or(r.fewestCopies, n))
+			}
+			for _, id := range response.SoleHolders {
+				r.soleHolders[ReplicaKey{plan.Replicas[i].Role, id}] = true
 			}
 			r.own, response.OwnBlocks = append(r.own, response.OwnBlocks...), nil
 			r.add(response)
@@ -142,6 +153,7 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	pending, ended := map[int]ReplicaKey{}, make(chan int)
+	began, timings := time.Now(), make([]timing, len(replicas))
 	for i, to := range replicas {
 		if !selected(i) {
 			continue
@@ -150,6 +162,10 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 		go func() {
 			defer func() { ended <- i }()
 			response, err := r.querier.queryReplica(ctx, to, r.q)
+			overdue := err != nil && errors.Is(context.Cause(ctx), errOverdue)
+			if err == nil || overdue { // other failures say nothing about its speed
+				timings[i] = timing{to.key(), time.Since(began), err == nil && response.Holds, overdue}
+			}
 			if isRefusal(err) {
 				cancel(err) // the results of the others would be dropped
 			}
@@ -167,6 +183,7 @@ func (r *round) queryAll(ctx context.Context, replicas []Replica, selected func(
 		}()
 	}
 	r.await(ctx, pending, ended, cancel)
+	r.querier.laggards.note(slices.DeleteFunc(timings, func(t timing) bool { return t == timing{} }), time.Now())
 	return responses
 }
 

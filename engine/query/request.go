@@ -178,6 +178,9 @@ type Response struct {
 	// FewestCopies is set while some recent spans may have fewer copies than the ring promises, because the
 	// replication factor was lower or zones were ignored. A request to all replicas tolerates fewer failures than this.
 	FewestCopies int
+	// SoleHolders names the replicas that may have the last copy of some spans, because another one has just left the
+	// ring. A request to all replicas is incomplete without them.
+	SoleHolders []string
 	// OwnBlocks lists those of [Request.OwnBlocks] that a replica has evaluated.
 	OwnBlocks []string
 }

@@ -94,7 +94,7 @@ func (c *core) standing(l *link, f *findings) error {
 		return errUnreachable
 	case m == nil, m.GetStarted() != l.started, m.GetComplete() != l.diskSince: // the agreement is with another process
 		return errUnsettled
-	case m.GetThin(), m.GetShards() != c.placed.Shards, spreadOf(m.GetPlacement()) != c.placed.spread():
+	case m.GetThin(), m.GetShards() != c.placed.Shards, c.placed.spread().differs(spreadOf(m.GetPlacement())):
 		return errUnsettled // an exchange notes what that means for earlier placements
 	case l.agreed < f.GetSince(), l.agreed <= f.GetDifferences()[l.id]:
 		return errUnsettled

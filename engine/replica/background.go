@@ -25,13 +25,14 @@ func (r *Reconciler) reconcile(ctx context.Context) {
 	tick, slots := time.NewTicker(exchangePeriod), make(chan struct{}, maxExchanges)
 	defer tick.Stop()
 	for round := 0; ; round++ {
-		for _, l := range r.due(ctx, round) {
+		responsive, doubtful := r.due(ctx, round)
+		for n, l := range slices.Concat(responsive, doubtful) {
 			if len(l.busy) > 0 || l.queued.Swap(true) {
 				continue // the last exchange has not ended
 			}
 			wg.Go(func() {
 				defer l.queued.Store(false)
-				if !l.failed.Load() { // replicas that hang must not hold up the others
+				if n < len(responsive) { // replicas that hang must not hold up the others
 					slots <- struct{}{}
 					defer func() { <-slots }()
 				}
@@ -50,19 +51,20 @@ func (r *Reconciler) reconcile(ctx context.Context) {
 	}
 }
 
-// due returns the replicas that need an exchange in a round. Without a survey, all of them do.
-func (r *Reconciler) due(ctx context.Context, round int) (out []*conn) {
+// due returns the replicas that need an exchange in a round; the doubtful ones may not respond. Without a survey, all
+// replicas need one.
+func (r *Reconciler) due(ctx context.Context, round int) (responsive, doubtful []*conn) {
 	every, coordinates := exchangePeriod, r.coordinator.expire()
 	if r.isQuiet() {
 		every = quietPeriod
 	}
 	if round%int(every/exchangePeriod) != 0 {
-		return nil
+		return nil, nil
 	}
 	f, err := r.consult(ctx, "", every)
 	if err != nil { // the next round leaves out the coordinators that have failed
 		r.log.Debug("no survey of the replicas", "err", err)
-		return nil
+		return nil, nil
 	}
 	now := r.lock()
 	defer r.mu.Unlock()
@@ -73,18 +75,18 @@ func (r *Reconciler) due(ctx context.Context, round int) (out []*conn) {
 		switch standing := r.core.extend(l.link, f, len(l.busy) > 0); {
 		case errors.Is(standing, errUnreachable) && l.failed.Load() && !coordinates:
 			silent = append(silent, l)
-		case errors.Is(standing, errUnreachable), errors.Is(standing, errUnsettled):
-			out = append(out, l)
-		case l.failed.Load(), l.isSlowerThan(limit): // only a call can show that it has recovered
-			out = append(out, l)
+		case errors.Is(standing, errUnreachable), l.failed.Load(), l.isSlowerThan(limit):
+			doubtful = append(doubtful, l) // also if it is equal, because only a call can show that it has recovered
+		case errors.Is(standing, errUnsettled):
+			responsive = append(responsive, l)
 		}
 	}
 	// The coordinator notices when a silent replica returns, unless only the coordinator cannot reach it. For that case
 	// each replica tries one of them in turn. Trying all would make the loss of a zone cost the square of the ring.
 	if len(silent) > 0 {
-		out = append(out, silent[round%len(silent)])
+		doubtful = append(doubtful, silent[round%len(silent)])
 	}
-	return out
+	return responsive, doubtful
 }
 
 // isQuiet reports whether nothing has happened lately, and nothing is left to do.

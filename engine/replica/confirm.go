@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -52,12 +53,13 @@ func (r *Reconciler) missingPushes(ctx context.Context, q *query.Request) error 
 	return r.check(ctx, q)
 }
 
-// fewestCopiesFor returns [query.Response.FewestCopies]. A confirmation has taken thin spans into account already.
-func (r *Reconciler) fewestCopiesFor(q *query.Request) int {
+// scarceCopies returns [query.Response.FewestCopies] and [query.Response.SoleHolders]. A confirmation has taken both
+// into account already.
+func (r *Reconciler) scarceCopies(q *query.Request) (fewest int, soleHolders []string) {
 	if q.Confirm || !r.mayHold(q) {
-		return 0
+		return 0, nil
 	}
-	return r.FewestCopies()
+	return r.FewestCopies(), slices.Sorted(maps.Keys(decide(r, (*core).soleHolders)))
 }
 
 // check returns an error if spans may be missing for a request: a replica confirms if the request requires it, and otherwise only

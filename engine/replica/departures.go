@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -21,6 +22,8 @@ type departure struct {
 	complete time.Time
 	// hadSoleCopies says that it may have acknowledged spans alone.
 	hadSoleCopies bool
+	// leftWith names the departed instances that may have had all other copies of some of its spans.
+	leftWith []string
 }
 
 // noteDepartures compares the ring with an earlier snapshot.
@@ -41,14 +44,47 @@ func (c *core) noteDepartures(before *ring.Ring, now time.Time) {
 		// An instance without heartbeats was forgotten by an operator, who has accepted the loss of its spans.
 		stopped := i.ID != c.id && len(i.Tokens) > 0 && i.IsHealthy(ring.Reporting, before.Config().HeartbeatTimeout, now)
 		d.hadSoleCopies = stopped && (before.PublishedFactor() == 1 || c.thin.copies == 1)
+		if stopped && before.PublishedFactor() > 1 {
+			d.leftWith = c.leftWith(&i, before)
+		}
 		c.departures = append(c.departures, d)
 	}
 }
 
+// leftWith returns the departed instances with which one that leaves now has taken all copies of some spans; nil if
+// there is no sign of that. It considers the instances that left before this replica had copied from the present one.
+// Together they must be as many as a span has owners. A quorum is enough if this replica knows that it lacks spans.
+func (c *core) leftWith(i *ring.Instance, before *ring.Ring) (ids []string) {
+	cfg, l, zones := before.Config(), c.links[i.ID], map[string]bool{}
+	for _, d := range c.departures {
+		sameZone := cfg.ZoneAwareness && d.zone != "" && zones[d.zone] // a span has one owner in a zone
+		if !sameZone && !l.isCompleteAfter(d.at, d.epoch) && d.sharedWith(i, cfg) {
+			ids, zones[d.zone] = append(ids, d.id), true
+		}
+	}
+	copies := cfg.ReplicationFactor
+	if l != nil && l.lacking {
+		copies = before.Need(copies)
+	}
+	if len(ids)+1 < copies {
+		return nil
+	}
+	return ids
+}
+
 // checkSoleCopies returns an error if an instance has left with spans that no other one has.
 func (c *core) checkSoleCopies(now time.Time) error {
+	isBack := func(id string) bool {
+		_, ok := c.placed.ring.InstanceByID(id)
+		return ok
+	}
 	for _, d := range c.departures {
-		if d.hadSoleCopies && now.Sub(d.at).Abs() <= c.departedFor {
+		switch {
+		case now.Sub(d.at).Abs() > c.departedFor:
+		case len(d.leftWith) > 0 && !slices.ContainsFunc(d.leftWith, isBack):
+			return fmt.Errorf("%s and %s have left without a drain before others had copied their spans",
+				strings.Join(d.leftWith, ", "), d.id)
+		case d.hadSoleCopies:
 			return fmt.Errorf("%s has left without a drain, and had the only copy of spans that were stored with "+
 				"replication_factor 1", d.id)
 		}

@@ -25,10 +25,11 @@ func (r *Reconciler) Received(tenantID string, at time.Time, arrivals []recent.A
 	r.received(tenantID, at, arrivals, by)
 }
 
-// Check is missingPushes and fewestCopiesFor.
-func (r *Reconciler) Check(ctx context.Context, q *query.Request) (fewestCopies int, missing error) {
+// Check is missingPushes and scarceCopies.
+func (r *Reconciler) Check(ctx context.Context, q *query.Request) (fewest int, soleHolders []string, missing error) {
 	missing = r.missingPushes(ctx, q)
-	return r.fewestCopiesFor(q), missing
+	fewest, soleHolders = r.scarceCopies(q)
+	return fewest, soleHolders, missing
 }
 
 // Covered lists the blocks of invariant 7 of [link], with the tokens that this replica owns.

@@ -103,7 +103,7 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 	if q.Confirm && r.mayHold(q) { // before the snapshot, which must have what is covered
 		recentBlocks = r.ownInstead(q, func(id block.ID) bool { return r.store.Block(q.Tenant, id) != nil })
 	}
-	fewest := r.fewestCopiesFor(q) // before the snapshot, which must have the copies that end it
+	fewest, soleHolders := r.scarceCopies(q) // before the snapshot, which must have the copies that end them
 	held := r.Sources(q)
 	holds := len(held) > 0
 	var own []block.ID
@@ -116,7 +116,7 @@ func (r *Replica) Query(ctx context.Context, q *query.Request) (*query.Response,
 	if err != nil {
 		return response, err
 	}
-	response.Holds, response.OwnBlocks, response.FewestCopies = holds, own, fewest
+	response.Holds, response.OwnBlocks, response.FewestCopies, response.SoleHolders = holds, own, fewest, soleHolders
 	response.Late = executor.LateInRecentData(ctx, q, held)
 	if response.Holds {
 		response.AddGaps(r.WaitGaps(q)...)

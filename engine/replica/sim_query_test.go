@@ -172,7 +172,7 @@ func (c simReplicas) Query(ctx context.Context, addr string, _ peer.Role, q *que
 	if err != nil {
 		return nil, status.Error(codes.Unavailable, err.Error())
 	}
-	fewest, missing := rec.Check(ctx, q)
+	fewest, soleHolders, missing := rec.Check(ctx, q)
 	if missing != nil && q.Confirm {
 		response := new(query.Response)
 		response.SetUnconfirmed(missing)
@@ -190,7 +190,7 @@ func (c simReplicas) Query(ctx context.Context, addr string, _ peer.Role, q *que
 	}
 	response, err := replica.Evaluate(ctx, q, []columnar.Source{source}, q.RecentBlocks, c.s.bucket, 1)
 	if response != nil {
-		response.Holds, response.FewestCopies = holds, fewest
+		response.Holds, response.FewestCopies, response.SoleHolders = holds, fewest, soleHolders
 	}
 	if response != nil && missing != nil {
 		response.SetUnconfirmed(missing)

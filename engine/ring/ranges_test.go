@@ -1,7 +1,9 @@
 package ring_test
 
 import (
+	"maps"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -39,6 +41,14 @@ func TestRangesAgreeWithGet(t *testing.T) {
 				}
 			}
 			for _, key := range []uint32{keys.First, keys.Last} {
+				var byIndex []*ring.Instance
+				for _, n := range r.OwnerIndexes(key, ring.Write, nil) {
+					byIndex = append(byIndex, &r.Instances()[n])
+				}
+				within := maps.Collect(r.RangesIn(ring.TokenRange{First: key, Last: keys.Last}, ring.Write))
+				if !slices.Equal(byIndex, owners) || len(within) != 1 || !slices.Equal(within[keys], owners) {
+					t.Fatalf("key %d: OwnerIndexes finds %v and RangesIn %v, want %v in %v", key, byIndex, within, owners, keys)
+				}
 				set, err := r.Get(key, ring.Write, now, nil)
 				if err != nil {
 					if len(healthy) >= r.Need(len(owners)) {

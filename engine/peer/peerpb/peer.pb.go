@@ -1702,6 +1702,7 @@ type QueryResponse struct {
 	Holds           bool         `protobuf:"varint,11,opt,name=holds,proto3" json:"holds,omitempty"`                                   // the replica has recent spans of the tenant
 	OwnBlocks       []string     `protobuf:"bytes,12,rep,name=own_blocks,json=ownBlocks,proto3" json:"own_blocks,omitempty"`           // those of the request that it has evaluated
 	FewestCopies    uint32       `protobuf:"varint,13,opt,name=fewest_copies,json=fewestCopies,proto3" json:"fewest_copies,omitempty"` // query.Response.FewestCopies
+	SoleHolders     []string     `protobuf:"bytes,30,rep,name=sole_holders,json=soleHolders,proto3" json:"sole_holders,omitempty"`     // query.Response.SoleHolders
 	Late            []*Times     `protobuf:"bytes,14,rep,name=late,proto3" json:"late,omitempty"`                                      // query.Response.Late
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
@@ -1819,6 +1820,13 @@ func (x *QueryResponse) GetFewestCopies() uint32 {
 		return x.FewestCopies
 	}
 	return 0
+}
+
+func (x *QueryResponse) GetSoleHolders() []string {
+	if x != nil {
+		return x.SoleHolders
+	}
+	return nil
 }
 
 func (x *QueryResponse) GetLate() []*Times {
@@ -3234,7 +3242,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x04last\x18\x02 \x03(\rR\x04last\"4\n" +
 	"\bIDRanges\x12\x14\n" +
 	"\x05first\x18\x01 \x03(\fR\x05first\x12\x12\n" +
-	"\x04last\x18\x02 \x03(\fR\x04last\"\xed\x03\n" +
+	"\x04last\x18\x02 \x03(\fR\x04last\"\x90\x04\n" +
 	"\rQueryResponse\x12\x16\n" +
 	"\x06result\x18\x01 \x01(\fR\x06result\x12\x18\n" +
 	"\amissing\x18\x02 \x03(\tR\amissing\x12\x1e\n" +
@@ -3251,7 +3259,8 @@ const file_peer_proto_rawDesc = "" +
 	"\x05holds\x18\v \x01(\bR\x05holds\x12\x1d\n" +
 	"\n" +
 	"own_blocks\x18\f \x03(\tR\townBlocks\x12#\n" +
-	"\rfewest_copies\x18\r \x01(\rR\ffewestCopies\x12*\n" +
+	"\rfewest_copies\x18\r \x01(\rR\ffewestCopies\x12!\n" +
+	"\fsole_holders\x18\x1e \x03(\tR\vsoleHolders\x12*\n" +
 	"\x04late\x18\x0e \x03(\v2\x16.ringctl.peer.v1.TimesR\x04lateJ\x04\b\x03\x10\x04\"C\n" +
 	"\x03Gap\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\rR\x04code\x12\x12\n" +

@@ -1,0 +1,77 @@
+package querier
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/columnar"
+	"github.com/ringctl/ringctl/engine/peer"
+	"github.com/ringctl/ringctl/engine/query"
+	"github.com/ringctl/ringctl/engine/query/search"
+)
+
+// withSpans completes the responses of a slow cluster as replicas with spans do.
+type withSpans struct {
+	slow
+	soleHolders []string
+}
+
+func (h withSpans) Query(ctx context.Context, addr string, role peer.Role, q *query.Request) (*query.Response, error) {
+	response, err := h.slow.Query(ctx, addr, role, q)
+	if err == nil {
+		response.Holds, response.SoleHolders = true, h.soleHolders
+	}
+	return response, err
+}
+
+func TestQueriesAvoidAKnownSlowReplica(t *testing.T) {
+	const fast, long = 10 * time.Millisecond, 3 * time.Second
+	type durations = []time.Duration
+	searching := query.Request{Search: &search.Request{Query: `{ }`, Start: 1, End: 20e9, Limit: 5, SpansPerSet: 1}}
+	tolerating := func(failed int) func(Excluded) Plan {
+		return always(Plan{
+			Replicas: []Replica{replicaOf("a"), replicaOf("b"), replicaOf("c")},
+			Covered:  func(x Excluded) bool { return len(x) <= failed },
+		})
+	}
+	avoided, awaited := durations{long, long, fast, long, fast}, slices.Repeat(durations{long}, 5)
+	for name, c := range map[string]struct {
+		req         query.Request
+		plan        func(Excluded) Plan
+		soleHolders []string
+		want        durations // slowFor passes before the fourth query
+	}{
+		"a count takes another owner":    {countRequest(), owners([]string{"a", "c"}, []string{"b"}), nil, avoided},
+		"a count needs the only owner":   {countRequest(), owners([]string{"a"}, []string{"b"}), nil, awaited},
+		"a search does without it":       {searching, tolerating(1), nil, avoided},
+		"a search needs it for a quorum": {searching, tolerating(0), nil, awaited},
+		"a search needs its last copies": {
+			searching, tolerating(1), []string{"a"}, durations{long, long, fast + long, long, fast + long},
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			sources := map[string]columnar.Source{"a": spans(t, 5), "b": spans(t, 5), "c": spans(t, 5)}
+			takes := map[string]time.Duration{"a": long, "b": fast, "c": fast}
+			h := withSpans{slow{&cluster{plan: c.plan, sources: sources}, takes}, c.soleHolders}
+			q := New(Config{Threads: 1, Concurrent: 1, ReplicaTimeout: 10 * time.Second}, h, h, h)
+			var got durations
+			for n := range c.want {
+				if n == 3 {
+					time.Sleep(slowFor)
+				}
+				began := time.Now()
+				response, err := q.RunJob(t.Context(), &query.Job{Request: c.req, Recent: true})
+				if err != nil || len(response.Missing) > 0 {
+					t.Fatalf("%s: got %+v, %v; want a complete result", name, response, err)
+				}
+				got = append(got, time.Since(began))
+			}
+			if !slices.Equal(got, c.want) {
+				t.Errorf("%s: the queries took %v, want %v", name, got, c.want)
+			}
+		})
+	}
+}
