@@ -30,7 +30,7 @@ func (c Calls) build(nodes *tls.Config, cert, key, ca []byte) (callConfigs, erro
 	}
 	conf := nodes.Clone()
 	if c.CertPath != "" {
-		pair, err := tls.X509KeyPair(cert, key)
+		pair, err := KeyPair(cert, key)
 		if err != nil {
 			return callConfigs{}, fmt.Errorf("certificate %s and key %s: %w", c.CertPath, c.KeyPath, err)
 		}

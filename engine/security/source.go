@@ -132,7 +132,7 @@ func (s *Source) build(cert, key, ca, secret []byte) (nodes, clients *tls.Config
 		return nil, nil, err
 	}
 	if s.cfg.CertPath != "" {
-		pair, err := tls.X509KeyPair(cert, key)
+		pair, err := KeyPair(cert, key)
 		if err != nil {
 			return nil, nil, fmt.Errorf("certificate %s and key %s: %w", s.cfg.CertPath, s.cfg.KeyPath, err)
 		}

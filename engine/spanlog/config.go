@@ -172,7 +172,7 @@ func (c *Config) tls() (*tls.Config, error) {
 	}
 	if c.TLSCertPath != "" {
 		out.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-			cert, err := tls.LoadX509KeyPair(c.TLSCertPath, c.TLSKeyPath)
+			cert, err := security.LoadKeyPair(c.TLSCertPath, c.TLSKeyPath)
 			return &cert, err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/ringctl/ringctl/engine/security"
 	"github.com/ringctl/ringctl/internal/httpserve"
 )
 
@@ -28,7 +29,7 @@ type Exporter interface {
 // certificate needs no restart.
 func ServerTLS(certFile, keyFile string) (*tls.Config, error) {
 	load := func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-		cert, err := tls.LoadX509KeyPair(certFile, keyFile)
+		cert, err := security.LoadKeyPair(certFile, keyFile)
 		if err != nil {
 			return nil, fmt.Errorf("read the certificate of the webhook: %w", err)
 		}

@@ -135,7 +135,7 @@ var layers = map[string]string{
 	"engine/internal/storage/rangecache":    "engine/bucket engine/folderlock engine/metric engine/panics",
 	"engine/internal/transport/remotecache": "internal/clock engine/metric engine/secret engine/security engine/gossip engine/internal/domain/rendezvous",
 	// components
-	"engine/receiver":                                   "engine/auth engine/connlimit engine/internal/support/awsauth engine/metric engine/panics engine/receiver/translator engine/spanlog" + domain,
+	"engine/receiver":                                   receiverImports,
 	"engine/receiver/translator":                        "engine/trace",                                           // spans of Jaeger and Zipkin to OTLP
 	"engine/internal/support/oncelog":                   "",                                                       // a mistake is logged once
 	"engine/internal/support/wrongport":                 "",                                                       // refuses senders in their own protocol
@@ -194,14 +194,14 @@ var layers = map[string]string{
 	"internal/testsize":       "", // quick and long tests
 	"internal/clock":          "", // sleeps that end with a context
 	"internal/resolve":        "client/model internal/humanize",
-	"internal/humanize":       "",                // text of messages
-	"internal/lease":          "engine/ringapi",  // leases on instances, for tempod and the client
-	"internal/traceapi":       "",                // deletions and pins over HTTP, for tempod and ringctl
-	"internal/product":        "engine/ring",     // what differs between the products
-	"internal/shell":          "",                // command lines to paste
-	"internal/yamltree":       "",                // configuration files as trees
-	"internal/script":         "",                // runs text scripts as tests
-	"internal/reference":      "internal/script", // generates docs/reference in tests
+	"internal/humanize":       "",                           // text of messages
+	"internal/lease":          "engine/ringapi",             // leases on instances, for tempod and the client
+	"internal/traceapi":       "",                           // deletions and pins over HTTP, for tempod and ringctl
+	"internal/product":        "engine/ring engine/ringapi", // what differs between the products
+	"internal/shell":          "",                           // command lines to paste
+	"internal/yamltree":       "",                           // configuration files as trees
+	"internal/script":         "",                           // runs text scripts as tests
+	"internal/reference":      "internal/script",            // generates docs/reference in tests
 	"internal/layers":         "",
 	"internal/release":        "",
 	"internal/released":       "internal/reference",
@@ -264,7 +264,7 @@ var layers = map[string]string{
 	"cmd/ringctl/settings": "engine/durable client engine/security internal/humanize engine/folderlock" +
 		" internal/clock", // the cluster secret
 
-	"internal/guard":     "client client/model client/kube engine/naming internal/clock internal/stop",
+	"internal/guard":     "client client/model client/kube engine/naming engine/security internal/clock internal/stop",
 	"internal/rollout":   "client client/model internal/clock internal/shell internal/stop",
 	"internal/stop":      "client/model engine/naming internal/product", // the procedure of all stops
 	"internal/kubeapi":   "engine/naming internal/clock",
@@ -282,6 +282,8 @@ const (
 	// diskSpace is for the packages that stop writing before a disk is full.
 	diskSpace = " engine/internal/storage/diskspace"
 
+	receiverImports = "engine/auth engine/connlimit engine/internal/support/awsauth engine/metric engine/panics" +
+		" engine/receiver/translator engine/spanlog engine/ringapi engine/internal/support/outcomes" + domain
 	distributorImports = "engine/metric engine/membership engine/peer engine/spanlog engine/internal/support/outcomes" + domain
 
 	frontendImports = "engine/internal/domain/tracediff engine/internal/components/tracepart engine/catalog engine/block" +

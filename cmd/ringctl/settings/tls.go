@@ -63,7 +63,7 @@ func (t TLS) FromPEM(ca, cert, key []byte) (*tls.Config, error) {
 		return nil, errors.New("a client certificate needs both a certificate and a key")
 	}
 	if len(cert) > 0 {
-		pair, err := tls.X509KeyPair(cert, key)
+		pair, err := security.KeyPair(cert, key)
 		if err != nil {
 			return nil, fmt.Errorf("read client certificate: %w", err)
 		}

@@ -147,7 +147,7 @@ func (c *Config) tlsConfig() (*tls.Config, error) {
 		}
 	}
 	if c.TLSCertPath != "" {
-		pair, err := tls.LoadX509KeyPair(c.TLSCertPath, c.TLSKeyPath)
+		pair, err := security.LoadKeyPair(c.TLSCertPath, c.TLSKeyPath)
 		if err != nil {
 			return nil, fmt.Errorf("s3.tls_cert_path: %w", err)
 		}
