@@ -2360,10 +2360,30 @@ components:
               type:
                 - "null"
                 - array
+            surplus:
+              items:
+                type: string
+              type:
+                - "null"
+                - array
             tenants:
               type: integer
           required:
             - tenants
+          type:
+            - "null"
+            - object
+        arrivals:
+          additionalProperties: false
+          properties:
+            reason:
+              type: string
+            refused:
+              type: integer
+            total:
+              type: integer
+          required:
+            - total
           type:
             - "null"
             - object
@@ -2602,6 +2622,20 @@ components:
             - object
         product:
           type: string
+        progress:
+          items:
+            additionalProperties: false
+            properties:
+              stalled:
+                type: string
+              work:
+                type: string
+            required:
+              - work
+            type: object
+          type:
+            - "null"
+            - array
         queries:
           additionalProperties: false
           properties:

@@ -33,6 +33,7 @@ func (w *Worker) maintenanceLoop(ctx context.Context) {
 	for ctx.Err() == nil {
 		began := time.Now()
 		err := w.Maintain(ctx)
+		w.lastCycle.Store(&cycleOutcome{ended: time.Now(), failed: err != nil})
 		pause := time.Since(began)
 		if !w.space.removed {
 			pause = max(4*pause, time.Second)

@@ -69,6 +69,7 @@ func (w *Worker) MergeOne(ctx context.Context) bool {
 // run runs a job that is reserved.
 func (w *Worker) run(ctx context.Context, job compactor.Job) {
 	start := time.Now()
+	w.lastMerge.Store(&start)
 	m, err := w.merge(ctx, job)
 	w.finish(ctx, job, m, err, time.Since(start))
 }

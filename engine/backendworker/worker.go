@@ -122,6 +122,9 @@ type Worker struct {
 
 	pinning sync.Mutex // held while spans are added to a pin
 
+	lastCycle atomic.Pointer[cycleOutcome]
+	lastMerge atomic.Pointer[time.Time] // when the latest merge began
+
 	clockAhead atomic.Bool // see checkClock
 	clockMu    sync.Mutex  // held during a comparison
 	clock      clockCheck

@@ -9,12 +9,14 @@
 package blockbuilder
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -64,6 +66,8 @@ type Builder struct {
 	busy map[int32]bool
 	due  map[int32]time.Time // when the first section that is not in blocks can be read to its end
 	next map[int32]time.Time // when that section began
+
+	oldest atomic.Pointer[time.Time] // see Backlog
 }
 
 type metrics struct {
@@ -116,6 +120,8 @@ func (b *Builder) assign(ctx context.Context) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	now := time.Now()
+	var oldest time.Time
+	defer b.oldest.Store(&oldest)
 	for partition, s := range status {
 		if !b.cfg.Owns(partition) {
 			b.metrics.lag.Forget(spanlog.BuilderGroup, partition)
@@ -123,6 +129,9 @@ func (b *Builder) assign(ctx context.Context) error {
 		}
 		since := slices.MaxFunc([]time.Time{b.next[partition], s.Built.Idle()}, time.Time.Compare)
 		b.metrics.lag.Set(spanlog.BuilderGroup, partition, s.End-s.Next(), since)
+		if s.Next() < s.End && since.Unix() > 0 && (oldest.IsZero() || since.Before(oldest)) {
+			oldest = since
+		}
 		b.keepOffset(ctx, partition, s, now)
 		if s.Next() == s.End || b.busy[partition] || now.Before(b.due[partition]) {
 			continue
@@ -142,6 +151,12 @@ func (b *Builder) assign(ctx context.Context) error {
 		})
 	}
 	return nil
+}
+
+// Backlog returns since when the oldest records of this builder's partitions have waited for their blocks, or the zero
+// time if no record waits. usual is a wait that needs no attention.
+func (b *Builder) Backlog() (oldest time.Time, usual time.Duration) {
+	return *cmp.Or(b.oldest.Load(), new(time.Time)), 150 * time.Second
 }
 
 // keepPeriod is the time after which the offset of an idle partition is committed again. Kafka forgets an offset a week after

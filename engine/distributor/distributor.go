@@ -154,7 +154,12 @@ func (d *Distributor) Push(ctx context.Context, tenantID string, otlp []byte) (O
 	limits := d.deps.Limits(tenantID)
 	if !d.tenants.Admit(tenantID, received) {
 		d.metrics.tenantsRefused.Inc()
-		return Outcome{}, d.busy(limits, fmt.Sprintf("too many tenants: this distributor accepts spans of %d (tenants.max_tenants)", d.cfg.MaxTenants))
+		err := d.busy(limits, fmt.Sprintf(
+			"too many tenants: this distributor accepts spans of %d (tenants.max_tenants)", d.cfg.MaxTenants))
+		if d.admissions.recordSurplus(tenantID, received) {
+			err = outcomes.Reported(err)
+		}
+		return Outcome{}, err
 	}
 	if d.deps.Admit != nil {
 		if err := d.deps.Admit(tenantID); err != nil {
@@ -173,6 +178,9 @@ func (d *Distributor) Push(ctx context.Context, tenantID string, otlp []byte) (O
 		return Outcome{}, status.Errorf(codes.InvalidArgument, "not an OTLP trace export: %v", err)
 	}
 	if out.Accepted == 0 {
+		if out.Rejected > 0 {
+			d.admissions.record(tenantID, 1, received)
+		}
 		return out, nil
 	}
 	d.metrics.spans.WithLabelValues(tenantID).Add(float64(out.Accepted))
@@ -183,17 +191,18 @@ func (d *Distributor) Push(ctx context.Context, tenantID string, otlp []byte) (O
 	if err != nil {
 		d.metrics.refused.WithLabelValues(tenantID, "store_failed").Inc()
 		d.metrics.discarded.WithLabelValues(tenantID, "internal_error").Add(float64(out.Accepted))
-		return Outcome{Rejected: out.Accepted + out.Rejected, Message: out.Message}, d.statusOf(limits, err)
+		out = Outcome{Rejected: out.Accepted + out.Rejected, Message: out.Message}
+		return out, outcomes.Reported(d.statusOf(limits, err))
 	}
-	valid := out.Accepted
+	sent := out.Accepted + out.Rejected
 	err = d.rejectOverLimit(tenantID, limits, b, overLimit, &out)
-	d.admissions.record(tenantID, float64(valid-out.Accepted)/float64(max(valid, 1)), received)
+	d.admissions.record(tenantID, float64(sent-out.Accepted)/float64(max(sent, 1)), received)
 	if d.deps.Stored != nil && out.Accepted > 0 {
 		d.deps.Stored(tenantID, b, func(t int) bool { return overLimit[int32(t)] != "" })
 	}
 	if err != nil {
 		d.metrics.refused.WithLabelValues(tenantID, string(peer.LiveTracesExceeded)).Inc()
-		return out, d.statusOf(limits, err)
+		return out, outcomes.Reported(d.statusOf(limits, err))
 	}
 	d.delay(ctx, limits.Ingestion.ArtificialDelay.Std(), received)
 	return out, nil
@@ -243,9 +252,9 @@ func (d *Distributor) admit(tenantID string, l tenant.Limits, otlp []byte) error
 		d.metrics.refused.WithLabelValues(tenantID, "rate_limited").Inc()
 		d.metrics.discarded.WithLabelValues(tenantID, "rate_limited").Add(float64(countSpans(otlp)))
 		if errors.Is(err, errOverBurst) {
-			return status.Error(codes.InvalidArgument, err.Error())
+			return outcomes.Reported(status.Error(codes.InvalidArgument, err.Error()))
 		}
-		return d.retryLater(l, codes.ResourceExhausted, err.Error())
+		return outcomes.Reported(d.retryLater(l, codes.ResourceExhausted, err.Error()))
 	}
 	return nil
 }

@@ -110,6 +110,7 @@ func (k *kafkaReader) store(ctx context.Context, record *kgo.Record) error {
 		case ctx.Err() != nil:
 			return ctx.Err()
 		}
+		k.r.refusals.turnedAway(status.Code(err).String(), err)
 		k.r.refusals.total.WithLabelValues("kafka", "kafka", status.Code(err).String()).Inc()
 		at := []any{slog.String("topic", record.Topic), slog.Int("partition", int(record.Partition)), slog.Int64("offset", record.Offset), slog.Any("error", err)}
 		if status.Code(err) == codes.InvalidArgument {
@@ -133,7 +134,7 @@ func (k *kafkaReader) push(ctx context.Context, record *kgo.Record) error {
 	}
 	tenantID, err := k.r.tenantOf(org)
 	if err != nil {
-		return status.Error(codes.InvalidArgument, err.Error())
+		return tenantError{err}
 	}
 	from, value := source{"kafka", "kafka"}, record.Value
 	if format := kafkaFormats[k.cfg.Traces.Encoding]; format != nil {

@@ -2,9 +2,7 @@ package receiver
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"strings"
@@ -20,6 +18,9 @@ import (
 
 // mistake is a way in which a sender is set up wrongly. It repeats with every export, so the log names it only once.
 type mistake struct{ kind, reason string }
+
+// losesSpans reports whether the refused request may have had spans. Many SDKs also send metrics and logs by default.
+func (m mistake) losesSpans() bool { return m != queryAtReceiver && m != wrongSignal(m.kind) }
 
 // protocolNames describes the protocols over TCP for senders, with their sections of the configuration.
 var protocolNames = map[string]struct{ title, section string }{
@@ -173,7 +174,7 @@ type loggedHandshakes struct {
 // ServerHandshake implements credentials.TransportCredentials.
 func (c loggedHandshakes) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
 	conn, info, err := c.TransportCredentials.ServerHandshake(raw)
-	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, net.ErrClosed) { // probes only connect
+	if err != nil && !isProbe(err) {
 		c.refusals.explain(c.e.source(), raw.RemoteAddr().String(), mistake{"handshake", fmt.Sprintf(
 			"TLS has failed: %v; the sender must speak gRPC and agree with %s", err, settingOf(c.e.Protocol, "tls"))})
 	}

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/ringctl/ringctl/engine/auth"
+	"github.com/ringctl/ringctl/engine/internal/support/outcomes"
 	"github.com/ringctl/ringctl/engine/receiver/translator"
 	"github.com/ringctl/ringctl/internal/grpcserve"
 )
@@ -109,6 +110,7 @@ func (r *Receiver) jaegerExports() grpcExports {
 		out, err := r.translate(ctx, tenantID, translator.JaegerProto, data, source{"jaeger", "grpc"})
 		if err == nil && out.Rejected > 0 { // the response has no field for it
 			err = status.Errorf(codes.InvalidArgument, "%d spans stored; %s", out.Accepted, out.Message)
+			err = outcomes.Reported(err)
 		}
 		return nil, err
 	}}
@@ -124,7 +126,7 @@ func (s grpcExports) serve(stream grpc.ServerStream) error {
 	ctx := stream.Context()
 	tenantID, err := s.r.tenantOf(orgID(ctx))
 	if err != nil {
-		return status.Error(codes.InvalidArgument, err.Error())
+		return tenantError{err}
 	}
 	abort, _ := ctx.Value(abortKey{}).(context.CancelFunc)
 	g := &grant{m: s.r.memory, abort: abort}

@@ -49,6 +49,7 @@ func (r *Receiver) httpServer(e Endpoint, path string, h http.Handler) *http.Ser
 	guarded := withCORS(e, r.cfg.Tokens.Handler(writes, routes)) // browsers ask without a token
 	srv := &http.Server{
 		Handler:           r.refusals.handler(e.source(), withHeaders(e.HTTP.ResponseHeaders, guarded)),
+		ConnState:         r.refusals.failedHandshakes(e),
 		ReadHeaderTimeout: cmp.Or(e.HTTP.ReadHeaderTimeout, 10*time.Second),
 		ReadTimeout:       cmp.Or(e.HTTP.ReadTimeout, 30*time.Second),
 		WriteTimeout:      e.HTTP.writeTimeout(),
@@ -112,7 +113,7 @@ func (h httpExport) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 func (h httpExport) push(c *http.ResponseController, req *http.Request, contentType string) (Outcome, error) {
 	tenantID, err := h.r.tenantOf(req.Header.Get("X-Scope-Orgid"))
 	if err != nil {
-		return Outcome{}, status.Error(codes.InvalidArgument, err.Error())
+		return Outcome{}, tenantError{err}
 	}
 	g := h.r.httpGrant(c)
 	defer g.release()
@@ -199,9 +200,7 @@ func writeError(w http.ResponseWriter, contentType string, err error) {
 	code := httpCode(err)
 	st := status.Convert(err)
 	setRetryAfter(w, st)
-	if rec, ok := w.(*recorder); ok {
-		rec.reason = st.Message()
-	}
+	noteError(w, err)
 	wrongport.WriteStatus(w, contentType, code, st)
 }
 

@@ -6,10 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/ringctl/ringctl/engine/internal/support/outcomes"
 	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/engine/receiver/translator"
 	"github.com/ringctl/ringctl/engine/trace"
@@ -43,6 +45,9 @@ func (r *Receiver) pushConverted(ctx context.Context, tenantID string, otlp []by
 		}
 	}
 	r.metrics.count(from, out)
+	if err == nil || outcomes.IsReported(err) { // other errors are counted with their response
+		r.refusals.arrivals.add("", time.Now())
+	}
 	if err == nil && out.Rejected > 0 {
 		r.refusals.add(from, partial, tenantID, out.Message)
 	}
@@ -90,7 +95,7 @@ func (r *Receiver) translate(ctx context.Context, tenantID string, f translator.
 	}
 	out, err = r.pushConverted(ctx, tenantID, otlp, skipped, from)
 	if err == nil && out.Accepted == 0 && out.Rejected > 0 { // these protocols have no partial success
-		err = status.Error(codes.InvalidArgument, out.Message)
+		err = outcomes.Reported(status.Error(codes.InvalidArgument, out.Message))
 	}
 	return out, err
 }

@@ -17,6 +17,8 @@ import (
 	"google.golang.org/grpc/tap"
 
 	"github.com/ringctl/ringctl/engine/internal/support/oncelog"
+	"github.com/ringctl/ringctl/engine/internal/support/outcomes"
+	"github.com/ringctl/ringctl/engine/internal/support/wrongport"
 	"github.com/ringctl/ringctl/engine/metric"
 )
 
@@ -33,6 +35,7 @@ type refusals struct {
 	total *prometheus.CounterVec
 
 	mistakes oncelog.Filter
+	arrivals arrivals
 
 	mu     sync.Mutex
 	recent map[refusalKind]unlogged
@@ -65,8 +68,24 @@ func (r *refusals) add(from source, code, tenantID, reason string) {
 	}
 }
 
-// explain logs a mistake of a sender, unless it is in the log already.
+// turnedAway counts a refused export among the arrivals, unless the sink reports the refusal itself. err may be nil.
+func (r *refusals) turnedAway(code string, err error) {
+	if !outcomes.IsReported(err) {
+		r.arrivals.add(publicReason(code, err), time.Now())
+	}
+}
+
+// tenantError refuses an export that names no valid tenant.
+type tenantError struct{ error }
+
+// GRPCStatus returns the response to the sender.
+func (e tenantError) GRPCStatus() *status.Status { return status.New(codes.InvalidArgument, e.Error()) }
+
+// explain counts a mistake of a sender, and logs the mistake unless it is in the log already.
 func (r *refusals) explain(at source, sender string, m mistake) {
+	if m.losesSpans() {
+		r.arrivals.add(wrongSetup, time.Now())
+	}
 	if r.mistakes.Due(at.receiver+" "+at.transport+" "+m.kind, time.Now()) {
 		r.log.Warn("refused a sender", "receiver", at.receiver, "transport", at.transport, "sender", sender,
 			"reason", m.reason)
@@ -91,6 +110,7 @@ func (r *refusals) addError(from source, tenantID string, err error) {
 	if err != nil {
 		st := status.Convert(err)
 		r.add(from, st.Code().String(), tenantID, st.Message())
+		r.turnedAway(st.Code().String(), err)
 	}
 }
 
@@ -140,6 +160,9 @@ func (r *refusals) handler(from source, next http.Handler) http.Handler {
 			r.total.WithLabelValues(from.receiver, from.transport, strconv.Itoa(rec.code)).Inc()
 		default:
 			r.add(from, strconv.Itoa(rec.code), req.Header.Get("X-Scope-OrgID"), req.URL.Path+": "+rec.reason)
+			if signal := wrongport.Signal(req.URL.Path); signal == "" || signal == "traces" {
+				r.turnedAway(strconv.Itoa(rec.code), rec.err)
+			}
 		}
 	})
 }
@@ -150,6 +173,14 @@ type recorder struct {
 	code    int
 	reason  string
 	mistake mistake
+	err     error
+}
+
+// noteError leaves the error behind a response for the log and the counts.
+func noteError(w http.ResponseWriter, err error) {
+	if rec, ok := w.(*recorder); ok {
+		rec.reason, rec.err = status.Convert(err).Message(), err
+	}
 }
 
 // WriteHeader implements http.ResponseWriter.

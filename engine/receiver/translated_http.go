@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/ringctl/ringctl/engine/receiver/translator"
@@ -72,6 +71,7 @@ func (h *translatedHTTP) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	if err != nil {
 		st := status.Convert(err)
 		setRetryAfter(w, st)
+		noteError(w, err)
 		http.Error(w, st.Message(), httpCode(err))
 		return
 	}
@@ -87,7 +87,7 @@ func (h *translatedHTTP) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 func (h *translatedHTTP) push(c *http.ResponseController, req *http.Request, format translator.Format) (Outcome, error) {
 	tenantID, err := h.r.tenantOf(req.Header.Get("X-Scope-OrgID"))
 	if err != nil {
-		return Outcome{}, status.Error(codes.InvalidArgument, err.Error())
+		return Outcome{}, tenantError{err}
 	}
 	g := h.r.httpGrant(c)
 	defer g.release()

@@ -71,6 +71,7 @@ func (p *packets) work() error {
 			return err
 		}
 		if err := p.push(buf[:n]); err != nil {
+			p.r.refusals.turnedAway(status.Code(err).String(), err)
 			p.r.refusals.add(p.from, status.Code(err).String(), tenant.Default, fmt.Sprintf("packet of %s: %s", from, status.Convert(err).Message()))
 		}
 	}

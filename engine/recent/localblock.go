@@ -17,6 +17,7 @@ type localBlock struct {
 	manyKeys bool
 	after    uint64
 	newest   int64 // arrival of a span, Unix ns; not before the last one's
+	oldest   int64 // arrival of the first span; after a restart only newest is known
 	uploaded time.Time
 	hidden   time.Time // left out of queries since then
 
@@ -33,7 +34,7 @@ const openFor = time.Minute
 // newLocalBlock takes over a block that nothing else uses yet.
 func (s *Store) newLocalBlock(open *block.Block, newest int64) *localBlock {
 	m := open.Meta()
-	b := &localBlock{meta: m, manyKeys: manyKeys(m), newest: newest, open: open, used: s.cfg.Now()}
+	b := &localBlock{meta: m, manyKeys: manyKeys(m), newest: newest, oldest: newest, open: open, used: s.cfg.Now()}
 	b.toUpload = new(*b.meta)
 	b.meta.Fields = nil
 	return b

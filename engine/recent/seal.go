@@ -152,7 +152,7 @@ func (s *Store) seal(tenantID string, c *cutHead) (*localBlock, error) {
 	}
 	s.m.sealed.Inc()
 	b := s.newLocalBlock(open, c.head.latest)
-	b.after = c.after
+	b.after, b.oldest = c.after, c.head.oldest
 	return b, nil
 }
 

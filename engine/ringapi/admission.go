@@ -7,6 +7,8 @@ type Admission struct {
 	Blocked int `json:"blocked,omitempty"`
 	// Limited names up to 100 tenants of which limits refuse at least a twentieth.
 	Limited []string `json:"limited,omitempty"`
+	// Surplus names the limited tenants that are refused because the distributor has too many tenants already.
+	Surplus []string `json:"surplus,omitempty"`
 }
 
 // Add counts a tenant, of whose writes limits have refused a share between 0 and 1.

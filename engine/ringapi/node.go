@@ -52,6 +52,10 @@ type Node struct {
 	Traffic *Traffic `json:"traffic,omitempty"`
 	// Admission is set while its distributor receives writes.
 	Admission *Admission `json:"admission,omitempty"`
+	// Arrivals is set while writes arrive at its receivers.
+	Arrivals *Arrivals `json:"arrivals,omitempty"`
+	// Progress has an entry for each kind of background work that the process does. Earlier versions have none.
+	Progress []Progress `json:"progress,omitempty"`
 	// Queries is set while queries of its query-frontend fail.
 	Queries *Outcomes `json:"queries,omitempty"`
 	// Unreached are those of [NodeRequest].Ping that have not responded to it.

@@ -117,7 +117,7 @@ func (e *Engine) open(ctx context.Context) error {
 	identity := func() error { e.readIdentity(ctx); return nil }
 	steps := []func() error{e.openServers, e.checkMachine, pod, storage, identity, e.openRings, e.openSpanLog,
 		e.openIngester, e.openLiveStore, e.openBuilder, e.openQuerier, e.openFrontend, e.openWorker, e.openGenerator,
-		e.openDistributor, e.openRisks, e.openPages}
+		e.openDistributor, e.awaitAcceptance, e.openRisks, e.openPages}
 	for _, step := range steps {
 		if err := ctx.Err(); err != nil {
 			return err

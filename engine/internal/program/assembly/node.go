@@ -64,7 +64,9 @@ func (e *Engine) describeNode(settings string, leases []ringapi.Lease) ringapi.N
 	if err := e.ready.err(); err != nil {
 		n.NotReady = err.Error()
 	}
+	n.Progress = valueOf(&e.risks.progress)
 	if e.receiver != nil {
+		n.Arrivals = e.receiver.Arrivals()
 		if a, ok := e.receiver.Addr(receiver.OTLPHTTP).(*net.TCPAddr); ok {
 			n.OTLPPort = a.Port
 		}

@@ -26,6 +26,8 @@ type risks struct {
 	lastBackup   atomic.Pointer[time.Time]
 	strangers    atomic.Pointer[[]string] // backend workers of other installations
 	expiries     atomic.Pointer[[]security.Expiry]
+	backlogs     []backlog
+	progress     atomic.Pointer[[]ringapi.Progress]
 }
 
 // valueOf returns the zero value until one is stored.
@@ -62,6 +64,11 @@ func (e *Engine) currentRisks(now time.Time) (all []ringapi.Risk) {
 				"max_stored_bytes (tenant %s)", humanize.List(ids, 3))
 		}
 	}
+	for _, p := range valueOf(&e.risks.progress) {
+		if p.Stalled != "" {
+			add(p.Work.Finding(), "%s", p.Stalled)
+		}
+	}
 	return all
 }
 
@@ -84,6 +91,8 @@ func (e *Engine) certificateExpiries() (all []security.Expiry) {
 
 // openRisks exports the risks as metrics, and logs each one every hour.
 func (e *Engine) openRisks() error {
+	e.watchProgress()
+	e.exportEntrance()
 	gauge := func(name, help string, labels ...string) *prometheus.GaugeVec {
 		g := metric.NewGaugeVec(prometheus.GaugeOpts{Name: name, Help: help}, labels)
 		e.reg.MustRegister(g)
@@ -104,6 +113,9 @@ func (e *Engine) openRisks() error {
 		}
 		values := map[string]float64{
 			ringapi.RiskBackup: 0, ringapi.RiskCertificate: 0, ringapi.RiskRetention: 0, ringapi.RiskSharedBucket: 0,
+		}
+		for _, work := range ringapi.AllWork() {
+			values[work.Finding()] = 0
 		}
 		maps.DeleteFunc(logged, func(_ ringapi.Risk, at time.Time) bool { return now.Sub(at) >= time.Hour })
 		for _, r := range e.currentRisks(now) {

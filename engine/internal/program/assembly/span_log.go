@@ -102,6 +102,7 @@ func (e *Engine) openBuilder() error {
 		},
 		Concurrency: e.cfg.Builder.Concurrency,
 	}, e.spans, log, e.reg)
+	e.risks.backlogs = append(e.risks.backlogs, b.Backlog)
 	e.services = append(e.services, service{config.TargetBuilder, b.Run})
 	return nil
 }

@@ -1,0 +1,43 @@
+package backendworker
+
+import (
+	"slices"
+	"time"
+
+	"github.com/ringctl/ringctl/engine/compactor"
+)
+
+// cycleOutcome describes the end of a maintenance cycle.
+type cycleOutcome struct {
+	ended  time.Time
+	failed bool
+}
+
+// longestCycle is the time after which a maintenance cycle or a merge counts as hanging.
+const longestCycle = 2 * time.Hour
+
+// MaintenanceFails reports whether the last maintenance cycle has failed, or whether the next one hangs. These cycles
+// apply the retention.
+func (w *Worker) MaintenanceFails() bool {
+	last := w.lastCycle.Load()
+	return last != nil && (last.failed || time.Since(last.ended) > w.cfg.Every+longestCycle)
+}
+
+// MergesFail reports whether the merges hang, or whether a needed merge has failed twice or found the disk full.
+func (w *Worker) MergesFail() bool {
+	stuck := map[uint32]bool{}
+	w.mu.Lock()
+	for hash, job := range w.failed {
+		if diskFull := job.failures == 0; diskFull || job.failures >= 2 { // finish does not count a full disk
+			stuck[hash] = true
+		}
+	}
+	running := len(w.running) > 0
+	w.mu.Unlock()
+	if began := w.lastMerge.Load(); running && began != nil && time.Since(*began) > longestCycle {
+		return true
+	}
+	return len(stuck) > 0 && slices.ContainsFunc(w.tenants(), func(id string) bool {
+		return slices.ContainsFunc(w.jobs(id, w.cfg.Now()), func(j compactor.Job) bool { return stuck[j.Hash()] })
+	})
+}
