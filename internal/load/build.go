@@ -29,6 +29,7 @@ func (b *builder) build(tenants []string) {
 	}
 	b.addDistributors()
 	b.addRates()
+	b.addRefusedRequests()
 	for _, r := range b.Rings {
 		r.fillFlows()
 		r.fillLimits()

@@ -93,7 +93,7 @@ func (m *Meter) reportAfter(ctx context.Context, s *model.Snapshot, window time.
 
 func (m *Meter) everWritten() bool {
 	l := m.parser.described
-	counters := []*product.Series{&l.Received, &l.Discarded}
+	counters := []*product.Series{&l.Received, &l.Discarded, &l.Requests.Refused}
 	for _, in := range l.Rings {
 		counters = append(counters, &in.Taken)
 	}
@@ -160,6 +160,7 @@ func (m *Meter) scrape(ctx context.Context, s *model.Snapshot) error {
 			mu.Lock()
 			defer mu.Unlock()
 			if err == nil {
+				r.attribute(p, m.parser.described)
 				m.readings[p.URL] = r
 			}
 			return err

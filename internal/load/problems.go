@@ -1,7 +1,9 @@
 package load
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/ringctl/ringctl/client/model"
@@ -129,11 +131,20 @@ func (r *Ring) nearLimits() (out []Problem) {
 
 const evenFirst = "If another finding names uneven load, follow it first. Otherwise"
 
-// tenantProblems returns the limit that refuses a hundredth of what a tenant sends, or else one that is near.
+// tenantProblems returns the main reason if a hundredth of what a tenant sends is refused, or else a near limit.
 func (r *Report) tenantProblems(t *Tenant) []Problem {
 	p := Problem{Subject: t.ID, Fix: model.Command("tenants", []string{t.ID})}
-	i := slices.IndexFunc(t.Refusals, func(x Refusal) bool { return x.Setting != "" && x.Rate*100 >= t.sent() })
-	if i < 0 {
+	var refusal Refusal
+	var share, total float64
+	for _, x := range t.Refusals {
+		if part := x.Rate / cmp.Or(x.sent, t.sent()); !r.product.Load.Refusals[x.Reason].Fault {
+			total += part
+			if part > share {
+				refusal, share = x, part
+			}
+		}
+	}
+	if total < 0.01 {
 		if !t.Limit.IsNear() {
 			return nil
 		}
@@ -144,12 +155,17 @@ func (r *Report) tenantProblems(t *Tenant) []Problem {
 		p.Action = evenFirst + " " + r.raise(t, t.Limit.Setting, t.Limit.Share()) + "."
 		return []Problem{p}
 	}
-	refusal := t.Refusals[i]
-	p.Kind, p.Cause = TenantRefused, fmt.Sprintf("%s refuses %s", refusal.Setting, perSecond(refusal.Rate, t.Unit))
+	p.Kind = TenantRefused
+	p.Cause = cmp.Or(refusal.Setting, r.product.Title) + " refuses " +
+		perSecond(refusal.Rate, cmp.Or(refusal.Unit, t.Unit))
 	if t.Rate != nil {
-		p.Cause += fmt.Sprintf(", %.0f%% of what the tenant sends", 100*refusal.Rate/t.sent())
+		p.Cause += fmt.Sprintf(", %.0f%% of what the tenant sends", 100*share)
 	}
 	p.Cause += " (" + refusal.Reason + ")"
+	if refusal.Setting == "" {
+		p.Action = "Read the error in the log of the tenant's sender, and correct the data or the limit that it names."
+		return []Problem{p}
+	}
 	need := 0.0 // for a limit on the size of one thing, it cannot be known
 	for _, u := range []*Usage{t.rateLimit, t.keyLimit} {
 		if u != nil && u.Setting == refusal.Setting && (!u.Assumed || u.Share() >= nearShare) {
@@ -180,12 +196,16 @@ func (r *Report) raise(t *Tenant, setting string, need float64) string {
 		if r.overrides != nil && !r.overrides.Partial {
 			value, burst = max(value, now), max(burst, r.overrides.Number(t.ID, rate.Burst))
 		}
+		if factor := r.overrides.Number(t.ID, rate.BurstFactor); factor > 0 { // the product then ignores the burst size
+			rate.Burst = rate.BurstFactor
+			burst = max(factor, math.Round(min(r.Window, 2*DefaultWindow).Seconds()))
+		}
 		return fmt.Sprintf("set %s: %s and %s: %s %s", setting, settingValue(value), rate.Burst, settingValue(burst),
 			r.inOverrides(t.ID))
 	case now > 0 && need > 0:
 		return fmt.Sprintf("set %s: %s %s", setting, settingValue(max(now*need*headroom, 10)), r.inOverrides(t.ID))
 	}
-	return "raise " + setting
+	return "raise or lift " + setting
 }
 
 // inOverrides says where the settings of a tenant go.

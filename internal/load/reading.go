@@ -39,6 +39,13 @@ func (c *column) add(tenant int, v float64) {
 	}
 }
 
+// addAll adds a multiple of another column, tenant by tenant.
+func (c *column) addAll(other column, factor float64) {
+	for t, v := range other.tenants {
+		c.add(t, v*factor)
+	}
+}
+
 // columnKey names a series of the product's description, and the value of the label "reason" if it has one.
 type columnKey struct {
 	series *product.Series
@@ -49,6 +56,7 @@ type columnKey struct {
 type reading struct {
 	at      time.Time
 	columns map[columnKey]*column
+	process *model.Process
 }
 
 func (r *reading) get(s *product.Series) column { return r.column(columnKey{series: s}) }
@@ -58,6 +66,22 @@ func (r *reading) column(key columnKey) column {
 		return column{}
 	}
 	return *r.columns[key]
+}
+
+// attribute ties a reading to its process, and makes the column Used of each limit hold what that limit counts there.
+func (r *reading) attribute(p *model.Process, l *product.Load) {
+	r.process = p
+	for _, in := range l.Rings {
+		for i := range in.Limits {
+			limit := &in.Limits[i]
+			used := columnKey{series: &limit.Used}
+			if limit.Instead.Metric != "" && limit.InsteadIf.Shown(p.Config) {
+				r.columns[used] = new(r.get(&limit.Instead))
+			} else if r.columns[used] != nil {
+				r.columns[used].addAll(r.get(&limit.Freed), -1)
+			}
+		}
+	}
 }
 
 var startTime = product.Series{Metric: "process_start_time_seconds"}
@@ -108,11 +132,15 @@ const maxTenants = 100_000
 func newParser(l *product.Load) *parser {
 	p := &parser{described: l, wanted: map[string][]*product.Series{}, patterns: map[string]*regexp.Regexp{},
 		indexes: map[string]int{}}
-	all := []*product.Series{&startTime, &l.Received, &l.Discarded, &l.Rate.Offered, &l.Stored}
+	all := []*product.Series{&startTime, &l.Received, &l.Discarded, &l.Rate.Passed, &l.Stored,
+		&l.Requests.Passed, &l.Requests.Refused}
+	for i := range l.Rate.Offered {
+		all = append(all, &l.Rate.Offered[i])
+	}
 	for _, in := range l.Rings {
 		all = append(all, &in.Taken, &in.Exports)
 		for i := range in.Limits {
-			all = append(all, &in.Limits[i].Used, &in.Limits[i].Max)
+			all = append(all, &in.Limits[i].Used, &in.Limits[i].Freed, &in.Limits[i].Instead, &in.Limits[i].Max)
 		}
 	}
 	for _, s := range all {

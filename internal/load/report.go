@@ -124,8 +124,12 @@ type Tenant struct {
 type Refusal struct {
 	Reason string  `json:"reason"`
 	Rate   float64 `json:"rate"`
-	// Setting is the limit; "" for bad input and failures.
+	// Setting is the limit; "" for bad input, failures and unknown reasons.
 	Setting string `json:"setting,omitempty"`
+	// Unit is set if Rate counts whole requests, whose size is unknown. [Tenant].Refused does not include them.
+	Unit string `json:"unit,omitempty"`
+
+	sent float64 // all that the tenant sends in Unit, if Unit is set
 }
 
 // Part is the load of one tenant on one instance.

@@ -25,14 +25,17 @@ func (b *builder) addDistributors() {
 	}
 	b.Distributors = b.members(processes, &l.Received, &product.Series{}, l.Unit)
 	setRatios(b.Distributors, func(string) bool { return true })
-	offers := b.members(processes, &l.Rate.Offered, &product.Series{}, l.Rate.Unit)
+	offers := make([]column, len(b.Distributors))
+	for i, m := range b.Distributors {
+		offers[i] = b.offeredTo(m)
+	}
 	for _, t := range b.Tenants {
 		limit := b.overrides.Number(t.ID, l.Rate.Setting) * l.Rate.Scale / b.rateDivisor(t)
-		for i, m := range offers {
-			t.offered += m.taken.of(t.index)
-			t.mostOffered = max(t.mostOffered, m.taken.of(t.index))
-			if limit > 0 && m.Rate != nil {
-				u := Usage{Setting: l.Rate.Setting, What: l.Rate.Unit + "/s", Used: m.taken.of(t.index), Max: limit,
+		for i, m := range b.Distributors {
+			offered := offers[i].of(t.index)
+			t.offered, t.mostOffered = t.offered+offered, max(t.mostOffered, offered)
+			if limit > 0 && (offers[i].found || valueOr(m.Rate, 1) == 0) {
+				u := Usage{Setting: l.Rate.Setting, What: l.Rate.Unit + "/s", Used: offered, Max: limit,
 					Instance: m.ID, Tenant: t.ID, Assumed: b.overrides.Partial}
 				keepNearest(&t.rateLimit, u)
 				keepNearest(&b.Distributors[i].Limit, u)
@@ -41,6 +44,36 @@ func (b *builder) addDistributors() {
 		t.Limit = t.rateLimit
 	}
 }
+
+// rateOn returns the growth of a counter per second in the process of a reading, which may be nil.
+func (b *builder) rateOn(now *reading, key columnKey) column {
+	if now == nil {
+		return column{}
+	}
+	return now.rate(b.before[now.process.URL], key)
+}
+
+// offeredTo returns what each tenant sends to a distributor, as the rate limit counts it.
+func (b *builder) offeredTo(m *Member) (offered column) {
+	l := &b.product.Load
+	for i := range l.Rate.Offered {
+		offered.addAll(b.rateOn(m.reading, columnKey{series: &l.Rate.Offered[i]}), 1)
+	}
+	if offered.found {
+		return offered
+	}
+	// This version counts only the bytes that have passed. The refused spans are taken to have the same mean size.
+	refused := b.rateOn(m.reading, columnKey{series: &l.Discarded, reason: rateLimited})
+	for t, passed := range b.rateOn(m.reading, columnKey{series: &l.Rate.Passed}).tenants {
+		if taken := m.taken.of(t); taken > 0 {
+			offered.add(t, passed*(taken+refused.of(t))/taken)
+		}
+	}
+	return offered
+}
+
+// rateLimited is the reason with which every product counts what its rate limit refuses.
+const rateLimited = "rate_limited"
 
 // rateDivisor returns the number of distributors that divide a tenant's rate limit among them.
 func (r *Report) rateDivisor(t *Tenant) float64 {
@@ -55,41 +88,66 @@ func (r *Report) rateDivisor(t *Tenant) float64 {
 	return 1
 }
 
-// addRates sets what is accepted and refused of each tenant.
-func (b *builder) addRates() {
-	l, discarded := &b.product.Load, map[string]*column{}
-	for url, now := range b.now {
+// discards returns what is discarded per second and by reason, without replication. received is the part that
+// distributors had counted as received.
+func (b *builder) discards() (byReason map[string]*column, received column) {
+	l, byReason, copies := &b.product.Load, map[string]*column{}, 1.0
+	for _, r := range b.Rings {
+		copies = max(copies, r.layout.whole.sum())
+	}
+	for _, now := range b.now {
 		for key := range now.columns {
 			if key.series != &l.Discarded {
 				continue
 			}
-			discarded[key.reason] = cmp.Or(discarded[key.reason], &column{})
-			for t, v := range now.rate(b.before[url], key).tenants {
-				discarded[key.reason].add(t, v)
+			kind, rate, share := l.Refusal(key.reason, now.process.Runs), b.rateOn(now, key), 1.0
+			if kind.Unrelated {
+				continue
+			}
+			if kind.ByReplicas {
+				share /= copies
+			}
+			byReason[key.reason] = cmp.Or(byReason[key.reason], &column{})
+			byReason[key.reason].addAll(rate, share)
+			if !kind.Unreceived {
+				received.addAll(rate, share)
 			}
 		}
 	}
-	copies := 1.0
-	for _, r := range b.Rings {
-		copies = max(copies, r.layout.whole.sum())
+	return byReason, received
+}
+
+// addRefusedRequests adds the requests that are refused before their data is counted.
+func (b *builder) addRefusedRequests() {
+	limit := &b.product.Load.Requests
+	var passed, refused column
+	for _, now := range b.now {
+		passed.addAll(b.rateOn(now, columnKey{series: &limit.Passed}), 1)
+		refused.addAll(b.rateOn(now, columnKey{series: &limit.Refused}), 1)
 	}
+	for _, t := range b.Tenants {
+		if rate := refused.of(t.index); rate > 0 {
+			t.Refusals = append(t.Refusals, Refusal{Reason: rateLimited, Rate: rate, Unit: "requests",
+				Setting: limit.Setting, sent: rate + passed.of(t.index)})
+		}
+	}
+}
+
+// addRates sets what is accepted and refused of each tenant.
+func (b *builder) addRates() {
+	discarded, received := b.discards()
 	known := slices.ContainsFunc(b.Distributors, func(m *Member) bool { return m.Rate != nil })
 	partial := known && slices.ContainsFunc(b.Distributors, func(m *Member) bool { return m.Rate == nil })
 	for _, t := range b.Tenants {
-		accepted, refused := 0.0, 0.0
+		accepted, refused := -received.of(t.index), 0.0
 		for _, m := range b.Distributors {
 			accepted += m.taken.of(t.index)
 		}
 		for reason, c := range discarded {
-			rate, kind := c.of(t.index), l.Refusals[reason]
-			if kind.ByReplicas {
-				rate /= copies
-			}
-			if !kind.Unreceived {
-				accepted -= rate
-			}
-			if rate > 0 {
-				refused, t.Refusals = refused+rate, append(t.Refusals, Refusal{reason, rate, kind.Setting})
+			if rate := c.of(t.index); rate > 0 {
+				refused += rate
+				t.Refusals = append(t.Refusals,
+					Refusal{Reason: reason, Rate: rate, Setting: b.product.Load.Refusals[reason].Setting})
 			}
 		}
 		slices.SortFunc(t.Refusals, func(a, b Refusal) int {

@@ -15,7 +15,7 @@ const (
 
 // cortex describes Cortex. Its sources are in github.com/cortexproject/cortex.
 var cortex = Product{
-	Name: "cortex", Title: "Cortex", KeysOf: "mimir", Mark: "blocks_storage", Load: cortexLoad,
+	Name: "cortex", Title: "Cortex", KeysOf: "mimir", Mark: "blocks_storage", Load: cortexLoad, Signs: blockSigns,
 	ConfigPage: "/config", HTTPPorts: []int{8080, 9009, 80}, NoLabel: true, NoCodecs: true,
 	Targets: map[string][]string{"all": {
 		"distributor", "ingester", "querier", "query-frontend", "ruler", "store-gateway", "compactor", "alertmanager",

@@ -60,6 +60,9 @@ func requests(metric, routes string) Counters {
 	return Counters{
 		All:    Series{metric, map[string]string{"route": routes}},
 		Failed: Series{metric, map[string]string{"route": routes, "status_code": "5.."}},
+		// 405 is the response to a health check, and 499 means that the client has left.
+		Refused: series(metric, "route", routes, "status_code", "40[1-46-9]|41.|42[0-8]|4[3-8]."),
+		Faulted: series(metric, "route", routes, "status_code", "400|429"),
 	}
 }
 

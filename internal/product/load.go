@@ -11,9 +11,13 @@ type Load struct {
 	TenantLabel string
 	// Received is counted by distributors. Discarded has the label "reason".
 	Received, Discarded Series
-	// Refusals describes its reasons. Those without a setting are bad input or failures.
+	// Refusals describes the known reasons, and Unlisted all others. Use [Load.Refusal] to look one up.
 	Refusals map[string]Refusal
-	Rate     RateLimit
+	Unlisted Refusal
+	Requests RequestLimit
+	// MaxTenants is the setting that limits the number of tenants on a distributor.
+	MaxTenants string
+	Rate       RateLimit
 	// Stored is the size of a tenant's blocks, on query-frontends.
 	Stored    Series
 	Overrides Overrides
@@ -24,21 +28,55 @@ type Load struct {
 	Source string
 }
 
-// Refusal describes a reason for which a limit discards data.
+// Refusal describes a reason for which data is discarded.
 type Refusal struct {
+	// Setting is the limit to change; "" for bad input.
 	Setting string
 	// Unreceived is true if [Load].Received omits that data, and ByReplicas if each replica counts it.
 	Unreceived, ByReplicas bool
+	// Fault is true if the cluster has failed, which the findings about traffic report. Unrelated is true if no write was
+	// refused, as when the operator's own rules drop the data.
+	Fault, Unrelated bool
+}
+
+// Refusal describes what one process has discarded for a reason. runs tells the roles of that process.
+//
+// Who counts decides whether data is counted once or by each replica: Tempo 2 counts live_traces_exceeded on the
+// distributor, and Tempo 3 on every live-store. The reason decides only in a process that has both roles.
+func (l *Load) Refusal(reason string, runs func(roles ...string) bool) Refusal {
+	r, listed := l.Refusals[reason]
+	if !listed {
+		r = l.Unlisted
+	}
+	stores := false
+	for role := range l.Rings {
+		stores = stores || runs(role)
+	}
+	if stores != runs("distributor") {
+		r.ByReplicas = stores
+	}
+	r.Unreceived = r.Unreceived && !r.ByReplicas
+	return r
+}
+
+// RequestLimit describes a limit that refuses whole requests before their data is counted.
+type RequestLimit struct {
+	Passed, Refused Series
+	Setting         string
 }
 
 // RateLimit describes the limit on what a tenant sends per second.
 type RateLimit struct {
-	// Offered counts what it limits, in Unit, before any refusal.
-	Offered Series
+	// Offered adds up to what it limits, in Unit, including what it refuses. Passed lacks what it refuses, and stands in
+	// for versions without Offered.
+	Offered []Series
+	Passed  Series
 	Unit    string
 	// Setting and Burst are in multiples of Scale.
 	Setting, Burst string
 	Scale          float64
+	// BurstFactor is a setting that, unless it is zero, replaces Burst with a multiple of the rate.
+	BurstFactor string
 	// Strategy is the setting that is "global" if distributors divide the limit. Without one, they always do.
 	Strategy string
 }
@@ -81,6 +119,9 @@ type Limit struct {
 	// What names the things that Used counts.
 	What string
 	Used Series
+	// Freed is subtracted from Used. Instead replaces both on an instance where InsteadIf holds.
+	Freed, Instead Series
+	InsteadIf      Condition
 	// OfTenant is true if it applies to each tenant.
 	OfTenant bool
 	// Max is the gauge with the value of Setting. Without one, Setting is in the overrides.
@@ -106,7 +147,7 @@ type HotKey struct {
 
 // TenantSettings returns the paths of the settings of a tenant that the description reads. Some may be "".
 func (l *Load) TenantSettings() []string {
-	paths := []string{l.Rate.Setting, l.Rate.Burst, l.Rate.Strategy}
+	paths := []string{l.Rate.Setting, l.Rate.Burst, l.Rate.BurstFactor, l.Rate.Strategy}
 	for _, r := range l.Refusals {
 		paths = append(paths, r.Setting)
 	}
@@ -130,6 +171,9 @@ func (l *Load) settings() (paths []string) {
 	}
 	for _, in := range l.Rings {
 		paths = append(paths, in.ShardsIf.Path)
+		for i := range in.Limits {
+			paths = append(paths, in.Limits[i].InsteadIf.Path)
+		}
 	}
 	return append(paths, l.Overrides.Files...)
 }

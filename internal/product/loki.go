@@ -8,7 +8,7 @@ import (
 
 // loki describes Grafana Loki 3. Its sources are in github.com/grafana/loki.
 var loki = Product{
-	Name: "loki", Title: "Loki", Mark: "schema_config", Load: lokiLoad,
+	Name: "loki", Title: "Loki", Mark: "schema_config", Load: lokiLoad, Signs: lokiSigns,
 	ConfigPage: "/config", HTTPPorts: []int{3100},
 	Targets: map[string][]string{
 		"all": {

@@ -8,7 +8,7 @@ import (
 
 // mimir describes Grafana Mimir, with classic and with ingest storage. Its sources are in github.com/grafana/mimir.
 var mimir = Product{
-	Name: "mimir", Title: "Mimir", Mark: "activity_tracker", Load: mimirLoad,
+	Name: "mimir", Title: "Mimir", Mark: "activity_tracker", Load: mimirLoad, Signs: blockSigns,
 	ConfigPage: "/config", HTTPPorts: []int{8080, 9009, 80},
 	Targets: map[string][]string{
 		"all": {

@@ -41,6 +41,8 @@ type Product struct {
 	StillServing []string
 	Traffic      Traffic
 	Load         Load
+	// Signs show whether uploads, merges and the retention advance. Native processes report that themselves.
+	Signs []Sign
 
 	// Native processes describe themselves, and take part in ringctl's jobs.
 	Native bool
@@ -217,6 +219,12 @@ type Counters struct {
 	All, Failed Series
 	// Excused counts those of Failed that a limit or bad input has caused, if Failed cannot tell them apart.
 	Excused Series
+	// Succeeded is set if Failed also counts requests that were refused before All has counted them, such as requests
+	// without a tenant. Only the difference between All and Succeeded has then really failed.
+	Succeeded Series
+	// Refused counts the requests of which nothing was taken. Faulted counts the requests with a status that a limit or
+	// a single bad sample causes too, although the rest of such a request may be stored.
+	Refused, Faulted Series
 	// Instance is the label with the ID or address of the called instance; "" if there is none.
 	Instance string
 }

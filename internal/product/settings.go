@@ -106,6 +106,9 @@ func Settings() []string {
 			paths = append(paths, p.Rings[i].settings()...)
 		}
 		paths = append(paths, p.Load.settings()...)
+		for i := range p.Signs {
+			paths = append(paths, p.Signs[i].After.settings()...)
+		}
 		for _, c := range p.Components {
 			paths = append(paths, c.Address)
 		}
@@ -136,9 +139,14 @@ func (r *Ring) settings() (paths []string) {
 		paths = append(paths, c.Path)
 	}
 	for _, w := range waits {
-		for _, t := range slices.Concat(w.Longest, w.Plus) {
-			paths = append(paths, t.Path)
-		}
+		paths = append(paths, w.settings()...)
+	}
+	return paths
+}
+
+func (w Wait) settings() (paths []string) {
+	for _, t := range slices.Concat(w.Longest, w.Plus) {
+		paths = append(paths, t.Path)
 	}
 	return paths
 }

@@ -16,16 +16,17 @@ var tempoLookback = Wait{Longest: []Term{
 
 // tempo describes Grafana Tempo 2 and 3. Its sources are in github.com/grafana/tempo.
 var tempo = Product{
-	Name: "tempo", Title: "Tempo", Mark: "metrics_generator", Load: tempoLoad,
+	Name: "tempo", Title: "Tempo", Mark: "metrics_generator", Load: tempoLoad, Signs: tempoSigns,
 	ConfigPage: "/status/config", HTTPPorts: []int{3200, 3100}, ServesTraces: true,
 	Targets:      map[string][]string{"all": {Everything}, "scalable-single-binary": {Everything}},
 	BareRings:    []string{"ingester", "compactor"},
 	StillServing: stillServing,
 	Traffic: Traffic{
 		Writes: Counters{
-			All:     Series{Metric: "tempo_distributor_spans_received_total"},
-			Failed:  Series{Metric: "tempo_receiver_refused_spans"},
-			Excused: Series{"tempo_discarded_spans_total", map[string]string{"reason": "rate_limited|invalid_.*"}},
+			All:       Series{Metric: "tempo_distributor_spans_received_total"},
+			Failed:    Series{Metric: "tempo_receiver_refused_spans"},
+			Succeeded: Series{Metric: "tempo_receiver_accepted_spans"},
+			Excused:   Series{"tempo_discarded_spans_total", map[string]string{"reason": "rate_limited|invalid_.*"}},
 		},
 		// Its counter of failed calls is no evidence: it includes those that are cancelled after the quorum.
 		Queries: requests("tempo_request_duration_seconds", ".*api_(v2_)?(traces|search|metrics).*"),
