@@ -28,34 +28,14 @@ var trafficRules = []string{"writes-failing", "queries-failing"}
 // causeRules returns the rules about failures that no single ring shows.
 func causeRules() []Rule {
 	return []Rule{
-		{ID: "zone-down", Severity: model.Warning, Title: "A zone is down", views: placeDown(model.OfZone),
-			Why: "All processes of a zone, or at least three, have failed together, and it is no ordinary restart: it has " +
-				"lasted for minutes, requests fail, or processes of another zone have failed too. A process of unknown " +
-				"zone that is down at the same time, such as a query-frontend, counts among them.",
-			Cure: "Repair the zone and start its processes. Stop nothing else until then. If the zone is lost for good, " +
-				"start its replacement first, then forget its instances."},
+		{ID: "zone-down", Severity: model.Warning, Title: "A zone is down", views: placeDown(model.OfZone)},
 		{ID: "node-down", Severity: model.Warning, Title: "All processes on a Kubernetes node have failed",
-			views: placeDown(model.OfMachine),
-			Why: "Processes that fail together on one node rarely have a fault of their own. The node is lost, drained, " +
-				"out of memory, or cut off. Kubernetes does not move StatefulSet pods away from a lost node.",
-			Cure: "Find the state of the node with kubectl describe node. Repair it, or delete it, so that its pods " +
-				"start elsewhere."},
+			views: placeDown(model.OfMachine)},
 		{ID: "component-down", Severity: model.Critical, Title: "A component without a ring has lost processes",
-			view: componentDown,
-			Why: "Requests also pass components that are in no ring, such as query-frontends. ringctl finds their " +
-				"processes in gossip, in Kubernetes and in the configuration of their callers, and asks whether they are " +
-				"ready. It is a warning while one of them is.",
-			Cure: "Start a process of the component. Run two, so that you can lose one."},
+			view: componentDown},
 		{ID: "queries-failing", Severity: model.Critical, Title: "Query-frontends report that queries fail",
-			view: queriesFailing,
-			Why: "At least half of the latest queries of a query-frontend have failed, for another reason than a limit or " +
-				"bad input. This counts whatever the rings say.",
-			Cure: "Read the query-frontend's log. The usual causes are an unreachable bucket, a damaged block, and a " +
-				"firewall between nodes."},
-		{ID: "view-lags", Severity: model.Warning, Title: "A node gets heartbeats late", views: viewLags,
-			Why: "The node shows instances as failed although they are ready and other nodes hear from them. It is " +
-				"overloaded, or its gossip waits for nodes that hang. No other rule is applied to its view.",
-			Cure: "Check again after half a minute. If it persists, give the node more CPU time, or restart it."},
+			view: queriesFailing},
+		{ID: "view-lags", Severity: model.Warning, Title: "A node gets heartbeats late", views: viewLags},
 	}
 }
 

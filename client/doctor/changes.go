@@ -13,33 +13,16 @@ import (
 
 // changeRules returns the rules that follow changes of a running tempod cluster.
 func changeRules() []Rule {
-	const steps = " The finding lists the phase of each node, and tells whether the next rolling restart is safe. It is critical if nodes are too far apart to work together."
 	return []Rule{
-		{ID: "store-change", Severity: model.Warning, Title: "Rings are moving to another store", views: storeChange,
-			Why:  "Nodes mirror their rings to a second store, or read them from different ones." + steps,
-			Cure: "Complete the steps in docs/recipes/ringctl.md, each on all nodes."},
-		{ID: "tls-change", Severity: model.Warning, Title: "Nodes are changing to TLS", views: tlsChange,
-			Why:  "Nodes accept both plain connections and TLS, so every host still counts as a node." + steps,
-			Cure: "Complete the steps in docs/recipes/ringctl.md, each on all nodes."},
-		{ID: "label-change", Severity: model.Warning, Title: "The cluster label is changing", views: labelChange,
-			Why:  "Nodes accept further cluster labels, or send different ones." + steps,
-			Cure: "Complete the steps in docs/recipes/ringctl.md, each on all nodes."},
-		{ID: "zone-change", Severity: model.Warning, Title: "Zone awareness is changing, or zones are excluded", views: zoneChange,
-			Why: "tempod's ingesters publish their zone settings in the ring, so that all nodes place spans alike. Zones are used once every ingester has " +
-				"zone_awareness_enabled. A zone in excluded_zones receives no spans once its ingesters run with that setting.",
-			Cure: "Complete the steps in docs/recipes/ringctl.md."},
-		{ID: "factor-change", Severity: model.Warning, Title: "The replication factor is changing", views: factorChange,
-			Why: "tempod's ingesters publish their replication_factor in the ring, and all processes use the highest one. " +
-				"After it has risen, earlier spans have fewer copies until the ingesters have copied them. The finding " +
-				"lists the factor of each process, and tells whether the next restart is safe. It is critical if a " +
-				"process of an earlier release has another factor, because that process uses its own.",
-			Cure: "Complete the steps in docs/recipes/ringctl.md."},
+		{ID: "store-change", Severity: model.Warning, Title: "Rings are moving to another store", views: storeChange},
+		{ID: "tls-change", Severity: model.Warning, Title: "Nodes are changing to TLS", views: tlsChange},
+		{ID: "label-change", Severity: model.Warning, Title: "The cluster label is changing", views: labelChange},
+		{ID: "zone-change", Severity: model.Warning, Title: "Zone awareness is changing, or zones are excluded",
+			views: zoneChange},
+		{ID: "factor-change", Severity: model.Warning, Title: "The replication factor is changing",
+			views: factorChange},
 		{ID: "overrides-differ", Severity: model.Warning, Title: "Processes place the spans of tenants differently",
-			views: overridesDiffer,
-			Why: "Processes have read different values of tenant_shard_size or write_path. That is normal for a moment " +
-				"after the overrides have changed. Meanwhile, metrics queries of these tenants may wait or fail.",
-			Cure: "Wait until every process has read the overrides, and make no other change until then. If the finding " +
-				"stays, compare /status/runtime_config of the listed processes, and look for a refused file in their logs."},
+			views: overridesDiffer},
 	}
 }
 

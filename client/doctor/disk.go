@@ -13,14 +13,7 @@ import (
 // diskRules returns the rules that check the disks of tempod.
 func diskRules() []Rule {
 	return []Rule{
-		{ID: "disk-filling", Severity: model.Warning, Title: "A disk is full, or will be soon", views: diskFilling,
-			Why: "At the rate of the last hours, a tempod disk has only its reserve left within three days. From " +
-				"then on tempod refuses spans. It still answers queries, applies the retention, and takes spans " +
-				"again by itself once there is room.",
-			Cure: "Enlarge the disk, or shorten backend_worker.compaction.block_retention. If the blocks are on that " +
-				"disk, you can also set backend_worker.compaction.min_free_disk_percent: tempod then deletes the " +
-				"oldest blocks to keep that share free. If the disk has only the WAL, check that " +
-				"uploads to the bucket succeed."},
+		{ID: "disk-filling", Severity: model.Warning, Title: "A disk is full, or will be soon", views: diskFilling},
 	}
 }
 

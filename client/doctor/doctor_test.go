@@ -532,6 +532,7 @@ func TestEveryRuleIsTested(t *testing.T) {
 		_, tested := cases[r.ID]
 		tested = tested || strings.Contains(causeScripts(t)+string(loadScript), " "+r.ID)
 		tested = tested || r.ID == "overrides-differ" // see TestChangesOfThePlacement
+		tested = tested || strings.Contains(fmt.Sprint(endCases), " "+r.ID)
 		_, kafka := kafkaCases[r.ID]
 		if !tested && !kafka && !strings.HasSuffix(r.ID, "-change") && r.ID != "islands" && r.ID != "views-differ" && r.ID != "unreached-member" {
 			t.Errorf("rule %s has no case", r.ID)
@@ -539,13 +540,21 @@ func TestEveryRuleIsTested(t *testing.T) {
 		if r.Title == "" || r.Why == "" || r.Cure == "" {
 			t.Errorf("rule %s is not explained", r.ID)
 		}
+		if !strings.Contains(r.Cure, "`") {
+			t.Errorf("rule %s: got the advice %q, want a command or a configuration key in it", r.ID, r.Cure)
+		}
 	}
 }
 
 // TestPages compares the pages under docs/doctor with the table; -rewrite writes them.
 func TestPages(t *testing.T) {
 	root := filepath.Join("..", "..")
-	index := "# What ringctl doctor looks for\n\nThe rules, with their stable ids. `ringctl doctor -o json` names them in the field `rule`.\n\n| rule | severity | meaning |\n|---|---|---|\n"
+	index := "# What ringctl doctor looks for\n\n" +
+		"Each finding of `ringctl doctor` has the ID of a rule. The page of the rule says what is wrong and what\n" +
+		"to do. `ringctl explain finding RULE` prints the same page in a terminal. In the commands, replace words\n" +
+		"in capitals, such as RING and INSTANCE, with the names from your finding.\n\n" +
+		"The IDs never change. `ringctl doctor -o json` has them in the field `rule`.\n\n" +
+		"| rule | severity | meaning |\n|---|---|---|\n"
 	pages := map[string]string{}
 	for _, r := range doctor.Rules() {
 		index += fmt.Sprintf("| [%s](%s.md) | %s | %s |\n", r.ID, r.ID, r.Severity, r.Title)

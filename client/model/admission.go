@@ -3,6 +3,8 @@ package model
 import (
 	"maps"
 	"slices"
+
+	"github.com/ringctl/ringctl/internal/product"
 )
 
 // LimitedTenants returns the tenants of which limits refuse writes, sorted. blocked is true if they refuse nearly
@@ -23,6 +25,16 @@ func (p *Probes) LimitedTenants() (tenants []string, blocked bool) {
 	return slices.Sorted(maps.Keys(limited)), refused > 0 && refused*10 >= sending*9
 }
 
+// TenantCap returns the setting that limits the number of tenants, if that limit refuses a tenant; otherwise "".
+func (p *Probes) TenantCap(tenant string) string {
+	for _, process := range p.Processes {
+		if a := process.Admission; a != nil && slices.Contains(a.Surplus, tenant) {
+			return product.Named(process.Product).Load.MaxTenants
+		}
+	}
+	return ""
+}
+
 // writesRefused is the problem of a cluster whose tenants are all blocked. Like the rest of a headline it names no
 // tenant, because the users of the others see it in the web UI.
 const writesRefused = "tenant limits refuse nearly all writes"
@@ -36,11 +48,15 @@ func (h *Headline) addLimits(s *Snapshot) {
 	}
 }
 
-// refusals describes what the limits of tenants refuse; "" if nothing.
+// refusals describes what distributors and the limits of tenants refuse; "" if nothing.
 func (h *Headline) refusals() string {
 	switch {
 	case h.blocked:
 		return writesRefused
+	case h.Refused == Critical:
+		return "distributors refuse nearly all writes"
+	case h.Refused == Warning:
+		return "distributors refuse some writes"
 	case h.LimitedTenants > 0:
 		return "limits refuse writes of " + Plural(h.LimitedTenants, "tenant")
 	}

@@ -3,6 +3,7 @@ package model
 import (
 	"slices"
 
+	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/internal/product"
 )
 
@@ -46,6 +47,11 @@ type Headline struct {
 	NoMargin []string `json:"noMargin,omitempty"`
 	// LimitedTenants counts the tenants of which limits refuse writes.
 	LimitedTenants int `json:"limitedTenants,omitempty"`
+	// Refused is the severity of [Probes.RefusedWrites]; "" without such refusals.
+	Refused Verdict `json:"refused,omitempty"`
+	// Stalls is the background work that does not advance, and UnknownWork the work about which nothing is known.
+	Stalls      []Stall        `json:"stalls,omitempty"`
+	UnknownWork []ringapi.Work `json:"unknownWork,omitempty"`
 	// Unseen are the components that could not be asked.
 	Unseen []string `json:"unseen,omitempty"`
 	// Components are those without a ring.
@@ -77,6 +83,7 @@ func HeadlineOf(views ...*Snapshot) Headline {
 	h.addCluster(s)
 	h.addTraffic(s)
 	h.addLimits(s)
+	h.addEnds(s)
 	slices.Sort(h.NoMargin)
 	slices.Sort(h.exhausted)
 	if len(views) > 1 && len(Islands(views)) > 1 {

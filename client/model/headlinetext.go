@@ -52,6 +52,13 @@ func (h *Headline) sentence() string {
 	effect, cause := h.effect(), ""
 	for _, byName := range []bool{true, false} {
 		cause = join(cmp.Or(describeCauses(h.Causes, byName), h.Problem), h.refusals())
+		switch { // one fault of the bucket often stalls all work, so only the most urgent stall is named
+		case len(h.Stalls) == 0:
+		case h.Stalls[0].Verdict == Critical: // first, so that it is never cut
+			cause = join(h.Stalls[0].String(), cause)
+		default:
+			cause = join(cause, h.Stalls[0].String())
+		}
 		for _, text := range []string{
 			join(cause, effect+h.margin(), unseen), join(cause, effect, unseen), join(cause, effect),
 		} {
@@ -76,7 +83,7 @@ func (h *Headline) effect() string {
 	if h.Writes == h.Queries {
 		text = "writes and queries " + verbs[h.Writes]
 	}
-	if h.LimitedTenants > 0 && !h.Writes.threatened() {
+	if (h.LimitedTenants > 0 || h.Refused != "") && !h.Writes.threatened() {
 		text = "other " + text
 	}
 	// The name of a zone or a node does not say what ran there.
@@ -86,14 +93,14 @@ func (h *Headline) effect() string {
 	return text
 }
 
-// margin describes what the cluster can still lose. It is empty if requests fail already.
+// margin describes what the cluster can still lose. It is empty if requests or background work fail already.
 func (h *Headline) margin() string {
 	one, none := "any one", "any"
 	if len(h.Causes) > 0 {
 		one, none = "one more", "another"
 	}
 	switch {
-	case h.Writes.threatened(), h.Queries.threatened(), h.parts == 0:
+	case h.Writes.threatened(), h.Queries.threatened(), h.parts == 0, len(h.Stalls) > 0:
 		return ""
 	case len(h.exhausted) > 0:
 		return ", but cannot lose another " + enumerate(h.exhausted, "or")

@@ -180,7 +180,9 @@ func (j *judge) decideInStages(h Hypothesis) Judgement {
 			out.Reasons = slices.Insert(out.Reasons, 0, loss)
 		}
 	}
-	out.Limits = j.limits(&h, bases, len(paused) > 0)
+	reasons, limits := j.view.stalledUploads(j.ring, h.Stop)
+	out.Reasons = append(out.Reasons, reasons...)
+	out.Limits = append(j.limits(&h, bases, len(paused) > 0), limits...)
 	return out
 }
 

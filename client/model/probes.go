@@ -37,6 +37,10 @@ type Process struct {
 	Queries *ringapi.Outcomes
 	// Admission describes what the limits of tenants refuse at its distributor; nil if nothing is known about that.
 	Admission *ringapi.Admission
+	// Arrivals counts the writes that its distributor refuses for other reasons; nil if nothing is known about them.
+	Arrivals *ringapi.Arrivals
+	// Progress describes its background work. Work that is not listed is unknown, or is done elsewhere.
+	Progress []ringapi.Progress
 }
 
 // Runs reports whether the process has one of the roles, alone or as a part of a target that has several.

@@ -27,6 +27,11 @@ const (
 	ReasonPartitionReads ReasonCode = "partition-read-quorum-lost"
 	// ReasonWritesFail means that distributors report failed writes, whatever the rings say.
 	ReasonWritesFail ReasonCode = "writes-failing"
+	// ReasonWritesRefused means that distributors turn senders away; see [Probes.RefusedWrites].
+	ReasonWritesRefused ReasonCode = "writes-refused"
+	// ReasonUploadsStalled means that the data of an instance does not reach the bucket. It refuses a stop that would
+	// destroy the disk, and is a limit of any other stop.
+	ReasonUploadsStalled ReasonCode = "uploads-stalled"
 	// ReasonQueriesFail means that query-frontends report failed queries, whatever the rings say.
 	ReasonQueriesFail ReasonCode = "queries-failing"
 	// ReasonSpansLost means that queries about some time fail, because a process has lost spans of that time.

@@ -396,6 +396,9 @@ func (o *Overview) details(c widget.Canvas) {
 	if y == 0 {
 		sym, st := verdict(in.Theme, r.verdict)
 		text := ternary(o.scene.Headline.LimitedTenants > 0, "The ring is healthy; 9 lists tenants", "No action needed")
+		if h := &o.scene.Headline; len(h.Stalls) > 0 || h.Refused != "" {
+			text = "The ring is healthy; run ringctl doctor"
+		}
 		in.Spans(0, y, widget.Span{Style: st, Text: sym + " "}, widget.Span{Style: in.Theme.Text, Text: text})
 		y++
 	}

@@ -41,7 +41,7 @@ func TestOverridesOfEachShape(t *testing.T) {
 func TestAQuietTenantCountsAsServed(t *testing.T) {
 	before := tenantCounts{"blocked": {sent: 10, refused: 5}, "quiet": {sent: 10}, "at its streams": {}}
 	now := tenantCounts{"blocked": {sent: 20, refused: 15}, "quiet": {sent: 10}, "at its streams": {late: 3}}
-	if got, want := fmt.Sprint(now.since(before)), "&{3 1 [at its streams blocked]}"; got != want {
+	if got, want := fmt.Sprint(now.since(before)), "&{3 1 [at its streams blocked] []}"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -67,6 +68,8 @@ type Findings struct {
 	histories map[string]ringhistory.History
 	// samples are the last counters of distributors, by their URL. The next round compares its own with them.
 	samples map[string]sample
+	// work is the same for the processes that upload or merge blocks.
+	work map[string]workSample
 	// overridesAt is when Overrides was read.
 	at, overridesAt time.Time
 }
@@ -113,7 +116,10 @@ func (pr *Prober) probe(ctx context.Context, views []*model.Snapshot, failed map
 		clear(r.Failed)
 	}
 	slices.SortFunc(r.Processes, func(a, b *model.Process) int { return cmp.Compare(a.Name, b.Name) })
+	var reading sync.WaitGroup
+	reading.Go(func() { r.readProgress(ctx) })
 	r.readTraffic(ctx)
+	reading.Wait()
 	r.readOverrides(ctx)
 	r.readLeases(ctx)
 	r.readDepartures(ctx)

@@ -32,7 +32,8 @@ func processOf(report *ringapi.Node, base string) *model.Process {
 	cfg, _ := parseServerConfig([]byte(report.Settings)) // invalid settings are unknown
 	return &model.Process{Name: base, URL: base, Product: model.Printable(report.Product), Roles: report.Roles,
 		Instances: report.Instances, NotReady: transport.OneLine(report.NotReady), Config: cfg, Report: report,
-		Traffic: report.Traffic, Queries: report.Queries, Admission: report.Admission}
+		Traffic: report.Traffic, Queries: report.Queries, Admission: report.Admission,
+		Arrivals: report.Arrivals, Progress: report.Progress}
 }
 
 // readProcess reads the readiness of a process of any product, and its configuration unless known has it.

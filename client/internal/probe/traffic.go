@@ -35,12 +35,18 @@ type sample struct {
 
 	tenants   tenantCounts
 	admission *ringapi.Admission // their difference
+
+	refused, faulted count // see [product.Counters]
+	intervals        []interval
 }
 
 // count has the value of counters. failed is by the labels that tell failures from other requests.
 type count struct {
 	total  float64
 	failed map[string]float64
+	// succeeded is valid if countsSuccess is true; see [product.Counters].Succeeded.
+	succeeded     float64
+	countsSuccess bool
 }
 
 // readTraffic reads from the metrics of distributors and query-frontends whether their requests succeed. tempod has
@@ -67,6 +73,7 @@ func (r *round) readTraffic(ctx context.Context) {
 		p.Queries, r.samples[p.URL] = samples[i].queried, samples[i]
 		if p.Runs("distributor") {
 			p.Traffic, p.Admission = samples[i].traffic, samples[i].admission
+			p.Arrivals, _ = samples[i].arrivals()
 		}
 	}
 }
@@ -78,13 +85,18 @@ func (r *round) measure(ctx context.Context, p *model.Process, before sample, un
 	if time.Since(before.at) < shortestWindow {
 		return before
 	}
-	now := r.read(ctx, p)
+	first, now := before.at.IsZero(), r.read(ctx, p)
+	now.follow(&before)
 	if time.Since(before.at) > longestWindow {
-		matters := unready || now.anyFailed() || (r.prober.AwaitRefusals && now.tenants.anyRefused())
+		matters := unready || now.anyFailed() || (r.prober.AwaitRefusals && now.anyRefused())
 		if now.at.IsZero() || !matters || clock.Sleep(ctx, shortestWindow) != nil {
 			return now
 		}
 		before, now = now, r.read(ctx, p)
+		now.follow(&before)
+	}
+	if first && r.prober.AwaitRefusals {
+		now = r.awaitSteady(ctx, p, now)
 	}
 	if !now.at.IsZero() {
 		now.traffic = &ringapi.Traffic{Writes: now.writes[""].since(before.writes[""])}
@@ -99,17 +111,51 @@ func (r *round) measure(ctx context.Context, p *model.Process, before sample, un
 	return now
 }
 
+// awaitSteady reads on for a few seconds, as long as it is open whether refusals come from an occasional stranger.
+func (r *round) awaitSteady(ctx context.Context, p *model.Process, now sample) sample {
+	for range steadyRefusals {
+		if _, undecided := now.arrivals(); !undecided || clock.Sleep(ctx, shortestWindow) != nil {
+			break
+		}
+		next := r.read(ctx, p)
+		next.follow(&now)
+		now = next
+	}
+	return now
+}
+
 // read returns the counters of a process; the zero value if it does not respond.
 func (r *round) read(ctx context.Context, p *model.Process) sample {
-	ctx, cancel := context.WithTimeout(ctx, r.timeout)
-	defer cancel()
-	all, _ := r.prober.Net.Metrics(ctx, []string{p.URL}) // without them, nothing is known about its traffic
-	if len(all) == 0 {
+	m, ok := r.metrics(ctx, p)
+	if !ok {
 		return sample{}
 	}
+	return sampleOf(m, p, time.Now())
+}
+
+// metrics reads the metrics of a process. Without them, nothing is known about its traffic and its progress.
+func (r *round) metrics(ctx context.Context, p *model.Process) (_ transport.Metrics, ok bool) {
+	ctx, cancel := context.WithTimeout(ctx, r.timeout)
+	defer cancel()
+	all, _ := r.prober.Net.Metrics(ctx, []string{p.URL})
+	if len(all) == 0 {
+		return transport.Metrics{}, false
+	}
+	return all[0], true
+}
+
+func sampleOf(m transport.Metrics, p *model.Process, at time.Time) sample {
 	traffic := product.Named(p.Product).Traffic
-	return sample{at: time.Now(), writes: counts(all[0], traffic.Writes), calls: counts(all[0], traffic.Calls),
-		queries: counts(all[0], traffic.Queries), tenants: countTenants(all[0], &product.Named(p.Product).Load)}
+	writesWith := func(status product.Series) count {
+		return counts(m, product.Counters{All: traffic.Writes.All, Failed: status})[""]
+	}
+	return sample{at: at, writes: counts(m, traffic.Writes), calls: counts(m, traffic.Calls),
+		queries: counts(m, traffic.Queries), tenants: countTenants(m, p),
+		refused: writesWith(traffic.Writes.Refused), faulted: writesWith(traffic.Writes.Faulted)}
+}
+
+func (s *sample) anyRefused() bool {
+	return s.tenants.anyRefused() || len(s.refused.failed)+len(s.faulted.failed) > 0
 }
 
 func (s *sample) anyFailed() bool {
@@ -148,6 +194,11 @@ func counts(m transport.Metrics, counters product.Counters) map[string]count {
 			failed[""] -= s.Value
 		}
 	}
+	if counters.Succeeded.Metric != "" {
+		c := out[""]
+		c.succeeded, c.countsSuccess = m.Sum(counters.Succeeded.Metric), true
+		out[""] = c
+	}
 	return out
 }
 
@@ -174,6 +225,7 @@ func (c count) since(before count) (o ringapi.Outcomes) {
 			o.Error, most = cause, n
 		}
 	}
+	o.Failed -= c.refusedEarly(before)
 	o.Total = max(int(c.total-before.total), o.Failed) // a request may be counted when it starts
 	return o
 }

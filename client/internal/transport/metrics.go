@@ -49,6 +49,9 @@ func (m Metrics) Series(name string) []Series {
 		if counter := metric.GetCounter(); counter != nil {
 			s.Value = counter.GetValue()
 		}
+		if untyped := metric.GetUntyped(); untyped != nil {
+			s.Value = untyped.GetValue()
+		}
 		for _, l := range metric.GetLabel() {
 			s.Labels[l.GetName()] = l.GetValue()
 		}

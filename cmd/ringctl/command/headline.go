@@ -27,6 +27,9 @@ func (p *printer) headlineText(h *model.Headline) string {
 // headline prints the headline before all notes, so that it is also the first line of a terminal.
 func (p *printer) headline(h *model.Headline) error {
 	_, err := io.WriteString(p.env.Stdout, p.headlineText(h))
+	if p.format.ForPeople() {
+		p.notes(h.Caveats()...)
+	}
 	return err
 }
 

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -72,8 +73,11 @@ func (o *tenantsOptions) run(ctx context.Context, tenant string) error {
 		case t != nil:
 			for _, x := range t.Refusals {
 				o.out.notes(strings.TrimSuffix(fmt.Sprintf("%s %s/s are refused: %s, by %s",
-					load.Number(x.Rate), t.Unit, x.Reason, x.Setting), ", by "))
+					load.Number(x.Rate), cmp.Or(x.Unit, t.Unit), x.Reason, x.Setting), ", by "))
 			}
+		case s.Probes().TenantCap(tenant) != "":
+			return nil, model.Fail(model.CodeNo, "tenants", "raise "+s.Probes().TenantCap(tenant),
+				"all writes of %q are refused, because distributors have too many tenants", tenant)
 		case tenant != "":
 			return nil, model.NotFound("tenant", tenant, all.Names)
 		case o.instance == "":

@@ -75,6 +75,13 @@ func Checks(views []*model.Snapshot, failed map[string]error) ([]Check, model.Ve
 		if tenants, blocked := views[0].Probes().LimitedTenants(); blocked {
 			add(Check{Name: "writes", Verdict: model.Critical, Text: "limits refuse " + model.JoinSome(tenants)})
 		}
+		if reason, ok := views[0].Probes().RefusedWrites(); ok {
+			add(Check{Name: "writes", Verdict: reason.Verdict, Text: reason.Text})
+		}
+		stalls, _ := views[0].Probes().Stalls()
+		for _, stall := range stalls {
+			add(Check{Name: string(stall.Work), Verdict: stall.Verdict, Text: stall.String()})
+		}
 	}
 	slices.Sort(names)
 	report := document.ReportViews(views, failed)

@@ -1,0 +1,195 @@
+package probe
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ringctl/ringctl/client/internal/transport"
+	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/ringapi"
+	"github.com/ringctl/ringctl/internal/clock"
+	"github.com/ringctl/ringctl/internal/product"
+)
+
+const (
+	// maxWorkers bounds the processes of each target whose progress one round reads. A bucket usually fails for all of
+	// them at once. A caller that keeps running gets to the others in later rounds.
+	maxWorkers = 8
+	// progressPeriod is the least time between two readings of one process.
+	progressPeriod = 5 * time.Second
+)
+
+// workSample is one reading of the signs of a process.
+type workSample struct {
+	at       time.Time
+	counters map[*product.Sign]workCount
+	progress []ringapi.Progress
+	// undecided is true if a second reading after progressPeriod would tell more.
+	undecided bool
+}
+
+// workCount has the counters of a sign.
+type workCount struct {
+	done, failed, queue float64
+	// forgiven is the number of failures that may have come before the last success. settled is true if they all have.
+	forgiven float64
+	settled  bool
+}
+
+func signsOf(p *model.Process) (out []*product.Sign) {
+	all := product.Named(p.Product).Signs
+	for i := range all {
+		if p.URL != "" && p.Runs(all[i].Roles...) {
+			out = append(out, &all[i])
+		}
+	}
+	return out
+}
+
+// readProgress reads from the metrics of ingesters and compactors whether their work on the bucket advances. tempod has
+// reported that already.
+func (r *round) readProgress(ctx context.Context) {
+	earlier := r.prober.Last().work
+	workers := slices.DeleteFunc(slices.Clone(r.Processes), func(p *model.Process) bool { return signsOf(p) == nil })
+	slices.SortStableFunc(workers, func(a, b *model.Process) int { return earlier[a.URL].at.Compare(earlier[b.URL].at) })
+	var due []*model.Process
+	chosen := map[string]int{}
+	r.work = map[string]workSample{}
+	for _, p := range workers {
+		r.work[p.URL] = earlier[p.URL]
+		if chosen[p.Roles[0]] < maxWorkers && time.Since(earlier[p.URL].at) >= progressPeriod {
+			chosen[p.Roles[0]]++
+			due = append(due, p)
+		}
+	}
+	for i, s := range transport.Map(due, func(p *model.Process) workSample {
+		before := earlier[p.URL]
+		now := r.readWork(ctx, p, before)
+		if now.undecided && before.at.IsZero() && r.prober.AwaitRefusals && clock.Sleep(ctx, progressPeriod) == nil {
+			return r.readWork(ctx, p, now)
+		}
+		return now
+	}) {
+		r.work[due[i].URL] = s
+	}
+	for _, p := range workers {
+		p.Progress = r.work[p.URL].progress
+	}
+}
+
+func (r *round) readWork(ctx context.Context, p *model.Process, before workSample) workSample {
+	m, ok := r.metrics(ctx, p)
+	if !ok {
+		return workSample{at: time.Now(), counters: before.counters}
+	}
+	return workOf(m, p, before, time.Now())
+}
+
+// signState ranks what one sign shows. Among the signs of one kind of work, the greatest state counts.
+type signState int
+
+const (
+	notExported signState = iota
+	advancing
+	inDoubt
+	stalled
+)
+
+// workOf judges each kind of work of a process. The result omits the work that the metrics leave open.
+func workOf(m transport.Metrics, p *model.Process, before workSample, now time.Time) workSample {
+	out := workSample{at: now, counters: map[*product.Sign]workCount{}}
+	states, evidence := map[ringapi.Work]signState{}, map[ringapi.Work]string{}
+	for _, sign := range signsOf(p) {
+		state, text := excessState(m, sign.If), sign.Text
+		switch {
+		case sign.Done.Metric != "":
+			state = out.countedState(m, sign, before)
+			text += " (" + sign.Failed.Metric + ")"
+		case sign.Since.Metric != "" && state == stalled:
+			var age time.Duration
+			state, age = agedState(m, sign, p, now)
+			text += " for " + model.FormatAge(age)
+		}
+		states[sign.Work] = max(states[sign.Work], state)
+		if state == stalled {
+			evidence[sign.Work] = cmp.Or(evidence[sign.Work], text)
+		}
+	}
+	for _, work := range ringapi.AllWork() {
+		if states[work] == advancing || states[work] == stalled {
+			out.progress = append(out.progress, ringapi.Progress{Work: work, Stalled: evidence[work]})
+		}
+	}
+	return out
+}
+
+func sumOf(m transport.Metrics, wanted product.Series) (sum float64, exported bool) {
+	for _, s := range matching(m, wanted) {
+		sum, exported = sum+s.Value+s.Count, true
+	}
+	return sum, exported
+}
+
+// excessState returns stalled if all conditions hold.
+func excessState(m transport.Metrics, conditions []product.Excess) signState {
+	for _, c := range conditions {
+		of, exported := sumOf(m, c.Of)
+		if !exported {
+			return notExported
+		}
+		if over, _ := sumOf(m, c.Over); of-over < c.By {
+			return advancing
+		}
+	}
+	return stalled
+}
+
+// agedState judges a gauge with a time. A process that has just started gets the whole wait to catch up.
+func agedState(m transport.Metrics, sign *product.Sign, p *model.Process, now time.Time) (signState, time.Duration) {
+	series := matching(m, sign.Since)
+	limit, _ := sign.After.In(p.Config)
+	if len(series) == 0 || limit == 0 {
+		return notExported, 0
+	}
+	since := slices.MaxFunc(series, func(a, b transport.Series) int { return cmp.Compare(a.Value, b.Value) }).Value
+	ageOf := func(unix float64) time.Duration { return now.Sub(time.Unix(int64(unix), 0)) }
+	if since > 0 && min(ageOf(since), ageOf(m.Sum("process_start_time_seconds"))) > limit {
+		return stalled, ageOf(since)
+	}
+	return advancing, 0
+}
+
+// countedState judges counters of successes and failures, and keeps them for the next reading.
+//
+// Counters do not say when they have grown. So the failures in a first reading are evidence only if nothing has ever
+// succeeded. Otherwise the work is in doubt until one of the counters moves, or until a queue stands still.
+func (s *workSample) countedState(m transport.Metrics, sign *product.Sign, earlier workSample) signState {
+	const fewestFailures = 2 // a single failure is normal, and is retried
+	done, hasDone := sumOf(m, sign.Done)
+	failed, hasFailed := sumOf(m, sign.Failed)
+	queue, _ := sumOf(m, sign.Queue)
+	before, follows := earlier.counters[sign]
+	follows = follows && done >= before.done && failed >= before.failed // otherwise the process has restarted
+	still := follows && done == before.done
+	now := workCount{done: done, failed: failed, queue: queue}
+	if still {
+		now.forgiven, now.settled = before.forgiven, before.settled
+	} else if done > 0 {
+		now.forgiven, now.settled = failed, follows
+	}
+	s.counters[sign] = now
+	switch {
+	case !hasDone && !hasFailed:
+		return notExported
+	case failed < fewestFailures:
+		return advancing
+	case failed-now.forgiven >= fewestFailures, still && min(queue, before.queue) > 0:
+		return stalled
+	case now.settled:
+		return advancing
+	}
+	s.undecided = s.undecided || queue > 0
+	return inDoubt
+}
