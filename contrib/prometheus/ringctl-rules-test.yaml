@@ -103,7 +103,7 @@ tests:
       - eval_time: 2m
         alertname: RingFutureHeartbeat
         exp_alerts:
-          - exp_labels: {severity: critical, ring: ingester}
+          - exp_labels: {severity: warning, ring: ingester}
             exp_annotations: {summary: Ring ingester has 1 heartbeats from the future., command: ringctl doctor --rule future-heartbeat}
       - eval_time: 20m
         alertname: RingDuplicateTokens
@@ -134,3 +134,15 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, ring: livestore-partitions, state: ACTIVE}
             exp_annotations: {summary: "No partition of livestore-partitions is ACTIVE: writes have nowhere to go.", command: ringctl partitions}
+
+  - name: a single process has no margin, and its unused rings may be in any state
+    interval: 30s
+    input_series:
+      - {series: 'ringctl_ring_quorum_margin{ring="ingester",operation="write"}', values: '0x60'}
+      - {series: 'ringctl_ring_verdict{ring="ingester"}', values: '0x60'}
+      - {series: 'ringctl_ring_quorum_margin{ring="unused",operation="write"}', values: '-1x60'}
+      - {series: 'ringctl_partitions{ring="unused",state="ACTIVE"}', values: '0x60'}
+      - {series: 'ringctl_partitions_unowned{ring="unused",state="ACTIVE"}', values: '1x60'}
+      - {series: 'ringctl_ring_verdict{ring="unused"}', values: '0x60'}
+    promql_expr_test:
+      - {eval_time: 25m, expr: ALERTS, exp_samples: []}

@@ -1,6 +1,7 @@
 # Alerting rules for the metrics of `ringctl serve` (or of `ringctl status --format prometheus` in a textfile collector).
-# Severity "critical" is meant to page the operator: data is not written or not found now, or will not be with the next failure
-# of the same kind. Each annotation names the command that looks closer. Tested by ringctl-rules-test.yaml.
+# Severity "critical" is meant to page the operator: users notice the problem, or data is at risk. The alerts about a
+# ring depend on its verdict (0 is OK, 1 is WARNING), because a single process has no margin by design, and no request
+# passes an unused ring. Each annotation names the command to run first. Tested by ringctl-rules-test.yaml.
 groups:
   - name: ringctl
     rules:
@@ -21,7 +22,7 @@ groups:
           command: ringctl doctor
 
       - alert: RingQuorumLost
-        expr: ringctl_ring_quorum_margin < 0
+        expr: ringctl_ring_quorum_margin < 0 unless ignoring (operation) ringctl_ring_verdict < 2
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -29,7 +30,7 @@ groups:
           command: "ringctl explain quorum {{ $labels.ring }}"
 
       - alert: RingQuorumThin
-        expr: ringctl_ring_quorum_margin == 0
+        expr: ringctl_ring_quorum_margin == 0 unless ignoring (operation) ringctl_ring_verdict == 0
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -47,7 +48,7 @@ groups:
       - alert: RingFutureHeartbeat
         expr: ringctl_ring_future_heartbeats > 0
         for: 1m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "Ring {{ $labels.ring }} has {{ $value }} heartbeats from the future."
           command: ringctl doctor --rule future-heartbeat
@@ -93,7 +94,7 @@ groups:
           command: ringctl doctor --rule clock-skew
 
       - alert: PartitionWithoutOwner
-        expr: ringctl_partitions_unowned{state="ACTIVE"} > 0
+        expr: ringctl_partitions_unowned{state="ACTIVE"} > 0 unless ignoring (state) ringctl_ring_verdict < 2
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -101,7 +102,7 @@ groups:
           command: ringctl partitions
 
       - alert: NoActivePartition
-        expr: ringctl_partitions{state="ACTIVE"} == 0
+        expr: ringctl_partitions{state="ACTIVE"} == 0 unless ignoring (state) ringctl_ring_verdict < 2
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -109,9 +110,20 @@ groups:
           command: ringctl partitions
 
       - alert: RingFinding
-        expr: ringctl_findings{severity="critical"} > 0
+        expr: ringctl_findings{severity="critical", rule!~"future-heartbeat|undecodable"} > 0
         for: 5m
         labels: {severity: critical}
+        annotations:
+          summary: "ringctl doctor finds {{ $labels.rule }}."
+          command: "ringctl doctor --rule {{ $labels.rule }}"
+          runbook: "docs/doctor/{{ $labels.rule }}.md"
+
+      - alert: ClusterDegraded
+        expr: |
+          ringctl_findings{severity="warning", rule=~"writes-refused|.*-stalled"} > 0
+          or ringctl_findings{rule="undecodable"} > 0
+        for: 15m
+        labels: {severity: warning}
         annotations:
           summary: "ringctl doctor finds {{ $labels.rule }}."
           command: "ringctl doctor --rule {{ $labels.rule }}"

@@ -92,3 +92,16 @@ tests:
               runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodbucketshared
               summary: "Another installation uses the bucket of tempod"
               description: "Stop the one with the shorter retention, and give it its own bucket or prefix."
+  - name: one replica is down throughout, and from the twentieth minute every export fails
+    interval: 30s
+    input_series:
+      - {series: 'tempo_distributor_push_failures_total{replica="c"}', values: '0+30x60'}
+      - {series: tempo_distributor_push_duration_seconds_count, values: '0+30x60'}
+      - {series: 'tempo_distributor_refused_exports_total{reason="store_failed",tenant="t"}', values: '0x39 0+30x20'}
+    promql_expr_test:
+      - eval_time: 19m
+        expr: count by (alertname, severity) (ALERTS)
+        exp_samples: [{labels: '{alertname="TempodReplicaFails",severity="warning"}', value: 1}]
+      - eval_time: 28m
+        expr: count by (alertname) (ALERTS{severity="critical",alertstate="firing"})
+        exp_samples: [{labels: '{alertname="TempodWritesFail"}', value: 1}]

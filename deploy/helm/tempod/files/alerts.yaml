@@ -2,21 +2,74 @@ groups:
   - name: tempod
     rules:
       - alert: TempodSpansRejected
-        expr: sum by (reason) (rate(tempo_discarded_spans_total[5m])) > 0
+        expr: |
+          sum by (reason) (rate(tempo_discarded_spans_total[5m])) > 0
+          or label_replace(sum(rate(tempod_distributor_tenant_limit_refused_total[5m])) > 0,
+            "reason", "max_tenants", "", "")
+          or label_replace(sum(tempod_receiver_latest_refused_exports) / sum(tempod_receiver_latest_exports) >= 0.1,
+            "reason", "sender_refused", "", "")
         for: 15m
         labels: {severity: warning}
         annotations:
           runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodspansrejected
-          summary: "tempod rejects {{ $value | humanize }} spans per second: {{ $labels.reason }}"
-          description: "Senders are told why. Check the tenant's limits, or the health of ingesters with `ringctl status`."
+          summary: "tempod rejects some spans: {{ $labels.reason }}"
+          description: "The rejected spans may be lost. `ringctl doctor` names the tenant or the setting."
+      - alert: TempodWritesRefused
+        expr: |
+          sum(tempod_receiver_latest_refused_exports) / sum(tempod_receiver_latest_exports) >= 0.9
+          or sum(tempod_distributor_blocked_tenants) / sum(tempod_distributor_sending_tenants) >= 0.9
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodwritesrefused
+          summary: "tempod refuses nearly all exports"
+          description: "New spans are being lost. `ringctl doctor` names the setting that refuses them."
       - alert: TempodWritesFail
-        expr: sum(rate(tempo_distributor_push_failures_total[5m])) > 0
+        expr: |
+          max(sum without (tenant, reason) (rate(tempo_distributor_refused_exports_total{reason="store_failed"}[2m]))
+            / rate(tempo_distributor_push_duration_seconds_count[2m])) >= 0.05
         for: 5m
         labels: {severity: critical}
         annotations:
           runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodwritesfail
-          summary: "Too few replicas accept {{ $value | humanize }} pushes per second"
-          description: "Run `ringctl status` and `ringctl doctor`."
+          summary: "A distributor cannot store {{ $value | humanizePercentage }} of its exports"
+          description: "Senders drop spans when their queues are full. Run `ringctl doctor`."
+      - alert: TempodReplicaFails
+        expr: sum by (replica) (rate(tempo_distributor_push_failures_total[2m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodreplicafails
+          summary: "Pushes to the replica {{ $labels.replica }} fail"
+          description: "New spans have one copy less. Run `ringctl doctor`, and restart no other replica."
+      - alert: TempodQueriesFail
+        expr: |
+          sum(rate(tempo_request_duration_seconds_count{
+            route=~".*api_(v2_)?(traces|search|metrics).*", status_code=~"50[0-3]"}[2m]))
+          / sum(rate(tempo_request_duration_seconds_count{
+            route=~".*api_(v2_)?(traces|search|metrics).*", status_code=~"2..|404|50[0-3]"}[2m])) >= 0.5
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodqueriesfail
+          summary: "{{ $value | humanizePercentage }} of the queries fail"
+          description: "Users cannot read their traces. Run `ringctl doctor`."
+      - alert: TempodUploadsStalled
+        expr: max(tempod_risk{kind="uploads-stalled"}) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempoduploadsstalled
+          summary: "New spans do not reach the bucket"
+          description: "The spans are lost if the ingesters' disks are lost. An ingester's log has the bucket's error."
+      - alert: TempodBucketWorkStalled
+        expr: max by (kind) (tempod_risk{kind=~"(listing|merges|retention)-stalled"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          runbook_url: https://github.com/ringctl/ringctl/blob/main/docs/operations.md#tempodbucketworkstalled
+          summary: "Background work on the bucket keeps failing: {{ $labels.kind }}"
+          description: "No span is lost. Run `ringctl doctor --rule {{ $labels.kind }}`."
       - alert: TempodDiskFillsUp
         expr: min by (instance, holds) (tempod_disk_seconds_left) < 3 * 86400
         for: 15m
