@@ -91,15 +91,17 @@ func cutOff(c *cluster, n *node) func() {
 			ports = append(ports, port)
 		}
 	}
-	nft := func(format string, args ...any) {
-		if out, err := exec.Command("nft", fmt.Sprintf(format, args...)).CombinedOutput(); err != nil {
-			c.t.Fatalf("nft: %v: %s", err, out)
-		}
-	}
 	group := groupOf(n.name)
-	nft("table inet cut%d { chain out { type filter hook output priority 0; meta skgid %[1]d drop; "+
+	nft(c.t, "table inet cut%d { chain out { type filter hook output priority 0; meta skgid %[1]d drop; "+
 		"tcp dport { %s } drop; }; }", group, strings.Join(ports, ", "))
-	return func() { nft("delete table inet cut%d", group) }
+	return func() { nft(c.t, "delete table inet cut%d", group) }
+}
+
+func nft(t testing.TB, format string, args ...any) {
+	t.Helper()
+	if out, err := exec.Command("nft", fmt.Sprintf(format, args...)).CombinedOutput(); err != nil {
+		t.Fatalf("nft: %v: %s", err, out)
+	}
 }
 
 func groupOf(name string) int {
@@ -113,8 +115,10 @@ func TestHeadlineAgreesWithClients(t *testing.T) {
 	checkOutages(t, c, killed, ofProcesses("query-frontend"), ofProcesses("ingester-a", "ingester-b"))
 }
 
-// TestHeadlineInEveryOutage runs in a network of its own, in which it may drop packets.
-func TestHeadlineInEveryOutage(t *testing.T) {
+// inOwnNetwork reports whether the test runs in a network of its own, in which it may drop packets. If the test does
+// not, inOwnNetwork runs it in one. RINGCTL_TEST_OUTAGES selects subtests.
+func inOwnNetwork(t *testing.T) bool {
+	t.Helper()
 	const inside = "RINGCTL_TEST_IN_OWN_NETWORK"
 	if os.Getenv("RINGCTL_TEST_NETNS") == "" {
 		t.Skip("set RINGCTL_TEST_NETNS=1 and run as root, with nft")
@@ -127,6 +131,13 @@ func TestHeadlineInEveryOutage(t *testing.T) {
 		if err := cmd.Run(); err != nil {
 			t.Fatal(err)
 		}
+		return false
+	}
+	return true
+}
+
+func TestHeadlineInEveryOutage(t *testing.T) {
+	if !inOwnNetwork(t) {
 		return
 	}
 	for name, f := range map[string]fault{"killed": killed, "paused": paused, "cut": cutOff} {
