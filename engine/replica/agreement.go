@@ -16,7 +16,7 @@ const (
 	// and one more hop for a query, so it gains little over comparing with three others.
 	surveyFrom = 4
 	// maxSkew is the largest difference between clocks with which a replica takes part in surveys. A survey has one range
-	// of time for all members, so a clock that is far off would widen the range for everybody.
+	// of time for all members, so a clock that is far off would widen the range for all of them.
 	maxSkew = 10 * time.Second
 	// maxReach bounds how far back a survey compares. Older cells may have expired.
 	maxReach = retention - 2*maxSkew

@@ -130,7 +130,7 @@ func (l *lane) begunBefore(ticket uint64) int {
 	return l.begun
 }
 
-// expire drops the lanes that nobody has used lately, and reports whether this replica is still a coordinator.
+// expire drops the lanes that have not been used lately, and reports whether this replica is still a coordinator.
 func (c *coordinator) expire() (inUse bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -41,7 +41,7 @@ type digests struct {
 
 	placed snapshot   // the last one in use
 	former []snapshot // that were in use since the last survey
-	// moves tells when each replica was last found to be a new owner of spans here. It is complete since movesFrom.
+	// moves has the time when each replica was last found to be a new owner of spans here. It is complete since movesFrom.
 	moves     map[string]int64
 	movesFrom int64
 }

@@ -32,7 +32,7 @@ func (RingCodec) Decode(b []byte) (gossip.Value, error) {
 type Ring struct {
 	*ring.Desc
 	heartbeats bool // a change that contains nothing else
-	minor      bool // a change that contains more, but nothing that anybody waits for
+	minor      bool // a change that contains more, but nothing urgent
 }
 
 var (
