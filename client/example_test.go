@@ -93,8 +93,8 @@ func ExampleClient_PlanForget() {
 	// 3 of 3 members agree
 }
 
-// May these two stop together?
-func ExampleCanStop() {
+// Check whether two instances can stop together.
+func ExampleClient_Views_canStop() {
 	running := cluster()
 	defer running.Close()
 

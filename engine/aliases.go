@@ -7,12 +7,43 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/transport/remotecache"
 )
 
-// The configuration and its sections. docs/reference/configuration.md lists every key.
+// Config is the configuration of tempod. Start from [Default]. The easiest way to change it is [ParseConfig], with the
+// YAML keys of docs/reference/configuration.md. These are its fields, with their types and keys:
+//
+//	Target           string             target
+//	MultiTenant      bool               multitenancy_enabled
+//	Instance         InstanceConfig     instance
+//	Server           ServerConfig       server
+//	TLS              security.Config    tls
+//	Memory           MemoryConfig       memory
+//	Distributor      DistributorConfig  distributor
+//	Ingester         IngesterConfig     ingester
+//	LiveStore        LiveStoreConfig    live_store
+//	Querier          QuerierConfig      querier
+//	Frontend         FrontendConfig     query_frontend
+//	Worker           WorkerConfig       backend_worker
+//	Generator        GeneratorConfig    metrics_generator
+//	Builder          BuilderConfig      block_builder
+//	Ingest           IngestConfig       ingest
+//	Storage          StorageConfig      storage
+//	Cache            CachesConfig       cache
+//	Memberlist       gossip.Config      memberlist
+//	Overrides        OverridesConfig    overrides
+//	RingAdmin        RingAdminConfig    ring_admin
+//	Tenants          TenantsConfig      tenants
+//	ShutdownWait     time.Duration      shutdown_delay
+//	HandoverTimeout  time.Duration      shutdown_handover_timeout
+//	HTTPPrefix       string             http_api_prefix
+//
+// To see the fields of a section, run for example:
+//
+//	go doc github.com/ringctl/ringctl/engine/internal/program/config.ServerConfig
+type Config = config.Config
+
+// The sections of the configuration. docs/reference/configuration.md lists every key.
 type (
 	// BucketConfig configures where objects are stored.
 	BucketConfig = config.BucketConfig
-	// Config is the configuration of tempod.
-	Config = config.Config
 	// InstanceConfig identifies this process in the rings that it joins.
 	InstanceConfig = config.InstanceConfig
 	// ServerConfig configures the listeners for the HTTP API and for other nodes.

@@ -1,6 +1,16 @@
 // Package engine runs tempod, as a command or inside another program.
 //
-// Start with [Default], apply a file and flags, then call [Open] and [Engine.Run].
+// Take [Default], change it with [ParseConfig] or [ReadConfigFile], and call [Start]. It returns when tempod is ready:
+//
+//	tempod, err := engine.Start(ctx, engine.Default(engine.TargetAll, "tempod-data"), slog.Default())
+//	if err != nil {
+//		return err
+//	}
+//	defer tempod.Stop()
+//	fmt.Println("send spans to", tempod.Addr("otlp-grpc"))
+//
+// This package and client, with client/model, client/doctor and client/clienttest, are meant for other programs. The
+// packages below engine are the parts of tempod. They stay compatible, but a program should not need them.
 //
 // # Where a span goes
 //

@@ -9,7 +9,13 @@ import (
 	"github.com/ringctl/ringctl/engine/internal/program/cli"
 )
 
-// Engine is one tempod process. Create it with [Open], then call its method Run.
+// Engine is one tempod process, for programs that run it in a goroutine of their own. Others use [Start]. Create it
+// with [Open]. It has these methods:
+//
+//	Run(ctx context.Context) error  // serves until ctx ends, and then shuts down
+//	Ready() error                   // returns nil once it accepts requests, and otherwise the reason
+//	Addr(listener string) string    // as Process.Addr
+//	ReadyLine() string              // lists all addresses
 type Engine = assembly.Engine
 
 // BuildInfo is the response of /api/status/buildinfo.
