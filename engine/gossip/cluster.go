@@ -90,6 +90,7 @@ func open(cfg Config, codecs []Codec, logger *slog.Logger, reg prometheus.Regist
 	c.kin = newKin(cfg.Identity)
 	c.roster.notify = func(n Node) {
 		c.queue.mayShorten.Store(c.roster.allRead(shortVersion))
+		c.queue.patient.Store(c.mayBePatient())
 		if n.Name != name {
 			c.kin.addMember(n.Meta.Storage)
 		}
@@ -270,7 +271,11 @@ func (c *Cluster) decode(p Pair) (_ Update, ok bool, _ error) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.store.lengthen(p)
+	u, ok, err := c.store.lengthen(p)
+	if ok && c.received != nil { // the history shows it whole
+		u.Pair.Value = u.value.Encode()
+	}
+	return u, ok, err
 }
 
 func (c *Cluster) apply(u Update) (change *Change, refused []error, quiet bool, err error) {
@@ -303,7 +308,11 @@ func (c *Cluster) broadcast(change *Change, own, quiet bool) {
 	if change.Removed > 0 {
 		c.metrics.tombstonesRemoved.WithLabelValues(change.Key).Add(float64(change.Removed))
 	}
-	c.watch.changed(change.Key)
+	if change.Heartbeats && !own && c.queue.patient.Load() {
+		c.watch.changedSlightly(change.Key) // each notification copies the ring, and a packet has many heartbeats
+	} else {
+		c.watch.changed(change.Key)
+	}
 	if quiet {
 		return
 	}
@@ -330,6 +339,16 @@ func (c *Cluster) broadcast(change *Change, own, quiet bool) {
 // heartbeatRounds is the number of gossip intervals between packets that contain heartbeats only. Every packet needs its own
 // connection, because dskit reads one from each.
 const heartbeatRounds = 5
+
+// patientFrom is the number of members from which heartbeats may wait longer. Each node handles the heartbeats of all
+// others, and from about this size on, that is most of what an idle process does.
+const patientFrom = 24
+
+// mayBePatient applies [Config.PatientHeartbeats], unless a longer gossip interval has slowed heartbeats down already.
+func (c *Cluster) mayBePatient() bool {
+	return c.cfg.PatientHeartbeats && heartbeatRounds*c.cfg.GossipInterval <= time.Second &&
+		c.roster.count() >= patientFrom
+}
 
 type part struct {
 	id   entryID
@@ -392,6 +411,9 @@ func (d clusterDelegate) NotifyMsg(b []byte) {
 
 // GetBroadcasts implements memberlist.Delegate.
 func (d clusterDelegate) GetBroadcasts(overhead, limit int) [][]byte {
+	if d.c.cfg.NotifyInterval == 0 {
+		d.c.watch.flush() // memberlist calls this once per gossip interval, so it needs no timer
+	}
 	return d.c.queue.take(overhead, limit, d.c.transmissions())
 }
 

@@ -72,6 +72,10 @@ type Config struct {
 	AcceptPlain bool `yaml:"-"`
 	DialPlain   bool `yaml:"-"`
 
+	// PatientHeartbeats says that every heartbeat timeout is at least a minute. A large cluster then sends packets with
+	// nothing but heartbeats half as often, which makes heartbeats about two seconds older when they arrive.
+	PatientHeartbeats bool `yaml:"-"`
+
 	// Keys are the only keys that the node accepts from others. Nil: all.
 	Keys []string `yaml:"-"`
 

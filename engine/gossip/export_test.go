@@ -20,6 +20,7 @@ func NewLAN(t *testing.T) *LAN { return &LAN{t: t, lan: simLAN(t)} }
 // Start adds a node that joins the first one.
 func (n *LAN) Start(codecs ...Codec) *Cluster {
 	cfg := testConfig(ip(n.hosts))
+	cfg.PatientHeartbeats = true
 	if n.hosts > 0 {
 		cfg.JoinMembers = []string{ip(0) + ":7946"}
 	}

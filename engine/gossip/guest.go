@@ -310,7 +310,7 @@ func (g *Guest) learn(p Pair) (_ Pair, report bool) {
 		if !ok {
 			return p, false
 		}
-		p = u.Pair
+		p.Codec, p.Value = u.Codec, u.value.Encode()
 	}
 	if u, err := g.known.Decode(p); err == nil {
 		_, _, _ = g.known.Apply(u, time.Now()) // the pair is reported as it came, also if nodes would refuse it

@@ -38,6 +38,7 @@ type queue struct {
 
 	hasLarge   chan struct{} // gets a value when a large message is queued
 	mayShorten atomic.Bool   // every member reads short heartbeats
+	patient    atomic.Bool   // heartbeats wait for twice the delay
 }
 
 // The tiers of a queue. Messages of the large ones are sent over streams.
@@ -140,7 +141,7 @@ func (q *queue) wait(now time.Time) bool {
 		return false
 	}
 	since := now.Sub(q.beat)
-	if since >= q.delay {
+	if since >= 2*q.delay || (since >= q.delay && !q.patient.Load()) {
 		q.beat = now
 		return false
 	}

@@ -48,7 +48,8 @@ func shorten(change *Change, name string) []byte {
 	return b
 }
 
-// lengthen returns the update that a short heartbeat stands for. ok is false if it is no news or does not fit.
+// lengthen returns the update that a short heartbeat stands for, without the encoded value. ok is false if the
+// heartbeat is no news or does not fit.
 func (s *Store) lengthen(p Pair) (_ Update, ok bool, _ error) {
 	if len(p.Value) <= 16 {
 		return Update{}, false, errors.New("a short heartbeat is incomplete")
@@ -66,5 +67,5 @@ func (s *Store) lengthen(p Pair) (_ Update, ok bool, _ error) {
 	if v == nil {
 		return Update{}, false, nil
 	}
-	return Update{Pair: Pair{Key: p.Key, Codec: e.codec.ID(), Value: v.Encode()}, codec: e.codec, value: v}, true, nil
+	return Update{Pair: Pair{Key: p.Key, Codec: e.codec.ID()}, codec: e.codec, value: v}, true, nil
 }

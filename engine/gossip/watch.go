@@ -48,6 +48,13 @@ func (w *watchers) changed(key string) {
 	w.notify(key)
 }
 
+// changedSlightly notifies the watchers of a key with the next flush.
+func (w *watchers) changedSlightly(key string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.pending[key] = true
+}
+
 // flush notifies the watchers of all keys that changed since the last flush.
 func (w *watchers) flush() {
 	w.mu.Lock()

@@ -22,25 +22,29 @@ const (
 func (r *Reconciler) reconcile(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	tick, slots := time.NewTicker(exchangePeriod), make(chan struct{}, maxExchanges)
-	defer tick.Stop()
-	for round := 0; ; round++ {
-		responsive, doubtful := r.due(ctx, round)
-		for n, l := range slices.Concat(responsive, doubtful) {
+	start := func(conns []*conn, slots chan struct{}) {
+		for _, l := range conns {
 			if len(l.busy) > 0 || l.queued.Swap(true) {
 				continue // the last exchange has not ended
 			}
 			wg.Go(func() {
 				defer l.queued.Store(false)
-				if n < len(responsive) { // replicas that hang must not hold up the others
-					slots <- struct{}{}
-					defer func() { <-slots }()
-				}
+				slots <- struct{}{}
+				defer func() { <-slots }()
 				if err := r.refresh(ctx, l, r.cfg.Now(), settle, ""); err != nil && ctx.Err() == nil {
 					r.log.Debug("replica not reconciled", "replica", l.link.id, "err", err)
 				}
 			})
 		}
+	}
+	// Replicas that may hang have slots of their own, so that they do not hold up a repair.
+	slots, doubtfulSlots := make(chan struct{}, maxExchanges), make(chan struct{}, maxExchanges)
+	tick := time.NewTicker(exchangePeriod)
+	defer tick.Stop()
+	for round := 0; ; round++ {
+		responsive, doubtful := r.due(ctx, round)
+		start(responsive, slots)
+		start(doubtful, doubtfulSlots)
 		r.digests.expire()
 		r.tidy()
 		select {
@@ -72,8 +76,10 @@ func (r *Reconciler) due(ctx context.Context, round int) (responsive, doubtful [
 	limit := slowLimit(conns)
 	var silent []*conn
 	for _, l := range conns {
+		// A replica that misses one survey is usually back for the next, so not all others call it at once.
+		mayWait := l.failed.Load() || now.Sub(time.Unix(0, l.link.agreed)) < 2*quietPeriod
 		switch standing := r.core.extend(l.link, f, len(l.busy) > 0); {
-		case errors.Is(standing, errUnreachable) && l.failed.Load() && !coordinates:
+		case errors.Is(standing, errUnreachable) && mayWait && !coordinates:
 			silent = append(silent, l)
 		case errors.Is(standing, errUnreachable), l.failed.Load(), l.isSlowerThan(limit):
 			doubtful = append(doubtful, l) // also if it is equal, because only a call can show that it has recovered

@@ -45,6 +45,19 @@ type rings struct {
 	downscaler ringadmin.Downscaler // nil without a partition of its own
 }
 
+// hasLongHeartbeatTimeouts reports whether the heartbeat timeout of each ring in use is at least a minute.
+func hasLongHeartbeatTimeouts(cfg *config.Config) bool {
+	for i := range config.RingTable {
+		if instances := config.RingTable[i].Instances; instances != nil {
+			unused := instances(cfg) == &cfg.Builder.Ring && !cfg.UsesKafka()
+			if !unused && instances(cfg).HeartbeatTimeout < time.Minute {
+				return false
+			}
+		}
+	}
+	return true
+}
+
 // openRings binds the gossip port if a ring is gossiped. grpcPort is the bound port for other nodes.
 func openRings(cfg *config.Config, grpcPort int, certs *security.Source, ready *readiness, log *slog.Logger, reg prometheus.Registerer) (*rings, error) {
 	r := &rings{cfg: cfg, tls: certs, log: log, reg: reg, ready: ready, memory: memkv.New(), stores: map[string]kv.Store{},
@@ -56,6 +69,7 @@ func openRings(cfg *config.Config, grpcPort int, certs *security.Source, ready *
 			mc.BindAddr = []string{config.Loopback()}
 		}
 		mc.NodeTLS, mc.AcceptPlain, mc.DialPlain = certs.Nodes, certs.AcceptsPlain(), certs.Dialing() == nil
+		mc.PatientHeartbeats = hasLongHeartbeatTimeouts(cfg)
 		for i := range config.RingTable {
 			mc.Keys = append(mc.Keys, config.RingTable[i].StoreKey(cfg))
 		}
