@@ -104,6 +104,13 @@ type Meta struct {
 	// Replaces lists the blocks whose spans this one contains. Readers skip those
 	// blocks while they still exist.
 	Replaces []ID `json:"replaces,omitempty"`
+	// Settled reports that this block, or one that it was merged from, was compared with the blocks of its time. It may
+	// then lack those spans of the blocks in Replaces that a block with a later Received has.
+	Settled bool `json:"settled,omitempty"`
+	// DisjointFrom lists blocks of its time that have none of its spans; see [Meta.MayShareSpans].
+	DisjointFrom []ID `json:"disjoint_from,omitempty"`
+	// SharesWith lists blocks in which a comparison has found some of its spans. It only guides further merges.
+	SharesWith []ID `json:"shares_with,omitempty"`
 }
 
 // Group describes one row group, so that readers can skip it.

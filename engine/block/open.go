@@ -209,7 +209,7 @@ func (b *Block) Size() int64 {
 func (b *Block) MetadataSize() int64 {
 	m := b.meta
 	size := 4096 + len(b.tail) + 160*len(b.leaves) + 56*(len(m.Fields)+len(b.overflow.Fields)) + 48*len(m.Replaces)
-	size += b.keyBytes
+	size += b.keyBytes + 48*(len(m.DisjointFrom)+len(m.SharesWith))
 	for g := range b.groups {
 		size += 400 + b.groups[g].Size() + 8*b.slots()
 	}

@@ -93,7 +93,8 @@ func spanRanges(c *Columns, rowMap []uint32) []TimeRange {
 func mergedRanges(inputs []*Block) []TimeRange {
 	var list []TimeRange
 	for _, in := range inputs {
-		if list = append(list, in.meta.Ranges...); len(in.meta.Ranges) == 0 && in.meta.Spans > 0 {
+		list = append(list, in.meta.Ranges...)
+		if len(in.meta.Ranges) == 0 && (in.meta.Spans > 0 || in.meta.Settled) {
 			list = append(list, in.meta.bounds())
 		}
 	}

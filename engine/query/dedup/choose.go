@@ -80,7 +80,11 @@ func (c *divider) choose(ctx context.Context, d *division, named planner.IDs, li
 		return err
 	}
 	byID := sortedByID(d.segments)
-	if c.Candidates != nil && mayHaveCopies(byID) {
+	compared := byID
+	if !c.JoinTraces && c.onlyDropsCopies(d.segments) {
+		compared = unsettled(byID)
+	}
+	if c.Candidates != nil && mayHaveCopies(compared) {
 		if err := c.chooseRare(ctx, d, sample); err != nil || d.chosen != nil {
 			return err
 		}

@@ -26,7 +26,10 @@ func (c *divider) dropCopies(ctx context.Context, d *division) error {
 	near := slices.DeleteFunc(slices.Clone(segments), func(p *segment) bool {
 		return !slices.ContainsFunc(growing, func(g *segment) bool { return c.JoinTraces || mayShareTime(p.info, g.info) })
 	})
-	if err := c.dropFinishedCopies(ctx, d, finished); err != nil {
+	if !c.JoinTraces {
+		finished = unsettled(finished)
+	}
+	if err := c.dropCopiesIn(ctx, d, finished, finished); err != nil {
 		return err
 	}
 	return c.dropCopiesIn(ctx, d, near, growing)
@@ -48,11 +51,13 @@ func (c *divider) dropCopiesIn(ctx context.Context, d *division, group, some []*
 	})
 }
 
-// mayShareTime reports whether two segments may have spans with the same start. The bounds of a segment with impossible
-// times may have overflowed.
+// mayShareTime reports whether two segments may have spans with the same start.
 func mayShareTime(a, b *columnar.Info) bool {
-	return min(a.Start, b.Start) <= 0 || a.End < a.Start || b.End < b.Start || (a.Start <= b.End && b.Start <= a.End)
+	return hasWrongTimes(a) || hasWrongTimes(b) || (a.Start <= b.End && b.Start <= a.End)
 }
+
+// hasWrongTimes reports whether a segment has impossible times, so that its bounds may have overflowed.
+func hasWrongTimes(info *columnar.Info) bool { return info.Start <= 0 || info.End < info.Start }
 
 // sharedWithin returns the parts of the traces that lie in several segments of a group, and in one of some. It numbers
 // them from 0, so that the result does not depend on other segments.

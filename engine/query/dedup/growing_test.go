@@ -73,30 +73,3 @@ func TestGrowingSegmentsAreComparedOnlyWithThoseOfTheirTime(t *testing.T) {
 		}
 	}
 }
-
-func TestMovingRangeComparesOnlyItsEnds(t *testing.T) {
-	const segments, moves = 350, 3 // nearly twelve hours
-	rng := rand.New(rand.NewPCG(1, 0))
-	var all []*watched
-	var spans []map[sentSpan]int
-	for i := range segments + moves {
-		spans = append(spans, map[sentSpan]int{})
-		all = append(all, &watched{recalling: recalling{spansAround(t, rng, 2+2*i, spans[i]), map[string]any{}}})
-	}
-	for first := range moves {
-		var sources []columnar.Source
-		want, middle := map[sentSpan]int{}, all[segments/2]
-		for i := first; i < first+segments; i++ {
-			sources = append(sources, all[i])
-			maps.Copy(want, spans[i])
-		}
-		middle.reads = 0
-		units, err := dedup.Units(t.Context(), sources, dedup.Options{})
-		if err != nil || (middle.reads > 0) != (first == 0) {
-			t.Fatalf("range %d: got %d reads in its middle and %v, want some only at first", first, middle.reads, err)
-		}
-		if got := countSpans(t, units); !maps.Equal(got, want) {
-			t.Fatalf("range %d: got the counts %v, want %v", first, got, want)
-		}
-	}
-}

@@ -211,6 +211,14 @@ func (c *divider) maskRecentBlocks(ctx context.Context, segments []*segment) err
 	if !c.blocksFirst() {
 		return nil
 	}
+	if len(c.recentTokens) == 0 { // the blocks of other jobs, whose ids are not needed to leave them out
+		for _, p := range segments {
+			if isRecentBlock(p) {
+				p.live = columnar.NewBitmap(p.info.Rows)
+			}
+		}
+		return nil
+	}
 	ctx, end := planSegments(ctx, traceIDs, segments, isRecentBlock)
 	defer end()
 	for _, p := range segments {
