@@ -31,6 +31,8 @@ type Block struct {
 	Received   int64    // when its last span arrived, Unix ns; 0 if unknown
 	Bytes      int64
 	Traces     dedup.IDRange // zero if unknown; it only balances jobs
+	// Settled reports that the block may have left some spans of the blocks in Replaces to other blocks of its time.
+	Settled bool
 }
 
 // Blocks lists the blocks of a tenant with spans in [start, end] (Unix ns; an end

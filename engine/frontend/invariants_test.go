@@ -57,9 +57,11 @@ func checkPlan(p *jobPlan, listed []Block, since time.Time) error {
 		if !p.sharesAllIDs(readers[b.ID]) {
 			return fmt.Errorf("invariant 2: the jobs %v do not read each trace of block %s once", readers[b.ID], b.ID)
 		}
-		isOld := func(o Block) bool { return !slices.Contains(first.RecentBlocks, o.ID) }
-		if first.Inputs[b.ID] != nil && slices.ContainsFunc(overlapping(listed, []Block{b}), isOld) {
-			return fmt.Errorf("invariant 7: replicas may leave out block %s, which overlaps an older one", b.ID)
+		reliesOnIt := func(o Block) bool {
+			return o.Start <= b.End && b.Start <= o.End && (o.Settled || !slices.Contains(first.RecentBlocks, o.ID))
+		}
+		if first.Inputs[b.ID] != nil && slices.ContainsFunc(listed, reliesOnIt) {
+			return fmt.Errorf("invariant 7: replicas may leave out block %s, which overlaps an older or settled one", b.ID)
 		}
 		if first.CountOnce() && max(b.End, b.Received) >= since.UnixNano() && !slices.Contains(first.RecentBlocks, b.ID) {
 			return fmt.Errorf("invariant 3: block %s may share spans with replicas, but is not a recent block", b.ID)
@@ -137,6 +139,7 @@ func TestPlansKeepTheirInvariants(t *testing.T) {
 			b := Block{ID: fmt.Sprint(i), Start: end - rng.Int64N(length), End: end, Bytes: 1 + rng.Int64N(9)}
 			if rng.IntN(10) == 0 {
 				b.Received, b.Replaces = querytest.Epoch, []string{fmt.Sprint("input of ", i)}
+				b.Settled = i%2 == 0
 			}
 			if i < 4 && b.Replaces == nil {
 				b.Received = b.End

@@ -1,7 +1,9 @@
 package frontend
 
 import (
+	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/gap"
@@ -40,6 +42,7 @@ const (
 //  6. If several places evaluate a search, it has SpanKeys, by which the merge recognizes copies.
 //  7. Replicas may read their own copies in place of a recent block only if it overlaps no older block in time. By 4
 //     and 5, shared spans are left to the recent block, and a replica's own copy of them may be in the older one.
+//     Nor may it overlap a settled block, which may have dropped the replica's own copy in favour of the recent block.
 type jobPlan struct {
 	jobs       []*query.Job
 	blocks     int
@@ -186,8 +189,10 @@ func (f *Frontend) takeRecent(req *query.Request, blocks []Block, since time.Tim
 // inputsOf returns [query.Request.Inputs], see invariant 7.
 func inputsOf(recent, old []Block) map[string][]string {
 	inputs := map[string][]string{}
+	settled := slices.DeleteFunc(slices.Clone(recent), func(b Block) bool { return !b.Settled })
+	relying := timesOf(slices.Concat(old, settled))
 	for _, b := range recent {
-		if overlapping(old, []Block{b}) != nil {
+		if relying.overlap(b) {
 			continue
 		}
 		inputs[b.ID] = b.Replaces
@@ -300,12 +305,34 @@ func divideCounting(req query.Request, recent []Block, groups [][]Block) (jobs [
 
 // overlapping returns the blocks that overlap a block of a group in time.
 func overlapping(blocks, group []Block) (out []Block) {
+	times := timesOf(group)
 	for _, b := range blocks {
-		if slices.ContainsFunc(group, func(g Block) bool { return b.Start <= g.End && b.End >= g.Start }) {
+		if times.overlap(b) {
 			out = append(out, b)
 		}
 	}
 	return out
+}
+
+// blockTimes has the starts of some blocks in ascending order, each with the latest end up to that block.
+type blockTimes []query.Times
+
+func timesOf(blocks []Block) blockTimes {
+	times := make(blockTimes, len(blocks))
+	for i := range blocks {
+		times[i] = blocks[i].times()
+	}
+	slices.SortFunc(times, func(a, b query.Times) int { return cmp.Compare(a.Start, b.Start) })
+	for i := 1; i < len(times); i++ {
+		times[i].End = max(times[i].End, times[i-1].End)
+	}
+	return times
+}
+
+// overlap reports whether one of the blocks overlaps b in time.
+func (t blockTimes) overlap(b Block) bool {
+	begun := sort.Search(len(t), func(i int) bool { return t[i].Start > b.End })
+	return begun > 0 && t[begun-1].End >= b.Start
 }
 
 // divideByID returns n jobs with all blocks and a share of the trace ids each, so that one querier sees all spans of a trace;
