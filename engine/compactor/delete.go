@@ -72,6 +72,9 @@ func replacedInFamily(now time.Time, left []*block.Meta, written map[block.ID]ti
 			continue
 		}
 		by, since := coveredBy(m, visible, written)
+		if by == "" {
+			by, since = coveredByInputs(m, left, visible, written)
+		}
 		if by != "" && now.Sub(since) >= cfg.Delay && catalog.Redundant(left, m.ID) {
 			out = append(out, Removal{ID: m.ID, By: by})
 			left = slices.DeleteFunc(left, func(o *block.Meta) bool { return o == m })
@@ -139,6 +142,23 @@ func coveredBy(m *block.Meta, visible []*block.Meta, written map[block.ID]time.T
 		}
 	}
 	return by, since
+}
+
+// coveredByInputs is coveredBy for a block that has lost against another loser, so that only its own inputs are read in
+// its place. Any block of its family may have caused that, so the time is the latest of all.
+func coveredByInputs(
+	m *block.Meta, family, visible []*block.Meta, written map[block.ID]time.Time,
+) (by block.ID, since time.Time) {
+	at := slices.IndexFunc(visible, func(v *block.Meta) bool { return v != m && slices.Contains(m.Replaces, v.ID) })
+	if at < 0 {
+		return "", since
+	}
+	for _, o := range family {
+		if written[o.ID].After(since) {
+			since = written[o.ID]
+		}
+	}
+	return visible[at].ID, since
 }
 
 func intersects(a, b []block.ID) bool {

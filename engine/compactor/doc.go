@@ -14,6 +14,8 @@
 // delete the inputs, which happens after a delay. A crash at any point leaves the
 // inputs in place, and perhaps objects without a meta.json, which [Abandoned] finds.
 //
+// [PlanSettling] and [Settle] are the last merge of a window, after which its blocks share no span with any other.
+//
 // A merged block lists in Replaces its inputs and also the blocks that these
 // replaced, because replicas keep their own copy of recent blocks long after the
 // blocks were merged.

@@ -40,6 +40,15 @@ func Merge(ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir s
 	if err != nil {
 		return nil, err
 	}
+	if m, err = mergeOpen(ctx, tenantID, inputs, dir); err != nil {
+		return nil, err
+	}
+	m.Replaces = job.Replaces
+	return m, nil
+}
+
+// mergeOpen merges open blocks into a new one in the folder dir/<tenant>/<id>.
+func mergeOpen(ctx context.Context, tenantID string, inputs []*block.Block, dir string) (_ *block.Meta, err error) {
 	id, err := block.NewID()
 	if err != nil {
 		return nil, err
@@ -54,12 +63,7 @@ func Merge(ctx context.Context, b bucket.Bucket, tenantID string, job Job, dir s
 	if len(inputs) > 1 { // the conversion of one block has no smaller alternative
 		options.TraceMemory = limit / 2
 	}
-	m, err = w.Merge(ctx, filepath.Join(dir, tenantID, id), inputs, options)
-	if err != nil {
-		return nil, err
-	}
-	m.Replaces = job.Replaces
-	return m, nil
+	return w.Merge(ctx, filepath.Join(dir, tenantID, id), inputs, options)
 }
 
 func newOutputWriter() (*block.Writer, error) {

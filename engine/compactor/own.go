@@ -46,8 +46,8 @@ func MergeWithOwn(
 		return nil, err
 	}
 	for _, in := range others { // the output stays recent for as long as any input would
-		if in.Received.After(m.Received) {
-			m.Received = in.Received
+		if arrival(in).After(m.Received) {
+			m.Received = arrival(in)
 		}
 	}
 	return m, nil

@@ -39,6 +39,9 @@ type Config struct {
 	// SettleSmall replaces a shorter Settle for inputs of less than a mebibyte in all. Merging them saves a query
 	// little, and costs as many requests as any other merge.
 	SettleSmall time.Duration
+	// SettleWindow is the time after the end of a window, and after the last arrival in it, from which its blocks are
+	// settled; see [PlanSettling]. With 0 they never are.
+	SettleWindow time.Duration
 	// MaxJobs limits the jobs of one plan. Default 256.
 	MaxJobs int
 	// Retention limits the age of spans; 0 means no limit.
@@ -126,6 +129,8 @@ type Job struct {
 	// Replaces is the list for the output's meta: the inputs and the blocks that they
 	// replaced.
 	Replaces []block.ID
+	// Settling is set in the jobs of [PlanSettling].
+	Settling *Settling
 }
 
 // Hash returns the job's position in the ring of workers. Jobs of the same tenant,
@@ -148,6 +153,9 @@ func (j *Job) String() string {
 	level := fmt.Sprintf("level %d", j.Level)
 	if j.Level < 0 {
 		level = "any level"
+	}
+	if j.Settling != nil {
+		level += " to settle"
 	}
 	return fmt.Sprintf("%d blocks of %s, %s", len(j.Inputs), level, j.Window.UTC().Format("2006-01-02 15:04"))
 }
@@ -267,7 +275,7 @@ func selectInputs(now time.Time, g group, blocks []*block.Meta, cfg *Config) (ou
 		left = slices.DeleteFunc(left, func(m *block.Meta) bool { return slices.Contains(job.Inputs, m) })
 		if ready(now, g, job.Inputs, cfg) {
 			job.Inputs = withoutSeparated(job.Inputs, left)
-			slices.SortFunc(job.Inputs, func(a, b *block.Meta) int { return cmp.Or(a.Start.Compare(b.Start), cmp.Compare(a.ID, b.ID)) })
+			slices.SortFunc(job.Inputs, byStart)
 			out = append(out, job.Inputs)
 		}
 	}
@@ -325,8 +333,11 @@ const smallJob = 1 << 20
 
 // IsSmall reports whether the job takes more requests than memory or CPU time. Config.SettleSmall applies to it.
 func (j *Job) IsSmall() bool {
-	bytes := int64(0)
-	for _, m := range j.Inputs {
+	bytes, read := int64(0), j.Inputs
+	if j.Settling != nil {
+		read = slices.Concat(read, j.Settling.Neighbours())
+	}
+	for _, m := range read {
 		if bytes += m.Bytes(); m.Format != "" {
 			return false
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/columnar"
 	"github.com/ringctl/ringctl/engine/internal/storage/blockparts"
+	"github.com/ringctl/ringctl/engine/internal/support/pause"
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
@@ -37,6 +38,21 @@ func Rewrite(ctx context.Context, b bucket.Bucket, job Job, without []trace.ID, 
 	if err != nil {
 		return nil, err
 	}
+	ofTraces := func(s columnar.Segment) (columnar.Bitmap, error) { return columnar.RowsOfTraces(ctx, s, without) }
+	if m, err = writeWithout(ctx, inputs[0], filepath.Join(scratch.dir, "~parts"), dir, ofTraces); err != nil {
+		return nil, err
+	}
+	// With the times of its input, the output hides it in every query and does not expire before it.
+	m.Start, m.End, m.Ranges, m.Received = in.Start, in.End, in.Ranges, in.Received
+	m.Level, m.Replaces = in.Level+1, job.Replaces
+	return m, nil
+}
+
+// writeWithout writes the spans of a block to a new one in the folder dir/<tenant>/<id>, except the rows that drop
+// returns, which may be nil. The caller removes the folder scratch.
+func writeWithout(
+	ctx context.Context, in *block.Block, scratch, dir string, drop func(columnar.Segment) (columnar.Bitmap, error),
+) (_ *block.Meta, err error) {
 	id, err := block.NewID()
 	if err != nil {
 		return nil, err
@@ -46,29 +62,21 @@ func Rewrite(ctx context.Context, b bucket.Bucket, job Job, without []trace.ID, 
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, w.Close()) }()
-	out := blockparts.New(w, job.Tenant, filepath.Join(scratch.dir, "~parts"))
-	for _, segment := range inputs[0].Segments() {
-		if err := copySpans(ctx, segment, without, out); err != nil {
+	tenantID := in.Meta().Tenant
+	out := blockparts.New(w, tenantID, scratch)
+	for _, segment := range in.Segments() {
+		dropped, err := drop(segment)
+		if err = errors.Join(err, pause.Point(ctx)); err != nil {
+			return nil, err
+		}
+		kept := columnar.NewBitmap(segment.Info().Rows)
+		kept.Fill(segment.Info().Rows)
+		if dropped != nil {
+			kept.AndNot(dropped)
+		}
+		if err := out.AddRows(ctx, segment, kept.Append(nil)); err != nil {
 			return nil, err
 		}
 	}
-	if m, err = out.Finish(ctx, filepath.Join(dir, job.Tenant, id), id); err != nil {
-		return nil, err
-	}
-	// With the times of its input, the output hides it in every query and does not expire before it.
-	m.Start, m.End, m.Ranges, m.Received = in.Start, in.End, in.Ranges, in.Received
-	m.Level, m.Replaces = in.Level+1, job.Replaces
-	return m, nil
-}
-
-func copySpans(ctx context.Context, segment columnar.Segment, without []trace.ID, out *blockparts.Writer) error {
-	dropped, err := columnar.RowsOfTraces(ctx, segment, without)
-	if err != nil {
-		return err
-	}
-	kept := columnar.NewBitmap(segment.Info().Rows)
-	if kept.Fill(segment.Info().Rows); dropped != nil {
-		kept.AndNot(dropped)
-	}
-	return out.AddRows(ctx, segment, kept.Append(nil))
+	return out.Finish(ctx, filepath.Join(dir, tenantID, id), id)
 }
