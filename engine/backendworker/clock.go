@@ -29,13 +29,13 @@ func (w *Worker) lastCheck() clockCheck {
 	return w.clock
 }
 
-// checkClock compares the start of a cycle with the time that the bucket has given to an index of that cycle. A worker
+// checkClock compares the start of a cycle with the time that the bucket has given to an object of that cycle. A worker
 // whose clock is ahead would delete blocks before their retention ends, so it deletes nothing after a failed
 // comparison. Every jump of the clock makes the indexes due, so a comparison comes before the next removal.
-func (w *Worker) checkClock(ctx context.Context, t *ownedTenant, began time.Time) {
+func (w *Worker) checkClock(ctx context.Context, t *ownedTenant, began time.Time, object string) {
 	w.compareClock(t, began, func() (time.Time, error) {
-		index, err := w.b.Stat(ctx, catalog.IndexName(t.id))
-		return index.Modified, err
+		written, err := w.b.Stat(ctx, object)
+		return written.Modified, err
 	})
 }
 

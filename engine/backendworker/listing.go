@@ -16,13 +16,18 @@ const (
 	maxListInterval = time.Hour
 )
 
-// list lists the blocks of all tenants. Most of the time it reads only the announcements.
+// list lists the blocks of all tenants. Most of the time it reads only the announcements. An idle bucket is
+// listed just so often that a block without an announcement is found while replicas still have it.
 func (w *Worker) list(ctx context.Context) (map[string]*catalog.TenantBlocks, error) {
 	now := w.cfg.Now()
 	if !w.cfg.Announced {
 		return w.search(ctx, now)
 	}
-	due := now.Sub(w.listed) >= max(min(time.Duration(w.scanner.Pages()-1)*pageInterval, maxListInterval), listShare*w.took)
+	interval := time.Duration(w.scanner.Pages()-1) * pageInterval
+	if w.announcements.IsIdle(now) && len(w.scanner.Indexes()) > 0 {
+		interval = max(interval, w.cfg.Stale/2)
+	}
+	due := now.Sub(w.listed).Abs() >= max(min(interval, maxListInterval), listShare*w.took)
 	if due || w.announcements.Bypassed(now) && now.Sub(w.searched) >= w.cfg.Stale/2 {
 		if _, err := w.search(ctx, now); err != nil {
 			return nil, err

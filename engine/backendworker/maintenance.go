@@ -25,6 +25,9 @@ type writtenIndex struct {
 
 	summaries   []string
 	mustRewrite bool // see [Worker.prepareRemoval]
+
+	read   time.Time     // when the bucket last had it for certain; see [Worker.mayRenew]
+	object bucket.Object // as listed then
 }
 
 func (w *Worker) maintenanceLoop(ctx context.Context) {
@@ -60,7 +63,7 @@ func (w *Worker) Maintain(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	errs = append(errs, w.renewIndexes(ctx, now), w.removeEmptyTenants(ctx, tenants, now))
+	errs = append(errs, w.removeEmptyTenants(ctx, tenants, now), w.renewIndexes(ctx, now))
 	if w.cfg.Announced {
 		errs = append(errs, w.expireAnnouncements(ctx))
 	}
@@ -128,7 +131,7 @@ func (w *Worker) writeIndex(
 	last, summaries := t.index, h.SummariesIn(blocks)
 	same := last != nil && slices.EqualFunc(last.blocks, blocks, sameBlock) && slices.Equal(last.traces, names) &&
 		slices.Equal(last.summaries, summaries)
-	if same && !last.mustRewrite && (!w.isDue(last.renewed, now) || w.mayRenew(last, now)) {
+	if same && !last.mustRewrite && (!w.isDue(last.renewed, now) || w.mayRenew(ctx, t, now)) {
 		last.checked = now
 		return nil
 	}
@@ -143,9 +146,9 @@ func (w *Worker) writeIndex(
 	t.lacksIndex = false
 	t.index = &writtenIndex{
 		built: now, renewed: now, checked: now, blocks: blocks, traces: names, digest: catalog.IndexDigest(blocks, traces),
-		summaries: summaries,
+		summaries: summaries, read: now,
 	}
-	w.checkClock(ctx, t, now)
+	w.checkClock(ctx, t, now, catalog.IndexName(t.id))
 	return nil
 }
 

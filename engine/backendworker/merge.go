@@ -3,6 +3,7 @@ package backendworker
 import (
 	"context"
 	"errors"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
+	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/compactor"
 	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
 	"github.com/ringctl/ringctl/internal/backoff"
@@ -59,6 +61,9 @@ func (w *Worker) MergeOne(ctx context.Context) bool {
 	if ctx.Err() != nil {
 		return false
 	}
+	w.mu.Lock()
+	w.unplanned = slices.Sorted(maps.Keys(w.blocks)) // time may have passed without a cycle
+	w.mu.Unlock()
 	job, ok := w.next()
 	if ok {
 		w.run(ctx, job)
@@ -74,11 +79,11 @@ func (w *Worker) run(ctx context.Context, job compactor.Job) {
 	w.finish(ctx, job, m, err, time.Since(start))
 }
 
-// next selects a job, alternating between tenants, and reserves it.
+// next selects a job, alternating between tenants, and reserves it. A tenant without jobs is not planned again until
+// its next scan. Otherwise each merge would cost a plan for every tenant.
 func (w *Worker) next() (compactor.Job, bool) {
-	tenants := w.tenants()
 	w.mu.Lock()
-	last := w.last
+	tenants, last := slices.Clone(w.unplanned), w.last
 	w.mu.Unlock()
 	at, found := slices.BinarySearch(tenants, last)
 	if found {
@@ -87,7 +92,12 @@ func (w *Worker) next() (compactor.Job, bool) {
 	now := w.cfg.Now()
 	for i := range tenants {
 		t := tenants[(at+i)%len(tenants)]
-		for _, j := range w.jobs(t, now) {
+		scanned := w.tenantBlocks(t)
+		jobs := w.jobs(t, now)
+		if len(jobs) == 0 {
+			w.setPlanned(t, scanned)
+		}
+		for _, j := range jobs {
 			if w.reserve(&j, now) {
 				return j, true
 			}
@@ -96,8 +106,22 @@ func (w *Worker) next() (compactor.Job, bool) {
 	return compactor.Job{}, false
 }
 
+// setPlanned notes that a tenant has no job, unless it was scanned again meanwhile.
+func (w *Worker) setPlanned(tenantID string, scanned *catalog.TenantBlocks) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if at, found := slices.BinarySearch(w.unplanned, tenantID); found && w.blocks[tenantID] == scanned {
+		w.unplanned = slices.Delete(w.unplanned, at, at+1)
+	}
+}
+
 // jobs returns the merges of a tenant that this worker owns.
 func (w *Worker) jobs(tenantID string, now time.Time) []compactor.Job {
+	return slices.DeleteFunc(w.plan(tenantID, now), func(j compactor.Job) bool { return !w.owner.Owns(j.Hash()) })
+}
+
+// plan returns the merges of a tenant that are due at a time, of all workers. Settling comes last.
+func (w *Worker) plan(tenantID string, now time.Time) []compactor.Job {
 	rules, merge := w.tenantConfig(tenantID)
 	h := w.tenantBlocks(tenantID)
 	rules.MaxBytes = min(rules.MaxBytes, w.mergeBytes())
@@ -113,7 +137,8 @@ func (w *Worker) jobs(tenantID string, now time.Time) []compactor.Job {
 	for _, m := range slices.Concat(compactor.Oversized(h.Metas(), rules), w.evictedOf(h)) {
 		rules.Exclude[m.ID] = true
 	}
-	return slices.DeleteFunc(compactor.Plan(now, h.Metas(), rules), func(j compactor.Job) bool { return !w.owner.Owns(j.Hash()) })
+	all := h.Metas()
+	return compactor.WithoutLosers(append(compactor.Plan(now, all, rules), w.planSettling(now, all, rules)...), all)
 }
 
 // outstanding returns the number of blocks that wait for a merge by this worker.
@@ -142,6 +167,9 @@ var errObsolete = errors.New("merge is no longer needed")
 // merge runs a job.
 func (w *Worker) merge(ctx context.Context, job compactor.Job) (*block.Meta, error) {
 	return w.replace(ctx, job, func() bool { return w.owner.Owns(job.Hash()) }, func(dir string) (*block.Meta, error) {
+		if job.Settling != nil {
+			return w.settle(ctx, job, dir)
+		}
 		return compactor.MergeWithOwn(ctx, w.b, job, dir, w.cfg.OwnDirs)
 	})
 }
@@ -165,6 +193,7 @@ func (w *Worker) replace(ctx context.Context, job compactor.Job, owned func() bo
 	} else if !job.Current(h.Metas()) || !owned() {
 		return nil, errObsolete
 	}
+	job.Inherit(m, w.tenantBlocks(job.Tenant).Metas())
 	if err := compactor.Publish(ctx, w.b, filepath.Join(dir, job.Tenant, m.ID), m, w.cfg.Now()); err != nil {
 		return nil, err
 	}

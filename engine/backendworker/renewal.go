@@ -6,17 +6,20 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/block"
+	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/compactor"
+	"github.com/ringctl/ringctl/engine/internal/storage/diskspace"
 )
 
-const (
-	// fewTenants is the number of tenants up to which a worker rewrites unchanged indexes instead of renewing them.
-	// That costs little, and spares readers that know no renewals the listing of all blocks.
-	fewTenants = 100
-	// rewriteAfter is the age at which an index is rewritten in any case, because it may be damaged or gone.
-	rewriteAfter = time.Hour
-)
+// rereadAfter is the time after which an unchanged index is read, because it may be damaged, gone or another worker's.
+const rereadAfter = time.Hour
+
+// renewalState belongs to the maintenance loop.
+type renewalState struct {
+	stored bool      // the bucket has a renewal of this worker
+	tidied time.Time // the last removal of old renewals
+}
 
 // isDue reports whether readers would soon consider an index of some time stale. It uses the wall clock, to notice its
 // jumps.
@@ -33,29 +36,70 @@ func (w *Worker) prepareRemoval(t *ownedTenant, now time.Time, over, oversized [
 	}
 }
 
-// mayRenew reports whether a renewal may stand for rewriting an index that is due. The first index of a cycle is always
-// rewritten, because [Worker.checkClock] needs its time before anything is removed.
-func (w *Worker) mayRenew(x *writtenIndex, now time.Time) bool {
-	return len(w.owned) > fewTenants && w.lastCheck().passedIn(now) &&
-		now.Round(0).Sub(x.built.Round(0)).Abs() < rewriteAfter
+// mayRenew reports whether a renewal may stand for rewriting an index that is due. After a jump of the clock an index
+// is rewritten instead, because [Worker.checkClock] needs its time before anything is removed.
+func (w *Worker) mayRenew(ctx context.Context, t *ownedTenant, now time.Time) bool {
+	x, last, wall := t.index, w.lastCheck(), now.Round(0)
+	jumped := wall.Sub(last.cycle.Round(0)).Abs() > min(w.cfg.Stale+w.cfg.Every, maxClockAhead)
+	if last.err != nil || jumped || wall.Before(x.built.Round(0)) {
+		return false
+	}
+	if wall.Sub(x.read.Round(0)) < rereadAfter && !w.isOverwritten(t) {
+		return true
+	}
+	stored, err := catalog.ReadIndex(ctx, w.b, t.id)
+	if err != nil || !stored.Built.Equal(x.built) || catalog.IndexDigest(stored.Blocks, stored.Traces) != x.digest {
+		return false
+	}
+	x.read, x.object = now, w.listedIndex(t.id)
+	return true
+}
+
+// isOverwritten reports whether the last listing shows another object for an index than the one that was last read.
+func (w *Worker) isOverwritten(t *ownedTenant) bool {
+	listed := w.listedIndex(t.id)
+	return !w.listedBefore(t.index.read.Add(time.Nanosecond)) &&
+		(listed.Name == "" || listed.Size != t.index.object.Size || !listed.Modified.Equal(t.index.object.Modified))
+}
+
+func (w *Worker) listedIndex(tenantID string) bucket.Object {
+	w.scanMu.Lock()
+	defer w.scanMu.Unlock()
+	return w.scanner.IndexObject(tenantID)
 }
 
 // renewIndexes renews the indexes that this cycle has found unchanged, if any of them is due.
 func (w *Worker) renewIndexes(ctx context.Context, now time.Time) error {
-	digests, due := map[string]string{}, false
+	if len(w.owned) == 0 && w.renewal.stored {
+		w.renewal.stored = false
+		return w.b.Delete(ctx, catalog.RenewalName(w.id))
+	}
+	digests := map[string]string{}
+	var due *ownedTenant
 	for tenantID, t := range w.owned {
 		if x := t.index; x != nil && x.checked.Equal(now) {
-			digests[tenantID], due = x.digest, due || w.isDue(x.renewed, now)
+			digests[tenantID] = x.digest
+			if w.isDue(x.renewed, now) {
+				due = t
+			}
 		}
 	}
-	if !due {
+	if due == nil {
 		return nil
 	}
-	if err := catalog.RenewIndexes(ctx, w.b, w.id, now, digests); err != nil {
+	if err := catalog.RenewIndexes(ctx, w.b, w.id, now, digests); diskspace.IsFull(err) {
+		return nil // readers list the blocks, as after [Worker.dropIndex]
+	} else if err != nil {
 		return err
 	}
 	for tenantID := range digests {
 		w.owned[tenantID].index.renewed = now
 	}
-	return catalog.RemoveRenewals(ctx, w.b, now.Add(-rewriteAfter-w.cfg.Stale))
+	w.renewal.stored = true
+	w.checkClock(ctx, due, now, catalog.RenewalName(w.id))
+	if err := w.lastCheck().err; err != nil || now.Sub(w.renewal.tidied).Abs() < rereadAfter {
+		return err
+	}
+	w.renewal.tidied = now
+	return catalog.RemoveRenewals(ctx, w.b, now.Add(-w.cfg.Stale-2*maxClockAhead))
 }

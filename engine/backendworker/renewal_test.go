@@ -16,7 +16,7 @@ import (
 	"github.com/ringctl/ringctl/engine/compactor"
 )
 
-const manyTenants = fewTenants + 20
+const manyTenants = 120
 
 // idleTenants are a worker and a reader of many tenants with one block each.
 type idleTenants struct {
@@ -122,10 +122,10 @@ func (s *idleTenants) renewals() []string {
 
 func TestIdleTenantsShareOneWrite(t *testing.T) {
 	s := newIdleTenants(t)
-	s.pass(20 * time.Minute)
+	s.pass(70 * time.Minute)
 	s.want(1, false)
-	if s.puts > 20 {
-		t.Errorf("got %d writes in 20 minutes, want an index and a renewal in every two", s.puts)
+	if s.puts > 35 {
+		t.Errorf("got %d writes in 70 minutes, want only a renewal in every two", s.puts)
 	}
 	s.reader = s.newReader()
 	s.pass(poll) // a new reader lists once
@@ -156,12 +156,34 @@ func TestRenewalCoversOnlyTheSameIndex(t *testing.T) {
 	s.pass(10 * time.Minute)
 	s.want(1, false)
 
+	worker := s.worker
+	s.worker = nil
 	s.must(catalog.WriteIndex(t.Context(), &s.b, "t7", s.now, nil, nil))
-	s.pass(6 * time.Minute)
+	for range 6 { // the worker has not noticed yet
+		digests := map[string]string{}
+		for id, tenant := range worker.owned {
+			digests[id] = tenant.index.digest
+		}
+		s.must(catalog.RenewIndexes(t.Context(), &s.b, worker.id, s.now, digests))
+		s.pass(time.Minute)
+	}
 	s.want(1, true)
-	s.pass(rewriteAfter)
+	s.worker = worker
+	s.pass(6 * time.Minute)
 	s.pass(poll)
 	s.want(1, false)
+}
+
+func TestUnchangedIndexIsRepaired(t *testing.T) {
+	s := newIdleTenants(t)
+	s.pass(6 * time.Minute)
+	s.must(s.b.Delete(t.Context(), catalog.IndexName("t7")))
+	s.must(s.b.Damage(catalog.IndexName("t8"), func(raw []byte) []byte { return make([]byte, len(raw)) }))
+	for i, wait := range []time.Duration{6 * time.Minute, rereadAfter} { // only the loss shows in a listing
+		s.pass(wait)
+		_, err := catalog.ReadIndex(t.Context(), &s.b, fmt.Sprint("t", 7+i))
+		s.must(err)
+	}
 }
 
 func TestDamagedRenewalIsIgnored(t *testing.T) {

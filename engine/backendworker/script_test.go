@@ -249,6 +249,9 @@ func (e *environment) objects() string {
 		if strings.HasPrefix(name, catalog.IndexPrefix) {
 			folder = name
 		}
+		if strings.HasPrefix(name, catalog.RenewalName("")) {
+			folder = catalog.RenewalName("") // without the random ID
+		}
 		count[e.name(folder)]++
 	}
 	var out []string

@@ -12,7 +12,6 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/bucket"
 	"github.com/ringctl/ringctl/engine/internal/domain/summary"
-	"github.com/ringctl/ringctl/engine/internal/storage/rangecache"
 	"github.com/ringctl/ringctl/engine/internal/support/pause"
 	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/internal/clock"
@@ -34,6 +33,7 @@ type summaryState struct {
 	extents map[block.ID]summary.Extent
 	checked map[summary.Name]summaryCheck
 	failed  map[summary.Hour]summaryCheck
+	late    map[summary.Hour]*lateSpans
 }
 
 // summaryCheck has the digest of the blocks of an hour, and the time of the last check or of the next attempt.
@@ -65,6 +65,7 @@ func (w *Worker) summarize(ctx context.Context) (more bool, err error) {
 		}
 		w.summaries[t] = cmp.Or(before[t], &summaryState{
 			map[block.ID]summary.Extent{}, map[summary.Name]summaryCheck{}, map[summary.Hour]summaryCheck{},
+			map[summary.Hour]*lateSpans{},
 		})
 		s := &summarizer{summaryState: w.summaries[t], w: w, tenant: t, now: w.cfg.Now(), verifies: verifies}
 		failure := s.run(ctx)
@@ -102,7 +103,7 @@ func (s *summarizer) run(ctx context.Context) error {
 	hours := blocksByHour(s.now, visible, rules)
 	s.forget(visible, hours)
 	errs := []error{s.removeOutdated(ctx, h.Summaries, hours)}
-	for _, due := range dueHours(s.now, hours, visible, rules, merges, s.w.minSummarized) {
+	for _, due := range s.dueHours(hours, rules, merges) {
 		last, ok := s.failed[due.hour]
 		if ok && last.blocks == due.digest() && s.now.Before(last.at) {
 			continue
@@ -120,6 +121,7 @@ func (s *summarizer) run(ctx context.Context) error {
 			break // the bucket may be down; the next pass continues with the other hours
 		}
 		delete(s.failed, due.hour)
+		s.noteSummarized(due)
 	}
 	return errors.Join(errs...)
 }
@@ -134,6 +136,7 @@ func (s *summarizer) forget(visible []*block.Meta, hours map[summary.Hour]*hourB
 	}
 	s.extents = extents
 	maps.DeleteFunc(s.failed, func(h summary.Hour, _ summaryCheck) bool { return hours[h] == nil })
+	maps.DeleteFunc(s.late, func(h summary.Hour, _ *lateSpans) bool { return hours[h] == nil })
 	maps.DeleteFunc(s.checked, func(n summary.Name, _ summaryCheck) bool { return !hours[n.Hour].has(n.Host) })
 }
 
@@ -150,6 +153,7 @@ func (s *summarizer) removeOutdated(ctx context.Context, stored []string, hours 
 			current, err := s.isCurrent(ctx, name, b)
 			b.summarized, first = current || err != nil, cmp.Or(first, err)
 			if b.summarized {
+				s.noteSummarized(b)
 				continue
 			}
 		}
@@ -217,10 +221,7 @@ func (s *summarizer) open(ctx context.Context, m *block.Meta, h summary.Hour) (s
 		return summary.Block{ID: m.ID, Extent: extent}, nil
 	}
 	if s.cache == nil {
-		s.cache, s.reads = block.NewCache(summaryCache), s.w.b
-		if shared, ok := s.w.cfg.Reads.(*rangecache.Reader); ok { // its caches are for queries
-			s.reads = rangecache.New(shared.Store, rangecache.Config{MemoryBytes: summaryCache, AheadBytes: summaryCache})
-		}
+		s.cache, s.reads = block.NewCache(summaryCache), s.w.backgroundReads()
 	}
 	options := block.OpenOptions{FewReads: s.w.cfg.Reads != nil, Cache: s.cache}
 	source, err := block.Open(ctx, s.reads, m.Tenant, m.ID, options)

@@ -8,6 +8,7 @@ import (
 	"github.com/ringctl/ringctl/engine/block"
 	"github.com/ringctl/ringctl/engine/compactor"
 	"github.com/ringctl/ringctl/engine/internal/domain/summary"
+	"github.com/ringctl/ringctl/internal/backoff"
 )
 
 const (
@@ -72,26 +73,68 @@ func blocksByHour(now time.Time, visible []*block.Meta, rules compactor.Config) 
 }
 
 // dueHours returns the hours to summarize, newest first: those that are over, and whose blocks will not be merged soon.
-func dueHours(
-	now time.Time, hours map[summary.Hour]*hourBlocks, visible []*block.Meta, rules compactor.Config,
-	merges bool, minSpans int64,
+func (s *summarizer) dueHours(
+	hours map[summary.Hour]*hourBlocks, rules compactor.Config, merges bool,
 ) (due []*hourBlocks) {
+	now, minSpans, soon := s.now, s.w.minSummarized, max(rules.Settle, rules.SettleSmall)
 	awaitsOthers := func(m *block.Meta) bool {
 		windowIsOpen := now.Before(m.Latest().Truncate(rules.Window).Add(rules.Window + rules.Settle))
 		return m.Level == 0 && (now.Sub(m.Created) < rules.Settle || (merges && windowIsOpen))
 	}
 	for _, b := range hours {
 		if !b.summarized && b.hour.End() < now.UnixNano() && b.spans >= minSpans && len(b.blocks) <= summary.MaxBlocks &&
-			!slices.ContainsFunc(b.blocks, awaitsOthers) {
+			!s.expectsLateSpans(b, soon) && !slices.ContainsFunc(b.blocks, awaitsOthers) {
 			due = append(due, b)
 		}
 	}
 	if len(due) > 0 && merges {
-		jobs := compactor.Plan(now.Add(max(rules.Settle, rules.SettleSmall)), visible, rules)
+		merging := inputsOf(s.w.plan(s.tenant, now.Add(soon)))
 		due = slices.DeleteFunc(due, func(b *hourBlocks) bool {
-			return len(withoutInputs(slices.Clone(b.blocks), jobs)) < len(b.blocks)
+			return slices.ContainsFunc(b.blocks, func(m *block.Meta) bool { return merging[m.ID] })
 		})
 	}
 	slices.SortFunc(due, func(a, b *hourBlocks) int { return cmp.Compare(b.hour, a.hour) })
 	return due
+}
+
+// lateSpans follows the blocks that are uploaded for an hour after it has been summarized.
+type lateSpans struct {
+	newest   time.Time // the creation of the newest block that was seen
+	outdated bool      // a late block has come since the last summary
+	rebuilds int       // summaries that were built because of late blocks
+}
+
+// maxLateWait bounds the time for which an hour without further late spans lacks its summary.
+const maxLateWait = 4 * time.Hour
+
+// noteSummarized records that an hour has a summary of its present blocks.
+func (s *summarizer) noteSummarized(b *hourBlocks) {
+	if s.late[b.hour] == nil {
+		s.late[b.hour] = new(lateSpans)
+	}
+	l := s.late[b.hour]
+	if l.outdated {
+		l.rebuilds++
+	}
+	l.see(b)
+	l.outdated = false
+}
+
+func (l *lateSpans) see(b *hourBlocks) {
+	for _, m := range b.blocks {
+		if m.Level == 0 && m.Created.After(l.newest) {
+			l.newest, l.outdated = m.Created, true
+		}
+	}
+}
+
+// expectsLateSpans reports whether an hour has got late spans too recently to summarize it again. A summary reads the
+// whole hour, and the next late span makes it useless. So the hour must first be quiet, twice as long each time.
+func (s *summarizer) expectsLateSpans(b *hourBlocks, firstWait time.Duration) bool {
+	l := s.late[b.hour]
+	if l == nil {
+		return false
+	}
+	l.see(b)
+	return l.outdated && s.now.Sub(l.newest).Abs() < backoff.Policy{First: firstWait, Max: maxLateWait}.Delay(l.rebuilds)
 }

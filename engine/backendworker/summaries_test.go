@@ -159,3 +159,31 @@ func TestNewReaderFindsSummariesThatTheIndexLacks(t *testing.T) {
 		t.Errorf("got %v and %d opened blocks, want none", err, opened)
 	}
 }
+
+func TestLateSpansRebuildFewSummaries(t *testing.T) {
+	s := newReplicated(t)
+	w, ctx := s.worker(), t.Context()
+	w.minSummarized = 0
+	var built atomic.Int64
+	s.b.Before = func(op, name string) error {
+		if op == "put" && strings.Contains(name, summary.Prefix) {
+			built.Add(1)
+		}
+		return nil
+	}
+	for step := range 80 { // a late span every 24 minutes, and then none for two hours
+		if step%6 == 1 && step < 50 {
+			s.uploadMinutes(20 + step/6)
+		}
+		err := w.Maintain(ctx)
+		s.wait(4 * time.Minute)
+		for w.MergeOne(ctx) {
+		}
+		if _, failure := w.summarize(ctx); err != nil || failure != nil {
+			t.Fatal(err, failure)
+		}
+	}
+	if opened := s.count("at the end"); opened > 0 || built.Load() > 5 {
+		t.Errorf("got %d summaries for 9 late spans and %d opened blocks, want at most 5 and none", built.Load(), opened)
+	}
+}

@@ -84,7 +84,7 @@ func (w *Worker) maintainAll(ctx context.Context, tenants []*ownedTenant, now ti
 				errs[i] = fmt.Errorf("tenant %s: %w", t.id, err)
 			}
 		}
-		if i == 0 { // its index lets the others be renewed instead of written, see mayRenew
+		if i == 0 { // after a jump of the clock, its index lets the others be renewed instead of written, see mayRenew
 			maintain()
 		} else if ctx.Err() == nil && !pause.InTurn(ctx, maintain) {
 			group.Go(func() error {

@@ -165,13 +165,18 @@ func chooseIndexed(now time.Time, visible []*block.Meta, groups []traceGroup, ru
 
 // withoutInputs returns the blocks that no job merges.
 func withoutInputs(blocks []*block.Meta, jobs []compactor.Job) []*block.Meta {
+	merging := inputsOf(jobs)
+	return slices.DeleteFunc(blocks, func(m *block.Meta) bool { return merging[m.ID] })
+}
+
+func inputsOf(jobs []compactor.Job) map[block.ID]bool {
 	merging := map[block.ID]bool{}
 	for _, job := range jobs {
 		for _, m := range job.Inputs {
 			merging[m.ID] = true
 		}
 	}
-	return slices.DeleteFunc(blocks, func(m *block.Meta) bool { return merging[m.ID] })
+	return merging
 }
 
 // buildTraceIndex writes the trace index of some blocks to the bucket.

@@ -101,6 +101,7 @@ type Worker struct {
 	evicted    map[block.ID]bool      // blocks that are about to be removed to free space
 	evictions  chan struct{}
 	cutShort   map[string]earlyRemoval // by tenant
+	unplanned  []string                // sorted tenants that may have a job; see [Worker.next]
 	last       string                  // tenant of the last merge
 	changed    chan struct{}           // closed and replaced after each scan and job
 
@@ -131,6 +132,8 @@ type Worker struct {
 
 	owned map[string]*ownedTenant // belongs to the maintenance loop
 	space spaceState
+
+	renewal renewalState
 }
 
 // failedJob delays the next attempt of a failed job.
@@ -230,7 +233,7 @@ func (w *Worker) scan(ctx context.Context) error {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.blocks = held
+	w.blocks, w.unplanned = held, slices.Sorted(maps.Keys(held))
 	w.wakeMerges()
 	return nil
 }
@@ -245,6 +248,9 @@ func (w *Worker) scanTenants(ctx context.Context, tenants ...string) map[string]
 	for _, id := range tenants {
 		if held[id] != nil {
 			w.blocks[id] = held[id]
+			if at, found := slices.BinarySearch(w.unplanned, id); !found {
+				w.unplanned = slices.Insert(w.unplanned, at, id)
+			}
 		} else if failed[id] == nil {
 			delete(w.blocks, id)
 		}

@@ -61,7 +61,7 @@ func TestRun(t *testing.T) {
 		stop()
 		wg.Wait()
 		got, err := catalogtest.Read(context.Background(), reader, "t", reader.Blocks("t"), []int{1, 2, 3, 4, 5})
-		if err != nil || !slices.Equal(got, []int{1, 2, 3, 4, 10, 11, 12, 13}) || len(b.Names()) != 4 {
+		if err != nil || !slices.Equal(got, []int{1, 2, 3, 4, 10, 11, 12, 13}) || len(b.Names()) != 5 {
 			t.Fatalf("%v %v, objects %v", got, err, b.Names())
 		}
 		left, err := os.ReadDir(dir)

@@ -107,6 +107,9 @@ func (a *Announcements) Bypassed(now time.Time) bool {
 	return now.Sub(a.bypassed) < bypassedFor || now.Sub(a.scanned) > announcedFor/2
 }
 
+// IsIdle reports whether no block has been written lately, with or without an announcement.
+func (a *Announcements) IsIdle(now time.Time) bool { return len(a.current) == 0 && !a.Bypassed(now) }
+
 // Expire deletes the old announcements of the tenants that the caller owns.
 func (a *Announcements) Expire(ctx context.Context, now time.Time, owns func(tenantID string) bool) error {
 	var group errgroup.Group

@@ -141,7 +141,8 @@ type tenantState struct {
 	unusable bool          // the index could not be used
 	traces   []tracesOf    // of the index read last
 
-	summaries []string // as of blocks
+	summaries  []string  // as of blocks
+	superseded time.Time // see [Catalog.isSuperseded]
 }
 
 // Open returns a catalog of a bucket. reg may be nil. The catalog is empty until

@@ -90,7 +90,8 @@ func (c *Catalog) readIndexes(ctx context.Context, indexes map[string]bucket.Obj
 			c.tenants[t] = new(tenantState)
 		}
 		s := c.tenants[t]
-		if s.content == nil || s.unusable || s.index.Size != o.Size || !s.index.Modified.Equal(o.Modified) {
+		rewritten := s.index.Size != o.Size || !s.index.Modified.Equal(o.Modified)
+		if s.content == nil || s.unusable || rewritten || c.isSuperseded(s) {
 			changed = append(changed, t)
 		} else if !c.lastRight(s).Equal(s.built) {
 			c.useIndex(s)
@@ -182,9 +183,11 @@ func (c *Catalog) listAll(ctx context.Context, stale []string) error {
 // a valid index omits blocks that are about to be removed.
 func (c *Catalog) useListing(held map[string]*TenantBlocks, stale []string, now time.Time) error {
 	var errs []error
+	slices.Sort(stale)
 	for t, h := range held {
+		_, isStale := slices.BinarySearch(stale, t)
 		c.logDamaged(t, h)
-		if s := c.tenants[t]; s != nil && !slices.Contains(stale, t) {
+		if s := c.tenants[t]; s != nil && !isStale {
 			if c.listed.IsZero() {
 				s.addUnindexed(h)
 			}

@@ -19,6 +19,9 @@ import (
 // indexes too old, and list the blocks.
 const renewalPrefix = IndexPrefix + "~renewal~"
 
+// RenewalName returns the object name of a writer's renewal.
+func RenewalName(writer string) string { return renewalPrefix + writer }
+
 // maxRenewal limits the size of a renewal: about a million tenants.
 const maxRenewal = 64 << 20
 
@@ -47,7 +50,7 @@ func RenewIndexes(ctx context.Context, b bucket.Bucket, writer string, at time.T
 	raw, err := json.Marshal(renewal{at.UTC(), digests})
 	if err == nil {
 		raw = checksum.AddToJSON(raw)
-		err = b.Put(ctx, renewalPrefix+writer, bytes.NewReader(raw), int64(len(raw)))
+		err = b.Put(ctx, RenewalName(writer), bytes.NewReader(raw), int64(len(raw)))
 	}
 	if err != nil {
 		return fmt.Errorf("renew indexes: %w", err)
@@ -107,6 +110,18 @@ func readRenewal(ctx context.Context, b bucket.Bucket, name string) (*renewal, e
 	}
 	r := new(renewal)
 	return r, json.Unmarshal(raw, r)
+}
+
+// isSuperseded reports whether a renewal names another index of a tenant than the one that was read, and notes that.
+// Size and time of the object do not show a change within a second, and an unchanged index is never written again.
+func (c *Catalog) isSuperseded(s *tenantState) (superseded bool) {
+	for _, r := range c.renewals {
+		digest := r.Indexes[s.content.Tenant]
+		if digest != "" && digest != s.digest && r.At.After(s.built) && r.At.After(s.superseded) {
+			s.superseded, superseded = r.At, true
+		}
+	}
+	return superseded
 }
 
 // lastRight returns the last time at which the index of a tenant is known to have been right.

@@ -159,9 +159,9 @@ type UnfinishedBlock struct {
 type Scanner struct {
 	b       bucket.Bucket
 	known   map[string]map[block.ID]*record
-	indexes []string // tenants with an index object
-	objects int      // ever listed
-	pages   int      // requests of the last listing of all objects
+	indexes map[string]bucket.Object // by tenant
+	objects int                      // ever listed
+	pages   int                      // requests of the last listing of all objects
 }
 
 // NewScanner returns a Scanner.
@@ -208,7 +208,10 @@ func (s *Scanner) LoadIndexes(ctx context.Context) error {
 
 // Indexes returns the tenants that had an index object in the last scan of all
 // tenants.
-func (s *Scanner) Indexes() []string { return s.indexes }
+func (s *Scanner) Indexes() []string { return slices.Sorted(maps.Keys(s.indexes)) }
+
+// IndexObject returns the index of a tenant as that scan has listed it, or the zero value.
+func (s *Scanner) IndexObject(tenantID string) bucket.Object { return s.indexes[tenantID] }
 
 // pageSize is the number of objects that one request lists.
 const pageSize = 1000
@@ -219,15 +222,22 @@ func (s *Scanner) Pages() int { return s.pages }
 // Forget removes a block that the caller has deleted.
 func (s *Scanner) Forget(tenantID string, id block.ID) { delete(s.known[tenantID], id) }
 
+// Reread makes the next scan read each meta.json of a tenant, also those that are known from an index.
+func (s *Scanner) Reread(tenantID string) {
+	for _, r := range s.known[tenantID] {
+		r.meta, r.fromIndex = nil, false
+	}
+}
+
 // addMetas stores the metas of an index, so that they need not be read, and returns
-// them. A block keeps its address unless the index lists fewer blocks that it replaced.
+// them. A block keeps its address unless the index lists fewer blocks that it replaced, or knows that it is settled.
 func (s *Scanner) addMetas(tenantID string, metas []*block.Meta) []*block.Meta {
 	if s.known[tenantID] == nil {
 		s.known[tenantID] = make(map[block.ID]*record, len(metas))
 	}
 	for i, m := range metas {
 		if r := s.known[tenantID][m.ID]; r != nil && r.meta != nil && isPlaceholder(r.meta) == isPlaceholder(m) {
-			if len(m.Replaces) < len(r.meta.Replaces) {
+			if len(m.Replaces) < len(r.meta.Replaces) || (m.Settled && !r.meta.Settled) {
 				r.meta = m
 			}
 			metas[i] = r.meta
@@ -308,12 +318,15 @@ func CreatedAt(id block.ID) time.Time {
 	return time.Unix(sec, nsec)
 }
 
-// list adds the blocks below a prefix to found. It returns the tenants whose index is there.
-func (s *Scanner) list(ctx context.Context, prefix string, found map[string]map[block.ID]*record) (indexes []string, err error) {
+// list adds the blocks below a prefix to found. It returns the indexes that are there, by tenant.
+func (s *Scanner) list(
+	ctx context.Context, prefix string, found map[string]map[block.ID]*record,
+) (indexes map[string]bucket.Object, err error) {
+	indexes = map[string]bucket.Object{}
 	err = s.b.List(ctx, prefix, func(o bucket.Object) error {
 		s.objects++
 		if t, ok := indexTenant(o.Name); ok {
-			indexes = append(indexes, t)
+			indexes[t] = o
 		}
 		path, isUnreadable := strings.CutSuffix(o.Name, "/"+bucket.Unreadable)
 		if isUnreadable { // it stands for a block, which marks the results of its tenant and of no other
@@ -464,14 +477,18 @@ func (r *record) unchanged(now *record) bool {
 
 // readNew reads the meta.json objects that have not been read yet.
 func (s *Scanner) readNew(ctx context.Context) error {
+	return s.readNewOf(ctx, slices.Collect(maps.Keys(s.known)))
+}
+
+func (s *Scanner) readNewOf(ctx context.Context, tenants []string) error {
 	type job struct {
 		tenant string
 		id     block.ID
 		r      *record
 	}
 	var jobs []job
-	for t, blocks := range s.known {
-		for id, r := range blocks {
+	for _, t := range tenants {
+		for id, r := range s.known[t] {
 			if r.objects[metaObject].Name != "" && r.meta == nil && r.err == nil {
 				jobs = append(jobs, job{t, id, r})
 			}

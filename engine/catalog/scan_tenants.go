@@ -24,7 +24,7 @@ func (s *Scanner) ScanTenants(
 		}
 		s.update(map[string]map[block.ID]*record{t: found}, t)
 	})
-	err := s.readNew(ctx)
+	err := s.readNewOf(ctx, tenants)
 	for _, t := range tenants {
 		if err != nil {
 			failed[t] = err

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/internal/program/config"
+	"github.com/ringctl/ringctl/engine/query"
 )
 
 // Queries rely on bounds of the time that a span takes to reach a block. These follow from several settings.
@@ -33,6 +34,17 @@ func untilListed(c *config.Config, untilBlock time.Duration) time.Duration {
 func recentFor(c *config.Config) time.Duration {
 	ofIngesters := c.Ingester.Recent.KeepBlocks + untilCut(c.Ingester.Recent)
 	return max(ofIngesters, c.LiveStore.Recent.KeepBlocks+untilPartitionBlock(c))
+}
+
+// settledAfter returns how long a compaction window must be quiet before its blocks are settled: until no query takes
+// them for recent blocks. Replicas then cannot read their own copies instead, and a query-frontend of an earlier
+// release does not know that they must not. A compaction_settle of seconds, as in tests, does without that wait.
+func settledAfter(c *config.Config) time.Duration {
+	if settle := c.Worker.Compaction.Settle; settle > 0 && settle < time.Minute {
+		return settle
+	}
+	const clockSkew = time.Minute
+	return recentFor(c) + query.MaxWait + clockSkew
 }
 
 // ownFor returns how long replicas keep the blocks that they have uploaded. With Kafka, block-builders upload them.

@@ -109,7 +109,7 @@ func compactionRules(cfg *config.Config) compactor.Config {
 	return compactor.Config{
 		Window: c.Window, MaxInputs: c.MaxInputs, MaxSpans: c.MaxSpans, Settle: c.Settle, Retention: c.BlockRetention, Delay: c.KeepCompacted,
 		ConvertTempo: c.ConvertTempo, KeepConverted: !cfg.Worker.MigrationFinished, KeepExpiredTempo: !config.RetentionChosen(cfg),
-		SettleSmall: config.SettleSmall(cfg),
+		SettleSmall: config.SettleSmall(cfg), SettleWindow: settledAfter(cfg),
 	}
 }
 
