@@ -137,8 +137,9 @@ func (q *Querier) open(ctx context.Context, job *query.Job, plan *Plan) *executo
 // without returns the ids of list that are not in other.
 func without(list, other []string) []string {
 	var out []string
+	other = slices.Sorted(slices.Values(other))
 	for _, id := range list {
-		if !slices.Contains(other, id) {
+		if _, found := slices.BinarySearch(other, id); !found {
 			out = append(out, id)
 		}
 	}
