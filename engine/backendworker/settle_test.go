@@ -285,15 +285,15 @@ func TestSpanIsNotLeftToADamagedBlock(t *testing.T) {
 	s.upload([]int{50, 55}, []int{52}, []int{55, 70})
 	s.rules.MinInputs = 3
 	job := compactor.PlanSettling(s.now.Add(time.Hour), s.stored(), s.rules)[0]
-	keeper := s.prepare(job, false)()
+	later := s.prepare(job, false)()
 	job = compactor.PlanSettling(s.now.Add(time.Hour), s.stored(), s.rules)[0]
-	s.must(s.b.Damage(block.Path("t", keeper.ID)+block.DataName, func(data []byte) []byte {
-		data[keeper.DataIndex-1] ^= 1
+	s.must(s.b.Damage(block.Path("t", later.ID)+block.DataName, func(data []byte) []byte {
+		data[later.DataIndex-1] ^= 1
 		return data
 	}))
 	_, err := compactor.Settle(t.Context(), s.b, s.b, job, t.TempDir())
-	if damage, ok := errors.AsType[*block.CorruptError](err); !ok || damage.Block != keeper.ID {
-		t.Errorf("got %v, want damage in block %s", err, keeper.ID)
+	if damage, ok := errors.AsType[*block.CorruptError](err); !ok || damage.Block != later.ID {
+		t.Errorf("got %v, want damage in block %s", err, later.ID)
 	}
 }
 
