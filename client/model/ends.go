@@ -109,9 +109,9 @@ func (h *Headline) addEnds(s *Snapshot) {
 	}
 }
 
-// Caveats returns sentences about what the headline does not cover.
+// Caveats returns sentences about what the headline does not cover when it says that writes work.
 func (h Headline) Caveats() []string {
-	if len(h.UnknownWork) == 0 {
+	if len(h.UnknownWork) == 0 || h.Writes != Working {
 		return nil
 	}
 	var names []string
