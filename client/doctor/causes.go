@@ -34,7 +34,7 @@ func causeRules() []Rule {
 		{ID: "component-down", Severity: model.Critical, Title: "A component without a ring has lost processes",
 			view: componentDown},
 		{ID: "queries-failing", Severity: model.Critical, Title: "Query-frontends report that queries fail",
-			view: queriesFailing},
+			view: ofCluster(model.ReasonQueriesFail)},
 		{ID: "view-lags", Severity: model.Warning, Title: "A node gets heartbeats late", views: viewLags},
 	}
 }
@@ -83,9 +83,12 @@ func componentDown(p *diagnosis, r Rule, v *model.Snapshot) {
 	}
 }
 
-func queriesFailing(p *diagnosis, r Rule, v *model.Snapshot) {
-	if reason, ok := reasonOf(v.Reasons, model.ReasonQueriesFail); ok {
-		p.add(r, v, Finding{Cause: reason.Text})
+// ofCluster returns the rule that reports a problem that belongs to no ring.
+func ofCluster(code model.ReasonCode) func(*diagnosis, Rule, *model.Snapshot) {
+	return func(p *diagnosis, r Rule, v *model.Snapshot) {
+		if reason, ok := reasonOf(v.Reasons, code); ok {
+			p.add(r, v, Finding{Cause: reason.Text})
+		}
 	}
 }
 

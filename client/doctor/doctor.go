@@ -61,7 +61,7 @@ type Rule struct {
 	Why   string `json:"why"`
 	Cure  string `json:"cure"`
 
-	// Exactly one function is set. It checks all views, one view, one ring, or one partition ring.
+	// The functions check all views, one view, one ring, or one partition ring. views excludes the others.
 	views      func(*diagnosis, Rule)
 	view       func(*diagnosis, Rule, *model.Snapshot)
 	ring       func(*diagnosis, Rule, *model.Snapshot, *model.Ring)

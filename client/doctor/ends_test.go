@@ -7,6 +7,7 @@ import (
 
 	"github.com/ringctl/ringctl/client/doctor"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/gossip"
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/internal/load/loadtest"
 )
@@ -71,5 +72,15 @@ func TestStalledUploadsKeepPodsWithoutAVolume(t *testing.T) {
 					"and only for data at risk (%t)", i.ID, volume, j.Reasons, j.Limits, atRisk)
 			}
 		}
+	}
+}
+
+func TestFailedWritesCountWithoutAVisibleRing(t *testing.T) {
+	p := &model.Process{Name: "a", Product: "tempo", Roles: []string{"all"},
+		Traffic: &ringapi.Traffic{Writes: ringapi.Outcomes{Total: 8, Failed: 8}}}
+	view := model.Build(&gossip.View{}, model.Options{Probes: &model.Probes{Processes: []*model.Process{p}}})
+	h, found := model.HeadlineOf(view), fmt.Sprint(doctor.Diagnose([]*model.Snapshot{view}, doctor.Options{}))
+	if h.Verdict != model.Critical || h.Writes != model.Failing || !strings.Contains(found, "writes-failing") {
+		t.Errorf("got %s and %s, want failing writes in both", h, found)
 	}
 }

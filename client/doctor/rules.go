@@ -24,7 +24,7 @@ func availabilityRules() []Rule {
 		{ID: "read-quorum-lost", Severity: model.Critical, Title: "Queries fail",
 			ring: reported(model.ReasonReadQuorum, lostQuorum)},
 		{ID: "writes-failing", Severity: model.Critical, Title: "Distributors report that writes fail",
-			ring: reported(model.ReasonWritesFail, nil)},
+			ring: reported(model.ReasonWritesFail, nil), view: ofCluster(model.ReasonWritesFail)},
 		{ID: "calls-failing", Severity: model.Warning, Title: "Calls to an unknown instance fail",
 			ring: reported(model.ReasonCallsFail, nil)},
 		{ID: "ring-unread", Severity: model.Unknown, Title: "The partitions of a ring cannot be read",

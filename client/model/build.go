@@ -570,6 +570,10 @@ func (s *Snapshot) judge() {
 	for _, reason := range s.Reasons {
 		take(reason.Verdict, "queries", reason.Text)
 	}
+	for _, reason := range s.unplacedWriteProblems() {
+		s.Reasons = append(s.Reasons, reason)
+		take(reason.Verdict, "writes", reason.Text)
+	}
 	for _, p := range s.Probes().Processes {
 		for _, risk := range cmp.Or(p.Report, new(ringapi.Node)).Risks {
 			if risk.Kind == ringapi.RiskRetention { // data is being lost now; the other risks are left to the doctor

@@ -253,7 +253,8 @@ func (h *Headline) addTraffic(s *Snapshot) {
 	has := func(reasons []Reason, code ReasonCode) bool {
 		return slices.ContainsFunc(reasons, func(r Reason) bool { return r.Code == code })
 	}
-	if slices.ContainsFunc(s.Rings, func(r Ring) bool { return has(r.Reasons, ReasonWritesFail) }) {
+	if has(s.Reasons, ReasonWritesFail) ||
+		slices.ContainsFunc(s.Rings, func(r Ring) bool { return has(r.Reasons, ReasonWritesFail) }) {
 		reported |= product.Writes
 	}
 	if has(s.Reasons, ReasonQueriesFail) {

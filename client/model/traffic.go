@@ -96,6 +96,20 @@ func (p *Probes) trafficProblems(r *Ring) (out []Reason) {
 	return out
 }
 
+// unplacedWriteProblems returns the failed writes of a cluster in which no visible ring takes writes, for example
+// because each process keeps its ingester ring in memory.
+func (s *Snapshot) unplacedWriteProblems() []Reason {
+	if slices.ContainsFunc(s.Rings, func(r Ring) bool { return r.spec().TakesWrites }) {
+		return nil
+	}
+	for _, from := range s.Probes().Processes {
+		if failing := from.failingRequests(product.Writes); len(failing) > 0 {
+			return []Reason{{Code: ReasonWritesFail, Verdict: Critical, Text: describeOutcomes(failing[0], "writes", from)}}
+		}
+	}
+	return nil
+}
+
 // writesTo returns the latest writes of a distributor on the path through a ring. If it does not tell its paths apart,
 // all writes count for the rings in which its calls fail, or for every ring if no such call is known.
 func (p *Process) writesTo(ringName string) ringapi.Outcomes {

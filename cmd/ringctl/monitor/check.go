@@ -50,7 +50,11 @@ func Checks(views []*model.Snapshot, failed map[string]error) ([]Check, model.Ve
 			}
 		}
 		for _, reason := range v.Reasons {
-			add(Check{Name: "queries", Verdict: reason.Verdict, Text: reason.Text})
+			name := "queries"
+			if reason.Code == model.ReasonWritesFail {
+				name = "writes"
+			}
+			add(Check{Name: name, Verdict: reason.Verdict, Text: reason.Text})
 		}
 		for i := range v.Rings {
 			r := &v.Rings[i]
