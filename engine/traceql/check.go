@@ -247,7 +247,7 @@ func (c *checker) binary(b *Binary) (Type, *Error) {
 func suggestMatch(b *Binary, l, r Type) string {
 	_, ok := b.Left.(*Attr)
 	lit, isLit := b.Right.(*Lit)
-	if ok && isLit && r == TypeString && (l == TypeStatus || l == TypeKind) {
+	if ok && isLit && r == TypeString && (l == TypeStatus || l == TypeKind) && isOperand(lit.Value.Str) {
 		return "write the word without quotes: " + clip(lit.Value.Str)
 	}
 	lOrR := func(t Type) bool { return l == t || r == t }

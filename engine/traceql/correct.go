@@ -76,7 +76,7 @@ func (c *corrector) note(text string) {
 func (c *corrector) correct(query string) string {
 	c.in = looseWords(c.reshape(strings.TrimSpace(query)))
 	for len(c.in) > 0 {
-		if !c.variable() && !c.operator() && !c.sqlCondition() && !c.value() && !c.field() {
+		if !c.variable() && !c.enumPattern() && !c.operator() && !c.sqlCondition() && !c.value() && !c.field() {
 			c.keep()
 		}
 	}

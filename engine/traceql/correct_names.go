@@ -1,6 +1,7 @@
 package traceql
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -61,6 +62,35 @@ func (c *corrector) enum(names []string, prefix string) bool {
 		return false
 	}
 	return c.replace(1, name, "the values are "+strings.Join(names, ", ")+", without quotes")
+}
+
+// enumPattern rewrites a regular expression on a status or a kind, as a Grafana variable with several values gives it.
+func (c *corrector) enumPattern() bool {
+	field, isNegated := c.next(0), c.next(1) == "!~"
+	names := map[Intrinsic][]string{Status: statusNames[:], Kind: kindNames[:]}[LookupIntrinsic(field)]
+	text, isString := textOf(c.next(2))
+	if names == nil || !isString || (c.next(1) != "=~" && !isNegated) {
+		return false
+	}
+	pattern, err := regexp.Compile("(?i)^(?:" + text + ")$")
+	if err != nil {
+		return false
+	}
+	operator, joint := " = ", " || "
+	if isNegated {
+		operator, joint = " != ", " && "
+	}
+	var conditions []string
+	for _, name := range names {
+		if slices.ContainsFunc([]string{name, "status_code_" + name, "span_kind_" + name}, pattern.MatchString) {
+			conditions = append(conditions, field+operator+name)
+		}
+	}
+	condition := strings.Join(conditions, joint)
+	if len(conditions) > 1 && (c.previous(1) != "{" || c.next(3) != "}") {
+		condition = "(" + condition + ")"
+	}
+	return condition != "" && c.replace(3, condition, field+" is no string, so each value is compared by itself")
 }
 
 // duration rewrites a number with a unit that is spelled out, or stands apart.
