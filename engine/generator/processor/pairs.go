@@ -29,7 +29,7 @@ type traits struct {
 	side      side
 	failed    bool
 	messaging bool
-	answered  bool         // a client that was recorded, and waits for more servers that share its ID
+	answered  bool         // a client that was recorded, and waits for more consumers, or servers with its ID
 	excluded  bool         // by the filter, and so is its request
 	parent    trace.SpanID // of a server that waits under its own ID; zero if that is known to be shared
 }

@@ -145,6 +145,11 @@ func parseSpan(t *testing.T, line string, now time.Time) (*processor.Resource, *
 			s.ParentID[7] = number(v)
 		case key == "kind":
 			s.Kind = trace.SpanKind(slices.Index(kinds, v))
+		case key == "link":
+			var l trace.Link
+			traceID, spanID, _ := strings.Cut(v, ".")
+			l.TraceID[15], l.SpanID[7] = number(traceID), number(spanID)
+			s.Links = trace.AppendLink(s.Links, &l)
 		case key == "shared":
 			s.Flags = trace.FlagSharedID
 		case key == "name":

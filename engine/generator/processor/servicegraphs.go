@@ -35,6 +35,7 @@ type ServiceGraphs struct {
 	source     *source // of the resource
 	now        int64
 	sources    map[string]*source // by name
+	decoded    trace.Span         // reused for the links of consumers
 	stats      ServiceGraphStats
 
 	mostWaiting int // see LimitWaiting
@@ -182,6 +183,9 @@ func (p *ServiceGraphs) Span(s *Span) {
 			e.dims[i] = bytes.Clone(p.dimensions.get(i))
 		}
 	}
+	if s.Kind == trace.SpanKindConsumer && p.matchConsumer(s, e) {
+		return
+	}
 	if mayShareID(s) && p.matchShared(s, e) {
 		return
 	}
@@ -189,12 +193,7 @@ func (p *ServiceGraphs) Span(s *Span) {
 		p.match(key, e)
 		return
 	}
-	p.peers.values = p.peers.values[:len(p.peers.keys)]
-	clear(p.peers.values)
-	p.peers.text = p.peers.text[:0]
-	if trace.FindSpanAttrs(s.Raw, p.peers.keys, p.peers.values) > 0 {
-		e.peer = p.peerName()
-	}
+	e.peer = p.readPeer(s)
 	switch {
 	case e.side == serverSide: // the root of a trace: the client sends no spans
 		if len(e.peer) == 0 {
@@ -209,8 +208,14 @@ func (p *ServiceGraphs) Span(s *Span) {
 	}
 }
 
-// peerName returns the first of the configured peer attributes.
-func (p *ServiceGraphs) peerName() []byte {
+// readPeer reads the attributes that describe the other end, and returns the first of the configured ones.
+func (p *ServiceGraphs) readPeer(s *Span) []byte {
+	p.peers.values = p.peers.values[:len(p.peers.keys)]
+	clear(p.peers.values)
+	p.peers.text = p.peers.text[:0]
+	if trace.FindSpanAttrs(s.Raw, p.peers.keys, p.peers.values) == 0 {
+		return nil
+	}
 	for i := range p.cfg.PeerAttributes {
 		if v := p.peers.get(i); len(v) > 0 {
 			return bytes.Clone(v)
@@ -294,7 +299,7 @@ func (p *ServiceGraphs) LimitWaiting(n int) {
 // limitWaiting gives up the oldest spans while too many wait.
 func (p *ServiceGraphs) limitWaiting() {
 	exceeds := func(most int) bool { return most > 0 && p.pairs.waiting.n > most }
-	for _, q := range [...]queue{secondPeriod, firstPeriod} {
+	for _, q := range [...]queue{consumed, secondPeriod, firstPeriod} {
 		for exceeds(p.cfg.MaxItems) || exceeds(p.mostWaiting) {
 			_, e, ok := p.pairs.next(q, math.MaxInt64)
 			if !ok {
@@ -414,6 +419,9 @@ func (p *ServiceGraphs) Tick(now time.Time) {
 		}
 		p.stats.Expired++
 		p.countAlone(p.unpaired, &e)
+	}
+	for isDue := true; isDue; {
+		_, _, isDue = p.pairs.next(consumed, long)
 	}
 	for name, s := range p.sources {
 		if p.now-s.last > int64(time.Hour) {

@@ -32,9 +32,7 @@ func (p *ServiceGraphs) matchShared(s *Span, e endpoint) bool {
 	} else if s.ParentID.IsZero() {
 		e.peer = outside
 	}
-	p.pairs.serial = max(1, p.pairs.serial+1)
-	own.serial = p.pairs.serial
-	p.pairs.put(firstPeriod, own, &e)
+	p.pairs.putServer(own, &e)
 	p.limitWaiting()
 	return true
 }
@@ -50,7 +48,11 @@ func (p *ServiceGraphs) matchServers(key requestKey, client endpoint) bool {
 			p.recordPair(&client, &server)
 		}
 	}
-	if shared && p.pairs.waiting.get(key) == nil {
+	switch {
+	case !shared || p.pairs.waiting.get(key) != nil:
+	case client.messaging:
+		p.keepProducer(key, client)
+	default:
 		client.answered = true
 		p.pairs.match(key, &client)
 	}
@@ -77,6 +79,13 @@ func clientKeys(key requestKey, e *endpoint) []requestKey {
 		return []requestKey{{trace: key.trace, span: key.span}}
 	}
 	return []requestKey{{trace: key.trace, span: key.span}, {trace: key.trace, span: e.parent}}
+}
+
+// putServer lets a server wait beside others that have the same key.
+func (p *pairs) putServer(key requestKey, e *endpoint) {
+	p.serial = max(1, p.serial+1)
+	key.serial = p.serial
+	p.put(firstPeriod, key, e)
 }
 
 func (p *pairs) put(q queue, key requestKey, e *endpoint) {

@@ -6,7 +6,7 @@ import (
 	"github.com/ringctl/ringctl/engine/trace"
 )
 
-// waitlist holds endpoints by key, each in one of two queues. Most spans pass through it, and hundreds of thousands
+// waitlist holds endpoints by key, each in one of a few queues. Most spans pass through it, and hundreds of thousands
 // may wait. So it is a hash table whose entries also form the queues: an endpoint takes no allocation, and leaves
 // nothing behind when its counterpart comes. The zero value is empty.
 type waitlist struct {
@@ -24,6 +24,7 @@ type queue uint32
 const (
 	firstPeriod queue = iota
 	secondPeriod
+	consumed // producers that wait for further consumers
 	queues
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestWaitlist compares random changes with those of two slices.
+// TestWaitlist compares random changes with one slice for each queue.
 func TestWaitlist(t *testing.T) {
 	for seed := range uint64(20) {
 		r := rand.New(rand.NewPCG(seed, 0))
@@ -15,7 +15,7 @@ func TestWaitlist(t *testing.T) {
 		most := 0
 		for range 5000 {
 			key, q := requestKey{serial: r.Uint32N(uint32(10 + 20*seed*seed))}, queue(r.UintN(uint(queues)))
-			waits := slices.Contains(want[0], key.serial) || slices.Contains(want[1], key.serial)
+			waits := slices.ContainsFunc(want[:], func(all []uint32) bool { return slices.Contains(all, key.serial) })
 			if w := l.get(key); (w != nil) != waits || (waits && l.endpoint(w).start != int64(key.serial)) {
 				t.Fatalf("seed %d, key %d: got %+v, want an entry: %v", seed, key.serial, w, waits)
 			}
@@ -34,7 +34,7 @@ func TestWaitlist(t *testing.T) {
 				want[q] = slices.DeleteFunc(want[q], func(serial uint32) bool { return serial == key.serial })
 			}
 		}
-		if got := int(l.size) - int(queues); got != most || l.n != len(want[0])+len(want[1]) {
+		if got := int(l.size) - int(queues); got != most || l.n != len(slices.Concat(want[:]...)) {
 			t.Errorf("seed %d: got %d entries with %d in use, want %d with those of %v", seed, got, l.n, most, want)
 		}
 	}
