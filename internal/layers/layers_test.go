@@ -157,7 +157,10 @@ var layers = map[string]string{
 	"engine/internal/components/traceadmin/redactionpb": "", // Tempo's messages
 	"engine/internal/storage/cleanupload":               "engine/trace engine/columnar engine/bucket/local" + storage,
 	"engine/overridesapi":                               "engine/tenant engine/bucket",
-	"engine/mcpserver":                                  "engine/traceql engine/metric engine/panics internal/explore docs",
+
+	"engine/internal/components/localapi": "engine/panics internal/traceclient", // calls the API of the own process
+	"engine/mcpserver": "engine/traceql engine/metric engine/internal/components/localapi internal/traceclient" +
+		" internal/explore docs",
 
 	"engine/generator":             domain + " engine/metric engine/spanlog engine/durable engine/generator/processor engine/generator/registry engine/generator/remotewrite",
 	"engine/generator/processor":   "engine/trace engine/tenant engine/generator/registry",                                                         // spans to metrics
@@ -228,17 +231,20 @@ var layers = map[string]string{
 	"client/internal/ringhistory": "engine/ring",                             // the instances that have left a ring in etcd
 	"client/internal/replay":      "",                                        // tests against recordings of real clusters
 	"client/internal/consultest":  "",                                        // a store for tests
-	"internal/tracetree":          "engine/trace",                            // a trace as a tree of printable text
+	"internal/topology":           "",                                        // instances, operations and peers
+	"internal/tracetree":          "engine/trace internal/topology",          // a trace as a tree of printable text
 	"internal/tracefile":          "engine/trace engine/receiver/translator", // files of other programs to OTLP
 	"internal/tracetree/treetest": "engine/trace",
 	"internal/traceclient": "internal/product client client/model engine/trace engine/ringapi" +
 		" internal/clock internal/traceapi internal/tracetree internal/explore", // the HTTP APIs for traces
 
-	"internal/explore":             "engine/trace engine/traceql internal/humanize internal/tracetree internal/explore/origin",
-	"internal/explore/origin":      "internal/humanize internal/tracetree", // where time and errors arise
+	"internal/explore": "engine/trace engine/traceql internal/humanize internal/tracetree internal/explore/origin" +
+		" internal/topology",
+	"internal/explore/origin":      "internal/humanize internal/topology internal/tracetree", // where time and errors arise
 	"internal/explore/exploretest": "engine/trace internal/await internal/testbin internal/traceclient",
 
-	"engine/internal/program/explorepage": "engine/panics engine/trace engine/traceql client/model internal/explore" +
+	"engine/internal/program/explorepage": "engine/trace engine/traceql client/model internal/explore" +
+		" engine/internal/components/localapi" +
 		" internal/humanize internal/traceclient internal/tracetree", // the page at /, a client of the HTTP API
 
 	"client/kube":              "client/model engine/naming internal/kubeapi", // the pods of a cluster
