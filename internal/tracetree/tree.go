@@ -42,6 +42,8 @@ type Span struct {
 	// Offset is the time from the start of the trace; 0 for a span without a start.
 	Offset   time.Duration `json:"offsetNanos"`
 	Duration time.Duration `json:"durationNanos"`
+	// Skew is what was added to the recorded times, because the clock of the span's process differs from its caller's.
+	Skew time.Duration `json:"skewNanos,omitempty"`
 	// Critical is the time for which the trace waited for this span itself, and for none of its children.
 	Critical   time.Duration  `json:"criticalNanos"`
 	Attributes map[string]any `json:"attributes,omitempty"`
@@ -91,6 +93,7 @@ func New(id trace.ID, otlp []byte) (*Trace, error) {
 	t := &Trace{ID: id.String()}
 	t.setTimes(d.spans)
 	t.arrange(d.spans)
+	t.correctSkew()
 	t.count()
 	t.findCriticalPath()
 	return t, nil

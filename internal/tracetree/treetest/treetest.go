@@ -2,6 +2,7 @@
 package treetest
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
@@ -22,6 +23,9 @@ type Span struct {
 	Error string
 	// Attributes are keys and values in turn.
 	Attributes []string
+	// Resource has further attributes of the service. Kind is a server unless it is set.
+	Resource []string
+	Kind     trace.SpanKind
 	// Links are the numbers of a trace and of its span, for each link.
 	Links [][2]uint64
 }
@@ -43,9 +47,11 @@ func attributes(pairs ...string) (out []trace.Attr) {
 func OTLP(id trace.ID, spans ...Span) []byte {
 	var b trace.Builder
 	for _, s := range spans {
-		b.SetResource(&trace.Group{Raw: trace.AppendResource(nil, &trace.Resource{Attrs: attributes("service.name", s.Service)})})
+		resource := &trace.Resource{Attrs: append(attributes("service.name", s.Service), attributes(s.Resource...)...)}
+		b.SetResource(&trace.Group{Raw: trace.AppendResource(nil, resource)})
 		b.SetScope(&trace.Group{})
-		out := trace.Span{TraceID: id, Name: []byte(s.Name), Kind: trace.SpanKindServer, Attrs: attributes(s.Attributes...),
+		out := trace.Span{TraceID: id, Name: []byte(s.Name), Kind: cmp.Or(s.Kind, trace.SpanKindServer),
+			Attrs: attributes(s.Attributes...),
 			Start: uint64(Start.Add(s.From).UnixNano()), End: uint64(Start.Add(s.To).UnixNano())}
 		binary.BigEndian.PutUint64(out.SpanID[:], s.ID)
 		binary.BigEndian.PutUint64(out.ParentID[:], s.Parent)
