@@ -107,8 +107,8 @@ func Compare(ctx context.Context, api API, r CompareRequest) (*Comparison, error
 	if err != nil {
 		return nil, err
 	}
-	result := &Comparison{Query: tracetree.Line(c.tableQuery("")), Spans: c.root.all, Differences: []Difference{},
-		Parts: parts}
+	result := &Comparison{Query: tracetree.Line(c.shown(c.tableQuery(""))), Spans: c.root.all,
+		Differences: []Difference{}, Parts: parts}
 	if c.root.all.Selected > 0 && c.root.all.Others > 0 {
 		candidates, err := c.propose(ctx)
 		if err != nil {

@@ -33,6 +33,10 @@ type Coverage struct {
 	// Partial is true if the server has left out data. Missing then describes it.
 	Partial bool   `json:"partial"`
 	Missing string `json:"missing,omitempty"`
+	// Place is the limit that was given to [In].
+	Place
+	// Mixed is set if services, origins or a map add up the spans of several environments or namespaces.
+	Mixed *Mix `json:"mixed,omitempty"`
 }
 
 // InputError is a mistake in a request that was found without the server.
@@ -43,6 +47,8 @@ func invalid(format string, args ...any) error { return InputError{fmt.Errorf(fo
 // session runs the queries of one result, and collects what they lack.
 type session struct {
 	api        API
+	server     API // api without its place
+	place      Place
 	start, end time.Time
 	isVerbatim bool          // the queries are those of a user
 	running    chan struct{} // limits the queries, however their callers are nested
@@ -50,12 +56,14 @@ type session struct {
 	mu      sync.Mutex
 	missing []string
 
+	mixed        atomic.Pointer[Mix]
 	largestLimit atomic.Int64 // of searches; 0 until the server has refused one
 	dropped      sync.Map     // a function that returns [session.droppedSteps], for each length of steps
 }
 
 func newSession(api API, r Range) *session {
-	return &session{api: api, start: r.Start.Truncate(time.Second).UTC(),
+	server, place := unplaced(api)
+	return &session{api: api, server: server, place: place, start: r.Start.Truncate(time.Second).UTC(),
 		end: r.End.Add(time.Second - 1).Truncate(time.Second).UTC(), running: make(chan struct{}, parallelQueries)}
 }
 
@@ -73,6 +81,13 @@ func (s *session) get(ctx context.Context, path string, params url.Values, resul
 	params.Set("start", cmp.Or(params.Get("start"), seconds(s.start)))
 	params.Set("end", cmp.Or(params.Get("end"), seconds(s.end)))
 	params.Set("partial", "true")
+	if s.place != (Place{}) {
+		query, err := WithPlace(cmp.Or(params.Get("q"), "{}"), s.place)
+		if err != nil {
+			return err
+		}
+		params.Set("q", query)
+	}
 	body, missing, err := s.api.Query(ctx, path, params)
 	if limit := LargestLimit(err); limit > 0 && path == "/api/search" { // the limits of these searches are our own
 		s.largestLimit.Store(int64(limit))
@@ -123,7 +138,8 @@ func (s *session) coverage() Coverage {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	missing := slices.Compact(slices.Sorted(slices.Values(s.missing)))
-	return Coverage{Start: s.start, End: s.end, Partial: len(missing) > 0, Missing: strings.Join(missing, "; ")}
+	return Coverage{Start: s.start, End: s.end, Partial: len(missing) > 0, Missing: strings.Join(missing, "; "),
+		Place: s.place, Mixed: s.mixed.Load()}
 }
 
 func seconds(t time.Time) string { return strconv.FormatInt(t.Unix(), 10) }

@@ -81,6 +81,11 @@ func NewFollower(r FollowRequest) (*Follower, error) {
 func (f *Follower) Next(ctx context.Context, api API, now time.Time) (*Arrivals, error) {
 	s := newSession(api, Range{f.from, now.Add(clockSkew)})
 	traces, spans, err := s.search(ctx, f.request.Query, followedTraces, max(f.request.Spans, 1))
+	if limit := LongestRange(err); limit > 0 && now.Sub(f.from) <= limit+clockSkew {
+		// Only the allowance for clocks is too much. The next search is short, and covers it.
+		s = newSession(api, Range{s.start, s.start.Add(limit)})
+		traces, spans, err = s.search(ctx, f.request.Query, followedTraces, max(f.request.Spans, 1))
+	}
 	if err != nil {
 		return nil, err
 	}

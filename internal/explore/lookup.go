@@ -25,7 +25,7 @@ func (s *session) trace(ctx context.Context, text string) (*tracetree.Trace, err
 		return nil, err
 	}
 	read := s.readJSON
-	if r, ok := s.api.(otlpReader); ok {
+	if r, ok := s.server.(otlpReader); ok {
 		read = r.ReadOTLP
 	}
 	otlp, missing, err := read(ctx, id, url.Values{"span_pruning": {"false"},

@@ -3,7 +3,6 @@ package explore
 import (
 	"cmp"
 	"context"
-	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -27,6 +26,13 @@ type measurement struct {
 	spans, key, hint string // a filter, the attribute of the rows, and the hint of all queries
 	step             time.Duration
 	rows             map[string]Service
+	// families are measured apart; see [session.countOperations]. Each has one row, which gets its name.
+	families []*measurement
+	name     string
+}
+
+func (s *session) measurement(spans, key, hint string, step time.Duration) *measurement {
+	return &measurement{session: s, spans: spans, key: key, hint: hint, step: step, rows: map[string]Service{}}
 }
 
 func (m *measurement) countQuery() string {
@@ -39,10 +45,11 @@ func (m *measurement) durationQuery(quantiles string) string {
 
 // countSpans measures all spans of a scope: by service, or those of one service by operation.
 func (s *session) countSpans(ctx context.Context, scope Scope, hint string, step time.Duration) (*measurement, error) {
-	m := &measurement{s, scope.Filter(), serviceAttribute, hint, step, map[string]Service{}}
-	if scope.Service != "" {
-		m.key = "name"
+	if scope.Service != "" && scope.Operation == "" {
+		return s.countOperations(ctx, scope.Service, hint, step)
 	}
+	m := s.measurement(scope.Filter(), serviceAttribute, hint, step)
+	m.name = scope.Operation
 	return m, m.count(ctx)
 }
 
@@ -52,7 +59,7 @@ func (s *session) countRequests(ctx context.Context, scope Scope, step time.Dura
 	if scope.Operation != "" {
 		return s.countSpans(ctx, scope, weighted, step)
 	}
-	m := &measurement{s, scope.Filter(isRequest), serviceAttribute, weighted, step, map[string]Service{}}
+	m := s.measurement(scope.Filter(isRequest), serviceAttribute, weighted, step)
 	var senders []Series
 	err := together(ctx, m.count, s.into(&senders, scope.Filter()+" | count_over_time() by ("+m.key+")", 0))
 	var others []string
@@ -79,6 +86,11 @@ func (m *measurement) count(ctx context.Context) (err error) {
 	} else {
 		err = together(ctx, m.into(&steps, m.countQuery(), m.step), m.into(&totals, m.countQuery(), 0))
 	}
+	m.addCounts(steps, totals)
+	return err
+}
+
+func (m *measurement) addCounts(steps, totals []Series) {
 	for _, series := range totals {
 		row, n := m.rows[series.Labels[m.key]], int64(math.Round(total(series.Points)))
 		row.Name, row.Spans = series.Labels[m.key], row.Spans+n
@@ -95,13 +107,16 @@ func (m *measurement) count(ctx context.Context) (err error) {
 			row.ErrorsOverTime = added(m.step, row.ErrorsOverTime, series.Points)
 		}
 	})
-	return err
 }
 
 // addDurations adds percentiles to the rows.
 func (m *measurement) addDurations(ctx context.Context) error {
 	var steps, totals []Series
-	err := together(ctx, m.into(&steps, m.durationQuery(".95"), m.step), m.into(&totals, m.durationQuery(".5, .95"), 0))
+	tasks := []task{m.into(&steps, m.durationQuery(".95"), m.step), m.into(&totals, m.durationQuery(".5, .95"), 0)}
+	for _, family := range m.families {
+		tasks = append(tasks, family.addDurations)
+	}
+	err := together(ctx, tasks...)
 	m.update(totals, func(row *Service, series Series) {
 		if series.Labels["p"] == "0.5" {
 			row.P50 = firstDuration(series.Points)
@@ -134,12 +149,16 @@ func (m *measurement) coarsen(step time.Duration) {
 
 // sorted returns the rows in the order of [ServiceList.Rows], with their rates over a length of time.
 func (m *measurement) sorted(length time.Duration) []Service {
-	rows := slices.AppendSeq([]Service{}, maps.Values(m.rows))
-	for i, row := range rows {
-		rows[i].Rate, rows[i].Worse = float64(row.Spans)/length.Seconds(), row.worsening(m.step, len(rows))
+	rows := []Service{}
+	for _, part := range m.parts() {
+		for _, row := range part.rows {
+			row.Name = cmp.Or(part.name, row.Name)
+			row.Rate, row.Worse = float64(row.Spans)/length.Seconds(), row.worsening(m.step)
+			rows = append(rows, row)
+		}
 	}
 	slices.SortFunc(rows, func(a, b Service) int {
-		return cmp.Or(cmp.Compare(b.Worse.severity(), a.Worse.severity()), cmp.Compare(b.Errors, a.Errors),
+		return cmp.Or(cmp.Compare(severity(b.Worse), severity(a.Worse)), cmp.Compare(b.Errors, a.Errors),
 			cmp.Compare(b.Spans, a.Spans), cmp.Compare(a.Name, b.Name))
 	})
 	return rows

@@ -78,7 +78,7 @@ func Metrics(ctx context.Context, api API, r MetricsRequest) (*MetricsResult, er
 	}
 	s := newSession(api, r.Range)
 	s.isVerbatim = true
-	result := &MetricsResult{Query: tracetree.Text(query), Seconds: measuresDuration(q.Metric)}
+	result := &MetricsResult{Query: tracetree.Text(s.shown(query)), Seconds: measuresDuration(q.Metric)}
 	walkFunctions(q.Metric, func(m *traceql.MetricPipe) {
 		result.Estimated = result.Estimated || m.Func == traceql.QuantileOverTime
 	})

@@ -23,6 +23,8 @@ type Overview struct {
 	// Rows are the services, or the operations of one. Those that got worse are first, the worst at the top.
 	Rows    []Service
 	RowStep time.Duration
+	// Omitted describes the operations beyond [ListedOperations]; nil if there are none.
+	Omitted *Omission
 }
 
 // Bucket counts the spans that took at most UpTo, and more than half of that.
@@ -70,7 +72,13 @@ func (s *session) survey(ctx context.Context, r SurveyRequest, step time.Duratio
 		}
 	}
 	rows.coarsen(o.RowStep)
-	o.Rows, o.Coverage = rows.sorted(length), s.coverage()
+	setRows := func() {
+		o.Rows, o.Coverage = rows.sorted(length), s.coverage()
+		if r.Service != "" {
+			o.Rows, o.Omitted = firstRows(o.Rows, ListedOperations)
+		}
+	}
+	setRows()
 	if len(o.Rows) == 0 {
 		return o, nil
 	}
@@ -85,12 +93,16 @@ func (s *session) survey(ctx context.Context, r SurveyRequest, step time.Duratio
 		histogram := requests.spans + " | histogram_over_time(duration)" + weighted
 		tasks, o.Queries = append(tasks, s.into(&buckets, histogram, step)), append(o.Queries, histogram)
 	}
-	if err := together(ctx, tasks...); err != nil {
+	if err := together(ctx, append(tasks, requests.mixTask(r.Scope))...); err != nil {
 		return nil, err
 	}
 	o.P50, o.P95 = pointsOf(steps, "p", "0.5"), pointsOf(steps, "p", "0.95")
 	o.Total.P50, o.Total.P95 = firstDuration(pointsOf(totals, "p", "0.5")), firstDuration(pointsOf(totals, "p", "0.95"))
-	o.Buckets, o.Rows, o.Coverage = bucketsOf(buckets), rows.sorted(length), s.coverage()
+	o.Buckets = bucketsOf(buckets)
+	setRows()
+	for i, query := range o.Queries {
+		o.Queries[i] = s.shown(query)
+	}
 	return o, nil
 }
 

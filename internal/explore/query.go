@@ -55,13 +55,23 @@ func WithService(query, service string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	is := &traceql.Binary{Op: traceql.OpEq, Left: &traceql.Attr{Scope: traceql.ScopeResource, Name: "service.name"},
-		Right: &traceql.Lit{Value: traceql.Static{Type: traceql.TypeString, Str: service}}}
-	if q.Pipeline != nil {
-		limitPipeline(q.Pipeline, is)
-	}
-	walkFunctions(q.Metric, func(m *traceql.MetricPipe) { limitPipeline(m.Pipeline, is) })
+	limitQuery(q, anyResourceIs([]string{"service.name"}, service))
 	return q.String(), nil
+}
+
+func limitQuery(q *traceql.Query, condition traceql.Field) {
+	if q.Pipeline != nil {
+		limitPipeline(q.Pipeline, condition)
+	}
+	walkFunctions(q.Metric, func(m *traceql.MetricPipe) { limitPipeline(m.Pipeline, condition) })
+}
+
+// requires reports whether a condition is one of those that && joins in a filter.
+func requires(filter, condition traceql.Field) bool {
+	if b, ok := filter.(*traceql.Binary); ok && b.Op == traceql.OpAnd {
+		return requires(b.Left, condition) || requires(b.Right, condition)
+	}
+	return filter != nil && traceql.FieldString(filter) == traceql.FieldString(condition)
 }
 
 // limitPipeline applies a condition to the result of the first stage. Inside of a structural operator, it would also
@@ -69,6 +79,9 @@ func WithService(query, service string) (string, error) {
 func limitPipeline(p *traceql.Pipeline, condition traceql.Field) {
 	switch first := p.Stages[0].(type) {
 	case *traceql.Filter:
+		if requires(first.Expr, condition) {
+			return
+		}
 		if first.Expr != nil {
 			condition = &traceql.Binary{Op: traceql.OpAnd, Left: condition, Right: first.Expr}
 		}

@@ -104,10 +104,10 @@ func (c *comparer) difference(spans Counts, terms ...*candidate) Difference {
 		}
 	}
 	d.Condition = tracetree.Line(strings.Join(conditions, " && "))
-	d.Query = tracetree.Line(filter(c.service, c.within, c.selection, d.Condition))
+	d.Query = tracetree.Line(c.shown(filter(c.service, c.within, c.selection, d.Condition)))
 	if x := terms[0]; x.below {
 		d.Descendant, d.Condition = true, ">> { "+d.Condition+" }"
-		d.Query = tracetree.Line(c.spansWith(c.selection, x))
+		d.Query = tracetree.Line(c.shown(c.spansWith(c.selection, x)))
 	}
 	return d
 }

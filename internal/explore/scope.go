@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/topology"
 	"github.com/ringctl/ringctl/internal/tracetree"
 )
 
-// Scope selects the spans of a service, and those with one name. An empty field selects all.
+// Scope selects the spans of a service, and those of one operation, whose name may be folded.
+// An empty field selects all.
 type Scope struct{ Service, Operation string }
 
 // Filter returns the query for the spans of the scope that meet all conditions.
@@ -31,6 +33,9 @@ var escapes = regexp.MustCompile(`\\([abfnrtv]|x[0-9a-f]{2}|u[0-9a-f]{4}|U[0-9a-
 func hasLabel(attribute, label string) string {
 	if label == "" {
 		return ""
+	}
+	if attribute == "name" && topology.IsFolded(label) {
+		return "name =~ " + strconv.Quote(topology.Pattern(label))
 	}
 	condition := attribute + " = " + strconv.Quote(label)
 	if label == missingValue.Str && attribute == serviceAttribute { // a span always has a name

@@ -19,7 +19,7 @@ func (s *session) absentSender(ctx context.Context, q *traceql.Query) (string, e
 	for _, query := range slices.Compact(queries) {
 		found, err := s.instant(ctx, query+" | count_over_time()")
 		if err != nil || !slices.ContainsFunc(found, func(w wireSeries) bool { return w.Value > 0 }) {
-			return tracetree.Line(query), err
+			return tracetree.Line(s.shown(query)), err
 		}
 	}
 	return "", nil

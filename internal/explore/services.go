@@ -18,6 +18,8 @@ type ServiceList struct {
 	Step time.Duration `json:"stepNanos"`
 	// Rows that got worse are first, the worst at the top. The others are sorted by errors, then by spans.
 	Rows []Service `json:"rows"`
+	// Omitted is set by [ServiceList.KeepFirst].
+	Omitted *Omission `json:"omitted,omitempty"`
 }
 
 // Service is the rate, the errors and the duration of the measured spans of a service or an operation.
@@ -63,7 +65,7 @@ func Services(ctx context.Context, api API, service string, r Range) (*ServiceLi
 	if err != nil {
 		return nil, err
 	}
-	return m.list(ctx)
+	return m.list(ctx, m.mixTask(Scope{}))
 }
 
 // ServicesWithAllSpans returns rows that count each stored span once, with the figures and in the order of [Services].
@@ -97,14 +99,17 @@ func (s *session) listSpans(ctx context.Context, service, hint string) (*Service
 	if err != nil {
 		return nil, err
 	}
-	return m.list(ctx)
+	if hint == "" { // the list of requests has looked for a mix
+		return m.list(ctx)
+	}
+	return m.list(ctx, m.mixTask(Scope{Service: service}))
 }
 
-// list completes the counted rows.
-func (m *measurement) list(ctx context.Context) (*ServiceList, error) {
-	if err := m.addDurations(ctx); err != nil {
+// list completes the counted rows, while it runs further tasks.
+func (m *measurement) list(ctx context.Context, further ...task) (*ServiceList, error) {
+	if err := together(ctx, append(further, m.addDurations)...); err != nil {
 		return nil, err
 	}
-	return &ServiceList{Queries: []string{m.countQuery(), m.durationQuery(".5, .95")}, Coverage: m.coverage(),
-		Step: m.step, Rows: m.sorted(m.end.Sub(m.start))}, nil
+	return &ServiceList{Queries: []string{m.shown(m.countQuery()), m.shown(m.durationQuery(".5, .95"))},
+		Coverage: m.coverage(), Step: m.step, Rows: m.sorted(m.end.Sub(m.start))}, nil
 }

@@ -16,7 +16,7 @@ import (
 // moves forward, so they are determined first: the query itself then lacks no others. An API that is known to be
 // tempod's spares that with a method KeepsLastSteps.
 func (s *session) steps(ctx context.Context, query string, step time.Duration) ([]wireSeries, error) {
-	if _, ok := s.api.(interface{ KeepsLastSteps() }); ok {
+	if _, ok := s.server.(interface{ KeepsLastSteps() }); ok {
 		return s.between(ctx, query, Range{s.start, s.end}, step)
 	}
 	once, _ := s.dropped.LoadOrStore(step, sync.OnceValues(func() ([]time.Time, error) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/explore/origin"
+	"github.com/ringctl/ringctl/internal/topology"
 )
 
 // WhyRequest limits the search for the origin of a change. Its fields are those of [origin.Request].
@@ -28,13 +29,26 @@ func Why(ctx context.Context, api API, r WhyRequest) (*Origins, error) {
 	if err := s.checkMoment(at); err != nil {
 		return nil, err
 	}
-	found, err := origin.Find(ctx, s, origin.Request{Window: origin.Window{Start: s.start, End: s.end}, At: at,
-		Service: r.Service, Now: r.Now})
+	var found *origin.Result
+	var worse map[string]*Worsening
+	err := together(ctx, func(ctx context.Context) (err error) {
+		found, err = origin.Find(ctx, s, origin.Request{Window: origin.Window{Start: s.start, End: s.end}, At: at,
+			Service: r.Service, Now: r.Now})
+		return err
+	}, func(ctx context.Context) error {
+		worse, _ = newSession(api, r.Range).worseServices(ctx) // without metrics there is no list to contradict
+		return nil
+	})
 	if err != nil {
 		return nil, err
 	}
+	found.Reconcile(worse, r.Service)
+	s.mixed.Store(topology.MixOf(found.Deployments))
 	if n := s.unread.Load(); n > 0 {
 		s.miss(fmt.Sprintf("%d of the sampled traces (%s)", n, *s.reason.Load()))
+	}
+	if doubt := s.doubt.Load(); doubt != nil {
+		s.miss(*doubt)
 	}
 	if found.Skipped > 0 {
 		s.miss(fmt.Sprintf("%d of the sampled traces, because the server is slow", found.Skipped))
@@ -71,6 +85,8 @@ type traceSource struct {
 	// unread counts the traces that could not be read whole, and reason is that of one of them.
 	unread atomic.Int64
 	reason atomic.Pointer[string]
+	// doubt is what one of the partial traces may lack that were used.
+	doubt atomic.Pointer[string]
 }
 
 const (
@@ -119,18 +135,21 @@ func (s *traceSource) Loads(ctx context.Context) ([]origin.Load, error) {
 				Seconds: valueAt(series.Points, end)})
 		}
 	}
-	return loads, nil
+	return origin.FoldLoads(loads), nil
 }
 
 // Count implements [origin.Source]. A server may refuse this scan of a long range, which only makes the result partial.
 func (s *traceSource) Count(ctx context.Context, in origin.Scope) (counts []int, _ error) {
-	step, query := chartStep(s.end.Sub(s.start)), Scope{in.Service, in.Operation}.Filter(isRequest, symptom(in))
+	step, query := chartStep(s.end.Sub(s.start)), Scope{in.Service, in.Operation}.Filter(symptom(in))
+	if in.Operation == "" {
+		query = Scope{Service: in.Service}.Filter(isRequest, symptom(in))
+	}
 	found, err := s.series(ctx, query+" | count_over_time()", step)
 	for at := alignDown(s.start, step); at.Before(s.end); at = at.Add(step) {
 		counts = append(counts, int(valueAt(pointsOf(found, "p", ""), at.Add(step))))
 	}
 	if err != nil {
-		s.miss("the metrics that show rare slow requests (" + err.Error() + ")")
+		s.miss("the metrics that show rare or recurring slow requests (" + err.Error() + ")")
 	}
 	return counts, ctx.Err()
 }
@@ -142,16 +161,31 @@ func (s *traceSource) Search(ctx context.Context, in origin.Scope, w origin.Wind
 	s.miss(slice.missing...)
 	matches := make([]origin.Match, len(traces))
 	for i, t := range traces {
-		matches[i] = origin.Match{ID: t.ID, Spans: t.Spans}
+		matches[i] = origin.Match{ID: t.ID, Spans: t.Spans, IsProbe: topology.IsProbe(t.Name)}
 	}
 	return matches, slice.isFull(len(traces), listedTraces), err
 }
 
-// Trace implements [origin.Source]. A part of a trace would give the time of the missing spans to their parents.
+// Linked implements [origin.Source].
+func (s *traceSource) Linked(ctx context.Context, id string) *origin.Trace {
+	tree, err := s.trace(ctx, id)
+	if err != nil {
+		s.miss("the producers of some messages, whose traces could not be read")
+		return nil
+	}
+	return origin.Reduce(tree, Place{})
+}
+
+// Trace implements [origin.Source]. A part of a trace would give the time of the missing spans to their parents. But
+// one damaged block makes every lookup partial, although it has spans of few traces. So a partial trace is used if
+// it has its root and all parents, and the result stays partial.
 func (s *traceSource) Trace(ctx context.Context, id string) (*origin.Trace, error) {
 	tree, err := s.trace(ctx, id)
-	if err == nil && !tree.Partial {
-		return origin.Reduce(tree), nil
+	if err == nil && (!tree.Partial || (len(tree.Spans) > 0 && tree.Orphans == 0)) {
+		if tree.Partial {
+			s.doubt.Store(&tree.Missing)
+		}
+		return origin.Reduce(tree, s.place), nil
 	}
 	unread := s.unread.Add(1)
 	if err == nil {

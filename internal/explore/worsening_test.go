@@ -27,7 +27,7 @@ func TestWorsening(t *testing.T) {
 			return all
 		}
 		s, got := Service{SpansOverTime: points(c.spans), ErrorsOverTime: points(c.errors), P95OverTime: points(c.p95s)}, ""
-		if w := s.worsening(time.Second, 10); w != nil {
+		if w := s.worsening(time.Second); w != nil {
 			got = fmt.Sprint(w, " since ", w.Since.Unix())
 		}
 		if got != c.want {

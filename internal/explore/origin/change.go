@@ -7,13 +7,6 @@ import (
 	"time"
 )
 
-const (
-	// leastBefore is the number of observations without which nothing is known about the usual values.
-	leastBefore = 5
-	// A free choice finds more by chance. So a start that the user has not named and an end cost evidence.
-	startCost, endCost = 2.0, 6.0
-)
-
 // run is the consecutive elements from one index until before another, in which hits are more frequent than elsewhere.
 type run struct {
 	from, to int
@@ -35,6 +28,34 @@ func newTally(n int, element func(i int) (trials, hits int)) tally {
 
 func (t tally) between(from, to int) (trials, hits int) {
 	return t.trials[to] - t.trials[from], t.hits[to] - t.hits[from]
+}
+
+func (t tally) side(from, to int) Side {
+	trials, hits := t.between(from, to)
+	return Side{Value: float64(hits) / float64(max(trials, 1)), Total: trials, Affected: hits}
+}
+
+// dispersion returns how much more the first n elements differ among themselves than independent trials would, by
+// Pearson's statistic; at least 1. Where hits come in bursts, that many hits count as one.
+func (t tally) dispersion(n int) float64 {
+	share := t.side(0, n).Value
+	var statistic, elements float64
+	for i := range n {
+		if s := t.side(i, i+1); s.Total > 0 && share > 0 && share < 1 {
+			statistic += float64(s.Total) * (s.Value - share) * (s.Value - share) / (share * (1 - share))
+			elements++
+		}
+	}
+	return max(statistic/max(elements, 1), 1)
+}
+
+// burstiness is the dispersion of groups of neighbouring elements. Traces that arrive together share their fate, so
+// what has already come in bursts before a change is much less surprising than its count suggests.
+func (t tally) burstiness(from, to int) float64 {
+	n := (to - from + leastPerStep - 1) / leastPerStep
+	return newTally(n, func(i int) (int, int) {
+		return t.between(from+i*leastPerStep, min(from+(i+1)*leastPerStep, to))
+	}).dispersion(n)
 }
 
 // surprise is the leading term of Fisher's exact test, which holds for small counts too.
@@ -62,6 +83,9 @@ func (t tally) bestRun(named int) run {
 		if evidence > best.evidence {
 			best = run{from, to, evidence}
 		}
+	}
+	if t.hits[n] == 0 {
+		return best
 	}
 	isHit := func(i int) bool { return t.hits[i+1] > t.hits[i] }
 	for range 2 {
@@ -104,23 +128,35 @@ type change struct {
 	window          Window
 	// isNamed is true if it starts when the user has said, and isOver if it ends within the range.
 	isNamed, isOver bool
+	cause           string // of its view
+	// isNovel is true for a kind of failure that did not occur before, and isRelease if it starts with a version.
+	isNovel, isRelease bool
 	// affected are those of during that are above the bound.
 	before, during, affected []observation
 }
 
 // findChange returns the clearest change for a bound; nil if it has too little evidence for any kind.
-func findChange(list []observation, bound float64, r Request) *change {
-	named := -1
+func findChange(v view, bound float64, r Request) *change {
+	list, named := v.list, -1
 	if !r.At.IsZero() {
 		named = indexAt(list, r.At)
 	}
-	best := newTally(len(list), func(i int) (int, int) { return 1, int(oneIf(list[i].value() > bound)) }).bestRun(named)
+	t := newTally(len(list), func(i int) (int, int) { return 1, int(oneIf(list[i].value() > bound)) })
+	best, isRelease := t.bestRun(named), false
+	if first := indexAt(list, v.release); first > max(named, 0) && t.surprise(first, len(list)) >= best.evidence {
+		best, isRelease = run{first, len(list), t.surprise(first, len(list))}, true // this start is no free choice
+	}
+	if best.evidence >= someEvidence && t.hits[best.from] > leastAffected {
+		best.evidence /= (t.burstiness(0, best.from) + t.burstiness(best.from, best.to)) / 2
+	}
+	best.evidence -= v.cost
 	if best.evidence < someEvidence {
 		return nil
 	}
 	c := &change{bound: bound, evidence: best.evidence, before: list[:best.from], during: list[best.from:best.to],
 		window: Window{list[best.from].span.start.Truncate(time.Second), r.End}}
 	c.affected, c.isNamed, c.isOver = above(c.during, bound), best.from == named, best.to < len(list)
+	c.cause, c.isNovel, c.isRelease = v.cause, v.cause != "" && t.hits[best.from] == 0, isRelease
 	if c.isNamed {
 		c.window.Start = r.At
 	}
@@ -128,6 +164,11 @@ func findChange(list []observation, bound float64, r Request) *change {
 		c.window.End = list[best.to-1].span.start.Truncate(time.Second).Add(time.Second)
 	}
 	return c
+}
+
+// length returns the time from the first affected trace to the last.
+func (c *change) length() time.Duration {
+	return c.affected[len(c.affected)-1].span.start.Sub(c.affected[0].span.start)
 }
 
 func split(list []observation, w Window) (before, during []observation) {
@@ -141,6 +182,10 @@ func indexAt(list []observation, at time.Time) int {
 
 func above(list []observation, bound float64) []observation {
 	return slices.DeleteFunc(slices.Clone(list), func(o observation) bool { return o.value() <= bound })
+}
+
+func below(list []observation, bound float64) []observation {
+	return slices.DeleteFunc(slices.Clone(list), func(o observation) bool { return o.value() > bound })
 }
 
 // shareAbove returns the share of the observations above a bound, weighted by how they were sampled.

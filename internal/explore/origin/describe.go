@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/internal/humanize"
+	"github.com/ringctl/ringctl/internal/topology"
 	"github.com/ringctl/ringctl/internal/tracetree"
 )
 
@@ -34,7 +35,7 @@ func tenths(v float64) string {
 
 func (f *Finding) describe() string {
 	values := f.Format(f.After.Value) + " instead of " + f.Format(f.Before.Value)
-	operation := f.Operation + " in " + f.Service
+	operation := around("", f.Operation, " in ") + f.Service
 	switch f.Kind {
 	case Work:
 		return f.sentence("%s takes %s for its own work", operation, values)
@@ -44,6 +45,9 @@ func (f *Finding) describe() string {
 		return f.sentence("Messages %s wait %s longer", f.ends(), f.Format(f.After.Value-f.Before.Value))
 	case Dependency:
 		return f.sentence("Calls %s take %s", f.ends(), values)
+	case Pool:
+		return f.sentence("%s waits %s for a free connection in its own pool%s", f.Service, values,
+			around(" for ", f.Target, ""))
 	case MoreCalls:
 		if f.Target == "" {
 			return f.sentence("%s makes %s calls", operation, values)
@@ -53,7 +57,7 @@ func (f *Finding) describe() string {
 		return f.sentence("%s has stopped calling %s: it does so in %s of its traces", operation, f.Target, values)
 	case Errors:
 		subject, whole := operation+" fails", "the traces"
-		if f.Target != "" || f.Operation == "" {
+		if f.Target != "" || len(f.Callers) > 0 {
 			subject = "Calls " + f.ends() + " fail"
 		}
 		if f.Counted != "" {
@@ -63,6 +67,9 @@ func (f *Finding) describe() string {
 	default:
 		if f.Counted != "" {
 			return f.sentence("%s has gone silent, after %s requests a second", f.Service, tenths(f.Before.Value))
+		}
+		if f.Target != "" {
+			return f.sentence("%s has gone silent, and leaves %s of the messages in %s", f.Service, values, f.Target)
 		}
 		return f.sentence("%s has gone silent, and sends no span for %s of the calls to it", f.Service, values)
 	}
@@ -80,39 +87,76 @@ func (f *Finding) describeQueue() string {
 
 func (f *Finding) place() string {
 	if f.Kind == Work {
-		return f.Operation + " of " + f.Service
+		return around("", f.Operation, " of ") + f.Service
+	}
+	if f.Kind == Pool {
+		return "the connection pool of " + f.Service
 	}
 	return "the calls " + f.ends()
 }
 
 func (f *Finding) sentence(format string, args ...any) string {
 	if f.Detail == "" || f.Detail == f.Target {
-		return fmt.Sprintf(format, args...) + "."
+		return fmt.Sprintf(format, args...) + f.extent() + "."
 	}
-	return fmt.Sprintf(format, args...) + ": " + f.Detail
+	return fmt.Sprintf(format, args...) + f.extent() + ": " + f.Detail
+}
+
+// around returns a text between two others, or "" without the text.
+func around(before, text, after string) string {
+	if text == "" {
+		return ""
+	}
+	return before + text + after
+}
+
+// extent names the clients or the instances that are affected, as the end of a sentence.
+func (f *Finding) extent() string {
+	switch p := f.Part; {
+	case f.Outside && f.Clients == 2:
+		return ", for both of its clients"
+	case f.Outside && len(f.Callers) == f.Clients:
+		return ", for all " + spelled(f.Clients) + " of its clients"
+	case f.Outside:
+		return fmt.Sprintf(", for %s of its %s clients", spelled(len(f.Callers)), spelled(f.Clients))
+	case p == nil:
+		return ""
+	case p.New:
+		return ", since version " + p.Names[0] + " of " + p.service
+	case p.isInstance():
+		return fmt.Sprintf(", in %s of %s %ss of %s (%s)", spelled(len(p.Names)), spelled(p.Of), p.Kind, p.service,
+			topology.Some(p.Names))
+	default:
+		return fmt.Sprintf(", only in %s %s of %s", humanize.Noun(len(p.Names), p.Kind), topology.Some(p.Names), p.service)
+	}
+}
+
+func spelled(n int) string {
+	if words := strings.Fields("none one two three four five six seven eight nine"); n < len(words) {
+		return words[n]
+	}
+	return strconv.Itoa(n)
 }
 
 // ends names the ends of the affected calls.
 func (f *Finding) ends() string {
 	switch {
+	case f.Outside && f.Kind == Queue:
+		return "in " + f.Target
+	case f.Outside:
+		return "to " + f.Target
+	case f.Kind == Queue:
+		return "to " + f.Service + " from " + topology.Some(f.Callers) + around(" in ", f.Target, "")
 	case len(f.Callers) > 0 && len(f.Callees) > 0:
 		return "to and from " + f.Service
 	case len(f.Callers) > 0:
-		return "to " + f.Service + " from " + some(f.Callers)
+		return "to " + f.Service + " from " + topology.Some(f.Callers)
 	case len(f.Callees) > 0:
-		return "from " + f.Service + " to " + some(f.Callees)
+		return "from " + f.Service + " to " + topology.Some(f.Callees)
 	case f.Target == f.Service:
-		return "to " + f.Target + " (" + f.Operation + ")"
+		return "to " + f.Target + around(" (", f.Operation, ")")
 	}
-	return "from " + f.Service + " to " + cmp.Or(f.Target, "an unnamed address") + " (" + f.Operation + ")"
-}
-
-func some(names []string) string {
-	const shown = 5
-	if len(names) > shown {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:shown-1], ", "), len(names)-shown+1)
-	}
-	return strings.Join(names, ", ")
+	return "from " + f.Service + " to " + cmp.Or(f.Target, "an unnamed address") + around(" (", f.Operation, ")")
 }
 
 // Evidence returns the sentences that follow the summary: the time, the counts and the victims.
@@ -134,13 +178,17 @@ func (f *Finding) Evidence(clock func(time.Time) string) string {
 		}
 	}
 	if len(f.Victims) > 0 {
-		text += " Also affected: " + some(f.Victims) + "."
+		text += " Also affected: " + topology.Some(f.Victims) + "."
 	}
 	return text
 }
 
-// Remark describes the size of the sample and, without items, the lack of evidence.
+// Remark describes the size of the sample and, without items, the lack of evidence. The notes follow.
 func (r *Result) Remark(clock func(time.Time) string) string {
+	return strings.Join(r.remarks(clock), " ")
+}
+
+func (r *Result) remarks(clock func(time.Time) string) []string {
 	traces := humanize.Count(r.Traces, "trace")
 	text := "From a sample of " + traces + "."
 	if len(r.Items) == 0 && r.Traces < leastTraces {
@@ -151,7 +199,7 @@ func (r *Result) Remark(clock func(time.Time) string) string {
 	if r.LastSpans != nil {
 		text += " No service has had a request since " + clock(*r.LastSpans) + "."
 	}
-	return text
+	return append([]string{text}, r.Notes...)
 }
 
 // Shown returns the items or, without any, where the slowest requests spend their time.
@@ -182,7 +230,7 @@ func (r *Result) Text() string {
 	for i := range r.Items {
 		text += fmt.Sprintf("%d. %s: %s", i+1, r.Items[i].Service, describe(&r.Items[i]))
 	}
-	text += r.Remark(clock) + "\n"
+	text += strings.Join(r.remarks(clock), "\n") + "\n"
 	if r.Slowest != nil {
 		text += describe(r.Slowest)
 	}

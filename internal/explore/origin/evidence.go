@@ -4,17 +4,23 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/topology"
 )
 
 // finding collects the evidence for a change. It has no score and no summary yet.
 func (c *change) finding(o owner) Finding {
-	example := typical(c.affected, nil)
-	usual := slices.DeleteFunc(slices.Clone(c.before), func(o observation) bool { return o.value() > c.bound })
-	f := Finding{Service: o.service, Operation: o.operation, Kind: o.kind, Target: o.target, Unit: "seconds",
-		Before:  Side{Total: len(c.before), Affected: len(c.before) - len(usual)},
-		After:   Side{Total: len(c.during), Affected: len(c.affected), TraceID: example.trace.id, SpanID: example.span.id},
-		Spans:   Scope{Service: example.span.service, Operation: example.span.name, Failed: o.kind == Errors},
-		Victims: victims(c.affected, o), owner: o, window: c.window}
+	operation, alike := commonOperation(c.affected)
+	example, usual := typical(alike, nil), below(c.before, c.bound)
+	f := Finding{Service: cmp.Or(o.service, example.span.service), Kind: o.kind, Target: o.target, Unit: "seconds",
+		Before: Side{Total: len(c.before), Affected: len(c.before) - len(usual)},
+		After:  Side{Total: len(c.during), Affected: len(c.affected), TraceID: example.trace.id, SpanID: example.span.id},
+		Spans:  Scope{Service: example.span.service, Operation: operation, Failed: o.kind == Errors},
+		owner:  o, window: c.window, change: c}
+	f.Victims = victims(c.affected, owner{kind: o.kind, service: f.Service})
+	if o.caller == "" && o.kind != Silent {
+		f.Operation = operation
+	}
 	if o.caller != "" {
 		f.Callers = []string{o.caller}
 	}
@@ -31,18 +37,33 @@ func (c *change) finding(o owner) Finding {
 	case FewerCalls:
 		f.Unit, f.Before.Value, f.After.Value = "share", 1-shareAbove(c.before, c.bound), 1-shareAbove(c.during, c.bound)
 	case MoreCalls:
-		f.Unit, f.Detail = "calls", c.addedCall()
-	case Work:
-		f.Operation = example.span.name
+		f.Unit = "calls"
+		f.Detail, f.callTime = c.addedCall(o.target)
 	case Dependency:
-		f.Detail = commonest(c.affected, func(s *span) string { return s.request })
+		f.Detail = commonest(alike, func(s *span) string { return s.request })
 	default:
 	}
 	if len(usual) > 0 && f.Unit != "share" && o.kind != Queue {
-		between := (median(usual, spanSeconds) + quantile(c.affected, 0.1, spanSeconds)) / 2
+		between := (median(usual, spanSeconds) + quantile(c.affected, hardlyAny, spanSeconds)) / 2
 		f.Spans.SlowerThan = fromSeconds(between).Round(time.Millisecond)
 	}
 	return f
+}
+
+// commonOperation returns the operation with the most observations, and those observations. The name is only folded
+// if their names differ, and is "" if the operation has too few of the observations to stand for them.
+func commonOperation(list []observation) (name string, alike []observation) {
+	key := func(s *span) string { return s.service + "\n" + s.name }
+	common := commonest(list, key)
+	alike = slices.DeleteFunc(slices.Clone(list), func(o observation) bool { return key(o.span) != common })
+	switch first := alike[0].span; {
+	case moreOften*len(alike) < len(list):
+		return "", alike
+	case slices.ContainsFunc(alike, func(o observation) bool { return o.span.fullName != first.fullName }):
+		return first.name, alike
+	default:
+		return first.fullName, alike
+	}
 }
 
 func fromSeconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
@@ -68,19 +89,27 @@ func commonest(list []observation, of func(*span) string) string {
 	return byCount(counts)[0]
 }
 
-// addedCall returns the statement, the URL or the name of the children whose number has grown most.
-func (c *change) addedCall() string {
-	growth := map[string]float64{}
+// addedCall returns the statement, the URL or the name of the children with a label whose number has grown most, and
+// the seconds that all of those children add. An empty label stands for all children.
+func (c *change) addedCall(label string) (text string, seconds float64) {
+	growth, texts := map[string]float64{"": 0}, map[string]string{}
 	count := func(list []observation, sign float64) {
 		for _, o := range list {
 			for _, child := range o.span.children {
-				growth[cmp.Or(child.request, child.name)] += sign / float64(len(list))
+				if child.label != "" && (label == "" || child.label == label) {
+					text := cmp.Or(child.request, child.fullName)
+					folded := topology.Fold(text)
+					agree(texts, folded, text)
+					growth[folded] += sign / float64(len(list))
+					seconds += sign * child.duration.Seconds() / float64(len(list))
+				}
 			}
 		}
 	}
 	count(c.affected, 1)
 	count(c.before, -1)
-	return byCount(growth)[0]
+	added := byCount(growth)[0]
+	return cmp.Or(texts[added], added), seconds
 }
 
 // victims returns the other services that wait for the affected spans or, for errors, that fail with them.

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/topology"
 )
 
 // Map lists the calls between services in the sampled traces. Both lists are sorted by name.
@@ -22,7 +24,7 @@ const (
 	Victim Role = "affected"
 )
 
-// Node is a service or, if Outside is true, a database or an address that sends no spans.
+// Node is a service or, if Outside is true, a database, a queue or an address that sends no spans.
 type Node struct {
 	Name    string `json:"name"`
 	Outside bool   `json:"outside,omitempty"`
@@ -38,27 +40,31 @@ type Call struct {
 	Median time.Duration `json:"medianNanos"`
 }
 
-func newMap(traces []*Trace, known callees) Map {
+func newMap(traces []*Trace, known *model) Map {
 	isService, calls := map[string]bool{}, map[[2]string][]*span{}
-	for _, t := range traces {
-		for i := range t.spans {
-			s := &t.spans[i]
+	add := func(from, to string, s *span) {
+		if from != "" && to != "" && from != to {
+			calls[[2]string{from, to}] = append(calls[[2]string{from, to}], s)
+		}
+	}
+	for s := range spansOf(traces) {
+		if to := known.mappedTarget(s); !s.isElsewhere || (s.server() != nil && !s.server().isElsewhere) {
 			isService[s.service] = true
-			if p := s.parent; p != nil && p.service != s.service && p.server() != s {
-				calls[[2]string{p.service, s.service}] = append(calls[[2]string{p.service, s.service}], s)
-			}
-			to, traced := known.of(s)
-			if !traced && s.isCall() && !slices.ContainsFunc(s.children, (*span).isCall) {
-				to = s.target
-			}
-			if to != "" && to != s.service {
-				calls[[2]string{s.service, to}] = append(calls[[2]string{s.service, to}], s)
-			}
+			add(s.service, to, s)
+		}
+		switch queue, p := known.queue(s), cmp.Or(s.producer(), s.parent); {
+		case s.isElsewhere:
+		case s.role == topology.Receive && slices.ContainsFunc(s.children, (*span).consumes): // each message counts
+		case queue != "":
+			add(queue, s.service, s)
+		case p != nil && p.server() != s:
+			isService[p.service] = true
+			add(p.service, s.service, s)
 		}
 	}
 	m, names := Map{Nodes: []Node{}, Calls: []Call{}}, maps.Clone(isService)
 	for ends, spans := range calls {
-		names[ends[1]] = true
+		names[ends[0]], names[ends[1]] = true, true
 		m.Calls = append(m.Calls, Call{From: ends[0], To: ends[1], Calls: len(spans),
 			Failed: int(sum(spans, func(s *span) float64 { return oneIf(s.failed) })),
 			Median: time.Duration(median(spans, func(s *span) float64 { return float64(s.duration) }))})
@@ -70,17 +76,39 @@ func newMap(traces []*Trace, known callees) Map {
 	return m
 }
 
+// mappedTarget returns the node that a span calls; "" if it makes no call of its own.
+func (m *model) mappedTarget(s *span) string {
+	switch service, traced := m.callee(s); {
+	case !s.isCall() || (s.role != topology.Ordinary && s.role != topology.Send):
+		return ""
+	case traced:
+		return service
+	case s.peer.IsQueue && s.role == topology.Send:
+		return s.target
+	case s.peer.IsQueue || m.consumers[siteOf(s)] != nil: // an acknowledgement, or a queue without a name
+		return ""
+	case slices.ContainsFunc(s.children, func(c *span) bool { return c.isCall() && c.role == topology.Ordinary }):
+		return ""
+	}
+	return cmp.Or(m.hosts[s.target], s.target)
+}
+
 func (m Map) mark(items []Finding) {
 	for i := range m.Nodes {
 		n := &m.Nodes[i]
 		for _, f := range items {
-			if n.Name == f.Service || (n.Outside && n.Name == f.Target) {
+			if n.Name == f.Service || (n.Outside && n.Name == f.Target && f.blamesTarget()) {
 				n.Role = Origin
 			} else if n.Role == "" && slices.Contains(f.Victims, n.Name) {
 				n.Role = Victim
 			}
 		}
 	}
+}
+
+// blamesTarget reports whether the target of a finding may be at fault.
+func (f *Finding) blamesTarget() bool {
+	return (f.Kind == Dependency || f.Kind == Errors) && f.Part == nil
 }
 
 // Node returns the node with a name. Its name is "" if there is none.

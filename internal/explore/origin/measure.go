@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/ringctl/ringctl/internal/topology"
 )
 
 // owner identifies the source of a part of the time, the calls or the errors of a trace.
@@ -15,10 +17,17 @@ type owner struct {
 	caller, target string
 }
 
+// isPooled reports whether the owner stands for all operations of a service, or for all calls to a target.
+func (o owner) isPooled() bool { return o.operation == "" && o.caller == "" && o.kind != Silent }
+
+// isAtServer reports whether the owner's spans are calls to its service, and no spans of that service.
+func (o owner) isAtServer() bool { return o.caller != "" && o.kind != Queue }
+
 // compare puts owners with an operation or a target before those without, so that they win a tie.
 func (o owner) compare(p owner) int {
-	return cmp.Or(cmp.Compare(o.service, p.service), cmp.Compare(o.kind, p.kind), cmp.Compare(p.operation, o.operation),
-		cmp.Compare(o.caller, p.caller), cmp.Compare(p.target, o.target))
+	return cmp.Or(cmp.Compare(oneIf(o.isPooled()), oneIf(p.isPooled())), cmp.Compare(o.service, p.service),
+		cmp.Compare(o.kind, p.kind), cmp.Compare(p.operation, o.operation), cmp.Compare(o.caller, p.caller),
+		cmp.Compare(p.target, o.target))
 }
 
 // observation sums the values of an owner in one trace. The spans of a trace are not independent, so they count once.
@@ -30,6 +39,8 @@ type observation struct {
 }
 
 func (o observation) value() float64 { return o.sum / float64(o.spans) }
+
+func (o observation) compare(p observation) int { return o.span.start.Compare(p.span.start) }
 
 // measures lists the observations of each owner in the order of time.
 type measures map[owner][]observation
@@ -48,58 +59,29 @@ func (m measures) add(o owner, t *Trace, s *span, value float64) {
 	}
 }
 
+// addPooled keeps only the largest value of a trace, because the spans of a pooled owner are not alike.
+func (m measures) addPooled(o owner, t *Trace, s *span, value float64) {
+	list := m[o]
+	if len(list) == 0 || list[len(list)-1].trace != t {
+		m.add(o, t, s, value)
+	} else if last := &list[len(list)-1]; value > last.most {
+		*last = observation{t, s, value, value, 1}
+	}
+}
+
 func (m measures) owners() []owner { return slices.SortedFunc(maps.Keys(m), owner.compare) }
 
-// callSite identifies the calls that probably go to the same service.
-type callSite struct{ service, parent, name, target string }
-
-func siteOf(s *span) callSite {
-	site := callSite{service: s.service, name: s.name, target: s.target}
-	if s.parent != nil && s.target == "" {
-		site.parent = s.parent.name
-	}
-	return site
-}
-
-// callees names the service that was seen to serve the calls of a site, or "" if there are several. It tells a call
-// whose server span is missing from one to a database.
-type callees map[callSite]string
-
-func learnCallees(traces []*Trace) callees {
-	known := callees{}
-	for _, t := range traces {
-		for i := range t.spans {
-			if server := t.spans[i].server(); server != nil {
-				site := siteOf(&t.spans[i])
-				if other, ok := known[site]; ok && other != server.service {
-					known[site] = ""
-				} else {
-					known[site] = server.service
-				}
-			}
-		}
-	}
-	return known
-}
-
-// of returns the service that a span calls, and false if it calls none that sends spans.
-func (c callees) of(s *span) (service string, traced bool) {
-	if server := s.server(); server != nil {
-		return server.service, true
-	}
-	if s.isCall() {
-		service, traced = c[siteOf(s)]
-	}
-	return service, traced
-}
+// whole returns the scope without its symptom.
+func (c Scope) whole() Scope { return Scope{Service: c.Service, Operation: c.Operation} }
 
 func (c Scope) selects(s *span) bool {
-	return (c.Service == "" || c.Service == s.service) && (c.Operation == "" || c.Operation == s.name) &&
+	return (c.Service == "" || c.Service == s.service) &&
+		(c.Operation == "" || c.Operation == s.name || c.Operation == s.fullName) &&
 		(s.failed || !c.Failed) && (s.duration > c.SlowerThan || c.SlowerThan == 0)
 }
 
 // measure divides the spans of a scope, the calls to them, and all spans below them among their owners.
-func measure(traces []*Trace, scope Scope, known callees, w Window) measures {
+func measure(traces []*Trace, scope Scope, known *model, w Window) measures {
 	m, parents := measures{}, map[owner][]observation{}
 	for _, t := range traces {
 		inside := map[*span]bool{}
@@ -107,51 +89,89 @@ func measure(traces []*Trace, scope Scope, known callees, w Window) measures {
 			s := &t.spans[i]
 			server := s.server()
 			inside[s] = inside[s.parent] || scope.selects(s) || (server != nil && scope.selects(server))
-			if !inside[s] || !w.has(s.start) {
+			if !inside[s] || (s.isElsewhere && (server == nil || server.isElsewhere)) || !w.has(s.start) {
 				continue
 			}
 			m.addSpan(t, s, known)
-			if !s.isCall() && !s.failed { // a failure explains the calls that are left out
+			m.addMessage(t, s, known, w)
+			// A failure explains the calls that are left out, and the size of a batch follows the traffic.
+			if !s.isCall() && !s.failed && s.role != topology.Receive {
 				o := owner{service: s.service, operation: s.name}
 				parents[o] = append(parents[o], observation{trace: t, span: s})
 			}
 		}
 	}
 	for o, spans := range parents {
-		m.addCalls(o, spans, known)
+		m.addCalls(o, spans)
 	}
 	for _, list := range m {
-		slices.SortStableFunc(list, func(a, b observation) int { return a.span.start.Compare(b.span.start) })
+		slices.SortStableFunc(list, observation.compare)
 	}
 	return m
 }
 
-func (m measures) addSpan(t *Trace, s *span, known callees) {
+// addSpan gives the time and the failure of a span to their owners.
+func (m measures) addSpan(t *Trace, s *span, known *model) {
 	o := owner{kind: Work, service: s.service, operation: s.name}
-	callee, traced := known.of(s)
+	callee, traced := known.callee(s)
 	switch {
+	case traced && s.role == topology.Connect: // it runs beside the call that waits for it
+		return
 	case callee != "":
-		m.add(owner{kind: Silent, service: callee}, t, s, oneIf(s.server() == nil))
+		if !t.isPartial || s.server() != nil {
+			m.add(owner{kind: Silent, service: callee}, t, s, oneIf(s.server() == nil))
+		}
 		o = owner{kind: Way, service: callee, caller: s.service}
+	case s.role == topology.Pool:
+		o.kind, o.target = Pool, s.target
 	case s.isCall():
 		o.kind, o.target = Dependency, s.target
 	}
-	own := ownTime(s).Seconds()
-	if !traced || s.server() != nil { // otherwise nothing tells whose time it is
-		m.add(o, t, s, own)
+	// A lack of CPU time or a stalled database hits another operation in each trace, so these are also pooled.
+	pooled, isPooled := owner{kind: o.kind, service: o.service}, o.kind == Work && s.name != ""
+	if o.kind == Dependency && o.target != "" {
+		pooled, isPooled = owner{kind: Dependency, target: o.target}, true
 	}
-	if o.kind == Work { // a lack of CPU time hits another span in each trace, and names may contain IDs
-		whole := owner{kind: Work, service: s.service}
-		m.add(whole, t, s, own)
-		longest := &m[whole][len(m[whole])-1]
-		longest.sum, longest.spans = longest.most, 1
+	add := func(value float64) {
+		m.add(o, t, s, value)
+		if isPooled {
+			m.addPooled(pooled, t, s, value)
+		}
 	}
-	if s.isAsync() { // includes the difference of two clocks, which is the same before and after a change
-		wait := s.start.Sub(s.parent.start)
-		m.add(owner{kind: Queue, service: s.service, caller: s.parent.service}, t, s, wait.Seconds())
+	// Without its server span nothing tells whose time a call takes, and waiting for a message is idleness.
+	if (!traced || s.server() != nil) && s.role != topology.Receive {
+		add(ownTime(s).Seconds())
 	}
-	o.kind = Errors
-	m.add(o, t, s, oneIf(s.failed && !inheritsFailure(s)))
+	if o.kind == Pool { // a timeout of the pool is no failure of the peer
+		o.target = ""
+	}
+	o.kind, pooled.kind = Errors, Errors
+	add(oneIf(s.failed && !inheritsFailure(s)))
+}
+
+// addMessage records how long a consumer's message has waited, and which consumers a producer's message lacks.
+func (m measures) addMessage(t *Trace, s *span, known *model, w Window) {
+	if p := s.producer(); p != nil {
+		taken, sent := s.start, p.start
+		if s.role == topology.Receive && len(s.children) == 0 {
+			taken = s.end()
+		}
+		if p.isCall() { // the time of the send belongs to the broker
+			sent = p.end()
+		}
+		// The wait includes the difference of two clocks, which is the same before and after a change.
+		o := owner{kind: Queue, service: s.service, caller: p.service, target: known.queue(s)}
+		m.add(o, t, s, taken.Sub(sent).Seconds())
+	}
+	if !s.isCall() || s.failed || t.isPartial {
+		return
+	}
+	for service, needed := range known.consumers[siteOf(s)] {
+		if s.start.Add(needed).Before(w.End) { // otherwise the consumer may still be at work
+			isConsumed := slices.ContainsFunc(s.children, func(c *span) bool { return c.service == service })
+			m.add(owner{kind: Silent, service: service, target: s.target}, t, s, oneIf(!isConsumed))
+		}
+	}
 }
 
 // inheritsFailure reports whether a span has waited for one that failed. A service that has responded with success
@@ -174,7 +194,7 @@ func ownTime(s *span) time.Duration {
 		if c.isRemote() {
 			from = max(min(from, s.duration-c.duration), 0)
 		}
-		if !c.isAsync() {
+		if !c.isAsync() || c.role == topology.Receive {
 			waits = append(waits, [2]time.Duration{from, from + c.duration})
 		}
 	}
@@ -195,25 +215,19 @@ func ownTime(s *span) time.Duration {
 	return own
 }
 
-// label names a child for the count of its parent's calls: by the service that it calls, or else by its name.
-func (c callees) label(s *span) string {
-	if s.isRemote() {
-		return s.service
-	}
-	service, _ := c.of(s)
-	return cmp.Or(service, s.name)
-}
-
 // addCalls counts the children of the spans of one operation: all together, and those with each frequent label.
-func (m measures) addCalls(o owner, spans []observation, known callees) {
+func (m measures) addCalls(o owner, spans []observation) {
 	const mostLabels = 24 // names may contain IDs
 	counts, frequency := make([]map[string]float64, len(spans)), map[string]float64{}
 	for i, p := range spans {
 		if len(p.span.children) > 0 {
-			counts[i] = map[string]float64{"": float64(len(p.span.children))}
+			counts[i] = map[string]float64{}
 		}
 		for _, c := range p.span.children {
-			counts[i][known.label(c)]++
+			if c.label != "" {
+				counts[i][""]++
+				counts[i][c.label]++
+			}
 		}
 		for label := range counts[i] {
 			frequency[label]++
@@ -225,7 +239,7 @@ func (m measures) addCalls(o owner, spans []observation, known callees) {
 		more.kind, more.target, fewer.kind, fewer.target = MoreCalls, label, FewerCalls, label
 		for i, p := range spans {
 			m.add(more, p.trace, p.span, counts[i][label])
-			if label != "" {
+			if label != "" && !p.trace.isPartial {
 				m.add(fewer, p.trace, p.span, oneIf(counts[i][label] == 0))
 			}
 		}

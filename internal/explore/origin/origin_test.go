@@ -26,6 +26,10 @@ var hour = minutes(0, 60)
 func find(t *testing.T, m memory, r Request) *Result {
 	t.Helper()
 	r.Window, r.Now = m.window, m.window.End.Add(time.Hour)
+	m.byID = map[string]*Trace{}
+	for _, trace := range m.traces {
+		m.byID[trace.id] = trace
+	}
 	got, err := Find(t.Context(), m, r)
 	if err != nil {
 		t.Fatal(err)
@@ -106,9 +110,10 @@ func TestIncidentsInTurn(t *testing.T) {
 
 // chain returns a trace in which each span is the parent of the next.
 func chain(n int, start time.Time, d time.Duration, spans ...span) *Trace {
-	t := &Trace{id: fmt.Sprintf("%032x", uint32(n)*2654435761), spans: spans}
+	t := &Trace{id: fmt.Sprintf("%032x", uint32(n)*2654435761), end: start, spans: spans}
 	for i := range spans {
 		s := &spans[i]
+		s.fullName = s.name
 		s.start, s.duration, s.weight, s.onPath = start, max(s.duration, d), max(s.weight, 1), true
 		if i > 0 {
 			spans[i].parent, spans[i-1].children = &spans[i-1], []*span{&spans[i]}
@@ -233,7 +238,7 @@ func TestNeighbourhoodOfALargeMap(t *testing.T) {
 	for i := range 200 { // a cycle
 		traces = append(traces, chain(i, hour.Start, 1, span{service: name(i)}, span{service: name(i + 1)}))
 	}
-	m, got := newMap(traces, nil), ""
+	m, got := newMap(traces, learn(traces)), ""
 	for _, b := range m.Around("s000", 3).Tree(true) {
 		got += b.Lines + b.Name + "\n"
 	}

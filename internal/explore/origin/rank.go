@@ -6,23 +6,24 @@ import (
 	"time"
 )
 
-const mostFindings = 8
-
 // rank turns the changes of owners into origins, the best first.
 //
 // A range may hold several incidents, and only changes of the same time can explain each other. So they are grouped
 // into incidents first. The latest incident leads, or the first one from the moment that the user has named, unless it
 // is minor beside the others.
 func rank(found []Finding, services Map, r Request) []Finding {
-	const minor = 5
 	byScore(found)
 	var incidents [][]Finding
-	seen := map[owner]bool{}
+	type sighting struct {
+		owner
+		isShared bool
+	}
+	seen := map[sighting]bool{}
 	for _, f := range found {
-		if seen[f.owner] { // in another sample
+		if seen[sighting{f.owner, f.Outside}] { // in another sample
 			continue
 		}
-		seen[f.owner] = true
+		seen[sighting{f.owner, f.Outside}] = true
 		if i := slices.IndexFunc(incidents, func(all []Finding) bool { return coincide(all[0].window, f.window) }); i >= 0 {
 			incidents[i] = append(incidents[i], f)
 		} else {
@@ -31,7 +32,7 @@ func rank(found []Finding, services Map, r Request) []Finding {
 	}
 	distance := func(f Finding) time.Duration {
 		switch {
-		case f.Score*minor < found[0].Score:
+		case f.Score*minorScore < found[0].Score:
 			return r.length()
 		case r.At.IsZero():
 			return r.End.Sub(f.window.End)
@@ -59,25 +60,27 @@ func byScore(all []Finding) {
 
 // coincide reports whether half of the shorter window lies in the other.
 func coincide(a, b Window) bool {
-	return 2*Window{later(a.Start, b.Start), earlier(a.End, b.End)}.length() >= min(a.length(), b.length())
+	return 2*a.within(b).length() >= min(a.length(), b.length())
 }
 
 // joinWays gives slow ways to their common end. A service with a slow network, or without CPU time to read responses,
 // slows down the calls to it and from it. A single way goes to the callee, unless the caller shows more strain.
 func joinWays(found []Finding) []Finding {
-	const callerShare = 0.7
 	ways := slices.DeleteFunc(slices.Clone(found), func(f Finding) bool { return f.Kind != Way })
 	found = slices.DeleteFunc(found, func(f Finding) bool { return f.Kind == Way })
 	for len(ways) > 0 {
 		ends := map[string]float64{}
 		for _, w := range ways {
 			ends[w.Service] += w.Score
-			ends[w.owner.caller] += w.Score * (callerShare + oneIf(w.leaning > 0))
+			ends[w.owner.caller] += w.Score * (callerShare + oneIf(w.blamesCaller))
 		}
 		end := byCount(ends)[0]
 		touches := func(w Finding) bool { return w.Service == end || w.owner.caller == end }
 		joined := ways[slices.IndexFunc(ways, touches)]
 		joined.Service, joined.Callers, joined.Score = end, nil, 0
+		if joined.Part != nil && joined.Part.service != end {
+			joined.Part = nil
+		}
 		for _, w := range ways {
 			if w.Service == end {
 				joined.Callers, joined.Score = append(joined.Callers, w.owner.caller), joined.Score+w.Score
@@ -107,7 +110,6 @@ func (f *Finding) addVictims(services ...string) {
 
 // origins removes the findings of one incident that others explain. A cause inherits the score of its effect.
 func origins(found []Finding, services Map) []Finding {
-	const mostPerIncident = 4
 	for i := len(found) - 1; i >= 0; i-- {
 		effect := found[i]
 		for j := range found {
@@ -115,7 +117,8 @@ func origins(found []Finding, services Map) []Finding {
 				cause.Score = max(cause.Score, effect.Score)
 				if effect.Kind == Silent {
 					cause.addVictims(effect.Service)
-				} else if effect.Service == cause.Service {
+				} else if effect.Service == cause.Service || cause.Outside {
+					cause.adopt(effect)
 					cause.addVictims(effect.Victims...)
 				}
 				found = slices.Delete(found, i, i+1)
@@ -125,7 +128,6 @@ func origins(found []Finding, services Map) []Finding {
 	}
 	// Scores compare factors, which are largest where little time was spent before. A service that mostly waits for
 	// another one must not lead because of a small delay of its own.
-	const muchLonger = 4
 	for i, small := range found {
 		for _, f := range found {
 			if small.delay > 0 && f.delay >= muchLonger*small.delay && slices.Contains(f.Victims, small.Service) {
@@ -137,14 +139,44 @@ func origins(found []Finding, services Map) []Finding {
 	return found[:min(len(found), mostPerIncident)]
 }
 
+// adopt takes over what a finding that repeats this one has seen in another sample or operation.
+func (f *Finding) adopt(other Finding) {
+	if f.Kind != other.Kind || f.Service != other.Service || f.Target != other.Target {
+		return
+	}
+	f.Part = cmp.Or(f.Part, other.Part)
+	if f.Outside {
+		f.Callers = slices.Compact(slices.Sorted(slices.Values(slices.Concat(f.Callers, other.Callers))))
+		f.Clients = max(f.Clients, other.Clients, len(f.Callers))
+	}
+}
+
 // explains reports whether another finding of the same time follows from this one, or only repeats it.
 func (f *Finding) explains(other Finding, services Map) bool {
 	same, suffers := f.Service == other.Service, slices.Contains(f.Victims, other.Service)
 	switch {
-	case same && other.owner == (owner{kind: Work, service: f.Service}): // any operation says less than a named one
-		return f.Kind == Work || f.Kind == MoreCalls
-	case same && f.Kind == other.Kind && f.owner != (owner{kind: Work, service: f.Service}):
+	case other.Outside:
+		return same && ((f.Kind == other.Kind && f.Score >= other.Score) || (f.Kind != Queue && other.Kind == Queue))
+	case f.Outside && f.Target == other.Target: // a client of a shared dependency
+		return f.Kind != Queue || other.Kind == Queue || other.Kind == Silent
+	case f.Kind == Dependency && other.Kind == Pool && same: // slow calls hold their connections for longer
+		return muchLonger*f.Score >= other.Score
+	case f.Kind == Dependency && other.Kind == Queue && f.Target == other.Target: // a slow broker delivers late too
+		return f.Target != ""
+	case same && f.Part.isInstance() && other.Part.isInstance() && f.Kind.isDelay() && other.Kind.isDelay():
+		// All that a starved instance does is slow, but what it calls is not at fault.
+		if (f.Target == "") != (other.Target == "") {
+			return f.Target == ""
+		}
 		return f.Score >= other.Score
+	case same && f.Kind == other.Kind && f.owner.isPooled() != other.owner.isPooled():
+		return other.owner.isPooled() // any operation says less than a named one
+	case same && f.Kind == MoreCalls && other.Kind == MoreCalls && f.Operation == other.Operation:
+		return f.Target != "" && (other.Target == "" || f.callTime >= other.callTime)
+	case same && f.Kind == other.Kind:
+		return f.Score >= other.Score
+	case same && other.Kind == Silent && other.Target != "": // a consumer that is far behind
+		return f.Kind == Queue || f.Kind.isDelay()
 	case f.Kind == Silent && other.Kind == FewerCalls && other.Target == f.Service:
 		return f.Counted == "" // the calls are still made
 	case other.Kind == Silent && other.Counted != "": // nothing calls it any more
@@ -153,14 +185,14 @@ func (f *Finding) explains(other Finding, services Map) bool {
 			return services.below(s)[other.Service]
 		})
 	case same && other.Kind == Errors && other.owner.caller != "": // refused connections and timeouts
-		return f.Kind == Silent || f.Kind == Errors || f.Kind == Work || f.Kind == Dependency
+		return f.Kind == Silent || f.Kind == Errors || f.Kind == Work || f.Kind == Dependency || f.Kind == Pool
 	case same && other.Kind == Work && f.Kind == MoreCalls: // each call also costs the caller
-		return f.Operation == other.Operation
-	case same && other.Kind == Queue: // a slow consumer falls behind
-		return f.Kind == Work || f.Kind == Dependency || f.Kind == MoreCalls
+		return f.Operation == other.Operation || other.owner.isPooled()
+	case (same || suffers) && other.Kind == Queue: // a slow consumer falls behind
+		return f.Kind.isDelay() || f.Kind == MoreCalls
 	case f.Kind == Errors && (other.Kind == MoreCalls || other.Kind == FewerCalls): // retries and fallbacks
 		return same || suffers
 	}
 	// Where a span is missing, its time or its error falls to a victim. That is rare, so it has much less evidence.
-	return suffers && (f.Kind == Errors) == (other.Kind == Errors) && f.Score >= 2*other.Score
+	return suffers && (f.Kind == Errors) == (other.Kind == Errors) && f.Score >= weakerScore*other.Score
 }

@@ -14,8 +14,13 @@ import (
 const (
 	// The general sample takes tracesPerSlice from each of generalSlices.
 	generalSlices, tracesPerSlice = 20, 24
+	// People ask soon after a fault has begun. So the last recentPart of a long range, 90 s of an hour, gets
+	// recentSlices of them.
+	recentSlices, recentPart = 5, 40
 	// The sample of a suspect has suspectSlices on each side of its change.
 	suspectSlices, tracesPerSuspectSlice = 2, 16
+	// linkedTraces bounds the traces of producers that are read for one round of samples.
+	linkedTraces = 96
 	// spansPerTrace bounds the average size of the traces of a slice: of larger ones, fewer are read.
 	spansPerTrace = 500
 	// exportDelay is twice the time for which OpenTelemetry's SDKs collect spans before they send them.
@@ -34,6 +39,7 @@ type sampler struct {
 	source Source
 	Request
 	traces  map[string]*Trace // nil for one that is of no use
+	linked  map[string]linkedTrace
 	skipped atomic.Int64
 }
 
@@ -58,15 +64,14 @@ func (d draw) divided(n int) (parts []draw) {
 
 // general returns a sample of the whole range, and whether that has all of its traces.
 func (s *sampler) general(ctx context.Context) (sample []*Trace, complete bool, err error) {
-	windows := []Window{s.Window}
-	if s.has(s.At) {
-		windows = []Window{{s.Start, s.At}, {s.At, s.End}}
+	cut, late := s.End, 0
+	if recent := (s.length() / recentPart).Truncate(time.Second); s.has(s.At) {
+		cut, late = s.At, generalSlices/2
+	} else if recent >= leastPastLength {
+		cut, late = s.End.Add(-recent), recentSlices
 	}
-	var draws []draw
-	for _, w := range windows {
-		whole := draw{Scope{Service: s.Service}, w, tracesPerSlice, &sample}
-		draws = append(draws, whole.divided(generalSlices/len(windows))...)
-	}
+	part := func(w Window) draw { return draw{Scope{Service: s.Service}, w, tracesPerSlice, &sample} }
+	draws := append(part(Window{s.Start, cut}).divided(generalSlices-late), part(Window{cut, s.End}).divided(late)...)
 	complete, err = s.read(ctx, draws)
 	return sample, complete, err
 }
@@ -78,9 +83,16 @@ func (s *sampler) investigate(ctx context.Context, suspects []*suspect, complete
 	}
 	var draws []draw
 	for _, x := range suspects {
-		for _, w := range []Window{{s.Start, x.window.Start}, {x.window.Start, earlier(x.window.End, s.End)}} {
-			draws = append(draws, draw{x.scope, w, tracesPerSuspectSlice, &x.sample}.divided(suspectSlices)...)
+		during := draw{x.scope, Window{x.window.Start, earlier(x.window.End, s.End)}, tracesPerSuspectSlice, &x.sample}
+		other := draw{x.scope, Window{s.Start, x.window.Start}, tracesPerSuspectSlice, &x.sample}
+		if x.scope != x.scope.whole() { // counts have shown the change, so the earlier failures add nothing
+			other = draw{x.scope.whole(), during.window, tracesPerSuspectSlice, &x.control}
 		}
+		if x.isHint { // the general sample already has its past, and its traces with the lowest IDs
+			during.traces *= 4
+			other.window = Window{}
+		}
+		draws = slices.Concat(draws, other.divided(suspectSlices), during.divided(suspectSlices))
 	}
 	_, err := s.read(ctx, draws)
 	return err
@@ -96,10 +108,9 @@ func (s *sampler) read(ctx context.Context, draws []draw) (complete bool, _ erro
 		return false, err
 	}
 	unread, turn := []string{}, map[string]int{}
-	// If the traffic is a short burst in a long range, its slices take the traces that the empty ones leave.
-	filled := len(slices.DeleteFunc(slices.Clone(matches), func(found []Match) bool { return len(found) == 0 }))
+	factor := quotaFactor(draws, matches)
 	for i, d := range draws {
-		chosen := choose(matches[i], d.traces*(len(draws)/max(filled, 1)))
+		chosen := choose(matches[i], int(factor*float64(d.traces)))
 		matches[i], more[i] = chosen, more[i] || len(chosen) < len(matches[i])
 		for n, m := range chosen {
 			if _, known := s.traces[m.ID]; !known {
@@ -132,11 +143,30 @@ func (s *sampler) read(ctx context.Context, draws []draw) (complete bool, _ erro
 		}
 		*d.into = distinct(*d.into)
 	}
-	return !slices.Contains(more, true), err
+	if err != nil {
+		return false, err
+	}
+	return !slices.Contains(more, true), s.followLinks(ctx)
+}
+
+// quotaFactor returns how many times its share a draw may take, because other draws leave theirs. That matters if
+// the traffic is a short burst in a long range.
+func quotaFactor(draws []draw, matches [][]Match) float64 {
+	var spare, full int
+	for i, d := range draws {
+		if len(matches[i]) < d.traces {
+			spare += d.traces - len(matches[i])
+		} else {
+			full += d.traces
+		}
+	}
+	return 1 + float64(spare)/float64(max(full, 1))
 }
 
 func choose(matches []Match, n int) []Match {
-	slices.SortFunc(matches, func(a, b Match) int { return cmp.Compare(a.ID, b.ID) })
+	slices.SortFunc(matches, func(a, b Match) int {
+		return cmp.Or(cmp.Compare(oneIf(a.IsProbe), oneIf(b.IsProbe)), cmp.Compare(a.ID, b.ID))
+	})
 	spans := 0
 	for i, m := range matches {
 		if i == n || spans > n*spansPerTrace {
@@ -149,9 +179,10 @@ func choose(matches []Match, n int) []Match {
 
 func (s *sampler) all() []*Trace { return distinct(slices.Collect(maps.Values(s.traces))) }
 
+// distinct removes repeated traces. It sorts the others by time, so that their observations are nearly in order.
 func distinct(traces []*Trace) []*Trace {
 	traces = slices.DeleteFunc(traces, func(t *Trace) bool { return t == nil })
-	slices.SortFunc(traces, func(a, b *Trace) int { return cmp.Compare(a.id, b.id) })
+	slices.SortFunc(traces, func(a, b *Trace) int { return cmp.Or(a.end.Compare(b.end), cmp.Compare(a.id, b.id)) })
 	return slices.Compact(traces)
 }
 

@@ -10,7 +10,8 @@ import (
 type memory struct {
 	traces []*Trace
 	window Window
-	step   time.Duration // 0 stands for a server without metrics
+	step   time.Duration     // 0 stands for a server without metrics
+	byID   map[string]*Trace // optional, for speed
 }
 
 func (m memory) Loads(context.Context) (loads []Load, _ error) {
@@ -55,15 +56,28 @@ func (m memory) Search(_ context.Context, scope Scope, w Window) (found []Match,
 		if len(found) == 100 {
 			return found, true, nil
 		}
-		if w.has(t.spans[0].start) && slices.ContainsFunc(t.spans, func(s span) bool { return scope.selects(&s) }) {
-			found = append(found, Match{t.id, len(t.spans)})
+		for i := 0; i < len(t.spans) && w.has(t.spans[0].start); i++ {
+			if scope.selects(&t.spans[i]) {
+				found = append(found, Match{ID: t.id, Spans: len(t.spans)})
+				break
+			}
 		}
 	}
 	return found, false, nil
 }
 
 func (m memory) Trace(_ context.Context, id string) (*Trace, error) {
+	if t := m.byID[id]; t != nil {
+		return t, nil
+	}
 	return m.traces[slices.IndexFunc(m.traces, func(t *Trace) bool { return t.id == id })], nil
+}
+
+func (m memory) Linked(_ context.Context, id string) *Trace {
+	if i := slices.IndexFunc(m.traces, func(t *Trace) bool { return t.id == id }); i >= 0 {
+		return m.traces[i]
+	}
+	return nil
 }
 
 // partial is a source whose metrics may lack requests.

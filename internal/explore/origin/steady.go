@@ -5,17 +5,14 @@ import (
 	"slices"
 )
 
-// leastTraces is the size of a sample below which the absence of a finding means little.
-const leastTraces = 20
-
 // slowest returns the owner of the most time that the slowest tenth of each entry point's requests takes beyond the
 // faster half; nil if none owns a third of it. An owner in which requests queue takes precedence, and is an incident
 // even if it has lasted for the whole range.
 func (m measures) slowest() (best *Finding, queues bool) {
 	excess := m.excess()
-	most := sum(slices.Collect(maps.Values(excess)), func(s float64) float64 { return s }) / 3
+	largest := leastOwned * sum(slices.Collect(maps.Values(excess)), func(s float64) float64 { return s })
 	for _, o := range m.owners() {
-		if !o.kind.isDelay() || len(m[o]) < leastTraces {
+		if !o.kind.isDelay() || o.service == "" || len(m[o]) < leastTraces {
 			continue
 		}
 		if c := queueing(m[o]); c != nil {
@@ -35,15 +32,15 @@ func (m measures) slowest() (best *Finding, queues bool) {
 			continue
 		}
 		usual := median(c.before, observation.value)
-		c.bound = quantile(c.before, 0.9, observation.value)
+		c.bound = quantile(c.before, nearlyAll, observation.value)
 		c.affected = above(c.during, c.bound)
 		owned := sum(c.affected, func(x observation) float64 {
 			return min(x.sum-usual*float64(x.spans), excess[x.span.entry()])
 		})
-		if len(c.affected) >= 3 && owned > most {
+		if len(c.affected) >= leastAffected && owned > largest {
 			f := c.finding(o)
 			f.Summary = f.describeSlowest()
-			best, most = &f, owned
+			best, largest = &f, owned
 		}
 	}
 	return best, false
@@ -54,10 +51,10 @@ func (m measures) excess() map[*span]float64 {
 	excess := map[*span]float64{}
 	for o, list := range m {
 		entries := slices.DeleteFunc(slices.Clone(list), func(x observation) bool { return x.span.entry() != x.span })
-		if o.kind != Errors || len(entries) < leastTraces { // every span has an owner of this kind
+		if o.kind != Errors || len(entries) < leastTraces || entries[0].span.name != o.operation { // one owner per entry
 			continue
 		}
-		usual, high := median(entries, spanSeconds), quantile(entries, 0.9, spanSeconds)
+		usual, high := median(entries, spanSeconds), quantile(entries, nearlyAll, spanSeconds)
 		for _, x := range entries {
 			if s := spanSeconds(x); s <= usual || s >= max(high, usual+leastDelay) {
 				excess[x.span] = max(s-usual, 0)
@@ -76,11 +73,10 @@ func queueing(list []observation) *change {
 		overlapping += oneIf(x.span.start.Before(list[i].span.end()))
 		overtaking += oneIf(x.span.end().Before(list[i+1].span.end()))
 	}
-	if usual < max(2.5*fastest, 10*leastDelay, median(list, entrySeconds)/2) ||
-		overlapping < float64(len(list))/2 || overtaking > overlapping/20 {
+	if usual < max(queueFactor*fastest, largeDelay, median(list, entrySeconds)/2) ||
+		overlapping < float64(len(list))/2 || overtaking > mostOvertaking*overlapping {
 		return nil
 	}
-	c := &change{bound: 1.5 * fastest, during: list, affected: above(list, 1.5*fastest)}
-	c.before = slices.DeleteFunc(slices.Clone(list), func(x observation) bool { return x.value() > c.bound })
-	return c
+	bound := somewhatSlower * fastest
+	return &change{bound: bound, before: below(list, bound), during: list, affected: above(list, bound)}
 }

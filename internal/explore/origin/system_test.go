@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/engine/trace"
+	"github.com/ringctl/ringctl/internal/topology"
 	"github.com/ringctl/ringctl/internal/tracetree"
 )
 
@@ -166,7 +167,7 @@ func (s *system) run(t testing.TB, w Window, requests int) memory {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m.traces = append(m.traces, Reduce(tree))
+		m.traces = append(m.traces, Reduce(tree, topology.Place{}))
 	}
 	return m
 }
