@@ -5,11 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"strings"
 	"time"
 
-	"github.com/ringctl/ringctl/engine/panics"
 	"github.com/ringctl/ringctl/internal/explore"
 )
 
@@ -29,19 +27,9 @@ var compareTool = tool{
 		{name: "service", about: "Compare only the spans of this service"},
 		{name: "operation", about: "Compare only the spans with this name"},
 		{name: "at", about: "Compare the spans after this time in RFC 3339 format with those before; query limits both"},
-		startArgument, endArgument,
+		startArgument, endArgument, environmentArgument, namespaceArgument,
 	},
 	kind: "comparison", encoding: "text", version: "1", compute: compareSpans,
-}
-
-// caller gets a path and query of the HTTP API as the client of a tool.
-type caller func(ctx context.Context, target string) (string, error)
-
-// Query implements explore.API.
-func (get caller) Query(ctx context.Context, path string, params url.Values) (_ []byte, missing string, err error) {
-	defer panics.Recover(&err) // a comparison queries on several goroutines
-	body, err := get(ctx, path+"?"+params.Encode())
-	return []byte(body), "", err
 }
 
 // rangeAndMoment reads the arguments start, end and at.
@@ -56,7 +44,7 @@ func rangeAndMoment(args map[string]string, now time.Time) (explore.Range, time.
 	return explore.Range{Start: start, End: end}, at, err
 }
 
-func compareSpans(ctx context.Context, api caller, args map[string]string, now time.Time) (string, error) {
+func compareSpans(ctx context.Context, api explore.API, args map[string]string, now time.Time) (string, error) {
 	r, at, err := rangeAndMoment(args, now)
 	if err != nil {
 		return "", err

@@ -6,12 +6,14 @@
 package mcpserver
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -19,7 +21,10 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/ringctl/ringctl/engine/internal/components/localapi"
 	"github.com/ringctl/ringctl/engine/metric"
+	"github.com/ringctl/ringctl/internal/explore"
+	"github.com/ringctl/ringctl/internal/traceclient"
 )
 
 // New returns a server that calls api, the handler of the query API. defaults is a configuration file with all defaults.
@@ -72,63 +77,44 @@ func (t *tool) call(ctx context.Context, api http.Handler, r *mcp.CallToolReques
 	if t.text != nil {
 		return t.text(args)
 	}
-	get := func(ctx context.Context, target string) (string, error) { return forward(ctx, api, r, target) }
+	transport := localapi.Transport{Handler: api}
+	if r.Extra != nil {
+		transport.Header = r.Extra.Header
+	}
+	text, err := t.query(ctx, localapi.New(transport), args)
+	if refusal, ok := errors.AsType[*traceclient.StatusError](err); ok {
+		return "", refusal // without the address and the hints, which concern ringctl
+	}
+	return text, err
+}
+
+// query runs a tool that reads spans.
+func (t *tool) query(ctx context.Context, api explore.API, args map[string]string) (string, error) {
+	place := placeOf(args)
 	if t.compute != nil {
-		return t.compute(ctx, get, args, time.Now())
+		return t.compute(ctx, explore.In(api, place), args, time.Now())
 	}
 	target, err := t.request(args, time.Now())
 	if err != nil {
 		return "", err
 	}
-	return get(ctx, target)
-}
-
-// forward gets a target of the API with the tenant and the token of a tool call.
-func forward(ctx context.Context, api http.Handler, r *mcp.CallToolRequest, target string) (string, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, target, nil)
-	if err != nil {
-		return "", err
-	}
-	if r.Extra != nil {
-		for _, name := range []string{"X-Scope-OrgID", "Authorization"} {
-			req.Header[http.CanonicalHeaderKey(name)] = r.Extra.Header.Values(name)
+	path, query, _ := strings.Cut(target, "?")
+	params, _ := url.ParseQuery(query) // the tool has encoded it
+	if place != (explore.Place{}) {
+		limited, err := explore.WithPlace(cmp.Or(params.Get("q"), "{}"), place)
+		if err != nil {
+			return "", err
 		}
+		params.Set("q", limited)
 	}
-	return fetch(api, req)
-}
-
-// fetch returns the body of a response.
-func fetch(api http.Handler, r *http.Request) (text string, err error) {
-	defer func() {
-		if p := recover(); p == http.ErrAbortHandler { //nolint:errorlint // a value of panic
-			err = fmt.Errorf("the query failed while its result was sent")
-		} else if p != nil {
-			panic(p)
-		}
-	}()
-	w := &response{header: http.Header{}, status: http.StatusOK}
-	api.ServeHTTP(w, r)
-	if w.status != http.StatusOK {
-		return "", fmt.Errorf("status %d: %s", w.status, strings.TrimSpace(w.body.String()))
+	body, missing, err := api.Query(ctx, path, params)
+	if err != nil || missing == "" {
+		return string(body), err
 	}
-	if missing := w.header.Get("Warning"); missing != "" {
+	var fields map[string]json.RawMessage // a client of the tool does not see the header that says what is missing
+	if json.Unmarshal(body, &fields) != nil || fields == nil {
 		return "", fmt.Errorf("the result is not complete: %s", missing)
 	}
-	return w.body.String(), nil
+	fields["status"], fields["message"] = encode("PARTIAL"), encode(missing)
+	return string(encode(fields)), nil
 }
-
-// response is an http.ResponseWriter that keeps the response.
-type response struct {
-	header http.Header
-	status int
-	body   bytes.Buffer
-}
-
-// Header implements http.ResponseWriter.
-func (w *response) Header() http.Header { return w.header }
-
-// WriteHeader implements http.ResponseWriter.
-func (w *response) WriteHeader(status int) { w.status = status }
-
-// Write implements http.ResponseWriter.
-func (w *response) Write(b []byte) (int, error) { return w.body.Write(b) }

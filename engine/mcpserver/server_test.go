@@ -33,6 +33,11 @@ func connect(t *testing.T) *mcp.ClientSession {
 			http.Error(w, "bad trace id", http.StatusBadRequest)
 			return
 		}
+		if r.URL.Path == "/api/v2/traces/cut" {
+			w.Header().Set("Warning", `199 - "one block"`)
+			fmt.Fprint(w, `{"trace": {}}`)
+			return
+		}
 		fmt.Fprintf(w, "%s %s tenant=%s q=%s", r.Method, r.URL.EscapedPath(), r.Header.Get("X-Scope-OrgID"), r.URL.Query().Get("q"))
 		if q := r.URL.Query(); q.Has("start") {
 			io.WriteString(w, " start="+q.Get("start")+" end="+q.Get("end")) //nolint:errcheck // a buffer
@@ -86,6 +91,9 @@ func TestTools(t *testing.T) {
 		{"get-trace", map[string]any{"trace_id": "0a"}, "GET /api/v2/traces/0a tenant=team-a q="},
 		{"get-attribute-names", nil, "GET /api/v2/search/tags tenant=team-a q="},
 		{"get-attribute-values", map[string]any{"name": "span.a/b", "filter-query": "{ name = `x` }"}, "GET /api/v2/search/tag/span.a%2Fb/values tenant=team-a q={ name = `x` }"},
+		{"traceql-search", map[string]any{"query": "{}", "environment": "a"}, `resource.deployment.environment = "a"`},
+		{"get-attribute-names", map[string]any{"namespace": "a"}, `resource.k8s.namespace.name = "a"`},
+		{"get-trace", map[string]any{"trace_id": "cut"}, `{"message":"one block","status":"PARTIAL","trace":{}}`},
 		{"docs-traceql", map[string]any{"name": "metrics"}, "## Metrics"},
 		{"docs-config", map[string]any{"name": "reference"}, "target: all"},
 		{"traceql-search", map[string]any{"query": "{} | rate()"}, "error: this is a metrics query"},

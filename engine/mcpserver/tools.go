@@ -11,6 +11,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/ringctl/ringctl/engine/traceql"
+	"github.com/ringctl/ringctl/internal/explore"
 )
 
 // tool describes one MCP tool. One of request, text and compute is set.
@@ -24,7 +25,7 @@ type tool struct {
 
 	request func(args map[string]string, now time.Time) (target string, err error) // to the HTTP API
 	text    func(args map[string]string) (string, error)
-	compute func(ctx context.Context, api caller, args map[string]string, now time.Time) (string, error)
+	compute func(ctx context.Context, api explore.API, args map[string]string, now time.Time) (string, error)
 }
 
 type argument struct {
@@ -56,7 +57,20 @@ func (t *tool) meta() mcp.Meta {
 var (
 	startArgument = argument{name: "start", about: "Start of the time range in RFC 3339 format; an hour before the end by default"}
 	endArgument   = argument{name: "end", about: "End of the time range in RFC 3339 format; now by default"}
+
+	environmentArgument = argument{name: "environment", about: "Only the spans of this deployment environment"}
+	namespaceArgument   = argument{name: "namespace", about: "Only the spans of this Kubernetes or service namespace"}
 )
+
+func placeOf(args map[string]string) explore.Place {
+	return explore.Place{Environment: args[environmentArgument.name], Namespace: args[namespaceArgument.name]}
+}
+
+// queryArguments returns the arguments of a search or a metrics query.
+func queryArguments(about string) []argument {
+	return []argument{{name: "query", about: about, required: true}, startArgument, endArgument, environmentArgument,
+		namespaceArgument}
+}
 
 const narrowMetrics = "Add conditions, group by fewer attributes, or append | topk(10). " +
 	"In place of compare(), use the tool compare-spans."
@@ -64,15 +78,15 @@ const narrowMetrics = "Add conditions, group by fewer attributes, or append | to
 // queryTools have the names, arguments and result types of Tempo's tools, so that prompts written for Tempo work.
 var queryTools = []tool{
 	{name: "traceql-search", about: "Find traces with a TraceQL query, for example { status = error && resource.service.name = \"checkout\" }",
-		args:   []argument{{name: "query", about: "TraceQL search query", required: true}, startArgument, endArgument},
+		args:   queryArguments("TraceQL search query"),
 		narrow: "Add conditions, use a shorter range, or remove fields from select() and by().",
 		kind:   "search-results", encoding: "json", version: "1", request: search("/api/search", false)},
 	{name: "traceql-metrics-instant", about: "Compute one value per series from spans, such as an error rate or a latency quantile. Prefer it to the range query unless the course over time matters",
-		args:   []argument{{name: "query", about: "TraceQL metrics query, for example { status = error } | rate() by (resource.service.name)", required: true}, startArgument, endArgument},
+		args:   queryArguments("TraceQL metrics query, for example { status = error } | rate() by (resource.service.name)"),
 		narrow: narrowMetrics,
 		kind:   "metrics-instant", encoding: "json", version: "1", request: search("/api/metrics/query", true)},
 	{name: "traceql-metrics-range", about: "Compute series over time from spans",
-		args:   []argument{{name: "query", about: "TraceQL metrics query", required: true}, startArgument, endArgument},
+		args:   queryArguments("TraceQL metrics query"),
 		narrow: narrowMetrics,
 		kind:   "metrics-range", encoding: "json", version: "1", request: search("/api/metrics/query_range", true)},
 	{name: "get-trace", about: "Read the spans of a trace",
@@ -87,7 +101,9 @@ var queryTools = []tool{
 			return target, nil
 		}},
 	{name: "get-attribute-names", about: "List the attributes that spans have and that queries can use",
-		args:   []argument{{name: "scope", about: "Only attributes of this scope: span, resource, event, link or instrumentation"}},
+		args: []argument{
+			{name: "scope", about: "Only attributes of this scope: span, resource, event, link or instrumentation"},
+			environmentArgument, namespaceArgument},
 		narrow: "List one scope with the argument scope.",
 		kind:   "attribute-names", encoding: "json", version: "2", request: func(args map[string]string, _ time.Time) (string, error) {
 			return "/api/v2/search/tags?" + url.Values{"scope": {args["scope"]}}.Encode(), nil
@@ -96,6 +112,7 @@ var queryTools = []tool{
 		args: []argument{
 			{name: "name", about: "Attribute with its scope, for example span.http.request.method", required: true},
 			{name: "filter-query", about: "Only values of spans that match this TraceQL filter, for example { resource.service.name = \"checkout\" }"},
+			environmentArgument, namespaceArgument,
 		},
 		narrow: "Select spans with the argument filter-query.",
 		kind:   "attribute-values", encoding: "json", version: "2", request: func(args map[string]string, _ time.Time) (string, error) {

@@ -792,7 +792,7 @@ keys:
     metrics: any
     metrics_max_duration: duration
     multi_tenant_queries_enabled: switch
-    page: {enabled: switch}
+    page: {enabled: switch, logs_url: any}
     querier_forget_delay: any
     query_end_cutoff: any
     response_consumers: any

@@ -4,12 +4,12 @@ import (
 	"context"
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"sync"
 	"time"
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/internal/components/localapi"
 	"github.com/ringctl/ringctl/engine/ringadmin"
 )
 
@@ -141,9 +141,5 @@ func (o ownPages) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.URL.Port() != ownPort {
 		return o.others.RoundTrip(r)
 	}
-	w := httptest.NewRecorder()
-	o.pages.ServeHTTP(w, r.Clone(r.Context()))
-	response := w.Result()
-	response.Request = r
-	return response, nil
+	return localapi.Transport{Handler: o.pages}.RoundTrip(r)
 }

@@ -21,7 +21,8 @@ func (e *Engine) openFirstPage() (*ringadmin.FirstPage, error) {
 		AttributeBytes: func(id string) int {
 			return e.limits.limits(cmp.Or(id, tenant.Default)).Ingestion.MaxAttributeBytes
 		},
-		Receivers: e.otlpReceivers, Tenants: e.cfg.MultiTenant, Tokens: e.tokens != nil})
+		Receivers: e.otlpReceivers, Tenants: e.cfg.MultiTenant, Tokens: e.tokens != nil,
+		LogsURL: e.cfg.Frontend.Page.LogsURL})
 	if err != nil {
 		return nil, err
 	}

@@ -213,7 +213,8 @@ type FrontendConfig struct {
 		Enabled bool `yaml:"enabled"` // serve /api/mcp, through which AI assistants read traces
 	} `yaml:"mcp_server"`
 	Page struct {
-		Enabled bool `yaml:"enabled"` // show the web UI at /; otherwise it shows the process
+		Enabled bool   `yaml:"enabled"`  // show the web UI at /; otherwise it shows the process
+		LogsURL string `yaml:"logs_url"` // link from a span to its logs, with placeholders such as {trace_id}
 	} `yaml:"page"`
 	SeveralTenants bool `yaml:"multi_tenant_queries_enabled"` // accept queries over several tenants
 

@@ -72,6 +72,8 @@ func (c *Config) Validate() error {
 	p.rings(c)
 	p.check(c.Querier.MaxQueryBytes >= 1<<20 && c.Querier.MaxBytes >= c.Querier.MaxQueryBytes, "querier.max_bytes (%d) must be at least max_bytes_per_query (%d), and that at least 1 MiB", c.Querier.MaxBytes, c.Querier.MaxQueryBytes)
 	p.check(c.Querier.MaxTenantBytes == 0 || c.Querier.MaxTenantBytes >= 1<<20 && c.Querier.MaxTenantBytes <= c.Querier.MaxBytes, "querier.max_bytes_per_tenant is %d; 1 MiB to querier.max_bytes (%d), or 0 for half of that with several tenants", c.Querier.MaxTenantBytes, c.Querier.MaxBytes)
+	badLogsURL := checkLogsURL(c.Frontend.Page.LogsURL)
+	p.check(badLogsURL == nil, "query_frontend.page.logs_url: %v", badLogsURL)
 	p.check(min(c.Frontend.DefaultSpansPerSet, c.Frontend.MaxSpansPerSet, c.Frontend.MaxSeries, c.Frontend.MaxExemplars) >= 0,
 		"query_frontend: default_spans_per_span_set, max_spans_per_span_set, max_response_series and max_exemplars must not be negative")
 	p.check(c.Frontend.MaxOutstanding >= 1, "query_frontend.max_outstanding_per_tenant is %d; at least 1", c.Frontend.MaxOutstanding)

@@ -32,7 +32,7 @@ type address struct {
 const defaultRange = "1h"
 
 // shared are the parameters that stay from one view to the next.
-var shared = []string{"tenant", "from", "to", "service", "operation"}
+var shared = []string{"tenant", "environment", "namespace", "from", "to", "service", "operation"}
 
 // parseAddress returns an address that can be drawn even if there is an error. The parameter zone is the offset of the
 // browser from UTC in minutes, and not a part of the state.
@@ -109,6 +109,11 @@ func (a *address) Scope() explore.Scope {
 		return explore.Scope{}
 	}
 	return explore.Scope{Service: a.Get("service"), Operation: a.Get("operation")}
+}
+
+// Place returns the environment and the namespace.
+func (a *address) Place() explore.Place {
+	return explore.Place{Environment: a.Get("environment"), Namespace: a.Get("namespace")}
 }
 
 // set changes parameters, given as names and values. An empty value removes one.

@@ -31,7 +31,8 @@ func TestInABrowser(t *testing.T) {
 	}
 	script, err := filepath.Abs(filepath.Join("testdata", "browser.mjs"))
 	must(t, err)
-	server := startWithTokens(t, "http_api_prefix: /tempo")
+	server := startWithTokens(t, "http_api_prefix: /tempo",
+		`query_frontend: {page: {logs_url: "https://logs.example/?q={service}+{resource.service.version}+{trace_id}"}}`)
 	send(t, server, "shop", shop)
 	send(t, server, "hostile", hostile)
 	send(t, server, "batch", batch)

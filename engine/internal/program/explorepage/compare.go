@@ -50,7 +50,7 @@ func (v *view) loadComparison(ctx context.Context) error {
 		v.showInterim()
 	}
 	if len(words) > 0 {
-		c.Result, err = explore.Compare(ctx, v.api, r)
+		c.Result, err = explore.Compare(ctx, v.placed(), r)
 	} else {
 		c.Result, words, err = v.compareSlowest(ctx, r)
 	}
@@ -63,11 +63,11 @@ func (v *view) loadComparison(ctx context.Context) error {
 
 // compareSlowest selects about the slowest twentieth of the spans, and puts its bound into the address.
 func (v *view) compareSlowest(ctx context.Context, r explore.CompareRequest) (*explore.Comparison, []string, error) {
-	p95, err := explore.Quantile(ctx, v.api, v.Scope(), 0.95, v.Range)
+	p95, err := explore.Quantile(ctx, v.placed(), v.Scope(), 0.95, v.Range)
 	if err != nil {
 		return nil, nil, err
 	}
-	result, _, err := explore.CompareSlow(ctx, v.api, r, p95)
+	result, _, err := explore.CompareSlow(ctx, v.placed(), r, p95)
 	if err != nil {
 		return nil, nil, err
 	}

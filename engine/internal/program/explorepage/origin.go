@@ -34,7 +34,7 @@ func (v *view) findOrigins(ctx context.Context) (_ *origins, err error) {
 			return nil, err
 		}
 	}
-	found, err := explore.Why(ctx, v.api, r)
+	found, err := explore.Why(ctx, v.placed(), r)
 	if err != nil {
 		return nil, err
 	}
@@ -45,7 +45,7 @@ func (v *view) findOrigins(ctx context.Context) (_ *origins, err error) {
 	if len(o.Others) > 0 {
 		o.First, o.Others = &o.Others[0], o.Others[1:]
 	}
-	v.Data, v.Missing = o, found.Missing
+	v.Data, v.Missing, v.Mixed = o, found.Missing, found.Mixed
 	return o, nil
 }
 
@@ -68,6 +68,9 @@ func (v *view) loadMap(ctx context.Context) error {
 func (v *view) finding(f explore.Finding, isIncident bool) finding {
 	out := finding{Finding: f, Proof: f.Evidence(v.Clock), IsIncident: isIncident,
 		ServiceLink: v.To("overview", "service", f.Service, "operation", "")}
+	if f.Outside { // it has no spans of its own
+		out.ServiceLink = v.To("map", "service", "", "operation", "")
+	}
 	if f.Before.TraceID != "" {
 		out.BeforeLink = v.To("trace", "id", f.Before.TraceID, "span", f.Before.SpanID)
 	}

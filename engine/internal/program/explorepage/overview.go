@@ -37,7 +37,7 @@ func (v *view) loadOverview(ctx context.Context) error {
 			return err
 		}
 	}
-	found, err := explore.Survey(ctx, v.api, explore.SurveyRequest{Scope: scope, Range: v.Range, Now: v.now,
+	found, err := explore.Survey(ctx, v.placed(), explore.SurveyRequest{Scope: scope, Range: v.Range, Now: v.now,
 		Interim: func(counts *explore.Overview) {
 			v.setOverview(counts, len(counts.Rows) <= interimRows)
 			v.showInterim()
@@ -53,7 +53,7 @@ const interimRows = 200
 
 func (v *view) setOverview(found *explore.Overview, withTable bool) {
 	o := &overview{Overview: found}
-	v.Data, v.Queries, v.Missing = o, found.Queries, found.Missing
+	v.Data, v.Queries, v.Missing, v.Mixed = o, found.Queries, found.Missing, found.Mixed
 	if len(found.Rows) == 0 {
 		v.Queries, v.Refreshes = nil, v.Get("to") == ""
 		return
@@ -79,7 +79,8 @@ func (v *view) setOverview(found *explore.Overview, withTable bool) {
 // fitRange shortens the default range if all spans are in its last minutes, as they are after a first start.
 func (v *view) fitRange(ctx context.Context) error {
 	query := v.Scope().Filter() + " | count_over_time()"
-	found, err := explore.Metrics(ctx, v.api, explore.MetricsRequest{Query: query, Range: v.Range, Step: time.Minute})
+	found, err := explore.Metrics(ctx, v.placed(),
+		explore.MetricsRequest{Query: query, Range: v.Range, Step: time.Minute})
 	if err != nil || found.Partial || len(found.Series) == 0 {
 		return err
 	}

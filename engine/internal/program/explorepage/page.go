@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
+	"github.com/ringctl/ringctl/engine/internal/components/localapi"
 	"github.com/ringctl/ringctl/internal/explore"
 	"github.com/ringctl/ringctl/internal/traceclient"
 )
@@ -57,6 +58,8 @@ type Config struct {
 	Receivers func() []Receiver
 	// AttributeBytes returns the length to which the values of a tenant are cut; 0 if they are not. It may be nil.
 	AttributeBytes func(tenant string) int
+	// LogsURL is the template of the link from a span to its logs; "" if there is none.
+	LogsURL string
 	// Tenants and Tokens are true if clients need them.
 	Tenants, Tokens bool
 }
@@ -83,7 +86,7 @@ func New(cfg Config) (*Handler, error) {
 type view struct {
 	Config
 	*address
-	api       localAPI
+	api       localapi.Client
 	progress  *progress
 	templates *template.Template
 	host      string // as the browser names this server
@@ -94,6 +97,8 @@ type view struct {
 	// Queries is the TraceQL behind the view, and Missing describes what its results lack.
 	Queries []string
 	Missing string
+	// Mixed is set if the view adds up several environments or namespaces.
+	Mixed *explore.Mix
 	// Refreshes is true if the browser should load the view again and again.
 	Refreshes bool
 	// Data is for the template of the view. A view that has failed may also have it, to show its forms.
@@ -121,8 +126,10 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.Header().Set("Cache-Control", "no-store")
 	p := &progress{w: w, isWanted: strings.Contains(r.Header.Get("Accept"), updatesType)}
-	v := &view{Config: h.cfg, api: clientFor(r, h.cfg.API, p), progress: p, templates: h.templates,
-		host: r.Host, Tenant: r.Header.Get(tenantHeader)}
+	api := localapi.New(localapi.Transport{Handler: h.cfg.API, Header: r.Header, RemoteAddr: r.RemoteAddr,
+		Finished: func(status int) { p.finish(status == http.StatusOK) }})
+	v := &view{Config: h.cfg, api: api, progress: p, templates: h.templates,
+		host: r.Host, Tenant: r.Header.Get(localapi.TenantHeader)}
 	var err error
 	v.address, err = parseAddress(r.URL.Query(), time.Now().Add(time.Second).Truncate(time.Second))
 	if err == nil {
@@ -152,6 +159,9 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.WriteString(w, html) // fails only if the client disconnected
 	}
 }
+
+// placed returns the API for the environment and the namespace of the address.
+func (v *view) placed() explore.API { return explore.In(v.api, v.Place()) }
 
 func (v *view) draw() (string, error) {
 	var out strings.Builder

@@ -42,7 +42,7 @@ func (v *view) routeName(ctx context.Context) error {
 	}
 	var services *explore.TagList
 	err := v.withinLimit(func(r explore.Range) (err error) {
-		services, err = explore.Tags(ctx, v.api, explore.TagsRequest{Attribute: "resource.service.name", Range: r,
+		services, err = explore.Tags(ctx, v.placed(), explore.TagsRequest{Attribute: "resource.service.name", Range: r,
 			Limit: listedServices})
 		return err
 	})
@@ -84,14 +84,18 @@ func (v *view) loadTraces(ctx context.Context) error {
 	if !traceclient.HasOrder(query) {
 		list.Order = cmp.Or(v.Get("order"), "slowest")
 	}
-	v.Queries = []string{query}
+	v.Queries = []string{query} // without the place, which would stay in the search field when the user changes it
+	query, err = explore.WithPlace(query, v.Place())
+	if err != nil {
+		return err
+	}
 	err = v.withinLimit(func(r explore.Range) (err error) {
 		list.Results, err = v.api.Search(ctx, traceclient.Search{Query: query, Start: r.Start, End: r.End,
 			Limit: tracesPerPage, IsPage: true, Order: list.Order, Cursor: v.Get("cursor")})
 		return err
 	})
 	if err == nil {
-		err = explore.ResolveFields(ctx, v.api, query, explore.Range{Start: list.Start, End: list.End}, list.Spans)
+		err = explore.ResolveFields(ctx, v.placed(), query, explore.Range{Start: list.Start, End: list.End}, list.Spans)
 	}
 	if err != nil {
 		return err
@@ -129,7 +133,7 @@ type metricsResult struct {
 
 func (v *view) loadMetrics(ctx context.Context) error {
 	v.Title, v.Queries = "Metrics", []string{v.Get("q")}
-	found, err := explore.Metrics(ctx, v.api, explore.MetricsRequest{Query: v.Get("q"), Range: v.Range})
+	found, err := explore.Metrics(ctx, v.placed(), explore.MetricsRequest{Query: v.Get("q"), Range: v.Range})
 	if err != nil {
 		return err
 	}

@@ -66,7 +66,7 @@ func (v *view) loadTrace(ctx context.Context) (*traceView, error) {
 func (v *view) loadWaterfall(ctx context.Context) error {
 	t, err := v.loadTrace(ctx)
 	if err == nil {
-		t.Waterfall, err = encodeWaterfall(t)
+		t.Waterfall, err = encodeWaterfall(t, v.LogsURL)
 	}
 	return err
 }
@@ -120,13 +120,16 @@ func (v *view) chooseTypical(ctx context.Context, t *tracetree.Trace) error {
 	if around.Start.Unix() <= 0 { // its spans have no times
 		return nil
 	}
-	median, err := explore.Quantile(ctx, v.api, root, 0.5, around)
+	median, err := explore.Quantile(ctx, v.placed(), root, 0.5, around)
 	if err != nil {
 		return err
 	}
 	limit := (median * 11 / 10).Round(time.Microsecond) // the median is an estimate, and may be below all spans
-	query := root.Filter("nestedSetParent < 0", "trace:"+explore.DurationIs("<=", limit), "status != error",
-		fmt.Sprintf("trace:id != %q", t.ID))
+	query, err := explore.WithPlace(root.Filter("nestedSetParent < 0", "trace:"+explore.DurationIs("<=", limit),
+		"status != error", fmt.Sprintf("trace:id != %q", t.ID)), v.Place())
+	if err != nil {
+		return err
+	}
 	v.Queries = append(v.Queries, query)
 	found, err := v.api.Search(ctx, traceclient.Search{Query: query, Start: around.Start, End: around.End, Limit: 1,
 		Order: "slowest"})

@@ -22,6 +22,12 @@ type waterfall struct {
 	Resources [][]field `json:"resources"`
 	// Limit is the number of bytes to which values were cut when they arrived; 0 if there is none.
 	Limit int `json:"limit"`
+	// Runs are by the index of their first span.
+	Runs map[int]tracetree.Run `json:"runs"`
+	// ID and Start, in Unix milliseconds, fill the template LogsURL.
+	ID      string `json:"id"`
+	Start   int64  `json:"start"`
+	LogsURL string `json:"logsUrl,omitempty"`
 }
 
 type waterfallRow struct {
@@ -29,6 +35,8 @@ type waterfallRow struct {
 	Service     string              `json:"service"`
 	Color       string              `json:"color"`
 	Name        string              `json:"name"`
+	Label       string              `json:"label,omitempty"`
+	Skew        time.Duration       `json:"skew,omitempty"`
 	Kind        string              `json:"kind"`
 	Status      string              `json:"status"`
 	Message     string              `json:"message,omitempty"`
@@ -64,8 +72,9 @@ type link struct {
 }
 
 // encodeWaterfall returns JSON that is safe in a script element, because the encoder escapes <, > and &.
-func encodeWaterfall(t *traceView) (template.JS, error) {
-	w := &waterfall{Duration: t.Duration, Spans: make([]waterfallRow, len(t.Spans)), Limit: t.attributeBytes}
+func encodeWaterfall(t *traceView, logsURL string) (template.JS, error) {
+	w := &waterfall{Duration: t.Duration, Spans: make([]waterfallRow, len(t.Spans)), Limit: t.attributeBytes,
+		Runs: t.Runs(), ID: t.ID, Start: t.Start.UnixMilli(), LogsURL: logsURL}
 	resources := map[uintptr]int{} // the spans of a resource share its map
 	for i := range t.Spans {
 		s := &t.Spans[i]
@@ -76,7 +85,8 @@ func encodeWaterfall(t *traceView) (template.JS, error) {
 		row := waterfallRow{ID: s.ID, Service: s.Service, Color: t.Color(s.Service), Name: s.Name, Kind: s.Kind,
 			Status: s.Status, Message: s.StatusMessage, Scope: s.Scope, Depth: s.Depth, Parent: s.Parent, End: s.End,
 			ErrorsBelow: s.ErrorsBelow, Offset: s.Offset, Duration: s.Duration, Critical: s.Critical, OnPath: s.OnPath,
-			Segments: s.Segments, Resource: resources[identity], Attributes: fields(s.Attributes)}
+			Segments: s.Segments, Resource: resources[identity], Attributes: fields(s.Attributes),
+			Label: s.Label(), Skew: s.Skew}
 		for _, e := range s.Events {
 			row.Events = append(row.Events, event{e.Name, e.Offset, fields(e.Attributes)})
 		}

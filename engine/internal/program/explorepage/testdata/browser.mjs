@@ -97,6 +97,10 @@ const scenarios = {
     await look('traces');
     await click('.traces a');
     await shows('#details', /^Charge\s+payment[^]*eu-west[^]*retry[^]*2\.4\.1/);
+    const logs = new URL(await page.locator('#details .logs').getAttribute('href'));
+    assert.equal(logs.searchParams.get('q'), `payment 2.4.1 ${param('id')}`);
+    const widths = await Promise.all(['.track', '#waterfall'].map((part) => page.locator(part).first().boundingBox()));
+    assert.ok(2 * widths[0].width > widths[1].width, `got bars of ${widths[0].width} pixels, want most of the width`);
     await look('trace');
     await follow('Where the time went');
     await shows('tbody tr', 'payment Charge');
@@ -142,7 +146,7 @@ const scenarios = {
         } }), response);
       };
     });
-    await page.locator('.menu summary').click();
+    await page.locator('.menu summary').first().click();
     await page.getByRole('link', { name: 'Last 7d' }).click();
     await page.waitForFunction(() => document.querySelector('.menu summary').textContent === 'Last 7d');
     await shows('.interim tbody tr', '…');
@@ -195,6 +199,15 @@ const scenarios = {
     await shows('.empty', 'Nothing stands out');
   },
 
+  async 'keeps an environment from one view to the next'() {
+    await open(`${base}/`);
+    await page.getByText('All environments').click();
+    await enter('[name=environment]', 'moon');
+    await shows('.empty', 'for environment moon');
+    await click('.tabs a:last-child');
+    await shows('.empty', 'No trace was found');
+  },
+
   async 'takes queries, and explains mistakes'() {
     await open(`${base}/`);
     await enter('#search', '{ } | quantile_over_time(duration, .95) by (resource.service.name)');
@@ -231,6 +244,7 @@ const scenarios = {
     await click('.traces a');
     await isText('.row');
     await isText('#details .callout');
+    await shows('#details', 'No link to logs');
     await look('markup');
     for (const view of ['Where the time went', 'Links', 'Difference']) {
       await follow(view);
@@ -246,7 +260,10 @@ const scenarios = {
     await click('.traces a');
     await shows('.summary', '10,000 spans');
     await page.locator('#spans').focus();
-    await press('End');
+    await shows('#rows', '99x file <_>');
+    await press('End', 'ArrowRight', 'End');
+    await shows('.row[aria-selected=true]', '100x row <_>');
+    await press('ArrowRight', 'End');
     await shows('.row[aria-selected=true]', 'row 9899');
     const rows = await page.locator('.row').count();
     assert.ok(rows < 100, `got ${rows} rows, want fewer than 100`);

@@ -6,13 +6,18 @@
  * @typedef {{id: string, service: string, color: string, name: string, kind: string, status: string, message?: string,
  *   scope?: string, depth: number, parent: number, end: number, errorsBelow?: number, offset: number, duration: number,
  *   critical: number, onPath?: boolean, segments?: {From: number, To: number}[], resource: number, attributes?: Fields,
- *   events?: {name: string, offset: number, attributes: Fields}[],
+ *   label?: string, skew?: number, events?: {name: string, offset: number, attributes: Fields}[],
  *   links?: {trace: string, span: string, attributes: Fields}[]}} Span
  */
-/** @typedef {{duration: number, spans: Span[], resources: Fields[], limit: number}} Trace */
+/** @typedef {{end: number, text: string, label?: string, offset: number, duration: number}} Run */
+/**
+ * @typedef {{id: string, start: number, duration: number, spans: Span[], resources: Fields[], limit: number,
+ *   runs: Record<number, Run>, logsUrl?: string}} Trace
+ */
 
 const ROW_HEIGHT = 26; // as in page.css
 const SPARE_ROWS = 15;
+const LOG_MARGIN_MS = 60_000; // logs are often stamped when they are collected
 
 /** @param {string} id */
 const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
@@ -71,6 +76,31 @@ function field(key, value, limit) {
   return row;
 }
 
+/** @param {number} skew */
+const skewText = (skew) => `moved by ${skew > 0 ? '+' : ''}${duration(skew)} to fit its caller`;
+
+/**
+ * Returns the link to the logs of a span. The template may put a value into a query inside JSON, where no escaping is
+ * right for every target, so a value with a quote or a backslash gives no link.
+ * @type {(trace: Trace, span: Span, template: string) => HTMLElement}
+ */
+function logsLink(trace, span, template) {
+  const recorded = trace.start + (span.offset - (span.skew ?? 0)) / 1e6;
+  const [from, to] = [recorded - LOG_MARGIN_MS, recorded + span.duration / 1e6 + LOG_MARGIN_MS].map(Math.round);
+  const values = new Map(Object.entries({ trace_id: trace.id, span_id: span.id, service: span.service,
+    start: new Date(from).toISOString(), end: new Date(to).toISOString(), start_ms: `${from}`, end_ms: `${to}` }));
+  for (const [key, value] of trace.resources[span.resource]) values.set(`resource.${key}`, value);
+  for (const [key, value] of span.attributes ?? []) values.set(`span.${key}`, value);
+  let unusable = '';
+  const href = template.replace(/\{([A-Za-z_][\w.-]*)\}/g, (_, name) => {
+    const value = values.get(name) ?? '';
+    if (/^\.*$|["'`\\]/.test(value)) unusable = name;
+    return encodeURIComponent(value);
+  });
+  if (unusable) return element('span', 'soft', `No link to logs: ${unusable} is missing or contains quotes.`);
+  return Object.assign(element('a', 'button plain logs', 'Logs'), { href, target: '_blank', rel: 'noreferrer' });
+}
+
 /**
  * Returns all that is known about a span.
  * @param {Trace} trace
@@ -86,6 +116,7 @@ function describe(trace, span, links) {
   /** @type {Fields} */
   const facts = [['duration', duration(span.duration)], ['start', `+${duration(span.offset)}`], ['waited for', duration(span.critical)],
     ['kind', span.kind], ['status', span.status], ['span ID', span.id], ['scope', span.scope ?? '']];
+  if (span.skew) facts.push(['clock skew', skewText(span.skew)]);
   parts.append(table(facts.filter(([, value]) => value)));
   const afterFacts = parts.appendChild(document.createTextNode(''));
   if (span.attributes) parts.append(element('h3', '', 'Attributes'), table(span.attributes));
@@ -102,6 +133,7 @@ function describe(trace, span, links) {
   const all = [['name', span.name], ...facts, ...(span.attributes ?? []), ...trace.resources[span.resource],
     ...(span.events ?? []).flatMap((event) => [['event', event.name], ...event.attributes])];
   parts.querySelector('p')?.append(' ', copyButton('Copy span', all.map((pair) => pair.join(': ')).join('\n')));
+  if (trace.logsUrl) parts.querySelector('p')?.append(' ', logsLink(trace, span, trace.logsUrl));
   return parts;
 }
 
@@ -127,6 +159,9 @@ class Waterfall {
     /** @param {string | null} id */
     const indexOf = (id) => indexes.get(id?.padStart(16, '0') ?? '');
     this.folded = new Set(params.getAll('fold').flatMap((id) => indexOf(id) ?? []));
+    /** The runs that one row stands for, by their first span. */
+    this.runs = new Map(Object.entries(this.trace.runs).map(([first, run]) => [Number(first), run]));
+    for (const id of params.getAll('open')) this.runs.delete(indexOf(id) ?? -1);
     this.zoomed = indexOf(params.get('zoom'));
     this.find.value = params.get('find') ?? '';
     this.pathOnly.checked = params.has('path');
@@ -145,7 +180,9 @@ class Waterfall {
   /** Returns the first failure that has none below it, or else the span that the trace waited for longest. */
   mostTelling() {
     const failed = this.spans.findIndex((span) => span.status === 'error' && !span.errorsBelow);
-    return failed >= 0 ? failed : this.spans.reduce((best, span, i) => (span.critical > this.spans[best].critical ? i : best), 0);
+    if (failed >= 0) return failed;
+    const longest = this.spans.reduce((best, span, i) => (span.critical > this.spans[best].critical ? i : best), 0);
+    return [...this.runs].find(([first, run]) => first <= longest && longest < run.end)?.[0] ?? longest;
   }
 
   listen() {
@@ -160,7 +197,7 @@ class Waterfall {
       const row = /** @type {HTMLElement | null} */ (target.closest('.row'));
       if (!row) return;
       const i = Number(row.dataset.index);
-      if (target.classList.contains('fold') && !this.folded.delete(i)) this.folded.add(i);
+      if (!this.runs.delete(i) && target.classList.contains('fold') && !this.folded.delete(i)) this.folded.add(i);
       this.select(i);
     };
     this.find.oninput = () => {
@@ -199,8 +236,12 @@ class Waterfall {
       PageUp: () => move(-page),
       Home: () => move(-rows.length),
       End: () => move(rows.length),
-      ArrowRight: () => (this.folded.delete(selected) || !hasChildren ? selected : move(1)),
+      ArrowRight: () => {
+        const hasOpened = this.runs.delete(selected) || this.folded.delete(selected);
+        return hasOpened || !hasChildren ? selected : move(1);
+      },
       ArrowLeft: () => {
+        if (this.runs.has(selected)) return spans[selected].parent;
         if (!hasChildren || this.folded.has(selected)) return spans[selected].parent < 0 ? selected : spans[selected].parent;
         this.folded.add(selected);
         return selected;
@@ -237,8 +278,11 @@ class Waterfall {
     this.selected = index;
     for (let i = spans[index].parent; i >= 0; i = spans[i].parent) this.folded.delete(i);
     this.pathOnly.checked &&= Boolean(spans[index].onPath);
+    for (const [first, run] of this.runs) {
+      if (first < index && index < run.end) this.runs.delete(first);
+    }
     this.rows = [];
-    for (let i = 0; i < spans.length; i = this.folded.has(i) ? spans[i].end : i + 1) {
+    for (let i = 0; i < spans.length; i = this.runAt(i)?.end ?? (this.folded.has(i) ? spans[i].end : i + 1)) {
       if (spans[i].onPath || !this.pathOnly.checked) this.rows.push(i);
     }
     byId('rows').style.height = `${this.rows.length * ROW_HEIGHT}px`;
@@ -255,6 +299,14 @@ class Waterfall {
     this.save();
   }
 
+  /**
+   * Returns the run that the row of a span stands for. A search and the critical path show single spans.
+   * @param {number} i
+   */
+  runAt(i) {
+    return this.pathOnly.checked || this.matches.size > 0 ? undefined : this.runs.get(i);
+  }
+
   /** Returns the time that the width of the rows stands for. */
   window() {
     return this.zoomed === undefined ? { offset: 0, duration: this.trace.duration } : this.spans[this.zoomed];
@@ -264,12 +316,15 @@ class Waterfall {
   save() {
     const before = location.search;
     const params = new URLSearchParams(before);
-    for (const name of ['span', 'zoom', 'find', 'path', 'fold']) params.delete(name);
+    for (const name of ['span', 'zoom', 'find', 'path', 'fold', 'open']) params.delete(name);
     params.set('span', this.spans[this.selected].id);
     if (this.zoomed !== undefined) params.set('zoom', this.spans[this.zoomed].id);
     if (this.find.value) params.set('find', this.find.value);
     if (this.pathOnly.checked) params.set('path', '1');
     for (const i of this.folded) params.append('fold', this.spans[i].id);
+    for (const first of Object.keys(this.trace.runs).map(Number)) {
+      if (!this.runs.has(first)) params.append('open', this.spans[first].id);
+    }
     clearTimeout(this.saveTimer);
     this.saveTimer = setTimeout(() => location.search === before && history.replaceState(history.state, '', `?${params}`), 200);
   }
@@ -284,21 +339,33 @@ class Waterfall {
 
   /** @param {number} i */
   row(i) {
-    const span = this.spans[i];
-    const [isFolded, hasChildren] = [this.folded.has(i), span.end > i + 1];
+    const run = this.runAt(i);
+    const span = run ? this.runAsSpan(i, run) : this.spans[i];
+    const [isFolded, hasChildren] = [Boolean(run) || this.folded.has(i), span.end > i + 1];
     // The color stands for a service that goes on. A long name loses its start, since the end tells operations apart.
     const service = this.spans[span.parent]?.service === span.service ? '' : span.service;
     const label = element('div', 'label', element('span', hasChildren ? 'fold' : 'leaf'), element('b', 'key', service),
       element('span', 'operation', element('bdi', '', span.name)));
     label.style.setProperty('--depth', String(span.depth));
-    label.title = `${span.service}: ${span.name}`;
+    label.title = `${span.service}: ${span.name} ${span.label ?? ''}`.trim();
+    if (span.skew && span.skew !== this.spans[span.parent]?.skew) {
+      label.appendChild(element('span', 'skew', 'clock')).title = `Clock skew: ${skewText(span.skew)}`;
+    }
     const row = element('div', `row ${span.color}`, label, this.track(span));
     row.classList.toggle('error', span.status === 'error' || (isFolded && Boolean(span.errorsBelow)));
+    row.classList.toggle('run', Boolean(run));
     row.classList.toggle('match', this.matches.has(i));
     Object.assign(row, { id: `span-${i}`, role: 'treeitem', ariaLevel: span.depth + 1, ariaSelected: i === this.selected,
       ariaExpanded: hasChildren ? !isFolded : null });
     row.dataset.index = String(i);
     return row;
+  }
+
+  /** @type {(first: number, run: Run) => Span} */
+  runAsSpan(first, run) {
+    const segments = this.spans.slice(first, run.end).flatMap((span) => span.segments ?? []);
+    segments.sort((a, b) => b.From - a.From);
+    return { ...this.spans[first], ...run, name: run.text, label: run.label, segments, events: [] };
   }
 
   /** @param {Span} span */
@@ -324,6 +391,14 @@ class Waterfall {
     }
     if (to > from) mark('critical', from, to);
     for (const event of span.events?.slice(0, 50) ?? []) mark('event', event.offset, event.offset);
+    if (span.label) { // on the side of the bar that has more room, or on a bar that leaves none
+      const [left, right] = [percent(span.offset), 100 - percent(span.offset + span.duration)];
+      const isInside = Math.max(left, right) < 25;
+      const { style } = track.appendChild(element('span', isInside ? 'peer inside' : 'peer', span.label));
+      if (isInside) Object.assign(style, { left: `${left}%`, maxWidth: '45%' });
+      else if (left > right) Object.assign(style, { right: `${100 - left}%`, maxWidth: `${left}%` });
+      else Object.assign(style, { left: `${100 - right}%`, maxWidth: `${right}%` });
+    }
     return element('div', 'time', track, element('span', '', duration(span.duration)));
   }
 }
