@@ -53,6 +53,8 @@ func commands() []command {
 		{[]string{"whatif", "simulate"}, instanceIDs, "simulate stopping instances", runWhatIf},
 		{[]string{"trace"}, noArguments, "show the trace with an ID", runTrace},
 		{[]string{"tenant"}, noArguments, "search the traces of another tenant", runTenant},
+		{[]string{"environment", "env"}, noArguments, "limit traces to an environment", runEnvironment},
+		{[]string{"namespace", "ns"}, noArguments, "limit traces to a namespace", runNamespace},
 		{[]string{"forget"}, instanceIDs, "remove dead instances, also --everywhere…", runForget},
 		{[]string{"activate"}, partitionIDs, "activate a partition…", proposeChange(client.Activate)},
 		{[]string{"deactivate"}, partitionIDs, "deactivate a partition…", proposeChange(client.Deactivate)},

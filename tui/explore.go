@@ -52,7 +52,7 @@ type exploration struct {
 // explore runs a query in the background. The function that it returns runs in the loop of the model.
 func (s *session) explore(r *traceRequest, query func(context.Context, explore.API) (show func() tea.Cmd)) tea.Cmd {
 	ctx, id := r.replace(s.ctx, s.poller.requests)
-	api := tenantAPI{s.exploring.source, s.screens.traces.Tenant}
+	api := explore.In(tenantAPI{s.exploring.source, s.screens.traces.Tenant}, s.screens.traces.Place())
 	return func() tea.Msg { return exploredMsg{r, id, query(ctx, api)} }
 }
 
@@ -89,6 +89,9 @@ func (s *session) listIfDue(now time.Time) tea.Cmd {
 		if service, r, due := pane.Start(&all.traces, now); due {
 			return s.explore(request, func(ctx context.Context, api explore.API) func() tea.Cmd {
 				list, err := explore.Services(ctx, api, service, r)
+				if err == nil && service != "" {
+					list.KeepFirst(explore.ListedOperations)
+				}
 				return func() tea.Cmd { pane.SetResult(list, err); return nil }
 			})
 		}

@@ -3,11 +3,13 @@ package tui
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ringctl/ringctl/client/model"
 	"github.com/ringctl/ringctl/engine/trace"
 	"github.com/ringctl/ringctl/internal/explore"
 	"github.com/ringctl/ringctl/internal/traceclient"
@@ -55,10 +57,14 @@ func (r *traceRequest) replace(parent context.Context, ids *requests) (ctx conte
 func (s *session) searchTraces(more bool, now time.Time) tea.Cmd {
 	ctx, id := s.search.replace(s.ctx, s.poller.requests)
 	src, tenant, search := s.about.Traces, s.screens.traces.Tenant, s.screens.traces.Start(more, now)
-	search.IsPage = true
+	query, badQuery := explore.WithPlace(search.Query, s.screens.traces.Place())
+	search.Query, search.IsPage = query, true
 	return func() tea.Msg {
 		if src == nil {
 			return searchMsg{id: id, err: errNoTraces}
+		}
+		if badQuery != nil {
+			return searchMsg{id: id, err: &model.Error{Code: model.CodeUsage, Err: badQuery}}
 		}
 		results, err := src.Search(ctx, tenant, search)
 		return searchMsg{id, results, err}
@@ -162,8 +168,25 @@ func runTenant(m *Model, args []string) tea.Cmd {
 		return nil
 	}
 	m.session.screens.traces.Tenant = args[0]
-	if m.session.screens.current == "services" {
-		return nil // it notices the new tenant
+	return m.showOtherTraces()
+}
+
+// runEnvironment limits the traces to an environment. Without a name, it removes the limit.
+func runEnvironment(m *Model, args []string) tea.Cmd {
+	m.session.screens.traces.Environment = strings.Join(args, " ")
+	return m.showOtherTraces()
+}
+
+// runNamespace is [runEnvironment] for a namespace.
+func runNamespace(m *Model, args []string) tea.Cmd {
+	m.session.screens.traces.Namespace = strings.Join(args, " ")
+	return m.showOtherTraces()
+}
+
+// showOtherTraces follows a change of the tenant, the environment or the namespace.
+func (m *Model) showOtherTraces() tea.Cmd {
+	if slices.Contains([]string{"services", "operations", "origins"}, m.session.screens.current) {
+		return nil // these notice the change
 	}
 	m.session.screens.enter("traces")
 	return m.session.searchTraces(false, m.now)

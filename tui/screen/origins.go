@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/trace"
@@ -163,11 +164,14 @@ func (o *Origins) View(c widget.Canvas, _ Env) {
 		return
 	}
 	if len(o.result.Items) == 0 {
-		c = paragraph(c, t.Strong, o.result.Remark(clock), 3)
+		c = paragraph(c, t.Strong, o.result.Remark(clock), 5)
 	}
 	if f := o.finding(); f != nil {
 		c = paragraph(c, ternary(o.result.Slowest == nil, t.Warn, t.Text), f.Summary, 4)
 		c = paragraph(c, t.Text, f.Evidence(clock), 3)
+	}
+	if len(o.result.Items) > 0 && len(o.result.Notes) > 0 {
+		c = paragraph(c, t.Dim, strings.Join(o.result.Notes, " "), 2)
 	}
 	remark := count(o.result.Traces, "sampled trace")
 	if o.near.Omitted > 0 {

@@ -139,6 +139,9 @@ func (s *Services) View(c widget.Canvas, _ Env) {
 	if s.service != "" {
 		title, noun = "Operations of "+s.service, "OPERATION"
 	}
+	if s.result.Omitted != nil {
+		c = paragraph(c, c.Theme.Dim, "Not listed: "+s.result.Omitted.String()+".", 1)
+	}
 	in := c.Box(title, "until "+clock(s.result.End)).Inset(1)
 	if len(s.result.Rows) == 0 {
 		Notice(in, c.Theme.Strong, "no spans", "Press d for another time range, or select a tenant with :tenant NAME.")

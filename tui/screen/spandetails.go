@@ -58,6 +58,9 @@ func (d *spanDetails) describe() {
 		timing += fmt.Sprintf(", %s of its own on the critical path", format(s.Critical))
 	}
 	d.add(t.Dim, s.Kind, timing)
+	if s.Skew != 0 {
+		d.add(t.Warn, "clock skew", "moved by "+format(s.Skew)+" to fit its caller")
+	}
 	d.attributes("", s.Attributes)
 	for _, e := range s.Events {
 		d.add(t.Info, "event at "+format(e.Offset), e.Name)

@@ -98,6 +98,9 @@ func (s *step) frame(
 		if result.Partial {
 			c = alert(c, "PARTIAL", "missing: "+result.Missing)
 		}
+		if result.Mixed != nil {
+			c = alert(c, "MIXED", result.Mixed.String()+"; choose one with :env NAME or :ns NAME")
+		}
 		lines := widget.Wrap(strings.Join(queries, "\n"), c.W-2)
 		shown := min(len(lines), c.H/4)
 		if shown < len(lines) {

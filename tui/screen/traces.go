@@ -55,6 +55,8 @@ var (
 type Traces struct {
 	// Query is TraceQL; "" selects all traces. Tenant is "" without multi-tenancy.
 	Query, Tenant string
+	// Environment and Namespace limit the spans of all screens for traces, unless they are "".
+	Environment, Namespace string
 	// Explores enables the keys that compare and follow traces.
 	Explores bool
 
@@ -80,9 +82,19 @@ func (t *Traces) Filter() viewmodel.Filter { return viewmodel.Filter{} }
 // Click selects the trace at a position on the screen.
 func (t *Traces) Click(x, y int) bool { return t.list.Click(x, y) }
 
-// scope describes the length of the range and the tenant.
+// scope describes the length of the range, the tenant and the place.
 func (t *Traces) scope(separator string) string {
-	return "last " + humanize.Duration(searchRanges[t.within]) + ternary(t.Tenant != "", separator+"tenant "+t.Tenant, "")
+	return "last " + humanize.Duration(searchRanges[t.within]) + t.limits(separator)
+}
+
+func (t *Traces) limits(separator string) string {
+	place := t.Place().String()
+	return ternary(t.Tenant != "", separator+"tenant "+t.Tenant, "") + ternary(place != "", separator+place, "")
+}
+
+// Place returns the environment and the namespace. Not for use outside this module.
+func (t *Traces) Place() explore.Place {
+	return explore.Place{Environment: t.Environment, Namespace: t.Namespace}
 }
 
 func (t *Traces) nextRange() { t.within = (t.within + 1) % len(searchRanges) }
@@ -265,10 +277,7 @@ func (t *Traces) headline(c widget.Canvas) {
 	if t.search.Order != "" {
 		scope += sep + t.search.Order + " first"
 	}
-	if t.Tenant != "" {
-		scope += sep + "tenant " + t.Tenant
-	}
-	headline(c, cmp.Or(t.Query, "{}"), scope)
+	headline(c, cmp.Or(t.Query, "{}"), scope+t.limits(sep))
 }
 
 // headline draws what a screen shows, and at the right its scope.

@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -17,9 +18,10 @@ type Waterfall struct {
 	trace  *tracetree.Trace // nil while it is read, and after an error
 	err    error
 
-	colors map[string]int // by service
-	folded []bool         // by span
-	texts  []string       // by span, what the filter searches; nil until there is one
+	colors map[string]int        // by service
+	folded []bool                // by span
+	runs   map[int]tracetree.Run // those that one row stands for, by their first span
+	texts  []string              // by span, what the filter searches; nil until there is one
 	filter viewmodel.Filter
 	// kept marks the spans that match the filter and their ancestors; nil without a filter.
 	kept     []bool
@@ -50,6 +52,7 @@ func (w *Waterfall) SetTrace(t *tracetree.Trace, err error) {
 		return
 	}
 	w.folded, w.window, w.colors = make([]bool, len(t.Spans)), t.Whole(), map[string]int{}
+	w.runs = t.Runs()
 	for i, service := range t.Services {
 		w.colors[service] = i
 	}
@@ -104,15 +107,26 @@ func (w *Waterfall) excluded(i int) bool {
 	return w.kept != nil && !w.kept[i] || w.onlyPath && !w.trace.Spans[i].OnPath
 }
 
+// run returns the run that the row of a span stands for. A filter and the critical path show single spans.
+func (w *Waterfall) run(i int) (tracetree.Run, bool) {
+	run, ok := w.runs[i]
+	return run, ok && w.kept == nil && !w.onlyPath
+}
+
 // collect lists the visible spans, and selects a span or its nearest visible ancestor.
 func (w *Waterfall) collect(selected int) {
 	spans := w.trace.Spans
+	maps.DeleteFunc(w.runs, func(first int, run tracetree.Run) bool { return first < selected && selected < run.End })
 	w.rows = w.rows[:0]
 	for i := 0; i < len(spans); {
 		if !w.excluded(i) {
 			w.rows = append(w.rows, i)
 		}
-		i = ternary(w.folded[i] || w.excluded(i), spans[i].End, i+1)
+		if run, ok := w.run(i); ok {
+			i = run.End
+		} else {
+			i = ternary(w.folded[i] || w.excluded(i), spans[i].End, i+1)
+		}
 	}
 	w.list.SetLen(len(w.rows))
 	for ; selected >= 0; selected = spans[selected].Parent {
@@ -161,10 +175,15 @@ func (w *Waterfall) HandleKey(key string) (Action, bool) {
 func (w *Waterfall) spanKey(key string, i int) (Action, bool) {
 	spans := w.trace.Spans
 	s, parent := &spans[i], spans[i].End > i+1
+	if _, isRun := w.run(i); isRun {
+		parent = false
+	}
 	switch key {
 	case "space", " ":
+		delete(w.runs, i)
 		w.folded[i] = parent && !w.folded[i]
 	case "right":
+		delete(w.runs, i)
 		w.folded[i] = false
 	case "left":
 		if parent && !w.folded[i] {
@@ -173,6 +192,7 @@ func (w *Waterfall) spanKey(key string, i int) (Action, bool) {
 			i = s.Parent
 		}
 	case "-", "=":
+		w.runs = ternary(key == "-", w.trace.Runs(), nil)
 		for j := range spans {
 			w.folded[j] = key == "-" && spans[j].Depth > 0 && spans[j].End > j+1
 		}

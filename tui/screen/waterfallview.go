@@ -2,6 +2,7 @@ package screen
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -14,6 +15,8 @@ const (
 	// From detailsBeside columns on, the details of a span are beside the tree, and otherwise below it.
 	detailsBeside = 150
 	durationWidth = 7
+	// The bars get most of the width as soon as the names have leastNames columns.
+	leastNames = 36
 )
 
 // treeGlyphs are the symbols of the waterfall.
@@ -87,7 +90,7 @@ func (w *Waterfall) tree(c widget.Canvas) {
 	}
 	title := ternary(w.onlyPath, "Critical path", "Spans") + ternary(w.window != w.trace.Whole(), ", zoomed", "")
 	in := c.Box(title, remark+", "+g.bar[tracetree.Critical]+" critical path")
-	names := min(in.W*11/20-durationWidth, 60)
+	names := min(in.W*11/20-durationWidth, max(in.W*2/5-durationWidth, leastNames), 60)
 	barX := names + durationWidth + 2
 	cells := make([]tracetree.Cell, max(in.W-barX-2, 0))
 	in.Text(2, 0, t.Dim, "SPAN")
@@ -100,12 +103,40 @@ func (w *Waterfall) tree(c widget.Canvas) {
 		s := &w.trace.Spans[i]
 		color := t.Zone(w.colors[s.Service])
 		w.name(line.Sub(2, 0, names-3, 1), i, indent, color)
-		line.Right(names, 0, durationWidth, ternary(s.OnPath, t.Text, t.Dim), tracetree.FormatDuration(s.Duration))
-		w.trace.Timeline(cells, i, w.folded[i], w.window)
+		run, isRun := w.run(i)
+		if isRun {
+			w.trace.RunTimeline(cells, i, run, w.window)
+		} else {
+			run = tracetree.Run{Label: s.Label(), Duration: s.Duration}
+			w.trace.Timeline(cells, i, w.folded[i], w.window)
+		}
+		line.Right(names, 0, durationWidth, ternary(s.OnPath, t.Text, t.Dim), tracetree.FormatDuration(run.Duration))
 		for x, cell := range cells {
 			line.Text(barX+x, 0, ternary(s.Failed(), widget.Style{FG: t.Bad.FG}, color), g.bar[cell])
 		}
+		besideBar(line.Sub(barX, 0, len(cells), 1), cells, run.Label)
 	})
+}
+
+// besideBar draws the statement or the peer of a span on the side of its bar that has more room, or on a bar that
+// leaves none.
+func besideBar(c widget.Canvas, cells []tracetree.Cell, label string) {
+	from := slices.IndexFunc(cells, func(cell tracetree.Cell) bool { return cell != tracetree.Outside })
+	if label == "" || from < 0 {
+		return
+	}
+	to := from
+	for to < len(cells) && cells[to] != tracetree.Outside {
+		to++
+	}
+	switch left, right := from-1, c.W-to-1; {
+	case max(left, right) < min(c.W/4, widget.Width(label)):
+		c.Text(from+2, 0, c.Theme.Dim, " "+c.Fit(label, (to-from)*2/3)+" ")
+	case left > right:
+		c.Right(0, 0, left, c.Theme.Dim, c.Fit(label, left))
+	default:
+		c.In(to+1, 0, right, c.Theme.Dim, label)
+	}
 }
 
 // axis labels the start, the end and the quarters of the timeline, as far as they fit.
@@ -146,13 +177,21 @@ func (w *Waterfall) name(c widget.Canvas, i int, indent indentation, color widge
 		x = c.Right(0, 0, len(strconv.Itoa(indent.skipped+c.W)), t.Faint, strconv.Itoa(s.Depth)) + 1
 	}
 	x += indent.step * max(s.Depth-indent.skipped, 0)
+	if run, ok := w.run(i); ok {
+		c.Text(x, 0, t.Accent, g.folded)
+		if x += 2; w.trace.Spans[s.Parent].Service != s.Service {
+			x = c.Text(x, 0, color, c.Fit(s.Service, (c.W-x)/3)+" ")
+		}
+		c.In(x, 0, c.W-x, t.Dim, run.Text)
+		return
+	}
 	if s.End > i+1 {
 		c.Text(x, 0, ternary(w.folded[i], t.Accent, t.Faint), ternary(w.folded[i], g.folded, g.open))
 	}
 	if x += 2; s.Failed() {
 		x = c.Text(x, 0, t.Bad, t.Glyph.Bad) + 1
 	}
-	below := widget.Span{}
+	below := widget.Span{Style: t.Warn, Text: ternary(w.trace.StartsSkew(i), " (clock)", "")}
 	if w.folded[i] {
 		below = widget.Span{Style: t.Dim, Text: fmt.Sprintf(" (%d)", s.End-i-1)}
 		if s.ErrorsBelow > 0 {

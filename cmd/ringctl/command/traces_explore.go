@@ -14,21 +14,36 @@ type exploreOptions struct {
 	traceOptions
 	within  searchOptions
 	service string
+	place   explore.Place
 }
 
 func (o *exploreOptions) addFlags(c *cobra.Command, serviceUsage string) {
 	o.traceOptions.addFlags(c.Flags())
 	o.within.addFlags(c)
-	addServiceFlag(c, &o.service, serviceUsage)
+	addNameFlag(c, "service", &o.service, serviceUsage)
+	addPlaceFlags(c, &o.place)
 }
 
-// addServiceFlag adds --service. It refuses an empty name, as from a variable that is not set.
-func addServiceFlag(c *cobra.Command, service *string, usage string) {
-	c.Flags().Func("service", usage, func(name string) error {
+// addPlaceFlags adds --environment and --service-namespace. The flag --namespace selects the cluster itself.
+func addPlaceFlags(c *cobra.Command, p *explore.Place) {
+	addNameFlag(c, "environment", &p.Environment, "only the spans of the deployment environment with this `name`")
+	addNameFlag(c, "service-namespace", &p.Namespace, "only the spans of services in the namespace with this `name`")
+}
+
+// noteMix warns if a result adds up several deployments.
+func (o *exploreOptions) noteMix(c explore.Coverage) {
+	if c.Mixed != nil {
+		o.out.message("the result mixes %s; choose one with --environment or --service-namespace", c.Mixed)
+	}
+}
+
+// addNameFlag adds a flag that refuses an empty name, as from a variable that is not set.
+func addNameFlag(c *cobra.Command, flag string, value *string, usage string) {
+	c.Flags().Func(flag, usage, func(name string) error {
 		if name == "" {
 			return errors.New("the name is empty")
 		}
-		*service = name
+		*value = name
 		return nil
 	})
 }
@@ -46,7 +61,7 @@ func runExplore[T any](
 		return nil, err
 	}
 	defer api.Close()
-	result, err := call(api, explore.Range{Start: s.Start, End: s.End})
+	result, err := call(explore.In(api, o.place), explore.Range{Start: s.Start, End: s.End})
 	if _, ok := errors.AsType[explore.InputError](err); ok {
 		return nil, usageError("%w", err)
 	}

@@ -28,8 +28,9 @@ func newTracesGetCommand(f *factory) *cobra.Command {
 		Long: `Show the spans of a trace as a waterfall, with errors and the critical path: the spans that the trace waited for.
 Its links follow, in both directions: those that its spans have, and those of other traces that point to it.
 
--o wide adds IDs and times, and -o yaml and -o json add attributes, events and links. Characters that could control a terminal
-are escaped in all formats; ringctl traces export writes a trace unchanged. The exit code is 4 if the trace is not found.`,
+One row stands for a run of short or repeated spans. -o wide lists every span with its IDs and times, and -o yaml and
+-o json add attributes, events and links. All formats correct clock skew and escape characters that could control a
+terminal; ringctl traces export writes a trace unchanged. The exit code is 4 if the trace is not found.`,
 		Example: "  ringctl traces get 2f3e0cee77ae5dc9c17ade3689eb2e54\n  ringctl traces get 2f3e0cee77ae5dc9c17ade3689eb2e54 --tenant team-a -o yaml",
 		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
 	}

@@ -92,6 +92,7 @@ type tracesSearchOptions struct {
 	within                 searchOptions
 	limit, spans           int
 	order, cursor, service string
+	place                  explore.Place
 	follow                 bool
 	followFor              time.Duration
 }
@@ -119,10 +120,12 @@ it prints one document per line.`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if id, err := trace.ParseID(first(args)); err == nil {
 				o.out.message("this is a trace ID, so the result is that of ringctl traces get %s", id)
-				if flag := firstGiven(c, "since start end limit order cursor service spans follow"); flag != "" {
+				const flags = "since start end limit order cursor service environment service-namespace spans follow"
+				if flag := firstGiven(c, flags); flag != "" {
 					o.out.message("warning: --%s has no effect with a trace ID", flag)
 				}
-				return (&tracesGetOptions{o.traceOptions, explore.LinksWithin}).run(c.Context(), args[0])
+				get := tracesGetOptions{traceOptions: o.traceOptions, linksWithin: explore.LinksWithin}
+				return get.run(c.Context(), args[0])
 			}
 			if ids, _ := parseTraceIDs(args); len(ids) > 0 {
 				conditions := make([]string, len(ids))
@@ -141,7 +144,8 @@ it prints one document per line.`,
 	o.within.addFlags(c)
 	c.Flags().IntVar(&o.limit, "limit", 20, "largest `number` of traces")
 	c.Flags().IntVar(&o.spans, "spans", 0, "list up to this `number` of matching spans of each trace, one in each row")
-	addServiceFlag(c, &o.service, "match only the spans of the service with this `name`")
+	addPlaceFlags(c, &o.place)
+	addNameFlag(c, "service", &o.service, "match only the spans of the service with this `name`")
 	addOrderFlag(c, &o.order, "")
 	c.Flags().StringVar(&o.cursor, "cursor", "", "continue an ordered search after the page that printed this `cursor`")
 	c.Flags().BoolVarP(&o.follow, "follow", "f", false, "keep listing new traces; --limit applies to the earlier ones")
@@ -161,6 +165,9 @@ func (o *tracesSearchOptions) run(ctx context.Context, query string, sinceGiven 
 		return err
 	}
 	s.Query, err = explore.WithService(query, o.service)
+	if err == nil {
+		s.Query, err = explore.WithPlace(s.Query, o.place)
+	}
 	if err != nil {
 		return usageError("%w", err)
 	}

@@ -11,7 +11,10 @@ import (
 )
 
 // tracesServicesOptions are the flags of ringctl traces services.
-type tracesServicesOptions struct{ exploreOptions }
+type tracesServicesOptions struct {
+	exploreOptions
+	limit int
+}
 
 func newTracesServicesCommand(f *factory) *cobra.Command {
 	var o tracesServicesOptions
@@ -22,15 +25,20 @@ func newTracesServicesCommand(f *factory) *cobra.Command {
 		Long: `List services with the rate, the errors and the duration of their requests, those that got worse first.
 Requests are server, consumer and root spans, weighted by how they were sampled. JSON and CSV also describe all spans.
 
-On a terminal, two charts show the errors and the 95th percentile of the duration over time.`,
+On a terminal, two charts show the errors and the 95th percentile of the duration over time. Operations whose
+names only differ in an ID are one row, such as GET /users/<_>.`,
 		Example: "  ringctl traces services --since 3h\n  ringctl traces services --service checkout",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}
 	o.addFlags(c, "list the operations of the service with this `name`")
-	return c
+	c.Flags().IntVar(&o.limit, "limit", explore.ListedOperations, "largest `number` of operations")
+	return withRules(c, requires("limit", "service"))
 }
 
 func (o *tracesServicesOptions) run(ctx context.Context) error {
+	if err := checkLimit(o.limit); err != nil {
+		return err
+	}
 	list, err := runExplore(ctx, &o.exploreOptions, func(api explore.API, r explore.Range) (*explore.ServiceList, error) {
 		return explore.ServicesWithAllSpans(ctx, api, o.service, r)
 	})
@@ -40,6 +48,7 @@ func (o *tracesServicesOptions) run(ctx context.Context) error {
 	title := "SERVICE"
 	if o.service != "" {
 		title = "OPERATION"
+		list.KeepFirst(o.limit)
 	}
 	if err := o.out.print(document.TraceServices(list, title, o.traceLayout(), o.drawsCharts())); err != nil {
 		return err
@@ -55,5 +64,9 @@ func (o *tracesServicesOptions) run(ctx context.Context) error {
 	} else {
 		o.out.notes(within + "; ringctl traces why tells the origin of a change from its victims")
 	}
+	if list.Omitted != nil {
+		o.out.message("not listed: %s; raise --limit to see them", list.Omitted)
+	}
+	o.noteMix(list.Coverage)
 	return partialError(list.Partial, "result", list.Missing)
 }

@@ -25,7 +25,8 @@ func newTracesWhyCommand(f *factory) *cobra.Command {
 		Short: "Name the origin of slow or failing requests",
 		Long: `Find when requests got slower or began to fail, and name where the added time or the errors arise: in an
 operation's own work, on the way to a service, in a queue, in a database or at an outside address, in more calls or
-calls that have stopped, in an exception, or in a service that has gone silent.
+calls that have stopped, in an exception, or in a service that has gone silent. If one pod, a new version, a
+connection pool or a shared database explains the change, the result names it.
 
 ringctl compares a sample of whole traces before and after the change, so the range must include some time before it.
 Each origin comes with its evidence, the services that only suffer, and a trace from before and after. The exit code
@@ -42,8 +43,8 @@ func newTracesMapCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "map",
 		Short: "Show who calls whom, with the origin of a change",
-		Long: `Show the calls between services, databases and outside addresses as a tree, and mark what ringctl traces why
-names. The figures are those of its sample, so rare calls may be missing.
+		Long: `Show the calls between services, databases, queues and outside addresses as a tree, and mark what
+ringctl traces why names. The figures are those of its sample, so rare calls may be missing.
 
 Of more services than --limit, the tree has those nearest to --service, to the origin, or to the busiest one.`,
 		Example: "  ringctl traces map\n  ringctl traces map --service checkout --since 15m",
@@ -84,11 +85,17 @@ func (o *tracesWhyOptions) why(ctx context.Context) error {
 		if c.Query == "" {
 			selection = "--at " + c.At.Format(time.RFC3339)
 		}
-		o.out.notes("to look inside, run with the same range: ringctl traces compare " + selection +
-			" --service " + shell.Quote(c.Service) + " --operation " + shell.Quote(c.Operation))
+		for _, flag := range [][2]string{{"service", c.Service}, {"operation", c.Operation},
+			{"environment", o.place.Environment}, {"service-namespace", o.place.Namespace}} {
+			if flag[1] != "" {
+				selection += " --" + flag[0] + " " + shell.Quote(flag[1])
+			}
+		}
+		o.out.notes("to look inside, run with the same range: ringctl traces compare " + selection)
 	} else {
 		o.out.notes("searched " + document.RangeNote(found.Coverage, 0) + "; an earlier change needs a longer --since")
 	}
+	o.noteMix(found.Coverage)
 	return partialError(found.Partial, "result", found.Missing)
 }
 
@@ -111,5 +118,6 @@ func (o *tracesWhyOptions) showMap(ctx context.Context) error {
 	if near.Omitted > 0 {
 		o.out.message("not shown: %s; name one with --service, or raise --limit", document.Count(near.Omitted, "service"))
 	}
+	o.noteMix(found.Coverage)
 	return partialError(found.Partial, "map", found.Missing)
 }

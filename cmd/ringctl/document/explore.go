@@ -151,6 +151,9 @@ func RangeNote(c explore.Coverage, step time.Duration) string {
 	if step > 0 {
 		note += " in steps of " + humanize.Duration(step)
 	}
+	if place := c.Place.String(); place != "" {
+		note += " in " + tracetree.Line(place)
+	}
 	return note
 }
 

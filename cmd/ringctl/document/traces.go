@@ -23,10 +23,11 @@ type TraceLayout struct {
 }
 
 const (
-	timelineWidth = 24
-	maxNameWidth  = 36
-	maxIndent     = 10 // levels
-	timeLayout    = "2006-01-02T15:04:05Z"
+	timelineWidth    = 24
+	maxNameWidth     = 36
+	maxLabelledWidth = 56 // of an indented name with its statement or peer
+	maxIndent        = 10 // levels
+	timeLayout       = "2006-01-02T15:04:05Z"
 )
 
 // fit shortens a name for a narrow table.
@@ -93,21 +94,42 @@ func Trace(tree *tracetree.Trace, l TraceLayout) *render.Document {
 	}
 	t.Columns = append(t.Columns, render.Column{Title: "STATUS"})
 	d := &render.Document{Kind: "Trace", Data: tree, Table: t}
+	runs, next := l.runs(tree), 0
 	for i := range tree.Spans {
 		s := &tree.Spans[i]
 		d.Names = append(d.Names, s.ID)
-		row := []any{l.spanName(s), l.fit(s.Service, maxNameWidth/2), durationCell(s.Offset),
-			durationCell(s.Duration), durationCell(s.Critical), s.Kind, s.ID, s.ParentID}
-		if l.ForPeople {
-			row = append(row, l.timeline(tree, i))
+		if i < next {
+			continue
 		}
-		t.Add(append(row, l.status(s))...)
+		run, isRun := runs[i]
+		if !isRun {
+			run = tracetree.Run{End: i + 1, Text: s.Name, Label: s.Label(), Offset: s.Offset, Duration: s.Duration}
+		}
+		next = run.End
+		row := []any{l.spanName(s, run), l.fit(s.Service, maxNameWidth/2), durationCell(s.Offset),
+			durationCell(run.Duration), durationCell(s.Critical), s.Kind, s.ID, s.ParentID}
+		status := l.status(s)
+		if l.ForPeople {
+			row = append(row, l.timeline(tree, i, run))
+		}
+		if l.ForPeople && tree.StartsSkew(i) {
+			status.Text = strings.TrimSpace(status.Text + " (moved " + tracetree.FormatDuration(s.Skew) + ")")
+		}
+		t.Add(append(row, status)...)
 	}
 	return d
 }
 
+// runs returns the runs of spans that the layout shows as one row.
+func (l TraceLayout) runs(tree *tracetree.Trace) map[int]tracetree.Run {
+	if !l.ForPeople || l.Wide {
+		return nil
+	}
+	return tree.Runs()
+}
+
 // spanName indents a name. Beyond maxIndent, the depth is a number.
-func (l TraceLayout) spanName(s *tracetree.Span) string {
+func (l TraceLayout) spanName(s *tracetree.Span, row tracetree.Run) string {
 	if !l.ForPeople {
 		return s.Name
 	}
@@ -115,7 +137,11 @@ func (l TraceLayout) spanName(s *tracetree.Span) string {
 	if s.Depth > maxIndent {
 		indent = fmt.Sprintf("%*d ", 2*maxIndent-1, s.Depth)
 	}
-	return indent + l.fit(s.Name, maxNameWidth-len(indent)/2)
+	name := indent + l.fit(row.Text, maxNameWidth-len(indent)/2)
+	if row.Label != "" {
+		name = l.fit(name+": "+row.Label, maxLabelledWidth)
+	}
+	return name
 }
 
 func (l TraceLayout) status(s *tracetree.Span) render.Cell {
@@ -138,9 +164,9 @@ func (l TraceLayout) glyphs() []string {
 	return []string{"·", "░", "█"}
 }
 
-func (l TraceLayout) timeline(tree *tracetree.Trace, i int) render.Cell {
+func (l TraceLayout) timeline(tree *tracetree.Trace, i int, row tracetree.Run) render.Cell {
 	var cells [timelineWidth]tracetree.Cell
-	tree.Timeline(cells[:], i, false, tree.Whole())
+	tree.RunTimeline(cells[:], i, row, tree.Whole())
 	var bar render.Cell
 	for _, c := range cells {
 		bar.Text += l.glyphs()[c]
@@ -156,6 +182,12 @@ func TraceNotes(t *tracetree.Trace, l TraceLayout) []string {
 	notes := []string{fmt.Sprintf("%s in %s, %s, %s from %s; %s marks the critical path", Count(len(t.Spans), "span"),
 		Count(len(t.Services), "service"), Count(t.Errors, "error"), tracetree.FormatDuration(t.Duration),
 		t.Start.Format(time.RFC3339Nano), l.glyphs()[tracetree.Critical])}
+	if len(l.runs(t)) > 0 {
+		notes = append(notes, "runs of short or repeated spans are one row each; -o wide lists all spans")
+	}
+	if slices.ContainsFunc(t.Spans, func(s tracetree.Span) bool { return s.Skew != 0 }) {
+		notes = append(notes, "clocks differ, so some spans were moved with their children to fit their callers")
+	}
 	if t.Orphans > 0 {
 		notes = append(notes, fmt.Sprintf("the parent of %s is not in the trace", Count(t.Orphans, "span")))
 	}
