@@ -85,7 +85,7 @@ type traceSource struct {
 	// unread counts the traces that could not be read whole, and reason is that of one of them.
 	unread atomic.Int64
 	reason atomic.Pointer[string]
-	// doubt is what one of the partial traces may lack that were used.
+	// doubt describes the missing data of a partial trace that was used.
 	doubt atomic.Pointer[string]
 }
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// Role says what a span waits for.
+// Role classifies a span by the thing that it waits for.
 type Role uint8
 
 // The roles of spans.

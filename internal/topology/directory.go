@@ -11,17 +11,17 @@ import (
 // on two hosts, stay apart.
 type Directory map[fact]string
 
-// fact is a question about the peers that share a key. Its value in a directory is "" if the peers disagree.
-type fact struct{ question, key string }
+// fact names a property of the peers that share a key. Its value in a directory is "" if the peers disagree.
+type fact struct{ property, key string }
 
-func (d Directory) learn(question, key, value string) {
+func (d Directory) learn(property, key, value string) {
 	if key == "" || value == "" {
 		return
 	}
-	if other, ok := d[fact{question, key}]; ok && other != value {
+	if other, ok := d[fact{property, key}]; ok && other != value {
 		value = ""
 	}
-	d[fact{question, key}] = value
+	d[fact{property, key}] = value
 }
 
 // NewDirectory returns the directory of some spellings. Each step uses the results of the earlier steps, so the order

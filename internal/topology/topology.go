@@ -47,7 +47,7 @@ func (p Place) String() string {
 // Instance is one process of a service. A field is "" if the resource does not have it.
 type Instance struct {
 	Place
-	// Noun says what Name is: a "pod", a "host" or an "instance".
+	// Noun classifies Name as a "pod", a "host" or an "instance".
 	Name, Noun string
 	Version    string
 }

@@ -42,7 +42,7 @@ type Span struct {
 	// Offset is the time from the start of the trace; 0 for a span without a start.
 	Offset   time.Duration `json:"offsetNanos"`
 	Duration time.Duration `json:"durationNanos"`
-	// Skew is what was added to the recorded times, because the clock of the span's process differs from its caller's.
+	// Skew has been added to the recorded times, because the clock of the span's process differs from its caller's.
 	Skew time.Duration `json:"skewNanos,omitempty"`
 	// Critical is the time for which the trace waited for this span itself, and for none of its children.
 	Critical   time.Duration  `json:"criticalNanos"`

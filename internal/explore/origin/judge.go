@@ -132,12 +132,12 @@ func (c *change) lasts(r Request) bool {
 	return len(c.affected) > 1 && c.length() >= min(least, r.length()/changePart)
 }
 
-// isPastBurst reports whether a delay has faded, and was mostly one short burst. A few slow traces before and after
-// the burst would otherwise make it seem long. In a long range the slices of the sample look like bursts themselves,
-// so counts decide there.
+// isPastBurst reports whether a delay that seems to go on has faded, and was mostly one short burst. A few later slow
+// traces would otherwise spare it the length that a past change needs. In a long range the slices of the sample look
+// like bursts themselves, so counts decide there.
 func (c *change) isPastBurst(r Request) bool {
 	late := c.during[len(c.during)/2:]
-	hasFaded := c.isOver || 2*shareAbove(late, c.bound) <= shareAbove(c.during[:len(c.during)/2], c.bound)
+	hasFaded := !c.isOver && 2*shareAbove(late, c.bound) <= shareAbove(c.during[:len(c.during)/2], c.bound)
 	if c.isNamed || !hasFaded || r.length() > recentPart*leastPastLength {
 		return false
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/ringctl/ringctl/internal/topology"
 )
 
-// model is what only several traces together tell about a system: who serves a call, who consumes a message, and
+// model holds the facts that only several traces together show: who serves a call, who consumes a message, and
 // which spellings mean the same dependency.
 type model struct {
 	// servers names the service that was seen to serve the calls of a site, or "" if there are several. It tells a

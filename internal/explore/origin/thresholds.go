@@ -39,7 +39,7 @@ const (
 	clientFactor = 4
 	// leastExcess is the part by which exact counts have to grow to confirm a sample. They include unaffected spans.
 	leastExcess = 0.5
-	// leastFailing is the share of failed requests that nobody would call an incident.
+	// leastFailing is the share of failed requests below which there is no incident.
 	leastFailing = 0.002
 )
 
