@@ -21,7 +21,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/ringctl/ringctl/engine/internal/components/localapi"
+	"github.com/ringctl/ringctl/engine/internal/program/localapi"
 	"github.com/ringctl/ringctl/engine/metric"
 	"github.com/ringctl/ringctl/internal/explore"
 	"github.com/ringctl/ringctl/internal/traceclient"

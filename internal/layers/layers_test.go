@@ -158,8 +158,8 @@ var layers = map[string]string{
 	"engine/internal/storage/cleanupload":               "engine/trace engine/columnar engine/bucket/local" + storage,
 	"engine/overridesapi":                               "engine/tenant engine/bucket",
 
-	"engine/internal/components/localapi": "engine/panics internal/traceclient", // calls the API of the own process
-	"engine/mcpserver": "engine/traceql engine/metric engine/internal/components/localapi internal/traceclient" +
+	"engine/internal/program/localapi": "engine/panics internal/traceclient", // calls the API of the own process
+	"engine/mcpserver": "engine/traceql engine/metric engine/internal/program/localapi internal/traceclient" +
 		" internal/explore docs",
 
 	"engine/generator":             domain + " engine/metric engine/spanlog engine/durable engine/generator/processor engine/generator/registry engine/generator/remotewrite",
@@ -244,7 +244,7 @@ var layers = map[string]string{
 	"internal/explore/exploretest": "engine/trace internal/await internal/testbin internal/traceclient",
 
 	"engine/internal/program/explorepage": "engine/trace engine/traceql client/model internal/explore" +
-		" engine/internal/components/localapi" +
+		" engine/internal/program/localapi" +
 		" internal/humanize internal/traceclient internal/tracetree", // the page at /, a client of the HTTP API
 
 	"client/kube":              "client/model engine/naming internal/kubeapi", // the pods of a cluster

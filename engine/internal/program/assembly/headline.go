@@ -9,7 +9,7 @@ import (
 
 	"github.com/ringctl/ringctl/client"
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/internal/components/localapi"
+	"github.com/ringctl/ringctl/engine/internal/program/localapi"
 	"github.com/ringctl/ringctl/engine/ringadmin"
 )
 

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/ringctl/ringctl/client/model"
-	"github.com/ringctl/ringctl/engine/internal/components/localapi"
+	"github.com/ringctl/ringctl/engine/internal/program/localapi"
 	"github.com/ringctl/ringctl/internal/explore"
 	"github.com/ringctl/ringctl/internal/traceclient"
 )
