@@ -13,6 +13,10 @@ import (
 // choiceWindow is the time for which a new instance corrects its tokens when it learns of instances that it did not see.
 const choiceWindow = time.Minute
 
+// eagerReviews is the first part of choiceWindow, in which an instance reviews its tokens every second instead of with
+// each heartbeat. One correction can cause the next, and each can move the shards of tenants with all their spans.
+const eagerReviews = 4 * time.Second
+
 // choice is a recent selection of even tokens. Instances that start at the same time divide the same ranges, so they
 // publish an order, and each then computes the tokens that it would have chosen after those before it.
 type choice struct {

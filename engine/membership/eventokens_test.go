@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/ring"
@@ -81,4 +82,24 @@ func TestMarksOutlastHeartbeats(t *testing.T) {
 	if _, i = start(false); !i.Drained() {
 		t.Errorf("after a crash: got %+v, want it drained", i)
 	}
+}
+
+func TestANewInstanceReviewsItsTokensSoon(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		i := &Instance{cfg: Config{ID: "a", NumTokens: 4, EvenTokens: true, HeartbeatPeriod: 5 * time.Second}}
+		m, d, rng := instanceState{cfg: &i.cfg}, ring.NewDesc(), rand.New(rand.NewPCG(1, 0))
+		var waits []time.Duration
+		for range 6 {
+			var err error
+			if m, _, err = m.step(tick{}, d, time.Now(), rng); err != nil {
+				t.Fatal(err)
+			}
+			i.state.Store(&m)
+			waits = append(waits, i.untilNext())
+			time.Sleep(i.untilNext())
+		}
+		if got, want := fmt.Sprint(waits), "[1s 1s 1s 1s 5s 5s]"; got != want {
+			t.Errorf("got the heartbeats after %s, want %s", got, want)
+		}
+	})
 }

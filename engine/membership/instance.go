@@ -161,6 +161,9 @@ func (i *Instance) untilNext() time.Duration {
 	if m.phase == phasePending || m.phase == phaseObserving {
 		wait = min(wait, max(time.Until(m.due), time.Millisecond))
 	}
+	if m.choice.order != 0 && time.Until(m.choice.until) > choiceWindow-eagerReviews {
+		wait = min(wait, time.Second) // an entry can change once a second
+	}
 	return wait
 }
 
