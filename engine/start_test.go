@@ -24,7 +24,8 @@ func TestAFailedStartFreesItsDirectory(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
-	if _, err := start(ctx, "ingester: {lifecycler: {min_ready_duration: 1h}}"); !errors.Is(err, context.DeadlineExceeded) {
+	_, err := start(ctx, "ingester: {lifecycler: {min_ready_duration: 1h}}")
+	if !errors.Is(err, context.DeadlineExceeded) {
 		t.Fatalf("a start that takes an hour: got %v, want the error of the context", err)
 	}
 	p, err := start(t.Context(), "")

@@ -23,7 +23,7 @@ type dayRun struct {
 // daySettings cut a block about every quarter of an hour of the load, at a different span in each replica.
 const daySettings = `storage: {trace: {blocklist_poll: 2s}}
 ingester: {max_block_duration: 5s, max_block_spans: %d, lifecycler: {ring: {replication_factor: 3}}}
-backend_worker: {compaction: {compaction_cycle: 1s, compaction_settle: 8s}}
+backend_worker: {compaction: {compaction_cycle: 1s, compaction_settle: 8s, remove_copies_after: 8s}}
 `
 
 // measureDay prints first runs with and without summaries. It fails unless both give the same results, and the counts

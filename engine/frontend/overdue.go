@@ -14,8 +14,8 @@ var errOverdue = errors.New("the list of blocks is too old")
 // maxOverdue bounds how often a query starts again. A replica may hang once, but a heavy query takes long every time.
 const maxOverdue = 2
 
-// checkOverdue returns errOverdue if the first job has outlasted its list of blocks, or marks the job's response if that
-// keeps happening. Replicas offer the spans of a block only for some time after its upload, and rely on the list
+// checkOverdue returns errOverdue if the first job has outlasted its list of blocks, or marks the job's response if
+// that keeps happening. Replicas offer the spans of a block only for some time after its upload, and rely on the list
 // afterwards. So a block that was uploaded after the list was made may have been read by no job.
 func (s *session) checkOverdue(p *jobPlan, first *jobResult) error {
 	limit, took := s.f.cfg.ReplicasKeepFor, s.f.now().Sub(p.listedAt)

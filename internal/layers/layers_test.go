@@ -421,7 +421,8 @@ func TestLayersOfFolders(t *testing.T) {
 	}
 }
 
-// Linking the whole engine takes seconds, so other tests start the program from testbin.
+// Linking the whole engine takes seconds, so other tests start the program from testbin. The example of package engine
+// has to link it, because it shows how to embed it.
 func TestFewTestsLinkTheEngine(t *testing.T) {
 	testsize.OnlyLong(t)
 	const format = `{{range .Deps}}{{if eq . "` + module + `engine/mcpserver"}}{{$.ImportPath}}{{end}}{{end}}`
@@ -430,7 +431,7 @@ func TestFewTestsLinkTheEngine(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := regexp.MustCompile(`(?m)\w+\.test$`).FindAllString(string(out), -1)
-	if want := []string{"enginetest.test", "assembly.test", "cli.test"}; !slices.Equal(got, want) {
+	if want := []string{"engine.test", "enginetest.test", "assembly.test", "cli.test"}; !slices.Equal(got, want) {
 		t.Errorf("%v link the whole engine, want only %v", got, want)
 	}
 }

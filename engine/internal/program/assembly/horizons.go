@@ -38,10 +38,10 @@ func recentFor(c *config.Config) time.Duration {
 
 // settledAfter returns how long a compaction window must be quiet before its blocks are settled: until no query takes
 // them for recent blocks. Replicas then cannot read their own copies instead, and a query-frontend of an earlier
-// release does not know that they must not. A compaction_settle of seconds, as in tests, does without that wait.
+// release does not know that they must not.
 func settledAfter(c *config.Config) time.Duration {
-	if settle := c.Worker.Compaction.Settle; settle > 0 && settle < time.Minute {
-		return settle
+	if after := c.Worker.Compaction.RemoveCopiesAfter; after > 0 {
+		return after
 	}
 	const clockSkew = time.Minute
 	return recentFor(c) + query.MaxWait + clockSkew
@@ -56,9 +56,9 @@ func ownFor(c *config.Config) time.Duration {
 }
 
 // offeredFor returns how long replicas offer the spans of a block after its upload: they compare them for at most five
-// minutes. It is at least a minute, so that a very short blocklist_poll does not refuse queries on a busy machine.
+// minutes.
 func offeredFor(c *config.Config) time.Duration {
-	return max(min(c.Ingester.Recent.KeepBlocks, c.LiveStore.Recent.KeepBlocks, 5*time.Minute), time.Minute)
+	return min(c.Ingester.Recent.KeepBlocks, c.LiveStore.Recent.KeepBlocks, 5*time.Minute)
 }
 
 // lookback returns how long queries need the owners of an INACTIVE partition: until its last spans are in listed

@@ -34,6 +34,7 @@ func (c *Config) Validate() error {
 			"server.http_allowed_hosts has %q; a name such as tempo.example.org or *.example.org, without scheme and port", host)
 	}
 	p.check(c.Worker.MaxBackupAge >= 0, "backend_worker.max_backup_age is negative; 0s turns the warning off")
+	p.check(c.Worker.Compaction.RemoveCopiesAfter >= 0, "backend_worker.compaction.remove_copies_after is negative")
 	p.check(c.Tenants.Max >= 0, "tenants.max_tenants is %d; a number of tenants, or 0 for no limit", c.Tenants.Max)
 	p.oneOf("server.log_level", c.Server.LogLevel, "debug", "info", "warn", "error")
 	p.oneOf("server.log_format", c.Server.LogFormat, "logfmt", "json")
