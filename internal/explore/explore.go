@@ -58,7 +58,7 @@ type session struct {
 
 	mixed        atomic.Pointer[Mix]
 	largestLimit atomic.Int64 // of searches; 0 until the server has refused one
-	dropped      sync.Map     // a function that returns [session.droppedSteps], for each length of steps
+	dropped      sync.Map     // a *droppedResult for each length of steps
 }
 
 func newSession(api API, r Range) *session {

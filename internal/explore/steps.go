@@ -5,7 +5,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 )
 
@@ -19,10 +18,7 @@ func (s *session) steps(ctx context.Context, query string, step time.Duration) (
 	if _, ok := s.server.(interface{ KeepsLastSteps() }); ok {
 		return s.between(ctx, query, Range{s.start, s.end}, step)
 	}
-	once, _ := s.dropped.LoadOrStore(step, sync.OnceValues(func() ([]time.Time, error) {
-		return s.droppedSteps(ctx, step)
-	}))
-	dropped, err := once.(func() ([]time.Time, error))()
+	dropped, err := s.sharedDroppedSteps(ctx, step)
 	if err != nil {
 		return nil, err
 	}
@@ -45,6 +41,30 @@ func (s *session) steps(ctx context.Context, query string, step time.Duration) (
 		}
 	}
 	return found, err
+}
+
+// droppedResult holds the result of [session.droppedSteps] once done is closed.
+type droppedResult struct {
+	done chan struct{}
+	ends []time.Time
+	err  error
+}
+
+// sharedDroppedSteps calls droppedSteps once for each length of steps. Other callers wait until their context ends.
+func (s *session) sharedDroppedSteps(ctx context.Context, step time.Duration) ([]time.Time, error) {
+	stored, running := s.dropped.LoadOrStore(step, &droppedResult{done: make(chan struct{})})
+	r := stored.(*droppedResult)
+	if !running {
+		defer close(r.done)
+		r.ends, r.err = s.droppedSteps(ctx, step)
+		return r.ends, r.err
+	}
+	select {
+	case <-r.done:
+		return r.ends, r.err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
 }
 
 // droppedSteps returns the ends of the last steps that a range query leaves out although they have spans. Steps
