@@ -95,7 +95,7 @@ func (d *digests) noteMoves(ids map[string]bool, at int64, known bool) {
 	}
 }
 
-// reportMoves adds the moves since a time to a response, and says how far back the response is complete.
+// reportMoves adds the moves since a time to a response, and sets the time from which the response is complete.
 func (d *digests) reportMoves(since int64, out *peerpb.SumsResponse) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -16,7 +16,7 @@ import (
 //
 // Both replicas of a pair compute the same fingerprint of a cell if they have the same spans in it. So the exclusive or
 // of all fingerprints of a period, its balance, is zero if no pair differs. That is the usual case, and it ends the
-// survey. Otherwise the members send their fingerprints of the open periods by pair, which shows who has to compare.
+// survey. Otherwise the members send their fingerprints of the open periods by pair, which shows the differing pairs.
 //
 // A replica that takes no part cannot make others seem equal: the fingerprints that concern it stay in the balance.
 // Nor does it matter that the members respond at different moments. Cells only grow, so a replica whose cell is equal

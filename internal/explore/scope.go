@@ -12,7 +12,7 @@ import (
 	"github.com/ringctl/ringctl/internal/tracetree"
 )
 
-// Scope selects the spans of a service, and those of one operation, whose name may be folded.
+// Scope selects the spans of a service, and the spans of one operation, whose name may be folded.
 // An empty field selects all.
 type Scope struct{ Service, Operation string }
 

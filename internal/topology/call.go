@@ -23,7 +23,7 @@ const (
 
 // Peer is the other end of a call, as one span spells it.
 type Peer struct {
-	// System is the product of a database or a broker. Alias is what the client calls the peer.
+	// System is the product of a database or a broker. Alias is the client's name for the peer.
 	System, Alias  string
 	Host, Port, IP string
 	// Name is the database, or the topic of a queue.

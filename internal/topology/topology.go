@@ -1,4 +1,4 @@
-// Package topology says what a traced system is made of: instances of services, operations, dependencies and queues.
+// Package topology models the parts of a traced system: instances of services, operations, dependencies and queues.
 //
 // It reads the current and the earlier semantic conventions of OpenTelemetry, and what Envoy and the common agents
 // send. Origins, the map, the lists of services and the waterfall all use this package, so they agree on who calls
