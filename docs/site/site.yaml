@@ -21,7 +21,10 @@ nav:
       - What they are: project/README.md
       - recipes/install.md
       - tutorials/demo.md
+      - tutorials/loki-mimir.md
+      - tutorials/your-cluster.md
       - tutorials/*
+      - recipes/practice.md
   - Recipes:
       - recipes/troubleshooting.md
       - Operate rings:
@@ -30,6 +33,7 @@ nav:
           - recipes/forget.md
           - recipes/partitions.md
           - recipes/scale.md
+          - recipes/replication-factor.md
           - recipes/hot-ingester.md
           - recipes/guard.md
           - recipes/scripts.md
