@@ -73,12 +73,12 @@ keys:
       jaeger:
         protocols:
           grpc:
-            auth: is not supported; extensions of the Collector do not exist; authenticate senders with tenants.token_file or client certificates
+            auth: is not supported; tempod has no Collector extensions; authenticate senders with tenants.token_file or client certificates
             dialer: any
             endpoint: any
             max_concurrent_streams: number
             max_recv_msg_size_mib: number
-            middlewares: is not supported; extensions of the Collector do not exist; authenticate senders with tenants.token_file or client certificates
+            middlewares: is not supported; tempod has no Collector extensions; authenticate senders with tenants.token_file or client certificates
             socket_buffer_size: number
             tls: {ca_file: any, ca_pem: 'is not supported; use cert_file, key_file and client_ca_file', call_cert_file: any, call_key_file: any, cert_file: any, cert_pem: 'is not supported; use cert_file, key_file and client_ca_file', cipher_suites: any, client_auth_type: any, client_ca_file: any, client_ca_file_reload: any, component_names: any, curve_preferences: is not supported; set min_version and cipher_suites, include_system_ca_certs_pool: 'is not supported; use cert_file, key_file and client_ca_file', insecure_skip_verify: switch, key_file: any, key_pem: 'is not supported; use cert_file, key_file and client_ca_file', max_version: is not supported; set min_version and cipher_suites, min_version: any, server_name: any, tpm: 'is not supported; use cert_file, key_file and client_ca_file'}
             transport: any
@@ -98,7 +98,7 @@ keys:
             tls: {ca_file: any, call_cert_file: any, call_key_file: any, cert_file: any, cipher_suites: any, client_auth_type: any, client_ca_file: any, component_names: any, insecure_skip_verify: switch, key_file: any, min_version: any, server_name: any}
             workers: number
           thrift_http:
-            auth: is not supported; extensions of the Collector do not exist; authenticate senders with tenants.token_file or client certificates
+            auth: is not supported; tempod has no Collector extensions; authenticate senders with tenants.token_file or client certificates
             cors: {allowed_headers: any, allowed_origins: any, exposed_headers: any, max_age: number}
             dialer: any
             endpoint: any
@@ -109,7 +109,7 @@ keys:
             max_recv_msg_size_mib: number
             max_request_body_size: number
             metrics_url_path: any
-            middlewares: is not supported; extensions of the Collector do not exist; authenticate senders with tenants.token_file or client certificates
+            middlewares: is not supported; tempod has no Collector extensions; authenticate senders with tenants.token_file or client certificates
             parse_string_tags: switch
             read_header_timeout: duration
             read_timeout: duration
@@ -167,18 +167,18 @@ keys:
       otlp:
         protocols:
           grpc:
-            auth: is not supported; extensions of the Collector do not exist; authenticate senders with tenants.token_file or client certificates
+            auth: is not supported; tempod has no Collector extensions; authenticate senders with tenants.token_file or client certificates
             dialer: any
             endpoint: any
             max_concurrent_streams: number
             max_recv_msg_size_mib: number
-            middlewares: is not supported; extensions of the Collector do not exist; authenticate senders with tenants.token_file or client certificates
+            middlewares: is not supported; tempod has no Collector extensions; authenticate senders with tenants.token_file or client certificates
             socket_buffer_size: number
             tls: {ca_file: any, ca_pem: 'is not supported; use cert_file, key_file and client_ca_file', call_cert_file: any, call_key_file: any, cert_file: any, cert_pem: 'is not supported; use cert_file, key_file and client_ca_file', cipher_suites: any, client_auth_type: any, client_ca_file: any, client_ca_file_reload: any, component_names: any, curve_preferences: is not supported; set min_version and cipher_suites, include_system_ca_certs_pool: 'is not supported; use cert_file, key_file and client_ca_file', insecure_skip_verify: switch, key_file: any, key_pem: 'is not supported; use cert_file, key_file and client_ca_file', max_version: is not supported; set min_version and cipher_suites, min_version: any, server_name: any, tpm: 'is not supported; use cert_file, key_file and client_ca_file'}
             transport: any
             workers: number
           http:
-            auth: is not supported; extensions of the Collector do not exist; authenticate senders with tenants.token_file or client certificates
+            auth: is not supported; tempod has no Collector extensions; authenticate senders with tenants.token_file or client certificates
             cors: {allowed_headers: any, allowed_origins: any, exposed_headers: any, max_age: number}
             dialer: any
             endpoint: any
@@ -189,7 +189,7 @@ keys:
             max_recv_msg_size_mib: number
             max_request_body_size: number
             metrics_url_path: any
-            middlewares: is not supported; extensions of the Collector do not exist; authenticate senders with tenants.token_file or client certificates
+            middlewares: is not supported; tempod has no Collector extensions; authenticate senders with tenants.token_file or client certificates
             parse_string_tags: switch
             read_header_timeout: duration
             read_timeout: duration
@@ -201,7 +201,7 @@ keys:
             workers: number
             write_timeout: duration
       zipkin:
-        auth: is not supported; extensions of the Collector do not exist; authenticate senders with tenants.token_file or client certificates
+        auth: is not supported; tempod has no Collector extensions; authenticate senders with tenants.token_file or client certificates
         cors: {allowed_headers: any, allowed_origins: any, exposed_headers: any, max_age: number}
         dialer: any
         endpoint: any
@@ -212,7 +212,7 @@ keys:
         max_recv_msg_size_mib: number
         max_request_body_size: number
         metrics_url_path: any
-        middlewares: is not supported; extensions of the Collector do not exist; authenticate senders with tenants.token_file or client certificates
+        middlewares: is not supported; tempod has no Collector extensions; authenticate senders with tenants.token_file or client certificates
         parse_string_tags: switch
         read_header_timeout: duration
         read_timeout: duration

@@ -149,6 +149,11 @@ func (p *keyPage) defaultOf(s setting) string {
 	return "`" + strings.NewReplacer("h0m0s", "h", "m0s", "m", `\`, "/", "\n", "").Replace(string(text)) + "`"
 }
 
+// shorthand spells out the notation in which the comments of fields describe special values.
+var shorthand = strings.NewReplacer("; 0: ", "; 0 means ", ". 0: ", ". 0 means ", ", 0: ", "; 0 means ",
+	", 0 unlimited", "; 0 means no limit", ", 0 all", "; 0 means all", ", 0 none", "; 0 means none",
+	"; empty: ", "; if empty, ", "Empty: ", "If empty, ", "; unset: ", "; if unset, ")
+
 // meaning returns the sentence of a key: its entry in meanings.yaml, or else the comment of its field.
 func (p *keyPage) meaning(s setting) string {
 	if p.comments[s.pkg] == nil {
@@ -159,7 +164,7 @@ func (p *keyPage) meaning(s setting) string {
 	for _, subject := range []string{s.field + " is ", s.field + " are ", s.field + " "} {
 		comment = strings.TrimPrefix(comment, subject)
 	}
-	text := cmp.Or(p.meanings[owner][name], comment)
+	text := cmp.Or(p.meanings[owner][name], shorthand.Replace(comment))
 	if text == "" {
 		p.t.Errorf("%s has no description: give %s.%s a comment", s.key, owner, s.field)
 		return ""

@@ -128,13 +128,15 @@ See also [Migrating from Tempo](../recipes/migrate-from-tempo.md).
 | fate | meaning |
 |---|---|
 | works | It takes effect, as the [configuration reference](configuration.md) describes. |
-| ignored, unused | It tunes something that tempod does not have. No sender, client, bill, retention or security rule can notice. |
-| differs | tempod starts and warns with what it does instead. |
+| ignored, unused | tempod lacks what the key tunes. Senders, clients, cost, retention and security are unaffected. |
+| differs | tempod starts and logs a warning that says what it does instead. |
 | differs if set | The same, unless the value is empty, false or 0. |
 | refused | tempod does not start, unless the value is empty, false or 0. |
 
-A key that is not listed stops the start. In blocks that tempod has no use for, it is a warning.
-Durations may be 0, nanoseconds, or have days. A list of strings may be one string with commas.
+tempod refuses to start if the file has a key that is not listed here. Inside a block that tempod does not use,
+an unknown key only causes a warning.
+A duration may also be written as 0, as a number of nanoseconds, or with days, such as 14d.
+A list of strings may also be written as one string with commas.
 `
 
 func TestReferenceOfTempoKeys(t *testing.T) {

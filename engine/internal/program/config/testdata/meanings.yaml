@@ -4,6 +4,7 @@ config.Config:
   target: The components that this process runs, separated by commas.
   shutdown_delay: Time between the first failure of /ready and the shutdown, for load balancers.
   http_api_prefix: A prefix for the paths of the query API.
+  shutdown_handover_timeout: At shutdown, an ingester or live-store keeps serving for up to this time, until the other replicas no longer need it. With 0, it stops at once.
 config.InstanceConfig:
   id: The name of this process in its rings; by default the host name.
 config.ServerConfig:
@@ -14,14 +15,14 @@ config.ServerConfig:
   log_level: The lowest level that is logged, one of debug, info, warn and error.
   log_format: The format of the log, logfmt or json.
 security.ListenerConfig:
-  cert_file: Certificate of this port, instead of that of the tls block.
+  cert_file: Certificate of this port, instead of the certificate in the tls block.
   key_file: &key File with the private key of the certificate.
   client_ca_file: Authorities that verify the certificates of clients.
   client_auth_type: Go's name of the policy for client certificates; by default they are required if there is a client_ca_file.
   min_version: &version The oldest accepted version, such as VersionTLS12 or VersionTLS13.
   ca_file: Authorities that verify other nodes; only for the gRPC port.
   server_name: A name in the certificates of other nodes; only for the gRPC port.
-  component_names: Names of which the certificates of replicas and generators have one, separated by commas. It replaces server_name, and other nodes need only a certificate of the authority; only for the gRPC port.
+  component_names: Comma-separated names. The certificate of each replica and generator must contain one of them, instead of server_name. Other nodes only need a certificate from the same CA. Only for the gRPC port.
   call_cert_file: Certificate for calls to other nodes, instead of cert_file; only for the gRPC port.
   call_key_file: *key
   insecure_skip_verify: Accept any certificate of a node that this one calls; only for the gRPC port.
@@ -46,6 +47,11 @@ receiver.KafkaConfig:
   group_id: The consumer group of the distributors.
   client_id: &client The name by which brokers know this client.
   initial_offset: Where a new group starts, latest or earliest.
+  aws_region: The AWS region of Amazon MSK; if empty, it is read from the environment.
+  group_instance_id: A static ID in the consumer group, with which a distributor keeps its partitions across a restart.
+  group_rebalance_strategy: One of cooperative-sticky (the default), sticky, range and roundrobin.
+  session_timeout: Time without heartbeats after which the consumer group removes a member; 0 means 45s.
+  heartbeat_interval: Time between two heartbeats to the consumer group; 0 means 3s.
 receiver.KafkaConfig.Traces:
   topics: The topics to read; one that begins with ^ is a regular expression.
   encoding: One of otlp_proto, otlp_json, jaeger_proto, zipkin_proto, zipkin_json and zipkin_thrift.
@@ -76,11 +82,16 @@ config.EtcdConfig:
   endpoints: The addresses of the etcd servers.
   username: *user
   password: *password
+  tls_key_path: *key
+  tls_ca_path: File with the CAs that verify the servers; if empty, the system's CAs are used.
+  tls_cipher_suites: *suites
+  tls_min_version: *version
 config.RingConfig:
   heartbeat_period: Time between two heartbeats of an instance.
   heartbeat_timeout: The heartbeat age at which an instance is unhealthy.
+  auto_forget_unhealthy_periods: Remove another instance from the ring when its heartbeat is older than this many heartbeat timeouts; 0 means never.
 config.LifecyclerConfig.Ring:
-  replication_factor: Copies of each span; 0 means 3, or 1 as long as there is one ingester.
+  replication_factor: Copies of each span; 0 means 3 copies, or 1 copy while there is only one ingester.
   zone_awareness_enabled: Put the copies of a span into different zones.
 config.LifecyclerConfig:
   num_tokens: Tokens of each ingester; more spread the load more evenly.
@@ -90,15 +101,20 @@ config.LifecyclerConfig:
   unregister_on_shutdown: Remove the ingester from the ring when it shuts down.
 config.RecentConfig:
   flush_all_on_shutdown: Upload all recent data at shutdown; otherwise it stays in the write-ahead log.
+  max_block_duration: The head block, which collects a tenant's new spans, is cut after this time.
+  max_block_spans: The head block is cut when it has this many spans.
+  max_bytes_per_tenant: Memory limit for the spans of one tenant that are not in a block yet.
+  max_bytes: Memory limit for the spans of all tenants that are not in a block yet.
 config.PartitionRingConfig:
   min_partition_owners_count: Owners that a PENDING partition needs to become ACTIVE.
-  min_partition_owners_duration: How long it must have had these owners.
+  min_partition_owners_duration: How long a PENDING partition must have had min_partition_owners_count owners before it becomes ACTIVE.
   delete_inactive_partition_after: Time after which an INACTIVE partition without owners is removed.
 config.LiveStoreConfig:
   remove_owner_on_shutdown: Remove this live-store from the owners of its partition when it shuts down.
+  partition: The partition that this live-store owns; -1 takes the number at the end of instance.id.
 config.QuerierConfig:
   max_concurrent_queries: Jobs that a querier runs at once.
-  ask_timeout: A replica is left out after it, if others have its spans.
+  ask_timeout: Time after which a query stops waiting for a replica, if other replicas have the same spans.
   max_bytes_per_tenant: Memory of a tenant's queries in one process; 0 is half of max_bytes with several tenants, otherwise all of it.
 config.FrontendConfig:
   api_timeout: The longest duration of a query.
@@ -107,9 +123,13 @@ config.FrontendConfig:
   max_duration: The longest time range of a search.
   metrics_max_duration: The longest time range of a metrics query. Unless it is set, queries that summaries answer may be longer.
   max_outstanding_per_tenant: Queries of one tenant that a query-frontend accepts at once.
+  default_spans_per_span_set: Spans per span set if a search has no spss parameter; 0 means as many as allowed.
+  max_spans_per_span_set: The most spans per span set that a search may request with spss; 0 means no limit.
+  max_response_series: The most series in the result of a metrics query; with 0, only the built-in limit applies.
+  max_exemplars: Exemplars in the result of a metrics query, unless a hint in the query sets their number; at most 100.
 config.WorkerConfig.Compaction:
   compaction_cycle: Time between two checks for blocks to merge or delete.
-  compaction_settle: A few blocks wait this long for more. Unless it is set, those of less than 1 MiB in all wait three times max_block_duration.
+  compaction_settle: How long a merge of only a few blocks waits for more blocks. If unset, blocks that total less than 1 MiB wait three times max_block_duration.
   block_retention: Traces are deleted after this time; 0 keeps them.
   compacted_block_retention: How long the inputs of a merge are kept for running queries.
   compaction_window: Blocks are merged if they end in the same window of this length.
@@ -118,8 +138,8 @@ config.WorkerConfig.Compaction:
   convert_tempo_blocks: Convert blocks that Tempo wrote into blocks of tempod.
 tenant.ServiceGraphs:
   wait: Time after which a request to a named peer without spans is recorded.
-  max_wait: Time after which a span without counterpart is given up.
-  max_items: The most spans that wait for their counterpart.
+  max_wait: Time after which a span is dropped if its matching client or server span has not arrived.
+  max_items: The most spans that wait for their matching client or server span.
   workers: &none Accepted for Tempo's files; has no effect.
   histogram_buckets: &buckets Upper bounds of the latency buckets, in seconds.
   dimensions: &dimensions Attributes that become additional labels.
@@ -158,18 +178,19 @@ tenant.HostInfo:
   metric_name: The name of the metric that lists hosts.
 config.GeneratorConfig:
   metrics_ingestion_time_range_slack: Spans that end further in the past or future are left out; 0 counts every span.
-  limiter_type: With series only max_active_series applies, with entity only max_active_entities; by default both do.
+  limiter_type: The value series applies only max_active_series, and the value entity only max_active_entities; by default both limits apply.
+  max_queue_bytes: Size limit of the spans that a distributor queues for metrics-generators.
 config.GeneratorConfig.Registry:
   collection_interval: Time between two samples of a series.
   stale_duration: A series ends when no span has updated it for this long.
-  external_labels: Labels that remote write sets on every sample, also over a label of the same name.
+  external_labels: Labels that remote write sets on every sample, replacing any label of the same name.
   max_label_name_length: Longer names of labels from attributes are truncated; 0 keeps them.
   max_label_value_length: Longer label values are truncated; 0 keeps them.
 config.GeneratorConfig.Storage:
   path: The directory for counters and for samples that wait to be sent.
   remote_write_flush_deadline: Time for sending waiting samples at shutdown.
   remote_write_add_org_id_header: Send the tenant in the header X-Scope-OrgID.
-  remote_write_max_queue_bytes: Waiting samples per tenant and endpoint; beyond it the oldest are dropped.
+  remote_write_max_queue_bytes: Size limit of the sample queue per tenant and endpoint; when the queue is full, the oldest samples are dropped.
 remotewrite.EndpointConfig:
   url: Where samples are sent.
   name: A name for the endpoint.
@@ -179,7 +200,10 @@ remotewrite.EndpointConfig:
 remotewrite.QueueConfig:
   max_samples_per_send: The most samples in one request.
   min_backoff: The first pause before a failed request is repeated.
-  max_backoff: The longest such pause.
+  max_backoff: The longest pause before a failed request is repeated.
+  min_shards: Raises max_shards to at least this number. tempod uses all shards from the start.
+  retry_on_http_429: Retry requests that get status 429. If false, their samples are dropped.
+  sample_age_limit: Samples older than this are dropped; 0 means no limit.
 
 # The HTTP client of Prometheus.
 config.BasicAuth:
@@ -192,16 +216,16 @@ config.BasicAuth:
 config.Authorization:
   type: The scheme of the Authorization header; by default Bearer.
   credentials: The credentials of the Authorization header.
-  credentials_file: File with these credentials.
+  credentials_file: File with the credentials of the Authorization header.
   credentials_ref: *ref
 config.OAuth2:
   client_id: The ID of the OAuth client.
   client_secret: The secret of the OAuth client.
-  client_secret_file: File with this secret.
+  client_secret_file: File with the secret of the OAuth client.
   client_secret_ref: *ref
   client_certificate_key_id: The ID of the key that signs a JWT grant.
   client_certificate_key: The key that signs a JWT grant.
-  client_certificate_key_file: File with this key.
+  client_certificate_key_file: File with the key that signs a JWT grant.
   client_certificate_key_ref: *ref
   grant_type: The OAuth grant; by default client_credentials.
   signature_algorithm: The algorithm that signs a JWT grant; by default RS256.
@@ -214,7 +238,7 @@ config.OAuth2:
 config.TLSConfig:
   ca: The authorities that verify the server, as PEM text.
   cert: The client certificate, as PEM text.
-  key: Its private key, as PEM text.
+  key: The private key of the client certificate, as PEM text.
   ca_file: *ca
   cert_file: *cert
   key_file: *key
@@ -255,10 +279,19 @@ spanlog.Config:
   auto_create_topic_default_partitions: Partitions of a topic that tempod creates.
   producer_max_record_size_bytes: The largest record that distributors write.
   producer_max_buffered_bytes: Memory for records that Kafka has not confirmed yet.
+  sasl_oauthbearer_extensions: SASL extensions that are sent with the token.
+  sasl_oauthbearer_http_socket_path: Unix socket that responds to GET / with the same JSON as in sasl_oauthbearer_file_path.
+  sasl_oauthbearer_http_socket_timeout: Timeout of a request to sasl_oauthbearer_http_socket_path; 0 means 10s.
+  sasl_msk_iam_http_socket_path: Unix socket that responds to GET / with the same JSON as in sasl_msk_iam_file_path.
+  sasl_msk_iam_http_socket_timeout: Timeout of a request to sasl_msk_iam_http_socket_path; 0 means 10s.
+  sasl_msk_iam_access_key: The AWS access key ID. If no key, file or socket is set, the AWS SDK finds credentials.
+  sasl_msk_iam_secret_key: The secret of the AWS access key.
+  sasl_msk_iam_session_token: The session token of temporary AWS credentials.
+  tls_cipher_suites: The accepted cipher suites, separated by commas; if empty, Go's defaults apply.
 config.BucketConfig:
   backend: The kind of storage, one of local, s3, gcs and azure.
 config.BucketConfig.Local:
-  path: The directory of the backend local.
+  path: The directory of the local backend.
 s3.Config:
   bucket: The name of the bucket.
   region: The region of the bucket; by default the server is asked.
@@ -272,12 +305,16 @@ s3.Config:
   tls_key_path: *key
   tls_server_name: *name
   tls_insecure_skip_verify: *skip
+  signature_v2: Sign requests with Signature Version 2, for stores that do not support version 4.
+  storage_class: The storage class of new objects; if empty, the bucket's default applies.
+  tags: Tags that are set on new objects.
 s3.SSEConfig:
   kms_key_id: The key for SSE-KMS.
   kms_encryption_context: The encryption context for SSE-KMS, a JSON object.
   encryption_key: The key for SSE-C, of 32 bytes.
 gcs.Config:
   bucket_name: The name of the bucket.
+  insecure: Send no credentials and accept any certificate. Use this only with emulators.
 azure.Config:
   container_name: The name of the container.
   storage_account_name: The storage account; by default AZURE_STORAGE_ACCOUNT.
@@ -345,15 +382,17 @@ gossip.PropagationDelayTracker:
 tenant.Ingestion:
   rate_strategy: Apply the rate limit to each distributor (local) or to all together (global).
   rate_limit_bytes: The most bytes of OTLP protobuf per second.
+  burst_size_bytes: The burst that the rate limit allows. An export larger than this is always refused.
+  write_path: One of replicated, partitions and kafka; if empty, distributor.write_path applies.
 tenant.Read:
   max_bytes_per_tag_values_query: The largest list of tags or tag values.
   max_blocks_per_tag_values_query: The most blocks that are read for tags or tag values; 0 is all.
-  max_search_duration: The longest time range of a search; 0 is that of the query-frontend.
-  max_metrics_duration: The longest time range of a metrics query; 0 is that of the query-frontend.
+  max_search_duration: The longest time range of a search; 0 uses the query-frontend's setting.
+  max_metrics_duration: The longest time range of a metrics query; 0 uses the query-frontend's setting.
   unsafe_query_hints: *none
 tenant.Compaction:
-  block_retention: The tenant's traces are deleted after this time; 0 is that of the backend worker.
-  compaction_window: The tenant's compaction window; 0 is that of the backend worker.
+  block_retention: The tenant's traces are deleted after this time; 0 uses the backend worker's setting.
+  compaction_window: The tenant's compaction window; 0 uses the backend worker's setting.
   compaction_disabled: Do not merge the tenant's blocks; retention still applies.
 tenant.MetricsGenerator:
   processors: The metrics to make, such as span-metrics, service-graphs and host-info.
@@ -364,17 +403,19 @@ tenant.MetricsGenerator:
   native_histogram_max_bucket_number: The most buckets of a native histogram.
   native_histogram_min_reset_duration: A native histogram that has lost resolution restarts from 0, at most once in this time; with 0 it never does.
   span_name_sanitization: With enabled, words with digits that vary among span names become <_>; dry_run has no effect.
+  collection_interval: Time between two samples of a series; 0 uses the generator's setting.
+  ingestion_time_range_slack: Spans that end further in the past or future are left out; 0 uses the generator's setting.
 tenant.MetricsGenerator.Forwarder:
   queue_size: *none
   workers: *none
 config.OverridesConfig:
   per_tenant_override_config: File with the limits of single tenants.
-  per_tenant_override_period: Time between two reads of this file.
+  per_tenant_override_period: Time between two reads of the overrides file.
 config.UserOverridesConfig:
   enabled: Let tenants change some of their limits at /api/overrides.
-  poll_interval: Time between two reads of these limits.
+  poll_interval: Time between two reads of the limits that tenants have set.
 config.UserOverridesConfig.API:
-  check_for_conflicting_runtime_overrides: Make a tenant confirm that it replaces limits of the operator.
+  check_for_conflicting_runtime_overrides: Refuse a tenant's first overrides if they would replace limits that you have set for that tenant, unless the request has skip-conflicting-overrides-check=true. As in Tempo, later changes are not checked.
 config.RingAdminConfig:
   token_file: File with the token that permits changes of rings over HTTP.
   downscale_without_credential: Accept the downscale requests of rollout tools without a credential.
@@ -390,3 +431,45 @@ relabel.Config:
   target_label: The label that the action writes.
   replacement: The value that the action writes, with groups of regex; by default $1.
   action: One of the relabel actions of Prometheus; by default replace.
+receiver.Options:
+  max_recv_msg_size_mib: For gRPC receivers, the largest export in MiB, instead of max_message_bytes; at most 63.
+  max_concurrent_streams: For gRPC receivers, the most exports in progress on one connection; 0 means 256.
+  workers: For UDP receivers, the packets that are processed at once; 0 means 32.
+receiver.Keepalive.Server:
+  max_connection_idle: Time after which a connection without calls is closed; 0 means never.
+  max_connection_age: Connection age at which a sender must reconnect, which balances the load; 0 means never.
+  max_connection_age_grace: Time that calls in progress get to finish after max_connection_age; 0 means no limit.
+  time: Time without activity after which a sender is pinged; 0 means 2h.
+  timeout: How long to wait for the response to a ping; 0 means 20s.
+receiver.HTTPOptions:
+  read_timeout: Timeout of reading a whole request; 0 means 30s.
+  read_header_timeout: Timeout of reading the headers of a request; 0 means 10s.
+  write_timeout: Timeout of writing a response; 0 means 30s.
+  idle_timeout: Time after which an unused connection is closed; 0 means 2m.
+  keep_alives_enabled: If false, each connection is closed after one request.
+  traces_url_path: For the OTLP receiver, a path that accepts spans in addition to /v1/traces.
+config.MultiConfig:
+  secondary: The store to which mirror_enabled copies changes.
+config.FrontendConfig.Page:
+  enabled: Show the web UI at /. If false, / shows the status page of the process.
+remotewrite.SigV4Config:
+  region: The AWS region of the workspace; if empty, it is read from the environment.
+  access_key: The AWS access key ID; if empty, the AWS SDK finds credentials.
+  secret_key: The secret of the AWS access key.
+  profile: The profile to use from the shared AWS configuration files.
+  external_id: The external ID for assuming role_arn.
+  service_name: The AWS service name in the signature; by default aps.
+remotewrite.AzureADConfig:
+  scope: The scope of the requested tokens; by default Azure Monitor.
+remotewrite.ManagedIdentity:
+  client_id: The client ID of the managed identity; if empty, the system-assigned identity is used.
+remotewrite.AzureWorkloadIdentity:
+  client_id: The client ID of the workload identity; by default AZURE_CLIENT_ID.
+  tenant_id: The Azure tenant ID; by default AZURE_TENANT_ID.
+  token_file_path: File with the federated token; by default AZURE_FEDERATED_TOKEN_FILE.
+remotewrite.AzureApplication:
+  client_id: The client ID of the Azure application.
+  client_secret: The client secret of the Azure application.
+  tenant_id: The Azure tenant ID of the application.
+remotewrite.AzureDefaultIdentity:
+  tenant_id: The Azure tenant ID; by default the tenant of the identity.
