@@ -146,7 +146,7 @@ func (cfg *Config) validateServer() error {
 	switch {
 	case server == nil:
 	case len(cfg.Etcd) > 0 && cfg.Consul != "", len(cfg.Seeds)+len(cfg.HTTP) > 0, cfg.Platform != nil:
-		return errors.New("etcd or Consul is set beside another way to connect; use only one")
+		return errors.New("etcd or Consul is set together with another way to connect; use only one")
 	case slices.ContainsFunc(server.Addrs, invalid):
 		return fmt.Errorf("invalid address of %s: use HOST:PORT or https://HOST:PORT", server.Kind)
 	}

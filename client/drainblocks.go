@@ -94,7 +94,8 @@ func (j *drainJudge) unflushedData(ctx context.Context, base string, s *DrainSta
 		&status)
 	switch {
 	case err != nil && len(s.Owners) == 0:
-		return fmt.Sprintf("%s did not respond (%v). Its owners are stopped: omit --ask if it has already confirmed that blocks contain its data", base, err)
+		return fmt.Sprintf("%s did not respond (%v). The partition's owners are stopped: "+
+			"omit --ask if this owner has already confirmed that blocks contain its data", base, err)
 	case err != nil:
 		return fmt.Sprintf("%s did not respond: %v", base, err)
 	case status.NotUploaded < 0:

@@ -31,7 +31,7 @@ type ForgetRequest struct {
 
 const defaultMaxChanges = 10
 
-const ignoreMissingHint = "add --ignore-not-found if that is no error"
+const ignoreMissingHint = "add --ignore-not-found to treat this as success"
 
 // PlanForget reads the ring from several nodes, finds the newest entry of each instance, and checks the effect of removing
 // it. It changes nothing. A plan that should not be applied has checks that say so, see [Plan.Allowed].
@@ -137,8 +137,9 @@ func (r *planViews) forgetStep(target *model.Ring, id string) (Step, []Check) {
 			"which %d of %d nodes missed", model.FormatAge(age), alive, len(r.All))})
 	case health == model.Future:
 		checks = append(checks, Check{Name: "future", Level: Refuse, ID: id, Text: fmt.Sprintf(
-			"its heartbeat is dated %s in the future (%s), and so must be its removal: an instance with this id cannot register again "+
-				"before that date. Force it only if the id will never be used again. Otherwise give the instance a new id, or restart all nodes at once", model.FormatAge(-age), s.Written.Format(time.RFC3339))})
+			"its heartbeat is dated %s in the future (%s), so its removal must have that date too: an instance with this id "+
+				"cannot register again before that date. Use --force only if the id will never be used again. Otherwise give the "+
+				"instance a new id, or restart all nodes at once", model.FormatAge(-age), s.Written.Format(time.RFC3339))})
 	case health == model.Unhealthy && r.running(target.Key, id):
 		checks = append(checks, Check{Name: "heartbeat", Level: Refuse, ID: id, Text: fmt.Sprintf(
 			"it is alive: its process responds, although its last heartbeat was %s ago. It may be starting or cut off; stop it first", model.FormatAge(age))})
@@ -147,7 +148,8 @@ func (r *planViews) forgetStep(target *model.Ring, id string) (Step, []Check) {
 	default:
 		text := fmt.Sprintf("it is alive: last heartbeat %s ago, the timeout is %s. A running instance registers again with its next heartbeat; stop it first", model.FormatAge(age), timeout)
 		if r.down(target.Key, id) && !r.running(target.Key, id) {
-			text = fmt.Sprintf("it is down, but its last heartbeat was only %s ago (timeout %s), so it may be restarting. Wait, or force it if it will not return", model.FormatAge(age), timeout)
+			text = fmt.Sprintf("it is down, but its last heartbeat was only %s ago (timeout %s), so it may be restarting. "+
+				"Wait, or use --force if it will not return", model.FormatAge(age), timeout)
 		}
 		checks = append(checks, Check{Name: "heartbeat", Level: Refuse, ID: id, Text: text})
 		s.Fingerprint = fingerprint(&e, false)

@@ -91,7 +91,7 @@ func (r *planViews) drainTarget(req InstanceDrainRequest, given string) (*model.
 	if req.Undo && model.CodeOf(err) == model.CodeNotFound { // a ring keeps no trace of one that has shut down
 		err = model.Fail(model.CodeNotFound, "undo the drain of "+req.ID,
 			"if a drain has shut it down, restart its process, and it joins again; otherwise: "+model.HintOf(err),
-			"it is not found in any ring of ingesters, and an undo cannot bring back one that has left")
+			"it is not found in any ring of ingesters, and an undo cannot bring back an ingester that has left")
 	}
 	if err != nil {
 		return nil, nil, model.Handover{}, err
@@ -192,12 +192,13 @@ func (d *instanceDrain) checks(r *planViews, others []model.Lease) []Check {
 	case d.undo && entry.State == ring.Leaving && jobs.ExitOf(&d.h).Shutdown != "":
 		return block("present", "it is shutting down, which cannot be undone; restart its process when it has left the ring")
 	case !r.running(key, id):
-		return block("running", "its process does not respond. Start it, or pass its --http-port; ringctl forget removes one that is lost")
+		return block("running", "its process does not respond. Start it, or pass its --http-port; "+
+			"ringctl forget removes an instance that is gone for good")
 	case !d.undo && v.Obstacle(&d.h) != "":
 		return block("product", v.Obstacle(&d.h))
 	case d.h.Stage == "" && !d.h.Flush && !d.h.BecomesReadOnly(): // no handover was planned
 		return block("product",
-			"ringctl knows no drain for "+described.Title+"; check ringctl can-stop, and stop it gracefully")
+			"ringctl has no drain procedure for "+described.Title+"; check ringctl can-stop, and stop it gracefully")
 	case d.undo && entry.Excluded():
 		return block("excluded", "its zone is in its excluded_zones; restart it without that setting")
 	}

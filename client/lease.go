@@ -97,7 +97,7 @@ func (c *Client) holdAndCheck(ctx context.Context, views []*model.Snapshot, stop
 	d, err := c.decideStopOnce(ctx, stop)
 	result := d.result
 	if err == nil && !c.cfg.Now().Before(h.Lease.Expires) {
-		err = leases.Refusal(errors.New("it has expired during the check; request a longer one"))
+		err = leases.Refusal(errors.New("the lease has expired during the check; request a longer one"))
 	}
 	if err != nil || !result.OK {
 		_ = h.Release(ctx) // otherwise it expires

@@ -120,7 +120,7 @@ func (o *Outlook) removal(now time.Time) (full, brief string) {
 	case o.of.Locked:
 		return "safe to remove once it is unlocked", "unlock it, then remove it"
 	case o.At.After(now):
-		return "safe to remove; the cluster does that after " + timeOfDay(o.At, now), "safe to remove"
+		return "safe to remove; the cluster removes it after " + timeOfDay(o.At, now), "safe to remove"
 	}
 	return "safe to remove", "safe to remove"
 }

@@ -178,7 +178,8 @@ func (r *planViews) partitionChecks(p *Plan, target *model.PartitionRing, req Pa
 		}
 		switch {
 		case len(owners) > 0 && req.drained != nil && req.drained.removeFirst:
-			add("owners", Pass, "they run until it is removed, so that no query fails: %s", model.JoinSome(owners))
+			add("owners", Pass,
+				"the owners keep running until the partition is removed, so that no query fails: %s", model.JoinSome(owners))
 		case len(owners) > 0:
 			add("owners", Block, "it still has %s: %s. A running owner does not recover by itself from losing its partition", model.Plural(len(owners), "owner"), model.JoinSome(owners))
 		default:

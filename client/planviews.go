@@ -92,7 +92,8 @@ func (r *planViews) storeChecks(key string) []Check {
 func (r *planViews) mirrorChecks(key string) []Check {
 	for _, p := range r.Probes().Processes {
 		if p.Report != nil && p.Report.Phases != nil && len(p.Report.Phases.Stores[model.ProfileOf("", key).Name].Also) > 0 {
-			return []Check{{Name: "store", Level: Refuse, Text: "the ring is moving to another store, and this change reaches only one; finish that first"}}
+			return []Check{{Name: "store", Level: Refuse, Text: "the ring is moving to another store, " +
+				"and this change reaches only one of the two stores; finish the move first"}}
 		}
 	}
 	return nil

@@ -113,7 +113,8 @@ func TestBlockBuilderStaysWithItsPartition(t *testing.T) {
 	must(t, err)
 	must(t, cluster.PutPartitions(parts, d))
 	s := viewsOf(t, dial(t, cluster.config()))[0]
-	for pod, want := range map[string]string{"block-builder-1": "true only it writes partition 2 into blocks",
+	for pod, want := range map[string]string{
+		"block-builder-1": "true no other block-builder writes partition 2 into blocks",
 		"block-builder-2": "true ", "live-store-1": "false "} {
 		is, reason := s.BuilderNeeded(pod, func(name string) bool { return name == "block-builder-0" })
 		if got, _, _ := strings.Cut(fmt.Sprint(is, " ", reason), ","); got != want {

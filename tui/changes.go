@@ -235,7 +235,7 @@ func (c *changes) refuseQuit() string {
 	}
 	c.warned = true
 	if len(c.drains) > 0 {
-		return c.draining() + ": quitting stops that; repeat the key to quit"
+		return c.draining() + ": quitting interrupts it; repeat the key to quit"
 	}
 	return "a change is in progress; repeat the key to quit without waiting for its result"
 }

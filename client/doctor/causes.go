@@ -225,7 +225,7 @@ func (f *viewFinding) advise(c *model.Cause) {
 	case c.Scope == model.OfComponent:
 		f.Action = "Start a process with the target " + c.Name + "."
 	case c.Trouble == model.Down && f.Rule == "zone-down":
-		f.Action = "Start " + who + " again. If the zone is lost for good, start its replacement, then forget them."
+		f.Action = "Start " + who + " again. If the zone is lost for good, start its replacement, then forget its instances."
 	case c.Trouble == model.Down && forgets:
 		f.Action = "Start " + who + " again. If it is gone for good, forget it."
 	default:
@@ -238,8 +238,9 @@ func (f *viewFinding) advise(c *model.Cause) {
 
 // actions has the next action for each trouble. WHO stands for the processes.
 var actions = map[model.Trouble]string{
-	model.Down:        "Start WHO again, unless your platform does. End a process that hangs first.",
-	model.NoResponse:  "Check that the network lets this machine reach WHO. If so, restart what hangs.",
+	model.Down: "Start WHO again, unless your platform restarts it. If a process hangs, kill it first.",
+	model.NoResponse: "Check that the network lets this machine reach WHO. If the network works, " +
+		"restart the processes that hang.",
 	model.CutOff:      "Restore the network between WHO and the other nodes.",
 	model.CannotStore: "Free space on the disk of WHO, or enlarge it. No restart is needed.",
 	model.FailsWrites: "Read the log of WHO. The usual causes are a full disk, a wrong certificate and a firewall.",

@@ -64,7 +64,10 @@ func labelChange(p *diagnosis, r Rule) {
 		use: func(old, next string) string {
 			return fmt.Sprintf("set cluster_label to %s and accept %q", quoteOr(next, "the new label"), old)
 		},
-		drop: func(used, _ string) string { return fmt.Sprintf("if %q is the new label, accept no other", used) },
+		drop: func(used, _ string) string {
+			return fmt.Sprintf(
+				"if %q is the new label, remove cluster_labels_accepted", used)
+		},
 	}, func(all *ringapi.Phases) *ringapi.Phase { return all.Label })
 }
 
@@ -185,9 +188,10 @@ func (p *diagnosis) judgeChange(r Rule, c change, nodes []nodePhase) {
 	})
 	switch obstacle := cmp.Or(append(problems, p.obstacle())...); {
 	case apart:
-		f.Severity, f.Cause = model.Critical, "a step was skipped, so some nodes cannot work together: take the nodes that are ahead back one step"
+		f.Severity, f.Cause = model.Critical,
+			"a step was skipped, so some nodes cannot work together: return the nodes that are ahead to the previous step"
 	case len(byPhase) > 1:
-		f.Cause = "the next step is not safe: finish the current one on all nodes"
+		f.Cause = "the next step is not safe: finish the current step on all nodes"
 	case obstacle != "":
 		f.Cause = "the next step is not safe: " + obstacle
 	default:

@@ -32,7 +32,8 @@ func TestPhasesOfAChange(t *testing.T) {
 	}
 	for nodes, want := range map[string]string{
 		"000": "none", "333": "none",
-		"100": "WARNING the next step is not safe: finish the current one on all nodes [reads etcd, mirrors to memberlist: node-0 store etcd: node-1, node-2]",
+		"100": "WARNING the next step is not safe: finish the current step on all nodes " +
+			"[reads etcd, mirrors to memberlist: node-0 store etcd: node-1, node-2]",
 		"111": "WARNING the next step is safe: set multi.primary: memberlist and multi.secondary: etcd",
 		"11d": "not safe: node-2: ring ingester: the stores differ in x",
 		"11?": "not safe: the phase of node-2 (upgrade it) is unknown",

@@ -66,7 +66,8 @@ const largeState = 10 << 20
 
 func stateBloat(p *diagnosis, r Rule, v *model.Snapshot) {
 	if v.StateBytes > largeState {
-		f := Finding{Cause: fmt.Sprintf("the state has %.1f MiB; nodes refuse more than 20", float64(v.StateBytes)/(1<<20)), Fix: "ringctl status --keys"}
+		f := Finding{Cause: fmt.Sprintf("the state has %.1f MiB; nodes refuse more than 20 MiB",
+			float64(v.StateBytes)/(1<<20)), Fix: "ringctl status --keys"}
 		for i := range v.Rings {
 			f.Evidence = append(f.Evidence, fmt.Sprintf("%s: %d bytes, %d instances, %d healthy, %d tokens", v.Rings[i].Name, v.Rings[i].Bytes, len(v.Rings[i].Instances), v.Rings[i].HealthyCount, v.Rings[i].Tokens))
 		}

@@ -16,7 +16,7 @@ func loadRules() []Rule {
 	}
 	return []Rule{
 		rule(load.ShardTooSmall, "A large tenant has too small a shard"),
-		rule(load.ShardsOverlap, "The shards of several tenants meet on one instance"),
+		rule(load.ShardsOverlap, "The shards of several tenants overlap on one instance"),
 		rule(load.UnevenTokens, "An instance is hot because of its tokens"),
 		rule(load.UnevenZones, "The instances of a small zone are hot"),
 		rule(load.HotKey, "One trace or stream makes its replicas hot"),

@@ -100,7 +100,7 @@ func factorChange(p *diagnosis, r Rule) {
 	case ownFactor:
 		finding.Severity = model.Critical
 		finding.Cause = "processes of an earlier release use their own replication_factor, so counts may be wrong: " +
-			"give all processes the same one, and upgrade before you change it"
+			"give all processes the same replication_factor, and upgrade before you change it"
 	case len(f.earlier) > 0:
 		finding.Cause = "the next step is not safe: first upgrade " + model.JoinSome(f.earlier[f.inForce])
 	case obstacle != "":

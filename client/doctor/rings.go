@@ -95,7 +95,7 @@ func duplicateAddress(p *diagnosis, r Rule, v *model.Snapshot, of *model.Ring) {
 		f := Finding{Ring: of.Name, Subject: addr, Cause: fmt.Sprintf("%d instances have the address %s", len(is), addr),
 			Fix: forgetOrExplain(v, of, is[0])}
 		if is[0].Process() != nil {
-			f.Cause += ", and they run: give each its own address"
+			f.Cause += ", and their processes are running: give each its own address"
 		}
 		for _, i := range is {
 			f.Evidence = append(f.Evidence, fmt.Sprintf("%s: heartbeat %s", i.ID, age(i, v)))

@@ -156,7 +156,7 @@ func (p *diagnosis) restartFinding(zone string, a *restart) Finding {
 		f.Cause = p.causes[i].String() + "; all other zones are healthy"
 	}
 	if len(a.forgotten) == len(a.evidence) { // no wait ends while the entries remain, unless the processes return
-		f.Cause = "owner entries remain of instances that have left their ring: " + model.JoinSome(a.forgotten)
+		f.Cause = "owner entries remain for instances that have left their ring: " + model.JoinSome(a.forgotten)
 		f.Action = "If an instance was forgotten or is gone for good, remove its owner entry. " +
 			"If it only restarts, stop nothing else until it is back."
 		f.Fix = a.removal

@@ -61,7 +61,7 @@ func (z *zonePhases) ineffective(processes []*model.Process) (lines []string) {
 		}
 		for _, zone := range all.ExcludedZones {
 			if zone = model.Printable(zone); slices.Contains(z.receiving, zone) {
-				phase := "excludes zone " + zone + ", without effect until its ingesters do"
+				phase := "excludes zone " + zone + ", without effect until the ingesters of that zone have this setting"
 				byPhase[phase] = append(byPhase[phase], process.DisplayName())
 			}
 		}
@@ -87,7 +87,8 @@ func zoneChange(p *diagnosis, r Rule) {
 	case z.excluded > 0:
 		step = "restart the excluded ingesters without excluded_zones, or remove them with ringctl drain"
 	case z.ignoring > 0 && (mixed || len(ineffective) > 0):
-		step = "restart the remaining ingesters with a zone and zone_awareness_enabled, or drain and stop them; zones are used after the last one"
+		step = "restart the remaining ingesters with a zone and zone_awareness_enabled, or drain and stop them; " +
+			"zones are used once no ingester without zone awareness is left"
 	default:
 		step = "give all nodes the same excluded_zones"
 	}

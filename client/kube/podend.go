@@ -43,7 +43,7 @@ func (c *Cluster) PodEnd(ctx context.Context, b model.PodBookmark) (exit *model.
 		s := p.mainStatus()
 		switch ended := s.State.Terminated; {
 		case p.Metadata.UID != b.UID:
-			unknown = "its pod was replaced unseen"
+			unknown = "its pod was replaced before ringctl could read the exit code"
 		case s.RestartCount != b.Restarts:
 			unknown = "its container restarted after it was told to upload"
 		case ended != nil:

@@ -33,10 +33,11 @@ func TestPodEnd(t *testing.T) {
 		running + event("MODIFIED", "first", `"state": {"terminated": {}}`): "exit code 0",
 		running + event("DELETED", "first", killed):                         "exit code 137",
 		running + event("DELETED", "first", runs):                           "its pod was deleted before",
-		event("ADDED", "second", `"state": {"terminated": {}}`):             "its pod was replaced unseen",
-		event("MODIFIED", "first", `"restartCount": 1, `+runs):              "its container restarted",
-		`{"type": "ERROR", "object": {"code": 410, "message": "too old"}}`:  "its exit code was missed",
-		`{"type": "ERROR", "object": {"code": 500}}`:                        "error",
+		event("ADDED", "second", `"state": {"terminated": {}}`): "its pod was replaced before ringctl " +
+			"could read the exit code",
+		event("MODIFIED", "first", `"restartCount": 1, `+runs):             "its container restarted",
+		`{"type": "ERROR", "object": {"code": 410, "message": "too old"}}`: "its exit code was missed",
+		`{"type": "ERROR", "object": {"code": 500}}`:                       "error",
 		running: "error",
 	} {
 		c := clusterAt(t, func(w http.ResponseWriter, r *http.Request) {

@@ -40,8 +40,8 @@ func (s *Snapshot) BuilderNeeded(pod string, stays func(pod string) bool) (isBui
 					return stays(o.Config.Text(setting)) && o.Config.AssignsPartition(o.Config.Text(setting), partition.ID)
 				}
 				if !r.sharded && p.Config.AssignsPartition(pod, partition.ID) && !slices.ContainsFunc(builders, takesOver) {
-					return true, fmt.Sprintf("only it writes partition %d into blocks, so it stays until that is "+
-						"drained; scale the owners of the partition down too", partition.ID)
+					return true, fmt.Sprintf("no other block-builder writes partition %d into blocks, so this one must run until "+
+						"the partition is drained; scale the owners of the partition down too", partition.ID)
 				}
 			}
 		}

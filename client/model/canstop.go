@@ -68,7 +68,7 @@ type StopReason struct {
 // reason against the stop. The result is valid at this moment only: check again right before acting.
 func CanStop(views []*Snapshot, req StopRequest) (*StopResult, error) {
 	if len(views) == 0 {
-		return nil, Fail(CodeNoView, "can-stop", "", "no view to decide on")
+		return nil, Fail(CodeNoView, "can-stop", "", "no node could be read, so the stop cannot be checked")
 	}
 	checks, asked, err := newStopChecks(views, req)
 	if err != nil {
@@ -212,7 +212,7 @@ func (s *stopChecks) conflicts(ids []string) []StopReason {
 		if l.Job == JobRebalance &&
 			slices.ContainsFunc(s.rings, func(c *stopCheck) bool { return c.ring.spec().Ingesters != nil }) {
 			out = append(out, StopReason{Code: ReasonLeased,
-				Text: l.Holder + " is rebalancing the ingesters; interrupt that first"})
+				Text: l.Holder + " is rebalancing the ingesters; interrupt the rebalance first"})
 		}
 		i := slices.IndexFunc(ids, func(id string) bool { return slices.Contains(l.Instances, id) })
 		if s.exclusive && i >= 0 && l.Partition == "" { // a drain waits for its owners to be stopped

@@ -31,7 +31,7 @@ func (j *judge) limits(h *Hypothesis, bases []attempt, pauses bool) (out []Reaso
 		if len(bases[0].after.missingCopies(absent)) > 0 {
 			out = append(out, Reason{Code: ReasonMissingCopies, Ring: r.Name, Instances: h.Remove,
 				Text:   "queries would succeed without the recent data that only failed and removed ingesters have",
-				Remedy: "if they can return with their disks, start them instead"})
+				Remedy: "if these ingesters can return with their disks, start them instead"})
 		}
 	}
 	for _, a := range bases {

@@ -107,10 +107,10 @@ func (j *judge) predict(a attempt, f *failure) string {
 		}
 		recent := j.view.RecentData(r)
 		if recent == 0 {
-			return fmt.Sprintf("queries could miss recent data without %s: wait for the return", JoinSome(absent))
+			return fmt.Sprintf("queries could miss recent data without %s: wait until every replica is back", JoinSome(absent))
 		}
 		return fmt.Sprintf("queries would miss recent data that also lacks the copies of %s: "+
-			"wait for the return, or %s after a scale-down", JoinSome(absent), humanize.Duration(recent))
+			"wait until every replica is back, or wait %s after a scale-down", JoinSome(absent), humanize.Duration(recent))
 	default:
 		return j.predictQuorum(a, f)
 	}
@@ -170,7 +170,8 @@ func (j *judge) qualify(a attempt, text string) string {
 	case IfNotReady:
 		return fmt.Sprintf("the readiness of %s is unknown: %s", JoinSome(a.suspects), ReadinessHint)
 	case IfTimedOut:
-		return fmt.Sprintf("the heartbeat of %s may have timed out: set --heartbeat-timeout to that of the cluster",
+		return fmt.Sprintf(
+			"the heartbeat of %s may have timed out: set --heartbeat-timeout to the cluster's heartbeat_timeout",
 			JoinSome(a.suspects))
 	default:
 	}

@@ -61,8 +61,8 @@ func (s *Snapshot) uploadGap(r *Ring, h *Hypothesis) []Reason {
 		return nil
 	}
 	return []Reason{{Code: LimitSetting, Ring: r.Name, Setting: storage.Folder,
-		Text: "an ingester returns without its recent data, so queries may miss that for some minutes, until they find " +
-			"its upload in the bucket",
+		Text: "an ingester returns without its recent data, so queries may miss that data for some minutes, " +
+			"until they find its upload in the bucket",
 		Remedy: "put " + storage.Folder + " on a persistent volume"}}
 }
 

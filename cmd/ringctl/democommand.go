@@ -31,14 +31,13 @@ func demoCommand(env command.Env) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "demo",
 		Short: "Run a local tempod cluster to try ringctl",
-		Long: `Start a tempod cluster on this machine, with three zones, nine ingesters and traffic, and open the dashboard.
-On its screen Ring, K kills a node, P pauses it, R restarts it, + adds a node and Z a zone.
-The key ! or --noisy starts a tenant that makes three ingesters hot.
-One of the traced services has become slow, and the screen Traces leads to the cause.
-Without a terminal, or with --script, the demo causes and repairs failures and checks the result of every step.
-With --keep the cluster runs until you press Ctrl-C, and other terminals can use it.
-One tenant uses the replicated write path. The other uses --write-path; for kafka, the demo contains a broker and block-builders.
-All processes and files are removed at the end.`,
+		Long: `Start a tempod cluster on this machine, with three zones, nine ingesters and traffic, and open the
+dashboard. On the Ring screen, K kills a node, P pauses it, R restarts it, + adds a node and Z a zone. The key ! or
+--noisy starts a tenant that makes three ingesters hot. One of the traced services has become slow, and the Traces
+screen leads to the cause. Without a terminal, or with --script, the demo causes and repairs failures and checks the
+result of every step. With --keep the cluster runs until you press Ctrl-C, and other terminals can use it. One
+tenant uses the replicated write path. The other uses --write-path; for kafka, the demo contains a broker and
+block-builders. All processes and files are removed at the end.`,
 		Example: "  ringctl demo\n  ringctl demo --keep\n  ringctl demo --script\n  ringctl demo --write-path kafka --keep",
 		Args:    cobra.NoArgs,
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },

@@ -138,7 +138,7 @@ func (t *Token) validate() error {
 	}
 	for _, a := range t.Access {
 		if a != Read && a != Write && a != Admin {
-			return fmt.Errorf("access %q; read, write or admin", string(a))
+			return fmt.Errorf("access %q is unknown; use read, write or admin", string(a))
 		}
 	}
 	for _, id := range t.Tenants {

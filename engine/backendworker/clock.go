@@ -50,14 +50,14 @@ func (w *Worker) compareClock(t *ownedTenant, began time.Time, bucketTime func()
 	w.clock = clockCheck{cycle: began}
 	if err != nil {
 		t.index = nil // the next cycle compares again
-		w.clock.err = fmt.Errorf("compare the clock with that of the bucket: %w", err)
+		w.clock.err = fmt.Errorf("compare the worker's clock with the bucket's clock: %w", err)
 		return
 	}
 	ahead := began.Sub(theirs)
 	w.clockAhead.Store(ahead > maxClockAhead)
 	if ahead > maxClockAhead {
-		w.clock.err = fmt.Errorf("the clock of this worker is %s ahead of that of the bucket, so it deletes nothing; "+
-			"correct the clock", ahead.Round(time.Minute))
+		w.clock.err = fmt.Errorf("the clock of this worker is %s ahead of the bucket's clock, "+
+			"so the worker deletes nothing; correct the clock", ahead.Round(time.Minute))
 	}
 }
 

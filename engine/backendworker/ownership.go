@@ -37,7 +37,7 @@ func (w *Worker) removeIfOwn(
 	}
 	t.foreign[id] = modified
 	w.log.Warn("a directory of the bucket looks like the remains of a block, but nothing shows that tempod has written "+
-		"it, so it stays; remove it yourself if it is not needed", "directory", block.Path(t.id, id))
+		"it, so tempod does not delete it; remove it yourself if it is not needed", "directory", block.Path(t.id, id))
 	return nil
 }
 

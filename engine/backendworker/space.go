@@ -100,7 +100,8 @@ func (w *Worker) planSpace(now time.Time) {
 	}
 	if u.KeepPercent == 0 && w.mergeBytes() <= 0 && now.Sub(s.warned).Abs() >= time.Hour {
 		s.warned = now
-		w.log.Warn("merges wait until a disk has twice its reserve free; queries get slower meanwhile")
+		w.log.Warn("merges wait until the free disk space is twice the reserve, and queries get slower meanwhile; " +
+			"free some space or enlarge the disk")
 	}
 	evicted := s.evicted()
 	w.mu.Lock()
@@ -260,7 +261,7 @@ func (w *Worker) removeUnpinned(ctx context.Context, b catalog.StoredBlock, reas
 		}
 		_, isCorrupt := errors.AsType[*block.CorruptError](err)
 		if err != nil && !isCorrupt && !errors.Is(err, bucket.ErrNotFound) { // no later attempt would read these
-			return fmt.Errorf("block %s stays, because its spans may belong to a pin: %w", m.ID, err)
+			return fmt.Errorf("block %s is not deleted, because it may have spans of a pinned trace: %w", m.ID, err)
 		}
 	}
 	if reason != "retention" {
@@ -273,7 +274,8 @@ func (w *Worker) removeUnpinned(ctx context.Context, b catalog.StoredBlock, reas
 // are about to be removed; without one, readers list the blocks.
 func (w *Worker) dropIndex(ctx context.Context, t *ownedTenant, now time.Time, cause error) error {
 	if !t.lacksIndex {
-		w.log.Warn("no space for the index, so readers list the blocks", "tenant", t.id, "err", cause)
+		w.log.Warn(
+			"no disk space for the tenant index, so other processes list the blocks instead", "tenant", t.id, "err", cause)
 	}
 	t.index, t.lacksIndex = nil, true
 	w.compareClock(t, now, w.cfg.BucketDisk.Now)

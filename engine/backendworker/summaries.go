@@ -47,7 +47,7 @@ func (w *Worker) summaryLoop(ctx context.Context) {
 		more, err := w.summarize(ctx)
 		wait = w.cfg.Every
 		if err != nil && ctx.Err() == nil {
-			w.log.Warn("cannot update summaries, so queries scan their hours; retrying", "err", err)
+			w.log.Warn("cannot update summaries, so queries scan the blocks of those hours; retrying", "err", err)
 		} else if more {
 			wait /= 10
 		}

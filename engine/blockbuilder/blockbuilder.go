@@ -141,7 +141,7 @@ func (b *Builder) assign(ctx context.Context) error {
 			due, err := b.build(ctx, partition, s)
 			if err != nil && ctx.Err() == nil {
 				b.metrics.failed.Inc()
-				b.log.Warn("building blocks failed, will be repeated", "partition", partition, "err", err)
+				b.log.Warn("building blocks failed, retrying", "partition", partition, "err", err)
 				due = time.Now().Add(5 * time.Second)
 			}
 			b.mu.Lock()
@@ -169,7 +169,7 @@ func (b *Builder) keepOffset(ctx context.Context, partition int32, s spanlog.Par
 		return
 	}
 	if _, err := b.spans.Commit(ctx, partition, s.Built, offset, now); err != nil {
-		b.log.Warn("cannot refresh the offset of an idle partition, will be repeated", "partition", partition, "err", err)
+		b.log.Warn("cannot refresh the offset of an idle partition, retrying", "partition", partition, "err", err)
 	}
 }
 

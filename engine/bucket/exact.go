@@ -69,7 +69,7 @@ func (e *exactReader) read(p []byte) (int, error) {
 	n, err := e.r.Read(p)
 	isEnd := err == io.EOF //nolint:errorlint // only this very value is an end
 	if !isEnd && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)) {
-		err = fmt.Errorf("%w: its source broke off: %s", ErrSize, err.Error())
+		err = fmt.Errorf("%w: its source ended early: %s", ErrSize, err.Error())
 	}
 	return n, err
 }

@@ -39,9 +39,9 @@ func newMetrics(c *Catalog, reg prometheus.Registerer) (*metrics, error) {
 			Help: "Duration of a poll.", Buckets: prometheus.ExponentialBuckets(0.01, 3, 9)}),
 	}
 	m.spans = metric.NewCounterVec(prometheus.CounterOpts{Name: "tempod_metrics_query_spans_total",
-		Help: "Spans that metrics queries covered, by what answered for them: summary or scan."}, []string{"source"})
+		Help: "Spans that metrics queries covered, by the source that was read: summary or scan."}, []string{"source"})
 	m.summaryErrors = prometheus.NewCounter(prometheus.CounterOpts{Name: "tempod_summary_read_errors_total",
-		Help: "Summaries that a query could not read, so that it scanned their hour."})
+		Help: "Summaries that a query could not read. The query scanned the blocks of that hour instead."})
 	if reg == nil {
 		return m, nil
 	}

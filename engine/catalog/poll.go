@@ -224,7 +224,8 @@ func (c *Catalog) logDamaged(tenantID string, h *TenantBlocks) {
 	}
 	for _, f := range h.Foreign {
 		if !c.damaged[f.Block] {
-			c.log.Warn("cannot read blocks of this format; queries over its time fail or are partial", "tenant", tenantID, "block", f.Block, "format", f.Format)
+			c.log.Warn("cannot read blocks of this format; queries over their time range fail or are partial",
+				"tenant", tenantID, "block", f.Block, "format", f.Format)
 		}
 		c.damaged[f.Block] = true
 	}

@@ -113,7 +113,7 @@ func (d *DamagedBlock) Denied() bool { return errors.Is(d.Err, bucket.ErrDenied)
 // known to be damaged.
 func (h *TenantBlocks) LogDamaged(log *slog.Logger, logged map[block.ID]bool) (damaged int) {
 	for _, d := range h.Damaged {
-		message := "block cannot be reached; queries over its time fail or are partial. Do not delete it"
+		message := "block cannot be reached; queries over its time range fail or are partial. Do not delete it"
 		if !d.Denied() {
 			message = "block is damaged"
 			damaged++
@@ -345,7 +345,7 @@ func (s *Scanner) list(
 			found[t][id] = r
 		}
 		if isUnreadable {
-			r.err = fmt.Errorf("%w: %s in the bucket is a symbolic link, or its owner or mode keeps tempod out",
+			r.err = fmt.Errorf("%w: %s in the bucket is a symbolic link, or tempod has no permission to read it",
 				bucket.ErrDenied, path)
 		}
 		switch name := o.Name[len(t)+1:]; {

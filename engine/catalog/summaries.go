@@ -53,7 +53,8 @@ func (c *Catalog) SummaryFailed(tenantID string, name summary.Name, err error) {
 		return
 	}
 	c.m.summaryErrors.Inc()
-	c.log.Debug("cannot read a summary, scanning its hour", "tenant", tenantID, "summary", name, "err", err)
+	c.log.Debug(
+		"cannot read a summary, scanning the blocks of that hour instead", "tenant", tenantID, "summary", name, "err", err)
 	if errors.Is(err, summary.ErrDamaged) {
 		rangecache.For(c.cfg.Reads, false).Forget(block.Path(tenantID, name.Host))
 	}

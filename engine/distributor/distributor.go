@@ -155,7 +155,7 @@ func (d *Distributor) Push(ctx context.Context, tenantID string, otlp []byte) (O
 	if !d.tenants.Admit(tenantID, received) {
 		d.metrics.tenantsRefused.Inc()
 		err := d.busy(limits, fmt.Sprintf(
-			"too many tenants: this distributor accepts spans of %d (tenants.max_tenants)", d.cfg.MaxTenants))
+			"too many tenants: this distributor accepts spans of at most %d tenants (tenants.max_tenants)", d.cfg.MaxTenants))
 		if d.admissions.recordSurplus(tenantID, received) {
 			err = outcomes.Reported(err)
 		}

@@ -28,7 +28,8 @@ func (d *Distributor) truncateAttributes(tenantID string, limit int, b *trace.Ba
 		}
 		if d.deps.Log != nil {
 			d.deps.Log.Warn("truncated an attribute", "tenant", tenantID, "attribute", name, "bytes", length,
-				"limit", limit, "hint", "raise overrides.defaults."+setting+", or that of the tenant; 0 is no limit")
+				"limit", limit, "hint", "raise overrides.defaults."+setting+
+					", or the same key in the tenant's overrides; 0 is no limit")
 		}
 	}
 	short, cuts, err := trace.TruncateAndReport(make([]byte, 0, len(b.Raw())), b.Raw(), limit, report)

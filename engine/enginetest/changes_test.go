@@ -144,7 +144,7 @@ func TestExcludedZone(t *testing.T) {
 	o.run(0, "can stop now", "drain", "ingester-b") // with one copy, queries would otherwise miss it during the restart
 	c.edit(`, excluded_zones: "x,b"`, "")
 	c.restart(added, 2)
-	o.await("excludes zone b, without effect until its ingesters do: front", "doctor")
+	o.await("excludes zone b, without effect until the ingesters of that zone have this setting: front", "doctor")
 	finish()
 }
 

@@ -28,7 +28,7 @@ func (n *node) backUp(wantCode int, wantText string, flags ...string) {
 	}
 }
 
-const complete = "the copy has every span that was acknowledged before"
+const complete = "the backup has every span that was acknowledged before"
 
 // checkRestored compares a copy with the exports that were acknowledged before its backup. It may have later ones too.
 func checkRestored(t *testing.T, restored *node, tr *traffic, before []sent) {

@@ -18,7 +18,7 @@ func (p *params) searchQuery() string {
 	legacy := p.Get("tags") != "" || p.Get("minDuration") != "" || p.Get("maxDuration") != ""
 	if q := p.Get("q"); q != "" {
 		if legacy {
-			p.fail(badRequest("q excludes the older parameters tags, minDuration and maxDuration"))
+			p.fail(badRequest("q cannot be combined with the older parameters tags, minDuration and maxDuration"))
 		}
 		return q
 	}

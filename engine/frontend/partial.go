@@ -47,8 +47,8 @@ func (s *session) checkComplete(r *result) error {
 		code, advice = codes.ResourceExhausted, "narrow the query"
 	}
 	return status.Errorf(code,
-		"the result would be partial; %s, or accept that with %s=true or the override read.allow_partial_results. "+
-			"Missing: %s", advice, partialParam, joinMissing(missing))
+		"the result would be partial; %s, or accept a partial result with %s=true or the override "+
+			"read.allow_partial_results. Missing: %s", advice, partialParam, joinMissing(missing))
 }
 
 // maxMissing bounds the text that names missing data in a header or an error.

@@ -21,9 +21,9 @@ func (s *session) checkTenantsApart(req *query.Request) ([]gap.Gap, error) {
 		return nil, nil
 	}
 	if s.refusePartial {
-		return nil, badRequest("this query needs whole traces, but the spans of a trace in different tenants are "+
-			"evaluated apart; query one tenant at a time, or if your tenants share no traces, accept that with %s=true "+
-			"or the override read.allow_partial_results", partialParam)
+		return nil, badRequest("this query needs whole traces, but the spans of a trace in different tenants are evaluated "+
+			"separately; query one tenant at a time, or if your tenants share no traces, "+
+			"allow the query with %s=true or the override read.allow_partial_results", partialParam)
 	}
 	return []gap.Gap{gap.New(gap.Inconsistent, "traces with spans in several tenants are evaluated in parts")}, nil
 }

@@ -44,7 +44,7 @@ func (s *session) completeTrace(otlp []byte, part tracePart) (_ []byte, omitted 
 func (s *session) serveTraceV1(w *response, r *http.Request) error {
 	p := params{Values: r.URL.Query()}
 	if p.tracePart() != (tracePart{}) {
-		return badRequest("q and span_pruning need /api/v2/traces, whose status marks a part of a trace")
+		return badRequest("q and span_pruning need /api/v2/traces, because only that API can mark a trace as partial")
 	}
 	found, err := s.findTrace(r, &p)
 	switch {

@@ -74,7 +74,7 @@ func (g *Generator) consume(ctx context.Context, spans SpanLog) {
 	for ctx.Err() == nil {
 		entries, err := spans.Poll(ctx)
 		if err != nil {
-			g.log.Warn("cannot read the span log, will be repeated", "err", err)
+			g.log.Warn("cannot read the span log, retrying", "err", err)
 			select {
 			case <-ctx.Done():
 			case <-time.After(time.Second):
@@ -139,7 +139,7 @@ func (g *Generator) commit(ctx context.Context, spans SpanLog) {
 		return
 	}
 	if err := spans.Commit(ctx, saved); err != nil {
-		g.log.Warn("cannot commit the position in the span log, will be repeated", "err", err)
+		g.log.Warn("cannot commit the position in the span log, retrying", "err", err)
 		return
 	}
 	g.mu.Lock()

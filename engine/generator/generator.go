@@ -78,7 +78,8 @@ func Open(cfg Config, w Writer, log *slog.Logger, reg prometheus.Registerer) (*G
 		}
 		id, ok := strings.CutSuffix(f.Name(), savedSuffix)
 		if !ok || tenant.Valid(id) != nil || !f.Type().IsRegular() {
-			log.Warn("an entry is not the counters of a tenant and is skipped", "path", filepath.Join(cfg.Dir, f.Name()))
+			log.Warn(
+				"skipped a file or directory that does not hold a tenant's counters", "path", filepath.Join(cfg.Dir, f.Name()))
 			continue
 		}
 		if _, err := g.instance(id); err != nil {

@@ -65,9 +65,15 @@ var seriesDescs = []seriesMetric{
 	{describe("registry_series_removed_total", "Label sets that were removed."), prometheus.CounterValue, func(s *registry.Stats, _ processor.ServiceGraphStats, _ int) int { return s.Removed }},
 	{describe("registry_series_limited_total", "Updates that went to an overflow series."), prometheus.CounterValue, func(s *registry.Stats, _ processor.ServiceGraphStats, _ int) int { return s.Limited }},
 	{describe("processor_service_graphs_edges", "Requests between services that were recorded."), prometheus.CounterValue, func(_ *registry.Stats, p processor.ServiceGraphStats, _ int) int { return p.Edges }},
-	{describe("processor_service_graphs_expired_edges", "Spans of requests whose counterpart did not come."), prometheus.CounterValue, func(_ *registry.Stats, p processor.ServiceGraphStats, _ int) int { return p.Expired }},
-	{describe("processor_service_graphs_dropped_spans", "Spans of requests that were given up because too many waited."), prometheus.CounterValue, func(_ *registry.Stats, p processor.ServiceGraphStats, _ int) int { return p.Dropped }},
-	{describe("processor_service_graphs_waiting_spans", "Spans of requests that wait for their counterpart."), prometheus.GaugeValue, func(_ *registry.Stats, p processor.ServiceGraphStats, _ int) int { return p.Waiting }},
+	{describe("processor_service_graphs_expired_edges", "Service graph spans whose matching client or server span "+
+		"did not arrive."), prometheus.CounterValue,
+		func(_ *registry.Stats, p processor.ServiceGraphStats, _ int) int { return p.Expired }},
+	{describe("processor_service_graphs_dropped_spans", "Service graph spans that were dropped because too many spans "+
+		"were waiting for a match."), prometheus.CounterValue,
+		func(_ *registry.Stats, p processor.ServiceGraphStats, _ int) int { return p.Dropped }},
+	{describe("processor_service_graphs_waiting_spans", "Service graph spans that wait for the matching client or "+
+		"server span."), prometheus.GaugeValue,
+		func(_ *registry.Stats, p processor.ServiceGraphStats, _ int) int { return p.Waiting }},
 }
 
 var (

@@ -93,7 +93,7 @@ func (f *Follower) Run(ctx context.Context) error {
 	running.Go(func() {
 		for ctx.Err() == nil {
 			if err := f.follow(ctx); err != nil && ctx.Err() == nil {
-				f.log.Warn("cannot read the span log, will be repeated", "partition", f.cfg.Partition, "err", err)
+				f.log.Warn("cannot read the span log, retrying", "partition", f.cfg.Partition, "err", err)
 				_ = clock.Sleep(ctx, time.Second)
 			}
 		}
@@ -174,7 +174,7 @@ func (f *Follower) add(ctx context.Context, e spanlog.Entry) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		f.log.Debug("live-store is full, the span log waits", "err", err)
+		f.log.Debug("live-store is full, so it pauses reading from Kafka", "err", err)
 		err = nil
 	}
 	if err != nil {

@@ -71,7 +71,7 @@ func (s *Store) Run(ctx context.Context, period time.Duration) error {
 	for {
 		if err := s.poll(ctx); err != nil && ctx.Err() == nil {
 			s.failed.Inc()
-			s.log.Error("user-configurable overrides could not be read; the last ones stay in force", "err", err)
+			s.log.Error("user-configurable overrides could not be read; the previous ones remain in use", "err", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -141,7 +141,7 @@ func (s *Store) get(ctx context.Context, id string) (tenant.Settings, string, er
 		return nil, "", err
 	}
 	if checksum.CheckBlank(text) != nil { // people edit these documents, so their checksum cannot prove damage
-		s.log.Warn("the overrides of a tenant are not those that the API stored: they were edited, or are damaged; "+
+		s.log.Warn("the overrides of a tenant differ from what the API stored: they were edited, or are damaged; "+
 			"check them, and POST them again", "tenant", id, "version", versionOf(text))
 	}
 	settings, err := tenant.ParseSettings(text)

@@ -69,7 +69,7 @@ func TestTenantLimitBelowQueryLimit(t *testing.T) {
 	b := bounds(100, 40, limits)
 	_, q := b.Begin(t.Context(), "small")
 	var limit *budget.LimitError
-	if err := q.Take(31); !errors.As(err, &limit) || !strings.Contains(err.Error(), `all that tenant "small" has`) {
+	if err := q.Take(31); !errors.As(err, &limit) || !strings.Contains(err.Error(), `all queries of tenant "small"`) {
 		t.Errorf("%v", err)
 	}
 	limits["small"] = 60 // for queries that begin later

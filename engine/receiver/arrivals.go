@@ -122,7 +122,7 @@ func (r *refusals) failedHandshakes(e Endpoint) func(net.Conn, http.ConnState) {
 		err := secured.Handshake() //nolint:noctx // the connection is closed, so this returns the earlier result
 		if err != nil && !isProbe(err) {
 			r.explain(e.source(), conn.RemoteAddr().String(), mistake{"handshake",
-				"TLS has failed: " + err.Error() + "; the sender must agree with " + settingOf(e.Protocol, "tls")})
+				"TLS has failed: " + err.Error() + "; the sender must match the settings in " + settingOf(e.Protocol, "tls")})
 		}
 	}
 }

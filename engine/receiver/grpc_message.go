@@ -70,7 +70,7 @@ func (r *Receiver) readMessage(ctx context.Context, g *grant, e Endpoint) ([]byt
 	case errors.Is(err, errTooLarge):
 		return nil, status.Error(codes.ResourceExhausted, r.cfg.nameLimit(e, err).Error())
 	case ctx.Err() != nil:
-		return nil, status.Error(codes.Unavailable, "the export arrived too slowly, and others were waiting")
+		return nil, status.Error(codes.Unavailable, "the export arrived too slowly, and other exports were waiting")
 	case err != nil:
 		return nil, status.Errorf(codes.InvalidArgument, "read message: %v", err)
 	}

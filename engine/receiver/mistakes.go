@@ -176,7 +176,7 @@ func (c loggedHandshakes) ServerHandshake(raw net.Conn) (net.Conn, credentials.A
 	conn, info, err := c.TransportCredentials.ServerHandshake(raw)
 	if err != nil && !isProbe(err) {
 		c.refusals.explain(c.e.source(), raw.RemoteAddr().String(), mistake{"handshake", fmt.Sprintf(
-			"TLS has failed: %v; the sender must speak gRPC and agree with %s", err, settingOf(c.e.Protocol, "tls"))})
+			"TLS has failed: %v; the sender must speak gRPC and match the settings in %s", err, settingOf(c.e.Protocol, "tls"))})
 	}
 	return conn, info, err
 }

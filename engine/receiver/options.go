@@ -90,7 +90,8 @@ func (e Endpoint) Warnings() (out []string) {
 		}
 	}
 	o := e.Options
-	warn(e.configuredLimit() > MaxMessageLimit, "the limit of exports cannot be that high, unlike in Tempo: those above 63 MiB are refused")
+	warn(e.configuredLimit() > MaxMessageLimit,
+		"the configured size limit is higher than tempod supports: unlike in Tempo, exports above 63 MiB are refused")
 	warn(!e.isGRPC() && (o.MaxMessageMiB != 0 || o.MaxStreams != 0 || o.Keepalive != Keepalive{}),
 		"max_recv_msg_size_mib, max_concurrent_streams and keepalive apply to gRPC only")
 	warn(!e.isUDP() && (o.Workers != 0 || o.SocketBuffer != 0), "workers and socket_buffer_size apply to UDP only")

@@ -127,7 +127,8 @@ func (r *Receiver) open() error {
 			continue
 		}
 		if e.isUDP() && (r.cfg.MultiTenant || r.cfg.Tokens != nil) {
-			r.log.Warn("endpoint not opened: its packets carry neither tenant nor token; use another protocol of Jaeger", "endpoint", e.Protocol)
+			r.log.Warn("endpoint not opened: its packets carry neither tenant nor token; use Jaeger's gRPC or HTTP protocol",
+				"endpoint", e.Protocol)
 			continue
 		}
 		s, err := r.listen(e)

@@ -33,7 +33,7 @@ func (s *Store) loadComplete() {
 		err = errors.Join(durable.WriteFile(path+sumSuffix, sumOf(text)), durable.WriteFile(path, text))
 	}
 	if err != nil { // the next start takes its own time
-		s.log.Warn("recent spans: cannot note since when they are complete", "err", err)
+		s.log.Warn("recent spans: cannot record since when they are complete", "err", err)
 	}
 }
 

@@ -115,7 +115,7 @@ func (s *Store) noteLoss(loss *Loss) error {
 	s.loss.Store(loss)
 	err := s.writeJSON(lossName, loss)
 	if err != nil {
-		s.log.Error("recent spans: cannot note the loss for the next start", "err", err)
+		s.log.Error("recent spans: cannot record the loss for the next start", "err", err)
 	}
 	return err
 }

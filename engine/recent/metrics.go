@@ -29,13 +29,13 @@ func newMetrics(s *Store, reg prometheus.Registerer) (*storeMetrics, error) {
 	m := &storeMetrics{reg: reg,
 		spans:      counter("spans_total", "Spans taken into heads."),
 		rejected:   counter("spans_rejected_total", "Spans left out because they could not be decoded."),
-		refused:    counter("pushes_refused_total", "Pushes refused for want of room."),
+		refused:    counter("pushes_refused_total", "Pushes refused because the replica had no room for more spans."),
 		sealed:     counter("blocks_sealed_total", "Heads sealed into blocks."),
 		uploaded:   counter("blocks_shipped_total", "Blocks sent to the bucket."),
-		replayLost: counter("replay_damage_total", "Damaged places in the WAL that a replay passed over."),
+		replayLost: counter("replay_damage_total", "Damaged parts of the WAL that were skipped during a replay."),
 		lostBytes:  counter("lost_bytes_total", "Stored bytes of acknowledged spans that were damaged at the start."),
 		failed: metric.NewCounterVec(prometheus.CounterOpts{Namespace: "tempod", Subsystem: "recent", Name: "failures_total",
-			Help: "Cuts, seals and shipments that failed and will be tried again."}, []string{"step"}),
+			Help: "Failed attempts to cut, write or upload a block. They are retried."}, []string{"step"}),
 	}
 	held := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "tempod", Subsystem: "recent", Name: "unsealed_bytes",
 		Help: "OTLP bytes of spans that are not yet in a block."}, func() float64 { return float64(s.bytes.Load()) })

@@ -146,7 +146,7 @@ func (s *Store) loadBlock(tenantID, name string, done map[block.ID]*localBlock) 
 	}
 	b, err := block.Open(context.Background(), s.bucket, tenantID, name, block.OpenOptions{Cache: s.cache})
 	if isOutOfReach(err) {
-		return fmt.Errorf("a local block is out of reach, and may have spans that are not in the bucket: %w", err)
+		return fmt.Errorf("a local block cannot be read, and may have spans that are not in the bucket: %w", err)
 	}
 	if err != nil {
 		s.damaged = true
@@ -191,7 +191,7 @@ func (s *Store) replay(rec []byte, plan *replayPlan, done map[block.ID]*localBlo
 	if err != nil {
 		s.damaged = true
 		s.m.replayLost.Inc()
-		s.log.Error("recent spans: a WAL record is not understood and left out", "err", err)
+		s.log.Error("recent spans: a WAL record cannot be decoded and is skipped", "err", err)
 		return nil
 	}
 	t, err := s.tenant(r.tenant)

@@ -59,7 +59,7 @@ func forgetWarnings(d *ring.Desc, inst ring.Instance, heartbeat ring.Heartbeat, 
 		out = append(out, "its heartbeat is recent: unless it has stopped, it registers again")
 	}
 	if heartbeat == ring.Future {
-		out = append(out, fmt.Sprintf("its heartbeat is dated %s: instances of Tempo cannot register as %s before",
+		out = append(out, fmt.Sprintf("its heartbeat is dated %s: Tempo instances cannot register as %s before that time",
 			time.Unix(inst.Timestamp, 0).UTC().Format(time.RFC3339), inst.ID))
 	}
 	if len(inst.Tokens) == 0 {

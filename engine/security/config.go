@@ -44,7 +44,7 @@ type Config struct {
 func (c Config) Validate() error {
 	var errs []error
 	if (c.CertPath == "") != (c.KeyPath == "") {
-		errs = append(errs, errors.New("cert_path and key_path belong together"))
+		errs = append(errs, errors.New("cert_path and key_path must be set together"))
 	}
 	if c.ClientAuth && (c.CAPath == "" || c.CertPath == "") {
 		errs = append(errs, errors.New("require_client_certificates needs ca_path, cert_path and key_path"))

@@ -80,7 +80,7 @@ func (l *ListenerConfig) Validate() error {
 		return fmt.Errorf("client_auth_type %s needs client_ca_file, because certificates are always verified", l.ClientAuth)
 	}
 	if (l.CallCertFile == "") != (l.CallKeyFile == "") {
-		return errors.New("call_cert_file and call_key_file belong together")
+		return errors.New("call_cert_file and call_key_file must be set together")
 	}
 	return l.Over(Config{}).Validate()
 }

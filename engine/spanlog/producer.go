@@ -120,7 +120,8 @@ func (c *Client) adopt(ctx context.Context, id kadm.TopicID) error {
 		c.recreated.Add(1)
 		c.log.Error("the Kafka topic was lost and created again; its spans that were not in blocks are lost", "topic", c.cfg.Topic)
 	case changed:
-		c.log.Info("records follow max.message.bytes of the Kafka topic", "topic", c.cfg.Topic, "bytes", limit)
+		c.log.Info(
+			"the record size is now limited by max.message.bytes of the Kafka topic", "topic", c.cfg.Topic, "bytes", limit)
 	default:
 		return nil
 	}

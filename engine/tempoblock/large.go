@@ -110,8 +110,8 @@ func checkFit(id string, need, limit int64) error {
 	if need <= limit/4*3 {
 		return nil
 	}
-	const text = "block %s of Tempo has a dictionary that takes %d MiB to decode, and the process may use %d MiB " +
-		"in all; give it more memory"
+	const text = "block %s of Tempo has a dictionary that takes %d MiB to decode, " +
+		"and the process may use %d MiB in all; give the process more memory"
 	return &budget.LimitError{What: fmt.Sprintf(text, id, need>>20, limit>>20)}
 }
 

@@ -190,7 +190,7 @@ func (g *MetricsGenerator) Ignored() []string {
 func (g *MetricsGenerator) validate(add func(name, format string, args ...any)) {
 	for _, p := range g.Processors {
 		if !slices.Contains(ProcessorNames(), p) && p != "local-blocks" {
-			add("metrics_generator.processors", "unknown processor %q; one of %s", p, strings.Join(ProcessorNames(), ", "))
+			add("metrics_generator.processors", "unknown processor %q; use one of %s", p, strings.Join(ProcessorNames(), ", "))
 		}
 	}
 	if m := g.GenerateNativeHistograms; !slices.Contains([]string{"", "classic", "native", "both"}, m) {

@@ -135,7 +135,7 @@ func (l *Limits) Validate() error {
 		add("read.max_query_bytes", "less than 1 MiB refuses every query, got %d", n)
 	}
 	if in.ArtificialDelay > Duration(time.Minute) {
-		add("ingestion.artificial_delay", "longer than 1m holds senders up until they time out, got %s", in.ArtificialDelay)
+		add("ingestion.artificial_delay", "must be at most 1m, because senders would time out, got %s", in.ArtificialDelay)
 	}
 	l.MetricsGenerator.validate(add)
 	l.CostAttribution.validate(add)

@@ -102,10 +102,10 @@ func (s *session) get(ctx context.Context, path string, params url.Values, resul
 		envelope, err = &wireResponse{}, json.Unmarshal(body, result)
 	}
 	if err := cmp.Or(json.Unmarshal(body, envelope), err); err != nil {
-		return fmt.Errorf("the response to %s is not that of tempod or Tempo: %s", path, tracetree.Line(err.Error()))
+		return fmt.Errorf("the response to %s does not come from tempod or Tempo: %s", path, tracetree.Line(err.Error()))
 	}
 	if envelope.Metrics == nil { // any other JSON would pass for a result without spans
-		return fmt.Errorf("the response to %s is not that of tempod or Tempo: it lacks the field metrics", path)
+		return fmt.Errorf("the response to %s does not come from tempod or Tempo: it lacks the field metrics", path)
 	}
 	if envelope.Status == "PARTIAL" {
 		missing = cmp.Or(envelope.Message, missing, "data that the server does not name")

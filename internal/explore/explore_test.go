@@ -73,7 +73,7 @@ func TestCompareOfAPartialResult(t *testing.T) {
 func TestOtherResponsesAreRefused(t *testing.T) {
 	for _, body := range []string{"", "<html>", "{}", `{"metrics":{},"series":[{"value":"x"}]}`} {
 		got, err := Services(t.Context(), fakeAPI(func(string) string { return body }), "", hour)
-		if err == nil || !strings.Contains(err.Error(), "is not that of tempod or Tempo") {
+		if err == nil || !strings.Contains(err.Error(), "does not come from tempod or Tempo") {
 			t.Errorf("%q: got %+v and the error %v, want a refusal", body, got, err)
 		}
 	}

@@ -29,7 +29,7 @@ func Preview(ctx context.Context, ns Namespace, views []*model.Snapshot, changes
 	}
 	var warnings []string
 	if stored == nil {
-		warnings = []string{"no guard has reported from this namespace; the plan is that of one that enforces everything"}
+		warnings = []string{"no guard has reported from this namespace; the preview assumes a guard that enforces everything"}
 	} else if stored.State != model.GuardEnforcing {
 		warnings = []string{views[0].GuardText()}
 	}
@@ -51,7 +51,7 @@ func Preview(ctx context.Context, ns Namespace, views []*model.Snapshot, changes
 		set := s.sets[name]
 		switch replicas, named := changes[name]; {
 		case named && !own[name]:
-			warnings = append(warnings, "StatefulSet "+name+" is left out: the guard does not count it as the cluster's")
+			warnings = append(warnings, "StatefulSet "+name+" is left out: the guard does not count it as part of the cluster")
 		case all || replicas == Upgrade:
 			set.Revision += "-next"
 		case named && cfg.ScaleDowns != Enforcing:
@@ -107,7 +107,8 @@ func CanRemove(ctx context.Context, ns Namespace) (reason string, _ error) {
 	switch progress := g.Progress(time.Now()); {
 	case !slices.ContainsFunc(slices.Collect(maps.Values(pods)), runs): // the cluster was removed first
 	case g.Held > 0:
-		reason = fmt.Sprintf("without it, Kubernetes would stop %s unchecked (%s)", model.Plural(g.Held, "pod"), progress)
+		reason = fmt.Sprintf(
+			"without the guard, Kubernetes would stop %s unchecked (%s)", model.Plural(g.Held, "pod"), progress)
 	case len(all) > 0:
 		reason = all[0].Text()
 	case g.Total > 0 && mode != stop.Paused:

@@ -35,7 +35,7 @@ func TestSwitchesInARollout(t *testing.T) {
 	check("paused", "3 [] 0", "")
 	w.equal("a controller", w.post(w.guard(everything), "5m",
 		`"name": "ingester-0", "operation": "DELETE", "userInfo": {"username": "system:controller"}`),
-		"429 the guard is paused; ringctl guard resume continues")
+		"429 the guard is paused; to continue, run ringctl guard resume")
 	w.must(Pause(t.Context(), w, ""))
 	check("resumed", "3 [ingester-2] 1", "ingester-2 is stopping")
 	w.shows("the guard is enforcing: 0 of 3 pods, done at about ")

@@ -16,8 +16,8 @@ const (
 	overrideAnnotation = "ringctl/guard"
 	overrideValue      = "off"
 	override           = "annotate the pod with " + overrideAnnotation + "=" + overrideValue
-	overrideCost       = "its copy of the recent data that is not in the bucket then ends with its pod, and that data " +
-		"is lost for good if the other replicas have lost it or never had it"
+	overrideCost       = "the recent data that the pod has not uploaded is then deleted with the pod, " +
+		"and that data is lost for good if the other replicas have lost it or never had it"
 )
 
 // Eviction is a request to evict a pod.
@@ -98,7 +98,7 @@ func overridden(pod kube.PodState) bool { return pod.Annotations[overrideAnnotat
 // overrideText names the way past a refusal, with the data that it would cost.
 func (r *rings) overrideText(pod string, final bool) string {
 	if !r.views[0].DiskEndsWith(pod, final) {
-		return "to stop it anyway, " + override + "; no data ends with its pod"
+		return "to stop it anyway, " + override + "; no data is lost with the pod"
 	}
 	return "to stop it anyway, " + override + "; " + overrideCost
 }
@@ -134,7 +134,7 @@ func (g *Guard) decide(ctx context.Context, e Eviction) (d Decision) {
 	case e.Deletion && !wanted && !final: // a refusal would last forever, and block the StatefulSet
 		d = Decision{Cause: Unwanted, Text: "its StatefulSet was deleted, or scaled down without --scale-downs"}
 	case !mode.on():
-		d = Decision{Cause: NoRing, Text: "the guard judges no deletions except those of a scale-down"}
+		d = Decision{Cause: NoRing, Text: "the guard checks only the deletions that a scale-down causes"}
 	case overridden(pod):
 		d = Decision{Cause: Overridden, Text: "it has the annotation " + overrideAnnotation + "=" + overrideValue}
 	default:
@@ -162,7 +162,7 @@ func (g *Guard) decideByProcedure(ctx context.Context, s *scene, e Eviction, req
 	s.rings, err = g.rings.get(ctx)
 	switch {
 	case err != nil && pod.Restarting && !final && (pod.Lasting || pod.Set == ""):
-		return Decision{Cause: Dead, Text: "it does not run, and has no data that ends with it"}
+		return Decision{Cause: Dead, Text: "it does not run, and has no data that would be lost with the pod"}
 	case err != nil:
 		return g.withoutRings(pod, err)
 	}
@@ -196,11 +196,11 @@ func (g *Guard) decideByProcedure(ctx context.Context, s *scene, e Eviction, req
 	}
 	step, d, err := g.pass(ctx, s, u, req)
 	if g.cfg.Flushes == Reporting && len(stop.Plan(s.views, s.instancesOf(pod, s.pods), false)) > 0 {
-		d.Text += "; with --flushes=enforce, the guard would see to the upload of its data"
+		d.Text += "; with --flushes=enforce, the guard would upload the pod's data first"
 	}
 	switch {
 	case errors.Is(err, stop.ErrConflict):
-		return Decision{Cause: HandingOver, Text: "another replica of the guard is handing it over"}
+		return Decision{Cause: HandingOver, Text: "another replica of the guard is preparing this pod's shutdown"}
 	case err != nil:
 		return undecided(err)
 	case s.mode == stop.Off:

@@ -74,7 +74,7 @@ func TestNextZoneWaitsForAnIngesterThatHasLeft(t *testing.T) {
 	w.must(w.cluster.Put(ringKey, clienttest.Edit(w.cluster.Ring("ingester-1", ringKey), "ingester-0",
 		func(i *ring.Instance) { i.State, i.Tokens, i.Timestamp = ring.Left, nil, i.Timestamp+1 })))
 	w.poll(g)
-	w.evict(g, "ingester-1", "429", "ingester-0 (leased by guard): wait for the return")
+	w.evict(g, "ingester-1", "429", "ingester-0 (leased by guard): wait until every replica is back")
 	w.evict(g, "ingester-3", "allowed") // in the same zone
 }
 

@@ -178,7 +178,7 @@ func TestFlushBeforeAnEviction(t *testing.T) {
 	w := newForeignWorld(t, 3, preparesShutdown)
 	flushing := Config{Enforce: true, Flushes: Enforcing}
 	w.evict(w.guard(enforce), "ingester-0", "429", "would be lost", "--flushes=enforce")
-	w.evict(w.guard(Config{Enforce: true, Flushes: Reporting}), "ingester-0", "429", "would see to the upload")
+	w.evict(w.guard(Config{Enforce: true, Flushes: Reporting}), "ingester-0", "429", "would upload the pod's data")
 	got := w.post(w.guard(flushing), "5m", `"name": "ingester-0", "dryRun": true`)
 	if !strings.Contains(got, "would let") {
 		t.Errorf("dry run: got %q, want a yes", got)
@@ -231,7 +231,7 @@ func TestShutdownIsRequestedOnce(t *testing.T) {
 	w.elapse(model.ShutdownRetry) // the request was lost
 	w.poll(w.guard(flushing))
 	w.equal("leases after a minute", w.holders(), "[]")
-	w.evict(w.guard(flushing), "ingester-2", "429 it serves although it was told to shut down")
+	w.evict(w.guard(flushing), "ingester-2", "429 it still serves although it was told to shut down")
 	w.elapse(firstLease)
 	w.evict(w.guard(flushing), "ingester-2", "429 it is uploading its data")
 	w.equal("requests after the turn of others", w.requests, "[ingester-2 POST /shutdown ingester-2 POST /shutdown]")

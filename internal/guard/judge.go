@@ -97,7 +97,7 @@ func lastingRemedy(code model.ReasonCode, losesDisk bool) string {
 	if code == model.ReasonDataLost {
 		return "let the guard upload it first with --flushes=enforce, or " + override + "; " + overrideCost
 	}
-	remedy := "no second pod starts first, so add replicas, or accept the outage and " + override
+	remedy := "no replacement pod starts before this one stops, so add replicas, or accept the outage and " + override
 	if losesDisk {
 		remedy += "; " + overrideCost
 	}

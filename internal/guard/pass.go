@@ -103,9 +103,9 @@ func (g *Guard) store(ctx context.Context, before, after []model.Handover) (err 
 	case is.Gap > 0 && slices.Contains(silent, is.Stage):
 		g.record.handover(ctx, &is, queriesIncomplete, is.GapText())
 	case len(after) == 0 && was.Stage == model.HandoverUndoing:
-		g.record.handover(ctx, &was, handoverUndone, "its StatefulSet wants it again, and it receives writes")
+		g.record.handover(ctx, &was, handoverUndone, "its StatefulSet was scaled up again, and it receives writes")
 	case len(after) == 0 && was.Final:
-		g.record.handover(ctx, &was, handoverFinished, "the rings need nothing further")
+		g.record.handover(ctx, &was, handoverFinished, "the rings need no further changes")
 		if was.Gap > 0 && !was.Asked.IsZero() { // only a stop that we have approved is known to have uploaded
 			err = g.noteDeparture(ctx, was.ID)
 		}

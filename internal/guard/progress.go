@@ -82,7 +82,8 @@ func (s *scene) plan(stuck *sync.Map) *Plan {
 		}
 		ownsPartition := func(o *unit) bool { return len(o.Plan) > 0 && o.Plan[0].Partitions != "" }
 		if u.builder && slices.ContainsFunc(units, ownsPartition) {
-			p.Warnings = append(p.Warnings, "the pods of StatefulSet "+u.pod.Set+" go when their partitions are drained")
+			p.Warnings = append(p.Warnings, "the pods of StatefulSet "+u.pod.Set+
+				" are deleted when their partitions are drained")
 			continue
 		}
 		if start := s.pods[u.Name].Startup; start > 0 && start < slowStart {
@@ -106,8 +107,9 @@ func (s *scene) plan(stuck *sync.Map) *Plan {
 		Start: time.Duration(p.PodStart), Drain: s.drainTime,
 		Together: func(a, b *stop.Pod) bool { return s.together(a.Name, b.Name, foreign[b.Name]) }})...)
 	for _, reason := range unconfirmable {
-		p.Warnings = append(p.Warnings, "the guard cannot confirm the uploads of these ingesters ("+reason+"), so it "+
-			"halts after each batch until you run ringctl guard resume; the times leave that out")
+		p.Warnings = append(p.Warnings, "the guard cannot confirm the uploads of these ingesters ("+reason+
+			"), so it halts after each batch until you run ringctl guard resume; "+
+			"the estimated times do not include these halts")
 	}
 	p.Warnings = slices.Compact(p.Warnings)
 	p.sum()
@@ -137,7 +139,7 @@ func (s *scene) unattended(u *unit) string {
 	case set.Manual && rolloutPaused(set):
 		return "it has the annotation " + pausedAnnotation
 	case set.Manual && !(set.Grouped && s.operator):
-		return "it has OnDelete, and the guard replaces pods only with rollouts=enforce"
+		return "its update strategy is OnDelete, and the guard replaces pods only with rollouts=enforce"
 	case s.cfg.Deletions != Enforcing:
 		return "its pods are replaced unchecked without deletions=enforce"
 	}

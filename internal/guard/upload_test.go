@@ -142,7 +142,7 @@ func TestExitCodeDecides(t *testing.T) {
 			w.poll(w.guard(enforce))
 			if w.equal("reason of the halt", w.state.UnflushedReason, c.halt); c.halt != "" {
 				w.evict(w.guard(enforce), "ingester-1", "429 the upload of pod ingester-0 is not confirmed", "guard resume",
-					"ringctl/guard=off; its copy of the recent data")
+					"ringctl/guard=off; the recent data that the pod has not")
 				w.resume("ingester-0")
 			}
 			w.evict(w.guard(enforce), "ingester-1", "allowed")
@@ -182,7 +182,7 @@ func TestPauseHoldsAnUpdateThatTheStatusLacks(t *testing.T) {
 	w.sets, w.state.PausedBy = map[string]kube.StatefulSet{"ingester": {Lagging: true}}, "user"
 	w.equal("response", w.post(w.guard(everything), "5m",
 		`"name": "ingester-0", "operation": "DELETE", "userInfo": {"username": "system:controller"}`),
-		"429 the guard is paused; ringctl guard resume continues")
+		"429 the guard is paused; to continue, run ringctl guard resume")
 }
 
 func TestRolloutWaitsForMinReadySeconds(t *testing.T) {

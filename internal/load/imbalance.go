@@ -75,7 +75,7 @@ func (r *Ring) spillOver(m *Member) Problem {
 			"tokens stands out"},
 		Fix: model.Command("tenants --instance", []string{m.ID})}
 	if down := slices.Sorted(maps.Keys(r.layout.down)); len(down) > 0 {
-		p.Evidence = []string{"it may stand in for " + model.JoinSome(down)}
+		p.Evidence = []string{"it may be receiving the writes meant for " + model.JoinSome(down)}
 		p.Action = "Check again when all instances take writes."
 	}
 	return p

@@ -177,7 +177,8 @@ func (r *Report) tenantProblems(t *Tenant) []Problem {
 		need = u.Share() * t.sent() / max(t.sent()-refusal.Rate, t.sent()/20)
 	}
 	if u := t.rateLimit; need > 0 && u.Share() > 1 && u.Setting == refusal.Setting && t.offered < u.Max*r.rateDivisor(t) {
-		p.Evidence = append(p.Evidence, "its total is below the limit, but each distributor allows only an equal part")
+		p.Evidence = append(p.Evidence,
+			"the tenant's total rate is below the limit, but each distributor allows only an equal part of the limit")
 	}
 	p.Action = "If the tenant may send that much, " + r.raise(t, refusal.Setting, need) +
 		". Otherwise the limit works as intended."

@@ -92,7 +92,7 @@ func (u *Usage) String() string {
 		text += " of tenant " + u.Tenant
 	}
 	if u.Assumed {
-		setting += ", if it has the default"
+		setting += ", assuming the default value"
 	}
 	return text + " on " + u.Instance + " (" + setting + ")"
 }

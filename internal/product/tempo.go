@@ -62,7 +62,8 @@ var tempo = Product{
 			Costs: []Cost{
 				unregistering("ingester.lifecycler", "traces", andNoExtension),
 				{
-					Effect: "a killed ingester returns without the traces of its last seconds, and lookups can miss them",
+					Effect: "a killed ingester returns without the traces that it received in its last seconds, " +
+						"and lookups can miss them",
 					Remedy: "stop it with SIGTERM",
 				},
 			},
@@ -104,8 +105,8 @@ var tempo = Product{
 			Name: "live-store", Key: "collectors/live-store", Kind: Stateless, TakesWrites: true,
 			Config: []string{"live_store.ring"}, Pages: []string{"/live-store/ring"},
 			Costs: []Cost{{
-				Effect: "queries can miss traces on a live-store that has returned: the newest until it has " +
-					"caught up, and those of its last seconds if it was killed",
+				Effect: "queries can miss traces on a live-store that has restarted: the newest traces until it has caught up, " +
+					"and, if it was killed, the traces that it received in its last seconds",
 				Remedy: "stop it with SIGTERM, and set live_store.readiness_target_lag",
 			}},
 			// Its request to prepare a downscale fails once the partition is removed, which must come first.

@@ -116,7 +116,7 @@ func (r *Rollout) settleUploads(ctx context.Context, b Batch, stopped []model.Ha
 func (r *Rollout) halt(b Batch, h model.Handover) error {
 	text := model.UnconfirmedText(h.ID, h.Upload.Reason)
 	if slices.Contains(r.Accepted, b.Name) {
-		r.Say("%s: warning: %s; going on as you have allowed", b.Name, text)
+		r.Say("%s: warning: %s; continuing because of --accept-unconfirmed", b.Name, text)
 		return nil
 	}
 	r.halted = true

@@ -101,7 +101,8 @@ func (d *decision) approach() Step {
 	turn := d.turn()
 	switch {
 	case d.Process == Down:
-		return stuck("its process does not serve, and only that process can upload the recent data on its disk")
+		return stuck(
+			"its process does not serve; restart it, because only that process can upload the recent data on its disk")
 	case turn.Action == Drain, d.Process == Dead && turn.Action != Idle:
 		return turn
 	case d.Process == Dead:
@@ -198,7 +199,7 @@ func (d *decision) turn() (step Step) {
 	case i >= 0:
 		return stuck(d.records[i].Waits)
 	case d.Mode == Paused:
-		return stuck("the guard is paused; ringctl guard resume continues")
+		return stuck("the guard is paused; to continue, run ringctl guard resume")
 	case d.By == Later:
 		return wait("its turn has not come yet")
 	case d.Behind != "":
@@ -259,7 +260,8 @@ func (d *decision) exit() Step {
 			r.claimShutdown(d.Now)
 			return Step{Action: Shutdown, Handover: r.stored()}
 		default: // the request has failed, or the process has restarted
-			reason := "it serves although it was told to shut down, so that is tried again later (" + r.Waits + ")"
+			reason := "it still serves although it was told to shut down, " +
+				"so the shutdown is requested again later (" + r.Waits + ")"
 			for k := range d.records {
 				d.records[k].failShutdown(d.Now, reason)
 			}
@@ -312,7 +314,7 @@ func unlessConfirmed(state model.UploadState) model.UploadState {
 // the instance without work, so the undo is repeated until Until. A late undo would cancel the preparation of a later
 // stop, so only the caller with the claim sends one, and no stop is approved while the record exists.
 func (d *decision) undo() Step {
-	step, over := wait("the replicas have returned, so its scale-down is undone"), true
+	step, over := wait("its StatefulSet was scaled up again, so its scale-down is undone"), true
 	for i := range d.records {
 		r := &d.records[i]
 		switch result, did := d.result(Undo, r.Handover); {

@@ -148,8 +148,8 @@ func (u *Unit) Costs() (out []string) {
 			out = append(out, gap)
 		}
 		if h.Upload.Evidence == model.EvidenceNone {
-			out = append(out, fmt.Sprintf("the upload of %s cannot be confirmed (%s), so the next copy of its data stops "+
-				"only when you allow it", h.ID, h.Upload.Reason))
+			out = append(out, fmt.Sprintf("the upload of %s cannot be confirmed (%s), "+
+				"so the next replica of its data stops only when you allow it", h.ID, h.Upload.Reason))
 		}
 		if shutsDown(h) && u.Liveness > 0 {
 			out = append(out, fmt.Sprintf("a liveness probe on /ready restarts %s if its upload takes more than %s; "+

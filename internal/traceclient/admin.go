@@ -112,10 +112,11 @@ func explainRefusal(err error) error {
 	code, known := refusalCodes[refusal.Code]
 	switch {
 	case code == model.CodeRefused:
-		refusal.Hint = "--token-file must hold the token of ring_admin.token_file, or one with admin access to all tenants"
+		refusal.Hint = "--token-file must hold the token of ring_admin.token_file, " +
+			"or a token with admin access to all tenants"
 	case !known && failed.Status == http.StatusNotFound:
 		return model.Fail(model.CodeUsage, "", "on Tempo 3, tempo-cli redact deletes traces",
-			"this server cannot delete or pin traces; it is Tempo, an older tempod, or no query-frontend")
+			"this server cannot delete or pin traces; it is Tempo, an older tempod, or not a query-frontend")
 	case !known:
 		return err
 	}

@@ -220,14 +220,14 @@ func (c *Client) explain(base string, err error) error {
 		e.Code, e.Hint = model.CodeTimeout, "--timeout allows more time"
 	case errors.Is(err, io.EOF) && !unsent:
 		e.Err = fmt.Errorf("the server closed the connection without a response (%w)", err)
-		e.Hint = "it may have restarted or timed out: Tempo drops a response that takes longer than its " +
-			"server.http_server_write_timeout (30s); raise that, or query a shorter range"
+		e.Hint = "the server may have restarted or timed out: Tempo drops a response that takes longer than its " +
+			"server.http_server_write_timeout (30s); raise that timeout, or query a shorter range"
 	}
 	return e
 }
 
 // unexpected returns the error for a successful response that is not of the API.
 func (c *Client) unexpected(what string, cause error) error {
-	return model.Fail(model.CodeNoView, c.URL(), "check that the URL is that of the query API of tempod or Tempo",
+	return model.Fail(model.CodeNoView, c.URL(), "check that the URL points to the query API of tempod or Tempo",
 		"the response is not %s: %s", what, tracetree.Line(cause.Error()))
 }

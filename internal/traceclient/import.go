@@ -117,7 +117,7 @@ func (im *Importer) push(ctx context.Context, otlp []byte) (why string, rejected
 		return "", 0, err
 	}
 	if got := resp.Header.Get("Content-Type"); got != typeOTLP && len(resp.Body) > 0 {
-		return "", 0, im.Client.unexpected("that of an OTLP receiver", fmt.Errorf("its type is %q", got))
+		return "", 0, im.Client.unexpected("from an OTLP receiver", fmt.Errorf("its type is %q", got))
 	}
 	partial := field(resp.Body, 1).bytes
 	return tracetree.Line(string(field(partial, 2).bytes)), field(partial, 1).number, nil

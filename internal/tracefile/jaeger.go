@@ -68,7 +68,7 @@ func (d *decoder) fromJaegerResponse(ctx context.Context, document []byte) Recor
 	}
 	var r Record
 	if err != nil {
-		r.Damage = fmt.Errorf("invalid trace of Jaeger: %w", err)
+		r.Damage = fmt.Errorf("invalid Jaeger trace: %w", err)
 	} else if len(response.Errors) > 0 {
 		r.Damage = fmt.Errorf("Jaeger has reported an error: %s", response.Errors[0].Msg)
 	}

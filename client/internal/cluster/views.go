@@ -108,7 +108,7 @@ func (r *Views) Ingester(id string) (*model.Ring, *model.Instance, error) {
 			if o.Instance == id {
 				return nil, nil, model.Fail(model.CodeNotFound, "drain "+id,
 					fmt.Sprintf("ringctl partition drain %d", o.Partition),
-					"it is no ingester, but an owner of partition %d", o.Partition)
+					"it is not an ingester, but an owner of partition %d", o.Partition)
 			}
 		}
 	}

@@ -74,8 +74,8 @@ func (d *InstanceDrain) PollReadOnly(ctx context.Context, run *Run, r *cluster.V
 		return nil, err
 	case i.ReadOnly && i.ReadOnlySince.IsZero():
 		return &Status{ID: d.ID, Steps: s.Steps[:1], Done: true, Next: fmt.Sprintf(
-			"%s does not record since when it is read-only: stop it %s after that, when queries read its data from "+
-				"blocks, or let ringctl drain --leave wait and shut it down",
+			"%s does not record since when it is read-only: stop it %s after it became read-only, "+
+				"when queries read its data from blocks, or let ringctl drain --leave wait and shut it down",
 			product.Named(d.Product).Title, humanize.Duration(d.window(r)))}, nil
 	case s.Done:
 		if run.judgeStop(s, r, model.StopRequest{IDs: []string{d.ID}}); s.CanStop {

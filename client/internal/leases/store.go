@@ -38,7 +38,7 @@ func (nodeLeases) String() string { return "the nodes" }
 
 func (s nodeLeases) Apply(ctx context.Context, req ringapi.NodeRequest) ([]model.Lease, error) {
 	if s.finder.NoGossip {
-		return nil, fmt.Errorf("%w: tempod grants them on its gossip port, so connect with --seeds or --kube",
+		return nil, fmt.Errorf("%w: tempod grants leases on its gossip port, so connect with --seeds or --kube",
 			ErrNoStore)
 	}
 	reports, failed := transport.Each(s.addrs, func(addr string) (*ringapi.Node, error) {

@@ -29,19 +29,23 @@ func newCanStopCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "can-stop [RING] [MEMBER...]",
 		Short: "Check whether instances can stop together now",
-		Long: `Check whether these instances can stop at the same time without any key losing its write or read quorum, and without any partition
-losing the owners it needs. All members are read, and every ring with one of the instances is checked. If they cannot, ringctl
-prints the reasons and the largest group of them that can stop, and exits with 1.
+		Long: `Check whether these instances can stop at the same time without any key losing its write or read quorum, and
+without any partition losing the owners it needs. ringctl reads all nodes, and checks every ring that contains one
+of the instances. If the stop is not safe, ringctl prints the reasons and the largest group of instances that can
+stop, and exits with 1.
 
-Settings and readiness are read from the processes. A stop is allowed only if it is safe for every value of
-what could not be read.
-Where a setting of the product lets queries miss data during any stop, ringctl allows the stop with a warning and
-its remedy; --strict refuses it. If the remaining instances would pass a limit, that is a warning in either case.
+ringctl reads settings and readiness from the processes. If it cannot read a value, it assumes the worst case.
 
-The result is valid at this moment only. With --hold, an allowed stop takes a lease: other callers count the instances
-as stopped until it expires or is released, so two pipelines cannot break a quorum together.
-If no lease can be taken, the exit code is 5. A lease also counts against its own holder, unless --renew is set: the
-holder's lease on the same instances then gets the new duration, and remains even if the result is no.`,
+Some product settings let queries miss data during any stop. ringctl then allows the stop, and prints a warning that
+says what to change. With --strict, it refuses such a stop. If the remaining instances would exceed a limit, ringctl
+only warns, even with --strict.
+
+The result is valid at this moment only. With --hold, an allowed stop takes a lease: other callers count the
+instances as stopped until the lease expires or is released, so two pipelines cannot break a quorum together. If no
+lease can be taken, the exit code is 5.
+
+Your own lease also blocks your next call for the same instances. To extend the lease instead, add --renew. The
+lease then gets the new duration, and remains even if the stop is refused.`,
 		Example: "  ringctl can-stop ingester-0\n  ringctl can-stop --ring ingester --zone zone-a\n  ringctl can-stop --ring ingester --zone zone-a --max 5 -o json\n" +
 			"  ringctl can-stop ingester-0 --hold 10m --reason upgrade\n" +
 			"  ringctl can-stop ingester-0 --hold 10m --renew --holder job-17\n  ringctl can-stop ingester-0 --release",
@@ -53,11 +57,12 @@ holder's lease on the same instances then gets the new duration, and remains eve
 	}
 	c.Flags().StringVar(&o.Ring, "ring", "", "check only this `ring` (default: every ring with one of the instances)")
 	c.Flags().StringSliceVar(&o.Zones, "zone", nil, "all instances in these `zones`")
-	c.Flags().IntVar(&o.Max, "max", 0, "stop at most this many together")
+	c.Flags().IntVar(&o.Max, "max", 0, "stop at most this many instances together")
 	addStrictFlag(c, &o.Strict)
 	c.Flags().DurationVar(&o.lease.Duration, "hold", 0, "if the stop is allowed, hold a lease for this long")
 	c.Flags().StringVar(&o.lease.Reason, "reason", "", "reason for the lease, which other callers see")
-	c.Flags().BoolVar(&o.release, "release", false, "release the holder's leases on the instances instead")
+	c.Flags().BoolVar(&o.release, "release", false,
+		"release the holder's leases on the instances, instead of checking a stop")
 	c.Flags().BoolVar(&o.renew, "renew", false, "with --hold, renew the holder's lease on the instances if it has one")
 	addHolderFlag(c, &o.lease.Holder)
 	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
@@ -72,7 +77,7 @@ holder's lease on the same instances then gets the new duration, and remains eve
 
 func addStrictFlag(c *cobra.Command, strict *bool) {
 	c.Flags().BoolVar(strict, "strict", false,
-		"refuse a stop during which a setting lets queries miss data, or work pauses")
+		"also refuse the stop if queries could miss data or background work would pause")
 }
 
 func (o *canStopOptions) run(ctx context.Context, args []string) error {
@@ -80,7 +85,7 @@ func (o *canStopOptions) run(ctx context.Context, args []string) error {
 	case len(args) == 0 && len(o.Zones) == 0:
 		return usageError("missing instances: name them, or use --ring and --zone")
 	case o.Max < 0:
-		return usageError("invalid --max %d: it is a number of instances", o.Max)
+		return usageError("invalid --max %d: use a number of instances", o.Max)
 	}
 	if err := o.resolveNames(ctx, args); err != nil {
 		return err

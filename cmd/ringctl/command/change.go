@@ -27,9 +27,9 @@ type changeOptions struct {
 func (o *changeOptions) addFlags(c *cobra.Command) {
 	o.addPlanFlags(c)
 	f := c.Flags()
-	f.StringVar(&o.confirm, "confirm", "", "confirm a dangerous change by `name` (the error message tells which)")
-	f.DurationVar(&o.wait, "wait", 30*time.Second, "how long to wait until all members agree")
-	f.BoolVar(&o.noWait, "no-wait", false, "do not wait until all members agree")
+	f.StringVar(&o.confirm, "confirm", "", "confirm a dangerous change by `name`; run without this flag to see the name")
+	f.DurationVar(&o.wait, "wait", 30*time.Second, "how long to wait until all nodes agree")
+	f.BoolVar(&o.noWait, "no-wait", false, "do not wait until all nodes agree")
 }
 
 // addDangerousFlags adds the flags of a command that always needs --confirm, whose value the usage describes. The help

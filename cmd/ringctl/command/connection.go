@@ -52,11 +52,11 @@ type connection struct {
 
 func (c *connection) addFlags(f *pflag.FlagSet) {
 	f.StringSliceVar(&c.seeds, "seeds", nil, "gossip `addresses` to connect to: host:port, dns+host:port, dnssrv+name")
-	f.StringSliceVar(&c.http, "http", nil, "base `URLs` of members, when the gossip port cannot be reached")
+	f.StringSliceVar(&c.http, "http", nil, "base `URLs` of nodes, when the gossip port cannot be reached")
 	f.StringSliceVar(&c.etcd, "etcd", nil, "`endpoints` of the etcd with the rings: host:port or https://host:port")
 	f.StringVar(&c.consul, "consul", "", "`address` of the Consul with the rings: host:port or https://host:port")
 	f.StringSliceVar(&c.kvPrefixes, "kv-prefix", nil,
-		"`prefixes` of the rings in etcd or Consul (default: those of the products and their charts)")
+		"`prefixes` of the rings in etcd or Consul (default: the usual prefixes of the products and their Helm charts)")
 	f.StringVar(&c.kube, "kube", "", "Kubernetes `[CONTEXT/]NAMESPACE` of the cluster; ringctl reaches its pods with your kubectl")
 	f.StringVar(&c.kubeSelector, "kube-selector", "", "`label` selector of the pods, for namespaces with several clusters")
 	if c.env.Plugin {
@@ -70,27 +70,30 @@ func (c *connection) addFlags(f *pflag.FlagSet) {
 	f.StringVar(&c.tls.Cert, "tls-cert", "", "`file` with the client certificate")
 	f.StringVar(&c.tls.Key, "tls-key", "", "`file` with the client key")
 	f.StringVar(&c.tls.ServerName, "tls-server-name", "", "`name` expected in the members' certificates")
-	f.BoolVar(&c.tls.Insecure, "tls-insecure-skip-verify", false, "do not verify the members' certificates")
+	f.BoolVar(&c.tls.Insecure, "tls-insecure-skip-verify", false, "do not verify the nodes' certificates")
 	f.StringVar(&c.tls.KubeSecret, "tls-kube-secret", "", "with --kube: `Secret` with tls.crt, tls.key and ca.crt")
 	f.StringVar(&c.tls.SecretFile, "tls-cluster-secret", "", "`file` with the cluster secret, for a tempod cluster without certificates")
-	f.DurationVar(&c.timeout, "timeout", 0, "timeout of one exchange with a member (default 10s)")
+	f.DurationVar(&c.timeout, "timeout", 0, "timeout of one request to a node (default 10s)")
 	f.DurationVar(&c.heartbeatTimeout, "heartbeat-timeout", 0, "heartbeat age at which an instance is unhealthy (default: per ring)")
 	f.IntVar(&c.replicationFactor, "rf", 0, "replication `factor` of the rings (default: per ring)")
 	f.StringVar(&c.zoneAware, "zone-aware", "auto", "whether replicas are spread over zones: true, false, auto")
 	f.StringVar(&c.extendWrites, "extend-writes", "auto", "the setting distributor.extend_writes of Tempo and Cortex: true, false, auto")
-	f.StringVar(&c.from, "from", "", "read the view of this `member` (gossip name or address) instead of the first that answers")
-	f.IntSliceVar(&c.httpPorts, "http-port", nil, "HTTP `ports` of the processes (default: those they publish, or the product's usual ones)")
+	f.StringVar(&c.from, "from", "",
+		"read the view of this `node` (gossip name or address) instead of the first node that responds")
+	f.IntSliceVar(&c.httpPorts, "http-port", nil,
+		"HTTP `ports` of the processes (default: the published ports, or the product's usual ones)")
 	f.BoolVar(&c.assumeReady, "assume-ready", false, "count an instance whose readiness cannot be read as ready if its gossip node responds")
 	f.StringVar(&c.leaseStore, "lease-store", "",
 		"`URL` of the lease store: etcd://HOST:PORT or consul://HOST:PORT (default: the cluster's own)")
-	f.StringVar(&c.kafkaConfig, "kafka-config", "", "`file` with the keys of ingest.kafka, to read Tempo's offsets from here")
+	f.StringVar(&c.kafkaConfig, "kafka-config", "",
+		"`file` with Tempo's ingest.kafka settings, so that ringctl can read offsets from the brokers")
 }
 
 // checkValues checks the values of the flags, also before they are saved in a context.
 func (c *connection) checkValues() error {
 	switch {
 	case c.replicationFactor < 0:
-		return usageError("invalid --rf %d: it is the number of replicas", c.replicationFactor)
+		return usageError("invalid --rf %d: use the number of replicas", c.replicationFactor)
 	case slices.ContainsFunc(c.httpPorts, func(port int) bool { return port < 1 || port > 65535 }):
 		return usageError("invalid --http-port: a port is a number from 1 to 65535")
 	}

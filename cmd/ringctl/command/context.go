@@ -122,8 +122,9 @@ func newContextSetCommand(f *factory) *cobra.Command {
 	readOnly := false
 	c := &cobra.Command{
 		Use: "set NAME", Short: "Create or change a context", ValidArgsFunction: f.completeContexts,
-		Long: `Create or change a context. It saves --read-only and the flags that describe a cluster, such as --seeds, --label, --tls-*,
---rf and --lease-store. Only the given ones are changed. The first context becomes the current one.`,
+		Long: `Create or change a context. It saves --read-only and the flags that describe a cluster, such as --seeds,
+--label, --tls-*, --rf and --lease-store. Settings that you do not pass keep their values. The first context becomes
+the current one.`,
 		Example: "  ringctl context set prod --seeds 10.0.0.5:7946,10.0.0.6:7946 --label prod --product tempod\n  ringctl context set prod --read-only",
 		RunE: func(c *cobra.Command, args []string) error {
 			if selected := f.cluster.selected(); len(selected) > 1 {

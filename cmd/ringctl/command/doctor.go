@@ -32,15 +32,16 @@ func newDoctorCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "doctor",
 		Short: "Find problems and the commands that fix them",
-		Long: `Show the headline of ringctl status, and apply named rules to the views of all members. Each finding has a
-stable rule id, a severity, the cause, the evidence, the next action, and a page that ringctl explain prints. The exit
-code is 1 if a finding is CRITICAL (see --fail-on).
+		Long: `Show the headline of ringctl status, and apply named rules to the views of all nodes. Each finding has a
+stable rule id, a severity, the cause, the evidence, the next action, and a page that ringctl explain prints. The
+exit code is 1 if a finding is CRITICAL (see --fail-on).
 
-One cause, such as a zone or a process, is one finding, and its symptoms are its evidence. JSON also lists the symptoms
-that fail requests, with the field symptomOf. --rule finds every symptom.
+Each cause, such as a failed zone or process, is reported as one finding, with its symptoms listed as evidence. JSON
+also lists the symptoms that fail requests, with the field symptomOf. To see a symptom as a finding of its own,
+select its rule with --rule.
 
-It measures the load, and names the cause of a hot instance or a refused tenant with the setting to change.
-On the Kafka write path, the doctor also checks the consumers of the topic.
+The doctor also measures the load. If an instance is hot or a tenant's writes are refused, it names the cause and
+the setting to change. On the Kafka write path, the doctor also checks the consumers of the topic.
 
 --repair lists the known repairs of damaged entries (heartbeats in the future, duplicate tokens, orphaned owners, partitions
 without owners) and what each repair costs. It changes nothing.`,
@@ -214,19 +215,23 @@ func repairs() map[string][]repair {
 		"future-heartbeat": {
 			{"Give the instance a new id (rename it, or move its StatefulSet ordinal), then remove the old entry.", "ringctl forget RING ID --force --confirm=ID", "The old id cannot register again before the date in its heartbeat; the new one joins at once."},
 			{"Remove the entry and never start that id again.", "ringctl forget RING ID --force --confirm=ID", "An instance with this id fails to register (\"no change detected\") until the date in its heartbeat."},
-			{"Stop all members at once, then start them: the state is kept in memory only.", "", "A full outage. No other repair lets the id return."},
+			{"Stop all members at once, then start them: the state is kept in memory only.", "",
+				"A full outage. No other repair lets you use the id again before the date in its heartbeat."},
 		},
 		"duplicate-tokens": {
-			{"Restart one of the two with an empty tokens file, so that it generates new tokens.", "", "Its keys move, and its replicas are missing during the restart (run ringctl can-stop first)."},
+			{"Restart one of the two instances with an empty tokens file, so that it generates new tokens.",
+				"", "Its keys move, and its replicas are missing during the restart (run ringctl can-stop first)."},
 		},
 		"partition-owner-orphan": {
-			{"Remove the owner if its instance is gone for good.", "ringctl partition owner remove ID --yes", "None if it is gone. A running instance has to restart to own its partition again."},
+			{"Remove the owner if its instance is gone for good.", "ringctl partition owner remove ID --yes",
+				"None if the instance is gone. A running instance has to restart to own its partition again."},
 		},
 		"partition-inactive-ownerless": {
 			{"Remove the partition once blocks contain its data.", "ringctl partition drain ID --remove --confirm=ID", "Data that only its former owners had can no longer be queried."},
 		},
 		"old-tombstone": {
-			{"Find the member that carries it, and restart it.", "ringctl views", "One restart. No repair is needed as long as the entry does not return."},
+			{"Find the node that still has the tombstone, and restart that node.",
+				"ringctl views", "One restart. No repair is needed as long as the entry does not return."},
 		},
 		"zero-heartbeat": {
 			{"Remove the entry.", "ringctl forget RING ID --yes", "None: the instance was never healthy."},

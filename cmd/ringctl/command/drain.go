@@ -30,8 +30,8 @@ func newDrainCommand(f *factory, ring *string) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "drain PARTITION",
 		Short: "Scale down a partition step by step",
-		Long: `Scale down a partition. Each call makes the next step that is due and prints what follows. The progress is stored in the ring, so the
-command can be interrupted and repeated at any time.
+		Long: `Scale down a partition. Each call runs the next step that is due and prints the remaining steps. The
+progress is stored in the ring, so the command can be interrupted and repeated at any time.
 
   1. Deactivate the partition, so that it receives no new data (--lock also locks its state).
   2. Wait until no query needs its owners: for --window, or longer if the configuration of the cluster requires it.
@@ -39,7 +39,8 @@ command can be interrupted and repeated at any time.
   4. With --remove, remove the partition. On Tempo, stop its owners after that: every query fails while a partition has none.
      On other products, the removal waits until you have stopped them.
 
-While it runs, the drain holds a lease on the owners. --force waits for --window only and accepts a lag metric in place of offsets.
+While it runs, the drain holds a lease on the owners. With --force, step 2 waits only for --window, and step 3
+accepts the block-builder's lag metric if the Kafka offsets cannot be read.
 
 The exit code is 0 when the drain is finished, and 1 while it is not safe to continue.`,
 		Example:           "  ringctl partition drain 3 --lock --yes\n  ringctl partition drain 3 --window 1h --ask http://live-store-zone-a-3:3200\n  ringctl partition drain 3 --follow 3h --remove --confirm=3",
@@ -52,11 +53,13 @@ The exit code is 0 when the drain is finished, and 1 while it is not safe to con
 			return o.run(c.Context())
 		},
 	}
-	c.Flags().DurationVar(&o.Window, "window", client.DefaultDrainWindow, "the minimum time after the deactivation for which its owners keep running")
-	c.Flags().StringSliceVar(&o.OwnerURLs, "ask", nil, "base `URLs` of its tempod owners, if ringctl cannot find them")
-	c.Flags().BoolVar(&o.Lock, "lock", false, "lock its state when it is deactivated")
-	c.Flags().BoolVar(&o.Remove, "remove", false, "remove it when that is safe")
-	c.Flags().DurationVar(&o.follow, "follow", 0, "keep running for at most this long, and make each step when it is due")
+	c.Flags().DurationVar(&o.Window, "window", client.DefaultDrainWindow,
+		"how long the owners must keep running after the partition is deactivated, at least")
+	c.Flags().StringSliceVar(&o.OwnerURLs, "ask", nil,
+		"base `URLs` of the partition's tempod owners, if ringctl cannot find them")
+	c.Flags().BoolVar(&o.Lock, "lock", false, "lock the partition's state when it is deactivated")
+	c.Flags().BoolVar(&o.Remove, "remove", false, "remove the partition when that is safe")
+	c.Flags().DurationVar(&o.follow, "follow", 0, "keep running for at most this long, and run each step when it is due")
 	addHolderFlag(c, &o.holder)
 	o.addFlags(c)
 	return c

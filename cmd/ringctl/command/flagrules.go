@@ -104,7 +104,7 @@ func flagWarnings(c *cobra.Command) []string {
 	for limit := range strings.FieldsSeq("max follow for") {
 		f := c.Flags().Lookup(limit)
 		if firstGiven(c, "timeout") != "" && f != nil && f.Value.Type() == "duration" && !f.Changed {
-			out = append(out, "--timeout limits one exchange with a member; --"+limit+" limits how long "+
+			out = append(out, "--timeout limits one request to a node; --"+limit+" limits how long "+
 				c.CommandPath()+" runs")
 		}
 	}

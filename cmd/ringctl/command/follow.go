@@ -24,8 +24,8 @@ type followOptions struct {
 func (o *followOptions) addFlags(c *cobra.Command) {
 	f := c.Flags()
 	f.BoolVar(&o.join, "join", false, "join the cluster as a guest, to see changes as they spread")
-	f.BoolVar(&o.observe, "observe", false, "poll one member, without joining the cluster")
-	f.StringVar(&o.advertise, "advertise", "", "`ip:port` at which members reach this machine, with --join")
+	f.BoolVar(&o.observe, "observe", false, "poll one node, without joining the cluster")
+	f.StringVar(&o.advertise, "advertise", "", "`ip:port` at which nodes reach this machine, with --join")
 	f.DurationVar(&o.interval, "interval", 0, "poll interval when observing (default 5s)")
 	c.MarkFlagsMutuallyExclusive("join", "observe")
 }
@@ -125,11 +125,12 @@ func newWatchCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "watch",
 		Short: "Print changes as they happen, one line per event",
-		Long: `Print one line per change: instances that join, leave or change state or health, partitions and their owners, gossip
-members, and verdicts. An entry that returns after its removal, without having registered again, is reported as resurrected.
+		Long: `Print one line per change: instances that join, leave or change state or health, partitions and their
+owners, gossip nodes, and verdicts. An entry that returns after its removal, without having registered again, is
+reported as resurrected.
 
-ringctl joins the cluster as a guest if members can reach this machine, and polls one member otherwise. With -o json it
-prints one JSON document per line.`,
+ringctl joins the cluster as a guest if the nodes can reach this machine, and polls one node otherwise. With -o json
+it prints one JSON document per line.`,
 		Example: "  ringctl watch\n  ringctl watch --observe --for 10m -o json",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}

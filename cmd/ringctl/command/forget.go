@@ -32,17 +32,19 @@ func newForgetCommand(f *factory) *cobra.Command {
 		Long: `Remove instances that are gone for good. Name them, or select them with --state, --zone, --older-than and --match.
 The ring can be left out if only one ring has the instances.
 
-A process may be in several rings, and may own partitions. --everywhere removes all these entries, with the checks of
-each ring and one confirmation. Without it, ringctl names the entries that remain.
+A process may be in several rings, and may own partitions. --everywhere removes all these entries, with the checks
+of each ring and one confirmation. Without --everywhere, ringctl names the entries that remain.
 
-ringctl reads the entry from several members and uses the newest one. It refuses to remove an instance that is alive, the last
-owner of an ACTIVE partition, or one whose removal costs a key its quorum. It also refuses if clocks disagree, if more than
---max-changes instances are selected, or if most of the ring looks dead from here.
+ringctl reads the entry from several nodes and uses the newest one. It refuses to remove an instance that is alive,
+the last owner of an ACTIVE partition, or an instance without which a key would lose its quorum. It also refuses if
+clocks disagree, if more than --max-changes instances are selected, or if most of the ring looks dead from here.
 
-It then sends the removal to every reachable member and reads all of them until they agree; members that do not are named
-(exit code 8). With --guard, ringctl keeps watching and removes the entry again if a member brings it back.
+ringctl then sends the removal to every reachable node and polls the nodes until they agree. If some nodes still
+have the entry, ringctl names them and exits with 8. With --guard, ringctl keeps watching and removes the entry
+again if a node brings it back.
 
-One dead instance needs --yes. A live instance, or several, need --confirm with the name that the error message shows.`,
+To confirm the removal of one dead instance, pass --yes. For a live instance or for several instances, pass
+--confirm with the name that the error message shows.`,
 		Example: `  ringctl forget ingester ingester-3 --dry-run
   ringctl forget ingester ingester-3 --yes --reason 'node lost, INC-42'
   ringctl forget tempod-3 --everywhere --yes

@@ -20,11 +20,11 @@ func newGeneratorsCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "generators",
 		Short: "List the series, spans and dropped spans of metrics-generators by tenant",
-		Long: `List what metrics-generators make of each tenant's spans: active series and their limit, spans, spans that are missing in the
-metrics, and the label with the most values.
+		Long: `List for each tenant what the metrics-generators report: active series and their limit, received spans,
+spans that are missing in the metrics, and the label with the most values.
 
-ringctl finds generators and distributors in their rings and reads the metrics of each at its address and --http-port. With --http, it
-reads the metrics of these processes instead.`,
+ringctl finds generators and distributors in their rings and reads the metrics of each process at its address and
+--http-port. With --http, it reads the metrics at the given URLs instead.`,
 		Example: "  ringctl generators\n  ringctl generators --http http://metrics-generator-0:3200,http://distributor-0:3200\n  ringctl members metrics-generator",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}

@@ -35,15 +35,15 @@ func newGuardCommand(f *factory) *cobra.Command {
 		Use:   "guard",
 		Short: "Guard, preview and pause the stops of pods on Kubernetes",
 		Long: `Run in a pod as an admission webhook for the evictions in its namespace. An eviction is allowed if the pod's
-instances can stop, as in ringctl can-stop, and they have a lease until they serve again. Otherwise the response
-is 429 with the reason, which kubectl drain prints before it retries.
+instances can stop, as in ringctl can-stop. The guard then holds a lease on these instances until they serve again.
+If they cannot stop, the response is 429 with the reason, which kubectl drain prints before it retries.
 
 Without --enforce, the guard refuses nothing and changes nothing in the rings: it reports what it would do.
 Each decision is a line of JSON on stdout. /metrics also has the metrics of ringctl serve.
 
-The guard finds the cluster among the pods of its namespace, unless --seeds, --etcd or --consul is given.
-Its default for --timeout is 3s. The Helm chart deploy/helm/ringctl installs it.
-The subcommands run on your machine, with --kube.`,
+The guard finds the cluster among the pods of its namespace, unless --seeds, --etcd or --consul is given. The
+guard's default for --timeout is 3s. The Helm chart deploy/helm/ringctl installs the guard. The subcommands run on
+your machine, with --kube.`,
 		Example: "  ringctl guard --webhook-cert tls.crt --webhook-key tls.key\n" +
 			"  ringctl guard --webhook-cert tls.crt --webhook-key tls.key --enforce --forget-after 1h",
 		RunE: func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
@@ -55,7 +55,7 @@ The subcommands run on your machine, with --kube.`,
 	flags.StringVar((*string)(&o.Rollouts), "rollouts", string(guard.Ignoring),
 		"`mode` for replacing outdated pods of StatefulSets with OnDelete: ignore, report or enforce")
 	flags.StringVar((*string)(&o.ScaleDowns), "scale-downs", string(guard.Ignoring),
-		"`mode` for draining the pods that a StatefulSet no longer wants: ignore, report or enforce")
+		"`mode` for draining the pods that a StatefulSet scale-down removes: ignore, report or enforce")
 	flags.StringVar((*string)(&o.Flushes), "flushes", string(guard.Ignoring),
 		"`mode` for uploading the data of a pod without a persistent volume before it stops: ignore, report or enforce")
 	flags.StringVar(&o.listen, "listen", ":9443", "`address` of the webhook, whose path is /evictions")
@@ -79,7 +79,7 @@ func (o *guardOptions) check() error {
 			return usageError("invalid %s %q: use ignore, report or enforce", flag, mode)
 		}
 		if mode == guard.Enforcing && !o.Enforce {
-			return usageError("%s=enforce needs --enforce, because only then the guard takes leases", flag)
+			return usageError("%s=enforce needs --enforce, because the guard takes no leases without it", flag)
 		}
 	}
 	switch {
@@ -88,7 +88,7 @@ func (o *guardOptions) check() error {
 	case !guardName.MatchString(o.Name):
 		return usageError("invalid --name %q: use up to 59 lowercase letters, digits, dots and hyphens", o.Name)
 	case o.ForgetMax < 1:
-		return usageError("invalid --forget-max %d: it is a number of instances, at least 1", o.ForgetMax)
+		return usageError("invalid --forget-max %d: use a number of instances, at least 1", o.ForgetMax)
 	case o.cluster.kube != "" || len(o.cluster.http) > 0 || o.cluster.contextName != "":
 		return usageError("the guard covers the namespace of its pod: unset RINGCTL_KUBE, RINGCTL_HTTP and the context")
 	case o.env.Getenv("KUBERNETES_SERVICE_HOST") == "":

@@ -26,10 +26,11 @@ func newGuardPreviewCommand(f *factory) *cobra.Command {
 		Long: `Show what the guard would do: the pods in order, their waits with the reasons, the total time, and the
 --timeout that helm upgrade --wait needs. Nothing is changed.
 
-Name a StatefulSet to preview its upgrade, or add its new replicas to preview a scale-down. Without arguments, the
-preview is that of the work in progress, or else of an upgrade of all StatefulSets of the cluster.
+Name a StatefulSet to preview its upgrade, or pass STATEFULSET=REPLICAS to preview a scale-down. Without arguments,
+ringctl previews the rollout or scale-down in progress. If there is none, it previews an upgrade of all StatefulSets
+of the cluster.
 
-The exit code is 1 if a pod would wait without end.`,
+The exit code is 1 if a pod would wait forever.`,
 		Example: "  ringctl --kube traces guard preview\n" +
 			"  ringctl --kube traces guard preview ingester-zone-a=1 ingester-zone-b=1 ingester-zone-c=1",
 		RunE: func(c *cobra.Command, args []string) error { return f.previewGuard(c.Context(), args) },
@@ -67,15 +68,16 @@ func (f *factory) previewGuard(ctx context.Context, args []string) error {
 	case err != nil:
 		return err
 	case p.Waits != "":
-		return model.Fail(model.CodeNo, "", "", "the end is unknown: %s", p.Waits)
+		return model.Fail(model.CodeNo, "", "", "the total time is unknown: %s", p.Waits)
 	case len(p.Turns) == 0:
 		f.out.message("the guard has no pod to stop")
 		return nil
 	}
-	f.out.message("%s in about %s, if each starts in %s like the present ones", model.Plural(len(p.Turns), "pod"),
+	f.out.message("%s in about %s, if each starts in %s like the current pods", model.Plural(len(p.Turns), "pod"),
 		humanize.Duration(p.Ends.Sub(p.At).Round(time.Second)), p.PodStart)
-	f.out.message("helm upgrade --wait needs --timeout %.0fm; with less, --rollback-on-failure or --atomic may take the "+
-		"change back half way\nto pause, run ringctl guard pause", time.Duration(p.HelmTimeout).Minutes())
+	f.out.message("helm upgrade --wait needs --timeout %.0fm; with a shorter timeout, --rollback-on-failure or --atomic "+
+		"may roll back before the change is complete\nto pause, run ringctl guard pause",
+		time.Duration(p.HelmTimeout).Minutes())
 	return nil
 }
 
@@ -114,26 +116,27 @@ func newGuardSwitchCommands(f *factory) []*cobra.Command {
 	commands := []*cobra.Command{{
 		Use:   "pause",
 		Short: "Pause rollouts and scale-downs",
-		Long: `Pause the rollouts and scale-downs in the namespace. Pods that are shutting down finish. The guard goes on
-refusing unsafe evictions, and holds the pods that a scale-down or, with deletions=enforce, a rolling update would
-delete.`,
+		Long: `Pause the rollouts and scale-downs in the namespace. Pods that are already shutting down complete their
+shutdown. The guard still refuses unsafe evictions, and does not let a scale-down delete pods. With
+deletions=enforce, it does not let a rolling update delete pods either.`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return f.pauseGuard(c.Context(), client.DefaultHolder(), "the guard is paused; ringctl guard resume continues")
+			return f.pauseGuard(c.Context(), client.DefaultHolder(),
+				"the guard is paused; to continue, run ringctl guard resume")
 		},
 	}, {
 		Use:   "resume",
 		Short: "Resume rollouts and scale-downs",
-		Long: `End a pause, or a halt after an upload that was not confirmed. The guard continues where it stood, within
-half a minute. After a halt, check first that the bucket accepts uploads: the other replicas may have the last copies of
-some recent data.`,
+		Long: `Resume the guard after ringctl guard pause, or after it has halted because an upload was not confirmed. The
+guard continues where it left off, within half a minute. After a halt, check first that the bucket accepts uploads:
+the other replicas may have the last copies of some recent data.`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return f.pauseGuard(c.Context(), "", "the guard goes on; ringctl status shows its progress")
+			return f.pauseGuard(c.Context(), "", "the guard continues; ringctl status shows its progress")
 		},
 	}, {
 		Use:   "can-uninstall",
 		Short: "Check whether the guard can be removed now",
-		Long: `Exit with 1 and the reason while a rollout or a scale-down needs the guard. Its Helm chart runs this check
-before helm uninstall.`,
+		Long: `Check whether a rollout or a scale-down still needs the guard. If so, print the reason and exit with 1. The
+guard's Helm chart runs this check before helm uninstall.`,
 		RunE: func(c *cobra.Command, _ []string) error { return f.checkGuardRemoval(c.Context()) },
 	}}
 	for _, c := range commands {
@@ -152,7 +155,7 @@ func (f *factory) pauseGuard(ctx context.Context, by, done string) error {
 		return err
 	}
 	if g, _ := namespace.Guard(ctx); g != nil && (g.State == model.GuardOff || g.State == model.GuardGone) {
-		done = "warning: the guard is " + string(g.State) + ", so this takes effect only when it works again"
+		done = "warning: the guard is " + string(g.State) + ", so this takes effect only when the guard works again"
 	}
 	f.out.message("%s", done)
 	return nil
@@ -167,9 +170,9 @@ func (f *factory) checkGuardRemoval(ctx context.Context) error {
 	case err != nil:
 		return model.Fail(model.CodeNoView, "", "", "%w", err)
 	case reason != "":
-		return model.Fail(model.CodeNo, "", "wait for the end or take the change back, and uninstall again; "+
-			"helm uninstall --no-hooks removes it anyway, and ingesters without a persistent volume can then lose the "+
-			"recent data that they have not uploaded", "the guard is still needed: %s", reason)
+		return model.Fail(model.CodeNo, "", "wait until the rollout or scale-down is complete, or roll it back, and "+
+			"uninstall again; helm uninstall --no-hooks removes the guard anyway, and ingesters without a persistent volume "+
+			"can then lose the recent data that they have not uploaded", "the guard is still needed: %s", reason)
 	}
 	f.out.message("the guard can be uninstalled")
 	return nil

@@ -36,8 +36,8 @@ func (p *printer) headline(h *model.Headline) error {
 func newExplainFindingCommand(f *factory) *cobra.Command {
 	return withRules(&cobra.Command{
 		Use: "finding RULE", Short: "Explain a doctor finding and what to do about it",
-		Long: `Print what a finding of ringctl doctor means and what to do about it. The word finding may be left out.
-The text is part of ringctl, so no cluster is read.`,
+		Long: `Print what a finding of ringctl doctor means and what to do about it. The subcommand name 'finding' may be
+left out. The text is part of ringctl, so no cluster is read.`,
 		Example:           "  ringctl explain finding zone-restart\n  ringctl explain zone-restart",
 		ValidArgsFunction: fixed(ruleIDs()...),
 		RunE:              func(_ *cobra.Command, args []string) error { return f.explainFinding(args[0]) },

@@ -37,16 +37,18 @@ func newDrainInstanceCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "drain [RING] INSTANCE",
 		Short: "Prepare an instance for its removal",
-		Long: `Follow the procedure of the product until an instance can stop for good. An ingester is made read-only if the
-product allows that, until queries read its data from blocks. Otherwise it is told to upload its data and to leave the
-ring; Mimir and Cortex add that step only with --leave. For a live-store, the partition is drained with all its owners.
-The command can be interrupted and repeated, and --undo takes it back.
+		Long: `Run the product's scale-down procedure until an instance can be stopped permanently. You can interrupt the
+command and repeat it. To cancel a drain, use --undo.
+
+If the product has read-only ingesters, ringctl makes the ingester read-only and waits until queries read its data
+from blocks. Otherwise ringctl tells the ingester to upload its data and leave the ring. On Mimir and Cortex,
+--leave adds this upload after the wait. For a live-store, ringctl drains the whole partition, with all its owners.
 
 A Tempo 2, Loki or Cortex ingester that has left the ring serves nothing until it restarts, and --undo cannot change
-that. The command waits until its upload is confirmed, which takes up to 18 minutes on Loki.
+that. The command waits until the ingester's upload is confirmed, which takes up to 18 minutes on Loki.
 
-The exit code is 0 when the instance can stop, and 1 if it is drained but its process is still needed. On Cortex without
---leave, it is 1 as soon as the ingester is read-only.`,
+The exit code is 0 when the instance can stop, and 1 if it is drained but its process is still needed. On Cortex
+without --leave, the exit code is 1 as soon as the ingester is read-only.`,
 		Example:           "  ringctl drain ingester-zone-a-3 --dry-run\n  ringctl drain ingester-zone-a-3 --yes --reason 'scale down'\n  ringctl drain ingester-zone-a-3 --undo --yes",
 		ValidArgsFunction: f.completeInstances,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -65,7 +67,7 @@ The exit code is 0 when the instance can stop, and 1 if it is drained but its pr
 		},
 	}
 	c.Flags().BoolVar(&undo, "undo", false, "let the instance receive writes again")
-	c.Flags().BoolVar(&leave, "leave", false, "also make a Mimir or Cortex ingester upload its data and leave")
+	c.Flags().BoolVar(&leave, "leave", false, "also make a Mimir or Cortex ingester upload its data and leave the ring")
 	o.addFlags(c)
 	return withRules(c, unused("from"), unusedWith("max", "dry-run"), unusedWith("leave", "undo"))
 }
@@ -113,7 +115,8 @@ The exit code is 1 if the ingesters have too few tokens to reach the goal.`,
 			return err
 		},
 	}
-	c.Flags().Float64Var(&req.Spread, "spread", client.DefaultSpread, "the goal, in `percent` of the mean share")
+	c.Flags().Float64Var(&req.Spread, "spread", client.DefaultSpread,
+		"the allowed difference between the largest and the smallest share, in `percent` of the mean")
 	c.Flags().Float64Var(&req.Step, "step", client.DefaultStep, "the `percent` of a zone's keys that one move may give to other instances")
 	o.addFlags(c)
 	return withRules(c, unused("from"), unusedWith("max", "dry-run"))

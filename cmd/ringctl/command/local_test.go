@@ -91,7 +91,7 @@ func TestSavedContextsAreSuggested(t *testing.T) {
 
 func TestContextIsNotSavedWithoutHome(t *testing.T) {
 	env, _, errs := testEnv("context", "set", "prod", "--read-only")
-	const want = "error: write contexts: there is no directory for it: set HOME or XDG_CONFIG_HOME\n"
+	const want = "error: write contexts: there is no directory for the contexts file: set HOME or XDG_CONFIG_HOME\n"
 	if code := Run(t.Context(), env); code != 2 || errs.String() != want {
 		t.Errorf("got exit code %d and %q, want 2 and %q", code, errs, want)
 	}

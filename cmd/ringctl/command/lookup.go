@@ -38,9 +38,10 @@ and whether it can be written and read now. The exit code is 1 if it cannot.
 --key looks up any 32-bit key instead. A tenant with a shard size uses only a part of the ring. tempod reports that size;
 for other products, pass --shard-size.
 
---find asks tempod's ingesters and live-stores where the trace is now, which differs after ring changes. It finds
-them in their rings and uses the HTTP ports of their pods or --http-port. With --http, it asks these processes instead. Spans that are
-only in blocks are not listed.`,
+--find lists the tempod ingesters and live-stores that store the trace now. After a ring change, they can differ
+from the replicas that it would be written to. ringctl finds the instances in their rings and uses the HTTP ports of
+their pods or --http-port. With --http, it queries the given URLs instead. Spans that are only in blocks are not
+listed.`,
 		Example: "  ringctl lookup 2f3e0cee77ae5dc9c17ade3689eb2e54\n  ringctl lookup 2f3e0cee77ae5dc9c17ade3689eb2e54 --tenant team-a --shard-size 3\n  ringctl lookup --key 0xdeadbeef -o json\n  ringctl --kube tracing lookup 2f3e0cee77ae5dc9c17ade3689eb2e54 --find",
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			if o.shardSize, err = givenShardSize(c); err != nil {
@@ -139,7 +140,7 @@ func (o *lookupOptions) token(args []string) (uint32, error) {
 	}
 	n, err := strconv.ParseUint(o.key, 0, 32)
 	if err != nil {
-		return 0, usageError("invalid --key %q: it is a 32-bit number", o.key)
+		return 0, usageError("invalid --key %q: use a 32-bit number", o.key)
 	}
 	return uint32(n), nil
 }

@@ -104,17 +104,17 @@ func newMembersCommand(f *factory) *cobra.Command {
 		Long: `List the instances of a ring, or of all rings. STATE is what the instance reports; HEALTH is judged by its heartbeat, gossip
 and failed connections. With --gossip, list the nodes of the gossip cluster instead.
 
-A line below the table states the replication factor, and the shares of the keys by their healthy copies. -o wide adds
-these shares for the keys of each instance, and the number of its peers, which store some of the same keys.
+A line below the table states the replication factor, and what share of the keys has how many healthy copies. -o
+wide shows the same for each instance, and counts its peers: the instances that store some of the same keys.
 
 --tokens shows how the keys of one ring are distributed. Each zone holds one replica, so the shares of a zone add up to 100 %.
 RELATIVE compares a share with the mean of its zone: 1.20x is a fifth more than average.
 
---tenant lists the instances that receive the writes of a tenant: its shuffle shard. If no distributor shows its
-size, pass --shard-size.
+--tenant lists the instances that receive the writes of a tenant: its shuffle shard. If no distributor reports the
+shard size, pass --shard-size.
 
---load measures what each instance takes, and adds its rate, its ratio to the mean, and the used share of its nearest
-limit. ringctl tenants --instance shows whose load that is.`,
+--load measures the write rate of each instance, compares it with the mean, and shows how close the instance is to
+its nearest limit. To see which tenants cause the load, run ringctl tenants --instance.`,
 		Example: "  ringctl members ingester\n  ringctl members --state unhealthy --older-than 15m\n  ringctl members ingester --zone zone-a --sort age -o wide\n" +
 			"  ringctl members ingester --load\n" +
 			"  ringctl members ingester --tokens\n  ringctl members ingester --ring-map\n  ringctl members ingester --tenant team-a\n  ringctl members --gossip",
@@ -241,7 +241,7 @@ func (o *membersOptions) instances(s *model.Snapshot, args []string) ([]document
 }
 
 func addShardSizeFlag(c *cobra.Command) {
-	c.Flags().Int("shard-size", 0, "the tenant's shuffle shard size; 0 is the whole ring (default: the present one)")
+	c.Flags().Int("shard-size", 0, "the tenant's shuffle shard size; 0 is the whole ring (default: the current size)")
 }
 
 // givenShardSize returns the value of --shard-size; nil if it is not given.
@@ -251,7 +251,7 @@ func givenShardSize(c *cobra.Command) (*int, error) {
 	case err != nil || !c.Flags().Changed("shard-size"):
 		return nil, err
 	case size < 0:
-		return nil, usageError("invalid --shard-size %d: it is a number of instances", size)
+		return nil, usageError("invalid --shard-size %d: use a number of instances", size)
 	}
 	return &size, nil
 }

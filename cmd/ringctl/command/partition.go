@@ -15,8 +15,9 @@ func newPartitionCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "partition",
 		Short: "Activate, deactivate, lock, drain or remove a partition",
-		Long: `Change one partition, or remove one owner. These state changes are allowed: PENDING to ACTIVE or INACTIVE, ACTIVE to INACTIVE,
-and INACTIVE to ACTIVE. The state of a locked partition cannot change. After each change ringctl reads all members until they agree.`,
+		Long: `Change one partition, or remove one owner. These state changes are allowed: PENDING to ACTIVE or INACTIVE,
+ACTIVE to INACTIVE, and INACTIVE to ACTIVE. The state of a locked partition cannot change. After each change ringctl
+polls all nodes until they agree.`,
 		Example: "  ringctl partition deactivate 3 --lock --reason 'scale down'\n  ringctl partition unlock 3\n  ringctl partition remove 3 --confirm=3\n  ringctl partition owner remove live-store-zone-a-3 --yes",
 		Args:    unknownCommand,
 		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() },
@@ -63,7 +64,7 @@ func newPartitionEditCommand(f *factory, action client.Action, verb, short strin
 		},
 	}
 	if action == client.Activate || action == client.Deactivate {
-		c.Flags().BoolVar(&o.AndLock, "lock", false, "also lock its state, in the same message")
+		c.Flags().BoolVar(&o.AndLock, "lock", false, "also lock the partition's state, in the same update")
 	}
 	if action == client.RemovePartition {
 		o.addDangerousFlags(c, "confirm the removal by the `number` of the partition")

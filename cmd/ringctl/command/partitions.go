@@ -32,15 +32,18 @@ func newPartitionsCommand(f *factory) *cobra.Command {
 		Long: `List the partitions of a partition ring: state, its age, whether it is locked, the share of new keys, and one column per zone
 with the owners. The health of an owner is shown if it is not healthy.
 
-CAN-LOSE is the number of further owners that can fail before a write or a query does. NEXT is what happens next, or
-what the partition waits for, with times in UTC. For an INACTIVE partition, ringctl makes the checks of partition drain
-with the query window that the cluster reports, so it says when the owners can stop although no drain runs.
+CAN-LOSE is the number of further owners that can fail before a write or a query fails. NEXT is what happens next,
+or what the partition waits for, with times in UTC. For an INACTIVE partition, ringctl runs the checks of ringctl
+partition drain with the query window that the cluster reports. NEXT therefore shows when the owners can stop, even
+if no drain is running.
 
-With --lag, list the partitions of the Kafka topic instead: records per second, end offset, and for each consumer its offset and lag.
-BEHIND is the age of the oldest unread record, without the wait of tempod's block-builders for a long section.
-tempod reports these itself. For Tempo, ringctl reads the brokers in its configuration
-or in --kafka-config, and otherwise the metrics of the consumers. Partitions that are not in the ring are listed only
-while they have records that are in no block.`,
+With --lag, list the partitions of the Kafka topic instead: records per second, end offset, and for each consumer
+its offset and lag. BEHIND is the age of the oldest unread record. It excludes the time that tempod's block-builders
+wait on purpose to build larger blocks.
+
+tempod reports these values itself. For Tempo, ringctl reads them from the brokers named in Tempo's configuration or
+in --kafka-config. If that fails, it uses the metrics of the consumers. Partitions that are not in the ring are
+listed only while they have records that are not in a block yet.`,
 		Example:           "  ringctl partitions\n  ringctl partitions livestore-partitions -o wide\n  ringctl partitions --owners\n  ringctl partitions --lag",
 		ValidArgsFunction: f.completePartitionRings,
 		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },

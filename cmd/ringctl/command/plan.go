@@ -256,8 +256,8 @@ func newPlanApplyCommand(f *factory) *cobra.Command {
 	o := planApplyOptions{changeOptions: changeOptions{factory: f}}
 	c := &cobra.Command{
 		Use: "apply FILE", Short: "Apply a plan file and write the file that undoes it",
-		Long: `Apply the changes of a plan file in order. Each one is checked again, and refused if its entry has changed since it was planned.
-ringctl writes FILE.undo with the changes that can be reverted; removals cannot.`,
+		Long: `Apply the changes of a plan file in order. Each one is checked again, and refused if its entry has changed
+since it was planned. ringctl writes FILE.undo with the changes that can be reverted; removals cannot be reverted.`,
 		Example: "  ringctl plan apply night.plan --dry-run\n  ringctl plan apply night.plan --confirm=2 --reason 'CHG-7'",
 		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args[0]) },
 	}

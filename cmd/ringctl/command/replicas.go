@@ -26,8 +26,8 @@ func newReplicasCommand(f *factory) *cobra.Command {
   REPAIRED     spans that it has copied since its start
   UNCONFIRMED  queries that it left to other replicas, because it could not confirm that it has every span
 
-ringctl finds the replicas in their rings and reads the metrics of each at its address and --http-port. With --http, it reads the
-metrics of these processes instead.`,
+ringctl finds the replicas in their rings and reads the metrics of each replica at its address and --http-port. With
+--http, it reads the metrics at the given URLs instead.`,
 		Example: "  ringctl replicas\n  ringctl replicas --http http://ingester-0:3200,http://ingester-1:3200",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.run(c.Context()) },
 	}

@@ -42,7 +42,7 @@ func newRolloutCommand(f *factory) *cobra.Command {
 		Long: `Restart the instances of a ring in batches: one zone at a time, or one instance at a time in rings that do not tolerate that. For each
 batch, ringctl
 
-  1. waits until all members agree and the batch can stop (as in ringctl can-stop), for --stable-for;
+  1. waits until all nodes agree and the batch can stop (as in ringctl can-stop), for --stable-for;
   2. takes a lease, checks again and runs the --run command in a shell, with the zone or instance in RINGCTL_BATCH and the instances in
      RINGCTL_MEMBERS; the command should return when the restart is complete (as kubectl rollout status does);
   3. waits until every instance of the batch is ACTIVE, healthy and ready in every view, for --stable-for, and releases the lease.
@@ -51,10 +51,12 @@ On Kubernetes, an instance that would return without its disk first uploads its 
 that upload is confirmed, and until queries find it. If an upload fails or cannot be confirmed, the rollout halts with
 exit code 5. Check the bucket, and repeat the command with --accept-unconfirmed and the name of that batch.
 
-After Ctrl-C or a crash, the same command continues where it stood, for an hour. After a failure, it starts over.
+After Ctrl-C or a crash, repeat the command within an hour to continue where the rollout left off. After a
+failure, the command starts again with the first batch.
 
-It stops at the first batch that does not become healthy within --max. Without --run, it prints the batches, and how
-far a running or paused rollout is; the exit code is 1 if the first one cannot stop now.`,
+The rollout stops at the first batch that does not become healthy within --max. Without --run, ringctl only prints
+the batches and the progress of a running or paused rollout. The exit code is then 1 if the first batch cannot stop
+now.`,
 		Example:           "  ringctl rollout ingester\n  ringctl rollout ingester --run 'kubectl rollout restart sts/ingester-$RINGCTL_BATCH && kubectl rollout status sts/ingester-$RINGCTL_BATCH'",
 		ValidArgsFunction: f.completeRings,
 		RunE:              func(c *cobra.Command, args []string) error { return o.run(c.Context(), first(args)) },
@@ -74,7 +76,8 @@ far a running or paused rollout is; the exit code is 1 if the first one cannot s
 	flags.StringVar(&o.lease.Reason, "reason", "", "reason for the leases, which other callers see")
 	flags.BoolVar(&o.fromStart, "from-start", false, "also restart the batches that an interrupted run has finished")
 	flags.StringSliceVar(&o.accepted, "accept-unconfirmed", nil,
-		"go on after these `batches` although their upload is not confirmed; data can be lost if the next one fails too")
+		"continue after these `batches` although their upload is not confirmed; "+
+			"data can be lost if the next upload fails too")
 	addStrictFlag(c, &o.strict)
 	addHolderFlag(c, &o.lease.Holder)
 	return withRules(c, requires("from-start accept-unconfirmed", "run"),

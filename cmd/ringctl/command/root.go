@@ -12,8 +12,8 @@ import (
 
 const rootLong = `ringctl shows and operates the hash rings of tempod, Tempo, Mimir, Loki, Pyroscope and Cortex.
 
-It reads the complete state of one member through the gossip port, without joining the cluster, and computes health,
-ownership and quorum. Changes are checked first, sent to every reachable member, and read back until all agree.
+It reads the complete state of one node through the gossip port, without joining the cluster, and computes health,
+ownership and quorum. Changes are checked first, sent to every reachable node, and read back until all nodes agree.
 
 ringctl connects to the first of these that is set:
   --seeds, --http, --kube, --etcd or --consul

@@ -26,10 +26,10 @@ func newServeCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "serve",
 		Short: "Run a Prometheus exporter for all rings",
-		Long: `Read all members every --interval and serve the result at /metrics: the headline of ringctl status,
-health, quorum margins, ranges without quorum, duplicate tokens, tombstones, partitions without owners, findings of
-ringctl doctor, and disagreement between members. Each gauge of a ring has the value of the worst view that does not
-lag.
+		Long: `Read all nodes every --interval and serve the result at /metrics: the headline of ringctl status, health,
+quorum margins, ranges without quorum, duplicate tokens, tombstones, partitions without owners, findings of ringctl
+doctor, and disagreement between nodes. If nodes see a ring differently, its gauges show the worst view. Views that
+are only out of date are ignored.
 
 /ready returns 200 while the latest view is at most three intervals old. Without a view, ring metrics are absent and
 ringctl_up is 0. contrib/prometheus contains alerting rules, contrib/grafana a dashboard.`,

@@ -27,13 +27,14 @@ func newSimulateCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "simulate [RING]",
 		Short: "Simulate losing or adding instances, or other settings",
-		Long: `Compute what would happen to a ring: which quorum is lost, which partitions lose their last healthy owner, how much data moves, and
-how evenly keys are distributed afterwards. Nothing is changed. The exit code is 1 if requests would fail; for
-lost instances, that is the answer of ringctl can-stop in this view.
+		Long: `Compute what would happen to a ring: which quorum is lost, which partitions lose their last healthy owner,
+how much data moves, and how evenly keys are distributed afterwards. Nothing is changed. The exit code is 1 if
+requests would fail. For lost instances, ringctl applies the checks of ringctl can-stop to the view of one node.
 
-For ingesters it measures the load, and predicts that of the busiest instance and the use of local limits.
-With shuffle sharding it also names the tenants whose shards lose instances. --shard-size simulates another size for the
-tenants in --tenant, or else another default, and warns if lowering it hides data.`,
+For ingesters, ringctl measures the current load. It predicts the load of the busiest instance, and how close
+instances come to their limits. With shuffle sharding it also names the tenants whose shards lose instances.
+--shard-size simulates another shard size for the tenants in --tenant, or another default size without --tenant.
+ringctl warns if a smaller shard would hide recent data from queries.`,
 		Example:           "  ringctl simulate ingester --lose ingester-0,ingester-1\n  ringctl simulate ingester --lose-zone zone-a\n  ringctl simulate ingester --add 3\n  ringctl simulate ingester --replication-factor 2\n  ringctl simulate ingester --tokens 512 --loads",
 		ValidArgsFunction: f.completeRings,
 		RunE: func(c *cobra.Command, args []string) (err error) {
@@ -56,7 +57,7 @@ tenants in --tenant, or else another default, and warns if lowering it hides dat
 	flags.IntVar(&o.Add, "add", 0, "number of instances to add")
 	flags.IntVar(&o.ReplicationFactor, "replication-factor", 0, "replication factor to simulate")
 	flags.IntVar(&o.Tokens, "tokens", 0, "number of tokens of every instance")
-	flags.StringSliceVar(&o.Tenants, "tenant", nil, "judge the shards of these `tenants`")
+	flags.StringSliceVar(&o.Tenants, "tenant", nil, "check the shards of these `tenants`")
 	addShardSizeFlag(c)
 	flags.BoolVar(&o.loads, "loads", false,
 		"show the share of each instance before and after, of all keys or of one --tenant")

@@ -26,15 +26,17 @@ func newStatusCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "status",
 		Short: "Show whether writes and queries work, and every ring in one line",
-		Long: `Show the headline of the cluster: what has failed, whether writes and queries work, and what it can still lose.
+		Long: `Show the headline of the cluster: what has failed, whether writes and queries work, and how many more
+instances or zones the cluster can lose.
 
 Then show one line per ring: the verdict, instances by state, zones, how many more instances can fail before a key
 loses its write or read quorum, how evenly keys are distributed, and the most severe problem. Components without a
 ring, such as query-frontends, follow.
 
 The exit code is 1 if a verdict is CRITICAL (see --fail-on) or no ring is found. Leases, and facts that could not be
-read, are listed above the table. With --all-views, ringctl reads every member, reports each ring by its worst view
-that does not lag, and checks whether all members agree. --format does the same for monitoring systems:
+read, are listed above the table. With --all-views, ringctl reads every node and checks whether all nodes agree. It
+reports the worst view of each ring, ignoring views that are only out of date. --format does the same for monitoring
+systems:
 
   nagios       one line with performance data; exit codes 0 ok, 1 warning, 2 critical, 3 unknown
   prometheus   the text format, for a textfile collector (ringctl serve is the exporter)`,
@@ -44,7 +46,7 @@ that does not lag, and checks whether all members agree. --format does the same 
 	}
 	c.Flags().StringVar(&o.failOn, "fail-on", "critical", "exit with 1 at this verdict or worse: warning, critical, never")
 	c.Flags().BoolVar(&o.keys, "keys", false, "list all keys in the gossip store instead, including those that are not rings")
-	c.Flags().BoolVar(&o.allViews, "all-views", false, "read every member and report each ring by its worst view")
+	c.Flags().BoolVar(&o.allViews, "all-views", false, "read every node and report the worst view of each ring")
 	c.Flags().StringVar(&o.format, "format", "", "output for monitoring systems: nagios or prometheus")
 	o.addFlags(c)
 	c.MarkFlagsMutuallyExclusive("keys", "all-views", "format")

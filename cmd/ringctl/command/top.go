@@ -66,8 +66,8 @@ func newTopCommand(f *factory) *cobra.Command {
 		Short: "Open the dashboard",
 		Long: `Open the live dashboard: overview, rings, partitions, views, doctor, events, what-if and traces. Press ? for the keys.
 
-ringctl joins the cluster as a guest if members can reach this machine, and polls one member otherwise. :ctx switches to another
-saved cluster.
+ringctl joins the cluster as a guest if the nodes can reach this machine, and polls one node otherwise. :ctx
+switches to another saved cluster.
 
 The theme follows the terminal; t switches it, and :theme NAME selects dark, light, 16 or mono. NO_COLOR or --color never
 turn colors off. RINGCTL_ASCII=1 restricts the screen to ASCII characters.`,

@@ -29,7 +29,7 @@ func newTracesCompareCommand(f *factory) *cobra.Command {
 Each row is a condition, with the share of the selected spans and of the other spans that meet it. Differences that
 chance could explain are left out, so the result may be that nothing stands out.
 
-With --at, the selected spans are those from that moment on, and the others those before it. A query then limits both.`,
+With --at, ringctl compares the spans after that time with the spans before it. A query then filters both groups.`,
 		Example: `  ringctl traces compare '{ duration > 800ms }' --service checkout
   ringctl traces compare '{ status = error }' --since 15m
   ringctl traces compare --service checkout --at 20m`,
@@ -39,7 +39,7 @@ With --at, the selected spans are those from that moment on, and the others thos
 	c.Flags().StringVar(&o.at, "at", "", "compare the spans after this `time` with those before, such as 10:00 or 20m")
 	c.Flags().StringVar(&o.operation, "operation", "", "compare only the spans with this `name`")
 	c.Flags().IntVar(&o.limit, "limit", 10, "largest `number` of rows")
-	c.Flags().BoolVar(&o.exact, "exact", false, "compare all spans of a long range instead of parts of it")
+	c.Flags().BoolVar(&o.exact, "exact", false, "compare all spans of a long range instead of a sample")
 	return c
 }
 

@@ -34,11 +34,12 @@ func newTracesDeleteCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "delete QUERY|TRACE_ID...",
 		Short: "Delete traces from tempod for good",
-		Long: `Delete the traces with some IDs, or all that match a TraceQL query. Pins do not protect them.
-A query covers its time range, or with --all everything that is stored.
+		Long: `Delete the traces with the given IDs, or all that match a TraceQL query. Pins do not protect them. A query
+covers its time range, or with --all everything that is stored.
 
-ringctl shows their number first; confirm by typing it, or with --confirm. The traces leave all results within one poll of the
-bucket, also spans with these IDs that arrive later. ringctl traces deletions shows when they have left the blocks.
+ringctl first shows how many traces are selected. To confirm, type that number or pass it with --confirm. Queries
+stop returning the traces within one blocklist_poll. Spans that arrive later with the same trace IDs are hidden too.
+ringctl traces deletions shows when the data has been removed from the blocks.
 
 --token-file must hold an admin token. The server records the deletion with its reason, but not the query.`,
 		Example: `  ringctl traces delete '{ span.user.id = "4711" }' --all --dry-run
@@ -218,7 +219,7 @@ func newTracesDeletionsCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "deletions",
 		Short: "List tempod's deletions and their states",
-		Long: `List the deletions of a tenant. Queries leave out their traces in every state.
+		Long: `List the deletions of a tenant. In each of these states, queries already hide the deleted traces.
 
   waiting     no backend worker has examined the blocks yet
   rewriting   blocks in the bucket still have deleted traces, or cannot be read

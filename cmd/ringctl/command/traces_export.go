@@ -28,11 +28,12 @@ func newTracesExportCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "export QUERY|TRACE_ID...",
 		Short: "Write traces as OTLP JSON",
-		Long: `Write the traces with some IDs, or all that match a TraceQL query, as OTLP JSON with one trace on each line.
-A query covers its time range, or with --all everything that tempod stores.
+		Long: `Write the traces with the given IDs, or all that match a TraceQL query, as OTLP JSON with one trace on each
+line. A query covers its time range, or with --all everything that tempod stores.
 
-With --file, the traces go to FILE.partial, which becomes FILE when nothing is missing. An existing FILE is never replaced.
-Otherwise they go to standard output. The exit code is 1 if a trace, or a part of one, is missing.`,
+With --file, the traces go to FILE.partial, which becomes FILE when nothing is missing. An existing FILE is never
+replaced. Without --file, the traces go to standard output. The exit code is 1 if a trace, or a part of one, is
+missing.`,
 		Example: `  ringctl traces export 2f3e0cee77ae5dc9c17ade3689eb2e54 > trace.json
   ringctl traces export '{ status = error }' --since 6h --file errors.jsonl
   ringctl traces export '{ span.user.id = "4711" }' --all --file user.jsonl
@@ -66,7 +67,7 @@ func (o *tracesExportOptions) selection(
 
 func (o *tracesExportOptions) query(query string, progress *transferProgress) (exportFunc, error) {
 	if o.limit < 0 || o.pageSize < 1 {
-		return nil, usageError("invalid --limit or --page-size: they are numbers of traces")
+		return nil, usageError("invalid --limit or --page-size: use a positive number of traces")
 	}
 	s, err := o.within.search(query, o.env.Now())
 	s.Limit, s.Order = o.pageSize, o.order

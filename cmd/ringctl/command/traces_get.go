@@ -25,8 +25,9 @@ func newTracesGetCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "get TRACE_ID",
 		Short: "Show a trace as a waterfall",
-		Long: `Show the spans of a trace as a waterfall, with errors and the critical path: the spans that the trace waited for.
-Its links follow, in both directions: those that its spans have, and those of other traces that point to it.
+		Long: `Show the spans of a trace as a waterfall, with errors and the critical path: the spans that the trace waited
+for. Below the waterfall, ringctl lists the links from this trace to other traces, and from other traces to this
+one.
 
 One row stands for a run of short or repeated spans. -o wide lists every span with its IDs and times, and -o yaml and
 -o json add attributes, events and links. All formats correct clock skew and escape characters that could control a

@@ -29,14 +29,16 @@ func newTracesImportCommand(f *factory) *cobra.Command {
 	o := tracesImportOptions{traceOptions: traceOptions{factory: f}, noted: map[string]bool{}}
 	c := &cobra.Command{
 		Use:   "import FILE...",
-		Short: "Send traces from files of OTLP, Jaeger or Zipkin",
-		Long: `Send the traces in files to a distributor; - is standard input. It reads the files of ringctl traces export
-and of the OpenTelemetry Collector's file exporter, and downloads from Grafana, Jaeger and Zipkin. They may be
-compressed with gzip or zstd.
+		Short: "Send traces from OTLP, Jaeger or Zipkin files",
+		Long: `Send the traces in files to a distributor; - is standard input. ringctl reads the files of ringctl traces
+export and of the OpenTelemetry Collector's file exporter, and files downloaded from Grafana, Jaeger and Zipkin.
+The files may be compressed with gzip or zstd.
 
-Files are checked before the first span is sent; pipes are checked while they are read. Spans keep their IDs and times.
-A damaged line is named and left out. The exit code is then 1, as it is if the receiver rejects spans
-or a deletion hides a trace. Traces beyond the retention cause a warning. With --otlp, these two checks need --api.`,
+Files are checked before the first span is sent; pipes are checked while they are read. Spans keep their IDs and
+times. ringctl reports and skips damaged lines, and warns about traces that are older than the retention.
+
+The exit code is 1 if a line is damaged, the receiver rejects spans, or an earlier deletion hides an imported trace.
+If you pass --otlp, pass --api too, or ringctl cannot check deletions and the retention.`,
 		Example: "  ringctl traces import errors.jsonl\n  ringctl traces import trace.json --otlp http://localhost:4318 --tenant team-a",
 		RunE:    func(c *cobra.Command, args []string) error { return o.run(c.Context(), args) },
 	}

@@ -43,9 +43,9 @@ func newTracesAcceptLossCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "accept-loss INSTANCE",
 		Short: "Accept that a tempod replica has lost spans",
-		Long: `Accept the loss that 'ringctl traces losses' shows for an instance. Queries about its time succeed again,
-without the lost spans and without a notice. This cannot be undone.
---token-file must hold the token of tempod's ring_admin.token_file, or one with admin access to all tenants.`,
+		Long: `Accept the loss that 'ringctl traces losses' shows for an instance. Queries over the affected time range
+succeed again, without the lost spans and without a notice. This cannot be undone. --token-file must hold the token
+of tempod's ring_admin.token_file, or a token with admin access to all tenants.`,
 		Example: `  ringctl traces accept-loss tempod-0 --reason "disk replaced" --token-file admin-token`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if strings.TrimSpace(reason) == "" {
@@ -64,7 +64,7 @@ without the lost spans and without a notice. This cannot be undone.
 			if err != nil {
 				return err
 			}
-			o.out.message("accepted this loss; queries about its time succeed again")
+			o.out.message("accepted this loss; queries over the affected time range succeed again")
 			return o.out.print(document.Losses(list))
 		},
 	}

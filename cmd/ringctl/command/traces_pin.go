@@ -13,17 +13,19 @@ func newTracesPinCommand(f *factory) *cobra.Command {
 	return withPinChange(f, true, &cobra.Command{
 		Use:   "pin TRACE_ID...",
 		Short: "Keep traces in tempod beyond the retention",
-		Long: `Keep traces beyond the retention and the size limit, with spans that arrive later. Lookups by ID return a pinned trace at any
-time; searches and metrics cover it only within the retention. --token-file must hold an admin token.`,
+		Long: `Keep traces beyond the retention and the size limit. A pin also keeps spans that arrive later. Lookups by ID
+return a pinned trace at any time; searches and metrics cover it only within the retention. --token-file must hold
+an admin token.`,
 		Example: `  ringctl traces pin 2f3e0cee77ae5dc9c17ade3689eb2e54 --reason "incident 42"`,
 	})
 }
 
 func newTracesUnpinCommand(f *factory) *cobra.Command {
 	return withPinChange(f, false, &cobra.Command{
-		Use:     "unpin TRACE_ID...",
-		Short:   "Remove the pins of traces",
-		Long:    "Remove the pins of traces. Those beyond the retention are lost at once. --token-file must hold an admin token.",
+		Use:   "unpin TRACE_ID...",
+		Short: "Remove the pins of traces",
+		Long: "Remove the pins of traces. Traces that are older than the retention are lost at once. " +
+			"--token-file must hold an admin token.",
 		Example: "  ringctl traces unpin 2f3e0cee77ae5dc9c17ade3689eb2e54",
 	})
 }

@@ -102,16 +102,18 @@ func newTracesSearchCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "search [QUERY|TRACE_ID]",
 		Short: "List the traces that match a TraceQL query",
-		Long: `List the traces that match a TraceQL query, or any traces without one. A trace ID shows that trace.
+		Long: `List the traces that match a TraceQL query, or any traces if you pass no query. If you pass a trace ID
+instead, ringctl shows that trace.
 
-Without --order, the server returns the first matches that it finds. With it, tempod returns the slowest, newest or oldest traces
-of the whole range, and a cursor if more follow. The same command with --cursor lists the next page of the same range.
+Without --order, the server returns the first matches that it finds. With --order, tempod returns the slowest,
+newest or oldest traces of the whole range, and a cursor if more follow. The same command with --cursor lists the
+next page of the same range.
 
 Each field of select() becomes a column, with the value of the first matching span. --spans lists matching spans instead
 of traces.
 
---follow lists the newest matches, and then each new one once, also if it arrives up to five minutes late. With -o json
-it prints one document per line.`,
+--follow lists the newest matches, and then each new match once, even if it arrives up to five minutes late. With -o
+json it prints one document per line.`,
 		Example: `  ringctl traces search '{ resource.service.name = "checkout" && status = error }'
   ringctl traces search '{ span.http.route = "/cart" }' --since 24h --order slowest
   ringctl traces search '{ status = error } | select(span.user.id)' --service checkout --spans 3
@@ -119,7 +121,7 @@ it prints one document per line.`,
   ringctl traces search --api http://localhost:3200 --tenant team-a -o json`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if id, err := trace.ParseID(first(args)); err == nil {
-				o.out.message("this is a trace ID, so the result is that of ringctl traces get %s", id)
+				o.out.message("this is a trace ID, so this runs ringctl traces get %s", id)
 				const flags = "since start end limit order cursor service environment service-namespace spans follow"
 				if flag := firstGiven(c, flags); flag != "" {
 					o.out.message("warning: --%s has no effect with a trace ID", flag)
@@ -148,7 +150,8 @@ it prints one document per line.`,
 	addNameFlag(c, "service", &o.service, "match only the spans of the service with this `name`")
 	addOrderFlag(c, &o.order, "")
 	c.Flags().StringVar(&o.cursor, "cursor", "", "continue an ordered search after the page that printed this `cursor`")
-	c.Flags().BoolVarP(&o.follow, "follow", "f", false, "keep listing new traces; --limit applies to the earlier ones")
+	c.Flags().BoolVarP(&o.follow, "follow", "f", false,
+		"keep listing new traces; --limit applies only to the traces that already exist")
 	c.Flags().DurationVar(&o.followFor, "for", 0, "stop following after this time (default: run until interrupted)")
 	return withRules(c, unusedWith("end order cursor", "follow"), requires("for", "follow"))
 }
@@ -227,7 +230,7 @@ func (o *tracesSearchOptions) checkCursor(s traceclient.Search, sinceGiven bool)
 	differs := func(d time.Duration) bool { return d.Abs() > time.Second } // ranges are rounded to seconds
 	if o.within.start != "" && differs(s.Start.Sub(start)) || o.within.end != "" && differs(s.End.Sub(end)) ||
 		sinceGiven && differs(end.Sub(start)-o.within.since) {
-		return usageError("the cursor continues a search from %s to %s; repeat its range, or leave it out",
+		return usageError("the cursor continues a search from %s to %s; repeat its range, or pass no range",
 			start.UTC().Format(time.RFC3339), end.UTC().Format(time.RFC3339))
 	}
 	return nil

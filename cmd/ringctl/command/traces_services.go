@@ -22,8 +22,9 @@ func newTracesServicesCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "services",
 		Short: "List services with their rate, errors and duration",
-		Long: `List services with the rate, the errors and the duration of their requests, those that got worse first.
-Requests are server, consumer and root spans, weighted by how they were sampled. JSON and CSV also describe all spans.
+		Long: `List services with the rate, the errors and the duration of their requests. Services that got worse come
+first. Requests are server, consumer and root spans, weighted by how they were sampled. JSON and CSV also describe
+all spans.
 
 On a terminal, two charts show the errors and the 95th percentile of the duration over time. Operations whose
 names only differ in an ID are one row, such as GET /users/<_>.`,
@@ -62,7 +63,7 @@ func (o *tracesServicesOptions) run(ctx context.Context) error {
 	if len(list.Rows) == 0 {
 		o.out.notes("no spans " + within)
 	} else {
-		o.out.notes(within + "; ringctl traces why tells the origin of a change from its victims")
+		o.out.notes(within + "; ringctl traces why shows which service caused a change")
 	}
 	if list.Omitted != nil {
 		o.out.message("not listed: %s; raise --limit to see them", list.Omitted)

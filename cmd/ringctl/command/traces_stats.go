@@ -36,8 +36,9 @@ func newTracesDiffCommand(f *factory) *cobra.Command {
 		Short: "Compare where two traces spent their time",
 		Long: `Compare two traces by service and operation, such as a normal request and a slow one.
 
-CHANGE is how much longer the second trace waited for an operation; the largest changes come first. The other columns
-are those of ringctl traces stats, from the first trace to the second. Attributes are not compared.`,
+CHANGE is how much longer the second trace waited for an operation; the largest changes come first. The other
+columns are the same as in ringctl traces stats, and show the value in the first and in the second trace. Attributes
+are not compared.`,
 		Example: "  ringctl traces diff 2f3e0cee77ae5dc9c17ade3689eb2e54 5b05b953960c86ad544a180543bfc23b",
 		RunE:    func(c *cobra.Command, args []string) error { return o.diff(c.Context(), args) },
 	}

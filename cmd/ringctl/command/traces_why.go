@@ -28,9 +28,9 @@ operation's own work, on the way to a service, in a queue, in a database or at a
 calls that have stopped, in an exception, or in a service that has gone silent. If one pod, a new version, a
 connection pool or a shared database explains the change, the result names it.
 
-ringctl compares a sample of whole traces before and after the change, so the range must include some time before it.
-Each origin comes with its evidence, the services that only suffer, and a trace from before and after. The exit code
-is 0 whether or not there is one.`,
+ringctl compares a sample of whole traces before and after the change, so the range must include some time before
+the change. Each origin comes with its evidence, the services that it affects, and a trace from before and after.
+The exit code is 0 whether or not an origin is found.`,
 		Example: "  ringctl traces why\n  ringctl traces why --at 10:20 --since 3h\n  ringctl traces why --service checkout",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.why(c.Context()) },
 	}
@@ -42,11 +42,12 @@ func newTracesMapCommand(f *factory) *cobra.Command {
 	var o tracesWhyOptions
 	c := &cobra.Command{
 		Use:   "map",
-		Short: "Show who calls whom, with the origin of a change",
-		Long: `Show the calls between services, databases, queues and outside addresses as a tree, and mark what
-ringctl traces why names. The figures are those of its sample, so rare calls may be missing.
+		Short: "Show the calls between services, and mark the origin of a change",
+		Long: `Show the calls between services, databases, queues and outside addresses as a tree, and mark the origins
+that ringctl traces why finds. The figures come from a sample of traces, so rare calls may be missing.
 
-Of more services than --limit, the tree has those nearest to --service, to the origin, or to the busiest one.`,
+If there are more services than --limit, the tree shows the services nearest to --service, to the origin, or to the
+busiest service.`,
 		Example: "  ringctl traces map\n  ringctl traces map --service checkout --since 15m",
 		RunE:    func(c *cobra.Command, _ []string) error { return o.showMap(c.Context()) },
 	}

@@ -22,14 +22,14 @@ func newViewsCommand(f *factory) *cobra.Command {
 	o := viewsOptions{factory: f}
 	c := &cobra.Command{
 		Use:   "views [MEMBER MEMBER]",
-		Short: "Compare the rings as each member sees them",
-		Long: `Read every member and compare their views: one line per member, one column per ring. Members with the same letter see the same
-ring. The comparison covers ids, addresses, states, zones and tokens, not heartbeats.
+		Short: "Compare the rings as each node sees them",
+		Long: `Read every node and compare their views: one line per node, one column per ring. Nodes with the same letter
+see the same ring. The comparison covers ids, addresses, states, zones and tokens, not heartbeats.
 
-With two members, by gossip name (the random suffix can be omitted) or address, list every field that differs and which
-member has the older entry.
+To compare two nodes, pass their addresses or gossip names (the random suffix can be omitted). ringctl then lists
+every field that differs and which node has the older entry.
 
-The exit code is 1 if members disagree, cannot be reached, or do not know each other.`,
+The exit code is 1 if nodes disagree, cannot be reached, or do not know each other.`,
 		Example: "  ringctl views\n  ringctl views -o json | jq .data.islands\n  ringctl views ingester-0-1a2b3c4d ingester-1-5e6f7a8b\n" +
 			"  ringctl views 10.0.0.5:7946 10.0.0.6:7946 --heartbeats --tolerance 30s",
 		ValidArgsFunction: f.completeGossip,
@@ -49,7 +49,7 @@ The exit code is 1 if members disagree, cannot be reached, or do not know each o
 			return o.all(c.Context())
 		},
 	}
-	c.Flags().BoolVar(&o.heartbeats, "heartbeats", false, "with two members: compare heartbeats too")
+	c.Flags().BoolVar(&o.heartbeats, "heartbeats", false, "with two nodes: compare heartbeats too")
 	c.Flags().DurationVar(&o.tolerance, "tolerance", 30*time.Second, "ignore smaller differences between heartbeats")
 	return withRules(c, unused("from"), requires("tolerance", "heartbeats"),
 		warn(unused(quorumFlags+" kafka-config")))

@@ -30,12 +30,12 @@ func newWaitCommand(f *factory) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "wait",
 		Short: "Wait until a condition holds and stays stable",
-		Long: `Wait until a condition holds in the view of every member, for at least --stable-for. At --max, ringctl prints what is missing and
-exits with 7.
+		Long: `Wait until a condition holds in the view of every node, for at least --stable-for. If --max passes first,
+ringctl prints what is missing and exits with 7.
 
 Conditions (all of several --for must hold):
   healthy                no ring has a problem worse than --allow, and its healthy instances are ready
-  converged              all members see the same rings, and all can be reached
+  converged              all nodes see the same rings, and all can be reached
   joined=MEMBER          the instance is ACTIVE, healthy and ready in --ring, or in any ring
   gone=MEMBER            the instance is not in --ring, or in no ring
   members=N              --ring has at least N healthy and ready instances
@@ -49,7 +49,8 @@ Conditions (all of several --for must hold):
 	flags.StringVar(&o.allow, "allow", "ok", "the worst verdict that counts as healthy: ok or warning")
 	flags.DurationVar(&o.stableFor, "stable-for", 0, "how long the conditions must hold")
 	flags.DurationVar(&o.max, "max", 5*time.Minute, "give up after this time")
-	flags.BoolVar(&o.reachedOnly, "reached-only", false, "ignore members that cannot be reached, for example through a tunnel; implies --assume-ready")
+	flags.BoolVar(&o.reachedOnly, "reached-only", false,
+		"ignore nodes that cannot be reached, for example through a tunnel; implies --assume-ready")
 	flags.DurationVar(&o.interval, "interval", 5*time.Second, "poll interval")
 	_ = c.RegisterFlagCompletionFunc("ring", f.completeAnyRing)
 	return withRules(c, unused("from"), warn(unused("kafka-config")))

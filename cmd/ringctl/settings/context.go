@@ -129,7 +129,7 @@ func FindDirs(getenv func(string) string) Dirs {
 // makeDir creates a directory below root, which is one of [Dirs]. variable names root in the environment.
 func makeDir(root, variable, below string) error {
 	if root == "" {
-		return fmt.Errorf("there is no directory for it: set HOME or %s", variable)
+		return fmt.Errorf("there is no directory for the contexts file: set HOME or %s", variable)
 	}
 	return os.MkdirAll(filepath.Join(root, below), 0o700)
 }

@@ -64,7 +64,7 @@ var azureClouds = map[string]struct {
 func (c *AzureADConfig) validate() error {
 	switch app := c.OAuth; {
 	case azureClouds[c.Cloud].monitor == "":
-		return fmt.Errorf("azuread.cloud is %q; AzurePublic, AzureChina or AzureGovernment", c.Cloud)
+		return fmt.Errorf("azuread.cloud is %q; use AzurePublic, AzureChina or AzureGovernment", c.Cloud)
 	case count(c.ManagedIdentity != nil, c.WorkloadIdentity != nil, app != nil, c.SDK != nil) > 1:
 		return errors.New("azuread: set at most one of managed_identity, workload_identity, oauth and sdk")
 	case app != nil && (app.ClientID == "" || app.ClientSecret == "" || app.TenantID == ""):

@@ -65,13 +65,14 @@ func (c *EndpointConfig) UnmarshalYAML(decode func(any) error) error {
 func (c *EndpointConfig) Validate() error {
 	var errs []error
 	if u, err := url.Parse(c.URL); err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		errs = append(errs, fmt.Errorf("url is %q; it has the form http://host:port/api/v1/write", c.URL))
+		errs = append(errs, fmt.Errorf("url is %q; use the form http://host:port/api/v1/write", c.URL))
 	}
 	if err := remote.WriteMessageType(c.ProtobufMessage).Validate(); err != nil {
-		errs = append(errs, fmt.Errorf("protobuf_message is %q; %s or %s", c.ProtobufMessage, remote.WriteV1MessageType, remote.WriteV2MessageType))
+		errs = append(errs, fmt.Errorf("protobuf_message is %q; use %s or %s",
+			c.ProtobufMessage, remote.WriteV1MessageType, remote.WriteV2MessageType))
 	}
 	if c.Queue.MaxSamplesPerSend < 1 {
-		errs = append(errs, fmt.Errorf("queue_config.max_samples_per_send is %d; at least 1", c.Queue.MaxSamplesPerSend))
+		errs = append(errs, fmt.Errorf("queue_config.max_samples_per_send is %d; use at least 1", c.Queue.MaxSamplesPerSend))
 	}
 	if c.Timeout <= 0 || c.Queue.MinBackoff <= 0 || c.Queue.MaxBackoff < c.Queue.MinBackoff {
 		errs = append(errs, errors.New("remote_timeout and queue_config.min_backoff must be positive, and max_backoff at least min_backoff"))

@@ -51,7 +51,7 @@ func openQueue(dir string, most int64, log *slog.Logger) (*queue, error) {
 		path, parts := filepath.Join(dir, e.Name()), queuedName.FindStringSubmatch(e.Name())
 		info, err := e.Info()
 		if err != nil || parts == nil || !info.Mode().IsRegular() {
-			log.Warn("remote write: an entry is not a part of the queue and is skipped", "path", path)
+			log.Warn("remote write: a file or directory is not a part of the queue and is skipped", "path", path)
 			continue
 		}
 		if parts[2] != "" {

@@ -86,7 +86,8 @@ func Open(cfg Config, log *slog.Logger, reg prometheus.Registerer) (*Writer, err
 	}
 	for _, t := range tenants {
 		if !t.IsDir() || tenant.Valid(t.Name()) != nil {
-			log.Warn("remote write: an entry is not a tenant and is skipped", "path", filepath.Join(cfg.Dir, t.Name()))
+			log.Warn(
+				"remote write: a file or directory is not a tenant and is skipped", "path", filepath.Join(cfg.Dir, t.Name()))
 		} else if err := w.open(t.Name()); err != nil { // each collection of that tenant tries again
 			log.Error("remote write: a directory cannot be used and is skipped", "err", err)
 		}

@@ -71,7 +71,7 @@ func (t *Tenants) begin(query *Budget, tenants []string) {
 		if have := query.Limit(); limit > 0 && (have == 0 || limit < have) { // the query could never have more than its tenant
 			query.max.Store(limit)
 			query.exceeded = func(limit int64) error {
-				return tooLarge(limit, fmt.Sprintf("all that tenant %q has for its queries: %s", id, t.key))
+				return tooLarge(limit, fmt.Sprintf("the limit for all queries of tenant %q: %s", id, t.key))
 			}
 		}
 	}

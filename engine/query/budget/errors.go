@@ -17,7 +17,7 @@ type LimitError struct{ What string }
 // Error implements error.
 func (e *LimitError) Error() string { return "query is too large: " + e.What }
 
-const usualAdvice = "lower the limit, filter more, group by less, use a longer step or a shorter range"
+const usualAdvice = "lower the limit, filter more, group by fewer attributes, or use a longer step or a shorter range"
 
 // WithAdvice replaces what a [LimitError] suggests, for a request without filters and steps. Other errors stay.
 func WithAdvice(err error, advice string) error {

@@ -59,7 +59,8 @@ func (a *accumulator) grow(series uint32) error {
 	more := int64(int(series) + 1 - a.n)
 	a.n = int(series) + 1
 	if a.n > maxSeries || a.n*a.steps > MaxValues {
-		return &budget.LimitError{What: fmt.Sprintf("by() returns more than %d series or %d values; group by less, filter more, or use a longer step", maxSeries, MaxValues)}
+		return &budget.LimitError{What: fmt.Sprintf("by() returns more than %d series or %d values; "+
+			"group by fewer attributes, filter more, or use a longer step", maxSeries, MaxValues)}
 	}
 	cell := int64(0)
 	switch {

@@ -77,12 +77,12 @@ type Result struct {
 
 // The reasons for which a destination is refused.
 var (
-	ErrInUse = errors.New("a tempod is using the destination; choose another one, or stop that tempod " +
-		"(one that was killed counts for five minutes)")
-	ErrNoCopy = errors.New("the destination has the data of a tempod, and is no backup; choose another one, or " +
-		"copy a backup back with tempod restore")
-	ErrWrittenTo = errors.New("the destination has blocks that are not from a backup, because a tempod has run on " +
-		"it; choose another one, or add --overwrite if that was a trial")
+	ErrInUse = errors.New(
+		"a tempod is using the destination; choose another one, or stop that tempod (if it was killed, wait five minutes)")
+	ErrNoCopy = errors.New("the destination has the data of a tempod, and is not a backup; choose another destination, " +
+		"or, to restore a backup, use tempod restore")
+	ErrWrittenTo = errors.New("the destination has blocks that are not from a backup, because a tempod has run on it; " +
+		"choose another destination, or add --overwrite if that run was only a test")
 	ErrOtherSource = errors.New("the destination has the backups of another installation")
 	ErrSameBucket  = errors.New("the destination is the bucket itself; choose another one")
 )
@@ -145,7 +145,7 @@ func (r *run) checkDestination(ctx context.Context) (err error) {
 		if !isDamage(err) {
 			return err
 		}
-		r.miss("", "lost pins that only backup %s names: %v", id, err) // keepLost finds its blocks
+		r.miss("", "pins that the source has lost and that only backup %s lists: %v", id, err) // keepLost finds its blocks
 	}
 	r.prev, err = r.describeMirror(ctx)
 	return err
@@ -214,9 +214,10 @@ func (r *run) checkSource(ctx context.Context, ids []string) error {
 	if err != nil || !r.isOther || r.NewSource {
 		return err
 	}
-	return fmt.Errorf("%w (%s). If this one has lost its disk, get the data back with tempod restore --merge. "+
-		"Otherwise check --config.file and --data.dir, choose another destination, or add --new-source once, which "+
-		"keeps the earlier data too", ErrOtherSource, cmp.Or(theirs.Location, "it has no span in common with this one"))
+	return fmt.Errorf("%w (%s). If this installation has lost its disk, get the data back with tempod restore --merge. "+
+		"Otherwise check --config.file and --data.dir, choose another destination, or add --new-source once, "+
+		"which keeps the earlier data too", ErrOtherSource, cmp.Or(theirs.Location,
+		"it has no span in common with this installation"))
 }
 
 // continuesIn reports whether a bucket is that of the installation, or was restored from its backup.
@@ -260,7 +261,7 @@ func (l listing) holds(m *Manifest) error {
 	sound.Blocks = slices.DeleteFunc(slices.Clone(m.Blocks), func(e *entry) bool { return e.Damaged })
 	for _, f := range sound.files() {
 		if o, ok := l.find(f.Stored); !ok || o.Size != f.Bytes {
-			return fmt.Errorf("the copy lacks %s", f.Stored)
+			return fmt.Errorf("the backup lacks %s", f.Stored)
 		}
 	}
 	return nil

@@ -16,7 +16,7 @@ import (
 	"github.com/ringctl/ringctl/engine/columnar"
 )
 
-var errDiffers = errors.New("it has other bytes than were written")
+var errDiffers = errors.New("its content differs from what was written")
 
 // isDamage reports whether an error is about what is stored, so that another attempt would fail too.
 func isDamage(err error) bool {

@@ -56,8 +56,8 @@ func (p *pruning) checkLeases(ctx context.Context) error {
 	held, _ := runs.leases(p.now)
 	for _, l := range held {
 		if !p.needed[runPrefix+l.Backup+manifestSuffix] {
-			return fmt.Errorf("no block is removed, because a restore is reading backup %s; prune again when it has "+
-				"finished, or remove %s if it was given up", l.Backup, l.Object)
+			return fmt.Errorf("no block is removed, because a restore is reading backup %s; "+
+				"prune again when the restore has finished, or remove %s if the restore was abandoned", l.Backup, l.Object)
 		}
 	}
 	return nil
@@ -77,7 +77,8 @@ func (r *restore) takeLease(ctx context.Context) error {
 	err := r.from.b.Put(ctx, r.leaseName(), strings.NewReader(""), 0)
 	r.isLeased = err == nil || r.from.has(r.leaseName())
 	if !r.isLeased {
-		r.warn(fmt.Sprintf("cannot mark the backup as being restored, so do not prune the copy meanwhile: %v", err))
+		r.warn(fmt.Sprintf(
+			"cannot mark the backup as being restored, so do not prune the backups until the restore has finished: %v", err))
 	}
 	_, err = r.from.b.Stat(ctx, manifest)
 	if errors.Is(err, bucket.ErrNotFound) {
@@ -92,6 +93,6 @@ func (r *restore) endLease(ctx context.Context) {
 		return
 	}
 	if err := r.from.b.Delete(ctx, r.leaseName()); err != nil {
-		r.note("pruning keeps this backup for seven more days, because its mark cannot be removed: %v", err)
+		r.note("pruning keeps this backup for seven more days, because its restore marker cannot be removed: %v", err)
 	}
 }

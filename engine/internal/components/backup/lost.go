@@ -136,9 +136,9 @@ func (t *tenantRun) decide(ctx context.Context, e *entry) error {
 	rest, err := subtract(ctx, t.b, e, t.b, others, deleted)
 	switch {
 	case e.Damaged:
-		t.miss(t.id, "spans of %s, which only the copy has, and which is damaged", e)
+		t.miss(t.id, "spans of %s, which is damaged and exists only in the backup", e)
 	case isDamage(err):
-		t.miss(t.id, "exact counts, because %s cannot be compared with newer ones; run with --verify: %v", e, err)
+		t.miss(t.id, "exact counts, because %s cannot be compared with newer blocks; run with --verify: %v", e, err)
 	case err != nil:
 		return err
 	case rest.isPart || (e.Spans == 0 && e.Format == ""):
@@ -218,13 +218,13 @@ func (r *run) keepLostState(ctx context.Context, absent map[string]file) error {
 		}
 		if t, id, isPin := pinOf(name); isPin && r.prev.ID == mirrorID && !r.isOther {
 			if isMark(name, "pin") {
-				r.result.Notes = append(r.result.Notes, fmt.Sprintf("tenant %s: the pin of trace %s is gone from the "+
-					"source, and counts as ended; only backup %s has it", t, id, mirrorID))
+				r.result.Notes = append(r.result.Notes, fmt.Sprintf("tenant %s: the pin of trace %s is gone from the source, "+
+					"and is treated as unpinned; only backup %s has it", t, id, mirrorID))
 			}
 			continue
 		}
 		if _, err := r.content(ctx, f); isDamage(err) {
-			r.miss("", "an object that only the copy had: %v", err)
+			r.miss("", "an object that only the backup had: %v", err)
 			continue
 		}
 		if !f.Lost && !r.isOther {

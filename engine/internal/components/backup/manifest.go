@@ -184,7 +184,7 @@ type Copy struct {
 func Open(ctx context.Context, b bucket.Bucket) (*Copy, error) {
 	l, err := list(ctx, b, "")
 	if err == nil && !l.isCopy() {
-		err = errors.New("there is no backup; name the place that tempod backup was given with --to")
+		err = errors.New("there is no backup; use the location that you passed to tempod backup --to")
 	}
 	return &Copy{b, l}, err
 }

@@ -23,8 +23,8 @@ const (
 )
 
 // ErrNotEmpty refuses a restore that would mix two sets of data.
-var ErrNotEmpty = errors.New("the destination has data, or a tempod is using it; name an empty one, or add " +
-	"--merge to bring back only what it lacks")
+var ErrNotEmpty = errors.New("the destination has data, or a tempod is using it; choose an empty destination, " +
+	"or add --merge to restore only the missing data")
 
 // restore holds the state of one restore.
 type restore struct {
@@ -106,7 +106,8 @@ func (r *restore) checkDestination(ctx context.Context) (err error) {
 	case err != nil:
 		return err
 	case len(r.has.below(runPrefix)) > len(begun) || (r.has.isCopy() && !r.Merge):
-		return errors.New("the destination holds backups; name the copy with --from, and the new place with --data.dir")
+		return errors.New("the destination holds backups; pass the backup location with --from, " +
+			"and the directory to restore into with --data.dir")
 	case len(begun) == 0 && !r.Merge && (r.has.hasData() || (!r.Stopped && r.has.hasWorker(r.Began))):
 		return ErrNotEmpty
 	case len(begun) == 0:
@@ -136,7 +137,8 @@ func errRestoring(ctx context.Context, b bucket.Bucket, id string) error {
 // begin keeps tempod from starting on a new bucket, or learns what an installation has.
 func (r *restore) begin(ctx context.Context) (err error) {
 	if r.from.layer().hasData() {
-		r.note("a tempod has run on the copy; the spans, pins and deletions that it has added are in no backup")
+		r.note(
+			"a tempod has run on the backup location; the spans, pins and deletions that it has added are not in any backup")
 	}
 	if !r.Merge {
 		r.noted, err = r.from.notedRetention(ctx, r.m)

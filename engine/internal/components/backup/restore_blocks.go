@@ -34,7 +34,7 @@ func (r *restore) copyBlocks(ctx context.Context) error {
 			r.noteExpired(slices.DeleteFunc(slices.Clone(fitting), func(e *entry) bool { return !r.isExpired(e) }))
 			return err
 		}
-		r.warn(fmt.Sprintf("the disk is full earlier than measured, so the oldest blocks are left out: %v", err))
+		r.warn(fmt.Sprintf("the disk is full earlier than expected, so the oldest blocks are left out: %v", err))
 		r.has, err = list(ctx, r.to, "")
 		if err != nil {
 			return err
@@ -171,7 +171,8 @@ func (r *restore) lacking(ctx context.Context, e *entry) (*remainder, error) {
 	}
 	for _, o := range r.live {
 		if o.Damaged && o.overlaps(e) {
-			return nil, fmt.Errorf("%s in the bucket may have its spans, but %w; move that away first", o, errDiffers)
+			return nil, fmt.Errorf(
+				"%s in the bucket may have the same spans, but %w; move that block out of the bucket first", o, errDiffers)
 		}
 	}
 	rest, err := subtract(ctx, r.from.b, e, r.to, r.live, r.deleted[e.Tenant])

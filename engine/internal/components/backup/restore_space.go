@@ -109,7 +109,8 @@ func (r *restore) measure(context.Context) error {
 	if len(rest) == 0 {
 		return nil
 	}
-	need := fmt.Sprintf("the blocks take %s, and the disk has room for %s beside what tempod keeps free",
+	need := fmt.Sprintf(
+		"the blocks take %s, and the disk has room for %s after subtracting the space that tempod keeps free",
 		Megabytes(leftOut(ForSpace, r.m.Blocks).Bytes), Megabytes(max(r.room.Bytes, 0)))
 	if r.room.Files < int64(len(r.m.Blocks))*4 {
 		need += fmt.Sprintf(", in %s", humanize.Count(int(max(r.room.Files, 0)), "file"))

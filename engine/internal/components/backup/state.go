@@ -102,7 +102,8 @@ func (d deletions) add(ctx context.Context, b bucket.Bucket, tenants ...string) 
 		d[t] = slices.Compact(d[t])
 	}
 	if isDamage(err) {
-		err = fmt.Errorf("%w; the traces of this deletion would return; to accept that, remove the object", err)
+		err = fmt.Errorf(
+			"%w; without this deletion record, deleted traces would return; to accept that, remove the damaged object", err)
 	}
 	return found, err
 }
@@ -128,7 +129,7 @@ func (r *run) copyDeletions(ctx context.Context) error {
 		if content, err = readState(ctx, r.src, o.Name); err == nil {
 			err = put(ctx, r.b, o.Name, content)
 		} else if isDamage(err) {
-			r.miss("", "a deletion, so that its traces can return: %v", err)
+			r.miss("", "a deletion record, so deleted traces can return: %v", err)
 			err = nil
 		}
 	}
@@ -153,7 +154,7 @@ func (r *run) copyState(ctx context.Context) error {
 		objects, err := list(ctx, r.bucketOf(r.src, prefix), prefix)
 		for _, o := range objects {
 			if path.Base(o.Name) == bucket.Unreadable {
-				return fmt.Errorf("%s is a symbolic link, or may not be read", path.Dir(o.Name))
+				return fmt.Errorf("%s is a symbolic link, or tempod has no permission to read it", path.Dir(o.Name))
 			}
 			if err == nil && isState(o.Name) && !isMark(o.Name, "deletion") && !r.deleted.endsPin(o.Name, nil) {
 				err = r.save(ctx, o.Name, earlier)

@@ -102,15 +102,16 @@ func (s *shown) read(ctx context.Context, b bucket.Bucket, log *slog.Logger) err
 		return err
 	}
 	if missing := slices.Concat(m.Missing, c.lackedDeletions(m)); len(missing) > 0 {
-		log.Warn("the backup is incomplete, and results do not say so", "may_lack", missing)
+		log.Warn("the backup is incomplete, and query results are not marked as partial", "may_lack", missing)
 	}
 	if len(c.runs(manifestSuffix)) == 0 {
-		log.Warn("the bucket is the copy of a backup, which merges and the retention now change; tempod restore "+
-			"leaves a copy intact. If this is its place for good, remove ~backup from it", "data_needs", m.needs())
+		log.Warn("the bucket is a backup location, and merges and the retention will now change the backup; to keep a "+
+			"backup intact, use tempod restore instead. To keep running tempod on this bucket, remove ~backup from it",
+			"data_needs", m.needs())
 		return nil
 	}
-	log.Warn("the bucket is the copy of a backup; its blocks are hidden instead of deleted, so their space is never "+
-		"freed. For more than a trial, use tempod restore", "backup", m.ID, "began", m.Began, "data_needs", m.needs())
+	log.Warn("the bucket is a backup location, so blocks are hidden instead of deleted, and their space is never freed. "+
+		"Unless this is only a test, use tempod restore instead", "backup", m.ID, "began", m.Began, "data_needs", m.needs())
 	if ids := c.Unfinished(); len(ids) > 0 {
 		log.Warn("a later backup is unfinished, and its spans are not shown", "backups", ids)
 	}
@@ -123,7 +124,7 @@ func (s *shown) read(ctx context.Context, b bucket.Bucket, log *slog.Logger) err
 	for _, f := range files {
 		o, ok := c.find(f.Stored)
 		if !ok {
-			log.Error("the backup is incomplete, because the copy has lost an object", "object", f.Stored)
+			log.Error("the backup is incomplete, because the backup location has lost an object", "object", f.Stored)
 			continue
 		}
 		o.Name, s.stored[f.Name] = f.Name, f.Stored

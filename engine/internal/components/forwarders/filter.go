@@ -34,8 +34,8 @@ func newFilter(c *FilterConfig) (*filter, error) {
 		for _, text := range x.texts {
 			cond, err := parseCondition(x.context, text)
 			if err != nil {
-				return nil, fmt.Errorf("filter.traces.%s: %s: %w; tempod knows comparisons, IsMatch, and, or and not: "+
-					"rewrite the condition, or forward to a Collector that filters", x.context, text, err)
+				return nil, fmt.Errorf("filter.traces.%s: %s: %w; tempod supports only comparisons, IsMatch and the operators "+
+					"'and', 'or' and 'not': rewrite the condition, or forward to a Collector that filters", x.context, text, err)
 			}
 			*x.into = append(*x.into, cond)
 		}

@@ -67,7 +67,8 @@ func Check(ctx context.Context, b bucket.Bucket, now time.Time, rules func(tenan
 	exposed, err := sharedbucket.Exposed(ctx, b)
 	if len(exposed) > 0 {
 		r.Findings = append(r.Findings,
-			fmt.Sprintf("Tempo sees %d of tempod's blocks, which fail its lookups: run tempod migrate hide", len(exposed)))
+			fmt.Sprintf(
+				"Tempo sees %d of tempod's blocks, which make its trace lookups fail: run tempod migrate hide", len(exposed)))
 	}
 	return r, err
 }

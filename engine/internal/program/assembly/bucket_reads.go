@@ -29,7 +29,7 @@ func (e *Engine) openBucketReads(c *catalog.Config) (err error) {
 	}
 	if storage.Backend == "local" {
 		if len(ranges.Remote) > 0 {
-			e.log.Warn("blocks of the backend local are read directly; only the cache with the role frontend-search is used")
+			e.log.Warn("blocks of the local backend are read directly; only the cache with the role frontend-search is used")
 		}
 		return nil
 	}

@@ -43,7 +43,7 @@ func (w *bucketWatch) update(ctx context.Context) {
 	}
 	err := w.kept.workers.Update(ctx, time.Now(), w.kept.record.Applied())
 	if err != nil && ctx.Err() == nil && !diskspace.IsFull(err) {
-		w.kept.log.Warn("cannot compare the retention with that of other workers, retrying", "err", err)
+		w.kept.log.Warn("cannot compare the retention with the other workers' retention, retrying", "err", err)
 	}
 	// A claim outlives a worker that was killed, and a new worker reaches the ring late. So only a worker that renews
 	// its claim while it is outside the ring belongs to another installation.

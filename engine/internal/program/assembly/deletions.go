@@ -29,7 +29,7 @@ func (e *Engine) deletionDelay() time.Duration { return 2 * e.cfg.Storage.Trace.
 func (e *Engine) uploadBlock(ctx context.Context, tenantID, dir string, m *block.Meta) error {
 	marks, err := e.marks.Within(ctx, tenantID, e.deletionDelay())
 	if err != nil && (marks == nil || !errors.Is(err, tracemarks.ErrDamaged)) {
-		return fmt.Errorf("tell which traces are deleted: %w", err)
+		return fmt.Errorf("check which traces are deleted: %w", err)
 	}
 	return cleanupload.Upload(ctx, e.bucket, dir, m, marks.Deleted())
 }

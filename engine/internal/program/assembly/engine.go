@@ -139,7 +139,7 @@ func (e *Engine) openServers() (err error) {
 		return fmt.Errorf("server.grpc_tls_config: %w", err)
 	}
 	if err := checkNodeUsage(&e.cfg, e.nodeTLS); err != nil {
-		e.log.Warn("other nodes will refuse the calls of this one", "err", err)
+		e.log.Warn("other nodes will refuse calls from this node", "err", err)
 	}
 	if err := checkNodeName(&e.cfg, e.nodeTLS.Dialing()); err != nil {
 		return err

@@ -55,7 +55,8 @@ func (e *Engine) openPod(ctx context.Context) error {
 	}
 	var err error
 	if e.pod, err = kubernetes.Open(ctx, e.cfg.Instance.ID); err != nil {
-		e.log.Warn("a scale-down will look like a restart; permit the service account to get statefulsets", "err", err)
+		e.log.Warn(
+			"a scale-down will look like a restart; give the service account RBAC permission to get statefulsets", "err", err)
 	}
 	return nil
 }
@@ -159,7 +160,7 @@ func (h *liveStoreHandover) retire(ctx context.Context) error {
 		if err == nil {
 			break
 		}
-		h.engine.log.Warn("cannot upload the spans of a removed partition, will be repeated", "partition", id, "err", err)
+		h.engine.log.Warn("cannot upload the spans of a removed partition, retrying", "partition", id, "err", err)
 		if clock.Sleep(ctx, time.Second) != nil {
 			return fmt.Errorf("partition %d: its spans stay on the volume of this instance: %w", id, err)
 		}

@@ -53,8 +53,8 @@ func (e *Engine) checkHosts(next http.Handler) http.Handler {
 			http.Error(w, "unknown host in the request: add it to server.http_allowed_hosts", http.StatusMisdirectedRequest)
 			return
 		case !logged.Swap(true):
-			e.log.Warn("a request on loopback names a foreign host: a proxy, or a web page that reads traces by DNS "+
-				"rebinding; list the right names in server.http_allowed_hosts to refuse others", "host", r.Host)
+			e.log.Warn("a request on loopback names a foreign host; it comes from a proxy, or from a web page that reads "+
+				"traces by DNS rebinding; list the right names in server.http_allowed_hosts to refuse others", "host", r.Host)
 		}
 		next.ServeHTTP(w, r)
 	})

@@ -65,12 +65,13 @@ func newQueryMemoryMetrics(m budget.Bounds) *queryMemoryMetrics {
 		return prometheus.NewDesc("tempod_query_memory_"+name, help, labels, nil)
 	}
 	return &queryMemoryMetrics{m: m,
-		held:      desc("bytes", "Memory that all running queries hold, by estimate."),
-		most:      desc("limit_bytes", "Memory that all queries together may hold."),
-		tenant:    desc("tenant_bytes", "Memory that the queries of a tenant hold, by estimate.", "tenant"),
-		queries:   desc("tenant_queries", "Running queries of a tenant, jobs for other nodes included.", "tenant"),
-		waiting:   desc("waiting_values", "Large columns, tables and steps of queries that wait for memory."),
-		refusedBy: desc("refused_total", "Refusals of memory, by the bound that was reached: query, tenant or process.", "bound"),
+		held:    desc("bytes", "Memory that all running queries hold, by estimate."),
+		most:    desc("limit_bytes", "Memory that all queries together may hold."),
+		tenant:  desc("tenant_bytes", "Memory that the queries of a tenant hold, by estimate.", "tenant"),
+		queries: desc("tenant_queries", "Running queries of a tenant, jobs for other nodes included.", "tenant"),
+		waiting: desc("waiting_values", "Memory allocations of queries that are waiting for free memory."),
+		refusedBy: desc("refused_total", "Memory allocations of queries that were refused, by the limit that was reached: "+
+			"query, tenant or process.", "bound"),
 	}
 }
 

@@ -23,9 +23,9 @@ func checkNodeName(c *config.Config, nodes *tls.Config) error {
 		return nil
 	}
 	if err := nodes.Certificates[0].Leaf.VerifyHostname(nodes.ServerName); err != nil {
-		return fmt.Errorf("other nodes would refuse the certificate of this one: %w; add server_name (in Tempo, "+
-			"tls_server_name) to the certificates of all components, or list the names of ingesters, live-stores and "+
-			"generators in server.grpc_tls_config.component_names", err)
+		return fmt.Errorf("other nodes would refuse the certificate of this node: %w; add server_name (in Tempo, "+
+			"tls_server_name) to the certificates of all components, or list the names of ingesters, "+
+			"live-stores and generators in server.grpc_tls_config.component_names", err)
 	}
 	return nil
 }

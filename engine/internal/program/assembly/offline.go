@@ -72,7 +72,7 @@ func DialNodes(cfg *config.Config, log *slog.Logger) (_ *peer.Client, err error)
 func NotedRules(cfg *config.Config, log *slog.Logger) func(retention.Settings, string) compactor.Config {
 	limits, err := openOverrides(cfg.Overrides, slog.New(slog.DiscardHandler), prometheus.NewRegistry())
 	if err != nil {
-		log.Warn("cannot read the overrides, so the retention that the bucket has noted counts", "err", err)
+		log.Warn("cannot read the overrides, so the retention that is recorded in the bucket applies", "err", err)
 	}
 	return func(noted retention.Settings, tenantID string) compactor.Config {
 		rules := compactionRules(cfg)

@@ -38,6 +38,7 @@ func (e *Engine) warnOpenAPI() {
 	if e.frontend == nil || e.tokens != nil || e.cfg.Server.HTTPAddress != "" || addr.IP.IsLoopback() {
 		return
 	}
-	e.log.Warn("the HTTP API listens on all interfaces, as with every configuration file or cluster, and queries need "+
-		"no token; set server.http_listen_address (127.0.0.1 for this machine only), or tenants.token_file", "addr", addr)
+	e.log.Warn("the HTTP API listens on all interfaces, which is the default with a configuration file or in a cluster, "+
+		"and queries need no token; set server.http_listen_address (127.0.0.1 for this machine only), or tenants.token_file",
+		"addr", addr)
 }

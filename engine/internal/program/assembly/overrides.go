@@ -116,7 +116,8 @@ func (o *overrides) setSettings(settings map[string]tenant.Settings) {
 func (o *overrides) combine() {
 	all, err := o.operator.WithSettings(o.settings)
 	if err != nil {
-		o.log.Warn("overrides of tenants that do not fit the configured ones are ignored", "err", err)
+		o.log.Warn("user-configurable overrides are ignored where they are invalid in combination with the "+
+			"configured overrides", "err", err)
 	}
 	o.current.Store(all)
 }
@@ -139,7 +140,7 @@ func (o *overrides) writtenRetentions() map[string]time.Duration {
 // Tempo's files can be used.
 func (o *overrides) warn(where string, l tenant.Limits, ignored ...string) {
 	if keys := append(withoutEffect(l), ignored...); len(keys) > 0 {
-		o.log.Warn("limits that tempod reads and that have no effect", "where", where, "keys", keys)
+		o.log.Warn("these limits in the overrides have no effect in tempod", "where", where, "keys", keys)
 	}
 }
 
@@ -192,7 +193,7 @@ func (o *overrides) run(ctx context.Context) error {
 		}
 		if err := o.load(); err != nil {
 			o.good.Set(0)
-			o.log.Error("overrides file has mistakes, the last good one stays in force", "file", o.cfg.File, "err", err)
+			o.log.Error("overrides file has mistakes, the last valid version remains in use", "file", o.cfg.File, "err", err)
 			continue
 		}
 		o.good.Set(1)

@@ -161,8 +161,8 @@ func (e *Engine) watchFactor(w *membership.Watcher) service {
 		for last := configured; clock.Sleep(ctx, 10*time.Second) == nil; {
 			factor := cmp.Or(w.Ring().PublishedFactor(), last)
 			if factor != last && factor != configured {
-				e.log.Warn("replication_factor has no effect yet: all processes use the highest one of the ingesters; "+
-					"see: ringctl doctor", "configured", configured, "in_force", factor)
+				e.log.Warn("replication_factor has no effect yet: all processes use the highest replication_factor that any "+
+					"ingester has; see: ringctl doctor", "configured", configured, "in_force", factor)
 			}
 			last = factor
 		}

@@ -101,8 +101,9 @@ func (r *retentions) warnOfZeros(written map[string]time.Duration) {
 	warn := func(where, tenantID string) {
 		period := r.record.Period(tenantID, r.setting(written, tenantID))
 		if zeros[where] = period > 0; zeros[where] && !r.zeros[where] {
-			r.log.Warn("block_retention: 0s in the overrides does not keep traces, but stands for the retention of the "+
-				"backend worker; to keep them, write a long time such as 876000h", "where", where, "retention", period)
+			r.log.Warn("block_retention: 0s in the overrides does not keep traces forever, but selects "+
+				"backend_worker.compaction.block_retention; to keep traces, set a long time such as 876000h",
+				"where", where, "retention", period)
 		}
 	}
 	if _, isReplaced := written[tenant.Wildcard]; config.ZeroRetentionInDefaults(r.cfg) && !isReplaced {

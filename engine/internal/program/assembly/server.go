@@ -142,7 +142,7 @@ func newHTTPService(name string, l net.Listener, h http.Handler, log *slog.Logge
 		srv.Protocols.SetUnencryptedHTTP2(true) // for gRPC
 		cutOff, err := httpserve.Run(ctx, srv, l, shutdownGrace)
 		if cutOff {
-			log.Warn("requests under way are cut off", "server", name, "after", shutdownGrace)
+			log.Warn("the shutdown interrupted requests in progress", "server", name, "after", shutdownGrace)
 		}
 		return err
 	}}

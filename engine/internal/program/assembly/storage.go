@@ -114,7 +114,8 @@ func (e *Engine) nameForeignEntries(c *config.BucketConfig) {
 	}
 	if _, err := os.Stat(filepath.Join(c.Local.Path, "blocks", "~backup")); err == nil {
 		e.log.Warn("the storage path is the directory of a backup, whose traces are one level below and are not shown; "+
-			"copy them to another directory with tempod restore --from, or name this one with --data.dir for a trial",
+			"copy them to another directory with tempod restore --from, "+
+			"or pass this directory as --data.dir to test the backup",
 			"path", c.Local.Path, "backup", filepath.Join(c.Local.Path, "blocks"))
 	}
 	entries, _ := os.ReadDir(c.Local.Path) // the catalog reports an error

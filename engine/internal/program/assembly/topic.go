@@ -40,7 +40,7 @@ func (w *topicWatcher) run(ctx context.Context) error {
 			w.mu.Unlock()
 		}
 		if err != nil && ctx.Err() == nil {
-			w.log.Warn("cannot prepare the span log, will be repeated", "err", err, "in", pause)
+			w.log.Warn("cannot prepare the span log, retrying", "err", err, "in", pause)
 		}
 		_ = clock.Sleep(ctx, pause) // the loop checks ctx
 	}

@@ -30,20 +30,21 @@ import (
 
 const backupHelp = `Back up a running tempod, with its recent spans, and check the result.
 
-  tempod backup --to DIR [FLAG...]                  add a backup to the copy in DIR
+  tempod backup --to DIR [FLAG...]                  add a backup to DIR
   tempod backup list --from DIR                     list the backups and tenants
   tempod backup check --from DIR                    read the backups to find damage
   tempod backup prune --from DIR --keep-within 7d   delete earlier backups
 
-Give a backup the --config.file, --data.dir and other flags of the running
-tempod. It copies only what is new. To get the data back, see
+Pass the same --config.file, --data.dir and other flags as to the running
+tempod. Each backup copies only what is new. To get the data back, see
 tempod restore --help.
 
-Pruning deletes only objects that these backups have written, and keeps a
-backup that is being restored. With --dry-run it lists every object that would go.
+Pruning deletes only objects that these backups have written, and keeps a backup
+that is being restored. With --dry-run it lists every object that it would
+delete.
 
-The exit code is 3 if the copy may lack something or the source has lost data,
-and 1 after a failure.
+The exit code is 3 if the backup may be incomplete, or if tempod has lost data
+since an earlier backup. It is 1 after a failure.
 
 `
 
@@ -78,26 +79,32 @@ func (b *backupCommand) bindFlags(fs *flag.FlagSet) {
 	fs.StringVar(&b.output, "o", b.output, "short for --output `FORMAT`")
 	if is("backup") {
 		b.copy.bindFlags(fs, "to")
-		fs.BoolVar(&b.prunes, "prune", false, "then delete the earlier backups, except for --keep-last and --keep-within")
+		fs.BoolVar(&b.prunes, "prune", false,
+			"after the backup, delete the earlier backups that --keep-last and --keep-within do not keep")
 		fs.BoolVar(&b.Verify, "verify", false, "read the copied blocks again, and repair what is damaged")
-		fs.BoolVar(&b.Overwrite, "overwrite", false, "go on although a tempod has written blocks into the copy")
-		fs.BoolVar(&b.NewSource, "new-source", false, "continue the backups of another installation, and keep its data")
-		fs.BoolVar(&b.ForgetLost, "forget-lost", false, "leave out the data that earlier runs found lost in the source")
+		fs.BoolVar(&b.Overwrite, "overwrite", false,
+			"continue even if a tempod has run on the backup location and written blocks there")
+		fs.BoolVar(&b.NewSource, "new-source", false,
+			"use a location that has backups of another installation, and keep that installation's data")
+		fs.BoolVar(&b.ForgetLost, "forget-lost", false,
+			"stop including data that tempod has lost and that only earlier backups have")
 	} else {
 		b.copy.bindFlags(fs, "from")
 	}
 	if is("backup", "restore") {
 		fs.StringVar(&b.node, "node", "",
-			"gRPC `HOST:PORT` of a query-frontend, querier or distributor (default: that of the configuration)")
+			"gRPC `HOST:PORT` of a query-frontend, querier or distributor (default: the gRPC port in the configuration)")
 		fs.DurationVar(&b.wait, "wait", b.wait, "wait up to this `TIME` for recent spans to reach the bucket")
-		fs.BoolVar(&b.bucketOnly, "bucket-only", false, "leave out the recent spans, and call no process")
+		fs.BoolVar(&b.bucketOnly, "bucket-only", false,
+			"back up or compare only the bucket, without the recent spans; use this if tempod is stopped")
 	}
 	if is("backup", "prune") {
 		fs.IntVar(&b.rule.Last, "keep-last", 0, "keep the last `N` backups; the latest always stays")
-		fs.Func("keep-within", "keep the backups within this `TIME` of the latest, such as 7d", func(s string) (err error) {
-			b.rule.Within, err = humanize.ParseDuration(s)
-			return err
-		})
+		fs.Func("keep-within",
+			"keep the backups that are at most this `TIME` older than the latest, such as 7d", func(s string) (err error) {
+				b.rule.Within, err = humanize.ParseDuration(s)
+				return err
+			})
 	}
 	if is("restore", "check") {
 		fs.StringVar(&b.id, "backup", "", "use the backup with this `ID` (default: restore the latest, check all)")
@@ -106,7 +113,8 @@ func (b *backupCommand) bindFlags(fs *flag.FlagSet) {
 		fs.BoolVar(&b.DryRun, "dry-run", false, "print what would happen, and change nothing")
 	}
 	if is("restore") {
-		fs.BoolVar(&b.Merge, "merge", false, "add what it lacks to an installation that has data, also while it runs")
+		fs.BoolVar(&b.Merge, "merge", false,
+			"restore only the missing data into an installation that has data; tempod may be running")
 		b.tenants = listFlag{values: &b.Tenants}
 		fs.Var(&b.tenants, "tenant", "restore only the tenant with this `ID`; may be given several times")
 	}
@@ -139,7 +147,7 @@ func (b *backupCommand) checkFlags(own *config.BucketConfig) (config.BucketConfi
 	case b.wait <= 0:
 		err = errors.New("--wait must be above 0; --bucket-only leaves out the recent spans")
 	case b.rule.Last < 0 || b.rule.Within < 0 || (b.verb == "prune" && !hasRule):
-		err = errors.New("say which backups stay, with a --keep-last or --keep-within above 0")
+		err = errors.New("choose the backups to keep: set --keep-last or --keep-within above 0")
 	case b.verb == "backup" && hasRule && !b.prunes:
 		err = errors.New("--keep-last and --keep-within have no effect without --prune")
 	}
@@ -243,15 +251,16 @@ func (b *backupCommand) backUp(ctx context.Context, cfg *config.Config, to *conf
 	if err := backup.Note(ctx, src, b.Began, err == nil && len(r.Missing) == 0); errors.Is(err, backup.ErrClock) {
 		r.Clock = cmp.Or(r.Clock, err)
 	} else if err != nil {
-		b.warn(fmt.Sprintf("the time of this run is not noted in the bucket, so no alert knows it: %v", err))
+		b.warn(fmt.Sprintf(
+			"cannot record the time of this backup in the bucket, so alerts on the backup age will not see it: %v", err))
 	}
 	if err != nil {
-		return 0, fmt.Errorf("%w\nthe copy keeps what it had", err)
+		return 0, fmt.Errorf("%w\nearlier backups are kept", err)
 	}
 	var pruned backup.Pruned
 	switch {
 	case r.Clock != nil && b.prunes:
-		err = fmt.Errorf("the backup is made, but nothing is pruned, because %w", r.Clock)
+		err = fmt.Errorf("the backup was created, but nothing is pruned, because %w", r.Clock)
 	case r.Clock != nil:
 		b.warn(r.Clock.Error())
 	case b.prunes:
@@ -260,13 +269,14 @@ func (b *backupCommand) backUp(ctx context.Context, cfg *config.Config, to *conf
 			pruned, err = c.Prune(ctx, b.rule, time.Now(), false)
 		}
 	}
-	fmt.Fprintf(b.stdout, "backup %s\nblocks: %d in the copy, %d copied and checked (%s), %d removed\n",
+	fmt.Fprintf(b.stdout, "backup %s\nblocks: %d in the backup, %d copied and checked (%s), %d removed\n",
 		r.ID, r.Blocks, r.Copied, backup.Megabytes(r.Bytes), pruned.Blocks)
-	code := b.report(r, "the copy")
+	code := b.report(r, "the backup")
 	if len(r.Missing) == 0 && b.bucketOnly {
-		fmt.Fprintln(b.stdout, "the copy has the spans of the bucket, without the recent ones")
+		fmt.Fprintln(b.stdout, "the backup has the spans of the bucket, without the recent ones")
 	} else if code == exitOK && r.Clock == nil {
-		fmt.Fprintf(b.stdout, "the copy has every span that was acknowledged before %s\n", b.Began.UTC().Format(time.RFC3339))
+		fmt.Fprintf(b.stdout,
+			"the backup has every span that was acknowledged before %s\n", b.Began.UTC().Format(time.RFC3339))
 	}
 	fmt.Fprintf(b.stdout, "to restore, run tempod restore %s with the flags of the new tempod\n", b.copy.asSource())
 	if b.prunes {
@@ -281,8 +291,8 @@ func (b *backupCommand) addBackup(
 	if to.Backend == "local" {
 		b.Stopped, err = hasStopped(filepath.Join(to.Local.Path, "..", "wal"))
 		if err != nil && filepath.Base(to.Local.Path) == "blocks" {
-			return nil, r, fmt.Errorf("a tempod is using the destination (%w); choose another one, or copy a backup "+
-				"back with tempod restore", err)
+			return nil, r, fmt.Errorf("a tempod is using the destination (%w); choose another destination; "+
+				"to restore a backup, use tempod restore", err)
 		}
 	}
 	dst, err = assembly.OpenBucket(ctx, to)
@@ -316,10 +326,10 @@ func (b *backupCommand) flush(ctx context.Context, cfg *config.Config, src bucke
 	case codes.FailedPrecondition:
 		return nil, fmt.Errorf("--node %s: %s", node, status.Convert(err).Message())
 	case codes.Unimplemented:
-		return []string{"the recent spans, because " + node + " is no tempod, or one of an earlier release"}, nil
+		return []string{"the recent spans, because " + node + " is not a tempod, or runs an earlier release"}, nil
 	default:
-		return []string{fmt.Sprintf("the recent spans, because no tempod responds at %s; give this command its flags, "+
-			"name its gRPC port with --node, or use --bucket-only if it is stopped: %s",
+		return []string{fmt.Sprintf("the recent spans, because no tempod responds at %s; give this command the flags of "+
+			"the running tempod, name its gRPC port with --node, or use --bucket-only if tempod is stopped: %s",
 			node, status.Convert(err).Message())}, nil
 	}
 	ids, err := identity.List(ctx, src)

@@ -31,7 +31,7 @@ func (b *backupCommand) list(ctx context.Context, c *backup.Copy) (int, error) {
 	if tenants := all[len(all)-1].Tenants; len(tenants) > 0 {
 		fmt.Fprintf(t, "tenants in the latest backup: %s\n", humanize.List(tenants, 50))
 	}
-	fmt.Fprintf(t, "the copy takes %s\n", backup.Megabytes(usage.Bytes))
+	fmt.Fprintf(t, "the backup location takes %s\n", backup.Megabytes(usage.Bytes))
 	b.json.Backups, b.json.Usage = all, &usage
 	return exitOK, t.Flush()
 }
@@ -61,8 +61,8 @@ func (b *backupCommand) printPruned(p backup.Pruned, err error) error {
 	fmt.Fprintf(b.stdout, "rule: keep the last %d, and all within %s of the latest\n",
 		max(b.rule.Last, 1), humanize.Duration(b.rule.Within))
 	for _, l := range p.Restoring {
-		fmt.Fprintf(b.stdout, "keep backup %s until its restore has finished, at most until %s; if the restore was "+
-			"given up, remove %s\n", l.Backup, l.Until.Format(time.RFC3339), l.Object)
+		fmt.Fprintf(b.stdout, "keep backup %s until its restore has finished, at most until %s; "+
+			"if the restore was abandoned, remove %s\n", l.Backup, l.Until.Format(time.RFC3339), l.Object)
 	}
 	for _, id := range slices.Backward(p.Dropped) {
 		fmt.Fprintf(b.stdout, "drop backup %s\n", id)
@@ -73,7 +73,7 @@ func (b *backupCommand) printPruned(p backup.Pruned, err error) error {
 		}
 	}
 	if p.Left.OtherObjects > 0 {
-		fmt.Fprintf(b.stdout, "left alone: %s (%s) that no record of these backups names\n",
+		fmt.Fprintf(b.stdout, "left alone: %s (%s) that these backups have no record of\n",
 			humanize.Count(p.Left.OtherObjects, "object"), backup.Megabytes(p.Left.OtherBytes))
 	}
 	fmt.Fprintf(b.stdout, "pruned: %s removed, %s freed; %s kept in %s\n", humanize.Count(p.Blocks, "block"),

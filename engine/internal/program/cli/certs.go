@@ -10,7 +10,7 @@ import (
 // createCertificates runs "tempod certs DIR [HOST...]".
 func createCertificates(args []string, stdout, stderr io.Writer) int {
 	if len(args) == 0 || args[0] == "" || args[0][0] == '-' {
-		fmt.Fprint(stderr, `Create an authority and a node certificate for a test cluster.
+		fmt.Fprint(stderr, `Create a certificate authority and a node certificate for a test cluster.
 
   tempod certs DIR [HOST...]
 

@@ -109,12 +109,15 @@ func bindFlags(fs *flag.FlagSet, c *config.Config) {
 	fs.StringVar(&c.Server.LogLevel, "log.level", c.Server.LogLevel, "debug, info, warn or error")
 	fs.StringVar(&c.Server.LogFormat, "log.format", c.Server.LogFormat, "logfmt or json")
 	fs.DurationVar(&c.ShutdownWait, "shutdown-delay", c.ShutdownWait, "fail /ready for this `TIME` before the shutdown")
-	fs.DurationVar(&c.HandoverTimeout, "shutdown.handover-timeout", c.HandoverTimeout, "serve after the request to stop for up to this `TIME`, until the other replicas can do without this one")
+	fs.DurationVar(&c.HandoverTimeout, "shutdown.handover-timeout", c.HandoverTimeout,
+		"at shutdown, keep serving for up to this `TIME`, until the other replicas no longer need this one")
 	fs.BoolVar(&c.MultiTenant, "multitenancy.enabled", c.MultiTenant, "take tenants from the X-Scope-OrgID header")
 	fs.StringVar(&c.Distributor.Receivers.OTLP.Protocols.GRPC.Endpoint, "otlp.grpc-endpoint", c.Distributor.Receivers.OTLP.Protocols.GRPC.Endpoint, "`HOST:PORT` of OTLP/gRPC")
 	fs.StringVar(&c.Distributor.Receivers.OTLP.Protocols.HTTP.Endpoint, "otlp.http-endpoint", c.Distributor.Receivers.OTLP.Protocols.HTTP.Endpoint, "`HOST:PORT` of OTLP/HTTP")
 	fs.StringVar(&c.Distributor.WritePath, "distributor.write-path", c.Distributor.WritePath, "replicated, partitions or kafka")
-	fs.IntVar(&c.Ingester.Lifecycler.Ring.ReplicationFactor, "ingester.replication-factor", c.Ingester.Lifecycler.Ring.ReplicationFactor, "copies of each span on the replicated path; 0 is 3, or 1 as long as there is one ingester")
+	fs.IntVar(&c.Ingester.Lifecycler.Ring.ReplicationFactor, "ingester.replication-factor",
+		c.Ingester.Lifecycler.Ring.ReplicationFactor,
+		"copies of each span on the replicated path; 0 means 3 copies, or 1 copy while there is only one ingester")
 	fs.BoolVar(&c.Ingester.Lifecycler.Ring.ZoneAwareness, "ingester.zone-awareness", c.Ingester.Lifecycler.Ring.ZoneAwareness, "put the copies into different zones")
 	fs.StringVar(&c.Storage.Trace.Local.Path, "storage.local-path", c.Storage.Trace.Local.Path, "`DIR` of the blocks when they are kept locally")
 	fs.BoolVar(&c.Storage.Trace.SharedWithTempo, "storage.shared-with-tempo", c.Storage.Trace.SharedWithTempo, "hide new blocks from a Tempo that uses the same bucket")
@@ -122,8 +125,10 @@ func bindFlags(fs *flag.FlagSet, c *config.Config) {
 	fs.Var(&listFlag{values: &c.Memberlist.JoinMembers}, "memberlist.join", "join the cluster through `HOST:PORT` (dns+ and dnssrv+ too); may be given several times")
 	fs.Var(&listFlag{values: &c.Memberlist.BindAddr}, "memberlist.bind-addr", "`IP` of the gossip port")
 	fs.IntVar(&c.Memberlist.BindPort, "memberlist.bind-port", c.Memberlist.BindPort, "gossip `PORT`")
-	fs.StringVar(&c.Memberlist.AdvertiseAddr, "memberlist.advertise-addr", c.Memberlist.AdvertiseAddr, "`HOST` that other members gossip to")
-	fs.StringVar(&c.Memberlist.ClusterLabel, "memberlist.cluster-label", c.Memberlist.ClusterLabel, "`NAME` of the cluster; members with another are refused")
+	fs.StringVar(&c.Memberlist.AdvertiseAddr, "memberlist.advertise-addr", c.Memberlist.AdvertiseAddr,
+		"`HOST` that other nodes gossip to")
+	fs.StringVar(&c.Memberlist.ClusterLabel, "memberlist.cluster-label", c.Memberlist.ClusterLabel,
+		"`NAME` of the cluster; nodes with another label are refused")
 }
 
 // listFlag is a flag with comma-separated values. Its first occurrence replaces the configured list, more of them add to it.
@@ -170,17 +175,17 @@ func printHelp(w io.Writer, fs *flag.FlagSet) {
 	fmt.Fprint(w, `tempod is a distributed trace engine: OTLP in, TraceQL out, rings in between.
 
   tempod                                 all in one process, data under ./tempod-data
-  tempod --config.file tempod.yaml       as the file says
+  tempod --config.file tempod.yaml       run with a configuration file
   tempod --target ingester --instance.zone a --memberlist.join 10.0.0.1:7946
   tempod backup --to DIR [FLAG...]       back up the data of a running tempod
-  tempod restore --from DIR [FLAG...]    copy a backup back
+  tempod restore --from DIR [FLAG...]    restore a backup
   tempod certs DIR [HOST...]             create certificates for a test cluster
   tempod migrate check [FLAG...]         report on Tempo's configuration and bucket
   tempod migrate hide|unhide [FLAG...]   hide tempod's blocks from Tempo, or undo that
 
-Each flag can be given as a variable too: --server.http-listen-port is
-TEMPOD_SERVER_HTTP_LISTEN_PORT. A flag wins over the variable, the variable
-over the file. The documented flags of Tempo are accepted too.
+Each flag can be given as an environment variable too: --server.http-listen-port
+is TEMPOD_SERVER_HTTP_LISTEN_PORT. A flag overrides the variable, and the
+variable overrides the file. The documented flags of Tempo are accepted too.
 
 `)
 	own := flag.NewFlagSet(fs.Name(), flag.ContinueOnError)

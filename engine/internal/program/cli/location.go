@@ -25,8 +25,10 @@ type location struct {
 func (l *location) bindFlags(fs *flag.FlagSet, name string) {
 	l.flag = "--" + name
 	fs.StringVar(&l.place, name, "",
-		"the copy: a directory `DIR`, or s3://, gs:// or azure://BUCKET/PREFIX with the keys of storage.trace")
-	fs.StringVar(&l.file, name+".config.file", "", "the copy: the bucket that another configuration `FILE` names")
+		"the backup location: a directory `DIR`, or s3://, "+
+			"gs:// or azure://BUCKET/PREFIX with the settings and credentials in storage.trace")
+	fs.StringVar(&l.file, name+".config.file", "",
+		"the backup location: the bucket that another configuration `FILE` names")
 }
 
 // asSource returns the flag with which a restore names the copy.
@@ -43,7 +45,7 @@ var remoteName = regexp.MustCompile(`^([^/\\]{2,}|):|^(s3|gs|azure)//`)
 // bucket returns the bucket of the copy. own is that of the installation.
 func (l *location) bucket(own *config.BucketConfig) (to config.BucketConfig, err error) {
 	if (l.place == "") == (l.file == "") {
-		return to, fmt.Errorf("name the copy with either %[1]s or %[1]s.config.file (see --help)", l.flag)
+		return to, fmt.Errorf("name the backup location with either %[1]s or %[1]s.config.file (see --help)", l.flag)
 	}
 	if l.file != "" {
 		other := config.Default(config.TargetAll, "")
@@ -73,7 +75,7 @@ func (l *location) bucket(own *config.BucketConfig) (to config.BucketConfig, err
 		err = to.Azure.Validate()
 	default:
 		err = fmt.Errorf("%s %s: want a directory, or a URL such as s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or "+
-			"azure://CONTAINER/PREFIX; a directory of this name is written with ./ before it", l.flag, l.place)
+			"azure://CONTAINER/PREFIX; if you mean a directory with this name, put ./ before it", l.flag, l.place)
 	}
 	return to, err
 }

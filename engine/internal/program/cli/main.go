@@ -173,15 +173,16 @@ func hint(err error) string {
 		return "hint: another tempod uses this directory; stop it, or choose another " +
 			"with --data.dir or storage.trace.wal.path\n"
 	case errors.Is(err, os.ErrPermission):
-		return "hint: tempod needs to read and write everything in its data directory; after a start as another user, " +
-			"hand it back with chown -R; see --data.dir and storage.trace\n"
+		return "hint: tempod needs to read and write everything in its data directory; if tempod has run as another user, " +
+			"correct the owner with chown -R; see --data.dir and storage.trace\n"
 	case errors.Is(err, syscall.EROFS):
 		return "hint: this directory is read-only; mount a volume there, or choose another " +
 			"with --data.dir or storage.trace\n"
 	case errors.Is(err, syscall.ELOOP):
 		return "hint: this file is a symbolic link, which tempod does not follow; put the file itself there\n"
 	case errors.Is(err, errors.ErrUnsupported):
-		return "hint: the file system lacks a call that tempod needs; keep --data.dir on a local disk or a block volume\n"
+		return "hint: the file system does not support a system call that tempod needs; " +
+			"keep --data.dir on a local disk or a block volume\n"
 	case errors.Is(err, syscall.ENOSPC):
 		return "hint: the disk is full; no acknowledged span is lost; free some space and start tempod again\n"
 	}

@@ -15,7 +15,8 @@ func avoidReadOnlyDefaults(o *options, log *slog.Logger) {
 	move := func(key string, path *string, fallback string) {
 		moved := filepath.Join(c.Storage.Trace.WAL.Path, filepath.Base(fallback))
 		if *path == fallback && machine.CannotCreate(*path) && !machine.CannotCreate(moved) {
-			log.Info("the data directory is read-only, so a default moves to the WAL directory", "key", key, "path", moved)
+			log.Info("the data directory is read-only, so this key now defaults to a path in the WAL directory",
+				"key", key, "path", moved)
 			*path = moved
 		}
 	}

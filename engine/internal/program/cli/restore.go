@@ -22,11 +22,12 @@ const restoreHelp = `Copy a backup to the storage that --config.file and --data.
   tempod restore --from DIR --merge --tenant ID [FLAG...]  the same, for one tenant
 
 DIR is the location that you passed to tempod backup --to. Add the flags with
-which that tempod starts, and run the command as its user. Try --dry-run first.
-tempod backup list --from DIR shows the backups and their tenants.
+which the restored tempod will start, and run the command as the user that runs
+tempod. Try --dry-run first. tempod backup list --from DIR shows the backups and
+their tenants.
 
 With --merge, tempod may be running. It gets back the spans, pins and deletions
-that it lacks, and nothing counts twice.
+that it lacks, and no span is duplicated.
 
 The newest blocks are copied first. If the disk is too small, the oldest are
 left out, and tempod still starts.
@@ -71,7 +72,8 @@ func (b *backupCommand) openTarget(ctx context.Context, cfg *config.Config) (to 
 	info, absent := os.Stat(storage.Local.Path)
 	switch {
 	case isLocal && absent == nil && b.Merge && !b.DryRun && isOfAnotherUser(info):
-		return nil, fmt.Errorf("run the command as the owner of %s, or tempod could not read the blocks", storage.Local.Path)
+		return nil, fmt.Errorf(
+			"run the command as the owner of %s, because otherwise tempod cannot read the restored blocks", storage.Local.Path)
 	case isLocal && absent != nil && !b.Merge && b.DryRun:
 		return emptyBucket{}, nil
 	case b.Merge || b.DryRun:

@@ -83,7 +83,8 @@ func TestValidateReportsAllAtOnce(t *testing.T) {
 	if err == nil {
 		t.Fatal("no error")
 	}
-	for _, want := range []string{"target", "writer", "http_listen_port", "carrier-pigeon", "cluster_label", "max_message_bytes is 67108864; 1024 to 66060288, which fits"} {
+	for _, want := range []string{"target", "writer", "http_listen_port", "carrier-pigeon", "cluster_label",
+		"max_message_bytes is 67108864; use 1024 to 66060288, so that"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("missing %q in:\n%v", want, err)
 		}

@@ -8,11 +8,11 @@ import (
 
 func TestEtcdTLS(t *testing.T) {
 	for want, etcd := range map[string]EtcdConfig{
-		"<nil>":               {TLSEnabled: true, Endpoints: []string{"etcd:2379"}, CAPath: "ca.pem"},
-		"need tls_enabled":    {CAPath: "ca.pem"},
-		"http:// endpoints":   {TLSEnabled: true, Endpoints: []string{"http://etcd:2379"}},
-		"belong together":     {TLSEnabled: true, CertPath: "node.pem"},
-		"unknown TLS version": {TLSEnabled: true, MinVersion: "2"},
+		"<nil>":                {TLSEnabled: true, Endpoints: []string{"etcd:2379"}, CAPath: "ca.pem"},
+		"need tls_enabled":     {CAPath: "ca.pem"},
+		"http:// endpoints":    {TLSEnabled: true, Endpoints: []string{"http://etcd:2379"}},
+		"must be set together": {TLSEnabled: true, CertPath: "node.pem"},
+		"unknown TLS version":  {TLSEnabled: true, MinVersion: "2"},
 	} {
 		c := Default(TargetAll, t.TempDir())
 		c.Instance.ID, c.Distributor.Ring.KVStore.Etcd = "node-0", etcd

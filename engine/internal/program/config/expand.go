@@ -103,7 +103,8 @@ func (x *expansion) reference(ref string, line int) string {
 		return x.text(fallback, line, nil)
 	}
 	if offset, err := strconv.Atoi(fallback); err == nil && operator == ":" && offset > 0 && offset < len(value) {
-		x.warn(line, "the number in %s is a default, and in Tempo an offset; write ${%s:-%d} or ${%[2]s:%[3]d:LENGTH}",
+		x.warn(line, "the number in %s is read as a default value, but Tempo reads it as an offset; "+
+			"write ${%s:-%d} or ${%[2]s:%[3]d:LENGTH}",
 			ref, name, offset)
 	}
 	return value

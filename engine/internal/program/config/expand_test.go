@@ -34,7 +34,7 @@ func TestExpandEnvKeepsReleasedForms(t *testing.T) {
 	for _, tt := range []struct{ text, want, warning string }{
 		{"${UNSET:other} ${SET:other} ${EMPTY:other}|${UNSET:}", "other yes |", ""},
 		{"${UNSET:3200} ${SET:3200} ${UNSET:127.0.0.1:80} ${SET:2:-1}", "3200 yes 127.0.0.1:80 yes", ""},
-		{"a:\n  ${SET:1}", "a:\n  yes", "line 2: the number in ${SET:1} is a default"},
+		{"a:\n  ${SET:1}", "a:\n  yes", "line 2: the number in ${SET:1} is read as a default"},
 		{"${a.b} ${ ${SET} ${SET", "${a.b} ${ yes ${SET", ""},
 		{"${SET^a}", "${SET^a}", "line 1: a malformed reference"},
 		{`a: "\\d${SET}"`, `a: "\\dyes"`, ""},

@@ -29,7 +29,7 @@ func (c *BucketConfig) Hedging() bucket.Hedging {
 
 // NotShareable explains why blocks in a local folder are not hidden from Tempo.
 const NotShareable = "needs the backend s3, gcs or azure: in a local directory, " +
-	"Tempo deletes tenants without blocks of its own"
+	"Tempo deletes tenants that have no Tempo blocks"
 
 func (p *problems) reads(c *Config) {
 	t := &c.Storage.Trace

@@ -31,21 +31,25 @@ func (c *Config) Validate() error {
 	p.endpoint("server.admin_listen_address", c.Server.AdminAddress)
 	for _, host := range c.Server.Hosts() {
 		p.check(hostPattern.MatchString(host),
-			"server.http_allowed_hosts has %q; a name such as tempo.example.org or *.example.org, without scheme and port", host)
+			"server.http_allowed_hosts has %q; use a name such as tempo.example.org or *.example.org, without scheme and port",
+			host)
 	}
 	p.check(c.Worker.MaxBackupAge >= 0, "backend_worker.max_backup_age is negative; 0s turns the warning off")
 	p.check(c.Worker.Compaction.RemoveCopiesAfter >= 0, "backend_worker.compaction.remove_copies_after is negative")
-	p.check(c.Tenants.Max >= 0, "tenants.max_tenants is %d; a number of tenants, or 0 for no limit", c.Tenants.Max)
+	p.check(c.Tenants.Max >= 0, "tenants.max_tenants is %d; use a number of tenants, or 0 for no limit", c.Tenants.Max)
 	p.oneOf("server.log_level", c.Server.LogLevel, "debug", "info", "warn", "error")
 	p.oneOf("server.log_format", c.Server.LogFormat, "logfmt", "json")
-	p.check(c.Memory.Limit == 0 || c.Memory.Limit >= minMemory, "memory.limit is %d; at least %d bytes, or 0", c.Memory.Limit, minMemory)
-	p.check(c.Storage.Trace.CacheBytes >= 0, "storage.trace.cache_bytes is %d; 0 for an eighth of the memory, or more", c.Storage.Trace.CacheBytes)
-	p.check(c.Memory.Ratio > 0 && c.Memory.Ratio <= 1, "memory.automemlimit_ratio is %v; above 0, at most 1", c.Memory.Ratio)
+	p.check(c.Memory.Limit == 0 || c.Memory.Limit >= minMemory,
+		"memory.limit is %d; use at least %d bytes, or 0", c.Memory.Limit, minMemory)
+	p.check(c.Storage.Trace.CacheBytes >= 0, "storage.trace.cache_bytes is %d; use a positive number, "+
+		"or 0 for an eighth of the memory", c.Storage.Trace.CacheBytes)
+	p.check(c.Memory.Ratio > 0 && c.Memory.Ratio <= 1,
+		"memory.automemlimit_ratio is %v; use a value above 0 and at most 1", c.Memory.Ratio)
 	p.check(c.HandoverTimeout >= 0 && c.ShutdownWait >= 0, "shutdown_delay and shutdown_handover_timeout must not be negative")
 	p.oneOf("distributor.write_path", c.Distributor.WritePath, PathReplicated, PathPartitions, PathKafka)
 	p.oneOf("distributor.carrier", c.Distributor.Carrier, "direct")
 	p.check(c.Distributor.Receivers.MaxMessageBytes >= 1<<10 && c.Distributor.Receivers.MaxMessageBytes <= maxMessageBytes,
-		"distributor.receivers.max_message_bytes is %d; %d to %d, which fits a WAL record",
+		"distributor.receivers.max_message_bytes is %d; use %d to %d, so that an export fits into a WAL record",
 		c.Distributor.Receivers.MaxMessageBytes, 1<<10, maxMessageBytes)
 	for _, e := range Listeners(c) {
 		p.endpoint("distributor.receivers: the endpoint of "+e.Protocol, e.Address)
@@ -71,17 +75,28 @@ func (c *Config) Validate() error {
 		p = append(p, fmt.Errorf("memberlist: %w", err))
 	}
 	p.rings(c)
-	p.check(c.Querier.MaxQueryBytes >= 1<<20 && c.Querier.MaxBytes >= c.Querier.MaxQueryBytes, "querier.max_bytes (%d) must be at least max_bytes_per_query (%d), and that at least 1 MiB", c.Querier.MaxBytes, c.Querier.MaxQueryBytes)
-	p.check(c.Querier.MaxTenantBytes == 0 || c.Querier.MaxTenantBytes >= 1<<20 && c.Querier.MaxTenantBytes <= c.Querier.MaxBytes, "querier.max_bytes_per_tenant is %d; 1 MiB to querier.max_bytes (%d), or 0 for half of that with several tenants", c.Querier.MaxTenantBytes, c.Querier.MaxBytes)
+	p.check(c.Querier.MaxQueryBytes >= 1<<20 && c.Querier.MaxBytes >= c.Querier.MaxQueryBytes,
+		"querier.max_bytes (%d) must be at least max_bytes_per_query (%d), which must be at least 1 MiB",
+		c.Querier.MaxBytes, c.Querier.MaxQueryBytes)
+	p.check(c.Querier.MaxTenantBytes == 0 ||
+		(c.Querier.MaxTenantBytes >= 1<<20 && c.Querier.MaxTenantBytes <= c.Querier.MaxBytes),
+		"querier.max_bytes_per_tenant is %d; use 1 MiB to querier.max_bytes (%d), "+
+			"or 0 for half of querier.max_bytes with several tenants", c.Querier.MaxTenantBytes, c.Querier.MaxBytes)
 	badLogsURL := checkLogsURL(c.Frontend.Page.LogsURL)
 	p.check(badLogsURL == nil, "query_frontend.page.logs_url: %v", badLogsURL)
 	p.check(min(c.Frontend.DefaultSpansPerSet, c.Frontend.MaxSpansPerSet, c.Frontend.MaxSeries, c.Frontend.MaxExemplars) >= 0,
 		"query_frontend: default_spans_per_span_set, max_spans_per_span_set, max_response_series and max_exemplars must not be negative")
-	p.check(c.Frontend.MaxOutstanding >= 1, "query_frontend.max_outstanding_per_tenant is %d; at least 1", c.Frontend.MaxOutstanding)
+	p.check(c.Frontend.MaxOutstanding >= 1,
+		"query_frontend.max_outstanding_per_tenant is %d; use at least 1", c.Frontend.MaxOutstanding)
 	l := c.Ingester.Lifecycler
-	p.check(l.Ring.ReplicationFactor >= 0 && l.Ring.ReplicationFactor <= 9, "ingester.lifecycler.ring.replication_factor is %d; 1 to 9, or 0 for 3, and 1 as long as there is one ingester", l.Ring.ReplicationFactor)
-	p.check(l.NumTokens >= 1 && l.NumTokens <= 4096, "ingester.lifecycler.num_tokens is %d; 1 to 4096", l.NumTokens)
-	p.check(!l.Ring.ZoneAwareness || c.Instance.Zone != "" || !c.Has(TargetIngester), "instance.zone is empty while ingester.lifecycler.ring.zone_awareness_enabled is on")
+	p.check(l.Ring.ReplicationFactor >= 0 && l.Ring.ReplicationFactor <= 9,
+		"ingester.lifecycler.ring.replication_factor is %d; use 1 to 9, or 0 for the default "+
+			"(3 copies, or 1 copy while there is only one ingester)",
+		l.Ring.ReplicationFactor)
+	p.check(l.NumTokens >= 1 && l.NumTokens <= 4096, "ingester.lifecycler.num_tokens is %d; use 1 to 4096",
+		l.NumTokens)
+	p.check(!l.Ring.ZoneAwareness || c.Instance.Zone != "" || !c.Has(TargetIngester),
+		"instance.zone is empty while ingester.lifecycler.ring.zone_awareness_enabled is on; set the zone of this process")
 	p.recent("ingester", c.Ingester.Recent)
 	p.recent("live_store", c.LiveStore.Recent)
 	if c.UsesKafka() {
@@ -89,7 +104,7 @@ func (c *Config) Validate() error {
 			p = append(p, err)
 		}
 	}
-	p.check(c.Builder.Concurrency >= 1, "block_builder.concurrency is %d; at least 1", c.Builder.Concurrency)
+	p.check(c.Builder.Concurrency >= 1, "block_builder.concurrency is %d; use at least 1", c.Builder.Concurrency)
 	p.storage(c.Storage)
 	p.freeSpace(c)
 	p.reads(c)
@@ -111,11 +126,11 @@ func (p *problems) check(ok bool, format string, args ...any) {
 }
 
 func (p *problems) oneOf(key, value string, allowed ...string) {
-	p.check(slices.Contains(allowed, value), "%s is %q; one of %s", key, value, strings.Join(allowed, ", "))
+	p.check(slices.Contains(allowed, value), "%s is %q; use one of %s", key, value, strings.Join(allowed, ", "))
 }
 
 func (p *problems) port(key string, n int) {
-	p.check(n >= 0 && n <= 65535, "%s is %d; a port is 0 (any free one) to 65535", key, n)
+	p.check(n >= 0 && n <= 65535, "%s is %d; use a port from 1 to 65535, or 0 for any free port", key, n)
 }
 
 func (p *problems) endpoint(key, e string) {
@@ -123,7 +138,7 @@ func (p *problems) endpoint(key, e string) {
 		return
 	}
 	_, _, err := net.SplitHostPort(e)
-	p.check(err == nil, "%s is %q; it has the form host:port", key, e)
+	p.check(err == nil, "%s is %q; use the form host:port", key, e)
 }
 
 func (p *problems) listenerTLS(key string, l *security.ListenerConfig) {
@@ -147,8 +162,9 @@ func (p *problems) rings(c *Config) {
 }
 
 func (p *problems) recent(key string, r RecentConfig) {
-	p.check(r.MaxBlockSpans >= 1024, "%s.max_block_spans is %d; at least 1024", key, r.MaxBlockSpans)
-	p.check(r.MaxTenantBytes >= 1<<20 && r.MaxNodeBytes >= r.MaxTenantBytes, "%s.max_bytes (%d) must be at least max_bytes_per_tenant (%d), and that at least 1 MiB", key, r.MaxNodeBytes, r.MaxTenantBytes)
+	p.check(r.MaxBlockSpans >= 1024, "%s.max_block_spans is %d; use at least 1024", key, r.MaxBlockSpans)
+	p.check(r.MaxTenantBytes >= 1<<20 && r.MaxNodeBytes >= r.MaxTenantBytes, "%s.max_bytes (%d) must be at least "+
+		"max_bytes_per_tenant (%d), which must be at least 1 MiB", key, r.MaxNodeBytes, r.MaxTenantBytes)
 }
 
 // ringAdmin refuses a token that no change would be accepted with. The file may be
@@ -175,9 +191,10 @@ func (p *problems) storage(s StorageConfig) {
 func (p *problems) freeSpace(c *Config) {
 	const key = "backend_worker.compaction.min_free_disk_percent"
 	share := c.Worker.Compaction.MinFreePercent
-	p.check(share == 0 || (share >= 1 && share <= 90), "%s is %v; 1 to 90, or 0 to delete nothing for space", key, share)
+	p.check(share == 0 || (share >= 1 && share <= 90),
+		"%s is %v; use 1 to 90, or 0 to never delete blocks to free space", key, share)
 	p.check(share == 0 || c.Storage.Trace.Backend == "local",
-		"%s needs the backend local; in object storage, max_stored_bytes limits the size of a tenant", key)
+		"%s needs the local backend; in object storage, max_stored_bytes limits the size of a tenant", key)
 }
 
 func (p *problems) userOverrides(u UserOverridesConfig) {

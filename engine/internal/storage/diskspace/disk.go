@@ -104,10 +104,10 @@ func (d *Disk) Check(bytes int64) error {
 	d.refused.Store(bytes)
 	switch reserve := u.Reserve(); {
 	case u.Free.Inodes < reserve.Inodes:
-		return fmt.Errorf("%w: %d inodes are free, and %d are reserved for upkeep",
+		return fmt.Errorf("%w: %d inodes are free, and %d are reserved for maintenance",
 			syscall.ENOSPC, u.Free.Inodes, reserve.Inodes)
 	default:
-		return fmt.Errorf("%w: %d bytes are free, %d are needed, and %d are reserved for upkeep",
+		return fmt.Errorf("%w: %d bytes are free, %d are needed, and %d are reserved for maintenance",
 			syscall.ENOSPC, u.Free.Bytes, bytes, reserve.Bytes)
 	}
 }

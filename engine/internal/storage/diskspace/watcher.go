@@ -79,7 +79,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 	for warned := false; ; {
 		if err := w.disk.Refill(); err != nil && !IsFull(err) && !warned {
 			warned = true
-			w.log.Warn("cannot set space aside; deletions cannot be recorded if another program fills the disk", "err", err)
+			w.log.Warn("cannot reserve disk space; deletions cannot be recorded if another program fills the disk", "err", err)
 		}
 		w.observe(time.Now())
 		if clock.Sleep(ctx, watchEvery) != nil {
@@ -127,7 +127,7 @@ func (w *Watcher) report(now time.Time, o *Outlook) {
 	}
 	switch o.State {
 	case Full:
-		log.Error("the disk is full but for its reserve; " + w.advice)
+		log.Error("the disk is full except for its reserve; " + w.advice)
 	case Filling:
 		log.Warn("the disk will be full soon; "+w.advice, "time_left", time.Duration(o.SecondsLeft)*time.Second)
 	case Roomy:

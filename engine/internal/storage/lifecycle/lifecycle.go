@@ -41,7 +41,7 @@ func (r Rule) Harm(root string, retention func(tenantPrefix string) time.Duratio
 	if len(harms) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("after %d days it takes away %s", r.Days, strings.Join(harms, ", and "))
+	return fmt.Sprintf("after %d days the rule deletes or archives %s", r.Days, strings.Join(harms, ", and "))
 }
 
 func (r Rule) matchesAny(files ...string) bool {

@@ -102,7 +102,7 @@ func (d *Disk) scan() error {
 		r, ok := parseFileName(entry.Name())
 		if !ok || !entry.Type().IsRegular() {
 			if entry.Name() != folderlock.Name {
-				d.log.Warn("an entry is not a part of the disk cache and is skipped", "dir", d.dir, "name", entry.Name())
+				d.log.Warn("a file or directory is not a part of the disk cache and is skipped", "dir", d.dir, "name", entry.Name())
 			}
 			continue
 		}

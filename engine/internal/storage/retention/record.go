@@ -86,7 +86,7 @@ func (r *Record) Update(ctx context.Context, now time.Time, configured Settings)
 	neverSet := stored.Shared.Source == Default && next.Shared.Source == Default
 	if !next.equal(stored) && (!neverSet || !maps.Equal(next.Tenants, stored.Tenants)) {
 		if err := write(ctx, r.b, ObjectName, document{version, next}); err != nil {
-			return fmt.Errorf("note the retention that is set: %w", err)
+			return fmt.Errorf("record the configured retention: %w", err)
 		}
 	}
 	r.updated, r.unsaved = now, false
@@ -122,7 +122,8 @@ func read(ctx context.Context, b bucket.Bucket, name string, log *slog.Logger) (
 	}
 	var d document
 	if err != nil || checksum.CheckJSON(raw) != nil || json.Unmarshal(raw, &d) != nil || d.Version != version {
-		log.Warn("the record of the retention is damaged; only a retention that is written applies", "object", name)
+		log.Warn("the record of the retention is damaged; the default retention is not applied; "+
+			"set block_retention explicitly", "object", name)
 		return Settings{Shared: Setting{Source: ConfigFile}}, nil
 	}
 	return d.Settings, nil

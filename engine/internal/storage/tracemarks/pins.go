@@ -43,7 +43,8 @@ func UnpinnedName(tenantID string, id trace.ID) string {
 func (s *Store) Unpin(ctx context.Context, tenantID string, id trace.ID) error {
 	name := func(kind string) string { return objectName(tenantID, kind, id.String()) }
 	if err := write(ctx, s.b, UnpinnedName(tenantID, id), nil); err != nil { // a full disk must not prevent the rest
-		s.log.Warn("cannot note the end of a pin, so backups keep it", "tenant", tenantID, "trace", id, "err", err)
+		s.log.Warn(
+			"cannot record that a trace was unpinned, so backups keep the pin", "tenant", tenantID, "trace", id, "err", err)
 	}
 	if err := s.remove(ctx, name(kindPin), name(kindSpans), name(kindLate)); err != nil {
 		return fmt.Errorf("unpin trace %s: %w", id, err)

@@ -21,7 +21,7 @@ var (
 	cachedDesc    = describe("cache_bytes", "Memory of a cache: columns, ranges, results or blocks.", "cache")
 	hitsDesc      = describe("cache_hits_total", "Lookups that a cache could serve.", "cache")
 	missesDesc    = describe("cache_misses_total", "Lookups that a cache could not serve.", "cache")
-	evictionsDesc = describe("cache_evictions_total", "Values that left a cache for lack of memory.", "cache")
+	evictionsDesc = describe("cache_evictions_total", "Values evicted from a cache to free memory.", "cache")
 )
 
 // Describe implements prometheus.Collector.
