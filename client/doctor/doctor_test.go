@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -556,9 +557,10 @@ func TestPages(t *testing.T) {
 		"The IDs never change. `ringctl doctor -o json` has them in the field `rule`.\n\n" +
 		"| rule | severity | meaning |\n|---|---|---|\n"
 	pages := map[string]string{}
+	recipe := regexp.MustCompile(`docs/(recipes/[a-z-]+\.md)`) // a path in a terminal, and a link on a page
 	for _, r := range doctor.Rules() {
 		index += fmt.Sprintf("| [%s](%s.md) | %s | %s |\n", r.ID, r.ID, r.Severity, r.Title)
-		pages[doctor.Page(r.ID)] = r.Text()
+		pages[doctor.Page(r.ID)] = recipe.ReplaceAllString(r.Text(), "[$0](../$1)")
 	}
 	pages["docs/doctor/README.md"] = index
 	for path, want := range pages {
