@@ -21,8 +21,6 @@ import (
 	common "go.opentelemetry.io/proto/otlp/common/v1"
 	otlp "go.opentelemetry.io/proto/otlp/trace/v1"
 
-	"github.com/ringctl/ringctl/engine/bucket/local"
-	"github.com/ringctl/ringctl/engine/catalog"
 	"github.com/ringctl/ringctl/engine/ringapi"
 	"github.com/ringctl/ringctl/internal/testsize"
 	"github.com/ringctl/ringctl/internal/traceapi"
@@ -281,18 +279,8 @@ func TestEveryWriterRecoversFromNothingFree(t *testing.T) {
 
 // visibleTraces counts the traces in the visible blocks of a local bucket.
 func visibleTraces(t *testing.T, dir string) (traces int) {
-	b, err := local.OpenExisting(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	tenants, err := catalog.NewScanner(b).Scan(t.Context(), "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, blocks := range tenants {
-		for _, m := range blocks.Visible() {
-			traces += int(m.Traces)
-		}
+	for _, m := range visibleBlocks(t, dir) {
+		traces += int(m.Traces)
 	}
 	return traces
 }

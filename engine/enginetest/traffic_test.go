@@ -41,6 +41,7 @@ type traffic struct {
 	batch  *atomic.Int64                                      // number of the last export
 	repeat bool                                               // send every fifth export again, as a client that missed the response
 	first  atomic.Pointer[coltrace.ExportTraceServiceRequest] // repeated with each of them
+	age    time.Duration                                      // by which new spans are dated back
 
 	mu      sync.Mutex
 	acked   []sent
@@ -180,6 +181,8 @@ func (tr *traffic) export(rng *rand.Rand, batch int64, traces, spans int) (*colt
 		var parent []byte
 		for n := range spans {
 			s := span(rng, id, parent, n)
+			s.StartTimeUnixNano -= uint64(tr.age)
+			s.EndTimeUnixNano -= uint64(tr.age)
 			parent = s.SpanId
 			rs := req.ResourceSpans[n%2]
 			rs.ScopeSpans[0].Spans = append(rs.ScopeSpans[0].Spans, s)
