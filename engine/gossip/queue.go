@@ -81,12 +81,18 @@ func (q *queue) putWithShort(id entryID, msg, short []byte, own, beat bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	delete(q.resting, id)
+	it := &queued{id: id, msg: msg, tier: tierForwarded}
 	if e := q.items[id]; e != nil {
 		old := e.Value.(*queued)
+		if beat && !old.beat {
+			// The heartbeat only finishes the transmissions of the change. If it began them again, they would never end
+			// where they take longer than a heartbeat period, as in a large cluster with Tempo's gossip settings.
+			it.sent, it.repeats = old.sent, old.repeats
+		}
 		own, beat = own || old.isOwn(), beat && old.beat
 		q.remove(e)
 	}
-	it := &queued{id: id, msg: msg, tier: tierForwarded, beat: beat}
+	it.beat = beat
 	if own {
 		it.tier = tierOwn
 	}

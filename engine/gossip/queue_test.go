@@ -153,3 +153,23 @@ func TestHeartbeatsWait(t *testing.T) {
 		}
 	})
 }
+
+func TestHeartbeatsDoNotKeepAChangeUrgentForever(t *testing.T) {
+	const times, packetsPerHeartbeat = 12, 5
+	q, id := newQueue(0), entryID{"ring", "a"}
+	q.mayShorten.Store(true)
+	q.put(id, []byte("W"), false, false)
+	got := ""
+	for range 4 {
+		for range packetsPerHeartbeat {
+			for _, msg := range q.take(0, packetSize, times) {
+				got += string(msg)
+			}
+		}
+		got += " "
+		q.putWithShort(id, []byte("W"), []byte("s"), false, true)
+	}
+	if want := "WWWWW WWWWW WW Wssss "; got != want {
+		t.Errorf("whole and short messages between heartbeats: got %q, want %q", got, want)
+	}
+}
