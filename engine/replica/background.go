@@ -13,38 +13,25 @@ const (
 	// stop, because it may be the only one that distributors do not reach.
 	quietAfter  = 10 * time.Second
 	quietPeriod = 3 * exchangePeriod
-	// maxExchanges bounds the exchanges that run at once without a query. A replica that starts has one to do with every
-	// other replica, and many replicas may start together.
-	maxExchanges = 4
 )
 
 // reconcile keeps this replica equal to all healthy replicas until ctx ends.
 func (r *Reconciler) reconcile(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	start := func(conns []*conn, slots chan struct{}) {
-		for _, l := range conns {
-			if len(l.busy) > 0 || l.queued.Swap(true) {
-				continue // the last exchange has not ended
-			}
-			wg.Go(func() {
-				defer l.queued.Store(false)
-				slots <- struct{}{}
-				defer func() { <-slots }()
-				if err := r.refresh(ctx, l, r.cfg.Now(), settle, ""); err != nil && ctx.Err() == nil {
-					r.log.Debug("replica not reconciled", "replica", l.link.id, "err", err)
-				}
-			})
+	exchange := func(l *conn) {
+		if err := r.refresh(ctx, l, r.cfg.Now(), settle, ""); err != nil && ctx.Err() == nil {
+			r.log.Debug("replica not reconciled", "replica", l.link.id, "err", err)
 		}
 	}
-	// Replicas that may hang have slots of their own, so that they do not hold up a repair.
-	slots, doubtfulSlots := make(chan struct{}, maxExchanges), make(chan struct{}, maxExchanges)
+	// Replicas that may hang have a backlog of their own, so that they do not hold up a repair.
+	usual, mayHang := &backlog{wg: &wg, exchange: exchange}, &backlog{wg: &wg, exchange: exchange}
 	tick := time.NewTicker(exchangePeriod)
 	defer tick.Stop()
 	for round := 0; ; round++ {
 		responsive, doubtful := r.due(ctx, round)
-		start(responsive, slots)
-		start(doubtful, doubtfulSlots)
+		usual.add(ctx, responsive)
+		mayHang.add(ctx, doubtful)
 		r.digests.expire()
 		r.tidy()
 		select {

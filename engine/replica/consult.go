@@ -1,7 +1,6 @@
 package replica
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -61,7 +60,7 @@ func (r *Reconciler) planSurvey() (req *peerpb.SurveyRequest, known roster, coor
 			coordinators = append(coordinators, l)
 		}
 	}
-	slices.SortFunc(coordinators, func(a, b *conn) int { return cmp.Compare(a.rank, b.rank) })
+	slices.SortFunc(coordinators, byRank)
 	return r.core.surveyRequest(links, now), r.core.roster, coordinators
 }
 

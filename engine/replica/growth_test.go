@@ -6,6 +6,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -34,6 +35,26 @@ type fleet struct {
 	ring         atomic.Pointer[ring.Ring]
 	members      map[string]*fleetMember
 	calls, bytes atomic.Int64
+
+	// All calls pass one bottleneck in turn, also the calls whose callers have given up.
+	mu        sync.Mutex
+	callTakes time.Duration
+	busyUntil time.Time
+}
+
+func (f *fleet) setBottleneck(callTakes time.Duration) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.callTakes = callTakes
+}
+
+// queueUp returns how long a new call waits for the bottleneck.
+func (f *fleet) queueUp() time.Duration {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	wait := max(time.Until(f.busyUntil), 0) + f.callTakes
+	f.busyUntil = time.Now().Add(wait)
+	return wait
 }
 
 type fleetMember struct {
@@ -96,7 +117,7 @@ func deliver[Request, Response proto.Message](
 	if m.dead.Load() {
 		return response, errors.New("connection refused")
 	}
-	if err := clock.Sleep(ctx, time.Duration(m.delay.Load())); err != nil {
+	if err := clock.Sleep(ctx, time.Duration(m.delay.Load())+f.queueUp()); err != nil {
 		return response, err
 	}
 	response, err = serve(m, ctx, req)
@@ -290,4 +311,31 @@ func TestACountDoesNotWaitForAKnownSlowReplica(t *testing.T) {
 			})
 		}
 	}
+}
+
+// After an outage of the network all pairs must compare themselves. If these calls overload what the replicas share,
+// they time out, and repeating them at once would keep the overload alive.
+func TestAnOverloadEnds(t *testing.T) {
+	const size = 36
+	withFleet(t, size, func(f *fleet) {
+		for _, m := range f.members {
+			m.delay.Store(int64(time.Hour))
+		}
+		time.Sleep(time.Minute)
+		f.setBottleneck(7 * time.Millisecond) // the calls of a healthy ring with spans take half of it
+		for _, m := range f.members {
+			m.delay.Store(0)
+		}
+		began := time.Now()
+		for perSecond := int64(math.MaxInt); perSecond > size; {
+			if time.Since(began) > 5*time.Minute {
+				f.t.Fatalf("got %d calls a second after 5 minutes, want at most one for each of %d replicas", perSecond, size)
+			}
+			calls := f.calls.Load()
+			time.Sleep(6 * time.Second)
+			perSecond = (f.calls.Load() - calls) / 6
+		}
+		f.t.Logf("quiet after %s", time.Since(began))
+		f.count()
+	})
 }
