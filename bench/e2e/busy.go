@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"time"
@@ -88,6 +89,7 @@ type busyRun struct {
 	sent        sent
 	cpu         time.Duration
 	peaks       []int64 // of each process
+	disks       []int64 // of each process of tempod
 	gets, bytes int64
 	exact       bool
 	err         error
@@ -185,6 +187,9 @@ func (r *busyRun) load(ctx context.Context) error {
 			return err
 		}
 		r.peaks = append(r.peaks, peak)
+		if !r.isTempo() {
+			r.disks = append(r.disks, bytesBelow(filepath.Join(r.c.dir, "data", p.id)))
+		}
 	}
 	r.cpu, err = s.cpuSince(before)
 	return err

@@ -40,13 +40,8 @@ func printBusy(out io.Writer, c busyConfig, runs []*busyRun) error {
 			return fmt.Sprintf("%d of %d", len(slices.DeleteFunc(all, func(q refresh) bool { return q.err == nil })), len(all))
 		})
 	}
-	row("peak memory, MB", func(r *busyRun) any {
-		var each []string
-		for _, peak := range r.peaks {
-			each = append(each, fmt.Sprint(peak>>20))
-		}
-		return strings.Join(each, ", ")
-	})
+	row("peak memory, MB", func(r *busyRun) any { return megabytes(r.peaks) })
+	row("local disk at the end, MB", func(r *busyRun) any { return megabytes(r.disks) })
 	row("GETs", func(r *busyRun) any { return r.gets })
 	row("read from the bucket, MB", func(r *busyRun) any { return fmt.Sprintf("%.1f", float64(r.bytes)/1e6) })
 	row("spans", func(r *busyRun) any { return r.spans })
@@ -55,4 +50,13 @@ func printBusy(out io.Writer, c busyConfig, runs []*busyRun) error {
 	row("the count is exact", func(r *busyRun) any { return r.exact })
 	_, err := io.WriteString(out, b.String())
 	return err
+}
+
+// megabytes lists a size for each process.
+func megabytes(sizes []int64) string {
+	var each []string
+	for _, size := range sizes {
+		each = append(each, fmt.Sprint(size>>20))
+	}
+	return strings.Join(each, ", ")
 }

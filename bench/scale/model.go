@@ -37,6 +37,9 @@ const (
 	replicas         = 3
 	ingesterBlock    = 1 << 17
 	mergedBlock      = 20_000_000
+	headSeconds      = 300  // ingester.max_block_duration
+	keptSeconds      = 900  // ingester.complete_block_timeout
+	outageSeconds    = 3600 // assumed outage of the bucket
 	mergeInputs      = 16
 	objectsPerBlock  = 3
 	objectsPerList   = 1000
@@ -49,7 +52,7 @@ const (
 // size describes an installation.
 type size struct{ spansPerSecond, storedBytes float64 }
 
-var sizes = []size{{1e4, 1e12}, {1e5, 1e13}, {1e6, 1e14}}
+var sizes = []size{{1e4, 1e12}, {5e4, 5e12}, {1e5, 1e13}, {1e6, 1e14}}
 
 func (s size) blocks() float64 { return s.storedBytes / bytesPerSpan / mergedBlock }
 
@@ -64,6 +67,18 @@ func (s size) queryTime() float64 {
 func nodes(cores float64, least int) string {
 	return fmt.Sprint(max(least, int(math.Ceil(cores/coresPerNode/load))))
 }
+
+// ingesters returns their number, which is the same in each of three zones.
+func (s size) ingesters() float64 { return replicas * math.Ceil(s.cores(storeYards)/coresPerNode/load) }
+
+// ingesterDisk returns the bytes of an ingester's WAL without compression, and of its blocks while the bucket is down.
+func (s size) ingesterDisk() float64 {
+	spansPerSecond := replicas * s.spansPerSecond / s.ingesters()
+	return spansPerSecond * (headSeconds*wireBytes + (keptSeconds+outageSeconds)*bytesPerSpan)
+}
+
+// betweenZones returns the bytes a second that distributors send to the ingesters of the other two zones.
+func (s size) betweenZones() float64 { return (replicas - 1) * s.spansPerSecond * wireBytes }
 
 // old returns the number of blocks that were replaced in the last day. The block list still names them.
 func (s size) old() float64 { return replicas * s.spansPerSecond * secondsPerDay / ingesterBlock }
@@ -94,16 +109,27 @@ func tables() string {
 		}
 		b.WriteString("\n")
 	}
+	write("busy cores in all", []row{
+		{"distributors", func(s size) string { return number(s.cores(receiveYards)) }},
+		{"ingesters", func(s size) string { return number(replicas * s.cores(storeYards)) }},
+		{"backend workers", func(s size) string { return number(replicas * s.cores(mergeYards)) }},
+		{"metrics-generators", func(s size) string { return number(s.cores(generatorYards)) }},
+		{"queriers, for each metrics query per second", func(s size) string { return number(s.queryTime()) }},
+	})
 	write("nodes of 8 cores", []row{
 		{"distributors", func(s size) string { return nodes(s.cores(receiveYards), 2) }},
-		{"ingesters, replication factor 3", func(s size) string { return nodes(replicas*s.cores(storeYards), 3) }},
+		{"ingesters, replication factor 3", func(s size) string { return fmt.Sprint(s.ingesters()) }},
 		{"backend workers", func(s size) string { return nodes(replicas*s.cores(mergeYards), 1) }},
 		{"metrics-generators", func(s size) string { return nodes(s.cores(generatorYards), 1) }},
 		{"queriers, for each metrics query per second", func(s size) string { return nodes(s.queryTime(), 1) }},
 	})
+	write("disk, GB", []row{
+		{"each of the ingesters above", func(s size) string { return number(s.ingesterDisk() / 1e9) }},
+	})
 	write("network, Gbit/s", []row{
 		{"senders to distributors", func(s size) string { return number(s.spansPerSecond * wireBytes * 8 / 1e9) }},
 		{"distributors to ingesters", func(s size) string { return number(replicas * s.spansPerSecond * wireBytes * 8 / 1e9) }},
+		{"the part of this traffic that crosses zones", func(s size) string { return number(s.betweenZones() * 8 / 1e9) }},
 	})
 	uploads := func(s size) float64 { return replicas * s.spansPerSecond / ingesterBlock }
 	write("object storage", []row{
@@ -121,8 +147,8 @@ func tables() string {
 	write("find a trace by ID, without a time range", []row{
 		{"requests without trace indexes", func(s size) string { return number(2 * s.blocks()) }},
 		{"GB read without trace indexes", func(s size) string { return number(s.blocks() * mergedBlock * tailBytesPerSpan / 1e9) }},
-		{"requests with them", func(s size) string { return number(math.Ceil(s.blocks() / blocksPerTraceIndex)) }},
-		{"MB read with them", func(s size) string { return number(s.blocks() * shardBytesPerBlock / 1e6) }},
+		{"requests with trace indexes", func(s size) string { return number(math.Ceil(s.blocks() / blocksPerTraceIndex)) }},
+		{"MB read with trace indexes", func(s size) string { return number(s.blocks() * shardBytesPerBlock / 1e6) }},
 		{"size of the trace indexes, GB", func(s size) string { return number(s.storedBytes / bytesPerSpan / spansPerTrace * fingerprint / 1e9) }},
 	})
 	return strings.TrimSuffix(b.String(), "\n")

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// maxExchanges bounds the exchanges that run at once without a query. A replica that starts has one to do with every
-	// other replica, and many replicas may start together.
+	// maxExchanges is the number of exchanges that a replica begins at once. A replica that starts has one to do with
+	// every other replica, and many replicas may start together.
 	maxExchanges = 4
 	// restFactor is the pause after a slow call, as a multiple of its duration.
 	restFactor = 4
@@ -73,4 +73,31 @@ func (b *backlog) next() (l *conn, left int) {
 	}
 	l, b.waiting = b.waiting[0], b.waiting[1:]
 	return l, len(b.waiting)
+}
+
+// inGrowingWindow runs the exchanges of a query, and returns their errors. Each quick response lets one more exchange
+// run at once, so a healthy ring needs few rounds, and queries do not renew an overload. A replica whose turn has not
+// come when ctx ends counts as unreachable.
+func inGrowingWindow(ctx context.Context, conns []*conn, exchange func(*conn) error) []error {
+	errs, turns := make([]error, len(conns)), make(chan struct{}, 2*len(conns))
+	var wg sync.WaitGroup
+	for n, l := range conns {
+		if n >= maxExchanges {
+			<-turns // the running exchanges end with ctx
+			if ctx.Err() != nil {
+				turns <- struct{}{}
+				errs[n] = errUnreachable
+				continue
+			}
+		}
+		wg.Go(func() {
+			errs[n] = exchange(l)
+			turns <- struct{}{}
+			if errs[n] == nil && time.Duration(l.lastLatency.Load()) <= slowFrom {
+				turns <- struct{}{}
+			}
+		})
+	}
+	wg.Wait()
+	return errs
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/ringctl/ringctl/engine/gap"
@@ -177,12 +176,7 @@ func (r *Reconciler) sortOut(f *confirmation, found *findings) (needed, reserve 
 
 // judgeWith adds the results of exchanges with some replicas to a confirmation, and returns the decision of the core.
 func (r *Reconciler) judgeWith(ctx context.Context, f *confirmation, conns []*conn, since time.Time) error {
-	errs := make([]error, len(conns))
-	var wg sync.WaitGroup
-	for n, l := range conns {
-		wg.Go(func() { errs[n] = r.catchUp(ctx, l, since, f.tenant) })
-	}
-	wg.Wait()
+	errs := inGrowingWindow(ctx, conns, func(l *conn) error { return r.catchUp(ctx, l, since, f.tenant) })
 	for n, l := range conns {
 		f.results[l.link.id] = errs[n]
 	}

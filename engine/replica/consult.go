@@ -50,18 +50,29 @@ func (r *Reconciler) planSurvey() (req *peerpb.SurveyRequest, known roster, coor
 	now := r.lock()
 	defer r.mu.Unlock()
 	conns := r.connect(now)
-	own, limit, links := rankOf(r.cfg.ID), slowLimit(conns), make([]*link, 0, len(conns))
+	own, links := rankOf(r.cfg.ID), make([]*link, 0, len(conns))
 	for _, l := range conns {
 		if l.failed.Load() {
 			continue
 		}
 		links = append(links, l.link)
-		if l.rank < own && l.link.canCoordinate() && !l.isSlowerThan(limit) {
+		if l.rank < own && l.link.canCoordinate() {
 			coordinators = append(coordinators, l)
 		}
 	}
 	slices.SortFunc(coordinators, byRank)
-	return r.core.surveyRequest(links, now), r.core.roster, coordinators
+	return r.core.surveyRequest(links, now), r.core.roster, withoutSlowFirst(coordinators, slowLimit(conns))
+}
+
+// withoutSlowFirst leaves out the first coordinator if it is slow, unless the second one is slow too. A replica seldom
+// calls any but its coordinator, so in an overload of the whole ring each coordinator in turn seems to be the only slow
+// replica. Going on to further ones would multiply the surveys.
+func withoutSlowFirst(coordinators []*conn, limit time.Duration) []*conn {
+	isSlow := func(n int) bool { return n < len(coordinators) && coordinators[n].isSlowerThan(limit) }
+	if isSlow(0) && !isSlow(1) {
+		return coordinators[1:]
+	}
+	return coordinators
 }
 
 // rankOf orders the coordinators. A hash mixes the zones, so that the loss of one does not take all of the first.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -14,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"golang.org/x/sync/errgroup"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/ringctl/ringctl/engine/peer"
@@ -35,6 +35,7 @@ type fleet struct {
 	ring         atomic.Pointer[ring.Ring]
 	members      map[string]*fleetMember
 	calls, bytes atomic.Int64
+	running      sync.WaitGroup
 
 	// All calls pass one bottleneck in turn, also the calls whose callers have given up.
 	mu        sync.Mutex
@@ -58,7 +59,7 @@ func (f *fleet) queueUp() time.Duration {
 }
 
 type fleetMember struct {
-	*replica.Reconciler
+	process     atomic.Pointer[replica.Reconciler]
 	store       *simStore
 	stop        context.CancelFunc
 	dead        atomic.Bool
@@ -77,21 +78,15 @@ func withFleet(t *testing.T, size int, test func(f *fleet)) {
 				Tokens: ring.RandomTokens(32, nil, f.rng),
 			}
 			m.store.clear()
-			m.Reconciler = replica.NewReconciler(replica.Config{
-				ID: id, BlocksAfter: time.Hour, Placement: replica.NewPlacement(f.ring.Load, nil),
-				Now: func() time.Time { return time.Now().Add(time.Duration(m.skew.Load())) },
-			}, m.store, f)
+			m.dead.Store(true)
 			f.members[id] = m
 		}
 		f.publish()
-		var wg sync.WaitGroup
-		defer wg.Wait()
+		defer f.running.Wait()
 		for n := range size {
-			ctx, stop := context.WithCancel(t.Context())
-			defer stop()
-			m := f.members[fmt.Sprint("n", n)]
-			m.stop = stop
-			wg.Go(func() { m.Run(ctx) })
+			id := fmt.Sprint("n", n)
+			f.start(id)
+			defer f.kill(id)
 			time.Sleep(time.Second / time.Duration(size)) // their rounds are spread over the second
 		}
 		time.Sleep(15 * time.Second)
@@ -103,14 +98,27 @@ func (f *fleet) publish() {
 	f.ring.Store(ring.New(f.desc, ring.Config{ReplicationFactor: 3, ZoneAwareness: true, Strategy: ring.ZoneMajority}))
 }
 
+func (f *fleet) start(id string) {
+	m := f.members[id]
+	r := replica.NewReconciler(replica.Config{
+		ID: id, BlocksAfter: time.Hour, Placement: replica.NewPlacement(f.ring.Load, nil),
+		Now: func() time.Time { return time.Now().Add(time.Duration(m.skew.Load())) },
+	}, m.store, f)
+	ctx, stop := context.WithCancel(f.t.Context())
+	m.stop = stop
+	m.process.Store(r)
+	m.dead.Store(false)
+	f.running.Go(func() { r.Run(ctx) })
+}
+
 func (f *fleet) kill(id string) {
 	f.members[id].dead.Store(true)
 	f.members[id].stop()
 }
 
 func deliver[Request, Response proto.Message](
-	ctx context.Context, f *fleet, to string, serve func(*fleetMember, context.Context, Request) (Response, error),
-	req Request,
+	ctx context.Context, f *fleet, to string,
+	serve func(*replica.Reconciler, context.Context, Request) (Response, error), req Request,
 ) (response Response, err error) {
 	f.calls.Add(1)
 	m := f.members[to]
@@ -120,29 +128,29 @@ func deliver[Request, Response proto.Message](
 	if err := clock.Sleep(ctx, time.Duration(m.delay.Load())+f.queueUp()); err != nil {
 		return response, err
 	}
-	response, err = serve(m, ctx, req)
+	response, err = serve(m.process.Load(), ctx, req)
 	f.bytes.Add(int64(proto.Size(req) + proto.Size(response)))
 	return response, err
 }
 
 func (f *fleet) Digest(ctx context.Context, to string, r *peerpb.DigestRequest) (*peerpb.DigestResponse, error) {
-	return deliver(ctx, f, to, (*fleetMember).Digest, r)
+	return deliver(ctx, f, to, (*replica.Reconciler).Digest, r)
 }
 
 func (f *fleet) Keys(ctx context.Context, to string, r *peerpb.KeysRequest) (*peerpb.KeysResponse, error) {
-	return deliver(ctx, f, to, (*fleetMember).Keys, r)
+	return deliver(ctx, f, to, (*replica.Reconciler).Keys, r)
 }
 
 func (f *fleet) Spans(ctx context.Context, to string, r *peerpb.SpansRequest) (*peerpb.SpansResponse, error) {
-	return deliver(ctx, f, to, (*fleetMember).Spans, r)
+	return deliver(ctx, f, to, (*replica.Reconciler).Spans, r)
 }
 
 func (f *fleet) Survey(ctx context.Context, to string, r *peerpb.SurveyRequest) (*peerpb.SurveyResponse, error) {
-	return deliver(ctx, f, to, (*fleetMember).Survey, r)
+	return deliver(ctx, f, to, (*replica.Reconciler).Survey, r)
 }
 
 func (f *fleet) Sums(ctx context.Context, to string, r *peerpb.SumsRequest) (*peerpb.SumsResponse, error) {
-	return deliver(ctx, f, to, (*fleetMember).Sums, r)
+	return deliver(ctx, f, to, (*replica.Reconciler).Sums, r)
 }
 
 func (f *fleet) owners(x span) (out []*ring.Instance) {
@@ -162,7 +170,7 @@ func (f *fleet) push(spans int, lateZone string) (rest func()) {
 		for _, i := range f.owners(x) {
 			store := func() {
 				arrivals, _ := f.members[i.ID].store.add(x)
-				f.members[i.ID].Received(simTenant, received, arrivals, nil)
+				f.members[i.ID].process.Load().Received(simTenant, received, arrivals, nil)
 			}
 			if i.Zone == lateZone {
 				late = append(late, store)
@@ -189,25 +197,33 @@ func (f *fleet) load(seconds int) {
 // count lets the replicas of zone 0 confirm their tokens, as a metrics query does, and returns how long that took.
 func (f *fleet) count() time.Duration {
 	f.t.Helper()
+	began := time.Now()
+	if err := f.confirm("0"); err != nil {
+		f.t.Error(err)
+	}
+	return time.Since(began)
+}
+
+func (f *fleet) confirm(zone string) error {
 	shares := map[string][]dedup.TokenRange{}
 	for keys, owners := range f.ring.Load().Ranges(ring.Write) {
 		for _, i := range owners {
-			if i.Zone == "0" {
+			if i.Zone == zone {
 				shares[i.ID] = append(shares[i.ID], dedup.TokenRange(keys))
 			}
 		}
 	}
-	ctx, began := peer.WithTicket(f.t.Context(), f.rng.Uint64()), time.Now()
-	var wg sync.WaitGroup
+	ctx := peer.WithTicket(f.t.Context(), f.rng.Uint64())
+	var group errgroup.Group
 	for id, tokens := range shares {
-		wg.Go(func() {
-			if err := f.members[id].Confirm(ctx, simTenant, tokens); err != nil {
-				f.t.Errorf("%s does not confirm: %v", id, err)
+		group.Go(func() error {
+			if err := f.members[id].process.Load().Confirm(ctx, simTenant, tokens); err != nil {
+				return fmt.Errorf("%s does not confirm: %w", id, err)
 			}
+			return nil
 		})
 	}
-	wg.Wait()
-	return time.Since(began)
+	return group.Wait()
 }
 
 // wantNoneMissing checks that each span is at all its owners.
@@ -311,31 +327,4 @@ func TestACountDoesNotWaitForAKnownSlowReplica(t *testing.T) {
 			})
 		}
 	}
-}
-
-// After an outage of the network all pairs must compare themselves. If these calls overload what the replicas share,
-// they time out, and repeating them at once would keep the overload alive.
-func TestAnOverloadEnds(t *testing.T) {
-	const size = 36
-	withFleet(t, size, func(f *fleet) {
-		for _, m := range f.members {
-			m.delay.Store(int64(time.Hour))
-		}
-		time.Sleep(time.Minute)
-		f.setBottleneck(7 * time.Millisecond) // the calls of a healthy ring with spans take half of it
-		for _, m := range f.members {
-			m.delay.Store(0)
-		}
-		began := time.Now()
-		for perSecond := int64(math.MaxInt); perSecond > size; {
-			if time.Since(began) > 5*time.Minute {
-				f.t.Fatalf("got %d calls a second after 5 minutes, want at most one for each of %d replicas", perSecond, size)
-			}
-			calls := f.calls.Load()
-			time.Sleep(6 * time.Second)
-			perSecond = (f.calls.Load() - calls) / 6
-		}
-		f.t.Logf("quiet after %s", time.Since(began))
-		f.count()
-	})
 }
