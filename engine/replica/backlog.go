@@ -14,9 +14,19 @@ const (
 	// maxExchanges is the number of exchanges that a replica begins at once. A replica that starts has one to do with
 	// every other replica, and many replicas may start together.
 	maxExchanges = 4
+	// longBacklog is the number of waiting exchanges above which a replica guards against an overload.
+	longBacklog = 8
 	// restFactor is the pause after a slow call, as a multiple of its duration.
 	restFactor = 4
 )
+
+// atOnce returns how many of some exchanges begin together. A replica that has many is seldom the only one.
+func atOnce(exchanges int) int {
+	if exchanges > longBacklog {
+		return maxExchanges / 2
+	}
+	return maxExchanges
+}
 
 // backlog runs the exchanges for which no query waits.
 //
@@ -40,7 +50,7 @@ func (b *backlog) add(ctx context.Context, conns []*conn) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.waiting = append(b.waiting, conns...)
-	for range min(maxExchanges-b.workers, len(b.waiting)) {
+	for range min(atOnce(len(b.waiting))-b.workers, len(b.waiting)) {
 		b.workers++
 		b.wg.Go(func() { b.work(ctx) })
 	}
@@ -57,7 +67,7 @@ func (b *backlog) work(ctx context.Context) {
 			took = min(time.Since(began), digestTimeout)
 		}
 		l.queued.Store(false)
-		if left > 2*maxExchanges && took > slowFrom {
+		if left > longBacklog && took > slowFrom {
 			_ = clock.Sleep(ctx, restFactor*took) // the loop checks ctx
 		}
 	}
@@ -67,7 +77,7 @@ func (b *backlog) work(ctx context.Context) {
 func (b *backlog) next() (l *conn, left int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if len(b.waiting) == 0 {
+	if len(b.waiting) == 0 || b.workers > atOnce(len(b.waiting)) {
 		b.workers--
 		return nil, 0
 	}
@@ -82,7 +92,7 @@ func inGrowingWindow(ctx context.Context, conns []*conn, exchange func(*conn) er
 	errs, turns := make([]error, len(conns)), make(chan struct{}, 2*len(conns))
 	var wg sync.WaitGroup
 	for n, l := range conns {
-		if n >= maxExchanges {
+		if n >= atOnce(len(conns)) {
 			<-turns // the running exchanges end with ctx
 			if ctx.Err() != nil {
 				turns <- struct{}{}
