@@ -119,12 +119,14 @@ func tables() string {
 	write("nodes of 8 cores", []row{
 		{"distributors", func(s size) string { return nodes(s.cores(receiveYards), 2) }},
 		{"ingesters, replication factor 3", func(s size) string { return fmt.Sprint(s.ingesters()) }},
-		{"backend workers", func(s size) string { return nodes(replicas*s.cores(mergeYards), 1) }},
 		{"metrics-generators", func(s size) string { return nodes(s.cores(generatorYards), 1) }},
 		{"queriers, for each metrics query per second", func(s size) string { return nodes(s.queryTime(), 1) }},
 	})
+	write("processes of 2 cores", []row{ // the merges of a worker use one of them
+		{"backend workers", func(s size) string { return fmt.Sprint(math.Ceil(replicas * s.cores(mergeYards) / load)) }},
+	})
 	write("disk, GB", []row{
-		{"each of the ingesters above", func(s size) string { return number(s.ingesterDisk() / 1e9) }},
+		{"each ingester of 8 cores", func(s size) string { return number(s.ingesterDisk() / 1e9) }},
 	})
 	write("network, Gbit/s", []row{
 		{"senders to distributors", func(s size) string { return number(s.spansPerSecond * wireBytes * 8 / 1e9) }},
