@@ -126,7 +126,7 @@ func tables() string {
 		{"backend workers", func(s size) string { return fmt.Sprint(math.Ceil(replicas * s.cores(mergeYards) / load)) }},
 	})
 	write("disk, GB", []row{
-		{"each ingester of 8 cores", func(s size) string { return number(s.ingesterDisk() / 1e9) }},
+		{"each ingester, with the number of nodes above", func(s size) string { return number(s.ingesterDisk() / 1e9) }},
 	})
 	write("network, Gbit/s", []row{
 		{"senders to distributors", func(s size) string { return number(s.spansPerSecond * wireBytes * 8 / 1e9) }},
