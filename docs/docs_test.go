@@ -32,7 +32,7 @@ func documents(t *testing.T) map[string]string {
 			if err != nil {
 				t.Fatal(err)
 			}
-			texts[p] = string(b)
+			texts[filepath.ToSlash(p)] = string(b)
 		}
 	}
 	return texts

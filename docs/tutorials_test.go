@@ -1,18 +1,13 @@
 package docs_test
 
 import (
-	"bufio"
-	"context"
 	"fmt"
-	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
-	"time"
 
 	"github.com/ringctl/ringctl/internal/testbin"
 	"github.com/ringctl/ringctl/internal/testsize"
@@ -23,28 +18,31 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// TestTutorialOfTempod has no network to install the SDK. It uses the one of .ci/tools clients, or else ends there.
-func TestTutorialOfTempod(t *testing.T) {
-	testsize.OnlyLong(t)
-	all := steps(documents(t)["tutorials/tempod.md"])
-	install := slices.IndexFunc(all, func(s step) bool { return strings.Contains(s.command, "pip install") })
-	if clients := os.Getenv("RINGCTL_TEST_CLIENTS"); clients != "" {
-		all[install].command = fmt.Sprintf("ln -s '%s/venv' venv", clients)
-	} else {
-		all = all[:install]
-	}
-	startShell(t).follow(all)
+// reading describes how a test follows a tutorial or a recipe.
+type reading struct {
+	// before provides what the page says that it needs.
+	before []step
+	// skip is the number of steps at the start of the page for which before stands in.
+	skip int
+	// replace maps a part of a command to what the reader types in its place.
+	replace map[string]string
+	// phrases are for a page that shows measurements, or the output of another cluster. Only the exit codes and these
+	// phrases, on which its text relies, are compared.
+	phrases []string
+	// ownTest is set if TestPages leaves the page to another test.
+	ownTest bool
 }
 
-// TestRecipeOfBackups starts with the tempod and the trace of the tutorial.
-func TestRecipeOfBackups(t *testing.T) {
-	pages := documents(t)
-	startShell(t).follow(append(steps(pages["tutorials/tempod.md"])[:3], steps(pages["recipes/backup.md"])...))
-}
+const noCommands = "it has no block of commands"
 
-func TestTutorialOfTheDemo(t *testing.T) {
-	testsize.OnlyLong(t)
-	startShell(t).follow(steps(documents(t)["tutorials/demo.md"]))
+// notRun has the reason for each tutorial and recipe that no test follows. To exempt a single block instead, put
+// <!-- not run: REASON --> before it.
+var notRun = map[string]string{
+	"recipes/dashboard.md":          "it needs a terminal; the tests of cmd/ringctl drive the dashboard in tmux",
+	"recipes/go.md":                 noCommands,
+	"recipes/guard.md":              "it needs Kubernetes",
+	"recipes/migrate-from-tempo.md": "it needs Kubernetes",
+	"recipes/scale.md":              noCommands,
 }
 
 // threeIngesters stands in for the reader's cluster and for the script that restarts one of its instances.
@@ -62,180 +60,211 @@ sh start.sh "$1"
 END
 for n in 0 1 2; do sh start.sh ingester-$n; done`
 
-// TestTutorialOfAnExistingCluster runs the commands on tempod. The page shows the output of Tempo, so only the exit
-// codes and the phrases that its text relies on are compared.
-func TestTutorialOfAnExistingCluster(t *testing.T) {
-	testsize.OnlyLong(t)
-	all := steps(documents(t)["tutorials/your-cluster.md"])
-	phrases := make([][]string, len(all))
-	for _, phrase := range []string{
-		"using context prod", "ingester OK 3/3 3 ACTIVE - ok +1 ok +1", "replication factor 3 (cluster)",
-		"every quorum remains without ingester-0", "would fail without ingester-0, ingester-1",
-		"no: not safe to stop together; safe to stop: ingester-0", "true in",
-	} {
-		found := false
+// slowPayments gives one tempod 20 minutes of traces with the demo's fault. It stands in for the demo, in which the
+// hundreds of lookups of "traces why" go to nine ingesters, and fail on an overloaded machine.
+const slowPayments = `text='{"key":"%s","value":{"stringValue":"%s"}}' now=$(date +%s) tiers=(free pro)
+span() { # SERVICE NAME VERSION MILLISECONDS
+  local start=$(((now - 5 * n) * 1000))
+  printf '{"resourceSpans":[{"resource":{"attributes":['"$text,$text,$text,$text"']},' \
+    service.name "$1" service.version "$3" service.namespace shop deployment.environment demo
+  printf '"scopeSpans":[{"spans":[{"traceId":"%032x","spanId":"%016x","kind":2,"name":"%s",' $((++id)) 1 "$2"
+  printf '"startTimeUnixNano":"%d000000","endTimeUnixNano":"%d000000",' $start $((start + $4))
+  printf '"attributes":['"$text"']}]}]}]}\n' user.tier "${tiers[n % 2]}"
+}
+for n in {1..240}; do
+  if ((n > 80)); then version=2.3.1; else version=2.4.0; fi
+  span payment 'charge card' $version $((n <= 80 && n % 2 == 1 ? 900 : 10))
+  if ((n < 10)); then span cart 'get cart' 2.3.1 10; fi
+done >shop.jsonl
+ringctl traces import shop.jsonl`
+
+func readings(pages map[string]string) map[string]reading {
+	oneTrace := steps(pages["tutorials/tempod.md"])[:3] // up to the end of "Send a trace"
+	practice := steps(pages["recipes/practice.md"])
+	practiceFiles, practiceCluster := practice[:1], practice[:2]
+	ownCluster := []step{succeeds(threeIngesters)}
+	return map[string]reading{
+		"tutorials/demo.md": {ownTest: true},
+		"tutorials/loki-mimir.md": {
+			before: ownCluster, replace: map[string]string{"loki-": "ingester-"},
+			phrases: []string{
+				"using context prod", "ingester OK 3/3 3 ACTIVE - ok +1 ok +1", "ingester-2 ACTIVE healthy",
+				"write quorum ok +1 ok +0", "write quorum ok +1 LOST 100%",
+			},
+		},
+		"tutorials/tempod.md": {ownTest: true},
+		"tutorials/your-cluster.md": {before: ownCluster, phrases: []string{
+			"using context prod", "ingester OK 3/3 3 ACTIVE - ok +1 ok +1", "replication factor 3 (cluster)",
+			"every quorum remains without ingester-0", "would fail without ingester-0, ingester-1",
+			"no: not safe to stop together; safe to stop: ingester-0", "true in",
+		}},
+		"recipes/backup.md": {ownTest: true, before: oneTrace},
+		"recipes/connect.md": {
+			ownTest: true, before: oneTrace[:1], replace: map[string]string{"//tempod:": "//127.0.0.1:"},
+		},
+		"recipes/find-a-cause.md": {
+			replace: map[string]string{"--since 5m": "--since 1h"}, // the stand-in sends no further traces
+			before:  []step{oneTrace[0], succeeds(slowPayments)}, skip: 2,
+			phrases: []string{"1. payment: charge card", `"2.4.0" && span.user.tier = "pro"`},
+		},
+		"recipes/forget.md": {
+			before: practiceFiles,
+			phrases: []string{
+				"ingester-4 ACTIVE unhealthy", "forget ingester ingester-4 done", "true in", "ok +1 ok +1",
+			},
+		},
+		"recipes/hot-ingester.md": {
+			replace: map[string]string{ // the shard differs between runs
+				"--instance ingester-a-2": "--instance $(ringctl members ingester --tenant noisy -o name | tail -n 1)",
+			},
+			phrases: []string{
+				"The cluster runs until", "noisy ingester-", "WARNING shard-too-small",
+				"tenant_shard_size: 9", "local limit of noisy",
+				"ingester-a-0 … of noisy", "ingester-a-1 … of noisy", // two in one zone, so the shard has grown
+			},
+		},
+		"recipes/install.md": {before: oneTrace[:1]},
+		"recipes/kafka.md": {phrases: []string{
+			"The cluster runs until", "OFFSET LAG BEHIND", "block-builder-", "live-store-a-0 live-store-a",
+		}},
+		"recipes/metrics-generator.md":  {before: oneTrace},
+		"recipes/partitions.md":         {before: practiceFiles},
+		"recipes/practice.md":           {},
+		"recipes/production.md":         {before: practiceCluster},
+		"recipes/replication-factor.md": {before: practiceFiles},
+		"recipes/ringctl.md": {
+			before: practiceFiles,
+			replace: map[string]string{
+				`ssh "$host" sudo systemctl restart tempod`: `sh restart.sh "$host"`,
+				"ingester --run": "ingester --stable-for 1s --run",
+			},
+		},
+		"recipes/scripts.md":         {before: practiceFiles},
+		"recipes/traces.md":          {before: oneTrace},
+		"recipes/troubleshooting.md": {before: oneTrace[:1]},
+	}
+}
+
+// stepsOf returns everything that a test runs for a page.
+func stepsOf(t *testing.T, pages map[string]string, path string) []step {
+	t.Helper()
+	r, text := readings(pages)[path], pages[path]
+	for old, typed := range r.replace {
+		if !strings.Contains(text, old) {
+			t.Fatalf("%s does not contain %q", path, old)
+		}
+		text = strings.ReplaceAll(text, old, typed)
+	}
+	all := steps(text)[r.skip:]
+	compared := make([][]string, len(all))
+	for _, phrase := range r.phrases {
+		line, found := "…"+phrase+"…", false
 		for i, s := range all {
-			if shows(strings.Join(s.output, "\n"), []string{"…" + phrase + "…"}) {
-				phrases[i], found = append(phrases[i], "…"+phrase+"…"), true
+			if shows(strings.Join(s.output, "\n"), []string{line}) {
+				compared[i], found = append(compared[i], line), true
 			}
 		}
 		if !found {
-			t.Errorf("the page does not show %q", phrase)
+			t.Errorf("%s does not show %q", path, phrase)
 		}
 	}
-	for i := range all {
-		all[i].output = phrases[i]
-	}
-	startShell(t).follow(append([]step{{command: threeIngesters, exit: "0"}}, all...))
-}
-
-func TestOutputIsCompared(t *testing.T) {
-	const got = "RING   HEALTHY  AGE\ningester  8/9  12s\ndone\n"
-	for shown, want := range map[string]bool{
-		"RING HEALTHY AGE\ningester 8/9 3s": true,
-		"…\ningester …\n…":                  true,
-		"ingester 9/9 3s":                   false,
-		"ingester 8/9":                      false,
-		"done\nRING HEALTHY AGE":            false,
-	} {
-		if shows(got, strings.Split(shown, "\n")) != want {
-			t.Errorf("%q in %q: got %v, want %v", shown, got, !want, want)
+	if r.phrases != nil {
+		for i := range all {
+			all[i].output = compared[i]
 		}
 	}
+	return slices.Concat(r.before, all)
 }
 
-// step is a command of a tutorial with the output and the exit code that the page shows.
-type step struct {
-	command, exit string
-	output        []string
-}
-
-// steps returns a step for each sh block and for each prompt of a console block. The exit code is 0 unless the next
-// command is `echo $?`.
-func steps(page string) (all []step) {
-	for _, m := range block.FindAllStringSubmatch(page, -1) {
-		switch m[1] {
-		case "sh":
-			all = append(all, step{command: strings.TrimSpace(m[2]), exit: "0"})
-		case "console":
-			for _, text := range strings.Split("\n"+strings.TrimSpace(m[2]), "\n$ ")[1:] {
-				lines := strings.Split(text, "\n")
-				if lines[0] == "echo $?" {
-					all[len(all)-1].exit = lines[1]
-					continue
-				}
-				all = append(all, step{command: lines[0], exit: "0", output: lines[1:]})
-			}
-		}
-	}
-	return all
-}
-
-// varying matches what differs between runs: times, ages, shares, free ports and the random ends of node names.
-var varying = regexp.MustCompile(
-	`\d{4}-\d\d-\d\d.[\d:]{8}Z|\b(\d+m)?\d+s\b|\d+\.\d+( ?%|x)|:\d{5}\b|-[0-9a-f]{8}\b`)
-
-func normalize(line string) string {
-	return varying.ReplaceAllString(strings.Join(strings.Fields(line), " "), "N")
-}
-
-// shows reports whether the output has these lines in this order, perhaps among others. "…" matches any text.
-func shows(output string, lines []string) bool {
-	got := strings.Split(output, "\n")
-	for _, line := range lines {
-		if line == "…" {
+func TestEveryPageIsRunOrExempt(t *testing.T) {
+	pages := documents(t)
+	run, seen := readings(pages), 0
+	for path, text := range pages {
+		if dir := filepath.Dir(path); dir != "recipes" && dir != "tutorials" {
 			continue
 		}
-		want := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(normalize(line)), "…", ".*") + "$")
-		for len(got) > 0 && !want.MatchString(normalize(got[0])) {
-			got = got[1:]
-		}
-		if len(got) == 0 {
-			return false
-		}
-		got = got[1:]
-	}
-	return true
-}
-
-// shell is the reader's terminal: bash in an empty directory. It has a network of its own, so the ports on the page are
-// free, and process IDs of its own, so everything that it starts ends with it.
-type shell struct {
-	t         *testing.T
-	dir       string
-	input     io.Writer
-	exitCodes *bufio.Scanner
-}
-
-func startShell(t *testing.T) *shell {
-	t.Helper()
-	isolated := []string{"--map-root-user", "--net", "--pid", "--fork", "--kill-child", "--mount-proc", "bash", "-c"}
-	const prepare = "ip link set lo up && hash curl pgrep"
-	if out, err := exec.Command("unshare", append(isolated, prepare)...).CombinedOutput(); err != nil {
-		t.Skipf("needs Linux namespaces, ip, curl and pgrep: %v: %s", err, out)
-	}
-	programs := filepath.Dir(testbin.Path(t, "tempod"))
-	testbin.Path(t, "ringctl")
-	s := &shell{t: t, dir: t.TempDir()}
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
-	cmd := exec.CommandContext(ctx, "unshare", append(isolated, prepare+" && exec bash")...)
-	cmd.Dir = s.dir
-	cmd.Env = []string{"PATH=" + programs + ":" + os.Getenv("PATH"), "HOME=" + s.dir, "TMPDIR=" + s.dir}
-	input, err := cmd.StdinPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	output, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmd.Cancel, cmd.WaitDelay = input.Close, 30*time.Second // bash ends with its input, after its processes are gone
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		cancel()
-		_ = cmd.Wait() // it reports the cancellation
-	})
-	s.input, s.exitCodes = input, bufio.NewScanner(output)
-	return s
-}
-
-// follow runs the steps. A reader is slower than a test, so a step is repeated until the cluster has caught up with
-// the page. A command in the background is started once, and only its output is polled.
-func (s *shell) follow(all []step) {
-	s.t.Helper()
-	if len(all) == 0 {
-		s.t.Fatal("the page has no commands")
-	}
-	poll := time.NewTicker(500 * time.Millisecond)
-	defer poll.Stop()
-	for i, step := range all {
-		file := filepath.Join(s.dir, fmt.Sprint(".output-", i))
-		deadline := time.Now().Add(3 * time.Minute)
-		for exit := s.run(step.command, file); ; {
-			output, err := os.ReadFile(file)
-			if err == nil && exit == step.exit && shows(string(output), step.output) {
-				break
-			}
-			if time.Now().After(deadline) {
-				s.t.Fatalf("$ %s\ngot exit code %s and\n%s\nwant exit code %s and\n%s",
-					step.command, exit, output, step.exit, strings.Join(step.output, "\n"))
-			}
-			<-poll.C
-			if !strings.HasSuffix(step.command, "&") {
-				exit = s.run(step.command, file)
-			}
+		seen++
+		_, isRun := run[path]
+		switch reason, n := notRun[path], len(steps(text)); {
+		case isRun == (reason != ""):
+			t.Errorf("%s: got an entry in both or neither of readings and notRun, want one entry", path)
+		case (n == 0) != (reason == noCommands):
+			t.Errorf("%s: got %d commands and the reason %q, want noCommands exactly if it has none", path, n, reason)
+		case isRun:
+			stepsOf(t, pages, path) // checks its phrases, also where the page is too long to run
 		}
 	}
+	if listed := len(run) + len(notRun); listed != seen {
+		t.Errorf("got %d entries, want one for each of the %d pages", listed, seen)
+	}
 }
 
-// run runs a command with its output in a file, and returns its exit code.
-func (s *shell) run(command, file string) string {
-	s.t.Helper()
-	_, err := fmt.Fprintf(s.input, "{ %s\n} >'%s' 2>&1 </dev/null; echo $?\n", command, file)
-	if err != nil || !s.exitCodes.Scan() {
-		s.t.Fatalf("$ %s\nthe shell has ended (%v)", command, err)
+// TestPages follows the pages side by side. They mostly wait for timers, so it does not use t.Parallel, which would run
+// only one page for each processor. A demo has 19 processes and short timeouts, so the demos take turns.
+func TestPages(t *testing.T) {
+	testsize.OnlyLong(t)
+	t.Parallel()
+	pages := documents(t)
+	demos, others := make(chan struct{}, 1), make(chan struct{}, 6)
+	var running sync.WaitGroup
+	for path, r := range readings(pages) {
+		if r.ownTest {
+			continue
+		}
+		slots := others
+		if r.skip == 0 && strings.Contains(pages[path], "$ ringctl demo") {
+			slots = demos
+		}
+		running.Go(func() {
+			slots <- struct{}{}
+			defer func() { <-slots }()
+			t.Run(filepath.Base(path), func(t *testing.T) { startShell(t).follow(stepsOf(t, pages, path)) })
+		})
 	}
-	return s.exitCodes.Text()
+	running.Wait()
+}
+
+// TestTutorialOfTheDemo runs before the parallel tests, because its output needs all 19 processes to be on time.
+func TestTutorialOfTheDemo(t *testing.T) {
+	testsize.OnlyLong(t)
+	startShell(t).follow(stepsOf(t, documents(t), "tutorials/demo.md"))
+}
+
+// TestRecipeOfBackups is the page that also runs in the quick size.
+func TestRecipeOfBackups(t *testing.T) {
+	t.Parallel()
+	startShell(t).follow(stepsOf(t, documents(t), "recipes/backup.md"))
+}
+
+// TestTutorialOfTempod has no network to install the SDK. It uses the one of .ci/tools clients, or else ends there.
+func TestTutorialOfTempod(t *testing.T) {
+	testsize.OnlyLong(t)
+	t.Parallel()
+	all := stepsOf(t, documents(t), "tutorials/tempod.md")
+	install := slices.IndexFunc(all, func(s step) bool { return strings.Contains(s.command, "pip install") })
+	if clients := os.Getenv("RINGCTL_TEST_CLIENTS"); clients != "" {
+		all[install].command = fmt.Sprintf("ln -s '%s/venv' venv", clients)
+	} else {
+		all = all[:install]
+	}
+	startShell(t).follow(all)
+}
+
+// oneSpan is an application that takes all its settings from the environment.
+const oneSpan = `from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
+from opentelemetry.sdk.trace import TracerProvider, export
+provider = TracerProvider()
+provider.add_span_processor(export.SimpleSpanProcessor(OTLPSpanExporter()))
+provider.get_tracer("test").start_span("pay").end()`
+
+// TestRecipeOfConnecting gives the variables of the page to a real SDK.
+func TestRecipeOfConnecting(t *testing.T) {
+	clients := os.Getenv("RINGCTL_TEST_CLIENTS")
+	if clients == "" {
+		t.Skip("set RINGCTL_TEST_CLIENTS to the directory of .ci/tools clients")
+	}
+	t.Parallel()
+	startShell(t).follow(append(stepsOf(t, documents(t), "recipes/connect.md"),
+		succeeds(fmt.Sprintf("'%s/venv/bin/python' -c '%s'", clients, oneSpan)),
+		succeeds("ringctl traces search '{}'", "… checkout pay")))
 }
