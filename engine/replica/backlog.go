@@ -86,13 +86,14 @@ func (b *backlog) next() (l *conn, left int) {
 }
 
 // inGrowingWindow runs the exchanges of a query, and returns their errors. Each quick response lets one more exchange
-// run at once, so a healthy ring needs few rounds, and queries do not renew an overload. A replica whose turn has not
-// come when ctx ends counts as unreachable.
+// run at once, so a healthy ring needs few rounds, and queries do not renew an overload. A replica whose turn comes too
+// late for ctx counts as unreachable.
 func inGrowingWindow(ctx context.Context, conns []*conn, exchange func(*conn) error) []error {
 	errs, turns := make([]error, len(conns)), make(chan struct{}, 2*len(conns))
 	var wg sync.WaitGroup
 	for n, l := range conns {
-		if n >= atOnce(len(conns)) {
+		waited := n >= atOnce(len(conns))
+		if waited {
 			<-turns // the running exchanges end with ctx
 			if ctx.Err() != nil {
 				turns <- struct{}{}
@@ -102,6 +103,9 @@ func inGrowingWindow(ctx context.Context, conns []*conn, exchange func(*conn) er
 		}
 		wg.Go(func() {
 			errs[n] = exchange(l)
+			if waited && errs[n] != nil && ctx.Err() != nil {
+				errs[n] = errUnreachable
+			}
 			turns <- struct{}{}
 			if errs[n] == nil && time.Duration(l.lastLatency.Load()) <= slowFrom {
 				turns <- struct{}{}

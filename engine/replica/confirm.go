@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -171,6 +172,8 @@ func (r *Reconciler) sortOut(f *confirmation, found *findings) (needed, reserve 
 		}
 		f.results[l.link.id] = result
 	}
+	// Replicas that hang come last, because each of them holds up the following ones.
+	slices.SortStableFunc(reserve, func(a, b *conn) int { return cmp.Compare(b.link.agreed, a.link.agreed) })
 	return needed, reserve, nil
 }
 

@@ -60,3 +60,21 @@ func TestCountsDoNotKeepAnOverloadAlive(t *testing.T) {
 		f.t.Logf("confirmed after %s", time.Since(began))
 	})
 }
+
+// The count needs the slow replica, and must not spend its time on the replicas that hang.
+func TestACountUsesASlowReplicaWhileAZoneHangs(t *testing.T) {
+	const size = 36
+	for _, zone := range []int{1, 2} { // one of them has the coordinator
+		withFleet(t, size, func(f *fleet) {
+			f.members[fmt.Sprint("n", 9-zone)].delay.Store(int64(300 * time.Millisecond))
+			f.load(8)
+			for n := zone; n < size; n += 3 {
+				f.members[fmt.Sprint("n", n)].delay.Store(int64(time.Hour))
+			}
+			for range 3 {
+				f.load(3)
+				f.count()
+			}
+		})
+	}
+}
