@@ -121,7 +121,7 @@ func (c *Client) adopt(ctx context.Context, id kadm.TopicID) error {
 		c.log.Error("the Kafka topic was lost and created again; its spans that were not in blocks are lost", "topic", c.cfg.Topic)
 	case changed:
 		c.log.Info(
-			"the record size is now limited by max.message.bytes of the Kafka topic", "topic", c.cfg.Topic, "bytes", limit)
+			"adjusted the record size limit to the Kafka topic's max.message.bytes", "topic", c.cfg.Topic, "bytes", limit)
 	default:
 		return nil
 	}

@@ -77,7 +77,7 @@ lease then gets the new duration, and remains even if the stop is refused.`,
 
 func addStrictFlag(c *cobra.Command, strict *bool) {
 	c.Flags().BoolVar(strict, "strict", false,
-		"also refuse the stop if queries could miss data or background work would pause")
+		"also refuse if a setting lets queries miss data or background work would pause")
 }
 
 func (o *canStopOptions) run(ctx context.Context, args []string) error {

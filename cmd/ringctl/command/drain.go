@@ -40,7 +40,8 @@ progress is stored in the ring, so the command can be interrupted and repeated a
      On other products, the removal waits until you have stopped them.
 
 While it runs, the drain holds a lease on the owners. With --force, step 2 waits only for --window, and step 3
-accepts the block-builder's lag metric if the Kafka offsets cannot be read.
+accepts the block-builder's lag metric if the Kafka offsets cannot be read. --force also ignores owners that cannot
+be reached, does not wait until queriers have seen the last block, and skips the check of ringctl can-stop.
 
 The exit code is 0 when the drain is finished, and 1 while it is not safe to continue.`,
 		Example:           "  ringctl partition drain 3 --lock --yes\n  ringctl partition drain 3 --window 1h --ask http://live-store-zone-a-3:3200\n  ringctl partition drain 3 --follow 3h --remove --confirm=3",

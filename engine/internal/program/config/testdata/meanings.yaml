@@ -138,7 +138,7 @@ config.WorkerConfig.Compaction:
   convert_tempo_blocks: Convert blocks that Tempo wrote into blocks of tempod.
 tenant.ServiceGraphs:
   wait: Time after which a request to a named peer without spans is recorded.
-  max_wait: Time after which a span is dropped if its matching client or server span has not arrived.
+  max_wait: The longest time that a span waits for its matching client or server span.
   max_items: The most spans that wait for their matching client or server span.
   workers: &none Accepted for Tempo's files; has no effect.
   histogram_buckets: &buckets Upper bounds of the latency buckets, in seconds.
@@ -382,7 +382,7 @@ gossip.PropagationDelayTracker:
 tenant.Ingestion:
   rate_strategy: Apply the rate limit to each distributor (local) or to all together (global).
   rate_limit_bytes: The most bytes of OTLP protobuf per second.
-  burst_size_bytes: The burst that the rate limit allows. An export larger than this is always refused.
+  burst_size_bytes: The burst that the rate limit allows. A larger export is refused, unless rate_limit_bytes is negative.
   write_path: One of replicated, partitions and kafka; if empty, distributor.write_path applies.
 tenant.Read:
   max_bytes_per_tag_values_query: The largest list of tags or tag values.
