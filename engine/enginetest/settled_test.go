@@ -98,7 +98,7 @@ func removeReplacedBlocks(t *testing.T, dir string) {
 	err := os.RemoveAll(filepath.Join(root, "~index"))
 	for _, m := range visibleBlocks(t, root) {
 		for _, id := range m.Replaces {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(root, m.Tenant, string(id))))
+			err = errors.Join(err, os.RemoveAll(filepath.Join(root, m.Tenant, id)))
 		}
 	}
 	if err != nil {
