@@ -61,7 +61,7 @@ reference: ## regenerate docs/reference from the code
 	RINGCTL_TEST_LONG=1 $(GO) test ./engine/internal/program/config ./engine/internal/program/tempoconfig ./engine/internal/program/assembly -run '^TestReference' -rewrite
 
 site: build ## build the manual as a site with search in build/site (needs Python); a broken link is an error
-	test -x build/python/bin/pip || python3 -m venv build/python
+	test -x build/python/bin/pip || python3 -m venv --clear build/python
 	build/python/bin/pip install -q --disable-pip-version-check --no-compile -r docs/site/requirements.txt
 	RINGCTL_TEST_BIN=$(abspath $(BIN)) build/python/bin/python docs/site/collect.py
 	build/python/bin/zensical build --clean --strict --config-file build/mkdocs.yml
