@@ -54,7 +54,7 @@ type Config struct {
 	TLSServerName         string `yaml:"tls_server_name"`
 	TLSInsecureSkipVerify bool   `yaml:"tls_insecure_skip_verify"`
 	TLSMinVersion         string `yaml:"tls_min_version"`   // VersionTLS12 (default) or VersionTLS13
-	TLSCipherSuites       string `yaml:"tls_cipher_suites"` // comma-separated names; empty: those of Go
+	TLSCipherSuites       string `yaml:"tls_cipher_suites"` // comma-separated names; empty: Go's default cipher suites
 
 	// MaxRetries limits the attempts of one request; 0 means 10.
 	MaxRetries int `yaml:"max_retries"`
