@@ -104,6 +104,21 @@ func (m *simStore) Repair(_ context.Context, _ string, otlp []byte) ([]recent.Ar
 	return m.add(spans...)
 }
 
+// openStore is the store as one process uses it. The goroutine of a query outlives a simulated kill. It must not write
+// afterwards, because the next process would then hold spans that it has never counted, which no real kill can cause.
+type openStore struct {
+	*simStore
+	killed func() error
+}
+
+// Repair implements replica.Store.
+func (o openStore) Repair(ctx context.Context, tenantID string, otlp []byte) ([]recent.Arrival, error) {
+	if err := o.killed(); err != nil {
+		return nil, err
+	}
+	return o.simStore.Repair(ctx, tenantID, otlp)
+}
+
 // since returns the spans that arrived since a time and that not every querier reads from the bucket.
 func (m *simStore) since(since time.Time) []held {
 	visible := m.bucket.blocksAt(time.Now().Add(-simPoll))

@@ -251,7 +251,7 @@ func (n *node) start() {
 	}
 	n.s.mu.Unlock()
 	ctx, stop := context.WithCancel(n.s.ctx)
-	rec, stopped := replica.NewReconciler(cfg, n.store, peers), make(chan struct{})
+	rec, stopped := replica.NewReconciler(cfg, openStore{n.store, ctx.Err}, peers), make(chan struct{})
 	n.s.mu.Lock()
 	n.up, n.rec, n.stop, n.stopped = true, rec, stop, stopped
 	n.s.mu.Unlock()
