@@ -68,10 +68,10 @@ func TestScarcityEndsInAProcessThatMakesNoGarbage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, held := NewAccountant(0), make([]byte, 80<<20)
 		runtime.GC()
-		runtime.KeepAlive(held)
+		before := a.IsScarce()
+		runtime.KeepAlive(held) // any collection after this line frees it
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 		defer cancel()
-		before := a.IsScarce()
 		if err := a.Run(ctx); err != nil || !before || a.IsScarce() {
 			t.Errorf("got %v, scarce before: %t, and after: %t; want scarce only before", err, before, a.IsScarce())
 		}
